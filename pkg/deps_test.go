@@ -101,7 +101,8 @@ dns: sockets route region geo github.com/miekg/dns
 
 purge: internal/signature writefile internal/wake
 rfc9111: github.com/dunglas/httpsfv
-internal/idlist: apispec textfile
+internal/iditem: textfile
+internal/idlist: apispec textfile internal/iditem
 cachekey: apispec internal/idlist github.com/go-json-experiment/json
 internal/elements: apispec respond store github.com/go-json-experiment/json
 store/...: rendezvous writefile internal/budget internal/packed internal/rawio github.com/bradfitz/gomemcache
@@ -155,14 +156,14 @@ FORMATS: FORMATS advice effect writefile github.com/biogo/hts modernc.org/sqlite
 DATABASE: DATABASE FORMATS advice genomedb/memory internal/sqlwatch writefile modernc.org/sqlite
 	github.com/go-sql-driver/mysql github.com/go-json-experiment/json
 READERS: READERS FORMATS advice genomedb genomedb/memory cigar effect genome linkage phylo textfile
-	internal/boolean internal/edit internal/lists internal/refseq internal/typedcase internal/vcffreq
+	internal/boolean internal/edit internal/iditem internal/lists internal/refseq internal/typedcase internal/vcffreq
 	github.com/go-json-experiment/json github.com/klauspost/compress go.yaml.in/yaml/v4
 LOADER: LOADER READERS DATABASE FORMATS advice genome redact textfile github.com/biogo/hts github.com/klauspost/compress
 	internal/lists internal/refseq internal/vcffreq modernc.org/sqlite
 HELPERS: HELPERS READERS genomedb apispec hgvs phylo spdi textfile
 MODULES: HELPERS READERS advice genomedb genomedb/memory ensembl/vep
 	apispec effect genome hgvs linkage phylo spdi textfile internal/boolean internal/edit
-	internal/lists internal/martquery internal/refseq internal/typedcase internal/vcffreq
+	internal/iditem internal/idlist internal/lists internal/martquery internal/refseq internal/typedcase internal/vcffreq
 ensembl/all: MODULES ensembl genomedb/scores
 genomedb/sample: LOADER READERS FORMATS genomedb cigar effect genome phylo internal/boolean
 

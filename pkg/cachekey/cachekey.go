@@ -25,7 +25,9 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"net/http"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/apispec"
@@ -44,6 +46,9 @@ type Canonical struct {
 	Accept string
 	// Body is the canonical JSON body of a POST.
 	Body []byte
+	// BodyNote tells how a body that was a table has been read. It is not part of the key, so only this request's
+	// client gets it.
+	BodyNote string
 	// Key is the cache key. It is empty if Unsafe is set or Callback is invalid.
 	Key string
 	// Callback is the JSONP function name, if any. The caller must reject a name that fails [apispec.ValidCallback].
@@ -122,12 +127,10 @@ func (k *Keys) Canonical(r *http.Request, body []byte) (Canonical, bool) {
 			c.Unsafe = true
 			return c, true
 		}
-		text, ok := canonicalBody(e.Body, r.Header, body)
-		if !ok {
+		if !c.setBody(r.Header, body) {
 			return Canonical{}, false
 		}
-		c.Body = text
-		sum := sha256.Sum256(text)
+		sum := sha256.Sum256(c.Body)
 		method, digest = http.MethodPost, hex.EncodeToString(sum[:])
 	}
 	if c.Callback != "" && !apispec.ValidCallback(c.Callback) {
@@ -226,18 +229,34 @@ func (k *Keys) accept(method, target string, req apispec.Request) (string, bool)
 	return "", false
 }
 
-// canonicalBody returns the canonical JSON of a POST. A plain list gets that of the equal JSON batch.
-func canonicalBody(spec *apispec.Body, h http.Header, body []byte) (_ []byte, ok bool) {
-	if !spec.PlainList {
-		text, ok := canonicalJSON(body)
-		return text, ok && !isForm(h)
+// setBody sets the canonical JSON of a POST. A plain list gets that of the equal JSON batch.
+func (c *Canonical) setBody(h http.Header, body []byte) (ok bool) {
+	if !c.Endpoint.Body.PlainList {
+		c.Body, ok = canonicalJSON(body)
+		return ok && !isForm(h)
 	}
 
-	batch, err := idlist.AsJSON(spec, h.Get("Content-Type"), body)
-	if err != nil || len(body) == 0 { // an edge passes no body that is too long for a key
-		return nil, false
+	if len(body) == 0 { // an edge passes no body that is too long for a key
+		return false
 	}
-	return canonicalJSON(batch)
+
+	batch, err := idlist.AsJSON(c.Request, h.Get("Content-Type"), body)
+	if errors.Is(err, idlist.ErrColumnOfJSON) { // the target keeps the parameter, so the origin refuses it
+		c.Body, ok = canonicalJSON(body)
+		return ok
+	}
+	if err != nil {
+		return false
+	}
+
+	// The batch has no columns left to choose from.
+	isColumn := func(v apispec.Value) bool { return v.Name == idlist.ColumnParam }
+	c.Request.Query = slices.DeleteFunc(c.Request.Query, isColumn)
+	c.Target = c.Request.Target()
+
+	c.BodyNote = batch.Note
+	c.Body, ok = canonicalJSON(batch.JSON)
+	return ok
 }
 
 // isForm reports whether the body is a form, which the API does not parse as JSON.

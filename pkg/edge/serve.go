@@ -44,6 +44,9 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	if p.Endpoint != nil {
 		x.outcome.Endpoint = p.Endpoint.ID
 	}
+	if p.canonical.BodyNote != "" {
+		w.Header().Set(apispec.InputField, p.canonical.BodyNote)
+	}
 
 	interim := x.forwardInterim(w, r, p)
 	defer interim.end()

@@ -117,7 +117,7 @@ func (d *dispatcher) execute(
 	w http.ResponseWriter, r *http.Request, s *state, req apispec.Request,
 ) (m result, err error) {
 	partial := attemptOf(r.Context())
-	call, err := d.newCall(r, s, req)
+	call, err := d.newCall(w.Header(), r, s, req)
 	partial.read(call)
 	if err != nil {
 		return m, err
@@ -190,8 +190,10 @@ func (d *dispatcher) execute(
 	return m, err
 }
 
-// newCall validates the request and reads its body.
-func (d *dispatcher) newCall(r *http.Request, s *state, req apispec.Request) (call ensembl.Call, err error) {
+// newCall validates the request and reads its body. head is the header of the response.
+func (d *dispatcher) newCall(
+	head http.Header, r *http.Request, s *state, req apispec.Request,
+) (call ensembl.Call, err error) {
 	call = d.cfg.call(s.genome)
 	call.Request = req
 	if req.Callback != "" && !apispec.ValidCallback(req.Callback) {
@@ -209,7 +211,7 @@ func (d *dispatcher) newCall(r *http.Request, s *state, req apispec.Request) (ca
 	if req.Streams() { // serveLines reads the body
 		return call, nil
 	}
-	call.Body, err = readBody(r, req.Endpoint.Body)
+	call.Body, err = readPost(head, r, req)
 	return call, err
 }
 

@@ -70,33 +70,52 @@ var errTooLong = &ensembl.Error{Status: http.StatusRequestEntityTooLarge,
 	Message: "POST message too large. The body may have " + strconv.Itoa(MaxBody) +
 		" bytes. Request smaller regions or lists of IDs"}
 
-// readBody parses the JSON object of a POST. An empty body counts as an empty object. So does a form, unless the
-// endpoint takes a plain list, which curl sends with a form's type.
-func readBody(r *http.Request, spec *apispec.Body) (map[string]json.RawMessage, error) {
-	contentType := r.Header.Get("Content-Type")
-	t, _, err := mime.ParseMediaType(contentType)
-	isForm := err == nil && (t == "application/x-www-form-urlencoded" || t == "multipart/form-data")
+// readPost parses the body of a POST. If that is a table of IDs, head gets a field that tells how it was read.
+func readPost(head http.Header, r *http.Request, req apispec.Request) (map[string]json.RawMessage, error) {
+	spec := req.Endpoint.Body
+	if spec == nil || !spec.PlainList {
+		return readBody(r)
+	}
 
-	takesList := spec != nil && spec.PlainList
-	if isForm && !takesList {
+	b, err := readAll(r) // curl sends a list with a form's type
+	if err != nil {
+		return nil, err
+	}
+	batch, err := idlist.AsJSON(req, r.Header.Get("Content-Type"), b)
+	if err != nil {
+		return nil, ensembl.BadRequest("%s", err)
+	}
+
+	if batch.Note != "" {
+		head.Set(apispec.InputField, batch.Note)
+	}
+	return parseRequest(batch.JSON)
+}
+
+// readBody parses the JSON object of a POST. An empty body counts as an empty object, and so does a form.
+func readBody(r *http.Request) (map[string]json.RawMessage, error) {
+	t, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	isForm := err == nil && (t == "application/x-www-form-urlencoded" || t == "multipart/form-data")
+	if isForm {
 		return map[string]json.RawMessage{}, nil
 	}
 
-	b, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, MaxBody))
+	b, err := readAll(r)
 	if err != nil {
-		if errors.As(err, new(*http.MaxBytesError)) {
-			return nil, errTooLong
-		}
-		return nil, ensembl.BadRequest("The POST body ended before its stated length")
-	}
-
-	if takesList {
-		b, err = idlist.AsJSON(spec, contentType, b)
-		if err != nil {
-			return nil, ensembl.BadRequest("%s", err)
-		}
+		return nil, err
 	}
 	return parseRequest(b)
+}
+
+func readAll(r *http.Request) ([]byte, error) {
+	b, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, MaxBody))
+	if errors.As(err, new(*http.MaxBytesError)) {
+		return nil, errTooLong
+	}
+	if err != nil {
+		return nil, ensembl.BadRequest("The POST body ended before its stated length")
+	}
+	return b, nil
 }
 
 // parseRequest is parseBody within the limits of a shared server.

@@ -30,7 +30,7 @@ func TestReadBody(t *testing.T) {
 	} {
 		r := httptest.NewRequest("POST", "/", strings.NewReader(tc.body))
 		r.Header.Set("Content-Type", tc.contentType)
-		body, err := readBody(r, nil)
+		body, err := readBody(r)
 		switch {
 		case tc.refused == "" && err != nil:
 			t.Errorf("%s: %v", tc.name, err)

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
@@ -18,11 +17,16 @@ import (
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/holdings"
+	"mirrornet/pkg/internal/iditem"
+	"mirrornet/pkg/internal/idlist"
 	"mirrornet/pkg/internal/lists"
 )
 
 // maxIntervals limits the values of the parameter region. Each row is compared with all of them.
 const maxIntervals = 100
+
+// mostWordsOfName lets a full list have names with separators, although each of their words may be looked up.
+const mostWordsOfName = 4
 
 // request is a checked request for a table.
 type request struct {
@@ -98,12 +102,23 @@ func checkNames(c ensembl.Call) error {
 		switch {
 		case name == "ids":
 			return ensembl.BadRequest(`Send ids in the body of a POST, as {"ids": ["BRAF"]}`)
+		case name == "content-type" && c.Query.Has(name): // the query has it only if the table lacks that format
+			return refuseFormat(c)
 		case name != "_" && !slices.Contains(known, name): // scripts add _ to bypass caches
 			return ensembl.BadRequest("This table has no parameter '%.100s'. Choose from: %s, content-type", name,
 				strings.Join(known, ", "))
 		}
 	}
 	return nil
+}
+
+func refuseFormat(c ensembl.Call) error {
+	other := "The table sequences sends FASTA"
+	if c.Endpoint.Offers(apispec.FASTA) {
+		other = "The table transcripts has sequences as columns"
+	}
+	return ensembl.BadRequest("This table has no format '%.100s'. Set content-type to one of: %s. %s",
+		c.Query.Get("content-type"), strings.Join(c.Endpoint.Formats, ", "), other)
 }
 
 // values returns the non-blank values of a parameter, from the body or else from the query.
@@ -336,11 +351,21 @@ func (r *request) readInputs(ctx context.Context, c ensembl.Call) error {
 		return err
 	}
 
+	if _, inBody := c.Body[idlist.ColumnParam]; inBody {
+		return ensembl.BadRequest("%s", idlist.ErrColumnOfJSON)
+	}
+
+	parts := 0
 	for _, id := range ids {
-		id = cleanInput(id)
-		if id != "" {
-			r.inputs = append(r.inputs, id)
+		n := iditem.Count(id)
+		if n > 0 {
+			r.inputs = append(r.inputs, iditem.Trim(id))
 		}
+		parts += n
+	}
+
+	if parts > max(maxIDs, mostWordsOfName*len(r.inputs)) {
+		return ensembl.BadRequest("The list has more than %d IDs. Split it", maxIDs)
 	}
 	if len(r.inputs) == 0 {
 		return ensembl.BadRequest(`The body has no IDs. Send an ID on each line or {"ids": ["BRAF"]}, ` +
@@ -352,18 +377,4 @@ func (r *request) readInputs(ctx context.Context, c ensembl.Call) error {
 		return nil
 	}
 	return r.checkDatabases(ctx, "input_db", []string{r.inputDatabase})
-}
-
-// cleanInput removes what files and spreadsheets put around an ID: white space, invisible characters such as a
-// byte-order mark, quotes, and the apostrophe that keeps a cell as text.
-func cleanInput(id string) string {
-	isPadding := func(r rune) bool { return unicode.IsSpace(r) || unicode.In(r, unicode.Cc, unicode.Cf) }
-	id = strings.TrimFunc(id, isPadding)
-
-	for _, quote := range []string{`"`, "'"} {
-		if len(id) >= 2 && strings.HasPrefix(id, quote) && strings.HasSuffix(id, quote) {
-			id = id[1 : len(id)-1]
-		}
-	}
-	return strings.TrimFunc(strings.TrimPrefix(id, "'"), isPadding)
 }

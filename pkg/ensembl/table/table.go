@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/genetable"
+	"mirrornet/pkg/internal/idlist"
 )
 
 // maxIDs limits the list of a POST. That many versioned stable IDs fit in the origin's largest body.
@@ -100,6 +101,9 @@ var (
 	rawParam = spec.Flag("raw",
 		"In TSV and CSV, put no apostrophe before cells that a spreadsheet would take for a formula or a date")
 	inputDBParam = spec.Query("input_db", "Read the IDs only as those of this external database", "EntrezGene")
+
+	inputColumnParam = spec.Query(idlist.ColumnParam, "If the body is a table as text: the title or number of the "+
+		"column with the IDs, or all if every cell is an ID")
 )
 
 func (t *table) get() ensembl.Endpoint {
@@ -120,10 +124,10 @@ func (t *table) post() ensembl.Endpoint {
 	e.Spec.Summary = "Convert a list of IDs or symbols to a table of " + t.subject
 	e.Spec.Description = "The table has a row for each " + t.row + ", in the order of the list. " +
 		"An ID without results has one row, whose column match says why. " +
-		"The body may also be plain text or CSV with an ID on each line."
+		"The body may also be a list or a table as text."
 
 	e.TakesInputOf = []string{"lookup", "xrefs"}
-	e.Spec.Params = append(e.Spec.Params, inputDBParam)
+	e.Spec.Params = append(e.Spec.Params, inputDBParam, inputColumnParam)
 	e.Spec.Body = &apispec.Body{ListOf: "ids", MaxItems: maxIDs, Safe: true, PlainList: true}
 	e.Spec.Body.Fields = []apispec.Param{{
 		Name: "ids", Type: apispec.String, Required: true, Repeated: true,
@@ -196,8 +200,8 @@ func (t *table) handle(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 
 // explainAbsence responds if the request needs an upstream server that has no tables, or that may not get the IDs.
 func explainAbsence(_ context.Context, c ensembl.Call, _ ensembl.Upstream) (ensembl.Answer, error) {
-	const message = "Tables need local data. This server uses none for the species '%s', and cannot get the table " +
-		"from its upstream server. POST /lookup/id and POST /lookup/symbol convert lists of IDs. %s"
+	const message = "Tables need local data, and this server uses none for the species '%s'. It cannot get the " +
+		"table from its upstream server. POST /lookup/id and POST /lookup/symbol convert lists of IDs. %s"
 
 	species := c.Path["species"]
 	return ensembl.Answer{}, ensembl.NotFound(message, species, advice.AddToMirror(species))

@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/ensembl/internal/spreadsheet"
 	"mirrornet/pkg/genomedb/genetable"
+	"mirrornet/pkg/internal/iditem"
 )
 
 // Any text stays one cell of one line, and is no formula or date.
@@ -20,7 +21,7 @@ func FuzzCell(f *testing.F) {
 	}
 
 	f.Fuzz(func(t *testing.T, text string) {
-		row := &genetable.Row{Input: cleanInput(text), Match: genetable.Match(text)}
+		row := &genetable.Row{Input: iditem.Trim(text), Match: genetable.Match(text)}
 		want := strings.Map(blankControl, text)
 
 		for _, separator := range []byte{'\t', ','} {

@@ -3,17 +3,14 @@ package genetable
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	"mirrornet/pkg/internal/lists"
-	"mirrornet/pkg/textfile"
 )
-
-// inputsAtOnce is the number of inputs that are resolved together.
-const inputsAtOnce = 256
 
 // ForInputs emits the rows of each input, in order. An input without rows gets one that says why. If inputDatabase is
 // not empty, the inputs are read as accessions and labels of that external database.
+//
+// An input that names nothing is split at its separators. If one of its parts names something, each part gets rows.
 func (x *Export) ForInputs(ctx context.Context, inputs []string, inputDatabase string, emit Emit) error {
 	pages, err := newLoader(ctx, x)
 	if err != nil {
@@ -25,23 +22,13 @@ func (x *Export) ForInputs(ctx context.Context, inputs []string, inputDatabase s
 	}
 
 	w := &inputWriter{loader: pages, emit: emit}
-	headings := textfile.HeadingLines(inputs)
-
-	for group := range slices.Chunk(inputs, inputsAtOnce) {
-		results, err := names.resolve(ctx, group)
-		if err != nil {
+	for group := range groupsOf(inputs) {
+		if err := group.resolve(ctx, names); err != nil {
 			return err
 		}
 
-		for i, input := range group {
-			// A genome may have a gene of any name. A heading that is only a synonym or a label is still a heading.
-			isName := results[i].match == bySymbol || results[i].match == byStableID
-			if headings > 0 && !isName {
-				results[i] = result{match: heading}
-			}
-			headings--
-
-			if err := w.add(ctx, input, results[i]); err != nil {
+		for _, r := range group.chosen() {
+			if err := w.add(ctx, r.text, r.result); err != nil {
 				return err
 			}
 		}
@@ -68,7 +55,7 @@ type inputPart struct {
 
 func (w *inputWriter) add(ctx context.Context, input string, found result) error {
 	if len(found.selections) == 0 {
-		found = result{cmp.Or(found.match, notFound), []selection{{}}}
+		found = result{match: cmp.Or(found.match, notFound), selections: []selection{{}}}
 	}
 
 	for i, s := range found.selections {

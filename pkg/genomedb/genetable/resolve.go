@@ -18,6 +18,7 @@ import (
 type result struct {
 	match      Match
 	selections []selection
+	typed      bool // the name has the input's case
 }
 
 // hit is a feature that has a name.
@@ -151,7 +152,7 @@ func (r *resolver) try(ctx context.Context, s step, open map[string]bool, found 
 			return err
 		}
 
-		found[input] = result{match, selections}
+		found[input] = result{match, selections, typed}
 	}
 	return nil
 }

@@ -57,6 +57,38 @@ func TestTablesThroughAnEdge(t *testing.T) {
 		}
 	})
 
+	t.Run("a list shares the response of a table, but not its note", func(t *testing.T) {
+		n.seen()
+		for _, c := range []struct{ query, body, note string }{
+			{"", "hit\tlfc\n1\tBRCA2\t1.5\n2\tIRAK1\t2\n", `column=2, title="hit"`},
+			{"", "BRCA2\nIRAK1\n", ""},
+			{"?input_column=2", "BRAF,BRCA2\nBRAF,IRAK1\n", "column=2"},
+		} {
+			response, err := http.Post(n.urls[0]+"/table/human/genes"+c.query, apispec.Plain, strings.NewReader(c.body))
+			must(t, err)
+			text, err := io.ReadAll(response.Body)
+			response.Body.Close()
+			must(t, err)
+
+			note := response.Header.Get(apispec.InputField)
+			if note != c.note || strings.Count(string(text), "\tsymbol\t") != 2 || strings.Contains(string(text), "BRAF") {
+				t.Errorf("%q gives %s (%s), want BRCA2 and IRAK1 (%s)", c.body, text, note, c.note)
+			}
+		}
+		if fetches := len(n.seen()); fetches != 1 {
+			t.Errorf("%d fetches, want 1", fetches)
+		}
+	})
+
+	t.Run("a missing format is refused although the table is stored", func(t *testing.T) {
+		for _, c := range [][2]string{{"genes", "200"}, {"genes?content-type=application/json", "400"}, {"genes", "200"}} {
+			got, err := fetch(n.urls[0], c[0], "")
+			if err != nil || !strings.HasPrefix(got, c[1]) {
+				t.Errorf("%s: got %.100q %v, want status %s", c[0], got, err, c[1])
+			}
+		}
+	})
+
 	t.Run("a broken table is an error, and is not stored", func(t *testing.T) {
 		n.replaceOrigin(func(w http.ResponseWriter, r *http.Request) { h.ServeHTTP(breakingWriter{w}, r) })
 		got, err := fetch(n.urls[0], "exons", "")
