@@ -1,9 +1,9 @@
 // The form of the tables page. The catalogue says which columns and filters each table has.
 import {endpoint, request} from './api.js';
 import {count, el} from './base.js';
-import {skippedNote} from './heading.js';
+import {headingLines, skippedNote} from './heading.js';
 import {pasted} from './list.js';
-import {readIDs} from './tables-ids.js';
+import {likelyIDs, readIDs} from './tables-ids.js';
 
 const $ = (id) => document.getElementById(id);
 
@@ -24,7 +24,8 @@ let chosenColumns = null; // names; null until the visitor chooses
 
 // A browser takes seconds to lay out a long list in a text area, so such a list is kept here instead.
 const longestShownList = 100_000; // characters
-let longList = null; // a result of readIDs
+let longList = '';
+let lastRead = {}; // {text, wanted, list}
 
 /** fillForm sets the controls from the query of a link. */
 export function fillForm(query) {
@@ -91,40 +92,47 @@ $('columns')?.addEventListener('change', () => {
   chosenColumns = [...$('columns').querySelectorAll(':checked')].map((box) => box.value);
 });
 
+// Another text may have other columns.
+$('ids')?.addEventListener('input', () => ($('input_column').value = ''));
+
 $('ids')?.addEventListener('paste', (event) => {
   const {value, selectionStart, selectionEnd} = event.target;
   const text = value.slice(0, selectionStart) + event.clipboardData.getData('text') + value.slice(selectionEnd);
   if (text.length <= longestShownList) return;
 
   event.preventDefault();
-  keepLongList(readIDs(text));
+  keepLongList(text);
   $('clear-ids').focus();
 });
 
 $('clear-ids')?.addEventListener('click', () => {
-  keepLongList(null);
+  keepLongList('');
   $('ids').focus();
 });
 
-function keepLongList(list) {
-  longList = list;
-  $('clear-ids').hidden = !list;
+function keepLongList(text) {
+  longList = text;
+  $('clear-ids').hidden = !text;
+  $('input_column').value = '';
 
   const box = $('ids');
   box.value = '';
-  box.readOnly = Boolean(list);
-  box.placeholder = list ? `${list.ids.slice(0, 3).join('\n')}\n… (too long to show)` : '';
+  box.readOnly = Boolean(text);
+  box.placeholder = text ? `${text.slice(0, 200).split('\n', 3).join('\n')}\n… (too long to show)` : '';
   box.dispatchEvent(new Event('change', {bubbles: true}));
 }
 
 /**
  * readForm returns the visitor's choice, and shows the controls that apply to it. In the result, call is the request
- * for the whole table, and filters are its parameters without the species and the columns.
+ * for the whole table, and filters are its parameters without the species and the columns. problem tells why the
+ * pasted text cannot be read, or is ''.
  */
 export function readForm(species) {
   const table = tableName();
   const format = $('format').value;
-  const ids = readList();
+  const list = readList();
+  const {problem} = list;
+  const ids = splitsItems(table) ? list.ids : list.likely;
   const spec = endpoint(ids.length > 0 ? `table_${table}_post` : `table_${table}`);
 
   const filters = readFilters(spec);
@@ -141,17 +149,54 @@ export function readForm(species) {
     accept: mediaTypes[format] ?? 'text/x-fasta',
     body: ids.length > 0 ? {ids} : undefined,
   };
-  return {table, format, ids, spec, filters, columns, hasOwnColumns: chosenColumns !== null, call};
+  return {table, format, ids, problem, spec, filters, columns, hasOwnColumns: chosenColumns !== null, call};
 }
 
-function readList() {
-  const {ids, firstColumnOnly, skipped} = longList ?? readIDs($('ids').value);
-  const source = firstColumnOnly ? ', from the first column' : '';
-  const amount = ids.length > 0 ? `${count(ids.length, 'ID')}${source}.` : '';
-  const sentence = `${amount} ${skippedNote(skipped)}`.trim();
+// An origin older than 0.5.0 looks items up only whole.
+const splitsItems = (table) => endpoint(`table_${table}_post`)?.params.some((param) => param.name === 'input_column');
 
+// readList reads the pasted text, and shows how. The result is that of readIDs, with the likely IDs of all items.
+function readList() {
+  const text = longList || $('ids').value;
+  const wanted = $('input_column').value;
+  if (text === lastRead.text && wanted === lastRead.wanted) return lastRead.list;
+
+  const list = readIDs(text, wanted);
+  const titleLines = list.column > 0 ? 0 : headingLines(list.ids);
+  const headings = [...list.headings, ...list.ids.slice(0, titleLines)];
+  list.likely = list.ids.slice(titleLines).flatMap(likelyIDs);
+
+  const sentence = list.problem ? '' : `${amountNote(list)} ${skippedNote(headings)}`.trim();
   if ($('ids-count').textContent !== sentence) $('ids-count').textContent = sentence;
-  return ids;
+  offerColumns(list.choices, wanted);
+
+  lastRead = {text, wanted, list};
+  return list;
+}
+
+function amountNote({ids, likely, column, title, empty, skipped}) {
+  if (likely.length === 0) return '';
+
+  const place = column === 1 ? 'the first column' : `column ${column}`;
+  const source = title ? `${place} (“${title.slice(0, 60)}”)` : place;
+  const amount = column > 0 ? `${count(ids.length, 'ID')}, from ${source}.` : `${count(likely.length, 'ID')}.`;
+
+  const omissions = [empty > 0 && count(empty, 'empty cell'), skipped > 0 && count(skipped, 'other line')];
+  const leftOut = omissions.filter(Boolean).join(' and ');
+  return leftOut ? `${amount} Left out ${leftOut}.` : amount;
+}
+
+function offerColumns(choices, wanted) {
+  const select = $('input_column');
+  const options = choices.map((choice, i) => el('option', {value: String(i + 1)}, `${i + 1} (${choice.slice(0, 40)})`));
+
+  select.replaceChildren(
+    el('option', {value: ''}, 'automatic'),
+    ...options,
+    el('option', {value: 'all'}, 'every cell is an ID'),
+  );
+  select.value = wanted;
+  select.parentElement.hidden = choices.length === 0;
 }
 
 function readFilters(spec) {

@@ -1,53 +1,85 @@
 // Reads a pasted list of IDs, and sums up what /table found for them. This module does not use the DOM.
-import {cutHeading, headingLines, rowsIn} from './heading.js';
-import {tidy} from './list.js';
+import {headingLines} from './heading.js';
+import {findTable, numberedName, Unreadable} from './tables-layout.js';
+import {clean, quotedCells, textRows, WHOLE_LINES} from './tables-rows.js';
 
-/** readIDs returns {ids, firstColumnOnly, skipped}. Of a pasted table, it takes the first column below the heading. */
-export function readIDs(pasted) {
-  const text = tidy(pasted).replace(/^\s*(?:\[|c\()([^]*)[\])]\s*$/, '$1'); // a list of Python or R
-  const {rows, skipped, separator: ofHeading} = cutHeading(withoutRowNumbers(rowsIn(text)));
+const programList = /^\s*(?:\[([^[\]]*)\]|c\((\s*["'\d][^]*)\))\s*$/; // of Python or R
 
-  const separator = ofHeading || columnSeparator(rows);
-  const cells = separator ? rows.map((row) => row.split(separator)[0]) : rows;
+/**
+ * readIDs reads a text as pkg/internal/idlist does, and passes that package's testdata/cases.json. wanted is '', 'all'
+ * or the number of a column. The result has these fields:
+ *
+ *   ids       the lines of a list, or the cells of one column; the server splits those that name nothing
+ *   headings  the titles above that column
+ *   column    its number from 1, or 0 for a list; title is its title
+ *   empty     the number of its empty cells
+ *   skipped   the number of comments and other lines that were left out
+ *   choices   a description of each column
+ *   problem   why the text cannot be read, or ''
+ */
+export function readIDs(pasted, wanted = '') {
+  const text = pasted.replace(/^\uFEFF|\x1a/g, '').replace(/\r\n?/g, '\n');
+  const reading = {ids: [], headings: [], column: 0, title: '', empty: 0, skipped: 0, choices: [], problem: ''};
 
-  // Only now is it known that spaces separate the headings of "gene count".
-  if (separator === ' ' && headingLines(cells.slice(0, 1)) > 0) {
-    skipped.push(rows[0]);
-    cells.shift();
+  const inBrackets = programList.exec(text);
+  const column = Number(wanted) || 0;
+  const table = inBrackets ? null : findTable(text, column);
+  reading.choices = table?.choices() ?? [];
+
+  try {
+    if (column > Math.max(table?.width ?? 0, 1)) throw new Unreadable(`The text has no column ${column}.`);
+
+    if (table && wanted !== 'all') readColumn(reading, text, table, column > 0 ? column - 1 : table.guess());
+    else readList(reading, inBrackets ? (inBrackets[1] ?? inBrackets[2]) : text);
+  } catch (error) {
+    if (!(error instanceof Unreadable)) throw error;
+    return {...reading, ids: [], problem: error.message};
   }
-  return {ids: cells.flatMap(idsIn), firstColumnOnly: separator !== '', skipped};
+  return reading;
 }
 
-// withoutRowNumbers removes the column without a heading in which R and pandas number the rows.
-function withoutRowNumbers(rows) {
-  const cells = rows.map((row) => /^"?([0-9]*)"?[\t,;]/.exec(row));
-  const first = Number(cells[1]?.[1]);
-
-  const isNumbered = first <= 1 && cells.every((cell, i) => cell?.[1] === (i === 0 ? '' : String(first + i - 1)));
-  return isNumbered ? rows.map((row, i) => row.slice(cells[i][0].length)) : rows;
+function readList(reading, text) {
+  for (const row of textRows(text, WHOLE_LINES, reading)) {
+    for (const item of quotedCells(row.cell(0))) add(reading, item, row.line);
+  }
 }
 
-// columnSeparator returns '' unless the rows are a table. Its other columns must not be read as IDs, because a count
-// looks like an ID of NCBI Gene.
-function columnSeparator(rows) {
-  if (rows.length < 2) return '';
-  if (rows.filter((row) => row.includes('\t')).length > rows.length / 2) return '\t';
+function readColumn(reading, text, table, column) {
+  reading.column = column + 1;
+  reading.title = table.title(column);
 
-  const isNumber = (cell) => /^"?-?[0-9][0-9.,e+-]*"?$/i.test(cell);
-  const isTableWith = (separator) => {
-    const [first, ...others] = rows.at(-1).trim().split(separator);
-    const hasNumberBesideName = !isNumber(first) && others.some((cell) => isNumber(cell.trim()));
-    return hasNumberBesideName && rows.every((row) => row.trim().includes(separator));
+  const areKnown = (titles) => headingLines(titles) === titles.length;
+  const all = [...table.above.map((row) => row.cell(0)), reading.title];
+  reading.headings = [all, [reading.title]].find(areKnown) ?? [];
+  if (!areKnown(all)) reading.skipped += table.above.length;
+
+  for (const row of textRows(text, table.separator, reading)) {
+    if (row.line < table.body[0].line) continue;
+
+    if (table.separator === ' ' && column > 0 && row.cells.length !== table.width) {
+      const amount = `Line ${row.line} has ${row.cells.length} cells between its spaces, and not ${table.width}`;
+      throw new Unreadable(`${amount}, so its ID cannot be told. Save the table with tabs or commas.`);
+    }
+
+    if (row.cell(column) === '') reading.empty++;
+    add(reading, row.cell(column), row.line);
+  }
+}
+
+function add({ids}, item, line) {
+  if (item.includes('\n')) throw new Unreadable(`Line ${line} of the list opens a quote that a later line closes.`);
+  if (item !== '') ids.push(item);
+}
+
+/** likelyIDs splits an item without the data. It serves to count IDs, and for a server that splits nothing. */
+export function likelyIDs(item) {
+  const split = (text, [separator, ...weaker]) => {
+    if (!separator || numberedName.test(text)) return [text];
+    return text.split(separator).flatMap((part) => split(clean(part), weaker));
   };
-  return [';', ',', ' '].find(isTableWith) ?? '';
-}
 
-// Some names of yeast genes have a comma, such as ARG5,6.
-const word = /[a-z]{3}[0-9]+,[0-9](?![^\s,;"'])|[^\s,;"]+/gi;
-
-// idsIn removes single quotes around an ID, and the apostrophe that keeps a cell text. A prime, as in IMP2', stays.
-function idsIn(text) {
-  return (text.match(word) ?? []).map((id) => id.replace(/^'(.*?)'?$/, '$1')).filter((id) => id !== '');
+  const isOneWord = /^[\w.:-]+$/.test(item);
+  return isOneWord ? [item] : split(clean(item), [/\t|[,;](?: |$)/, ' ', ',', ';']).filter(Boolean);
 }
 
 /** looksLikeDate reports whether a spreadsheet has probably turned a symbol, such as SEPT2, into this date. */

@@ -56,7 +56,7 @@ function showSpecies(entry) {
 // update brings the address, the download and the preview into line with the form.
 function update() {
   const choice = readForm(species);
-  const call = JSON.stringify(choice.call);
+  const call = JSON.stringify([choice.call, choice.problem]);
   if (call === shownCall) return;
   shownCall = call;
 
@@ -138,7 +138,8 @@ function tablePreview(rows, spec) {
   return [preview(columns, rows, species.name), emptyColumnsNote(columns, rows)];
 }
 
-function check({columns, ids, spec}) {
+function check({columns, ids, problem, spec}) {
+  if (problem) throw new Error(`${problem} Choose under “Column of the IDs”, or paste only that column.`);
   if (columns.length === 0) throw new Error('Choose at least one column.');
 
   const most = spec.body?.max_items;

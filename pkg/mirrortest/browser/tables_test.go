@@ -207,9 +207,21 @@ func testConvertIDs(t *testing.T, c *chromium) {
 	}
 	p.checkNoURLHas("act1")
 
+	// Two readings are likely, so the visitor chooses.
+	p.paste("#ids", "act1,CDC42\nnosuch1,CDC28\n")
+	p.shows("#preview", "may be a table, or a list")
+	p.choose("#input_column", "all")
+	p.shows("#found", "Found 3 of 4")
+	p.choose("#input_column", "2")
+	p.shows("#found", "Found 2 of 2")
+
+	p.paste("#ids", "gene\tlfc\n1\tact1\t1.5\n2\t\t0.5\n3\tnosuch1\t2\n")
+	p.shows("#ids-count", "2 IDs, from column 2 (“gene”). Left out 1 empty cell.")
+	p.shows("#found", "Found 1 of 2")
+
 	// The list stays when the species changes.
 	p.choose("#species", "homo_sapiens")
-	p.shows("#found", "Found 0 of 5")
+	p.shows("#found", "Found 0 of 2")
 
 	p.expect(blocked...)
 	send(p, network.SetBlockedURLs, network.SetBlockedURLsParams{

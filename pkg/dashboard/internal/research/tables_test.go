@@ -2,7 +2,9 @@ package research
 
 import (
 	"encoding/json"
+	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
@@ -23,7 +25,7 @@ func runTablesScript[T any](t *testing.T, expression string, input []string) (re
 		t.Fatal(err)
 	}
 
-	script := `import {readIDs, rowsOf, sumUp} from '../../assets/tables-ids.js';
+	script := `import {likelyIDs, readIDs, rowsOf, sumUp} from '../../assets/tables-ids.js';
 		import {headingLines} from '../../assets/heading.js';
 		const input = JSON.parse(process.argv[1]);
 		console.log(JSON.stringify(await (` + expression + `)));`
@@ -39,46 +41,62 @@ func runTablesScript[T any](t *testing.T, expression string, input []string) (re
 	return result
 }
 
+// The page reads a text as edges and origins do.
 func TestPastedIDs(t *testing.T) {
-	tests := []struct{ text, want string }{
-		{"", ""},
-		{"\ufeffBRAF\r\n\r\n TP53\u00a0\r\n", "BRAF TP53"},
-		{"BRAF, TP53;673\tHGNC:5,673", "BRAF TP53 673 HGNC:5 673"},
-		{"BRAF, TP53,\nKRAS, NRAS", "BRAF TP53 KRAS NRAS"},
-		{"673,7157\n3845,4893", "673 7157 3845 4893"},
-		{"['BRAF', 'TP53']", "BRAF TP53"},
-		{`c("BRAF", "TP53")`, "BRAF TP53"},
-		{"“HLA\u2011A” ENSG00000157764.14", "HLA-A ENSG00000157764.14"},
-		{"'SEPT2\nIMP2'\nARG5,6\ntA(UGC)A", "SEPT2 IMP2' ARG5,6 tA(UGC)A"},
-		// Of a table, only the first column counts.
-		{"BRAF\t12\n\t\nTP53\t7157\n", "BRAF TP53"},
-		{"BRAF\t12\nKRAS\nTP53\t7157\n", "BRAF KRAS TP53"},
-		{"\"gene\",\"count\"\n\"BRAF\",12\n", "BRAF"},
-		{"BRAF;1,5\nTP53;-2,5", "BRAF TP53"},
-		{"BRAF 12\nTP53 1e-5", "BRAF TP53"},
-		// A title and a heading are no IDs.
-		{"\ufeff\"Gene name\"\r\nBRAF\r\n", "BRAF"},
-		{"sep=;\nHits of 3 May;\n;\nGene name;Gene type\nBRAF;coding\n", "BRAF"},
-		{"gene\tWT1\tKO1\nBRAF\t1\t2", "BRAF"},
-		{"gene count\nBRAF 12\nTP53 7", "BRAF TP53"},
-		{"\"\",\"symbol\"\n\"1\",\"BRAF\"\n\"2\",\"TP53\"", "BRAF TP53"},
-		{"My genes, 2024\nBRAF", "BRAF"},
-		{"Gene name", ""},
-		// IDs on the first line stay.
-		{"Gene name\tBRAF\tTP53", "BRAF TP53"},
-		{"genes, BRAF, TP53\nKRAS", "BRAF TP53 KRAS"},
-		{"IDS\nBRAF", "IDS BRAF"},
-		{"braf tp53\nkras", "braf tp53 kras"},
+	file, err := os.ReadFile("../../../internal/idlist/testdata/cases.json")
+	if err != nil {
+		t.Fatal(err)
 	}
-	var texts []string
-	for _, test := range tests {
-		texts = append(texts, test.text)
+	var cases []struct {
+		Name, Note, Refused string
+		IDs                 []string
+	}
+	if err := json.Unmarshal(file, &cases); err != nil {
+		t.Fatal(err)
 	}
 
-	got := runTablesScript[[][]string](t, `input.map((text) => readIDs(text).ids)`, texts)
+	type reading struct {
+		IDs           []string
+		Note, Problem string
+	}
+	readings := runTablesScript[[]reading](t, `JSON.parse(input[0]).map(({text, column}) => {
+		const r = readIDs(text, column);
+		const note = {column: r.column, title: r.title, 'empty-cells': r.empty, 'skipped-lines': r.skipped};
+		const members = Object.entries(note).filter(([, v]) => v).map(([name, v]) => name + '=' + JSON.stringify(v));
+		return {ids: [...r.headings, ...r.ids], note: members.join(', '), problem: r.problem};
+	})`, []string{string(file)})
+
+	for i, c := range cases {
+		got := readings[i]
+
+		isRight := got.Problem == "" && slices.Equal(got.IDs, c.IDs) && got.Note == c.Note
+		if c.Refused != "" {
+			isRight = strings.Contains(got.Problem, c.Refused)
+		}
+		if !isRight {
+			t.Errorf("%s: got %q, want %q", c.Name, got, reading{c.IDs, c.Note, c.Refused})
+		}
+	}
+}
+
+// The page splits items itself to count them, and for an origin that does not.
+func TestLikelyIDs(t *testing.T) {
+	tests := []struct{ item, want string }{
+		{"BRAF, TP53;673\tHGNC:5,673", "BRAF TP53 673 HGNC:5 673"},
+		{"'BRAF', 'TP53',", "BRAF TP53"},
+		{"“HLA\u2011A” ENSG00000157764.14", "HLA-A ENSG00000157764.14"},
+		{"'SEPT2 IMP2' ARG5,6 tA(UGC)A", "SEPT2 IMP2' ARG5,6 tA(UGC)A"},
+		{"CYCB1;2,FLC", "CYCB1;2 FLC"},
+	}
+	var items []string
+	for _, test := range tests {
+		items = append(items, test.item)
+	}
+
+	got := runTablesScript[[][]string](t, `input.map(likelyIDs)`, items)
 	for i, test := range tests {
-		if ids := strings.Join(got[i], " "); ids != test.want {
-			t.Errorf("%q gives %q, want %q", test.text, ids, test.want)
+		if !slices.Equal(got[i], strings.Fields(test.want)) {
+			t.Errorf("%q gives %q, want %q", test.item, got[i], test.want)
 		}
 	}
 }
