@@ -172,12 +172,21 @@ class Table {
     if (column > 1) return true;
     if (!hasTitles && this.hasNumberedNames()) return false;
     if (column === 1 && (hasTitles || !isInNames)) return true;
-    if (!this.titles) return body.length > 1 && this.isTableWithoutHeader();
+    if (!this.titles) return body.length === 1 ? this.isRecord() : this.isTableWithoutHeader();
     if (isNumeric(this.kind(0)) || body[0].quoted || this.hasNumbersBeside()) return true;
     if (!hasTitles) return this.isTableWithoutHeader();
 
     const isOneTitle = separator === ' ' && isColumnName(this.header.text);
     return !this.isTyped() || (!isOneTitle && !this.hasLikeColumns());
+  }
+
+  isRecord() {
+    const [{cells, quoted}] = this.body;
+    if (cells.length === 2 && !quoted && this.separator !== '\t') return false;
+
+    const isMeasurement = (cell) => isNumber(cell) && clean(cell).includes('.');
+    const isNumbered = countsUp(cells.slice(0, 1)) && !isNumber(cells[1]);
+    return !this.isTyped() && (isNumbered || cells.some(isMeasurement));
   }
 
   isTableWithoutHeader() {

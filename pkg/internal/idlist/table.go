@@ -202,8 +202,10 @@ func (t *table) isTable(column string) bool {
 		return false
 	case column != "" && (t.hasTitles() || (column == "1" && !isInNames)):
 		return true
+	case t.titles == nil && len(t.body) == 1:
+		return t.isRecord()
 	case t.titles == nil:
-		return len(t.body) > 1 && t.isTableWithoutHeader()
+		return t.isTableWithoutHeader()
 	case isNumbered || t.body[0].quoted || t.hasNumbersBeside():
 		return true
 	case !t.hasTitles(): // "Gene name" may stand above a list
@@ -213,6 +215,18 @@ func (t *table) isTable(column string) bool {
 	// So may "Genes, BRAF, TP53".
 	isOneTitle := t.separator == ' ' && isColumnName(t.header.text)
 	return !t.isTyped() || (!isOneTitle && !t.hasLikeColumns())
+}
+
+// isRecord reports whether a single row is that of a table. It then has a measurement, or the number of a first row.
+func (t *table) isRecord() bool {
+	r := t.body[0]
+	if len(r.cells) == 2 && !r.quoted && t.separator != '\t' { // it may be one name
+		return false
+	}
+
+	isMeasurement := func(cell string) bool { return isNumber(cell) && strings.Contains(iditem.Clean(cell), ".") }
+	isNumbered := countsUp(r.cells[:1]) && !isNumber(r.cell(1))
+	return !t.isTyped() && (isNumbered || slices.ContainsFunc(r.cells, isMeasurement))
 }
 
 func (t *table) isTableWithoutHeader() bool {
