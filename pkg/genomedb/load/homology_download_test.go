@@ -362,6 +362,22 @@ func TestHomologiesOfEveryListedCollection(t *testing.T) {
 	checkOrthologues(t, db, "mus_musculus", mouseOrthologues)
 }
 
+func TestFurtherCollectionKeepsTheDefaultOnesAnswer(t *testing.T) {
+	s, db := newMartSite(t), newFolder(t)
+	const murinae = "homo_sapiens/Compara.115.protein_murinae.homologies.tsv.gz"
+	s.addHomologies(t, map[string]string{murinae: homologyText("ENSG1 homo_sapiens ENSMUSG1 mus_musculus")})
+	mustLoad(t, s.config(db, "human", "core"))
+
+	files := []load.HomologyFile{{Path: s.path("mus_musculus/" + proteinsOnSite)},
+		{Path: s.path("mus_musculus/" + ncRNAOnSite)}}
+	if _, err := load.Homologies(t.Context(), load.HomologiesConfig{DB: db, Files: files}); err != nil {
+		t.Fatal(err)
+	}
+
+	mustLoad(t, s.config(db, "human", "homologies"))
+	checkOrthologues(t, db, "mus_musculus", mouseOrthologues)
+}
+
 func TestParaloguesOutsideTheDefaultCollection(t *testing.T) {
 	s, db := newMartSite(t), newFolder(t)
 	mustLoad(t, s.config(db, "human", "core homologies"))

@@ -88,8 +88,15 @@ func (f *files) check(r *genomedb.Registry, s *genomedb.Species, own, other stri
 	hasPairs := map[string]bool{} // by collection
 	release := 0
 
+	comparesBoth := func(p homologystore.Part) bool { return p.Rows[partnerOf(p, own, other)] > 0 }
+	isInDefault := own != other && slices.ContainsFunc(loaded, func(p homologystore.Part) bool {
+		return setOf(p.Collection) == homologystore.DefaultSet && comparesBoth(p)
+	})
+
 	for _, part := range loaded {
-		if part.Rows[partnerOf(part, own, other)] > 0 {
+		// A collection that only came with one species' folder must not take away the default set's answer.
+		isExtra := isInDefault && part.WholeFolder && setOf(part.Collection) != homologystore.DefaultSet
+		if comparesBoth(part) && !isExtra {
 			sets, hasPairs[part.Collection] = append(sets, setOf(part.Collection)), true
 		}
 		release = cmp.Or(release, part.Release)
