@@ -21,7 +21,7 @@ var projectImport = regexp.MustCompile(`"mirrornet/(pkg/[\w/]+)"`)
 var responseHeaders = strings.Fields(`Accept-Ranges Age Alt-Svc Cache-Status Cache-Tag Cdn-Cache-Control Date ETag Etag
 	Ensembl-Data Ensembl-Release Expires Last-Modified Link Location Referrer-Policy Repr-Digest Retry-After Server-Timing
 	Surrogate-Control Timing-Allow-Origin Vary X-Content-Type-Options X-Frame-Options X-Rate-Limit X-Ratelimit X-Runtime
-	Ensembl-Fingerprint Ensembl-Missing Ensembl-Source X-RateLimit-Limit`)
+	Ensembl-Fingerprint Ensembl-Input Ensembl-Missing Ensembl-Source X-RateLimit-Limit`)
 
 // reviewedUses are the uses of skipped request headers that cannot change the response to a hit.
 var reviewedUses = map[string][]string{

@@ -45,6 +45,11 @@ function readList(reading, text) {
 }
 
 function readColumn(reading, text, table, column) {
+  if (table.mayBeID(column)) {
+    table.body.unshift(table.header);
+    table.titles = null;
+  }
+
   reading.column = column + 1;
   reading.title = table.title(column);
 

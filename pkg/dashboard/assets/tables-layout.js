@@ -19,6 +19,8 @@ const idWord = new RegExp(`${idWords}|^\\W*(?:id|name|input|query)s?$`, 'i');
 /** numberedName matches a name with the number of a family's member: CDKA;1, ARG5,6 or "histone 3". */
 export const numberedName = /^(?!\d*[;, ])([^\s,;]+)(?:(?:;|(?<=\d),)\d{1,2}[a-z]?(?:-\w+)?| \d{1,2})$/;
 
+const marks = /[\t\n,; ]/;
+
 const kinds = {
   integer: /^\d+$/,
   decimal: /^[-+]?(?:(?:\d+(?:[.,]\d+)*|\.\d+)(?:e[-+]?\d+)?%?|inf)$/i,
@@ -29,6 +31,7 @@ const kinds = {
 const kindOfValue = (value) =>
   value.length > LONGEST_ID ? 'words' : (Object.keys(kinds).find((kind) => kinds[kind].test(value)) ?? 'name');
 
+const shapeOf = (value) => (kindOfValue(value) === 'stableID' ? value.replace(/[\d.]+$/, '') : kindOfValue(value));
 const isNumeric = (kind) => kind === 'integer' || kind === 'decimal';
 const isNumber = (value) => isNumeric(kindOfValue(value));
 
@@ -79,7 +82,7 @@ function isHeader(row, below) {
   if (row.width === 1) return isShort && (row.quoted || isColumnName(row.cell(0)) || kindOf(first) === 'integer');
   if (row.cell(0) === '' && first.length > 0) return true;
 
-  const hasNumber = row.cells.some(isNumber);
+  const hasNumber = row.cells.map(clean).some(isNumber);
   const isTitle = (title, i) => {
     const values = valuesOf(below, i);
     const isName = isColumnName(title) && (i === 0 || !hasNumber) && !values.includes(title);
@@ -166,8 +169,10 @@ class Table {
     const {body, separator, hasTitles} = this;
     const divided = count(body, isDivided);
     const isInNames = separator === ' ' || separator === '|';
+    const hasKnownTitle = hasTitles && !isInNames && isColumnName(this.header.cell(0));
+    const mayBeSparse = separator === '\t' ? hasTitles || isNumeric(this.kind(1)) : hasKnownTitle;
 
-    if (2 * divided <= body.length && (divided === 0 || separator !== '\t' || !hasTitles)) return false;
+    if (divided === 0 || (2 * divided <= body.length && !mayBeSparse)) return false;
     if (separator === ' ' && /[,;]$/.test(body[0].cell(0))) return false;
     if (column > 1) return true;
     if (!hasTitles && this.hasNumberedNames()) return false;
@@ -201,11 +206,13 @@ class Table {
   }
 
   hasNumberedNames() {
-    const numbered = count(this.body, (row) => {
-      const endsAtComma = this.separator === ';' && (row.cells.length === 2 || !isNumber(row.cell(1)));
-      const name = endsAtComma ? trim(row.text).split(',')[0] : trim(row.text);
-      return numberedName.exec(name)?.[1] === row.cell(0);
-    });
+    const isInNames = (row) => {
+      const pieces = trim(row.text).split(this.separator);
+      const joins = (piece, i) => `${pieces[i].split(marks).at(-1)}${this.separator}${piece.split(marks)[0]}`;
+      return pieces.length > 1 && pieces.slice(1).every((piece, i) => numberedName.test(joins(piece, i)));
+    };
+
+    const numbered = count(this.body, (row) => !row.quoted && isInNames(row));
     return numbered === count(this.body, isDivided) || (numbered > 0 && !isNumeric(this.kind(1)));
   }
 
@@ -226,10 +233,11 @@ class Table {
   }
 
   hasLikeColumns() {
-    const first = new Set(this.values(0).map(kindOfValue));
+    const first = new Set(this.values(0).map(shapeOf));
     const second = this.values(1);
+    if (2 * new Set(second).size <= second.length && !this.isTyped()) return false;
 
-    const alike = count(second, (value) => first.has(kindOfValue(value)));
+    const alike = count(second, (value) => first.has(shapeOf(value)));
     return alike > 0 && 2 * alike >= second.length && !this.hasNumbersBeside();
   }
 
@@ -257,7 +265,10 @@ class Table {
 
     const titled = [first, ...others].find(this.hasIDTitle) ?? first;
     const areEqual = this.values(first).join('\n') === this.values(titled).join('\n');
-    if (areEqual || this.kind(first) === 'stableID') return first;
+    const areSystematic = this.values(first).every((value) => /\d{3}/.test(value) && !/\s/.test(value));
+
+    if (areEqual || areSystematic) return first;
+    if (this.title(first) === '' && this.kind(titled) === 'stableID') return titled;
     throw new Unreadable(`Column ${first + 1} or column ${titled + 1} may hold the IDs.`);
   }
 
@@ -266,10 +277,21 @@ class Table {
     const isRowNames = Boolean(this.titles) && this.title(first) === '';
     const isCounter = countsRows(this.values(first).filter(isNumber));
 
+    if (titled !== undefined && /^\W*(?:id|name)s?$/i.test(this.title(first)) && !isCounter) {
+      throw new Unreadable(`Column ${first + 1} or column ${titled + 1} may hold the IDs.`);
+    }
     if (this.hasIDTitle(first) && (!isCounter || others.length === 0)) return first;
     if (titled !== undefined) return titled;
     if (others.length === 0 && !isRowNames) return first;
     throw new Unreadable(`The numbers in column ${first + 1} may be IDs or numbers of rows.`);
+  }
+
+  mayBeID(column) {
+    const title = this.title(column);
+    if (title === '' || this.title(0) === '' || isColumnName(title)) return false;
+
+    const isWords = (value) => kindOfValue(value) === 'words';
+    return !isWords(title) || this.values(column).some(isWords);
   }
 
   /** choices describes each column by its title and its first cell. */

@@ -140,6 +140,7 @@ func checkSplitting(t *testing.T, h http.Handler) {
 		"FT FLC\tSEPT2":                       "G4 G3 G8",
 		"CYCB1;2;CDKA;1,ARG5,6 FLC":           "G1 G2 G5 G3",
 		"heat shock; a;b":                     "G11 G13",
+		"FLC" + strings.Repeat(",", 900):      "G3",
 		"['FLC', 'FT']":                       "G3 G4",
 		"Genes, FLC, FT":                      "heading(Genes) G3 G4",
 		"Targets of FLC\nsymbol\nFT":          "heading(Targets of FLC) heading(symbol) G4",

@@ -14,9 +14,9 @@ import (
 )
 
 // Trim removes the white space and the invisible characters around an item.
-func Trim(item string) string {
-	return strings.TrimFunc(item, func(r rune) bool { return unicode.IsSpace(r) || unicode.In(r, unicode.Cc, unicode.Cf) })
-}
+func Trim(item string) string { return strings.TrimFunc(item, isPadding) }
+
+func isPadding(r rune) bool { return unicode.IsSpace(r) || unicode.In(r, unicode.Cc, unicode.Cf) }
 
 // pandasInteger matches an integer as pandas writes it in a column that has missing values.
 var pandasInteger = regexp.MustCompile(`^\d+\.0$`)
@@ -109,7 +109,8 @@ func split(item string, isSeparator separator) (parts []string) {
 			continue
 		}
 
-		part := Trim(item[start:at])
+		// A run of marks goes at once. Otherwise each of them would need a reading of its own.
+		part := strings.TrimFunc(item[start:at], func(r rune) bool { return r == ',' || r == ';' || isPadding(r) })
 		if part != "" {
 			parts = append(parts, part)
 		}
@@ -169,6 +170,20 @@ func joinsNumber(item string, at int) bool {
 
 // isDigits is also true for "".
 func isDigits(text string) bool { return strings.Trim(text, "0123456789") == "" }
+
+// IsInNames reports whether a text has a mark, and only in names such as CDKA;1.
+func IsInNames(mark byte, text string) (found bool) {
+	for at := range len(text) {
+		if text[at] != mark {
+			continue
+		}
+		if !joinsNumber(text, at) {
+			return false
+		}
+		found = true
+	}
+	return found
+}
 
 // CutNumber splits a name such as CDKA;1 into its stem and its number.
 func CutNumber(item string) (stem, number string, found bool) {

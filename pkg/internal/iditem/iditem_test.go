@@ -21,6 +21,7 @@ func TestParts(t *testing.T) {
 		"CYCB1;2;FLC":     "CYCB1;2|FLC",
 		"ARG5,6,ACT1":     "ARG5,6|ACT1",
 		"ARG5,6 CDKA;1":   "ARG5,6|CDKA;1",
+		"A,,;, ,\x01,":    "A",
 		"1;2":             "1|2",
 		"BRAF;673":        "BRAF|673",
 		"a b\tc, d":       "a b|c, d",

@@ -30,6 +30,11 @@ var (
 	stableIDPattern = regexp.MustCompile(`^[A-Za-z_]+\d{6,}(?:\.\d+)?$`)
 	wordsPattern    = regexp.MustCompile(`^[a-z_]+$| `)
 
+	// systematicName also matches AT1G01010 and YAL001C.
+	systematicName = regexp.MustCompile(`^\S*\d{3}\S*$`)
+	// vagueTitle may also stand above numbers of rows.
+	vagueTitle = regexp.MustCompile(`(?i)^\W*(?:id|name)s?$`)
+
 	// idWord tells the titles of IDs from other usual ones, such as baseMean.
 	idWord = regexp.MustCompile(`(?i)gene|transcript|protein|symbol|ens|entrez|ncbi|hgnc|refseq|uniprot|accession|` +
 		`locus|orf|^\W*(?:id|name|input|query)s?$`)
@@ -49,6 +54,15 @@ func kindOfValue(value string) kind {
 		return words
 	}
 	return name
+}
+
+// shapeOf is like kindOfValue, but also tells the IDs of genes from those of transcripts.
+func shapeOf(value string) string {
+	k := kindOfValue(value)
+	if k == stableID {
+		return strings.TrimRight(value, "0123456789.")
+	}
+	return strconv.Itoa(int(k))
 }
 
 func isNumber(value string) bool { return kindOfValue(value).isNumeric() }
@@ -128,15 +142,17 @@ func (t *table) guess() (int, error) {
 		return 0, t.refuse("The text may be a table, or a list with several IDs on each line")
 	}
 
-	titled := slices.IndexFunc(candidates, t.hasIDTitle)
-	if titled <= 0 || t.kind(first) == stableID {
-		return first, nil
-	}
+	place := slices.IndexFunc(candidates, t.hasIDTitle)
+	titled := candidates[max(place, 0)]
+	values := valuesOf(t.body, first)
 
-	if slices.Equal(valuesOf(t.body, first), valuesOf(t.body, candidates[titled])) {
+	switch {
+	case count(values, systematicName.MatchString) == len(values) || slices.Equal(values, valuesOf(t.body, titled)):
 		return first, nil
+	case t.title(first) == "" && t.kind(titled) == stableID: // the names of the rows may be anything
+		return titled, nil
 	}
-	return 0, t.refuse(fmt.Sprintf("Column %d or column %d may hold the IDs", first+1, candidates[titled]+1))
+	return 0, t.refuse(fmt.Sprintf("Column %d or column %d may hold the IDs", first+1, titled+1))
 }
 
 // candidates returns the columns that may hold IDs.
@@ -164,6 +180,8 @@ func (t *table) guessBesideIntegers(first int, others []int) (int, error) {
 	isCounter := countsRows(slices.DeleteFunc(valuesOf(t.body, first), func(v string) bool { return !isNumber(v) }))
 
 	switch {
+	case titled >= 0 && vagueTitle.MatchString(t.title(first)) && !isCounter:
+		return 0, t.refuse(fmt.Sprintf("Column %d or column %d may hold the IDs", first+1, texts[titled]+1))
 	case t.hasIDTitle(first) && (!isCounter || len(others) == 0):
 		return first, nil
 	case titled >= 0:
@@ -188,6 +206,17 @@ func (t *table) kind(column int) kind {
 
 func (t *table) hasIDTitle(column int) bool {
 	return isColumnName(t.title(column)) && idWord.MatchString(t.title(column))
+}
+
+// mayBeID reports whether a column's title may be its first ID. The row of "BRAF <0.001" looks like a header too.
+func (t *table) mayBeID(column int) bool {
+	title := t.title(column)
+	if title == "" || t.title(0) == "" || isColumnName(title) {
+		return false
+	}
+
+	isWords := func(value string) bool { return kindOfValue(value) == words }
+	return !isWords(title) || slices.ContainsFunc(valuesOf(t.body, column), isWords)
 }
 
 // refuse adds the choices to a reason.

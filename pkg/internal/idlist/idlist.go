@@ -17,6 +17,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -134,6 +135,11 @@ func (r *reading) read(text, column string) error {
 	chosen, err := t.choose(column)
 	if err != nil {
 		return err
+	}
+
+	if t.mayBeID(chosen) && !strings.EqualFold(t.title(chosen), column) {
+		t.body = slices.Insert(t.body, 0, t.header)
+		t.titles = nil
 	}
 	return r.readColumn(text, t, chosen)
 }

@@ -139,7 +139,7 @@ func isHeader(r row, below []row, column string) bool {
 		return true
 	}
 
-	hasNumber := slices.ContainsFunc(r.cells, isNumber)
+	hasNumber := slices.ContainsFunc(r.cells, func(cell string) bool { return isNumber(iditem.Clean(cell)) })
 	for i, title := range titles[:min(len(titles), sampleColumns)] {
 		values := valuesOf(below, i)
 
@@ -191,8 +191,14 @@ func (t *table) isTable(column string) bool {
 	isNumbered := t.kind(0).isNumeric()
 	isInNames := t.separator == ' ' || t.separator == '|'
 
+	// Most rows may lack their further cells.
+	mayBeSparse := t.hasTitles() && !isInNames && isColumnName(t.header.cell(0))
+	if t.separator == '\t' {
+		mayBeSparse = t.hasTitles() || t.kind(1).isNumeric()
+	}
+
 	switch {
-	case 2*divided <= len(t.body) && (divided == 0 || t.separator != '\t' || !t.hasTitles()):
+	case divided == 0 || (2*divided <= len(t.body) && !mayBeSparse):
 		return false
 	case t.separator == ' ' && strings.TrimRight(t.body[0].cell(0), ",;") != t.body[0].cell(0):
 		return false
@@ -246,15 +252,7 @@ func (t *table) isTableWithoutHeader() bool {
 
 // hasNumberedNames reports whether the separator is that of names such as CDKA;1.
 func (t *table) hasNumberedNames() bool {
-	numbered := count(t.body, func(r row) bool {
-		name := iditem.Trim(r.text)
-		if t.separator == ';' && (len(r.cells) == 2 || !isNumber(r.cell(1))) { // a comma may begin the next cell
-			name, _, _ = strings.Cut(name, ",")
-		}
-
-		stem, _, found := iditem.CutNumber(name)
-		return found && stem == r.cell(0)
-	})
+	numbered := count(t.body, func(r row) bool { return !r.quoted && iditem.IsInNames(t.separator, iditem.Trim(r.text)) })
 	return numbered == count(t.body, isDivided) || (numbered > 0 && !t.kind(1).isNumeric())
 }
 
@@ -285,12 +283,17 @@ func (t *table) hasNumbersBeside() bool {
 
 // hasLikeColumns reports whether the second column has values like those of the first, and no column has other numbers.
 func (t *table) hasLikeColumns() bool {
-	var kinds []kind
+	shapes := map[string]bool{}
 	for _, value := range valuesOf(t.body, 0) {
-		kinds = append(kinds, kindOfValue(value))
+		shapes[shapeOf(value)] = true
 	}
 
 	second := valuesOf(t.body, 1)
-	alike := count(second, func(value string) bool { return slices.Contains(kinds, kindOfValue(value)) })
+	distinct := slices.Compact(slices.Sorted(slices.Values(second)))
+	if 2*len(distinct) <= len(second) && !t.isTyped() { // such as UP and DOWN
+		return false
+	}
+
+	alike := count(second, func(value string) bool { return shapes[shapeOf(value)] })
 	return alike > 0 && 2*alike >= len(second) && !t.hasNumbersBeside()
 }
