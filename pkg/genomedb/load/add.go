@@ -19,8 +19,8 @@ type AddConfig struct {
 	// Species is any of its names. It may be empty if DB has only one, or if all files are of homologies.
 	Species string
 
-	// Variants are VCF files. Each replaces the loaded file with its content or its name, and the others stay. The
-	// species must be from an annotation.
+	// Variants are VCF files. Each replaces the loaded file with its content or its name, unless that one is read in
+	// place and still intact. The others stay. The species must be from an annotation.
 	Variants []string
 	// Xrefs are tables as in [GenomeConfig]. All loaded cross-references stay. The species must be from an annotation.
 	Xrefs []string
@@ -106,7 +106,7 @@ func (a *addition) writeAll(ctx context.Context, checkDisk func(Disk) error) (al
 		return nil, err
 	}
 	if checkDisk != nil && a.needsAnnotation() {
-		if err := checkDisk(a.estimate()); err != nil {
+		if err := a.checkSpace(ctx, checkDisk); err != nil {
 			return nil, err
 		}
 	}
@@ -205,33 +205,60 @@ func (a *addition) fileOf(db *genomedb.Database) string {
 	return ""
 }
 
-// estimate returns the disk space for the variants and the cross-references.
-func (a *addition) estimate() Disk {
+// checkSpace gives check the disk space for the variants and the cross-references.
+func (a *addition) checkSpace(ctx context.Context, check func(Disk) error) error {
 	e := genomeEstimate{compact: a.compact}
+	vcfs, tables := a.config.variantFiles(), a.config.xrefFiles()
 
-	// In a folder, the earlier file of a database stays until its successor is complete.
-	rewrite := func(kind string) {
-		if db, found := a.species.Database(kind); found && a.compact {
-			e.disk.Needed += bytesBelow(a.fileOf(db))
-		}
-	}
-
-	for _, path := range a.config.variantFiles() {
+	for _, path := range vcfs {
 		e.addVariants(path)
 	}
-	for _, path := range a.config.xrefFiles() {
+	for _, path := range tables {
 		e.addXrefs(path)
 	}
 
-	if len(a.config.variantFiles()) > 0 {
-		rewrite("variation")
+	// A database is written anew beside its earlier version.
+	if len(tables) > 0 {
+		size, err := a.rewrittenBytes(ctx, a.species.Core())
+		if err != nil {
+			return err
+		}
+		e.disk.Needed += size
 	}
-	if len(a.config.xrefFiles()) > 0 {
-		rewrite("core")
+
+	if variation, found := a.species.Database("variation"); found && len(vcfs) > 0 {
+		size, err := a.rewrittenBytes(ctx, variation)
+		if err != nil {
+			return err
+		}
+
+		const sorted = 2 // bytes that wait in the sorters, for each stored one
+		e.disk.Needed += size + sorted*size
 	}
 
 	e.disk.addTarget(a.config.DB, false, nil)
-	return e.disk
+	return check(e.disk)
+}
+
+// rewrittenBytes returns the size of what a new version of a database repeats. In a single file, the DNA stays.
+func (a *addition) rewrittenBytes(ctx context.Context, db *genomedb.Database) (size int64, err error) {
+	if a.compact {
+		return bytesBelow(a.fileOf(db)), nil
+	}
+
+	file, err := openReadOnly(ctx, a.config.DB)
+	if err != nil {
+		return 0, err
+	}
+
+	// The size of a table follows from the place of the one before it, so all databases are read.
+	schema, err := readStoredSchema(ctx, file, "", func(string, ...any) {})
+	for _, t := range schema[db.Name] {
+		if !t.pieces {
+			size += t.bytes
+		}
+	}
+	return size, errors.Join(err, file.close())
 }
 
 func (a *addition) summary() AddReport {

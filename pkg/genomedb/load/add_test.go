@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/genomedb/tabix/tabixtest"
 )
 
 const vcfHeader = "##fileformat=VCFv4.2\n#CHROM|POS|ID|REF|ALT|QUAL|FILTER|INFO\n"
@@ -137,6 +138,53 @@ func TestAddedVariantsKeepTheOtherFiles(t *testing.T) {
 			if d.Kind == "variation" && (d.VCFs[0].Linked.Absolute != c.Variants || d.VCFs[0].Linked.SHA256 == "") {
 				t.Errorf("the kept file is listed as %+v, want %s and its checksum", d.VCFs[0].Linked, c.Variants)
 			}
+		}
+	}
+}
+
+func TestAddedVariantsOfOneName(t *testing.T) {
+	const query = `SELECT name, first_base FROM {vcf_file} JOIN {vcf_chunk} ON chunk_id = last_chunk ORDER BY chunk_id`
+	record := func(position int) string { return fmt.Sprintf("%s1|%d|.|A|G|.|.|.\n", vcfHeader, position) }
+
+	c := genomeWithVariants(t, newFolder(t))
+	c.MoreVariants = []string{tabFile(t, "a.vcf", record(1)), tabFile(t, "a.vcf", record(8))}
+	mustLoadGenome(t, c)
+
+	// The second file of this name is added, and then overwritten.
+	second := filepath.Join(t.TempDir(), "known.vcf.gz")
+	for _, position := range []int{5, 6} {
+		tabixtest.Write(t, second, strings.ReplaceAll(record(position), "|", "\t"), 1, 2, 2)
+		mustAdd(t, load.AddConfig{DB: c.DB, Variants: []string{second}})
+
+		want := fmt.Sprintf("[[known.vcf.gz 4] [a.vcf 1] [a.vcf 8] [known.vcf.gz %d]]", position)
+		if got := queried(t, c.DB, "variation", query); got != want {
+			t.Errorf("with a variant at %d, the files are %s, want %s", position, got, want)
+		}
+	}
+
+	_, err := load.Add(t.Context(), load.AddConfig{DB: c.DB, Variants: []string{tabFile(t, "a.vcf", record(5))}})
+	wantError(t, err, "has the name of 2 loaded files")
+}
+
+func TestEstimateOfAnAdditionCountsTheLoadedVariants(t *testing.T) {
+	for _, db := range []string{newFolder(t), ""} {
+		c := oneCDS("1", "ATGAAATAG", "").write(t, load.GenomeConfig{DB: db})
+		mustLoadGenome(t, c)
+
+		var beyondCopy []int64 // a single file is extended in a copy
+		add := load.AddConfig{DB: c.DB, Variants: []string{tabFile(t, "a.vcf", vcfHeader+"1|4|rs1|A|G|.|.|.\n")}}
+		add.CheckDisk = func(d load.Disk) error {
+			if info, err := os.Stat(c.DB); err == nil && !info.IsDir() {
+				d.Needed -= info.Size()
+			}
+			beyondCopy = append(beyondCopy, d.Needed)
+			return nil
+		}
+		mustAdd(t, add)
+		mustAdd(t, add)
+
+		if beyondCopy[1] <= beyondCopy[0] {
+			t.Errorf("%s needs %d bytes without and with loaded variants, want more with them", c.DB, beyondCopy)
 		}
 	}
 }

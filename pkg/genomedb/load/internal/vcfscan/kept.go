@@ -34,7 +34,7 @@ type loadedFile struct {
 }
 
 // Extend is like [Scan], but the Index also has the files of earlier, which are not read again. A new file takes the
-// place of the one with its content, or else of the one with its name.
+// place of the one with its content, or else of its earlier version.
 func Extend(ctx context.Context, c Config, earlier Loaded) (*Index, error) {
 	x := &Index{chunker: newChunker(c.TempDir)}
 
@@ -121,34 +121,61 @@ func (l Loaded) readFiles(ctx context.Context) (files []*loadedFile, err error) 
 
 // findSuccessors gives files the paths that replace them, and returns the other paths.
 func (l Loaded) findSuccessors(ctx context.Context, files []*loadedFile, paths []string) (further []string, err error) {
-	replace := func(path string, fits func(*loadedFile) bool) bool {
-		i := slices.IndexFunc(files, func(f *loadedFile) bool { return f.successor == "" && fits(f) })
-		if i >= 0 {
-			files[i].successor = path
-		}
-		return i >= 0
-	}
-
 	var withNewContent []string
 	for _, path := range paths {
 		identity, err := linked.Identify(ctx, path)
 		if err != nil {
 			return nil, err
 		}
-		if !replace(path, func(f *loadedFile) bool { return f.identity == identity }) {
+
+		same := slices.IndexFunc(files, func(f *loadedFile) bool { return f.successor == "" && f.identity == identity })
+		if same >= 0 {
+			files[same].successor = path
+		} else {
 			withNewContent = append(withNewContent, path)
 		}
 	}
 
 	for _, path := range withNewContent {
-		name := filepath.Base(path)
-		if replace(path, func(f *loadedFile) bool { return f.Path == name }) {
-			l.Replaced(name, path)
-		} else {
+		earlier, err := earlierVersion(ctx, files, path)
+		switch {
+		case err != nil:
+			return nil, err
+		case earlier == nil:
 			further = append(further, path)
+		default:
+			earlier.successor = path
+			l.Replaced(earlier.Kept.Name, path)
 		}
 	}
 	return further, nil
+}
+
+// earlierVersion returns the loaded file of which path is a new version, or nil. Files in different folders may share
+// a name. So one that is read in place and still intact is another file. Of a copy, only the name is known.
+func earlierVersion(ctx context.Context, files []*loadedFile, path string) (*loadedFile, error) {
+	var copies []*loadedFile
+
+	for _, f := range files {
+		if f.successor != "" || f.Kept.Name != filepath.Base(path) {
+			continue
+		}
+
+		if f.inPlace == nil {
+			copies = append(copies, f)
+		} else if f.inPlace.Check(ctx) != nil {
+			return f, ctx.Err()
+		}
+	}
+
+	switch len(copies) {
+	case 0:
+		return nil, nil
+	case 1:
+		return copies[0], nil
+	}
+	return nil, fmt.Errorf("%s has the name of %d loaded files, and could replace any of them: rename it to add it, or "+
+		"load the genome again with all its VCF files", path, len(copies))
 }
 
 // keepFile adds the chunks of a loaded file.

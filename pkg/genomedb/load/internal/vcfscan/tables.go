@@ -88,7 +88,7 @@ func (x *Index) sourceTable() generate.Table {
 				kinds = append(kinds, "structural_variation")
 			}
 
-			name := filepath.Base(f.Path)
+			name := f.name()
 			if len(kinds) == 0 || listed[strings.ToLower(name)] {
 				continue
 			}
@@ -103,7 +103,7 @@ func (x *Index) sourceTable() generate.Table {
 func (x *Index) fileTable() generate.Table {
 	return table("format name in_place bytes digest last_chunk project", func(rows *generate.Rows) error {
 		for _, f := range x.Files {
-			rows.Add(generate.Int(vcfstore.Format(len(x.Files))), generate.Text(filepath.Base(f.Path)),
+			rows.Add(generate.Int(vcfstore.Format(len(x.Files))), generate.Text(f.name()),
 				generate.Bool(f.Copied == ""), generate.Int(f.identity.Bytes), generate.Text(f.identity.Digest),
 				generate.Int(f.lastChunk), generate.Text(string(f.Project)))
 		}

@@ -70,6 +70,14 @@ type File struct {
 	dataTypes string // of a kept file, as in the table source
 }
 
+// name returns the name that the API shows. A kept file may be found under another, as a replica's copy is.
+func (f File) name() string {
+	if f.Kept != nil {
+		return f.Kept.Name
+	}
+	return filepath.Base(f.Path)
+}
+
 // Index is the result of a scan.
 type Index struct {
 	*chunker
