@@ -250,6 +250,15 @@ func testChangesUpstream(t *testing.T, genome *genomedb.Registry) {
 	server.bodies["/id"] = "<html>"
 	wantAnswers(t, h, [][2]string{{"/id q,y1", "200 upstream () <html>"}})
 
+	// One list suffices if it has each species.
+	second := server.bodies[metazoa]
+	server.bodies[vertebrates] = listing(human, mouse, `{"name":"danio_rerio"}`, `{"name":"yeti"}`)
+	server.bodies[metazoa] = "504"
+	if err := h.compare(t.Context()); err != nil {
+		t.Errorf("with all species in the first list, and without the second: %v, want no error", err)
+	}
+	server.bodies[metazoa] = second
+
 	// The zebrafish has the same release on both sides, but the ontology has not.
 	server.bodies[vertebrates] = listing(human)
 	server.bodies["/info/assembly/mus_musculus"] = "400 unknown species"

@@ -19,8 +19,12 @@ type Get func(ctx context.Context, target string) (status int, body []byte)
 func Survey(ctx context.Context, get Get, genome *genomedb.Registry) (map[string]Species, map[string]bool, error) {
 	known, absent := map[string]Species{}, map[string]bool{}
 
+	isUnlisted := func(s *genomedb.Species) bool { return known[s.Name].Name == "" }
+
 	for _, target := range speciesLists(genome) {
-		if err := readList(ctx, get, target, known); err != nil {
+		// A mirror may have stored only the first list. That will do if it has each species.
+		err := readList(ctx, get, target, known)
+		if err != nil && slices.ContainsFunc(genome.Species(), isUnlisted) {
 			return nil, nil, err
 		}
 	}
