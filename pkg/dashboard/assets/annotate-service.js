@@ -26,6 +26,7 @@ async function exchange(call, signal, headers) {
       text: await response.text(),
       release: response.headers.get('Ensembl-Release') ?? '',
       sample: response.headers.get('Ensembl-Data') === 'sample',
+      lacksKnown: (response.headers.get('Ensembl-Missing') ?? '').includes('variation'),
     };
   } catch (error) {
     signal.throwIfAborted();
@@ -143,6 +144,8 @@ function warnOfAssembly(result) {
   result.warnings = [result.warnings, sentence].filter(Boolean).join(' | ');
 }
 
+const mostSent = 20_000; // variants of one job that may go to an upstream server
+
 function batches(species, upstream, batchSize) {
   let ofOtherAssembly;
 
@@ -181,7 +184,7 @@ function batches(species, upstream, batchSize) {
     return {...data, fields, answers: texts.map((text) => found.get(text))};
   }
 
-  return {batchSize, mostVariants: 20_000, upstream, annotate};
+  return {batchSize, mostVariants: mostSent, upstream, annotate};
 }
 
 async function readCatalogue(signal) {
@@ -192,8 +195,10 @@ async function readCatalogue(signal) {
   return response.json();
 }
 
-/** findService returns the service for a species. It sends no variants. */
-export async function findService(species, signal) {
+const isID = ({sent, isWithheld}) => !isWithheld && notations[0].pattern.test(sent.trim());
+
+/** findService returns the service for a species, and for some variants if they are known. It sends none of them. */
+export async function findService(species, signal, variants = []) {
   const {endpoints, upstream, offline} = await readCatalogue(signal);
   const endpoint = endpoints.find(({id}) => id === 'vep_region_post');
   if (!endpoint) throw new Error('This server does not annotate variants.');
@@ -203,8 +208,11 @@ export async function findService(species, signal) {
     const local = streams(species);
 
     try {
-      await local.annotate([], {comments: []}, signal);
-      return local;
+      const {lacksKnown} = await local.annotate([], {comments: []}, signal);
+
+      // A stream stays on this server, which may not know the IDs.
+      const maySend = upstream && !forbidden && variants.length <= mostSent;
+      if (!(lacksKnown && maySend && variants.some(isID))) return local;
     } catch (error) {
       const needsUpstream = error.status === 503 && upstream && !forbidden;
       if (!needsUpstream) throw error;

@@ -164,7 +164,7 @@ class Job {
 
     await speciesChosen;
     const chosen = species;
-    this.service = await findService(chosen.name, signal);
+    this.service = await findService(chosen.name, signal, this.input.variants);
     showDestination(this.service);
 
     const {upstream, mostVariants} = this.service;
