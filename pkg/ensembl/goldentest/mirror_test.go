@@ -246,7 +246,16 @@ func (p *player) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	asHandler(*p.current.Load()).ServeHTTP(w, r)
+	// The mirror also asks for the species by itself. It must not store another record in their place.
+	rec := p.current.Load()
+	if rec == nil || (r.URL.Path == "/info/species" && !strings.HasPrefix(rec.Path, r.URL.Path)) {
+		w.Header().Set("Content-Type", apispec.JSON)
+		w.Header().Set("Cache-Control", "no-store")
+		io.WriteString(w, `{"species":[]}`)
+		return
+	}
+
+	asHandler(*rec).ServeHTTP(w, r)
 }
 
 // startMirror runs a mirror with an empty folder until t ends. It returns the mirror's URL.
