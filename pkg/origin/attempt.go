@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/lists"
 	"mirrornet/pkg/origin/internal/coverage"
 )
 
@@ -24,6 +25,8 @@ type attempt struct {
 	forbidden bool // the client has sent Ensembl-Forward: never
 	// failure, if not 0, is the status with which the upstream server has failed the request. The attempt stands in.
 	failure int
+	// lacked is what an earlier attempt has lacked. Some of that shows only while the handler runs.
+	lacked []string
 	// located holds the species of IDs that only the upstream server has.
 	located map[string]string
 
@@ -67,7 +70,7 @@ func (a *attempt) before(call *ensembl.Call) error {
 	}
 
 	a.gap = a.coverage.Before(a.endpoint, a.call)
-	call.Missing = a.gap.Lacking
+	call.Missing = lists.SortedSet(slices.Concat(a.gap.Lacking, a.lacked))
 	return a.verdict(nil)
 }
 
@@ -125,6 +128,16 @@ func (a *attempt) mayStandIn() bool {
 	return a.endpoint != nil && !hopeless
 }
 
+// findsSome reports whether the request is a batch whose results can be joined, and the local data has only some IDs.
+func (a *attempt) findsSome() bool {
+	if a.endpoint == nil || !canSplit(a.call) || a.call.Endpoint.Body.Elements == nil {
+		return false
+	}
+
+	ids := coverage.Elements(a.call)
+	return slices.ContainsFunc(ids, a.gap.IsUnknown) && slices.ContainsFunc(ids, a.gap.IsKnown)
+}
+
 // verdict returns err if the local response may be sent despite a.gap. Otherwise it returns errDeclined, or the
 // refusal of a request that cannot be forwarded.
 func (a *attempt) verdict(err error) error {
@@ -135,7 +148,10 @@ func (a *attempt) verdict(err error) error {
 		return a.decline()
 	}
 
-	a.header.Del(MissingField)
+	unmarkPartial(a.header)
+	if a.failure != 0 && a.gap.FromFiles { // the server was to be asked, because files may lack any ID
+		a.gap.Certain = false
+	}
 	reason := a.whyMisleading()
 
 	// The upstream server's failure is truer than a local error. But in an outage, strict=1 refuses the partial result.
@@ -149,10 +165,22 @@ func (a *attempt) verdict(err error) error {
 		return a.refusal(reason)
 	}
 
-	if missing := a.gap.Missing(); len(missing) > 0 {
-		a.header.Set(MissingField, strings.Join(missing, ", "))
-	}
+	a.markPartial()
 	return err
+}
+
+// markPartial tells what the response omits. With Config.NoForward there is never a better one, so caches may keep it.
+func (a *attempt) markPartial() {
+	missing := strings.Join(a.gap.Missing(), ", ")
+	if missing == "" {
+		return
+	}
+
+	if a.kept && !a.forbidden {
+		a.header.Set(MissingField, missing)
+	} else {
+		markProvisional(a.header, missing)
+	}
 }
 
 func (a *attempt) decline() error {

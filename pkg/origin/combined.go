@@ -40,6 +40,7 @@ type combined struct {
 
 	// These are passed on to each attempt.
 	failure int
+	lacked  []string
 	located map[string]string
 }
 
@@ -91,7 +92,7 @@ func (c *combined) tryMatch(w http.ResponseWriter, r *http.Request, m match) *at
 
 	forbidden := forbidsForwarding(r) && !m.Streams() // a stream stays here anyway
 	a := &attempt{coverage: s.coverage, header: w.Header(), kept: forbidden || h.keeps(r, m), forbidden: forbidden,
-		failure: c.failure, located: c.located}
+		failure: c.failure, lacked: c.lacked, located: c.located}
 
 	ordinary := r.Method == http.MethodGet || r.Method == http.MethodHead || r.Method == http.MethodPost
 	if !m.ok && !a.kept && ordinary {
@@ -154,8 +155,15 @@ func (c *combined) askServer(w http.ResponseWriter, r *http.Request, a *attempt)
 	if a.coverage != c.state.coverage {
 		a = c.tryLocal(w, c.rewound(r))
 	}
-	if a.declined && c.locateUnknown(r, a) {
-		a = c.tryLocal(w, c.rewound(r))
+
+	if a.declined && c.state.coverage.MayHideDiffering(a.call, a.gap) {
+		if outage := c.locateUnknown(r, a.gap.Unknown); outage != nil {
+			outage.replay(&forwarded{ResponseWriter: w, request: r, state: c.state})
+			return
+		}
+		if len(c.located) > 0 {
+			a = c.tryLocal(w, c.rewound(r))
+		}
 	}
 	if !a.declined {
 		return
@@ -163,15 +171,20 @@ func (c *combined) askServer(w http.ResponseWriter, r *http.Request, a *attempt)
 
 	s, mode := c.state, r.Header.Get(elements.Field)
 	m := matchOf(s, r)
-	mixed := len(a.gap.OnlyLocal) > 0
 	r = c.withBody(r, c.unread)
+
+	mixed, isLocal := len(a.gap.OnlyLocal) > 0, a.gap.IsOnlyLocal
+	lacksOnlyIDs := a.gap.Unusable == "" && len(a.gap.Lacking) == 0 && !a.gap.Failed
+	if a.gap.FromFiles && lacksOnlyIDs && a.findsSome() { // the server may lack a gene of the files, such as a transgene
+		mixed, isLocal = true, a.gap.IsKnown
+	}
 
 	switch {
 	case mixed && mode == elements.Part:
 		setCommonHeaders(w, s)
 		elements.Decline(w)
 	case mixed && canSplit(a.call):
-		c.serveSplit(w, r, a.call, a.gap.IsOnlyLocal)
+		c.serveSplit(w, r, a.call, isLocal)
 	case mixed:
 		writeError(w, r, s, a.call.ErrorFormat, ensembl.BadRequest("Only this server has the species of '%s', and "+
 			"other IDs of the batch need the upstream server. Request JSON, or send them separately", a.gap.OnlyLocal[0]))
@@ -184,27 +197,30 @@ func (c *combined) askServer(w http.ResponseWriter, r *http.Request, a *attempt)
 	}
 }
 
-// locateUnknown asks the fallback for the species of the IDs that the local data lacks. It reports whether one belongs
-// to a species that is loaded in another release. The fallback must not answer for such an ID.
-func (c *combined) locateUnknown(r *http.Request, a *attempt) bool {
-	cov, ids := c.state.coverage, a.gap.Unknown
-	if !cov.MayHideDiffering(a.call, a.gap) || slices.Contains(c.handler.cfg.NoForward, "lookup") {
-		return false
+// locateUnknown asks the fallback for the species of IDs that the local data lacks. It notes those of a species that is
+// loaded in another release, for which the fallback must not answer. It returns the response of an outage, or nil.
+func (c *combined) locateUnknown(r *http.Request, ids []string) (outage *recording) {
+	var found map[string]lookupResult
+	if !slices.Contains(c.handler.cfg.NoForward, "lookup") {
+		found, outage = c.lookUp(r, ids)
+	}
+	if outage != nil {
+		return outage
 	}
 
 	c.located = map[string]string{}
-	for id, found := range c.lookUp(r, ids) {
-		if cov.Differs(found.Species) {
-			c.located[id] = found.Species
+	for id, result := range found {
+		if c.state.coverage.Differs(result.Species) {
+			c.located[id] = result.Species
 		}
 	}
-	return len(c.located) > 0
+	return nil
 }
 
 type lookupResult struct{ Species string }
 
-// lookUp returns what the fallback knows of some IDs. If the fallback fails, it knows none.
-func (c *combined) lookUp(client *http.Request, ids []string) (found map[string]lookupResult) {
+// lookUp returns what the fallback knows of some IDs, or the response of an outage.
+func (c *combined) lookUp(client *http.Request, ids []string) (found map[string]lookupResult, outage *recording) {
 	method, target, body := http.MethodGet, "/lookup/id/"+url.PathEscape(ids[0]), []byte(nil)
 	if len(ids) > 1 {
 		method, target = http.MethodPost, "/lookup/id"
@@ -213,24 +229,24 @@ func (c *combined) lookUp(client *http.Request, ids []string) (found map[string]
 
 	r, err := http.NewRequestWithContext(client.Context(), method, target, bytes.NewReader(body))
 	if err != nil || urlpath.HasParentSegment(r.URL.Path) { // the target holds what the client wrote
-		return nil
+		return nil, nil
 	}
 	r.RequestURI, r.RemoteAddr = target, client.RemoteAddr
 	r.Header = http.Header{"Accept": {apispec.JSON}, "Content-Type": {apispec.JSON}}
 
 	response := record(c.handler.cfg.Fallback, r)
-	if response.status != http.StatusOK {
-		return nil
+	if isOutage(response.status) {
+		return nil, response
 	}
 
 	if len(ids) > 1 {
 		_ = json.Unmarshal(response.body.Bytes(), &found) // any other body names no species
-		return found
+		return found, nil
 	}
 
 	var single lookupResult
 	_ = json.Unmarshal(response.body.Bytes(), &single) // likewise
-	return map[string]lookupResult{ids[0]: single}
+	return map[string]lookupResult{ids[0]: single}, nil
 }
 
 // standIn responds from the local data after the fallback has failed with a status. It returns false if the local data
@@ -246,15 +262,15 @@ func (c *combined) standIn(w http.ResponseWriter, r *http.Request, first *attemp
 		return true
 	}
 
-	c.failure = status
-	defer func() { c.failure = 0 }()
+	c.failure, c.lacked = status, first.gap.Lacking
+	defer func() { c.failure, c.lacked = 0, nil }()
 
 	if isOutage(status) && c.joinStored(w, r, first) {
 		return true
 	}
 
 	if c.tryLocal(w, c.rewound(r)).declined {
-		w.Header().Del(MissingField)
+		unmarkPartial(w.Header())
 		return false
 	}
 	return true
@@ -262,18 +278,18 @@ func (c *combined) standIn(w http.ResponseWriter, r *http.Request, first *attemp
 
 // joinStored serves a batch in an outage, if the fallback has stored all elements that the local data lacks.
 func (c *combined) joinStored(w http.ResponseWriter, r *http.Request, first *attempt) bool {
-	call, gap := first.call, first.gap
-	if !canSplit(call) || call.Endpoint.Body.Elements == nil || !c.state.coverage.Compared() {
+	call, gap, cov := first.call, first.gap, c.state.coverage
+	if !first.findsSome() || !cov.Compared() {
 		return false
 	}
 
-	isLocal := func(id string) bool { return !gap.IsUnknown(id) || c.located[id] != "" }
-	ids := coverage.Elements(call)
-	remote := slices.DeleteFunc(slices.Clone(ids), isLocal)
-	if len(remote) == 0 || len(remote) == len(ids) {
+	mayMixReleases := cov.MayHideDiffering(call, gap) && c.located == nil
+	isRemote := func(id string) bool { return gap.IsUnknown(id) && c.located[id] == "" }
+	if mayMixReleases || !slices.ContainsFunc(coverage.Elements(call), isRemote) {
 		return false
 	}
 
+	isLocal := func(id string) bool { return !isRemote(id) }
 	split := func(w http.ResponseWriter, r *http.Request) { c.serveSplit(w, r, call, isLocal) }
 	return c.handler.unlessFailing(w, r, split) == nil
 }

@@ -40,6 +40,7 @@ func testFailingServer(t *testing.T, genome *genomedb.Registry) {
 	const whole, part = " " + elements.Field + "=" + elements.Whole, " " + elements.Field + "=" + elements.Part
 
 	_, complete := inFront(t, genome)
+	complete.bodies[vertebrates] = listing(human, mouse)
 	server := &failingServer{completeServer: *complete}
 	h := mustNew(t, Config{Genome: genome, Fallback: server})
 	h.SetFallbackRelease("115", "", []string{"110"})
@@ -133,7 +134,10 @@ func testOtherRelease(t *testing.T, genome *genomedb.Registry) {
 		{"/id h1,new,rat", `200 local, upstream () [{"id":"h1"},{"id":"rat","far":1}]`},
 	})
 
-	server.bodies["/id"] = "[]"
+	server.bodies["/lookup/id/rat"] = "503"
+	wantAnswers(t, h, [][2]string{{"/id/rat", "503 upstream () 503"}, {"/id h1,rat", `200 local (ids) [{"id":"h1"}]`}})
+
+	server.bodies["/lookup/id/rat"], server.bodies["/id"] = "{}", "[]"
 	for line, want := range map[string]string{"/id/h1": "115", "/id h1,q": "115", "/id/rat": "116"} {
 		if got := ask(h, line).Header().Get(apispec.ReleaseField); got != want {
 			t.Errorf("%s has the release %q, want %s", line, got, want)

@@ -247,8 +247,7 @@ func (d *dispatcher) fail(w http.ResponseWriter, r *http.Request, s *state, req 
 		e = &ensembl.Error{Status: http.StatusInternalServerError, Message: internalMessage}
 	}
 
-	w.Header().Set("Cache-Control", req.Endpoint.Freshness.CacheControl(e.Status))
-	keepPartialOutOfCaches(w.Header())
+	setFreshness(w.Header(), req.Endpoint, e.Status)
 	if tags := cacheTags(s, req, nil); tags != "" {
 		w.Header().Set("Cache-Tag", tags)
 	}

@@ -225,6 +225,9 @@ func (h *Handler) joinCatalogues(local *state, cov *coverage.Coverage) *apispec.
 			rules = append(rules, "only local: "+species.Name)
 		}
 	}
+	if own := local.catalogue.Release; own != c.Release && own != "" { // of a partial response without a species
+		c.OtherReleases = append(c.OtherReleases, own)
+	}
 	c.OtherReleases = lists.SortedSet(c.OtherReleases)
 
 	rules = append(rules, slices.Sorted(slices.Values(h.cfg.NoForward))...)

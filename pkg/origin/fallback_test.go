@@ -186,6 +186,16 @@ func testKeptRequests(t *testing.T, genome *genomedb.Registry) {
 		{"/any/h1", "200 local (other-species) …"},
 		{"/stream/human?reads=funcgen hwanting Accept=" + apispec.NDJSON, `200 local (funcgen) {"id":"hwanting"}` + "\n"},
 	})
+
+	// The operator's choice holds for all clients, and a client's only for itself.
+	for line, storable := range map[string]bool{
+		"/gene/human/h1?reads=funcgen":               true,
+		"/id?reads=funcgen h1 Ensembl-Forward=never": false,
+	} {
+		if got := ask(h, line).Header().Get("Cache-Control"); (got != "no-store") != storable {
+			t.Errorf("%s has the Cache-Control %q, want storable to be %v", line, got, storable)
+		}
+	}
 }
 
 func testConflicts(t *testing.T, genome *genomedb.Registry) {

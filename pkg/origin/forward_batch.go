@@ -110,10 +110,11 @@ func (c *combined) serveSplit(w http.ResponseWriter, r *http.Request, call ensem
 	}
 
 	if missing := near.header.Get(MissingField); missing != "" {
-		w.Header().Set(MissingField, missing)
+		markProvisional(w.Header(), missing)
 	}
 	setSuccessHeaders(w, s, call.Request, ensembl.Answer{}, etag(call.Format, joined))
 
+	s.mainLabel().set(w.Header())
 	if !far.hasResults() { // as in any batch, an absence has no release
 		label{near.header.Get(apispec.ReleaseField), near.header.Get(apispec.DataField)}.set(w.Header())
 	}

@@ -47,13 +47,20 @@ func writeCoded(w http.ResponseWriter, r *http.Request, body []byte) {
 func setSuccessHeaders(w http.ResponseWriter, s *state, req apispec.Request, a ensembl.Answer, tag string) {
 	head := w.Header()
 	setCommonHeaders(w, s)
-	head.Set("Cache-Control", req.Endpoint.Freshness.CacheControl(http.StatusOK))
+
+	setFreshness(head, req.Endpoint, http.StatusOK)
 	if a.OverLimit {
-		head.Set("Cache-Control", req.Endpoint.Freshness.CacheControl(http.StatusBadRequest))
+		setFreshness(head, req.Endpoint, http.StatusBadRequest)
 	}
-	head.Set("ETag", tag)
-	keepPartialOutOfCaches(head)
+	if !isProvisional(head) { // it must not validate a stored response
+		head.Set("ETag", tag)
+	}
+
 	s.label(req, a.Tags).set(head)
+	if s.local != nil && head.Get(MissingField) != "" { // even without a species, it has the local release
+		s.local.label(req, a.Tags).set(head)
+	}
+
 	s.setFingerprint(head, s.scope(req, a.Tags))
 	head.Set("Vary", "Accept, Content-Type")
 	if tags := cacheTags(s, req, a.Tags); tags != "" {
@@ -66,11 +73,28 @@ func setSuccessHeaders(w http.ResponseWriter, s *state, req apispec.Request, a e
 	}
 }
 
-// keepPartialOutOfCaches keeps a response that lacks something from being stored, and from validating a stored one.
-func keepPartialOutOfCaches(head http.Header) {
-	if head.Get(MissingField) != "" {
-		head.Set("Cache-Control", "no-store")
-		head.Del("ETag")
+// markProvisional marks a response that lacks what a later one may have.
+func markProvisional(head http.Header, missing string) {
+	head.Set(MissingField, missing)
+	head.Set("Cache-Control", "no-store")
+}
+
+func isProvisional(head http.Header) bool {
+	return head.Get(MissingField) != "" && head.Get("Cache-Control") == "no-store"
+}
+
+// unmarkPartial undoes the marks of a partial response that is not sent after all.
+func unmarkPartial(head http.Header) {
+	if isProvisional(head) {
+		head.Del("Cache-Control")
+	}
+	head.Del(MissingField)
+}
+
+// setFreshness sets Cache-Control for a status of an endpoint, unless the response is provisional.
+func setFreshness(head http.Header, e *apispec.Endpoint, status int) {
+	if !isProvisional(head) {
+		head.Set("Cache-Control", e.Freshness.CacheControl(status))
 	}
 }
 

@@ -191,6 +191,9 @@ func (m *mirror) serve(r *http.Request, plain *call) (*http.Response, error) {
 	if err == nil {
 		q.release.label(resp.Header)
 	}
+	if err == nil && q.canonical.BodyNote != "" { // the server has got the table as JSON
+		resp.Header.Set(apispec.InputField, q.canonical.BodyNote)
+	}
 	return resp, err
 }
 
@@ -334,10 +337,9 @@ func (q *mirrorCall) checkRelease(ctx context.Context, resp *http.Response, text
 	switch {
 	case unconfirmed:
 		return errUnconfirmed
-	case h.Get(gather.MissingField) != "":
-		h.Set("Cache-Control", "no-store") // it is only a part of the answer
 	case foreign, !b.known:
 		h.Set("Cache-Control", "no-store") // no cache can tell under which release to keep it
+	case gather.IsProvisional(h): // it stays unstorable
 	case resp.StatusCode == http.StatusOK && q.transport.now().Before(b.probationUntil) && q.isLongLived():
 		h.Set("Cache-Control", probationFreshness)
 	}

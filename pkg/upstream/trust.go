@@ -52,7 +52,7 @@ func (q *mirrorCall) checkTrust(ctx context.Context, o outcome, began time.Time)
 		return nil
 	}
 
-	isPartial := o.resp.Header.Get(gather.MissingField) != "" // the server is an origin whose own upstream has failed
+	isPartial := gather.IsProvisional(o.resp.Header) // the server is an origin whose own upstream has failed
 	if isPartial && !q.NoFallback && q.storedAnswer(ctx) != nil {
 		return errWorseThanStored
 	}

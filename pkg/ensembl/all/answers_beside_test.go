@@ -51,8 +51,35 @@ func TestAnswersBesideAnUpstream(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		replayBeside(t, origin.Config{Modules: quickModules(), Genome: openDataFolder(t, config.DB)}, "gtf.txt")
+		files := origin.Config{Modules: quickModules(), Genome: openDataFolder(t, config.DB)}
+		replayBeside(t, files, "gtf.txt")
+		checkIDsOfFiles(t, files)
 	})
+}
+
+// Annotation files may lack an ID that the server has, and have one that it lacks.
+func checkIDsOfFiles(t *testing.T, cfg origin.Config) {
+	const target = "/lookup/id?species=avis_ficta"
+
+	for _, c := range []struct {
+		status    int // of the server, which has no results
+		ids, want string
+	}{
+		{200, `"G1","other"`, "200 local, upstream () true"},
+		{503, `"G1","other"`, "200 local (ids) true"},
+		{503, `"other"`, "503 upstream () false"},
+	} {
+		cfg.Fallback = listingServer(cfg.Genome, 115, c.status)
+		h := newOrigin(t, cfg)
+		h.SetFallbackRelease("115", "", nil)
+
+		w := postJSON(target, `{"ids":[`+c.ids+`]}`).ask(h)
+		got := fmt.Sprintf("%d %s (%s) %v", w.Code, w.Header().Get(origin.SourceField),
+			w.Header().Get(origin.MissingField), strings.Contains(w.Body.String(), `"id":"G1"`))
+		if got != c.want {
+			t.Errorf("%s beside status %d: got %s with %s, want %s", c.ids, c.status, got, w.Body, c.want)
+		}
+	}
 }
 
 // listingServer returns an upstream server that has the species of a genome in a release. Other requests get a status.

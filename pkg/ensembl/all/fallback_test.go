@@ -24,6 +24,8 @@ type site struct {
 	genome    *genomedb.Registry
 	upstream  http.Handler
 	forwarded []string // targets, without those of the comparison
+
+	keepsVariants bool // it never forwards them, so caches may store its results
 }
 
 const (
@@ -40,7 +42,7 @@ func TestFallback(t *testing.T) {
 	core := openWithout(t, file, "kind <> 'core'")
 
 	start := func(t *testing.T, upstream http.Handler, noForward ...string) *site {
-		s := &site{genome: core, upstream: upstream}
+		s := &site{genome: core, upstream: upstream, keepsVariants: len(noForward) > 0}
 		fallback := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if !strings.HasPrefix(r.RequestURI, "/info/") {
 				s.forwarded = append(s.forwarded, r.RequestURI)
@@ -94,7 +96,8 @@ func (s *site) expectPartial(t *testing.T, q question, status int) {
 	w := s.expect(t, q, status, "local")
 
 	missing, caching := w.Header().Get(origin.MissingField), w.Header().Get("Cache-Control")
-	if !strings.Contains(missing, "variation") || caching != "no-store" {
+	storedAsComplete := caching != "no-store" && !s.keepsVariants
+	if !strings.Contains(missing, "variation") || storedAsComplete {
 		t.Errorf("%s %s is missing %q, with the Cache-Control %q; want variation and no-store", q.method, q.target,
 			missing, caching)
 	}

@@ -21,6 +21,12 @@ const SourceField = "Ensembl-Source"
 // MissingField marks a response of such an origin that lacks what its upstream server could add.
 const MissingField = "Ensembl-Missing"
 
+// IsProvisional reports whether a response lacks what an earlier or later one may have. An origin that never forwards a
+// request lets caches store its partial response.
+func IsProvisional(h http.Header) bool {
+	return h.Get(MissingField) != "" && strings.Contains(h.Get("Cache-Control"), "no-store")
+}
+
 // length returns about the length of the joined response.
 func (r *Results) length() int {
 	return r.Batch.JoinedLength(func(i int) int { return r.Elements[i].Length })

@@ -93,7 +93,7 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 
 	// Does it lack what a stale copy has?
 	hasAnswer := (at.stored.StaleIfError() && at.stored.Status() == http.StatusOK) || (originStep && at.otherCopy.exists())
-	if isPartial(resp) && hasAnswer {
+	if gather.IsProvisional(resp.Header) && hasAnswer {
 		return false, preferCopy(a, errFailing, staleIfError)
 	}
 
@@ -144,9 +144,6 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 	}
 	return false, m.confirm(at, a, f)
 }
-
-// isPartial reports whether an origin has answered from its local data, because its upstream server could not.
-func isPartial(resp *http.Response) bool { return resp.Header.Get(gather.MissingField) != "" }
 
 // judge is [leader.Keeper.Judge] for this request. It has the catalogue polled if the source may be ahead of it.
 func (m *miss) judge(source fetch.Source, h http.Header, absence bool) leader.Verdict {

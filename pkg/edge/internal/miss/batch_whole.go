@@ -26,7 +26,7 @@ func (m *miss) isListPost() bool {
 // Then it returns the stored elements if they are complete. Otherwise it fails, and the cache may serve a stale copy.
 func (m *miss) keepStoredResults(ctx context.Context, r fetch.Request, a *fetch.Answer) (*fetch.Answer, error) {
 	resp := a.Response
-	if isPartial(resp) {
+	if gather.IsProvisional(resp.Header) {
 		return m.preferStoredElements(ctx, a), nil
 	}
 

@@ -19,8 +19,7 @@ import (
 type Gap struct {
 	// Unusable, if not empty, says why the local data cannot answer at all.
 	Unusable string
-	// Lacking lists what the response omits: kinds of databases, options as "option:NAME", [OtherSpecies], and "release"
-	// for a file of another release.
+	// Lacking lists what the response omits: kinds of databases, options as "option:NAME", [OtherSpecies] and "release".
 	Lacking []string
 	// Unknown lists the IDs and other names that have no result, in sorted order.
 	Unknown []string
@@ -28,12 +27,17 @@ type Gap struct {
 	Failed bool
 	// Certain means that the request names a species whose databases are all here. An unknown ID then does not exist.
 	Certain bool
+	// FromFiles means that the request reads annotation or VCF files. Their IDs may differ from the complete data's.
+	FromFiles bool
 	// OnlyLocal lists the request's IDs in species that are only local.
 	OnlyLocal []string
 }
 
 // OtherSpecies is a value of [Gap.Lacking] for a response that may depend on any species.
 const OtherSpecies = "other-species"
+
+// rightRelease is a value of [Gap.Lacking] for a response that reads a file or database of another release.
+const rightRelease = "release"
 
 // Whole reports whether the local response is complete.
 func (g Gap) Whole() bool {
@@ -71,6 +75,9 @@ func (g Gap) IsUnknown(name string) bool {
 	_, found := slices.BinarySearch(g.Unknown, name)
 	return found
 }
+
+// IsKnown is the opposite of IsUnknown.
+func (g Gap) IsKnown(name string) bool { return !g.IsUnknown(name) }
 
 // IsOnlyLocal reports whether OnlyLocal has an ID.
 func (g Gap) IsOnlyLocal(id string) bool {
@@ -223,8 +230,10 @@ func (c *Coverage) addSpecies(gap *Gap, name string, reads ensembl.Reads) {
 	}
 
 	if reads.OtherRelease {
-		gap.Lacking = append(gap.Lacking, "release")
+		gap.Lacking = append(gap.Lacking, rightRelease)
 	}
+
+	gap.FromFiles = gap.FromFiles || s.Core().FromAnnotation()
 	if s.Core().FromAnnotation() && !reads.FromFiles {
 		gap.Lacking = append(gap.Lacking, "core")
 	}
@@ -235,6 +244,10 @@ func (c *Coverage) addSpecies(gap *Gap, name string, reads ensembl.Reads) {
 	}
 	for _, kind := range reads.Species {
 		kind = strings.ToLower(kind)
+
+		isFile := holds(s, kind, true) && !holds(s, kind, false)
+		gap.FromFiles = gap.FromFiles || isFile
+
 		if slices.Contains(kinds, kind) && !holds(s, kind, reads.FromFiles) {
 			gap.Lacking = append(gap.Lacking, kind)
 		}
@@ -261,8 +274,11 @@ func (c *Coverage) addShared(gap *Gap, reads ensembl.Reads) {
 
 	for _, kind := range reads.Shared {
 		_, loaded := c.genome.Database(kind)
-		if !loaded || !sameRelease {
+		switch {
+		case !loaded:
 			gap.Lacking = append(gap.Lacking, kind)
+		case !sameRelease:
+			gap.Lacking = append(gap.Lacking, rightRelease)
 		}
 	}
 }
