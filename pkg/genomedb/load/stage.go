@@ -41,6 +41,8 @@ func (l *loader) intoFolder(ctx context.Context, dir string, want selection) ([]
 		return nil, err
 	}
 
+	l.noteDroppedTables(ctx, all)
+
 	homologies, err := l.loadHomologies(ctx)
 	if err != nil {
 		return nil, err

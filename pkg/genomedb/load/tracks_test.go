@@ -77,6 +77,29 @@ func TestOnlySkippedTracksRaiseTheManifestVersion(t *testing.T) {
 	}
 }
 
+func TestLoadNamesTheTablesThatItDrops(t *testing.T) {
+	for flag, skipping := range map[string]load.Config{
+		"--skip-tracks":               {From: dumpWithTracks(t), SkipTracks: true},
+		"--skip-transcript-variation": {From: variationFiles(t), SkipTranscriptVariation: true},
+	} {
+		skipping.DB = t.TempDir()
+		whole := load.Config{From: skipping.From, DB: skipping.DB}
+
+		for i, step := range []struct {
+			config load.Config
+			drops  bool
+		}{{skipping, false}, {whole, false}, {skipping, true}, {skipping, false}} {
+			report, err := load.Run(t.Context(), step.config)
+
+			isNamed := strings.Contains(strings.Join(report.Notes, "\n"), "without "+flag)
+			if err != nil || isNamed != step.drops {
+				t.Errorf("%s, load %d: notes %q, error %v; want a note of the loss: %v", flag, i+1, report.Notes, err,
+					step.drops)
+			}
+		}
+	}
+}
+
 func TestSingleFileKeepsTracks(t *testing.T) {
 	config := load.Config{From: dumpWithTracks(t), DB: t.TempDir() + "/genome.sqlite", SkipTracks: true}
 

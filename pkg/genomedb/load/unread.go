@@ -1,9 +1,11 @@
 package load
 
 import (
+	"context"
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/loadlog"
 	"mirrornet/pkg/genomedb/load/dump"
@@ -107,4 +109,37 @@ func (l *loader) marksOfSkipped(s dumpFolder, schema []dump.Table) (marks []plan
 		marks = append(marks, mark)
 	}
 	return marks
+}
+
+// noteDroppedTables names what the folder's dumps have, and what a flag leaves out of the dumps that replace them.
+func (l *loader) noteDroppedTables(ctx context.Context, loaded []Loaded) {
+	if !l.omitted.tracks && !l.omitted.transcriptVariation {
+		return
+	}
+
+	earlier, err := genomedb.Open(ctx, genomedb.Config{SQLite: l.target})
+	if err != nil {
+		return // the folder is new, or this load may repair it
+	}
+	defer earlier.Close()
+
+	const dropped = "removed the %s of the earlier %s; to get them back, load %s without %s"
+
+	for _, d := range loaded {
+		old, found := earlier.Owned(d.Owner, d.Kind)
+		if !found || old.FromAnnotation() { // the replacement of such a genome has notes of its own
+			continue
+		}
+
+		loses := func(table string) bool {
+			return l.omitted.has(d.Kind, table) && old.HasTable(table) && old.CheckLoaded(table) == nil
+		}
+
+		if slices.ContainsFunc(trackTables, loses) {
+			l.note(dropped, "repeats, alignments and predicted transcripts", old.Name, d.Name, "--skip-tracks")
+		}
+		if loses("transcript_variation") && len(old.VariantFiles()) == 0 {
+			l.note(dropped, "stored consequences", old.Name, d.Name, "--skip-transcript-variation")
+		}
+	}
 }
