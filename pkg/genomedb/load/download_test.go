@@ -94,8 +94,10 @@ func TestFormsOfChecksums(t *testing.T) {
 		}
 	}
 
-	remote, _ = recordingSite(t, dumpWithSums(t, checksums+"sum: old: Is a directory\n"))
-	wantNote(t, mustLoad(t, load.Config{From: remote, DB: newFolder(t)}).Notes, "CHECKSUMS: skipped 1 odd line")
+	for _, odd := range []string{checksums + "sum: old: Is a directory\n", "<html>\n"} {
+		remote, _ = recordingSite(t, dumpWithSums(t, odd))
+		wantNote(t, mustLoad(t, load.Config{From: remote, DB: newFolder(t)}).Notes, "CHECKSUMS: skipped 1 odd line")
+	}
 }
 
 // The site sends the second half of a file only when the progress has shown the first.

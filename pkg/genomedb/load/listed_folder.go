@@ -133,7 +133,7 @@ func parseSums(list file, text []byte) (sums map[string]site.Checksum, note stri
 	switch {
 	case len(odd) == 0:
 		return sums, "", nil
-	case list.from == nil || len(sums) == 0:
+	case list.from == nil:
 		return nil, "", &dump.Error{File: list.place(), Line: odd[0].Line, Err: odd[0].Err}
 	}
 	return sums, fmt.Sprintf("%s: skipped %s, so a file may not be verified; the first is %v", list.place(),

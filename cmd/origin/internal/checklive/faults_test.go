@@ -84,7 +84,7 @@ var downloadFaults = []fault{
 	{"no checksums", removing(humanCore + "CHECKSUMS"),
 		"dumps: homo_sapiens_core_116_38 has a checksum for each file: http://…has none for gene.txt.gz"},
 	{"unreadable checksums", overwriting(humanCore+"CHECKSUMS", "no sums\n"),
-		"dumps: the listings lead to core and ontology…CHECKSUMS"},
+		"dumps: homo_sapiens_core_116_38 has a checksum for each file: http://…has none for gene.txt.gz"},
 	{"stale sum of a schema", overwriting(mouseCore+"mus_musculus_core_116_39.sql.gz", "CREATE TABLE gene (id int);"),
 		"dumps: mus_musculus_core_116_39 has an intact schema…checksum"},
 	{"unreadable schema", publishing(mouseCore+"mus_musculus_core_116_39.sql.gz", "CREATE TABLE gene ("),

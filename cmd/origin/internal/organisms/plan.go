@@ -260,7 +260,7 @@ func (p *planner) add(ctx context.Context, r role, candidates []string) (string,
 	return "", nil
 }
 
-// sumsOf returns the checksums that a folder publishes, if any. It skips odd lines, unless there are no others.
+// sumsOf returns the checksums that a folder publishes, if any. It skips odd lines.
 func (p *planner) sumsOf(ctx context.Context, folder string) (sumList, error) {
 	list, known := p.sums[folder]
 	if known {
@@ -274,10 +274,6 @@ func (p *planner) sumsOf(ctx context.Context, folder string) (sumList, error) {
 	}
 
 	sums, odd := site.ParseSums(sumsName, text)
-	if len(sums) == 0 && len(odd) > 0 {
-		return list, fmt.Errorf("%s: %w", at.Redacted(), odd[0])
-	}
-
 	p.sums[folder] = sumList{sums, len(odd)}
 	return p.sums[folder], nil
 }

@@ -90,3 +90,13 @@ func TestStaleList(t *testing.T) {
 	s.Client.AcceptStale = false
 	wantRefusal()
 }
+
+func TestUnreadableListCountsAsNone(t *testing.T) {
+	s := newTestSite(t)
+	s.change(func() { s.files[md5Path] = "\n<html>" })
+	wantFile(t, s.mustDownload(t, false).Annotation, "genes as GTF")
+
+	if !strings.Contains(s.notes, "no checksum for genes.gtf.gz") || !strings.Contains(s.notes, "skipped 1 odd line") {
+		t.Errorf("the notes are %q, want the unverified file and the odd line", s.notes)
+	}
+}

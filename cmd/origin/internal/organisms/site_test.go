@@ -248,7 +248,6 @@ func TestRefusals(t *testing.T) {
 
 	for _, c := range []struct{ path, text, want string }{
 		{md5Path, strings.Repeat("0", 32) + "  genes.gtf.gz", "genes.gtf.gz: the checksum is"},
-		{md5Path, "\n<html>", "md5sum.txt: line 2"},
 		{dnaPath, "", "genome/softmasked.fa.bgz"},
 		{vcfPath, "", "leave out --with-variants"},
 		{"/species.json", "", "--site"},
