@@ -249,38 +249,55 @@ func TestNoFurtherWaitAfterAHungOrigin(t *testing.T) {
 	}
 }
 
-// The other region notices the outage only while this node waits for it.
+// The other region notices the outage only while this node waits for it. This node notices it earlier, or then too.
 func TestWaitForARegionEndsWhenItLosesItsOrigin(t *testing.T) {
-	s := newEdge(t)
-	report := func(noOrigin bool) {
-		s.world.mu.Lock()
-		s.world.states[topology.NodeID("asia-1")] = health.TargetStatus{State: health.Serving, NoOrigin: noOrigin,
-			LastOK: time.Now().Add(time.Hour)}
-		s.world.mu.Unlock()
-		s.edge.Refresh()
-	}
+	for name, noticesFirst := range map[string]bool{"this node notices first": true, "both notice late": false} {
+		t.Run(name, func(t *testing.T) {
+			s := newEdge(t)
+			report := func(noOrigin bool) {
+				s.world.mu.Lock()
+				s.world.states[topology.NodeID("asia-1")] = health.TargetStatus{State: health.Serving,
+					NoOrigin: noOrigin, LastOK: time.Now().Add(time.Hour)}
+				s.world.mu.Unlock()
+				s.edge.Refresh()
+			}
+			notice := func() {
+				s.clock.Store(int64(3 * time.Second))
+				s.world.set(topology.OriginID(s.edge.Origins[0]), health.Unreachable, s.edge)
+			}
 
-	asia := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		report(true)
-		select {
-		case <-r.Context().Done():
-		case <-time.After(5 * time.Second):
-			t.Error("the request was not cancelled")
-		}
-	}))
-	defer asia.Close()
+			var asked atomic.Bool
+			asia := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				asked.Store(true)
+				w.WriteHeader(http.StatusProcessing) // a silent node would be given up anyway
+				notice()
+				report(true)
 
-	s.world.members[1].Advertise = asia.URL
-	report(false)
+				select {
+				case <-r.Context().Done():
+				case <-time.After(5 * time.Second):
+					t.Error("the request was not cancelled")
+				}
+			}))
+			defer asia.Close()
 
-	s.origin.set(func(_ http.ResponseWriter, r *http.Request) {
-		s.clock.Store(int64(3 * time.Second))
-		s.world.set(topology.OriginID(s.edge.Origins[0]), health.Unreachable, s.edge)
-		<-r.Context().Done()
-	})
+			s.world.members[1].Advertise = asia.URL
+			report(false)
 
-	if w := s.request("GET", "/thing/x", ""); w.Code != http.StatusServiceUnavailable {
-		t.Errorf("got %d, want 503", w.Code)
+			s.origin.set(func(w http.ResponseWriter, r *http.Request) {
+				if !noticesFirst {
+					w.WriteHeader(http.StatusServiceUnavailable)
+					return
+				}
+
+				notice()
+				<-r.Context().Done()
+			})
+
+			if w := s.request("GET", "/thing/x", ""); w.Code != http.StatusServiceUnavailable || !asked.Load() {
+				t.Errorf("got %d, and asia was asked: %t; want 503 after asking it", w.Code, asked.Load())
+			}
+		})
 	}
 }
 

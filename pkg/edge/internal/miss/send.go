@@ -73,11 +73,12 @@ func (m *miss) search(ctx context.Context, nodes []fetch.Source, out fetch.Reque
 	defer leave()
 
 	nodes = m.withPatience(nodes, out)
-	if !m.lostOrigins() {
+	if m.Snapshot.Down {
 		return m.Network.Do(ctx, nodes, out)
 	}
 
-	// The step has no short timeout. It ends once all regions have reported that they have no origin either.
+	// The step has no short timeout, and health checks may give up the origins only after it has begun. It ends once
+	// they have, and all regions have reported that they have no origin either.
 	hopeful, giveUp := context.WithCancel(ctx)
 	returned, watched := make(chan struct{}), make(chan struct{})
 
