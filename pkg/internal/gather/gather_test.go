@@ -6,10 +6,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"iter"
 	"net/http"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -258,5 +260,38 @@ func TestOneUnstorableResultMakesItsBatchUnstorable(t *testing.T) {
 
 	if h, _ := results.Header(); h.Get("Cache-Control") != "no-store" {
 		t.Errorf("the joined header is %v, want no-store", h)
+	}
+}
+
+// readingAhead is a store that counts the announced keys once one of them is read, which is when memcached gets them.
+type readingAhead struct {
+	store.Store
+	keys atomic.Int64
+}
+
+type announcedKeys struct{}
+
+func (s *readingAhead) ReadAhead(ctx context.Context, keys iter.Seq[string]) context.Context {
+	count := sync.OnceFunc(func() { s.keys.Add(int64(len(slices.Collect(keys)))) })
+	return context.WithValue(ctx, announcedKeys{}, count)
+}
+
+func (s *readingAhead) Get(ctx context.Context, key string) (*store.Response, store.Tier, bool) {
+	if count, announced := ctx.Value(announcedKeys{}).(func()); announced {
+		count()
+	}
+	return s.Store.Get(ctx, key)
+}
+
+func TestOnlyMissingElementsCostASecondKey(t *testing.T) {
+	db := &readingAhead{Store: store.NewMemory(store.MemoryConfig{})}
+	r := newRig(t, db)
+	r.check(someIDs(0, 90))
+
+	db.keys.Store(0)
+	r.check(someIDs(0, 95))
+
+	if got := db.keys.Load(); got != 100 {
+		t.Errorf("a batch of 90 stored and 5 new elements read %d keys ahead, want 100", got)
 	}
 }

@@ -3,6 +3,7 @@ package gather
 import (
 	"context"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -25,18 +26,44 @@ func (j *Job) Read(ctx context.Context) *Results {
 	r := &Results{Job: j, Began: j.Cache.Settings().Now()}
 	r.Elements = make([]Element, len(j.Batch.IDs))
 
-	ctx = j.Cache.ReadAhead(ctx, j.Request.Dataset, j.keys)
-	InParallel(r.Missing(), func(i int) { r.lookUp(ctx, i) })
+	all := r.Missing()
+	firstKeys, secondKeys := j.readAhead(ctx, all, false), j.readAhead(ctx, all, true)
+	found := make([]bool, len(all))
+
+	// An unusable response is judged at once, because it is not yet counted in the budget.
+	InParallel(all, func(i int) {
+		get := r.lookUpGet(firstKeys, i)
+		found[i] = get != nil
+
+		if found[i] && r.Elements[i].From == Missing {
+			r.lookUpSecond(secondKeys, i, get)
+		}
+	})
+
+	// A batch that is mostly stored needs only a few second keys.
+	rest := slices.DeleteFunc(slices.Clone(all), func(i int) bool { return found[i] })
+	secondKeys = j.readAhead(ctx, rest, true)
+	InParallel(rest, func(i int) { r.lookUpSecond(secondKeys, i, nil) })
+
 	return r
 }
 
-// keys yields both keys of each element.
-func (j *Job) keys(yield func(string) bool) {
-	for _, target := range j.Batch.Targets {
-		if !yield(j.Key(target, apispec.JSON)) || !yield(j.Key(target, secondType)) {
-			return
+// readAhead returns a context for reading one key of some elements. It costs nothing until a key is read.
+func (j *Job) readAhead(ctx context.Context, positions []int, batchOnly bool) context.Context {
+	return j.Cache.ReadAhead(ctx, j.Request.Dataset, func(yield func(string) bool) {
+		for _, i := range positions {
+			if !yield(j.keyOf(i, batchOnly)) {
+				return
+			}
 		}
+	})
+}
+
+func (j *Job) keyOf(i int, batchOnly bool) string {
+	if batchOnly || j.BatchOnly {
+		return j.Key(j.Batch.Targets[i], secondType)
 	}
+	return j.Key(j.Batch.Targets[i], apispec.JSON)
 }
 
 // InParallel calls f for each position, as many at a time as the store likes.
@@ -67,22 +94,26 @@ func (j *Job) NewRequest(i int, batchOnly bool) *httpcache.Request {
 		p.Endpoint = j.Batch.Get
 	}
 
-	accept := apispec.JSON
-	if batchOnly || j.BatchOnly {
-		accept = secondType
-	}
-	j.Cache.SetKey(p, j.Key(p.Target, accept))
+	j.Cache.SetKey(p, j.keyOf(i, batchOnly))
 	return p
 }
 
 // lookUp gives element i the better of its two stored responses.
 func (r *Results) lookUp(ctx context.Context, i int) {
+	get := r.lookUpGet(ctx, i)
+	if r.Elements[i].From == Missing {
+		r.lookUpSecond(ctx, i, get)
+	}
+}
+
+// lookUpGet returns the stored response to the GET of element i, or nil. A fresh answer completes the element.
+func (r *Results) lookUpGet(ctx context.Context, i int) *httpcache.Response {
 	request := r.NewRequest(i, false)
 
 	get := r.Cache.Peek(ctx, request)
 	if isAnswer(get) && isFresh(get) {
 		r.Put(i, get, false, FromStore)
-		return
+		return get
 	}
 
 	e := &r.Elements[i]
@@ -91,8 +122,12 @@ func (r *Results) lookUp(ctx context.Context, i int) {
 		e.Get.Tags = cachekey.Canonical{Request: r.Batch.GetRequest(i), Endpoint: request.Endpoint}.Tags()
 		e.Second.Tags = e.Get.Tags
 	}
+	return get
+}
 
-	second := r.Cache.Peek(ctx, e.Second)
+// lookUpSecond gives element i the better of get, which may be nil, and the response under its second key.
+func (r *Results) lookUpSecond(ctx context.Context, i int, get *httpcache.Response) {
+	second := r.Cache.Peek(ctx, r.Elements[i].Second)
 	secondWillDo := second != nil && second.Entry.Status == http.StatusOK && (isFresh(second) || second.Reuse.StaleIfError)
 	getWillDo := isAnswer(get) && get.Reuse.StaleIfError
 
