@@ -8,25 +8,9 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/internal/testconn"
 )
-
-// pipeListener accepts connections in memory.
-type pipeListener struct {
-	connections chan net.Conn
-	closed      <-chan struct{}
-}
-
-func (l pipeListener) Accept() (net.Conn, error) {
-	select {
-	case c := <-l.connections:
-		return c, nil
-	case <-l.closed:
-		return nil, net.ErrClosed
-	}
-}
-
-func (pipeListener) Close() error   { return nil }
-func (pipeListener) Addr() net.Addr { return &net.TCPAddr{} }
 
 // droppable loses what is written to it once it is dropped.
 type droppable struct {
@@ -46,7 +30,7 @@ func TestSilentHTTP2ConnectionIsReplaced(t *testing.T) {
 		var h2 http.Protocols
 		h2.SetUnencryptedHTTP2(true)
 
-		listener := pipeListener{make(chan net.Conn), t.Context().Done()}
+		listener := testconn.Listen()
 		server := &http.Server{Protocols: &h2, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/thing/slow" {
 				time.Sleep(5 * time.Minute)
@@ -59,10 +43,13 @@ func TestSilentHTTP2ConnectionIsReplaced(t *testing.T) {
 		var opened []*droppable
 		base := defaultBase(1).(*http.Transport)
 		base.Protocols, base.Proxy = &h2, nil
-		base.DialContext = func(context.Context, string, string) (net.Conn, error) {
-			near, far := net.Pipe()
-			listener.connections <- far
-			opened = append(opened, &droppable{Conn: near})
+		base.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+			conn, err := listener.Dial(ctx, network, address)
+			if err != nil {
+				return nil, err
+			}
+
+			opened = append(opened, &droppable{Conn: conn})
 			return opened[len(opened)-1], nil
 		}
 

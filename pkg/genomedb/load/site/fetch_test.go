@@ -13,7 +13,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/internal/testconn"
 )
 
 // flakyServer serves one file, with scripted failures.
@@ -67,6 +70,16 @@ func serve(t *testing.T, h http.Handler) *url.URL {
 	return u
 }
 
+// serveInMemory returns a client whose requests all reach h. Both run in simulated time.
+func serveInMemory(t *testing.T, h http.Handler) *http.Client {
+	listener := testconn.Listen()
+	server := &http.Server{Handler: h}
+	go server.Serve(listener)
+	t.Cleanup(func() { server.Close() })
+
+	return &http.Client{Transport: &http.Transport{DialContext: listener.Dial}}
+}
+
 func TestFetch(t *testing.T) {
 	data := bytes.Repeat([]byte("0123456789"), 50_000)
 	half := fmt.Sprintf("bytes=%d-", len(data)/2)
@@ -82,23 +95,25 @@ func TestFetch(t *testing.T) {
 		"weak validators": {`W/"1"`, []string{"cut"}, []string{"", ""}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			m := &flakyServer{data: data, etag: tt.etag, answers: tt.answers}
-			at := serve(t, m)
-			path := filepath.Join(t.TempDir(), "f")
-			c := &Client{Idle: 300 * time.Millisecond, Backoff: time.Millisecond}
-			v, err := c.Fetch(t.Context(), at, path, nil)
-			if err != nil || v.Size != int64(len(data)) {
-				t.Fatalf("%+v, %v", v, err)
-			}
-			if got, _ := os.ReadFile(path); !bytes.Equal(got, data) {
-				t.Errorf("%d bytes differ", len(got))
-			}
-			if strings.Join(m.asked, ",") != strings.Join(tt.asked, ",") {
-				t.Errorf("requested %q, want %q", m.asked, tt.asked)
-			}
-			if left, _ := filepath.Glob(path + ".*"); len(left) > 0 {
-				t.Errorf("left behind: %v", left)
-			}
+			synctest.Test(t, func(t *testing.T) {
+				m := &flakyServer{data: data, etag: tt.etag, answers: tt.answers}
+				path := filepath.Join(t.TempDir(), "f")
+				c := &Client{HTTP: serveInMemory(t, m)}
+
+				v, err := c.Fetch(t.Context(), somewhere, path, nil)
+				if err != nil || v.Size != int64(len(data)) {
+					t.Fatalf("%+v, %v", v, err)
+				}
+				if got, _ := os.ReadFile(path); !bytes.Equal(got, data) {
+					t.Errorf("%d bytes differ", len(got))
+				}
+				if strings.Join(m.asked, ",") != strings.Join(tt.asked, ",") {
+					t.Errorf("requested %q, want %q", m.asked, tt.asked)
+				}
+				if left, _ := filepath.Glob(path + ".*"); len(left) > 0 {
+					t.Errorf("left behind: %v", left)
+				}
+			})
 		})
 	}
 }
