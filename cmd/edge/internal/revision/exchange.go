@@ -161,17 +161,10 @@ func (st *Store) Run(ctx context.Context) error {
 			return nil
 		case <-st.notice:
 		case <-tick.C:
-			st.saveAgain()
+			if st.unsaved.Load() != nil {
+				st.saveCurrent()
+			}
 		}
-	}
-}
-
-func (st *Store) saveAgain() {
-	st.mu.Lock()
-	defer st.mu.Unlock()
-
-	if st.unsaved.Load() != nil {
-		st.save(st.view.Load().history)
 	}
 }
 

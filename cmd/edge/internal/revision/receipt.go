@@ -23,8 +23,11 @@ const (
 )
 
 // broadcast sends records to all nodes, and reports whether the one named id is in force there. They spread even if ctx
-// ends.
+// ends. This node saves them meanwhile, so that its disk does not delay the other nodes' routing.
 func (st *Store) broadcast(ctx context.Context, id ID, records []Signed) purge.Receipt {
+	var saving sync.WaitGroup
+	saving.Go(st.saveCurrent)
+
 	var peers []purge.Peer
 	var unlisted string
 	if st.config.Network != nil {
@@ -47,6 +50,7 @@ func (st *Store) broadcast(ctx context.Context, id ID, records []Signed) purge.R
 		})
 	}
 	pushes.Wait()
+	saving.Wait()
 
 	results = append(results, result(st.config.Self, st.confirm(id), 0))
 	slices.SortFunc(results, func(a, b purge.NodeResult) int { return cmp.Compare(a.Node, b.Node) })

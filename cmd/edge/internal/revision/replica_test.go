@@ -81,7 +81,7 @@ func TestReceiptNamesWhatKeptANodeFromApplying(t *testing.T) {
 		}
 
 		os.Remove(filepath.Join(w.nodes[4].config.State, "revisions"))
-		w.nodes[4].saveAgain()
+		w.nodes[4].saveCurrent()
 		want(t, "saved later", Open(w.nodes[4].config).Applied(), ID(receipt.ID))
 
 		w.settle()
@@ -105,6 +105,19 @@ func TestRoutingDoesNotWaitForTheDisk(t *testing.T) {
 		want(t, "in force at the change", routedBy, ID(receipt.ID))
 		want(t, "saved at the change", savedByThen, "")
 		want(t, "saved at the receipt", saved(), ID(receipt.ID))
+	})
+}
+
+func TestIssuerHasSavedAtTheReceipt(t *testing.T) {
+	inNetwork(t, 2, func(t *testing.T, w *network) {
+		issuer := w.nodes[0]
+
+		receipt := issuer.apply(titled(firstFiles(), "first"))
+		want(t, "saved revision", Open(issuer.config).Applied(), ID(receipt.ID))
+
+		must(issuer.admit("africa"))
+		_, saved := Open(issuer.config).Map().Region("africa")
+		want(t, "saved join", saved, true)
 	})
 }
 

@@ -74,7 +74,7 @@ func Open(c Config) *Store {
 	return r
 }
 
-// newView also notes which records must outlast their key. The caller holds r.mu.
+// newView also notes which records must outlast their key. The caller holds st.mu.
 func (st *Store) newView(a authority, history History) *view {
 	st.keys.state.Kept = keptOf(history, a.trust.Keys)
 
@@ -116,8 +116,19 @@ func (st *Store) Refresh() {
 	st.publish(v.authority, v.history)
 }
 
-// add verifies and adds records. It returns the first error, but adds the valid ones. The caller holds r.mu.
-func (st *Store) add(list []Signed) (first error) {
+// add verifies, adds and saves records. It returns the first error, but adds the valid ones. The caller holds st.mu.
+func (st *Store) add(list []Signed) error {
+	before := st.view.Load()
+	err := st.addUnsaved(list)
+
+	if v := st.view.Load(); v != before {
+		st.save(v.history)
+	}
+	return err
+}
+
+// addUnsaved is add for the issuer of the records, which saves them while it sends them. The caller holds st.mu.
+func (st *Store) addUnsaved(list []Signed) (first error) {
 	v := st.view.Load()
 
 	var records []Record
@@ -134,19 +145,23 @@ func (st *Store) add(list []Signed) (first error) {
 
 	history := v.history.With(records...)
 	if history.digest() != v.history.digest() {
-		st.publish(v.authority, history)
+		st.putInForce(v.authority, history)
 	}
 	return first
 }
 
 // publish puts a history in force, and then saves it, so that a slow disk does not delay the routing. The caller holds
-// r.mu. A receipt therefore still waits for the disk.
+// st.mu. A receipt therefore still waits for the disk.
 func (st *Store) publish(a authority, history History) {
+	st.putInForce(a, history)
+	st.save(history)
+}
+
+// putInForce makes the node route by a history. The caller holds st.mu.
+func (st *Store) putInForce(a authority, history History) {
 	v := st.newView(a, history)
 	old := st.view.Swap(v)
 	st.config.OnChange()
-
-	st.save(history)
 	st.Notice()
 
 	if v.applied.ID != "" && v.applied.ID != old.applied.ID {
@@ -154,7 +169,6 @@ func (st *Store) publish(a authority, history History) {
 			"author", v.applied.Revision.Author, "message", v.applied.Revision.Message)
 
 		st.baseline.Store(new(v.folder.Revision()))
-		st.folder.saveBaseline(v.folder.Revision())
 	}
 	if !v.trust.Keys.Same(old.trust.Keys) {
 		st.config.Logger.Info("operator's keys changed", "keys", v.trust.Keys.String(), "were", old.trust.Keys.String())
@@ -164,7 +178,7 @@ func (st *Store) publish(a authority, history History) {
 	}
 }
 
-// saveKeys reports whether the state folder holds the keys. The caller holds r.mu.
+// saveKeys reports whether the state folder holds the keys. The caller holds st.mu.
 func (st *Store) saveKeys() bool {
 	err := st.keys.save()
 	if err != nil {
@@ -174,7 +188,7 @@ func (st *Store) saveKeys() bool {
 }
 
 // save makes the folder hold the keys and the history. The keys come first, because they verify the records after a
-// restart. The caller holds r.mu.
+// restart. The caller holds st.mu.
 func (st *Store) save(history History) {
 	keysSaved := st.saveKeys()
 
@@ -192,6 +206,7 @@ func (st *Store) save(history History) {
 	if keysSaved {
 		st.unsaved.Store(nil)
 	}
+	st.folder.saveBaseline(*st.baseline.Load())
 
 	kept := history.ids()
 	for id := range st.saved {
@@ -200,6 +215,14 @@ func (st *Store) save(history History) {
 			delete(st.saved, id)
 		}
 	}
+}
+
+// saveCurrent saves what is in force.
+func (st *Store) saveCurrent() {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+
+	st.save(st.view.Load().history)
 }
 
 // Warnings returns the conditions that need an operator's attention.
@@ -268,7 +291,7 @@ func (st *Store) acceptRevisions(list []Signed) (ID, error) {
 	if err := checkReadable(v.history.Current(), previous.Revision.Files, st.config.OldNodes()); err != nil {
 		return "", err
 	}
-	return previous.ID, st.add(list)
+	return previous.ID, st.addUnsaved(list)
 }
 
 // checkSuccessor returns an error unless next may replace current, whose ID may be empty.
@@ -330,5 +353,5 @@ func (st *Store) acceptJoin(grant Grant, file []byte) (Record, error) {
 		return Record{}, err
 	}
 
-	return record, st.add([]Signed{record.Signed})
+	return record, st.addUnsaved([]Signed{record.Signed})
 }

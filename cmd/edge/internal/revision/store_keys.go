@@ -37,7 +37,7 @@ func (st *Store) reloadKeys(keys Keys, fileErr error) {
 	st.logKeyWarnings()
 }
 
-// noteLoaded takes in what the keyring has found on disk. The caller holds r.mu.
+// noteLoaded takes in what the keyring has found on disk. The caller holds st.mu.
 func (st *Store) noteLoaded() {
 	if st.keys.loadErr != nil {
 		st.config.Logger.Warn("ignoring saved revisions", "error", st.keys.loadErr)
@@ -99,7 +99,7 @@ func (st *Store) acceptHandover(signed Signed) (ID, error) {
 }
 
 // addHandover puts a handover in force if it is later than the node's, and follows from the keys that may sign now. It
-// ends the records that no key vouches for any more. signed may be nil. The caller holds r.mu.
+// ends the records that no key vouches for any more. signed may be nil. The caller holds st.mu.
 func (st *Store) addHandover(signed *Signed) error {
 	v := st.view.Load()
 	if signed == nil {
