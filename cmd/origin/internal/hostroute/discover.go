@@ -1,0 +1,225 @@
+package hostroute
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/status"
+)
+
+// inquiryTime limits the questions about a server's data. A mirror may have to ask Ensembl for the answers.
+const inquiryTime = 20 * time.Second
+
+var errSilent = fmt.Errorf("no response in %s", inquiryTime)
+
+// discover asks all servers at once. The datasets of networks follow the servers that the user has named.
+func discover(ctx context.Context, cfg Config) ([]*server, error) {
+	named := make([]*server, len(cfg.Servers))
+	datasets := make([][]*server, len(cfg.Servers))
+	errs := make([]error, len(cfg.Servers))
+
+	var group sync.WaitGroup
+	for i, u := range cfg.Servers {
+		c := client{transport: cmp.Or(cfg.Transport, http.DefaultTransport), named: u}
+		group.Go(func() { named[i], datasets[i], errs[i] = c.discover(ctx, cfg.Names[u.Host]) })
+	}
+	group.Wait()
+
+	if err := cmp.Or(ctx.Err(), errors.Join(errs...)); err != nil {
+		return nil, err
+	}
+
+	for _, dataset := range slices.Concat(datasets...) {
+		if !slices.ContainsFunc(named, func(s *server) bool { return s.name == dataset.name }) {
+			named = append(named, dataset)
+		}
+	}
+	return named, nil
+}
+
+// discover takes one round trip, and a second one for the datasets of a network.
+func (c client) discover(ctx context.Context, name string) (*server, []*server, error) {
+	base := baseURL(c.named)
+	s := &server{name: cmp.Or(name, base.String()), client: c}
+
+	first := make(chan error, 1)
+	go func() { first <- s.learn(ctx, base) }()
+
+	regionURLs, listed := c.readNetwork(ctx, base)
+	s.regions = newRegions(base, regionURLs, "")
+
+	var datasets []*server
+	var group sync.WaitGroup
+	for _, d := range listed {
+		regions := newRegions(base, regionURLs, d.Name.Prefix())
+		dataset := &server{name: regions.named.url.String(), client: c, regions: regions}
+		dataset.release = printable(d.Release)
+		datasets = append(datasets, dataset)
+
+		if len(d.Regions) == 0 {
+			dataset.silence = errors.New("is served by no region")
+			continue
+		}
+		group.Go(func() { dataset.silence = dataset.learnElsewhere(ctx, dataset.learn(ctx, regions.named.url)) })
+	}
+
+	err := s.learnElsewhere(ctx, <-first)
+	group.Wait()
+
+	if err != nil {
+		return nil, nil, fmt.Errorf("the server %s %w", s.name, err)
+	}
+	return s, datasets, nil
+}
+
+// readNetwork returns the URLs of the regions, the best one first, and the further datasets. An origin has neither.
+func (c client) readNetwork(ctx context.Context, base *url.URL) ([]*url.URL, []status.Dataset) {
+	ctx, cancel := context.WithTimeoutCause(ctx, inquiryTime, errSilent)
+	defer cancel()
+
+	awaitDirectory := c.start(ctx, base, "/.well-known/mirrors.json")
+
+	// A mirror passes the other request on, so its answer would come late, and describe another server.
+	var report struct {
+		Regions  []struct{}
+		Dataset  string
+		Datasets []status.Dataset
+	}
+	if c.get(ctx, base, "/-/status.json").decode(&report) == nil && report.Regions == nil {
+		return nil, nil
+	}
+
+	var directory struct{ Regions []status.Region }
+	if awaitDirectory().decode(&directory) != nil {
+		return nil, nil
+	}
+
+	var further []status.Dataset
+	if report.Dataset == "" && len(report.Datasets) > 0 && !strings.Contains(base.Path, "/datasets/") {
+		further = slices.DeleteFunc(report.Datasets[1:], func(d status.Dataset) bool { return !d.Name.Valid() })
+	}
+	return regionURLs(directory.Regions, base.Scheme), further
+}
+
+// learnElsewhere asks the regions in turn if the named address has failed with err.
+func (s *server) learnElsewhere(ctx context.Context, err error) error {
+	if err == nil {
+		return nil
+	}
+
+	for _, r := range s.regions.all {
+		if r != s.regions.named && s.learn(ctx, r.url) == nil {
+			return nil
+		}
+	}
+	return err
+}
+
+var martName = regexp.MustCompile(`<MartURLLocation\b[^>]*\sname="(\w+)"`)
+
+// learn sets the server's holdings from the answers of one address.
+func (s *server) learn(ctx context.Context, base *url.URL) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, inquiryTime, errSilent)
+	defer cancel()
+
+	awaitRegistry := s.client.start(ctx, base, martPath+"?type=registry")
+	awaitSpecies := s.client.start(ctx, base, "/info/species?division=")
+
+	found, err := s.client.identify(ctx, base)
+	if err != nil {
+		return err
+	}
+
+	registry := awaitRegistry()
+	if err := registry.failure(); err != nil && !registry.isAbsent() {
+		return err
+	}
+
+	s.holdings = holdings{identity: found.identity, mirrored: found.mirrored}
+	s.remember(found)
+
+	for _, match := range martName.FindAllSubmatch(registry.body, -1) {
+		s.marts = append(s.marts, string(match[1]))
+	}
+
+	// Only the plan shows the species, so it does without a list that fails or must come from Ensembl.
+	var list struct{ Species []struct{ Name string } }
+	if !s.mirrored && awaitSpecies().decode(&list) == nil {
+		for _, species := range list.Species {
+			s.species = append(s.species, printable(species.Name))
+		}
+	}
+	return nil
+}
+
+// identification is the identity of a server's data at one moment.
+type identification struct {
+	identity
+	labels   []label // of the responses that have told it
+	mirrored bool
+}
+
+// identify asks for the release and the human assembly.
+func (c client) identify(ctx context.Context, base *url.URL) (identification, error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, inquiryTime, errSilent)
+	defer cancel()
+
+	// A database may lack the alias, and a lab's genome may have only the alias.
+	awaitAlias := c.start(ctx, base, "/info/assembly/human")
+	awaitName := c.start(ctx, base, "/info/assembly/homo_sapiens")
+
+	var list struct{ Releases []int }
+	data := c.get(ctx, base, "/info/data")
+	if err := data.decode(&list); err != nil {
+		return identification{}, err
+	}
+
+	found := identification{labels: []label{labelOf(data.header)}, mirrored: data.header.Get("Ensembl-Source") != ""}
+	found.release = printable(data.header.Get(apispec.ReleaseField))
+	found.sample = data.header.Get(apispec.DataField) == apispec.SampleData
+	if found.release == "" && len(list.Releases) > 0 {
+		found.release = fmt.Sprint(list.Releases[0])
+	}
+
+	// Waiting for both keeps their connections open.
+	human, byName := awaitAlias(), awaitName()
+	if byName.status == http.StatusOK {
+		human = byName
+	}
+
+	const unnamed = "of an unnamed assembly"
+	if human.isAbsent() {
+		if bytes.Contains(human.body, []byte("No versions found")) {
+			found.human = unnamed
+		}
+		return found, nil
+	}
+
+	var assembly struct {
+		Name    string `json:"assembly_name"`
+		Version string `json:"default_coord_system_version"`
+	}
+	if err := human.decode(&assembly); err != nil {
+		return identification{}, err
+	}
+
+	found.human = printable(cmp.Or(assembly.Version, assembly.Name, unnamed))
+	found.labels = append(found.labels, labelOf(human.header))
+	return found, nil
+}
+
+// baseURL returns a URL without credentials, query and final slash.
+func baseURL(u *url.URL) *url.URL {
+	return &url.URL{Scheme: u.Scheme, Host: strings.ToLower(u.Host), Path: strings.TrimRight(u.Path, "/")}
+}

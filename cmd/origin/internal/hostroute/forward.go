@@ -1,0 +1,225 @@
+package hostroute
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"mirrornet/pkg/apispec"
+)
+
+// exchange is a client's request on its way to a server.
+type exchange struct {
+	request *http.Request
+	header  http.Header // for the server
+	upload  *upload
+	server  *server
+	promise apispec.Promise
+
+	mayBeRegistry bool
+}
+
+// forward answers a request from a server.
+func (rt *Router) forward(w http.ResponseWriter, r *http.Request, s *server, p apispec.Promise) {
+	if s.silence != nil {
+		reason := fmt.Sprintf("the dataset %s may have its data, but at the start it %s", s.name, s.silence)
+		rt.refuse(w, r, failed, http.StatusBadGateway, reason)
+		return
+	}
+
+	body, err := readUpload(w, r)
+	if err != nil {
+		rt.refuse(w, r, failed, http.StatusBadRequest, "the request's body is incomplete")
+		return
+	}
+
+	x := &exchange{request: r, header: forwardedHeader(r.Header), upload: body, server: s, promise: p}
+	x.header.Del("If-Modified-Since") // the client's copy may be another server's
+	x.header["Idempotency-Key"] = nil // every request only reads, so net/http may repeat it on a new connection
+
+	x.mayBeRegistry = strings.Contains(r.URL.Path, martPath) &&
+		(strings.Contains(r.URL.RawQuery, "registry") || bytes.Contains(body.start, []byte("registry")))
+	if x.mayBeRegistry {
+		x.header.Set("Accept-Encoding", "identity")
+		x.header.Del("Range")
+	}
+
+	a, err := rt.askRegions(x)
+	if err != nil {
+		rt.refuse(w, r, failed, http.StatusBadGateway, fmt.Sprintf("the server %s %s", s.name, err))
+		return
+	}
+	defer a.close()
+
+	x.adapt(a)
+
+	// The count comes first, because the command may end as soon as it has the response.
+	name := hostname(r.URL.Host)
+	if isOutage(a.StatusCode) {
+		rt.tally.add(name, failed, fmt.Sprintf("the server %s answered with status %d", s.name, a.StatusCode))
+	} else {
+		rt.tally.add(name, answered, s.name)
+	}
+
+	if err := relay(w, r, a); err != nil {
+		if r.Context().Err() == nil {
+			rt.tally.add(name, brokenOff, plainError(err))
+		}
+		abort(w, r)
+	}
+}
+
+func isOutage(status int) bool {
+	return status == http.StatusBadGateway || status == http.StatusServiceUnavailable ||
+		status == http.StatusGatewayTimeout
+}
+
+// askRegions tries each region once, until one has the answer. If all fail, it returns the last response that tells of
+// an outage, or else the first error.
+func (rt *Router) askRegions(x *exchange) (*answer, error) {
+	var outage *answer
+	var firstErr error
+
+	regions := x.server.regions
+	order := x.server.inOrder()
+
+	for i, r := range order {
+		if outage != nil && r == regions.named && regions.namedIsExtra {
+			continue
+		}
+
+		a, err := rt.ask(x, r, i < len(order)-1)
+		if err != nil {
+			if firstErr == nil {
+				firstErr = err
+			}
+			if x.request.Context().Err() != nil {
+				break
+			}
+			continue
+		}
+
+		if outage != nil {
+			outage.close()
+		}
+		if isOutage(a.StatusCode) {
+			outage = a
+			continue
+		}
+
+		// A failure that all regions share says nothing against any of them.
+		for _, before := range order[:i] {
+			before.setAside()
+		}
+		r.asideSince.Store(nil)
+		return a, nil
+	}
+
+	if outage != nil {
+		return outage, nil
+	}
+	return nil, firstErr
+}
+
+var errNoSignOfLife = errors.New("it shows no sign of life")
+
+// ask sends the request to one region, and checks the response. hasNext tells whether another region is left.
+func (rt *Router) ask(x *exchange, r *region, hasNext bool) (*answer, error) {
+	ctx, cancel := context.WithCancelCause(x.request.Context())
+	if hasNext {
+		stop := x.server.watch(ctx, r, func() { cancel(errNoSignOfLife) })
+		defer stop()
+	}
+
+	resp, err := x.server.client.follow(r.url, x.target(r.url), func(to *url.URL) *http.Request {
+		out := (&http.Request{Method: x.request.Method, URL: to, Header: x.header.Clone()}).WithContext(ctx)
+		if !x.upload.attach(out) {
+			return nil
+		}
+		return out
+	})
+	if err != nil {
+		cancel(nil)
+		return nil, noAnswer(err)
+	}
+
+	a := &answer{Response: resp, cancel: cancel}
+	if !isOutage(resp.StatusCode) {
+		err = rt.check(ctx, x.server, r, x.promise, resp.Header)
+	}
+
+	// Waiting for the end of a stream pays only if the request can be repeated. For HTTP/1.0, it makes a cut visible.
+	canRepeat := hasNext && x.upload.rest == nil
+	mustHold := canRepeat || x.mayBeRegistry || resp.ContentLength >= 0 || !x.request.ProtoAtLeast(1, 1)
+	if err == nil && mustHold && x.request.Method != http.MethodHead {
+		err = a.buffer()
+	}
+
+	if err != nil {
+		a.close()
+		return nil, err
+	}
+	return a, nil
+}
+
+// target returns the request's URL at a server. Its path and query keep the client's bytes.
+func (x *exchange) target(base *url.URL) *url.URL {
+	sent := x.request.URL
+
+	u := *base
+	u.Path += sent.Path
+	u.RawPath = base.EscapedPath() + sent.EscapedPath()
+	u.RawQuery = sent.RawQuery
+	u.ForceQuery = sent.ForceQuery
+
+	if sent.Path == "" {
+		u.Path += "/"
+	}
+	return &u
+}
+
+// adapt makes a server's response one of the host that the client used.
+func (x *exchange) adapt(a *answer) {
+	// A client would remember these for Ensembl's name, also after the run.
+	for _, name := range []string{"Alt-Svc", "Strict-Transport-Security", "Expires"} {
+		a.Header.Del(name)
+	}
+	a.Header.Set("Cache-Control", "no-store")
+
+	for _, name := range []string{"Location", "Content-Location"} {
+		if location := a.Header.Get(name); location != "" {
+			a.Header.Set(name, x.clientLocation(location))
+		}
+	}
+
+	if x.mayBeRegistry && a.isWhole {
+		a.start = renameRegistry(a.start, x.request.URL)
+		a.Header.Del("Etag")
+	}
+}
+
+// clientLocation returns the URL under which the client reaches a location of the server.
+func (x *exchange) clientLocation(location string) string {
+	u, err := url.Parse(location)
+	if err != nil {
+		return location
+	}
+
+	for _, r := range x.server.regions.all {
+		isOnServer := u.Host == "" || strings.EqualFold(u.Host, r.url.Host)
+		if !isOnServer || !strings.HasPrefix(u.Path, r.url.Path+"/") {
+			continue
+		}
+
+		u.Scheme, u.Host = x.request.URL.Scheme, x.request.URL.Host
+		u.User = nil
+		u.Path = strings.TrimPrefix(u.Path, r.url.Path)
+		u.RawPath = strings.TrimPrefix(u.RawPath, r.url.EscapedPath())
+		return u.String()
+	}
+	return location
+}

@@ -1,0 +1,187 @@
+// Package hostroute decides who answers a request for one of Ensembl's hostnames under "origin run", and forwards it.
+//
+// A name gets only the data that it promises ([apispec.PromiseOf]). The first server that fits a name at the start
+// answers it for the whole run. If that server fails or its data changes, the request fails: Ensembl never takes its
+// place. A name that no server fits goes to Ensembl.
+package hostroute
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"mirrornet/pkg/apispec"
+)
+
+const (
+	domain   = "ensembl.org"
+	martPath = "/biomart/martservice"
+)
+
+// Config configures a [Router].
+type Config struct {
+	// Servers are the base URLs of origins, networks or datasets, the preferred one first.
+	Servers []*url.URL
+	// Names gives some servers, by the host of their URL, another name in messages.
+	Names map[string]string
+	// Strict refuses the requests that would go to Ensembl.
+	Strict bool
+	// Transport reaches the servers, and Ensembl reaches Ensembl. Each defaults to [http.DefaultTransport].
+	Transport, Ensembl http.RoundTripper
+}
+
+// A Router answers the requests for Ensembl's hostnames. It is safe for concurrent use.
+type Router struct {
+	servers []*server
+	strict  bool
+	ensembl http.RoundTripper
+	tally   tally
+
+	// servesMart is set if a server answers a name of the main website or of an archive.
+	servesMart bool
+	// siteRelease is the release that the list of archives has given for www, or nil. biomaRt then sends the queries
+	// for that release to www.
+	siteRelease atomic.Pointer[string]
+}
+
+// New asks all servers what they hold. It fails if one of them does not answer.
+func New(ctx context.Context, cfg Config) (*Router, error) {
+	servers, err := discover(ctx, cfg)
+	if err != nil {
+		return nil, err
+	}
+
+	hasMart := func(s *server) bool {
+		return slices.ContainsFunc(s.promises(), func(p apispec.Promise) bool { return !p.REST && p.Division == "" })
+	}
+
+	return &Router{
+		servers:    servers,
+		strict:     cfg.Strict,
+		ensembl:    cmp.Or(cfg.Ensembl, http.DefaultTransport),
+		servesMart: slices.ContainsFunc(servers, hasMart),
+	}, nil
+}
+
+// Intercepts reports whether the requests for a host belong to ServeHTTP. The host may have a port.
+func (rt *Router) Intercepts(host string) bool {
+	promise, isKnown := apispec.PromiseOf(host)
+	if isKnown && (rt.serverFor(promise) != nil || rt.hasPages(promise)) {
+		return true
+	}
+	return rt.strict && isEnsembl(hostname(host))
+}
+
+// Tunnelled counts a connection or request that the proxy has passed on unread.
+func (rt *Router) Tunnelled(host string) { rt.tally.add(hostname(host), tunnelled, "") }
+
+// ServeHTTP answers a request whose URL has the scheme and host that the client used. It panics with
+// [http.ErrAbortHandler] if a response breaks off after it has begun.
+func (rt *Router) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	promise, isKnown := apispec.PromiseOf(r.URL.Host)
+	if !isKnown {
+		rt.passOn(w, r, "mirrornet does not answer this name")
+		return
+	}
+
+	s := rt.serverFor(promise)
+	cleanPath := path.Clean("/" + r.URL.Path)
+
+	switch {
+	case isPage(r) && rt.hasPages(promise):
+		rt.servePage(w, r)
+	case s == nil:
+		rt.passOn(w, r, "no server has "+describePromise(promise))
+	case !promise.REST && cleanPath != martPath:
+		rt.passOn(w, r, "mirrornet answers only "+martPath+" of the website")
+	case leavesDataset(r.URL.Path, cleanPath):
+		rt.refuse(w, r, refused, http.StatusNotFound, "a path with .. or /datasets could lead to other data")
+	default:
+		rt.forward(w, r, s, promise)
+	}
+}
+
+// serverFor returns the server that answers the names of a promise, or nil.
+func (rt *Router) serverFor(p apispec.Promise) *server {
+	for _, s := range rt.servers {
+		if s.silence == nil && s.fits(p) {
+			return s
+		}
+	}
+
+	// A dataset that has not answered may have the data, so Ensembl does not get its names.
+	for _, s := range rt.servers {
+		if s.silence != nil && (s.release == "" || hasRelease(p, s.release)) {
+			return s
+		}
+	}
+	return nil
+}
+
+// passOn sends a request to Ensembl, or refuses it if the run is strict. why tells why no server answers it.
+func (rt *Router) passOn(w http.ResponseWriter, r *http.Request, why string) {
+	name := hostname(r.URL.Host)
+	if rt.strict && isEnsembl(name) {
+		rt.refuse(w, r, refused, http.StatusForbidden, why+", and --strict passes nothing on to Ensembl")
+		return
+	}
+
+	out := r.Clone(r.Context())
+	out.RequestURI = ""
+	out.Close = false
+	out.Header = forwardedHeader(r.Header)
+
+	resp, err := rt.ensembl.RoundTrip(out)
+	if err != nil {
+		rt.refuse(w, r, unreachable, http.StatusBadGateway, why+", and Ensembl does not answer: "+plainError(err))
+		return
+	}
+	defer resp.Body.Close()
+
+	rt.tally.add(name, passedOn, "")
+	if err := relay(w, r, &answer{Response: resp}); err != nil {
+		abort(w, r)
+	}
+}
+
+// refuse counts a request, and answers it with the reason.
+func (rt *Router) refuse(w http.ResponseWriter, r *http.Request, result outcome, status int, reason string) {
+	if r.Context().Err() != nil { // the client has left
+		return
+	}
+
+	name := hostname(r.URL.Host)
+	rt.tally.add(name, result, reason)
+
+	message := fmt.Sprintf("origin run cannot answer this request for %s: %s", name, reason)
+	w.Header().Set("Cache-Control", "no-store")
+
+	if !strings.HasSuffix(name, "rest."+domain) {
+		http.Error(w, message, status)
+		return
+	}
+
+	w.Header().Set("Content-Type", apispec.JSON)
+	w.WriteHeader(status)
+	json.NewEncoder(w).Encode(map[string]string{"error": message})
+}
+
+// leavesDataset reports whether a path could reach other data than that of the server's base URL.
+func leavesDataset(decoded, clean string) bool {
+	return strings.Contains(decoded+"/", "/../") || strings.HasPrefix(clean+"/", "/datasets/")
+}
+
+// hostname returns a host in lower case, without its port and final dot.
+func hostname(host string) string {
+	u := url.URL{Host: host}
+	return strings.TrimSuffix(strings.ToLower(u.Hostname()), ".")
+}
+
+func isEnsembl(name string) bool { return name == domain || strings.HasSuffix(name, "."+domain) }

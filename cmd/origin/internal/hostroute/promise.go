@@ -1,0 +1,216 @@
+package hostroute
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"mirrornet/pkg/apispec"
+)
+
+const (
+	mainMart = "ENSEMBL_MART_ENSEMBL"
+
+	// firstGRCh37 and firstGRCh38 are the releases in which the main site changed its human assembly.
+	firstGRCh37, firstGRCh38 = 55, 76
+)
+
+var divisions = []string{"plants", "fungi", "metazoa", "protists"}
+
+// identity is the part of a server's data that hostnames promise.
+type identity struct {
+	release string // the main one
+	human   string // the assembly, or "" without human data
+	sample  bool
+}
+
+// holdings is what a server has at the start.
+type holdings struct {
+	identity
+	marts    []string
+	species  []string
+	mirrored bool // it gets data from another server
+}
+
+// server is an origin, a network, or one dataset of a network.
+type server struct {
+	holdings
+	name    string // its URL without credentials
+	client  client
+	regions *regions
+	// silence is set for a dataset that its network lists, but that has not answered. Only its release may be known.
+	silence error
+
+	verified  sync.Map   // the identity behind each label that a response had
+	verifying sync.Mutex // lets the responses with a new label share one inquiry
+	latest    atomic.Pointer[identity]
+}
+
+// fits reports whether the server's data at the start keeps a promise.
+func (s *server) fits(p apispec.Promise) bool {
+	mart := mainMart
+	if p.Division != "" {
+		mart = p.Division + "_mart"
+	}
+	return s.keeps(p) && (p.REST || slices.Contains(s.marts, mart))
+}
+
+// promises lists the promises that the server fits.
+func (s *server) promises() []apispec.Promise {
+	releases := []int{0}
+	if number, err := strconv.Atoi(s.release); err == nil && number > 0 {
+		releases = append(releases, number)
+	}
+
+	all := []apispec.Promise{{REST: true, GRCh37: true}, {GRCh37: true}}
+	for _, release := range releases {
+		all = append(all, apispec.Promise{REST: true, Release: release}, apispec.Promise{Release: release})
+		for _, division := range divisions {
+			all = append(all, apispec.Promise{Division: division, Release: release})
+		}
+	}
+	return slices.DeleteFunc(all, func(p apispec.Promise) bool { return !s.fits(p) })
+}
+
+func (id identity) keeps(p apispec.Promise) bool {
+	switch {
+	case id.sample || !hasRelease(p, id.release):
+		return false
+	case p.Division != "":
+		return true
+	case id.human == "":
+		return !p.GRCh37
+	}
+
+	assembly, _, _ := strings.Cut(id.human, ".") // without the patch
+	return strings.EqualFold(assembly, promisedAssembly(p))
+}
+
+func hasRelease(p apispec.Promise, release string) bool {
+	return p.Release == 0 || release == strconv.Itoa(p.Release)
+}
+
+func promisedAssembly(p apispec.Promise) string {
+	switch {
+	case p.GRCh37:
+		return "GRCh37"
+	case p.Release == 0 || p.Release >= firstGRCh38:
+		return "GRCh38"
+	case p.Release >= firstGRCh37:
+		return "GRCh37"
+	}
+	return "NCBI36"
+}
+
+// describePromise returns a phrase such as "a mart of release 105 with human GRCh38".
+func describePromise(p apispec.Promise) string {
+	text := "a mart"
+	switch {
+	case p.REST:
+		text = "real data"
+	case p.Division != "":
+		text = "a mart of " + p.Division
+	}
+
+	if p.Release != 0 {
+		text += fmt.Sprintf(" of release %d", p.Release)
+	}
+	if p.Division == "" {
+		text += " with human " + promisedAssembly(p)
+	}
+	return text
+}
+
+func (id identity) String() string {
+	if id.sample {
+		return "the sample genome"
+	}
+
+	release := "release " + id.release
+	if id.release == "" || id.release == apispec.NoRelease {
+		release = "no release number"
+	}
+	return release + ", " + "human " + cmp.Or(id.human, "not loaded")
+}
+
+// label is what a response says of its data. It does not tell the assembly, but another assembly has another label.
+type label struct{ release, fingerprint string }
+
+func labelOf(h http.Header) label {
+	return label{h.Get(apispec.ReleaseField), h.Get(apispec.FingerprintField)}
+}
+
+// contradicts reports whether two labels give the same part of the data different contents.
+func (l label) contradicts(other label) bool {
+	scope, _, hasScope := strings.Cut(l.fingerprint, "=")
+	return hasScope && strings.HasPrefix(other.fingerprint, scope+"=") && l.fingerprint != other.fingerprint
+}
+
+// check returns an error unless the response of a region keeps a promise.
+func (rt *Router) check(ctx context.Context, s *server, from *region, p apispec.Promise, h http.Header) error {
+	l := labelOf(h)
+
+	switch {
+	case h.Get(apispec.DataField) == apispec.SampleData:
+		return errors.New("answered from the sample genome, which no name of Ensembl gets")
+	case l == label{}: // pages and some errors come from no data
+		return nil
+	case l.release != "" && !hasRelease(p, l.release):
+		return fmt.Errorf("answered from release %.20s, but the name promises release %d", printable(l.release), p.Release)
+	}
+
+	id, err := s.identityBehind(ctx, from, l)
+	if err != nil {
+		return err
+	}
+	if !id.keeps(p) {
+		return fmt.Errorf("has switched to other data (%s), but the name promises %s", id, describePromise(p))
+	}
+
+	listed := rt.siteRelease.Load()
+	if p == (apispec.Promise{}) && listed != nil && *listed != id.release {
+		return fmt.Errorf("has switched to other data (%s) since the program was told of release %s", id, *listed)
+	}
+	return nil
+}
+
+// identityBehind returns the data that a label stands for. It asks the region if the label is new.
+func (s *server) identityBehind(ctx context.Context, from *region, l label) (identity, error) {
+	if id, isKnown := s.verified.Load(l); isKnown {
+		return id.(identity), nil
+	}
+
+	s.verifying.Lock()
+	defer s.verifying.Unlock()
+
+	if id, isKnown := s.verified.Load(l); isKnown {
+		return id.(identity), nil
+	}
+
+	found, err := s.client.identify(ctx, from.url)
+	if err != nil {
+		return identity{}, err
+	}
+
+	s.remember(found)
+	if slices.ContainsFunc(found.labels, l.contradicts) {
+		return identity{}, errors.New("is switching its data; try again")
+	}
+
+	s.verified.Store(l, found.identity)
+	return found.identity, nil
+}
+
+func (s *server) remember(found identification) {
+	s.latest.Store(&found.identity)
+	for _, l := range found.labels {
+		s.verified.Store(l, found.identity)
+	}
+}

@@ -1,0 +1,250 @@
+package hostroute
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/words"
+)
+
+// WritePlan tells which names get which data.
+func (rt *Router) WritePlan(w io.Writer) {
+	var text strings.Builder
+
+	for _, s := range rt.servers {
+		if s.silence != nil {
+			fmt.Fprintf(&text, "origin run: %s %s. The names that it might fit will fail.\n", s.name, s.silence)
+			continue
+		}
+
+		fmt.Fprintf(&text, "origin run: %s has %s\n", s.name, s.identity)
+		for _, line := range rt.describe(s) {
+			fmt.Fprintf(&text, "  %s\n", line)
+		}
+	}
+
+	if rt.strict {
+		fmt.Fprintf(&text, "origin run: all other names of %s are refused.\n", domain)
+	} else {
+		fmt.Fprintf(&text, "origin run: all other names of %s go to Ensembl.\n", domain)
+	}
+	io.WriteString(w, text.String())
+}
+
+// describe returns the lines of the plan about one server.
+func (rt *Router) describe(s *server) (lines []string) {
+	var rest, sites []string
+	for _, p := range s.promises() {
+		switch {
+		case rt.serverFor(p) != s:
+			continue
+		case p.REST:
+			rest = append(rest, namesOf(p)...)
+		default:
+			sites = append(sites, namesOf(p)...)
+		}
+	}
+
+	if len(rest)+len(sites) == 0 {
+		return []string{"It answers no name, because " + whyUnused(s) + "."}
+	}
+
+	add := func(title string, items []string, most int) {
+		if len(items) > 0 {
+			lines = append(lines, fmt.Sprintf("%-8s %s", title, shortList(items, most)))
+		}
+	}
+
+	add("REST", inDomain(rest), len(rest))
+	add("BioMart", inDomain(sites), len(sites))
+
+	if s.mirrored {
+		add("species", []string{"those of the server that it mirrors, and its own"}, 1)
+	}
+	add("species", s.species, 5)
+
+	if len(sites) > 0 {
+		add("marts", s.marts, 6)
+	}
+
+	var regions []string
+	for _, r := range s.regions.all {
+		if r != s.regions.named || !s.regions.namedIsExtra {
+			regions = append(regions, r.url.Host)
+		}
+	}
+	add("regions", regions, 4)
+	return lines
+}
+
+func whyUnused(s *server) string {
+	switch {
+	case s.sample:
+		return "the sample's sequences are invented"
+	case len(s.promises()) > 0:
+		return "an earlier server fits the same names"
+	}
+	return "no name of Ensembl stands for this data"
+}
+
+// namesOf returns the usual names of a promise, without the domain.
+func namesOf(p apispec.Promise) []string {
+	const genomesLag = 53 // of the release numbers of Ensembl Genomes
+
+	switch {
+	case p.Division != "" && p.Release > genomesLag:
+		return []string{fmt.Sprintf("eg%d-%s.archive", p.Release-genomesLag, p.Division)}
+	case p.Division != "" && p.Release > 0:
+		return nil
+	case p.Division != "":
+		return []string{p.Division}
+	case p.GRCh37 && p.REST:
+		return []string{"grch37.rest"}
+	case p.GRCh37:
+		return []string{"grch37"}
+	case p.Release == 0 && p.REST:
+		return []string{"rest"}
+	case p.Release == 0:
+		return []string{"www", "useast", "uswest", "asia"}
+	}
+
+	ofMonth, ofNumber := ".archive", ""
+	if p.REST {
+		ofMonth, ofNumber = ".rest", ".rest"
+	}
+
+	var names []string
+	for _, a := range apispec.Archives() {
+		if a.Release == p.Release {
+			names = append(names, a.Name+ofMonth)
+		}
+	}
+	return append(names, fmt.Sprintf("e%d%s", p.Release, ofNumber))
+}
+
+// inDomain spells out the first name. The others are then easy to read without the domain.
+func inDomain(names []string) []string {
+	if len(names) > 0 {
+		names[0] += "." + domain
+	}
+	return names
+}
+
+func shortList(items []string, most int) string {
+	if len(items) <= most {
+		return strings.Join(items, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(items[:most], ", "), len(items)-most)
+}
+
+// outcome is what became of a request.
+type outcome int
+
+const (
+	answered  outcome = iota
+	paged             // one of the two pages
+	brokenOff         // also counted as answered
+	failed
+	refused
+	unreachable // passed on, without a response
+	passedOn
+	tunnelled
+)
+
+// tally counts the outcomes by hostname.
+type tally struct {
+	mutex   sync.Mutex
+	counts  map[tallyKey]int
+	details map[tallyKey]string // the server, or the latest reason
+}
+
+type tallyKey struct {
+	name   string // empty for all hosts outside Ensembl
+	result outcome
+}
+
+func (t *tally) add(name string, result outcome, detail string) {
+	key := tallyKey{name, result}
+	if !isEnsembl(name) {
+		key = tallyKey{"", tunnelled}
+	}
+
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+
+	if t.counts == nil {
+		t.counts = map[tallyKey]int{}
+		t.details = map[tallyKey]string{}
+	}
+	t.counts[key]++
+	t.details[key] = detail
+}
+
+// WriteSummary tells what was answered, refused and passed on.
+func (rt *Router) WriteSummary(w io.Writer) {
+	t := &rt.tally
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+
+	keys := slices.SortedFunc(maps.Keys(t.counts), func(a, b tallyKey) int {
+		return cmp.Or(cmp.Compare(a.result, b.result), cmp.Compare(a.name, b.name))
+	})
+	keys = slices.DeleteFunc(keys, func(k tallyKey) bool { return k.name == "" })
+
+	var text strings.Builder
+	if len(keys) == 0 {
+		text.WriteString("origin run: the command sent no request for Ensembl's names through the proxy. " +
+			"A program that ignores proxies reaches Ensembl unseen.\n")
+	}
+
+	// One line has all names with the same outcome and detail, such as the archives that a program has tried in turn.
+	for len(keys) > 0 {
+		first := keys[0]
+		isAlike := func(k tallyKey) bool { return k.result == first.result && t.details[k] == t.details[first] }
+
+		var names []string
+		var total int
+		for _, k := range keys {
+			if isAlike(k) {
+				names = append(names, printable(k.name))
+				total += t.counts[k]
+			}
+		}
+
+		fmt.Fprintf(&text, "origin run: %s\n", first.result.describe(total, shortList(names, 8), t.details[first]))
+		keys = slices.DeleteFunc(keys, isAlike)
+	}
+
+	if n := t.counts[tallyKey{"", tunnelled}]; n > 0 {
+		fmt.Fprintf(&text, "origin run: %s to other hosts passed unread\n", words.Count(n, "connection"))
+	}
+	io.WriteString(w, text.String())
+}
+
+func (o outcome) describe(n int, names, detail string) string {
+	requests := words.Count(n, "request") + " for " + names
+
+	switch o {
+	case answered:
+		return requests + " answered by " + detail
+	case paged:
+		return requests + " answered with a page that biomaRt needs"
+	case brokenOff:
+		return words.Count(n, "response") + " for " + names + " broke off: " + detail
+	case failed:
+		return requests + " failed: " + detail
+	case refused:
+		return requests + " refused: " + detail
+	case unreachable:
+		return requests + " passed on to Ensembl in vain: " + detail
+	case passedOn:
+		return requests + " passed on to Ensembl"
+	}
+	return words.Count(n, "connection") + " for " + names + " passed on to Ensembl"
+}
