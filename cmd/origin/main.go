@@ -1,6 +1,6 @@
 // Command origin serves the Ensembl REST API from a data folder, a database server or another API server.
-// It also loads Ensembl's database dumps into data folders, copies those to replicas, and annotates files of
-// variants.
+// It also loads Ensembl's database dumps into data folders, copies those to replicas, annotates files of
+// variants, and answers the requests that other programs send to Ensembl.
 package main
 
 import (
@@ -16,6 +16,7 @@ import (
 	"mirrornet/cmd/origin/internal/data"
 	"mirrornet/cmd/origin/internal/loadcmd"
 	"mirrornet/cmd/origin/internal/prefetchcmd"
+	"mirrornet/cmd/origin/internal/runcmd"
 	"mirrornet/cmd/origin/internal/serve"
 	"mirrornet/cmd/origin/internal/vepflags"
 	"mirrornet/pkg/cli"
@@ -58,8 +59,8 @@ server, load a genome, or pull a data folder that someone has published.`
 
 	everyday := &cobra.Group{ID: "everyday", Title: "Everyday Commands:"}
 	root.AddGroup(everyday)
-	for _, c := range []*cobra.Command{serve.Command(), loadcmd.Command(), loadcmd.GenomesCommand(), annotate.Command(),
-		data.Command(), data.PublishCommand(), data.PullCommand(), prefetchcmd.Command()} {
+	for _, c := range []*cobra.Command{serve.Command(), runcmd.Command(), loadcmd.Command(), loadcmd.GenomesCommand(),
+		annotate.Command(), data.Command(), data.PublishCommand(), data.PullCommand(), prefetchcmd.Command()} {
 		c.GroupID = everyday.ID
 		root.AddCommand(c)
 	}

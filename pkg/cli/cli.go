@@ -34,12 +34,19 @@ func Usagef(format string, args ...any) error { return usageError{fmt.Errorf(for
 // Configf returns an error about an invalid setting. The exit code is 78.
 func Configf(format string, args ...any) error { return configError{fmt.Errorf(format, args...)} }
 
-// WithExitCode returns an error that selects an exit code of the command's own.
+// WithExitCode returns an error that selects an exit code of the command's own. If err is nil, nothing is printed.
 func WithExitCode(code int, err error) error { return codeError{err, code} }
 
 type codeError struct {
 	error
 	code int
+}
+
+func (e codeError) Error() string {
+	if e.error == nil {
+		return fmt.Sprintf("exit code %d", e.code)
+	}
+	return e.error.Error()
 }
 
 // Problems is a list of configuration errors, each of which names its file or field. They are printed one per line
@@ -106,6 +113,10 @@ func Run(ctx context.Context, root *cobra.Command, args []string, stdout, stderr
 	if err == nil {
 		return 0
 	}
+	if own, ok := errors.AsType[codeError](err); ok && own.error == nil {
+		return own.code
+	}
+
 	text, code := withProgram(root.Name(), err.Error()), exitFailure
 	if problems, ok := errors.AsType[Problems](err); ok {
 		text, code = problems.Error(), exitConfig

@@ -104,9 +104,8 @@ SIGINT or SIGTERM starts a graceful shutdown. A second signal exits immediately.
 	return c
 }
 
-func (cfg *config) addFlags(f *pflag.FlagSet) {
-	f.StringVar(&cfg.listen, "listen", "127.0.0.1:8000", "address to listen on; port 0 picks a free port")
-	f.StringVar(&cfg.admin, "admin", "", "address for /livez, /readyz and /metrics (default: disabled)")
+// addDataFlags declares the flags that decide what the answers are.
+func (cfg *config) addDataFlags(f *pflag.FlagSet) {
 	cfg.sources.Add(f)
 
 	f.Int64Var(&cfg.limits.Sequence, "max-sequence", 10_000_000, "maximum length of a /sequence interval, in bases")
@@ -119,9 +118,16 @@ func (cfg *config) addFlags(f *pflag.FlagSet) {
 		"maximum length of a structural variant for /vep, in bases")
 
 	cfg.memory.Add(f)
+	f.StringVar(&cfg.gff3Source, "gff3-source", ".", "GFF3 source column for features whose source is unknown")
+}
+
+func (cfg *config) addFlags(f *pflag.FlagSet) {
+	f.StringVar(&cfg.listen, "listen", "127.0.0.1:8000", "address to listen on; port 0 picks a free port")
+	f.StringVar(&cfg.admin, "admin", "", "address for /livez, /readyz and /metrics (default: disabled)")
+	cfg.addDataFlags(f)
+
 	cfg.rate.add(f)
 	cfg.tracing.add(f)
-	f.StringVar(&cfg.gff3Source, "gff3-source", ".", "GFF3 source column for features whose source is unknown")
 	duration.Var(f, &cfg.notice, "notice", 0, "at shutdown, how long to report not ready before refusing connections")
 	duration.Var(f, &cfg.drain, "drain", 10*time.Second, "at shutdown, how long to wait for requests in flight")
 	f.BoolVar(&cfg.fastPath, "fast-path", true, "serve plain GET and HEAD requests with less work than Go's HTTP server")
@@ -129,7 +135,7 @@ func (cfg *config) addFlags(f *pflag.FlagSet) {
 	f.BoolVar(&cfg.debug, "debug", false, "log debug messages")
 }
 
-func (cfg config) check() error {
+func (cfg config) checkData() error {
 	if err := cmp.Or(cfg.sources.Check(), cfg.memory.Check()); err != nil {
 		return err
 	}
@@ -144,6 +150,13 @@ func (cfg config) check() error {
 		if limit.value < 1 {
 			return cli.Configf("%s %d: write 1 or more, or omit it for the default", limit.flag, limit.value)
 		}
+	}
+	return nil
+}
+
+func (cfg config) check() error {
+	if err := cfg.checkData(); err != nil {
+		return err
 	}
 
 	for flag, addr := range map[string]string{"--listen": cfg.listen, "--admin": cfg.admin} {
@@ -174,9 +187,7 @@ func serve(ctx context.Context, cfg config) (err error) {
 	logger := logs.Events
 	slog.SetDefault(logger) // for packages that use the default logger
 
-	common := origin.Config{Limits: cfg.limits, GFF3Source: cfg.gff3Source,
-		Budget: origin.NewBudget(cfg.memory.Bytes() / 4), MemoryShort: governor.Short,
-		Logger: logger, Metrics: observe.NewMetrics("origin", "")}
+	common := cfg.common(governor, logger)
 	governor.Publish(common.Metrics)
 	logs.Publish(common.Metrics)
 	if cfg.access {
@@ -209,6 +220,13 @@ func serve(ctx context.Context, cfg config) (err error) {
 		return err
 	}
 	return cfg.listenAndServe(ctx, sources, logger)
+}
+
+// common returns the settings that all sources share.
+func (cfg config) common(governor *memlimit.Governor, logger *slog.Logger) origin.Config {
+	return origin.Config{Limits: cfg.limits, GFF3Source: cfg.gff3Source,
+		Budget: origin.NewBudget(cfg.memory.Bytes() / 4), MemoryShort: governor.Short,
+		Logger: logger, Metrics: observe.NewMetrics("origin", "")}
 }
 
 // listenAndServe serves requests until ctx ends or a source fails.

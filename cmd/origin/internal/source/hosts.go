@@ -60,6 +60,9 @@ func (l *List) startHost(names string) error {
 // all returns the sources. The first one also serves every hostname that has no source.
 func (l *List) all() []Flags { return append(slices.Clone(l.complete), l.current) }
 
+// Given reports whether the flags name any data.
+func (l *List) Given() bool { return slices.ContainsFunc(l.all(), Flags.given) }
+
 func (l *List) Check() error {
 	for _, s := range l.all() {
 		switch {
@@ -90,7 +93,7 @@ func (l *List) Open(ctx context.Context, common origin.Config, memory int64) ([]
 	byHost := map[string]*origin.Handler{}
 	for i, flags := range slices.Backward(l.all()) {
 		flags.Upstream.memory = memory / 4 / max(mirrors, 1)
-		s := &Source{Config: common, memory: memory}
+		s := &Source{Name: flags.name(), Config: common, memory: memory}
 		opened = slices.Insert(opened, 0, s)
 
 		if len(l.complete) > 0 {

@@ -22,6 +22,7 @@ import (
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/scores"
 	"mirrornet/pkg/origin"
+	"mirrornet/pkg/redact"
 	"mirrornet/pkg/upstream"
 )
 
@@ -67,6 +68,21 @@ func (cfg Flags) HasLocal() bool { return cfg.DB != "" || cfg.Server.DSN != "" }
 // given reports whether the flags name any data.
 func (cfg Flags) given() bool { return cfg.HasLocal() || cfg.Upstream.given() }
 
+// name returns the flag that names the data, without secrets.
+func (cfg Flags) name() string {
+	switch {
+	case cfg.DB != "":
+		return "--db " + cfg.DB
+	case cfg.Server.DSN != "":
+		return "--dsn " + redact.Text(cfg.Server.DSN)
+	case cfg.Upstream.URL != "":
+		return "--upstream " + redact.URL(cfg.Upstream.URL)
+	case cfg.Upstream.Offline:
+		return "--cache-dir " + cfg.Upstream.CacheDir
+	}
+	return "the sample genome"
+}
+
 // onlyMirrors reports whether the upstream server has all the data.
 func (cfg Flags) onlyMirrors() bool { return cfg.Upstream.given() && !cfg.HasLocal() }
 
@@ -108,6 +124,7 @@ func (cfg Flags) check() error {
 
 // A Source is an open genome or upstream server with its handler.
 type Source struct {
+	Name    string // for messages, such as "--db data/"
 	Config  origin.Config
 	memory  int64             // --memory of a server, in bytes
 	labels  map[string]string // tell its metrics from those of other sources

@@ -1,0 +1,146 @@
+// Package proxy is the HTTP proxy of one command. It hands the requests for Ensembl's names to a Router, and passes all
+// other traffic on unread.
+package proxy
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/subtle"
+	"crypto/tls"
+	"encoding/base64"
+	"fmt"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"time"
+)
+
+// A Router answers the requests for some hosts. A host may carry a port.
+type Router interface {
+	// Handler gets requests with an absolute URL.
+	http.Handler
+	// Intercepts reports whether the Router answers a host.
+	Intercepts(host string) bool
+	// Tunnelled is told of each connection or request that goes to another host.
+	Tunnelled(host string)
+}
+
+// headerTimeout ends the connections of other users who never send a password.
+const headerTimeout = time.Minute
+
+// silent keeps the messages of net/http out of the command's output.
+var silent = log.New(io.Discard, "", 0)
+
+// A Proxy listens on a free port of the loopback interface.
+type Proxy struct {
+	router  Router
+	outside *Outside
+	plain   http.Handler // passes plain HTTP on to other hosts
+
+	url       *url.URL
+	authority []byte
+	tls       *tls.Config
+
+	front       *http.Server // reads the requests to the proxy
+	inner       *http.Server // reads the requests inside intercepted tunnels
+	intercepted *queue
+
+	life context.Context
+	end  context.CancelFunc
+
+	failedHandshakes atomic.Int64
+}
+
+// Start makes a password and a certificate authority, and serves until Close.
+func Start(router Router, outside *Outside) (*Proxy, error) {
+	authority, certificate, err := newCertificates()
+	if err != nil {
+		return nil, fmt.Errorf("making the proxy's certificate: %w", err)
+	}
+
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return nil, fmt.Errorf("the proxy needs a loopback interface: %w", err)
+	}
+
+	p := &Proxy{
+		router:      router,
+		outside:     outside,
+		plain:       passPlain(outside),
+		url:         &url.URL{Scheme: "http", User: url.UserPassword("run", rand.Text()), Host: listener.Addr().String()},
+		authority:   authority,
+		tls:         serverTLS(certificate),
+		intercepted: newQueue(),
+	}
+	p.life, p.end = context.WithCancel(context.Background())
+
+	p.front = &http.Server{Handler: http.HandlerFunc(p.serve), ReadHeaderTimeout: headerTimeout, ErrorLog: silent,
+		DisableGeneralOptionsHandler: true}
+	p.inner = &http.Server{Handler: http.HandlerFunc(p.serveIntercepted), ConnContext: withSite, ErrorLog: silent}
+
+	go p.front.Serve(listener)
+	go p.inner.Serve(p.intercepted)
+	return p, nil
+}
+
+// URL returns the proxy's address with its password. It belongs in the command's environment and nowhere else.
+func (p *Proxy) URL() string { return p.url.String() }
+
+// Authority returns the certificate that clients must trust, as PEM.
+func (p *Proxy) Authority() []byte { return p.authority }
+
+// FailedHandshakes counts the intercepted connections that ended during the TLS handshake.
+func (p *Proxy) FailedHandshakes() int64 { return p.failedHandshakes.Load() }
+
+// Close ends all connections.
+func (p *Proxy) Close() {
+	p.end()
+	p.front.Close()
+	p.inner.Close()
+}
+
+func (p *Proxy) serve(w http.ResponseWriter, r *http.Request) {
+	if !p.hasPassword(r) {
+		w.Header().Set("Proxy-Authenticate", `Basic realm="mirrornet"`)
+		w.Header().Set("Connection", "close")
+		http.Error(w, "This proxy serves one command. Send the user and the password of its variable http_proxy.",
+			http.StatusProxyAuthRequired)
+		return
+	}
+	dropProxyFields(r.Header)
+
+	isWebURL := r.URL.Host != "" && (r.URL.Scheme == "http" || r.URL.Scheme == "https")
+	switch {
+	case r.Method == http.MethodConnect:
+		p.connect(w, r)
+	case !isWebURL:
+		http.Error(w, "This is a proxy. Send CONNECT, or a whole http or https URL.", http.StatusBadRequest)
+	case p.router.Intercepts(r.URL.Host):
+		p.router.ServeHTTP(w, r)
+	default:
+		p.router.Tunnelled(r.URL.Host)
+		p.plain.ServeHTTP(w, r)
+	}
+}
+
+func (p *Proxy) hasPassword(r *http.Request) bool {
+	scheme, given, _ := strings.Cut(r.Header.Get("Proxy-Authorization"), " ")
+	matches := subtle.ConstantTimeCompare([]byte(strings.TrimSpace(given)), []byte(basicToken(p.url.User))) == 1
+
+	return matches && strings.EqualFold(scheme, "Basic")
+}
+
+// basicToken encodes credentials for the authentication scheme Basic.
+func basicToken(user *url.Userinfo) string {
+	password, _ := user.Password()
+	return base64.StdEncoding.EncodeToString([]byte(user.Username() + ":" + password))
+}
+
+func dropProxyFields(h http.Header) {
+	h.Del("Proxy-Authorization")
+	h.Del("Proxy-Connection")
+}

@@ -1,0 +1,25 @@
+# R reads this file instead of the user's profile, so it runs that first.
+local({
+  named <- USERS_PROFILE
+  candidates <- if (nzchar(named)) named else c(".Rprofile", "~/.Rprofile")
+  found <- candidates[file.exists(candidates)]
+  if (length(found) > 0) source(found[[1]], print.eval = TRUE)
+})
+
+# httr ignores CURL_CA_BUNDLE if the package curl is older than 5.2.
+local({
+  trust <- function(...) {
+    bundle <- Sys.getenv("CURL_CA_BUNDLE")
+
+    own <- getOption("httr_config")$options$cainfo
+    if (!is.null(own) && own != bundle && file.exists(own)) {
+      both <- tempfile(fileext = ".pem")
+      writeLines(c(readLines(own, warn = FALSE), readLines(bundle)), both)
+      bundle <- both
+    }
+
+    if (nzchar(bundle)) httr::set_config(httr::config(cainfo = bundle))
+  }
+
+  if (isNamespaceLoaded("httr")) trust() else setHook(packageEvent("httr", "onLoad"), trust)
+})

@@ -1,0 +1,204 @@
+// Package runcmd holds origin run, which runs a command whose requests for Ensembl's hostnames mirrornet answers.
+package runcmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"os/exec"
+
+	"github.com/spf13/cobra"
+
+	"mirrornet/cmd/internal/flaggroup"
+	"mirrornet/cmd/origin/internal/hostroute"
+	"mirrornet/cmd/origin/internal/proxy"
+	"mirrornet/cmd/origin/internal/serve"
+	"mirrornet/pkg/cli"
+	"mirrornet/pkg/redact"
+)
+
+// config holds the flags of origin run.
+type config struct {
+	servers []string
+	strict  bool
+	data    serve.Local
+}
+
+func Command() *cobra.Command {
+	var cfg config
+	c := &cobra.Command{Use: "run [flags] -- COMMAND [ARGUMENT…]",
+		Short: "Run a program unchanged, and answer its requests to Ensembl",
+		Long: `Run a program, and answer its requests to Ensembl's hostnames from your data or
+servers. The program needs no change: it finds a private proxy in its environment.
+
+A hostname gets only the data that it promises, such as GRCh37 or one release.
+The first source that fits answers: your own data, then each --server in order.
+A name that none fits goes to Ensembl, unless you give --strict. Traffic to other
+hosts passes unread. A program that ignores proxy variables still reaches Ensembl.
+
+To open several data folders, write --host with any name before each further one.
+
+The plan and a summary go to standard error. The exit code is the program's own,
+128 plus the signal that ended it, 126 if it cannot start, or 127 if it is missing.`,
+		Example: `  origin run --db data/ -- Rscript analysis.R
+  origin run --server https://rest.example.org -- python3 script.py
+  origin run --strict --db grch38/ --host grch37 --db grch37/ -- snakemake`}
+
+	f := c.Flags()
+	f.SetInterspersed(false) // the flags after the command's name are its own
+	f.StringArrayVar(&cfg.servers, "server", nil, "`URL` of a mirrornet server or network; repeatable")
+	f.BoolVar(&cfg.strict, "strict", false, "refuse a name of Ensembl that no source fits, instead of passing it on")
+	groups := cfg.data.Add(f)
+	flaggroup.Set(c, append([]flaggroup.Group{{Title: "Choose who answers", Flags: "server strict"}}, groups...))
+
+	c.RunE = func(c *cobra.Command, args []string) error {
+		servers, err := cfg.check(args)
+		if err != nil {
+			return err
+		}
+
+		command, err := findCommand(args)
+		if err != nil {
+			return err
+		}
+		command.Stdin = c.InOrStdin()
+		command.Stdout, command.Stderr = c.OutOrStdout(), c.ErrOrStderr()
+
+		return cfg.run(c.Context(), servers, command)
+	}
+	return c
+}
+
+// check validates the command line, and returns the URLs of --server.
+func (cfg *config) check(args []string) (servers []*url.URL, err error) {
+	if len(args) == 0 {
+		return nil, cli.Usagef("the command is missing; write it after the flags, like -- Rscript analysis.R")
+	}
+	if len(cfg.servers) == 0 && !cfg.data.Given() {
+		return nil, cli.Usagef("nothing could answer; give --server URL, or your own data with --db, --dsn or --upstream")
+	}
+
+	for _, text := range cfg.servers {
+		u, err := url.Parse(text)
+		isBaseURL := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Hostname() != "" &&
+			u.RawQuery == "" && u.Fragment == ""
+		if !isBaseURL {
+			return nil, cli.Usagef("--server %q is not a base URL; write one like https://rest.example.org",
+				redact.URL(text))
+		}
+		servers = append(servers, u)
+	}
+	return servers, cfg.data.Check()
+}
+
+func (cfg *config) run(ctx context.Context, servers []*url.URL, command *exec.Cmd) error {
+	// Once the command runs, signals are its business and must not end the proxy.
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	signals := catchSignals(cancel)
+	defer signals.stop()
+
+	s := &session{stderr: command.Stderr, log: &heldLog{out: command.Stderr}}
+	defer s.close()
+
+	err := s.open(ctx, cfg, servers)
+	if early := signals.endStart(); early != 0 {
+		return cli.WithExitCode(signalBase+int(early), nil)
+	}
+	if err != nil {
+		return err
+	}
+
+	s.router.WritePlan(s.stderr)
+	hadCache := warnOfCache(s.stderr)
+	warnOfOwnProxies(s.stderr, os.Getenv)
+	s.log.hold()
+
+	command.Env = append(os.Environ(), s.variables...)
+	code, err := signals.supervise(command)
+	if err != nil {
+		return err
+	}
+
+	s.summarize()
+	if !hadCache {
+		warnOfCache(s.stderr)
+	}
+
+	if code != 0 {
+		return cli.WithExitCode(code, nil)
+	}
+	return nil
+}
+
+// A session is all that exists for the sake of one command.
+type session struct {
+	stderr    io.Writer
+	log       *heldLog
+	data      *serve.LocalData // nil without data flags
+	router    *hostroute.Router
+	proxy     *proxy.Proxy
+	folder    string   // of the temporary files
+	variables []string // for the command alone, so that this process never uses its own proxy
+}
+
+func (s *session) open(ctx context.Context, cfg *config, servers []*url.URL) (err error) {
+	outside, err := proxy.NewOutside(os.Getenv)
+	if err != nil {
+		return cli.Configf("%w", err)
+	}
+	user := readSettings(os.Getenv, s.stderr)
+	outside.Roots = user.trust.pool()
+
+	if cfg.data.Given() {
+		if s.data, err = cfg.data.Open(ctx, s.log.logger()); err != nil {
+			return err
+		}
+	}
+
+	routes := reachServers(ctx, outside, s.data, servers)
+	routes.Strict = cfg.strict
+	if s.router, err = hostroute.New(ctx, routes); err != nil {
+		return err
+	}
+	if s.proxy, err = proxy.Start(s.router, outside); err != nil {
+		return err
+	}
+
+	if s.folder, err = makeFolder(); err == nil {
+		s.variables, err = user.variables(s.folder, s.proxy.URL(), s.proxy.Authority())
+	}
+	if err != nil {
+		return fmt.Errorf("%w; set TMPDIR to a folder that can take temporary files", err)
+	}
+	return nil
+}
+
+func (s *session) summarize() {
+	s.proxy.Close()
+	s.log.release()
+	s.router.WriteSummary(s.stderr)
+
+	if n := s.proxy.FailedHandshakes(); n > 0 {
+		warn(s.stderr, "TLS failed on %d of the command's connections to Ensembl's names; "+
+			"a client with its own list of authorities must also trust the file in $SSL_CERT_FILE", n)
+	}
+}
+
+func (s *session) close() {
+	if s.proxy != nil {
+		s.proxy.Close()
+	}
+	if err := os.RemoveAll(s.folder); err != nil {
+		warn(s.stderr, "temporary files are left: %v", err)
+	}
+	if s.data != nil {
+		s.data.Close()
+	}
+}
+
+func warn(w io.Writer, format string, args ...any) {
+	fmt.Fprintln(w, "warning:", fmt.Sprintf(format, args...))
+}

@@ -1,0 +1,105 @@
+package runcmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/url"
+	"strings"
+	"sync"
+
+	"mirrornet/cmd/origin/internal/hostroute"
+	"mirrornet/cmd/origin/internal/proxy"
+	"mirrornet/cmd/origin/internal/serve"
+	"mirrornet/pkg/observe"
+)
+
+// reachServers returns the router's ways to the servers and to Ensembl. Each source of the user's own data becomes a
+// server in memory, which ranks before the others. data may be nil.
+func reachServers(
+	ctx context.Context, outside *proxy.Outside, data *serve.LocalData, servers []*url.URL,
+) hostroute.Config {
+	transport := outside.Transport()
+	routes := hostroute.Config{Transport: transport, Ensembl: outside.Transport(), Names: map[string]string{}}
+
+	inMemory := map[string]func() net.Conn{}
+	if data != nil {
+		for i, source := range data.Sources {
+			host := fmt.Sprintf("local-data-%d.invalid", i+1)
+			inMemory[host] = proxy.ServeInMemory(ctx, source.Handler)
+			routes.Names[host] = source.Name
+			routes.Servers = append(routes.Servers, &url.URL{Scheme: "http", Host: host})
+		}
+	}
+	routes.Servers = append(routes.Servers, servers...)
+
+	transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+		if dial, ok := inMemory[strings.TrimSuffix(address, ":80")]; ok {
+			return dial(), nil
+		}
+		return outside.Dial(ctx, network, address)
+	}
+
+	usersProxy := transport.Proxy
+	transport.Proxy = func(r *http.Request) (*url.URL, error) {
+		name := r.URL.Hostname()
+		isOnThisMachine := inMemory[name] != nil || name == "localhost" || net.ParseIP(name).IsLoopback()
+		if isOnThisMachine {
+			return nil, nil
+		}
+		return usersProxy(r)
+	}
+	return routes
+}
+
+// mostHeldLines limits the log that is shown after the command.
+const mostHeldLines = 20
+
+// A heldLog keeps the warnings of the user's own data out of the command's output, and shows them afterwards.
+type heldLog struct {
+	out io.Writer
+
+	mu      sync.Mutex
+	holding bool
+	lines   []string
+	dropped int
+}
+
+func (l *heldLog) logger() *slog.Logger { return observe.NewLogger(l, true, slog.LevelWarn) }
+
+// Write takes one line.
+func (l *heldLog) Write(line []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	switch {
+	case !l.holding:
+		return l.out.Write(line)
+	case len(l.lines) < mostHeldLines:
+		l.lines = append(l.lines, string(line))
+	default:
+		l.dropped++
+	}
+	return len(line), nil
+}
+
+func (l *heldLog) hold() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	l.holding = true
+}
+
+// release shows the lines that were held. Later lines are about the shutdown, and are never shown.
+func (l *heldLog) release() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	fmt.Fprint(l.out, strings.Join(l.lines, ""))
+	if l.dropped > 0 {
+		warn(l.out, "the log has more lines than these: %d", l.dropped)
+	}
+}
