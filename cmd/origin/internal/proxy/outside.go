@@ -138,7 +138,8 @@ func (o *Outside) askHTTP(conn net.Conn, via *url.URL, address string) (net.Conn
 		conn = tls.Client(conn, &tls.Config{ServerName: via.Hostname(), RootCAs: o.Roots})
 	}
 
-	req := &http.Request{Method: http.MethodConnect, URL: &url.URL{Opaque: address}, Host: address, Header: http.Header{}}
+	req := &http.Request{Method: http.MethodConnect, URL: &url.URL{Opaque: address}, Host: address,
+		Header: http.Header{"User-Agent": nil}}
 	if via.User != nil {
 		req.Header.Set("Proxy-Authorization", "Basic "+basicToken(via.User))
 	}
