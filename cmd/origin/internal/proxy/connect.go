@@ -111,6 +111,8 @@ type bufferedConn struct {
 
 func (c *bufferedConn) Read(b []byte) (int, error) { return c.reader.Read(b) }
 
+func (c *bufferedConn) NetConn() net.Conn { return c.Conn }
+
 // intercept hands a tunnel to the inner server. Node sends plain HTTP through tunnels too.
 func (p *Proxy) intercept(client *bufferedConn, target string) {
 	_, _ = io.WriteString(client, established) // Peek fails too if the client is gone
@@ -139,6 +141,9 @@ type siteConn struct {
 	net.Conn
 	site *url.URL // the scheme and host that the client has asked for
 }
+
+// NetConn lets the router reset the connection below.
+func (c *siteConn) NetConn() net.Conn { return c.Conn }
 
 type siteKey struct{}
 

@@ -10,12 +10,16 @@ import (
 	"net/url"
 	"strings"
 	"sync"
+	"time"
 
 	"mirrornet/cmd/origin/internal/hostroute"
 	"mirrornet/cmd/origin/internal/proxy"
 	"mirrornet/cmd/origin/internal/serve"
 	"mirrornet/pkg/observe"
 )
+
+// serverDialTimeout is short, because another region can take the place of one that is gone.
+const serverDialTimeout = 5 * time.Second
 
 // reachServers returns the router's ways to the servers and to Ensembl. Each source of the user's own data becomes a
 // server in memory, which ranks before the others. data may be nil.
@@ -40,6 +44,9 @@ func reachServers(
 		if dial, ok := inMemory[strings.TrimSuffix(address, ":80")]; ok {
 			return dial(), nil
 		}
+
+		ctx, cancel := context.WithTimeout(ctx, serverDialTimeout)
+		defer cancel()
 		return outside.Dial(ctx, network, address)
 	}
 
