@@ -1,6 +1,7 @@
 package hostroute
 
 import (
+	"compress/gzip"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,7 +10,9 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
+	"time"
 	"unicode"
 
 	"mirrornet/pkg/apispec"
@@ -86,15 +89,31 @@ type document struct {
 	err    error // set if there is no whole response
 }
 
-// get requests a path and query below base.
+// get requests a path and query below base. It waits out a rate limit, which jobs that start together may meet.
 func (c client) get(ctx context.Context, base *url.URL, target string) document {
+	for {
+		d := c.getOnce(ctx, base, target)
+		if d.status != http.StatusTooManyRequests {
+			return d
+		}
+
+		seconds, _ := strconv.Atoi(d.header.Get("Retry-After"))
+		select {
+		case <-ctx.Done():
+			return d
+		case <-time.After(time.Duration(max(seconds, 1)) * time.Second):
+		}
+	}
+}
+
+func (c client) getOnce(ctx context.Context, base *url.URL, target string) document {
 	u := *base
 	resource, query, _ := strings.Cut(target, "?")
 	u.Path, u.RawPath = u.Path+resource, ""
 	u.RawQuery = query
 
 	resp, err := c.follow(base, &u, func(to *url.URL) *http.Request {
-		header := http.Header{"Accept": {apispec.JSON}, "User-Agent": {"origin-run"}}
+		header := http.Header{"Accept": {apispec.JSON}, "Accept-Encoding": {"gzip"}, "User-Agent": {"origin-run"}}
 		return (&http.Request{Method: http.MethodGet, URL: to, Header: header}).WithContext(ctx)
 	})
 	if err != nil {
@@ -102,7 +121,14 @@ func (c client) get(ctx context.Context, base *url.URL, target string) document 
 	}
 	defer resp.Body.Close()
 
-	body, err := io.ReadAll(io.LimitReader(resp.Body, maxDocument))
+	var content io.Reader = resp.Body
+	if resp.Header.Get("Content-Encoding") == "gzip" {
+		if content, err = gzip.NewReader(content); err != nil {
+			return document{err: noAnswer(err)}
+		}
+	}
+
+	body, err := io.ReadAll(io.LimitReader(content, maxDocument))
 	if err != nil {
 		return document{err: noAnswer(err)}
 	}

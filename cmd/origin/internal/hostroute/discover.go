@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -153,14 +154,34 @@ func (s *server) learn(ctx context.Context, base *url.URL) error {
 		s.marts = append(s.marts, string(match[1]))
 	}
 
-	// Only the plan shows the species, so it does without a list that fails or must come from Ensembl.
-	var list struct{ Species []struct{ Name string } }
-	if !s.mirrored && awaitSpecies().decode(&list) == nil {
-		for _, species := range list.Species {
-			s.species = append(s.species, printable(species.Name))
-		}
+	// No name depends on the species, so the start does without a list that fails or must come from Ensembl.
+	if !s.mirrored {
+		s.addSpecies(awaitSpecies())
 	}
 	return nil
+}
+
+func (h *holdings) addSpecies(d document) {
+	var list struct {
+		Species []struct {
+			Name    string
+			Release int
+		}
+	}
+	if d.decode(&list) != nil {
+		return
+	}
+
+	h.otherReleases = map[string]int{}
+	for _, species := range list.Species {
+		name := printable(species.Name)
+
+		if species.Release > 0 && strconv.Itoa(species.Release) != h.release {
+			h.otherReleases["species:"+name] = species.Release
+			name += fmt.Sprintf(" (release %d)", species.Release)
+		}
+		h.species = append(h.species, name)
+	}
 }
 
 // identification is the identity of a server's data at one moment.

@@ -37,6 +37,8 @@ type holdings struct {
 	marts    []string
 	species  []string
 	mirrored bool // it gets data from another server
+	// otherReleases holds, by their cache tags, the species that are not of the main release.
+	otherReleases map[string]int
 }
 
 // server is an origin, a network, or one dataset of a network.
@@ -166,6 +168,10 @@ func (rt *Router) check(ctx context.Context, s *server, from *region, p apispec.
 		return fmt.Errorf("answered from release %.20s, but the name promises release %d", printable(l.release), p.Release)
 	}
 
+	if err := s.checkSpecies(p, h); err != nil {
+		return err
+	}
+
 	id, err := s.identityBehind(ctx, from, l)
 	if err != nil {
 		return err
@@ -177,6 +183,21 @@ func (rt *Router) check(ctx context.Context, s *server, from *region, p apispec.
 	listed := rt.siteRelease.Load()
 	if p == (apispec.Promise{}) && listed != nil && *listed != id.release {
 		return fmt.Errorf("has switched to other data (%s) since the program was told of release %s", id, *listed)
+	}
+	return nil
+}
+
+// checkSpecies finds another release in a response about several species, which is labelled with the main release.
+func (s *server) checkSpecies(p apispec.Promise, h http.Header) error {
+	if p.Release == 0 {
+		return nil
+	}
+
+	for tag := range strings.SplitSeq(h.Get("Cache-Tag"), ", ") {
+		if release, isOther := s.otherReleases[tag]; isOther {
+			return fmt.Errorf("answered in part from release %d (%s), but the name promises release %d", release, tag,
+				p.Release)
+		}
 	}
 	return nil
 }

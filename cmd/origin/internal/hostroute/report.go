@@ -61,8 +61,8 @@ func (rt *Router) describe(s *server) (lines []string) {
 		}
 	}
 
-	add("REST", inDomain(rest), len(rest))
-	add("BioMart", inDomain(sites), len(sites))
+	add("REST", rest, len(rest))
+	add("BioMart", sites, len(sites))
 
 	if s.mirrored {
 		add("species", []string{"those of the server that it mirrors, and its own"}, 1)
@@ -93,30 +93,30 @@ func whyUnused(s *server) string {
 	return "no name of Ensembl stands for this data"
 }
 
-// namesOf returns the usual names of a promise, without the domain.
+// namesOf returns the usual names of a promise.
 func namesOf(p apispec.Promise) []string {
 	const genomesLag = 53 // of the release numbers of Ensembl Genomes
 
 	switch {
 	case p.Division != "" && p.Release > genomesLag:
-		return []string{fmt.Sprintf("eg%d-%s.archive", p.Release-genomesLag, p.Division)}
+		return []string{fmt.Sprintf("eg%d-%s.archive.%s", p.Release-genomesLag, p.Division, domain)}
 	case p.Division != "" && p.Release > 0:
 		return nil
 	case p.Division != "":
-		return []string{p.Division}
+		return []string{p.Division + "." + domain}
 	case p.GRCh37 && p.REST:
-		return []string{"grch37.rest"}
+		return []string{"grch37.rest." + domain}
 	case p.GRCh37:
-		return []string{"grch37"}
+		return []string{"grch37." + domain}
 	case p.Release == 0 && p.REST:
-		return []string{"rest"}
+		return []string{"rest." + domain}
 	case p.Release == 0:
-		return []string{"www", "useast", "uswest", "asia"}
+		return []string{"www." + domain + " (also useast, uswest, asia)"}
 	}
 
-	ofMonth, ofNumber := ".archive", ""
+	ofMonth, ofNumber := ".archive."+domain, "."+domain
 	if p.REST {
-		ofMonth, ofNumber = ".rest", ".rest"
+		ofMonth, ofNumber = ".rest."+domain, ".rest."+domain
 	}
 
 	var names []string
@@ -126,14 +126,6 @@ func namesOf(p apispec.Promise) []string {
 		}
 	}
 	return append(names, fmt.Sprintf("e%d%s", p.Release, ofNumber))
-}
-
-// inDomain spells out the first name. The others are then easy to read without the domain.
-func inDomain(names []string) []string {
-	if len(names) > 0 {
-		names[0] += "." + domain
-	}
-	return names
 }
 
 func shortList(items []string, most int) string {
