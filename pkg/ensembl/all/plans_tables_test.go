@@ -87,6 +87,9 @@ var allowedScans = []allowedScan{
 	// A whole table lists every gene. The list is cached.
 	{query: `x.gene_id FROM \{gene\} x$`},
 
+	// The list of LRGs is cached.
+	{query: `^SELECT gene_id FROM \{gene\} WHERE source = \? OR biotype = \?$`},
+
 	// This stops at the first MANE transcript, and is cached.
 	{query: `^SELECT EXISTS \(SELECT 1 FROM \{attrib_type\} y CROSS JOIN \{transcript_attrib\}`},
 

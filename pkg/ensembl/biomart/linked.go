@@ -2,17 +2,19 @@ package biomart
 
 import (
 	"context"
-	"maps"
 	"slices"
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb/compara/homology"
 	"mirrornet/pkg/genomedb/genetable"
+	"mirrornet/pkg/internal/lists"
 	"mirrornet/pkg/internal/martquery"
 )
 
 // linkedResult returns the table of two datasets, as biomaRt's getLDS asks for it. Each pair of orthologues joins each
 // row of its first gene with each row of its second. A gene without an orthologue has no row.
+//
+// The rows are sorted by an ID filter of the first dataset, or else by one of the second.
 func linkedResult(ctx context.Context, q *martquery.Query, first, second *plan) (*result, error) {
 	columns := slices.Concat(first.columns, second.columns)
 
@@ -29,6 +31,11 @@ func linkedResult(ctx context.Context, q *martquery.Query, first, second *plan) 
 		return nil, ensembl.BadRequest("No attributes selected, please select at least one")
 	}
 
+	isSwapped := first.order == nil && second.order != nil
+	if isSwapped {
+		first, second = second, first
+	}
+
 	// The way back checks that the second genome has the genes that the homologies name.
 	if _, err := homology.Open(ctx, second.genome, second.species, first.species.Name, 0); err != nil {
 		return nil, err
@@ -39,7 +46,7 @@ func linkedResult(ctx context.Context, q *martquery.Query, first, second *plan) 
 	}
 
 	withRun := func(ctx context.Context, use func(*linkedRun) error) (err error) {
-		j := &linkedRun{orthologues: orthologues}
+		j := &linkedRun{orthologues: orthologues, isSwapped: isSwapped}
 
 		j.first, err = first.start(ctx)
 		if err != nil {
@@ -63,20 +70,25 @@ func linkedResult(ctx context.Context, q *martquery.Query, first, second *plan) 
 	lines := func(ctx context.Context, add addLine, endOfPage func() error) error {
 		return withRun(ctx, func(j *linkedRun) error { return j.lines(ctx, add, endOfPage) })
 	}
+	if first.order != nil && q.UniqueRows {
+		return &result{columns: columns, lines: distinctInOrder(lines), distinct: true}, nil
+	}
 	return &result{columns: columns, lines: lines}, nil
 }
 
-// linkedRun is one pass over two datasets. It holds a page of genes of each, and no rows.
+// linkedRun is one pass over two datasets. It holds a page of genes with their orthologues, and no rows.
 type linkedRun struct {
 	first, second *run
 	orthologues   homology.Reader
 	line          []byte
+
+	isSwapped bool // first is the query's second dataset, so its columns come last
 }
 
 // checkSize refuses a query whose pairs multiply to more than maxRows.
 func (j *linkedRun) checkSize(ctx context.Context) error {
 	return j.first.checkSamples(ctx, func(genes []*genetable.Gene, count func(rows int64)) error {
-		return j.eachPair(ctx, genes, func(first, second *genetable.Gene) error {
+		return j.eachPair(ctx, wholeParts(genes), func(first, second *genetable.Gene) error {
 			count(min(j.first.size(first)*j.second.size(second), maxRows+1))
 			return nil
 		})
@@ -86,47 +98,78 @@ func (j *linkedRun) checkSize(ctx context.Context) error {
 func (j *linkedRun) lines(ctx context.Context, add addLine, endOfPage func() error) error {
 	join := func(first, second *genetable.Gene) error { return j.joinGenes(ctx, first, second, add) }
 
-	return j.first.pages(ctx, nil, func(genes []*genetable.Gene) error {
-		if err := j.eachPair(ctx, genes, join); err != nil {
+	return j.first.parts(ctx, func(parts []genetable.Named) error {
+		if err := j.eachPair(ctx, parts, join); err != nil {
 			return err
 		}
 		return endOfPage()
 	})
 }
 
-// eachPair calls visit for each of a page of the first dataset's genes with each of its orthologues.
+// eachPair calls visit for each part of a page of the first dataset, in order, with each of its orthologues.
 func (j *linkedRun) eachPair(
-	ctx context.Context, genes []*genetable.Gene, visit func(first, second *genetable.Gene) error,
+	ctx context.Context, parts []genetable.Named, visit func(first, second *genetable.Gene) error,
 ) error {
-	genes = slices.DeleteFunc(slices.Clone(genes), func(g *genetable.Gene) bool { return !j.first.hasRows(g) })
+	var ids []string
+	parts = slices.DeleteFunc(parts, func(part genetable.Named) bool {
+		j.first.keepOnly(part.Name)
+		return !j.first.hasRows(part.Gene)
+	})
+	for _, part := range parts {
+		ids = append(ids, part.Gene.ID)
+	}
 
-	found, err := j.orthologues.Of(ctx, geneIDs(genes))
+	found, err := j.orthologues.Of(ctx, lists.SortedSet(ids))
 	if err != nil || len(found) == 0 {
 		return err
 	}
 
-	linked := map[string][]*genetable.Gene{} // the first dataset's genes, by the ID of an orthologue
-	for _, g := range genes {
-		for _, h := range found[g.ID] {
-			linked[h.Gene] = append(linked[h.Gene], g)
+	var linkedIDs []string
+	for _, homologues := range found {
+		for _, h := range homologues {
+			linkedIDs = append(linkedIDs, h.Gene)
 		}
 	}
-
-	chosen, err := genetable.Choose(ctx, j.second.species.Core(), genetable.ByGeneID, "", slices.Sorted(maps.Keys(linked)))
+	linked, err := j.second.genesByID(ctx, linkedIDs)
 	if err != nil {
 		return err
 	}
 
-	return j.second.pages(ctx, chosen, func(orthologues []*genetable.Gene) error {
-		for _, orthologue := range orthologues {
-			for _, g := range linked[orthologue.ID] {
-				if err := visit(g, orthologue); err != nil {
+	for _, part := range parts {
+		j.first.keepOnly(part.Name)
+
+		for _, h := range found[part.Gene.ID] {
+			for _, orthologue := range linked[h.Gene] {
+				if err := visit(part.Gene, orthologue); err != nil {
 					return err
 				}
 			}
 		}
+	}
+	return nil
+}
+
+// genesByID makes the genes that have some IDs, and that the plan selects, the run's current page.
+func (r *run) genesByID(ctx context.Context, ids []string) (map[string][]*genetable.Gene, error) {
+	chosen, err := genetable.Choose(ctx, r.species.Core(), genetable.ByGeneID, "", ids)
+	if err != nil {
+		return nil, err
+	}
+
+	var all []*genetable.Gene
+	err = r.reader.Pages(ctx, chosen.And(r.chosen), func(genes []*genetable.Gene) error {
+		all = append(all, genes...)
 		return nil
 	})
+	if err != nil {
+		return nil, err
+	}
+
+	byID := map[string][]*genetable.Gene{}
+	for _, g := range all {
+		byID[g.ID] = append(byID[g.ID], g)
+	}
+	return byID, r.load(ctx, all)
 }
 
 // joinGenes adds the lines of two genes. The second run makes one row for each, so its limit of rows is the query's.
@@ -136,8 +179,13 @@ func (j *linkedRun) joinGenes(ctx context.Context, first, second *genetable.Gene
 	}
 	bothHaveColumns := len(j.first.columns) > 0 && len(j.second.columns) > 0
 
-	return j.first.allLines(ctx, first, func(left []byte) error {
-		return j.second.allLines(ctx, second, func(right []byte) error {
+	return j.first.allLines(ctx, first, func(own []byte) error {
+		return j.second.allLines(ctx, second, func(other []byte) error {
+			left, right := own, other
+			if j.isSwapped {
+				left, right = other, own
+			}
+
 			j.line = append(j.line[:0], left...)
 			if bothHaveColumns {
 				j.line = append(j.line, separatorOf(j.first.format))

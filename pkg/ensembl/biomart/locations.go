@@ -133,7 +133,7 @@ func byBand(passes func(*genetable.Gene, holdings.Band) bool) conditionMaker {
 	}
 }
 
-// sequenceNames lists the top-level sequences.
+// sequenceNames lists the top-level sequences, but not those of LRGs.
 func sequenceNames(ctx context.Context, d *dataset) (names []string, err error) {
 	core := d.species.Core()
 	if !core.HasTable("seq_region_attrib") {
@@ -142,7 +142,10 @@ func sequenceNames(ctx context.Context, d *dataset) (names []string, err error) 
 
 	sequences, err := holdings.WithAttribute(ctx, core, "toplevel")
 	for _, s := range sequences {
-		names = append(names, s.Name)
+		isLRG := strings.EqualFold(s.System, "lrg") || strings.HasPrefix(s.Name, "LRG_")
+		if !isLRG {
+			names = append(names, s.Name)
+		}
 	}
 
 	return lists.SortedSet(names), err

@@ -22,7 +22,8 @@ type annotation struct {
 	evidence string
 }
 
-// annotationReader gives a feature a record for each term and evidence code.
+// annotationReader gives a feature a record for each term and evidence code. As in Ensembl's build, it leaves out the
+// terms that a feature is said NOT to have.
 type annotationReader struct {
 	database    string
 	annotations []annotation
@@ -35,7 +36,7 @@ func (a *annotationReader) appendRecords(records []any, r *row) []any {
 
 	terms := r.gene.XrefsOf(r.transcript, a.database)
 	for i := range terms {
-		if len(terms[i].Evidence) == 0 {
+		if len(terms[i].Evidence) == 0 && !terms[i].Negated {
 			a.annotations = append(a.annotations, annotation{&terms[i], ""})
 		}
 		for _, code := range terms[i].Evidence {
@@ -153,10 +154,12 @@ func (s *schema) declareTermFilters() {
 			description: "Keeps the features that have the GO term with this name, or a term below it"},
 	} {
 		f.provider = s.recordsOf(geneOntology).withCheck(new(termNames).open)
+		f.details |= genetable.XrefEvidence
 
 		f.test = func(ctx context.Context, d *dataset, parents []string) (condition, error) {
 			accessions, err := withDescendants(ctx, d, parents)
-			return equalsAny(accessionPart.cell, accessions), err
+			isBelow := equalsAny(accessionPart.cell, accessions)
+			return func(r *row) bool { return !r.record.(*genetable.Xref).Negated && isBelow(r) }, err
 		}
 		f.choose = func(ctx context.Context, d *dataset, parents []string, _ map[string][]string) (*genetable.Choice, error) {
 			accessions, err := withDescendants(ctx, d, parents)

@@ -15,7 +15,8 @@ import (
 // plan is the checked part of a query that concerns one dataset. Its runs must not overlap.
 type plan struct {
 	*dataset
-	format martquery.Format
+	format     martquery.Format
+	uniqueRows bool
 
 	columns       []*attribute
 	tableOfColumn []int // an index of tables, or noTable
@@ -27,8 +28,9 @@ type plan struct {
 
 	reader genetable.Reader
 	chosen *genetable.Choice // nil for all genes
+	order  *idOrder          // nil without an ID filter
 
-	// distinctInGene is set if uniqueRows need only compare the lines of each gene.
+	// distinctInGene is set if uniqueRows need only compare the lines of each part of a gene.
 	distinctInGene bool
 	// isLinked is set if the query has two datasets, so that the plan gives only a part of each line.
 	isLinked bool
@@ -55,8 +57,9 @@ func newPlan(ctx context.Context, d *dataset, q *martquery.Query, asked martquer
 		return nil, err
 	}
 
-	p := &plan{dataset: d, format: q.Format, settings: map[string][]string{}}
+	p := &plan{dataset: d, format: q.Format, uniqueRows: q.UniqueRows, settings: map[string][]string{}}
 	p.reader.DB = d.species.Core()
+	p.reader.Keep = func(g *genetable.Gene) bool { return !genetable.IsLRG(g.Source, g.Biotype) }
 	p.reader.Assembly, err = assembly.Of(ctx, p.reader.DB)
 	if err != nil {
 		return nil, err
@@ -78,9 +81,16 @@ func newPlan(ctx context.Context, d *dataset, q *martquery.Query, asked martquer
 		}
 	}
 
+	if q.Count {
+		p.order = nil
+	}
+	if p.order != nil {
+		p.applyOrder()
+	}
+
 	identifiesGene := slices.ContainsFunc(p.columns, func(a *attribute) bool { return a.identifies })
 	p.isLinked = len(q.Datasets) > 1
-	p.distinctInGene = q.UniqueRows && identifiesGene && !p.isLinked
+	p.distinctInGene = q.UniqueRows && identifiesGene && p.partsDiffer() && !p.isLinked
 	return p, nil
 }
 
@@ -246,8 +256,15 @@ func (p *plan) addValueFilter(ctx context.Context, f *filter, values []string) e
 		return nil
 	}
 	chosen, err := f.choose(ctx, p.dataset, values, p.settings)
+	if err != nil {
+		return err
+	}
+
 	p.chosen = p.chosen.And(chosen)
-	return err
+	if f.kind == idListFilter {
+		p.offerOrder(&idOrder{filter: f, table: table, values: len(values), found: chosen})
+	}
+	return nil
 }
 
 func (p *plan) addCondition(f *filter, table int, keeps condition) {
@@ -263,7 +280,7 @@ func (p *plan) addCondition(f *filter, table int, keeps condition) {
 		earlier := p.reader.Keep
 		p.reader.Keep = func(g *genetable.Gene) bool {
 			r.gene = g
-			return keeps(&r) && (earlier == nil || earlier(g))
+			return keeps(&r) && earlier(g)
 		}
 
 	default:

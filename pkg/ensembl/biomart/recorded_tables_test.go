@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/internal/sharedtest"
@@ -171,6 +173,15 @@ func TestRecordedYeast(t *testing.T) {
 		genes.lines(0, 2, 3, 4, 5, 6, 7))
 	r.requireRecorded(t, selection{"scerevisiae", columns, others.filter("ensembl_gene_id", 0)},
 		others.lines(0, 8, 2, 3, 4, 5, 7))
+
+	// This table was exported with a list of IDs, so its order counts.
+	backwards := others.lines(0)[1:]
+	slices.Reverse(backwards)
+	_, rows := r.table(t, selection{"scerevisiae", "ensembl_gene_id " + placeColumns,
+		"ensembl_gene_id=" + strings.Join(backwards, ",")})
+	if diff := cmp.Diff(slices.Compact(others.lines(0, 2, 3, 4, 5, 7)[1:]), rows); diff != "" {
+		t.Errorf("the order of the genes without domains (-recorded +got)\n%s", diff)
+	}
 
 	r.requireRecorded(t, selection{"scerevisiae", "ensembl_gene_id hsapiens_homolog_ensembl_gene " +
 		"hsapiens_homolog_perc_id_r1 hsapiens_homolog_orthology_confidence", orthologues.filter("ensembl_gene_id", 0)},

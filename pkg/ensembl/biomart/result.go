@@ -34,10 +34,14 @@ func (p *plan) result(ctx context.Context) (*result, error) {
 	lines := func(ctx context.Context, add addLine, endOfPage func() error) error {
 		return p.eachGene(ctx, endOfPage, func(r *run, g *genetable.Gene) error { return r.lines(ctx, g, add) })
 	}
+	if p.order != nil && p.uniqueRows && !p.distinctInGene {
+		return &result{columns: p.columns, lines: distinctInOrder(lines), distinct: true}, nil
+	}
 	return &result{columns: p.columns, lines: lines, distinct: p.distinctInGene}, nil
 }
 
-// eachGene runs the plan, and calls visit for each gene that it reads.
+// eachGene runs the plan, and calls visit for each gene that it reads. With an ID filter, it calls visit for the part
+// of a gene that has each ID.
 func (p *plan) eachGene(ctx context.Context, endOfPage func() error, visit func(*run, *genetable.Gene) error) error {
 	r, err := p.start(ctx)
 	if err != nil {
@@ -45,9 +49,12 @@ func (p *plan) eachGene(ctx context.Context, endOfPage func() error, visit func(
 	}
 	defer r.close()
 
-	return r.pages(ctx, nil, func(genes []*genetable.Gene) error {
-		for _, g := range genes {
-			if err := visit(r, g); err != nil {
+	return r.parts(ctx, func(parts []genetable.Named) error {
+		for _, part := range parts {
+			if err := r.begin(part); err != nil {
+				return err
+			}
+			if err := visit(r, part.Gene); err != nil {
 				return err
 			}
 		}

@@ -21,11 +21,16 @@ type run struct {
 
 	produced int64 // rows so far
 	seen     lineSet
+
+	due     []*feature              // the sequences of the current part
+	waiting map[subjectKey]*feature // in a sorted result, those of the genes so far; nil once they were due
 }
 
 // start begins a run. The caller closes it.
 func (p *plan) start(ctx context.Context) (_ *run, err error) {
 	r := &run{plan: p, records: make([][]any, len(p.tables)), current: make([]int, len(p.tables))}
+	r.waiting = map[subjectKey]*feature{}
+	p.keepOnly("")
 
 	for _, t := range p.tables {
 		reader, err := t.open(ctx, p.dataset)
@@ -42,16 +47,6 @@ func (p *plan) start(ctx context.Context) (_ *run, err error) {
 }
 
 func (r *run) close() { r.seen.release() }
-
-// pages calls use for each page of the genes that the plan and chosen both select. chosen may be nil.
-func (r *run) pages(ctx context.Context, chosen *genetable.Choice, use func([]*genetable.Gene) error) error {
-	return r.reader.Pages(ctx, r.chosen.And(chosen), func(genes []*genetable.Gene) error {
-		if err := r.load(ctx, genes); err != nil {
-			return err
-		}
-		return use(genes)
-	})
-}
 
 // load reads the side tables of a page of genes.
 func (r *run) load(ctx context.Context, genes []*genetable.Gene) error {
@@ -158,7 +153,7 @@ func (r *run) combinations() int64 {
 	return product
 }
 
-// lines passes the lines of a gene of the current page to add. With uniqueRows, it leaves out those that the gene
+// lines passes the lines of the current part of a gene to add. With uniqueRows, it leaves out those that the part
 // repeats, if the plan expects no others.
 func (r *run) lines(ctx context.Context, g *genetable.Gene, add addLine) error {
 	if !r.distinctInGene {
@@ -174,7 +169,7 @@ func (r *run) lines(ctx context.Context, g *genetable.Gene, add addLine) error {
 
 func (r *run) allLines(ctx context.Context, g *genetable.Gene, add addLine) error {
 	if r.sequence != nil {
-		return r.sequenceLines(ctx, g, add)
+		return r.sequenceLines(ctx, add)
 	}
 
 	return r.eachRow(g, func() error {
@@ -241,19 +236,38 @@ type columnValue struct {
 	value  string
 }
 
-// features groups a gene's rows by the subject of the sequence. An exon is one subject in all its transcripts.
+// subjectKey identifies the subject of a sequence. An exon is one subject in all the transcripts of its gene.
+type subjectKey struct{ gene, part int64 }
+
+// subject returns the current row without what lies below the subject of the sequence.
+func (r *run) subject() row {
+	switch r.columns[0].level {
+	case transcriptLevel:
+		return row{gene: r.row.gene, transcript: r.row.transcript}
+	case exonLevel:
+		return r.row
+	}
+	return row{gene: r.row.gene}
+}
+
+// key identifies the deepest feature of a row.
+func (r *row) key() subjectKey {
+	switch {
+	case r.exon != nil:
+		return subjectKey{r.gene.Key(), r.exon.Key()}
+	case r.transcript != nil:
+		return subjectKey{r.gene.Key(), r.transcript.Key()}
+	}
+	return subjectKey{gene: r.gene.Key()}
+}
+
+// features groups a gene's rows by the subject of the sequence.
 func (r *run) features(g *genetable.Gene) (list []*feature, err error) {
-	byKey := map[any]*feature{}
+	byKey := map[subjectKey]*feature{}
 
 	err = r.eachRow(g, func() error {
-		subject := row{gene: g}
-		var key any
-		switch r.columns[0].level {
-		case transcriptLevel:
-			subject.transcript, key = r.row.transcript, r.row.transcript
-		case exonLevel:
-			subject, key = r.row, r.row.exon.Feature
-		}
+		subject := r.subject()
+		key := subject.key()
 
 		f := byKey[key]
 		if f == nil {
@@ -297,14 +311,9 @@ func (r *run) addValues(f *feature) {
 	}
 }
 
-// sequenceLines passes a line or a FASTA record for each of a gene's sequences to add.
-func (r *run) sequenceLines(ctx context.Context, g *genetable.Gene, add addLine) error {
-	features, err := r.features(g)
-	if err != nil {
-		return err
-	}
-
-	for _, f := range features {
+// sequenceLines passes a line or a FASTA record for each of the current part's sequences to add.
+func (r *run) sequenceLines(ctx context.Context, add addLine) (err error) {
+	for _, f := range r.due {
 		r.letters, err = r.sequence.appendSequence(ctx, r.letters[:0], &f.row)
 		if err != nil {
 			return err

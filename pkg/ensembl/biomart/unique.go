@@ -1,6 +1,7 @@
 package biomart
 
 import (
+	"context"
 	"hash/maphash"
 	"maps"
 	"math"
@@ -32,17 +33,34 @@ var seeds = [2]maphash.Seed{maphash.MakeSeed(), maphash.MakeSeed()}
 type lineSet struct {
 	seen     map[digest]struct{}
 	borrowed int // blocks
+
+	// keepsOrder holds lines back while another pass is waiting. The last pass sends them in their places.
+	keepsOrder bool
 }
 
 // pass is the work on the lines whose digests start with a number between from and to.
 type pass struct {
 	from, to uint64
-	done     int // earlier passes have sent the distinct ones among so many first lines
+	done     int // earlier passes have sent or held the distinct ones among so many first lines
+}
+
+// lineSource is the type of [result.lines].
+type lineSource = func(ctx context.Context, add addLine, endOfPage func() error) error
+
+// distinctInOrder drops the repeated lines of a sorted result.
+func distinctInOrder(lines lineSource) lineSource {
+	return func(ctx context.Context, add addLine, endOfPage func() error) error {
+		seen := lineSet{keepsOrder: true}
+		defer seen.release()
+
+		return seen.distinct(func(add addLine) error { return lines(ctx, add, endOfPage) }, add)
+	}
 }
 
 // distinct passes each line of generate to add once. It may call generate several times.
 func (s *lineSet) distinct(generate func(addLine) error, add addLine) error {
 	waiting := []pass{{to: math.MaxUint64}}
+	var held positionSet
 
 	for len(waiting) > 0 {
 		p := waiting[len(waiting)-1]
@@ -57,13 +75,17 @@ func (s *lineSet) distinct(generate func(addLine) error, add addLine) error {
 			position++
 
 			d := digest{maphash.Bytes(seeds[0], line), maphash.Bytes(seeds[1], line)}
-			if d.high < p.from || d.high > p.to {
+			isNew := p.from <= d.high && d.high <= p.to && s.add(d) && position > p.done
+
+			if s.keepsOrder && len(waiting) > 0 {
+				if isNew {
+					held.add(position)
+				}
 				return nil
 			}
 
-			before := len(s.seen)
-			s.seen[d] = struct{}{}
-			if len(s.seen) == before || position <= p.done {
+			wasHeld := held.take(position)
+			if !isNew && !wasHeld {
 				return nil
 			}
 			return add(line)
@@ -73,6 +95,34 @@ func (s *lineSet) distinct(generate func(addLine) error, add addLine) error {
 		}
 	}
 	return nil
+}
+
+// add reports whether a digest is new.
+func (s *lineSet) add(d digest) bool {
+	before := len(s.seen)
+	s.seen[d] = struct{}{}
+	return len(s.seen) > before
+}
+
+// positionSet has a bit for each line.
+type positionSet []byte
+
+func (s *positionSet) add(position int) {
+	for len(*s) <= position/8 {
+		*s = append(*s, 0)
+	}
+	(*s)[position/8] |= 1 << (position % 8)
+}
+
+// take removes a position, and reports whether the set had it.
+func (s positionSet) take(position int) bool {
+	bit := byte(1) << (position % 8)
+	if len(s) <= position/8 || s[position/8]&bit == 0 {
+		return false
+	}
+
+	s[position/8] &^= bit
+	return true
 }
 
 // split forgets the upper half of a pass's digests, and returns the pass that continues with them.

@@ -15,18 +15,20 @@ func TestDistinctLinesInLimitedMemory(t *testing.T) {
 	const distinct = 5 * linesPerBlock
 
 	for _, c := range []struct {
-		name     string
-		borrowed int64 // the blocks that the budget allows
-		onePass  bool
+		name       string
+		borrowed   int64 // the blocks that the budget allows
+		onePass    bool
+		keepsOrder bool
 	}{
-		{"no budget", 0, false},
-		{"a small budget", 1, false},
-		{"enough", 5, true},
+		{"no budget", 0, false, false},
+		{"a small budget", 1, false, false},
+		{"enough", 5, true, false},
+		{"in order, without a budget", 0, false, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			defer memory.SetBudget(memory.SetBudget(2 * c.borrowed * linesPerBlock * bytesPerLine))
 
-			var s lineSet
+			s := lineSet{keepsOrder: c.keepsOrder}
 			passes, largest := 0, 0
 
 			// A line comes again both soon and much later.
@@ -42,8 +44,14 @@ func TestDistinctLinesInLimitedMemory(t *testing.T) {
 			}
 
 			sent := make([]int, distinct)
+			next := 0
 			err := s.distinct(generate, func(line []byte) error {
 				n, err := strconv.Atoi(string(line))
+				if c.keepsOrder && n != next {
+					t.Fatalf("line %d was sent in the place of line %d", n, next)
+				}
+
+				next++
 				sent[n]++
 				return err
 			})

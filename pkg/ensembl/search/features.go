@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/ensembl/search/internal/geneindex"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/internal/typedcase"
 )
@@ -185,7 +186,7 @@ func (s *localSearch) addFeatures(ctx context.Context, rows featureRows, matched
 			continue
 		}
 
-		results, err := s.readFeatures(ctx, table, slices.Compact(slices.Sorted(slices.Values(rows[table]))))
+		results, err := s.readFeatures(ctx, table, slices.Compact(slices.Sorted(slices.Values(rows[table]))), matched)
 		if err != nil {
 			return err
 		}
@@ -201,15 +202,22 @@ func (s *localSearch) addFeatures(ctx context.Context, rows featureRows, matched
 	return nil
 }
 
-func (s *localSearch) readFeatures(ctx context.Context, table resultType, rows []int64) ([]searchResult, error) {
+// foundGene returns the current gene with a gene_id. An LRG shares its gene's external IDs, so they do not find it.
+func (s *localSearch) foundGene(row int64, matched matchKind) (geneindex.Gene, bool) {
+	g, isCurrent := s.genes.Gene(row)
+	return g, isCurrent && (!g.LRG || matched != byXref)
+}
+
+func (s *localSearch) readFeatures(ctx context.Context, table resultType, rows []int64,
+	matched matchKind) ([]searchResult, error) {
 	if table != geneType {
-		return s.readParts(ctx, table, rows)
+		return s.readParts(ctx, table, rows, matched)
 	}
 
 	var results []searchResult
 	for _, row := range rows {
-		g, isCurrent := s.genes.Gene(row)
-		if !isCurrent {
+		g, isFound := s.foundGene(row, matched)
+		if !isFound {
 			continue
 		}
 
@@ -250,7 +258,8 @@ type genePart struct {
 	transcriptID         string
 }
 
-func (s *localSearch) readParts(ctx context.Context, table resultType, rows []int64) ([]searchResult, error) {
+func (s *localSearch) readParts(ctx context.Context, table resultType, rows []int64,
+	matched matchKind) ([]searchResult, error) {
 	var parts []genePart
 	err := genomedb.EachOf(ctx, s.core, partQueries[table], nil, rows, func(scan func(...any) error) error {
 		var p genePart
@@ -264,7 +273,7 @@ func (s *localSearch) readParts(ctx context.Context, table resultType, rows []in
 
 	var results []searchResult
 	for _, p := range slices.CompactFunc(parts, func(a, b genePart) bool { return a.id == b.id }) {
-		g, hasGene := s.genes.Gene(p.gene)
+		g, hasGene := s.foundGene(p.gene, matched)
 		if !hasGene || p.id == "" {
 			continue
 		}

@@ -1,6 +1,7 @@
 package genetable
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -13,6 +14,10 @@ import (
 // Choice is a set of genes, each with all or some of its transcripts. A nil Choice has all genes.
 type Choice struct {
 	genes map[int64][]int64 // the sorted keys of the transcripts, by the key of the gene; nil for all
+
+	// Only a result of [Choose] has these.
+	names []string  // folded and sorted
+	hits  []nameHit // sorted and distinct
 }
 
 // Len returns the number of genes. The Choice must not be nil.
@@ -124,12 +129,14 @@ func Choose(ctx context.Context, db *genomedb.Database, by By, source string, na
 		return nil, err
 	}
 
-	wanted, asked := make(map[string]bool, len(names)), make(map[string]bool, len(names))
+	wanted := make(map[string]int, len(names)) // the index of each folded name
+	asked := make(map[string]bool, len(names))
 	for _, name := range names {
 		if name == "" || len(name) > longestName {
 			continue
 		}
-		wanted[sqltext.FoldASCII(name)], asked[name] = true, true
+		wanted[sqltext.FoldASCII(name)] = 0
+		asked[name] = true
 
 		// The dot may also belong to the ID, as in AT1G01010.1.
 		dot := strings.LastIndexByte(name, '.')
@@ -138,7 +145,10 @@ func Choose(ctx context.Context, db *genomedb.Database, by By, source string, na
 		}
 	}
 
-	chosen := &Choice{genes: map[int64][]int64{}}
+	chosen := &Choice{genes: map[int64][]int64{}, names: slices.SortedFunc(maps.Keys(wanted), compareNames)}
+	for i, name := range chosen.names {
+		wanted[name] = i
+	}
 
 	var version *string
 	var h hit
@@ -154,8 +164,10 @@ func Choose(ctx context.Context, db *genomedb.Database, by By, source string, na
 		}
 
 		// MySQL also returns names that differ in accents or in final spaces.
-		if h.gene != 0 && wanted[sqltext.FoldASCII(name)] {
+		index, isWanted := wanted[sqltext.FoldASCII(name)]
+		if h.gene != 0 && isWanted {
 			chosen.add(h.gene, h.transcript)
+			chosen.hits = append(chosen.hits, nameHit{index, h.gene, h.transcript})
 		}
 		return err
 	}
@@ -166,6 +178,11 @@ func Choose(ctx context.Context, db *genomedb.Database, by By, source string, na
 			return nil, err
 		}
 	}
+
+	slices.SortFunc(chosen.hits, func(a, b nameHit) int {
+		return cmp.Or(cmp.Compare(a.name, b.name), cmp.Compare(a.gene, b.gene), cmp.Compare(a.transcript, b.transcript))
+	})
+	chosen.hits = slices.Compact(chosen.hits)
 	return chosen, nil
 }
 

@@ -45,7 +45,7 @@ type selection struct {
 }
 
 // All emits the rows of the whole genome, in the order of their genes' positions. It calls endOfPage after each page
-// of genes, even if the filters have left no rows.
+// of genes, even if the filters have left no rows. It leaves out LRGs, unless a filter names their biotype or sequence.
 func (x *Export) All(ctx context.Context, emit Emit, endOfPage func() error) error {
 	pages, err := newLoader(ctx, x)
 	if err != nil {
@@ -64,7 +64,11 @@ func (x *Export) All(ctx context.Context, emit Emit, endOfPage func() error) err
 		}
 
 		for _, key := range page {
-			if err := x.emitGene(genes[key], selection{gene: key}, &row, emit); err != nil {
+			g := genes[key]
+			if g == nil || !x.listsGene(g) {
+				continue
+			}
+			if err := x.emitGene(g, selection{gene: key}, &row, emit); err != nil {
 				return err
 			}
 		}

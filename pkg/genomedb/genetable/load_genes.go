@@ -72,8 +72,13 @@ func (p *page) readBands(ctx context.Context) error {
 	bands, err := genomedb.Cached(ctx, p.DB, allBands{}, read)
 
 	for _, g := range p.genes {
+		fivePrime := g.Start
+		if g.Strand < 0 {
+			fivePrime = g.End
+		}
+
 		for _, band := range bands[g.sequence] {
-			if band.Start <= g.Start && g.Start <= band.End {
+			if band.Start <= fivePrime && fivePrime <= band.End {
 				g.Band = band.Name
 				break
 			}

@@ -88,6 +88,11 @@ func (p *page) readXrefsOf(ctx context.Context, owner xrefOwner) error {
 		s.addText("v.linkage_type", &evidence)
 	}
 
+	var qualifier string
+	if p.wants(XrefEvidence) && p.DB.HasColumn("object_xref", "linkage_annotation") {
+		s.addText("o.linkage_annotation", &qualifier)
+	}
+
 	ofGenes := owner.detail == GeneXrefs
 	condition, keys := p.scope, p.keys
 	if ofGenes {
@@ -102,7 +107,8 @@ func (p *page) readXrefsOf(ctx context.Context, owner xrefOwner) error {
 
 	return s.each(ctx, p.DB, condition, args, keys, func() {
 		x.Database, x.Evidence = p.databaseNames[database], nil
-		if evidence != "" {
+		x.Negated = strings.EqualFold(qualifier, "NOT")
+		if evidence != "" && !x.Negated {
 			x.Evidence = []string{evidence}
 		}
 
@@ -132,6 +138,7 @@ func distinctXrefs(xrefs []Xref) []Xref {
 
 		last := &kept[len(kept)-1]
 		last.Evidence = lists.SortedSet(slices.Concat(last.Evidence, x.Evidence))
+		last.Negated = last.Negated && x.Negated
 	}
 	return kept
 }

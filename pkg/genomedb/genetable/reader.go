@@ -26,6 +26,9 @@ type Reader struct {
 
 	// Keep drops genes before their details and transcripts are read. If it is nil, all are kept.
 	Keep func(*Gene) bool
+
+	// WholeGenes asks [Reader.PagesByName] for [Named.Whole].
+	WholeGenes bool
 }
 
 // ofTranscripts are the details that need the transcripts of a gene.

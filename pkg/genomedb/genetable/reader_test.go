@@ -139,7 +139,7 @@ func testFields(t *testing.T, r genetable.Reader) {
 	}
 
 	want := []string{
-		"G1.14|Alpha|HGNC Symbol|first [Source:HGNC Symbol;Acc:HGNC:1]|[old older]|p11|47.70|2",
+		"G1.14|Alpha|HGNC Symbol|first [Source:HGNC Symbol;Acc:HGNC:1]|[old older]|q21.1|47.70|2",
 		" T1|Alpha-201|Transcript name|120|[{TSL tsl1 (assigned to previous version 4)}]|" +
 			"[{pfam PF1   2 9} {pfam PF1   20 30}]|" +
 			"[{ IPR1 Kinase_dom Kinase domain 2 9} { IPR1 Kinase_dom Kinase domain 20 30}]",

@@ -112,6 +112,9 @@ func (r *resolver) try(ctx context.Context, s step, open map[string]bool, found 
 	}
 
 	hits, err := s.search(ctx, slices.Sorted(maps.Keys(names)))
+	if err == nil && s.match != byStableID {
+		err = r.dropLRGs(ctx, hits)
+	}
 	if err != nil {
 		return err
 	}

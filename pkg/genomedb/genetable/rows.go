@@ -77,6 +77,9 @@ type Feature struct {
 	key, sequence int64
 }
 
+// Key tells the features of one kind and one database apart, also those without an ID.
+func (f *Feature) Key() int64 { return f.key }
+
 // VersionedID returns the ID with its version, or alone if it has none.
 func (f *Feature) VersionedID() string { return Versioned(f.ID, f.Version) }
 
@@ -99,7 +102,7 @@ type Gene struct {
 	Xrefs                 []Xref
 
 	NameSource      string // display name of the external database that gave the name
-	Band            string // of the karyotype, at the gene's start, such as q13.33
+	Band            string // of the karyotype, at the gene's 5' end, such as q13.33
 	GC              string // percentage with two decimals; empty if the bases are unknown
 	TranscriptCount int64  // of all current transcripts, chosen or not
 
@@ -170,6 +173,10 @@ type Xref struct {
 	ObjectType                              string // gene, transcript or translation
 	Database, Accession, Label, Description string
 	Evidence                                []string // the codes of an ontology's term, such as IEA; sorted
+
+	// Negated is set if all links say that the feature does NOT have the term. It is read with Evidence, which has
+	// only the codes of the other links.
+	Negated bool
 }
 
 // Match says how an input was found, or why it has no rows.

@@ -30,6 +30,7 @@ type Gene struct {
 	Sequence    int64 // seq_region_id
 	Start, End  int64
 	Alternative bool // on a patch, a haplotype or an LRG
+	LRG         bool // a copy of another gene, which only its stable ID finds
 }
 
 // Match is a gene with the name by which it was found.
@@ -63,6 +64,7 @@ type storedGene struct {
 	start, end    uint32
 	alternative   bool
 	coding        bool
+	lrg           bool
 }
 
 // name is an entry of a tier. A tier is sorted by name, ignoring case, and then by stable ID.
@@ -154,7 +156,7 @@ func (ix *Index) at(s span) string { return ix.text[s.start:s.end] }
 func (ix *Index) unpack(g *storedGene) Gene {
 	return Gene{
 		ID: ix.at(g.id), Symbol: ix.at(g.symbol), Description: ix.at(g.description), Biotype: ix.at(g.biotype),
-		Sequence: g.sequence, Start: int64(g.start), End: int64(g.end), Alternative: g.alternative,
+		Sequence: g.sequence, Start: int64(g.start), End: int64(g.end), Alternative: g.alternative, LRG: g.lrg,
 	}
 }
 

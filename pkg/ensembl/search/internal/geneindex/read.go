@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/memory"
 )
 
@@ -52,20 +53,22 @@ func (b *builder) readGenes(ctx context.Context, db *genomedb.Database, a *assem
 	}
 
 	const query = `SELECT g.gene_id, g.stable_id, COALESCE(x.display_label, ''), COALESCE(g.description, ''), g.biotype,
-		g.seq_region_id, g.seq_region_start, g.seq_region_end
+		g.seq_region_id, g.seq_region_start, g.seq_region_end, COALESCE(g.source, '')
 		FROM {gene} g LEFT JOIN {xref} x ON x.xref_id = g.display_xref_id
 		WHERE g.is_current = 1 AND g.stable_id IS NOT NULL ORDER BY g.gene_id`
 
 	var row int64
 	var g Gene
+	var source string
 	return db.Each(ctx, query, nil, func(scan func(...any) error) error {
-		err := scan(&row, &g.ID, &g.Symbol, &g.Description, &g.Biotype, &g.Sequence, &g.Start, &g.End)
+		err := scan(&row, &g.ID, &g.Symbol, &g.Description, &g.Biotype, &g.Sequence, &g.Start, &g.End, &source)
 		if err != nil {
 			return err
 		}
 
 		g.Description = Description(g.Description)
-		g.Alternative = g.Biotype == "LRG_gene" || !a.Reference(&assembly.Sequence{ID: g.Sequence})
+		g.LRG = genetable.IsLRG(source, g.Biotype)
+		g.Alternative = g.LRG || !a.Reference(&assembly.Sequence{ID: g.Sequence})
 		b.addGene(row, g)
 		return nil
 	})
@@ -101,7 +104,7 @@ func (b *builder) addGene(row int64, g Gene) {
 	stored := storedGene{
 		id: b.addText(g.ID), symbol: b.addText(g.Symbol), description: b.addText(g.Description), biotype: biotype,
 		row: row, sequence: g.Sequence, start: uint32(g.Start), end: uint32(g.End),
-		alternative: g.Alternative, coding: g.Biotype == "protein_coding",
+		alternative: g.Alternative, coding: g.Biotype == "protein_coding", lrg: g.LRG,
 	}
 	b.genes = append(b.genes, stored)
 
@@ -117,7 +120,8 @@ func (b *builder) addSynonym(row int64, synonym string) {
 }
 
 func (b *builder) addName(kind Kind, text span, gene int) {
-	if text.length() == 0 {
+	isCopiedName := b.genes[gene].lrg && kind != StableID
+	if text.length() == 0 || isCopiedName {
 		return
 	}
 

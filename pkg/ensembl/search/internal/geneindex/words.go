@@ -53,7 +53,7 @@ func (ix *Index) rankDescribed() []int32 {
 				length := min(g.description.length(), longest)
 
 				isListed := kind == StableID && g.symbol.length() > 0
-				if length > 0 && !isListed {
+				if length > 0 && !isListed && !g.lrg {
 					groups[tier][length] = append(groups[tier][length], n.gene)
 				}
 			}
