@@ -9,7 +9,7 @@ import (
 )
 
 func TestHelpListsEachFlagInOneGroup(t *testing.T) {
-	for _, name := range []string{"serve", "load"} {
+	for _, name := range []string{"serve", "load", "run"} {
 		var out strings.Builder
 		if status := run([]string{name, "--help"}, &out, io.Discard); status != 0 {
 			t.Fatalf("origin %s --help: status %d", name, status)

@@ -9,8 +9,6 @@ import (
 	"crypto/tls"
 	"encoding/base64"
 	"fmt"
-	"io"
-	"log"
 	"net"
 	"net/http"
 	"net/url"
@@ -32,9 +30,6 @@ type Router interface {
 // headerTimeout ends the connections of other users who never send a password.
 const headerTimeout = time.Minute
 
-// silent keeps the messages of net/http out of the command's output.
-var silent = log.New(io.Discard, "", 0)
-
 // A Proxy listens on a free port of the loopback interface.
 type Proxy struct {
 	router  Router
@@ -45,8 +40,8 @@ type Proxy struct {
 	authority []byte
 	tls       *tls.Config
 
-	front       *http.Server // reads the requests to the proxy
-	inner       *http.Server // reads the requests inside intercepted tunnels
+	stopFront   func() // the server of the requests to the proxy
+	stopInner   func() // the server of the requests inside intercepted tunnels
 	intercepted *queue
 
 	life context.Context
@@ -78,12 +73,9 @@ func Start(router Router, outside *Outside) (*Proxy, error) {
 	}
 	p.life, p.end = context.WithCancel(context.Background())
 
-	p.front = &http.Server{Handler: http.HandlerFunc(p.serve), ReadHeaderTimeout: headerTimeout, ErrorLog: silent,
-		DisableGeneralOptionsHandler: true}
-	p.inner = &http.Server{Handler: http.HandlerFunc(p.serveIntercepted), ConnContext: withSite, ErrorLog: silent}
-
-	go p.front.Serve(listener)
-	go p.inner.Serve(p.intercepted)
+	p.stopInner = serve(&http.Server{ConnContext: withSite}, p.intercepted, http.HandlerFunc(p.serveIntercepted))
+	front := &http.Server{ReadHeaderTimeout: headerTimeout, DisableGeneralOptionsHandler: true}
+	p.stopFront = serve(front, listener, http.HandlerFunc(p.serveFront))
 	return p, nil
 }
 
@@ -96,14 +88,14 @@ func (p *Proxy) Authority() []byte { return p.authority }
 // FailedHandshakes counts the intercepted connections that ended during the TLS handshake.
 func (p *Proxy) FailedHandshakes() int64 { return p.failedHandshakes.Load() }
 
-// Close ends all connections.
+// Close ends all connections. The Router has counted every request when it returns.
 func (p *Proxy) Close() {
 	p.end()
-	p.front.Close()
-	p.inner.Close()
+	p.stopFront()
+	p.stopInner()
 }
 
-func (p *Proxy) serve(w http.ResponseWriter, r *http.Request) {
+func (p *Proxy) serveFront(w http.ResponseWriter, r *http.Request) {
 	if !p.hasPassword(r) {
 		w.Header().Set("Proxy-Authenticate", `Basic realm="mirrornet"`)
 		w.Header().Set("Connection", "close")

@@ -26,7 +26,7 @@ type settings struct {
 var wgetAuthority = regexp.MustCompile(`(?im)^[ \t]*ca[_-]?certificate[ \t]*=[ \t]*(.*\S)`)
 
 func readSettings(getenv func(string) string, warnings io.Writer) settings {
-	system, _ := os.ReadFile(cmp.Or(getenv("SYSTEM_WGETRC"), "/etc/wgetrc")) // either file may be missing
+	system, _ := os.ReadFile(systemWgetrcPath(getenv)) // either file may be missing
 	user, _ := os.ReadFile(wgetrcPath(getenv))
 
 	var authority string
@@ -38,6 +38,10 @@ func readSettings(getenv func(string) string, warnings io.Writer) settings {
 	}
 
 	return settings{getenv: getenv, trust: readTrust(getenv, authority, warnings), wgetrc: string(user)}
+}
+
+func systemWgetrcPath(getenv func(string) string) string {
+	return cmp.Or(getenv("SYSTEM_WGETRC"), "/etc/wgetrc")
 }
 
 func wgetrcPath(getenv func(string) string) string {
@@ -111,20 +115,25 @@ func warnOfCache(w io.Writer) bool {
 }
 
 // ownProxy finds the lines of a client's settings file that outrank the proxy variables.
-var ownProxy = regexp.MustCompile(`(?im)^[ \t]*((--)?(https?[_-]?)?proxy[ \t=:]|use[_-]?proxy[ \t]*=[ \t]*(off|no|0))`)
+var ownProxy = regexp.MustCompile(`(?im)^[ \t]*(` +
+	`(--)?(https?[_-]?)?proxy([_-]?user)?[ \t=:]|use[_-]?proxy[ \t]*=[ \t]*(off|no|0))`)
 
 func warnOfOwnProxies(w io.Writer, getenv func(string) string) {
 	home := getenv("HOME")
+	renviron := ".Renviron"
+	if _, err := os.Stat(renviron); err != nil {
+		renviron = filepath.Join(home, renviron)
+	}
 
 	for _, file := range []struct{ client, path string }{
+		{"wget", systemWgetrcPath(getenv)},
 		{"wget", wgetrcPath(getenv)},
 		{"curl", filepath.Join(cmp.Or(getenv("CURL_HOME"), home), ".curlrc")},
-		{"R", cmp.Or(getenv("R_ENVIRON_USER"), filepath.Join(home, ".Renviron"))},
-		{"R", ".Renviron"},
+		{"R", cmp.Or(getenv("R_ENVIRON_USER"), renviron)},
 	} {
 		text, _ := os.ReadFile(file.path)
 		if ownProxy.Match(text) {
-			warn(w, "%s has its own proxy setting, so %s goes past mirrornet; "+
+			warn(w, "%s has its own proxy setting, so %s does not reach mirrornet; "+
 				"move the setting to the variables http_proxy and https_proxy", file.path, file.client)
 		}
 	}

@@ -104,14 +104,14 @@ func (c *catcher) supervise(command *exec.Cmd) (code int, err error) {
 	runtime.LockOSThread() // Linux ties the command's life to the thread that starts it
 	defer runtime.UnlockOSThread()
 
-	witness := startWitness()
-	defer func() { witness.stop() }()
+	w := startWitness()
+	defer func() { w.stop() }()
 
-	// A signal from before the command's start has not reached it, whoever sent it.
-	missed := len(c.signals)
+	missed := c.waiting() // the command has not got these, whoever sent them
 	if command, err = c.start(command); err != nil {
 		return 0, err
 	}
+	send(command.Process, missed...)
 
 	ended := make(chan error, 1)
 	go func() { ended <- command.Wait() }()
@@ -119,18 +119,43 @@ func (c *catcher) supervise(command *exec.Cmd) (code int, err error) {
 	for {
 		select {
 		case s := <-c.signals:
-			wentToGroup := witness.got(s)
-			if missed > 0 || !wentToGroup || !sharesGroup(command.Process) {
-				_ = command.Process.Signal(s) // it may just have ended
-			}
-			missed--
-
-			witness.stop()
-			witness = startWitness()
-
+			w = c.passOn(s, command.Process, w)
 		case err := <-ended:
 			return exitCode(command.ProcessState, err)
 		}
+	}
+}
+
+// passOn sends a signal unless the command has it already. It returns the witness for the next one.
+func (c *catcher) passOn(s os.Signal, command *os.Process, w *witness) *witness {
+	if w.answers() {
+		send(command, s)
+		return w
+	}
+
+	hasIt := w.endedBy(s) && sharesGroup(command)
+	next := startWitness()
+
+	// No witness has seen the signals since. A repeated one has most likely come the same way.
+	for _, each := range append([]os.Signal{s}, c.waiting()...) {
+		if each != s || !hasIt {
+			send(command, each)
+		}
+	}
+	return next
+}
+
+// waiting takes the signals that have arrived.
+func (c *catcher) waiting() (all []os.Signal) {
+	for range len(c.signals) {
+		all = append(all, <-c.signals)
+	}
+	return all
+}
+
+func send(p *os.Process, signals ...os.Signal) {
+	for _, s := range signals {
+		_ = p.Signal(s) // it may just have ended
 	}
 }
 

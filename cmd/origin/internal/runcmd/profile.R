@@ -3,7 +3,12 @@ local({
   named <- USERS_PROFILE
   candidates <- if (nzchar(named)) named else c(".Rprofile", "~/.Rprofile")
   found <- candidates[file.exists(candidates)]
+
+  # A profile may run the file that the variable names, which must not be this one again.
+  ours <- Sys.getenv("R_PROFILE_USER")
+  if (nzchar(named)) Sys.setenv(R_PROFILE_USER = named) else Sys.unsetenv("R_PROFILE_USER")
   if (length(found) > 0) source(found[[1]], print.eval = TRUE)
+  Sys.setenv(R_PROFILE_USER = ours)
 })
 
 # httr ignores CURL_CA_BUNDLE if the package curl is older than 5.2.

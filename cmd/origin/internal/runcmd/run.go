@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"os"
 	"os/exec"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -140,7 +141,7 @@ type session struct {
 	data      *serve.LocalData // nil without data flags
 	router    *hostroute.Router
 	proxy     *proxy.Proxy
-	folder    string   // of the temporary files
+	closers   []func()
 	variables []string // for the command alone, so that this process never uses its own proxy
 }
 
@@ -156,9 +157,10 @@ func (s *session) open(ctx context.Context, cfg *config, servers []*url.URL) (er
 		if s.data, err = cfg.data.Open(ctx, s.log.logger()); err != nil {
 			return err
 		}
+		s.closers = append(s.closers, s.data.Close)
 	}
 
-	routes := reachServers(ctx, outside, s.data, servers)
+	routes := s.reachServers(outside, servers)
 	routes.Strict = cfg.strict
 	if s.router, err = hostroute.New(ctx, routes); err != nil {
 		return err
@@ -166,9 +168,12 @@ func (s *session) open(ctx context.Context, cfg *config, servers []*url.URL) (er
 	if s.proxy, err = proxy.Start(s.router, outside); err != nil {
 		return err
 	}
+	s.closers = append(s.closers, s.proxy.Close)
 
-	if s.folder, err = makeFolder(); err == nil {
-		s.variables, err = user.variables(s.folder, s.proxy.URL(), s.proxy.Authority())
+	folder, err := makeFolder()
+	if err == nil {
+		s.closers = append(s.closers, func() { s.remove(folder) })
+		s.variables, err = user.variables(folder, s.proxy.URL(), s.proxy.Authority())
 	}
 	if err != nil {
 		return fmt.Errorf("%w; set TMPDIR to a folder that can take temporary files", err)
@@ -187,15 +192,15 @@ func (s *session) summarize() {
 	}
 }
 
-func (s *session) close() {
-	if s.proxy != nil {
-		s.proxy.Close()
-	}
-	if err := os.RemoveAll(s.folder); err != nil {
+func (s *session) remove(folder string) {
+	if err := os.RemoveAll(folder); err != nil {
 		warn(s.stderr, "temporary files are left: %v", err)
 	}
-	if s.data != nil {
-		s.data.Close()
+}
+
+func (s *session) close() {
+	for _, f := range slices.Backward(s.closers) {
+		f()
 	}
 }
 

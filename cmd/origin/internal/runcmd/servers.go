@@ -14,7 +14,6 @@ import (
 
 	"mirrornet/cmd/origin/internal/hostroute"
 	"mirrornet/cmd/origin/internal/proxy"
-	"mirrornet/cmd/origin/internal/serve"
 	"mirrornet/pkg/observe"
 )
 
@@ -22,18 +21,19 @@ import (
 const serverDialTimeout = 5 * time.Second
 
 // reachServers returns the router's ways to the servers and to Ensembl. Each source of the user's own data becomes a
-// server in memory, which ranks before the others. data may be nil.
-func reachServers(
-	ctx context.Context, outside *proxy.Outside, data *serve.LocalData, servers []*url.URL,
-) hostroute.Config {
+// server in memory, which ranks before the others.
+func (s *session) reachServers(outside *proxy.Outside, servers []*url.URL) hostroute.Config {
 	transport := outside.Transport()
 	routes := hostroute.Config{Transport: transport, Ensembl: outside.Transport(), Names: map[string]string{}}
 
 	inMemory := map[string]func() net.Conn{}
-	if data != nil {
-		for i, source := range data.Sources {
+	if s.data != nil {
+		for i, source := range s.data.Sources {
 			host := fmt.Sprintf("local-data-%d.invalid", i+1)
-			inMemory[host] = proxy.ServeInMemory(ctx, source.Handler)
+			dial, stop := proxy.ServeInMemory(source.Handler)
+			s.closers = append(s.closers, stop)
+
+			inMemory[host] = dial
 			routes.Names[host] = source.Name
 			routes.Servers = append(routes.Servers, &url.URL{Scheme: "http", Host: host})
 		}

@@ -40,6 +40,9 @@ func startWitness() *witness {
 }
 
 func (w *witness) answers() bool {
+	if w == nil {
+		return false
+	}
 	_ = w.process.Process.Signal(syscall.SIGCONT) // it may have been stopped with the group
 
 	line := []byte{'\n'}
@@ -50,12 +53,15 @@ func (w *witness) answers() bool {
 	return err == nil
 }
 
-// got reports whether the signal has reached the witness too. A nil witness guesses that the terminal sends its own.
-func (w *witness) got(s os.Signal) bool {
+// endedBy is for a witness that no longer answers. A nil witness guesses that a terminal has sent its usual signals.
+func (w *witness) endedBy(s os.Signal) bool {
 	if w == nil {
 		return (s == syscall.SIGINT || s == syscall.SIGQUIT) && cli.IsTerminal(os.Stdin)
 	}
-	return !w.answers()
+
+	_ = w.process.Wait()
+	code, _ := exitCode(w.process.ProcessState, nil)
+	return code == signalBase+int(s.(syscall.Signal))
 }
 
 func (w *witness) stop() {
