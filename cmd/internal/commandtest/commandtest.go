@@ -159,11 +159,11 @@ func descend(c *cobra.Command, words []string) (*cobra.Command, []string) {
 
 var proseWord = regexp.MustCompile(`^[a-z']+$`)
 
-// unknownFlag returns the first flag that c lacks, or "". It stops where the sentence goes on.
+// unknownFlag returns the first flag that c lacks, or "". It stops at "--", and where the sentence goes on.
 func unknownFlag(c *cobra.Command, words []string) string {
 	c.InitDefaultHelpFlag()
 
-	for i := 0; i < len(words) && !proseWord.MatchString(words[i]); i++ {
+	for i := 0; i < len(words) && words[i] != "--" && !proseWord.MatchString(words[i]); i++ {
 		name, isFlag := strings.CutPrefix(words[i], "--")
 		if !isFlag {
 			continue
