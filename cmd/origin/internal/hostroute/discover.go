@@ -161,13 +161,15 @@ func (s *server) learn(ctx context.Context, base *url.URL) error {
 	return nil
 }
 
-func (h *holdings) addSpecies(d document) {
-	var list struct {
-		Species []struct {
-			Name    string
-			Release int
-		}
+type speciesList struct {
+	Species []struct {
+		Name, Assembly string
+		Release        int
 	}
+}
+
+func (h *holdings) addSpecies(d document) {
+	var list speciesList
 	if d.decode(&list) != nil {
 		return
 	}
@@ -219,6 +221,14 @@ func (c client) identify(ctx context.Context, base *url.URL) (identification, er
 		human = byName
 	}
 
+	// A mirror that is offline may lack these responses, but it always stores the list of species.
+	if isOutage(human.status) {
+		if assembly := c.listedHuman(ctx, base); assembly != "" {
+			found.human = assembly
+			return found, nil
+		}
+	}
+
 	const unnamed = "of an unnamed assembly"
 	if human.isAbsent() {
 		if bytes.Contains(human.body, []byte("No versions found")) {
@@ -238,6 +248,21 @@ func (c client) identify(ctx context.Context, base *url.URL) (identification, er
 	found.human = printable(cmp.Or(assembly.Version, assembly.Name, unnamed))
 	found.labels = append(found.labels, labelOf(human.header))
 	return found, nil
+}
+
+// listedHuman returns the human assembly in the list of species, or "" if the list does not tell it.
+func (c client) listedHuman(ctx context.Context, base *url.URL) string {
+	var list speciesList
+	if c.get(ctx, base, "/info/species").decode(&list) != nil {
+		return ""
+	}
+
+	for _, species := range list.Species {
+		if species.Name == "homo_sapiens" {
+			return printable(species.Assembly)
+		}
+	}
+	return ""
 }
 
 // baseURL returns a URL without credentials, query and final slash.

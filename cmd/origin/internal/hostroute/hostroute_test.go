@@ -294,3 +294,23 @@ origin run: 1 connection to other hosts passed unread
 		t.Errorf("got the messages\n%s\nwant\n%s", &got, want)
 	}
 }
+
+func TestOfflineMirrorTellsItsAssemblyInTheListOfSpecies(t *testing.T) {
+	mux := http.NewServeMux()
+	mux.Handle("/", mock{name: "mirror", release: "116"})
+	mux.Handle("/info/assembly/", respondWith(http.StatusGatewayTimeout))
+
+	w := newWorld(t)
+	w.set("mirror", mux)
+	if _, err := New(t.Context(), w.config("http://mirror")); !strings.Contains(fmt.Sprint(err), "status 504") {
+		t.Errorf("with an unknown assembly, got the error %v, want one that names status 504", err)
+	}
+
+	mux.HandleFunc("/info/species", func(out http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(out, `{"species": [{"name": "homo_sapiens", "assembly": "GRCh37"}]}`)
+	})
+	rt := w.router("http://mirror")
+
+	expect(t, rt, "https://grch37.rest.ensembl.org/x", 200, "mirror /x")
+	expect(t, rt, "https://rest.ensembl.org/x", 200, "Ensembl")
+}
