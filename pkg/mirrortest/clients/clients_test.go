@@ -1,5 +1,5 @@
 // Package clients tests a network with real client programs. The recipes in testdata follow the style of the API's
-// documentation. The tests change only the host in them.
+// documentation. The tests change only the host in them, or nothing under "origin run".
 package clients
 
 import (
@@ -114,9 +114,8 @@ var recipes = []recipe{
 	{"EnsemblRest.java", []string{"java"}, []string{"java", "--version"}, 2},
 }
 
-// testRecipes checks that all recipes print the same output, directly and through an edge. Responses cached for one
-// recipe must be hits for the others.
-func testRecipes(t *testing.T, n *mirrortest.Network, hosts []host) {
+// recipeOutput returns what each recipe must print.
+func recipeOutput(t *testing.T, n *mirrortest.Network) string {
 	for _, target := range []string{"/lookup/id/ENSG00000157764?expand=1", "/sequence/id/ENST00000288602?type=protein"} {
 		if r := n.Get(origin, target, "Content-Type", "application/json"); r.StatusCode != 200 {
 			t.Fatalf("the sample genome does not have %s: %d %s", target, r.StatusCode, r.Text)
@@ -133,6 +132,14 @@ func testRecipes(t *testing.T, n *mirrortest.Network, hosts []host) {
 	if strings.Count(want, "\n>") != 1 || !strings.Contains(want, "\n##gff-version 3\n") {
 		t.Fatalf("the recipes would show too little:\n%s", want)
 	}
+	return want
+}
+
+// testRecipes checks that all recipes print the same output, directly and through an edge. Responses cached for one
+// recipe must be hits for the others.
+func testRecipes(t *testing.T, n *mirrortest.Network, hosts []host) {
+	want := recipeOutput(t, n)
+
 	fetched := -1 // origin requests caused by the first recipe
 	for _, r := range recipes {
 		if out, err := exec.Command(r.check[0], r.check[1:]...).CombinedOutput(); err != nil {
