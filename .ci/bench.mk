@@ -3,7 +3,7 @@
 # Each of these is a program in the folder of its name below pkg/bench.
 BENCHMARKS = $(addprefix bench-,file genome isolation mirror pull release vep warm)
 
-.PHONY: bench-distance bench bench-origin bench-batch bench-purge bench-gene-page $(BENCHMARKS)
+.PHONY: bench-distance bench bench-origin bench-batch bench-purge bench-gene-page bench-run $(BENCHMARKS)
 
 bench-distance: ## what a distant client waits for: directly, through nginx and through an edge; 8 minutes, as root
 	@go test ./pkg/mirrortest/world -run '^TestDistance$$' -count=1 -timeout 1h -v -distance $(patsubst -h,-args -h,$(BENCH))
@@ -29,6 +29,10 @@ bench-isolation: ## an ordinary client beside slow ones and a flood of misses
 
 $(BENCHMARKS): bench-%: build
 	@go build -o bin/$@ ./pkg/bench/$*
+	@exec bin/$@ $(BENCH)
+
+bench-run: build ## what origin run adds to a short request and to a command's start
+	@go build -o bin/$@ ./pkg/bench/proxy
 	@exec bin/$@ $(BENCH)
 
 bench-batch: ## a batch that the edge mostly has, beside its missing part alone

@@ -249,6 +249,7 @@ bench/mirror: bench/internal/generated mirrortest/standin bench/internal/harness
 bench/pull: bench/internal/generated genomedb/folder bench/internal/harness internal/testproc
 bench/file: bench/internal/harness internal/testproc
 bench/warm: bench/internal/harness internal/testproc
+bench/proxy: bench/internal/generated bench/internal/harness internal/testproc
 bench/isolation: bench/selfsigned github.com/quic-go/quic-go bench/internal/harness internal/testproc
 bench/vep: bench/internal/genemodel apispec effect ensembl ensembl/vep genome genomedb genomedb/sample
 	bench/internal/harness internal/testproc
