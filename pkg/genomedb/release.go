@@ -13,6 +13,17 @@ import (
 // [NoRelease]. A database from a dump lacks the key, and its release is its schema version.
 const ReleaseKey = "mirrornet.release"
 
+// StatedKey is the meta key whose values list what an annotation file states, so that the loader had no need to guess
+// it. Each genome that has the key has the value "genes". Earlier versions did not write it.
+const StatedKey = "mirrornet.stated.v1"
+
+// The further values of [StatedKey].
+const (
+	StatedCanonical          = "canonical" // by the tag Ensembl_canonical
+	StatedGeneBiotypes       = "gene_biotypes"
+	StatedTranscriptBiotypes = "transcript_biotypes"
+)
+
 // NoRelease names the release of a genome that has no release number.
 const NoRelease = "none"
 

@@ -106,6 +106,9 @@ var allowedScans = []allowedScan{
 	{query: `^SELECT k.kind FROM`, step: "(external_db_id=?)"},
 	{query: `external_db_id = \? AND (description <> ''|display_label <> dbprimary_acc)\)$`, step: "(external_db_id=?)"},
 
+	// These list the options of the mart's filters, and are cached.
+	{query: `^SELECT DISTINCT o.(source|linkage_type) FROM`, step: "SCAN o"},
+
 	// This reads the Gene Ontology, and is cached.
 	{query: `CROSS JOIN \{term\} t ON t.ontology_id = o.ontology_id WHERE o.name = \?$`, step: "(ontology_id=?)"},
 

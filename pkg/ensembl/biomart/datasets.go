@@ -22,7 +22,8 @@ const (
 	unassigned  = "Unassigned" // the division of a genome from annotation files
 
 	mainSuffix    = "_gene_ensembl"
-	genomesSuffix = "_eg_gene"
+	genomesMark   = "_eg"
+	genomesSuffix = genomesMark + "_gene"
 )
 
 // marts has the main one twice, because biomaRt translates the name "ensembl" only for Ensembl's own hosts.
@@ -138,6 +139,15 @@ func findDataset(genome *genomedb.Registry, name string) *dataset {
 		}
 	}
 	return nil
+}
+
+// stem returns how the dataset's names of homologues call the species with a prefix. Outside the main mart, it ends in
+// _eg, as the datasets do.
+func (d *dataset) stem(prefix string) string {
+	if strings.HasSuffix(d.name, genomesSuffix) {
+		return prefix + genomesMark
+	}
+	return prefix
 }
 
 // title is like "Human genes (GRCh38.p14)".

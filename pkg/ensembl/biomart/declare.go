@@ -2,6 +2,7 @@ package biomart
 
 import (
 	"context"
+	"strings"
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/ensembl"
@@ -27,6 +28,9 @@ type schema struct {
 	attributes []*attribute
 	filters    []*filter
 
+	// hidesCopiesOnY leaves out GENCODE's second copies of the genes that X and Y share.
+	hidesCopiesOnY bool
+
 	// explainers are asked about a name that is not declared. They return the error that says what to load, or nil.
 	explainers []func(name string) error
 }
@@ -41,6 +45,7 @@ var declarers = []func(context.Context, *schema) error{
 	declareHomologues,
 	declareSequences,
 	declareUnsupported,
+	declareEnsemblValues,
 	declareOldNames,
 }
 
@@ -66,6 +71,12 @@ func (d *dataset) schema(ctx context.Context) (_ *schema, err error) {
 		}
 	}
 	return s, nil
+}
+
+// hasGene reports whether Ensembl's mart has rows for such a gene.
+func (s *schema) hasGene(g *genetable.Gene) bool {
+	isCopy := s.hidesCopiesOnY && strings.HasSuffix(g.ID, "_PAR_Y")
+	return !isCopy && !genetable.IsLRG(g.Source, g.Biotype)
 }
 
 // attribute returns the attribute with a name, or nil.

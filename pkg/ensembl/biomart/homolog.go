@@ -83,6 +83,14 @@ var usualPartners = map[string]string{
 	"xenopus_tropicalis":       "Tropical clawed frog",
 }
 
+// divisionPartners adds those of the other marts.
+var divisionPartners = map[string][]string{
+	"EnsemblPlants":   {"arabidopsis_thaliana", "oryza_sativa", "triticum_aestivum", "zea_mays"},
+	"EnsemblFungi":    {"aspergillus_nidulans", "neurospora_crassa", "schizosaccharomyces_pombe"},
+	"EnsemblMetazoa":  {"anopheles_gambiae", "apis_mellifera"},
+	"EnsemblProtists": {"dictyostelium_discoideum", "plasmodium_falciparum"},
+}
+
 // partner is a species in which a dataset's genes may have homologues. It need not be loaded.
 type partner struct {
 	name    string // production name
@@ -102,7 +110,8 @@ func (d *dataset) partners(ctx context.Context) (map[string]partner, error) {
 		listed[s.Name] = true
 	}
 
-	for _, name := range append(slices.Sorted(maps.Keys(usualPartners)), compared...) {
+	usual := slices.Sorted(maps.Keys(usualPartners))
+	for _, name := range slices.Concat(usual, compared, divisionPartners[d.species.Division]) {
 		if listed[name] || name == "" {
 			continue
 		}
@@ -137,17 +146,27 @@ func declareHomologues(ctx context.Context, s *schema) error {
 func (s *schema) declarePartner(prefix string, other partner) {
 	isOwn := other.name == s.species.Name
 
-	stem, relation := prefix+"_homolog", "Orthologous "
+	kind, relation := "_homolog", "Orthologous "
 	if isOwn {
-		stem, relation = prefix+"_paralog", "Paralogous "
+		kind, relation = "_paralog", "Paralogous "
 	}
+
+	// The names of the main mart work in all. They are listed, because biomaRt refuses any other.
+	stem, plainStem := s.stem(prefix)+kind, prefix+kind
 
 	// A schema serves one request. The checks of its query collect the details, before the table is opened.
 	var wanted homology.Details
 
 	table := &sideTable{species: other.name, open: func(ctx context.Context, d *dataset) (sideReader, error) {
 		reader, err := homology.Open(ctx, d.genome, d.species, other.name, wanted)
-		return &homologReader{reader: reader}, err
+		h := &homologReader{reader: reader}
+
+		loaded, isLoaded := d.genome.Resolve(other.name)
+		if err == nil && isLoaded && wanted&homology.WithGene != 0 {
+			h.naming, err = namingOf(ctx, loaded)
+			h.hasListedAssembly = hasListedAssembly(loaded)
+		}
+		return h, err
 	}}
 	sourceOf := func(needs homology.Details) provider {
 		return provider{level: geneLevel, table: table, check: func(ctx context.Context, d *dataset) error {
@@ -166,7 +185,7 @@ func (s *schema) declarePartner(prefix string, other partner) {
 			continue
 		}
 
-		s.attributes = append(s.attributes, &attribute{
+		a := attribute{
 			name:        stem + "_" + column.suffix,
 			display:     strings.Replace(display, "@", other.display, 1),
 			description: column.description,
@@ -175,15 +194,26 @@ func (s *schema) declarePartner(prefix string, other partner) {
 			cell: func(b []byte, r *row) []byte {
 				return append(b, column.value(r.record.(*homology.Homologue))...)
 			},
-		})
+		}
+		s.attributes = append(s.attributes, &a)
+
+		if stem != plainStem {
+			alias := a
+			alias.name = plainStem + "_" + column.suffix
+			alias.description = "Another name of " + a.name
+			s.attributes = append(s.attributes, &alias)
+		}
 	}
 
 	s.addPresenceFilter("with_"+stem, relation+other.display+" Genes", sourceOf(0))
+	if stem != plainStem {
+		s.addPresenceFilter("with_"+plainStem, relation+other.display+" Genes (other name)", sourceOf(0))
+	}
 
 	// Earlier releases wrote with_homolog_mmus. Four letters tell only the usual partners apart.
 	if usualPartners[other.name] != "" {
 		lastWord := other.name[strings.LastIndexByte(other.name, '_')+1:]
-		old := "with" + strings.TrimPrefix(stem, prefix) + "_" + other.name[:1] + lastWord[:3]
+		old := "with" + kind + "_" + other.name[:1] + lastWord[:3]
 		s.addPresenceFilter(old, relation+other.display+" Genes (old name)", sourceOf(0))
 	}
 }
@@ -191,6 +221,7 @@ func (s *schema) declarePartner(prefix string, other partner) {
 // explainHomolog explains a name that asks for the orthologues in a species of which the server knows nothing.
 func (s *schema) explainHomolog(ctx context.Context, name string) error {
 	prefix, _, isHomolog := strings.Cut(strings.TrimPrefix(name, "with_"), "_homolog")
+	prefix = strings.TrimSuffix(prefix, genomesMark)
 	isListed := slices.ContainsFunc(s.filters, func(f *filter) bool { return f.name == "with_"+prefix+"_homolog" })
 
 	if !isHomolog || isListed || prefix == s.prefix {
@@ -209,10 +240,24 @@ func (s *schema) explainHomolog(ctx context.Context, name string) error {
 type homologReader struct {
 	reader homology.Reader
 	page   map[string][]homology.Homologue
+
+	// These describe the other species, whose genes get the names that its own dataset shows.
+	naming            sequenceNaming
+	hasListedAssembly bool
 }
 
 func (h *homologReader) load(ctx context.Context, genes []*genetable.Gene) (err error) {
 	h.page, err = h.reader.Of(ctx, geneIDs(genes))
+	if !h.hasListedAssembly {
+		return err
+	}
+
+	for _, list := range h.page {
+		for i := range list {
+			list[i].Name = realName(list[i].Name)
+			list[i].Sequence = h.naming.toEnsembl(list[i].Sequence)
+		}
+	}
 	return err
 }
 

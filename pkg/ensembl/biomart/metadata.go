@@ -37,7 +37,12 @@ var defaultAttributes = []string{"ensembl_gene_id", "ensembl_gene_id_version", "
 
 // appendRegistry lists the marts that have a dataset. Clients compare its first bytes, so it has no XML declaration.
 func appendRegistry(b []byte, genome *genomedb.Registry, r martquery.Metadata) []byte {
-	release := genome.ReleaseName()
+	var release, databaseSuffix string
+	if genome.ReleaseName() != genomedb.NoRelease {
+		release = " " + genome.ReleaseName()
+		databaseSuffix = "_" + genome.ReleaseName()
+	}
+
 	species := genome.Species()
 	isDefault := "1"
 
@@ -48,8 +53,8 @@ func appendRegistry(b []byte, genome *genomedb.Registry, r martquery.Metadata) [
 		}
 
 		b = append(b, "  "...)
-		b = appendTag(b, "MartURLLocation", " />\n", "database", m.database+"_"+release, "default", isDefault,
-			"displayName", m.title+" "+release, "host", r.Host, "includeDatasets", "", "martUser", "", "name", m.name,
+		b = appendTag(b, "MartURLLocation", " />\n", "database", m.database+databaseSuffix, "default", isDefault,
+			"displayName", m.title+release, "host", r.Host, "includeDatasets", "", "martUser", "", "name", m.name,
 			"path", r.Path, "port", fmt.Sprint(r.Port), "serverVirtualSchema", "default", "visible", "1")
 		isDefault = ""
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/advice"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/holdings"
 )
@@ -157,7 +158,7 @@ func (s *schema) declareGenes() {
 		numberCell(func(r *row) int64 { return r.gene.End }))
 	s.add("strand", "Strand", "Gene's strand: 1 or -1", allPages, ofGene(0, nil),
 		numberCell(func(r *row) int64 { return r.gene.Strand }))
-	s.add("band", "Karyotype band", "Band in which the gene starts", featurePage|homologPage,
+	s.add("band", "Karyotype band", "Band of the gene's 5' end", featurePage|homologPage,
 		ofGene(genetable.GeneBand, s.needsBands()), textCell(func(r *row) string { return r.gene.Band }))
 
 	s.add("percentage_gene_gc_content", "Gene % GC content", "Percentage of G and C in the gene, introns included",
@@ -174,11 +175,11 @@ func (s *schema) declareGenes() {
 
 	biotype := s.add("gene_biotype", "Gene type", "Gene's biotype, such as protein_coding", allPages&^homologPage,
 		ofGene(0, nil), textCell(func(r *row) string { return r.gene.Biotype }))
-	s.addListFilter("biotype", "Type", biotype).options = biotypesOf("gene")
+	s.addListFilter("biotype", "Type", biotype).options = optionsOf(holdings.Biotypes, "gene")
 
 	annotator := s.add("source", "Source (gene)", "Who annotated the gene", featurePage, ofGene(0, nil),
 		textCell(func(r *row) string { return r.gene.Source }))
-	s.addListFilter("source", "Source (gene)", annotator)
+	s.addListFilter("source", "Source (gene)", annotator).options = optionsOf(holdings.Sources, "gene")
 }
 
 func (s *schema) needsBands() check { return needsDump(s.summary.Bands, "karyotype bands") }
@@ -191,10 +192,14 @@ func (s *schema) addListFilter(name, display string, a *attribute) *filter {
 	return f
 }
 
-func biotypesOf(object string) func(context.Context, *dataset) ([]string, error) {
+// optionsOf returns the options of a filter on genes or transcripts. It leaves out the values of LRGs, which have no rows.
+func optionsOf(list func(context.Context, *genomedb.Database, string) ([]string, error),
+	object string) func(context.Context, *dataset) ([]string, error) {
 	return func(ctx context.Context, d *dataset) ([]string, error) {
-		names, err := holdings.Biotypes(ctx, d.species.Core(), object)
-		return slices.Sorted(slices.Values(names)), err
+		values, err := list(ctx, d.species.Core(), object)
+
+		isOfLRG := func(value string) bool { return genetable.IsLRG(value, value) }
+		return slices.Sorted(slices.Values(slices.DeleteFunc(values, isOfLRG))), err
 	}
 }
 
@@ -221,11 +226,12 @@ func (s *schema) declareTranscripts() {
 
 	biotype := s.add("transcript_biotype", "Transcript type", "Transcript's biotype, such as retained_intron",
 		featurePage|sequencePage, plain, textCell(func(r *row) string { return r.transcript.Biotype }))
-	s.addListFilter("transcript_biotype", "Transcript Type", biotype).options = biotypesOf("transcript")
+	s.addListFilter("transcript_biotype", "Transcript Type", biotype).options = optionsOf(holdings.Biotypes, "transcript")
 
 	annotator := s.add("transcript_source", "Source (transcript)", "Who annotated the transcript", featurePage,
 		ofTranscript(genetable.TranscriptSource, nil), textCell(func(r *row) string { return r.transcript.Source }))
-	s.addListFilter("transcript_source", "Source (transcript)", annotator)
+	s.addListFilter("transcript_source", "Source (transcript)", annotator).options =
+		optionsOf(holdings.Sources, "transcript")
 }
 
 func firstBase(r *row) int64 {

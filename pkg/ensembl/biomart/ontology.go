@@ -7,6 +7,7 @@ import (
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/genomedb/genetable"
+	"mirrornet/pkg/genomedb/holdings"
 	"mirrornet/pkg/genomedb/ontology"
 )
 
@@ -136,7 +137,12 @@ func (s *schema) declareTerms() {
 		needs(s.summary.Evidence, "evidence codes for the GO terms", advice.Data.AddEvidenceCodes))
 	evidence := s.add("go_linkage_type", "GO term evidence code", "Kind of evidence for the term, such as IEA",
 		featurePage, codes, textCell(func(r *row) string { return annotationOf(r).evidence }))
-	s.addListFilter("go_evidence_code", "GO Evidence code", evidence).operators = "=,in"
+
+	byCode := s.addListFilter("go_evidence_code", "GO Evidence code", evidence)
+	byCode.operators = "=,in"
+	byCode.options = func(ctx context.Context, d *dataset) ([]string, error) {
+		return holdings.EvidenceCodes(ctx, d.species.Core())
+	}
 }
 
 // declareTermFilters declares the filters by term. As at Ensembl, they read another side table than the columns, which

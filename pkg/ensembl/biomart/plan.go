@@ -59,7 +59,7 @@ func newPlan(ctx context.Context, d *dataset, q *martquery.Query, asked martquer
 
 	p := &plan{dataset: d, format: q.Format, uniqueRows: q.UniqueRows, settings: map[string][]string{}}
 	p.reader.DB = d.species.Core()
-	p.reader.Keep = func(g *genetable.Gene) bool { return !genetable.IsLRG(g.Source, g.Biotype) }
+	p.reader.Keep = s.hasGene
 	p.reader.Assembly, err = assembly.Of(ctx, p.reader.DB)
 	if err != nil {
 		return nil, err

@@ -17,8 +17,9 @@ const (
 		"With a variation database, /phenotype/gene has them"
 	noVariants = "This server's mart has no variants, whatever is loaded. " +
 		"With a variation database, /overlap/id has those of a gene"
-	noMarkers = "This server's mart has no markers. Use the filters start and end"
-	retired   = "Ensembl no longer has this data. Leave it out"
+	noMarkers      = "This server's mart has no markers. Use the filters start and end"
+	noHomoeologues = "This server's mart has no homoeologues, whatever is loaded. Ask for orthologues or paralogues"
+	retired        = "Ensembl no longer has this data. Leave it out"
 )
 
 // arrays are those of the species that most scripts ask about. Their names follow from these titles.
@@ -100,6 +101,8 @@ func explainUnsupported(name string) error {
 		return ensembl.BadRequest(noProbes)
 	case isOfVariant:
 		return ensembl.BadRequest(noVariants)
+	case strings.Contains(name, "homoeolog"):
+		return ensembl.BadRequest(noHomoeologues)
 	case isRetired:
 		return ensembl.BadRequest(retired)
 	}

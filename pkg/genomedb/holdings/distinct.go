@@ -3,6 +3,7 @@ package holdings
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"mirrornet/pkg/genomedb"
 )
@@ -11,6 +12,26 @@ import (
 type column struct {
 	table, name string
 	placed      bool // only rows on a known sequence count
+}
+
+// Sources returns who annotated the genes or the transcripts. object is "gene" or "transcript".
+func Sources(ctx context.Context, db *genomedb.Database, object string) ([]string, error) {
+	return valuesOf(ctx, db, column{table: object, name: "source"})
+}
+
+// EvidenceCodes returns the codes, such as IEA, with which features are linked to the terms of ontologies.
+func EvidenceCodes(ctx context.Context, db *genomedb.Database) ([]string, error) {
+	return valuesOf(ctx, db, column{table: "ontology_xref", name: "linkage_type"})
+}
+
+// valuesOf returns the sorted values of a column that the database may lack, without the empty one.
+func valuesOf(ctx context.Context, db *genomedb.Database, c column) ([]string, error) {
+	if !db.HasColumn(c.table, c.name) {
+		return nil, nil
+	}
+
+	values, err := distinct(ctx, db, c)
+	return slices.DeleteFunc(slices.Sorted(slices.Values(values)), func(v string) bool { return v == "" }), err
 }
 
 // distinct returns a column's values other than NULL. The caller must not modify them.

@@ -176,9 +176,10 @@ func (p *parser) filter(name string, t tag) (Filter, error) {
 
 	isBoolean := t.name == "BooleanFilter" || (t.name == "Filter" && hasExcluded)
 	if isBoolean {
-		excluded, err := readFlag(t.settings, "excluded")
+		// BioMart excludes only for "1". gseapy relies on that, and writes "True" to keep what has the property.
+		_, err := readFlag(t.settings, "excluded")
 		f.Excluded = Only
-		if excluded {
+		if t.settings["excluded"] == "1" {
 			f.Excluded = Others
 		}
 		return f, err

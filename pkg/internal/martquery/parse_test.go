@@ -50,6 +50,21 @@ func TestSpellingsOfOneQuery(t *testing.T) {
 	}
 }
 
+// gseapy writes "True" to keep what has a property, which works because BioMart excludes only for "1".
+func TestOnlyOneExcludes(t *testing.T) {
+	for written, want := range map[string]Excluded{"1": Others, "0": Only, "": Only, "True": Only, "true": Only,
+		"TRUE": Only, "False": Only} {
+		for _, element := range []string{"Filter", "BooleanFilter"} {
+			document := inDataset(`<` + element + ` name="f" excluded="` + written + `"/>`)
+
+			q, err := Parse(document)
+			if err != nil || q.Datasets[0].Filters[0].Excluded != want {
+				t.Errorf("%s: got %+v and the error %v, want %v", document, q, err, want)
+			}
+		}
+	}
+}
+
 func TestValues(t *testing.T) {
 	for written, want := range map[string][]string{
 		"":                      {""},

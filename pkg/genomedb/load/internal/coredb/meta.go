@@ -43,6 +43,17 @@ func (d *Database) fillMeta(rows *generate.Rows) error {
 
 	add(genomedb.ReleaseKey, cmp.Or(digits(d.Release), genomedb.NoRelease))
 
+	add(genomedb.StatedKey, "genes")
+	if d.Set.HasCanonicalTags {
+		add(genomedb.StatedKey, genomedb.StatedCanonical)
+	}
+	if d.Set.HasGeneBiotypes {
+		add(genomedb.StatedKey, genomedb.StatedGeneBiotypes)
+	}
+	if d.Set.HasTranscriptBiotypes {
+		add(genomedb.StatedKey, genomedb.StatedTranscriptBiotypes)
+	}
+
 	if len(d.Set.Omitted) > 0 {
 		encoded, err := json.Marshal(d.Set.Omitted)
 		if err != nil {

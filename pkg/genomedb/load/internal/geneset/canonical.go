@@ -23,6 +23,21 @@ func taggedCanonical(gene *gff.Gene) int {
 	return -1
 }
 
+// hasCanonicalTags reports whether the annotation has Ensembl's tag, and has it in each gene with several transcripts.
+func (s *Set) hasCanonicalTags() (found bool) {
+	isTagged := func(t *gff.Transcript) bool { return hasTag(t, canonicalTags[0]) }
+
+	for _, gene := range s.Genes {
+		switch {
+		case slices.ContainsFunc(gene.Transcripts, isTagged):
+			found = true
+		case len(gene.Transcripts) > 1:
+			return false
+		}
+	}
+	return found
+}
+
 // chooseCanonical tags a transcript of each gene that has several and no tag.
 func (s *Set) chooseCanonical() {
 	for _, gene := range s.Genes {

@@ -80,6 +80,9 @@ type Set struct {
 	Proteins   int
 	innerStops map[*gff.Transcript]int
 
+	// These tell what the annotation states.
+	HasCanonicalTags, HasGeneBiotypes, HasTranscriptBiotypes bool
+
 	annotationFile, fastaFile string
 	placeOf                   func(line int) (file string, lineInFile int)
 	names                     nameIndex
@@ -134,6 +137,10 @@ func Build(ctx context.Context, c Config) (*Set, error) {
 	if err := s.translateAll(ctx); err != nil {
 		return nil, err
 	}
+
+	s.HasGeneBiotypes = c.Annotation.HasGeneBiotypes
+	s.HasTranscriptBiotypes = c.Annotation.HasTranscriptBiotypes
+	s.HasCanonicalTags = s.hasCanonicalTags()
 	s.chooseCanonical()
 	s.check(c.Annotation)
 

@@ -278,6 +278,8 @@ func (r *reader) buildTranscript(draft *transcriptDraft, transcript *Transcript,
 
 	if transcript.Biotype == "" {
 		transcript.Biotype = transcriptBiotype(typ, gene.Biotype, coding, pseudo)
+	} else {
+		r.result.HasTranscriptBiotypes = true
 	}
 
 	transcript.Biotype = receptorBiotype(transcript.Biotype, gene.Symbol)
@@ -323,6 +325,7 @@ func (r *reader) finishGene(gene *geneDraft) {
 		}
 	}
 
+	r.result.HasGeneBiotypes = r.result.HasGeneBiotypes || gene.Biotype != ""
 	gene.Biotype = receptorBiotype(cmp.Or(gene.Biotype, biotype), gene.Symbol)
 	gene.Description = strings.TrimSpace(gene.Description)
 	r.checkGene(gene, declaredCoding)

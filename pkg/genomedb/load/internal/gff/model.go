@@ -12,6 +12,8 @@ type Annotation struct {
 	Warnings  []Warning
 	Files     []File
 	FASTALine int // the line where the last sequences begin, or 0
+
+	HasGeneBiotypes, HasTranscriptBiotypes bool // the file states any
 }
 
 // Header is what the file says about the genome. Unknown fields are empty.
