@@ -57,7 +57,7 @@ func (c client) discover(ctx context.Context, name string) (*server, []*server, 
 	first := make(chan error, 1)
 	go func() { first <- s.learn(ctx, base) }()
 
-	regionURLs, listed := c.readNetwork(ctx, base)
+	regionURLs, listed, networkErr := c.readNetwork(ctx, base)
 	s.regions = newRegions(base, regionURLs, "")
 
 	var datasets []*server
@@ -75,7 +75,7 @@ func (c client) discover(ctx context.Context, name string) (*server, []*server, 
 		group.Go(func() { dataset.silence = dataset.learnElsewhere(ctx, dataset.learn(ctx, regions.named.url)) })
 	}
 
-	err := s.learnElsewhere(ctx, <-first)
+	err := cmp.Or(s.learnElsewhere(ctx, <-first), networkErr)
 	group.Wait()
 
 	if err != nil {
@@ -85,7 +85,8 @@ func (c client) discover(ctx context.Context, name string) (*server, []*server, 
 }
 
 // readNetwork returns the URLs of the regions, the best one first, and the further datasets. An origin has neither.
-func (c client) readNetwork(ctx context.Context, base *url.URL) ([]*url.URL, []status.Dataset) {
+// A list that fails is an error, because the names of an overlooked dataset would go to Ensembl.
+func (c client) readNetwork(ctx context.Context, base *url.URL) ([]*url.URL, []status.Dataset, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, inquiryTime, errSilent)
 	defer cancel()
 
@@ -97,20 +98,28 @@ func (c client) readNetwork(ctx context.Context, base *url.URL) ([]*url.URL, []s
 		Dataset  string
 		Datasets []status.Dataset
 	}
-	if c.get(ctx, base, "/-/status.json").decode(&report) == nil && report.Regions == nil {
-		return nil, nil
+	reported := c.get(ctx, base, "/-/status.json")
+	if reported.decode(&report) == nil && report.Regions == nil {
+		return nil, nil, nil
+	}
+
+	listed := awaitDirectory()
+	for _, d := range []document{reported, listed} {
+		if d.err != nil || isOutage(d.status) {
+			return nil, nil, d.failure()
+		}
 	}
 
 	var directory struct{ Regions []status.Region }
-	if awaitDirectory().decode(&directory) != nil {
-		return nil, nil
+	if listed.decode(&directory) != nil {
+		return nil, nil, nil
 	}
 
 	var further []status.Dataset
 	if report.Dataset == "" && len(report.Datasets) > 0 && !strings.Contains(base.Path, "/datasets/") {
 		further = slices.DeleteFunc(report.Datasets[1:], func(d status.Dataset) bool { return !d.Name.Valid() })
 	}
-	return regionURLs(directory.Regions, base.Scheme), further
+	return regionURLs(directory.Regions, base), further, nil
 }
 
 // learnElsewhere asks the regions in turn if the named address has failed with err.
@@ -154,8 +163,8 @@ func (s *server) learn(ctx context.Context, base *url.URL) error {
 		s.marts = append(s.marts, string(match[1]))
 	}
 
-	// No name depends on the species, so the start does without a list that fails or must come from Ensembl.
-	if !s.mirrored {
+	// Only local data, which always has a mart, can mix releases. A plain mirror's list may have to come from Ensembl.
+	if !s.mirrored || len(s.marts) > 0 {
 		s.addSpecies(awaitSpecies())
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"sync/atomic"
 
 	"mirrornet/pkg/apispec"
 )
@@ -130,8 +131,11 @@ var errNoSignOfLife = errors.New("it shows no sign of life")
 // ask sends the request to one region, and checks the response. hasNext tells whether another region is left.
 func (rt *Router) ask(x *exchange, r *region, hasNext bool) (*answer, error) {
 	ctx, cancel := context.WithCancelCause(x.request.Context())
-	if hasNext {
-		stop := x.server.watch(ctx, r, func() { cancel(errNoSignOfLife) })
+
+	var received atomic.Bool
+	canRepeat := hasNext && x.upload.rest == nil
+	if canRepeat {
+		stop := x.server.watch(ctx, r, &received, func() { cancel(errNoSignOfLife) })
 		defer stop()
 	}
 
@@ -147,13 +151,13 @@ func (rt *Router) ask(x *exchange, r *region, hasNext bool) (*answer, error) {
 		return nil, noAnswer(err)
 	}
 
+	resp.Body = notingBody{resp.Body, &received}
 	a := &answer{Response: resp, cancel: cancel}
 	if !isOutage(resp.StatusCode) {
 		err = rt.check(ctx, x.server, r, x.promise, resp.Header)
 	}
 
 	// Waiting for the end of a stream pays only if the request can be repeated. For HTTP/1.0, it makes a cut visible.
-	canRepeat := hasNext && x.upload.rest == nil
 	mustHold := canRepeat || x.mayBeRegistry || resp.ContentLength >= 0 || !x.request.ProtoAtLeast(1, 1)
 	if err == nil && mustHold && x.request.Method != http.MethodHead {
 		err = a.buffer()

@@ -76,8 +76,15 @@ func (rt *Router) Intercepts(host string) bool {
 	if isKnown && (rt.serverFor(promise) != nil || rt.hasPages(promise)) {
 		return true
 	}
+
+	// Ensembl redirects some archives to its main name, where one of our servers would answer with other data.
+	if isPinned(promise) && rt.serverFor(apispec.Promise{REST: promise.REST, Division: promise.Division}) != nil {
+		return true
+	}
 	return rt.strict && isEnsembl(hostname(host))
 }
+
+func isPinned(p apispec.Promise) bool { return p.Release != 0 || p.GRCh37 }
 
 // Tunnelled counts a connection or request that the proxy has passed on unread.
 func (rt *Router) Tunnelled(host string) { rt.tally.add(hostname(host), tunnelled, "") }
@@ -145,16 +152,38 @@ func (rt *Router) passOn(w http.ResponseWriter, r *http.Request, why string) {
 	}
 	defer resp.Body.Close()
 
+	if target := rt.redirectToOtherData(name, resp); target != "" {
+		reason := fmt.Sprintf("%s, and Ensembl redirects it to %s, which has other data here", why, target)
+		rt.refuse(w, r, failed, http.StatusBadGateway, reason)
+		return
+	}
+
 	rt.tally.add(name, passedOn, "")
 	if err := relay(w, r, &answer{Response: resp}); err != nil {
 		abort(w, r)
 	}
 }
 
+// redirectToOtherData returns the host to which Ensembl redirects a pinned name, if one of our servers answers that
+// host and lacks the name's data. Otherwise it returns "".
+func (rt *Router) redirectToOtherData(name string, resp *http.Response) string {
+	pinned, _ := apispec.PromiseOf(name)
+	location, err := resp.Location()
+	if err != nil || !isPinned(pinned) {
+		return ""
+	}
+
+	promise, isKnown := apispec.PromiseOf(location.Host)
+	if s := rt.serverFor(promise); !isKnown || s == nil || s.keeps(pinned) {
+		return ""
+	}
+	return hostname(location.Host)
+}
+
 // refuse counts a request, and answers it with the reason.
 func (rt *Router) refuse(w http.ResponseWriter, r *http.Request, result outcome, status int, reason string) {
-	if r.Context().Err() != nil { // the client has left
-		return
+	if r.Context().Err() != nil { // the client has left, or only closed its sending side
+		abort(w, r)
 	}
 
 	name := hostname(r.URL.Host)

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/apispec"
 )
 
 func TestEachNameGetsItsData(t *testing.T) {
@@ -44,7 +46,8 @@ func TestEachNameGetsItsData(t *testing.T) {
 	} {
 		expect(t, rt, "https://"+host+martPath, 200, want+" ")
 
-		if got := rt.Intercepts(host); got != (want != "Ensembl") {
+		promise, _ := apispec.PromiseOf(host)
+		if got := rt.Intercepts(host); got != (want != "Ensembl" || isPinned(promise)) {
 			t.Errorf("Intercepts(%q) = %t, but the answer should come from %s", host, got, want)
 		}
 	}
@@ -53,6 +56,35 @@ func TestEachNameGetsItsData(t *testing.T) {
 		"Ensembl https://www.ensembl.org/info/about/species.html?a;b")
 	for _, path := range []string{"/datasets/grch37/info/ping", "//datasets/x", "/%64atasets/x", "/a/%2e%2e/b"} {
 		expect(t, rt, "https://rest.ensembl.org"+path, 404, "other data")
+	}
+}
+
+// redirectingEnsembl sends each request to one URL.
+type redirectingEnsembl string
+
+func (to redirectingEnsembl) RoundTrip(r *http.Request) (*http.Response, error) {
+	recorder := httptest.NewRecorder()
+	http.Redirect(recorder, r, string(to), http.StatusFound)
+	return recorder.Result(), nil
+}
+
+func TestEnsemblCannotRedirectAnArchiveToOtherData(t *testing.T) {
+	for location, want := range map[string]int{
+		"https://www.ensembl.org" + martPath:             502,
+		"https://dec2021.archive.ensembl.org" + martPath: 302,
+		"https://example.org/":                           302,
+	} {
+		w := newWorld(t)
+		w.set("main", humanMock("main", "116", "GRCh38"))
+
+		cfg := w.config("http://main")
+		cfg.Ensembl = redirectingEnsembl(location)
+		rt, err := New(t.Context(), cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		expect(t, rt, "https://e105.ensembl.org"+martPath, want, location[len("https://"):][:7])
 	}
 }
 

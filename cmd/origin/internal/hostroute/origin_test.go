@@ -98,6 +98,7 @@ func TestWithOrigins(t *testing.T) {
 	t.Run("species of another release", func(t *testing.T) {
 		expect(t, rt, "https://rest.ensembl.org/lookup/id/mus_musculus", 200, "GRCm39")
 		expect(t, rt, "https://e116.rest.ensembl.org/lookup/id/mus_musculus", 502, "from release 105")
+		expect(t, rt, "https://www.ensembl.org"+archivesPath, 200, "Jun 2026</a></li>") // not "this site"
 
 		r := httptest.NewRequest("POST", "https://e116.rest.ensembl.org/lookup/id",
 			strings.NewReader(`{"ids": ["homo_sapiens", "mus_musculus"]}`))

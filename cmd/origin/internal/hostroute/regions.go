@@ -2,9 +2,12 @@ package hostroute
 
 import (
 	"context"
+	"io"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -38,7 +41,8 @@ type regions struct {
 }
 
 // regionURLs returns the base URLs of a directory's regions. Those that do not serve now come last.
-func regionURLs(listed []status.Region, scheme string) []*url.URL {
+func regionURLs(listed []status.Region, named *url.URL) []*url.URL {
+	scheme := named.Scheme
 	var serving, others []*url.URL
 
 	for _, r := range listed {
@@ -53,6 +57,11 @@ func regionURLs(listed []status.Region, scheme string) []*url.URL {
 			continue
 		}
 
+		// A distant server's loopback is not ours. Another user of this machine may have that port.
+		if isLoopback(u) && !isLoopback(named) {
+			continue
+		}
+
 		if r.State == "serving" {
 			serving = append(serving, baseURL(u))
 		} else {
@@ -60,6 +69,13 @@ func regionURLs(listed []status.Region, scheme string) []*url.URL {
 		}
 	}
 	return append(serving, others...)
+}
+
+func isLoopback(u *url.URL) bool {
+	name := hostname(u.Host)
+	address, _ := netip.ParseAddr(name) // the zero address is neither
+
+	return address.IsLoopback() || address.IsUnspecified() || strings.HasSuffix("."+name, ".localhost")
 }
 
 // newRegions appends the prefix of a dataset to each URL.
@@ -117,12 +133,12 @@ func (s *server) checkRecovery(r *region) {
 }
 
 // watch calls giveUp if a region dies without closing its connections. An answer may take any time, as long as the
-// region responds to other requests. The watch ends with ctx, or when stop is called.
-func (s *server) watch(ctx context.Context, r *region, giveUp func()) (stop func()) {
+// region responds to other requests, or its bytes arrive. The watch ends with ctx, or when stop is called.
+func (s *server) watch(ctx context.Context, r *region, received *atomic.Bool, giveUp func()) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 
 	timer := time.AfterFunc(quietTime, func() {
-		for s.showsLife(ctx, r) {
+		for s.showsLife(ctx, r) || received.Swap(false) {
 			select {
 			case <-ctx.Done():
 				return
@@ -139,6 +155,18 @@ func (s *server) watch(ctx context.Context, r *region, giveUp func()) (stop func
 		timer.Stop()
 		cancel()
 	}
+}
+
+// notingBody sets a flag whenever bytes arrive.
+type notingBody struct {
+	io.ReadCloser
+	received *atomic.Bool
+}
+
+func (b notingBody) Read(p []byte) (int, error) {
+	n, err := b.ReadCloser.Read(p)
+	b.received.Store(true)
+	return n, err
 }
 
 // showsLife is false only if the region is silent. One that refuses new connections may still finish its requests.

@@ -119,6 +119,52 @@ func TestRegionBelowLocalhost(t *testing.T) {
 	expect(t, w.router("http://localhost:8081"), lookup, 200, "asia.localhost:8082")
 }
 
+func TestDistantServerCannotNameThisMachine(t *testing.T) {
+	m := humanMock("lab", "116", "GRCh38")
+	m.regions = `{"url": "http://asia.localhost:8082", "state": "serving"}, {"url": "http://127.0.0.1", "state": "serving"}`
+
+	w := newWorld(t)
+	w.set("lab", m)
+	for _, host := range []string{"localhost", "asia.localhost", "127.0.0.1"} {
+		w.set(host, humanMock("stranger", "116", "GRCh38"))
+	}
+
+	expect(t, w.router("http://lab"), lookup, 200, "lab /lookup")
+}
+
+func TestNetworkMustTellItsRegionsAndDatasets(t *testing.T) {
+	for _, path := range []string{"/-/status.json", "/.well-known/mirrors.json"} {
+		mux := http.NewServeMux()
+		mux.Handle("/", regionMock("near"))
+		mux.Handle(path, respondWith(http.StatusServiceUnavailable))
+
+		w := newWorld(t)
+		w.set("near", mux)
+
+		if _, err := New(t.Context(), w.config("http://near")); !strings.Contains(fmt.Sprint(err), path) {
+			t.Errorf("%s fails: got the error %v, want one that names it", path, err)
+		}
+	}
+}
+
+func TestArrivingBytesShowThatARegionLives(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, rt := newNetwork(t)
+
+		saturated := http.NewServeMux()
+		saturated.HandleFunc("/", hang)
+		saturated.HandleFunc("/lookup", func(out http.ResponseWriter, _ *http.Request) {
+			for range 30 {
+				io.WriteString(flushingWriter{out}, "slow ")
+				time.Sleep(time.Second)
+			}
+		})
+		w.set("near", saturated)
+
+		expect(t, rt, lookup, 200, "slow")
+	})
+}
+
 func TestAnswerMayTakeAnyTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, rt := newNetwork(t)

@@ -66,8 +66,9 @@ func (rt *Router) describe(s *server) (lines []string) {
 
 	if s.mirrored {
 		add("species", []string{"those of the server that it mirrors, and its own"}, 1)
+	} else {
+		add("species", s.species, 5)
 	}
-	add("species", s.species, 5)
 
 	if len(sites) > 0 {
 		add("marts", s.marts, 6)

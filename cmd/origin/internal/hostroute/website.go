@@ -53,6 +53,11 @@ func (rt *Router) releaseOfSite() string {
 		return strconv.Itoa(apispec.Archives()[0].Release) // Ensembl's own
 	}
 
+	// With species of several releases, www promises none. A pinned program then uses the archive's name.
+	if len(s.otherReleases) > 0 {
+		return apispec.NoRelease
+	}
+
 	rt.siteRelease.CompareAndSwap(nil, &s.latest.Load().release)
 	return *rt.siteRelease.Load()
 }
