@@ -45,6 +45,7 @@ internal/budget: internal/spill internal/turns
 internal/lists:
 internal/logtest:
 internal/martquery: apispec github.com/klauspost/compress
+internal/noproxy: apispec
 internal/packed: github.com/klauspost/compress
 internal/parts: internal/wake
 internal/rawio:
@@ -140,7 +141,7 @@ edge/internal/warm: internal/signature store golang.org/x/time
 edge: edge/internal/... apispec cachekey fetch geo health internal/fanout internal/httpcache internal/ttlmap lane
 	internal/budget internal/martquery internal/packed internal/spill internal/turns internal/urlpath ratelimit
 	purge internal/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
-	internal/gather internal/wake
+	internal/gather internal/noproxy internal/wake
 
 genome:
 cigar:
@@ -174,7 +175,7 @@ origin/internal/describe: apispec ensembl internal/tried origin/internal/render 
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
 	advice internal/idlist internal/lists
 	internal/budget internal/elements internal/spill internal/turns internal/urlpath ensembl/batch
-	genomedb/fingerprint internal/martquery fetch lane
+	genomedb/fingerprint internal/martquery internal/noproxy fetch lane
 	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
 
 cmd/internal/duration: github.com/spf13

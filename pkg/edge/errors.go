@@ -47,8 +47,9 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	if f.retryAfter > 0 {
 		h.Set("Retry-After", strconv.Itoa(f.retryAfter))
 	}
-	if f.status == http.StatusRequestTimeout && r.ProtoMajor == 1 {
-		h.Set("Connection", "close") // the rest of the body must not be read as a request
+	hasUnreadBytes := f.status == http.StatusRequestTimeout || r.Method == http.MethodConnect
+	if hasUnreadBytes && r.ProtoMajor == 1 {
+		h.Set("Connection", "close") // the rest of the body, or a tunnel's start, must not be read as a request
 		http.NewResponseController(w).SetReadDeadline(time.Now().Add(abortLinger))
 	}
 

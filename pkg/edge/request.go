@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/noproxy"
 	"mirrornet/pkg/internal/packed"
 	"mirrornet/pkg/internal/spill"
 	"mirrornet/pkg/internal/ttlmap"
@@ -107,6 +108,9 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, sent *http.Request) {
 		x := dp.newExchange(w, sent)
 		r, refusal := dp.chooseDataset(sent, x)
+		if noproxy.Applies(sent) {
+			refusal = cmp.Or(refuseAsProxy(sent, x, dp.begin(next)), refusal)
+		}
 		if refusal == nil && x.leavesPrefix(r) {
 			refusal = &failure{status: http.StatusBadRequest, message: urlpath.Refusal}
 			r, x.dataset, x.prefix = sent, dp.datasets.standard, ""
@@ -137,6 +141,20 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 			dp.responder.fail(&x.meter, r, refusal)
 		}
 	})
+}
+
+// refuseAsProxy returns nil if the dataset may answer a request in a proxy's form. The fast path takes no such request.
+func refuseAsProxy(sent *http.Request, x *exchange, edge http.Handler) *failure {
+	server := noproxy.Server{Handler: edge, Prefix: x.prefix}
+	if current := x.dataset.keeper.Settled(func() {}).Current; current != nil {
+		server.Catalogue = current.Index.Catalogue()
+	}
+
+	refusal := server.Check(sent)
+	if refusal == nil {
+		return nil
+	}
+	return &failure{status: refusal.Status, message: refusal.Message}
 }
 
 // newExchange returns an exchange that knows the client, but not yet the dataset.

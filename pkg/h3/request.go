@@ -32,7 +32,9 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	b := &body{Reader: r.Body, request: r, trailer: r.Trailer, stream: http.NewResponseController(w)}
 	adapted.Body = b
 	// quic-go reports an unknown length for every request without Content-Length. A GET with a body is not cacheable.
-	if r.ContentLength < 0 && r.Method != http.MethodPost && r.Method != http.MethodPut && r.Method != http.MethodPatch {
+	// The client of a CONNECT sends nothing before it has the response.
+	expectsBody := r.Method == http.MethodPost || r.Method == http.MethodPut || r.Method == http.MethodPatch
+	if r.ContentLength < 0 && !expectsBody && r.Method != http.MethodConnect {
 		switch err := b.peek(); err {
 		case nil:
 		case io.EOF:

@@ -131,3 +131,22 @@ func TestIncompleteHeaderTimesOut(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestConnectReachesTheHandlerBeforeItsTunnelStarts(t *testing.T) {
+	f := newFixture(t)
+	f.config.Handler = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusMethodNotAllowed)
+	})
+	f.serve()
+
+	tunnel, client := io.Pipe()
+	defer client.Close()
+
+	r := must(http.NewRequest(http.MethodConnect, "https://example.com:443", tunnel))
+	r.Proto = ""
+
+	response, err := new(http3.Transport).NewClientConn(f.dial()).RoundTrip(r)
+	if err != nil || response.StatusCode != http.StatusMethodNotAllowed {
+		t.Errorf("CONNECT: %v, %v; want the handler's 405", response, err)
+	}
+}

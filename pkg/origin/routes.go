@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/noproxy"
 	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/internal/urlpath"
 	"mirrornet/pkg/origin/internal/render"
@@ -21,6 +22,9 @@ import (
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h = h.forHost(r.Host)
 	h.state.Load().markData(w.Header()) // also on errors and the origin's own routes
+	if noproxy.Applies(r) && h.refusesAsProxy(w, r) {
+		return
+	}
 	h.router.ServeHTTP(w, r)
 }
 
