@@ -122,6 +122,10 @@ var adviceCases = []adviceCase{
 		gives:  "ENSMUSG"},
 	{name: "mirror without a mart", covers: "AddMartToMirror", serve: "--upstream $UPSTREAM",
 		get: martQuery("name_1006", "mmusculus_homolog_ensembl_gene"), gives: "\tENSMUSG"},
+	{name: "pinned release", covers: "ServeRelease", before: loadGTF + " --release 105", says: "--release 115 ",
+		get: "/mart/115" + martQuery("ensembl_gene_id"), gives: "ENSG"},
+	{name: "pinned assembly", covers: "ServeGRCh37", before: loadGTF + " --release 105", says: "/pub/grch37/",
+		get: "/mart/grch37" + martQuery("ensembl_gene_id"), gives: "ENSG"},
 	{name: "orthologues of another site", covers: "AddHomologiesApart", says: "would replace", gives: "ENSMUSG",
 		before: loadHuman + "core && " + strings.Replace(loadHuman, "/pub/", "/ensemblgenomes/pub/plants/", 1) +
 			"homologies",

@@ -2,7 +2,9 @@ package edge
 
 import (
 	"net/http"
+	"slices"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/martquery"
 )
 
@@ -20,7 +22,13 @@ func (dp *dispatcher) translatesMart(r *http.Request, x *exchange) bool {
 	}
 
 	endpoint, _, _ := current.Index.Match(http.MethodPost, martquery.QueryPath)
-	return endpoint != nil
+	if endpoint == nil {
+		return false
+	}
+
+	// An older origin would ignore the parameter, but it refuses the path.
+	isPin := func(p apispec.Param) bool { return p.Name == martquery.PinParam }
+	return !martquery.IsPinned(r.URL.Path) || slices.ContainsFunc(endpoint.Params, isPin)
 }
 
 // serveMart translates a request of BioMart's web service, serves it, and translates the response back. Other

@@ -84,7 +84,7 @@ func sharesRedirect(target, cookie []byte) bool {
 	if !rooted || reserved {
 		return false
 	}
-	if bytes.Contains(path, []byte(martquery.ServicePath)) { // it is never redirected
+	if bytes.Contains(path, []byte(martquery.PathMark)) { // BioMart's service is never redirected
 		return false
 	}
 	// the normal path trims a trailing separator

@@ -6,11 +6,8 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"encoding/xml"
-	"fmt"
 	"regexp"
 	"strconv"
-	"strings"
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
@@ -51,6 +48,7 @@ func metadataEndpoint() ensembl.Endpoint {
 				param("host", "The host that the registry names", "mart.example.org"),
 				param("port", "The port that the registry names", "443"),
 				param("path", "The path that the registry names", martquery.ServicePath),
+				pinParam(),
 			},
 			Formats: []string{apispec.Plain}, Freshness: spec.PerRelease, Tags: []string{"biomart"},
 			Examples: ensembl.Examples(apispec.Plain, martquery.MetadataPath+"?type=registry;host=mart.example.org"),
@@ -69,6 +67,7 @@ func queryEndpoint() ensembl.Endpoint {
 			ID: "biomart_query", Group: "BioMart", Method: "POST", Path: martquery.QueryPath,
 			Summary:     "Run a BioMart query",
 			Description: "The response is TSV, CSV or FASTA, as the query says." + forClients,
+			Params:      []apispec.Param{pinParam()},
 			Body: &apispec.Body{Safe: true, Fields: []apispec.Param{{Name: "query", Type: apispec.String,
 				Required: true, Description: "The query's XML document"}}},
 			Formats: []string{apispec.Plain}, Freshness: spec.PerRelease, Tags: []string{"biomart"},
@@ -79,8 +78,12 @@ func queryEndpoint() ensembl.Endpoint {
 }
 
 func handleQuery(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
-	if c.Genome == nil {
-		return ensembl.Answer{}, ensembl.BadRequest("%s", noMart())
+	pinned, err := pinOf(c)
+	if err != nil {
+		return ensembl.Answer{}, err
+	}
+	if reason := whyNoMart(pinned); reason != "" {
+		return ensembl.Answer{}, ensembl.BadRequest("%s", reason)
 	}
 
 	var document string
@@ -100,56 +103,41 @@ const usage = "This is BioMart's web service. Send the XML of a query in the par
 
 // These patterns admit nothing that XML would have to escape. A host has a path if its client appends a fixed port.
 var (
-	validHost = regexp.MustCompile(`^([\w.-]{1,253}|\[[0-9a-fA-F:.]{2,45}\])(:[0-9]{1,5})?(/[\w-]{1,63}){0,3}$`)
+	validHost = regexp.MustCompile(`^([\w.-]{1,253}|\[[0-9a-fA-F:.]{2,45}\])(:[0-9]{1,5})?(/[\w-]{1,63}){0,4}$`)
 	validPath = regexp.MustCompile(`^(/[\w-]{1,63}){1,8}$`)
 )
 
 func handleMetadata(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	r := martquery.Metadata{Type: c.Value("type"), Mart: c.Value("mart"), Dataset: c.Value("dataset")}
-	refuse := func(format string, args ...any) (ensembl.Answer, error) {
-		return ensembl.Answer{}, ensembl.BadRequest("%s%.40s: %s", martquery.MetadataError, r.Type,
-			fmt.Sprintf(format, args...))
-	}
 
 	if r.Type == "registry" {
 		r.Host, r.Path = cmp.Or(c.Value("host"), unknownHost), cmp.Or(c.Value("path"), martquery.ServicePath)
 		port, err := strconv.ParseUint(cmp.Or(c.Value("port"), "80"), 10, 16)
 		if err != nil || !validHost.MatchString(r.Host) || !validPath.MatchString(r.Path) {
-			return refuse("the host, port or path is invalid; write an address like mart.example.org:8000")
+			return ensembl.Answer{}, ensembl.BadRequest("%sregistry: the host, port or path is invalid; "+
+				"write an address like mart.example.org:8000", martquery.MetadataError)
 		}
 		r.Port = int(port)
 	}
 
-	switch {
-	case c.Genome == nil && r.Type == "registry":
-		return ensembl.Answer{Text: registryWithoutMart(r)}, nil
-	case c.Genome == nil && r.Type == "":
-		return ensembl.Answer{Text: []byte(noMart() + "\n")}, nil
-	case c.Genome == nil:
-		return refuse("%s", noMart())
-	case r.Type == "":
+	pinned, err := pinOf(c)
+	if err != nil {
+		return ensembl.Answer{}, err
+	}
+
+	if reason := whyNoMart(pinned); reason != "" {
+		return refuseMetadata(ctx, c, r, reason)
+	}
+	if r.Type == "" {
 		return ensembl.Answer{Text: []byte(usage)}, nil
 	}
 	return metadata(ctx, c, r)
 }
 
-func noMart() string {
+// whyNoMart says why a request gets no mart at all, or returns "".
+func whyNoMart(p pin) string {
+	if reason := p.refusal(); reason != "" || p.genome != nil {
+		return reason
+	}
 	return "This server has no mart, because it has no local data. " + advice.AddMartToMirror()
-}
-
-// registryWithoutMart returns the registry of a mirror. biomaRt shows no error text of a registry, so the reason stands
-// in two other places. listMarts shows the display name. useMart warns of a namespace that is no URI, and quotes it.
-func registryWithoutMart(r martquery.Metadata) []byte {
-	var reason strings.Builder
-	xml.EscapeText(&reason, []byte(noMart())) // a Builder does not fail
-
-	// The warning would show & as an entity.
-	namespace := strings.ReplaceAll(reason.String(), " &amp;&amp;", ";")
-
-	const registry = "\n<MartRegistry>\n" +
-		`  <MartURLLocation database="none" default="0" displayName="%[1]s" host="%[2]s" includeDatasets="" ` +
-		`martUser="" name="none" path="%[3]s" port="%[4]d" serverVirtualSchema="default" visible="1" ` +
-		`xmlns:reason="%[5]s" />` + "\n</MartRegistry>\n"
-
-	return fmt.Appendf(nil, registry, reason.String(), r.Host, r.Path, r.Port, namespace)
 }

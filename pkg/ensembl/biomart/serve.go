@@ -22,13 +22,18 @@ func isUsageError(err error) bool {
 
 // metadata answers a request with the parameter type.
 func metadata(ctx context.Context, c ensembl.Call, r martquery.Metadata) (ensembl.Answer, error) {
+	pinned, err := pinOf(c)
+	if err != nil {
+		return ensembl.Answer{}, err
+	}
+
 	switch r.Type {
 	case "registry":
 		return ensembl.Answer{Text: appendRegistry(nil, c.Genome, r)}, nil
 	case "version":
 		return ensembl.Answer{Text: []byte(version + "\n")}, nil
 	case "datasets":
-		return listDatasets(c.Genome, r.Mart)
+		return listDatasets(pinned, r.Mart)
 	}
 
 	describe, isKnown := map[string]func(*schema, context.Context, []byte) ([]byte, error){
@@ -46,6 +51,10 @@ func metadata(ctx context.Context, c ensembl.Call, r martquery.Metadata) (ensemb
 		return ensembl.Answer{}, ensembl.BadRequest("Problem retrieving %s for dataset '%.100s'. %s", r.Type, r.Dataset,
 			offerDatasets(c.Genome, r.Dataset))
 	}
+	if reason := pinned.refusalOf(d.species); reason != "" {
+		return refuseMetadata(ctx, c, r, reason)
+	}
+
 	s, err := d.schema(ctx)
 	if err != nil {
 		return ensembl.Answer{}, err
@@ -70,10 +79,12 @@ func (p *plan) tags() []string {
 	return tags
 }
 
-func listDatasets(genome *genomedb.Registry, name string) (ensembl.Answer, error) {
+func listDatasets(pinned pin, name string) (ensembl.Answer, error) {
+	isRefused := func(d *dataset) bool { return pinned.refusalOf(d.species) != "" }
+
 	var loaded []string
 	for _, m := range marts {
-		datasets := m.datasets(genome)
+		datasets := slices.DeleteFunc(m.datasets(pinned.genome), isRefused)
 		if len(datasets) == 0 {
 			continue
 		}
@@ -127,6 +138,11 @@ func offerDatasets(genome *genomedb.Registry, unknown string) string {
 
 // answer answers a query. It checks all of it first, because a response that has begun cannot become an error.
 func answer(ctx context.Context, c ensembl.Call, q *martquery.Query) (ensembl.Answer, error) {
+	pinned, err := pinOf(c)
+	if err != nil {
+		return ensembl.Answer{}, err
+	}
+
 	var plans []*plan
 	var tags []string
 
@@ -144,8 +160,11 @@ func answer(ctx context.Context, c ensembl.Call, q *martquery.Query) (ensembl.An
 		plans, tags = append(plans, p), append(tags, p.tags()...)
 	}
 
+	if reason := pinned.refusalOfTags(tags); reason != "" {
+		return ensembl.Answer{}, ensembl.BadRequest("%s", reason)
+	}
+
 	var t *result
-	var err error
 	switch {
 	case len(plans) == 1 && q.Count:
 		t = plans[0].count()

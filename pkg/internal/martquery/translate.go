@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"maps"
 	"mime"
 	"mime/multipart"
 	"net/http"
@@ -32,14 +33,19 @@ func Translate(r *http.Request, body []byte, arrival Arrival) (*http.Request, []
 	}
 	out.Header.Set("Accept", apispec.Plain)
 
+	query := url.Values{}
+	if service, _ := parseServicePath(r.URL.Path); service.pin != "" { // as a parameter, it is part of cache keys
+		query.Set(PinParam, service.pin)
+	}
+
 	var content []byte
 	if document, isQuery := params["query"]; isQuery {
-		out.Method, out.URL = http.MethodPost, &url.URL{Path: QueryPath}
+		out.Method, out.URL = http.MethodPost, &url.URL{Path: QueryPath, RawQuery: query.Encode()}
 		out.Header.Set("Content-Type", apispec.JSON)
 		content, err = queryBody(document)
 	} else {
 		out.Method, out.URL = http.MethodGet, &url.URL{Path: MetadataPath}
-		out.URL.RawQuery, err = metadataQuery(r, params, arrival)
+		out.URL.RawQuery, err = metadataQuery(query, r, params, arrival)
 	}
 	if err != nil {
 		return nil, nil, err
@@ -81,9 +87,8 @@ func queryBody(document string) ([]byte, error) {
 	return body, err
 }
 
-// metadataQuery keeps the parameters that the type of request depends on.
-func metadataQuery(r *http.Request, params map[string]string, arrival Arrival) (string, error) {
-	query := url.Values{}
+// metadataQuery adds the parameters that the type of request depends on to query, and encodes it.
+func metadataQuery(query url.Values, r *http.Request, params map[string]string, arrival Arrival) (string, error) {
 	keep := func(name string) {
 		if params[name] != "" {
 			query.Set(name, params[name])
@@ -92,7 +97,7 @@ func metadataQuery(r *http.Request, params map[string]string, arrival Arrival) (
 
 	switch params["type"] {
 	case "registry":
-		query = arrival.address(r)
+		maps.Copy(query, arrival.address(r))
 	case "version", "datasets":
 		keep("mart")
 	case "attributes", "filters", "configuration":

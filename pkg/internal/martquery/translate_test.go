@@ -82,6 +82,12 @@ func TestMetadataKeepsWhatItDependsOn(t *testing.T) {
 		{"http://[::1]:81" + registry, prefixed, "host=[::1]&path=/datasets/x" + ServicePath + "&port=81&type=registry"},
 		{"http://h:81/mart:443" + registry, prefixed,
 			"host=h:81/datasets/x/mart&path=" + ServicePath + "&port=443&type=registry"},
+		{"http://h:81/mart/GRCh37:80" + registry, prefixed,
+			"host=h:81/datasets/x/mart/grch37&path=" + ServicePath + "&pin=grch37&port=80&type=registry"},
+		{"http://h:81/mart/105" + registry + "&pin=116", prefixed,
+			"host=h&path=/datasets/x/mart/105" + ServicePath + "&pin=105&port=81&type=registry"},
+		{"http://h:81/mart:80/mart/105" + registry, prefixed,
+			"host=h:81/datasets/x/mart&path=/mart/105" + ServicePath + "&pin=105&port=80&type=registry"},
 		{"http://origin" + registry, Arrival{Forwarded: true}, "path=" + ServicePath + "&type=registry"},
 	} {
 		r, _, err := sent{method: "GET", target: test.target}.translate(test.arrival)
@@ -100,6 +106,7 @@ func TestServicePaths(t *testing.T) {
 	for path, want := range map[string]bool{
 		ServicePath: true, ServicePath + "/": true, "/" + ServicePath: true,
 		"/mart" + ServicePath: true, "/mart:443" + ServicePath + "/": true,
+		"/mart/105": true, "/mart/grch37/": true, "/mart/105x" + ServicePath: false, "/mart/105" + QueryPath: false,
 		QueryPath: false, MetadataPath: false, "/mart:x" + ServicePath: false, "/other" + ServicePath: false,
 	} {
 		if IsServicePath(path) != want {
