@@ -80,12 +80,13 @@ func signSelf(key *ecdsa.PrivateKey, from, until time.Time) ([]byte, error) {
 }
 
 // serverTLS makes handshakes cheap, because many scripts open a connection for each request. The connections never
-// leave the machine, so they need no post-quantum key exchange.
+// leave the machine, so they need no post-quantum key exchange. Few scripts would resume a session.
 func serverTLS(site tls.Certificate) *tls.Config {
 	return &tls.Config{
 		Certificates:                []tls.Certificate{site},
 		NextProtos:                  []string{"http/1.1"},
 		CurvePreferences:            []tls.CurveID{tls.X25519, tls.CurveP256},
 		DynamicRecordSizingDisabled: true,
+		SessionTicketsDisabled:      true,
 	}
 }

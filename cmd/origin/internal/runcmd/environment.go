@@ -79,7 +79,8 @@ func (s settings) variables(folder, proxyURL string, authority []byte) ([]string
 	const wgetBundle = "wget.pem"
 	withOurs := func(b bundle) string { return b.text() + string(authority) }
 
-	for _, file := range []struct{ variable, name, text string }{
+	type clientFile struct{ variable, name, text string }
+	files := []clientFile{
 		{"SSL_CERT_FILE", "openssl.pem", withOurs(s.trust.openSSL)},
 		{"CURL_CA_BUNDLE", "curl.pem", withOurs(s.trust.curl)},
 		{"REQUESTS_CA_BUNDLE", "requests.pem", withOurs(s.trust.requests)},
@@ -88,7 +89,12 @@ func (s settings) variables(folder, proxyURL string, authority []byte) ([]string
 		{"WGETRC", "wgetrc", s.wgetrc + "\nca_certificate = " + filepath.Join(folder, wgetBundle) + "\n"},
 		{"R_PROFILE_USER", "profile.R",
 			strings.Replace(rProfile, "USERS_PROFILE", strconv.Quote(s.getenv("R_PROFILE_USER")), 1)},
-	} {
+	}
+	for variable, found := range s.trust.rarer {
+		files = append(files, clientFile{variable, strings.ToLower(variable) + ".pem", withOurs(found)})
+	}
+
+	for _, file := range files {
 		path := filepath.Join(folder, file.name)
 		if err := os.WriteFile(path, []byte(file.text), 0o600); err != nil {
 			return nil, err

@@ -60,6 +60,7 @@ func TestUsersAuthoritiesStay(t *testing.T) {
 		{own, "CURL_CA_BUNDLE", false, "curl"},
 		{own, "REQUESTS_CA_BUNDLE", false, "requests"},
 		{own, "NODE_EXTRA_CA_CERTS", false, "node"},
+		{map[string]string{"NIX_SSL_CERT_FILE": "file"}, "NIX_SSL_CERT_FILE", false, "file"},
 		{nil, "SSL_CERT_FILE", true, ""},
 		{map[string]string{"SSL_CERT_DIR": "folder"}, "CURL_CA_BUNDLE", true, "folder/a"},
 		{map[string]string{"CURL_CA_BUNDLE": "curl"}, "REQUESTS_CA_BUNDLE", false, "curl"},
@@ -67,7 +68,7 @@ func TestUsersAuthoritiesStay(t *testing.T) {
 	} {
 		var want string
 		if test.withSystem {
-			want = readSystemBundle().text()
+			want = bundleReader{}.system().text()
 		}
 		for name := range strings.FieldsSeq(test.want + " ours") {
 			want += certificate(name)

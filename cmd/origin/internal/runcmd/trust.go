@@ -20,6 +20,9 @@ var systemBundles = []string{
 	"/etc/ssl/cert.pem",      // macOS, Alpine
 }
 
+// rarerVariables outrank SSL_CERT_FILE for some clients, so each is extended if the user has set it.
+var rarerVariables = []string{"NIX_SSL_CERT_FILE", "HTTPLIB2_CA_CERTS", "PERL_LWP_SSL_CA_FILE", "HTTPS_CA_FILE"}
+
 // A bundle is a list of certificates, each as PEM.
 type bundle []string
 
@@ -27,19 +30,22 @@ type bundle []string
 // they must repeat it.
 type trust struct {
 	openSSL, curl, requests, node, wget bundle
-	isCustom                            bool // the user has named authorities of their own
+	rarer                               map[string]bundle // by variable
+	isCustom                            bool              // the user has named authorities of their own
 }
 
 // readTrust reads the user's variables. wgetFile is the ca_certificate of their wgetrc, or "".
 func readTrust(getenv func(string) string, wgetFile string, warnings io.Writer) trust {
-	var t trust
+	t := trust{rarer: map[string]bundle{}}
+	files := bundleReader{}
+
 	own := func(setting string, paths ...string) (all bundle) {
 		for _, path := range paths {
 			if path == "" {
 				continue
 			}
 
-			found, err := readBundle(path)
+			found, err := files.read(path)
 			if err != nil {
 				warn(warnings, "%s: %v", setting, err)
 			}
@@ -50,7 +56,7 @@ func readTrust(getenv func(string) string, wgetFile string, warnings io.Writer) 
 	}
 	variable := func(name string) bundle { return own(name, getenv(name)) }
 
-	system := readSystemBundle()
+	system := files.system()
 	file := variable("SSL_CERT_FILE")
 	// curl and httpx ignore the folders once they have a file.
 	folders := own("SSL_CERT_DIR", filepath.SplitList(getenv("SSL_CERT_DIR"))...)
@@ -61,6 +67,12 @@ func readTrust(getenv func(string) string, wgetFile string, warnings io.Writer) 
 	t.requests = variable("REQUESTS_CA_BUNDLE").or(t.curl)
 	t.node = variable("NODE_EXTRA_CA_CERTS")
 	t.wget = own("ca_certificate of wgetrc", wgetFile) // wget adds it to the system's list
+
+	for _, name := range rarerVariables {
+		if found := variable(name); len(found) > 0 {
+			t.rarer[name] = found
+		}
+	}
 	return t
 }
 
@@ -71,39 +83,48 @@ func (b bundle) or(other bundle) bundle {
 	return b
 }
 
-func readSystemBundle() bundle {
+// A bundleReader parses each text once, because several variables and links often lead to one long file.
+type bundleReader map[string]bundle
+
+func (r bundleReader) system() bundle {
 	for _, path := range systemBundles {
-		if found, err := readBundle(path); err == nil {
+		if found, err := r.read(path); err == nil {
 			return found
 		}
 	}
 	return nil
 }
 
-// readBundle reads a file, or the files of a folder.
-func readBundle(path string) (all bundle, err error) {
+// read reads a file, or the files of a folder.
+func (r bundleReader) read(path string) (all bundle, err error) {
 	entries, err := os.ReadDir(path)
 	if err != nil {
 		text, err := os.ReadFile(path)
-		return certificatesIn(text), err
+		return r.certificatesIn(text), err
 	}
 
 	for _, entry := range entries {
 		text, _ := os.ReadFile(filepath.Join(path, entry.Name())) // clients skip folders and broken links too
-		all = append(all, certificatesIn(text)...)
+		all = append(all, r.certificatesIn(text)...)
 	}
 	return all, nil
 }
 
 // certificatesIn leaves out all else, such as a private key in the same file.
-func certificatesIn(text []byte) (all bundle) {
-	text = bytes.ReplaceAll(text, []byte("\uFEFF"), nil)
+func (r bundleReader) certificatesIn(text []byte) bundle {
+	all, isKnown := r[string(text)]
+	if isKnown {
+		return all
+	}
 
-	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+	plain := bytes.ReplaceAll(text, []byte("\uFEFF"), nil)
+	for block, rest := pem.Decode(plain); block != nil; block, rest = pem.Decode(rest) {
 		if strings.HasSuffix(block.Type, "CERTIFICATE") {
 			all = append(all, string(pem.EncodeToMemory(block)))
 		}
 	}
+
+	r[string(text)] = slices.Clip(all)
 	return all
 }
 
@@ -127,7 +148,12 @@ func (t trust) pool() *x509.CertPool {
 		return nil
 	}
 
+	all := slices.Concat(t.openSSL, t.curl, t.requests, t.node, t.wget)
+	for _, found := range t.rarer {
+		all = append(all, found...)
+	}
+
 	pool := x509.NewCertPool()
-	pool.AppendCertsFromPEM([]byte(slices.Concat(t.openSSL, t.curl, t.requests, t.node, t.wget).text()))
+	pool.AppendCertsFromPEM([]byte(all.text()))
 	return pool
 }
