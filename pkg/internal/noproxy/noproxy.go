@@ -19,7 +19,7 @@ import (
 	"mirrornet/pkg/apispec"
 )
 
-const instead = "This server is no proxy. To answer a program's calls to Ensembl's hostnames, start it with origin run."
+const instead = "This server is no proxy. docs/run.md in the manual tells how to answer calls to Ensembl's hostnames."
 
 // pinnedName matches every name of GRCh37 or of an archive, also one whose release is not known.
 var pinnedName = regexp.MustCompile(`(^|\.)(grch37|archive|[a-z]{3}[0-9]{4}|e[0-9]+|eg[0-9]+-[a-z]+)` +
