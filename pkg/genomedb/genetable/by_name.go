@@ -42,7 +42,7 @@ type Named struct {
 // PagesByName is like [Reader.Pages], but follows the alphabetical order of the names for which [Choose] has returned
 // names. A gene has a part for each of its names. genes are the distinct genes of a page's parts.
 //
-// It reads a gene again for each page that has one of its names, and so needs no more memory than Pages.
+// It reads a gene again if its names are far apart, so its memory does not grow with the genes that it reads.
 func (r Reader) PagesByName(ctx context.Context, names, chosen *Choice,
 	use func(genes []*Gene, parts []Named) error) error {
 	pages, err := r.loader(ctx)
@@ -62,18 +62,18 @@ func (r Reader) PagesByName(ctx context.Context, names, chosen *Choice,
 		}
 
 		_, hasGene := page.chosen.genes[part.gene]
-		if !hasGene && page.chosen.Len() == pages.size() {
+		if !hasGene && page.isFull(pages) {
 			if err := page.read(ctx, pages, names.names, use); err != nil {
 				return err
 			}
 			page = newNamedPage()
 		}
 
-		page.chosen.addAll(part.gene, part.transcripts)
+		page.add(part.gene, part.transcripts)
 		if r.WholeGenes && !isRead[part.gene] {
 			isRead[part.gene] = true
 			part.needsWhole = true
-			page.chosen.addAll(part.gene, chosen.genes[part.gene])
+			page.add(part.gene, chosen.genes[part.gene])
 		}
 		page.parts = append(page.parts, part)
 	}
@@ -111,50 +111,91 @@ func nextPart(hits []nameHit, chosen *Choice) (part namedPart, rest []nameHit) {
 	return part, hits
 }
 
-// addAll adds some transcripts of a gene, or the whole gene for nil.
-func (c *Choice) addAll(gene int64, transcripts []int64) {
-	if transcripts == nil {
-		c.add(gene, 0)
-	}
-	for _, key := range transcripts {
-		c.add(gene, key)
-	}
-}
-
 // namedPage holds consecutive parts, and what must be read for them.
 type namedPage struct {
 	parts  []namedPart
 	chosen *Choice
+
+	transcripts int // about as many as are chosen
 }
 
 func newNamedPage() *namedPage { return &namedPage{chosen: &Choice{genes: map[int64][]int64{}}} }
+
+// add chooses some transcripts of a gene, or the whole gene for nil.
+func (p *namedPage) add(gene int64, transcripts []int64) {
+	if transcripts == nil {
+		p.chosen.add(gene, 0)
+		p.transcripts += usualTranscripts
+	}
+
+	for _, key := range transcripts {
+		p.chosen.add(gene, key)
+		p.transcripts++
+	}
+}
+
+// isFull lets a page grow as far as memory allows. Names are scattered over the tables, and reading many in the order
+// of their keys is about twice as fast.
+func (p *namedPage) isFull(l *loader) bool {
+	const bareGenes = 5000 // the longest list that biomaRt sends; they take a few megabytes
+
+	if l.Level == Genes {
+		return p.chosen.Len() >= bareGenes
+	}
+	return p.transcripts >= usualTranscripts*l.size()
+}
 
 func (p *namedPage) read(ctx context.Context, l *loader, names []string, use func([]*Gene, []Named) error) error {
 	if len(p.parts) == 0 {
 		return nil
 	}
 
-	genes, err := l.loadChosen(ctx, slices.Sorted(maps.Keys(p.chosen.genes)), p.chosen)
-	if err != nil {
-		return err
+	// Transcripts are loaded together, because [Sequences] keeps the models of only one load.
+	atOnce := p.chosen.Len()
+	if l.Level == Genes {
+		atOnce = l.size()
 	}
 
-	parts := make([]Named, 0, len(p.parts))
-	for _, part := range p.parts {
-		at, isKept := slices.BinarySearchFunc(genes, part.gene, func(g *Gene, key int64) int {
-			return cmp.Compare(g.key, key)
-		})
-		if !isKept {
+	byKey := make(map[int64]*Gene, p.chosen.Len())
+	for keys := range slices.Chunk(slices.Sorted(maps.Keys(p.chosen.genes)), atOnce) {
+		genes, err := l.loadChosen(ctx, keys, p.chosen)
+		if err != nil {
+			return err
+		}
+		for _, g := range genes {
+			byKey[g.key] = g
+		}
+	}
+
+	for parts := range slices.Chunk(p.parts, l.size()) {
+		if err := use(fill(parts, byKey, names)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// fill returns the distinct genes of some parts, and the parts with them. It leaves out those that were not kept.
+func fill(parts []namedPart, byKey map[int64]*Gene, names []string) (genes []*Gene, filled []Named) {
+	isListed := make(map[int64]bool, len(parts))
+
+	for _, part := range parts {
+		g := byKey[part.gene]
+		if g == nil {
 			continue
 		}
-
-		named := Named{Name: names[part.name], Gene: genes[at].with(part.transcripts)}
-		if part.needsWhole {
-			named.Whole = genes[at]
+		if !isListed[g.key] {
+			isListed[g.key] = true
+			genes = append(genes, g)
 		}
-		parts = append(parts, named)
+
+		named := Named{Name: names[part.name], Gene: g.with(part.transcripts)}
+		if part.needsWhole {
+			named.Whole = g
+		}
+		filled = append(filled, named)
 	}
-	return use(genes, parts)
+	return genes, filled
 }
 
 // with returns a gene with only some of its transcripts, or with all for nil.

@@ -9,6 +9,9 @@ import (
 	"mirrornet/pkg/genomedb"
 )
 
+// usualTranscripts is about the number that a human gene has.
+const usualTranscripts = 8
+
 func (p *page) readTranscripts(ctx context.Context) error {
 	var t Transcript
 	s := statement{from: "{transcript} t"}
@@ -40,7 +43,6 @@ func (p *page) readTranscripts(ctx context.Context) error {
 		s.add("COALESCE(p.seq_end, 0)", &t.translation.end)
 	}
 
-	const usualTranscripts = 8 // of a gene
 	all := make([]Transcript, 0, usualTranscripts*len(p.genes))
 	err := s.each(ctx, p.DB, "t.is_current = 1 AND "+p.scope, nil, p.keys, func() { all = append(all, t) })
 	if err != nil {
