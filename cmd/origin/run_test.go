@@ -30,7 +30,8 @@ func TestRunAnswersFromEachDataFolder(t *testing.T) {
 
 	for assembly, bases := range map[string]string{"GRCh38": "ATGGCTTAA", "GRCh37": "ATGCCCTAA"} {
 		must(t, os.WriteFile("g.fa", []byte(">1\n"+bases), 0o600))
-		origin("load --annotation g.gff3 --fasta g.fa --species human --assembly " + assembly + " --db " + assembly + "/")
+		origin("load --annotation g.gff3 --fasta g.fa --species human --assembly " + assembly +
+			" --db " + assembly + "/")
 	}
 
 	const path = ".ensembl.org/sequence/id/g?content-type=text/plain"

@@ -159,7 +159,7 @@ func descend(c *cobra.Command, words []string) (*cobra.Command, []string) {
 
 var proseWord = regexp.MustCompile(`^[a-z']+$`)
 
-// unknownFlag returns the first flag that c lacks, or "". It stops at "--", and where the sentence goes on.
+// unknownFlag returns the first flag that c lacks, or "". It stops at "--", and where the sentence resumes.
 func unknownFlag(c *cobra.Command, words []string) string {
 	c.InitDefaultHelpFlag()
 

@@ -62,11 +62,12 @@ func Start(router Router, outside *Outside) (*Proxy, error) {
 		return nil, fmt.Errorf("the proxy needs a loopback interface: %w", err)
 	}
 
+	credentials := url.UserPassword("run", rand.Text())
 	p := &Proxy{
 		router:      router,
 		outside:     outside,
 		plain:       passPlain(outside),
-		url:         &url.URL{Scheme: "http", User: url.UserPassword("run", rand.Text()), Host: listener.Addr().String()},
+		url:         &url.URL{Scheme: "http", User: credentials, Host: listener.Addr().String()},
 		authority:   authority,
 		tls:         serverTLS(certificate),
 		intercepted: newQueue(),

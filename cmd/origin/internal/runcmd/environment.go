@@ -76,6 +76,9 @@ func (s settings) variables(folder, proxyURL string, authority []byte) ([]string
 		}
 	}
 
+	profile := strings.NewReplacer("USERS_PROFILE", strconv.Quote(s.getenv("R_PROFILE_USER")),
+		"RUNS_CACHE", strconv.Quote(cache)).Replace(rProfile)
+
 	const wgetBundle = "wget.pem"
 	withOurs := func(b bundle) string { return b.text() + string(authority) }
 
@@ -87,8 +90,7 @@ func (s settings) variables(folder, proxyURL string, authority []byte) ([]string
 		{"NODE_EXTRA_CA_CERTS", "node.pem", withOurs(s.trust.node)},
 		{"", wgetBundle, withOurs(s.trust.wget)},
 		{"WGETRC", "wgetrc", s.wgetrc + "\nca_certificate = " + filepath.Join(folder, wgetBundle) + "\n"},
-		{"R_PROFILE_USER", "profile.R",
-			strings.Replace(rProfile, "USERS_PROFILE", strconv.Quote(s.getenv("R_PROFILE_USER")), 1)},
+		{"R_PROFILE_USER", "profile.R", profile},
 	}
 	for variable, found := range s.trust.rarer {
 		files = append(files, clientFile{variable, strings.ToLower(variable) + ".pem", withOurs(found)})

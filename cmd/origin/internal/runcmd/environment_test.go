@@ -127,3 +127,24 @@ func TestLogWaitsForTheCommand(t *testing.T) {
 		t.Errorf("got %q, want %q", &out, want)
 	}
 }
+
+func TestSystemWithoutAuthorities(t *testing.T) {
+	usual := systemBundles
+	systemBundles = nil
+	t.Cleanup(func() { systemBundles = usual })
+
+	var warnings strings.Builder
+	readTrust(func(string) string { return "" }, "", &warnings)
+	if !strings.Contains(warnings.String(), "set SSL_CERT_FILE") {
+		t.Errorf("got the warnings %q, want one that names SSL_CERT_FILE", &warnings)
+	}
+
+	conda := t.TempDir()
+	must(t, os.Mkdir(filepath.Join(conda, "ssl"), 0o700))
+	must(t, os.WriteFile(filepath.Join(conda, "ssl", "cacert.pem"), []byte(certificate("conda")), 0o600))
+
+	got := read(t, variablesFor(t, map[string]string{"CONDA_PREFIX": conda})["REQUESTS_CA_BUNDLE"])
+	if want := certificate("conda") + certificate("ours"); got != want {
+		t.Errorf("with conda, the bundle is %q, want %q", got, want)
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"slices"
 	"syscall"
+	"time"
 
 	"mirrornet/pkg/cli"
 )
@@ -56,6 +57,11 @@ type catcher struct {
 	brokenPipe chan os.Signal
 	started    chan struct{}
 	early      chan syscall.Signal
+
+	// late is a signal that the command has already, and that another has overtaken on its way to us.
+	late os.Signal
+	// interrupted is set if SIGINT has ended the start or the command.
+	interrupted bool
 }
 
 // catchSignals calls cancel if a signal arrives before endStart.
@@ -91,12 +97,24 @@ func catchSignals(cancel func()) *catcher {
 // endStart returns the signal that has ended the start, or 0.
 func (c *catcher) endStart() syscall.Signal {
 	close(c.started)
-	return <-c.early
+	early := <-c.early
+
+	c.interrupted = early == syscall.SIGINT
+	return early
 }
 
+// stop is the last step of a run. It ends this process by SIGINT if that has ended the run, because a shell leaves a
+// loop or script only then. The shell still shows the exit code 130.
 func (c *catcher) stop() {
 	signal.Stop(c.signals)
 	signal.Stop(c.brokenPipe)
+
+	canEnd := !slices.Contains(ignoredAtStart, os.Interrupt) && os.Getpid() != 1
+	if c.interrupted && canEnd {
+		signal.Reset(syscall.SIGINT)
+		_ = syscall.Kill(os.Getpid(), syscall.SIGINT)
+		time.Sleep(time.Second) // another thread may receive it
+	}
 }
 
 // supervise runs the command, passes signals on, and returns the exit code.
@@ -121,6 +139,7 @@ func (c *catcher) supervise(command *exec.Cmd) (code int, err error) {
 		case s := <-c.signals:
 			w = c.passOn(s, command.Process, w)
 		case err := <-ended:
+			c.interrupted = endedByInterrupt(command.ProcessState)
 			return exitCode(command.ProcessState, err)
 		}
 	}
@@ -128,20 +147,28 @@ func (c *catcher) supervise(command *exec.Cmd) (code int, err error) {
 
 // passOn sends a signal unless the command has it already. It returns the witness for the next one.
 func (c *catcher) passOn(s os.Signal, command *os.Process, w *witness) *witness {
+	if s == c.late {
+		c.late = nil
+		return w
+	}
 	if w.answers() {
 		send(command, s)
 		return w
 	}
 
-	hasIt := w.endedBy(s) && sharesGroup(command)
+	delivered := w.lastSignal(s)
+	if !sharesGroup(command) {
+		delivered = nil
+	}
 	next := startWitness()
 
 	// No witness has seen the signals since. A repeated one has most likely come the same way.
-	for _, each := range append([]os.Signal{s}, c.waiting()...) {
-		if each != s || !hasIt {
-			send(command, each)
-		}
+	arrived := append([]os.Signal{s}, c.waiting()...)
+	if !slices.Contains(arrived, delivered) {
+		c.late = delivered
 	}
+
+	send(command, slices.DeleteFunc(arrived, func(each os.Signal) bool { return each == delivered })...)
 	return next
 }
 
@@ -185,6 +212,10 @@ func (c *catcher) start(command *exec.Cmd) (*exec.Cmd, error) {
 func sharesGroup(p *os.Process) bool {
 	group, err := syscall.Getpgid(p.Pid)
 	return err == nil && group == syscall.Getpgrp()
+}
+
+func endedByInterrupt(state *os.ProcessState) bool {
+	return state != nil && state.Sys().(syscall.WaitStatus).Signal() == syscall.SIGINT
 }
 
 func exitCode(state *os.ProcessState, waitErr error) (int, error) {

@@ -11,6 +11,9 @@ local({
   Sys.setenv(R_PROFILE_USER = ours)
 })
 
+# .Renviron or the profile may have named a cache that other servers have filled.
+Sys.setenv(BIOMART_CACHE = RUNS_CACHE)
+
 # httr ignores CURL_CA_BUNDLE if the package curl is older than 5.2.
 local({
   trust <- function(...) {

@@ -78,7 +78,7 @@ func (cfg *config) check(args []string) (servers []*url.URL, err error) {
 		return nil, cli.Usagef("the command is missing; write it after the flags, like -- Rscript analysis.R")
 	}
 	if len(cfg.servers) == 0 && !cfg.data.Given() {
-		return nil, cli.Usagef("nothing could answer; give --server URL, or your own data with --db, --dsn or --upstream")
+		return nil, cli.Usagef("nothing could answer; give --server URL, or data with --db, --dsn or --upstream")
 	}
 
 	for _, text := range cfg.servers {

@@ -227,3 +227,29 @@ func TestSignalEndsTheStart(t *testing.T) {
 		t.Errorf("got exit code %d, and the command ran: %t; want 143 and false", code, err == nil)
 	}
 }
+
+func TestInterruptEndsTheRunItself(t *testing.T) {
+	// The run must not inherit an ignored SIGINT, as it would if the tests were a background job.
+	caught := make(chan os.Signal, 1)
+	signal.Notify(caught, syscall.SIGINT)
+	defer signal.Stop(caught)
+
+	for script, want := range map[string]string{"kill -INT $$": "signal: interrupt", "exit 130": "exit status 130"} {
+		if got := fmt.Sprint(shell(t, "exec $RUN sh -c '"+script+"'").Run()); got != want {
+			t.Errorf("%s: the run ended with %q, want %q", script, got, want)
+		}
+	}
+}
+
+func TestRKeepsItsProfileButNotItsCache(t *testing.T) {
+	if _, err := exec.LookPath("Rscript"); err != nil {
+		t.Skip("R is not installed")
+	}
+
+	const script = `echo 'mine <- "own"; Sys.setenv(BIOMART_CACHE = "shared")' >.Rprofile
+		$RUN Rscript --default-packages=base -e 'cat(mine, basename(Sys.getenv("BIOMART_CACHE")))'`
+
+	if got, err := shell(t, script).Output(); string(got) != "own biomart" {
+		t.Errorf("%s: got %q and %v, want \"own biomart\"", script, got, err)
+	}
+}

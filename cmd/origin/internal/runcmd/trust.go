@@ -57,10 +57,19 @@ func readTrust(getenv func(string) string, wgetFile string, warnings io.Writer) 
 	variable := func(name string) bundle { return own(name, getenv(name)) }
 
 	system := files.system()
+	if prefix := getenv("CONDA_PREFIX"); prefix != "" {
+		conda, _ := files.read(filepath.Join(prefix, "ssl", "cacert.pem")) // not every environment has one
+		system = slices.Concat(system, conda)
+	}
+
 	file := variable("SSL_CERT_FILE")
 	// curl and httpx ignore the folders once they have a file.
 	folders := own("SSL_CERT_DIR", filepath.SplitList(getenv("SSL_CERT_DIR"))...)
 	general := slices.Concat(system, file, folders)
+	if len(general) == 0 {
+		warn(warnings, "this system has no list of certificate authorities, so HTTPS to other hosts may fail; "+
+			"set SSL_CERT_FILE to one, such as the file that \"python3 -m certifi\" prints")
+	}
 
 	t.openSSL = slices.Concat(file.or(system), folders)
 	t.curl = variable("CURL_CA_BUNDLE").or(general)

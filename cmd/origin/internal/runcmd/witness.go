@@ -53,15 +53,22 @@ func (w *witness) answers() bool {
 	return err == nil
 }
 
-// endedBy is for a witness that no longer answers. A nil witness guesses that a terminal has sent its usual signals.
-func (w *witness) endedBy(s os.Signal) bool {
+// lastSignal returns the signal that has ended the witness, or nil. A nil witness guesses whether the terminal has sent
+// the signal that we have received.
+func (w *witness) lastSignal(received os.Signal) os.Signal {
 	if w == nil {
-		return (s == syscall.SIGINT || s == syscall.SIGQUIT) && cli.IsTerminal(os.Stdin)
+		hasKey := received == syscall.SIGINT || received == syscall.SIGQUIT
+		if hasKey && cli.IsTerminal(os.Stdin) {
+			return received
+		}
+		return nil
 	}
 
 	_ = w.process.Wait()
-	code, _ := exitCode(w.process.ProcessState, nil)
-	return code == signalBase+int(s.(syscall.Signal))
+	if code, _ := exitCode(w.process.ProcessState, nil); code > signalBase {
+		return syscall.Signal(code - signalBase)
+	}
+	return nil
 }
 
 func (w *witness) stop() {
