@@ -43,6 +43,8 @@ var rareRequests = []string{
 	"/info/genomes/zea_mays?expand=1",
 	"/info/genomes/accession/U00096",
 
+	"/biomart/martservice?type=filters&dataset=hsapiens_gene_ensembl",
+
 	// A genome refuses a whole query of the mart if it lacks the data of one name, so each asks for little.
 	martRequest("external_gene_source external_transcript_source_name transcript_count"),
 	martRequest("external_synonym external_synonym=unknown"),
