@@ -205,6 +205,7 @@ func (g *Gene) with(keys []int64) *Gene {
 	}
 
 	part := *g
+	part.isPart = true
 	part.transcripts = make([]*Transcript, 0, len(keys))
 	for _, key := range keys {
 		at, found := slices.BinarySearchFunc(g.transcripts, key, func(t *Transcript, key int64) int {

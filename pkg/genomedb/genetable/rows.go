@@ -108,6 +108,7 @@ type Gene struct {
 
 	canonicalKey int64
 	transcripts  []*Transcript
+	isPart       bool // it has only the transcripts of one name
 }
 
 // Transcripts returns the transcripts that were read.

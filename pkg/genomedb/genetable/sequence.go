@@ -71,6 +71,9 @@ func (s *Sequences) Product(ctx context.Context, g *Gene, t *Transcript, product
 		return nil, err
 	}
 	maker := s.reader.SequencesOf(func(ctx context.Context, at assembly.Slice) ([]byte, error) {
+		if g.isPart && len(g.transcripts) == 1 { // the next row is of a distant gene, so the introns would be wasted
+			return s.reader.Assembly.Bases(ctx, at)
+		}
 		return s.window.append(ctx, nil, at, g.Slice())
 	})
 
