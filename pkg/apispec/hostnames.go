@@ -16,6 +16,27 @@ type Promise struct {
 	Division string // plants, fungi, metazoa or protists; empty for the main site
 }
 
+// HumanAssembly returns the assembly that human data must have, without its patch.
+func (p Promise) HumanAssembly() string {
+	const firstGRCh37, firstGRCh38 = 55, 76 // releases of the main site
+
+	switch {
+	case p.GRCh37:
+		return "GRCh37"
+	case p.Release == 0 || p.Release >= firstGRCh38:
+		return "GRCh38"
+	case p.Release >= firstGRCh37:
+		return "GRCh37"
+	}
+	return "NCBI36"
+}
+
+// FitsHuman reports whether a human assembly, such as GRCh38.p14, is the promised one.
+func (p Promise) FitsHuman(assembly string) bool {
+	withoutPatch, _, _ := strings.Cut(assembly, ".")
+	return strings.EqualFold(withoutPatch, p.HumanAssembly())
+}
+
 // Archive is a release that Ensembl has served under the name of its month.
 type Archive struct {
 	Release int

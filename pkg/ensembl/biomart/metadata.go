@@ -234,10 +234,13 @@ func (s *schema) appendAttributePage(ctx context.Context, b []byte, p page) ([]b
 
 		// pybiomart keeps the last description of a name, and reads defaults only on the first page.
 		isFirstListing := a.pages&(p.bit-1) == 0
+		isLoaded := description == a.description
+		isDefault := isLoaded && slices.Contains(defaultAttributes, a.name)
+
 		switch {
-		case !isFirstListing && slices.Contains(defaultAttributes, a.name):
+		case isDefault && !isFirstListing:
 			continue
-		case slices.Contains(defaultAttributes, a.name):
+		case isDefault:
 			pairs = append(pairs, "default", "true")
 		case a.pointer:
 			pairs = append(pairs, "pointerFilter", a.name, "pointerDataset", s.name)

@@ -79,13 +79,16 @@ func (p pin) refusalOf(s *genomedb.Species) string {
 	}
 
 	isPinned := p.grch37 || p.release != 0
-	isGRCh37 := strings.HasPrefix(strings.ToLower(s.Assembly), pinnedAssembly)
+	promise := apispec.Promise{Release: p.release, GRCh37: p.grch37}
+	isOtherHuman := s.Name == pinnedSpecies && !promise.FitsHuman(s.Assembly)
 
 	switch {
 	case isPinned && data == apispec.SampleData:
 		return p.explain("the sample genome", s.Name)
-	case p.grch37 && s.Name == pinnedSpecies && !isGRCh37:
+	case p.grch37 && isOtherHuman:
 		return p.explain(cmp.Or(s.Assembly, "an unnamed assembly"), s.Name)
+	case p.release != 0 && p.release == s.Release && isOtherHuman: // GRCh37 has the same release numbers as GRCh38
+		return p.explain(cmp.Or(s.Assembly, "an unnamed assembly")+" in place of "+promise.HumanAssembly(), s.Name)
 	case p.release == 0, p.release == s.Release:
 		return ""
 	case s.Release == 0:

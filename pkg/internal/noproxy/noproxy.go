@@ -66,9 +66,13 @@ func (s Server) Check(r *http.Request) *Refusal {
 	case s.Catalogue != nil && s.Catalogue.Data == apispec.SampleData:
 		return misdirected(host, "Ensembl's data, but this server has the sample genome")
 	case promise.GRCh37:
-		return s.checkAssembly(r, host)
+		return s.checkAssembly(r, host, promise)
 	}
-	return s.checkRelease(host, strconv.Itoa(promise.Release))
+
+	if refusal := s.checkRelease(host, strconv.Itoa(promise.Release)); refusal != nil || promise.Division != "" {
+		return refusal
+	}
+	return s.checkAssembly(r, host, promise) // GRCh37 has the same release numbers as GRCh38
 }
 
 func misdirected(host, meaning string) *Refusal {
@@ -91,7 +95,7 @@ func (s Server) checkRelease(host, wanted string) *Refusal {
 }
 
 // checkAssembly asks the server itself, because neither an edge nor a mirror knows its assembly. Both cache the answer.
-func (s Server) checkAssembly(r *http.Request, host string) *Refusal {
+func (s Server) checkAssembly(r *http.Request, host string, promise apispec.Promise) *Refusal {
 	ask := r.Clone(r.Context())
 	ask.Method = http.MethodGet
 	ask.URL = &url.URL{Path: s.Prefix + "/info/assembly/homo_sapiens", RawQuery: "redirect=no"}
@@ -110,10 +114,11 @@ func (s Server) checkAssembly(r *http.Request, host string) *Refusal {
 	}
 	_ = json.Unmarshal(got.body.Bytes(), &assembly) // any other answer names no assembly
 
-	if !strings.HasPrefix(strings.ToLower(assembly.Version), "grch37") {
-		return misdirected(host, "GRCh37, but this server has "+cmp.Or(assembly.Version, "no human genome"))
+	hasOnlyOtherSpecies := assembly.Version == "" && !promise.GRCh37
+	if hasOnlyOtherSpecies || promise.FitsHuman(assembly.Version) {
+		return nil
 	}
-	return nil
+	return misdirected(host, promise.HumanAssembly()+", but this server has "+cmp.Or(assembly.Version, "no human genome"))
 }
 
 // response records the answer to a request of the server's own.

@@ -80,7 +80,7 @@ func TestPinnedMartFollowsTheData(t *testing.T) {
 	const refused = queryError + "This address is for "
 
 	for _, base := range bases {
-		check(base, "105", "GRCh37-105\n")
+		check(base, "105", refused+"release 105, but the server has GRCh37 in place of GRCh38.")
 		check(base, "GRCh37", "GRCh37-105\n")
 		check(base, "116", refused+"release 116, but the server has homo_sapiens of release 105.")
 	}
@@ -98,7 +98,7 @@ func TestPinnedMartFollowsTheData(t *testing.T) {
 			return nil
 		})
 
-		check(base, "105", refused+"release 105")
+		check(base, "105", refused+"release 105, but the server has homo_sapiens of release 116.")
 		check(base, "grch37", refused+"GRCh37, but the server has GRCh38.")
 		check(base, "116", "GRCh38-116\n")
 	}
@@ -157,7 +157,7 @@ func TestServersAreNoProxies(t *testing.T) {
 
 	current := loadGenes(t, oneGene{"homo_sapiens", "GRCh38", 116})
 	old := originOf(t, origin.Config{Genome: loadGenes(t, oneGene{"homo_sapiens", "GRCh37", 105})})
-	ofOld := []string{grch37, "GRCH37.ensembl.org.:8000", dec2021}
+	ofOld := []string{grch37, "GRCH37.ensembl.org.:8000"} // dec2021 is release 105 of GRCh38
 
 	for name, c := range map[string]struct {
 		cfg      origin.Config

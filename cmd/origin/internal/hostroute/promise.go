@@ -15,12 +15,7 @@ import (
 	"mirrornet/pkg/apispec"
 )
 
-const (
-	mainMart = "ENSEMBL_MART_ENSEMBL"
-
-	// firstGRCh37 and firstGRCh38 are the releases in which the main site changed its human assembly.
-	firstGRCh37, firstGRCh38 = 55, 76
-)
+const mainMart = "ENSEMBL_MART_ENSEMBL"
 
 var divisions = []string{"plants", "fungi", "metazoa", "protists"}
 
@@ -90,25 +85,11 @@ func (id identity) keeps(p apispec.Promise) bool {
 	case id.human == "":
 		return !p.GRCh37
 	}
-
-	assembly, _, _ := strings.Cut(id.human, ".") // without the patch
-	return strings.EqualFold(assembly, promisedAssembly(p))
+	return p.FitsHuman(id.human)
 }
 
 func hasRelease(p apispec.Promise, release string) bool {
 	return p.Release == 0 || release == strconv.Itoa(p.Release)
-}
-
-func promisedAssembly(p apispec.Promise) string {
-	switch {
-	case p.GRCh37:
-		return "GRCh37"
-	case p.Release == 0 || p.Release >= firstGRCh38:
-		return "GRCh38"
-	case p.Release >= firstGRCh37:
-		return "GRCh37"
-	}
-	return "NCBI36"
 }
 
 // describePromise returns a phrase such as "a mart of release 105 with human GRCh38".
@@ -125,7 +106,7 @@ func describePromise(p apispec.Promise) string {
 		text += fmt.Sprintf(" of release %d", p.Release)
 	}
 	if p.Division == "" {
-		text += " with human " + promisedAssembly(p)
+		text += " with human " + p.HumanAssembly()
 	}
 	return text
 }
