@@ -10,6 +10,10 @@ import (
 
 // AppendBases appends the bases of a gene or of one of its parts, in reading direction.
 func (s *Sequences) AppendBases(ctx context.Context, b []byte, g *Gene, at assembly.Slice) ([]byte, error) {
+	if g.isPart { // the next row is of a distant gene, so a window would be wasted
+		bases, err := s.reader.Assembly.Bases(ctx, at)
+		return append(b, bases...), err
+	}
 	return s.window.append(ctx, b, at, g.Slice())
 }
 
