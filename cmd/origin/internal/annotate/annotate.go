@@ -42,6 +42,8 @@ type config struct {
 	fileOptions    vep.FileOptions
 	maxSVSize      int64 // -1 for no limit
 
+	unmet []string // the warnings about flags
+
 	stdin          io.Reader
 	stdout, stderr io.Writer
 }
@@ -66,12 +68,13 @@ With .gz at the end, the output is compressed as by bgzip, so tabix can index it
 An output file appears only when it is complete.
 
 Warnings and errors stand in the lines that they concern, and are summed up at the
-end. The exit code is 1 if no line could be annotated, or with --strict if any
-line has a warning or an error. No output file is written then.
+end. A flag whose fields are missing is a warning too. The exit code is 1 if no line
+could be annotated, or with --strict after any warning or error. No output file is
+written then.
 
 A command line of Ensembl's VEP works with --db added. Its flags, such as -i, --vcf,
 --tab and --everything, are not listed here. Beside --vcf, --tab or --json, --format
-names the input. A flag without an effect, or whose data is not loaded, gets a note.`,
+names the input. A flag without an effect gets a note.`,
 		Example: `  origin annotate --db data/ in.vcf.gz -o out.vcf.gz
   origin annotate --db data/ --hgvs --pick in.vcf.gz -o out.tsv
   origin annotate --db data/ --species mouse --vep-cache /data/vep in.vcf -o out.ndjson
@@ -182,10 +185,15 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, format outp
 		return err
 	}
 
+	if err := cfg.checkStrict(); err != nil {
+		printUnmet(cfg.stderr, cfg.unmet)
+		return err
+	}
+
 	var common atomic.Int64
 	cfg.fileOptions.CommonLines = &common
 	cfg.fileOptions.EmptyField = func(name string) {
-		cfg.note("--fields: %s stays empty, because neither the flags nor the data provide it", name)
+		cfg.unmet = append(cfg.unmet, "--fields: "+name+" stays empty, because neither the flags nor the data provide it")
 	}
 
 	report := newSummary(cfg.stderr, in, cfg.quiet)
@@ -210,11 +218,19 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, format outp
 	if common.Load() > 0 && !cfg.quiet {
 		cfg.note("--filter_common left out %s", words.Count(common.Load(), "line"))
 	}
-	report.print(species, data.Genome.Data())
+	report.print(species, data.Genome.Data(), cfg.unmet)
 	if err := report.checkSuccess(cfg.options.strict()); err != nil {
 		return fmt.Errorf("%s: %w%s", in.name, err, cfg.notWrittenNote())
 	}
-	return nil
+	return cfg.checkStrict()
+}
+
+// checkStrict returns an error if --strict is given and a flag is not met.
+func (cfg *config) checkStrict() error {
+	if !cfg.options.strict() || len(cfg.unmet) == 0 {
+		return nil
+	}
+	return fmt.Errorf("--strict refuses an output that lacks what a flag asks for%s", cfg.notWrittenNote())
 }
 
 // adaptAdvice adapts the command in a message of the API to this command line.

@@ -143,7 +143,8 @@ func (cfg *config) readVEPFlags() (outputFormat, error) {
 	return format, err
 }
 
-// checkVEPFlags compares VEP's flags with the data, opens the cache that they name, and prints the notes.
+// checkVEPFlags compares VEP's flags with the data, opens the cache that they name, prints the notes, and keeps the
+// warnings.
 func (cfg *config) checkVEPFlags(data *origin.Config, species *genomedb.Species, query url.Values) (err error) {
 	assembly := species.Core().MetaFirst("assembly.default")
 	if err := cfg.vepLine.CheckAssembly(assembly); err != nil {
@@ -167,7 +168,10 @@ func (cfg *config) checkVEPFlags(data *origin.Config, species *genomedb.Species,
 	}
 
 	for _, n := range cfg.vepLine.Notes(vepflags.Missing(species, info), query) {
-		if !n.Idle || !cfg.quiet {
+		switch {
+		case n.Unmet:
+			cfg.unmet = append(cfg.unmet, n.Text)
+		case !n.Idle || !cfg.quiet:
 			cfg.note("%s", n.Text)
 		}
 	}

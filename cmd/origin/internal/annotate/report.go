@@ -98,9 +98,10 @@ func (r *summary) note(n ensembl.Notice) {
 	}
 }
 
-// print prints the summary. data is the kind of the genome's data.
-func (r *summary) print(species *genomedb.Species, data string) {
-	if r.quiet && len(r.codes) == 0 {
+// print prints the summary. data is the kind of the genome's data, and unmet has the warnings about flags.
+func (r *summary) print(species *genomedb.Species, data string, unmet []string) {
+	isClean := len(r.codes)+len(unmet) == 0
+	if r.quiet && isClean {
 		return
 	}
 
@@ -110,16 +111,24 @@ func (r *summary) print(species *genomedb.Species, data string) {
 	if data == apispec.SampleData {
 		fmt.Fprintln(r.w, "This is the sample genome. Its sequences and positions are invented.")
 	}
-	if len(r.codes) == 0 {
+	if isClean {
 		fmt.Fprintln(r.w, "No warnings or errors.")
 	}
 
+	printUnmet(r.w, unmet)
 	for _, code := range slices.Sorted(maps.Keys(r.codes)) {
 		r.printCode(code)
 	}
 	if t := r.codes[assemblyCode]; t != nil && t.lines > 0 {
 		fmt.Fprintf(r.w, "\nThe variants with %s are probably not on %s, and then their consequences are wrong.\n"+
 			"Use a genome of their assembly, or lift them over first.\n", assemblyCode, assembly)
+	}
+}
+
+// printUnmet prints the warnings about flags. They concern every line, so none is left out.
+func printUnmet(w io.Writer, unmet []string) {
+	for _, text := range unmet {
+		fmt.Fprintf(w, "warning: %s.\n", text)
 	}
 }
 

@@ -102,7 +102,7 @@ func (l *Line) readFormat(f *Files, isNamed bool) error {
 		return cli.Usagef("beside --%s, --format names the input; write one of %s, or remove it", chosen[0],
 			strings.Join(inputFormats, ", "))
 	case len(chosen) == 0 && f.Format == "vcf":
-		l.note(unmet, "--format vcf: without --vcf, --tab or --json it names the output, so that is VCF")
+		l.note(differs, "--format vcf: without --vcf, --tab or --json it names the output, so that is VCF")
 	case namesInput:
 		f.Format = ""
 	}
@@ -128,9 +128,18 @@ func (l *Line) readFormat(f *Files, isNamed bool) error {
 
 // NoteJSON names the flags that JSON does not follow.
 func (l *Line) NoteJSON() {
-	for _, name := range []string{"fields", "total_length", "gene_phenotype", "hgvsg"} {
+	for _, name := range []string{"fields", "total_length"} {
 		if l.has(name) {
-			l.note(unmet, "--%s: it has no effect on JSON", name)
+			l.note(differs, "--%s: it has no effect on JSON", name)
+		}
+	}
+
+	for _, name := range []string{"gene_phenotype", "hgvsg"} {
+		switch f := l.byName[name]; {
+		case l.given(f):
+			l.warn("--%s: JSON has no such field. Write --vcf or --tab", name)
+		case f.implied:
+			l.note(differs, "--everything (--%s): JSON has no such field", name)
 		}
 	}
 }

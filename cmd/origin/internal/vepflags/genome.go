@@ -40,7 +40,7 @@ func (l *Line) CheckAssembly(loaded string) error {
 		return cli.Usagef("the command asks for the assembly %[1]s, and the genome is %[2]s; give a --db of %[1]s, or "+
 			"write --assembly %[2]s if the variants are on it", name, loaded)
 	default:
-		l.note(unmet, "--assembly %s: the genome's assembly is named %s. Check that they are the same", name, loaded)
+		l.note(differs, "--assembly %s: the genome's assembly is named %s. Check that they are the same", name, loaded)
 	}
 	return nil
 }
@@ -81,7 +81,7 @@ func (l *Line) Cache(own, species, assembly string) string {
 		l.note(unmet, "%s: %s has no cache %s/%s_%s, so the annotations come from --db", l.cacheFlags(), named, species,
 			cmp.Or(version, "*"), assembly)
 	case version != "":
-		l.note(unmet, "--cache_version: no --dir_cache names a cache, so the annotations come from --db")
+		l.note(differs, "--cache_version: no --dir_cache names a cache, so the annotations come from --db")
 	}
 
 	l.usesCache = folder != ""

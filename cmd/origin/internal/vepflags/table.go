@@ -6,7 +6,8 @@ type treatment int
 const (
 	followed treatment = iota // the flag has its effect, or asks for what is always done
 	idle                      // it means nothing here, and the results are the same without it
-	unmet                     // the results lack what it asks for
+	differs                   // no field is missing, but something is done otherwise than in VEP
+	unmet                     // the results lack what it asks for, which is a warning
 	refused                   // the results would pass for something else
 )
 
@@ -54,14 +55,15 @@ const everything = `sift polyphen ccds hgvs symbol numbers domains regulatory ca
 // origin annotate declares itself, unless they need data.
 var groups = []group{
 	{flags: `input_file|i= input_data|id= output_file= vcf tab json output_format= compress_output= fields=
-		assembly|a= grch37 dir= dir_cache= full_cache_dir= cache_version= plugin= everything|e total_length no_escape
+		assembly|a= grch37 dir= dir_cache= full_cache_dir= cache_version= everything|e total_length no_escape
 		coding_only no_intergenic hgvsg vcf_info_field=`},
 	{flags: `symbol hgnc biotype allele_number allow_non_variant dont_skip force_overwrite|force no_stats no_progress
 		no_check_variants_order check_allele`},
+	{flags: "plugin= custom="}, // scores.go follows them, or warns
 
 	{needs: KnownVariants, flags: `check_existing af|gmaf af_1kg|maf_1kg af_gnomade|af_gnomad af_gnomadg max_af pubmed
 		filter_common`},
-	{needs: Predictions, flags: "sift=b polyphen=b", treatment: unmet,
+	{needs: Predictions, flags: "sift=b polyphen=b", treatment: differs,
 		why: "the field has the prediction and the score, as with the value b"},
 	{needs: Phenotypes, flags: "gene_phenotype"},
 	{needs: Regulation, flags: "regulatory"},
@@ -75,24 +77,24 @@ var groups = []group{
 	{treatment: idle, flags: "verbose|v debug safe sereal tmpdir= dir_plugins= no_fasta ucsc_assembly= ucsc_data_root=",
 		why: "there is nothing of this kind to set"},
 
-	{treatment: unmet, flags: `database host= port= user|u= password|pass= registry= db_version= genomes
+	{treatment: differs, flags: `database host= port= user|u= password|pass= registry= db_version= genomes
 		is_multispecies=`, why: "no database server is asked unless --dsn names it"},
-	{treatment: unmet, flags: "stats_file|sf= stats_text stats_html warning_file= skipped_variants_file=",
+	{treatment: differs, flags: "stats_file|sf= stats_text stats_html warning_file= skipped_variants_file=",
 		why: "no such file is written; the summary goes to standard error"},
 	{treatment: unmet, flags: "gff= gtf= fasta_dir= synonyms= bam=",
 		why: "this is not read. The genome is that of --db, which origin load --annotation writes"},
-	{treatment: unmet, flags: "custom= custom_multi_allelic bigwig= phyloP= phastCons=",
+	{treatment: unmet, flags: "custom_multi_allelic bigwig= phyloP= phastCons=",
 		why: "this is not read, and its fields are missing. List such a table in the file of --scores"},
 	{treatment: unmet, flags: `hgvsg_use_accession spdi nearest= overlaps check_svs var_synonyms cell_type= condel=
 		clinvar_somatic_classification flag_gencode_primary show_ref_allele uploaded_allele shift_length individual_zyg=
 		af_esp|maf_esp af_exac|maf_exac`, why: "the output has no such field"},
-	{treatment: unmet, flags: `gene_version remove_hgvsp_version hgvsp_use_prediction humdiv old_maf clin_sig_allele=1
+	{treatment: differs, flags: `gene_version remove_hgvsp_version hgvsp_use_prediction humdiv old_maf clin_sig_allele=1
 		shift_hgvs=1 terms|t=SO no_check_alleles exclude_null_alleles use_given_ref use_transcript_ref`,
 		why: "the fields are written as without it"},
 	{treatment: unmet, flags: "all_refseq lrg", why: "these transcripts are not added"},
-	{treatment: unmet, flags: "keep_csq|keep_ann", why: "an earlier CSQ is replaced"},
-	{treatment: unmet, flags: "delimiter=", why: "tabs, spaces, commas and semicolons all separate columns"},
-	{treatment: unmet, flags: "check_ref lookup_ref",
+	{treatment: differs, flags: "keep_csq|keep_ann", why: "an earlier CSQ is replaced"},
+	{treatment: differs, flags: "delimiter=", why: "tabs, spaces, commas and semicolons all separate columns"},
+	{treatment: differs, flags: "check_ref lookup_ref",
 		why: "a variant with another reference allele than the genome's is annotated as written, and gets a warning"},
 
 	{treatment: refused, flags: "config=", why: "write the file's options as flags"},

@@ -5,9 +5,7 @@
 package vepflags
 
 import (
-	"cmp"
 	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -172,89 +170,4 @@ func (l *Line) Apply() error {
 		}
 	}
 	return nil
-}
-
-// plugins returns the names of the plugins, without their arguments.
-func (l *Line) plugins() (names []string) {
-	for _, value := range l.byName["plugin"].values {
-		name, _, _ := strings.Cut(value, ",")
-		names = append(names, name)
-	}
-	return names
-}
-
-// Note tells of flags that have no effect, or another than in VEP.
-type Note struct {
-	Text string
-	// Idle means that the results are as the command line asks.
-	Idle bool
-}
-
-func (l *Line) note(t treatment, format string, args ...any) {
-	l.notes = append(l.notes, Note{fmt.Sprintf(format, args...), t == idle})
-}
-
-// Notes returns the notes about the command line. missing lists the data that is not loaded, and query has the
-// parameters of /vep, which include the tables of scores.
-func (l *Line) Notes(missing []Data, query url.Values) []Note {
-	if !l.Pasted() {
-		return nil
-	}
-
-	for i := range groups {
-		g := &groups[i]
-		var labels []string
-		for _, f := range l.flags {
-			meansCache := l.usesCache && (f.name == "cache" || f.name == "offline")
-			if f.group == g && l.given(f) && f.treatment() != followed && !meansCache {
-				labels = append(labels, f.label())
-			}
-		}
-		if labels != nil {
-			l.note(g.treatment, "%s: %s", strings.Join(labels, ", "), g.why)
-		}
-	}
-
-	for _, name := range l.plugins() {
-		if !query.Has(name) {
-			l.note(unmet, "--plugin %s: it is not run, and its fields are missing. List its table in the file of --scores",
-				name)
-		}
-	}
-
-	for _, data := range missing {
-		l.noteMissing(data)
-	}
-
-	slices.SortStableFunc(l.notes, func(a, b Note) int { return cmp.Compare(a.rank(), b.rank()) })
-	return l.notes
-}
-
-// rank puts the notes that concern the results first.
-func (n Note) rank() int {
-	if n.Idle {
-		return 1
-	}
-	return 0
-}
-
-// noteMissing names the flags that need a kind of data.
-func (l *Line) noteMissing(data Data) {
-	var given, implied []string
-	for _, f := range l.flags {
-		switch {
-		case f.group.needs != data:
-		case f.implied && l.has("everything"):
-			implied = append(implied, "--"+f.name)
-		case l.given(f) && !f.implied:
-			given = append(given, "--"+f.name)
-		}
-	}
-
-	if implied != nil {
-		given = append(given, "--everything ("+strings.Join(implied, ", ")+")")
-	}
-	if given != nil {
-		l.note(unmet, "%s: %s", strings.Join(given, ", "), lacking[data])
-	}
 }
