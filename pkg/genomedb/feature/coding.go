@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/cdna"
 )
 
 // edit replaces the bases or residues from start to end with text. For an insertion, end is start-1.
@@ -23,20 +24,9 @@ func edits(all []Attribute, codes ...string) (out []edit) {
 		if !slices.Contains(codes, a.Code) {
 			continue
 		}
-		f := strings.Fields(a.Value)
-		if len(f) < 2 {
-			continue
+		if start, end, text, ok := cdna.ParseEdit(a.Value); ok {
+			out = append(out, edit{start, end, text})
 		}
-		start, err1 := strconv.ParseInt(f[0], 10, 64)
-		end, err2 := strconv.ParseInt(f[1], 10, 64)
-		if err1 != nil || err2 != nil || start < 1 || end < start-1 {
-			continue
-		}
-		e := edit{start: start, end: end}
-		if len(f) > 2 {
-			e.text = f[2]
-		}
-		out = append(out, e)
 	}
 	slices.SortStableFunc(out, func(a, b edit) int { return cmp.Compare(a.start, b.start) })
 	return out
@@ -87,8 +77,8 @@ func (t *Transcript) coding(p *Translation) (start, end int64, ok bool) {
 	}
 
 	all := t.rnaEdits()
-	start = t.before(p.First) + p.Start
-	end = t.before(p.Last) + p.End
+	cds := t.locate(p)
+	start, end = cds.Start, cds.End
 	if len(all) > 0 {
 		if n, ok := t.attribute("_transl_start"); ok {
 			start = n
@@ -117,15 +107,10 @@ func (t *Transcript) coding(p *Translation) (start, end int64, ok bool) {
 // Coding returns the canonical translation's interval on the spliced transcript, and whether it has one.
 func (t *Transcript) Coding() (start, end int64, ok bool) { return t.coding(t.Translation) }
 
-// before returns the number of spliced bases before an exon.
-func (t *Transcript) before(x *Exon) (n int64) {
-	for _, e := range t.Exons {
-		if e == x {
-			break
-		}
-		n += e.At.Length()
-	}
-	return n
+// locate places a translation on the exons, without RNA edits.
+func (t *Transcript) locate(p *Translation) cdna.CDS {
+	return cdna.Locate(cdna.Translation[*Exon]{First: p.First, Last: p.Last, Start: p.Start, End: p.End}, t.Exons,
+		func(x **Exon) (*Exon, int64) { return *x, (*x).At.Length() })
 }
 
 // genomic maps an interval of the spliced transcript onto the genome, in
@@ -169,26 +154,33 @@ func (t *Transcript) UTR3() []assembly.Slice {
 // Residues returns the first and last residue of the canonical translation that a genomic interval encodes. If the
 // interval is non-coding, ok is false.
 func (t *Transcript) Residues(start, end int64) (first, last int64, ok bool) {
-	codingStart, codingEnd, has := t.coding(t.Translation)
-	if !has || len(t.Exons) == 0 {
+	list := t.residues(t.Translation, start, end)
+	if len(list) == 0 {
 		return 0, 0, false
 	}
+	return list[0].Start, list[len(list)-1].End, true
+}
+
+// residues returns the first and last residue that a genomic interval encodes, for each block that has any.
+func (t *Transcript) residues(p *Translation, start, end int64) (list []assembly.Span) {
+	codingStart, codingEnd, ok := t.coding(p)
+	if !ok || len(t.Exons) == 0 {
+		return nil
+	}
+
 	shift := max(int64(t.Exons[0].Phase), 0)
+	residue := func(base int64) int64 { return (base - codingStart + 1 + shift + 2) / 3 }
 	for _, b := range t.blocks() {
 		from, to := max(start, b.at.Start), min(end, b.at.End)
 		if from > to {
 			continue
 		}
+
 		w := b.at.Within(from, to)
 		s, e := max(b.start+w.Start-1, codingStart), min(b.start+w.End-1, codingEnd)
-		if s > e {
-			continue
+		if s <= e {
+			list = append(list, assembly.Span{Start: residue(s), End: residue(e)})
 		}
-		s, e = (s-codingStart+1+shift+2)/3, (e-codingStart+1+shift+2)/3
-		if !ok || s < first {
-			first = s
-		}
-		last, ok = max(last, e), true
 	}
-	return first, last, ok
+	return list
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
@@ -71,56 +70,28 @@ type CodingExon struct {
 // CodingExons returns a translation's coding exons in order. If the translation starts outside its first exon, it
 // returns nil.
 func (t *Transcript) CodingExons(p *Translation) []CodingExon {
-	if p == nil || p.Start < 1 || p.Start > p.First.At.Length() {
+	if p == nil {
 		return nil
 	}
+
 	var out []CodingExon
-	for _, x := range t.Exons {
-		if len(out) == 0 && x != p.First {
+	cds := t.locate(p)
+	for i, x := range t.Exons {
+		from, to, coding := cds.Part(i, x.At.Length())
+		if !coding {
 			continue
 		}
-		from, to := int64(1), x.At.Length()
-		if x == p.First {
-			from = p.Start
-		}
-		if x == p.Last {
-			to = p.End
-		}
+
 		c := CodingExon{Exon: x, Bases: max(to-from+1, 0)}
 		if at, ok := x.At.Sub(from, to); ok {
-			c.First, c.Last = t.firstResidues(p, at)
+			// If edits split the exon, only its first block counts, as on the Perl server.
+			if list := t.residues(p, at.Start, at.End); len(list) > 0 {
+				c.First, c.Last = list[0].Start, list[0].End
+			}
 		}
 		out = append(out, c)
-		if x == p.Last {
-			break
-		}
 	}
 	return out
-}
-
-// firstResidues returns the residues that an interval encodes. If edits split the interval, only its first part counts,
-// as on the Perl server.
-func (t *Transcript) firstResidues(p *Translation, at assembly.Slice) (first, last int64) {
-	start, end, ok := t.coding(p)
-	if !ok {
-		return 0, 0
-	}
-	shift := int64(0)
-	if len(t.Exons) > 0 {
-		shift = max(int64(t.Exons[0].Phase), 0)
-	}
-	for _, b := range t.blocks() {
-		low, high := max(at.Start, b.at.Start), min(at.End, b.at.End)
-		if low > high {
-			continue
-		}
-		w := b.at.Within(low, high)
-		s, e := max(b.start+w.Start-1, start), min(b.start+w.End-1, end)
-		if s <= e {
-			return (s - start + 1 + shift + 2) / 3, (e - start + 1 + shift + 2) / 3
-		}
-	}
-	return 0, 0
 }
 
 // CodonPosition returns the codon position (0 to 2) of a base of the spliced transcript, or -1 for a non-coding

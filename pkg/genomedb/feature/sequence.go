@@ -77,11 +77,10 @@ func maskUTR(t *Transcript, seq []byte) {
 		return
 	}
 
-	p := t.Translation
-	from, to := t.before(p.First)+p.Start, t.before(p.Last)+p.End
+	cds := t.locate(t.Translation)
 	for i := range seq {
 		at := int64(i + 1)
-		if at < from || at > to {
+		if at < cds.Start || at > cds.End {
 			seq[i] = lower(seq[i])
 		}
 	}

@@ -7,11 +7,9 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/cdna"
 	"mirrornet/pkg/internal/lists"
 )
-
-// translation is where a protein starts and ends: the keys of two exons, and a position in each.
-type translation struct{ firstExon, start, lastExon, end int64 }
 
 func (p *page) divideExons(context.Context) error {
 	for _, t := range p.transcripts {
@@ -23,31 +21,20 @@ func (p *page) divideExons(context.Context) error {
 // divideExons sets the parts of the exons, and the length of the CDS. Positions count the bases of the genome, without
 // RNA edits.
 func (t *Transcript) divideExons() {
-	parts := make([]ExonParts, len(t.Exons))
+	cds := cdna.Locate(t.translation, t.Exons, func(e *Exon) (int64, int64) { return e.key, e.Length() })
+	if cds.Start != 0 && cds.End >= cds.Start {
+		t.CDSLength = cds.End - cds.Start + 1
+	}
 
-	var cds Span // in the cDNA
+	parts := make([]ExonParts, len(t.Exons))
 	var before int64
 	for i := range t.Exons {
 		e := &t.Exons[i]
 		e.Parts = &parts[i]
-
-		if e.key == t.translation.firstExon && cds.Start == 0 {
-			cds.Start = before + t.translation.start
+		if t.CDSLength == 0 {
+			continue
 		}
-		if e.key == t.translation.lastExon {
-			cds.End = before + t.translation.end
-		}
-		before += e.Length()
-	}
 
-	if cds.Start == 0 || cds.End < cds.Start {
-		return
-	}
-	t.CDSLength = cds.End - cds.Start + 1
-
-	before = 0
-	for i := range t.Exons {
-		e := &t.Exons[i]
 		length := e.Length()
 		first, last := max(cds.Start-before, 1), min(cds.End-before, length) // the coding bases of the exon
 

@@ -37,10 +37,10 @@ func (p *page) readTranscripts(ctx context.Context) error {
 		s.addVersion("p", &t.ProteinVersion)
 	}
 	if p.wants(TranscriptCoding) {
-		s.add("COALESCE(p.start_exon_id, 0)", &t.translation.firstExon)
-		s.add("COALESCE(p.seq_start, 0)", &t.translation.start)
-		s.add("COALESCE(p.end_exon_id, 0)", &t.translation.lastExon)
-		s.add("COALESCE(p.seq_end, 0)", &t.translation.end)
+		s.add("COALESCE(p.start_exon_id, 0)", &t.translation.First)
+		s.add("COALESCE(p.seq_start, 0)", &t.translation.Start)
+		s.add("COALESCE(p.end_exon_id, 0)", &t.translation.Last)
+		s.add("COALESCE(p.seq_end, 0)", &t.translation.End)
 	}
 
 	all := make([]Transcript, 0, usualTranscripts*len(p.genes))

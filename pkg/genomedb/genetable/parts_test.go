@@ -5,12 +5,17 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/cdna"
 )
 
 func TestExonPartsOfSingleBases(t *testing.T) {
 	on := &assembly.Sequence{Length: 100}
 	exon := func(key, start, end, strand int64) Exon {
 		return Exon{Feature: Feature{On: on, Start: start, End: end, Strand: strand, key: key}}
+	}
+	type translation = cdna.Translation[int64]
+	from := func(first, start, last, end int64) translation {
+		return translation{First: first, Start: start, Last: last, End: end}
 	}
 
 	for name, c := range map[string]struct {
@@ -20,16 +25,16 @@ func TestExonPartsOfSingleBases(t *testing.T) {
 		want        []ExonParts
 	}{
 		"one coding base in each exon": {
-			[]Exon{exon(1, 41, 50, -1), exon(2, 30, 30, -1), exon(3, 11, 20, -1)}, translation{1, 10, 3, 1}, 3,
+			[]Exon{exon(1, 41, 50, -1), exon(2, 30, 30, -1), exon(3, 11, 20, -1)}, from(1, 10, 3, 1), 3,
 			[]ExonParts{
 				{UTR5: Span{42, 50}, Coding: Span{41, 41}, InCDNA: Span{10, 10}, InCDS: Span{1, 1}},
 				{Coding: Span{30, 30}, InCDNA: Span{11, 11}, InCDS: Span{2, 2}},
 				{Coding: Span{20, 20}, UTR3: Span{11, 19}, InCDNA: Span{12, 12}, InCDS: Span{3, 3}},
 			}},
 		"across the origin": {
-			[]Exon{exon(1, 96, 5, 1)}, translation{1, 6, 1, 6}, 1,
+			[]Exon{exon(1, 96, 5, 1)}, from(1, 6, 1, 6), 1,
 			[]ExonParts{{Span{96, 100}, Span{1, 1}, Span{2, 5}, Span{6, 6}, Span{1, 1}}}},
-		"ends before it starts": {[]Exon{exon(1, 11, 20, 1)}, translation{1, 6, 1, 4}, 0, []ExonParts{{}}},
+		"ends before it starts": {[]Exon{exon(1, 11, 20, 1)}, from(1, 6, 1, 4), 0, []ExonParts{{}}},
 	} {
 		x := Transcript{Exons: c.exons, translation: c.translation}
 		x.divideExons()

@@ -12,6 +12,7 @@ import (
 	"strconv"
 
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/cdna"
 )
 
 // Level is the subject of a table's rows.
@@ -138,7 +139,7 @@ type Transcript struct {
 	geneKey     int64
 	page        map[int64]*Transcript // those that were loaded with it
 	hasProtein  bool
-	translation translation
+	translation cdna.Translation[int64] // on the exons, by their keys
 }
 
 // Attribute is an attribute of a transcript, with its whole value.

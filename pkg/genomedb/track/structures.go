@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/cdna"
 	"mirrornet/pkg/genomedb/internal/exonlink"
 	"mirrornet/pkg/genomedb/internal/sqltext"
 )
@@ -36,10 +37,9 @@ type Exon struct {
 
 // Translation locates the coding sequence on a transcript's exons.
 type Translation struct {
-	StableID    string
-	Version     *int64
-	start, end  int64 // on the exons
-	first, last int64 // ids of the exons
+	StableID string
+	Version  *int64
+	place    cdna.Translation[int64] // on the exons, by their IDs
 }
 
 func (s *Structure) span() (start, end int64) { return s.start, s.end }
@@ -122,7 +122,8 @@ func (t *Track) addTranslations(ctx context.Context, transcripts []int64, byID m
 			var id int64
 			var stable *string
 			l := &Translation{}
-			if err := scan(&id, &stable, &l.Version, &l.start, &l.end, &l.first, &l.last); err != nil {
+			at := &l.place
+			if err := scan(&id, &stable, &l.Version, &at.Start, &at.End, &at.First, &at.Last); err != nil {
 				return err
 			}
 			l.StableID = sqltext.OrEmpty(stable)
@@ -162,33 +163,23 @@ func (t *Track) Coding(x On[*Transcript], s *Structure) []Part {
 	if s == nil || s.Translation == nil {
 		return nil
 	}
-	l := s.Translation
-	var out []Part
-	for _, e := range t.Exons(x, s) {
-		if len(out) == 0 && e.Feature.ID != l.first {
-			continue
-		}
 
-		exon := assembly.Slice{On: t.Slice.On, Start: e.Start, End: e.End, Strand: e.Strand}
+	sliceOf := func(e On[*Exon]) assembly.Slice {
 		if !t.Slice.Forward() {
-			exon.Strand = -e.Strand
+			e.Strand = -e.Strand
 		}
+		return assembly.Slice{On: t.Slice.On, Start: e.Start, End: e.End, Strand: e.Strand}
+	}
+	exons := t.Exons(x, s)
+	cds := cdna.Locate(s.Translation.place, exons,
+		func(e *On[*Exon]) (int64, int64) { return e.Feature.ID, sliceOf(*e).Length() })
 
-		five, three := int64(0), int64(0) // bases cut off in reading direction
-		if e.Feature.ID == l.first {
-			if l.start < 1 || l.start > exon.Length() {
-				return nil
-			}
-			five = l.start - 1
-		}
-		if e.Feature.ID == l.last {
-			three = exon.Length() - l.end
-		}
-
-		coding, _ := exon.Expand(float64(-five), float64(-three))
-		out = append(out, Part{assembly.Located{Start: coding.Start, End: coding.End, Strand: e.Strand}, e.Feature.Phase})
-		if e.Feature.ID == l.last {
-			break
+	var out []Part
+	for i, e := range exons {
+		exon := sliceOf(e)
+		if from, to, ok := cds.Part(i, exon.Length()); ok {
+			coding, _ := exon.Expand(float64(1-from), float64(to-exon.Length()))
+			out = append(out, Part{assembly.Located{Start: coding.Start, End: coding.End, Strand: e.Strand}, e.Feature.Phase})
 		}
 	}
 	return out

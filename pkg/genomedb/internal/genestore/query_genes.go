@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/feature"
+	"mirrornet/pkg/genomedb/internal/cdna"
 )
 
 // batch builds the transcripts of some genes from the tables.
@@ -248,15 +248,8 @@ func edits(all []feature.Attribute, codes ...string) (list []effect.Edit) {
 		if !slices.Contains(codes, a.Code) {
 			continue
 		}
-		f := append(strings.Fields(a.Value), "") // a deletion has no third field
-		if len(f) < 3 {
-			continue
-		}
-
-		start, err1 := strconv.Atoi(f[0])
-		end, err2 := strconv.Atoi(f[1])
-		if err1 == nil && err2 == nil && start >= 1 && end >= start-1 {
-			list = append(list, effect.Edit{Range: effect.Range{Start: start, End: end}, Seq: f[2]})
+		if start, end, text, ok := cdna.ParseEdit(a.Value); ok {
+			list = append(list, effect.Edit{Range: effect.Range{Start: int(start), End: int(end)}, Seq: text})
 		}
 	}
 
