@@ -125,6 +125,8 @@ type Call struct {
 	Limits Limits
 	// GFF3Source fills GFF3's source column for features without a source. "" means ".".
 	GFF3Source string
+	// ProgramVersion is the version of mirrornet. It may be empty.
+	ProgramVersion string
 	// VEPCache holds the cache folders of Ensembl's Variant Effect Predictor. It may be nil.
 	VEPCache *cached.Folders
 	// VariantFiles holds the VCF collections of all species. It may be empty.

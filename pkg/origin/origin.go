@@ -71,6 +71,8 @@ type Config struct {
 	Rate LimitConfig
 	// GFF3Source fills GFF3's source column for features without a source. The default is ".".
 	GFF3Source string
+	// ProgramVersion is the version of mirrornet, which the header of an annotated file names. It may be empty.
+	ProgramVersion string
 	// VEPCache holds optional cache folders of Ensembl's Variant Effect Predictor. For a species with a folder, /vep
 	// reads the folder instead of the databases.
 	VEPCache *cached.Folders
@@ -128,7 +130,7 @@ func (cfg *Config) setDefaults() {
 // call returns the part of a Call that all requests to genome share.
 func (cfg *Config) call(genome *genomedb.Registry) ensembl.Call {
 	return ensembl.Call{Genome: genome, Limits: cfg.Limits, GFF3Source: cfg.GFF3Source, VEPCache: cfg.VEPCache,
-		VariantFiles: cfg.VariantFiles, ReferenceSets: cfg.ReferenceSets}
+		VariantFiles: cfg.VariantFiles, ReferenceSets: cfg.ReferenceSets, ProgramVersion: cfg.ProgramVersion}
 }
 
 // Handler serves the API. It is safe for concurrent use.

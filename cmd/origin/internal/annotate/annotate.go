@@ -42,7 +42,8 @@ type config struct {
 	fileOptions    vep.FileOptions
 	maxSVSize      int64 // -1 for no limit
 
-	unmet []string // the warnings about flags
+	version string   // of the program
+	unmet   []string // the warnings about flags
 
 	stdin          io.Reader
 	stdout, stderr io.Writer
@@ -100,10 +101,12 @@ names the input. A flag without an effect gets a note.`,
 	cfg.options.add(f)
 	cfg.vepLine = vepflags.Declare(f)
 
+	c.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return cli.Usagef("%w", vepflags.Explain(err)) })
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if len(args) > 0 {
 			cfg.input = args[0]
 		}
+		cfg.version = c.Root().Version
 		cfg.stdin, cfg.stdout, cfg.stderr = c.InOrStdin(), c.OutOrStdout(), c.ErrOrStderr()
 		return cfg.run(c.Context())
 	}
@@ -157,7 +160,8 @@ func (cfg *config) run(ctx context.Context) error {
 	defer logs.Close()
 	slog.SetDefault(logs.Events) // for packages that use the default logger
 
-	data := &source.Source{Config: origin.Config{Modules: all.Modules(), Logger: logs.Events}}
+	data := &source.Source{Config: origin.Config{Modules: all.Modules(), Logger: logs.Events,
+		ProgramVersion: cfg.version}}
 	data.Config.Limits.StructuralVariant = cfg.maxSVSize
 	defer data.Close()
 	if err := data.OpenData(ctx, cfg.source); err != nil {

@@ -27,14 +27,23 @@ func pathFlag(flags *pflag.FlagSet, name, usage string, add pathValue) {
 	cli.MarkRepeatable(flags.VarPF(add, name, "", usage))
 }
 
+// pathList is a flag that collects paths. A path counts once.
+type pathList struct{ paths *[]string }
+
+func (pathList) String() string       { return "" }
+func (pathList) Type() string         { return "string" }
+func (l pathList) GetSlice() []string { return *l.paths }
+
+func (l pathList) Set(path string) error {
+	if path != "" && !slices.Contains(*l.paths, path) {
+		*l.paths = append(*l.paths, path)
+	}
+	return nil
+}
+
 // Files declares a flag that names any number of files. A path counts once.
 func Files(flags *pflag.FlagSet, paths *[]string, name, usage string) {
-	pathFlag(flags, name, usage+"; repeatable", func(path string) error {
-		if path != "" && !slices.Contains(*paths, path) {
-			*paths = append(*paths, path)
-		}
-		return nil
-	})
+	cli.MarkRepeatable(flags.VarPF(pathList{paths}, name, "", usage+"; repeatable"))
 }
 
 // SplitFiles is like Files for a configuration that has one field for the first file, and one for the others.

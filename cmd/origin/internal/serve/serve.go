@@ -224,7 +224,7 @@ func serve(ctx context.Context, cfg config) (err error) {
 
 // common returns the settings that all sources share.
 func (cfg config) common(governor *memlimit.Governor, logger *slog.Logger) origin.Config {
-	return origin.Config{Limits: cfg.limits, GFF3Source: cfg.gff3Source,
+	return origin.Config{Limits: cfg.limits, GFF3Source: cfg.gff3Source, ProgramVersion: cfg.version,
 		Budget: origin.NewBudget(cfg.memory.Bytes() / 4), MemoryShort: governor.Short,
 		Logger: logger, Metrics: observe.NewMetrics("origin", "")}
 }

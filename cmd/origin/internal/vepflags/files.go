@@ -78,6 +78,9 @@ func (l *Line) readNames(f *Files) error {
 	if l.has("output_file") && l.set.Changed("output") {
 		return cli.Usagef("--output_file and -o both name the output; give only one")
 	}
+	if !l.has("output_file") && !l.set.Changed("output") {
+		l.note(differs, "without -o, the results go to standard output. VEP writes them to variant_effect_output.txt")
+	}
 	f.Output = cmp.Or(l.value("output_file"), f.Output)
 	if strings.EqualFold(f.Output, "STDOUT") {
 		f.Output = "-"
@@ -102,13 +105,18 @@ func (l *Line) readFormat(f *Files, isNamed bool) error {
 		return cli.Usagef("beside --%s, --format names the input; write one of %s, or remove it", chosen[0],
 			strings.Join(inputFormats, ", "))
 	case len(chosen) == 0 && f.Format == "vcf":
-		l.note(differs, "--format vcf: without --vcf, --tab or --json it names the output, so that is VCF")
+		l.note(differs, "--format vcf: without --vcf, --tab or --json it names the output, so that is VCF. For "+
+			"VEP's default table, add --output_format vep")
 	case namesInput:
 		f.Format = ""
 	}
 
 	if len(chosen) == 0 && f.Format == "" && !isNamed {
 		chosen = []string{"vep"}
+	}
+	if len(chosen) == 0 && f.Format == "" {
+		l.note(differs, "without --vcf, --tab or --json, the name of the output chooses the format, and standard output "+
+			"gets VCF. For VEP's default table, add --output_format vep")
 	}
 	if len(chosen) == 0 {
 		return nil

@@ -18,7 +18,8 @@ type Note struct {
 }
 
 func (l *Line) note(t treatment, format string, args ...any) {
-	l.notes = append(l.notes, Note{Text: fmt.Sprintf(format, args...), Idle: t == idle, Unmet: t == unmet})
+	text := withoutSecrets(fmt.Sprintf(format, args...))
+	l.notes = append(l.notes, Note{Text: text, Idle: t == idle, Unmet: t == unmet})
 }
 
 // warn tells that a flag's fields are missing, or that its file cannot be read. The text starts with the flag.

@@ -2,6 +2,8 @@ package vepflags
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -9,8 +11,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Respell rewrites the arguments that only VEP's parser reads: a long name after one dash, a switch with a value, as in
-// --failed 1, and --cache with a folder. set has all flags of the command.
+// Respell rewrites the arguments that only VEP's parser reads: an abbreviation, a long name after one dash, a switch
+// with a value, as in --failed 1, and --cache with a folder. set has all flags of the command.
 func Respell(set *pflag.FlagSet, args []string) []string {
 	args = slices.Clone(args)
 
@@ -69,18 +71,79 @@ func lookUp(set *pflag.FlagSet, word string) (*pflag.Flag, string) {
 	name, _, _ := strings.Cut(strings.TrimPrefix(word[1:], "-"), "=")
 	rest := word[strings.Index(word, name)+len(name):]
 
-	f := set.Lookup(cmp.Or(ownAliases[name], name))
-	if f == nil && len(name) == 1 {
-		f = set.ShorthandLookup(name)
-	}
+	f := flagOf(set, name)
+	isLetters := word[1] != '-' && len(name) > 1 && strings.Trim(name, switchLetters) == "" // as in -ve
 
 	switch {
-	case f == nil:
+	case f == nil || isLetters:
 		return nil, word
 	case strings.HasPrefix(word, "--") && f == set.Lookup(name):
 		return f, word
 	}
 	return f, "--" + f.Name + rest
+}
+
+// switchLetters are the short names of switches, which may share one dash.
+const switchLetters = "eqv"
+
+// flagOf returns the flag with a name in any case, or else the only flag of VEP that starts with it, or nil.
+func flagOf(set *pflag.FlagSet, name string) *pflag.Flag {
+	lower := strings.ToLower(name)
+	f := cmp.Or(set.Lookup(name), set.Lookup(cmp.Or(ownAliases[lower], lower)))
+	if f == nil && len(lower) == 1 {
+		f = set.ShorthandLookup(lower)
+	}
+	if f != nil {
+		return f
+	}
+
+	if names := completions(name); len(names) == 1 {
+		return set.Lookup(names[0])
+	}
+	return nil
+}
+
+// completions returns the flags of VEP that have a name with a prefix. Flags that only origin annotate has do not
+// count, so that a new one breaks no command line.
+func completions(prefix string) (names []string) {
+	if prefix == "" {
+		return nil
+	}
+	prefix = strings.ToLower(strings.ReplaceAll(prefix, "-", "_"))
+
+	entries := strings.Fields(sharedFlags)
+	for _, g := range groups {
+		entries = append(entries, strings.Fields(g.flags)...)
+	}
+
+	former := strings.Fields(formerNames)
+	fits := func(name string) bool {
+		return strings.HasPrefix(strings.ToLower(name), prefix) && !slices.Contains(former, name)
+	}
+
+	for _, entry := range entries {
+		entry, _, _ = strings.Cut(entry, "=")
+		if aliases := strings.Split(entry, "|"); slices.ContainsFunc(aliases, fits) {
+			names = append(names, aliases[0])
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// Explain adds the possible meanings to the parser's error about an ambiguous abbreviation.
+func Explain(err error) error {
+	unknown, ok := errors.AsType[*pflag.NotExistError](err)
+	if !ok {
+		return err
+	}
+
+	name, _, _ := strings.Cut(cmp.Or(unknown.GetSpecifiedShortnames(), unknown.GetSpecifiedName()), "=")
+	names := completions(name)
+	if len(names) < 2 {
+		return err
+	}
+	return fmt.Errorf("--%s is ambiguous; write one of --%s", name, strings.Join(names, ", --"))
 }
 
 // isSwitchValue reports whether VEP would take a word for the value of a switch.

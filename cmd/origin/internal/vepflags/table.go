@@ -51,15 +51,15 @@ type group struct {
 const everything = `sift polyphen ccds hgvs symbol numbers domains regulatory canonical protein biotype af af_1kg
 	af_gnomade af_gnomadg max_af pubmed uniprot mane tsl appris variant_class gene_phenotype mirna`
 
-// groups has the flags of VEP 115, and those of earlier releases that vcf2maf passes. It leaves out those that
+// groups has the flags of VEP 116, and those of earlier releases that vcf2maf passes. It leaves out those that
 // origin annotate declares itself, unless they need data.
 var groups = []group{
 	{flags: `input_file|i= input_data|id= output_file= vcf tab json output_format= compress_output= fields=
 		assembly|a= grch37 dir= dir_cache= full_cache_dir= cache_version= everything|e total_length no_escape
-		coding_only no_intergenic hgvsg vcf_info_field=`},
+		coding_only no_intergenic hgvsg vcf_info_field= config=`},
 	{flags: `symbol hgnc biotype allele_number allow_non_variant dont_skip force_overwrite|force no_stats no_progress
 		no_check_variants_order check_allele`},
-	{flags: "plugin= custom="}, // scores.go follows them, or warns
+	{flags: "plugin= custom= custom_suppress_filter"}, // scores.go follows them, or warns
 
 	{needs: KnownVariants, flags: `check_existing af|gmaf af_1kg|maf_1kg af_gnomade|af_gnomad af_gnomadg max_af pubmed
 		filter_common`},
@@ -74,6 +74,7 @@ var groups = []group{
 
 	{treatment: idle, flags: "cache offline", why: "the data is that of --db, and no server is asked"},
 	{treatment: idle, flags: "fork= buffer_size=", why: "the work is spread over all cores; GOMAXPROCS=N limits them"},
+	{treatment: idle, flags: "mask_header_cache_path", why: "the header names only the paths of the command"},
 	{treatment: idle, flags: "verbose|v debug safe sereal tmpdir= dir_plugins= no_fasta ucsc_assembly= ucsc_data_root=",
 		why: "there is nothing of this kind to set"},
 
@@ -97,7 +98,6 @@ var groups = []group{
 	{treatment: differs, flags: "check_ref lookup_ref",
 		why: "a variant with another reference allele than the genome's is annotated as written, and gets a warning"},
 
-	{treatment: refused, flags: "config=", why: "write the file's options as flags"},
 	{treatment: refused, flags: "most_severe summary", why: "write --pick --pick_order rank for the worst consequence"},
 	{treatment: refused, flags: "check_frequency freq_filter= freq_freq= freq_gt_lt= freq_pop=",
 		why: "write --filter_common, or filter the output with bcftools +split-vep"},
@@ -116,6 +116,17 @@ var inputFormats = []string{"vcf", "ensembl", "hgvs", "id", "spdi", "region", "g
 
 // numericSwitches are switches of origin annotate that VEP follows with 0 or 1.
 var numericSwitches = []string{"failed", "shift_3prime", "shift_genomic"}
+
+// sharedFlags are the flags of VEP that origin annotate declares itself, and that groups leaves out.
+const sharedFlags = `format species fasta quiet max_sv_size ambiguity ambiguous_hgvs canonical distance failed flag_pick
+	flag_pick_allele flag_pick_allele_gene ga4gh_vrs gencode_basic gencode_primary hgvs minimal numbers per_gene pick
+	pick_allele pick_allele_gene pick_order protein refseq shift_3prime shift_genomic transcript_version variant_class`
+
+// formerNames are the names in groups that VEP no longer has. They make no abbreviation ambiguous.
+const formerNames = "gmaf maf_1kg af_esp maf_esp af_exac maf_exac check_allele"
+
+// unrecorded lists the flags that the header leaves out, because they may hold secrets or a patient's variants.
+var unrecorded = []string{"password", "user", "input_data", "dsn", "dsn-password-file", "dsn-connections"}
 
 // ownAliases are VEP's other names for flags of origin annotate.
 var ownAliases = map[string]string{"s": "species", "fa": "fasta"}

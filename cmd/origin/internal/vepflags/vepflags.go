@@ -70,6 +70,7 @@ type Line struct {
 
 	notes     []Note
 	usesCache bool
+	command   string
 }
 
 // Declare adds VEP's flags to a set that has the command's own. The help does not list them.
@@ -134,9 +135,14 @@ func (l *Line) has(name string) bool { return l.byName[name].implied || l.given(
 
 func (l *Line) value(name string) string { return l.byName[name].value() }
 
-// Apply refuses the flags that cannot be followed. It sets the command's own flags that VEP's stand for. Call it once,
-// after the command line is parsed.
+// Apply reads the file of --config, and refuses the flags that cannot be followed. It sets the command's own flags that
+// VEP's stand for. Call it once, after the command line is parsed.
 func (l *Line) Apply() error {
+	if err := l.readConfig(); err != nil {
+		return err
+	}
+	l.command = l.record()
+
 	for _, f := range l.flags {
 		if l.given(f) && f.treatment() == refused {
 			return cli.Usagef("VEP's %s is not supported; %s", f.label(), f.group.why)

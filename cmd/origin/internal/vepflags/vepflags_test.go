@@ -17,8 +17,9 @@ import (
 // command returns a set with some flags of origin annotate and all of VEP.
 func command() (*pflag.FlagSet, *Line) {
 	set := pflag.NewFlagSet("annotate", pflag.ContinueOnError)
+	set.SortFlags = false
 	set.StringP("output", "o", "-", "")
-	for _, name := range []string{"format", "species", "fasta"} {
+	for _, name := range []string{"format", "species", "fasta", "db", "dsn", "memory"} {
 		set.String(name, "", "")
 	}
 	for _, name := range strings.Fields(`failed shift_3prime shift_genomic hgvs refseq merged ccds uniprot xref_refseq
@@ -57,6 +58,10 @@ func TestRespell(t *testing.T) {
 		"--cache - --vcf":                     "--cache - --vcf",
 		"-offline -species=x -s y --fa z":     "--offline --species=x --species y --fasta z",
 		"-oout.vcf --output -cache -- -cache": "-oout.vcf --output -cache -- -cache",
+		"--dir_plugin d --no_stat --poly=b":   "--dir_plugins d --no_stats --polyphen=b",
+		"-I a -force_over --Buffer 5 --canon": "--input_file a --force_overwrite --buffer_size 5 --canonical",
+		"--db a --dir b --mane --db_v 1 --me": "--db a --dir b --mane --db_version 1 --merged",
+		"--forc --fail 1 a --no_ --mem -ve":   "--force_overwrite --failed=1 a --no_ --mem -ve",
 		"--unknown --- --= --fork":            "--unknown --- --= --fork",
 	} {
 		set, _ := command()
