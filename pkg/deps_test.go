@@ -23,6 +23,8 @@ DATABASE: genomedb genomedb/dbserver genomedb/fingerprint genomedb/folder genome
 READERS: genomedb/...
 LOADER: genomedb/load/...
 HELPERS: ensembl ensembl/batch ensembl/internal/...
+VEP: ensembl/vep/internal/variant ensembl/vep/internal/result ensembl/vep/internal/source
+	ensembl/vep/internal/plugin ensembl/vep/internal/varfile
 MODULES: ensembl/...
 `
 
@@ -35,7 +37,7 @@ MODULES: ensembl/...
 //
 // A name in capitals is a layer. Its packages may import each other only if its row names the layer itself. Otherwise
 // each may import only its own internal folder, so no module imports another. The exception is ensembl/vep, whose
-// Predictor gives consequences to the others.
+// Predictor gives consequences to the others. Its stages count as modules, and VEP holds what they share.
 const policy = `
 words:
 collapse: internal/flights
@@ -162,7 +164,8 @@ READERS: READERS FORMATS advice genomedb genomedb/memory cigar effect genome lin
 LOADER: LOADER READERS DATABASE FORMATS advice genome redact textfile github.com/biogo/hts github.com/klauspost/compress
 	internal/lists internal/refseq internal/vcffreq modernc.org/sqlite
 HELPERS: HELPERS READERS genomedb apispec hgvs phylo spdi textfile
-MODULES: HELPERS READERS advice genomedb genomedb/memory ensembl/vep
+VEP: VEP HELPERS READERS genomedb effect genome spdi internal/refseq internal/vcffreq
+MODULES: VEP HELPERS READERS advice genomedb genomedb/memory ensembl/vep
 	apispec effect genome hgvs linkage phylo spdi textfile internal/boolean internal/edit
 	internal/iditem internal/idlist internal/lists internal/martquery internal/refseq internal/typedcase internal/vcffreq
 ensembl/all: MODULES ensembl genomedb/scores
@@ -429,6 +432,8 @@ func TestLayers(t *testing.T) {
 		{"genomedb/load", "ensembl", false},
 		{"ensembl", "ensembl/lookup", false},
 		{"ensembl/internal/spec", "ensembl/vep", false},
+		{"ensembl/vep/internal/output", "ensembl/vep/internal/annotate", false},
+		{"ensembl/vep/internal/result", "ensembl/vep/internal/input", false},
 		{"ensembl/newmodule", "genomedb/feature", true},
 		{"ensembl/newmodule", "ensembl/newmodule/internal/rows", true},
 		{"ensembl/newmodule", "ensembl/lookup", false},

@@ -6,6 +6,7 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spelling"
+	"mirrornet/pkg/ensembl/vep/internal/input"
 )
 
 func maxElements(l ensembl.Limits) int { return l.PostVEP }
@@ -14,21 +15,21 @@ func maxElements(l ensembl.Limits) int { return l.PostVEP }
 func (w *worker) perElement(names []string) ensembl.Elements {
 	return func(ctx context.Context, add func(ensembl.Element) error) error {
 		r := &w.reader
-		found, err := r.lookUp(ctx, names, spelling.ID)
+		found, err := input.LookUp(ctx, r.Data, names, spelling.ID)
 		if err != nil {
 			return err
 		}
 		for _, name := range names {
-			r.all, r.skipped = nil, nil
-			if err := r.readOne(ctx, name, spelling.ID, found); err != nil {
+			r.All, r.Skipped = nil, nil
+			if err := r.ReadOne(ctx, name, spelling.ID, found); err != nil {
 				return err
 			}
-			if r.letters > 2*maxAlleleLength {
+			if r.Letters > 2*input.MaxAlleleLength {
 				return ensembl.BadRequest("The alleles of this request are too long together")
 			}
 			a, err := w.respond(ctx)
-			allSkipped := len(r.all) == 0 && len(r.skipped) > 0
-			if allSkipped && !r.strict && errors.As(err, new(*ensembl.Error)) {
+			allSkipped := len(r.All) == 0 && len(r.Skipped) > 0
+			if allSkipped && !r.Options.Strict && errors.As(err, new(*ensembl.Error)) {
 				continue
 			}
 			if err == nil {

@@ -15,6 +15,9 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/internal/spelling"
+	"mirrornet/pkg/ensembl/vep/internal/input"
+	"mirrornet/pkg/ensembl/vep/internal/output"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
 )
 
 var update = flag.Bool("update", false, "rewrite the results in testdata/examples")
@@ -107,11 +110,13 @@ func wrapped(result string) (text string) {
 }
 
 func (e *examples) setRequest(words []string) {
+	words = append(words, "", "")
+
 	var local FileOptions
-	e.must(json.Unmarshal([]byte(cmp.Or(at(words, 2), "{}")), &local))
+	e.must(json.Unmarshal([]byte(cmp.Or(words[2], "{}")), &local))
 
 	e.form = words[0]
-	e.call.Query, e.call.Local = apispec.ParseQuery(strings.TrimPrefix(at(words, 1), "?")), local
+	e.call.Query, e.call.Local = apispec.ParseQuery(strings.TrimPrefix(words[1], "?")), local
 	e.call.Endpoint, e.call.Format = &postRegions, map[string]string{"vcf": apispec.VCF, "tsv": apispec.TSV}[e.form]
 }
 
@@ -119,10 +124,10 @@ func (e *examples) setRequest(words []string) {
 var unquoted = strings.NewReplacer(`{"consequence_terms":`, "\n{", `{"id":`, "\n{", `,"`, ", ", `":`, "=",
 	`"`, "")
 
-func (e *examples) answer(input string) ([]string, error) {
+func (e *examples) answer(text string) ([]string, error) {
 	ctx := e.Context()
 	if e.form == "recode" {
-		return e.recode(input)
+		return e.recode(text)
 	}
 
 	species, err := speciesOf(ctx, e.call)
@@ -131,13 +136,13 @@ func (e *examples) answer(input string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	q.source, q.transcripts = e.source, e.source
+	q.data.Source, q.data.Transcripts = e.source, e.source
 	if e.call.Format != "" {
-		return e.asFile(q, input)
+		return e.asFile(q, text)
 	}
 
 	w := newWorker(q)
-	if err := w.reader.readOne(ctx, input, spelling.Unknown, idLookup{}); err != nil {
+	if err := w.reader.ReadOne(ctx, text, spelling.Unknown, input.IDLookup{}); err != nil {
 		return nil, err
 	}
 	if e.form == "read" {
@@ -152,7 +157,7 @@ func (e *examples) answer(input string) ([]string, error) {
 	var results []string
 	for _, one := range a.Value.([]encoded) {
 		if !json.Valid(one) {
-			e.Errorf("%s gives invalid JSON: %s", input, one)
+			e.Errorf("%s gives invalid JSON: %s", text, one)
 		}
 		results = append(results, strings.Split(unquoted.Replace(string(one)), "\n")...)
 	}
@@ -161,40 +166,40 @@ func (e *examples) answer(input string) ([]string, error) {
 
 // readings describes each variant that was read, its alleles, its form in VCF and its warnings.
 func (e *examples) readings(w *worker) (results []string, err error) {
-	variants, err := w.reader.finishBatch(e.Context())
+	variants, err := w.reader.FinishBatch(e.Context())
 	for _, v := range variants {
-		if v.whyNotAnnotated() != "" {
-			results = append(results, "not annotated: "+v.whyNotAnnotated())
+		if v.WhyNotAnnotated() != "" {
+			results = append(results, "not annotated: "+v.WhyNotAnnotated())
 			continue
 		}
 
-		w.genome.reset(e.Context(), e.source, v.on.Name)
-		s := v.site(&w.genome)
-		results = append(results, fmt.Sprintf("%s %+d %s; %s; VCF %d %s %s", v.sequence, v.strand, formatVariant(v),
-			v.variantClass(), s.Position, s.Ref, strings.Join(s.Alts, ",")))
-		for _, doubt := range slices.Concat(v.warnings, w.reader.warnings) {
-			results = append(results, string(doubt.code)+": "+doubt.sentence)
+		w.genome.Reset(e.Context(), e.source, v.On.Name)
+		s := output.SiteOf(v, &w.genome)
+		results = append(results, fmt.Sprintf("%s %+d %s; %s; VCF %d %s %s", v.Sequence, v.Strand, describeReading(v),
+			v.VariantClass(), s.Position, s.Ref, strings.Join(s.Alts, ",")))
+		for _, doubt := range slices.Concat(v.Warnings, w.request.warnings) {
+			results = append(results, string(doubt.Code)+": "+doubt.Sentence)
 		}
 	}
 	return results, err
 }
 
-func (e *examples) recode(input string) ([]string, error) {
+func (e *examples) recode(text string) ([]string, error) {
 	call := e.call
 	call.Endpoint = &postRecoded
 	r, err := e.module.recoder(e.Context(), call)
 	e.must(err)
-	r.source, r.transcripts = e.source, e.source
+	r.data.Source, r.data.Transcripts = e.source, e.source
 
-	entries, err := r.entries(e.Context(), []string{input})
+	entries, err := r.entries(e.Context(), []string{text})
 	e.must(err)
-	list, err := r.recodeAll(e.Context(), entries, idLookup{})
+	list, err := r.recodeAll(e.Context(), entries, input.IDLookup{})
 	if err != nil {
 		return nil, err
 	}
 
-	text, err := ensembl.AppendNDJSON(nil, list...)
-	return strings.Split(unquoted.Replace(strings.TrimSpace(string(text))), "\n"), err
+	line, err := ensembl.AppendNDJSON(nil, list...)
+	return strings.Split(unquoted.Replace(strings.TrimSpace(string(line))), "\n"), err
 }
 
 // asFile returns the records or rows of some lines. It names the fields that have a value.
@@ -204,7 +209,7 @@ func (e *examples) asFile(q *request, input string) (results []string, err error
 		lines = append(lines, ensembl.Line{Text: text, Number: i + 1})
 	}
 
-	s := &stream{request: q, list: "variants", file: q.newFile(e.call, "variants")}
+	s := &stream{request: q, list: "variants", file: output.NewFile(e.call, &q.data, q.outputOptions())}
 	header, err := s.readHeader(e.Context(), nil, lines[0])
 	e.must(err)
 	appendLine, err := s.prepareLines(e.Context(), lines)
@@ -214,7 +219,7 @@ func (e *examples) asFile(q *request, input string) (results []string, err error
 	for i, line := range lines {
 		longer, err := appendLine(e.Context(), body, i)
 		if err != nil {
-			longer = s.file.AppendError(body, line, err.Error())
+			longer = s.AppendError(body, line, err.Error())
 		}
 		body = longer
 	}
@@ -234,7 +239,7 @@ func (e *examples) asFile(q *request, input string) (results []string, err error
 	titles := strings.Split(headerLines[len(headerLines)-1], "\t")
 	for row := range strings.Lines(string(body)) {
 		cells := strings.Split(strings.TrimSuffix(row, "\n"), "\t")
-		if s.file.tsv {
+		if s.file.TSV {
 			results = append(results, named(titles, cells))
 			continue
 		}
@@ -244,9 +249,18 @@ func (e *examples) asFile(q *request, input string) (results []string, err error
 		results = append(results, start+" "+rest)
 		if found {
 			for entry := range strings.SplitSeq(entries, ",") {
-				results = append(results, named(s.file.fields, strings.Split(entry, "|")))
+				results = append(results, named(s.file.Fields, strings.Split(entry, "|")))
 			}
 		}
 	}
 	return results, nil
+}
+
+// describeReading formats a variant and its alleles.
+func describeReading(v *variant.Variant) string {
+	text := fmt.Sprintf("%d-%d %s %s", v.Start, v.End, v.AlleleString(), v.Class)
+	for _, a := range v.Each {
+		text += fmt.Sprintf(", %d %s %d-%d %s>%s %d", a.Number, a.Text, a.Start, a.End, a.Ref, a.Alt, a.Kind)
+	}
+	return text
 }

@@ -10,6 +10,9 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/ensembl/internal/spelling"
+	"mirrornet/pkg/ensembl/vep/internal/input"
+	"mirrornet/pkg/ensembl/vep/internal/source"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/hgvs"
 )
 
@@ -21,7 +24,7 @@ func (m *module) getRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer,
 		return ensembl.Answer{}, err
 	}
 	text, allele := c.Path["region"], c.Path["allele"]
-	name, err := species.assembly.LeadingName(ctx, text)
+	name, err := species.Assembly.LeadingName(ctx, text)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -29,11 +32,11 @@ func (m *module) getRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer,
 		return m.get(ctx, c, species, whole, spelling.Unknown)
 	}
 
-	l, err := species.assembly.Location(ctx, text)
+	l, err := species.Assembly.Location(ctx, text)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	on, err := species.assembly.Find(ctx, l.Name, nil)
+	on, err := species.Assembly.Find(ctx, l.Name, nil)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -44,7 +47,7 @@ func (m *module) getRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer,
 	if !plainAllele.MatchString(allele) && !structural {
 		return ensembl.Answer{}, ensembl.BadRequest("Allele must be A,T,G,C or SO term [got: %s]", allele)
 	}
-	v := &variant{sequence: on.Name, on: on, strand: 1, Range: effect.Range{Start: int(l.Start.Value),
+	v := &variant.Variant{Sequence: on.Name, On: on, Strand: 1, Range: effect.Range{Start: int(l.Start.Value),
 		End: int(l.End.Value)}}
 	if !l.End.Given() {
 		v.End = v.Start
@@ -55,27 +58,27 @@ func (m *module) getRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer,
 		return ensembl.Answer{}, err
 	}
 	if !structural {
-		if v.End-v.Start >= maxAlleleLength {
+		if v.End-v.Start >= input.MaxAlleleLength {
 			return ensembl.Answer{},
 				ensembl.BadRequest("%s has more than %d bases. Write DEL, DUP or TDUP instead of the allele's bases", text,
-					maxAlleleLength)
+					input.MaxAlleleLength)
 		}
-		found, err := q.reference(ctx, on, v.Range, l.Strand)
+		found, err := q.data.Reference(ctx, on, v.Range, l.Strand)
 		if err != nil {
 			return ensembl.Answer{}, err
 		}
 		if found == allele {
 			return ensembl.Answer{}, ensembl.BadRequest("request for consequence of [%s] matches reference [%[1]s]", allele)
 		}
-		allele = orDash(found) + "/" + allele
+		allele = variant.OrDash(found) + "/" + allele
 		if l.Strand < 0 {
-			v.strand = -1
+			v.Strand = -1
 		}
 	}
 
-	columns := []string{on.Name, strconv.Itoa(v.Start), strconv.Itoa(v.End), allele, strconv.Itoa(v.strand)}
+	columns := []string{on.Name, strconv.Itoa(v.Start), strconv.Itoa(v.End), allele, strconv.Itoa(v.Strand)}
 	w := newWorker(q)
-	w.reader.add(w.reader.readVEP(join(columns), columns))
+	w.reader.Add(w.reader.ReadVEP(input.Join(columns), columns))
 	return w.respond(ctx)
 }
 
@@ -121,26 +124,26 @@ func rejoined(name, segment, next string) string {
 }
 
 // get answers a GET whose path holds a variant in any format.
-func (m *module) get(ctx context.Context, c ensembl.Call, s speciesData, text string, usual spelling.Format) (
+func (m *module) get(ctx context.Context, c ensembl.Call, s source.SpeciesData, text string, usual spelling.Format) (
 	ensembl.Answer, error) {
 	q, err := m.readRequest(ctx, c, s)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
 
-	name, err := s.assembly.LeadingName(ctx, text)
+	name, err := s.Assembly.LeadingName(ctx, text)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
 
 	text = rejoined(name, text, c.Path["rest"])
-	found, err := q.lookUp(ctx, []string{text}, usual)
+	found, err := input.LookUp(ctx, &q.data, []string{text}, usual)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
 
 	w := newWorker(q)
-	if err := w.reader.readOne(ctx, text, usual, found); err != nil {
+	if err := w.reader.ReadOne(ctx, text, usual, found); err != nil {
 		return ensembl.Answer{}, err
 	}
 	return w.respond(ctx)
@@ -149,14 +152,14 @@ func (m *module) get(ctx context.Context, c ensembl.Call, s speciesData, text st
 var codes = regexp.MustCompile(`INS|DUP|DEL|TDUP`)
 
 // speciesForList opens the species of a call. list is the name of the endpoint's list field.
-func speciesForList(ctx context.Context, c ensembl.Call, list string) (speciesData, error) {
+func speciesForList(ctx context.Context, c ensembl.Call, list string) (source.SpeciesData, error) {
 	s, err := speciesOf(ctx, c)
 	if err != nil || list != "ids" {
 		return s, err
 	}
 
-	if _, ok := s.species.Database("variation"); !ok {
-		return s, s.lacksVariation(ctx)
+	if _, ok := s.Species.Database("variation"); !ok {
+		return s, s.LacksVariation(ctx)
 	}
 	return s, nil
 }
@@ -194,7 +197,7 @@ func (m *module) post(list string) func(context.Context, ensembl.Call) (ensembl.
 			return ensembl.Answer{Elements: w.perElement(items)}, nil
 		}
 
-		if err := w.reader.readAll(ctx, items, usualFormat(list)); err != nil {
+		if err := w.reader.ReadAll(ctx, items, input.UsualFormat(list)); err != nil {
 			return ensembl.Answer{}, err
 		}
 		return w.respond(ctx)

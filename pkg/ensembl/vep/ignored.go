@@ -4,11 +4,14 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strings"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
+	"mirrornet/pkg/ensembl/vep/internal/annotate"
 	"mirrornet/pkg/ensembl/vep/internal/plugin"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/scores"
 )
@@ -49,17 +52,17 @@ func (q *request) warnOfUnknownOptions(c ensembl.Call, served []string) {
 
 	options := slices.Concat(served, plugin.Names, queryParams(c.Endpoint))
 
-	remedy := func() string { return q.species.Core().Advice().AddScores() }
+	remedy := func() string { return q.data.Species.Core().Advice().AddScores() }
 	for _, name := range unknown {
 		switch {
 		case slices.Contains(served, name):
 		case slices.Contains(scores.Known(), name):
-			q.warn(optionIgnored, "%s was ignored: this server has no score files for %[1]s. %s", name, remedy())
+			q.warn(variant.OptionIgnored, "%s was ignored: this server has no score files for %[1]s. %s", name, remedy())
 		case slices.Contains(plugin.Names, name):
-			q.warn(optionIgnored, "%s was ignored: this server has no score files for %[1]s and cannot compute it. %s",
+			q.warn(variant.OptionIgnored, "%s was ignored: this server has no score files for %[1]s and cannot compute it. %s",
 				name, remedy())
 		case slices.Contains(plugin.CommandLine, name):
-			q.warn(optionIgnored, "%s was ignored: it is an option of VEP's command line, not of this endpoint. "+
+			q.warn(variant.OptionIgnored, "%s was ignored: it is an option of VEP's command line, not of this endpoint. "+
 				"/openapi.json lists the options", name)
 		default:
 			q.warnOfMisspelling(name, options)
@@ -85,7 +88,8 @@ func queryParams(e *apispec.Endpoint) (names []string) {
 
 func (q *request) warnOfMisspelling(name string, options []string) {
 	if meant := plugin.Meant(name, options); meant != "" {
-		q.warn(optionIgnored, "%s was ignored: there is no such option. Did you mean %s?", excerpt(name), meant)
+		q.warn(variant.OptionIgnored, "%s was ignored: there is no such option. Did you mean %s?", variant.Excerpt(name),
+			meant)
 	}
 }
 
@@ -93,38 +97,43 @@ var versionedTranscript = regexp.MustCompile(`^(ENS[A-Z]*T\d+)\.\d+$`)
 
 // warnOfUnusedOptions names the options that their value or another option makes useless.
 func (q *request) warnOfUnusedOptions(c ensembl.Call) {
-	if batch.Flag(c, "transcript_id") && q.transcript == "" {
-		q.warn(optionIgnored, "transcript_id was ignored: %s is not a transcript ID, so all transcripts are reported. "+
-			"Give one ID, such as ENST00000288602", excerpt(batch.Option(c, "transcript_id")))
+	if batch.Flag(c, "transcript_id") && q.filter.Transcript == "" {
+		q.warn(variant.OptionIgnored,
+			"transcript_id was ignored: %s is not a transcript ID, so all transcripts are reported. "+
+				"Give one ID, such as ENST00000288602", variant.Excerpt(batch.Option(c, "transcript_id")))
 	}
 
-	versioned := versionedTranscript.FindStringSubmatch(q.transcript)
+	versioned := versionedTranscript.FindStringSubmatch(q.filter.Transcript)
 	if versioned != nil && q.collection != annotation.RefSeq {
-		q.warn(optionIgnored, "transcript_id %s has a version, and Ensembl's transcripts are selected without it. Write %s",
-			q.transcript, versioned[1])
+		q.warn(variant.OptionIgnored,
+			"transcript_id %s has a version, and Ensembl's transcripts are selected without it. Write %s",
+			q.filter.Transcript, versioned[1])
 	}
 
-	if q.choice == everything {
+	if q.annotate.Choice == annotate.Everything {
 		if batch.Flag(c, "pick_order") {
-			q.warn(optionIgnored, "pick_order was ignored: no option picks consequences. Add one, such as pick=1")
+			q.warn(variant.OptionIgnored, "pick_order was ignored: no option picks consequences. Add one, such as pick=1")
 		}
 		return
 	}
 
-	for _, name := range choices[q.choice:] {
+	for _, name := range annotate.Choices[q.annotate.Choice:] {
 		if batch.Flag(c, name) {
-			q.warn(optionIgnored, "%s was ignored: %s takes precedence. Give only one of them", name, choices[q.choice-1])
+			q.warn(variant.OptionIgnored, "%s was ignored: %s takes precedence. Give only one of them", name,
+				annotate.Choices[q.annotate.Choice-1])
 		}
 	}
 }
 
-// warnOfUnshifted warns if shift_genomic without shift_3prime leaves no trace in the result of an allele that could
-// move. On a transcript it adds the field location.
-func (an *annotator) warnOfUnshifted(v *variant, all []*consequence) {
-	onTranscript := slices.ContainsFunc(all, func(c *consequence) bool { return c.transcript != nil })
-	movable := func(c *consequence) bool { return c.intergenic() && c.allele.Shift(1, an.genome).Moved != 0 }
+// warn adds a warning to every result of the request.
+func (q *request) warn(code variant.WarningCode, format string, args ...any) {
+	q.warnings.Add(code, format, args...)
+}
 
-	if !onTranscript && slices.ContainsFunc(all, movable) {
-		v.warn(optionIgnored, "shift_genomic was ignored: it shifts a variant only together with shift_3prime=1")
+// warnOfMissingData tells that an upstream server could add to the results.
+func (q *request) warnOfMissingData(c ensembl.Call) {
+	if len(c.Missing) > 0 {
+		q.warn(variant.DataMissing, "This result comes from local data alone, and the upstream server may have more: %s",
+			strings.Join(c.Missing, ", "))
 	}
 }

@@ -2,15 +2,21 @@ package vep
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"reflect"
 	"testing"
 
 	"mirrornet/pkg/effect"
+	"mirrornet/pkg/ensembl/vep/internal/output"
+	"mirrornet/pkg/ensembl/vep/internal/result"
+	"mirrornet/pkg/ensembl/vep/internal/source"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genomedb/annotation"
+	"mirrornet/pkg/genomedb/assembly"
 )
 
-// The encoded fields are those that transcriptResult declares, and they keep characters that JSON must escape.
+// The encoded fields are those that result.Transcript declares, and they keep characters that JSON must escape.
 func TestTranscriptFieldsMatchSchema(t *testing.T) {
 	for _, c := range []struct{ id, protein, base string }{
 		{"T1", "P1", "A"}, {`T"1`, "P1", "A"}, {"T1", `P\1`, "A"}, {"T1", "P1", `"`},
@@ -21,20 +27,22 @@ func TestTranscriptFieldsMatchSchema(t *testing.T) {
 			t.Fatal(err)
 		}
 		transcript := &annotation.Transcript{Prepared: p, Canonical: true, Gene: annotation.Gene{Symbol: `a"b`}}
-		w := newWorker(&request{options: options{hgvs: true, numbers: true, canonical: true}})
-		w.genome.last.bases = "ATGGCTA" + c.base + "GGCTGCTTAA"
-		v := w.reader.readVCF([]string{"1", "8", ".", "A", "G"})
-		var one consequence
-		w.annotator.onTranscript(&one, transcript, v.each[0], &w.genome)
-		b, err := w.json.appendTranscripts(t.Context(), []byte(`{"input":""`), v, []*consequence{&one})
+		q := defaultRequest(source.SpeciesData{})
+		q.output = output.Options{HGVS: true, Numbers: true, Canonical: true}
+		q.data.Source = oneTranscript{&madeUp{}, transcript, "ATGGCTA" + c.base + "GGCTGCTTAA"}
+
+		v := &variant.Variant{On: &assembly.Sequence{Name: "1"}, Range: variant.RangeOf(8, 8), Strand: 1, Alleles: "A/G"}
+		v.Untrimmed()
+
+		b, err := newWorker(&q).writer.AppendResult(t.Context(), nil, v)
 		if err != nil {
 			t.Fatal(err)
 		}
-		var got result
-		d := json.NewDecoder(bytes.NewReader(append(b, '}')))
+		var got result.Result
+		d := json.NewDecoder(bytes.NewReader(b))
 		d.DisallowUnknownFields()
-		want := []*transcriptResult{{
-			featureResult: featureResult{Terms: []string{"missense_variant"}, Impact: "MODERATE", Allele: "G"},
+		want := []*result.Transcript{{
+			Feature: result.Feature{Terms: []string{"missense_variant"}, Impact: "MODERATE", Allele: "G"},
 
 			ID: c.id, Strand: 1, Biotype: "protein_coding", Symbol: `a"b`, Canonical: 1, Exon: "1/1",
 			CDNAStart: 8, CDNAEnd: 8, CDSStart: 8, CDSEnd: 8, ProteinStart: 3, ProteinEnd: 3,
@@ -45,4 +53,17 @@ func TestTranscriptFieldsMatchSchema(t *testing.T) {
 			t.Errorf("%+v: got %s (%v), want %+v", c, b, err, want[0])
 		}
 	}
+}
+
+// oneTranscript is a genome with one transcript.
+type oneTranscript struct {
+	*madeUp
+	transcript *annotation.Transcript
+	bases      string
+}
+
+func (s oneTranscript) Bases(context.Context, string, int, int) (string, error) { return s.bases, nil }
+
+func (s oneTranscript) Transcripts(context.Context, string, int, int) ([]*annotation.Transcript, error) {
+	return []*annotation.Transcript{s.transcript}, nil
 }

@@ -1,25 +1,28 @@
 package vep
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"slices"
-	"strings"
 
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ensembl/batch"
+	"mirrornet/pkg/ensembl/vep/internal/input"
+	"mirrornet/pkg/ensembl/vep/internal/output"
+	"mirrornet/pkg/ensembl/vep/internal/result"
+	"mirrornet/pkg/ensembl/vep/internal/varfile"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/textfile"
 )
 
 // stream is a request with any number of lines, whose groups are annotated concurrently.
 type stream struct {
 	*request
-	list   string               // the endpoint's list field
-	file   *file                // nil if the response is NDJSON
-	judge  *assemblyChecker     // nil unless the lines may state reference alleles
-	stated *statedAssembly      // nil unless the header differs from the genome
-	notify func(ensembl.Notice) // may be nil
+	list   string                 // the endpoint's list field
+	file   *output.File           // nil if the response is NDJSON
+	judge  *input.AssemblyChecker // nil unless the lines may state reference alleles
+	stated *input.StatedAssembly  // nil unless the header differs from the genome
+	notify func(ensembl.Notice)   // may be nil
 }
 
 // lines returns the handler of streams for a list field. Each line is treated like a JSON POST with one element.
@@ -30,14 +33,14 @@ func (m *module) lines(list string) func(context.Context, ensembl.Call) (ensembl
 			return ensembl.Lines{}, err
 		}
 
-		s := &stream{request: q, list: list, file: q.newFile(c, list), notify: c.Notify}
+		s := &stream{request: q, list: list, file: output.NewFile(c, &q.data, q.outputOptions()), notify: c.Notify}
 		l := ensembl.Lines{Given: given, Header: s.readHeader, Prepare: s.prepareLines}
 		if list == "variants" {
-			s.judge = newAssemblyChecker(q)
-			l.Inspect = s.judge.inspect
+			s.judge = input.NewAssemblyChecker(q.data, q.filter, q.input)
+			l.Inspect = s.judge.Inspect
 		}
 		if s.file != nil {
-			l.Format, l.Verbatim = s.file, !s.file.tsv
+			l.Format, l.Verbatim = s, !s.file.TSV
 		}
 		return l, nil
 	}
@@ -63,30 +66,30 @@ func (s *stream) prepareLines(ctx context.Context, lines []ensembl.Line) (ensemb
 	var texts []string // of the lines that may be IDs
 	for i, line := range lines {
 		in := &inputs[i]
-		*in = s.file.parse(line, s.list) // an error is reported when the line is annotated
+		*in = s.parse(line) // an error is reported when the line is annotated
 
-		first, _ := cutLine(in.text)
-		if len(first) == len(in.text) {
-			in.separator = plainSeparator(first)
+		first, _ := input.CutLine(in.Text)
+		if len(first) == len(in.Text) {
+			in.separator = input.PlainSeparator(first)
 		}
 		if in.separator == 0 {
-			texts = append(texts, in.text)
+			texts = append(texts, in.Text)
 		}
 	}
 
-	usual := usualFormat(s.list)
-	found, err := s.lookUp(ctx, texts, usual)
+	usual := input.UsualFormat(s.list)
+	found, err := input.LookUp(ctx, &s.data, texts, usual)
 	if err != nil {
 		return nil, err
 	}
 
-	verdicts := s.judge.verdicts()
+	verdicts := s.judge.Verdicts()
 	var w *worker
 	return func(ctx context.Context, dst []byte, i int) ([]byte, error) {
 		in := &inputs[i]
 		switch {
 		case s.file != nil && textfile.IsComment(lines[i].Text):
-			return s.file.appendComment(dst, lines[i]), nil
+			return s.file.AppendComment(dst, lines[i]), nil
 		case in.err != nil:
 			return nil, in.err
 		case w == nil:
@@ -94,15 +97,15 @@ func (s *stream) prepareLines(ctx context.Context, lines []ensembl.Line) (ensemb
 			w.serve(s.request)
 		}
 
-		w.reader.reset()
-		w.annotator.size = resultSize{}
+		w.reader.Reset()
+		w.annotator.Size = result.Size{}
 		if in.separator != 0 {
-			w.reader.addPlain(in.text, in.separator)
-		} else if err := w.reader.read(ctx, in.text, usual, found); err != nil {
+			w.reader.AddPlain(in.Text, in.separator)
+		} else if err := w.reader.Read(ctx, in.Text, usual, found); err != nil {
 			return nil, err
 		}
 
-		out, err := s.appendResults(ctx, w, dst, in, verdicts.at(in.number))
+		out, err := s.appendResults(ctx, w, dst, in, verdicts.At(in.Number))
 		if i == len(lines)-1 && !w.oversized {
 			idleWorkers.Put(w)
 			w = nil
@@ -113,132 +116,130 @@ func (s *stream) prepareLines(ctx context.Context, lines []ensembl.Line) (ensemb
 
 // appendResults appends the results for the line that w has read. If a JSON POST would drop the variant or only echo
 // it, appendResults returns an error.
-func (s *stream) appendResults(ctx context.Context, w *worker, dst []byte, in *inputLine, alleles verdict) (
+func (s *stream) appendResults(ctx context.Context, w *worker, dst []byte, in *inputLine, alleles input.Verdict) (
 	out []byte, err error) {
-	if err := w.reader.validate(ctx); err != nil {
+	if err := w.reader.Validate(ctx); err != nil {
 		return nil, err
 	}
 
-	variants := w.reader.all
+	variants := w.reader.All
 	if len(variants) == 0 {
-		if w.reader.noVariant || in.isVCF {
-			return s.file.appendUnchanged(dst, in), nil
+		if w.reader.NoVariant || in.IsVCF {
+			return s.file.AppendUnchanged(dst, &in.Line), nil
 		}
 		return nil, ensembl.BadRequest("There is no alternative allele")
 	}
 
 	for _, v := range variants {
-		if reason := v.whyNotAnnotated(); reason != "" {
+		if reason := v.WhyNotAnnotated(); reason != "" {
 			return nil, ensembl.BadRequest("%s", reason)
 		}
 
-		s.stated.warn(v, alleles)
-		if alleles == ofOtherAssembly {
-			s.warnOfAssembly(v)
+		s.stated.Warn(v, alleles)
+		if alleles == input.OfOtherAssembly {
+			w.reader.WarnOfAssembly(v)
 		}
 	}
 
 	if s.local.FilterCommon {
-		variants, err = w.annotator.dropCommon(ctx, variants)
+		variants, err = w.annotator.DropCommon(ctx, variants)
 		if len(variants) == 0 {
 			return dst, err
 		}
 	}
 
 	if s.file != nil {
-		out, err = w.file.appendLine(ctx, dst, s.file, in, variants)
+		out, err = w.writer.AppendLine(ctx, dst, s.file, &in.Line, variants)
 	} else {
-		out, err = w.json.appendLines(ctx, dst, variants)
+		out, err = w.writer.AppendLines(ctx, dst, variants)
 	}
 	if err != nil && errors.Is(err, ensembl.ErrLongResult) { // the line comes again
 		return nil, err
 	}
-	s.notifyOfWarnings(in.number, variants)
+	s.notifyOfWarnings(in.Number, variants)
 
-	isLong := len(out)-len(dst) > maxPooledJSON || len(w.annotator.predicted)*consequenceSize > longResult
+	isLong := len(out)-len(dst) > maxPooledJSON || w.annotator.IsOversized()
 	w.oversized = w.oversized || isLong
 	return out, err
 }
 
 // notifyOfWarnings reports the first warning of each code that the variants of a line have.
-func (s *stream) notifyOfWarnings(line int, variants []*variant) {
+func (s *stream) notifyOfWarnings(line int, variants []*variant.Variant) {
 	if s.notify == nil {
 		return
 	}
 
-	var told warnings
+	var told variant.Warnings
 	for _, v := range variants {
-		if len(v.warnings)+len(s.warnings) == 0 {
+		if len(v.Warnings)+len(s.warnings) == 0 {
 			continue
 		}
 
-		for _, w := range slices.Concat(v.warnings, s.warnings) {
-			if !told.has(w.code) {
+		for _, w := range slices.Concat(v.Warnings, s.warnings) {
+			if !told.Has(w.Code) {
 				told = append(told, w)
-				s.notify(ensembl.Notice{Line: line, Code: string(w.code), Message: w.sentence})
+				s.notify(ensembl.Notice{Line: line, Code: string(w.Code), Message: w.Sentence})
 			}
 		}
 	}
 }
 
-// columns is the number of fixed VCF columns. Later columns describe samples.
-const columns = 8
+// inputLine is a line of a stream, ready to be read as a variant.
+type inputLine struct {
+	output.Line
+	separator byte // see input.PlainSeparator
+	err       error
+}
 
-// element extracts the variant from a line. A line is plain text, a JSON string, or a JSON object with the key "input"
-// or the singular of list. If list is "variants", the object may instead have VCF columns as keys.
-func element(line ensembl.Line, list string) (string, error) {
-	text := strings.TrimSpace(line.Text)
-	if line.Cut {
-		if f := strings.SplitN(line.Text, "\t", columns+1); len(f) > columns {
-			return strings.Join(f[:columns], "\t"), nil
-		}
-		return "", ensembl.BadRequest("The line has more than %d bytes", ensembl.MaxLine)
-	}
-	isJSON := text != "" && (text[0] == '{' || text[0] == '"' || text[0] == '[')
-	if !isJSON {
-		return line.Text, nil
-	}
-	name := strings.TrimSuffix(list, "s")
-	formatErr := ensembl.BadRequest(`Unsupported JSON line. Write "…", {"%s": "…"} or plain text, `+
-		`and put options in the query string`, name)
-	var quoted string
-	if json.Unmarshal([]byte(text), &quoted) == nil {
-		return quoted, nil
-	}
-	if text[0] == '"' {
-		return line.Text, nil // cells in quotes
+// readHeader checks the header of a stream and returns that of the response. It implements [ensembl.Lines.Header].
+func (s *stream) readHeader(ctx context.Context, comments []string, first ensembl.Line) (_ []byte, err error) {
+	h := varfile.ReadHeader(comments, cmp.Or(first.Whole, first.Text), s.local.InfoKey)
+	if s.stated, err = input.CheckStatedAssembly(ctx, &s.data, h); err != nil {
+		return nil, err
 	}
 
-	object := map[string]json.RawMessage{}
-	if json.Unmarshal([]byte(text), &object) != nil {
-		return "", formatErr
-	}
-	for _, n := range []string{"input", name} {
-		if raw, ok := object[n]; ok {
-			return batch.Text(raw), nil
+	var doubts []string
+	if s.stated != nil && s.stated.Proven {
+		doubts = []string{s.stated.Summary}
+		if s.notify != nil {
+			s.notify(ensembl.Notice{Code: string(variant.OtherAssembly), Message: s.stated.Summary})
+		}
+		if s.input.Strict {
+			return nil, ensembl.BadRequest("strict=1 refuses the header (%s): %s", variant.OtherAssembly, s.stated.Summary)
 		}
 	}
-	if list != "variants" {
-		return "", formatErr
+
+	if s.file == nil {
+		return nil, nil
 	}
-	fields := make([]string, 0, columns)
-	for _, column := range []string{"chrom", "pos", "id", "ref", "alt", "qual", "filter", "info"} {
-		value := "."
-		for n, raw := range object {
-			var several []string
-			switch {
-			case !strings.EqualFold(strings.TrimPrefix(n, "#"), column):
-			case json.Unmarshal(raw, &several) == nil && several != nil:
-				value = strings.Join(several, ",")
-			case string(raw) != "null":
-				value = batch.Text(raw)
-			}
-		}
-		required := column == "chrom" || column == "pos" || column == "ref"
-		if required && value == "." {
-			return "", formatErr
-		}
-		fields = append(fields, value)
+	return s.file.Header(ctx, h, doubts)
+}
+
+// parse extracts the variant from a line. Of a VCF line, it keeps the record.
+func (s *stream) parse(line ensembl.Line) inputLine {
+	in := inputLine{Line: output.Line{Number: line.Number}}
+	in.Text, in.err = input.Element(line, s.list)
+	if s.file == nil {
+		return in
 	}
-	return strings.Join(fields, "\t"), nil
+
+	in.Record, in.IsVCF = s.file.Parse(cmp.Or(line.Whole, in.Text))
+	if in.IsVCF {
+		in.Text, in.err = in.Record.Variant(), nil
+	}
+	if in.IsVCF && line.Cut && len(in.Shown(in.Record)) > 3*input.MaxAlleleLength {
+		in.Text, in.err = "", ensembl.BadRequest("The alleles have more than %d bases together. Split the line with "+
+			"bcftools norm -m-, or write a long allele as <DEL>, <DUP> or <INS>", 2*input.MaxAlleleLength)
+	}
+	return in
+}
+
+// AppendError implements [ensembl.LineFormat].
+func (s *stream) AppendError(dst []byte, line ensembl.Line, message string) []byte {
+	return s.file.AppendError(dst, line, s.parse(line).Line, message)
+}
+
+// AppendAbort implements [ensembl.LineFormat].
+func (s *stream) AppendAbort(dst []byte, message string) []byte {
+	return s.file.AppendAbort(dst, message)
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/effect"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/variation"
 )
@@ -28,7 +29,7 @@ const geneBases = "TTGACGATTACCGGATAGCCTTAACGGATCTTGCAATCGGTCCATAGCTT" +
 	"TTAGGACCTTAATCGCGATTAGCCATACGGATTCAGGCTTAACCGTATGC"
 
 // kilobase has the gene at 1-430, and its reverse complement at 501-930.
-var kilobase = geneBases + strings.Repeat("N", 70) + forward(geneBases, -1) + strings.Repeat("N", 70)
+var kilobase = geneBases + strings.Repeat("N", 70) + variant.Forward(geneBases, -1) + strings.Repeat("N", 70)
 
 // lengthOf7 is the length of the sample's chromosome 7.
 const lengthOf7 = 420000
@@ -39,7 +40,7 @@ type madeUp struct{ transcripts []annotation.Placed }
 
 func newMadeUp(t *testing.T) *madeUp {
 	m := &madeUp{}
-	exons := []effect.Range{rangeOf(101, 140), rangeOf(201, 230), rangeOf(291, 330)}
+	exons := []effect.Range{variant.RangeOf(101, 140), variant.RangeOf(201, 230), variant.RangeOf(291, 330)}
 
 	// add places a transcript in the kilobase that follows offset. Each attribute is written as code=value.
 	add := func(sequence string, offset int, model effect.Transcript, a annotation.Transcript, attributes ...string) {
@@ -48,9 +49,9 @@ func newMadeUp(t *testing.T) *madeUp {
 		for _, e := range own {
 			model.Spliced += geneBases[e.Start-1 : e.End]
 			if model.Strand < 0 {
-				e = rangeOf(931-e.End, 931-e.Start)
+				e = variant.RangeOf(931-e.End, 931-e.Start)
 			}
-			model.Exons = append(model.Exons, rangeOf(offset+e.Start, offset+e.End))
+			model.Exons = append(model.Exons, variant.RangeOf(offset+e.Start, offset+e.End))
 		}
 		for _, e := range slices.Backward(model.RNAEdits) {
 			model.Spliced = model.Spliced[:e.Start-1] + e.Seq + model.Spliced[e.End:]
@@ -75,7 +76,7 @@ func newMadeUp(t *testing.T) *madeUp {
 	add("7", 0, coding("1", 1), annotation.Transcript{Gene: alpha, Canonical: true, CCDS: "CCDS1.1",
 		RefSeq: []string{"NM_01.3", "NM_02.1"}, SwissProt: []string{"P01.4"}, TrEMBL: []string{"A0A1"},
 		UniParc: []string{"UPI1"}, Isoform: []string{"P01-1"},
-		Domains: []annotation.Domain{{Range: rangeOf(2, 4), Program: "Pfam", ID: "PF1"}}},
+		Domains: []annotation.Domain{{Range: variant.RangeOf(2, 4), Program: "Pfam", ID: "PF1"}}},
 		"MANE_Select=NM_01.3", "TSL=tsl1", "appris=principal1", "gencode_basic", "gencode_primary")
 
 	skipping := coding("2", 1)
@@ -83,18 +84,18 @@ func newMadeUp(t *testing.T) *madeUp {
 	add("7", 0, skipping, annotation.Transcript{Gene: alpha, RefSeq: []string{"NM_03.1"}},
 		"MANE_Plus_Clinical=NM_03.1", "TSL=tsl5 (assigned to previous version 3)", "appris=alternative2", "gencode_basic")
 	add("7", 0, effect.Transcript{ID: "ENST03", Biotype: "retained_intron", Strand: 1,
-		Exons: []effect.Range{rangeOf(101, 230)}}, annotation.Transcript{Gene: alpha}, "TSL=tslNA")
+		Exons: []effect.Range{variant.RangeOf(101, 230)}}, annotation.Transcript{Gene: alpha}, "TSL=tslNA")
 
 	add("7", 20_000, coding("4", -1), annotation.Transcript{Gene: annotation.Gene{GeneID: "ENSG02", Symbol: "Su(H)"},
 		SwissProt: []string{"Q04.1"}})
 	add("7", 40_000, effect.Transcript{ID: "ENST05", Biotype: "miRNA", Strand: 1, Exons: exons[:1],
-		MatureMiRNA: []effect.Range{rangeOf(30, 35)}}, annotation.Transcript{Gene: annotation.Gene{GeneID: "ENSG03"}},
+		MatureMiRNA: []effect.Range{variant.RangeOf(30, 35)}}, annotation.Transcript{Gene: annotation.Gene{GeneID: "ENSG03"}},
 		"ncRNA=3:15 (5.3)5")
 
 	// The record has two more bases in its 5' UTR than the genome, and A for the G of c.4.
 	edited := coding("", 1)
 	edited.ID, edited.Version, edited.ProteinID, edited.ProteinVersion = "NM_09.2", 0, "NP_09.1", 0
-	edited.RNAEdits = []effect.Edit{{Range: rangeOf(3, 2), Seq: "GG"}, {Range: rangeOf(14, 14), Seq: "A"}}
+	edited.RNAEdits = []effect.Edit{{Range: variant.RangeOf(3, 2), Seq: "GG"}, {Range: variant.RangeOf(14, 14), Seq: "A"}}
 	edited.CodingStart, edited.CodingEnd, edited.Protein = 13, 87, "MTWQELSKGPHHDYINCVRFEEWL"
 	add("7", 60_000, edited, annotation.Transcript{Gene: annotation.Gene{GeneID: "9"}, Collection: "RefSeq",
 		BAMEdit: "ok"}, "rseq_mrna_nonmatch")
@@ -106,7 +107,7 @@ func newMadeUp(t *testing.T) *madeUp {
 	// DELTA lies on two chromosomes. Its preferred transcript is short, has TTG for Leu6, and a stop within its protein.
 	delta, odd := annotation.Transcript{Gene: annotation.Gene{GeneID: "ENSG05", Symbol: "DELTA"}}, coding("71", 1)
 	odd.Exons, odd.CodingEnd, odd.Protein = skipping.Exons, skipping.CodingEnd, "MAWQELSKGPE*XL"
-	odd.RNAEdits = []effect.Edit{{Range: rangeOf(26, 28), Seq: "TTG"}}
+	odd.RNAEdits = []effect.Edit{{Range: variant.RangeOf(26, 28), Seq: "TTG"}}
 	add("X", 30_000, odd, delta)
 	add("X", 30_000, coding("72", 1), delta)
 	add("7", 30_000, coding("73", 1), delta)
@@ -144,9 +145,9 @@ func (m *madeUp) Transcripts(_ context.Context, on string, start, end int) (list
 }
 
 func (m *madeUp) Named(_ context.Context, name string) (list []annotation.Placed, _ error) {
-	stem, _ := cutVersion(name)
+	stem, _, _ := strings.Cut(name, ".")
 	matches := func(id string) bool {
-		id, _ = cutVersion(id)
+		id, _, _ = strings.Cut(id, ".")
 		return strings.EqualFold(id, stem)
 	}
 	for _, t := range m.transcripts {
@@ -161,8 +162,8 @@ func (m *madeUp) Named(_ context.Context, name string) (list []annotation.Placed
 // Regulatory returns those of two features at 80101-80200 and 80191-80200, which 7 and X both have.
 func (*madeUp) Regulatory(_ context.Context, on string, start, end int) (list []*annotation.Regulatory, _ error) {
 	for _, f := range []*annotation.Regulatory{
-		{Regulatory: effect.Regulatory{ID: "R2_" + on, Range: rangeOf(80_101, 80_200)}, Type: "promoter"},
-		{Regulatory: effect.Regulatory{ID: "R1_" + on, Range: rangeOf(80_191, 80_200)}, Type: "enhancer"},
+		{Regulatory: effect.Regulatory{ID: "R2_" + on, Range: variant.RangeOf(80_101, 80_200)}, Type: "promoter"},
+		{Regulatory: effect.Regulatory{ID: "R1_" + on, Range: variant.RangeOf(80_191, 80_200)}, Type: "enhancer"},
 	} {
 		if overlapsOn(on, f.Range, on, start, end) {
 			list = append(list, f)
@@ -174,10 +175,10 @@ func (*madeUp) Regulatory(_ context.Context, on string, start, end int) (list []
 // Motifs returns those of two motifs on 7. The first requires the A of ATG, and prefers its T.
 func (*madeUp) Motifs(_ context.Context, on string, start, end int) (list []*annotation.Motif, _ error) {
 	for _, m := range []*annotation.Motif{
-		{Motif: effect.Motif{ID: "M9", Range: rangeOf(80_111, 80_113), Strand: 1,
+		{Motif: effect.Motif{ID: "M9", Range: variant.RangeOf(80_111, 80_113), Strand: 1,
 			Matrix: [][4]float64{{2, -9, -9, -9}, {-1, -1, -1, 1.5}, {}}}, Number: 9, MatrixID: "PFM9",
 			Factors: []string{"A::B", "C"}},
-		{Motif: effect.Motif{ID: "M10", Range: rangeOf(80_113, 80_116), Strand: -1}, Number: 10, MatrixID: "PFM10"},
+		{Motif: effect.Motif{ID: "M10", Range: variant.RangeOf(80_113, 80_116), Strand: -1}, Number: 10, MatrixID: "PFM10"},
 	} {
 		if overlapsOn("7", m.Range, on, start, end) {
 			list = append(list, m)
@@ -188,7 +189,7 @@ func (*madeUp) Motifs(_ context.Context, on string, start, end int) (list []*ann
 
 // Known returns known variants at 7:100114, which is a G, and at the bases after it.
 func (*madeUp) Known(_ context.Context, on string, start, end int) (list []annotation.Known, _ error) {
-	g, c, t := rangeOf(100_114, 100_114), rangeOf(100_115, 100_115), rangeOf(100_116, 100_116)
+	g, c, t := variant.RangeOf(100_114, 100_114), variant.RangeOf(100_115, 100_115), variant.RangeOf(100_116, 100_116)
 	in := func(population, allele string, f float64) annotation.Frequency {
 		return annotation.Frequency{Population: population, Allele: allele, Frequency: f}
 	}
@@ -215,9 +216,9 @@ func (*madeUp) Known(_ context.Context, on string, start, end int) (list []annot
 		{Name: "rs4", Range: t, Alleles: "T/A", MinorAllele: "T", MinorFrequency: 0.4,
 			ClinicalSignificance: []string{"benign"}},
 		{Name: "rs4", Range: t, Alleles: "T/A"},
-		{Name: "rs5", Range: rangeOf(100_118, 100_118), Alleles: "G/A", ClinicalByAllele: "A:benign",
+		{Name: "rs5", Range: variant.RangeOf(100_118, 100_118), Alleles: "G/A", ClinicalByAllele: "A:benign",
 			ClinicalSignificance: []string{"benign"}},
-		{Name: "rs5", Range: rangeOf(100_118, 100_119), Alleles: "GG/AG", MinorAllele: "AG", MinorFrequency: 0.1,
+		{Name: "rs5", Range: variant.RangeOf(100_118, 100_119), Alleles: "GG/AG", MinorAllele: "AG", MinorFrequency: 0.1,
 			ClinicalSignificance: []string{"pathogenic"}, ClinicalByAllele: "GG:pathogenic"},
 	} {
 		if k.Strand == 0 {

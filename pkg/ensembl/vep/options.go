@@ -1,55 +1,50 @@
 package vep
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
+	"mirrornet/pkg/ensembl/vep/internal/annotate"
+	"mirrornet/pkg/ensembl/vep/internal/input"
+	"mirrornet/pkg/ensembl/vep/internal/output"
+	"mirrornet/pkg/ensembl/vep/internal/source"
 	"mirrornet/pkg/genomedb/annotation"
 )
 
-// options holds the parameters of a request.
+// options holds the parameters of a request, by the stage that follows them.
 type options struct {
 	collection annotation.Collection
-	// basic and primary restrict the transcripts to these GENCODE sets.
-	basic, primary bool
-	strict         bool   // warnings and skipped inputs are errors
-	namesOnly      bool   // the request is the recoder's, which predicts no consequences
-	failed         bool   // include known variants that failed Ensembl's quality control
-	transcript     string // if set, the only transcript to report
-	// upstream and downstream are the maximum distances to a transcript.
-	upstream, downstream int
-
-	minimal                                                      bool
-	shift, shiftGenomic                                          bool
-	hgvs, ambiguousHGVS                                          bool
-	class, vcf, ambiguity                                        bool
-	versions, numbers, protein, domains, ccds, refseq, canonical bool
-	uniprot, tsl, appris, mane, mirna                            bool
-
-	choice choice
-	order  []criterion
-
-	local FileOptions
+	filter     source.Filter
+	input      input.Options
+	annotate   annotate.Options
+	output     output.Options
+	local      FileOptions
 }
-
-// distance is the default of upstream and downstream.
-const distance = 5000
 
 func readOptions(c ensembl.Call) (o options, err error) {
 	on := func(name string) bool { return batch.Flag(c, name) }
-	o = options{
-		basic: on("gencode_basic"), primary: on("gencode_primary"), failed: on("failed"), minimal: on("minimal"),
-		shift: on("shift_3prime"), shiftGenomic: on("shift_genomic"), hgvs: on("hgvs"), ambiguousHGVS: on("ambiguous_hgvs"),
-		class: on("variant_class"), vcf: on("vcf_string"), ambiguity: on("ambiguity"),
-		versions: on("transcript_version"), numbers: on("numbers"), protein: on("protein"), domains: on("domains"),
-		ccds:   on("ccds"),
-		refseq: on("xref_refseq"), canonical: on("canonical"), uniprot: on("uniprot"), tsl: on("tsl"), appris: on("appris"),
-		mane: on("mane"), mirna: on("mirna"), strict: on("strict"),
-	}
 	o.local, _ = c.Local.(FileOptions)
+	o.filter = source.Filter{Basic: on("gencode_basic"), Primary: on("gencode_primary")}
+	o.input = input.Options{Strict: on("strict"), Minimal: on("minimal"), AmbiguousHGVS: on("ambiguous_hgvs")}
+
+	a := &o.annotate
+	*a = annotate.Options{
+		Failed: on("failed"), Minimal: o.input.Minimal, HGVS: on("hgvs"),
+		Shift: on("shift_3prime"), ShiftGenomic: on("shift_genomic"),
+		Class: on("variant_class"), VCF: on("vcf_string"), Ambiguity: on("ambiguity"),
+		CodingOnly: o.local.CodingOnly, NoIntergenic: o.local.NoIntergenic, CommonLines: o.local.CommonLines,
+	}
+	o.output = output.Options{
+		Minimal: a.Minimal, Shift: a.Shift, ShiftGenomic: a.ShiftGenomic, HGVS: a.HGVS, Class: a.Class,
+		Ambiguity: a.Ambiguity, Strict: o.input.Strict,
+		Versions: on("transcript_version"), Numbers: on("numbers"), Protein: on("protein"), Domains: on("domains"),
+		CCDS: on("ccds"), RefSeq: on("xref_refseq"), Canonical: on("canonical"), UniProt: on("uniprot"),
+		TSL: on("tsl"), APPRIS: on("appris"), MANE: on("mane"), MiRNA: on("mirna"),
+		Table: o.local.Table, Fields: o.local.Fields, TotalLength: o.local.TotalLength, NoEscape: o.local.NoEscape,
+		GenePhenotype: o.local.GenePhenotype, HGVSg: o.local.HGVSg, EmptyField: o.local.EmptyField,
+	}
 
 	for _, pair := range [][2]string{{"refseq", "gencode_basic"}, {"refseq", "merged"},
 		{"gencode_primary", "gencode_basic"}, {"gencode_primary", "refseq"}} {
@@ -65,18 +60,19 @@ func readOptions(c ensembl.Call) (o options, err error) {
 	}
 	if id := batch.Option(c, "transcript_id"); id != "" && len(id) < 25 &&
 		strings.Trim(strings.ToUpper(id), "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.") == "" {
-		o.transcript = id
+		o.filter.Transcript = id
 	}
-	if o.upstream, o.downstream, err = readDistance(batch.Option(c, "distance")); err != nil {
+	if o.filter.Upstream, o.filter.Downstream, err = readDistance(batch.Option(c, "distance")); err != nil {
 		return o, err
 	}
-	for i, name := range choices {
+	for i, name := range annotate.Choices {
 		if on(name) {
-			o.choice = choice(i + 1)
+			a.Choice = annotate.Choice(i + 1)
+			o.output.FlagsPick = a.Choice >= annotate.MarkOne
 			break
 		}
 	}
-	o.order, err = readOrder(batch.Option(c, "pick_order"))
+	a.Order, err = annotate.ReadOrder(batch.Option(c, "pick_order"))
 	return o, err
 }
 
@@ -86,7 +82,7 @@ const maxDistance = 5_000_000
 // readDistance parses "N" or "UPSTREAM,DOWNSTREAM".
 func readDistance(text string) (up, down int, err error) {
 	if text == "" {
-		return distance, distance, nil
+		return source.DefaultDistance, source.DefaultDistance, nil
 	}
 	first, second, _ := strings.Cut(text, ",")
 	numbers := [2]int{}
@@ -104,19 +100,4 @@ func readDistance(text string) (up, down int, err error) {
 		numbers[1] = numbers[0]
 	}
 	return numbers[0], numbers[1], nil
-}
-
-func readOrder(text string) (order []criterion, err error) {
-	if text == "" || text == "0" {
-		return defaultOrder, nil
-	}
-	for name := range strings.SplitSeq(text, ",") {
-		i := slices.Index(criteria, name)
-		if i < 0 {
-			return nil, ensembl.BadRequest("ERROR: \"%s\" is not a valid value for --pick_order\nValid values: %s\n", name,
-				strings.Join(criteria, ", "))
-		}
-		order = append(order, criterion(i))
-	}
-	return order, nil
 }

@@ -7,6 +7,9 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spelling"
+	"mirrornet/pkg/ensembl/vep/internal/annotate"
+	"mirrornet/pkg/ensembl/vep/internal/source"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation/cached"
 	"mirrornet/pkg/genomedb/scores"
@@ -53,14 +56,14 @@ func (p *Predictor) Predict(ctx context.Context, from Sources, variants []string
 }
 
 func (p *Predictor) predict(ctx context.Context, from Sources, inputs []string) (list []Prediction, err error) {
-	species, err := openSpecies(ctx, from.Genome, from.Caches, from.Species)
+	species, err := source.OpenSpecies(ctx, from.Genome, from.Caches, from.Species)
 	if err != nil {
 		return nil, err
 	}
 
-	wanted := request{speciesData: species, options: options{upstream: distance, downstream: distance}}
+	wanted := defaultRequest(species)
 	for _, s := range from.Scores {
-		wanted.scores = append(wanted.scores, wanted.readScoreOption(s, "1"))
+		wanted.plugins.Scores = append(wanted.plugins.Scores, wanted.readScoreOption(s, "1"))
 	}
 	q, err := p.module.withSources(ctx, wanted)
 	if err != nil {
@@ -68,20 +71,20 @@ func (p *Predictor) predict(ctx context.Context, from Sources, inputs []string) 
 	}
 
 	w := newWorker(q)
-	if err := w.reader.readAll(ctx, inputs, spelling.Unknown); err != nil {
+	if err := w.reader.ReadAll(ctx, inputs, spelling.Unknown); err != nil {
 		return nil, err
 	}
-	variants, err := w.reader.finishBatch(ctx)
+	variants, err := w.reader.FinishBatch(ctx)
 	if err != nil {
 		return nil, err
 	}
 
 	for _, v := range variants {
-		if v.whyNotAnnotated() != "" {
+		if v.WhyNotAnnotated() != "" {
 			continue
 		}
 
-		one, err := w.annotator.prediction(ctx, v)
+		one, err := predictionOf(ctx, &w.annotator, v)
 		if err != nil {
 			return nil, err
 		}
@@ -90,35 +93,35 @@ func (p *Predictor) predict(ctx context.Context, from Sources, inputs []string) 
 	return list, nil
 }
 
-// prediction annotates a variant, and copies the result out of the annotator's buffers.
-func (an *annotator) prediction(ctx context.Context, v *variant) (Prediction, error) {
-	all, err := an.annotate(ctx, v)
+// defaultRequest returns a request with the default options of /vep. It has no sources yet.
+func defaultRequest(species source.SpeciesData) request {
+	filter := source.Filter{Upstream: source.DefaultDistance, Downstream: source.DefaultDistance}
+	return request{data: source.Data{SpeciesData: species}, options: options{filter: filter}}
+}
+
+// predictionOf annotates a variant, and copies the result out of the annotator's buffers.
+func predictionOf(ctx context.Context, an *annotate.Annotator, v *variant.Variant) (Prediction, error) {
+	all, err := an.Annotate(ctx, v)
 	if err != nil {
 		return Prediction{}, err
 	}
 
-	r := &an.result
+	r := &an.Result
 	p := Prediction{Input: r.Input, Sequence: r.Sequence, Start: r.Start, End: r.End, Alleles: r.Alleles}
 	for _, known := range r.Known {
 		p.Frequencies = append(p.Frequencies, known.Frequencies)
 	}
 
 	for _, c := range all {
-		if c.transcript == nil {
+		if c.Transcript == nil {
 			continue
 		}
 
-		t := TranscriptPrediction{Terms: slices.Clone(an.termSet(c.terms).names)}
-		for i := range an.scores {
-			records, err := an.records(ctx, i, v, c, subjectOf(c).Target)
-			if err != nil {
-				return Prediction{}, err
-			}
-			if len(records) > 0 {
-				t.Scores = append(t.Scores, records[0]...)
-			}
+		t := TranscriptPrediction{Terms: slices.Clone(an.TermSet(c.Terms).Names)}
+		if t.Scores, err = an.FirstScores(ctx, v, c); err != nil {
+			return Prediction{}, err
 		}
 		p.Transcripts = append(p.Transcripts, t)
 	}
-	return p, an.genome.err
+	return p, an.Genome.Err
 }

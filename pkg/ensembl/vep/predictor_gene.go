@@ -7,15 +7,19 @@ import (
 	"strings"
 
 	"mirrornet/pkg/effect"
+	"mirrornet/pkg/ensembl/vep/internal/annotate"
+	"mirrornet/pkg/ensembl/vep/internal/result"
+	"mirrornet/pkg/ensembl/vep/internal/source"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genomedb/annotation"
 )
 
 // GenePredictor predicts the consequences of small alleles in the transcripts of one gene. It serves one goroutine.
 type GenePredictor struct {
-	annotator   annotator
+	annotator   annotate.Annotator
 	transcripts []*annotation.Transcript // by ID
 
-	worst, other consequence
+	worst, other result.Consequence
 	names        []byte
 }
 
@@ -30,26 +34,25 @@ type GenePrediction struct {
 // reads under ctx.
 func (p *Predictor) ForGene(ctx context.Context, from Sources, id, sequence string, at effect.Range) (*GenePredictor,
 	error) {
-	species, err := openSpecies(ctx, from.Genome, from.Caches, from.Species)
+	species, err := source.OpenSpecies(ctx, from.Genome, from.Caches, from.Species)
 	if err != nil {
 		return nil, err
 	}
-	q, err := p.module.withSources(ctx, request{speciesData: species,
-		options: options{upstream: distance, downstream: distance}})
-	if err != nil {
-		return nil, err
-	}
-
-	nearby, err := q.source.Transcripts(ctx, sequence, at.Start, at.End)
+	q, err := p.module.withSources(ctx, defaultRequest(species))
 	if err != nil {
 		return nil, err
 	}
 
-	g := &GenePredictor{annotator: annotator{request: q, genome: &window{}}}
-	g.annotator.genome.reset(ctx, q.source, sequence)
+	nearby, err := q.data.Source.Transcripts(ctx, sequence, at.Start, at.End)
+	if err != nil {
+		return nil, err
+	}
+
+	g := &GenePredictor{annotator: annotate.Annotator{Data: &q.data, Filter: q.filter, Genome: &source.Window{}}}
+	g.annotator.Genome.Reset(ctx, q.data.Source, sequence)
 
 	for _, t := range nearby {
-		if t.GeneID == id && q.wants(t) {
+		if t.GeneID == id && q.filter.Wants(t) {
 			g.transcripts = append(g.transcripts, t)
 		}
 	}
@@ -64,42 +67,42 @@ func (g *GenePredictor) Has(transcript string) bool {
 
 // Leftmost returns the spelling of an allele that all equal alleles share.
 func (g *GenePredictor) Leftmost(v effect.Variant) (effect.Variant, error) {
-	genome := g.annotator.genome
+	genome := g.annotator.Genome
 	v = v.Leftmost(genome)
-	return v, genome.err
+	return v, genome.Err
 }
 
 // Predict returns the most severe consequence of an allele. Of the transcripts that have it, the preferred one wins,
 // and then the lowest ID.
 func (g *GenePredictor) Predict(v effect.Variant, preferred string) (GenePrediction, error) {
 	an := &g.annotator
-	a := &allele{Variant: v}
-	a.Rules = an.rules
+	a := &variant.Allele{Variant: v}
+	a.Rules = an.Data.Rules
 
 	worst, other := &g.worst, &g.other
-	worst.transcript = nil
+	worst.Transcript = nil
 	for _, t := range g.transcripts {
-		if !an.near(t, a.Range) {
+		if !an.Filter.Near(t, a.Range) {
 			continue
 		}
-		an.onTranscript(other, t, a, an.genome)
+		an.OnTranscript(other, t, a, an.Genome)
 
-		wins := worst.transcript == nil || other.terms.Worst() < worst.terms.Worst()
-		winsTie := !wins && other.terms.Worst() == worst.terms.Worst() && t.ID == preferred
+		wins := worst.Transcript == nil || other.Terms.Worst() < worst.Terms.Worst()
+		winsTie := !wins && other.Terms.Worst() == worst.Terms.Worst() && t.ID == preferred
 		if wins || winsTie {
 			worst, other = other, worst
 		}
 	}
-	if worst.transcript == nil {
-		return GenePrediction{}, an.genome.err
+	if worst.Transcript == nil {
+		return GenePrediction{}, an.Genome.Err
 	}
 
 	var protein int
-	g.names, protein, _ = worst.transcript.AppendNames(g.names[:0], &worst.moved, &worst.onTranscript, an.genome)
+	g.names, protein, _ = worst.Transcript.AppendNames(g.names[:0], &worst.Moved, &worst.OnTranscript, an.Genome)
 	names := string(g.names)
 
-	return GenePrediction{Term: worst.terms.Worst().String(), Transcript: worst.transcript.ID,
-		HGVSc: withoutReference(names[:protein]), HGVSp: withoutReference(names[protein:])}, an.genome.err
+	return GenePrediction{Term: worst.Terms.Worst().String(), Transcript: worst.Transcript.ID,
+		HGVSc: withoutReference(names[:protein]), HGVSp: withoutReference(names[protein:])}, an.Genome.Err
 }
 
 // withoutReference returns the change of an HGVS name. The reference's ID may have colons too.

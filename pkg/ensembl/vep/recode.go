@@ -6,17 +6,24 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spelling"
+	"mirrornet/pkg/ensembl/vep/internal/input"
+	"mirrornet/pkg/ensembl/vep/internal/result"
+	"mirrornet/pkg/ensembl/vep/internal/source"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/hgvs"
 )
 
 // recoder translates variants to other notations.
 type recoder struct {
-	*reader
+	request *request
+	data    *source.Data // the request's
+	reader  input.Reader
+
 	fields               []string // the requested fields of recoded
 	vcf, synonyms, ga4gh bool     // fields that have their own parameters
 	reported             int      // number of skip reasons already in the response
 
-	size   resultSize
+	size   result.Size
 	listed map[listedName]bool // see add
 }
 
@@ -24,9 +31,9 @@ type recoder struct {
 type recoding map[string]any
 
 // setWarnings sets the keys warnings and warning_codes.
-func (to recoding) setWarnings(list warnings) {
+func (to recoding) setWarnings(list variant.Warnings) {
 	if len(list) > 0 {
-		to["warnings"], to["warning_codes"] = list.columns()
+		to["warnings"], to["warning_codes"] = list.Columns()
 	}
 }
 
@@ -37,37 +44,37 @@ func (r *recoder) recode(ctx context.Context, all []spelling.Entry) (ensembl.Ans
 		return ensembl.Answer{}, err
 	}
 	list, err := r.recodeAll(ctx, all, found)
-	return ensembl.Answer{Value: list, Tags: []string{"species:" + r.species.Name}}, err
+	return ensembl.Answer{Value: list, Tags: []string{"species:" + r.data.Species.Name}}, err
 }
 
 // lookUpEntries looks up the inputs that are variant IDs.
-func (r *recoder) lookUpEntries(ctx context.Context, all []spelling.Entry) (idLookup, error) {
-	var wanted wantedIDs
+func (r *recoder) lookUpEntries(ctx context.Context, all []spelling.Entry) (input.IDLookup, error) {
+	var wanted input.WantedIDs
 	for _, e := range all {
-		wanted.add(e, spelling.Unknown)
+		wanted.Add(e, spelling.Unknown)
 	}
-	return r.lookUpIDs(ctx, wanted.names, wanted.clinGenIDs)
+	return wanted.LookUp(ctx, r.data)
 }
 
 // recodeAll returns one recoding per distinct input. If all inputs are invalid, or with strict=1 any, it returns the
 // first reason as an error.
-func (r *recoder) recodeAll(ctx context.Context, all []spelling.Entry, found idLookup) ([]recoding, error) {
-	r.size, r.listed = resultSize{}, map[listedName]bool{}
+func (r *recoder) recodeAll(ctx context.Context, all []spelling.Entry, found input.IDLookup) ([]recoding, error) {
+	r.size, r.listed = result.Size{}, map[listedName]bool{}
 
-	var variants []*variant
+	var variants []*variant.Variant
 	byInput := map[string]recoding{}
 	list := []recoding{}
 	for i, e := range all {
-		if err := interrupted(ctx, i); err != nil {
+		if err := result.Interrupted(ctx, i); err != nil {
 			return nil, err
 		}
 
-		r.all = nil
+		r.reader.All = nil
 		if err := r.readInput(ctx, e, found); err != nil {
 			return nil, err
 		}
 
-		for _, v := range r.all {
+		for _, v := range r.reader.All {
 			ok, err := r.recodes(ctx, v)
 			if err != nil {
 				return nil, err
@@ -76,30 +83,30 @@ func (r *recoder) recodeAll(ctx context.Context, all []spelling.Entry, found idL
 				continue
 			}
 
-			if byInput[v.input] == nil {
-				byInput[v.input] = recoding{}
-				list = append(list, byInput[v.input])
+			if byInput[v.Input] == nil {
+				byInput[v.Input] = recoding{}
+				list = append(list, byInput[v.Input])
 			}
-			if err := r.recodeVariant(ctx, v, byInput[v.input]); err != nil {
+			if err := r.recodeVariant(ctx, v, byInput[v.Input]); err != nil {
 				return nil, err
 			}
 			variants = append(variants, v)
 		}
 	}
 
-	if len(r.skipped) > 0 && (len(list) == 0 || r.strict) {
-		return nil, ensembl.BadRequest("%s", r.skipped[0])
+	if len(r.reader.Skipped) > 0 && (len(list) == 0 || r.reader.Options.Strict) {
+		return nil, ensembl.BadRequest("%s", r.reader.Skipped[0])
 	}
 	if len(variants) > 0 {
 		last := variants[len(variants)-1]
-		last.warnings = append(slices.Clip(last.warnings), r.unreported()...)
+		last.Warnings = append(slices.Clip(last.Warnings), r.unreported()...)
 	}
 	return list, r.addWarnings(variants, byInput)
 }
 
 // recodeVariant adds the names of a variant, and warns of the inputs that were skipped before it.
-func (r *recoder) recodeVariant(ctx context.Context, v *variant, to recoding) error {
-	v.warnings = append(r.unreported(), v.warnings...)
+func (r *recoder) recodeVariant(ctx context.Context, v *variant.Variant, to recoding) error {
+	v.Warnings = append(r.unreported(), v.Warnings...)
 
 	if err := r.alleles(ctx, v, to); err != nil {
 		return err
@@ -113,30 +120,30 @@ func (r *recoder) recodeVariant(ctx context.Context, v *variant, to recoding) er
 }
 
 // unreported returns a warning for each input that was skipped since the last call.
-func (r *recoder) unreported() (list warnings) {
-	for _, reason := range r.skipped[r.reported:] {
-		list = append(list, warning{inputSkipped, reason})
+func (r *recoder) unreported() (list variant.Warnings) {
+	for _, reason := range r.reader.Skipped[r.reported:] {
+		list = append(list, variant.Warning{Code: variant.InputSkipped, Sentence: reason})
 	}
-	r.reported = len(r.skipped)
+	r.reported = len(r.reader.Skipped)
 	return list
 }
 
 // addWarnings gives each recoding the warnings of its variants.
-func (r *recoder) addWarnings(variants []*variant, byInput map[string]recoding) error {
-	r.checkAssembly(variants)
+func (r *recoder) addWarnings(variants []*variant.Variant, byInput map[string]recoding) error {
+	r.reader.CheckAssembly(variants)
 
-	collected := map[string]warnings{}
+	collected := map[string]variant.Warnings{}
 	for _, v := range variants {
-		list, err := r.warningsOf(v)
+		list, err := v.AllWarnings(r.request.warnings, r.reader.Options.Strict)
 		if err != nil {
 			return err
 		}
 
 		for _, w := range list {
-			if w.code == inputSkipped { // one for each input, also if two are equal
-				collected[v.input] = append(collected[v.input], w)
+			if w.Code == variant.InputSkipped { // one for each input, also if two are equal
+				collected[v.Input] = append(collected[v.Input], w)
 			} else {
-				collected[v.input] = collected[v.input].with(w)
+				collected[v.Input] = collected[v.Input].With(w)
 			}
 		}
 	}
@@ -148,17 +155,17 @@ func (r *recoder) addWarnings(variants []*variant, byInput map[string]recoding) 
 }
 
 // recodes reports whether a variant can be recoded.
-func (r *recoder) recodes(ctx context.Context, v *variant) (bool, error) {
-	if ok, err := r.usable(ctx, v); !ok || err != nil {
+func (r *recoder) recodes(ctx context.Context, v *variant.Variant) (bool, error) {
+	if ok, err := r.reader.Usable(ctx, v); !ok || err != nil {
 		return false, err
 	}
 	switch {
-	case v.unsupported != "":
-		r.skip(v, "%s", v.unsupported)
-	case len(v.each) == 0:
-		r.skip(v, "there is no alternative allele")
-	case v.structural && r.synonyms:
-		r.skip(v, "a structural variant has no synonyms: remove the var_synonyms parameter")
+	case v.Unsupported != "":
+		r.reader.Skip(v, "%s", v.Unsupported)
+	case len(v.Each) == 0:
+		r.reader.Skip(v, "there is no alternative allele")
+	case v.Structural && r.synonyms:
+		r.reader.Skip(v, "a structural variant has no synonyms: remove the var_synonyms parameter")
 	default:
 		return true, nil
 	}
@@ -170,9 +177,9 @@ func (r *recoder) entries(ctx context.Context, items []string) (all []spelling.E
 	for _, rest := range items {
 		for rest != "" {
 			var line string
-			line, rest = cutLine(rest)
+			line, rest = input.CutLine(rest)
 
-			e, err := r.recognise(ctx, line, spelling.Unknown)
+			e, err := r.reader.Recognise(ctx, line, spelling.Unknown)
 			if err != nil {
 				return nil, err
 			}
@@ -185,16 +192,17 @@ func (r *recoder) entries(ctx context.Context, items []string) (all []spelling.E
 }
 
 // readInput parses one input. An HGVS name on a gene is resolved on each of the gene's transcripts.
-func (r *recoder) readInput(ctx context.Context, e spelling.Entry, found idLookup) error {
+func (r *recoder) readInput(ctx context.Context, e spelling.Entry, found input.IDLookup) error {
 	if e.Format == spelling.Region {
 		// Limit the length, because every notation would repeat the bases.
 		start, _ := spelling.Position(e.Fields[1])
 		end, _ := spelling.Position(e.Fields[2])
 		if end-start >= hgvs.MaxBases && plainAllele.MatchString(e.Fields[4]) {
-			r.skip(&variant{input: e.Text}, "more than %d bases change: write DEL, INS or DUP for the allele", hgvs.MaxBases)
+			r.reader.Skip(&variant.Variant{Input: e.Text}, "more than %d bases change: write DEL, INS or DUP for the allele",
+				hgvs.MaxBases)
 			return nil
 		}
 	}
 
-	return r.readEntry(ctx, e, spelling.Unknown, found)
+	return r.reader.ReadEntry(ctx, e, spelling.Unknown, found)
 }

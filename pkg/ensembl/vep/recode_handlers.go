@@ -11,6 +11,9 @@ import (
 	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/ensembl/internal/spelling"
+	"mirrornet/pkg/ensembl/vep/internal/annotate"
+	"mirrornet/pkg/ensembl/vep/internal/input"
+	"mirrornet/pkg/ensembl/vep/internal/source"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/textfile"
 )
@@ -82,7 +85,7 @@ func (m *module) getRecoded(ctx context.Context, c ensembl.Call) (ensembl.Answer
 		return ensembl.Answer{}, ensembl.BadRequest("variant ID is a required parameter for this endpoint")
 	}
 
-	name, err := r.assembly.LeadingName(ctx, text)
+	name, err := r.data.Assembly.LeadingName(ctx, text)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -130,7 +133,7 @@ func postedLines(c ensembl.Call) ([]string, error) {
 	for _, rest := range items {
 		for rest != "" {
 			var line string
-			line, rest = cutLine(rest)
+			line, rest = input.CutLine(rest)
 
 			line = strings.TrimSpace(line)
 			if line != "" && !textfile.IsComment(line) {
@@ -158,7 +161,7 @@ func (m *module) recodeLines(ctx context.Context, c ensembl.Call) (l ensembl.Lin
 	l.Prepare = func(ctx context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
 		// Groups of lines run concurrently, so each needs its own buffers.
 		group := *r
-		group.reader = newReader(r.request)
+		group.reader = r.request.newReader(new(source.Window))
 
 		return group.prepareLines(ctx, lines)
 	}
@@ -170,7 +173,7 @@ func (r *recoder) prepareLines(ctx context.Context, lines []ensembl.Line) (ensem
 	each, errs := make([][]spelling.Entry, len(lines)), make([]error, len(lines))
 	for i, line := range lines {
 		var text string
-		text, errs[i] = element(line, "ids")
+		text, errs[i] = input.Element(line, "ids")
 		if errs[i] == nil {
 			each[i], errs[i] = r.entries(ctx, []string{text})
 		}
@@ -180,7 +183,7 @@ func (r *recoder) prepareLines(ctx context.Context, lines []ensembl.Line) (ensem
 		if errs[i] != nil {
 			return nil, errs[i]
 		}
-		r.skipped, r.reported, r.letters = nil, 0, 0
+		r.reader.Skipped, r.reported, r.reader.Letters = nil, 0, 0
 		list, err := r.recodeAll(ctx, each[i], found)
 		if err != nil {
 			return nil, err
@@ -198,10 +201,11 @@ func (m *module) recoder(ctx context.Context, c ensembl.Call) (*recoder, error) 
 
 	on := func(name string) bool { return batch.Flag(c, name) }
 	_, inBody := c.Body["failed"]
-	wanted := request{speciesData: species, options: options{
-		collection: annotation.Merged, basic: on("gencode_basic"), primary: on("gencode_primary"),
-		minimal: on("minimal"), strict: on("strict"), ambiguousHGVS: true, namesOnly: true,
-		failed: on("failed") || (!inBody && !c.Query.Has("failed")),
+	wanted := request{data: source.Data{SpeciesData: species}, options: options{
+		collection: annotation.Merged,
+		filter:     source.Filter{Basic: on("gencode_basic"), Primary: on("gencode_primary")},
+		input:      input.Options{Minimal: on("minimal"), Strict: on("strict"), AmbiguousHGVS: true, NamesOnly: true},
+		annotate:   annotate.Options{Failed: on("failed") || (!inBody && !c.Query.Has("failed"))},
 	}}
 	wanted.warnOfMisspellings(c)
 	wanted.warnOfMissingData(c)
@@ -211,7 +215,8 @@ func (m *module) recoder(ctx context.Context, c ensembl.Call) (*recoder, error) 
 		return nil, err
 	}
 
-	r := &recoder{reader: newReader(q), vcf: on("vcf_string"), synonyms: on("var_synonyms"), ga4gh: on("ga4gh_vrs")}
+	r := &recoder{request: q, data: &q.data, reader: q.newReader(new(source.Window)),
+		vcf: on("vcf_string"), synonyms: on("var_synonyms"), ga4gh: on("ga4gh_vrs")}
 	fields := batch.Option(c, "fields")
 	if several, _, err := batch.List(c, "fields", 100); err == nil && len(several) > 0 {
 		fields = strings.Join(several, ",")

@@ -5,34 +5,37 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/ensembl/vep/internal/annotate"
+	"mirrornet/pkg/ensembl/vep/internal/source"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genomedb/variation"
 )
 
 // knownNames adds the IDs and synonyms of matching known variants. COSMIC and HGMD records have no alleles, so they are
 // added last.
-func (r *recoder) knownNames(ctx context.Context, v *variant, genome *window, names []*recoded) error {
+func (r *recoder) knownNames(ctx context.Context, v *variant.Variant, genome *source.Window, names []*recoded) error {
 	if !r.synonyms && !slices.Contains(r.fields, "id") {
 		return nil
 	}
 
-	matches, err := r.matchKnown(ctx, v, genome)
+	matches, err := annotate.MatchKnown(ctx, r.data, v, genome, r.request.annotate.Failed)
 	if err != nil {
 		return err
 	}
 
 	last := make([]string, len(names)) // the last known variant of each allele
 	for _, m := range matches {
-		for _, s := range m.shared {
-			if hasAlleles(m.Known) {
-				r.add("id", &names[s.index].ID, m.Name)
-				last[s.index] = m.Name
+		for _, s := range m.Shared {
+			if annotate.HasAlleles(m.Known) {
+				r.add("id", &names[s.Index].ID, m.Name)
+				last[s.Index] = m.Name
 			}
 		}
 	}
 	for _, m := range matches {
-		for _, s := range m.shared {
-			if strings.Contains(s.theirs, "COSMIC") || strings.Contains(s.theirs, "HGMD") {
-				r.add("id", &names[s.index].ID, m.Name)
+		for _, s := range m.Shared {
+			if strings.Contains(s.Theirs, "COSMIC") || strings.Contains(s.Theirs, "HGMD") {
+				r.add("id", &names[s.Index].ID, m.Name)
 			}
 		}
 	}
@@ -51,12 +54,12 @@ func (r *recoder) knownNames(ctx context.Context, v *variant, genome *window, na
 }
 
 // synonymsOf returns the synonyms of a variant that was requested by ID, or else those of the known variant name.
-func (r *recoder) synonymsOf(ctx context.Context, v *variant, name string) ([]variation.Synonym, error) {
-	if len(v.synonyms) > 0 || name == "" {
-		return v.synonyms, nil
+func (r *recoder) synonymsOf(ctx context.Context, v *variant.Variant, name string) ([]variation.Synonym, error) {
+	if len(v.Synonyms) > 0 || name == "" {
+		return v.Synonyms, nil
 	}
 
-	known, err := r.variants(ctx, []string{name})
+	known, err := r.data.Variants(ctx, []string{name})
 	if err != nil {
 		return nil, err
 	}

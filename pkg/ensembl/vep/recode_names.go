@@ -3,12 +3,13 @@ package vep
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/effect"
+	"mirrornet/pkg/ensembl/vep/internal/result"
+	"mirrornet/pkg/ensembl/vep/internal/source"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/variation"
 	"mirrornet/pkg/spdi"
@@ -16,16 +17,16 @@ import (
 
 // recoded holds the names of an allele.
 type recoded struct {
-	Input    string      `json:"input"`
-	ID       []string    `json:"id,omitempty"`
-	HGVSg    []string    `json:"hgvsg,omitempty"`
-	HGVSc    []string    `json:"hgvsc,omitempty"`
-	HGVSp    []string    `json:"hgvsp,omitempty"`
-	SPDI     []string    `json:"spdi,omitempty"`
-	VCF      []string    `json:"vcf_string,omitempty"`
-	Synonyms []string    `json:"var_synonyms,omitempty"` // by source, as in ClinVar: RCV1,RCV2
-	MANE     []onMANE    `json:"mane_select,omitempty"`
-	GA4GH    []vrsAllele `json:"ga4gh_vrs,omitzero"`
+	Input    string             `json:"input"`
+	ID       []string           `json:"id,omitempty"`
+	HGVSg    []string           `json:"hgvsg,omitempty"`
+	HGVSc    []string           `json:"hgvsc,omitempty"`
+	HGVSp    []string           `json:"hgvsp,omitempty"`
+	SPDI     []string           `json:"spdi,omitempty"`
+	VCF      []string           `json:"vcf_string,omitempty"`
+	Synonyms []string           `json:"var_synonyms,omitempty"` // by source, as in ClinVar: RCV1,RCV2
+	MANE     []onMANE           `json:"mane_select,omitempty"`
+	GA4GH    []result.VRSAllele `json:"ga4gh_vrs,omitzero"`
 }
 
 // onMANE holds the names for a MANE Select transcript. A missing name is "-".
@@ -58,43 +59,44 @@ func (r *recoder) add(field string, to *[]string, name string) {
 }
 
 // alleles adds the names of a variant's alleles.
-func (r *recoder) alleles(ctx context.Context, v *variant, to recoding) error {
-	input := v.input
-	if v.mustShortenAlleles(len(v.each), len(input)) {
-		input = abridged(input)
+func (r *recoder) alleles(ctx context.Context, v *variant.Variant, to recoding) error {
+	input := v.Input
+	if result.MustShortenAlleles(v, len(v.Each), len(input)) {
+		input = variant.Abridged(input)
 	}
-	if err := r.size.add(ctx, v, len(v.each)*len(input)+v.sizePerFeature()); err != nil {
+	if err := r.size.Add(ctx, v, len(v.Each)*len(input)+result.SizePerFeature(v)); err != nil {
 		return err
 	}
 
-	names := make([]*recoded, len(v.each))
-	for i, a := range v.each {
-		d, ok := to[a.text].(*recoded)
+	names := make([]*recoded, len(v.Each))
+	for i, a := range v.Each {
+		d, ok := to[a.Text].(*recoded)
 		if !ok {
 			d = &recoded{Input: input}
-			to[a.text] = d
+			to[a.Text] = d
 		}
 		names[i] = d
 	}
-	if v.structural {
+	if v.Structural {
 		return nil
 	}
-	title, err := r.title(ctx, v.on)
+	title, err := r.data.Title(ctx, v.On)
 	if err != nil {
 		return err
 	}
-	genome := &window{ctx: ctx, source: r.source, sequence: v.on.Name, recent: r.recent}
-	onGenome := make([]string, len(v.each))
-	for i, a := range v.each {
-		if err := interrupted(ctx, i); err != nil {
+	genome := source.NewWindow(ctx, r.data.Source, v.On.Name)
+	genome.Recent = r.data.Recent
+	onGenome := make([]string, len(v.Each))
+	for i, a := range v.Each {
+		if err := result.Interrupted(ctx, i); err != nil {
 			return err
 		}
-		onGenome[i] = v.onGenome(a, title, genome)
+		onGenome[i] = v.OnGenome(a, title, genome)
 		r.add("hgvsg", &names[i].HGVSg, onGenome[i])
 		r.addSPDIName(names[i], a, title)
 	}
 	if r.vcf {
-		v.eachInVCF(genome, func(i int, text string) { r.add("vcf_string", &names[i].VCF, text) })
+		v.EachInVCF(genome, func(i int, text string) { r.add("vcf_string", &names[i].VCF, text) })
 	}
 	if err := r.transcriptNames(ctx, v, genome, names, onGenome); err != nil {
 		return err
@@ -102,43 +104,14 @@ func (r *recoder) alleles(ctx context.Context, v *variant, to recoding) error {
 	if err := r.knownNames(ctx, v, genome, names); err != nil {
 		return err
 	}
-	return genome.err
-}
-
-// onGenome returns the genomic HGVS name of an allele.
-func (v *variant) onGenome(a *allele, title string, genome *window) string {
-	if a.Start < 1 || int64(a.End) > v.on.Length {
-		return ""
-	}
-
-	numbering := byte('g')
-	if v.on.Name == "MT" {
-		numbering = 'm'
-	}
-	name := effect.GenomicName(title, numbering, &a.Variant, genome)
-
-	// An insertion is named by two flanking bases, and the last base of a sequence has none after it.
-	if !strings.HasSuffix(name, "dup") && int64(a.Rightmost(genome).Start) > v.on.Length {
-		return ""
-	}
-	return name
-}
-
-// repeatSpan returns the interval that covers every spelling of the variant's alleles.
-func (v *variant) repeatSpan(genome *window) (low, high int) {
-	low, high = v.span()
-	for _, a := range v.each {
-		left, right := a.Leftmost(genome), a.Rightmost(genome)
-		low, high = min(low, left.Start, left.End), max(high, right.Start, right.End)
-	}
-	return low, high
+	return genome.Err
 }
 
 // maxSPDIDeleted is the longest deletion that an SPDI name spells out. Longer ones are written as a count.
 const maxSPDIDeleted = 20
 
 // addSPDIName adds an allele's SPDI name and the GA4GH VRS allele derived from it.
-func (r *recoder) addSPDIName(to *recoded, a *allele, title string) {
+func (r *recoder) addSPDIName(to *recoded, a *variant.Allele, title string) {
 	if a.Start < 1 || a.End < 1 || strings.Trim(a.Ref+a.Alt, "ACGTN") != "" {
 		return
 	}
@@ -151,24 +124,11 @@ func (r *recoder) addSPDIName(to *recoded, a *allele, title string) {
 		return
 	}
 	if to.GA4GH == nil {
-		to.GA4GH = []vrsAllele{}
+		to.GA4GH = []result.VRSAllele{}
 	}
 	if strings.HasPrefix(title, "NC") {
-		if x := vrsOf(n); !slices.Contains(to.GA4GH, x) {
+		if x := result.VRSOf(n); !slices.Contains(to.GA4GH, x) {
 			to.GA4GH = append(to.GA4GH, x)
-		}
-	}
-}
-
-// eachInVCF calls use with the VCF string of each allele.
-func (v *variant) eachInVCF(genome *window, use func(i int, text string)) {
-	place, ref, alts := v.inVCF(genome)
-	if place < 1 {
-		return
-	}
-	for i, at := range v.altIndexes() {
-		if at < len(alts) {
-			use(i, fmt.Sprintf("%s-%d-%s-%s", v.sequence, place, ref, alts[at]))
 		}
 	}
 }
@@ -177,34 +137,34 @@ func (v *variant) eachInVCF(genome *window, use func(i int, text string)) {
 const namesPerConsequence = 2
 
 // transcriptNames adds the HGVS names on overlapping transcripts, ordered by transcript ID.
-func (r *recoder) transcriptNames(ctx context.Context, v *variant, genome *window, names []*recoded,
+func (r *recoder) transcriptNames(ctx context.Context, v *variant.Variant, genome *source.Window, names []*recoded,
 	onGenome []string) error {
 	if !slices.ContainsFunc(r.fields, func(f string) bool { return f == "hgvsc" || f == "hgvsp" || f == "mane_select" }) {
 		return nil
 	}
 
-	low, high := v.repeatSpan(genome)
-	found, err := r.source.Transcripts(ctx, v.on.Name, low, high)
+	low, high := v.RepeatSpan(genome)
+	found, err := r.data.Source.Transcripts(ctx, v.On.Name, low, high)
 	if err != nil {
 		return err
 	}
 
-	if err := r.size.add(ctx, v, len(found)*v.sizePerFeature()/namesPerConsequence); err != nil {
+	if err := r.size.Add(ctx, v, len(found)*result.SizePerFeature(v)/namesPerConsequence); err != nil {
 		return err
 	}
 
-	omitted, err := r.omitted(ctx, v.on.Name, max(low, 1), high)
+	omitted, err := r.data.Omitted(ctx, v.On.Name, max(low, 1), high)
 	if err != nil {
 		return err
 	}
-	r.warnOfOmitted(v, omitted, 0)
+	r.request.filter.WarnOfOmitted(v, omitted, 0)
 
 	all := slices.SortedStableFunc(slices.Values(found), func(a, b *annotation.Transcript) int {
 		return cmp.Compare(a.ID, b.ID)
 	})
 	for _, t := range all {
-		for i, a := range v.each {
-			if !r.wants(t) {
+		for i, a := range v.Each {
+			if !r.request.filter.Wants(t) {
 				continue
 			}
 
@@ -216,13 +176,13 @@ func (r *recoder) transcriptNames(ctx context.Context, v *variant, genome *windo
 			if onGenome[i] == "" && strings.HasSuffix(n.HGVSTranscript, "=") {
 				n.HGVSTranscript = "" // the allele equals the genome, so it has no g. name either
 			}
-			if n.HGVSTranscript == "" && !r.near(t, a.Range) {
+			if n.HGVSTranscript == "" && !r.request.filter.Near(t, a.Range) {
 				continue
 			}
 
 			named := n.HGVSTranscript != ""
-			v.warnings.addModelWarnings(t, modelUse{numbers: named, coding: named, protein: n.HGVSProtein != ""})
-			v.warnOfGap(t, &a.Variant, genome)
+			v.Warnings.AddModelWarnings(t, variant.ModelUse{Numbers: named, Coding: named, Protein: n.HGVSProtein != ""})
+			v.WarnOfGap(t, &a.Variant, genome)
 
 			r.add("hgvsc", &names[i].HGVSc, n.HGVSTranscript)
 			r.add("hgvsp", &names[i].HGVSp, n.HGVSProtein)

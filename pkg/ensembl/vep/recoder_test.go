@@ -66,7 +66,8 @@ func TestRecoder(t *testing.T) {
 				fmt.Sprintf(known, "7:43810-43810:1/A") + "]"},
 		// The warning for a skipped input is attached to the next result.
 		{"human", `{"ids":["wibble","rs699"],"fields":["id","spdi"]}`, 200, "[" +
-			strings.TrimSuffix(fmt.Sprintf(known, "rs699"), "}") + `,"warning_codes":["input_skipped"],"warnings":["No variant found with ID 'wibble'"]}]`},
+			strings.TrimSuffix(fmt.Sprintf(known, "rs699"),
+				"}") + `,"warning_codes":["input_skipped"],"warnings":["No variant found with ID 'wibble'"]}]`},
 		{"human", `{"ids":["BRAF:c.2326G>T"],"fields":"mane_select"}`, 200,
 			`[{"T":{"input":"BRAF:c.2326G>T","mane_select":[` + names + `]},` +
 				`"warning_codes":["ambiguous_input"],"warnings":["Possible invalid use of gene or protein identifier 'BRAF' as HGVS reference; BRAF:c.2326G>T may resolve to multiple genomic locations"]}]`},

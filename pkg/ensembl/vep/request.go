@@ -7,71 +7,48 @@ import (
 
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/vep/internal/annotate"
+	"mirrornet/pkg/ensembl/vep/internal/output"
+	"mirrornet/pkg/ensembl/vep/internal/source"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
-	"mirrornet/pkg/genomedb/annotation/cached"
 	"mirrornet/pkg/genomedb/annotation/database"
-	"mirrornet/pkg/genomedb/assembly"
 )
 
-// speciesData is what the server has of a species, whatever the options.
-type speciesData struct {
-	species  *genomedb.Species
-	registry *genomedb.Registry
-	assembly *assembly.Assembly
-	version  string          // assembly name
-	maxSize  int             // of a structural variant, in bases; 0 for the default, negative for no limit
-	caches   *cached.Folders // all VEP caches of the server; may be nil
-}
-
-// openSpecies finds a species by a name or alias. caches may be nil.
-func openSpecies(ctx context.Context, registry *genomedb.Registry, caches *cached.Folders, name string) (
-	speciesData, error) {
-	species, ok := registry.Resolve(name)
-	if !ok {
-		return speciesData{}, ensembl.BadRequest("Can not find internal name for species '%s'", name)
-	}
-
-	core, ok := species.Database("core")
-	if !ok {
-		return speciesData{}, registry.RefuseSpeciesWithout(species.Name, "core")
-	}
-
-	sequences, err := assembly.Of(ctx, core)
-	return speciesData{species: species, registry: registry, assembly: sequences, caches: caches,
-		version: core.MetaFirst("assembly.default")}, err
-}
-
 // speciesOf opens the species in the path of a call.
-func speciesOf(ctx context.Context, c ensembl.Call) (speciesData, error) {
-	s, err := openSpecies(ctx, c.Genome, c.VEPCache, c.Path["species"])
-	s.maxSize = int(c.Limits.StructuralVariant)
+func speciesOf(ctx context.Context, c ensembl.Call) (source.SpeciesData, error) {
+	s, err := source.OpenSpecies(ctx, c.Genome, c.VEPCache, c.Path["species"])
+	s.MaxSize = int(c.Limits.StructuralVariant)
 	return s, err
 }
 
 // request holds the options and the data sources of one request. It does not change once a variant has been read, so
 // all workers of the request share it.
 type request struct {
-	speciesData
 	options
-	plugins
-	warnings warnings // for every result
+	data     source.Data
+	plugins  annotate.Plugins
+	warnings variant.Warnings // for every result
+}
 
-	source      annotation.Source
-	cache       *cached.Source // nil if the source is the databases
-	transcripts annotation.Names
-	rules       effect.Rules
-	recent      *recentReads
+// outputOptions returns the options of the output, with what the plugins and the request's warnings add to it.
+func (q *request) outputOptions() output.Options {
+	o := q.output
+	o.AnyPlugin = q.plugins.Any()
+	o.PluginColumns = q.plugins.Columns()
+	o.Warnings = q.warnings
+	return o
 }
 
 // readRequest parses the options of a call to /vep, and opens the annotation source that they select.
-func (m *module) readRequest(ctx context.Context, c ensembl.Call, s speciesData) (*request, error) {
+func (m *module) readRequest(ctx context.Context, c ensembl.Call, s source.SpeciesData) (*request, error) {
 	o, err := readOptions(c)
 	if err != nil {
 		return nil, err
 	}
 
-	q := &request{speciesData: s, options: o}
+	q := &request{data: source.Data{SpeciesData: s}, options: o}
 	m.preparePlugins(c, q)
 	q.warnOfMissingData(c)
 
@@ -85,32 +62,33 @@ func (m *module) readRequest(ctx context.Context, c ensembl.Call, s speciesData)
 
 // withSources returns q with the annotation source that its options select.
 func (m *module) withSources(ctx context.Context, q request) (*request, error) {
-	databases, err := m.databases.Source(ctx, q.registry, q.species, q.collection)
+	databases, err := m.databases.Source(ctx, q.data.Registry, q.data.Species, q.collection)
 	if err != nil {
 		return nil, err
 	}
 	databases = databases.Only(q.details())
 
-	q.source, q.transcripts, q.recent = databases, databases, &recentReads{}
-	q.rules = effect.RulesOf(q.species.Core().Release())
-	if q.namesOnly {
+	q.data.Source, q.data.Transcripts, q.data.Recent = databases, databases, &source.RecentReads{}
+	q.data.Collection = q.collection
+	q.data.Rules = effect.RulesOf(q.data.Species.Core().Release())
+	if q.input.NamesOnly {
 		return &q, nil
 	}
 
-	cache, isCached, err := q.caches.Source(q.species.Name, q.version, q.collection, databases.Bases)
+	cache, isCached, err := q.data.Caches.Source(q.data.Species.Name, q.data.Version, q.collection, databases.Bases)
 	if refusal, lacksCache := errors.AsType[*genomedb.Refusal](err); lacksCache {
-		return nil, ensembl.BadRequest("%s. %s", refusal.Message, q.species.Core().Advice().AddVEPCache())
+		return nil, ensembl.BadRequest("%s. %s", refusal.Message, q.data.Species.Core().Advice().AddVEPCache())
 	}
 	if isCached && err == nil {
 		release, _ := strconv.Atoi(cache.Info().Release)
-		q.cache, q.source, q.rules = cache, cache, effect.RulesOf(release)
+		q.data.Cache, q.data.Source, q.data.Rules = cache, cache, effect.RulesOf(release)
 	}
 
 	// Without transcripts, every variant would be reported as intergenic.
-	_, isLoaded := q.species.Database("otherfeatures")
+	_, isLoaded := q.data.Species.Database("otherfeatures")
 	if q.collection == annotation.RefSeq && !isCached && !isLoaded {
-		return nil, ensembl.BadRequest("This server has no RefSeq transcripts of %s. %s", q.species.Name,
-			q.species.Core().Advice().AddRefSeq())
+		return nil, ensembl.BadRequest("This server has no RefSeq transcripts of %s. %s", q.data.Species.Name,
+			q.data.Species.Core().Advice().AddRefSeq())
 	}
 	return &q, err
 }
@@ -118,16 +96,8 @@ func (m *module) withSources(ctx context.Context, q request) (*request, error) {
 // details returns the fields of transcripts that the options need. Picking compares CCDS IDs, and scores may be listed
 // by RefSeq accession.
 func (q *request) details() database.Details {
-	shown := q.ccds || q.refseq || q.uniprot
-	return database.Details{References: shown || q.choice != everything || len(q.scores) > 0, Domains: q.domains,
+	shown := q.output.CCDS || q.output.RefSeq || q.output.UniProt
+	return database.Details{References: shown || q.annotate.Choice != annotate.Everything || len(q.plugins.Scores) > 0,
+		Domains:   q.output.Domains,
 		Phenotype: q.local.GenePhenotype}
-}
-
-// reference returns the bases of an interval on a strand. The interval must not exceed maxAlleleLength.
-func (q *request) reference(ctx context.Context, on *assembly.Sequence, at effect.Range, strand int) (string, error) {
-	if at.End < at.Start {
-		return "", nil
-	}
-	found, err := q.source.Bases(ctx, on.Name, at.Start, at.End)
-	return forward(found, strand), err
 }

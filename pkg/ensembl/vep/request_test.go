@@ -1,13 +1,15 @@
 package vep
 
 import (
+	"fmt"
 	"maps"
+	"strings"
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/effect"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb/annotation"
+	"mirrornet/pkg/ensembl/vep/internal/annotate"
+	"mirrornet/pkg/ensembl/vep/internal/source"
 	"mirrornet/pkg/genomedb/annotation/database"
 )
 
@@ -26,7 +28,8 @@ func TestDetailsThatOptionsNeed(t *testing.T) {
 		}
 	}
 
-	if got := (&request{plugins: plugins{scores: make([]requestedScores, 1)}}).details(); got != references {
+	if got := (&request{plugins: annotate.Plugins{Scores: make([]annotate.RequestedScores,
+		1)}}).details(); got != references {
 		t.Errorf("scores need %+v", got)
 	}
 }
@@ -38,31 +41,44 @@ func TestCoverOfStructuralVariants(t *testing.T) {
 	}
 }
 
-func TestOnlyMessengerRNAsHaveARefSeqOffset(t *testing.T) {
-	an := &annotator{request: &request{options: options{hgvs: true}}}
-	for id, want := range map[string]int{"NM_1": 2, "XM_1": 2, "NR_1": 0, "ENST01": 0} {
-		model := &effect.Transcript{ID: id, RNAEdits: []effect.Edit{{Range: rangeOf(3, 2), Seq: "GG"}}}
-		c := &consequence{transcript: &annotation.Transcript{Prepared: &effect.Prepared{Transcript: model}}}
-		c.onTranscript.CDNA = rangeOf(9, 9)
-
-		if got := an.refseqOffset(c); got != want {
-			t.Errorf("%s has the offset %d, want %d", id, got, want)
-		}
-	}
-}
-
 // Windows share the recent reads of a request, but never the bases of another sequence.
 func TestWindowReadsItsOwnSequence(t *testing.T) {
-	source, recent := &madeUp{}, &recentReads{}
-	reused := &window{recent: recent}
+	genome, recent := &madeUp{}, &source.RecentReads{}
+	reused := &source.Window{Recent: recent}
 
 	got := ""
 	for _, sequence := range []string{"7", "X", "X", "7"} {
-		reused.reset(t.Context(), source, sequence)
-		other := &window{ctx: t.Context(), source: source, sequence: sequence, recent: recent}
+		reused.Reset(t.Context(), genome, sequence)
+		other := source.NewWindow(t.Context(), genome, sequence)
+		other.Recent = recent
 		got += string([]byte{other.Base(lengthOf7), reused.Base(lengthOf7)})
 	}
 	if want := "CCNNNNCC"; got != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestWellKnownAccession(t *testing.T) {
+	for _, c := range [][3]string{
+		{"GRCh38", "22", "NC_000022.11"}, {"GRCh37", "chrX", "NC_000023.10"}, {"GRCh38", "KI270728.1", "KI270728.1"},
+		{"GRCm39", "1", "NC_000067.7"}, {"GRCz11", "1", "1"},
+	} {
+		if got := (&source.SpeciesData{Version: c[0]}).WellKnownAccession(c[1]); got != c[2] {
+			t.Errorf("%s %s has %s, want %s", c[0], c[1], got, c[2])
+		}
+	}
+}
+
+func TestReadDistance(t *testing.T) {
+	for text, want := range map[string]string{"": "5000 5000", "0": "0 0", "10": "10 10", "10,20": "10 20",
+		"10,0": "10 10", "-1": "error", "x": "error", "99999999": "error"} {
+		up, down, err := readDistance(text)
+		got := fmt.Sprint(up, down)
+		if err != nil {
+			got = "error"
+		}
+		if got = strings.TrimSpace(got); got != want {
+			t.Errorf("distance=%s is %s, want %s", text, got, want)
+		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -13,19 +14,13 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/ensembl/internal/spec"
+	"mirrornet/pkg/ensembl/vep/internal/annotate"
+	"mirrornet/pkg/ensembl/vep/internal/result"
+	"mirrornet/pkg/ensembl/vep/internal/varfile"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genomedb/scores"
 	"mirrornet/pkg/internal/lists"
 )
-
-// requestedScores is a score source that a request enables.
-type requestedScores struct {
-	*scores.Source
-	value   string            // the parameter's value
-	chosen  []string          // the table's columns that value lists, if the source lets requests choose
-	renamed map[string]string // the JSON fields of the chosen columns whose own names are taken
-	cover   int               // see scores.Query
-	columns []scoreColumn
-}
 
 // WithScores is like Module, but also declares a parameter for each score source. It returns an error if a parameter or
 // field name is already in use.
@@ -93,7 +88,7 @@ func fieldsOf(s *scores.Source) (fields []string) {
 // ownFields returns the built-in consequence fields, which scores must not overwrite.
 var ownFields = sync.OnceValue(func() map[string]string {
 	taken := map[string]string{}
-	for _, of := range []any{transcriptResult{}, regulatoryResult{}, motifResult{}} {
+	for _, of := range []any{result.Transcript{}, result.Regulatory{}, result.Motif{}} {
 		names(reflect.TypeOf(of), taken)
 	}
 
@@ -158,15 +153,16 @@ func (m *module) scoresForOthers(c ensembl.Call, species, assembly string) []str
 }
 
 // scoresFor returns the score sources that a request enables.
-func (m *module) scoresFor(c ensembl.Call, q *request) (list []requestedScores) {
-	useless := m.scoresForOthers(c, q.species.Name, q.version)
+func (m *module) scoresFor(c ensembl.Call, q *request) (list []annotate.RequestedScores) {
+	useless := m.scoresForOthers(c, q.data.Species.Name, q.data.Version)
 
 	for _, s := range m.scores {
 		switch {
 		case slices.Contains(useless, s.Name):
-			q.warn(optionIgnored, "%s was ignored: this server's scores are for %s, not %s %s. %s", s.Name,
-				strings.TrimSpace(s.Species+" "+s.Assembly), q.species.Name, q.version, q.species.Core().Advice().AddScores())
-		case batch.Flag(c, s.Name) && s.Fits(q.species.Name, q.version):
+			q.warn(variant.OptionIgnored, "%s was ignored: this server's scores are for %s, not %s %s. %s", s.Name,
+				strings.TrimSpace(s.Species+" "+s.Assembly), q.data.Species.Name, q.data.Version,
+				q.data.Species.Core().Advice().AddScores())
+		case batch.Flag(c, s.Name) && s.Fits(q.data.Species.Name, q.data.Version):
 			list = append(list, q.readScoreOption(s, batch.Option(c, s.Name)))
 		}
 	}
@@ -177,7 +173,7 @@ func (m *module) scoresFor(c ensembl.Call, q *request) (list []requestedScores) 
 
 // renameTakenFields puts the source's name before each chosen column that is named like another field, as in
 // dbnsfp_sift_score.
-func renameTakenFields(list []requestedScores) {
+func renameTakenFields(list []annotate.RequestedScores) {
 	owners := map[string]string{}
 	for _, field := range computed {
 		owners[field] = "the response"
@@ -190,14 +186,14 @@ func renameTakenFields(list []requestedScores) {
 
 	for i := range list {
 		s := &list[i]
-		s.renamed = map[string]string{}
+		s.Renamed = map[string]string{}
 
-		for _, column := range s.chosen {
+		for _, column := range s.Chosen {
 			field := strings.ToLower(column)
 			if cmp.Or(ownFields()[field], owners[field], s.Name) == s.Name {
 				owners[field] = s.Name
 			} else {
-				s.renamed[field] = strings.ToLower(s.Name) + "_" + field
+				s.Renamed[field] = strings.ToLower(s.Name) + "_" + field
 			}
 		}
 	}
@@ -207,30 +203,103 @@ func renameTakenFields(list []requestedScores) {
 var covers = map[string]int{"1": 80, "80": 80, "90": 90, "100": 100, "exact": 0}
 
 // readScoreOption parses the value of a source's parameter, and warns of the parts that have no effect.
-func (q *request) readScoreOption(s *scores.Source, value string) requestedScores {
-	r := requestedScores{Source: s, value: value}
+func (q *request) readScoreOption(s *scores.Source, value string) annotate.RequestedScores {
+	r := annotate.RequestedScores{Source: s, Value: value}
 
 	switch {
 	case s.PerVariant():
 		var valid bool
-		r.cover, valid = covers[value]
+		r.Cover, valid = covers[value]
 		if !valid {
-			r.cover = covers["1"]
-			q.warn(optionIgnored, "The value %s of %s was ignored, and 80 was used. Write 80, 90, 100 or exact",
-				excerpt(value), s.Name)
+			r.Cover = covers["1"]
+			q.warn(variant.OptionIgnored, "The value %s of %s was ignored, and 80 was used. Write 80, 90, 100 or exact",
+				variant.Excerpt(value), s.Name)
 		}
 
 	case len(s.Outputs) == 0:
 		var unknown []string
-		r.chosen, unknown = s.Requested(value)
+		r.Chosen, unknown = s.Requested(value)
 		if len(unknown) > 0 {
-			q.warn(optionIgnored, "%s has no column %s. List the names of its columns, or write %[1]s=ALL", s.Name,
-				excerpt(strings.Join(unknown, ",")))
+			q.warn(variant.OptionIgnored, "%s has no column %s. List the names of its columns, or write %[1]s=ALL", s.Name,
+				variant.Excerpt(strings.Join(unknown, ",")))
 		}
 
 	case strings.Contains(value, "="):
-		q.warn(optionIgnored, "The arguments %s of %s were ignored: this server's settings select its rows and columns. "+
-			"Write %[2]s=1", excerpt(value), s.Name)
+		q.warn(variant.OptionIgnored,
+			"The arguments %s of %s were ignored: this server's settings select its rows and columns. "+
+				"Write %[2]s=1", variant.Excerpt(value), s.Name)
 	}
 	return r
+}
+
+// setScoreColumns names the columns of the requested sources. Values of the same name share a column. A chosen column
+// that is named like a column of something else gets its source's name first, as in dbNSFP_TSL.
+func (q *request) setScoreColumns() {
+	if len(q.plugins.Scores) == 0 {
+		return
+	}
+
+	p := &q.plugins
+	owners := map[string]string{}
+	for _, name := range q.outputOptions().ColumnNames(&q.data) {
+		owners[strings.ToLower(name)] = "the response"
+	}
+	for _, s := range p.Scores {
+		for n := range s.Outputs {
+			owners[strings.ToLower(s.Column(n))] = s.Name
+		}
+	}
+
+	indexes := map[string]int{}
+	add := func(s *annotate.RequestedScores, name, value string) {
+		name = notInColumns.ReplaceAllString(name, "_")
+
+		index, ok := indexes[strings.ToLower(name)]
+		if !ok {
+			index = len(p.ScoreColumns)
+			indexes[strings.ToLower(name)], p.ScoreColumns = index, append(p.ScoreColumns, name)
+		}
+		s.Columns = append(s.Columns, annotate.ScoreColumn{Index: index, Value: value})
+	}
+
+	for i := range p.Scores {
+		s := &p.Scores[i]
+		for n, o := range s.Outputs {
+			if name := s.Column(n); name != "" {
+				add(s, name, o.Name)
+			}
+		}
+
+		for _, name := range s.Chosen {
+			value := strings.ToLower(name)
+			if cmp.Or(owners[value], s.Name) == s.Name && !varfile.IsOwnColumn(name) {
+				owners[value] = s.Name
+			} else {
+				name = s.Name + "_" + name
+			}
+			add(s, name, value)
+		}
+	}
+}
+
+// notInColumns matches what would break the list of columns in a VCF header.
+var notInColumns = regexp.MustCompile(`[^\w.+()-]`)
+
+// computed maps the options that need no table to their fields. A table may take the place of each.
+var computed = map[string]string{"Blosum62": "blosum62", "NMD": "nmd", "ga4gh_vrs": "ga4gh_vrs"}
+
+// preparePlugins selects the plugins of a request, and warns of the options that will have no effect.
+func (m *module) preparePlugins(c ensembl.Call, q *request) {
+	q.plugins.Scores = m.scoresFor(c, q)
+
+	on := func(name string) bool {
+		replaced := slices.ContainsFunc(q.plugins.Scores, func(s annotate.RequestedScores) bool {
+			return s.Name == name || slices.Contains(fieldsOf(s.Source), computed[name])
+		})
+		return batch.Flag(c, name) && !replaced
+	}
+	q.plugins.Blosum, q.plugins.NMD, q.plugins.VRS = on("Blosum62"), on("NMD"), on("ga4gh_vrs")
+
+	q.warnOfUnknownOptions(c, m.scoreNames())
+	q.warnOfUnusedOptions(c)
 }

@@ -4,10 +4,11 @@
 // A handler (handlers.go, lines.go) makes a request, which holds the options and the data sources. A worker then passes
 // the input through three stages:
 //
-//   - the reader makes variants of text: reader.go, input.go and a file for each format;
-//   - the annotator predicts their consequences: annotate.go, pick.go and describe.go;
-//   - a writer encodes them: json*.go for JSON, and file*.go and csq*.go for VCF and TSV.
+//   - internal/input makes variants of text;
+//   - internal/annotate predicts their consequences;
+//   - internal/output encodes those.
 //
+// No stage imports another. They share the packages variant, result and source, and each has its own options.
 // The recoder uses only the reader. Other modules call a [Predictor]. docs/vep.md describes the data sources and the
 // order of results.
 //
@@ -43,6 +44,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
+	"mirrornet/pkg/ensembl/vep/internal/result"
 	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/genomedb/scores"
 )
@@ -108,25 +110,25 @@ var (
 func Module(sources ...*scores.Source) ensembl.Module {
 	m := &module{scores: sources}
 	return ensembl.Module{Name: "vep", Endpoints: append([]ensembl.Endpoint{
-		{Spec: getRegion, Handle: m.getRegion, Reads: m.reads, Answer: []result{},
+		{Spec: getRegion, Handle: m.getRegion, Reads: m.reads, Answer: []result.Result{},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/vep/human/region/6:1102327-1102327:1/C",
 				"/vep/human/region/6:1102327-1102427:1/DUP")},
 		{Spec: postRegions, Handle: m.post("variants"), Reads: m.reads,
-			Lines: m.lines("variants"), Answer: []result{},
+			Lines: m.lines("variants"), Answer: []result.Result{},
 			Elsewhere: ensembl.Batch("/vep/homo_sapiens/region",
 				`{"variants": ["6 1102327 . G C . . .", "6 1102406 . G A . . ."]}`)},
-		{Spec: getID, Handle: m.getID, Reads: m.reads, Needs: "variation", Answer: []result{},
+		{Spec: getID, Handle: m.getID, Reads: m.reads, Needs: "variation", Answer: []result.Result{},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/vep/human/id/rs2299222", "/vep/human/id/COSM946275")},
 		{Spec: postIDs, Handle: m.post("ids"), Reads: m.reads,
-			Lines: m.lines("ids"), Needs: "variation", Answer: []result{},
+			Lines: m.lines("ids"), Needs: "variation", Answer: []result.Result{},
 			MaxElements: maxElements,
 			Elsewhere: slices.Concat(ensembl.Batch("/vep/homo_sapiens/id", `{"ids": ["rs2299222", "COSM946275"]}`),
 				ensembl.Batch("/vep/homo_sapiens/id?hgvs=1", `{"ids": ["rs142276873"]}`))},
-		{Spec: getHGVS, Handle: m.getHGVS, Reads: m.reads, Answer: []result{},
+		{Spec: getHGVS, Handle: m.getHGVS, Reads: m.reads, Answer: []result.Result{},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/vep/human/hgvs/ENST00000314040:c.311G%3ET",
 				"/vep/human/hgvs/6:g.1102327del")},
 		{Spec: postHGVS, Handle: m.post("hgvs_notations"), Reads: m.reads,
-			Lines: m.lines("hgvs_notations"), Answer: []result{},
+			Lines: m.lines("hgvs_notations"), Answer: []result.Result{},
 			Elsewhere: ensembl.Batch("/vep/homo_sapiens/hgvs",
 				`{"hgvs_notations": ["ENST00000314040:c.311G>T", "6:g.1102327del"]}`)},
 	}, m.recoderEndpoints()...)}

@@ -6,18 +6,25 @@ import (
 	"sync"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/vep/internal/annotate"
+	"mirrornet/pkg/ensembl/vep/internal/input"
+	"mirrornet/pkg/ensembl/vep/internal/output"
+	"mirrornet/pkg/ensembl/vep/internal/result"
+	"mirrornet/pkg/ensembl/vep/internal/source"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
 )
 
 // worker joins the three stages of a request: the reader makes variants of text, the annotator predicts their
 // consequences, and a writer encodes those. Each stage reuses its buffers, so a worker serves one goroutine.
 type worker struct {
-	reader    reader
-	annotator annotator
-	json      jsonWriter
-	file      fileWriter
+	request *request
 
-	genome    window // the reader and the annotator need the same bases
-	oversized bool   // a result exceeded maxPooledJSON
+	reader    input.Reader
+	annotator annotate.Annotator
+	writer    output.Writer
+
+	genome    source.Window // the reader and the annotator need the same bases
+	oversized bool          // a result exceeded maxPooledJSON
 }
 
 func newWorker(q *request) *worker {
@@ -28,18 +35,30 @@ func newWorker(q *request) *worker {
 
 // serve points the stages at a request, and drops what they remember of another.
 func (w *worker) serve(q *request) {
-	if w.reader.request == q {
+	if w.request == q {
 		return
 	}
 
-	w.reader = reader{request: q, genome: &w.genome, fields: w.reader.fields}
-	w.annotator.request, w.annotator.genome = q, &w.genome
-	w.file = fileWriter{request: q, annotator: &w.annotator}
+	w.request = q
+	w.reader = q.newReader(&w.genome)
 
-	w.json.request, w.json.annotator = q, &w.annotator
-	for i := range w.json.labels {
-		w.json.labels[i].of = nil
-	}
+	an := &w.annotator
+	an.Data, an.Genome = &q.data, &w.genome
+	an.Filter = q.filter
+	an.Options = q.annotate
+	an.Plugins = q.plugins
+
+	out := &w.writer
+	out.Forget()
+	out.Data, out.Genome = &q.data, &w.genome
+	out.Options = q.outputOptions()
+	out.Annotator = an
+	out.Result, out.Size = &an.Result, &an.Size
+}
+
+// newReader returns a reader of the request's inputs.
+func (q *request) newReader(genome *source.Window) input.Reader {
+	return input.Reader{Data: &q.data, Filter: q.filter, Options: q.input, Genome: genome}
 }
 
 // idleWorkers passes buffers from one group of lines to the next.
@@ -50,7 +69,7 @@ const maxPooledJSON = 1 << 20
 
 // respond returns the results of the variants that were read as a JSON response.
 func (w *worker) respond(ctx context.Context) (ensembl.Answer, error) {
-	variants, err := w.reader.finishBatch(ctx)
+	variants, err := w.reader.FinishBatch(ctx)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -58,18 +77,23 @@ func (w *worker) respond(ctx context.Context) (ensembl.Answer, error) {
 	list := make([]encoded, len(variants))
 	var b []byte
 	for i, v := range variants {
-		b, err = w.json.appendResult(ctx, b[:0], v)
+		b, err = w.writer.AppendResult(ctx, b[:0], v)
 		if err != nil {
 			return ensembl.Answer{}, err
 		}
 
-		if len(b) > longResult { // a copy would double the memory
+		if len(b) > result.LongResult { // a copy would double the memory
 			list[i], b = b, nil
 		} else {
 			list[i] = slices.Clone(b)
 		}
 	}
 
-	overLimit := slices.ContainsFunc(variants, func(v *variant) bool { return v.tooLarge })
-	return ensembl.Answer{Value: list, Tags: []string{"species:" + w.reader.species.Name}, OverLimit: overLimit}, nil
+	overLimit := slices.ContainsFunc(variants, func(v *variant.Variant) bool { return v.TooLarge })
+	return ensembl.Answer{Value: list, Tags: []string{"species:" + w.request.data.Species.Name}, OverLimit: overLimit}, nil
 }
+
+// encoded is a result in JSON.
+type encoded []byte
+
+func (w encoded) AppendJSON(b []byte) []byte { return append(b, w...) }

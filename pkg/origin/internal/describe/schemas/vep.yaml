@@ -80,7 +80,7 @@ shared:
 
 schemas:
   VariantAnnotation:
-    go: vep.result
+    go: result.Result
     aliases: [vep.result]
     description: The predicted consequences of one variant. An input that could not be annotated has only input and its
       warnings. An NDJSON response has one such object a line, or an Error object with input for a line that failed.
@@ -111,7 +111,7 @@ schemas:
         gnomAD_SV.
 
   TranscriptConsequence:
-    go: vep.transcriptResult
+    go: result.Transcript
     aliases: [vep.transcriptResult]
     description: The effect of one allele on one transcript.
       Columns of dbNSFP and the operator's own score tables add further fields.
@@ -174,7 +174,7 @@ schemas:
       mirna: Affected parts of a miRNA's hairpin, miRNA_stem or miRNA_loop. Needs mirna=1.
 
   RegulatoryConsequence:
-    go: vep.regulatoryResult
+    go: result.Regulatory
     aliases: [vep.regulatoryResult]
     description: The effect of one allele on one regulatory feature.
       Columns of dbNSFP and the operator's own score tables add further fields.
@@ -185,7 +185,7 @@ schemas:
       biotype: Kind of the regulatory feature, such as promoter or enhancer.
 
   MotifConsequence:
-    go: vep.motifResult
+    go: result.Motif
     aliases: [vep.motifResult]
     description: The effect of one allele on one transcription factor binding motif.
       Columns of dbNSFP and the operator's own score tables add further fields.
@@ -201,7 +201,7 @@ schemas:
       motif_score_change: Score of the motif with the allele, minus its score with the reference.
 
   IntergenicConsequence:
-    go: vep.featureResult
+    go: result.Feature
     aliases: [vep.featureResult]
     description: The consequence of one allele that has no transcript near it.
       Columns of dbNSFP and the operator's own score tables add further fields.
@@ -209,7 +209,7 @@ schemas:
     properties: *consequence
 
   ProteinDomain:
-    go: vep.domain
+    go: result.Domain
     aliases: [vep.domain]
     description: A protein domain that contains an affected residue.
     properties:
@@ -217,7 +217,7 @@ schemas:
       name: {type: [string, number], description: Accession of the domain. It is a number if it looks like one.}
 
   ColocatedVariant:
-    go: vep.colocated
+    go: result.Colocated
     aliases: [vep.colocated]
     description: A known variant at the position of the input.
     properties:
@@ -285,7 +285,7 @@ schemas:
       hgvsp: Name on the protein.
 
   VrsAllele:
-    go: vep.vrsAllele
+    go: result.VRSAllele
     aliases: [vep.vrsAllele]
     description: An allele in version 1 of the GA4GH Variation Representation Specification (VRS).
     properties:
@@ -294,7 +294,7 @@ schemas:
       state: The bases that take their place.
 
   VrsLocation:
-    go: vep.vrsLocation
+    go: result.vrsLocation
     aliases: [vep.vrsLocation]
     description: An interval of a named sequence in VRS.
     properties:
@@ -303,7 +303,7 @@ schemas:
       interval: The interval on that sequence.
 
   VrsInterval:
-    go: vep.vrsInterval
+    go: result.vrsInterval
     aliases: [vep.vrsInterval]
     description: An interval in VRS. Positions lie between bases, and 0 is before the first.
     properties:
@@ -314,7 +314,7 @@ schemas:
       end: Position after the last base.
 
   VrsState:
-    go: vep.vrsState
+    go: result.vrsState
     aliases: [vep.vrsState]
     description: The bases of an allele in VRS.
     properties:

@@ -73,7 +73,7 @@ schemas:
       strand: {type: string, description: Strand of the feature as + or -.}
 
   CoveredStructuralVariant:
-    go: vep.customAnnotation
+    go: result.CustomAnnotation
     aliases: [vep.customAnnotation]
     description: A known structural variant that the input covers.
     properties:

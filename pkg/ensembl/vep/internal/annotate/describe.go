@@ -1,0 +1,167 @@
+package annotate
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+
+	"mirrornet/pkg/effect"
+	"mirrornet/pkg/ensembl/vep/internal/result"
+	"mirrornet/pkg/ensembl/vep/internal/source"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
+	"mirrornet/pkg/genomedb/variation"
+)
+
+// describeVariant sets all fields of a result except its transcript consequences.
+func (an *Annotator) describeVariant(ctx context.Context, v *variant.Variant, all []*result.Consequence,
+	a *result.Result) (err error) {
+	*a = result.Result{Intergenic: a.Intergenic[:0]}
+	a.Input, a.ID, a.Sequence, a.Alleles = v.Input, v.Identity(), v.Sequence, v.AlleleString()
+	a.Start, a.End, a.Strand, a.Assembly, a.Severe = v.Start, v.End, v.Strand, an.Data.Version, "?"
+	if v.Minimised {
+		a.Minimised = 1
+	}
+
+	if err := an.loadPlugins(ctx, v, all); err != nil {
+		return err
+	}
+	a.Custom = an.customAnnotations(v)
+
+	var terms effect.Terms
+	for i, c := range all {
+		if err := result.Interrupted(ctx, i); err != nil {
+			return err
+		}
+		terms |= c.Terms
+		if c.Transcript != nil {
+			continue
+		}
+		if err := an.describe(ctx, v, c, an.Genome, a); err != nil {
+			return err
+		}
+	}
+	if terms != 0 {
+		a.Severe = terms.Worst().String()
+	}
+	an.extras(v, an.Genome, a)
+
+	reach := max(an.Filter.Upstream, an.Filter.Downstream)
+	omitted, err := an.omittedNear(ctx, v, reach)
+	if err != nil {
+		return err
+	}
+	an.Filter.WarnOfOmitted(v, omitted, reach)
+	an.warnOfTranscripts(v, all)
+
+	a.Known, err = an.knownVariants(ctx, v.WithoutStructural(), an.Genome)
+	return err
+}
+
+// describe adds a regulatory, motif or intergenic consequence to the result.
+func (an *Annotator) describe(ctx context.Context, v *variant.Variant, c *result.Consequence, genome *source.Window,
+	to *result.Result) error {
+	scores, err := an.PluginFields(ctx, v, c)
+	if err != nil {
+		return err
+	}
+
+	set := an.TermSet(c.Terms)
+	f := result.Feature{Terms: set.Names, Impact: set.Impact, Scores: scores}
+	an.Common(v, c, &f)
+
+	switch {
+	case c.Regulatory != nil:
+		r := &result.Regulatory{Feature: f, ID: c.Regulatory.ID}
+		result.Overlap(c.Allele, c.Regulatory.Range, &r.Feature)
+		if !c.Allele.IsStructural() {
+			r.Biotype = c.Regulatory.Type
+		}
+		to.Regulatory = append(to.Regulatory, r)
+	case c.Motif != nil:
+		m := &result.Motif{Feature: f, ID: c.Motif.ID}
+		result.Overlap(c.Allele, c.Motif.Range, &m.Feature)
+		if !c.Allele.IsStructural() {
+			m.Matrix, m.Strand, m.Position = c.Motif.MatrixID, c.Motif.Strand, c.OnMotif.Position
+			m.Factors = append([]string{}, c.Motif.Factors...)
+			m.Informative = map[bool]string{true: "Y", false: "N"}[c.OnMotif.Informative]
+			if c.OnMotif.Scored {
+				rounded, _ := strconv.ParseFloat(strconv.FormatFloat(c.OnMotif.Change, 'f', 3, 64), 64)
+				m.Change = result.NumberOf(rounded)
+			}
+		}
+		to.Motifs = append(to.Motifs, m)
+	default:
+		to.Intergenic = append(to.Intergenic, f)
+	}
+
+	return genome.Err
+}
+
+// Common sets the fields that all consequences share, except the terms and impact.
+func (an *Annotator) Common(v *variant.Variant, c *result.Consequence, f *result.Feature) {
+	f.Allele = c.Allele.Text
+	if c.Picked {
+		f.Pick = 1
+	}
+	if an.Plugins.VRS {
+		f.VRS = an.vrsOf(c.Allele)
+	}
+	if an.Options.Minimal || len(v.Alts) > 1 {
+		f.Number = &c.Allele.Number
+	}
+	insertionMoved := c.Moved.Moved != 0 && c.Moved.Alt != ""
+	if insertionMoved && (an.Options.ShiftGenomic || c.OnTranscript.CDS != effect.Range{}) {
+		f.Allele = variant.Forward(c.Moved.Alt, v.Strand)
+	}
+	indel := (c.Moved.Ref == "") != (c.Moved.Alt == "")
+	smallOnTranscript := c.Transcript != nil && !c.Allele.IsStructural()
+	shiftedIntergenic := an.Options.Shift && indel && c.Intergenic()
+	if an.Options.ShiftGenomic && (smallOnTranscript || shiftedIntergenic) {
+		at := v.Range
+		if v.Structural {
+			at = c.Allele.Range
+		}
+		f.Location = v.Sequence + ":" + variant.Places(at.Start+c.Moved.Moved, at.End+c.Moved.Moved)
+	}
+}
+
+func (an *Annotator) TermSet(terms effect.Terms) *result.TermSet {
+	if s := an.termSets[terms]; s != nil {
+		return s
+	}
+	s := &result.TermSet{Terms: terms, Names: []string{}}
+	for t := range terms.All() {
+		s.Names = append(s.Names, t.String())
+	}
+	if terms != 0 {
+		s.Impact = terms.Worst().Impact().String()
+	}
+	s.JSON = result.AppendTerms(nil, s.Names, s.Impact)
+	if an.termSets == nil {
+		an.termSets = map[effect.Terms]*result.TermSet{}
+	}
+	an.termSets[terms] = s
+	return s
+}
+
+// extras adds the optional variant-level fields.
+func (an *Annotator) extras(v *variant.Variant, genome *source.Window, a *result.Result) {
+	if an.Options.Class {
+		a.Class = v.VariantClass()
+	}
+	if an.Options.Ambiguity && !v.Structural {
+		a.Ambiguity = variation.Ambiguity(v.Alleles)
+	}
+	if !an.Options.VCF {
+		return
+	}
+	var list []string
+	place, ref, alts := v.InVCF(genome)
+	for _, alt := range alts {
+		list = append(list, fmt.Sprintf("%s-%d-%s-%s", v.Sequence, place, ref, alt))
+	}
+	a.VCF = list
+	if len(list) == 1 {
+		a.VCF = list[0]
+	}
+}

@@ -1,0 +1,95 @@
+package annotate
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+
+	"mirrornet/pkg/ensembl/vep/internal/plugin"
+	"mirrornet/pkg/ensembl/vep/internal/result"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
+	"mirrornet/pkg/genomedb/scores"
+)
+
+// ScoreColumn is a column of CSQ and TSV that a source fills.
+type ScoreColumn struct {
+	Index int    // in plugins.ScoreColumns
+	Value string // name of the source's value
+}
+
+// Columns returns the columns that the plugins add to CSQ and TSV, named as in VEP's files.
+func (p *Plugins) Columns() (names []string) {
+	if p.Blosum {
+		names = append(names, "BLOSUM62")
+	}
+	if p.NMD {
+		names = append(names, "NMD")
+	}
+	if p.VRS {
+		names = append(names, "GA4GH_VRS")
+	}
+	return append(names, p.ScoreColumns...)
+}
+
+// AppendPluginCells appends the text of each of PluginColumns for a consequence. Items of a list are joined by &.
+func (an *Annotator) AppendPluginCells(ctx context.Context, cells []string, v *variant.Variant,
+	c *result.Consequence) ([]string,
+	error) {
+	s := subjectOf(c)
+	add := func(text string, present bool) {
+		if !present {
+			text = ""
+		}
+		cells = append(cells, text)
+	}
+
+	if an.Plugins.Blosum {
+		score, ok := plugin.Blosum62(s.AminoAcids)
+		add(strconv.Itoa(score), ok)
+	}
+	if an.Plugins.NMD {
+		add(nmdEscaping, s.escapesNMD(c))
+	}
+	if an.Plugins.VRS {
+		allele := an.vrsOf(c.Allele)
+		text, _ := json.Marshal(allele)
+		add(string(text), allele != nil)
+	}
+
+	first := len(cells)
+	cells = append(cells, make([]string, len(an.Plugins.ScoreColumns))...)
+	for i, source := range an.Plugins.Scores {
+		records, err := an.records(ctx, i, v, c, s.Target)
+		if err != nil {
+			return nil, err
+		}
+
+		for _, column := range source.Columns {
+			cell := &cells[first+column.Index]
+			if *cell == "" {
+				*cell = joined(records, column.Value)
+			}
+		}
+	}
+	return cells, nil
+}
+
+// joined lists a value of each record. A record without it has NA, so that the lists of a source stay aligned.
+func joined(records [][]scores.Value, name string) string {
+	texts, found := make([]string, len(records)), false
+	for i, record := range records {
+		texts[i] = "NA"
+
+		at := slices.IndexFunc(record, func(v scores.Value) bool { return v.Name == name })
+		if at >= 0 {
+			texts[i], found = record[at].Text, true
+		}
+	}
+
+	if !found {
+		return ""
+	}
+	return strings.Join(texts, "&")
+}

@@ -1,0 +1,175 @@
+package annotate
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"log/slog"
+	"net/http"
+	"slices"
+
+	"mirrornet/pkg/effect"
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/vep/internal/result"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
+	"mirrornet/pkg/genomedb/scores"
+)
+
+// loadRows reads the rows of an allele in each source.
+func (an *Annotator) loadRows(ctx context.Context, v *variant.Variant, a *variant.Allele) error {
+	a.Rows = make([][]scores.Row, len(an.Plugins.Scores))
+	for i, s := range an.Plugins.Scores {
+		if a.Kind != effect.Small && s.OmitsStructural() {
+			v.Warn(variant.OptionIgnored, "%s was ignored: this server has no such scores for structural variants", s.Name)
+			continue
+		}
+
+		rows, err := s.FindAll(ctx, scores.Query{Chromosome: v.On.Name, Variant: a.Variant, Genome: an.Genome,
+			Reverse: v.Strand < 0, Cover: s.Cover})
+		switch {
+		case errors.Is(err, scores.ErrTooManyRows):
+			v.Warn(variant.OptionIgnored, "%s was ignored: its table has more than %d rows for this variant", s.Name,
+				scores.MaxRows)
+		case err != nil:
+			return unreadable(ctx, s.Name, err)
+		}
+		a.Rows[i] = rows
+	}
+	return nil
+}
+
+// unreadable logs the error of a table, and returns the one for the client.
+func unreadable(ctx context.Context, name string, err error) error {
+	if ctx.Err() != nil {
+		return err
+	}
+
+	slog.Error("scores cannot be read", "source", name, "err", err)
+	return &ensembl.Error{Status: http.StatusServiceUnavailable, Message: "The scores of " + name +
+		" cannot be read at the moment. The error is logged. Retry without the " + name + " parameter."}
+}
+
+// records returns the values of the i-th source for a consequence.
+func (an *Annotator) records(ctx context.Context, i int, v *variant.Variant, c *result.Consequence, t scores.Target) (
+	[][]scores.Value, error) {
+	s := &an.Plugins.Scores[i]
+	if !s.PerTranscript() {
+		return s.Records(c.Allele.Rows[i], t, s.Value), nil
+	}
+
+	sequence := v.On.Name
+	if c.Allele.OnOtherSequence(v) {
+		sequence = c.Allele.MateOn
+	}
+
+	rows, err := s.FindFor(ctx, sequence, t)
+	if err != nil {
+		return nil, unreadable(ctx, s.Name, err)
+	}
+	return s.Records(rows, t, s.Value), nil
+}
+
+// FirstScores returns the values of each source's first record for a consequence.
+func (an *Annotator) FirstScores(ctx context.Context, v *variant.Variant, c *result.Consequence) (
+	values []scores.Value, _ error) {
+	for i := range an.Plugins.Scores {
+		records, err := an.records(ctx, i, v, c, subjectOf(c).Target)
+		if err != nil {
+			return nil, err
+		}
+		if len(records) > 0 {
+			values = append(values, records[0]...)
+		}
+	}
+	return values, nil
+}
+
+// appendScores appends the requested scores of a consequence.
+func (an *Annotator) appendScores(ctx context.Context, f result.Fields, v *variant.Variant, c *result.Consequence,
+	t scores.Target) (result.Fields,
+	error) {
+	seen := map[string]bool{}
+	repeated := func(name string) bool { // sources of one parameter may share fields
+		taken := seen[name]
+		seen[name] = true
+		return taken
+	}
+
+	for i, s := range an.Plugins.Scores {
+		if s.PerVariant() {
+			continue
+		}
+
+		records, err := an.records(ctx, i, v, c, t)
+		switch {
+		case err != nil:
+			return nil, err
+		case len(records) == 0:
+		case s.Object == "":
+			for n, value := range records[0] {
+				records[0][n].Name = cmp.Or(s.Renamed[value.Name], value.Name)
+			}
+			f = appendValues(f, slices.DeleteFunc(records[0], func(v scores.Value) bool { return repeated(v.Name) }))
+		case repeated(s.Object):
+		case s.List():
+			f = result.AppendList(appendKey(f, s.Object), "", records, appendObject)
+		default:
+			f = appendObject(records[0], appendKey(f, s.Object))
+		}
+	}
+	return f, nil
+}
+
+func appendKey(b []byte, name string) []byte {
+	return append(ensembl.AppendText(append(b, ','), name), ':')
+}
+
+// appendValues appends JSON fields, each with a leading comma.
+func appendValues(b []byte, values []scores.Value) []byte {
+	for _, v := range values {
+		b = appendKey(b, v.Name)
+		if v.Type == scores.Text {
+			b = ensembl.AppendText(b, v.Text)
+		} else {
+			b = result.Scalar(v.Text).Append(b)
+		}
+	}
+	return b
+}
+
+// appendObject appends a JSON object. values must not be empty.
+func appendObject(values []scores.Value, b []byte) []byte {
+	comma := len(b)
+	b = appendValues(b, values)
+	b[comma] = '{'
+	return append(b, '}')
+}
+
+// customAnnotations returns the structural variants of each table that lists such.
+func (an *Annotator) customAnnotations(v *variant.Variant) (all map[string][]result.CustomAnnotation) {
+	for i, s := range an.Plugins.Scores {
+		if !s.PerVariant() {
+			continue
+		}
+
+		var rows []scores.Row
+		for _, a := range v.Each {
+			rows = append(rows, a.Rows[i]...)
+		}
+
+		for _, record := range s.Records(rows, scores.Target{}, s.Value) {
+			one := result.CustomAnnotation{Fields: map[string]result.Scalar{}}
+			for _, value := range record {
+				one.Fields[value.Name] = result.Scalar(value.Text)
+			}
+			one.Name = one.Fields["name"]
+			delete(one.Fields, "name")
+
+			if all == nil {
+				all = map[string][]result.CustomAnnotation{}
+			}
+			all[s.Name] = append(all[s.Name], one)
+		}
+	}
+	return all
+}

@@ -1,0 +1,185 @@
+package input
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/vep/internal/source"
+	"mirrornet/pkg/ensembl/vep/internal/varfile"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
+	"mirrornet/pkg/genomedb/assembly"
+)
+
+// A length in a header can differ from the genome's on the same assembly. Programs write the position of the last
+// variant or a placeholder, and a genome can be cut short. So such a length counts only while the alleles do not fit,
+// unless the header proves another assembly.
+
+// StatedAssembly tells how the header of a VCF file differs from the genome.
+type StatedAssembly struct {
+	Summary string
+	// bySequence holds a sentence for each sequence of another length. If it is empty, summary concerns all variants.
+	bySequence map[string]string
+	Proven     bool
+}
+
+// checkedContigs limits the lookups for one header.
+const checkedContigs = 100
+
+// statedLength is a contig of the header, and the genome's sequence of that name.
+type statedLength struct {
+	varfile.Contig
+	on *assembly.Sequence
+}
+
+// CheckStatedAssembly tells how a header differs from the genome. It returns nil if they agree.
+func CheckStatedAssembly(ctx context.Context, data *source.Data, h *varfile.Header) (*StatedAssembly, error) {
+	differing, equal, err := compareLengths(ctx, data, h)
+	if err != nil {
+		return nil, err
+	}
+
+	stated := &StatedAssembly{bySequence: map[string]string{}, Proven: lengthsProveOther(data.Version, differing, equal)}
+	named := otherAssemblyIn(h.Reference(), data.Version)
+
+	switch {
+	case !stated.Proven && equal == 0 && named != "": // lengths say more than a file name
+		stated.Proven = true
+		stated.Summary = fmt.Sprintf("The header names %s as its reference, but this genome is %s, so the file is "+
+			"probably of another assembly", named, data.Version)
+	case len(differing) == 0, !stated.Proven && h.IsFromPLINK():
+		return nil, nil
+	default:
+		for _, c := range differing {
+			sentence := fmt.Sprintf("The header gives %s a length of %d, but it has %d bases in %s, so the file is "+
+				"probably of another assembly", c.Name, c.Length, c.on.Length, data.Version)
+			stated.bySequence[c.on.Name], stated.Summary = sentence, cmp.Or(stated.Summary, sentence)
+		}
+	}
+
+	return stated, nil
+}
+
+// compareLengths returns the header's lengths that differ from the genome's, and the number of those that do not. It
+// ignores placeholders.
+func compareLengths(ctx context.Context, data *source.Data, h *varfile.Header) (
+	differing []statedLength, equal int, _ error) {
+	for _, c := range varfile.Longest(h.Contigs(), checkedContigs) {
+		on, err := data.Assembly.Find(ctx, c.Name, nil)
+		ambiguous := errors.As(err, new(*ensembl.Error))
+		isPlaceholder := c.Length <= 1 || c.Length >= math.MaxInt32-2
+
+		switch {
+		case err != nil && !ambiguous:
+			return nil, 0, err
+		case on == nil:
+		case on.Length == c.Length:
+			equal++
+		case !isPlaceholder:
+			differing = append(differing, statedLength{c, on})
+		}
+	}
+
+	hasOwnLength := func(c statedLength) bool { return c.Length != differing[0].Length }
+	if len(differing) > 1 && !slices.ContainsFunc(differing, hasOwnLength) {
+		differing = nil // one number for all
+	}
+	return differing, equal, nil
+}
+
+// lengthsProveOther reports whether only another assembly explains the lengths. Either one is that of a chromosome of
+// another common assembly, or none is equal and they differ in both directions.
+func lengthsProveOther(version string, differing []statedLength, equal int) bool {
+	longer, shorter := false, false
+	for _, c := range differing {
+		theirs, ours := assemblyWithLength(c.Length), assemblyWithLength(c.on.Length)
+		differ := ours != "" && ours != theirs
+		if theirs != "" && (differ || otherAssemblyIn(theirs, version) != "") {
+			return true
+		}
+
+		longer = longer || c.Length > c.on.Length+1 // PLINK adds one to the last position
+		shorter = shorter || c.Length < c.on.Length
+	}
+	return equal == 0 && longer && shorter
+}
+
+// Warn gives a variant the warning that concerns it. s may be nil.
+func (s *StatedAssembly) Warn(v *variant.Variant, alleles Verdict) {
+	if s == nil || (!s.Proven && alleles == ofThisAssembly) {
+		return
+	}
+
+	sentence := s.Summary
+	if len(s.bySequence) > 0 {
+		sentence = s.bySequence[v.On.Name]
+	}
+	if sentence != "" {
+		v.Warn(variant.OtherAssembly, "%s", sentence)
+	}
+}
+
+// chromosomeLengths lists the lengths of the chromosomes 1 to 22, X and Y.
+var chromosomeLengths = map[string][]int64{
+	"GRCh37": {
+		249250621, 243199373, 198022430, 191154276, 180915260, 171115067, 159138663, 146364022, 141213431, 135534747,
+		135006516, 133851895, 115169878, 107349540, 102531392, 90354753, 81195210, 78077248, 59128983, 63025520,
+		48129895, 51304566, 155270560, 59373566,
+	},
+	"GRCh38": {
+		248956422, 242193529, 198295559, 190214555, 181538259, 170805979, 159345973, 145138636, 138394717, 133797422,
+		135086622, 133275309, 114364328, 107043718, 101991189, 90338345, 83257441, 80373285, 58617616, 64444167,
+		46709983, 50818468, 156040895, 57227415,
+	},
+}
+
+// assemblyWithLength returns the assembly that has a chromosome of a length, or "".
+func assemblyWithLength(length int64) string {
+	for name, lengths := range chromosomeLengths {
+		if slices.Contains(lengths, length) {
+			return name
+		}
+	}
+	return ""
+}
+
+// referenceNames lists the words by which file names refer to common assemblies.
+var referenceNames = map[string]*regexp.Regexp{
+	"NCBI36":    anyWord(`NCBI36|hg18|b36|assembly18`),
+	"GRCh37":    anyWord(`GRCh37|hg19|b37|hs37(?:d5)?|g1k_v37|assembly19`),
+	"GRCh38":    anyWord(`GRCh38|hg38|b38|hs38(?:DH|d1)?|assembly38`),
+	"T2T-CHM13": anyWord(`CHM13(?:v\d)?|hs1`),
+	"NCBIM37":   anyWord(`NCBIM37|mm9`),
+	"GRCm38":    anyWord(`GRCm38|mm10`),
+	"GRCm39":    anyWord(`GRCm39|mm39`),
+	"GRCz10":    anyWord(`GRCz10|danRer10`),
+	"GRCz11":    anyWord(`GRCz11|danRer11`),
+}
+
+func anyWord(words string) *regexp.Regexp {
+	return regexp.MustCompile(`(?i)(?:^|[^a-z0-9])(?:` + words + `)(?:$|[^a-z0-9])`)
+}
+
+// commonAssemblies returns the common assemblies that a text names.
+func commonAssemblies(text string) (list []string) {
+	for name, words := range referenceNames {
+		if words.MatchString(text) {
+			list = append(list, name)
+		}
+	}
+	return list
+}
+
+// otherAssemblyIn returns the assembly that a reference names, if that differs from a common assembly own.
+func otherAssemblyIn(reference, own string) string {
+	ours, theirs := commonAssemblies(own), commonAssemblies(reference)
+	if len(ours) != 1 || len(theirs) == 0 || slices.Contains(theirs, ours[0]) {
+		return ""
+	}
+	return slices.Min(theirs)
+}

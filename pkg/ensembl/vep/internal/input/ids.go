@@ -1,0 +1,101 @@
+package input
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"mirrornet/pkg/effect"
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/vep/internal/source"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/variation"
+)
+
+// IDLookup holds the variants found for a list of IDs.
+type IDLookup struct {
+	known      map[string]*variation.Known
+	structural map[string]*variation.KnownStructural
+	registered map[string][]variation.Registered // by ClinGen ID in upper case
+}
+
+func (l IDLookup) has(name string) bool { return l.known[name] != nil || l.structural[name] != nil }
+
+// LookUp looks up short and structural variants by name, and alleles by ClinGen ID. Without a variation database it
+// finds nothing.
+func (w *WantedIDs) LookUp(ctx context.Context, data *source.Data) (found IDLookup, err error) {
+	names, clinGenIDs := w.names, w.clinGenIDs
+	if len(names)+len(clinGenIDs) == 0 {
+		return found, nil
+	}
+	if _, ok := data.Species.Database("variation"); !ok {
+		return found, nil
+	}
+
+	known, err := data.Variants(ctx, names)
+	if err != nil {
+		return found, err
+	}
+	if len(clinGenIDs) > 0 {
+		if found.registered, err = known.Registered(ctx, clinGenIDs); err != nil {
+			return found, err
+		}
+	}
+	if found.known, err = known.Named(ctx, names); err != nil {
+		return found, err
+	}
+
+	rest := slices.DeleteFunc(names, found.has)
+	found.structural, err = known.NamedStructural(ctx, rest)
+	return found, err
+}
+
+// skipID records that an ID was not found. If the species has no variation database, that is the reason instead.
+func (r *Reader) skipID(ctx context.Context, name, reason string) {
+	genomedb.TraceOf(ctx).Miss(name)
+
+	var missing *ensembl.Error
+	if _, err := r.Data.Variants(ctx, nil); errors.As(err, &missing) {
+		reason = missing.Message
+	}
+	r.Skipped = append(r.Skipped, reason)
+}
+
+// addNamed adds one variant for each mapping of an ID.
+func (r *Reader) addNamed(ctx context.Context, name string, in IDLookup) {
+	var places []variation.Mapping
+	var synonyms []variation.Synonym
+	class, structural := "", false
+	switch k, w := in.known[name], in.structural[name]; {
+	case k != nil:
+		places, synonyms, class = k.Mappings, k.Synonyms, k.Class
+	case w != nil:
+		places, class, structural = w.Mappings, w.Class, true
+	default:
+		r.skipID(ctx, name, "No variant found with ID '"+name+"'")
+		return
+	}
+	if len(places) == 0 {
+		r.Skipped = append(r.Skipped, "No mappings found for variant '"+name+"'")
+	}
+	for _, p := range places {
+		v := placed(name, class, p)
+		v.Synonyms = synonyms
+		if structural {
+			v.Alleles = ""
+			v.SetStructural()
+		} else {
+			v.SetAlleles(v.Alleles, r.Options.Minimal)
+		}
+		r.Add(v)
+	}
+}
+
+// placed returns a stored variant at mapping p. The caller builds its alleles.
+func placed(name, class string, p variation.Mapping) *variant.Variant {
+	return &variant.Variant{Input: name, Name: name, Sequence: p.On.Name, On: p.On, Strand: p.Strand, Stored: true,
+		Class: cmp.Or(p.Class, class), Alleles: p.Alleles,
+		Range: effect.Range{Start: int(p.Start), End: int(p.End)}}
+}

@@ -1,0 +1,245 @@
+// Package input is the first stage of /vep. A [Reader] makes variants of text in any format, and checks them against
+// the genome.
+package input
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/vep/internal/result"
+	"mirrornet/pkg/ensembl/vep/internal/source"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
+	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/vepcache"
+	"mirrornet/pkg/words"
+)
+
+// Reader makes variants of the inputs of a request. input.go passes each line to the parser of its format. This file
+// collects the results, and finds their sequences.
+type Reader struct {
+	Data    *source.Data
+	Filter  source.Filter
+	Options Options
+	Genome  *source.Window
+
+	All       []*variant.Variant
+	Letters   int      // total length of the alleles in all
+	Skipped   []string // one reason for each skipped variant
+	NoVariant bool     // a line was a header or a reference block, which have no result
+
+	lastName     string // the most recently resolved sequence name
+	lastSequence *assembly.Sequence
+
+	fields  []string   // the fields of one line
+	storage biallelic  // for the first variant after reset
+	spare   *biallelic // storage, while it is unused
+}
+
+// Reset forgets the inputs that were read. Their variants must no longer be used.
+func (r *Reader) Reset() {
+	r.All, r.Letters, r.Skipped, r.NoVariant = r.All[:0], 0, nil, false
+	r.spare = &r.storage
+}
+
+// split is like strings.Split, but its result is valid only until the next call.
+func (r *Reader) split(line string, at byte) []string {
+	fields, from := r.fields[:0], 0
+	for i := range len(line) { // most fields are too short for strings.IndexByte to pay off
+		if line[i] == at {
+			fields, from = append(fields, line[from:i]), i+1
+		}
+	}
+	r.fields = append(fields, line[from:])
+	return r.fields
+}
+
+func (r *Reader) Skip(v *variant.Variant, format string, args ...any) {
+	const longestShown = 1000 // the reason must not get lost behind the input
+	input := v.Input
+	if len(input) > longestShown {
+		input = variant.Abridged(input)
+	}
+	r.Skipped = append(r.Skipped, fmt.Sprintf("variant skipped (%s): %s", input, fmt.Sprintf(format, args...)))
+}
+
+// refuse is like skip, but in a JSON batch the input keeps its place, as a result with a warning.
+func (r *Reader) refuse(v *variant.Variant, format string, args ...any) {
+	r.Skip(v, format, args...)
+	r.All = append(r.All, &variant.Variant{Input: v.Input, Refusal: r.Skipped[len(r.Skipped)-1]})
+}
+
+// Add appends a variant to the request. It ignores nil.
+func (r *Reader) Add(v *variant.Variant) {
+	if v == nil {
+		return
+	}
+
+	r.Letters += len(v.Alleles)
+	if r.Letters > 2*MaxAlleleLength {
+		r.refuse(v, "the alleles of this request have more than %d bases together. Send long variants one by one, or as "+
+			"a stream", 2*MaxAlleleLength)
+		return
+	}
+	r.All = append(r.All, v)
+}
+
+// MaxAlleleLength limits explicit alleles, which the response repeats for each transcript.
+const MaxAlleleLength = 1_000_000
+
+// FinishBatch validates the variants of a JSON request, and returns those that get a result.
+func (r *Reader) FinishBatch(ctx context.Context) ([]*variant.Variant, error) {
+	if err := r.Validate(ctx); err != nil {
+		return nil, err
+	}
+
+	r.CheckAssembly(r.All)
+	return r.All, nil
+}
+
+// Validate removes the invalid variants. If all are invalid, or with strict=1 any, it returns the first reason as an
+// error.
+func (r *Reader) Validate(ctx context.Context) error {
+	all := r.All
+	r.All = all[:0]
+	valid := 0
+	for i, v := range all {
+		if err := result.Interrupted(ctx, i); err != nil {
+			return err
+		}
+		if v.Refusal != "" {
+			r.All = append(r.All, v)
+			continue
+		}
+
+		ok, err := r.Usable(ctx, v)
+		if err != nil {
+			return err
+		}
+		if ok {
+			r.All = append(r.All, v)
+			valid++
+		}
+	}
+
+	if len(r.Skipped) > 0 && (valid == 0 || r.Options.Strict) {
+		return ensembl.BadRequest("%s", r.Skipped[0])
+	}
+	return nil
+}
+
+// Usable validates a variant and resolves its sequence.
+func (r *Reader) Usable(ctx context.Context, v *variant.Variant) (bool, error) {
+	if v.Refusal != "" || !r.check(v) {
+		return false, nil
+	}
+
+	for _, a := range v.Each {
+		a.Rules = r.Data.Rules
+	}
+
+	if reason := r.whyTooLarge(v); reason != "" {
+		v.Unsupported, v.TooLarge = reason, true
+	}
+	if v.Unsupported != "" {
+		return true, nil
+	}
+
+	ok, err := r.locate(ctx, v)
+	if !ok || err != nil {
+		return false, err
+	}
+	return true, r.checkGenome(ctx, v)
+}
+
+// locate resolves a variant's sequence. If the source does not cover that sequence, the variant is mapped to the top
+// level, for example from a patch to its chromosome.
+func (r *Reader) locate(ctx context.Context, v *variant.Variant) (ok bool, err error) {
+	if v.On == nil {
+		if v.Sequence != r.lastName {
+			on, err := r.Data.Assembly.Find(ctx, v.Sequence, nil)
+			if err != nil {
+				return false, err
+			}
+			r.lastName, r.lastSequence = v.Sequence, on
+		}
+		v.On = r.lastSequence
+	}
+
+	if r.Data.Cache != nil && r.Data.Cache.Has(v.Sequence) && v.On != nil {
+		return true, nil
+	}
+	if v.On == nil {
+		r.Skip(v, "Could not fetch slice for chromosome %s", v.Sequence)
+		return false, nil
+	}
+	if r.Data.Cache == nil && (r.Data.Species.Core().FromAnnotation() || r.Data.Assembly.Reference(v.On) || IsLRG(v.On)) {
+		return true, nil
+	}
+
+	low, high := int64(min(v.Start, v.End)), int64(max(v.Start, v.End))
+	parts, err := r.Data.Assembly.Convert(ctx, assembly.Slice{On: v.On, Start: low, End: high, Strand: 1},
+		assembly.System{Name: "toplevel"})
+	if err != nil {
+		return false, err
+	}
+	converts := len(parts) == 1 && parts[0].To.Strand >= 0
+	if !converts || (parts[0].Same && !v.Stored) {
+		return false, r.rejectUncovered(ctx, v)
+	}
+
+	v.Name = v.Identity()
+	v.Move(int(parts[0].To.Start - low))
+	v.On = parts[0].To.On
+	v.Sequence = v.On.Name
+	return true, nil
+}
+
+// Options tell how inputs are read.
+type Options struct {
+	Strict        bool // warnings and skipped inputs are errors
+	NamesOnly     bool // the request is the recoder's, which predicts no consequences
+	Minimal       bool
+	AmbiguousHGVS bool
+}
+
+// rejectUncovered rejects a variant on a sequence that the source does not cover. If a complete cache has that
+// sequence, the variant keeps its place in a batch.
+func (r *Reader) rejectUncovered(ctx context.Context, v *variant.Variant) (err error) {
+	incomplete := false
+	if r.Data.Cache != nil && !r.Data.Cache.Has(v.On.Name) {
+		incomplete, err = r.Data.CompleteCacheHolds(ctx, vepcache.TranscriptPart, v.On)
+	}
+
+	reject := r.Skip
+	if incomplete {
+		reject = r.refuse
+	}
+	reject(v, "Chromosome %s not found in annotation sources or synonyms and could not transform to toplevel", v.Sequence)
+	return err
+}
+
+// IsLRG reports whether on is a Locus Reference Genomic (LRG) sequence, a stable reference for one gene.
+func IsLRG(on *assembly.Sequence) bool { return strings.EqualFold(on.System.Name, "lrg") }
+
+// defaultMaxSize is VEP's limit for the size of a variant.
+const defaultMaxSize = 10_000_000
+
+// whyTooLarge returns the reason if a variant exceeds the limit of its size, or "".
+func (r *Reader) whyTooLarge(v *variant.Variant) string {
+	if r.Data.MaxSize < 0 {
+		return ""
+	}
+
+	limit := cmp.Or(r.Data.MaxSize, defaultMaxSize)
+	if !v.Structural {
+		limit = max(limit, defaultMaxSize)
+	}
+	if v.End-v.Start > limit { // as in VEP, one base more than the limit passes
+		return fmt.Sprintf("The variant spans %s, and the limit is %d. Raise it with --max-sv-size of origin "+
+			"annotate, or ask the server's operator to", words.Count(v.End-v.Start+1, "base"), limit)
+	}
+	return ""
+}

@@ -1,0 +1,178 @@
+package output
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/vep/internal/source"
+	"mirrornet/pkg/ensembl/vep/internal/varfile"
+	"mirrornet/pkg/genomedb/holdings"
+)
+
+// File is the form of a response in VCF or TSV. It does not change after the header is read.
+type File struct {
+	varfile.Layout
+	data   *source.Data
+	TSV    bool
+	table  *varfile.Table // nil unless TSV has one of VEP's layouts
+	escape varfile.Escaping
+	Fields []string // names of the columns
+	runs   []run
+
+	separator     byte   // between columns
+	separators    string // one for each column
+	plugins       bool   // some columns are those of plugins
+	namesVariants bool   // nameColumn is among the columns
+	sample        bool   // the genome is invented
+}
+
+// NewFile returns the file for the format of a request, or nil for NDJSON.
+func NewFile(c ensembl.Call, data *source.Data, o Options) *File {
+	if c.Format != apispec.VCF && c.Format != apispec.TSV {
+		return nil
+	}
+
+	columns := o.chosenColumns(data)
+	f := &File{data: data, TSV: c.Format == apispec.TSV, runs: runsOf(columns), plugins: len(o.PluginColumns) > 0,
+		sample: c.Genome.Data() == apispec.SampleData && !data.Species.Core().FromAnnotation()}
+	f.separator = '|'
+	if f.TSV {
+		f.separator = '\t'
+	}
+	f.separators = strings.Repeat(string(f.separator), len(columns))
+
+	for _, c := range columns {
+		f.Fields = append(f.Fields, c.name)
+	}
+	f.namesVariants = slices.Contains(f.Fields, nameColumn)
+
+	f.escape = varfile.CSQEscaping(o.NoEscape)
+	if f.TSV {
+		f.table, f.escape = newTable(&o, f.Fields), varfile.TableEscaping(o.NoEscape)
+	}
+	return f
+}
+
+// forSpreadsheets reports whether the file is TSV in its own layout.
+func (f *File) forSpreadsheets() bool { return f.TSV && f.table == nil }
+
+// Header takes the layout of the input's header, and returns the header of the response.
+func (f *File) Header(ctx context.Context, h *varfile.Header, warnings []string) ([]byte, error) {
+	f.Layout = h.Layout
+	if f.table != nil {
+		return f.table.AppendHeader(nil, f.describeSource()), nil
+	}
+	if f.TSV {
+		return varfile.AppendTSVHeader(nil, f.Fields), nil
+	}
+
+	a := varfile.Annotation{Source: f.describeSource(), Fields: f.Fields, Warnings: warnings}
+
+	var err error
+	if !h.Declared() {
+		a.Contigs, err = f.contigs(ctx)
+	}
+	return h.AppendVCF(nil, a), err
+}
+
+// describeSource names the program and the data, in the form of VEP's header line.
+func (f *File) describeSource() string {
+	text := fmt.Sprintf(`"mirrornet" species=%q assembly=%q release=%q`, f.data.Species.Name, f.data.Version,
+		f.data.Species.Core().ReleaseName())
+	if f.data.Cache != nil {
+		text += fmt.Sprintf(" cache=%q", f.data.Cache.Info().Release)
+	}
+	if f.sample {
+		text += ` data="sample genome with invented sequences"`
+	}
+	return text
+}
+
+// maxContigs limits the sequences that a generated header declares.
+const maxContigs = 1000
+
+// contigs returns the longest top-level sequences.
+func (f *File) contigs(ctx context.Context) (list []varfile.Contig, err error) {
+	all, err := holdings.WithAttribute(ctx, f.data.Species.Core(), "toplevel")
+	for _, on := range all {
+		list = append(list, varfile.Contig{Name: on.Name, Length: on.Length})
+	}
+	return varfile.Longest(slices.Values(list), maxContigs), err
+}
+
+// Line is a line of the input, as far as a file repeats it.
+type Line struct {
+	Text   string
+	Number int
+	Record varfile.Record // set if IsVCF
+	IsVCF  bool
+}
+
+// AppendError appends the record or row of a line that has no result.
+func (f *File) AppendError(dst []byte, line ensembl.Line, in Line, message string) []byte {
+	if f.table != nil { // it has no place for an error
+		return dst
+	}
+
+	if strings.HasPrefix(message, "variant skipped (") { // the input stands beside the message
+		_, message, _ = strings.Cut(message, "): ")
+	}
+	remarks := varfile.Remarks{Error: cmp.Or(message, "The line cannot be read")}
+
+	in.Text = line.Text
+	if line.Cut {
+		in.Text = strings.ToValidUTF8(line.Text[:100], "") + "…"
+	}
+
+	if f.TSV {
+		dst = append(in.appendRowStart(dst, in.Record), f.emptyCells()...)
+		return varfile.AppendRowEnd(dst, remarks)
+	}
+	if !in.IsVCF {
+		in.Record = f.Generate(varfile.Site{}, in.Text)
+	}
+	return in.Record.AppendEnd(in.Record.AppendStart(dst), remarks)
+}
+
+// AppendAbort ends a file that is incomplete.
+func (f *File) AppendAbort(dst []byte, message string) []byte {
+	if f.TSV {
+		return varfile.AppendLastLine(dst, message)
+	}
+	return f.Layout.AppendAbort(dst, message)
+}
+
+// AppendUnchanged appends a line that states no variant. Only VCF keeps it. f may be nil.
+func (f *File) AppendUnchanged(dst []byte, in *Line) []byte {
+	if f == nil || f.TSV || !in.IsVCF {
+		return dst
+	}
+	return in.Record.AppendEnd(in.Record.AppendStart(dst), varfile.Remarks{})
+}
+
+// AppendComment appends a comment that follows the first variant. It is kept only if the input is VCF.
+func (f *File) AppendComment(dst []byte, line ensembl.Line) []byte {
+	if f == nil || !f.Declared() {
+		return dst
+	}
+	return append(append(dst, cmp.Or(line.Whole, line.Text)...), '\n')
+}
+
+func (f *File) emptyCells() string { return f.separators[1:] }
+
+func (in *Line) appendRowStart(dst []byte, r varfile.Record) []byte {
+	return varfile.AppendRowStart(dst, in.Number, in.Shown(r), r.Site())
+}
+
+// Shown returns the text of the column INPUT.
+func (in *Line) Shown(r varfile.Record) string {
+	if in.IsVCF {
+		return strings.Join(r.Site(), " ")
+	}
+	return in.Text
+}
