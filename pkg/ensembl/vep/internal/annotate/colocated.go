@@ -17,12 +17,12 @@ import (
 // knownMatch is a known variant that has some of a variant's alleles.
 type knownMatch struct {
 	*annotation.Known
-	Shared []sharedAllele // in the order of variant.each
+	Shared []sharedAllele // in the order of Variant.Each
 }
 
 // sharedAllele is an allele that a known variant has too.
 type sharedAllele struct {
-	Index int // in variant.each
+	Index int // in Variant.Each
 	// Theirs is the known variant's spelling. COSMIC and HGMD publish a label instead of alleles. The label matches each
 	// allele with the same interval.
 	Theirs string

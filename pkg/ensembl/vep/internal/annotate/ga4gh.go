@@ -33,7 +33,7 @@ func (an *Annotator) findAccession(ctx context.Context, v *variant.Variant) erro
 	return nil
 }
 
-// result.VRSOf returns an allele of the current variant in VRS, or nil if VRS cannot describe it.
+// vrsOf returns an allele of the current variant in VRS, or nil if VRS cannot describe it.
 func (an *Annotator) vrsOf(a *variant.Allele) *result.VRSAllele {
 	if an.accession == "" || a.Kind != effect.Small || a.Start < 1 || strings.Trim(a.Ref+a.Alt, "ACGTN") != "" {
 		return nil

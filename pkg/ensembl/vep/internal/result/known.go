@@ -13,7 +13,7 @@ import (
 // knownAllele is what a known variant says about one allele of the request.
 type knownAllele struct {
 	allele      *variant.Allele
-	Theirs      string         // see [sharedAllele.theirs]
+	Theirs      string         // the known variant's spelling, or its label
 	Frequencies map[string]any // by population in lower case; may be nil
 	overall     float64        // the highest frequency in [vcffreq.Overall]
 }

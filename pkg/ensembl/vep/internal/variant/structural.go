@@ -10,7 +10,7 @@ import (
 	"mirrornet/pkg/effect"
 )
 
-// This file holds the types of structural variants and the limit of their size. structural_vcf.go reads them from VCF.
+// This file holds the types of structural variants. Package input reads them from VCF.
 
 // Sequence Ontology terms that the code refers to.
 const (

@@ -43,7 +43,7 @@ type Variant struct {
 	Stated     statedRef
 	Swapped    bool   // the genome has an alternative allele in place of the stated reference allele
 	RefChecked bool   // the input states a reference allele, and the genome has known bases there
-	Refusal    string // why the variant is not annotated; see reader.refuse
+	Refusal    string // why the variant is not annotated; see refuse in package input
 }
 
 // Allele is an alternative allele.
