@@ -17,6 +17,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"mirrornet/pkg/genomedb/tabix"
 	"mirrornet/pkg/genomedb/tabix/tabixtest"
 )
 
@@ -35,6 +36,7 @@ func TestMain(m *testing.M) {
 //	get STATUS TARGET [F…]  request $URL; the response goes to the files head and body
 //	post STATUS TARGET FILE the same with FILE as a JSON body
 //	exits CODE ARGS…        run origin; its output goes to the files out and err
+//	tabix FORMAT FILE       write FILE.gz and its index; FORMAT is vcf, bed, gff or tsv
 //
 // $VEPCACHES is a folder with small VEP caches, and $TABLES one with a table of scores. $GENOME holds the genome of
 // the golden answers. $SAMPLE is the sample genome, which origin serve would otherwise generate at each start.
@@ -73,8 +75,18 @@ func TestScripts(t *testing.T) {
 			},
 			"exits": exitsScript,
 			"logs":  logsScript,
+			"tabix": func(ts *testscript.TestScript, _ bool, args []string) {
+				ts.Check(tabix.Write(ts.MkAbs(args[1]+".gz"), []byte(ts.ReadFile(args[1])), tabixColumns[args[0]]))
+			},
 		},
 	})
+}
+
+var tabixColumns = map[string]tabix.Columns{
+	"vcf": {Sequence: 1, Start: 2, VCF: true},
+	"bed": {Sequence: 1, Start: 2, End: 3, FromZero: true},
+	"gff": {Sequence: 1, Start: 4, End: 5},
+	"tsv": {Sequence: 1, Start: 2, End: 2},
 }
 
 // running is the key under which a script stores its origin serve process.

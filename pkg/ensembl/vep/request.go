@@ -27,9 +27,11 @@ func speciesOf(ctx context.Context, c ensembl.Call) (source.SpeciesData, error) 
 // all workers of the request share it.
 type request struct {
 	options
-	data     source.Data
-	plugins  annotate.Plugins
-	warnings variant.Warnings // for every result
+	data    source.Data
+	plugins annotate.Plugins
+
+	replacedColumns []string         // see output.Options
+	warnings        variant.Warnings // for every result
 }
 
 // outputOptions returns the options of the output, with what the plugins and the request's warnings add to it.
@@ -37,6 +39,7 @@ func (q *request) outputOptions() output.Options {
 	o := q.output
 	o.AnyPlugin = q.plugins.Any()
 	o.PluginColumns = q.plugins.Columns()
+	o.ReplacedColumns = q.replacedColumns
 	o.Warnings = q.warnings
 	return o
 }

@@ -233,7 +233,8 @@ func (q *request) readScoreOption(s *scores.Source, value string) annotate.Reque
 }
 
 // setScoreColumns names the columns of the requested sources. Values of the same name share a column. A chosen column
-// that is named like a column of something else gets its source's name first, as in dbNSFP_TSL.
+// that is named like a column of something else gets its source's name first, as in dbNSFP_TSL. One of --custom
+// replaces the other column.
 func (q *request) setScoreColumns() {
 	if len(q.plugins.Scores) == 0 {
 		return
@@ -254,10 +255,16 @@ func (q *request) setScoreColumns() {
 	add := func(s *annotate.RequestedScores, name, value string) {
 		name = notInColumns.ReplaceAllString(name, "_")
 
-		index, ok := indexes[strings.ToLower(name)]
+		key := strings.ToLower(name)
+		if s.Custom() { // the keys of INFO can differ by case alone
+			key = "custom:" + name
+			q.replacedColumns = append(q.replacedColumns, name)
+		}
+
+		index, ok := indexes[key]
 		if !ok {
 			index = len(p.ScoreColumns)
-			indexes[strings.ToLower(name)], p.ScoreColumns = index, append(p.ScoreColumns, name)
+			indexes[key], p.ScoreColumns = index, append(p.ScoreColumns, name)
 		}
 		s.Columns = append(s.Columns, annotate.ScoreColumn{Index: index, Value: value})
 	}

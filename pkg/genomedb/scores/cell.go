@@ -17,6 +17,7 @@ type cell struct {
 	key      string   // key in a key=value;key=value column, such as VCF's INFO
 	part     int      // 1-based part of a value such as a|b|c; 0 for the whole value
 	pattern  string   // a regular expression; the group of each match is a value
+	cutoff   float64  // if set, the value is PASS or FAIL; only a plugin's argument sets it
 }
 
 // value maps a response field to its cell.

@@ -2,6 +2,7 @@
 // tables. A YAML settings file names the tables and their columns; docs/vep.md has its keys. known.yaml and
 // layouts.yaml hold the defaults for well-known tables. Settings replace single defaults of the tables that VEP's
 // plugins read, from CADD to Enformer. The other tables lose all their defaults if the settings have values.
+// [CommandLine] makes such settings from the arguments of VEP's --custom and --plugin.
 //
 // A score does not depend on the strand, on the line's other alleles, or on how an allele is aligned and padded. A
 // table may pad an allele with 16 bases on its left. One without alleles is read at an indel's leftmost position.

@@ -21,6 +21,8 @@ type Row struct {
 	alt, alts int // index of the matching alternative allele, and the number of alleles
 	bases     int // number of the variant's bases that the line covers
 	matched   map[*regexp.Regexp][][]string
+
+	annotation *Annotation // a row of --custom has nothing else
 }
 
 // Query is a variant whose rows are wanted.
@@ -77,9 +79,12 @@ func (s *Source) FindAll(ctx context.Context, q Query) (rows []Row, err error) {
 		}
 
 		var found []Row
-		if s.match == byAllele {
+		switch {
+		case s.Custom():
+			found, err = s.track.find(ctx, t, sequence, given, q)
+		case s.match == byAllele:
 			found, err = t.withAllele(ctx, sequence, changeOf(given, q))
-		} else {
+		default:
 			found, err = s.inInterval(ctx, t, sequence, q)
 		}
 		if err != nil {

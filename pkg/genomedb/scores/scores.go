@@ -54,7 +54,8 @@ func (s *Source) List() bool { return s.rows == allRows }
 // PerTranscript reports whether the rows depend on the transcript alone. [Source.FindFor] then finds them.
 func (s *Source) PerTranscript() bool { return s.match == byName || s.match == byTranscript }
 
-// PerVariant reports whether the table lists structural variants. Its rows describe a variant, not its consequences.
+// PerVariant reports whether the rows describe a variant, not its consequences. That holds for a table of structural
+// variants, and for a [Source.Custom].
 func (s *Source) PerVariant() bool { return s.match == byCover }
 
 // OmitsStructural reports whether the source could describe any consequence, but has no rows for structural variants.
@@ -79,17 +80,22 @@ func Open(file string) (sources []*Source, err error) {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	for _, one := range all {
-		s := &Source{Name: cmp.Or(one.option.text, one.name), Species: one.species.text,
-			Assembly: reference(one.assembly.text), Object: one.object.text, settings: one}
+		s := newSource(one)
 		sources = append(sources, s)
-		for _, v := range one.values {
-			s.Outputs = append(s.Outputs, v.Output)
-		}
 		if err := s.open(filepath.Dir(file)); err != nil {
 			return sources, fmt.Errorf("%s: %w", file, err)
 		}
 	}
 	return sources, nil
+}
+
+func newSource(one settings) *Source {
+	s := &Source{Name: cmp.Or(one.option.text, one.name), Species: one.species.text,
+		Assembly: reference(one.assembly.text), Object: one.object.text, settings: one}
+	for _, v := range one.values {
+		s.Outputs = append(s.Outputs, v.Output)
+	}
+	return s
 }
 
 // Close closes the tables of all sources.

@@ -34,6 +34,8 @@ type settings struct {
 	values       []value
 	any          bool // the request selects the columns
 	transcripts  bool // only transcripts get scores
+
+	track *track // set only by --custom
 }
 
 // match says which rows of a table belong to a variant.
@@ -75,8 +77,11 @@ const (
 	Text   Type = "text"
 )
 
-// lineError returns an error for a line of the settings file.
+// lineError returns an error for a line of the settings file. Settings from a command line have the line 0.
 func lineError(line int, format string, args ...any) error {
+	if line == 0 {
+		return fmt.Errorf(format, args...)
+	}
 	return fmt.Errorf("line %d: %w", line, fmt.Errorf(format, args...))
 }
 
@@ -283,8 +288,8 @@ func (s *settings) has(names ...string) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return s.cells[name].column.text != "" })
 }
 
-// check fills in the derived settings, and reports those that are missing or contradict each other.
-func (s *settings) check() error {
+// derive fills in the settings that follow from the others.
+func (s *settings) derive() {
 	switch {
 	case s.match != "":
 	case s.has("alt"):
@@ -302,6 +307,11 @@ func (s *settings) check() error {
 
 	s.transcripts = s.transcripts || s.consequences != 0 || s.match == byTranscript ||
 		s.has("transcript", "gene", "aaref", "aaalt")
+}
+
+// check fills in the derived settings, and reports those that are missing or contradict each other.
+func (s *settings) check() error {
+	s.derive()
 
 	switch {
 	case s.option.text != "" && !name.MatchString(s.option.text):

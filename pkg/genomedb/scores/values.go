@@ -47,7 +47,7 @@ func (s *Source) applies(t Target) bool {
 // Records returns the values of the rows that match the target. There is at most one record, unless the source is a
 // [Source.List]. param is the value of the request parameter. With "values: any" it lists the columns.
 func (s *Source) Records(rows []Row, t Target, param string) (records [][]Value) {
-	if !s.applies(t) {
+	if !s.applies(t) || s.Custom() {
 		return nil
 	}
 
@@ -239,6 +239,9 @@ func (r *Row) values(outputs []Output, entry int, which position) (all []Value) 
 		}
 		if c.regexp == nil || text != "-" { // a pattern may ask for a strand
 			text = outputs[i].Type.read(text)
+		}
+		if text != "" && c.cutoff > 0 {
+			text = passOrFail(text, c.cutoff)
 		}
 		if text != "" {
 			all = append(all, Value{outputs[i], text})

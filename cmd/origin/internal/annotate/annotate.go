@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
 
@@ -24,6 +25,7 @@ import (
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/vep"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/scores"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/words"
@@ -168,15 +170,16 @@ func (cfg *config) run(ctx context.Context) error {
 		return err
 	}
 
-	if err := cfg.annotate(ctx, data.Config, format, in, out); err != nil {
+	if err := cfg.annotate(ctx, data.Config, data.Scores, format, in, out); err != nil {
 		return err
 	}
 	return out.commit()
 }
 
-// annotate writes the results and prints the summary. It returns an error if the output must not be kept.
-func (cfg *config) annotate(ctx context.Context, data origin.Config, format outputFormat, in *input,
-	out io.Writer) error {
+// annotate writes the results and prints the summary. It returns an error if the output must not be kept. listed has
+// the tables of --scores.
+func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*scores.Source, format outputFormat,
+	in *input, out io.Writer) error {
 	species, err := chooseSpecies(data.Genome, cfg.species)
 	if err != nil {
 		return err
@@ -185,7 +188,14 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, format outp
 	if err != nil {
 		return err
 	}
-	if err := cfg.checkVEPFlags(&data, species, query); err != nil {
+
+	tables := cfg.vepLine.OpenTables(ctx, species, listed, format.mediaType == apispec.TSV, query)
+	defer scores.Close(tables)
+	if data.Modules, err = all.WithScores(slices.Concat(listed, tables)); err != nil {
+		return err
+	}
+
+	if err := cfg.checkVEPFlags(&data, species); err != nil {
 		return err
 	}
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"mirrornet/cmd/origin/internal/vepflags"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 )
@@ -97,7 +98,7 @@ func TestOutputToADevice(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	out, err := (&config{output: link}).createOutput(outputFormat{}, &input{})
+	out, err := (&config{output: link, vepLine: vepflags.Declare(new(pflag.FlagSet))}).createOutput(outputFormat{}, &input{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -145,7 +145,7 @@ func (cfg *config) readVEPFlags() (outputFormat, error) {
 
 // checkVEPFlags compares VEP's flags with the data, opens the cache that they name, prints the notes, and keeps the
 // warnings.
-func (cfg *config) checkVEPFlags(data *origin.Config, species *genomedb.Species, query url.Values) (err error) {
+func (cfg *config) checkVEPFlags(data *origin.Config, species *genomedb.Species) (err error) {
 	assembly := species.Core().MetaFirst("assembly.default")
 	if err := cfg.vepLine.CheckAssembly(assembly); err != nil {
 		return err
@@ -167,7 +167,7 @@ func (cfg *config) checkVEPFlags(data *origin.Config, species *genomedb.Species,
 		}
 	}
 
-	for _, n := range cfg.vepLine.Notes(vepflags.Missing(species, info), query) {
+	for _, n := range cfg.vepLine.Notes(vepflags.Missing(species, info)) {
 		switch {
 		case n.Unmet:
 			cfg.unmet = append(cfg.unmet, n.Text)

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"mirrornet/cmd/origin/internal/bgzf"
@@ -76,7 +77,8 @@ func (cfg *config) createOutput(format outputFormat, in *input) (*output, error)
 	}
 
 	read := map[string]os.FileInfo{in.name: in.info}
-	for _, name := range append([]string{cfg.source.DB, cfg.source.VEP.FASTA}, cfg.source.Scores...) {
+	data := []string{cfg.source.DB, cfg.source.VEP.FASTA}
+	for _, name := range slices.Concat(data, cfg.source.Scores, cfg.vepLine.TableFiles()) {
 		read[name], _ = os.Stat(name)
 	}
 	for name, info := range read {

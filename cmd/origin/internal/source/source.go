@@ -129,6 +129,7 @@ type Source struct {
 	memory  int64             // --memory of a server, in bytes
 	labels  map[string]string // tell its metrics from those of other sources
 	Handler *origin.Handler
+	Scores  []*scores.Source  // those of --scores
 	genome  *genome           // nil without local data
 	puller  *replica.Follower // nil without --follow
 	// follow switches the handler to each new release until ctx ends.
@@ -214,6 +215,7 @@ func (s *Source) OpenData(ctx context.Context, cfg Flags) error {
 		if err != nil {
 			return err
 		}
+		s.Scores = sources
 		s.closers = append(s.closers, func() { scores.Close(sources) })
 		if config.Modules, err = all.WithScores(sources); err != nil {
 			return cli.Configf("--scores: %s: %w", strings.Join(cfg.Scores, ", "), err)

@@ -3,7 +3,6 @@ package vepflags
 import (
 	"cmp"
 	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 )
@@ -25,9 +24,8 @@ func (l *Line) note(t treatment, format string, args ...any) {
 // warn tells that a flag's fields are missing, or that its file cannot be read. The text starts with the flag.
 func (l *Line) warn(format string, args ...any) { l.note(unmet, format, args...) }
 
-// Notes returns the notes about the command line. missing lists the data that is not loaded, and query has the
-// parameters of /vep, which include the tables of scores.
-func (l *Line) Notes(missing []Data, query url.Values) []Note {
+// Notes returns the notes about the command line. missing lists the data that is not loaded.
+func (l *Line) Notes(missing []Data) []Note {
 	for i := range groups {
 		g := &groups[i]
 		var labels []string
@@ -42,7 +40,6 @@ func (l *Line) Notes(missing []Data, query url.Values) []Note {
 		}
 	}
 
-	l.noteTables(query)
 	for _, data := range missing {
 		l.noteMissing(data)
 	}

@@ -59,7 +59,7 @@ var groups = []group{
 		coding_only no_intergenic hgvsg vcf_info_field= config=`},
 	{flags: `symbol hgnc biotype allele_number allow_non_variant dont_skip force_overwrite|force no_stats no_progress
 		no_check_variants_order check_allele`},
-	{flags: "plugin= custom= custom_suppress_filter"}, // scores.go follows them, or warns
+	{flags: "plugin= custom= custom_multi_allelic custom_suppress_filter"}, // scores.go follows them, or warns
 
 	{needs: KnownVariants, flags: `check_existing af|gmaf af_1kg|maf_1kg af_gnomade|af_gnomad af_gnomadg max_af pubmed
 		filter_common`},
@@ -84,7 +84,7 @@ var groups = []group{
 		why: "no such file is written; the summary goes to standard error"},
 	{treatment: unmet, flags: "gff= gtf= fasta_dir= synonyms= bam=",
 		why: "this is not read. The genome is that of --db, which origin load --annotation writes"},
-	{treatment: unmet, flags: "custom_multi_allelic bigwig= phyloP= phastCons=",
+	{treatment: unmet, flags: "bigwig= phyloP= phastCons=",
 		why: "this is not read, and its fields are missing. List such a table in the file of --scores"},
 	{treatment: unmet, flags: `hgvsg_use_accession spdi nearest= overlaps check_svs var_synonyms cell_type= condel=
 		clinvar_somatic_classification flag_gencode_primary show_ref_allele uploaded_allele shift_length individual_zyg=

@@ -121,7 +121,7 @@ func TestNoFlagIsIgnoredSilently(t *testing.T) {
 		if err := l.Apply(); err != nil {
 			told = err.Error()
 		}
-		for _, n := range l.Notes(slices.Collect(maps.Keys(lacking)), nil) {
+		for _, n := range l.Notes(slices.Collect(maps.Keys(lacking))) {
 			told += n.Text
 		}
 

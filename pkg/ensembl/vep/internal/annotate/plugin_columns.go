@@ -68,7 +68,10 @@ func (an *Annotator) AppendPluginCells(ctx context.Context, cells []string, v *v
 
 		for _, column := range source.Columns {
 			cell := &cells[first+column.Index]
-			if *cell == "" {
+			switch {
+			case source.Custom():
+				*cell = withCustom(*cell, c.Allele.Rows[i], column.Value)
+			case *cell == "":
 				*cell = joined(records, column.Value)
 			}
 		}
@@ -92,4 +95,26 @@ func joined(records [][]scores.Value, name string) string {
 		return ""
 	}
 	return strings.Join(texts, "&")
+}
+
+// withCustom adds a field of each record of --custom to a cell, or its name if field is "". As in VEP, a record without
+// the field has no place in the list, and commas separate the items.
+func withCustom(cell string, rows []scores.Row, field string) string {
+	var texts []string
+	if cell != "" {
+		texts = append(texts, cell)
+	}
+
+	for _, row := range rows {
+		record := row.Annotation()
+		at := slices.IndexFunc(record.Fields, func(v scores.Value) bool { return v.Name == field })
+
+		switch {
+		case field == "":
+			texts = append(texts, record.Name)
+		case at >= 0:
+			texts = append(texts, record.Fields[at].Text)
+		}
+	}
+	return strings.Join(texts, ",")
 }

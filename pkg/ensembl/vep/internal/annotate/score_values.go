@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net/http"
 	"slices"
+	"strings"
 
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/ensembl"
@@ -145,31 +147,79 @@ func appendObject(values []scores.Value, b []byte) []byte {
 	return append(b, '}')
 }
 
-// customAnnotations returns the structural variants of each table that lists such.
+// customAnnotations returns the records of each table that describes variants, not consequences.
 func (an *Annotator) customAnnotations(v *variant.Variant) (all map[string][]result.CustomAnnotation) {
 	for i, s := range an.Plugins.Scores {
-		if !s.PerVariant() {
+		var name string
+		var found []result.CustomAnnotation
+
+		switch {
+		case s.Custom():
+			name, found = s.Object, customRecords(v, i)
+		case s.PerVariant():
+			name, found = s.Name, coveredVariants(v, i, s)
+		}
+		if len(found) == 0 {
 			continue
 		}
 
-		var rows []scores.Row
-		for _, a := range v.Each {
-			rows = append(rows, a.Rows[i]...)
+		if all == nil {
+			all = map[string][]result.CustomAnnotation{}
 		}
-
-		for _, record := range s.Records(rows, scores.Target{}, s.Value) {
-			one := result.CustomAnnotation{Fields: map[string]result.Scalar{}}
-			for _, value := range record {
-				one.Fields[value.Name] = result.Scalar(value.Text)
-			}
-			one.Name = one.Fields["name"]
-			delete(one.Fields, "name")
-
-			if all == nil {
-				all = map[string][]result.CustomAnnotation{}
-			}
-			all[s.Name] = append(all[s.Name], one)
-		}
+		all[name] = append(all[name], found...)
 	}
 	return all
+}
+
+// coveredVariants returns the structural variants that a variant covers in the i-th source.
+func coveredVariants(v *variant.Variant, i int, s RequestedScores) (found []result.CustomAnnotation) {
+	var rows []scores.Row
+	for _, a := range v.Each {
+		rows = append(rows, a.Rows[i]...)
+	}
+
+	for _, record := range s.Records(rows, scores.Target{}, s.Value) {
+		one := result.CustomAnnotation{Fields: map[string]any{}}
+		for _, value := range record {
+			if value.Name == "name" {
+				one.Name = result.Scalar(value.Text)
+			} else {
+				one.Fields[value.Name] = result.Scalar(value.Text)
+			}
+		}
+		found = append(found, one)
+	}
+	return found
+}
+
+// customRecords returns a variant's records in the i-th source, which is of --custom. A record that overlaps several
+// alleles is listed once.
+func customRecords(v *variant.Variant, i int) (found []result.CustomAnnotation) {
+	ownerOf := map[string]*variant.Allele{} // the first allele that a record overlaps
+
+	for _, a := range v.Each {
+		for _, row := range a.Rows[i] {
+			record := row.Annotation()
+			one := result.CustomAnnotation{Name: result.Scalar(record.Name), Fields: map[string]any{}}
+
+			if record.OfAllele {
+				one.Allele = a.Text
+			} else {
+				key := fmt.Sprint(*record)
+				ownerOf[key] = cmp.Or(ownerOf[key], a)
+				if ownerOf[key] != a {
+					continue
+				}
+			}
+
+			for _, field := range record.Fields {
+				one.Fields[field.Name] = result.Scalar(field.Text)
+				if field.Name == "FILTER" {
+					one.Fields[field.Name] = strings.Split(field.Text, ";")
+				}
+			}
+			found = append(found, one)
+		}
+	}
+	return found
 }

@@ -34,7 +34,7 @@ func (o *Options) columns(data *source.Data) []column {
 	}
 	refSeq := data.Collection != annotation.Ensembl
 
-	return slices.Concat(o.basicColumns(),
+	own := slices.Concat(o.basicColumns(),
 		when(o.FlagsPick, numberColumn("PICK", func(r *row) int { return r.common.Pick })),
 		when(o.Class, textColumn("VARIANT_CLASS", func(r *row) string { return r.result.Class })),
 		when(o.Minimal, numberColumn("MINIMISED", func(r *row) int { return r.result.Minimised })),
@@ -60,8 +60,10 @@ func (o *Options) columns(data *source.Data) []column {
 		when(known, knownColumns()...),
 		when(hasCohort, frequencyColumn(vcffreq.Cohort)),
 		when(regulation, motifColumns...),
-		pluginColumnsOf(o.PluginColumns),
 	)
+
+	own = slices.DeleteFunc(own, func(c column) bool { return slices.Contains(o.ReplacedColumns, c.name) })
+	return append(own, pluginColumnsOf(o.PluginColumns)...)
 }
 
 // ColumnNames returns the names of the columns that the options and the data call for.

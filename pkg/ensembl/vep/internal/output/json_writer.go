@@ -111,6 +111,8 @@ type Options struct {
 
 	AnyPlugin     bool
 	PluginColumns []string
-	Warnings      variant.Warnings // for every result
-	Strict        bool             // Warnings are errors
+	// ReplacedColumns are those of PluginColumns that replace a column of their name, such as gnomADg_AF of --custom.
+	ReplacedColumns []string
+	Warnings        variant.Warnings // for every result
+	Strict          bool             // Warnings are errors
 }

@@ -208,10 +208,11 @@ type vrsState struct {
 	Sequence string `json:"sequence"`
 }
 
-// CustomAnnotation is a table's structural variant that a variant covers.
+// CustomAnnotation is a table's structural variant that a variant covers, or a record of --custom.
 type CustomAnnotation struct {
-	Name   Scalar            `json:"name,omitempty"`
-	Fields map[string]Scalar `json:"fields,omitempty"`
+	Name   Scalar         `json:"name,omitempty"`
+	Allele string         `json:"allele,omitempty"` // set if the record has this allele
+	Fields map[string]any `json:"fields,omitempty"` // each is a Scalar, or a list of strings
 }
 
 func VRSOf(n spdi.Name) VRSAllele {
