@@ -74,7 +74,12 @@ function siteOf(variant) {
   const alleles = [variant.vcf_string ?? []].flat().map((text) => /^(.+)-(\d+)-([A-Z]+)-(.+)$/.exec(text));
   if (!alleles[0]) return [variant.seq_region_name, variant.start, variant.id, variant.start && 'N', ''];
 
+  // Alleles that were left-aligned separately share no VCF site, so they are shown as the result has them.
   const [, sequence, start, ref] = alleles[0];
+  if (alleles.some((allele) => allele && (allele[2] !== start || allele[3] !== ref))) {
+    const [stated, ...alts] = variant.allele_string.split('/');
+    return [sequence, variant.start, variant.id, stated, alts.join(',')];
+  }
   return [sequence, start, variant.id, ref, alleles.map((allele) => allele?.[4]).join(',')];
 }
 

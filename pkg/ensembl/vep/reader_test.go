@@ -188,9 +188,9 @@ func TestReverseStrand(t *testing.T) {
 	h := sampleOrigin(t)
 	for reverse, forward := range map[string]string{
 		"7:43810-43810:-1/T":           "7-43810-C-A",
-		"7:43810-43811:-1/-":           "7-43809-ACA-A",
-		"7:43811-43810:-1/GA":          "7-43810-C-CTC",
-		"7:43810-43812:-1/C":           "7-43809-ACA-A",
+		"7:43810-43811:-1/-":           "7-43808-GAC-G",
+		"7:43811-43810:-1/GA":          "7-43809-A-ACT",
+		"7:43810-43812:-1/C":           "7-43808-GAC-G",
 		"7 43810 43812 CTG/ATG -":      "7-43812-G-T",
 		"7 43810 43811 TG/ATG -":       "7-43811-A-AT",
 		"7 43810 43812 CTG/CTGAA -1 x": "7-43809-A-ATT",
@@ -230,5 +230,26 @@ func TestSpanningDeletionInVCF(t *testing.T) {
 	records := readVCF(text).records
 	if len(records) != 2 || records[0][4] != "C,*" || records[1][4] != records[1][3][1:]+",*" {
 		t.Errorf("the records are %.12q", records)
+	}
+}
+
+func TestVCFStringIsLeftAlignedForEachKindOfInput(t *testing.T) {
+	h := sampleOrigin(t)
+	for want, inputs := range map[string][]string{
+		"7-43812-GA-G": {"7 43813 . AA A", "7 43813 . AAT AT", "7-43813-AA-A", "7 43814 43814 A/- +",
+			"7 43814 43814 T/- -", "7:43814-43814:1/-", "7:g.43814del", "7:43813:A:"},
+		"7-43814-A-AT": {"7 43816 . T TT", "7 43817 43816 -/A -", "7:43817-43816:-1/A", "7:g.43816dup", "7:43816::T"},
+	} {
+		for _, input := range inputs {
+			got := readings(t, h, "/vep/human/region?vcf_string=1", apispec.NDJSON, input)[0]
+			if got.VCF != want {
+				t.Errorf("%s has the vcf_string %v, want %s", input, got.VCF, want)
+			}
+
+			_, body := recode(h, "human?vcf_string=1", listOf("ids", input))
+			if !strings.Contains(body, `"vcf_string":["`+want+`"]`) {
+				t.Errorf("%s is recoded as %s, want the vcf_string %s", input, body, want)
+			}
+		}
 	}
 }

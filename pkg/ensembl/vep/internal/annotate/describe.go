@@ -2,7 +2,6 @@ package annotate
 
 import (
 	"context"
-	"fmt"
 	"strconv"
 
 	"mirrornet/pkg/effect"
@@ -155,11 +154,7 @@ func (an *Annotator) extras(v *variant.Variant, genome *source.Window, a *result
 	if !an.Options.VCF {
 		return
 	}
-	var list []string
-	place, ref, alts := v.InVCF(genome)
-	for _, alt := range alts {
-		list = append(list, fmt.Sprintf("%s-%d-%s-%s", v.Sequence, place, ref, alt))
-	}
+	list := v.VCFStrings(genome)
 	a.VCF = list
 	if len(list) == 1 {
 		a.VCF = list[0]

@@ -111,15 +111,50 @@ func (v *Variant) RepeatSpan(genome effect.Bases) (low, high int) {
 	return low, high
 }
 
-// EachInVCF calls use with the VCF string of each allele.
+// EachInVCF calls use with the VCF string of each allele of v.Each.
 func (v *Variant) EachInVCF(genome effect.Bases, use func(i int, text string)) {
-	place, ref, alts := v.InVCF(genome)
-	if place < 1 {
-		return
-	}
+	list := v.VCFStrings(genome)
 	for i, at := range v.AltIndexes() {
-		if at < len(alts) {
-			use(i, fmt.Sprintf("%s-%d-%s-%s", v.Sequence, place, ref, alts[at]))
+		if at < len(list) && !strings.HasPrefix(list[at], v.Sequence+"-0-") { // position 0 is not on the sequence
+			use(i, list[at])
 		}
 	}
+}
+
+// VCFStrings returns each alternative allele as CHROM-POS-REF-ALT. Each is trimmed and left-aligned by itself, as in
+// gnomAD and ClinVar. Symbols stay as they are, and so does a variant whose reference allele is not the genome's.
+func (v *Variant) VCFStrings(genome effect.Bases) (list []string) {
+	place, ref, alts := v.InVCF(genome)
+
+	fitsGenome := ref != ""
+	for i := 0; fitsGenome && i < len(ref); i++ {
+		fitsGenome = ref[i] == genome.Base(place+i)
+	}
+
+	for _, alt := range alts {
+		a := effect.Variant{Range: effect.Range{Start: place, End: place + len(ref) - 1}, Ref: ref, Alt: alt}
+		if fitsGenome && alt != ref && IsNucleotides(alt) {
+			a = anchored(a.Leftmost(genome), genome)
+		}
+		list = append(list, fmt.Sprintf("%s-%d-%s-%s", v.Sequence, a.Start, a.Ref, a.Alt))
+	}
+	return list
+}
+
+// anchored pads an insertion or deletion with the base before it, or at the start of a sequence with the one after it.
+func anchored(a effect.Variant, genome effect.Bases) effect.Variant {
+	if a.Ref != "" && a.Alt != "" {
+		return a
+	}
+
+	if a.Start > 1 {
+		a.Start--
+		before := string(genome.Base(a.Start))
+		a.Ref, a.Alt = before+a.Ref, before+a.Alt
+	} else {
+		a.End++
+		after := string(genome.Base(a.End))
+		a.Ref, a.Alt = a.Ref+after, a.Alt+after
+	}
+	return a
 }

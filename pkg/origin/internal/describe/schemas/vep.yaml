@@ -97,8 +97,8 @@ schemas:
       most_severe_consequence: Most severe of all consequences, as a Sequence Ontology term. A question mark if none.
       variant_class: Class of the variant, such as SNV or deletion. Needs variant_class=1.
       vcf_string:
-        description: The variant as CHROM-POS-REF-ALT, or a list with one for each of several alleles. Needs
-          vcf_string=1.
+        description: The variant as CHROM-POS-REF-ALT, left-aligned, or a list with one for each of several alleles.
+          Needs vcf_string=1.
         anyOf: [{type: string}, {type: array, items: {type: string}}]
       ambiguity: IUPAC code for the alleles. Needs ambiguity=1.
       minimised: 1 if the alleles were trimmed to the bases that differ.
@@ -270,7 +270,7 @@ schemas:
       hgvsc: HGVS names on transcripts.
       hgvsp: HGVS names on proteins.
       spdi: SPDI names, which give the sequence, the position from 0, the deleted and the inserted bases.
-      vcf_string: The allele as CHROM-POS-REF-ALT. Needs vcf_string=1.
+      vcf_string: The allele as CHROM-POS-REF-ALT, left-aligned. Needs vcf_string=1.
       var_synonyms: Other names, with one string for each source. Needs var_synonyms=1.
       mane_select: HGVS names for each MANE Select transcript.
       ga4gh_vrs: The allele in GA4GH VRS notation. Needs ga4gh_vrs=1.
