@@ -15,6 +15,9 @@ func splitStop(t *Transcript) {
 	t.Spliced, t.CodingStart, t.CodingEnd = t.Spliced[:69]+"T"+t.Spliced[70:], 13, 72
 }
 
+// unknownUTR makes the bases after the stop codon unknown.
+func unknownUTR(t *Transcript) { t.Spliced = t.Spliced[:85] + strings.Repeat("N", 25) }
+
 // slipsBack reads position 122 twice, and ends the first exon one base earlier.
 func slipsBack(t *Transcript) {
 	t.Exons = append([]Range{{101, 122}, {122, 139}}, t.Exons[1:]...)
@@ -57,7 +60,15 @@ func TestEditedProtein(t *testing.T) {
 
 		{"inserted stop", nil, 120, 119, "TGACCC", "stop_gained,inframe_insertion p.Gln4Ter"},
 		{"deletion over the stop's end", nil, 305, 306, "", "stop_lost p.Ter25TyrextTer?"},
-		{"last residue and stop replaced", nil, 301, 303, "", "stop_lost,inframe_deletion p.Leu24_Ter25delinsGlnAlaSerTer"},
+		{"last residue and stop replaced", nil, 301, 303, "", "stop_lost,inframe_deletion p.Leu24GlnfsTer4"},
+		{"last residue and stop substituted", nil, 300, 303, "ATGC", "stop_lost p.Leu24MetfsTer5"},
+		{"residues and a stop before the stop", nil, 303, 302, "GGGCAATGA", "inframe_insertion p.Ter25GlyextTer2"},
+		{"residues and a stop within the stop", nil, 304, 303, "GGTGAC", "inframe_insertion p.Ter25TrpextTer1"},
+		{"stop deleted at the transcript's end", withoutUTR, 303, 305, "", "stop_lost p.Ter25delextTer?"},
+		{"base of the stop deleted at the transcript's end", withoutUTR, 303, 303, "", "stop_lost p.Ter25delextTer?"},
+		{"last residue and stop deleted at the transcript's end", withoutUTR, 300, 305, "",
+			"stop_lost,inframe_deletion p.Leu24_Ter25delextTer?"},
+		{"stop deleted before unknown bases", unknownUTR, 303, 305, "", "stop_lost p.Ter25delextTer?"},
 		{"whole CDS of an unknown frame", func(t *Transcript) { t.StartNotFound = true }, 105, 308, "",
 			"splice_acceptor_variant,stop_lost,coding_sequence_variant"},
 		{"residue before the stop", nil, 303, 302, "GCT", "inframe_insertion p.Leu24_Ter25insAla"},

@@ -62,26 +62,37 @@ func (p *Prepared) Locate(n hgvs.Name, genome Bases) (Variant, error) {
 }
 
 // Resolve is like [Prepared.Locate], but also reports what is doubtful. It counts past an intron that does not exist.
+//
+// If the first codon is incomplete, a coding substitution has two readings. VEP's counts the missing bases, and wins if
+// it fits. The other counts from the first base of the CDS, as the names of all other changes do.
 func (p *Prepared) Resolve(n hgvs.Name, genome Bases) (Located, error) {
-	found, err := p.resolve(n, genome)
-
-	// For a substitution, Ensembl's VEP also counts the bases that an incomplete first codon lacks.
-	inCDS := n.Numbering == 'c' && !n.Start.After && n.Start.Offset == 0 && n.Start.Base > p.StartPhase
-	replacesOneBase := n.Type == hgvs.Substitution && n.Start == n.End
-	if err == nil || p.StartPhase == 0 || !inCDS || !replacesOneBase {
-		return found, err
+	replacesOneBase := n.Numbering == 'c' && n.Type == hgvs.Substitution && n.Start == n.End
+	inCDS := isCoding(n.Start) && n.Start.Base <= len(p.cds)
+	if p.StartPhase == 0 || !replacesOneBase || !inCDS {
+		return p.resolve(n, genome)
 	}
+
+	plain, plainErr := p.resolve(n, genome)
+	plainFits := plainErr == nil && n.Start.Base <= p.cdsLength()
+	plainNumber := p.withMissingBases(n.Start).Base
 
 	n.Start.Base -= p.StartPhase
 	n.End = n.Start
-	other, otherErr := p.resolve(n, genome)
-	if otherErr != nil || n.Start.Base > p.cdsLength() {
-		return found, err
-	}
+	found, err := p.resolve(n, genome)
+	fits := err == nil && n.Start.Base > 0
 
-	other.Ambiguity = fmt.Sprintf("The first codon of %s is incomplete, and the name fits only if the missing bases are "+
-		"counted, as Ensembl's VEP does. It was read as c.%d", p.ID, n.Start.Base)
-	return other, nil
+	switch {
+	case fits && plainFits:
+		found.Ambiguity = fmt.Sprintf("The first codon of %s is incomplete, and the name fits whether or not the missing "+
+			"bases are counted. They were counted, as Ensembl's VEP does. For the other base, write c.%d", p.ID, plainNumber)
+	case plainFits:
+		plain.Ambiguity = fmt.Sprintf("The first codon of %s is incomplete, and the name fits only if the missing bases "+
+			"are not counted. Ensembl's VEP counts them, so it was read as c.%d", p.ID, plainNumber)
+		return plain, nil
+	case n.Start.Base <= 0:
+		return plain, plainErr
+	}
+	return found, err
 }
 
 func (p *Prepared) resolve(n hgvs.Name, genome Bases) (Located, error) {

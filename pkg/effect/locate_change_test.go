@@ -112,10 +112,14 @@ func TestNamesOnOtherTranscripts(t *testing.T) {
 	incomplete := gene()
 	incomplete.CodingStart, incomplete.StartPhase = 12, 1
 	checkNames(t, incomplete, map[string]string{
-		"c.4C>A": "115-115 C>A",
-		"c.4del": "115-115 C>",
-		"c.5C>A": "115-115 C>A ambiguous",
-		"c.5G>A": "error: Reference allele",
+		"c.5C>A":    "115-115 C>A",           // only VEP's numbering fits
+		"c.4C>A":    "115-115 C>A ambiguous", // only the other fits
+		"c.3G>A":    "113-113 G>A ambiguous", // both fit
+		"c.1T>A":    "112-112 T>A ambiguous", // VEP's has no such base
+		"c.5G>A":    "error: Reference allele",
+		"c.4del":    "115-115 C>",
+		"c.29+1G>A": "141-141 G>A",
+		"c.-1A>C":   "111-111 A>C",
 	})
 
 	edited := gene()
@@ -194,12 +198,12 @@ func TestNamesAtTheirLimits(t *testing.T) {
 	incomplete := gene()
 	incomplete.CodingStart, incomplete.StartPhase = 13, 2
 	checkNames(t, incomplete, map[string]string{
-		"c.3G>A":     "113-113 G>A ambiguous",
+		"c.3G>A":     "113-113 G>A",
 		"c.2C>A":     "error: Reference allele",
 		"c.5delC":    "contradiction: Reference allele",
 		"c.*3G>A":    "error: Reference allele",
 		"c.30+1G>A":  "misfit: c.30+1",
-		"c.75A>C":    "305-305 A>C ambiguous",
+		"c.75A>C":    "305-305 A>C",
 		"c.76G>C":    "error: Reference allele",
 		"c.5_6CT>AA": "error: Reference allele",
 	})

@@ -188,6 +188,10 @@ func (p *Prepared) transcriptName(v *Variant, genome Bases) (n hgvs.Name, ok boo
 	if start != end {
 		n.End = p.position(end)
 	}
+	if n.Type == hgvs.Substitution {
+		n.Start = p.withMissingBases(n.Start)
+		n.End = n.Start
+	}
 	if p.exonsOverlap && n.Type == hgvs.Insertion {
 		p.useAdjacentCopies(&n, Range{min(start, end), max(start, end)})
 	}
@@ -224,7 +228,7 @@ func (p *Prepared) namedPart(v *Variant, genome Bases) (part Variant, ok bool) {
 	if len(v.Ref) == len(v.Alt) {
 		part.Alt = cut(v.Alt, from, to) // a substitution keeps the transcript's length
 	}
-	return part.trimOn(genome), true
+	return part.trimOn(p.Strand, genome), true
 }
 
 // position converts a genomic position to c. or n. numbering. It counts from the start or stop codon, and from the
@@ -259,6 +263,18 @@ func (p *Prepared) numbered(at hgvs.Position) hgvs.Position {
 	}
 	return at
 }
+
+// withMissingBases returns the position of a substituted base. In the CDS, VEP counts the bases that an incomplete
+// first codon lacks, so the number is that of [Consequence.CDS]. It does not count them for any other change.
+func (p *Prepared) withMissingBases(at hgvs.Position) hgvs.Position {
+	if p.StartPhase > 0 && p.CodingStart > 0 && isCoding(at) {
+		at.Base += p.StartPhase
+	}
+	return at
+}
+
+// isCoding reports whether a c. position is in neither a UTR nor an intron.
+func isCoding(at hgvs.Position) bool { return at.Base > 0 && at.Offset == 0 && !at.After }
 
 // cdna returns the cDNA position of a base of exon i.
 func (p *Prepared) cdna(place, i int) int {

@@ -96,7 +96,7 @@ func (v *Variant) normalised(strand int, genome Bases, search int) Variant {
 		return *v // it has used up its search
 	}
 
-	trimmed := v.trimOn(genome)
+	trimmed := v.trimOn(strand, genome)
 	if v.Mixed && contradicts(&trimmed, genome) {
 		return trimmed // it would shift by bases that are not there
 	}
@@ -114,8 +114,8 @@ func contradicts(v *Variant, genome Bases) bool {
 }
 
 // trimOn is like [Variant.Trim], but compares with the genome, so a wrong reference allele hides no change. An allele
-// that changes nothing stays as it is.
-func (v *Variant) trimOn(genome Bases) Variant {
+// that changes nothing stays as it is. As in VEP, the strand's 5' end is trimmed first, so padding adds no offset.
+func (v *Variant) trimOn(strand int, genome Bases) Variant {
 	t := *v
 	if isSNV(v) || len(v.Ref) != v.End-v.Start+1 {
 		return t
@@ -131,11 +131,18 @@ func (v *Variant) trimOn(genome Bases) Variant {
 		return base
 	}
 
-	for t.Ref != "" && t.Alt != "" && ref(t.Start) == t.Alt[0] {
-		t.Ref, t.Alt, t.Start = t.Ref[1:], t.Alt[1:], t.Start+1
-	}
-	for t.Ref != "" && t.Alt != "" && ref(t.End) == t.Alt[len(t.Alt)-1] {
-		t.Ref, t.Alt, t.End = t.Ref[:len(t.Ref)-1], t.Alt[:len(t.Alt)-1], t.End-1
+	for t.Ref != "" && t.Alt != "" {
+		sameFirst := ref(t.Start) == t.Alt[0]
+		sameLast := ref(t.End) == t.Alt[len(t.Alt)-1]
+		if !sameFirst && !sameLast {
+			break
+		}
+
+		if sameFirst && (strand > 0 || !sameLast) {
+			t.Ref, t.Alt, t.Start = t.Ref[1:], t.Alt[1:], t.Start+1
+		} else {
+			t.Ref, t.Alt, t.End = t.Ref[:len(t.Ref)-1], t.Alt[:len(t.Alt)-1], t.End-1
+		}
 	}
 
 	if t.Ref == "" && t.Alt == "" {

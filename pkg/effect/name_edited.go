@@ -45,6 +45,10 @@ func (p *Prepared) nameOnCDNA(v *Variant, own string) hgvs.Name {
 	}
 
 	n.Start, n.End = p.numbered(hgvs.Position{Base: at.Start}), p.numbered(hgvs.Position{Base: at.End})
+	if n.Type == hgvs.Substitution {
+		n.Start = p.withMissingBases(n.Start)
+		n.End = n.Start
+	}
 	return n
 }
 

@@ -49,26 +49,31 @@ func (c *comparison) name() hgvs.Name {
 
 	// Translation continues in other codons than the reference's.
 	first, stop := letter(c.residueAt(c.differs)), c.nextStop()
+	endsHere := 3*c.differs > len(c.p.frame)+c.growth()
+
 	switch {
 	case first == "*":
 		return c.nameOf(hgvs.Substitution, at, first)
 
-	case first == "X" && 3*c.differs > len(c.p.frame)+c.growth() && c.p.hasStop(): // the transcript ends here
-		return c.nameOf(hgvs.Deletion, Range{c.differs, len(c.p.cds) / 3}, "")
+	case first == "X" && c.p.hasStop() && (c.extends() || endsHere): // no new residue is known: p.Ter286delextTer?
+		return c.nameOf(hgvs.Extension, Range{c.differs, len(c.p.cds) / 3}, "")
 
 	case c.extends():
-		n := c.nameOf(hgvs.Extension, at, first)
-		n.Count = max(stop-c.differs, 0)
-		return n
-
-	case !c.shifted && stop > 0:
-		return c.nameOf(hgvs.Replacement, Range{c.differs, c.codons.End}, residuesOf(Range{c.differs, stop}, c.residueAt))
+		return c.nameExtension()
 	}
 
+	// HGVS also calls it a frameshift if the last residues are lost together with the stop codon, in any frame.
 	n := c.nameOf(hgvs.Frameshift, at, first)
 	if stop > 0 {
 		n.Count = stop - c.differs + 1
 	}
+	return n
+}
+
+// nameExtension names a protein that keeps all its residues and then continues.
+func (c *comparison) nameExtension() hgvs.Name {
+	n := c.nameOf(hgvs.Extension, Range{c.differs, c.differs}, letter(c.residueAt(c.differs)))
+	n.Count = max(c.nextStop()-c.differs, 0)
 	return n
 }
 
@@ -101,6 +106,8 @@ func (c *comparison) nameInFrame() hgvs.Name {
 	switch {
 	case residues == "":
 		return c.nameOf(hgvs.Deletion, old, "")
+	case c.extends() && strings.HasSuffix(residues, "*"):
+		return c.nameExtension()
 	case residues == "*", old.Start == old.End && len(residues) == 1:
 		return c.nameOf(hgvs.Substitution, Range{old.Start, old.Start}, residues)
 	case old.Start <= old.End:

@@ -63,6 +63,7 @@ func TestAllSpellingsAgree(t *testing.T) {
 func TestNames(t *testing.T) {
 	stopEndsExon := func(t *Transcript) { t.CodingEnd = 40 }
 	stopBeginsExon := func(t *Transcript) { t.CodingStart, t.CodingEnd = 12, 41 }
+	incomplete := func(t *Transcript) { t.CodingStart, t.StartPhase = 12, 1 }
 
 	for _, c := range []struct {
 		name       string
@@ -77,6 +78,11 @@ func TestNames(t *testing.T) {
 		{"padded inversion", nil, 125, 128, "AAAG", "c.16_18inv p.Leu6Lys", "c.16_18inv p.Leu6Lys"},
 		{"three copies", nil, 114, 114, "GGG", "c.3_4dup p.Ala2GlyfsTer31", "c.3_4dup p.Ala2GlyfsTer31"},
 		{"in the start codon", nil, 113, 115, "", "c.3_5del p.Met1?", "c.3_5del p.Met1?"},
+		{"SNV after an incomplete codon", incomplete, 115, 115, "A", "c.5C>A p.Ala2Asp", "c.5C>A p.Ala2Asp"},
+		{"padded SNV after an incomplete codon", incomplete, 114, 115, "GA", "c.5C>A p.Ala2Asp", "c.5C>A p.Ala2Asp"},
+		{"two bases after an incomplete codon", incomplete, 114, 115, "AA", "c.3_4delinsAA p.Ala2Asn",
+			"c.3_4delinsAA p.Ala2Asn"},
+		{"intron after an incomplete codon", incomplete, 141, 141, "C", "c.29+1G>C", "c.29+1G>C"},
 		{"intron after the stop", stopEndsExon, 141, 141, "C", "c.30+1G>C", "c.30+1G>C"},
 		{"intron within the stop", stopBeginsExon, 199, 199, "C", "c.30-2A>C", "c.30-2A>C"},
 		{"over the 5' end", nil, 99, 102, "", "", "c.-10_-9del"},

@@ -124,7 +124,7 @@ func TestPredictKinds(t *testing.T) {
 		{"phase", func(t *Transcript) {
 			t.Exons[0].Start, t.Spliced, t.StartPhase, t.StartNotFound = 111, t.Spliced[10:], 2, true
 			t.CodingStart, t.CodingEnd = 1, 75
-		}, 113, 113, "A", "stop_gained cdna 3-3 cds 5-5 protein 2-2 tGg/tAg W/* c.3G>A p.Trp2Ter"},
+		}, 113, 113, "A", "stop_gained cdna 3-3 cds 5-5 protein 2-2 tGg/tAg W/* c.5G>A p.Trp2Ter"},
 	} {
 		tr := gene()
 		c.change(tr)

@@ -132,7 +132,7 @@ var residueChanges = func() string {
 	return string(b)
 }()
 
-// appendSNVName appends the c. or n. name of an SNV in a regular transcript whose first codon is complete.
+// appendSNVName appends the c. or n. name of an SNV in a regular transcript.
 func appendSNVName(dst []byte, p *Prepared, v *Variant, ref byte) []byte {
 	alt, numbering := v.Alt[0], byte('c')
 	if ref == alt {
@@ -145,5 +145,5 @@ func appendSNVName(dst []byte, p *Prepared, v *Variant, ref byte) []byte {
 		numbering = 'n'
 	}
 	dst = append(append(dst, p.nameID...), ':', numbering, '.')
-	return append(p.position(v.Start).Append(dst), ref, '>', alt)
+	return append(p.withMissingBases(p.position(v.Start)).Append(dst), ref, '>', alt)
 }

@@ -3,13 +3,11 @@ package goldentest
 import (
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 )
 
 func init() {
 	corrections = append(corrections,
-		correction{"c. positions count only the bases of an incomplete first codon that exist", maskMissingBases},
 		correction{"an intron beside the last base of the CDS is no 3' UTR", maskIntronAsUTR},
 		correction{"HGVS names do not depend on the other alleles or the class", maskUnshifted},
 		correction{"HGVS names do not depend on padding or alignment", maskOtherSpelling},
@@ -54,29 +52,6 @@ func (a *answers) eachRecodedAllele(visit func(recorded, ours object)) {
 		for text := range recorded {
 			visit(allele(recorded, text), allele(ours, text))
 		}
-	})
-}
-
-var codingSNV = regexp.MustCompile(`^(.+:c\.)([0-9]+)([ACGTN]>[ACGT])$`)
-
-// maskMissingBases covers the transcripts whose CDS begins within a codon. The Perl server adds the missing bases to
-// the position of an SNV, but not to that of other variants, and not when it reads a name.
-func maskMissingBases(a *answers) {
-	complete := map[string]bool{} // names on transcripts that are known to begin with a whole codon
-	a.eachConsequence(func(_, recorded, _ object) {
-		cdna, _ := strconv.Atoi(recorded.text("cdna_start"))
-		cds, _ := strconv.Atoi(recorded.text("cds_start"))
-		complete[recorded.text("hgvsc")] = cds <= cdna
-	})
-
-	maskTranscriptNames(a, func(recorded, ours string) bool {
-		m := codingSNV.FindStringSubmatch(ours)
-		if m == nil || complete[recorded] {
-			return false
-		}
-
-		position, _ := strconv.Atoi(m[2])
-		return recorded == m[1]+strconv.Itoa(position+1)+m[3] || recorded == m[1]+strconv.Itoa(position+2)+m[3]
 	})
 }
 

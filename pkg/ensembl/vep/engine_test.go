@@ -60,7 +60,7 @@ func TestEngine(t *testing.T) {
 					raised++
 					got.Terms, got.HGVSP = want.Terms, want.protein()
 				}
-				if got.differsInNames(want) && nameIsCorrected(p, v, bases, c.Names) {
+				if got.differsInNames(want) && nameIsCorrected(v, bases, c.Names) {
 					renamed++
 					got.HGVSC, got.HGVSP, got.HGVSOffset = want.HGVSC, want.protein(), want.HGVSOffset
 				}
@@ -77,14 +77,14 @@ func TestEngine(t *testing.T) {
 		}
 	}
 	t.Logf("%d of %d consequences match, %d of them apart from corrected names", compared-wrong, compared, renamed)
-	if renamed > 150 {
-		t.Errorf("%d consequences have corrected names, want at most 150", renamed)
+	if renamed > 100 {
+		t.Errorf("%d consequences have corrected names, want at most 100", renamed)
 	}
 	if raised != 58 {
 		t.Errorf("%d consequences have corrected terms, want 58", raised)
 	}
-	if translated != 690 {
-		t.Errorf("%d consequences have terms or protein names that translation corrects, want 690", translated)
+	if translated != 697 {
+		t.Errorf("%d consequences have terms or protein names that translation corrects, want 697", translated)
 	}
 	if compared < 30_000 {
 		t.Errorf("only %d consequences were compared", compared)
@@ -222,10 +222,9 @@ func termsAreCorrected(c effect.Consequence, want recorded) bool {
 }
 
 // nameIsCorrected reports whether an allele is of a kind whose names differ on purpose. TestGolden checks how.
-func nameIsCorrected(p *effect.Prepared, v effect.Variant, bases effect.Bases, names effect.Names) bool {
-	phased := p.StartPhase > 0 && len(v.Ref) == 1 && len(v.Alt) == 1
+func nameIsCorrected(v effect.Variant, bases effect.Bases, names effect.Names) bool {
 	respelled := v.Trim() != v || (names.HGVSOffset != 0 && v.Leftmost(bases) != v.Rightmost(bases))
-	return phased || respelled || strings.HasSuffix(names.HGVSTranscript, "=")
+	return respelled || strings.HasSuffix(names.HGVSTranscript, "=")
 }
 
 func (r recorded) same(want recorded) bool {

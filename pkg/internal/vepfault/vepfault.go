@@ -166,7 +166,7 @@ var Names = []NameFault{
 	)},
 	{ExtensionName, forms(
 		`(Ter#@)fsTer\S+ (Ter#@)extTer\S+`, `(Ter#)(?:=|Ter|del\S+) (Ter#)@extTer\S+`,
-		`(@#)_Ter#del\S+ (@#)(?:_Ter#delins@+Ter|@fsTer\?|_Ter#del|Ter)`, `(Ter#)(?:Ter|del\S+) (Ter#)del`,
+		`(@#)_Ter#del\S+ (@#)(?:@fsTer\S+|Ter)`, `(Ter#)Ter (Ter#)delextTer\?`,
 	)},
 	{UnchangedName, forms(`(Ter#)delinsTer (Ter#)=`, `(@)@+#= (@)#(?:_@#)?=`)},
 	{UnknownName, forms(`(?:\S*Ter#\S*|@#(?:_@#)?del|@#@fsTer\?) `, `Ter1(_\S+) Xaa1(_\S+)`)},

@@ -10,7 +10,6 @@ import (
 
 // The corrections of HGVS names in TestEdges.
 const (
-	paddedCodon      = "VEP counts the missing bases of a first codon in the c. name of an SNV"
 	intronAsUTR      = "VEP numbers an intron beside the last base of the CDS as 3' UTR"
 	unnamedExtension = "VEP 116 names a lost stop as unchanged, or as followed by a stop"
 	otherSpelling    = "VEP's names depend on the spelling of the allele"
@@ -18,24 +17,11 @@ const (
 
 // correctsName reports whether a row differs by one of these corrections.
 func (e engine) correctsName(c comparison) bool {
-	return e.countsMissingBases(c) || namesIntronAsUTR(c) || e.hidesExtension(c) || e.namesOtherSpelling(c)
+	return namesIntronAsUTR(c) || e.hidesExtension(c) || e.namesOtherSpelling(c)
 }
 
 // change returns the part of an HGVS name after its reference sequence.
 func change(name string) string { return name[strings.IndexByte(name, ':')+1:] }
-
-var codingSNV = regexp.MustCompile(`^c\.([0-9]+)([ACGT]>[ACGT])$`)
-
-func (e engine) countsMissingBases(c comparison) bool {
-	got := codingSNV.FindStringSubmatch(change(c.got["HGVSc"]))
-	if got == nil || !c.differsOnlyIn("HGVSc", "FLAGS") {
-		return false
-	}
-
-	position, _ := strconv.Atoi(got[1])
-	phase := e.transcript(c).StartPhase
-	return phase > 0 && change(c.want["HGVSc"]) == "c."+strconv.Itoa(position+phase)+got[2]
-}
 
 var intronic = regexp.MustCompile(`([0-9]+)[-+][0-9]`)
 
@@ -88,6 +74,23 @@ func (e engine) namesOtherSpelling(c comparison) bool {
 	named.Moved = 0
 
 	padded := v.Trim() != v
+	if padded && t.StartPhase > 0 && c.differsOnlyIn("HGVSc", "FLAGS") {
+		return withoutMissingBases(change(c.got["HGVSc"]), t.StartPhase) == change(c.want["HGVSc"])
+	}
+
 	otherTerms := t.Predict(&named).Terms != t.Predict(&v).Terms
 	return c.differsOnlyIn("HGVSp", "FLAGS") && (padded || otherTerms)
+}
+
+var codingSNV = regexp.MustCompile(`^c\.([0-9]+)([ACGT]>[ACGT])$`)
+
+// withoutMissingBases returns VEP's name for a coding SNV that is written with padding, or "" for another change.
+func withoutMissingBases(name string, missing int) string {
+	m := codingSNV.FindStringSubmatch(name)
+	if m == nil {
+		return ""
+	}
+
+	position, _ := strconv.Atoi(m[1])
+	return "c." + strconv.Itoa(position-missing) + m[2]
 }

@@ -24,7 +24,6 @@ const (
 func edgeCorrections(e engine) []correction {
 	return append([]correction{
 		{flagsOnly, func(c comparison) bool { return c.differsOnlyIn("FLAGS") && c.want["FLAGS"] == "" }},
-		{paddedCodon, e.countsMissingBases},
 		{intronAsUTR, namesIntronAsUTR},
 		{unnamedExtension, e.hidesExtension},
 		{otherSpelling, e.namesOtherSpelling},

@@ -24,17 +24,17 @@ func TestEdges(t *testing.T) {
 		want      map[string]int
 	}{
 		{115, effect.Rules115, "edges.vep115.vcf.gz", map[string]int{
-			equal: 15386, flagsOnly: 2872, ignoredTags: 1, ignoredSec: 6, mirrored: 319,
+			equal: 15386, flagsOnly: 2944, ignoredTags: 1, ignoredSec: 6, mirrored: 319,
 			hiddenShift: 16, untranslated: 1, deletedStop: 2, deletedStart: 4,
-			paddedCodon: 85, otherSpelling: 73,
+			otherSpelling:         86,
 			vepfault.AcrossBorder: 24, vepfault.StopStays: 29, vepfault.StartStays: 23, vepfault.NoStart: 1,
 			vepfault.StartName: 103, vepfault.NonsenseName: 37, vepfault.ExtensionName: 86, vepfault.UnknownName: 2,
 			vepfault.MissingName: 44, vepfault.UnshiftedName: 3, vepfault.UncountedName: 2,
 		}},
 		{116, effect.Rules116, "edges.vep116pre.vcf.gz", map[string]int{
-			equal: 15395, unexplained: 3, flagsOnly: 2871, ignoredTags: 1, ignoredSec: 4, mirrored: 290,
+			equal: 15395, unexplained: 3, flagsOnly: 2943, ignoredTags: 1, ignoredSec: 4, mirrored: 290,
 			hiddenShift: 4, untranslated: 1, deletedStop: 1, deletedStart: 4,
-			paddedCodon: 85, otherSpelling: 77, unnamedExtension: 93,
+			otherSpelling: 90, unnamedExtension: 93,
 			vepfault.AcrossBorder: 25, vepfault.StopStays: 12, vepfault.StartStays: 23, vepfault.NoStart: 1,
 			vepfault.StartName: 103, vepfault.NonsenseName: 37, vepfault.ExtensionName: 38, vepfault.UnknownName: 2,
 			vepfault.MissingName: 44, vepfault.UnshiftedName: 3, vepfault.UncountedName: 2,

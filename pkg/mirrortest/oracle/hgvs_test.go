@@ -13,7 +13,30 @@ import (
 type numbering struct {
 	on *strand
 	tr *transcript // nil for g.
+
+	missing int // is added to the number of a coding base
 }
+
+// ofSubstitution returns the numbering of one substituted base, which counts those that the first codon lacks.
+func (n numbering) ofSubstitution() numbering {
+	if n.tr != nil && n.tr.coding() {
+		n.missing = (3 - n.tr.phase) % 3
+	}
+	return n
+}
+
+// fitsBothWays reports whether a name is a coding substitution that also fits without the missing bases.
+func (g *genome) fitsBothWays(name string) bool {
+	e, n, err := g.readName(name)
+	if err != nil || n.missing == 0 || !plainSubstitution.MatchString(name) {
+		return false
+	}
+
+	other := n.tr.offset(e.start) + n.missing
+	return other < n.tr.cds.end && n.tr.cdna[other:other+1] == e.ref()
+}
+
+var plainSubstitution = regexp.MustCompile(`:c\.[0-9]+[ACGT]>`)
 
 func (n numbering) prefix() string {
 	switch {
@@ -47,6 +70,9 @@ func (n numbering) read(text string) (int, error) {
 		return 0, errors.New("a position is malformed")
 	}
 	number, _ := strconv.Atoi(parts[2])
+	if parts[1] == "" && parts[3] == "" {
+		number -= n.missing
+	}
 
 	counted := n.counted()
 	offset := counted.start + number - 1
@@ -86,6 +112,8 @@ func (n numbering) write(position int) string {
 		if position <= before || position >= after {
 			continue
 		}
+
+		n.missing = 0
 		if position-before <= after-position {
 			return fmt.Sprintf("%s+%d", n.write(before), position-before)
 		}
@@ -99,7 +127,7 @@ func (n numbering) write(position int) string {
 	case offset >= counted.end:
 		return "*" + strconv.Itoa(offset-counted.end+1)
 	}
-	return strconv.Itoa(offset - counted.start + 1)
+	return strconv.Itoa(offset - counted.start + 1 + n.missing)
 }
 
 // name writes a trimmed edit where it stands. A transcript must contain the edit and the bases beside it.
@@ -122,7 +150,7 @@ func (n numbering) name(e edit) string {
 	case e.start == e.end:
 		return place(span{e.start - 1, e.end + 1}) + "ins" + e.alt
 	case len(e.alt) == 1 && e.growth() == 0:
-		return place(e.span) + e.ref() + ">" + e.alt
+		return n.prefix() + n.ofSubstitution().write(e.start) + e.ref() + ">" + e.alt
 	case e.alt == reverseComplement(e.ref()):
 		return place(e.span) + "inv"
 	}
@@ -147,6 +175,10 @@ func (g *genome) readName(name string) (edit, numbering, error) {
 	}
 
 	change := strings.TrimLeft(description, "0123456789_+-*")
+	if strings.Contains(change, ">") {
+		n = n.ofSubstitution()
+	}
+
 	place, err := n.readRange(strings.TrimSuffix(description, change))
 	if err != nil {
 		return edit{}, n, err

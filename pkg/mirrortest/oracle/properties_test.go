@@ -115,7 +115,7 @@ func (c *checker) accepted(s *spelling, message string, codes []string, expected
 	}
 
 	for _, code := range codes {
-		deserved := code == "ambiguous_input" && s.isAmbiguous()
+		deserved := code == "ambiguous_input" && (s.isAmbiguous() || c.genome.fitsBothWays(s.text))
 		if !deserved && !slices.Contains(expected, code) {
 			c.fail("input: a needless warning, "+code, s, "%v", codes)
 		}

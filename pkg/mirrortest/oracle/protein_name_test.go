@@ -89,6 +89,13 @@ func (tr *transcript) readProteinName(description string) (claim, error) {
 		return claim{startLost: true}, nil
 	case change == "=":
 		return claim{letters: old}, nil
+	case change == "delextTer?" && old[place.end-1] == '*':
+		change = "del" // the transcript ends before another codon
+	case change == "del" && old[place.end-1] == '*':
+		return claim{}, errors.New("a lost stop is an extension")
+	case strings.HasSuffix(change, "Ter") && strings.Contains(change, "ins") && parts[1] == "Ter",
+		strings.HasSuffix(change, "Ter") && strings.HasPrefix(change, "ins") && parts[3] == "Ter":
+		return claim{}, errors.New("new residues and a new stop after the last residue are an extension")
 	case frame != nil && place.length() == 1:
 		return readNewFrame(old, place.start, frame[1], frame[2], frame[3])
 	}

@@ -137,7 +137,7 @@ func (r *generator) numberingFor(a *allele, e edit) numbering {
 	if len(a.transcripts) > 0 && r.IntN(3) > 0 {
 		tr := pick(r, a.transcripts...)
 		if tr.span.contains(e.padded(1, 1).along(tr.on).span) {
-			return numbering{tr.on, tr}
+			return numbering{on: tr.on, tr: tr}
 		}
 	}
 	return numbering{on: e.on}
