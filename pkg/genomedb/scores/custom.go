@@ -85,6 +85,8 @@ func (c CommandLine) Custom(ctx context.Context, argument string) *Source {
 // errRemote does not repeat the address, which may have a password.
 var errRemote = errors.New("its fields are missing: a file is not read from a URL. Download it with its index")
 
+var errBigWig = errors.New("bigWig is not read. Convert it with bigWigToBedGraph, bgzip and tabix -p bed")
+
 func isRemote(argument string) bool { return strings.Contains(argument, "://") }
 
 // parseTrack reads the argument of --custom. problems lists the options that it leaves out.
@@ -172,8 +174,7 @@ func (k *track) open() (*Source, error) {
 	case k.file == "":
 		return nil, errors.New("no file is named. Write file=FILE")
 	case k.format == "bigwig":
-		return nil, errors.New("bigWig is not read. Convert it with bigWigToBedGraph, bgzip and tabix -p bed, and " +
-			"write format=bed")
+		return nil, fmt.Errorf("%w, and write format=bed and type=overlap", errBigWig)
 	case !slices.Contains([]string{"vcf", "bed", "gff", "gtf"}, k.format):
 		return nil, fmt.Errorf("the format is %q. Write vcf, bed, gff or gtf", k.format)
 	case !slices.Contains([]string{"overlap", "exact", "within", "surrounding"}, k.kind):

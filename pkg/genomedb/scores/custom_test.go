@@ -13,7 +13,7 @@ import (
 
 const vcfTitles = "#CHROM POS ID REF ALT QUAL FILTER INFO\n"
 
-// tracks holds files for --custom. A space stands for a tab, and ~ for a space.
+// tracks holds files for --custom and --plugin. A space stands for a tab, and ~ for a space.
 var tracks = map[string]string{
 	"small.vcf": "##INFO=<ID=RARE,Number=1>\n" + vcfTitles +
 		"chr7 100 rs1;rs9 A C,G . PASS AF=0.1,0.2;AD=7,8,9;DB;LIST=a,b,c,d;XAF=5\n" +
@@ -22,6 +22,7 @@ var tracks = map[string]string{
 	"clinvar.vcf": "##source=ClinVar\n" + vcfTitles + "7 100 1 A C . . SIG=Pathogenic,_low_penetrance\n",
 	"sv.vcf": vcfTitles + "7 100 del N <DEL> . . END=200\n7 100 dup N <DUP> . . END=400\n" +
 		"7 150 ins N <INS> . . SVLEN=900\n",
+	"eve.vcf":     vcfTitles + "7 100 . A C . . EVE=0.3;Class60=Benign;Class75=Uncertain;popEVE=-2\n",
 	"parts.bed":   "chr7 90 100 a\nchr7 99 100 b\nchr7 100 110\n",
 	"marks.gff":   "7 s enhancer 90 100 . . . ID=e1;Note=x~y\n7 s promoter_window 95 105 . . . ID=p1;gene_id=G\n",
 	"marks.gtf":   `7 s gene 90 100 . . . gene_id~"G";~tag~"a;b";~tag~"c";` + "\n",
@@ -182,6 +183,9 @@ func TestPluginArguments(t *testing.T) {
 		{"dbNSFP,dbnsfp.gz,XX", "xx=invalid_field", "has no column XX"},
 		{"dbNSFP,dbnsfp.gz", "", "no column is named"},
 		{"ClinPred,file=clinpred.gz,colour=red", "clinpred=0.75", "colour=red is ignored"},
+		{"EVE,file=eve.vcf,class_number=60", "eve_class=Benign eve_score=0.3", ""},
+		{"EVE,popeve_file=eve.vcf", "popeve_eve=0.3 popeve_score=-2", ""},
+		{"Conservation,gerp.bw", "", "bigWig is not read"},
 		{"REVEL", "", "Write REVEL,file=FILE"},
 		{"LoF,loftee_path:a", "", "it is not run"},
 	} {

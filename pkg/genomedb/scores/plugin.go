@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -232,6 +233,10 @@ func passOrFail(text string, cutoff float64) string {
 
 // openPlugin opens one table of a plugin.
 func (c CommandLine) openPlugin(one settings, file string) (*Source, error) {
+	if ending := strings.ToLower(filepath.Ext(file)); ending == ".bw" || ending == ".bigwig" {
+		return nil, errBigWig
+	}
+
 	one.species = setting{} // the plugins read the tables of any species
 	one.derive()
 
