@@ -7,6 +7,7 @@
 //
 //	p, err := effect.Prepare(&transcript)
 //	c := p.Predict(&variant)
+//	p.Judge(&c, &variant, genome) // the same impact for each spelling of the allele
 //	fmt.Println(c.Terms, c.Codons, c.AminoAcids)
 //
 // Positions are 1-based and inclusive, as in Ensembl's databases. Genomic positions and alleles refer to the forward

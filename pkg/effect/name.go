@@ -77,7 +77,11 @@ func (p *Prepared) appendNormalised(dst []byte, v *Variant, genome Bases) (b []b
 	}
 
 	b = name.Append(dst)
-	return p.appendProteinName(b, &moved), len(b), moved.Moved
+	offset = moved.Moved
+	if p.CodingStart > 0 && p.exonNear(Range{moved.Start - donorLength, moved.End + donorLength}) {
+		moved = p.placed(&moved, genome) // the protein name and the terms describe the same place
+	}
+	return p.appendProteinName(b, &moved), len(b), offset
 }
 
 // appendLongDeletion names a deletion that is longer than the transcript. It may cover thousands of transcripts, so it
@@ -92,6 +96,8 @@ func (p *Prepared) appendLongDeletion(dst []byte, v *Variant, genome Bases) (b [
 	}
 
 	b = name.Append(dst)
+	best := p.bestMove(v, genome)
+	moved.Range = Range{v.Start + best, v.End + best}
 	return p.appendProteinName(b, &moved), len(b), v.Moved + n
 }
 

@@ -26,6 +26,8 @@ func overlaps(a, b Range) bool { return a.End >= b.Start && a.Start <= b.End }
 
 // Predict returns the consequence of an allele for the transcript. It leaves the HGVS names empty; see [Prepared.Name].
 //
+// It describes the allele as it is written, like VEP. [Prepared.Judge] gives all spellings one impact.
+//
 // An allele outside the transcript is upstream or downstream at any distance. Use [Consequence.Near] to apply a limit.
 func (p *Prepared) Predict(v *Variant) (c Consequence) {
 	p.PredictInto(&c, v)

@@ -113,10 +113,6 @@ func TestMirroringChangesOnlyStrand(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		w := drawWorld(t)
 		v := w.drawVariant(t)
-		if len(v.Ref) > 1 && len(v.Alt) > 1 {
-			// VEP compares such alleles from the left, regardless of strand.
-			t.Skip("multi-base substitution")
-		}
 		size := len(w.bases)
 		m, err := Prepare(mirrorTranscript(size, w.p.Transcript))
 		if err != nil {

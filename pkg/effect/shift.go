@@ -29,18 +29,22 @@ func (v *Variant) Rightmost(genome Bases) Variant {
 
 // shift moves a pure insertion or deletion to the end of its repeat. search limits the shift of unknown bases.
 func (v *Variant) shift(strand int, genome Bases, search int) Variant {
-	moved := *v
 	n := v.shiftLength(strand, genome, search)
+	if strand < 0 {
+		n = -n
+	}
+	return v.movedBy(n)
+}
+
+// movedBy moves a pure insertion or deletion within its repeat, by n bases along the forward strand.
+func (v *Variant) movedBy(n int) Variant {
+	moved := *v
 	if n == 0 {
 		return moved
 	}
 
 	seq := v.Ref + v.Alt // one of them is empty
-	turn := n % len(seq)
-	if strand < 0 {
-		n, turn = -n, (len(seq)-turn)%len(seq)
-	}
-
+	turn := (n%len(seq) + len(seq)) % len(seq)
 	seq = seq[turn:] + seq[:turn]
 	if v.Ref != "" {
 		moved.Ref = seq

@@ -29,8 +29,7 @@ func predictShortcut(p *Prepared, v *Variant, c *Consequence) bool {
 	i, n := p.exons.search(v.Start), len(p.exons)
 	e := &p.exons[i]
 	switch {
-	case i > 0 && min(v.Start, v.End)-p.exons[i-1].End > intronMargin &&
-		e.Start-max(v.End, v.Start+len(v.Ref), v.Start+len(v.Alt)) > intronMargin:
+	case i > 0 && v.Start-1-p.exons[i-1].End > intronMargin && e.Start-v.End-1 > intronMargin: // with both flanks
 		setIntron(c, p, i, SetOf(Intron))
 	case isSNV(v) && v.Start < e.Start:
 		var s splice

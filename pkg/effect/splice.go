@@ -33,8 +33,6 @@ func (s *site) readSplice() {
 		}
 		high := min(s.high, r.End+reach)
 
-		// If several segments change, the last one decides, as in VEP.
-		s.splice.region = false
 		for i := first; i < len(p.exons) && p.exons[i-1].End-2 <= high; i++ {
 			in := p.exons.intron(i)
 			if !isSpliced(in) {
@@ -48,6 +46,12 @@ func (s *site) readSplice() {
 			}
 		}
 	}
+
+	// The new bases of a replacement may have the sites that it covers.
+	coversSite := s.splice.left.site || s.splice.right.site
+	if coversSite && s.v.Ref != "" && s.v.Alt != "" && s.grows != 0 && !p.align(s.v).breaksSite {
+		s.splice.left.site, s.splice.right.site, s.splice.region = false, false, true
+	}
 }
 
 func (p *Prepared) exonNear(r Range) bool {
@@ -55,19 +59,21 @@ func (p *Prepared) exonNear(r Range) bool {
 	return i < len(p.exons) && p.exons[i].Start <= r.End+p.stretch
 }
 
-// changed yields the segments of the variant whose bases change. As in VEP, multi-base alleles are compared from the
-// left, and extra bases count as replacing the bases that follow.
+// changed yields the segments of the variant whose bases change. If the length changes, that is all but the padding.
 func (s *site) changed(yield func(Range) bool) {
 	v := s.v
-	if v.End-v.Start < 1 || len(v.Alt) < 2 {
+	if len(v.Ref) < 2 && len(v.Alt) < 2 {
 		yield(v.Range)
 		return
 	}
-	n := max(len(v.Ref), len(v.Alt))
-	same := func(i int) bool { return i < len(v.Ref) && i < len(v.Alt) && v.Ref[i] == v.Alt[i] }
-	for i := 0; i < n; i++ {
+	if len(v.Ref) != len(v.Alt) {
+		yield(v.Trim().Range)
+		return
+	}
+
+	for i := 0; i < len(v.Ref); i++ {
 		from := i
-		for i < n && !same(i) {
+		for i < len(v.Ref) && v.Ref[i] != v.Alt[i] {
 			i++
 		}
 		if i > from && !yield(Range{v.Start + from, v.Start + i - 1}) {

@@ -130,10 +130,18 @@ func (p *Prepared) align(v *Variant) alignment {
 }
 
 // hitsSpliceSite reports whether an interval overlaps the first or last two bases of an intron.
-func (p *Prepared) hitsSpliceSite(r Range) bool {
+func (p *Prepared) hitsSpliceSite(r Range) bool { return p.hitsIntronEnds(r, 2, 2) }
+
+// hitsIntronEnds reports whether an interval overlaps some bases at the 5' end or at the 3' end of an intron.
+func (p *Prepared) hitsIntronEnds(r Range, atDonor, atAcceptor int) bool {
+	left, right := atDonor, atAcceptor
+	if p.Strand < 0 {
+		left, right = right, left
+	}
+
 	for i := max(p.exons.search(r.Start), 1); i < len(p.exons) && p.exons[i-1].End < r.End; i++ {
 		in := p.exons.intron(i)
-		touchesSite := overlaps(r, Range{in.Start, in.Start + 1}) || overlaps(r, Range{in.End - 1, in.End})
+		touchesSite := overlaps(r, Range{in.Start, in.Start + left - 1}) || overlaps(r, Range{in.End - right + 1, in.End})
 		if touchesSite && isSpliced(in) {
 			return true
 		}

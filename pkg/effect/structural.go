@@ -1,5 +1,7 @@
 package effect
 
+import "slices"
+
 // shrinks and copies report whether the kind deletes or duplicates sequence. Inversion and CopyNumber do neither.
 func (k Kind) shrinks() bool { return k == Deletion || k == CopyNumberLoss }
 func (k Kind) copies() bool {
@@ -69,9 +71,13 @@ func (s *site) structuralTerms(coding bool) (t Terms) {
 	inExon := s.cdna.any || s.splice.short
 	inside := v.Start >= p.Start && v.End <= p.End
 
-	// An inversion takes its bases out of the transcript, as a deletion does.
-	removesBases := v.Kind.shrinks() || v.Kind == Inversion
 	splicing := s.splice.terms(p.Strand)
+	if v.Kind == Inversion && !s.takesPart() {
+		return splicing // like any other replacement of these bases
+	}
+
+	// Any other inversion takes its bases out of the transcript, as a deletion does.
+	removesBases := v.Kind.shrinks() || v.Kind == Inversion
 
 	switch {
 	case removesBases && inExon:
@@ -89,6 +95,15 @@ func (s *site) structuralTerms(coding bool) (t Terms) {
 		t |= s.structuralCodingTerms()
 	}
 	return t
+}
+
+// takesPart reports whether the variant takes a coding base, a splice site or a whole exon.
+func (s *site) takesPart() bool {
+	p, r := s.p, s.v.Range
+	takesCoding := s.cds.any || (s.splice.short && overlaps(r, p.coding))
+	takesExon := slices.ContainsFunc(p.exons, func(e exon) bool { return inside(e.Range, r) })
+
+	return takesCoding || takesExon || p.hitsSpliceSite(r)
 }
 
 // structuralCodingTerms returns the terms of a variant that overlaps the CDS. They follow from lengths alone.

@@ -163,8 +163,10 @@ func (r *generator) across(b border) edit {
 			r.withIndel(r.substituted(ref, len(ref)-1), near))
 	case percent < 68: // an indel with padding
 		e.alt = r.withIndel(ref, r.IntN(len(ref)))
-	case percent < 76:
+	case percent < 72:
 		e.alt = ""
+	case percent < 76: // a duplication, which fits on either side of the border
+		return edit{e.on, span{e.end, e.end}, ref}
 	case percent < 84:
 		e.alt = r.bases(r.between(1, 12))
 	case percent < 92:

@@ -22,48 +22,80 @@ func (c *checker) checkCoding(s *spelling, rows []consequence) {
 			}
 		}
 
-		if slices.Contains(row.Terms, "transcript_ablation") && stated.contains(tr.span) && s.growth() < 0 {
+		if slices.Contains(row.Terms, "transcript_ablation") && s.deletes(tr) {
 			c.exempt(ablation, s, tr, row)
 			continue
 		}
-		c.checkTerms(s, tr, stated, row)
+		c.checkTerms(s, tr, row)
+		c.checkSites(s, tr, row)
 		c.checkImpact(s, row)
 		c.checkIntronTerms(s, tr, stated, row)
 		c.checkProteinName(s, tr, row)
+		c.checkAgreement(s, row)
 	}
+}
+
+// deletes reports whether a placement of the allele shortens a span that covers a transcript.
+func (a *allele) deletes(tr *transcript) bool {
+	covers := func(e edit) bool { return e.along(tr.on).contains(tr.span) }
+	return a.growth() < 0 && slices.ContainsFunc(a.placements, covers)
 }
 
 func (c *checker) exempt(why exemption, s *spelling, tr *transcript, row consequence) {
 	c.note(c.exemptions, string(why), s, "%s %s %v %s", tr.id, row.HGVSc, row.Terms, row.HGVSp)
 }
 
-// checkTerms requires that the coding terms fit one reading: each is true, and each true one is there.
-func (c *checker) checkTerms(s *spelling, tr *transcript, stated span, row consequence) {
-	readings := s.statedReadings(tr)
+// match says how the terms of a result fit the best of some readings.
+type match struct {
+	verdict
+	doubt  exemption // why the readings differ, if they do
+	used   []exemption
+	faults []string
+}
+
+// matchOf compares terms with the readings of the placements that lie in a span of the forward strand.
+func (c *checker) matchOf(a *allele, tr *transcript, within span, terms []string) (best match) {
+	var readings []reading
+	for i, e := range a.placements {
+		if within.contains(e.span) {
+			readings = append(readings, a.readingsAt(tr, i)...)
+		}
+	}
 
 	// A result that names no splice site must not lean on a reading that loses one, if another keeps it.
 	keepsSites := slices.ContainsFunc(readings, func(r reading) bool { return !r.siteLost })
-	if keepsSites && !hasAny(row.Terms, siteTerms...) {
+	if keepsSites && !hasAny(terms, siteTerms...) {
 		readings = slices.DeleteFunc(readings, func(r reading) bool { return r.siteLost })
 	}
 
-	var first, best verdict
-	var doubt exemption
-	var used []exemption
-	var faults []string
+	stated := edit{on: a.on, span: within}.along(tr.on).span
+	var first verdict
 	for i, r := range readings {
 		v := r.judge(stated, c.release)
 		if i == 0 {
 			first = v
 		}
-		if doubt == "" && !slices.Equal(v.terms, first.terms) {
-			doubt = r.choice
+		if best.doubt == "" && !slices.Equal(v.terms, first.terms) {
+			best.doubt = r.choice
 		}
 
-		ownUsed, ownFaults := v.compare(row.Terms)
-		isBetter := len(ownFaults) < len(faults) || (len(ownFaults) == len(faults) && len(ownUsed) < len(used))
+		used, faults := v.compare(terms)
+		isBetter := len(faults) < len(best.faults) || (len(faults) == len(best.faults) && len(used) < len(best.used))
 		if i == 0 || isBetter {
-			best, used, faults = v, ownUsed, ownFaults
+			best.verdict, best.used, best.faults = v, used, faults
+		}
+	}
+	return best
+}
+
+// checkTerms requires that the coding terms fit one reading: each is true, and each true one is there. That is a
+// reading of the spelling, or else of another place in its repeat.
+func (c *checker) checkTerms(s *spelling, tr *transcript, row consequence) {
+	best := c.matchOf(s.allele, tr, s.stated, row.Terms)
+	for i := 0; i < len(s.placements) && len(best.faults) > 0; i++ {
+		if other := c.matchOf(s.allele, tr, s.placements[i].span, row.Terms); len(other.faults) == 0 {
+			best = other
+			best.doubt = repeatInDoubt
 		}
 	}
 
@@ -72,29 +104,33 @@ func (c *checker) checkTerms(s *spelling, tr *transcript, stated span, row conse
 			c.checks[termLabel(term)]++
 		}
 	}
-	if len(faults) > 0 {
-		c.fail("terms: "+strings.Join(faults, ", "), s, "%s %s %v %s", tr.id, row.HGVSc, row.Terms, row.HGVSp)
+	if len(best.faults) > 0 {
+		c.fail("terms: "+strings.Join(best.faults, ", "), s, "%s %s %v %s", tr.id, row.HGVSc, row.Terms, row.HGVSp)
 		return
 	}
 
-	if doubt != "" {
-		used = append(used, doubt)
+	if best.doubt != "" {
+		c.exempt(best.doubt, s, tr, row)
 	}
-	for _, why := range used {
+	for _, why := range best.used {
 		c.exempt(why, s, tr, row)
 	}
 }
 
 func termLabel(term string) string { return "term " + term }
 
-// statedReadings returns the readings of the placements that fit the spelling.
-func (s *spelling) statedReadings(tr *transcript) (all []reading) {
-	for i, e := range s.placements {
-		if s.stated.contains(e.span) {
-			all = append(all, s.readingsAt(tr, i)...)
-		}
+// checkSites allows the term of a splice site only if the allele covers one at each place of its repeat.
+func (c *checker) checkSites(s *spelling, tr *transcript, row consequence) {
+	sparesSites := func(e edit) bool {
+		e = e.along(tr.on)
+		return !slices.ContainsFunc(tr.gaps(), func(gap span) bool {
+			return e.overlaps(span{gap.start, gap.start + 2}) || e.overlaps(span{gap.end - 2, gap.end})
+		})
 	}
-	return all
+
+	if hasAny(row.Terms, siteTerms...) && slices.ContainsFunc(s.placements, sparesSites) {
+		c.fail("terms: the splice sites stay", s, "%s %s %v", tr.id, row.HGVSc, row.Terms)
+	}
 }
 
 // checkImpact requires at least the impact of the gravest coding term.
@@ -121,9 +157,9 @@ func (c *checker) checkIntronTerms(s *spelling, tr *transcript, stated span, row
 		return
 	}
 
-	// The splice region has three exonic bases. VEP lets new bases count as if they covered the reference.
-	reach := 4 + max(s.growth(), 0)
-	near := span{stated.start - reach, stated.end + reach}
+	// The splice region has three exonic bases.
+	repeat := s.repeat.along(tr.on).widened(stated)
+	near := span{repeat.start - 4, repeat.end + 4}
 	if !slices.ContainsFunc(tr.gaps(), func(gap span) bool { return gap.isIntron() && gap.overlaps(near) }) {
 		c.fail("terms: no intron is near, "+row.Terms[i], s, "%s %s %v", tr.id, row.HGVSc, row.Terms)
 	}

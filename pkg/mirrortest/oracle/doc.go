@@ -7,6 +7,8 @@
 //   - terms: each coding term of a result is true of the edited protein, and each true one is in the result. Splice
 //     and intron terms need an intron, which a ribosomal frameshift is not.
 //   - impact: it is at least that of the gravest coding term.
+//   - one impact: all spellings of an allele have it, also on the reverse complement of a genome with a GTF file.
+//   - name and terms: a row's protein name says what its terms say.
 //   - protein names: each changed protein has a name. A name is valid HGVS and describes the edited protein.
 //   - names: every c., n. and g. name reads back to the same edited sequence, for the oracle and for the origin.
 //   - spellings: all spellings of an allele have the same known variants, frequencies, scores and HGVS names.

@@ -6,7 +6,7 @@ type exemption string
 
 // In these cases the sequence does not decide. A result must fit one reading as a whole.
 const (
-	repeatInDoubt  exemption = "place in a repeat: the record fits several places, whose terms differ"
+	repeatInDoubt  exemption = "place in a repeat: the allele fits several places, whose terms differ"
 	borderInDoubt  exemption = "place of a border: the new bases of an indel may lie on either side of an exon's end"
 	slipInDoubt    exemption = "place of a slip: an indel replaces the bases at which the ribosome slips"
 	flankInDoubt   exemption = "bases beside the transcript: after an indel they may complete its start or stop codon"

@@ -28,6 +28,7 @@ var faults = []fault{
 	{"the minus strand has no known variants", "/region", `("strand":-1,[^[]*)"colocated_variants"`, `$1"other"`,
 		"spellings: known variants"},
 	{"deletions have no frequency", "/region", `"frequencies":\{"-"`, `"frequencies":{"N"`, "spellings: frequency"},
+	{"an impact depends on an option", "minimal=1", `"impact":"MODIFIER"`, `"impact":"LOW"`, "one impact: another"},
 	{"a score belongs to another allele", "/region", `"table_score":`, `"table_score":1`, "spellings: score"},
 }
 
@@ -48,8 +49,12 @@ var codingFaults = []fault{
 	{"protein names are missing", "", `"hgvsp":`, `"other":`, "protein names: missing"},
 	{"a new residue is another", "", `(:p\.\w{3}\d+)(Ser|Leu|Arg)"`, `${1}Trp"`, "protein names: another protein"},
 	{"a new frame is too long", "", `fsTer(\d)`, `fsTer1$1`, "protein names: another protein"},
+	{"an extension keeps its stop", "", `"stop_lost"`, `"frameshift_variant"`, "name and terms: as p.Ter"},
 	{"a stop is inserted", "", `(:p\.\w{3}\d+)Ter"`, `${1}delinsTer"`, "protein names: a change that begins"},
 }
+
+// strandFault is caught by the mirrored genome.
+var strandFault = fault{"one strand is milder", "", `"impact":"HIGH"`, `"impact":"LOW"`, "one impact: the mirrored"}
 
 // plantedIn returns a handler that has the fault.
 func (f fault) plantedIn(handler http.Handler) http.Handler {
@@ -79,6 +84,9 @@ func (r *round) plantFaults(t *testing.T) {
 	if len(r.records) >= leastRecords {
 		for _, f := range codingFaults {
 			requireCaught(t, f, r.with(f).runRecords, r.records)
+		}
+		if r.mirror.database != nil {
+			requireCaught(t, strandFault, r.with(strandFault).runRecords, r.records)
 		}
 	}
 }

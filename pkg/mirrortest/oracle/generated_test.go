@@ -15,7 +15,9 @@ func TestPropertiesOnGeneratedGenome(t *testing.T) {
 
 	found := newReport()
 
-	r := newRound(t, generateGenome(t), 0, alleles, records)
+	set := generateGenome(t)
+	r := newRound(t, set, 0, alleles, records)
+	r.mirror = mirrorOf(t, set, 115)
 	r.run(t, found, r.alleles)
 	r.runRecords(t, found, r.records)
 
@@ -47,6 +49,7 @@ func generateGenome(t *testing.T) dataSet {
 	return dataSet{
 		annotation: writeFile(t, filepath.Join(folder, "genes.gtf"), gtf.String()),
 		fasta:      writeFile(t, filepath.Join(folder, "genome.fa"), fasta.String()),
+		gtf:        gtf.String(),
 		genome:     readGTF(t, fasta.String(), gtf.String()),
 		codes:      map[string]int{"Mito": 3},
 	}

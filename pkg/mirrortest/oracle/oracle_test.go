@@ -44,6 +44,7 @@ const batchSize = 500
 // dataSet is a genome and its files.
 type dataSet struct {
 	annotation, fasta string
+	gtf               string // the text of the annotation, unless that is GFF3
 	genome            *genome
 	codes             map[string]int // the genetic codes that the files do not imply
 }
@@ -68,7 +69,8 @@ func readEnsembl(t *testing.T, annotation string) dataSet {
 
 	gtf := genomeFile(t, annotation)
 	fasta := filepath.Join(filepath.Dir(gtf), "genome.fa.gz")
-	return dataSet{annotation: gtf, fasta: fasta, genome: readGTF(t, unpack(t, fasta), unpack(t, gtf))}
+	text := unpack(t, gtf)
+	return dataSet{annotation: gtf, fasta: fasta, gtf: text, genome: readGTF(t, unpack(t, fasta), text)}
 }
 
 func TestProperties(t *testing.T) {
@@ -99,10 +101,17 @@ func TestProperties(t *testing.T) {
 // run checks the genome's share of the cases.
 func (p plan) run(t *testing.T) *report {
 	set, found := p.read(t), newReport()
+
+	var mirror server
+	if set.gtf != "" {
+		mirror = mirrorOf(t, set, 116)
+	}
+
 	for done := 0; done < *cases; done += p.casesOfRound {
 		t.Run(fmt.Sprint("from case ", done), func(t *testing.T) {
 			size := min(p.casesOfRound, *cases-done)
 			r := newRound(t, set, uint64(done), size*p.alleles/100, size*p.records/100)
+			r.mirror = mirror
 			r.run(t, found, r.alleles)
 			r.runRecords(t, found, r.records)
 
@@ -124,6 +133,7 @@ type round struct {
 	records   []*spelling
 	catalogue *catalogue
 	servers   []server
+	mirror    server // of the reverse complement of the genome, if there is one
 }
 
 func newRound(t *testing.T, set dataSet, stream uint64, alleles, records int) *round {

@@ -46,6 +46,7 @@ func (c *checker) check(spellings, recoded []*spelling) {
 
 	standards := map[*allele][]consequence{}
 	c.checkPredictions(spellings, standards, "")
+	c.checkMirror(spellings, standards)
 
 	var trimmable, known []*spelling
 	for _, s := range spellings {
@@ -94,17 +95,21 @@ func (c *checker) checkPredictions(spellings []*spelling, standards map[*allele]
 			c.checkNames(s, rows)
 		} else {
 			c.compareNames(s, rows, standards[s.allele])
+			c.compareImpacts("another spelling", s, rows, standards[s.allele])
 		}
 	}
 }
 
-// checkRecords tests the coding terms and protein names of records with one allele.
+// checkRecords tests the coding terms, impacts and protein names of records with one allele.
 func (c *checker) checkRecords(records []*spelling) {
+	rows := map[*allele][]consequence{}
 	for i, p := range stream[prediction](c.t, c.database, regionTarget+"&hgvs=1", texts(records)) {
 		if c.accepted(records[i], p.Error, p.WarningCodes) {
 			c.checkCoding(records[i], p.Transcripts)
+			rows[records[i].allele] = p.Transcripts
 		}
 	}
+	c.checkMirror(records, rows)
 }
 
 // accepted requires that a valid spelling gets no error, and no warning but the expected ones.

@@ -174,6 +174,7 @@ func (an *Annotator) OnTranscript(c *result.Consequence, t *annotation.Transcrip
 	t.PredictInto(&c.OnTranscript, &c.Moved)
 	c.OnTranscript.Near(an.Filter.Upstream+max(c.Moved.Moved, -c.Moved.Moved),
 		an.Filter.Downstream+max(c.Moved.Moved, -c.Moved.Moved))
+	t.Judge(&c.OnTranscript, &c.Moved, genome)
 	c.Terms = c.OnTranscript.Terms
 	if c.Terms == 0 {
 		c.Terms = effect.SetOf(effect.Intergenic) // a mate near the transcript; see truncated

@@ -37,7 +37,7 @@ func (p *Plugins) Columns() (names []string) {
 func (an *Annotator) AppendPluginCells(ctx context.Context, cells []string, v *variant.Variant,
 	c *result.Consequence) ([]string,
 	error) {
-	s := subjectOf(c)
+	s := an.subjectOf(c)
 	add := func(text string, present bool) {
 		if !present {
 			text = ""

@@ -60,7 +60,7 @@ type subject struct {
 	cds    effect.Range
 }
 
-func subjectOf(c *result.Consequence) subject {
+func (an *Annotator) subjectOf(c *result.Consequence) subject {
 	s := subject{Target: scores.Target{Terms: c.Terms}, allele: c.Allele.Range}
 	t, on := c.Transcript, &c.OnTranscript
 	if t == nil {
@@ -71,6 +71,7 @@ func subjectOf(c *result.Consequence) subject {
 	if trimmed.Range != c.Allele.Range && trimmed.Ref != trimmed.Alt {
 		on = new(effect.Consequence)
 		t.PredictInto(on, &trimmed)
+		t.Judge(on, &trimmed, an.Genome)
 		s.Terms, s.allele = on.Terms, trimmed.Range
 	}
 
@@ -94,7 +95,7 @@ func (an *Annotator) PluginFields(ctx context.Context, v *variant.Variant, c *re
 	if !an.Plugins.Any() {
 		return nil, nil
 	}
-	s := subjectOf(c)
+	s := an.subjectOf(c)
 
 	if an.Plugins.Blosum {
 		if score, ok := plugin.Blosum62(s.AminoAcids); ok {

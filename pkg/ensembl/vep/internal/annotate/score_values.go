@@ -75,7 +75,7 @@ func (an *Annotator) records(ctx context.Context, i int, v *variant.Variant, c *
 func (an *Annotator) FirstScores(ctx context.Context, v *variant.Variant, c *result.Consequence) (
 	values []scores.Value, _ error) {
 	for i := range an.Plugins.Scores {
-		records, err := an.records(ctx, i, v, c, subjectOf(c).Target)
+		records, err := an.records(ctx, i, v, c, an.subjectOf(c).Target)
 		if err != nil {
 			return nil, err
 		}
