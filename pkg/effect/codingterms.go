@@ -37,7 +37,7 @@ func (c *comparison) terms() (t Terms) {
 	}
 
 	gained := newStop >= 0 && !c.extends() && (oldStop < 0 || (!c.shifted && newStop < oldStop+min(grows/3, 0)))
-	lost := oldStop >= 0 && (newStop < 0 || (c.shifted && c.extends()))
+	lost := (oldStop >= 0 && newStop < 0) || (c.shifted && c.extends())
 	t |= termIf(StopGained, gained) | termIf(StopLost, lost)
 
 	switch {

@@ -65,8 +65,8 @@ func TestStopRules(t *testing.T) {
 		// VEP rates these below HIGH in at least one release.
 		{"frameshift that keeps a residue and adds a stop", nil, 122, 121, "ATGA", "stop_gained,frameshift_variant", ""},
 		{"codon that keeps a residue and adds a stop", nil, 122, 121, "ATA", "stop_gained,inframe_insertion", ""},
-		{"frameshift before the stop codon", nil, 303, 302, "G", "frameshift_variant", ""},
-		{"frameshift in the last codon", nil, 302, 301, "T", "frameshift_variant", ""},
+		{"frameshift before the stop codon", nil, 303, 302, "G", "frameshift_variant,stop_lost", ""},
+		{"frameshift in the last codon", nil, 302, 301, "T", "frameshift_variant,stop_lost", ""},
 		{"frameshift with a stop at the usual position", nil, 300, 299, "CGTT", "frameshift_variant", ""},
 		{"stop codon one codon earlier", nil, 300, 305, "TAGCAA", "stop_gained", ""},
 		{"new stop in a substitution that reaches the UTR", nil, 299, 306, "ACTGTAAC", "stop_gained,3_prime_UTR_variant", ""},
