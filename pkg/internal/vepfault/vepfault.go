@@ -16,6 +16,7 @@ import (
 const (
 	AcrossBorder     = "an allele that crosses the border of a CDS or exon is translated"
 	StopStays        = "an indel that leaves the protein as it is retains the stop codon"
+	StopShifted      = "a frameshift that keeps all residues loses the stop codon"
 	StartStays       = "a start codon that an indel leaves is retained"
 	BesideStart      = "a change beside a retained start codon counts"
 	StartDeleted     = "a deleted start codon is lost"
@@ -73,6 +74,13 @@ var Terms = []TermFault{
 		[]string{insertion, deletion, frameshift, stopLost, stopGained, unknown}, []string{stopRetained},
 		func(vep, ours Row) bool {
 			return ours.hasAny(stopRetained) && ours.isUnchanged() && !vep.isSubstitution()
+		},
+	},
+	{
+		StopShifted,
+		nil, []string{stopLost},
+		func(vep, ours Row) bool {
+			return vep.hasAny(frameshift) && (ours.HGVSp == "" || strings.Contains(ours.HGVSp, "extTer"))
 		},
 	},
 	{

@@ -1,9 +1,11 @@
 package genomes
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
+	"mirrornet/pkg/effect"
 	"mirrornet/pkg/internal/vepfault"
 )
 
@@ -13,6 +15,8 @@ const (
 	ignoredTags  = "VEP ignores cds_start_NF and cds_end_NF in a GTF"
 	ignoredSec   = "VEP ignores selenocysteine in a GTF"
 	mirrored     = "VEP reads the UTRs of the reverse strand at mirrored positions"
+	otherPlace   = "VEP judges the spelling of an allele"
+	spliceTerms  = "VEP's splice terms do not follow from the bases that change"
 	hiddenShift  = "VEP calls a frameshift before the stop codon an in-frame insertion"
 	hiddenStop   = "VEP calls an early stop retained"
 	untranslated = "VEP does not translate an allele that crosses the border of a CDS or exon"
@@ -27,6 +31,8 @@ func edgeCorrections(e engine) []correction {
 		{intronAsUTR, namesIntronAsUTR},
 		{unnamedExtension, e.hidesExtension},
 		{otherSpelling, e.namesOtherSpelling},
+		{otherPlace, e.isJudgedElsewhere},
+		{spliceTerms, differsInSplicing},
 		{ignoredTags, e.explains(withoutTags)},
 		{ignoredSec, e.explains(withoutTags, withoutSelenocysteine)},
 		{mirrored, e.explains(withoutTags, withoutSelenocysteine, mirroredUTRs)},
@@ -112,4 +118,36 @@ func (e engine) isDeletedStart(c comparison) bool {
 	t := e.transcript(c)
 	crossesEnd := v.Start < t.Start || v.End > t.End
 	return v.Alt == "" && crossesEnd && c.want["Consequence"] == "coding_sequence_variant&5_prime_UTR_variant"
+}
+
+// isJudgedElsewhere reports whether the origin takes the terms from another spelling of the allele than VEP does.
+func (e engine) isJudgedElsewhere(c comparison) bool {
+	if c.transcript == "" || c.got == nil || c.want == nil {
+		return false
+	}
+
+	const flank = 1000
+	sequence, v := variantOf(c.variant)
+	v.Rules = e.rules
+	t := e.transcript(c)
+
+	asWritten := t.Predict(&v)
+	judged := asWritten
+	t.Judge(&judged, &v, effect.Stretch{Start: v.Start - flank, Seq: e.bases(sequence, v.Start-flank, v.End+flank)})
+
+	return judged.Terms != asWritten.Terms &&
+		equalValues("Consequence", c.got["Consequence"], strings.ReplaceAll(judged.Terms.String(), ",", "&"))
+}
+
+// differsInSplicing reports whether an allele of several bases differs only in its splice and intron terms.
+func differsInSplicing(c comparison) bool {
+	others := func(r row) []string {
+		return slices.DeleteFunc(slices.Sorted(strings.SplitSeq(r["Consequence"], "&")), func(term string) bool {
+			return strings.HasPrefix(term, "splice_") || term == "intron_variant"
+		})
+	}
+
+	_, v := variantOf(c.variant)
+	return max(len(v.Ref), len(v.Alt)) > 1 && c.differsOnlyIn("Consequence", "IMPACT", "FLAGS") &&
+		slices.Equal(others(c.got), others(c.want))
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirrornet/pkg/effect"
 	vepmodule "mirrornet/pkg/ensembl/vep"
 	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/internal/vepfault"
@@ -25,6 +26,7 @@ const (
 	asInsertion = "HGVS names a copy as a duplication"
 	paddedSNV   = "VEP's name adds a base"
 	longRepeat  = "The 3' rule holds in a long repeat too"
+	keptSites   = "An indel counts at the most 3' place"
 	lastIntron  = "VEP's is no valid position"
 )
 
@@ -33,7 +35,7 @@ func TestHG002(t *testing.T) {
 	s := serveReal(t, "human-chr22/ensembl111.gtf.gz")
 	variants, theirs := recorded(readPacked(t, sharedtest.Path(t, "vep/hg002.vep115.vcf.gz")))
 
-	t.Run("variants", func(t *testing.T) { compareSample(t, variants, annotate(t, s, variants), theirs) })
+	t.Run("variants", func(t *testing.T) { compareSample(t, s, variants, annotate(t, s, variants), theirs) })
 
 	t.Run("documented rows", func(t *testing.T) {
 		_, edges := recorded(readReal(t, "human-chr22/edges.vep115.vcf.gz"))
@@ -59,13 +61,14 @@ func annotate(t *testing.T, s server, variants []string) map[rowKey]row {
 }
 
 // compareSample requires a documented reason for each row that differs, and pins the number of variants for each.
-func compareSample(t *testing.T, variants []string, ours, theirs map[rowKey]row) {
+func compareSample(t *testing.T, s server, variants []string, ours, theirs map[rowKey]row) {
 	corrections := []correction{
 		{lastIntron, namesIntronAsUTR},
 		{sharedLine, isUnshifted},
 		{asInsertion, isCopyNamedAsInsertion},
 		{paddedSNV, isSNVNamedWithPadding},
 		{longRepeat, isShiftedInPart},
+		{keptSites, newEngine(t, s, effect.Rules115).isJudgedElsewhere},
 	}
 
 	if len(ours) != len(theirs) {
@@ -91,7 +94,8 @@ func compareSample(t *testing.T, variants []string, ours, theirs map[rowKey]row)
 		got[verdict]++
 	}
 
-	want := map[string]int{equal: 10614, sharedLine: 24, asInsertion: 5, paddedSNV: 1, longRepeat: 4, lastIntron: 2}
+	want := map[string]int{equal: 10613, keptSites: 1,
+		sharedLine: 24, asInsertion: 5, paddedSNV: 1, longRepeat: 4, lastIntron: 2}
 	if !maps.Equal(got, want) {
 		t.Errorf("variants by verdict: %v, want %v", got, want)
 	}

@@ -99,7 +99,8 @@ func (e engine) explains(misreadings ...misreading) func(comparison) bool {
 
 		matters := !comparison{c.rowKey, asOrigin.got, asVEP.got, c.columns}.differsOnlyIn("FLAGS")
 		translated := matters && asVEP.differsOnlyInProtein() && vepfault.Explains(asVEP.want.coding(), asVEP.got.coding())
-		return asOrigin.differsOnlyIn("FLAGS") && (asVEP.differsOnlyIn() || e.correctsName(asVEP) || translated)
+		corrected := e.correctsName(asVEP) || translated || (matters && differsInSplicing(asVEP))
+		return asOrigin.differsOnlyIn("FLAGS") && (asVEP.differsOnlyIn() || corrected)
 	}
 }
 
