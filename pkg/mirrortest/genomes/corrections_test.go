@@ -16,7 +16,6 @@ const (
 	ignoredSec   = "VEP ignores selenocysteine in a GTF"
 	mirrored     = "VEP reads the UTRs of the reverse strand at mirrored positions"
 	otherPlace   = "VEP judges the spelling of an allele"
-	spliceTerms  = "VEP's splice terms do not follow from the bases that change"
 	hiddenShift  = "VEP calls a frameshift before the stop codon an in-frame insertion"
 	hiddenStop   = "VEP calls an early stop retained"
 	untranslated = "VEP does not translate an allele that crosses the border of a CDS or exon"
@@ -32,7 +31,6 @@ func edgeCorrections(e engine) []correction {
 		{unnamedExtension, e.hidesExtension},
 		{otherSpelling, e.namesOtherSpelling},
 		{otherPlace, e.isJudgedElsewhere},
-		{spliceTerms, differsInSplicing},
 		{ignoredTags, e.explains(withoutTags)},
 		{ignoredSec, e.explains(withoutTags, withoutSelenocysteine)},
 		{mirrored, e.explains(withoutTags, withoutSelenocysteine, mirroredUTRs)},

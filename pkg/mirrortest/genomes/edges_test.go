@@ -24,7 +24,7 @@ func TestEdges(t *testing.T) {
 		want      map[string]int
 	}{
 		{115, effect.Rules115, "edges.vep115.vcf.gz", map[string]int{
-			equal: 15386, flagsOnly: 2944, ignoredTags: 1, ignoredSec: 6, mirrored: 319,
+			equal: 15244, flagsOnly: 2926, ignoredTags: 1, ignoredSec: 6, mirrored: 319,
 			hiddenShift: 16, untranslated: 1, deletedStop: 2, deletedStart: 4,
 			otherSpelling:         86,
 			vepfault.AcrossBorder: 24, vepfault.StopStays: 29, vepfault.StartStays: 23, vepfault.NoStart: 1,
