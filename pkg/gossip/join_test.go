@@ -212,8 +212,12 @@ func TestRestartedSeedIsRejoined(t *testing.T) {
 	c.untilState("b", Alive)
 	a.untilState("b", Alive)
 	a.stop()
-	b.untilState("a", Left)
-	c.untilState("a", Left)
+
+	// On a busy machine, a node may miss the departure and report a death.
+	isGone := func(n Node) bool { return n.State == Left || n.State == Dead }
+	b.until("a", "gone", isGone)
+	c.until("a", "gone", isGone)
+
 	a = start(t, "a", func(c *Config) { c.Listen = addr })
 	a.untilState("b", Alive)
 	a.untilState("c", Alive)

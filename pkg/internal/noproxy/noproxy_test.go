@@ -25,7 +25,12 @@ func TestCheck(t *testing.T) {
 	const e105, grch37, answered = "http://e105.ensembl.org/", "https://grch37.ensembl.org/", 0
 
 	releases := func(main string, others ...string) Server {
-		return Server{Catalogue: &apispec.Catalogue{Release: main, OtherReleases: others}}
+		return Server{Catalogue: &apispec.Catalogue{Release: main, OtherReleases: others}, Handler: answering(400, "{}")}
+	}
+	withHuman := func(assembly string) Server {
+		s := releases("105")
+		s.Handler = answering(200, `{"default_coord_system_version": "`+assembly+`"}`)
+		return s
 	}
 
 	for name, c := range map[string]struct {
@@ -36,6 +41,8 @@ func TestCheck(t *testing.T) {
 		"beside a lab's genome":  {e105, releases("105", apispec.NoRelease), answered},
 		"beside another release": {e105, releases("105", "116"), http.StatusMisdirectedRequest},
 		"only a lab's genome":    {e105, releases(apispec.NoRelease), http.StatusMisdirectedRequest},
+		"the archive's assembly": {e105, withHuman("GRCh38"), answered},
+		"another assembly":       {e105, withHuman("GRCh37"), http.StatusMisdirectedRequest},
 		"no catalogue":           {e105, Server{}, http.StatusMisdirectedRequest},
 		"a division's archive":   {"http://eg52-plants.ensembl.org/", releases("116"), http.StatusMisdirectedRequest},
 		"no host":                {"*", Server{}, answered},
