@@ -255,6 +255,10 @@ func (q *request) setScoreColumns() {
 	add := func(s *annotate.RequestedScores, name, value string) {
 		name = notInColumns.ReplaceAllString(name, "_")
 
+		if s.Custom() && varfile.IsOwnColumn(name) {
+			name = "custom_" + name
+		}
+
 		key := strings.ToLower(name)
 		if s.Custom() { // the keys of INFO can differ by case alone
 			key = "custom:" + name

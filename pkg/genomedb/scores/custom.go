@@ -191,11 +191,9 @@ func (k *track) open() (*Source, error) {
 		one.values = append(one.values, value{Output: Output{Name: field}, csq: k.name + "_" + field})
 	}
 
-	files := []string{k.file}
-	if strings.Contains(k.file, anyChromosome) {
-		if found, _ := filepath.Glob(strings.ReplaceAll(k.file, anyChromosome, "*")); found != nil {
-			files = found
-		}
+	files := filesByChromosome(one, k.file)
+	if files == nil {
+		files = []string{k.file}
 	}
 
 	s, err := openFiles(one, files...)
@@ -211,6 +209,38 @@ func (k *track) open() (*Source, error) {
 		}
 	}
 	return s, nil
+}
+
+// filesByChromosome returns the files that a name with anyChromosome stands for. A file such as chr1.filtered.vcf.gz
+// also fits the pattern, but is not named after a sequence of its own.
+func filesByChromosome(one settings, pattern string) (files []string) {
+	pattern = filepath.Clean(pattern)
+	if !strings.Contains(pattern, anyChromosome) {
+		return nil
+	}
+
+	found, _ := filepath.Glob(strings.ReplaceAll(pattern, anyChromosome, "*"))
+	for _, file := range found {
+		s, err := openFiles(one, file)
+		if err != nil {
+			if strings.Count(file, ".") == strings.Count(pattern, ".") {
+				files = append(files, file) // the caller reports the error
+			}
+			continue
+		}
+
+		isNamedAfter := func(sequence string) bool {
+			plain := strings.TrimPrefix(sequence, "chr")
+			return slices.ContainsFunc([]string{plain, "chr" + plain}, func(name string) bool {
+				return strings.ReplaceAll(pattern, anyChromosome, name) == file
+			})
+		}
+		if slices.ContainsFunc(s.tables[0].Sequences(), isNamedAfter) {
+			files = append(files, file)
+		}
+		Close([]*Source{s})
+	}
+	return files
 }
 
 // openFiles opens a source whose settings come from no file.

@@ -29,6 +29,8 @@ var tracks = map[string]string{
 	"hg19.bed":    "7 99 100 old\n",
 	"by_chr7.bed": "7 99 100 seven\n",
 	"by_chr8.bed": "8 99 100 eight\n",
+
+	"by_chrALL.bed": "7 99 100 stray\n",
 }
 
 // commandLine writes the tracks and the tables of scores to the working folder. The list collects the warnings.

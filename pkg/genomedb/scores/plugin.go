@@ -84,6 +84,24 @@ func (c CommandLine) Plugin(argument string) (sources []*Source, param string) {
 	return sources, param
 }
 
+// ListedPlugin is Plugin for a table that a file of settings describes already. It returns the chosen columns, and
+// warns of the other arguments.
+func (c CommandLine) ListedPlugin(argument string) (columns string) {
+	p := parsePlugin(argument)
+
+	for _, option := range p.options {
+		text := strings.TrimSuffix(option[0]+"="+option[1], "=")
+
+		switch {
+		case p.name == "dbNSFP" && text == "transcript_match=1":
+			p.columns = append(p.columns, text)
+		case !slices.Contains(pluginDefaults, p.name+","+text):
+			c.Warn("--plugin %s: %s is ignored, because the table is read as --scores describes it", p.name, text)
+		}
+	}
+	return strings.Join(p.columns, ",")
+}
+
 func parsePlugin(argument string) (p plugin) {
 	words := strings.Split(argument, ",")
 	p.name = words[0]

@@ -49,14 +49,14 @@ func (l *Line) OpenTables(ctx context.Context, species *genomedb.Species, listed
 	}
 
 	for _, argument := range l.byName["plugin"].values {
-		name, arguments, hasArguments := strings.Cut(argument, ",")
+		name, _, hasArguments := strings.Cut(argument, ",")
 		isNamed := func(s *scores.Source) bool { return s.Name == name }
 		isListed := slices.ContainsFunc(listed, isNamed)
 
 		switch {
 		case isListed && query.Has(name) && hasArguments:
 			l.note(differs, "--plugin %s: the table is read as --scores describes it", name)
-			if _, columns, _ := strings.Cut(arguments, ","); name == "dbNSFP" {
+			if columns := line.ListedPlugin(argument); columns != "" {
 				query.Set(name, joinParams(query.Get(name), columns))
 			}
 		case query.Has(name) && !slices.ContainsFunc(opened, isNamed):

@@ -61,17 +61,21 @@ func (an *Annotator) AppendPluginCells(ctx context.Context, cells []string, v *v
 	first := len(cells)
 	cells = append(cells, make([]string, len(an.Plugins.ScoreColumns))...)
 	for i, source := range an.Plugins.Scores {
+		if source.Custom() {
+			for _, column := range source.Columns {
+				cell := &cells[first+column.Index]
+				*cell = withCustom(*cell, c.Allele.Rows[i], column.Value)
+			}
+			continue
+		}
+
 		records, err := an.records(ctx, i, v, c, s.Target)
 		if err != nil {
 			return nil, err
 		}
 
 		for _, column := range source.Columns {
-			cell := &cells[first+column.Index]
-			switch {
-			case source.Custom():
-				*cell = withCustom(*cell, c.Allele.Rows[i], column.Value)
-			case *cell == "":
+			if cell := &cells[first+column.Index]; *cell == "" {
 				*cell = joined(records, column.Value)
 			}
 		}

@@ -62,8 +62,15 @@ func (o *Options) columns(data *source.Data) []column {
 		when(regulation, motifColumns...),
 	)
 
-	own = slices.DeleteFunc(own, func(c column) bool { return slices.Contains(o.ReplacedColumns, c.name) })
-	return append(own, pluginColumnsOf(o.PluginColumns)...)
+	for _, added := range pluginColumnsOf(o.PluginColumns) {
+		at := slices.IndexFunc(own, func(c column) bool { return c.name == added.name })
+		if at >= 0 && slices.Contains(o.ReplacedColumns, added.name) {
+			own[at] = added // so that no other column moves
+		} else {
+			own = append(own, added)
+		}
+	}
+	return own
 }
 
 // ColumnNames returns the names of the columns that the options and the data call for.
