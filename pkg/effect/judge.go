@@ -13,6 +13,11 @@ func (p *Prepared) Judge(c *Consequence, v *Variant, genome Bases) {
 }
 
 func (p *Prepared) judge(c *Consequence, v *Variant, genome Bases) {
+	// The bases of an inversion matter only if it is near a splice site and takes nothing.
+	if v.Kind == Inversion && c.Terms.impact() != Low {
+		return
+	}
+
 	own, ok := p.ownSpelling(v, genome)
 	if !ok {
 		return

@@ -35,6 +35,8 @@ func TestJudge(t *testing.T) {
 		{"a deletion that fits before the transcript", withoutUTR, at(109, 111, "A"), "upstream_gene_variant"},
 		{"the transcript twice", short, at(135, 134, bases[114:134]), "transcript_amplification"},
 		{"an inversion in a UTR", gene(), &Variant{Range: Range{310, 320}, Kind: Inversion}, "3_prime_UTR_variant"},
+		{"an inverted transcript whose ends pair", changedGene(func(t *Transcript) { t.Exons[2].End = 327 }),
+			&Variant{Range: Range{101, 327}, Kind: Inversion}, "coding_transcript_variant"},
 		{"an inversion near the acceptor", gene(), &Variant{Range: Range{170, 196}, Kind: Inversion},
 			"splice_region_variant,splice_polypyrimidine_tract_variant,intron_variant"},
 	} {

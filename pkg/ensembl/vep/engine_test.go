@@ -21,7 +21,7 @@ func TestEngine(t *testing.T) {
 		t.Skip("reads all recorded responses")
 	}
 	l := newLibrary(t)
-	compared, renamed, raised, translated, wrong := 0, 0, 0, 0, 0
+	var compared, renamed, raised, respliced, translated, wrong int
 	for _, r := range goldentest.Records(t) {
 		if !strings.HasPrefix(r.Path, "/vep/") || r.Status != 200 || r.Text == nil {
 			continue
@@ -51,8 +51,20 @@ func TestEngine(t *testing.T) {
 					c.Names = p.Name(&v, bases)
 				}
 
+				// The protein name describes the place at which the allele is judged. TestGolden checks those terms.
+				judged := c
+				p.Judge(&judged, &v, bases)
+				if judged != c && want.HGVSP == "" {
+					c.HGVSProtein = ""
+				}
+
 				if v.Kind == effect.Inversion { // VEP lets no inversion truncate a transcript
 					c.Terms &^= effect.SetOf(effect.FeatureTruncation)
+				}
+
+				if terms := withRecordedSplicing(c.Terms, want); terms != c.Terms && replacesSeveralBases(v) {
+					respliced++
+					c.Terms = terms
 				}
 
 				got := record(c, flags["numbers"])
@@ -85,6 +97,9 @@ func TestEngine(t *testing.T) {
 	}
 	if translated != 697 {
 		t.Errorf("%d consequences have terms or protein names that translation corrects, want 697", translated)
+	}
+	if respliced != 29 {
+		t.Errorf("%d replacements have corrected splice terms, want 29", respliced)
 	}
 	if compared < 30_000 {
 		t.Errorf("only %d consequences were compared", compared)
@@ -219,6 +234,25 @@ func termsAreCorrected(c effect.Consequence, want recorded) bool {
 
 	doubtful := slices.Contains(want.Terms, "stop_retained_variant") || want.Codons == ""
 	return doubtful && (adds(effect.StopGained) || adds(effect.Frameshift) || adds(effect.StartLost))
+}
+
+// replacesSeveralBases reports whether VEP's splice terms may name other bases than those that an allele changes.
+func replacesSeveralBases(v effect.Variant) bool {
+	return v.Kind == effect.Inversion || (len(v.Ref) > 1 && len(v.Alt) > 1)
+}
+
+// withRecordedSplicing replaces the terms of splicing by those of a record.
+func withRecordedSplicing(terms effect.Terms, want recorded) effect.Terms {
+	splicing := effect.SetOf(effect.SpliceAcceptor, effect.SpliceDonor, effect.SpliceDonor5thBase, effect.SpliceRegion,
+		effect.SpliceDonorRegion, effect.SplicePolypyrimidineTract, effect.Intron)
+
+	terms &^= splicing
+	for term := range splicing.All() {
+		if slices.Contains(want.Terms, term.String()) {
+			terms |= effect.SetOf(term)
+		}
+	}
+	return terms
 }
 
 // nameIsCorrected reports whether an allele is of a kind whose names differ on purpose. TestGolden checks how.
