@@ -31,7 +31,7 @@ func (c *checker) checkCoding(s *spelling, rows []consequence) {
 		c.checkImpact(s, row)
 		c.checkIntronTerms(s, tr, stated, row)
 		c.checkProteinName(s, tr, row)
-		c.checkAgreement(s, row)
+		c.checkAgreement(s, tr, row)
 	}
 }
 

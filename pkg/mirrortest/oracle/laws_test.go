@@ -93,7 +93,7 @@ var nameForms = []struct {
 	needs   []string
 }{
 	{regexp.MustCompile(`\d\?$`), []string{startLost}},
-	{regexp.MustCompile(`extTer`), []string{stopLost, inframeInsertion}}, // inserted codons may bring their own stop
+	{regexp.MustCompile(`extTer`), []string{stopLost, inframeInsertion, proteinAltering}}, // new codons may bring a stop
 	{regexp.MustCompile(`fsTer`), []string{frameshift, stopLost, stopGained}},
 	{regexp.MustCompile(`=$`), lowTerms},
 	{regexp.MustCompile(`\dTer$`), []string{stopGained, frameshift, inframeDeletion}},
@@ -104,7 +104,7 @@ var nameForms = []struct {
 }
 
 // checkAgreement requires that the protein name of a row says what its terms say.
-func (c *checker) checkAgreement(s *spelling, row consequence) {
+func (c *checker) checkAgreement(s *spelling, tr *transcript, row consequence) {
 	_, description, isNamed := strings.Cut(row.HGVSp, ":p.")
 	if !isNamed {
 		return
@@ -122,7 +122,17 @@ func (c *checker) checkAgreement(s *spelling, row consequence) {
 	hidesLostStart := slices.Contains(row.Terms, startLost) && !slices.Contains(needs, startLost)
 	hidesChange := strings.HasSuffix(description, "=") && hasAny(row.Terms, changingTerms...)
 
-	if !hasAny(row.Terms, needs...) || hidesLostStart || hidesChange {
+	agrees := hasAny(row.Terms, needs...) && !hidesLostStart && !hidesChange
+	if agrees {
+		return
+	}
+
+	switch {
+	case strings.HasSuffix(description, "delextTer?") && hasAny(row.Terms, frameshift) && !hidesLostStart:
+		c.exempt(shiftAtStop, s, tr, row)
+	case strings.HasSuffix(description, "Ter") && hasAny(row.Terms, stopLost) && s.growth() != 0 && !hidesLostStart:
+		c.exempt(replacedStop, s, tr, row)
+	default:
 		c.fail(fmt.Sprintf("name and terms: %s beside %v", shapeOf(description), row.Terms), s, "%s %s", row.HGVSc,
 			row.HGVSp)
 	}
