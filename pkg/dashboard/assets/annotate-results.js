@@ -45,7 +45,8 @@ export class Results {
   }
 
   /** add takes the response to the next variants of the input. */
-  add({fields, release, sample, answers}) {
+  add({fields, release, sample, source, answers}) {
+    this.source ??= source;
     this.fields ??= fields;
     this.release ??= release;
     this.sample ||= sample;

@@ -121,6 +121,7 @@ function headerLines(results, samples) {
 
   const {name, assembly = ''} = results.species;
   const data = results.sample ? ' data="sample genome with invented sequences"' : '';
+  const source = `##VEP="mirrornet" species="${name}" assembly="${assembly}" release="${results.release ?? ''}"${data}`;
   const warnings = results.problems.get('other_assembly')?.examples.slice(0, 1) ?? [];
   const sampleNames = Array.from({length: samples}, (_, i) => `SAMPLE${i + 1}`);
 
@@ -130,7 +131,7 @@ function headerLines(results, samples) {
     comments.find(isFormat) ?? '##fileformat=VCFv4.2',
     ...kept,
     ...(columns ? [] : missingDeclarations(results, samples)),
-    `##VEP="mirrornet" species="${name}" assembly="${assembly}" release="${results.release ?? ''}"${data}`,
+    ...(results.source ?? [source]),
     ...warnings.map(({sentence}) => `##VEP-warning=${sentence}`),
     declaration('INFO', 'CSQ', '.', 'String', format),
     declaration('INFO', 'VEP_WARNING_CODES', '.', 'String', 'The code of each warning'),

@@ -3,7 +3,8 @@
 // A service has batchSize, mostVariants, upstream (the name of another server, or '') and annotate(variants, header,
 // signal). That resolves to {fields, release, sample, answers}. fields names the cells of a consequence. answers has a
 // list of results for each variant: {site, rows, codes, warnings, error}. site holds CHROM to ALT, and a row the
-// escaped cells of a consequence. Both are joined by tabs.
+// escaped cells of a consequence. Both are joined by tabs. The service of this server adds source, the lines of a VCF
+// header that name its version, data and options.
 import {assemblyLines, mostVariants} from './annotate-input.js';
 import {fields, resultOf} from './annotate-json.js';
 import {ApiError, prefix, request, send} from './api.js';
@@ -80,16 +81,24 @@ function readTable(text, firstLine, count) {
   return {fields: titles.split('\t').slice(cellsBefore, -cellsAfter), answers};
 }
 
-function streams(species) {
-  async function annotate(variants, header, signal) {
-    const comments = ['##fileformat=VCFv4.2', ...assemblyLines(header, variants)];
-    const body = [...comments, ...variants.map(({sent}) => sent), ''].join('\n');
-    const params = {species, ...options};
-    const call = {endpoint: 'vep_region_post', params, accept: tsv, contentType: 'text/plain', body};
+const fileFormat = '##fileformat=VCFv4.2';
 
-    // The edge may turn to a standby origin, which may have an upstream server that the user has not heard of.
-    const {text, ...data} = await exchange(call, signal, {'Ensembl-Forward': 'never'});
-    return {...data, ...readTable(text, comments.length + 1, variants.length)};
+function stream(species, accept, lines, signal) {
+  const body = [...lines, ''].join('\n');
+  const call = {endpoint: 'vep_region_post', params: {species, ...options}, accept, contentType: 'text/plain', body};
+
+  // The edge may turn to a standby origin, which may have an upstream server that the user has not heard of.
+  return exchange(call, signal, {'Ensembl-Forward': 'never'});
+}
+
+// streams returns the service of this server. emptyVCF is its response to a file without variants.
+function streams(species, emptyVCF) {
+  const source = emptyVCF.split('\n').filter((line) => line.startsWith('##VEP'));
+
+  async function annotate(variants, header, signal) {
+    const comments = [fileFormat, ...assemblyLines(header, variants)];
+    const {text, ...data} = await stream(species, tsv, [...comments, ...variants.map(({sent}) => sent)], signal);
+    return {...data, source, ...readTable(text, comments.length + 1, variants.length)};
   }
 
   return {batchSize: 2000, mostVariants, upstream: '', annotate};
@@ -109,7 +118,7 @@ function spelling(text) {
 }
 
 // referencesDiffer reports whether the reference alleles of some records suggest another assembly. The Perl server does
-// not check them. The rule is that of tally.otherAssembly in pkg/ensembl/vep, for the first base of each allele.
+// not check them. The rule is that of tally.otherAssembly in pkg/ensembl/vep/internal/input, for each first base.
 async function referencesDiffer(species, variants, signal) {
   const mostRegions = 50;
   const records = variants.filter(({site}) => site).slice(0, mostRegions);
@@ -205,14 +214,12 @@ export async function findService(species, signal, variants = []) {
 
   const forbidden = upstream?.no_forward?.includes('vep');
   if (endpoint.formats.includes(tsv)) {
-    const local = streams(species);
-
     try {
-      const {lacksKnown} = await local.annotate([], {comments: []}, signal);
+      const {text, lacksKnown} = await stream(species, 'text/x-vcf', [fileFormat, '#CHROM\tPOS\tID\tREF\tALT'], signal);
 
       // A stream stays on this server, which may not know the IDs.
       const maySend = upstream && !forbidden && variants.length <= mostSent;
-      if (!(lacksKnown && maySend && variants.some(isID))) return local;
+      if (!(lacksKnown && maySend && variants.some(isID))) return streams(species, text);
     } catch (error) {
       const needsUpstream = error.status === 503 && upstream && !forbidden;
       if (!needsUpstream) throw error;

@@ -18,6 +18,18 @@ type FileOptions struct {
 	HGVSg         bool     // add the field HGVSg
 	InfoKey       string   // if set, it replaces the name CSQ
 
+	RefAllele bool // add the field REF_ALLELE, which is ref_allele in JSON
+	KeepInput bool // JSON repeats each line of the input as it is, with its tabs
+
+	// With one of these, a variant has one result for all its alleles and features.
+	MostSevere bool // it has the most severe term
+	Summary    bool // it has all terms
+
+	// Command, if set, stands in the header in place of the request's parameters.
+	Command string
+	// Unmet, if set, returns warnings for the header. It is called after EmptyField.
+	Unmet func() []string
+
 	CodingOnly   bool // keep only the consequences in a CDS
 	NoIntergenic bool // keep no consequence of an intergenic allele
 	FilterCommon bool // leave out the alleles with a frequency of 1% or more; see GlobalFrequency

@@ -41,6 +41,8 @@ func (m *module) lines(list string) func(context.Context, ensembl.Call) (ensembl
 		}
 		if s.file != nil {
 			l.Format, l.Verbatim = s, !s.file.TSV
+		} else {
+			l.Verbatim = s.local.KeepInput
 		}
 		return l, nil
 	}
@@ -88,7 +90,7 @@ func (s *stream) prepareLines(ctx context.Context, lines []ensembl.Line) (ensemb
 	return func(ctx context.Context, dst []byte, i int) ([]byte, error) {
 		in := &inputs[i]
 		switch {
-		case s.file != nil && textfile.IsComment(lines[i].Text):
+		case (s.file != nil || s.local.KeepInput) && textfile.IsComment(lines[i].Text):
 			return s.file.AppendComment(dst, lines[i]), nil
 		case in.err != nil:
 			return nil, in.err
@@ -151,7 +153,7 @@ func (s *stream) appendResults(ctx context.Context, w *worker, dst []byte, in *i
 	if s.file != nil {
 		out, err = w.writer.AppendLine(ctx, dst, s.file, &in.Line, variants)
 	} else {
-		out, err = w.writer.AppendLines(ctx, dst, variants)
+		out, err = w.writer.AppendLines(ctx, dst, in.verbatim, variants)
 	}
 	if err != nil && errors.Is(err, ensembl.ErrLongResult) { // the line comes again
 		return nil, err
@@ -187,7 +189,8 @@ func (s *stream) notifyOfWarnings(line int, variants []*variant.Variant) {
 // inputLine is a line of a stream, ready to be read as a variant.
 type inputLine struct {
 	output.Line
-	separator byte // see input.PlainSeparator
+	separator byte   // see input.PlainSeparator
+	verbatim  string // the whole line, if JSON repeats it
 	err       error
 }
 
@@ -212,6 +215,9 @@ func (s *stream) readHeader(ctx context.Context, comments []string, first ensemb
 	if s.file == nil {
 		return nil, nil
 	}
+	if s.local.Unmet != nil {
+		doubts = append(doubts, s.local.Unmet()...)
+	}
 	return s.file.Header(ctx, h, doubts)
 }
 
@@ -219,6 +225,9 @@ func (s *stream) readHeader(ctx context.Context, comments []string, first ensemb
 func (s *stream) parse(line ensembl.Line) inputLine {
 	in := inputLine{Line: output.Line{Number: line.Number}}
 	in.Text, in.err = input.Element(line, s.list)
+	if s.local.KeepInput {
+		in.verbatim = cmp.Or(line.Whole, in.Text)
+	}
 	if s.file == nil {
 		return in
 	}

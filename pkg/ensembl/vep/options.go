@@ -35,6 +35,7 @@ func readOptions(c ensembl.Call) (o options, err error) {
 		Shift: on("shift_3prime"), ShiftGenomic: on("shift_genomic"),
 		Class: on("variant_class"), VCF: on("vcf_string"), Ambiguity: on("ambiguity"),
 		CodingOnly: o.local.CodingOnly, NoIntergenic: o.local.NoIntergenic, CommonLines: o.local.CommonLines,
+		RefAllele: o.local.RefAllele,
 	}
 	o.output = output.Options{
 		Minimal: a.Minimal, Shift: a.Shift, ShiftGenomic: a.ShiftGenomic, HGVS: a.HGVS, Class: a.Class,
@@ -44,6 +45,7 @@ func readOptions(c ensembl.Call) (o options, err error) {
 		TSL: on("tsl"), APPRIS: on("appris"), MANE: on("mane"), MiRNA: on("mirna"),
 		Table: o.local.Table, Fields: o.local.Fields, TotalLength: o.local.TotalLength, NoEscape: o.local.NoEscape,
 		GenePhenotype: o.local.GenePhenotype, HGVSg: o.local.HGVSg, EmptyField: o.local.EmptyField,
+		RefAllele: o.local.RefAllele, MostSevere: o.local.MostSevere, Summary: o.local.Summary, Command: o.local.Command,
 	}
 
 	for _, pair := range [][2]string{{"refseq", "gencode_basic"}, {"refseq", "merged"},

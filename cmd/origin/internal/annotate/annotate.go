@@ -206,6 +206,8 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 
 	var common atomic.Int64
 	cfg.fileOptions.CommonLines = &common
+	cfg.fileOptions.Command = cfg.vepLine.Command()
+	cfg.fileOptions.Unmet = func() []string { return cfg.unmet }
 	cfg.fileOptions.EmptyField = func(name string) {
 		cfg.unmet = append(cfg.unmet, "--fields: "+name+" stays empty, because neither the flags nor the data provide it")
 	}

@@ -45,7 +45,8 @@ func (l *Line) Files(f Files, tellsFormat func(output string) bool) (_ Files, er
 
 	f.Options = vep.FileOptions{TotalLength: l.has("total_length"), NoEscape: l.has("no_escape"),
 		GenePhenotype: l.has("gene_phenotype"), CodingOnly: l.has("coding_only"), NoIntergenic: l.has("no_intergenic"),
-		FilterCommon: l.has("filter_common"), HGVSg: l.has("hgvsg"), InfoKey: l.value("vcf_info_field")}
+		FilterCommon: l.has("filter_common"), HGVSg: l.has("hgvsg"), InfoKey: l.value("vcf_info_field"),
+		RefAllele: l.has("show_ref_allele"), MostSevere: l.has("most_severe"), Summary: l.has("summary")}
 
 	key := f.Options.InfoKey
 	if l.has("vcf_info_field") && (!infoKey.MatchString(key) || strings.HasPrefix(key, "VEP_")) {
@@ -56,8 +57,17 @@ func (l *Line) Files(f Files, tellsFormat func(output string) bool) (_ Files, er
 		return f, err
 	}
 
-	err = l.readFormat(&f, tellsFormat(f.Output))
-	return f, err
+	isNamed := tellsFormat(f.Output)
+	if l.summaryFlag() != "" { // VCF cannot hold it, so this is read as VEP reads it
+		isNamed = false
+		if f.Format == "vcf" {
+			f.Format = ""
+		}
+	}
+	if err := l.readFormat(&f, isNamed); err != nil {
+		return f, err
+	}
+	return f, l.checkSummary(f.Format)
 }
 
 // readNames sets the input and the output.
@@ -127,8 +137,9 @@ func (l *Line) readFormat(f *Files, isNamed bool) error {
 		return cli.Usagef("--output_format %s is not known; write vcf, tab, json or vep", chosen[0])
 	}
 	f.Format, f.Options.Table = output.format, output.table
+	f.Options.KeepInput = chosen[0] == "json"
 
-	if output.table == vep.TabTable && f.Options.Fields == nil {
+	if output.table == vep.TabTable && f.Options.Fields == nil && l.summaryFlag() == "" {
 		l.note(idle, "--tab: there are more columns than in VEP's table. Read them by name, or choose them with --fields")
 	}
 	return nil

@@ -56,12 +56,12 @@ const everything = `sift polyphen ccds hgvs symbol numbers domains regulatory ca
 var groups = []group{
 	{flags: `input_file|i= input_data|id= output_file= vcf tab json output_format= compress_output= fields=
 		assembly|a= grch37 dir= dir_cache= full_cache_dir= cache_version= everything|e total_length no_escape
-		coding_only no_intergenic hgvsg vcf_info_field= config=`},
+		coding_only no_intergenic hgvsg vcf_info_field= config= show_ref_allele most_severe summary`},
 	{flags: `symbol hgnc biotype allele_number allow_non_variant dont_skip force_overwrite|force no_stats no_progress
 		no_check_variants_order check_allele`},
 	{flags: "plugin= custom= custom_multi_allelic custom_suppress_filter"}, // scores.go follows them, or warns
 
-	{needs: KnownVariants, flags: `check_existing af|gmaf af_1kg|maf_1kg af_gnomade|af_gnomad af_gnomadg max_af pubmed
+	{needs: KnownVariants, flags: `check_existing af|gmaf af_1kg|maf_1kg af_gnomad af_gnomade af_gnomadg max_af pubmed
 		filter_common`},
 	{needs: Predictions, flags: "sift=b polyphen=b", treatment: differs,
 		why: "the field has the prediction and the score, as with the value b"},
@@ -87,7 +87,7 @@ var groups = []group{
 	{treatment: unmet, flags: "bigwig= phyloP= phastCons=",
 		why: "this is not read, and its fields are missing. List such a table in the file of --scores"},
 	{treatment: unmet, flags: `hgvsg_use_accession spdi nearest= overlaps check_svs var_synonyms cell_type= condel=
-		clinvar_somatic_classification flag_gencode_primary show_ref_allele uploaded_allele shift_length individual_zyg=
+		clinvar_somatic_classification flag_gencode_primary uploaded_allele shift_length individual_zyg=
 		af_esp|maf_esp af_exac|maf_exac`, why: "the output has no such field"},
 	{treatment: differs, flags: `gene_version remove_hgvsp_version hgvsp_use_prediction humdiv old_maf clin_sig_allele=1
 		shift_hgvs=1 terms|t=SO no_check_alleles exclude_null_alleles use_given_ref use_transcript_ref`,
@@ -98,7 +98,6 @@ var groups = []group{
 	{treatment: differs, flags: "check_ref lookup_ref",
 		why: "a variant with another reference allele than the genome's is annotated as written, and gets a warning"},
 
-	{treatment: refused, flags: "most_severe summary", why: "write --pick --pick_order rank for the worst consequence"},
 	{treatment: refused, flags: "check_frequency freq_filter= freq_freq= freq_gt_lt= freq_pop=",
 		why: "write --filter_common, or filter the output with bcftools +split-vep"},
 	{treatment: refused, flags: "transcript_filter= exclude_predicted",

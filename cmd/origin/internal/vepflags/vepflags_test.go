@@ -73,6 +73,7 @@ func TestRespell(t *testing.T) {
 
 func TestFiles(t *testing.T) {
 	tab, extra := vep.FileOptions{Table: vep.TabTable}, vep.FileOptions{Table: vep.ExtraTable}
+	json, summary := vep.FileOptions{KeepInput: true}, vep.FileOptions{Table: vep.ExtraTable, Summary: true}
 	for line, want := range map[string]*Files{ // nil for an error
 		"a --format tsv":                      {Input: "a", Output: "-", Format: "tsv"},
 		"-i a --format tsv":                   {Input: "a", Output: "-", Format: "tsv"},
@@ -81,7 +82,11 @@ func TestFiles(t *testing.T) {
 		"-i a --format vcf --tab -o b.vcf":    {Input: "a", Output: "b.vcf", Format: "tsv", Options: tab},
 		"-i a -o b.vcf":                       {Input: "a", Output: "b.vcf"},
 		"-i STDIN --output_file stdout --vcf": {Input: "-", Output: "-", Format: "vcf"},
-		"--json --compress_output gzip":       {Output: "-", Format: "ndjson", Compress: true},
+		"--json --compress_output gzip":       {Output: "-", Format: "ndjson", Compress: true, Options: json},
+		"--summary --format vcf -o b.vcf":     {Output: "b.vcf", Format: "tsv", Options: summary},
+		"--summary --vcf":                     nil,
+		"--summary --most_severe":             nil,
+		"--most_severe --canonical":           nil,
 		"--output_format tab --tab":           {Output: "-", Format: "tsv", Options: tab},
 		"--vcf --format tsv":                  nil,
 		"--vcf --tab":                         nil,

@@ -245,4 +245,5 @@ type Options struct {
 
 	CodingOnly, NoIntergenic bool
 	CommonLines              *atomic.Int64 // if set, it counts the lines that DropCommon leaves out
+	RefAllele                bool
 }

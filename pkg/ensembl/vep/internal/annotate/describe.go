@@ -99,6 +99,9 @@ func (an *Annotator) describe(ctx context.Context, v *variant.Variant, c *result
 // Common sets the fields that all consequences share, except the terms and impact.
 func (an *Annotator) Common(v *variant.Variant, c *result.Consequence, f *result.Feature) {
 	f.Allele = c.Allele.Text
+	if an.Options.RefAllele && !c.Allele.IsStructural() {
+		f.Ref = variant.Forward(c.Allele.Ref, v.Strand)
+	}
 	if c.Picked {
 		f.Pick = 1
 	}

@@ -95,6 +95,9 @@ func (w *Writer) appendConsequences(ctx context.Context, b []byte, v *variant.Va
 		return nil, nil, err
 	}
 
+	if w.Options.sumsUp() {
+		all = w.Options.sumUp(all)
+	}
 	b = result.GrowForResult(b, len(all))
 
 	r := &w.row
@@ -148,7 +151,7 @@ func (r *row) appendRun(b []byte, columns run) []byte {
 		case len(b) == from:
 		case r.file.forSpreadsheets():
 			b = varfile.EscapeCell(b, from)
-		case string(b[from:]) == "-" && columns[i].name != alleleColumn: // as in VEP
+		case string(b[from:]) == "-" && !r.file.keepsDash(columns[i].name):
 			b = b[:from]
 		default:
 			b = r.file.escape.Apply(b, from)
@@ -156,6 +159,11 @@ func (r *row) appendRun(b []byte, columns run) []byte {
 		b = append(b, r.file.separator)
 	}
 	return b
+}
+
+// keepsDash reports whether VEP writes the value - of a column, and does not leave it empty.
+func (f *File) keepsDash(name string) bool {
+	return name == alleleColumn || (f.TSV && name == refColumn)
 }
 
 // renderAllele sets byAllele for the row's allele.

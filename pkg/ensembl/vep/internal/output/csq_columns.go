@@ -1,6 +1,7 @@
 package output
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,7 +16,10 @@ import (
 
 // The columns have the names and the order of VEP's.
 
-const alleleColumn = "Allele"
+const (
+	alleleColumn = "Allele"
+	refColumn    = "REF_ALLELE"
+)
 
 // columns returns the columns that the options and the data call for.
 func (o *Options) columns(data *source.Data) []column {
@@ -96,7 +100,7 @@ func (o *Options) basicColumns() []column {
 		positions = totalLengthColumns
 	}
 
-	return []column{
+	columns := []column{
 		{alleleColumn, alleleScope, func(b []byte, r *row) []byte { return append(b, r.forwardAllele()...) }},
 		{"Consequence", ofTerms, func(b []byte, r *row) []byte { return appendJoined(b, r.named.Names) }},
 		{"IMPACT", ofTerms, func(b []byte, r *row) []byte { return append(b, r.named.Impact...) }},
@@ -116,10 +120,24 @@ func (o *Options) basicColumns() []column {
 		{"Codons", ofExon, func(b []byte, r *row) []byte { return append(b, r.on().Codons...) }},
 		{"Existing_variation", ofAllele, appendKnownIDs},
 		{"ALLELE_NUM", ofAllele, func(b []byte, r *row) []byte { return appendNonZero(b, r.Allele.Number) }},
+	}
+	if o.RefAllele {
+		columns = append(columns, column{refColumn, ofAllele, appendRefAllele})
+	}
+
+	return append(columns, []column{
 		{"DISTANCE", ofFlank, func(b []byte, r *row) []byte { return strconv.AppendInt(b, int64(r.on().Distance), 10) }},
 		{"STRAND", ofFeature, func(b []byte, r *row) []byte { return appendNonZero(b, r.feature.Strand) }},
 		featureList("FLAGS", func(f *feature) []string { return f.Flags }),
+	}...)
+}
+
+// appendRefAllele appends the bases that the allele replaces, on the forward strand like the column Allele.
+func appendRefAllele(b []byte, r *row) []byte {
+	if r.Allele.IsStructural() {
+		return b
 	}
+	return append(b, cmp.Or(r.Allele.Ref, "-")...)
 }
 
 // positionWriters write the positions on a transcript's three sequences.

@@ -3,7 +3,6 @@ package output
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -28,7 +27,8 @@ type File struct {
 	separators    string // one for each column
 	plugins       bool   // some columns are those of plugins
 	namesVariants bool   // nameColumn is among the columns
-	sample        bool   // the genome is invented
+
+	source, command string // for the header
 }
 
 // NewFile returns the file for the format of a request, or nil for NDJSON.
@@ -39,7 +39,7 @@ func NewFile(c ensembl.Call, data *source.Data, o Options) *File {
 
 	columns := o.chosenColumns(data)
 	f := &File{data: data, TSV: c.Format == apispec.TSV, runs: runsOf(columns), plugins: len(o.PluginColumns) > 0,
-		sample: c.Genome.Data() == apispec.SampleData && !data.Species.Core().FromAnnotation()}
+		source: describeSource(c, data), command: cmp.Or(o.Command, parametersOf(c))}
 	f.separator = '|'
 	if f.TSV {
 		f.separator = '\t'
@@ -64,33 +64,19 @@ func (f *File) forSpreadsheets() bool { return f.TSV && f.table == nil }
 // Header takes the layout of the input's header, and returns the header of the response.
 func (f *File) Header(ctx context.Context, h *varfile.Header, warnings []string) ([]byte, error) {
 	f.Layout = h.Layout
+	a := varfile.Annotation{Source: f.source, Command: f.command, Fields: f.Fields, Warnings: warnings}
 	if f.table != nil {
-		return f.table.AppendHeader(nil, f.describeSource()), nil
+		return f.table.AppendHeader(nil, a), nil
 	}
 	if f.TSV {
 		return varfile.AppendTSVHeader(nil, f.Fields), nil
 	}
-
-	a := varfile.Annotation{Source: f.describeSource(), Fields: f.Fields, Warnings: warnings}
 
 	var err error
 	if !h.Declared() {
 		a.Contigs, err = f.contigs(ctx)
 	}
 	return h.AppendVCF(nil, a), err
-}
-
-// describeSource names the program and the data, in the form of VEP's header line.
-func (f *File) describeSource() string {
-	text := fmt.Sprintf(`"mirrornet" species=%q assembly=%q release=%q`, f.data.Species.Name, f.data.Version,
-		f.data.Species.Core().ReleaseName())
-	if f.data.Cache != nil {
-		text += fmt.Sprintf(" cache=%q", f.data.Cache.Info().Release)
-	}
-	if f.sample {
-		text += ` data="sample genome with invented sequences"`
-	}
-	return text
 }
 
 // maxContigs limits the sequences that a generated header declares.

@@ -54,6 +54,9 @@ func (w *Writer) nameForRows(ctx context.Context, v *variant.Variant, rows int) 
 // chosenColumns returns the columns of a file in their order.
 func (o *Options) chosenColumns(data *source.Data) (chosen []column) {
 	available, names := o.columns(data), o.Fields
+	if o.sumsUp() {
+		available = inSummary(available)
+	}
 	if names == nil && o.Table == OwnTable {
 		return available
 	}
@@ -74,7 +77,7 @@ func (o *Options) chosenColumns(data *source.Data) (chosen []column) {
 		}
 
 		chosen = append(chosen, column{name, ofFeature, func(b []byte, _ *row) []byte { return b }})
-		if o.EmptyField != nil {
+		if o.EmptyField != nil && o.Fields != nil {
 			o.EmptyField(name)
 		}
 	}

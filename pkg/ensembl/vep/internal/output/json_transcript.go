@@ -72,7 +72,7 @@ func (w *Writer) appendTranscript(ctx context.Context, b []byte, v *variant.Vari
 	b = append(b, l.last.JSON...)
 
 	bare := !w.Options.AnyPlugin && !c.Picked && !w.Options.Minimal && !w.Options.Shift && !w.Options.ShiftGenomic &&
-		!v.Structural
+		!w.Options.RefAllele && !v.Structural
 	if text := c.Allele.Text; bare && len(text) == 1 && variant.IsACGT(text) {
 		b = append(b, '"', text[0], '"')
 	} else if b, err = w.appendAllele(ctx, b, v, c); err != nil {

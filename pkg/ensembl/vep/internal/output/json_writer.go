@@ -3,6 +3,7 @@
 package output
 
 import (
+	"cmp"
 	"context"
 
 	"mirrornet/pkg/effect"
@@ -49,6 +50,11 @@ func (w *Writer) Forget() {
 
 // AppendResult appends the JSON result for one variant to dst.
 func (w *Writer) AppendResult(ctx context.Context, dst []byte, v *variant.Variant) ([]byte, error) {
+	return w.appendResult(ctx, dst, "", v)
+}
+
+// appendResult appends a JSON result. If input is set, it replaces the variant's own.
+func (w *Writer) appendResult(ctx context.Context, dst []byte, input string, v *variant.Variant) ([]byte, error) {
 	if v.WhyNotAnnotated() != "" {
 		return w.appendUnannotated(dst, v)
 	}
@@ -59,8 +65,12 @@ func (w *Writer) AppendResult(ctx context.Context, dst []byte, v *variant.Varian
 	}
 
 	a := w.Result
-	b, err := w.appendTranscripts(ctx, a.AppendHead(result.GrowForResult(dst, len(all))), v, all)
-	if err != nil {
+	a.Input = cmp.Or(input, a.Input)
+
+	b := a.AppendHead(result.GrowForResult(dst, len(all)))
+	if w.Options.sumsUp() {
+		b = w.appendSummary(b, all)
+	} else if b, err = w.appendTranscripts(ctx, b, v, all); err != nil {
 		return nil, err
 	}
 
@@ -86,10 +96,11 @@ func (w *Writer) appendUnannotated(dst []byte, v *variant.Variant) ([]byte, erro
 	return a.AppendJSON(dst), nil
 }
 
-// AppendLines appends a line of JSON for each variant.
-func (w *Writer) AppendLines(ctx context.Context, dst []byte, variants []*variant.Variant) (_ []byte, err error) {
+// AppendLines appends a line of JSON for each variant. If input is set, it replaces their own.
+func (w *Writer) AppendLines(ctx context.Context, dst []byte, input string, variants []*variant.Variant) (
+	_ []byte, err error) {
 	for _, v := range variants {
-		if dst, err = w.AppendResult(ctx, dst, v); err != nil {
+		if dst, err = w.appendResult(ctx, dst, input, v); err != nil {
 			return nil, err
 		}
 		dst = append(dst, '\n')
@@ -103,7 +114,10 @@ type Options struct {
 	Versions, Numbers, Protein, Domains, CCDS, RefSeq, Canonical    bool
 	UniProt, TSL, APPRIS, MANE, MiRNA                               bool
 
+	RefAllele, MostSevere, Summary bool
+
 	// These shape only VCF and TSV.
+	Command                                     string
 	Table                                       Table
 	Fields                                      []string
 	TotalLength, NoEscape, GenePhenotype, HGVSg bool

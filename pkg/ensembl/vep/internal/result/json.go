@@ -137,6 +137,7 @@ func AppendTerms(b []byte, terms []string, impact string) []byte {
 func (o *Feature) AppendAllele(b []byte) []byte {
 	f := Fields(ensembl.AppendText(b, o.Allele))
 	f.Pointer(`,"allele_num":`, o.Number)
+	f.Text(`,"ref_allele":`, o.Ref)
 	f.Int(`,"pick":`, o.Pick)
 	f.Text(`,"location":`, o.Location)
 	f.Int(`,"bp_overlap":`, o.Overlap)

@@ -44,6 +44,7 @@ type Feature struct {
 	Impact   string   `json:"impact,omitempty"`
 	Allele   string   `json:"variant_allele"`
 	Number   *int     `json:"allele_num,omitempty"`
+	Ref      string   `json:"ref_allele,omitempty"`
 	Pick     int      `json:"pick,omitempty"`
 	Location string   `json:"location,omitempty"`
 	// Overlap and Percentage are set for structural variants.

@@ -138,6 +138,7 @@ func (h *Header) IsFromPLINK() bool {
 // Annotation describes what is added to a file.
 type Annotation struct {
 	Source   string   // the value of ##VEP
+	Command  string   // or the parameters of a request; may be empty
 	Fields   []string // of CSQ
 	Warnings []string // about the whole input
 	Contigs  []Contig // declared if the input is not VCF
@@ -166,10 +167,9 @@ func (h *Header) AppendVCF(b []byte, a Annotation) []byte {
 		b = h.appendMissing(b, a.Contigs)
 	}
 
-	b = append(appendEscaped(append(b, "##VEP="...), a.Source, &cellEscapes), '\n')
-	for _, text := range a.Warnings {
-		b = append(appendEscaped(append(b, "##VEP-warning="...), text, &cellEscapes), '\n')
-	}
+	b = appendMeta(b, "##VEP=", a.Source)
+	b = appendMeta(b, "##VEP-command-line=", a.Command)
+	b = appendMeta(b, "##VEP-warning=", a.Warnings...)
 
 	// Readers find the names of the fields by VEP's wording.
 	info(h.Key(), ".", "String", "Consequence annotations from Ensembl VEP. Format: "+strings.Join(a.Fields, "|"))
@@ -179,6 +179,16 @@ func (h *Header) AppendVCF(b []byte, a Annotation) []byte {
 	info(inputKey, "1", "String", "The input of a line that was not VCF")
 
 	return append(append(b, strings.Join(h.columns, "\t")...), '\n')
+}
+
+// appendMeta appends one line of a header for each text that is not empty.
+func appendMeta(b []byte, prefix string, texts ...string) []byte {
+	for _, text := range texts {
+		if text != "" {
+			b = append(appendEscaped(append(b, prefix...), text, &cellEscapes), '\n')
+		}
+	}
+	return b
 }
 
 // appendMissing declares what generated records use, unless the input does.

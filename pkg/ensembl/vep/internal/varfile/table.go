@@ -12,11 +12,14 @@ type Table struct {
 	Columns int
 }
 
-// AppendHeader appends the comments and the line that names the columns. source describes the program and the data.
-func (t *Table) AppendHeader(b []byte, source string) []byte {
-	b = append(b, "## ENSEMBL VARIANT EFFECT PREDICTOR format\n## Output produced by "...)
-	b = append(appendEscaped(b, source, &cellEscapes), "\n#"...)
+// AppendHeader appends the comments and the line that names the columns.
+func (t *Table) AppendHeader(b []byte, a Annotation) []byte {
+	b = append(b, "## ENSEMBL VARIANT EFFECT PREDICTOR format\n"...)
+	b = appendMeta(b, "## Output produced by ", a.Source)
+	b = appendMeta(b, "## VEP command-line: ", a.Command)
+	b = appendMeta(b, "## Warning: ", a.Warnings...)
 
+	b = append(b, '#')
 	b = append(b, strings.Join(t.Fields[:t.Columns], "\t")...)
 	if t.Columns < len(t.Fields) {
 		b = append(b, "\tExtra"...)
