@@ -123,10 +123,10 @@ func TestVCFKeepsItsInput(t *testing.T) {
 
 // The header of a server names the options, and no other parameter, which could be the key of a proxy.
 func TestHeaderNamesRulesAndOptions(t *testing.T) {
-	const path = "/vep/human/region?pick=1&api_key=secret&transcript_id=a%0A%23CHROM&hgvs=1"
+	const path = "/vep/human/region?distance=0&api_key=secret&transcript_id=a%0A%23CHROM&hgvs=1"
 	header := readVCF(postFile(t, fileServer(t), path, apispec.VCF, "##fileformat=VCFv4.2\n"+vcfColumns)).header
 
-	const want = "##VEP-command-line=hgvs=1&pick=1&transcript_id=a%0A%23CHROM"
+	const want = "##VEP-command-line=distance=0&hgvs=1&transcript_id=a%0A%23CHROM"
 	if !strings.Contains(header[1], ` rules="VEP 11`) || header[2] != want {
 		t.Errorf("%s: the header has %q, want the rules and %s", path, header[1:3], want)
 	}

@@ -218,6 +218,9 @@ func (s *stream) readHeader(ctx context.Context, comments []string, first ensemb
 	if s.local.Unmet != nil {
 		doubts = append(doubts, s.local.Unmet()...)
 	}
+	if s.input.Strict && len(doubts) > 0 {
+		return nil, ensembl.BadRequest("strict=1 refuses the header: %s", doubts[0])
+	}
 	return s.file.Header(ctx, h, doubts)
 }
 

@@ -50,6 +50,8 @@ type Info struct {
 	Sources map[string]string
 	// Regulation and Variants report whether the cache has regulatory features and known variants.
 	Regulation, Variants bool
+	// SIFT and PolyPhen report whether it has the predictions of these programs.
+	SIFT, PolyPhen bool
 	// Corrected reports whether the RefSeq transcripts have their own sequences, from their alignments to the genome.
 	Corrected bool
 }
@@ -217,6 +219,10 @@ func (c *Cache) read(text string) error {
 			c.info.Assembly = value
 		case name == "regulatory":
 			c.info.Regulation = value != "" && value != "0"
+		case name == "sift":
+			c.info.SIFT = value != "" && value != "0"
+		case name == "polyphen":
+			c.info.PolyPhen = value != "" && value != "0"
 		case name == "variation_cols":
 			var err error
 			if c.columns, err = readColumns(strings.Split(value, ",")); err != nil {

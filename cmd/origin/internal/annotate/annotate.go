@@ -200,7 +200,6 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 	}
 
 	if err := cfg.checkStrict(); err != nil {
-		printUnmet(cfg.stderr, cfg.unmet)
 		return err
 	}
 
@@ -219,6 +218,9 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 		Progress: report.count}
 	err = batch.Run(ctx, data, in, out)
 	report.progress.End()
+	if err := cfg.checkStrict(); err != nil { // an empty field has ended the batch at its header
+		return err
+	}
 
 	switch {
 	case ctx.Err() != nil:
@@ -238,14 +240,16 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 	if err := report.checkSuccess(cfg.options.strict()); err != nil {
 		return fmt.Errorf("%s: %w%s", in.name, err, cfg.notWrittenNote())
 	}
-	return cfg.checkStrict()
+	return nil
 }
 
-// checkStrict returns an error if --strict is given and a flag is not met.
+// checkStrict prints the warnings and returns an error if --strict is given and a flag is not met.
 func (cfg *config) checkStrict() error {
 	if !cfg.options.strict() || len(cfg.unmet) == 0 {
 		return nil
 	}
+
+	printUnmet(cfg.stderr, cfg.unmet)
 	return fmt.Errorf("--strict refuses an output that lacks what a flag asks for%s", cfg.notWrittenNote())
 }
 

@@ -56,8 +56,8 @@ func TestCommandKeepsNoSecret(t *testing.T) {
 		want string
 	}{
 		{strings.Fields("--passw s -pass=s -u s --dsn s --id s --input_d=s --vcf"), "--vcf"},
-		{[]string{"--custom", "file=https://me:s@host/a.gz?key=s,format=vcf"},
-			"--custom 'file=https://xxxxx@host/a.gz?xxxxx,format=vcf'"},
+		{[]string{"--custom", "format=vcf,file=https://me:s@host/a.gz?a=1,2&sig=s"},
+			"--custom 'format=vcf,file=https://xxxxx@host/a.gz?xxxxx'"},
 		{[]string{"--plugin", "P,Password=s,x=1"}, "--plugin P,Password=xxxxx,x=1"},
 		{[]string{"-e", "--hgvs=false", "it's $(x)"}, `--everything --hgvs=false 'it'\''s $(x)'`},
 		{[]string{"-o", "a\n#CHROM\t'\u2028\xff"}, `--output $'a\n#CHROM\t\'\u2028\xff'`},

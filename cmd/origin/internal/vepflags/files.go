@@ -58,8 +58,8 @@ func (l *Line) Files(f Files, tellsFormat func(output string) bool) (_ Files, er
 	}
 
 	isNamed := tellsFormat(f.Output)
-	if l.summaryFlag() != "" { // VCF cannot hold it, so this is read as VEP reads it
-		isNamed = false
+	if l.summaryFlag() != "" { // VCF cannot hold it, so a name or a --format that means VCF is read as VEP reads it
+		isNamed = otherThanVCF.MatchString(f.Output)
 		if f.Format == "vcf" {
 			f.Format = ""
 		}
@@ -67,7 +67,7 @@ func (l *Line) Files(f Files, tellsFormat func(output string) bool) (_ Files, er
 	if err := l.readFormat(&f, isNamed); err != nil {
 		return f, err
 	}
-	return f, l.checkSummary(f.Format)
+	return f, l.checkSummary(f)
 }
 
 // readNames sets the input and the output.

@@ -60,8 +60,10 @@ func (n Note) rank() int {
 func (l *Line) noteMissing(data Data) {
 	var given, implied []string
 	for _, f := range l.flags {
+		needsIt := f.group.needs == data || (data == polyPhenScores && f.name == "polyphen")
+
 		switch {
-		case f.group.needs != data:
+		case !needsIt:
 		case f.implied && l.has("everything"):
 			implied = append(implied, "--"+f.name)
 		case l.given(f) && !f.implied:

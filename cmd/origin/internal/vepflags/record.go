@@ -60,7 +60,8 @@ func valuesOf(f *pflag.Flag) (name string, values []string) {
 var (
 	// secretArgument matches an argument of a plugin such as password=….
 	secretArgument = regexp.MustCompile(`(?i)((?:pass|passwd|password|pwd|token|secret|api_?key)=)[^,]*`)
-	urlArgument    = regexp.MustCompile(`\w+://[^,\s]*`)
+	// urlArgument matches a URL. Its query may have commas, so it takes the arguments after it.
+	urlArgument = regexp.MustCompile(`\w+://[^,\s?]*(?:\?\S*)?`)
 )
 
 // withoutSecrets hides the credentials and the query of a URL, and an argument that is named like a password.

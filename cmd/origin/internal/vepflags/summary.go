@@ -1,9 +1,12 @@
 package vepflags
 
 import (
+	"path/filepath"
+	"regexp"
 	"strings"
 
 	"mirrornet/pkg/cli"
+	"mirrornet/pkg/ensembl/vep"
 )
 
 const (
@@ -15,6 +18,9 @@ const (
 	// notInSummaryTable lists the flags whose fields only JSON has for a whole variant.
 	notInSummaryTable = "custom check_existing af af_1kg af_gnomad af_gnomade af_gnomadg max_af pubmed"
 )
+
+// otherThanVCF matches the name of an output that selects TSV or JSON.
+var otherThanVCF = regexp.MustCompile(`(?i)\.(tsv|ndjson|jsonl)(\.b?gz)?$`)
 
 // summaryFlag returns the given flag that asks for one result for each variant, or "".
 func (l *Line) summaryFlag() string {
@@ -28,14 +34,14 @@ func (l *Line) summaryFlag() string {
 }
 
 // checkSummary refuses the flags that exclude a summary, and warns of those whose fields it lacks.
-func (l *Line) checkSummary(format string) error {
+func (l *Line) checkSummary(f Files) error {
 	flag := l.summaryFlag()
 	if flag == "" {
 		return nil
 	}
 
 	excluded := l.among(notWithSummary)
-	if strings.HasPrefix(format, "vcf") {
+	if strings.HasPrefix(f.Format, "vcf") {
 		excluded = append(excluded, "--vcf")
 	}
 	if l.has("most_severe") && l.has("summary") {
@@ -46,8 +52,14 @@ func (l *Line) checkSummary(format string) error {
 			"consequence with all its fields", flag, excluded[0])
 	}
 
+	name := strings.ToLower(filepath.Base(f.Output))
+	if f.Options.Table == vep.ExtraTable && strings.Contains(name, ".vcf") {
+		l.note(differs, "%s: VCF cannot hold it, so %s is VEP's default table", flag, f.Output)
+	}
+
 	missing := l.among(notInSummary)
-	if !strings.HasPrefix(format, "ndjson") {
+	isJSON := strings.HasPrefix(f.Format, "ndjson") || (f.Format == "" && strings.Contains(name, "json"))
+	if !isJSON {
 		missing = append(missing, l.among(notInSummaryTable)...)
 	}
 	if missing != nil {

@@ -22,6 +22,7 @@ const (
 	ProteinFeatures
 	CrossReferences
 	RefSeq
+	polyPhenScores // the part of Predictions that only human caches have
 )
 
 // lacking says what follows if a kind of data is not loaded.
@@ -29,6 +30,7 @@ var lacking = map[Data]string{
 	KnownVariants: "no known variants are loaded, so no variant has IDs or frequencies, or is left out as common. " +
 		"A VEP cache or a variation database has them",
 	Predictions:     "no SIFT or PolyPhen scores are loaded. A VEP cache has them",
+	polyPhenScores:  "the VEP cache has no PolyPhen scores",
 	Phenotypes:      "no phenotypes are loaded. A VEP cache or a variation database has them",
 	Regulation:      "no regulatory features are loaded. A VEP cache or a funcgen database has them",
 	ProteinFeatures: "a genome from an annotation file has no protein domains or miRNA structures. A VEP cache has them",

@@ -84,6 +84,7 @@ func TestFiles(t *testing.T) {
 		"-i STDIN --output_file stdout --vcf": {Input: "-", Output: "-", Format: "vcf"},
 		"--json --compress_output gzip":       {Output: "-", Format: "ndjson", Compress: true, Options: json},
 		"--summary --format vcf -o b.vcf":     {Output: "b.vcf", Format: "tsv", Options: summary},
+		"--summary -o b.ndjson":               {Output: "b.ndjson", Options: vep.FileOptions{Summary: true}},
 		"--summary --vcf":                     nil,
 		"--summary --most_severe":             nil,
 		"--most_severe --canonical":           nil,

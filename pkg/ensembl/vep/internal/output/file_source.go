@@ -50,8 +50,8 @@ func describeSource(c ensembl.Call, data *source.Data) string {
 func parametersOf(c ensembl.Call) string {
 	query := url.Values{}
 	for _, p := range c.Endpoint.Params {
-		if p.In == apispec.InQuery && batch.Flag(c, p.Name) {
-			query.Set(p.Name, batch.Option(c, p.Name))
+		if value := batch.Option(c, p.Name); p.In == apispec.InQuery && value != "" {
+			query.Set(p.Name, value)
 		}
 	}
 	return query.Encode()
