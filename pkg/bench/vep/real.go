@@ -32,7 +32,8 @@ func (r *rig) realVariants(ctx context.Context) error {
 		name string
 		args []string
 		cpu  []time.Duration
-		size int64
+
+		size, entries int // of the output
 	}
 	annotate := func(origin string, flags ...string) []string {
 		return append([]string{origin, "annotate", "--quiet", "--db", "real.db", "real.vcf"}, flags...)
@@ -53,11 +54,13 @@ func (r *rig) realVariants(ctx context.Context) error {
 		if _, err := r.run(ctx, r.file("real.out"), p.args[0], p.args[1:]...); err != nil {
 			return err
 		}
-		output, err := os.Stat(r.file("real.out"))
+		output, err := os.ReadFile(r.file("real.out"))
 		if err != nil {
 			return err
 		}
-		p.size = output.Size()
+
+		p.size = len(output)
+		p.entries = countEntries(output)
 	}
 
 	for range r.rounds {
@@ -71,13 +74,31 @@ func (r *rig) realVariants(ctx context.Context) error {
 	}
 
 	seconds := func(p *row) float64 { return harness.Median(p.cpu).Seconds() }
-	fmt.Fprintf(r.out, "\n| %d real variants, each %d times | CPU | Speed | Output |\n|---|---:|---:|---:|\n", variants,
-		copies)
+	fmt.Fprintf(r.out, "\n| %d real variants, each %d times | CPU | Speed | Output | Entries | CPU for an entry |\n",
+		variants, copies)
+	fmt.Fprintln(r.out, "|---|---:|---:|---:|---:|---:|")
+
 	for _, p := range rows {
-		fmt.Fprintf(r.out, "| %s | %.2f s | %.2f × | %.0f MB |\n", p.name, seconds(p), seconds(rows[0])/seconds(p),
-			float64(p.size)/1e6)
+		fmt.Fprintf(r.out, "| %s | %.3f s | %.2f × | %.0f MB | %d | %.2f µs |\n", p.name, seconds(p),
+			seconds(rows[0])/seconds(p), float64(p.size)/1e6, p.entries, 1e6*seconds(p)/float64(p.entries))
 	}
 	return nil
+}
+
+// countEntries counts the consequences in the CSQ or BCSQ fields of a VCF file.
+func countEntries(vcf []byte) (entries int) {
+	for line := range bytes.Lines(vcf) {
+		_, field, found := bytes.Cut(line, []byte("CSQ="))
+		if !found || line[0] == '#' {
+			continue
+		}
+
+		if end := bytes.IndexAny(field, ";\t"); end >= 0 {
+			field = field[:end]
+		}
+		entries += 1 + bytes.Count(field, []byte(","))
+	}
+	return entries
 }
 
 // prepareReal writes the real data as each program reads it. It returns the number of distinct variants.
