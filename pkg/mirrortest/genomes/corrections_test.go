@@ -124,17 +124,22 @@ func (e engine) isJudgedElsewhere(c comparison) bool {
 		return false
 	}
 
+	terms, elsewhere := e.judge(c.rowKey)
+	return elsewhere && equalValues("Consequence", c.got["Consequence"], strings.ReplaceAll(terms.String(), ",", "&"))
+}
+
+// judge returns the terms of a row, and whether they are those of another spelling.
+func (e engine) judge(key rowKey) (terms effect.Terms, elsewhere bool) {
 	const flank = 1000
-	sequence, v := variantOf(c.variant)
+	sequence, v := variantOf(key.variant)
 	v.Rules = e.rules
-	t := e.transcript(c)
+	t := e.transcript(comparison{rowKey: key})
 
 	asWritten := t.Predict(&v)
 	judged := asWritten
 	t.Judge(&judged, &v, effect.Stretch{Start: v.Start - flank, Seq: e.bases(sequence, v.Start-flank, v.End+flank)})
 
-	return judged.Terms != asWritten.Terms &&
-		equalValues("Consequence", c.got["Consequence"], strings.ReplaceAll(judged.Terms.String(), ",", "&"))
+	return judged.Terms, judged.Terms != asWritten.Terms
 }
 
 // differsInSplicing reports whether an allele of several bases differs only in its splice and intron terms.

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"mirrornet/pkg/effect"
 )
 
 // splitVEP returns the lines that bcftools reads from the field CSQ.
@@ -62,6 +64,15 @@ func TestCSQAsVEPWritesIt(t *testing.T) {
 	missing := slices.DeleteFunc(slices.Clone(want), func(row string) bool {
 		return got[row] || strings.Contains(row, " ENST00000380903 ") // from a GTF file, VEP ignores its selenocysteine
 	})
+
+	// An allele that is judged at another place of its repeat has the positions of that place. TestEdges counts those.
+	e := newEngine(t, s, effect.Rules115)
+	missing = slices.DeleteFunc(missing, func(row string) bool {
+		f := strings.Fields(row)
+		_, elsewhere := e.judge(rowKey{variant: "22 " + f[0] + " . " + f[1] + " " + f[2], transcript: f[8]})
+		return elsewhere
+	})
+
 	if len(missing) > 0 || len(got) != len(want) {
 		t.Errorf("we have %d rows and VEP %d; %d are missing, such as %q", len(got), len(want), len(missing),
 			missing[:min(len(missing), 10)])
