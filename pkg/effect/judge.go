@@ -33,7 +33,7 @@ func (p *Prepared) judge(c *Consequence, v *Variant, genome Bases) {
 func sameVerdict(a, b Terms) bool {
 	losses := SetOf(SpliceAcceptor, SpliceDonor, StartLost, StopLost)
 	ofProtein := SetOf(StopGained, Frameshift, InframeInsertion, InframeDeletion, Missense, ProteinAltering,
-		StartRetained, StopRetained, Synonymous) | losses
+		StartRetained, StopRetained, Synonymous, StartLost, StopLost)
 
 	return a.impact() == b.impact() && a&losses == b&losses && (a&ofProtein == 0) == (b&ofProtein == 0)
 }
@@ -100,14 +100,54 @@ func (p *Prepared) placed(v *Variant, genome Bases) Variant {
 func (p *Prepared) bestMove(v *Variant, genome Bases) (best int) {
 	to3, to5 := v.shiftLength(p.Strand, genome, 0), v.shiftLength(-p.Strand, genome, 0)
 
+	repeat := Range{v.Start - to5, v.End + to3}
+	if p.Strand < 0 {
+		repeat = Range{v.Start - to3, v.End + to5}
+	}
+	belongsToExon := v.Ref == "" && p.copiesExon(repeat)
+
 	least := breaksSite + 1
 	for n := to3; n >= -to5 && least != keepsOrTakesAll; n-- {
 		move := n * p.Strand
-		if fit := p.fitOf(Range{v.Start + move, v.End + move}); fit < least {
+		place := Range{v.Start + move, v.End + move}
+
+		fit := p.fitOf(place)
+		if belongsToExon && !p.exonNear(Range{place.End, place.Start}) {
+			fit = max(fit, weakensDonor)
+		}
+
+		if fit < least {
 			best, least = move, fit
 		}
 	}
 	return best
+}
+
+// copiesExon reports whether a duplication from an exon into an intron has a whole exon, or more exonic bases than
+// intronic ones. The sequence does not tell which of its two donors is used, and an intronic place would hide internal
+// tandem duplications such as those of KIT and FLT3.
+func (p *Prepared) copiesExon(repeat Range) bool {
+	first := repeat.Start
+	if p.Strand < 0 {
+		first = repeat.End
+	}
+	if !p.exonNear(Range{first, first}) {
+		return false
+	}
+
+	for _, exon := range p.Exons[:len(p.Exons)-1] {
+		exonic := exon.End - repeat.Start + 1
+		beyond := repeat.End - exon.End
+		if p.Strand < 0 {
+			exonic = repeat.End - exon.Start + 1
+			beyond = exon.Start - repeat.Start
+		}
+
+		if beyond > 0 && (exonic > beyond || inside(exon, repeat)) {
+			return true
+		}
+	}
+	return false
 }
 
 // fit says how well a place explains an insertion or deletion. The best comes first.
