@@ -61,9 +61,8 @@ func (p *Prepared) ownSpelling(v *Variant, genome Bases) (own Variant, ok bool) 
 	repeat := Range{own.Start - left, own.End + right}
 	hasOneSpelling := repeat == v.Range && own.Range == v.Range && v.Moved == 0
 
-	// No term but intron_variant reaches further from an exon.
-	reach := Range{min(repeat.Start, v.Start) - intronMargin - 1, max(repeat.End, v.End) + intronMargin + 1}
-	if hasOneSpelling || !p.exonNear(reach) || contradicts(&own, genome) {
+	reach := Range{min(repeat.Start, v.Start), max(repeat.End, v.End)}
+	if hasOneSpelling || !p.SpellingMatters(reach) || contradicts(&own, genome) {
 		return own, false
 	}
 
@@ -74,6 +73,13 @@ func (p *Prepared) ownSpelling(v *Variant, genome Bases) (own Variant, ok bool) 
 
 	own = p.placed(&own, genome)
 	return p.Align(&own, genome), true
+}
+
+// SpellingMatters reports whether [Prepared.Judge] may change the result of a small variant. reach covers the variant
+// and its repeat. A caller with many transcripts finds that once, and so spares most of them a search of the repeat.
+func (p *Prepared) SpellingMatters(reach Range) bool {
+	// No term but intron_variant reaches further from an exon.
+	return p.exonNear(Range{reach.Start - intronMargin - 1, reach.End + intronMargin + 1})
 }
 
 // withoutPalindrome returns an inversion without the outer bases that it leaves as they are. One that changes nothing

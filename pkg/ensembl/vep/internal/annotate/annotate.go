@@ -174,7 +174,14 @@ func (an *Annotator) OnTranscript(c *result.Consequence, t *annotation.Transcrip
 	t.PredictInto(&c.OnTranscript, &c.Moved)
 	c.OnTranscript.Near(an.Filter.Upstream+max(c.Moved.Moved, -c.Moved.Moved),
 		an.Filter.Downstream+max(c.Moved.Moved, -c.Moved.Moved))
-	t.Judge(&c.OnTranscript, &c.Moved, genome)
+
+	// Most indels lie far from the transcript's exons. They need no search of their repeat for each transcript.
+	isIndel := a.Kind == effect.Small && len(a.Ref) != len(a.Alt)
+	isFarIndel := isIndel && len(t.RNAEdits) == 0 && !t.SpellingMatters(a.Reach(genome))
+	if !isFarIndel {
+		t.Judge(&c.OnTranscript, &c.Moved, genome)
+	}
+
 	c.Terms = c.OnTranscript.Terms
 	if c.Terms == 0 {
 		c.Terms = effect.SetOf(effect.Intergenic) // a mate near the transcript; see truncated

@@ -56,6 +56,19 @@ type Allele struct {
 	Mate   string         // for a breakpoint's mate, the sequence name of Break
 	MateOn string         // the database's name for mate, or ""
 	Rows   [][]scores.Row // Rows of each score source, loaded on first use
+
+	reach    effect.Range
+	hasReach bool
+}
+
+// Reach returns the interval of a small allele and of its repeat. It reads the genome only at the first call.
+func (a *Allele) Reach(genome effect.Bases) effect.Range {
+	if !a.hasReach {
+		a.reach.Start = min(a.Start, a.Leftmost(genome).Start)
+		a.reach.End = max(a.End, a.Rightmost(genome).End)
+		a.hasReach = true
+	}
+	return a.reach
 }
 
 // SetAlleles builds the alleles of a small variant. original is the allele string of the input.
