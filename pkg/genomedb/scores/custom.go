@@ -309,7 +309,7 @@ func (k *track) inspect(ctx context.Context, t *table, hasGenesOf func(file stri
 	}
 	if hasGenes && !k.promoters && !hasGenesOf(t.name) {
 		problems = append(problems, fmt.Errorf("the transcripts of %s are reported by overlap, and get no consequences. "+
-			"The genes are those of --db, which origin load --annotation writes", t.name))
+			"Only the genes of --db get them", t.name))
 	}
 	return problems
 }

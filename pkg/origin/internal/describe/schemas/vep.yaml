@@ -15,6 +15,7 @@ shared:
 
   consequence: &consequence
     variant_allele: The alternative allele to which the consequence applies. A dash stands for no bases.
+    ref_allele: The reference allele, with --show_ref_allele of origin annotate. An insertion has none.
     consequence_terms: Effects of the allele, as Sequence Ontology terms such as missense_variant.
     impact:
       description: Severity class of the most severe of the terms.

@@ -78,6 +78,7 @@ schemas:
     description: A known structural variant that the input covers.
     properties:
       name: {type: [string, number], description: ID of the known variant.}
+      allele: The allele that the record matches exactly. Only --custom of origin annotate gives it.
       fields:
         type: object
         additionalProperties: {type: [string, number]}
