@@ -54,7 +54,10 @@ func TestSkippedTracksAreNeverSilentlyEmpty(t *testing.T) {
 	for _, line := range slices.Concat(goldenRequests(t), trackRequests) {
 		want, got := replay(whole, line), replay(alone, line)
 
-		if got.Code == http.StatusBadRequest && strings.Contains(got.Body.String(), "--skip-tracks") {
+		// A whole load may name the flag too, in its advice for other data.
+		namesFlag := strings.Contains(got.Body.String(), "--skip-tracks") && got.Body.String() != want.Body.String()
+
+		if got.Code == http.StatusBadRequest && namesFlag {
 			refused[strings.Split(line, "/")[1]] = true
 			got = replay(forwarding, line)
 		} else if slices.Contains(trackRequests, line) {
