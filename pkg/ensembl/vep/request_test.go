@@ -77,7 +77,9 @@ func TestReadDistance(t *testing.T) {
 		if err != nil {
 			got = "error"
 		}
-		if got = strings.TrimSpace(got); got != want {
+
+		got = strings.TrimSpace(got)
+		if got != want {
 			t.Errorf("distance=%s is %s, want %s", text, got, want)
 		}
 	}
