@@ -189,6 +189,7 @@ func TestDiskWithBlockedWriter(t *testing.T) {
 	d := diskOn(t, store.DiskConfig{Dir: dir, Timeout: 50 * time.Millisecond})
 	putMany(t, d, "old", 3, 10)
 	must(t, d.Flush(t.Context()))
+	large := storetest.Sample("", 10<<20)
 
 	lock, err := os.Open(ledgerFile(dir))
 	must(t, err)
@@ -198,7 +199,6 @@ func TestDiskWithBlockedWriter(t *testing.T) {
 	d.Put(t.Context(), storetest.Sample("old0", 20), time.Hour)
 	d.Delete(t.Context(), "old0")
 
-	large := storetest.Sample("", 10<<20)
 	for _, key := range []string{"a", "b", "old1"} { // the last finds the queue full
 		r := *large
 		r.Key = key
@@ -210,7 +210,9 @@ func TestDiskWithBlockedWriter(t *testing.T) {
 	storetest.Absent(t, d, "old0")
 	storetest.Absent(t, d, "old1")
 
+	// The time behind the lock counts as a hang until the writer has made progress.
 	must(t, lock.Close())
+	eventually(t, "the writer has emptied its queue", func() bool { return d.Flush(t.Context()) == nil })
 	must(t, d.Close())
 
 	d = diskOn(t, store.DiskConfig{Dir: dir})
