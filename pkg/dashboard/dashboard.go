@@ -136,6 +136,8 @@ type layout struct {
 	Credits  []Credit
 	View     any
 
+	Canonical string // the page's canonical URL; "" if it names none
+
 	Research    *research.View       // nil unless the API is Ensembl's
 	SmallSearch bool                 // the header has a search box
 	ScriptData  *research.ScriptData // nil if no script needs it

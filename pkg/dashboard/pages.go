@@ -41,6 +41,10 @@ func (p *Pages) Explorer(w http.ResponseWriter, r *http.Request, v status.Visit)
 		l.addSearchBox()
 	}
 
+	if !x.Missing {
+		l.Canonical = canonicalURL(&v, "/", explorerQuery(id, x.Search))
+	}
+
 	l.addMenus(r, &v, "/", id)
 	p.serve(w, r, p.explorer, l)
 }
@@ -52,6 +56,7 @@ func (p *Pages) serveResearch(w http.ResponseWriter, r *http.Request, v *status.
 	l.Styles = []string{"parts.css"}
 	l.Scripts = []string{name + ".js"}
 	l.SmallSearch = name != "find" // that page has the large box
+	l.Canonical = canonicalURL(v, "/", researchQuery(l.Research))
 
 	l.addSearchBox()
 	l.addMenus(r, v, "/", "")
@@ -107,6 +112,7 @@ func (p *Pages) serveNetwork(w http.ResponseWriter, r *http.Request, v status.Vi
 	l.Scripts = []string{"network.js"}
 
 	if o == nil {
+		l.Canonical = canonicalURL(&v, "/network", "")
 		l.addMenus(r, &v, "/network", "")
 	}
 	p.serve(w, r, p.network, l)

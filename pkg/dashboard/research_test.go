@@ -29,6 +29,10 @@ func researchQueries(subject string) map[string]string {
 // assetsOf returns the names of the style sheets and scripts that a page loads at once.
 func assetsOf(d document) (names []string) {
 	for _, e := range slices.Concat(d.all("link", "href"), d.all("script", "src")) {
+		if rel, _ := e.get("rel"); rel == "canonical" {
+			continue
+		}
+
 		href, _ := e.get("href")
 		src, _ := e.get("src")
 		names = append(names, path.Base(href+src))
