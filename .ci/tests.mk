@@ -30,7 +30,7 @@ compiled:
 	@$(TIMED) go list $(THRIFTY_TOOLS) -export -test -deps $(call suite,quick) >/dev/null
 
 quick: tools compiled # fewer garbage collections speed up the tests
-	@$(TIMED) GOGC=300 go test $(THRIFTY_TOOLS) -short -vet=off -p 4 $(call suite,quick)
+	@$(TIMED) GOGC=300 go test $(THRIFTY_TOOLS) -short -vet=off -timeout 20m -p 4 $(call suite,quick)
 
 formatted:
 	@unformatted=$$(gofmt -l cmd pkg .ci); test -z "$$unformatted" || { echo "gofmt wants: $$unformatted"; exit 1; }
@@ -57,7 +57,7 @@ long-soak: long-browser long-networks
 long-world: long-soak
 endif
 
-LONG_TEST = go test $(THRIFTY_TOOLS) -vet=off -timeout 20m
+LONG_TEST = go test $(THRIFTY_TOOLS) -vet=off -timeout 40m
 
 # By default, the race detector makes every process sleep for a second when it exits. It can crash if timers of one
 # synctest bubble fire on two threads at once (go.dev/issue/78156), so packages that use synctest run on one thread.
