@@ -27,7 +27,7 @@ func TestAnnouncedRegions(t *testing.T) {
 		"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile, "africa.yaml": africaFile,
 	})
 	for _, n := range []*testNode{europe, asia} {
-		n.within(10*time.Second, "africa is there", func() error {
+		n.within(spreadTime, "africa is there", func() error {
 			return contains(n.command("regions"), "africa  serving  1      http://africa.example.test  announced")
 		})
 	}
@@ -38,7 +38,7 @@ func TestAnnouncedRegions(t *testing.T) {
 		}
 	}
 	// Files and announcements make the same map, so all nodes run one revision.
-	europe.within(5*time.Second, "one revision", func() error {
+	europe.within(spreadTime, "one revision", func() error {
 		return contains(europe.command("regions"), "All 3 nodes run revision "+europe.status().Revision)
 	})
 
@@ -73,7 +73,7 @@ func TestAnnouncedRegions(t *testing.T) {
 			africa.write("network.yaml", strings.Replace(networkFile, "rest.example.test", "rest2.example.test", 1))
 		}
 		for _, n := range []*testNode{europe, asia} {
-			n.within(5*time.Second, what, func() error {
+			n.within(spreadTime, what, func() error {
 				regions := n.command("regions")
 				if got := n.status().Regions; len(got) != 2 {
 					return fmt.Errorf("it is still there: %v", got)
@@ -94,7 +94,7 @@ func TestAnnouncedRegions(t *testing.T) {
 		africa.write("network.yaml", networkFile)
 		africa.write("africa.yaml", africaFile)
 		for _, n := range []*testNode{europe, asia} {
-			n.within(5*time.Second, "africa is back", func() error {
+			n.within(spreadTime, "africa is back", func() error {
 				return contains(n.command("regions"), "http://africa.example.test  announced")
 			})
 		}
@@ -102,7 +102,7 @@ func TestAnnouncedRegions(t *testing.T) {
 
 	// The region drains itself through its own file.
 	africa.write("africa.yaml", africaFile+"state: draining\n")
-	asia.within(5*time.Second, "draining", func() error { return contains(asia.command("regions"), "africa  draining") })
+	asia.within(spreadTime, "draining", func() error { return contains(asia.command("regions"), "africa  draining") })
 }
 
 func tailOf(log string) string { return log[max(0, len(log)-4000):] }

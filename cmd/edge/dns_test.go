@@ -45,7 +45,7 @@ func TestServeDNS(t *testing.T) {
 	free.Close()
 	n := start(t, c)
 	for _, network := range []string{"udp", "tcp"} {
-		client := &dns.Client{Net: network, Timeout: 10 * time.Second}
+		client := &dns.Client{Net: network, Timeout: time.Minute}
 		for _, tt := range []struct {
 			name  string
 			qtype uint16

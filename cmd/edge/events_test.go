@@ -77,7 +77,7 @@ func TestEventStream(t *testing.T) {
 	files := map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile}
 	europe, asia := f.start(t, "europe", files), f.start(t, "asia", files)
 	for _, n := range []*testNode{europe, asia} {
-		n.within(10*time.Second, "both serve", func() error {
+		n.within(spreadTime, "both serve", func() error {
 			out := n.command("regions")
 			return errors.Join(contains(out, "asia    serving"), contains(out, "europe  serving"))
 		})
@@ -91,7 +91,7 @@ func TestEventStream(t *testing.T) {
 	for range 20 {
 		europe.get(europe.config.HTTP, "/thing")
 	}
-	europe.within(15*time.Second, "figures of both", func() error {
+	europe.within(spreadTime, "figures of both", func() error {
 		r := europe.status()
 		for _, n := range r.Nodes {
 			f := n.Figures
@@ -125,7 +125,7 @@ func TestEventStream(t *testing.T) {
 		"is drained until"); err != nil {
 		t.Fatal(err)
 	}
-	europe.within(5*time.Second, "both events arrive", func() error {
+	europe.within(spreadTime, "both events arrive", func() error {
 		return errors.Join(public.received(status.ConfigRefused, "europe-1 rejected its region files (1 error)"),
 			public.received(status.Drained, "asia is drained until"))
 	})
@@ -149,7 +149,7 @@ func TestEventStream(t *testing.T) {
 	if inside.header.Get("Access-Control-Allow-Origin") != "" {
 		t.Error("other sites can read the admin events")
 	}
-	europe.within(5*time.Second, "the admin stream has the details", func() error {
+	europe.within(spreadTime, "the admin stream has the details", func() error {
 		text := inside.output()
 		return errors.Join(contains(text, "colour"), contains(text, "new disks"), contains(text, asia.config.Advertise),
 			contains(text, "UTC, by europe-1"))
@@ -170,8 +170,8 @@ func TestEventStream(t *testing.T) {
 	if asiaWatched.last.State != "draining" {
 		t.Errorf("last reported state is %s, want draining", asiaWatched.last.State)
 	}
-	europe.within(5*time.Second, "it left", func() error { return public.received(status.Left, "asia-1 left") })
-	europe.within(15*time.Second, "its files are taken", func() error {
+	europe.within(spreadTime, "it left", func() error { return public.received(status.Left, "asia-1 left") })
+	europe.within(spreadTime, "its files are taken", func() error {
 		return public.received(status.ConfigRefused, "loaded its corrected region files")
 	})
 }

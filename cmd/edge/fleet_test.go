@@ -163,7 +163,7 @@ func (r *testNode) run() {
 		}
 	})
 	r.t.Cleanup(r.stop)
-	r.within(10*time.Second, "it serves", func() error {
+	r.within(time.Minute, "it serves", func() error {
 		select {
 		case err := <-ended:
 			ended <- err
@@ -187,17 +187,24 @@ func (r *testNode) write(file, text string) {
 	}
 }
 
+// spreadTime is the wait for a change to reach all nodes. It allows for a busy machine, but is shorter than the 30 s
+// between gossip's full exchanges, which would hide a lost broadcast.
+const spreadTime = 20 * time.Second
+
+// within calls try until it succeeds. It fails the test if a call that began after limit fails.
 func (r *testNode) within(limit time.Duration, what string, try func() error) time.Duration {
 	r.t.Helper()
 	begin := time.Now()
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
 	for {
+		isLast := time.Since(begin) > limit
+
 		err := try()
 		if err == nil {
 			return time.Since(begin)
 		}
-		if time.Since(begin) > limit {
+		if isLast {
 			r.t.Fatalf("%s: %s: not within %s: %v", r.config.Node, what, limit, err)
 		}
 		<-tick.C

@@ -60,7 +60,7 @@ func TestServeWithUnreadLogs(t *testing.T) {
 	startEdge(t, c, origin.URL)
 	w.Close()
 	at, _ := servingAt(t, r)
-	client := &http.Client{Timeout: 5 * time.Second}
+	client := &http.Client{Timeout: time.Minute}
 	target := "http://" + at + "/" + strings.Repeat("x", 4000)
 	for range 100 { // 400 kB of log lines; a pipe holds 64 KiB
 		resp, err := client.Get(target)

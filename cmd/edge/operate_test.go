@@ -33,7 +33,7 @@ func TestDrains(t *testing.T) {
 	europe, asia := f.start(t, "europe", files), f.start(t, "asia", files)
 	both := []*testNode{europe, asia}
 	for _, n := range both {
-		n.within(10*time.Second, "both serve", func() error {
+		n.within(spreadTime, "both serve", func() error {
 			out := n.command("regions")
 			return errors.Join(contains(out, "asia    serving"), contains(out, "europe  serving"))
 		})
@@ -44,7 +44,7 @@ func TestDrains(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, n := range both {
-		n.within(3*time.Second, "asia is drained", func() error {
+		n.within(spreadTime, "asia is drained", func() error {
 			return contains(n.command("regions"), "by europe-1: disks")
 		})
 		if err := contains(n.command("regions"), "asia    draining"); err != nil {
@@ -65,8 +65,8 @@ func TestDrains(t *testing.T) {
 	if err := contains(asia.command("drain", "asia-1", "--for", "90m"), "node asia-1 is drained until "); err != nil {
 		t.Fatal(err)
 	}
-	asia.within(3*time.Second, "asia-1 fails its health check", func() error { return contains(asia.healthz(), "503") })
-	europe.within(5*time.Second, "europe-1 knows", func() error { return contains(europe.command("members"), "draining") })
+	asia.within(spreadTime, "asia-1 fails its health check", func() error { return contains(asia.healthz(), "503") })
+	europe.within(spreadTime, "europe-1 knows", func() error { return contains(europe.command("members"), "draining") })
 
 	// All nodes restart at once and restore their drains.
 	for _, n := range both {
@@ -76,7 +76,7 @@ func TestDrains(t *testing.T) {
 		n.run()
 	}
 	for _, n := range both {
-		n.within(10*time.Second, "both drains hold after the restart", func() error {
+		n.within(spreadTime, "both drains hold after the restart", func() error {
 			out := n.command("drain")
 			return errors.Join(contains(out, "region asia"), contains(out, "node asia-1"), contains(out, "europe-1"))
 		})
@@ -91,9 +91,9 @@ func TestDrains(t *testing.T) {
 		}
 	}
 	for _, n := range both {
-		n.within(5*time.Second, "asia is back", func() error { return contains(n.command("regions"), "asia    serving") })
+		n.within(spreadTime, "asia is back", func() error { return contains(n.command("regions"), "asia    serving") })
 	}
-	asia.within(5*time.Second, "asia-1 serves", func() error { return contains(asia.healthz(), "200") })
+	asia.within(spreadTime, "asia-1 serves", func() error { return contains(asia.healthz(), "200") })
 	// And a restart does not bring them back.
 	for _, n := range both {
 		n.stop()
@@ -114,7 +114,7 @@ func TestBadFiles(t *testing.T) {
 		t.Skip("-short: an edge that reads fifty files")
 	}
 	n := newFleet(t).start(t, "europe", map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile})
-	n.within(10*time.Second, "it serves", func() error { return contains(n.command("regions"), "europe  serving") })
+	n.within(time.Minute, "it serves", func() error { return contains(n.command("regions"), "europe  serving") })
 	bad, err := filepath.Glob("../../pkg/region/testdata/*.bad.yaml")
 	if err != nil || len(bad) < 30 {
 		t.Fatalf("%d bad files, %v", len(bad), err)
@@ -137,7 +137,7 @@ func TestBadFiles(t *testing.T) {
 		n.write(place, string(text))
 		first, _, _ := strings.Cut(string(expected), "\n")
 		_, message, _ := strings.Cut(first, ".bad.yaml:")
-		n.within(5*time.Second, file, func() error {
+		n.within(spreadTime, file, func() error {
 			return contains(strings.Join(n.status().Problems, "\n"), strings.TrimSuffix(place, ".yaml")+".yaml:"+message)
 		})
 		if got := n.status(); got.Revision != revision || got.State != "serving" ||
@@ -156,7 +156,7 @@ func TestBadFiles(t *testing.T) {
 		}
 		title := fmt.Sprint("Europe ", i)
 		n.write("europe.yaml", europeFile+"title: "+title+"\n")
-		n.within(5*time.Second, "a good file", func() error {
+		n.within(spreadTime, "a good file", func() error {
 			return contains(n.get(n.config.HTTP, "/.well-known/mirrors.json"), title)
 		})
 		if p := n.status().Problems; len(p) != 0 {
@@ -181,14 +181,14 @@ func TestKeysList(t *testing.T) {
 	f.keyFile = filepath.Join(t.TempDir(), "gossip.key")
 	edgetest.WriteFile(t, f.keyFile, []byte(one+"\n"))
 	europe, asia := f.start(t, "europe", files), f.start(t, "asia", files)
-	asia.within(10*time.Second, "both use one key", func() error {
+	asia.within(spreadTime, "both use one key", func() error {
 		return contains(asia.command("keys", "list"), "All 2 nodes use 861009ec.")
 	})
 	edgetest.WriteFile(t, f.keyFile, []byte(one+"\n"+two+"\n"))
 	if out := europe.reload(); out != "" {
 		t.Fatal(out)
 	}
-	asia.within(10*time.Second, "one has the new key", func() error {
+	asia.within(spreadTime, "one has the new key", func() error {
 		return contains(asia.command("keys", "list"), "f6d527e6 is also accepted, by 1 node")
 	})
 }

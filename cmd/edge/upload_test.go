@@ -95,7 +95,7 @@ func TestStuckUpload(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-	case <-time.After(5 * time.Second):
+	case <-time.After(20 * time.Second): // before a timeout of the edge ends the first upload
 		t.Error("another upload over the same connection does not get through")
 	}
 }

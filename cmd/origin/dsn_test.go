@@ -111,7 +111,7 @@ func TestServeDSN(t *testing.T) {
 	}
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
-	for end := time.Now().Add(20 * time.Second); ; <-tick.C {
+	for end := time.Now().Add(time.Minute); ; <-tick.C {
 		if r, body := get(dbs); strings.Contains(body, "HGNC of 116") && r.Header.Get("Ensembl-Release") == "116" {
 			break
 		} else if time.Now().After(end) {

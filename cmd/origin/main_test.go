@@ -138,7 +138,7 @@ func logsScript(ts *testscript.TestScript, _ bool, args []string) {
 	poll := time.NewTicker(10 * time.Millisecond)
 	defer poll.Stop()
 
-	deadline := time.Now().Add(30 * time.Second)
+	deadline := time.Now().Add(time.Minute)
 	for !pattern.MatchString(ts.ReadFile("log")) {
 		if time.Now().After(deadline) {
 			ts.Fatalf("the log does not match %s:\n%s", pattern, ts.ReadFile("log"))

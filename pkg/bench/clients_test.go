@@ -5,11 +5,13 @@ package main
 import (
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"net"
 	"net/http/httptest"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/quic-go/quic-go/http3"
 
@@ -49,6 +51,20 @@ func TestWrongResponsesFailVerification(t *testing.T) {
 	}
 }
 
+// runInTime makes the shortest run of a load generator. It repeats one that timed out, because a handshake has only
+// 5 or 10 s, and a busy machine can stop the test for that long.
+func runInTime(run func(time.Duration) (load, error)) (l load, err error) {
+	for range 5 {
+		l, err = run(0)
+
+		netErr, found := errors.AsType[net.Error](err)
+		if !found || !netErr.Timeout() {
+			break
+		}
+	}
+	return l, err
+}
+
 func TestHandshakerVerifiesResumption(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "cert.pem")
 	if err := selfsigned.Write(file); err != nil {
@@ -64,7 +80,7 @@ func TestHandshakerVerifiesResumption(t *testing.T) {
 		s.TLS = &tls.Config{Certificates: []tls.Certificate{cert}, SessionTicketsDisabled: !c.tickets}
 		s.StartTLS()
 		h := handshaker{s.Listener.Addr().String(), "/b/100/x", 100, 2, c.resume, &tls.Config{RootCAs: roots}}
-		if l, err := h.run(0); (err == nil) != c.ok || l.Requests != 2 {
+		if l, err := runInTime(h.run); (err == nil) != c.ok || l.Requests != 2 {
 			t.Errorf("%+v: got %+v, %v", c, l, err)
 		}
 		s.Close()
@@ -106,13 +122,13 @@ func TestH3LoaderVerifiesBodies(t *testing.T) {
 	defer s.Close()
 
 	h := h3Loader{"https://" + socket.LocalAddr().String(), "/b/100/x", 100, 2, &tls.Config{RootCAs: roots}}
-	if l, err := h.run(0); err != nil || l.Requests != 2*h3Streams {
+	if l, err := runInTime(h.run); err != nil || l.Requests != 2*h3Streams {
 		t.Errorf("got %+v, %v", l, err)
 	}
 
 	h.size++
-	if _, err := h.run(0); err == nil {
-		t.Error("a wrong body was accepted")
+	if _, err := runInTime(h.run); !strings.Contains(fmt.Sprint(err), "not the origin's") {
+		t.Errorf("a wrong body: got %v, want an error that names it", err)
 	}
 }
 

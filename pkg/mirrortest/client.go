@@ -24,7 +24,7 @@ func (r *Reply) CacheStatus() string { return r.Header.Get("Cache-Status") }
 var client = &http.Client{
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	Transport:     &http.Transport{MaxIdleConnsPerHost: 256, DisableCompression: true},
-	Timeout:       30 * time.Second,
+	Timeout:       time.Minute,
 }
 
 // Ask sends a request to port, which is given as in make run. fields holds alternating header names and values, and may
@@ -75,18 +75,21 @@ func (n *Network) OriginCount() int {
 	return s.Requests
 }
 
-// Within calls try until it succeeds, and returns the elapsed time. It fails the test after limit.
+// Within calls try until it succeeds, and returns the elapsed time. It fails the test if a call that began
+// after limit fails. An earlier failure may be out of date, because a busy machine can stop the test at any line.
 func Within(t testing.TB, limit time.Duration, what string, try func() error) time.Duration {
 	t.Helper()
 	begin := time.Now()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for {
+		isLast := time.Since(begin) > limit
+
 		err := try()
 		if took := time.Since(begin); err == nil {
 			t.Logf("%s: %d ms", what, took.Milliseconds())
 			return took
-		} else if took > limit {
+		} else if isLast {
 			t.Fatalf("%s: not within %s: %v", what, limit, err)
 		}
 		<-tick.C

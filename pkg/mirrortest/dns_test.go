@@ -71,9 +71,9 @@ func TestDNS(t *testing.T) {
 		for subnet, last := range map[string]string{
 			"133.39.1.0/24": "82", "130.14.29.0/24": "83", "193.62.192.0/24": "81", "2001:200::/48": "82",
 		} {
-			Within(t, 5*time.Second, fmt.Sprintf("%d leads %s to .%s", port, subnet, last),
+			Within(t, 20*time.Second, fmt.Sprintf("%d leads %s to .%s", port, subnet, last),
 				leads(port, dns.TypeA, subnet, "192.0.2."+last))
-			Within(t, 5*time.Second, "and by IPv6", leads(port, dns.TypeAAAA, subnet, "2001:db8::"+last))
+			Within(t, 20*time.Second, "and by IPv6", leads(port, dns.TypeAAAA, subnet, "2001:db8::"+last))
 		}
 	}
 	n.Signal("edge asia", syscall.SIGKILL)

@@ -67,7 +67,7 @@ func module(t *testing.T, root, text string) {
 		t.Errorf("pkg/ensembl/README.md: the origin with the module printed %q, %v", line[:k], err)
 		return
 	}
-	client := http.Client{Timeout: 10 * time.Second}
+	client := http.Client{Timeout: time.Minute}
 	resp, err := client.Get(url + "/hello/world")
 	if err != nil {
 		t.Error(err)

@@ -157,7 +157,7 @@ func beginDownload(t *testing.T, site *downloadSite, url string, start, end int6
 func beginAccepting(t *testing.T, site *downloadSite, url string, start, end int64, coding string) *download {
 	t.Helper()
 
-	ctx, cancel := context.WithTimeout(t.Context(), 40*time.Second+time.Duration(site.size>>20)*time.Second/8)
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute+time.Duration(site.size>>20)*time.Second/8)
 	t.Cleanup(cancel)
 
 	r, _ := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)

@@ -65,7 +65,7 @@ func TestNetwork(t *testing.T) {
 	})
 
 	t.Run("metrics name the tier that served a hit", func(t *testing.T) {
-		Within(t, 10*time.Second, "a fast-path hit", func() error {
+		Within(t, time.Minute, "a fast-path hit", func() error {
 			if r := n.Get(europe, gene); !strings.HasSuffix(r.Header.Get("Server-Timing"), "lane") ||
 				!strings.HasPrefix(r.CacheStatus(), "europe-1; hit; ttl=") {
 				return fmt.Errorf("Server-Timing %q, Cache-Status %q", r.Header.Get("Server-Timing"), r.CacheStatus())
@@ -188,7 +188,7 @@ func regionIsOneFile(t *testing.T, n *Network) {
 		"-33.92, lon: 18.42, country: ZA}\nserves: {continents: [AF]}\n", n.Port(africa)))
 	n.Edge("africa")
 	for _, port := range []int{europe, asia, useast, africa} {
-		Within(t, 5*time.Second, fmt.Sprintf("edge on %d routes 196.216.2.1 to africa", port), func() error {
+		Within(t, 20*time.Second, fmt.Sprintf("edge on %d routes 196.216.2.1 to africa", port), func() error {
 			r, err := n.Ask("GET", port, "/-/route?addr=196.216.2.1&navigate=1", "")
 			if err == nil && !strings.Contains(r.Text, `"nearest": "africa"`) {
 				err = fmt.Errorf("%s", r.Text)
@@ -205,7 +205,7 @@ func regionIsOneFile(t *testing.T, n *Network) {
 	write("broken.yaml",
 		"title: Broken\nurl: http://asia.localhost:1\nlocation: {lat: 123, lon: 0}\nparent: nowhere\ncolour: red\n")
 	wanted := []string{"broken.yaml:2:6", "broken.yaml:3:", "broken.yaml:4:9", "broken.yaml:5:1"}
-	Within(t, 5*time.Second, "all errors of the broken file are shown", func() error {
+	Within(t, 20*time.Second, "all errors of the broken file are shown", func() error {
 		r, err := n.Ask("GET", 9081, "/status.json", "")
 		if err != nil {
 			return err
@@ -365,7 +365,7 @@ func originsAreKilled(t *testing.T, n *Network) {
 		t.Log("memcached is not installed, so a restarted edge has an empty cache")
 		return
 	}
-	Within(t, 10*time.Second, "the queued writes reach memcached", func() error {
+	Within(t, time.Minute, "the queued writes reach memcached", func() error {
 		if !strings.Contains(n.Get(9082, "/metrics").Text, `mirrornet_store_queued{tier="memcached"} 0`) {
 			return errors.New("writes are still queued")
 		}

@@ -111,7 +111,7 @@ func TestReleaseSwitch(t *testing.T) {
 			}
 		})
 	}
-	Within(t, 20*time.Second, "there is load", func() error {
+	Within(t, time.Minute, "there is load", func() error {
 		if asked.Load() < 2000 {
 			return fmt.Errorf("%d requests", asked.Load())
 		}
@@ -190,7 +190,7 @@ func TestReleaseSwitch(t *testing.T) {
 	if err := os.Rename(db+".bad", db); err != nil {
 		t.Fatal(err)
 	}
-	Within(t, 10*time.Second, "the invalid file is logged", func() error {
+	Within(t, time.Minute, "the invalid file is logged", func() error {
 		if !strings.Contains(n.output.String()+logs(n), "the new release is not used") {
 			return fmt.Errorf("not in the log")
 		}

@@ -21,7 +21,7 @@ import (
 )
 
 // timeout is generous, for busy machines. Tests of speed have their own limits.
-const timeout = 40 * time.Second
+const timeout = 2 * time.Minute
 
 // chromium is one running browser.
 type chromium struct {

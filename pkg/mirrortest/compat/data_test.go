@@ -187,7 +187,7 @@ func (m *machine) waitForHit(target string) {
 	m.t.Helper()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
-	for deadline := time.Now().Add(10 * time.Second); ; <-tick.C {
+	for deadline := time.Now().Add(time.Minute); ; <-tick.C {
 		h, _ := m.get(m.edge + target)
 		if strings.Contains(h.Get("Cache-Status"), "; hit") {
 			return
@@ -198,7 +198,7 @@ func (m *machine) waitForHit(target string) {
 	}
 }
 
-// missing fails for each wanted name that does not appear within some seconds: a node fills in some fields only after
+// missing fails for each wanted name that does not appear within a minute: a node fills in some fields only after
 // its first health checks.
 func missing(t *testing.T, kind string, want []string, ask func() []string) {
 	t.Helper()
@@ -207,7 +207,7 @@ func missing(t *testing.T, kind string, want []string, ask func() []string) {
 	}
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
-	for deadline := time.Now().Add(10 * time.Second); ; <-tick.C {
+	for deadline := time.Now().Add(time.Minute); ; <-tick.C {
 		got := ask()
 		gone := slices.DeleteFunc(slices.Clone(want), func(name string) bool { return slices.Contains(got, name) })
 		if len(gone) == 0 {

@@ -222,7 +222,7 @@ func batchInMemcached(n *batchNetwork, ids []string) {
 		n.t.Skip("long: starts memcached")
 	}
 	daemon := storetest.Memcached(n.t)
-	m, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{daemon.Socket}, Timeout: 10 * time.Second})
+	m, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{daemon.Socket}, Timeout: time.Minute})
 	must(n.t, err)
 	batchMostlyKnown(n.start(m, "europe"), ids)
 

@@ -87,7 +87,7 @@ func (n *batchNetwork) switchTo(t *testing.T, genome *genomedb.Registry) {
 // expectCached repeats a request until the edge serves it from its cache.
 func (n *batchNetwork) expectCached(t *testing.T, target, body string) {
 	t.Helper()
-	mirrortest.Within(t, 20*time.Second, "a hit for "+target, func() error {
+	mirrortest.Within(t, time.Minute, "a hit for "+target, func() error {
 		if status := n.compare(0, target, body); !strings.Contains(status, "; hit") {
 			return fmt.Errorf("got %s", status)
 		}

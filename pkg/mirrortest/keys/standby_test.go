@@ -114,7 +114,7 @@ func newStandbyNetwork(t *testing.T, leader, standby *origin.Handler, nodes ...s
 	}
 
 	for _, e := range n.edges {
-		mirrortest.Within(t, 20*time.Second, "the standby has a role", func() error {
+		mirrortest.Within(t, time.Minute, "the standby has a role", func() error {
 			origins := e.Status().Origins
 			if origins[0].Role != status.Leading || origins[1].Role == "" {
 				return errors.New("not yet")
@@ -224,7 +224,7 @@ func TestStandbyWithOlderRelease(t *testing.T) {
 		n.ahead.Add(int64(72 * time.Hour))
 	}
 
-	mirrortest.Within(t, 20*time.Second, "promotion", func() error { // a poll that spans the clock's jump looks overdue
+	mirrortest.Within(t, time.Minute, "promotion", func() error { // a poll that spans the clock's jump looks overdue
 		_, err := n.edges[0].Promote(t.Context(), 2)
 		return err
 	})

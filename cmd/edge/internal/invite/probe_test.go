@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/netip"
 	"testing"
+	"time"
 )
 
 func TestMayProbe(t *testing.T) {
@@ -60,7 +61,11 @@ func TestProbeNamesEachClosedPort(t *testing.T) {
 			a := Application{Gossip: address, URL: "http://" + address.String(), Nonce: r.Nonce}
 			c.change(r, &a)
 
-			ctx, cancel := context.WithTimeout(t.Context(), probeTime)
+			limit := time.Minute
+			if waits {
+				limit = probeTime
+			}
+			ctx, cancel := context.WithTimeout(t.Context(), limit)
 			defer cancel()
 			ports, err := probe(ctx, a, c.from)
 			if err != nil {
