@@ -38,8 +38,8 @@ DATA_OPTIONS = $(if $(UPSTREAM),-upstream '$(UPSTREAM)') $(if $(DB),-db '$(DB)')
 	$(call option,annotation,ANNOTATION) $(call option,fasta,FASTA) $(call option,genome,GENOME) $(call option,site,SITE) \
 	$(call option,species,SPECIES) $(call option,assembly,ASSEMBLY) $(call option,variants,VARIANTS)
 
-run: bin/demo ## a network on this machine (real data: DB=DIR, UPSTREAM=URL, GENOME=NAME or ANNOTATION=FILE FASTA=FILE; a second dataset: PINNED=DIR; other ports: OFFSET=N)
-	@exec bin/demo $(OFFSET_OPTION) $(DATA_OPTIONS)
+run: bin/demo ## a network on this machine (real data: DB=DIR, UPSTREAM=URL, GENOME=NAME or ANNOTATION=FILE FASTA=FILE; a second dataset: PINNED=DIR; other ports: OFFSET=N; no made-up traffic: NO_TRAFFIC=1)
+	@exec bin/demo $(OFFSET_OPTION) $(DATA_OPTIONS) $(if $(filter-out 0 no false,$(NO_TRAFFIC)),-no-traffic)
 
 edge: bin/demo ## start one region's edge in that network (REGION=asia)
 	@test -n "$(REGION)" || { echo 'name a region: make edge REGION=africa'; exit 2; }

@@ -46,6 +46,7 @@ internal/boolean:
 internal/budget: internal/spill internal/turns
 internal/lists:
 internal/logtest:
+internal/madeup:
 internal/martquery: apispec github.com/klauspost/compress
 internal/noproxy: apispec
 internal/packed: github.com/klauspost/compress
@@ -130,7 +131,7 @@ status: apispec region
 live: apispec region status internal/wake
 history: observe region writefile internal/wake
 admin: drain purge redact status textfile github.com/go-chi/chi/v5
-dashboard/...: apispec geo history internal/tried region snippet status textfile
+dashboard/...: apispec geo history internal/madeup internal/tried region snippet status textfile
 edge/internal/assemble: edge/internal/leader apispec fetch internal/elements internal/gather internal/httpcache
 	internal/packed store
 edge/internal/leader: apispec cachekey collapse internal/ttlmap fetch status writefile internal/wake
@@ -238,7 +239,7 @@ genomedb/load/loadbench: LOADER genomedb/mariadbtest
 genomedb/mariadbtest: internal/testproc genomedb/load/dump github.com/go-sql-driver/mysql
 genomedb/tabix/tabixtest: genomedb/tabix
 ensembl/goldentest: apispec ensembl genomedb/... internal/sharedtest internal/vepfault origin
-demo/...: apispec region status internal/shellquote github.com/maxmind/mmdbwriter
+demo/...: apispec region status internal/madeup internal/wake internal/shellquote github.com/maxmind/mmdbwriter
 bench: genomedb/mariadbtest genomedb/load/loadbench bench/selfsigned github.com/klauspost/compress
 	github.com/maxmind/mmdbwriter github.com/quic-go/quic-go bench/internal/harness internal/testproc
 bench/selfsigned:

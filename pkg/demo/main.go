@@ -32,6 +32,7 @@ func main() {
 	flag.StringVar(&c.Genome.Species, "species", "", "name of the loaded species")
 	flag.StringVar(&c.Genome.Assembly, "assembly", "", "name of the loaded assembly")
 	flag.StringVar(&c.Genome.Variants, "variants", "", "VCF file with known variants of the loaded species")
+	noTraffic := flag.Bool("no-traffic", false, "send no made-up traffic; there is never any with -upstream")
 	flag.Usage = func() {
 		fmt.Fprintln(flag.CommandLine.Output(),
 			"usage: demo [flags]              the whole network\n       demo [flags] edge REGION  one more edge")
@@ -39,6 +40,7 @@ func main() {
 	}
 	flag.Parse()
 
+	c.Traffic = !*noTraffic
 	c.Edge, c.Origin = filepath.Join(*bin, "edge"), filepath.Join(*bin, "origin")
 
 	ctx, stop := signal.NotifyContext(context.Background(), loopback.StopSignals()...)

@@ -61,7 +61,8 @@ func Build(t testing.TB, root, bin string) {
 }
 
 // Start builds the programs, starts a network and waits until it is ready. The network stops when the test ends, and a
-// leftover process fails the test. args are extra flags for the demo.
+// leftover process fails the test. args are extra flags for the demo. The network has no made-up traffic, so that a
+// test can count requests; "-no-traffic=false" turns it on.
 func Start(t testing.TB, args ...string) *Network {
 	t.Helper()
 	n := &Network{Root: Root(t), Dir: t.TempDir(), Bin: t.TempDir(), t: t, pids: map[string]int{},
@@ -76,7 +77,7 @@ func Start(t testing.TB, args ...string) *Network {
 
 func (n *Network) command(args ...string) testproc.Command {
 	all := append([]string{filepath.Join(n.Bin, "demo"), "-bin", n.Bin, "-dir", n.Dir,
-		"-regions", filepath.Join(n.Root, "regions"), "-offset", strconv.Itoa(n.offset)}, args...)
+		"-regions", filepath.Join(n.Root, "regions"), "-offset", strconv.Itoa(n.offset), "-no-traffic"}, args...)
 	env := append(os.Environ(), "XDG_CACHE_HOME="+filepath.Join(n.Dir, "cache"))
 	return testproc.Command{Args: all, Dir: n.Root, Env: env}
 }

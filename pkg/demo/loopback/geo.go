@@ -26,15 +26,16 @@ var demoPlaces = []located{
 	{"1.1.1.0/24", "AU", "OC", "Sydney", -33.8678, 151.2073},
 }
 
-// writeGeo makes a GeoIP City database of demoPlaces.
-func writeGeo(file string) error {
-	tree, err := mmdbwriter.New(mmdbwriter.Options{DatabaseType: "Demo-City", RecordSize: 24,
+// writeGeo makes a GeoIP City database of demoPlaces, and of the places that send traffic.
+func writeGeo(file string, traffic bool) error {
+	databaseType, places := geoContent(traffic)
+	tree, err := mmdbwriter.New(mmdbwriter.Options{DatabaseType: databaseType, RecordSize: 24,
 		Description: map[string]string{"en": "A few networks, for the mirrornet demo"}, Languages: []string{"en"}})
 	if err != nil {
 		return err
 	}
 
-	for _, p := range demoPlaces {
+	for _, p := range places {
 		_, network, err := net.ParseCIDR(p.network)
 		if err != nil {
 			return err

@@ -10,7 +10,7 @@ import (
 
 func TestDatabaseClaimsNoPublisher(t *testing.T) {
 	file := filepath.Join(t.TempDir(), geoFile)
-	if err := writeGeo(file); err != nil {
+	if err := writeGeo(file, true); err != nil {
 		t.Fatal(err)
 	}
 

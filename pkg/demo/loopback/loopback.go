@@ -37,6 +37,8 @@ type Config struct {
 	Genome Genome
 	// Pinned, if set, is a data folder or genome file that a second origin serves as the dataset "pinned".
 	Pinned string
+	// Traffic makes made-up visitors send a few requests a second. It has no effect with an Upstream.
+	Traffic bool
 }
 
 // demo holds the settings and processes of one run.

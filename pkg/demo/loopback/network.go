@@ -52,7 +52,7 @@ func (d *demo) network(ctx context.Context) error {
 	if err := d.checkFolder(); err != nil {
 		return err
 	}
-	if err := writeGeo(filepath.Join(d.Dir, geoFile)); err != nil {
+	if err := writeGeo(filepath.Join(d.Dir, geoFile), d.sendsTraffic()); err != nil {
 		return err
 	}
 	if err := d.writeRegions(); err != nil {
@@ -83,7 +83,11 @@ func (d *demo) network(ctx context.Context) error {
 			return err
 		}
 	}
+	stopTraffic := d.startTraffic(ctx)
+	defer stopTraffic()
+
 	d.printOverview()
+	fmt.Fprint(d.Out, d.trafficNote())
 	if err := d.show(ctx); err != nil {
 		fmt.Fprintf(d.Out, "\nThe network runs, but a request of this demo failed: %v\n", err)
 	}

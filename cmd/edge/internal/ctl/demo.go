@@ -26,6 +26,7 @@ is installed, each edge gets one.`}
 	f.IntVar(&cfg.Offset, "offset", 0, "number to add to every port")
 	f.StringVar(&cfg.DB, "db", "", "data folder or file, made by origin load, to serve instead of the sample genome")
 	f.StringVar(&cfg.Upstream, "upstream", "", "URL of an API to serve instead of the sample genome")
+	noTraffic := f.Bool("no-traffic", false, "send no made-up traffic; there is never any with --upstream")
 	region := f.String("region", "", "add this region's edge to a running demo; its file is DIR/regions/REGION.yaml")
 	c.RunE = func(c *cobra.Command, _ []string) (err error) {
 		switch {
@@ -40,6 +41,7 @@ is installed, each edge gets one.`}
 			return err
 		}
 		cfg.Out = c.OutOrStdout()
+		cfg.Traffic = !*noTraffic
 		ctx, stop := signal.NotifyContext(c.Context(), loopback.StopSignals()...)
 		defer stop()
 		if *region != "" {

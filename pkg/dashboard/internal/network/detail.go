@@ -157,7 +157,7 @@ func (d *detail) addNodeRows(r *status.Report) {
 
 // addPeerRows adds how the nodes see each other.
 func (d *detail) addPeerRows(r *status.Report) {
-	d.row("Membership", cell{Text: "–"}, func(n status.Node) cell {
+	d.row("Gossip", cell{Text: "–"}, func(n status.Node) cell {
 		age := display.Ago(r.Time, n.Since)
 		if age != "just now" {
 			age = suffix("for ", age)
