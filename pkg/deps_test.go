@@ -99,9 +99,10 @@ h3: sockets github.com/quic-go/quic-go golang.org/x/net/ipv4 golang.org/x/sys/un
 proxied: github.com/pires/go-proxyproto
 rtt: region
 route: geo region internal/boolean
-replay: route geo region textfile
+internal/reach: route
+replay: route geo region textfile internal/reach
 acme: writefile github.com/caddyserver/certmagic github.com/mholt/acmez/v3 internal/wake
-dns: sockets route region geo github.com/miekg/dns
+dns: sockets route region geo internal/reach github.com/miekg/dns
 
 purge: internal/signature writefile internal/wake
 rfc9111: github.com/dunglas/httpsfv
@@ -139,7 +140,7 @@ edge/internal/leader: apispec cachekey collapse internal/ttlmap fetch status wri
 edge/internal/miss: edge/internal/assemble edge/internal/leader edge/internal/topology apispec fetch internal/elements
 	internal/gather internal/httpcache internal/ttlmap internal/turns observe purge internal/budget rfc9111 tracing internal/wake
 edge/internal/outage: status
-edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status
+edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status internal/reach
 edge/internal/warm: internal/signature store golang.org/x/time
 edge: edge/internal/... apispec cachekey fetch geo health internal/fanout internal/httpcache internal/ttlmap lane
 	internal/budget internal/martquery internal/packed internal/spill internal/turns internal/urlpath ratelimit

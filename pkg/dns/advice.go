@@ -1,8 +1,7 @@
 package dns
 
 import (
-	"slices"
-
+	"mirrornet/pkg/internal/reach"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
 )
@@ -10,17 +9,17 @@ import (
 const (
 	noAddress = "no node of the region has a public address, so DNS sends its clients to other regions; " +
 		"write addresses in the edge.yaml of its nodes"
-	noIPv6 = "the region has no IPv6 address but others do, so DNS sends its IPv6 clients to them; " +
+	noIPv6 = "the region has no IPv6 address but others do, so its IPv6 clients are sent to them; " +
 		"add one to addresses in the edge.yaml of its nodes"
 )
 
 // advise returns a warning for each serving region that loses clients because it lacks an address. A region that is
 // down keeps its old warning.
 func advise(w route.World, addresses map[region.Name][]Address, old map[region.Name]string) map[region.Name]string {
-	isIPv6 := func(a Address) bool { return a.Addr.Unmap().Is6() }
+	hasIPv6 := func(list []Address) bool { return len(inFamily(list, reach.IPv6)) > 0 }
 	others := false
 	for _, list := range addresses {
-		others = others || slices.ContainsFunc(list, isIPv6)
+		others = others || hasIPv6(list)
 	}
 	all := map[region.Name]string{}
 	for _, r := range w.Map.Regions() {
@@ -30,7 +29,7 @@ func advise(w route.World, addresses map[region.Name][]Address, old map[region.N
 			all[r.Name] = old[r.Name]
 		case len(list) == 0:
 			all[r.Name] = noAddress
-		case others && !slices.ContainsFunc(list, isIPv6):
+		case others && !hasIPv6(list):
 			all[r.Name] = noIPv6
 		}
 	}

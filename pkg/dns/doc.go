@@ -14,7 +14,7 @@
 // Its Server is not used, because it responds to malformed queries before a handler can rate-limit them. It also has
 // no connection limit and no write deadline.
 //
-// Each address family has its own router, in which a region without a serving address of that family is down. If no
+// Each address family has its own router, in which a region is down if reach.Over gives no address for it. If no
 // region serves or this node is isolated, every region with an address counts as serving. The last resort is the home
 // region, even while it drains. Only a node that knows no address returns SERVFAIL.
 //

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/geo"
+	"mirrornet/pkg/internal/reach"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
 )
@@ -73,10 +74,10 @@ func (p *pool) updated(network Network) *pool {
 	}
 
 	return &pool{world: w, addresses: addresses, scopes: compileScopes(w),
-		families: [2]family{compileFamily(w, addresses, true), compileFamily(w, addresses, false)}}
+		families: [2]family{compileFamily(w, addresses, reach.IPv4), compileFamily(w, addresses, reach.IPv6)}}
 }
 
-func compileFamily(w route.World, addresses map[region.Name][]Address, v4 bool) family {
+func compileFamily(w route.World, addresses map[region.Name][]Address, version reach.Family) family {
 	f := family{good: map[region.Name]hosts{}, all: map[region.Name]hosts{}, own: map[region.Name]hosts{}}
 	serving, assumed := w, w
 	serving.Status, assumed.Status = map[region.Name]route.Status{}, map[region.Name]route.Status{}
@@ -85,16 +86,9 @@ func compileFamily(w route.World, addresses map[region.Name][]Address, v4 bool) 
 
 	for _, r := range w.Map.Regions() {
 		st := w.Status[r.Name]
-		unreached := st.NoV6
-		if v4 {
-			unreached = st.NoV4
-		}
+		usable, _ := reach.Over(version, st, addresses[r.Name])
 
-		list := addresses[r.Name]
-		// Other nodes may vote a region serving while this node reaches none of its nodes. All its addresses are then
-		// used.
-		blind := st.Serving && !slices.ContainsFunc(list, func(a Address) bool { return a.Serving })
-		good, all := hostsOf(list, v4, !blind), hostsOf(list, v4, false)
+		good, all := hostsOf(usable), hostsOf(inFamily(addresses[r.Name], version))
 		if all != nil {
 			f.all[r.Name] = all
 			if f.last == nil || r.Name == home {
@@ -103,7 +97,7 @@ func compileFamily(w route.World, addresses map[region.Name][]Address, v4 bool) 
 		}
 
 		assumed.Status[r.Name] = route.Status{Serving: all != nil, Nodes: st.Nodes, Draining: st.Draining}
-		if good == nil || unreached {
+		if good == nil {
 			st.Serving = false
 		} else if st.Serving {
 			f.good[r.Name] = good
@@ -111,6 +105,7 @@ func compileFamily(w route.World, addresses map[region.Name][]Address, v4 bool) 
 
 		// The query type selects the family, not the client's address: resolvers send AAAA queries over IPv4.
 		st.NoV4, st.NoV6 = false, false
+		st.ObstacleV4, st.ObstacleV6 = "", ""
 		serving.Status[r.Name] = st
 	}
 
@@ -129,21 +124,23 @@ func compileFamily(w route.World, addresses map[region.Name][]Address, v4 bool) 
 	return f
 }
 
-// hostsOf returns the sorted, distinct addresses of one family, or nil.
-func hostsOf(list []Address, v4, serving bool) hosts {
-	var addrs []netip.Addr
+// inFamily returns the addresses of one family, whether they serve or not.
+func inFamily(list []Address, version reach.Family) (addrs []netip.Addr) {
 	for _, a := range list {
-		addr := a.Addr.Unmap().WithZone("")
-		inFamily := addr.IsValid() && addr.Is4() == v4
-		if inFamily && (a.Serving || !serving) {
-			addrs = append(addrs, addr)
+		if version.Has(a.Addr) {
+			addrs = append(addrs, a.Addr)
 		}
 	}
-	if len(addrs) == 0 {
-		return nil
+	return addrs
+}
+
+// hostsOf returns the distinct addresses in order, or nil. It overwrites addrs.
+func hostsOf(addrs []netip.Addr) (h hosts) {
+	for i, a := range addrs {
+		addrs[i] = a.Unmap().WithZone("")
 	}
+
 	slices.SortFunc(addrs, netip.Addr.Compare)
-	var h hosts
 	for _, a := range slices.Compact(addrs) {
 		h = append(h, a.AsSlice())
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/miekg/dns"
 
 	"mirrornet/pkg/geo"
+	"mirrornet/pkg/internal/reach"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
 )
@@ -44,6 +45,7 @@ func TestRegionThatTakesNoClientsIsInNoResponse(t *testing.T) {
 	}{
 		{region.Serving, route.Status{Serving: true}, false, east},
 		{region.Serving, route.Status{Serving: true, NoV6: true}, false, east},
+		{region.Serving, route.Status{Serving: true, ObstacleV6: "no address"}, false, east},
 		{region.Serving, route.Status{Serving: true, NoV4: true}, false, home},
 		{region.Serving, route.Status{Serving: true, Draining: "until noon"}, false, home},
 		{region.Draining, route.Status{Serving: true}, false, home},
@@ -54,7 +56,7 @@ func TestRegionThatTakesNoClientsIsInNoResponse(t *testing.T) {
 		w := eastAndHome(t, test.state, test.status)
 		w.Isolated = test.isolated
 
-		f := compileFamily(w, addresses, true)
+		f := compileFamily(w, addresses, reach.IPv4)
 		canonical := f.choose(resolver, japan, "rest.test")
 		regional, _ := f.ofRegion("east", &family{}, resolver, japan, "rest.test")
 		if fmt.Sprint(canonical) != test.want || fmt.Sprint(regional) != test.want {

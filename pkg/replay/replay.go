@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/geo"
+	"mirrornet/pkg/internal/reach"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
 )
@@ -21,6 +22,8 @@ type Config struct {
 	// Clients, if not nil, holds measured round-trip times. They affect routing as they do in a node, and the report
 	// compares them.
 	Clients route.RoundTrips
+	// Addresses, if not nil, returns a region's public addresses. If it has any, it gets only clients of their families.
+	Addresses func(region.Name) []netip.Addr
 	// MaxClients limits the number of distinct clients that are tracked. The default is 2,000,000.
 	MaxClients int
 }
@@ -106,9 +109,12 @@ func Replay(c Config, entries iter.Seq[Entry]) Report {
 	if c.MaxClients <= 0 {
 		c.MaxClients = 2_000_000
 	}
+	if c.Addresses == nil {
+		c.Addresses = func(region.Name) []netip.Addr { return nil }
+	}
 
 	var report Report
-	before, after := newSide(c.Before, c.Clients), newSide(c.After, c.Clients)
+	before, after := newSide(c.Before, c), newSide(c.After, c)
 	seen := map[netip.Addr]struct{}{}
 	moves := map[[2]region.Name]*Move{}
 
@@ -155,10 +161,14 @@ func Replay(c Config, entries iter.Seq[Entry]) Report {
 	return report
 }
 
-func newSide(m *region.Map, clients route.RoundTrips) *side {
-	w := route.World{Map: m, Self: m.Network().Home, Clients: clients, Status: map[region.Name]route.Status{}}
+func newSide(m *region.Map, c Config) *side {
+	w := route.World{Map: m, Self: m.Network().Home, Clients: c.Clients, Status: map[region.Name]route.Status{}}
 	for _, r := range m.Regions() {
-		w.Status[r.Name] = route.Status{Serving: true, Nodes: 1}
+		var addresses []reach.Address
+		for _, a := range c.Addresses(r.Name) {
+			addresses = append(addresses, reach.Address{Addr: a, Serving: true})
+		}
+		w.Status[r.Name] = reach.WithObstacles(route.Status{Serving: true, Nodes: 1}, addresses)
 	}
 	return &side{router: route.Compile(w), loads: map[region.Name]*load{}}
 }

@@ -180,10 +180,33 @@ func (c *chooser) exclude(e *ranked) exclusion {
 	case s.region.State == region.Canary && !inShare(s.seeds.canary, c.network, s.region.Share) &&
 		!slices.Contains(c.q.Prefer, s.region.Name):
 		return excludedCanary
-	case s.family && ((s.NoV4 && c.q.Client.Is4()) || (s.NoV6 && c.q.Client.Is6())):
+	case s.family && c.obstacle(s) != "":
 		return excludedFamily
 	}
 	return eligible
+}
+
+// Translators give IPv4 clients addresses in these networks (RFC 6052, RFC 8215).
+var nat64, localNAT64 = netip.MustParsePrefix("64:ff9b::/96"), netip.MustParsePrefix("64:ff9b:1::/48")
+
+// obstacle returns why the client cannot reach a region, or "". Only the family that the client has used is known to
+// work, so a client of 6to4 or Teredo counts as IPv6.
+func (c *chooser) obstacle(s *state) string {
+	client := c.q.Client
+	down, obstacle, outage := s.NoV6, s.ObstacleV6, "not reachable over IPv6"
+	if client.Is4() || nat64.Contains(client) || localNAT64.Contains(client) {
+		down, obstacle, outage = s.NoV4, s.ObstacleV4, "not reachable over IPv4"
+	}
+
+	switch {
+	case !client.IsValid():
+		return ""
+	case down: // a choice yields to it, as to any outage
+		return outage
+	case slices.Contains(c.q.Prefer, s.region.Name): // the client may have both families
+		return ""
+	}
+	return obstacle
 }
 
 func (s *state) lacks(class string) bool {

@@ -15,7 +15,7 @@ var someClient = netip.MustParseAddr("192.0.2.1")
 
 func TestOnlyTextsOfAStatusDecideAlike(t *testing.T) {
 	for _, s := range []Status{{Serving: true}, {Overloaded: true}, {Spill: 5}, {Without: []string{"vep"}},
-		{Draining: "until noon"}, {NoV4: true}, {NoV6: true}} {
+		{Draining: "until noon"}, {NoV4: true}, {NoV6: true}, {ObstacleV4: "none"}, {ObstacleV6: "none"}} {
 		if s.DecidesAs(Status{}) || !s.DecidesAs(s) {
 			t.Errorf("%+v must decide only as itself", s)
 		}
@@ -144,5 +144,50 @@ func TestEachReasonHasItsOwnLabel(t *testing.T) {
 			t.Errorf("reason %d has the label %q", reason, label)
 		}
 		seen[label] = true
+	}
+}
+
+// The request arrives at c. The order of the regions is a, c, b.
+func TestClientGetsOnlyRegionsOfItsFamily(t *testing.T) {
+	var (
+		both     = Status{Serving: true}
+		onlyV4   = Status{Serving: true, ObstacleV6: "no IPv6"}
+		onlyV6   = Status{Serving: true, ObstacleV4: "no IPv4"}
+		brokenV6 = Status{Serving: true, NoV6: true}
+		full     = Status{Serving: true, Overloaded: true}
+		down     = Status{}
+	)
+
+	for _, test := range []struct {
+		client  string
+		prefer  region.Name
+		a, b, c Status
+		want    string
+	}{
+		{"192.0.2.1", "", onlyV4, both, both, "redirect a"},
+		{"192.0.2.1", "", onlyV6, both, both, "serve c"},
+		{"2001:db8::1", "", onlyV4, both, both, "serve c"},
+		{"2001:db8::1", "", onlyV6, both, both, "redirect a"},
+		{"::ffff:192.0.2.1", "", onlyV6, both, both, "serve c"},
+		{"64:ff9b::192.0.2.1", "", onlyV6, both, both, "serve c"},
+		{"64:ff9b::192.0.2.1", "", onlyV4, both, both, "redirect a"},
+		{"64:ff9b:1::192.0.2.1", "", onlyV6, both, both, "serve c"},
+		{"2002:c000:201::1", "", onlyV4, both, both, "serve c"},
+		{"2001:db8::1", "a", onlyV4, both, both, "redirect a"},
+		{"2001:db8::1", "a", brokenV6, both, both, "serve c"},
+		{"2001:db8::1", "", onlyV4, both, down, "redirect b"},
+		{"2001:db8::1", "", onlyV4, onlyV4, full, "serve c"},
+		{"2001:db8::1", "", onlyV4, onlyV4, onlyV4, "serve c"},
+		{"2001:db8::1", "", onlyV4, onlyV4, down, "proxy a"},
+		{"2001:db8::1", "", down, down, down, "serve c"},
+	} {
+		w := threeRegions(t)
+		w.Status = map[region.Name]Status{"a": test.a, "b": test.b, "c": test.c}
+
+		d := Compile(w).Decide(Query{Client: addr(test.client), Host: "old.test", Method: "GET", Navigation: true,
+			Force: true, Prefer: []region.Name{test.prefer}})
+		if got := fmt.Sprintf("%s %s", d.Action, d.Region); got != test.want {
+			t.Errorf("%+v: got %s (%s)", test, got, d.Reason())
+		}
 	}
 }

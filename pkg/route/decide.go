@@ -45,6 +45,8 @@ func (c *chooser) canonical(nearest int) (Action, int, why) {
 		return Serve, self, becauseForwarded
 	case r.world.Isolated:
 		return Serve, self, becauseIsolated
+	case nearest < 0 && !able && c.substitute() >= 0: // this node reaches a region that the client does not
+		return c.proxyToSubstitute()
 	case nearest < 0:
 		return Serve, self, becauseNoCandidate
 	case nearest == self:

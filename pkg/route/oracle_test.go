@@ -6,6 +6,7 @@ import (
 	"math"
 	"net/netip"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -41,6 +42,8 @@ func percentile(name region.Name, purpose int, client netip.Addr) (int, bool) {
 // oracle is a naive reference implementation of the choice of region. It uses no index and no cache.
 func oracle(w World, regions []region.Region, home region.Name, q Query) region.Name {
 	client := q.Client.Unmap().WithZone("")
+	overV4 := client.Is4() || strings.HasPrefix(client.String(), "64:ff9b:")
+	overV6 := client.IsValid() && !overV4
 	continent := q.Place.Continent
 	if continent == "" {
 		continent = geo.ContinentOf(q.Place.Country)
@@ -85,7 +88,8 @@ func oracle(w World, regions []region.Region, home region.Name, q Query) region.
 		case !st.Serving, st.Draining != "", r.State == region.Draining, r.State == region.Retired,
 			w.Isolated && r.Name != w.Self, specific(r.Avoid) > 0, slices.Contains(q.Avoid, r.Name),
 			q.Class != "" && slices.Contains(st.Without, q.Class),
-			client.Is4() && st.NoV4, client.Is6() && st.NoV6,
+			overV4 && st.NoV4, overV6 && st.NoV6,
+			wish < 0 && overV4 && st.ObstacleV4 != "", wish < 0 && overV6 && st.ObstacleV6 != "",
 			r.State == region.Canary && wish < 0 && (!drawable || share >= r.Share):
 			continue
 		}

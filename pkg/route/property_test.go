@@ -81,8 +81,10 @@ func drawWorld(t *rapid.T) (World, region.Network, []region.Region) {
 		default:
 			w.Status[name] = Status{Serving: true, Nodes: 1, Overloaded: rapid.IntRange(0, 4).Draw(t, "overloaded") == 4,
 				Spill: rapid.SampledFrom([]int{0, 0, 50, 100}).Draw(t, "spill"), NoV4: seldom(t, "NoV4"), NoV6: seldom(t, "NoV6"),
-				Without:  rapid.SampledFrom([][]string{nil, nil, {"sequence"}, {"lookup", "sequence"}}).Draw(t, "without"),
-				Draining: rapid.SampledFrom([]string{"", "", "", "", "until 14:05 UTC, by asia-1: disks"}).Draw(t, "draining")}
+				ObstacleV4: rapid.SampledFrom(obstacles).Draw(t, "ObstacleV4"),
+				ObstacleV6: rapid.SampledFrom(obstacles).Draw(t, "ObstacleV6"),
+				Without:    rapid.SampledFrom([][]string{nil, nil, {"sequence"}, {"lookup", "sequence"}}).Draw(t, "without"),
+				Draining:   rapid.SampledFrom([]string{"", "", "", "", "until 14:05 UTC"}).Draw(t, "draining")}
 		}
 		w.RTT[name] = time.Duration(rapid.IntRange(0, 3).Draw(t, "rtt")) * 50 * time.Millisecond
 	}
@@ -104,7 +106,9 @@ func drawWorld(t *rapid.T) (World, region.Network, []region.Region) {
 func seldom(t *rapid.T, label string) bool { return rapid.IntRange(0, 7).Draw(t, label) == 7 }
 
 var clients = []netip.Addr{{}, addr("10.0.0.1"), addr("10.1.0.1"), addr("::ffff:10.1.0.1"), addr("192.0.2.1"),
-	addr("2001:db8::1"), addr("fe80::1%eth0")}
+	addr("2001:db8::1"), addr("fe80::1%eth0"), addr("64:ff9b::10.1.0.1"), addr("2002:a01:1::1")}
+
+var obstacles = []string{"", "", "", "", "", "no address"}
 
 func addr(s string) netip.Addr { return netip.MustParseAddr(s) }
 
@@ -167,6 +171,10 @@ func TestProperties(t *testing.T) {
 				t.Fatalf("redirect to %s (%s), nearest %s", d.Region, d.URL, d.Nearest)
 			case slices.Contains(q.Avoid, d.Region):
 				t.Fatalf("redirect to %s, which the client avoids", d.Region)
+			}
+			st := w.Status[d.Region]
+			if st.ObstacleV4 != "" && st.ObstacleV6 != "" && q.Client.IsValid() && !slices.Contains(q.Prefer, d.Region) {
+				t.Fatalf("%s was redirected to %s, which no family reaches", q.Client, d.Region)
 			}
 			// The target serves the redirected request, so redirects cannot loop.
 			there, again := w, q

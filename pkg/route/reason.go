@@ -322,10 +322,7 @@ func (c *chooser) whyExcluded(e *entry) string {
 	case excludedCanary:
 		return "canary for " + strconv.Itoa(e.region.Share) + " % of the clients, and this one is not among them"
 	case excludedFamily:
-		if c.q.Client.Is4() {
-			return "not reachable over IPv4"
-		}
-		return "not reachable over IPv6"
+		return c.obstacle(e.state)
 	}
 	return ""
 }

@@ -26,13 +26,17 @@ type Status struct {
 	Draining string
 	// NoV4 and NoV6 are set if the region is known to be unreachable over that address family.
 	NoV4, NoV6 bool
+	// ObstacleV4 and ObstacleV6 say why the region's public addresses do not serve that family, or are empty.
+	// Clients of the family then get the region only if they prefer it.
+	ObstacleV4, ObstacleV6 string
 }
 
 // DecidesAs reports whether s and o lead to the same decisions. Their display texts may differ.
 func (s Status) DecidesAs(o Status) bool {
 	return s.Serving == o.Serving && s.Overloaded == o.Overloaded && s.Spill == o.Spill &&
 		slices.Equal(s.Without, o.Without) &&
-		(s.Draining == "") == (o.Draining == "") && s.NoV4 == o.NoV4 && s.NoV6 == o.NoV6
+		(s.Draining == "") == (o.Draining == "") && s.NoV4 == o.NoV4 && s.NoV6 == o.NoV6 &&
+		(s.ObstacleV4 == "") == (o.ObstacleV4 == "") && (s.ObstacleV6 == "") == (o.ObstacleV6 == "")
 }
 
 // RoundTrips provides round-trip times measured from client networks. It must be safe for concurrent use.

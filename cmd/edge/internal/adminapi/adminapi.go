@@ -2,6 +2,8 @@
 package adminapi
 
 import (
+	"net/netip"
+
 	"mirrornet/pkg/drain"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/rtt"
@@ -45,6 +47,8 @@ type Map struct {
 	Network    string                 `json:"network"` // in the format of network.yaml
 	Regions    map[region.Name]string `json:"regions"` // in the format of region files
 	RoundTrips []RoundTrips           `json:"round_trips,omitempty"`
+	// Addresses are the public addresses of each region's nodes.
+	Addresses map[region.Name][]netip.Addr `json:"addresses,omitempty"`
 }
 
 // RoundTrips is a digest of the round-trip times that one node of a region measured.

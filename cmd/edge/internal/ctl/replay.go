@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"net/netip"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -28,8 +29,8 @@ which clients would move, how their distances and round-trip times would change,
 and the load on each region. Nothing is applied.
 
 The folder given by --to is compared with the running node's regions, using its
-measured round-trip times. If no node is running, it is compared with the region
-files named in edge.yaml.
+measured round-trip times and the nodes' addresses. If no node is running, it is
+compared with the region files named in edge.yaml.
 
 Logs may come from an edge, or from nginx or Apache in the common or combined
 format. They may be compressed with gzip. Line prefixes added by docker compose
@@ -50,7 +51,8 @@ or a log collector are ignored.`,
 		if err != nil {
 			return cli.Problems{err.Error()}
 		}
-		before, trips, err := a.currentMap(c)
+		var live adminapi.Map
+		before, trips, err := a.currentMap(c, &live)
 		if err != nil {
 			return err
 		}
@@ -65,6 +67,7 @@ or a log collector are ignored.`,
 		}
 		noteAwaitedDatabase(c.ErrOrStderr(), cfg, geo)
 		rc := replay.Config{Before: before, After: after, Locate: geo.Locate}
+		rc.Addresses = func(name region.Name) []netip.Addr { return live.Addresses[name] }
 		if trips.Len() > 0 {
 			rc.Clients = trips
 		}
@@ -85,14 +88,14 @@ or a log collector are ignored.`,
 }
 
 // currentMap returns the running node's map, or the map of the region files if no node is running.
-func (a *client) currentMap(c *cobra.Command) (*region.Map, *rtt.Map, error) {
+// It stores the node's answer in live.
+func (a *client) currentMap(c *cobra.Command, live *adminapi.Map) (*region.Map, *rtt.Map, error) {
 	where, err := a.address()
-	var s adminapi.Map
 	if err == nil {
-		err = a.get(c, where, "/map", &s)
+		err = a.get(c, where, "/map", live)
 	}
 	if err == nil {
-		return s.Parse()
+		return live.Parse()
 	}
 	var problems cli.Problems // other settings may be invalid if the regions folder is given
 	if (!errors.Is(err, errNotRunning) && !errors.As(err, &problems)) || a.admin != "" {

@@ -124,7 +124,7 @@ func (s *document) all() []setting {
 			"URL at which other edges reach this node; for https, they must trust its certificate"},
 		{"advertise_ca_file", &s.AdvertiseCAFile, true,
 			"PEM file with extra certificate authorities for HTTPS to edges and origins"},
-		{"addresses", &s.Addresses, false, "public IP addresses of this node, for DNS responses"},
+		{"addresses", &s.Addresses, false, "public IP addresses of this node, for DNS and redirects"},
 		{"origins", (*[]string)(&s.Origins), false,
 			"URLs of the origins, in order of preference; options: URL#host=H#path_prefix=/P#health_path=/P#timeout=5s"},
 		{"datasets", (*[]string)(&s.Datasets), false,

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/health"
+	"mirrornet/pkg/internal/reach"
 	"mirrornet/pkg/region"
 )
 
@@ -264,5 +265,9 @@ func (tr *Tracker) observeAddresses(w *Snapshot, view *health.View) {
 			s.NoV6 = true
 		}
 		w.Status[name] = s
+	}
+
+	for name, s := range w.Status {
+		w.Status[name] = reach.WithObstacles(s, w.Addresses[name])
 	}
 }
