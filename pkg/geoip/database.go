@@ -247,7 +247,7 @@ func (db *database) checkReplacement(old *database) error {
 }
 
 // checkCoverage rejects db if it has less than half the coverage of old. Such a file is probably wrong or
-// partial, and would send most clients to the home region.
+// partial, and would send most clients to the home region. A restart accepts a smaller file.
 func (db *database) checkCoverage(old *database) error {
 	if old == nil {
 		return nil

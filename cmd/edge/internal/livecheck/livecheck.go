@@ -91,7 +91,7 @@ func Run(ctx context.Context, cfg Config) []Result {
 
 	type check func(context.Context) []Result
 	checks := []check{
-		c.checkState, c.checkNames, c.checkURLs, c.checkCertificates,
+		c.checkState, c.checkNames, c.checkFamilies, c.checkURLs, c.checkCertificates,
 		c.checkListeners, c.checkHTTP3, c.checkNameServer, c.checkGossip, c.checkAdvertise, c.checkAdmin,
 		c.checkClock, c.checkMemcached, c.checkDisk, c.checkGeoIP,
 		c.checkOrigins, c.checkAPI, c.checkDatasets, c.checkWarnings,

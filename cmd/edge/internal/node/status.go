@@ -3,6 +3,7 @@ package node
 import (
 	"errors"
 	"maps"
+	"net/netip"
 	"slices"
 
 	"mirrornet/cmd/edge/internal/adminapi"
@@ -124,6 +125,14 @@ func (r *reporter) shareMap() any {
 	for _, r := range m.Regions() {
 		s.Regions[r.Name] = r.Text()
 	}
+
+	s.Addresses = map[region.Name][]netip.Addr{}
+	for name, list := range n.edge.Addresses() {
+		for _, a := range list {
+			s.Addresses[name] = append(s.Addresses[name], a.Addr)
+		}
+	}
+
 	if n.cluster.gossip == nil {
 		return s
 	}
