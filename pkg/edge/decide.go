@@ -84,8 +84,9 @@ func (dp *dispatcher) route(r *http.Request, x *exchange) {
 	force := x.steering.redirect == "force"
 	stay, prefer := x.steering.redirect == "no", x.steering.prefer
 
+	// BioMart's clients and crawlers that ask for their rules must not be redirected, and a POST never is.
 	method := r.Method
-	if martquery.IsServicePath(r.URL.Path) { // BioMart's clients must not be redirected, and a POST never is
+	if martquery.IsServicePath(r.URL.Path) || dp.answersRobots(r) {
 		method = http.MethodPost
 	}
 

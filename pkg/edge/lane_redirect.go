@@ -80,7 +80,7 @@ func sharesRedirect(target, cookie []byte) bool {
 	path, query, asked := bytes.Cut(target, []byte("?"))
 	rooted := len(path) > 0 && path[0] == '/' && !bytes.HasPrefix(path, []byte("//"))
 	reserved := bytes.HasPrefix(path, []byte("/-/")) || bytes.HasPrefix(path, []byte("/.well-known/")) ||
-		bytes.HasPrefix(path, []byte(datasetsPath))
+		bytes.HasPrefix(path, []byte(datasetsPath)) || string(path) == robotsPath
 	if !rooted || reserved {
 		return false
 	}

@@ -113,7 +113,7 @@ func TestLaneRedirects(t *testing.T) {
 	warm()
 	for name, fields := range map[string][]string{
 		"/thing/x?redirect=no": nil, "/thing/x?a=1&Redirect=no": nil, "/thing/x?mirror-avoid=asia": nil,
-		"/-/healthz": nil, "/.well-known/mirrors.json": nil,
+		"/-/healthz": nil, "/.well-known/mirrors.json": nil, "/robots.txt": nil, "/robots.txt?a=1": nil,
 		"/thing/cookie": {"Cookie: redirect_mirror=no"}, "/thing/wish": {"Mirror-Avoid: asia"},
 		"/thing/json": {"Cdn-Loop: mirrornet"},
 		"//thing/x":   nil, "/thing/x?": nil, "/thing/x?a=1&": nil,

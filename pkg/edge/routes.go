@@ -62,6 +62,10 @@ func (e *Edge) routes() http.Handler {
 			e.servePurgeMethod(w, q)
 			return
 		}
+		if e.dispatcher.answersRobots(q) {
+			serveRobots(w, q)
+			return
+		}
 		if ownPath(q.URL.Path) {
 			r.ServeHTTP(w, q)
 			return
