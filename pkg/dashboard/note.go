@@ -57,7 +57,7 @@ func noteFor(r *http.Request, v *status.Visit, path, endpoint string) note {
 		}
 	}
 	n.Key = n.Here + "." + string(d.Nearest) + n.Key
-	if v.Chosen != "" {
+	if v.Chosen != "" && v.Chosen != v.Report.Region { // the chosen region's first and later pages share one key
 		n.Key += "." + string(v.Chosen) + "." + chosen.State
 	}
 	if c, err := r.Cookie(noteCookie); err == nil {

@@ -84,7 +84,7 @@ func (l *layout) addSearchBox() {
 // addMenus adds the note and the menus of regions and datasets. See noteFor for path and endpoint.
 func (l *layout) addMenus(r *http.Request, v *status.Visit, path, endpoint string) {
 	l.Note = noteFor(r, v, l.Base+path, endpoint)
-	l.Picker = newPicker(v, l.Base+path, endpoint)
+	l.Picker = newPicker(r, v, l.Base+path, endpoint)
 	l.Datasets = newDatasetMenu(&v.Report, l.Base+path, endpoint)
 }
 

@@ -1,6 +1,7 @@
 package dashboard
 
 import (
+	"net/http"
 	"strings"
 
 	"mirrornet/pkg/dashboard/internal/display"
@@ -11,7 +12,7 @@ import (
 // picker is the region menu in the page header. Each link is the current page with the parameter mirror-region, which
 // the edge stores as the visitor's choice.
 type picker struct {
-	Chosen    string // name of the chosen region; "" means automatic
+	Chosen    string // name of the chosen region, or of the one whose host is open; "" means automatic
 	Automatic string // location that automatic routing selects
 	Undo      string // link back to automatic routing
 	Regions   []choice
@@ -23,14 +24,24 @@ type choice struct {
 	Current           bool
 }
 
+// choseEarlier reports whether this region's host has seen a choice, which may or may not still hold. The edge then
+// leaves this value in its routing cookie.
+func choseEarlier(r *http.Request) bool {
+	c, err := r.Cookie("redirect_mirror")
+	return err == nil && c.Value == "earlier"
+}
+
 // newPicker returns the picker of a page, or nil if there is nothing to choose. path and endpoint are as for noteFor.
-func newPicker(v *status.Visit, path, endpoint string) *picker {
+func newPicker(req *http.Request, v *status.Visit, path, endpoint string) *picker {
 	nearest := display.FindRegion(v.Report.Regions, v.Decision.Nearest)
 	p := &picker{Chosen: string(v.Chosen), Automatic: placeIn(nearest),
 		Undo: pageURL(v.Prefix, path, endpoint, "mirror-region=")}
-	if p.Chosen == "" && nearest.Name != "" && nearest.Name != v.Report.Region { // opened by a regional name
+
+	openedByName := nearest.Name != "" && nearest.Name != v.Report.Region
+	if p.Chosen == "" && (openedByName || choseEarlier(req)) {
 		p.Chosen = string(v.Report.Region)
 	}
+
 	for _, r := range v.Report.Regions {
 		if r.State == string(region.Retired) {
 			continue

@@ -62,7 +62,7 @@ func TestPickerOfOne(t *testing.T) {
 	v.Decision.Nearest = "europe"
 	v.Report.Regions = slices.DeleteFunc(v.Report.Regions, func(r status.Region) bool { return r.Name == "useast" })
 	v.Report.Regions[0].State = string(region.Retired)
-	if p := newPicker(&v, "/", ""); p != nil {
+	if p := newPicker(request(http.MethodGet), &v, "/", ""); p != nil {
 		t.Errorf("%+v", p)
 	}
 }

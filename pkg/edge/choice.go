@@ -29,8 +29,15 @@ const (
 const (
 	toRegion     = "to-" // prefix of a region name in stayCookie
 	choiceMaxAge = 30 * 24 * time.Hour
-	// A region's host only displays the choice, and each redirect renews it.
-	shownMaxAge = 24 * time.Hour
+	// Only the canonical host knows the choice. A region's host keeps it just for the page that ends a redirect.
+	passedMaxAge = time.Minute
+)
+
+// choseEarlier is the value of stayCookie on a region's host after that page. The choice may have changed since, so the
+// picker then claims neither a choice nor automatic routing; see pkg/dashboard.
+const (
+	choseEarlier       = "earlier"
+	choseEarlierMaxAge = 24 * time.Hour
 )
 
 // ownCookie reports whether a Cookie header may contain one of the network's cookies.
@@ -82,6 +89,15 @@ func (x *exchange) clearRoutingCookie(r *http.Request, h http.Header) {
 	}
 }
 
+// forgetPassedChoice lets a region's host state a choice on this page only. A forwarded request has lost the client's
+// hostname, so the first edge does it.
+func (dp *dispatcher) forgetPassedChoice(r *http.Request, x *exchange, h http.Header) {
+	isPassed := x.chosen != "" && x.hops == 0 && x.decision.HostKind != region.Canonical
+	if isPassed && x.navigation && dp.mode().hasPage(r.URL.Path) {
+		setRoutingCookie(h, choseEarlier, choseEarlierMaxAge)
+	}
+}
+
 // redirectQuery returns the query for a redirect. For a page it adds the user's choice of region.
 func (dp *dispatcher) redirectQuery(r *http.Request, x *exchange) string {
 	if len(r.Header["Cookie"]) == 0 || !x.navigation || !dp.mode().hasPage(r.URL.Path) {
@@ -99,7 +115,7 @@ func (m Mode) hasPage(path string) bool {
 }
 
 // choose handles a page request that selects a region, and reports whether it did. The canonical host stores the
-// choice in a cookie and redirects to the region's host, which displays it.
+// choice in a cookie and redirects to the region's host, which displays it once.
 func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, x *exchange) bool {
 	if !strings.Contains(r.URL.RawQuery, "mirror-") || !dp.mode().hasPage(r.URL.Path) {
 		return false
@@ -132,10 +148,14 @@ func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, x *exchange
 		}
 	case chooses && x.snapshot.Map.CanonicalURL() == "": // a single edge has no other host to pass the choice to
 	case chooses:
-		setChoiceCookie(h, region.Name(wish), shownMaxAge)
+		if wish == "" {
+			setRoutingCookie(h, "", 0)
+		} else {
+			setRoutingCookie(h, choseEarlier, choseEarlierMaxAge)
+		}
 		base, rest = x.snapshot.Map.CanonicalURL(), withParam(rest, chooseParam, wish)
 	case !canonical:
-		setChoiceCookie(h, region.Name(chosen), shownMaxAge)
+		setChoiceCookie(h, region.Name(chosen), passedMaxAge)
 	}
 
 	to := x.prefix + rootedPath(r)

@@ -60,22 +60,42 @@ func TestChoice(t *testing.T) {
 	v := &visitor{s: *s, address: japan.String(), cookies: map[string]string{}}
 	for _, step := range []struct{ host, target, want, rest, asia, europe string }{
 		{"rest.test", "/network", "asia.test/network", "", "", ""},
-		{"asia.test", "/?endpoint=x&mirror-region=europe", "europe.test/?endpoint=x", "to-europe", "to-europe", "to-europe"},
-		{"rest.test", "/thing/x", "rest.test/thing/x", "to-europe", "to-europe", "to-europe"}, // served by europe's edge
-		{"rest.test", "/network?mirror-region=asia", "asia.test/network", "to-asia", "to-asia", "to-europe"},
-		{"rest.test", "/thing/x?a=1", "asia.test/thing/x?a=1", "to-asia", "to-asia", "to-europe"},
+		{"asia.test", "/?endpoint=x&mirror-region=europe", "europe.test/?endpoint=x", "to-europe", "earlier", "earlier"},
+		{"rest.test", "/thing/x", "rest.test/thing/x", "to-europe", "earlier", "earlier"}, // served by europe's edge
+		{"rest.test", "/network?mirror-region=asia", "asia.test/network", "to-asia", "earlier", "earlier"},
+		{"rest.test", "/thing/x?a=1", "asia.test/thing/x?a=1", "to-asia", "earlier", "earlier"},
 		{"europe.test", "/network?mirror-region=", "asia.test/network", "", "", ""},
 		{"rest.test", "/?redirect=no", "rest.test/?redirect=no", "no", "", ""},
 		{"rest.test", "/", "rest.test/", "no", "", ""},
 		{"rest.test", "/?redirect=force", "asia.test/", "", "", ""},
 		{"rest.test", "/", "asia.test/", "", "", ""}, // the old cookie is gone
-		{"rest.test", "/?mirror-region=europe", "europe.test/", "to-europe", "", "to-europe"},
-		{"rest.test", "/?redirect=force", "asia.test/", "", "", "to-europe"},
+		{"rest.test", "/?mirror-region=europe", "europe.test/", "to-europe", "", "earlier"},
+		{"rest.test", "/?redirect=force", "asia.test/", "", "", "earlier"},
 	} {
 		way := v.open(t, step.host, step.target)
 		if end := way[len(way)-1]; end != step.want || v.cookies["rest.test"] != step.rest ||
 			v.cookies["asia.test"] != step.asia || v.cookies["europe.test"] != step.europe {
 			t.Errorf("%s%s: %q with cookies %q, want the end %+v", step.host, step.target, way, v.cookies, step)
+		}
+	}
+}
+
+// A region's host states a choice on the page that ends a redirect, and on no later one.
+func TestRegionStatesAChoiceOnce(t *testing.T) {
+	s := newEdge(t)
+	var shown status.Visit
+	s.edge.Config.Network = func(_ http.ResponseWriter, _ *http.Request, v status.Visit) { shown = v }
+	v := &visitor{s: *s, address: japan.String(), cookies: map[string]string{}}
+
+	for _, step := range []struct{ host, target, want string }{
+		{"europe.test", "/network?mirror-region=europe", "europe"},
+		{"europe.test", "/network", ""},
+		{"rest.test", "/network", "europe"},
+		{"rest.test", "/network?mirror-region=europe", "europe"},
+		{"europe.test", "/network", ""},
+	} {
+		if way := v.open(t, step.host, step.target); string(shown.Chosen) != step.want {
+			t.Errorf("%q states the choice %q, want %q", way, shown.Chosen, step.want)
 		}
 	}
 }
@@ -111,7 +131,7 @@ func TestChoiceOfUnavailableRegion(t *testing.T) {
 	}
 	v.cookies["rest.test"], v.address = "to-west", japan.String()
 	if way := v.open(t, "rest.test", "/network"); way[len(way)-1] != "asia.test/network" ||
-		v.cookies["rest.test"] != "to-west" || v.cookies["asia.test"] != "to-west" {
+		v.cookies["rest.test"] != "to-west" || v.cookies["asia.test"] != "earlier" {
 		t.Errorf("%q, cookies %q", way, v.cookies)
 	}
 }

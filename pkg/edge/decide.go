@@ -38,6 +38,7 @@ func (dp *dispatcher) decide(next http.Handler) http.Handler {
 		if !x.decided {
 			dp.route(r, x)
 		}
+		dp.forgetPassedChoice(r, x, w.Header())
 
 		forwards := x.decision.Action != route.Redirect && x.decision.Action != route.Refuse
 		if forwards && r.ContentLength != 0 {

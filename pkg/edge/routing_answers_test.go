@@ -41,7 +41,7 @@ func edgeAtRest(t *testing.T, change ...func(*edge.Config)) *setup {
 
 func TestRoutingCookiesAndLocations(t *testing.T) {
 	const attributes = "; Path=/; Max-Age=%d; SameSite=Lax"
-	day, month := fmt.Sprintf(attributes, 86400), fmt.Sprintf(attributes, 30*86400)
+	minute, day, month := fmt.Sprintf(attributes, 60), fmt.Sprintf(attributes, 86400), fmt.Sprintf(attributes, 30*86400)
 	longest := "az-09" + strings.Repeat("x", 27)
 	s := edgeAtRest(t)
 
@@ -52,8 +52,12 @@ func TestRoutingCookiesAndLocations(t *testing.T) {
 	}{
 		{"rest.test/?a=1&mirror-region=asia", "", "navigate", 303, "http://asia.test/?a=1&mirror-chosen=asia",
 			"to-asia" + month},
-		{"europe.test/?mirror-region=asia", "", "navigate", 303, "http://rest.test/?mirror-region=asia", "to-asia" + day},
-		{"europe.test/?mirror-chosen=" + longest, "", "navigate", 303, "/", "to-" + longest + day},
+		{"europe.test/?mirror-region=asia", "", "navigate", 303, "http://rest.test/?mirror-region=asia", "earlier" + day},
+		{"europe.test/?mirror-chosen=" + longest, "", "navigate", 303, "/", "to-" + longest + minute},
+		{"europe.test/", "to-europe", "navigate", 200, "", "earlier" + day},
+		{"europe.test/network", "to-europe", "cors", 200, "", ""}, // another tab refreshes itself
+		{"europe.test/", "earlier", "navigate", 200, "", ""},
+		{"rest.test/", "to-europe", "navigate", 200, "", ""},
 		{"europe.test/?mirror-chosen=" + longest + "x", "", "navigate", 400, "", ""},
 		{"europe.test/?mirror-chosen=a{", "", "navigate", 400, "", ""},
 		{"europe.test/?mirror-other=1", "", "navigate", 200, "", ""},

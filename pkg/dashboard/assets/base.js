@@ -22,7 +22,7 @@ for (const menu of document.querySelectorAll('.picker details')) {
   });
 }
 
-// A link to another region or dataset keeps the current query, which scripts may have changed.
+// A link to another region or dataset keeps the current query and fragment, which scripts may have changed.
 function keepPage(event) {
   const link = event.target.closest?.('[data-keeps-page] a');
   if (!link) return;
@@ -34,6 +34,10 @@ function keepPage(event) {
   for (const [name, value] of new URLSearchParams(link.dataset.query)) kept.set(name, value);
 
   link.search = kept;
+
+  // The explorer gives the menus a request's body that the address bar may lack.
+  const carriesBody = link.closest('.picker') && link.hash.startsWith('#body.');
+  if (!carriesBody) link.hash = location.hash;
 }
 for (const type of ['click', 'auxclick', 'contextmenu']) document.addEventListener(type, keepPage);
 

@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -54,6 +55,8 @@ func testChoice(t *testing.T, c *chromium, v view) {
 	p.visit(c.canonical(europe, "/network"))
 	p.waitForURL(c.url(asia, "/network"))
 
+	testOldHosts(p, c)
+
 	// Without scripts, and by keyboard.
 	send(p, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: true})
 	p.expect(`\.js failed: +csp`)
@@ -63,6 +66,41 @@ func testChoice(t *testing.T, c *chromium, v view) {
 	p.until("europe is there", `document.querySelector('.note')?.innerText.includes('europe (your choice)')`)
 	p.click(".picker .undo")
 	p.waitForURL(c.url(asia, "/network"))
+}
+
+// testOldHosts checks that a bookmark of a region's host states no choice, which may have changed on another host.
+func testOldHosts(p *page, c *chromium) {
+	openBookmark := func(port int) {
+		p.visit(c.url(port, "/network"))
+		p.waitForURL(c.url(port, "/network"))
+		p.shows(".picker summary", "Region: "+regionAt(port))
+
+		if note := p.text(".note"); strings.Contains(note, "choice") || strings.Contains(note, "chose") {
+			p.Errorf("a bookmark of %s says %q, want no word of a choice", regionAt(port), note)
+		}
+	}
+
+	// A choice keeps the fragment.
+	p.visit(c.url(asia, "/#endpoints"))
+	p.pick("europe")
+	p.waitForURL(c.url(europe, "/#endpoints"))
+	p.shows(".note", "Served from europe (your choice).")
+
+	// The visitor stays there on the next page.
+	p.click(`[aria-label=Pages] a[href="/network"]`)
+	p.waitForURL(c.url(europe, "/network"))
+	p.shows(".picker summary", "Region: europe")
+
+	// The choice changes elsewhere, to the nearest region. Its picker must not call that automatic.
+	p.visit(c.canonical(europe, "/network?mirror-region=asia"))
+	p.shows(".note", "Served from asia (your choice).")
+	openBookmark(europe)
+	openBookmark(asia)
+
+	// The choice is cleared.
+	p.click(".picker .undo")
+	p.shows(".picker summary", "automatic (Singapore)")
+	openBookmark(europe)
 }
 
 // testChoiceDown checks that a visitor whose chosen region is down gets the nearest one and keeps the choice.
