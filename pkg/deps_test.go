@@ -141,6 +141,7 @@ edge/internal/miss: edge/internal/assemble edge/internal/leader edge/internal/to
 	internal/gather internal/httpcache internal/ttlmap internal/turns observe purge internal/budget rfc9111 tracing internal/wake
 edge/internal/outage: status
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status internal/reach
+edge/internal/unlocated: geo region
 edge/internal/warm: internal/signature store golang.org/x/time
 edge: edge/internal/... apispec cachekey fetch geo health internal/fanout internal/httpcache internal/ttlmap lane
 	internal/budget internal/martquery internal/packed internal/spill internal/turns internal/urlpath ratelimit

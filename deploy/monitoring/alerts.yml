@@ -220,6 +220,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot update its GeoIP database."
 
+      - alert: MirrornetClientsUnlocated
+        expr: mirrornet_clients_unlocated == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot locate over 90% of its recent requests."
+
       - alert: MirrornetUpstreamDown
         # The value is the time since which the server has been down.
         expr: mirrornet_upstream_state_since_seconds and mirrornet_upstream_down == 1

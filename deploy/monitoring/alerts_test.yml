@@ -332,6 +332,21 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: mirrornet_clients_unlocated{instance="a"}
+        values: 1+0x20 0+0x10
+      - series: mirrornet_clients_unlocated{instance="b"}
+        values: 1+0x5 0+0x25
+    alert_rule_test:
+      - {alertname: MirrornetClientsUnlocated, eval_time: 9m}
+      - alertname: MirrornetClientsUnlocated
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a cannot locate over 90% of its recent requests."}
+      - {alertname: MirrornetClientsUnlocated, eval_time: 23m}
+
+  - interval: 1m
+    input_series:
       - series: mirrornet_upstream_paused_until_seconds{instance="a"}
         values: 9000+0x90
       - series: mirrornet_upstream_paused_until_seconds{instance="b"}

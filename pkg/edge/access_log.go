@@ -37,8 +37,12 @@ func (dp *dispatcher) logRequest(r *http.Request, x *exchange) {
 	dp.access().Log(&o)
 }
 
-// logHit logs a fast-path response without allocating.
+// logHit notes the sender of a fast-path response, and logs the response without allocating.
 func (al *aliases) logHit(peer netip.AddrPort, a *lane.Alias, head []byte, sent int64) {
+	if !al.clients.watch.Paused() {
+		al.watchSender(peer, head)
+	}
+
 	template := a.Data.(*aliasMetrics).outcome
 	if template == nil || !al.access().Enabled() {
 		return

@@ -6,11 +6,14 @@ import (
 	"slices"
 	"strings"
 	"unsafe"
+
+	"mirrornet/pkg/edge/internal/unlocated"
 )
 
 // clientResolver finds a request's client address. Only trusted proxies may name another client.
 type clientResolver struct {
 	trustedProxies func() []netip.Prefix
+	watch          unlocated.Watch
 }
 
 // trustsPeer reports whether the peer is a trusted proxy.

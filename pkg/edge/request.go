@@ -124,6 +124,7 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 		defer x.held.release()
 		defer x.finishSending()
 		dp.startSpan(r, x)
+		dp.watchSender(r, x)
 
 		routesEarly := refusal == nil && isRead(r) && x.hops == 0 && !isNodePath(r.URL.Path)
 		if routesEarly && dp.redirectsAtOnce(r, x) {

@@ -23,6 +23,9 @@ var responseHeaders = strings.Fields(`Accept-Ranges Age Alt-Svc Cache-Status Cac
 	Surrogate-Control Timing-Allow-Origin Vary X-Content-Type-Options X-Frame-Options X-Rate-Limit X-Ratelimit X-Runtime
 	Ensembl-Fingerprint Ensembl-Input Ensembl-Missing Ensembl-Source X-RateLimit-Limit`)
 
+// unlocated reads headers for a warning, on both paths, and never affects a response.
+const unlocated = "pkg/edge/internal/unlocated"
+
 // reviewedUses are the uses of skipped request headers that cannot change the response to a hit.
 var reviewedUses = map[string][]string{
 	"Accept-Charset": {"pkg/rfc9111"}, // only if Vary names it
@@ -33,7 +36,7 @@ var reviewedUses = map[string][]string{
 	// For logs, traces and the node's own requests, and for files in parts, which have no aliases.
 	"Referer": {"pkg/edge"},
 	"User-Agent": {"pkg/edge", "pkg/edge/internal/warm", "pkg/fetch", "pkg/health", "pkg/internal/httpcache",
-		"pkg/rfc9111", "pkg/tracing"},
+		"pkg/rfc9111", "pkg/tracing", unlocated},
 
 	// Read for purges, which never use the lane.
 	"Soft-Purge": {"pkg/edge"}, "Fastly-Soft-Purge": {"pkg/edge"}, "X-Real-Ip": {"pkg/edge", "pkg/purge"},
@@ -42,10 +45,15 @@ var reviewedUses = map[string][]string{
 	"Ensembl-Forward": {"pkg/edge"},
 
 	// The client's class, Alt-Svc (by their presence), purges and requests to sources.
-	"X-Forwarded-For": {"cmd/edge/internal/node", "pkg/edge", "pkg/purge"},
+	"X-Forwarded-For": {"cmd/edge/internal/node", "pkg/edge", "pkg/purge", unlocated},
 	"Forwarded":       {"pkg/edge", "pkg/purge"},
 	"Via": {"cmd/edge/internal/node", "pkg/edge", "pkg/edge/internal/assemble", "pkg/internal/httpcache",
 		"pkg/purge"},
+
+	// Only for the warning about clients without a location.
+	"X-Real-IP": {unlocated}, "CF-Connecting-IP": {unlocated}, "True-Client-IP": {unlocated},
+	"Fastly-Client-IP": {unlocated}, "X-Client-IP": {unlocated},
+	"ELB-HealthChecker": {unlocated}, "Amazon-Route53-Health": {unlocated}, // values of User-Agent
 
 	// For traces and requests to sources.
 	"Traceparent": {"pkg/edge", "pkg/tracing"}, "Tracestate": {"pkg/edge", "pkg/tracing"},

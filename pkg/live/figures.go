@@ -46,7 +46,7 @@ func bounded(f *status.Figures) *status.Figures {
 		P50: nonNegative(f.P50), P99: nonNegative(f.P99), Hits: map[string]float64{},
 		Decisions: []status.Count{}, Memory: size(f.Memory), Memcached: size(f.Memcached), Release: printable(f.Release),
 		Origins: boundedOrigins(f.Origins), Datasets: boundedDatasets(f.Datasets),
-		Refused: nonNegative(f.Refused), Disk: size(f.Disk)}
+		Refused: nonNegative(f.Refused), Disk: size(f.Disk), Unlocated: min(nonNegative(f.Unlocated), 1)}
 	for tier, share := range f.Hits {
 		if len(out.Hits) < maxHits {
 			out.Hits[printable(tier)] = min(nonNegative(share), 1)

@@ -89,6 +89,8 @@ type Figures struct {
 	Datasets []Dataset `json:"datasets,omitempty"`
 	// Failures is nil if no request has failed.
 	Failures *Failures `json:"failures,omitempty"`
+	// Unlocated is the share of recent requests whose client has no location. It is 0 unless nearly all have none.
+	Unlocated float64 `json:"unlocated,omitempty"`
 }
 
 // Failures counts the responses with status 5xx or 429 among a node's responses to API requests.

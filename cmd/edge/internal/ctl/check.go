@@ -77,7 +77,7 @@ func checkNodeFiles(w io.Writer, read func() (settings.Config, error)) error {
 	}
 
 	now := time.Now()
-	warnings := warningLines(append(cfg.Warnings(m, os.Environ(), now), cfg.GeoWarnings(now)...))
+	warnings := warningLines(append(cfg.Warnings(m, os.Environ(), now), cfg.GeoWarnings(m, now)...))
 	if cfg.Regions != "" {
 		warnings += warningLines(revision.KeyWarnings(cfg.State, cfg.Label, cfg.OperatorPublicKeyFile))
 	}

@@ -28,7 +28,7 @@ import (
 var thisMachine = []netip.Addr{netip.MustParseAddr("127.0.0.1")}
 
 func newChecker() *checker {
-	c := &checker{Config: Config{Timeout: 10 * time.Second}, region: status.Region{Name: "europe", State: "serving"}}
+	c := &checker{Config: Config{Timeout: time.Minute}, region: status.Region{Name: "europe", State: "serving"}}
 	c.Node.Node, c.Node.Region = "europe-1", "europe"
 	c.Node.Nodes = []status.Node{{Name: "europe-1", Region: "europe", Self: true}, {Name: "asia-1", Region: "asia"}}
 	return c

@@ -60,6 +60,7 @@ func (r *reporter) figures(ctx context.Context) status.Figures {
 	if w.Failed > 0 {
 		f.Failures = &status.Failures{Failed: w.Failed, Of: w.Answered + w.Failed, Ongoing: w.Failing}
 	}
+	f.Unlocated, _ = n.edge.Unlocated()
 
 	if w.API > 0 {
 		for _, tier := range []string{"lane", "memory", "memcached"} {

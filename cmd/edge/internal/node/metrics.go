@@ -21,6 +21,11 @@ func (r *reporter) registerMetrics(m *observe.Metrics) {
 		[]string{"node", "region", "version"}, r.versions)
 	m.Gauge("mirrornet_client_networks", "Client networks with a measured round-trip time to at least one region.",
 		nil, func() float64 { return float64(n.edge.Networks()) })
+	m.Gauge("mirrornet_clients_unlocated", "1 while over 90% of at least 200 recent requests have no location.", nil,
+		func() float64 {
+			share, _ := n.edge.Unlocated()
+			return oneIf(share > 0)
+		})
 
 	m.Counter("mirrornet_region_sets_refused_total", "Reloads of the region files that were rejected.", nil,
 		func() float64 { return float64(n.regions.RefusedCount()) })

@@ -2,6 +2,7 @@ package node
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"net/netip"
 	"slices"
@@ -85,7 +86,21 @@ func (r *reporter) warnings() []string {
 
 	return slices.Concat(n.geo.warnings(), n.reloader.warnings(), n.cert.warnings(), n.edge.Warnings(),
 		n.revisions.Warnings(), n.cache.warnings(), n.cluster.warnings(report), n.keys.warnings(), n.rotation.warnings(),
-		r.datasetWarnings(), originWarnings(report))
+		r.datasetWarnings(), originWarnings(report), r.unlocatedWarnings(),
+		n.config.CityWarnings(n.geo.locator, n.maps.Map()))
+}
+
+// unlocatedWarnings names the likely cause if nearly no client has a location.
+func (r *reporter) unlocatedWarnings() []string {
+	share, cause := r.node.edge.Unlocated()
+	if share == 0 {
+		return nil
+	}
+
+	if r.node.geo.locator.Info().Path == "" {
+		cause = "the node has no GeoIP database; write geo.update: dbip, or name a file as geo.database"
+	}
+	return []string{fmt.Sprintf("routing: %.0f%% of recent requests are unlocated, because %s", 100*share, cause)}
 }
 
 func (r *reporter) ready() error {

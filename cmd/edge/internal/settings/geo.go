@@ -6,6 +6,7 @@ import (
 
 	"mirrornet/cmd/edge/internal/geoupdate"
 	"mirrornet/pkg/geoip"
+	"mirrornet/pkg/region"
 )
 
 // downloadedDatabase is the file in the state folder that geo.update writes, unless geo.database names another.
@@ -72,13 +73,13 @@ func (c Config) awaitedDatabase(places geoip.Info) string {
 }
 
 // GeoWarnings opens the configured GeoIP databases and returns the warnings about them and their updates.
-func (c Config) GeoWarnings(now time.Time) []string {
+func (c Config) GeoWarnings(m *region.Map, now time.Time) []string {
 	l, err := geoip.Open(c.GeoIP())
 	if err != nil {
 		return nil // Check reports this error
 	}
 
-	list := c.DatabaseWarnings(l, now)
+	list := append(c.DatabaseWarnings(l, now), c.CityWarnings(l, m)...)
 	if !c.GeoUpdate.Enabled() {
 		return list
 	}

@@ -263,7 +263,7 @@ func TestNodeWaitsForItsFirstGeoIPDatabase(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	warnings := c.GeoWarnings(time.Now())
+	warnings := c.GeoWarnings(loadRegions(t, inCanada), time.Now())
 	if len(warnings) == 0 || !strings.HasPrefix(warnings[0], "geo.update: there is no GeoIP database yet") {
 		t.Errorf("%q", warnings)
 	}

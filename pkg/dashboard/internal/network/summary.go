@@ -26,6 +26,7 @@ func summarise(r *status.Report) (s summary) {
 	healthy, nodes := list.checkNodes(r)
 	list.checkUpstreams(r)
 	list.checkFailures(r)
+	list.checkUnlocated(r)
 	list.checkAbsent(r)
 	list.checkOrigins(r)
 	list.checkDatasets(r)
@@ -113,6 +114,21 @@ func (p *problems) checkFailures(r *status.Report) {
 	}
 	if len(recent) > 0 {
 		p.add(2, "In the last minute, %s of %s requests to %s failed.", thousands(failed), thousands(of), listed(recent))
+	}
+}
+
+// checkUnlocated adds the nodes that cannot route by location. Only the operators' warnings name the cause.
+func (p *problems) checkUnlocated(r *status.Report) {
+	var nodes []string
+	for _, n := range r.Nodes {
+		if isMember(&n) && n.Figures != nil && n.Figures.Unlocated > 0 {
+			nodes = append(nodes, n.Name)
+		}
+	}
+
+	if len(nodes) > 0 {
+		p.add(3, "Over 90%% of recent requests to %s are unlocated, so their clients may not get the nearest region.",
+			listed(nodes))
 	}
 }
 

@@ -1,0 +1,46 @@
+package edge
+
+import (
+	"net/http"
+	"net/netip"
+
+	"mirrornet/pkg/edge/internal/unlocated"
+)
+
+// Unlocated returns the share of recent requests whose client has no location, and the likely cause. Both are zero
+// unless that is over 90% of at least 200 requests. The cause holds addresses, so only operators may see it.
+func (e *Edge) Unlocated() (share float64, cause string) {
+	routing := unlocated.Routing{Map: e.topology.Snapshot().Map, Locate: e.Locator.Locate, Trusted: e.clients.isProxy}
+	return e.clients.watch.Judge(routing, e.Now())
+}
+
+// watchSender notes who sent a request, if it is a client's. An open network page refreshes itself with part=live.
+func (dp *dispatcher) watchSender(r *http.Request, x *exchange) {
+	if dp.clients.watch.Paused() || x.hops > 0 || isNodePath(r.URL.Path) {
+		return
+	}
+	if isPage(r.URL.Path) && r.URL.Query().Get("part") == "live" {
+		return
+	}
+
+	from := unlocated.Sender{Addr: x.client, Role: unlocated.Peer}
+	if x.viaProxy && x.client.IsValid() {
+		from.Role = unlocated.Named
+	} else if x.viaProxy {
+		from = unlocated.Sender{Addr: parseAddress(r.RemoteAddr), Role: unlocated.Proxy}
+	}
+
+	dp.clients.watch.Add(from, r.Header, x.start)
+}
+
+// watchSender notes who got a hit of the fast path. The lane gives port 0 to a client that a proxy has named.
+func (al *aliases) watchSender(peer netip.AddrPort, head []byte) {
+	from := unlocated.Sender{Addr: normalizeAddr(peer.Addr()), Role: unlocated.Peer}
+	if peer.Port() == 0 {
+		from.Role = unlocated.Named
+	} else if al.clients.trustsPeer(peer) {
+		from.Role = unlocated.Proxy
+	}
+
+	al.clients.watch.AddHead(from, head, al.now())
+}
