@@ -46,5 +46,11 @@ func (d Dataset) Promote(ctx context.Context, origin int) (status.Promotion, err
 	return d.state.keeper.Promote(ctx, origin)
 }
 
+// PreviewPromotion returns the origin that [Dataset.Promote] would follow, and the species that would vanish. It
+// changes nothing.
+func (d Dataset) PreviewPromotion(origin int) (chosen int, vanishing []string, err error) {
+	return d.state.keeper.PreviewPromotion(origin)
+}
+
 // PromotionStatement returns the topic and the subject under which nodes read the dataset's promotions.
 func (d Dataset) PromotionStatement() (topic, subject string) { return d.state.promotionStatement() }

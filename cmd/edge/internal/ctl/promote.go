@@ -3,13 +3,18 @@ package ctl
 import (
 	"fmt"
 	"net/http"
+	"net/url"
+	"slices"
 	"strconv"
+	"strings"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
+	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/pkg/admin"
 	"mirrornet/pkg/cli"
+	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
 )
 
@@ -19,6 +24,9 @@ func promoteCommand() *cobra.Command {
 		Short: "Make the network serve a standby origin's data, even if it is older",
 		Long: `Make the network serve a standby origin's data, even if it is older or lacks
 species. Stored responses that differ from it are no longer used.
+
+If species would vanish, the command names them first. On a terminal it then
+asks, unless you give --yes. Without a terminal it goes on.
 
 ORIGIN is the position in the node's list of origins, from 1, as on /network.
 The replicas of the node's region follow its own origins. You can leave ORIGIN
@@ -34,6 +42,7 @@ With --dataset, the command applies to that dataset and its origins alone.`,
 
 	var request admin.PromoteRequest
 	c.Flags().StringVar(&request.Dataset, "dataset", "", "name of a dataset in network.yaml (default: the default one)")
+	yes := c.Flags().BoolP("yes", "y", false, "do not ask if species would vanish")
 
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if err := a.check(); err != nil {
@@ -46,6 +55,21 @@ With --dataset, the command applies to that dataset and its origins alone.`,
 				return cli.Usagef("%q is not a position in the list of origins; write a number such as 2", args[0])
 			}
 			request.Origin = number
+		}
+
+		origin, loss, err := a.previewPromotion(request)
+		if err != nil {
+			return err
+		}
+
+		if loss != "" {
+			fmt.Fprintf(c.ErrOrStderr(), "Origin %d lacks %s.\n", origin, loss)
+			request.Origin = origin // the user agrees to this one
+		}
+		if loss != "" && !*yes && cli.IsTerminal(c.InOrStdin()) {
+			if err := askToAgree(c, "Promote it?"); err != nil {
+				return err
+			}
 		}
 
 		var p status.Promotion
@@ -63,4 +87,68 @@ With --dataset, the command applies to that dataset and its origins alone.`,
 		})
 	}
 	return c
+}
+
+// previewPromotion returns the origin that a request selects, and describes the species that would vanish. The
+// description is empty if all stay.
+func (a *client) previewPromotion(request admin.PromoteRequest) (origin int, loss string, err error) {
+	query := url.Values{"origin": {strconv.Itoa(request.Origin)}, "dataset": {request.Dataset}}
+
+	var preview adminapi.PromotionPreview
+	err = a.fetch(a.command, "/promote/preview?"+query.Encode(), &preview)
+	if err != nil && strings.Contains(err.Error(), "404 Not Found") {
+		return a.previewFromStatus(request)
+	}
+	if err != nil || len(preview.Vanishing) == 0 {
+		return 0, "", err
+	}
+
+	return preview.Origin, vanishing(len(preview.Vanishing)) + ": " + someSpecies(preview.Vanishing), nil
+}
+
+// previewFromStatus is previewPromotion for a node of an earlier version, which only counts the species.
+func (a *client) previewFromStatus(request admin.PromoteRequest) (origin int, loss string, err error) {
+	var report status.Report
+	if err := a.status(a.command, &report); err != nil {
+		return 0, "", err
+	}
+
+	var origins []status.Origin
+	if request.Dataset == "" || request.Dataset == string(region.DefaultDataset) {
+		origins = report.Origins
+	} else {
+		for _, d := range report.Datasets {
+			if string(d.Name) == request.Dataset {
+				origins = d.Origins
+			}
+		}
+	}
+
+	selected := slices.DeleteFunc(origins, func(o status.Origin) bool {
+		return !o.Role.Differs() || (request.Origin != 0 && o.Order != request.Origin)
+	})
+	if len(selected) != 1 || selected[0].LackingSpecies == 0 { // the node itself refuses an unclear request
+		return 0, "", nil
+	}
+	return selected[0].Order, vanishing(selected[0].LackingSpecies) + "; the node's version cannot name them", nil
+}
+
+func vanishing(species int) string {
+	return fmt.Sprintf("%d species, which would vanish from the network", species)
+}
+
+// someSpecies lists the first names. The most requested species come first, so that a long list does not hide them.
+func someSpecies(names []string) string {
+	const shown = 20
+
+	for _, known := range []string{"mus_musculus", "homo_sapiens"} {
+		if i := slices.Index(names, known); i > 0 {
+			names = slices.Concat([]string{known}, names[:i], names[i+1:])
+		}
+	}
+
+	if len(names) <= shown {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
 }

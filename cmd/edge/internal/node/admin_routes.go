@@ -35,6 +35,7 @@ func (n *node) adminRoutes(c admin.Config) http.Handler {
 	}))
 	add("POST /leave", jsonRoute(n.cluster.leaveNetwork))
 	add("POST /keys/gossip/rotate", jsonRoute(n.rotation.advance))
+	add("GET /promote/preview", jsonRoute(n.previewPromotion))
 
 	return routes
 }

@@ -1,12 +1,15 @@
 package node
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"time"
 
+	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
 )
@@ -48,6 +51,24 @@ func (n *node) promoteDataset(r *http.Request, name string, origin int) (status.
 			p.Origin, err)
 	}
 	return p, nil
+}
+
+// previewPromotion tells what promoteDataset would do.
+func (n *node) previewPromotion(r *http.Request) (preview adminapi.PromotionPreview, err error) {
+	query := r.URL.Query()
+
+	origin, err := strconv.Atoi(cmp.Or(query.Get("origin"), "0"))
+	if err != nil {
+		return preview, fmt.Errorf("origin %.40q is not a position; write a number such as 2", query.Get("origin"))
+	}
+
+	dataset, err := n.edge.Dataset(cmp.Or(region.DatasetName(query.Get("dataset")), region.DefaultDataset))
+	if err != nil {
+		return preview, err
+	}
+
+	preview.Origin, preview.Vanishing, err = dataset.PreviewPromotion(origin)
+	return preview, err
 }
 
 // differingOrigins counts the responding origins that have other data than this node serves for their dataset.

@@ -72,19 +72,19 @@ func newer(a, b string) bool {
 	return err == nil && x > y
 }
 
-// compareSpecies counts the species of current that s lacks, and those for which it has other data. Without
+// compareSpecies lists the species of current that s lacks, and counts those for which it has other data. Without
 // fingerprints, s tells nothing about its species.
-func (s *Version) compareSpecies(current *Version) (lacking, differing int) {
+func (s *Version) compareSpecies(current *Version) (lacking []string, differing int) {
 	own := s.Index.Catalogue().Fingerprints
 	if len(own) == 0 {
-		return 0, 0
+		return nil, 0
 	}
 
 	for scope, want := range current.Index.Catalogue().Fingerprints {
 		switch {
 		case scope == apispec.AllData:
 		case own[scope] == "":
-			lacking++
+			lacking = append(lacking, scope)
 		case own[scope] != want:
 			differing++
 		}

@@ -230,7 +230,7 @@ func (s *state) succeeds(o observation) bool {
 	}
 
 	lacking, _ := o.version.compareSpecies(s.current)
-	return lacking == 0 && !slices.ContainsFunc(s.Left, func(f formerData) bool { return f.Release == d.Release })
+	return len(lacking) == 0 && !slices.ContainsFunc(s.Left, func(f formerData) bool { return f.Release == d.Release })
 }
 
 // handOver makes o lead with its own data.

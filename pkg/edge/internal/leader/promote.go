@@ -14,6 +14,8 @@ import (
 // promotionVersion is the version of [status.Promotion] that this program writes and obeys.
 const promotionVersion = 1
 
+var errNoData = errors.New("this node has no catalogue, so it follows no origin's data")
+
 // promotion returns the operators' latest promotion, or nil.
 func (c *Keeper) promotion() *status.Promotion {
 	var p status.Promotion
@@ -28,7 +30,7 @@ func (c *Keeper) promotion() *status.Promotion {
 func (c *Keeper) Promote(_ context.Context, number int) (status.Promotion, error) {
 	p := c.poller.Load()
 	if p == nil || c.Current() == nil {
-		return status.Promotion{}, errors.New("this node has no catalogue, so it follows no origin's data")
+		return status.Promotion{}, errNoData
 	}
 
 	order, err := p.send(message{}).promotion(number, rand.Text())
@@ -41,6 +43,24 @@ func (c *Keeper) Promote(_ context.Context, number int) (status.Promotion, error
 		return order, errors.New("the leading origin has just changed; look at /network and try again")
 	}
 	return order, nil
+}
+
+// PreviewPromotion returns the origin that [Keeper.Promote] would follow, and the sorted species that it lacks.
+func (c *Keeper) PreviewPromotion(number int) (origin int, vanishing []string, err error) {
+	p := c.poller.Load()
+	if p == nil || c.Current() == nil {
+		return 0, nil, errNoData
+	}
+
+	view := p.send(message{})
+	order, err := view.promotion(number, "")
+	if err != nil {
+		return 0, nil, err
+	}
+
+	vanishing, _ = view.origins[order.Origin-1].version.compareSpecies(view.Current)
+	slices.Sort(vanishing)
+	return order.Origin, vanishing, nil
 }
 
 // promotion returns the order that promotes an origin.

@@ -51,7 +51,8 @@ func newView(current *Version, s state, e event, origins []*origin) *View {
 		}
 
 		from.upstream, from.limits = o.version.Index.Catalogue().Upstream, o.version.Index.Catalogue().Limits
-		from.lacking, from.differing = o.version.compareSpecies(current)
+		lacking, differing := o.version.compareSpecies(current)
+		from.lacking, from.differing = len(lacking), differing
 
 		comparable := o.version.data.Fingerprint != "" && len(current.Index.Catalogue().Fingerprints) > 1
 		from.covers = comparable && !s.hasContent(o.observation) && from.lacking+from.differing == 0
