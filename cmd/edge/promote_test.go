@@ -15,11 +15,17 @@ import (
 )
 
 // releaseOrigin starts an origin of one release. It responds with 503 while down is set.
-func releaseOrigin(t *testing.T, release string, down *atomic.Bool) string {
+func releaseOrigin(t *testing.T, release string, down *atomic.Bool, species ...string) string {
 	catalogue := apispec.Catalogue{Title: "test", Version: "1", Release: release, Endpoints: []apispec.Endpoint{
 		{ID: "gene", Group: "G", Method: "GET", Path: "/gene", Formats: []string{apispec.JSON},
 			Canaries: []string{"/gene"}},
 	}}
+	if len(species) > 0 {
+		catalogue.Fingerprints = apispec.Fingerprints{apispec.AllData: release}
+	}
+	for _, name := range species {
+		catalogue.Fingerprints[name] = release
+	}
 
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
@@ -41,7 +47,8 @@ func releaseOrigin(t *testing.T, release string, down *atomic.Bool) string {
 func TestOlderStandbyTakesOver(t *testing.T) {
 	e := newConfiguredEdge(t)
 	var down atomic.Bool
-	yaml := fmt.Sprintf("origins: [%s, %s]\n", releaseOrigin(t, "116", &down), releaseOrigin(t, "115", new(atomic.Bool)))
+	yaml := fmt.Sprintf("origins: [%s, %s]\n", releaseOrigin(t, "116", &down, "bos_taurus", "danio_rerio", "ovis_aries"),
+		releaseOrigin(t, "115", new(atomic.Bool), "danio_rerio"))
 	e.serve(yaml)
 
 	await := func(want string) {
@@ -66,10 +73,12 @@ func TestOlderStandbyTakesOver(t *testing.T) {
 	}
 	awaitAdmin("/metrics", `(?m)^mirrornet_origins_differing\S* 1$`)
 	await("gene of 116")
+	e.expect(e.command("check", "--live"), "run edge promote 2 --admin "+e.config.Admin)
 
 	down.Store(true)
 	awaitAdmin("/status.json", `"order": 1,\s+"state": "unreachable"`)
 	e.expect(e.send("GET", "/gene"), "503 Service Unavailable")
+	awaitAdmin("/promote/preview", `{"origin":2,"vanishing":\["bos_taurus","ovis_aries"\]}`)
 	e.expect(e.command("promote"), "Origin 2 leads with release 115, in place of release 116")
 	e.expect(e.send("GET", "/gene"), "gene of 115")
 

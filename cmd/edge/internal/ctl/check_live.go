@@ -98,6 +98,10 @@ func (a *client) checkLive(c *cobra.Command, flags *liveFlags) error {
 	}
 
 	report := liveReport{Checks: a.runChecks(c.Context(), where, cfg)}
+	for i, result := range report.Checks {
+		report.Checks[i].Advice = a.withNodeFlags(result.Advice)
+	}
+
 	failures := report.count(livecheck.Failed)
 	report.OK = failures == 0
 

@@ -240,6 +240,10 @@ func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) R
 	}
 
 	switch {
+	case o.Role.Differs() && o.Replica: // a promotion would give the replica's data to this region alone
+		return warning("it has other data than the node serves").
+			advise("Correct replicas in the region's file, or let the replica pull the leading origin's data again.")
+
 	case o.Role.Differs():
 		return warning("it has other data than the node serves").
 			advise("Load the same data on all origins, or run %s.", promote)

@@ -1,0 +1,74 @@
+package ctl
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+)
+
+// nodeFlags are the flags that select a node and give access to it.
+var nodeFlags = []string{"config", "admin", "admin-listen", "admin-token-file"}
+
+var (
+	commandStart = regexp.MustCompile(`\bedge( [a-z]+)+`)
+	// operands matches a command together with the arguments that a message gives it.
+	operands = regexp.MustCompile(`^edge ((promote|resume|members forget) [\w.-]*\w( --dataset [\w-]+)?|check --live)`)
+	// elsewhere matches the words after a command that is meant for another node.
+	elsewhere = regexp.MustCompile(`^ (there|writes|on another node)\b`)
+)
+
+// withNodeFlags adds the flags that selected the node to each edge command in a message. Without them, the command
+// could act on another node of the machine.
+func (a *client) withNodeFlags(message string) string {
+	var done strings.Builder
+
+	for {
+		at := commandStart.FindStringIndex(message)
+		if at == nil {
+			return done.String() + message
+		}
+
+		before, text := message[:at[0]], message[at[0]:]
+		advised, _, _ := a.command.Root().Find(strings.Fields(message[at[0]:at[1]])[1:]) // the root, for other words
+		end := max(len(advised.CommandPath()), len(operands.FindString(text)))
+		command, after := text[:end], text[end:]
+
+		forThisNode := !strings.HasSuffix(before, "on another node: ") && !elsewhere.MatchString(after)
+		if flags := a.flagsFor(advised, command); forThisNode && flags != "" {
+			command += flags
+			if after == "." { // it would be copied as part of the last value
+				after = ""
+			}
+		}
+
+		done.WriteString(before + command)
+		message = after
+	}
+}
+
+// flagsFor returns the given nodeFlags that a command accepts. A space precedes each.
+func (a *client) flagsFor(advised *cobra.Command, command string) (flags string) {
+	if slices.Contains([]string{"edge init", "edge join", "edge serve"}, command) { // these concern no running node
+		return ""
+	}
+
+	for _, name := range nodeFlags {
+		needsLive := command == "edge check" && slices.Contains(liveOnly, name)
+		if a.given(name) && advised.Flags().Lookup(name) != nil && !needsLive {
+			flags += " --" + name + " " + shellWord(a.command.Flags().Lookup(name).Value.String())
+		}
+	}
+	return flags
+}
+
+var plainWord = regexp.MustCompile(`^[\w./:@=+,-]+$`)
+
+// shellWord returns text as one word of a POSIX shell.
+func shellWord(text string) string {
+	if plainWord.MatchString(text) {
+		return text
+	}
+	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+}
