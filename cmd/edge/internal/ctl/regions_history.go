@@ -120,24 +120,36 @@ The command never deletes a file.`,
 	wanted := c.Flags().String("revision", "", "ID or number of an earlier revision to write instead")
 
 	c.RunE = func(c *cobra.Command, args []string) error {
-		files, err := filesToExport(a, *wanted)
+		o, err := fetchOverview(a)
+		if err != nil {
+			return err
+		}
+
+		files, err := filesToExport(a, o, *wanted)
 		if err != nil {
 			return err
 		}
 		if _, err := files.Map(); err != nil { // also checks the files' names
 			return err
 		}
-		return writeRegionFiles(c.OutOrStdout(), args[0], files, *force)
+		if err := writeRegionFiles(c.OutOrStdout(), args[0], files, *force); err != nil {
+			return err
+		}
+
+		cfg, _ := a.config() // a node of an earlier version does not name its folder
+		if sameFolder(args[0], o.Dir) || sameFolder(args[0], cfg.Regions) {
+			fmt.Fprintf(c.ErrOrStderr(), liveFolderNote, args[0])
+		}
+		return nil
 	}
 	return c
 }
 
-func filesToExport(a *client, wanted string) (revision.Files, error) {
-	o, err := fetchOverview(a)
-	if err != nil {
-		return nil, err
-	}
+const liveFolderNote = `note: %s is the node's live regions folder. Until the first apply, an edit there takes effect
+at once, and no rollback undoes it. To prepare a change, export to another folder, such as network.
+`
 
+func filesToExport(a *client, o revision.Overview, wanted string) (revision.Files, error) {
 	if wanted != "" {
 		record, err := fetchRevision(a, o, o.Verifier(), wanted)
 		if err != nil {

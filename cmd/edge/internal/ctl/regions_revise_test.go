@@ -224,3 +224,22 @@ func TestReplayTable(t *testing.T) {
 	}
 	compareWithFile(t, "testdata/replay.txt", out.String())
 }
+
+func TestExportToTheLiveFolderHasANote(t *testing.T) {
+	t.Chdir(t.TempDir())
+	putFiles(t, "live", map[string]string{"network.yaml": "canonical: [https://rest.test]\nhome: asia\n",
+		"asia.yaml": regionText("asia", "")})
+	if err := os.Symlink("live", "link"); err != nil {
+		t.Fatal(err)
+	}
+
+	_, public := revision.NewKeyFiles()
+	node := serveRevisions(t, "live", "", public)
+
+	for dir, want := range map[string]bool{"live": true, "./live/../live/": true, "link": true, "network": false} {
+		out := transcript(node.URL, "regions export "+dir, "")
+		if strings.Contains(out, "live regions folder") != want || strings.Contains(out, "error:") {
+			t.Errorf("%s, want success and note = %v", out, want)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package revision
 import (
 	"cmp"
 	"maps"
+	"path/filepath"
 	"slices"
 
 	"mirrornet/pkg/region"
@@ -14,6 +15,7 @@ type Overview struct {
 	Records []Signed `json:"records"`          // the current revision and the joins
 	Folder  Files    `json:"folder,omitempty"` // only before the first revision
 	History []Entry  `json:"history"`
+	Dir     string   `json:"dir,omitempty"` // absolute path of the node's regions folder
 	// Announced holds the regions that apply only because their nodes announce them.
 	Announced Files `json:"announced,omitempty"`
 	// Inhabited lists the regions of the known nodes.
@@ -35,6 +37,7 @@ func (st *Store) Overview(withAnnounced *region.Map) Overview {
 	o := Overview{Trust: v.trust, History: v.history.entries(), Announced: Files{},
 		Rotates: true, Handover: v.handover.signed, Kept: keptOf(v.history, v.trust.Keys)}
 	o.ReadsReplicas, o.OldNodes = true, st.config.OldNodes()
+	o.Dir, _ = filepath.Abs(st.config.Dir) // without it, a command only omits a note
 	o.Unvouched = slices.ContainsFunc(v.history.records(), func(record Record) bool { return !v.vouchesFor(record) })
 
 	for _, record := range v.history.recordsInForce() {
