@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -15,9 +16,10 @@ import (
 
 // A file is an entry of the folder, with its content or its read error.
 type file struct {
-	path string
-	data []byte
-	err  error
+	path   string
+	data   []byte
+	err    error
+	nested bool // it lies in a subfolder, and is not read
 }
 
 // name splits the file name into a region name and an extension.
@@ -54,8 +56,8 @@ func read(dir string) []file {
 	return files
 }
 
-// readOnce returns the YAML files and the misnamed region files in dir. If dir cannot be read, it returns one entry
-// with that error.
+// readOnce returns the YAML files and the misnamed or misplaced region files in dir. If dir cannot be read, it returns
+// one entry with that error.
 func readOnce(dir string) []file {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -69,12 +71,58 @@ func readOnce(dir string) []file {
 			continue
 		case isYAML(filepath.Ext(e.Name())):
 			f.data, f.err = readFile(f.path)
-		case !e.Type().IsRegular() || !hasWrongExtension(f):
+		case !e.Type().IsRegular():
+			files = append(files, nestedFiles(f.path)...)
+			continue
+		case !hasWrongExtension(f):
 			continue
 		}
 		files = append(files, f)
 	}
 	return files
+}
+
+// maxNested limits the entries that are examined in one subfolder, which may hold anything.
+const maxNested = 200
+
+// nestedFiles returns the region files below a subfolder. It passes over folders with names like old or .git.
+func nestedFiles(dir string) (files []file) {
+	examined := 0
+
+	_ = fs.WalkDir(os.DirFS(dir), ".", func(below string, e fs.DirEntry, err error) error { // returns no error
+		examined++
+		if examined > maxNested {
+			return fs.SkipAll
+		}
+		if err != nil {
+			return nil
+		}
+
+		f := file{path: filepath.Join(dir, below), nested: true}
+		base := strings.ToLower(filepath.Base(f.path))
+		setAside := strings.HasPrefix(base, ".") || slices.Contains(backupExtensions, "."+base)
+
+		switch {
+		case setAside && e.IsDir():
+			return fs.SkipDir
+		case !setAside && isYAML(filepath.Ext(base)) && hasKeys(f.path, regionKeys):
+			files = append(files, f)
+		}
+		return nil
+	})
+	return files
+}
+
+// nestedNote tells where a file in a subfolder of dir belongs.
+func (f file) nestedNote(dir string) Problem {
+	name, _ := f.name()
+	if slices.Contains([]Name{"region", "config", "index", "main"}, name) {
+		name = Name(filepath.Base(filepath.Dir(f.path)))
+	}
+
+	return Problem{File: f.path, Line: 1, Col: 1,
+		What:   "this looks like a region file, but is ignored because it lies in a subfolder",
+		Advice: fmt.Sprintf("move it to %s.yaml, or out of the folder", filepath.Join(dir, string(name)))}
 }
 
 // sum hashes the input of parse.
@@ -112,11 +160,16 @@ func hasWrongExtension(f file) bool {
 	} else if !name.Valid() {
 		return false
 	}
-	info, err := os.Stat(f.path)
-	if err != nil || info.Size() > 64<<10 { // too large for a region file
+	return hasKeys(f.path, keys)
+}
+
+// hasKeys reports whether a small file has two of the keys.
+func hasKeys(path string, keys *regexp.Regexp) bool {
+	info, err := os.Stat(path)
+	if err != nil || !info.Mode().IsRegular() || info.Size() > 64<<10 { // too large for a region file
 		return false
 	}
-	data, err := readFile(f.path)
+	data, err := readFile(path)
 	if err != nil {
 		return false
 	}

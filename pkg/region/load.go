@@ -51,6 +51,8 @@ func parse(dir string, files []file) (*Map, error) {
 		case f.path == dir:
 			return nil, Problems{{File: dir, Line: 1, Col: 1, What: "cannot be read: " + reason(f.err),
 				Advice: "name a folder of region files"}}
+		case f.nested:
+			set.notes = append(set.notes, f.nestedNote(dir))
 		case !isYAML(extension):
 			set.unread = append(set.unread, Problem{File: f.path, Line: 1, Col: 1,
 				What:   "this looks like a region file, but is ignored because of its extension",
@@ -69,10 +71,12 @@ func parse(dir string, files []file) (*Map, error) {
 			}
 		case isNetwork:
 			set.network, more = parseNetwork(f.path, f.data)
+			set.notes = append(set.notes, set.network.notes...)
 		default:
 			var p parsed[Region]
 			p, more = parseRegion(name, f.path, f.data)
 			set.regions = append(set.regions, p)
+			set.notes = append(set.notes, p.notes...)
 		}
 		problems = append(problems, more...)
 	}
@@ -98,6 +102,7 @@ type set struct {
 	regions []parsed[Region]
 	network parsed[Network]
 	unread  Problems // misnamed region files
+	notes   Problems // likely slips
 }
 
 // build validates the relations between files. If there are no problems, it returns the Map.
@@ -113,9 +118,10 @@ func (s *set) build(problems Problems) (*Map, error) {
 			s.suggestRegion(n.value.Home)))
 	}
 	if len(problems) > 0 {
-		return nil, append(problems, s.unread...).err() // a misnamed file may be the cause
+		return nil, slices.Concat(problems, s.unread, s.notes).err() // a misnamed file or a slip may be the cause
 	}
 	m.unread = s.unread
+	m.notes = s.notes
 	text := s.network.value.Text()
 	for _, p := range s.regions {
 		m.regions = append(m.regions, p.value)

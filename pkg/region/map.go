@@ -22,6 +22,7 @@ type Map struct {
 	network  Network
 	revision string
 	unread   Problems
+	notes    Problems
 }
 
 type host struct {
@@ -51,6 +52,9 @@ func NewMap(network Network, regions ...Region) (*Map, error) {
 
 // Unread lists the ignored files that look like region files, such as asia.yaml.txt.
 func (m *Map) Unread() Problems { return m.unread }
+
+// Notes lists likely slips in a valid folder, such as a region file in a subfolder, or 2.000 for two thousand.
+func (m *Map) Notes() Problems { return m.notes }
 
 // Regions returns the regions in every state, sorted by name. The caller must not modify the slice.
 func (m *Map) Regions() []Region { return m.regions }

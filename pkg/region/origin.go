@@ -114,7 +114,8 @@ func (o *Origin) set(key, value string) error {
 	case "timeout":
 		timeout, err := time.ParseDuration(value)
 		if err != nil || timeout < minTimeout {
-			return fmt.Errorf("timeout %q is not a duration of at least %s; write one like 5s", value, minTimeout)
+			return fmt.Errorf("timeout %q is not a duration of at least %s; %s", value, minTimeout,
+				numberAdvice(value, "write one like 5s"))
 		}
 		o.Timeout = timeout
 

@@ -3,6 +3,7 @@ package region
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"net/netip"
 	"slices"
 	"strconv"
@@ -12,6 +13,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"mirrornet/pkg/geo"
+	"mirrornet/pkg/textfile"
 )
 
 // parsed holds a file's value and the positions of its fields.
@@ -19,7 +21,8 @@ type parsed[T any] struct {
 	value     T
 	file      string
 	at        map[string]pos
-	validYAML bool // if false, the fields are not checked against other files
+	validYAML bool     // if false, the fields are not checked against other files
+	notes     Problems // likely slips in valid values
 }
 
 // ParseRegion parses one region file. The file name appears only in messages. An error is of type [Problems].
@@ -83,7 +86,7 @@ func parseRegion(name Name, file string, data []byte) (parsed[Region], Problems)
 	} else if r.State == Canary {
 		d.add(d.at["state"], "state canary without a share", "add share: 5 (percent of the clients)")
 	}
-	return parsed[Region]{value: r, file: file, at: d.at, validYAML: true}, d.problems
+	return parsed[Region]{value: r, file: file, at: d.at, validYAML: true, notes: d.notes}, d.problems
 }
 
 func parseNetwork(file string, data []byte) (parsed[Network], Problems) {
@@ -128,7 +131,7 @@ func parseNetwork(file string, data []byte) (parsed[Network], Problems) {
 	net.Announced.ASNs = d.asns(announced["asns"], "announced.asns")
 
 	net.Datasets = d.datasets(f["datasets"])
-	return parsed[Network]{value: net, file: file, at: d.at, validYAML: true}, d.problems
+	return parsed[Network]{value: net, file: file, at: d.at, validYAML: true, notes: d.notes}, d.problems
 }
 
 // title parses a display name. It returns fallback if n is nil.
@@ -256,10 +259,20 @@ func (d *doc) networks(n *yaml.Node, path string) (out []netip.Prefix) {
 }
 
 func (d *doc) asns(n *yaml.Node, path string) (out []uint32) {
+	previous := &yaml.Node{}
+
 	d.list(n, path, "[64500]", func(n *yaml.Node) {
+		adjacent := n.Line == previous.Line && n.Column == previous.Column+len(previous.Value)+1
+		joined := previous.Value + "," + n.Value
+		if plain := textfile.Ungrouped(joined); adjacent && plain != "" {
+			d.note(previous, "write "+plain+" if you meant one, or else a space after the comma",
+				"%s reads %s as two numbers", path, joined)
+		}
+		previous = n
+
 		v, err := strconv.ParseUint(n.Value, 10, 32)
 		if err != nil || v == 0 {
-			advice := "write a number such as 64500"
+			advice := numberAdvice(n.Value, "write a number such as 64500")
 			if v, err := strconv.ParseUint(strings.TrimLeft(n.Value, "aAsS"), 10, 32); err == nil && v != 0 {
 				advice = fmt.Sprintf("write %d", v)
 			}
@@ -279,6 +292,11 @@ func (d *doc) capacity(n *yaml.Node) (soft, hard float64) {
 		if ok && v < 0 {
 			d.fail(f[key], "write requests per second; omit it for no limit", "capacity.%s %s is not a rate", key, f[key].Value)
 			return 0
+		}
+
+		if ok && textfile.Ungrouped(f[key].Value) != "" {
+			d.note(f[key], fmt.Sprintf("write %s if you meant thousands, or else %s", number(math.Round(v*1000)), number(v)),
+				"capacity.%s %s has a decimal point, so it means %s per second", key, f[key].Value, number(v))
 		}
 		return v
 	}

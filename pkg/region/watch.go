@@ -43,6 +43,7 @@ type Watcher struct {
 	seen   [sha256.Size]byte
 	logged string // the problems logged last
 	unread string // the unread files logged last
+	notes  string // the likely slips that were logged last
 }
 
 // NewWatcher loads the folder once. It returns the same errors as [Load].
@@ -62,7 +63,7 @@ func NewWatcher(cfg Config) (*Watcher, error) {
 	}
 	w.seen = sum(files)
 	w.current.Store(m)
-	w.warn(m.Unread())
+	w.warn(m)
 	return w, nil
 }
 
@@ -106,7 +107,7 @@ func (w *Watcher) Reload() error {
 
 	w.logged = ""
 	w.refused.Store(nil)
-	w.warn(m.Unread())
+	w.warn(m)
 
 	old := w.current.Load()
 	if m.Revision() == old.Revision() {
@@ -139,8 +140,15 @@ func (w *Watcher) refuse(problems Problems) {
 	w.cfg.Logger.Error("regions refused; keeping the previous map", "revision", w.Map().Revision(), "problems", lines)
 }
 
-// warn logs the misnamed files whenever their list changes.
-func (w *Watcher) warn(unread Problems) {
+// warn logs the misnamed files and the likely slips whenever their list changes.
+func (w *Watcher) warn(m *Map) {
+	notes := m.Notes().Error()
+	if notes != w.notes && notes != "" {
+		w.cfg.Logger.Warn("likely slips in the regions folder", "notes", strings.Split(notes, "\n"))
+	}
+	w.notes = notes
+
+	unread := m.Unread()
 	text := unread.Error()
 	if text != w.unread && len(unread) > 0 {
 		w.cfg.Logger.Warn("ignored misnamed files in the regions folder", "files", strings.Split(text, "\n"))

@@ -24,6 +24,7 @@ type doc struct {
 	root     *yaml.Node // nil if the file could not be parsed
 	at       map[string]pos
 	problems Problems
+	notes    Problems // likely slips in valid values
 }
 
 func newDoc(file string, data []byte) *doc {
@@ -125,6 +126,12 @@ func (d *doc) fail(n *yaml.Node, advice, format string, args ...any) {
 	d.add(pos{n.Line, n.Column}, fmt.Sprintf(format, args...), advice)
 }
 
+// note records a likely slip. It is no error, because the file may mean what it says.
+func (d *doc) note(n *yaml.Node, advice, format string, args ...any) {
+	d.notes = append(d.notes, Problem{File: d.file, Line: n.Line, Col: n.Column, What: fmt.Sprintf(format, args...),
+		Advice: advice})
+}
+
 // fields returns the non-null values of a mapping, and reports unknown and duplicate keys. n may be nil or null.
 func (d *doc) fields(n *yaml.Node, path string, known ...string) map[string]*yaml.Node {
 	out := map[string]*yaml.Node{}
@@ -139,6 +146,10 @@ func (d *doc) fields(n *yaml.Node, path string, known ...string) map[string]*yam
 		where := cmp.Or(strings.TrimSuffix(path, "."), "the file")
 		d.fail(n, "write keys and values: "+strings.Join(known, ", "), "%s is %s, not a mapping", where, kind(n))
 		return out
+	}
+
+	if path != "location." { // a comma in a coordinate is a decimal comma
+		rejoinNumbers(n)
 	}
 
 	for i := 0; i+1 < len(n.Content); i += 2 {
@@ -158,6 +169,31 @@ func (d *doc) fields(n *yaml.Node, path string, known ...string) map[string]*yam
 	}
 
 	return out
+}
+
+// rejoinNumbers repairs a mapping like {soft_rps: 2,000}, which YAML reads as soft_rps: 2 and the key 000.
+func rejoinNumbers(n *yaml.Node) {
+	var kept []*yaml.Node
+
+	for pair := range slices.Chunk(n.Content, 2) {
+		if len(kept) > 0 && isNull(pair[1]) {
+			last := kept[len(kept)-1]
+			if joined := last.Value + "," + pair[0].Value; textfile.Ungrouped(joined) != "" {
+				last.Value = joined
+				continue
+			}
+		}
+		kept = append(kept, pair...)
+	}
+	n.Content = kept
+}
+
+// numberAdvice returns the advice for a number with thousands separators, or else the usual advice.
+func numberAdvice(text, usual string) string {
+	if plain := textfile.Ungrouped(text); plain != "" {
+		return "write " + plain + ", without separators"
+	}
+	return usual
 }
 
 // text returns the value of a scalar, or "" if n is nil or not a scalar. Quotes are always optional.
@@ -183,7 +219,12 @@ func (d *doc) number(n *yaml.Node, path, example string) (f float64, ok bool) {
 		if point := strings.Replace(text, ",", ".", 1); point != text && decimal(point) {
 			example = point
 		}
-		d.fail(n, "write a decimal number: "+example, "%s is %s, not a number", path, kind(n))
+
+		advice := "write a decimal number: " + example
+		if !strings.HasPrefix(path, "location.") {
+			advice = numberAdvice(text, advice)
+		}
+		d.fail(n, advice, "%s is %s, not a number", path, kind(n))
 		return 0, false
 	}
 	return f, true
@@ -243,10 +284,20 @@ func advise(key string, known []string) string {
 		return "write decimal numbers with a point, such as 1.3521"
 	}
 	all := "valid keys: " + strings.Join(known, ", ")
-	if k := nearest(key, known); k != "" {
+	if k := cmp.Or(coordinateKey(key, known), nearest(key, known)); k != "" {
 		return fmt.Sprintf("write %q; %s", k, all)
 	}
 	return all
+}
+
+// coordinateKey returns the known key for another name of a coordinate, such as lng or latitude, or "".
+func coordinateKey(key string, known []string) string {
+	for start, meant := range map[string]string{"lat": "lat", "lon": "lon", "ln": "lon", "lg": "lon"} {
+		if strings.HasPrefix(strings.ToLower(key), start) && slices.Contains(known, meant) {
+			return meant
+		}
+	}
+	return ""
 }
 
 // nearest returns the closest word within two edits of key, or "".

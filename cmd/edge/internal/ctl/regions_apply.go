@@ -25,7 +25,7 @@ and a disconnected node applies it when it reconnects.`,
 		Args: cli.Args(cobra.ExactArgs(1))}
 
 	r := newReviser(c)
-	c.RunE = func(_ *cobra.Command, args []string) error {
+	c.RunE = func(c *cobra.Command, args []string) error {
 		dir := args[0]
 		files, m, err := revision.ReadFolder(dir)
 		if err != nil {
@@ -33,6 +33,9 @@ and a disconnected node applies it when it reconnects.`,
 		}
 		if unread := m.Unread(); len(unread) > 0 {
 			return cli.Problems{unread.Error(), "Nothing was applied."}
+		}
+		for _, note := range m.Notes() {
+			fmt.Fprintln(c.ErrOrStderr(), "warning:", note)
 		}
 
 		base, err := r.base()
@@ -63,7 +66,7 @@ func strandedError(dir string, base *revision.Base, names []region.Name) error {
 
 		problems = append(problems, fmt.Errorf("region %s is part of the network, but %s lacks %s%s\n"+
 			"  to keep it:   edge regions export %s\n  to remove it: edge regions remove %s",
-			name, dir, revision.FileName(name), cause, scalar(dir), name))
+			name, dir, revision.FileName(name), cause, shellWord(dir), name))
 	}
 	return errors.Join(append(problems, errors.New("nothing was applied"))...)
 }

@@ -159,11 +159,14 @@ func MissingRegion(c Config, m *region.Map) cli.Problems {
 		c.Region, c.Regions, c.Region, UnreadFiles(m))}
 }
 
-// UnreadFiles lists the ignored files that look like region files. A newline precedes each entry.
+// UnreadFiles lists the ignored files that look like region files, and other likely slips. A newline precedes each.
 func UnreadFiles(m *region.Map) string {
 	text := ""
 	for _, p := range m.Unread() {
 		text += "\nnot read: " + p.String()
+	}
+	for _, p := range m.Notes() {
+		text += "\nwarning: " + p.String()
 	}
 	return text
 }

@@ -25,7 +25,12 @@ func TestLocationFarFromCountry(t *testing.T) {
 		{"{lat: 47.61, lon: 122.33, country: US}", "write {lat: 47.61, lon: -122.33}"},
 		{"{lat: -2.53, lon: 140.72, country: ID}", ""},
 		{"{lat: 0, lon: 0, country: GB}", "correct the location or the country"},
-		{"{lat: 1.35, lon: 103.82, country: GB}", "correct the location or the country"},
+		{"{lat: 1.35, lon: 103.82, country: GB}", "lies in Singapore (SG)"},
+		{"{lat: -33.92, lon: 18.42, country: SA}", "; write country: ZA, or correct the location"},
+		{"{lat: 48.21, lon: 16.37, country: AU}", "lies in Austria (AT)"},
+		{"{lat: 59.44, lon: 24.75, country: ES}", "lies in Estonia (EE)"},
+		{"{lat: 41.9, lon: 12.5, country: IN}", "lies in Italy (IT)"},
+		{"{lat: 35.68, lon: 139.69, country: JM}", "lies in Japan (JP)"},
 	} {
 		dir := t.TempDir()
 		edgetest.WriteFile(t, dir+"/network.yaml", []byte("canonical: [https://rest.example.org]\nhome: here\n"))

@@ -41,7 +41,7 @@ func (s *document) parse() (Config, cli.Problems) {
 	}
 	var problems cli.Problems
 	report := func(field, format string, args ...any) {
-		problems = append(problems, field+": "+fmt.Sprintf(format, args...))
+		problems = append(problems, adviseUngrouped(field+": "+fmt.Sprintf(format, args...)))
 	}
 	for _, f := range []struct{ path, value, example string }{{"node", s.Node, "asia-1"}, {"region", s.Region, "asia"},
 		{"regions", s.Regions, "./regions"}, {"listen.http", s.Listen.HTTP, "0.0.0.0:8080"}} {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/redact"
+	"mirrornet/pkg/textfile"
 )
 
 func validPort(s string) bool {
@@ -74,4 +75,20 @@ func parsePrefixes(field string, texts []string, report reportFunc) (list []neti
 		list = append(list, prefix)
 	}
 	return list
+}
+
+var badNumber = regexp.MustCompile(`^(.*?("[^"]+") is not a (?:number|size|duration|port)[^;]*); write `)
+
+// adviseUngrouped replaces the advice in a problem if it is about a number with thousands separators.
+func adviseUngrouped(problem string) string {
+	match := badNumber.FindStringSubmatch(problem)
+	if match == nil {
+		return problem
+	}
+
+	value, _ := strconv.Unquote(match[2]) // the empty text is no number
+	if plain := textfile.Ungrouped(value); plain != "" {
+		return fmt.Sprintf("%s; write %s, without separators", match[1], plain)
+	}
+	return problem
 }

@@ -119,6 +119,9 @@ func yamlProblem(file string, e *yaml.LoadError) string {
 	what := e.Message
 	if m := unknownField.FindStringSubmatch(what); m != nil {
 		what = fmt.Sprintf("%s is not a setting of edge.yaml here; remove it or correct its name", m[1])
+		if startsWithDigit := m[1][0] >= '0' && m[1][0] <= '9'; startsWithDigit { // as in {per_hour: 55,000}
+			what = fmt.Sprintf("the comma before %s ends the value; write numbers without separators, like 55000", m[1])
+		}
 		if name := similar(m[1]); name != "" && name != m[1] {
 			what = fmt.Sprintf("%s is not a setting of edge.yaml; write %s", m[1], name)
 		}
