@@ -106,6 +106,9 @@ func (u *tutorial) runBlock(mark, commands, want string) {
 		}
 
 		_, errs[i] = until(limit, func() (err error) {
+			// Retries back off. The machines have no location, so a node would warn after 200 of their requests.
+			<-time.After(time.Since(begin) / 5)
+
 			outputs[i], err = m.shell(typed)
 			if err != nil {
 				return err
