@@ -49,7 +49,7 @@ what to do about each fault. The exit status is 1 if a check fails.`,
 		if a.given("regions") && !a.given("config") {
 			return checkRegionFiles(c.OutOrStdout(), c.Flags().Lookup("regions").Value.String())
 		}
-		return checkNodeFiles(c.OutOrStdout(), a.config)
+		return a.checkNodeFiles(c.OutOrStdout())
 	}
 	return c
 }
@@ -65,8 +65,8 @@ func checkRegionFiles(w io.Writer, dir string) error {
 	return err
 }
 
-func checkNodeFiles(w io.Writer, read func() (settings.Config, error)) error {
-	cfg, m, err := settings.Check(read)
+func (a *client) checkNodeFiles(w io.Writer) error {
+	cfg, m, err := settings.Check(a.config)
 	if err != nil {
 		return err
 	}
@@ -83,7 +83,7 @@ func checkNodeFiles(w io.Writer, read func() (settings.Config, error)) error {
 	}
 
 	_, err = fmt.Fprintf(w, "good: node %s in region %s, %s\nlisten: %s%s%s\n",
-		cfg.Node, cfg.Region, regions, cfg.Listeners(), settings.UnreadFiles(m), warnings+cfg.FailoverAdvice(m))
+		cfg.Node, cfg.Region, regions, cfg.Listeners(), settings.UnreadFiles(m), a.withNodeFlags(warnings)+cfg.FailoverAdvice(m))
 	return err
 }
 
