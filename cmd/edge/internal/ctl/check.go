@@ -83,7 +83,8 @@ func (a *client) checkNodeFiles(w io.Writer) error {
 	}
 
 	_, err = fmt.Fprintf(w, "good: node %s in region %s, %s\nlisten: %s%s%s\n",
-		cfg.Node, cfg.Region, regions, cfg.Listeners(), settings.UnreadFiles(m), a.withNodeFlags(warnings)+cfg.FailoverAdvice(m))
+		cfg.Node, cfg.Region, regions, cfg.Listeners(), settings.UnreadFiles(m),
+		a.withNodeFlags(warnings)+cfg.FailoverAdvice(m))
 	return err
 }
 
