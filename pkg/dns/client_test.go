@@ -266,7 +266,7 @@ func TestResponseSourceAddress(t *testing.T) {
 				continue
 			}
 			defer c.Close()
-			c.SetDeadline(time.Now().Add(10 * time.Second))
+			c.SetDeadline(time.Now().Add(time.Minute))
 			if _, err := c.Write(pack1(t, "rest.example.org A", 7)); err != nil {
 				t.Errorf("%s by %s: %v", listen, asked, err)
 				continue
@@ -286,6 +286,7 @@ func TestStartupWaitsForRegions(t *testing.T) {
 	for _, settle := range []time.Duration{time.Hour, 200 * time.Millisecond} {
 		c := &changing{}
 		c.now.Store(alone)
+		began := time.Now()
 		at := start(t, alone, func(cfg *Config) { cfg.Network, cfg.Settle = c, settle })
 		client, err := net.DialUDP("udp", nil, net.UDPAddrFromAddrPort(at))
 		if err != nil {
@@ -296,12 +297,12 @@ func TestStartupWaitsForRegions(t *testing.T) {
 			t.Fatal(err)
 		}
 		var b [512]byte
-		client.SetDeadline(time.Now().Add(100 * time.Millisecond))
-		if n, err := client.Read(b[:]); err == nil {
-			t.Errorf("answered %x while all others are unknown", b[:n])
-		}
 		want := "203.0.113.1" // after Settle expires
 		if settle == time.Hour {
+			client.SetDeadline(time.Now().Add(100 * time.Millisecond))
+			if n, err := client.Read(b[:]); err == nil {
+				t.Errorf("answered %x while all others are unknown", b[:n])
+			}
 			c.now.Store(all)
 			want = "198.51.100.1"
 		}
@@ -310,6 +311,9 @@ func TestStartupWaitsForRegions(t *testing.T) {
 		var m dns.Msg
 		if err != nil || m.Unpack(b[:n]) != nil || len(m.Answer) != 1 || m.Answer[0].(*dns.A).A.String() != want {
 			t.Errorf("settling for %s: %v, %v; want %s", settle, m, err, want)
+		}
+		if took := time.Since(began); settle != time.Hour && took < settle {
+			t.Errorf("answered after %s while all others are unknown, want %s or more", took, settle)
 		}
 	}
 }

@@ -14,9 +14,9 @@ import (
 	"mirrornet/pkg/store/storetest"
 )
 
-// withMemcached puts a real memcached below the memory tier, or in its place.
-func withMemcached(t *testing.T, d *storetest.Daemon, memory bool) func(*edge.Config) {
-	m, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{d.Socket}})
+// withMemcached puts a real memcached below the memory tier, or in its place. A timeout of 0 is the default.
+func withMemcached(t *testing.T, d *storetest.Daemon, memory bool, timeout time.Duration) func(*edge.Config) {
+	m, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{d.Socket}, Timeout: timeout})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +46,7 @@ func TestColdKeyWithoutMemcached(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := storetest.Memcached(t)
-			s := newEdge(t, withMemcached(t, d, true))
+			s := newEdge(t, withMemcached(t, d, true, 0))
 			s.origin.set(echo)
 			if w := s.request("GET", "/thing/warm", ""); w.Code != 200 {
 				t.Fatalf("%d %s", w.Code, w.Body)
@@ -82,7 +82,7 @@ func TestBurstWhileMemcachedFails(t *testing.T) {
 	for name, memory := range map[string]bool{"below memory": true, "alone": false} {
 		t.Run(name, func(t *testing.T) {
 			d := storetest.Memcached(t)
-			s := newEdge(t, withMemcached(t, d, memory))
+			s := newEdge(t, withMemcached(t, d, memory, 0))
 			s.origin.set(echo)
 			const requests, keys = 6000, 300
 			var next, answered atomic.Int32
@@ -113,7 +113,7 @@ func TestBurstWhileMemcachedFails(t *testing.T) {
 // A long body is stored in chunks. If the chunks are lost, it is fetched again.
 func TestLongBodyThroughMemcached(t *testing.T) {
 	d := storetest.Memcached(t)
-	s := newEdge(t, withMemcached(t, d, false))
+	s := newEdge(t, withMemcached(t, d, false, time.Minute))
 	text := content(10 << 20)
 	s.origin.set(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/plain")

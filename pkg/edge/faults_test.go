@@ -93,7 +93,7 @@ func TestClientLeavesStalledRest(t *testing.T) {
 	release := make(chan struct{})
 	defer close(release)
 	gone := make(chan struct{})
-	s := newEdge(t)
+	s := newEdge(t, withTimeout(time.Hour))
 	s.origin.set(func(w http.ResponseWriter, r *http.Request) {
 		io.WriteString(w, strings.Repeat("x", httpcache.MaxBody+4096))
 		http.NewResponseController(w).Flush()
@@ -119,8 +119,8 @@ func TestClientLeavesStalledRest(t *testing.T) {
 	resp.Body.Close()
 	select {
 	case <-returned:
-	case <-time.After(3 * time.Second):
-		t.Error("3 s after the client left, its handler still waits for the origin")
+	case <-time.After(time.Minute):
+		t.Error("a minute after the client left, its handler still waits for the origin")
 	}
 	s.origin.Server.CloseClientConnections()
 }

@@ -52,7 +52,7 @@ func TestEdgesDoNotDeadlock(t *testing.T) {
 		s.world.mu.Lock()
 		s.world.members = []edge.Member{{Node: self, Region: s.edge.Region, State: "alive", Self: true},
 			{Node: other, Region: reg, State: "alive", Advertise: url}}
-		s.world.states[topology.NodeID(other)] = health.TargetStatus{State: health.Serving, LastOK: time.Now()}
+		s.world.states[topology.NodeID(other)] = probedNode(health.Serving)
 		s.world.mu.Unlock()
 		s.edge.Refresh()
 	}

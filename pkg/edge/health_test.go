@@ -246,7 +246,7 @@ func TestIsolationIsPublished(t *testing.T) {
 		t.Error("does not show it")
 	}
 	// A draining neighbour counts as reachable.
-	s.setHealth(topology.NodeID("asia-1"), health.TargetStatus{State: health.Draining, LastOK: time.Now()})
+	s.setHealth(topology.NodeID("asia-1"), probedNode(health.Draining))
 	s.regionStatus("asia")
 	if s.edge.World().Isolated {
 		t.Error("isolated, though asia answers")

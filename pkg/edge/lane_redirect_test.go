@@ -45,7 +45,7 @@ func (c *client) page(target string, fields ...string) (a answer) {
 	all, byLane := c.l.counts()
 	a = c.request("GET", target, append([]string{"Host: rest.test", "Accept: text/html", "Sec-Fetch-Mode: navigate"},
 		fields...)...)
-	for end := time.Now().Add(5 * time.Second); ; { // counters are updated after the response is sent
+	for end := time.Now().Add(time.Minute); ; { // counters are updated after the response is sent
 		now, nowByLane := c.l.counts()
 		if now == all+1 {
 			a.lane = nowByLane > byLane

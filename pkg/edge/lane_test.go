@@ -25,7 +25,6 @@ import (
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/internal/testconn"
 	"mirrornet/pkg/lane"
-	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
 )
 
@@ -60,7 +59,7 @@ func serveLane(t *testing.T, s *setup, c lane.Config) *laneEdge {
 	done := make(chan error)
 	go func() { done <- server.Serve(l) }()
 	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
 		if err := server.Shutdown(ctx); err != nil {
 			t.Error(err)
@@ -102,7 +101,7 @@ func (l *laneEdge) client(from string) *client {
 
 // awaitIdle waits until net/http has finished the last request. It would keep a request that arrived sooner.
 func (c *client) awaitIdle() {
-	for end := time.Now().Add(5 * time.Second); time.Now().Before(end); runtime.Gosched() {
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); runtime.Gosched() {
 		if state, _ := c.l.states.Load(c.conn.LocalAddr().String()); state != http.StateActive {
 			return
 		}
@@ -130,7 +129,7 @@ func (c *client) request(method, target string, fields ...string) answer {
 	a := answer{resp.StatusCode, resp.Header, string(body), false}
 	a.lane = strings.HasSuffix(resp.Header.Get("Server-Timing"), `route;dur=0.00, cache;desc="hit";dur=0.00, lane`)
 	if a.lane {
-		for end := time.Now().Add(5 * time.Second); c.l.laneHits() == before; {
+		for end := time.Now().Add(time.Minute); c.l.laneHits() == before; {
 			if time.Now().After(end) {
 				c.l.t.Fatalf("%s %s: the lane does not count its response", method, target)
 			}
@@ -381,10 +380,7 @@ func TestLaneAndVary(t *testing.T) {
 // Without a memory tier, the lane reads each body from the store.
 func TestLaneReadsBodies(t *testing.T) {
 	daemon := storetest.Memcached(t)
-	m, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{daemon.Socket}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	m := newPatientMemcached(t, daemon.Socket)
 	l := newLaneEdge(t, func(c *edge.Config) { c.Store, c.AliasHeads = m, true })
 	l.origin.set(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
@@ -404,11 +400,13 @@ func TestLaneReadsBodies(t *testing.T) {
 	if a := c.request("GET", "/thing/x"); a.lane || !strings.HasPrefix(a.body, `{"n":2,`) {
 		t.Errorf("from an empty memcached: lane %t, %.20q", a.lane, a.body)
 	}
+	m.hangs.Store(true)
 	daemon.Pause()
 	if a := c.request("GET", "/thing/x"); a.status != 200 {
 		t.Errorf("from a stopped memcached: %d", a.status)
 	}
 	daemon.Resume()
+	m.hangs.Store(false)
 	if _, a := c.warm("GET", "/thing/x", "Accept-Encoding: identity"); !strings.HasPrefix(a.body, `{"n":`) {
 		t.Errorf("%.20q", a.body)
 	}

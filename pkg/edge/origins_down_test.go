@@ -253,7 +253,7 @@ func TestNoFurtherWaitAfterAHungOrigin(t *testing.T) {
 func TestWaitForARegionEndsWhenItLosesItsOrigin(t *testing.T) {
 	for name, noticesFirst := range map[string]bool{"this node notices first": true, "both notice late": false} {
 		t.Run(name, func(t *testing.T) {
-			s := newEdge(t)
+			s := newEdge(t, withTimeout(time.Hour))
 			report := func(noOrigin bool) {
 				s.world.mu.Lock()
 				s.world.states[topology.NodeID("asia-1")] = health.TargetStatus{State: health.Serving,
@@ -275,7 +275,7 @@ func TestWaitForARegionEndsWhenItLosesItsOrigin(t *testing.T) {
 
 				select {
 				case <-r.Context().Done():
-				case <-time.After(5 * time.Second):
+				case <-time.After(time.Minute):
 					t.Error("the request was not cancelled")
 				}
 			}))

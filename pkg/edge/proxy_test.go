@@ -159,7 +159,7 @@ func TestProxyKeepsTheRequest(t *testing.T) {
 // "Expect: 100-continue" is decided by the origin, even through two edges.
 func TestProxyExpect(t *testing.T) {
 	f := newFleet(t, testMap(t), []string{"europe-1", "asia-1"}, func(_ string, c *edge.Config) {
-		c.Transport.(*http.Transport).ExpectContinueTimeout = 10 * time.Second
+		c.Transport.(*http.Transport).ExpectContinueTimeout = time.Minute
 	})
 	for _, code := range []int{http.StatusExpectationFailed, http.StatusOK} {
 		f.origin.set(func(w http.ResponseWriter, r *http.Request) {

@@ -227,8 +227,8 @@ func TestRedirectsThatTheFastPathMustNotRepeat(t *testing.T) {
 		{"/thing/x?mirror-prefer=", nil, false},
 	} {
 		s := edgeAtRest(t, homeInAsia(t), func(c *edge.Config) { c.Aliases = lane.NewTable(1 << 20) })
-		s.world.states[topology.NodeID("asia-1")] = health.TargetStatus{State: health.Serving, LastOK: time.Now(),
-			Without: test.lacks}
+		s.world.states[topology.NodeID("asia-1")] = health.TargetStatus{State: health.Serving,
+			LastOK: time.Now().Add(time.Hour), Without: test.lacks}
 		s.edge.Refresh()
 
 		r := httptest.NewRequest("GET", test.target, nil)

@@ -116,6 +116,11 @@ type testWorld struct {
 	failed  []string
 }
 
+// probedNode returns a node's status that does not grow older than [topology.MaxProbeAge] during a test.
+func probedNode(s health.State) health.TargetStatus {
+	return health.TargetStatus{State: s, LastOK: time.Now().Add(time.Hour)}
+}
+
 func (w *testWorld) Map() *region.Map { return w.m }
 
 func (w *testWorld) Members() []edge.Member {
@@ -147,6 +152,9 @@ func (w *testWorld) Locate(a netip.Addr) geo.Place { return w.places[a] }
 func (w *testWorld) set(id string, s health.State, e *edge.Edge) {
 	w.mu.Lock()
 	w.states[id] = health.TargetStatus{State: s, LastOK: time.Now()}
+	if strings.HasPrefix(id, topology.NodeID("")) {
+		w.states[id] = probedNode(s)
+	}
 	w.mu.Unlock()
 	e.Refresh()
 }
@@ -196,7 +204,7 @@ func newEdge(t testing.TB, change ...func(*edge.Config)) *setup {
 		places: map[netip.Addr]geo.Place{japan: place, japan6: place},
 		members: []edge.Member{{Node: "europe-1", Region: "europe", State: "alive", Self: true},
 			{Node: "asia-1", Region: "asia", State: "alive", Advertise: "http://127.0.0.1:1"}}}
-	s.world.states[topology.NodeID("asia-1")] = health.TargetStatus{State: health.Serving, LastOK: time.Now()}
+	s.world.states[topology.NodeID("asia-1")] = probedNode(health.Serving)
 	base, err := url.Parse(s.origin.URL)
 	if err != nil {
 		t.Fatal(err)

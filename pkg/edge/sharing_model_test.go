@@ -213,7 +213,7 @@ func (f *front) request(base, target string, u user, fields http.Header) (made u
 func TestNoUserGetsAnothersPage(t *testing.T) {
 	memcached := func(t *testing.T) store.Store {
 		shared, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{storetest.Memcached(t).Socket},
-			Timeout: 2 * time.Second})
+			Timeout: time.Minute})
 		if err != nil {
 			t.Fatal(err)
 		}

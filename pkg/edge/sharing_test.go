@@ -134,7 +134,7 @@ func TestVariantsAreNotMixed(t *testing.T) {
 
 // Collapsed requests share one failure.
 func TestFailureIsShared(t *testing.T) {
-	s := newEdge(t, func(c *edge.Config) { c.Timeout = 2 * time.Second })
+	s := newEdge(t, withTimeout(time.Hour))
 	s.world.members = s.world.members[:1]
 	s.edge.Refresh()
 	release := make(chan struct{})

@@ -169,7 +169,8 @@ func TestLostClass(t *testing.T) {
 				n.world.states[id] = health.TargetStatus{State: health.Unreachable, Failed: now}
 			}
 		}
-		n.world.states[topology.NodeID("asia-1")] = health.TargetStatus{State: health.Serving, LastOK: now, Without: tt.asia}
+		n.world.states[topology.NodeID("asia-1")] = health.TargetStatus{State: health.Serving, LastOK: now.Add(time.Hour),
+			Without: tt.asia}
 		n.edge.Refresh()
 		got := f.request("europe-1", "GET", target(), "")
 		via := got.Header().Values("Via")

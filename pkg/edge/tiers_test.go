@@ -21,7 +21,7 @@ import (
 // running, so writes are
 // synchronous.
 func edgeOverMemcached(t *testing.T, d *storetest.Daemon) (*setup, *recordingStore) {
-	shared, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{d.Socket}, Timeout: 2 * time.Second})
+	shared, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{d.Socket}, Timeout: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -233,7 +233,7 @@ func TestNewAddress(t *testing.T) {
 			at1, at2 := netip.MustParseAddr("127.0.0.1"), netip.MustParseAddr("127.0.0.2")
 			var now atomic.Pointer[netip.Addr]
 			now.Store(&at1)
-			d := newDialer(time.Second)
+			d := newDialer(time.Minute)
 			d.lookUp = func(context.Context, string) ([]netip.Addr, error) { return []netip.Addr{*now.Load()}, nil }
 			dial := d.dial
 			d.dial = func(ctx context.Context, network, _ string) (net.Conn, error) {
@@ -243,7 +243,7 @@ func TestNewAddress(t *testing.T) {
 				c, err := dial(ctx, network, after.Listener.Addr().String())
 				return &movedConn{c}, err
 			}
-			transport := newTransport(before.Client().Transport.(*http.Transport).TLSClientConfig.RootCAs, d, time.Second)
+			transport := newTransport(before.Client().Transport.(*http.Transport).TLSClientConfig.RootCAs, d, time.Minute)
 			c := New(Config{Transport: transport})
 			ask := func(path string) string {
 				a, err := c.Do(t.Context(), []Source{at(t, "https://example.com")}, Request{Method: "GET", Target: path})

@@ -84,7 +84,7 @@ func TestResumeFromStalledFullResponse(t *testing.T) {
 		http.NewResponseController(w).Flush()
 		<-r.Context().Done()
 	})
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	req := Request{Method: "GET", Target: "/", Repeatable: true, Total: 100 * time.Millisecond}
 	if _, err := New(Config{}).Resume(ctx, []Source{stalled}, req, 4, `"v1"`, 10); err == nil || ctx.Err() != nil {

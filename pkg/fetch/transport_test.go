@@ -85,8 +85,7 @@ func TestForgottenConnection(t *testing.T) {
 		transport := NewTransport(roots)
 		defer transport.CloseIdleConnections()
 		c := New(Config{Transport: transport})
-		s := Source{Kind: Region, Name: "asia-1", URL: &url.URL{Scheme: "https", Host: ln.Addr().String()},
-			Life: 300 * time.Millisecond}
+		s := Source{Kind: Region, Name: "asia-1", URL: &url.URL{Scheme: "https", Host: ln.Addr().String()}}
 		ask := func() (string, error) {
 			a, err := c.Do(t.Context(), []Source{s}, Request{Method: "GET", Target: "/", Repeatable: true})
 			if err != nil {
@@ -104,6 +103,7 @@ func TestForgottenConnection(t *testing.T) {
 			t.Fatalf("%s %v, want %s", got, err, want)
 		}
 		f.forget()
+		s.Life = 300 * time.Millisecond
 		begin, lost := time.Now(), 0
 		for {
 			got, err := ask()

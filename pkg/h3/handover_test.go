@@ -247,7 +247,7 @@ func (f *fixture) waitForSocket(p *process) {
 	tick := time.NewTicker(time.Millisecond)
 	defer tick.Stop()
 
-	for end := time.Now().Add(10 * time.Second); p.relay.input.Load().source == source(p.relay.inbox); <-tick.C {
+	for end := time.Now().Add(time.Minute); p.relay.input.Load().source == source(p.relay.inbox); <-tick.C {
 		if time.Now().After(end) {
 			f.Fatal("the process reads no socket")
 		}

@@ -126,7 +126,7 @@ func TestBodies(t *testing.T) {
 	})
 	s := httptest.NewServer(mux)
 	defer s.Close()
-	h := New(Config{Timeout: 200 * time.Millisecond})
+	h := New(Config{})
 	defer h.client.CloseIdleConnections()
 	for _, tc := range []struct {
 		path string
@@ -141,7 +141,12 @@ func TestBodies(t *testing.T) {
 		{"/busy", failed, "status 503 Service Unavailable"},
 		{"/nothing", failed, "status 404 Not Found"},
 	} {
-		got := h.probe(t.Context(), h.client, Target{ID: "x", Kind: Edge, URL: s.URL + tc.path}, h.conf.Timeout)
+		limit := time.Minute
+		if tc.path == "/stalled" {
+			limit = 200 * time.Millisecond
+		}
+
+		got := h.probe(t.Context(), h.client, Target{ID: "x", Kind: Edge, URL: s.URL + tc.path}, limit)
 		if got.outcome != tc.want || !strings.Contains(got.err, tc.err) || (tc.err == "") != (got.err == "") {
 			t.Errorf("%s: outcome %d, error %q; want %d, %q", tc.path, got.outcome, got.err, tc.want, tc.err)
 		}
@@ -195,7 +200,7 @@ func TestDefaultClientUsesHTTP1(t *testing.T) {
 	defer s.Close()
 	h := New(Config{Roots: s.Client().Transport.(*http.Transport).TLSClientConfig.RootCAs})
 	defer h.client.CloseIdleConnections()
-	if got := h.probe(t.Context(), h.client, Target{ID: "x", URL: s.URL}, time.Second); got.outcome != succeeded {
+	if got := h.probe(t.Context(), h.client, Target{ID: "x", URL: s.URL}, time.Minute); got.outcome != succeeded {
 		t.Fatalf("%+v", got)
 	}
 	if proto.Load() != 1 {

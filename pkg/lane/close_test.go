@@ -61,8 +61,8 @@ func TestShutdownClosesIdleConnections(t *testing.T) {
 	isNew.get("/a")
 	half.get("/a")
 	half.send("GET /a HTTP/1.1\r\n")
-	s.shutdown(t, testTimeout/5)
-	ctx, cancel := context.WithTimeout(context.Background(), testTimeout/5)
+	s.shutdown(t, 2*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
 	if err := s.lane.Drain(ctx); err != nil {
 		t.Error(err)

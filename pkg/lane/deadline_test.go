@@ -33,7 +33,7 @@ func (c *client) quiet(d time.Duration) {
 func (c *client) endsAfter(since time.Time, d time.Duration) {
 	c.t.Helper()
 	c.ended()
-	if took := time.Since(since); took < d || took > testTimeout/2 {
+	if took := time.Since(since); took < d || took > 5*time.Second {
 		c.t.Fatalf("ended after %v, want %v", took, d)
 	}
 }

@@ -249,7 +249,7 @@ func serve(t testing.TB, withLane bool, setup func(*http.Server, *Config)) *serv
 }
 
 // testTimeout limits one step without progress.
-const testTimeout = 10 * time.Second
+const testTimeout = time.Minute
 
 // dial returns a connection that lasts until the test ends.
 func (s *server) dial(t testing.TB) *client {

@@ -157,7 +157,7 @@ func swapped(text string) string {
 
 // TestLines covers the accepted body encodings and the errors for invalid bodies.
 func TestLines(t *testing.T) {
-	s := linesServer(t, func(c *Config) { c.Timeout = 50 * time.Millisecond })
+	s := linesServer(t, nil)
 	const two = `{"input":"a"}` + "\n" + `{"input":"ü b"}` + "\n"
 	long := strings.Repeat("y", 10<<20)
 	for name, c := range map[string]struct {
@@ -186,8 +186,6 @@ func TestLines(t *testing.T) {
 			`{"input":"{\"x\":1}"}` + "\n" + `{"input":"{\"x\":"}` + "\n"},
 		"invalid element": {"wrong <\na", nil, 200, `{"input":"wrong <","error":"It is wrong"}` + "\n" +
 			`{"input":"a"}` + "\n"},
-		"element times out": {"late\na", nil, 200,
-			`{"input":"late","error":"This line took too long. Request less data at a time."}` + "\n" + `{"input":"a"}` + "\n"},
 		"element with two results": {"twice", nil, 200, `{"input":"twice"}` + "\n" + `{"input":"twice"}` + "\n"},
 		"10 MB in a line": {"a\n" + long + "\na", nil, 200,
 			`{"input":"a"}` + "\n" + `{"input":"cut at 1048576"}` + "\n" + `{"input":"a"}` + "\n"},

@@ -20,7 +20,7 @@ func memcachedOn(t *testing.T, c store.MemcachedConfig, running bool) *store.Mem
 		c.Prefix = fmt.Sprintf("%x:", store.KeyOf(t.Name()))[:9]
 	}
 	if c.Timeout == 0 { // tolerate a busy machine
-		c.Timeout = 2 * time.Second
+		c.Timeout = time.Minute
 	}
 	m, err := store.NewMemcached(c)
 	if err != nil {
@@ -39,7 +39,7 @@ func diskOn(t testing.TB, c store.DiskConfig) *store.Disk {
 		c.Dir = t.TempDir()
 	}
 	if c.Timeout == 0 { // tolerate a busy machine
-		c.Timeout = 10 * time.Second
+		c.Timeout = time.Minute
 	}
 
 	d, err := store.OpenDisk(c)

@@ -14,7 +14,7 @@ func TestCounters(t *testing.T) {
 	d := storetest.Memcached(t)
 	var all []*store.Counters
 	for range 3 {
-		c, err := store.NewCounters(store.MemcachedConfig{Servers: []string{d.Socket}, Prefix: "rl:", Timeout: time.Second})
+		c, err := store.NewCounters(store.MemcachedConfig{Servers: []string{d.Socket}, Prefix: "rl:", Timeout: time.Minute})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -60,7 +60,7 @@ func slowProxy(t *testing.T, socket string, piece int, pause time.Duration) stri
 func TestOneDeadlineForAllItems(t *testing.T) {
 	const timeout = 200 * time.Millisecond
 	d := storetest.Memcached(t)
-	put := memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}, Timeout: 5 * time.Second}, false)
+	put := memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}}, false)
 	m := memcachedOn(t, store.MemcachedConfig{Servers: []string{slowProxy(t, d.Socket, 256<<10, timeout/8)},
 		Timeout: timeout}, false)
 	long := storetest.Sample("long", 15<<20)

@@ -257,14 +257,12 @@ func BenchmarkDisk(b *testing.B) {
 // The records show what clients have asked for, and the operator's folder may be open to all users.
 func TestDiskReportsFailureUntilItWorks(t *testing.T) {
 	var broken atomic.Bool
-	disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true, BeforeWrite: func([]string) error {
+	disk := diskOn(t, store.DiskConfig{Synchronous: true, BeforeWrite: func([]string) error {
 		if broken.Load() {
 			return syscall.EIO
 		}
 		return nil
 	}})
-	must(t, err)
-	defer disk.Close()
 
 	for _, fails := range []bool{false, true, false} {
 		broken.Store(fails)

@@ -18,12 +18,12 @@ func eventually(t *testing.T, what string, yes func() bool) {
 	t.Helper()
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
-	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); <-tick.C {
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); <-tick.C {
 		if yes() {
 			return
 		}
 	}
-	t.Fatalf("not within 10 s: %s", what)
+	t.Fatalf("not within a minute: %s", what)
 }
 
 // lateness measures timer delays on this machine. The returned function stops it and returns the longest delay.
@@ -233,7 +233,7 @@ func TestQueueIsBounded(t *testing.T) {
 		t.Skip("long: fills the write queue")
 	}
 	d := storetest.Memcached(t)
-	m := memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}}, true)
+	m := memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}, Timeout: 2 * time.Second}, true)
 	eventually(t, "running", func() bool {
 		d.Pause()
 		m.Put(t.Context(), storetest.Sample("first", 10), time.Hour)

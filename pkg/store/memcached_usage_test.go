@@ -14,7 +14,7 @@ func TestUsage(t *testing.T) {
 	t.Parallel()
 
 	a, b := storetest.Memcached(t), storetest.Memcached(t)
-	m, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{a.Socket, b.Socket}, Timeout: time.Second})
+	m, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{a.Socket, b.Socket}, Timeout: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}

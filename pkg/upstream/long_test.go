@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"mirrornet/pkg/mirrortest/standin"
 	"mirrornet/pkg/store"
@@ -26,7 +27,7 @@ func TestLongAnswersAreStoredOnDisk(t *testing.T) {
 	var disk *store.Disk
 	withDisk := func(c *Config) {
 		var err error
-		disk, err = store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true})
+		disk, err = store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true, Timeout: time.Minute})
 		if err != nil {
 			t.Error(err)
 		}

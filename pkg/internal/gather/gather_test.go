@@ -131,7 +131,7 @@ func TestLongBatchUsesTheStore(t *testing.T) {
 		t.Skip("long: it joins 100 MB")
 	}
 
-	disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true})
+	disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true, Timeout: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -158,7 +158,7 @@ func TestLongBatchUsesTheStore(t *testing.T) {
 }
 
 func TestResultsWithoutMemoryStayInTheStore(t *testing.T) {
-	disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true})
+	disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true, Timeout: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,0 +1,19 @@
+package origin
+
+import (
+	"io"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestLineThatTimesOut(t *testing.T) {
+	s := linesServer(t, func(c *Config) { c.Timeout = 50 * time.Millisecond })
+	const want = `{"input":"late","error":"This line took too long. Request less data at a time."}` + "\n" +
+		`{"input":"a"}` + "\n"
+
+	status, got, cut := send(t, s, "/echo", struct{ io.Reader }{strings.NewReader("late\na")})
+	if cut != nil || status != 200 || got != want {
+		t.Errorf("%d %s, %v\nwant 200 %s", status, got, cut, want)
+	}
+}
