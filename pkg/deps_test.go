@@ -60,6 +60,7 @@ advice: internal/shellquote
 internal/signature:
 internal/sqlwatch:
 internal/testconn:
+internal/teststall:
 internal/testproc: internal/logtest golang.org/x/sys
 internal/tried: apispec
 internal/ttlmap:

@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/teststall"
 )
 
 // A stale response is served instead of the origin's 429.
@@ -33,6 +34,10 @@ func Test429WithStaleCopy(t *testing.T) {
 
 // If the first origin hangs, the second is tried.
 func TestHangingFirstOrigin(t *testing.T) {
+	teststall.Repeat(t, testHangingFirstOrigin)
+}
+
+func testHangingFirstOrigin(t testing.TB) {
 	hang := hangingServer(t)
 	s := newEdge(t, withTimeout(2*time.Second))
 	u, _ := url.Parse(hang.URL)
@@ -253,7 +258,10 @@ func TestDialTimeoutIs503(t *testing.T) {
 // An uncacheable request does not wait the full timeout for origins that are down.
 func TestPassFailsFastWhenOriginIsDown(t *testing.T) {
 	t.Parallel()
+	teststall.Repeat(t, testPassFailsFastWhenOriginIsDown)
+}
 
+func testPassFailsFastWhenOriginIsDown(t testing.TB) {
 	s := newEdge(t, withTimeout(5*time.Second))
 	u, _ := url.Parse(hangingServer(t).URL)
 	s.edge.Origins = []*url.URL{u}

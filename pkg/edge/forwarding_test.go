@@ -20,6 +20,7 @@ import (
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/health"
+	"mirrornet/pkg/internal/teststall"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/store"
 )
@@ -27,6 +28,10 @@ import (
 // Two edges that fetch from each other do not deadlock. The origin holds both requests before it returns 503, so
 // that both flights overlap.
 func TestEdgesDoNotDeadlock(t *testing.T) {
+	teststall.Repeat(t, testEdgesDoNotDeadlock)
+}
+
+func testEdgesDoNotDeadlock(t testing.TB) {
 	var arrived sync.WaitGroup
 	arrived.Add(2)
 	var asked atomic.Int64

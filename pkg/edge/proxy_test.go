@@ -19,6 +19,7 @@ import (
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/internal/testconn"
+	"mirrornet/pkg/internal/teststall"
 )
 
 // pattern generates n bytes.
@@ -307,6 +308,10 @@ func fakeEdge(status int) func(http.ResponseWriter, *http.Request) {
 
 // A slow upload does not trigger the response header timeout.
 func TestSlowUpload(t *testing.T) {
+	teststall.Repeat(t, testSlowUpload)
+}
+
+func testSlowUpload(t testing.TB) {
 	// 300 ms for the header
 	f := newFleet(t, testMap(t), []string{"europe-1", "asia-1"}, func(_ string, c *edge.Config) {
 		c.Timeout = 600 * time.Millisecond
@@ -343,6 +348,10 @@ func TestProxySilent(t *testing.T) {
 	if testing.Short() {
 		t.Skip("waits for real timeouts")
 	}
+	teststall.Repeat(t, testProxySilent)
+}
+
+func testProxySilent(t testing.TB) {
 	f := newFleet(t, testMap(t), []string{"europe-1", "asia-1", "asia-2"})
 	silent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
 	defer silent.Close()

@@ -266,7 +266,7 @@ func withOrigins(t testing.TB, bases ...string) func(*edge.Config) {
 }
 
 // hangingServer accepts requests and never responds.
-func hangingServer(t *testing.T) *httptest.Server {
+func hangingServer(t testing.TB) *httptest.Server {
 	release := make(chan struct{})
 	h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		select {
@@ -278,7 +278,7 @@ func hangingServer(t *testing.T) *httptest.Server {
 	return h
 }
 
-func rawServer(t *testing.T, answer string) *httptest.Server {
+func rawServer(t testing.TB, answer string) *httptest.Server {
 	h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		c, _, err := http.NewResponseController(w).Hijack()
 		if err != nil {

@@ -21,6 +21,7 @@ import (
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/health"
+	"mirrornet/pkg/internal/teststall"
 	"mirrornet/pkg/rendezvous"
 	"mirrornet/pkg/store"
 )
@@ -142,6 +143,10 @@ func TestSiblingIsSilent(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: waits for a timeout")
 	}
+	teststall.Repeat(t, testSiblingIsSilent)
+}
+
+func testSiblingIsSilent(t testing.TB) {
 	// 102 is sent even if the signature is invalid
 	keys := map[string]*fetch.HopKeys{"asia-1": gossipKeys(t, "a"), "asia-2": gossipKeys(t, "b")}
 	f := newFleet(t, testMap(t), []string{"asia-1", "asia-2"}, func(node string, c *edge.Config) {
@@ -188,6 +193,10 @@ func TestSiblingIsSilent(t *testing.T) {
 
 // During a drain, two nodes may each consider the other the owner. They must not deadlock.
 func TestSiblingsDisagreeOnOwner(t *testing.T) {
+	teststall.Repeat(t, testSiblingsDisagreeOnOwner)
+}
+
+func testSiblingsDisagreeOnOwner(t testing.TB) {
 	f := newFleet(t, testMap(t), []string{"asia-1", "asia-2"})
 	target := ownedBy(f, "asia-1")()
 	f.nodes["asia-1"].edge.Drain()

@@ -14,10 +14,11 @@ import (
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/internal/testconn"
+	"mirrornet/pkg/internal/teststall"
 )
 
 // dialServer opens a raw connection to a node.
-func dialServer(t *testing.T, n *fleetNode) (net.Conn, *bufio.Reader) {
+func dialServer(t testing.TB, n *fleetNode) (net.Conn, *bufio.Reader) {
 	t.Helper()
 	c, err := net.Dial("tcp", n.srv.Listener.Addr().String())
 	if err != nil {
@@ -68,6 +69,10 @@ func TestBodyTimeoutEndsWithTheBody(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: waits for a slow origin")
 	}
+	teststall.Repeat(t, testBodyTimeoutEndsWithTheBody)
+}
+
+func testBodyTimeoutEndsWithTheBody(t testing.TB) {
 	f := newFleet(t, testMap(t), []string{"europe-1", "asia-1"}, func(_ string, c *edge.Config) {
 		c.BodyTimeout = 200 * time.Millisecond
 	})
@@ -115,20 +120,24 @@ func TestBodyTimeout(t *testing.T) {
 
 // If an unsafe request gets no response, the client is not invited to retry.
 func TestUnsafeRequestWithoutResponse(t *testing.T) {
+	teststall.Repeat(t, testUnsafeRequestWithoutResponse)
+}
+
+func testUnsafeRequestWithoutResponse(t testing.TB) {
 	for _, tt := range []struct {
 		name   string
-		origin func(*testing.T) string
+		origin func(testing.TB) string
 		method string
 		want   int
 		retry  bool
 	}{
-		{"hangs", func(t *testing.T) string { return hangingServer(t).URL }, "POST", http.StatusGatewayTimeout, false},
-		{"hangs, and repeating is safe", func(t *testing.T) string { return hangingServer(t).URL }, "GET",
+		{"hangs", func(t testing.TB) string { return hangingServer(t).URL }, "POST", http.StatusGatewayTimeout, false},
+		{"hangs, and repeating is safe", func(t testing.TB) string { return hangingServer(t).URL }, "GET",
 			http.StatusGatewayTimeout, true},
-		{"breaks off", func(t *testing.T) string { return rawServer(t, "").URL }, "POST", http.StatusBadGateway, false},
-		{"answers in no HTTP", func(t *testing.T) string { return rawServer(t, "hello\r\n\r\n").URL }, "POST",
+		{"breaks off", func(t testing.TB) string { return rawServer(t, "").URL }, "POST", http.StatusBadGateway, false},
+		{"answers in no HTTP", func(t testing.TB) string { return rawServer(t, "hello\r\n\r\n").URL }, "POST",
 			http.StatusBadGateway, false},
-		{"refuses connections", func(t *testing.T) string { return refusing(t) }, "POST", http.StatusServiceUnavailable,
+		{"refuses connections", func(t testing.TB) string { return refusing(t) }, "POST", http.StatusServiceUnavailable,
 			true},
 	} {
 		s := newEdge(t, plainMode, withTimeout(100*time.Millisecond),

@@ -26,7 +26,7 @@ func source(t *testing.T, h http.HandlerFunc) Source {
 	return at(t, s.URL)
 }
 
-func at(t *testing.T, raw string) Source {
+func at(t testing.TB, raw string) Source {
 	t.Helper()
 	u, err := url.Parse(raw)
 	if err != nil {

@@ -10,9 +10,11 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"mirrornet/pkg/internal/teststall"
 )
 
-func sourceOf(t *testing.T, kind Kind, name string, base string) Source {
+func sourceOf(t testing.TB, kind Kind, name string, base string) Source {
 	t.Helper()
 	s := at(t, base)
 	s.Kind, s.Name = kind, name
@@ -34,6 +36,10 @@ func (r *reports) add(a Attempt) {
 // A silent source times out after Life. A source that signals progress gets the full timeout, and is not
 // reported if it exceeds it.
 func TestSilentSourceTimesOut(t *testing.T) {
+	teststall.Repeat(t, testSilentSourceTimesOut)
+}
+
+func testSilentSourceTimesOut(t testing.TB) {
 	release := make(chan struct{})
 	defer close(release)
 	node := func(signs bool, answersAfter time.Duration) *httptest.Server {

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"mirrornet/pkg/gossip/internal/statements"
+	"mirrornet/pkg/internal/teststall"
 )
 
 // Decoded requests and responses survive a round trip.
@@ -48,6 +49,10 @@ func FuzzAsk(f *testing.F) {
 }
 
 func TestAsk(t *testing.T) {
+	teststall.Repeat(t, testAsk)
+}
+
+func testAsk(t testing.TB) {
 	large := bytes.Repeat([]byte("x"), maxAnswer)
 	a := start(t, "a", func(c *Config) {
 		c.Answer = func(topic string) []byte {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/logtest"
+	"mirrornet/pkg/internal/teststall"
 	"mirrornet/pkg/internal/wake"
 
 	"github.com/hashicorp/memberlist"
@@ -37,7 +38,7 @@ func quick(m *memberlist.Config) {
 // peer is a node of a test network.
 type peer struct {
 	*Gossip
-	t        *testing.T
+	t        testing.TB
 	changed  chan struct{}
 	revision atomic.Pointer[string]
 	cancel   context.CancelFunc
@@ -46,7 +47,7 @@ type peer struct {
 }
 
 // start runs a node that joins through others; change adapts its Config.
-func start(t *testing.T, name string, change func(*Config), others ...*peer) *peer {
+func start(t testing.TB, name string, change func(*Config), others ...*peer) *peer {
 	t.Helper()
 	p := &peer{t: t, changed: make(chan struct{}, 1), done: make(chan error, 1), log: &logtest.Buffer{}}
 	p.setRevision("r1")
@@ -143,6 +144,10 @@ func (p *peer) untilState(name string, s State) Node {
 }
 
 func TestThreeNodes(t *testing.T) {
+	teststall.Repeat(t, testThreeNodes)
+}
+
+func testThreeNodes(t testing.TB) {
 	a := start(t, "a", nil)
 	b := start(t, "b", func(c *Config) { c.Region = "asia" }, a)
 	c := start(t, "c", func(c *Config) { c.Region = "useast" }, a)
@@ -223,6 +228,10 @@ func TestKilledNodeIsSuspectThenDead(t *testing.T) {
 }
 
 func TestSuspectRefutes(t *testing.T) {
+	teststall.Repeat(t, testSuspectRefutes)
+}
+
+func testSuspectRefutes(t testing.TB) {
 	a := start(t, "a", nil)
 	b := start(t, "b", nil, a)
 	a.untilState("b", Alive)
@@ -331,6 +340,10 @@ func TestRealSettings(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: uses the real intervals")
 	}
+	teststall.Repeat(t, testRealSettings)
+}
+
+func testRealSettings(t testing.TB) {
 	real := func(c *Config) { c.tune, c.joinMin, c.joinMax = nil, 0, 0 }
 	a := start(t, "a", real)
 	b := start(t, "b", real, a)

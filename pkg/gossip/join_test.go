@@ -14,6 +14,8 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"github.com/miekg/dns"
+
+	"mirrornet/pkg/internal/teststall"
 )
 
 // names is a DNS server on loopback for one name.
@@ -239,6 +241,10 @@ func TestDeadNodesAreRetried(t *testing.T) {
 
 // A join address that accepts the connection and hangs must not delay shutdown.
 func TestEndDuringJoin(t *testing.T) {
+	teststall.Repeat(t, testEndDuringJoin)
+}
+
+func testEndDuringJoin(t testing.TB) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"mirrornet/pkg/gossip/internal/statements"
+	"mirrornet/pkg/internal/teststall"
 	"mirrornet/pkg/internal/wake"
 )
 
@@ -26,7 +27,7 @@ type listener struct {
 	heard chan struct{}
 }
 
-func listen(t *testing.T, name string, change func(*Config), others ...*listener) *listener {
+func listen(t testing.TB, name string, change func(*Config), others ...*listener) *listener {
 	t.Helper()
 	tell, heard := signalStatements()
 	var seeds []*peer
@@ -62,7 +63,7 @@ func (l *listener) untilHolds(topic, want string) {
 	}
 }
 
-func share(t *testing.T, l *listener, topic, subject, value string, ttl time.Duration) {
+func share(t testing.TB, l *listener, topic, subject, value string, ttl time.Duration) {
 	t.Helper()
 	if err := l.Share(topic, subject, []byte(value), ttl); err != nil {
 		t.Fatal(err)
@@ -70,6 +71,10 @@ func share(t *testing.T, l *listener, topic, subject, value string, ttl time.Dur
 }
 
 func TestShare(t *testing.T) {
+	teststall.Repeat(t, testShare)
+}
+
+func testShare(t testing.TB) {
 	a := listen(t, "a", nil)
 	share(t, a, "health", "a", "fine", 0) // before any peer joins
 	b := listen(t, "b", nil, a)

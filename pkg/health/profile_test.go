@@ -7,9 +7,15 @@ import (
 	"net/http"
 	"testing"
 	"time"
+
+	"mirrornet/pkg/internal/teststall"
 )
 
 func TestProfileDetectsSerialServer(t *testing.T) {
+	teststall.Repeat(t, testProfileDetectsSerialServer)
+}
+
+func testProfileDetectsSerialServer(t testing.TB) {
 	for _, oneByOne := range []bool{false, true} {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {

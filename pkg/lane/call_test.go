@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/teststall"
 	"mirrornet/pkg/lane/internal/http1"
 )
 
@@ -50,7 +51,7 @@ func TestCallingOverTLS(t *testing.T) {
 }
 
 // serveCalls starts a server whose handler must be called by the lane.
-func serveCalls(t *testing.T, handler http.HandlerFunc, setup ...func(*http.Server)) *server {
+func serveCalls(t testing.TB, handler http.HandlerFunc, setup ...func(*http.Server)) *server {
 	return serve(t, true, func(srv *http.Server, c *Config) {
 		c.CallHandler = true
 		srv.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -304,6 +305,10 @@ func TestDeadlinesOfCalls(t *testing.T) {
 // Neither the timeout for a request's head nor a handler's write deadline outlasts its purpose.
 func TestCallOutlastsDeadlines(t *testing.T) {
 	t.Parallel()
+	teststall.Repeat(t, testCallOutlastsDeadlines)
+}
+
+func testCallOutlastsDeadlines(t testing.TB) {
 	const timeout = time.Second
 	s := serveCalls(t, func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"mirrornet/pkg/internal/teststall"
 )
 
 // A client that half-closes its connection still gets its responses.
@@ -42,7 +44,7 @@ func (s *server) open() (list []*conn) {
 	return list
 }
 
-func (s *server) shutdown(t *testing.T, testTimeout time.Duration) {
+func (s *server) shutdown(t testing.TB, testTimeout time.Duration) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
@@ -54,6 +56,10 @@ func (s *server) shutdown(t *testing.T, testTimeout time.Duration) {
 // Shutdown closes connections that wait in the lane, in any net/http state. net/http alone would give a new
 // connection 5 s.
 func TestShutdownClosesIdleConnections(t *testing.T) {
+	teststall.Repeat(t, testShutdownClosesIdleConnections)
+}
+
+func testShutdownClosesIdleConnections(t testing.TB) {
 	s := serve(t, true, nil)
 	isNew, isIdle, half := s.dial(t), s.dial(t), s.dial(t)
 	isIdle.get("/a")
@@ -76,7 +82,7 @@ func TestShutdownClosesIdleConnections(t *testing.T) {
 }
 
 // busy returns connections on which the lane's write is blocked. Each has read one byte of a long response.
-func (s *server) busy(t *testing.T, n int) (list []*client) {
+func (s *server) busy(t testing.TB, n int) (list []*client) {
 	s.warm(t, "/a")
 	for i := range n {
 		c := s.dial(t)
@@ -163,6 +169,10 @@ func TestDrainTimeout(t *testing.T) {
 // A client that does not read is dropped after WriteTimeout, and the bytes sent are reported. A slow reader gets
 // the full response.
 func TestSlowReader(t *testing.T) {
+	teststall.Repeat(t, testSlowReader)
+}
+
+func testSlowReader(t testing.TB) {
 	const timeout = 600 * time.Millisecond
 	cut := make(chan int64, 10)
 	s := serve(t, true, func(srv *http.Server, c *Config) {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"mirrornet/pkg/internal/teststall"
 )
 
 // The deadline tests mostly wait, so they all run in parallel.
@@ -169,20 +171,24 @@ func TestDeadlines(t *testing.T) {
 		for _, k := range cases {
 			t.Run(where+"/"+k.name, func(t *testing.T) {
 				t.Parallel()
-				s := serve(t, where != "plain", func(srv *http.Server, _ *Config) { k.setup(srv) })
-				s.warm(t, "/a")
-				c := s.dial(t)
-				if where == "lane, idle" {
-					if strings.Contains(k.name, "nothing") || strings.Contains(k.name, "first head") {
-						t.Skip("of new connections only")
+				onlyNew := strings.Contains(k.name, "nothing") || strings.Contains(k.name, "first head")
+				if where == "lane, idle" && onlyNew {
+					t.Skip("of new connections only")
+				}
+
+				teststall.Repeat(t, func(t testing.TB) {
+					s := serve(t, where != "plain", func(srv *http.Server, _ *Config) { k.setup(srv) })
+					s.warm(t, "/a")
+					c := s.dial(t)
+					if where == "lane, idle" {
+						c.get("/a", "Authorization: a")
+						until(t, "back in the lane", func() bool { c.get("/a"); return s.hits.Load() > 0 })
 					}
-					c.get("/a", "Authorization: a")
-					until(t, "back in the lane", func() bool { c.get("/a"); return s.hits.Load() > 0 })
-				}
-				k.run(c)
-				if where != "plain" && s.hits.Load() == 0 && strings.Contains(k.name, "answer") {
-					t.Error("the lane served no request")
-				}
+					k.run(c)
+					if where != "plain" && s.hits.Load() == 0 && strings.Contains(k.name, "answer") {
+						t.Error("the lane served no request")
+					}
+				})
 			})
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirrornet/pkg/internal/teststall"
 	"mirrornet/pkg/status"
 )
 
@@ -132,6 +133,10 @@ func TestPerClientLimit(t *testing.T) {
 
 // Open streams over HTTP/1.0, HTTP/1.1 and HTTP/2 do not delay shutdown.
 func TestOverHTTP(t *testing.T) {
+	teststall.Repeat(t, testOverHTTP)
+}
+
+func testOverHTTP(t testing.TB) {
 	h := New(newNetwork().config())
 	ctx, end := context.WithCancel(t.Context())
 	ran := make(chan error, 1)

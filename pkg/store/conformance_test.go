@@ -14,7 +14,7 @@ func memory(t *testing.T, now func() time.Time) store.Store {
 	return store.NewMemory(store.MemoryConfig{Now: now})
 }
 
-func memcachedOn(t *testing.T, c store.MemcachedConfig, running bool) *store.Memcached {
+func memcachedOn(t testing.TB, c store.MemcachedConfig, running bool) *store.Memcached {
 	t.Helper()
 	if c.Prefix == "" { // subtests share a daemon
 		c.Prefix = fmt.Sprintf("%x:", store.KeyOf(t.Name()))[:9]
@@ -51,7 +51,7 @@ func diskOn(t testing.TB, c store.DiskConfig) *store.Disk {
 }
 
 // run runs a tier until the test ends.
-func run(t *testing.T, m interface{ Run(context.Context) error }) (stop func()) {
+func run(t testing.TB, m interface{ Run(context.Context) error }) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error)
 	go func() { done <- m.Run(ctx); close(done) }()

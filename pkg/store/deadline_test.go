@@ -8,12 +8,13 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/teststall"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
 )
 
 // slowProxy forwards connections to memcached. It sends replies in pieces, with a pause after each.
-func slowProxy(t *testing.T, socket string, piece int, pause time.Duration) string {
+func slowProxy(t testing.TB, socket string, piece int, pause time.Duration) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -58,6 +59,10 @@ func slowProxy(t *testing.T, socket string, piece int, pause time.Duration) stri
 
 // All items of a record share one deadline. Missing it does not mark the server as down.
 func TestOneDeadlineForAllItems(t *testing.T) {
+	teststall.Repeat(t, testOneDeadlineForAllItems)
+}
+
+func testOneDeadlineForAllItems(t testing.TB) {
 	const timeout = 200 * time.Millisecond
 	d := storetest.Memcached(t)
 	put := memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}}, false)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/genomedb/dbserver"
+	"mirrornet/pkg/internal/teststall"
 )
 
 // TestSilentServer uses a server that accepts connections and sends nothing.
@@ -41,6 +42,10 @@ func TestSilentServer(t *testing.T) {
 
 // TestSilentAfterLogin uses a server that stops responding after the login.
 func TestSilentAfterLogin(t *testing.T) {
+	teststall.Repeat(t, testSilentAfterLogin)
+}
+
+func testSilentAfterLogin(t testing.TB) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
