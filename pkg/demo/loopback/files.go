@@ -166,7 +166,7 @@ func (d *demo) writeEdge(p place, socket string) (string, error) {
 		}
 	}
 	file := filepath.Join(d.Dir, "edge-"+p.region+".yaml")
-	return file, replace(file, fmt.Appendf(nil, edgeFile, p.region, p.http(), p.admin(), d.origin(), memcached,
+	return file, replace(file, fmt.Appendf(nil, edgeFile, p.region, p.http(), p.admin(), d.edgeOrigin(), memcached,
 		p.gossip(), join, p.dns(), p.port%100))
 }
 

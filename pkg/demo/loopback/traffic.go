@@ -1,6 +1,7 @@
 package loopback
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -24,7 +25,7 @@ import (
 )
 
 const (
-	visitEvery   = 400 * time.Millisecond
+	visitEvery   = 500 * time.Millisecond
 	visitTimeout = 2 * time.Second
 	maxRequests  = 5        // of one visit
 	novelShare   = 0.2      // of the requests ask for something that nobody has asked for
@@ -54,6 +55,17 @@ func geoContent(traffic bool) (databaseType string, places []located) {
 		return madeup.GeoIPType, slices.Concat(demoPlaces, morePlaces)
 	}
 	return "Demo-City", demoPlaces
+}
+
+// edgeOrigin returns the origin's address with its options, for an edge's settings. An edge probes one endpoint of each
+// class every second, which costs more than all made-up traffic. With that traffic, it probes one cheap path instead.
+func (d *demo) edgeOrigin() string {
+	// The database tells of the running demo. The Config of an edge that starts later does not.
+	database, _ := os.ReadFile(filepath.Join(d.Dir, geoFile))
+	if bytes.Contains(database, []byte(madeup.GeoIPType)) {
+		return d.origin() + "#health_path=/-/healthz"
+	}
+	return d.origin()
 }
 
 // trafficNote returns a line that tells of the traffic, or "" if there is none.

@@ -153,6 +153,20 @@ func TestWhenTrafficIsOn(t *testing.T) {
 	}
 }
 
+// An edge that starts later has another Config than the running demo.
+func TestProbesFollowTheRunningDemo(t *testing.T) {
+	for _, running := range []bool{true, false} {
+		d := demo{Config: Config{Dir: t.TempDir(), Traffic: !running}}
+		if err := writeGeo(filepath.Join(d.Dir, geoFile), running); err != nil {
+			t.Fatal(err)
+		}
+
+		if got := d.edgeOrigin(); strings.Contains(got, "health_path") != running {
+			t.Errorf("with traffic %v the origin is %q, want health_path only with traffic", running, got)
+		}
+	}
+}
+
 func TestLongLogsAreRotated(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "edge-asia.log")

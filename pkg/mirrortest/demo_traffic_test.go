@@ -1,0 +1,32 @@
+package mirrortest
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+)
+
+// TestDemoTraffic expects visitors in every region of a demo that nobody uses, and a page that tells why.
+func TestDemoTraffic(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: waits for the edges' figures")
+	}
+	n := Start(t, "-no-traffic=false")
+
+	for _, port := range []int{8083, asia, europe} {
+		Within(t, 2*time.Minute, fmt.Sprint("traffic at port ", port), func() error {
+			if !strings.Contains(n.Get(port, "/-/status.json?own").Text, "nearest region") {
+				return fmt.Errorf("no visitor has been routed to %d", port)
+			}
+			return nil
+		})
+	}
+
+	page := n.Get(europe, "/network", "Accept", "text/html").Text
+	for _, want := range []string{"The traffic is made up", "Hits in memory", "Hits in memcached"} {
+		if !strings.Contains(page, want) {
+			t.Errorf("/network lacks %q", want)
+		}
+	}
+}
