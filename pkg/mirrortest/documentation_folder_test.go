@@ -74,7 +74,10 @@ func (f folder) checkDemoOptions() {
 	const lookup = "/lookup/id/ENSG00000157764"
 	f.serve("origin serve")
 	f.expect("curl -s http://127.0.0.1:8000"+lookup, "BRAF")
-	f.serve("edge demo --offset 20000 --upstream http://127.0.0.1:8000")
+	f.serve("edge demo --offset 20000 --upstream http://127.0.0.1:8000 >output")
+	f.expect("cat output", "Install memcached\n edge demo --region brazil --offset 20000 &\nready")
+	f.expect("curl -fs $(grep -o 'http.*/cache' output)", "1. From the origin\n2. From the memory\nInstall memcached")
+	f.expect("$(grep 'members --admin' output)", "useast-1")
 	f.expect("curl -s http://asia.localhost:28082"+lookup, "BRAF")
 	f.expect("! edge demo --region asia --offset 20000", "asia is already running")
 	f.expect("! edge demo --region asia --offset 30000", "no demo runs with offset 30000")

@@ -121,7 +121,7 @@ func TestDocumentation(t *testing.T) {
 	texts := pages(t, n.Root)
 	// The test network uses its own ports and folders.
 	here := func(s string) string {
-		s = regexp.MustCompile(`\b(80(00|8[1-4])|908[1-4]|948[1-4])\b`).ReplaceAllStringFunc(s, func(p string) string {
+		s = regexp.MustCompile(`\b(80(00|79|8[1-4])|908[1-4]|948[1-4])\b`).ReplaceAllStringFunc(s, func(p string) string {
 			var port int
 			fmt.Sscan(p, &port)
 			return fmt.Sprint(n.Port(port))
@@ -184,7 +184,7 @@ func TestDocumentation(t *testing.T) {
 						// a dry run, because both targets are running already
 						shell(where, "make --no-print-directory --dry-run "+strings.TrimPrefix(command, "make "))
 					case strings.HasPrefix(command, "make edge REGION="):
-						n.Edge(strings.TrimPrefix(command, "make edge REGION="))
+						n.Edge(strings.TrimSuffix(strings.TrimPrefix(command, "make edge REGION="), " &"))
 					default:
 						out += shell(where, command)
 					}
@@ -199,7 +199,7 @@ func TestDocumentation(t *testing.T) {
 			}
 
 			// A new region takes a few seconds to appear.
-			Within(t, 10*time.Second, where, func() error { return hasLines(run(), want) })
+			Within(t, time.Minute, where, func() error { return hasLines(run(), want) })
 		}
 	}
 }

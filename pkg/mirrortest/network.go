@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -67,6 +68,10 @@ func Start(t testing.TB, args ...string) *Network {
 	t.Helper()
 	n := &Network{Root: Root(t), Dir: t.TempDir(), Bin: t.TempDir(), t: t, pids: map[string]int{},
 		edges: map[string]*testproc.Process{}}
+	if i := slices.Index(args, "-dir"); i >= 0 {
+		n.Dir = args[i+1]
+	}
+
 	Build(t, n.Root, n.Bin)
 	n.offset = freeOffset(t)
 
@@ -103,8 +108,35 @@ func (n *Network) startDemo(args ...string) *testproc.Process {
 	case <-time.After(2 * time.Minute):
 		n.t.Fatalf("demo %v was not ready in time:\n%s", args, n.output.String())
 	}
+
+	n.readPIDs()
 	return p
 }
+
+// readPIDs notes the processes that have a pid file. The process of edge-asia.pid is called "edge asia".
+func (n *Network) readPIDs() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+
+	files, _ := os.ReadDir(n.Dir)
+	for _, file := range files {
+		name, isPID := strings.CutSuffix(file.Name(), ".pid")
+		if !isPID {
+			continue
+		}
+		if !strings.HasSuffix(name, "origin") {
+			name = strings.Replace(name, "-", " ", 1)
+		}
+
+		text, _ := os.ReadFile(filepath.Join(n.Dir, file.Name())) // the process may just have ended
+		if pid, err := strconv.Atoi(strings.TrimSpace(string(text))); err == nil {
+			n.pids[name] = pid
+		}
+	}
+}
+
+// Output returns what the demo has printed.
+func (n *Network) Output() string { return n.output.String() }
 
 // start runs a program until the test ends.
 func (n *Network) start(c testproc.Command, stdout io.Writer) *testproc.Process {
@@ -123,29 +155,14 @@ func (n *Network) start(c testproc.Command, stdout io.Writer) *testproc.Process 
 	return p
 }
 
-// read parses the demo's output: the table of process IDs, then "ready".
+// read keeps the demo's output, and looks for "ready".
 func (n *Network) read(out io.ReadCloser, ready chan<- bool) {
 	defer out.Close()
 
-	told, inTable := false, false
+	told := false
 	lines := bufio.NewScanner(out)
 	for lines.Scan() {
 		fmt.Fprintln(&n.output, lines.Text())
-		fields := strings.Fields(lines.Text())
-
-		// The report of a load also has lines that end in a number.
-		inTable = strings.HasSuffix(lines.Text(), " PID") || (inTable && len(fields) > 1)
-		if inTable {
-			name := fields[0]
-			if name == "edge" || name == "memcached" {
-				name += " " + fields[1]
-			}
-			if pid, err := strconv.Atoi(fields[len(fields)-1]); err == nil {
-				n.mu.Lock()
-				n.pids[name] = pid
-				n.mu.Unlock()
-			}
-		}
 		if lines.Text() == "ready" && !told {
 			told = true
 			ready <- true

@@ -55,7 +55,7 @@ func TestRunWithGenomeFromSite(t *testing.T) {
 	}
 
 	n := Start(t, "-genome", "baker's yeast", "-site", serveGenome(t), "-variants", vcf)
-	checkTour(t, n, `ABC1 \(g1\), protein_coding, at I:101-196\s+a gene of saccharomyces_cerevisiae`,
+	checkTour(t, n, `ABC1 \(g1\), protein_coding, at I:101-196\s+\(a gene of saccharomyces_cerevisiae`,
 		`missense_variant, p1.*:p\.Ala2Val`)
 	checkExamples(t, n)
 }
@@ -95,7 +95,7 @@ func checkTour(t *testing.T, n *Network, gene, variant string) {
 	t.Helper()
 	tour := n.output.String()
 
-	for _, want := range []string{gene, variant, `asia.*fwd=.*\s+the first time`, `asia.*; hit`, `Location: http://asia`} {
+	for _, want := range []string{gene, variant, `asia.*; hit`, `Tokyo goes to asia`} {
 		if !regexp.MustCompile(want).MatchString(tour) {
 			t.Errorf("the tour lacks %s:\n%s", want, tour)
 		}

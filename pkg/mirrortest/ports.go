@@ -9,7 +9,7 @@ import (
 
 // networkPorts are the ports of make run.
 var networkPorts = []int{8000, 8001, 8081, 8082, 8083, 8084, 9081, 9082, 9083, 9084, 7941, 7942, 7943, 7944,
-	9481, 9482, 9483, 9484, 8091, 8092, 9092}
+	9481, 9482, 9483, 9484, 8091, 8092, 9092, 8079, 8085, 9085, 7945, 9485}
 
 // freeOffset finds an offset at which all ports of the network are free, and reserves them until the test ends.
 func freeOffset(t testing.TB) int {

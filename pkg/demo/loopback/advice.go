@@ -1,7 +1,10 @@
 package loopback
 
 import (
-	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
 	"strings"
 
 	"mirrornet/pkg/internal/shellquote"
@@ -13,30 +16,67 @@ func (d *demo) startCommand() string {
 	case d.Make:
 		return "make run"
 	case d.Dir == DefaultDir:
-		return shellLine(d.Edge, "demo")
+		return shellLine(typed(d.Edge), "demo")
 	}
-	return shellLine(d.Edge, "demo", "--dir", d.Dir)
+	return shellLine(typed(d.Edge), "demo", "--dir", d.Dir)
 }
 
-// runCommand returns the command that starts the network with one option.
+// runCommand returns the command that starts the network on the same ports, with one more option.
 func (d *demo) runCommand(option, value string) string {
-	if d.Make {
-		return d.startCommand() + " " + strings.ToUpper(option) + "=" + value
+	command := d.startCommand() + d.option(option, value)
+	if d.Offset != 0 && option != "offset" {
+		command += d.option("offset", strconv.Itoa(d.Offset))
 	}
-	return d.startCommand() + " --" + option + " " + value
+	return command
 }
 
-// edgeCommand returns the command that restarts a region's edge.
-func (d *demo) edgeCommand(region string) string {
-	switch {
-	case d.Make && d.Offset == 0:
-		return "make edge REGION=" + region
-	case d.Make:
-		return fmt.Sprintf("bin/demo -offset %d edge %s", d.Offset, region)
-	case d.Offset == 0:
-		return d.runCommand("region", region)
+func (d *demo) option(name, value string) string {
+	if d.Make {
+		return " " + strings.ToUpper(name) + "=" + value
 	}
-	return fmt.Sprintf("%s --offset %d", d.runCommand("region", region), d.Offset)
+	return " --" + name + " " + value
+}
+
+// edgeCommand returns the command that starts a region's edge in the running network.
+func (d *demo) edgeCommand(region string) string {
+	if !d.Make {
+		return d.runCommand("region", shellquote.Word(region))
+	}
+
+	var args []string
+	bin := filepath.Dir(d.Edge)
+	if bin != "bin" {
+		args = append(args, "-bin", bin)
+	}
+	if d.Dir != "run" {
+		args = append(args, "-dir", d.Dir)
+	}
+	if d.Offset != 0 {
+		args = append(args, "-offset", strconv.Itoa(d.Offset))
+	}
+
+	if len(args) == 0 {
+		return "make edge REGION=" + shellquote.Word(region)
+	}
+	return shellLine(bin+"/demo", append(args, "edge", region)...)
+}
+
+// typed returns a short way to call a program from the current folder.
+func typed(program string) string {
+	if !filepath.IsAbs(program) {
+		return program
+	}
+
+	name := filepath.Base(program)
+	if found, err := exec.LookPath(name); err == nil && found == program {
+		return name
+	}
+
+	folder, _ := os.Getwd() // Rel fails without it
+	if below, err := filepath.Rel(folder, program); err == nil && filepath.IsLocal(below) {
+		return "./" + below
+	}
+	return program
 }
 
 func shellLine(program string, args ...string) string {

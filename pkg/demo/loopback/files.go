@@ -90,8 +90,8 @@ func (d *demo) setAside(dir string) error {
 			return err
 		}
 		fmt.Fprintf(d.Out,
-			"Region %s from an earlier run has no running edge, so its file was moved. To restore it:\n  mv %s %s && %s\n",
-			name, to, from, d.edgeCommand(name))
+			"Region %s from an earlier run has no running edge, so its file was moved. To restore it:\n  %s && %s &\n",
+			name, shellLine("mv", to, from), d.edgeCommand(name))
 	}
 	return nil
 }
@@ -151,6 +151,10 @@ trusted_proxies: [127.0.0.0/8, "::1/128"]
 access_log: true
 `
 
+func (d *demo) settingsFile(region string) string {
+	return filepath.Join(d.Dir, "edge-"+region+".yaml")
+}
+
 func (d *demo) writeEdge(p place, socket string) (string, error) {
 	memcached := "[]"
 	if socket != "" {
@@ -165,7 +169,7 @@ func (d *demo) writeEdge(p place, socket string) (string, error) {
 			join += o.gossip()
 		}
 	}
-	file := filepath.Join(d.Dir, "edge-"+p.region+".yaml")
+	file := d.settingsFile(p.region)
 	return file, replace(file, fmt.Appendf(nil, edgeFile, p.region, p.http(), p.admin(), d.edgeOrigin(), memcached,
 		p.gossip(), join, p.dns(), p.port%100))
 }

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 )
 
@@ -45,6 +46,8 @@ type Config struct {
 type demo struct {
 	Config
 	processes processes
+
+	showingTiers sync.Mutex // held while serveTiers changes a cache
 }
 
 // StopSignals returns the signals that should end a demo. SIGHUP is one, except under nohup. Otherwise a closed

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"os"
@@ -13,7 +14,6 @@ import (
 	"strconv"
 	"time"
 
-	"mirrornet/pkg/internal/shellquote"
 	"mirrornet/pkg/words"
 )
 
@@ -83,22 +83,29 @@ func (d *demo) network(ctx context.Context) error {
 			return err
 		}
 	}
+
+	stopLinks, err := d.serveLinks()
+	if err != nil {
+		return err
+	}
+	defer stopLinks()
+
 	stopTraffic := d.startTraffic(ctx)
 	defer stopTraffic()
 
-	d.printOverview()
-	fmt.Fprint(d.Out, d.trafficNote())
+	d.printTour()
 	if err := d.show(ctx); err != nil {
 		fmt.Fprintf(d.Out, "\nThe network runs, but a request of this demo failed: %v\n", err)
 	}
-	d.printFailover()
-	fmt.Fprintln(d.Out, "\nready")
+	fmt.Fprint(d.Out, d.trafficNote())
+	fmt.Fprintln(d.Out, "ready")
+
 	return d.processes.wait(ctx, func(p *process) {
-		fmt.Fprintf(d.Out, "%s ended (%v); start it again with: %s\n", p.name, p.err, p.restart)
+		fmt.Fprintf(d.Out, "%s ended (%v); start it again with: %s &\n", p.name, p.err, p.restart)
 	})
 }
 
-// oneEdge runs the edge of one region, until ctx ends.
+// oneEdge runs the edge of one region, until ctx or the network ends.
 func (d *demo) oneEdge(ctx context.Context, region string) error {
 	p, err := d.placeOf(region)
 	if err != nil {
@@ -124,17 +131,37 @@ func (d *demo) oneEdge(ctx context.Context, region string) error {
 		return err
 	}
 
-	d.printProcesses([]place{p})
+	fmt.Fprintf(d.Out, "The edge of %s runs at %s/ until the demo ends.\n", region, p.url())
 	fmt.Fprintln(d.Out, "ready")
 
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
+	go d.afterNetwork(ctx, func() { stop(errNetworkEnded) })
+
 	d.processes.wait(ctx, func(q *process) {
 		if q.name == "edge "+region {
 			stop(fmt.Errorf("%s ended (%v); its log is %s", q.name, q.err, q.log))
 		}
 	})
-	return context.Cause(ctx)
+
+	if err := context.Cause(ctx); err != errNetworkEnded {
+		return err
+	}
+	return nil
+}
+
+var errNetworkEnded = errors.New("the network has ended")
+
+// afterNetwork calls f when the process that runs the network ends. An edge in the background then frees its ports.
+func (d *demo) afterNetwork(ctx context.Context, f func()) {
+	conn, err := net.Dial("tcp", d.linksPlace().http())
+	if err != nil {
+		return // that process is still starting, or of an earlier version
+	}
+	context.AfterFunc(ctx, func() { conn.Close() })
+
+	io.Copy(io.Discard, conn)
+	f()
 }
 
 // checkFree returns an error if a TCP address cannot be bound.
@@ -147,7 +174,7 @@ func checkFree(addr string) error {
 }
 
 func (d *demo) addresses() []string {
-	list := []string{d.origin()}
+	list := []string{d.origin(), d.linksPlace().http()}
 	if d.Pinned != "" {
 		list = append(list, d.pinnedOrigin())
 	}
@@ -167,7 +194,7 @@ func (d *demo) startOrigin() error {
 	}
 	program := d.Origin
 	return d.processes.start(&process{
-		name: "origin", log: d.log("origin"), restart: shellLine(program, args...),
+		name: "origin", log: d.log("origin"), pidFile: d.pidFile("origin"), restart: shellLine(program, args...),
 	}, program, args...)
 }
 
@@ -184,14 +211,14 @@ func (d *demo) startEdge(p place) error {
 	}
 	return d.processes.start(&process{
 		name: "edge " + p.region, log: d.log("edge-" + p.region), restart: d.edgeCommand(p.region),
-		pidFile: d.pidFile(p.region), env: d.edgeEnvironment(),
+		pidFile: d.pidFile("edge-" + p.region), env: d.edgeEnvironment(),
 	}, d.Edge, "serve", "--config", file)
 }
 
 func (d *demo) startMemcached(region string) (socket string, err error) {
 	program, err := exec.LookPath("memcached")
 	if err != nil {
-		return "", nil // printOverview reports this
+		return "", nil // printTour reports this
 	}
 	if socket, err = d.socket(region); err != nil {
 		return "", err
@@ -207,6 +234,7 @@ func (d *demo) startMemcached(region string) (socket string, err error) {
 	}
 	p := &process{
 		name: "memcached " + region, log: d.log("memcached-" + region), restart: shellLine(program, args...),
+		pidFile: d.pidFile("memcached-" + region),
 	}
 	return socket, d.processes.start(p, program, args...)
 }
@@ -231,54 +259,7 @@ func (d *demo) socket(region string) (string, error) {
 
 func (d *demo) log(name string) string { return filepath.Join(d.Dir, "log", name+".log") }
 
-func (d *demo) pidFile(region string) string { return filepath.Join(d.Dir, "edge-"+region+".pid") }
-
-// printProcesses lists the started processes with their addresses.
-func (d *demo) printProcesses(edges []place) {
-	fmt.Fprintf(d.Out, "\n%-18s %-30s %-24s %s\n", "", "URL", "ADMIN", "PID")
-	for _, p := range d.processes.list() {
-		url, admin := "", ""
-		switch p.name {
-		case "origin":
-			url = "http://" + d.origin()
-		case pinnedProcess:
-			url = "http://" + d.pinnedOrigin()
-		}
-		for _, e := range edges {
-			if p.name == "edge "+e.region {
-				url, admin = e.url(), "http://"+e.admin()
-			}
-		}
-		fmt.Fprintf(d.Out, "%-18s %-30s %-24s %d\n", p.name, url, admin, p.pid())
-	}
-}
-
-// printOverview prints the running processes and commands to try.
-func (d *demo) printOverview() {
-	d.printProcesses(d.builtinRegions())
-	if _, err := exec.LookPath("memcached"); err != nil {
-		fmt.Fprintln(d.Out, "\nmemcached is not installed: each edge caches in memory only.")
-	}
-	fmt.Fprintf(d.Out, `
-Canonical name: http://rest.localhost:%[3]d (on any edge's port). Set X-Forwarded-For to simulate a client's location.
-Region files: %[1]s (they are watched). Logs: %[2]s
-
-Explain a client's route, and look it up by DNS (192.0.2.%[7]d stands for asia):
-  %[4]s route %[8]s --admin %[5]s
-  dig @127.0.0.1 -p %[6]d rest.localhost +subnet=133.39.1.0/24
-`, filepath.Join(d.Dir, "regions"), filepath.Join(d.Dir, "log"), d.builtinRegions()[0].port,
-		shellquote.Word(d.Edge), d.builtinRegions()[0].admin(),
-		d.builtinRegions()[0].port+1400, d.builtinRegions()[1].port%100, japan)
-}
-
-// printFailover tells how to stop a region, and where to see the result.
-func (d *demo) printFailover() {
-	europe, asia := d.builtinRegions()[0], d.builtinRegions()[1]
-
-	fmt.Fprintf(d.Out, "\nOpen %s/network, stop a region, and watch its clients move. Then start it again:\n", europe.url())
-	fmt.Fprintf(d.Out, "  kill -9 $(cat %s)\n", shellquote.Word(d.pidFile(asia.region)))
-	fmt.Fprintf(d.Out, "  %s\n", d.edgeCommand(asia.region))
-}
+func (d *demo) pidFile(name string) string { return filepath.Join(d.Dir, name+".pid") }
 
 // waitFor polls url until good returns true.
 func (d *demo) waitFor(ctx context.Context, url string, limit time.Duration, good func(*http.Response) bool) error {

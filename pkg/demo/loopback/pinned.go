@@ -36,7 +36,8 @@ func (d *demo) startPinned(ctx context.Context) error {
 
 	args := []string{"serve", "--listen", d.pinnedOrigin(), "--db", d.Pinned,
 		"--site", "http://" + d.builtinRegions()[0].http() + pinnedPrefix}
-	p := &process{name: pinnedProcess, log: d.log(pinnedProcess), restart: shellLine(d.Origin, args...)}
+	p := &process{name: pinnedProcess, log: d.log(pinnedProcess), restart: shellLine(d.Origin, args...),
+		pidFile: d.pidFile(pinnedProcess)}
 
 	if err := d.processes.start(p, d.Origin, args...); err != nil {
 		return err
@@ -65,7 +66,7 @@ func (d *demo) showPinned(ctx context.Context, p place) error {
 				way.host, target, response.Status, d.log(pinnedProcess))
 		}
 
-		fmt.Fprintf(d.Out, "\n$ curl -si http://%s%s\n", way.host, target)
+		fmt.Fprintf(d.Out, "$ curl -si http://%s%s\n", way.host, target)
 		d.line(response, "Ensembl-Release", way.meaning)
 	}
 	return nil

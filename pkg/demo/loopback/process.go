@@ -21,7 +21,7 @@ type process struct {
 	name    string
 	log     string   // file that receives its output
 	earlier int64    // bytes of log that earlier runs wrote
-	pidFile string   // holds its process ID while it runs; may be empty
+	pidFile string   // holds its process ID while it runs
 	restart string   // command that restarts it
 	env     []string // nil inherits the environment
 	cmd     *exec.Cmd
@@ -66,9 +66,7 @@ func (ps *processes) start(p *process, program string, args ...string) error {
 		return err
 	}
 
-	if p.pidFile != "" {
-		err = os.WriteFile(p.pidFile, fmt.Appendln(nil, p.pid()), 0o644)
-	}
+	err = os.WriteFile(p.pidFile, fmt.Appendln(nil, p.pid()), 0o644)
 
 	p.done = make(chan struct{})
 	ps.mu.Lock()

@@ -21,21 +21,15 @@ const japan = "133.39.1.1"
 // browser holds the headers by which an edge recognises a page load.
 var browser = []string{"Accept: text/html", "Sec-Fetch-Mode: navigate"}
 
-// show sends three requests and prints the results: a cache miss, a cache hit, and a redirect of a browser in Japan.
-// With a genome file, it also shows the gene and the consequence of a variant.
+// show prints a request to the API and its result, and checks that a browser in Japan is redirected. With a genome
+// file, it also shows the gene and the consequence of a variant.
 func (d *demo) show(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
 
-	target, err := d.example(ctx, "/lookup/id/{id}", "/info/species")
+	target, err := d.firstRequest(ctx)
 	if err != nil {
 		return err
-	}
-	target = cmp.Or(target, "/info/ping")
-
-	ownData := d.DB != "" && d.Upstream == ""
-	if ownData {
-		target = asJSON(target)
 	}
 
 	asia, europe := d.builtinRegions()[1], d.builtinRegions()[0]
@@ -46,15 +40,15 @@ func (d *demo) show(ctx context.Context) error {
 	if first.StatusCode != http.StatusOK {
 		return fmt.Errorf("%s%s returned %s; the origin's log is %s", asia.url(), target, first.Status, d.log("origin"))
 	}
-	fmt.Fprintf(d.Out, "\n$ curl -si '%s%s'\n", asia.url(), target)
-	d.line(first, "Cache-Status", "the first time: fetched from the origin")
-	second, err := d.waitForHit(ctx, asia, target)
+
+	second, err := d.waitForHit(ctx, asia, target, "")
 	if err != nil {
 		return err
 	}
-	d.line(second, "Cache-Status", "the second time: from asia's cache")
+	fmt.Fprintf(d.Out, "$ curl -si %s\n", shellquote.Word(asia.url()+target))
+	d.line(second, "Cache-Status", "from asia's cache")
 
-	if ownData {
+	if d.hasOwnData() {
 		d.showGene(second)
 		if err := d.showVariant(ctx, asia); err != nil {
 			return err
@@ -75,21 +69,31 @@ func (d *demo) show(ctx context.Context) error {
 		return fmt.Errorf("a browser in Japan was sent to %q instead of %s (%s); the log is %s",
 			page.Header.Get("Location"), want, page.Status, d.log("edge-europe"))
 	}
-	fmt.Fprintf(d.Out, "\n$ curl -si -H '%s' http://%s/\n", strings.Join(fields, "' -H '"), europe.http())
-	d.line(page, "Location", "a browser in Japan is sent to asia")
 
 	if first.Header.Get("Ensembl-Data") == "sample" {
-		fmt.Fprintln(d.Out,
-			"\nThe data is a sample: real gene names and ids with made-up sequences, positions and structures.")
-		fmt.Fprintf(d.Out, "For real data: %s (made by %s load), or %s\n",
-			d.runCommand("db", "FILE"), shellquote.Word(d.Origin), d.runCommand("upstream", "https://rest.ensembl.org"))
+		fmt.Fprintln(d.Out, "The data is a sample with made-up sequences. For real data, stop the demo and run one of these:")
+		fmt.Fprintf(d.Out, "  %s\n  %s\n",
+			d.runCommand("db", "FOLDER"), d.runCommand("upstream", "https://rest.ensembl.org"))
 	}
 	return nil
 }
 
+func (d *demo) hasOwnData() bool { return d.DB != "" && d.Upstream == "" }
+
+// firstRequest returns a target that the origin's data can answer.
+func (d *demo) firstRequest(ctx context.Context) (string, error) {
+	target, err := d.example(ctx, "/lookup/id/{id}", "/info/species")
+	target = cmp.Or(target, "/info/ping")
+
+	if d.hasOwnData() {
+		target = asJSON(target)
+	}
+	return target, err
+}
+
 // line prints one response header with an explanation.
 func (d *demo) line(r *http.Response, field, meaning string) {
-	fmt.Fprintf(d.Out, "%s: %s\n    %s\n", field, strings.Join(r.Header.Values(field), ", "), meaning)
+	fmt.Fprintf(d.Out, "  %s: %s  (%s)\n", field, strings.Join(r.Header.Values(field), ", "), meaning)
 }
 
 // example returns the example of the first of paths that succeeds on the origin's data, or "".
@@ -129,20 +133,21 @@ func (d *demo) originHas(ctx context.Context, target string) bool {
 	return err == nil && is200(r)
 }
 
-// waitForHit repeats a request until it is a hit. An edge stores a response only after sending it.
-func (d *demo) waitForHit(ctx context.Context, p place, target string) (*http.Response, error) {
+// waitForHit repeats a request until it is a hit in tier, or in any tier if that is empty. An edge stores a response
+// only after sending it.
+func (d *demo) waitForHit(ctx context.Context, p place, target, tier string) (*http.Response, error) {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for {
 		r, err := d.ask(ctx, p, target)
-		if err != nil || strings.Contains(r.Header.Get("Cache-Status"), "; hit") {
+		if err != nil || (isHit(r) && strings.HasSuffix(serverTiming(r), tier)) {
 			return r, err
 		}
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
-			return nil, fmt.Errorf("%s%s was not served from cache: Cache-Status %q; the log is %s",
-				p.url(), target, r.Header.Get("Cache-Status"), d.log("edge-"+p.region))
+			return nil, fmt.Errorf("%s%s was not served from %s: Cache-Status %q; the log is %s",
+				p.url(), target, cmp.Or(tier, "cache"), cacheStatus(r), d.log("edge-"+p.region))
 		}
 	}
 }

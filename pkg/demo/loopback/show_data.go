@@ -27,7 +27,7 @@ func (d *demo) showGene(lookup *http.Response) {
 	if gene.Symbol != "" {
 		name = fmt.Sprintf("%s (%s)", gene.Symbol, gene.ID)
 	}
-	fmt.Fprintf(d.Out, "%s, %s, at %s:%d-%d\n    a gene of %s\n",
+	fmt.Fprintf(d.Out, "  %s, %s, at %s:%d-%d  (a gene of %s)\n",
 		name, gene.Biotype, gene.Sequence, gene.Start, gene.End, gene.Species)
 }
 
@@ -61,7 +61,7 @@ func (d *demo) showVariant(ctx context.Context, p place) error {
 			break
 		}
 	}
-	fmt.Fprintf(d.Out, "\n$ curl -s %s\n%s\n    the consequence of a variant\n",
+	fmt.Fprintf(d.Out, "$ curl -s %s\n  %s  (the consequence of a variant)\n",
 		shellquote.Word(p.url()+target), summary)
 	return nil
 }

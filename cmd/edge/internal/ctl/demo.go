@@ -15,8 +15,9 @@ import (
 
 func demoCommand() *cobra.Command {
 	c := &cobra.Command{Use: "demo", Short: "Run a network of three regions on this machine", Args: cli.NoArgs,
-		Long: `Run an origin and edges for Europe, Asia and the eastern US on loopback, and show
-a cache miss, a cache hit and a redirect. Ctrl-C stops all processes.
+		Long: `Run an origin and edges for Europe, Asia and the eastern US on loopback. Print
+links and commands that show redirects by location, the caches, gossip, a failover
+and a new region. Ctrl-C stops all processes.
 
 The program origin must be in the same folder as edge, or in PATH. If memcached
 is installed, each edge gets one.`}

@@ -1,0 +1,148 @@
+package loopback
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+const tiersPath = "/cache"
+
+const installMemcached = "Install memcached for the last step (apt install memcached, or brew install memcached)."
+
+var memorySetting = regexp.MustCompile(`\bmemory: *[^,}\s]+`)
+
+func (d *demo) tiersURL() string { return "http://" + d.linksPlace().http() + tiersPath }
+
+func hasMemcached() bool {
+	_, err := exec.LookPath("memcached")
+	return err == nil
+}
+
+// serveTiers reports, as plain text, how one answer comes from each tier in turn.
+func (d *demo) serveTiers(w http.ResponseWriter, r *http.Request) {
+	d.showingTiers.Lock()
+	defer d.showingTiers.Unlock()
+
+	// A client that leaves must not interrupt a change of settings.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), time.Minute)
+	defer cancel()
+
+	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
+	w.Header().Set("Cache-Control", "no-store")
+
+	var report strings.Builder
+	if err := d.showTiers(ctx, &report); err != nil {
+		w.WriteHeader(http.StatusBadGateway)
+		fmt.Fprintf(&report, "\nThis step failed: %v\n", err)
+	}
+	io.WriteString(w, report.String())
+}
+
+func (d *demo) showTiers(ctx context.Context, out io.Writer) error {
+	regions := d.builtinRegions()
+	running := slices.IndexFunc(regions, func(p place) bool { return checkFree(p.http()) != nil })
+	if running < 0 {
+		return errors.New("no region runs; start one with " + d.edgeCommand(regions[0].region))
+	}
+	p := regions[running]
+
+	target, err := d.firstRequest(ctx)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "The demo has just sent this request to %s. Reload the page to repeat it all.\n", p.region)
+	fmt.Fprintf(out, "GET %s%s\n", p.url(), target)
+
+	// A stopped node cannot confirm the purge, so only the next response tells whether it worked.
+	purgeErr := d.control(ctx, p, "purge", "--url", target)
+
+	miss, err := d.ask(ctx, p, target)
+	if err != nil {
+		return err
+	}
+	if !is200(miss) || isHit(miss) {
+		return errors.Join(purgeErr, fmt.Errorf("the origin did not answer: %s, Cache-Status %q; its log is %s",
+			miss.Status, cacheStatus(miss), d.log("origin")))
+	}
+	describe(out, "1. From the origin, after a purge of that URL", miss)
+
+	hit, err := d.waitForHit(ctx, p, target, "memory")
+	if err != nil {
+		return err
+	}
+	describe(out, "2. From the memory of the edge", hit)
+
+	if !hasMemcached() {
+		fmt.Fprintf(out, "\n%s\nThen start the demo again.\n", installMemcached)
+		return nil
+	}
+
+	return d.withoutMemory(ctx, p, func() error {
+		hit, err := d.waitForHit(ctx, p, target, "memcached")
+		if err == nil {
+			describe(out, "3. From the region's memcached, after the edge's memory was emptied", hit)
+		}
+		return err
+	})
+}
+
+// withoutMemory calls f while an edge's memory tier is too small for any response.
+func (d *demo) withoutMemory(ctx context.Context, p place, f func() error) (err error) {
+	file := d.settingsFile(p.region)
+	settings, err := os.ReadFile(file)
+	if err != nil {
+		return err
+	}
+
+	reload := func(ctx context.Context, text []byte) error {
+		if err := replace(file, text); err != nil {
+			return err
+		}
+		return d.control(ctx, p, "reload")
+	}
+	defer func() { err = errors.Join(err, reload(context.WithoutCancel(ctx), settings)) }()
+
+	if err := reload(ctx, memorySetting.ReplaceAll(settings, []byte("memory: 1KiB"))); err != nil {
+		return err
+	}
+	return f()
+}
+
+// control runs a command of the program edge against a region's admin listener.
+func (d *demo) control(ctx context.Context, p place, args ...string) error {
+	args = append(args, "--admin", p.admin())
+	cmd := exec.CommandContext(ctx, d.Edge, args...)
+	cmd.Env = d.edgeEnvironment()
+
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("%s: %w\n%s", shellLine(d.Edge, args...), err, out)
+	}
+	return nil
+}
+
+// describe prints the headers that tell where a response came from, and a checksum of its body.
+func describe(out io.Writer, title string, resp *http.Response) {
+	body, _ := io.ReadAll(resp.Body) // it is in memory
+	sum := sha256.Sum256(body)
+
+	fmt.Fprintf(out, "\n%s\n", title)
+	fmt.Fprintf(out, "   Cache-Status:  %s\n", cacheStatus(resp))
+	fmt.Fprintf(out, "   Server-Timing: %s\n", serverTiming(resp))
+	fmt.Fprintf(out, "   Body:          %d bytes, SHA-256 %x…\n", len(body), sum[:8])
+}
+
+func cacheStatus(r *http.Response) string { return strings.Join(r.Header.Values("Cache-Status"), ", ") }
+func serverTiming(r *http.Response) string {
+	return strings.Join(r.Header.Values("Server-Timing"), ", ")
+}
+func isHit(r *http.Response) bool { return strings.Contains(cacheStatus(r), "; hit") }
