@@ -12,8 +12,8 @@ func (d *demo) printTour() {
 	say := func(format string, args ...any) { fmt.Fprintf(d.Out, format+"\n", args...) }
 	europe := d.builtinRegions()[0]
 
-	say("An origin and three regions are running. Ctrl-C stops them. Settings and logs are in %s.",
-		shellquote.Word(d.Dir))
+	say("An origin and three regions are running. Ctrl-C stops them. Their files and logs are in %s/.",
+		shellquote.Word(filepath.Clean(d.Dir)))
 	say("Open the links in a browser. Run the commands in a second terminal, in the current folder.\n")
 
 	say("1. Open the dashboard as a visitor from elsewhere, and be redirected to the nearest region:")
@@ -36,7 +36,7 @@ func (d *demo) printTour() {
 	say("     %s &", d.edgeCommand("asia"))
 
 	brazil := place{"brazil", 8085 + d.Offset}
-	say("5. Add a region with one file of three lines. It takes South America, and São Paulo's link:")
+	say("5. Add a region with one file of three lines. It takes the countries near it, and São Paulo:")
 	say(`     printf '%%s\n' 'title: Brazil' 'url: %s' \`, brazil.url())
 	say("       'location: {lat: -23.55, lon: -46.63, country: BR}' >%s",
 		shellquote.Word(filepath.Join(d.Dir, "regions", "brazil.yaml")))
