@@ -108,7 +108,7 @@ func (p *Pages) serveNetwork(w http.ResponseWriter, r *http.Request, v status.Vi
 	l := newLayout(&v, nil)
 	l.Title, l.Page, l.Class, l.View = "Network", "network", "network", view
 	l.Base, l.Alone = view.Base, o != nil
-	l.Styles = []string{"network.css"}
+	l.Styles = []string{"network.css", "map.css"}
 	l.Scripts = []string{"network.js"}
 
 	if o == nil {

@@ -13,7 +13,7 @@
 package network
 
 import (
-	_ "embed"
+	"embed"
 	"maps"
 	"net/url"
 	"time"
@@ -24,10 +24,22 @@ import (
 	"mirrornet/pkg/status"
 )
 
-// Template defines "body", the content of the page.
-//
-//go:embed network.tmpl
-var Template string
+//go:embed *.tmpl
+var templates embed.FS
+
+// Template defines "body", the content of the page, and its parts.
+var Template = joinTemplates()
+
+func joinTemplates() string {
+	var all []byte
+	files, _ := templates.ReadDir(".") // embedded files can always be read
+
+	for _, file := range files {
+		text, _ := templates.ReadFile(file.Name())
+		all = append(all, text...)
+	}
+	return string(all)
+}
 
 // View is the data of [Template].
 type View struct {
