@@ -74,7 +74,7 @@ func New() (*Pages, error) {
 	}
 
 	p.research = map[string]*template.Template{}
-	for _, page := range research.Pages {
+	for _, page := range append([]research.Page{{Name: "home"}}, research.Pages...) {
 		if p.research[page.Name], err = p.parseResearch(page); err != nil {
 			return nil, fmt.Errorf("dashboard: %s page: %w", page.Name, err)
 		}

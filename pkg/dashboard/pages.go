@@ -1,6 +1,7 @@
 package dashboard
 
 import (
+	"cmp"
 	"net/http"
 
 	"mirrornet/pkg/apispec"
@@ -11,41 +12,53 @@ import (
 	"mirrornet/pkg/status"
 )
 
-// Explorer serves the page at /. It shows the search box and all endpoints, or what the query names: an endpoint, a
-// gene, a variant, an interval or a tool.
+// Explorer serves the page at /. It shows the home page, or what the query names: the list of endpoints, an endpoint, a
+// gene, a variant, an interval or a tool. An API that is not Ensembl's has its list in place of the home page.
 func (p *Pages) Explorer(w http.ResponseWriter, r *http.Request, v status.Visit) {
 	query := apispec.ParseQuery(r.URL.RawQuery)
 	l := newLayout(&v, query)
 	l.Problems = append(l.Problems, upstreamProblems(&v.Report)...)
 
-	if l.Research != nil && l.Research.Page.Name != "" {
+	switch {
+	case l.Research != nil && l.Research.Page.Name != "":
 		p.serveResearch(w, r, &v, l)
-		return
+	case l.Research != nil && !explorer.IsNamedBy(query):
+		p.serveHome(w, r, &v, l)
+	default:
+		p.serveAPI(w, r, &v, l, p.explorerPage.View(&v, query))
 	}
+}
 
-	x := p.explorerPage.View(&v, query)
+// serveAPI serves the list of endpoints, or the page of one.
+func (p *Pages) serveAPI(w http.ResponseWriter, r *http.Request, v *status.Visit, l layout, x explorer.View) {
 	l.Title, l.Page, l.Class, l.View = x.API, "explorer", "explorer", x
-	l.Styles = []string{"parts.css", "explorer.css", "consequences.css"}
-	l.Scripts = []string{"explorer.js"}
+	l.Styles = []string{"parts.css", "explorer.css"}
+	l.Scripts = []string{"search.js"}
 
 	id := ""
 	switch {
 	case x.Endpoint != nil:
 		id, l.Title = x.Endpoint.E.ID, x.Endpoint.E.Method+" "+explorer.DisplayPath(x.Endpoint.E.Path)+" – "+x.API
+		l.Styles = append(l.Styles, "consequences.css")
+		l.Scripts = []string{"explorer.js"}
 	case x.Missing:
 		l.Title, l.Status = "Endpoint not found – "+x.API, http.StatusNotFound
-	case l.Research != nil && x.Search == "":
-		l.Page = "home"
-		l.Styles = []string{"parts.css", "explorer.css"}
-		l.Scripts = []string{"search.js"}
+	case l.Research != nil:
+		l.Title = "Endpoints – " + x.API
+	}
+
+	selector := explorerQuery(id, x.Search)
+	if l.Research != nil {
+		selector = cmp.Or(selector, explorer.ListQuery)
+		l.SmallSearch = true
 		l.addSearchBox()
 	}
 
 	if !x.Missing {
-		l.Canonical = canonicalURL(&v, "/", explorerQuery(id, x.Search))
+		l.Canonical = canonicalURL(v, "/", selector)
 	}
 
-	l.addMenus(r, &v, "/", id)
+	l.addMenus(r, v, "/", id)
 	p.serve(w, r, p.explorer, l)
 }
 

@@ -46,6 +46,15 @@ type View struct {
 	list *endpointList // nil without a catalogue
 }
 
+// ListQuery selects the list of endpoints.
+const ListQuery = "page=api"
+
+// IsNamedBy reports whether a query asks for the list of endpoints, for a part of it, or for one endpoint.
+func IsNamedBy(query apispec.Values) bool {
+	isList := strings.EqualFold(strings.TrimSpace(query.Get("page")), "api")
+	return isList || query.Get("endpoint") != "" || query.Get("q") != ""
+}
+
 // maxValues limits the values of one field, and the unknown parameters, that are read from a query.
 const maxValues = 80
 
