@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/status"
 )
 
-// Status reports the current snapshot of the default dataset. The caller must not modify its Nearest map.
+// Status reports the current snapshot of the default dataset. The caller must not modify its maps.
 func (e *Edge) Status() status.Report {
 	s := e.reportOn(e.datasets.standard)
 

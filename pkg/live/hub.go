@@ -38,7 +38,7 @@ const (
 // Config configures a [Hub]. Its functions must be safe for concurrent use.
 type Config struct {
 	// Report returns this node's current report without figures and events. The Hub may modify all of it except
-	// Nearest.
+	// Nearest and Moved.
 	Report func() status.Report
 	// Figures returns this node's figures without Origins, Release and Refused. It is called every FiguresEvery
 	// (default 5 s).

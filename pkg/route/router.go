@@ -35,6 +35,23 @@ func (r *Router) Recompile(w World) *Router {
 	return n
 }
 
+// AllServing returns a Router that decides as if no region were down, draining or overloaded. Retired regions stay
+// excluded.
+func (r *Router) AllServing() *Router {
+	w := r.world
+	w.Isolated = false
+	w.Status = make(map[region.Name]Status, len(r.states))
+	for _, s := range r.states {
+		w.Status[s.region.Name] = Status{Serving: true}
+	}
+
+	all := r.Recompile(w)
+	for i := range all.states {
+		all.states[i].able = all.states[i].region.State != region.Retired
+	}
+	return all
+}
+
 // status returns a region's status. This node's region counts as serving by default.
 func (w *World) status(name region.Name) Status {
 	st, known := w.Status[name]

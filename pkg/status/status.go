@@ -29,7 +29,9 @@ type Report struct {
 	Origins   []Origin    `json:"origins"`
 	// Nearest maps an ISO 3166-1 alpha-2 code to the region that serves a page load from that country's centre.
 	Nearest map[string]region.Name `json:"nearest,omitempty"`
-	Events  []Event                `json:"events,omitempty"` // the newest first
+	// Moved holds the countries of Nearest that another region would serve if all regions worked, with that region.
+	Moved  map[string]region.Name `json:"moved,omitempty"`
+	Events []Event                `json:"events,omitempty"` // the newest first
 	// Alone is set if the node should have peers and has none.
 	Alone bool `json:"alone,omitempty"`
 	// Dataset names the dataset that Catalogue, Regions and Origins describe. It is empty for the default one.

@@ -118,7 +118,7 @@ func (v *View) drawCountries(m *mapView, r *status.Report) map[region.Name][]str
 			continue
 		}
 		p := pattern{ID: "p" + strconv.Itoa(i), Region: string(g.Name), Tint: i % tints, Texture: i % textures,
-			Selected: g.Name == v.Selected, Countries: len(serves[g.Name])}
+			Selected: g.Name == v.Selected, Countries: v.coverage.Serves[g.Name]}
 		fill[g.Name] = "url(#" + p.ID + ")"
 		m.Patterns = append(m.Patterns, p)
 	}

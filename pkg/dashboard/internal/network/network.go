@@ -60,9 +60,10 @@ type View struct {
 	Ops      *operators
 	History  func(rangeName string) *history.Report // nil hides the graphs
 
-	visit *status.Visit
-	nodes map[region.Name][]*status.Node // see nodesByRegion
-	query url.Values                     // parameters that links preserve
+	visit    *status.Visit
+	nodes    map[region.Name][]*status.Node // see nodesByRegion
+	coverage coverage
+	query    url.Values // parameters that links preserve
 }
 
 // NewView builds the page that the query q selects. o is nil for the public page.
@@ -105,6 +106,7 @@ func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
 	}
 
 	n.nodes = nodesByRegion(&v.Report)
+	n.coverage = newCoverage(&v.Report)
 	n.Summary = summarise(&v.Report)
 	n.Single = len(v.Report.Regions) == 1
 	if !n.Single {

@@ -49,6 +49,25 @@ func TestStateOfARegionInTheReport(t *testing.T) {
 	})
 }
 
+func TestMovedCountries(t *testing.T) {
+	checkVariations(t, func() *scene { return newScene(t, "europe-1", "africa-1", "useast-1") }, func(s *scene) string {
+		var report status.Report
+		s.snapshot().Describe(&report, nil)
+		return fmt.Sprintf("GH is served by %s, moved from %q; JP moved from %q", report.Nearest["GH"],
+			report.Moved["GH"], report.Moved["JP"])
+	}, []variation{
+		{"all serve", nil, `GH is served by europe, moved from ""; JP moved from ""`},
+		{"dead", membership("europe-1", "dead"), `GH is served by useast, moved from "europe"; JP moved from ""`},
+		{"drained", func(s *scene) { s.drains["region europe"] = "until noon" },
+			`GH is served by useast, moved from "europe"; JP moved from ""`},
+		{"draining by file", writing("europe", "state: draining"),
+			`GH is served by useast, moved from "europe"; JP moved from ""`},
+		{"retired", writing("europe", "state: retired"), `GH is served by useast, moved from ""; JP moved from ""`},
+		{"a rule", together(writing("europe", "serves: {countries: [JP]}"), membership("europe-1", "dead")),
+			`GH is served by useast, moved from "europe"; JP moved from "europe"`},
+	})
+}
+
 func TestNodeWithoutOrigins(t *testing.T) {
 	busy := probing(func(p *health.TargetStatus) { p.TimedOut, p.OneByOne = true, true }, lookupProbe)
 	start := func() *scene {

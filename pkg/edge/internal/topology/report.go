@@ -17,6 +17,7 @@ func (w *Snapshot) Describe(s *status.Report, announced map[region.Name]bool) {
 	network := w.Map.Network()
 	s.Canonical, s.Home, s.Revision = network.Canonical, network.Home, w.Map.Revision()
 	s.Isolated, s.Nearest, s.Shield = w.Isolated, w.nearest(), w.shield.region
+	s.Moved = w.moved()
 
 	for _, r := range w.Map.Regions() {
 		st := w.World.Status[r.Name]
@@ -104,6 +105,22 @@ func NearestByCountry(r *route.Router) map[string]region.Name {
 		}
 	}
 	return nearest
+}
+
+// movedCountries returns the usual region of each country that another region serves now.
+func (w *Snapshot) movedCountries() map[string]region.Name {
+	var moved map[string]region.Name
+	nearest := w.nearest()
+	for country, usual := range NearestByCountry(w.Router.AllServing()) {
+		if now := nearest[country]; now == "" || now == usual {
+			continue
+		}
+		if moved == nil {
+			moved = map[string]region.Name{}
+		}
+		moved[country] = usual
+	}
+	return moved
 }
 
 // CountryPlace returns the place for a country code.

@@ -36,6 +36,7 @@ type Snapshot struct {
 	OnlyPartial  bool                           // origins are reachable, but each of them lacks some databases
 	near         []*originState                 // the replicas to ask first, the nearest first
 	nearest      func() map[string]region.Name  // by country; computed on first use
+	moved        func() map[string]region.Name  // see status.Report.Moved; computed on first use
 	facts        map[string]nodeFacts           // by node
 	shield       shield
 

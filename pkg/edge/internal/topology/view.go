@@ -90,9 +90,10 @@ func (v *View) replace(w *Snapshot) {
 
 	same := old != nil && old.routesSameAs(w)
 	if same {
-		w.nearest = old.nearest
+		w.nearest, w.moved = old.nearest, old.moved
 	} else {
 		w.nearest = sync.OnceValue(func() map[string]region.Name { return NearestByCountry(w.Router) })
+		w.moved = sync.OnceValue(w.movedCountries)
 	}
 
 	v.nodes.markNodes(w)
