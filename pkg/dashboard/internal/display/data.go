@@ -1,0 +1,78 @@
+package display
+
+import (
+	"slices"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/status"
+)
+
+// Data says which release the server has and where it comes from, as in "Release 115, held locally".
+func Data(v *status.Visit) string {
+	host, localData := Mirrored(v)
+
+	rest := "mirrored from " + host
+	if v.Catalogue != nil && v.Catalogue.Offline {
+		rest = "served from stored answers"
+	}
+
+	source := rest
+	switch {
+	case host == "":
+		source = "held locally"
+	case localData:
+		source = "held locally; the rest is " + rest
+	}
+
+	if v.Catalogue == nil || v.Catalogue.Release == "" || v.Catalogue.Release == apispec.NoRelease {
+		return Capital(source)
+	}
+	return "Release " + v.Catalogue.Release + ", " + source
+}
+
+// UnnamedUpstream stands for a mirrored server whose hostname is unknown.
+const UnnamedUpstream = "the mirrored server"
+
+// Mirrored returns the hostname of the mirrored server, or "" if there is none, and whether there is local data too.
+func Mirrored(v *status.Visit) (host string, localData bool) {
+	for _, o := range v.Report.Origins {
+		if o.Upstream != nil {
+			host, localData = UnnamedUpstream, localData || o.Upstream.LocalData
+		}
+	}
+
+	switch c := v.Catalogue; {
+	case c != nil && c.Upstream != nil && c.Upstream.Host != "":
+		host = c.Upstream.Host
+	case c != nil && c.Offline:
+		host = UnnamedUpstream
+	}
+	return host, localData
+}
+
+// UpstreamDown returns the mirrored server's state if no origin gets answers from it, and otherwise nil.
+func UpstreamDown(r *status.Report) (down *status.Upstream) {
+	for _, o := range r.Origins {
+		switch {
+		case o.Upstream != nil && o.Upstream.State == apispec.UpstreamDown:
+			down = o.Upstream
+		case o.State == "serving":
+			return nil
+		}
+	}
+	return down
+}
+
+// NoOrigin reports whether this node reaches none of its origins.
+func NoOrigin(r *status.Report) bool {
+	isReached := func(o status.Origin) bool { return o.State != "unreachable" }
+	return r.Isolated || len(r.Origins) > 0 && !slices.ContainsFunc(r.Origins, isReached)
+}
+
+// Capital returns an English phrase as the start of a sentence.
+func Capital(phrase string) string {
+	if phrase == "" || phrase[0] < 'a' || phrase[0] > 'z' {
+		return phrase
+	}
+	return string(phrase[0]-'a'+'A') + phrase[1:]
+}
