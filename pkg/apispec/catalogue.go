@@ -72,6 +72,9 @@ type Catalogue struct {
 	OtherReleases []string `json:"other_releases,omitempty"`
 	// SpeciesReleases tells, by production name, which species has which of OtherReleases. It may be empty.
 	SpeciesReleases map[string]string `json:"species_releases,omitempty"`
+	// Species lists the species of /info/species, if the origin answers that from its own data alone. It is not part of
+	// cache keys.
+	Species []Species `json:"species,omitempty"`
 	// Published is nil unless the origin serves a signed data folder or a replica. It is not part of cache keys.
 	Published *Published `json:"published,omitempty"`
 	// Upstream is nil unless the origin forwards requests to a server that it names. It is not part of cache keys.
@@ -81,6 +84,16 @@ type Catalogue struct {
 	// Limits holds the limits of one request by the names of their flags, such as max-sequence. It may be empty. It is
 	// not part of cache keys.
 	Limits map[string]int64 `json:"limits,omitempty"`
+}
+
+// Species is the part of an entry of /info/species that a page needs before its first call.
+type Species struct {
+	Name        string   `json:"name"` // production name
+	DisplayName string   `json:"display_name,omitempty"`
+	Assembly    string   `json:"assembly,omitempty"`
+	Division    string   `json:"division,omitempty"`
+	Aliases     []string `json:"aliases,omitempty"`
+	Groups      []string `json:"groups,omitempty"` // kinds of databases, such as core and variation
 }
 
 // ReleaseField is the response header that names [Catalogue.Release] or one of [Catalogue.OtherReleases].

@@ -127,6 +127,7 @@ func (h *Handler) buildState(
 		c.Data = genome.Data()
 		c.OtherReleases = otherReleases(c, genome)
 		c.SpeciesReleases = speciesReleases(c, genome)
+		c.Species = describeSpecies(genome)
 		whole, scopes := genome.Fingerprints()
 		scopes[apispec.AllData] = whole
 		c.Fingerprints = scopes
@@ -142,6 +143,15 @@ func (h *Handler) buildState(
 
 	s.document(cfg.Modules, func(e apispec.Endpoint) bool { return e.Unavailable != "" })
 	return s, nil
+}
+
+// describeSpecies returns the value of [apispec.Catalogue.Species].
+func describeSpecies(genome *genomedb.Registry) (list []apispec.Species) {
+	for _, s := range genome.Species() {
+		list = append(list, apispec.Species{Name: s.Name, DisplayName: s.DisplayName, Assembly: s.Assembly,
+			Division: s.Division, Aliases: s.Aliases, Groups: s.Groups})
+	}
+	return list
 }
 
 // describeLimits returns the value of [apispec.Catalogue.Limits].

@@ -44,6 +44,9 @@ export function releaseIn(response) {
   return name === null ? undefined : numbered(name);
 }
 
+/** pageSpecies lists the species that the page is most likely about, or nothing. See species.js. */
+export const pageSpecies = data.species ?? [];
+
 /** has reports whether the API has an endpoint. */
 export const has = (id) => Object.hasOwn(data.routes ?? {}, id);
 
@@ -126,7 +129,7 @@ export function pageLink(params) {
 export function shareLink() {
   const routing = ['redirect', 'mirror-prefer', 'mirror-avoid'];
   const pairs = [...new URLSearchParams(location.search)].filter(([name]) => !routing.includes(name));
-  return `${data.anywhere || origin + prefix}/?${pageQuery(pairs)}`;
+  return `${data.anywhere || origin + prefix}/?${pageQuery(pairs)}${location.hash}`;
 }
 
 /** explorerLink returns the link to a call in the API explorer. It leaves out the body. */
@@ -230,6 +233,26 @@ function pause(seconds, signal) {
   });
 }
 
+const preloaded = new Map(); // promises of responses, by keyOf
+const keyOf = (call) => JSON.stringify(resolve(call));
+
+/** preload starts a call that the page will probably need. The next equal call takes its response. */
+export function preload(call) {
+  if (!has(call.endpoint) || preloaded.has(keyOf(call))) return;
+
+  const response = send(call, {signal: AbortSignal.timeout(TIME_LIMIT_MS)});
+  response.catch(() => {}); // the call that takes it reports the failure
+  preloaded.set(keyOf(call), response);
+}
+
+function takePreloaded(call) {
+  const key = preloaded.size > 0 && keyOf(call);
+  const response = preloaded.get(key);
+
+  preloaded.delete(key);
+  return response;
+}
+
 /** send resolves to the successful Response of a call, or throws an ApiError. It waits out a short rate limit. */
 export async function send(call, {signal, headers: extra} = {}) {
   const {method, target, accept, body, contentType} = resolve(call);
@@ -257,7 +280,8 @@ export async function send(call, {signal, headers: extra} = {}) {
 /** request resolves to the parsed JSON of a call, or to its text in another format. onResponse sees the headers. */
 export async function request(call, {signal, onResponse} = {}) {
   const limit = AbortSignal.timeout(TIME_LIMIT_MS);
-  const response = await send(call, {signal: signal ? AbortSignal.any([signal, limit]) : limit});
+  const either = signal ? AbortSignal.any([signal, limit]) : limit;
+  const response = await (takePreloaded(call) ?? send(call, {signal: either}));
   onResponse?.(response);
 
   try {

@@ -1,16 +1,27 @@
 // Finds the gene that a page's address names.
-import {firstStored, has, orStored, request} from './api.js';
+import {firstStored, has, orStored, preload, query, request} from './api.js';
+import {firstCalls} from './gene-overview.js';
 import {section} from './match-list.js';
 import {isByName, plainLookups, searchGenome} from './matches.js';
 import {text} from './picture-data.js';
-import {search} from './result.js';
-import {currentSpecies} from './species.js';
+import {search, searchCall} from './result.js';
+import {currentSpecies, likelySpecies} from './species.js';
 
 const ensemblGeneID = /^(ENS[A-Z]*G\d+)(?:\.(\d+))?$/i;
 const geneID = (result) => text(result.type === 'gene' ? result.id : result.gene_id);
 
 /** lookupCall returns the call for a gene with its transcripts. */
 export const lookupCall = (id, species) => ({endpoint: 'lookup_id', params: {id, species, expand: 1, mane: 1}});
+
+const symbolCall = (symbol, species) => ({endpoint: 'lookup_symbol', params: {species, symbol}});
+
+/** preloadSearch starts the first call of findGene, so that it need not wait for the list of species. */
+export function preloadSearch(subject) {
+  const species = likelySpecies();
+  if (!species || subject === '' || ensemblGeneID.test(subject)) return;
+
+  preload(has('search') ? searchCall(subject, species) : symbolCall(subject, species));
+}
 
 /**
  * findGene resolves to {notes} and one of: gene (the response of /lookup, with the transcript that the subject names),
@@ -72,8 +83,19 @@ async function lookUp(p, call) {
   }
 }
 
-async function byID(p, species, id, version) {
-  const gene = await lookUp(p, lookupCall(id, species.name));
+// lookUpGene also starts the calls of the gene's picture, which saves a round trip. transcript is the ID of one that
+// the subject names.
+function lookUpGene(p, species, id, transcript) {
+  const wanted = query.get('transcript')?.trim().replace(/^(ENS\w+)\.\d+$/, '$1') || transcript || undefined;
+  const isName = /-\d{3}$/.test(wanted); // such as BRAF-201, whose ID only the lookup tells
+
+  const gene = lookUp(p, lookupCall(id, species.name));
+  if (!isName) firstCalls(species, id, wanted).forEach(preload);
+  return gene;
+}
+
+async function byID(p, species, id, version, transcript) {
+  const gene = await lookUpGene(p, species, id, transcript);
   const held = text(gene?.version);
 
   const differs = version && held && held !== version;
@@ -94,19 +116,19 @@ async function byName(p, species, name) {
   const [best] = results;
   if (best.matched === 'synonym') notes.push(`${text(best.matched_text)} is a synonym of ${text(best.name)}.`);
 
-  const gene = await lookUp(p, lookupCall(geneID(best), species.name));
-  return {gene, notes, transcript: text(best.transcript_id)};
+  const transcript = text(best.transcript_id);
+  return {gene: await lookUpGene(p, species, geneID(best), transcript), notes, transcript};
 }
 
 // withoutSearch finds a gene on a server that lacks /search.
 async function withoutSearch(p, species, name) {
-  const bySymbol = {endpoint: 'lookup_symbol', params: {species: species.name, symbol: name}};
   const plain = (id) => ({endpoint: 'lookup_id', params: {id, species: species.name}});
-  let object = (await lookUp(p, bySymbol)) ?? (await lookUp(p, plain(name)));
+  let object = (await lookUp(p, symbolCall(name, species.name))) ?? (await lookUp(p, plain(name)));
 
   if (object?.object_type === 'Translation') object = await lookUp(p, plain(text(object.Parent)));
   if (object?.object_type === 'Transcript') {
-    return {...(await byID(p, species, text(object.Parent))), transcript: text(object.id)};
+    const transcript = text(object.id);
+    return {...(await byID(p, species, text(object.Parent), undefined, transcript)), transcript};
   }
   return object?.object_type === 'Gene' ? byID(p, species, text(object.id)) : {notes: []};
 }

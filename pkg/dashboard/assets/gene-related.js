@@ -1,16 +1,41 @@
 // What other databases say about a gene: cross-references, homologues, its tree and phenotypes.
-import {pageLink} from './api.js';
-import {NotLoaded} from './panel.js';
+import {has, isMirror, pageLink, request, withholds} from './api.js';
+import {NotLoaded, panel} from './panel.js';
 import {capital, number, objects, text, words} from './picture-data.js';
 import {figure} from './picture.js';
 import {table} from './result-table.js';
-import {hasVariants, isSample, notLoaded, notice, sentence, strings} from './result.js';
-import {allSpecies} from './species.js';
+import {hasPhenotypes, hasVariants, isSample, notLoaded, notice, sentence, strings} from './result.js';
+import {allSpecies, lacks} from './species.js';
 
 const distinct = (rows, keyOf) => [...new Map(rows.map((row) => [keyOf(row), row])).values()];
 const byText = (textOf) => (a, b) => textOf(a).localeCompare(textOf(b), 'en', {numeric: true});
 
-export async function listReferences(p, gene) {
+/** relatedPanels returns the lazy panels of a gene, and starts to find out which of them have no data. */
+export function relatedPanels(gene) {
+  const {species} = gene;
+
+  // A mirror would pay for each question with its quota.
+  const ask = (question) => isMirror || question().catch(() => false);
+  const isCompared = ask(async () => objects((await request(homologyCall(gene))).data).length > 0);
+  const hasTree = !withholds('genetree_species_member_id') && isCompared;
+  const hasTraits = !lacks(species, 'variation') && ask(() => hasPhenotypes(species));
+
+  // A panel that may lack its data loads at once. The cross-references also do, because links depend on them.
+  function related(id, title, endpoint, load, mayWait) {
+    const made = panel({id, title, lazy: true, load: (p) => load(p, gene)});
+    Promise.resolve(has(endpoint) && mayWait).then((waits) => waits || made.signal || made.run());
+    return made;
+  }
+
+  return [
+    related('references', 'Cross-references', 'xref_id', listReferences, isMirror),
+    related('homologues', 'Orthologues', 'homology_species_gene_id', listHomologues, isCompared),
+    related('tree', 'Gene tree', 'genetree_species_member_id', showTree, hasTree),
+    related('phenotypes', 'Phenotypes', 'phenotype_gene', listPhenotypes, hasTraits),
+  ];
+}
+
+async function listReferences(p, gene) {
   const params = {id: gene.id, species: gene.species.name, all_levels: 1};
   const all = objects(await p.request({endpoint: 'xref_id', params}));
 
@@ -41,10 +66,21 @@ async function requestLoaded(p, call, what, species) {
   }
 }
 
-export async function listHomologues(p, gene) {
+function homologyCall(gene) {
   const params = {species: gene.species.name, id: gene.id, sequence: 'none', cigar_line: 0};
-  const call = {endpoint: 'homology_species_gene_id', params};
-  const [entry] = objects((await requestLoaded(p, call, 'Homologues', gene.species)).data);
+  return {endpoint: 'homology_species_gene_id', params};
+}
+
+// symbolsOf resolves to the symbols of genes, by ID. The list is of use without them, so a failure gives none.
+async function symbolsOf(p, ids) {
+  const MOST = 1000; // the default limit of POST /lookup/id
+  if (isMirror || ids.length === 0) return {};
+
+  return p.request({endpoint: 'lookup_id_post', body: {ids: ids.slice(0, MOST)}}).catch(() => ({}));
+}
+
+async function listHomologues(p, gene) {
+  const [entry] = objects((await requestLoaded(p, homologyCall(gene), 'Homologues', gene.species)).data);
   if (!entry) throw new NotLoaded(`The comparative data on this server does not include ${gene.name}.`);
 
   const identity = (v) => number(v.target?.perc_id) || 0;
@@ -56,8 +92,11 @@ export async function listHomologues(p, gene) {
   const pageOf = ({target}) =>
     loaded.has(target?.species) && pageLink({gene: text(target.id), species: target.species});
 
+  const symbols = await symbolsOf(p, [...new Set(homologues.filter(pageOf).map((v) => text(v.target.id)))]);
+
   return table('homologue', homologues, [
     {name: 'Species', text: (v) => capital(words(v.target?.species))},
+    {name: 'Symbol', text: (v) => text(symbols[text(v.target?.id)]?.display_name), href: pageOf},
     {name: 'Gene', text: (v) => text(v.target?.id), href: pageOf},
     {name: 'Type', text: (v) => homologyName(v.type)},
     {name: 'Common ancestor', text: (v) => text(v.taxonomy_level)},
@@ -71,7 +110,7 @@ const homologyName = (type) =>
     .replace(/ (one|many)2(one|many)/, ', $1 to $2')
     .replace(/log\b/, 'logue');
 
-export async function showTree(p, gene) {
+async function showTree(p, gene) {
   const params = {species: gene.species.name, id: gene.id, sequence: 'none'};
   const none = notice(`No gene tree on this server includes ${gene.name}.`);
 
@@ -84,7 +123,7 @@ export async function showTree(p, gene) {
   }
 }
 
-export async function listPhenotypes(p, gene) {
+async function listPhenotypes(p, gene) {
   const {species} = gene;
   if (!(await hasVariants(species))) throw notLoaded('Phenotypes', species);
 

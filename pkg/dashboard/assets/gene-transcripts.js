@@ -62,7 +62,11 @@ function saveLink(gene, transcript, type, label, attributes) {
 
 /** proteinLink returns the button that saves a transcript's protein. */
 export const proteinLink = (gene, transcript) =>
-  saveLink(gene, transcript, 'protein', 'Save protein as FASTA', {class: 'button main', id: 'save-protein'});
+  saveLink(gene, transcript, 'protein', 'Save protein as FASTA', {
+    class: 'button main',
+    id: 'save-protein',
+    title: `The protein of ${transcript.name}`,
+  });
 
 /** transcriptsPanel lists a gene's transcripts. A selected one comes first. */
 export function transcriptsPanel(gene, selected) {
@@ -94,7 +98,10 @@ export function transcriptsPanel(gene, selected) {
     const others = gene.transcripts.filter((t) => t !== selected);
     return table('transcript', selected ? [selected, ...others] : others, columns);
   }
-  return panel({id: 'transcripts', title: 'Transcripts', species: gene.species, load});
+
+  const transcripts = panel({id: 'transcripts', title: 'Transcripts', lazy: true, load});
+  transcripts.setCount(gene.transcripts.length);
+  return transcripts;
 }
 
 /** sequencesPanel shows one sequence of one transcript at a time. */
@@ -122,7 +129,7 @@ export function sequencesPanel(gene, selected) {
     sequences.run();
   }
 
-  const sequences = panel({id: 'sequences', title: 'Sequences', species: gene.species, lazy: true, load});
+  const sequences = panel({id: 'sequences', title: 'Sequences', lazy: true, load});
   sequences.body.before(el('p', {class: 'choices'}, transcripts, types));
   return sequences;
 }

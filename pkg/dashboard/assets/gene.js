@@ -1,24 +1,35 @@
 // The page of a gene.
 import {pageLink, query} from './api.js';
 import {el, shellWord} from './base.js';
-import {findGene, lookupCall, similarGenes} from './gene-lookup.js';
-import {listHomologues, listPhenotypes, listReferences, showTree} from './gene-related.js';
+import {findGene, lookupCall, preloadSearch, similarGenes} from './gene-lookup.js';
+import {genePanels} from './gene-overview.js';
+import {relatedPanels} from './gene-related.js';
 import {proteinLink, sequencesPanel, transcriptsOf, transcriptsPanel} from './gene-transcripts.js';
-import {variantsPanel} from './gene-variants.js';
 import {adviseStoring, panel, sampleAdvice} from './panel.js';
-import {facts, number, strandName, text, words} from './picture-data.js';
-import {fromLookup} from './picture-features.js';
-import {addPanels, factList, intervalLink, notice, setHeading, startPage, subjectOf, withoutSource} from './result.js';
-import {flanked, openSequence, tracksPanel} from './tracks.js';
+import {capital, facts, number, strandName, text, words} from './picture-data.js';
+import {
+  addPanels,
+  addTabs,
+  dataFact,
+  intervalLink,
+  notice,
+  setHeading,
+  showFacts,
+  startPage,
+  subjectOf,
+  withoutSource,
+} from './result.js';
+
+const subject = subjectOf('gene');
+preloadSearch(subject);
 
 const species = await startPage();
 const isDefault = species.name === 'homo_sapiens';
 const storePage = isDefault ? ['--pages'] : ['--pages', '--species', shellWord(species.name)];
 
-addPanels(panel({id: 'summary', title: 'Summary', species, load}));
+addPanels(panel({id: 'summary', title: 'Summary', bare: true, load}));
 
 async function load(p) {
-  const subject = subjectOf('gene');
   const found = await findGene(p, species, subject).catch((error) => {
     adviseStoring(subject, storePage);
     throw error;
@@ -26,7 +37,8 @@ async function load(p) {
   const notes = found.notes.map((note) => notice(note));
 
   if (found.otherSpecies) {
-    location.replace(pageLink({...Object.fromEntries(query), gene: found.id ?? subject, species: found.otherSpecies}));
+    const params = {...Object.fromEntries(query), gene: found.id ?? subject, species: found.otherSpecies};
+    location.replace(pageLink(params) + location.hash);
     return notice(`${subject} is a gene of ${words(found.otherSpecies)}.`);
   }
   if (found.candidates) return [...notes, ...candidateList(subject, found.candidates)];
@@ -34,29 +46,39 @@ async function load(p) {
     return [...notes, notFound(subject), ...(await similarGenes(species, subject, p.signal)), ...sampleAdvice()];
   }
 
-  const gene = geneOf(found.gene);
-  setHeading(gene.name, species);
+  const gene = geneOf(found.gene, found.summaryOnly);
+  if (gene.summaryOnly) adviseStoring(gene.id, storePage);
 
-  if (found.summaryOnly) {
-    adviseStoring(gene.id, storePage);
-    addPanels(tracksOf(gene), variantsPanel(gene, intervalOf(gene)), absentTranscripts(gene), ...relatedTo(gene));
-    return summaryOf(gene);
-  }
-
-  const wanted = query.get('transcript')?.trim() || found.transcript;
-  const chosen = wanted && gene.transcripts.find((t) => t.isNamed(wanted));
+  const wanted = !gene.summaryOnly && (query.get('transcript')?.trim() || found.transcript);
+  const chosen = wanted ? gene.transcripts.find((t) => t.isNamed(wanted)) : undefined;
   if (wanted && !chosen) notes.push(notice(`${gene.name} has no transcript ${wanted}.`));
 
-  const selected = chosen || gene.transcripts[0];
-  addPanels(tracksOf(gene), variantsPanel(gene, intervalOf(gene), chosen));
-  addPanels(transcriptsPanel(gene, chosen || null), sequencesPanel(gene, selected), ...relatedTo(gene));
-  return [...notes, ...summaryOf(gene, selected)];
+  setHeading(gene.name, species, withoutSource(gene.response.description));
+  showFacts([...factsOf(gene), dataFact(species, p.release())]);
+  showTabs(gene, chosen);
+
+  p.showCalls(); // each tab has its own
+  return notes;
 }
 
-function geneOf(response) {
+function showTabs(gene, chosen) {
+  const selected = chosen ?? gene.transcripts[0];
+  if (selected?.protein) document.getElementById('actions').append(proteinLink(gene, selected));
+
+  const [overview, variants] = genePanels(gene, chosen);
+  const ofTranscripts = gene.summaryOnly
+    ? [absentTranscripts(gene)]
+    : [transcriptsPanel(gene, chosen), sequencesPanel(gene, selected)];
+
+  const panels = [overview, variants, ...ofTranscripts, ...relatedPanels(gene)];
+  addTabs(panels.filter(Boolean), variants ? [] : ['variants']);
+}
+
+function geneOf(response, summaryOnly) {
   const id = text(response.id);
   return {
     response,
+    summaryOnly,
     species,
     id,
     name: text(response.display_name) || id,
@@ -82,39 +104,18 @@ function candidateList(subject, candidates) {
   return [el('p', {}, `“${subject}” names several genes. Choose one:`), el('ul', {}, ...candidates.map(item))];
 }
 
-function summaryOf(gene, selected) {
-  const {response} = gene;
-  const location = intervalLink(species, gene.sequence, {start: gene.start, end: gene.end});
+function factsOf(gene) {
+  const {version, biotype, strand} = gene.response;
+  const place = intervalLink(species, gene.sequence, gene);
 
-  const list = factList([
-    ['Description', withoutSource(response.description)],
-    ['Stable ID', gene.id, text(response.version) && `, version ${text(response.version)}`],
-    ['Biotype', words(response.biotype)],
-    [
-      'Location',
-      gene.crossesOrigin ? `${location.textContent}, across the origin` : location,
-      `, ${strandName(number(response.strand))}`,
-    ],
-  ]);
+  // Names such as lncRNA keep their case.
+  const type = /[A-Z]/.test(text(biotype)) ? words(biotype) : capital(words(biotype));
 
-  if (!selected?.protein) return [list];
-  const source = el('span', {class: 'soft'}, `of ${selected.name}`);
-  return [list, el('p', {class: 'tools'}, proteinLink(gene, selected), source)];
-}
-
-// Of a gene that crosses the origin of a circular sequence, the page first shows the part after the origin.
-function intervalOf(gene) {
-  return {start: gene.crossesOrigin ? 1 : gene.start, end: gene.end};
-}
-
-function tracksOf(gene) {
-  return tracksPanel({
-    species,
-    open: () => openSequence(species, gene.sequence),
-    interval: flanked(intervalOf(gene)),
-    gene,
-    ownTranscripts: gene.crossesOrigin ? [] : ownTranscripts(gene),
-  });
+  return [
+    ['Gene ID', gene.id, text(version) && `.${text(version)}`],
+    ['Type', type],
+    [`Location, ${strandName(number(strand))}`, gene.crossesOrigin ? `${place.textContent}, across the origin` : place],
+  ];
 }
 
 // absentTranscripts returns the panel of a gene whose transcripts a mirror lacks. When they arrive, the page reloads.
@@ -123,20 +124,8 @@ function absentTranscripts(gene) {
     await p.request(lookupCall(gene.id, species.name));
     location.reload();
   }
-  return panel({id: 'transcripts', title: 'Transcripts', species, load});
-}
 
-function relatedTo(gene) {
-  const lazy = (id, title, load) => panel({id, title, species, lazy: true, load: (p) => load(p, gene)});
-
-  return [
-    lazy('references', 'Cross-references', listReferences),
-    lazy('homologues', 'Orthologues and paralogues', listHomologues),
-    lazy('tree', 'Gene tree', showTree),
-    lazy('phenotypes', 'Phenotypes', listPhenotypes),
-  ];
-}
-
-function ownTranscripts(gene) {
-  return fromLookup(gene.response).filter((feature) => feature.type === 'transcript');
+  const transcripts = panel({id: 'transcripts', title: 'Transcripts', lazy: true, load});
+  transcripts.run();
+  return transcripts;
 }

@@ -7,6 +7,8 @@ import {table} from './result-table.js';
 import {listVariants} from './result-variants.js';
 import {
   addPanels,
+  addTabs,
+  dataFact,
   fastaLink,
   notice,
   placeName,
@@ -14,6 +16,7 @@ import {
   sequenceView,
   setHeading,
   setParameter,
+  showFacts,
   startPage,
   subjectOf,
   withoutSource,
@@ -33,7 +36,7 @@ form.elements.species.value = species.name;
 let sequence; // the result of openSequence
 let interval; // the interval that the lists describe
 
-const opening = panel({id: 'summary', title: 'Interval', species, load});
+const opening = panel({id: 'summary', title: 'Interval', bare: true, load});
 addPanels(opening);
 
 async function load(p) {
@@ -43,10 +46,10 @@ async function load(p) {
   showPlace();
 
   const lists = [
-    panel({id: 'genes', title: 'Genes', species, load: listGenes}),
-    panel({id: 'sequence', title: 'Sequence', species, lazy: true, load: showSequence}),
-    panel({id: 'variants', title: 'Known variants', species, lazy: true, load: listOwnVariants}),
-  ];
+    panel({id: 'genes', title: 'Genes', lazy: true, load: listGenes}),
+    panel({id: 'sequence', title: 'Sequence', lazy: true, load: showSequence}),
+    sequence.tiles.variation && panel({id: 'variants', title: 'Variants', lazy: true, load: listOwnVariants}),
+  ].filter(Boolean);
 
   const isShort = lengthOf(interval) <= longestMarked;
   const tracks = tracksPanel({
@@ -58,7 +61,8 @@ async function load(p) {
   });
 
   opening.element.replaceWith(...wanted.notes.map((note) => notice(note)));
-  addPanels(tracks, ...lists);
+  addPanels(tracks);
+  addTabs(lists, sequence.tiles.variation ? [] : ['variants']);
   return [];
 }
 
@@ -84,23 +88,23 @@ function clip({start, end}) {
 
 function showPlace() {
   setHeading(placeName(sequence.name, interval), species);
+  showFacts([['Length', count(lengthOf(interval), 'base')], dataFact(species)]);
 
   const field = form.elements.interval;
   if (field !== document.activeElement) field.value = locationOf(sequence.name, interval);
 }
 
-// follow returns the function that moves the page to an interval. A closed panel loads when it is opened again.
+// follow returns the function that moves the page to an interval. A hidden tab loads when it is shown again.
 function follow(lists) {
   const outdated = new Set();
   const loaders = [listGenes, showSequence, listOwnVariants];
 
   function update() {
     lists.forEach((p, i) => {
-      const closed = p.element.querySelector(':scope > details:not([open])');
-      if (!closed && outdated.delete(p)) p.run(loaders[i]);
+      if (p.isShown && outdated.delete(p)) p.run(loaders[i]);
     });
   }
-  for (const p of lists) p.element.addEventListener('toggle', update, {capture: true});
+  for (const p of lists) new MutationObserver(update).observe(p.element, {attributeFilter: ['hidden']});
 
   return (view) => {
     interval = view;
@@ -108,6 +112,7 @@ function follow(lists) {
     showPlace();
 
     for (const p of lists) {
+      p.setCount(undefined);
       if (p.element.dataset.state !== 'idle') outdated.add(p);
     }
     update();
@@ -131,6 +136,7 @@ async function listGenes(p) {
 
   const isListed = (gene) => splitAtOrigin(gene, sequence.length).some((part) => overlaps(part, listed));
   const genes = items.filter(isListed).sort((a, b) => number(a.start) - number(b.start));
+  p.setCount(genes.length);
   if (genes.length === 0) return notice(`No gene lies in ${placeName(sequence.name, listed)}.`);
 
   return table('gene', genes, [

@@ -1,5 +1,5 @@
-// A section of a page that loads its content from the API. It shows progress and failures, names the release, and
-// offers its calls as code.
+// A section of a page that loads its content from the API. It shows progress and failures, and offers its calls as
+// code.
 import {has, offline, prefix, releaseIn, releaseOf, request} from './api.js';
 import {el, shellWord} from './base.js';
 import {codeExamples} from './code.js';
@@ -15,6 +15,11 @@ export class NotLoaded extends Error {
 export const sampleAdvice = () => [
   ...(document.getElementById('sample-advice')?.content.cloneNode(true).children ?? []),
 ];
+
+/** sourceOf names the assembly and the release of a species, as in "GRCh38, release 115". */
+export function sourceOf(species, release = releaseOf(species.name)) {
+  return [species.assembly, release ? `release ${release}` : 'no release number'].filter(Boolean).join(', ');
+}
 
 let wanted; // see adviseStoring
 
@@ -47,7 +52,7 @@ function notStoredNotice(error) {
 
 /**
  * panel returns a Panel, whose element the caller adds to the page. load(panel) resolves to the content: a node or a
- * list of nodes. A lazy panel is closed, and loads when it is first opened. species is an entry of species.js.
+ * list of nodes. A lazy panel is a fold or a tab, and loads when it is first shown. A bare panel hides its title.
  */
 export const panel = (options) => new Panel(options);
 
@@ -59,6 +64,9 @@ class Panel {
 
   #heading;
   #fold; // the details element of a lazy panel
+  #tab; // the button of a panel that is a tab
+  #count = el('span', {class: 'count', hidden: true});
+  #note = el('p', {class: 'remark'});
   #progress = el('p', {class: 'soft loading', hidden: true}, 'Loading…');
   #source = el('p', {class: 'source'});
   #code = el('div');
@@ -66,13 +74,20 @@ class Panel {
 
   body = el('div', {class: 'panel-body'});
 
-  constructor({id, title, species, lazy = false, load}) {
-    this.species = species;
+  /** species, an entry of species.js, makes the panel name its assembly and release. Result pages do that once. */
+  species;
+
+  /** onState runs when the state has changed. */
+  onState = () => {};
+
+  constructor({id, title, lazy = false, bare = false, load}) {
+    this.title = title;
     this.#load = load;
-    this.#heading = el('h2', {id: `${id}-title`, tabindex: lazy ? null : -1}, title);
+    this.#heading = el('h2', {id: `${id}-title`, class: bare && 'visually-hidden', tabindex: lazy ? null : -1}, title);
     this.element = el('section', {id, class: 'panel', 'aria-labelledby': this.#heading.id, 'data-state': 'idle'});
 
-    const parts = [this.#progress, this.body, el('div', {class: 'panel-foot'}, this.#codeFold, this.#source)];
+    const foot = el('div', {class: 'panel-foot'}, this.#note, this.#codeFold, this.#source);
+    const parts = [this.#progress, this.body, foot];
     this.#codeFold.addEventListener('toggle', () => this.#showCode());
 
     if (lazy) {
@@ -90,10 +105,40 @@ class Panel {
     return this.#running?.signal;
   }
 
-  /** open unfolds a lazy panel. */
+  /** isShown is false for a closed fold, and for a tab that is not selected. */
+  get isShown() {
+    return this.#fold ? this.#fold.open : !this.element.hidden;
+  }
+
+  /** open unfolds a lazy panel, or selects its tab. */
   open() {
     if (this.#fold) this.#fold.open = true;
+    if (!this.isShown) this.#tab.click();
     this.#start();
+  }
+
+  /** asTab turns a lazy panel into a hidden tab panel, and returns its tab. */
+  asTab() {
+    const [, ...parts] = this.#fold.children;
+    this.#fold = null;
+    this.#heading.className = 'visually-hidden';
+    this.#heading.tabIndex = -1;
+
+    this.element.replaceChildren(this.#heading, ...parts);
+    this.element.hidden = true;
+    this.#tab = el('button', {type: 'button', id: `tab-${this.element.id}`}, this.title, ' ', this.#count);
+    return this.#tab;
+  }
+
+  /** setCount writes a number on the panel's tab. undefined removes it. */
+  setCount(n) {
+    this.#count.hidden = n === undefined;
+    this.#count.textContent = n?.toLocaleString('en') ?? '';
+  }
+
+  /** note replaces the remark beside the panel's calls. */
+  note(...content) {
+    this.#note.replaceChildren(...content);
   }
 
   /** request is like request of api.js, and also lists the call. */
@@ -150,12 +195,14 @@ class Panel {
       showCalls: (...calls) => signal.aborted || this.showCalls(...calls),
       run: (load) => this.run(load),
       open: () => this.open(),
+      setCount: (n) => signal.aborted || this.setCount(n),
+      note: (...content) => signal.aborted || this.note(...content),
+      release: () => this.#release,
     };
   }
 
   #start() {
-    const isClosed = this.#fold && !this.#fold.open;
-    if (this.#load && !this.#running && !isClosed) this.run();
+    if (this.#load && !this.#running && this.isShown) this.run();
   }
 
   #setState(state) {
@@ -163,9 +210,9 @@ class Panel {
     this.body.setAttribute('aria-busy', String(state === 'loading'));
     this.#progress.hidden = state !== 'loading' || this.body.hasChildNodes();
 
-    const release = this.#release ?? releaseOf(this.species?.name);
-    const facts = [this.species?.assembly, release ? `release ${release}` : 'no release number'];
-    this.#source.textContent = state === 'ready' ? facts.filter(Boolean).join(', ') : '';
+    const namesSource = this.species && state === 'ready';
+    this.#source.textContent = namesSource ? sourceOf(this.species, this.#release) : '';
+    this.onState();
   }
 
   #fail(error) {

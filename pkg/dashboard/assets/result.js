@@ -1,10 +1,11 @@
 // What the pages of a gene, a variant and an interval share. Responses are untrusted, so values are shown as text.
 import {has, link, pageLink, query, request, shareLink} from './api.js';
 import {copy, el, flash} from './base.js';
-import {NotLoaded} from './panel.js';
+import {NotLoaded, sourceOf} from './panel.js';
 import {objects, range, text} from './picture-data.js';
 import {figure} from './picture.js';
 import {currentSpecies} from './species.js';
+import {connectTabs} from './tabs.js';
 import {locationOf} from './tiles.js';
 
 const $ = (id) => document.getElementById(id);
@@ -29,13 +30,84 @@ export function setParameter(name, value) {
 }
 
 /** setHeading names the page's subject in the heading and the window's title. */
-export function setHeading(subject, species) {
+export function setHeading(subject, species, description) {
   $('subject').textContent = subject;
+  if (description) $('about').textContent = description;
   document.title = `${subject} – ${species.display_name}`;
 }
 
 /** addPanels appends panels to the page. */
 export const addPanels = (...panels) => $('panels').append(...panels.map((p) => p.element));
+
+/** showFacts fills the row below the heading with [term, ...content] facts. It omits those without content. */
+export function showFacts(facts, links = []) {
+  $('facts').replaceChildren(factRow(facts));
+  showLinks(links);
+}
+
+/** showLinks offers the page's subject on other sites. Each link is {name, href}. */
+export function showLinks(links) {
+  const anchors = links.map(({name, href}) => el('a', {href}, name));
+  $('links').replaceChildren(...(links.length > 0 ? [factRow([['Open in', ...anchors]])] : []));
+}
+
+function factRow(facts) {
+  const parts = [...factList(facts).children];
+  const pairs = parts.filter((part) => part.localName === 'dt').map((term) => [term, term.nextSibling]);
+  return el('dl', {class: 'fact-row'}, ...pairs.map((pair) => el('div', {}, ...pair)));
+}
+
+/** dataFact names the species, assembly and release of the page. release may be one that a response has named. */
+export const dataFact = (species, release) => ['Data', `${species.display_name} ${sourceOf(species, release)}`];
+
+/**
+ * addTabs appends lazy panels as tabs. The address names the selected one after #. A panel whose data is not loaded
+ * loses its tab, and is named beside the others. missing names more such data.
+ */
+export function addTabs(panels, missing = []) {
+  const tabs = new Map(panels.map((p) => [p.asTab(), p]));
+  const list = el('div', {class: 'tabs', 'aria-label': 'Sections'}, ...tabs.keys());
+  const absent = el('p', {id: 'missing', class: 'soft'});
+  const mark = connectTabs([...tabs.keys()], (tab) => tabs.get(tab).element);
+
+  function showMissing() {
+    const lacksData = (p) => p.element.dataset.state === 'not-loaded';
+    for (const [tab, p] of tabs) tab.hidden = lacksData(p) && !p.isShown;
+
+    const names = [...missing, ...panels.filter(lacksData).map((p) => p.title.toLowerCase())];
+    absent.textContent = names.length > 0 ? `Not on this server: ${names.join(', ')}` : '';
+  }
+
+  function select(chosen) {
+    mark(chosen);
+    for (const [tab, p] of tabs) p.element.hidden = tab !== chosen;
+
+    tabs.get(chosen).open();
+    showMissing();
+    list.scrollLeft = chosen.offsetLeft - (list.clientWidth - chosen.offsetWidth) / 2;
+  }
+
+  // A fragment may also name something in a panel, such as its title.
+  function named() {
+    const target = $(location.hash.slice(1));
+    return [...tabs.keys()].find((tab) => tabs.get(tab).element.contains(target));
+  }
+
+  for (const [tab, p] of tabs) {
+    p.onState = showMissing;
+    tab.addEventListener('click', () => {
+      history.replaceState(history.state, '', `#${p.element.id}`);
+      select(tab);
+    });
+  }
+
+  $('panels').append(el('div', {class: 'tab-row'}, list, absent), ...panels.map((p) => p.element));
+  select(named() ?? list.firstChild);
+
+  addEventListener('hashchange', () => {
+    if (location.hash !== '#main') select(named() ?? list.firstChild); // the skip link keeps the tab
+  });
+}
 
 export const isSample = () => document.querySelector('#sample .sample') !== null;
 
@@ -130,11 +202,13 @@ export async function requestLoaded(database, call, signal) {
   return result;
 }
 
+export const searchCall = (q, species) => ({endpoint: 'search', params: {species, q}});
+
 /** search resolves to {results, notes, unambiguous} with the exact matches of a text, or to null without /search. */
 export async function search(species, q, signal) {
   if (!has('search')) return null;
 
-  const found = await request({endpoint: 'search', params: {species: species.name, q}}, {signal});
+  const found = await request(searchCall(q, species.name), {signal});
   const results = objects(found.results).filter((result) => result.exact);
   return {results, notes: strings(found.notes), unambiguous: found.unambiguous};
 }

@@ -1,5 +1,5 @@
 // The dataset's species, and the visitor's choice among them.
-import {promptly, query, request} from './api.js';
+import {pageSpecies, promptly, query, request} from './api.js';
 import {el, recall, remember} from './base.js';
 
 const REMEMBERED = 'mirror_species';
@@ -17,9 +17,7 @@ async function loadSpecies() {
     // Without the empty division, the API lists only vertebrates.
     const {species} = await promptly(request({endpoint: 'info_species', rawQuery: 'division='}));
 
-    return species
-      .map((entry) => ({...entry, display_name: entry.display_name || spelledOut(entry.name)}))
-      .sort((a, b) => a.display_name.localeCompare(b.display_name, 'en'));
+    return species.map(withDisplayName).sort((a, b) => a.display_name.localeCompare(b.display_name, 'en'));
   } catch {
     return []; // the page's own calls report the failure, and cached ones still work
   }
@@ -27,6 +25,8 @@ async function loadSpecies() {
 
 // spelledOut turns homo_sapiens into Homo sapiens.
 const spelledOut = (name) => name.charAt(0).toUpperCase() + name.slice(1).replaceAll('_', ' ');
+
+const withDisplayName = (entry) => ({...entry, display_name: entry.display_name || spelledOut(entry.name)});
 
 const folded = (name) =>
   String(name ?? '')
@@ -57,12 +57,34 @@ const unlisted = (name) => ({name, display_name: spelledOut(name)});
 
 /** currentSpecies resolves to the entry for a name. The default is the last choice, human, or the first species. */
 export async function currentSpecies(name = query.get('species')) {
+  const known = embeddedSpecies(name);
+  if (known) return known;
+
   const list = await allSpecies();
   const given = name?.trim();
   if (given) return named(list, given) ?? unlisted(given);
 
   const last = recall(REMEMBERED);
   return named(list, last) ?? named(list, 'homo_sapiens') ?? list[0] ?? unlisted(last ?? 'homo_sapiens');
+}
+
+const embedded = pageSpecies.map(withDisplayName);
+
+// embeddedSpecies returns the result of currentSpecies if the page itself has it. The server has chosen that entry by
+// the page's address. An alias from elsewhere may fit another species better.
+function embeddedSpecies(name) {
+  const wanted = name?.trim() || recall(REMEMBERED);
+  const isServersChoice = (wanted ?? '') === (query.get('species') ?? '').trim();
+
+  return embedded.find((entry) => isServersChoice || entry.name === wanted);
+}
+
+/** likelySpecies returns at once the production name that currentSpecies will probably find. It may be undefined. */
+export function likelySpecies() {
+  const given = query.get('species')?.trim();
+  const name = embeddedSpecies(given)?.name ?? (given || recall(REMEMBERED) || 'homo_sapiens');
+
+  return /^[a-z0-9]+(_[a-z0-9]+)+$/.test(name) ? name : undefined;
 }
 
 /** lacks reports whether a kind of database, such as variation, is known not to be loaded for a species. */
@@ -93,8 +115,12 @@ export function showSpecies(species) {
   }
 }
 
-function optionFor(species) {
-  const label = species.assembly ? `${species.display_name} (${species.assembly})` : species.display_name;
+// A select with the attribute data-short names the assembly only where the name alone is ambiguous.
+function optionFor(species, list, isShort) {
+  const isAmbiguous = () => list.some((other) => other !== species && other.display_name === species.display_name);
+  const namesAssembly = species.assembly && (!isShort || isAmbiguous());
+
+  const label = namesAssembly ? `${species.display_name} (${species.assembly})` : species.display_name;
   return el('option', {value: species.name}, label);
 }
 
@@ -102,9 +128,9 @@ function optionFor(species) {
 export async function chooseSpecies(select, onChange) {
   const first = await currentSpecies();
   const all = await allSpecies();
-  const list = all.includes(first) ? all : [first, ...all];
+  const list = all.some((entry) => entry.name === first.name) ? all : [first, ...all];
 
-  select.replaceChildren(...list.map(optionFor));
+  select.replaceChildren(...list.map((species) => optionFor(species, list, 'short' in select.dataset)));
   select.value = first.name;
   showSpecies(first);
 

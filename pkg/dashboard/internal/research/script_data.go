@@ -1,6 +1,8 @@
 package research
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/apispec"
@@ -18,6 +20,9 @@ type ScriptData struct {
 	Release         string            `json:"release"`
 	SpeciesReleases map[string]string `json:"species_releases,omitempty"`
 
+	// Species has the entry that the page is most likely about, which saves its scripts a round trip. It may be empty.
+	Species []apispec.Species `json:"species,omitempty"`
+
 	Offline  bool   `json:"offline,omitempty"`
 	Upstream string `json:"upstream,omitempty"` // the hostname of the mirrored server
 	// Withheld lists the pages, by name, and the endpoints, by ID, that are not known to work on this server.
@@ -29,6 +34,33 @@ type ScriptData struct {
 	Languages []snippet.Language          `json:"languages,omitempty"`
 }
 
+// likelySpecies returns the species that a name or an alias selects. The default is human, or else the only species.
+// It returns none if species.js must choose.
+func likelySpecies(all []apispec.Species, name string) []apispec.Species {
+	if name == "" && len(all) == 1 {
+		return all
+	}
+
+	folded := func(name string) string { return strings.ReplaceAll(strings.ToLower(name), " ", "_") }
+	wanted := folded(cmp.Or(name, "homo_sapiens"))
+	isWanted := func(name string) bool { return folded(name) == wanted }
+
+	var found []apispec.Species
+	for _, species := range all {
+		if isWanted(species.Name) {
+			return []apispec.Species{species}
+		}
+		if slices.ContainsFunc(species.Aliases, isWanted) {
+			found = append(found, species)
+		}
+	}
+
+	if len(found) > 1 { // strains may share an alias
+		return nil
+	}
+	return found
+}
+
 // ScriptData returns the data for the page's scripts.
 func (v *View) ScriptData() ScriptData {
 	catalogue := v.visit.Catalogue
@@ -38,6 +70,7 @@ func (v *View) ScriptData() ScriptData {
 		Anywhere:        display.CanonicalURL(v.visit),
 		Release:         catalogue.Release,
 		SpeciesReleases: catalogue.SpeciesReleases,
+		Species:         likelySpecies(catalogue.Species, v.Species),
 		Routes:          make(map[string]string, len(catalogue.Endpoints)),
 		Endpoints:       map[string]apispec.Endpoint{},
 		Suffixes:        apispec.Extensions(),
