@@ -90,6 +90,7 @@ type Catalogue struct {
 type Species struct {
 	Name        string   `json:"name"` // production name
 	DisplayName string   `json:"display_name,omitempty"`
+	TaxonID     string   `json:"taxon_id,omitempty"`
 	Assembly    string   `json:"assembly,omitempty"`
 	Division    string   `json:"division,omitempty"`
 	Aliases     []string `json:"aliases,omitempty"`

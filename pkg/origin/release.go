@@ -148,8 +148,8 @@ func (h *Handler) buildState(
 // describeSpecies returns the value of [apispec.Catalogue.Species].
 func describeSpecies(genome *genomedb.Registry) (list []apispec.Species) {
 	for _, s := range genome.Species() {
-		list = append(list, apispec.Species{Name: s.Name, DisplayName: s.DisplayName, Assembly: s.Assembly,
-			Division: s.Division, Aliases: s.Aliases, Groups: s.Groups})
+		list = append(list, apispec.Species{Name: s.Name, DisplayName: s.DisplayName, TaxonID: s.TaxonID,
+			Assembly: s.Assembly, Division: s.Division, Aliases: s.Aliases, Groups: s.Groups})
 	}
 	return list
 }

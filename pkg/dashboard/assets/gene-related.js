@@ -1,5 +1,6 @@
 // What other databases say about a gene: cross-references, homologues, its tree and phenotypes.
 import {has, isMirror, pageLink, request, withholds} from './api.js';
+import {referenceLink} from './links.js';
 import {NotLoaded, panel} from './panel.js';
 import {capital, number, objects, text, words} from './picture-data.js';
 import {figure} from './picture.js';
@@ -20,7 +21,7 @@ export function relatedPanels(gene) {
   const hasTree = !withholds('genetree_species_member_id') && isCompared;
   const hasTraits = !lacks(species, 'variation') && ask(() => hasPhenotypes(species));
 
-  // A panel that may lack its data loads at once. The cross-references also do, because links depend on them.
+  // A panel that may lack its data loads at once. Nothing else tells whether there are cross-references.
   function related(id, title, endpoint, load, mayWait) {
     const made = panel({id, title, lazy: true, load: (p) => load(p, gene)});
     Promise.resolve(has(endpoint) && mayWait).then((waits) => waits || made.signal || made.run());
@@ -47,7 +48,7 @@ async function listReferences(p, gene) {
   const keyOf = (v) => `${database(v)} ${text(v.primary_id)}`;
   return table('cross-reference', distinct(found, keyOf).sort(byText(keyOf)), [
     {name: 'Database', text: database},
-    {name: 'ID', text: (v) => text(v.primary_id)},
+    {name: 'ID', text: (v) => text(v.primary_id), href: (v) => referenceLink(v)?.href},
     {name: 'Name', text: (v) => (v.display_id === v.primary_id ? '' : text(v.display_id))},
     {name: 'Description', text: (v) => sentence(v.description)},
     {name: 'Synonyms', text: (v) => strings(v.synonyms).join(', ')},
@@ -125,7 +126,8 @@ async function showTree(p, gene) {
 
 async function listPhenotypes(p, gene) {
   const {species} = gene;
-  if (!(await hasVariants(species))) throw notLoaded('Phenotypes', species);
+  const mayHave = withholds('phenotype_gene') ? hasPhenotypes : hasVariants;
+  if (!(await mayHave(species))) throw notLoaded('Phenotypes', species);
 
   const params = {species: species.name, gene: gene.id, include_associated: 1};
   const found = objects(await requestLoaded(p, {endpoint: 'phenotype_gene', params}, 'Phenotypes', species));

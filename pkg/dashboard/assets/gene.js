@@ -5,6 +5,7 @@ import {findGene, lookupCall, preloadSearch, similarGenes} from './gene-lookup.j
 import {genePanels} from './gene-overview.js';
 import {relatedPanels} from './gene-related.js';
 import {proteinLink, sequencesPanel, transcriptsOf, transcriptsPanel} from './gene-transcripts.js';
+import {geneLinks} from './links.js';
 import {adviseStoring, panel, sampleAdvice} from './panel.js';
 import {capital, facts, number, strandName, text, words} from './picture-data.js';
 import {
@@ -54,7 +55,7 @@ async function load(p) {
   if (wanted && !chosen) notes.push(notice(`${gene.name} has no transcript ${wanted}.`));
 
   setHeading(gene.name, species, withoutSource(gene.response.description));
-  showFacts([...factsOf(gene), dataFact(species, p.release())]);
+  showFacts([...factsOf(gene), dataFact(species, p.release())], geneLinks(species, gene.response));
   showTabs(gene, chosen);
 
   p.showCalls(); // each tab has its own

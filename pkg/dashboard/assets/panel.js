@@ -65,7 +65,7 @@ class Panel {
   #heading;
   #fold; // the details element of a lazy panel
   #tab; // the button of a panel that is a tab
-  #count = el('span', {class: 'count', hidden: true});
+  #count = el('span', {class: 'badge', hidden: true});
   #note = el('p', {class: 'remark'});
   #progress = el('p', {class: 'soft loading', hidden: true}, 'Loading…');
   #source = el('p', {class: 'source'});

@@ -1,6 +1,7 @@
 // What the pages of a gene, a variant and an interval share. Responses are untrusted, so values are shown as text.
 import {has, link, pageLink, query, request, shareLink} from './api.js';
 import {copy, el, flash} from './base.js';
+import {anchor} from './links.js';
 import {NotLoaded, sourceOf} from './panel.js';
 import {objects, range, text} from './picture-data.js';
 import {figure} from './picture.js';
@@ -39,22 +40,18 @@ export function setHeading(subject, species, description) {
 /** addPanels appends panels to the page. */
 export const addPanels = (...panels) => $('panels').append(...panels.map((p) => p.element));
 
-/** showFacts fills the row below the heading with [term, ...content] facts. It omits those without content. */
+/** showFacts fills the row below the heading with [term, ...content] facts, and with links of links.js. */
 export function showFacts(facts, links = []) {
   $('facts').replaceChildren(factRow(facts));
-  showLinks(links);
-}
 
-/** showLinks offers the page's subject on other sites. Each link is {name, href}. */
-export function showLinks(links) {
-  const anchors = links.map(({name, href}) => el('a', {href}, name));
+  const anchors = links.map((link) => anchor(link));
   $('links').replaceChildren(...(links.length > 0 ? [factRow([['Open in', ...anchors]])] : []));
 }
 
 function factRow(facts) {
   const parts = [...factList(facts).children];
   const pairs = parts.filter((part) => part.localName === 'dt').map((term) => [term, term.nextSibling]);
-  return el('dl', {class: 'fact-row'}, ...pairs.map((pair) => el('div', {}, ...pair)));
+  return el('dl', {class: 'facts-row'}, ...pairs.map((pair) => el('div', {}, ...pair)));
 }
 
 /** dataFact names the species, assembly and release of the page. release may be one that a response has named. */
