@@ -63,6 +63,7 @@ internal/testconn:
 internal/teststall:
 internal/testproc: internal/logtest golang.org/x/sys
 internal/tried: apispec
+internal/docpages: apispec
 internal/ttlmap:
 internal/turns:
 internal/typedcase:
@@ -133,7 +134,7 @@ status: apispec region
 live: apispec region status internal/wake
 history: observe region writefile internal/wake
 admin: drain purge redact status textfile github.com/go-chi/chi/v5
-dashboard/...: apispec geo history internal/madeup internal/tried region snippet status textfile
+dashboard/...: apispec geo history internal/madeup internal/tried region snippet status textfile internal/docpages
 edge/internal/assemble: edge/internal/leader apispec fetch internal/elements internal/gather internal/httpcache
 	internal/packed store
 edge/internal/leader: apispec cachekey collapse internal/ttlmap fetch status writefile internal/wake
@@ -167,7 +168,7 @@ READERS: READERS FORMATS advice genomedb genomedb/memory cigar effect genome lin
 	github.com/go-json-experiment/json github.com/klauspost/compress go.yaml.in/yaml/v4
 LOADER: LOADER READERS DATABASE FORMATS advice genome redact textfile github.com/biogo/hts github.com/klauspost/compress
 	internal/lists internal/refseq internal/vcffreq modernc.org/sqlite
-HELPERS: HELPERS READERS genomedb apispec hgvs phylo spdi textfile
+HELPERS: HELPERS READERS genomedb apispec hgvs phylo spdi textfile internal/docpages
 VEP: VEP HELPERS READERS genomedb effect genome spdi internal/refseq internal/vcffreq
 MODULES: VEP HELPERS READERS advice genomedb genomedb/memory ensembl/vep
 	apispec effect genome hgvs linkage phylo spdi textfile internal/boolean internal/edit
@@ -179,9 +180,10 @@ origin/internal/render: advice apispec ensembl github.com/go-json-experiment/jso
 origin/internal/examples: apispec genomedb genomedb/assembly genomedb/variation
 origin/internal/coverage: apispec ensembl ensembl/batch genomedb internal/lists
 origin/internal/describe: apispec ensembl internal/tried origin/internal/render snippet go.yaml.in/yaml/v4
+	internal/docpages
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
 	advice internal/idlist internal/lists
-	internal/budget internal/elements internal/spill internal/turns internal/urlpath ensembl/batch
+	internal/budget internal/elements internal/spill internal/turns internal/urlpath ensembl/batch internal/docpages
 	genomedb/fingerprint internal/martquery internal/noproxy fetch lane
 	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
 

@@ -14,12 +14,18 @@ import (
 
 // Explorer serves the page at /. It shows the home page, or what the query names: the list of endpoints, an endpoint, a
 // gene, a variant, an interval or a tool. An API that is not Ensembl's has its list in place of the home page.
+//
+// It also serves the requests that [Documents] selects.
 func (p *Pages) Explorer(w http.ResponseWriter, r *http.Request, v status.Visit) {
 	query := apispec.ParseQuery(r.URL.RawQuery)
 	l := newLayout(&v, query)
 	l.Problems = append(l.Problems, upstreamProblems(&v.Report)...)
 
+	name, isDocumentation := documentationPage(r.URL.Path)
+
 	switch {
+	case l.Research != nil && isDocumentation:
+		p.serveAPI(w, r, &v, l, p.explorerPage.Documentation(&v, name))
 	case l.Research != nil && l.Research.Page.Name != "":
 		p.serveResearch(w, r, &v, l)
 	case l.Research != nil && !explorer.IsNamedBy(query):
@@ -31,6 +37,8 @@ func (p *Pages) Explorer(w http.ResponseWriter, r *http.Request, v status.Visit)
 
 // serveAPI serves the list of endpoints, or the page of one.
 func (p *Pages) serveAPI(w http.ResponseWriter, r *http.Request, v *status.Visit, l layout, x explorer.View) {
+	x.IsEnsembl = l.Research != nil
+
 	l.Title, l.Page, l.Class, l.View = x.API, "explorer", "explorer", x
 	l.Styles = []string{"parts.css", "explorer.css"}
 	l.Scripts = []string{"search.js"}
@@ -43,12 +51,12 @@ func (p *Pages) serveAPI(w http.ResponseWriter, r *http.Request, v *status.Visit
 		l.Scripts = []string{"explorer.js"}
 	case x.Missing:
 		l.Title, l.Status = "Endpoint not found – "+x.API, http.StatusNotFound
-	case l.Research != nil:
+	case x.IsEnsembl:
 		l.Title = "Endpoints – " + x.API
 	}
 
 	selector := explorerQuery(id, x.Search)
-	if l.Research != nil {
+	if x.IsEnsembl {
 		selector = cmp.Or(selector, explorer.ListQuery)
 		l.SmallSearch = true
 		l.addSearchBox()

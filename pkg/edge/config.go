@@ -132,6 +132,9 @@ type Config struct {
 	Home    func(http.ResponseWriter, *http.Request, status.Visit)
 	Network func(http.ResponseWriter, *http.Request, status.Visit)
 	Assets  http.Handler
+	// Documents, if not nil, reports whether Home also answers a request below /documentation, in place of the API.
+	// The catalogue is nil while there is none.
+	Documents func(*http.Request, *apispec.Catalogue) bool
 	// Events, if not nil, serves the event stream at /-/events.
 	Events http.Handler
 	// History, if not nil, serves /-/history.json, and /-/status.json?samples for other nodes.

@@ -57,6 +57,7 @@ func (e *Edge) routes() http.Handler {
 	r.Handle("/network", network)
 	r.Handle("/*", api)
 	r.MethodNotAllowed(api.ServeHTTP) // the origin decides about methods that chi does not know
+	documentation := e.dispatcher.decide(http.HandlerFunc(own.documentation))
 	all := http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
 		if e.handlesPurge(q) {
 			e.servePurgeMethod(w, q)
@@ -68,6 +69,10 @@ func (e *Edge) routes() http.Handler {
 		}
 		if ownPath(q.URL.Path) {
 			r.ServeHTTP(w, q)
+			return
+		}
+		if strings.HasPrefix(q.URL.Path, "/documentation") {
+			documentation.ServeHTTP(w, q)
 			return
 		}
 		api.ServeHTTP(w, q) // the common case skips the router

@@ -144,6 +144,24 @@ func (st *site) network(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// documentation serves the site's page in place of the API's own documentation, if Config.Documents says so.
+func (st *site) documentation(w http.ResponseWriter, r *http.Request) {
+	var catalogue *apispec.Catalogue
+	if current := exchangeOf(r).dataset.keeper.Current(); current != nil {
+		catalogue = current.Index.Catalogue()
+	}
+
+	if st.edge.Documents == nil || !st.edge.Documents(r, catalogue) {
+		st.api.serve(w, r)
+		return
+	}
+
+	if st.beginPage(w, r) {
+		w.Header().Add("Vary", "Accept, Content-Type") // programs get JSON from the same URL
+		st.homePage()(w, r, st.visit(r))
+	}
+}
+
 func (st *site) hasPages() bool { return st.homePage() != nil && st.networkPage() != nil }
 
 // apiFirst sends the request to the API and shows the page only if the API returns 404.

@@ -3,12 +3,12 @@ package origin
 import (
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/go-chi/chi/v5"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/docpages"
 	"mirrornet/pkg/origin/internal/describe"
 	"mirrornet/pkg/origin/internal/render"
 )
@@ -28,39 +28,20 @@ func (h *Handler) serveHome(w http.ResponseWriter, r *http.Request) {
 // endpoint is not served here, the page says so.
 func (h *Handler) serveEndpointPage(w http.ResponseWriter, r *http.Request) {
 	s := h.state.Load()
-	name := chi.URLParam(r, "name")
-	show := func(e *apispec.Endpoint) {
-		page, policy := describe.EndpointPage(h.cfg.Site, linkRoot(r), s.catalogue.Data, e)
+	served, unserved := docpages.Find(s.catalogue, chi.URLParam(r, "name"))
+
+	switch {
+	case served != nil:
+		page, policy := describe.EndpointPage(h.cfg.Site, linkRoot(r), s.catalogue.Data, served)
 		servePage(w, r, s, page, policy)
-	}
-
-	for i := range s.catalogue.Endpoints {
-		if e := &s.catalogue.Endpoints[i]; e.ID == name || ensembl.PageName(e) == name {
-			show(e)
-			return
-		}
-	}
-
-	for _, d := range ensembl.AllDocumented() {
-		if !strings.EqualFold(d.Page, name) {
-			continue
-		}
-		e, _, _ := s.index.Match(d.Method, documentedParam.ReplaceAllString(d.Path, "x"))
-		if e != nil && slices.ContainsFunc(s.catalogue.Endpoints, func(listed apispec.Endpoint) bool {
-			return listed.ID == e.ID
-		}) {
-			show(e)
-			return
-		}
-
-		page := describe.UnservedPage(d, linkRoot(r), s.catalogue.Data, h.cfg.Upstream != nil)
+	case unserved != nil:
+		page := describe.UnservedPage(*unserved, linkRoot(r), s.catalogue.Data, h.cfg.Upstream != nil)
 		servePage(w, r, s, page, render.PagePolicy)
-		return
+	default:
+		w.Header().Set("Cache-Control", "public, max-age=60")
+		writeError(w, r, s, apispec.HTML,
+			ensembl.NotFound("This documentation page does not exist. See the list of all endpoints."))
 	}
-
-	w.Header().Set("Cache-Control", "public, max-age=60")
-	writeError(w, r, s, apispec.HTML,
-		ensembl.NotFound("This documentation page does not exist. See the list of all endpoints."))
 }
 
 func servePage(w http.ResponseWriter, r *http.Request, s *state, body []byte, policy string) {
@@ -70,7 +51,7 @@ func servePage(w http.ResponseWriter, r *http.Request, s *state, body []byte, po
 }
 
 // icon is the favicon.
-const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16"><circle cx="8" cy="8" r="7" fill="#0b5fad"/><path d="M5 4c0 4 6 4 6 8M11 4c0 4-6 4-6 8" stroke="#fff" fill="none" stroke-width="1.6"/></svg>`
+const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16"><circle cx="8" cy="8" r="7" fill="#0b5c63"/><path d="M5 4c0 4 6 4 6 8M11 4c0 4-6 4-6 8" stroke="#fff" fill="none" stroke-width="1.6"/></svg>`
 
 func serveIcon(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "image/svg+xml")

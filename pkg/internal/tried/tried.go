@@ -40,3 +40,13 @@ func Values(e *apispec.Endpoint) map[string][]string {
 	}
 	return values
 }
+
+// First returns the examples of a parameter, led by the values that were tried. One without examples gets none.
+func First(tried, examples []string) []string {
+	if len(examples) == 0 {
+		return nil
+	}
+
+	others := slices.DeleteFunc(slices.Clone(examples), func(v string) bool { return slices.Contains(tried, v) })
+	return slices.Concat(tried, others)
+}

@@ -50,7 +50,7 @@ type format struct {
 type example struct {
 	apispec.Example
 	Name  string // name of the format
-	Brief string // start of the body
+	Brief string // start of the body; all of it if no link leads to it
 	Page  string // permalink; "" if the example cannot work, or the form cannot represent it
 }
 
@@ -91,6 +91,8 @@ func newEndpointView(v *status.Visit, e *apispec.Endpoint, query apispec.Values)
 			if i == 0 && !submitted {
 				given, wanted = held, sample.ContentType
 			}
+		} else {
+			shown.Brief = sample.Body
 		}
 		x.Examples = append(x.Examples, shown)
 	}

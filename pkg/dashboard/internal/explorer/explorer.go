@@ -19,6 +19,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/dashboard/internal/display"
+	"mirrornet/pkg/internal/docpages"
 	"mirrornet/pkg/status"
 )
 
@@ -32,6 +33,7 @@ var Template = listTemplate + pageTemplate
 type View struct {
 	API      string // title of the API
 	Version  string
+	Release  string // of the data; "" if it has none
 	Prefix   string // of all links on this host; see status.Visit
 	Groups   []group
 	Total    int
@@ -42,6 +44,10 @@ type View struct {
 	Endpoint *endpointView
 
 	Uncatalogued bool // the API has no endpoint catalogue
+	IsEnsembl    bool // the API is Ensembl's, so the site has a home page and a search of its own
+
+	Unserved *docpages.Documented // the requested endpoint, if only Ensembl has it
+	Forwards bool                 // such endpoints go to a mirrored server
 
 	list *endpointList // nil without a catalogue
 }
@@ -52,7 +58,7 @@ const ListQuery = "page=api"
 // IsNamedBy reports whether a query asks for the list of endpoints, for a part of it, or for one endpoint.
 func IsNamedBy(query apispec.Values) bool {
 	isList := strings.EqualFold(strings.TrimSpace(query.Get("page")), "api")
-	return isList || query.Get("endpoint") != "" || query.Get("q") != ""
+	return isList || query.Get("endpoint") != "" || query.Has("q")
 }
 
 // maxValues limits the values of one field, and the unknown parameters, that are read from a query.
@@ -72,6 +78,10 @@ func (p *Page) View(v *status.Visit, query apispec.Values) View {
 	x := View{API: c.Title, Version: c.Version, Search: display.Prefix(display.Clean(query.Get("q"))),
 		Prefix: v.Prefix}
 	x.API = cmp.Or(x.API, "mirrornet")
+	if c.Release != apispec.NoRelease {
+		x.Release = c.Release
+	}
+
 	if id := query.Get("endpoint"); id != "" {
 		x.Asked = display.Truncate(id)
 		if i := slices.IndexFunc(c.Endpoints, func(e apispec.Endpoint) bool { return e.ID == id }); i >= 0 {
@@ -91,4 +101,33 @@ func (p *Page) View(v *status.Visit, query apispec.Values) View {
 		}
 	}
 	return x
+}
+
+// Documentation returns the page /documentation/info/NAME, or the list for an empty name. v must have a catalogue.
+func (p *Page) Documentation(v *status.Visit, name string) View {
+	x := p.View(v, nil)
+	if name == "" {
+		return x
+	}
+
+	served, unserved := docpages.Find(v.Catalogue, name)
+	if served != nil {
+		x.Endpoint = newEndpointView(v, served, nil)
+		x.Endpoint.Open = true // a reader of the reference wants every parameter
+		return x
+	}
+
+	x.Asked = display.Truncate(display.Clean(name))
+	x.Missing = unserved == nil
+	x.Unserved = unserved
+	x.Forwards = v.Catalogue.Upstream != nil
+	return x
+}
+
+// List returns the address of the list of endpoints.
+func (x View) List() string {
+	if x.IsEnsembl {
+		return x.Prefix + "/?" + ListQuery
+	}
+	return x.Prefix + "/"
 }

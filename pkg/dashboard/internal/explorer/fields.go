@@ -19,8 +19,7 @@ type field struct {
 	Values  []string // never empty; a repeated field ends with a blank value for the next input
 	Options []option
 	Fault   string
-	Tried   []string // values that work on the served data
-	Untried []string // the other Examples, which only show the form of a value
+	Tried   []string // values that work on the served data, which the input suggests
 	Either  bool     // the API accepts the field in the query or in the body
 }
 
@@ -42,8 +41,7 @@ func (x *endpointView) addFields(given values, submitted bool) {
 		case len(f.Examples) > 0 && x.Works:
 			f.Tried = working[f.Key]
 		}
-		f.Untried = slices.DeleteFunc(slices.Clone(f.Examples), func(v string) bool { return slices.Contains(f.Tried, v) })
-		f.Examples = slices.Concat(f.Tried, f.Untried)
+		f.Examples = tried.First(f.Tried, f.Examples)
 
 		if submitted {
 			f.Fault = f.validate()

@@ -10,6 +10,7 @@ import (
 
 type group struct {
 	Name, Anchor string
+	Fragment     string // of the group in an origin's /documentation
 	Entries      []entry
 	Hidden       bool // no entry matches the search
 }
@@ -43,7 +44,8 @@ func groups(c *apispec.Catalogue) (list []group) {
 		if !ok {
 			n = len(list)
 			at[e.Group] = n
-			list = append(list, group{Name: e.Group, Anchor: anchor(e.Group)})
+			fragment := strings.ReplaceAll(strings.ToLower(e.Group), " ", "-")
+			list = append(list, group{Name: e.Group, Anchor: anchor(e.Group), Fragment: fragment})
 		}
 		g := &list[n]
 		seen := strings.ToLower(e.Method + " " + DisplayPath(e.Path) + " " + e.Summary)

@@ -5,12 +5,11 @@ import (
 	"encoding/base64"
 	"html/template"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/docpages"
 	"mirrornet/pkg/internal/tried"
 	"mirrornet/pkg/origin/internal/render"
 	"mirrornet/pkg/snippet"
@@ -34,11 +33,11 @@ var scriptPolicy = func() string {
 var docs = template.Must(template.New("").Parse(render.Layout + `
 {{define "params"}}<div class="t" tabindex="0"><table><tr><th>Name<th>Type<th>Description
 {{range .}}<tr><td><code>{{.Name}}</code>{{if .Required}}<br><small>required</small>{{end}}<td>{{.Type}}{{if .Repeated}}, repeatable{{end}}{{if .Default}}<br><small>default <code>{{.Default}}</code></small>{{end}}
-<td>{{.Description}}{{if .Allowed}}<br><small>one of {{range .Allowed}}<code>{{.}}</code> {{end}}</small>{{end}}{{with .Tried}}<br><small>for example {{range .}}<code>{{.}}</code> {{end}}</small>{{end}}{{if .Examples}}<br><small>not tried on this server: {{range .Examples}}<code>{{.}}</code> {{end}}</small>{{end}}{{if .Aliases}}<br><small>alias {{range .Aliases}}<code>{{.}}</code> {{end}}</small>{{end}}
+<td>{{.Description}}{{if .Allowed}}<br><small>one of {{range .Allowed}}<code>{{.}}</code> {{end}}</small>{{end}}{{with .Examples}}<br><small>for example {{range $i, $x := .}}{{if $i}}, {{end}}<code>{{$x}}</code>{{end}}</small>{{end}}{{if .Aliases}}<br><small>alias {{range .Aliases}}<code>{{.}}</code> {{end}}</small>{{end}}
 {{end}}</table></div>{{end}}
 {{define "endpoint"}}{{template "head" .}}<p>{{.E.Summary}}.</p>{{if .E.Description}}<p>{{.E.Description}}</p>{{end}}
 {{with .E.Unavailable}}<p class="b" role="note">{{.}}</p>{{end}}
-<nav><a href="{{$.Root}}/">All endpoints</a><a href="{{$.Root}}/openapi.json">OpenAPI</a></nav>
+<nav><a href="{{$.Root}}/documentation">All endpoints</a><a href="{{$.Root}}/openapi.json">OpenAPI</a></nav>
 {{if .Path}}<h2>Path parameters</h2>{{template "params" .Path}}{{end}}
 {{if .Query}}<h2>Query parameters</h2>{{template "params" .Query}}{{end}}
 {{if .E.Body}}<h2>Request body</h2><p>A JSON object{{if .E.Body.MaxItems}} with at most {{.E.Body.MaxItems}} <code>{{.E.Body.ListOf}}</code>{{end}}.</p>{{template "params" .Body}}{{end}}
@@ -54,7 +53,7 @@ var docs = template.Must(template.New("").Parse(render.Layout + `
 {{end}}
 {{define "unserved"}}{{template "head" .}}<p>This endpoint belongs to the Ensembl REST API. {{if .Forwarded}}This server forwards it to an upstream server.
 {{- else}}This server does not serve it.{{end}}</p>
-<nav><a href="{{$.Root}}/">All endpoints</a><a href="{{.Link}}">Documentation at rest.ensembl.org</a></nav>
+<nav><a href="{{$.Root}}/documentation">All endpoints</a><a href="{{.Link}}">Documentation at rest.ensembl.org</a></nav>
 </main></html>
 {{end}}
 {{define "home"}}{{template "head" .}}<p>{{.Summary}}</p>
@@ -72,18 +71,12 @@ type endpointPage struct {
 	Data        string // Catalogue.Data
 	Root        string // the path that links begin with
 	E           *apispec.Endpoint
-	Path, Query []paramRow
-	Body        []paramRow
+	Path, Query []apispec.Param
+	Body        []apispec.Param
 	Aliases     []string
 	Examples    []examplePage
 	MaxAge      string
 	Script      template.JS
-}
-
-// paramRow is a parameter in a table.
-type paramRow struct {
-	apispec.Param
-	Tried []string // values that work on the served data; Examples has the others
 }
 
 // unservedPage is the template data for an Ensembl endpoint that is not in the catalogue.
@@ -119,13 +112,9 @@ func EndpointPage(site, root, data string, e *apispec.Endpoint) (page []byte, po
 
 	working := tried.Values(e)
 	for _, declared := range e.Params {
-		q := paramRow{Param: declared}
+		q := declared
 		q.Required = route{endpoint: e}.requires(declared)
-
-		if len(q.Examples) > 0 {
-			q.Tried = working[q.Name]
-			q.Examples = slices.DeleteFunc(slices.Clone(q.Examples), func(v string) bool { return slices.Contains(q.Tried, v) })
-		}
+		q.Examples = tried.First(working[q.Name], q.Examples)
 
 		switch {
 		case q.In == apispec.InQuery:
@@ -136,9 +125,7 @@ func EndpointPage(site, root, data string, e *apispec.Endpoint) (page []byte, po
 	}
 
 	if e.Body != nil {
-		for _, field := range e.Body.Fields {
-			p.Body = append(p.Body, paramRow{Param: field})
-		}
+		p.Body = e.Body.Fields
 	}
 
 	for _, r := range usableRoutes(e) {
@@ -204,15 +191,15 @@ func HomePage(root string, c *apispec.Catalogue) []byte {
 		}
 		g := &p.Groups[n]
 		g.Endpoints = append(g.Endpoints,
-			homeEndpoint{ensembl.PageName(e), e.Method, displayPath(e.Path), e.Summary, e.NoData})
+			homeEndpoint{docpages.Name(e), e.Method, displayPath(e.Path), e.Summary, e.NoData})
 	}
 	return renderDocs("home", p)
 }
 
 // UnservedPage returns the page of an Ensembl endpoint that is not in the catalogue.
-func UnservedPage(d ensembl.Documented, root, data string, forwarded bool) []byte {
+func UnservedPage(d docpages.Documented, root, data string, forwarded bool) []byte {
 	return renderDocs("unserved", unservedPage{Title: d.Method + " " + strings.TrimPrefix(d.Path, "/"),
-		Root: root, Data: data, Forwarded: forwarded, Link: EnsemblSite + "/documentation/info/" + d.Page})
+		Root: root, Data: data, Forwarded: forwarded, Link: d.Link()})
 }
 
 func renderDocs(name string, data any) []byte {

@@ -17,18 +17,26 @@ import (
 const PagePolicy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'; " +
 	"frame-ancestors 'none'"
 
+// pageStyle has the type and the colours of the dashboard's base.css.
 const pageStyle = `
-:root{color-scheme:light dark;--fg:#1b2430;--bg:#fff;--soft:#5b6675;--line:#dfe4ea;--code:#f6f8fa;--a:#0b5fad;--s:#0a6640;--n:#8a3b00;--k:#0b5fad}
-@media(prefers-color-scheme:dark){:root{--fg:#e6e9ee;--bg:#14181d;--soft:#9aa5b1;--line:#2c343d;--code:#1b2127;--a:#7cb8f5;--s:#7fd6a5;--n:#f0b27a;--k:#7cb8f5}}
-*{box-sizing:border-box}body{margin:0 auto;max-width:72rem;padding:1.5rem 1rem;font:16px/1.5 system-ui,sans-serif;color:var(--fg);background:var(--bg)}
-h1{font-size:1.3rem;margin:0 0 .25rem;overflow-wrap:anywhere}h2{font-size:1rem;margin:1.75rem 0 .5rem;border-bottom:1px solid var(--line)}
-p{margin:.25rem 0;color:var(--soft)}a{color:var(--a)}nav a{margin-right:1rem}
-pre{background:var(--code);border:1px solid var(--line);border-radius:6px;padding:1rem;overflow:auto;font:13px/1.5 ui-monospace,monospace;tab-size:2}
-h3{font-size:1rem;font-weight:400;margin:1.25rem 0 0;overflow-wrap:anywhere}ul{margin:.25rem 0;padding-left:1.25rem}nav a{display:inline-block}
-.t{overflow-x:auto}th{text-align:left;font-weight:600;padding:.3rem .75rem .3rem 0}small{color:var(--soft)}summary{cursor:pointer;padding:.15rem 0}details pre{margin:.25rem 0 .75rem}
-table{border-collapse:collapse;width:100%}td{padding:.3rem .75rem .3rem 0;vertical-align:top;border-bottom:1px solid var(--line);overflow-wrap:break-word}
-@media(max-width:45rem){.h td{display:block;border:0;padding:0}.h td:last-child{padding-bottom:.6rem}}
-code{font:13px ui-monospace,monospace;overflow-wrap:anywhere}.b{color:var(--fg);border:2px solid var(--n);border-radius:6px;padding:.5rem 1rem;margin:0 0 1rem}.k{color:var(--k)}.s{color:var(--s)}.n{color:var(--n)}`
+:root{color-scheme:light dark;--ink:#17202e;--soft:#566173;--accent:#0b5c63;--paper:#fff;--shade:#f5f6f8;--line:#e1e4ea;--warn-bg:#fcf3de;--s:#14683c;--n:#7a4d00;--k:#0a5a8f}
+@media(prefers-color-scheme:dark){:root{--ink:#e4e8ef;--soft:#9fabbd;--accent:#6cc9c9;--paper:#11161e;--shade:#19202b;--line:#2a3340;--warn-bg:#33260d;--s:#6ed3a0;--n:#efc06a;--k:#7fbdf0}}
+*{box-sizing:border-box}
+body{margin:0 auto;max-width:76rem;padding:1.5rem 1rem 3rem;font:.875rem/1.25rem system-ui,sans-serif;color:var(--ink);background:var(--paper)}
+h1{font:600 2rem/2.5rem system-ui,sans-serif;letter-spacing:-.02em;margin:1.5rem 0 .25rem;overflow-wrap:anywhere}
+h2{font:600 1rem/1.5rem system-ui,sans-serif;margin:2rem 0 .5rem}
+h3{font:inherit;margin:1.5rem 0 0;overflow-wrap:anywhere}
+p{margin:.25rem 0}h1+p{font-size:1rem;line-height:1.5rem}h1+p,h3+p,small,th{color:var(--soft)}small,th{font-size:.75rem}
+a{color:var(--accent);text-underline-offset:.2em}td a:not(:hover){text-decoration:none}
+nav{display:flex;flex-wrap:wrap;gap:.25rem 1rem;margin:1rem 0;line-height:1.5rem}
+code,pre{font:.8125rem/1.25rem ui-monospace,monospace;overflow-wrap:anywhere}
+pre{background:var(--shade);border-radius:.5rem;padding:1rem;overflow:auto;tab-size:2}
+ul{margin:.25rem 0;padding-left:1.25rem}summary{cursor:pointer;padding:.25rem 0}details pre{margin:.25rem 0 .75rem}
+table{border-collapse:collapse;width:100%}.t{overflow-x:auto}.t td:first-child code{white-space:nowrap}.h td:first-child{width:45%}
+th,td{padding:.5rem 1rem .5rem 0;text-align:left;vertical-align:top;border-bottom:1px solid var(--line);overflow-wrap:break-word}
+.b{background:var(--warn-bg);border-radius:.5rem;padding:.75rem 1rem;margin:0 0 1rem}
+.k{color:var(--k)}.s{color:var(--s)}.n{color:var(--n)}
+@media(max-width:45rem){h1{font-size:1.625rem;line-height:2rem}.h td{display:block;padding:0 0 .5rem}.h td:first-child{width:auto;border:0;padding:.5rem 0 0}}`
 
 // SampleNote is the warning about the sample genome in pages and the OpenAPI document.
 const SampleNote = "Genes have real names and IDs, but their sequences and positions are invented. " +
@@ -49,7 +57,7 @@ var pages = template.Must(template.New("").Parse(Layout + `
 {{end}}
 {{define "error"}}{{template "head" .}}<p>{{.Summary}}</p>
 {{- with .Advice}}<details><summary>Details</summary><p>{{.}}</p></details>{{end -}}
-<nav><a href="{{.Root}}/">All endpoints</a></nav>
+<nav><a href="{{.Root}}/documentation">All endpoints</a></nav>
 </main></html>
 {{end}}`))
 
@@ -90,7 +98,7 @@ func responsePage(req apispec.Request, body template.HTML) []byte {
 		Summary: req.Endpoint.Summary,
 		Data:    req.Data,
 		Body:    body,
-		Links: []link{{req.Root + "/", "All endpoints"},
+		Links: []link{{req.Root + "/documentation", "All endpoints"},
 			{req.Root + "/documentation/info/" + ensembl.PageName(req.Endpoint), "Documentation"}},
 	}
 	if req.Endpoint.Method != http.MethodPost {

@@ -42,7 +42,7 @@ func TestPageLinksToTheOtherFormats(t *testing.T) {
 			got = append(got, html.UnescapeString(string(link[1])))
 		}
 
-		want := []string{"/", "/documentation/info/tree", start + "content-type=application/json",
+		want := []string{"/documentation", "/documentation/info/tree", start + "content-type=application/json",
 			start + "content-type=text/x-phyloxml%2Bxml"}
 		if !slices.Equal(got, want) {
 			t.Errorf("%q, want %q", got, want)
