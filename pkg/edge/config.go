@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"

@@ -89,6 +89,7 @@ func (st *site) status(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Query().Has("own") {
 		s.Nodes = slices.DeleteFunc(s.Nodes, func(n status.Node) bool { return !n.Self })
 		s.Regions, s.Nearest, s.Events, s.Datasets = []status.Region{}, nil, nil, nil
+		s.Moved = nil
 	}
 	writeJSON(w, r, http.StatusOK, s)
 }

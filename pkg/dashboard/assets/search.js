@@ -1,8 +1,9 @@
 // Search and keyboard navigation for the endpoint list.
+import './base.js';
 
 const input = document.getElementById('search');
 const list = document.getElementById('list');
-const home = input?.form.getAttribute('action'); // the list of endpoints in this dataset
+const home = input?.form.getAttribute('action'); // of this dataset
 
 const keywordsIn = (page) =>
   new Map(
@@ -14,7 +15,7 @@ let loading;
 // To keep endpoint pages small, their sidebar has no keywords. The first search loads them from the full list.
 async function loadKeywords() {
   try {
-    const response = await fetch(`${home}-/`, {headers: {Accept: 'text/html'}, signal: AbortSignal.timeout(10_000)});
+    const response = await fetch(`${home}-/?page=api`, {signal: AbortSignal.timeout(10_000)});
     keywords = keywordsIn(new DOMParser().parseFromString(await response.text(), 'text/html'));
     filter();
   } catch {
@@ -54,7 +55,7 @@ function filter() {
 function top() {
   const side = list.closest('.side');
   if (side) side.scrollTop = 0;
-  const start = input.form.previousElementSibling.getBoundingClientRect().bottom;
+  const start = input.form.parentElement.getBoundingClientRect().top;
   if (!side && start < 0) scrollBy({top: start, behavior: 'instant'});
 }
 
@@ -79,7 +80,8 @@ if (input && list) {
   document.addEventListener('keydown', (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
     const at = event.target;
-    if (event.key === '/' && !at.closest('input, textarea, select, [contenteditable]')) {
+    const ownsSlash = input.hasAttribute('aria-keyshortcuts'); // unless the header has a search box
+    if (event.key === '/' && ownsSlash && !at.closest('input, textarea, select, [contenteditable]')) {
       event.preventDefault();
       if (!input.checkVisibility()) {
         // endpoint pages hide the list on narrow screens

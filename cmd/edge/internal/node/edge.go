@@ -60,7 +60,7 @@ func newEdge(c settings.Config, version string, logs *observe.Logs, parts edgePa
 		Store:     cache.store, Aliases: cache.laneTable(), AliasHeads: cache.memory == nil,
 		Home: parts.pages.Explorer, Network: parts.pages.Network, Assets: parts.pages.Assets(),
 		Documents: dashboard.Documents,
-		Events: parts.live.Events(), History: parts.history, Tracer: parts.tracer,
+		Events:    parts.live.Events(), History: parts.history, Tracer: parts.tracer,
 		Metrics: parts.metrics, Logger: logs.Events, Access: logs.Access, Purges: parts.purgeLog.network,
 		TakeoverTimeout: c.Timeouts.Takeover,
 		Relatives:       parts.purgeLog.relatives.Processes,

@@ -111,6 +111,14 @@ func newEndpointView(v *status.Visit, e *apispec.Endpoint, query apispec.Values)
 	return x
 }
 
+// BodyFields returns the names of the fields of the request's body, which must exist.
+func (x *endpointView) BodyFields() (names []string) {
+	for _, field := range x.E.Body.Fields {
+		names = append(names, field.Name)
+	}
+	return names
+}
+
 // isUsable reports whether an alias is known to work: it has the parameters of the main path, or an example uses it.
 // Most other aliases exist only to give the Perl server's error.
 func isUsable(e *apispec.Endpoint, alias string) bool {

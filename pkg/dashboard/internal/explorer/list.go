@@ -58,7 +58,7 @@ func (l *endpointLists) of(c *apispec.Catalogue) *endpointList {
 	return list
 }
 
-// Tables returns the tables of endpoints. They are most of the home page's cost, and without a search they are the
+// Tables returns the tables of endpoints. They are most of the page's cost, and without a search they are the
 // same for every visitor, so they are rendered once.
 func (x View) Tables() (template.HTML, error) {
 	if x.Search != "" {

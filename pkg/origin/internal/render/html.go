@@ -19,8 +19,8 @@ const PagePolicy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'non
 
 // pageStyle has the type and the colours of the dashboard's base.css.
 const pageStyle = `
-:root{color-scheme:light dark;--ink:#17202e;--soft:#566173;--accent:#0b5c63;--paper:#fff;--shade:#f5f6f8;--line:#e1e4ea;--warn-bg:#fcf3de;--s:#14683c;--n:#7a4d00;--k:#0a5a8f}
-@media(prefers-color-scheme:dark){:root{--ink:#e4e8ef;--soft:#9fabbd;--accent:#6cc9c9;--paper:#11161e;--shade:#19202b;--line:#2a3340;--warn-bg:#33260d;--s:#6ed3a0;--n:#efc06a;--k:#7fbdf0}}
+:root{color-scheme:light dark;--ink:#17202e;--soft:#566173;--accent:#0b5c63;--paper:#fff;--shade:#f5f6f8;--line:#e1e4ea;--warn-bg:#fcf3de;--s:#17754a;--n:#7a4d00}
+@media(prefers-color-scheme:dark){:root{--ink:#e4e8ef;--soft:#9fabbd;--accent:#6cc9c9;--paper:#11161e;--shade:#19202b;--line:#2a3340;--warn-bg:#33260d;--s:#6ed3a0;--n:#efc06a}}
 *{box-sizing:border-box}
 body{margin:0 auto;max-width:76rem;padding:1.5rem 1rem 3rem;font:.875rem/1.25rem system-ui,sans-serif;color:var(--ink);background:var(--paper)}
 h1{font:600 2rem/2.5rem system-ui,sans-serif;letter-spacing:-.02em;margin:1.5rem 0 .25rem;overflow-wrap:anywhere}
@@ -35,7 +35,7 @@ ul{margin:.25rem 0;padding-left:1.25rem}summary{cursor:pointer;padding:.25rem 0}
 table{border-collapse:collapse;width:100%}.t{overflow-x:auto}.t td:first-child code{white-space:nowrap}.h td:first-child{width:45%}
 th,td{padding:.5rem 1rem .5rem 0;text-align:left;vertical-align:top;border-bottom:1px solid var(--line);overflow-wrap:break-word}
 .b{background:var(--warn-bg);border-radius:.5rem;padding:.75rem 1rem;margin:0 0 1rem}
-.k{color:var(--k)}.s{color:var(--s)}.n{color:var(--n)}
+.k{color:var(--accent)}.s{color:var(--s)}.n{color:var(--n)}
 @media(max-width:45rem){h1{font-size:1.625rem;line-height:2rem}.h td{display:block;padding:0 0 .5rem}.h td:first-child{width:auto;border:0;padding:.5rem 0 0}}`
 
 // SampleNote is the warning about the sample genome in pages and the OpenAPI document.
