@@ -3,14 +3,40 @@ package dashboard
 import (
 	"net/http"
 
+	"mirrornet/pkg/dashboard/internal/display"
+	"mirrornet/pkg/dashboard/internal/research"
 	"mirrornet/pkg/status"
 )
 
+// homeView is the data of home.tmpl.
+type homeView struct {
+	*research.View
+	Data      string // the release, and where it is held
+	Address   string // of the API for scripts; "" if only the browser knows it
+	Endpoints int
+
+	Region, Reason   string // "" on a single edge
+	Working, Regions int
+}
+
 // serveHome serves the home page of Ensembl's API.
 func (p *Pages) serveHome(w http.ResponseWriter, r *http.Request, v *status.Visit, l layout) {
-	l.Title, l.Page, l.Class, l.View = v.Catalogue.Title, "home", "home", l.Research
+	view := homeView{
+		View:      l.Research,
+		Data:      display.Data(v),
+		Address:   display.CanonicalURL(v),
+		Endpoints: p.explorerPage.View(v, nil).Total,
+	}
+
+	if display.HasRegions(v) {
+		view.Region = display.RegionLabel(v.Report.Regions, v.Report.Region).Name
+		view.Reason = display.YourRegion(v).Short
+		view.Working, view.Regions = display.RegionCounts(v.Report.Regions)
+	}
+
+	l.Title, l.Page, l.Class, l.View = v.Catalogue.Title, "home", "home", view
 	l.Styles = []string{"parts.css"}
-	l.Scripts = []string{"moved.js"}
+	l.Scripts = []string{"moved.js", "home.js"}
 	l.Canonical = canonicalURL(v, "/", "")
 
 	l.addSearchBox()

@@ -65,7 +65,7 @@ func TestOtherAPIHasNoResearchPages(t *testing.T) {
 	page, _ := renderExplorer(t, pages(t), full(), "gene=BRAF")
 
 	read(t, page).contains(t, "Find an endpoint")
-	read(t, page).lacks(t, "Search the genome", "Annotate")
+	read(t, page).lacks(t, "Look up genes", "Annotate")
 }
 
 // Each page is valid, keeps markup as text, and links only within its dataset.

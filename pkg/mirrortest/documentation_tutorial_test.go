@@ -63,7 +63,7 @@ func TestTutorialsOnOneMachine(t *testing.T) {
 			}
 		}
 		f.expect("curl -sf http://127.0.0.1:8000/lookup/id/ENST00000288602", "ENST00000288602")
-		f.expect("curl -s -H 'Accept: text/html' http://127.0.0.1:8080/", "Search the genome")
+		f.expect("curl -s -H 'Accept: text/html' http://127.0.0.1:8080/", "Look up genes")
 
 		// The page asks the reader to open these in the outage.
 		public.ensembl.SetState(standin.Down)
@@ -76,7 +76,7 @@ func TestTutorialsOnOneMachine(t *testing.T) {
 	t.Run("genome", func(t *testing.T) {
 		f := folder{t, t.TempDir(), bin}
 		f.follow("docs/tutorial-genome.md", texts, public)
-		f.expect("curl -s -H 'Accept: text/html' http://127.0.0.1:8080/", "Search the genome")
+		f.expect("curl -s -H 'Accept: text/html' http://127.0.0.1:8080/", "Look up genes")
 		f.expect("curl -s http://127.0.0.1:8080/lookup/id/g1", "abcA")
 	})
 

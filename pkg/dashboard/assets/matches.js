@@ -84,16 +84,13 @@ export function taskMatches(text, species) {
 
 let endpointRows;
 
-// The home page lists the endpoints with their keywords. Other pages fetch it when they first need it.
+// The page API lists the endpoints with their keywords.
 async function loadEndpointRows() {
-  let home = document;
+  const options = {headers: {Accept: 'text/html'}, signal: AbortSignal.timeout(10_000)};
+  const response = await fetch(`${prefix}/-/?page=api`, options);
+  const page = new DOMParser().parseFromString(await response.text(), 'text/html');
 
-  if (!home.querySelector('[data-words]')) {
-    const response = await fetch(`${prefix}/-/`, {headers: {Accept: 'text/html'}, signal: AbortSignal.timeout(10_000)});
-    home = new DOMParser().parseFromString(await response.text(), 'text/html');
-  }
-
-  return Array.from(home.querySelectorAll('[data-words]:not([data-no-data])'), (row) => ({
+  return Array.from(page.querySelectorAll('[data-words]:not([data-no-data])'), (row) => ({
     id: row.querySelector('a').dataset.endpoint,
     name: row.cells[0].textContent,
     summary: row.cells[1].textContent,

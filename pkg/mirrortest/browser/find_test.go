@@ -79,7 +79,6 @@ func testFindByEnter(p *page) {
 
 func testSuggestions(p *page) {
 	p.openHome("")
-	p.fill("#search", "lookup") // TestBrowser checks the whole list of endpoints
 	p.review("home")
 
 	p.fill("#find", "mapk")

@@ -128,6 +128,8 @@ func (p mirrorPage) followOffers() {
 	p.expect("status of 40[04]") // a panel learns so that its data is not loaded
 
 	p.follow("/")
+	p.runLines()
+
 	menu, texts := p.menu(), eval[[]string](p.page, `[...document.querySelectorAll('#find-help a')].map((a) => a.text)`)
 	if len(menu) == 0 || len(texts) == 0 {
 		p.Fatalf("the home page has the menu %q and the examples %q", menu, texts)

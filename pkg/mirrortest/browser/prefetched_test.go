@@ -121,7 +121,7 @@ func (c *chromium) startMirror(t *testing.T, originPort, edgePort int, flags ...
 
 	mirrortest.Within(t, timeout, "the edge has a catalogue", func() error {
 		reply, err := c.n.Ask(http.MethodGet, edgePort, "/", "", "Accept", apispec.HTML)
-		if err == nil && !strings.Contains(reply.Text, "Search the genome") {
+		if err == nil && !strings.Contains(reply.Text, "Look up genes") {
 			err = fmt.Errorf("%s: %.200s", reply.Status, reply.Text)
 		}
 		return err

@@ -25,6 +25,7 @@ var researchSteps = []struct {
 	name string
 	test func(*testing.T, *chromium)
 }{
+	{"home", testHome},
 	{"find", testFind},
 	{"gene", testGene},
 	{"gene variants", testGeneVariants},

@@ -36,15 +36,30 @@ func (v *View) Examples() (list []Example) {
 		query := source.page + "=" + url.QueryEscape(text) + "&species=" + url.QueryEscape(species)
 		list = append(list, Example{text, v.Prefix + "/?" + strings.ReplaceAll(query, "%3A", ":")})
 	}
-
-	switch {
-	case display.Works(v.Endpoint("assembly_map")):
-		list = append(list, Example{"liftover", v.Prefix + "/?endpoint=assembly_map"})
-	case display.Works(v.Endpoint("sequence_region")):
-		list = append(list, Example{"fasta", v.Prefix + "/?endpoint=sequence_region"})
-	}
 	return list
 }
+
+// ExamplePath returns a path of the API that works on this server. It looks up a gene, if there is one.
+func (v *View) ExamplePath() string {
+	for _, id := range []string{"lookup_symbol", "lookup_id"} {
+		if e := v.Endpoint(id); display.Works(e) && len(e.Examples) > 0 {
+			path, _, _ := strings.Cut(e.Examples[0].Target, "?")
+			return path
+		}
+	}
+	return "/info/ping"
+}
+
+// ExampleSpecies returns the species of the examples, or "".
+func (v *View) ExampleSpecies() string { return v.exampleValue("overlap_region", "species") }
+
+// ExamplesAreHuman reports whether human genes suit this server as illustrations.
+func (v *View) ExamplesAreHuman() bool {
+	return v.ExampleSpecies() == "human" || v.ExampleSpecies() == "homo_sapiens"
+}
+
+// HasMart reports whether BioMart's clients can work.
+func (v *View) HasMart() bool { return display.Works(v.Endpoint("biomart_query")) }
 
 // exampleValue returns the value of a parameter in an endpoint's first example. It is "" if no example works.
 func (v *View) exampleValue(endpoint, parameter string) string {

@@ -1,0 +1,85 @@
+// Entry point of the home page. It lists the species, and writes the lines for curl, R and Python.
+import {offline, prefix, release, releaseOf, request} from './api.js';
+import {el} from './base.js';
+import {allSpecies, currentSpecies} from './species.js';
+
+const SHOWN_SPECIES = 4;
+const MOST_USED = ['homo_sapiens', 'mus_musculus', 'rattus_norvegicus', 'danio_rerio'];
+const CONTENTS = {core: 'genes', variation: 'variants', funcgen: 'regulation'};
+const MARTS = ['ensembl', 'plants_mart', 'fungi_mart', 'metazoa_mart', 'protists_mart'];
+
+function speciesRow({name, display_name, assembly, groups}) {
+  const own = releaseOf(name);
+  const version = [assembly, own && own !== release && `release ${own}`].filter(Boolean).join(', ');
+  const contents = Object.keys(CONTENTS).flatMap((group) => (groups?.includes(group) ? CONTENTS[group] : []));
+
+  const title = el('span', {}, el('strong', {}, display_name), ' ', version);
+  return el('li', {}, title, ' ', el('span', {class: 'soft'}, contents.join(', ')));
+}
+
+async function showData() {
+  const rank = ({name}) => [...MOST_USED, name].indexOf(name);
+  const rows = (await allSpecies()).toSorted((a, b) => rank(a) - rank(b)).map(speciesRow);
+  const rest = rows.splice(SHOWN_SPECIES);
+
+  const held = document.getElementById('held');
+  held.append(el('ul', {}, ...rows));
+  if (rest.length === 0) return;
+
+  const summary = el('summary', {}, `and ${rest.length.toLocaleString('en')} more`);
+  held.append(el('details', {}, summary, el('ul', {tabindex: 0, 'aria-label': 'More species'}, ...rest)));
+}
+
+const lines = document.getElementById('lines');
+
+// On many systems Python resolves no name below localhost, such as the demo's.
+const address = lines.dataset.address.replace(/\/\/[^/]+\.localhost(?=:)/, '//localhost') || location.origin + prefix;
+
+function codeRow(language, ...code) {
+  const [before, after] = code.join('\n').split(address);
+
+  return el(
+    'div',
+    {class: 'code-row', 'data-language': language},
+    el('h3', {}, language),
+    el('pre', {tabindex: 0}, before, el('b', {}, address), after),
+    el('button', {type: 'button', 'data-copy-row': true}, 'Copy'),
+  );
+}
+
+// martRow asks the marts, because biomaRt takes a dataset only by the name that its mart lists.
+async function martRow() {
+  const {name} = await currentSpecies(lines.dataset.species);
+  const abbreviation = name.replace(/([^_])[^_]*_/g, '$1');
+
+  for (const mart of MARTS) {
+    const call = {endpoint: 'biomart_metadata', params: {type: 'datasets', mart}, accept: 'text/plain'};
+    const listed = (await request(call).catch(() => '')).match(/(?<=^TableSet\t)\S+/gm);
+    if (!listed) continue;
+
+    const datasetOf = (start) => listed.find((dataset) => dataset.startsWith(`${start}_`));
+    const dataset = datasetOf(name) ?? datasetOf(abbreviation) ?? listed[0];
+
+    // biomaRt appends its own port to the host. After /mart, the server ignores it.
+    const {port, pathname} = new URL(address);
+    const host = port === '' && pathname === '/' ? address : `${address}/mart`;
+
+    const opening = `mart <- useMart("${mart}", ${JSON.stringify(dataset)},`;
+    return codeRow('R', 'library(biomaRt)', opening, `                host = "${host}")`);
+  }
+}
+
+async function showLines() {
+  const {path} = lines.dataset;
+  const isMissing = offline && !(await fetch(prefix + path).catch(() => ({}))).ok;
+  const url = address + (isMissing ? '/info/ping' : path);
+
+  const curl = codeRow('curl', `curl -L ${/^[\w.:/%-]+$/.test(url) ? url : `'${url.replaceAll("'", '%27')}'`}`);
+  lines.append(curl, codeRow('Python', 'import requests', `url = "${url}"`, 'print(requests.get(url).json())'));
+
+  if ('mart' in lines.dataset) curl.after((await martRow()) ?? '');
+  lines.removeAttribute('aria-busy');
+}
+
+showData();
+showLines();

@@ -1,0 +1,60 @@
+package dashboard
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/apispec"
+)
+
+// The home page offers a job, BioMart or a gene only if the server has it.
+func TestHomeOffers(t *testing.T) {
+	const annotate, convert, export = "Annotate a VCF file", "Convert gene IDs", "Export a table"
+
+	without := func(starts ...string) func(*apispec.Endpoint) {
+		return func(e *apispec.Endpoint) {
+			if slices.ContainsFunc(starts, func(start string) bool { return strings.HasPrefix(e.ID, start) }) {
+				e.Unavailable = "It is not loaded."
+			}
+		}
+	}
+	ofYeast := func(e *apispec.Endpoint) {
+		e.Examples = map[string][]apispec.Example{
+			"lookup_symbol":  {{Target: "/lookup/symbol/saccharomyces_cerevisiae/ACT1?expand=1"}},
+			"overlap_region": {{Target: "/overlap/region/saccharomyces_cerevisiae/VI:1-900?feature=gene"}},
+		}[e.ID]
+	}
+
+	for _, test := range []struct {
+		server    string
+		edit      func(*apispec.Endpoint)
+		want, not []string
+		path      string // the start of the path that the lines call
+	}{
+		{"whole", without(), []string{annotate, convert, export, "and BioMart", "p.Val600Glu"}, nil, "/lookup/symbol/"},
+		{"mirror", without("table", "biomart"), []string{annotate}, []string{convert, export, "BioMart"}, "/lookup/symbol/"},
+		{"no VEP", without("vep"), []string{convert, export}, []string{annotate}, "/lookup/symbol/"},
+		{"no symbols", without("lookup_symbol"), nil, nil, "/lookup/id/ENS"},
+		{"no genes", without("lookup"), nil, nil, "/info/ping"},
+		{"yeast", ofYeast, []string{annotate, "ACT1"}, []string{"BRAF", "ENSG"}, "/lookup/symbol/saccharomyces_cerevisiae/"},
+	} {
+		t.Run(test.server, func(t *testing.T) {
+			v, edited := full(), *catalogue(t)
+			edited.Endpoints = slices.Clone(edited.Endpoints)
+			for i := range edited.Endpoints {
+				test.edit(&edited.Endpoints[i])
+			}
+			v.Catalogue = &edited
+
+			page, _ := renderExplorer(t, pages(t), v, "")
+			read(t, page).contains(t, test.want...)
+			read(t, page).lacks(t, test.not...)
+
+			path, _ := parsed(t, page).with(t, "id", "lines").get("data-path")
+			if !strings.HasPrefix(path, test.path) || strings.Contains(path, "?") {
+				t.Errorf("the lines call %q, want a path that starts with %q", path, test.path)
+			}
+		})
+	}
+}
