@@ -2,6 +2,7 @@ package dashboard
 
 import (
 	"net/http"
+	"regexp"
 
 	"mirrornet/pkg/dashboard/internal/display"
 	"mirrornet/pkg/dashboard/internal/research"
@@ -19,12 +20,15 @@ type homeView struct {
 	Working, Regions int
 }
 
+// belowLocalhost matches a hostname such as the demo's, which Python cannot resolve on many systems.
+var belowLocalhost = regexp.MustCompile(`//[^/]+\.localhost:`)
+
 // serveHome serves the home page of Ensembl's API.
 func (p *Pages) serveHome(w http.ResponseWriter, r *http.Request, v *status.Visit, l layout) {
 	view := homeView{
 		View:      l.Research,
 		Data:      display.Data(v),
-		Address:   display.CanonicalURL(v),
+		Address:   belowLocalhost.ReplaceAllString(display.CanonicalURL(v), "//localhost:"),
 		Endpoints: p.explorerPage.View(v, nil).Total,
 	}
 

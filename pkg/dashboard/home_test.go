@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/region"
 )
 
 // The home page offers a job, BioMart or a gene only if the server has it.
@@ -56,5 +57,28 @@ func TestHomeOffers(t *testing.T) {
 				t.Errorf("the lines call %q, want a path that starts with %q", path, test.path)
 			}
 		})
+	}
+}
+
+// The lines use the main hostname, which outlasts a region. A single edge leaves its address to the browser.
+func TestAddressOfLines(t *testing.T) {
+	for _, test := range []struct {
+		stayURL string
+		dataset region.DatasetName
+		want    string
+	}{
+		{"https://rest.example.org/?redirect=no", "", "https://rest.example.org"},
+		{"https://rest.example.org/?redirect=no", "e110", "https://rest.example.org/datasets/e110"},
+		{"http://rest.localhost:8081/?redirect=no", "e110", "http://localhost:8081/datasets/e110"},
+		{"", "", ""},
+	} {
+		v := full()
+		v.Catalogue, v.StayURL = catalogue(t), test.stayURL
+		v.Report.Dataset = test.dataset
+
+		page, _ := renderExplorer(t, pages(t), v, "")
+		if got, _ := parsed(t, page).with(t, "id", "lines").get("data-address"); got != test.want {
+			t.Errorf("%q with the dataset %q: the address is %q, want %q", test.stayURL, test.dataset, got, test.want)
+		}
 	}
 }

@@ -173,6 +173,8 @@ if (input.hasAttribute('aria-keyshortcuts')) {
 
 const chooser = form.querySelector('select');
 if (chooser) {
+  if (matchMedia('(max-width: 37.5rem)').matches) input.placeholder = 'Gene or variant';
+
   // The results page searches again in another species.
   chooseSpecies(chooser, (species) => form.dispatchEvent(new CustomEvent('specieschange', {detail: species})));
 } else {

@@ -31,9 +31,7 @@ async function showData() {
 }
 
 const lines = document.getElementById('lines');
-
-// On many systems Python resolves no name below localhost, such as the demo's.
-const address = lines.dataset.address.replace(/\/\/[^/]+\.localhost(?=:)/, '//localhost') || location.origin + prefix;
+const address = lines.dataset.address || location.origin + prefix;
 
 function codeRow(language, ...code) {
   const [before, after] = code.join('\n').split(address);
