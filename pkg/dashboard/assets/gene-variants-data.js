@@ -9,24 +9,19 @@ export const classes = [
     id: 'loss',
     name: 'Predicted loss of function',
     colour: 'red',
-    form: 'down',
     terms: 'transcript_ablation splice_acceptor_variant splice_donor_variant stop_gained frameshift_variant',
   },
   {
     id: 'missense',
     name: 'Missense or in-frame',
     colour: 'blue',
-    form: 'diamond',
     terms: 'stop_lost start_lost inframe_insertion inframe_deletion missense_variant protein_altering_variant',
   },
-  {id: 'synonymous', name: 'Synonymous', colour: 'green', form: 'square', terms: 'synonymous_variant'},
-  {id: 'other', name: 'Other', colour: 'soft', form: 'dot', terms: ''},
+  {id: 'synonymous', name: 'Synonymous', colour: 'green', terms: 'synonymous_variant'},
+  {id: 'other', name: 'Other', colour: 'grey', terms: ''},
 ];
 
 const classByTerm = new Map(classes.flatMap((c) => c.terms.split(' ').map((term) => [term, c])));
-
-const intervalOf = (v) => ({start: number(v?.start), end: number(v?.end)});
-const isPlaced = ({start, end}) => start <= end;
 
 const none = [];
 const listOf = (v) => (v ? strings(v) : none);
@@ -34,23 +29,14 @@ const listOf = (v) => (v ? strings(v) : none);
 // An allele may be longer than a name.
 const alleleOf = (v) => (typeof v === 'string' ? v : '');
 
-/** readListing resolves to the transcript and the variants in a response. gene supplies the transcripts' names. */
+/** readListing resolves to the variants in a response. gene supplies the transcripts' names. */
 export async function readListing(response, gene) {
-  const [drawn = {}] = objects(response.transcript);
-  const cds = intervalOf(drawn.cds);
-  const transcript = {
-    id: text(drawn.id),
-    name: text(drawn.name) || text(drawn.id),
-    flag: text(drawn.mane) || (drawn.canonical ? 'canonical' : ''),
-    exons: objects(drawn.exons).map(intervalOf).filter(isPlaced),
-    cds: isPlaced(cds) ? cds : null,
-  };
-
+  const mainID = text(response.transcript?.id);
   const names = new Map(gene.transcripts.map((t) => [t.id, t.name]));
 
   function variantOf(v) {
     const transcriptID = text(v.transcript_id);
-    const isOfOther = transcriptID !== '' && transcriptID !== transcript.id;
+    const isOfOther = transcriptID !== '' && transcriptID !== mainID;
     const consequence = text(v.consequence);
 
     return {
@@ -69,12 +55,13 @@ export async function readListing(response, gene) {
       frequency: number(v.frequency),
       frequencyIn: text(v.frequency_in),
       significance: listOf(v.clinical_significance),
+      at: NaN, // the picture places the variant
+      isCrowded: false,
     };
   }
 
   return {
     gene,
-    transcript,
     strand: number(response.strand),
     flank: number(response.flank) || 0,
     inAnyGene: response.consequence_in === 'any_gene',

@@ -1,190 +1,256 @@
-// Draws a gene's variants along one transcript with short introns. Each class of consequences has a lane.
+// Draws a gene with short introns: a lane for each class of variants, and the transcripts below them.
+import {Axis} from './gene-axis.js';
 import {allelesText, classes, frequencyText, significanceText} from './gene-variants-data.js';
-import {button, enable} from './picture-controls.js';
 import {clamp, count, facts, groupBy, grouped, largest, range, strandName, words} from './picture-data.js';
 import {margin, measure, shorten} from './picture-sheet.js';
-import {Figure} from './picture.js';
-import {isSample} from './result.js';
+import {navigation} from './picture-tracks.js';
 import {mapInSlices} from './slices.js';
 
-const gapLength = 40; // bases that the middle of an intron shrinks to
-const leastSpan = 60; // bases in view
-const zoomStep = 6;
-const pitch = 11; // pixels from one symbol to the next
-const mostStacked = 4; // a lane that needs more rows of symbols shows density
-const barWidth = 6;
-const inset = margin + 16; // leaves room for the names of the transcript's ends
+const leastWide = 700; // pixels; a narrower picture has its labels above the rows, and only bars
+const pitch = 7; // pixels from one dot to the next
+const mostStacked = 8; // a lane that needs more rows of dots has bars
+const lengthsWidth = 80; // pixels for the lengths of the proteins
 
-// Each class has a second lane for variants far from the drawn exons. They pile up in the short introns, and would
-// dwarf the bars of the first lane.
-const elsewhere = new Map(
-  classes.map((c) => [c, {id: `${c.id}-elsewhere`, name: `${c.name}, at other exons`, colour: c.colour}]),
-);
+const isNMD = (t) => t.biotype === 'nonsense mediated decay';
+const isFull = (t) => Boolean(t.protein) && !isNMD(t);
+const lengthText = (t) => (t.protein ? `${grouped(t.protein.length)} aa` : `${grouped(t.length)} nt`);
 
-/** Axis maps positions to a line on which exons and their flanks keep their length, and all else is short. */
-class Axis {
-  #parts = []; // {start, end, from, length, isGap}, by position
-  length = 0;
+const byInterest = (a, b) =>
+  Boolean(b.canonical || b.mane) - Boolean(a.canonical || a.mane) ||
+  isFull(b) - isFull(a) ||
+  (b.protein?.length ?? 0) - (a.protein?.length ?? 0) ||
+  b.length - a.length;
 
-  constructor({gene, transcript, flank}) {
-    let next = Math.min(gene.start, transcript.exons[0].start) - flank;
+/** ShortIntrons is a subject for a Figure. Its exons are numbered along the first of the transcripts. */
+export class ShortIntrons {
+  lanes = []; // {name, colour, variants}; variants is undefined while they load
+  showsAll = false;
+  #heights = new Map(); // a lane never shrinks, so that the picture keeps still while it moves
 
-    const extendTo = (end, isGap) => {
-      if (end < next) return;
+  /** linkOf returns a variant's page. onDraw gets the number of transcripts that only showsAll draws. */
+  constructor(gene, [main, ...others], {linkOf, onDraw}) {
+    this.title = `${gene.name} from 5′ to 3′, with short introns`;
+    this.main = main;
+    this.transcripts = [main, ...others.sort(byInterest)];
+    this.isCoding = this.transcripts.some((t) => t.protein);
+    this.axis = new Axis(gene, main, this.transcripts);
+    this.linkOf = linkOf;
+    this.onDraw = onDraw;
+  }
 
-      const length = isGap ? Math.min(gapLength, end - next + 1) : end - next + 1;
-      this.#parts.push({start: next, end, from: this.length, length, isGap});
-      this.length += length;
-      next = end + 1;
+  /** expectVariants makes room for the lanes. */
+  expectVariants() {
+    this.lanes = this.isCoding ? classes : classes.slice(-1);
+  }
+
+  async setVariants(variants) {
+    await mapInSlices(variants, (variant) => Object.assign(variant, this.axis.place(variant)));
+
+    const byClass = groupBy(variants, (v) => v.class);
+    const hasLane = (c) => byClass.has(c) || (this.isCoding && variants.length > 0);
+    this.lanes = classes.filter(hasLane).map((c) => ({...c, variants: byClass.get(c) ?? []}));
+  }
+
+  open(redraw) {
+    const bounds = {start: 0, end: Math.ceil(this.axis.length)};
+    this.moves = navigation(bounds, bounds, () => redraw());
+
+    const {zoomButtons, panButtons, gestures} = this.moves;
+    return {...gestures, controls: [panButtons, zoomButtons], isPlain: true, draw: (sheet) => this.#draw(sheet)};
+  }
+
+  #draw(sheet) {
+    const isNarrow = sheet.width < leastWide;
+    const usual = isNarrow ? 3 : 7;
+    const atFirst = this.transcripts.length === usual + 1 ? usual + 1 : usual; // a button would save no room
+    const shown = this.showsAll ? this.transcripts : this.transcripts.slice(0, atFirst);
+    const view = this.#viewOf(sheet, shown, isNarrow);
+
+    const exons = this.main.exons.map((exon) => this.axis.span(exon)).sort((a, b) => a.start - b.start);
+    if (!isNarrow) drawExonNumbers(sheet, view, exons);
+
+    const top = sheet.y;
+    sheet.box('shade', 0, 0, 0, 0); // the first colour used is the lowest layer
+    for (const lane of this.lanes) this.#drawLane(sheet, view, lane);
+
+    for (const exon of isNarrow ? [] : exons.filter(view.has)) {
+      sheet.box('shade', view.x(exon.start), top, view.x(exon.end) - view.x(exon.start), sheet.y - top + 26);
+    }
+    sheet.y += isNarrow ? 6 : 8;
+    for (const transcript of shown) this.#drawTranscript(sheet, view, transcript);
+
+    if (!sheet.isFile) this.onDraw(Math.max(0, this.transcripts.length - atFirst));
+    return `Exons are numbered along ${facts(this.main.id, strandName(this.main.strand))}.`;
+  }
+
+  #viewOf(sheet, transcripts, isNarrow) {
+    const labels = [
+      ...this.lanes.map((lane) => labelWidth(lane.name, '00,000')),
+      ...transcripts.map((t) => labelWidth(t.name, this.#markOf(t), t === this.main)),
+    ];
+    const edge = sheet.isFile ? margin : 0;
+    const left = isNarrow ? edge : edge + clamp(largest(labels, Math.ceil) + 12, 120, 280);
+    const width = sheet.width - edge - left - (isNarrow ? 0 : lengthsWidth);
+
+    const {start, span, longest} = this.moves.fit(left, width);
+    this.moves.panButtons.hidden = span === longest;
+
+    const x = (at) => left + width * clamp((at - start) / span, 0, 1);
+    const has = (part) => part.end > start && part.start < start + span;
+    return {isNarrow, edge, left, width, start, span, x, has, step: isNarrow ? 4 : pitch};
+  }
+
+  #markOf(t) {
+    if (t.canonical || t.mane) return t.canonical ? 'canonical' : t.mane;
+    if (isNMD(t)) return 'NMD';
+    return this.isCoding && !t.protein ? 'non-coding' : '';
+  }
+
+  #drawLane(sheet, view, lane) {
+    const columns = columnsOf(view, lane.variants ?? []);
+    const tallest = largest(columns, (column) => column.variants.length);
+    const hasDots = !view.isNarrow && tallest <= mostStacked;
+
+    const key = `${sheet.width} ${lane.id}`;
+    const needed = view.isNarrow ? 44 : 16 + pitch * clamp(tallest, 3.5, mostStacked);
+    this.#heights.set(key, Math.max(Math.floor(needed), this.#heights.get(key) ?? 0));
+
+    const top = sheet.y;
+    sheet.y += this.#heights.get(key);
+    sheet.box('grid', view.edge, sheet.y - 1, sheet.width - 2 * view.edge, 1);
+
+    const total = lane.variants ? grouped(lane.variants.length) : '…';
+    drawLabel(sheet, view, lane.name, total, view.isNarrow ? top + 14 : sheet.y - 15);
+
+    if (hasDots) this.#drawDots(sheet, lane, columns);
+    else this.#drawBars(sheet, view, lane, columns, view.isNarrow ? 19 : sheet.y - top - 16);
+  }
+
+  #drawDots(sheet, lane, columns) {
+    for (const {x, variants} of columns) {
+      variants.forEach((variant, row) => {
+        const y = sheet.y - 8 - pitch * row;
+        sheet.pill(lane.colour, x - 3, y - 3, 6, 6, 3);
+        sheet.mark(x - 3.5, y - 3.5, pitch, pitch, () => describe(variant), {...this.#optionsOf(variant), isDot: true});
+      });
+    }
+  }
+
+  // The variants of a shortened stretch pile up. They do not set the scale, so their bar may be cut off.
+  #drawBars(sheet, {step, isNarrow, left, width}, lane, columns, room) {
+    const most = Math.max(mostStacked, ...columns.map((column) => column.uncrowded));
+    if (!isNarrow) sheet.text(`– ${grouped(most)}`, left + width + 6, sheet.y - 1 - room, {colour: 'soft'});
+
+    for (const {x, at, variants} of columns) {
+      const height = clamp((room * variants.length) / most, 2, room);
+      sheet.box(lane.colour, x - step / 2, sheet.y - 1 - height, step - 1, height);
+
+      const place = () => range(variants[0].start, variants.at(-1).start);
+      const label = () => [count(variants.length, 'variant'), `at ${place()}`];
+      const many = {key: `${lane.id} ${at}`, label, act: () => this.moves.zoomOn(at), action: 'zooms in'};
+
+      const isOne = variants.length === 1;
+      const about = () => (isOne ? describe(variants[0]) : `${label().join(' ')}: ${termsOf(variants)}`);
+      sheet.mark(x - step / 2, sheet.y - 1 - room, step - 1, room, about, isOne ? this.#optionsOf(variants[0]) : many);
+    }
+  }
+
+  #optionsOf(v) {
+    const term = () => words(v.consequence).replace(/ variant$/, '');
+    const label = () => [v.hgvsp || v.hgvsc || v.id, term() + (v.otherTranscript && ` in ${v.otherTranscript}`)];
+
+    const act = (event) => window.open(this.linkOf(v), event.ctrlKey || event.metaKey ? '_blank' : '_self');
+    return {key: v, label, act, action: 'opens its page'};
+  }
+
+  #drawTranscript(sheet, view, t) {
+    const isMain = t === this.main;
+    const colour = isMain ? 'accent' : isFull(t) || !this.isCoding ? 'soft' : 'grey';
+    const tall = isMain ? 18 : 12;
+
+    const rowHeight = (view.isNarrow ? 44 : 32) + (isMain ? 6 : 0);
+    const y = sheet.y + (view.isNarrow ? 24 + tall / 2 : rowHeight / 2);
+    const labelY = view.isNarrow ? sheet.y + 13 : y;
+    sheet.y += rowHeight;
+
+    drawLabel(sheet, view, t.name, this.#markOf(t), labelY, isMain);
+    const size = view.isNarrow ? 12 : 14;
+    sheet.text(lengthText(t), sheet.width - view.edge, labelY, {colour: 'soft', anchor: 'end', size});
+
+    // draw returns the left edge and the width of a part, or null if it is out of view.
+    const draw = (part, height, radius) => {
+      const span = this.axis.span(part);
+      if (!view.has(span)) return null;
+
+      const left = view.x(span.start);
+      const width = Math.max(1.5, view.x(span.end) - left);
+      sheet.pill(colour, left, y - Math.floor(height / 2), width, height, radius);
+      return {span, left, width};
     };
 
-    for (const exon of transcript.exons) {
-      extendTo(exon.start - flank - 1, true);
-      extendTo(exon.end + flank, false);
-    }
-    extendTo(gene.end + flank, true);
-  }
-
-  // indexOf returns the index of the part that has a position, or of the nearest part.
-  #indexOf(position) {
-    let [low, high] = [0, this.#parts.length - 1];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.#parts[middle].end < position) low = middle + 1;
-      else high = middle;
-    }
-    return low;
-  }
-
-  /** at returns the place of a base's left edge. */
-  at(position) {
-    const {start, end, from, length} = this.#parts[this.#indexOf(position)];
-    return from + length * clamp((position - start) / (end - start + 1), 0, 1);
-  }
-
-  /** place returns the place of a variant's first base near an exon. Without one, the variant is in a gap. */
-  place(variant) {
-    const first = Math.min(variant.start, variant.end); // an insertion ends before it starts
-    const part = this.#parts[this.#indexOf(first)];
-    const leavesGap = Math.max(variant.start, variant.end) > part.end;
-    const position = part.isGap && leavesGap ? part.end + 1 : first;
-
-    return {at: (this.at(position) + this.at(position + 1)) / 2, inGap: part.isGap && !leavesGap};
-  }
-}
-
-/** variantsPicture resolves to {element, show}. show(variants) draws only those. linkOf returns a variant's page. */
-export async function variantsPicture(listing, container, linkOf) {
-  const {gene, transcript, variants} = listing;
-  if (transcript.exons.length === 0) return {};
-
-  const axis = new Axis(listing);
-  await mapInSlices(variants, (variant) => {
-    const {at, inGap} = axis.place(variant);
-    variant.at = at;
-    variant.lane = inGap ? elsewhere.get(variant.class) : variant.class;
-  });
-
-  const all = groupBy(variants, (v) => v.lane);
-  const lanes = [...classes, ...elsewhere.values()].filter((lane) => all.has(lane));
-  let shown = all;
-  let [from, span] = [0, axis.length];
-
-  function zoom(centre, factor) {
-    span = Math.min(axis.length, Math.max(leastSpan, span * factor));
-    from = clamp(centre - span / 2, 0, axis.length - span);
-    figure.draw();
-  }
-  const zoomOut = button('Zoom out', () => zoom(from + span / 2, zoomStep));
-
-  function draw(sheet) {
-    enable(zoomOut, span < axis.length - 1);
-
-    const width = sheet.width - 2 * inset;
-    const view = {
-      width,
-      x: (at) => inset + width * clamp((at - from) / span, 0, 1),
-      inView: (list = []) => list.filter((v) => v.at >= from && v.at <= from + span),
-      zoomTo: (at) => zoom(at, 1 / zoomStep),
-      legend: new Map(),
-      linkOf,
+    const mark = (drawn, name, about) => {
+      const options = {key: name, label: () => [name, about], act: () => this.moves.zoomTo(drawn.span)};
+      sheet.mark(drawn.left, y - tall / 2, drawn.width, tall, () => `${name}, ${about}`, options);
     };
 
-    const drawn = lanes.map((lane) => drawLane(sheet, view, lane, view.inView(shown.get(lane)), all.get(lane)));
-    drawTranscript(sheet, view, axis, listing);
-    sheet.legend([...view.legend].map(([label, look]) => [label, ...look]));
+    const line = draw(t, 1, 0);
+    const exons = [...t.exons].sort((a, b) => (a.start - b.start) * (t.strand || 1));
+    exons.forEach((exon, i) => {
+      const drawn = draw(exon, this.isCoding ? 6 : 10, 1);
+      if (drawn && isMain) mark(drawn, `Exon ${i + 1} of ${exons.length}`, range(exon.start, exon.end));
+    });
 
-    const total = drawn.reduce((sum, lane) => sum + lane.count, 0);
-    const part = total < variants.length ? `${grouped(total)} of ` : '';
-    return [
-      `${part}${count(variants.length, 'variant')} along ${facts(transcript.id, strandName(listing.strand))}.`,
-      listing.inAnyGene && 'The consequence is the most severe in any gene.',
-      transcript.exons.length > 1 && 'Introns are shortened.',
-      lanes.some((lane) => !classes.includes(lane)) && `Other exons are those of other transcripts of ${gene.name}.`,
-      drawn.some((lane) => lane.isDense) && 'Bars show density, and each lane has its own scale.',
-    ]
-      .filter(Boolean)
-      .join(' ');
+    for (const part of t.coding) draw(part, tall, 2);
+    if (line && !isMain) mark(line, t.name, facts(t.biotype, count(exons.length, 'exon')));
   }
-
-  const title = `Variants of ${gene.name} along ${transcript.name}${transcript.flag && ` (${transcript.flag})`}`;
-  const open = () => ({controls: [zoomOut], action: 'zooms to it', draw});
-  const figure = new Figure([{title, open}], container, isSample());
-
-  function show(list) {
-    shown = groupBy(list, (v) => v.lane);
-    figure.draw();
-  }
-  return {element: figure.element, show};
 }
 
-// stack returns the row of each variant's symbol, or null if they need too many rows.
-function stack(view, variants) {
-  const ends = []; // where the last symbol of each row is
-  const rows = [];
+const labelWidth = (name, note, bold) => (measure(name) * (bold ? 16 : 14)) / 12 + 8 + measure(note);
 
-  for (const variant of variants) {
-    const x = view.x(variant.at);
-    const free = ends.findIndex((end) => x - end >= pitch);
-    const row = free < 0 ? ends.length : free;
-    if (row === mostStacked) return null;
-
-    ends[row] = x;
-    rows.push(row);
-  }
-  return rows;
+function drawLabel(sheet, view, name, note, y, bold) {
+  const room = view.isNarrow ? sheet.width - lengthsWidth : view.left - view.edge - 8;
+  const scale = (view.isNarrow ? 1 : 14 / 12) * (bold ? 16 / 14 : 1);
+  const short = shorten(name, (room - 8 - measure(note)) / scale);
+  sheet.text(short, view.edge, y, {size: view.isNarrow ? 12 : 14, bold, note});
 }
 
-// drawLane takes its height from the unfiltered variants, so that the filters below the picture stay in place.
-function drawLane(sheet, view, lane, variants, unfiltered) {
-  const allRows = stack(view, view.inView(unfiltered));
-  const height = pitch * (allRows ? Math.max(0, ...allRows) + 1 : mostStacked);
-  const top = sheet.y + 18;
-  const bottom = top + height;
-
-  const rows = stack(view, variants);
-  let title = `${lane.name} (${grouped(variants.length)})`;
-
-  if (rows) variants.forEach((variant, i) => drawSymbol(sheet, view, variant, bottom - pitch * (rows[i] + 0.5)));
-  else title += `, up to ${grouped(drawDensity(sheet, view, lane, variants, top, height))} a bar`;
-
-  sheet.text(shorten(title, sheet.width - 2 * margin), margin, sheet.y + 8);
-  sheet.line('grid', 'M', inset, bottom + 0.5, 'h', view.width);
-  sheet.y = bottom + 6;
-  return {count: variants.length, isDense: !rows};
-}
-
-function drawSymbol(sheet, view, variant, y) {
-  const {name, colour, form} = variant.class;
-  const x = view.x(variant.at);
-  sheet.symbol(colour, form, x, y);
-  view.legend.set(name, [colour, form]);
-
-  sheet.mark(x - pitch / 2, y - pitch / 2, pitch, pitch, () => describe(variant), {
-    key: `${variant.id} ${variant.start} ${variant.alt}`,
-    act: () => view.zoomTo(variant.at),
-    link: () => ({href: view.linkOf(variant), label: `Open ${variant.id}`}),
+// drawExonNumbers writes all numbers if they fit. Otherwise it writes the round ones, and those of long exons.
+function drawExonNumbers(sheet, view, exons) {
+  const labels = exons.flatMap((exon, i) => {
+    const width = view.x(exon.end) - view.x(exon.start);
+    return view.has(exon) ? {rank: i + 1, x: view.x(exon.start) + width / 2, width} : [];
   });
+  const collide = (a, b) => Math.abs(a.x - b.x) < measure(`${a.rank}${b.rank}`) / 2 + 6;
+  const allFit = labels.every((label, i) => i === 0 || !collide(label, labels[i - 1]));
+
+  const isEnd = (label) => label === labels[0] || label === labels.at(-1);
+  const wanted = [isEnd, (l) => l.rank % 10 === 0, (l) => l.rank % 5 === 0, (l) => allFit || l.width >= 40];
+
+  const written = [];
+  for (const label of wanted.flatMap((isWanted) => labels.filter(isWanted))) {
+    if (written.some((other) => collide(label, other))) continue;
+
+    written.push(label);
+    sheet.text(String(label.rank), label.x, sheet.y + 8, {colour: 'soft', anchor: 'middle'});
+  }
+
+  sheet.text('Exon, 5′ to 3′', view.edge, sheet.y + 8, {colour: 'soft'});
+  sheet.y += 22;
+}
+
+// columnsOf groups the variants in view, from left to right. A column keeps its variants while the view pans.
+function columnsOf(view, variants) {
+  const length = (view.step * view.span) / view.width;
+  const inView = variants.filter((v) => v.at >= view.start && v.at <= view.start + view.span);
+
+  const columns = Array.from(
+    groupBy(inView, (v) => Math.floor(v.at / length)),
+    ([i, list]) => {
+      const at = (i + 0.5) * length;
+      return {at, x: view.x(at), variants: list, uncrowded: list.reduce((n, v) => n + !v.isCrowded, 0)};
+    },
+  );
+  return columns.sort((a, b) => a.at - b.at);
 }
 
 function describe(v) {
@@ -198,78 +264,7 @@ function describe(v) {
   );
 }
 
-// drawDensity returns the number of variants in the tallest bar.
-function drawDensity(sheet, view, lane, variants, top, height) {
-  const last = Math.ceil(view.width / barWidth) - 1;
-  const bars = groupBy(variants, (v) => Math.min(last, Math.floor((view.x(v.at) - inset) / barWidth)));
-  const most = largest([...bars.values()], (list) => list.length);
-  view.legend.set(`${lane.name}: density`, [lane.colour, 'swatch']);
-
-  for (const [i, list] of bars) {
-    const x = inset + i * barWidth;
-    const tall = Math.max(2, (height * list.length) / most);
-    sheet.box(lane.colour, x, top + height - tall, barWidth - 1, tall);
-
-    sheet.mark(x, top, barWidth - 1, height, () => describeBar(list), {
-      key: `${lane.id} ${list[0].start}`,
-      act: () => view.zoomTo(list[list.length >> 1].at),
-    });
-  }
-  return most;
-}
-
-function describeBar(variants) {
+function termsOf(variants) {
   const byTerm = groupBy(variants, (v) => words(v.consequence));
-  const terms = Array.from(byTerm, ([term, list]) => `${term} (${grouped(list.length)})`);
-  const place = range(variants[0].start, variants.at(-1).start);
-  return `${count(variants.length, 'variant')} at ${place}: ${facts(...terms)}`;
-}
-
-function drawTranscript(sheet, view, axis, {transcript, strand}) {
-  const {exons, cds} = transcript;
-  const y = sheet.y + 12;
-  const edges = ({start, end}) => [view.x(axis.at(start)), view.x(axis.at(end + 1))];
-
-  function drawPart(label, colour, form, part, height) {
-    const [left, right] = edges(part);
-    if (right <= left) return;
-
-    sheet.box(colour, left, y - height / 2, Math.max(1, right - left), height);
-    view.legend.set(label, [colour, form]);
-  }
-
-  const plain = [cds ? 'UTR' : 'Exon', 'soft', 'bar'];
-  let labelled = -Infinity; // where the last exon's number ends
-
-  exons.forEach((exon, i) => {
-    if (i > 0) drawPart('Intron', 'soft', 'rule', {start: exons[i - 1].end + 1, end: exon.start - 1}, 1);
-
-    const coding = cds && {start: Math.max(exon.start, cds.start), end: Math.min(exon.end, cds.end)};
-    if (coding && coding.start <= coding.end) {
-      drawPart('Coding sequence', 'ink', 'swatch', coding, 14);
-      drawPart(...plain, {start: exon.start, end: coding.start - 1}, 6);
-      drawPart(...plain, {start: coding.end + 1, end: exon.end}, 6);
-    } else {
-      drawPart(...plain, exon, 6);
-    }
-
-    const [left, right] = edges(exon);
-    if (right <= left) return;
-
-    const rank = String(strand < 0 ? exons.length - i : i + 1);
-    const about = `Exon ${rank} of ${exons.length}, ${range(exon.start, exon.end)}`;
-    const act = () => view.zoomTo((axis.at(exon.start) + axis.at(exon.end)) / 2);
-    sheet.mark(left, y - 7, Math.max(1, right - left), 14, () => about, {key: about, act});
-
-    const centre = (left + right) / 2;
-    if (centre - measure(rank) / 2 < labelled + 6) return;
-
-    sheet.text(rank, centre, y + 17, {colour: 'soft', anchor: 'middle', size: 11});
-    labelled = centre + measure(rank) / 2;
-  });
-
-  const ends = strand < 0 ? ['3′', '5′'] : ['5′', '3′'];
-  sheet.text(ends[0], margin, y, {colour: 'soft'});
-  sheet.text(ends[1], sheet.width - margin, y, {colour: 'soft', anchor: 'end'});
-  sheet.y = y + 30;
+  return facts(...Array.from(byTerm, ([term, list]) => `${term} (${grouped(list.length)})`));
 }

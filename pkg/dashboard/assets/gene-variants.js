@@ -1,10 +1,8 @@
-// The known variants of a gene: a picture along one transcript, and a table whose filters the picture follows.
-import {has, isMirror, pageLink} from './api.js';
+// The known variants of a gene, and their table.
+import {has, pageLink, request} from './api.js';
 import {el} from './base.js';
 import {rankOf} from './consequence-terms.js';
 import {allelesText, classes, frequencyText, readListing, significanceText} from './gene-variants-data.js';
-import {variantsPicture} from './gene-variants-picture.js';
-import {panel} from './panel.js';
 import {capital, count, groupBy, grouped, words} from './picture-data.js';
 import {table} from './result-table.js';
 import {listVariants} from './result-variants.js';
@@ -19,26 +17,27 @@ const projects = {
   cohort: 'the loaded VCF file',
 };
 
-/** variantsPanel shows the variants of a gene's interval. Without a chosen transcript, the server chooses one. */
-export function variantsPanel(gene, interval, chosen) {
-  const {species} = gene;
-  const load = (p) => showVariants(p, gene, interval, chosen);
-  const variants = panel({id: 'variants', title: 'Known variants', species, lazy: true, load});
+export const listingCall = (species, geneID, transcriptID) => ({
+  endpoint: 'variation_gene',
+  params: {species: species.name, gene: geneID, transcript: transcriptID},
+  read: (response) => parseInSlices(response, 'variants'),
+});
 
-  // A mirror pays for the list with its quota, so it waits until the reader asks.
-  if (!isMirror && species.groups?.includes('variation')) variants.open();
-  return variants;
+export const hasListing = (gene) => has('variation_gene') && !gene.crossesOrigin;
+export const variantLink = (gene, v) => pageLink({variant: v.id, species: gene.species.name});
+
+/** fetchListing resolves to the variants of a gene, as readListing returns them. */
+export async function fetchListing(gene, call) {
+  if (!(await hasVariants(gene.species))) throw notLoaded('Known variants', gene.species);
+  return readListing(await request(call), gene);
 }
 
-async function showVariants(p, gene, interval, chosen) {
-  const {species} = gene;
-  if (!has('variation_gene') || gene.crossesOrigin) return listInParts(p, gene, interval);
-  if (!(await hasVariants(species))) throw notLoaded('Known variants', species);
+/** showVariants resolves to the content of the tab Variants. listing() resolves to the result of fetchListing. */
+export async function showVariants(p, gene, interval, listing) {
+  if (!hasListing(gene)) return listInParts(p, gene, interval);
 
-  const params = {species: species.name, gene: gene.id, transcript: chosen?.id};
-  let response;
   try {
-    response = await p.request({endpoint: 'variation_gene', params, read: (r) => parseInSlices(r, 'variants')});
+    return contentOf(await listing(), interval);
   } catch (error) {
     // The server may refuse a table that is too long. A mirror may have stored only the plain list.
     const isRefused = error.status === 400 && !error.notLoaded;
@@ -46,11 +45,9 @@ async function showVariants(p, gene, interval, chosen) {
 
     return [isRefused && notice(error.message), ...(await listInParts(p, gene, interval))];
   }
-
-  return contentOf(await readListing(response, gene), interval, p.body);
 }
 
-async function contentOf(listing, interval, container) {
+function contentOf(listing, interval) {
   const {gene} = listing;
   const intronic = intronicNote(listing, interval);
   const notes = listing.notes.map((note) => notice(note));
@@ -59,9 +56,8 @@ async function contentOf(listing, interval, container) {
     return [...notes, notice(`No known variant lies in ${listedPart(listing)}. `, ...intronic)];
   }
 
-  const linkOf = (v) => pageLink({variant: v.id, species: gene.species.name});
-  const picture = await variantsPicture(listing, container, linkOf);
-  const options = {filter: classFilter(listing.variants), filtered: picture.show, saved: savedColumns(listing)};
+  const linkOf = (v) => variantLink(gene, v);
+  const options = {filter: classFilter(listing.variants), saved: savedColumns(listing)};
 
   const list = table('variant', listing.variants, columnsOf(listing, linkOf), options);
   list.classList.add('gene-variants');
@@ -69,10 +65,9 @@ async function contentOf(listing, interval, container) {
   return [
     listing.inAnyGene && anyGeneWarning(gene),
     ...notes,
-    picture.element,
+    list,
     el('p', {class: 'about'}, `The table lists the variants in ${listedPart(listing)}. `, ...intronic),
     el('p', {class: 'about'}, columnNotes(listing).join(' ')),
-    list,
   ];
 }
 

@@ -11,6 +11,7 @@ export function button(label, act, attributes) {
 /** enable switches a button on or off. Unlike the disabled attribute, it keeps the keyboard focus. */
 export const enable = (b, on) => b.setAttribute('aria-disabled', String(!on));
 
+/** steps joins buttons that belong together. */
 export const steps = (...buttons) => el('span', {class: 'steps'}, ...buttons);
 
 /** choice returns a labelled list. Its control property is the select element. */

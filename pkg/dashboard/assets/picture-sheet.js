@@ -1,20 +1,22 @@
 // The drawing surface of the pictures. It uses only SVG attributes, so a saved file needs no style sheet.
 import {printable} from './picture-data.js';
 
-// Each colour has a light and a dark value. The hues follow Okabe and Ito's palette for colour-blind readers.
+// Each colour has a light and a dark value. All but the last two are tokens of base.css.
 const palette = {
   paper: ['#ffffff', '#11161e'],
+  shade: ['#f5f6f8', '#19202b'],
   ink: ['#17202e', '#e4e8ef'],
-  soft: ['#505c70', '#a3aec0'],
-  grey: ['#858f9f', '#717d92'],
-  grid: ['#e3e7ed', '#2a3240'],
-  blue: ['#0072b2', '#56b4e9'],
-  red: ['#c74a00', '#ff8f52'],
-  green: ['#009e73', '#3cc9a0'],
+  soft: ['#566173', '#9fabbd'],
+  grey: ['#838d9d', '#6c788c'],
+  grid: ['#e1e4ea', '#2a3340'],
+  accent: ['#0b5c63', '#6cc9c9'],
+  blue: ['#2a6fbb', '#72aae6'],
+  red: ['#b3261e', '#ff9c92'],
+  green: ['#2b8a66', '#5fc49a'],
   yellow: ['#e6ae00', '#e6cf42'],
   purple: ['#b45a98', '#dc96c4'],
 };
-const sans = 'Helvetica, Arial, sans-serif';
+const sans = 'system-ui, Helvetica, Arial, sans-serif';
 const mono = 'Menlo, Consolas, DejaVu Sans Mono, monospace';
 const ruler = document.createElement('canvas').getContext('2d');
 ruler.font = `12px ${sans}`;
@@ -51,6 +53,7 @@ export function svg(name, attributes, ...children) {
 /** Sheet collects lines, shapes above them, and text on top. Shapes of one colour share one element. */
 export class Sheet {
   y = margin; // top of the unused space
+  isFile = false; // the sheet is saved, not shown
   marks = []; // the areas that a reader can select
   #lines = new Map();
   #shapes = new Map();
@@ -88,6 +91,14 @@ export class Sheet {
     this.shape(colour, 'M', x, y, 'h', width, 'v', height, 'h', -width);
   }
 
+  /** pill is a box with round corners. */
+  pill(colour, x, y, width, height, radius) {
+    const r = round(Math.min(radius, width / 2));
+    const [w, h] = [round(width - 2 * r), round(height - 2 * r)];
+    const arc = (dx, dy) => `a${r} ${r} 0 0 1 ${dx} ${dy}`;
+    this.shape(colour, 'M', x + r, y, `h${w}${arc(r, r)}v${h}${arc(-r, r)}h${-w}${arc(-r, -r)}v${-h}${arc(r, -r)}`);
+  }
+
   /** symbol draws a small shape centred on x, y. */
   symbol(colour, form, x, y) {
     const paths = {
@@ -104,8 +115,8 @@ export class Sheet {
     this.shape(colour, 'M', ...paths[form]);
   }
 
-  /** text writes a label that is vertically centred on y. */
-  text(label, x, y, {colour, anchor, size, italic, bold, upright} = {}) {
+  /** text writes a label that is vertically centred on y. A note follows it in small grey letters. */
+  text(label, x, y, {colour, anchor, size, italic, bold, upright, note} = {}) {
     const attributes = {
       x,
       y: y + (size ?? 12) / 3,
@@ -113,10 +124,11 @@ export class Sheet {
       'text-anchor': anchor,
       'font-size': size,
       'font-style': italic ? 'italic' : undefined,
-      'font-weight': bold ? 'bold' : undefined,
+      'font-weight': bold ? 600 : undefined,
       transform: upright ? `rotate(-90 ${round(x)} ${round(y)})` : undefined,
     };
-    this.#texts.append(svg('text', attributes, printable(label)));
+    const small = {dx: 4, fill: this.#colour('soft'), 'font-size': 12, 'font-weight': 400};
+    this.#texts.append(svg('text', attributes, printable(label), note ? svg('tspan', small, ` ${note}`) : ''));
   }
 
   /** letters centres each letter in a column. The columns start at x and are step wide. */
@@ -154,7 +166,8 @@ export class Sheet {
   /**
    * mark makes an area selectable. Options: act runs on Enter; key identifies the area after a redraw; sides has the
    * keys that Left and Right lead to; reveal scrolls to the area; link returns the {href, label} of its page;
-   * isButton makes the first click act.
+   * isButton makes the first click act; label returns the [name, remark] to show beside it; isDot rounds its cursor;
+   * action describes Enter, if the view does not.
    */
   mark(x, y, width, height, describe, options) {
     this.marks.push({x, y, width, height, describe, ...options});

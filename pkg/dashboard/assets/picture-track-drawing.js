@@ -42,17 +42,13 @@ export function drawTracks(sheet, place, tracks) {
     sheet.line(colour, 'M', left, top, 'V', sheet.y, 'M', right, top, 'V', sheet.y);
   }
 
-  view.legend.draw(sheet);
+  if (!view.hidesLegend) view.legend.draw(sheet);
   return [...new Set(notes.flat().filter(Boolean))];
 }
 
-// drawAbsent draws a band in place of a track that has nothing to show yet, so that it does not look empty.
+// drawAbsent names a track that has nothing to show yet, so that it does not look empty.
 function drawAbsent(sheet, title, remark) {
-  const top = sheet.y;
-  sheet.y += 6;
-  sheet.paragraph(`${title} (${remark})`, {italic: true});
-  sheet.y += 2;
-  sheet.box('grid', margin / 2, top, sheet.width - margin, sheet.y - top);
+  sheet.paragraph(`${title} (${remark})`, {colour: 'soft'});
 }
 
 // drawRuler returns the x of each tick.
@@ -197,7 +193,7 @@ function drawRows(sheet, view, track, rows, height) {
   if (hidden === 0 || sheet.y + 20 > view.floor + 0.5) return;
 
   const label = `Show ${grouped(hidden)} more`;
-  sheet.text(label, margin, sheet.y + 8, {colour: 'blue', bold: true});
+  sheet.text(label, margin, sheet.y + 8, {colour: 'accent', bold: true});
   const options = {key: `more ${track.id}`, act: () => view.unfold(track.id), isButton: true};
   sheet.mark(margin - 2, sheet.y, 1.15 * measure(label) + 4, 18, () => `${label}: press Enter`, options);
   sheet.y += 20;

@@ -19,8 +19,8 @@ export function styleOf(f) {
   if (!isGenic(f)) return {colour: f.type === 'regulatory' ? 'yellow' : 'green'};
   if (f.isNeighbour) return {group: 'Other genes', colour: 'grey'};
   if (!f.kind) return {group: 'Unknown biotype', colour: 'soft'};
-  if (f.kind === 'protein coding') return {group: 'Protein coding', colour: 'blue'};
-  return {group: 'Other biotype', colour: 'purple'};
+  if (f.kind === 'protein coding') return {group: 'Protein coding', colour: 'accent'};
+  return {group: 'Other biotype', colour: 'grey'};
 }
 
 /** nounOf returns what the legend calls a feature. */

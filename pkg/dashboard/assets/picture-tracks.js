@@ -88,48 +88,35 @@ class Viewport {
 }
 
 /**
- * browse returns the view of a picture of tracks. Its source has:
- *
- *   sequence, bounds   the name of the sequence, and the interval that the reader cannot leave
- *   home               the first interval, with the label of the button that returns to it
- *   notes              sentences for the caption
- *   tracks(interval)   a list of {type, features}. A track may also have: id, if several have one type; title; total,
- *                      the number of its features in and out of view; remark, which says why it is incomplete;
- *                      isLoading; note, for the caption; and namedRows: a taller track omits the names
- *
- * It may also have controls, highlight (an interval with a label), link(feature) and moved(interval).
+ * navigation returns a viewport with the buttons and gestures that move it. moved(hasZoomed) runs after each change.
+ * The picture calls fit when it draws, with the pixels that the viewport fills.
  */
-export function browse(source, redraw) {
-  const viewport = new Viewport(source.bounds, source.home);
-  const homeView = new Viewport(source.bounds, source.home);
-  const rows = new Map(); // the row of each feature, which stays the same while the view pans
-  const heights = new Map(); // of each track, as it was last drawn
-  const unfolded = new Set(); // the tracks that show all their rows
-  let width = 1; // of the tracks, in pixels
+export function navigation(bounds, home, moved) {
+  const viewport = new Viewport(bounds, home);
+  let pixels = {left: 0, width: 1};
 
   function move(change) {
     const {start, span} = viewport;
     change();
-    if (viewport.start === start && viewport.span === span) return;
-
-    if (viewport.span !== span) rows.clear();
-    source.moved?.({start: viewport.start, end: viewport.end});
-    redraw();
+    if (viewport.start !== start || viewport.span !== span) moved(viewport.span !== span);
   }
   const pan = (fraction) => move(() => viewport.pan(fraction));
   const zoom = (factor, fraction) => move(() => viewport.zoom(factor, fraction));
-  const zoomTo = (feature) => move(() => viewport.fit(feature, 1.2));
 
-  function unfold(id) {
-    unfolded.add(id);
-    redraw();
+  const named = (sign, name, act) => button(sign, act, {'aria-label': name, title: name});
+  const toLeft = named('←', 'Move left', () => pan(-0.5));
+  const toRight = named('→', 'Move right', () => pan(0.5));
+  const zoomOut = named('−', 'Zoom out', () => zoom(zoomStep));
+  const zoomIn = named('+', 'Zoom in', () => zoom(1 / zoomStep));
+
+  function fit(left, width) {
+    pixels = {left, width};
+    enable(toLeft, viewport.start > bounds.start);
+    enable(toRight, viewport.end < bounds.end);
+    enable(zoomIn, viewport.span > leastSpan);
+    enable(zoomOut, viewport.span < viewport.longest);
+    return viewport;
   }
-
-  const left = button('←', () => pan(-0.5), {'aria-label': 'Move left'});
-  const right = button('→', () => pan(0.5), {'aria-label': 'Move right'});
-  const zoomIn = button('Zoom in', () => zoom(1 / zoomStep));
-  const zoomOut = button('Zoom out', () => zoom(zoomStep));
-  const home = button(source.home.label, () => move(() => viewport.fit(source.home)));
 
   // press handles a key and reports whether it did. Left and Right belong to the selection, if there is one.
   function press(event, selected) {
@@ -146,15 +133,61 @@ export function browse(source, redraw) {
   // grab returns a function that moves the view by a number of pixels from where it is now.
   function grab() {
     const {start, span} = viewport;
-    return (pixels) => move(() => viewport.place(start - (pixels * span) / width, 0, span));
+    return (distance) => move(() => viewport.place(start - (distance * span) / pixels.width, 0, span));
+  }
+
+  return {
+    viewport,
+    fit,
+    zoomTo: (interval, scale = 1.2) => move(() => viewport.fit(interval, scale)),
+    zoomOn: (position) => move(() => viewport.place(position, 0.5, viewport.span / zoomStep ** 2)),
+    panButtons: steps(toLeft, toRight),
+    zoomButtons: steps(zoomOut, zoomIn),
+    gestures: {
+      help: 'Drag or press ← → to move, + − to zoom. For details, click an item or press ↓.',
+      action: 'zooms to it',
+      press,
+      grab,
+      zoomAt: (x, factor) => zoom(factor, clamp((x - pixels.left) / pixels.width, 0, 1)),
+    },
+  };
+}
+
+/**
+ * browse returns the view of a picture of tracks. Its source has:
+ *
+ *   sequence, bounds   the name of the sequence, and the interval that the reader cannot leave
+ *   home               the first interval, with the label of the button that returns to it
+ *   notes              sentences for the caption
+ *   tracks(interval)   a list of {type, features}. A track may also have: id, if several have one type; title; total,
+ *                      the number of its features in and out of view; remark, which says why it is incomplete;
+ *                      isLoading; note, for the caption; and namedRows: a taller track omits the names
+ *
+ * It may also have controls, highlight (an interval with a label), hidesLegend, link(feature) and moved(interval).
+ */
+export function browse(source, redraw) {
+  const homeView = new Viewport(source.bounds, source.home);
+  const rows = new Map(); // the row of each feature, which stays the same while the view pans
+  const heights = new Map(); // of each track, as it was last drawn
+  const unfolded = new Set(); // the tracks that show all their rows
+  let width = 1; // of the tracks, in pixels
+
+  const {viewport, fit, zoomTo, panButtons, zoomButtons, gestures} = navigation(source.bounds, source.home, moved);
+  const home = button(source.home.label, () => zoomTo(source.home, 1));
+
+  function moved(hasZoomed) {
+    if (hasZoomed) rows.clear();
+    source.moved?.({start: viewport.start, end: viewport.end});
+    redraw();
+  }
+
+  function unfold(id) {
+    unfolded.add(id);
+    redraw();
   }
 
   function draw(sheet, {isHeld = false} = {}) {
-    const {start, end, span} = viewport;
-    enable(left, start > source.bounds.start);
-    enable(right, end < source.bounds.end);
-    enable(zoomIn, span > leastSpan);
-    enable(zoomOut, span < viewport.longest);
+    const {start, end, span} = fit(margin, sheet.width - 2 * margin);
     enable(home, start !== homeView.start || span !== homeView.span);
 
     const before = width;
@@ -163,9 +196,9 @@ export function browse(source, redraw) {
 
     const x = (position) => margin + width * clamp((position - start) / span, 0, 1);
     const has = (feature) => feature.end >= start && feature.start <= end;
-    const {link, highlight} = source;
+    const {link, highlight, hidesLegend} = source;
     const layout = {rows, heights, unfolded, unfold, isHeld};
-    const view = {start, end, span, width, x, has, zoomTo, link, highlight, ...layout};
+    const view = {start, end, span, width, x, has, zoomTo, link, highlight, hidesLegend, ...layout};
 
     const notes = drawTracks(sheet, view, source.tracks({start, end}));
 
@@ -173,13 +206,5 @@ export function browse(source, redraw) {
     return [place, 'Arrows show the strand.', ...notes, ...source.notes].join(' ');
   }
 
-  return {
-    controls: [steps(left, right, zoomIn, zoomOut, home), ...(source.controls ?? [])],
-    action: 'zooms to it',
-    help: 'Drag or press ← → to move, + − to zoom. For details, click an item or press ↓.',
-    draw,
-    press,
-    grab,
-    zoomAt: (x, factor) => zoom(factor, clamp((x - margin) / width, 0, 1)),
-  };
+  return {...gestures, controls: [...(source.controls ?? []), home, panButtons, zoomButtons], draw};
 }

@@ -1,22 +1,25 @@
 // The frame around a picture: controls, selection by keyboard or pointer, and Save as SVG.
 //
-// A module picture-KIND.js exports subjects(value, parameters), which returns a list of {title, open}. open(redraw)
-// returns {controls, draw, action}. draw(sheet) draws the picture and returns its caption. action describes Enter.
-// A view that moves also has help, press, grab and zoomAt, as in picture-tracks.js.
+// A module picture-KIND.js exports subjects(value, parameters), which returns a list of {title, open}. open(redraw,
+// figure) returns {controls, draw, action}. draw(sheet) draws and returns the caption. action describes Enter.
+// A view that moves also has help, press, grab and zoomAt, as in picture-tracks.js. A view with isPlain has no frame,
+// title or caption on the screen, and labels the mark that the pointer or the keys have reached.
 import {el} from './base.js';
 import {button, choice} from './picture-controls.js';
-import {grouped, text} from './picture-data.js';
+import {clamp, grouped, text} from './picture-data.js';
 import {followGestures} from './picture-gestures.js';
 import {Sheet, svg} from './picture-sheet.js';
 
 const mostSubjects = 1000;
 const savedWidth = 900;
+const reach = 12; // pixels from a fingertip to the mark that it means
 const border = 2;
 const scrollBar = 16; // a view that moves has none, because its frame fits it
 const dark = matchMedia('(prefers-color-scheme: dark)');
 const directions = {ArrowLeft: [-1, 0], ArrowRight: [1, 0], ArrowUp: [0, -1], ArrowDown: [0, 1]};
 
-const styled = new Promise((resolve) => {
+/** styled resolves when the pictures' style sheet has loaded. */
+export const styled = new Promise((resolve) => {
   const link = el('link', {rel: 'stylesheet', href: new URL('picture.css', import.meta.url)});
   link.onload = link.onerror = resolve;
   document.head.append(link);
@@ -85,6 +88,7 @@ export class Figure {
   controls = el('span', {class: 'controls'});
   detail = el('p', {class: 'detail', id: `picture-detail-${++made}`, role: 'status'});
   frame = el('div', {class: 'sheet', tabindex: '0', role: 'application', 'aria-describedby': this.detail.id});
+  label = el('p', {class: 'label', 'aria-hidden': 'true'});
   caption = el('figcaption', {'aria-live': 'polite'});
 
   constructor(subjects, container, sample) {
@@ -109,20 +113,24 @@ export class Figure {
     new ResizeObserver(() => requestAnimationFrame(() => this.fit())).observe(this.element);
     this.frame.addEventListener('keydown', (event) => this.press(event));
     this.frame.addEventListener('click', (event) => this.click(event));
+    this.frame.addEventListener('pointermove', (event) => this.hover(event));
+    this.frame.addEventListener('pointerleave', (event) => this.hover(event));
+    this.frame.addEventListener('blur', () => this.view.isPlain && this.select(null));
     this.open(subjects[0]);
   }
 
   open(subject) {
     this.title = subject.title;
-    this.view = subject.open((options) => this.draw(options));
+    this.view = subject.open((options) => this.draw(options), this);
     this.controls.replaceChildren(...this.view.controls);
     this.frame.setAttribute('aria-label', this.title);
     this.frame.classList.toggle('movable', Boolean(this.view.grab));
+    this.element.classList.toggle('plain', Boolean(this.view.isPlain));
     this.draw({top: true});
   }
 
   render(sheet) {
-    sheet.paragraph(this.title, {bold: true});
+    if (sheet.isFile || !this.view.isPlain) sheet.paragraph(this.title, {bold: true});
     return this.view.draw(sheet, {isHeld: this.isHeld});
   }
 
@@ -143,7 +151,7 @@ export class Figure {
   draw({top} = {}) {
     this.width = this.container.clientWidth;
     const gutter = this.view.grab ? border : border + scrollBar;
-    const sheet = new Sheet(Math.max(260, this.width - gutter), dark.matches);
+    const sheet = new Sheet(Math.max(260, this.width - (this.view.isPlain ? 0 : gutter)), dark.matches);
     setText(this.caption, this.render(sheet));
     this.frame.replaceChildren(sheet.finish(this.title));
     this.marks = sheet.marks;
@@ -155,6 +163,9 @@ export class Figure {
   select(mark) {
     this.selected = mark;
     this.cursor?.remove();
+    this.label.remove();
+    this.frame.classList.toggle('pointing', Boolean(mark?.label));
+    this.detail.classList.toggle('help', !mark);
 
     if (!mark) {
       const help = this.view.help ?? 'For details, click an item or use the arrow keys.';
@@ -164,14 +175,29 @@ export class Figure {
     }
 
     this.describe(mark);
-    this.cursor = svg('rect', {class: 'cursor', x: mark.x, y: mark.y, width: mark.width, height: mark.height, rx: 2});
+
+    const gap = mark.isDot ? 3 : 0;
+    const box = {x: mark.x - gap, y: mark.y - gap, width: mark.width + 2 * gap, height: mark.height + 2 * gap};
+    this.cursor = svg('rect', {class: 'cursor', ...box, rx: mark.isDot ? box.width : 2});
     this.frame.firstChild.append(this.cursor);
+    if (mark.label) this.showLabel(mark);
+  }
+
+  // showLabel puts a mark's label above it, where it hides no neighbour in the row.
+  showLabel(mark) {
+    const [name, remark] = mark.label();
+    this.label.replaceChildren(el('b', {}, name), ` ${remark}`);
+    this.frame.append(this.label);
+
+    const {offsetWidth, offsetHeight} = this.label;
+    const left = clamp(mark.x + (mark.width - offsetWidth) / 2, 0, this.width - offsetWidth);
+    this.label.style.translate = `${left}px ${mark.y - offsetHeight - 8}px`;
   }
 
   // describe leaves an unchanged description alone, so that its link keeps the focus during a redraw.
   describe(mark) {
     const link = mark.link?.();
-    const description = link ? `${mark.describe()}. ` : mark.describe();
+    const description = mark.describe() + (link ? '. ' : '') + (mark.action ? `. Enter ${mark.action}.` : '');
     if (this.detail.firstChild?.textContent === description) return;
 
     this.detail.replaceChildren(description, link ? el('a', {href: link.href}, link.label) : '');
@@ -192,29 +218,43 @@ export class Figure {
     else if (event.key === 'Home') this.select(marks[0]);
     else if (event.key === 'End') this.select(marks.at(-1));
     else if (event.key === 'Escape') this.select(null);
-    else if (event.key === 'Enter' && selected) selected.act?.();
+    else if (event.key === 'Enter' && selected) selected.act?.(event);
     else return;
     event.preventDefault();
     this.cursor?.scrollIntoView({block: 'nearest', inline: 'nearest'});
   }
 
-  // click selects the nearest mark within a fingertip's reach.
-  click(event) {
+  // markAt returns the mark that is nearest to the pointer, if one is within reach.
+  markAt(event) {
     const box = this.frame.firstChild.getBoundingClientRect();
     const [x, y] = [event.clientX - box.x, event.clientY - box.y];
-    let [best, least] = [null, 12];
+    let [best, least] = [null, reach];
     for (const m of this.marks) {
       const distance = Math.max(m.x - x, x - m.x - m.width, m.y - y, y - m.y - m.height);
       if (distance < least) [best, least] = [m, distance];
     }
-    if (best && (best.isButton || best === this.selected)) best.act?.();
-    else this.select(best);
+    return best;
+  }
+
+  // A mouse selects by pointing, so its first click acts. A finger needs two taps.
+  hover(event) {
+    if (!this.view.isPlain || event.pointerType !== 'mouse') return;
+
+    const mark = event.type === 'pointerleave' || this.isHeld ? null : this.markAt(event);
+    if (mark !== this.selected) this.select(mark);
+  }
+
+  click(event) {
+    const mark = this.markAt(event);
+    if (mark && (mark.isButton || mark === this.selected)) mark.act?.(event);
+    else this.select(mark);
   }
 
   // save downloads the current view with its caption. The file is for print, so it ignores the theme.
   // What a view that moves can show depends on its width, so its file is no narrower than the screen.
   save() {
     const sheet = new Sheet(Math.max(savedWidth, this.view.grab ? this.width - border : 0), false);
+    sheet.isFile = true;
     const caption = this.render(sheet);
     sheet.y += 8;
     sheet.paragraph(caption, {colour: 'soft'});

@@ -106,12 +106,13 @@ function linkOf(species, feature) {
   return subject && {href: pageLink({...subject, species: species.name}), label: 'Open its page'};
 }
 
-/** TileSource is the source of a picture of tracks. See browse in picture-tracks.js. */
-class TileSource {
+/** TileSource is a subject for a Figure, and the source for browse. Its options are those of tracksPanel. */
+export class TileSource {
   #timer;
 
   constructor(sequence, options, owner) {
     const {species, interval, highlight, gene} = options;
+    this.title = facts(species.display_name, species.assembly, `sequence ${sequence.name}`);
     this.opened = sequence;
     this.options = options;
     this.panel = owner;
@@ -121,6 +122,7 @@ class TileSource {
     this.bounds = {start: 1, end: sequence.length};
     this.home = {...interval, label: 'Reset'};
     this.highlight = highlight;
+    this.hidesLegend = Boolean(gene);
     this.link = (feature) => linkOf(species, feature);
 
     const absent = Object.keys(layers).filter((type) => !sequence.tiles[type]);
@@ -132,14 +134,13 @@ class TileSource {
     this.controls = [this.transcripts, this.retry];
   }
 
-  /** show returns the picture, and starts to load its tiles. */
-  show(title, container) {
-    const open = (redraw) => browse(this, redraw);
-    this.figure = new Figure([{title, open}], container, isSample());
-
+  /** open returns the view, and starts to load its tiles after the first drawing. */
+  open(redraw, figure) {
+    this.figure = figure;
     for (const tiles of Object.values(this.opened.tiles)) tiles.onChange = () => this.redraw();
-    this.load();
-    return this.figure.element;
+
+    queueMicrotask(() => this.load());
+    return browse(this, redraw);
   }
 
   redraw() {
@@ -160,6 +161,9 @@ class TileSource {
       const {title, namedRows} = layers[type];
       const status = {remark: remarkOf(found, tiles), isLoading: found.state === 'loading', failed: canRetry(found)};
       const track = {type, title, namedRows, features: found.features, ...status};
+
+      const listed = type === 'variation' && found.state === 'too long' && this.options.listedVariants?.();
+      if (listed) return {type, title: `${title} in and beside the exons`, namedRows, features: listed};
 
       if (type === 'gene') return {...track, features: track.features.map((f) => this.setApart(f, f.id))};
       if (type !== 'transcript') return track;
@@ -272,17 +276,15 @@ class TileSource {
  *   highlight           an interval to mark, with a label (optional)
  *   gene                the {id, name} of the page's gene, from which the others are set apart (optional)
  *   ownTranscripts      that gene's features that are drawn at any zoom (optional)
+ *   listedVariants()    that gene's variants as features, for a view that is too long for tiles (optional)
  *   onMove(interval)    runs when the view has come to rest (optional)
  */
 export function tracksPanel(options) {
-  const {species} = options;
-
   async function load(p) {
-    const sequence = await options.open();
-    const title = facts(species.display_name, species.assembly, `sequence ${sequence.name}`);
-    return new TileSource(sequence, options, p).show(title, p.body);
+    const source = new TileSource(await options.open(), options, p);
+    return new Figure([source], p.body, isSample()).element;
   }
-  return panel({id: 'tracks', title: 'Tracks', species, load});
+  return panel({id: 'tracks', title: 'Tracks', species: options.species, load});
 }
 
 /** flanked returns an interval with some room around it. For a few bases, their letters fit on the screen. */

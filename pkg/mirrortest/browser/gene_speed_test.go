@@ -46,8 +46,8 @@ func TestGenePageSpeed(t *testing.T) {
 func measureGenePage(p *page, address string) {
 	p.measure("load", func() {
 		p.visit(address)
-		p.until("the variants are listed", `document.querySelector('#variants tbody')`)
-		p.tiles()
+		p.until("the variants are drawn", `document.querySelector('#overview .picture[aria-busy=false]')`)
+		p.openVariants()
 	})
 	p.Log(p.text("#variants .above [role=status]"))
 
@@ -68,10 +68,12 @@ func measureGenePage(p *page, address string) {
 		}
 	})
 	p.measure("zoom", func() {
-		p.focusOn("#variants .sheet")
-		p.keys(kb.ArrowDown + kb.ArrowRight + kb.Enter)
+		p.click("#tab-overview")
+		p.focusOn("#overview .sheet")
+		p.keys(kb.ArrowDown + kb.ArrowRight + "++")
 	})
 	p.measure("filter by text", func() {
+		p.openVariants()
 		p.focusOn(variantsFilter)
 		for _, letter := range "variant mis" {
 			p.keys(string(letter))

@@ -6,12 +6,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp/kb"
 )
 
-// madeUpVariants answers for a gene's variants with two exons of the sample's BRAF, and a variant between them. The
-// address may have "dense", which adds 12,000 variants, "mirror", "empty", or "old" for a catalogue without the
-// endpoint.
+// madeUpVariants answers for a gene's variants with four of the sample's BRAF. The address may have "dense", which
+// adds 12,000 variants, "mirror", "empty", or "old" for a catalogue without the endpoint. While window.down is set, the
+// call fails.
 var madeUpVariants = `{
 	const parse = JSON.parse, original = fetch, asks = (name) => new URLSearchParams(location.search).has(name);
 
@@ -33,16 +34,20 @@ var madeUpVariants = `{
 		variants.push(row('v' + i, 45101 + (i >> 7), 'missense_variant', {frequency}));
 	}
 
-	const exons = [{start: 43000, end: 43200}, {start: 45000, end: 45200}];
 	const listing = {
 		strand: -1, flank: 75, intronic_count: 1234, loaded: ['frequency'], variants,
 		consequence_in: asks('mirror') ? 'any_gene' : 'gene',
-		transcript: {id: 'T1', name: 'BRAF-201', mane: 'MANE Select', exons, cds: {start: 43000, end: 45050}},
+		transcript: {id: 'T1', name: 'BRAF-201'},
 	};
 	if (asks('empty')) Object.assign(listing, {variants: [], notes: ['T2 cannot be predicted.']});
 
 	const isListing = (address) => /\/variation\/\w+\/gene\//.test(address);
-	window.fetch = async (to, options) => (isListing(to) ? Response.json(listing) : original(to, options));
+	window.down = asks('down');
+	window.fetch = async (to, options) => {
+		if (!isListing(to)) return original(to, options);
+		if (window.down) throw new TypeError('Failed to fetch');
+		return Response.json(listing);
+	};
 }`
 
 const (
@@ -52,7 +57,9 @@ const (
 
 func testGeneVariants(t *testing.T, c *chromium) {
 	p := c.open(t, desk, "")
+	p.expect(refused) // the made-up variants have no pages
 	p.result(pageOfBRAF)
+	p.openVariants()
 
 	fromAPI := c.n.Get(europe, sampleData+"/variation/human/gene/BRAF?content-type=text/tab-separated-values").Text
 	if saved := p.savedTable("#variants"); saved != fromAPI {
@@ -61,10 +68,12 @@ func testGeneVariants(t *testing.T, c *chromium) {
 
 	p.beforeScripts(madeUpVariants)
 
+	checkVariantsPicture(p)
+
 	p.result(pageOfBRAF)
+	p.openVariants()
 	p.shows("#variants", "1,234 variants lie deeper in introns")
 	p.shows("#variants", "Clinical significances are not loaded")
-	p.says("#variants svg", "Predicted loss of function, at other exons (1)")
 	p.shows("#variants tbody", markup)
 	p.listsVariants("rs10", "rs9", "=1+1", "rs200")
 
@@ -84,13 +93,10 @@ func testGeneVariants(t *testing.T, c *chromium) {
 		p.listsVariants(order.want...)
 	}
 
-	// The picture, its legend and the saved file follow the filters.
+	// The saved file follows the filters.
 	p.focusOn("#variants [value=synonymous]")
 	p.keys(" ")
 	p.listsVariants("rs200", "rs9", "=1+1")
-	p.says("#variants svg", "Synonymous (0)")
-	p.until("the legend lacks the class",
-		`[...document.querySelectorAll('#variants svg text')].every((label) => label.textContent !== 'Synonymous')`)
 
 	saved := strings.Split(p.savedTable("#variants"), "\n")
 	if len(saved) != 5 {
@@ -102,15 +108,17 @@ func testGeneVariants(t *testing.T, c *chromium) {
 
 	p.fill(variantsFilter, "43100 missense_variant")
 	p.listsVariants("rs9")
-	p.focusOn("#variants .sheet")
-	p.keys(kb.ArrowDown)
-	p.shows("#variants .detail", "p.Val70Glu, missense variant, frequency 2.00e-5")
-	p.shows("#variants .detail a", "rs9")
 
 	// These rows are parsed and sorted in several slices.
 	p.result(pageOfBRAF + "&dense&mirror")
+	p.shows("#overview .remark", "most severe in any gene")
+	p.says("#overview svg", "Missense or in-frame 12,001")
+	if n := eval[int](p, `document.querySelectorAll('#overview svg *').length`); n > 100 {
+		t.Errorf("the picture of 12,004 variants has %d elements, want at most 100", n)
+	}
+
+	p.openVariants()
 	p.shows("#variants .warning", "most severe in any gene")
-	p.says("#variants svg", "Missense or in-frame: density")
 	p.sortVariants("Frequency")
 	p.fill(variantsFilter, "missense")
 	p.shows("#variants .above", "12,001 of 12,004 variants")
@@ -120,11 +128,65 @@ func testGeneVariants(t *testing.T, c *chromium) {
 	p.review("gene-variants-dense")
 
 	p.result(pageOfBRAF + "&empty")
+	p.shows("#overview .remark", "No known variant lies in or beside the exons. 1,234 variants lie deep")
+	p.openVariants()
 	p.shows("#variants", "No known variant")
 	p.shows("#variants", "T2 cannot be predicted")
 
 	p.result(pageOfBRAF + "&old")
+	p.openVariants()
 	p.shows("#variants thead", "Most severe consequence in any gene")
+}
+
+// checkVariantsPicture uses the picture of the made-up variants by keyboard and by mouse.
+func checkVariantsPicture(p *page) {
+	const cursor = `((r) => [r.x + r.width / 2, r.y + r.height / 2])
+		(document.querySelector('#overview .cursor').getBoundingClientRect())`
+
+	p.result(pageOfBRAF + "&down")
+	p.shows("#overview .remark", "The connection to the server failed")
+	eval[bool](p, `window.down = false`)
+	p.click("#overview [data-show-variants]")
+
+	p.shows("#overview .remark", "1,234 more variants lie deep in introns.")
+	for _, lane := range []string{"loss of function 1", "Missense or in-frame 1", "Synonymous 1", "Other 1"} {
+		p.says("#overview svg", lane)
+	}
+	if eval[bool](p, `document.querySelector('#variants table') !== null`) {
+		p.Error("the table is built before its tab is shown")
+	}
+	if saved := p.saveSVG(); !strings.Contains(saved, "reverse strand") || !strings.Contains(saved, "Sample data") {
+		p.Errorf("the saved picture lacks the strand or the sample's warning: %q", saved)
+	}
+
+	// BRAF lies on the reverse strand, so a higher position is further left.
+	p.focusOn("#overview .sheet")
+	p.keys(kb.ArrowDown)
+	p.shows("#overview .label", "p.Trp9Ter stop gained in "+markup)
+	higher := eval[[2]float64](p, cursor)
+
+	p.keys(kb.ArrowDown)
+	p.says("#overview .detail", "p.Val70Glu, missense variant, frequency 2.00e-5")
+	lower := eval[[2]float64](p, cursor)
+	if higher[0] >= lower[0] {
+		p.Errorf("position 44,000 is drawn at x = %v, want it left of 43,100 at %v", higher[0], lower[0])
+	}
+
+	p.keys(kb.Enter)
+	p.until("Enter opens the variant", `location.search.includes('variant=rs9')`)
+
+	p.result(pageOfBRAF)
+	send(p, input.DispatchMouseEvent, input.DispatchMouseEventParams{Type: "mouseMoved", X: lower[0], Y: lower[1]})
+	p.shows("#overview .label", "p.Val70Glu missense")
+	p.press(lower[0], lower[1])
+	p.until("a click opens the variant", `location.search.includes('variant=rs9')`)
+}
+
+// openVariants selects the tab Variants, and waits for its content.
+func (p *page) openVariants() {
+	p.Helper()
+	p.click("#tab-variants")
+	p.until("the variants are listed", `document.querySelector('#variants[data-state=ready]')`)
 }
 
 // sortVariants presses Enter on the heading of a column, and waits for the rows.

@@ -20,13 +20,15 @@ import (
 var wideScreen = view{name: "wide", width: 1920, height: 1080}
 
 // trackFaults lists how the picture of tracks fails to fit its frame, and how its legend differs from its drawing.
-// The legend lies below the last line that is drawn across the picture.
+// The legend lies below the last line that is drawn across the picture. A gene's page has none.
 const trackFaults = `(() => {
 	const frame = document.querySelector('.sheet.movable'), svg = frame.firstChild, faults = [];
 	const {width, height} = svg.getBoundingClientRect();
 	if (Math.abs(frame.clientHeight - height) > 1 || Math.abs(frame.clientWidth - width) > 1) {
 		faults.push('the picture is ' + [width, height] + ' in a frame of ' + [frame.clientWidth, frame.clientHeight]);
 	}
+
+	if (frame.closest('#overview')) return faults;
 
 	const [grid, ruler, ...paths] = svg.querySelectorAll('path');
 	const border = Math.max(...[...grid.getAttribute('d').matchAll(/M \S+ (\S+) H/g)].map((m) => Number(m[1])));
@@ -54,6 +56,14 @@ func (p *page) checkTracks(name string) {
 	}
 }
 
+// trueScale switches a gene's picture to the tracks.
+func (p *page) trueScale() {
+	p.Helper()
+	p.until("the picture is drawn", `document.querySelector('#tracks[aria-busy=false]')`)
+	p.click(`#tracks [data-scale="1"]`)
+	p.until("the tracks are drawn", `document.querySelector('#tracks:not(.plain)[aria-busy=false]')`)
+}
+
 // trackTexts returns the texts in the picture of tracks.
 func (p *page) trackTexts() []string {
 	p.Helper()
@@ -65,21 +75,22 @@ func testTracks(t *testing.T, c *chromium) {
 
 	// SCO2 overlaps NCAPH2.
 	p.result("/?gene=NCAPH2" + ofHuman)
-	rows := eval[int](p, `document.querySelectorAll('#transcripts tbody tr').length`)
+	rows := eval[int](p, `Number(/\d+/.exec(document.getElementById('tab-transcripts').textContent))`)
+	p.trueScale()
 	texts := p.trackTexts()
 
 	own := slices.Index(texts, fmt.Sprintf("Transcripts of NCAPH2 (%d)", rows))
 	others := slices.IndexFunc(texts, func(s string) bool { return strings.Contains(s, "of other genes") })
 	neighbour := slices.IndexFunc(texts, func(s string) bool { return strings.Contains(s, "SCO2-") })
 	if own < 0 || others != own+rows+1 || neighbour < others {
-		t.Errorf("want the table's %d transcripts, and then those of SCO2: %q", rows, texts)
+		t.Errorf("want the tab's %d transcripts, and then those of SCO2: %q", rows, texts)
 	}
 
 	for _, v := range []view{wideScreen, phone, desk} {
 		p.emulate(v)
 		p.checkTracks("gene")
 
-		if width := eval[int64](p, `document.querySelector('#tracks .sheet').clientWidth`); width < v.width-60 {
+		if width := eval[int64](p, `document.querySelector('#tracks .sheet').clientWidth`); width < min(v.width, 1280)-100 {
 			t.Errorf("%s: the tracks have %d of %d pixels", v.name, width, v.width)
 		}
 	}
@@ -120,8 +131,8 @@ func checkDragKeepsLayout(p *page) {
 	}
 	before := eval[string](p, layout)
 
-	mouse(input.DispatchMouseEventParams{Type: "mousePressed", X: 20 + at[0]/10, Buttons: 1, ClickCount: 1})
-	mouse(input.DispatchMouseEventParams{Type: "mouseMoved", X: 1.95 * at[0], Buttons: 1})
+	mouse(input.DispatchMouseEventParams{Type: "mousePressed", X: at[0] - 500, Buttons: 1, ClickCount: 1})
+	mouse(input.DispatchMouseEventParams{Type: "mouseMoved", X: at[0] + 500, Buttons: 1})
 	p.until("transcripts have left the view", `/NCAPH2 \(\d+ of/.test(document.querySelector('#tracks svg').textContent)`)
 	p.tiles()
 
@@ -129,7 +140,7 @@ func checkDragKeepsLayout(p *page) {
 		p.Errorf("the page moved during a drag: from %s to %s", before, during)
 	}
 
-	mouse(input.DispatchMouseEventParams{Type: "mouseReleased", X: 1.95 * at[0], ClickCount: 1})
+	mouse(input.DispatchMouseEventParams{Type: "mouseReleased", X: at[0] + 500, ClickCount: 1})
 	p.until("the tracks fit again", layout+` !== `+quote(before))
 	p.checkTracks("after a drag")
 }
@@ -167,7 +178,7 @@ func testAminoAcids(t *testing.T, c *chromium) {
 		{"split codon, reverse", "interval=I:150980-151130" + ofYeast, "YAL001C_mRNA", "", true},
 		{"mitochondrial gene", "gene=ATP8" + ofYeast, "Q0080_mRNA", "MPQLVPFYFMNQLTYG", false},
 	} {
-		p.result("/?" + test.page)
+		p.result("/?" + test.page + "#tracks")
 		p.choose("#tracks select", "all")
 		p.tiles()
 
@@ -264,7 +275,7 @@ func testPrefetchedCodons(t *testing.T, c *chromium) {
 	p := c.startMirror(t, 9084, 9484, "--offline", "--cache-dir", folder).open(t)
 	p.expect(refused)
 	p.visit(p.base + "/?gene=ATP8" + ofYeast)
-	p.tiles()
+	p.trueScale()
 
 	if texts := p.trackTexts(); !slices.Contains(texts, "48") {
 		t.Errorf("the last residue is not drawn: %q", texts)
@@ -299,6 +310,13 @@ func testLongGene(t *testing.T, c *chromium) {
 		return len(slices.DeleteFunc(p.trackTexts(), func(s string) bool { return !strings.Contains(s, "long-") }))
 	}
 
+	p.shows("#overview [data-more]", fmt.Sprintf("Show %d more transcripts", 300-drawn()))
+	p.click("#overview [data-more]")
+	if n := drawn(); n != 300 {
+		t.Errorf("%d transcripts are drawn with short introns, want 300", n)
+	}
+
+	p.trueScale()
 	p.says("#tracks svg", "Transcripts of ARSA (300)")
 	p.says("#tracks svg", "other genes (not drawn")
 	p.says("#tracks svg", fmt.Sprintf("Show %d more", 300-drawn()))
