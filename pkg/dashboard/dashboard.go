@@ -131,16 +131,14 @@ type layout struct {
 	Report   *status.Report
 	Datasets *datasetMenu
 	Picker   *picker
-	Note     note
-	Problems []string
+	Outage   *outage
 	Credits  []Credit
 	View     any
 
 	Canonical string // the page's canonical URL; "" if it names none
 
-	Research    *research.View       // nil unless the API is Ensembl's
-	SmallSearch bool                 // the header has a search box
-	ScriptData  *research.ScriptData // nil if no script needs it
+	Research   *research.View       // nil unless the API is Ensembl's
+	ScriptData *research.ScriptData // nil if no script needs it
 }
 
 // isSample reports whether the API serves the made-up sample data.

@@ -116,79 +116,6 @@ func TestSampleData(t *testing.T) {
 	}
 }
 
-// The note names the serving region and links to URLs of the region map.
-func TestNote(t *testing.T) {
-	for _, c := range map[string]struct {
-		change   func(*status.Visit)
-		contains string
-		links    []string
-	}{
-		"another is nearer": {func(*status.Visit) {},
-			"Served from europe. Asia Pacific (Singapore) is nearer to Tokyo, Japan: 5,315 km instead of 9,493 km. Go " +
-				"to asia. Use rest.example.org instead.",
-			[]string{"http://asia.example.org/", "http://rest.example.org/?redirect=no"}},
-		"this one": {func(v *status.Visit) { v.Decision.Nearest = "europe" },
-			"Served from europe (nearest to Tokyo, Japan). Use rest.example.org instead.",
-			[]string{"http://rest.example.org/?redirect=no"}},
-		"this one, because a nearer one is down": {func(v *status.Visit) {
-			v.Decision.Nearest, v.Report.Regions[0].State = "europe", "unreachable"
-			v.Decision.Candidates[0].Serving, v.Decision.Candidates[0].Excluded = false, true
-		}, "Served from europe (nearest to Tokyo, Japan while asia is unavailable). Use", nil},
-		"unknown": {func(v *status.Visit) { v.Decision.Nearest, v.Decision.Place = "europe", status.Place{} },
-			"Served from europe (your location is unknown).", nil},
-		"unknown, elsewhere": {func(v *status.Visit) { v.Decision.Place = status.Place{} },
-			"Served from europe. Your location is unknown. The default region is Asia Pacific (Singapore). Go to asia.",
-			[]string{"http://asia.example.org/"}},
-		"farther, by a rule": {func(v *status.Visit) { v.Decision.Candidates[0].DistanceKm = far(10000) },
-			"Served from europe. Asia Pacific (Singapore) is the preferred region for Tokyo, Japan. Go to asia.", nil},
-		"nobody": {func(v *status.Visit) { v.Decision.Nearest = "" },
-			"Served from europe. No other region is available.", nil},
-		"chosen": {func(v *status.Visit) { v.Canonical, v.Decision.Nearest = true, "europe" },
-			"(nearest to Tokyo, Japan). ×", nil},
-		"stayed": {func(v *status.Visit) { v.Canonical = true }, "Let rest.example.org choose.",
-			[]string{"http://rest.example.org/?redirect=force"}},
-	} {
-		v := full()
-		c.change(&v)
-		p := read(t, body(t, homePage(v)))
-		p.contains(t, c.contains)
-		for _, l := range c.links {
-			if !p.linksTo(l) {
-				t.Errorf("no link to %s in %q", l, p.links)
-			}
-		}
-	}
-}
-
-// A dismissed note stays hidden until its content changes.
-func TestNoteHidden(t *testing.T) {
-	v := full()
-	for cookie, hidden := range map[string]bool{"europe.asia": true, "europe.europe": false, "": false} {
-		r := httptest.NewRequest(http.MethodGet, "http://x.example/", nil)
-		r.AddCookie(&http.Cookie{Name: noteCookie, Value: cookie})
-		if got := noteFor(r, &v, "/", "").Hidden; got != hidden {
-			t.Errorf("%q: hidden %v", cookie, got)
-		}
-	}
-}
-
-func TestProblems(t *testing.T) {
-	for want, change := range map[string]func(*status.Visit){
-		"":                            func(*status.Visit) {},
-		"or any other region":         func(v *status.Visit) { v.Report.Isolated = true },
-		"cached here or in another":   func(v *status.Visit) { v.Report.Origins = v.Report.Origins[1:] },
-		"since this server started":   func(v *status.Visit) { v.Report.Origins, v.Catalogue = v.Report.Origins[1:], nil },
-		"has not loaded the endpoint": func(v *status.Visit) { v.Catalogue = nil },
-		"being taken out":             func(v *status.Visit) { v.Report.State = "draining" },
-	} {
-		v := full()
-		change(&v)
-		if list := strings.Join(problems(&v), " "); want == "" && list != "" || !strings.Contains(list, want) {
-			t.Errorf("%q: %q", want, list)
-		}
-	}
-}
-
 // Pages may load files only from this node and may connect only to the regions.
 func TestPolicy(t *testing.T) {
 	w := render(t, http.MethodGet, homePage(full()))
@@ -209,7 +136,7 @@ func TestEmpty(t *testing.T) {
 	for name, show := range map[string]func(*Pages, http.ResponseWriter,
 		*http.Request){"explorer": homePage(status.Visit{}), "network": networkPage(status.Visit{})} {
 		p := read(t, body(t, show))
-		p.lacks(t, "Go to", "instead", "<nil>", "%!", "0001-01-01")
+		p.lacks(t, "Go to", "Stay on", "<nil>", "%!", "0001-01-01")
 		for _, l := range p.links {
 			if !strings.HasPrefix(l, "/") && !strings.HasPrefix(l, "#") {
 				t.Errorf("%s: a link to %q without a map", name, l)

@@ -13,8 +13,8 @@ type datasetMenu struct {
 	Choices []choice
 }
 
-// newDatasetMenu returns the menu of a page, or nil if there is only one dataset. See noteFor for path and endpoint.
-func newDatasetMenu(r *status.Report, path, endpoint string) *datasetMenu {
+// newDatasetMenu returns the menu of a page, or nil if there is only one dataset. See newPicker for path and query.
+func newDatasetMenu(r *status.Report, path, query string) *datasetMenu {
 	if len(r.Datasets) == 0 {
 		return nil
 	}
@@ -23,7 +23,7 @@ func newDatasetMenu(r *status.Report, path, endpoint string) *datasetMenu {
 	menu := &datasetMenu{Current: string(current)}
 
 	for _, d := range r.Datasets {
-		c := choice{Name: string(d.Name), Link: pageURL(d.URL, path, endpoint, ""), Current: d.Name == current}
+		c := choice{Name: string(d.Name), Link: pageURL(d.URL, path, query, ""), Current: d.Name == current}
 		switch {
 		case d.Title != "" && d.Title != c.Name:
 			c.Title = d.Title

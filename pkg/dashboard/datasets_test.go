@@ -49,7 +49,7 @@ func TestDatasetsAndHoldings(t *testing.T) {
 	}
 
 	plain := body(t, networkPage(full()))
-	for _, heading := range []string{"Datasets", "Dataset:", "Data in each region"} {
+	for _, heading := range []string{"Datasets", `aria-label="Dataset"`, "Data in each region"} {
 		if strings.Contains(plain, heading) {
 			t.Errorf("a network without datasets and replicas shows %q", heading)
 		}

@@ -19,7 +19,6 @@ import (
 func (p *Pages) Explorer(w http.ResponseWriter, r *http.Request, v status.Visit) {
 	query := apispec.ParseQuery(r.URL.RawQuery)
 	l := newLayout(&v, query)
-	l.Problems = append(l.Problems, upstreamProblems(&v.Report)...)
 
 	name, isDocumentation := documentationPage(r.URL.Path)
 
@@ -58,15 +57,18 @@ func (p *Pages) serveAPI(w http.ResponseWriter, r *http.Request, v *status.Visit
 	selector := explorerQuery(id, x.Search)
 	if x.IsEnsembl {
 		selector = cmp.Or(selector, explorer.ListQuery)
-		l.SmallSearch = true
-		l.addSearchBox()
 	}
 
 	if !x.Missing {
 		l.Canonical = canonicalURL(v, "/", selector)
 	}
 
-	l.addMenus(r, v, "/", id)
+	// The menus leave the filter to the script, as it changes with each key.
+	if id == "" && l.Research != nil {
+		selector = explorer.ListQuery
+	}
+
+	l.addMenus(r, v, "/", selector)
 	p.serve(w, r, p.explorer, l)
 }
 
@@ -76,7 +78,6 @@ func (p *Pages) serveResearch(w http.ResponseWriter, r *http.Request, v *status.
 	l.Title, l.Page, l.Class, l.View = l.Research.Title(), name, "research", l.Research
 	l.Styles = []string{"parts.css"}
 	l.Scripts = []string{name + ".js"}
-	l.SmallSearch = name != "find" // that page has the large box
 	l.Canonical = canonicalURL(v, "/", researchQuery(l.Research))
 
 	l.addSearchBox()
@@ -86,7 +87,7 @@ func (p *Pages) serveResearch(w http.ResponseWriter, r *http.Request, v *status.
 
 // newLayout returns the parts of the layout that all pages share.
 func newLayout(v *status.Visit, query apispec.Values) layout {
-	l := layout{Prefix: v.Prefix, Base: display.BasePath(v), Sample: isSample(v), Report: &v.Report, Problems: problems(v)}
+	l := layout{Prefix: v.Prefix, Base: display.BasePath(v), Sample: isSample(v), Report: &v.Report, Outage: outageOf(v)}
 
 	if research.Supports(v.Catalogue) {
 		l.Research = research.NewView(v, query)
@@ -95,18 +96,19 @@ func newLayout(v *status.Visit, query apispec.Values) layout {
 }
 
 func (l *layout) addSearchBox() {
-	data := l.Research.ScriptData()
-
-	l.ScriptData = &data
 	l.Styles = append(l.Styles, "research.css")
 	l.Scripts = append(l.Scripts, "find-box.js")
 }
 
-// addMenus adds the note and the menus of regions and datasets. See noteFor for path and endpoint.
-func (l *layout) addMenus(r *http.Request, v *status.Visit, path, endpoint string) {
-	l.Note = noteFor(r, v, l.Base+path, endpoint)
-	l.Picker = newPicker(r, v, l.Base+path, endpoint)
-	l.Datasets = newDatasetMenu(&v.Report, l.Base+path, endpoint)
+// addMenus adds the menus of regions and datasets, and the data for the search box. See newPicker for path and query.
+func (l *layout) addMenus(r *http.Request, v *status.Visit, path, query string) {
+	l.Picker = newPicker(r, v, l.Base+path, query)
+	l.Datasets = newDatasetMenu(&v.Report, l.Base+path, query)
+
+	if l.Research != nil {
+		data := l.Research.ScriptData()
+		l.ScriptData = &data
+	}
 }
 
 // Network serves the page at /network. The query parameter region selects the region shown in detail. With part=live
@@ -135,6 +137,9 @@ func (p *Pages) serveNetwork(w http.ResponseWriter, r *http.Request, v status.Vi
 	if o == nil {
 		l.Canonical = canonicalURL(&v, "/network", "")
 		l.addMenus(r, &v, "/network", "")
+	}
+	if view.Live {
+		l.ScriptData = nil
 	}
 	p.serve(w, r, p.network, l)
 }

@@ -9,20 +9,27 @@ import (
 	"mirrornet/pkg/status"
 )
 
-// picker is the region menu in the page header. Each link is the current page with the parameter mirror-region, which
-// the edge stores as the visitor's choice.
+// picker is the region menu. Each choice links to the current page with the parameter mirror-region, which the edge
+// stores as the visitor's choice.
 type picker struct {
-	Chosen    string // name of the chosen region, or of the one whose host is open; "" means automatic
-	Automatic string // location that automatic routing selects
-	Undo      string // link back to automatic routing
-	Regions   []choice
+	Here        string // the region that serves this page
+	Reason      string // why it does
+	IsAutomatic bool   // the visitor neither chose a region nor opened its host
+	Automatic   string // the region that automatic routing selects
+	Undo        string // link back to automatic routing
+	Regions     []choice
+	Ways        []way
 }
 
 type choice struct {
 	Name, Title, Link string
+	Colour            int
 	State, Sign       string // set only if the region is unavailable
 	Current           bool
 }
+
+// way is a link to the same page at another address, and what the visitor gains there.
+type way struct{ URL, Text, Gain string }
 
 // choseEarlier reports whether this region's host has seen a choice, which may or may not still hold. The edge then
 // leaves this value in its routing cookie.
@@ -31,47 +38,72 @@ func choseEarlier(r *http.Request) bool {
 	return err == nil && c.Value == "earlier"
 }
 
-// newPicker returns the picker of a page, or nil if there is nothing to choose. path and endpoint are as for noteFor.
-func newPicker(req *http.Request, v *status.Visit, path, endpoint string) *picker {
-	nearest := display.FindRegion(v.Report.Regions, v.Decision.Nearest)
-	p := &picker{Chosen: string(v.Chosen), Automatic: placeIn(nearest),
-		Undo: pageURL(v.Prefix, path, endpoint, "mirror-region=")}
+// newPicker returns the picker of the page with a path and an encoded query, or nil if there is nothing to choose.
+func newPicker(req *http.Request, v *status.Visit, path, query string) *picker {
+	regions, here, nearest := v.Report.Regions, v.Report.Region, v.Decision.Nearest
 
-	openedByName := nearest.Name != "" && nearest.Name != v.Report.Region
-	if p.Chosen == "" && (openedByName || choseEarlier(req)) {
-		p.Chosen = string(v.Report.Region)
+	current := v.Chosen
+	openedByName := nearest != "" && nearest != here
+	if current == "" && (openedByName || choseEarlier(req)) {
+		current = here
+	}
+	if current == "" && !display.HasRegions(v) {
+		return nil
 	}
 
-	for _, r := range v.Report.Regions {
+	p := &picker{
+		Here: display.RegionLabel(regions, here).Name, Reason: display.YourRegion(v).Short,
+		IsAutomatic: current == "", Automatic: display.RegionLabel(regions, nearest).Name,
+		Undo: pageURL(v.Prefix, path, query, "mirror-region="), Ways: waysOf(v, path, query),
+	}
+
+	for _, r := range regions {
 		if r.State == string(region.Retired) {
 			continue
 		}
-		c := choice{Name: string(r.Name), Title: r.Title, Link: p.Undo + string(r.Name), Current: string(r.Name) == p.Chosen}
-		if !takesVisitors(r) {
-			c.State, c.Sign = r.State, display.StateClass(r.State)
+
+		label := display.RegionLabel(regions, r.Name)
+		c := choice{Name: label.Name, Title: label.Place, Colour: label.Colour, Link: p.Undo + string(r.Name),
+			Current: r.Name == current}
+		if !display.Working(r) {
+			c.State, c.Sign = display.StateWord(r.State), display.StateClass(r.State)
 		}
 		p.Regions = append(p.Regions, c)
-	}
-	if len(p.Regions) < 2 && p.Chosen == "" {
-		return nil
 	}
 	return p
 }
 
-// takesVisitors reports whether a visitor who chooses r is sent there.
-func takesVisitors(r status.Region) bool {
-	switch r.State {
-	case "unreachable", string(region.Draining), string(region.Retired), "":
-		return false
+// waysOf returns the links to other addresses. They use only URLs of the region map, never text from the request.
+func waysOf(v *status.Visit, path, query string) (ways []way) {
+	preferred := v.Chosen
+	if preferred == "" {
+		preferred = v.Decision.Nearest
 	}
-	return true
+
+	if r := display.FindRegion(v.Report.Regions, preferred); r.Name != v.Report.Region && display.Working(r) {
+		name := display.RegionLabel(v.Report.Regions, r.Name).Name
+		ways = append(ways, way{pageURL(r.URL, path, query, ""), "Go to " + name, "for this visit."})
+	}
+
+	base := display.CanonicalURL(v)
+	_, host, _ := strings.Cut(display.Origin(base), "://")
+
+	switch {
+	case base == "" || v.Chosen != "": // Automatic undoes a choice
+	case !v.Canonical:
+		ways = append(ways, way{pageURL(base, path, query, "redirect=no"), "Stay on " + host,
+			"to see that address in place of a region's. Pages may then load more slowly."})
+	case preferred != v.Report.Region:
+		ways = append(ways, way{pageURL(base, path, query, "redirect=force"), "Let " + host + " choose",
+			"your region from now on."})
+	}
+	return ways
 }
 
-// placeIn returns "Singapore" for a region titled "Asia Pacific (Singapore)". Without parentheses it returns the
-// region's name.
-func placeIn(r status.Region) string {
-	if _, place, ok := strings.Cut(r.Title, "("); ok && strings.HasSuffix(place, ")") && len(place) > 1 {
-		return strings.TrimSuffix(place, ")")
+// pageURL returns the URL of a page under base. query selects the page, and more is added to it. Both are encoded.
+func pageURL(base, path, query, more string) string {
+	if query = strings.Trim(query+"&"+more, "&"); query != "" {
+		query = "?" + query
 	}
-	return string(r.Name)
+	return strings.TrimSuffix(base, "/") + path + query
 }

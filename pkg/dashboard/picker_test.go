@@ -9,50 +9,53 @@ import (
 	"mirrornet/pkg/status"
 )
 
-// Every page lists the regions, shows the chosen one and links back to automatic routing.
+// The menu says which region serves the visitor and why, and links only to URLs of the region map.
 func TestPicker(t *testing.T) {
-	const back = "Back to automatic"
+	const (
+		toAsia = "http://asia.example.org/network"
+		stay   = "http://rest.example.org/network?redirect=no"
+		choose = "http://rest.example.org/network?redirect=force"
+	)
+
 	for name, c := range map[string]struct {
-		change   func(*status.Visit)
-		contains string
-		chosen   bool
-		note     string
-		noteNot  string
+		change          func(*status.Visit)
+		current, reason string
+		ways            []string
 	}{
-		"automatic, on the canonical name": {func(v *status.Visit) { v.Canonical, v.Decision.Nearest = true, "europe" },
-			"Region: automatic (Hinxton)", false, "Served from europe (nearest to Tokyo", ""},
-		"by the region's own name": {func(*status.Visit) {}, "Region: europe", true, "Go to asia.", ""},
-		"chosen": {func(v *status.Visit) { v.Chosen = "europe" }, "Region: europe", true,
-			"Served from europe (your choice).", "nearer"},
-		"chosen, elsewhere": {func(v *status.Visit) { v.Chosen = "asia" }, "Region: asia", true,
-			"Served from europe. You chose asia. Go to asia.", "nearer"},
-		"down": {func(v *status.Visit) { v.Chosen = "useast" }, "Region: useast", true,
-			"You chose useast, which is unavailable. Your choice applies again when it is back.", "Go to"},
-		"gone": {func(v *status.Visit) { v.Chosen = "west" }, "Region: west", true,
-			"You chose west, which is not a region of this network. Your choice is kept in case it returns.", "Go to"},
+		"automatic": {func(v *status.Visit) { v.Canonical, v.Decision.Nearest = true, "europe" },
+			"Automatic now Europe", "", nil},
+		"redirected": {func(v *status.Visit) { v.Decision.Nearest = "europe" }, "Automatic now Europe", "", []string{stay}},
+		"by the region's own name": {func(*status.Visit) {}, "Europe Hinxton",
+			"You opened this region's own address. Asia Pacific is faster from Tokyo.", []string{toAsia, stay}},
+		"stayed": {func(v *status.Visit) { v.Canonical = true }, "Europe Hinxton", "", []string{toAsia, choose}},
+		"chosen": {func(v *status.Visit) { v.Chosen = "europe" }, "Europe Hinxton", "You chose this region.", nil},
+		"chosen, elsewhere": {func(v *status.Visit) { v.Chosen = "asia" }, "Asia Pacific Singapore",
+			"You chose Asia Pacific, but", []string{toAsia}},
+		"down": {func(v *status.Visit) { v.Chosen = "useast" }, "US East Down",
+			"You chose US East, which is down. Your choice applies again when it is back.", nil},
+		"gone": {func(v *status.Visit) { v.Chosen = "west" }, "",
+			"You chose west, which is not a region of this network. Your choice is kept in case it returns.", nil},
 	} {
-		t.Run(name, func(t *testing.T) {
-			v := full()
-			c.change(&v)
-			for path, show := range map[string]func(*Pages, http.ResponseWriter, *http.Request){"/": homePage(v),
-				"/network": networkPage(v)} {
-				p := read(t, body(t, show))
-				p.contains(t, c.contains, c.note, "useast US East unreachable")
-				if c.noteNot != "" && path == "/" {
-					p.lacks(t, c.noteNot)
-				}
-				if c.chosen {
-					p.contains(t, back)
-				} else {
-					p.lacks(t, back)
-				}
-				for _, r := range []string{"", "asia", "europe", "useast"} {
-					if !p.linksTo(path + "?mirror-region=" + r) {
-						t.Errorf("%s: no link that chooses %q in %q", path, r, p.links)
-					}
-				}
+		v := full()
+		c.change(&v)
+
+		menu := only(t, parsed(t, body(t, networkPage(v))).Node, "nav", "aria-label", "Region")
+		expect(t, name, textOf(menu), "Region Europe Europe serves you. "+c.reason, "US East Down")
+
+		var links []string
+		current := ""
+		for _, a := range every(menu, "a") {
+			links = append(links, attr(a, "href"))
+			if attr(a, "aria-current") != "" {
+				current += textOf(a)
 			}
-		})
+		}
+
+		const choice = "/network?mirror-region="
+		want := append([]string{choice, choice + "asia", choice + "europe", choice + "useast"}, c.ways...)
+		if current != c.current || !slices.Equal(links, want) {
+			t.Errorf("%s: %q is marked among %q, want %q among %q", name, current, links, c.current, want)
+		}
 	}
 }
 

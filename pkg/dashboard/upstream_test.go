@@ -1,9 +1,6 @@
 package dashboard
 
 import (
-	"net/http"
-	"net/http/httptest"
-	"strings"
 	"testing"
 	"time"
 
@@ -90,26 +87,5 @@ func TestNodesThatShareAMirrorAddUpTheirHits(t *testing.T) {
 	cards := network.NewView(nil, &v, nil).Upstreams().Cards
 	if len(cards) != 2 || cards[0].State != apispec.UpstreamDown || cards[0].Tiles[1].Value != "2,434" {
 		t.Errorf("%+v", cards)
-	}
-}
-
-func TestOtherPagesTellOfAnOutage(t *testing.T) {
-	pages, err := New()
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	covered := lab(apispec.UpstreamDown)
-	covered.Report.Origins = append(covered.Report.Origins, status.Origin{Order: 2, State: "serving"})
-
-	for name, v := range map[string]status.Visit{
-		"down": lab(apispec.UpstreamDown), "up": lab(apispec.UpstreamUp), "another origin serves": covered,
-	} {
-		w := httptest.NewRecorder()
-		pages.Explorer(w, httptest.NewRequest(http.MethodGet, "http://x.example/", nil), v)
-
-		if told := strings.Contains(w.Body.String(), "11:35 UTC"); told != (name == "down") {
-			t.Errorf("%s: the page tells of an outage: %v", name, told)
-		}
 	}
 }

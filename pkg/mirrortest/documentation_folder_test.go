@@ -227,7 +227,7 @@ func (f folder) expect(script, want string) {
 func (f folder) checkSingleEdge() {
 	const browser = `curl -si -H 'Host: Cache.Example.COM.:81' -H 'Accept: text/html' -H 'Sec-Fetch-Mode: navigate' `
 	for path, want := range map[string]string{
-		"/?redirect=force":             "200 OK\nServed by web-1.example.org (local)",
+		"/?redirect=force":             "200 OK\nServed by web-1.example.org ·",
 		"/network?country=JP":          "200 OK\n</html>",
 		"/network?mirror-region=local": "Location: /network",
 		"/.well-known/mirrors.json":    `"nearest": "local"`,

@@ -1,26 +1,39 @@
 // Behaviour and helpers that all pages share.
 
-// A dismissed note stays hidden until its content changes.
-document.querySelector('[data-hide-note]')?.addEventListener('click', (event) => {
-  const note = event.target.closest('.note');
-  document.cookie = `mirror_note=${note.dataset.note}; Path=/; Max-Age=2592000; SameSite=Lax`;
-  note.remove();
-  document.getElementById('main').focus();
-});
+// A menu closes on Escape, and when a click or the focus goes elsewhere.
+function closeMenus(event) {
+  const isEscape = event.key === 'Escape';
 
-// The menus of regions and datasets close on Escape and on a click elsewhere.
-for (const menu of document.querySelectorAll('.picker details')) {
-  menu.addEventListener('keydown', (event) => {
-    if (event.key !== 'Escape' || !menu.open) return;
+  for (const menu of document.querySelectorAll('details.menu[open]')) {
+    const isInside = menu.contains(event.target);
+    if (isInside && !isEscape) continue;
 
     menu.open = false;
-    menu.querySelector('summary').focus();
-  });
-
-  addEventListener('click', (event) => {
-    if (!menu.contains(event.target)) menu.open = false;
-  });
+    if (isInside) menu.querySelector('summary').focus();
+  }
 }
+for (const type of ['click', 'keyup']) document.addEventListener(type, closeMenus);
+
+// The key / goes to the search. An API that is not Ensembl's has only the search for endpoints.
+document.addEventListener('keydown', (event) => {
+  const box = document.getElementById('find') ?? document.querySelector('[aria-keyshortcuts="/"]');
+  const isTyping = event.target.closest?.('textarea, select, input:not([type=checkbox], [type=radio], [type=file])');
+  if (event.key !== '/' || !box || isTyping || event.ctrlKey || event.metaKey || event.altKey) return;
+
+  event.preventDefault();
+  box.focus();
+  box.select();
+});
+
+// The pages API and Network load the search box's script only when it is used.
+document.addEventListener('focusin', (event) => {
+  if (event.target.id === 'find') import('./find-box.js');
+});
+
+document.addEventListener('click', async (event) => {
+  const button = event.target.closest?.('[data-copy-row]');
+  if (button) flash(button, await copy(button.closest('.code-row').querySelector('pre').textContent));
+});
 
 // A link to another region or dataset keeps the current query and fragment, which scripts may have changed.
 function keepPage(event) {

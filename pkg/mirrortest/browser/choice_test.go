@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -13,19 +14,40 @@ import (
 // pick chooses a region in the page header.
 func (p *page) pick(region string) {
 	p.Helper()
-	p.click(".picker summary")
-	p.click(`.picker li a[href$="mirror-region=` + region + `"]`)
+	p.click(".regions.picker summary")
+	p.click(`.regions.picker li a[href$="mirror-region=` + region + `"]`)
+}
+
+// menuSays waits until a part of the Region menu contains words. The menu may be closed.
+func (p *page) menuSays(part, words string) {
+	p.Helper()
+	p.until(fmt.Sprintf("%s of the Region menu says %q", part, words),
+		fmt.Sprintf(`document.querySelector(%s)?.textContent.includes(%s) ?? false`,
+			quote(".regions.picker "+part), quote(words)))
+}
+
+// markedChoice selects the choice that the Region menu marks.
+const markedChoice = "[aria-current]"
+
+// regionNames holds the names that the pages show.
+var regionNames = map[string]string{"asia": "Asia Pacific", "europe": "Europe", "useast": "US East"}
+
+// servedBy waits until the header names a region, and its menu gives a reason that contains the words.
+func (p *page) servedBy(region, words string) {
+	p.Helper()
+	p.shows(".regions.picker summary", "Region "+regionNames[region])
+	p.menuSays(".note", words)
 }
 
 // testChoice checks that a chosen region applies to all tabs and later visits until it is undone.
 func testChoice(t *testing.T, c *chromium, v view) {
 	p := c.open(t, v, tokyo)
 	p.visit(c.canonical(asia, "/network")) // no redirect
-	p.shows(".picker summary", "automatic (Singapore)")
+	p.menuSays(markedChoice, "Automatic now Asia Pacific")
 	p.pick("europe")
 	p.waitForURL(c.url(europe, "/network"))
-	p.shows(".note", "Served from europe (your choice).")
-	p.shows(".picker summary", "Region: europe")
+	p.servedBy("europe", "You chose this region.")
+	p.menuSays(markedChoice, "Europe")
 
 	// The cookie outlives the browser session.
 	cookies := send(p, network.GetCookies, network.GetCookiesParams{URLs: []string{c.canonical(asia, "/")}}).Cookies
@@ -36,14 +58,14 @@ func testChoice(t *testing.T, c *chromium, v view) {
 	later := p.newTab(tokyo)
 	later.visit(c.canonical(asia, deep))
 	later.waitForURL(c.url(europe, deep))
-	later.shows(".note", "(your choice)")
+	later.servedBy("europe", "You chose this region.")
 
 	// One click in one tab undoes it in both.
-	later.click(".picker .undo")
+	later.pick("")
 	later.waitForURL(c.url(asia, deep))
-	later.shows(".picker summary", "automatic (Singapore)")
+	later.menuSays(markedChoice, "Automatic now Asia Pacific")
 	p.visit(c.url(europe, "/network"))
-	p.shows(".note", "nearer to Tokyo")
+	p.servedBy("europe", "Asia Pacific is faster from Tokyo.")
 	p.visit(c.canonical(europe, "/network"))
 	p.waitForURL(c.url(asia, "/network"))
 
@@ -63,8 +85,8 @@ func testChoice(t *testing.T, c *chromium, v view) {
 	p.visit(c.url(asia, "/network"))
 	eval[bool](p, `document.querySelector('.picker summary').focus() ?? true`)
 	p.keys(kb.Enter + kb.Tab + kb.Tab + kb.Tab + kb.Enter) // opens the list; automatic, asia, europe
-	p.until("europe is there", `document.querySelector('.note')?.innerText.includes('europe (your choice)')`)
-	p.click(".picker .undo")
+	p.servedBy("europe", "You chose this region.")
+	p.pick("")
 	p.waitForURL(c.url(asia, "/network"))
 }
 
@@ -73,33 +95,34 @@ func testOldHosts(p *page, c *chromium) {
 	openBookmark := func(port int) {
 		p.visit(c.url(port, "/network"))
 		p.waitForURL(c.url(port, "/network"))
-		p.shows(".picker summary", "Region: "+regionAt(port))
+		p.menuSays(markedChoice, regionNames[regionAt(port)])
 
-		if note := p.text(".note"); strings.Contains(note, "choice") || strings.Contains(note, "chose") {
+		note := eval[string](p, `document.querySelector('.regions.picker .note').textContent`)
+		if strings.Contains(note, "choice") || strings.Contains(note, "chose") {
 			p.Errorf("a bookmark of %s says %q, want no word of a choice", regionAt(port), note)
 		}
 	}
 
 	// A choice keeps the fragment.
-	p.visit(c.url(asia, "/#endpoints"))
+	p.visit(c.url(asia, "/#main"))
 	p.pick("europe")
-	p.waitForURL(c.url(europe, "/#endpoints"))
-	p.shows(".note", "Served from europe (your choice).")
+	p.waitForURL(c.url(europe, "/#main"))
+	p.servedBy("europe", "You chose this region.")
 
 	// The visitor stays there on the next page.
 	p.click(`[aria-label=Pages] a[href="/network"]`)
 	p.waitForURL(c.url(europe, "/network"))
-	p.shows(".picker summary", "Region: europe")
+	p.menuSays(markedChoice, "Europe")
 
 	// The choice changes elsewhere, to the nearest region. Its picker must not call that automatic.
 	p.visit(c.canonical(europe, "/network?mirror-region=asia"))
-	p.shows(".note", "Served from asia (your choice).")
+	p.servedBy("asia", "You chose this region.")
 	openBookmark(europe)
 	openBookmark(asia)
 
 	// The choice is cleared.
-	p.click(".picker .undo")
-	p.shows(".picker summary", "automatic (Singapore)")
+	p.pick("")
+	p.menuSays(markedChoice, "Automatic now Asia Pacific")
 	openBookmark(europe)
 }
 
@@ -108,9 +131,8 @@ func testChoiceDown(t *testing.T, c *chromium) {
 	p := c.open(t, phone, tokyo)
 	p.visit(c.canonical(europe, "/network?mirror-region=useast"))
 	p.waitForURL(c.url(asia, "/network"))
-	p.shows(".note", "Served from asia. You chose useast, which is unavailable. Your choice applies again when it is "+
-		"back.")
+	p.servedBy("asia", "You chose US East, which is down. Your choice applies again when it is back.")
 	p.visit(c.canonical(europe, "/"))
 	p.waitForURL(c.url(asia, "/"))
-	p.shows(".picker summary", "Region: useast")
+	p.menuSays(markedChoice, "US East")
 }

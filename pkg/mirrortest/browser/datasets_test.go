@@ -39,7 +39,7 @@ func TestDatasetPages(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := c.open(t, desk, "")
 			p.visit(base + "/")
-			p.shows(".datasets summary", "Dataset: pinned")
+			p.shows(".datasets summary", "Dataset pinned")
 			p.shows("footer", "dataset pinned, release 110")
 
 			p.click(`[data-endpoint="info_data"]`)

@@ -119,7 +119,7 @@ func (u tour) arrive(city, region string) {
 		}
 		return nil
 	})
-	u.shows(".note", "Served from "+region+" (nearest to "+city)
+	u.servedBy(region, "region from "+city)
 }
 
 func (u tour) checkSize() {
@@ -142,13 +142,13 @@ func (u tour) visitFromCities() {
 	eval[bool](u.page, `document.querySelector('#find').focus() ?? true`)
 	u.keys("BRAF" + kb.Enter)
 	u.shows("main", "ENSG00000157764")
-	u.shows(".note", "Served from asia (nearest to Tokyo")
+	u.servedBy("asia", "fastest region from Tokyo")
 
 	u.arrive("Tokyo", "asia")
 	u.pick("europe")
-	u.shows(".note", "Served from europe (your choice)")
-	u.click(".picker .undo")
-	u.shows(".note", "Served from asia (nearest to Tokyo")
+	u.servedBy("europe", "You chose this region.")
+	u.pick("")
+	u.servedBy("asia", "fastest region from Tokyo")
 }
 
 func (u tour) seeTiers() {
@@ -185,7 +185,7 @@ func (u tour) seeTheRest() {
 	u.printed(`(The data is a sample)`)
 
 	u.visit(u.printed(`location: (http\S+)`))
-	u.shows(".note", "Served from europe")
+	u.servedBy("europe", "Your location is unknown")
 	u.visit(u.printed(`operators: (http\S+)`))
 	u.shows("main", "asia-1")
 }
@@ -196,7 +196,7 @@ func (u tour) stopAndStart() {
 
 	u.expect(`asia\.tokyo\.localhost`, `ERR_TOO_MANY_REDIRECTS`)
 	u.visit(u.printed(`map at (\S+)`))
-	u.shows(".note", "nearest to Berlin")
+	u.servedBy("europe", "fastest region from Berlin")
 
 	u.run(u.printed(`(kill .*)`))
 	u.until("the map shows asia as stopped",
@@ -204,7 +204,7 @@ func (u tour) stopAndStart() {
 
 	standIn := u.printed(`Tokyo then goes to (\w+)`)
 	u.visit(asiaPage) // as a reload does
-	u.shows(".note", "Served from "+standIn+" (nearest to Tokyo")
+	u.servedBy(standIn, "fastest working region from Tokyo")
 	u.arrive("Tokyo", standIn)
 
 	u.run(u.printed(`Start asia again.*\n(.*)`))

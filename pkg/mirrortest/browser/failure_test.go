@@ -121,7 +121,7 @@ func testAPIDown(t *testing.T, c *chromium, v view) {
 	p.expect(`status of 50\d`)
 	for _, target := range []string{"/", "/network", "/?endpoint=lookup_id"} {
 		p.visit(c.url(europe, target))
-		p.shows("#problems", "API")
+		p.shows("body", "This server cannot reach its data.")
 		p.until("the page is complete",
 			`document.querySelectorAll('a[data-endpoint]').length >= 45 ||
 				document.querySelector('#map [data-region]')`)

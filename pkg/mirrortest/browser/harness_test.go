@@ -194,7 +194,7 @@ func (p *page) fatal(format string, args ...any) {
 	defer cancel()
 	at, _ := chromedp.Run(ctx, chromedp.Location())
 	text, _ := chromedp.Run(ctx,
-		chromedp.Evaluate[string](`(document.querySelector('#problems')?.innerText ?? '') + '\n' + ['#answer', '#main', 'body'].map((s) => document.querySelector(s)?.innerText.replace(/\s*\n\s*/g, '\n').trim()).find(Boolean)`))
+		chromedp.Evaluate[string](`(document.querySelector('#bar')?.innerText ?? '') + '\n' + ['#answer', '#main', 'body'].map((s) => document.querySelector(s)?.innerText.replace(/\s*\n\s*/g, '\n').trim()).find(Boolean)`))
 	p.Fatalf("%s\nat %s, which says:\n%.2500s", fmt.Sprintf(format, args...), at, text)
 }
 

@@ -61,8 +61,7 @@ func TestDocsPictures(t *testing.T) {
 
 	p := c.open(t, view{width: 1280, height: 1460}, tokyo)
 	p.visit(c.canonical(europe, "/?gene=SHANK3"+ofHuman))
-	p.shows(".note", "Served from asia")
-	p.hideNote()
+	p.servedBy("asia", "Tokyo")
 	p.tiles()
 	p.settle()
 	p.save(filepath.Join(*docsPictures, "dashboard.png"), chromedp.CaptureScreenshot())
@@ -71,18 +70,11 @@ func TestDocsPictures(t *testing.T) {
 	p.expect(connectionErrors...)
 	p.visit(c.url(europe, "/network"))
 	live(p)
-	p.hideNote()
 
 	n.Signal("edge asia", syscall.SIGKILL)
 	p.shows("main", "2 of 3 regions serving")
 	p.settle()
 	p.save(filepath.Join(*docsPictures, "network.png"), chromedp.CaptureScreenshot())
-}
-
-// hideNote closes the note that names the region, and returns to the top of the page.
-func (p *page) hideNote() {
-	p.click("[data-hide-note]")
-	eval[bool](p, `(scrollTo({top: 0, behavior: 'instant'}), true)`)
 }
 
 // picture saves a screenshot of the full page, or of the viewport if a dialog is open.

@@ -1,8 +1,9 @@
 package browser
 
 import (
-	"strings"
 	"testing"
+
+	"github.com/chromedp/chromedp/kb"
 )
 
 // testPlaces checks that the canonical name redirects to the nearest region and keeps the path and query.
@@ -13,32 +14,33 @@ func testPlaces(t *testing.T, c *chromium, v view) {
 		requested, there int // ports of the contacted edge and the nearest edge
 		shows            string
 	}{
-		"Tokyo":    {tokyo, europe, asia, "Served from asia (nearest to Tokyo, Japan)."},
-		"Hinxton":  {hinxton, useast, europe, "Served from europe (nearest to Hinxton, United Kingdom)."},
-		"Bethesda": {bethesda, asia, useast, "Served from useast (nearest to Bethesda, United States)."},
+		"Tokyo":    {tokyo, europe, asia, "It is the fastest region from Tokyo."},
+		"Hinxton":  {hinxton, useast, europe, "It is the fastest region from Hinxton."},
+		"Bethesda": {bethesda, asia, useast, "It is the fastest region from Bethesda."},
 	} {
 		t.Run(place, func(t *testing.T) {
 			p := c.open(t, v, end.address)
 			for _, target := range []string{deep, "/network"} {
 				p.visit(c.canonical(end.requested, target))
 				p.waitForURL(c.url(end.there, target))
-				p.shows(".note", end.shows)
+				p.servedBy(regionAt(end.there), end.shows)
 				p.visit(c.canonical(end.there, target)) // no redirect
 				p.waitForURL(c.canonical(end.there, target))
-				p.shows(".note", end.shows)
+				p.servedBy(regionAt(end.there), end.shows)
 			}
 		})
 	}
 }
 
-// testNote checks that a visitor can undo a redirect and dismiss the note, and that both choices persist.
+// testNote checks that a visitor can undo a redirect in the Region menu, and that the choice persists.
 func testNote(t *testing.T, c *chromium, v view) {
 	p := c.open(t, v, tokyo)
 	p.visit(c.canonical(europe, "/network"))
 	p.waitForURL(c.url(asia, "/network"))
-	p.click(`.note a[href*="redirect=no"]`)
+	p.click(".regions.picker summary")
+	p.click(`.regions.picker a[href*="redirect=no"]`)
 	p.until("the canonical name is there", `location.host.startsWith('rest.') && document.readyState === 'complete'`)
-	p.shows(".note", "Let rest.localhost")
+	p.menuSays("div", "Let rest.localhost")
 	if at := eval[string](p, `location.pathname`); at != "/network" {
 		t.Errorf("the way back led to %s", at)
 	}
@@ -47,25 +49,24 @@ func testNote(t *testing.T, c *chromium, v view) {
 	p.back()
 	p.until("Back leads to the page before",
 		`location.host.startsWith('rest.') && location.search.includes('redirect=no')`)
-	p.click(`.note a[href*="redirect=force"]`)
+	p.click(".regions.picker summary")
+	p.click(`.regions.picker a[href*="redirect=force"]`)
 	p.until("the network chooses again", `location.host.startsWith('asia.') && document.readyState === 'complete'`)
 
 	// A regional name links to the nearest region but does not redirect.
 	p.visit(c.url(europe, "/"))
-	p.shows(".note", "nearer to Tokyo")
-	before := eval[string](p, `location.href`)
-	p.click("[data-hide-note]")
-	p.until("the note is gone", `!document.querySelector('.note')`)
-	p.visit(before)
-	p.visit(c.url(europe, "/network"))
-	if p.text(".note") != "" {
-		t.Errorf("the hidden note is back: %s", p.text(".note"))
-	}
-	p.visit(c.url(asia, "/")) // a different note is shown again
-	p.shows(".note", "Served from asia")
-	if links := eval[[]string](p,
-		`[...document.querySelectorAll('.note a')].map((a) => a.href)`); strings.Contains(strings.Join(links, " "),
-		"/network") {
-		t.Errorf("links of the note: %q", links)
+	p.servedBy("europe", "Asia Pacific is faster from Tokyo.")
+	p.click(".regions.picker summary")
+	p.keys(kb.Escape)
+	p.until("Escape closes the menu", `!document.querySelector('.menu[open]')`)
+	p.click(".regions.picker summary")
+	p.click(".regions.picker .way a")
+	p.waitForURL(c.url(asia, "/"))
+
+	// The key / leads to the search from every page.
+	for _, target := range []string{"/network", "/?page=api", "/?endpoint=lookup_id", "/?page=tables"} {
+		p.visit(c.url(asia, target))
+		p.keys("/BRAF")
+		p.shows("#find-list", "BRAF")
 	}
 }
