@@ -92,7 +92,7 @@ func waysOf(v *status.Visit, path, query string) (ways []way) {
 	case base == "" || v.Chosen != "": // Automatic undoes a choice
 	case !v.Canonical:
 		ways = append(ways, way{pageURL(base, path, query, "redirect=no"), "Stay on " + host,
-			"to see that address in place of a region's. Pages may then load more slowly."})
+			"to keep the main address in your browser, for bookmarks and links. Pages may load more slowly."})
 	case preferred != v.Report.Region:
 		ways = append(ways, way{pageURL(base, path, query, "redirect=force"), "Let " + host + " choose",
 			"your region from now on."})

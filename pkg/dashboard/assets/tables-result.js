@@ -62,7 +62,7 @@ export function conversionReport({inputCount, byMatch, ambiguous}) {
   const found = (idCount - notFound.length).toLocaleString('en');
 
   const date = notFound.find(looksLikeDate);
-  const advice = 'Check the species and the dataset. IDs of other databases need loaded cross references.';
+  const advice = 'Check the species and the dataset. IDs of other databases need loaded cross-references.';
   const dateAdvice = date ? ` “${date}” looks like a symbol that a spreadsheet has turned into a date.` : '';
 
   return [
@@ -98,7 +98,7 @@ function inputList(id, title, inputs, explanation) {
 
   return el(
     'details',
-    {id, class: isWarning ? 'inputs warning' : 'inputs', open: isWarning},
+    {id, class: isWarning ? 'inputs fold warning' : 'inputs fold', open: isWarning},
     el('summary', {}, `${title}: ${inputs.length.toLocaleString('en')}`),
     el('p', {}, explanation),
     el('pre', {tabindex: '0', role: 'region', 'aria-label': title}, listed.join(', ') + rest),

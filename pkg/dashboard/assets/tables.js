@@ -27,6 +27,11 @@ let download; // AbortController of the download in progress
 async function start() {
   fillForm(query);
   $('result').append(result.element);
+
+  // The home page links to both jobs.
+  if (location.hash === '#ids') $('ids').focus();
+  if (location.hash === '#columns') $('column-choice').open = true;
+
   showSpecies(await chooseSpecies($('species'), showSpecies));
 
   let typing;
