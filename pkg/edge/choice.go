@@ -16,7 +16,7 @@ const (
 	// stayCookie is the routing cookie. "no" disables redirects, and "to-asia" selects the region asia. Ensembl's own
 	// redirect uses the same name.
 	stayCookie = "redirect_mirror"
-	// noteCookie records a dismissed notice; see pkg/dashboard.
+	// noteCookie is set by the pages of older versions, so browsers may still send it.
 	noteCookie = "mirror_note"
 )
 

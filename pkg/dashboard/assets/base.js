@@ -14,9 +14,9 @@ function closeMenus(event) {
 }
 for (const type of ['click', 'keyup']) document.addEventListener(type, closeMenus);
 
-// The key / goes to the search. An API that is not Ensembl's has only the search for endpoints.
+// The key / goes to the search box.
 document.addEventListener('keydown', (event) => {
-  const box = document.getElementById('find') ?? document.querySelector('[aria-keyshortcuts="/"]');
+  const box = document.getElementById('find');
   const isTyping = event.target.closest?.('textarea, select, input:not([type=checkbox], [type=radio], [type=file])');
   if (event.key !== '/' || !box || isTyping || event.ctrlKey || event.metaKey || event.altKey) return;
 

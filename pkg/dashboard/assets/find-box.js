@@ -159,18 +159,6 @@ list.addEventListener('click', (event) => {
   if (index >= 0) open(matches[index]);
 });
 
-// On the home page, this key belongs to the list of endpoints.
-if (input.hasAttribute('aria-keyshortcuts')) {
-  document.addEventListener('keydown', (event) => {
-    const isTyping = event.target.closest('input, textarea, select');
-    if (event.key !== '/' || isTyping || event.ctrlKey || event.metaKey || event.altKey) return;
-
-    event.preventDefault();
-    input.select();
-    input.focus();
-  });
-}
-
 const chooser = form.querySelector('select');
 if (chooser) {
   if (matchMedia('(max-width: 37.5rem)').matches) input.placeholder = 'Gene or variant';
