@@ -4,7 +4,8 @@
 // signal). That resolves to {fields, release, sample, answers}. fields names the cells of a consequence. answers has a
 // list of results for each variant: {site, rows, codes, warnings, error}. site holds CHROM to ALT, and a row the
 // escaped cells of a consequence. Both are joined by tabs. The service of this server adds source, the lines of a VCF
-// header that name its version, data and options.
+// header that name its version, data and options. callFor(text) returns the endpoint and body that annotate one variant
+// as JSON.
 import {assemblyLines, mostVariants} from './annotate-input.js';
 import {fields, resultOf} from './annotate-json.js';
 import {ApiError, prefix, request, send} from './api.js';
@@ -101,7 +102,8 @@ function streams(species, emptyVCF) {
     return {...data, source, ...readTable(text, comments.length + 1, variants.length)};
   }
 
-  return {batchSize: 2000, mostVariants, upstream: '', annotate};
+  const callFor = (text) => ({endpoint: 'vep_region_post', body: {variants: [text]}});
+  return {batchSize: 2000, mostVariants, upstream: '', annotate, callFor};
 }
 
 // The Perl server reads each kind of notation only at its own endpoint. The first pattern that fits decides.
@@ -110,6 +112,8 @@ const notations = [
   {pattern: /:[cgmnp]\./, endpoint: 'vep_hgvs_post', list: 'hgvs_notations'},
   {pattern: /^/, endpoint: 'vep_region_post', list: 'variants'},
 ];
+
+const notationOf = (text) => notations.find(({pattern}) => pattern.test(text));
 
 // spelling writes a variant as the Perl server reads it, and as it repeats it in the field input.
 function spelling(text) {
@@ -180,7 +184,7 @@ function batches(species, upstream, batchSize) {
     const data = {};
 
     for (const kind of notations) {
-      const own = [...found.keys()].filter((text) => notations.find(({pattern}) => pattern.test(text)) === kind);
+      const own = [...found.keys()].filter((text) => notationOf(text) === kind);
       if (own.length === 0) continue;
 
       for (const [text, result] of await annotateKind(kind, own, data, signal)) found.get(text)?.push(result);
@@ -193,7 +197,12 @@ function batches(species, upstream, batchSize) {
     return {...data, fields, answers: texts.map((text) => found.get(text))};
   }
 
-  return {batchSize, mostVariants: mostSent, upstream, annotate};
+  function callFor(text) {
+    const {endpoint, list} = notationOf(spelling(text));
+    return {endpoint, body: {[list]: [spelling(text)]}};
+  }
+
+  return {batchSize, mostVariants: mostSent, upstream, annotate, callFor};
 }
 
 async function readCatalogue(signal) {

@@ -1,5 +1,5 @@
-// Shows the rows of an annotated file in the table of consequences.js. It has no links, because no variant of the file
-// may enter a URL.
+// Shows the rows of an annotated file in the table of consequences.js.
+import {ownVariantLink} from './annotate-link.js';
 import {rolesIn} from './annotate-results.js';
 import {inputOf} from './annotate-save.js';
 import {el} from './base.js';
@@ -8,6 +8,8 @@ import {impactRank} from './consequence-terms.js';
 import {columns, consequenceTable, sortedBy} from './consequences.js';
 
 const shorten = (allele) => (allele.length > 20 ? `${allele.slice(0, 12)}… (${allele.length})` : allele);
+
+const inWords = (codes) => codes.replaceAll(',', ', ').replaceAll('_', ' ');
 
 function prediction(cell = '') {
   const [verdict, score] = cell.split(/[()]/);
@@ -57,16 +59,23 @@ const frequencyColumn = {
   name: 'Highest frequency',
   cell: ({cells}) => [
     cells.MAX_AF,
-    cells.CLIN_SIG && el('span', {class: 'type'}, cells.CLIN_SIG.replaceAll(',', ', ')),
+    cells.CLIN_SIG && el('span', {class: 'type'}, inWords(cells.CLIN_SIG)),
   ],
 };
 
-// withWarnings adds the warnings of a row's variant to a column.
-function withWarnings(column) {
+// variantColumn links the name of a row's variant to its page, and adds its warnings. A new tab keeps the results.
+function variantColumn(species) {
   const note = ({codes, warnings}) =>
-    codes && el('span', {class: 'warned', title: warnings}, `Warning: ${codes.replaceAll(',', ', ')}`);
+    codes && el('span', {class: 'warned', title: warnings}, `Warning: ${inWords(codes)}`);
 
-  return {...column, cell: (line, page) => [...column.cell(line, page), note(line.result)]};
+  function cell(line, page) {
+    const [name, ...details] = columns[0].cell(line, page);
+    const {variant, error} = line.result;
+    const link = !error && el('a', {href: ownVariantLink(species, variant.sent), target: '_blank'}, name);
+
+    return [link || name, ...details, note(line.result)];
+  }
+  return {...columns[0], cell};
 }
 
 // positionKey orders rows by sequence and position.
@@ -114,7 +123,7 @@ function hideEmptyColumns(element) {
 /** resultTable returns {element, refresh, rows}. selection() returns the rows to show, and a sentence about them. */
 export function resultTable(results, selection) {
   const hasData = ({name}) => name !== 'SIFT, PolyPhen' || results.fields.includes('SIFT');
-  const shown = [withWarnings(columns[0]), ...columns.slice(1).filter(hasData)];
+  const shown = [variantColumn(results.species), ...columns.slice(1).filter(hasData)];
   if (results.fields.includes('MAX_AF')) shown.push(frequencyColumn);
 
   let sorted;

@@ -1,6 +1,6 @@
 // Shows the results of a file: its warnings, a chart of consequences, the filters, the table and the downloads.
 import {errorCode} from './annotate-results.js';
-import {tableFile, vcfFile} from './annotate-save.js';
+import {stemOf, tableFile, vcfFile} from './annotate-save.js';
 import {resultTable} from './annotate-table.js';
 import {count, el, save} from './base.js';
 import {impactOf, rankOf} from './consequence-terms.js';
@@ -48,7 +48,7 @@ export class ResultsView {
 
   constructor(results, {fileName, upstream}) {
     this.results = results;
-    this.stem = fileName.replace(/(?:\.(?:vcf|txt|tsv|csv))?(?:\.b?gz)?$/i, '');
+    this.stem = stemOf(fileName);
     this.part('source').textContent = describeSource(results, upstream);
 
     this.select();

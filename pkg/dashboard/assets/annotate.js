@@ -2,6 +2,7 @@
 import {TooLarge} from './annotate-file.js';
 import {annotateBatch, readInput} from './annotate-input.js';
 import {errorCode, Results} from './annotate-results.js';
+import {stemOf} from './annotate-save.js';
 import {findService, options} from './annotate-service.js';
 import {ResultsView} from './annotate-view.js';
 import {url} from './api.js';
@@ -50,16 +51,19 @@ function showProgress(results) {
 }
 
 function showCommands() {
-  const input = shellWord(fileField.files[0]?.name ?? 'in.vcf.gz');
+  const fileName = fileField.files[0]?.name ?? 'in.vcf.gz';
+  const input = shellWord(fileName);
+  const output = (extension) => shellWord(`${stemOf(fileName)}.annotated.${extension}`);
   const flags = Object.keys(options).map((name) => `--${name}`);
   const target = new URL(url({endpoint: 'vep_region_post', params: {species: species.name, ...options}}), location);
 
   byID('local-command').textContent =
-    `origin annotate --db data/ --species ${shellWord(species.name)} ${flags.join(' ')} ${input} -o annotated.vcf.gz`;
+    `origin annotate --db data/ --species ${shellWord(species.name)} ${flags.join(' ')} ` +
+    `${input} -o ${output('vcf.gz')}`;
   byID('remote-command').textContent =
     `gzip -dcf ${input} | awk '!/^##/ || /^##(fileformat|contig|INFO|FILTER)=/' | cut -f 1-8 |\n` +
     `  curl --fail -X POST -T - -H 'Accept: text/x-vcf' -H 'Ensembl-Forward: never' \\\n` +
-    `  ${shellWord(target.href)} -o annotated.vcf`;
+    `  ${shellWord(target.href)} -o ${output('vcf')}`;
   byID('remote').hidden = !annotatesItself;
 }
 

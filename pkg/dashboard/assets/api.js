@@ -2,7 +2,8 @@
 //
 // A call is {endpoint, params, accept, body, contentType}. endpoint is an ID of the catalogue. params fill the path,
 // and the rest of them form the query. body is a string, or an object to send as JSON. A call without params may give
-// rawQuery instead, which can hold an empty value. A call may have read(response), which replaces the usual parsing.
+// rawQuery instead, which can hold an empty value. A call may have read(response), which replaces the usual parsing,
+// and more request headers.
 import {lacksData, plainly} from './causes.js';
 import {responseLink, target} from './request.js';
 
@@ -256,7 +257,7 @@ function takePreloaded(call) {
 /** send resolves to the successful Response of a call, or throws an ApiError. It waits out a short rate limit. */
 export async function send(call, {signal, headers: extra} = {}) {
   const {method, target, accept, body, contentType} = resolve(call);
-  const headers = {Accept: accept, ...extra};
+  const headers = {Accept: accept, ...call.headers, ...extra};
   if (method === 'POST') headers['Content-Type'] = contentType;
 
   try {

@@ -66,7 +66,7 @@ const isName = (v) =>
   !['', '.', `${text(v.seq_region_name)}_${text(v.start)}_${text(v.allele_string)}`].includes(text(v.id));
 const named = (v) => (isName(v) ? text(v.id) : place(v) || text(v.input));
 const feature = (c) => text(c.transcript_id ?? c.regulatory_feature_id ?? c.motif_feature_id);
-// breakable allows line breaks after "_" and ":" in terms and HGVS names.
+// breakable allows line breaks after "_" and ":" in IDs and HGVS names.
 const breakable = (s) => el('span', {}, ...s.split(/(?<=[_:])/).flatMap((part, i) => (i ? [el('wbr'), part] : [part])));
 const small = (...parts) => {
   const said = joined(...parts);
@@ -147,7 +147,7 @@ export const columns = [
       'error' in v
         ? [el('span', {class: 'bad'}, text(v.message ?? v.error))]
         : [
-            breakable(found.join(', ')),
+            el('span', {}, found.join(', ').replaceAll('_', ' ')),
             c.distance !== undefined && small(text(c.distance), 'bases away'),
             small(c.amino_acids, c.amino_acids && c.protein_start ? `at ${text(c.protein_start)}` : '', c.codons),
           ],

@@ -3,6 +3,7 @@ import {promptly, request} from './api.js';
 import {el} from './base.js';
 import {groupBy, number, objects, text, words} from './picture-data.js';
 import {hasVariants, strings} from './result.js';
+import {requestAbout} from './variant-subject.js';
 
 const significant = new Intl.NumberFormat('en', {maximumSignificantDigits: 4}).format;
 
@@ -112,8 +113,8 @@ export function evidenceReader(p, species, {omitsKnown}) {
 
   const variants = new Map();
   function variantOf(id) {
-    const call = {endpoint: 'variation_id', params: {species: species.name, id, pops: 1}};
-    if (!variants.has(id)) variants.set(id, promptly(p.request(call)));
+    const params = {species: species.name, id, pops: 1};
+    if (!variants.has(id)) variants.set(id, promptly(requestAbout(p, 'variation_id', params)));
     return variants.get(id);
   }
 

@@ -1,11 +1,11 @@
 // What is known of a variant: its IDs, frequencies, phenotypes and other notations.
-import {pageLink} from './api.js';
 import {el} from './base.js';
 import {panel} from './panel.js';
 import {grouped, isObject, number, objects, text, words} from './picture-data.js';
 import {table} from './result-table.js';
 import {factList, hasPhenotypes, hasVariants, notLoaded, notice, sentence, strings} from './result.js';
 import {frequencyOf, loadedKinds, populationName} from './variant-evidence.js';
+import {requestAbout, subject, variantLink} from './variant-subject.js';
 
 const entriesOf = (v) => (isObject(v) ? Object.entries(v) : []);
 
@@ -32,7 +32,7 @@ export function knownPanels(species, {call, results, omitsKnown}, alleles) {
   if (known.length === 0) return [list];
 
   // The details are those of the requested ID, or else of the first germline variant.
-  const main = known.find((v) => v.id === call.params.id) ?? known.find((v) => !v.somatic) ?? known[0];
+  const main = known.find((v) => v.id === subject) ?? known.find((v) => !v.somatic) ?? known[0];
   const id = text(main.id);
   const lazy = (name, title, load) => panel({id: name, title, species, lazy: true, load: (p) => load(p, species, id)});
   return [
@@ -49,7 +49,7 @@ function knownTable(species, known) {
   const significance = (v) => (isByAllele(v) ? byAllele(v) : strings(v.clin_sig).map(words).join(', '));
 
   return table('known variant', known, [
-    {name: 'ID', text: (v) => text(v.id), href: (v) => pageLink({variant: text(v.id), species: species.name})},
+    {name: 'ID', text: (v) => text(v.id), href: (v) => variantLink(species, text(v.id))},
     {name: 'Alleles', text: (v) => text(v.allele_string)},
     {name: 'Origin', text: (v) => (v.somatic ? 'somatic' : '')},
     {name: 'Minor allele and frequency', text: minorAllele},
@@ -74,7 +74,7 @@ function cachedFrequencies(alleles) {
 async function listFrequencies(p, species, id) {
   if (!(await hasVariants(species))) throw notLoaded('Populations', species);
 
-  const variant = await p.request({endpoint: 'variation_id', params: {species: species.name, id, pops: 1}});
+  const variant = await requestAbout(p, 'variation_id', {species: species.name, id, pops: 1});
   const rows = objects(variant.populations);
   if (rows.length > 0) return table('frequency value', rows, frequencyColumns);
 
@@ -87,7 +87,7 @@ async function listFrequencies(p, species, id) {
 async function listPhenotypes(p, species, id) {
   if (!(await hasVariants(species))) throw notLoaded('Phenotypes', species);
 
-  const variant = await p.request({endpoint: 'variation_id', params: {species: species.name, id, phenotypes: 1}});
+  const variant = await requestAbout(p, 'variation_id', {species: species.name, id, phenotypes: 1});
   const rows = objects(variant.phenotypes);
   if (rows.length === 0 && !(await hasPhenotypes(species))) throw notLoaded('Phenotypes', species);
   if (rows.length === 0) return notice(`The data on this server links no phenotype to ${id}.`);
@@ -120,7 +120,7 @@ export function notationsPanel(species, id) {
   }
 
   async function load(p) {
-    const response = await p.request({endpoint: 'variant_recoder', params: {species: species.name, id, vcf_string: 1}});
+    const response = await requestAbout(p, 'variant_recoder', {species: species.name, id, vcf_string: 1});
     const alleles = objects(response)
       .flatMap(entriesOf)
       .filter(([, names]) => isObject(names));

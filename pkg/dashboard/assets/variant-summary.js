@@ -3,8 +3,9 @@ import {pageLink} from './api.js';
 import {el} from './base.js';
 import {impactOf, rolesOf} from './consequence-terms.js';
 import {count, grouped, number, objects, text, words} from './picture-data.js';
-import {factList, intervalLink, notice, sentence, strings} from './result.js';
+import {factList, intervalLink, notice, placeName, sentence, strings} from './result.js';
 import {severityOf, termsOf} from './variant-alleles.js';
+import {isOwn, variantLink} from './variant-subject.js';
 
 const mostAlleles = 12; // summaries on one page
 const mostGenes = 5; // in one row; a structural variant may have hundreds
@@ -105,11 +106,12 @@ const nameView = (name) => name && el('b', {class: 'hgvs'}, name);
 function siteRows(species, {result, bases, known}, isAlone) {
   const isInsertion = number(result.start) > number(result.end);
   const allele = (letters) => shorten(letters, 60) || 'none';
-  const link = (id) => el('a', {href: pageLink({variant: id, species: species.name})}, id);
+  const link = (id) => el('a', {href: variantLink(species, id)}, id);
   const ids = [...new Set(known.map(({id}) => id))].filter(Boolean);
+  const place = [text(result.seq_region_name), intervalOf(result)];
 
   return [
-    ['Location', isInsertion && 'between ', intervalLink(species, text(result.seq_region_name), intervalOf(result))],
+    ['Location', isInsertion && 'between ', isOwn ? placeName(...place) : intervalLink(species, ...place)],
     ['Alleles', isAlone && bases && `${allele(bases.ref)} → ${allele(bases.alt)}`],
     ['Class', isAlone && (words(result.variant_class) || (!bases && words(result.allele_string)))],
     ['As in VCF', isAlone && strings(result.vcf_string).map(text).join(', ')],
@@ -129,7 +131,7 @@ function introduction(subject, alleles, residue) {
       ? `${grouped(alleles.length)} different changes of the DNA fit “${subject}”.`
       : `“${subject}” has ${count(alleles.length, 'alternative allele')}${where}.`,
     alleles.length > mostAlleles ? ` The first ${mostAlleles} follow. Consequences lists all.` : '',
-    places.size > 1 ? ' The tracks show the first.' : '',
+    places.size > 1 && !isOwn ? ' The tracks show the first.' : '',
   );
 }
 
@@ -148,9 +150,7 @@ export async function summary({species, subject, residue, alleles, evidenceOf}) 
     if (isAlone) return el('div', {class: 'allele alone'}, factList(answer), factList([...site, ...last]));
 
     const [variant] = allele.bases ? strings(allele.result.vcf_string) : [];
-    const title = variant
-      ? el('a', {href: pageLink({variant, species: species.name})}, nameOf(allele))
-      : nameOf(allele);
+    const title = variant ? el('a', {href: variantLink(species, variant)}, nameOf(allele)) : nameOf(allele);
     const own = allele.warnings.filter((warning) => !common.includes(warning));
     return el('div', {class: 'allele'}, el('h3', {}, title), ...own.map(warningView), factList([...answer, ...site]));
   }

@@ -4,22 +4,28 @@ import {rolesOf} from './consequence-terms.js';
 import {ownConsequences} from './consequences.js';
 import {panel} from './panel.js';
 import {objects, text} from './picture-data.js';
-import {addPanels, hasVariants, notLoaded, omits, setHeading, startPage, subjectOf} from './result.js';
+import {addPanels, hasVariants, notLoaded, omits, setHeading, startPage} from './result.js';
 import {flanked, openSequence, tracksPanel} from './tracks.js';
 import {allelesOf} from './variant-alleles.js';
 import {evidenceReader} from './variant-evidence.js';
 import {knownPanels, notationsPanel} from './variant-known.js';
+import {isOwn, ownPrediction, question, subject} from './variant-subject.js';
 import {featureLink, intervalOf, mainFirst, nameOf, summary} from './variant-summary.js';
 
 const options = {canonical: 1, hgvs: 1, mane: 1, variant_class: 1, vcf_string: 1};
 
-const subject = subjectOf('variant');
+// The empty columns of a line of VCF say nothing.
+const title = subject.replace(/\s+\.(?=\s|$)/g, '') || 'Variant';
+
 const species = await startPage();
-setHeading(subject, species);
+setHeading(title, species);
 addPanels(panel({id: 'summary', title: 'Summary', species, load}));
 
 async function load(p) {
   if (subject === '') throw new Error('The address names no variant. Enter an ID or an HGVS name in the search box.');
+
+  const asked = await question(p, species);
+  if (asked) return asked;
 
   const prediction = await predict(p);
   const {results} = prediction;
@@ -28,21 +34,23 @@ async function load(p) {
   const residue = residueOf(subject);
   const alleles = mainFirst(allelesOf(results), residue);
 
-  const first = alleles[0].result;
-  const tracks = tracksPanel({
-    species,
-    open: () => openSequence(species, text(first.seq_region_name)),
-    interval: flanked(intervalOf(first)),
-    highlight: {...intervalOf(first), label: 'the variant'},
-  });
   addPanels(
     consequencesPanel(prediction.call, alleles),
     ...knownPanels(species, prediction, alleles),
-    tracks,
+    ...(isOwn ? [] : [tracksAround(alleles[0].result)]), // the URL of a tile tells the position
     notationsPanel(species, subject),
   );
 
-  return summary({species, subject, residue, alleles, evidenceOf: evidenceReader(p, species, prediction)});
+  return summary({species, subject: title, residue, alleles, evidenceOf: evidenceReader(p, species, prediction)});
+}
+
+function tracksAround(result) {
+  return tracksPanel({
+    species,
+    open: () => openSequence(species, text(result.seq_region_name)),
+    interval: flanked(intervalOf(result)),
+    highlight: {...intervalOf(result), label: 'the variant'},
+  });
 }
 
 // callOf chooses the endpoint for a notation. An origin reads any notation on each, but the Perl server does not.
@@ -80,6 +88,8 @@ function asVCF(notation) {
 
 // predict resolves to {call, results, omitsKnown}.
 async function predict(p) {
+  if (isOwn) return run(p, ownPrediction({...options, species: species.name}));
+
   const call = callOf(subject);
   try {
     return await run(p, call);

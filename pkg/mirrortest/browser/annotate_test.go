@@ -36,6 +36,7 @@ func testAnnotate(t *testing.T, c *chromium) {
 		{"other species", testAnnotateOtherSpecies},
 		{"samples", testAnnotateSamples},
 		{"list", testAnnotateList},
+		{"commands", testAnnotateCommands},
 		{"failures", testAnnotateFailures},
 		{"large", testAnnotateLarge},
 		{"upstream", testAnnotateUpstream},

@@ -31,6 +31,7 @@ var researchSteps = []struct {
 	{"gene variants", testGeneVariants},
 	{"variant", testVariant},
 	{"variant summary", testVariantSummary},
+	{"own variant", testOwnVariant},
 	{"reverse strand alleles", testReverseStrandAlleles},
 	{"interval", testInterval},
 	{"tracks", testTracks},

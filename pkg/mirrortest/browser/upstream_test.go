@@ -54,6 +54,7 @@ func testOnlyUpstream(t *testing.T, c *chromium) {
 	find("7:g.43810C>A", "variant=7:g.43810C>A")
 	p.hasFacts("Gene", "BRAF")
 	p.hasEvidence("value absent")
+	asksBeforeForwarding(t, mirror, server)
 
 	find("chr7:40,000-60,000", "interval=7:40000-60000")
 	p.shows("#genes", "BRAF")

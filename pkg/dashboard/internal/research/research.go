@@ -33,6 +33,8 @@ type Page struct {
 
 	// hasSubject is set if the page's URL is /?NAME=SUBJECT. Otherwise it is /?page=NAME.
 	hasSubject bool
+	// readsFragment is set if /?page=NAME#NAME=SUBJECT opens the page too. No server sees that subject.
+	readsFragment bool
 	// embeds selects, by the start of their IDs, the endpoints whose whole entry the script needs.
 	embeds string
 }
@@ -43,7 +45,7 @@ var Pages = []Page{
 	{Name: "tables", Title: "Tables", embeds: "table"},
 	{Name: "find", Title: "Search", hasSubject: true},
 	{Name: "gene", Title: "Gene", hasSubject: true},
-	{Name: "variant", Title: "Variant", hasSubject: true},
+	{Name: "variant", Title: "Variant", hasSubject: true, readsFragment: true},
 	{Name: "interval", Title: "Interval", hasSubject: true},
 }
 
@@ -86,7 +88,7 @@ func NewView(v *status.Visit, query apispec.Values) *View {
 		case page.hasSubject && view.Query(page.Name) != "":
 			view.Page, view.Subject = page, view.Query(page.Name)
 			return view
-		case !page.hasSubject && strings.EqualFold(view.Query("page"), page.Name):
+		case (!page.hasSubject || page.readsFragment) && strings.EqualFold(view.Query("page"), page.Name):
 			view.Page = page
 			return view
 		}
