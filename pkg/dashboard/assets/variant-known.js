@@ -28,13 +28,13 @@ export function knownPanels(species, {call, results, omitsKnown}, alleles) {
     return notice('No known variant on this server has these alleles.');
   }
 
-  const list = panel({id: 'known', title: 'Known variants', species, load: listKnown});
+  const list = panel({id: 'known', title: 'Known variants', load: listKnown});
   if (known.length === 0) return [list];
 
   // The details are those of the requested ID, or else of the first germline variant.
   const main = known.find((v) => v.id === subject) ?? known.find((v) => !v.somatic) ?? known[0];
   const id = text(main.id);
-  const lazy = (name, title, load) => panel({id: name, title, species, lazy: true, load: (p) => load(p, species, id)});
+  const lazy = (name, title, load) => panel({id: name, title, lazy: true, load: (p) => load(p, species, id)});
   return [
     list,
     lazy('frequencies', `Frequencies of ${id}`, listFrequencies),
@@ -126,5 +126,5 @@ export function notationsPanel(species, id) {
       .filter(([, names]) => isObject(names));
     return alleles.length > 0 ? alleles.flatMap(listOf) : notice('This variant has no other notation.');
   }
-  return panel({id: 'notations', title: 'Other notations', species, lazy: true, load});
+  return panel({id: 'notations', title: 'Other notations', lazy: true, load});
 }

@@ -2,10 +2,11 @@
 import {pageLink} from './api.js';
 import {el} from './base.js';
 import {impactOf, rolesOf} from './consequence-terms.js';
-import {count, grouped, number, objects, text, words} from './picture-data.js';
-import {factList, intervalLink, notice, placeName, sentence, strings} from './result.js';
+import {anchor, variantLinks} from './links.js';
+import {capital, count, grouped, number, objects, text, words} from './picture-data.js';
+import {factList, intervalLink, placeName, sentence, strings} from './result.js';
 import {severityOf, termsOf} from './variant-alleles.js';
-import {isOwn, variantLink} from './variant-subject.js';
+import {isOwn, subject as asked, variantLink} from './variant-subject.js';
 
 const mostAlleles = 12; // summaries on one page
 const mostGenes = 5; // in one row; a structural variant may have hundreds
@@ -113,52 +114,76 @@ function siteRows(species, {result, bases, known}, isAlone) {
   return [
     ['Location', isInsertion && 'between ', isOwn ? placeName(...place) : intervalLink(species, ...place)],
     ['Alleles', isAlone && bases && `${allele(bases.ref)} → ${allele(bases.alt)}`],
-    ['Class', isAlone && (words(result.variant_class) || (!bases && words(result.allele_string)))],
-    ['As in VCF', isAlone && strings(result.vcf_string).map(text).join(', ')],
+    ['Class', isAlone && capital(words(result.variant_class || (bases ? '' : result.allele_string)))],
     ['Known as', ...separated(ids.map(link), ', ')],
   ];
 }
 
 const warningView = (warning) => el('p', {class: 'warning'}, el('strong', {}, 'Warning: '), warning);
 
+// linksOf returns the links to other sites of a known ID that all alleles have. The ID that was asked for wins.
+function linksOf(species, alleles) {
+  const isShared = (id) => alleles.every(({known}) => known.some((other) => other.id === id));
+  const ids = alleles[0].known.map(({id}) => id).filter(isShared);
+
+  const own = ids.includes(asked) ? variantLinks(species, asked) : [];
+  const [most = []] = ids.map((id) => variantLinks(species, id)).sort((a, b) => b.length - a.length);
+  return own.length > 0 ? own : most;
+}
+
 // introduction says why a page has several alleles.
 function introduction(subject, alleles, residue) {
   const places = new Set(alleles.map(({result}) => `${text(result.seq_region_name)}:${text(result.start)}`));
   const where = places.size > 1 ? ` at ${count(places.size, 'position')}` : '';
 
-  return notice(
+  return [
     residue
       ? `${grouped(alleles.length)} different changes of the DNA fit “${subject}”.`
       : `“${subject}” has ${count(alleles.length, 'alternative allele')}${where}.`,
     alleles.length > mostAlleles ? ` The first ${mostAlleles} follow. Consequences lists all.` : '',
     places.size > 1 && !isOwn ? ' The tracks show the first.' : '',
-  );
+  ].join('');
+}
+
+/** headOf returns what stands below the heading: {lead, facts, links}. */
+export function headOf({species, subject, residue, alleles}) {
+  const links = linksOf(species, alleles);
+  if (alleles.length > 1) return {lead: introduction(subject, alleles, residue), facts: [], links};
+
+  const [{result, genes}] = alleles;
+  const main = genes[0]?.main;
+  const term = capital(words(main ? termsOf(main)[0] : result.most_severe_consequence));
+  const lead = main && term ? `${term} in ${text(main.gene_symbol) || text(main.gene_id)}` : term;
+  return {lead, facts: siteRows(species, alleles[0], true), links};
 }
 
 /**
  * summary resolves to the content of the panel. residue is the position in a protein change, if the subject is one.
  * evidenceOf comes from evidenceReader.
  */
-export async function summary({species, subject, residue, alleles, evidenceOf}) {
-  const isAlone = alleles.length === 1;
+export async function summary({species, residue, alleles, evidenceOf}) {
   const common = alleles[0].warnings.filter((warning) => alleles.every(({warnings}) => warnings.includes(warning)));
+  const sharesLinks = linksOf(species, alleles).length > 0;
 
   async function view(allele) {
     const {first, then, last} = effectRows(species, allele, residue);
-    const answer = [...first, ...(await evidenceOf(allele)), ...then];
-    const site = siteRows(species, allele, isAlone);
-    if (isAlone) return el('div', {class: 'allele alone'}, factList(answer), factList([...site, ...last]));
+    const evidence = [...(await evidenceOf(allele)), ...then];
+    const inVCF = strings(allele.result.vcf_string);
 
-    const [variant] = allele.bases ? strings(allele.result.vcf_string) : [];
+    if (alleles.length === 1) {
+      const rest = [...evidence, ['As in VCF', inVCF.map(text).join(', ')], ...last];
+      return el('div', {class: 'card allele alone'}, factList(first), factList(rest));
+    }
+
+    const variant = allele.bases && inVCF[0];
     const title = variant ? el('a', {href: variantLink(species, variant)}, nameOf(allele)) : nameOf(allele);
     const own = allele.warnings.filter((warning) => !common.includes(warning));
-    return el('div', {class: 'allele'}, el('h3', {}, title), ...own.map(warningView), factList([...answer, ...site]));
+
+    const links = sharesLinks ? [] : linksOf(species, [allele]).map((link) => anchor(link));
+    const rows = [...first, ...evidence, ...siteRows(species, allele, false), ['Open in', ...separated(links, ', ')]];
+    return el('div', {class: 'card allele'}, el('h3', {}, title), ...own.map(warningView), factList(rows));
   }
 
   const views = await Promise.all(alleles.slice(0, mostAlleles).map(view));
-  return [
-    ...common.map(warningView),
-    !isAlone && introduction(subject, alleles, residue),
-    el('div', {class: 'alleles'}, ...views),
-  ];
+  return [...common.map(warningView), el('div', {class: 'alleles'}, ...views)];
 }

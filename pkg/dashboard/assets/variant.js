@@ -1,16 +1,16 @@
 // The page of a variant.
-import {request} from './api.js';
+import {releaseIn, request} from './api.js';
 import {rolesOf} from './consequence-terms.js';
 import {ownConsequences} from './consequences.js';
 import {panel} from './panel.js';
 import {objects, text} from './picture-data.js';
-import {addPanels, hasVariants, notLoaded, omits, setHeading, startPage} from './result.js';
+import {addPanels, dataFact, hasVariants, notLoaded, omits, setHeading, showFacts, startPage} from './result.js';
 import {flanked, openSequence, tracksPanel} from './tracks.js';
 import {allelesOf} from './variant-alleles.js';
 import {evidenceReader} from './variant-evidence.js';
 import {knownPanels, notationsPanel} from './variant-known.js';
 import {isOwn, ownPrediction, question, subject} from './variant-subject.js';
-import {featureLink, intervalOf, mainFirst, nameOf, summary} from './variant-summary.js';
+import {featureLink, headOf, intervalOf, mainFirst, nameOf, summary} from './variant-summary.js';
 
 const options = {canonical: 1, hgvs: 1, mane: 1, variant_class: 1, vcf_string: 1};
 
@@ -19,7 +19,7 @@ const title = subject.replace(/\s+\.(?=\s|$)/g, '') || 'Variant';
 
 const species = await startPage();
 setHeading(title, species);
-addPanels(panel({id: 'summary', title: 'Summary', species, load}));
+addPanels(panel({id: 'summary', title: 'Summary', bare: true, load}));
 
 async function load(p) {
   if (subject === '') throw new Error('The address names no variant. Enter an ID or an HGVS name in the search box.');
@@ -34,6 +34,11 @@ async function load(p) {
   const residue = residueOf(subject);
   const alleles = mainFirst(allelesOf(results), residue);
 
+  const {lead, facts, links} = headOf({species, subject: title, residue, alleles});
+  setHeading(title, species, lead);
+  showFacts([...facts, dataFact(species, prediction.release)], links);
+  if (isOwn) p.note('Your variant enters no URL that a server logs, so this page has no tracks.');
+
   addPanels(
     consequencesPanel(prediction.call, alleles),
     ...knownPanels(species, prediction, alleles),
@@ -41,7 +46,7 @@ async function load(p) {
     notationsPanel(species, subject),
   );
 
-  return summary({species, subject: title, residue, alleles, evidenceOf: evidenceReader(p, species, prediction)});
+  return summary({species, residue, alleles, evidenceOf: evidenceReader(p, species, prediction)});
 }
 
 function tracksAround(result) {
@@ -86,7 +91,7 @@ function asVCF(notation) {
   return {endpoint: 'vep_region_post', params: {...options, species: species.name}, body: {variants}};
 }
 
-// predict resolves to {call, results, omitsKnown}.
+// predict resolves to {call, results, omitsKnown, release}.
 async function predict(p) {
   if (isOwn) return run(p, ownPrediction({...options, species: species.name}));
 
@@ -106,15 +111,17 @@ async function predict(p) {
 
 async function run(p, call) {
   let omitsKnown = false;
+  let release;
   const onResponse = (response) => {
     omitsKnown = omits(response, 'variation');
+    release = releaseIn(response);
   };
 
   p.showCalls(call);
   const response = await request(call, {signal: p.signal, onResponse});
   const results = objects(response).filter((result) => text(result.seq_region_name));
   const hasKnown = results.some((result) => objects(result.colocated_variants).length > 0);
-  return {call, results, omitsKnown: omitsKnown && !hasKnown};
+  return {call, results, omitsKnown: omitsKnown && !hasKnown, release};
 }
 
 function lacksIDs() {
@@ -134,5 +141,5 @@ function consequencesPanel(call, alleles) {
       linkOf: (c, transcript) => featureLink(species, c, transcript),
     });
   }
-  return panel({id: 'consequences', title: 'Consequences', species, load: showTable});
+  return panel({id: 'consequences', title: 'Consequences', load: showTable});
 }

@@ -82,6 +82,7 @@ func testOwnVariant(t *testing.T, c *chromium) {
 	p.shows("#notations", "g.43810C>A")
 	p.shows("#consequences .api-call", ownVariant)
 	p.keepsOwnVariant()
+	p.until("the sample links to no other site", `!document.querySelector('#links a')`)
 	p.review("own-variant")
 
 	eval[bool](p, `(document.querySelector('.skip').click(), true)`)

@@ -72,8 +72,8 @@ func serveKnownVariants(t *testing.T, network *chromium, vcf string) (*chromium,
 // facts returns the value of a row in the summary of each allele.
 func (p *page) facts(name string) []string {
 	p.Helper()
-	return eval[[]string](p, `[...document.querySelectorAll('#summary dt')].filter((e) => e.textContent === `+
-		quote(name)+`).map((e) => e.nextElementSibling.innerText.replace(/\s+/g, ' '))`)
+	return eval[[]string](p, `[...document.querySelectorAll(':is(#facts, #summary) dt')]
+		.filter((e) => e.textContent === `+quote(name)+`).map((e) => e.nextElementSibling.innerText.replace(/\s+/g, ' '))`)
 }
 
 // hasFacts checks that a row of the summary begins with the given text, for each allele.
@@ -151,12 +151,19 @@ func testVariantSummary(t *testing.T, network *chromium) {
 	p.hasFacts("Clinical significance", "benign")
 	p.hasFacts("Alleles", "T → C")
 	p.until("the answer is on the first screen",
-		`document.querySelector('#summary dl').getBoundingClientRect().bottom < 660`)
+		`[...document.querySelectorAll('[data-evidence]')].at(-1).getBoundingClientRect().bottom < 660`)
 
 	p.shows("#consequences caption", "9 consequences of 1 variant")
 	p.shows("#consequences tbody tr", "ENST00000216124 MANE Select")
 	p.until("no row repeats the variant", `!document.querySelector('#consequences [data-name=Variant]')`)
+	p.shows("#about", "Missense variant in ARSA")
+	p.shows("#consequences [data-name=Consequence]", "missense variant")
 	p.review("variant-answer")
+
+	links := eval[[]string](p, `[...document.querySelectorAll('#links a')].map((link) => link.href)`)
+	if len(links) != 3 || links[1] != "https://gnomad.broadinstitute.org/variant/rs1?dataset=gnomad_r4" {
+		t.Errorf("the variant links to %q, want rs1 in Ensembl, gnomAD and ClinVar", links)
+	}
 
 	p.click("#consequences [data-name=Transcript] a")
 	p.shows("#transcripts tbody tr", "ENST00000216124")
