@@ -18,7 +18,7 @@ const escapeInfo = escaper({',': '%2C', '%': '%25', ';': '%3B', '=': '%3D'});
 
 const part = (lines) => new Blob([lines.join('\n'), lines.length > 0 ? '\n' : '']);
 
-/** stemOf returns a file's name without its extensions. An output's name adds more than this removes, so they differ. */
+/** stemOf returns a file's name without its extensions. An output's name adds more than that, so the two differ. */
 export const stemOf = (fileName) => fileName.replace(/(?:\.(?:vcf|txt|tsv|csv))?(?:\.b?gz)?$/i, '');
 
 /** inputOf returns the text that a result belongs to. */

@@ -1,5 +1,5 @@
 // The page of a variant.
-import {releaseIn, request} from './api.js';
+import {isMirror, releaseIn, request} from './api.js';
 import {rolesOf} from './consequence-terms.js';
 import {ownConsequences} from './consequences.js';
 import {panel} from './panel.js';
@@ -13,6 +13,8 @@ import {isOwn, ownPrediction, question, subject} from './variant-subject.js';
 import {featureLink, headOf, intervalOf, mainFirst, nameOf, summary} from './variant-summary.js';
 
 const options = {canonical: 1, hgvs: 1, mane: 1, variant_class: 1, vcf_string: 1};
+
+const ownNote = 'Your variant enters no URL that a server logs, so this page has no tracks.';
 
 // The empty columns of a line of VCF say nothing.
 const title = subject.replace(/\s+\.(?=\s|$)/g, '') || 'Variant';
@@ -37,7 +39,7 @@ async function load(p) {
   const {lead, facts, links} = headOf({species, subject: title, residue, alleles});
   setHeading(title, species, lead);
   showFacts([...facts, dataFact(species, prediction.release)], links);
-  if (isOwn) p.note('Your variant enters no URL that a server logs, so this page has no tracks.');
+  if (isOwn) p.note(ownNote, isMirror ? ' A call that you copy and run may reach the upstream server.' : '');
 
   addPanels(
     consequencesPanel(prediction.call, alleles),
