@@ -36,8 +36,8 @@ func TestAbsentNodes(t *testing.T) {
 		public, operators bool
 	}{
 		{"self-1 is alone", true, true},
-		{"stopped-1 and dead-1 are absent.", true, true},
-		{"1 of 3 nodes", true, true},
+		{"stopped-1 and dead-1 are down.", true, true},
+		{"1 of 3 working", true, true},
 		{"Hits on disk", true, true},
 		{"edge members forget stopped-1", false, true},
 		{"edge members forget removed-1", false, false},

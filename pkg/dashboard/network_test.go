@@ -11,7 +11,6 @@ import (
 
 	"golang.org/x/net/html"
 
-	"mirrornet/pkg/dashboard/internal/network"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
 )
@@ -38,7 +37,7 @@ func world() status.Visit {
 		status.Node{Name: "useast-1", Region: "useast", Membership: "dead", State: "unreachable", Revision: "r2"})
 	r.Nearest = map[string]region.Name{"JP": "asia", "AU": "asia", "GB": "europe", "DE": "europe", "FR": "europe"}
 	r.Events = []status.Event{{Seq: 8, Time: noon.Add(-10 * time.Second), Kind: status.State, Region: "useast",
-		Text: "useast is unreachable.", Detail: "10.0.0.9:7946"},
+		To: "unreachable", Text: "useast is unreachable.", Detail: "10.0.0.9:7946"},
 		{Seq: 7, Time: noon.Add(-3 * time.Minute), Kind: status.Joined, Node: "asia-2", Text: "asia-2 joined."}}
 	return v
 }
@@ -66,11 +65,11 @@ func networkAt(t *testing.T, query string, v status.Visit, o *status.Operators) 
 // The tables, the map and the summary match the report.
 func TestNetwork(t *testing.T) {
 	p, root := networkAt(t, "", world(), nil)
-	p.contains(t, "As seen by europe-1 (europe) at 2026-11-24 12:00:00 UTC", "2 of 3 regions serving, 2 of 4 nodes.",
-		"useast is unreachable: none of its nodes serving.", "You are in Tokyo, Japan. Your region is asia.")
+	p.contains(t, "As seen by europe-1 (europe) at 2026-11-24 12:00:00 UTC", "Working, with 2 of 3 regions",
+		"US East has been down since 11:59 UTC.", "2 of 4 working", "Asia Pacific is faster from Tokyo.")
 	for name, want := range map[string][]string{
-		"asia":   {"asia Asia Pacific (Singapore)", "serving", "2 of 2", "40", "80 ms", "28 %", "161.3 ms", "2"},
-		"europe": {"Europe (Hinxton)", "serving", "1 of 1", "–", "here", "3"},
+		"asia":   {"Asia Pacific asia", "serving", "2 of 2", "40", "80 ms", "28%", "161.3 ms", "2"},
+		"europe": {"Europe europe", "serving", "1 of 1", "–", "here", "3"},
 		"useast": {"unreachable", "none of its nodes serving", "0 of 1", "–", "0"},
 	} {
 		row := only(t, only(t, root, "table", "id", "regions"), "tr", "data-region", name)
@@ -91,7 +90,7 @@ func TestNetwork(t *testing.T) {
 	if len(events) != 2 || attr(events[0], "data-kind") != "state" {
 		t.Fatalf("%d events", len(events))
 	}
-	expect(t, "the first event", textOf(events[0]), "10 s ago", "useast is unreachable.")
+	expect(t, "the first event", textOf(events[0]), "11:59:50", "useast is unreachable.")
 	p.lacks(t, "10.0.0.9")
 	if japan := textOf(only(t, root, "path", "data-key", "JP")); japan != "Japan: asia" {
 		t.Error(japan)
@@ -129,7 +128,7 @@ func TestNetworkDetail(t *testing.T) {
 		"Release":             "114 114 –",
 		"Requests per second": "40 10 30", "Response time, p50": "0.3 ms 0.3 ms –",
 		"Response time, p99": "41 to 80 ms 41 ms 80 ms",
-		"Hits":               "28 % 80 % 10 %", "Fast-path hits": "20 % 50 % 10 %",
+		"Hits in the edge":   "28% 80% 10%", "Fast-path hits": "20% 50% 10%",
 		"Origin":    "serving (2nd origin) serving (2nd origin) –",
 		"Memory":    "13 MB of 256 MB 4,322 entries 12 MB of 256 MB 4,321 entries 700 kB 1 entry",
 		"memcached": "– unreachable –",
@@ -139,7 +138,7 @@ func TestNetworkDetail(t *testing.T) {
 			t.Errorf("%s: %q, want %q", name, rows[name], want)
 		}
 	}
-	expect(t, "the region", textOf(d), "asia serving", "asia.example.org", "by a region file", "Nearest for 2 countries")
+	expect(t, "the region", textOf(d), "Asia Pacific serving", "asia.example.org", "by a region file", "Nearest for 2 countries")
 	if row := only(t, only(t, root, "table", "id", "regions"), "tr", "data-region", "asia"); attr(row, "class") != "on" {
 		t.Error("the row is not marked")
 	}
@@ -265,45 +264,6 @@ func TestNothingInline(t *testing.T) {
 				}
 				ids[id] = true
 			}
-		}
-	}
-}
-
-func TestSummary(t *testing.T) {
-	for want, change := range map[string]func(*status.Report){
-		"": func(r *status.Report) {},
-		"bad asia is unreachable: no answer.": func(r *status.Report) {
-			r.Regions[0].State, r.Regions[0].Why = "unreachable", "no answer."
-		},
-		"warn asia is drained until noon.": func(r *status.Report) {
-			r.Regions[0].State, r.Regions[0].Drained = "draining", "until noon"
-		},
-		"warn asia cannot serve vep from its origins.": func(r *status.Report) { r.Regions[0].Without = []string{"vep"} },
-		"warn asia-1, a node of asia, is dead.":        func(r *status.Report) { r.Nodes[0].Membership = "dead" },
-		"warn No node can reach an origin.": func(r *status.Report) {
-			for i := range r.Nodes {
-				r.Nodes[i].NoOrigin = true
-			}
-		},
-		"warn memcached is unreachable from asia-1.": func(r *status.Report) {
-			r.Nodes[0].Figures = &status.Figures{Memcached: &status.CacheSize{Down: true}}
-		},
-		"warn asia-1 cannot reach an origin.": func(r *status.Report) {
-			r.Nodes[0].NoOrigin = true
-		},
-		"warn Not all nodes run the same revision of the region map.": func(r *status.Report) {
-			r.Nodes[0].Revision = "r1"
-		},
-		"warn asia-1 rejected invalid region files. The previous configuration stays in use.": func(r *status.Report) {
-			r.Nodes[0].Figures = &status.Figures{Refused: 1}
-		},
-	} {
-		r := full().Report
-		r.Regions, r.Nodes[0].Revision = r.Regions[:2], "r2"
-		change(&r)
-		s := network.NewView(nil, &status.Visit{Report: r}, nil).Summary
-		if got := strings.TrimSpace(s.Worst + " " + strings.Join(s.List, " ")); got != want {
-			t.Errorf("%q, want %q", got, want)
 		}
 	}
 }

@@ -12,7 +12,7 @@ func TestRouteQuery(t *testing.T) {
 	x := v.Decision
 	v.Asked = &status.Asked{Addr: "133.39.1.1", Explanation: &x}
 	p, root := networkAt(t, "region=asia&addr=133.39.1.1", v, nil)
-	p.contains(t, "133.39.1.1, in Tokyo, Japan, would be redirected to asia: asia is the nearest region.")
+	p.contains(t, "133.39.1.1, in Tokyo, Japan, would be redirected to Asia Pacific: asia is the nearest region.")
 	answer := only(t, root, "section", "id", "answer-route")
 	expect(t, "asia", textOf(only(t, answer, "tr", "data-candidate", "asia")), "chosen", "5,315 km", "chosen by its rule")
 	expect(t, "europe", textOf(only(t, answer, "tr", "data-candidate", "europe")), "9,493 km here farther")
@@ -39,12 +39,12 @@ func TestRouteQuery(t *testing.T) {
 	v.Asked = &status.Asked{Country: "NZ", Explanation: &status.Explanation{Action: "serve", Region: "europe",
 		Nearest: "europe", Reason: "it is", Place: status.Place{Country: "NZ"}}}
 	p, root = networkAt(t, "", v, nil)
-	p.contains(t, "A client in New Zealand would be served by europe: it is.")
+	p.contains(t, "A client in New Zealand would be served by Europe: it is.")
 	v.Asked = &status.Asked{Addr: "192.168.1.1", Explanation: &status.Explanation{Action: "serve", Region: "europe",
 		Nearest: "europe", Reason: "this region is the nearest",
 		Candidates: []status.Candidate{{Region: "europe", Chosen: true, Reason: "chosen as home"}}}}
 	p, _ = networkAt(t, "", v, nil)
-	p.contains(t, "192.168.1.1 (unknown location) would be served by europe: chosen as home.")
+	p.contains(t, "192.168.1.1 (unknown location) would be served by Europe: chosen as home.")
 	if n := len(every(root, "option", "selected", "", "value", "NZ")) + len(every(root, "option", "value", "NZ")); n == 0 {
 		t.Error("New Zealand is not in the country list")
 	}

@@ -26,48 +26,12 @@ func lab(state apispec.UpstreamState) status.Visit {
 	return v
 }
 
-func TestBannerOfALab(t *testing.T) {
-	failures := func(f status.Failures) func(*status.Report) {
-		return func(r *status.Report) { r.Nodes[0].Figures.Failures = &f }
-	}
-
-	for name, tt := range map[string]struct {
-		state  apispec.UpstreamState
-		change func(*status.Report)
-		want   string
-	}{
-		"up":      {apispec.UpstreamUp, nil, ""},
-		"offline": {apispec.UpstreamOffline, nil, ""},
-		"slow":    {apispec.UpstreamSlow, nil, "warn"},
-		"down":    {apispec.UpstreamDown, nil, "bad"},
-		"down behind local data": {apispec.UpstreamDown,
-			func(r *status.Report) { r.Origins[0].Upstream.LocalData = true }, "warn"},
-		"down in another dataset": {apispec.UpstreamDown, func(r *status.Report) {
-			r.Datasets, r.Origins = []status.Dataset{{Name: "grch37", Origins: r.Origins}}, nil
-		}, "warn"},
-		"little quota":             {apispec.UpstreamUp, func(r *status.Report) { r.Origins[0].Upstream.Quota.Left = 5000 }, "warn"},
-		"a rare failure":           {apispec.UpstreamUp, failures(status.Failures{Failed: 1, Of: 100}), ""},
-		"most requests had failed": {apispec.UpstreamUp, failures(status.Failures{Failed: 2, Of: 3}), "warn"},
-		"requests begin to fail": {apispec.UpstreamUp,
-			failures(status.Failures{Failed: 2, Of: 9000, Ongoing: true}), "bad"},
-	} {
-		v := lab(tt.state)
-		if tt.change != nil {
-			tt.change(&v.Report)
-		}
-
-		if got := network.NewView(nil, &v, nil).Summary; got.Worst != tt.want {
-			t.Errorf("%s: %+v, want %q", name, got, tt.want)
-		}
-	}
-}
-
 func TestPageOfALab(t *testing.T) {
 	v := lab(apispec.UpstreamDown)
 	v.Report.Origins[0].Upstream.Reason = "it says <script>"
 
 	p, _ := networkAt(t, "", v, nil)
-	for _, text := range []string{"11:35 UTC", "4,321", "54,321", "987", "1,234", "it says <script>"} {
+	for _, text := range []string{"11:35 UTC", "4,321", "54,321", "987", "1,234", "99% of requests answered", "it says <script>"} {
 		p.contains(t, text)
 	}
 	p.lacks(t, "countries")

@@ -7,6 +7,10 @@ const quiet = 10000; // silence after which the connection is checked
 const figures = 5000; // minimum refresh interval if only figures changed
 const soon = 500; // minimum refresh interval if a state changed
 
+const words = {unreachable: 'Down', draining: 'Paused', retired: 'Retired'};
+const wordOf = (state) => words[state] ?? 'Working';
+const titleOf = (name) => document.querySelector(`#regions [data-region="${CSS.escape(name)}"]`)?.dataset.title ?? name;
+
 let source; // the event stream; open only while the page is visible
 let refresh; // brings the page up to date
 let report; // the latest report
@@ -50,7 +54,7 @@ function stream() {
   mine.addEventListener('report', (event) => {
     live = true;
     heard = Date.now();
-    onReport('live', 'Live.', JSON.parse(event.data));
+    onReport('live', 'Live,', JSON.parse(event.data));
   });
   mine.addEventListener('error', () => {
     live = false;
@@ -65,16 +69,13 @@ function stream() {
 
 // watch checks the node if the stream is silent, because a connection can break without an error.
 async function watch() {
-  if (!live) {
-    ages();
-  } else if (Date.now() - heard > quiet) {
-    try {
-      onReport('live', 'Live.', await status('', 3000));
-      heard = Date.now();
-    } catch {
-      live = false;
-      poll();
-    }
+  if (!live || Date.now() - heard <= quiet) return;
+  try {
+    onReport('live', 'Live,', await status('', 3000));
+    heard = Date.now();
+  } catch {
+    live = false;
+    poll();
   }
 }
 
@@ -84,7 +85,7 @@ async function poll() {
   while (!live && !document.hidden) {
     try {
       const found = await status('', every);
-      if (!live) onReport('polling', 'Live updates are unavailable. Refreshing every 2 seconds.', found);
+      if (!live) onReport('polling', 'Refreshing every 2 seconds,', found);
     } catch {
       if (!live) await pollOtherRegions();
     }
@@ -109,18 +110,18 @@ async function pollOtherRegions() {
     const found = await Promise.any(bases.map((base) => status(base, 3000)));
     if (live) return;
     gone = true;
-    connection('other', `${here} is not responding. Showing the status from ${found.region}.`, found.time);
+    connection('other', `${here} is not responding. Showing the status from ${titleOf(found.region)},`, found.time);
     outline(found);
   } catch {
     if (live) return;
     gone = true;
-    connection('lost', `${here} and all other regions are unreachable. Showing the last known status.`);
+    connection('lost', `${here} and all other regions do not respond. Showing the last known status,`);
   }
 }
 
 function onReport(kind, text, found) {
   const was = document.getElementById('connection').dataset.connection;
-  if (kind !== was) connection(kind, gone && kind === 'live' ? 'Live again.' : text, found.time);
+  if (kind !== was) connection(kind, gone && kind === 'live' ? 'Live again,' : text, found.time);
   else connection(kind, document.getElementById('connection-text').textContent, found.time);
   if (kind === 'live') gone = false;
   changes(report, found);
@@ -177,7 +178,7 @@ function connection(kind, text, time) {
   if (time) {
     const clock = document.getElementById('connection-time');
     clock.dateTime = time;
-    clock.textContent = `Last update ${time.slice(11, 19)} UTC.`;
+    clock.textContent = `${time.slice(11, 19)} UTC`;
   }
 }
 
@@ -187,7 +188,7 @@ function changes(before, after) {
   const was = new Map(before.regions.map((r) => [r.name, r.state]));
   const now = after.regions
     .filter((r) => was.has(r.name) && was.get(r.name) !== r.state)
-    .map((r) => `${r.name} is now ${r.state}.`);
+    .map((r) => `${titleOf(r.name)} is now ${wordOf(r.state).toLowerCase()}.`);
   const latest = after.events?.[0];
   const isNews = latest?.kind === 'upstream' && after.node === before.node && latest.seq !== before.events?.[0]?.seq;
   if (isNews) now.push(`${latest.text}.`);
@@ -198,66 +199,36 @@ function changes(before, after) {
 function outline(found) {
   changes(report, found);
   report = found;
-  const sign = (state) => (document.getElementById(`sign-${state}`) ? state : 'unknown');
-  const put = (span, state) => {
-    if (!span) return;
-    span.textContent = state;
-    span.className = `state ${sign(state)}`;
+  const put = (selector, state, text = state) => {
+    for (const span of document.querySelectorAll(selector)) {
+      span.textContent = text;
+      span.className = `state ${state}`;
+    }
   };
-  for (const region of found.regions) {
-    const name = CSS.escape(region.name);
-    const row = document.querySelector(`#regions tr[data-region="${name}"]`);
-    put(row?.querySelector('.state'), region.state);
-    if (row) {
-      const cell = row.cells[1];
-      const why =
-        cell.querySelector('.why') ??
-        cell.insertBefore(
-          Object.assign(document.createElement('small'), {className: 'why'}),
-          cell.querySelector('.brief'),
-        );
-      why.textContent = region.state === 'serving' ? '' : region.why;
-    }
-    const mark = document.querySelector(`#map [data-region="${name}"]`);
-    if (mark) {
-      mark.dataset.state = sign(region.state);
-      mark.querySelector('.sign').setAttribute('href', `#sign-${sign(region.state)}`);
-      for (const word of mark.querySelectorAll('.word')) word.textContent = region.state;
-      for (const pip of mark.querySelectorAll('.pip')) pip.textContent = '';
-    }
-    if (document.getElementById('region-detail').dataset.region === region.name)
-      put(document.querySelector('#detail-title .state'), region.state);
+
+  for (const {name, state, why} of found.regions) {
+    const of = `[data-region="${CSS.escape(name)}"]`;
+    for (const part of document.querySelectorAll(`main ${of}[data-state]`)) part.dataset.state = state;
+    put(`#cards ${of} .state`, state, wordOf(state));
+    put(`#regions ${of} .state, #region-detail${of} h3 .state`, state);
+
+    const reason = document.querySelector(`#regions ${of} .why`);
+    if (reason) reason.textContent = state === 'serving' ? '' : why;
   }
   for (const node of found.nodes) {
-    const state = ['dead', 'left'].includes(node.membership) ? node.membership : node.state;
     const name = CSS.escape(node.name);
-    put(document.querySelector(`#nodes tr[data-node="${name}"] .state`), state);
-    put(document.querySelector(`[data-state-of="${name}"]`), state);
+    const state = ['dead', 'left'].includes(node.membership) ? node.membership : node.state;
+    put(`#nodes [data-node="${name}"] .state, [data-state-of="${name}"]`, state);
   }
-  const list = found.regions.filter((r) => !['retired', 'canary'].includes(r.state));
-  const well = list.filter((r) => r.state === 'serving');
-  const bad = list.filter((r) => r.state !== 'serving').map((r) => ` ${r.name} is ${r.state}.`);
-  const all = list.length === 1 ? '1 region' : `${list.length} regions`;
-  const summary = document.getElementById('summary');
-  summary.className = `summary ${bad.length ? 'bad' : 'warn'}`; // this page's own node does not respond
-  summary.replaceChildren(
-    Object.assign(document.createElement('p'), {
-      textContent: `${well.length} of ${all} serving, as seen from ${found.region}.${bad.join('')}`,
-    }),
-  );
-}
 
-// ages updates the relative times of events while no refresh does.
-function ages() {
-  for (const time of document.querySelectorAll('#events time')) {
-    const s = (Date.now() - Date.parse(time.dateTime)) / 1000;
-    const steps = [
-      [120, 1, 's'],
-      [7200, 60, 'min'],
-      [172800, 3600, 'h'],
-      [Infinity, 86400, 'days'],
-    ];
-    const [, unit, word] = steps.find(([below]) => s < below);
-    time.textContent = s < 2 ? 'just now' : `${Math.floor(s / unit)} ${word} ago`;
-  }
+  const all = found.regions.filter((r) => r.state !== 'retired');
+  const out = all.filter((r) => r.state in words);
+  const causes = out.map((r) => `${titleOf(r.name)} is ${wordOf(r.state).toLowerCase()}.`).join(' ');
+  const heading = `Working, with ${all.length - out.length} of ${all.length} regions`;
+  put('#summary h1', 'draining', out.length ? heading : 'This region does not respond');
+
+  const line = Object.assign(document.createElement('p'), {className: 'lead'});
+  line.append(Object.assign(document.createElement('strong'), {textContent: causes}));
+  line.append(` This is the status from ${titleOf(found.region)}.`);
+  document.getElementById('summary').replaceChildren(document.querySelector('#summary h1'), line);
 }

@@ -20,12 +20,17 @@ export async function show(url, {push = false, focus} = {}) {
     return false;
   }
   if (push) history.pushState(null, '', target.href);
-  const region = document.querySelector('#ask [name=region]');
-  if (region) region.value = document.getElementById('region-detail').dataset.region ?? '';
-  const heading = focus && document.getElementById(focus);
+  const heading = focus && reveal(focus);
   if (heading && !visible(heading)) heading.focus();
   else if (heading) say(heading.textContent);
   return true;
+}
+
+/** reveal opens the fold of the element with an ID, and returns that element. */
+export function reveal(id) {
+  const target = document.getElementById(id);
+  target?.closest('details')?.setAttribute('open', '');
+  return target;
 }
 
 /** say announces text to screen readers. If seen is true, it also displays the text briefly. */
@@ -65,10 +70,9 @@ function merge(page) {
   // The page of a single region has other parts.
   if (!page.getElementById('map') !== !document.getElementById('map')) return location.reload();
 
-  for (const id of ['problems', ...[...page.querySelectorAll('[data-live]')].map((e) => e.id)]) {
-    const from = document.getElementById(id),
-      to = page.getElementById(id);
-    if (!from || !to) continue;
+  for (const to of page.querySelectorAll('[data-live]')) {
+    const from = document.getElementById(to.id);
+    if (!from) continue;
     const order = sorted.get(to.closest('table')?.id);
     if (order && to.localName === 'tbody') sort(to, order);
     morph(from, to);
@@ -78,6 +82,7 @@ function merge(page) {
 
 // morph updates from to match to. It reuses elements, so focus, selection and scroll position survive.
 function morph(from, to) {
+  if (from.localName === 'details') to.toggleAttribute('open', from.open); // the visitor decides that
   if (from.isEqualNode(to)) return;
   for (const {name, value} of to.attributes) {
     if (from.getAttribute(name) !== value) from.setAttribute(name, value);

@@ -1,5 +1,5 @@
-// The "Test routing" form: shows how an address, a country or a point on the map would be routed.
-import {show} from './network-page.js';
+// The "Test an address" form: shows how an address, a country or a point on the map would be routed.
+import {reveal, show} from './network-page.js';
 import {place} from './network-projection.js';
 
 /** offerRouting makes the form and the map work. The page of a single region has neither. */
@@ -9,15 +9,20 @@ export function offerRouting() {
 
   form.addEventListener('submit', (event) => {
     event.preventDefault();
-    const fields = [...new FormData(form)]
-      .filter(([name, value]) => name !== 'range' && value.trim())
-      .map(([name, value]) => [name, value.trim()]);
-    if (!fields.some(([name]) => name !== 'region')) {
+    const fields = [addr, country].map((field) => [field.name, field.value.trim()]).filter(([, value]) => value);
+    if (!fields.length) {
       fail('Enter an IP address or choose a country.');
       return;
     }
     testRoute(fields);
   });
+
+  for (const link of document.querySelectorAll('a[href="#ask"]')) {
+    link.addEventListener('click', (event) => {
+      event.preventDefault();
+      reveal('ask-addr').focus();
+    });
+  }
 
   // Address and country are alternatives, so editing one clears the other.
   const {addr, country} = form.elements;
@@ -29,10 +34,10 @@ export function offerRouting() {
   });
 
   async function testRoute(fields) {
-    const range = new URLSearchParams(location.search).get('range');
-    if (range) fields.push(['range', range]);
+    const query = new URLSearchParams(location.search);
+    fields.push(...[...query].filter(([name]) => ['region', 'range', 'graph'].includes(name)));
     if (!(await show(`${location.pathname}?${new URLSearchParams(fields)}`, {push: true}))) return;
-    const error = document.getElementById('ask-error').textContent;
+    const error = reveal('ask-error').textContent;
     addr.toggleAttribute('aria-invalid', false);
     if (error) fail(error);
     else document.getElementById('answer-title')?.focus({preventScroll: false});
@@ -58,8 +63,6 @@ export function offerRouting() {
       ['lon', lon.toFixed(2)],
     ];
     if (code) fields.push(['country', code]);
-    const region = form.elements.region?.value;
-    if (region) fields.push(['region', region]);
     testRoute(fields);
   });
 

@@ -2,7 +2,7 @@
 import './base.js';
 import './network-graphs.js';
 import {follow} from './network-live.js';
-import {refresh, show} from './network-page.js';
+import {refresh, reveal, show} from './network-page.js';
 import {offerRouting} from './network-route.js';
 
 if (document.getElementById('ask')) offerRouting();
@@ -20,4 +20,8 @@ document.addEventListener('click', (event) => {
   show(href, {push: true, focus: link.dataset.select && 'detail-title'});
 });
 
+// A fragment opens its fold.
+const target = reveal(location.hash.slice(1));
+if (target?.closest('details')) target.scrollIntoView();
+addEventListener('hashchange', () => reveal(location.hash.slice(1)));
 addEventListener('popstate', () => show(location.href));

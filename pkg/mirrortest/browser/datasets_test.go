@@ -57,6 +57,7 @@ func TestDatasetPages(t *testing.T) {
 			p.until("the documentation stays", `location.pathname === `+quote(prefix+"/documentation/info/data"))
 
 			p.visit(base + "/network")
+			p.click("#origins-title")
 			p.shows("#datasets tr.on", "110")
 			p.shows("#origins-title", "Origins of pinned")
 		})

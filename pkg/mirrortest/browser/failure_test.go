@@ -24,7 +24,7 @@ var connectionErrors = []string{`ERR_CONNECTION_REFUSED`, `ERR_CONNECTION_RESET`
 // another region's status.
 func testKilled(t *testing.T, c *chromium, v view) {
 	port := map[view]int{desk: asia, phone: useast}[v]
-	region := regionAt(port)
+	region, title := regionAt(port), map[view]string{desk: "Asia Pacific", phone: "US East"}[v]
 	p, own := c.open(t, v, ""), c.open(t, v, "")
 	own.expect(connectionErrors...)
 	own.expect(`status of 503 .*/-/events`) // the stream may reconnect while the edge starts again
@@ -62,10 +62,12 @@ func testKilled(t *testing.T, c *chromium, v view) {
 	if took > maxDetection {
 		t.Errorf("a killed edge was shown after %s, want %s at most", took, maxDetection)
 	}
-	p.until("the event is listed", fmt.Sprintf(`document.querySelector('#events').innerText.includes('%s')`, region))
+	p.says("#events", region)
+	p.shows("#happened", title+" went down.")
 	own.until("its own page reports the outage", `document.querySelector('#connection').dataset.connection === 'other'`)
 	own.until("its own page shows another region's status", state+` === 'unreachable'`)
-	own.shows("#connection", region+" is not responding")
+	own.shows("#connection", title+" is not responding")
+	own.shows("#summary", title+" is down.")
 	if v == desk { // a restart is slow, so it is tested once
 		c.n.Edge(region)
 		p.until("the map shows it again", state+` === 'serving'`)
@@ -134,5 +136,7 @@ func testAPIDown(t *testing.T, c *chromium, v view) {
 	p.submit()
 	p.shows("#answer-body", "temporarily unavailable")
 	p.visit(c.url(europe, "/network"))
+	p.shows("#summary", "This server cannot reach its data.")
+	p.click("#origins-title")
 	p.shows("#origins", "unreachable")
 }

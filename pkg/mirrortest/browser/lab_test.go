@@ -51,29 +51,30 @@ func testLab(t *testing.T, network *chromium) {
 	p, axe := c.open(t, looks[0], ""), axeSource(t)
 	p.visit("http://" + address + "/network")
 	live(p)
+	p.click("#quota-title") // the fold stays open through all updates
 
 	outage := apispec.UpstreamOutage{Began: time.Now(), Answered: 23456, Failed: 789}
 	ended := outage
 	ended.Ended = outage.Began.Add(time.Second)
 
 	for _, step := range []struct {
-		name, banner string
-		state        apispec.UpstreamState
-		reason       string
-		outage       *apispec.UpstreamOutage
+		name, heading string
+		state         apispec.UpstreamState
+		reason        string
+		outage        *apispec.UpstreamOutage
 	}{
-		{"up", "summary", apispec.UpstreamUp, "", nil},
-		{"slow", "summary warn", apispec.UpstreamSlow, "it answers in about 25 seconds", nil},
-		{"down", "summary bad", apispec.UpstreamDown, "its database says <b>no", &outage},
-		{"recovered", "summary", apispec.UpstreamUp, "", &ended},
-		{"offline", "summary", apispec.UpstreamOffline, "", nil},
+		{"up", "This mirror is working", apispec.UpstreamUp, "", nil},
+		{"slow", "Working, but new answers are slow", apispec.UpstreamSlow, "it answers in about 25 seconds", nil},
+		{"down", "Partly working, from stored answers", apispec.UpstreamDown, "its database says <b>no", &outage},
+		{"recovered", "This mirror is working", apispec.UpstreamUp, "", &ended},
+		{"offline", "Working offline, from stored answers", apispec.UpstreamOffline, "", nil},
 	} {
 		set(step.state, step.reason, step.outage)
 		p.until("the page shows "+step.name, fmt.Sprintf(`document.querySelector('[data-upstream=%s]') !== null &&
-			document.querySelector('#summary').className.trim() === %q`, step.state, step.banner))
+			document.querySelector('h1').textContent === %q`, step.state, step.heading))
 
 		p.shows("#upstreams", "1,234,567")
-		p.shows("#upstreams", step.reason)
+		p.shows("#quota-part", step.reason)
 		if step.outage != nil {
 			p.shows("#upstreams", "23,456")
 		}

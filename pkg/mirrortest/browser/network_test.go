@@ -18,8 +18,11 @@ func testNetwork(t *testing.T, c *chromium, v view) {
 	}
 	p.until("the page is live", `document.querySelector('#connection')?.dataset.connection === 'live'`)
 
-	// Select a region in the table, then on the map.
-	p.click(`#regions tr[data-region="asia"] a[data-select]`)
+	p.shows("h1", "All 3 regions are working")
+	p.shows("#yours", "Europe")
+
+	// Select a region on its card, then on the map.
+	p.click(`#cards [data-region="asia"] a[data-select]`)
 	p.until("asia is selected", `document.querySelector('#region-detail').dataset.region === 'asia'`)
 	p.shows("#region-detail", "asia-1")
 	p.click(`#map [data-region="useast"] .sign`)
@@ -30,6 +33,7 @@ func testNetwork(t *testing.T, c *chromium, v view) {
 	p.until("Back leads to asia", `document.querySelector('#region-detail').dataset.region === 'asia'`)
 
 	// Test routing for an address.
+	p.click(`.side a[href="#ask"]`)
 	p.fill(`#ask [name="addr"]`, tokyo)
 	p.click("#ask button.main")
 	p.until("asia would be chosen", `document.querySelector('#answer-route tr[data-candidate="asia"][data-chosen]')`)
@@ -60,6 +64,15 @@ func testNetwork(t *testing.T, c *chromium, v view) {
 	p.until("the table is sorted",
 		`[...document.querySelectorAll('#regions tr[data-region]')]
 			.map((r) => r.dataset.region).join() === 'useast,europe,asia'`)
+
+	// An update leaves the folds and the focus as they are.
+	p.click("#caches-title")
+	const seen = `document.querySelector('#seen').textContent`
+	p.until("the page updates", seen+" !== "+quote(eval[string](p, seen)))
+	p.until("the fold is still open", `document.activeElement.matches('[open] > summary:has(#caches-title)')`)
+
+	p.visit(c.url(asia, "/network#origins-title"))
+	p.until("a fragment opens its fold", `document.querySelector('#origins').checkVisibility()`)
 }
 
 // clickMap presses a place on the map.
@@ -83,7 +96,7 @@ func testAdmin(t *testing.T, c *chromium, v view) {
 	p.shows("#nodes", fmt.Sprintf("127.0.0.1:%d", c.n.Port(europe)))
 	public := c.open(t, v, "")
 	public.visit(c.url(asia, "/network"))
-	if text := public.text("body"); strings.Contains(text, "127.0.0.1") ||
+	if text := eval[string](public, `document.body.textContent`); strings.Contains(text, "127.0.0.1") ||
 		eval[int](public, `document.querySelectorAll('[data-drain]').length`) > 0 {
 		t.Errorf("the public page shows operator-only data: %s", text)
 	}
@@ -101,8 +114,10 @@ func testAdmin(t *testing.T, c *chromium, v view) {
 	public.until("the public page shows the drain",
 		`document.querySelector('#regions tr[data-region="useast"] .state').textContent.includes('draining') &&
 			document.querySelector('#map [data-region="useast"]').dataset.state === 'draining'`)
-	public.until("the event is listed", `document.querySelector('#events').innerText.includes('useast')`)
-	if text := public.text("body"); strings.Contains(text, "new disks") {
+	public.says("#events", "useast")
+	public.shows("#happened", "An operator paused US East.")
+	public.shows("#summary", "US East has been paused since")
+	if strings.Contains(eval[string](public, `document.body.textContent`), "new disks") {
 		t.Error("the public page shows the drain's reason")
 	}
 	p.click(resume)
@@ -150,6 +165,7 @@ func testNoScript(t *testing.T, c *chromium, v view) {
 	if n := eval[int](p, `document.querySelectorAll('#map [data-region]').length`); n != 3 {
 		t.Errorf("%d regions on the map", n)
 	}
+	p.click(`.side a[href="#ask"]`)
 	p.fill(`#ask [name="addr"]`, tokyo)
 	p.click("#ask button.main")
 	p.until("the result is shown", `document.querySelector('#answer-route tr[data-candidate="asia"][data-chosen]')`)

@@ -72,7 +72,7 @@ func TestDocsPictures(t *testing.T) {
 	live(p)
 
 	n.Signal("edge asia", syscall.SIGKILL)
-	p.shows("main", "2 of 3 regions serving")
+	p.shows("main", "Working, with 2 of 3 regions")
 	p.settle()
 	p.save(filepath.Join(*docsPictures, "network.png"), chromedp.CaptureScreenshot())
 }

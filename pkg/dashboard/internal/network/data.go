@@ -70,7 +70,7 @@ func (p *problems) checkDatasets(r *status.Report) {
 		}
 	}
 	if len(down) > 0 {
-		p.add(3, "This node reaches no origin of %s.", listed(down))
+		p.add(ofOrigins, 3, "This node reaches no origin of %s.", listed(down))
 	}
 
 	var failing []string
@@ -80,7 +80,7 @@ func (p *problems) checkDatasets(r *status.Report) {
 		}
 	}
 	if len(failing) > 0 {
-		p.add(2, "A replica in %s cannot pull. It keeps its present data.", listed(failing))
+		p.add(ofOrigins, 2, "A replica in %s cannot pull. It keeps its present data.", listed(failing))
 	}
 }
 

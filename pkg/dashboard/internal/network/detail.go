@@ -187,7 +187,7 @@ func (d *detail) addRequestRows(sum totals) {
 		func(f *status.Figures) cell { return known(f.P50 > 0, milliseconds(f.P50)) })
 	d.figure("Response time, p99", cell{Text: sum.spread(func(f *status.Figures) float64 { return f.P99 })},
 		func(f *status.Figures) cell { return known(f.P99 > 0, milliseconds(f.P99)) })
-	d.figure("Hits", sum.hits().cell(), func(f *status.Figures) cell { return one(f).hits().cell() })
+	d.figure("Hits in the edge", sum.hits().cell(), func(f *status.Figures) cell { return one(f).hits().cell() })
 	for _, tier := range sum.tiers() {
 		d.figure(hitsLabel(tier), sum.tier(tier).cell(), func(f *status.Figures) cell { return one(f).tier(tier).cell() })
 	}
@@ -203,16 +203,19 @@ func (d *detail) addBackendRows(r *status.Report, sum totals) {
 		d.figure("Disk", sum.size(func(f *status.Figures) *status.CacheSize { return f.Disk }),
 			func(f *status.Figures) cell { return cacheSize(f.Disk) })
 	}
-	d.figure("GeoIP", cell{Text: "–"}, func(f *status.Figures) cell {
-		if f.GeoIP == nil {
-			return cell{}
-		}
-		c := cell{Text: f.GeoIP.Type}
-		if !f.GeoIP.Built.IsZero() {
-			c.More = display.Ago(r.Time, f.GeoIP.Built) + " old"
-		}
-		return c
-	})
+	d.figure("GeoIP", cell{Text: "–"}, func(f *status.Figures) cell { return geoIP(r.Time, f) })
+}
+
+func geoIP(now time.Time, f *status.Figures) cell {
+	if f.GeoIP == nil {
+		return cell{}
+	}
+
+	c := cell{Text: f.GeoIP.Type}
+	if !f.GeoIP.Built.IsZero() {
+		c.More = display.Ago(now, f.GeoIP.Built) + " old"
+	}
+	return c
 }
 
 func (d *detail) addDecisionRows(sum totals) {

@@ -37,6 +37,15 @@ func (t totals) p99() (m measure) {
 	return m
 }
 
+// median returns the median response time of the busiest node. Medians cannot be summed.
+func (t totals) median() (m measure) {
+	if len(t.list) > 0 {
+		m.Value = slices.MaxFunc(t.list, func(a, b *status.Figures) int { return cmp.Compare(a.Requests, b.Requests) }).P50
+	}
+	m.Known, m.Text = m.Value > 0, milliseconds(m.Value)
+	return m
+}
+
 // spread formats the range of a latency, which cannot be summed.
 func (t totals) spread(of func(*status.Figures) float64) string {
 	var all []float64
@@ -67,7 +76,7 @@ func (t totals) share(of func(*status.Figures) float64) (m measure) {
 	}
 	if m.Known {
 		m.Value /= requests
-		m.Text = strconv.FormatFloat(m.Value*100, 'f', 0, 64) + " %"
+		m.Text = strconv.FormatFloat(m.Value*100, 'f', 0, 64) + "%"
 	}
 	return m
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"mirrornet/pkg/dashboard/internal/display"
 	"mirrornet/pkg/words"
@@ -29,6 +30,27 @@ func listed(names []string) string {
 		return strings.Join(names[:n-1], ", ") + " and " + names[n-1]
 	}
 	return strings.Join(names, "")
+}
+
+func noun(n int, one, many string) string { return words.Noun(n, one, many) }
+
+// sentence gives text a capital and a period, unless it is empty.
+func sentence(text string) string {
+	if text == "" {
+		return ""
+	}
+	return display.Capital(suffix("", text)) + "."
+}
+
+// duration formats d in whole words, as in "6 minutes".
+func duration(d time.Duration) string {
+	switch {
+	case d < 2*time.Minute:
+		return counted(max(int(d.Seconds()), 1), "second", "seconds")
+	case d < 2*time.Hour:
+		return counted(int(d.Minutes()), "minute", "minutes")
+	}
+	return counted(int(d.Hours()), "hour", "hours")
 }
 
 func counted(n int, one, many string) string {

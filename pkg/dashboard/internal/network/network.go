@@ -1,5 +1,5 @@
-// Package network builds the network page: the mirrored server, the map, the graphs, the tables of regions and nodes,
-// and the operators' controls.
+// Package network builds the network page. It tells visitors whether the service works, which region serves them and
+// what happened. The operators' tables and controls follow, in folds.
 //
 // # Decisions
 //
@@ -16,6 +16,8 @@ import (
 	"embed"
 	"maps"
 	"net/url"
+	"slices"
+	"strings"
 	"time"
 
 	"mirrornet/pkg/dashboard/internal/display"
@@ -47,12 +49,12 @@ type View struct {
 	Prefix   string      // selects the dataset on this host
 	Base     string      // path of the pages below Prefix
 	Selected region.Name // the region shown in detail
+	Chosen   bool        // the query selects a region, so its fold is open
 	Missing  bool        // the requested region does not exist
 	Single   bool        // the network has one region, so the page omits the map and routing
 	Now      time.Time
-	Summary  summary
 	Map      mapView
-	Regions  []regionRow
+	Regions  []*regionRow
 	Nodes    []nodeRow
 	Detail   *detail
 	Asked    routeQuery
@@ -62,16 +64,23 @@ type View struct {
 
 	visit    *status.Visit
 	nodes    map[region.Name][]*status.Node // see nodesByRegion
+	rowOf    map[region.Name]*regionRow
 	coverage coverage
-	query    url.Values // parameters that links preserve
+	sum      totals // of all nodes
+	mirrors  []*mirror
+	problems problems
+	stories  []*story
+	since    map[region.Name]time.Time // when a region went down or was paused
+	query    url.Values                // parameters that links preserve
 }
 
 // NewView builds the page that the query q selects. o is nil for the public page.
 func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
+	v = withoutStaleFigures(v)
 	n := &View{Live: q.Get("part") == "live", Now: v.Report.Time, visit: v, query: url.Values{}}
 	n.Selected = v.Report.Region
 	if name := region.Name(q.Get("region")); name != "" {
-		n.Missing = display.FindRegion(v.Report.Regions, name).Name == ""
+		n.Chosen, n.Missing = true, display.FindRegion(v.Report.Regions, name).Name == ""
 		if !n.Missing {
 			n.Selected = name
 		}
@@ -83,7 +92,7 @@ func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
 		}
 	}
 
-	n.Asked = newRouteQuery(v.Asked)
+	n.Asked = n.newRouteQuery(v.Asked)
 	if a := v.Asked; a != nil && a.Error == "" {
 		set := func(name, value string) {
 			if value != "" {
@@ -107,7 +116,10 @@ func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
 
 	n.nodes = nodesByRegion(&v.Report)
 	n.coverage = newCoverage(&v.Report)
-	n.Summary = summarise(&v.Report)
+	n.mirrors = mirrorsOf(&v.Report)
+	n.problems = n.findProblems()
+	n.readEvents()
+
 	n.Single = len(v.Report.Regions) == 1
 	if !n.Single {
 		n.Map = n.drawMap(v)
@@ -119,6 +131,39 @@ func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
 
 // isMember reports whether a node is part of the network. A node that has left is, if it is expected to return.
 func isMember(n *status.Node) bool { return n.Membership != "left" || n.Absent }
+
+// responds reports whether a node still answers.
+func responds(n *status.Node) bool {
+	state := nodeState(*n)
+	return n.Self || state != "dead" && state != "left" && state != "unreachable"
+}
+
+// withoutStaleFigures returns a copy of v that lacks the last measurements of nodes that no longer answer.
+func withoutStaleFigures(v *status.Visit) *status.Visit {
+	fresh := *v
+	fresh.Report.Nodes = slices.Clone(v.Report.Nodes)
+
+	for i := range fresh.Report.Nodes {
+		if n := &fresh.Report.Nodes[i]; !responds(n) {
+			n.Figures, n.RTT = nil, 0
+		}
+	}
+	return &fresh
+}
+
+// Label returns a region's name and colour.
+func (v *View) Label(name region.Name) display.Label {
+	return display.RegionLabel(v.visit.Report.Regions, name)
+}
+
+// titles lists regions by the names that visitors know.
+func (v *View) titles(names []region.Name) string {
+	var titles []string
+	for _, name := range names {
+		titles = append(titles, v.Label(name).Name)
+	}
+	return listed(titles)
+}
 
 // nodesByRegion groups the nodes that belong to the network by region.
 func nodesByRegion(r *status.Report) map[region.Name][]*status.Node {
@@ -172,10 +217,9 @@ func (v *View) Ago(t time.Time) string {
 }
 
 // Clock formats the time of an event. It adds the date if that differs from the report's.
-func (v *View) Clock(t time.Time) string {
-	t, now := t.UTC(), v.Now.UTC()
-	if t.YearDay() == now.YearDay() && t.Year() == now.Year() {
-		return t.Format("15:04:05")
-	}
-	return t.Format("2 Jan 15:04:05")
+func (v *View) Clock(t time.Time) string { return v.Minute(t) + t.UTC().Format(":05") }
+
+// Minute is Clock without the seconds.
+func (v *View) Minute(t time.Time) string {
+	return strings.TrimSuffix(display.Moment(v.Now, t), " UTC")
 }

@@ -25,8 +25,17 @@ func (*View) Role(o status.Origin) string {
 	return string(o.Role)
 }
 
-// checkOrigins adds the problems of nodes whose origins have different data.
+// checkOrigins adds the problems of this node's origins, and of nodes whose origins have different data.
 func (p *problems) checkOrigins(r *status.Report) {
+	for _, o := range r.Origins {
+		switch {
+		case o.State == "unreachable":
+			p.add(ofOrigins, 4, "Origin %d is down.", o.Order)
+		case o.Slow:
+			p.add(ofOrigins, 2, "Origin %d is slow.", o.Order)
+		}
+	}
+
 	var differing, stranded []string
 	for _, n := range r.Nodes {
 		var origins []status.Origin
@@ -50,10 +59,10 @@ func (p *problems) checkOrigins(r *status.Report) {
 	}
 
 	if len(stranded) > 0 {
-		p.add(4, "The leading origin of %s is away, and the standby has other data. Some cache misses fail.",
-			listed(stranded))
+		p.add(ofOrigins, 4, "The leading origin of %s is away, and the standby has other data. Some cache misses fail.",
+			listed(stranded)).heading = "Partly working"
 	}
 	if len(differing) > 0 {
-		p.add(2, "The origins of %s have different data.", listed(differing))
+		p.add(ofOrigins, 2, "The origins of %s have different data.", listed(differing))
 	}
 }

@@ -3,6 +3,7 @@ package network
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -12,7 +13,7 @@ import (
 	"mirrornet/pkg/status"
 )
 
-// routeQuery holds the input and the result of the "Test routing" form.
+// routeQuery holds the input and the result of the "Test an address" form.
 type routeQuery struct {
 	Name        string // label of the location on the map
 	Addr        string
@@ -35,58 +36,69 @@ var countriesByName = sync.OnceValue(func() (list []country) {
 	return list
 })
 
-func newRouteQuery(a *status.Asked) (v routeQuery) {
-	v.Countries = countriesByName()
+func (v *View) newRouteQuery(a *status.Asked) (q routeQuery) {
+	q.Countries = countriesByName()
 	if a == nil {
-		return v
+		return q
 	}
 
-	v.Addr, v.Country, v.Error, v.Explanation, v.Point = display.Truncate(a.Addr), a.Country, a.Error, a.Explanation,
+	q.Addr, q.Country, q.Error, q.Explanation, q.Point = display.Truncate(a.Addr), a.Country, a.Error, a.Explanation,
 		a.Point
-	if rest, ok := strings.CutPrefix(v.Error, "addr is "); ok { // the form does not show the parameter's name
-		v.Error = "That is " + rest
+	if rest, ok := strings.CutPrefix(q.Error, "addr is "); ok { // the form does not show the parameter's name
+		q.Error = "That is " + rest
 	}
 
 	x := a.Explanation
 	if x == nil {
-		return v
+		return q
 	}
 
 	where := display.Place(x.Place)
 	switch {
 	case a.Addr != "" && where == "":
-		v.Name, v.Sentence = a.Addr, a.Addr+" (unknown location)"
+		q.Name, q.Sentence = a.Addr, a.Addr+" (unknown location)"
 	case a.Addr != "":
-		v.Name, v.Sentence = a.Addr, a.Addr+", in "+where+","
-	case v.Point != nil && where == "":
-		v.Name, v.Sentence = "client", "A client at "+coordinates(*v.Point)
-	case v.Point != nil:
-		v.Name, v.Sentence = where, "A client at "+coordinates(*v.Point)+", in "+where+","
+		q.Name, q.Sentence = a.Addr, a.Addr+", in "+where+","
+	case q.Point != nil && where == "":
+		q.Name, q.Sentence = "client", "A client at "+coordinates(*q.Point)
+	case q.Point != nil:
+		q.Name, q.Sentence = where, "A client at "+coordinates(*q.Point)+", in "+where+","
 	default:
-		v.Name, v.Sentence = where, "A client in "+where
+		q.Name, q.Sentence = where, "A client in "+where
 	}
 
 	switch x.Action {
 	case "redirect":
-		v.Sentence += " would be redirected to " + string(x.Region)
+		q.Sentence += " would be redirected to " + v.Label(x.Region).Name
 	case "proxy":
-		v.Sentence += " would be proxied to " + string(x.Region)
+		q.Sentence += " would be proxied to " + v.Label(x.Region).Name
 	case "refuse":
-		v.Sentence += " would be refused"
+		q.Sentence += " would be refused"
 	default:
-		v.Sentence += " would be served by " + string(x.Region)
+		q.Sentence += " would be served by " + v.Label(x.Region).Name
 	}
 
 	reason := x.Reason
-	if where == "" && v.Point == nil { // "nearest region" makes no sense without a location
+	if where == "" && q.Point == nil { // "nearest region" makes no sense without a location
 		for _, c := range x.Candidates {
 			if c.Chosen {
 				reason = c.Reason
 			}
 		}
 	}
-	v.Sentence += suffix(": ", reason) + "."
-	return v
+	q.Sentence += suffix(": ", reason) + "."
+	return q
+}
+
+// Kept returns the parameters that the form passes on.
+func (v *View) Kept() map[string]string {
+	kept := map[string]string{"range": v.query.Get("range"), "graph": v.query.Get("graph")}
+	if v.Chosen {
+		kept["region"] = string(v.Selected)
+	}
+
+	maps.DeleteFunc(kept, func(_, value string) bool { return value == "" })
+	return kept
 }
 
 // Rule returns the candidate's rule, or "" if its reason already names the rule.

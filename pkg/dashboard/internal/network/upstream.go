@@ -21,7 +21,7 @@ const maxMirrors = 4
 type mirror struct {
 	status.Upstream
 	order   int // among the origins of the first node that uses it
-	regions []string
+	regions []region.Name
 }
 
 // severity orders the states, the worst last.
@@ -47,15 +47,15 @@ func mirrorsOf(r *status.Report) (mirrors []*mirror) {
 				m.EdgeHits += o.Upstream.EdgeHits
 			}
 
-			if !slices.Contains(m.regions, string(at)) {
-				m.regions = append(m.regions, string(at))
+			if !slices.Contains(m.regions, at) {
+				m.regions = append(m.regions, at)
 			}
 		}
 	}
 
 	add(r.Region, r.Origins) // first, because this node's view is the most recent
 	for _, n := range r.Nodes {
-		if !n.Self && n.Figures != nil && nodeState(n) != "dead" && nodeState(n) != "left" {
+		if !n.Self && n.Figures != nil && responds(&n) {
 			add(n.Region, n.Figures.Origins)
 		}
 	}
@@ -66,43 +66,46 @@ func mirrorsOf(r *status.Report) (mirrors []*mirror) {
 	return mirrors
 }
 
-// name tells a mirror from the others. It is empty if there are none.
-func (m *mirror) name(mirrors []*mirror) string {
-	if len(mirrors) == 1 {
-		return ""
+// serverOf names the server behind a mirror.
+func (v *View) serverOf(m *mirror) string {
+	if len(v.mirrors) == 1 {
+		return v.server()
 	}
-	return fmt.Sprintf("origin %d of %s", m.order, listed(m.regions))
+	return fmt.Sprintf("The mirrored server behind origin %d of %s", m.order, v.titles(m.regions))
 }
 
 // checkUpstreams adds the problems of mirrored servers.
-func (p *problems) checkUpstreams(r *status.Report) {
-	check := func(server string, u *status.Upstream, weight int) {
-		switch u.State {
-		case apispec.UpstreamDown:
-			p.add(weight, "%s has been down since %s%s.", server, display.Moment(r.Time, u.Since), suffix(": ", u.Reason))
-		case apispec.UpstreamSlow:
-			p.add(3, "%s has been slow since %s%s.", server, display.Moment(r.Time, u.Since), suffix(": ", u.Reason))
+func (p *problems) checkUpstreams(v *View) {
+	r := &v.visit.Report
+
+	check := func(of topic, server string, u *status.Upstream) {
+		since := display.Moment(r.Time, u.Since) + suffix(": ", u.Reason)
+		switch {
+		case u.State == apispec.UpstreamDown:
+			p.add(ofOrigins, 4, "%s has been down since %s.", server, since)
+		case u.State == apispec.UpstreamSlow && of == ofUpstream:
+			p.add(of, 3, "%s has been slow since %s.", server, since).heading = "Working, but new answers are slow"
+		case u.State == apispec.UpstreamSlow:
+			p.add(of, 3, "%s has been slow since %s.", server, since)
 		}
 
 		if u.Quota.Low() {
-			p.add(3, "%s allows only %s until %s.", server, counted(u.Quota.Left, "more request", "more requests"),
+			p.add(of, 3, "%s allows only %s until %s.", server, counted(u.Quota.Left, "more request", "more requests"),
 				display.Moment(r.Time, u.Quota.Reset))
+		}
+		if u.DiskFailing {
+			p.add(ofOrigins, 3, "A mirror cannot use its folder of stored answers.")
 		}
 	}
 
-	mirrors := mirrorsOf(r)
-	for _, m := range mirrors {
-		weight := 5
-		if m.LocalData {
-			weight = 3
-		}
-		check("The mirrored server"+suffix(" behind ", m.name(mirrors)), &m.Upstream, weight)
+	for _, m := range v.mirrors {
+		check(ofUpstream, v.serverOf(m), &m.Upstream)
 	}
 
 	for _, d := range r.Datasets {
 		for _, o := range d.Origins {
 			if o.Upstream != nil && d.Name != cmp.Or(r.Dataset, region.DefaultDataset) {
-				check("The mirrored server of "+string(d.Name), o.Upstream, 3)
+				check(ofOrigins, "The mirrored server of "+string(d.Name), o.Upstream)
 			}
 		}
 	}
@@ -114,12 +117,14 @@ type upstreamPart struct {
 	More  int
 }
 
-// upstreamCard describes one mirrored server.
+// upstreamCard describes one mirrored server, and what answers without it.
 type upstreamCard struct {
-	Title, Sign string
-	State       apispec.UpstreamState
-	Sentence    string
-	Tiles       []tile
+	*mirror
+	Server, Sign, Word string
+	Stored, Answers    string
+	Answered, Failed   string // in the latest outage; empty if it had no requests
+	Percent            int    // that were answered
+	Tiles              []tile
 }
 
 // tile is one figure with its small print.
@@ -131,32 +136,45 @@ type tile struct {
 
 // Upstreams returns the section about the mirrored servers. It has no cards if no origin is a mirror.
 func (v *View) Upstreams() (part upstreamPart) {
-	mirrors := mirrorsOf(&v.visit.Report)
-	part.More = max(0, len(mirrors)-maxMirrors)
+	part.More = max(0, len(v.mirrors)-maxMirrors)
 
-	for _, m := range mirrors[:len(mirrors)-part.More] {
-		server := "The server"
-		if len(mirrors) == 1 {
-			server = cmp.Or(v.upstreamHost(), server)
+	for _, m := range v.mirrors[:len(v.mirrors)-part.More] {
+		card := upstreamCard{mirror: m, Server: v.serverOf(m), Sign: upstreamSign(m.State), Word: display.Capital(string(m.State)),
+			Stored:  counted(int(m.StoredAnswers), "earlier answer", "earlier answers") + ", " + size(m.StoredBytes),
+			Answers: counted(int(m.StoredAnswers), "answer", "answers"), Tiles: m.tiles(v.Now)}
+		if m.State == apispec.UpstreamUp {
+			card.Word = "Working"
 		}
 
-		part.Cards = append(part.Cards, upstreamCard{Title: "Mirrored server" + suffix(" behind ", m.name(mirrors)),
-			State: m.State, Sign: upstreamSign(m.State), Sentence: m.sentence(server, v.Now), Tiles: m.tiles(v.Now)})
+		if o := m.Outage; o != nil && m.EdgeHits+o.Answered+o.Failed > 0 {
+			answered := m.EdgeHits + o.Answered
+			card.Answered, card.Failed = thousands(answered), thousands(o.Failed)
+			card.Percent = share(answered, o.Failed)
+		}
+		part.Cards = append(part.Cards, card)
 	}
 	return part
 }
 
-// upstreamHost returns the hostname that the catalogue gives for the mirrored server, unless it is an address.
-func (v *View) upstreamHost() string {
+// share returns the percentage of answered requests. It is 100 only if none failed.
+func share(answered, failed uint64) int {
+	percent := math.Round(100 * float64(answered) / (float64(answered) + float64(failed)))
+	return min(int(percent), 100-int(min(failed, 1)))
+}
+
+// server returns the hostname that the catalogue gives for the mirrored server, unless it is an address.
+func (v *View) server() string {
+	const nameless = "The mirrored server"
+
 	c := v.visit.Catalogue
 	if c == nil || c.Upstream == nil {
-		return ""
+		return nameless
 	}
 
 	if _, err := netip.ParseAddr(c.Upstream.Host); err == nil {
-		return ""
+		return nameless
 	}
-	return display.Truncate(c.Upstream.Host)
+	return cmp.Or(display.Truncate(c.Upstream.Host), nameless)
 }
 
 // upstreamSign returns the CSS class that gives a state its colour and shape.
@@ -186,38 +204,33 @@ func upstreamNote(o status.Origin) string {
 // UpstreamNote is upstreamNote for the template.
 func (*View) UpstreamNote(o status.Origin) string { return upstreamNote(o) }
 
-// sentence says since when the server has had its state, and what that means for clients.
-func (m *mirror) sentence(server string, now time.Time) string {
-	served := "Stored answers"
-	if m.LocalData {
-		served = "Local data and stored answers"
+// ownAnswers names what a mirror serves without its server.
+func ownAnswers(u *status.Upstream) string {
+	if u.LocalData {
+		return "local data and stored answers"
+	}
+	return "stored answers"
+}
+
+func (m *mirror) quotaLine(now time.Time) string {
+	text := "No quota stated"
+	if q := m.Quota; q != nil {
+		text = display.Thousands(q.Left) + " of " + counted(q.Limit, "request", "requests") + " left"
+		if q.Reset.After(now) {
+			text += " until " + display.Moment(now, q.Reset)
+		}
 	}
 
-	if m.State == apispec.UpstreamOffline {
-		return "The mirror runs offline and contacts no server. " + served + " are served, and other requests fail."
+	if m.Waiting == 0 {
+		return text + "; none waiting"
 	}
-
-	age := display.Ago(now, m.Since)
-	if age != "just now" {
-		age = "for " + age
-	}
-
-	text := fmt.Sprintf("%s has been %s since %s (%s)%s.", server, m.State, display.Moment(now, m.Since), age,
-		suffix(": ", m.Reason))
-	switch m.State {
-	case apispec.UpstreamSlow:
-		text += " " + served + " come at once. Other requests wait."
-	case apispec.UpstreamDown:
-		text += " " + served + " are still served. Other requests fail."
-	}
-	return text
+	return text + "; " + display.Thousands(m.Waiting) + " waiting"
 }
 
 func (m *mirror) tiles(now time.Time) []tile {
-	stored := tile{Name: "Stored answers", Value: display.Thousands(int(m.StoredAnswers)),
-		More: []string{size(m.StoredBytes)}}
+	state := tile{Name: "State", Value: string(m.State), More: []string{"since " + display.Moment(now, m.Since), m.Reason}}
 	if m.State == apispec.UpstreamOffline {
-		return []tile{stored}
+		return []tile{state}
 	}
 
 	quota := tile{Name: "Quota left", Value: "–", More: []string{"The server has stated none."}}
@@ -245,7 +258,7 @@ func (m *mirror) tiles(now time.Time) []tile {
 		}
 	}
 
-	return []tile{stored, outage, quota, queue}
+	return []tile{state, outage, quota, queue}
 }
 
 func thousands(n uint64) string { return display.Thousands(int(min(n, math.MaxInt64))) }

@@ -1,0 +1,195 @@
+package network
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/dashboard/internal/display"
+	"mirrornet/pkg/region"
+	"mirrornet/pkg/status"
+)
+
+// The states in visitors' words.
+const working, paused, down = "working", "paused", "down"
+
+func stateWord(state string) string { return strings.ToLower(display.StateWord(state)) }
+
+// A story is a change that visitors could notice. It stands for all events of one cause.
+type story struct {
+	Time       time.Time
+	Text, More string
+	Lasts      bool // it began a fault that has not ended
+
+	state      string
+	back       string // the subject's name, if it works again
+	byOperator bool
+}
+
+// A subject is a region, a mirrored server, this node's data or the release.
+type subject struct {
+	kind status.EventKind
+	name string
+}
+
+// chronicle turns events into stories, the oldest first.
+type chronicle struct {
+	stories []*story
+	latest  map[subject]*story
+}
+
+// tell adds a story, unless its subject is in that state already.
+func (c *chronicle) tell(of subject, s story) {
+	before := c.latest[of]
+	if before != nil && before.state == s.state {
+		return
+	}
+
+	if before != nil && before.Lasts {
+		before.Lasts = false
+
+		isShutdown := before.state == paused && !before.byOperator && s.state == down
+		if isShutdown {
+			before.Text = ""
+		} else if s.back != "" && (before.state == down || before.state == paused) {
+			s.Text = s.back + " came back after " + duration(s.Time.Sub(before.Time)) + "."
+		}
+	}
+
+	c.stories, c.latest[of] = append(c.stories, &s), &s
+}
+
+// readEvents sets the stories, the newest first, and since when each region has been down or paused.
+func (v *View) readEvents() {
+	r := &v.visit.Report
+	c := chronicle{latest: map[subject]*story{}}
+	lostOrigins := map[int]bool{}
+
+	for _, e := range slices.Backward(r.Events) {
+		switch {
+		case e.Kind == status.UpstreamState:
+			c.tell(v.upstreamStory(e))
+		case e.Kind == status.Release && strings.Contains(e.Text, " serves release "):
+			s := story{Time: e.Time, state: e.To, Text: "Release " + e.To + " went live."}
+			if before := c.latest[subject{kind: e.Kind}]; before != nil {
+				s.Text = "Release " + e.To + " replaced release " + before.state + "."
+			}
+			c.tell(subject{kind: e.Kind}, s)
+		case e.Origin > 0 && e.Node == r.Node:
+			delete(lostOrigins, e.Origin)
+			if e.To == "unreachable" {
+				lostOrigins[e.Origin] = true
+			}
+
+			if len(lostOrigins) == len(r.Origins) {
+				c.tell(subject{}, story{Time: e.Time, state: down, Lasts: true, Text: "This server lost its data source."})
+			} else if c.latest[subject{}] != nil {
+				c.tell(subject{}, story{Time: e.Time, state: working, back: "The data source"})
+			}
+		case e.Region != "" && e.Node == "":
+			c.tell(subject{status.State, string(e.Region)}, v.regionStory(e))
+		}
+	}
+
+	v.since = map[region.Name]time.Time{}
+	for _, g := range r.Regions {
+		if s := c.latest[subject{status.State, string(g.Name)}]; s != nil && s.Lasts && s.state == stateWord(g.State) {
+			v.since[g.Name], s.More = s.Time, v.consequences(g)
+		}
+	}
+
+	v.stories = slices.DeleteFunc(c.stories, func(s *story) bool { return s.Text == "" })
+	slices.Reverse(v.stories)
+}
+
+func (v *View) regionStory(e status.Event) story {
+	name := v.Label(e.Region).Name
+	s := story{Time: e.Time, state: stateWord(e.To), byOperator: e.Kind == status.Drained}
+
+	switch {
+	case e.To == "" || e.To == string(region.Retired):
+		s.Text, s.state = name+" left the network.", string(region.Retired)
+	case strings.Contains(e.Text, " is a new region"):
+		s.Text, s.state = name+" joined the network.", working
+	case s.state == down:
+		s.Text, s.Lasts = name+" went down.", true
+	case s.byOperator:
+		s.Text, s.Lasts, s.state = "An operator paused "+name+".", true, paused
+	case s.state == paused:
+		s.Text, s.Lasts = name+" was paused.", true
+	case e.To == "overloaded": // it still works
+		s.back, s.state = name, working
+	default:
+		s.Text, s.back, s.state = name+" came online.", name, working
+	}
+	return s
+}
+
+func (v *View) upstreamStory(e status.Event) (subject, story) {
+	server, rest, _ := strings.Cut(e.Text, " is ")
+	_, reason, _ := strings.Cut(rest, ": ")
+
+	name := display.Capital(server)
+	if server == "the mirrored server" && v.visit.Report.Dataset == "" {
+		name = v.server()
+	}
+
+	s := story{Time: e.Time, state: e.To, More: sentence(reason), Lasts: true}
+	switch apispec.UpstreamState(e.To) {
+	case apispec.UpstreamDown:
+		s.Text = name + " went down."
+	case apispec.UpstreamSlow:
+		s.Text = name + " became slow."
+	case apispec.UpstreamOffline:
+		s.Text, s.Lasts = "The mirror went offline.", false
+	default:
+		s = story{Time: e.Time, state: working, Text: name + " answers normally again.", back: name}
+	}
+	return subject{e.Kind, server}, s
+}
+
+// consequences says why a region takes no visitors, and where its countries went.
+func (v *View) consequences(g status.Region) string {
+	var text []string
+	nodes := v.nodes[g.Name]
+
+	if isSilent := len(nodes) > 0 && !slices.ContainsFunc(nodes, responds); isSilent && len(nodes) == 1 {
+		text = append(text, "Its only node stopped answering.")
+	} else if isSilent {
+		text = append(text, "Its "+counted(len(nodes), "node", "nodes")+" stopped answering.")
+	}
+
+	moved := v.coverage.Moved[g.Name]
+	heirs, countries := v.heirs(g.Name)
+	slices.SortStableFunc(heirs, func(a, b region.Name) int { return cmp.Compare(moved[b], moved[a]) })
+
+	switch {
+	case len(heirs) == 2:
+		text = append(text, counted(moved[heirs[0]], "country", "countries")+" moved to "+v.titles(heirs[:1])+", and "+
+			strconv.Itoa(moved[heirs[1]])+" to "+v.titles(heirs[1:])+".")
+	case countries > 0:
+		text = append(text, counted(countries, "country", "countries")+" moved to "+v.titles(heirs)+".")
+	}
+	return strings.Join(text, " ")
+}
+
+// Happened returns the latest stories.
+func (v *View) Happened() []*story { return v.stories[:min(len(v.stories), 3)] }
+
+// An outage is a fault that lasts, for the graph to mark.
+type outage struct {
+	Since time.Time
+	Text  string
+}
+
+func (v *View) outages() (list []outage) {
+	for _, s := range v.stories {
+		if s.Lasts && (s.state == down || s.state == paused) {
+			list = append(list, outage{s.Time, strings.TrimSuffix(s.Text, ".")})
+		}
+	}
+	return list
+}

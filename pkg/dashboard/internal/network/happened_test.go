@@ -1,0 +1,72 @@
+package network
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"mirrornet/pkg/status"
+)
+
+func TestOneStoryForOneCause(t *testing.T) {
+	asia := func(kind status.EventKind, to, text string) status.Event {
+		return status.Event{Kind: kind, Region: "asia", To: to, Text: text}
+	}
+	node := func(kind status.EventKind, name string, origin int, to, text string) status.Event {
+		return status.Event{Kind: kind, Region: "europe", Node: name, Origin: origin, To: to, Text: text}
+	}
+	release := func(name, to string) status.Event {
+		return node(status.Release, name, 0, to, name+" now serves release "+to)
+	}
+	upstream := func(to, reason string) status.Event {
+		return node(status.UpstreamState, "europe-1", 1, to, "the mirrored server is "+to+reason)
+	}
+	lost, back := asia(status.State, "unreachable", ""), asia(status.State, "serving", "")
+
+	const wentDown = "Asia Pacific went down. Its only node stopped answering. " +
+		"2 countries moved to Europe, and 1 to US East."
+
+	// The events are three minutes apart. Both lists have the oldest first.
+	for name, tt := range map[string]struct {
+		events []status.Event
+		want   []string
+	}{
+		"a crash": {[]status.Event{node(status.State, "asia-1", 0, "unreachable", ""), lost,
+			node(status.Dead, "asia-1", 0, "dead", "")}, []string{wentDown}},
+		"a shutdown": {[]status.Event{asia(status.State, "draining", ""), lost}, []string{wentDown}},
+		"a drain": {[]status.Event{asia(status.Drained, "draining", ""), asia(status.Resumed, "draining", ""), back},
+			[]string{"An operator paused Asia Pacific.", "Asia Pacific came back after 6 minutes."}},
+		"a new region": {[]status.Event{asia(status.State, "unreachable", "asia is a new region; it is unreachable"), back},
+			[]string{"Asia Pacific joined the network."}},
+		"a removal": {[]status.Event{lost, asia(status.State, "", "")},
+			[]string{"Asia Pacific went down.", "Asia Pacific left the network."}},
+		"a busy time": {[]status.Event{asia(status.State, "overloaded", ""), back}, nil},
+		"releases": {[]status.Event{release("a", "114"), release("b", "114"), release("a", "115"), release("b", "115")},
+			[]string{"Release 114 went live.", "Release 115 replaced release 114."}},
+		"the origin": {[]status.Event{node(status.State, "europe-1", 1, "unreachable", ""),
+			node(status.State, "useast-1", 1, "unreachable", ""), node(status.State, "europe-1", 1, "serving", "")},
+			[]string{"This server lost its data source.", "The data source came back after 6 minutes."}},
+		"the mirrored server": {[]status.Event{upstream("down", ""), upstream("up", ""), upstream("slow", ": it is late")},
+			[]string{"rest.example.org went down.", "rest.example.org came back after 3 minutes.",
+				"rest.example.org became slow. It is late."}},
+	} {
+		v := viewOf(func(r *status.Report) {
+			loseAsia(r)
+
+			r.Events = nil
+			for i, e := range tt.events {
+				e.Time = noon.Add(time.Duration(i) * 3 * time.Minute)
+				r.Events = slices.Insert(r.Events, 0, e)
+			}
+		})
+
+		var got []string
+		for _, s := range slices.Backward(v.Happened()) {
+			got = append(got, strings.TrimSpace(s.Text+" "+s.More))
+		}
+		if !slices.Equal(got, tt.want) {
+			t.Errorf("%s: %q, want %q", name, got, tt.want)
+		}
+	}
+}
