@@ -54,7 +54,7 @@ function stream() {
   mine.addEventListener('report', (event) => {
     live = true;
     heard = Date.now();
-    onReport('live', 'Live,', JSON.parse(event.data));
+    onReport('live', 'Live', JSON.parse(event.data));
   });
   mine.addEventListener('error', () => {
     live = false;
@@ -71,7 +71,7 @@ function stream() {
 async function watch() {
   if (!live || Date.now() - heard <= quiet) return;
   try {
-    onReport('live', 'Live,', await status('', 3000));
+    onReport('live', 'Live', await status('', 3000));
     heard = Date.now();
   } catch {
     live = false;
@@ -85,7 +85,7 @@ async function poll() {
   while (!live && !document.hidden) {
     try {
       const found = await status('', every);
-      if (!live) onReport('polling', 'Refreshing every 2 seconds,', found);
+      if (!live) onReport('polling', 'Refreshing every 2 seconds', found);
     } catch {
       if (!live) await pollOtherRegions();
     }
@@ -110,18 +110,19 @@ async function pollOtherRegions() {
     const found = await Promise.any(bases.map((base) => status(base, 3000)));
     if (live) return;
     gone = true;
-    connection('other', `${here} is not responding. Showing the status from ${titleOf(found.region)},`, found.time);
+    connection('other', `${here} is not responding. Showing the status from ${titleOf(found.region)}`, found.time);
     outline(found);
   } catch {
     if (live) return;
     gone = true;
-    connection('lost', `${here} and all other regions do not respond. Showing the last known status,`);
+    const cause = bases.length ? 'No region responds' : 'This server does not respond';
+    connection('lost', `${cause}. Showing the last known status`);
   }
 }
 
 function onReport(kind, text, found) {
   const was = document.getElementById('connection').dataset.connection;
-  if (kind !== was) connection(kind, gone && kind === 'live' ? 'Live again,' : text, found.time);
+  if (kind !== was) connection(kind, gone && kind === 'live' ? 'Live again' : text, found.time);
   else connection(kind, document.getElementById('connection-text').textContent, found.time);
   if (kind === 'live') gone = false;
   changes(report, found);
@@ -178,7 +179,7 @@ function connection(kind, text, time) {
   if (time) {
     const clock = document.getElementById('connection-time');
     clock.dateTime = time;
-    clock.textContent = `${time.slice(11, 19)} UTC`;
+    clock.textContent = `, ${time.slice(11, 19)} UTC`;
   }
 }
 

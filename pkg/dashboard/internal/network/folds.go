@@ -60,7 +60,7 @@ func (v *View) Fold(of topic) fold {
 			f.Text = c.Text + suffix(", ", c.More)
 		}
 	case ofEvents:
-		f.Title, f.Text = "Events", "The latest "+counted(len(v.Events), "event", "events")+" that this node saw"
+		f.Title, f.Text = "Events", "What this node saw lately"
 		if len(v.Events) == 0 {
 			f.Text = "None since this node started"
 		}

@@ -101,10 +101,12 @@ func TestHeadline(t *testing.T) {
 func TestFoldsNameTheirFaults(t *testing.T) {
 	for want, change := range map[string]func(*status.Report){
 		"": func(*status.Report) {},
-		"regions: Asia Pacific is down. nodes: asia-1 is down.":    loseAsia,
-		"regions: Asia Pacific cannot serve vep from its origins.": func(r *status.Report) { r.Regions[0].Without = []string{"vep"} },
-		"nodes: asia-1 is paused.":                                 func(r *status.Report) { r.Nodes[0].State = "draining" },
-		"origins: asia-1 cannot reach an origin.":                  func(r *status.Report) { r.Nodes[0].NoOrigin = true },
+		"regions: Asia Pacific is down. nodes: asia-1 is down.": loseAsia,
+		"regions: Asia Pacific cannot serve vep from its origins.": func(r *status.Report) {
+			r.Regions[0].Without = []string{"vep"}
+		},
+		"nodes: asia-1 is paused.":                func(r *status.Report) { r.Nodes[0].State = "draining" },
+		"origins: asia-1 cannot reach an origin.": func(r *status.Report) { r.Nodes[0].NoOrigin = true },
 		"origins: No node can reach an origin.": func(r *status.Report) {
 			r.Nodes[0].NoOrigin, r.Nodes[1].NoOrigin, r.Nodes[2].NoOrigin = true, true, true
 		},

@@ -45,7 +45,8 @@ func (v *View) Trips() (trips []trip) {
 
 // Cards returns the regions that are not retired, in the order of their names.
 func (v *View) Cards() []*regionRow {
-	cards := slices.DeleteFunc(slices.Clone(v.Regions), func(r *regionRow) bool { return r.State == string(region.Retired) })
+	isRetired := func(r *regionRow) bool { return r.State == string(region.Retired) }
+	cards := slices.DeleteFunc(slices.Clone(v.Regions), isRetired)
 	slices.SortStableFunc(cards, func(a, b *regionRow) int { return cmp.Compare(a.Label.Name, b.Label.Name) })
 	return cards
 }

@@ -132,8 +132,8 @@ func (p *problems) checkUnlocated(r *status.Report) {
 	}
 
 	if len(nodes) > 0 {
-		p.add(ofRouting, 3, "Over 90%% of recent requests to %s are unlocated, so their clients may not get the nearest region.",
-			listed(nodes)).heading = "Working, but not always from the nearest region"
+		const text = "Over 90%% of recent requests to %s are unlocated, so their clients may not get the nearest region."
+		p.add(ofRouting, 3, text, listed(nodes)).heading = "Working, but not always from the nearest region"
 	}
 }
 

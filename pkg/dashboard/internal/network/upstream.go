@@ -139,7 +139,8 @@ func (v *View) Upstreams() (part upstreamPart) {
 	part.More = max(0, len(v.mirrors)-maxMirrors)
 
 	for _, m := range v.mirrors[:len(v.mirrors)-part.More] {
-		card := upstreamCard{mirror: m, Server: v.serverOf(m), Sign: upstreamSign(m.State), Word: display.Capital(string(m.State)),
+		card := upstreamCard{mirror: m, Server: v.serverOf(m), Sign: upstreamSign(m.State),
+			Word:    display.Capital(string(m.State)),
 			Stored:  counted(int(m.StoredAnswers), "earlier answer", "earlier answers") + ", " + size(m.StoredBytes),
 			Answers: counted(int(m.StoredAnswers), "answer", "answers"), Tiles: m.tiles(v.Now)}
 		if m.State == apispec.UpstreamUp {
