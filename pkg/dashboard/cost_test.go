@@ -55,9 +55,9 @@ func TestLongQuery(t *testing.T) {
 func TestSearchKeepsCachedList(t *testing.T) {
 	p, v := pages(t), full()
 	v.Catalogue = catalogue(t)
-	before, _ := renderExplorer(t, p, v, "")
+	before, _ := renderExplorer(t, p, v, "page=api")
 	renderExplorer(t, p, v, "q=sequence")
-	if after, _ := renderExplorer(t, p, v, ""); after != before {
+	if after, _ := renderExplorer(t, p, v, "page=api"); after != before {
 		t.Error("the next visitor gets another page")
 	}
 	other := *v.Catalogue
@@ -123,7 +123,8 @@ func BenchmarkPages(b *testing.B) {
 	v.Catalogue = catalogue(b)
 	id := v.Catalogue.Endpoints[len(v.Catalogue.Endpoints)/2].ID
 	for target, show := range map[string]func(http.ResponseWriter, *http.Request, status.Visit){
-		"/": p.Explorer, "/?endpoint=" + id: p.Explorer, "/network": p.Network, "/network?part=live": p.Network,
+		"/": p.Explorer, "/?page=api": p.Explorer, "/?endpoint=" + id: p.Explorer,
+		"/network": p.Network, "/network?part=live": p.Network,
 	} {
 		b.Run(target, func(b *testing.B) {
 			r := httptest.NewRequest(http.MethodGet, target, nil)

@@ -45,11 +45,11 @@ func TestEveryEndpoint(t *testing.T) {
 	}
 	v, p := full(), pages(t)
 	v.Catalogue = catalogue(t)
-	list, w := renderExplorer(t, p, v, "", "Accept-Encoding", "gzip")
+	list, w := renderExplorer(t, p, v, "page=api", "Accept-Encoding", "gzip")
 	if n := len(list); n > 20_000 || w.Code != http.StatusOK {
 		t.Errorf("the list: %d, %d bytes", w.Code, n)
 	}
-	list, _ = renderExplorer(t, p, v, "")
+	list, _ = renderExplorer(t, p, v, "page=api")
 	home := parsed(t, list)
 	home.checkValid(t, "the list")
 	home.with(t, "id", "search")

@@ -48,6 +48,8 @@ func (p *Pages) serveAPI(w http.ResponseWriter, r *http.Request, v *status.Visit
 		id, l.Title = x.Endpoint.E.ID, x.Endpoint.E.Method+" "+explorer.DisplayPath(x.Endpoint.E.Path)+" – "+x.API
 		l.Styles = append(l.Styles, "consequences.css")
 		l.Scripts = []string{"explorer.js"}
+	case x.Unserved != nil:
+		l.Title = x.Unserved.Method + " " + explorer.DisplayPath(x.Unserved.Path) + " – " + x.API
 	case x.Missing:
 		l.Title, l.Status = "Endpoint not found – "+x.API, http.StatusNotFound
 	case x.IsEnsembl:
@@ -59,7 +61,7 @@ func (p *Pages) serveAPI(w http.ResponseWriter, r *http.Request, v *status.Visit
 		selector = cmp.Or(selector, explorer.ListQuery)
 	}
 
-	if !x.Missing {
+	if !x.Missing && x.Unserved == nil {
 		l.Canonical = canonicalURL(v, "/", selector)
 	}
 

@@ -46,9 +46,9 @@ func TestQuerySelectsPage(t *testing.T) {
 
 	for query, script := range map[string]string{
 		"":                           "find-box.js",
-		"gene=+&species=human":       "search.js",
-		"page=unknown":               "search.js",
-		"q=lookup":                   "explorer.js",
+		"gene=+&species=human":       "moved.js",
+		"page=unknown":               "moved.js",
+		"q=lookup":                   "search.js",
 		"endpoint=lookup_id&gene=X":  "explorer.js",
 		"gene=BRAF":                  "gene.js",
 		"page=Annotate":              "annotate.js",

@@ -3,8 +3,10 @@ package edge_test
 import (
 	"io"
 	"net/http"
+	"strings"
 	"testing"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
 )
 
@@ -59,6 +61,41 @@ func TestPagesAreRedirected(t *testing.T) {
 			if w.Code != want || want == 307 && w.Header().Get("Location") != "http://asia.test"+path {
 				t.Errorf("%s: %d to %q, want %d", path, w.Code, w.Header().Get("Location"), want)
 			}
+		}
+	}
+}
+
+// The page and the API's document share a URL, so neither may be stored or served in place of the other.
+func TestDocumentationIsAPageOnlyWhereSelected(t *testing.T) {
+	const page, document = "home of europe", "the API's document"
+
+	s := newEdge(t, func(c *edge.Config) {
+		c.Documents = func(r *http.Request, c *apispec.Catalogue) bool {
+			return c != nil && r.Header.Get("Accept") == apispec.HTML
+		}
+	})
+	s.origin.Config.Handler = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Cache-Control", "public, max-age=600")
+		w.Header().Set("Vary", "Accept")
+		io.WriteString(w, document)
+	})
+
+	for i, step := range []struct{ method, accept, want string }{
+		{"GET", apispec.HTML, page},
+		{"GET", apispec.JSON, document},
+		{"GET", apispec.HTML, page},
+		{"GET", apispec.JSON, document},
+		{"POST", apispec.HTML, document},
+	} {
+		w := s.request(step.method, "/documentation", "", "Accept", step.accept)
+		if w.Body.String() != step.want {
+			t.Errorf("step %d, %+v: the body is %q", i, step, w.Body)
+		}
+
+		varies := strings.Contains(strings.Join(w.Header().Values("Vary"), ",")+",", "Accept,")
+		isPrivate := strings.Contains(w.Header().Get("Cache-Control"), "private")
+		if step.method == "GET" && (!varies || isPrivate != (step.want == page)) {
+			t.Errorf("step %d, %+v: %v, want Vary: Accept, and only the page private", i, step, w.Header())
 		}
 	}
 }

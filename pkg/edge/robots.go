@@ -11,9 +11,10 @@ const robotsPath = "/robots.txt"
 // robotsRules lists what crawlers may fetch (RFC 9309), which is only what an edge serves from its own memory. So the
 // rules need no loaded catalogue, and also cover the paths that no catalogue lists. The longest rule that matches
 // decides, and "$" ends a URL. Older parsers take the first match and know no "$", so they fetch no page.
-const robotsRules = `# The API and the pages with a query are not for crawlers.
+const robotsRules = `# The API and the other pages with a query are not for crawlers.
 User-agent: *
 Allow: /$
+Allow: /?page=api$
 Allow: /network$
 Allow: /-/assets/
 Disallow: /

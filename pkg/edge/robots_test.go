@@ -12,7 +12,7 @@ import (
 )
 
 func TestEdgeAnswersRobotsItself(t *testing.T) {
-	const rules = "User-agent: *\nAllow: /$\nAllow: /network$\nAllow: /-/assets/\nDisallow: /\n"
+	const rules = "User-agent: *\nAllow: /$\nAllow: /?page=api$\nAllow: /network$\nAllow: /-/assets/\nDisallow: /\n"
 
 	drained := func(c *edge.Config) {
 		c.Drains = func() map[string]string { return map[string]string{"region europe": "repairs"} }

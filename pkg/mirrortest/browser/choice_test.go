@@ -104,9 +104,9 @@ func testOldHosts(p *page, c *chromium) {
 	}
 
 	// A choice keeps the fragment.
-	p.visit(c.url(asia, "/#main"))
+	p.visit(c.url(asia, "/?page=api#endpoints"))
 	p.pick("europe")
-	p.waitForURL(c.url(europe, "/#main"))
+	p.waitForURL(c.url(europe, "/?page=api#endpoints"))
 	p.servedBy("europe", "You chose this region.")
 
 	// The visitor stays there on the next page.

@@ -38,7 +38,7 @@ func TestDatasetPages(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := c.open(t, desk, "")
-			p.visit(base + "/")
+			p.visit(base + "/?page=api")
 			p.shows(".datasets summary", "Dataset pinned")
 			p.shows("footer", "dataset pinned, release 110")
 
@@ -53,8 +53,8 @@ func TestDatasetPages(t *testing.T) {
 			p.until("the address stays", `location.href.startsWith(`+quote(base+"/?endpoint=info_data")+`)`)
 
 			p.visit(base + "/documentation")
-			p.click(`a[href$="/documentation/info/data"]`)
-			p.until("the documentation stays", `location.pathname === `+quote(prefix+"/documentation/info/data"))
+			p.click(`[data-endpoint="info_data"]`)
+			p.waitForURL(base + "/?endpoint=info_data")
 
 			p.visit(base + "/network")
 			p.click("#origins-title")
@@ -62,6 +62,11 @@ func TestDatasetPages(t *testing.T) {
 			p.shows("#origins-title", "Origins of pinned")
 		})
 	}
+
+	t.Run("released addresses", func(t *testing.T) {
+		testReleasedAddresses(t, c, c.url(europe, ""))
+		testReleasedAddresses(t, c, c.url(europe, prefix))
+	})
 
 	if *screenshots == "" {
 		return

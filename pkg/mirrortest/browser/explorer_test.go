@@ -177,7 +177,7 @@ func (p *page) requested(port int) bool {
 // testSearch: endpoints are found by name, parameter and description.
 func testSearch(t *testing.T, c *chromium, v view) {
 	p := c.open(t, v, "")
-	p.visit(c.url(europe, "/"))
+	p.visit(c.url(europe, "/?page=api"))
 	all := eval[int](p, `document.querySelectorAll('a[data-endpoint]').length`)
 	if all < 45 {
 		t.Fatalf("%d endpoints", all)
@@ -248,7 +248,7 @@ func testPermalink(t *testing.T, c *chromium, v view) {
 // testKeyboard sends a request using only the keyboard.
 func testKeyboard(t *testing.T, c *chromium, v view) {
 	p := c.open(t, v, "")
-	p.visit(c.url(europe, "/"))
+	p.visit(c.url(europe, "/?page=api"))
 	// tab presses Tab until selector has the focus. Each element on the way must show a focus ring.
 	tab := func(what, selector string) {
 		t.Helper()
@@ -272,9 +272,9 @@ func testKeyboard(t *testing.T, c *chromium, v view) {
 		}
 		p.fatal("Tab does not lead to %s (%s)", what, selector)
 	}
-	tab("the first tool", ".tool-links a") // the search box has the focus at first
 	p.keys("/")
-	p.until("the search has the focus", `document.activeElement.id === 'search'`)
+	p.until("the site's search has the focus", `document.activeElement.id === 'find'`)
+	tab("the filter", "#search")
 	p.keys("look up a gene, transcript or protein by stable id")
 	p.until("fewer are shown",
 		`[...document.querySelectorAll('a[data-endpoint]')].filter((a) => a.checkVisibility()).length < 5`)

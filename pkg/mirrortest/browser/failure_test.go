@@ -121,7 +121,7 @@ func testConnection(t *testing.T, c *chromium) {
 func testAPIDown(t *testing.T, c *chromium, v view) {
 	p := c.open(t, v, "")
 	p.expect(`status of 50\d`)
-	for _, target := range []string{"/", "/network", "/?endpoint=lookup_id"} {
+	for _, target := range []string{"/?page=api", "/network", "/?endpoint=lookup_id"} {
 		p.visit(c.url(europe, target))
 		p.shows("body", "This server cannot reach its data.")
 		p.until("the page is complete",

@@ -134,7 +134,7 @@ func testNoScript(t *testing.T, c *chromium, v view) {
 	p := c.open(t, v, hinxton)
 	send(p, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: true})
 	p.expect(`\.js failed: +csp`) // Chromium's error for blocked module preloads
-	p.visit(c.url(europe, "/"))
+	p.visit(c.url(europe, "/?page=api"))
 	p.servedBy("europe", "fastest region from Hinxton")
 	if n := eval[int](p, `document.querySelectorAll('a[data-endpoint]').length`); n < 45 {
 		t.Errorf("%d endpoints", n)

@@ -189,8 +189,7 @@ func (p mirrorPage) followOffers() {
 			p.Errorf("the search box does not open its example %s: %s", address, p.text("#matches"))
 		}
 
-		// The origin writes the documentation, which is also served without an edge.
-		if address != "/documentation" && !slices.Equal(p.menu(), menu) {
+		if !slices.Equal(p.menu(), menu) {
 			p.Errorf("%s has the menu %q, and the home page has %q", address, p.menu(), menu)
 		}
 	}

@@ -48,7 +48,7 @@ func TestPrefetchedPage(t *testing.T) {
 	t.Run("documentation", func(t *testing.T) {
 		p := online.open(t)
 		p.visit(p.base + "/documentation/info/lookup")
-		p.shows("details[open] pre", p.base+"/lookup/id/")
+		p.shows("#code .shown pre", p.base+"/lookup/id/")
 	})
 
 	server.SetDatabase(standin.DatabaseFrozen)
@@ -179,19 +179,24 @@ func testStoredSummary(p mirrorPage, state string) {
 func testOffers(p mirrorPage, state string) {
 	p.expect("status of 50[34]")
 
-	p.visit(p.base + "/")
-	p.shows("#list", "lookup/id")
-
 	leadsToNothing := `!document.querySelector('a[href*="page=annotate"], a[href*="page=tables"], [data-endpoint^=table]')`
+
+	p.visit(p.base + "/")
 	p.until("the home page leads to neither", leadsToNothing)
+
+	p.visit(p.base + "/?page=api")
+	p.shows("#list", "lookup/id")
+	p.until("the list leads to neither", leadsToNothing)
 
 	p.visit(p.base + "/?find=ann")
 	p.panels()
 	p.until("the search leads to neither", leadsToNothing)
 
 	if state == "up" {
-		p.visit(p.base + "/")
+		p.visit(p.base + "/?page=api")
 		p.until("the list has no /vep", `document.querySelector('#list') && !document.querySelector('[data-endpoint^=vep]')`)
+
+		p.visit(p.base + "/")
 		p.review("mirror-home-up")
 
 		p.visit(p.base + "/?variant=rs699")

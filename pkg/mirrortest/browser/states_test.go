@@ -47,8 +47,9 @@ func sent(p *page) { p.Helper(); p.submit() }
 var states = []state{
 	{name: "explorer", reach: at(on(europe, "/"))},
 	{name: "explorer-regions", reach: at(on(europe, "/"), press(".picker summary"))},
-	{name: "explorer-search", reach: at(on(europe, "/"), func(p *page) { p.fill("#search", "exon") })},
-	{name: "explorer-search-nothing", reach: at(on(europe, "/"), func(p *page) { p.fill("#search", "no such thing") })},
+	{name: "explorer-search", reach: at(on(europe, "/?page=api"), func(p *page) { p.fill("#search", "exon") })},
+	{name: "explorer-search-nothing", reach: at(on(europe, "/?page=api"),
+		func(p *page) { p.fill("#search", "no such thing") })},
 	{name: "explorer-endpoint", reach: at(on(europe, "/?endpoint=lookup_id"))},
 	{name: "explorer-endpoint-all-parameters", reach: at(on(europe, "/?endpoint=sequence_id"),
 		press("#request details > summary"))},

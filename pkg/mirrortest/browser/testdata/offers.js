@@ -1,5 +1,5 @@
-// Runs in the home page. It reads the explorer's and the documentation's page of each endpoint, and sends the requests
-// that they offer. Each call of followSome() does a part of that, and resolves to {left, sent, faults}.
+// Runs in the home page. It reads the page of each endpoint, and sends the requests that it offers.
+// Each call of followSome() does a part of that, and resolves to {left, sent, faults}.
 (async () => {
   const moduleOf = (name) => import(document.querySelector(`link[rel=modulepreload][href*="/${name}."]`).href);
   const {bodyOf, target} = await moduleOf('request');
@@ -28,9 +28,7 @@
     const response = await fetch(url, {headers: {Accept: 'text/html'}});
     if (!response.ok) faults.push(`the page ${url} gives ${response.status}`);
 
-    // The policy of this page forbids the documentation's own styles.
-    const html = (await response.text()).replace(/<style>.*?<\/style>/gs, '');
-    const page = new DOMParser().parseFromString(html, 'text/html');
+    const page = new DOMParser().parseFromString(await response.text(), 'text/html');
     for (const problem of all(page, '.problem')) faults.push(`the page ${url} says: ${problem.textContent}`);
     return page;
   }
@@ -61,6 +59,8 @@
     if (isMarked === examples.length > 0) faults.push(`${url} must have either examples or a note on their absence`);
     if (isMarked && suggested.includes(url)) faults.push(`the search box suggests ${url}, which has no data`);
 
+    for (const href of isMarked ? [] : hrefs(page, '#open[href]')) await send(`the response's link of ${url}`, href);
+
     for (const option of all(page, 'datalist option')) {
       const {field} = option.closest('[data-field]').dataset;
       if (examples.some((query) => query.getAll(field).includes(option.value))) continue;
@@ -84,15 +84,8 @@
     }
   }
 
-  async function followDocumentation(url) {
-    for (const href of hrefs(await read(url), 'h3 a')) await send(`an example of ${url}`, href);
-  }
-
-  const documentation = await read('/documentation');
-  const jobs = [
-    ...hrefs(document, '#list a[data-endpoint]').map((url) => () => followEndpoint(url)),
-    ...hrefs(documentation, 'table a').map((url) => () => followDocumentation(url)),
-  ];
+  const list = await read('/documentation');
+  const jobs = hrefs(list, '#list a[data-endpoint]').map((url) => () => followEndpoint(url));
 
   window.followSome = async () => {
     await Promise.all(jobs.splice(0, 6).map((job) => job()));

@@ -48,3 +48,14 @@ func TestOnlyFiniteNumbersAreTyped(t *testing.T) {
 		}
 	}
 }
+
+func TestExamplesOfAParameterAreOneList(t *testing.T) {
+	e := apispec.Endpoint{ID: "x", Method: "GET", Path: "/x", Formats: []string{apispec.JSON},
+		Params:   []apispec.Param{{Name: "species", In: apispec.InQuery, Examples: []string{"human", "yeast"}}},
+		Examples: []apispec.Example{{Target: "/x?species=yeast", ContentType: apispec.JSON}}}
+
+	const want = "<small>for example <code>yeast</code>, <code>human</code></small>"
+	if page, _ := EndpointPage("", "", "", &e); !strings.Contains(string(page), want) {
+		t.Errorf("the page is %s, want %s in it", page, want)
+	}
+}
