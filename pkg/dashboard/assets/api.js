@@ -241,7 +241,10 @@ const keyOf = (call) => JSON.stringify(resolve(call));
 export function preload(call) {
   if (!has(call.endpoint) || preloaded.has(keyOf(call))) return;
 
-  const response = send(call, {signal: AbortSignal.timeout(TIME_LIMIT_MS)});
+  const signal = AbortSignal.timeout(TIME_LIMIT_MS);
+  signal.addEventListener('abort', () => takePreloaded(call)); // its body can no longer be read
+
+  const response = send(call, {signal});
   response.catch(() => {}); // the call that takes it reports the failure
   preloaded.set(keyOf(call), response);
 }

@@ -55,7 +55,9 @@ function factRow(facts) {
 }
 
 /** dataFact names the species, assembly and release of the page. release may be one that a response has named. */
-export const dataFact = (species, release) => ['Data', `${species.display_name} ${sourceOf(species, release)}`];
+export function dataFact(species, release) {
+  return ['Data', `${species.display_name} `, el('span', {}, sourceOf(species, release))];
+}
 
 /**
  * addTabs appends lazy panels as tabs. The address names the selected one after #. A panel whose data is not loaded

@@ -72,7 +72,8 @@ func TestOffers(t *testing.T) {
 			"/?find=liftover":           nil,
 		} {
 			p.follow(address)
-			p.shows("main", "not loaded")
+			p.until(address+" says what it lacks",
+				`/not loaded|Not on this server/i.test(document.querySelector('main').innerText)`)
 
 			for _, id := range panels {
 				p.until(address+": "+id+" is not loaded", `document.querySelector('#`+id+`[data-state=not-loaded]')`)
@@ -222,7 +223,7 @@ func (p mirrorPage) follow(address string) {
 		const isLeaving = document.querySelector('#matches')?.innerText.includes('Opening');
 		if (document.readyState !== 'complete' || isLeaving || (hasPanels && !document.querySelector('.panel'))) return false;
 
-		for (const fold of document.querySelectorAll('.panel > details')) fold.open = true;
+		`+openUnloaded+`
 		return !document.querySelector('.panel:is([data-state=idle], [data-state=loading]), .picture[aria-busy=true]');
 	})()`)
 

@@ -55,7 +55,7 @@ func TestPrefetchedPage(t *testing.T) {
 	t.Run("summary while the server hangs", func(t *testing.T) {
 		p := online.open(t)
 		p.visit(p.base + "/?gene=BRAF")
-		p.shows("#summary", "protein coding")
+		p.shows("#facts", "protein coding")
 	})
 
 	server.SetState(standin.Unavailable)
@@ -72,14 +72,14 @@ func TestPrefetchedPage(t *testing.T) {
 		for _, gene := range []string{"BRAF", "ENSG00000157764", "IRAK1"} {
 			p.visit(p.base + "/?gene=" + gene)
 			p.tiles()
-			eval[bool](p.page, `[...document.querySelectorAll('.panel > details')].every((fold) => (fold.open = true))`)
+			eval[bool](p.page, openUnloaded+"; true")
 			p.until("all panels have loaded", `!document.querySelector('.panel:is([data-state=idle],[data-state=loading])')`)
 
-			p.shows("#transcripts", "ENST")
+			p.tab("transcripts", "ready", "ENST")
 			p.until("no panel has failed", `!document.querySelector('.panel:is([data-state=failed],[data-state=not-stored])')`)
 
 			if gene != "IRAK1" {
-				p.shows("#variants .warning", "most severe in any gene")
+				p.tab("variants", "ready", "most severe in any gene")
 				p.shows("#variants .gene-variants", "missense")
 			}
 
@@ -95,7 +95,7 @@ func TestPrefetchedPage(t *testing.T) {
 		p := online.open(t)
 		p.visit(p.base + "/?gene=BRCA2")
 		p.tiles()
-		p.shows("#transcripts", "ENST00000380152")
+		p.tab("transcripts", "ready", "ENST00000380152")
 		p.review("mirror-gene-up")
 	})
 }
@@ -152,7 +152,7 @@ func testStoredSummary(p mirrorPage, state string) {
 
 	showsSummary := func() {
 		p.Helper()
-		p.shows("#summary", "protein coding")
+		p.shows("#facts", "protein coding")
 		p.panels()
 		p.until("the transcripts are not stored", `document.querySelector('#transcripts[data-state=not-stored]')`)
 		p.until("no panel has failed", `!document.querySelector('.panel[data-state=failed]')`)

@@ -28,6 +28,8 @@ var researchSteps = []struct {
 	{"home", testHome},
 	{"find", testFind},
 	{"gene", testGene},
+	{"gene tabs", testGeneTabs},
+	{"gene rounds", testGeneRounds},
 	{"gene variants", testGeneVariants},
 	{"variant", testVariant},
 	{"variant summary", testVariantSummary},

@@ -75,25 +75,21 @@ func testGene(t *testing.T, c *chromium) {
 
 	p.result("/?gene=shank3" + ofHuman)
 	p.shows("h1", "SHANK3")
-	p.shows("#transcripts tbody tr", "canonical")
-	p.shows("#transcripts .source", "GRCh38, release 111")
-	p.shows("#tracks figcaption", "Known variants are not loaded")
-	checkProtein(p)
-
-	p.unfold("variants", "not-loaded", "Known variants of")
-	p.unfold("phenotypes", "not-loaded", "Phenotypes of")
-	p.unfold("homologues", "not-loaded", "Homologues of")
-	p.unfold("tree", "not-loaded", "Gene trees of")
+	p.shows("#facts", "Type Protein coding")
+	p.shows("#facts", "GRCh38, release 111")
+	p.shows("#links", "Open in Ensembl gnomAD ClinVar HGNC UniProt")
+	p.shows("#missing", "Not on this server: variants, cross-references, orthologues, gene tree, phenotypes")
 	p.review("gene")
+	checkProtein(p)
 
 	// In yeast, a gene and its protein have the same ID. The address names the wrong species.
 	p.visit(c.url(europe, "/?gene=YAL001C"+ofHuman))
 	p.shows("h1", "TFC3")
 	p.tiles()
-	p.shows("#transcripts .source", "R64-1-1, release 115")
+	p.shows("#facts", "R64-1-1, release 115")
 	checkProtein(p)
-	p.unfold("sequences", "ready", "1,160 amino acids")
-	p.unfold("references", "not-loaded", "No cross-references")
+	p.tab("sequences", "ready", "1,160 amino acids")
+	p.shows("#missing", "cross-references")
 
 	p.result(sampleData + "/?gene=b-raf1" + ofHuman)
 	p.shows("#summary", "is a synonym of BRAF")
@@ -102,25 +98,26 @@ func testGene(t *testing.T, c *chromium) {
 	p.shows("#summary", "no gene “NOSUCH1”")
 
 	p.result(sampleData + "/?gene=ENSP00000288602" + ofHuman)
+	p.says("#overview svg", "Missense or in-frame")
+	p.tab("transcripts", "ready", "ENST00000288602")
 	p.shows("#transcripts tbody tr", "ENST00000288602 selected")
-	p.unfold("references", "ready", "HGNC")
-	p.unfold("homologues", "ready", "orthologue")
-	p.unfold("tree", "ready", "duplication")
-	p.unfold("phenotypes", "ready", "association")
-	p.shows("#variants tbody", "missense variant")
-	p.says("#variants svg", "Missense or in-frame")
-	p.says("#variants svg", "Coding sequence")
-	p.unfold("sequences", "ready", "amino acids")
+	p.tab("references", "ready", "HGNC")
+	p.tab("homologues", "ready", "orthologue")
+	p.tab("tree", "ready", "duplication")
+	p.tab("phenotypes", "ready", "association")
+	p.tab("variants", "ready", "missense variant")
+	p.tab("sequences", "ready", "amino acids")
 	p.review("gene-sample")
 
 	// The sample has variants of human only.
 	p.result(sampleData + "/?gene=Braf&species=mouse")
-	p.unfold("variants", "not-loaded", "not loaded")
+	p.shows("#missing", "Not on this server: variants")
 }
 
 // checkProtein compares the saved protein with the length in the first row of the transcripts.
 func checkProtein(p *page) {
 	p.Helper()
+	p.tab("transcripts", "ready", "canonical")
 
 	header, lines, _ := strings.Cut(p.fetchLink("#save-protein[download]"), "\n")
 	protein := strings.ReplaceAll(lines, "\n", "")
@@ -191,15 +188,17 @@ func testInterval(t *testing.T, c *chromium) {
 	p.result("/?interval=I:1-60" + ofYeast)
 	p.says("#tracks svg", "CCACACCACACCCACACACC")
 	p.shows("#genes", "No gene lies in I:1–60")
-	p.unfold("sequence", "ready", "60 bases")
+	p.tab("sequence", "ready", "60 bases")
 
 	p.result(sampleData + "/?interval=7:1-150000" + ofHuman)
-	p.unfold("variants", "ready", "Part 1 of 2")
+	p.tab("variants", "ready", "Part 1 of 2")
 	p.click(`#variants [data-turn="Next"]`)
 	p.shows("#variants", "Part 2 of 2: 7:100,001–150,000")
 
 	p.result("/?interval=22" + ofHuman)
 	p.shows("#genes", "165 genes")
+	p.shows("#tab-genes", "165")
+	p.shows("#missing", "Not on this server: variants")
 
 	p.result("/?interval=nowhere:1-5" + ofHuman)
 	p.shows("#summary[data-state=failed]", "is not an interval")
@@ -278,9 +277,12 @@ func testOtherServer(t *testing.T, c *chromium) {
 	p.shows("#summary", "names several genes")
 
 	p.result(sampleData + "/?gene=ENSP00000288602&old" + ofHuman)
-	p.shows("#transcripts tbody tr", "ENST00000288602 selected")
+	p.trueScale()
 	p.says("#tracks svg", "Known variants (not loaded on this server)")
-	p.shows("#variants[data-state=not-loaded]", "not loaded")
+	p.tab("transcripts", "ready", "ENST00000288602")
+	p.shows("#transcripts tbody tr", "ENST00000288602 selected")
+	p.tab("variants", "not-loaded", "not loaded")
+	p.shows("#missing", "variants")
 }
 
 // markedNames adds markup to the names and descriptions in all responses. While window.down is set, tiles fail.
@@ -304,6 +306,8 @@ func testResultFaults(t *testing.T, c *chromium) {
 
 	for _, query := range []string{"gene=BRAF", "variant=sample_stop_gained", "interval=7:40000-60000"} {
 		p.result(sampleData + "/?" + query + ofHuman)
+		eval[bool](p, openUnloaded+"; true")
+		p.panels()
 		p.says("#panels", "<b>&")
 
 		if eval[bool](p, `document.querySelector('main :is(img, script)') !== null`) {

@@ -41,10 +41,11 @@ func testOnlyUpstream(t *testing.T, c *chromium) {
 	}
 
 	find("BRAF", "gene=ENSG00000157764")
-	p.shows("#transcripts", "ENST00000288602")
-	p.says("#tracks svg", "BRAF")
-	p.until("the variants cost no quota yet", `document.querySelector('#variants[data-state=idle]')`)
-	p.unfold("variants", "ready", "most severe in any gene")
+	p.says("#overview svg", "BRAF")
+	p.tab("transcripts", "ready", "ENST00000288602")
+	p.until("no tab has cost quota yet", `!performance.getEntriesByType('resource')
+		.some((r) => /\/(variation|xrefs|homology|genetree|phenotype)\//.test(r.name))`)
+	p.tab("variants", "ready", "most severe in any gene")
 	p.shows("#variants", "Missense or in-frame")
 
 	find("rs56116432", "variant=rs56116432")

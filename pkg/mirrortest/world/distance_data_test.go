@@ -34,6 +34,9 @@ func (r *rig) loadGenomes() {
 	r.originCommand("load", "--db", data, "--species", "homo_sapiens", "--assembly", "GRCh38",
 		"--annotation", r.genomeFile("human-chr22/ensembl111.gtf.gz"),
 		"--fasta", r.genomeFile("human-chr22/genome.fa.gz"))
+	r.originCommand("load", "--db", data, "--species", variedHuman, "--assembly", "GRCh38",
+		"--annotation", r.genomeFile("human-chr22/ensembl111.gtf.gz"),
+		"--fasta", r.genomeFile("human-chr22/genome.fa.gz"), "--variants", r.genomeFile("human-chr22/hg002.vcf.gz"))
 
 	out := r.originCommand("publish", "--db", data, "--key-file", r.at(r.origin, "publish.key"))
 	r.publicKey = out[strings.LastIndexByte(out, '\n')+1:]

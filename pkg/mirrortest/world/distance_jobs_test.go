@@ -42,6 +42,7 @@ var jobs = []*job{
 	{name: "lookups", turns: (*rig).lookupsOnOneConnection, repeats: 1},
 	{name: "vep", turns: (*rig).consequences, repeats: 3},
 	{name: "genes", turns: (*rig).expandedGenes, repeats: 1, joined: true},
+	{name: "page", turns: (*rig).genePage, repeats: 3},
 	{name: "biomart", turns: (*rig).biomaRtSession, repeats: 5, tools: []tool{biomaRtTool}},
 	{name: "cdna", turns: (*rig).cdnaExport, repeats: 3},
 	{name: "tabix", turns: (*rig).tabixIntervals, repeats: 3, readsFile: true, seeks: true,

@@ -19,7 +19,7 @@ var (
 	measureDistance = flag.Bool("distance", false, "run TestDistance, the benchmark of a distant client")
 
 	jobPattern = flag.String("jobs", ".*", "with -distance: regular expression of whole names of jobs: "+
-		"connections, lookups, vep, genes, biomart, cdna, tabix")
+		"connections, lookups, vep, genes, page, biomart, cdna, tabix, download")
 	wayPattern = flag.String("ways", ".*", "with -distance: regular expression of whole names of ways: "+
 		"direct, nginx, edge, edge-replica, replica")
 	repeats  = flag.Int("repeats", 0, "with -distance: runs of each job, for a median; 0: the job's own number")
