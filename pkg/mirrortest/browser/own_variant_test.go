@@ -15,6 +15,17 @@ const ownVariant = "7-43810-C-A"
 
 var tellsOwnVariant = regexp.MustCompile(`4381\d|rs699|/overlap/|/sequence/`)
 
+// reportsForwardable fails the test for a POST that an origin could pass to an upstream server.
+const reportsForwardable = `{
+	const original = fetch;
+
+	window.fetch = (address, options) => {
+		const mayForward = options?.method === 'POST' && options.headers['Ensembl-Forward'] !== 'never';
+		if (mayForward) console.error('POST ' + address + ' may be forwarded without consent');
+		return original(address, options);
+	};
+}`
+
 // keepsOwnVariant checks the URL of every request so far, and of every link that leads to a server of the network.
 func (p *page) keepsOwnVariant() {
 	p.Helper()
@@ -72,6 +83,7 @@ func testOwnVariant(t *testing.T, c *chromium) {
 
 	// The main hostname redirects by location.
 	p := c.open(t, desk, tokyo)
+	p.beforeScripts(reportsForwardable)
 	p.visit(c.canonical(europe, page+fragment))
 	p.until("Asia has the variant", `location.host.startsWith('asia.') && location.hash === `+quote(fragment))
 

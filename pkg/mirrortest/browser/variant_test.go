@@ -166,6 +166,7 @@ func testVariantSummary(t *testing.T, network *chromium) {
 	}
 
 	p.click("#consequences [data-name=Transcript] a")
+	p.click("#tab-transcripts")
 	p.shows("#transcripts tbody tr", "ENST00000216124")
 
 	p.emulate(desk)
