@@ -11,7 +11,6 @@ import {fromLookup} from './picture-features.js';
 import {Figure, styled} from './picture.js';
 import {isSample} from './result.js';
 import {lacks} from './species.js';
-import {TileSource, flanked, openSequence} from './tracks.js';
 
 // A mirror pays for the list with its quota, so it waits until the reader asks. It lists no groups for its own genomes.
 const listsAtOnce = (species) => !isMirror || offline || !species.groups;
@@ -119,6 +118,8 @@ class Overview {
   }
 
   async #trueScale() {
+    const {TileSource, flanked, openSequence} = await import('./tracks.js');
+
     const {gene} = this;
     const options = {species: gene.species, interval: flanked(this.interval), gene, ownTranscripts: this.drawn};
     const listedVariants = () => (this.#features ??= this.#listing?.variants.map((v) => featureOf(gene, v)));
