@@ -1,6 +1,7 @@
 package dashboard
 
 import (
+	"cmp"
 	"net/http"
 	"strings"
 
@@ -75,10 +76,7 @@ func newPicker(req *http.Request, v *status.Visit, path, query string) *picker {
 
 // waysOf returns the links to other addresses. They use only URLs of the region map, never text from the request.
 func waysOf(v *status.Visit, path, query string) (ways []way) {
-	preferred := v.Chosen
-	if preferred == "" {
-		preferred = v.Decision.Nearest
-	}
+	preferred := cmp.Or(v.Chosen, v.Decision.Nearest)
 
 	if r := display.FindRegion(v.Report.Regions, preferred); r.Name != v.Report.Region && display.Working(r) {
 		name := display.RegionLabel(v.Report.Regions, r.Name).Name
@@ -102,7 +100,8 @@ func waysOf(v *status.Visit, path, query string) (ways []way) {
 
 // pageURL returns the URL of a page under base. query selects the page, and more is added to it. Both are encoded.
 func pageURL(base, path, query, more string) string {
-	if query = strings.Trim(query+"&"+more, "&"); query != "" {
+	query = strings.Trim(query+"&"+more, "&")
+	if query != "" {
 		query = "?" + query
 	}
 	return strings.TrimSuffix(base, "/") + path + query

@@ -66,7 +66,7 @@ func UpstreamDown(r *status.Report) (down *status.Upstream) {
 // NoOrigin reports whether this node reaches none of its origins.
 func NoOrigin(r *status.Report) bool {
 	isReached := func(o status.Origin) bool { return o.State != "unreachable" }
-	return r.Isolated || len(r.Origins) > 0 && !slices.ContainsFunc(r.Origins, isReached)
+	return r.Isolated || (len(r.Origins) > 0 && !slices.ContainsFunc(r.Origins, isReached))
 }
 
 // Capital returns an English phrase as the start of a sentence.
