@@ -56,7 +56,9 @@ export class ShortIntrons {
     this.moves = navigation(bounds, bounds, () => redraw());
 
     const {zoomButtons, panButtons, gestures} = this.moves;
-    return {...gestures, controls: [panButtons, zoomButtons], isPlain: true, draw: (sheet) => this.#draw(sheet)};
+    const action = 'opens a variant, or zooms to another item';
+    const draw = (sheet) => this.#draw(sheet);
+    return {...gestures, controls: [panButtons, zoomButtons], isPlain: true, action, draw};
   }
 
   #draw(sheet) {
@@ -73,7 +75,8 @@ export class ShortIntrons {
     sheet.box('shade', 0, 0, 0, 0); // the first colour used is the lowest layer
     for (const lane of this.lanes) this.#drawLane(sheet, view, lane);
 
-    for (const exon of isNarrow ? [] : exons.filter(view.has)) {
+    const hasBands = !isNarrow && this.lanes.length > 0;
+    for (const exon of hasBands ? exons.filter(view.has) : []) {
       sheet.box('shade', view.x(exon.start), top, view.x(exon.end) - view.x(exon.start), sheet.y - top + 26);
     }
     sheet.y += isNarrow ? 6 : 8;
@@ -137,9 +140,11 @@ export class ShortIntrons {
   }
 
   // The variants of a shortened stretch pile up. They do not set the scale, so their bar may be cut off.
-  #drawBars(sheet, {step, isNarrow, left, width}, lane, columns, room) {
+  #drawBars(sheet, {step, isNarrow, edge}, lane, columns, room) {
     const most = Math.max(mostStacked, ...columns.map((column) => column.uncrowded));
-    if (!isNarrow) sheet.text(`– ${grouped(most)}`, left + width + 6, sheet.y - 1 - room, {colour: 'soft'});
+    const isCut = columns.some((column) => column.variants.length > most);
+    const scale = isCut ? `${grouped(most)}+` : `up to ${grouped(most)}`;
+    if (!isNarrow) sheet.text(scale, sheet.width - edge, sheet.y - room, {colour: 'soft', anchor: 'end'});
 
     for (const {x, at, variants} of columns) {
       const height = clamp((room * variants.length) / most, 2, room);

@@ -71,7 +71,7 @@ func TestPrefetchedPage(t *testing.T) {
 
 		for _, gene := range []string{"BRAF", "ENSG00000157764", "IRAK1"} {
 			p.visit(p.base + "/?gene=" + gene)
-			p.tiles()
+			p.trueScale()
 			eval[bool](p.page, openUnloaded+"; true")
 			p.until("all panels have loaded", `!document.querySelector('.panel:is([data-state=idle],[data-state=loading])')`)
 
