@@ -145,9 +145,17 @@ func (h *Handler) buildState(
 	return s, nil
 }
 
+// maxListedSpecies keeps a catalogue well below [apispec.MaxBytes]. With more species, pages ask /info/species.
+const maxListedSpecies = 1000
+
 // describeSpecies returns the value of [apispec.Catalogue.Species].
 func describeSpecies(genome *genomedb.Registry) (list []apispec.Species) {
-	for _, s := range genome.Species() {
+	all := genome.Species()
+	if len(all) > maxListedSpecies {
+		return nil
+	}
+
+	for _, s := range all {
 		list = append(list, apispec.Species{Name: s.Name, DisplayName: s.DisplayName, TaxonID: s.TaxonID,
 			Assembly: s.Assembly, Division: s.Division, Aliases: s.Aliases, Groups: s.Groups})
 	}
