@@ -18,7 +18,7 @@ func testReleasedAddresses(t *testing.T, c *chromium, base string) {
 		{"/#endpoints", atTop("#endpoints:has(~ * #list)")},
 		{"/documentation#cross-references", atTop("#topic-cross-references")},
 		{"/-/#topic-lookup", atTop("#topic-lookup")},
-		{"/?q=karyotype", `document.querySelectorAll('#list tbody tr:not([hidden])').length === 1`},
+		{"/?q=karyotype", `document.querySelector('#list tbody tr:not([hidden])')?.innerText.includes('karyotype')`},
 		{"/#search", `document.activeElement.id === 'search'`},
 		{"/?endpoint=lookup_id_post#body.ids=A%0AB", `document.querySelector('[name="body.ids"]')?.value === 'A\nB'`},
 		{"/documentation/info/lookup", `document.querySelector('[data-field=object_type]')?.checkVisibility()`},
