@@ -107,7 +107,7 @@ func TestNetworkPageSize(t *testing.T) {
 	p.Network(w, r, world())
 	total := w.Body.Len()
 	for name, a := range p.assets.files {
-		if strings.HasPrefix(name, "network") {
+		if strings.HasPrefix(name, "network") || name == "map.css" {
 			total += len(a.zipped())
 		}
 	}

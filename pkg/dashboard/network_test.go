@@ -75,8 +75,10 @@ func TestNetwork(t *testing.T) {
 		row := only(t, only(t, root, "table", "id", "regions"), "tr", "data-region", name)
 		expect(t, name, textOf(row), want...)
 		m := only(t, only(t, root, "svg", "id", "map"), "a", "data-region", name)
-		if state := textOf(every(row, "span", "class", "state "+attr(m, "data-state"))[0]); state != attr(m,
-			"data-state") || !strings.Contains(textOf(m), state) || !strings.Contains(attr(m, "aria-label"), state) {
+		state := textOf(every(row, "span", "class", "state "+attr(m, "data-state"))[0])
+		word := map[string]string{"serving": " is working", "unreachable": " is down"}[state]
+		if state != attr(m, "data-state") || !strings.Contains(textOf(m), word) ||
+			!strings.Contains(attr(m, "aria-label"), word) {
 			t.Errorf("%s on the map: %s, %s; in the table %s", name, attr(m, "data-state"), textOf(m), state)
 		}
 	}
@@ -92,7 +94,7 @@ func TestNetwork(t *testing.T) {
 	}
 	expect(t, "the first event", textOf(events[0]), "11:59:50", "useast is unreachable.")
 	p.lacks(t, "10.0.0.9")
-	if japan := textOf(only(t, root, "path", "data-key", "JP")); japan != "Japan: asia" {
+	if japan := textOf(only(t, root, "path", "data-key", "JP")); japan != "Japan: Asia Pacific" {
 		t.Error(japan)
 	}
 	if n := len(every(root, "path", "data-key", "you")); n != 1 {
@@ -169,7 +171,7 @@ func TestNetworkEscaped(t *testing.T) {
 		Drains:        []status.Drain{{Kind: bad, Name: bad, By: bad, Why: bad}},
 		Announcements: []status.Announcement{{Node: bad, Region: bad, Outcome: bad, Text: bad}}}
 	p, root := networkAt(t, "region="+url.QueryEscape(bad), v, &o)
-	if p.elems["script"] != 1 || p.elems["img"] != 0 || p.elems["svg"] != 2 || p.elems["main"] != 1 {
+	if p.elems["script"] != 1 || p.elems["img"] != 0 || p.elems["svg"] != 1 || p.elems["main"] != 1 {
 		t.Errorf("data became elements: %v", p.elems)
 	}
 	if d := only(t, root, "section", "id", "region-detail"); attr(d, "data-region") != bad {
@@ -223,7 +225,7 @@ func TestLivePart(t *testing.T) {
 		}
 	}
 	for _, n := range every(part, "path", "data-key", "JP") {
-		if attr(n, "d") != "" || attr(n, "fill") == "" {
+		if attr(n, "d") != "" || attr(n, "class") != "region-1" {
 			t.Error("land is sent again, or not shaded")
 		}
 	}

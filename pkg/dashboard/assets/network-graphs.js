@@ -1,7 +1,8 @@
-// Shows the values of the traffic graphs at one time, chosen by pointer or keyboard. The server draws the graphs.
+// Shows the values of the traffic graph at one time, chosen by pointer or keyboard. The server draws the graph.
 import {el} from './base.js';
+import {pointAt} from './network-focus.js';
 
-const maxRows = 10;
+const reach = 8; // the pointer is on a line within this many pixels
 const moves = {
   ArrowLeft: -1,
   ArrowDown: -1,
@@ -13,89 +14,100 @@ const moves = {
   End: Infinity,
 };
 
-const readers = [...document.querySelectorAll('.graph .reader')];
-let active; // the reader that shows values
-let time; // Unix time of the chosen step; it stays chosen while the graphs advance
+const graph = document.getElementById('graph');
+const reader = document.querySelector('.graph .reader');
+let time; // Unix time of the chosen step, if any; it stays chosen while the graph advances
 
-// axis returns the time axis that all graphs share, and the index of the chosen step.
+// axis returns the time axis and the index of the chosen step. A step's value stands at its index plus the inset.
 function axis() {
-  const {start, step, last} = readers[0].previousElementSibling.dataset;
-  const index = Math.max(0, Math.min(last, Math.floor((time - start) / step)));
-  return {start: +start, step: +step, last: +last, index};
+  const {start, step, last, width} = graph.dataset;
+  const index = time === undefined ? +last : Math.max(0, Math.min(last, Math.floor((time - start) / step)));
+  return {start: +start, step: +step, last: +last, width: +width, inset: (width - last) / 2, index};
 }
 
-// rows returns the values at a step, highest first: those of the coloured regions, and the extremes of the grey ones.
-function rows(graph, index) {
-  const values = new Map(
-    [...graph.querySelectorAll('[data-values]')].map((g) => [g.dataset.key, g.dataset.values.split(',')[index]]),
-  );
-  const pens = new Map([...document.querySelectorAll('#pens li:not(:has(.grey))')].map((li) => [li.dataset.key, li]));
-  const byValue = (a, b) => (values.get(b) || -1) - (values.get(a) || -1);
-  const others = [...values.keys()].filter((name) => !pens.has(name) && values.get(name)).sort(byValue);
-  if (graph.id === 'graph-hits') others.reverse(); // a low hit ratio needs attention
+// rows returns the values at a step, highest first.
+function rows(index) {
   const format = (value) => Number(value).toLocaleString('en', {maximumFractionDigits: 6}) + graph.dataset.unit;
-  return [...pens.keys(), ...others.slice(0, maxRows - pens.size)].sort(byValue).map((name) => ({
-    name,
-    swatch: (pens.get(name) ?? document.querySelector('#pens > :last-child')).querySelector('svg'),
-    text: values.get(name) ? format(values.get(name)) : 'no data',
-  }));
+  const list = [...graph.querySelectorAll('.line')].map((line) => {
+    const value = line.dataset.values.split(',')[index];
+    const slowest = line.dataset.slowest?.split(',')[index];
+    return {line, value, text: value ? format(value) : 'no data', more: slowest && `slowest 1%: ${format(slowest)}`};
+  });
+  return list.sort((a, b) => (b.value || -1) - (a.value || -1));
 }
 
-// draw puts a cursor on every graph and the values below the active one. It returns the values as a sentence.
+function readoutRow({line, text, more}) {
+  const swatch = el('span', {class: `swatch ${line.getAttribute('class').replace(/line|faded/g, '')}`});
+  return el('div', {}, swatch, line.dataset.name, el('b', {}, text), el('small', {}, more ?? ''));
+}
+
+// draw puts a cursor on the graph and the values below it. It returns the values as a sentence.
 function draw() {
-  for (const reader of readers) reader.replaceChildren();
-  if (!active) return '';
-  const {start, step, last, index} = axis();
-  const left = `${(100 * index) / last}%`;
-  for (const reader of readers) reader.appendChild(el('div', {class: 'cursor'})).style.left = left;
+  reader?.replaceChildren();
+  if (time === undefined) return '';
+
+  const {start, step, width, inset, index} = axis();
+  const left = `${(100 * (index + inset)) / width}%`;
+  reader.appendChild(el('div', {class: 'cursor'})).style.left = left;
+
   const clock = (i) => new Date(1000 * (start + i * step)).toISOString().slice(11, step < 60 ? 19 : 16);
   const period = `${clock(index)} to ${clock(index + 1)} UTC`;
-  const list = rows(active.previousElementSibling, index);
-  const box = el(
-    'div',
-    {class: 'readout'},
-    el('div', {class: 'soft'}, period),
-    ...list.map((row) => el('div', {}, row.swatch.cloneNode(true), row.name, el('b', {}, row.text))),
-  );
-  Object.assign(active.appendChild(box).style, {left, translate: `-${left}`});
+  const list = rows(index);
+  const box = el('div', {class: 'readout'}, el('div', {class: 'soft'}, period), ...list.map(readoutRow));
+  Object.assign(reader.appendChild(box).style, {left, translate: `-${left}`});
   if (box.getBoundingClientRect().bottom > innerHeight) Object.assign(box.style, {top: 'auto', bottom: '104%'});
-  return `${period}: ${list.map((row) => `${row.name} ${row.text}`).join(', ')}`;
+
+  const texts = list.map(({line, text, more}) => `${line.dataset.name} ${text}${more ? ` (${more})` : ''}`);
+  return `${period}: ${texts.join(', ')}`;
 }
 
 // choose moves the cursor. Only this changes the slider's value, so live updates do not interrupt a screen reader.
-function choose(reader, index) {
+function choose(index) {
   const {start, step, last} = axis();
   index = Math.max(0, Math.min(last, index));
-  active = reader;
   time = start + index * step;
   reader.setAttribute('aria-valuemax', last);
   reader.setAttribute('aria-valuenow', index);
   reader.setAttribute('aria-valuetext', draw());
 }
 
+// point moves the cursor to the pointer, and highlights the region whose line is there.
+function point(event) {
+  const box = reader.getBoundingClientRect();
+  const {width, inset} = axis();
+  choose(Math.round(((event.clientX - box.left) / box.width) * width - inset));
+
+  const distance = (row) => Math.abs(box.bottom - (box.height * row.value) / graph.dataset.top - event.clientY);
+  const near = rows(axis().index).filter((row) => row.value && distance(row) < reach);
+  pointAt(near.sort((a, b) => distance(a) - distance(b))[0]?.line.dataset.of);
+}
+
 function hide() {
-  active = undefined;
+  time = undefined;
   draw();
 }
 
-for (const reader of readers) {
-  const point = (event) => {
-    const box = reader.getBoundingClientRect();
-    choose(reader, Math.round(((event.clientX - box.left) / box.width) * axis().last));
-  };
-  const position = () => (active ? axis().index : axis().last);
+if (reader) {
   reader.addEventListener('pointerdown', point);
   reader.addEventListener('pointermove', point);
   reader.addEventListener('pointercancel', hide);
   reader.addEventListener('pointerleave', (event) => event.pointerType === 'touch' || hide());
-  reader.addEventListener('focus', () => choose(reader, position()));
-  reader.addEventListener('blur', (event) => readers.includes(event.relatedTarget) || hide());
+  reader.addEventListener('focus', () => choose(axis().index));
+  reader.addEventListener('blur', hide);
   reader.addEventListener('keydown', (event) => {
     if (!(event.key in moves) || event.altKey || event.ctrlKey || event.metaKey) return;
     event.preventDefault();
-    choose(reader, position() + moves[event.key]);
+    choose(axis().index + moves[event.key]);
+  });
+  addEventListener('keydown', (event) => event.key === 'Escape' && hide());
+  addEventListener('pointerdown', (event) => event.target === reader || hide());
+  addEventListener('refreshed', draw);
+
+  // A period is shown without a reload, which would have closed its menu.
+  const periods = document.getElementById('periods');
+  periods.addEventListener('click', (event) => {
+    if (!event.target.closest('[data-show]')) return;
+    periods.open = false;
+    periods.querySelector('summary').focus();
   });
 }
-addEventListener('keydown', (event) => event.key === 'Escape' && hide());
-addEventListener('pointerdown', (event) => readers.includes(event.target) || hide());
-addEventListener('refreshed', draw);

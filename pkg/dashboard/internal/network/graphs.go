@@ -3,68 +3,53 @@ package network
 import (
 	"cmp"
 	"maps"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
+	"mirrornet/pkg/dashboard/internal/display"
 	"mirrornet/pkg/history"
 	"mirrornet/pkg/region"
 )
 
+// From manyLines regions on, the graph shows the visitor's region, the selected one and busiest others.
 const (
-	pens       = 6   // line styles in network.css; further regions are grey
-	maxLines   = 40  // per graph
-	plotHeight = 200 // in SVG units; a step is one unit wide
-	minSteps   = 13  // a young history is stretched, but not beyond this
+	manyLines = 5
+	busiest   = 3
 )
 
-// graphs is the Traffic section.
+// graphs is the Traffic section. It shows one quantity at a time.
 type graphs struct {
-	Range, Interval string
-	Ranges          []graphLink
-	Start           int64 // Unix time of the first step shown
-	Step, Last      int   // seconds per step; index of the last step
-	Times           [3]string
-	Legend          []graphLink
-	Omitted         int // regions that each graph leaves out
-	List            []graph
-
-	skip int // leading steps that are not shown
+	plot
+	Title, Unit   string
+	Note          string // says which regions or values the graph shows
+	Empty         string // shown if there is no line
+	Range, Period string // the range's name and title
+	Tabs, Ranges  []graphLink
 }
 
 type graphLink struct {
-	Text, URL, Class string
-	Current          bool
+	ID, Text, URL string
+	Current       bool
 }
 
-type graph struct {
-	ID, Title, Unit string
-	Axis            [3]string // from the top
-	Latest          string    // the selected region's newest value
-	Empty           string    // shown if there is no line
-	Lines           []graphLine
-}
-
-type graphLine struct {
-	Region             region.Name
-	Class              string
-	Path, Dots, Values string
-}
-
-// A quantity is the subject of one graph.
+// A quantity is the subject of one tab.
 type quantity struct {
-	id, title, unit string
-	factor, minTop  float64
-	of              func(history.Series) []*float64
+	id, tab, title, unit string
+	factor               float64
+	of                   func(history.Series) []*float64
 }
 
 var quantities = []quantity{
-	{"requests", "Requests per second", "", 1, 1, func(s history.Series) []*float64 { return s.Rate }},
-	{"hits", "Hit ratio", " %", 100, 100, func(s history.Series) []*float64 { return s.HitRatio }},
-	{"latency", "Response time, p99", " ms", 1, 1, func(s history.Series) []*float64 { return s.P99 }},
-	{"errors", "Errors (5xx)", " %", 100, 1, func(s history.Series) []*float64 { return s.ErrorRatio }},
+	{"requests", "Requests/s", "Requests per second", "", 1, func(s history.Series) []*float64 { return s.Rate }},
+	{"latency", "Response time", "Median response time", " ms", 1, func(s history.Series) []*float64 { return s.P50 }},
+	{"hits", "Cache hits", "Cache hits", "%", 100, func(s history.Series) []*float64 { return s.HitRatio }},
+	{"errors", "Errors", "Server errors", "%", 100, func(s history.Series) []*float64 { return s.ErrorRatio }},
+}
+
+// findQuantity returns the quantity with the given ID, or else the first.
+func findQuantity(list []quantity, id string) quantity {
+	return list[max(0, slices.IndexFunc(list, func(q quantity) bool { return q.id == id }))]
 }
 
 // Graphs draws the Traffic section, if there is a history. The template calls it, so the limit on renders applies.
@@ -73,17 +58,48 @@ func (v *View) Graphs() *graphs {
 		return nil
 	}
 	r := v.History(v.Range())
-	g := &graphs{Range: r.Range, Step: r.Step, Omitted: max(0, len(r.Regions)-maxLines)}
-	for _, choice := range history.Ranges() {
-		g.Ranges = append(g.Ranges, graphLink{Text: choice.Title, URL: v.graphURL("range", choice.Name),
-			Current: choice.Name == r.Range})
+
+	// Most of a mirror's stored answers are not the edge's, so the edge's hits would mislead. Its bars show the errors.
+	offered := quantities
+	isMirror := v.Single && len(mirrorsOf(&v.visit.Report)) > 0
+	if isMirror {
+		offered = quantities[:2]
 	}
+	q := findQuantity(offered, v.query.Get("graph"))
+
+	g := &graphs{Title: q.title, Unit: q.unit, Range: r.Range}
+	v.addMenus(g, offered, q)
 	g.setTimes(r, v.Range() == "")
-	classes := v.assignColours(g, r.Regions)
-	for _, q := range quantities {
-		g.List = append(g.List, g.draw(q, r.Regions, classes, v.Selected))
+
+	if isMirror && q.id == "requests" {
+		g.drawBars(r.Regions, v.outages())
+	} else {
+		g.drawLines(v.chooseLines(g, q, r.Regions), q.unit, v.outages())
+	}
+
+	switch {
+	case len(r.Regions) == 0:
+		g.Empty = "Waiting for the first sample."
+	case q.id == "hits":
+		g.Empty = "No API requests in this period."
+	default:
+		g.Empty = "No requests in this period."
 	}
 	return g
+}
+
+func (v *View) addMenus(g *graphs, offered []quantity, shown quantity) {
+	for _, q := range offered {
+		g.Tabs = append(g.Tabs, graphLink{q.id, q.tab, v.graphURL("graph", q.id), q.id == shown.id})
+	}
+
+	for _, r := range history.Ranges() {
+		title := "Last " + strings.TrimPrefix(r.Title, "1 ")
+		g.Ranges = append(g.Ranges, graphLink{r.Name, title, v.graphURL("range", r.Name), r.Name == g.Range})
+		if r.Name == g.Range {
+			g.Period = title
+		}
+	}
 }
 
 // Range returns the name of the range that the visitor chose, or "".
@@ -92,174 +108,83 @@ func (v *View) Range() string { return v.query.Get("range") }
 // graphURL returns the URL of the Traffic section with one parameter changed.
 func (v *View) graphURL(name, value string) string {
 	q := maps.Clone(v.query)
-	q.Set("region", string(v.Selected))
+	if v.Selected != v.Here() {
+		q.Set("region", string(v.Selected))
+	}
 	q.Set(name, value)
 	return v.Prefix + v.Base + "/network?" + q.Encode() + "#traffic"
 }
 
-// setTimes sets the time axis. If stretch is true, the axis begins with the first sample.
-func (g *graphs) setTimes(r *history.Report, stretch bool) {
-	sampled := func(s history.Series) bool { return s.Rate[g.skip] != nil }
-	for stretch && g.skip < r.Steps-minSteps && !slices.ContainsFunc(r.Regions, sampled) {
-		g.skip++
+// chooseLines returns the lines of the regions that the graph shows, without their paths. It sets the graph's note.
+func (v *View) chooseLines(g *graphs, q quantity, all []history.Series) (lines []graphLine) {
+	labels := display.RegionLabels(v.visit.Report.Regions)
+	if q.id == "latency" {
+		g.Note = "Median"
 	}
-	g.Start, g.Last = r.Start.Unix()+int64(g.skip*r.Step), r.Steps-g.skip-1
-	layout := "15:04"
-	g.Interval = counted(r.Step/60, "minute", "minutes")
-	if r.Step < 60 {
-		layout, g.Interval = time.TimeOnly, counted(r.Step, "second", "seconds")
-	}
-	for i := range g.Times {
-		g.Times[i] = time.Unix(g.Start+int64(i*g.Last*r.Step/2), 0).UTC().Format(layout)
-	}
-}
 
-// assignColours fills the legend. It returns the CSS classes of the selected and the busiest regions.
-func (v *View) assignColours(g *graphs, regions []history.Series) map[region.Name]string {
-	named := highest(regions, pens, func(s history.Series) (sum float64) {
-		if s.Region == v.Selected {
-			return math.Inf(1)
+	if len(all) >= manyLines {
+		shown := []string{"Your region"}
+		if v.Selected != v.Here() {
+			shown = append(shown, labels[v.Selected].Name)
 		}
-		for _, n := range s.Requests {
-			if n != nil {
-				sum += *n
-			}
-		}
-		return sum
-	})
-	classes := map[region.Name]string{}
-	for i, s := range named {
-		classes[s.Region] = "pen" + strconv.Itoa(i)
-		if s.Region == v.Selected {
-			classes[s.Region] += " on"
-		}
-		g.Legend = append(g.Legend, graphLink{string(s.Region), v.graphURL("region", string(s.Region)),
-			classes[s.Region], s.Region == v.Selected})
-	}
-	for _, s := range regions {
-		if classes[s.Region] == "" {
-			g.Legend = append(g.Legend, graphLink{Text: string(s.Region), URL: v.graphURL("region", string(s.Region)),
-				Class: "grey"})
-		}
-	}
-	return classes
-}
 
-// highest returns the n series with the highest scores, by name.
-func highest(all []history.Series, n int, score func(history.Series) float64) []history.Series {
-	scores := map[region.Name]float64{}
+		rank := func(s history.Series) []*float64 { return s.Requests }
+		others := "the 3 busiest"
+		if q.id == "errors" { // a quiet region that fails must not be hidden
+			rank = q.of
+			others = "the 3 worst"
+		}
+		all = leading(all, rank, v.Here(), v.Selected)
+		g.Note = listed(append(shown, others))
+	}
+
 	for _, s := range all {
-		scores[s.Region] = score(s)
+		l := graphLine{Region: s.Region, Name: cmp.Or(labels[s.Region].Name, string(s.Region))}
+		l.Class = "region-" + strconv.Itoa(labels[s.Region].Colour)
+		l.values = scaled(q.of(s)[g.skip:], q.factor)
+		if v.Single {
+			l.Name = q.tab
+		}
+		if q.id == "latency" {
+			l.Slowest = joined(s.P99[g.skip:])
+		}
+		lines = append(lines, l)
 	}
-	list := slices.SortedStableFunc(slices.Values(all), func(a, b history.Series) int {
-		return cmp.Compare(scores[b.Region], scores[a.Region])
-	})[:min(n, len(all))]
-	slices.SortFunc(list, func(a, b history.Series) int { return cmp.Compare(a.Region, b.Region) })
-	return list
+	return lines
 }
 
-func (g *graphs) draw(q quantity, all []history.Series, classes map[region.Name]string, selected region.Name) graph {
-	out := graph{ID: q.id, Title: q.title, Unit: q.unit, Empty: "No requests in this period."}
-	if len(all) == 0 {
-		out.Empty = "Waiting for the first sample."
-	} else if q.id == "hits" {
-		out.Empty = "No API requests in this period."
-	}
-
-	top := q.minTop
+// leading returns the series of the kept regions, and of those others whose values have the highest sums.
+func leading(all []history.Series, rank func(history.Series) []*float64, kept ...region.Name) []history.Series {
+	sums := map[region.Name]float64{}
+	var chosen, others []history.Series
 	for _, s := range all {
-		top = max(top, q.peak(s))
-	}
-	top = roundUp(top)
-	out.Axis = [3]string{axisLabel(top, q.unit), axisLabel(top/2, q.unit), "0"}
-
-	for _, s := range highest(all, maxLines, func(s history.Series) float64 {
-		if classes[s.Region] != "" {
-			return math.Inf(1)
+		for _, value := range rank(s) {
+			sums[s.Region] += orZero(value)
 		}
-		return q.peak(s)
-	}) {
-		values := q.of(s)[g.skip:]
-		if l := q.line(values, top); l.Path+l.Dots != "" {
-			l.Region, l.Class = s.Region, cmp.Or(classes[s.Region], "grey")
-			out.Lines = append(out.Lines, l)
-		}
-		if last := values[g.Last]; s.Region == selected && last != nil {
-			out.Latest = string(selected) + ": " + readable(*last*q.factor) + q.unit
+		if slices.Contains(kept, s.Region) {
+			chosen = append(chosen, s)
+		} else {
+			others = append(others, s)
 		}
 	}
 
-	// Later lines cover earlier ones. Grey lines go first, and the selected region last.
-	layer := func(l graphLine) int { return strings.Count(l.Class, "pen") + strings.Count(l.Class, " on") }
-	slices.SortStableFunc(out.Lines, func(a, b graphLine) int { return layer(a) - layer(b) })
-	return out
+	slices.SortStableFunc(others, func(a, b history.Series) int { return cmp.Compare(sums[b.Region], sums[a.Region]) })
+	return append(others[:busiest], chosen...) // later lines cover earlier ones
 }
 
-func (q quantity) peak(s history.Series) (peak float64) {
-	for _, value := range q.of(s) {
-		if value != nil {
-			peak = max(peak, *value*q.factor)
-		}
+func orZero(value *float64) float64 {
+	if value == nil {
+		return 0
 	}
-	return peak
+	return *value
 }
 
-// line draws values. A missing value breaks the line, and a value between two gaps becomes a dot.
-func (q quantity) line(values []*float64, top float64) graphLine {
-	var path, dots strings.Builder
-	texts := make([]string, len(values))
+func scaled(values []*float64, factor float64) []*float64 {
+	out := make([]*float64, len(values))
 	for i, value := range values {
-		if value == nil {
-			continue
-		}
-		texts[i] = significant(*value * q.factor)
-		point := strconv.Itoa(i) + " " + strconv.Itoa(int(math.Round(plotHeight*(1-*value*q.factor/top))))
-		switch {
-		case i > 0 && values[i-1] != nil:
-			path.WriteString("L" + point)
-		case i+1 < len(values) && values[i+1] != nil:
-			path.WriteString("M" + point)
-		default:
-			dots.WriteString("M" + point + "v.1")
+		if value != nil {
+			out[i] = new(*value * factor)
 		}
 	}
-	return graphLine{Path: path.String(), Dots: dots.String(), Values: strings.Join(texts, ",")}
-}
-
-// roundUp returns a round number of at least f whose half is round too.
-func roundUp(f float64) float64 {
-	power := math.Pow(10, math.Floor(math.Log10(f)))
-	for _, n := range []float64{1, 2, 3, 4, 6, 8} {
-		if n*power >= f {
-			return n * power
-		}
-	}
-	return 10 * power
-}
-
-// significant formats f with three significant digits, or as an integer if it has more.
-func significant(f float64) string {
-	if f <= 0 {
-		return "0"
-	}
-	scale := math.Pow(10, max(0, 2-math.Floor(math.Log10(f))))
-	return strconv.FormatFloat(math.Round(f*scale)/scale, 'f', -1, 64)
-}
-
-// readable is like significant, with thousands separators.
-func readable(f float64) string {
-	if f >= 1000 {
-		return rate(f)
-	}
-	return significant(f)
-}
-
-func axisLabel(f float64, unit string) string {
-	switch {
-	case f < 1000:
-		return significant(f) + unit
-	case unit == " ms":
-		return significant(f/1000) + " s"
-	}
-	return significant(f/1000) + "k"
+	return out
 }

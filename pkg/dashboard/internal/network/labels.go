@@ -4,39 +4,37 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"unicode"
 	"unicode/utf8"
 
 	"mirrornet/pkg/dashboard/worldmap"
 )
 
-// labelSize holds label dimensions in map units. There is one set for wide screens and one for narrow screens, where
-// labels are relatively larger and say less.
+// labelSize holds the dimensions of labels in map units. The smaller the map is on the screen, the larger they are.
 type labelSize struct {
-	font   float64 // font size of the name
-	small  float64 // font size of the state
-	mark   float64 // radius that is kept clear around a mark
-	margin float64
-	far    float64 // preferred maximum distance from the mark
-	brief  bool    // omit "serving" if there are more than fewSpots spots
+	class string  // map.css shows the labels of one class
+	font  float64 // font size
+	mark  float64 // radius that is kept clear around a mark
+	brief bool    // labels have no swatch, and a region in trouble shows only its state
 }
 
-// fewSpots is the number of full labels that fit on a narrow map.
+var labelSizes = []labelSize{
+	{class: "wide", font: 15, mark: 11},
+	{class: "medium", font: 21, mark: 14},
+	{class: "narrow", font: 32, mark: 17, brief: true},
+}
+
+// markRoom is the radius within which marks push each other away.
+const markRoom = 12.0
+
+// fewSpots is the number of labels that a narrow map has room for at their full size.
 const fewSpots = 6
 
-var (
-	wideLabels   = labelSize{font: 20, small: 17, mark: 14, margin: 4, far: 90}
-	narrowLabels = labelSize{font: 33, small: 28, mark: 20, margin: 5, far: 110, brief: true}
-)
-
-// Upper bounds for the average character width, relative to the font size.
-const (
-	boldWidth = 0.68
-	wordWidth = 0.66
-	pipWidth  = 0.8
-)
-
-// If a map has more than maxLabelled spots, only the clients, the selected region and up to maxTroubled failing regions
-// get labels, and marks are not moved. This keeps the work linear in the number of regions.
+// If a map has more than maxLabelled spots, only the clients, their region, the selected region and up to maxTroubled
+// failing regions get labels, and marks are not moved. This keeps the work linear in the number of regions.
 const (
 	maxLabelled = 120
 	maxTroubled = 10
@@ -45,30 +43,47 @@ const (
 // longestName is the most characters of a name in a label. The tooltip has the full name.
 const longestName = 22
 
-// spot is a labelled point on the map.
-type spot struct {
-	x, y      float64
-	name      string
-	word      string // state shown below the name; may be empty
-	room      string // longest possible word, so that a state change does not move the label
-	pips      int    // number of node symbols after the word
-	fixed     bool   // the mark must not be moved
-	important bool   // label it even on a crowded map
-	Wide      label
-	Narrow    label
+// position is a point in map units.
+type position struct{ x, y float64 }
+
+func (p position) String() string { return units(p.x) + " " + units(p.y) }
+
+func (p position) shifted(dx float64) position { return position{p.x + dx, p.y} }
+
+// towards returns the point at the fraction f of the way to q.
+func (p position) towards(q position, f float64) position {
+	return position{p.x + f*(q.x-p.x), p.y + f*(q.y-p.y)}
 }
 
-// label is the placed text of a spot.
-type label struct {
-	Shown  bool
-	Name   string
-	Word   string  // "" if there is no word or no room for it
-	X, Y   float64 // anchor point of the name
-	WordY  float64
-	Anchor string // SVG text-anchor
-	Leader string // line from the mark to the label; "" if they are adjacent
-	box    box
+// spot is a labelled point on the map.
+type spot struct {
+	position
+	name      string
+	trouble   string // the state of a region that does not work, such as "Down"
+	swatch    bool   // the label shows the region's colour
+	fixed     bool   // the mark must not be moved
+	important bool   // label it even on a crowded map
+	Labels    []label
 }
+
+// At returns the mark's SVG transform.
+func (s *spot) At() string { return "translate(" + s.String() + ")" }
+
+// label is a pill with the name of a spot. The exported lengths are in tenths of the font size, so that one drawing
+// serves all sizes.
+type label struct {
+	Class, Text   string
+	Transform     string
+	Width, Height float64
+	TextX, Length float64 // the browser fits the text to Length, whatever its font
+	Swatch        bool
+	Troubled      bool
+	Leader        string // line from the mark to the label; "" if they are adjacent
+	box           box
+}
+
+// Baseline returns the y of the text.
+func (l label) Baseline() float64 { return l.Height/2 + 3.5 }
 
 type box struct{ x0, y0, x1, y1 float64 }
 
@@ -78,25 +93,66 @@ func (a box) onMap() bool {
 	return a.x0 >= 0 && a.y0 >= 0 && a.x1 <= worldmap.Width && a.y1 <= worldmap.Height
 }
 
-// around returns the square of radius r around the mark.
-func (s *spot) around(r float64) box { return box{s.x - r, s.y - r, s.x + r, s.y + r} }
-
-// arrange places all marks and labels. It returns how many pairs it compared.
-func arrange(spots []*spot) (compared int) {
-	labelled := spots
-	if len(spots) > maxLabelled {
-		labelled = slices.DeleteFunc(slices.Clone(spots), func(s *spot) bool { return !s.important })
-	} else {
-		compared = separate(spots)
+// hides counts the points within the box.
+func (a box) hides(points []position) (n int) {
+	for _, p := range points {
+		if a.overlaps(p.around(0)) {
+			n++
+		}
 	}
-	compared += place(spots, labelled, wideLabels, func(s *spot) *label { return &s.Wide })
-	compared += place(spots, labelled, narrowLabels, func(s *spot) *label { return &s.Narrow })
-	return compared
+	return n
+}
+
+// around returns the square of radius r around p.
+func (p position) around(r float64) box { return box{p.x - r, p.y - r, p.x + r, p.y + r} }
+
+// landPoints returns the points of a coarse grid that lie on land. Callers must not modify the list.
+var landPoints = sync.OnceValue(func() (list []position) {
+	const pitch = 10
+	for _, c := range worldmap.Countries() {
+		for ring := range strings.SplitSeq(c.Path, "M") {
+			list = append(list, gridWithin(corners(ring), pitch)...)
+		}
+	}
+	return list
+})
+
+// corners reads one ring of a country's path: a point, followed by the steps from each corner to the next.
+func corners(ring string) (list []position) {
+	var at position
+	numbers := strings.Fields(strings.NewReplacer("-", " -", "l", " ", "z", " ").Replace(ring))
+	for i := range len(numbers) / 2 {
+		dx, _ := strconv.Atoi(numbers[2*i]) // the paths are generated
+		dy, _ := strconv.Atoi(numbers[2*i+1])
+		at = position{at.x + float64(dx)*worldmap.Scale, at.y + float64(dy)*worldmap.Scale}
+		list = append(list, at)
+	}
+	return list
+}
+
+// gridWithin returns the points of a grid that lie within a polygon.
+func gridWithin(polygon []position, pitch float64) (list []position) {
+	for y := 0.0; y < worldmap.Height; y += pitch {
+		var crossings []float64
+		for i, a := range polygon {
+			if b := polygon[(i+1)%len(polygon)]; (a.y < y) != (b.y < y) {
+				crossings = append(crossings, a.towards(b, (y-a.y)/(b.y-a.y)).x)
+			}
+		}
+		slices.Sort(crossings)
+
+		for span := range slices.Chunk(crossings, 2) {
+			for x := pitch * math.Ceil(span[0]/pitch); x < span[1]; x += pitch {
+				list = append(list, position{x, y})
+			}
+		}
+	}
+	return list
 }
 
 // separate pushes overlapping marks apart. It returns how many pairs it compared.
 func separate(spots []*spot) (compared int) {
-	least := 2 * wideLabels.mark
+	least := 2 * markRoom
 	for range 60 {
 		moved := false
 		for i, a := range spots {
@@ -126,7 +182,7 @@ func separate(spots []*spot) (compared int) {
 		}
 
 		for _, s := range spots {
-			edge := wideLabels.mark
+			edge := markRoom
 			s.x, s.y = min(max(s.x, edge), worldmap.Width-edge), min(max(s.y, edge), worldmap.Height-edge)
 		}
 		if !moved {
@@ -136,40 +192,35 @@ func separate(spots []*spot) (compared int) {
 	return compared
 }
 
-// place positions the labels inside the map, so that they overlap no label and no mark. If there is no room near the
-// mark, a label first loses its word and then is omitted. place returns how many pairs it compared.
-func place(spots, labelled []*spot, size labelSize, of func(*spot) *label) (compared int) {
+// place adds a label of the given size to each labelled spot, unless there is no room near it. Labels lie inside the
+// map, overlap no label and no mark, and hide few of the details. place returns how many pairs it compared.
+func place(spots, labelled []*spot, size labelSize, details []position) (compared int) {
+	if size.brief && len(spots) > fewSpots {
+		size.font *= 0.85
+	}
+
 	taken := boxes{}
 	for _, s := range spots {
 		taken.list = append(taken.list, s.around(size.mark))
 	}
 
 	// Crowded spots go first, because they have the fewest options.
-	crowds := make(map[*spot]int, len(labelled))
+	urgency := make(map[*spot]int, len(labelled))
 	for _, s := range labelled {
-		crowds[s] = countNeighbours(s, spots)
-	}
-	order := slices.Clone(labelled)
-	slices.SortStableFunc(order, func(a, b *spot) int { return cmp.Compare(crowds[b], crowds[a]) })
-
-	for _, s := range order {
-		l := of(s)
-		*l = label{Name: shorten(s.name)}
-		for _, try := range []struct {
-			word bool
-			far  float64
-		}{{true, size.far}, {false, size.far}, {true, 2 * size.far}, {false, 3 * size.far}} {
-			omitsState := s.word == "" || (size.brief && s.word == "serving" && len(spots) > fewSpots)
-			if try.word && omitsState {
-				continue
-			}
-			if s.put(l, size, try.word, try.far, &taken) {
-				taken.list = append(taken.list, l.box)
-				break
-			}
+		urgency[s] = countNeighbours(s, spots)
+		if s.important {
+			urgency[s] += len(spots)
 		}
 	}
+	order := slices.Clone(labelled)
+	slices.SortStableFunc(order, func(a, b *spot) int { return cmp.Compare(urgency[b], urgency[a]) })
 
+	for _, s := range order {
+		if l := s.newLabel(size); s.put(&l, size, &taken, details) {
+			s.Labels = append(s.Labels, l)
+			taken.list = append(taken.list, l.box)
+		}
+	}
 	return taken.compared + len(labelled)*len(spots)
 }
 
@@ -199,74 +250,94 @@ func countNeighbours(s *spot, spots []*spot) (n int) {
 	return n
 }
 
-func shorten(name string) string {
-	if utf8.RuneCountInString(name) <= longestName {
+func shorten(name string, most int) string {
+	if utf8.RuneCountInString(name) <= most {
 		return name
 	}
-	return string([]rune(name)[:longestName-1]) + "…"
+	return string([]rune(name)[:most-1]) + "…"
+}
+
+// textLength estimates the width of a text in a usual bold font of size 10.
+func textLength(text string) (length float64) {
+	for _, r := range text {
+		switch {
+		case strings.ContainsRune("iljI.,:' ", r):
+			length += 3
+		case strings.ContainsRune("frt-()", r):
+			length += 4
+		case strings.ContainsRune("mwMW…", r), unicode.In(r, unicode.Han, unicode.Hangul, unicode.Katakana):
+			length += 10
+		case unicode.IsUpper(r):
+			length += 7
+		default:
+			length += 6
+		}
+	}
+	return length
+}
+
+// newLabel returns the spot's label, without a position.
+func (s *spot) newLabel(size labelSize) label {
+	l := label{Class: size.class, Text: shorten(s.name, longestName), Height: 19, Troubled: s.trouble != ""}
+	padding := 6.0
+	if size.brief {
+		padding = 4
+		l.Height = 16
+		l.Text = cmp.Or(s.trouble, l.Text)
+	} else {
+		l.Swatch = s.swatch
+		l.Text += suffix(" is ", strings.ToLower(s.trouble))
+	}
+
+	l.TextX = padding
+	if l.Swatch {
+		l.TextX += 10
+	}
+	l.Length = textLength(l.Text)
+	l.Width = l.TextX + l.Length + padding
+	return l
 }
 
 // put places a label at the nearest free position and reports whether it found one.
-func (s *spot) put(l *label, size labelSize, word bool, furthest float64, taken *boxes) bool {
-	width := float64(utf8.RuneCountInString(l.Name)) * size.font * boldWidth
-	height := size.font * 1.1
+func (s *spot) put(l *label, size labelSize, taken *boxes, details []position) bool {
+	const margin, furthest = 2, 200
+	scale := size.font / 10
+	halfWidth := l.Width*scale/2 + margin
+	halfHeight := l.Height*scale/2 + margin
 
-	if word {
-		letters, pips := max(utf8.RuneCountInString(s.word), utf8.RuneCountInString(s.room)), float64(s.pips)
-		if size.brief {
-			letters, pips = utf8.RuneCountInString(s.word), 0
-		}
-		width = max(width, size.small*(wordWidth*float64(letters)+pipWidth*pips+0.4))
-		height += size.small * 1.15
-	}
-
-	try := func(x, y float64) bool { // x, y is the upper left corner
-		b := box{x - size.margin, y - size.margin/2, x + width + size.margin, y + height + size.margin/2}
-		if !b.onMap() || taken.overlap(b) {
-			return false
-		}
-
-		l.Shown, l.box = true, b
-		if word {
-			l.Word = s.word
-		}
-
-		// Align the text towards the mark, because the box may be wider than the text.
-		switch {
-		case x >= s.x:
-			l.Anchor, l.X = "start", x
-		case x+width <= s.x:
-			l.Anchor, l.X = "end", x+width
-		default:
-			l.Anchor, l.X = "middle", x+width/2
-		}
-		l.Y, l.WordY = y+size.font*0.85, y+size.font*1.1+size.small*0.85
-		return true
-	}
-
-	near := size.mark + size.margin + 1
-	for _, at := range [][2]float64{{near, -height / 2}, {-near - width, -height / 2}, {-width / 2, near},
-		{-width / 2, -near - height},
-		{near * 0.8, near * 0.6}, {near * 0.8, -near*0.6 - height}, {-near*0.8 - width, near * 0.6},
-		{-near*0.8 - width, -near*0.6 - height}} {
-		if try(s.x+at[0], s.y+at[1]) {
-			return true
-		}
-	}
-
-	for far := near + size.font/2; far <= furthest; far += size.font / 2 {
-		for i := range 24 {
-			angle := float64(i) * math.Pi / 12
-			// Move the centre out by half the label's size, so that its edge is at distance far.
-			x := s.x + math.Cos(angle)*(far+width/2) - width/2
-			y := s.y + math.Sin(angle)*(far+height/2) - height/2
-			if try(x, y) {
-				l.Leader = "M" + units(s.x) + " " + units(s.y) + "L" + units(min(max(s.x, l.box.x0), l.box.x1)) + " " +
-					units(min(max(s.y, l.box.y0), l.box.y1))
-				return true
+	near := size.mark + 0.5
+	for far := near; far <= furthest; far += size.font / 2 {
+		least := math.MaxInt
+		for i, side := range sides {
+			x, y := s.x+side.x*(far+halfWidth), s.y+side.y*(far+halfHeight)
+			b := box{x - halfWidth, y - halfHeight, x + halfWidth, y + halfHeight}
+			if !b.onMap() || taken.overlap(b) {
+				continue
+			}
+			if cost := b.hides(details) + i; cost < least {
+				least = cost
+				l.box = b
 			}
 		}
-	}
+		if least == math.MaxInt {
+			continue
+		}
 
+		corner := position{l.box.x0 + margin, l.box.y0 + margin}
+		l.Transform = "translate(" + corner.String() + ")scale(" + strconv.FormatFloat(scale, 'f', 2, 64) + ")"
+		if far > near {
+			end := position{min(max(s.x, corner.x), l.box.x1-margin), min(max(s.y, corner.y), l.box.y1-margin)}
+			l.Leader = "M" + s.String() + "L" + end.String()
+		}
+		return true
+	}
 	return false
+}
+
+// sides lists where a label may stand, the best first: beside its mark, below or above it, and then off centre.
+var sides = []position{
+	{1, 0}, {-1, 0}, {0, 1}, {0, -1},
+	{0.5, 1}, {-0.5, 1}, {0.5, -1}, {-0.5, -1},
+	{1, 0.5}, {-1, 0.5}, {1, -0.5}, {-1, -0.5},
+	{0.8, 1}, {-0.8, 1}, {0.8, -1}, {-0.8, -1},
 }

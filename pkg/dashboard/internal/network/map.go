@@ -1,8 +1,9 @@
 package network
 
 import (
-	"cmp"
+	"fmt"
 	"html/template"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -17,25 +18,22 @@ import (
 
 // mapView holds the elements of the map.
 type mapView struct {
-	Patterns []pattern
-	Land     []land
-	Lines    []line
-	Marks    []*mark
-	Pins     []*pin        // the visitor and the tested client
-	Beyond   []region.Name // regions without a location
-	Compared int           // pairs of marks and labels compared; a measure of the layout's cost
+	Land      []land
+	Stripes   []int // the colours of the countries that moved
+	Routes    []route
+	Marks     []*mark
+	Pins      []*pin // the visitor and the tested client
+	MovedFrom string // the regions that lost countries
+	Beyond    string // the regions without a location
+	Compared  int    // pairs of marks and labels compared; a measure of the layout's cost
 }
 
-// pattern is the shading of one region's countries. It has a texture as well as a tint, for colour-blind readers.
-type pattern struct {
-	ID, Region    string
-	Tint, Texture int
-	Selected      bool
-	Countries     int
-}
-
+// land is one country.
 type land struct {
-	Code, Path, Title, Fill string
+	code, path, title string
+	region            region.Name // empty if no region serves it
+	colour            int
+	moved             bool
 }
 
 // Shapes returns the SVG paths of all countries, without outlines if live is set. Doing this in the template would
@@ -44,175 +42,177 @@ func (m mapView) Shapes(live bool) template.HTML {
 	var b strings.Builder
 	b.Grow(100_000)
 	for _, l := range m.Land {
-		b.WriteString(`<path data-key="` + template.HTMLEscapeString(l.Code) + `"`)
+		b.WriteString(`<path data-key="` + l.code + `"`) // codes and outlines are generated, so they need no escaping
 		if !live {
-			b.WriteString(` d="` + l.Path + `"`) // generated, so it needs no escaping
+			b.WriteString(` d="` + l.path + `"`)
 		}
-		if l.Fill != "" {
-			b.WriteString(` fill="` + template.HTMLEscapeString(l.Fill) + `"`)
+		if l.region != "" {
+			fmt.Fprintf(&b, ` class="region-%d" data-of="%s"`, l.colour, template.HTMLEscapeString(string(l.region)))
 		}
-		b.WriteString("><title>" + template.HTMLEscapeString(l.Title) + "</title></path>")
+		if l.moved {
+			fmt.Fprintf(&b, ` fill="url(#stripes-%d)"`, l.colour)
+		}
+		b.WriteString("><title>" + template.HTMLEscapeString(l.title) + "</title></path>")
 	}
 	return template.HTML(b.String())
 }
 
-type line struct {
-	Class, Key, Path string
-}
+// route is the line from a client to its region.
+type route struct{ Class, Path string }
 
 // mark is a region on the map.
 type mark struct {
 	spot
-	Region   status.Region
+	Region   region.Name
+	Colour   int
 	State    string
 	URL      string
 	Title    string
 	Selected bool
-	Pips     []pip
 }
-
-// At returns the mark's SVG transform.
-func (m *mark) At() string { return "translate(" + units(m.x) + " " + units(m.y) + ")" }
-
-// pip is a small symbol that shows the state of one node.
-type pip struct{ State, Shape string }
-
-var pipShapes = map[string]string{"serving": "●", "alive": "●", "draining": "▲", "overloaded": "▲", "suspect": "▲",
-	"canary": "◆", "unreachable": "✕", "dead": "✕"}
 
 // pin is a client on the map.
 type pin struct {
 	spot
 	Class, Title string
+	to           region.Name
 }
-
-func (p *pin) At() string { return "translate(" + units(p.x) + " " + units(p.y) + ")" }
-
-const (
-	tints    = 5
-	textures = 8
-	// Number of countries that get a line to their region.
-	nearestShown    = 5
-	nearestSelected = 20
-)
 
 func (v *View) drawMap(visit *status.Visit) mapView {
 	var m mapView
-	serves := v.drawCountries(&m, &visit.Report)
-	marks, where := v.drawRegions(&m, &visit.Report, serves)
-	pins := v.drawClients(&m, visit, where) // last, so that routes are drawn on top
-	m.Compared = arrange(append(marks, pins...))
+	labels := display.RegionLabels(visit.Report.Regions)
+	v.drawCountries(&m, labels)
+	v.drawRegions(&m, labels)
+
+	if v.Ops == nil { // an operator is not a client of the API
+		m.addPin("you", "You", placePoint(visit.Decision.Place), v.Here())
+	}
+	if x := v.Asked.Explanation; x != nil {
+		at := point(v.Asked.Point)
+		if !at.Valid() {
+			at = placePoint(x.Place)
+		}
+		m.addPin("asked", v.Asked.Name, at, x.Nearest)
+	}
+
+	m.arrange()
 	return m
 }
 
-// drawCountries shades each country by its region. It returns the country codes of each region.
-func (v *View) drawCountries(m *mapView, r *status.Report) map[region.Name][]string {
-	fill, serves := map[region.Name]string{}, map[region.Name][]string{}
-	for _, code := range geo.Countries() {
-		if n := r.Nearest[code]; n != "" {
-			serves[n] = append(serves[n], code)
-		}
-	}
-	for i, g := range r.Regions {
-		if len(serves[g.Name]) == 0 {
-			continue
-		}
-		p := pattern{ID: "p" + strconv.Itoa(i), Region: string(g.Name), Tint: i % tints, Texture: i % textures,
-			Selected: g.Name == v.Selected, Countries: v.coverage.Serves[g.Name]}
-		fill[g.Name] = "url(#" + p.ID + ")"
-		m.Patterns = append(m.Patterns, p)
-	}
+// drawCountries gives each country the colour of the region that serves it now.
+func (v *View) drawCountries(m *mapView, labels map[region.Name]display.Label) {
+	report := &v.visit.Report
 	for _, c := range worldmap.Countries() {
-		l := land{Code: c.Code, Path: c.Path, Title: geo.CountryName(c.Code)}
-		if n := r.Nearest[c.Code]; n != "" {
-			l.Title += ": " + string(n)
-			l.Fill = fill[n]
+		l := land{code: c.Code, path: c.Path, title: geo.CountryName(c.Code), region: report.Nearest[c.Code]}
+		l.colour = labels[l.region].Colour
+		l.title += suffix(": ", labels[l.region].Name)
+
+		if from, moved := report.Moved[c.Code]; moved {
+			l.moved = true
+			l.title += ", moved from " + labels[from].Name
+			m.Stripes = append(m.Stripes, l.colour)
 		}
 		m.Land = append(m.Land, l)
 	}
-	return serves
+	slices.Sort(m.Stripes)
+	m.Stripes = slices.Compact(m.Stripes)
+
+	var losers []string
+	for _, name := range slices.Sorted(maps.Keys(v.coverage.Moved)) {
+		losers = append(losers, labels[name].Name)
+	}
+	m.MovedFrom = listed(losers)
 }
 
-// drawRegions adds a mark for each region and lines to its nearest countries.
-func (v *View) drawRegions(
-	m *mapView, r *status.Report, serves map[region.Name][]string,
-) (spots []*spot, where map[region.Name]geo.Point) {
-	where = map[region.Name]geo.Point{}
+// drawRegions adds a mark for each region that has a location.
+func (v *View) drawRegions(m *mapView, labels map[region.Name]display.Label) {
+	var beyond []string
 	troubled := 0
-	for _, g := range r.Regions {
-		at := point(g.Location)
+	for _, g := range v.visit.Report.Regions {
+		label, at := labels[g.Name], point(g.Location)
 		if !at.Valid() {
-			m.Beyond = append(m.Beyond, g.Name)
+			beyond = append(beyond, label.Name)
 			continue
 		}
-		where[g.Name] = at
 
-		k := &mark{Region: g, State: display.StateClass(g.State), URL: v.link(g.Name), Selected: g.Name == v.Selected}
+		k := &mark{Region: g.Name, Colour: label.Colour, State: display.StateClass(g.State), URL: v.link(g.Name)}
+		k.Selected = g.Name == v.Selected
+		k.Title = label.Name + " is " + strings.ToLower(display.StateWord(g.State))
 		k.x, k.y = worldmap.Project(at)
-		k.name, k.word, k.room = string(g.Name), g.State, "unreachable"
+		k.name = label.Name
+		k.important = k.Selected || g.Name == v.Here()
 
-		for _, n := range v.nodes[g.Name] {
-			state := display.StateClass(nodeState(*n))
-			k.Pips = append(k.Pips, pip{state, cmp.Or(pipShapes[state], "▬")})
-		}
-		if len(k.Pips) > 6 {
-			k.Pips = nil // too many to read; the node table lists them
-		}
-		k.pips = len(k.Pips)
-
-		if trouble := g.State == "unreachable" || g.State == "draining"; k.Selected || (trouble && troubled < maxTroubled) {
-			k.important = true
+		if display.Working(g) {
+			k.swatch = true
+		} else {
+			k.trouble = display.StateWord(g.State)
+			k.important = k.important || troubled < maxTroubled
 			troubled++
 		}
-
-		k.Title = string(g.Name) + " " + g.State + suffix(": ", g.Title)
 		m.Marks = append(m.Marks, k)
-		spots = append(spots, &k.spot)
-
-		near := serves[g.Name]
-		slices.SortStableFunc(near, func(a, b string) int { return cmp.Compare(distanceTo(a, at), distanceTo(b, at)) })
-		class, shown := "reach", nearestShown
-		if g.Name == v.Selected {
-			class, shown = "reach on", nearestSelected
-		}
-		for _, code := range near[:min(len(near), shown)] {
-			if c, ok := geo.CountryPoint(code); ok {
-				m.Lines = append(m.Lines, line{class, string(g.Name) + "-" + code, greatCircle(at, c)})
-			}
-		}
 	}
-
-	return spots, where
+	m.Beyond = listed(beyond)
 }
 
-// drawClients adds a pin and a route for the visitor and for the tested client.
-func (v *View) drawClients(m *mapView, visit *status.Visit, where map[region.Name]geo.Point) (spots []*spot) {
-	for _, c := range []struct {
-		key, class, name string
-		d                *status.Explanation
-		point            *status.Location
-	}{{"you", "you", "you", &visit.Decision, nil}, {"asked", "asked", v.Asked.Name, v.Asked.Explanation, v.Asked.Point}} {
-		if c.d == nil || (c.key == "you" && v.Ops != nil) {
-			continue
-		}
-		at := placePoint(c.d.Place)
-		if p := point(c.point); p.Valid() {
-			at = p
-		}
-		if !at.Valid() {
-			continue
-		}
-		p := &pin{Class: c.class, Title: c.name}
-		p.x, p.y = worldmap.Project(at)
-		p.name, p.fixed, p.important = c.name, true, true
-		m.Pins = append(m.Pins, p)
+// addPin adds a client, if its location is known.
+func (m *mapView) addPin(class, name string, at geo.Point, to region.Name) {
+	if !at.Valid() {
+		return
+	}
+
+	p := &pin{spot: spot{name: name, fixed: true, important: true}, Class: class, Title: name, to: to}
+	p.x, p.y = worldmap.Project(at)
+	m.Pins = append(m.Pins, p)
+}
+
+// arrange moves overlapping marks apart, joins each client to its region and places the labels.
+func (m *mapView) arrange() {
+	var spots []*spot
+	for _, p := range m.Pins {
 		spots = append(spots, &p.spot)
-		if to := where[c.d.Nearest]; to.Valid() {
-			p.Title += ", nearest to " + string(c.d.Nearest)
-			m.Lines = append(m.Lines, line{"route " + c.class, c.key, greatCircle(at, to)})
+	}
+	for _, k := range m.Marks {
+		spots = append(spots, &k.spot)
+	}
+
+	labelled := spots
+	if len(spots) > maxLabelled {
+		labelled = slices.DeleteFunc(slices.Clone(spots), func(s *spot) bool { return !s.important })
+	} else {
+		m.Compared = separate(spots)
+	}
+
+	details := slices.Clone(landPoints())
+	for _, p := range m.Pins {
+		if i := slices.IndexFunc(m.Marks, func(k *mark) bool { return k.Region == p.to }); i >= 0 {
+			path, points := arc(p.position, m.Marks[i].position)
+			m.Routes = append(m.Routes, route{p.Class, path})
+			details = append(details, points...)
 		}
 	}
-	return spots
+
+	for _, size := range labelSizes {
+		m.Compared += place(spots, labelled, size, details)
+	}
+}
+
+// arc returns the SVG path of a curve from a to b, and some points on it. If the shorter way crosses the edge of the
+// map, the path has the curve twice: once leaving, and once arriving.
+func arc(a, b position) (path string, points []position) {
+	const bend, samples = 0.2, 100
+
+	turn := worldmap.Width * math.Round((a.x-b.x)/worldmap.Width)
+	b.x += turn
+	control := position{(a.x+b.x)/2 + bend*(b.y-a.y), (a.y+b.y)/2 - bend*(b.x-a.x)}
+
+	for _, shift := range slices.Compact([]float64{0, -turn}) {
+		path += "M" + a.shifted(shift).String() + "Q" + control.shifted(shift).String() + " " + b.shifted(shift).String()
+		for i := range samples {
+			f := float64(i) / samples
+			points = append(points, a.towards(control, f).towards(control.towards(b, f), f).shifted(shift))
+		}
+	}
+	return path, points
 }
 
 func point(l *status.Location) geo.Point {
@@ -232,60 +232,5 @@ func placePoint(p status.Place) geo.Point {
 	return at
 }
 
-func distanceTo(country string, from geo.Point) float64 {
-	p, _ := geo.CountryPoint(country)
-	return from.DistanceKm(p)
-}
-
-// greatCircle returns the SVG path of the shortest route from a to b. The path wraps at the edges of the map.
-func greatCircle(a, b geo.Point) string {
-	steps := min(max(int(a.DistanceKm(b)/600), 1), 24)
-	from, to := vector(a), vector(b)
-	angle := math.Acos(min(max(from[0]*to[0]+from[1]*to[1]+from[2]*to[2], -1), 1))
-
-	var path strings.Builder
-	var last geo.Point
-	for i := range steps + 1 {
-		p := a
-		if f := float64(i) / float64(steps); i == steps {
-			p = b
-		} else if s := math.Sin(angle); i > 0 && s > 1e-6 {
-			p = between(from, to, math.Sin((1-f)*angle)/s, math.Sin(f*angle)/s)
-		}
-
-		x, y := worldmap.Project(p)
-		switch {
-		case i == 0:
-			path.WriteString("M" + units(x) + " " + units(y))
-		case math.Abs(p.Lon()-last.Lon()) > 180: // the path crosses the antimeridian
-			edge := math.Copysign(180, last.Lon())
-			turn := p.Lon() + 2*edge
-			f := (edge - last.Lon()) / (turn - last.Lon())
-			here, _ := geo.At(last.Lat()+f*(p.Lat()-last.Lat()), edge)
-			there, _ := geo.At(here.Lat(), -edge)
-			hx, hy := worldmap.Project(here)
-			tx, ty := worldmap.Project(there)
-			path.WriteString("L" + units(hx) + " " + units(hy) + "M" + units(tx) + " " + units(ty) + "L" + units(x) + " " +
-				units(y))
-		default:
-			path.WriteString("L" + units(x) + " " + units(y))
-		}
-		last = p
-	}
-
-	return path.String()
-}
-
-func vector(p geo.Point) [3]float64 {
-	lat, lon := p.Lat()*math.Pi/180, p.Lon()*math.Pi/180
-	return [3]float64{math.Cos(lat) * math.Cos(lon), math.Cos(lat) * math.Sin(lon), math.Sin(lat)}
-}
-
-func between(a, b [3]float64, f, g float64) geo.Point {
-	x, y, z := a[0]*f+b[0]*g, a[1]*f+b[1]*g, a[2]*f+b[2]*g
-	p, _ := geo.At(math.Atan2(z, math.Hypot(x, y))*180/math.Pi, math.Atan2(y, x)*180/math.Pi)
-	return p
-}
-
-// units formats a length in map units.
+// units formats a coordinate of a drawing.
 func units(f float64) string { return strconv.FormatFloat(math.Round(f*10)/10, 'f', -1, 64) }

@@ -8,7 +8,7 @@
 // figures every 5 seconds and hidden tabs never. If the page's node is down, the script writes in the states
 // from another region's report.
 //
-// The server places the map's labels for two screen widths, so the map needs no JavaScript.
+// The server places the map's labels for three widths, so the map needs no JavaScript.
 // Placement is deterministic, so a refresh does not move unchanged labels.
 package network
 
@@ -90,6 +90,10 @@ func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
 		if r.Name == q.Get("range") {
 			n.query.Set("range", r.Name)
 		}
+	}
+
+	if tab := q.Get("graph"); findQuantity(quantities, tab).id == tab {
+		n.query.Set("graph", tab)
 	}
 
 	n.Asked = n.newRouteQuery(v.Asked)
@@ -192,19 +196,6 @@ func nodeState(n status.Node) string {
 		return n.Membership
 	}
 	return n.State
-}
-
-// You returns a sentence with the visitor's location and region.
-func (v *View) You() string {
-	d := &v.visit.Decision
-	place := display.Place(d.Place)
-	switch {
-	case d.Nearest == "" || v.Ops != nil: // an operator is not a client of the API
-		return ""
-	case place == "":
-		return "Your location is unknown. Your region is " + string(d.Nearest) + "."
-	}
-	return "You are in " + place + ". Your region is " + string(d.Nearest) + "."
 }
 
 // Ago formats the age of t at the time of the report.

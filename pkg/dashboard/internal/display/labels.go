@@ -1,0 +1,35 @@
+package display
+
+import (
+	"cmp"
+	"slices"
+
+	"mirrornet/pkg/region"
+	"mirrornet/pkg/status"
+)
+
+// RegionLabels returns the labels of all regions. Colours follow the sorted names, so an outage changes none. Regions
+// that share a name are told apart by their places, or else by the names of their files.
+func RegionLabels(regions []status.Region) map[region.Name]Label {
+	names, titles := map[string]int{}, map[string]int{}
+	for _, r := range regions {
+		name, _ := splitTitle(r.Title)
+		names[name]++
+		titles[r.Title]++
+	}
+
+	labels := make(map[region.Name]Label, len(regions))
+	byName := func(a, b status.Region) int { return cmp.Compare(a.Name, b.Name) }
+	for i, r := range slices.SortedFunc(slices.Values(regions), byName) {
+		name, place := splitTitle(r.Title)
+		if name != "" && titles[r.Title] > 1 {
+			place = string(r.Name)
+		}
+		if names[name] > 1 && place != "" {
+			name += " (" + place + ")"
+			place = ""
+		}
+		labels[r.Name] = Label{Name: cmp.Or(name, string(r.Name)), Place: place, Colour: i%colours + 1}
+	}
+	return labels
+}
