@@ -13,6 +13,7 @@
 package network
 
 import (
+	"cmp"
 	"embed"
 	"maps"
 	"net/url"
@@ -65,6 +66,7 @@ type View struct {
 	visit    *status.Visit
 	nodes    map[region.Name][]*status.Node // see nodesByRegion
 	rowOf    map[region.Name]*regionRow
+	labels   map[region.Name]display.Label
 	coverage coverage
 	sum      totals // of all nodes
 	mirrors  []*mirror
@@ -78,7 +80,7 @@ type View struct {
 func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
 	v = withoutStaleFigures(v)
 	n := &View{Live: q.Get("part") == "live", Now: v.Report.Time, visit: v, query: url.Values{}}
-	n.Selected = v.Report.Region
+	n.Selected, n.labels = v.Report.Region, display.RegionLabels(v.Report.Regions)
 	if name := region.Name(q.Get("region")); name != "" {
 		n.Chosen, n.Missing = true, display.FindRegion(v.Report.Regions, name).Name == ""
 		if !n.Missing {
@@ -157,7 +159,7 @@ func withoutStaleFigures(v *status.Visit) *status.Visit {
 
 // Label returns a region's name and colour.
 func (v *View) Label(name region.Name) display.Label {
-	return display.RegionLabel(v.visit.Report.Regions, name)
+	return cmp.Or(v.labels[name], display.Label{Name: string(name)})
 }
 
 // titles lists regions by the names that visitors know.
