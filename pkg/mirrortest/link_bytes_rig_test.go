@@ -43,6 +43,8 @@ func newLink(t *testing.T, name, to string) *link {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		http.NewResponseController(w).EnableFullDuplex() // a stream's rows arrive while its input is sent
 		proxy.ServeHTTP(w, r)
+
+		r.Body.Close() // net/http drops a full-duplex connection whose body ends after the handler
 	}))
 	t.Cleanup(server.Close)
 
