@@ -52,9 +52,10 @@ func newPicker(req *http.Request, v *status.Visit, path, query string) *picker {
 		return nil
 	}
 
+	labels := display.RegionLabels(regions)
 	p := &picker{
 		Here: display.RegionLabel(regions, here).Name, Reason: display.YourRegion(v).Short,
-		IsAutomatic: current == "", Automatic: display.RegionLabel(regions, nearest).Name,
+		IsAutomatic: current == "", Automatic: labels[nearest].Name,
 		Undo: pageURL(v.Prefix, path, query, "mirror-region="), Ways: waysOf(v, path, query),
 	}
 
@@ -63,7 +64,7 @@ func newPicker(req *http.Request, v *status.Visit, path, query string) *picker {
 			continue
 		}
 
-		label := display.RegionLabel(regions, r.Name)
+		label := labels[r.Name]
 		c := choice{Name: label.Name, Title: label.Place, Colour: label.Colour, Link: p.Undo + string(r.Name),
 			Current: r.Name == current}
 		if !display.Working(r) {

@@ -28,9 +28,7 @@ async function start() {
   fillForm(query);
   $('result').append(result.element);
 
-  // The home page links to both jobs.
-  if (location.hash === '#ids') $('ids').focus();
-  if (location.hash === '#columns') $('column-choice').open = true;
+  if (location.hash === '#ids') $('ids').focus(); // the home page links here
 
   showSpecies(await chooseSpecies($('species'), showSpecies));
 

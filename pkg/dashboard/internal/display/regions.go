@@ -20,28 +20,9 @@ type Label struct {
 // colours is the number of region colours in base.css.
 const colours = 12
 
-// RegionLabel returns a region's label. Colours follow the sorted names of all regions, so an outage changes none.
+// RegionLabel returns one of [RegionLabels]. A region that is not listed keeps its name.
 func RegionLabel(regions []status.Region, name region.Name) Label {
-	own := FindRegion(regions, name)
-	short, place := splitTitle(own.Title)
-
-	earlier, isShared := 0, false
-	for _, r := range regions {
-		if r.Name < name {
-			earlier++
-		}
-		if other, _ := splitTitle(r.Title); r.Name != name && short != "" && other == short {
-			isShared = true
-			if r.Title == own.Title {
-				place = string(name)
-			}
-		}
-	}
-
-	if isShared && place != "" {
-		short, place = short+" ("+place+")", ""
-	}
-	return Label{Name: cmp.Or(short, string(name)), Place: place, Colour: earlier%colours + 1}
+	return cmp.Or(RegionLabels(regions)[name], Label{Name: string(name), Colour: 1})
 }
 
 func splitTitle(title string) (name, place string) {
