@@ -14,10 +14,9 @@ const leastFiltered = 15; // a shorter table has no filter
  * by. An empty column is left out. The options are:
  *
  *   filter     {element, keeps(row)}: more controls, whose input events filter the rows
- *   filtered   a function that gets the rows that pass the filters, in their first order
  *   saved      the columns of the saved file, if they differ
  */
-export function table(noun, rows, allColumns, {filter, filtered, saved} = {}) {
+export function table(noun, rows, allColumns, {filter, saved} = {}) {
   const columns = allColumns.filter((column) => !column.text || rows.some(column.text));
   const textColumns = columns.filter((column) => column.text);
   const view = new View(rows, textColumns);
@@ -64,7 +63,6 @@ export function table(noun, rows, allColumns, {filter, filtered, saved} = {}) {
 
       shown = places.filter((i) => passes[i]).map((i) => rows[i]);
       show();
-      filtered?.(rows.filter((_, i) => passes[i]));
     });
   }
 

@@ -284,7 +284,7 @@ export function tracksPanel(options) {
     const source = new TileSource(await options.open(), options, p);
     return new Figure([source], p.body, isSample()).element;
   }
-  return panel({id: 'tracks', title: 'Tracks', species: options.species, load});
+  return panel({id: 'tracks', title: 'Tracks', load});
 }
 
 /** flanked returns an interval with some room around it. For a few bases, their letters fit on the screen. */
