@@ -75,6 +75,8 @@ type Catalogue struct {
 	// Species lists the species of /info/species, if the origin answers that from its own data alone. It is not part of
 	// cache keys.
 	Species []Species `json:"species,omitempty"`
+	// LocalSpecies replaces Species if the origin also mirrors a server, whose /info/species may lack them.
+	LocalSpecies []Species `json:"local_species,omitempty"`
 	// Published is nil unless the origin serves a signed data folder or a replica. It is not part of cache keys.
 	Published *Published `json:"published,omitempty"`
 	// Upstream is nil unless the origin forwards requests to a server that it names. It is not part of cache keys.

@@ -209,6 +209,7 @@ func (h *Handler) joinCatalogues(local *state, cov *coverage.Coverage) *apispec.
 		c.Release = cov.Complete.Release
 	}
 	c.Data = cmp.Or(c.Data, h.fallback.data)
+	c.LocalSpecies = c.Species
 	c.Species = nil // the fallback adds species and databases
 
 	// The same file answers differently without a fallback. An outage must not change the fingerprints.

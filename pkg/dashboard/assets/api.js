@@ -48,6 +48,9 @@ export function releaseIn(response) {
 /** pageSpecies lists the species that the page is most likely about, or nothing. See species.js. */
 export const pageSpecies = data.species ?? [];
 
+/** localSpecies lists the species that a mirror has in its own data. */
+export const localSpecies = data.local_species ?? [];
+
 /** has reports whether the API has an endpoint. */
 export const has = (id) => Object.hasOwn(data.routes ?? {}, id);
 

@@ -1,5 +1,5 @@
 // Entry point of the home page. It lists the species, and writes the lines for curl, R and Python.
-import {offline, prefix, release, releaseOf, request} from './api.js';
+import {localSpecies, offline, prefix, release, releaseOf, request} from './api.js';
 import {el} from './base.js';
 import {allSpecies, currentSpecies} from './species.js';
 
@@ -8,18 +8,22 @@ const MOST_USED = ['homo_sapiens', 'mus_musculus', 'rattus_norvegicus', 'danio_r
 const CONTENTS = {core: 'genes', variation: 'variants', funcgen: 'regulation'};
 const MARTS = ['ensembl', 'plants_mart', 'fungi_mart', 'metazoa_mart', 'protists_mart'];
 
+const localEntry = (name) => localSpecies.find((entry) => entry.name === name);
+const isMirrored = (name) => localSpecies.length > 0 && !localEntry(name);
+
 function speciesRow({name, display_name, assembly, groups}) {
   const own = releaseOf(name);
   const version = [assembly, own && own !== release && `release ${own}`].filter(Boolean).join(', ');
   const contents = Object.keys(CONTENTS).flatMap((group) => (groups?.includes(group) ? CONTENTS[group] : []));
 
   const title = el('span', {}, el('strong', {}, display_name), ' ', version);
-  return el('li', {}, title, ' ', el('span', {class: 'soft'}, contents.join(', ')));
+  return el('li', {}, title, ' ', el('span', {class: 'soft'}, isMirrored(name) ? 'mirrored' : contents.join(', ')));
 }
 
 async function showData() {
-  const rank = ({name}) => [...MOST_USED, name].indexOf(name);
-  const rows = (await allSpecies()).toSorted((a, b) => rank(a) - rank(b)).map(speciesRow);
+  const rank = ({name}) => (localEntry(name) ? -1 : [...MOST_USED, name].indexOf(name));
+  const sorted = (await allSpecies()).toSorted((a, b) => rank(a) - rank(b));
+  const rows = sorted.map((species) => speciesRow({...species, ...localEntry(species.name)}));
   const rest = rows.splice(SHOWN_SPECIES);
 
   const held = document.getElementById('held');

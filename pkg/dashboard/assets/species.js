@@ -1,26 +1,24 @@
 // The dataset's species, and the visitor's choice among them.
-import {pageSpecies, promptly, query, request} from './api.js';
+import {localSpecies, pageSpecies, promptly, query, request} from './api.js';
 import {el, recall, remember} from './base.js';
 
 const REMEMBERED = 'mirror_species';
 
 let loading;
 
-/** allSpecies resolves to the entries of /info/species, sorted by name. The list is empty if the call fails. */
+/** allSpecies resolves to the entries of /info/species and a mirror's own, sorted by name. The list may be empty. */
 export function allSpecies() {
   loading ??= loadSpecies();
   return loading;
 }
 
 async function loadSpecies() {
-  try {
-    // Without the empty division, the API lists only vertebrates.
-    const {species} = await promptly(request({endpoint: 'info_species', rawQuery: 'division='}));
+  // Without the empty division, the API lists only vertebrates. After a failure, the page's own calls report it.
+  const listing = promptly(request({endpoint: 'info_species', rawQuery: 'division='}));
+  const listed = (await listing.catch(() => undefined))?.species ?? [];
+  const own = localSpecies.filter(({name}) => !listed.some((entry) => entry.name === name));
 
-    return species.map(withDisplayName).sort((a, b) => a.display_name.localeCompare(b.display_name, 'en'));
-  } catch {
-    return []; // the page's own calls report the failure, and cached ones still work
-  }
+  return [...own, ...listed].map(withDisplayName).sort((a, b) => a.display_name.localeCompare(b.display_name, 'en'));
 }
 
 // spelledOut turns homo_sapiens into Homo sapiens.

@@ -1,8 +1,10 @@
 package browser
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -41,6 +43,26 @@ func testHome(t *testing.T, c *chromium) {
 		p.click("#held summary")
 		p.shows("#held details", "A <b>bird</b> 99")
 		p.review("home-300-species")
+	})
+
+	// The mirrored server does not list a lab's own genome.
+	t.Run("own genome beside a mirror", func(t *testing.T) {
+		folder := filepath.Join(c.n.Dir, "own-genome")
+		load := exec.Command(filepath.Join(c.n.Bin, "origin"), "load", "--db", folder+"/",
+			"--species", "zea_nostra", "--assembly", "v2", "--annotation", genomeFile(t, "augustus/augustus.gtf.gz"))
+		if out, err := load.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+
+		upstream := fmt.Sprintf("http://127.0.0.1:%d", c.n.Port(origin))
+		p := c.startMirror(t, 8001, 8084, "--db", folder+"/", "--upstream", upstream, "--cache-dir", folder+"-cache").open(t)
+		p.visit(p.base + "/")
+
+		p.shows("#holdings", "the rest is mirrored from 127.0.0.1")
+		p.shows("#held li:first-child", "Zea nostra")
+		p.shows("#held li:last-child", "mirrored")
+		p.choose("#species", "zea_nostra")
+		p.arrives("species=zea_nostra")
 	})
 
 	t.Run("lines of a dataset", func(t *testing.T) {

@@ -22,6 +22,8 @@ type ScriptData struct {
 
 	// Species has the entry that the page is most likely about, which saves its scripts a round trip. It may be empty.
 	Species []apispec.Species `json:"species,omitempty"`
+	// LocalSpecies lists the species that a mirror has in its own data.
+	LocalSpecies []apispec.Species `json:"local_species,omitempty"`
 
 	Offline  bool   `json:"offline,omitempty"`
 	Upstream string `json:"upstream,omitempty"` // the hostname of the mirrored server
@@ -71,6 +73,7 @@ func (v *View) ScriptData() ScriptData {
 		Release:         catalogue.Release,
 		SpeciesReleases: catalogue.SpeciesReleases,
 		Species:         likelySpecies(catalogue.Species, v.Species),
+		LocalSpecies:    catalogue.LocalSpecies,
 		Routes:          make(map[string]string, len(catalogue.Endpoints)),
 		Endpoints:       map[string]apispec.Endpoint{},
 		Suffixes:        apispec.Extensions(),
