@@ -15,10 +15,14 @@ type homeView struct {
 	Data      string // the release, and where it is held
 	Address   string // of the API for scripts; "" if only the browser knows it
 	Endpoints int
+	Rows      int // empty rows that keep the place of the species, so that the page does not move
 
 	Region, Reason   string // "" on a single edge
 	Working, Regions int
 }
+
+// speciesRows counts the four species that home.js lists, and its row "and N more".
+const speciesRows = 5
 
 // belowLocalhost matches a hostname such as the demo's, which Python cannot resolve on many systems.
 var belowLocalhost = regexp.MustCompile(`//[^/]+\.localhost:`)
@@ -30,6 +34,11 @@ func (p *Pages) serveHome(w http.ResponseWriter, r *http.Request, v *status.Visi
 		Data:      display.Data(v),
 		Address:   belowLocalhost.ReplaceAllString(display.CanonicalURL(v), "//localhost:"),
 		Endpoints: p.explorerPage.View(v, nil).Total,
+	}
+
+	view.Rows = min(len(v.Catalogue.Species), speciesRows)
+	if v.Catalogue.Upstream != nil {
+		view.Rows = speciesRows
 	}
 
 	if display.HasRegions(v) {

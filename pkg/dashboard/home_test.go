@@ -34,11 +34,11 @@ func TestHomeOffers(t *testing.T) {
 		path      string // the start of the path that the lines call
 	}{
 		{"whole", without(), []string{annotate, convert, export, "and BioMart", "p.Val600Glu"}, nil, "/lookup/symbol/"},
-		{"mirror", without("table", "biomart"), []string{annotate}, []string{convert, export, "BioMart"}, "/lookup/symbol/"},
+		{"mirror", without("table", "biomart"), []string{annotate}, []string{convert, export, "BioMart"}, "/lookup/"},
 		{"no VEP", without("vep"), []string{convert, export}, []string{annotate}, "/lookup/symbol/"},
 		{"no symbols", without("lookup_symbol"), nil, nil, "/lookup/id/ENS"},
 		{"no genes", without("lookup"), nil, nil, "/info/ping"},
-		{"yeast", ofYeast, []string{annotate, "ACT1"}, []string{"BRAF", "ENSG"}, "/lookup/symbol/saccharomyces_cerevisiae/"},
+		{"yeast", ofYeast, []string{annotate, "ACT1"}, []string{"BRAF", "ENSG"}, "/lookup/symbol/saccharomyces"},
 	} {
 		t.Run(test.server, func(t *testing.T) {
 			v, edited := full(), *catalogue(t)

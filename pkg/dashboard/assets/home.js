@@ -27,7 +27,7 @@ async function showData() {
   const rest = rows.splice(SHOWN_SPECIES);
 
   const held = document.getElementById('held');
-  held.append(el('ul', {}, ...rows));
+  held.replaceChildren(el('ul', {}, ...rows));
   if (rest.length === 0) return;
 
   const summary = el('summary', {}, `and ${rest.length.toLocaleString('en')} more`);
@@ -77,9 +77,10 @@ async function showLines() {
   const url = address + (isMissing ? '/info/ping' : path);
 
   const curl = codeRow('curl', `curl -L ${/^[\w.:/%-]+$/.test(url) ? url : `'${url.replaceAll("'", '%27')}'`}`);
-  lines.append(curl, codeRow('Python', 'import requests', `url = "${url}"`, 'print(requests.get(url).json())'));
+  const python = codeRow('Python', 'import requests', `url = "${url}"`, 'print(requests.get(url).json())');
+  const r = 'mart' in lines.dataset && (await martRow());
 
-  if ('mart' in lines.dataset) curl.after((await martRow()) ?? '');
+  lines.append(curl, r || '', python);
   lines.removeAttribute('aria-busy');
 }
 

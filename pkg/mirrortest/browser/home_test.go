@@ -30,7 +30,7 @@ func testHome(t *testing.T, c *chromium) {
 		p := c.open(t, desk, "")
 		p.beforeScripts(`
 			const real = fetch;
-			const other = (_, i) => ({name: 'aves_' + i, display_name: 'A <b>bird</b> ' + i, assembly: 'v1', groups: ['core']});
+			const other = (_, i) => ({name: 'aves_' + i, display_name: 'A <b>bird</b> ' + i, assembly: 'v1'});
 			const species = [...Array.from({length: 299}, other), {name: 'homo_sapiens', display_name: 'Human'}];
 			window.fetch = (url, options) =>
 				url.includes('/info/species') ? Promise.resolve(Response.json({species})) : real(url, options);`)
@@ -55,7 +55,9 @@ func testHome(t *testing.T, c *chromium) {
 		}
 
 		upstream := fmt.Sprintf("http://127.0.0.1:%d", c.n.Port(origin))
-		p := c.startMirror(t, 8001, 8084, "--db", folder+"/", "--upstream", upstream, "--cache-dir", folder+"-cache").open(t)
+		flags := []string{"--db", folder + "/", "--upstream", upstream, "--cache-dir", folder + "-cache"}
+
+		p := c.startMirror(t, 8001, 8084, flags...).open(t)
 		p.visit(p.base + "/")
 
 		p.shows("#holdings", "the rest is mirrored from 127.0.0.1")
