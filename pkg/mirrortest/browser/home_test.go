@@ -49,7 +49,8 @@ func testHome(t *testing.T, c *chromium) {
 	t.Run("own genome beside a mirror", func(t *testing.T) {
 		folder := filepath.Join(c.n.Dir, "own-genome")
 		load := exec.Command(filepath.Join(c.n.Bin, "origin"), "load", "--db", folder+"/",
-			"--species", "zea_nostra", "--assembly", "v2", "--annotation", genomeFile(t, "augustus/augustus.gtf.gz"))
+			"--species", "zea_nostra", "--assembly", "v2",
+			"--annotation", genomeFile(t, "augustus/augustus.gtf.gz"), "--fasta", genomeFile(t, "augustus/genome.fa.gz"))
 		if out, err := load.CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
