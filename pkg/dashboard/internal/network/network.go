@@ -141,7 +141,7 @@ func isMember(n *status.Node) bool { return n.Membership != "left" || n.Absent }
 // responds reports whether a node still answers.
 func responds(n *status.Node) bool {
 	state := nodeState(*n)
-	return n.Self || state != "dead" && state != "left" && state != "unreachable"
+	return n.Self || (state != "dead" && state != "left" && state != "unreachable")
 }
 
 // withoutStaleFigures returns a copy of v that lacks the last measurements of nodes that no longer answer.

@@ -118,7 +118,7 @@ func lacksSource(r *status.Report, n status.Node) bool {
 
 	return n.NoOrigin || slices.ContainsFunc(origins, func(o status.Origin) bool {
 		u := o.Upstream
-		return u != nil && (u.State != apispec.UpstreamUp || u.Outage != nil && u.Outage.Ended.After(began))
+		return u != nil && (u.State != apispec.UpstreamUp || (u.Outage != nil && u.Outage.Ended.After(began)))
 	})
 }
 
