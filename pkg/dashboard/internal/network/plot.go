@@ -198,7 +198,8 @@ func (p *plot) drawAxes(peak float64, unit string, outages []outage) {
 	span := int64(p.Width * p.Step)
 	var every int64
 	for _, minutes := range []int64{1, 2, 5, 10, 15, 30, 60, 120, 180, 360} {
-		if every = 60 * minutes; span < mostTimes*every {
+		every = 60 * minutes
+		if span < mostTimes*every {
 			break
 		}
 	}
