@@ -132,7 +132,7 @@ func testChoiceDown(t *testing.T, c *chromium) {
 	p.visit(c.canonical(europe, "/network?mirror-region=useast"))
 	p.waitForURL(c.url(asia, "/network"))
 	p.servedBy("asia", "You chose US East, which is down. Your choice applies again when it is back.")
-	p.visit(c.canonical(europe, "/"))
-	p.waitForURL(c.url(asia, "/"))
+	p.visit(c.canonical(europe, "/?page=api")) // the API is down too, and this page does not call it
+	p.waitForURL(c.url(asia, "/?page=api"))
 	p.menuSays(markedChoice, "US East")
 }
