@@ -1,5 +1,5 @@
 // What other databases say about a gene: cross-references, homologues, its tree and phenotypes.
-import {has, isMirror, pageLink, request, withholds} from './api.js';
+import {has, isMirror, offline, pageLink, request, withholds} from './api.js';
 import {referenceLink} from './links.js';
 import {NotLoaded, panel} from './panel.js';
 import {capital, number, objects, text, words} from './picture-data.js';
@@ -8,6 +8,9 @@ import {table} from './result-table.js';
 import {hasPhenotypes, hasVariants, isSample, notLoaded, notice, sentence, strings} from './result.js';
 import {allSpecies, lacks} from './species.js';
 
+// A mirror pays for each call with its quota, and an offline one has stored only what a reader would ask for.
+const savesCalls = isMirror || offline;
+
 const distinct = (rows, keyOf) => [...new Map(rows.map((row) => [keyOf(row), row])).values()];
 const byText = (textOf) => (a, b) => textOf(a).localeCompare(textOf(b), 'en', {numeric: true});
 
@@ -15,8 +18,7 @@ const byText = (textOf) => (a, b) => textOf(a).localeCompare(textOf(b), 'en', {n
 export function relatedPanels(gene) {
   const {species} = gene;
 
-  // A mirror would pay for each question with its quota.
-  const ask = (question) => isMirror || question().catch(() => false);
+  const ask = (question) => savesCalls || question().catch(() => false);
   const isCompared = ask(async () => objects((await request(homologyCall(gene))).data).length > 0);
   const hasTree = !withholds('genetree_species_member_id') && isCompared;
   const hasTraits = !lacks(species, 'variation') && ask(() => hasPhenotypes(species));
@@ -29,7 +31,7 @@ export function relatedPanels(gene) {
   }
 
   return [
-    related('references', 'Cross-references', 'xref_id', listReferences, isMirror),
+    related('references', 'Cross-references', 'xref_id', listReferences, savesCalls),
     related('homologues', 'Orthologues', 'homology_species_gene_id', listHomologues, isCompared),
     related('tree', 'Gene tree', 'genetree_species_member_id', showTree, hasTree),
     related('phenotypes', 'Phenotypes', 'phenotype_gene', listPhenotypes, hasTraits),
@@ -75,7 +77,7 @@ function homologyCall(gene) {
 // symbolsOf resolves to the symbols of genes, by ID. The list is of use without them, so a failure gives none.
 async function symbolsOf(p, ids) {
   const MOST = 1000; // the default limit of POST /lookup/id
-  if (isMirror || ids.length === 0) return {};
+  if (savesCalls || ids.length === 0) return {};
 
   return p.request({endpoint: 'lookup_id_post', body: {ids: ids.slice(0, MOST)}}).catch(() => ({}));
 }
