@@ -1,5 +1,5 @@
 // The tabs Overview and Variants of a gene's page. They share one list of variants.
-import {has, isMirror, offline} from './api.js';
+import {has, isMirror, localSpecies, offline} from './api.js';
 import {el} from './base.js';
 import {lookupCall} from './gene-lookup.js';
 import {ShortIntrons} from './gene-variants-picture.js';
@@ -12,8 +12,11 @@ import {Figure, styled} from './picture.js';
 import {isSample} from './result.js';
 import {lacks} from './species.js';
 
-// A mirror pays for the list with its quota, so it waits until the reader asks. It lists no groups for its own genomes.
-const listsAtOnce = (species) => !isMirror || offline || !species.groups;
+const hasOwnVariants = ({name}) => localSpecies.some((own) => own.name === name && !lacks(own, 'variation'));
+
+// A mirror pays for another server's list with its quota, so it waits until the reader asks. An older origin does not
+// describe its own genomes, so they have no groups.
+const listsAtOnce = (species) => !isMirror || offline || hasOwnVariants(species) || !species.groups;
 
 /** firstCalls returns the calls that the picture needs besides the gene's lookup. */
 export function firstCalls(species, geneID, transcriptID) {

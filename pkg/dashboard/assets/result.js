@@ -160,7 +160,7 @@ export async function sequenceView(p, call, fileName) {
 export async function hasVariants(species) {
   if (species.groups) return species.groups.includes('variation');
 
-  // An origin with an upstream server does not list its own genomes.
+  // A mirror may not have listed the species.
   return hasSource(species, () => true);
 }
 

@@ -16,7 +16,10 @@ async function loadSpecies() {
   // Without the empty division, the API lists only vertebrates. After a failure, the page's own calls report it.
   const listing = promptly(request({endpoint: 'info_species', rawQuery: 'division='}));
   const listed = (await listing.catch(() => undefined))?.species ?? [];
-  const own = localSpecies.filter(({name}) => !listed.some((entry) => entry.name === name));
+
+  // Without the list, it is unknown which databases the mirrored server adds to a species.
+  const described = (entry) => (listed.length > 0 ? entry : {...entry, groups: undefined});
+  const own = localSpecies.filter(({name}) => !listed.some((entry) => entry.name === name)).map(described);
 
   return [...own, ...listed].map(withDisplayName).sort((a, b) => a.display_name.localeCompare(b.display_name, 'en'));
 }
