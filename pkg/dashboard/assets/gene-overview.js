@@ -4,12 +4,12 @@ import {el} from './base.js';
 import {lookupCall} from './gene-lookup.js';
 import {ShortIntrons} from './gene-variants-picture.js';
 import {fetchListing, hasListing, listingCall, showVariants, variantLink} from './gene-variants.js';
+import {isSample} from './links.js';
 import {panel} from './panel.js';
 import {button} from './picture-controls.js';
 import {count, words} from './picture-data.js';
 import {fromLookup} from './picture-features.js';
 import {Figure, styled} from './picture.js';
-import {isSample} from './result.js';
 import {lacks} from './species.js';
 
 const hasOwnVariants = ({name}) => localSpecies.some((own) => own.name === name && !lacks(own, 'variation'));

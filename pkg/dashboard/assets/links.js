@@ -11,7 +11,7 @@ const humanAssemblies = [
   {names: /^(GRCh37|hg19|b37|hs37d5)\b/i, host: 'grch37', gnomAD: 'gnomad_r2_1'},
 ];
 
-const isSample = () => document.querySelector('#sample .sample') !== null;
+export const isSample = () => document.querySelector('#sample .sample') !== null;
 const isHuman = (species) => species.name === 'homo_sapiens' || String(species.taxon_id) === '9606';
 const humanAssembly = (species) => isHuman(species) && humanAssemblies.find(({names}) => names.test(species.assembly));
 

@@ -1,7 +1,7 @@
 // What the pages of a gene, a variant and an interval share. Responses are untrusted, so values are shown as text.
 import {has, link, pageLink, query, request, shareLink} from './api.js';
 import {copy, el, flash} from './base.js';
-import {anchor} from './links.js';
+import {anchor, isSample} from './links.js';
 import {NotLoaded, sourceOf} from './panel.js';
 import {objects, range, text} from './picture-data.js';
 import {figure} from './picture.js';
@@ -107,8 +107,6 @@ export function addTabs(panels, missing = []) {
     if (location.hash !== '#main') select(named() ?? list.firstChild); // the skip link keeps the tab
   });
 }
-
-export const isSample = () => document.querySelector('#sample .sample') !== null;
 
 /** sentence is like text, but keeps a long description whole. */
 export const sentence = (v) => (typeof v === 'string' ? v : text(v));

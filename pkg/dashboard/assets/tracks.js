@@ -1,5 +1,6 @@
 // The panel with the tracks of a sequence, which loads tiles as the reader moves.
 import {offline, pageLink, request} from './api.js';
+import {isSample} from './links.js';
 import {panel} from './panel.js';
 import {button, choice} from './picture-controls.js';
 import {count, facts, number} from './picture-data.js';
@@ -8,7 +9,7 @@ import {letterWidth} from './picture-track-shapes.js';
 import {browse} from './picture-tracks.js';
 import {Figure} from './picture.js';
 import {Proteins} from './proteins.js';
-import {hasVariants, isSample, requestLoaded} from './result.js';
+import {hasVariants, requestLoaded} from './result.js';
 import {Tiles, lengthOf, locationOf, overlaps} from './tiles.js';
 
 const settleTime = 200; // milliseconds without a movement before tiles are fetched
