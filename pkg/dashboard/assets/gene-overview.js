@@ -7,7 +7,7 @@ import {fetchListing, hasListing, listingCall, showVariants, variantLink} from '
 import {isSample} from './links.js';
 import {panel} from './panel.js';
 import {button} from './picture-controls.js';
-import {count, words} from './picture-data.js';
+import {count, grouped, words} from './picture-data.js';
 import {fromLookup} from './picture-features.js';
 import {Figure, styled} from './picture.js';
 import {lacks} from './species.js';
@@ -200,7 +200,8 @@ class Overview {
 }
 
 function remarkOn({variants, intronic, inAnyGene}) {
-  const deep = count(intronic, variants.length > 0 ? 'more variant' : 'variant');
+  const share = `Showing ${grouped(variants.length)} of ${count(variants.length + intronic, 'variant')}`;
+  const deep = variants.length > 0 ? `${share}; ${grouped(intronic)}` : count(intronic, 'variant');
   const sentences = [
     variants.length === 0 && 'No known variant lies in or beside the exons.',
     variants.length > 0 && inAnyGene && 'Each consequence is the most severe in any gene.',

@@ -25,7 +25,7 @@ const byInterest = (a, b) =>
 export class ShortIntrons {
   lanes = []; // {name, colour, variants}; variants is undefined while they load
   showsAll = false;
-  #heights = new Map(); // a lane never shrinks, so that the picture keeps still while it moves
+  #heights = new Map(); // a lane with variants never shrinks, so that the picture keeps still while it moves
 
   /** linkOf returns a variant's page. onDraw gets the number of transcripts that only showsAll draws. */
   constructor(gene, [main, ...others], {linkOf, onDraw}) {
@@ -115,15 +115,15 @@ export class ShortIntrons {
     const hasDots = !view.isNarrow && tallest <= mostStacked;
 
     const key = `${sheet.width} ${lane.id}`;
-    const needed = view.isNarrow ? 44 : 16 + pitch * clamp(tallest, 3.5, mostStacked);
+    const needed = view.isNarrow ? 48 : 16 + pitch * clamp(tallest, 3.5, mostStacked);
     this.#heights.set(key, Math.max(Math.floor(needed), this.#heights.get(key) ?? 0));
 
     const top = sheet.y;
-    sheet.y += this.#heights.get(key);
+    sheet.y += view.isNarrow && lane.variants?.length === 0 ? 32 : this.#heights.get(key);
     sheet.box('grid', view.edge, sheet.y - 1, sheet.width - 2 * view.edge, 1);
 
     const total = lane.variants ? grouped(lane.variants.length) : '…';
-    drawLabel(sheet, view, lane.name, total, view.isNarrow ? top + 14 : sheet.y - 15);
+    drawLabel(sheet, view, lane.name, total, view.isNarrow ? top + 20 : sheet.y - 15);
 
     if (hasDots) this.#drawDots(sheet, lane, columns);
     else this.#drawBars(sheet, view, lane, columns, view.isNarrow ? 19 : sheet.y - top - 16);
@@ -147,7 +147,7 @@ export class ShortIntrons {
     if (!isNarrow) sheet.text(scale, sheet.width - edge, sheet.y - room, {colour: 'soft', anchor: 'end'});
 
     for (const {x, at, variants} of columns) {
-      const height = clamp((room * variants.length) / most, 2, room);
+      const height = clamp((room * variants.length) / most, isNarrow ? 5 : 2, room);
       sheet.box(lane.colour, x - step / 2, sheet.y - 1 - height, step - 1, height);
 
       const place = () => range(variants[0].start, variants.at(-1).start);
@@ -205,7 +205,7 @@ export class ShortIntrons {
       if (drawn && isMain) mark(drawn, `Exon ${i + 1} of ${exons.length}`, range(exon.start, exon.end));
     });
 
-    for (const part of t.coding) draw(part, tall, 2);
+    for (const part of t.coding) draw(part, tall, 1);
     if (line && !isMain) mark(line, t.name, facts(t.biotype, count(exons.length, 'exon')));
   }
 }

@@ -106,7 +106,8 @@ export function showSpecies(species) {
   const field = document.getElementById('find-species');
   if (field) {
     field.value = species.name;
-    document.getElementById('find').placeholder = `Search ${species.display_name}`;
+    document.getElementById('find').placeholder =
+      species.name === 'homo_sapiens' ? 'Gene, variant or position' : `${species.display_name}: gene or position`;
   }
 
   for (const link of document.querySelectorAll('a[data-keeps-species]')) {

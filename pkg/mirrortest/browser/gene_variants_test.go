@@ -148,7 +148,7 @@ func checkVariantsPicture(p *page) {
 	eval[bool](p, `window.down = false`)
 	p.click("#overview [data-show-variants]")
 
-	p.shows("#overview .remark", "1,234 more variants lie deep in introns.")
+	p.shows("#overview .remark", "Showing 4 of 1,238 variants; 1,234 lie deep in introns.")
 	for _, lane := range []string{"loss of function 1", "Missense or in-frame 1", "Synonymous 1", "Other 1"} {
 		p.says("#overview svg", lane)
 	}
