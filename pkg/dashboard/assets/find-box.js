@@ -161,7 +161,9 @@ list.addEventListener('click', (event) => {
 
 const chooser = form.querySelector('select');
 if (chooser) {
-  if (matchMedia('(max-width: 37.5rem)').matches) input.placeholder = 'Gene or variant';
+  const narrow = matchMedia('(max-width: 37.5rem)');
+  narrow.onchange = () => (input.placeholder = narrow.matches ? 'Gene or variant' : 'Gene, variant or position');
+  narrow.onchange();
 
   // The results page searches again in another species.
   chooseSpecies(chooser, (species) => form.dispatchEvent(new CustomEvent('specieschange', {detail: species})));
