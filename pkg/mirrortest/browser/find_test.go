@@ -103,6 +103,7 @@ func testSuggestions(p *page) {
 	p.arrives("gene=" + shank3)
 
 	p.emulate(phone)
+	p.keys("/") // a phone shows the header's box only while it has the focus
 	p.fill("#find", "mapk12")
 	p.shows("#find-list li", "MAPK12")
 	p.click("#find-list li")

@@ -58,7 +58,7 @@ func testHome(t *testing.T, c *chromium) {
 		upstream := fmt.Sprintf("http://127.0.0.1:%d", c.n.Port(origin))
 		flags := []string{"--db", folder + "/", "--upstream", upstream, "--cache-dir", folder + "-cache"}
 
-		p := c.startMirror(t, 8001, 8084, flags...).open(t)
+		p := c.startMirror(t, 9085, 8085, flags...).open(t)
 		p.visit(p.base + "/")
 
 		p.shows("#holdings", "the rest is mirrored from 127.0.0.1")

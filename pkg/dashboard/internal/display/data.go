@@ -41,13 +41,18 @@ func Mirrored(v *status.Visit) (host string, localData bool) {
 		}
 	}
 
-	switch c := v.Catalogue; {
-	case c != nil && c.Upstream != nil && c.Upstream.Host != "":
+	c := v.Catalogue
+	if c == nil {
+		return host, localData
+	}
+
+	switch {
+	case c.Upstream != nil && c.Upstream.Host != "":
 		host = c.Upstream.Host
-	case c != nil && c.Offline:
+	case c.Offline:
 		host = UnnamedUpstream
 	}
-	return host, localData
+	return host, localData || len(c.LocalSpecies) > 0
 }
 
 // UpstreamDown returns the mirrored server's state if no origin gets answers from it, and otherwise nil.
