@@ -220,12 +220,3 @@ func (p page) lacks(t *testing.T, not ...string) {
 		}
 	}
 }
-
-func (p page) linksTo(target string) bool {
-	for _, l := range p.links {
-		if l == target {
-			return true
-		}
-	}
-	return false
-}
