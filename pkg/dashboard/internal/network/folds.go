@@ -60,9 +60,9 @@ func (v *View) Fold(of topic) fold {
 			f.Text = c.Text + suffix(", ", c.More)
 		}
 	case ofEvents:
-		f.Title, f.Text = "Events", "What this node saw lately"
-		if len(v.Events) == 0 {
-			f.Text = "None since this node started"
+		f.Title, f.Text = "Events", "None since this node started"
+		if n := len(v.Events); n > 0 {
+			f.Text = counted(n, "recent event", "recent events") + ", the last at " + display.Moment(v.Now, v.Events[0].Time)
 		}
 	case ofFiles:
 		f.Title, f.Text = "Region files and drains", counted(len(v.Ops.Drains), "active drain", "active drains")
@@ -114,6 +114,9 @@ func (v *View) memoryLine() string {
 func originsLine(r *status.Report) string {
 	serving := slices.DeleteFunc(slices.Clone(r.Origins), func(o status.Origin) bool { return o.State != "serving" })
 	text := fmt.Sprintf("%d of %d working", len(serving), len(r.Origins))
+	if u := display.UpstreamDown(r); u != nil && len(r.Origins) == 1 && len(serving) == 1 {
+		text = display.Capital(ownAnswers(u)) + " working"
+	}
 
 	if c := r.Catalogue; c != nil && c.Release != "none" {
 		text += suffix(", release ", c.Release)
@@ -132,11 +135,10 @@ func (v *View) cachesLine() string {
 		tiers = append(tiers, v.sum.tier(tier).Text+" "+strings.Replace(tier, "lane", "fast path", 1))
 	}
 
-	text := " of requests answered from a cache: "
-	if len(v.mirrors) > 0 {
-		text = " of requests answered by the edge, before the mirror’s stored answers: "
+	if len(v.mirrors) > 0 { // the total lacks the stored answers, so it would mislead
+		return "Hits: " + strings.Join(tiers, ", ")
 	}
-	return hits.Text + text + strings.Join(tiers, ", ")
+	return hits.Text + " of requests answered from a cache: " + strings.Join(tiers, ", ")
 }
 
 // Tiers returns the headings of the table of caches.

@@ -81,7 +81,7 @@ func milliseconds(f float64) string {
 
 func rate(f float64) string {
 	if f > 0 && f < 10 {
-		return strconv.FormatFloat(f, 'f', 1, 64)
+		return strings.TrimSuffix(strconv.FormatFloat(f, 'f', 1, 64), ".0")
 	}
 	return display.Thousands(int(f + 0.5))
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"mirrornet/pkg/dashboard/internal/display"
 	"mirrornet/pkg/history"
@@ -70,6 +71,9 @@ func (v *View) Graphs() *graphs {
 	g := &graphs{Title: q.title, Unit: q.unit, Range: r.Range}
 	v.addMenus(g, offered, q)
 	g.setTimes(r, v.Range() == "")
+	if g.skip > 0 {
+		g.Period = "Since " + time.Unix(g.Start, 0).UTC().Format("15:04")
+	}
 
 	if isMirror && q.id == "requests" {
 		g.drawBars(r.Regions, v.outages())

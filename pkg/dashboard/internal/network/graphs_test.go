@@ -132,3 +132,15 @@ func TestAxes(t *testing.T) {
 		}
 	}
 }
+
+// The axis of a young history begins with its first sample, and the menu says so.
+func TestGraphOfAYoungHistory(t *testing.T) {
+	series := steady("a", 1, 0)
+	clear(series.Rate[:55])
+	g := graphAt("", visitOf("a 0 0 A"), series)
+
+	got := g.Period + ": " + joinEach(g.Times, func(k tick) string { return k.Text })
+	if want := "Since 14:27: 14:28, 14:29, 14:30, 14:31"; got != want {
+		t.Errorf("with 5 samples, the period and its times are %q, want %q", got, want)
+	}
+}

@@ -17,7 +17,7 @@ import (
 const (
 	plotHeight   = 168
 	labelHeight  = 16
-	minSteps     = 13 // a young history is stretched, but not beyond this
+	minSteps     = 4 // a young history is stretched, but not beyond this
 	maxOutages   = 3
 	longestLabel = 16 // characters
 )
@@ -55,7 +55,7 @@ type graphLine struct {
 	values []*float64
 }
 
-// Label returns the name as it stands at the end of the line.
+// Label returns the name as it stands in the right margin.
 func (l graphLine) Label() string { return shorten(l.Name, longestLabel) }
 
 // setTimes sets the time axis. If stretch is true, the axis begins with the first sample.
@@ -139,6 +139,9 @@ func (p *plot) drawBars(all []history.Series, outages []outage) {
 			}
 
 			bottom := p.y(below[i])
+			if bottom < plotHeight {
+				bottom-- // a gap between the layers
+			}
 			below[i] += *value
 			l.EndX, l.EndY = "100%", (bottom+p.y(below[i]))/2
 			l.Latest = readable(*value)
@@ -183,10 +186,12 @@ func (p *plot) drawAxes(peak float64, unit string, outages []outage) {
 	p.markOutages(outages)
 	peak *= 1 + 0.2*float64(len(p.Outages)) // room for their texts
 
-	levels := 3
-	p.Top = float64(levels) * roundUp(max(peak/float64(levels), 0.1))
+	const mostLevels = 5
+	step := roundUp(max(peak/mostLevels, 0.1))
+	levels := max(int(math.Ceil(peak/step)), 3)
+	p.Top = float64(levels) * step
 	if unit == "%" && p.Top > 90 {
-		levels = 4
+		levels = mostLevels
 		p.Top = 100
 	}
 	for i := range levels + 1 {
@@ -197,15 +202,19 @@ func (p *plot) drawAxes(peak float64, unit string, outages []outage) {
 	const mostTimes = 5
 	span := int64(p.Width * p.Step)
 	var every int64
-	for _, minutes := range []int64{1, 2, 5, 10, 15, 30, 60, 120, 180, 360} {
-		every = 60 * minutes
+	for _, every = range []int64{5, 10, 15, 20, 30, 40, 60, 90, 120, 180, 300, 600, 900, 1800, 3600, 7200, 10800, 21600} {
 		if span < mostTimes*every {
 			break
 		}
 	}
+
+	layout, class := "15:04", ""
+	if every%60 != 0 {
+		layout, class = time.TimeOnly, "long"
+	}
 	for at := (p.Start/every + 1) * every; at <= p.Start+span; at += every {
 		t := time.Unix(at, 0)
-		p.Times = append(p.Times, tick{X: p.percent(p.steps(t)), Text: t.UTC().Format("15:04")})
+		p.Times = append(p.Times, tick{X: p.percent(p.steps(t)), Text: t.UTC().Format(layout), Class: class})
 	}
 }
 
@@ -253,7 +262,7 @@ func joined(values []*float64) string {
 // roundUp returns a round number of at least f.
 func roundUp(f float64) float64 {
 	power := math.Pow(10, math.Floor(math.Log10(f)))
-	for _, n := range []float64{1, 1.5, 2, 3, 4, 5, 6, 8} {
+	for _, n := range []float64{1, 2, 5} {
 		if n*power >= f {
 			return n * power
 		}
