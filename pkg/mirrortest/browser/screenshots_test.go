@@ -56,23 +56,27 @@ func TestDocsPictures(t *testing.T) {
 
 	n := mirrortest.Start(t, "-species", "homo_sapiens", "-assembly", "GRCh38",
 		"-annotation", genomeFile(t, "demo/ensembl111.gtf.gz"), "-fasta", genomeFile(t, "demo/genome.fa.gz"),
-		"-variants", genomeFile(t, "demo/hg002.vcf.gz"))
+		"-variants", genomeFile(t, "demo/hg002.vcf.gz"), "-no-traffic=false")
 	c := launch(t, n)
 
-	p := c.open(t, view{width: 1280, height: 1460}, tokyo)
+	p := c.open(t, view{width: 1280, height: 860}, tokyo)
 	p.visit(c.canonical(europe, "/?gene=SHANK3"+ofHuman))
 	p.servedBy("asia", "Tokyo")
 	p.tiles()
 	p.settle()
 	p.save(filepath.Join(*docsPictures, "dashboard.png"), chromedp.CaptureScreenshot())
 
-	p = c.open(t, view{width: 1280, height: 675}, "")
+	p = c.open(t, view{width: 1280, height: 830}, tokyo)
 	p.expect(connectionErrors...)
 	p.visit(c.url(europe, "/network"))
 	live(p)
 
 	n.Signal("edge asia", syscall.SIGKILL)
 	p.shows("main", "Working, with 2 of 3 regions")
+
+	p.visit(c.canonical(europe, "/network"))
+	live(p)
+	p.until("each card has its figures", `!document.querySelector('#cards').innerText.includes('–')`)
 	p.settle()
 	p.save(filepath.Join(*docsPictures, "network.png"), chromedp.CaptureScreenshot())
 }
