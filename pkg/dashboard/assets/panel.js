@@ -18,7 +18,7 @@ export const sampleAdvice = () => [
 
 /** sourceOf names the assembly and the release of a species, as in "GRCh38, release 115". */
 export function sourceOf(species, release = releaseOf(species.name)) {
-  return [species.assembly, release ? `release ${release}` : 'no release number'].filter(Boolean).join(', ');
+  return [species.assembly, release && `release ${release}`].filter(Boolean).join(', ');
 }
 
 let wanted; // see adviseStoring

@@ -216,7 +216,8 @@ func (u tour) addRegion() {
 	u.arrive("São Paulo", "brazil")
 
 	u.visit(u.printed(`map at (\S+)`))
-	u.until("the map gives brazil ten countries or more", `/brazil, \d\d/.test(document.querySelector('main').innerText)`)
+	u.until("the map gives brazil ten countries or more",
+		`document.querySelector('#cards [data-region=brazil] .figure b')?.textContent >= 10`)
 }
 
 // awaitEnd waits until all processes of a stopped demo have ended, including the edges in the background.

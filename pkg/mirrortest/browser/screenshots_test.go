@@ -76,7 +76,7 @@ func TestDocsPictures(t *testing.T) {
 
 	p.visit(c.canonical(europe, "/network"))
 	live(p)
-	p.until("each card has its figures", `!document.querySelector('#cards').innerText.includes('–')`)
+	p.until("each card has its figures", `document.querySelectorAll('#cards .figure').length === 8`)
 	p.settle()
 	p.save(filepath.Join(*docsPictures, "network.png"), chromedp.CaptureScreenshot())
 }

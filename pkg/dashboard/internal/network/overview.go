@@ -3,6 +3,7 @@ package network
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"mirrornet/pkg/dashboard/internal/display"
 	"mirrornet/pkg/region"
@@ -77,7 +78,8 @@ func (v *View) figures(row *regionRow, sum totals) (tiles []tile) {
 	}
 
 	if since := v.since[row.Name]; !since.IsZero() {
-		add(display.Ago(v.Now, since), map[string]string{down: "without an answer", paused: paused}[stateWord(row.State)])
+		duration := strings.Replace(display.Ago(v.Now, since), "just now", "1 s", 1)
+		add(duration, map[string]string{down: "without an answer", paused: paused}[stateWord(row.State)])
 	}
 	if stateWord(row.State) != down {
 		add(row.Requests.cell().Text, "requests/s")
