@@ -10,6 +10,7 @@ import {button} from './picture-controls.js';
 import {count, grouped, words} from './picture-data.js';
 import {fromLookup} from './picture-features.js';
 import {Figure, styled} from './picture.js';
+import {pause} from './slices.js';
 import {lacks} from './species.js';
 
 const hasOwnVariants = ({name}) => localSpecies.some((own) => own.name === name && !lacks(own, 'variation'));
@@ -77,7 +78,7 @@ class Overview {
   }
 
   async #load(p) {
-    await styled;
+    await Promise.all([styled, pause()]); // the page's heading and tabs have a task of their own
     this.#short = this.#shortIntrons();
     this.#figure = new Figure([this.#short ?? (await this.#trueScale())], p.body, isSample());
 
@@ -206,6 +207,7 @@ function remarkOn({variants, intronic, inAnyGene}) {
     variants.length === 0 && 'No known variant lies in or beside the exons.',
     variants.length > 0 && inAnyGene && 'Each consequence is the most severe in any gene.',
     intronic > 0 && `${deep} ${intronic === 1 ? 'lies' : 'lie'} deep in introns.`,
+    variants.some((v) => v.otherTranscript) && 'A lane shows the worst effect in any transcript.',
   ];
   return sentences.filter(Boolean).join(' ');
 }

@@ -7,7 +7,7 @@ import {capital, count, groupBy, grouped, words} from './picture-data.js';
 import {table} from './result-table.js';
 import {listVariants} from './result-variants.js';
 import {hasVariants, intervalLink, notLoaded, notice} from './result.js';
-import {parseInSlices} from './slices.js';
+import {parseInSlices, pause} from './slices.js';
 
 // The groups of samples that the field frequency_in names, in the API's order of preference.
 const projects = {
@@ -37,7 +37,8 @@ export async function showVariants(p, gene, interval, listing) {
   if (!hasListing(gene)) return listInParts(p, gene, interval);
 
   try {
-    return contentOf(await listing(), interval);
+    const [listed] = await Promise.all([listing(), pause()]); // the click on the tab has a task of its own
+    return contentOf(listed, interval);
   } catch (error) {
     // The server may refuse a table that is too long. A mirror may have stored only the plain list.
     const isRefused = error.status === 400 && !error.notLoaded;

@@ -2,7 +2,8 @@
 
 const sliceLength = 5000;
 
-const pause = () => new Promise((resume) => setTimeout(resume));
+/** pause ends the current task. */
+export const pause = () => new Promise((resume) => setTimeout(resume));
 
 /** mapInSlices resolves to list.map(convert). convert gets only the item. */
 export async function mapInSlices(list, convert) {
