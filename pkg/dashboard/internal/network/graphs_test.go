@@ -144,3 +144,17 @@ func TestGraphOfAYoungHistory(t *testing.T) {
 		t.Errorf("with 5 samples, the period and its times are %q, want %q", got, want)
 	}
 }
+
+// A line that has ended has its label at its end, unless another line passes there.
+func TestLabelOfAnEndedLine(t *testing.T) {
+	for last, want := range map[float64]string{80: "50%", 10: "100%"} {
+		p := plot{Step: 60, Last: 4}
+		ended := graphLine{values: []*float64{new(50.0), new(50.0), new(50.0), nil, nil}}
+		other := graphLine{values: []*float64{new(90.0), new(90.0), new(90.0), new(90.0), &last}}
+		p.drawLines([]graphLine{ended, other}, "", nil)
+
+		if got := p.Lines[0].LabelX; got != want {
+			t.Errorf("beside a line from 90 to %v, the label of one that ends at 50 is at %s, want %s", last, got, want)
+		}
+	}
+}

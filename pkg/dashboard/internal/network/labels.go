@@ -108,7 +108,7 @@ func (p position) around(r float64) box { return box{p.x - r, p.y - r, p.x + r, 
 
 // landPoints returns the points of a coarse grid that lie on land. Callers must not modify the list.
 var landPoints = sync.OnceValue(func() (list []position) {
-	const pitch = 10
+	const pitch = 7
 	for _, c := range worldmap.Countries() {
 		for ring := range strings.SplitSeq(c.Path, "M") {
 			list = append(list, gridWithin(corners(ring), pitch)...)

@@ -49,10 +49,11 @@ type graphLine struct {
 	Path, Dots      string
 	Values, Slowest string // for the script
 	Latest          string
-	EndX            string
+	EndX, LabelX    string
 	EndY, LabelY    int
 
 	values []*float64
+	end    int // index of the last value
 }
 
 // Label returns the name as it stands in the right margin.
@@ -92,7 +93,7 @@ func (p *plot) drawLines(lines []graphLine, unit string, outages []outage) {
 				continue
 			}
 
-			l.EndX, l.EndY = p.percent(float64(i)), p.y(*value)
+			l.end, l.EndX, l.EndY = i, p.percent(float64(i)), p.y(*value)
 			l.Latest = readable(*value) + unit
 			switch {
 			case i > 0 && l.values[i-1] != nil:
@@ -178,7 +179,28 @@ func (p *plot) spreadLabels() {
 	for _, l := range slices.Backward(order) {
 		l.LabelY = min(l.LabelY, lowest)
 		lowest = l.LabelY - labelHeight
+
+		l.LabelX = "100%"
+		if l.EndX != l.LabelX && p.hasRoomAfter(l) {
+			l.LabelX = l.EndX
+		}
 	}
+}
+
+// hasRoomAfter reports whether a label at the end of l would cover no other line and no outage's text.
+func (p *plot) hasRoomAfter(l *graphLine) bool {
+	for _, other := range p.Lines {
+		sides := map[int]bool{} // above, at or below the label
+		for _, value := range other.values[l.end+1:] {
+			if value != nil {
+				sides[cmp.Compare((p.y(*value)-l.LabelY)/(labelHeight/2), 0)] = true
+			}
+		}
+		if sides[0] || len(sides) > 1 {
+			return false
+		}
+	}
+	return len(p.Outages) == 0 || l.LabelY >= (len(p.Outages)+1)*labelHeight
 }
 
 // drawAxes marks the outages, chooses the scale for values up to peak, and labels both axes.
@@ -186,12 +208,10 @@ func (p *plot) drawAxes(peak float64, unit string, outages []outage) {
 	p.markOutages(outages)
 	peak *= 1 + 0.2*float64(len(p.Outages)) // room for their texts
 
-	const mostLevels = 5
-	step := roundUp(max(peak/mostLevels, 0.1))
-	levels := max(int(math.Ceil(peak/step)), 3)
-	p.Top = float64(levels) * step
+	levels := 3
+	p.Top = float64(levels) * roundUp(max(peak/float64(levels), 0.1))
 	if unit == "%" && p.Top > 90 {
-		levels = mostLevels
+		levels = 2
 		p.Top = 100
 	}
 	for i := range levels + 1 {
@@ -262,7 +282,7 @@ func joined(values []*float64) string {
 // roundUp returns a round number of at least f.
 func roundUp(f float64) float64 {
 	power := math.Pow(10, math.Floor(math.Log10(f)))
-	for _, n := range []float64{1, 2, 5} {
+	for _, n := range []float64{1, 1.5, 2, 3, 4, 5, 8} {
 		if n*power >= f {
 			return n * power
 		}

@@ -81,6 +81,8 @@ func (p *problems) checkUpstreams(v *View) {
 	check := func(of topic, server string, u *status.Upstream) {
 		since := display.Moment(r.Time, u.Since) + suffix(": ", u.Reason)
 		switch {
+		case u.State == apispec.UpstreamDown && of == ofUpstream && display.UpstreamDown(r) != nil:
+			p.add(ofOrigins, 4, "%s is down.", server) // the page's top says since when
 		case u.State == apispec.UpstreamDown:
 			p.add(ofOrigins, 4, "%s has been down since %s.", server, since)
 		case u.State == apispec.UpstreamSlow && of == ofUpstream:
