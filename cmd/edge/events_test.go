@@ -120,7 +120,7 @@ func TestEventStream(t *testing.T) {
 		t.Errorf("%v: %s", err, own)
 	}
 	// A mistake in a region file, and a drain.
-	europe.write("asia.yaml", asiaFile+"colour: blue\n")
+	europe.write("asia.yaml", asiaFile+"flavour: blue\n")
 	if err := contains(europe.command("drain", "asia", "--for", "2h", "--why", "new disks"),
 		"is drained until"); err != nil {
 		t.Fatal(err)
@@ -130,7 +130,7 @@ func TestEventStream(t *testing.T) {
 			public.received(status.Drained, "asia is drained until"))
 	})
 	operators := europe.get(europe.config.Admin, "/status.json")
-	secrets := []string{"colour", "new disks", "UTC, by europe-1", europe.config.Regions, asia.config.Advertise,
+	secrets := []string{"flavour", "new disks", "UTC, by europe-1", europe.config.Regions, asia.config.Advertise,
 		f.origin.Host, asia.config.Gossip.String()}
 	page := europe.get(europe.config.HTTP, "/-/network") // without a catalogue, /network belongs to the API
 	inside := europe.watch(europe.config.Admin)
@@ -151,10 +151,10 @@ func TestEventStream(t *testing.T) {
 	}
 	europe.within(spreadTime, "the admin stream has the details", func() error {
 		text := inside.output()
-		return errors.Join(contains(text, "colour"), contains(text, "new disks"), contains(text, asia.config.Advertise),
+		return errors.Join(contains(text, "flavour"), contains(text, "new disks"), contains(text, asia.config.Advertise),
 			contains(text, "UTC, by europe-1"))
 	})
-	if err := errors.Join(contains(page, "europe-1"), contains(insidePage, "colour"),
+	if err := errors.Join(contains(page, "europe-1"), contains(insidePage, "flavour"),
 		contains(insidePage, "new disks"), contains(insidePage, asia.config.Advertise)); err != nil {
 		t.Error(err)
 	}
