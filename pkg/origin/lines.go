@@ -22,8 +22,6 @@ import (
 const (
 	// lineWait is how long a client may pause while it sends a batch of lines.
 	lineWait = 5 * time.Minute
-	// headAfter is how long the response header waits for the first line. Until then an error can set the status.
-	headAfter = 5 * time.Second
 	// flushAfter is how long the end of a large chunk may stay buffered. The next chunk usually pushes it out sooner.
 	flushAfter = 10 * time.Millisecond
 	// stuckAfter is how long a write may block before the request body is spooled to disk.
@@ -33,6 +31,10 @@ const (
 	// zstdWindow is the most memory that the decoder of a request body takes.
 	zstdWindow = 9 << 20
 )
+
+// headAfter is how long the response header waits for the first line. Until then an error can set the status.
+// Only tests change it.
+var headAfter = 5 * time.Second
 
 // serveLines responds to a batch of lines while its lines arrive. It sets m.begun when it sends the header.
 func (d *dispatcher) serveLines(

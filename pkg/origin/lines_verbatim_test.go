@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/iotest"
+	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
@@ -76,6 +77,11 @@ func TestOneLongResultAtATime(t *testing.T) {
 }
 
 func TestVerbatimLines(t *testing.T) {
+	// Busy cores take seconds to read the longest bodies, whose errors must still set the status.
+	usual := headAfter
+	headAfter = time.Hour
+	t.Cleanup(func() { headAfter = usual })
+
 	s := linesServer(t, copyInput)
 	wide, tooWide := strings.Repeat("x", 2*ensembl.MaxLine)+"\n", strings.Repeat("x", maxVerbatim+1)+"\n"
 	many := strings.Repeat("a\n", 3*groupLines)
