@@ -131,8 +131,9 @@ func testGeneRounds(t *testing.T, c *chromium) {
 	gene := strings.NewReplacer("{species}", "homo_sapiens", "{symbol}", "BRAF", "{id}", "ENSG00000157764")
 	want := gene.Replace(string(benchmark))
 	got := eval[string](p, `rounds.map((calls) => calls.sort().join(' ') + '\n').join('')`)
+	got = strings.ReplaceAll(got, sampleData, "")
 
-	if got = strings.ReplaceAll(got, sampleData, ""); got != want {
+	if got != want {
 		t.Errorf("the page of BRAF calls\n%sbut the benchmark's gene-page.txt has\n%s", got, want)
 	}
 }

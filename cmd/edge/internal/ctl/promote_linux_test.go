@@ -17,7 +17,7 @@ import (
 func typed(t *testing.T, line string) *os.File {
 	keyboard, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
 	if err != nil {
-		t.Skip("no pseudo-terminal:", err)
+		t.Skip("needs a pseudo-terminal; in a container, mount /dev/pts:", err)
 	}
 	t.Cleanup(func() { keyboard.Close() })
 
