@@ -56,7 +56,7 @@ var packageChecks = []struct{ name, programs, script string }{
 		PATH=$PWD/path "$root/deploy/package/stage.sh" built staged
 		diff -r staged/share/doc prefix/share/doc`},
 	{"manual", "", `
-		"$root/deploy/package/docs.sh" manual # TestInstalledLinksResolve in pkg checks its links
+		"$root/deploy/package/docs.sh" manual # TestInstalledLinksResolve in tree checks its links
 		diff -r --exclude=copyright manual prefix/share/doc/mirrornet`},
 	{"settings", "", `
 		cp -R prefix/etc/mirrornet settings

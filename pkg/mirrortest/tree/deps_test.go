@@ -1,5 +1,5 @@
-// Package pkg_test checks which packages may import which, and that README.md lists them.
-package pkg_test
+// Package tree_test checks the source tree: its imports, its style, its documents and the map of the code.
+package tree_test
 
 import (
 	"go/build"
@@ -360,7 +360,7 @@ func imports(t *testing.T) map[string][]string {
 		if len(p.GoFiles) == 0 {
 			return nil
 		}
-		name := strings.TrimPrefix(filepath.ToSlash(dir), "../")
+		name := strings.TrimPrefix(strings.TrimPrefix(filepath.ToSlash(dir), repository+"/"), "pkg/")
 		all[name] = nil
 		for _, path := range p.Imports {
 			if local, ours := strings.CutPrefix(path, "mirrornet/"); ours || isLibrary(path) {
@@ -369,7 +369,7 @@ func imports(t *testing.T) map[string][]string {
 		}
 		return nil
 	}
-	for _, root := range []string{".", "../cmd"} {
+	for _, root := range []string{repository + "/pkg", repository + "/cmd"} {
 		if err := filepath.WalkDir(root, visit); err != nil {
 			t.Fatal(err)
 		}

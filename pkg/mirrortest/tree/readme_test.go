@@ -1,4 +1,4 @@
-package pkg_test
+package tree_test
 
 import (
 	"os"
@@ -9,9 +9,9 @@ import (
 )
 
 func TestEachFolderHasOneLineInTheMap(t *testing.T) {
-	readme := readPage(t, "README.md")
+	readme := readPage(t, "pkg/README.md")
 
-	entries, err := os.ReadDir(".")
+	entries, err := os.ReadDir(filepath.Join(repository, "pkg"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,9 +32,9 @@ func TestNamedPathsExist(t *testing.T) {
 		pattern string // its group is a path
 		base    string
 	}{
-		{"README.md", "(?m)^(?:\\||\\d\\.) `([^`]+)`", "."}, // the first word of a row or list item
-		{"README.md", "`((?:ensembl|genomedb)/[^`]+)`", "."},
-		{"../ARCHITECTURE.md", "`((?:pkg|cmd)/[^`]+)`", ".."},
+		{"pkg/README.md", "(?m)^(?:\\||\\d\\.) `([^`]+)`", "pkg"}, // the first word of a row or list item
+		{"pkg/README.md", "`((?:ensembl|genomedb)/[^`]+)`", "pkg"},
+		{"ARCHITECTURE.md", "`((?:pkg|cmd)/[^`]+)`", "."},
 	} {
 		found := regexp.MustCompile(test.pattern).FindAllStringSubmatch(readPage(t, test.page), -1)
 		if len(found) == 0 {
@@ -42,8 +42,8 @@ func TestNamedPathsExist(t *testing.T) {
 		}
 
 		for _, match := range found {
-			if _, err := os.Stat(filepath.Join(test.base, match[1])); err != nil {
-				t.Errorf("%s names %s, which does not exist", filepath.Join("pkg", test.page), match[1])
+			if _, err := os.Stat(filepath.Join(repository, test.base, match[1])); err != nil {
+				t.Errorf("%s names %s, which does not exist", test.page, match[1])
 			}
 		}
 	}
@@ -52,7 +52,7 @@ func TestNamedPathsExist(t *testing.T) {
 func readPage(t *testing.T, name string) string {
 	t.Helper()
 
-	text, err := os.ReadFile(name)
+	text, err := os.ReadFile(filepath.Join(repository, name))
 	if err != nil {
 		t.Fatal(err)
 	}

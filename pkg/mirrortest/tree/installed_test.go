@@ -1,4 +1,4 @@
-package pkg_test
+package tree_test
 
 import (
 	"os"
@@ -12,7 +12,7 @@ import (
 // TestInstalledLinksResolve checks the manual as the packages and make install lay it out.
 func TestInstalledLinksResolve(t *testing.T) {
 	dir := t.TempDir()
-	if out, err := exec.Command("../deploy/package/docs.sh", dir).CombinedOutput(); err != nil {
+	if out, err := exec.Command(repository+"/deploy/package/docs.sh", dir).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 
@@ -23,7 +23,7 @@ func TestInstalledLinksResolve(t *testing.T) {
 
 	// Only links to the Go source may become plain text.
 	for _, page := range installed.pages() {
-		text, err := os.ReadFile(filepath.Join("..", page))
+		text, err := os.ReadFile(filepath.Join(repository, page))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,4 +1,4 @@
-package pkg_test
+package tree_test
 
 import (
 	"fmt"
@@ -31,6 +31,9 @@ var (
 	versionRemark = regexp.MustCompile(`(?i)\b(an (older|earlier) version|earlier versions)\b`)
 )
 
+// repository is the path of the top folder.
+const repository = "../../.."
+
 // notSource lists the folders that git and make write.
 var notSource = []string{".git", "bin", "dist", "run"}
 
@@ -39,7 +42,7 @@ var sourceTypes = []string{"", ".go", ".js", ".html", ".json", ".yml", ".yaml", 
 	".Dockerfile"}
 
 func TestDocs(t *testing.T) {
-	files := readTree(t, os.DirFS(".."))
+	files := readTree(t, os.DirFS(repository))
 
 	t.Run("links resolve", func(t *testing.T) {
 		for _, fault := range files.brokenLinks() {

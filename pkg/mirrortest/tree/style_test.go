@@ -1,4 +1,4 @@
-package pkg_test
+package tree_test
 
 import (
 	"fmt"
@@ -15,7 +15,7 @@ import (
 const mostPackedLines = 30
 
 func TestStyle(t *testing.T) {
-	for name, text := range readTree(t, os.DirFS("..")).texts {
+	for name, text := range readTree(t, os.DirFS(repository)).texts {
 		isSource := strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go")
 		if !isSource || strings.Contains(name, "testdata/") {
 			continue
