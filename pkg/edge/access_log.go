@@ -29,7 +29,11 @@ func (dp *dispatcher) logRequest(r *http.Request, x *exchange) {
 		return
 	}
 	o := x.outcome
-	o.Protocol, o.Referer, o.UserAgent, o.Forwarded = r.Proto, r.Referer(), r.UserAgent(), x.hops > 0
+	o.Protocol = r.Proto
+	o.Referer = r.Referer()
+	o.UserAgent = r.UserAgent()
+	o.Forwarded = x.hops > 0
+
 	if !o.Client.IsValid() {
 		peer, _ := netip.ParseAddrPort(r.RemoteAddr)
 		o.Peer = normalizeAddr(peer.Addr())
@@ -48,7 +52,10 @@ func (al *aliases) logHit(peer netip.AddrPort, a *lane.Alias, head []byte, sent 
 		return
 	}
 	o := *template
-	o.Start, o.Client, o.Peer, o.Bytes = al.now(), al.clients.at(peer), normalizeAddr(peer.Addr()), sent
+	o.Start = al.now()
+	o.Client = al.clients.at(peer)
+	o.Peer = normalizeAddr(peer.Addr())
+	o.Bytes = sent
 	o.Country = al.locator().Locate(o.Client).Country
 	o.Target, o.Protocol, o.Referer, o.UserAgent = loggedFields(head)
 	al.access().Log(&o)

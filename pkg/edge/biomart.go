@@ -39,7 +39,9 @@ func (dp *dispatcher) serveMart(w http.ResponseWriter, r *http.Request, x *excha
 
 	translated, body, err := martquery.Translate(r, x.held.content(), arrival)
 	if err == nil {
-		x.translated, x.held.translation, x.query = true, body, translated.URL.RawQuery
+		x.translated = true
+		x.held.translation = body
+		x.query = translated.URL.RawQuery
 		dp.act(out, translated, x, next)
 	} else {
 		x.outcome.Action = "refuse"

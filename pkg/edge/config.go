@@ -173,7 +173,9 @@ func (c *Config) setDefaults() {
 	c.reconfigured = new(atomic.Pointer[Settings])
 	s := c.settings()
 	s.setDefaults()
-	c.Timeout, c.UnsafeTimeout, c.BodyTimeout = s.Timeout, s.UnsafeTimeout, s.BodyTimeout
+	c.Timeout = s.Timeout
+	c.UnsafeTimeout = s.UnsafeTimeout
+	c.BodyTimeout = s.BodyTimeout
 	c.unset = s.unset
 	if c.Purges == nil {
 		c.Purges = purge.New(purge.Config{Self: purge.Peer{Node: c.Node, Region: string(c.Region)}})

@@ -25,8 +25,10 @@ func (x Explainer) Countries() []status.CountryRoute {
 			switch {
 			case region.Excluded:
 			case region.Chosen:
-				c.First, c.Reason, c.ExpectedRTT, c.Rule = region.Region, region.Reason,
-					topology.Milliseconds(region.ExpectedRTT), region.Rule
+				c.First = region.Region
+				c.Reason = region.Reason
+				c.ExpectedRTT = topology.Milliseconds(region.ExpectedRTT)
+				c.Rule = region.Rule
 			case c.Second == "":
 				c.Second, c.SecondExpectedRTT = region.Region, topology.Milliseconds(region.ExpectedRTT)
 			}

@@ -105,8 +105,12 @@ func (dp *dispatcher) route(r *http.Request, x *exchange) {
 	})
 	x.decided = true
 	d, o := &x.decision, &x.outcome
-	o.Country, o.Action, o.Region, o.Nearest, o.Why = x.place.Country, string(d.Action), string(d.Region),
-		string(d.Nearest), d.Why()
+	o.Country = x.place.Country
+	o.Action = string(d.Action)
+	o.Region = string(d.Region)
+	o.Nearest = string(d.Nearest)
+	o.Why = d.Why()
+
 	if dp.logsRequests() { // only the log needs the text
 		o.Reason = d.Reason()
 	}
@@ -131,9 +135,12 @@ func (dp *dispatcher) redirect(w http.ResponseWriter, r *http.Request, x *exchan
 	// Scripts cannot read a redirect's headers. A map of at most eight entries is also cheaper to build and
 	// copy.
 	delete(h, "Access-Control-Expose-Headers")
-	h["Cache-Control"], h["Vary"], h["Content-Type"] = dp.responder.fixed.private, dp.responder.fixed.varyRedirect,
-		dp.responder.fixed.text
+
+	h["Cache-Control"] = dp.responder.fixed.private
+	h["Vary"] = dp.responder.fixed.varyRedirect
+	h["Content-Type"] = dp.responder.fixed.text
 	h["Location"] = []string{text[len(before) : len(text)-1]}
+
 	w.WriteHeader(http.StatusTemporaryRedirect)
 	if r.Method != http.MethodHead {
 		io.WriteString(w, text)

@@ -126,8 +126,13 @@ func (e *Edge) newRequestLogs() requestLogs {
 
 // buildRequestPath creates the parts from last to first. Each gets the fields of Config that it reads.
 func (e *Edge) buildRequestPath() {
-	node, region, mode := live(&e.Node), live(&e.Region), live(&e.Catalogue)
-	metrics, logger, purges, now := live(&e.Metrics), live(&e.Logger), live(&e.Purges), e.liveClock
+	node := live(&e.Node)
+	region := live(&e.Region)
+	mode := live(&e.Catalogue)
+	metrics := live(&e.Metrics)
+	logger := live(&e.Logger)
+	purges := live(&e.Purges)
+	now := e.liveClock
 
 	e.responder = &responder{
 		node: node, region: region, mode: mode, store: live(&e.Store), logger: logger, now: now,

@@ -242,7 +242,9 @@ func (e *Edge) answer(x Explainer, q url.Values, navigation bool) *status.Asked 
 
 // parsePlace reads lat, lon and country. asked is false if the query has none of them.
 func parsePlace(q url.Values) (p geo.Place, asked bool, err error) {
-	lat, lon, country := q.Get("lat"), q.Get("lon"), strings.ToUpper(q.Get("country"))
+	lat, lon := q.Get("lat"), q.Get("lon")
+	country := strings.ToUpper(q.Get("country"))
+
 	switch {
 	case lat == "" && lon == "" && country == "":
 		return p, false, nil

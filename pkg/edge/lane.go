@@ -116,7 +116,10 @@ func (al *aliases) countHit(peer netip.AddrPort, a *lane.Alias, target []byte, s
 	}
 	if al.accessLog() != nil {
 		o := *t.outcome
-		o.Start, o.Client, o.Bytes = al.now(), al.clients.at(peer), sent
+		o.Start = al.now()
+		o.Client = al.clients.at(peer)
+		o.Bytes = sent
+
 		if target != nil {
 			o.Target = string(target)
 		}
@@ -278,10 +281,13 @@ func (al *aliases) addHit(c *recorder, x *exchange, p *plan, f *httpcache.Respon
 
 // storedBody returns a function that reads the response's body from the store.
 func (al *aliases) storedBody(was *store.Response) func() ([]byte, bool) {
-	key, at, length := strings.Clone(was.Key), was.ResponseTime, was.Body.Len()
+	key := strings.Clone(was.Key)
+	responseTime := was.ResponseTime
+	length := was.Body.Len()
+
 	return func() ([]byte, bool) {
 		r, _, ok := al.store().Get(context.Background(), key)
-		if !ok || !r.ResponseTime.Equal(at) || r.Body.Len() != length {
+		if !ok || !r.ResponseTime.Equal(responseTime) || r.Body.Len() != length {
 			return nil, false
 		}
 		body, err := r.Body.Identity()

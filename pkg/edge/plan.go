@@ -58,7 +58,9 @@ func (pl *planner) plan(r *http.Request, x *exchange) *plan {
 	}
 
 	if p.Strict {
-		p.Policy.AllowSetCookie, p.Policy.StoreParts, p.Policy.StoreCORS = true, true, true
+		p.Policy.AllowSetCookie = true
+		p.Policy.StoreParts = true
+		p.Policy.StoreCORS = true
 		pl.keyByURL(p, r, x)
 	} else if view := x.dataset.keeper.Settled(x.sendProcessing); view.Current != nil {
 		p.view, p.Data = view, view.Current
@@ -129,8 +131,13 @@ func (pl *planner) keyByCatalogue(p *plan, r *http.Request, x *exchange) {
 	}
 
 	pl.cache.SetKey(&p.Request, c.Key)
-	p.canonical, p.Target, p.callback, p.stream = c, c.Target, c.Callback, nil
-	p.Policy.Anonymous, p.ShareErrors, p.repeatable = true, true, true
+	p.canonical = c
+	p.Target = c.Target
+	p.callback = c.Callback
+	p.stream = nil
+	p.Policy.Anonymous = true
+	p.ShareErrors = true
+	p.repeatable = true
 	p.Policy.StaleIfError = max(p.Policy.StaleIfError, p.Endpoint.Freshness.StaleFor())
 
 	if r.Method == http.MethodPost {
@@ -221,7 +228,10 @@ func (pl *planner) asSent(r *http.Request, x *exchange, p *plan) *plan {
 	}
 	q := *p
 	q.batch = nil
-	q.Method, q.Target, q.Header = r.Method, r.URL.EscapedPath(), pl.forwardedHeader(r, x)
+	q.Method = r.Method
+	q.Target = r.URL.EscapedPath()
+	q.Header = pl.forwardedHeader(r, x)
+
 	if x.query != "" {
 		q.Target += "?" + x.query
 	}

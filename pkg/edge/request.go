@@ -113,7 +113,9 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 		}
 		if refusal == nil && x.leavesPrefix(r) {
 			refusal = &failure{status: http.StatusBadRequest, message: urlpath.Refusal}
-			r, x.dataset, x.prefix = sent, dp.datasets.standard, ""
+			r = sent
+			x.dataset = dp.datasets.standard
+			x.prefix = ""
 		}
 
 		x.snapshot, x.outcome.Dataset = x.dataset.topology.Snapshot(), x.dataset.namespace
@@ -175,8 +177,13 @@ func (dp *dispatcher) newExchange(w http.ResponseWriter, r *http.Request) *excha
 	x.steering, x.query = dp.steer(r)
 
 	o := &x.outcome
-	o.Start, o.Client, o.Action = x.start, x.client, "self"
-	o.Method, o.Host, o.Target = r.Method, r.Host, r.RequestURI
+	o.Start = x.start
+	o.Client = x.client
+	o.Action = "self"
+	o.Method = r.Method
+	o.Host = r.Host
+	o.Target = r.RequestURI
+
 	if !strings.HasPrefix(o.Target, "/") {
 		o.Target = r.URL.RequestURI()
 	}
@@ -201,7 +208,10 @@ func (dp *dispatcher) redirectsAtOnce(r *http.Request, x *exchange) bool {
 // end counts and logs the response, even if it was aborted.
 func (dp *dispatcher) end(r *http.Request, x *exchange) {
 	o := &x.outcome
-	o.Duration, o.Status, o.Bytes = dp.now().Sub(x.start), x.meter.status, x.meter.bytes
+	o.Duration = dp.now().Sub(x.start)
+	o.Status = x.meter.status
+	o.Bytes = x.meter.bytes
+
 	if x.series == nil {
 		x.series = dp.metrics().Series(*o)
 	}

@@ -147,7 +147,10 @@ func (rs *responder) setCacheHeaders(extra http.Header, w http.ResponseWriter, r
 		set("Age", strconv.FormatInt(int64(rfc9111.CurrentAge(httpcache.ForRules(f.Entry), now)/time.Second), 10))
 	}
 	o := &x.outcome
-	o.Cache, o.Tier, o.Source = f.Fwd, string(f.Tier), f.Source
+	o.Cache = f.Fwd
+	o.Tier = string(f.Tier)
+	o.Source = f.Source
+
 	if f.Hit {
 		o.Cache = "hit"
 	}

@@ -29,7 +29,10 @@ func (dp *dispatcher) answersRobots(r *http.Request) bool {
 func serveRobots(w http.ResponseWriter, r *http.Request) {
 	o := &exchangeOf(r).outcome
 	o.Action = "self"
-	o.Region, o.Nearest, o.Why, o.Reason = "", "", "", ""
+	o.Region = ""
+	o.Nearest = ""
+	o.Why = ""
+	o.Reason = ""
 
 	h := w.Header()
 	h.Set("Content-Type", "text/plain; charset=utf-8")

@@ -88,7 +88,10 @@ func (st *site) status(w http.ResponseWriter, r *http.Request) {
 	s := st.edge.fullStatus(exchangeOf(r).dataset)
 	if r.URL.Query().Has("own") {
 		s.Nodes = slices.DeleteFunc(s.Nodes, func(n status.Node) bool { return !n.Self })
-		s.Regions, s.Nearest, s.Events, s.Datasets = []status.Region{}, nil, nil, nil
+		s.Regions = []status.Region{}
+		s.Nearest = nil
+		s.Events = nil
+		s.Datasets = nil
 		s.Moved = nil
 	}
 	writeJSON(w, r, http.StatusOK, s)

@@ -89,7 +89,12 @@ func (e *Edge) fullStatus(ds *dataset) status.Report {
 
 	own := e.reportOn(ds)
 	own.Dataset, own.Datasets = ds.name, s.Datasets
-	own.Nodes, own.Events, own.Alone = s.Nodes, s.Events, s.Alone // they belong to the whole network
+
+	// These belong to the whole network.
+	own.Nodes = s.Nodes
+	own.Events = s.Events
+	own.Alone = s.Alone
+
 	for i := range own.Nodes {
 		own.Nodes[i].Figures = ds.inFigures(own.Nodes[i].Figures)
 	}

@@ -48,7 +48,8 @@ func cutSteering(raw string, h http.Header) (s steering, rest string) {
 		end := strings.IndexAny(raw, "&;")
 		pair, sep := raw, ""
 		if end >= 0 {
-			pair, sep, raw = raw[:end], raw[end:end+1], raw[end+1:]
+			pair, sep = raw[:end], raw[end:end+1]
+			raw = raw[end+1:]
 		} else {
 			raw = ""
 		}

@@ -141,7 +141,10 @@ func (j *warmJob) hasPurgesOf(ctx context.Context, d topology.Donor) bool {
 
 // pull reports whether the donor sent a complete stream that was not empty.
 func (j *warmJob) pull(ctx context.Context, d topology.Donor, bandwidth int64, keys [][]byte) bool {
-	e, w, received := j.edge, &j.edge.warmer, false
+	e := j.edge
+	w := &j.edge.warmer
+	var received bool
+
 	limits := warm.Limits{Time: time.Until(j.end), Bandwidth: bandwidth, Bytes: j.room}
 	if limits.Time < w.Time/8 || j.room < w.Bytes/8 || ctx.Err() != nil {
 		return false // a short stream would only repeat the hottest entries

@@ -44,7 +44,9 @@ func (t *Transport) StoreSpecies(ctx context.Context) {
 // listCall returns the call for a list of species.
 func (m *mirror) listCall(ctx context.Context, query string) (*mirrorCall, *http.Request) {
 	address := *m.URL
-	address.Path, address.RawPath, address.RawQuery = speciesPath, "", query
+	address.Path = speciesPath
+	address.RawPath = ""
+	address.RawQuery = query
 
 	r := &http.Request{Method: http.MethodGet, URL: &address, Header: http.Header{"Accept": {apispec.JSON}}}
 	r = r.WithContext(ctx)

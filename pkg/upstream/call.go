@@ -69,7 +69,10 @@ func (t *Transport) newCall(r *http.Request) (*call, error) {
 	if t.keys != nil {
 		if c, ok := t.keys.Canonical(r, q.Body); ok && !c.Unsafe {
 			q.name = c.Key
-			q.canonical, q.endpoint, q.callback = c, c.Endpoint, c.Callback
+			q.canonical = c
+			q.endpoint = c.Endpoint
+			q.callback = c.Callback
+
 			if r.Method == http.MethodPost {
 				q.Policy.StoreUnsafe, q.Body = true, c.Body
 			} else {
@@ -120,7 +123,10 @@ func (q *call) prepare() error {
 	}
 
 	q.request = q.request.WithContext(q.request.Context()) // a shallow copy
-	q.request.Method, q.request.URL, q.request.Header = q.Method, address, q.Header
+	q.request.Method = q.Method
+	q.request.URL = address
+	q.request.Header = q.Header
+
 	return nil
 }
 

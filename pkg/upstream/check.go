@@ -191,7 +191,9 @@ func (s *sender) probe(ctx context.Context, newJob func() *job) (outcome, error)
 
 // ownJob returns a job of the sender's own, which asks a server for JSON once.
 func ownJob(server *url.URL, method string, target *url.URL) *job {
-	target.Scheme, target.Host, target.User = server.Scheme, server.Host, server.User
+	target.Scheme = server.Scheme
+	target.Host = server.Host
+	target.User = server.User
 	header := http.Header{"Accept": {apispec.JSON}, "User-Agent": {"mirrornet"}}
 
 	return &job{request: &http.Request{Method: method, URL: target, Header: header}, buffered: true, attempts: 1,

@@ -115,7 +115,9 @@ func (s *sender) roundTrip(ctx context.Context, permit *pace.Permit, j *job) (_ 
 // gunzip removes the content coding gzip from resp. length is that of the content, or -1.
 func gunzip(resp *http.Response) (_ *httpcache.Decoder, length int64) {
 	decoder, _ := httpcache.NewDecoder("gzip", resp.Body)
-	resp.Body, resp.ContentLength, resp.Uncompressed = decoder, -1, true
+	resp.Body = decoder
+	resp.ContentLength = -1
+	resp.Uncompressed = true
 	resp.Header.Del("Content-Encoding")
 	resp.Header.Del("Content-Length")
 	for _, name := range httpcache.DigestFields {

@@ -229,7 +229,9 @@ func (f *follower) ask() (Release, error) {
 
 	o, err := s.probe(s.lifetime, func() *job {
 		j := ownJob(f.URL, http.MethodGet, &url.URL{Path: releasePath})
-		j.kind, j.urgent, j.attempts = monitor.Info, true, maxAttempts
+		j.kind = monitor.Info
+		j.urgent = true
+		j.attempts = maxAttempts
 		j.endpoint, j.format = releasePath, apispec.JSON
 		return j
 	})

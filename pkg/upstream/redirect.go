@@ -93,13 +93,18 @@ func (l *location) outgoing(ctx context.Context, j *job) (*http.Request, site) {
 		r.Header.Del("Cookie")
 	}
 
-	r.URL.Scheme, r.URL.Host, r.URL.Path = to.scheme, to.host, to.prefix+r.URL.Path
+	r.URL.Scheme = to.scheme
+	r.URL.Host = to.host
+	r.URL.Path = to.prefix + r.URL.Path
+
 	if r.URL.RawPath != "" {
 		r.URL.RawPath = to.prefix + r.URL.RawPath
 	}
 
 	if j.body != nil {
-		r.Body, r.ContentLength, r.TransferEncoding = http.NoBody, int64(len(j.body)), nil
+		r.Body = http.NoBody
+		r.ContentLength = int64(len(j.body))
+		r.TransferEncoding = nil
 	}
 	if len(j.body) > 0 {
 		r.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(j.body)), nil }

@@ -94,19 +94,29 @@ func (b knownRelease) after(answer Release, now time.Time) knownRelease {
 	case !b.known:
 		return knownRelease{Release: answer, known: true}
 	case b.pinned && answer.Name != b.Name:
-		b.inDoubt, b.disputed, b.other, b.candidate = true, true, answer.Name, answer
+		b.inDoubt = true
+		b.disputed = true
+		b.other = answer.Name
+		b.candidate = answer
 		return b
 	case !b.inDoubt && answer.sameData(b.Release):
 		b.Release = answer
 		return b
 	case !b.inDoubt:
-		b.inDoubt, b.candidate, b.votes, b.since = true, answer, 0, now
+		b.inDoubt = true
+		b.candidate = answer
+		b.votes = 0
+		b.since = now
+
 		if now.Before(b.probationUntil) { // a machine that lags may have answered since the switch
 			b.disputed = true
 			b.Generation++
 		}
 	case !answer.sameData(b.candidate):
-		b.disputed, b.candidate, b.votes, b.since = true, answer, 0, now
+		b.disputed = true
+		b.candidate = answer
+		b.votes = 0
+		b.since = now
 	}
 	b.votes++
 

@@ -75,11 +75,18 @@ func cacheStatus(res httpcache.Result) rfc9111.CacheStatus {
 	cs := rfc9111.CacheStatus{Cache: "origin"}
 	switch {
 	case res.Hit:
-		cs.Hit, cs.TTL, cs.HasTTL, cs.Detail = true, int64(res.Reuse.TTL/time.Second), true, res.Detail
+		cs.Hit = true
+		cs.TTL = int64(res.Reuse.TTL / time.Second)
+		cs.HasTTL = true
+		cs.Detail = res.Detail
 	case res.FromStore:
 		cs.Fwd, cs.Detail = "stale", "stale-if-error"
 	default:
-		cs.Fwd, cs.FwdStatus, cs.Stored, cs.Collapsed = res.Fwd, res.Entry.Status, res.Stored, res.Collapsed
+		cs.Fwd = res.Fwd
+		cs.FwdStatus = res.Entry.Status
+		cs.Stored = res.Stored
+		cs.Collapsed = res.Collapsed
+
 		if res.Combined() {
 			cs.Detail = httpcache.CombinedDetail
 		}

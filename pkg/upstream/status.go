@@ -11,7 +11,10 @@ func (t *Transport) Status() apispec.UpstreamStatus {
 	s := t.sender
 
 	status := s.monitor.Status()
-	status.Quota, status.Waiting, status.Running = s.pacer.Quota(time.Now()), s.queue.Waiting(), s.queue.Running()
+	status.Quota = s.pacer.Quota(time.Now())
+	status.Waiting = s.queue.Waiting()
+	status.Running = s.queue.Running()
+
 	if t.mirror != nil && t.mirror.Offline {
 		status.State = apispec.UpstreamOffline
 	}

@@ -136,8 +136,12 @@ func combinedJob(first *job, ids []string) *job {
 
 	post := ownJob(first.request.URL, http.MethodPost, target)
 	post.request.Header.Set("Content-Type", apispec.JSON)
-	post.body, post.endpoint, post.format = first.element.Body(ids), "POST "+first.endpoint, apispec.JSON
-	post.hops, post.combined, post.kind = first.hops, true, monitor.Batch
+	post.body = first.element.Body(ids)
+	post.endpoint = "POST " + first.endpoint
+	post.format = apispec.JSON
+	post.hops = first.hops
+	post.combined = true
+	post.kind = monitor.Batch
 
 	return post
 }

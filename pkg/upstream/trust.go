@@ -183,7 +183,10 @@ func (q *mirrorCall) fetchElement(ctx context.Context, element string) (outcome,
 		RawQuery: batch.RawQuery}
 
 	j := ownJob(batch, http.MethodGet, target)
-	j.kind, j.urgent, j.witness, j.attempts = monitor.Data, true, true, maxAttempts
+	j.kind = monitor.Data
+	j.urgent = true
+	j.witness = true
+	j.attempts = maxAttempts
 	j.endpoint, j.format = "GET "+q.endpoint.ID, apispec.JSON
 
 	o, err := q.transport.sender.run(ctx, j)

@@ -54,7 +54,9 @@ func (s *Scope) End() {
 		body.Close()
 	}
 	s.stored.Release()
-	s.bodies, s.stored, s.ended = nil, nil, true
+	s.bodies = nil
+	s.stored = nil
+	s.ended = true
 }
 
 // ReadFetched reads up to most bytes of a response. Within a [Scope], a long body arrives in a file, and then waits for

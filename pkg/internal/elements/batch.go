@@ -166,7 +166,10 @@ func scalar(raw json.RawMessage) (text string, ok bool) {
 // readIDs reads the list. It rejects blank elements and "0", which each endpoint treats in its own way.
 func (b *Batch) readIDs(raw json.RawMessage) bool {
 	sent := readStrings(raw, b.rule.Limit)
-	b.index, b.order, b.IDs = make(map[string]int, len(sent)), make([]int, len(sent)), sent[:0]
+	b.index = make(map[string]int, len(sent))
+	b.order = make([]int, len(sent))
+	b.IDs = sent[:0]
+
 	for at, id := range sent {
 		if strings.TrimSpace(id) == "" || id == "0" || len(id) > maxID {
 			return false

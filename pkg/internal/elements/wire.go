@@ -167,7 +167,9 @@ func Decode(b []byte, limit int) (results []Result, err error) {
 	header := http.Header{}
 	var sentTag []string // of the previous result; it may be a mark
 	for len(b) > 0 {
-		id, kind, body := string(next()), string(next()), next()
+		id := string(next())
+		kind := string(next())
+		body := next()
 		header = maps.Clone(header)
 		if sentTag != nil {
 			header["Etag"] = sentTag

@@ -50,7 +50,9 @@ func (b *Body) MoveToFile(file *store.BodyWriter) {
 		b.cost = fileMemory
 	}
 
-	b.file, b.filing, b.single = file, true, false
+	b.file = file
+	b.filing = true
+	b.single = false
 	b.filed, b.start = b.end, b.end
 	b.chunks, b.scratch = nil, make([]byte, fileChunk)
 	b.updateTimeout()

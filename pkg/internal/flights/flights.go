@@ -134,7 +134,10 @@ func (g *Group[K, V]) Do(ctx context.Context, key K, work Work[V]) (v V, shared 
 	var late <-chan time.Time
 	for {
 		g.mu.Lock()
-		result, changed, retried := f.result, f.changed, f.retries > 0
+		result := f.result
+		changed := f.changed
+		retried := f.retries > 0
+
 		if result == nil && own != nil && own.failed {
 			result = own
 		}

@@ -126,11 +126,16 @@ func (c *Cache) prepareDownload(ctx context.Context, p *Request, f *Response, st
 		f.hasParts = f.in.parts != nil
 	}
 	if f.storable && b.Exclusive() && !IsEventStream(f.Entry.Header) {
-		f.storable, f.shared, f.Detail = false, false, tooLong
+		f.storable = false
+		f.shared = false
+		f.Detail = tooLong
 	}
 	f.Stored = f.storable && b.Content >= 0 && !b.Windowed() && c.storage.mayStore(p, f)
 
-	f.request, f.sources, f.sent = p, f.in.sources, f.in.req.Header.Clone()
+	f.request = p
+	f.sources = f.in.sources
+	f.sent = f.in.req.Header.Clone()
+
 	for _, name := range ConditionalHeaders {
 		f.sent.Del(name)
 	}
@@ -139,7 +144,9 @@ func (c *Cache) prepareDownload(ctx context.Context, p *Request, f *Response, st
 // downloadRest fetches the rest of the body while clients read it, then stores it. A body in memory is completed even
 // if all clients leave. Any other is read only while it is wanted.
 func (c *Cache) downloadRest(ctx context.Context, p *Request, f *Response) {
-	cfg, b, in := c.Settings(), f.Stream, f.in
+	cfg := c.Settings()
+	b := f.Stream
+	in := f.in
 	why := fanout.ErrTruncated
 
 	in.parts.begin(ctx)

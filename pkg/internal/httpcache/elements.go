@@ -96,7 +96,10 @@ func (ad *Adopter) judge(p *Request, header http.Header, body []byte) *Response 
 		return f
 	}
 
-	ad.judged, ad.verdict, ad.edited = arrived, f, ad.edited[:0]
+	ad.judged = arrived
+	ad.verdict = f
+	ad.edited = ad.edited[:0]
+
 	for _, h := range [...]http.Header{arrived, f.Entry.Header} {
 		for name := range h {
 			if !slices.Equal(arrived[name], f.Entry.Header[name]) {
@@ -124,7 +127,11 @@ func (ad *Adopter) reuseVerdict(p *Request, header http.Header, body []byte) *Re
 	}
 
 	f, entry := *ad.verdict, *ad.verdict.Entry
-	f.Entry, entry.Key, entry.Tags, entry.Body, entry.Header = &entry, p.Key, p.Tags, store.NewBody(body), header
+	entry.Key = p.Key
+	entry.Tags = p.Tags
+	entry.Body = store.NewBody(body)
+	entry.Header = header
+	f.Entry = &entry
 
 	if p.purges != nil && ad.outer.Source.Kind.Edge() { // that edge may have missed a purge of this element
 		stamp := p.purges.Latest(ad.outer.Response.Header.Get(PurgesField))

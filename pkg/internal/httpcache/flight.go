@@ -181,7 +181,9 @@ func (c *Cache) run(flight Flight) func(context.Context, func(*Response) bool) (
 		if !s.Found() && c.storage.writes.of(p.fetchKey()) != s.writes { // another flight stored a response after the lookup
 			if again := c.storage.lookUp(ctx, p); again.Fresh() {
 				hit := p.Stale(again, "")
-				hit.Hit, hit.Fwd, hit.since = true, "", p.Since.Stamp()
+				hit.Hit = true
+				hit.Fwd = ""
+				hit.since = p.Since.Stamp()
 				return hit, nil
 			}
 		}
@@ -194,7 +196,11 @@ func (c *Cache) run(flight Flight) func(context.Context, func(*Response) bool) (
 		if err != nil {
 			return nil, err
 		}
-		f.leader, f.since, f.outdated = tracing.FromContext(ctx), p.Since.Stamp(), s.longKey()
+
+		f.leader = tracing.FromContext(ctx)
+		f.since = p.Since.Stamp()
+		f.outdated = s.longKey()
+
 		if f.in != nil {
 			c.prepareDownload(ctx, p, f, s)
 		}

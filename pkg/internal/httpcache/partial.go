@@ -164,7 +164,10 @@ func (c *Cache) Complete(ctx context.Context, p *Request, a *fetch.Answer) *Resp
 			RequestTime: whole.RequestTime, ResponseTime: whole.ResponseTime}, Detail: why}
 	}
 
-	f.FwdStatus, f.Fwd, f.Source = http.StatusPartialContent, "partial", a.Source.Name
+	f.FwdStatus = http.StatusPartialContent
+	f.Fwd = "partial"
+	f.Source = a.Source.Name
+
 	return f
 }
 

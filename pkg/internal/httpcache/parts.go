@@ -272,7 +272,9 @@ func (r *partsRequest) fetch(ctx context.Context, head *store.Response, span par
 
 	got, length, ok := rangeIn(resp)
 	if resp.StatusCode == http.StatusOK { // the source ignores ranges
-		got, length, ok = parts.Span{End: resp.ContentLength}, resp.ContentLength, true
+		got = parts.Span{End: resp.ContentLength}
+		length = resp.ContentLength
+		ok = true
 	}
 
 	if ok && got.Start <= span.Start {

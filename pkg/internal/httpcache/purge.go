@@ -74,7 +74,11 @@ func (l *loader) admitted(p *Request, s Lookup, a *fetch.Answer, isGzip bool) *R
 		return nil
 	}
 	f.Entry.Tags = withStamp(f.Entry.Tags, stamp)
-	f.storable, f.FromStore, f.Detail, f.EarlierHops = false, true, softPurge, nil
+	f.storable = false
+	f.FromStore = true
+	f.Detail = softPurge
+	f.EarlierHops = nil
+
 	return f
 }
 
@@ -90,7 +94,10 @@ func (p *Request) asStale(r *store.Response, actual rfc9111.Reuse, now time.Time
 		now = stored
 	}
 	reuse := rfc9111.Evaluate(p.rules(), ForRules(r), p.Policy, now.Add(max(0, actual.TTL+time.Second)))
-	reuse.Verdict, reuse.Fwd, reuse.Detail = rfc9111.Validate, "stale", softPurge
+	reuse.Verdict = rfc9111.Validate
+	reuse.Fwd = "stale"
+	reuse.Detail = softPurge
+
 	return reuse
 }
 

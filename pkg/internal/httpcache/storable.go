@@ -49,7 +49,9 @@ func (l *loader) newResponse(p *Request, s Lookup, a *fetch.Answer, isGzip bool)
 		body = b.Body
 		tags, transient = append(slices.Clip(tags), b.Tags...), b.Transient
 	} else if long, ok := a.Response.Body.(*Long); ok {
-		f.Stream, transient, isGzip = long.newStream(a.Response.ContentLength), long.Transient, long.Gzip
+		f.Stream = long.newStream(a.Response.ContentLength)
+		transient = long.Transient
+		isGzip = long.Gzip
 	} else if isGzip {
 		f.Stream = fanout.NewCompressed(contentLength, l.maxInMemory())
 	} else {

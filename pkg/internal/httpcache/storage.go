@@ -169,7 +169,9 @@ func (p *Request) lookUpIn(ctx context.Context, from store.Store, key string, no
 
 	s = p.AfterPurges(s, now)
 	if s.Found() && resp.Status == http.StatusPartialContent {
-		s.response, s.parts, s.reuse.Fwd = nil, resp, "partial"
+		s.response = nil
+		s.parts = resp
+		s.reuse.Fwd = "partial"
 	}
 	return s
 }

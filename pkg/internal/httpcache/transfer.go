@@ -51,7 +51,11 @@ func (x *Export) Get(ctx context.Context, key string) (entries []*store.Response
 		}
 		entries = append(entries, index)
 	}
-	rules, arrived, out := ForRules(r), r.ResponseTime.Add(r.ClockSet), *r
+
+	rules := ForRules(r)
+	arrived := r.ResponseTime.Add(r.ClockSet)
+
+	out := *r
 	out.ResponseTime = exportEpoch.Add(arrived.Sub(x.began))
 	out.RequestTime = out.ResponseTime.Add(-rfc9111.CurrentAge(rules, arrived))
 	lifetime, _ := rfc9111.FreshnessLifetime(rules)

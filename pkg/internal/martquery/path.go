@@ -114,13 +114,17 @@ func (a Arrival) address(r *http.Request) url.Values {
 	service, _ := parseServicePath(r.URL.Path)
 
 	authority := url.URL{Host: strings.ToLower(r.Host)}
-	host, port, path := authority.Hostname(), authority.Port(), a.Prefix+service.rest
+	host, port := authority.Hostname(), authority.Port()
+	path := a.Prefix + service.rest
+
 	if strings.Contains(host, ":") {
 		host = "[" + host + "]"
 	}
 
 	if service.inHost != "" { // the client puts the whole address before its own port
-		host, port, path = authority.Host+a.Prefix+service.inHost, service.port, service.rest
+		host = authority.Host + a.Prefix + service.inHost
+		port = service.port
+		path = service.rest
 	}
 
 	switch {

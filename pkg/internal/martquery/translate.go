@@ -27,7 +27,10 @@ func Translate(r *http.Request, body []byte, arrival Arrival) (*http.Request, []
 	}
 
 	out := r.WithContext(r.Context())
-	out.Header, out.TransferEncoding, out.Trailer = r.Header.Clone(), nil, nil
+	out.Header = r.Header.Clone()
+	out.TransferEncoding = nil
+	out.Trailer = nil
+
 	for _, name := range []string{"Content-Type", "Content-Length", "Expect"} {
 		out.Header.Del(name)
 	}

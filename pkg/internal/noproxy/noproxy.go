@@ -101,7 +101,9 @@ func (s Server) checkAssembly(r *http.Request, host string, promise apispec.Prom
 	ask.URL = &url.URL{Path: s.Prefix + "/info/assembly/homo_sapiens", RawQuery: "redirect=no"}
 	ask.RequestURI = ask.URL.RequestURI()
 	ask.Header = http.Header{"Accept": {apispec.JSON}}
-	ask.Body, ask.ContentLength, ask.TransferEncoding = http.NoBody, 0, nil
+	ask.Body = http.NoBody
+	ask.ContentLength = 0
+	ask.TransferEncoding = nil
 
 	got := &response{header: http.Header{}}
 	s.Handler.ServeHTTP(got, ask)

@@ -99,7 +99,9 @@ func (q *Queue) Read(p []byte) (int, error) {
 	q.start += int64(n)
 	q.length -= int64(n)
 	if q.start == blockSize {
-		q.free, q.blocks, q.start = append(q.free, q.blocks[0]), q.blocks[1:], 0
+		q.free = append(q.free, q.blocks[0])
+		q.blocks = q.blocks[1:]
+		q.start = 0
 	}
 	return n, err
 }

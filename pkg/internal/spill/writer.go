@@ -108,7 +108,9 @@ func Detach(h http.Header) {
 
 func (w *Writer) start() {
 	if w.done == nil {
-		w.work, w.taken, w.done = make(chan struct{}, 1), make(chan struct{}, 1), make(chan struct{})
+		w.work = make(chan struct{}, 1)
+		w.taken = make(chan struct{}, 1)
+		w.done = make(chan struct{})
 		go w.send()
 	}
 }

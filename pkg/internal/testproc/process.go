@@ -72,7 +72,10 @@ func Start(ctx context.Context, c Command) (*Process, error) {
 
 	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
 	p := &Process{Name: filepath.Base(c.Args[0]), cmd: cmd, logFile: c.Log, done: make(chan struct{})}
-	cmd.Dir, cmd.Env, cmd.SysProcAttr, cmd.Cancel = c.Dir, c.Env, attributes(), p.killGroup
+	cmd.Dir = c.Dir
+	cmd.Env = c.Env
+	cmd.SysProcAttr = attributes()
+	cmd.Cancel = p.killGroup
 
 	var log io.Writer = &p.log
 	if c.Log != "" {

@@ -118,7 +118,9 @@ func (c *capacity) adjust(now time.Time) {
 		c.limit = max(c.limit, fitting)
 	}
 
-	c.loaded, c.extraSum, c.changed = c.loaded[:0], 0, now
+	c.loaded = c.loaded[:0]
+	c.extraSum = 0
+	c.changed = now
 }
 
 func median(times []time.Duration) time.Duration {

@@ -16,14 +16,19 @@ func HasParentSegment(path string) bool {
 		return false
 	}
 
-	dots, others, ended := 0, false, false
+	var dots int
+	var others, ended bool
+
 	for _, c := range decodeFully(path + "/") {
 		switch {
 		case c == '/' || c == '\\':
 			if dots == 2 && !others {
 				return true
 			}
-			dots, others, ended = 0, false, false
+
+			dots = 0
+			others = false
+			ended = false
 		case ended:
 		case strings.IndexByte(";?#\x00", c) >= 0:
 			ended = true

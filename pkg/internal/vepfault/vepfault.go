@@ -53,11 +53,19 @@ type TermFault struct {
 }
 
 const (
-	stopGained, stopLost, stopRetained = "stop_gained", "stop_lost", "stop_retained_variant"
-	startLost, startRetained           = "start_lost", "start_retained_variant"
-	insertion, deletion, frameshift    = "inframe_insertion", "inframe_deletion", "frameshift_variant"
-	missense, synonymous, altering     = "missense_variant", "synonymous_variant", "protein_altering_variant"
-	unknown, partial                   = "coding_sequence_variant", "incomplete_terminal_codon_variant"
+	stopGained    = "stop_gained"
+	stopLost      = "stop_lost"
+	stopRetained  = "stop_retained_variant"
+	startLost     = "start_lost"
+	startRetained = "start_retained_variant"
+	insertion     = "inframe_insertion"
+	deletion      = "inframe_deletion"
+	frameshift    = "frameshift_variant"
+	missense      = "missense_variant"
+	synonymous    = "synonymous_variant"
+	altering      = "protein_altering_variant"
+	unknown       = "coding_sequence_variant"
+	partial       = "incomplete_terminal_codon_variant"
 )
 
 // Terms lists the faults of terms.

@@ -110,7 +110,10 @@ func (s *Source) request(batch *gather.Results, positions []int, mode string) fe
 	req.Header.Set(elements.TagsField, "1")
 	req.Header.Set(elements.MoreField, "1")
 	if mode != elements.Whole {
-		req.Target, req.Interim, body = batch.Batch.Request.Target(), nil, batch.Batch.Body(positions)
+		req.Target = batch.Batch.Request.Target()
+		req.Interim = nil
+		body = batch.Batch.Body(positions)
+
 		for _, name := range httpcache.ConditionalHeaders {
 			req.Header.Del(name)
 		}

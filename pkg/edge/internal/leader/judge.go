@@ -48,7 +48,10 @@ const (
 // CatchUp returns once the region has decided whether to switch to the data of a source's response. Newer data must not
 // reach a client while the region still serves the old data.
 func (c *Keeper) CatchUp(source fetch.Source, h http.Header) {
-	current, got, p := c.Current(), labelOf(h), c.poller.Load()
+	current := c.Current()
+	got := labelOf(h)
+	p := c.poller.Load()
+
 	if current == nil || p == nil || current.mayHaveProduced(got) {
 		return
 	}
@@ -175,7 +178,10 @@ func (p *poller) catchUpWithOrigin(name string, got label) {
 // mayLeadForMiss reports whether a standby leads if a miss needs it: now, or only if the leading origin proves to be
 // away.
 func (v *View) mayLeadForMiss(name string) (now, ifAway bool) {
-	s, e, o := v.state, v.event, v.originStatus(name)
+	s := v.state
+	e := v.event
+	o := v.originStatus(name)
+
 	if name == v.Leader || !o.answers() || !v.replicated() {
 		return false, false
 	}

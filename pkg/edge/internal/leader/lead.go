@@ -96,7 +96,9 @@ func (s *state) start(e event) {
 	i := slices.IndexFunc(e.origins, func(o observation) bool { return !o.silent })
 	if i >= 0 && e.origins[i].answers() {
 		o := e.origins[i]
-		s.Leader, s.current, s.Data = o.name, o.version, o.version.data
+		s.Leader = o.name
+		s.current = o.version
+		s.Data = o.version.data
 	}
 }
 
@@ -265,13 +267,17 @@ func (s *state) switchTo(e event, leader string, version *Version, next data, ol
 	}
 
 	s.lead(leader)
-	s.current, s.Data, s.Borrowed = version, next, false
+	s.current = version
+	s.Data = next
+	s.Borrowed = false
 	s.Switches++
 	s.prune(next)
 }
 
 func (s *state) lead(origin string) {
-	s.Leader, s.awaySince, s.earlierSince = origin, time.Time{}, time.Time{}
+	s.Leader = origin
+	s.awaySince = time.Time{}
+	s.earlierSince = time.Time{}
 }
 
 func (s *state) leader(e event) observation { return e.origins[e.position(s.Leader)] }

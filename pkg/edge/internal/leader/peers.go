@@ -128,7 +128,9 @@ func (s *state) followAdviser(e event, p *peer, holder *observation) {
 // borrow puts another node's catalogue in use.
 func (s *state) borrow(leader string, p *peer) {
 	s.lead(leader)
-	s.current, s.Data, s.Borrowed = p.version, p.data(), p.data().Serial > 0
+	s.current = p.version
+	s.Data = p.data()
+	s.Borrowed = p.data().Serial > 0
 }
 
 // leaderAt returns the origin that leads at a sibling, which lists the same origins. Otherwise it returns this node's.

@@ -164,7 +164,10 @@ func (p *poller) handle(m message) time.Duration {
 	if shared != nil && shared.ID == p.superseded { // the caller of Promote has yet to share its successor
 		shared = nil
 	}
-	e.needed, e.peer, e.order = m.needed, m.peer, cmp.Or(m.order, shared)
+
+	e.needed = m.needed
+	e.peer = m.peer
+	e.order = cmp.Or(m.order, shared)
 
 	next, do := step(p.state, e)
 	if do.reason != "" && p.state.current != nil && next.Leader != p.state.Leader {
@@ -240,7 +243,9 @@ func (p *poller) startRound() {
 }
 
 func (p *poller) recordPoll(o *origin, round int64, got downloaded, err error) {
-	o.pending, o.polled, o.round = time.Time{}, p.Settings().Now(), round
+	o.pending = time.Time{}
+	o.polled = p.Settings().Now()
+	o.round = round
 	o.failed, o.late = err != nil, false
 
 	o.pull, o.mirror = nil, nil

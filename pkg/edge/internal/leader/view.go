@@ -44,7 +44,9 @@ func newView(current *Version, s state, e event, origins []*origin) *View {
 			continue
 		}
 
-		v.Leader, from.role, from.upstream = s.Leader, s.role(o.observation), nil
+		v.Leader = s.Leader
+		from.role = s.role(o.observation)
+		from.upstream = nil
 		v.differ = v.differ || from.role.Differs()
 		if o.version == nil {
 			continue

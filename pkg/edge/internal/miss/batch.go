@@ -73,9 +73,14 @@ func (b *Batch) describe(f *httpcache.Response) *httpcache.Response {
 
 	switch {
 	case s.Stale > 0:
-		g.Fwd, g.FwdStatus, g.Detail = "stale", 0, fmt.Sprintf("%s + %d stale", g.Detail, s.Stale)
+		g.Fwd = "stale"
+		g.FwdStatus = 0
+		g.Detail = fmt.Sprintf("%s + %d stale", g.Detail, s.Stale)
 	case s.Peer+s.Origin == 0:
-		g.Hit, g.Fwd, g.FwdStatus, g.Stored = true, "", 0, false
+		g.Hit = true
+		g.Fwd = ""
+		g.FwdStatus = 0
+		g.Stored = false
 	case s.Store > 0:
 		g.Fwd = "partial"
 	}

@@ -92,7 +92,9 @@ func (m *miss) recheckLater() {
 		}
 
 		later := *m
-		later.Snapshot, later.Hops, later.renewal = m.Topology.Snapshot(), 0, true
+		later.Snapshot = m.Topology.Snapshot()
+		later.Hops = 0
+		later.renewal = true
 
 		if stored := m.Cache.LookUp(ctx, m.Request.Request); stored.Found() {
 			later.walkInBackground(ctx, []step{later.originsStep()}, stored)

@@ -284,7 +284,9 @@ func (m *miss) bestCopy(soFar progress) Reply {
 
 	stale := m.Stale(soFar.stored, staleIfError)
 	if refused := copyPreferred(soFar.err); refused != nil {
-		stale.Source, stale.FwdStatus, stale.Detail = refused.source, refused.status, refused.detail
+		stale.Source = refused.source
+		stale.FwdStatus = refused.status
+		stale.Detail = refused.detail
 	}
 	return Reply{Result: httpcache.Result{Response: stale}}
 }

@@ -186,7 +186,9 @@ func (m *loadMeter) gather(tr *Tracker, w *Snapshot) loads {
 			l := reports[n]
 			sum.RPS += l.RPS
 			if first == "" || n < first {
-				first, sum.Spill, sum.Over = n, l.Spill, l.Over
+				first = n
+				sum.Spill = l.Spill
+				sum.Over = l.Over
 			}
 		}
 		known[r.Name] = sum

@@ -61,7 +61,9 @@ func (v *View) originTargets() (targets []health.Target) {
 		t.URL += canaries[0].Target
 		targets = append(targets, t)
 		for _, c := range canaries[1:] {
-			t.ID, t.URL, t.Every = ClassID(o.name(), c.Class), o.base.String()+c.Target, classEvery
+			t.ID = ClassID(o.name(), c.Class)
+			t.URL = o.base.String() + c.Target
+			t.Every = classEvery
 			targets = append(targets, t)
 		}
 	}

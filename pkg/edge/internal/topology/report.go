@@ -15,8 +15,12 @@ import (
 // Describe adds the network's regions, nodes and origins to s. s.State must already hold this node's state.
 func (w *Snapshot) Describe(s *status.Report, announced map[region.Name]bool) {
 	network := w.Map.Network()
-	s.Canonical, s.Home, s.Revision = network.Canonical, network.Home, w.Map.Revision()
-	s.Isolated, s.Nearest, s.Shield = w.Isolated, w.nearest(), w.shield.region
+	s.Canonical = network.Canonical
+	s.Home = network.Home
+	s.Revision = w.Map.Revision()
+	s.Isolated = w.Isolated
+	s.Nearest = w.nearest()
+	s.Shield = w.shield.region
 	s.Moved = w.moved()
 
 	for _, r := range w.Map.Regions() {

@@ -20,7 +20,9 @@ func (s steadyRTT) next(sample time.Duration, now time.Time) steadyRTT {
 		return steadyRTT{sample, sample, sample, now}
 	}
 	if now.Sub(s.since) >= steadyWindow {
-		s.previous, s.current, s.since = s.current, sample, now
+		s.previous = s.current
+		s.current = sample
+		s.since = now
 	}
 	s.current = min(s.current, sample)
 	if lowest := min(s.current, s.previous); (lowest - s.value).Abs() > max(steadyStep, s.value/10) {

@@ -92,7 +92,9 @@ func (m *Monitor) answered(kind Kind, o *Outcome, began, now time.Time) {
 		clear(m.byEndpoint)
 	}
 	delete(m.byEndpoint, o.Endpoint)
-	m.heard, m.failures, m.unreachable = now, 0, false
+	m.heard = now
+	m.failures = 0
+	m.unreachable = false
 
 	took := now.Sub(began)
 	late := took > LateAfter
@@ -123,12 +125,18 @@ func (m *Monitor) answered(kind Kind, o *Outcome, began, now time.Time) {
 		}
 	case kind == Data:
 		m.gotData(now)
-		m.heardInTime, m.lateData, m.latePing, m.latency = now, time.Time{}, false, 0
+		m.heardInTime = now
+		m.lateData = time.Time{}
+		m.latePing = false
+		m.latency = 0
 	}
 }
 
 func (m *Monitor) gotData(now time.Time) {
-	m.heardData, m.dataFailures, m.pingFailure, m.pinged = now, streak{}, "", time.Time{}
+	m.heardData = now
+	m.dataFailures = streak{}
+	m.pingFailure = ""
+	m.pinged = time.Time{}
 }
 
 // GotResults records that the answer to a batch has held data.

@@ -250,7 +250,10 @@ func (q *quota) hold(now time.Time) time.Duration {
 
 // renew assumes a whole new window, until a response tells more.
 func (q *quota) renew(now time.Time) {
-	q.began, q.end, q.remaining = now, time.Time{}, q.limit
+	q.began = now
+	q.end = time.Time{}
+	q.remaining = q.limit
+
 	if q.limit > 0 {
 		q.end = now.Add(q.period)
 	}
@@ -263,7 +266,9 @@ func (q *quota) observe(remaining int, reset time.Duration, sent, now time.Time)
 	switch {
 	case sent.Before(q.began): // it may belong to the previous window
 	case earliest.After(q.end):
-		q.began, q.end, q.remaining = sent, latest, remaining
+		q.began = sent
+		q.end = latest
+		q.remaining = remaining
 	default:
 		q.remaining = min(q.remaining, remaining)
 		if latest.Before(q.end) {
