@@ -71,7 +71,9 @@ func loggedFields(head []byte) (target, protocol, referer, userAgent string) {
 	last := bytes.LastIndexByte(line, ' ')
 	target, protocol = text(line[bytes.IndexByte(line, ' '):last]), text(line[last:])
 	for len(head) > 0 {
-		switch line, head, _ = bytes.Cut(head, []byte("\n")); {
+		line, head, _ = bytes.Cut(head, []byte("\n"))
+
+		switch {
 		case referer == "" && hasPrefixFold(line, "referer:"):
 			referer = text(line[len("referer:"):])
 		case userAgent == "" && hasPrefixFold(line, "user-agent:"):

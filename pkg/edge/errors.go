@@ -64,11 +64,13 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 
 // classify maps an error to its response and to the fwd parameter of Cache-Status.
 func classify(r *http.Request, err error) (f *failure, fwd string) {
-	var fetchErr *fetch.Error
+	if own, ok := errors.AsType[*failure](err); ok {
+		return own, "" // the request was not forwarded (RFC 9211 §2.2)
+	}
+
+	fetchErr, fetchFailed := errors.AsType[*fetch.Error](err)
 
 	switch {
-	case errors.As(err, &f):
-		return f, "" // the request was not forwarded (RFC 9211 §2.2)
 	case errors.Is(err, miss.ErrNotCached):
 		return &failure{status: http.StatusGatewayTimeout,
 			message: "the request has only-if-cached, but no usable response is cached"}, ""
@@ -90,17 +92,17 @@ func classify(r *http.Request, err error) (f *failure, fwd string) {
 			message: "the replica lacks this data, and no origin that has it is reachable; try again"}
 	case errors.Is(err, fetch.ErrRequestBody):
 		f = &failure{status: http.StatusBadRequest, message: "the request body is incomplete; send it again"}
-	case errors.As(err, &fetchErr) && fetchErr.Unsafe && fetchErr.Late:
+	case fetchFailed && fetchErr.Unsafe && fetchErr.Late:
 		f = &failure{status: http.StatusGatewayTimeout,
 			message: "the origin timed out; it may still carry out this request, so check before you send it again"}
-	case errors.As(err, &fetchErr) && fetchErr.Unsafe:
+	case fetchFailed && fetchErr.Unsafe:
 		f = &failure{status: http.StatusBadGateway,
 			message: "the origin closed the connection without a response; it may have carried out this request, so " +
 				"check before you send it again"}
-	case errors.As(err, &fetchErr) && fetchErr.Unusable:
+	case fetchFailed && fetchErr.Unusable:
 		f = &failure{status: http.StatusBadGateway, message: "the origin sent an invalid response; try again", retryAfter: 5}
-	case fetchErr != nil && fetchErr.Late, fetchErr == nil && (errors.Is(err, fetch.ErrTime) ||
-		errors.Is(err, context.DeadlineExceeded)):
+	case fetchFailed && fetchErr.Late,
+		!fetchFailed && (errors.Is(err, fetch.ErrTime) || errors.Is(err, context.DeadlineExceeded)):
 		f = &failure{status: http.StatusGatewayTimeout,
 			message: "timed out waiting for the origins and other mirrors; try again", retryAfter: 5}
 	default:

@@ -57,9 +57,10 @@ func (x *exchange) maxHops() int {
 // rejectHop counts an invalid hop and logs it at a limited rate.
 func (dp *dispatcher) rejectHop(r *http.Request, x *exchange, err error) {
 	result, about := "form", r.RemoteAddr
-	var skew *fetch.SkewError
+	skew, isSkewed := errors.AsType[*fetch.SkewError](err)
+
 	switch {
-	case errors.As(err, &skew):
+	case isSkewed:
 		result, about = "clock", skew.Node
 	case errors.Is(err, fetch.ErrHopUnsigned):
 		result = "unsigned"
@@ -67,6 +68,7 @@ func (dp *dispatcher) rejectHop(r *http.Request, x *exchange, err error) {
 		result = "signature"
 	}
 	dp.metrics().Hop(result)
+
 	key := result
 	if skew != nil { // the name is signed, so the number of keys is bounded
 		key += " " + skew.Node

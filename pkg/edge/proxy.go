@@ -48,19 +48,23 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange)
 	a, err := x.dataset.misses.Proxy(r.Context(), x.dataset.namespace, sources, req, buffered)
 	turn.Leave(err == nil)
 	interim.end()
-	var fetchErr *fetch.Error
-	switch {
-	case r.Context().Err() != nil:
-	case err == nil && req.Repeatable && unavailable(a.Response.StatusCode) && !a.TimedOut:
-		a.Response.Body.Close()
-		fallthrough
-	case err != nil && (req.Repeatable || (errors.As(err, &fetchErr) && fetchErr.Unsent)):
+
+	clientWaits := r.Context().Err() == nil
+	fetchErr, fetchFailed := errors.AsType[*fetch.Error](err)
+	mayRetry := err != nil && (req.Repeatable || (fetchFailed && fetchErr.Unsent))
+	turnedAway := err == nil && req.Repeatable && unavailable(a.Response.StatusCode) && !a.TimedOut
+
+	if clientWaits && (mayRetry || turnedAway) {
+		if turnedAway {
+			a.Response.Body.Close()
+		}
 		if buffered != nil {
 			r.Body = io.NopCloser(bytes.NewReader(buffered))
 		}
 		srv.serveLocally(w, r, x)
 		return
 	}
+
 	if err != nil {
 		srv.responder.fail(w, r, err)
 		return

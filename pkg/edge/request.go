@@ -136,10 +136,13 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 		x.request = *r.WithContext(context.WithValue(x.span.Context(r.Context()), exchangeKey{}, x))
 		r = &x.request
 
-		switch {
-		case refusal == nil:
+		if refusal == nil {
 			next.ServeHTTP(&x.meter, r)
-		case !dp.preflight(&x.meter, r): // a script can read the refusal only after its preflight has passed
+			return
+		}
+
+		answered := dp.preflight(&x.meter, r) // a script can read the refusal only after its preflight has passed
+		if !answered {
 			x.outcome.Action = "refuse"
 			dp.responder.fail(&x.meter, r, refusal)
 		}

@@ -55,7 +55,9 @@ func cutSteering(raw string, h http.Header) (s steering, rest string) {
 		}
 
 		name, value, _ := strings.Cut(pair, "=")
-		switch name = strings.ToLower(name); {
+		name = strings.ToLower(name)
+
+		switch {
 		case name == "redirect" && (value == "no" || value == "force"):
 			s.redirect = value
 		case name == "mirror-prefer":

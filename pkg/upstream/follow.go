@@ -256,7 +256,9 @@ func parseRelease(status int, h http.Header, text []byte) (Release, error) {
 		return Release{}, errNoReleases
 	case status != http.StatusOK:
 		return Release{}, fmt.Errorf("%s returned status %d", releasePath, status)
-	case json.Unmarshal(text, &body) != nil, body.Error != "":
+	}
+
+	if err := json.Unmarshal(text, &body); err != nil || body.Error != "" {
 		return Release{}, errors.New(releasePath + " returned no list of releases")
 	}
 

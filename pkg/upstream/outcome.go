@@ -68,10 +68,10 @@ func (o outcome) discard() {
 
 // reason describes a failed attempt, as a clause about the server. The public sees it, so it omits network errors.
 func (o outcome) reason() string {
-	var redirect *failure
+	_, isRedirect := errors.AsType[*failure](o.err)
 
 	switch {
-	case errors.As(o.err, &redirect):
+	case isRedirect:
 		return "it sends a redirect that cannot be followed"
 	case errors.Is(o.err, context.DeadlineExceeded):
 		return "it does not answer in time"
@@ -90,11 +90,11 @@ func (o outcome) reason() string {
 
 // failure returns what a client gets in place of a response that only looks like an answer, or nil.
 func (o outcome) failure() *failure {
-	var known *failure
+	if known, ok := errors.AsType[*failure](o.err); ok {
+		return known
+	}
 
 	switch {
-	case errors.As(o.err, &known):
-		return known
 	case o.verdict == verdict.DatabaseError:
 		return temporary(http.StatusServiceUnavailable, "the upstream API's database failed")
 	case o.verdict == verdict.Redirected && isPermanent(o.resp.StatusCode):

@@ -284,10 +284,11 @@ func (s *sender) attempt(ctx context.Context, j *job, patience time.Duration) (o
 		j.sent()
 	}
 
-	var full *queue.Full
-	switch {
-	case errors.As(err, &full):
+	if full, ok := errors.AsType[*queue.Full](err); ok {
 		return outcome{}, s.queueFullError(full.RetryAfter)
+	}
+
+	switch {
 	case err != nil:
 		return outcome{}, err
 	case turn == nil:

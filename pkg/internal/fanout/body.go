@@ -101,13 +101,18 @@ func (b *Body) Admit(memory *budget.Budget, events bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.budget = memory
-	switch {
-	case events:
+
+	if events {
 		b.single, b.windowed = true, true
-	case b.windowed || b.Length < 0: // Space reserves as needed
-	case memory.Reserve(b.Length+1, b.Length):
+		return
+	}
+	if b.windowed || b.Length < 0 { // Space reserves as needed
+		return
+	}
+
+	if memory.Reserve(b.Length+1, b.Length) {
 		b.cost = b.Length + 1
-	default:
+	} else {
 		b.windowed, b.refused = true, true
 	}
 }

@@ -64,9 +64,10 @@ func (c *Cache) Ask(ctx context.Context, p *Request, s Lookup, wait time.Duratio
 		got := Fetched{Answer: a, request: p, sent: sent, deadline: deadline}
 		validating, predatesPurge := p.bypassOriginCache(header, s, a, l.Settings().Now())
 		notModified := a.Response.StatusCode == http.StatusNotModified
+		askPlain := l.mustAskPlain(p, header, a)
 
 		switch {
-		case l.mustAskPlain(p, header, a):
+		case askPlain:
 			header = header.Clone()
 			header.Del("Accept-Encoding")
 		case predatesPurge:

@@ -31,19 +31,22 @@ var errNoMoreTags = errors.New("the query ends before </Query>; in a URL or a fo
 // next returns the next tag. It skips text, comments, the XML declaration and the DOCTYPE.
 func (s *scanner) next() (tag, error) {
 	for s.skipPast("<") {
-		switch {
-		case s.take("!--"):
+		if s.take("!--") {
 			s.skipPast("-->")
-		case s.take("?"):
+			continue
+		}
+		if s.take("?") {
 			s.skipPast(">")
-		case s.take("!"):
-			start := s.at
-			s.skipPast(">")
-			if strings.Contains(s.text[start:s.at], "[") {
-				return tag{}, errors.New("a query cannot declare entities or hold CDATA; write <!DOCTYPE Query>")
-			}
-		default:
+			continue
+		}
+		if !s.take("!") {
 			return s.tag()
+		}
+
+		start := s.at
+		s.skipPast(">")
+		if strings.Contains(s.text[start:s.at], "[") {
+			return tag{}, errors.New("a query cannot declare entities or hold CDATA; write <!DOCTYPE Query>")
 		}
 	}
 	return tag{}, errNoMoreTags
@@ -59,15 +62,17 @@ func (s *scanner) tag() (tag, error) {
 
 	for {
 		s.skipSpace()
-		switch {
-		case s.take(">"):
+		if s.take(">") {
 			return t, nil
-		case isEnd:
+		}
+		if isEnd {
 			return t, s.expected(">")
-		case s.take("/>"):
+		}
+		if s.take("/>") {
 			t.closes = true
 			return t, nil
-		case len(t.settings) == maxSettings:
+		}
+		if len(t.settings) == maxSettings {
 			return t, fmt.Errorf("<%.40s> has more than %d XML attributes", t.name, maxSettings)
 		}
 

@@ -134,18 +134,25 @@ func (w *Writer) Write(p []byte) (int, error) {
 // handOver waits until the sender or the file has taken the offered bytes. The caller holds w.mu.
 func (w *Writer) handOver() error {
 	for len(w.offered) > 0 && w.err == nil {
-		switch {
-		case w.patience > 0 && w.queue.Len() == 0:
+		if w.patience > 0 && w.queue.Len() == 0 {
 			waited := w.wait(w.patience)
 			w.patience = max(0, w.patience-waited)
-		case w.append():
-		case w.waited < fullPatience:
+			continue
+		}
+
+		appended := w.append()
+		if appended {
+			continue
+		}
+
+		if w.waited < fullPatience {
 			w.waited += w.wait(fullPatience - w.waited)
-		default:
-			w.waited = 0
-			if w.Blocked != nil && w.Blocked() {
-				return ErrBlocked
-			}
+			continue
+		}
+
+		w.waited = 0
+		if w.Blocked != nil && w.Blocked() {
+			return ErrBlocked
 		}
 	}
 	return w.err
