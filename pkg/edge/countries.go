@@ -22,8 +22,12 @@ func (x Explainer) Countries() []status.CountryRoute {
 			if !region.Excluded && trip > 0 && shortest {
 				c.Shortest, c.ShortestRTT = region.Region, trip
 			}
+
+			if region.Excluded {
+				continue
+			}
+
 			switch {
-			case region.Excluded:
 			case region.Chosen:
 				c.First = region.Region
 				c.Reason = region.Reason

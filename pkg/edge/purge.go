@@ -176,11 +176,13 @@ func (al *aliases) catchingUp(now time.Time) bool {
 
 // reportPurges tells a requesting edge which purges the response takes into account.
 func reportPurges(w http.ResponseWriter, x *exchange, history string) {
-	switch {
-	case x.hops == 0:
-	case history == "":
+	if x.hops == 0 {
+		return
+	}
+
+	if history == "" {
 		w.Header().Del(httpcache.PurgesField)
-	default:
+	} else {
 		w.Header().Set(httpcache.PurgesField, history)
 	}
 }

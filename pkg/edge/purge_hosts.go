@@ -22,9 +22,13 @@ func (e *Edge) hostProblem(host string) string {
 		u, err := url.Parse(n.Advertise)
 		return err == nil && strings.EqualFold(u.Hostname(), host)
 	}
+
+	isLocal := host == "" || host == "localhost" || address.IsLoopback() || slices.Contains(e.Config.Addresses, address)
+	if isLocal || kind != region.Unknown || slices.ContainsFunc(e.Members.Members(), advertises) {
+		return ""
+	}
+
 	switch {
-	case host == "", kind != region.Unknown, host == "localhost", address.IsLoopback(),
-		slices.Contains(e.Config.Addresses, address), slices.ContainsFunc(e.Members.Members(), advertises):
 	case slices.ContainsFunc(m.Regions(), func(r region.Region) bool { return r.Host != "" }):
 		return fmt.Sprintf("%.80q is not a host of this network; write one of its hostnames, or only the path", host)
 	case !e.api.hosts.slot(host).Load():

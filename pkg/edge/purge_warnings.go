@@ -25,11 +25,13 @@ type purgeWarnings struct {
 
 // add notes the problem of an item, unless the problem is empty.
 func (w *purgeWarnings) add(list string, index int, problem string) {
-	switch {
-	case problem == "":
-	case len(w.texts) < maxPurgeWarnings:
+	if problem == "" {
+		return
+	}
+
+	if len(w.texts) < maxPurgeWarnings {
 		w.texts = append(w.texts, fmt.Sprintf("%s[%d]: %s", list, index, problem))
-	default:
+	} else {
 		w.omitted++
 	}
 }

@@ -111,15 +111,18 @@ func (h *handler) write(w http.ResponseWriter, r *http.Request, resp *http.Respo
 		_, err = io.Copy(w, resp.Body)
 	}
 
-	switch {
-	case err == nil:
-	case status == 0:
+	if err == nil {
+		return
+	}
+
+	if status == 0 {
 		clear(w.Header())
 		h.fail(w, r, err)
-	default:
-		h.Logger.Debug("cannot write the response", "target", r.URL.RequestURI(), "error", err)
-		panic(http.ErrAbortHandler) // a truncated body must not look complete
+		return
 	}
+
+	h.Logger.Debug("cannot write the response", "target", r.URL.RequestURI(), "error", err)
+	panic(http.ErrAbortHandler) // a truncated body must not look complete
 }
 
 func (h *handler) fail(w http.ResponseWriter, r *http.Request, err error) {

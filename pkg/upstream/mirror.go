@@ -204,6 +204,7 @@ func (q *mirrorCall) ownAnswer(resp *http.Response, err error) string {
 
 	switch {
 	case answered, q.endpoint == nil, q.canonical.Request.Format != apispec.JSON:
+		return ""
 	case q.endpoint.Path == releasePath && q.release.Name != "":
 		return q.release.list()
 	case q.endpoint.Path == pingPath && q.mirror.Offline:

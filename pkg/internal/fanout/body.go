@@ -271,8 +271,11 @@ func (b *Body) SetTimeout(bound func(time.Duration), timeout time.Duration) {
 // updateTimeout sets the source's read timeout. While a body has readers, only [Body.Cut] ends a read. A body that is
 // not in memory is aborted when its last reader leaves. The caller holds b.mu.
 func (b *Body) updateTimeout() {
+	if b.within == nil {
+		return
+	}
+
 	switch {
-	case b.within == nil:
 	case b.cut:
 		b.within(1)
 	case len(b.readers) > 0:
@@ -353,6 +356,7 @@ func (b *Body) UnstoredReason() string {
 	defer b.mu.Unlock()
 	switch {
 	case b.filing:
+		return ""
 	case b.refused:
 		return "memory"
 	case b.weight() > b.limit:

@@ -198,13 +198,13 @@ func Drop(err error) {
 func (r *Results) Stock() httpcache.Stock {
 	stock := httpcache.Fresh
 	for _, e := range r.Elements {
-		switch {
-		case e.From != Missing:
-		case e.Response == nil:
-			return httpcache.Nothing
-		default:
-			stock = httpcache.Stale
+		if e.From != Missing {
+			continue
 		}
+		if e.Response == nil {
+			return httpcache.Nothing
+		}
+		stock = httpcache.Stale
 	}
 	return stock
 }

@@ -81,8 +81,11 @@ func (s *Version) compareSpecies(current *Version) (lacking []string, differing 
 	}
 
 	for scope, want := range current.Index.Catalogue().Fingerprints {
+		if scope == apispec.AllData {
+			continue
+		}
+
 		switch {
-		case scope == apispec.AllData:
 		case own[scope] == "":
 			lacking = append(lacking, scope)
 		case own[scope] != want:

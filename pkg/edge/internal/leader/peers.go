@@ -116,8 +116,11 @@ func (s *state) isBehind(p *peer, backed bool) bool {
 
 // followAdviser keeps a new node from serving data that the network has left. holder has the adviser's data, or is nil.
 func (s *state) followAdviser(e event, p *peer, holder *observation) {
+	if s.Promotion != "" { // the adviser may not have followed the operator yet
+		return
+	}
+
 	switch {
-	case s.Promotion != "": // the adviser may not have followed the operator yet
 	case holder != nil && p.data().follows(s.Data):
 		s.handOver(e, *holder, replaced)
 	case holder == nil && s.ByStandby && !p.data().precedes(s.Data):

@@ -167,8 +167,11 @@ func (r *replica) summary() *status.Published {
 	p := r.version.published()
 	summary := &status.Published{Serial: p.Serial, Databases: p.Databases, Lacking: p.Lacking}
 	for _, owner := range p.Owners {
+		if owner.Group {
+			continue
+		}
+
 		switch {
-		case owner.Group:
 		case len(summary.Species) == maxListedSpecies:
 			summary.MoreSpecies++
 		case len(owner.Lacks) == 0:

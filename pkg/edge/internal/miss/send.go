@@ -128,8 +128,11 @@ func (f *Fetcher) withPatience(sources []fetch.Source, out fetch.Request) []fetc
 			s.Up = f.Topology.NodeUp(s.Name)
 		}
 
+		if s.Up == nil {
+			continue
+		}
+
 		switch {
-		case s.Up == nil:
 		case s.Kind.Edge():
 			s.Patience = f.Patience(longest, out.Repeatable)
 		case includes(reachable, *s):

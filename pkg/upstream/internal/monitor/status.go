@@ -51,11 +51,13 @@ func (m *Monitor) WorthRetrying(endpoint string) bool {
 func (m *Monitor) CountResponse(answered bool) {
 	r := m.current.Load()
 
-	switch {
-	case r.state != apispec.UpstreamDown:
-	case answered:
+	if r.state != apispec.UpstreamDown {
+		return
+	}
+
+	if answered {
 		r.outage.answered.Add(1)
-	default:
+	} else {
 		r.outage.failed.Add(1)
 	}
 }

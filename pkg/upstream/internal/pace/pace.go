@@ -265,6 +265,7 @@ func (q *quota) observe(remaining int, reset time.Duration, sent, now time.Time)
 
 	switch {
 	case sent.Before(q.began): // it may belong to the previous window
+		return
 	case earliest.After(q.end):
 		q.began = sent
 		q.end = latest
