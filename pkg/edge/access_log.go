@@ -21,18 +21,18 @@ type requestLogs struct {
 func (l *requestLogs) logsRequests() bool { return l.accessLog() != nil || l.access().Enabled() }
 
 // logRequest logs a request that net/http served.
-func (dp *dispatcher) logRequest(r *http.Request, x *exchange) {
+func (dp *dispatcher) logRequest(r *http.Request, ex *exchange) {
 	if dp.accessLog() != nil {
-		observe.LogAccess(dp.accessLog(), x.outcome)
+		observe.LogAccess(dp.accessLog(), ex.outcome)
 	}
 	if !dp.access().Enabled() {
 		return
 	}
-	o := x.outcome
+	o := ex.outcome
 	o.Protocol = r.Proto
 	o.Referer = r.Referer()
 	o.UserAgent = r.UserAgent()
-	o.Forwarded = x.hops > 0
+	o.Forwarded = ex.hops > 0
 
 	if !o.Client.IsValid() {
 		peer, _ := netip.ParseAddrPort(r.RemoteAddr)

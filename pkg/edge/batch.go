@@ -14,8 +14,9 @@ import (
 
 // serveElements handles another edge's request for the separate results of a batch. It reports whether it has
 // responded.
-func (srv *apiServer) serveElements(w http.ResponseWriter, r *http.Request, x *exchange, p *plan, early *interim) bool {
-	got, err := x.dataset.misses.Elements(r.Context(), srv.planner.toSources(r, x, p))
+func (srv *apiServer) serveElements(w http.ResponseWriter, r *http.Request, ex *exchange, p *plan,
+	early *interim) bool {
+	got, err := ex.dataset.misses.Elements(r.Context(), srv.planner.toSources(r, ex, p))
 	if errors.Is(err, gather.ErrWhole) {
 		return false
 	}
@@ -27,12 +28,12 @@ func (srv *apiServer) serveElements(w http.ResponseWriter, r *http.Request, x *e
 	case err != nil:
 		srv.responder.fail(w, r, err)
 	case got.Answer != nil:
-		srv.responder.relay(w, r, x, got.Answer, "uri-miss", nil)
+		srv.responder.relay(w, r, ex, got.Answer, "uri-miss", nil)
 	default:
 		defer got.Elements.Close()
 
 		status := rfc9111.CacheStatus{Cache: srv.node(), Hit: got.Hit, Fwd: got.Fwd, Detail: got.Detail}
-		x.outcome.Cache = cmp.Or(got.Fwd, "hit")
+		ex.outcome.Cache = cmp.Or(got.Fwd, "hit")
 		w.Header().Set("Cache-Status", status.String())
 		w.Header()["Via"] = srv.responder.via(r)
 		assemble.Respond(r.Context(), w, got.Elements)

@@ -10,13 +10,13 @@ import (
 
 // translatesMart reports whether r is a request of BioMart's web service that this node translates. It needs the whole
 // body, and a catalogue with the endpoints. Any other request goes on as it is.
-func (dp *dispatcher) translatesMart(r *http.Request, x *exchange) bool {
-	buffered := r.ContentLength == 0 || x.held.content() != nil
+func (dp *dispatcher) translatesMart(r *http.Request, ex *exchange) bool {
+	buffered := r.ContentLength == 0 || ex.held.content() != nil
 	if !martquery.IsServiceRequest(r) || dp.mode() != Auto || !buffered {
 		return false
 	}
 
-	current := x.dataset.keeper.Settled(x.sendProcessing).Current
+	current := ex.dataset.keeper.Settled(ex.sendProcessing).Current
 	if current == nil {
 		return false
 	}
@@ -33,21 +33,21 @@ func (dp *dispatcher) translatesMart(r *http.Request, x *exchange) bool {
 
 // serveMart translates a request of BioMart's web service, serves it, and translates the response back. Other
 // nodes get only the translation, so they need not know the client's Host.
-func (dp *dispatcher) serveMart(w http.ResponseWriter, r *http.Request, x *exchange, next http.Handler) {
+func (dp *dispatcher) serveMart(w http.ResponseWriter, r *http.Request, ex *exchange, next http.Handler) {
 	out := martquery.NewWriter(w, r)
-	arrival := martquery.Arrival{TLS: x.scheme == "https", Prefix: x.prefix, Forwarded: x.hops > 0}
+	arrival := martquery.Arrival{TLS: ex.scheme == "https", Prefix: ex.prefix, Forwarded: ex.hops > 0}
 
-	translated, body, err := martquery.Translate(r, x.held.content(), arrival)
+	translated, body, err := martquery.Translate(r, ex.held.content(), arrival)
 	if err == nil {
-		x.translated = true
-		x.held.translation = body
-		x.query = translated.URL.RawQuery
-		dp.act(out, translated, x, next)
+		ex.translated = true
+		ex.held.translation = body
+		ex.query = translated.URL.RawQuery
+		dp.act(out, translated, ex, next)
 	} else {
-		x.outcome.Action = "refuse"
+		ex.outcome.Action = "refuse"
 		dp.responder.fail(out, r, &failure{status: http.StatusBadRequest, message: err.Error()})
 	}
 
-	x.finishSending()
+	ex.finishSending()
 	out.Finish()
 }

@@ -77,34 +77,34 @@ func (h *heldMemory) release() {
 
 // receive returns r with its body in memory and its length stated, if the body is short enough for a key or a retry.
 // Another body is passed on while it arrives. So is one of unknown length, unless mayBeKey is set. The caller calls
-// x.held.dropBody in any case.
-func (ad *admission) receive(r *http.Request, x *exchange, mayBeKey bool) (*http.Request, error) {
+// ex.held.dropBody in any case.
+func (ad *admission) receive(r *http.Request, ex *exchange, mayBeKey bool) (*http.Request, error) {
 	mayBeStream := r.ContentLength < 0 && !mayBeKey
 	if mayBeStream || r.ContentLength > maxPost {
-		return r, ad.claimPassed(r, x)
+		return r, ad.claimPassed(r, ex)
 	}
 
 	intake := ad.intake
-	if x.fromEdge() {
-		intake.Hops = x.hops
+	if ex.fromEdge() {
+		intake.Hops = ex.hops
 	}
-	if err := ad.claimBuffered(r, x); err != nil {
+	if err := ad.claimBuffered(r, ex); err != nil {
 		return nil, err
 	}
 
-	body, err := intake.Receive(r.Context(), turns.ClientOf(x.client), r.Body, r.ContentLength)
+	body, err := intake.Receive(r.Context(), turns.ClientOf(ex.client), r.Body, r.ContentLength)
 	if err != nil {
 		return nil, ad.uploadError(err)
 	}
 
 	received := *r
 	if len(body.Bytes) > maxPost { // its length was unknown
-		x.held.start = body
+		ex.held.start = body
 		received.Body = io.NopCloser(io.MultiReader(freedAtEnd{body}, r.Body))
-		return &received, ad.claimPassed(r, x)
+		return &received, ad.claimPassed(r, ex)
 	}
 
-	x.held.body = body
+	ex.held.body = body
 	received.Body, received.ContentLength = body, int64(len(body.Bytes))
 	if r.ContentLength >= 0 {
 		return &received, nil
@@ -112,7 +112,7 @@ func (ad *admission) receive(r *http.Request, x *exchange, mayBeKey bool) (*http
 
 	// From here on, the request is the same as one that has stated its length.
 	received.TransferEncoding, received.Trailer = nil, nil
-	return &received, ad.claimBuffered(&received, x)
+	return &received, ad.claimBuffered(&received, ex)
 }
 
 // freedAtEnd is the start of a passed body. It returns its memory once it is sent, because the rest may take long.
@@ -127,35 +127,36 @@ func (f freedAtEnd) Read(p []byte) (int, error) {
 }
 
 // claimBuffered claims the memory in which a body arrives that is read in full.
-func (ad *admission) claimBuffered(r *http.Request, x *exchange) error {
+func (ad *admission) claimBuffered(r *http.Request, ex *exchange) error {
 	cost := budget.HeaderBytes(r) + budget.BufferBytes(r.ContentLength)
 	if cost > budget.Light {
-		return ad.claimUpload(x, cost)
+		return ad.claimUpload(ex, cost)
 	}
 
-	x.held.claim.Release()
-	x.held.claim = nil
+	ex.held.claim.Release()
+	ex.held.claim = nil
 	return nil
 }
 
 // claimPassed claims the memory of a body that is passed on while it arrives.
-func (ad *admission) claimPassed(r *http.Request, x *exchange) error {
+func (ad *admission) claimPassed(r *http.Request, ex *exchange) error {
 	header := budget.HeaderBytes(r)
 
 	// With HTTP/1, a body that waits stays in the kernel. Another edge's request must not wait in a circle.
 	switch {
 	case r.ProtoMajor == 3:
-		return ad.claimUpload(x, header+passedBodyBytesHTTP3)
-	case r.ProtoMajor != 1 || x.fromEdge():
-		return ad.claimUpload(x, header+passedBodyBytes)
+		return ad.claimUpload(ex, header+passedBodyBytesHTTP3)
+	case r.ProtoMajor != 1 || ex.fromEdge():
+		return ad.claimUpload(ex, header+passedBodyBytes)
 	}
 
-	if err := ad.claimUpload(x, header); err != nil {
+	if err := ad.claimUpload(ex, header); err != nil {
 		return err
 	}
 
 	var err error
-	x.held.buffers, err = ad.intake.Budget.Await(r.Context(), turns.ClientOf(x.client), budget.Passed, passedBodyBytes)
+	client := turns.ClientOf(ex.client)
+	ex.held.buffers, err = ad.intake.Budget.Await(r.Context(), client, budget.Passed, passedBodyBytes)
 	if err != nil {
 		return ad.uploadError(err)
 	}
@@ -163,11 +164,11 @@ func (ad *admission) claimPassed(r *http.Request, x *exchange) error {
 }
 
 // claimUpload replaces the claim of a request with a body.
-func (ad *admission) claimUpload(x *exchange, cost int64) error {
-	x.held.claim.Release()
+func (ad *admission) claimUpload(ex *exchange, cost int64) error {
+	ex.held.claim.Release()
 
-	x.held.claim = ad.intake.Budget.Try(turns.ClientOf(x.client), budget.Upload, budget.RequestBytes+cost)
-	if x.held.claim == nil {
+	ex.held.claim = ad.intake.Budget.Try(turns.ClientOf(ex.client), budget.Upload, budget.RequestBytes+cost)
+	if ex.held.claim == nil {
 		return ad.refuseForMemory()
 	}
 	return nil
@@ -182,14 +183,14 @@ func (ad *admission) uploadError(err error) error {
 }
 
 // claimMiss claims the memory of a request that is about to wait for another server, unless its upload has done so.
-func (ad *admission) claimMiss(x *exchange) error {
-	if x.held.claim != nil {
+func (ad *admission) claimMiss(ex *exchange) error {
+	if ex.held.claim != nil {
 		return nil
 	}
 
-	cost := budget.RequestBytes + 2*budget.HeaderBytes(x.held.request) // the header is sent on
-	x.held.claim = ad.intake.Budget.Try(turns.ClientOf(x.client), budget.Miss, cost)
-	if x.held.claim == nil {
+	cost := budget.RequestBytes + 2*budget.HeaderBytes(ex.held.request) // the header is sent on
+	ex.held.claim = ad.intake.Budget.Try(turns.ClientOf(ex.client), budget.Miss, cost)
+	if ex.held.claim == nil {
 		return ad.refuseForMemory()
 	}
 	return nil

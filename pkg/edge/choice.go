@@ -80,8 +80,8 @@ func setChoiceCookie(h http.Header, chosen region.Name, stay time.Duration) {
 }
 
 // clearRoutingCookie deletes the cookie if a browser sends redirect=force.
-func (x *exchange) clearRoutingCookie(r *http.Request, h http.Header) {
-	if x.steering.redirect != "force" || !x.navigation {
+func (ex *exchange) clearRoutingCookie(r *http.Request, h http.Header) {
+	if ex.steering.redirect != "force" || !ex.navigation {
 		return
 	}
 	if _, err := r.Cookie(stayCookie); err == nil {
@@ -91,22 +91,22 @@ func (x *exchange) clearRoutingCookie(r *http.Request, h http.Header) {
 
 // forgetPassedChoice lets a region's host state a choice on this page only. A forwarded request has lost the client's
 // hostname, so the first edge does it.
-func (dp *dispatcher) forgetPassedChoice(r *http.Request, x *exchange, h http.Header) {
-	isPassed := x.chosen != "" && x.hops == 0 && x.decision.HostKind != region.Canonical
-	if isPassed && x.navigation && dp.mode().hasPage(r.URL.Path) {
+func (dp *dispatcher) forgetPassedChoice(r *http.Request, ex *exchange, h http.Header) {
+	isPassed := ex.chosen != "" && ex.hops == 0 && ex.decision.HostKind != region.Canonical
+	if isPassed && ex.navigation && dp.mode().hasPage(r.URL.Path) {
 		setRoutingCookie(h, choseEarlier, choseEarlierMaxAge)
 	}
 }
 
 // redirectQuery returns the query for a redirect. For a page it adds the user's choice of region.
-func (dp *dispatcher) redirectQuery(r *http.Request, x *exchange) string {
-	if len(r.Header["Cookie"]) == 0 || !x.navigation || !dp.mode().hasPage(r.URL.Path) {
-		return x.query
+func (dp *dispatcher) redirectQuery(r *http.Request, ex *exchange) string {
+	if len(r.Header["Cookie"]) == 0 || !ex.navigation || !dp.mode().hasPage(r.URL.Path) {
+		return ex.query
 	}
 	if _, chosen := readRoutingCookie(r); chosen == "" {
-		return x.query
+		return ex.query
 	}
-	return withParam(x.query, chosenParam, string(x.chosen))
+	return withParam(ex.query, chosenParam, string(ex.chosen))
 }
 
 // hasPage reports whether path is always a page, regardless of the API.
@@ -116,7 +116,7 @@ func (m Mode) hasPage(path string) bool {
 
 // choose handles a page request that selects a region, and reports whether it did. The canonical host stores the
 // choice in a cookie and redirects to the region's host, which displays it once.
-func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, x *exchange) bool {
+func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, ex *exchange) bool {
 	if !strings.Contains(r.URL.RawQuery, "mirror-") || !dp.mode().hasPage(r.URL.Path) {
 		return false
 	}
@@ -127,45 +127,45 @@ func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, x *exchange
 	}
 	h := w.Header()
 	h["Cache-Control"], h["Vary"] = dp.responder.fixed.private, dp.responder.fixed.varyRedirect
-	if _, ok := x.snapshot.Map.Region(region.Name(wish)); (wish != "" && !ok) || !plainName(chosen) {
+	if _, ok := ex.snapshot.Map.Region(region.Name(wish)); (wish != "" && !ok) || !plainName(chosen) {
 		http.Error(w, fmt.Sprintf("%s: there is no region %.40q; write one of %s, or nothing for the nearest",
-			chooseParam, wish+chosen, names(x.snapshot.Map.Regions())), http.StatusBadRequest)
+			chooseParam, wish+chosen, names(ex.snapshot.Map.Regions())), http.StatusBadRequest)
 		return true
 	}
-	x.steering = steering{redirect: "force"}
+	ex.steering = steering{redirect: "force"}
 	if wish != "" {
-		x.steering.prefer = []region.Name{region.Name(wish)}
+		ex.steering.prefer = []region.Name{region.Name(wish)}
 	}
-	dp.route(r, x)
+	dp.route(r, ex)
 	base := ""
-	switch canonical := x.decision.HostKind == region.Canonical; {
+	switch canonical := ex.decision.HostKind == region.Canonical; {
 	case chooses && canonical:
 		setChoiceCookie(h, region.Name(wish), choiceMaxAge)
 		// Redirect even if this region was chosen, so that browsers without cookies stay here.
-		near, ok := x.snapshot.Map.Region(x.decision.Nearest)
+		near, ok := ex.snapshot.Map.Region(ex.decision.Nearest)
 		if ok && (near.Name != dp.region() || wish == string(dp.region())) {
-			base, rest = near.URLFor(x.scheme), withParam(rest, chosenParam, wish)
+			base, rest = near.URLFor(ex.scheme), withParam(rest, chosenParam, wish)
 		}
-	case chooses && x.snapshot.Map.CanonicalURL() == "": // a single edge has no other host to pass the choice to
+	case chooses && ex.snapshot.Map.CanonicalURL() == "": // a single edge has no other host to pass the choice to
 	case chooses:
 		if wish == "" {
 			setRoutingCookie(h, "", 0)
 		} else {
 			setRoutingCookie(h, choseEarlier, choseEarlierMaxAge)
 		}
-		base, rest = x.snapshot.Map.CanonicalURL(), withParam(rest, chooseParam, wish)
+		base, rest = ex.snapshot.Map.CanonicalURL(), withParam(rest, chooseParam, wish)
 	case !canonical:
 		setChoiceCookie(h, region.Name(chosen), passedMaxAge)
 	}
 
-	to := x.prefix + rootedPath(r)
+	to := ex.prefix + rootedPath(r)
 	if base != "" {
-		to = strings.TrimSuffix(base, "/") + x.regionalPrefix() + rootedPath(r)
+		to = strings.TrimSuffix(base, "/") + ex.regionalPrefix() + rootedPath(r)
 	}
 	if rest != "" {
 		to += "?" + rest
 	}
-	x.outcome.Action = string(route.Redirect)
+	ex.outcome.Action = string(route.Redirect)
 	h["Location"] = []string{to}
 	w.WriteHeader(http.StatusSeeOther)
 	return true

@@ -10,11 +10,12 @@ import (
 )
 
 // Countries returns each country's first and second region for page loads, with the reason.
-func (x Explainer) Countries() []status.CountryRoute {
+func (explainer Explainer) Countries() []status.CountryRoute {
 	codes := geo.Countries()
 	list := make([]status.CountryRoute, 0, len(codes))
 	for _, code := range codes {
-		d := x.router.Explain(route.Query{Place: topology.CountryPlace(code), Method: http.MethodGet, Navigation: true})
+		query := route.Query{Place: topology.CountryPlace(code), Method: http.MethodGet, Navigation: true}
+		d := explainer.router.Explain(query)
 		c := status.CountryRoute{Country: code, Name: geo.CountryName(code)}
 		for _, region := range d.Candidates {
 			trip := topology.Milliseconds(region.ExpectedRTT)

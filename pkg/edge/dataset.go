@@ -118,12 +118,12 @@ func (e *Edge) viewConfig(ds *dataset) topology.ViewConfig {
 		Published: func(origin string) (*apispec.Published, []apispec.Canary) {
 			return ds.keeper.View().Published(origin)
 		},
-		Updated: func(w *topology.Snapshot, rerouted bool) {
+		Updated: func(snapshot *topology.Snapshot, rerouted bool) {
 			if rerouted {
 				e.aliases.invalidate()
 			}
-			ds.keeper.Notice(w.CatalogueTag())
-			e.datasets.notice(w.Map)
+			ds.keeper.Notice(snapshot.CatalogueTag())
+			e.datasets.notice(snapshot.Map)
 		},
 	}
 }

@@ -18,11 +18,11 @@ import (
 // datasetsPath is reserved while the region map declares datasets.
 const datasetsPath = "/datasets"
 
-// chooseDataset sets x.dataset and x.prefix. It returns the request without the prefix. If the request selects no
-// dataset, the failure says why, and x has the default dataset.
-func (dp *dispatcher) chooseDataset(r *http.Request, x *exchange) (*http.Request, *failure) {
+// chooseDataset sets ex.dataset and ex.prefix. It returns the request without the prefix. If the request selects no
+// dataset, the failure says why, and ex has the default dataset.
+func (dp *dispatcher) chooseDataset(r *http.Request, ex *exchange) (*http.Request, *failure) {
 	table := dp.datasets.table.Load()
-	x.dataset = dp.datasets.standard
+	ex.dataset = dp.datasets.standard
 	if len(table.nonDefault()) == 0 && len(table.pastHosts) == 0 {
 		return r, nil
 	}
@@ -50,7 +50,7 @@ func (dp *dispatcher) chooseDataset(r *http.Request, x *exchange) (*http.Request
 		chosen, prefix = named, name.Prefix()
 	}
 
-	x.dataset, x.prefix = chosen, prefix
+	ex.dataset, ex.prefix = chosen, prefix
 	return rest, nil
 }
 
@@ -144,35 +144,35 @@ func cutDatasetPrefix(r *http.Request) (region.DatasetName, *http.Request) {
 
 // leavesPrefix reports whether a request could leave a path that a source's URL puts before it. Towards other nodes,
 // a further dataset always has such a path.
-func (x *exchange) leavesPrefix(r *http.Request) bool {
+func (ex *exchange) leavesPrefix(r *http.Request) bool {
 	if !urlpath.HasParentSegment(r.URL.Path) {
 		return false
 	}
 
 	hasPath := func(s fetch.Source) bool { return strings.Trim(s.URL.Path, "/") != "" }
-	return x.prefix != "" || x.dataset.prefix != "" || slices.ContainsFunc(x.dataset.topology.Sources(), hasPath)
+	return ex.prefix != "" || ex.dataset.prefix != "" || slices.ContainsFunc(ex.dataset.topology.Sources(), hasPath)
 }
 
 // regionalPrefix returns the prefix that keeps a link to another hostname inside the dataset. The default dataset has
 // none, because that hostname may lead to a node without datasets.
-func (x *exchange) regionalPrefix() string { return x.dataset.prefix }
+func (ex *exchange) regionalPrefix() string { return ex.dataset.prefix }
 
 // asSent returns r with the target that the client sent.
-func (x *exchange) asSent(r *http.Request) *http.Request {
-	if x.prefix == "" {
+func (ex *exchange) asSent(r *http.Request) *http.Request {
+	if ex.prefix == "" {
 		return r
 	}
 
 	sent := *r
-	sent.RequestURI = x.outcome.Target
+	sent.RequestURI = ex.outcome.Target
 	return &sent
 }
 
 // withPrefix returns a response header whose URLs stay below the client's prefix. Stored responses and those between
 // edges have no prefix, because they also serve clients of a hostname.
-func (x *exchange) withPrefix(h http.Header) http.Header {
-	if x.prefix == "" || x.hops > 0 {
+func (ex *exchange) withPrefix(h http.Header) http.Header {
+	if ex.prefix == "" || ex.hops > 0 {
 		return h
 	}
-	return respond.WithPathPrefix(h, x.prefix)
+	return respond.WithPathPrefix(h, ex.prefix)
 }

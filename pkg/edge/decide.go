@@ -18,72 +18,73 @@ func (dp *dispatcher) decide(next http.Handler) http.Handler {
 		if dp.preflight(w, r) {
 			return
 		}
-		x := exchangeOf(r)
+		ex := exchangeOf(r)
 		if r.Method == http.MethodTrace { // it would reveal internal headers (RFC 9110 §9.3.8)
-			x.outcome.Action = "refuse"
+			ex.outcome.Action = "refuse"
 			dp.responder.fail(w, r, &failure{status: http.StatusMethodNotAllowed, message: "TRACE is not supported"})
 			return
 		}
-		if x.hops > x.maxHops() {
-			x.outcome.Action = "refuse"
+		if ex.hops > ex.maxHops() {
+			ex.outcome.Action = "refuse"
 			dp.responder.fail(w, r,
 				&failure{status: http.StatusLoopDetected, message: "this request is looping between mirrors"})
 			return
 		}
-		if err := dp.admission.admitRequest(r.Context(), x); err != nil {
-			x.outcome.Action = "refuse"
+		if err := dp.admission.admitRequest(r.Context(), ex); err != nil {
+			ex.outcome.Action = "refuse"
 			dp.responder.fail(w, r, err)
 			return
 		}
-		if !x.decided {
-			dp.route(r, x)
+		if !ex.decided {
+			dp.route(r, ex)
 		}
-		dp.forgetPassedChoice(r, x, w.Header())
+		dp.forgetPassedChoice(r, ex, w.Header())
 
-		forwards := x.decision.Action != route.Redirect && x.decision.Action != route.Refuse
+		forwards := ex.decision.Action != route.Redirect && ex.decision.Action != route.Refuse
 		if forwards && r.ContentLength != 0 {
-			defer x.held.dropBody()
+			defer ex.held.dropBody()
 
-			received, err := dp.receive(r, x)
+			received, err := dp.receive(r, ex)
 			if err != nil {
-				x.outcome.Action = "refuse"
+				ex.outcome.Action = "refuse"
 				dp.responder.fail(w, r, err)
 				return
 			}
 			r = received
 		}
 
-		if dp.translatesMart(r, x) {
-			dp.serveMart(w, r, x, next)
+		if dp.translatesMart(r, ex) {
+			dp.serveMart(w, r, ex, next)
 			return
 		}
-		dp.act(w, r, x, next)
+		dp.act(w, r, ex, next)
 	})
 }
 
 // act carries out the routing decision.
-func (dp *dispatcher) act(w http.ResponseWriter, r *http.Request, x *exchange, next http.Handler) {
-	switch x.decision.Action {
+func (dp *dispatcher) act(w http.ResponseWriter, r *http.Request, ex *exchange, next http.Handler) {
+	switch ex.decision.Action {
 	case route.Redirect:
-		dp.redirect(w, r, x)
+		dp.redirect(w, r, ex)
 	case route.Proxy:
-		dp.api.proxy(w, r, x)
+		dp.api.proxy(w, r, ex)
 	case route.Refuse:
-		dp.responder.fail(w, r, &failure{status: http.StatusServiceUnavailable, message: x.decision.Reason(), retryAfter: 5})
+		dp.responder.fail(w, r, &failure{status: http.StatusServiceUnavailable,
+			message: ex.decision.Reason(), retryAfter: 5})
 	default:
-		if x.steering.redirect == "no" && x.navigation {
+		if ex.steering.redirect == "no" && ex.navigation {
 			setRoutingCookie(w.Header(), "no", 24*time.Hour)
 		}
-		x.clearRoutingCookie(r, w.Header())
+		ex.clearRoutingCookie(r, w.Header())
 		next.ServeHTTP(w, r)
 	}
 }
 
 // route locates the client and gets the decision from package route.
-func (dp *dispatcher) route(r *http.Request, x *exchange) {
-	x.place = dp.locator().Locate(x.client)
-	force := x.steering.redirect == "force"
-	stay, prefer := x.steering.redirect == "no", x.steering.prefer
+func (dp *dispatcher) route(r *http.Request, ex *exchange) {
+	ex.place = dp.locator().Locate(ex.client)
+	force := ex.steering.redirect == "force"
+	stay, prefer := ex.steering.redirect == "no", ex.steering.prefer
 
 	// BioMart's clients and crawlers that ask for their rules must not be redirected, and a POST never is.
 	method := r.Method
@@ -91,21 +92,21 @@ func (dp *dispatcher) route(r *http.Request, x *exchange) {
 		method = http.MethodPost
 	}
 
-	x.navigation = route.Navigation(method, r.Header)
-	if x.steering.redirect == "" {
-		stay, x.chosen = readRoutingCookie(r)
-		if x.chosen != "" && x.navigation { // the cookie does not affect scripts
-			prefer = append(slices.Clip(prefer), x.chosen)
+	ex.navigation = route.Navigation(method, r.Header)
+	if ex.steering.redirect == "" {
+		stay, ex.chosen = readRoutingCookie(r)
+		if ex.chosen != "" && ex.navigation { // the cookie does not affect scripts
+			prefer = append(slices.Clip(prefer), ex.chosen)
 		}
 	}
-	x.decision = x.snapshot.Router.Decide(route.Query{
-		Client: x.client, Place: x.place, Host: r.Host, Method: method, Class: apispec.ClassOf(r.URL.Path),
-		Navigation: x.navigation, Stay: stay, Force: force,
-		Prefer: prefer, Avoid: x.steering.avoid, Forwarded: x.hops > 0,
+	ex.decision = ex.snapshot.Router.Decide(route.Query{
+		Client: ex.client, Place: ex.place, Host: r.Host, Method: method, Class: apispec.ClassOf(r.URL.Path),
+		Navigation: ex.navigation, Stay: stay, Force: force,
+		Prefer: prefer, Avoid: ex.steering.avoid, Forwarded: ex.hops > 0,
 	})
-	x.decided = true
-	d, o := &x.decision, &x.outcome
-	o.Country = x.place.Country
+	ex.decided = true
+	d, o := &ex.decision, &ex.outcome
+	o.Country = ex.place.Country
 	o.Action = string(d.Action)
 	o.Region = string(d.Region)
 	o.Nearest = string(d.Nearest)
@@ -115,23 +116,23 @@ func (dp *dispatcher) route(r *http.Request, x *exchange) {
 		o.Reason = d.Reason()
 	}
 	if d.Action != route.Redirect { // a redirect has no Server-Timing
-		x.located = dp.now().Sub(x.start)
+		ex.located = dp.now().Sub(ex.start)
 	}
 }
 
 // redirect sends a browser to the chosen region's hostname with an uncacheable 307.
-func (dp *dispatcher) redirect(w http.ResponseWriter, r *http.Request, x *exchange) {
+func (dp *dispatcher) redirect(w http.ResponseWriter, r *http.Request, ex *exchange) {
 	const before = "Your nearest mirror is "
-	to, _ := x.snapshot.Map.Region(x.decision.Region)
-	base, query := to.URLFor(x.scheme)+x.regionalPrefix(), dp.redirectQuery(r, x)
+	to, _ := ex.snapshot.Map.Region(ex.decision.Region)
+	base, query := to.URLFor(ex.scheme)+ex.regionalPrefix(), dp.redirectQuery(r, ex)
 	text := before + base + rootedPath(r) + "\n"
 	if query != "" {
 		text = before + base + rootedPath(r) + "?" + query + "\n"
 	}
 
 	h := w.Header()
-	x.clearRoutingCookie(r, h)
-	dp.responder.setMirrorHeaders(h, r, x)
+	ex.clearRoutingCookie(r, h)
+	dp.responder.setMirrorHeaders(h, r, ex)
 	// Scripts cannot read a redirect's headers. A map of at most eight entries is also cheaper to build and
 	// copy.
 	delete(h, "Access-Control-Expose-Headers")
@@ -146,12 +147,12 @@ func (dp *dispatcher) redirect(w http.ResponseWriter, r *http.Request, x *exchan
 		io.WriteString(w, text)
 	}
 
-	x.series, x.reusable = x.dataset.redirects.Load(), true
-	if x.series == nil || x.series.Why() != x.outcome.Why {
-		o := x.outcome
+	ex.series, ex.reusable = ex.dataset.redirects.Load(), true
+	if ex.series == nil || ex.series.Why() != ex.outcome.Why {
+		o := ex.outcome
 		o.Status = http.StatusTemporaryRedirect
-		x.series = dp.metrics().Series(o)
-		x.dataset.redirects.Store(x.series)
+		ex.series = dp.metrics().Series(o)
+		ex.dataset.redirects.Store(ex.series)
 	}
-	dp.aliases.addRedirect(r, x, h, text, base)
+	dp.aliases.addRedirect(r, ex, h, text, base)
 }

@@ -27,16 +27,16 @@ func (f *failure) Error() string { return f.message }
 
 // fail writes err as a JSON error response.
 func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
-	x := exchangeOf(r)
+	ex := exchangeOf(r)
 	f, fwd := classify(r, err)
 	fetchErr, _ := errors.AsType[*fetch.Error](err)
-	if x.outcome.Source == "" && fetchErr != nil && len(fetchErr.Attempts) > 0 {
-		x.outcome.Source = fetchErr.Attempts[len(fetchErr.Attempts)-1].Source.Name
+	if ex.outcome.Source == "" && fetchErr != nil && len(fetchErr.Attempts) > 0 {
+		ex.outcome.Source = fetchErr.Attempts[len(fetchErr.Attempts)-1].Source.Name
 	}
 
 	h := w.Header()
 	clear(h)
-	rs.setMirrorHeaders(h, r, x)
+	rs.setMirrorHeaders(h, r, ex)
 	h.Set("Cache-Control", "no-store")
 	h.Set("Content-Type", apispec.JSON)
 	h.Set("X-Content-Type-Options", "nosniff")
@@ -53,7 +53,7 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 		http.NewResponseController(w).SetReadDeadline(time.Now().Add(abortLinger))
 	}
 
-	x.outcome.Cache = "uri-miss"
+	ex.outcome.Cache = "uri-miss"
 	body, _ := json.Marshal(map[string]string{"error": f.message})
 	h.Set("Content-Length", strconv.Itoa(len(body)+1))
 	w.WriteHeader(f.status)

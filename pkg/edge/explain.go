@@ -39,37 +39,39 @@ func (e *Edge) explainerOf(ds *dataset) Explainer {
 	return Explainer{edge: e, node: e.Node, m: now.Map, router: now.Router, dataset: region.DatasetName(ds.namespace)}
 }
 
-// Select returns the Explainer for the dataset that a name or a client's host selects. If neither does, it returns x.
-func (x Explainer) Select(name region.DatasetName, host string) (Explainer, error) {
-	byHost, ofDataset := x.m.DatasetByHost(hostname(host))
+// Select returns the Explainer for the dataset that a name or a client's host selects. If neither does, the dataset
+// stays the same.
+func (explainer Explainer) Select(name region.DatasetName, host string) (Explainer, error) {
+	byHost, ofDataset := explainer.m.DatasetByHost(hostname(host))
 	if ofDataset && name != "" && name != byHost {
-		return x, fmt.Errorf("%s serves only the dataset %s; leave out the host or the dataset", hostname(host), byHost)
+		return explainer, fmt.Errorf("%s serves only the dataset %s; leave out the host or the dataset",
+			hostname(host), byHost)
 	}
 
 	name = cmp.Or(byHost, name)
-	_, declared := x.m.Dataset(name)
+	_, declared := explainer.m.Dataset(name)
 
 	switch {
 	case name == "":
-	case x.edge != nil:
-		d, err := x.edge.Dataset(name)
+	case explainer.edge != nil:
+		d, err := explainer.edge.Dataset(name)
 		if err != nil {
-			return x, err
+			return explainer, err
 		}
-		x = x.edge.explainerOf(d.state)
+		explainer = explainer.edge.explainerOf(d.state)
 	case declared:
-		x.dataset = name
+		explainer.dataset = name
 	case name == region.DefaultDataset:
-		x.dataset = ""
+		explainer.dataset = ""
 	default:
-		return x, unknownDataset(name, x.m)
+		return explainer, unknownDataset(name, explainer.m)
 	}
-	return x, nil
+	return explainer, nil
 }
 
 // selectBy calls Select with the parameters dataset and host.
-func (x Explainer) selectBy(q url.Values) (Explainer, error) {
-	return x.Select(region.DatasetName(q.Get("dataset")), q.Get("host"))
+func (explainer Explainer) selectBy(q url.Values) (Explainer, error) {
+	return explainer.Select(region.DatasetName(q.Get("dataset")), q.Get("host"))
 }
 
 // ExplainUnprobed returns an Explainer that assumes that every region of the map is serving.
@@ -82,12 +84,13 @@ func ExplainUnprobed(m *region.Map, self region.Name) Explainer {
 }
 
 // Explain returns the decision for a client, with its reasons. host defaults to the first canonical host.
-func (x Explainer) Explain(client netip.Addr, place geo.Place, host string, navigation bool) status.Explanation {
-	q := x.query(client, place, host, navigation)
-	d := x.router.Explain(q)
+func (explainer Explainer) Explain(client netip.Addr, place geo.Place, host string,
+	navigation bool) status.Explanation {
+	q := explainer.query(client, place, host, navigation)
+	d := explainer.router.Explain(q)
 	s := status.Explanation{Place: placeOf(place), Host: q.Host, HostKind: string(d.HostKind), Navigation: navigation,
 		Action: string(d.Action), Region: d.Region, Nearest: d.Nearest, URL: d.URL, Reason: d.Reason(),
-		Revision: x.m.Revision(), Node: x.node, Dataset: x.dataset}
+		Revision: explainer.m.Revision(), Node: explainer.node, Dataset: explainer.dataset}
 	if client.IsValid() {
 		s.Client = client.String()
 	}
@@ -105,15 +108,15 @@ func (x Explainer) Explain(client netip.Addr, place geo.Place, host string, navi
 }
 
 // Route is a short form of Explain.
-func (x Explainer) Route(client netip.Addr, place geo.Place, host string, navigation bool) status.Routed {
-	d := x.router.Decide(x.query(client, place, host, navigation))
+func (explainer Explainer) Route(client netip.Addr, place geo.Place, host string, navigation bool) status.Routed {
+	d := explainer.router.Decide(explainer.query(client, place, host, navigation))
 	return status.Routed{Client: client.String(), Country: place.Country, Action: string(d.Action), Region: d.Region,
 		Nearest: d.Nearest, Reason: d.Reason()}
 }
 
-func (x Explainer) query(client netip.Addr, place geo.Place, host string, navigation bool) route.Query {
+func (explainer Explainer) query(client netip.Addr, place geo.Place, host string, navigation bool) route.Query {
 	if host == "" {
-		host = hostOf(first(x.m.Network().Canonical))
+		host = hostOf(first(explainer.m.Network().Canonical))
 	}
 	return route.Query{Client: client, Place: place, Host: host, Method: http.MethodGet, Navigation: navigation}
 }
@@ -138,17 +141,17 @@ func (e *Edge) ServeExplanation(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	x, err := e.Explainer().selectBy(q)
+	explainer, err := e.Explainer().selectBy(q)
 	if err != nil {
 		refuseExplanation(w, r, err.Error())
 		return
 	}
 	if allCountries {
-		writeJSON(w, r, http.StatusOK, x.Countries())
+		writeJSON(w, r, http.StatusOK, explainer.Countries())
 		return
 	}
 
-	answers, err := e.routeAll(x, q["addr"], q.Get("host"), asksForNavigation(r))
+	answers, err := e.routeAll(explainer, q["addr"], q.Get("host"), asksForNavigation(r))
 	if err != nil {
 		refuseExplanation(w, r, err.Error())
 		return
@@ -157,7 +160,8 @@ func (e *Edge) ServeExplanation(w http.ResponseWriter, r *http.Request) {
 }
 
 // routeAll returns the short result for each address.
-func (e *Edge) routeAll(x Explainer, addresses []string, host string, navigation bool) ([]status.Routed, error) {
+func (e *Edge) routeAll(explainer Explainer, addresses []string, host string,
+	navigation bool) ([]status.Routed, error) {
 	if len(addresses) > maxExplained {
 		return nil, fmt.Errorf("more than %d addr parameters; split the request", maxExplained)
 	}
@@ -170,7 +174,7 @@ func (e *Edge) routeAll(x Explainer, addresses []string, host string, navigation
 		}
 
 		client = client.Unmap()
-		answers = append(answers, x.Route(client, e.Locator.Locate(client), host, navigation))
+		answers = append(answers, explainer.Route(client, e.Locator.Locate(client), host, navigation))
 	}
 	return answers, nil
 }
@@ -188,16 +192,17 @@ func (e *Edge) explain(w http.ResponseWriter, r *http.Request) {
 	}
 
 	q := r.URL.Query()
-	x, err := e.explainerOf(ds).selectBy(q)
+	explainer, err := e.explainerOf(ds).selectBy(q)
 	if err != nil {
 		refuseExplanation(w, r, err.Error())
 		return
 	}
 
-	a := e.answer(x, q, asksForNavigation(r))
+	a := e.answer(explainer, q, asksForNavigation(r))
 	switch {
 	case a == nil:
-		writeJSON(w, r, http.StatusOK, x.Explain(client, e.Locator.Locate(client), q.Get("host"), asksForNavigation(r)))
+		explanation := explainer.Explain(client, e.Locator.Locate(client), q.Get("host"), asksForNavigation(r))
+		writeJSON(w, r, http.StatusOK, explanation)
 	case a.Error != "":
 		refuseExplanation(w, r, a.Error)
 	default:
@@ -210,8 +215,8 @@ func (e *Edge) Answer(q url.Values, navigation bool) *status.Asked {
 	return e.answer(e.Explainer(), q, navigation)
 }
 
-// answer is like Answer, for the dataset of x.
-func (e *Edge) answer(x Explainer, q url.Values, navigation bool) *status.Asked {
+// answer is like Answer, for the dataset of explainer.
+func (e *Edge) answer(explainer Explainer, q url.Values, navigation bool) *status.Asked {
 	a := &status.Asked{Addr: q.Get("addr"), Country: strings.ToUpper(q.Get("country"))}
 	place, asked, err := parsePlace(q)
 
@@ -236,7 +241,7 @@ func (e *Edge) answer(x Explainer, q url.Values, navigation bool) *status.Asked 
 		return a
 	}
 
-	a.Explanation = new(x.Explain(client, place, q.Get("host"), navigation))
+	a.Explanation = new(explainer.Explain(client, place, q.Get("host"), navigation))
 	return a
 }
 

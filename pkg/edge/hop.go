@@ -15,12 +15,12 @@ const warnEvery = time.Minute
 // verifyHop checks the Mirror-Hop header of a request from another edge. A valid signature only supplies the client's
 // address and scheme. Without one, the sender is served as an ordinary client. CDN-Loop needs no signature,
 // because it can only prevent forwarding.
-func (dp *dispatcher) verifyHop(r *http.Request, x *exchange) {
+func (dp *dispatcher) verifyHop(r *http.Request, ex *exchange) {
 	fields := r.Header[fetch.HopField]
 	if len(fields) == 0 {
 		return
 	}
-	x.waits = r.ProtoAtLeast(1, 1) // the sender's timeout applies even if verification fails
+	ex.waits = r.ProtoAtLeast(1, 1) // the sender's timeout applies even if verification fails
 
 	currentKeys := dp.hopKeys()
 	if currentKeys == nil {
@@ -31,31 +31,31 @@ func (dp *dispatcher) verifyHop(r *http.Request, x *exchange) {
 	if len(fields) > 1 {
 		field = ""
 	}
-	hop, err := keys.Verify(field, fetch.AskedOf(r), x.start)
+	hop, err := keys.Verify(field, fetch.AskedOf(r), ex.start)
 	if errors.Is(err, fetch.ErrHopUnsigned) && keys.None() && fromLoopback(r) {
 		err = nil
 	}
 	if err != nil {
-		dp.rejectHop(r, x, err)
+		dp.rejectHop(r, ex, err)
 		return
 	}
 	dp.metrics().Hop("believed")
-	x.hop, x.hops = hop, max(x.hops, 1)
+	ex.hop, ex.hops = hop, max(ex.hops, 1)
 	if hop.Client.IsValid() {
-		x.client = hop.Client
+		ex.client = hop.Client
 	}
 }
 
 // maxHops returns how many edges the request may have passed. The hop to a shield is extra, because it is the last.
-func (x *exchange) maxHops() int {
-	if x.lastHop {
+func (ex *exchange) maxHops() int {
+	if ex.lastHop {
 		return fetch.MaxHops + 1
 	}
 	return fetch.MaxHops
 }
 
 // rejectHop counts an invalid hop and logs it at a limited rate.
-func (dp *dispatcher) rejectHop(r *http.Request, x *exchange, err error) {
+func (dp *dispatcher) rejectHop(r *http.Request, ex *exchange, err error) {
 	result, about := "form", r.RemoteAddr
 	skew, isSkewed := errors.AsType[*fetch.SkewError](err)
 
@@ -73,10 +73,10 @@ func (dp *dispatcher) rejectHop(r *http.Request, x *exchange, err error) {
 	if skew != nil { // the name is signed, so the number of keys is bounded
 		key += " " + skew.Node
 	}
-	if _, logged := dp.warned.Get(key, x.start); logged {
+	if _, logged := dp.warned.Get(key, ex.start); logged {
 		return
 	}
-	dp.warned.Put(key, true, x.start.Add(warnEvery), x.start)
+	dp.warned.Put(key, true, ex.start.Add(warnEvery), ex.start)
 	if skew != nil {
 		dp.logger().Warn("ignored a hop signature because the clocks differ; set the clock on both nodes", "node", about,
 			"ahead", skew.By)

@@ -17,8 +17,8 @@ type interim struct {
 }
 
 // forwardInterim enables 1xx forwarding for a request without a catalogue entry.
-func (x *exchange) forwardInterim(w http.ResponseWriter, r *http.Request, p *plan) *interim {
-	i := &x.interim
+func (ex *exchange) forwardInterim(w http.ResponseWriter, r *http.Request, p *plan) *interim {
+	i := &ex.interim
 	i.w = w
 
 	if p.Endpoint == nil && r.ProtoAtLeast(1, 1) {
@@ -45,16 +45,16 @@ func (i *interim) send(status int, h http.Header) {
 }
 
 // sendProcessing sends 102 (Processing) to a requesting edge. That edge can then tell a slow origin from a dead node.
-func (x *exchange) sendProcessing() {
-	if !x.waits {
+func (ex *exchange) sendProcessing() {
+	if !ex.waits {
 		return
 	}
-	x.waits = false
+	ex.waits = false
 
-	h := x.meter.Header()
+	h := ex.meter.Header()
 	kept := h.Clone() // the interim response must not carry the final headers
 	clear(h)
-	x.meter.WriteHeader(http.StatusProcessing)
+	ex.meter.WriteHeader(http.StatusProcessing)
 	maps.Copy(h, kept)
 }
 

@@ -67,18 +67,18 @@ type countingStore struct {
 	writes *writeCounters
 }
 
-func (n countingStore) Put(ctx context.Context, r *store.Response, keep time.Duration) {
-	n.Store.Put(ctx, r, keep)
-	n.writes.of(r.Key).Add(1)
+func (s countingStore) Put(ctx context.Context, r *store.Response, keep time.Duration) {
+	s.Store.Put(ctx, r, keep)
+	s.writes.of(r.Key).Add(1)
 }
 
-func (n countingStore) Delete(ctx context.Context, key string) {
-	n.Store.Delete(ctx, key)
-	n.writes.of(key).Add(1)
+func (s countingStore) Delete(ctx context.Context, key string) {
+	s.Store.Delete(ctx, key)
+	s.writes.of(key).Add(1)
 }
 
-func (n countingStore) ReadAhead(ctx context.Context, keys iter.Seq[string]) context.Context {
-	return store.ReadAhead(ctx, n.Store, keys)
+func (s countingStore) ReadAhead(ctx context.Context, keys iter.Seq[string]) context.Context {
+	return store.ReadAhead(ctx, s.Store, keys)
 }
 
 // laneTiming is the fast path's Server-Timing. Its durations round to zero.
@@ -131,41 +131,41 @@ func (al *aliases) countHit(peer netip.AddrPort, a *lane.Alias, target []byte, s
 
 // key returns the alias key for a response, or nil. The response must be a hit, be requested repeatedly and
 // depend only on the headers that the lane compares.
-func (al *aliases) key(r *http.Request, x *exchange, p *plan, f *httpcache.Response) []byte {
+func (al *aliases) key(r *http.Request, ex *exchange, p *plan, resp *httpcache.Response) []byte {
 	table := al.table
 	switch {
-	case table == nil, !f.Hit, aliasLifetime(x, p, f) < time.Second:
+	case table == nil, !resp.Hit, aliasLifetime(ex, p, resp) < time.Second:
 		return nil
-	case !al.headsOnly() && !table.Fits(int64(f.Entry.Body.Len())):
+	case !al.headsOnly() && !table.Fits(int64(resp.Entry.Body.Len())):
 		return nil
-	case x.decision.Action != route.Serve, x.steering.present(), x.query != r.URL.RawQuery, x.ignored, x.hops > 0:
+	case ex.decision.Action != route.Serve, ex.steering.present(), ex.query != r.URL.RawQuery, ex.ignored, ex.hops > 0:
 		return nil
-	case x.translated: // the client gets another response than the recorded one
+	case ex.translated: // the client gets another response than the recorded one
 		return nil
 	case slices.ContainsFunc(r.Header["Cookie"], ownCookie): // the cache saw the request without these cookies
 		return nil
-	case len(r.Header["Range"]) > 0 && (al.headsOnly() || f.Entry.Status != http.StatusOK):
+	case len(r.Header["Range"]) > 0 && (al.headsOnly() || resp.Entry.Status != http.StatusOK):
 		return nil
 	case al.headsOnly() && r.ProtoMajor == 2 && needsBody(r): // the lane reads no stored body for HTTP/2
 		return nil
 	}
 
 	var buffer [512]byte
-	key, ok := lane.AppendForwardedKey(buffer[:0], x.asSent(r), nil, x.viaProxy)
-	class := al.classOf(x)
+	key, ok := lane.AppendForwardedKey(buffer[:0], ex.asSent(r), nil, ex.viaProxy)
+	class := al.classOf(ex)
 	if !ok || !table.Again(key, class) {
 		return nil
 	}
 
 	// Most requests are not repeated, so Vary is read only now. It does not change the key, but may rule it out.
-	vary, all := rfc9111.VaryFields(f.Entry.Header)
-	key, ok = lane.AppendForwardedKey(buffer[:0], x.asSent(r), vary, x.viaProxy)
+	vary, all := rfc9111.VaryFields(resp.Entry.Header)
+	key, ok = lane.AppendForwardedKey(buffer[:0], ex.asSent(r), vary, ex.viaProxy)
 	if !ok || all {
 		return nil
 	}
 
 	// An alias without a body may refer to a response that another node replaced.
-	if table.Get(key, class, x.generation, x.start) != nil && !al.headsOnly() {
+	if table.Get(key, class, ex.generation, ex.start) != nil && !al.headsOnly() {
 		return nil
 	}
 	return append([]byte(nil), key...)
@@ -173,14 +173,14 @@ func (al *aliases) key(r *http.Request, x *exchange, p *plan, f *httpcache.Respo
 
 // aliasLifetime returns how long a hit may be repeated. A stale one is repeated for a second, so that the handler soon
 // starts another validation if the running one fails.
-func aliasLifetime(x *exchange, p *plan, f *httpcache.Response) time.Duration {
-	switch f.Reuse.Verdict {
+func aliasLifetime(ex *exchange, p *plan, resp *httpcache.Response) time.Duration {
+	switch resp.Reuse.Verdict {
 	case rfc9111.Fresh:
-		return f.Reuse.TTL
+		return resp.Reuse.TTL
 
 	case rfc9111.StaleWhileRevalidate:
 		request := rfc9111.Request{Method: p.Method, Header: p.ClientHeader}
-		later := rfc9111.Evaluate(request, httpcache.ForRules(f.Entry), p.Policy, x.start.Add(time.Second))
+		later := rfc9111.Evaluate(request, httpcache.ForRules(resp.Entry), p.Policy, ex.start.Add(time.Second))
 		if later.Verdict == rfc9111.StaleWhileRevalidate {
 			return time.Second
 		}
@@ -205,77 +205,78 @@ type recorder struct {
 	body   []byte
 }
 
-func (c *recorder) WriteHeader(status int) {
-	if c.status == 0 && status >= 200 {
-		c.status, c.head = status, c.Header().Clone()
+func (rec *recorder) WriteHeader(status int) {
+	if rec.status == 0 && status >= 200 {
+		rec.status, rec.head = status, rec.Header().Clone()
 	}
-	c.ResponseWriter.WriteHeader(status)
+	rec.ResponseWriter.WriteHeader(status)
 }
 
-func (c *recorder) Write(b []byte) (int, error) {
-	c.body = append(c.body, b...)
-	return c.ResponseWriter.Write(b)
+func (rec *recorder) Write(b []byte) (int, error) {
+	rec.body = append(rec.body, b...)
+	return rec.ResponseWriter.Write(b)
 }
 
 // Unwrap lets http.ResponseController reach the connection.
-func (c *recorder) Unwrap() http.ResponseWriter { return c.ResponseWriter }
+func (rec *recorder) Unwrap() http.ResponseWriter { return rec.ResponseWriter }
 
-// addHit adds an alias for the response that c recorded at time now.
-func (al *aliases) addHit(c *recorder, x *exchange, p *plan, f *httpcache.Response, key []byte, now time.Time) {
-	cacheStatus, detail, ok := strings.Cut(c.head.Get("Cache-Status"), "; ttl=")
-	if !ok || len(c.head["Cache-Status"]) != 1 || len(c.head["Set-Cookie"]) > 0 {
+// addHit adds an alias for the response that rec recorded at time now.
+func (al *aliases) addHit(rec *recorder, ex *exchange, p *plan, resp *httpcache.Response, key []byte, now time.Time) {
+	cacheStatus, detail, ok := strings.Cut(rec.head.Get("Cache-Status"), "; ttl=")
+	if !ok || len(rec.head["Cache-Status"]) != 1 || len(rec.head["Set-Cookie"]) > 0 {
 		return
 	}
-	if len(c.head["Age"]) == 0 { // a 416 has no age, but an alias would add one
+	if len(rec.head["Age"]) == 0 { // a 416 has no age, but an alias would add one
 		return
 	}
 	detail = strings.TrimLeft(detail, "-0123456789")
 
-	head := append(make([]byte, 0, 1024), "HTTP/1.1 "+strconv.Itoa(c.status)+" "+http.StatusText(c.status)+"\r\n"...)
-	for _, name := range slices.Sorted(maps.Keys(c.head)) {
+	statusLine := "HTTP/1.1 " + strconv.Itoa(rec.status) + " " + http.StatusText(rec.status) + "\r\n"
+	head := append(make([]byte, 0, 1024), statusLine...)
+	for _, name := range slices.Sorted(maps.Keys(rec.head)) {
 		switch name {
 		case "Age", "Cache-Status", "Server-Timing":
 			continue
 		}
-		for _, value := range c.head[name] {
+		for _, value := range rec.head[name] {
 			if !plainField(name, value) {
 				return // net/http would have sanitized it
 			}
 			head = append(append(append(append(head, name...), ": "...), value...), "\r\n"...)
 		}
 	}
-	if len(c.head["Content-Length"]) == 0 && len(c.body) > 0 { // compressed on the fly
-		head = append(strconv.AppendInt(append(head, "Content-Length: "...), int64(len(c.body)), 10), "\r\n"...)
+	if len(rec.head["Content-Length"]) == 0 && len(rec.body) > 0 { // compressed on the fly
+		head = append(strconv.AppendInt(append(head, "Content-Length: "...), int64(len(rec.body)), 10), "\r\n"...)
 	}
 
-	body, fetch := c.body, (func() ([]byte, bool))(nil)
+	body, fetch := rec.body, (func() ([]byte, bool))(nil)
 	if al.headsOnly() && len(body) > 0 {
-		if len(body) != f.Entry.Body.Len() || c.head.Get("Content-Encoding") != "" || p.callback != "" {
+		if len(body) != resp.Entry.Body.Len() || rec.head.Get("Content-Encoding") != "" || p.callback != "" {
 			return // the sent body differs from the stored one
 		}
-		body, fetch = nil, al.storedBody(f.Entry)
-	} else if c.http2 && len(body) > lane.MaxHTTP2Body { // the alias only prevents further recordings
+		body, fetch = nil, al.storedBody(resp.Entry)
+	} else if rec.http2 && len(body) > lane.MaxHTTP2Body { // the alias only prevents further recordings
 		body, fetch = nil, func() ([]byte, bool) { return nil, false }
 	}
 
-	t, size := al.newMetrics(x.outcome, c.status)
-	t.entry = al.usage.ID(f.Entry.Key)
+	t, size := al.newMetrics(ex.outcome, rec.status)
+	t.entry = al.usage.ID(resp.Entry.Key)
 	if al.onUse() != nil {
-		t.key = strings.Clone(f.Entry.Key)
+		t.key = strings.Clone(resp.Entry.Key)
 		size += int64(len(t.key))
 	}
 
 	al.table.Put(&lane.Alias{
-		Key: key, Class: al.classOf(x), Generation: x.generation,
-		Version: x.version, Current: al.writes.of(p.Key),
+		Key: key, Class: al.classOf(ex), Generation: ex.generation,
+		Version: ex.version, Current: al.writes.of(p.Key),
 		Head: [3][]byte{
 			bytes.Clone(append(head, "Age: "...)),
 			[]byte("\r\nCache-Status: " + cacheStatus + "; ttl="),
 			[]byte(detail + "\r\nServer-Timing: " + laneTiming + "\r\n\r\n"),
 		},
-		Body: body, Fetch: fetch, Cookie: sharesHit, Status: c.status,
-		At: now, Age: rfc9111.CurrentAge(httpcache.ForRules(f.Entry), now), TTL: f.Reuse.TTL,
-		Until: x.start.Add(aliasLifetime(x, p, f)), Data: t, DataBytes: size,
+		Body: body, Fetch: fetch, Cookie: sharesHit, Status: rec.status,
+		At: now, Age: rfc9111.CurrentAge(httpcache.ForRules(resp.Entry), now), TTL: resp.Reuse.TTL,
+		Until: ex.start.Add(aliasLifetime(ex, p, resp)), Data: t, DataBytes: size,
 	})
 }
 

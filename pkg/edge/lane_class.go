@@ -21,13 +21,13 @@ func (al *aliases) class(peer netip.AddrPort) (class uint32, generation uint64, 
 	return al.combine(func(ds *dataset) uint32 { return ds.topology.Snapshot().Router.Way(query) }), generation, true
 }
 
-// classOf returns the routing class of the clients that get the same decision as x.
-func (al *aliases) classOf(x *exchange) uint32 {
+// classOf returns the routing class of the clients that get the same decision as ex.
+func (al *aliases) classOf(ex *exchange) uint32 {
 	return al.combine(func(ds *dataset) uint32 {
-		if ds == x.dataset {
-			return x.decision.Way()
+		if ds == ex.dataset {
+			return ex.decision.Way()
 		}
-		return ds.topology.Snapshot().Router.Way(route.Query{Client: x.client, Place: x.place})
+		return ds.topology.Snapshot().Router.Way(route.Query{Client: ex.client, Place: ex.place})
 	})
 }
 

@@ -17,22 +17,23 @@ const redirectAliasTTL = time.Second
 
 // addRedirect adds one alias for all targets that get the same redirect, because net/http costs far more than the
 // decision. h and text are the response's header and body. base is the Location without the target.
-func (al *aliases) addRedirect(r *http.Request, x *exchange, h http.Header, text, base string) {
+func (al *aliases) addRedirect(r *http.Request, ex *exchange, h http.Header, text, base string) {
 	table := al.table
-	steered := strings.Contains(r.Header.Get("Cookie"), stayCookie) || x.steering.present() || x.query != r.URL.RawQuery
-	if table == nil || r.Method != http.MethodGet || x.hops > 0 || steered {
+	steered := strings.Contains(r.Header.Get("Cookie"), stayCookie) || ex.steering.present() ||
+		ex.query != r.URL.RawQuery
+	if table == nil || r.Method != http.MethodGet || ex.hops > 0 || steered {
 		return
 	}
-	if x.prefix != "" || x.dataset != al.datasets.standard { // other targets would be redirected into this dataset
+	if ex.prefix != "" || ex.dataset != al.datasets.standard { // other targets would be redirected into this dataset
 		return
 	}
 
-	class := al.classOf(x)
-	key, ok := lane.AppendForwardedAnyKey(make([]byte, 0, 256), r, x.viaProxy)
+	class := al.classOf(ex)
+	key, ok := lane.AppendForwardedAnyKey(make([]byte, 0, 256), r, ex.viaProxy)
 	if !ok || !table.Again(key, class) {
 		return
 	}
-	for _, s := range x.snapshot.Status {
+	for _, s := range ex.snapshot.Status {
 		if len(s.Without) > 0 { // the decision then depends on the endpoint class
 			return
 		}
@@ -56,10 +57,10 @@ func (al *aliases) addRedirect(r *http.Request, x *exchange, h http.Header, text
 	if !plainField("Location", base) {
 		return
 	}
-	t, size := al.newMetrics(x.outcome, http.StatusTemporaryRedirect)
+	t, size := al.newMetrics(ex.outcome, http.StatusTemporaryRedirect)
 	before, _, _ := strings.Cut(text, base)
 	table.Put(&lane.Alias{
-		Key: key, Class: class, Generation: x.generation,
+		Key: key, Class: class, Generation: ex.generation,
 		Head: [3][]byte{
 			append(append(head, "Location: "...), base...),
 			[]byte("\r\nContent-Length: "),

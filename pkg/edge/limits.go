@@ -74,32 +74,32 @@ func (ad *admission) countsHits(client netip.Addr) bool {
 }
 
 // admitRequest counts a request that may be a hit.
-func (ad *admission) admitRequest(ctx context.Context, x *exchange) error {
+func (ad *admission) admitRequest(ctx context.Context, ex *exchange) error {
 	rules := ad.rules.Load()
 	if rules.MissesOnly {
 		return nil
 	}
 
-	return ad.count(ctx, rules, x)
+	return ad.count(ctx, rules, ex)
 }
 
 // awaitTurn counts a request that needs another server, and waits for its client's turn.
-func (ad *admission) awaitTurn(ctx context.Context, x *exchange) (turns.Turn, error) {
+func (ad *admission) awaitTurn(ctx context.Context, ex *exchange) (turns.Turn, error) {
 	rules := ad.rules.Load()
-	if err := ad.count(ctx, rules, x); err != nil {
+	if err := ad.count(ctx, rules, ex); err != nil {
 		return turns.Turn{}, err
 	}
 
-	if err := ad.claimMiss(x); err != nil {
+	if err := ad.claimMiss(ex); err != nil {
 		return turns.Turn{}, err
 	}
 
 	// Two nodes that queued each other's requests could wait for each other. Without an origin, requests fail quickly.
-	if rules.NoTurns || x.fromEdge() || x.snapshot.Down {
+	if rules.NoTurns || ex.fromEdge() || ex.snapshot.Down {
 		return turns.Turn{}, nil
 	}
 
-	turn, err := x.dataset.gate.Enter(ctx, turns.ClientOf(x.client))
+	turn, err := ex.dataset.gate.Enter(ctx, turns.ClientOf(ex.client))
 	if errors.Is(err, turns.ErrFull) {
 		ad.metrics().Limited("queue_full")
 		return turn, errQueueFull
@@ -115,13 +115,13 @@ var errQueueFull = &failure{status: http.StatusTooManyRequests, retryAfter: 2,
 	message: fmt.Sprintf("%d of your requests are waiting; send fewer at a time", turns.MaxWaiting)}
 
 // count counts a request against its client's rate limit, unless it is counted already.
-func (ad *admission) count(ctx context.Context, rules *admissionRules, x *exchange) error {
-	if x.counted || x.fromEdge() || !rules.counts(x.client) {
+func (ad *admission) count(ctx context.Context, rules *admissionRules, ex *exchange) error {
+	if ex.counted || ex.fromEdge() || !rules.counts(ex.client) {
 		return nil
 	}
-	x.counted = true
+	ex.counted = true
 
-	verdict := rules.limiter.Take(ctx, x.client)
+	verdict := rules.limiter.Take(ctx, ex.client)
 	if verdict.Allowed {
 		return nil
 	}
@@ -131,8 +131,8 @@ func (ad *admission) count(ctx context.Context, rules *admissionRules, x *exchan
 		retryAfter: int(verdict.RetryAfter / time.Second)}
 }
 
-// fromEdge reports whether a member of the network has signed the request. Any client can forge x.hops.
-func (x *exchange) fromEdge() bool { return x.hop.Node != "" }
+// fromEdge reports whether a member of the network has signed the request. Any client can forge ex.hops.
+func (ex *exchange) fromEdge() bool { return ex.hop.Node != "" }
 
 // caller implements [miss.Caller].
 type caller struct {
@@ -145,10 +145,10 @@ func (c caller) Processing() { c.exchange.sendProcessing() }
 func (c caller) ClaimMemory() error { return c.admission.claimMiss(c.exchange) }
 
 func (c caller) AwaitTurn(ctx context.Context, allStored func(context.Context) bool) (turns.Turn, error) {
-	ad, x := c.admission, c.exchange
+	ad, ex := c.admission, c.exchange
 
-	if allStored != nil && x.dataset.gate.HasUsedShare(turns.ClientOf(x.client)) && allStored(ctx) {
-		return turns.Turn{}, ad.count(ctx, ad.rules.Load(), x)
+	if allStored != nil && ex.dataset.gate.HasUsedShare(turns.ClientOf(ex.client)) && allStored(ctx) {
+		return turns.Turn{}, ad.count(ctx, ad.rules.Load(), ex)
 	}
-	return ad.awaitTurn(ctx, x)
+	return ad.awaitTurn(ctx, ex)
 }

@@ -13,19 +13,19 @@ import (
 
 // pass serves a request for which the cache has and fetches no whole response. That is a range, or a request that is
 // forwarded as it is.
-func (srv *apiServer) pass(w http.ResponseWriter, r *http.Request, x *exchange, p *plan, stored httpcache.Lookup,
+func (srv *apiServer) pass(w http.ResponseWriter, r *http.Request, ex *exchange, p *plan, stored httpcache.Lookup,
 	interim *interim) {
 	fwd := passReason(r, p)
 
 	got, err := miss.Reply{}, httpcache.ErrPass
 	if srv.cache.UsesParts(&p.Request, stored) {
-		got, err = x.dataset.misses.ReadParts(r.Context(), srv.planner.toSources(r, x, p), stored)
+		got, err = ex.dataset.misses.ReadParts(r.Context(), srv.planner.toSources(r, ex, p), stored)
 		if got.Answer != nil {
 			adaptHeader(got.Answer, srv.now())
 		}
 	}
 	if errors.Is(err, httpcache.ErrPass) {
-		got, err = srv.forward(r, x, p, stored)
+		got, err = srv.forward(r, ex, p, stored)
 	}
 	interim.end()
 
@@ -34,12 +34,12 @@ func (srv *apiServer) pass(w http.ResponseWriter, r *http.Request, x *exchange, 
 		srv.responder.fail(w, r, err)
 	case got.Answer == nil:
 		defer got.Close()
-		srv.responder.write(w, r, x, p, got.Result)
+		srv.responder.write(w, r, ex, p, got.Result)
 	default:
-		if !isRead(r) && !srv.planner.isSafePost(x.dataset, r) {
-			srv.planner.invalidate(r.Context(), x.dataset, r, got.Answer.Response)
+		if !isRead(r) && !srv.planner.isSafePost(ex.dataset, r) {
+			srv.planner.invalidate(r.Context(), ex.dataset, r, got.Answer.Response)
 		}
-		srv.responder.relay(w, r, x, got.Answer, fwd, srv.record(r, p, got.Answer))
+		srv.responder.relay(w, r, ex, got.Answer, fwd, srv.record(r, p, got.Answer))
 	}
 }
 
@@ -71,13 +71,13 @@ func (srv *apiServer) passRequest(r *http.Request, p *plan) fetch.Request {
 
 // forward gets the response to a request that bypasses the cache. If a part of it is stored, forward asks for the rest
 // and returns the combination.
-func (srv *apiServer) forward(r *http.Request, x *exchange, p *plan, stored httpcache.Lookup) (miss.Reply, error) {
+func (srv *apiServer) forward(r *http.Request, ex *exchange, p *plan, stored httpcache.Lookup) (miss.Reply, error) {
 	if p.OnlyIfCached(srv.now()) {
 		return miss.Reply{}, &failure{status: http.StatusGatewayTimeout,
 			message: "the request has only-if-cached, but it is not cacheable"}
 	}
 
-	request := srv.planner.toSources(r, x, p)
+	request := srv.planner.toSources(r, ex, p)
 	out := srv.passRequest(r, p)
 
 	// The result of a POST to the API crosses the long link compressed, even for a client that accepts no coding.
@@ -87,7 +87,7 @@ func (srv *apiServer) forward(r *http.Request, x *exchange, p *plan, stored http
 		out.Header.Set("Accept-Encoding", "gzip")
 	}
 
-	got, err := x.dataset.misses.Pass(r.Context(), request, stored, out)
+	got, err := ex.dataset.misses.Pass(r.Context(), request, stored, out)
 	if err != nil || got.Answer == nil {
 		return got, err
 	}
@@ -108,7 +108,7 @@ func (srv *apiServer) forward(r *http.Request, x *exchange, p *plan, stored http
 
 	got.Answer.Response.Body.Close()
 	p.IgnoreParts()
-	return srv.forward(r, x, p, stored)
+	return srv.forward(r, ex, p, stored)
 }
 
 // record returns a Recorder if the response can be stored, or nil. A POST response that represents its target

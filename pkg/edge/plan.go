@@ -47,12 +47,12 @@ type plan struct {
 // noCatalogue is the view of a request that no catalogue applies to.
 var noCatalogue = &leader.View{}
 
-func (pl *planner) plan(r *http.Request, x *exchange) *plan {
-	p := &x.plan
+func (pl *planner) plan(r *http.Request, ex *exchange) *plan {
+	p := &ex.plan
 	*p = plan{view: noCatalogue, stream: r.Body, repeatable: isRead(r)}
 	p.Request = httpcache.Request{
-		Dataset: x.dataset.namespace,
-		Method:  r.Method, Target: pl.target(r, x.query), Client: x.client, ClientHeader: selectingHeader(r.Header),
+		Dataset: ex.dataset.namespace,
+		Method:  r.Method, Target: pl.target(r, ex.query), Client: ex.client, ClientHeader: selectingHeader(r.Header),
 		Policy: rfc9111.Policy{StaleIfError: httpcache.DefaultStaleIfError}, Strict: pl.mode() != Auto,
 		Since: pl.purges().Log().Position(),
 	}
@@ -61,10 +61,10 @@ func (pl *planner) plan(r *http.Request, x *exchange) *plan {
 		p.Policy.AllowSetCookie = true
 		p.Policy.StoreParts = true
 		p.Policy.StoreCORS = true
-		pl.keyByURL(p, r, x)
-	} else if view := x.dataset.keeper.Settled(x.sendProcessing); view.Current != nil {
+		pl.keyByURL(p, r, ex)
+	} else if view := ex.dataset.keeper.Settled(ex.sendProcessing); view.Current != nil {
 		p.view, p.Data = view, view.Current
-		pl.keyByCatalogue(p, r, x)
+		pl.keyByCatalogue(p, r, ex)
 	}
 
 	if r.Method == http.MethodGet {
@@ -75,12 +75,12 @@ func (pl *planner) plan(r *http.Request, x *exchange) *plan {
 }
 
 // toSources completes a plan for package miss. A fresh hit skips this work.
-func (pl *planner) toSources(r *http.Request, x *exchange, p *plan) miss.Request {
-	x.reusable = false
+func (pl *planner) toSources(r *http.Request, ex *exchange, p *plan) miss.Request {
+	ex.reusable = false
 
 	// A second call changes nothing, because a fetch may still read the request.
 	if p.Header == nil {
-		p.Header = pl.sourceHeader(r, x, p)
+		p.Header = pl.sourceHeader(r, ex, p)
 	}
 	if p.isCanonical() && p.Tags == nil {
 		p.Tags = p.canonical.Tags()
@@ -89,9 +89,9 @@ func (pl *planner) toSources(r *http.Request, x *exchange, p *plan) miss.Request
 	_, buffered := p.stream.(*bytes.Reader)
 	replayable := buffered || p.stream == nil || r.ContentLength == 0
 
-	return miss.Request{Request: &p.Request, Caller: caller{pl.admission, x}, Batch: p.batch,
-		Arrived: x.start, Snapshot: x.snapshot, View: p.view, Hops: x.hops, Sender: x.hop.Node, LastHop: x.lastHop,
-		Safe: p.repeatable || pl.isSafePost(x.dataset, r), Repeatable: p.repeatable,
+	return miss.Request{Request: &p.Request, Caller: caller{pl.admission, ex}, Batch: p.batch,
+		Arrived: ex.start, Snapshot: ex.snapshot, View: p.view, Hops: ex.hops, Sender: ex.hop.Node, LastHop: ex.lastHop,
+		Safe: p.repeatable || pl.isSafePost(ex.dataset, r), Repeatable: p.repeatable,
 		Resendable: p.repeatable && replayable}
 }
 
@@ -101,27 +101,27 @@ func isRead(r *http.Request) bool { return r.Method == http.MethodGet || r.Metho
 
 // keyByCatalogue sets the canonical key and request. Sources receive only the values in the key, so nothing else
 // can influence a stored response.
-func (pl *planner) keyByCatalogue(p *plan, r *http.Request, x *exchange) {
+func (pl *planner) keyByCatalogue(p *plan, r *http.Request, ex *exchange) {
 	keys := p.view.Current.Keys
 	if endpoint, ok := keys.Streams(r); ok {
 		p.Endpoint, p.repeatable = endpoint, endpoint.Body != nil && endpoint.Body.Safe
 		return
 	}
 
-	body := x.held.postBody(r)
+	body := ex.held.postBody(r)
 	if body != nil {
 		p.stream = bytes.NewReader(body)
 	}
 
 	c, ok := keys.Canonical(r, body) // drops steering parameters that the endpoint does not declare
 	if !ok {
-		pl.keyByURL(p, r, x)
+		pl.keyByURL(p, r, ex)
 		return
 	}
 	p.Endpoint = c.Request.Endpoint
-	if x.query != r.URL.RawQuery && declaresSteering(p.Endpoint) {
-		x.query = r.URL.RawQuery
-		p.Target = pl.target(r, x.query)
+	if ex.query != r.URL.RawQuery && declaresSteering(p.Endpoint) {
+		ex.query = r.URL.RawQuery
+		p.Target = pl.target(r, ex.query)
 	}
 
 	// The canonical request would lose the client's order to keep the body from an upstream server.
@@ -142,7 +142,7 @@ func (pl *planner) keyByCatalogue(p *plan, r *http.Request, x *exchange) {
 
 	if r.Method == http.MethodPost {
 		p.Body, p.Policy.StoreUnsafe = c.Body, true
-		p.batch = miss.NewBatch(p.view.Current, c.Request, p.ClientHeader, x.hops > 0)
+		p.batch = miss.NewBatch(p.view.Current, c.Request, p.ClientHeader, ex.hops > 0)
 	} else {
 		p.Method = http.MethodGet // HEAD is served from the GET response
 	}
@@ -150,7 +150,7 @@ func (pl *planner) keyByCatalogue(p *plan, r *http.Request, x *exchange) {
 
 // keyByURL sets the RFC 9111 key of a request that has no catalogue entry. In catalogue mode, requests with
 // Authorization get no key.
-func (pl *planner) keyByURL(p *plan, r *http.Request, x *exchange) {
+func (pl *planner) keyByURL(p *plan, r *http.Request, ex *exchange) {
 	if !isRead(r) || r.ContentLength != 0 { // the URL does not identify a GET that has a body
 		return
 	}
@@ -158,7 +158,7 @@ func (pl *planner) keyByURL(p *plan, r *http.Request, x *exchange) {
 		return
 	}
 
-	key := pl.plainKey(r, x.query)
+	key := pl.plainKey(r, ex.query)
 	pl.cache.SetKey(&p.Request, key)
 	if pl.cache.Disk != nil {
 		pl.cache.SetFileKey(&p.Request, fileKey(key))
@@ -222,7 +222,7 @@ func rootedPath(r *http.Request) string {
 }
 
 // asSent returns a plan that forwards the client's original request instead of the canonical one.
-func (pl *planner) asSent(r *http.Request, x *exchange, p *plan) *plan {
+func (pl *planner) asSent(r *http.Request, ex *exchange, p *plan) *plan {
 	if p.Endpoint == nil {
 		return p
 	}
@@ -230,10 +230,10 @@ func (pl *planner) asSent(r *http.Request, x *exchange, p *plan) *plan {
 	q.batch = nil
 	q.Method = r.Method
 	q.Target = r.URL.EscapedPath()
-	q.Header = pl.forwardedHeader(r, x)
+	q.Header = pl.forwardedHeader(r, ex)
 
-	if x.query != "" {
-		q.Target += "?" + x.query
+	if ex.query != "" {
+		q.Target += "?" + ex.query
 	}
 	if p.Body != nil {
 		q.stream = bytes.NewReader(p.Body)

@@ -12,25 +12,25 @@ import (
 
 // proxy forwards the request to the chosen region, nearest node first. If that fails and the request can be sent
 // again, this region serves it and names itself in Mirror-Region.
-func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange) {
-	r = srv.planner.withoutIgnored(r, x)
-	sources := x.snapshot.NodeSources(x.decision.Region)
-	header := srv.planner.forwardedHeader(r, x)
+func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, ex *exchange) {
+	r = srv.planner.withoutIgnored(r, ex)
+	sources := ex.snapshot.NodeSources(ex.decision.Region)
+	header := srv.planner.forwardedHeader(r, ex)
 	// Dropping credentials would change the request. Cookies count as credentials only without a catalogue.
 	cookies := len(fetch.WithoutCredentials(header, sources)["Cookie"]) == len(header["Cookie"])
 	if len(sources) == 0 || !fetch.KeepsAuthorization(header, sources) || (srv.mode() == None && !cookies) {
-		srv.serveLocally(w, r, x)
+		srv.serveLocally(w, r, ex)
 		return
 	}
 	interim := &interim{w: w}
 	defer interim.end()
-	req := fetch.Request{Method: r.Method, Target: srv.planner.target(r, x.query),
+	req := fetch.Request{Method: r.Method, Target: srv.planner.target(r, ex.query),
 		Header: withTrailers(r, fetch.WithoutCredentials(header, sources)), ContentLength: r.ContentLength,
-		Client: x.client, Proto: x.scheme, Repeatable: isRead(r) || srv.planner.isSafePost(x.dataset, r)}
+		Client: ex.client, Proto: ex.scheme, Repeatable: isRead(r) || srv.planner.isSafePost(ex.dataset, r)}
 	if r.ProtoAtLeast(1, 1) {
 		req.Interim = interim.send
 	}
-	buffered := x.held.content() // the body, if it can be sent again
+	buffered := ex.held.content() // the body, if it can be sent again
 	switch {
 	case buffered != nil:
 		req.Body = bytes.NewReader(buffered)
@@ -39,13 +39,13 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange)
 		req.Body, req.Trailer = requestTrailer(r, r.Body)
 	}
 
-	turn, err := srv.planner.admission.awaitTurn(r.Context(), x)
+	turn, err := srv.planner.admission.awaitTurn(r.Context(), ex)
 	if err != nil {
 		srv.responder.fail(w, r, err)
 		return
 	}
 
-	a, err := x.dataset.misses.Proxy(r.Context(), x.dataset.namespace, sources, req, buffered)
+	a, err := ex.dataset.misses.Proxy(r.Context(), ex.dataset.namespace, sources, req, buffered)
 	turn.Leave(err == nil)
 	interim.end()
 
@@ -61,7 +61,7 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange)
 		if buffered != nil {
 			r.Body = io.NopCloser(bytes.NewReader(buffered))
 		}
-		srv.serveLocally(w, r, x)
+		srv.serveLocally(w, r, ex)
 		return
 	}
 
@@ -69,11 +69,11 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange)
 		srv.responder.fail(w, r, err)
 		return
 	}
-	if !srv.planner.isSafePost(x.dataset, r) {
-		srv.planner.invalidate(r.Context(), x.dataset, r, a.Response) // does nothing for a safe method
+	if !srv.planner.isSafePost(ex.dataset, r) {
+		srv.planner.invalidate(r.Context(), ex.dataset, r, a.Response) // does nothing for a safe method
 	}
 	adaptHeader(a, srv.now())
-	srv.responder.relay(w, r, x, a, "bypass", nil)
+	srv.responder.relay(w, r, ex, a, "bypass", nil)
 }
 
 // unavailable reports whether status means that another edge could not get a response.
@@ -86,11 +86,11 @@ func unavailable(status int) bool {
 }
 
 // serveLocally serves a request that could not be proxied.
-func (srv *apiServer) serveLocally(w http.ResponseWriter, r *http.Request, x *exchange) {
-	x.decision.Region = srv.region()
-	x.outcome.Action, x.outcome.Region = string(route.Serve), string(srv.region())
-	if x.outcome.Reason != "" {
-		x.outcome.Reason += ", which gives no answer"
+func (srv *apiServer) serveLocally(w http.ResponseWriter, r *http.Request, ex *exchange) {
+	ex.decision.Region = srv.region()
+	ex.outcome.Action, ex.outcome.Region = string(route.Serve), string(srv.region())
+	if ex.outcome.Reason != "" {
+		ex.outcome.Reason += ", which gives no answer"
 	}
 	srv.serve(w, r)
 }

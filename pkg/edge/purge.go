@@ -175,8 +175,8 @@ func (al *aliases) catchingUp(now time.Time) bool {
 }
 
 // reportPurges tells a requesting edge which purges the response takes into account.
-func reportPurges(w http.ResponseWriter, x *exchange, history string) {
-	if x.hops == 0 {
+func reportPurges(w http.ResponseWriter, ex *exchange, history string) {
+	if ex.hops == 0 {
 		return
 	}
 

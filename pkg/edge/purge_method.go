@@ -53,18 +53,18 @@ func (e *Edge) purgeClient(r *http.Request) (netip.Addr, error) {
 	}
 	remote, _ := netip.ParseAddrPort(r.RemoteAddr) // an invalid address is in no network
 	peer, err := check(normalizeAddr(remote.Addr()))
-	switch x := exchangeOf(r); {
+	switch ex := exchangeOf(r); {
 	case err != nil:
 		return peer, err
-	case x.hops > 0 || has(fetch.HopField):
+	case ex.hops > 0 || has(fetch.HopField):
 		return peer, fmt.Errorf("PURGE is not allowed through another edge; send it directly to %s", e.Node)
 	case !has("X-Forwarded-For", "Forwarded", "X-Real-Ip", "Via"):
 		return peer, nil
-	case !e.clients.isProxy(peer) || !x.client.IsValid():
+	case !e.clients.isProxy(peer) || !ex.client.IsValid():
 		return peer, fmt.Errorf("PURGE is allowed through a proxy only if that is in trusted_proxies and names the client "+
 			"in X-Forwarded-For; send it directly to %s", e.Node)
 	default:
-		return check(x.client)
+		return check(ex.client)
 	}
 }
 

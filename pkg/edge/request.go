@@ -106,53 +106,53 @@ func exchangeOf(r *http.Request) *exchange { return r.Context().Value(exchangeKe
 // some nodes mostly redirect, and a redirect needs none of the later steps.
 func (dp *dispatcher) begin(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, sent *http.Request) {
-		x := dp.newExchange(w, sent)
-		r, refusal := dp.chooseDataset(sent, x)
+		ex := dp.newExchange(w, sent)
+		r, refusal := dp.chooseDataset(sent, ex)
 		if noproxy.Applies(sent) {
-			refusal = cmp.Or(refuseAsProxy(sent, x, dp.begin(next)), refusal)
+			refusal = cmp.Or(refuseAsProxy(sent, ex, dp.begin(next)), refusal)
 		}
-		if refusal == nil && x.leavesPrefix(r) {
+		if refusal == nil && ex.leavesPrefix(r) {
 			refusal = &failure{status: http.StatusBadRequest, message: urlpath.Refusal}
 			r = sent
-			x.dataset = dp.datasets.standard
-			x.prefix = ""
+			ex.dataset = dp.datasets.standard
+			ex.prefix = ""
 		}
 
-		x.snapshot, x.outcome.Dataset = x.dataset.topology.Snapshot(), x.dataset.namespace
-		x.dataset.nameIn(w.Header())
+		ex.snapshot, ex.outcome.Dataset = ex.dataset.topology.Snapshot(), ex.dataset.namespace
+		ex.dataset.nameIn(w.Header())
 
-		defer dp.end(sent, x)
-		defer dp.recoverPanic(x, sent)
-		defer x.held.release()
-		defer x.finishSending()
-		dp.startSpan(r, x)
-		dp.watchSender(r, x)
+		defer dp.end(sent, ex)
+		defer dp.recoverPanic(ex, sent)
+		defer ex.held.release()
+		defer ex.finishSending()
+		dp.startSpan(r, ex)
+		dp.watchSender(r, ex)
 
-		routesEarly := refusal == nil && isRead(r) && x.hops == 0 && !isNodePath(r.URL.Path)
-		if routesEarly && dp.redirectsAtOnce(r, x) {
+		routesEarly := refusal == nil && isRead(r) && ex.hops == 0 && !isNodePath(r.URL.Path)
+		if routesEarly && dp.redirectsAtOnce(r, ex) {
 			return
 		}
 
-		x.request = *r.WithContext(context.WithValue(x.span.Context(r.Context()), exchangeKey{}, x))
-		r = &x.request
+		ex.request = *r.WithContext(context.WithValue(ex.span.Context(r.Context()), exchangeKey{}, ex))
+		r = &ex.request
 
 		if refusal == nil {
-			next.ServeHTTP(&x.meter, r)
+			next.ServeHTTP(&ex.meter, r)
 			return
 		}
 
-		answered := dp.preflight(&x.meter, r) // a script can read the refusal only after its preflight has passed
+		answered := dp.preflight(&ex.meter, r) // a script can read the refusal only after its preflight has passed
 		if !answered {
-			x.outcome.Action = "refuse"
-			dp.responder.fail(&x.meter, r, refusal)
+			ex.outcome.Action = "refuse"
+			dp.responder.fail(&ex.meter, r, refusal)
 		}
 	})
 }
 
 // refuseAsProxy returns nil if the dataset may answer a request in a proxy's form. The fast path takes no such request.
-func refuseAsProxy(sent *http.Request, x *exchange, edge http.Handler) *failure {
-	server := noproxy.Server{Handler: edge, Prefix: x.prefix}
-	if current := x.dataset.keeper.Settled(func() {}).Current; current != nil {
+func refuseAsProxy(sent *http.Request, ex *exchange, edge http.Handler) *failure {
+	server := noproxy.Server{Handler: edge, Prefix: ex.prefix}
+	if current := ex.dataset.keeper.Settled(func() {}).Current; current != nil {
 		server.Catalogue = current.Index.Catalogue()
 	}
 
@@ -165,23 +165,23 @@ func refuseAsProxy(sent *http.Request, x *exchange, edge http.Handler) *failure 
 
 // newExchange returns an exchange that knows the client, but not yet the dataset.
 func (dp *dispatcher) newExchange(w http.ResponseWriter, r *http.Request) *exchange {
-	x, ok := dp.exchanges.Get().(*exchange)
+	ex, ok := dp.exchanges.Get().(*exchange)
 	if !ok {
-		x = new(exchange)
+		ex = new(exchange)
 	}
-	x.generation, x.start = dp.aliases.generation.Load(), dp.now()
-	x.meter.ResponseWriter, x.held.request = w, r
+	ex.generation, ex.start = dp.aliases.generation.Load(), dp.now()
+	ex.meter.ResponseWriter, ex.held.request = w, r
 
-	x.client, x.viaProxy = dp.clients.of(r)
-	x.hops = fetch.Hops(r.Header)
-	dp.verifyHop(r, x)
-	x.lastHop = x.hops > 0 && len(r.Header[fetch.LastHopField]) > 0
-	x.scheme = x.clientScheme(r)
-	x.steering, x.query = dp.steer(r)
+	ex.client, ex.viaProxy = dp.clients.of(r)
+	ex.hops = fetch.Hops(r.Header)
+	dp.verifyHop(r, ex)
+	ex.lastHop = ex.hops > 0 && len(r.Header[fetch.LastHopField]) > 0
+	ex.scheme = ex.clientScheme(r)
+	ex.steering, ex.query = dp.steer(r)
 
-	o := &x.outcome
-	o.Start = x.start
-	o.Client = x.client
+	o := &ex.outcome
+	o.Start = ex.start
+	o.Client = ex.client
 	o.Action = "self"
 	o.Method = r.Method
 	o.Host = r.Host
@@ -190,67 +190,67 @@ func (dp *dispatcher) newExchange(w http.ResponseWriter, r *http.Request) *excha
 	if !strings.HasPrefix(o.Target, "/") {
 		o.Target = r.URL.RequestURI()
 	}
-	return x
+	return ex
 }
 
 // redirectsAtOnce routes a client's GET or HEAD. It reports whether it has responded with a redirect.
-func (dp *dispatcher) redirectsAtOnce(r *http.Request, x *exchange) bool {
-	if dp.choose(&x.meter, r, x) {
+func (dp *dispatcher) redirectsAtOnce(r *http.Request, ex *exchange) bool {
+	if dp.choose(&ex.meter, r, ex) {
 		return true
 	}
 
-	dp.route(r, x)
-	if x.decision.Action != route.Redirect {
+	dp.route(r, ex)
+	if ex.decision.Action != route.Redirect {
 		return false
 	}
 
-	dp.redirect(&x.meter, r, x)
+	dp.redirect(&ex.meter, r, ex)
 	return true
 }
 
 // end counts and logs the response, even if it was aborted.
-func (dp *dispatcher) end(r *http.Request, x *exchange) {
-	o := &x.outcome
-	o.Duration = dp.now().Sub(x.start)
-	o.Status = x.meter.status
-	o.Bytes = x.meter.bytes
+func (dp *dispatcher) end(r *http.Request, ex *exchange) {
+	o := &ex.outcome
+	o.Duration = dp.now().Sub(ex.start)
+	o.Status = ex.meter.status
+	o.Bytes = ex.meter.bytes
 
-	if x.series == nil {
-		x.series = dp.metrics().Series(*o)
+	if ex.series == nil {
+		ex.series = dp.metrics().Series(*o)
 	}
-	x.series.Add(o.Duration, o.Bytes)
-	x.endSpan()
-	if o.Action != "self" && x.hop.Node != "" {
-		dp.topology.CountForwarded(x.snapshot, x.hop.Node)
+	ex.series.Add(o.Duration, o.Bytes)
+	ex.endSpan()
+	if o.Action != "self" && ex.hop.Node != "" {
+		dp.topology.CountForwarded(ex.snapshot, ex.hop.Node)
 	}
 	if dp.logsRequests() {
-		dp.logRequest(r, x)
+		dp.logRequest(r, ex)
 	}
 
-	if x.reusable {
-		*x = exchange{}
-		dp.exchanges.Put(x)
+	if ex.reusable {
+		*ex = exchange{}
+		dp.exchanges.Put(ex)
 	}
 }
 
 // recoverPanic turns a panic into a 500 response.
-func (dp *dispatcher) recoverPanic(x *exchange, r *http.Request) {
+func (dp *dispatcher) recoverPanic(ex *exchange, r *http.Request) {
 	v := recover()
 	if v == nil {
 		return
 	}
 	if r.Context().Err() == nil {
-		x.span.Fail("aborted")
+		ex.span.Fail("aborted")
 	}
 	if v == http.ErrAbortHandler {
 		panic(v)
 	}
-	if x.meter.status != 0 {
+	if ex.meter.status != 0 {
 		panic(http.ErrAbortHandler) // the response has started and must not look complete
 	}
 	dp.logger().Error("panic while serving a request", "target", r.URL.RequestURI(), "panic", fmt.Sprint(v), "stack",
 		string(debug.Stack()))
-	http.Error(&x.meter, `{"error":"internal error"}`, http.StatusInternalServerError)
+	http.Error(&ex.meter, `{"error":"internal error"}`, http.StatusInternalServerError)
 }
 
 // meter records the status and size of a response.

@@ -44,7 +44,7 @@ func dropOwnCookies(h http.Header) {
 }
 
 // sourceHeader returns the header with which a plan's response is fetched.
-func (pl *planner) sourceHeader(r *http.Request, x *exchange, p *plan) http.Header {
+func (pl *planner) sourceHeader(r *http.Request, ex *exchange, p *plan) http.Header {
 	if p.isCanonical() {
 		h := http.Header{"Accept": {p.canonical.Accept}}
 		if p.Method == http.MethodPost {
@@ -59,7 +59,7 @@ func (pl *planner) sourceHeader(r *http.Request, x *exchange, p *plan) http.Head
 		return pl.withEncoding(h, p)
 	}
 
-	h := pl.forwardedHeader(r, x)
+	h := pl.forwardedHeader(r, ex)
 	if !p.ByVary {
 		return h
 	}
@@ -82,7 +82,7 @@ func (pl *planner) withEncoding(h http.Header, p *plan) http.Header {
 
 // forwardedHeader returns the header to send to a source. It drops hop-by-hop and routing headers and adds the client's
 // address.
-func (pl *planner) forwardedHeader(r *http.Request, x *exchange) http.Header {
+func (pl *planner) forwardedHeader(r *http.Request, ex *exchange) http.Header {
 	h := r.Header.Clone()
 	rfc9111.RemoveHopByHop(h)
 	for name := range h { // a client must not pose as a proxy
@@ -90,8 +90,8 @@ func (pl *planner) forwardedHeader(r *http.Request, x *exchange) http.Header {
 			delete(h, name)
 		}
 	}
-	if x.client.IsValid() {
-		h.Set("X-Forwarded-For", x.client.String())
+	if ex.client.IsValid() {
+		h.Set("X-Forwarded-For", ex.client.String())
 	}
 	h.Set("X-Forwarded-Proto", exchangeOf(r).scheme)
 	h.Add("Via", via(r, pl.node()))

@@ -43,93 +43,93 @@ type responder struct {
 var extraHeaders = sync.Pool{New: func() any { return http.Header{} }}
 
 // write sends a response from the cache.
-func (rs *responder) write(w http.ResponseWriter, r *http.Request, x *exchange, p *plan, res httpcache.Result) {
-	f := res.Response
-	if rs.showPage(w, r, x, f.Entry.Status) {
+func (rs *responder) write(w http.ResponseWriter, r *http.Request, ex *exchange, p *plan, res httpcache.Result) {
+	resp := res.Response
+	if rs.showPage(w, r, ex, resp.Entry.Status) {
 		return
 	}
 	now := rs.now()
 	extra := extraHeaders.Get().(http.Header)
 	defer extraHeaders.Put(extra)
 	defer clear(extra)
-	rs.setCacheHeaders(extra, w, r, x, res, now)
-	if f.Stream != nil {
-		rs.stream(w, r, x, res, extra)
+	rs.setCacheHeaders(extra, w, r, ex, res, now)
+	if resp.Stream != nil {
+		rs.stream(w, r, ex, res, extra)
 		return
 	}
-	if f.Entry.Body.Source() != nil {
-		rs.sendFile(w, r, x, p, res, extra)
+	if resp.Entry.Body.Source() != nil {
+		rs.sendFile(w, r, ex, p, res, extra)
 		return
 	}
 
-	length := int64(f.Entry.Body.Len())
+	length := int64(resp.Entry.Body.Len())
 	direct := length <= spill.ShortBody || r.Method == http.MethodHead
 	if !direct && length <= mediumBody && rs.slow.tryDirect(2*length) { // the body and its converted form
 		defer rs.slow.endDirect(2 * length)
 		direct = true
 	}
 	if direct {
-		rs.writeBody(w, r, x, p, f, extra, now)
+		rs.writeBody(w, r, ex, p, resp, extra, now)
 		return
 	}
 
 	uncounted := func() {}
-	if !f.Hit { // the store does not count this memory
+	if !resp.Hit { // the store does not count this memory
 		rs.bodies.Add(length)
 		uncounted = sync.OnceFunc(func() { rs.bodies.Release(length) })
 		defer uncounted()
 	}
 
-	patience, converted := rs.slow.convert(r, f.Entry.Body, p.callback != "")
+	patience, converted := rs.slow.convert(r, resp.Entry.Body, p.callback != "")
 	defer converted()
 
-	sender := rs.slow.writer(w, x, patience)
+	sender := rs.slow.writer(w, ex, patience)
 	sender.Blocked = func() bool { // the disk is full, and others must not wait for this client
 		converted()
 		uncounted()
 		return false
 	}
-	rs.writeBody(sender, r, x, p, f, extra, now)
+	rs.writeBody(sender, r, ex, p, resp, extra, now)
 }
 
 // writeBody sends a response whose body is in memory, and records an alias for a repeated hit.
-func (rs *responder) writeBody(w http.ResponseWriter, r *http.Request, x *exchange, p *plan, f *httpcache.Response,
+func (rs *responder) writeBody(w http.ResponseWriter, r *http.Request, ex *exchange, p *plan, resp *httpcache.Response,
 	extra http.Header, now time.Time) {
-	header, length := w.Header(), int64(f.Entry.Body.Len())
+	header, length := w.Header(), int64(resp.Entry.Body.Len())
 
 	var record *recorder
-	key := rs.aliases.key(r, x, p, f)
+	key := rs.aliases.key(r, ex, p, resp)
 	if key != nil && rs.bodies.Reserve(length, length) {
 		defer rs.bodies.Release(length)
 		record = &recorder{ResponseWriter: w, http2: r.ProtoMajor == 2}
 		w = record
 	}
 
-	src := respond.Source{Status: f.Entry.Status, Header: x.withPrefix(f.Entry.Header), Body: f.Entry.Body}
+	src := respond.Source{Status: resp.Entry.Status, Header: ex.withPrefix(resp.Entry.Header), Body: resp.Entry.Body}
 	status, _, err := respond.Write(w, r, src, extra, respond.Options{Callback: p.callback, Now: now})
 	switch {
 	case err != nil && status == 0: // the stored body cannot be decoded; nothing was written
-		rs.store().Delete(r.Context(), f.Entry.Key)
+		rs.store().Delete(r.Context(), resp.Entry.Key)
 		rs.logger().Warn("a stored response is damaged", "target", r.URL.RequestURI(), "error", err)
 		rs.fail(w, r, &failure{status: http.StatusServiceUnavailable,
 			message: "the cached response was damaged and has been deleted; try again", retryAfter: 1})
 	case err != nil && r.Context().Err() == nil:
 		rs.logger().Debug("cannot write the response", "target", r.URL.RequestURI(), "error", err)
 	case err == nil && record != nil:
-		rs.aliases.addHit(record, x, p, f, key, now)
-	case err == nil && len(f.Trailer) > 0 && status == f.Entry.Status && p.callback == "":
-		passTrailers(w, r, trailerFor(header, f))
+		rs.aliases.addHit(record, ex, p, resp, key, now)
+	case err == nil && len(resp.Trailer) > 0 && status == resp.Entry.Status && p.callback == "":
+		passTrailers(w, r, trailerFor(header, resp))
 	}
 }
 
 // setCacheHeaders fills extra with the headers that this node adds to a cached response or overrides in it.
-func (rs *responder) setCacheHeaders(extra http.Header, w http.ResponseWriter, r *http.Request, x *exchange,
+func (rs *responder) setCacheHeaders(extra http.Header, w http.ResponseWriter, r *http.Request, ex *exchange,
 	res httpcache.Result, now time.Time) {
-	f, collapsed := res.Response, res.Collapsed
-	cs := rfc9111.CacheStatus{Cache: rs.node(), Hit: f.Hit, Fwd: f.Fwd, FwdStatus: f.FwdStatus, Stored: f.Stored,
-		Collapsed: collapsed, Detail: f.Detail}
-	if f.Hit || f.Stored || f.FromStore {
-		cs.TTL, cs.HasTTL = int64(f.Reuse.TTL/time.Second), true
+	resp, collapsed := res.Response, res.Collapsed
+	cs := rfc9111.CacheStatus{Cache: rs.node(), Hit: resp.Hit, Fwd: resp.Fwd, FwdStatus: resp.FwdStatus,
+		Stored: resp.Stored, Collapsed: collapsed, Detail: resp.Detail}
+	if resp.Hit || resp.Stored || resp.FromStore {
+		cs.TTL, cs.HasTTL = int64(resp.Reuse.TTL/time.Second), true
 	}
 
 	one := make([]string, 0, 4) // one allocation backs all single-value headers
@@ -137,41 +137,41 @@ func (rs *responder) setCacheHeaders(extra http.Header, w http.ResponseWriter, r
 		one = append(one, value)
 		extra[name] = one[len(one)-1 : len(one) : len(one)]
 	}
-	rs.setMirrorHeaders(extra, r, x)
+	rs.setMirrorHeaders(extra, r, ex)
 	extra["Via"] = rs.via(r)
 	set("Cache-Status", cs.String())
-	if f.Purged() { // caches downstream must see it as stale too
-		set("Age", strconv.FormatInt(int64(f.Reuse.Age/time.Second), 10))
-		reportPurges(w, x, string(httpcache.StampOf(f.Entry)))
-	} else if f.FromStore {
-		set("Age", strconv.FormatInt(int64(rfc9111.CurrentAge(httpcache.ForRules(f.Entry), now)/time.Second), 10))
+	if resp.Purged() { // caches downstream must see it as stale too
+		set("Age", strconv.FormatInt(int64(resp.Reuse.Age/time.Second), 10))
+		reportPurges(w, ex, string(httpcache.StampOf(resp.Entry)))
+	} else if resp.FromStore {
+		set("Age", strconv.FormatInt(int64(rfc9111.CurrentAge(httpcache.ForRules(resp.Entry), now)/time.Second), 10))
 	}
-	o := &x.outcome
-	o.Cache = f.Fwd
-	o.Tier = string(f.Tier)
-	o.Source = f.Source
+	o := &ex.outcome
+	o.Cache = resp.Fwd
+	o.Tier = string(resp.Tier)
+	o.Source = resp.Source
 
-	if f.Hit {
+	if resp.Hit {
 		o.Cache = "hit"
 	}
-	set("Server-Timing", serverTiming(x, o.Cache, f))
-	for name, earlier := range f.EarlierHops {
+	set("Server-Timing", serverTiming(ex, o.Cache, resp))
+	for name, earlier := range resp.EarlierHops {
 		extra[name] = append(slices.Clip(earlier), extra[name]...)
 	}
 
-	own := x.withPrefix(f.Entry.Header)
+	own := ex.withPrefix(resp.Entry.Header)
 	if stay := w.Header()["Set-Cookie"]; len(stay) > 0 { // the routing cookie makes the response private
 		extra.Set("Cache-Control", "private, no-store")
 		extra["Set-Cookie"] = append(slices.Clone(stay), own["Set-Cookie"]...)
 	}
-	if cookies, changed := x.dataset.localCookies(r, own["Set-Cookie"]); changed {
+	if cookies, changed := ex.dataset.localCookies(r, own["Set-Cookie"]); changed {
 		extra["Set-Cookie"] = append(slices.Clone(w.Header()["Set-Cookie"]), cookies...)
 	}
-	if len(f.Entry.Header["Access-Control-Allow-Credentials"]) > 0 && rs.mode().opensCORS() {
+	if len(resp.Entry.Header["Access-Control-Allow-Credentials"]) > 0 && rs.mode().opensCORS() {
 		extra["Access-Control-Allow-Credentials"] = nil // not allowed with "*"
 	}
 	if !collapsed { // otherwise the limits are another client's
-		maps.Copy(extra, f.RateLimits)
+		maps.Copy(extra, resp.RateLimits)
 	}
 	if link := own["Link"]; len(link) > 0 && len(extra["Link"]) > 0 {
 		extra["Link"] = append(slices.Clone(link), extra["Link"]...)
@@ -179,11 +179,11 @@ func (rs *responder) setCacheHeaders(extra http.Header, w http.ResponseWriter, r
 }
 
 // showPage replaces the API's 404 with the exchange's page, if it has one. It reports whether it did.
-func (rs *responder) showPage(w http.ResponseWriter, r *http.Request, x *exchange, status int) bool {
-	if x.page == nil || status != http.StatusNotFound {
+func (rs *responder) showPage(w http.ResponseWriter, r *http.Request, ex *exchange, status int) bool {
+	if ex.page == nil || status != http.StatusNotFound {
 		return false
 	}
-	x.page(w, r)
+	ex.page(w, r)
 	return true
 }
 
@@ -210,13 +210,13 @@ func (rs *responder) via(r *http.Request) []string {
 
 // setMirrorHeaders sets the CORS headers, Mirror-Dataset, Mirror-Region, Mirror-Nearest and the link to the nearest
 // region.
-func (rs *responder) setMirrorHeaders(h http.Header, r *http.Request, x *exchange) {
-	x.dataset.nameIn(h)
+func (rs *responder) setMirrorHeaders(h http.Header, r *http.Request, ex *exchange) {
+	ex.dataset.nameIn(h)
 	if rs.mode().opensCORS() {
 		h["Access-Control-Allow-Origin"], h["Timing-Allow-Origin"] = rs.fixed.any, rs.fixed.any
 		h["Access-Control-Expose-Headers"] = rs.fixed.expose
 	}
-	d := &x.decision
+	d := &ex.decision
 	h["Mirror-Region"] = rs.fixed.region
 	if d.Region != "" && d.Region != rs.region() {
 		h["Mirror-Region"] = []string{string(d.Region)}
@@ -231,10 +231,10 @@ func (rs *responder) setMirrorHeaders(h http.Header, r *http.Request, x *exchang
 	default:
 		h["Mirror-Nearest"] = []string{string(d.Nearest)}
 	}
-	if near, ok := x.snapshot.Map.Region(d.Nearest); ok && d.Nearest != d.Region {
-		location := near.URLFor(x.scheme) + x.regionalPrefix() + rootedPath(r)
-		if x.query != "" {
-			location += "?" + linkSafe.Replace(x.query)
+	if near, ok := ex.snapshot.Map.Region(d.Nearest); ok && d.Nearest != d.Region {
+		location := near.URLFor(ex.scheme) + ex.regionalPrefix() + rootedPath(r)
+		if ex.query != "" {
+			location += "?" + linkSafe.Replace(ex.query)
 		}
 		h.Add("Link", "<"+location+`>; rel="alternate"`)
 	}
@@ -251,15 +251,16 @@ func appendMilliseconds(b []byte, d time.Duration) []byte {
 	return append(b, '.', byte('0'+hundredths/10%10), byte('0'+hundredths%10))
 }
 
-// serverTiming formats Server-Timing. For a hit it names the store tier as a metric without a duration. f may be nil.
-func serverTiming(x *exchange, cache string, f *httpcache.Response) string {
+// serverTiming formats Server-Timing. For a hit it names the store tier as a metric without a duration.
+// resp may be nil.
+func serverTiming(ex *exchange, cache string, resp *httpcache.Response) string {
 	var buf [80]byte
 	b := append(buf[:0], "route;dur="...)
-	b = appendMilliseconds(b, x.located)
+	b = appendMilliseconds(b, ex.located)
 	b = append(append(append(b, `, cache;desc="`...), cache...), `";dur=`...)
-	b = appendMilliseconds(b, x.fetched)
-	if f != nil && f.Hit && f.Tier != "" {
-		b = append(append(b, ", "...), f.Tier...)
+	b = appendMilliseconds(b, ex.fetched)
+	if resp != nil && resp.Hit && resp.Tier != "" {
+		b = append(append(b, ", "...), resp.Tier...)
 	}
 	return string(b)
 }

@@ -8,12 +8,12 @@ import (
 )
 
 // clientScheme returns the scheme that the client used.
-func (x *exchange) clientScheme(r *http.Request) string {
-	if x.hop.Proto != "" {
-		return x.hop.Proto
+func (ex *exchange) clientScheme(r *http.Request) string {
+	if ex.hop.Proto != "" {
+		return ex.hop.Proto
 	}
 
-	proxiedTLS := x.viaProxy && r.Header.Get("X-Forwarded-Proto") == "https"
+	proxiedTLS := ex.viaProxy && r.Header.Get("X-Forwarded-Proto") == "https"
 	if r.TLS != nil || proxiedTLS {
 		return "https"
 	}

@@ -30,25 +30,25 @@ type apiServer struct {
 
 // serve handles an API request in this region: plan it, look it up, fetch it if need be, and write it.
 func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
-	x := exchangeOf(r)
-	r = srv.planner.withoutIgnored(r, x)
+	ex := exchangeOf(r)
+	r = srv.planner.withoutIgnored(r, ex)
 	srv.hosts.add(r.Host)
 
 	srv.purges().Wait(r.Context())
 	if srv.purges().Recovering(time.Now()) {
-		x.dataset.keeper.CompareWithSiblings(x.sendProcessing)
+		ex.dataset.keeper.CompareWithSiblings(ex.sendProcessing)
 	}
 
-	p := srv.planner.plan(r, x)
-	reportPurges(w, x, p.Since.History())
+	p := srv.planner.plan(r, ex)
+	reportPurges(w, ex, p.Since.History())
 	if p.Endpoint != nil {
-		x.outcome.Endpoint = p.Endpoint.ID
+		ex.outcome.Endpoint = p.Endpoint.ID
 	}
 	if p.canonical.BodyNote != "" {
 		w.Header().Set(apispec.InputField, p.canonical.BodyNote)
 	}
 
-	interim := x.forwardInterim(w, r, p)
+	interim := ex.forwardInterim(w, r, p)
 	defer interim.end()
 
 	if p.callback != "" && !apispec.ValidCallback(p.callback) {
@@ -56,41 +56,41 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if p.Key == "" {
-		srv.pass(w, r, x, p, httpcache.Lookup{}, interim)
+		srv.pass(w, r, ex, p, httpcache.Lookup{}, interim)
 		return
 	}
 
-	x.reusable = true // until toSources hands the request to a fetch
-	if p.batch.WantsElements() && srv.serveElements(w, r, x, p, interim) {
+	ex.reusable = true // until toSources hands the request to a fetch
+	if p.batch.WantsElements() && srv.serveElements(w, r, ex, p, interim) {
 		return
 	}
 
 	began := srv.now()
-	x.version = srv.aliases.writes.of(p.Key).Load()
+	ex.version = srv.aliases.writes.of(p.Key).Load()
 
-	reading := &budget.Scope{Context: r.Context(), Budget: srv.responder.bodies, Client: turns.ClientOf(x.client)}
+	reading := &budget.Scope{Context: r.Context(), Budget: srv.responder.bodies, Client: turns.ClientOf(ex.client)}
 	defer reading.End()
 
 	stored := srv.cache.LookUp(reading, &p.Request)
 	hit, ok := srv.cache.Hit(&p.Request, stored)
-	x.hit = hit
+	ex.hit = hit
 
 	var err error
-	res := httpcache.Result{Response: &x.hit}
+	res := httpcache.Result{Response: &ex.hit}
 	if !ok && p.Range != "" { // it may wait for a running download
-		x.sendProcessing()
+		ex.sendProcessing()
 	}
 	if !ok {
-		res, err = x.dataset.misses.Get(r.Context(), srv.planner.toSources(r, x, p), stored)
+		res, err = ex.dataset.misses.Get(r.Context(), srv.planner.toSources(r, ex, p), stored)
 	}
-	x.fetched = srv.now().Sub(began)
+	ex.fetched = srv.now().Sub(began)
 
 	if err == nil && p.callback != "" && res.Entry.Body.Len() > httpcache.MaxBody { // JSONP is wrapped in memory
 		res.Close()
 		stored, err = httpcache.Lookup{}, httpcache.ErrPass
 	}
 	if errors.Is(err, httpcache.ErrPass) {
-		srv.pass(w, r, x, srv.planner.asSent(r, x, p), stored, interim)
+		srv.pass(w, r, ex, srv.planner.asSent(r, ex, p), stored, interim)
 		return
 	}
 
@@ -101,5 +101,5 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	}
 
 	defer res.Close()
-	srv.responder.write(w, r, x, p, res)
+	srv.responder.write(w, r, ex, p, res)
 }

@@ -46,15 +46,15 @@ func (st *site) healthz(w http.ResponseWriter, r *http.Request) {
 // catalogue serves this node's catalogue. A sibling that has switched to other data gets it once this node has
 // followed.
 func (st *site) catalogue(w http.ResponseWriter, r *http.Request) {
-	x := exchangeOf(r)
-	s, lead := x.dataset.keeper.Current(), ""
+	ex := exchangeOf(r)
+	s, lead := ex.dataset.keeper.Current(), ""
 
-	if x.hops > 0 {
-		s, lead = followAndReport(r, x.dataset.keeper)
+	if ex.hops > 0 {
+		s, lead = followAndReport(r, ex.dataset.keeper)
 
 		// The report is read first. The relatives then have the reported data or newer.
 		switched := r.Header.Get(leader.SwitchField) != ""
-		x.dataset.keeper.AgreeWithRelatives(r.Context(), switched)
+		ex.dataset.keeper.AgreeWithRelatives(r.Context(), switched)
 	}
 
 	if s == nil {
@@ -62,21 +62,21 @@ func (st *site) catalogue(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	st.responder.setMirrorHeaders(w.Header(), r, x)
+	st.responder.setMirrorHeaders(w.Header(), r, ex)
 	writeCatalogue(w, r, s, lead)
 }
 
 // writeCatalogue responds with a catalogue. lead is the value of [leader.LeadField], or empty.
-func writeCatalogue(w http.ResponseWriter, r *http.Request, s *leader.Version, lead string) {
+func writeCatalogue(w http.ResponseWriter, r *http.Request, version *leader.Version, lead string) {
 	h := w.Header()
 	if lead != "" {
 		h.Set(leader.LeadField, lead)
 	}
 
 	h.Set("Content-Type", apispec.JSON)
-	h.Set("ETag", strconv.Quote(s.Hash))
+	h.Set("ETag", strconv.Quote(version.Hash))
 	h.Set("Cache-Control", "no-cache")
-	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(s.Text))
+	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(version.Text))
 }
 
 // status serves /-/status.json. Other nodes add ?own to get only this node's entry.
@@ -171,9 +171,9 @@ func (st *site) hasPages() bool { return st.homePage() != nil && st.networkPage(
 // apiFirst sends the request to the API and shows the page only if the API returns 404.
 func (st *site) apiFirst(api http.Handler, page http.HandlerFunc) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		x := exchangeOf(r)
-		if x.hops == 0 && isRead(r) && st.hasPages() {
-			x.page = page
+		ex := exchangeOf(r)
+		if ex.hops == 0 && isRead(r) && st.hasPages() {
+			ex.page = page
 		}
 		api.ServeHTTP(w, r)
 	})
@@ -181,24 +181,24 @@ func (st *site) apiFirst(api http.Handler, page http.HandlerFunc) http.Handler {
 
 // visit returns the page data for a request.
 func (st *site) visit(r *http.Request) status.Visit {
-	x := exchangeOf(r)
-	v := st.edge.visit(x.dataset, x.client)
-	v.Canonical = x.decision.HostKind == region.Canonical
-	v.Chosen, v.Prefix = x.chosen, x.prefix
-	v.Report.Regions = linksFor(x.scheme, v.Report.Regions)
+	ex := exchangeOf(r)
+	v := st.edge.visit(ex.dataset, ex.client)
+	v.Canonical = ex.decision.HostKind == region.Canonical
+	v.Chosen, v.Prefix = ex.chosen, ex.prefix
+	v.Report.Regions = linksFor(ex.scheme, v.Report.Regions)
 	return v
 }
 
 // beginPage sets a page's headers. If the request is not for a page, it serves the API instead and returns false.
 func (st *site) beginPage(w http.ResponseWriter, r *http.Request) bool {
-	x := exchangeOf(r)
+	ex := exchangeOf(r)
 	if !isRead(r) || !st.hasPages() {
 		st.api.serve(w, r)
 		return false
 	}
-	x.outcome.Action = "page"
+	ex.outcome.Action = "page"
 	h := w.Header()
-	st.responder.setMirrorHeaders(h, r, x)
+	st.responder.setMirrorHeaders(h, r, ex)
 	// no-store would disable the browser's back/forward cache.
 	h.Set("Cache-Control", "private, no-cache")
 	h.Add("Vary", "Cookie")

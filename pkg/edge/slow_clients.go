@@ -75,35 +75,35 @@ func warnAboutSpill(logger *slog.Logger) func(error) {
 func (e *Edge) SpilledBytes() int64 { return e.responder.slow.disk.Used() }
 
 // writer returns a writer that does not wait for the client. The exchange sends the rest after all steps have returned.
-func (s *slowClients) writer(w http.ResponseWriter, x *exchange, patience time.Duration) *spill.Writer {
-	x.sender = s.disk.NewWriter(w, patience)
-	return x.sender
+func (s *slowClients) writer(w http.ResponseWriter, ex *exchange, patience time.Duration) *spill.Writer {
+	ex.sender = s.disk.NewWriter(w, patience)
+	return ex.sender
 }
 
 // finishSending waits until a slow client has taken its response.
-func (x *exchange) finishSending() {
-	if x.unpacker != nil {
-		defer x.closeUnpacker()
+func (ex *exchange) finishSending() {
+	if ex.unpacker != nil {
+		defer ex.closeUnpacker()
 	}
-	x.awaitSender()
+	ex.awaitSender()
 }
 
-func (x *exchange) closeUnpacker() {
-	err := x.unpacker.Close()
-	x.unpacker = nil
+func (ex *exchange) closeUnpacker() {
+	err := ex.unpacker.Close()
+	ex.unpacker = nil
 	if err != nil {
 		panic(http.ErrAbortHandler) // a truncated body must not look complete
 	}
 }
 
 // awaitSender waits until a slow client has taken what has been written so far.
-func (x *exchange) awaitSender() {
-	if x.sender == nil {
+func (ex *exchange) awaitSender() {
+	if ex.sender == nil {
 		return
 	}
 
-	err := x.sender.Close()
-	x.sender = nil
+	err := ex.sender.Close()
+	ex.sender = nil
 	if err != nil {
 		panic(http.ErrAbortHandler) // a truncated body must not look complete
 	}

@@ -55,8 +55,8 @@ func (e *Edge) describeOrigins(ds *dataset, view *leader.View, origins []status.
 
 // summary returns the dataset's entry in a report.
 func (e *Edge) summary(ds *dataset) status.Dataset {
-	w, view := ds.topology.Snapshot(), ds.keeper.View()
-	d := status.Dataset{Name: ds.name, URL: w.Map.DatasetURL(ds.name), Origins: w.DescribeOrigins()}
+	snapshot, view := ds.topology.Snapshot(), ds.keeper.View()
+	d := status.Dataset{Name: ds.name, URL: snapshot.Map.DatasetURL(ds.name), Origins: snapshot.DescribeOrigins()}
 	e.describeOrigins(ds, view, d.Origins)
 
 	declared := ds.declared.Load()
@@ -67,8 +67,8 @@ func (e *Edge) summary(ds *dataset) status.Dataset {
 		d.Release = view.Current.Summary().Release
 	}
 
-	for _, r := range w.Map.Regions() {
-		state := w.Status[r.Name]
+	for _, r := range snapshot.Map.Regions() {
+		state := snapshot.Status[r.Name]
 		closed := r.State == region.Draining || r.State == region.Retired || state.Draining != ""
 		if state.Serving && !closed {
 			d.Regions = append(d.Regions, r.Name)
@@ -154,6 +154,7 @@ func (e *Edge) visit(ds *dataset, client netip.Addr) status.Visit {
 
 // routeFor explains which region serves a dataset to a client of the canonical hostname.
 func (e *Edge) routeFor(ds *dataset, client netip.Addr, navigation bool) status.Explanation {
-	w := ds.topology.Snapshot()
-	return Explainer{node: e.Node, m: w.Map, router: w.Router}.Explain(client, e.Locator.Locate(client), "", navigation)
+	snapshot := ds.topology.Snapshot()
+	explainer := Explainer{node: e.Node, m: snapshot.Map, router: snapshot.Router}
+	return explainer.Explain(client, e.Locator.Locate(client), "", navigation)
 }

@@ -24,9 +24,9 @@ var (
 )
 
 // sendFile writes a response whose body is in a file of the disk tier. A slow client holds one block of it.
-func (rs *responder) sendFile(w http.ResponseWriter, r *http.Request, x *exchange, p *plan, f httpcache.Result,
+func (rs *responder) sendFile(w http.ResponseWriter, r *http.Request, ex *exchange, p *plan, f httpcache.Result,
 	extra http.Header) {
-	src := respond.Source{Status: f.Entry.Status, Header: x.withPrefix(f.Entry.Header), Body: f.Entry.Body}
+	src := respond.Source{Status: f.Entry.Status, Header: ex.withPrefix(f.Entry.Header), Body: f.Entry.Body}
 	status, _, err := respond.Write(w, r, src, extra, respond.Options{Callback: p.callback, Now: rs.now()})
 
 	switch {
@@ -39,17 +39,17 @@ func (rs *responder) sendFile(w http.ResponseWriter, r *http.Request, x *exchang
 }
 
 // stream writes a response whose body is still being downloaded.
-func (rs *responder) stream(w http.ResponseWriter, r *http.Request, x *exchange, f httpcache.Result,
+func (rs *responder) stream(w http.ResponseWriter, r *http.Request, ex *exchange, f httpcache.Result,
 	extra http.Header) {
-	src := respond.Source{Status: f.Entry.Status, Header: x.withPrefix(f.Entry.Header)}
+	src := respond.Source{Status: f.Entry.Status, Header: ex.withPrefix(f.Entry.Header)}
 
 	asIs, done := f.Begin(w, r, src, extra, respond.Options{Now: rs.now()})
 	if done {
 		return
 	}
 	if !asIs {
-		x.unpacker = packed.NewWriter(w)
-		w = unpackingWriter{w, x.unpacker}
+		ex.unpacker = packed.NewWriter(w)
+		w = unpackingWriter{w, ex.unpacker}
 	}
 
 	var err error
@@ -62,9 +62,9 @@ func (rs *responder) stream(w http.ResponseWriter, r *http.Request, x *exchange,
 	case f.Stream.Exclusive() && f.Stream.Length > spill.DefaultAhead: // no temporary file could free the source
 		err = copyStream(r.Context(), w, f.Reader, nil)
 	default:
-		err = rs.streamShared(r.Context(), w, x, f)
-		if x.sender != nil {
-			w = x.sender
+		err = rs.streamShared(r.Context(), w, ex, f)
+		if ex.sender != nil {
+			w = ex.sender
 		}
 	}
 
@@ -94,19 +94,19 @@ func (w unpackingWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter 
 // leaves the download and continues with a fetch of its own.
 //
 // The result is io.EOF at the end of the download, and nil at the end of that fetch.
-func (rs *responder) streamShared(ctx context.Context, w http.ResponseWriter, x *exchange, f httpcache.Result) error {
+func (rs *responder) streamShared(ctx context.Context, w http.ResponseWriter, ex *exchange, f httpcache.Result) error {
 	var sent httpcache.Progress
 	f.Reader.AllowFallingBehind()
 
 	to, err := w, errMoved
 	for err == errMoved {
-		x.awaitSender()
+		ex.awaitSender()
 		to = w
 
 		filed := f.Stream.Filed()
 		if !filed {
-			to = rs.slow.writer(w, x, spill.Patience)
-			x.sender.Blocked = f.Reader.InTheWay
+			to = rs.slow.writer(w, ex, spill.Patience)
+			ex.sender.Blocked = f.Reader.InTheWay
 		}
 
 		err = copyStream(ctx, to, f.Reader, func(written []byte) error {
@@ -115,7 +115,7 @@ func (rs *responder) streamShared(ctx context.Context, w http.ResponseWriter, x 
 				return errMoved
 			}
 			if !filed && f.Reader.Shared() {
-				x.sender.Ahead = sharedAhead
+				ex.sender.Ahead = sharedAhead
 			}
 			return nil
 		})
@@ -125,8 +125,8 @@ func (rs *responder) streamShared(ctx context.Context, w http.ResponseWriter, x 
 	}
 
 	f.Reader.Close()
-	if x.sender != nil {
-		x.sender.Blocked = nil
+	if ex.sender != nil {
+		ex.sender.Blocked = nil
 	}
 
 	rest, err := rs.cache.FetchRest(ctx, f.Response, &sent)
@@ -170,21 +170,21 @@ func copyBody(to io.Writer, from io.Reader) error {
 	return err
 }
 
-// relay streams a source's response to the client, and to k if that is not nil.
-func (rs *responder) relay(w http.ResponseWriter, r *http.Request, x *exchange, a *fetch.Answer, fwd string,
-	k *httpcache.Recorder) {
+// relay streams a source's response to the client, and to rec if that is not nil.
+func (rs *responder) relay(w http.ResponseWriter, r *http.Request, ex *exchange, a *fetch.Answer, fwd string,
+	rec *httpcache.Recorder) {
 	resp := a.Response
 	defer resp.Body.Close()
-	if rs.showPage(w, r, x, resp.StatusCode) {
+	if rs.showPage(w, r, ex, resp.StatusCode) {
 		return
 	}
 	rfc9111.RemoveHopByHop(resp.Header)
 	delete(resp.Header, httpcache.PurgesField)
 	h := w.Header()
-	for name, v := range x.withPrefix(resp.Header) {
+	for name, v := range ex.withPrefix(resp.Header) {
 		h[name] = append(h[name], v...)
 	}
-	if cookies, changed := x.dataset.localCookies(r, h["Set-Cookie"]); changed {
+	if cookies, changed := ex.dataset.localCookies(r, h["Set-Cookie"]); changed {
 		h["Set-Cookie"] = cookies
 	}
 	from := ""
@@ -200,16 +200,16 @@ func (rs *responder) relay(w http.ResponseWriter, r *http.Request, x *exchange, 
 	if rs.mode().opensCORS() {
 		h.Del("Access-Control-Allow-Credentials") // not allowed with "*"
 	}
-	rs.setMirrorHeaders(h, r, x)
+	rs.setMirrorHeaders(h, r, ex)
 	if from != "" {
 		h.Set("Mirror-Region", from)
 	}
 	h.Add("Via", via(r, rs.node()))
 	h.Add("Cache-Status", rfc9111.CacheStatus{Cache: rs.node(), Fwd: fwd, FwdStatus: resp.StatusCode,
-		Stored: k != nil}.String())
-	x.outcome.Cache, x.outcome.Source = fwd, a.Source.Name
-	x.fetched = rs.now().Sub(x.start)
-	h.Add("Server-Timing", serverTiming(x, fwd, nil))
+		Stored: rec != nil}.String())
+	ex.outcome.Cache, ex.outcome.Source = fwd, a.Source.Name
+	ex.fetched = rs.now().Sub(ex.start)
+	h.Add("Server-Timing", serverTiming(ex, fwd, nil))
 	w.WriteHeader(resp.StatusCode)
 
 	if resp.StatusCode == http.StatusPartialContent && a.Source.Kind.Edge() { // its download may not have the range yet
@@ -219,21 +219,21 @@ func (rs *responder) relay(w http.ResponseWriter, r *http.Request, x *exchange, 
 	// A file frees the source, unless the body is endless or too long for it.
 	fitsFile := resp.ContentLength > spill.ShortBody && resp.ContentLength <= spill.DefaultAhead
 	if fitsFile || (resp.ContentLength < 0 && !httpcache.IsEventStream(resp.Header)) {
-		w = rs.slow.writer(w, x, spill.Patience)
+		w = rs.slow.writer(w, ex, spill.Patience)
 	}
-	rs.relayBody(w, r, a, k)
+	rs.relayBody(w, r, a, rec)
 }
 
 // relayBody copies the body and trailers to the client.
-func (rs *responder) relayBody(w http.ResponseWriter, r *http.Request, a *fetch.Answer, k *httpcache.Recorder) {
+func (rs *responder) relayBody(w http.ResponseWriter, r *http.Request, a *fetch.Answer, rec *httpcache.Recorder) {
 	resp := a.Response
 	out := io.Writer(w)
 	if resp.ContentLength < 0 {
 		out = flusher{w, http.NewResponseController(w)}
 	}
-	if k != nil {
-		defer k.Close()
-		out = k.Tee(out)
+	if rec != nil {
+		defer rec.Close()
+		out = rec.Tee(out)
 	}
 	events := httpcache.IsEventStream(resp.Header)
 	if events {
@@ -246,8 +246,8 @@ func (rs *responder) relayBody(w http.ResponseWriter, r *http.Request, a *fetch.
 	if err != nil { // a half-closed client may still be reading
 		panic(http.ErrAbortHandler) // a truncated body must not look complete
 	}
-	if k != nil {
-		k.Commit(context.WithoutCancel(r.Context()))
+	if rec != nil {
+		rec.Commit(context.WithoutCancel(r.Context()))
 	}
 	passTrailers(w, r, resp.Trailer)
 }

@@ -63,12 +63,12 @@ func (t *trailerReader) Read(p []byte) (int, error) {
 }
 
 // trailerFor returns the trailers of a fetched response that was sent with the header sent.
-func trailerFor(sent http.Header, f *httpcache.Response) http.Header {
-	if sent.Get("Content-Encoding") == f.Entry.Header.Get("Content-Encoding") {
-		return f.Trailer
+func trailerFor(sent http.Header, resp *httpcache.Response) http.Header {
+	if sent.Get("Content-Encoding") == resp.Entry.Header.Get("Content-Encoding") {
+		return resp.Trailer
 	}
 
-	trailer := f.Trailer.Clone()
+	trailer := resp.Trailer.Clone()
 	for _, name := range httpcache.DigestFields {
 		trailer.Del(name)
 	}

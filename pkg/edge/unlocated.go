@@ -15,22 +15,22 @@ func (e *Edge) Unlocated() (share float64, cause string) {
 }
 
 // watchSender notes who sent a request, if it is a client's. An open network page refreshes itself with part=live.
-func (dp *dispatcher) watchSender(r *http.Request, x *exchange) {
-	if dp.clients.watch.Paused() || x.hops > 0 || isNodePath(r.URL.Path) {
+func (dp *dispatcher) watchSender(r *http.Request, ex *exchange) {
+	if dp.clients.watch.Paused() || ex.hops > 0 || isNodePath(r.URL.Path) {
 		return
 	}
 	if isPage(r.URL.Path) && r.URL.Query().Get("part") == "live" {
 		return
 	}
 
-	from := unlocated.Sender{Addr: x.client, Role: unlocated.Peer}
-	if x.viaProxy && x.client.IsValid() {
+	from := unlocated.Sender{Addr: ex.client, Role: unlocated.Peer}
+	if ex.viaProxy && ex.client.IsValid() {
 		from.Role = unlocated.Named
-	} else if x.viaProxy {
+	} else if ex.viaProxy {
 		from = unlocated.Sender{Addr: parseAddress(r.RemoteAddr), Role: unlocated.Proxy}
 	}
 
-	dp.clients.watch.Add(from, r.Header, x.start)
+	dp.clients.watch.Add(from, r.Header, ex.start)
 }
 
 // watchSender notes who got a hit of the fast path. The lane gives port 0 to a client that a proxy has named.

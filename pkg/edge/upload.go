@@ -52,26 +52,26 @@ func (dp *dispatcher) uploads(next http.Handler) http.Handler {
 }
 
 // receive is [admission.receive] with the timeout of a buffered body, also if its length is unknown.
-func (dp *dispatcher) receive(r *http.Request, x *exchange) (*http.Request, error) {
-	if r.ContentLength >= 0 || !dp.keysByBody(r, x) {
-		return dp.admission.receive(r, x, false)
+func (dp *dispatcher) receive(r *http.Request, ex *exchange) (*http.Request, error) {
+	if r.ContentLength >= 0 || !dp.keysByBody(r, ex) {
+		return dp.admission.receive(r, ex, false)
 	}
 
 	if u, ok := r.Body.(*upload); ok {
 		u.wait = dp.bodyTimeout()
 		defer u.endTimeout()
 	}
-	return dp.admission.receive(r, x, true)
+	return dp.admission.receive(r, ex, true)
 }
 
 // keysByBody reports whether the body of r may become part of a cache key. Any other body may be a stream, whose client
 // waits for the response before it sends the rest.
-func (dp *dispatcher) keysByBody(r *http.Request, x *exchange) bool {
+func (dp *dispatcher) keysByBody(r *http.Request, ex *exchange) bool {
 	if r.Method != http.MethodPost || dp.mode() != Auto {
 		return false
 	}
 
-	current := x.dataset.keeper.Settled(x.sendProcessing).Current
+	current := ex.dataset.keeper.Settled(ex.sendProcessing).Current
 	if current == nil {
 		return false
 	}

@@ -35,8 +35,8 @@ func (t *Transport) StoreSpecies(ctx context.Context) {
 		return
 	}
 
-	q, r := t.mirror.listCall(ctx, speciesQueries[0])
-	if resp, err := q.answer(r); err == nil { // without the list, only the aliases go unanswered
+	c, r := t.mirror.listCall(ctx, speciesQueries[0])
+	if resp, err := c.answer(r); err == nil { // without the list, only the aliases go unanswered
 		resp.Body.Close()
 	}
 }
@@ -57,26 +57,26 @@ func (m *mirror) listCall(ctx context.Context, query string) (*mirrorCall, *http
 
 // answerUnderAnyName is like answer. If the server fails or is slow, a response that is stored under another name of
 // the request's species will do.
-func (q *mirrorCall) answerUnderAnyName(r *http.Request) (*http.Response, error) {
-	if q.endpoint == nil || q.NoFallback || q.canonical.Request.Value(speciesParam) == "" {
-		return q.answer(r)
+func (c *mirrorCall) answerUnderAnyName(r *http.Request) (*http.Response, error) {
+	if c.endpoint == nil || c.NoFallback || c.canonical.Request.Value(speciesParam) == "" {
+		return c.answer(r)
 	}
 
-	troubled := q.sources.State == httpcache.Down || q.sources.State == httpcache.Slow
-	mayWaitLong := troubled && !q.mirror.sendsNothing()
-	if mayWaitLong && !q.isStored(r) {
-		if stored := q.storedUnderAlias(r); stored != nil {
+	troubled := c.sources.State == httpcache.Down || c.sources.State == httpcache.Slow
+	mayWaitLong := troubled && !c.mirror.sendsNothing()
+	if mayWaitLong && !c.isStored(r) {
+		if stored := c.storedUnderAlias(r); stored != nil {
 			return stored, nil
 		}
 	}
 
-	resp, err := q.answer(r)
+	resp, err := c.answer(r)
 	answered := err == nil && !httpcache.Unusable(resp.StatusCode)
 	if answered || errors.Is(err, errOtherRelease) {
 		return resp, err
 	}
 
-	stored := q.storedUnderAlias(r)
+	stored := c.storedUnderAlias(r)
 	if stored == nil {
 		return resp, err
 	}
@@ -87,32 +87,32 @@ func (q *mirrorCall) answerUnderAnyName(r *http.Request) (*http.Response, error)
 	return stored, nil
 }
 
-func (q *mirrorCall) isStored(r *http.Request) bool {
-	stored := q.stored(r)
+func (c *mirrorCall) isStored(r *http.Request) bool {
+	stored := c.stored(r)
 	if stored != nil {
 		stored.Body.Close()
 	}
 	return stored != nil
 }
 
-// storedUnderAlias returns the stored response to q with another name of its species, or nil.
-func (q *mirrorCall) storedUnderAlias(r *http.Request) *http.Response {
-	written := q.canonical.Request.Value(speciesParam)
+// storedUnderAlias returns the stored response to c with another name of its species, or nil.
+func (c *mirrorCall) storedUnderAlias(r *http.Request) *http.Response {
+	written := c.canonical.Request.Value(speciesParam)
 
-	for _, name := range q.mirror.namesOf(r.Context(), written) {
+	for _, name := range c.mirror.namesOf(r.Context(), written) {
 		if name == written {
 			continue
 		}
-		if stored := q.withSpecies(name).stored(r); stored != nil {
+		if stored := c.withSpecies(name).stored(r); stored != nil {
 			return stored
 		}
 	}
 	return nil
 }
 
-// withSpecies returns a copy of q that names its species otherwise. It suits only a look into the store.
-func (q *mirrorCall) withSpecies(name string) *mirrorCall {
-	req := q.canonical.Request
+// withSpecies returns a copy of c that names its species otherwise. It suits only a look into the store.
+func (c *mirrorCall) withSpecies(name string) *mirrorCall {
+	req := c.canonical.Request
 
 	if req.Path[speciesParam] != "" {
 		req.Path = maps.Clone(req.Path)
@@ -125,17 +125,17 @@ func (q *mirrorCall) withSpecies(name string) *mirrorCall {
 		}
 	}
 
-	other := q.withoutKey()
+	other := c.withoutKey()
 	other.canonical.Request, other.canonical.Target = req, req.Target()
 	other.name = canonicalName(other.canonical)
-	return q.mirror.guarded(other, q.release)
+	return c.mirror.guarded(other, c.release)
 }
 
-// stored returns the stored response to q, however old it is, or nil.
-func (q *mirrorCall) stored(r *http.Request) *http.Response {
+// stored returns the stored response to c, however old it is, or nil.
+func (c *mirrorCall) stored(r *http.Request) *http.Response {
 	ctx, mode := r.Context(), r.Header.Get(elements.Field)
 
-	if b := q.newBatch(); b != nil && !b.isStoredWhole(ctx) {
+	if b := c.newBatch(); b != nil && !b.isStoredWhole(ctx) {
 		results := b.Read(ctx)
 		if !results.UseStale() {
 			results.Close()
@@ -146,22 +146,22 @@ func (q *mirrorCall) stored(r *http.Request) *http.Response {
 		return resp
 	}
 
-	found := q.transport.cache.LookUp(ctx, &q.Request)
+	found := c.transport.cache.LookUp(ctx, &c.Request)
 	switch {
 	case !found.Fresh() && !found.StaleIfError():
 		return nil
-	case mode == elements.Part && q.Method == http.MethodPost:
+	case mode == elements.Part && c.Method == http.MethodPost:
 		return declined(r)
 	}
-	return q.transport.reply(r, q.call, httpcache.Result{Response: found.Hit(underAlias)})
+	return c.transport.reply(r, c.call, httpcache.Result{Response: found.Hit(underAlias)})
 }
 
 // namesOf returns all names of a species, according to the first stored list that has it.
 func (m *mirror) namesOf(ctx context.Context, species string) []string {
 	for _, query := range speciesQueries {
-		q, _ := m.listCall(ctx, query)
+		c, _ := m.listCall(ctx, query)
 
-		found := m.transport.cache.LookUp(ctx, &q.Request)
+		found := m.transport.cache.LookUp(ctx, &c.Request)
 		if found.Status() != http.StatusOK {
 			continue
 		}

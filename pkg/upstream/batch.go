@@ -37,40 +37,40 @@ func (u *unsplit) Close() error {
 	return nil
 }
 
-// newBatch returns nil if q cannot be split.
-func (q *mirrorCall) newBatch() *batch {
-	if q.endpoint == nil || q.Method != http.MethodPost || !q.mirror.knownRelease.Load().known {
+// newBatch returns nil if c cannot be split.
+func (c *mirrorCall) newBatch() *batch {
+	if c.endpoint == nil || c.Method != http.MethodPost || !c.mirror.knownRelease.Load().known {
 		return nil
 	}
 
-	rule := batches.RuleOf(q.endpoint.Path)
-	split := elements.Split(q.transport.index, q.canonical.Request, elements.Fields(q.Body))
+	rule := batches.RuleOf(c.endpoint.Path)
+	split := elements.Split(c.transport.index, c.canonical.Request, elements.Fields(c.Body))
 	if rule == nil || split == nil {
 		return nil
 	}
 
-	job := &gather.Job{Engine: &q.mirror.batches, Batch: split, Request: &q.Request, Release: q.release.Name,
+	job := &gather.Job{Engine: &c.mirror.batches, Batch: split, Request: &c.Request, Release: c.release.Name,
 		BatchOnly: !rule.SharesWithGet(split.Request.Query),
-		Key:       func(target, accept string) string { return q.keyOf(getName(target, accept)) },
+		Key:       func(target, accept string) string { return c.keyOf(getName(target, accept)) },
 		Doubts:    func(http.Header) bool { return true }}
-	return &batch{Job: job, whole: q, rule: rule}
+	return &batch{Job: job, whole: c, rule: rule}
 }
 
 // answer makes one attempt to answer r, from its elements if it can.
-func (q *mirrorCall) answer(r *http.Request) (*http.Response, error) {
+func (c *mirrorCall) answer(r *http.Request) (*http.Response, error) {
 	mode := r.Header.Get(elements.Field)
 
-	if b := q.newBatch(); b != nil && !b.isStoredWhole(r.Context()) {
+	if b := c.newBatch(); b != nil && !b.isStoredWhole(r.Context()) {
 		resp, err := b.serve(r, mode)
 		if !errors.Is(err, gather.ErrWhole) {
 			return resp, err
 		}
 	}
 
-	if mode == elements.Part && q.Method == http.MethodPost && q.Key != "" {
+	if mode == elements.Part && c.Method == http.MethodPost && c.Key != "" {
 		return declined(r), nil
 	}
-	return q.transport.serve(r, q.call)
+	return c.transport.serve(r, c.call)
 }
 
 // declined returns the response that makes an edge ask for the whole batch.
@@ -131,16 +131,16 @@ func (b *batch) fetch(ctx context.Context, results *gather.Results, wanted []int
 	}
 
 	p := &part{batch: b, wanted: wanted}
-	q, err := p.newCall()
+	c, err := p.newCall()
 	if err != nil {
 		return err
 	}
 
-	res, err := q.get(ctx)
+	res, err := c.get(ctx)
 	if err != nil || (res.Stream == nil && p.fill(ctx, results, res.Entry)) {
 		return err
 	}
-	return &unsplit{result: res, sameRequest: len(wanted) == len(b.Batch.IDs) && q.name == partName(b.whole.name)}
+	return &unsplit{result: res, sameRequest: len(wanted) == len(b.Batch.IDs) && c.name == partName(b.whole.name)}
 }
 
 // passOn returns a response of the server if it applies to the whole batch.
@@ -169,7 +169,8 @@ func (b *batch) keepWhole(ctx context.Context, response *store.Response) {
 	}
 }
 
-func (b *batch) store(ctx context.Context, p *httpcache.Request, asked time.Time, status int, h http.Header, body []byte) {
+func (b *batch) store(ctx context.Context, req *httpcache.Request, asked time.Time, status int, h http.Header,
+	body []byte) {
 	outer := &fetch.Answer{Response: &http.Response{}, Source: apiSource, RequestTime: asked}
-	b.Cache.NewAdopter(outer, status).Adopt(ctx, p, h, body)
+	b.Cache.NewAdopter(outer, status).Adopt(ctx, req, h, body)
 }

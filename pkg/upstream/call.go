@@ -55,84 +55,84 @@ func (unguarded) outdated() bool                                       { return 
 
 // newCall builds the canonical request and names its response.
 func (t *Transport) newCall(r *http.Request) (*call, error) {
-	q := &call{transport: t, request: r, arrival: t.now(), guard: unguarded{},
+	c := &call{transport: t, request: r, arrival: t.now(), guard: unguarded{},
 		sources: httpcache.Sources{State: httpcache.MayBeSlow, Patience: staleAfter}}
-	q.Request = httpcache.Request{Method: r.Method, ClientHeader: r.Header, ShareErrors: true,
+	c.Request = httpcache.Request{Method: r.Method, ClientHeader: r.Header, ShareErrors: true,
 		Policy: rfc9111.Policy{StaleIfError: httpcache.DefaultStaleIfError}}
-	if err := q.readBody(); err != nil {
+	if err := c.readBody(); err != nil {
 		return nil, err
 	}
 
 	if r.Header.Get("Authorization") != "" {
-		return q, nil
+		return c, nil
 	}
 	if t.keys != nil {
-		if c, ok := t.keys.Canonical(r, q.Body); ok && !c.Unsafe {
-			q.name = c.Key
-			q.canonical = c
-			q.endpoint = c.Endpoint
-			q.callback = c.Callback
+		if canonical, ok := t.keys.Canonical(r, c.Body); ok && !canonical.Unsafe {
+			c.name = canonical.Key
+			c.canonical = canonical
+			c.endpoint = canonical.Endpoint
+			c.callback = canonical.Callback
 
 			if r.Method == http.MethodPost {
-				q.Policy.StoreUnsafe, q.Body = true, c.Body
+				c.Policy.StoreUnsafe, c.Body = true, canonical.Body
 			} else {
-				q.Method = http.MethodGet
+				c.Method = http.MethodGet
 			}
 
-			q.Policy.StaleIfError = max(q.Policy.StaleIfError, q.endpoint.Freshness.StaleFor())
-			return q, nil
+			c.Policy.StaleIfError = max(c.Policy.StaleIfError, c.endpoint.Freshness.StaleFor())
+			return c, nil
 		}
 	}
 	if r.Method == http.MethodGet && r.Header.Get("Range") == "" {
-		q.name = strconv.FormatUint(t.changes.Load(), 10) + " " + cachekey.Plain(r) + "\n" +
+		c.name = strconv.FormatUint(t.changes.Load(), 10) + " " + cachekey.Plain(r) + "\n" +
 			rfc9111.VaryKey(negotiated, r.Header)
-		q.KeyHeaders = negotiated
-		q.request = r.Clone(r.Context())
+		c.KeyHeaders = negotiated
+		c.request = r.Clone(r.Context())
 		for _, name := range [...]string{"If-None-Match", "If-Modified-Since", "Accept-Encoding"} {
-			q.request.Header.Del(name)
+			c.request.Header.Del(name)
 		}
 	}
-	return q, nil
+	return c, nil
 }
 
 // prepare builds the request for the API, which a hit does not need.
-func (q *call) prepare() error {
-	if q.endpoint == nil {
-		q.Header = q.request.Header
-		if q.Header == nil {
-			q.Header = http.Header{}
+func (c *call) prepare() error {
+	if c.endpoint == nil {
+		c.Header = c.request.Header
+		if c.Header == nil {
+			c.Header = http.Header{}
 		}
 		return nil
 	}
 
-	c := q.canonical
-	address, err := q.request.URL.Parse(c.Target)
+	canonical := c.canonical
+	address, err := c.request.URL.Parse(canonical.Target)
 	if err != nil {
-		return fmt.Errorf("upstream: target %q: %w", c.Target, err)
+		return fmt.Errorf("upstream: target %q: %w", canonical.Target, err)
 	}
 
-	q.Header = http.Header{"Accept": {c.Accept}, "User-Agent": {"mirrornet"}}
+	c.Header = http.Header{"Accept": {canonical.Accept}, "User-Agent": {"mirrornet"}}
 
 	// Ensembl's server takes the format of a GET from Content-Type. With Accept alone, some formats fail.
-	oneFormat := !strings.ContainsAny(c.Accept, ",*")
+	oneFormat := !strings.ContainsAny(canonical.Accept, ",*")
 	switch {
-	case q.Method == http.MethodPost:
-		q.Header.Set("Content-Type", apispec.JSON)
-	case q.transport.sender.formatByContentType && oneFormat:
-		q.Header.Set("Content-Type", c.Accept)
+	case c.Method == http.MethodPost:
+		c.Header.Set("Content-Type", apispec.JSON)
+	case c.transport.sender.formatByContentType && oneFormat:
+		c.Header.Set("Content-Type", canonical.Accept)
 	}
 
-	q.request = q.request.WithContext(q.request.Context()) // a shallow copy
-	q.request.Method = q.Method
-	q.request.URL = address
-	q.request.Header = q.Header
+	c.request = c.request.WithContext(c.request.Context()) // a shallow copy
+	c.request.Method = c.Method
+	c.request.URL = address
+	c.request.Header = c.Header
 
 	return nil
 }
 
-// readBody sets q.Body if the body is short enough to be part of a key, and to be sent again.
-func (q *call) readBody() error {
-	r := q.request
+// readBody sets c.Body if the body is short enough to be part of a key, and to be sent again.
+func (c *call) readBody() error {
+	r := c.request
 	if r.Body == nil || r.Body == http.NoBody {
 		return nil
 	}
@@ -143,10 +143,10 @@ func (q *call) readBody() error {
 		return fmt.Errorf("upstream: reading the request body: %w", err)
 	}
 
-	q.request = r.Clone(r.Context())
+	c.request = r.Clone(r.Context())
 	if len(body) > maxPost {
-		q.oneShot = true
-		q.request.Body = budget.PutBack(context.Background(), body, r.Body)
+		c.oneShot = true
+		c.request.Body = budget.PutBack(context.Background(), body, r.Body)
 		return nil
 	}
 	r.Body.Close()
@@ -154,17 +154,17 @@ func (q *call) readBody() error {
 	text := apispec.UTF8(body)
 	if r.Method == http.MethodPost && len(text) != len(body) && strings.Contains(r.Header.Get("Content-Type"), "json") {
 		body = text
-		q.request.Header.Set("Content-Type", apispec.JSON) // drop the old charset
+		c.request.Header.Set("Content-Type", apispec.JSON) // drop the old charset
 	}
 
-	q.Body, q.request.Body = body, io.NopCloser(bytes.NewReader(body))
+	c.Body, c.request.Body = body, io.NopCloser(bytes.NewReader(body))
 	return nil
 }
 
 // negotiated are the headers in the key of a request that has no catalogue entry.
 var negotiated = []string{"Accept", "Accept-Language", "Content-Type"}
 
-// timeLeft returns how much longer q may take.
-func (q *call) timeLeft() time.Duration {
-	return q.transport.sender.timeout - q.transport.now().Sub(q.arrival)
+// timeLeft returns how much longer c may take.
+func (c *call) timeLeft() time.Duration {
+	return c.transport.sender.timeout - c.transport.now().Sub(c.arrival)
 }

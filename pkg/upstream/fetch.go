@@ -23,13 +23,13 @@ type fetching struct {
 }
 
 // send is the cache's [httpcache.Sender].
-func (q *call) send(flight context.Context, r fetch.Request) (*fetch.Answer, error) {
-	if err := q.guard.beforeFetch(flight); err != nil {
+func (c *call) send(flight context.Context, r fetch.Request) (*fetch.Answer, error) {
+	if err := c.guard.beforeFetch(flight); err != nil {
 		return nil, err
 	}
 
-	line := q.transport.sender.queue
-	f := &fetching{began: q.transport.now(), background: flight.Value(inBackground{}) != nil}
+	line := c.transport.sender.queue
+	f := &fetching{began: c.transport.now(), background: flight.Value(inBackground{}) != nil}
 
 	f.sent = flights.Outlast(flight, func(attended bool) {
 		if attended {
@@ -39,7 +39,7 @@ func (q *call) send(flight context.Context, r fetch.Request) (*fetch.Answer, err
 		}
 	})
 
-	resp, err := q.fetch(flight, f, r.Header)
+	resp, err := c.fetch(flight, f, r.Header)
 	if err != nil {
 		line.Abandon(&f.interest) // a POST that carries it may go on
 		return nil, err
@@ -48,9 +48,9 @@ func (q *call) send(flight context.Context, r fetch.Request) (*fetch.Answer, err
 }
 
 // fetch gets the API's response, and prepares it for the cache. The ETag is computed from the buffered body.
-func (q *call) fetch(flight context.Context, f *fetching, header http.Header) (_ *http.Response, err error) {
-	t := q.transport
-	ctx, arrived, cancel := t.sender.limit(context.WithoutCancel(q.request.Context()), q.timeLeft())
+func (c *call) fetch(flight context.Context, f *fetching, header http.Header) (_ *http.Response, err error) {
+	t := c.transport
+	ctx, arrived, cancel := t.sender.limit(context.WithoutCancel(c.request.Context()), c.timeLeft())
 	defer context.AfterFunc(flight, cancel)() // another attempt has won or replaced this one
 	defer func() {
 		if err != nil {
@@ -58,9 +58,9 @@ func (q *call) fetch(flight context.Context, f *fetching, header http.Header) (_
 		}
 	}()
 
-	r := q.request.WithContext(ctx)
+	r := c.request.WithContext(ctx)
 	r.Header = header
-	o, err := t.sender.send(ctx, q, r, f)
+	o, err := t.sender.send(ctx, c, r, f)
 	if err != nil {
 		return nil, err
 	}
@@ -68,18 +68,18 @@ func (q *call) fetch(flight context.Context, f *fetching, header http.Header) (_
 	resp, h := o.resp, o.resp.Header
 	identity := o.body
 	if o.body == nil {
-		long := q.longBody(o, cancel)
-		resp.Body, long.Transient = long, q.transient
+		long := c.longBody(o, cancel)
+		resp.Body, long.Transient = long, c.transient
 		identity = []byte(rand.Text()) // the header precedes the content, so the tag names this download
 		arrived()
 	} else {
-		resp.Body = &httpcache.Buffered{Body: o.decoder.Body(o.body), Transient: q.transient}
+		resp.Body = &httpcache.Buffered{Body: o.decoder.Body(o.body), Transient: c.transient}
 		defer cancel()
 	}
 
 	fetch.DropRateLimits(h)
-	if q.endpoint != nil {
-		httpcache.DefaultFreshness(q.endpoint, resp)
+	if c.endpoint != nil {
+		httpcache.DefaultFreshness(c.endpoint, resp)
 		h.Set("Vary", "Accept, Content-Type")
 		h.Del("Set-Cookie") // a catalogue endpoint has the same response for every client
 	}
@@ -87,7 +87,7 @@ func (q *call) fetch(flight context.Context, f *fetching, header http.Header) (_
 		h.Set("ETag", elements.MirrorTag(h.Get("Content-Type"), identity))
 	}
 
-	if err := q.guard.afterFetch(ctx, o, f.began); err != nil {
+	if err := c.guard.afterFetch(ctx, o, f.began); err != nil {
 		resp.Body.Close()
 		return nil, err
 	}

@@ -78,8 +78,8 @@ func (f *follower) run(ctx context.Context) {
 
 	for {
 		interval := idleInterval
-		b := f.knownRelease.Load()
-		if !b.known || b.inDoubt || f.failed.Load() {
+		k := f.knownRelease.Load()
+		if !k.known || k.inDoubt || f.failed.Load() {
 			interval = f.interval()
 		}
 		f.check(interval)
@@ -88,7 +88,7 @@ func (f *follower) run(ctx context.Context) {
 		s.monitor.Refresh()
 		idle := time.Since(began) >= idleInterval && time.Since(s.monitor.HeardData()) >= idleInterval
 		switch {
-		case f.Offline, b.away() != "":
+		case f.Offline, k.away() != "":
 		case s.monitor.State() != apispec.UpstreamUp:
 			s.startCheck(f.URL, busyInterval)
 		case idle:
@@ -105,10 +105,10 @@ func (f *follower) run(ctx context.Context) {
 
 // interval returns the time between checks while requests arrive.
 func (f *follower) interval() time.Duration {
-	switch b := f.knownRelease.Load(); {
-	case !b.known:
+	switch k := f.knownRelease.Load(); {
+	case !k.known:
 		return unknownInterval
-	case b.Name == "":
+	case k.Name == "":
 		return idleInterval
 	}
 	return busyInterval

@@ -14,30 +14,30 @@ import (
 // apiSource stands for the only source. Its address is in the request.
 var apiSource = fetch.Source{Kind: fetch.Origin, Name: "upstream"}
 
-// get returns the stored response to q, or fetches and stores one.
-func (q *call) get(ctx context.Context) (httpcache.Result, error) {
-	cache := q.transport.cache
+// get returns the stored response to c, or fetches and stores one.
+func (c *call) get(ctx context.Context) (httpcache.Result, error) {
+	cache := c.transport.cache
 
-	stored := cache.LookUp(ctx, &q.Request)
-	if hit, ok := cache.Hit(&q.Request, stored); ok {
+	stored := cache.LookUp(ctx, &c.Request)
+	if hit, ok := cache.Hit(&c.Request, stored); ok {
 		return httpcache.Result{Response: new(hit)}, nil
 	}
 
-	if part, ok := cache.FromDownload(ctx, &q.Request); ok {
+	if part, ok := cache.FromDownload(ctx, &c.Request); ok {
 		return part, nil
 	}
-	if q.Range != "" && q.endpoint == nil && !stored.Found() {
+	if c.Range != "" && c.endpoint == nil && !stored.Found() {
 		return httpcache.Result{}, httpcache.ErrPass
 	}
 
-	if err := q.prepare(); err != nil {
+	if err := c.prepare(); err != nil {
 		return httpcache.Result{}, err
 	}
 
-	flight := httpcache.Flight{Request: &q.Request, Stored: stored, Fetch: q.load,
-		Responds: q.transport.sender.monitor.AnsweredPromptly, Deadline: time.Now().Add(q.timeLeft())}
-	if q.endpoint != nil {
-		flight.Endpoint = q.endpoint.ID
+	flight := httpcache.Flight{Request: &c.Request, Stored: stored, Fetch: c.load,
+		Responds: c.transport.sender.monitor.AnsweredPromptly, Deadline: time.Now().Add(c.timeLeft())}
+	if c.endpoint != nil {
+		flight.Endpoint = c.endpoint.ID
 	}
 
 	var res httpcache.Result
@@ -53,23 +53,23 @@ func (q *call) get(ctx context.Context) (httpcache.Result, error) {
 		}
 	}
 	work.Renew = func() {
-		cache.Renew(q.Key, func(ctx context.Context) { _, _ = cache.Await(ctx, flight) }) // it stores what it gets
+		cache.Renew(c.Key, func(ctx context.Context) { _, _ = cache.Await(ctx, flight) }) // it stores what it gets
 	}
 
-	plan := httpcache.Decide(stored.Stock(), q.sources)
+	plan := httpcache.Decide(stored.Stock(), c.sources)
 	useStored, err := plan.Follow(ctx, work)
 	failed := err != nil || (!useStored && httpcache.Unusable(res.FwdStatus))
 
 	switch {
 	case failed && stored.StaleIfError():
 		res.Close()
-		stale := q.Stale(stored, "stale-if-error")
+		stale := c.Stale(stored, "stale-if-error")
 		stale.Err = err
 		return httpcache.Result{Response: stale}, nil
 	case useStored:
 		return httpcache.Result{Response: stored.Hit(plan.Detail)}, nil
 	case err != nil:
-		if again := cache.LookUpAgain(ctx, &q.Request, stored); again != nil {
+		if again := cache.LookUpAgain(ctx, &c.Request, stored); again != nil {
 			return httpcache.Result{Response: again}, nil
 		}
 	}
@@ -77,10 +77,10 @@ func (q *call) get(ctx context.Context) (httpcache.Result, error) {
 }
 
 // load is the work of a flight.
-func (q *call) load(ctx context.Context, p *httpcache.Request, stored httpcache.Lookup) (*httpcache.Response, error) {
-	cache, timeout := q.transport.cache, q.transport.sender.timeout
+func (c *call) load(ctx context.Context, req *httpcache.Request, stored httpcache.Lookup) (*httpcache.Response, error) {
+	cache, timeout := c.transport.cache, c.transport.sender.timeout
 
-	got, err := cache.Ask(ctx, p, stored, timeout, q.send)
+	got, err := cache.Ask(ctx, req, stored, timeout, c.send)
 	switch {
 	case err != nil:
 		return nil, err

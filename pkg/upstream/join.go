@@ -20,7 +20,7 @@ import (
 
 // respond returns the response to a complete batch. It closes the results, at the latest with the response's body.
 func (b *batch) respond(r *http.Request, results *gather.Results, mode string) (resp *http.Response, err error) {
-	ctx, q := r.Context(), b.whole
+	ctx, c := r.Context(), b.whole
 
 	var long io.ReadCloser
 	defer func() {
@@ -52,7 +52,7 @@ func (b *batch) respond(r *http.Request, results *gather.Results, mode string) (
 
 	h, _ := results.Header()
 	if long != nil {
-		return withStatus(q.streamed(r, h, long), results), nil
+		return withStatus(c.streamed(r, h, long), results), nil
 	}
 
 	h.Set("ETag", elements.MirrorTag(h.Get("Content-Type"), text))
@@ -64,15 +64,15 @@ func (b *batch) respond(r *http.Request, results *gather.Results, mode string) (
 	if mode == elements.Part {
 		return nil, gather.ErrWhole
 	}
-	resp = q.transport.reply(r, q.call, httpcache.Result{Response: &httpcache.Response{Entry: joined, Stored: true}})
+	resp = c.transport.reply(r, c.call, httpcache.Result{Response: &httpcache.Response{Entry: joined, Stored: true}})
 	return withStatus(resp, results), nil
 }
 
 // streamed returns a 200 response whose body is joined while it is read.
-func (q *call) streamed(r *http.Request, h http.Header, body io.ReadCloser) *http.Response {
+func (c *call) streamed(r *http.Request, h http.Header, body io.ReadCloser) *http.Response {
 	var content io.Reader = body
-	if q.callback != "" {
-		content = io.MultiReader(strings.NewReader(q.callback+"("), content, strings.NewReader(");"))
+	if c.callback != "" {
+		content = io.MultiReader(strings.NewReader(c.callback+"("), content, strings.NewReader(");"))
 		h.Set("Content-Type", apispec.JSONP+"; charset=UTF-8")
 	}
 

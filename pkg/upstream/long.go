@@ -25,12 +25,12 @@ func withRange(r *http.Request) context.Context {
 
 // getRange is like get. It returns [httpcache.ErrPass] rather than download a long body for a range that the API can
 // send alone.
-func (q *call) getRange(ctx context.Context) (httpcache.Result, error) {
+func (c *call) getRange(ctx context.Context) (httpcache.Result, error) {
 	client, _ := ctx.Value(clientRange{}).(http.Header)
-	q.Range = client.Get("Range")
+	c.Range = client.Get("Range")
 
-	res, err := q.get(ctx)
-	if err == nil && q.Range != "" && res.Stream != nil && res.Entry.Header.Get("Accept-Ranges") == "bytes" {
+	res, err := c.get(ctx)
+	if err == nil && c.Range != "" && res.Stream != nil && res.Entry.Header.Get("Accept-Ranges") == "bytes" {
 		res.Close()
 		return httpcache.Result{}, httpcache.ErrPass
 	}
@@ -38,8 +38,8 @@ func (q *call) getRange(ctx context.Context) (httpcache.Result, error) {
 }
 
 // forRange returns a call that passes on the client's range, with its conditions.
-func (q *call) forRange() *call {
-	r := q.request.Clone(q.request.Context())
+func (c *call) forRange() *call {
+	r := c.request.Clone(c.request.Context())
 	client := r.Context().Value(clientRange{}).(http.Header)
 
 	for _, name := range httpcache.ConditionalHeaders {
@@ -47,17 +47,17 @@ func (q *call) forRange() *call {
 			r.Header[name] = values
 		}
 	}
-	return &call{transport: q.transport, request: r, arrival: q.arrival, guard: q.guard}
+	return &call{transport: c.transport, request: r, arrival: c.arrival, guard: c.guard}
 }
 
 // longBody prepares a body that is too long for memory for the cache. If the API has not compressed a long text of an
 // endpoint, it is compressed here, once.
-func (q *call) longBody(o outcome, cancel func()) *httpcache.Long {
+func (c *call) longBody(o outcome, cancel func()) *httpcache.Long {
 	resp, body := o.resp, o.resp.Body
 	h := resp.Header
 
 	isPlainText := !o.isGzip && h.Get("Content-Encoding") == "" && packed.Compressible(h.Get("Content-Type"))
-	compresses := isPlainText && q.endpoint != nil && resp.StatusCode == http.StatusOK && !rfc9111.NoTransform(h)
+	compresses := isPlainText && c.endpoint != nil && resp.StatusCode == http.StatusOK && !rfc9111.NoTransform(h)
 	if compresses {
 		body = packed.Compress(body)
 	}
@@ -101,12 +101,12 @@ type streamReader struct {
 	unread []byte
 }
 
-func (d *streamReader) Read(p []byte) (n int, err error) {
-	if len(d.unread) == 0 {
-		d.unread, err = d.reader.Next(d.ctx, true)
+func (r *streamReader) Read(p []byte) (n int, err error) {
+	if len(r.unread) == 0 {
+		r.unread, err = r.reader.Next(r.ctx, true)
 	}
 
-	n = copy(p, d.unread)
-	d.unread = d.unread[n:]
+	n = copy(p, r.unread)
+	r.unread = r.unread[n:]
 	return n, err
 }

@@ -137,44 +137,44 @@ func (m *mirror) accept(plain *call) *mirrorCall {
 
 // guarded gives a call its key within a release, and the mirror's rules for stale responses.
 func (m *mirror) guarded(plain *call, release Release) *mirrorCall {
-	q := &mirrorCall{call: plain, mirror: m, release: release}
-	q.guard = q
+	c := &mirrorCall{call: plain, mirror: m, release: release}
+	c.guard = c
 
-	if q.name == "" {
-		return q
+	if c.name == "" {
+		return c
 	}
-	m.transport.cache.SetKey(&q.Request, q.keyOf(q.name))
+	m.transport.cache.SetKey(&c.Request, c.keyOf(c.name))
 
-	directives := strings.Join(q.ClientHeader["Cache-Control"], ",")
-	q.Lasting = true
-	q.NoFallback = strings.Contains(directives, httpcache.NoFallbackDirective)
+	directives := strings.Join(c.ClientHeader["Cache-Control"], ",")
+	c.Lasting = true
+	c.NoFallback = strings.Contains(directives, httpcache.NoFallbackDirective)
 
-	q.sources.State = m.state()
+	c.sources.State = m.state()
 	if directives == "" {
-		q.sources.Patience = mirrorStaleAfter
+		c.sources.Patience = mirrorStaleAfter
 	}
-	return q
+	return c
 }
 
 // serve is RoundTrip for a mirror. If the release changes meanwhile, it starts again.
 func (m *mirror) serve(r *http.Request, plain *call) (*http.Response, error) {
-	t, q := m.transport, m.accept(plain)
+	t, c := m.transport, m.accept(plain)
 	m.check(m.interval())
 
 	// Forwarded probes would spend the quota, and in an outage they would keep edges from the stored responses.
-	if q.endpoint != nil && r.UserAgent() == probeAgent {
+	if c.endpoint != nil && r.UserAgent() == probeAgent {
 		resp := ownResponse(r, "{}")
-		q.release.label(resp.Header)
+		c.release.label(resp.Header)
 		return resp, nil
 	}
 
-	resp, err := q.answerUnderAnyName(r)
-	for errors.Is(err, errOtherRelease) && q.timeLeft() > 0 {
-		q = q.underCurrentRelease()
-		resp, err = q.answerUnderAnyName(r)
+	resp, err := c.answerUnderAnyName(r)
+	for errors.Is(err, errOtherRelease) && c.timeLeft() > 0 {
+		c = c.underCurrentRelease()
+		resp, err = c.answerUnderAnyName(r)
 	}
 
-	own := q.ownAnswer(resp, err)
+	own := c.ownAnswer(resp, err)
 	if own != "" {
 		if err == nil {
 			resp.Body.Close()
@@ -189,25 +189,25 @@ func (m *mirror) serve(r *http.Request, plain *call) (*http.Response, error) {
 		resp, err = failed(r, err)
 	}
 	if err == nil {
-		q.release.label(resp.Header)
+		c.release.label(resp.Header)
 	}
-	if err == nil && q.canonical.BodyNote != "" { // the server has got the table as JSON
-		resp.Header.Set(apispec.InputField, q.canonical.BodyNote)
+	if err == nil && c.canonical.BodyNote != "" { // the server has got the table as JSON
+		resp.Header.Set(apispec.InputField, c.canonical.BodyNote)
 	}
 	return resp, err
 }
 
 // ownAnswer returns the JSON that replaces a failed response, or "". A mirror knows its release, and an offline one is
 // as alive as it is meant to be.
-func (q *mirrorCall) ownAnswer(resp *http.Response, err error) string {
+func (c *mirrorCall) ownAnswer(resp *http.Response, err error) string {
 	answered := err == nil && !httpcache.Unusable(resp.StatusCode)
 
 	switch {
-	case answered, q.endpoint == nil, q.canonical.Request.Format != apispec.JSON:
+	case answered, c.endpoint == nil, c.canonical.Request.Format != apispec.JSON:
 		return ""
-	case q.endpoint.Path == releasePath && q.release.Name != "":
-		return q.release.list()
-	case q.endpoint.Path == pingPath && q.mirror.Offline:
+	case c.endpoint.Path == releasePath && c.release.Name != "":
+		return c.release.list()
+	case c.endpoint.Path == pingPath && c.mirror.Offline:
 		return `{"ping":1}`
 	}
 	return ""
@@ -219,35 +219,35 @@ func ownResponse(r *http.Request, text string) *http.Response {
 	return newResponse(r, http.StatusOK, h, store.NewBody([]byte(text)))
 }
 
-// underCurrentRelease returns a copy of q under the current release. A fetch may still use q.
-func (q *mirrorCall) underCurrentRelease() *mirrorCall {
-	return q.mirror.guarded(q.withoutKey(), q.transport.Release())
+// underCurrentRelease returns a copy of c under the current release. A fetch may still use c.
+func (c *mirrorCall) underCurrentRelease() *mirrorCall {
+	return c.mirror.guarded(c.withoutKey(), c.transport.Release())
 }
 
 // withoutKey returns a copy of the call that [mirror.guarded] has not yet seen.
-func (q *call) withoutKey() *call {
-	next := &call{transport: q.transport, request: q.request, endpoint: q.endpoint, callback: q.callback,
-		arrival: q.arrival, canonical: q.canonical, name: q.name, sources: q.sources}
-	next.Request = httpcache.Request{Method: q.Method, ClientHeader: q.ClientHeader, ShareErrors: true,
-		Policy: q.Policy, Body: q.Body, KeyHeaders: q.KeyHeaders}
+func (c *call) withoutKey() *call {
+	next := &call{transport: c.transport, request: c.request, endpoint: c.endpoint, callback: c.callback,
+		arrival: c.arrival, canonical: c.canonical, name: c.name, sources: c.sources}
+	next.Request = httpcache.Request{Method: c.Method, ClientHeader: c.ClientHeader, ShareErrors: true,
+		Policy: c.Policy, Body: c.Body, KeyHeaders: c.KeyHeaders}
 	return next
 }
 
-// keyOf returns a mirror's cache key for a response of q's release. m1 is the version of the format.
-func (q *mirrorCall) keyOf(name string) string {
-	t, r := q.transport, q.release
+// keyOf returns a mirror's cache key for a response of c's release. m1 is the version of the format.
+func (c *mirrorCall) keyOf(name string) string {
+	t, r := c.transport, c.release
 
-	key := append(make([]byte, 0, 256), "m1 "+q.mirror.URL.Host+t.prefix+" "...)
+	key := append(make([]byte, 0, 256), "m1 "+c.mirror.URL.Host+t.prefix+" "...)
 	key = append(strconv.AppendQuote(key, r.Name), ' ')
 	key = append(strconv.AppendQuote(key, r.Data), ' ')
 	key = append(strconv.AppendInt(key, int64(r.Generation), 10), ' ')
 	return string(append(key, name...))
 }
 
-// outdated reports whether the keys have changed since q arrived.
-func (q *mirrorCall) outdated() bool {
-	current := q.transport.Release()
-	return !current.sameData(q.release) || current.Generation != q.release.Generation
+// outdated reports whether the keys have changed since c arrived.
+func (c *mirrorCall) outdated() bool {
+	current := c.transport.Release()
+	return !current.sameData(c.release) || current.Generation != c.release.Generation
 }
 
 // canonicalName identifies the request that the server gets. Unlike an edge's key, it does not depend on the
@@ -261,21 +261,21 @@ func canonicalName(c cachekey.Canonical) string {
 
 func getName(target, accept string) string { return "GET " + target + " " + accept }
 
-// beforeFetch returns when the server may be asked for a response of q's release.
-func (q *mirrorCall) beforeFetch(ctx context.Context) error {
-	f := q.mirror
+// beforeFetch returns when the server may be asked for a response of c's release.
+func (c *mirrorCall) beforeFetch(ctx context.Context) error {
+	m := c.mirror
 	switch {
-	case f.Offline:
+	case m.Offline:
 		return errOffline
-	case !f.knownRelease.Load().known && f.failed.Load():
-		f.await(ctx, unknownInterval, checkPatience)
-	case !f.knownRelease.Load().known: // a slow server is worth the wait, because no response can be stored without it
-		f.await(ctx, unknownInterval, q.timeLeft())
+	case !m.knownRelease.Load().known && m.failed.Load():
+		m.await(ctx, unknownInterval, checkPatience)
+	case !m.knownRelease.Load().known: // a slow server is worth the wait, because no response can be stored without it
+		m.await(ctx, unknownInterval, c.timeLeft())
 	}
 
 	limit := time.Now().Add(doubtWait)
-	for f.knownRelease.Load().inDoubt {
-		away := f.knownRelease.Load().away()
+	for m.knownRelease.Load().inDoubt {
+		away := m.knownRelease.Load().away()
 		if away != "" {
 			return &failure{http.StatusServiceUnavailable, "the upstream API is away: " + away, idleInterval}
 		}
@@ -283,83 +283,83 @@ func (q *mirrorCall) beforeFetch(ctx context.Context) error {
 			return errInDoubt
 		}
 
-		f.check(busyInterval)
+		m.check(busyInterval)
 		if !wake.After(ctx, doubtPoll) {
 			return context.Cause(ctx)
 		}
 	}
 
-	if q.Key == "" {
-		q.release = q.transport.Release()
-	} else if q.outdated() {
+	if c.Key == "" {
+		c.release = c.transport.Release()
+	} else if c.outdated() {
 		return errOtherRelease
 	}
 	return nil
 }
 
-func (q *mirrorCall) afterFetch(ctx context.Context, o outcome, began time.Time) error {
-	err := q.checkRelease(ctx, o.resp, o.body)
+func (c *mirrorCall) afterFetch(ctx context.Context, o outcome, began time.Time) error {
+	err := c.checkRelease(ctx, o.resp, o.body)
 
-	isLongPart := o.body == nil && q.part != nil
+	isLongPart := o.body == nil && c.part != nil
 	if err != nil || isLongPart {
 		return err
 	}
-	return q.checkTrust(ctx, o, began)
+	return c.checkTrust(ctx, o, began)
 }
 
-// checkRelease labels a fetched response, or returns errOtherRelease if it may be of another release than q.
-func (q *mirrorCall) checkRelease(ctx context.Context, resp *http.Response, text []byte) error {
-	f, h := q.mirror, resp.Header
+// checkRelease labels a fetched response, or returns errOtherRelease if it may be of another release than c.
+func (c *mirrorCall) checkRelease(ctx context.Context, resp *http.Response, text []byte) error {
+	m, h := c.mirror, resp.Header
 	if httpcache.Unusable(resp.StatusCode) {
 		return nil
 	}
 
 	named := h.Get(apispec.ReleaseField)
-	foreign := named != "" && !q.release.has(named)
+	foreign := named != "" && !c.release.has(named)
 
-	otherRelease, unconfirmed := q.showsOtherRelease(resp, text), false
+	otherRelease, unconfirmed := c.showsOtherRelease(resp, text), false
 
 	switch {
-	case f.Pinned != "":
-		unconfirmed = !f.awaitNextCheck(ctx)
+	case m.Pinned != "":
+		unconfirmed = !m.awaitNextCheck(ctx)
 	case otherRelease:
-		f.await(ctx, 0, checkPatience)
+		m.await(ctx, 0, checkPatience)
 	case foreign:
-		f.await(ctx, unknownInterval, checkPatience)
-	case f.knownRelease.Load().known && !f.stalled():
-		f.await(ctx, f.interval(), checkPatience)
+		m.await(ctx, unknownInterval, checkPatience)
+	case m.knownRelease.Load().known && !m.stalled():
+		m.await(ctx, m.interval(), checkPatience)
 	}
 
-	b := f.knownRelease.Load()
-	if b.inDoubt || q.outdated() {
+	k := m.knownRelease.Load()
+	if k.inDoubt || c.outdated() {
 		return errOtherRelease
 	}
 
 	switch {
 	case unconfirmed:
 		return errUnconfirmed
-	case foreign, !b.known:
+	case foreign, !k.known:
 		h.Set("Cache-Control", "no-store") // no cache can tell under which release to keep it
 	case gather.IsProvisional(h): // it stays unstorable
-	case resp.StatusCode == http.StatusOK && q.transport.now().Before(b.probationUntil) && q.isLongLived():
+	case resp.StatusCode == http.StatusOK && c.transport.now().Before(k.probationUntil) && c.isLongLived():
 		h.Set("Cache-Control", probationFreshness)
 	}
-	q.release.label(h)
+	c.release.label(h)
 	return nil
 }
 
-func (q *mirrorCall) isLongLived() bool { return q.endpoint != nil && q.endpoint.Freshness.MaxAge > 0 }
+func (c *mirrorCall) isLongLived() bool { return c.endpoint != nil && c.endpoint.Freshness.MaxAge > 0 }
 
 // showsOtherRelease reports whether a client's request for the release got a differing answer, and counts that answer.
-func (q *mirrorCall) showsOtherRelease(resp *http.Response, text []byte) bool {
-	if q.endpoint == nil || q.endpoint.Path != releasePath {
+func (c *mirrorCall) showsOtherRelease(resp *http.Response, text []byte) bool {
+	if c.endpoint == nil || c.endpoint.Path != releasePath {
 		return false
 	}
 
 	answer, err := parseRelease(resp.StatusCode, resp.Header, text)
-	if err != nil || answer.sameData(q.release) {
+	if err != nil || answer.sameData(c.release) {
 		return false
 	}
-	q.mirror.vote(answer)
+	c.mirror.vote(answer)
 	return true
 }

@@ -51,9 +51,9 @@ func (p *part) newCall() (*mirrorCall, error) {
 	plain.arrival = whole.arrival
 	plain.transient = true
 
-	q := whole.mirror.guarded(plain, whole.release)
-	q.part = p
-	return q, nil
+	c := whole.mirror.guarded(plain, whole.release)
+	c.part = p
+	return c, nil
 }
 
 // hasAnswer reports whether a result of element n is stored.

@@ -87,48 +87,48 @@ type knownRelease struct {
 }
 
 // after returns the belief that follows from one more answer.
-func (b knownRelease) after(answer Release, now time.Time) knownRelease {
-	answer.Generation = b.Generation
+func (k knownRelease) after(answer Release, now time.Time) knownRelease {
+	answer.Generation = k.Generation
 
 	switch {
-	case !b.known:
+	case !k.known:
 		return knownRelease{Release: answer, known: true}
-	case b.pinned && answer.Name != b.Name:
-		b.inDoubt = true
-		b.disputed = true
-		b.other = answer.Name
-		b.candidate = answer
-		return b
-	case !b.inDoubt && answer.sameData(b.Release):
-		b.Release = answer
-		return b
-	case !b.inDoubt:
-		b.inDoubt = true
-		b.candidate = answer
-		b.votes = 0
-		b.since = now
+	case k.pinned && answer.Name != k.Name:
+		k.inDoubt = true
+		k.disputed = true
+		k.other = answer.Name
+		k.candidate = answer
+		return k
+	case !k.inDoubt && answer.sameData(k.Release):
+		k.Release = answer
+		return k
+	case !k.inDoubt:
+		k.inDoubt = true
+		k.candidate = answer
+		k.votes = 0
+		k.since = now
 
-		if now.Before(b.probationUntil) { // a machine that lags may have answered since the switch
-			b.disputed = true
-			b.Generation++
+		if now.Before(k.probationUntil) { // a machine that lags may have answered since the switch
+			k.disputed = true
+			k.Generation++
 		}
-	case !answer.sameData(b.candidate):
-		b.disputed = true
-		b.candidate = answer
-		b.votes = 0
-		b.since = now
+	case !answer.sameData(k.candidate):
+		k.disputed = true
+		k.candidate = answer
+		k.votes = 0
+		k.since = now
 	}
-	b.votes++
+	k.votes++
 
-	confirmed := !b.disputed && b.votes >= quickVotes && !precedes(answer.Name, b.Name)
-	settled := b.votes >= slowVotes && now.Sub(b.since) >= settleTime
+	confirmed := !k.disputed && k.votes >= quickVotes && !precedes(answer.Name, k.Name)
+	settled := k.votes >= slowVotes && now.Sub(k.since) >= settleTime
 	if !confirmed && !settled {
-		return b
+		return k
 	}
 
-	next := knownRelease{Release: answer, known: true, pinned: b.pinned, probationUntil: b.probationUntil}
-	next.Generation = b.Generation
-	if !answer.sameData(b.Release) {
+	next := knownRelease{Release: answer, known: true, pinned: k.pinned, probationUntil: k.probationUntil}
+	next.Generation = k.Generation
+	if !answer.sameData(k.Release) {
 		next.Generation++ // the old entries stay unused after a rollback, because the last of them may be of this release
 		next.probationUntil = now.Add(probationTime)
 	}
@@ -136,12 +136,12 @@ func (b knownRelease) after(answer Release, now time.Time) knownRelease {
 }
 
 // away says why the server of a pinned mirror is of no use, or returns "".
-func (b knownRelease) away() string {
-	if b.other == "" {
+func (k knownRelease) away() string {
+	if k.other == "" {
 		return ""
 	}
 
-	return fmt.Sprintf("it has release %.20s, and the mirror is pinned to %s", b.other, b.Name)
+	return fmt.Sprintf("it has release %.20s, and the mirror is pinned to %s", k.other, k.Name)
 }
 
 // precedes compares release numbers.

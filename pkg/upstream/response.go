@@ -18,16 +18,16 @@ import (
 )
 
 // reply converts the cache's result to the client's response.
-func (t *Transport) reply(r *http.Request, q *call, res httpcache.Result) *http.Response {
+func (t *Transport) reply(r *http.Request, c *call, res httpcache.Result) *http.Response {
 	s := res.Entry
 	h, body := s.Header.Clone(), s.Body
 	if !res.FromStore && !res.Stored { // filter the header as if it had been stored
-		h = rfc9111.StoredHeader(httpcache.ForRules(s), q.Policy)
+		h = rfc9111.StoredHeader(httpcache.ForRules(s), c.Policy)
 	}
 
-	if q.callback != "" && s.Status == http.StatusOK {
+	if c.callback != "" && s.Status == http.StatusOK {
 		if text, err := body.Identity(); err == nil && json.Valid(text) {
-			text = slices.Concat([]byte(q.callback), []byte("("), text, []byte(");"))
+			text = slices.Concat([]byte(c.callback), []byte("("), text, []byte(");"))
 			body = store.NewBody(text)
 			h.Set("Content-Type", apispec.JSONP+"; charset=UTF-8")
 			h.Set("ETag", elements.MirrorTag(apispec.JSONP, text))
@@ -35,7 +35,7 @@ func (t *Transport) reply(r *http.Request, q *call, res httpcache.Result) *http.
 	}
 
 	h.Set("Cache-Status", cacheStatus(res).String())
-	if res.FromStore || res.Collapsed || q.predates(s) { // a shared fetch may have begun before an edge's purge
+	if res.FromStore || res.Collapsed || c.predates(s) { // a shared fetch may have begun before an edge's purge
 		h.Set("Age", strconv.FormatInt(int64(rfc9111.CurrentAge(httpcache.ForRules(s), t.now())/time.Second), 10))
 	}
 
@@ -66,9 +66,9 @@ type omitted struct {
 	content store.Body
 }
 
-// predates reports whether a response comes from a fetch that began before q arrived.
-func (q *call) predates(s *store.Response) bool {
-	return !s.RequestTime.IsZero() && s.RequestTime.Before(q.arrival)
+// predates reports whether a response comes from a fetch that began before c arrived.
+func (c *call) predates(stored *store.Response) bool {
+	return !stored.RequestTime.IsZero() && stored.RequestTime.Before(c.arrival)
 }
 
 func cacheStatus(res httpcache.Result) rfc9111.CacheStatus {

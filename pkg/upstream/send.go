@@ -137,8 +137,8 @@ type job struct {
 
 // send sends r, the request of a call, when its turn comes, and repeats it after a passing error. The outcome has a
 // response, which may be the API's own 5xx. Other failures are errors.
-func (s *sender) send(ctx context.Context, q *call, r *http.Request, f *fetching) (outcome, error) {
-	o, err := s.run(ctx, s.newJob(q, r, f))
+func (s *sender) send(ctx context.Context, c *call, r *http.Request, f *fetching) (outcome, error) {
+	o, err := s.run(ctx, s.newJob(c, r, f))
 	if err != nil {
 		return outcome{}, err
 	}
@@ -164,25 +164,25 @@ func (s *sender) limit(ctx context.Context, timeout time.Duration) (_ context.Co
 	return ctx, func() { timer.Stop() }, cancel
 }
 
-func (s *sender) newJob(q *call, r *http.Request, f *fetching) *job {
-	revalidates := q.endpoint != nil && !q.NoFallback && r.Header.Get("If-None-Match") != ""
-	j := &job{request: r, body: q.Body, oneShot: q.oneShot, attempts: 1, arrival: time.Now(), stores: q.Key != "",
-		buffered: q.Key != "" || q.endpoint != nil, interest: &f.interest, sent: f.sent,
+func (s *sender) newJob(c *call, r *http.Request, f *fetching) *job {
+	revalidates := c.endpoint != nil && !c.NoFallback && r.Header.Get("If-None-Match") != ""
+	j := &job{request: r, body: c.Body, oneShot: c.oneShot, attempts: 1, arrival: time.Now(), stores: c.Key != "",
+		buffered: c.Key != "" || c.endpoint != nil, interest: &f.interest, sent: f.sent,
 		renewal: revalidates || f.background}
 
 	switch {
 	case r.Method != http.MethodGet:
 		j.kind = monitor.Batch
-	case q.endpoint == nil || strings.HasPrefix(q.endpoint.Path, "/info/"):
+	case c.endpoint == nil || strings.HasPrefix(c.endpoint.Path, "/info/"):
 		j.kind = monitor.Info
 	}
 
-	repeatable := r.Method == http.MethodGet || r.Method == http.MethodHead || q.endpoint != nil
+	repeatable := r.Method == http.MethodGet || r.Method == http.MethodHead || c.endpoint != nil
 	if repeatable && !j.renewal {
 		j.attempts = maxAttempts
 	}
 
-	if q.endpoint != nil {
+	if c.endpoint != nil {
 		s.describe(j)
 	}
 
@@ -340,7 +340,7 @@ type cancelOnClose struct {
 	cancel context.CancelFunc
 }
 
-func (r *cancelOnClose) Close() error {
-	defer r.cancel()
-	return r.ReadCloser.Close()
+func (c *cancelOnClose) Close() error {
+	defer c.cancel()
+	return c.ReadCloser.Close()
 }

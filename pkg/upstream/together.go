@@ -56,15 +56,15 @@ type postRecord struct {
 }
 
 // limit returns how many requests may share a job's turn.
-func (b *postRecords) limit(j *job) int {
-	if b.off || j.element == nil {
+func (p *postRecords) limit(j *job) int {
+	if p.off || j.element == nil {
 		return 1
 	}
 
-	b.mu.Lock()
-	defer b.mu.Unlock()
+	p.mu.Lock()
+	defer p.mu.Unlock()
 
-	record := b.byEndpoint[j.endpoint]
+	record := p.byEndpoint[j.endpoint]
 	switch {
 	case time.Now().Before(record.suspended):
 		return 1
@@ -76,11 +76,11 @@ func (b *postRecords) limit(j *job) int {
 }
 
 // learn records whether a POST had results, and the limit that its response names, if any.
-func (b *postRecords) learn(endpoint string, useful bool, limit int) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
+func (p *postRecords) learn(endpoint string, useful bool, limit int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 
-	record := b.byEndpoint[endpoint]
+	record := p.byEndpoint[endpoint]
 	record.useless++
 
 	switch {
@@ -93,10 +93,10 @@ func (b *postRecords) learn(endpoint string, useful bool, limit int) {
 		record.useless, record.suspended = 0, time.Now().Add(record.suspension)
 	}
 
-	if b.byEndpoint == nil {
-		b.byEndpoint = map[string]postRecord{}
+	if p.byEndpoint == nil {
+		p.byEndpoint = map[string]postRecord{}
 	}
-	b.byEndpoint[endpoint] = record
+	p.byEndpoint[endpoint] = record
 }
 
 // share is what one job gets from a combined request. The zero share sends it back to the queue as it was.

@@ -130,63 +130,64 @@ func (t *Transport) Close() {
 // RoundTrip serves a request from the cache or the API. If the queue is full, or the API fails or refuses requests, it
 // returns a stale response. Without one it returns 503 with Retry-After, but a mirror's full queue gives 429.
 func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
-	q, err := t.newCall(r)
+	c, err := t.newCall(r)
 	if err != nil {
 		return nil, err
 	}
-	if q.callback != "" && !apispec.ValidCallback(q.callback) {
+	if c.callback != "" && !apispec.ValidCallback(c.callback) {
 		return errorResponse(r, http.StatusBadRequest, apispec.BadCallback, 0), nil
 	}
-	return t.front(r, q)
+	return t.front(r, c)
 }
 
-func (t *Transport) servePlain(r *http.Request, q *call) (*http.Response, error) {
-	if q.name != "" {
-		t.cache.SetKey(&q.Request, q.name)
+func (t *Transport) servePlain(r *http.Request, c *call) (*http.Response, error) {
+	if c.name != "" {
+		t.cache.SetKey(&c.Request, c.name)
 	}
 
-	resp, err := t.serve(r, q)
+	resp, err := t.serve(r, c)
 	if err != nil {
 		return failed(r, err)
 	}
 
-	if q.Key == "" && rfc9111.Invalidates(r.Method, resp.StatusCode) {
+	if c.Key == "" && rfc9111.Invalidates(r.Method, resp.StatusCode) {
 		t.changes.Add(1)
 	}
 	return resp, nil
 }
 
 // serve makes one attempt to answer r.
-func (t *Transport) serve(r *http.Request, q *call) (*http.Response, error) {
-	if q.Key == "" {
-		return t.pass(r, q)
+func (t *Transport) serve(r *http.Request, c *call) (*http.Response, error) {
+	if c.Key == "" {
+		return t.pass(r, c)
 	}
 
-	res, err := q.getRange(r.Context())
+	res, err := c.getRange(r.Context())
 	if errors.Is(err, httpcache.ErrPass) {
-		return t.pass(r, q.forRange())
+		return t.pass(r, c.forRange())
 	}
 	if err != nil {
 		return nil, err
 	}
 
-	if errors.Is(res.Err, errOtherRelease) && q.guard.outdated() {
+	if errors.Is(res.Err, errOtherRelease) && c.guard.outdated() {
 		return nil, res.Err
 	}
 	if res.Err != nil && t.sender.monitor.State() == apispec.UpstreamUp { // otherwise the monitor has said why
-		t.logger.Warn("upstream failed; serving a stale response", "target", q.request.URL.RequestURI(), "error", res.Err)
+		t.logger.Warn("upstream failed; serving a stale response",
+			"target", c.request.URL.RequestURI(), "error", res.Err)
 	}
-	return t.reply(r, q, res), nil
+	return t.reply(r, c, res), nil
 }
 
 // pass forwards an uncacheable request.
-func (t *Transport) pass(r *http.Request, q *call) (*http.Response, error) {
-	if err := q.guard.beforeFetch(r.Context()); err != nil {
+func (t *Transport) pass(r *http.Request, c *call) (*http.Response, error) {
+	if err := c.guard.beforeFetch(r.Context()); err != nil {
 		return nil, err
 	}
 
-	ctx, arrived, cancel := t.sender.limit(r.Context(), q.timeLeft())
-	o, err := t.sender.send(ctx, q, q.request, &fetching{})
+	ctx, arrived, cancel := t.sender.limit(r.Context(), c.timeLeft())
+	o, err := t.sender.send(ctx, c, c.request, &fetching{})
 	if err != nil {
 		cancel()
 		return nil, err

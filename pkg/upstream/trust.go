@@ -46,43 +46,43 @@ const (
 //
 // checkTrust stores the elements of a part. It marks a response that must not be stored, and returns an error for one
 // that the client must not get.
-func (q *mirrorCall) checkTrust(ctx context.Context, o outcome, began time.Time) error {
+func (c *mirrorCall) checkTrust(ctx context.Context, o outcome, began time.Time) error {
 	status := o.resp.StatusCode
-	if q.endpoint == nil || status == http.StatusNotModified || httpcache.Unusable(status) {
+	if c.endpoint == nil || status == http.StatusNotModified || httpcache.Unusable(status) {
 		return nil
 	}
 
 	isPartial := gather.IsProvisional(o.resp.Header) // the server is an origin whose own upstream has failed
-	if isPartial && !q.NoFallback && q.storedAnswer(ctx) != nil {
+	if isPartial && !c.NoFallback && c.storedAnswer(ctx) != nil {
 		return errWorseThanStored
 	}
 
-	isBatch, certain := q.Method == http.MethodPost, o.verdict == verdict.Answer
+	isBatch, certain := c.Method == http.MethodPost, o.verdict == verdict.Answer
 	succeeded := certain && status == http.StatusOK
 	if !isBatch && certain && (succeeded || verdict.SaysNotFound(o.body)) {
 		return nil
 	}
 
-	stored := q.storedAnswer(ctx)
+	stored := c.storedAnswer(ctx)
 	shorter := stored != nil && o.body != nil && len(o.body) < stored.Entry.Body.Len()
 	worse := shorter || (stored != nil && !succeeded)
-	hidesElements := !certain && q.part != nil && q.part.batch.hasAnyAnswer(ctx)
-	if (worse || hidesElements) && !q.NoFallback {
+	hidesElements := !certain && c.part != nil && c.part.batch.hasAnyAnswer(ctx)
+	if (worse || hidesElements) && !c.NoFallback {
 		return errWorseThanStored
 	}
 
-	rule := batches.RuleOf(q.endpoint.Path)
+	rule := batches.RuleOf(c.endpoint.Path)
 	mayLackResults := certain && (status == http.StatusOK || status == http.StatusNotFound)
 	if !isBatch || rule == nil || !mayLackResults {
 		return nil
 	}
-	return q.checkAbsences(ctx, rule, o, began)
+	return c.checkAbsences(ctx, rule, o, began)
 }
 
 // checkAbsences is checkTrust for a batch that may lack results.
-func (q *mirrorCall) checkAbsences(ctx context.Context, rule *batches.Rule, o outcome, began time.Time) error {
+func (c *mirrorCall) checkAbsences(ctx context.Context, rule *batches.Rule, o outcome, began time.Time) error {
 	// In another format than JSON, any element may be absent.
-	ids := rule.Elements(q.Body)
+	ids := rule.Elements(c.Body)
 	portions, exact := rule.Split(ids, o.resp.StatusCode, o.body)
 	unread := portions == nil
 	if unread {
@@ -90,8 +90,8 @@ func (q *mirrorCall) checkAbsences(ctx context.Context, rule *batches.Rule, o ou
 	}
 
 	keep := func(chosen []int) {
-		if q.part != nil && exact {
-			q.part.keep(ctx, chosen, portions, o.resp.Header, began)
+		if c.part != nil && exact {
+			c.part.keep(ctx, chosen, portions, o.resp.Header, began)
 		}
 	}
 
@@ -102,16 +102,16 @@ func (q *mirrorCall) checkAbsences(ctx context.Context, rule *batches.Rule, o ou
 		switch {
 		case len(p.Body) > 0:
 			found = append(found, n)
-		case q.part == nil || !q.part.hasAnswer(ctx, n):
+		case c.part == nil || !c.part.hasAnswer(ctx, n):
 			absent, absentIDs = append(absent, n), append(absentIDs, ids[n])
-		case q.NoFallback:
+		case c.NoFallback:
 			witnesses = append(witnesses, n)
 		}
 	}
 
 	keep(found)
 	if len(found) > 0 {
-		q.transport.sender.monitor.GotResults()
+		c.transport.sender.monitor.GotResults()
 	}
 	if len(absent) > 0 {
 		witnesses = append(witnesses, slices.Index(ids, rule.Witness(absentIDs)))
@@ -120,11 +120,11 @@ func (q *mirrorCall) checkAbsences(ctx context.Context, rule *batches.Rule, o ou
 	for _, n := range witnesses {
 		// A long response has results. The witness then shows only that the database still works, and needs no result.
 		witness := ids[n]
-		if unread && q.part == nil && (o.body == nil || len(o.body) > hasResultsFrom*(len(ids)+1)) {
+		if unread && c.part == nil && (o.body == nil || len(o.body) > hasResultsFrom*(len(ids)+1)) {
 			witness = noSuchID
 		}
 
-		alone, err := q.fetchElement(ctx, witness)
+		alone, err := c.fetchElement(ctx, witness)
 		if err != nil {
 			return err
 		}
@@ -139,12 +139,12 @@ func (q *mirrorCall) checkAbsences(ctx context.Context, rule *batches.Rule, o ou
 		switch {
 		case notFound:
 			portions[n].Guessed = false
-			if q.part != nil && q.NoFallback {
-				q.part.forget(ctx, n)
+			if c.part != nil && c.NoFallback {
+				c.part.forget(ctx, n)
 			}
 			keep([]int{n})
 		case exists && maybeInBatch:
-		case exists && (q.part != nil || len(found) == 0):
+		case exists && (c.part != nil || len(found) == 0):
 			return errFalseAbsence
 		case status > http.StatusInternalServerError, len(found) == 0 && !rejected:
 			return errUnprovenAbsence
@@ -159,26 +159,26 @@ func (q *mirrorCall) checkAbsences(ctx context.Context, rule *batches.Rule, o ou
 }
 
 // storedAnswer returns the stored response if it holds a result, whatever its age and the client's directives.
-func (q *mirrorCall) storedAnswer(ctx context.Context) *httpcache.Response {
-	cache, p := q.transport.cache, &httpcache.Request{Method: q.Method, Policy: q.Policy, Lasting: true}
-	cache.SetKey(p, q.keyOf(q.name))
+func (c *mirrorCall) storedAnswer(ctx context.Context) *httpcache.Response {
+	cache, req := c.transport.cache, &httpcache.Request{Method: c.Method, Policy: c.Policy, Lasting: true}
+	cache.SetKey(req, c.keyOf(c.name))
 
-	stored := cache.Peek(ctx, p)
+	stored := cache.Peek(ctx, req)
 	if stored == nil || stored.Entry.Status != http.StatusOK || stored.Entry.Body.Len() == 0 {
 		return nil
 	}
 	return stored
 }
 
-// fetchElement sends the GET for one element of q's batch, past the cache. It goes ahead of the queue, because the
+// fetchElement sends the GET for one element of c's batch, past the cache. It goes ahead of the queue, because the
 // batch has had its turn.
-func (q *mirrorCall) fetchElement(ctx context.Context, element string) (outcome, error) {
+func (c *mirrorCall) fetchElement(ctx context.Context, element string) (outcome, error) {
 	isSegment := element != "" && element != "." && !strings.Contains(element, "/")
 	if !isSegment || urlpath.HasParentSegment(element) {
 		element = noSuchID
 	}
 
-	batch := q.request.URL
+	batch := c.request.URL
 	target := &url.URL{Path: batch.Path + "/" + element, RawPath: batch.EscapedPath() + "/" + url.PathEscape(element),
 		RawQuery: batch.RawQuery}
 
@@ -187,9 +187,9 @@ func (q *mirrorCall) fetchElement(ctx context.Context, element string) (outcome,
 	j.urgent = true
 	j.witness = true
 	j.attempts = maxAttempts
-	j.endpoint, j.format = "GET "+q.endpoint.ID, apispec.JSON
+	j.endpoint, j.format = "GET "+c.endpoint.ID, apispec.JSON
 
-	o, err := q.transport.sender.run(ctx, j)
+	o, err := c.transport.sender.run(ctx, j)
 	if err != nil {
 		return o, err
 	}

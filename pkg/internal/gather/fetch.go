@@ -26,30 +26,30 @@ type claim struct {
 }
 
 // waitsUntil returns when a batch stops waiting for a claim, and fetches the elements itself.
-func (from Source) waitsUntil(other *claim) time.Time {
+func (src Source) waitsUntil(other *claim) time.Time {
 	overdue := other.began.Add(flights.Overdue)
-	if from.State == httpcache.Slow || from.Deadline.Before(overdue) { // a slow source would be no faster a second time
-		return from.Deadline
+	if src.State == httpcache.Slow || src.Deadline.Before(overdue) { // a slow source would be no faster a second time
+		return src.Deadline
 	}
 	return overdue
 }
 
 // fetchOnce gets the missing elements. It first fetches those that no other batch is fetching, and then waits for the
 // others. A waiting batch therefore holds no claims. It fetches what the others have failed to store in time.
-func (r *Results) fetchOnce(ctx context.Context, from Source) error {
+func (r *Results) fetchOnce(ctx context.Context, src Source) error {
 	if !r.Request.AcceptsCaches() {
-		return r.fetchParts(ctx, from, r.Missing())
+		return r.fetchParts(ctx, src, r.Missing())
 	}
 
-	others, err := r.fetchUnclaimed(ctx, from)
+	others, err := r.fetchUnclaimed(ctx, src)
 	if err != nil {
 		return err
 	}
 
 	for _, other := range others {
-		limit := from.waitsUntil(other)
+		limit := src.waitsUntil(other)
 		if r.Renewal {
-			limit = from.Deadline
+			limit = src.Deadline
 		}
 
 		select {
@@ -59,15 +59,15 @@ func (r *Results) fetchOnce(ctx context.Context, from Source) error {
 			return context.Cause(ctx)
 		}
 	}
-	return r.fetchParts(ctx, from, r.Missing())
+	return r.fetchParts(ctx, src, r.Missing())
 }
 
 // fetchUnclaimed returns the fetches that supply the elements which it has left out.
-func (r *Results) fetchUnclaimed(ctx context.Context, from Source) (others []*claim, err error) {
+func (r *Results) fetchUnclaimed(ctx context.Context, src Source) (others []*claim, err error) {
 	c, now := &r.claims, time.Now()
 
 	own := &claim{batch: r.Request.Key, began: now, finished: make(chan struct{})}
-	keyOf := func(i int) claimKey { return claimKey{from.Name, r.Elements[i].Second.Key} }
+	keyOf := func(i int) claimKey { return claimKey{src.Name, r.Elements[i].Second.Key} }
 
 	var wanted []int
 	var held []claimKey
@@ -80,7 +80,7 @@ func (r *Results) fetchUnclaimed(ctx context.Context, from Source) (others []*cl
 		other := c.running[keyOf(i)]
 
 		switch {
-		case other == nil, !now.Before(from.waitsUntil(other)), from.Merges && other.batch == own.batch:
+		case other == nil, !now.Before(src.waitsUntil(other)), src.Merges && other.batch == own.batch:
 			c.running[keyOf(i)] = own
 			wanted, held = append(wanted, i), append(held, keyOf(i))
 		case !slices.Contains(others, other):
@@ -90,7 +90,7 @@ func (r *Results) fetchUnclaimed(ctx context.Context, from Source) (others []*cl
 	c.mu.Unlock()
 
 	defer c.release(own, held)
-	return others, r.fetchParts(ctx, from, wanted)
+	return others, r.fetchParts(ctx, src, wanted)
 }
 
 func (c *claims) release(own *claim, held []claimKey) {
@@ -107,7 +107,7 @@ func (c *claims) release(own *claim, held []claimKey) {
 
 // fetchParts fetches the wanted elements, except those that were stored after their lookup. It makes several requests
 // if the results so far suggest that one would be too long.
-func (r *Results) fetchParts(ctx context.Context, from Source, wanted []int) error {
+func (r *Results) fetchParts(ctx context.Context, src Source, wanted []int) error {
 	InParallel(wanted, func(i int) {
 		e := &r.Elements[i]
 		if r.Cache.StoredSincePeek(e.Second) || r.Cache.StoredSincePeek(e.Get) {
@@ -116,7 +116,7 @@ func (r *Results) fetchParts(ctx context.Context, from Source, wanted []int) err
 	})
 
 	for wanted = r.StillMissing(wanted); len(wanted) > 0; {
-		if err := from.Fetch(ctx, r, wanted[:min(len(wanted), r.partSize())]); err != nil {
+		if err := src.Fetch(ctx, r, wanted[:min(len(wanted), r.partSize())]); err != nil {
 			return err
 		}
 

@@ -126,19 +126,19 @@ func (r *Results) Close() {
 }
 
 // Complete gets the missing elements, or uses their stale results if [httpcache.Decide] says so.
-func (r *Results) Complete(ctx context.Context, from Source) error {
-	plan := httpcache.Decide(r.Stock(), from.Sources)
+func (r *Results) Complete(ctx context.Context, src Source) error {
+	plan := httpcache.Decide(r.Stock(), src.Sources)
 	if r.Renewal || plan.Action == httpcache.Fetch {
-		return r.fetchOnce(ctx, from)
+		return r.fetchOnce(ctx, src)
 	}
 
 	work := httpcache.Work{Outlasts: true}
-	work.Fetch = func(ctx context.Context) error { return r.fetchBeside(ctx, from) }
+	work.Fetch = func(ctx context.Context) error { return r.fetchBeside(ctx, src) }
 	work.Renew = func() {
 		renewed := r.clone()
-		r.Cache.Renew(r.Request.Key+"\nelements of "+from.Name, func(ctx context.Context) {
+		r.Cache.Renew(r.Request.Key+"\nelements of "+src.Name, func(ctx context.Context) {
 			defer renewed.Close()
-			Drop(renewed.fetchOnce(ctx, from))
+			Drop(renewed.fetchOnce(ctx, src))
 		})
 	}
 
@@ -159,11 +159,11 @@ func (r *Results) clone() *Results {
 
 // fetchBeside fetches in the background, and takes the results over unless ctx ends first. A quick failure is a result
 // too, so the caller can try its next source.
-func (r *Results) fetchBeside(ctx context.Context, from Source) error {
+func (r *Results) fetchBeside(ctx context.Context, src Source) error {
 	renewed, result := r.clone(), make(chan error)
 
 	started := r.Cache.Background(func(background context.Context) {
-		err := renewed.fetchOnce(background, from)
+		err := renewed.fetchOnce(background, src)
 
 		select {
 		case result <- err:
@@ -173,7 +173,7 @@ func (r *Results) fetchBeside(ctx context.Context, from Source) error {
 		}
 	})
 	if !started {
-		return r.fetchOnce(ctx, from)
+		return r.fetchOnce(ctx, src)
 	}
 
 	select {

@@ -84,18 +84,18 @@ func InParallel(positions []int, f func(i int)) {
 // NewRequest returns the request that finds a result of element i.
 func (j *Job) NewRequest(i int, batchOnly bool) *httpcache.Request {
 	whole := j.Request
-	p := &httpcache.Request{Method: http.MethodGet, Target: j.Batch.Targets[i], ClientHeader: whole.ClientHeader,
+	req := &httpcache.Request{Method: http.MethodGet, Target: j.Batch.Targets[i], ClientHeader: whole.ClientHeader,
 		Data: whole.Data, Policy: whole.Policy, Since: whole.Since, Dataset: whole.Dataset, Lasting: whole.Lasting,
 		NoFallback: whole.NoFallback}
 
 	// Any species may have gained an element that was absent.
-	p.InBatch = httpcache.InBatch{Target: whole.Target, ID: j.Batch.IDs[i], AnySpecies: batchOnly}
+	req.InBatch = httpcache.InBatch{Target: whole.Target, ID: j.Batch.IDs[i], AnySpecies: batchOnly}
 	if whole.Endpoint != nil {
-		p.Endpoint = j.Batch.Get
+		req.Endpoint = j.Batch.Get
 	}
 
-	j.Cache.SetKey(p, j.keyOf(i, batchOnly))
-	return p
+	j.Cache.SetKey(req, j.keyOf(i, batchOnly))
+	return req
 }
 
 // lookUp gives element i the better of its two stored responses.
@@ -143,10 +143,10 @@ func (r *Results) lookUpSecond(ctx context.Context, i int, get *httpcache.Respon
 	}
 }
 
-func isFresh(f *httpcache.Response) bool { return f.Reuse.Verdict == rfc9111.Fresh }
+func isFresh(resp *httpcache.Response) bool { return resp.Reuse.Verdict == rfc9111.Fresh }
 
-func isAnswer(f *httpcache.Response) bool {
-	return f != nil && f.Entry.Status == http.StatusOK && f.Entry.Body.Len() > 0
+func isAnswer(resp *httpcache.Response) bool {
+	return resp != nil && resp.Entry.Status == http.StatusOK && resp.Entry.Body.Len() > 0
 }
 
 // StoredAnswer returns the stored answer of element i, whatever its age and the client's directives. It returns nil if
@@ -165,9 +165,9 @@ func (j *Job) StoredAnswer(ctx context.Context, i int) (_ *httpcache.Response, b
 }
 
 func (j *Job) peek(ctx context.Context, i int, batchOnly bool) *httpcache.Response {
-	p := j.NewRequest(i, batchOnly)
-	p.ClientHeader = nil
-	return j.Cache.Peek(ctx, p)
+	req := j.NewRequest(i, batchOnly)
+	req.ClientHeader = nil
+	return j.Cache.Peek(ctx, req)
 }
 
 // UseStoredAnswer completes element i with [Job.StoredAnswer], in place of a doubted absence. It reads the store again,

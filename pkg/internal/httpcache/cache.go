@@ -102,62 +102,62 @@ func New(config Config) *Cache {
 
 // SetKey sets the request's cache key, within [Request.Dataset]. If the key is invalidated or purged after this call,
 // so is the response.
-func (c *Cache) SetKey(p *Request, key string) {
-	p.Key, p.purges = KeyIn(p.Dataset, key), c.Purges
-	if p.Since == nil {
-		p.Since = c.Purges.Position()
+func (c *Cache) SetKey(req *Request, key string) {
+	req.Key, req.purges = KeyIn(req.Dataset, key), c.Purges
+	if req.Since == nil {
+		req.Since = c.Purges.Position()
 	}
-	p.version, p.invalidated = c.storage.invalidations.last(p.Key)
+	req.version, req.invalidated = c.storage.invalidations.last(req.Key)
 }
 
 // LookUp reads the response that a request selects, and evaluates its freshness.
-func (c *Cache) LookUp(ctx context.Context, p *Request) Lookup {
-	s := c.storage.lookUp(ctx, p)
-	if s.Fresh() {
-		c.storage.renewStamp(ctx, p, s)
+func (c *Cache) LookUp(ctx context.Context, req *Request) Lookup {
+	lookup := c.storage.lookUp(ctx, req)
+	if lookup.Fresh() {
+		c.storage.renewStamp(ctx, req, lookup)
 	}
-	return s
+	return lookup
 }
 
 // Hit returns the stored response if it may be served and nothing else is to be done. A stale response is a hit only
 // while it is being revalidated.
-func (c *Cache) Hit(p *Request, s Lookup) (_ Response, ok bool) {
+func (c *Cache) Hit(req *Request, lookup Lookup) (_ Response, ok bool) {
 	switch {
-	case s.Fresh():
-		return *s.Hit(""), true
-	case s.Stock() == Renewable && !c.latestRenewal(p.Key).isDue():
-		return *s.Hit(WhileRevalidating), true
+	case lookup.Fresh():
+		return *lookup.Hit(""), true
+	case lookup.Stock() == Renewable && !c.latestRenewal(req.Key).isDue():
+		return *lookup.Hit(WhileRevalidating), true
 	}
 	return Response{}, false
 }
 
 // LookUpAgain returns a stored response for a request that has missed and then failed, or nil. A read of the store that
 // times out looks like a miss.
-func (c *Cache) LookUpAgain(ctx context.Context, p *Request, missed Lookup) *Response {
+func (c *Cache) LookUpAgain(ctx context.Context, req *Request, missed Lookup) *Response {
 	if missed.response != nil || ctx.Err() != nil {
 		return nil
 	}
 
-	switch s := c.storage.lookUp(ctx, p); {
-	case s.Fresh():
-		return s.Hit("")
-	case s.StaleIfError():
-		return p.Stale(s, noOriginAnswers)
+	switch lookup := c.storage.lookUp(ctx, req); {
+	case lookup.Fresh():
+		return lookup.Hit("")
+	case lookup.StaleIfError():
+		return req.Stale(lookup, noOriginAnswers)
 	}
 	return nil
 }
 
 // MustPass reports whether a request that has missed must be forwarded by the caller. Its response would be incomplete,
 // or too long for the caller to wait for.
-func (c *Cache) MustPass(ctx context.Context, p *Request, s Lookup) bool {
-	if p.Method == http.MethodHead || p.needsPartial(s) || c.continuesParts(ctx, p, s) {
+func (c *Cache) MustPass(ctx context.Context, req *Request, lookup Lookup) bool {
+	if req.Method == http.MethodHead || req.needsPartial(lookup) || c.continuesParts(ctx, req, lookup) {
 		return true
 	}
-	if !p.NeedsFullBody || s.Found() {
+	if !req.NeedsFullBody || lookup.Found() {
 		return false
 	}
 
-	_, long := c.long.Get(p.collapseKey(), c.Settings().Now())
+	_, long := c.long.Get(req.collapseKey(), c.Settings().Now())
 	return long
 }
 

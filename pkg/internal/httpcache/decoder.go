@@ -56,14 +56,14 @@ type copyingReader struct {
 	kept *bytes.Buffer
 }
 
-func (k *copyingReader) Read(p []byte) (int, error) {
-	n, err := k.ReadCloser.Read(p)
+func (r *copyingReader) Read(p []byte) (int, error) {
+	n, err := r.ReadCloser.Read(p)
 
-	if k.kept != nil && k.kept.Len() > store.MaxBody { // empty blocks can go on for ever
-		k.kept = nil
+	if r.kept != nil && r.kept.Len() > store.MaxBody { // empty blocks can go on for ever
+		r.kept = nil
 	}
-	if k.kept != nil {
-		k.kept.Write(p[:n])
+	if r.kept != nil {
+		r.kept.Write(p[:n])
 	}
 	return n, err
 }

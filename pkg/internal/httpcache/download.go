@@ -41,20 +41,20 @@ type readResult struct {
 }
 
 // read returns the result of the pending read, or reads from the source.
-func (in *download) read(b *fanout.Body) readResult {
-	if in.late == nil {
-		return readFrom(in.Response.Body, in.space(b))
+func (d *download) read(b *fanout.Body) readResult {
+	if d.late == nil {
+		return readFrom(d.Response.Body, d.space(b))
 	}
 
-	got := <-in.late
-	in.late = nil
+	got := <-d.late
+	d.late = nil
 	return got
 }
 
 // space returns the buffer for the next read.
-func (in *download) space(b *fanout.Body) []byte {
-	if in.gzip != nil {
-		return in.gzip.received
+func (d *download) space(b *fanout.Body) []byte {
+	if d.gzip != nil {
+		return d.gzip.received
 	}
 	return b.Space()
 }
@@ -66,8 +66,8 @@ func readFrom(body io.Reader, p []byte) readResult {
 
 // readWithin reads with a timeout. If ok is false, the read is still pending and the next call to read returns its
 // result.
-func (in *download) readWithin(p []byte, wait time.Duration) (_ readResult, ok bool) {
-	body, late := in.Response.Body, make(chan readResult, 1)
+func (d *download) readWithin(p []byte, wait time.Duration) (_ readResult, ok bool) {
+	body, late := d.Response.Body, make(chan readResult, 1)
 	go func() { late <- readFrom(body, p) }()
 
 	timer := time.NewTimer(max(0, wait))
@@ -77,15 +77,15 @@ func (in *download) readWithin(p []byte, wait time.Duration) (_ readResult, ok b
 	case got := <-late:
 		return got, true
 	case <-timer.C:
-		in.late = late
+		d.late = late
 		return readResult{}, false
 	}
 }
 
 // publish adds the result of a read to b. It returns the read's error, which is io.EOF at the end, or errCorrupt.
-func (in *download) publish(b *fanout.Body, got readResult) error {
-	if in.gzip != nil {
-		return in.gzip.publish(b, got)
+func (d *download) publish(b *fanout.Body, got readResult) error {
+	if d.gzip != nil {
+		return d.gzip.publish(b, got)
 	}
 
 	b.Grow(len(got.bytes))
@@ -93,74 +93,75 @@ func (in *download) publish(b *fanout.Body, got readResult) error {
 }
 
 // end closes the download for good.
-func (in *download) end() {
-	in.watchdog.end()
-	in.close()
-	if in.gzip != nil {
-		in.gzip.Close()
+func (d *download) end() {
+	d.watchdog.end()
+	d.close()
+	if d.gzip != nil {
+		d.gzip.Close()
 	}
 }
 
-func (in *download) close() {
-	in.Within(0)
-	in.Response.Body.Close()
+func (d *download) close() {
+	d.Within(0)
+	d.Response.Body.Close()
 }
 
 // trailer returns the trailer section of a complete body.
-func (in *download) trailer() http.Header {
-	if in.Response.Uncompressed {
-		dropDigests(in.Response.Trailer)
+func (d *download) trailer() http.Header {
+	if d.Response.Uncompressed {
+		dropDigests(d.Response.Trailer)
 	}
-	return in.Response.Trailer
+	return d.Response.Trailer
 }
 
 // prepareDownload completes a streamed response before it is published.
-func (c *Cache) prepareDownload(ctx context.Context, p *Request, f *Response, stored Lookup) {
-	b := f.Stream
-	f.in.watchdog = c.newWatchdog(p, f)
-	c.moveToFile(ctx, p, f)
-	c.noteLength(p, b)
+func (c *Cache) prepareDownload(ctx context.Context, req *Request, resp *Response, stored Lookup) {
+	b := resp.Stream
+	resp.in.watchdog = c.newWatchdog(req, resp)
+	c.moveToFile(ctx, req, resp)
+	c.noteLength(req, b)
 
 	if !stored.Found() { // a renewal that fails leaves the old copy
-		f.in.parts = c.newPartKeeper(p, f, stored)
-		f.hasParts = f.in.parts != nil
+		resp.in.parts = c.newPartKeeper(req, resp, stored)
+		resp.hasParts = resp.in.parts != nil
 	}
-	if f.storable && b.Exclusive() && !IsEventStream(f.Entry.Header) {
-		f.storable = false
-		f.shared = false
-		f.Detail = tooLong
+	if resp.storable && b.Exclusive() && !IsEventStream(resp.Entry.Header) {
+		resp.storable = false
+		resp.shared = false
+		resp.Detail = tooLong
 	}
-	f.Stored = f.storable && b.Content >= 0 && !b.Windowed() && c.storage.mayStore(p, f)
+	resp.Stored = resp.storable && b.Content >= 0 && !b.Windowed() && c.storage.mayStore(req, resp)
 
-	f.request = p
-	f.sources = f.in.sources
-	f.sent = f.in.req.Header.Clone()
+	resp.request = req
+	resp.sources = resp.in.sources
+	resp.sent = resp.in.req.Header.Clone()
 
 	for _, name := range ConditionalHeaders {
-		f.sent.Del(name)
+		resp.sent.Del(name)
 	}
 }
 
 // downloadRest fetches the rest of the body while clients read it, then stores it. A body in memory is completed even
 // if all clients leave. Any other is read only while it is wanted.
-func (c *Cache) downloadRest(ctx context.Context, p *Request, f *Response) {
+func (c *Cache) downloadRest(ctx context.Context, req *Request, resp *Response) {
 	cfg := c.Settings()
-	b := f.Stream
-	in := f.in
+	b := resp.Stream
+	d := resp.in
 	why := fanout.ErrTruncated
 
-	in.parts.begin(ctx)
+	d.parts.begin(ctx)
 
 	defer b.Release()
 	defer func() {
 		if why != io.EOF {
-			in.parts.rescue(ctx, b)
+			d.parts.rescue(ctx, b)
 		}
 	}()
 	defer func() {
-		in.end()
+		d.end()
 		if v := recover(); v != nil { // readers must not wait forever
-			cfg.Logger.Error("panic while fetching", "target", p.Target, "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
+			cfg.Logger.Error("panic while fetching", "target", req.Target, "panic", fmt.Sprint(v),
+				"stack", string(debug.Stack()))
 			why = fanout.ErrTruncated
 		}
 		b.Finish(why)
@@ -169,16 +170,16 @@ func (c *Cache) downloadRest(ctx context.Context, p *Request, f *Response) {
 		}
 	}()
 
-	b.SetTimeout(in.Within, cfg.BodyTimeout)
+	b.SetTimeout(d.Within, cfg.BodyTimeout)
 	for noted := b.Exclusive(); ; {
-		in.watchdog.beginRead(in.Answer)
-		got := in.read(b)
-		in.watchdog.endRead(got)
+		d.watchdog.beginRead(d.Answer)
+		got := d.read(b)
+		d.watchdog.endRead(got)
 
-		err := in.publish(b, got)
-		in.watchdog.passRivals()
-		c.moveToFile(ctx, p, f)
-		in.parts.add(got.bytes)
+		err := d.publish(b, got)
+		d.watchdog.passRivals()
+		c.moveToFile(ctx, req, resp)
+		d.parts.add(got.bytes)
 
 		if err == io.EOF {
 			break
@@ -187,7 +188,7 @@ func (c *Cache) downloadRest(ctx context.Context, p *Request, f *Response) {
 			why = fanout.ErrAbandoned
 			return
 		}
-		if err != nil && (ctx.Err() != nil || !c.resume(ctx, f, err)) {
+		if err != nil && (ctx.Err() != nil || !c.resume(ctx, resp, err)) {
 			return
 		}
 
@@ -198,72 +199,72 @@ func (c *Cache) downloadRest(ctx context.Context, p *Request, f *Response) {
 			continue
 		}
 
-		noted = noted || c.noteLength(p, b)
+		noted = noted || c.noteLength(req, b)
 
 		b.SetTimeout(nil, 0)
-		in.Within(0) // waiting for slow clients is not a source timeout
+		d.Within(0) // waiting for slow clients is not a source timeout
 		if !b.WaitForRoom(ctx) {
 			why = fanout.ErrAbandoned
 			return
 		}
-		b.SetTimeout(in.Within, cfg.BodyTimeout)
+		b.SetTimeout(d.Within, cfg.BodyTimeout)
 	}
 
 	why = io.EOF
-	if trailer := in.trailer(); trailer != nil { // a caller may copy a Response that can have none
-		f.Trailer = trailer
+	if trailer := d.trailer(); trailer != nil { // a caller may copy a Response that can have none
+		resp.Trailer = trailer
 	}
-	c.stalls.noteComplete(p, f)
-	c.learnLength(p, f)
+	c.stalls.noteComplete(req, resp)
+	c.learnLength(req, resp)
 
 	switch {
 	case b.Filed():
-		if body, err := in.bodyIn(b.File()); err == nil {
-			c.keep(ctx, p, f, body)
+		if body, err := d.bodyIn(b.File()); err == nil {
+			c.keep(ctx, req, resp, body)
 		}
 	case !b.Windowed():
 		b.Finish(io.EOF) // before compressing, which is slow
 		var body store.Body
-		if f.storable && c.storage.isCurrent(p) {
-			body, _ = in.bodyOf(b.Bytes()) // publish has checked it
+		if resp.storable && c.storage.isCurrent(req) {
+			body, _ = d.bodyOf(b.Bytes()) // publish has checked it
 		}
-		c.keep(ctx, p, f, body.Packed(f.Entry.Header))
+		c.keep(ctx, req, resp, body.Packed(resp.Entry.Header))
 	}
 }
 
 // resume continues a truncated body from any source that has the same strong ETag. It reports whether it succeeded.
-func (c *Cache) resume(ctx context.Context, f *Response, why error) bool {
+func (c *Cache) resume(ctx context.Context, resp *Response, why error) bool {
 	cfg := c.Settings()
-	b, in := f.Stream, f.in
+	b, d := resp.Stream, resp.in
 	b.SetTimeout(nil, 0)
-	in.close()
-	c.Report(fetch.Attempt{Source: in.Source, Err: why})
-	etag := f.Entry.Header.Get("ETag")
-	if c.Resumer == nil || !isStrong(etag) || why == errCorrupt || in.resumes == maxResumes {
+	d.close()
+	c.Report(fetch.Attempt{Source: d.Source, Err: why})
+	etag := resp.Entry.Header.Get("ETag")
+	if c.Resumer == nil || !isStrong(etag) || why == errCorrupt || d.resumes == maxResumes {
 		cfg.Metrics.Broken("cut")
 		return false
 	}
-	in.resumes++
-	if in.req.Body != nil {
-		in.req.Body.(io.Seeker).Seek(0, io.SeekStart)
+	d.resumes++
+	if d.req.Body != nil {
+		d.req.Body.(io.Seeker).Seek(0, io.SeekStart)
 	}
-	in.req.Total = cfg.Timeout
+	d.req.Total = cfg.Timeout
 	// Try the later sources first.
-	next := append(slices.Clone(sourcesAfter(in.sources, in.Source)), in.sources...)
+	next := append(slices.Clone(sourcesAfter(d.sources, d.Source)), d.sources...)
 
 	var a *fetch.Answer
 	var err error
-	if f.Gzip {
-		a, err = c.resumeGzip(ctx, f, next)
+	if resp.Gzip {
+		a, err = c.resumeGzip(ctx, resp, next)
 	} else {
-		a, err = c.Resumer.Resume(ctx, next, in.req, b.Size(), etag, b.Length)
+		a, err = c.Resumer.Resume(ctx, next, d.req, b.Size(), etag, b.Length)
 	}
 	if err != nil {
 		cfg.Metrics.Broken("cut")
 		return false
 	}
 	cfg.Metrics.Broken("resumed")
-	in.Answer = a
-	b.SetTimeout(in.Within, cfg.BodyTimeout)
+	d.Answer = a
+	b.SetTimeout(d.Within, cfg.BodyTimeout)
 	return true
 }

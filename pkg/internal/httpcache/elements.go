@@ -27,19 +27,19 @@ func (b InBatch) subject(dataset string) purge.Subject {
 }
 
 // Peek returns the stored response, fresh or stale, or nil. It never fetches.
-func (c *Cache) Peek(ctx context.Context, p *Request) *Response {
-	s := c.storage.lookUpAmong(ctx, p, p.Method != http.MethodGet) // an element is never long
-	p.writes = s.writes
+func (c *Cache) Peek(ctx context.Context, req *Request) *Response {
+	lookup := c.storage.lookUpAmong(ctx, req, req.Method != http.MethodGet) // an element is never long
+	req.writes = lookup.writes
 
-	if s.Found() {
-		return s.Hit("")
+	if lookup.Found() {
+		return lookup.Hit("")
 	}
 	return nil
 }
 
-// StoredSincePeek reports whether a fetch may have stored a response to p since the last Peek.
-func (c *Cache) StoredSincePeek(p *Request) bool {
-	return c.storage.writes.of(p.fetchKey()) != p.writes
+// StoredSincePeek reports whether a fetch may have stored a response to req since the last Peek.
+func (c *Cache) StoredSincePeek(req *Request) bool {
+	return c.storage.writes.of(req.fetchKey()) != req.writes
 }
 
 // Adopter adopts the elements of one response. It judges a header once for a run of elements that share it.
@@ -58,31 +58,31 @@ func (c *Cache) NewAdopter(outer *fetch.Answer, status int) *Adopter {
 	return &Adopter{cache: c, outer: outer, status: status}
 }
 
-// Adopt stores a response to p that arrived inside another response. It takes ownership of header and body. It returns
-// nil if the response is not storable or is purged. A softly purged one is returned as stale. A response with other
+// Adopt stores a response to req that arrived inside another response. It takes ownership of header and body.
+// It returns nil if the response is purged or not storable. A softly purged one comes back stale. A response with other
 // data is returned but not stored.
-func (ad *Adopter) Adopt(ctx context.Context, p *Request, header http.Header, body []byte) *Response {
+func (ad *Adopter) Adopt(ctx context.Context, req *Request, header http.Header, body []byte) *Response {
 	c, outer := ad.cache, ad.outer
 
 	age, cached := cachedFor(header, c.Settings().Now().Sub(outer.RequestTime))
-	if cached && !outer.Source.Kind.Edge() && p.purgedWithin(age, &store.Response{Tags: p.Tags, Header: header}) {
+	if cached && !outer.Source.Kind.Edge() && req.purgedWithin(age, &store.Response{Tags: req.Tags, Header: header}) {
 		return nil // only a request for the whole batch gets past the origin's own cache
 	}
 
-	f := ad.reuseVerdict(p, header, body)
-	if f == nil {
-		f = ad.judge(p, header, body)
+	resp := ad.reuseVerdict(req, header, body)
+	if resp == nil {
+		resp = ad.judge(req, header, body)
 	}
-	if f == nil || (!f.storable && !f.Purged() && !f.OtherData) {
+	if resp == nil || (!resp.storable && !resp.Purged() && !resp.OtherData) {
 		return nil
 	}
 
-	c.keep(ctx, p, f, f.Entry.Body)
-	return f
+	c.keep(ctx, req, resp, resp.Entry.Body)
+	return resp
 }
 
 // judge evaluates an element like any response of a source.
-func (ad *Adopter) judge(p *Request, header http.Header, body []byte) *Response {
+func (ad *Adopter) judge(req *Request, header http.Header, body []byte) *Response {
 	arrived := maps.Clone(header)
 	if history := ad.outer.Response.Header[PurgesField]; history != nil {
 		header[PurgesField] = history
@@ -90,24 +90,24 @@ func (ad *Adopter) judge(p *Request, header http.Header, body []byte) *Response 
 
 	a := *ad.outer
 	a.Response = &http.Response{StatusCode: ad.status, Header: header, Body: &Buffered{Body: store.NewBody(body)}}
-	f := ad.cache.loader.admitted(p, Lookup{}, &a, false)
+	resp := ad.cache.loader.admitted(req, Lookup{}, &a, false)
 
-	if f == nil || !f.storable {
-		return f
+	if resp == nil || !resp.storable {
+		return resp
 	}
 
 	ad.judged = arrived
-	ad.verdict = f
+	ad.verdict = resp
 	ad.edited = ad.edited[:0]
 
-	for _, h := range [...]http.Header{arrived, f.Entry.Header} {
+	for _, h := range [...]http.Header{arrived, resp.Entry.Header} {
 		for name := range h {
-			if !slices.Equal(arrived[name], f.Entry.Header[name]) {
+			if !slices.Equal(arrived[name], resp.Entry.Header[name]) {
 				ad.edited = append(ad.edited, name)
 			}
 		}
 	}
-	return f
+	return resp
 }
 
 // elementFields differ from element to element. No rule for storing depends on their values.
@@ -115,7 +115,7 @@ var elementFields = []string{"Cache-Tag", "Content-Length", "Etag"}
 
 // reuseVerdict returns the last verdict with this element in it, and edits header likewise. It returns nil if the
 // element needs its own verdict.
-func (ad *Adopter) reuseVerdict(p *Request, header http.Header, body []byte) *Response {
+func (ad *Adopter) reuseVerdict(req *Request, header http.Header, body []byte) *Response {
 	if ad.verdict == nil || len(header) != len(ad.judged) {
 		return nil
 	}
@@ -126,16 +126,16 @@ func (ad *Adopter) reuseVerdict(p *Request, header http.Header, body []byte) *Re
 		}
 	}
 
-	f, entry := *ad.verdict, *ad.verdict.Entry
-	entry.Key = p.Key
-	entry.Tags = p.Tags
+	resp, entry := *ad.verdict, *ad.verdict.Entry
+	entry.Key = req.Key
+	entry.Tags = req.Tags
 	entry.Body = store.NewBody(body)
 	entry.Header = header
-	f.Entry = &entry
+	resp.Entry = &entry
 
-	if p.purges != nil && ad.outer.Source.Kind.Edge() { // that edge may have missed a purge of this element
-		stamp := p.purges.Latest(ad.outer.Response.Header.Get(PurgesField))
-		if p.purged(stamp, &entry) != purge.Valid {
+	if req.purges != nil && ad.outer.Source.Kind.Edge() { // that edge may have missed a purge of this element
+		stamp := req.purges.Latest(ad.outer.Response.Header.Get(PurgesField))
+		if req.purged(stamp, &entry) != purge.Valid {
 			return nil
 		}
 	}
@@ -148,5 +148,5 @@ func (ad *Adopter) reuseVerdict(p *Request, header http.Header, body []byte) *Re
 			delete(header, name)
 		}
 	}
-	return &f
+	return &resp
 }

@@ -30,9 +30,9 @@ type verbatim struct{ until atomic.Int64 }
 
 func (v *verbatim) holds(now time.Time) bool { return now.UnixNano() < v.until.Load() }
 
-// AcceptEncoding returns the Accept-Encoding to send for p, or "".
-func (c *Cache) AcceptEncoding(p *Request) string {
-	if c.loader.verbatim.holds(c.Settings().Now()) || (p.Endpoint == nil && NamesArchive(p.Target)) {
+// AcceptEncoding returns the Accept-Encoding to send for req, or "".
+func (c *Cache) AcceptEncoding(req *Request) string {
+	if c.loader.verbatim.holds(c.Settings().Now()) || (req.Endpoint == nil && NamesArchive(req.Target)) {
 		return ""
 	}
 	return "gzip, zstd;q=0.5" // gzip is stored as it arrives
@@ -79,7 +79,7 @@ func IsNegotiated(resp *http.Response, fromEdge bool) bool {
 }
 
 // mustAskPlain reports whether a response is compressed, and may not be unpacked for other clients.
-func (l *loader) mustAskPlain(p *Request, sent http.Header, a *fetch.Answer) bool {
+func (l *loader) mustAskPlain(req *Request, sent http.Header, a *fetch.Answer) bool {
 	if !isCodedOnRequest(sent, a.Response) {
 		return false
 	}
@@ -90,7 +90,7 @@ func (l *loader) mustAskPlain(p *Request, sent http.Header, a *fetch.Answer) boo
 	}
 
 	_, decodable := respond.Decode(a.Response.Header.Get("Content-Encoding"), nil)
-	return decodable && p.Endpoint == nil && !IsNegotiated(a.Response, a.Source.Kind.Edge())
+	return decodable && req.Endpoint == nil && !IsNegotiated(a.Response, a.Source.Kind.Edge())
 }
 
 func isCodedOnRequest(sent http.Header, resp *http.Response) bool {

@@ -41,21 +41,23 @@ type Flight struct {
 
 // work describes a flight for its group.
 func (c *Cache) work(flight Flight) flights.Work[*Response] {
-	p := flight.Request
-	kind := flights.Kind{Name: flight.Endpoint, Size: 1 + bits.Len(uint(len(p.Body)))}
+	req := flight.Request
+	kind := flights.Kind{Name: flight.Endpoint, Size: 1 + bits.Len(uint(len(req.Body)))}
 
 	return flights.Work[*Response]{Run: c.run(flight), Kind: kind,
 		Responds: flight.Responds, Failed: (*Response).hidesFailure, Deadline: flight.Deadline,
-		Anew: p.NoFallback} // an earlier fetch may predate the purge
+		Anew: req.NoFallback} // an earlier fetch may predate the purge
 }
 
 // hidesFailure reports whether a fetch has got an error, or a stale response in its place.
-func (f *Response) hidesFailure() bool { return Unusable(f.FwdStatus) || (f.FromStore && !f.Hit) }
+func (resp *Response) hidesFailure() bool {
+	return Unusable(resp.FwdStatus) || (resp.FromStore && !resp.Hit)
+}
 
 // Collapses reports whether a request may share its response with others. If not, other caches cannot help it either.
-func (c *Cache) Collapses(p *Request) bool {
-	_, alone := c.unshared.Get(p.collapseKey(), c.Settings().Now())
-	return !alone && !p.rules().NoStore()
+func (c *Cache) Collapses(req *Request) bool {
+	_, alone := c.unshared.Get(req.collapseKey(), c.Settings().Now())
+	return !alone && !req.rules().NoStore()
 }
 
 // Join runs a flight or joins a running one, which stores its response. If the response cannot be shared, Join starts a
@@ -63,15 +65,15 @@ func (c *Cache) Collapses(p *Request) bool {
 func (c *Cache) Join(ctx context.Context, flight Flight) (Result, error) {
 	cfg := c.Settings()
 	var (
-		f         *Response
+		resp      *Response
 		collapsed bool
 		err       error
 	)
-	p := flight.Request
-	key, alone := c.flightKey(flight), !c.Collapses(p)
+	req := flight.Request
+	key, alone := c.flightKey(flight), !c.Collapses(req)
 
 	var arrived time.Time
-	if p.NoFallback {
+	if req.NoFallback {
 		arrived = cfg.Now()
 	}
 
@@ -80,175 +82,176 @@ func (c *Cache) Join(ctx context.Context, flight Flight) (Result, error) {
 			break
 		}
 
-		f, collapsed, err = c.share(ctx, key, flight)
+		resp, collapsed, err = c.share(ctx, key, flight)
 		if err != nil {
 			return Result{}, err
 		}
 
 		// An edge sends NoFallback after a purge, and trusts the result. An earlier fetch may predate that purge.
-		if collapsed && f.Entry.RequestTime.Before(arrived) {
-			key += "\nafter the fetch of " + strconv.FormatInt(f.Entry.RequestTime.UnixNano(), 10)
+		if collapsed && resp.Entry.RequestTime.Before(arrived) {
+			key += "\nafter the fetch of " + strconv.FormatInt(resp.Entry.RequestTime.UnixNano(), 10)
 			continue
 		}
-		if f.since != flight.Request.Since.Stamp() && p.purged(f.since, f.Entry) != purge.Valid {
-			flight.Request, flight.Stored = p.atCurrentPosition(), p.AfterPurges(flight.Stored, cfg.Now)
+		if resp.since != flight.Request.Since.Stamp() && req.purged(resp.since, resp.Entry) != purge.Valid {
+			flight.Request, flight.Stored = req.atCurrentPosition(), req.AfterPurges(flight.Stored, cfg.Now)
 			key += "\nafter " + string(flight.Request.Since.Stamp())
 			continue
 		}
-		if p.ByVary && collapsed && rfc9111.VaryKey(f.vary, p.ClientHeader) != f.variant {
-			key += "\n" + rfc9111.VaryKey(f.vary, p.ClientHeader) // each variant gets its own flight
+		if req.ByVary && collapsed && rfc9111.VaryKey(resp.vary, req.ClientHeader) != resp.variant {
+			key += "\n" + rfc9111.VaryKey(resp.vary, req.ClientHeader) // each variant gets its own flight
 			continue
 		}
 
-		mayShare := !collapsed || p.canShare(f, cfg.Now())
-		if !mayShare && f.Stream != nil && f.Stream.Filed() {
-			mayShare = c.stillValid(ctx, flight, f)
+		mayShare := !collapsed || req.canShare(resp, cfg.Now())
+		if !mayShare && resp.Stream != nil && resp.Stream.Filed() {
+			mayShare = c.stillValid(ctx, flight, resp)
 		}
 		if !mayShare {
 			break // all waiters now fetch in parallel
 		}
 		if collapsed {
 			cfg.Metrics.Collapsed()
-			tracing.FromContext(ctx).Collapsed(f.leader)
+			tracing.FromContext(ctx).Collapsed(resp.leader)
 		}
-		if f.Stream == nil {
-			return Result{f, collapsed, nil}, nil
+		if resp.Stream == nil {
+			return Result{resp, collapsed, nil}, nil
 		}
 
-		r, stalled := f.open(ctx, collapsed)
+		r, stalled := resp.open(ctx, collapsed)
 		if r != nil {
-			return Result{f, collapsed, r}, nil
+			return Result{resp, collapsed, r}, nil
 		}
 		if stalled {
 			continue
 		}
-		if err := f.Stream.Err(); err != nil {
+		if err := resp.Stream.Err(); err != nil {
 			return Result{}, &fetch.Error{Unusable: true}
 		}
 		break
 	}
-	if f != nil && f.Stream != nil && f.Stream.Windowed() && p.NeedsFullBody {
+	if resp != nil && resp.Stream != nil && resp.Stream.Windowed() && req.NeedsFullBody {
 		return Result{}, ErrPass
 	}
 	cfg.Metrics.Unshared()
 	var own flights.Group[string, *Response]
-	if f, _, err = own.Do(ctx, "", c.work(flight)); err != nil {
+	if resp, _, err = own.Do(ctx, "", c.work(flight)); err != nil {
 		return Result{}, err
 	}
-	if f.Stream != nil {
-		r, ok := f.Stream.Open(true)
+	if resp.Stream != nil {
+		r, ok := resp.Stream.Open(true)
 		if !ok { // already truncated
 			return Result{}, &fetch.Error{Unusable: true}
 		}
-		return Result{f, false, r}, nil
+		return Result{resp, false, r}, nil
 	}
-	return Result{Response: f}, nil
+	return Result{Response: resp}, nil
 }
 
 // flightKey is equal for interchangeable fetches.
 func (c *Cache) flightKey(flight Flight) string {
-	p, s := flight.Request, flight.Stored
+	req, lookup := flight.Request, flight.Stored
 
 	var data, variant string
-	if p.Data != nil {
-		data = p.Data.Fingerprint()
+	if req.Data != nil {
+		data = req.Data.Fingerprint()
 	}
-	if s.variants {
-		variant = rfc9111.VaryKey(s.response.Vary, p.ClientHeader)
+	if lookup.variants {
+		variant = rfc9111.VaryKey(lookup.response.Vary, req.ClientHeader)
 	}
 
 	// A request never joins a flight from before an invalidation or a change of data. Join checks for purges.
-	invalidations := strconv.FormatUint(c.storage.invalidations.of(p.fetchKey()), 10)
-	return p.collapseKey() + "\n" + invalidations + " " + p.Since.Group() + " " + data + "\n" + flight.Route + "\n" +
-		variant
+	invalidations := strconv.FormatUint(c.storage.invalidations.of(req.fetchKey()), 10)
+	return req.collapseKey() + "\n" + invalidations + " " + req.Since.Group() + " " + data + "\n" +
+		flight.Route + "\n" + variant
 }
 
 // Await is Join for a renewal, which no client waits for. The caller must not read the body of the response.
 func (c *Cache) Await(ctx context.Context, flight Flight) (*Response, error) {
-	f, _, err := c.share(ctx, c.flightKey(flight), flight)
-	if err == nil && f.Stream != nil {
-		f.Stream.Keep()
+	resp, _, err := c.share(ctx, c.flightKey(flight), flight)
+	if err == nil && resp.Stream != nil {
+		resp.Stream.Keep()
 	}
-	return f, err
+	return resp, err
 }
 
 // run returns the function that fetches and stores a response once for all waiters. It publishes a long response as
 // soon as the body starts.
 func (c *Cache) run(flight Flight) func(context.Context, func(*Response) bool) (*Response, error) {
 	cfg := c.Settings()
-	p, s := flight.Request, flight.Stored
+	req, lookup := flight.Request, flight.Stored
 	return func(ctx context.Context, publish func(*Response) bool) (*Response, error) {
-		if !s.Found() && c.storage.writes.of(p.fetchKey()) != s.writes { // another flight stored a response after the lookup
-			if again := c.storage.lookUp(ctx, p); again.Fresh() {
-				hit := p.Stale(again, "")
+		// Another flight may have stored a response after the lookup.
+		if !lookup.Found() && c.storage.writes.of(req.fetchKey()) != lookup.writes {
+			if again := c.storage.lookUp(ctx, req); again.Fresh() {
+				hit := req.Stale(again, "")
 				hit.Hit = true
 				hit.Fwd = ""
-				hit.since = p.Since.Stamp()
+				hit.since = req.Since.Stamp()
 				return hit, nil
 			}
 		}
-		kept := s
-		if s.variants {
+		kept := lookup
+		if lookup.variants {
 			kept.response = nil
 		}
 		cfg.Metrics.Flight()
-		f, err := flight.Fetch(ctx, p, kept)
+		resp, err := flight.Fetch(ctx, req, kept)
 		if err != nil {
 			return nil, err
 		}
 
-		f.leader = tracing.FromContext(ctx)
-		f.since = p.Since.Stamp()
-		f.outdated = s.longKey()
+		resp.leader = tracing.FromContext(ctx)
+		resp.since = req.Since.Stamp()
+		resp.outdated = lookup.longKey()
 
-		if f.in != nil {
-			c.prepareDownload(ctx, p, f, s)
+		if resp.in != nil {
+			c.prepareDownload(ctx, req, resp, lookup)
 		}
 
 		// A file is shared in any case, if need be after a validation.
-		shared := f.shared || f.FromStore || f.common || f.hasFile()
-		if !c.AlwaysCollapse && !shared && !c.ClientLimited(f.FwdStatus) {
+		shared := resp.shared || resp.FromStore || resp.common || resp.hasFile()
+		if !c.AlwaysCollapse && !shared && !c.ClientLimited(resp.FwdStatus) {
 			now := cfg.Now()
-			c.unshared.Put(p.collapseKey(), struct{}{}, now.Add(unsharedFor), now)
+			c.unshared.Put(req.collapseKey(), struct{}{}, now.Add(unsharedFor), now)
 		}
 
-		if f.in == nil {
-			f.Stored = f.storable && c.fits(f.Entry.Body) && c.storage.mayStore(p, f)
-			c.keep(ctx, p, f, f.Entry.Body)
-			c.stalls.noteComplete(p, f)
-			return f, nil
+		if resp.in == nil {
+			resp.Stored = resp.storable && c.fits(resp.Entry.Body) && c.storage.mayStore(req, resp)
+			c.keep(ctx, req, resp, resp.Entry.Body)
+			c.stalls.noteComplete(req, resp)
+			return resp, nil
 		}
 
-		if f.hasFile() {
-			key := c.flightKey(Flight{Request: p})
-			c.offerDownload(key, f)
-			defer c.downloads.CompareAndDelete(key, f)
+		if resp.hasFile() {
+			key := c.flightKey(Flight{Request: req})
+			c.offerDownload(key, resp)
+			defer c.downloads.CompareAndDelete(key, resp)
 		}
-		if !publish(f) { // no client waits any more, or another attempt has won
-			f.Stream.Finish(fanout.ErrAbandoned)
-			f.Discard()
+		if !publish(resp) { // no client waits any more, or another attempt has won
+			resp.Stream.Finish(fanout.ErrAbandoned)
+			resp.Discard()
 			return nil, flights.ErrAbandoned
 		}
 
-		c.downloadRest(ctx, p, f)
-		return f, nil
+		c.downloadRest(ctx, req, resp)
+		return resp, nil
 	}
 }
 
 // keep stores a complete response if it is storable, or deletes the response that it replaces.
-func (c *Cache) keep(ctx context.Context, p *Request, f *Response, body store.Body) {
+func (c *Cache) keep(ctx context.Context, req *Request, resp *Response, body store.Body) {
 	switch {
-	case f.storable:
-		if f.shared || body.Source() != nil {
-			c.unshared.Delete(p.collapseKey())
+	case resp.storable:
+		if resp.shared || body.Source() != nil {
+			c.unshared.Delete(req.collapseKey())
 		}
-		if c.storage.mayStore(p, f) {
-			resp := *f.Entry
-			resp.Body = body
-			c.storage.put(context.WithoutCancel(ctx), p, f, &resp)
-			c.storage.writes.add(p.fetchKey(), time.Time{})
+		if c.storage.mayStore(req, resp) {
+			entry := *resp.Entry
+			entry.Body = body
+			c.storage.put(context.WithoutCancel(ctx), req, resp, &entry)
+			c.storage.writes.add(req.fetchKey(), time.Time{})
 		}
-	case f.Replaces:
-		c.storage.delete(ctx, p.Key)
+	case resp.Replaces:
+		c.storage.delete(ctx, req.Key)
 	}
 }

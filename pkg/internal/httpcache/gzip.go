@@ -53,41 +53,42 @@ func (g *gzipDownload) publish(b *fanout.Body, got readResult) error {
 }
 
 // resumeGzip fetches the rest of the content, and compresses it so that it continues the published gzip.
-func (c *Cache) resumeGzip(ctx context.Context, f *Response, sources []fetch.Source) (*fetch.Answer, error) {
-	offset, ok := f.in.gzip.ResumesAt()
+func (c *Cache) resumeGzip(ctx context.Context, resp *Response, sources []fetch.Source) (*fetch.Answer, error) {
+	offset, ok := resp.in.gzip.ResumesAt()
 	if !ok {
 		return nil, errCorrupt
 	}
 
 	// A range must have a byte, even if only the trailer is missing.
 	overlap := min(offset, 1)
-	a, err := c.Resumer.Resume(ctx, sources, f.in.req, offset-overlap, f.Entry.Header.Get("ETag"), f.Stream.Content)
+	a, err := c.Resumer.Resume(ctx, sources, resp.in.req, offset-overlap,
+		resp.Entry.Header.Get("ETag"), resp.Stream.Content)
 	if err != nil {
 		return nil, err
 	}
 
 	a.Through(func(rest io.ReadCloser) (io.ReadCloser, bool) {
-		return f.in.gzip.Resume(&skipping{rest, overlap}), true
+		return resp.in.gzip.Resume(&skipping{rest, overlap}), true
 	})
 	return a, nil
 }
 
 // bodyOf returns the body of a complete download that is in memory.
-func (in *download) bodyOf(all []byte) (store.Body, error) {
-	if in.gzip == nil {
+func (d *download) bodyOf(all []byte) (store.Body, error) {
+	if d.gzip == nil {
 		return store.NewBody(all), nil
 	}
-	return store.BodyOfGzip(all, int(in.gzip.Length()))
+	return store.BodyOfGzip(all, int(d.gzip.Length()))
 }
 
 // bodyIn returns the body of a complete download that is in a file.
-func (in *download) bodyIn(file *store.BodyWriter) (store.Body, error) {
-	if in.gzip == nil {
+func (d *download) bodyIn(file *store.BodyWriter) (store.Body, error) {
+	if d.gzip == nil {
 		return file.Finish()
 	}
 
-	index := io.NewSectionReader(&in.gzip.Index, 0, in.gzip.Index.Size())
-	body, err := file.FinishGzip(in.gzip.Length(), index)
+	index := io.NewSectionReader(&d.gzip.Index, 0, d.gzip.Index.Size())
+	body, err := file.FinishGzip(d.gzip.Length(), index)
 	if err != nil || body.Len() > MaxBody {
 		return body, err
 	}
@@ -95,7 +96,7 @@ func (in *download) bodyIn(file *store.BodyWriter) (store.Body, error) {
 	// It is in a file only for lack of memory. As a record, older versions can read it too.
 	coded, _ := body.LongGzip()
 	if all, err := coded.Identity(); err == nil {
-		return in.bodyOf(all)
+		return d.bodyOf(all)
 	}
 	return body, nil
 }

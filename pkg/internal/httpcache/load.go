@@ -44,27 +44,28 @@ type Fetched struct {
 	deadline time.Time
 }
 
-// Ask sends p, and evaluates the header of the response. If s holds a response, the request is conditional. Ask sends
-// it again with other headers if only these keep the cache from using the response.
-func (c *Cache) Ask(ctx context.Context, p *Request, s Lookup, wait time.Duration, send Sender) (Fetched, error) {
-	l, header := &c.loader, p.Header
-	if s.Found() {
+// Ask sends req, and evaluates the header of the response. If lookup holds a response, the request is conditional.
+// Ask sends it again with other headers if only these keep the cache from using the response.
+func (c *Cache) Ask(ctx context.Context, req *Request, lookup Lookup, wait time.Duration,
+	send Sender) (Fetched, error) {
+	l, header := &c.loader, req.Header
+	if lookup.Found() {
 		header = header.Clone()
-		maps.Copy(header, rfc9111.ConditionalHeader(ForRules(s.response)))
+		maps.Copy(header, rfc9111.ConditionalHeader(ForRules(lookup.response)))
 	}
 
 	deadline := time.Now().Add(wait)
 	for {
-		sent := p.outgoing(header, deadline)
+		sent := req.outgoing(header, deadline)
 		a, err := send(ctx, sent)
 		if err != nil {
 			return Fetched{}, err
 		}
 
-		got := Fetched{Answer: a, request: p, sent: sent, deadline: deadline}
-		validating, predatesPurge := p.bypassOriginCache(header, s, a, l.Settings().Now())
+		got := Fetched{Answer: a, request: req, sent: sent, deadline: deadline}
+		validating, predatesPurge := req.bypassOriginCache(header, lookup, a, l.Settings().Now())
 		notModified := a.Response.StatusCode == http.StatusNotModified
-		askPlain := l.mustAskPlain(p, header, a)
+		askPlain := l.mustAskPlain(req, header, a)
 
 		switch {
 		case askPlain:
@@ -72,12 +73,12 @@ func (c *Cache) Ask(ctx context.Context, p *Request, s Lookup, wait time.Duratio
 			header.Del("Accept-Encoding")
 		case predatesPurge:
 			header = validating
-		case notModified && s.response == nil:
+		case notModified && lookup.response == nil:
 			return got, nil
-		case notModified && !validates(a.Response.Header, s.response):
-			s, header = s.WithoutResponse(), p.Header
+		case notModified && !validates(a.Response.Header, lookup.response):
+			lookup, header = lookup.WithoutResponse(), req.Header
 		default:
-			got.Response = l.admitted(p, s, a, describeContent(header, a))
+			got.Response = l.admitted(req, lookup, a, describeContent(header, a))
 			return got, nil
 		}
 		a.Response.Body.Close()
@@ -91,16 +92,17 @@ func (got Fetched) Close() { got.Answer.Response.Body.Close() }
 // body it reads the start, and the flight reads the rest. If that breaks off, one of the spares resumes it, within
 // wait.
 func (c *Cache) Read(ctx context.Context, got Fetched, spares []fetch.Source, wait time.Duration) (*Response, error) {
-	f := got.Response
-	if f.Stream == nil {
-		return f, nil
+	resp := got.Response
+	if resp.Stream == nil {
+		return resp, nil
 	}
 
-	f.wait = cmp.Or(wait, c.Settings().Timeout)
-	err := c.loader.readStart(got.request, f, &download{Answer: got.Answer, sources: spares, req: got.sent}, got.deadline)
+	resp.wait = cmp.Or(wait, c.Settings().Timeout)
+	d := &download{Answer: got.Answer, sources: spares, req: got.sent}
+	err := c.loader.readStart(got.request, resp, d, got.deadline)
 	switch {
 	case err == nil:
-		return f, nil
+		return resp, nil
 	case ctx.Err() != nil:
 		return nil, context.Cause(ctx)
 	case time.Until(got.deadline) <= 0:
@@ -112,13 +114,13 @@ func (c *Cache) Read(ctx context.Context, got Fetched, spares []fetch.Source, wa
 }
 
 // outgoing builds the request for one attempt.
-func (p *Request) outgoing(header http.Header, deadline time.Time) fetch.Request {
-	req := fetch.Request{Method: p.Method, Target: p.Target, Header: header, Repeatable: true, Interim: p.Interim,
-		Total: max(1, time.Until(deadline)), Client: p.Client, Proto: p.Header.Get("X-Forwarded-Proto")}
-	if p.Body != nil {
-		req.Body, req.ContentLength = bytes.NewReader(p.Body), int64(len(p.Body))
+func (req *Request) outgoing(header http.Header, deadline time.Time) fetch.Request {
+	out := fetch.Request{Method: req.Method, Target: req.Target, Header: header, Repeatable: true, Interim: req.Interim,
+		Total: max(1, time.Until(deadline)), Client: req.Client, Proto: req.Header.Get("X-Forwarded-Proto")}
+	if req.Body != nil {
+		out.Body, out.ContentLength = bytes.NewReader(req.Body), int64(len(req.Body))
 	}
-	return req
+	return out
 }
 
 // validates reports whether a 304 with header h refers to the stored response. It may rewrite the ETag in h.
@@ -127,54 +129,54 @@ func validates(h http.Header, stored *store.Response) bool {
 	return rfc9111.Updates(ForRules(stored), rfc9111.Response{Status: http.StatusNotModified, Header: h})
 }
 
-// readStart leaves the open download in f if the body is long.
-func (l *loader) readStart(p *Request, f *Response, in *download, deadline time.Time) error {
-	in.startLimit, in.startDeadline = l.startLimit(f, in), deadline
-	in.Within(max(1, time.Until(deadline)))
-	f.Stream.Admit(l.Budget, IsEventStream(in.Response.Header))
-	if f.Gzip {
-		in.gzip = newGzipDownload()
+// readStart leaves the open download in resp if the body is long.
+func (l *loader) readStart(req *Request, resp *Response, d *download, deadline time.Time) error {
+	d.startLimit, d.startDeadline = l.startLimit(resp, d), deadline
+	d.Within(max(1, time.Until(deadline)))
+	resp.Stream.Admit(l.Budget, IsEventStream(d.Response.Header))
+	if resp.Gzip {
+		d.gzip = newGzipDownload()
 	}
 
-	complete, err := f.collect(in, p.Endpoint != nil)
-	fitsRecord := f.Stream.Weight() <= MaxBody
+	complete, err := resp.collect(d, req.Endpoint != nil)
+	fitsRecord := resp.Stream.Weight() <= MaxBody
 	if err == nil && !(complete && fitsRecord) {
-		f.in = in
+		resp.in = d
 		return nil
 	}
 
-	in.end()
-	f.Stream.Release()
+	d.end()
+	resp.Stream.Release()
 	if err != nil {
 		return err
 	}
 
-	f.Entry.Body, err = in.bodyOf(f.Stream.Bytes())
-	f.Stream, f.Trailer = nil, in.trailer()
+	resp.Entry.Body, err = d.bodyOf(resp.Stream.Bytes())
+	resp.Stream, resp.Trailer = nil, d.trailer()
 	return err
 }
 
 // collect reads all of a small body, the start of a longer one and nothing of a windowed one. If catalogued is set, a
 // pause does not mark the body as incremental.
-func (f *Response) collect(in *download, catalogued bool) (complete bool, err error) {
-	b, began := f.Stream, time.Now()
+func (resp *Response) collect(d *download, catalogued bool) (complete bool, err error) {
+	b, began := resp.Stream, time.Now()
 	for !b.Windowed() && b.Weight() <= fanout.SmallBody {
 		var got readResult
-		if in.Response.ContentLength >= 0 {
-			got = in.readStated(b)
+		if d.Response.ContentLength >= 0 {
+			got = d.readStated(b)
 		} else {
 			wait, inTime := bufferTimeout-time.Since(began), false
 			if !catalogued {
 				wait = min(wait, streamPause)
 			}
 
-			got, inTime = in.readWithin(in.space(b), wait)
+			got, inTime = d.readWithin(d.space(b), wait)
 			if !inTime {
 				return false, nil
 			}
 		}
 
-		err = in.publish(b, got)
+		err = d.publish(b, got)
 		switch {
 		case err == io.EOF:
 			return true, nil

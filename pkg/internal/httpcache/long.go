@@ -38,34 +38,34 @@ func (c *Config) maxInMemory() int64 { return min(c.maxObject(), MaxBody) }
 // SetFileKey gives a request a second key, which it shares with requests that differ only in their hostname. Their
 // fetches are collapsed, and a long body is stored once, under this key. The caller has called SetKey, and invalidates
 // both keys together.
-func (c *Cache) SetFileKey(p *Request, key string) {
-	p.fileKey = KeyIn(p.Dataset, key)
+func (c *Cache) SetFileKey(req *Request, key string) {
+	req.fileKey = KeyIn(req.Dataset, key)
 
-	version, invalidated := c.storage.invalidations.last(p.fileKey)
-	p.version = max(p.version, version)
-	if invalidated.After(p.invalidated) {
-		p.invalidated = invalidated
+	version, invalidated := c.storage.invalidations.last(req.fileKey)
+	req.version = max(req.version, version)
+	if invalidated.After(req.invalidated) {
+		req.invalidated = invalidated
 	}
 }
 
 // moveToFile gives a download a file if it needs one and will be stored. The flight calls it between two reads.
-func (c *Cache) moveToFile(ctx context.Context, p *Request, f *Response) {
-	b := f.Stream
-	if c.Disk == nil || !f.storable || f.in.triedFile || !b.NeedsFile() {
+func (c *Cache) moveToFile(ctx context.Context, req *Request, resp *Response) {
+	b := resp.Stream
+	if c.Disk == nil || !resp.storable || resp.in.triedFile || !b.NeedsFile() {
 		return
 	}
-	f.in.triedFile = true
+	resp.in.triedFile = true
 
-	if IsEventStream(f.Entry.Header) || b.Weight() > c.maxObject() || !c.storage.mayStore(p, f) {
+	if IsEventStream(resp.Entry.Header) || b.Weight() > c.maxObject() || !c.storage.mayStore(req, resp) {
 		return
 	}
 
-	if p.Client.IsValid() { // a mirror has the client in ctx
-		ctx = turns.WithClient(ctx, turns.ClientOf(p.Client))
+	if req.Client.IsValid() { // a mirror has the client in ctx
+		ctx = turns.WithClient(ctx, turns.ClientOf(req.Client))
 	}
 
 	length := b.Length
-	if last, known := c.lengths.Get(p.fetchKey(), c.Settings().Now()); known && length < 0 {
+	if last, known := c.lengths.Get(req.fetchKey(), c.Settings().Now()); known && length < 0 {
 		length = last
 	}
 
@@ -76,84 +76,84 @@ func (c *Cache) moveToFile(ctx context.Context, p *Request, f *Response) {
 
 // learnLength remembers the length of a complete body that needed a file and had not stated it. The disk tier gives
 // such a body little room. The next download of the key gets the room that it needs, or none if it is too long.
-func (c *Cache) learnLength(p *Request, f *Response) {
-	if f.in.triedFile && f.Stream.Length < 0 {
+func (c *Cache) learnLength(req *Request, resp *Response) {
+	if resp.in.triedFile && resp.Stream.Length < 0 {
 		now := c.Settings().Now()
-		c.lengths.Put(p.fetchKey(), f.Stream.Size(), now.Add(keepStale), now)
+		c.lengths.Put(req.fetchKey(), resp.Stream.Size(), now.Add(keepStale), now)
 	}
 }
 
 // noteLength remembers for a while that a key's body is too long for memory. Ranges then do not wait for it. If it has
 // no file either, requests do not wait for each other.
-func (c *Cache) noteLength(p *Request, b *fanout.Body) (noted bool) {
+func (c *Cache) noteLength(req *Request, b *fanout.Body) (noted bool) {
 	if b.Weight() <= c.maxInMemory() {
 		return false
 	}
 
 	now := c.Settings().Now()
-	c.long.Put(p.collapseKey(), struct{}{}, now.Add(unsharedFor), now)
+	c.long.Put(req.collapseKey(), struct{}{}, now.Add(unsharedFor), now)
 	if b.Windowed() && !c.AlwaysCollapse {
-		c.unshared.Put(p.collapseKey(), struct{}{}, now.Add(unsharedFor), now)
+		c.unshared.Put(req.collapseKey(), struct{}{}, now.Add(unsharedFor), now)
 	}
 	return true
 }
 
 // stillValid asks the source whether a download may serve another request, as for a stored response that is stale.
-func (c *Cache) stillValid(ctx context.Context, flight Flight, f *Response) bool {
-	hasValidator := len(rfc9111.ConditionalHeader(ForRules(f.Entry))) > 0
-	if !hasValidator || !flight.Request.CanReuse(f, c.Settings().Now()) {
+func (c *Cache) stillValid(ctx context.Context, flight Flight, resp *Response) bool {
+	hasValidator := len(rfc9111.ConditionalHeader(ForRules(resp.Entry))) > 0
+	if !hasValidator || !flight.Request.CanReuse(resp, c.Settings().Now()) {
 		return false
 	}
 
-	stale := Lookup{response: f.Entry, reuse: rfc9111.Reuse{Verdict: rfc9111.Validate}}
+	stale := Lookup{response: resp.Entry, reuse: rfc9111.Reuse{Verdict: rfc9111.Validate}}
 	answer, err := flight.Fetch(ctx, flight.Request, stale)
 	answer.Discard()
 	return err == nil && answer.FwdStatus == http.StatusNotModified
 }
 
-// offerDownload lets [Cache.FromDownload] find f. An earlier download stays unless it is silent, because it is ahead.
-func (c *Cache) offerDownload(key string, f *Response) {
-	earlier, found := c.downloads.LoadOrStore(key, f)
+// offerDownload lets [Cache.FromDownload] find resp. An earlier download is ahead, so it stays unless it is silent.
+func (c *Cache) offerDownload(key string, resp *Response) {
+	earlier, found := c.downloads.LoadOrStore(key, resp)
 	if found && earlier.(*Response).Stream.Silent() {
-		c.downloads.Store(key, f)
+		c.downloads.Store(key, resp)
 	}
 }
 
 // FromDownload serves a request from the file of a running download. Unlike a flight, that is shared even if the
 // sources have changed since it began. Unless FromDownload returns false, the caller closes the Result.
-func (c *Cache) FromDownload(ctx context.Context, p *Request) (Result, bool) {
-	wholeInMemory := p.NeedsFullBody && p.Range == ""
-	if c.Disk == nil || wholeInMemory || !p.AcceptsCaches() {
+func (c *Cache) FromDownload(ctx context.Context, req *Request) (Result, bool) {
+	wholeInMemory := req.NeedsFullBody && req.Range == ""
+	if c.Disk == nil || wholeInMemory || !req.AcceptsCaches() {
 		return Result{}, false
 	}
 
-	running, _ := c.downloads.Load(c.flightKey(Flight{Request: p}))
-	f, ok := running.(*Response)
+	running, _ := c.downloads.Load(c.flightKey(Flight{Request: req}))
+	resp, ok := running.(*Response)
 	if !ok {
 		return Result{}, false
 	}
 
-	offset, ok := f.offsetFor(p.Range)
+	offset, ok := resp.offsetFor(req.Range)
 	if !ok {
 		return Result{}, false
 	}
 
-	otherVariant := p.ByVary && rfc9111.VaryKey(f.vary, p.ClientHeader) != f.variant
-	if otherVariant || p.purged(f.since, f.Entry) != purge.Valid || !p.canShare(f, c.Settings().Now()) {
+	otherVariant := req.ByVary && rfc9111.VaryKey(resp.vary, req.ClientHeader) != resp.variant
+	if otherVariant || req.purged(resp.since, resp.Entry) != purge.Valid || !req.canShare(resp, c.Settings().Now()) {
 		return Result{}, false
 	}
 
-	reader, _ := f.join(ctx, offset)
+	reader, _ := resp.join(ctx, offset)
 	if reader == nil {
 		return Result{}, false
 	}
 	c.Settings().Metrics.Collapsed()
 
-	res := Result{f, true, reader}
-	if p.Range != "" {
+	res := Result{resp, true, reader}
+	if req.Range != "" {
 		body := reader.Whole(ctx)
-		if f.Gzip {
-			body = store.LongBody(arrivingGzip{body.Source()}, f.Stream.Content)
+		if resp.Gzip {
+			body = store.LongBody(arrivingGzip{body.Source()}, resp.Stream.Content)
 		}
 		res = res.withBody(body)
 	}
@@ -165,8 +165,8 @@ func (c *Cache) FromDownload(ctx context.Context, p *Request) (Result, bool) {
 // A client of the whole body waits for the first byte in the flight. A range must be a single one, in a content of
 // known length. The bytes that are missing before it must be fewer than its own, or than MaxBody. If the file can be
 // fetched in parts, only a range that is about to arrive waits.
-func (f *Response) offsetFor(field string) (offset int64, waits bool) {
-	b := f.Stream
+func (resp *Response) offsetFor(field string) (offset int64, waits bool) {
+	b := resp.Stream
 	if field == "" {
 		return 0, b.Progress() > 0
 	}
@@ -178,7 +178,7 @@ func (f *Response) offsetFor(field string) (offset int64, waits bool) {
 
 	span := resolve(wanted, b.Content)
 	missing := span.Start - b.Progress()
-	if f.hasParts {
+	if resp.hasParts {
 		return span.Start, missing <= parts.Size
 	}
 	return span.Start, missing <= max(span.End-span.Start, MaxBody)
@@ -214,13 +214,13 @@ func (l *Long) newStream(length int64) *fanout.Body {
 }
 
 // Within is like [fetch.Answer.Within], also for a [Long] body.
-func (in *download) Within(d time.Duration) {
-	long, ok := in.Response.Body.(*Long)
+func (d *download) Within(limit time.Duration) {
+	long, ok := d.Response.Body.(*Long)
 	switch {
 	case !ok:
-		in.Answer.Within(d)
-	case d > 0:
-		long.timeout.Reset(d)
+		d.Answer.Within(limit)
+	case limit > 0:
+		long.timeout.Reset(limit)
 	default:
 		long.timeout.Stop()
 	}

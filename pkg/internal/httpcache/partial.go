@@ -12,61 +12,61 @@ import (
 
 // needsPartial reports whether the request must be forwarded with a Range header (RFC 9111 §3.3, §3.4). Either
 // the client wants a range of an uncached response, or only a part of the wanted response is stored.
-func (p *Request) needsPartial(s Lookup) bool {
-	if (!p.Strict && !p.ByVary) || s.Found() {
+func (req *Request) needsPartial(lookup Lookup) bool {
+	if (!req.Strict && !req.ByVary) || lookup.Found() {
 		return false
 	}
-	if len(p.ClientHeader["Range"]) > 0 {
-		p.parts = s.parts
+	if len(req.ClientHeader["Range"]) > 0 {
+		req.parts = lookup.parts
 		return true
 	}
-	if s.parts == nil {
+	if lookup.parts == nil {
 		return false
 	}
 
 	// Parts are joined in memory, so a long body is fetched whole.
-	at, _ := rfc9111.ParseContentRange(s.parts.Header.Get("Content-Range"))
+	at, _ := rfc9111.ParseContentRange(lookup.parts.Header.Get("Content-Range"))
 	if at.Length > MaxBody {
 		return false
 	}
 
-	p.parts = s.parts
-	if _, ok := p.MissingRange(); !ok {
-		p.parts = nil
+	req.parts = lookup.parts
+	if _, ok := req.MissingRange(); !ok {
+		req.parts = nil
 	}
-	return p.parts != nil
+	return req.parts != nil
 }
 
 // FromParts serves a range from a fresh incomplete response. It returns nil if the range is not stored.
-func (p *Request) FromParts(s Lookup) *Response {
-	if s.parts == nil || s.reuse.Verdict != rfc9111.Fresh || p.Method != http.MethodGet {
+func (req *Request) FromParts(lookup Lookup) *Response {
+	if lookup.parts == nil || lookup.reuse.Verdict != rfc9111.Fresh || req.Method != http.MethodGet {
 		return nil
 	}
 
 	for _, name := range ConditionalHeaders[:4] {
-		if len(p.ClientHeader[name]) > 0 {
+		if len(req.ClientHeader[name]) > 0 {
 			return nil
 		}
 	}
-	if ifRange := p.ClientHeader.Get("If-Range"); ifRange != "" {
-		if _, v := rfc9111.StrongValidator(ForRules(s.parts)); v != ifRange {
+	if ifRange := req.ClientHeader.Get("If-Range"); ifRange != "" {
+		if _, v := rfc9111.StrongValidator(ForRules(lookup.parts)); v != ifRange {
 			return nil
 		}
 	}
 
-	wanted, ok := rfc9111.ParseRange(p.ClientHeader)
+	wanted, ok := rfc9111.ParseRange(req.ClientHeader)
 	if !ok {
 		return nil
 	}
 
-	resp := *s.parts
+	resp := *lookup.parts
 	resp.Header = resp.Header.Clone()
-	if asked := resp.Header.Get("Range"); asked == "" || asked != p.ClientHeader.Get("Range") {
-		have, err := s.parts.Body.Identity()
+	if asked := resp.Header.Get("Range"); asked == "" || asked != req.ClientHeader.Get("Range") {
+		have, err := lookup.parts.Body.Identity()
 		if err != nil {
 			return nil
 		}
-		body, at, ok := wanted.Slice(ForRules(s.parts), have)
+		body, at, ok := wanted.Slice(ForRules(lookup.parts), have)
 		if !ok {
 			return nil
 		}
@@ -77,30 +77,30 @@ func (p *Request) FromParts(s Lookup) *Response {
 	}
 
 	delete(resp.Header, "Range")
-	return &Response{Entry: &resp, Hit: true, FromStore: true, Tier: s.tier, Reuse: s.reuse}
+	return &Response{Entry: &resp, Hit: true, FromStore: true, Tier: lookup.tier, Reuse: lookup.reuse}
 }
 
 // PassHeader returns the header for a request that bypasses the cache. It has either the client's conditions or the
 // missing range.
-func (p *Request) PassHeader() http.Header {
-	if p.Key == "" {
-		return p.Header
+func (req *Request) PassHeader() http.Header {
+	if req.Key == "" {
+		return req.Header
 	}
-	h := p.Header.Clone()
-	if p.ByVary || p.Range != "" {
+	h := req.Header.Clone()
+	if req.ByVary || req.Range != "" {
 		h.Del("Accept-Encoding") // parts are stored uncompressed
 	}
 	for _, name := range ConditionalHeaders {
-		if v := p.ClientHeader[name]; len(v) > 0 {
+		if v := req.ClientHeader[name]; len(v) > 0 {
 			h[name] = v
 		}
 	}
-	if rest, ok := p.MissingRange(); ok {
+	if rest, ok := req.MissingRange(); ok {
 		for _, name := range ConditionalHeaders {
 			delete(h, name)
 		}
 		h.Set("Range", rest)
-		if _, v := rfc9111.StrongValidator(ForRules(p.parts)); v != "" {
+		if _, v := rfc9111.StrongValidator(ForRules(req.parts)); v != "" {
 			h.Set("If-Range", v)
 		}
 	}
@@ -109,27 +109,27 @@ func (p *Request) PassHeader() http.Header {
 
 // MissingRange returns the Range that completes the stored part, if the client wants the full response. It does so even
 // without a strong validator. Only a 200 is then of use, and any other response leads to a second request.
-func (p *Request) MissingRange() (string, bool) {
-	if p.parts == nil || len(p.ClientHeader["Range"]) > 0 || p.Method != http.MethodGet {
+func (req *Request) MissingRange() (string, bool) {
+	if req.parts == nil || len(req.ClientHeader["Range"]) > 0 || req.Method != http.MethodGet {
 		return "", false
 	}
-	return rfc9111.Missing(ForRules(p.parts), p.parts.Body.Len())
+	return rfc9111.Missing(ForRules(req.parts), req.parts.Body.Len())
 }
 
 // HasParts reports whether an incomplete response is stored for a request that got [ErrPass].
-func (p *Request) HasParts() bool { return p.parts != nil }
+func (req *Request) HasParts() bool { return req.parts != nil }
 
 // IgnoreParts makes [Request.PassHeader] request the full response instead of the missing range.
-func (p *Request) IgnoreParts() { p.parts = nil }
+func (req *Request) IgnoreParts() { req.parts = nil }
 
 // Complete combines the stored part with the response to [Request.MissingRange]. It returns nil if they do not match.
-func (c *Cache) Complete(ctx context.Context, p *Request, a *fetch.Answer) *Response {
+func (c *Cache) Complete(ctx context.Context, req *Request, a *fetch.Answer) *Response {
 	if a == nil || a.Response.StatusCode != http.StatusPartialContent {
 		return nil
 	}
 	defer a.Response.Body.Close()
 
-	room := 2 * int64(p.parts.Body.Len()) // for the parts and the result
+	room := 2 * int64(req.parts.Body.Len()) // for the parts and the result
 	if n := a.Response.ContentLength; n >= 0 {
 		room += 2 * n
 	} else {
@@ -147,28 +147,28 @@ func (c *Cache) Complete(ctx context.Context, p *Request, a *fetch.Answer) *Resp
 		return nil
 	}
 
-	whole, all, ok := combine(p.parts, got, body, p.Policy)
+	whole, all, ok := combine(req.parts, got, body, req.Policy)
 	if !ok || whole.Status != http.StatusOK {
 		return nil
 	}
 	delete(whole.Header, "Range")
 
-	var f *Response
-	if ok, why := rfc9111.Storable(p.rules(), whole, p.Policy); ok {
-		f = c.storage.putResponse(context.WithoutCancel(ctx), p, whole, store.NewBody(all))
+	var resp *Response
+	if ok, why := rfc9111.Storable(req.rules(), whole, req.Policy); ok {
+		resp = c.storage.putResponse(context.WithoutCancel(ctx), req, whole, store.NewBody(all))
 	} else { // only for this client
 		rfc9111.RemoveHopByHop(whole.Header)
 		fetch.DropRateLimits(whole.Header)
-		f = &Response{Entry: &store.Response{Key: p.Key, Status: whole.Status, Header: c.dropOwnHeaders(whole.Header),
-			Body:        store.NewBody(all),
+		resp = &Response{Entry: &store.Response{Key: req.Key, Status: whole.Status,
+			Header: c.dropOwnHeaders(whole.Header), Body: store.NewBody(all),
 			RequestTime: whole.RequestTime, ResponseTime: whole.ResponseTime}, Detail: why}
 	}
 
-	f.FwdStatus = http.StatusPartialContent
-	f.Fwd = "partial"
-	f.Source = a.Source.Name
+	resp.FwdStatus = http.StatusPartialContent
+	resp.Fwd = "partial"
+	resp.Source = a.Source.Name
 
-	return f
+	return resp
 }
 
 // combine joins a new part with the stored parts.

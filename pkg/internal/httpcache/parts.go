@@ -31,37 +31,37 @@ type RangeSource interface {
 }
 
 // InParts reports whether the header of a file that is stored in parts was found.
-func (s Lookup) InParts() bool { return s.file != nil }
+func (lookup Lookup) InParts() bool { return lookup.file != nil }
 
 // fileHead returns the lookup of that header, which has found nothing if there is none.
-func (s Lookup) fileHead() Lookup {
-	if s.file == nil {
+func (lookup Lookup) fileHead() Lookup {
+	if lookup.file == nil {
 		return Lookup{}
 	}
-	return *s.file
+	return *lookup.file
 }
 
 // UsesParts reports whether [Cache.ReadParts] serves a request that has got [ErrPass].
-func (c *Cache) UsesParts(p *Request, s Lookup) bool {
-	if !p.Strict || c.Disk == nil || p.Key == "" || p.rules().NoStore() {
+func (c *Cache) UsesParts(req *Request, lookup Lookup) bool {
+	if !req.Strict || c.Disk == nil || req.Key == "" || req.rules().NoStore() {
 		return false
 	}
 
-	_, _, valid := p.wantedRange()
-	return valid && (p.Range != "" || s.InParts())
+	_, _, valid := req.wantedRange()
+	return valid && (req.Range != "" || lookup.InParts())
 }
 
 // continuesParts reports whether a request for a whole file is better served by its parts than by a new download. That
 // is not so for a short file, which becomes one record, or for text that the source may send compressed.
-func (c *Cache) continuesParts(ctx context.Context, p *Request, s Lookup) bool {
-	if !s.InParts() || !c.UsesParts(p, s) {
+func (c *Cache) continuesParts(ctx context.Context, req *Request, lookup Lookup) bool {
+	if !lookup.InParts() || !c.UsesParts(req, lookup) {
 		return false
 	}
 
-	head := s.file.response
-	file := c.newFile(p, head)
-	mayShrink := respond.AcceptsGzip(p.ClientHeader) && packed.Compressible(head.Header.Get("Content-Type"))
-	fetchesRest := file.Length > MaxBody && !mayShrink && !p.OnlyIfCached(c.Settings().Now())
+	head := lookup.file.response
+	file := c.newFile(req, head)
+	mayShrink := respond.AcceptsGzip(req.ClientHeader) && packed.Compressible(head.Header.Get("Content-Type"))
+	fetchesRest := file.Length > MaxBody && !mayShrink && !req.OnlyIfCached(c.Settings().Now())
 	return fetchesRest || file.Complete(ctx)
 }
 
@@ -70,10 +70,11 @@ func (c *Cache) continuesParts(ctx context.Context, p *Request, s Lookup) bool {
 //
 // If the source's response cannot be kept in parts, ReadParts returns it unread, as the answer to the client's request.
 // If it is no such answer, the error is [ErrPass].
-func (c *Cache) ReadParts(ctx context.Context, p *Request, s Lookup, from RangeSource) (Result, *fetch.Answer, error) {
-	r := &partsRequest{Cache: c, request: p, source: from, head: s.fileHead()}
-	if s.Found() {
-		r.outdated = s.response.Key
+func (c *Cache) ReadParts(ctx context.Context, req *Request, lookup Lookup,
+	from RangeSource) (Result, *fetch.Answer, error) {
+	r := &partsRequest{Cache: c, request: req, source: from, head: lookup.fileHead()}
+	if lookup.Found() {
+		r.outdated = lookup.response.Key
 	}
 
 	if r.head.Fresh() {
@@ -102,8 +103,8 @@ type partsRequest struct {
 
 // ask gets the file's current header, along with the first parts that the client wants unless these are stored.
 func (r *partsRequest) ask(ctx context.Context) (Result, *fetch.Answer, error) {
-	p := r.request
-	wanted, _, _ := p.wantedRange()
+	req := r.request
+	wanted, _, _ := req.wantedRange()
 
 	// Where the last part begins depends on the length. A short suffix only asks for that, and stays as it is.
 	asked := aligned(wanted)
@@ -111,7 +112,7 @@ func (r *partsRequest) ask(ctx context.Context) (Result, *fetch.Answer, error) {
 		asked = wanted
 	}
 
-	header := p.rangeHeader(asked)
+	header := req.rangeHeader(asked)
 	validating := r.head.Found() && r.hasFirstPart(ctx)
 	if validating {
 		maps.Copy(header, rfc9111.ConditionalHeader(ForRules(r.head.response)))
@@ -130,26 +131,26 @@ func (r *partsRequest) ask(ctx context.Context) (Result, *fetch.Answer, error) {
 		return res, nil, err
 	}
 
-	var f *Response
+	var resp *Response
 	var arriving *arrivingParts
 	if a.Response.StatusCode != http.StatusNotModified {
-		f, arriving = r.headOf(a, asked)
+		resp, arriving = r.headOf(a, asked)
 	} else if validating && validates(a.Response.Header, r.head.response) {
-		f = r.loader.admitted(p, r.head, a, false)
+		resp = r.loader.admitted(req, r.head, a, false)
 	}
 
-	if f == nil {
+	if resp == nil {
 		if r.head.Found() && !Unusable(a.Response.StatusCode) {
 			r.Disk.Delete(ctx, r.head.response.Key)
 		}
-		a, err = p.asAnswer(a, asked)
+		a, err = req.asAnswer(a, asked)
 		return Result{}, a, err
 	}
 
-	f.outdated = r.outdated
-	r.keepHead(ctx, p, f)
+	resp.outdated = r.outdated
+	r.keepHead(ctx, req, resp)
 
-	res, err := r.open(ctx, f, arriving)
+	res, err := r.open(ctx, resp, arriving)
 	return res, nil, err
 }
 
@@ -183,19 +184,19 @@ func (r *partsRequest) headOf(a *fetch.Answer, asked rfc9111.ByteRange) (*Respon
 		return nil, nil
 	}
 
-	f := r.describeFile(a, length)
-	if f == nil {
+	resp := r.describeFile(a, length)
+	if resp == nil {
 		return nil, nil
 	}
 
-	f.Entry.Body = generationFor(r.request, f.Entry, r.head)
-	f.FwdStatus = http.StatusPartialContent
+	resp.Entry.Body = generationFor(r.request, resp.Entry, r.head)
+	resp.FwdStatus = http.StatusPartialContent
 
 	if !hasPart {
 		a.Response.Body.Close()
-		return f, nil
+		return resp, nil
 	}
-	return f, &arrivingParts{r.bodyAfter(a, whole.Start-got.Start), whole}
+	return resp, &arrivingParts{r.bodyAfter(a, whole.Start-got.Start), whole}
 }
 
 // describeFile returns the response, without a body, for the whole file that an answer has bytes of. It returns nil if
@@ -209,18 +210,18 @@ func (r *partsRequest) describeFile(a *fetch.Answer, length int64) *Response {
 
 	file := *a
 	file.Response = &http.Response{StatusCode: http.StatusOK, Header: header, Body: &Buffered{}}
-	f := r.loader.admitted(r.request, r.head.WithoutResponse(), &file, false)
-	if f == nil || !f.storable {
+	resp := r.loader.admitted(r.request, r.head.WithoutResponse(), &file, false)
+	if resp == nil || !resp.storable {
 		return nil
 	}
-	return f
+	return resp
 }
 
-// open returns the response with the header of f and the file's parts as its body. arriving may be nil.
-func (r *partsRequest) open(ctx context.Context, f *Response, arriving *arrivingParts) (Result, error) {
-	p, head := r.request, f.Entry
+// open returns the response with the header of resp and the file's parts as its body. arriving may be nil.
+func (r *partsRequest) open(ctx context.Context, resp *Response, arriving *arrivingParts) (Result, error) {
+	req, head := r.request, resp.Entry
 
-	file := r.newFile(p, head)
+	file := r.newFile(req, head)
 	file.Hops = r.source.Hops()
 	file.Fetch = func(ctx context.Context, span parts.Span) (io.ReadCloser, error) {
 		body, err := r.fetch(ctx, head, span)
@@ -230,8 +231,8 @@ func (r *partsRequest) open(ctx context.Context, f *Response, arriving *arriving
 		return body, err
 	}
 
-	span, reading := p.wantedSpan(file.Length)
-	if p.wantsOtherVersion(head.Header) {
+	span, reading := req.wantedSpan(file.Length)
+	if req.wantsOtherVersion(head.Header) {
 		span, reading = parts.Span{End: file.Length}, parts.Whole
 	}
 
@@ -245,14 +246,14 @@ func (r *partsRequest) open(ctx context.Context, f *Response, arriving *arriving
 		reader.Close()
 		return Result{}, err
 	}
-	if !stored && f.Hit {
-		f.Hit, f.Fwd = false, "partial"
+	if !stored && resp.Hit {
+		resp.Hit, resp.Fwd = false, "partial"
 	}
 
 	entry := *head
 	entry.Body = store.LongBody(opened{reader}, file.Length)
-	f.Entry, f.parts = &entry, reader
-	return Result{Response: f}, nil
+	resp.Entry, resp.parts = &entry, reader
+	return Result{Response: resp}, nil
 }
 
 // opened is the [store.Opener] of a body that one client reads once.
@@ -278,7 +279,7 @@ func (r *partsRequest) fetch(ctx context.Context, head *store.Response, span par
 	}
 
 	if ok && got.Start <= span.Start {
-		if f := r.describeFile(a, length); f != nil && versionOf(f.Entry) == versionOf(head) {
+		if file := r.describeFile(a, length); file != nil && versionOf(file.Entry) == versionOf(head) {
 			return r.bodyAfter(a, span.Start-got.Start), nil
 		}
 	}
@@ -294,9 +295,9 @@ func (r *partsRequest) fetch(ctx context.Context, head *store.Response, span par
 func (r *partsRequest) forgetHead(ctx context.Context, head *store.Response) {
 	ctx = context.WithoutCancel(ctx)
 
-	s := r.storage.lookUp(ctx, r.request)
-	if s.InParts() && versionOf(s.file.response) == versionOf(head) {
-		r.Disk.Delete(ctx, s.file.response.Key)
+	lookup := r.storage.lookUp(ctx, r.request)
+	if lookup.InParts() && versionOf(lookup.file.response) == versionOf(head) {
+		r.Disk.Delete(ctx, lookup.file.response.Key)
 	}
 }
 

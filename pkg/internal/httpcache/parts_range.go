@@ -17,20 +17,20 @@ const maxOffset = math.MaxInt64 / 2
 
 // wantedRange returns the first range that the client wants. A request without one wants the whole file. valid is false
 // if the client's Range cannot be parsed.
-func (p *Request) wantedRange() (_ rfc9111.ByteRange, _ parts.Reading, valid bool) {
-	if p.Method == http.MethodHead {
+func (req *Request) wantedRange() (_ rfc9111.ByteRange, _ parts.Reading, valid bool) {
+	if req.Method == http.MethodHead {
 		return rfc9111.ByteRange{}, parts.Bounded, true
 	}
 
 	// htslib opens a file with a request for all of it, and then seeks.
-	if p.Range == "" && strings.HasPrefix(p.ClientHeader.Get("User-Agent"), "htslib/") {
+	if req.Range == "" && strings.HasPrefix(req.ClientHeader.Get("User-Agent"), "htslib/") {
 		return rfc9111.ByteRange{Last: -1}, parts.Open, true
 	}
-	if p.Range == "" {
+	if req.Range == "" {
 		return rfc9111.ByteRange{Last: -1}, parts.Whole, true
 	}
 
-	first, _, several := strings.Cut(p.Range, ",")
+	first, _, several := strings.Cut(req.Range, ",")
 	wanted, valid := rfc9111.ParseRange(http.Header{"Range": {first}})
 	wanted.First, wanted.Last = min(wanted.First, maxOffset), min(wanted.Last, maxOffset)
 
@@ -41,9 +41,9 @@ func (p *Request) wantedRange() (_ rfc9111.ByteRange, _ parts.Reading, valid boo
 }
 
 // wantedSpan is wantedRange in a file of the given length. The span is empty if the client needs no bytes.
-func (p *Request) wantedSpan(length int64) (parts.Span, parts.Reading) {
-	wanted, reading, _ := p.wantedRange()
-	if p.Method == http.MethodHead {
+func (req *Request) wantedSpan(length int64) (parts.Span, parts.Reading) {
+	wanted, reading, _ := req.wantedRange()
+	if req.Method == http.MethodHead {
 		return parts.Span{}, reading
 	}
 	return resolve(wanted, length), reading
@@ -51,9 +51,9 @@ func (p *Request) wantedSpan(length int64) (parts.Span, parts.Reading) {
 
 // wantsOtherVersion reports whether the client's If-Range names another file than a header does. It then gets all of
 // it.
-func (p *Request) wantsOtherVersion(file http.Header) bool {
-	validator := p.ClientHeader.Get("If-Range")
-	return p.Range != "" && validator != "" && validator != file.Get("Etag") && validator != file.Get("Last-Modified")
+func (req *Request) wantsOtherVersion(file http.Header) bool {
+	validator := req.ClientHeader.Get("If-Range")
+	return req.Range != "" && validator != "" && validator != file.Get("Etag") && validator != file.Get("Last-Modified")
 }
 
 // resolve returns the bytes of a range in a file of the given length.
@@ -78,7 +78,7 @@ func aligned(r rfc9111.ByteRange) rfc9111.ByteRange {
 }
 
 // rangeHeader returns the header that asks a source for a range of the content.
-func (p *Request) rangeHeader(r rfc9111.ByteRange) http.Header {
+func (req *Request) rangeHeader(r rfc9111.ByteRange) http.Header {
 	first, last := "", ""
 	if r.First >= 0 {
 		first = strconv.FormatInt(r.First, 10)
@@ -87,7 +87,7 @@ func (p *Request) rangeHeader(r rfc9111.ByteRange) http.Header {
 		last = strconv.FormatInt(r.Last, 10)
 	}
 
-	h := p.Header.Clone()
+	h := req.Header.Clone()
 	h.Del("Accept-Encoding")
 	h.Set("Range", "bytes="+first+"-"+last)
 	return h
@@ -125,17 +125,17 @@ func (s *skipping) Read(p []byte) (int, error) {
 
 // asAnswer turns the response to a request for whole parts into that to the client's own request. It returns [ErrPass]
 // if the client's request must be sent as it is.
-func (p *Request) asAnswer(a *fetch.Answer, asked rfc9111.ByteRange) (*fetch.Answer, error) {
+func (req *Request) asAnswer(a *fetch.Answer, asked rfc9111.ByteRange) (*fetch.Answer, error) {
 	resp := a.Response
 
 	conditional := false
 	for _, name := range ConditionalHeaders {
-		conditional = conditional || (name != "Range" && p.ClientHeader[name] != nil)
+		conditional = conditional || (name != "Range" && req.ClientHeader[name] != nil)
 	}
-	oneRange := p.Range != "" && !strings.Contains(p.Range, ",")
+	oneRange := req.Range != "" && !strings.Contains(req.Range, ",")
 
 	got, length, isRange := rangeIn(resp)
-	wanted, _ := p.wantedSpan(length)
+	wanted, _ := req.wantedSpan(length)
 	asAsked := isRange && got == resolve(asked, length)
 
 	switch {

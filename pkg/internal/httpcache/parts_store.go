@@ -40,29 +40,29 @@ func versionOf(head *store.Response) string {
 // generationFor returns the body of a file's header: the stamp of the request that has begun to store its parts. Their
 // keys have it too. So a purge that removes the header also hides the parts, even if the source has changed the bytes
 // and not the validator. stored is the header that is being replaced, if any.
-func generationFor(p *Request, head *store.Response, stored Lookup) store.Body {
+func generationFor(req *Request, head *store.Response, stored Lookup) store.Body {
 	if stored.Found() && versionOf(stored.response) == versionOf(head) {
 		return stored.response.Body
 	}
-	return store.NewBody([]byte(p.Since.Stamp()))
+	return store.NewBody([]byte(req.Since.Stamp()))
 }
 
 // keepHead stores the header of a file whose parts are stored.
-func (c *Cache) keepHead(ctx context.Context, p *Request, f *Response) {
-	f.inParts = true
-	f.Stored = f.storable && c.storage.mayStore(p, f)
+func (c *Cache) keepHead(ctx context.Context, req *Request, resp *Response) {
+	resp.inParts = true
+	resp.Stored = resp.storable && c.storage.mayStore(req, resp)
 
-	if f.Stored {
-		head := *f.Entry
-		c.storage.put(context.WithoutCancel(ctx), p, f, &head)
+	if resp.Stored {
+		head := *resp.Entry
+		c.storage.put(context.WithoutCancel(ctx), req, resp, &head)
 	}
 }
 
 // newFile returns the version of a file that head describes, without a source.
-func (c *Cache) newFile(p *Request, head *store.Response) *parts.File {
-	variant := rfc9111.VaryKey(selectingFields(head.Header), p.ClientHeader)
+func (c *Cache) newFile(req *Request, head *store.Response) *parts.File {
+	variant := rfc9111.VaryKey(selectingFields(head.Header), req.ClientHeader)
 	generation, _ := head.Body.Identity() // it is too short to be compressed
-	name := partPrefix + strings.Join([]string{p.fetchKey(), variant, versionOf(head), string(generation), ""}, "\n")
+	name := partPrefix + strings.Join([]string{req.fetchKey(), variant, versionOf(head), string(generation), ""}, "\n")
 
 	length := lengthIn(head)
 	return &parts.File{ID: name, Length: length, Store: storedParts{c, name, length}}
@@ -129,23 +129,23 @@ type partKeeper struct {
 	filed    bool // the download has a file, which becomes the stored body if it is completed
 }
 
-// newPartKeeper returns nil unless the download of f is a long file with a strong validator. It is called before any
+// newPartKeeper returns nil unless the download of resp is a long file with a strong validator. It is called before any
 // of that has been read.
-func (c *Cache) newPartKeeper(p *Request, f *Response, stored Lookup) *partKeeper {
-	isLongFile := f.Entry.Status == http.StatusOK && f.Stream.Length > MaxBody && !f.Gzip
-	if !p.Strict || c.Disk == nil || !f.storable || !isLongFile || validatorOf(f.Entry.Header) == "" {
+func (c *Cache) newPartKeeper(req *Request, resp *Response, stored Lookup) *partKeeper {
+	isLongFile := resp.Entry.Status == http.StatusOK && resp.Stream.Length > MaxBody && !resp.Gzip
+	if !req.Strict || c.Disk == nil || !resp.storable || !isLongFile || validatorOf(resp.Entry.Header) == "" {
 		return nil
 	}
 
-	entry := *f.Entry
+	entry := *resp.Entry
 	entry.Header = entry.Header.Clone()
-	entry.Header.Set("Content-Length", strconv.FormatInt(f.Stream.Length, 10))
-	entry.Body = generationFor(p, &entry, stored.fileHead())
-	head := &Response{Entry: &entry, Reuse: f.Reuse, storable: true, vary: f.vary, variant: f.variant}
+	entry.Header.Set("Content-Length", strconv.FormatInt(resp.Stream.Length, 10))
+	entry.Body = generationFor(req, &entry, stored.fileHead())
+	head := &Response{Entry: &entry, Reuse: resp.Reuse, storable: true, vary: resp.vary, variant: resp.variant}
 
-	f.Stream.EndAtMultiplesOf(parts.Size)
-	return &partKeeper{cache: c, request: p, head: head, filed: f.Stream.Filed(),
-		splitter: parts.Splitter{File: c.newFile(p, &entry)}}
+	resp.Stream.EndAtMultiplesOf(parts.Size)
+	return &partKeeper{cache: c, request: req, head: head, filed: resp.Stream.Filed(),
+		splitter: parts.Splitter{File: c.newFile(req, &entry)}}
 }
 
 // begin stores the file's header if its parts are stored as they arrive.

@@ -23,8 +23,8 @@ type Recorder struct {
 
 // Record returns a Recorder for the response to a forwarded request, or nil if it is not storable.
 // A response to HEAD needs no Recorder: it updates the stored response at once.
-func (c *Cache) Record(ctx context.Context, p *Request, a *fetch.Answer) *Recorder {
-	if !p.Strict || p.Key == "" || a.Response.ContentLength > c.maxInMemory() {
+func (c *Cache) Record(ctx context.Context, req *Request, a *fetch.Answer) *Recorder {
+	if !req.Strict || req.Key == "" || a.Response.ContentLength > c.maxInMemory() {
 		return nil
 	}
 	got := rfc9111.Response{Status: a.Response.StatusCode, Header: a.Response.Header.Clone(),
@@ -33,80 +33,80 @@ func (c *Cache) Record(ctx context.Context, p *Request, a *fetch.Answer) *Record
 		return nil
 	}
 	encoded := got.Header.Get("Content-Encoding") != ""
-	if p.Method == http.MethodHead {
+	if req.Method == http.MethodHead {
 		if encoded {
 			got.Header.Del("Content-Length") // the compressed length
 		}
-		c.storage.updateByHead(ctx, p, got)
+		c.storage.updateByHead(ctx, req, got)
 		return nil
 	}
-	if ok, _ := rfc9111.Storable(p.rules(), got, p.Policy); !ok || encoded { // not every client could decode it
+	if ok, _ := rfc9111.Storable(req.rules(), got, req.Policy); !ok || encoded { // not every client could decode it
 		return nil
 	}
 
 	noteCoding(got.Header, false)
-	return &Recorder{cache: c, request: p, got: got, length: a.Response.ContentLength}
+	return &Recorder{cache: c, request: req, got: got, length: a.Response.ContentLength}
 }
 
 // Tee returns a writer that writes to w and records the bytes.
-func (k *Recorder) Tee(w io.Writer) io.Writer { return teeWriter{w, k} }
+func (rec *Recorder) Tee(w io.Writer) io.Writer { return teeWriter{w, rec} }
 
 type teeWriter struct {
 	io.Writer
-	k *Recorder
+	recorder *Recorder
 }
 
-func (g teeWriter) Write(b []byte) (int, error) {
-	g.k.record(b)
-	return g.Writer.Write(b)
+func (w teeWriter) Write(b []byte) (int, error) {
+	w.recorder.record(b)
+	return w.Writer.Write(b)
 }
 
-func (k *Recorder) record(b []byte) {
-	if k.dropped {
+func (rec *Recorder) record(b []byte) {
+	if rec.dropped {
 		return
 	}
-	need := len(k.body) + len(b)
-	if int64(need) > k.cache.maxInMemory() {
-		k.Close()
+	need := len(rec.body) + len(b)
+	if int64(need) > rec.cache.maxInMemory() {
+		rec.Close()
 		return
 	}
-	if before := int64(cap(k.body)); int64(need) > before {
-		room := max(int64(need), 2*before, min(k.length, MaxBody))
-		if !k.cache.Budget.Reserve(room, int64(need)) {
-			k.Close()
+	if before := int64(cap(rec.body)); int64(need) > before {
+		room := max(int64(need), 2*before, min(rec.length, MaxBody))
+		if !rec.cache.Budget.Reserve(room, int64(need)) {
+			rec.Close()
 			return
 		}
-		k.body = append(make([]byte, 0, room), k.body...)
-		k.cache.Budget.Release(before)
+		rec.body = append(make([]byte, 0, room), rec.body...)
+		rec.cache.Budget.Release(before)
 	}
-	k.body = append(k.body, b...)
+	rec.body = append(rec.body, b...)
 }
 
 // Close releases the recorded bytes.
-func (k *Recorder) Close() {
-	k.cache.Budget.Release(int64(cap(k.body)))
-	k.body, k.dropped = nil, true
+func (rec *Recorder) Close() {
+	rec.cache.Budget.Release(int64(cap(rec.body)))
+	rec.body, rec.dropped = nil, true
 }
 
 // Commit stores the recorded response, combined with any stored parts.
-func (k *Recorder) Commit(ctx context.Context) {
-	if k.dropped {
+func (rec *Recorder) Commit(ctx context.Context) {
+	if rec.dropped {
 		return
 	}
-	defer k.Close()
-	got, body := k.got, k.body
+	defer rec.Close()
+	got, body := rec.got, rec.body
 	if got.Status == http.StatusPartialContent {
-		s := k.cache.storage.lookUp(ctx, k.request)
-		if s.Found() {
+		lookup := rec.cache.storage.lookUp(ctx, rec.request)
+		if lookup.Found() {
 			return // a complete response was stored in the meantime
 		}
-		got.Header["Range"] = k.request.ClientHeader["Range"] // lets the same Range match again
-		if s.parts != nil {
-			if joined, all, ok := combine(s.parts, got, body, k.request.Policy); ok {
+		got.Header["Range"] = rec.request.ClientHeader["Range"] // lets the same Range match again
+		if lookup.parts != nil {
+			if joined, all, ok := combine(lookup.parts, got, body, rec.request.Policy); ok {
 				got, body = joined, all
 				delete(got.Header, "Range")
 			}
 		}
 	}
-	k.cache.storage.putResponse(ctx, k.request, got, store.NewBody(body))
+	rec.cache.storage.putResponse(ctx, rec.request, got, store.NewBody(body))
 }

@@ -75,90 +75,90 @@ type Data interface {
 	Fingerprint() string
 }
 
-func (p *Request) rules() rfc9111.Request {
-	return rfc9111.Request{Method: p.Method, Header: p.ClientHeader}
+func (req *Request) rules() rfc9111.Request {
+	return rfc9111.Request{Method: req.Method, Header: req.ClientHeader}
 }
 
 // OnlyIfCached reports whether the client forbids contacting a source.
-func (p *Request) OnlyIfCached(now time.Time) bool {
-	return len(p.ClientHeader["Cache-Control"]) > 0 &&
-		rfc9111.Evaluate(p.rules(), rfc9111.Response{}, p.Policy, now).OnlyIfCached
+func (req *Request) OnlyIfCached(now time.Time) bool {
+	return len(req.ClientHeader["Cache-Control"]) > 0 &&
+		rfc9111.Evaluate(req.rules(), rfc9111.Response{}, req.Policy, now).OnlyIfCached
 }
 
 // OwnerKey returns the key that selects an owner node. It does not depend on the hostname, so it is the same in all
 // regions.
-func (p *Request) OwnerKey() string {
-	if p.ByVary && p.Key != "" {
-		return p.Target
+func (req *Request) OwnerKey() string {
+	if req.ByVary && req.Key != "" {
+		return req.Target
 	}
-	return p.Key
+	return req.Key
 }
 
 // AcceptsCaches reports whether a sibling's or parent's cache may serve the request. The request must have no cache
 // directives or Authorization, and this node must not have invalidated its key.
-func (p *Request) AcceptsCaches() bool {
+func (req *Request) AcceptsCaches() bool {
 	for _, name := range [...]string{"Cache-Control", "Pragma", "Authorization"} {
-		if len(p.ClientHeader[name]) > 0 {
+		if len(req.ClientHeader[name]) > 0 {
 			return false
 		}
 	}
-	return p.invalidated.IsZero()
+	return req.invalidated.IsZero()
 }
 
 // KeepsCredentials reports whether the sources may receive the request's cookies and Authorization.
-func (p *Request) KeepsCredentials(sources ...fetch.Source) bool {
-	h := fetch.WithoutCredentials(p.Header, sources)
-	return len(h["Authorization"]) == len(p.Header["Authorization"]) && len(h["Cookie"]) == len(p.Header["Cookie"])
+func (req *Request) KeepsCredentials(sources ...fetch.Source) bool {
+	h := fetch.WithoutCredentials(req.Header, sources)
+	return len(h["Authorization"]) == len(req.Header["Authorization"]) && len(h["Cookie"]) == len(req.Header["Cookie"])
 }
 
-func (p *Request) hasOtherData(h http.Header) bool { return p.Data != nil && !p.Data.Matches(h) }
+func (req *Request) hasOtherData(h http.Header) bool { return req.Data != nil && !req.Data.Matches(h) }
 
 // collapseKey groups the requests that may wait for each other. Requests with credentials form their own groups, so
 // that their private responses do not disable collapsing for other clients.
-func (p *Request) collapseKey() string {
-	key := p.fetchKey()
+func (req *Request) collapseKey() string {
+	key := req.fetchKey()
 
 	switch {
-	case p.rules().NoStore():
+	case req.rules().NoStore():
 		return key + "\nno-store"
-	case p.NoFallback:
+	case req.NoFallback:
 		return key + "\nno fallback"
-	case p.ClientHeader.Get("Authorization") != "":
+	case req.ClientHeader.Get("Authorization") != "":
 		return key + "\nauthorized"
-	case p.ByVary && rfc9111.CredentialField(p.ClientHeader) != "":
+	case req.ByVary && rfc9111.CredentialField(req.ClientHeader) != "":
 		return key + "\ncredentials"
 	}
 	return key
 }
 
 // fetchKey is equal for requests that the sources cannot tell apart.
-func (p *Request) fetchKey() string { return cmp.Or(p.fileKey, p.Key) }
+func (req *Request) fetchKey() string { return cmp.Or(req.fileKey, req.Key) }
 
-// canShare reports whether f, which was obtained for another request, may also serve p (RFC 9111 §4).
-func (p *Request) canShare(f *Response, now time.Time) bool {
+// canShare reports whether resp, which was obtained for another request, may also serve req (RFC 9111 §4).
+func (req *Request) canShare(resp *Response, now time.Time) bool {
 	switch {
-	case f.common:
+	case resp.common:
 		return true
-	case !p.ByVary:
-		return f.storable || f.FromStore
-	case f.FromStore:
-		return p.CanReuse(f, now)
+	case !req.ByVary:
+		return resp.storable || resp.FromStore
+	case resp.FromStore:
+		return req.CanReuse(resp, now)
 	}
-	return f.shared && rfc9111.AnswersOthers(p.rules(), ForRules(f.Entry), p.Policy)
+	return resp.shared && rfc9111.AnswersOthers(req.rules(), ForRules(resp.Entry), req.Policy)
 }
 
-// CanReuse reports whether a cached response, fresh or stale, may serve p.
-func (p *Request) CanReuse(f *Response, now time.Time) bool {
-	return !p.ByVary || rfc9111.Evaluate(p.rules(), ForRules(f.Entry), p.Policy, now).Verdict != rfc9111.Miss
+// CanReuse reports whether a cached response, fresh or stale, may serve req.
+func (req *Request) CanReuse(resp *Response, now time.Time) bool {
+	return !req.ByVary || rfc9111.Evaluate(req.rules(), ForRules(resp.Entry), req.Policy, now).Verdict != rfc9111.Miss
 }
 
 // keyCovers reports whether the key covers every header that the response varies by.
-func (p *Request) keyCovers(response http.Header) bool {
-	if p.KeyHeaders == nil {
+func (req *Request) keyCovers(response http.Header) bool {
+	if req.KeyHeaders == nil {
 		return true
 	}
 	names, star := rfc9111.VaryFields(response)
 	return !star && !slices.ContainsFunc(names, func(name string) bool {
-		return name != "Accept-Encoding" && !slices.Contains(p.KeyHeaders, name)
+		return name != "Accept-Encoding" && !slices.Contains(req.KeyHeaders, name)
 	})
 }

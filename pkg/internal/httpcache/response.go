@@ -112,9 +112,10 @@ func (r Result) withBody(body store.Body) Result {
 	entry.Body = body
 
 	// Trailer is left out, because the flight may still set it.
-	f := r.Response
-	r.Response = &Response{Entry: &entry, Reuse: f.Reuse, Source: f.Source, Fwd: f.Fwd, FwdStatus: f.FwdStatus,
-		Detail: f.Detail, RateLimits: f.RateLimits, EarlierHops: f.EarlierHops, Stored: f.Stored, OtherData: f.OtherData}
+	resp := r.Response
+	r.Response = &Response{Entry: &entry, Reuse: resp.Reuse, Source: resp.Source, Fwd: resp.Fwd,
+		FwdStatus: resp.FwdStatus, Detail: resp.Detail, RateLimits: resp.RateLimits, EarlierHops: resp.EarlierHops,
+		Stored: resp.Stored, OtherData: resp.OtherData}
 	return r
 }
 
@@ -123,51 +124,51 @@ func Unusable(status int) bool { return status >= 500 || status == http.StatusTo
 
 // Begin writes the header of a streamed response, as [respond.Begin] does. Unless asIs is true, the client must get the
 // content of Stream instead of its bytes.
-func (f *Response) Begin(w http.ResponseWriter, r *http.Request, s respond.Source, extra http.Header,
+func (resp *Response) Begin(w http.ResponseWriter, r *http.Request, s respond.Source, extra http.Header,
 	o respond.Options) (asIs, done bool) {
-	if !f.Gzip {
-		return true, respond.Begin(w, r, s, f.Stream.Length, extra, o)
+	if !resp.Gzip {
+		return true, respond.Begin(w, r, s, resp.Stream.Length, extra, o)
 	}
-	return respond.BeginGzip(w, r, s, f.Stream.Content, extra, o)
+	return respond.BeginGzip(w, r, s, resp.Stream.Content, extra, o)
 }
 
-// Discard closes the body of an unused response. f may be nil.
-func (f *Response) Discard() {
-	if f != nil && f.in != nil {
-		f.in.end()
-		f.Stream.Release()
+// Discard closes the body of an unused response. resp may be nil.
+func (resp *Response) Discard() {
+	if resp != nil && resp.in != nil {
+		resp.in.end()
+		resp.Stream.Release()
 	}
 }
 
-// Trickles reports whether a body is streamed although it is short so far. f may be nil.
-func (f *Response) Trickles() bool {
-	return f != nil && f.Stream != nil && !f.Stream.Windowed() && f.Stream.Weight() <= fanout.SmallBody
+// Trickles reports whether a body is streamed although it is short so far. resp may be nil.
+func (resp *Response) Trickles() bool {
+	return resp != nil && resp.Stream != nil && !resp.Stream.Windowed() && resp.Stream.Weight() <= fanout.SmallBody
 }
 
-func (f *Response) hasFile() bool {
-	return f.Entry.Body.Source() != nil || (f.Stream != nil && f.Stream.Filed())
+func (resp *Response) hasFile() bool {
+	return resp.Entry.Body.Source() != nil || (resp.Stream != nil && resp.Stream.Filed())
 }
 
 // Storable reports whether the rules of caching allow storing a fetched response.
-func (f *Response) Storable() bool { return f.storable }
+func (resp *Response) Storable() bool { return resp.storable }
 
 // CombinedDetail is the detail in Cache-Status with which a mirror says that it fetched a response along with others.
 const CombinedDetail = "combined"
 
-// Combined reports whether the source of a fetched response sent [CombinedDetail]. f may be nil.
-func (f *Response) Combined() bool {
-	return f != nil && slices.ContainsFunc(f.EarlierHops["Cache-Status"], func(member string) bool {
+// Combined reports whether the source of a fetched response sent [CombinedDetail]. resp may be nil.
+func (resp *Response) Combined() bool {
+	return resp != nil && slices.ContainsFunc(resp.EarlierHops["Cache-Status"], func(member string) bool {
 		return strings.Contains(member, "; detail="+CombinedDetail)
 	})
 }
 
 // Stale returns the stored response in place of a source's. detail goes into Cache-Status.
-func (p *Request) Stale(s Lookup, detail string) *Response {
-	f := &Response{Entry: s.response, FromStore: true, Tier: s.tier, Fwd: cmp.Or(s.reuse.Fwd, "stale"), Detail: detail,
-		Reuse: s.reuse}
-	f.vary = selectingFields(s.response.Header)
-	f.variant = rfc9111.VaryKey(f.vary, p.ClientHeader)
-	return f
+func (req *Request) Stale(lookup Lookup, detail string) *Response {
+	resp := &Response{Entry: lookup.response, FromStore: true, Tier: lookup.tier,
+		Fwd: cmp.Or(lookup.reuse.Fwd, "stale"), Detail: detail, Reuse: lookup.reuse}
+	resp.vary = selectingFields(lookup.response.Header)
+	resp.variant = rfc9111.VaryKey(resp.vary, req.ClientHeader)
+	return resp
 }
 
 // Buffered is a response body that is complete. If a [Sender] returns one, the cache does not copy it.

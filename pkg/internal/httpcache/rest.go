@@ -27,20 +27,20 @@ func (p *Progress) Add(b []byte) {
 	p.hash.Write(b)
 }
 
-// FetchRest fetches the rest of f.Stream for one client that has left the shared download. The source must confirm a
+// FetchRest fetches the rest of resp.Stream for one client that has left the shared download. The source must confirm a
 // strong ETag, or repeat the bytes that the client has. The caller closes the result.
-func (c *Cache) FetchRest(ctx context.Context, f *Response, have *Progress) (io.ReadCloser, error) {
+func (c *Cache) FetchRest(ctx context.Context, resp *Response, have *Progress) (io.ReadCloser, error) {
 	cfg := c.Settings()
 	cfg.Metrics.Unshared()
 
 	var a *fetch.Answer
 	var err error
 
-	etag := f.Entry.Header.Get("ETag")
-	if isStrong(etag) && !f.Gzip && f.Entry.Header.Get("Content-Encoding") == "" {
-		a, err = c.Resumer.Resume(ctx, f.sources, f.repetition(), have.length, etag, f.Stream.Length)
+	etag := resp.Entry.Header.Get("ETag")
+	if isStrong(etag) && !resp.Gzip && resp.Entry.Header.Get("Content-Encoding") == "" {
+		a, err = c.Resumer.Resume(ctx, resp.sources, resp.repetition(), have.length, etag, resp.Stream.Length)
 	} else {
-		a, err = c.repeat(ctx, f, have)
+		a, err = c.repeat(ctx, resp, have)
 	}
 
 	if err != nil {
@@ -52,22 +52,22 @@ func (c *Cache) FetchRest(ctx context.Context, f *Response, have *Progress) (io.
 
 func isStrong(etag string) bool { return etag != "" && !strings.HasPrefix(etag, "W/") }
 
-// repetition returns the request that fetches f.Stream again.
-func (f *Response) repetition() fetch.Request {
-	req := f.request.outgoing(f.sent, time.Now().Add(f.wait))
+// repetition returns the request that fetches resp.Stream again.
+func (resp *Response) repetition() fetch.Request {
+	req := resp.request.outgoing(resp.sent, time.Now().Add(resp.wait))
 	req.Interim = nil
 	return req
 }
 
-// repeat fetches f.Stream again, and skips the bytes that have been received.
-func (c *Cache) repeat(ctx context.Context, f *Response, have *Progress) (*fetch.Answer, error) {
-	a, err := c.Resumer.Do(ctx, f.sources, f.repetition())
+// repeat fetches resp.Stream again, and skips the bytes that have been received.
+func (c *Cache) repeat(ctx context.Context, resp *Response, have *Progress) (*fetch.Answer, error) {
+	a, err := c.Resumer.Do(ctx, resp.sources, resp.repetition())
 	if err != nil {
 		return nil, err
 	}
 
-	isGzip := describeContent(f.sent, a)
-	if isGzip != f.Gzip {
+	isGzip := describeContent(resp.sent, a)
+	if isGzip != resp.Gzip {
 		a.Response.Body.Close()
 		return nil, errChanged
 	}
@@ -76,8 +76,8 @@ func (c *Cache) repeat(ctx context.Context, f *Response, have *Progress) (*fetch
 	again.SetSeed(have.hash.Seed())
 	_, err = io.CopyN(&again, timedBody{answer: a, timeout: c.Settings().BodyTimeout}, have.length)
 
-	sameLength := f.Stream.Length < 0 || a.Response.ContentLength == f.Stream.Length
-	if err == nil && (a.Response.StatusCode != f.Entry.Status || !sameLength || again.Sum64() != have.hash.Sum64()) {
+	sameLength := resp.Stream.Length < 0 || a.Response.ContentLength == resp.Stream.Length
+	if err == nil && (a.Response.StatusCode != resp.Entry.Status || !sameLength || again.Sum64() != have.hash.Sum64()) {
 		err = errChanged
 	}
 	if err != nil {

@@ -49,18 +49,18 @@ type watchdog struct {
 }
 
 // newWatchdog returns nil for a stream.
-func (c *Cache) newWatchdog(p *Request, f *Response) *watchdog {
-	statesLength := f.Stream.Content >= 0 || f.in.Response.ContentLength >= 0
-	servesOthers := f.storable || f.common || p.Endpoint != nil
-	isStream := IsEventStream(f.Entry.Header) || !servesOthers
+func (c *Cache) newWatchdog(req *Request, resp *Response) *watchdog {
+	statesLength := resp.Stream.Content >= 0 || resp.in.Response.ContentLength >= 0
+	servesOthers := resp.storable || resp.common || req.Endpoint != nil
+	isStream := IsEventStream(resp.Entry.Header) || !servesOthers
 	if isStream && !statesLength {
 		return nil
 	}
 
 	timeout := c.Settings().BodyTimeout
-	w := &watchdog{cache: c, body: f.Stream, key: rivalKey(p, f), limit: timeout, patience: timeout}
+	w := &watchdog{cache: c, body: resp.Stream, key: rivalKey(req, resp), limit: timeout, patience: timeout}
 
-	if _, isLong := f.in.Response.Body.(*Long); isLong {
+	if _, isLong := resp.in.Response.Body.(*Long); isLong {
 		w.limit = min(timeout, longSilence)
 	}
 	if !statesLength {
@@ -70,8 +70,8 @@ func (c *Cache) newWatchdog(p *Request, f *Response) *watchdog {
 }
 
 // rivalKey is equal for fetches of the same content, whatever their sources.
-func rivalKey(p *Request, f *Response) string {
-	return fmt.Sprint(p.fetchKey(), "\n", f.variant, "\n", f.Entry.Status)
+func rivalKey(req *Request, resp *Response) string {
+	return fmt.Sprint(req.fetchKey(), "\n", resp.variant, "\n", resp.Entry.Status)
 }
 
 // beginRead starts the clock for a read of a.
@@ -202,19 +202,19 @@ func (s *stalls) overtake(key string, progress int64) {
 	}
 }
 
-// noteComplete marks all silent downloads of the content that f has fetched in full.
-func (s *stalls) noteComplete(p *Request, f *Response) {
-	if s.exist() && !f.FromStore {
-		s.overtake(rivalKey(p, f), math.MaxInt64)
+// noteComplete marks all silent downloads of the content that resp has fetched in full.
+func (s *stalls) noteComplete(req *Request, resp *Response) {
+	if s.exist() && !resp.FromStore {
+		s.overtake(rivalKey(req, resp), math.MaxInt64)
 	}
 }
 
 // share joins or starts the flight of a key. The requests that find its body silent share another flight.
-func (c *Cache) share(ctx context.Context, key string, flight Flight) (f *Response, collapsed bool, err error) {
+func (c *Cache) share(ctx context.Context, key string, flight Flight) (resp *Response, collapsed bool, err error) {
 	for {
-		f, collapsed, err = c.flights.Do(ctx, key, c.work(flight))
-		if err != nil || !collapsed || f.Stream == nil || !f.Stream.Silent() {
-			return f, collapsed, err
+		resp, collapsed, err = c.flights.Do(ctx, key, c.work(flight))
+		if err != nil || !collapsed || resp.Stream == nil || !resp.Stream.Silent() {
+			return resp, collapsed, err
 		}
 		key += "\nafter a stall"
 	}
@@ -222,13 +222,13 @@ func (c *Cache) share(ctx context.Context, key string, flight Flight) (f *Respon
 
 // join opens the body of another request's fetch, for a client that needs the content from offset on. If that has yet
 // to arrive, join waits for a sign of life. Without one, stalled is true, and the client needs another fetch.
-func (f *Response) join(ctx context.Context, offset int64) (_ *fanout.Reader, stalled bool) {
-	r, ok := f.Stream.Open(false)
+func (resp *Response) join(ctx context.Context, offset int64) (_ *fanout.Reader, stalled bool) {
+	r, ok := resp.Stream.Open(false)
 	if !ok {
-		return nil, f.Stream.Silent()
+		return nil, resp.Stream.Silent()
 	}
 
-	if f.in.watchdog != nil && !r.AwaitLife(ctx, offset) {
+	if resp.in.watchdog != nil && !r.AwaitLife(ctx, offset) {
 		r.Close()
 		return nil, true
 	}
@@ -236,37 +236,37 @@ func (f *Response) join(ctx context.Context, offset int64) (_ *fanout.Reader, st
 }
 
 // open is join for a client of the whole body, who may also be the one that has caused the fetch.
-func (f *Response) open(ctx context.Context, collapsed bool) (_ *fanout.Reader, stalled bool) {
+func (resp *Response) open(ctx context.Context, collapsed bool) (_ *fanout.Reader, stalled bool) {
 	if collapsed {
-		return f.join(ctx, 0)
+		return resp.join(ctx, 0)
 	}
 
-	r, _ := f.Stream.Open(true)
+	r, _ := resp.Stream.Open(true)
 	return r, false
 }
 
 // startLimit returns how long a source may pause before any client has got a part of its body. It leaves time for
 // another source, if there is one.
-func (l *loader) startLimit(f *Response, in *download) time.Duration {
+func (l *loader) startLimit(resp *Response, d *download) time.Duration {
 	limit := l.Settings().BodyTimeout
 
-	isOther := func(s fetch.Source) bool { return s.Name != in.Source.Name }
-	if slices.ContainsFunc(in.sources, isOther) {
-		return min(limit, f.wait/2)
+	isOther := func(s fetch.Source) bool { return s.Name != d.Source.Name }
+	if slices.ContainsFunc(d.sources, isOther) {
+		return min(limit, resp.wait/2)
 	}
 	return limit
 }
 
 // readStated is read for the start of a body with a stated length.
-func (in *download) readStated(b *fanout.Body) readResult {
-	limit := max(1, min(in.startLimit, time.Until(in.startDeadline)))
+func (d *download) readStated(b *fanout.Body) readResult {
+	limit := max(1, min(d.startLimit, time.Until(d.startDeadline)))
 	began := time.Now()
 
-	in.Within(limit)
-	got := in.read(b)
+	d.Within(limit)
+	got := d.read(b)
 
-	if got.err != nil && got.err != io.EOF && time.Since(began) >= in.startLimit {
-		in.NoteStall()
+	if got.err != nil && got.err != io.EOF && time.Since(began) >= d.startLimit {
+		d.NoteStall()
 	}
 	return got
 }

@@ -18,93 +18,94 @@ const tooLong = "too long to store"
 
 // newResponse evaluates a source's response header. It closes the source's body unless Stream needs it. isGzip means
 // that the body is the gzip of what the header describes.
-func (l *loader) newResponse(p *Request, s Lookup, a *fetch.Answer, isGzip bool) *Response {
+func (l *loader) newResponse(req *Request, lookup Lookup, a *fetch.Answer, isGzip bool) *Response {
 	now, header := l.Settings().Now(), a.Response.Header
-	f := &Response{FwdStatus: a.Response.StatusCode, Source: a.Source.Name, Fwd: forwardReason(s)}
+	resp := &Response{FwdStatus: a.Response.StatusCode, Source: a.Source.Name, Fwd: forwardReason(lookup)}
 
 	contentLength := packed.TakeLength(header)
 	if l.Adapt != nil {
-		l.Adapt(p, a, now)
+		l.Adapt(req, a, now)
 	}
 
-	p.keepAbsentIndex(a.Response)
+	req.keepAbsentIndex(a.Response)
 
 	// A catalogue request contains nothing specific to a client, so its errors apply to all clients.
-	f.common = (DefaultFreshness(p.Endpoint, a.Response) && f.FwdStatus >= 400) || (p.ShareErrors && Unusable(f.FwdStatus))
+	resp.common = (DefaultFreshness(req.Endpoint, a.Response) && resp.FwdStatus >= 400) ||
+		(req.ShareErrors && Unusable(resp.FwdStatus))
 	if l.LimitsClients() {
-		f.common = f.common && !l.ClientLimited(f.FwdStatus)
-		f.RateLimits = fetch.RateLimits(header)
+		resp.common = resp.common && !l.ClientLimited(resp.FwdStatus)
+		resp.RateLimits = fetch.RateLimits(header)
 	}
 
-	got := rfc9111.Response{Status: f.FwdStatus, Header: header, RequestTime: a.RequestTime, ResponseTime: now}
-	tags, transient := p.Tags, false
+	got := rfc9111.Response{Status: resp.FwdStatus, Header: header, RequestTime: a.RequestTime, ResponseTime: now}
+	tags, transient := req.Tags, false
 	var body store.Body
 	var cookies []string // set by a 304
-	if f.FwdStatus == http.StatusNotModified && s.response != nil && s.response.Status != 0 {
+	if resp.FwdStatus == http.StatusNotModified && lookup.response != nil && lookup.response.Status != 0 {
 		a.Response.Body.Close()
-		got = rfc9111.Update(ForRules(s.response), got, p.Policy)
-		body, cookies = s.response.Body, header["Set-Cookie"]
-		isGzip = variesByEncoding(s.response.Header)
+		got = rfc9111.Update(ForRules(lookup.response), got, req.Policy)
+		body, cookies = lookup.response.Body, header["Set-Cookie"]
+		isGzip = variesByEncoding(lookup.response.Header)
 	} else if b, ok := a.Response.Body.(*Buffered); ok {
 		body = b.Body
 		tags, transient = append(slices.Clip(tags), b.Tags...), b.Transient
 	} else if long, ok := a.Response.Body.(*Long); ok {
-		f.Stream = long.newStream(a.Response.ContentLength)
+		resp.Stream = long.newStream(a.Response.ContentLength)
 		transient = long.Transient
 		isGzip = long.Gzip
 	} else if isGzip {
-		f.Stream = fanout.NewCompressed(contentLength, l.maxInMemory())
+		resp.Stream = fanout.NewCompressed(contentLength, l.maxInMemory())
 	} else {
-		f.Stream = fanout.New(a.Response.ContentLength, l.maxInMemory())
+		resp.Stream = fanout.New(a.Response.ContentLength, l.maxInMemory())
 	}
 
-	f.Gzip = isGzip && f.Stream != nil
-	if p.Endpoint == nil || a.Source.Kind.Edge() {
+	resp.Gzip = isGzip && resp.Stream != nil
+	if req.Endpoint == nil || a.Source.Kind.Edge() {
 		noteCoding(got.Header, isGzip)
 	}
 
-	f.OtherData = p.hasOtherData(got.Header)
+	resp.OtherData = req.hasOtherData(got.Header)
 	if len(cookies) > 0 && !rfc9111.StatesLifetime(rfc9111.Response{Status: got.Status, Header: header,
 		ResponseTime: now}) {
-		f.Detail = "Set-Cookie in a 304 without explicit freshness"
+		resp.Detail = "Set-Cookie in a 304 without explicit freshness"
 	} else if transient {
-		f.common = true
+		resp.common = true
 	} else {
-		l.checkStorable(p, s, f, got)
+		l.checkStorable(req, lookup, resp, got)
 	}
 
-	f.EarlierHops = earlierHops(a)
+	resp.EarlierHops = earlierHops(a)
 	if a.Source.Kind.Edge() { // remove the headers that the other edge wrote for its own client
 		got.Header = got.Header.Clone()
 		fetch.DropAlternateLinks(got.Header)
 	}
 
-	f.vary = selectingFields(got.Header)
-	f.variant = rfc9111.VaryKey(f.vary, p.ClientHeader)
-	f.Entry = &store.Response{Key: p.Key, Status: got.Status, Body: body, Tags: tags,
+	resp.vary = selectingFields(got.Header)
+	resp.variant = rfc9111.VaryKey(resp.vary, req.ClientHeader)
+	resp.Entry = &store.Response{Key: req.Key, Status: got.Status, Body: body, Tags: tags,
 		RequestTime: got.RequestTime, ResponseTime: got.ResponseTime}
 
-	if !f.storable {
-		if f.OtherData { // a batch needs the age of its elements
-			f.Reuse = rfc9111.Evaluate(p.rules(), got, p.Policy, now)
+	if !resp.storable {
+		if resp.OtherData { // a batch needs the age of its elements
+			resp.Reuse = rfc9111.Evaluate(req.rules(), got, req.Policy, now)
 		}
-		f.Entry.Header = l.dropOwnHeaders(f.unstoredHeader(got.Header, cookies))
-		return f
+		resp.Entry.Header = l.dropOwnHeaders(resp.unstoredHeader(got.Header, cookies))
+		return resp
 	}
 
-	f.shared = !p.ByVary || rfc9111.AnswersOthers(p.rules(), got, p.Policy)
-	f.Entry.Header = l.dropOwnHeaders(rfc9111.StoredHeader(got, p.Policy))
-	f.Reuse = rfc9111.Evaluate(p.rules(), got, p.Policy, now)
-	return f
+	resp.shared = !req.ByVary || rfc9111.AnswersOthers(req.rules(), got, req.Policy)
+	resp.Entry.Header = l.dropOwnHeaders(rfc9111.StoredHeader(got, req.Policy))
+	resp.Reuse = rfc9111.Evaluate(req.rules(), got, req.Policy, now)
+	return resp
 }
 
 // forwardReason returns the fwd parameter of Cache-Status (RFC 9211 §2.2).
-func forwardReason(s Lookup) string {
+func forwardReason(lookup Lookup) string {
 	switch {
-	case s.variants:
+	case lookup.variants:
 		return "vary-miss"
-	case s.reuse.Fwd != "":
-		return s.reuse.Fwd
+	case lookup.reuse.Fwd != "":
+		return lookup.reuse.Fwd
 	}
 	return "uri-miss"
 }
@@ -123,26 +124,26 @@ func DefaultFreshness(endpoint *apispec.Endpoint, resp *http.Response) bool {
 
 // keepAbsentIndex gives a lifetime to the 404 for an index in the format CSI, if its site has given none. htslib asks
 // for two of these, which most files lack, before each read of a file.
-func (p *Request) keepAbsentIndex(resp *http.Response) {
-	isAbsentIndex := p.Strict && resp.StatusCode == http.StatusNotFound && strings.HasSuffix(p.Target, ".csi")
+func (req *Request) keepAbsentIndex(resp *http.Response) {
+	isAbsentIndex := req.Strict && resp.StatusCode == http.StatusNotFound && strings.HasSuffix(req.Target, ".csi")
 	if isAbsentIndex && resp.Header.Get("Cache-Control") == "" && resp.Header.Get("Expires") == "" {
 		resp.Header.Set("Cache-Control", "max-age=300")
 	}
 }
 
-// checkStorable sets f.storable, or puts the reason against storing into f.Detail.
-func (l *loader) checkStorable(p *Request, s Lookup, f *Response, got rfc9111.Response) {
+// checkStorable sets resp.storable, or puts the reason against storing into resp.Detail.
+func (l *loader) checkStorable(req *Request, lookup Lookup, resp *Response, got rfc9111.Response) {
 	switch {
-	case f.Stream != nil && f.Stream.Weight() > l.maxObject():
-		f.Detail = tooLong
-	case f.FwdStatus >= 500 && (s.response != nil || s.variants || p.Endpoint != nil):
-		f.Detail = "an error does not replace an answer"
-	case f.OtherData: // it would be stored under the wrong release's key
-		f.Detail, f.common = "another release than the catalogue's", p.Endpoint != nil
-	case !p.keyCovers(got.Header):
-		f.Detail = "varies by a header outside the key"
+	case resp.Stream != nil && resp.Stream.Weight() > l.maxObject():
+		resp.Detail = tooLong
+	case resp.FwdStatus >= 500 && (lookup.response != nil || lookup.variants || req.Endpoint != nil):
+		resp.Detail = "an error does not replace an answer"
+	case resp.OtherData: // it would be stored under the wrong release's key
+		resp.Detail, resp.common = "another release than the catalogue's", req.Endpoint != nil
+	case !req.keyCovers(got.Header):
+		resp.Detail = "varies by a header outside the key"
 	default:
-		f.storable, f.Detail = rfc9111.Storable(p.rules(), got, p.Policy)
+		resp.storable, resp.Detail = rfc9111.Storable(req.rules(), got, req.Policy)
 	}
 }
 
@@ -160,12 +161,12 @@ func earlierHops(a *fetch.Answer) (h http.Header) {
 }
 
 // unstoredHeader edits h for a response that is delivered but not stored, and returns h.
-func (f *Response) unstoredHeader(h http.Header, cookies []string) http.Header {
+func (resp *Response) unstoredHeader(h http.Header, cookies []string) http.Header {
 	rfc9111.RemoveHopByHop(h)
-	if f.FwdStatus != http.StatusTooManyRequests { // in a 429 they tell the client how long to wait
+	if resp.FwdStatus != http.StatusTooManyRequests { // in a 429 they tell the client how long to wait
 		fetch.DropRateLimits(h)
 	}
-	if f.common { // several clients may receive it
+	if resp.common { // several clients may receive it
 		delete(h, "Set-Cookie")
 	} else if len(cookies) > 0 {
 		h["Set-Cookie"] = cookies

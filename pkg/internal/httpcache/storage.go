@@ -19,9 +19,9 @@ const keepLasting = 100 * 365 * 24 * time.Hour
 
 // keep returns how long a response is kept that stays fresh for the given time. A file with a validator costs only a
 // 304 to renew, however old it is.
-func (p *Request) keep(r *store.Response, fresh time.Duration) time.Duration {
-	isFile := p.Strict && p.Method == http.MethodGet && len(rfc9111.ConditionalHeader(ForRules(r))) > 0
-	if p.Lasting || isFile {
+func (req *Request) keep(r *store.Response, fresh time.Duration) time.Duration {
+	isFile := req.Strict && req.Method == http.MethodGet && len(rfc9111.ConditionalHeader(ForRules(r))) > 0
+	if req.Lasting || isFile {
 		return keepLasting
 	}
 	return fresh + keepStale
@@ -55,129 +55,130 @@ type Lookup struct {
 }
 
 // Found reports whether a complete response is stored, fresh or stale.
-func (s Lookup) Found() bool { return s.response != nil && !s.variants }
+func (lookup Lookup) Found() bool { return lookup.response != nil && !lookup.variants }
 
 // Fresh reports whether the stored response may be served as it is.
-func (s Lookup) Fresh() bool { return s.Found() && s.reuse.Verdict == rfc9111.Fresh }
+func (lookup Lookup) Fresh() bool { return lookup.Found() && lookup.reuse.Verdict == rfc9111.Fresh }
 
 // Stock returns what the lookup has found, for [Decide].
-func (s Lookup) Stock() Stock {
+func (lookup Lookup) Stock() Stock {
 	switch {
-	case s.Fresh():
+	case lookup.Fresh():
 		return Fresh
-	case s.Found() && s.reuse.Verdict == rfc9111.StaleWhileRevalidate:
+	case lookup.Found() && lookup.reuse.Verdict == rfc9111.StaleWhileRevalidate:
 		return Renewable
-	case s.StaleIfError():
+	case lookup.StaleIfError():
 		return Stale
 	}
 	return Nothing
 }
 
 // StaleIfError reports whether the stored response may be served in place of an error.
-func (s Lookup) StaleIfError() bool { return s.Found() && s.reuse.StaleIfError }
+func (lookup Lookup) StaleIfError() bool { return lookup.Found() && lookup.reuse.StaleIfError }
 
 // Status returns the status of the stored response, or 0.
-func (s Lookup) Status() int {
-	if !s.Found() {
+func (lookup Lookup) Status() int {
+	if !lookup.Found() {
 		return 0
 	}
-	return s.response.Status
+	return lookup.response.Status
 }
 
 // longKey returns the key of the stored long body, or of the header of a file in parts, or "".
-func (s Lookup) longKey() string {
+func (lookup Lookup) longKey() string {
 	switch {
-	case s.file != nil:
-		return s.file.response.Key
-	case s.Found() && s.response.Body.Source() != nil:
-		return s.response.Key
+	case lookup.file != nil:
+		return lookup.file.response.Key
+	case lookup.Found() && lookup.response.Body.Source() != nil:
+		return lookup.response.Key
 	}
 	return ""
 }
 
 // WithoutResponse returns the Lookup of a request that must not be conditional.
-func (s Lookup) WithoutResponse() Lookup { return Lookup{reuse: s.reuse} }
+func (lookup Lookup) WithoutResponse() Lookup { return Lookup{reuse: lookup.reuse} }
 
 // Hit returns the stored response, for a request that no source has seen. detail goes into Cache-Status.
-func (s Lookup) Hit(detail string) *Response {
-	return &Response{Entry: s.response, Hit: true, FromStore: true, Tier: s.tier, Reuse: s.reuse, Detail: detail}
+func (lookup Lookup) Hit(detail string) *Response {
+	return &Response{Entry: lookup.response, Hit: true, FromStore: true, Tier: lookup.tier,
+		Reuse: lookup.reuse, Detail: detail}
 }
 
 // lookUp reads the response that the request selects and evaluates its freshness.
-func (db *storage) lookUp(ctx context.Context, p *Request) Lookup {
-	return db.lookUpAmong(ctx, p, true)
+func (s *storage) lookUp(ctx context.Context, req *Request) Lookup {
+	return s.lookUpAmong(ctx, req, true)
 }
 
 // lookUpAmong is lookUp. Unless mayBeLong is set, it saves the read for the newer formats.
-func (db *storage) lookUpAmong(ctx context.Context, p *Request, mayBeLong bool) Lookup {
-	cfg, writes := db.Settings(), db.writes.of(p.fetchKey())
+func (s *storage) lookUpAmong(ctx context.Context, req *Request, mayBeLong bool) Lookup {
+	cfg, writes := s.Settings(), s.writes.of(req.fetchKey())
 
-	s := p.lookUpIn(ctx, cfg.Store, p.Key, cfg.Now)
-	if !s.Found() && p.fileKey != "" {
-		if long := p.lookUpIn(ctx, db.Disk, p.fileKey, cfg.Now); long.Found() {
-			s = long
+	lookup := req.lookUpIn(ctx, cfg.Store, req.Key, cfg.Now)
+	if !lookup.Found() && req.fileKey != "" {
+		if long := req.lookUpIn(ctx, s.Disk, req.fileKey, cfg.Now); long.Found() {
+			lookup = long
 		}
 	}
 
-	if !s.Found() && mayBeLong && db.Disk != nil {
-		newer := p.lookUpIn(ctx, db.Disk, p.fetchKey()+newerFormats, cfg.Now)
+	if !lookup.Found() && mayBeLong && s.Disk != nil {
+		newer := req.lookUpIn(ctx, s.Disk, req.fetchKey()+newerFormats, cfg.Now)
 
 		switch {
 		case !newer.Found():
 		case newer.response.Body.Source() != nil:
-			s = newer
+			lookup = newer
 		default:
-			s.file = new(newer)
+			lookup.file = new(newer)
 		}
 	}
 
-	s.writes = writes
-	return s
+	lookup.writes = writes
+	return lookup
 }
 
 // delete removes the responses under a key, in all formats.
-func (db *storage) delete(ctx context.Context, key string) {
-	db.Settings().Store.Delete(ctx, key)
-	if db.Disk != nil {
-		db.Disk.Delete(ctx, key+newerFormats)
+func (s *storage) delete(ctx context.Context, key string) {
+	s.Settings().Store.Delete(ctx, key)
+	if s.Disk != nil {
+		s.Disk.Delete(ctx, key+newerFormats)
 	}
 }
 
-func (p *Request) lookUpIn(ctx context.Context, from store.Store, key string, now func() time.Time) (s Lookup) {
+func (req *Request) lookUpIn(ctx context.Context, from store.Store, key string, now func() time.Time) (lookup Lookup) {
 	resp, tier, ok := from.Get(ctx, key)
-	if ok && p.ByVary && resp.Status == 0 {
+	if ok && req.ByVary && resp.Status == 0 {
 		variants := resp
-		resp, tier, ok = from.Get(ctx, variantKey(variants, rfc9111.VaryKey(variants.Vary, p.ClientHeader)))
+		resp, tier, ok = from.Get(ctx, variantKey(variants, rfc9111.VaryKey(variants.Vary, req.ClientHeader)))
 		if !ok {
 			return Lookup{response: variants, variants: true}
 		}
 	}
-	if !ok || resp.Status == 0 || resp.ResponseTime.Before(p.invalidated) || p.hasOtherData(resp.Header) ||
-		(p.ByVary && !safeToShare(resp)) {
+	if !ok || resp.Status == 0 || resp.ResponseTime.Before(req.invalidated) || req.hasOtherData(resp.Header) ||
+		(req.ByVary && !safeToShare(resp)) {
 		return Lookup{}
 	}
-	s = Lookup{response: resp, tier: tier}
-	s.reuse = rfc9111.Evaluate(p.rules(), ForRules(resp), p.Policy, now())
-	if s.reuse.Verdict == rfc9111.Miss {
-		return Lookup{reuse: s.reuse}
+	lookup = Lookup{response: resp, tier: tier}
+	lookup.reuse = rfc9111.Evaluate(req.rules(), ForRules(resp), req.Policy, now())
+	if lookup.reuse.Verdict == rfc9111.Miss {
+		return Lookup{reuse: lookup.reuse}
 	}
-	if p.NoFallback {
-		s.reuse.StaleIfError = false
-	} else if p.Lasting && !s.reuse.StaleIfError {
-		s.reuse.StaleIfError = p.mayEverBeStale(resp)
+	if req.NoFallback {
+		lookup.reuse.StaleIfError = false
+	} else if req.Lasting && !lookup.reuse.StaleIfError {
+		lookup.reuse.StaleIfError = req.mayEverBeStale(resp)
 	}
 
-	s = p.AfterPurges(s, now)
-	if s.Found() && resp.Status == http.StatusPartialContent {
-		s.response = nil
-		s.parts = resp
-		s.reuse.Fwd = "partial"
+	lookup = req.AfterPurges(lookup, now)
+	if lookup.Found() && resp.Status == http.StatusPartialContent {
+		lookup.response = nil
+		lookup.parts = resp
+		lookup.reuse.Fwd = "partial"
 	}
-	return s
+	return lookup
 }
 
 // mayEverBeStale reports whether the directives of a response allow serving it just after it has expired.
-func (p *Request) mayEverBeStale(r *store.Response) bool {
+func (req *Request) mayEverBeStale(r *store.Response) bool {
 	// A response may arrive long expired, as from a slow server or another cache. So its age is left out.
 	young := rfc9111.Response{Status: r.Status, Header: r.Header.Clone(), ResponseTime: r.ResponseTime}
 	young.Header.Del("Age")
@@ -186,7 +187,7 @@ func (p *Request) mayEverBeStale(r *store.Response) bool {
 	}
 
 	lifetime, _ := rfc9111.FreshnessLifetime(young)
-	return rfc9111.Evaluate(p.rules(), young, p.Policy, young.ResponseTime.Add(lifetime+time.Second)).StaleIfError
+	return rfc9111.Evaluate(req.rules(), young, req.Policy, young.ResponseTime.Add(lifetime+time.Second)).StaleIfError
 }
 
 // anonymous tags a response that has no explicit lifetime and was requested without credentials. Earlier versions also
@@ -210,97 +211,97 @@ func ForRules(r *store.Response) rfc9111.Response {
 }
 
 // isCurrent reports whether none of the request's keys has been invalidated since it arrived.
-func (db *storage) isCurrent(p *Request) bool {
-	version := db.invalidations.of(p.Key)
-	if p.fileKey != "" {
-		version = max(version, db.invalidations.of(p.fileKey))
+func (s *storage) isCurrent(req *Request) bool {
+	version := s.invalidations.of(req.Key)
+	if req.fileKey != "" {
+		version = max(version, s.invalidations.of(req.fileKey))
 	}
-	return version == p.version
+	return version == req.version
 }
 
-func (db *storage) put(ctx context.Context, p *Request, f *Response, resp *store.Response) {
-	cfg := db.Settings()
-	keep := p.keep(resp, f.Reuse.Age+f.Reuse.TTL)
-	if p.ByVary && !rfc9111.StatesLifetime(ForRules(resp)) {
-		resp.Tags = []string{anonymous} // with credentials it would not have been storable
+func (s *storage) put(ctx context.Context, req *Request, resp *Response, entry *store.Response) {
+	cfg := s.Settings()
+	keep := req.keep(entry, resp.Reuse.Age+resp.Reuse.TTL)
+	if req.ByVary && !rfc9111.StatesLifetime(ForRules(entry)) {
+		entry.Tags = []string{anonymous} // with credentials it would not have been storable
 	}
-	resp.Tags = withStamp(resp.Tags, p.Since.Stamp())
+	entry.Tags = withStamp(entry.Tags, req.Since.Stamp())
 
-	key, to := p.Key, cfg.Store
-	_, longGzip := resp.Body.LongGzip()
-	long := resp.Body.Source() != nil
+	key, to := req.Key, cfg.Store
+	_, longGzip := entry.Body.LongGzip()
+	long := entry.Body.Source() != nil
 
 	switch {
-	case f.inParts:
-		key, to = p.fetchKey()+newerFormats, db.Disk
+	case resp.inParts:
+		key, to = req.fetchKey()+newerFormats, s.Disk
 	case longGzip:
-		key = p.fetchKey() + newerFormats
+		key = req.fetchKey() + newerFormats
 	case long:
-		key = p.fetchKey()
+		key = req.fetchKey()
 	}
-	resp.Key = key
+	entry.Key = key
 
-	if p.ByVary && len(f.vary) > 0 {
+	if req.ByVary && len(resp.vary) > 0 {
 		variants, _, ok := to.Get(ctx, key)
-		isNew := !ok || variants.Status != 0 || !slices.Equal(variants.Vary, f.vary)
+		isNew := !ok || variants.Status != 0 || !slices.Equal(variants.Vary, resp.vary)
 		if isNew {
-			variants = &store.Response{Key: key, Vary: f.vary, ResponseTime: resp.ResponseTime}
+			variants = &store.Response{Key: key, Vary: resp.vary, ResponseTime: entry.ResponseTime}
 		}
 		if isNew || keep == keepLasting || long { // only the memory tier may have it, after a failed write
 			to.Put(ctx, variants, keep)
 		}
-		resp.Key = variantKey(variants, f.variant)
+		entry.Key = variantKey(variants, resp.variant)
 	}
 
-	if db.fits(resp.Body) {
-		to.Put(ctx, resp, keep)
+	if s.fits(entry.Body) {
+		to.Put(ctx, entry, keep)
 	} else {
-		to.Delete(ctx, resp.Key) // the previous version is outdated
+		to.Delete(ctx, entry.Key) // the previous version is outdated
 	}
 
 	// An earlier version under another key would hide this one, or outlast it.
-	if long && key != p.Key {
-		cfg.Store.Delete(ctx, p.Key)
+	if long && key != req.Key {
+		cfg.Store.Delete(ctx, req.Key)
 	}
-	if f.outdated != "" && f.outdated != resp.Key {
-		cfg.Store.Delete(ctx, f.outdated)
+	if resp.outdated != "" && resp.outdated != entry.Key {
+		cfg.Store.Delete(ctx, resp.outdated)
 	}
 }
 
 // putResponse stores a response that did not come from a flight, unless its key was invalidated.
-func (db *storage) putResponse(ctx context.Context, p *Request, got rfc9111.Response, body store.Body) *Response {
-	f := &Response{Entry: &store.Response{Key: p.Key, Status: got.Status,
-		Header: db.dropOwnHeaders(rfc9111.StoredHeader(got, p.Policy)), Body: body,
+func (s *storage) putResponse(ctx context.Context, req *Request, got rfc9111.Response, body store.Body) *Response {
+	resp := &Response{Entry: &store.Response{Key: req.Key, Status: got.Status,
+		Header: s.dropOwnHeaders(rfc9111.StoredHeader(got, req.Policy)), Body: body,
 		RequestTime: got.RequestTime, ResponseTime: got.ResponseTime}}
-	f.vary = selectingFields(got.Header)
-	f.variant = rfc9111.VaryKey(f.vary, p.ClientHeader)
-	f.Reuse = rfc9111.Evaluate(p.rules(), got, p.Policy, db.Settings().Now())
-	f.Stored = db.mayStore(p, f) && db.fits(body)
-	if f.Stored {
-		resp := *f.Entry // put may change the key
-		db.put(ctx, p, f, &resp)
+	resp.vary = selectingFields(got.Header)
+	resp.variant = rfc9111.VaryKey(resp.vary, req.ClientHeader)
+	resp.Reuse = rfc9111.Evaluate(req.rules(), got, req.Policy, s.Settings().Now())
+	resp.Stored = s.mayStore(req, resp) && s.fits(body)
+	if resp.Stored {
+		entry := *resp.Entry // put may change the key
+		s.put(ctx, req, resp, &entry)
 	}
-	return f
+	return resp
 }
 
 // updateByHead applies a HEAD response to the stored GET response (RFC 9111 §4.3.5).
-func (db *storage) updateByHead(ctx context.Context, p *Request, head rfc9111.Response) {
-	get := *p
+func (s *storage) updateByHead(ctx context.Context, req *Request, head rfc9111.Response) {
+	get := *req
 	get.Method = http.MethodGet
-	s := db.lookUp(ctx, &get)
-	if !s.Found() || s.response.Status != http.StatusOK || s.reuse.Detail == softPurge {
+	lookup := s.lookUp(ctx, &get)
+	if !lookup.Found() || lookup.response.Status != http.StatusOK || lookup.reuse.Detail == softPurge {
 		return
 	}
-	alignETag(s.response, head.Header)
-	if !rfc9111.HeadUpdates(ForRules(s.response), head, s.response.Body.Len()) {
-		db.Settings().Store.Delete(ctx, s.response.Key)
+	alignETag(lookup.response, head.Header)
+	if !rfc9111.HeadUpdates(ForRules(lookup.response), head, lookup.response.Body.Len()) {
+		s.Settings().Store.Delete(ctx, lookup.response.Key)
 		return
 	}
 	if len(head.Header["Set-Cookie"]) > 0 && !rfc9111.StatesLifetime(head) {
 		return // the cookie belongs to one client
 	}
-	updated := rfc9111.Update(ForRules(s.response), head, p.Policy)
-	if ok, _ := rfc9111.Storable(get.rules(), updated, p.Policy); ok {
-		db.putResponse(context.WithoutCancel(ctx), &get, updated, s.response.Body)
+	updated := rfc9111.Update(ForRules(lookup.response), head, req.Policy)
+	if ok, _ := rfc9111.Storable(get.rules(), updated, req.Policy); ok {
+		s.putResponse(context.WithoutCancel(ctx), &get, updated, lookup.response.Body)
 	}
 }

@@ -38,14 +38,14 @@ func primaryKey(key string) string {
 
 // Get returns the response stored under key, or nil. A variant is preceded by its index. A body in a file
 // is not exported.
-func (x *Export) Get(ctx context.Context, key string) (entries []*store.Response, fresh bool) {
-	r, _, ok := x.from.Get(ctx, key)
-	_, invalidated := x.invalidations.last(primaryKey(key))
+func (e *Export) Get(ctx context.Context, key string) (entries []*store.Response, fresh bool) {
+	r, _, ok := e.from.Get(ctx, key)
+	_, invalidated := e.invalidations.last(primaryKey(key))
 	if !ok || r.Variants() || r.Body.Source() != nil || r.ResponseTime.Before(invalidated) {
 		return nil, false
 	}
 	if key != primaryKey(key) {
-		index, _, ok := x.from.Get(ctx, primaryKey(key))
+		index, _, ok := e.from.Get(ctx, primaryKey(key))
 		if !ok || !strings.HasPrefix(key, variantKey(index, "")) {
 			return nil, false
 		}
@@ -56,14 +56,14 @@ func (x *Export) Get(ctx context.Context, key string) (entries []*store.Response
 	arrived := r.ResponseTime.Add(r.ClockSet)
 
 	out := *r
-	out.ResponseTime = exportEpoch.Add(arrived.Sub(x.began))
+	out.ResponseTime = exportEpoch.Add(arrived.Sub(e.began))
 	out.RequestTime = out.ResponseTime.Add(-rfc9111.CurrentAge(rules, arrived))
 	lifetime, _ := rfc9111.FreshnessLifetime(rules)
-	return append(entries, &out), rfc9111.CurrentAge(rules, x.began) < lifetime
+	return append(entries, &out), rfc9111.CurrentAge(rules, e.began) < lifetime
 }
 
 // Invalidated reports whether key has been invalidated since the export began.
-func (x *Export) Invalidated(key string) bool { return x.invalidations.of(primaryKey(key)) > x.version }
+func (e *Export) Invalidated(key string) bool { return e.invalidations.of(primaryKey(key)) > e.version }
 
 // Import stores an exported entry, which it modifies. began is a local time at or before the start of the export.
 // Import returns false if the key is already stored or was ever invalidated here, or if the body is too long.

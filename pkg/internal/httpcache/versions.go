@@ -33,28 +33,28 @@ func newVersions(limit int) *versions {
 }
 
 // of returns a key's count, which never decreases.
-func (c *versions) of(key string) uint64 {
-	count, _ := c.last(key)
+func (v *versions) of(key string) uint64 {
+	count, _ := v.last(key)
 	return count
 }
 
 // last returns a key's count and the time of its last event. The time is zero if no event is remembered.
-func (c *versions) last(key string) (uint64, time.Time) {
-	hash := maphash.String(c.seed, key)
-	c.mu.RLock()
-	defer c.mu.RUnlock()
-	last := c.counts[hash]
-	return max(last.count, c.before), last.at
+func (v *versions) last(key string) (uint64, time.Time) {
+	hash := maphash.String(v.seed, key)
+	v.mu.RLock()
+	defer v.mu.RUnlock()
+	last := v.counts[hash]
+	return max(last.count, v.before), last.at
 }
 
 // add records an event. A full table is cleared, and every key then counts as changed.
-func (c *versions) add(key string, at time.Time) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.all++
-	if len(c.counts) >= c.limit {
-		clear(c.counts)
-		c.before = c.all
+func (v *versions) add(key string, at time.Time) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.all++
+	if len(v.counts) >= v.limit {
+		clear(v.counts)
+		v.before = v.all
 	}
-	c.counts[maphash.String(c.seed, key)] = version{c.all, at}
+	v.counts[maphash.String(v.seed, key)] = version{v.all, at}
 }

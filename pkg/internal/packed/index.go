@@ -67,11 +67,11 @@ type Index struct {
 }
 
 // offer adds a point if it is far enough beyond the last one.
-func (x *Index) offer(p boundary) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
+func (index *Index) offer(p boundary) {
+	index.mu.Lock()
+	defer index.mu.Unlock()
 
-	if !p.inMember || p.content < x.last+firstSpan<<x.doublings {
+	if !p.inMember || p.content < index.last+firstSpan<<index.doublings {
 		return
 	}
 
@@ -81,38 +81,38 @@ func (x *Index) offer(p boundary) {
 	record[16] = p.bit
 	copy(record[pointBytes-len(p.window):], p.window)
 
-	x.points = append(x.points, record)
-	x.last = p.content
-	if len(x.points) < maxPoints {
+	index.points = append(index.points, record)
+	index.last = p.content
+	if len(index.points) < maxPoints {
 		return
 	}
 
 	var everySecond [][]byte
 	for i := 1; i < maxPoints; i += 2 {
-		everySecond = append(everySecond, x.points[i])
+		everySecond = append(everySecond, index.points[i])
 	}
-	x.points = everySecond
-	x.doublings++
+	index.points = everySecond
+	index.doublings++
 }
 
 // Size returns the length of the index in bytes.
-func (x *Index) Size() int64 {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	return int64(len(x.points)) * pointBytes
+func (index *Index) Size() int64 {
+	index.mu.Lock()
+	defer index.mu.Unlock()
+	return int64(len(index.points)) * pointBytes
 }
 
 // ReadAt implements [io.ReaderAt].
-func (x *Index) ReadAt(p []byte, offset int64) (n int, err error) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
+func (index *Index) ReadAt(p []byte, offset int64) (n int, err error) {
+	index.mu.Lock()
+	defer index.mu.Unlock()
 
 	for n < len(p) {
 		at := offset + int64(n)
-		if at >= int64(len(x.points))*pointBytes {
+		if at >= int64(len(index.points))*pointBytes {
 			return n, io.EOF
 		}
-		n += copy(p[n:], x.points[at/pointBytes][at%pointBytes:])
+		n += copy(p[n:], index.points[at/pointBytes][at%pointBytes:])
 	}
 	return n, nil
 }

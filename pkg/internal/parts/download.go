@@ -41,10 +41,10 @@ type part struct {
 	err      error
 }
 
-// join returns an expected part that a reader of f may wait for, or nil. The caller holds all.mu, and releases the
+// join returns an expected part that a reader of f may wait for, or nil. The caller holds ds.mu, and releases the
 // part.
-func (all *Downloads) join(f *File, number int64) *part {
-	p := all.expected[place{f.ID, number}]
+func (ds *Downloads) join(f *File, number int64) *part {
+	p := ds.expected[place{f.ID, number}]
 	if p == nil || (!p.download.answered && p.download.file.Hops < f.Hops) {
 		return nil
 	}
@@ -56,27 +56,27 @@ func (all *Downloads) join(f *File, number int64) *part {
 }
 
 // find is join with the lock.
-func (all *Downloads) find(f *File, number int64) *part {
-	all.mu.Lock()
-	defer all.mu.Unlock()
-	return all.join(f, number)
+func (ds *Downloads) find(f *File, number int64) *part {
+	ds.mu.Lock()
+	defer ds.mu.Unlock()
+	return ds.join(f, number)
 }
 
 // begin returns the first part of a new download, which the caller starts or fails. If another download expects that
 // part, begin returns it instead. The caller releases the part.
-func (all *Downloads) begin(f *File, first, end int64) (p *part, isNew bool) {
-	all.mu.Lock()
-	defer all.mu.Unlock()
+func (ds *Downloads) begin(f *File, first, end int64) (p *part, isNew bool) {
+	ds.mu.Lock()
+	defer ds.mu.Unlock()
 
-	if p := all.join(f, first); p != nil {
+	if p := ds.join(f, first); p != nil {
 		return p, false
 	}
 
-	p = &part{number: first, download: &download{all: all, file: f, end: end, readers: 1}, wanted: true}
-	if all.expected == nil {
-		all.expected = map[place]*part{}
+	p = &part{number: first, download: &download{all: ds, file: f, end: end, readers: 1}, wanted: true}
+	if ds.expected == nil {
+		ds.expected = map[place]*part{}
 	}
-	all.expected[place{f.ID, first}] = p
+	ds.expected[place{f.ID, first}] = p
 	return p, true
 }
 
@@ -148,7 +148,7 @@ func (d *download) change(do func()) {
 	d.notify()
 }
 
-// notify wakes all waiters. The caller holds all.mu.
+// notify wakes all waiters. The caller holds d.all.mu.
 func (d *download) notify() {
 	if d.changed != nil {
 		close(d.changed)

@@ -41,8 +41,8 @@ type Reader struct {
 }
 
 // NewReader returns a Reader for a client that wants a span. It may read other bytes too. ctx ends its waits.
-func (all *Downloads) NewReader(ctx context.Context, f *File, wanted Span, reading Reading) *Reader {
-	return &Reader{ctx: ctx, downloads: all, file: f, reading: reading, wanted: wanted}
+func (ds *Downloads) NewReader(ctx context.Context, f *File, wanted Span, reading Reading) *Reader {
+	return &Reader{ctx: ctx, downloads: ds, file: f, reading: reading, wanted: wanted}
 }
 
 // Adopt takes over a response that the caller has fetched. It holds the bytes of a span of whole parts.

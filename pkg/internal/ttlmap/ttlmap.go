@@ -24,13 +24,13 @@ type entry[V any] struct {
 }
 
 // Get returns the value of key, unless it has expired.
-func (s *Map[V]) Get(key string, now time.Time) (v V, ok bool) {
-	if s.n.Load() == 0 {
+func (m *Map[V]) Get(key string, now time.Time) (v V, ok bool) {
+	if m.n.Load() == 0 {
 		return v, false
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	n, ok := s.by[key]
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	n, ok := m.by[key]
 	if !ok || now.After(n.until) {
 		return v, false
 	}
@@ -38,37 +38,37 @@ func (s *Map[V]) Get(key string, now time.Time) (v V, ok bool) {
 }
 
 // Put sets the value of key and its expiry time.
-func (s *Map[V]) Put(key string, v V, until, now time.Time) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.by == nil {
-		s.by = map[string]entry[V]{}
+func (m *Map[V]) Put(key string, v V, until, now time.Time) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.by == nil {
+		m.by = map[string]entry[V]{}
 	}
-	if len(s.by) >= maxEntries {
-		s.sweep(now)
+	if len(m.by) >= maxEntries {
+		m.sweep(now)
 	}
-	s.by[key] = entry[V]{v, until}
-	s.n.Store(int64(len(s.by)))
+	m.by[key] = entry[V]{v, until}
+	m.n.Store(int64(len(m.by)))
 }
 
-// sweep removes expired entries, then arbitrary ones until a quarter is free. The caller holds s.mu.
-func (s *Map[V]) sweep(now time.Time) {
-	maps.DeleteFunc(s.by, func(_ string, n entry[V]) bool { return now.After(n.until) })
-	for key := range s.by {
-		if len(s.by) < maxEntries*3/4 {
+// sweep removes expired entries, then arbitrary ones until a quarter is free. The caller holds m.mu.
+func (m *Map[V]) sweep(now time.Time) {
+	maps.DeleteFunc(m.by, func(_ string, n entry[V]) bool { return now.After(n.until) })
+	for key := range m.by {
+		if len(m.by) < maxEntries*3/4 {
 			return
 		}
-		delete(s.by, key)
+		delete(m.by, key)
 	}
 }
 
 // Delete removes key.
-func (s *Map[V]) Delete(key string) {
-	if s.n.Load() == 0 {
+func (m *Map[V]) Delete(key string) {
+	if m.n.Load() == 0 {
 		return
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	delete(s.by, key)
-	s.n.Store(int64(len(s.by)))
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	delete(m.by, key)
+	m.n.Store(int64(len(m.by)))
 }

@@ -27,8 +27,8 @@ const fromUpstream = "upstream"
 // Other is the error for a source's response that applies to the whole batch. The caller closes it.
 type Other struct{ Answer *fetch.Answer }
 
-func (e *Other) Error() string { return "assemble: no elements from " + e.Answer.Source.Name }
-func (e *Other) Close() error  { return e.Answer.Response.Body.Close() }
+func (o *Other) Error() string { return "assemble: no elements from " + o.Answer.Source.Name }
+func (o *Other) Close() error  { return o.Answer.Response.Body.Close() }
 
 // NewJob describes a batch for the engine. fromMirror means that an origin may wait for another server.
 func NewJob(engine *gather.Engine, catalogue *leader.Version, batch *elements.Batch, whole *httpcache.Request,

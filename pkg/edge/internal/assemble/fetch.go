@@ -173,14 +173,14 @@ func (s *Source) adopt(ctx context.Context, batch *gather.Results, answer *fetch
 		if r.BatchOnly {
 			request = element.Second
 		}
-		f := adopter.Adopt(ctx, request, r.Header, bytes.Clone(r.Body)) // the store must not retain the other results
+		resp := adopter.Adopt(ctx, request, r.Header, bytes.Clone(r.Body)) // the store must not retain other results
 
 		data := leader.Expected
-		if f != nil && f.OtherData {
-			data = s.Judge(answer.Source, f.Entry.Header, len(r.Body) == 0)
+		if resp != nil && resp.OtherData {
+			data = s.Judge(answer.Source, resp.Entry.Header, len(r.Body) == 0)
 		}
 		standby := data == leader.Standby || data == leader.Refused
-		unusable := f == nil || f.OtherData
+		unusable := resp == nil || resp.OtherData
 
 		switch {
 		case standby && element.Response == nil && s.Strict(answer.Source):
@@ -189,18 +189,18 @@ func (s *Source) adopt(ctx context.Context, batch *gather.Results, answer *fetch
 		case standby: // a stored result is better, even if it is stale
 			batch.Irregular = true
 			if !batch.UseStaleAt(i) && data != leader.Refused {
-				batch.Put(i, f, r.BatchOnly, gather.FromOrigin)
+				batch.Put(i, resp, r.BatchOnly, gather.FromOrigin)
 			}
 		case unusable: // the leading origin's data may have changed
 			return gather.ErrWhole
 		case !fromEdge:
-			batch.Put(i, f, r.BatchOnly, gather.FromOrigin)
-		case f.Reuse.TTL > 0:
-			batch.Put(i, f, r.BatchOnly, gather.FromPeer)
-		case s.FromMirror && !f.Purged(): // a slow fetch can outlast the lifetime
-			batch.Put(i, f, r.BatchOnly, gather.FromStaleCopy)
-		case f.Reuse.StaleIfError:
-			batch.Put(i, f, r.BatchOnly, gather.Missing)
+			batch.Put(i, resp, r.BatchOnly, gather.FromOrigin)
+		case resp.Reuse.TTL > 0:
+			batch.Put(i, resp, r.BatchOnly, gather.FromPeer)
+		case s.FromMirror && !resp.Purged(): // a slow fetch can outlast the lifetime
+			batch.Put(i, resp, r.BatchOnly, gather.FromStaleCopy)
+		case resp.Reuse.StaleIfError:
+			batch.Put(i, resp, r.BatchOnly, gather.Missing)
 		}
 	}
 	return nil

@@ -60,7 +60,7 @@ func (a absence) after(err error, now time.Time) absence {
 }
 
 // recordAbsence updates o.absence after a poll, and logs a new warning.
-func (c *Keeper) recordAbsence(o *origin, err error) {
+func (k *Keeper) recordAbsence(o *origin, err error) {
 	if o.version != nil && err != nil { // it has had a catalogue, so the response comes from something in between
 		return
 	}
@@ -68,9 +68,9 @@ func (c *Keeper) recordAbsence(o *origin, err error) {
 	before := o.absence
 	o.absence = before.after(err, time.Now())
 
-	warning := o.warning(c.Current())
+	warning := o.warning(k.Current())
 	if before.interval == 0 && warning != "" {
-		c.Settings().Logger.Warn(warning, "error", err)
+		k.Settings().Logger.Warn(warning, "error", err)
 	}
 }
 

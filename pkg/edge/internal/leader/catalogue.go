@@ -68,23 +68,23 @@ func New(c Config) *Keeper {
 }
 
 // View returns the catalogue in use and the roles of the origins.
-func (c *Keeper) View() *View { return c.view.Load() }
+func (k *Keeper) View() *View { return k.view.Load() }
 
 // Current returns the catalogue in use, or nil.
-func (c *Keeper) Current() *Version { return c.View().Current }
+func (k *Keeper) Current() *Version { return k.View().Current }
 
 // Keys returns the current catalogue's key builder, or nil.
-func (c *Keeper) Keys() *cachekey.Keys {
-	if s := c.Current(); s != nil {
-		return s.Keys
+func (k *Keeper) Keys() *cachekey.Keys {
+	if v := k.Current(); v != nil {
+		return v.Keys
 	}
 	return nil
 }
 
 // Canaries returns the probe targets, one per endpoint class, or nil without a catalogue.
-func (c *Keeper) Canaries() []apispec.Canary {
-	if s := c.Current(); s != nil {
-		return s.canaries
+func (k *Keeper) Canaries() []apispec.Canary {
+	if v := k.Current(); v != nil {
+		return v.canaries
 	}
 	return nil
 }
@@ -115,38 +115,38 @@ func parse(text []byte) (*Version, error) {
 		canaries: spec.Canaries()}, nil
 }
 
-// Summary describes the catalogue for a status report. It returns nil if s is nil.
-func (s *Version) Summary() *status.Catalogue {
-	if s == nil {
+// Summary describes the catalogue for a status report. It returns nil if v is nil.
+func (v *Version) Summary() *status.Catalogue {
+	if v == nil {
 		return nil
 	}
-	c := s.Index.Catalogue()
-	return &status.Catalogue{Title: c.Title, Hash: s.Hash, Release: c.Release, Endpoints: len(c.Endpoints),
-		Since: s.since}
+	c := v.Index.Catalogue()
+	return &status.Catalogue{Title: c.Title, Hash: v.Hash, Release: c.Release, Endpoints: len(c.Endpoints),
+		Since: v.since}
 }
 
 // publish replaces the view with that of the state. from names the source of its catalogue.
-func (c *Keeper) publish(e event, from string) {
-	old, next := c.View(), c.state.current
+func (k *Keeper) publish(e event, from string) {
+	old, next := k.View(), k.state.current
 
 	current := old.Current
 	changed := next != nil && (current == nil || current.Hash != next.Hash)
 	if changed {
 		current = new(*next)
 		current.since = e.now
-		c.Settings().Logger.Info("catalogue in use", "hash", next.Hash, "release", next.data.Release,
+		k.Settings().Logger.Info("catalogue in use", "hash", next.Hash, "release", next.data.Release,
 			"endpoints", len(next.Index.Catalogue().Endpoints), "fingerprint", next.data.Fingerprint, "from", from)
 	}
 
-	view := newView(current, c.state, e, c.origins)
-	c.view.Store(view)
+	view := newView(current, k.state, e, k.origins)
+	k.view.Store(view)
 	close(old.outdated)
 
 	if changed {
-		c.Changed()
+		k.Changed()
 	}
 	if !view.routesAs(old) {
-		c.RolesChanged()
-		c.PollNow() // the origin's health counts again
+		k.RolesChanged()
+		k.PollNow() // the origin's health counts again
 	}
 }

@@ -24,12 +24,12 @@ type downloaded struct {
 }
 
 // download gets the catalogue of a source. extra holds further request headers, and may be nil. It logs a failure.
-func (c *Keeper) download(
+func (k *Keeper) download(
 	ctx context.Context, o origin, timeout time.Duration, extra http.Header,
 ) (got downloaded, err error) {
 	defer func() {
 		if err != nil {
-			c.Settings().Logger.Debug("no catalogue", "source", o.source.Name, "error", err)
+			k.Settings().Logger.Debug("no catalogue", "source", o.source.Name, "error", err)
 		}
 	}()
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -41,7 +41,7 @@ func (c *Keeper) download(
 		h.Set("If-None-Match", o.etag)
 	}
 
-	a, err := c.Fetcher.Do(ctx, []fetch.Source{o.source}, fetch.Request{Method: http.MethodGet,
+	a, err := k.Fetcher.Do(ctx, []fetch.Source{o.source}, fetch.Request{Method: http.MethodGet,
 		Target: apispec.WellKnown, Header: h, Repeatable: true})
 	if err != nil {
 		return got, err
@@ -68,7 +68,7 @@ func (c *Keeper) download(
 		return got, err
 	}
 
-	got.version, got.etag = c.View().known(text), etag
+	got.version, got.etag = k.View().known(text), etag
 	if got.version == nil {
 		got.version, err = parse(text)
 	}

@@ -49,12 +49,12 @@ func (d data) precedes(other data) bool {
 	return d.Release != other.Release && !newer(d.Release, other.Release)
 }
 
-// published describes the published folder behind a catalogue. It is nil if there is none, or if s is nil.
-func (s *Version) published() *apispec.Published {
-	if s == nil {
+// published describes the published folder behind a catalogue. It is nil if there is none, or if v is nil.
+func (v *Version) published() *apispec.Published {
+	if v == nil {
 		return nil
 	}
-	return s.Index.Catalogue().Published
+	return v.Index.Catalogue().Published
 }
 
 // newer reports whether release a is known to follow b. Only numbers have an order: "none" neither precedes nor follows
@@ -72,10 +72,10 @@ func newer(a, b string) bool {
 	return err == nil && x > y
 }
 
-// compareSpecies lists the species of current that s lacks, and counts those for which it has other data. Without
-// fingerprints, s tells nothing about its species.
-func (s *Version) compareSpecies(current *Version) (lacking []string, differing int) {
-	own := s.Index.Catalogue().Fingerprints
+// compareSpecies lists the species of current that v lacks, and counts those for which it has other data. Without
+// fingerprints, v tells nothing about its species.
+func (v *Version) compareSpecies(current *Version) (lacking []string, differing int) {
+	own := v.Index.Catalogue().Fingerprints
 	if len(own) == 0 {
 		return nil, 0
 	}

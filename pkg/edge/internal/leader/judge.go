@@ -17,21 +17,21 @@ func labelOf(h http.Header) label {
 	return label{h.Get(apispec.ReleaseField), h.Get(apispec.FingerprintField)}
 }
 
-// mayHaveProduced reports whether a response may come from the data of s. A nil s explains nothing.
-func (s *Version) mayHaveProduced(l label) bool {
-	if s == nil {
+// mayHaveProduced reports whether a response may come from the data of v. It reports false if v is nil.
+func (v *Version) mayHaveProduced(l label) bool {
+	if v == nil {
 		return false
 	}
 
-	spec := s.Index.Catalogue()
+	spec := v.Index.Catalogue()
 	if l.release == "" || spec.Release == "" {
 		return true
 	}
-	return s.hasRelease(l.release) && (l.fingerprint == "" || spec.Fingerprints.Match(l.fingerprint))
+	return v.hasRelease(l.release) && (l.fingerprint == "" || spec.Fingerprints.Match(l.fingerprint))
 }
 
-func (s *Version) hasRelease(release string) bool {
-	spec := s.Index.Catalogue()
+func (v *Version) hasRelease(release string) bool {
+	spec := v.Index.Catalogue()
 	return release == spec.Release || slices.Contains(spec.OtherReleases, release)
 }
 
@@ -47,28 +47,28 @@ const (
 
 // CatchUp returns once the region has decided whether to switch to the data of a source's response. Newer data must not
 // reach a client while the region still serves the old data.
-func (c *Keeper) CatchUp(source fetch.Source, h http.Header) {
-	current := c.Current()
+func (k *Keeper) CatchUp(source fetch.Source, h http.Header) {
+	current := k.Current()
 	got := labelOf(h)
-	p := c.poller.Load()
+	p := k.poller.Load()
 
 	if current == nil || p == nil || current.mayHaveProduced(got) {
 		return
 	}
 
 	switch {
-	case source.Kind == fetch.Region && c.Replicated():
+	case source.Kind == fetch.Region && k.Replicated():
 		p.catchUpWithRegion(source, got)
 	case source.Kind != fetch.Origin:
-	case c.Replicated() || !newer(current.data.Release, got.release) || current.hasRelease(got.release):
+	case k.Replicated() || !newer(current.data.Release, got.release) || current.hasRelease(got.release):
 		p.catchUpWithOrigin(source.Name, got) // a higher serial may have an older release
 	}
 }
 
 // Judge returns the verdict on a source's response with the header h, for a request that arrived under the view asked.
 // absence means that the response says, or may say, that something does not exist.
-func (c *Keeper) Judge(asked *View, source fetch.Source, h http.Header, absence bool) Verdict {
-	return c.Settled(func() {}).judge(asked, source, h, absence)
+func (k *Keeper) Judge(asked *View, source fetch.Source, h http.Header, absence bool) Verdict {
+	return k.Settled(func() {}).judge(asked, source, h, absence)
 }
 
 // judge is [Keeper.Judge] under the latest view.
@@ -103,21 +103,21 @@ func (v *View) Compare(source fetch.Source, h http.Header) Verdict {
 	return Standby
 }
 
-// Matches reports whether a response with the header h has the release and the content of s. One that names no release
+// Matches reports whether a response with the header h has the release and the content of v. One that names no release
 // does.
-func (s *Version) Matches(h http.Header) bool {
-	spec, got := s.Index.Catalogue(), labelOf(h)
+func (v *Version) Matches(h http.Header) bool {
+	spec, got := v.Index.Catalogue(), labelOf(h)
 	unnamed := got.release == "" || spec.Release == ""
-	return unnamed || (s.hasRelease(got.release) && spec.Fingerprints.Match(got.fingerprint))
+	return unnamed || (v.hasRelease(got.release) && spec.Fingerprints.Match(got.fingerprint))
 }
 
 // Fingerprint returns the fingerprint of all the data.
-func (s *Version) Fingerprint() string { return s.data.Fingerprint }
+func (v *Version) Fingerprint() string { return v.data.Fingerprint }
 
 // MustNotMix reports whether a source's results with other data must stay out of a batch. That includes the leading
 // origin, which may have been a standby when the batch began.
-func (c *Keeper) MustNotMix(source fetch.Source) bool {
-	view := c.View()
+func (k *Keeper) MustNotMix(source fetch.Source) bool {
+	view := k.View()
 	return source.Name == view.Leader || (view.replicated() && view.strict(source))
 }
 
@@ -135,7 +135,7 @@ func (v *View) strict(source fetch.Source) bool {
 }
 
 // Replicated reports whether the data in use, or that of any origin, comes from a published folder.
-func (c *Keeper) Replicated() bool { return c.View().replicated() }
+func (k *Keeper) Replicated() bool { return k.View().replicated() }
 
 func (v *View) replicated() bool {
 	published := func(o observation) bool { return o.version.published() != nil }

@@ -82,16 +82,16 @@ type poller struct {
 }
 
 // Run polls for the catalogues until ctx ends, and makes every step. A silent origin delays no other.
-func (c *Keeper) Run(ctx context.Context) {
-	p := &poller{Keeper: c, ctx: ctx, messages: make(chan message), told: map[string]data{}}
-	if c.Current() == nil && len(c.Origins()) > 1 {
+func (k *Keeper) Run(ctx context.Context) {
+	p := &poller{Keeper: k, ctx: ctx, messages: make(chan message), told: map[string]data{}}
+	if k.Current() == nil && len(k.Origins()) > 1 {
 		p.adviceUntil = time.Now().Add(adviceWithin)
 	}
 
-	c.poller.Store(p)
+	k.poller.Store(p)
 	defer p.stop()
 
-	if len(c.siblings()) > 0 { // the region may have switched while this node was down
+	if len(k.siblings()) > 0 { // the region may have switched while this node was down
 		p.agreeThen(p.holdRequests())
 	}
 
@@ -109,7 +109,7 @@ func (c *Keeper) Run(ctx context.Context) {
 		case m := <-p.messages:
 			interval = p.handle(m)
 			close(m.done)
-		case <-c.wake:
+		case <-k.wake:
 			woken = true
 		case <-ctx.Done():
 			return
@@ -193,12 +193,12 @@ func (p *poller) handle(m message) time.Duration {
 }
 
 // observe updates the list of origins, and returns it as an event.
-func (c *Keeper) observe(reachable []fetch.Source) event {
-	cfg, known := c.Settings(), c.origins
+func (k *Keeper) observe(reachable []fetch.Source) event {
+	cfg, known := k.Settings(), k.origins
 	e := event{now: cfg.Now(), takeover: cfg.Takeover}
 
-	c.origins = nil
-	for _, source := range c.Origins() {
+	k.origins = nil
+	for _, source := range k.Origins() {
 		o := &origin{}
 		if i := slices.IndexFunc(known, func(o *origin) bool { return o.name == source.Name }); i >= 0 {
 			o = known[i]
@@ -216,7 +216,7 @@ func (c *Keeper) observe(reachable []fetch.Source) event {
 		overdue := !o.pending.IsZero() && e.now.Sub(o.pending) >= silentAfter+2*o.source.Latency
 		o.silent = o.failed || o.late || overdue
 
-		c.origins, e.origins = append(c.origins, o), append(e.origins, o.observation)
+		k.origins, e.origins = append(k.origins, o), append(e.origins, o.observation)
 	}
 	return e
 }
@@ -333,22 +333,22 @@ func (p *poller) startPeers(now time.Time) {
 }
 
 // PollNow makes Run poll without waiting for the interval.
-func (c *Keeper) PollNow() {
-	wake.Signal(c.wake)
+func (k *Keeper) PollNow() {
+	wake.Signal(k.wake)
 }
 
 // Notice takes the tag that the first responding origin has sent to a health probe. It triggers a poll if no origin is
 // known to have that catalogue, or if the tag has just changed to a standby's.
-func (c *Keeper) Notice(tag string) {
-	view := c.View()
+func (k *Keeper) Notice(tag string) {
+	view := k.View()
 	if view.Current == nil || tag == "" {
 		return
 	}
 
-	last := c.noticed.Swap(&tag)
+	last := k.noticed.Swap(&tag)
 	inUse, known := view.tags[tag]
 	changed := last == nil || *last != tag
 	if tag != view.Current.Hash && !inUse && (!known || changed) {
-		c.PollNow()
+		k.PollNow()
 	}
 }

@@ -17,9 +17,9 @@ const promotionVersion = 1
 var errNoData = errors.New("this node has no catalogue, so it follows no origin's data")
 
 // promotion returns the operators' latest promotion, or nil.
-func (c *Keeper) promotion() *status.Promotion {
+func (k *Keeper) promotion() *status.Promotion {
 	var p status.Promotion
-	if json.Unmarshal(c.Promotion(), &p) != nil || p.Version != promotionVersion || p.ID == "" {
+	if json.Unmarshal(k.Promotion(), &p) != nil || p.Version != promotionVersion || p.ID == "" {
 		return nil
 	}
 	return &p
@@ -27,9 +27,9 @@ func (c *Keeper) promotion() *status.Promotion {
 
 // Promote makes this node follow the data of an origin. Origins count from 1. Zero selects the only one that has other
 // data. The caller passes the result to the other nodes.
-func (c *Keeper) Promote(_ context.Context, number int) (status.Promotion, error) {
-	p := c.poller.Load()
-	if p == nil || c.Current() == nil {
+func (k *Keeper) Promote(_ context.Context, number int) (status.Promotion, error) {
+	p := k.poller.Load()
+	if p == nil || k.Current() == nil {
 		return status.Promotion{}, errNoData
 	}
 
@@ -46,9 +46,9 @@ func (c *Keeper) Promote(_ context.Context, number int) (status.Promotion, error
 }
 
 // PreviewPromotion returns the origin that [Keeper.Promote] would follow, and the sorted species that it lacks.
-func (c *Keeper) PreviewPromotion(number int) (origin int, vanishing []string, err error) {
-	p := c.poller.Load()
-	if p == nil || c.Current() == nil {
+func (k *Keeper) PreviewPromotion(number int) (origin int, vanishing []string, err error) {
+	p := k.poller.Load()
+	if p == nil || k.Current() == nil {
 		return 0, nil, errNoData
 	}
 

@@ -52,44 +52,44 @@ func returnRuleOf(isAwaited, isBarred bool) returnRule {
 }
 
 // find returns the entry for d, which may be the awaited data. It reports false if the node has not left d.
-func (p *switchHistory) find(d data) (formerData, bool) {
-	if p.awaits(d) {
-		return formerData{data: p.Awaited}, true
+func (h *switchHistory) find(d data) (formerData, bool) {
+	if h.awaits(d) {
+		return formerData{data: h.Awaited}, true
 	}
 
-	i := slices.IndexFunc(p.Left, func(f formerData) bool { return f.is(d) })
+	i := slices.IndexFunc(h.Left, func(f formerData) bool { return f.is(d) })
 	if i < 0 {
 		return formerData{}, false
 	}
-	return p.Left[i], true
+	return h.Left[i], true
 }
 
-func (p *switchHistory) hasLeft(d data) bool {
-	_, found := p.find(d)
+func (h *switchHistory) hasLeft(d data) bool {
+	_, found := h.find(d)
 	return found
 }
 
-func (p *switchHistory) isBarred(d data) bool {
-	f, _ := p.find(d)
+func (h *switchHistory) isBarred(d data) bool {
+	f, _ := h.find(d)
 	return f.Barred
 }
 
-func (p *switchHistory) awaits(d data) bool { return p.Awaited != (data{}) && p.Awaited.is(d) }
+func (h *switchHistory) awaits(d data) bool { return h.Awaited != (data{}) && h.Awaited.is(d) }
 
 // leave makes f the last entry. Barred data stays barred. Earlier states keep their list.
-func (p *switchHistory) leave(f formerData) {
-	f.Barred = f.Barred || p.isBarred(f.data)
-	p.Left = append(slices.DeleteFunc(slices.Clone(p.Left), func(old formerData) bool { return old.is(f.data) }), f)
+func (h *switchHistory) leave(f formerData) {
+	f.Barred = f.Barred || h.isBarred(f.data)
+	h.Left = append(slices.DeleteFunc(slices.Clone(h.Left), func(old formerData) bool { return old.is(f.data) }), f)
 }
 
 // prune removes the content in use, the awaited data and the oldest entries from the list.
-func (p *switchHistory) prune(inUse data) {
-	if p.Awaited.edition == inUse.edition {
-		p.Awaited = data{}
+func (h *switchHistory) prune(inUse data) {
+	if h.Awaited.edition == inUse.edition {
+		h.Awaited = data{}
 	}
 
-	p.Left = slices.DeleteFunc(slices.Clone(p.Left), func(f formerData) bool {
-		return f.edition == inUse.edition || p.awaits(f.data)
+	h.Left = slices.DeleteFunc(slices.Clone(h.Left), func(f formerData) bool {
+		return f.edition == inUse.edition || h.awaits(f.data)
 	})
-	p.Left = p.Left[max(0, len(p.Left)-maxLeft):]
+	h.Left = h.Left[max(0, len(h.Left)-maxLeft):]
 }

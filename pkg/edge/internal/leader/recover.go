@@ -16,8 +16,8 @@ const comparisonLife = unprobedWait / 2
 //
 // It is for a node that recovers from a freeze. The siblings cannot tell that node of a switch, because their requests
 // wait behind thousands of dead connections. Its own requests are not delayed in that way.
-func (c *Keeper) CompareWithSiblings(waiting func()) {
-	p := c.poller.Load()
+func (k *Keeper) CompareWithSiblings(waiting func()) {
+	p := k.poller.Load()
 	if p == nil {
 		return
 	}

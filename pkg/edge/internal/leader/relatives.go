@@ -8,25 +8,25 @@ import (
 )
 
 // relatives returns the name of this process, and the node's other processes. There are some only during a handover.
-func (c *Keeper) relatives() (self string, others []fetch.Source) {
-	if c.Relatives == nil {
+func (k *Keeper) relatives() (self string, others []fetch.Source) {
+	if k.Relatives == nil {
 		return "", nil
 	}
-	return c.Relatives()
+	return k.Relatives()
 }
 
-func (c *Keeper) isRelative(node fetch.Source) bool {
-	_, others := c.relatives()
+func (k *Keeper) isRelative(node fetch.Source) bool {
+	_, others := k.relatives()
 	return slices.ContainsFunc(others, func(other fetch.Source) bool { return other.Name == node.Name })
 }
 
 // nameAt returns the name by which a sibling knows this process.
-func (c *Keeper) nameAt(sibling fetch.Source) string {
-	if !c.isRelative(sibling) {
-		return c.Settings().Node
+func (k *Keeper) nameAt(sibling fetch.Source) string {
+	if !k.isRelative(sibling) {
+		return k.Settings().Node
 	}
 
-	self, _ := c.relatives()
+	self, _ := k.relatives()
 	return self
 }
 
@@ -35,9 +35,9 @@ func (c *Keeper) nameAt(sibling fetch.Source) string {
 //
 // switched tells that the other node has announced a switch. A relative then has maxPause to respond. Without a switch
 // it has only relativeWait, because the other node may still need the time to announce one.
-func (c *Keeper) AgreeWithRelatives(ctx context.Context, switched bool) {
-	p := c.poller.Load()
-	_, others := c.relatives()
+func (k *Keeper) AgreeWithRelatives(ctx context.Context, switched bool) {
+	p := k.poller.Load()
+	_, others := k.relatives()
 	if p == nil || len(others) == 0 {
 		return
 	}

@@ -27,9 +27,9 @@ type Copies interface {
 
 // Restore loads the catalogue that an earlier run saved, and which origin led. Without the latter, the first origin
 // leads. Call it before Run.
-func (c *Keeper) Restore() {
+func (k *Keeper) Restore() {
 	var version *Version
-	from := c.load(catalogueFile, func(text []byte) (err error) {
+	from := k.load(catalogueFile, func(text []byte) (err error) {
 		version, err = parse(text)
 		return err
 	})
@@ -38,14 +38,14 @@ func (c *Keeper) Restore() {
 	}
 
 	var saved record
-	c.load(recordFile, saved.read)
+	k.load(recordFile, saved.read)
 
-	c.state = restored(saved, version)
-	e := c.observe(nil) // health checks have not begun
+	k.state = restored(saved, version)
+	e := k.observe(nil) // health checks have not begun
 	if len(e.origins) > 0 {
-		c.state.keepListed(e)
+		k.state.keepListed(e)
 	}
-	c.publish(e, from)
+	k.publish(e, from)
 }
 
 // restored returns the state of a node that has saved a record and a catalogue.
@@ -70,8 +70,8 @@ func (r *record) read(text []byte) error {
 }
 
 // load passes the copies of a file to use until it accepts one. It returns where that copy was, or "".
-func (c *Keeper) load(name string, use func([]byte) error) (from string) {
-	cfg := c.Settings()
+func (k *Keeper) load(name string, use func([]byte) error) (from string) {
+	cfg := k.Settings()
 
 	if cfg.State != "" {
 		path := filepath.Join(cfg.State, name)
@@ -106,28 +106,28 @@ func (c *Keeper) load(name string, use func([]byte) error) (from string) {
 
 // saveState saves what has changed. The record comes first, so that after a crash between the two files the node
 // follows the new leader.
-func (c *Keeper) saveState(ctx context.Context) {
-	current, r := c.Current(), c.state.record
+func (k *Keeper) saveState(ctx context.Context) {
+	current, r := k.Current(), k.state.record
 	if current == nil {
 		return
 	}
 
 	r.Version = recordVersion
 	text, _ := json.Marshal(r) // it holds only strings and numbers
-	if !bytes.Equal(text, c.savedRecord) {
-		c.savedRecord = text
-		c.save(ctx, recordFile, text)
+	if !bytes.Equal(text, k.savedRecord) {
+		k.savedRecord = text
+		k.save(ctx, recordFile, text)
 	}
 
-	if current.Hash != c.savedHash {
-		c.savedHash = current.Hash
-		c.save(ctx, catalogueFile, current.Text)
+	if current.Hash != k.savedHash {
+		k.savedHash = current.Hash
+		k.save(ctx, catalogueFile, current.Text)
 	}
 }
 
 // save writes a file to memcached and the state folder.
-func (c *Keeper) save(ctx context.Context, name string, text []byte) {
-	cfg := c.Settings()
+func (k *Keeper) save(ctx context.Context, name string, text []byte) {
+	cfg := k.Settings()
 	if cfg.Copies != nil {
 		cfg.Copies.PutBlob(ctx, name, text)
 	}

@@ -40,8 +40,8 @@ func parseReport(field string) (r report, ok bool) {
 }
 
 // Report returns the catalogue in use, or nil, and the value of [LeadField] that belongs to it.
-func (c *Keeper) Report() (current *Version, field string) {
-	view := c.View()
+func (k *Keeper) Report() (current *Version, field string) {
+	view := k.View()
 	text, _ := json.Marshal(view.report()) // it holds only strings and numbers
 	return view.Current, string(text)
 }
@@ -53,10 +53,10 @@ func (v *View) report() report {
 
 // Settled is like View, but first waits until the siblings have followed a switch to other data. It calls waiting
 // before it blocks.
-func (c *Keeper) Settled(waiting func()) *View {
+func (k *Keeper) Settled(waiting func()) *View {
 	for {
-		view := c.View()
-		pause := c.pause.Load() // read second, because it is stored before the view that it guards
+		view := k.View()
+		pause := k.pause.Load() // read second, because it is stored before the view that it guards
 		if pause == nil {
 			return view
 		}
@@ -92,12 +92,12 @@ func (p *poller) agreeThen(done func()) {
 }
 
 // siblings returns the other processes that answer for this region, including those of this node.
-func (c *Keeper) siblings() []fetch.Source {
-	_, relatives := c.relatives()
-	if c.Siblings == nil {
+func (k *Keeper) siblings() []fetch.Source {
+	_, relatives := k.relatives()
+	if k.Siblings == nil {
 		return relatives
 	}
-	return slices.Concat(relatives, c.Siblings())
+	return slices.Concat(relatives, k.Siblings())
 }
 
 // startAgreeing contacts the reachable siblings that have missed the last switch.
@@ -127,9 +127,9 @@ func (p *poller) startAgreeing() {
 	})
 }
 
-func (c *Keeper) reaches(node fetch.Source) bool {
-	probed := slices.ContainsFunc(c.Peers(), func(peer fetch.Source) bool { return peer.Name == node.Name })
-	return probed || c.isRelative(node)
+func (k *Keeper) reaches(node fetch.Source) bool {
+	probed := slices.ContainsFunc(k.Peers(), func(peer fetch.Source) bool { return peer.Name == node.Name })
+	return probed || k.isRelative(node)
 }
 
 // agreeWithAll gives the relatives a head start over the other nodes. A node that is asked to follow requests this
@@ -195,14 +195,14 @@ func (p *poller) agreeWith(ctx context.Context, sibling fetch.Source, wait time.
 }
 
 // ask returns the state of another node. It is nil if that node has no catalogue or does not report its lead.
-func (c *Keeper) ask(ctx context.Context, node fetch.Source, wait time.Duration, h http.Header) (*peer, error) {
+func (k *Keeper) ask(ctx context.Context, node fetch.Source, wait time.Duration, h http.Header) (*peer, error) {
 	node.Life = 0 // the node sends nothing while it follows
-	known := origin{source: node, observation: observation{version: c.Current()}}
+	known := origin{source: node, observation: observation{version: k.Current()}}
 	if known.version != nil {
 		known.etag = `"` + known.version.Hash + `"`
 	}
 
-	got, err := c.download(ctx, known, wait, h)
+	got, err := k.download(ctx, known, wait, h)
 	if got.header == nil {
 		return nil, err
 	}
@@ -216,13 +216,13 @@ func (c *Keeper) ask(ctx context.Context, node fetch.Source, wait time.Duration,
 
 // FollowSibling returns once this node has decided whether to serve the same data as the named sibling. The name is
 // only a hint: the data's description comes from the sibling itself and from the origins.
-func (c *Keeper) FollowSibling(ctx context.Context, name string) {
-	p := c.poller.Load()
+func (k *Keeper) FollowSibling(ctx context.Context, name string) {
+	p := k.poller.Load()
 	if p == nil {
 		return
 	}
 
-	for _, sibling := range c.siblings() {
+	for _, sibling := range k.siblings() {
 		if sibling.Name != name {
 			continue
 		}

@@ -119,16 +119,18 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 	}
 
 	// Is another node's copy fresh enough? One without an age was fetched for this request.
-	f := cached.Response
-	isCopy := at.caches && len(f.Entry.Header["Age"]) > 0
-	expired := isCopy && f.Storable() && f.Reuse.TTL < 0 && f.Reuse.Verdict != rfc9111.StaleWhileRevalidate
+	fetched := cached.Response
+	isCopy := at.caches && len(fetched.Entry.Header["Age"]) > 0
+	expired := isCopy && fetched.Storable() && fetched.Reuse.TTL < 0 &&
+		fetched.Reuse.Verdict != rfc9111.StaleWhileRevalidate
 
 	switch {
-	case isCopy && !f.Storable() && !m.CanReuse(f, m.now()): // an older version of the edge stored it for another client
+	case isCopy && !fetched.Storable() && !m.CanReuse(fetched, m.now()):
+		// An older version of the edge stored it for another client.
 		return false, errTooStale
-	case expired && (!f.Reuse.StaleIfError || at.stored.Found()):
+	case expired && (!fetched.Reuse.StaleIfError || at.stored.Found()):
 		return false, errTooStale
-	case f.Purged():
+	case fetched.Purged():
 		return !at.caches || !m.Snapshot.Down, nil
 	case expired:
 		originsWouldNotHelp := m.Snapshot.Down || m.Snapshot.Slow || m.fromMirror
@@ -142,7 +144,7 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 	if at.caches && isDenial(status) { // it only repeats one origin's response
 		return false, errUnconfirmed
 	}
-	return false, m.confirm(at, a, f)
+	return false, m.confirm(at, a, fetched)
 }
 
 // judge is [leader.Keeper.Judge] for this request. It has the catalogue polled if the source may be ahead of it.

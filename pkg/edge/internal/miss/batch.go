@@ -58,47 +58,47 @@ func (b *Batch) WantsElements() bool {
 	return b != nil && (b.mode == elements.Stored || b.mode == elements.Whole || b.mode == elements.Part)
 }
 
-// describe returns f, or a copy whose Cache-Status tells the sources of the elements. Either may be nil.
-func (b *Batch) describe(f *httpcache.Response) *httpcache.Response {
-	if b == nil || f == nil || f.FromStore {
-		return f
+// describe returns resp, or a copy whose Cache-Status tells the sources of the elements. Either may be nil.
+func (b *Batch) describe(resp *httpcache.Response) *httpcache.Response {
+	if b == nil || resp == nil || resp.FromStore {
+		return resp
 	}
 	s := b.split.Load()
 	if s == nil {
-		return f
+		return resp
 	}
 
-	g := *f
-	g.Detail = fmt.Sprintf("elements: %d store + %d peer + %d origin", s.Store, s.Peer, s.Origin)
+	described := *resp
+	described.Detail = fmt.Sprintf("elements: %d store + %d peer + %d origin", s.Store, s.Peer, s.Origin)
 
 	switch {
 	case s.Stale > 0:
-		g.Fwd = "stale"
-		g.FwdStatus = 0
-		g.Detail = fmt.Sprintf("%s + %d stale", g.Detail, s.Stale)
+		described.Fwd = "stale"
+		described.FwdStatus = 0
+		described.Detail = fmt.Sprintf("%s + %d stale", described.Detail, s.Stale)
 	case s.Peer+s.Origin == 0:
-		g.Hit = true
-		g.Fwd = ""
-		g.FwdStatus = 0
-		g.Stored = false
+		described.Hit = true
+		described.Fwd = ""
+		described.FwdStatus = 0
+		described.Stored = false
 	case s.Store > 0:
-		g.Fwd = "partial"
+		described.Fwd = "partial"
 	}
-	return &g
+	return &described
 }
 
 // readElements returns the stored elements of the request, or nil if it has none. The caller closes them.
-func (m *miss) readElements(ctx context.Context, p *httpcache.Request) *gather.Results {
+func (m *miss) readElements(ctx context.Context, req *httpcache.Request) *gather.Results {
 	b := m.Batch
 	if b == nil {
 		return nil
 	}
 
-	split := elements.Split(b.catalogue.Index, b.request, elements.Fields(p.Body))
+	split := elements.Split(b.catalogue.Index, b.request, elements.Fields(req.Body))
 	if split == nil {
 		return nil
 	}
-	return assemble.NewJob(&m.batches, b.catalogue, split, p, m.fromMirror).Read(ctx)
+	return assemble.NewJob(&m.batches, b.catalogue, split, req, m.fromMirror).Read(ctx)
 }
 
 // allStored returns the argument of [Caller.AwaitTurn]. A batch of stored elements must not queue behind the client's
@@ -118,11 +118,11 @@ func (m *miss) allStored() func(context.Context) bool {
 
 // assemble gets the elements from the store and from the sources of an attempt. The error is [gather.ErrWhole] if the
 // batch cannot be split. See [assemble.Source.Whole] for allowWhole.
-func (m *miss) assemble(ctx context.Context, at attempt, p *httpcache.Request, out fetch.Request,
+func (m *miss) assemble(ctx context.Context, at attempt, req *httpcache.Request, out fetch.Request,
 	allowWhole bool) (*gather.Results, error) {
 	var batch *gather.Results
 	if m.Batch.splits() || at.fromStore { // stale elements also replace a batch that has failed as a whole
-		batch = m.readElements(ctx, p)
+		batch = m.readElements(ctx, req)
 	}
 	if batch == nil {
 		return nil, gather.ErrWhole
@@ -166,13 +166,13 @@ func refuseElements(a *fetch.Answer, otherData bool) error {
 }
 
 // sendBatch is like send, but sends only the elements that no store has, if it can.
-func (m *miss) sendBatch(ctx context.Context, at attempt, p *httpcache.Request, out fetch.Request) (*fetch.Answer,
+func (m *miss) sendBatch(ctx context.Context, at attempt, req *httpcache.Request, out fetch.Request) (*fetch.Answer,
 	error) {
 	var answer *fetch.Answer
 	began, err := time.Now(), gather.ErrWhole
 
 	if m.Batch != nil {
-		answer, err = m.join(ctx, at, p, out)
+		answer, err = m.join(ctx, at, req, out)
 	}
 	if other, ok := errors.AsType[*assemble.Other](err); ok {
 		return m.keepStoredResults(ctx, out, other.Answer)
@@ -193,10 +193,10 @@ func (m *miss) sendBatch(ctx context.Context, at attempt, p *httpcache.Request, 
 }
 
 // join returns the response that an origin would give to the whole batch.
-func (m *miss) join(ctx context.Context, at attempt, p *httpcache.Request, out fetch.Request) (*fetch.Answer, error) {
+func (m *miss) join(ctx context.Context, at attempt, req *httpcache.Request, out fetch.Request) (*fetch.Answer, error) {
 	m.Batch.split.Store(nil)
 
-	batch, err := m.assemble(ctx, at, p, out, true)
+	batch, err := m.assemble(ctx, at, req, out, true)
 	if err != nil {
 		return nil, err
 	}

@@ -52,8 +52,8 @@ func (m *miss) keepStoredResults(ctx context.Context, r fetch.Request, a *fetch.
 	}
 
 	whole := *m.Request.Request
-	if f := m.Cache.Peek(ctx, &whole); f != nil && f.Entry.Status == http.StatusOK && f.Reuse.StaleIfError {
-		body, _ := f.Entry.Body.Identity() // a damaged copy counts as none
+	if kept := m.Cache.Peek(ctx, &whole); kept != nil && kept.Entry.Status == http.StatusOK && kept.Reuse.StaleIfError {
+		body, _ := kept.Entry.Body.Identity() // a damaged copy counts as none
 		stored = max(stored, countResults(body))
 	}
 

@@ -33,19 +33,19 @@ func isDenial(status int) bool {
 
 func notConfirmed(status int) string { return strconv.Itoa(status) + " not confirmed" }
 
-// confirm is the last part of [miss.accept]. It decides whether f replaces the stored 200 of a catalogue endpoint.
+// confirm is the last part of [miss.accept]. It decides whether resp replaces the stored 200 of a catalogue endpoint.
 //
 // An origin that briefly loses its data returns 404 or 400 for everything, which must not empty the cache. The
 // stored response is served until a second origin, or the same one a second later, agrees. If two origins
 // disagree, the one with the data wins. Deliberate refusals (401, 403, 410, 451) apply at once.
-func (m *miss) confirm(at attempt, a *fetch.Answer, f *httpcache.Response) error {
-	status, now := f.FwdStatus, m.now()
+func (m *miss) confirm(at attempt, a *fetch.Answer, resp *httpcache.Response) error {
+	status, now := resp.FwdStatus, m.now()
 	secondOpinion := at.refused != nil && at.refused.reason == errUnconfirmed
 
 	if !isDenial(status) {
 		switch status {
 		case http.StatusUnauthorized, http.StatusForbidden, http.StatusGone, http.StatusUnavailableForLegalReasons:
-			f.Replaces = true
+			resp.Replaces = true
 		}
 		if secondOpinion {
 			m.Metrics().Negative("overruled")
@@ -56,7 +56,7 @@ func (m *miss) confirm(at attempt, a *fetch.Answer, f *httpcache.Response) error
 	}
 
 	if !at.stored.StaleIfError() { // the origin forbids serving it stale
-		f.Replaces = true
+		resp.Replaces = true
 		return nil
 	}
 
@@ -65,7 +65,7 @@ func (m *miss) confirm(at attempt, a *fetch.Answer, f *httpcache.Response) error
 	if repeated && (secondOpinion || now.Sub(earlier.since) >= confirmAfter) {
 		m.unconfirmed.Delete(m.Key)
 		m.Metrics().Negative("replaced")
-		f.Replaces = true
+		resp.Replaces = true
 		return nil
 	}
 

@@ -23,15 +23,15 @@ func (m *miss) mayHold(replica fetch.Source) bool {
 
 // allowForPartialReplicas adapts the origins' step. A partial replica passes its health checks, but may answer 421.
 func (m *miss) allowForPartialReplicas(st *step) {
-	w := m.Snapshot
-	reachable := w.ReachableOrigins(m.class)
-	if !slices.ContainsFunc(reachable, w.IsPartial) {
+	snapshot := m.Snapshot
+	reachable := snapshot.ReachableOrigins(m.class)
+	if !slices.ContainsFunc(reachable, snapshot.IsPartial) {
 		return
 	}
 
 	var first, doubtful []fetch.Source
 	for _, origin := range reachable {
-		if w.IsPartial(origin) && !m.Resendable && !m.mayHold(origin) {
+		if snapshot.IsPartial(origin) && !m.Resendable && !m.mayHold(origin) {
 			doubtful = append(doubtful, origin)
 		} else {
 			first = append(first, origin)
@@ -39,7 +39,7 @@ func (m *miss) allowForPartialReplicas(st *step) {
 	}
 
 	unreachable := st.sources[len(reachable):]
-	if w.OnlyPartial && m.Repeatable {
+	if snapshot.OnlyPartial && m.Repeatable {
 		unreachable = m.withOutageTimeouts(unreachable)
 		st.reachableOnly = true
 	}

@@ -30,11 +30,11 @@ const (
 	onlyCaches                 // no region has an origin
 )
 
-func outlookOf(w *topology.Snapshot, class string) outlook {
+func outlookOf(snapshot *topology.Snapshot, class string) outlook {
 	switch {
-	case w.RegionsFirst(class), w.OnlyPartial && w.OtherRegionHasOrigin(class):
+	case snapshot.RegionsFirst(class), snapshot.OnlyPartial && snapshot.OtherRegionHasOrigin(class):
 		return otherOrigin
-	case w.Down:
+	case snapshot.Down:
 		return onlyCaches
 	}
 	return uncertain

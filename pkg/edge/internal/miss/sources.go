@@ -38,14 +38,14 @@ type step struct {
 
 // sources lists the steps of a miss. If shared is false, other caches cannot help.
 func (m *miss) sources(shared bool) []step {
-	w := m.Snapshot
+	snapshot := m.Snapshot
 	originsStep := m.originsStep()
 	useCaches := shared && m.AcceptsCaches()
 	steps := make([]step, 0, 4)
 
 	// One node of the region fetches each key. A request from another edge has passed it already.
-	if useCaches && m.Hops == 0 && !slices.Contains(w.LostClasses, m.class) {
-		owner, other := w.Owner(m.OwnerKey())
+	if useCaches && m.Hops == 0 && !slices.Contains(snapshot.LostClasses, m.class) {
+		owner, other := snapshot.Owner(m.OwnerKey())
 		if other && m.KeepsCredentials(owner) {
 			steps = append(steps, step{kind: sibling, sources: []fetch.Source{owner}, origins: originsStep.sources})
 		}
@@ -56,7 +56,7 @@ func (m *miss) sources(shared bool) []step {
 
 	// Other regions come first if the origins are known to fail, or are slower than theirs.
 	regionsStep, useRegions := m.regionsStep()
-	regionsFirst := useRegions && w.RegionsFirst(m.class)
+	regionsFirst := useRegions && snapshot.RegionsFirst(m.class)
 	if regionsFirst {
 		steps = append(steps, regionsStep)
 	}
@@ -102,18 +102,18 @@ func (m *miss) sourcesToPass(out fetch.Request) []step {
 }
 
 func (m *miss) originsStep() step {
-	w := m.Snapshot
-	list, down := w.Origins(m.class)
+	snapshot := m.Snapshot
+	list, down := snapshot.Origins(m.class)
 
 	st := step{kind: origins, sources: list}
 	m.allowForPartialReplicas(&st)
 
 	switch {
-	case m.Hops > 0 && (down || slices.Contains(w.LostClasses, m.class)):
+	case m.Hops > 0 && (down || slices.Contains(snapshot.LostClasses, m.class)):
 		st.timeout = downForwardedTimeout
 	case down:
 		st.timeout = downTimeout
-	case w.Busy:
+	case snapshot.Busy:
 		st.staleTimeout = downTimeout
 	}
 	return st
@@ -125,14 +125,14 @@ func (m *miss) regionsStep() (st step, ok bool) {
 		return st, false
 	}
 
-	w := m.Snapshot
-	nodes := w.RegionSources(m.class, m.OwnerKey())
+	snapshot := m.Snapshot
+	nodes := snapshot.RegionSources(m.class, m.OwnerKey())
 	if len(nodes) == 0 || !fetch.KeepsAuthorization(m.Header, nodes) {
 		return st, false
 	}
 
 	st = step{kind: regions, sources: nodes}
-	onlyCaches := (w.Down || w.OnlyPartial) && !w.OtherRegionHasOrigin(m.class)
+	onlyCaches := (snapshot.Down || snapshot.OnlyPartial) && !snapshot.OtherRegionHasOrigin(m.class)
 
 	switch {
 	case m.renewal: // no client waits

@@ -24,8 +24,9 @@ func (m *miss) tryShared(ctx context.Context, at attempt) (Reply, error) {
 		flight.Responds = func(time.Time) bool { return true }
 	}
 
-	flight.Fetch = func(ctx context.Context, p *httpcache.Request, stored httpcache.Lookup) (*httpcache.Response, error) {
-		return m.load(ctx, at, p, stored)
+	flight.Fetch = func(ctx context.Context, req *httpcache.Request,
+		stored httpcache.Lookup) (*httpcache.Response, error) {
+		return m.load(ctx, at, req, stored)
 	}
 
 	lostCookie := false
@@ -34,8 +35,8 @@ func (m *miss) tryShared(ctx context.Context, at attempt) (Reply, error) {
 	}
 
 	if m.renewal {
-		f, err := m.Cache.Await(ctx, flight)
-		return Reply{Result: httpcache.Result{Response: f}, reserve: err == nil && f.Reserve}, err
+		resp, err := m.Cache.Await(ctx, flight)
+		return Reply{Result: httpcache.Result{Response: resp}, reserve: err == nil && resp.Reserve}, err
 	}
 
 	res, err := m.Cache.Join(ctx, flight)
@@ -60,17 +61,17 @@ func (m *miss) tryShared(ctx context.Context, at attempt) (Reply, error) {
 }
 
 // load is the work of a flight: send the request, accept the response and read it.
-func (m *miss) load(ctx context.Context, at attempt, p *httpcache.Request, stored httpcache.Lookup) (*httpcache.Response,
-	error) {
+func (m *miss) load(ctx context.Context, at attempt, req *httpcache.Request,
+	stored httpcache.Lookup) (*httpcache.Response, error) {
 	at.stored = stored
 	if !at.validates {
 		stored = stored.WithoutResponse()
 	}
 
-	got, err := m.Cache.Ask(ctx, p, stored, time.Until(at.deadline),
+	got, err := m.Cache.Ask(ctx, req, stored, time.Until(at.deadline),
 		func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) {
 			if m.Batch != nil || m.isListPost() {
-				return m.sendBatch(ctx, at, p, out)
+				return m.sendBatch(ctx, at, req, out)
 			}
 			return at.send(m, ctx, at, out)
 		})
@@ -84,7 +85,7 @@ func (m *miss) load(ctx context.Context, at attempt, p *httpcache.Request, store
 		return nil, err
 	}
 
-	f, err := m.Cache.Read(ctx, got, slices.Concat(at.sources, at.origins), m.timeout())
+	resp, err := m.Cache.Read(ctx, got, slices.Concat(at.sources, at.origins), m.timeout())
 	if errors.Is(err, httpcache.ErrTruncated) {
 		return nil, refuse(got.Answer, errInvalid)
 	}
@@ -93,14 +94,14 @@ func (m *miss) load(ctx context.Context, at attempt, p *httpcache.Request, store
 	}
 
 	// A long body is not downloaded just in case.
-	isCopy := reserve && !httpcache.Unusable(f.FwdStatus)
-	if isCopy && f.Stream != nil {
-		f.Discard()
+	isCopy := reserve && !httpcache.Unusable(resp.FwdStatus)
+	if isCopy && resp.Stream != nil {
+		resp.Discard()
 		return nil, errTooStale
 	}
 
-	f.Reserve = reserve && f.Stream == nil
-	return f, nil
+	resp.Reserve = reserve && resp.Stream == nil
+	return resp, nil
 }
 
 // asOutage hides a timeout that was shortened because the origins are down.

@@ -212,7 +212,7 @@ func onlyAddressFails(address, node health.TargetStatus) bool {
 //
 // A failed address probe counts only under three conditions. This node can use the family. It has reached the other
 // node itself since then. One of that node's addresses has responded before, so they are routable from here.
-func (tr *Tracker) observeAddresses(w *Snapshot, view *health.View) {
+func (tr *Tracker) observeAddresses(snap *Snapshot, view *health.View) {
 	stated := tr.publishedAddresses()
 	if len(stated) == 0 {
 		return
@@ -230,23 +230,23 @@ func (tr *Tracker) observeAddresses(w *Snapshot, view *health.View) {
 		}
 	}
 
-	w.Addresses = map[region.Name][]PublicAddress{}
+	snap.Addresses = map[region.Name][]PublicAddress{}
 	known := map[region.Name]map[int]bool{} // per family, whether a serving node is reachable
-	for _, n := range w.members {
+	for _, n := range snap.members {
 		list := stated[n.Node]
 		if (!n.Self && !n.present()) || len(list) == 0 {
 			continue
 		}
 
-		serving := slices.Contains(w.servingNodes[n.Region], n.Node)
+		serving := slices.Contains(snap.servingNodes[n.Region], n.Node)
 		answered := slices.ContainsFunc(list, func(a netip.Addr) bool {
 			return !view.Status[AddressID(n.Node, a)].LastOK.IsZero()
 		})
 
 		for _, a := range list {
-			reached := n.Self || w.own[n.Node] != health.Serving || !has[family(a)] || !answered ||
+			reached := n.Self || snap.own[n.Node] != health.Serving || !has[family(a)] || !answered ||
 				!onlyAddressFails(view.Status[AddressID(n.Node, a)], view.Status[NodeID(n.Node)])
-			w.Addresses[n.Region] = append(w.Addresses[n.Region], PublicAddress{a, serving && reached})
+			snap.Addresses[n.Region] = append(snap.Addresses[n.Region], PublicAddress{a, serving && reached})
 			if serving {
 				if known[n.Region] == nil {
 					known[n.Region] = map[int]bool{}
@@ -257,17 +257,17 @@ func (tr *Tracker) observeAddresses(w *Snapshot, view *health.View) {
 	}
 
 	for name, families := range known {
-		s := w.Status[name]
+		s := snap.Status[name]
 		if reached, listed := families[4]; listed && !reached {
 			s.NoV4 = true
 		}
 		if reached, listed := families[6]; listed && !reached {
 			s.NoV6 = true
 		}
-		w.Status[name] = s
+		snap.Status[name] = s
 	}
 
-	for name, s := range w.Status {
-		w.Status[name] = reach.WithObstacles(s, w.Addresses[name])
+	for name, s := range snap.Status {
+		snap.Status[name] = reach.WithObstacles(s, snap.Addresses[name])
 	}
 }

@@ -72,9 +72,9 @@ func (tr *Tracker) publishDatasets(views []*View) {
 
 	wanted := map[string]datasetFacts{}
 	for _, v := range views {
-		w := v.Snapshot()
-		wanted[cfg.Node+"/"+string(v.name)] = datasetFacts{Served: true, OriginRTT: w.shield.originRTT,
-			Without: w.dampedLosses[:min(len(w.dampedLosses), maxAnnouncedClasses)]}
+		snap := v.Snapshot()
+		wanted[cfg.Node+"/"+string(v.name)] = datasetFacts{Served: true, OriginRTT: snap.shield.originRTT,
+			Without: snap.dampedLosses[:min(len(snap.dampedLosses), maxAnnouncedClasses)]}
 	}
 
 	published := map[string][]byte{}
@@ -102,50 +102,50 @@ func (tr *Tracker) publishDatasets(views []*View) {
 
 // membersServing returns the members that serve the snapshot's dataset. A probe tells that sooner than gossip does,
 // but a large network probes only some nodes.
-func (w *Snapshot) membersServing(all []Member) []Member {
-	if w.Dataset == "" {
+func (snap *Snapshot) membersServing(all []Member) []Member {
+	if snap.Dataset == "" {
 		return all
 	}
 
 	return slices.DeleteFunc(slices.Clone(all), func(n Member) bool {
-		probe := w.health.Status[NodeID(n.Node)]
-		_, listed := probe.Datasets[w.Dataset]
+		probe := snap.health.Status[NodeID(n.Node)]
+		_, listed := probe.Datasets[snap.Dataset]
 		confirmed := listed && probe.Answers()
 
-		return !n.Self && !confirmed && !w.announced[n.Node].Served
+		return !n.Self && !confirmed && !snap.announced[n.Node].Served
 	})
 }
 
 // originsOf returns what another node reports about its origins for the snapshot's dataset.
-func (w *Snapshot) originsOf(n Member) health.OriginReport {
-	probe := w.health.Status[NodeID(n.Node)]
-	if w.Dataset == "" {
+func (snap *Snapshot) originsOf(n Member) health.OriginReport {
+	probe := snap.health.Status[NodeID(n.Node)]
+	if snap.Dataset == "" {
 		return health.OriginReport{Without: probe.Without, None: probe.NoOrigin, Slow: probe.SlowOrigin}
 	}
 
-	if origins, listed := probe.Datasets[w.Dataset]; listed {
+	if origins, listed := probe.Datasets[snap.Dataset]; listed {
 		return origins
 	}
-	return health.OriginReport{Without: w.announced[n.Node].Without}
+	return health.OriginReport{Without: snap.announced[n.Node].Without}
 }
 
 // unprobedLosses returns the lost endpoint classes of a node that this one does not probe.
-func (w *Snapshot) unprobedLosses(n Member) []string {
-	if w.Dataset == "" {
-		return w.verdicts[n.Node].Without
+func (snap *Snapshot) unprobedLosses(n Member) []string {
+	if snap.Dataset == "" {
+		return snap.verdicts[n.Node].Without
 	}
-	return w.announced[n.Node].Without
+	return snap.announced[n.Node].Without
 }
 
 // originRTT returns another node's round-trip time to its origin for the snapshot's dataset, or 0.
-func (w *Snapshot) originRTT(node string) time.Duration {
-	if w.Dataset == "" {
-		return w.facts[node].OriginRTT
+func (snap *Snapshot) originRTT(node string) time.Duration {
+	if snap.Dataset == "" {
+		return snap.facts[node].OriginRTT
 	}
-	return w.announced[node].OriginRTT
+	return snap.announced[node].OriginRTT
 }
 
 // ownOrigins returns what this node reports about its origins.
-func (w *Snapshot) ownOrigins() health.OriginReport {
-	return health.OriginReport{Without: w.LostClasses, None: w.Down || w.Busy, Slow: w.Slow}
+func (snap *Snapshot) ownOrigins() health.OriginReport {
+	return health.OriginReport{Without: snap.LostClasses, None: snap.Down || snap.Busy, Slow: snap.Slow}
 }

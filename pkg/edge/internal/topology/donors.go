@@ -19,20 +19,20 @@ type Donor struct {
 
 // Donors returns the siblings, then the parent's nodes, then other nodes by distance. It relies on membership, because
 // a starting node has few probe results.
-func (w *Snapshot) Donors() (donors []Donor) {
-	for _, n := range w.members {
-		token := w.facts[n.Node].WarmToken
-		if n.Self || n.State != "alive" || token == "" || w.verdicts[n.Node].State == health.Unreachable {
+func (snap *Snapshot) Donors() (donors []Donor) {
+	for _, n := range snap.members {
+		token := snap.facts[n.Node].WarmToken
+		if n.Self || n.State != "alive" || token == "" || snap.verdicts[n.Node].State == health.Unreachable {
 			continue
 		}
-		if s, ok := w.nodeSource(n, fetch.Region); ok {
+		if s, ok := snap.nodeSource(n, fetch.Region); ok {
 			donors = append(donors, Donor{s, n.Region, token})
 		}
 	}
-	self, _ := w.Map.Region(w.Self)
+	self, _ := snap.Map.Region(snap.Self)
 	distance := func(d Donor) float64 {
-		switch r, known := w.Map.Region(d.Region); {
-		case d.Region == w.Self:
+		switch r, known := snap.Map.Region(d.Region); {
+		case d.Region == snap.Self:
 			return -2
 		case d.Region == self.Parent:
 			return -1

@@ -125,13 +125,13 @@ func (tr *Tracker) UpdateLoad(now time.Time) (changed bool) {
 	before := m.rate.at
 	m.rate = m.rate.next(tr.Served(), now)
 
-	w := tr.Snapshot()
-	own, known := m.published, m.gather(tr, w)
+	snap := tr.Snapshot()
+	own, known := m.published, m.gather(tr, snap)
 	own.RPS = m.rate.perSecond
-	if self, ok := w.Map.Region(cfg.Region); ok && !before.IsZero() {
+	if self, ok := snap.Map.Region(cfg.Region); ok && !before.IsZero() {
 		total := known[cfg.Region].RPS
-		if w.leads(cfg.Node) {
-			m.share = nextSpill(m.share, total, self.SoftRPS, known.spareCapacity(w, cfg.Region), now.Sub(before))
+		if snap.leads(cfg.Node) {
+			m.share = nextSpill(m.share, total, self.SoftRPS, known.spareCapacity(snap, cfg.Region), now.Sub(before))
 			own.Spill, own.Over = roundToStep(m.share, own.Spill), exceedsHardLimit(total, self.HardRPS, own.Over)
 		} else { // follow the leader, to be able to take over
 			own.Spill, own.Over = known[cfg.Region].Spill, known[cfg.Region].Over
@@ -143,7 +143,7 @@ func (tr *Tracker) UpdateLoad(now time.Time) (changed bool) {
 	}
 
 	urgent := own.Spill != m.published.Spill || own.Over != m.published.Over
-	due := now.Sub(m.publishedAt) >= publishInterval(len(w.members))
+	due := now.Sub(m.publishedAt) >= publishInterval(len(snap.members))
 	isNews := m.publishedAt.IsZero() || own.differsEnough(m.published)
 	if cfg.Statements != nil && (urgent || (due && isNews)) {
 		if text, err := json.Marshal(own); err == nil && cfg.Statements.Share(LoadTopic, cfg.Node, text) == nil {
@@ -166,7 +166,7 @@ func (tr *Tracker) Served() uint64 {
 }
 
 // gather totals the load reports per region. The caller holds m.mu.
-func (m *loadMeter) gather(tr *Tracker, w *Snapshot) loads {
+func (m *loadMeter) gather(tr *Tracker, snap *Snapshot) loads {
 	cfg := tr.Settings()
 	reports := map[string]loadReport{}
 	if cfg.Statements != nil {
@@ -179,10 +179,10 @@ func (m *loadMeter) gather(tr *Tracker, w *Snapshot) loads {
 	}
 	reports[cfg.Node] = loadReport{RPS: m.rate.perSecond, Spill: m.published.Spill, Over: m.published.Over}
 	known := loads{}
-	for _, r := range w.Map.Regions() {
+	for _, r := range snap.Map.Regions() {
 		var sum loadReport
 		first := ""
-		for _, n := range w.nodesOf(r.Name) {
+		for _, n := range snap.nodesOf(r.Name) {
 			l := reports[n]
 			sum.RPS += l.RPS
 			if first == "" || n < first {
@@ -197,17 +197,17 @@ func (m *loadMeter) gather(tr *Tracker, w *Snapshot) loads {
 }
 
 // nodesOf returns the names of a region's serving nodes.
-func (w *Snapshot) nodesOf(r region.Name) []string { return w.servingNodes[r] }
+func (snap *Snapshot) nodesOf(r region.Name) []string { return snap.servingNodes[r] }
 
 // leads reports whether node is this region's leader: the first serving node by name.
-func (w *Snapshot) leads(node string) bool {
-	return !slices.ContainsFunc(w.nodesOf(w.Self), func(n string) bool { return n < node })
+func (snap *Snapshot) leads(node string) bool {
+	return !slices.ContainsFunc(snap.nodesOf(snap.Self), func(n string) bool { return n < node })
 }
 
 // spareCapacity returns the spare capacity of all regions except r, up to their soft limits.
-func (l loads) spareCapacity(w *Snapshot, r region.Name) (sum float64) {
-	for _, other := range w.Map.Regions() {
-		if other.Name == r || !w.Status[other.Name].Serving || other.State != region.Serving {
+func (l loads) spareCapacity(snap *Snapshot, r region.Name) (sum float64) {
+	for _, other := range snap.Map.Regions() {
+		if other.Name == r || !snap.Status[other.Name].Serving || other.State != region.Serving {
 			continue
 		}
 		if other.SoftRPS <= 0 {
@@ -237,8 +237,8 @@ func (tr *Tracker) Load(r region.Name) (perSecond float64, spill int, over bool)
 }
 
 // CountForwarded notes a request from another node. A sibling's request already counts as that sibling's load.
-func (tr *Tracker) CountForwarded(w *Snapshot, node string) {
-	if slices.ContainsFunc(w.members, func(n Member) bool { return n.Node == node && n.Region == w.Self }) {
+func (tr *Tracker) CountForwarded(snap *Snapshot, node string) {
+	if slices.ContainsFunc(snap.members, func(n Member) bool { return n.Node == node && n.Region == snap.Self }) {
 		tr.load.siblings.Add(1)
 	}
 }

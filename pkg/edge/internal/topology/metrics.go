@@ -8,31 +8,31 @@ import (
 )
 
 // updateMetrics records a new snapshot. old may be nil.
-func updateMetrics(metrics *observe.Metrics, old, w *Snapshot) {
-	dataset := string(cmp.Or(w.Dataset, region.DefaultDataset))
-	metrics.DatasetOrigins(dataset, w.Down || w.Busy)
+func updateMetrics(metrics *observe.Metrics, old, snap *Snapshot) {
+	dataset := string(cmp.Or(snap.Dataset, region.DefaultDataset))
+	metrics.DatasetOrigins(dataset, snap.Down || snap.Busy)
 
-	for name, s := range w.Status {
+	for name, s := range snap.Status {
 		metrics.DatasetRegion(dataset, string(name), s.Serving, len(s.Without))
 	}
 
-	if w.Dataset == "" {
-		countChanges(metrics, old, w)
+	if snap.Dataset == "" {
+		countChanges(metrics, old, snap)
 	}
 
-	if old == nil || old.Map == w.Map {
+	if old == nil || old.Map == snap.Map {
 		return
 	}
 	for name := range old.Status {
-		if _, known := w.Status[name]; !known {
+		if _, known := snap.Status[name]; !known {
 			metrics.NoRegion(string(name))
 		}
 	}
 }
 
 // countChanges updates the region metrics of the default dataset. old may be nil.
-func countChanges(metrics *observe.Metrics, old, w *Snapshot) {
-	for name, s := range w.Status {
+func countChanges(metrics *observe.Metrics, old, snap *Snapshot) {
+	for name, s := range snap.Status {
 		changed := false
 		if old != nil {
 			before, known := old.Status[name]

@@ -12,22 +12,22 @@ const neighbourShare = 10
 
 // Neighbours returns the nodes whose stores are worth a query before a source: the siblings, and the nodes of regions
 // that are much nearer than the origin that will respond. originRTT is zero if it is unknown.
-func (w *Snapshot) Neighbours(class string, before fetch.Source) (sources []fetch.Source, originRTT time.Duration) {
-	origins, _ := w.Origins(class)
+func (snap *Snapshot) Neighbours(class string, before fetch.Source) (sources []fetch.Source, originRTT time.Duration) {
+	origins, _ := snap.Origins(class)
 	if before.Kind.Edge() && len(origins) > 0 {
 		before = origins[0]
 	}
-	originRTT = w.health.Status["origin "+before.Name].RTT
+	originRTT = snap.health.Status["origin "+before.Name].RTT
 
-	for name, nodes := range w.Nodes {
+	for name, nodes := range snap.Nodes {
 		for _, n := range nodes {
 			kind := fetch.Region
-			if name == w.Self {
+			if name == snap.Self {
 				kind = fetch.Sibling
 			} else if n.RTT == 0 || n.RTT*neighbourShare > originRTT {
 				continue
 			}
-			if s, ok := w.nodeSource(n, kind); ok {
+			if s, ok := snap.nodeSource(n, kind); ok {
 				sources = append(sources, s)
 			}
 		}

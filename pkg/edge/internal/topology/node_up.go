@@ -24,13 +24,13 @@ func (tr *Tracker) IsDown(s fetch.Source) bool {
 }
 
 // markNodes tracks the other nodes of a new snapshot. A draining node keeps its requests, because it finishes them.
-func (o *originContexts) markNodes(w *Snapshot) {
+func (o *originContexts) markNodes(snap *Snapshot) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
-	responds := make(map[string]bool, len(w.members))
-	for _, n := range w.members {
-		probe := w.health.Status[NodeID(n.Node)]
+	responds := make(map[string]bool, len(snap.members))
+	for _, n := range snap.members {
+		probe := snap.health.Status[NodeID(n.Node)]
 		if !n.Self && (probe.Answers() || probe.State == health.Draining) {
 			responds[n.Node] = true
 			o.track(n.Node, true)

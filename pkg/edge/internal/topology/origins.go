@@ -72,7 +72,7 @@ func (v *View) originTargets() (targets []health.Target) {
 
 // observeOrigins records each origin's state and the classes that no origin serves. It reports whether all origins are
 // unreachable by the damped state, which isolation depends on.
-func (v *View) observeOrigins(w *Snapshot, view *health.View) (unreached bool) {
+func (v *View) observeOrigins(snap *Snapshot, view *health.View) (unreached bool) {
 	origins, canaries := v.probedOrigins(), v.config.Canaries()
 
 	byOrigin := make([][]health.TargetStatus, len(origins))
@@ -117,21 +117,21 @@ func (v *View) observeOrigins(w *Snapshot, view *health.View) (unreached bool) {
 
 		s.published = o.published
 		s.replica = o.replica
-		w.origins = append(w.origins, s)
+		snap.origins = append(snap.origins, s)
 	}
 
-	w.Slow = allSlow(w.origins)
-	w.Down = !slices.ContainsFunc(w.origins, func(o originState) bool { return o.state != health.Unreachable })
-	if !w.Down {
+	snap.Slow = allSlow(snap.origins)
+	snap.Down = !slices.ContainsFunc(snap.origins, func(o originState) bool { return o.state != health.Unreachable })
+	if !snap.Down {
 		for class, n := range losers {
 			if n == len(origins) {
-				w.LostClasses = append(w.LostClasses, class)
+				snap.LostClasses = append(snap.LostClasses, class)
 			}
 		}
-		slices.Sort(w.LostClasses)
+		slices.Sort(snap.LostClasses)
 	}
 
-	return !w.Slow && !reached
+	return !snap.Slow && !reached
 }
 
 // fetchState returns an origin's state without damping. Clients are never redirected to an origin, so flapping is
@@ -176,28 +176,28 @@ func classLost(c health.TargetStatus, byOrigin [][]health.TargetStatus) bool {
 
 // Origins returns the origins for an endpoint class, or for any class if it is empty. Origins that serve the class
 // come first, then slow ones, then those that lost it, then unreachable ones. The caller must not modify the slice.
-func (w *Snapshot) Origins(class string) (sources []fetch.Source, down bool) {
-	if s, ok := w.sources[class]; ok {
-		return s, w.Down
+func (snap *Snapshot) Origins(class string) (sources []fetch.Source, down bool) {
+	if s, ok := snap.sources[class]; ok {
+		return s, snap.Down
 	}
-	return w.sources[""], w.Down
+	return snap.sources[""], snap.Down
 }
 
 // order precomputes the results of Origins.
-func (w *Snapshot) order() {
-	w.sources = map[string][]fetch.Source{"": w.ordered("")}
-	for _, o := range w.origins {
+func (snap *Snapshot) order() {
+	snap.sources = map[string][]fetch.Source{"": snap.ordered("")}
+	for _, o := range snap.origins {
 		for _, class := range slices.Concat(o.lost, o.slowClasses) {
-			if w.sources[class] == nil {
-				w.sources[class] = w.ordered(class)
+			if snap.sources[class] == nil {
+				snap.sources[class] = snap.ordered(class)
 			}
 		}
 	}
 }
 
-func (w *Snapshot) ordered(class string) []fetch.Source {
+func (snap *Snapshot) ordered(class string) []fetch.Source {
 	var tiers [4][]fetch.Source
-	for _, o := range w.origins {
+	for _, o := range snap.origins {
 		tier := 0
 		switch {
 		case o.state == health.Unreachable:
@@ -213,9 +213,9 @@ func (w *Snapshot) ordered(class string) []fetch.Source {
 }
 
 // ReachableOrigins is like Origins but omits unreachable origins.
-func (w *Snapshot) ReachableOrigins(class string) []fetch.Source {
-	sources, _ := w.Origins(class)
-	for _, o := range w.origins {
+func (snap *Snapshot) ReachableOrigins(class string) []fetch.Source {
+	sources, _ := snap.Origins(class)
+	for _, o := range snap.origins {
 		if o.state == health.Unreachable {
 			sources = sources[:len(sources)-1] // they are sorted last
 		}
@@ -241,17 +241,18 @@ type cancellable struct {
 
 // mark sets Source.Up for the origins of a new snapshot. A busy origin is not cancelled if no other source exists.
 // An origin that is already lost remains a last resort until all are lost, when other regions are the better choice.
-func (o *originContexts) mark(w *Snapshot) {
+func (o *originContexts) mark(snap *Snapshot) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	maps.DeleteFunc(o.up, func(name string, _ cancellable) bool { // a removed origin finishes its requests
-		return name != anyOrigin && !slices.ContainsFunc(w.origins, func(s originState) bool { return s.source.Name == name })
+		hasName := func(s originState) bool { return s.source.Name == name }
+		return name != anyOrigin && !slices.ContainsFunc(snap.origins, hasName)
 	})
-	others := w.OtherRegionHasOrigin("") || (!w.Down && !w.Busy)
+	others := snap.OtherRegionHasOrigin("") || (!snap.Down && !snap.Busy)
 	usable := func(s originState) bool { return s.state != health.Unreachable || (!others && s.busy) }
-	last := o.track(anyOrigin, slices.ContainsFunc(w.origins, usable))
-	for i, s := range w.origins {
-		w.origins[i].source.Up = cmp.Or(o.track(s.source.Name, usable(s)), last)
+	last := o.track(anyOrigin, slices.ContainsFunc(snap.origins, usable))
+	for i, s := range snap.origins {
+		snap.origins[i].source.Up = cmp.Or(o.track(s.source.Name, usable(s)), last)
 	}
 }
 

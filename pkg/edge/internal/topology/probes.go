@@ -92,22 +92,22 @@ func (tr *Tracker) Report(a fetch.Attempt) {
 }
 
 // ProbeAnswer returns this node's response to a health probe, without its draining state and process ID.
-// w is the default dataset's snapshot.
-func (w *Snapshot) ProbeAnswer() health.Answer {
-	own := w.ownOrigins()
+// snap is the default dataset's snapshot.
+func (snap *Snapshot) ProbeAnswer() health.Answer {
+	own := snap.ownOrigins()
 	return health.Answer{State: health.Serving, Without: own.Without, NoOrigin: own.None, SlowOrigin: own.Slow,
-		Datasets: w.datasets, Release: w.fromOrigins(func(t health.TargetStatus) string { return t.Release })}
+		Datasets: snap.datasets, Release: snap.fromOrigins(func(t health.TargetStatus) string { return t.Release })}
 }
 
 // CatalogueTag returns the catalogue version that the origins report to probes, or "".
-func (w *Snapshot) CatalogueTag() string {
-	return w.fromOrigins(func(t health.TargetStatus) string { return t.Catalogue })
+func (snap *Snapshot) CatalogueTag() string {
+	return snap.fromOrigins(func(t health.TargetStatus) string { return t.Catalogue })
 }
 
 // fromOrigins returns the first non-empty value of field among the responding origins.
-func (w *Snapshot) fromOrigins(field func(health.TargetStatus) string) string {
-	for _, o := range w.origins {
-		if t := w.health.Status["origin "+o.source.Name]; t.Answers() && field(t) != "" {
+func (snap *Snapshot) fromOrigins(field func(health.TargetStatus) string) string {
+	for _, o := range snap.origins {
+		if t := snap.health.Status["origin "+o.source.Name]; t.Answers() && field(t) != "" {
 			return field(t)
 		}
 	}

@@ -14,23 +14,23 @@ import (
 )
 
 // observeRegions records the status and the nodes of each region.
-func (tr *Tracker) observeRegions(w *Snapshot, now time.Time) {
-	for _, r := range w.Map.Regions() {
-		s := tr.observeRegion(w, r.Name, now)
+func (tr *Tracker) observeRegions(snap *Snapshot, now time.Time) {
+	for _, r := range snap.Map.Regions() {
+		s := tr.observeRegion(snap, r.Name, now)
 		_, s.Spill, s.Overloaded = tr.Load(r.Name)
-		s.Draining = w.drained["region "+string(r.Name)]
-		w.Status[r.Name] = s
+		s.Draining = snap.drained["region "+string(r.Name)]
+		snap.Status[r.Name] = s
 
-		if nodes := w.Nodes[r.Name]; len(nodes) > 0 {
+		if nodes := snap.Nodes[r.Name]; len(nodes) > 0 {
 			slices.SortStableFunc(nodes, byRTT)
-			w.RTT[r.Name] = nodes[0].RTT
+			snap.RTT[r.Name] = nodes[0].RTT
 		}
 	}
 }
 
 // observeRegion derives a region's status from its nodes.
-func (tr *Tracker) observeRegion(w *Snapshot, name region.Name, now time.Time) (s route.Status) {
-	for _, n := range w.members {
+func (tr *Tracker) observeRegion(snap *Snapshot, name region.Name, now time.Time) (s route.Status) {
+	for _, n := range snap.members {
 		if n.Region != name {
 			continue
 		}
@@ -43,13 +43,13 @@ func (tr *Tracker) observeRegion(w *Snapshot, name region.Name, now time.Time) (
 			continue
 		}
 
-		lost, problem := tr.observeNode(w, n, now)
+		lost, problem := tr.observeNode(snap, n, now)
 		if problem != "" {
 			s.Why = problem
 			continue
 		}
 
-		w.servingNodes[name] = append(w.servingNodes[name], n.Node)
+		snap.servingNodes[name] = append(snap.servingNodes[name], n.Node)
 		s.Nodes++
 		if s.Nodes == 1 {
 			s.Without = lost
@@ -58,8 +58,8 @@ func (tr *Tracker) observeRegion(w *Snapshot, name region.Name, now time.Time) (
 		}
 	}
 
-	if s.Nodes == 0 && w.Dataset != "" {
-		s.Why = cmp.Or(s.Why, "none of its nodes serves "+string(w.Dataset))
+	if s.Nodes == 0 && snap.Dataset != "" {
+		s.Why = cmp.Or(s.Why, "none of its nodes serves "+string(snap.Dataset))
 	}
 	if s.Nodes == 0 {
 		s.Why = cmp.Or(s.Why, "no node of it is known")
@@ -67,7 +67,7 @@ func (tr *Tracker) observeRegion(w *Snapshot, name region.Name, now time.Time) (
 	}
 
 	s.Serving, s.Why = true, fmt.Sprintf("%d of its nodes serving", s.Nodes)
-	if v := w.votes[name]; v.For < v.Of && name != w.Self {
+	if v := snap.votes[name]; v.For < v.Of && name != snap.Self {
 		s.Why += ", " + describeVotes(v)
 	}
 	if len(s.Without) > 0 {
@@ -76,35 +76,35 @@ func (tr *Tracker) observeRegion(w *Snapshot, name region.Name, now time.Time) (
 	return s
 }
 
-// observeNode records a live member in w. It returns the node's lost endpoint classes, or why it is not serving.
-func (tr *Tracker) observeNode(w *Snapshot, n Member, now time.Time) (lost []string, problem string) {
-	t, v := w.health.Status[NodeID(n.Node)], w.verdicts[n.Node]
-	if old := w.votes[n.Region]; !n.Self && (v.For > old.For || old.Of == 0) {
-		w.votes[n.Region] = v
+// observeNode records a live member in snap. It returns the node's lost endpoint classes, or why it is not serving.
+func (tr *Tracker) observeNode(snap *Snapshot, n Member, now time.Time) (lost []string, problem string) {
+	t, v := snap.health.Status[NodeID(n.Node)], snap.verdicts[n.Node]
+	if old := snap.votes[n.Region]; !n.Self && (v.For > old.For || old.Of == 0) {
+		snap.votes[n.Region] = v
 	}
 
-	switch until, drained := w.drained["node "+n.Node]; {
+	switch until, drained := snap.drained["node "+n.Node]; {
 	case n.Self && tr.draining.Load():
 		return nil, n.Node + " is draining"
 	case drained:
 		return nil, n.Node + " is draining " + until
 	case n.Self:
-		w.Local = append(w.Local, n.Node)
-		return w.dampedLosses, ""
+		snap.Local = append(snap.Local, n.Node)
+		return snap.dampedLosses, ""
 	}
 
 	if t.Answers() && now.Sub(t.LastOK) <= MaxProbeAge {
-		w.Nodes[n.Region] = append(w.Nodes[n.Region], n)
-		if n.Region == w.Self {
-			w.Local = append(w.Local, n.Node)
+		snap.Nodes[n.Region] = append(snap.Nodes[n.Region], n)
+		if n.Region == snap.Self {
+			snap.Local = append(snap.Local, n.Node)
 		}
 	}
 
-	switch own, probed := w.own[n.Node]; {
+	switch own, probed := snap.own[n.Node]; {
 	case v.State == health.Serving && probed:
-		return w.originsOf(n).Without, ""
+		return snap.originsOf(n).Without, ""
 	case v.State == health.Serving:
-		return w.unprobedLosses(n), ""
+		return snap.unprobedLosses(n), ""
 	case v.State == health.Unreachable && t.State == health.Serving && own == health.Unreachable:
 		return nil, fmt.Sprintf("%s has not answered for %s", n.Node,
 			words.Duration(now.Sub(t.LastOK).Round(time.Second)))

@@ -18,14 +18,16 @@ const endless = time.Duration(math.MaxInt64)
 func (s originState) partial() bool { return s.published != nil && !s.published.Complete() }
 
 // IsPartial reports whether an origin lacks some databases of its published folder.
-func (w *Snapshot) IsPartial(origin fetch.Source) bool {
-	return slices.ContainsFunc(w.origins, func(o originState) bool { return o.partial() && o.source.Name == origin.Name })
+func (snap *Snapshot) IsPartial(origin fetch.Source) bool {
+	return slices.ContainsFunc(snap.origins, func(o originState) bool {
+		return o.partial() && o.source.Name == origin.Name
+	})
 }
 
 // mainOrigin returns the first reachable origin that is not partial. It gets the misses that no other source takes.
-func (w *Snapshot) mainOrigin() (fetch.Source, bool) {
-	for _, origin := range w.ReachableOrigins("") {
-		if !w.IsPartial(origin) {
+func (snap *Snapshot) mainOrigin() (fetch.Source, bool) {
+	for _, origin := range snap.ReachableOrigins("") {
+		if !snap.IsPartial(origin) {
 			return origin, true
 		}
 	}
@@ -33,19 +35,19 @@ func (w *Snapshot) mainOrigin() (fetch.Source, bool) {
 }
 
 // observeReplicas finds the replicas to ask first. The snapshot already has its origins and its shield.
-func (v *View) observeReplicas(w *Snapshot) {
-	main, hasMain := w.mainOrigin()
-	w.OnlyPartial = !hasMain && len(w.ReachableOrigins("")) > 0
+func (v *View) observeReplicas(snap *Snapshot) {
+	main, hasMain := snap.mainOrigin()
+	snap.OnlyPartial = !hasMain && len(snap.ReachableOrigins("")) > 0
 
-	toMain, throughEdge := v.shields.originRTT(main.Name), v.timeThroughEdge(w)
-	for i := range w.origins {
-		o := &w.origins[i]
+	toMain, throughEdge := v.shields.originRTT(main.Name), v.timeThroughEdge(snap)
+	for i := range snap.origins {
+		o := &snap.origins[i]
 		o.rtt = v.shields.originRTT(o.source.Name)
 
 		isMain := o.source.Name == main.Name
 		o.unused = o.whyNotFirst(isNear(o.rtt, toMain, throughEdge, isMain))
 		if o.unused == "" {
-			w.near = append(w.near, o)
+			snap.near = append(snap.near, o)
 		}
 
 		getsAllMisses := isMain && throughEdge == endless
@@ -53,7 +55,7 @@ func (v *View) observeReplicas(w *Snapshot) {
 			o.unused = ""
 		}
 	}
-	slices.SortStableFunc(w.near, func(a, b *originState) int { return cmp.Compare(a.rtt, b.rtt) })
+	slices.SortStableFunc(snap.near, func(a, b *originState) int { return cmp.Compare(a.rtt, b.rtt) })
 }
 
 // whyNotFirst returns the first condition for a replica that the origin fails, or "".
@@ -86,11 +88,11 @@ func isNear(rtt, toMain, throughEdge time.Duration, isMain bool) bool {
 }
 
 // timeThroughEdge returns the least time of a miss that goes to the parent, or else through the shield to its origin.
-func (v *View) timeThroughEdge(w *Snapshot) time.Duration {
-	self, _ := w.Map.Region(w.Self)
-	nodes, onward := w.Nodes[self.Parent], time.Duration(0)
-	if len(nodes) == 0 && len(w.shield.sources) > 0 {
-		nodes, onward = w.Nodes[w.shield.region], w.shield.onward
+func (v *View) timeThroughEdge(snap *Snapshot) time.Duration {
+	self, _ := snap.Map.Region(snap.Self)
+	nodes, onward := snap.Nodes[self.Parent], time.Duration(0)
+	if len(nodes) == 0 && len(snap.shield.sources) > 0 {
+		nodes, onward = snap.Nodes[snap.shield.region], snap.shield.onward
 	}
 
 	way := endless
@@ -107,8 +109,8 @@ func (s *shieldState) originRTT(name string) time.Duration {
 
 // NearReplicas returns a new list of the replicas that serve an endpoint class and are nearer than the usual way of a
 // miss, the nearest first. It does not consider their data.
-func (w *Snapshot) NearReplicas(class string) (sources []fetch.Source) {
-	for _, r := range w.near {
+func (snap *Snapshot) NearReplicas(class string) (sources []fetch.Source) {
+	for _, r := range snap.near {
 		if !slices.Contains(r.lost, class) && !slices.Contains(r.slowClasses, class) {
 			sources = append(sources, r.source)
 		}
@@ -117,11 +119,13 @@ func (w *Snapshot) NearReplicas(class string) (sources []fetch.Source) {
 }
 
 // IsNearReplica reports whether NearReplicas may return a source.
-func (w *Snapshot) IsNearReplica(s fetch.Source) bool {
-	return slices.ContainsFunc(w.near, func(r *originState) bool { return r.source.Name == s.Name })
+func (snap *Snapshot) IsNearReplica(s fetch.Source) bool {
+	return slices.ContainsFunc(snap.near, func(r *originState) bool { return r.source.Name == s.Name })
 }
 
 // IsLocalOrigin reports whether an origin was last measured so near that it counts as a part of this node's region.
-func (w *Snapshot) IsLocalOrigin(name string) bool {
-	return slices.ContainsFunc(w.origins, func(o originState) bool { return o.source.Name == name && o.rtt <= shieldTie })
+func (snap *Snapshot) IsLocalOrigin(name string) bool {
+	return slices.ContainsFunc(snap.origins, func(o originState) bool {
+		return o.source.Name == name && o.rtt <= shieldTie
+	})
 }

@@ -12,26 +12,26 @@ import (
 	"mirrornet/pkg/status"
 )
 
-// Describe adds the network's regions, nodes and origins to s. s.State must already hold this node's state.
-func (w *Snapshot) Describe(s *status.Report, announced map[region.Name]bool) {
-	network := w.Map.Network()
-	s.Canonical = network.Canonical
-	s.Home = network.Home
-	s.Revision = w.Map.Revision()
-	s.Isolated = w.Isolated
-	s.Nearest = w.nearest()
-	s.Shield = w.shield.region
-	s.Moved = w.moved()
+// Describe adds the network's regions, nodes and origins to report, whose State must already hold this node's state.
+func (snap *Snapshot) Describe(report *status.Report, announced map[region.Name]bool) {
+	network := snap.Map.Network()
+	report.Canonical = network.Canonical
+	report.Home = network.Home
+	report.Revision = snap.Map.Revision()
+	report.Isolated = snap.Isolated
+	report.Nearest = snap.nearest()
+	report.Shield = snap.shield.region
+	report.Moved = snap.moved()
 
-	for _, r := range w.Map.Regions() {
-		st := w.World.Status[r.Name]
+	for _, r := range snap.Map.Regions() {
+		st := snap.World.Status[r.Name]
 		state := "serving"
 		switch {
 		case r.State == region.Draining, r.State == region.Retired:
 			state = string(r.State)
 		case st.Draining != "":
 			state, st.Why = string(region.Draining), st.Draining
-		case !st.Serving && w.hasDrainingNode(r.Name):
+		case !st.Serving && snap.hasDrainingNode(r.Name):
 			state = string(region.Draining)
 		case !st.Serving:
 			state = "unreachable"
@@ -39,41 +39,41 @@ func (w *Snapshot) Describe(s *status.Report, announced map[region.Name]bool) {
 			state = string(r.State)
 		}
 
-		s.Regions = append(s.Regions, status.Region{Name: r.Name, Title: r.Title, URL: r.URL, Host: r.Host,
+		report.Regions = append(report.Regions, status.Region{Name: r.Name, Title: r.Title, URL: r.URL, Host: r.Host,
 			Location: Location(r.Location, r.Country), State: state, Why: st.Why, Nodes: st.Nodes,
-			RTT:   Milliseconds(w.RTT[r.Name]),
-			Votes: describeVotes(w.votes[r.Name]), Without: st.Without, NoIPv4: st.NoV4, NoIPv6: st.NoV6,
+			RTT:   Milliseconds(snap.RTT[r.Name]),
+			Votes: describeVotes(snap.votes[r.Name]), Without: st.Without, NoIPv4: st.NoV4, NoIPv6: st.NoV6,
 			Announced: announced[r.Name], Drained: st.Draining, HTTPURL: r.HTTPURL})
 	}
 
-	for _, m := range w.members {
-		t, v := w.health.Status[NodeID(m.Node)], w.verdicts[m.Node]
+	for _, m := range snap.members {
+		t, v := snap.health.Status[NodeID(m.Node)], snap.verdicts[m.Node]
 		n := status.Node{Name: m.Node, Region: m.Region, Membership: m.State, State: stateName(t.State),
 			Votes:    describeVotes(v),
 			Revision: m.Revision, Since: m.Since.UTC(), RTT: Milliseconds(m.RTT), Self: m.Self,
-			NoOrigin: w.originsOf(m).None}
-		if _, probed := w.own[m.Node]; !probed && v.State != "" {
+			NoOrigin: snap.originsOf(m).None}
+		if _, probed := snap.own[m.Node]; !probed && v.State != "" {
 			n.State = string(v.State) // from other nodes' votes
 		}
-		if until, drained := w.drained["node "+m.Node]; drained {
+		if until, drained := snap.drained["node "+m.Node]; drained {
 			n.Drained = until
 			n.State = string(health.Draining)
 		}
 		if m.Self {
-			n.State, n.NoOrigin = s.State, w.Down || w.Busy
+			n.State, n.NoOrigin = report.State, snap.Down || snap.Busy
 		}
-		s.Nodes = append(s.Nodes, n)
+		report.Nodes = append(report.Nodes, n)
 	}
 
-	s.Origins = w.DescribeOrigins()
+	report.Origins = snap.DescribeOrigins()
 }
 
 // DescribeOrigins returns the origins' states, in the configured order.
-func (w *Snapshot) DescribeOrigins() (origins []status.Origin) {
-	for i, o := range w.origins {
-		t := w.health.Status["origin "+o.source.Name]
+func (snap *Snapshot) DescribeOrigins() (origins []status.Origin) {
+	for i, o := range snap.origins {
+		t := snap.health.Status["origin "+o.source.Name]
 		os := status.Origin{Order: i + 1, State: stateName(o.state), Release: t.Release, Without: o.lost, Slow: o.slow}
-		os.Near = w.IsLocalOrigin(o.source.Name)
+		os.Near = snap.IsLocalOrigin(o.source.Name)
 		if o.replica {
 			os.Replica = true
 			os.Unused = o.unused
@@ -88,13 +88,13 @@ func (w *Snapshot) DescribeOrigins() (origins []status.Origin) {
 }
 
 // hasDrainingNode reports whether a live node of the region is draining.
-func (w *Snapshot) hasDrainingNode(r region.Name) bool {
-	return slices.ContainsFunc(w.members, func(n Member) bool {
+func (snap *Snapshot) hasDrainingNode(r region.Name) bool {
+	return slices.ContainsFunc(snap.members, func(n Member) bool {
 		if n.Region != r || (!n.present() && !n.Self) {
 			return false
 		}
-		_, drained := w.drained["node "+n.Node]
-		return drained || w.health.Status[NodeID(n.Node)].State == health.Draining
+		_, drained := snap.drained["node "+n.Node]
+		return drained || snap.health.Status[NodeID(n.Node)].State == health.Draining
 	})
 }
 
@@ -112,10 +112,10 @@ func NearestByCountry(r *route.Router) map[string]region.Name {
 }
 
 // movedCountries returns the usual region of each country that another region serves now.
-func (w *Snapshot) movedCountries() map[string]region.Name {
+func (snap *Snapshot) movedCountries() map[string]region.Name {
 	var moved map[string]region.Name
-	nearest := w.nearest()
-	for country, usual := range NearestByCountry(w.Router.AllServing()) {
+	nearest := snap.nearest()
+	for country, usual := range NearestByCountry(snap.Router.AllServing()) {
 		if now := nearest[country]; now == "" || now == usual {
 			continue
 		}

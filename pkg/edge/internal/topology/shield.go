@@ -37,47 +37,47 @@ type shieldState struct {
 }
 
 // observeShield chooses the shield. All nodes apply the same rule to the same published values, so they agree.
-func (v *View) observeShield(w *Snapshot) {
+func (v *View) observeShield(snap *Snapshot) {
 	detour, state := v.tracker.Settings().ShieldDetour, &v.shields
 	if detour <= 0 {
 		return
 	}
 
 	// A partial replica must not attract the misses of other regions.
-	main, ok := w.mainOrigin()
+	main, ok := snap.mainOrigin()
 	own := state.originRTT(main.Name)
 	if !ok || own == endless {
 		return
 	}
-	w.shield.originRTT = own
+	snap.shield.originRTT = own
 
-	candidates := w.shieldCandidates()
-	for rest := maps.Clone(candidates); len(rest) > 0 && len(w.shield.likely) < probedShields; {
-		next := nearestToOrigin(rest, w.Map.Network().Home)
-		w.shield.likely = append(w.shield.likely, next)
+	candidates := snap.shieldCandidates()
+	for rest := maps.Clone(candidates); len(rest) > 0 && len(snap.shield.likely) < probedShields; {
+		next := nearestToOrigin(rest, snap.Map.Network().Home)
+		snap.shield.likely = append(snap.shield.likely, next)
 		delete(rest, next)
 	}
 
 	maps.DeleteFunc(candidates, func(name region.Name, onward time.Duration) bool {
-		return name != w.Self && !slices.ContainsFunc(w.Nodes[name], func(n Member) bool {
+		return name != snap.Self && !slices.ContainsFunc(snap.Nodes[name], func(n Member) bool {
 			return state.rtts[NodeID(n.Node)].value+onward-own <= max(detour, own/4)
 		})
 	})
 
-	w.shield.region = nearestToOrigin(candidates, w.Map.Network().Home)
-	if w.shield.region != w.Self {
-		w.shield.sources, w.shield.onward = state.sources(w), candidates[w.shield.region]
+	snap.shield.region = nearestToOrigin(candidates, snap.Map.Network().Home)
+	if snap.shield.region != snap.Self {
+		snap.shield.sources, snap.shield.onward = state.sources(snap), candidates[snap.shield.region]
 	}
 }
 
 // shieldCandidates returns the round-trip time to the origin of each region that may be the shield. This node's
 // region always competes, so that its misses never move to a region that is farther from the origin.
-func (w *Snapshot) shieldCandidates() map[region.Name]time.Duration {
-	candidates := map[region.Name]time.Duration{w.Self: w.shield.originRTT}
-	for _, n := range w.members {
-		rtt := w.originRTT(n.Node)
+func (snap *Snapshot) shieldCandidates() map[region.Name]time.Duration {
+	candidates := map[region.Name]time.Duration{snap.Self: snap.shield.originRTT}
+	for _, n := range snap.members {
+		rtt := snap.originRTT(n.Node)
 		measured := rtt > 0 && rtt <= time.Minute
-		if n.Self || !measured || w.noOrigin(n) || w.slowerThanSelf(n) || !w.acceptsMisses(n) {
+		if n.Self || !measured || snap.noOrigin(n) || snap.slowerThanSelf(n) || !snap.acceptsMisses(n) {
 			continue
 		}
 		candidates[n.Region] = min(rtt, cmp.Or(candidates[n.Region], rtt))
@@ -86,11 +86,11 @@ func (w *Snapshot) shieldCandidates() map[region.Name]time.Duration {
 }
 
 // acceptsMisses reports whether a node and its region can take the misses of other regions.
-func (w *Snapshot) acceptsMisses(n Member) bool {
-	r, known := w.Map.Region(n.Region)
-	s := w.Status[n.Region]
+func (snap *Snapshot) acceptsMisses(n Member) bool {
+	r, known := snap.Map.Region(n.Region)
+	s := snap.Status[n.Region]
 	return known && r.State == region.Serving && r.Parent == "" && s.Draining == "" && !s.Overloaded && s.Spill == 0 &&
-		(slices.Contains(w.servingNodes[n.Region], n.Node) || w.health.Status[NodeID(n.Node)].Back)
+		(slices.Contains(snap.servingNodes[n.Region], n.Node) || snap.health.Status[NodeID(n.Node)].Back)
 }
 
 // nearestToOrigin picks from a map that is not empty. A tie goes to the home region, then to the first name.
@@ -128,14 +128,14 @@ func (s *shieldState) update(view *health.View, now time.Time) {
 }
 
 // sources returns the usable nodes of the snapshot's shield.
-func (s *shieldState) sources(w *Snapshot) map[string]fetch.Source {
+func (s *shieldState) sources(snap *Snapshot) map[string]fetch.Source {
 	if s.up == nil {
 		s.up = map[string]cancellable{}
 	}
 	sources := map[string]fetch.Source{}
-	for _, n := range w.Nodes[w.shield.region] {
-		source, ok := w.nodeSource(n, fetch.Parent)
-		if !ok || w.noOrigin(n) || w.slowerThanSelf(n) {
+	for _, n := range snap.Nodes[snap.shield.region] {
+		source, ok := snap.nodeSource(n, fetch.Parent)
+		if !ok || snap.noOrigin(n) || snap.slowerThanSelf(n) {
 			continue
 		}
 		id := NodeID(n.Node)
@@ -145,7 +145,7 @@ func (s *shieldState) sources(w *Snapshot) map[string]fetch.Source {
 			s.up[id] = up
 		}
 		source.Shield, source.Up = true, up.Context
-		source.Life = min(RemoteLife, shieldLife+4*w.health.Status[id].RTT)
+		source.Life = min(RemoteLife, shieldLife+4*snap.health.Status[id].RTT)
 		sources[n.Node] = source
 	}
 	return sources
@@ -153,20 +153,20 @@ func (s *shieldState) sources(w *Snapshot) map[string]fetch.Source {
 
 // Shield returns the key's owner in the shield region, for a request that has passed hops edges. ok is false if this
 // node should fetch from the origins itself.
-func (w *Snapshot) Shield(class, key string, hops int) (s fetch.Source, ok bool) {
-	if len(w.shield.sources) == 0 || slices.Contains(w.Status[w.shield.region].Without, class) {
+func (snap *Snapshot) Shield(class, key string, hops int) (s fetch.Source, ok bool) {
+	if len(snap.shield.sources) == 0 || slices.Contains(snap.Status[snap.shield.region].Without, class) {
 		return s, false
 	}
-	nodes := w.Nodes[w.shield.region]
+	nodes := snap.Nodes[snap.shield.region]
 	owner := nodes[ownerAmong(nodes, key)].Node
-	if hops >= fetch.MaxHops && w.originRTT(owner) == 0 {
+	if hops >= fetch.MaxHops && snap.originRTT(owner) == 0 {
 		return s, false // a version without shielding would report a loop
 	}
-	s, ok = w.shield.sources[owner]
+	s, ok = snap.shield.sources[owner]
 	return s, ok
 }
 
-// mayShield reports whether another node belongs to a likely shield. w may be nil.
-func (w *Snapshot) mayShield(n Member) bool {
-	return w != nil && !n.Self && n.present() && n.Advertise != "" && slices.Contains(w.shield.likely, n.Region)
+// mayShield reports whether another node belongs to a likely shield. snap may be nil.
+func (snap *Snapshot) mayShield(n Member) bool {
+	return snap != nil && !n.Self && n.present() && n.Advertise != "" && slices.Contains(snap.shield.likely, n.Region)
 }

@@ -30,26 +30,28 @@ func allSlow(origins []originState) bool {
 }
 
 // slowOrigin reports whether a node has announced that its origins are slow.
-func (w *Snapshot) slowOrigin(n Member) bool { return w.originsOf(n).Slow }
+func (snap *Snapshot) slowOrigin(n Member) bool { return snap.originsOf(n).Slow }
 
 // hasFastOrigin reports whether this node has an origin that is neither slow nor unreachable.
-func (w *Snapshot) hasFastOrigin() bool { return !w.Down && !w.Busy && !w.Slow }
+func (snap *Snapshot) hasFastOrigin() bool { return !snap.Down && !snap.Busy && !snap.Slow }
 
 // slowerThanSelf reports whether a node's origins are slow while this node has a fast one.
-func (w *Snapshot) slowerThanSelf(n Member) bool { return w.hasFastOrigin() && w.slowOrigin(n) }
+func (snap *Snapshot) slowerThanSelf(n Member) bool {
+	return snap.hasFastOrigin() && snap.slowOrigin(n)
+}
 
 // originRank orders nodes by their origins: fast, then slow, then unreachable.
-func (w *Snapshot) originRank(n Member) int {
+func (snap *Snapshot) originRank(n Member) int {
 	switch {
-	case w.noOrigin(n):
+	case snap.noOrigin(n):
 		return 2
-	case w.slowOrigin(n):
+	case snap.slowOrigin(n):
 		return 1
 	}
 	return 0
 }
 
 // otherRegionHasFastOrigin reports whether a node of another region claims a fast origin for the class.
-func (w *Snapshot) otherRegionHasFastOrigin(class string) bool {
-	return w.otherRegionHas(class, func(n Member) bool { return w.originRank(n) == 0 })
+func (snap *Snapshot) otherRegionHasFastOrigin(class string) bool {
+	return snap.otherRegionHas(class, func(n Member) bool { return snap.originRank(n) == 0 })
 }

@@ -46,9 +46,9 @@ type Snapshot struct {
 }
 
 // routesSameAs reports whether both snapshots serve the same requests locally and name the same nearest regions.
-func (w *Snapshot) routesSameAs(other *Snapshot) bool {
-	return w.Map == other.Map && w.Isolated == other.Isolated && w.Clients == other.Clients &&
-		maps.EqualFunc(w.Status, other.Status, route.Status.DecidesAs)
+func (snap *Snapshot) routesSameAs(other *Snapshot) bool {
+	return snap.Map == other.Map && snap.Isolated == other.Isolated && snap.Clients == other.Clients &&
+		maps.EqualFunc(snap.Status, other.Status, route.Status.DecidesAs)
 }
 
 // observations are the inputs that the snapshots of one renewal share.
@@ -83,7 +83,7 @@ func (tr *Tracker) observe(withDatasets bool) *observations {
 
 func (v *View) newSnapshot(seen *observations) *Snapshot {
 	tr, now := v.tracker, seen.now
-	w := &Snapshot{
+	snap := &Snapshot{
 		World: route.World{Map: seen.regions, Self: tr.Settings().Region,
 			Status: map[region.Name]route.Status{}, RTT: map[region.Name]time.Duration{}},
 		Dataset:      v.name,
@@ -95,46 +95,46 @@ func (v *View) newSnapshot(seen *observations) *Snapshot {
 		drained:      seen.drained,
 	}
 	if v.name != "" {
-		w.announced = seen.announcements[v.name]
+		snap.announced = seen.announcements[v.name]
 	}
-	w.members = w.membersServing(seen.members)
+	snap.members = snap.membersServing(seen.members)
 
 	if known := tr.trips.known.Load(); known != nil {
-		w.Clients = known
+		snap.Clients = known
 	}
 
-	unreached := v.observeOrigins(w, seen.health)
-	v.lost.Update(w.LostClasses, now)
-	w.dampedLosses = v.lost.Now()
-	w.Isolated = unreached && len(w.Map.Regions()) > 1 && !w.reachesOthers(now)
+	unreached := v.observeOrigins(snap, seen.health)
+	v.lost.Update(snap.LostClasses, now)
+	snap.dampedLosses = v.lost.Now()
+	snap.Isolated = unreached && len(snap.Map.Regions()) > 1 && !snap.reachesOthers(now)
 
 	if v.name == "" {
-		seen.own, seen.verdicts = tr.countVotes(w, now)
+		seen.own, seen.verdicts = tr.countVotes(snap, now)
 	}
-	w.own, w.verdicts = seen.own, seen.verdicts
-	tr.observeRegions(w, now)
+	snap.own, snap.verdicts = seen.own, seen.verdicts
+	tr.observeRegions(snap, now)
 
 	// A single-threaded origin looks unreachable during a long request. If no other source exists, requests wait for it.
-	busy := slices.ContainsFunc(w.origins, func(o originState) bool { return o.busy })
-	if w.Down && busy && !w.OtherRegionHasOrigin("") {
-		w.Down, w.Busy = false, true
+	busy := slices.ContainsFunc(snap.origins, func(o originState) bool { return o.busy })
+	if snap.Down && busy && !snap.OtherRegionHasOrigin("") {
+		snap.Down, snap.Busy = false, true
 	}
 
-	v.contexts.mark(w)
-	w.order()
-	v.shields.update(w.health, now)
-	v.observeShield(w)
-	v.observeReplicas(w)
-	tr.observeAddresses(w, seen.health)
-	return w
+	v.contexts.mark(snap)
+	snap.order()
+	v.shields.update(snap.health, now)
+	v.observeShield(snap)
+	v.observeReplicas(snap)
+	tr.observeAddresses(snap, seen.health)
+	return snap
 }
 
 // reachesOthers reports whether any node of another region responds. A draining node counts.
-func (w *Snapshot) reachesOthers(now time.Time) bool {
-	return slices.ContainsFunc(w.members, func(n Member) bool {
-		_, mapped := w.Map.Region(n.Region)
-		t := w.health.Status[NodeID(n.Node)]
-		return mapped && n.Region != w.Self && n.present() &&
+func (snap *Snapshot) reachesOthers(now time.Time) bool {
+	return slices.ContainsFunc(snap.members, func(n Member) bool {
+		_, mapped := snap.Map.Region(n.Region)
+		t := snap.health.Status[NodeID(n.Node)]
+		return mapped && n.Region != snap.Self && n.present() &&
 			(t.State == health.Draining || ownVerdict(t, now) == health.Serving)
 	})
 }

@@ -23,37 +23,37 @@ const (
 
 // Owner returns the sibling that owns the key in this region. ok is false if this node owns it, or if the sibling's
 // origins are slow and this node has a faster source.
-func (w *Snapshot) Owner(key string) (s fetch.Source, ok bool) {
-	if len(w.Nodes[w.Self]) == 0 {
+func (snap *Snapshot) Owner(key string) (s fetch.Source, ok bool) {
+	if len(snap.Nodes[snap.Self]) == 0 {
 		return s, false
 	}
-	name, _ := rendezvous.Pick(key, w.Local)
-	for _, n := range w.Nodes[w.Self] {
+	name, _ := rendezvous.Pick(key, snap.Local)
+	for _, n := range snap.Nodes[snap.Self] {
 		if n.Node != name {
 			continue
 		}
 
-		if w.slowOrigin(n) && (w.hasFastOrigin() || w.otherRegionHasFastOrigin("")) {
+		if snap.slowOrigin(n) && (snap.hasFastOrigin() || snap.otherRegionHasFastOrigin("")) {
 			return s, false
 		}
-		return w.nodeSource(n, fetch.Sibling)
+		return snap.nodeSource(n, fetch.Sibling)
 	}
 	return s, false
 }
 
 // Parents returns nodes of the parent region: the key's owner, then the nearest. Starting with any other node would
 // cost an extra hop or an extra copy.
-func (w *Snapshot) Parents(key string) (sources []fetch.Source) {
-	self, ok := w.Map.Region(w.Self)
-	if !ok || self.Parent == "" || len(w.Nodes[self.Parent]) == 0 {
+func (snap *Snapshot) Parents(key string) (sources []fetch.Source) {
+	self, ok := snap.Map.Region(snap.Self)
+	if !ok || self.Parent == "" || len(snap.Nodes[self.Parent]) == 0 {
 		return nil
 	}
-	nodes := w.Nodes[self.Parent]
+	nodes := snap.Nodes[self.Parent]
 	if i := ownerAmong(nodes, key); i > 0 {
 		nodes = append([]Member{nodes[i]}, slices.Delete(slices.Clone(nodes), i, i+1)...)
 	}
 	for _, n := range nodes[:min(len(nodes), maxParents)] {
-		if s, ok := w.nodeSource(n, fetch.Parent); ok && !w.slowerThanSelf(n) {
+		if s, ok := snap.nodeSource(n, fetch.Parent); ok && !snap.slowerThanSelf(n) {
 			sources = append(sources, s)
 		}
 	}
@@ -75,25 +75,26 @@ func ownerAmong(nodes []Member, key string) int {
 
 // RegionsFirst reports whether other regions should be tried before the origins. That is so if the origins have lost
 // the class, or if they are down or slow and another region's are not.
-func (w *Snapshot) RegionsFirst(class string) bool {
-	if slices.Contains(w.LostClasses, class) {
+func (snap *Snapshot) RegionsFirst(class string) bool {
+	if slices.Contains(snap.LostClasses, class) {
 		return true
 	}
-	if w.Slow {
-		return w.otherRegionHasFastOrigin(class)
+	if snap.Slow {
+		return snap.otherRegionHasFastOrigin(class)
 	}
-	return w.Down && w.OtherRegionHasOrigin(class)
+	return snap.Down && snap.OtherRegionHasOrigin(class)
 }
 
 // OtherRegionHasOrigin reports whether a node of another region claims a working origin for the class.
-func (w *Snapshot) OtherRegionHasOrigin(class string) bool {
-	return w.otherRegionHas(class, func(n Member) bool { return !w.noOrigin(n) })
+func (snap *Snapshot) OtherRegionHasOrigin(class string) bool {
+	return snap.otherRegionHas(class, func(n Member) bool { return !snap.noOrigin(n) })
 }
 
 // otherRegionHas reports whether another region serves the class and has a matching node.
-func (w *Snapshot) otherRegionHas(class string, matches func(Member) bool) bool {
-	for name, list := range w.Nodes {
-		if name != w.Self && !slices.Contains(w.Status[name].Without, class) && slices.ContainsFunc(list, matches) {
+func (snap *Snapshot) otherRegionHas(class string, matches func(Member) bool) bool {
+	for name, list := range snap.Nodes {
+		hasClass := !slices.Contains(snap.Status[name].Without, class)
+		if name != snap.Self && hasClass && slices.ContainsFunc(list, matches) {
 			return true
 		}
 	}
@@ -101,22 +102,23 @@ func (w *Snapshot) otherRegionHas(class string, matches func(Member) bool) bool 
 }
 
 // noOrigin reports whether a node has announced that its origins are down.
-func (w *Snapshot) noOrigin(n Member) bool { return w.originsOf(n).None }
+func (snap *Snapshot) noOrigin(n Member) bool { return snap.originsOf(n).None }
 
 // RegionSources returns one node from each other region that serves the class: the key's owner, or the nearest for an
 // empty key. They are sorted by round-trip time. Regions with slow origins come later, and those without one last.
-func (w *Snapshot) RegionSources(class, key string) (sources []fetch.Source) {
+func (snap *Snapshot) RegionSources(class, key string) (sources []fetch.Source) {
 	var regions [][]Member
-	for name, list := range w.Nodes {
-		if name != w.Self && !slices.Contains(w.Status[name].Without, class) {
+	for name, list := range snap.Nodes {
+		if name != snap.Self && !slices.Contains(snap.Status[name].Without, class) {
 			regions = append(regions, list)
 		}
 	}
 	slices.SortFunc(regions, func(a, b []Member) int {
-		return cmp.Or(w.originRank(a[0])-w.originRank(b[0]), byRTT(a[0], b[0]), strings.Compare(a[0].Node, b[0].Node))
+		return cmp.Or(snap.originRank(a[0])-snap.originRank(b[0]), byRTT(a[0], b[0]),
+			strings.Compare(a[0].Node, b[0].Node))
 	})
 	for _, nodes := range regions {
-		if s, ok := w.nodeSource(nodes[ownerAmong(nodes, key)], fetch.Region); ok {
+		if s, ok := snap.nodeSource(nodes[ownerAmong(nodes, key)], fetch.Region); ok {
 			sources = append(sources, s)
 		}
 	}
@@ -124,10 +126,10 @@ func (w *Snapshot) RegionSources(class, key string) (sources []fetch.Source) {
 }
 
 // nodeSource returns a node as a source. For a further dataset, the URL ends in the dataset's prefix.
-func (w *Snapshot) nodeSource(n Member, kind fetch.Kind) (fetch.Source, bool) {
+func (snap *Snapshot) nodeSource(n Member, kind fetch.Kind) (fetch.Source, bool) {
 	base := n.Advertise
-	if w.Dataset != "" {
-		base = strings.TrimSuffix(base, "/") + w.Dataset.Prefix()
+	if snap.Dataset != "" {
+		base = strings.TrimSuffix(base, "/") + snap.Dataset.Prefix()
 	}
 
 	u, err := url.Parse(base)
@@ -135,8 +137,8 @@ func (w *Snapshot) nodeSource(n Member, kind fetch.Kind) (fetch.Source, bool) {
 		return fetch.Source{}, false
 	}
 
-	s := fetch.Source{Kind: kind, Name: n.Node, URL: u, Dataset: string(w.Dataset)}
-	if r, ok := w.Map.Region(n.Region); ok {
+	s := fetch.Source{Kind: kind, Name: n.Node, URL: u, Dataset: string(snap.Dataset)}
+	if r, ok := snap.Map.Region(n.Region); ok {
 		s.Host = r.Host
 	}
 
@@ -148,9 +150,9 @@ func (w *Snapshot) nodeSource(n Member, kind fetch.Kind) (fetch.Source, bool) {
 }
 
 // NodeSources returns the reachable nodes of a region, nearest first.
-func (w *Snapshot) NodeSources(name region.Name) (sources []fetch.Source) {
-	for _, n := range w.Nodes[name] {
-		if s, ok := w.nodeSource(n, fetch.Region); ok {
+func (snap *Snapshot) NodeSources(name region.Name) (sources []fetch.Source) {
+	for _, n := range snap.Nodes[name] {
+		if s, ok := snap.nodeSource(n, fetch.Region); ok {
 			sources = append(sources, s)
 		}
 	}
@@ -158,9 +160,9 @@ func (w *Snapshot) NodeSources(name region.Name) (sources []fetch.Source) {
 }
 
 // Peers returns all reachable nodes.
-func (w *Snapshot) Peers() (sources []fetch.Source) {
-	for name := range w.Nodes {
-		sources = append(sources, w.NodeSources(name)...)
+func (snap *Snapshot) Peers() (sources []fetch.Source) {
+	for name := range snap.Nodes {
+		sources = append(sources, snap.NodeSources(name)...)
 	}
 	return sources
 }

@@ -175,27 +175,27 @@ func (tr *Tracker) renewAll() *Snapshot {
 // an older snapshot never replaces a newer one.
 func (tr *Tracker) renew(further []*View) *Snapshot {
 	seen := tr.observe(len(further) > 0)
-	w := tr.defaultView.newSnapshot(seen)
+	snap := tr.defaultView.newSnapshot(seen)
 
 	for _, v := range further {
 		v.replace(v.newSnapshot(seen))
 
-		if w.datasets == nil {
-			w.datasets = map[region.DatasetName]health.OriginReport{}
+		if snap.datasets == nil {
+			snap.datasets = map[region.DatasetName]health.OriginReport{}
 		}
-		w.datasets[v.name] = v.Snapshot().ownOrigins()
+		snap.datasets[v.name] = v.Snapshot().ownOrigins()
 	}
 
 	tr.further.Store(&further)
-	tr.defaultView.replace(w)
-	return w
+	tr.defaultView.replace(snap)
+	return snap
 }
 
 // Drain marks this node as shutting down.
 func (tr *Tracker) Drain() { tr.draining.Store(true) }
 
 // Draining reports whether this node is shutting down or drained by an operator.
-func (tr *Tracker) Draining(w *Snapshot) bool {
-	_, drained := w.drained["node "+tr.Settings().Node]
+func (tr *Tracker) Draining(snap *Snapshot) bool {
+	_, drained := snap.drained["node "+tr.Settings().Node]
 	return drained || tr.draining.Load()
 }

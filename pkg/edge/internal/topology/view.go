@@ -79,27 +79,27 @@ func (v *View) Snapshot() *Snapshot { return v.current.Load() }
 func (v *View) Sources() []fetch.Source { return sourcesOf(v.origins()) }
 
 // replace puts a new snapshot in place. The caller holds Tracker.observing.
-func (v *View) replace(w *Snapshot) {
+func (v *View) replace(snap *Snapshot) {
 	old := v.current.Load()
 
 	var last *route.Router
 	if old != nil {
 		last = old.Router
 	}
-	w.Router = last.Recompile(w.World)
+	snap.Router = last.Recompile(snap.World)
 
-	same := old != nil && old.routesSameAs(w)
+	same := old != nil && old.routesSameAs(snap)
 	if same {
-		w.nearest, w.moved = old.nearest, old.moved
+		snap.nearest, snap.moved = old.nearest, old.moved
 	} else {
-		w.nearest = sync.OnceValue(func() map[string]region.Name { return NearestByCountry(w.Router) })
-		w.moved = sync.OnceValue(w.movedCountries)
+		snap.nearest = sync.OnceValue(func() map[string]region.Name { return NearestByCountry(snap.Router) })
+		snap.moved = sync.OnceValue(snap.movedCountries)
 	}
 
-	v.nodes.markNodes(w)
-	v.current.Store(w)
+	v.nodes.markNodes(snap)
+	v.current.Store(snap)
 	v.contexts.endLost()
 	v.nodes.endLost()
-	v.config.Updated(w, !same)
-	updateMetrics(v.tracker.Settings().Metrics, old, w)
+	v.config.Updated(snap, !same)
+	updateMetrics(v.tracker.Settings().Metrics, old, snap)
 }

@@ -84,18 +84,19 @@ func ownVerdict(t health.TargetStatus, now time.Time) health.State {
 	return t.State
 }
 
-// countVotes returns this node's probe results, and those of all nodes combined. w is the default dataset's snapshot.
-func (tr *Tracker) countVotes(w *Snapshot, now time.Time) (map[string]health.State, map[string]health.Verdict) {
+// countVotes returns this node's probe results, and those of all nodes combined. snap belongs to the default dataset.
+func (tr *Tracker) countVotes(snap *Snapshot, now time.Time) (map[string]health.State, map[string]health.Verdict) {
 	cfg := tr.Settings()
-	v := health.Electorate{Self: cfg.Node, Isolated: w.Isolated, Own: map[string]health.State{}, Said: tr.readVotes()}
+	v := health.Electorate{Self: cfg.Node, Isolated: snap.Isolated, Own: map[string]health.State{},
+		Said: tr.readVotes()}
 
-	for _, n := range w.members {
+	for _, n := range snap.members {
 		if n.present() || n.Self {
 			v.Nodes = append(v.Nodes, health.Node{Name: n.Node, Region: n.Region})
 		}
 	}
-	for _, n := range tr.observed(w.Map, w.members) {
-		v.Own[n] = ownVerdict(w.health.Status[NodeID(n)], now)
+	for _, n := range tr.observed(snap.Map, snap.members) {
+		v.Own[n] = ownVerdict(snap.health.Status[NodeID(n)], now)
 	}
 	return v.Own, health.Verdicts(v)
 }
@@ -127,19 +128,19 @@ func parseVotes(value []byte) *health.Said {
 }
 
 // publishVotes publishes this node's probe results if they have changed.
-func (tr *Tracker) publishVotes(w *Snapshot) {
+func (tr *Tracker) publishVotes(snap *Snapshot) {
 	cfg := tr.Settings()
 	if cfg.Statements == nil {
 		return
 	}
-	said := health.Said{Isolated: w.Isolated, Not: map[string]health.State{}, Without: map[string][]string{}}
+	said := health.Said{Isolated: snap.Isolated, Not: map[string]health.State{}, Without: map[string][]string{}}
 	var seen []string
-	for n, state := range w.own { // includes dead members, which other nodes may still think alive
+	for n, state := range snap.own { // includes dead members, which other nodes may still think alive
 		seen = append(seen, n)
 		if state != health.Serving {
 			said.Not[n] = state
 		}
-		if t := w.health.Status[NodeID(n)]; len(t.Without) > 0 {
+		if t := snap.health.Status[NodeID(n)]; len(t.Without) > 0 {
 			said.Without[n] = t.Without
 		}
 	}

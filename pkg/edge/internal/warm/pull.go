@@ -75,20 +75,20 @@ func (p Pull) Run(ctx context.Context) error {
 }
 
 // open sends the request. If the clocks differ, it repeats the request with the donor's time.
-func (p Pull) open(ctx context.Context, q request, keys signature.Keys) (*http.Response, error) {
+func (p Pull) open(ctx context.Context, req request, keys signature.Keys) (*http.Response, error) {
 	for repeated := false; ; repeated = true {
 		r, err := http.NewRequestWithContext(ctx, http.MethodGet, p.URL+Path, nil)
 		if err != nil {
 			return nil, err
 		}
-		r.Host, r.Header = p.Host, http.Header{requestField: {q.sign(keys)}, "User-Agent": {"mirrornet"}}
+		r.Host, r.Header = p.Host, http.Header{requestField: {req.sign(keys)}, "User-Agent": {"mirrornet"}}
 		r.Header.Set(recordsField, "3")
 		resp, err := p.Transport.RoundTrip(r)
 		if err != nil || resp.StatusCode == http.StatusOK {
 			return resp, err
 		}
 		resp.Body.Close()
-		if q.at, err = strconv.ParseInt(resp.Header.Get(timeField), 10, 64); err != nil || repeated {
+		if req.at, err = strconv.ParseInt(resp.Header.Get(timeField), 10, 64); err != nil || repeated {
 			return nil, fmt.Errorf("warm: the node responded with status %d", resp.StatusCode)
 		}
 	}

@@ -46,18 +46,18 @@ func deriveKeys(token string, gossip [][]byte) (signature.Keys, error) {
 	return signature.Derive(secrets, "mirrornet warm v1")
 }
 
-func (q request) sign(keys signature.Keys) string {
-	return keys.Sign(fmt.Appendf(nil, requestForm, q.at, q.Time, q.Bandwidth, q.Bytes, q.nonce))
+func (req request) sign(keys signature.Keys) string {
+	return keys.Sign(fmt.Appendf(nil, requestForm, req.at, req.Time, req.Bandwidth, req.Bytes, req.nonce))
 }
 
 // parseRequest returns a request and the key that signed it.
-func parseRequest(field string, keys signature.Keys) (q request, key []byte, ok bool) {
+func parseRequest(field string, keys signature.Keys) (req request, key []byte, ok bool) {
 	text, sum, _, err := signature.Split(field)
 	for i := 0; err == nil && i < len(keys); i++ {
 		if keys[i:i+1].Verify(text, sum) {
-			_, err := fmt.Sscanf(text, requestForm, &q.at, &q.Time, &q.Bandwidth, &q.Bytes, &q.nonce)
-			return q, keys[i], err == nil && q.Time > 0 && q.Bandwidth > 0 && q.Bytes > 0
+			_, err := fmt.Sscanf(text, requestForm, &req.at, &req.Time, &req.Bandwidth, &req.Bytes, &req.nonce)
+			return req, keys[i], err == nil && req.Time > 0 && req.Bandwidth > 0 && req.Bytes > 0
 		}
 	}
-	return q, nil, false
+	return req, nil, false
 }
