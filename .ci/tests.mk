@@ -9,9 +9,9 @@ suite = $$(.ci/suite $1)
 
 ## Test
 
-.PHONY: test check test-all tools compiled quick formatted lint vet staticcheck
+.PHONY: test check test-all tools compiled quick changed formatted lint vet staticcheck
 
-test: go-version quick ## quick tests of routing, cache, mirror, loader, API and commands; as root on Debian it installs what is missing
+test: go-version quick changed ## quick tests of routing, cache, mirror, loader, API and commands, and of what you changed; as root on Debian it installs what is missing
 
 check: go-version formatted lint ## gofmt, vet and staticcheck
 
@@ -29,11 +29,16 @@ THRIFTY_TOOLS = -toolexec 'env GOMAXPROCS=1 GOGC=off GOMEMLIMIT=1GiB'
 compiled:
 	@$(TIMED) go list $(THRIFTY_TOOLS) -export -test -deps $(call suite,quick) >/dev/null
 
+QUICK_TEST = go test $(THRIFTY_TOOLS) -short -vet=off -timeout 20m -p 4
+
 quick: tools compiled # fewer garbage collections speed up the tests
-	@$(TIMED) GOGC=300 go test $(THRIFTY_TOOLS) -short -vet=off -timeout 20m -p 4 $(call suite,quick)
+	@$(TIMED) GOGC=300 $(QUICK_TEST) $(call suite,quick)
+
+changed: tools
+	@GOGC=300 .ci/changed $(QUICK_TEST)
 
 formatted:
-	@unformatted=$$(gofmt -l cmd pkg .ci); test -z "$$unformatted" || { echo "gofmt wants: $$unformatted"; exit 1; }
+	@unformatted=$$(gofmt -l cmd deploy pkg .ci); test -z "$$unformatted" || { echo "gofmt wants: $$unformatted"; exit 1; }
 
 lint: # vet and staticcheck in one process; without garbage collection it is a fifth faster
 	@$(TIMED) GOGC=off GOMEMLIMIT=2GiB nice go run ./.ci/lint -go $(shell sed -n 's/^go //p' go.mod) $(or $(PACKAGES),./... ./.ci/fuzz ./.ci/lint)

@@ -18,6 +18,11 @@ import (
 
 // TestExportedNames checks that a program written against the released packages still compiles.
 func TestExportedNames(t *testing.T) {
+	if testing.Short() {
+		compareWithLatestNames(t)
+		return
+	}
+
 	var today map[string]*types.Package
 
 	eachRelease(t, func(t *testing.T, before, now version) {
@@ -28,6 +33,25 @@ func TestExportedNames(t *testing.T) {
 			t.Error(problem)
 		}
 	})
+}
+
+// compareWithLatestNames is the quick form of the check. It links no program, and takes only the latest release, which
+// has the names of the earlier ones.
+func compareWithLatestNames(t *testing.T) {
+	releases := releaseLines(t)
+	commit := releases[len(releases)-1][2]
+	if err := findCommit(commit); err != nil {
+		t.Skip(err)
+	}
+
+	source := t.TempDir()
+	if err := unpack(commit, source); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, problem := range broken(exported(t, source), exported(t, repository())) {
+		t.Error(problem)
+	}
 }
 
 // broken lists the incompatible changes between two versions of packages.

@@ -105,13 +105,22 @@ func main() {
 }
 `
 
-// unpack writes the files of a commit into a folder.
-func unpack(commit, folder string) error {
+// findCommit returns an error if the clone lacks a released commit.
+func findCommit(commit string) error {
 	if out, err := exec.Command("git", "cat-file", "-e", commit+"^{commit}").CombinedOutput(); err != nil {
 		return fmt.Errorf("the released version, commit %s, is not in this clone: %s\n"+
 			"Fetch the history with git fetch --unshallow",
 			commit, strings.TrimSpace(string(out)))
 	}
+	return nil
+}
+
+// unpack writes the files of a commit into a folder.
+func unpack(commit, folder string) error {
+	if err := findCommit(commit); err != nil {
+		return err
+	}
+
 	archive := exec.Command("git", "archive", commit)
 	archive.Dir = repository()
 	extract := exec.Command("tar", "-x", "-C", folder)
@@ -170,6 +179,15 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
+// releaseLines returns the matches of releaseLine, oldest first.
+func releaseLines(t *testing.T) [][]string {
+	text, err := os.ReadFile(filepath.Join(repository(), "pkg/cli/releases.txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return releaseLine.FindAllStringSubmatch(string(text), -1)
+}
+
 // eachRelease compares this version with each released one, in a subtest.
 func eachRelease(t *testing.T, compare func(t *testing.T, before, now version)) {
 	eachReleaseFrom(t, "0.1.0", compare)
@@ -187,12 +205,7 @@ func eachReleaseFrom(t *testing.T, first string, compare func(t *testing.T, befo
 		t.Fatal(err)
 	}
 
-	text, err := os.ReadFile(filepath.Join(repository(), "pkg/cli/releases.txt"))
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	releases := releaseLine.FindAllStringSubmatch(string(text), -1)
+	releases := releaseLines(t)
 	from := slices.IndexFunc(releases, func(line []string) bool { return line[1] == first })
 
 	for _, line := range releases[from:] {

@@ -1,4 +1,5 @@
-// Package tree_test checks the source tree: its imports, its style, its documents and the map of the code.
+// Package tree_test checks the source tree: its imports, its style, its documents, the map of the code, and the tests
+// that a change adds to "make test".
 package tree_test
 
 import (
@@ -6,6 +7,7 @@ import (
 	"io/fs"
 	"maps"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -348,6 +350,8 @@ func allows(importer, imported string) (word string, ok bool) {
 
 // imports returns each package's imports, without the standard library.
 func imports(t *testing.T) map[string][]string {
+	program, _ := debug.ReadBuildInfo() // the tagged copy of a release has another module path than main
+
 	all := map[string][]string{}
 	visit := func(dir string, d fs.DirEntry, err error) error {
 		if err != nil || !d.IsDir() {
@@ -363,7 +367,7 @@ func imports(t *testing.T) map[string][]string {
 		name := strings.TrimPrefix(strings.TrimPrefix(filepath.ToSlash(dir), repository+"/"), "pkg/")
 		all[name] = nil
 		for _, path := range p.Imports {
-			if local, ours := strings.CutPrefix(path, "mirrornet/"); ours || isLibrary(path) {
+			if local, ours := strings.CutPrefix(path, program.Main.Path+"/"); ours || isLibrary(path) {
 				all[name] = append(all[name], strings.TrimPrefix(local, "pkg/"))
 			}
 		}
