@@ -111,6 +111,9 @@ func TestEveryShellBlockIsRun(t *testing.T) {
 	}
 }
 
+// cloneCommand is the README's first command.
+const cloneCommand = "git clone https://example.org/mirrornet.git && cd mirrornet"
+
 // TestDocumentation runs the blocks that are marked "sh" against a running network. It also checks the expected outputs
 // and the sample files.
 func TestDocumentation(t *testing.T) {
@@ -121,7 +124,7 @@ func TestDocumentation(t *testing.T) {
 	texts := pages(t, n.Root)
 	// The test network uses its own ports and folders.
 	here := func(s string) string {
-		s = regexp.MustCompile(`\b(80(00|79|8[1-4])|908[1-4]|948[1-4])\b`).ReplaceAllStringFunc(s, func(p string) string {
+		s = regexp.MustCompile(`\b(80(00|79|8[1-5])|908[1-4]|948[1-4])\b`).ReplaceAllStringFunc(s, func(p string) string {
 			var port int
 			fmt.Sscan(p, &port)
 			return fmt.Sprint(n.Port(port))
@@ -148,10 +151,16 @@ func TestDocumentation(t *testing.T) {
 	}
 	_, err := exec.LookPath("dig")
 	digs := err == nil
+
+	// The README comes last, because it kills one region and adds another.
 	var list []block
 	for _, page := range slices.Sorted(maps.Keys(texts)) {
-		list = append(list, blocks(page, texts[page])...)
+		if page != "README.md" {
+			list = append(list, blocks(page, texts[page])...)
+		}
 	}
+	list = append(list, blocks("README.md", texts["README.md"])...)
+
 	for i, b := range list {
 		where := fmt.Sprintf("%s:%d", b.page, b.line)
 		switch {
@@ -180,11 +189,13 @@ func TestDocumentation(t *testing.T) {
 			run := func() (out string) {
 				for command := range strings.Lines(b.text) {
 					switch command, _, _ = strings.Cut(strings.TrimSpace(command), "    #"); {
+					case command == cloneCommand:
+						// The URL is a placeholder, and the test runs in a clone already.
 					case strings.HasPrefix(command, "make run"), strings.HasPrefix(command, "make test"):
 						// a dry run, because both targets are running already
 						shell(where, "make --no-print-directory --dry-run "+strings.TrimPrefix(command, "make "))
 					case strings.HasPrefix(command, "make edge REGION="):
-						n.Edge(strings.TrimSuffix(strings.TrimPrefix(command, "make edge REGION="), " &"))
+						n.Edge(strings.TrimPrefix(command, "make edge REGION="))
 					default:
 						out += shell(where, command)
 					}
@@ -202,4 +213,21 @@ func TestDocumentation(t *testing.T) {
 			Within(t, time.Minute, where, func() error { return hasLines(run(), want) })
 		}
 	}
+
+	// The README's sentences tell where visitors go after its blocks, and after each command that starts an edge.
+	const tokyo, saoPaulo = "133.39.1.1", "200.160.2.3"
+	expectRegion := func(visitor, region string) {
+		t.Helper()
+		route := "bin/edge route " + visitor + " --navigate --admin 127.0.0.1:9081"
+		Within(t, time.Minute, route, func() error { return hasLines(shell("README.md", route), "nearest  "+region) })
+	}
+
+	expectRegion(tokyo, "useast")
+
+	startsEdge := regexp.MustCompile("`make edge REGION=([a-z]+) &`")
+	for _, command := range startsEdge.FindAllStringSubmatch(texts["README.md"], -1) {
+		n.Edge(command[1])
+	}
+	expectRegion(tokyo, "asia")
+	expectRegion(saoPaulo, "brazil")
 }

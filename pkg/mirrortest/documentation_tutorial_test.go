@@ -46,8 +46,11 @@ func TestTutorialsOnOneMachine(t *testing.T) {
 		servers["origin"].interrupt()
 
 		f.serve("origin serve --db data/")
-		f.serve("origin serve --db replica/ --listen 127.0.0.1:8001")
 		f.expect("curl -s http://127.0.0.1:8000/info/species", "my_species")
+
+		// The page only links to replicas, and no other page pulls one over HTTPS.
+		f.run("origin pull https://" + publisherHost + "/ensembl/ --public-key publisher.pub --db replica/")
+		f.serve("origin serve --db replica/ --listen 127.0.0.1:8001")
 		f.expect("curl -s http://127.0.0.1:8001/info/species", "homo_sapiens")
 	})
 

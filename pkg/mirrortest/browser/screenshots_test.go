@@ -4,7 +4,6 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
-	"syscall"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -48,7 +47,8 @@ func TestScreenshots(t *testing.T) {
 	t.Run("broken states", take(broken))
 }
 
-// TestDocsPictures saves the pictures of the manual: a real gene as a browser in Tokyo gets it, and the map without asia.
+// TestDocsPictures saves the pictures of the manual and the README, as a browser in Tokyo gets them: a real gene, and
+// the map of a healthy network with traffic.
 func TestDocsPictures(t *testing.T) {
 	if *docsPictures == "" {
 		t.Skip("-docs-pictures DIR is not given")
@@ -67,16 +67,10 @@ func TestDocsPictures(t *testing.T) {
 	p.save(filepath.Join(*docsPictures, "dashboard.png"), chromedp.CaptureScreenshot())
 
 	p = c.open(t, view{width: 1280, height: 830}, tokyo)
-	p.expect(connectionErrors...)
-	p.visit(c.url(europe, "/network"))
-	live(p)
-
-	n.Signal("edge asia", syscall.SIGKILL)
-	p.shows("main", "Working, with 2 of 3 regions")
-
 	p.visit(c.canonical(europe, "/network"))
 	live(p)
-	p.until("each card has its figures", `document.querySelectorAll('#cards .figure').length === 8`)
+	p.shows("main", "All 3 regions are working")
+	p.until("each card has its figures", `document.querySelectorAll('#cards .figure').length === 9`)
 	p.settle()
 	p.save(filepath.Join(*docsPictures, "network.png"), chromedp.CaptureScreenshot())
 }

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -47,6 +48,49 @@ func TestNamedPathsExist(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestREADMEIsShort(t *testing.T) {
+	const maxLines = 130
+
+	if lines := strings.Count(readPage(t, "README.md"), "\n"); lines > maxLines {
+		t.Errorf("README.md has %d lines, want at most %d; move a detail to docs/", lines, maxLines)
+	}
+}
+
+// TestREADMEQuotesMeasuredTimes finds a row of the README's table that a new measurement has left behind.
+func TestREADMEQuotesMeasuredTimes(t *testing.T) {
+	measured := timesByRow(readPage(t, "docs/performance.md"))
+
+	quoted := timesByRow(readPage(t, "README.md"))
+	if len(quoted) == 0 {
+		t.Fatal("README.md has no table of times")
+	}
+
+	for _, times := range quoted {
+		beginsAlike := func(row string) bool { return strings.HasPrefix(row, times) }
+		if !slices.ContainsFunc(measured, beginsAlike) {
+			t.Errorf("README.md has a row with the times %s, but no row of docs/performance.md begins with them", times)
+		}
+	}
+}
+
+// timesByRow returns the times in each row of a page's tables, such as "2.51 2.20 2.27". It skips rows without any.
+func timesByRow(page string) []string {
+	timeCell := regexp.MustCompile(`\| \**(\d+\.\d\d)\b`)
+
+	var rows []string
+	for line := range strings.Lines(page) {
+		var times []string
+		for _, match := range timeCell.FindAllStringSubmatch(line, -1) {
+			times = append(times, match[1])
+		}
+
+		if len(times) > 0 {
+			rows = append(rows, strings.Join(times, " "))
+		}
+	}
+	return rows
 }
 
 func readPage(t *testing.T, name string) string {
