@@ -114,10 +114,13 @@ func (c *comparison) recordLostStart() {
 
 // findEnd removes from c.Edit what follows the end of translation, or else sets passesEnd.
 func (c *comparison) findEnd(overhangs bool) {
-	p, end, grows := c.p, len(c.p.cds), c.growth()
+	p := c.p
+	end := len(c.p.cds)
+	grows := c.growth()
 	if c.End < end-2 {
 		return
 	}
+
 	if c.Start > end {
 		last := max(end-2, 1)
 		c.Edit = Edit{Range{last, end}, p.cds[last-1:]} // only the UTR changes

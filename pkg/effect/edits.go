@@ -90,7 +90,8 @@ func (p *Prepared) moveToGap(gap Range, indel Variant, genome Bases) (aligned Va
 		aligned.Range, aligned.Alt = gap, bases
 	} else {
 		before, after := baseText(genome, gap.Start-1), baseText(genome, gap.End+1)
-		aligned.Range, aligned.Ref, aligned.Alt = Range{gap.Start - 1, gap.End + 1}, before+bases+after, before+after
+		aligned.Range = Range{gap.Start - 1, gap.End + 1}
+		aligned.Ref, aligned.Alt = before+bases+after, before+after
 	}
 	return aligned, p.isOwn(&aligned)
 }

@@ -54,7 +54,8 @@ func (p *Prepared) placePieces() {
 	slices.SortFunc(edits, func(a, b Edit) int { return a.Start - b.Start })
 	p.pieces = make([]piece, 0, len(p.Exons))
 
-	shift, start, end := 0, 0, 0 // start and end are the exon's cDNA positions
+	var shift int
+	var start, end int // the exon's cDNA positions
 	add := func(e Range) {
 		if end >= start {
 			p.pieces = append(p.pieces, piece{e, start})

@@ -61,7 +61,8 @@ func (c *change) name(n *hgvs.Name) bool {
 	case c.altAt(c.Start):
 		n.Type = hgvs.Same
 	case size == 1:
-		n.Type, n.Ref, n.Alt = hgvs.Substitution, baseString(c.base(c.Start)), c.alt
+		n.Type = hgvs.Substitution
+		n.Ref, n.Alt = baseString(c.base(c.Start)), c.alt
 	case c.inverts():
 		n.Type = hgvs.Inversion
 	default:
@@ -139,9 +140,11 @@ func (v *Variant) trimOn(strand int, genome Bases) Variant {
 		}
 
 		if sameFirst && (strand > 0 || !sameLast) {
-			t.Ref, t.Alt, t.Start = t.Ref[1:], t.Alt[1:], t.Start+1
+			t.Ref, t.Alt = t.Ref[1:], t.Alt[1:]
+			t.Start++
 		} else {
-			t.Ref, t.Alt, t.End = t.Ref[:len(t.Ref)-1], t.Alt[:len(t.Alt)-1], t.End-1
+			t.Ref, t.Alt = t.Ref[:len(t.Ref)-1], t.Alt[:len(t.Alt)-1]
+			t.End--
 		}
 	}
 

@@ -69,9 +69,12 @@ func abs(n int) int { return max(n, -n) }
 
 // init sets the fields that do not depend on exons.
 func (s *site) init(p *Prepared, v *Variant) {
-	s.p, s.v, s.low, s.high = p, v, v.Start, v.End
+	s.p = p
+	s.v = v
+	s.low, s.high = v.Start, v.End
 	if v.Start > v.End {
-		s.low, s.high, s.insertion = v.End, v.Start, true
+		s.low, s.high = v.End, v.Start
+		s.insertion = true
 	}
 	s.grows = len(v.Alt) - (v.End - v.Start + 1)
 }
@@ -106,7 +109,10 @@ func residue(base int) int { return (base + 2) / 3 }
 // number sets the exon and intron numbers. A shifted variant must overlap the exon or intron at its unshifted position
 // too.
 func (s *site) number(c *Consequence) {
-	p, given, n := s.p, s.v.given(), len(s.p.exons)
+	p := s.p
+	given := s.v.given()
+	n := len(s.p.exons)
+
 	for i := p.exons.search(s.low - p.stretch); i < n && p.exons[i].Start <= s.high+p.stretch; i++ {
 		if overlaps(given, p.exons[i].Range) {
 			c.Exons.add(p.exons[i].number, n)

@@ -51,7 +51,8 @@ func (v *Variant) movedBy(n int) Variant {
 	} else {
 		moved.Alt = seq
 	}
-	moved.Start, moved.End, moved.Moved = v.Start+n, v.End+n, v.Moved+n
+	moved.Start, moved.End = v.Start+n, v.End+n
+	moved.Moved = v.Moved + n
 	return moved
 }
 

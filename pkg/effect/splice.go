@@ -50,7 +50,8 @@ func (s *site) readSplice() {
 	// The new bases of a replacement may have the sites that it covers.
 	coversSite := s.splice.left.site || s.splice.right.site
 	if coversSite && s.v.Ref != "" && s.v.Alt != "" && s.grows != 0 && !p.align(s.v).breaksSite {
-		s.splice.left.site, s.splice.right.site, s.splice.region = false, false, true
+		s.splice.left.site, s.splice.right.site = false, false
+		s.splice.region = true
 	}
 }
 

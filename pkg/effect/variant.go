@@ -29,9 +29,12 @@ func (v *Variant) given() Range { return Range{v.Start - v.Moved, v.End - v.Move
 func (v *Variant) Trim() Variant {
 	t := *v
 	k := commonPrefix(t.Ref, t.Alt)
-	t.Ref, t.Alt, t.Start = t.Ref[k:], t.Alt[k:], t.Start+k
+	t.Ref, t.Alt = t.Ref[k:], t.Alt[k:]
+	t.Start += k
+
 	for t.Ref != "" && t.Alt != "" && t.Ref[len(t.Ref)-1] == t.Alt[len(t.Alt)-1] {
-		t.Ref, t.Alt, t.End = t.Ref[:len(t.Ref)-1], t.Alt[:len(t.Alt)-1], t.End-1
+		t.Ref, t.Alt = t.Ref[:len(t.Ref)-1], t.Alt[:len(t.Alt)-1]
+		t.End--
 	}
 	return t
 }

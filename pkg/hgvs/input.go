@@ -94,7 +94,8 @@ func (p parts) read(text string) (Input, error) {
 
 	change, addition := cutAddition(change)
 	if p.numbering == 'p' && hasNumbering(addition, 'c') { // p.Val717Ile (c.2149G>A)
-		in.Numbering, change, addition = 'c', addition[2:], "p."+change
+		in.Numbering = 'c'
+		change, addition = addition[2:], "p."+change
 	}
 	if err := parseChange(&in.Name, change); err != nil {
 		return in, err

@@ -83,7 +83,8 @@ func (r *reader) nucleotides(n *Name, genomic bool) error {
 	}
 
 	if leading != "" { // c.G2149A
-		n.Type, n.Ref, n.Alt = Substitution, leading, strings.ToUpper(r.while(isACGT))
+		n.Type = Substitution
+		n.Ref, n.Alt = leading, strings.ToUpper(r.while(isACGT))
 		if r.text != "" || n.Alt == "" {
 			return syntaxError(n.Text)
 		}

@@ -221,7 +221,8 @@ type lookupResult struct{ Species string }
 
 // lookUp returns what the fallback knows of some IDs, or the response of an outage.
 func (c *combined) lookUp(client *http.Request, ids []string) (found map[string]lookupResult, outage *recording) {
-	method, target, body := http.MethodGet, "/lookup/id/"+url.PathEscape(ids[0]), []byte(nil)
+	var body []byte
+	method, target := http.MethodGet, "/lookup/id/"+url.PathEscape(ids[0])
 	if len(ids) > 1 {
 		method, target = http.MethodPost, "/lookup/id"
 		body, _ = json.Marshal(map[string][]string{"ids": ids}) // encoding strings cannot fail
@@ -278,7 +279,9 @@ func (c *combined) standIn(w http.ResponseWriter, r *http.Request, first *attemp
 
 // joinStored serves a batch in an outage, if the fallback has stored all elements that the local data lacks.
 func (c *combined) joinStored(w http.ResponseWriter, r *http.Request, first *attempt) bool {
-	call, gap, cov := first.call, first.gap, c.state.coverage
+	call := first.call
+	gap := first.gap
+	cov := c.state.coverage
 	if !first.findsSome() || !cov.Compared() {
 		return false
 	}

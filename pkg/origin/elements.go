@@ -24,10 +24,14 @@ func declareElements(spec *apispec.Endpoint, e *ensembl.Endpoint, cfg *Config) e
 	if spec.Body == nil || spec.Body.Elements == nil {
 		return nil
 	}
-	body, rule, limits := *spec.Body, *spec.Body.Elements, cfg.Limits.WithDefaults()
+
+	body := *spec.Body
+	rule := *spec.Body.Elements
+	limits := cfg.Limits.WithDefaults()
 	if rule.Join != apispec.JoinObject && rule.Join != apispec.JoinList {
 		return fmt.Errorf("origin: endpoint %q: Elements.Join is %q; write object or list", spec.ID, rule.Join)
 	}
+
 	rule.Limit = limits.Post
 	if e.MaxElements != nil {
 		rule.Limit = e.MaxElements(limits)
@@ -83,7 +87,10 @@ func (d *dispatcher) encodeElements(
 	}
 
 	list, _ := json.Marshal(batch.IDs) // encoding strings cannot fail
-	call.Request, call.Body, call.PerElement = batch.Request, map[string]json.RawMessage{spec.ListOf: list}, true
+	call.Request = batch.Request
+	call.Body = map[string]json.RawMessage{spec.ListOf: list}
+	call.PerElement = true
+
 	a, err := d.endpoints[call.Endpoint.ID].Handle(ctx, call)
 	if err != nil {
 		return nil, err

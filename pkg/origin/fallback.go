@@ -44,7 +44,9 @@ func (h *Handler) SetFallbackRelease(release, data string, others []string) {
 		if release != f.complete.Release {
 			f.complete.Species = nil
 		}
-		f.complete.Release, f.complete.OtherReleases, f.data = release, others, data
+		f.complete.Release = release
+		f.complete.OtherReleases = others
+		f.data = data
 	})
 }
 

@@ -96,7 +96,9 @@ func (b Batch) Run(ctx context.Context, cfg Config, in io.Reader, out io.Writer)
 // open returns a dispatcher without the limits that protect a shared server, and the call of the batch.
 func (b Batch) open(cfg Config) (d *dispatcher, call ensembl.Call, err error) {
 	workers := 2 * runtime.GOMAXPROCS(0)
-	cfg.Workers, cfg.Timeout, cfg.Limits.PostVEP = 2*workers, time.Hour, MaxBody
+	cfg.Workers = 2 * workers
+	cfg.Timeout = time.Hour
+	cfg.Limits.PostVEP = MaxBody
 	cfg.Budget = NewBudget(math.MaxInt64 / 4) // the budget doubles its room
 	cfg.setDefaults()
 
@@ -123,7 +125,9 @@ func (b Batch) open(cfg Config) (d *dispatcher, call ensembl.Call, err error) {
 	d.lineWorkers = workers
 
 	call = cfg.call(cfg.Genome)
-	call.Request, call.Notify, call.Local = req, b.Notify, b.Local
+	call.Request = req
+	call.Notify = b.Notify
+	call.Local = b.Local
 	return d, call, checkParams(req)
 }
 

@@ -285,7 +285,9 @@ func (l *lineReader) element() (line ensembl.Line, ok bool) {
 	l.some = true
 	line = ensembl.Line{Text: string(text), Cut: cut, Number: l.lines}
 	if len(text) > ensembl.MaxLine {
-		line.Whole, line.Text, line.Cut = line.Text, line.Text[:ensembl.MaxLine], true
+		line.Whole = line.Text
+		line.Text = line.Text[:ensembl.MaxLine]
+		line.Cut = true
 	}
 	return line, true
 }

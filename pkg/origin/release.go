@@ -121,7 +121,11 @@ func (h *Handler) buildState(
 	if err != nil {
 		return nil, err
 	}
-	c.Data, c.OtherReleases, c.Limits = data, others, describeLimits(cfg.Limits.WithDefaults())
+
+	c.Data = data
+	c.OtherReleases = others
+	c.Limits = describeLimits(cfg.Limits.WithDefaults())
+
 	all := c
 	if genome != nil {
 		c.Data = genome.Data()

@@ -191,7 +191,9 @@ func (h *Handler) serveMatch(w http.ResponseWriter, r *http.Request, s *state, m
 
 // enter takes a slot for a request, which leave gives back. If none is free, enter responds.
 func (h *Handler) enter(w http.ResponseWriter, r *http.Request, s *state, m match) (leave func(), ok bool) {
-	id, canary, client := m.id(), s.canaries[r.RequestURI], turns.ClientFrom(r.Context())
+	id := m.id()
+	canary := s.canaries[r.RequestURI]
+	client := turns.ClientFrom(r.Context())
 	if h.cfg.Upstream != nil { // clients that wait for a slow server must not take the probes' slots
 		canary = canary && r.UserAgent() == probeAgent
 	}

@@ -93,7 +93,11 @@ func (d *dispatcher) deliver(
 		return context.DeadlineExceeded
 	}
 	m.body = out.buf.Bytes()
-	m.Value, m.Series, m.Stream = nil, nil, nil // free the memory while the body is sent
+
+	// Free the memory while the body is sent.
+	m.Value = nil
+	m.Series = nil
+	m.Stream = nil
 	return err
 }
 

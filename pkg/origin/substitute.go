@@ -154,7 +154,9 @@ type substitution struct {
 
 // respond sends the substitute's answer. outage, if not nil, is the upstream server's error for the request itself.
 func (sub *substitution) respond(w http.ResponseWriter, e *ensembl.Endpoint, outage *recording) {
-	r, s, req := sub.request, sub.state, sub.match.Request
+	r := sub.request
+	s := sub.state
+	req := sub.match.Request
 
 	answer, body, err := sub.compute(e)
 	if err != nil && outage != nil {

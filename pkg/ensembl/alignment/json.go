@@ -102,7 +102,9 @@ func (r *response) encode(ctx context.Context, b *alignment.Block, n *alignment.
 			}
 			names[i] = slice.Name()
 		}
-		s.SeqRegion, s.Start, s.End, s.Strand = alignment.Composite, 1, int64(b.Columns), b.Strand
+		s.SeqRegion = alignment.Composite
+		s.Start, s.End = 1, int64(b.Columns)
+		s.Strand = b.Strand
 		s.Description = alignment.Composite + " is: " + strings.Join(names, " + ")
 	}
 	if s.Seq, err = r.Sequence(ctx, fragments, r.aligned); err != nil {

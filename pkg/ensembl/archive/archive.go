@@ -179,7 +179,11 @@ func find(
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	records, failed, tags = map[string]*archive.Record{}, map[string]*ensembl.Error{}, map[string]string{}
+
+	records = map[string]*archive.Record{}
+	failed = map[string]*ensembl.Error{}
+	tags = map[string]string{}
+
 	byDatabase, order := map[*genomedb.Database][]archive.Query{}, []*genomedb.Database{}
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {
 		at, ok := located[id]

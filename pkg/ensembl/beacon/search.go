@@ -161,7 +161,9 @@ func (s *search) resultSet(dataset string) beaconResultSet {
 		}
 	}
 	if len(results) > 0 {
-		set.Exists, set.Count, set.Results = true, new(len(results)), &results
+		set.Exists = true
+		set.Count = new(len(results))
+		set.Results = &results
 	}
 	set.Info = map[string]beaconCounts{"counts": {Calls: set.Count}}
 	return set

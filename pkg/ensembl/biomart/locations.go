@@ -242,7 +242,8 @@ func parseBounds(fields []string) (i genetable.Interval, ok bool) {
 	start, end, hasDash := strings.Cut(fields[last], "-")
 	name := fields[:last]
 	if !hasDash || start == "" {
-		name, start, end = fields[:last-1], fields[last-1], fields[last]
+		name = fields[:last-1]
+		start, end = fields[last-1], fields[last]
 	}
 
 	var hasStart, hasEnd bool

@@ -65,7 +65,9 @@ func declareOldNames(_ context.Context, s *schema) error {
 		}
 
 		alias := *f
-		alias.name, alias.display, alias.description = old.name, old.display, "Another name of "+old.current
+		alias.name = old.name
+		alias.display = old.display
+		alias.description = "Another name of " + old.current
 		s.filters = append(s.filters, &alias)
 	}
 
@@ -76,7 +78,9 @@ func declareOldNames(_ context.Context, s *schema) error {
 		}
 
 		alias := *a
-		alias.name, alias.display, alias.description = old.name, old.display, "Another name of "+old.current
+		alias.name = old.name
+		alias.display = old.display
+		alias.description = "Another name of " + old.current
 		if s.hasDisplayName(alias.display) {
 			alias.display += " (" + old.name + ")"
 		}

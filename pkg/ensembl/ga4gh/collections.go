@@ -146,11 +146,15 @@ func newCallSet(c *vcf.Collection, sample string) gaCallSet {
 
 func searchCallSets(_ context.Context, r *request) (any, error) {
 	r.body.Require("variantSetId")
-	id, name, p := r.body.Text("variantSetId"), r.body.Text("name"), newPager(&r.body, 10)
+	id := r.body.Text("variantSetId")
+	name := r.body.Text("name")
+	p := newPager(&r.body, 10)
+
 	c := published(r.Call).ByID(id)
 	if c == nil {
 		return nil, cmp.Or[error](r.body.Err, ensembl.NotFound(" VariantSet %s not found ", id))
 	}
+
 	list := []gaCallSet{}
 	for i, sample := range c.Samples {
 		if p.admits(int64(i)) && strings.Contains(sample, name) {

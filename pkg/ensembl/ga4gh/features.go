@@ -91,7 +91,8 @@ func searchFeatures(ctx context.Context, r *request) (any, error) {
 	}
 
 	body.Require("referenceName", "start", "end")
-	name, start, end := body.Text("referenceName"), body.Int("start", 0), body.Int("end", 0)
+	name := body.Text("referenceName")
+	start, end := body.Int("start", 0), body.Int("end", 0)
 	if end < start {
 		body.Fail(" End must be greater than start")
 	}

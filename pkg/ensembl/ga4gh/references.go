@@ -40,7 +40,10 @@ func newReferenceSet(s refset.Set) gaReferenceSet {
 }
 
 func searchReferenceSets(_ context.Context, r *request) (any, error) {
-	md5, accession, assembly := r.body.Text("md5checksum"), r.body.Text("accession"), r.body.Text("assemblyId")
+	md5 := r.body.Text("md5checksum")
+	accession := r.body.Text("accession")
+	assembly := r.body.Text("assemblyId")
+
 	list, p := []gaReferenceSet{}, newPager(&r.body, 10)
 	for i, s := range r.ReferenceSets {
 		wanted := matches(md5, s.MD5) && matches(accession, s.Accessions...) && matches(assembly, s.ID)
@@ -94,7 +97,10 @@ func searchReferences(_ context.Context, r *request) (any, error) {
 		return nil, err
 	}
 	r.body.Require("referenceSetId")
-	id, md5, accession := r.body.Text("referenceSetId"), r.body.Text("md5checksum"), r.body.Text("accession")
+	id := r.body.Text("referenceSetId")
+	md5 := r.body.Text("md5checksum")
+	accession := r.body.Text("accession")
+
 	list, p := []gaReference{}, newPager(&r.body, 50)
 	for _, set := range r.ReferenceSets {
 		for i, s := range set.Sequences {

@@ -43,7 +43,8 @@ func newUncalled(id, name, sequence string, start, end int64, alleles string) ga
 func searchVariants(ctx context.Context, r *request) (any, error) {
 	body := &r.body
 	body.Require("referenceName", "start", "end")
-	sequence, start, end := body.Text("referenceName"), body.Int("start", 0), body.Int("end", 0)
+	sequence := body.Text("referenceName")
+	start, end := body.Int("start", 0), body.Int("end", 0)
 	if start == end {
 		body.Fail(`"start" must not equal "end". Check your coordinates are expressed in zero-based half-open format`)
 	} else if start > end {
@@ -51,7 +52,10 @@ func searchVariants(ctx context.Context, r *request) (any, error) {
 	}
 
 	body.Require("variantSetId")
-	id, name, callSets := body.Text("variantSetId"), body.Text("variantName"), body.List("callSetIds")
+	id := body.Text("variantSetId")
+	name := body.Text("variantName")
+	callSets := body.List("callSetIds")
+
 	c, p := published(r.Call).ByID(id), newPager(body, 10)
 	if c == nil {
 		body.Fail(`"variantSetId" %q is unknown. Use an ID from POST /ga4gh/variantsets/search`, id)

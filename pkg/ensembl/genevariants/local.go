@@ -198,7 +198,10 @@ func (t *table) addRows(ctx context.Context, known *database.Source, on *assembl
 			return err
 		}
 		if p.Term != "" {
-			r.Consequence, r.Transcript, r.HGVSc, r.HGVSp = p.Term, p.Transcript, p.HGVSc, p.HGVSp
+			r.Consequence = p.Term
+			r.Transcript = p.Transcript
+			r.HGVSc = p.HGVSc
+			r.HGVSp = p.HGVSp
 		}
 	}
 

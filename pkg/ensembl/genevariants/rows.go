@@ -99,7 +99,9 @@ func newRow(k *annotation.Known, ref, alt, consequence string) *row {
 	}
 
 	v = v.Trim()
-	r.Start, r.End, r.Ref, r.Alt, r.hasBases = v.Start, v.End, cmp.Or(v.Ref, "-"), cmp.Or(v.Alt, "-"), true
+	r.Start, r.End = v.Start, v.End
+	r.Ref, r.Alt = cmp.Or(v.Ref, "-"), cmp.Or(v.Alt, "-")
+	r.hasBases = true
 	return r
 }
 
@@ -134,7 +136,9 @@ func (s *rowSet) rowOf(fresh *row) (*row, error) {
 	case fresh.ID == r.ID || slices.Contains(r.OtherIDs, fresh.ID):
 	case isRS(fresh) && !isRS(r):
 		fresh.OtherIDs = append(r.OtherIDs, r.ID)
-		fresh.Frequency, fresh.FrequencyIn, fresh.Clinical = r.Frequency, r.FrequencyIn, r.Clinical
+		fresh.Frequency = r.Frequency
+		fresh.FrequencyIn = r.FrequencyIn
+		fresh.Clinical = r.Clinical
 		*r = *fresh
 	default:
 		r.OtherIDs = append(r.OtherIDs, fresh.ID)

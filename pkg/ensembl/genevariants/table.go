@@ -59,7 +59,9 @@ func newTable(c ensembl.Call, gene table, transcripts []transcript) (*table, []i
 	}
 
 	slices.SortFunc(chosen.Exons, byStart)
-	gene.Transcript, gene.Flank, gene.Loaded = chosen, flank, []string{}
+	gene.Transcript = chosen
+	gene.Flank = flank
+	gene.Loaded = []string{}
 	return &gene, aroundExons(transcripts), nil
 }
 

@@ -168,9 +168,13 @@ func run(t *testing.T, modules []ensembl.Module, genome *genomedb.Registry, filt
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	cfg := Config(t, modules, genome)
-	cfg.Limits, cfg.GFF3Source, cfg.VEPCache = Limits(), GFF3Source, caches
+	cfg.Limits = Limits()
+	cfg.GFF3Source = GFF3Source
+	cfg.VEPCache = caches
 	cfg.Logger = slog.New(slog.NewTextHandler(&logged, nil))
+
 	h, err := recordedOrigin(cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -238,7 +242,9 @@ func replay(h http.Handler, rec Record) (*http.Request, *httptest.ResponseRecord
 		http.Error(w, "400 Bad Request", http.StatusBadRequest)
 		return nil, w
 	}
-	req.URL, req.RequestURI, req.RemoteAddr = u, rec.Path, "192.0.2.1:1"
+	req.URL = u
+	req.RequestURI = rec.Path
+	req.RemoteAddr = "192.0.2.1:1"
 	for k, v := range rec.Headers {
 		req.Header.Set(k, v)
 	}

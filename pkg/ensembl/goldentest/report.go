@@ -30,8 +30,11 @@ func (c *Count) add(full bool, res result) {
 }
 
 func (c *Count) merge(o Count) {
-	c.Held, c.Strict, c.Total, c.Full, c.FullHeld = c.Held+o.Held, c.Strict+o.Strict, c.Total+o.Total, c.Full+o.Full,
-		c.FullHeld+o.FullHeld
+	c.Held += o.Held
+	c.Strict += o.Strict
+	c.Total += o.Total
+	c.Full += o.Full
+	c.FullHeld += o.FullHeld
 }
 
 // Share returns Held divided by Total.

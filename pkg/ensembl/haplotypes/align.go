@@ -64,7 +64,8 @@ func align(ref, alt string, margin int) alignment {
 
 	var top, bottom []byte
 	for i, j := len(ref), len(alt); i > 0 || j > 0; {
-		a, b, step := byte(gap), byte(gap), steps[cell(i, j)]
+		step := steps[cell(i, j)]
+		a, b := byte(gap), byte(gap)
 		if step != insertion {
 			a, i = ref[i-1], i-1
 		}

@@ -174,13 +174,18 @@ func (b *builder) annotateProtein(h *haplotype, changes []change) {
 		if len(c.alt) > 1 {
 			continue
 		}
-		d, at, residue := &h.Diffs[i], int64(c.column), c.alt[0]
+
+		d := &h.Diffs[i]
+		at := int64(c.column)
+		residue := c.alt[0]
+
 		d.SIFT, d.SIFTScore = sift.Verdict(variation.SIFT, at, residue), sift.Score(at, residue)
 		d.PolyPhen, d.PolyPhenScore = polyPhen.Verdict(variation.PolyPhen, at, residue), polyPhen.Score(at, residue)
 		if d.SIFT == "deleterious" || d.PolyPhen == "probably damaging" {
 			flags = []string{"deleterious_sift_or_polyphen"}
 		}
 	}
+
 	if strings.Contains(h.Name, "*") {
 		flags = append(flags, "stop_change")
 	}
@@ -196,7 +201,10 @@ func finish(byHex map[string]*haplotype, totals map[string]int) []*haplotype {
 		for population, n := range h.PopulationCounts {
 			h.PopulationFrequencies[population] = ensembl.Number(n) / ensembl.Number(totals[population])
 		}
-		h.Hex, h.Count, h.Frequency = hex, h.PopulationCounts[everyone], h.PopulationFrequencies[everyone]
+		h.Hex = hex
+		h.Count = h.PopulationCounts[everyone]
+		h.Frequency = h.PopulationFrequencies[everyone]
+
 		slices.SortFunc(h.edits, func(a, b *edit) int {
 			return cmp.Or(byPosition(a, b), cmp.Compare(a.variant.Name, b.variant.Name))
 		})

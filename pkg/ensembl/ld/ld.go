@@ -38,7 +38,9 @@ func Module() ensembl.Module {
 	for i := range endpoints {
 		e := &endpoints[i]
 		e.Needs, e.Available = "variation", ensembl.HasVariantFiles
-		e.Spec.Group, e.Spec.Method, e.Spec.Freshness = "Linkage Disequilibrium", "GET", spec.PerRelease
+		e.Spec.Group = "Linkage Disequilibrium"
+		e.Spec.Method = "GET"
+		e.Spec.Freshness = spec.PerRelease
 		e.Spec.Formats = []string{apispec.JSON, apispec.XML, apispec.JSONP, apispec.HTML}
 		e.Spec.Tags = []string{"ld", "species:{species}"}
 	}

@@ -184,7 +184,8 @@ func (d *describer) identify(id, kind string, version *int64) *entry {
 func (e *entry) place(at assembly.Slice) {
 	e.SeqRegionName = at.On.Name
 	e.AssemblyName = &at.On.System.Version
-	e.Start, e.End, e.Strand = &at.Start, &at.End, &at.Strand
+	e.Start, e.End = &at.Start, &at.End
+	e.Strand = &at.Strand
 }
 
 func (d *describer) gene(id string, g *feature.Gene) *entry {
@@ -192,7 +193,9 @@ func (d *describer) gene(id string, g *feature.Gene) *entry {
 	if d.full {
 		e.place(g.At)
 		e.DisplayName, e.Description = g.Name, g.Description
-		e.Biotype, e.Source, e.LogicName = g.Biotype, g.Source, g.Logic
+		e.Biotype = g.Biotype
+		e.Source = g.Source
+		e.LogicName = g.Logic
 		if strings.EqualFold(d.at.Type, "gene") {
 			e.Canonical = g.Canonical
 		}
@@ -206,9 +209,13 @@ func (d *describer) transcript(id, kind string, t *feature.Transcript) *entry {
 		e.place(t.At)
 		length := t.Length()
 		e.DisplayName, e.Description = t.Name, t.Description
-		e.Biotype, e.Source, e.LogicName, e.Parent = t.Biotype, t.Source, t.Logic, t.Gene
-		e.IsCanonical, e.Length, e.GencodePrimary =
-			number(t.Canonical), &length, number(feature.Has(t.Attributes, "gencode_primary"))
+		e.Biotype = t.Biotype
+		e.Source = t.Source
+		e.LogicName = t.Logic
+		e.Parent = t.Gene
+		e.IsCanonical = number(t.Canonical)
+		e.Length = &length
+		e.GencodePrimary = number(feature.Has(t.Attributes, "gencode_primary"))
 
 		if d.software >= canonExtendedSince {
 			e.CanonExtended = number(feature.Has(t.Attributes, "ens_canon_extended"))
@@ -248,7 +255,9 @@ func (d *describer) translation(
 			return nil, err
 		}
 		start, end := p.GenomicStart(), p.GenomicEnd()
-		e.Start, e.End, e.Length, e.Parent = &start, &end, &length, t.StableID
+		e.Start, e.End = &start, &end
+		e.Length = &length
+		e.Parent = t.StableID
 	}
 	return e, nil
 }
@@ -288,7 +297,9 @@ func (d *describer) untranslated(t *feature.Transcript, at assembly.Slice, kind,
 	e := d.identify(t.StableID, kind, nil)
 	if d.full {
 		e.place(at)
-		e.Source, e.Type, e.Parent = t.Source, name, t.StableID
+		e.Source = t.Source
+		e.Type = name
+		e.Parent = t.StableID
 	}
 	return e
 }
@@ -297,7 +308,9 @@ func (d *describer) maneOf(t *feature.Transcript, a feature.Attribute) *entry {
 	e := d.identify(t.StableID, "mane", nil)
 	if d.full {
 		e.place(t.At)
-		e.RefSeqMatch, e.Type, e.Parent = a.Value, a.Code, t.Gene
+		e.RefSeqMatch = a.Value
+		e.Type = a.Code
+		e.Parent = t.Gene
 		if t.Version != nil {
 			e.Version = *t.Version
 		}

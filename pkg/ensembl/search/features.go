@@ -192,7 +192,9 @@ func (s *localSearch) addFeatures(ctx context.Context, rows featureRows, matched
 		}
 
 		for _, r := range results {
-			r.Matched, r.MatchedText, r.Exact = matched, name, true
+			r.Matched = matched
+			r.MatchedText = name
+			r.Exact = true
 			if matched == byID {
 				r.MatchedText = r.ID
 			}

@@ -170,7 +170,9 @@ func (s *localSearch) findGenes(ctx context.Context) error {
 
 func (s *localSearch) matchResult(ctx context.Context, m geneindex.Match) (searchResult, error) {
 	r, err := s.geneResult(ctx, m.Gene)
-	r.Matched, r.MatchedText, r.Exact = matchKinds[m.Kind], m.Name, m.Exact
+	r.Matched = matchKinds[m.Kind]
+	r.MatchedText = m.Name
+	r.Exact = m.Exact
 	return r, err
 }
 

@@ -271,7 +271,9 @@ func (s *upstreamSearch) addParents(ctx context.Context, r *searchResult, e look
 	}
 
 	gene, _, err := s.lookUp(ctx, transcript.Parent)
-	r.TranscriptID, r.GeneID, r.GeneName = transcript.ID, gene.ID, gene.Name
+	r.TranscriptID = transcript.ID
+	r.GeneID = gene.ID
+	r.GeneName = gene.Name
 	r.Description = geneindex.Description(gene.Description)
 	return err
 }

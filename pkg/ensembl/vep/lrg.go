@@ -27,8 +27,13 @@ func (r *recoder) lrgCounterpart(ctx context.Context, v *variant.Variant) (*vari
 	if at.On.ID == v.On.ID || int(at.End-at.Start) != high-low {
 		return nil, nil
 	}
+
 	t := *v
-	t.On, t.Sequence, t.Strand, t.Each = at.On, at.On.Name, v.Strand*at.Strand, nil
+	t.On = at.On
+	t.Sequence = at.On.Name
+	t.Strand = v.Strand * at.Strand
+	t.Each = nil
+
 	t.Start, t.End = int(at.Start), int(at.End)
 	if v.Start > v.End {
 		t.Start, t.End = t.End, t.Start

@@ -183,7 +183,10 @@ func (r *recoder) prepareLines(ctx context.Context, lines []ensembl.Line) (ensem
 		if errs[i] != nil {
 			return nil, errs[i]
 		}
-		r.reader.Skipped, r.reported, r.reader.Letters = nil, 0, 0
+		r.reader.Skipped = nil
+		r.reported = 0
+		r.reader.Letters = 0
+
 		list, err := r.recodeAll(ctx, each[i], found)
 		if err != nil {
 			return nil, err

@@ -71,7 +71,9 @@ func (m *module) withSources(ctx context.Context, q request) (*request, error) {
 	}
 	databases = databases.Only(q.details())
 
-	q.data.Source, q.data.Transcripts, q.data.Recent = databases, databases, &source.RecentReads{}
+	q.data.Source = databases
+	q.data.Transcripts = databases
+	q.data.Recent = &source.RecentReads{}
 	q.data.Collection = q.collection
 	q.data.Rules = effect.RulesOf(q.data.Species.Core().Release())
 	if q.input.NamesOnly {
@@ -84,7 +86,9 @@ func (m *module) withSources(ctx context.Context, q request) (*request, error) {
 	}
 	if isCached && err == nil {
 		release, _ := strconv.Atoi(cache.Info().Release)
-		q.data.Cache, q.data.Source, q.data.Rules = cache, cache, effect.RulesOf(release)
+		q.data.Cache = cache
+		q.data.Source = cache
+		q.data.Rules = effect.RulesOf(release)
 	}
 
 	// Without transcripts, every variant would be reported as intergenic.

@@ -309,7 +309,9 @@ func (m *module) preparePlugins(c ensembl.Call, q *request) {
 		})
 		return batch.Flag(c, name) && !replaced
 	}
-	q.plugins.Blosum, q.plugins.NMD, q.plugins.VRS = on("Blosum62"), on("NMD"), on("ga4gh_vrs")
+	q.plugins.Blosum = on("Blosum62")
+	q.plugins.NMD = on("NMD")
+	q.plugins.VRS = on("ga4gh_vrs")
 
 	q.warnOfUnknownOptions(c, m.scoreNames())
 	q.warnOfUnusedOptions(c)

@@ -108,8 +108,11 @@ names the input. A flag without an effect gets a note.`,
 		if len(args) > 0 {
 			cfg.input = args[0]
 		}
+
 		cfg.version = c.Root().Version
-		cfg.stdin, cfg.stdout, cfg.stderr = c.InOrStdin(), c.OutOrStdout(), c.ErrOrStderr()
+		cfg.stdin = c.InOrStdin()
+		cfg.stdout = c.OutOrStdout()
+		cfg.stderr = c.ErrOrStderr()
 		return cfg.run(c.Context())
 	}
 	return c
@@ -308,7 +311,9 @@ func openInput(name string, stdin io.Reader) (*input, error) {
 		if err != nil {
 			return nil, err
 		}
-		in.Reader, in.name, in.close = f, name, f.Close
+		in.Reader = f
+		in.name = name
+		in.close = f.Close
 	}
 
 	in.info = regularFile(in.Reader)

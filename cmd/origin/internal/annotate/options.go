@@ -130,7 +130,10 @@ func (cfg *config) readVEPFlags() (outputFormat, error) {
 		return outputFormat{}, err
 	}
 
-	cfg.input, cfg.output, cfg.fileOptions = files.Input, files.Output, files.Options
+	cfg.input = files.Input
+	cfg.output = files.Output
+	cfg.fileOptions = files.Options
+
 	if cfg.input == "" {
 		cfg.input = "-"
 	}

@@ -52,7 +52,9 @@ line of the output is the public key that replicas need.`,
 		}
 
 		p := display.NewProgress(c.ErrOrStderr())
-		config.Dir, config.Progress, config.Note = flags.dir, showTransfer(p), p.PrintLine
+		config.Dir = flags.dir
+		config.Progress = showTransfer(p)
+		config.Note = p.PrintLine
 
 		report, err := replica.Publish(c.Context(), config)
 		p.End()

@@ -84,7 +84,9 @@ func (g *genomeFlags) checkNotMixed(all *pflag.FlagSet) error {
 // complete returns the configuration, with the flags that loads of dumps share.
 func (g *genomeFlags) complete(shared load.Config) (load.GenomeConfig, error) {
 	c := g.config
-	c.DB, c.Replace, c.Release = shared.DB, shared.Replace, shared.Release
+	c.DB = shared.DB
+	c.Replace = shared.Replace
+	c.Release = shared.Release
 
 	c.Species = strings.Join(shared.Species, ",")
 	if len(shared.Species) > 1 {

@@ -167,7 +167,9 @@ func nameGenome(config *load.GenomeConfig, genome organisms.Genome) {
 
 	// Under a name of its own, a second assembly must not take the species' common name.
 	if config.Species == "" {
-		config.Species, config.StrainOf, config.CommonName = genome.Species, genome.StrainOf, genome.CommonName
+		config.Species = genome.Species
+		config.StrainOf = genome.StrainOf
+		config.CommonName = genome.CommonName
 	}
 
 	// The API calls GRCh38.p14 GRCh38.

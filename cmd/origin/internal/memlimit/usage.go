@@ -27,7 +27,11 @@ func measure() usage {
 	metrics.Read(samples)
 
 	value := func(i int) int64 { return int64(samples[i].Value.Uint64()) }
-	live, total, released, free, objects := value(0), value(1), value(2), value(3), value(4)
+	live := value(0)
+	total := value(1)
+	released := value(2)
+	free := value(3)
+	objects := value(4)
 
 	managed := total - released
 	cached, _ := memory.Usage()

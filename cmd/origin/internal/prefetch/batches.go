@@ -159,7 +159,9 @@ func (b batch) post(more ...string) call {
 // fetchBatch makes the mirror store each element of a batch. After the GET requests, the mirror asks its server only
 // for what those did not tell: how a batch treats an unknown ID, and the results that differ between GET and POST.
 func (f *fetcher) fetchBatch(ctx context.Context, b batch) {
-	count, size, known := len(b.elements), int(b.size.Load()), b.elements[0].known
+	count := len(b.elements)
+	size := int(b.size.Load())
+	known := b.elements[0].known
 	if count > size {
 		f.fetchParts(ctx, b, size)
 		return

@@ -96,7 +96,9 @@ func (f *fetcher) send(ctx context.Context, c call, cacheControl string) (r *res
 	if err != nil {
 		return &response{status: http.StatusBadRequest, body: []byte(err.Error())}
 	}
-	request.Header, request.RequestURI, request.RemoteAddr = header, c.target, "127.0.0.1:0"
+	request.Header = header
+	request.RequestURI = c.target
+	request.RemoteAddr = "127.0.0.1:0"
 
 	defer func() {
 		switch cause := recover(); cause {

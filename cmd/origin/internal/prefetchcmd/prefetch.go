@@ -80,7 +80,9 @@ another failure, and 130 after Ctrl-C.`,
 	f.StringVar(&cfg.list.Column, "column", "", "heading or number of the column of IDs in a CSV, TSV or VCF file")
 
 	c.RunE = func(c *cobra.Command, files []string) error {
-		cfg.stdin, cfg.stdout, cfg.stderr = c.InOrStdin(), c.OutOrStdout(), c.ErrOrStderr()
+		cfg.stdin = c.InOrStdin()
+		cfg.stdout = c.OutOrStdout()
+		cfg.stderr = c.ErrOrStderr()
 
 		err := cfg.run(c.Context(), files)
 		if err != nil && c.Context().Err() != nil {

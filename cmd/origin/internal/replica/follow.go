@@ -122,8 +122,12 @@ func (f *Follower) Run(ctx context.Context) error {
 func (f *Follower) poll(ctx context.Context) error {
 	offers := readOffers(ctx, f.config.Sources, f.config.Keys)
 	if !sameSignatures(offers, f.offers) {
-		f.offers, f.settled, f.retryWait, f.retryAt = offers, false, 0, time.Time{}
+		f.offers = offers
+		f.settled = false
+		f.retryWait = 0
+		f.retryAt = time.Time{}
 	}
+
 	if f.settled && f.stamps.changed(f.config.Dir) {
 		f.settled = false
 	}

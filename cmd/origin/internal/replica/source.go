@@ -117,7 +117,9 @@ func newClient() *http.Client {
 
 func (s *webSource) String() string {
 	public := *s.base
-	public.User, public.RawQuery, public.Fragment = nil, "", ""
+	public.User = nil
+	public.RawQuery = ""
+	public.Fragment = ""
 	return public.String()
 }
 

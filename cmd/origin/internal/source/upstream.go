@@ -93,7 +93,9 @@ func (cfg UpstreamFlags) Open(
 		NewTransport: func(c upstream.Config) *upstream.Transport { return cfg.queue.open(c, config.Metrics, labels) },
 	}
 	if cfg.Filling != nil {
-		c.Pinned, c.PinnedData, c.NoEviction = cfg.Filling.Name, cfg.Filling.Data, true
+		c.Pinned = cfg.Filling.Name
+		c.PinnedData = cfg.Filling.Data
+		c.NoEviction = true
 	}
 
 	m, err := mirror.Open(ctx, c)
@@ -165,7 +167,10 @@ func (q queueFlags) check(address string) error {
 // open returns a Transport with the flags' queue, and registers the queue's metrics.
 func (q queueFlags) open(c upstream.Config, metrics *observe.Metrics, labels map[string]string) *upstream.Transport {
 	c.Timeout, c.MaxWait = q.timeout, q.wait
-	c.PerSecond, c.MaxConcurrent, c.NoCombine = q.perSecond, q.concurrency, !q.combine
+	c.PerSecond = q.perSecond
+	c.MaxConcurrent = q.concurrency
+	c.NoCombine = !q.combine
+
 	transport := upstream.New(c)
 	observeQueue(transport, metrics, labels)
 

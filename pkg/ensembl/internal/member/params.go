@@ -39,7 +39,10 @@ func Flag(name, byDefault, description string) apispec.Param {
 // Choice declares an enumeration whose first value is the default. The handler receives invalid values too.
 func Choice(name, description string, values ...string) apispec.Param {
 	p := spec.Query(name, description)
-	p.Type, p.Allowed, p.Default, p.Lenient = apispec.Enum, values, values[0], true
+	p.Type = apispec.Enum
+	p.Allowed = values
+	p.Default = values[0]
+	p.Lenient = true
 	return p
 }
 
@@ -58,7 +61,9 @@ func Enabled(c ensembl.Call, name string) bool { return !c.Query.Has(name) || c.
 func GenomeParams(prefix string) []apispec.Param {
 	species := spec.Query(prefix+"_species", "Keep only the genes of these species", "mouse", "homo_sapiens")
 	taxon := spec.Query(prefix+"_taxon", "Keep only the genes within these NCBI taxa, and those of "+species.Name, "10090")
-	species.Repeated, taxon.Repeated, taxon.Type = true, true, apispec.Integer
+	species.Repeated = true
+	taxon.Repeated = true
+	taxon.Type = apispec.Integer
 	return []apispec.Param{species, taxon}
 }
 

@@ -107,7 +107,9 @@ func EndpointPage(site, root, data string, e *apispec.Endpoint) (page []byte, po
 
 	policy = render.PagePolicy
 	if site == "" {
-		site, p.Script, policy = placeholderSite+root, siteScript, scriptPolicy
+		site = placeholderSite + root
+		p.Script = siteScript
+		policy = scriptPolicy
 	}
 
 	working := tried.Values(e)

@@ -75,7 +75,10 @@ func (v Values) addGene(ctx context.Context, species *genomedb.Species) {
 		return
 	}
 
-	v["gene"], v["transcript"], v["protein"], v["symbol"] = gene, transcript, protein, symbol
+	v["gene"] = gene
+	v["transcript"] = transcript
+	v["protein"] = protein
+	v["symbol"] = symbol
 	v["sequence"] = sequence
 	v["version"] = strconv.Itoa(version)
 	v["start"] = strconv.Itoa(start)

@@ -95,7 +95,9 @@ func (ix *Index) indexWords() wordIndex {
 		}
 	}
 
-	w.words, w.starts, w.ranks = make([]span, 0, len(entries)), make([]int32, 1, len(entries)+1), make([]int32, 0, total)
+	w.words = make([]span, 0, len(entries))
+	w.starts = make([]int32, 1, len(entries)+1)
+	w.ranks = make([]int32, 0, total)
 	for _, word := range slices.Sorted(maps.Keys(entries)) {
 		w.words = append(w.words, entries[word].span)
 		w.ranks = append(w.ranks, entries[word].ranks...)

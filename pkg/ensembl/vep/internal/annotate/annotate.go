@@ -163,7 +163,10 @@ func (an *Annotator) moved(a *variant.Allele, strand int, genome *source.Window)
 
 func (an *Annotator) OnTranscript(c *result.Consequence, t *annotation.Transcript, a *variant.Allele,
 	genome *source.Window) {
-	c.Allele, c.Transcript, c.Picked = a, t, false
+	c.Allele = a
+	c.Transcript = t
+	c.Picked = false
+
 	c.Moved = a.Variant
 	if an.Options.Shift {
 		c.Moved = a.Shift(t.Strand, genome)

@@ -109,7 +109,9 @@ func (an *Annotator) regulationOfMates(ctx context.Context, v *variant.Variant) 
 				if terms != 0 && !listed[entry{id, f, a}] {
 					listed[entry{id, f, a}] = true
 					one := c
-					one.Allele, one.Terms, one.Moved = a, terms, a.Variant
+					one.Allele = a
+					one.Terms = terms
+					one.Moved = a.Variant
 					list = append(list, &one)
 				}
 			}

@@ -14,9 +14,18 @@ import (
 // describeVariant sets all fields of a result except its transcript consequences.
 func (an *Annotator) describeVariant(ctx context.Context, v *variant.Variant, all []*result.Consequence,
 	a *result.Result) (err error) {
-	*a = result.Result{Intergenic: a.Intergenic[:0]}
-	a.Input, a.ID, a.Sequence, a.Alleles = v.Input, v.Identity(), v.Sequence, v.AlleleString()
-	a.Start, a.End, a.Strand, a.Assembly, a.Severe = v.Start, v.End, v.Strand, an.Data.Version, "?"
+	*a = result.Result{
+		Input:      v.Input,
+		ID:         v.Identity(),
+		Sequence:   v.Sequence,
+		Alleles:    v.AlleleString(),
+		Start:      v.Start,
+		End:        v.End,
+		Strand:     v.Strand,
+		Assembly:   an.Data.Version,
+		Severe:     "?",
+		Intergenic: a.Intergenic[:0],
+	}
 	if v.Minimised {
 		a.Minimised = 1
 	}
@@ -80,7 +89,9 @@ func (an *Annotator) describe(ctx context.Context, v *variant.Variant, c *result
 		m := &result.Motif{Feature: f, ID: c.Motif.ID}
 		result.Overlap(c.Allele, c.Motif.Range, &m.Feature)
 		if !c.Allele.IsStructural() {
-			m.Matrix, m.Strand, m.Position = c.Motif.MatrixID, c.Motif.Strand, c.OnMotif.Position
+			m.Matrix = c.Motif.MatrixID
+			m.Strand = c.Motif.Strand
+			m.Position = c.OnMotif.Position
 			m.Factors = append([]string{}, c.Motif.Factors...)
 			m.Informative = map[bool]string{true: "Y", false: "N"}[c.OnMotif.Informative]
 			if c.OnMotif.Scored {

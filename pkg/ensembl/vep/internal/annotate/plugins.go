@@ -75,8 +75,14 @@ func (an *Annotator) subjectOf(c *result.Consequence) subject {
 		s.Terms, s.allele = on.Terms, trimmed.Range
 	}
 
-	s.Transcript, s.Genes, s.Range, s.RefSeq = t.ID, []string{t.Symbol, t.GeneID}, t.Range, t.RefSeq
-	s.AminoAcids, s.Residue, s.cds = on.AminoAcids, on.Protein.Start, on.CDS
+	s.Transcript = t.ID
+	s.Genes = []string{t.Symbol, t.GeneID}
+	s.Range = t.Range
+	s.RefSeq = t.RefSeq
+
+	s.AminoAcids = on.AminoAcids
+	s.Residue = on.Protein.Start
+	s.cds = on.CDS
 	return s
 }
 

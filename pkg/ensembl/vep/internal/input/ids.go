@@ -67,16 +67,23 @@ func (r *Reader) skipID(ctx context.Context, name, reason string) {
 func (r *Reader) addNamed(ctx context.Context, name string, in IDLookup) {
 	var places []variation.Mapping
 	var synonyms []variation.Synonym
-	class, structural := "", false
-	switch k, w := in.known[name], in.structural[name]; {
-	case k != nil:
-		places, synonyms, class = k.Mappings, k.Synonyms, k.Class
-	case w != nil:
-		places, class, structural = w.Mappings, w.Class, true
+	var class string
+	var structural bool
+
+	switch small, large := in.known[name], in.structural[name]; {
+	case small != nil:
+		places = small.Mappings
+		synonyms = small.Synonyms
+		class = small.Class
+	case large != nil:
+		places = large.Mappings
+		class = large.Class
+		structural = true
 	default:
 		r.skipID(ctx, name, "No variant found with ID '"+name+"'")
 		return
 	}
+
 	if len(places) == 0 {
 		r.Skipped = append(r.Skipped, "No mappings found for variant '"+name+"'")
 	}

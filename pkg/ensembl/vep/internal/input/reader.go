@@ -40,7 +40,10 @@ type Reader struct {
 
 // Reset forgets the inputs that were read. Their variants must no longer be used.
 func (r *Reader) Reset() {
-	r.All, r.Letters, r.Skipped, r.NoVariant = r.All[:0], 0, nil, false
+	r.All = r.All[:0]
+	r.Letters = 0
+	r.Skipped = nil
+	r.NoVariant = false
 	r.spare = &r.storage
 }
 

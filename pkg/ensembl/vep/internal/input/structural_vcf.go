@@ -258,7 +258,9 @@ func (l *structuralLine) breakend(alt string) (*variant.Allele, error) {
 	}
 
 	place, _ := number(m[2])
-	a.Text, a.Mate, a.Break = alt, m[1], variant.RangeOf(place, place)
+	a.Text = alt
+	a.Mate = m[1]
+	a.Break = variant.RangeOf(place, place)
 	return a, nil
 }
 

@@ -129,8 +129,11 @@ func (r *Reader) readPlain(input string, f []string, ref, alt string) *variant.V
 		s = new(biallelic)
 	}
 	*s = biallelic{}
+
 	v := &s.Variant
-	v.Input, v.Sequence, v.Strand = input, f[0], 1
+	v.Input = input
+	v.Sequence = f[0]
+	v.Strand = 1
 	v.Name, _, _ = strings.Cut(f[2], ";")
 	if !r.place(v, f[1], f[1]) {
 		return nil
@@ -141,11 +144,17 @@ func (r *Reader) readPlain(input string, f []string, ref, alt string) *variant.V
 		v.Alleles = snvAlleles[12*(variant.BaseIndex[ref[0]]-1)+3*(variant.BaseIndex[alt[0]]-1):][:3]
 	} else {
 		ref, alt = ref[1:], alt[1:]
-		v.Start, v.End, v.Alleles = v.Start+1, v.End+len(ref), variant.OrDash(ref)+"/"+variant.OrDash(alt)
+		v.Start++
+		v.End += len(ref)
+		v.Alleles = variant.OrDash(ref) + "/" + variant.OrDash(alt)
 	}
 
 	a := &s.Allele
-	a.Text, a.Number, a.Range, a.Ref, a.Alt = variant.OrDash(alt), 1, v.Range, ref, alt
+	a.Text = variant.OrDash(alt)
+	a.Number = 1
+	a.Range = v.Range
+	a.Ref, a.Alt = ref, alt
+
 	s.each[0] = &s.Allele
 	v.Each = s.each[:]
 	return v

@@ -213,7 +213,12 @@ func (w *Writer) fillRow(ctx context.Context, c *result.Consequence) (err error)
 		}
 	}
 
-	r.names, r.protein, r.offset, r.sift, r.polyPhen = r.names[:0], 0, 0, "", ""
+	r.names = r.names[:0]
+	r.protein = 0
+	r.offset = 0
+	r.sift = ""
+	r.polyPhen = ""
+
 	t, on := c.Transcript, &c.OnTranscript
 	if t == nil {
 		return nil

@@ -116,7 +116,9 @@ func (p *pattern) setFeature(r *row) {
 
 // setShape builds the text and its gaps from the row.
 func (p *pattern) setShape(r *row, s shape) {
-	p.shape, p.text, p.gaps = s, p.text[:0], p.gaps[:0]
+	p.shape = s
+	p.text = p.text[:0]
+	p.gaps = p.gaps[:0]
 
 	featureStart, featureEnds := 0, p.featureEnds
 	for i, run := range r.file.runs {

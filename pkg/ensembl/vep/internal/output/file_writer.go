@@ -159,7 +159,9 @@ func SiteOf(v *variant.Variant, genome *source.Window) varfile.Site {
 	case v.Structural:
 		s.End = v.End
 	case len(s.Alts) == 0 || !spelling.IsBases(s.Ref): // the alleles are not public, as COSMIC's
-		s.Position, s.Ref, s.Alts = v.Start, string(genome.Base(v.Start)), nil
+		s.Position = v.Start
+		s.Ref = string(genome.Base(v.Start))
+		s.Alts = nil
 	case s.Position == 0: // at the start of a sequence, the anchor base follows
 		anchor := string(genome.Base(len(s.Ref)))
 		s.Position, s.Ref = 1, s.Ref[1:]+anchor

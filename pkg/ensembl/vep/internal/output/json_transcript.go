@@ -178,7 +178,9 @@ func (w *Writer) encodeLabels(t *annotation.Transcript, l *labels) {
 	f.Text(`,"gene_symbol_source":`, t.SymbolSource)
 	f.Scalar(`,"hgnc_id":`, result.Scalar(t.HGNC))
 	l.escapeIDs = needsEscaping(t.ID) || needsEscaping(t.ProteinID)
-	l.of, l.identity, l.extras = t.Prepared, f, d.AppendExtras(l.extras[:0])
+	l.of = t.Prepared
+	l.identity = f
+	l.extras = d.AppendExtras(l.extras[:0])
 }
 
 // appendOwnBases appends given_ref, used_ref and refseq_offset.

@@ -46,7 +46,10 @@ func (w *Writer) describeNames(t *annotation.Transcript, d *result.Transcript) {
 		d.RefSeq = t.RefSeq
 	}
 	if w.Options.UniProt {
-		d.SwissProt, d.TrEMBL, d.UniParc, d.Isoform = t.SwissProt, t.TrEMBL, t.UniParc, t.Isoform
+		d.SwissProt = t.SwissProt
+		d.TrEMBL = t.TrEMBL
+		d.UniParc = t.UniParc
+		d.Isoform = t.Isoform
 	}
 }
 

@@ -45,9 +45,14 @@ const piece = 2048
 // Reset prepares w for another variant. If the source and sequence are the same, it keeps the last piece.
 func (w *Window) Reset(ctx context.Context, source annotation.Source, sequence string) {
 	if w.source != source || w.sequence != sequence {
-		w.source, w.sequence, w.last = source, sequence, stretch{}
+		w.source = source
+		w.sequence = sequence
+		w.last = stretch{}
 	}
-	w.ctx, w.Err, w.OddBases = ctx, nil, false
+
+	w.ctx = ctx
+	w.Err = nil
+	w.OddBases = false
 	if len(w.pieces) > 0 {
 		clear(w.pieces)
 	}

@@ -99,7 +99,8 @@ func tabsOf(line string) (t tabs) {
 // looksLikeRecord tells VCF from VEP's own format and from other tables.
 func looksLikeRecord(line string, t tabs) bool {
 	column := func(i int) string { return line[t.at[i-1]+1 : t.at[i]] }
-	pos, ref, alt := column(1), column(3), column(4)
+	pos := column(1)
+	ref, alt := column(3), column(4)
 
 	hasEnd := spelling.MayBeEnd(pos, column(2), ref) && spelling.HasEnd(strings.SplitN(line, "\t", fixedColumns+1))
 	if hasEnd || line[0] == '#' { // as a record, a row that starts with #N/A would look like a comment
@@ -122,7 +123,11 @@ func setOf(members string) (set byteSet) {
 	return set
 }
 
-var digits, bases, strands = setOf("0123456789"), setOf("ACGTNacgtn"), setOf("+-1")
+var (
+	digits  = setOf("0123456789")
+	bases   = setOf("ACGTNacgtn")
+	strands = setOf("+-1")
+)
 
 func madeOf(text string, set *byteSet) bool {
 	for i := range len(text) {

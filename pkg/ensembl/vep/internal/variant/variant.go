@@ -202,10 +202,12 @@ func (v *Variant) trimmed(ref, alt string) (string, string, effect.Range) {
 // trim removes the common prefix and then the common suffix of two alleles.
 func trim(ref, alt string, at effect.Range) (string, string, effect.Range) {
 	for ref != "" && alt != "" && ref[0] == alt[0] {
-		ref, alt, at.Start = ref[1:], alt[1:], at.Start+1
+		ref, alt = ref[1:], alt[1:]
+		at.Start++
 	}
 	for ref != "" && alt != "" && ref[len(ref)-1] == alt[len(alt)-1] {
-		ref, alt, at.End = ref[:len(ref)-1], alt[:len(alt)-1], at.End-1
+		ref, alt = ref[:len(ref)-1], alt[:len(alt)-1]
+		at.End--
 	}
 	return OrDash(ref), OrDash(alt), at
 }
