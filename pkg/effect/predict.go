@@ -37,21 +37,27 @@ func (p *Prepared) Predict(v *Variant) (c Consequence) {
 // PredictInto is like Predict, but overwrites c instead of returning a copy.
 func (p *Prepared) PredictInto(c *Consequence, v *Variant) {
 	*c = Consequence{}
-	switch {
-	case v.Kind != Small:
+	if v.Kind != Small {
 		*c = p.predictStructural(v)
-	case !overlaps(v.Range, p.Range):
-		c.Terms, c.Distance = p.flanking(v)
-	case p.regular && v.Moved == 0 && predictShortcut(p, v, c):
-	default:
-		var s site
-		s.init(p, v)
-		if s.place(c) {
-			s.readCodons()
-			c.Codons, c.AminoAcids = s.codonText(), s.residueText()
-		}
-		c.Terms = s.terms()
+		return
 	}
+	if !overlaps(v.Range, p.Range) {
+		c.Terms, c.Distance = p.flanking(v)
+		return
+	}
+
+	canShortcut := p.regular && v.Moved == 0
+	if canShortcut && predictShortcut(p, v, c) {
+		return
+	}
+
+	var s site
+	s.init(p, v)
+	if s.place(c) {
+		s.readCodons()
+		c.Codons, c.AminoAcids = s.codonText(), s.residueText()
+	}
+	c.Terms = s.terms()
 }
 
 // flanking returns the term and distance of a variant outside the transcript. The distance is measured from the

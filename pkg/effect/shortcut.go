@@ -47,8 +47,10 @@ func predictShortcut(p *Prepared, v *Variant, c *Consequence) bool {
 			c.Terms = SetOf(FivePrimeUTR)
 		case at > p.CodingEnd:
 			c.Terms = SetOf(ThreePrimeUTR)
-		case !codonShortcut(p, v, at-p.CodingStart+p.StartPhase, c):
-			return false
+		default:
+			if !codonShortcut(p, v, at-p.CodingStart+p.StartPhase, c) {
+				return false
+			}
 		}
 		c.CDNA, c.Exons = Range{at, at}, Numbers{e.number, e.number, n}
 	default:

@@ -136,19 +136,21 @@ func (in *Input) readAddition(addition string) bool {
 	}
 
 	protein := Name{Numbering: 'p', Text: addition}
-	switch {
-	case strings.Trim(change, "() ") == "=":
+	if strings.Trim(change, "() ") == "=" {
 		protein.Type = Same
-	case parseChange(&protein, change) == nil:
-	case marked: // such as p.? or p.0, which state nothing that can be checked
+		in.Protein = protein
 		return true
-	default:
-		in.Labels = append(in.Labels, labels(addition)...)
-		return len(addition) <= maxHead && marker(addition, 0) < 0
+	}
+	if err := parseChange(&protein, change); err == nil {
+		in.Protein = protein
+		return true
+	}
+	if marked { // such as p.? or p.0, which state nothing that can be checked
+		return true
 	}
 
-	in.Protein = protein
-	return true
+	in.Labels = append(in.Labels, labels(addition)...)
+	return len(addition) <= maxHead && marker(addition, 0) < 0
 }
 
 var (

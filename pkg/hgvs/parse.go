@@ -157,10 +157,10 @@ func (r *reader) position() (p Position, ok bool) {
 	if negative {
 		p.Base = -p.Base
 	}
-	switch {
-	case r.take("+"):
+
+	if r.take("+") {
 		p.Offset, ok = r.number()
-	case r.take("-"):
+	} else if r.take("-") {
 		p.Offset, ok = r.number()
 		p.Offset = -p.Offset
 	}
@@ -172,8 +172,7 @@ func (r *reader) change(n *Name) bool {
 	start := *r
 	n.Ref = strings.ToUpper(r.while(isACGT)) // g.100Gdel
 
-	switch {
-	case r.take("del"):
+	if r.take("del") {
 		n.Type = Deletion
 		if !r.affected(n) {
 			return false
@@ -184,10 +183,12 @@ func (r *reader) change(n *Name) bool {
 			return r.text == "" && n.Alt != ""
 		}
 		return r.text == ""
-	case r.take("dup"):
+	}
+	if r.take("dup") {
 		n.Type = Duplication
 		return r.affected(n) && r.text == ""
-	case r.take("inv"):
+	}
+	if r.take("inv") {
 		n.Type = Inversion
 		return r.affected(n) && r.text == ""
 	}
@@ -195,17 +196,19 @@ func (r *reader) change(n *Name) bool {
 	*r = start
 	n.Ref = r.bases()
 
-	switch {
-	case n.Ref == "" && r.take("ins"):
+	if n.Ref == "" && r.take("ins") {
 		n.Type, n.Alt = Insertion, r.bases()
 		return r.text == "" && n.Alt != ""
-	case r.take(">"), r.take("/"):
+	}
+	if r.take(">") || r.take("/") {
 		n.Type, n.Alt = Substitution, r.bases()
 		return r.text == "" && n.Ref != "" && n.Alt != ""
-	case r.take("="):
+	}
+	if r.take("=") {
 		n.Type = Same
 		return r.text == ""
-	case r.take("["):
+	}
+	if r.take("[") {
 		return r.copies(n) && (r.text == "" || (n.Ref == "" && r.repeated(n)))
 	}
 	return false

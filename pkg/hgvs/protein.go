@@ -26,40 +26,54 @@ func (r *reader) protein(n *Name) (ok bool) {
 			return false
 		}
 	}
-	switch {
-	case r.take("="):
+
+	return r.proteinChange(n)
+}
+
+// proteinChange parses the text after the positions of a protein name.
+func (r *reader) proteinChange(n *Name) bool {
+	if r.take("=") {
 		n.Type = Same
-	case r.take("?"):
+		return r.text == ""
+	}
+	if r.take("?") {
 		n.Type = Unknown
-	case r.take("delins"):
+		return r.text == ""
+	}
+
+	if r.take("delins") {
 		n.Type, n.Alt = Replacement, r.residues()
 		return r.text == "" && n.Alt != ""
-	case r.take("delext"):
+	}
+	if r.take("delext") {
 		return r.extension(n)
-	case r.take("del"):
+	}
+	if r.take("del") {
 		n.Type = Deletion
 		return r.text == "" || r.deleted(n)
-	case r.take("dup"):
+	}
+	if r.take("dup") {
 		n.Type = Duplication
-	case r.take("ins"):
+		return r.text == ""
+	}
+	if r.take("ins") {
 		n.Type, n.Alt = Insertion, r.residues()
 		return r.text == "" && n.Alt != ""
-	default:
-		if !r.atKeyword() {
-			n.Alt = r.residue()
-		}
-
-		switch {
-		case r.take("fs"):
-			n.Type = Frameshift
-			return r.text == "" || r.count(n)
-		case r.take("ext"):
-			return r.extension(n)
-		}
-		n.Type = Substitution
-		return r.text == "" && len(n.Alt) == 1
 	}
-	return r.text == ""
+
+	if !r.atKeyword() {
+		n.Alt = r.residue()
+	}
+	if r.take("fs") {
+		n.Type = Frameshift
+		return r.text == "" || r.count(n)
+	}
+	if r.take("ext") {
+		return r.extension(n)
+	}
+
+	n.Type = Substitution
+	return r.text == "" && len(n.Alt) == 1
 }
 
 func (r *reader) extension(n *Name) bool {
@@ -121,12 +135,13 @@ func (r *reader) threeLetters() string {
 // in older names.
 func (r *reader) residue() string {
 	letters := r.threeLetters()
-	switch {
-	case letters != "" || r.text == "":
+	if letters != "" || r.text == "" {
 		return letters
-	case r.take("stop"), r.take("X"), r.take("*"):
+	}
+	if r.take("stop") || r.take("X") || r.take("*") {
 		return "*"
-	case !isLetter(r.text[0]):
+	}
+	if !isLetter(r.text[0]) {
 		return ""
 	}
 

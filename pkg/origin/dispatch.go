@@ -224,12 +224,15 @@ var errCallback = ensembl.BadRequest(apispec.BadCallback)
 
 // fail maps err to a status and writes the error response.
 func (d *dispatcher) fail(w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, err error) {
+	absent, isAbsent := errors.AsType[*genomedb.AbsentError](err)
+	refusal, isRefusal := errors.AsType[*ensembl.Error](err)
+
 	var e *ensembl.Error
-	var absent *genomedb.AbsentError
 	switch {
-	case errors.As(err, &absent):
+	case isAbsent:
 		e = misdirected(absent)
-	case errors.As(err, &e):
+	case isRefusal:
+		e = refusal
 	case r.Context().Err() == context.Canceled:
 		return // the client has disconnected
 	case errors.Is(err, context.DeadlineExceeded):

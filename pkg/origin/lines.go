@@ -233,14 +233,15 @@ func (l *lineWriter) copy(q *queue) error {
 
 // lastLine returns the error line that ends an aborted response.
 func lastLine(format ensembl.LineFormat, err error) []byte {
+	absent, isAbsent := errors.AsType[*genomedb.AbsentError](err)
+	refusal, isRefusal := errors.AsType[*ensembl.Error](err)
+
 	message := internalMessage
-	var e *ensembl.Error
-	var absent *genomedb.AbsentError
 	switch {
-	case errors.As(err, &absent):
+	case isAbsent:
 		message = misdirected(absent).Message
-	case errors.As(err, &e):
-		message = e.Message
+	case isRefusal:
+		message = refusal.Message
 	case errors.Is(err, genomedb.ErrUnavailable), errors.Is(err, context.DeadlineExceeded):
 		message = "The database cannot be reached at the moment. Send the rest again in a few seconds."
 	}

@@ -194,10 +194,10 @@ func (e bodyError) Unwrap() error { return ensembl.BadRequest("%s", e.Error()) }
 
 // readError converts an error from reading the body to one for the client.
 func readError(err error) error {
-	switch {
-	case errors.As(err, new(*ensembl.Error)):
+	if _, ok := errors.AsType[*ensembl.Error](err); ok {
 		return err
-	case errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, os.ErrDeadlineExceeded):
+	}
+	if errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, os.ErrDeadlineExceeded) {
 		return bodyError{"is incomplete", "Resend the lines that have no result yet"}
 	}
 	return bodyError{fault: "cannot be read: " + err.Error()}

@@ -208,11 +208,12 @@ func (w *worker) appendError(chunk []byte, line ensembl.Line, err error) ([]byte
 	if line.Cut {
 		result.Input = line.Text[:100] + "…"
 	}
-	var refused *ensembl.Error
+
+	refused, isRefusal := errors.AsType[*ensembl.Error](err)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded) && w.ctx.Err() == nil:
 		result.Error = "This line took too long. Request less data at a time."
-	case errors.As(err, &refused):
+	case isRefusal:
 		result.Error = strings.TrimSpace(refused.Message)
 		result.Message = advice.Sentence(result.Error)
 	default:

@@ -154,13 +154,20 @@ func list(c ensembl.Call) (ids []string, err error) {
 		return nil, ensembl.BadRequest("POST message too large. You have submitted %d elements but a limit of %d is in "+
 			"place. Request smaller regions or lists of IDs", len(elements), limit)
 	}
+
 	for _, e := range elements {
+		if e[0] == '{' || e[0] == '[' {
+			continue
+		}
+
 		var text string
-		switch {
-		case e[0] == '{' || e[0] == '[':
-		case json.Unmarshal(e, &text) == nil && text != "":
+		if json.Unmarshal(e, &text) == nil && text != "" {
 			ids = append(ids, text)
-		case e[0] == '-' || (e[0] >= '0' && e[0] <= '9'):
+			continue
+		}
+
+		isNumber := e[0] == '-' || (e[0] >= '0' && e[0] <= '9')
+		if isNumber {
 			ids = append(ids, string(e))
 		}
 	}

@@ -67,9 +67,12 @@ func (m *module) query(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	response := newResponse(s.assembly, p)
 	var problem string
-	switch s.query, problem = p.parse(s.datasets); {
+	s.query, problem = p.parse(s.datasets)
+
+	switch {
 	case !strings.EqualFold(p["assemblyId"], s.assembly):
 		response.Error = &beaconError{400, fmt.Sprintf(
 			"User provided assemblyId (%s) does not match with dataset assembly (%s)", p["assemblyId"], s.assembly)}

@@ -132,12 +132,16 @@ func compareError(rec Record, got *httptest.ResponseRecorder) result {
 	}
 
 	have := errorText(got)
-	var want struct{ Error string }
-	switch {
-	case have == "":
+	if have == "" {
 		return differs("no JSON with an error: %.200s", got.Body)
-	case json.Unmarshal(rec.responseBody(), &want) != nil:
+	}
+
+	var want struct{ Error string }
+	if json.Unmarshal(rec.responseBody(), &want) != nil {
 		return statusOnly("the recorded error is plain text")
+	}
+
+	switch {
 	case site.ReplaceAllString(want.Error, "") == site.ReplaceAllString(have, ""):
 		return equal
 	case perl.MatchString(want.Error):

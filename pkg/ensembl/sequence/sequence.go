@@ -271,15 +271,20 @@ func collect(
 	var shown *ensembl.Error
 	for _, item := range items {
 		pieces, err := one(item)
-		var refused *ensembl.Error
-		var l batchError
-		switch {
-		case err == nil:
+		if err == nil {
 			all = append(all, pieces...)
-		case errors.As(err, &l) && shown == nil: // the first one wins
-			shown = l.refusal
-		case errors.As(err, &l):
-		case !errors.As(err, &refused), errors.Is(err, genomedb.ErrSkipped):
+			continue
+		}
+
+		if failed, ok := errors.AsType[batchError](err); ok {
+			if shown == nil { // the first one wins
+				shown = failed.refusal
+			}
+			continue
+		}
+
+		_, isRefusal := errors.AsType[*ensembl.Error](err)
+		if !isRefusal || errors.Is(err, genomedb.ErrSkipped) {
 			return ensembl.Answer{}, err
 		}
 	}

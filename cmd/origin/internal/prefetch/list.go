@@ -133,13 +133,13 @@ func (l *List) read(ctx context.Context, name string, r io.Reader) error {
 
 	for number := 1; ctx.Err() == nil; number++ {
 		var line string
-		switch {
-		case number <= len(head):
+		if number <= len(head) {
 			line = head[number-1]
-		case lines.Scan():
+		} else {
+			if !lines.Scan() {
+				return cmp.Or(lines.Err(), table.finish())
+			}
 			line = lines.Text()
-		default:
-			return cmp.Or(lines.Err(), table.finish())
 		}
 
 		at := Position{name, number}

@@ -44,17 +44,22 @@ func isLogLine(line string) bool {
 // addLogLine takes the API's GET requests, except those that were wrong. Logs are full of other lines, so none is an
 // error.
 func (l *List) addLogLine(at Position, line string) error {
+	if strings.TrimSpace(line) == "" {
+		return nil
+	}
+
 	entry, _ := parseLogLine(line)
 	isGet := entry.Method == http.MethodGet || entry.Method == http.MethodHead
 
 	switch {
-	case strings.TrimSpace(line) == "":
 	case entry.Method == http.MethodPost:
 		l.Posts++
 	case !isGet, isWrongRequest(entry.Status), strings.HasPrefix(entry.Target, "/info/ping"):
 		l.Ignored++
-	case l.addURL(at, entry.Target) != nil:
-		l.Ignored++
+	default:
+		if err := l.addURL(at, entry.Target); err != nil {
+			l.Ignored++
+		}
 	}
 
 	return nil

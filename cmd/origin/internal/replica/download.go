@@ -118,12 +118,13 @@ func (d *download) trySources(ctx context.Context) (done bool, _ error) {
 			err = d.try(ctx, s, direct)
 		}
 
-		switch {
-		case err == nil:
+		if err == nil {
 			return true, nil
-		case ctx.Err() != nil:
+		}
+		if ctx.Err() != nil {
 			return false, context.Cause(ctx)
-		case errors.As(err, new(diskError)):
+		}
+		if _, ok := errors.AsType[diskError](err); ok {
 			return false, err
 		}
 

@@ -80,10 +80,13 @@ func (l *Line) configureFlag(f *pflag.Flag, words []string) error {
 
 	value := unquote.Replace(strings.Join(words, " "))
 	isSwitch := f.NoOptDefVal != ""
-	switch {
-	case isSwitch && (value == "0" || strings.EqualFold(value, "false")):
+	if isSwitch && (value == "0" || strings.EqualFold(value, "false")) {
 		return nil
-	case f == l.set.Lookup("cache") && isFolder(value) && !l.has("dir_cache"):
+	}
+
+	namesCacheFolder := f == l.set.Lookup("cache") && isFolder(value) && !l.has("dir_cache")
+	switch {
+	case namesCacheFolder:
 		if err := l.set.Set("dir_cache", value); err != nil {
 			return err
 		}

@@ -103,19 +103,27 @@ func (an *Annotator) appendScores(ctx context.Context, f result.Fields, v *varia
 		}
 
 		records, err := an.records(ctx, i, v, c, t)
-		switch {
-		case err != nil:
+		if err != nil {
 			return nil, err
-		case len(records) == 0:
-		case s.Object == "":
+		}
+		if len(records) == 0 {
+			continue
+		}
+
+		if s.Object == "" {
 			for n, value := range records[0] {
 				records[0][n].Name = cmp.Or(s.Renamed[value.Name], value.Name)
 			}
 			f = appendValues(f, slices.DeleteFunc(records[0], func(v scores.Value) bool { return repeated(v.Name) }))
-		case repeated(s.Object):
-		case s.List():
+			continue
+		}
+
+		if repeated(s.Object) {
+			continue
+		}
+		if s.List() {
 			f = result.AppendList(appendKey(f, s.Object), "", records, appendObject)
-		default:
+		} else {
 			f = appendObject(records[0], appendKey(f, s.Object))
 		}
 	}

@@ -37,14 +37,16 @@ func (r *Reader) notations(ctx context.Context, names []string) error {
 		}
 
 		found, err := r.notation(ctx, text)
-		var why *hgvs.Error
+		why, isWrongName := errors.AsType[*hgvs.Error](err)
+		_, isUnloaded := errors.AsType[unloadedName](err)
+
 		switch {
-		case errors.As(err, &why) && why.Contradiction:
+		case isWrongName && why.Contradiction:
 			r.refuse(&variant.Variant{Input: text}, "%s", why.Sentence)
-		case errors.As(err, new(unloadedName)):
+		case isUnloaded:
 			genomedb.TraceOf(ctx).Miss(text)
 			r.Skipped = append(r.Skipped, why.Sentence)
-		case why != nil:
+		case isWrongName:
 			genomedb.TraceOf(ctx).Miss(text)
 			r.Skipped = append(r.Skipped, "Unable to parse HGVS notation '"+text+"': "+why.Sentence)
 		case err != nil:
@@ -155,10 +157,10 @@ func (r *Reader) onTranscripts(ctx context.Context, in hgvs.Input, ref hgvsRefer
 	reasons := map[*annotation.Transcript]*hgvs.Error{}
 	for _, t := range transcripts {
 		found, err := r.onOneTranscript(ctx, in, &ref, t)
+		why, isWrongName := errors.AsType[*hgvs.Error](err)
 
-		var why *hgvs.Error
 		switch {
-		case errors.As(err, &why):
+		case isWrongName:
 			reasons[t.Transcript] = why
 		case err != nil:
 			return nil, err

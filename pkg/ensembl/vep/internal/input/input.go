@@ -302,15 +302,18 @@ func Element(line ensembl.Line, list string) (string, error) {
 	for _, column := range []string{"chrom", "pos", "id", "ref", "alt", "qual", "filter", "info"} {
 		value := "."
 		for n, raw := range object {
+			if !strings.EqualFold(strings.TrimPrefix(n, "#"), column) {
+				continue
+			}
+
 			var several []string
-			switch {
-			case !strings.EqualFold(strings.TrimPrefix(n, "#"), column):
-			case json.Unmarshal(raw, &several) == nil && several != nil:
+			if json.Unmarshal(raw, &several) == nil && several != nil {
 				value = strings.Join(several, ",")
-			case string(raw) != "null":
+			} else if string(raw) != "null" {
 				value = batch.Text(raw)
 			}
 		}
+
 		required := column == "chrom" || column == "pos" || column == "ref"
 		if required && value == "." {
 			return "", formatErr

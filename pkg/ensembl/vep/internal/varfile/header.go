@@ -27,11 +27,14 @@ func ReadHeader(comments []string, first, key string) *Header {
 		case strings.HasPrefix(line, "##fileformat=VCF"):
 			h.format = line
 		case h.isOwnLine(line):
+			continue
 		case strings.HasPrefix(line, "##") && strings.Contains(line, "="):
 			h.meta = append(h.meta, line)
-		case h.readColumns(line):
 		default:
-			h.meta = append(h.meta, "##comment="+strings.TrimSpace(strings.TrimLeft(line, "#")))
+			isColumnLine := h.readColumns(line)
+			if !isColumnLine {
+				h.meta = append(h.meta, "##comment="+strings.TrimSpace(strings.TrimLeft(line, "#")))
+			}
 		}
 	}
 
