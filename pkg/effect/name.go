@@ -258,8 +258,11 @@ func (p *Prepared) position(place int) (at hgvs.Position) {
 
 // numbered converts a position in the cDNA to c. or n. numbering.
 func (p *Prepared) numbered(at hgvs.Position) hgvs.Position {
+	if p.CodingStart == 0 {
+		return at
+	}
+
 	switch {
-	case p.CodingStart == 0:
 	case at.Base > p.CodingEnd:
 		at.Base, at.After = at.Base-p.CodingEnd, true
 	case at.Base >= p.CodingStart:

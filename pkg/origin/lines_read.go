@@ -126,8 +126,11 @@ func readLines(header http.Header, body io.Reader, e *apispec.Endpoint) (*lineRe
 // markOf reports whether a text that starts with begin has a byte-order mark or is UTF-16. If the mark is missing,
 // markOf returns it.
 func markOf(begin []byte) (mark string, other bool) {
+	if len(begin) < 2 {
+		return "", false
+	}
+
 	switch {
-	case len(begin) < 2:
 	case begin[0] >= 0xef: // a mark, or a character that starts no valid line
 		return "", true
 	case begin[0] != 0 && begin[1] == 0:

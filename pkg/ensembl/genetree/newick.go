@@ -96,6 +96,7 @@ func newick(root *genetree.Node, format string) ([]byte, error) {
 	return phylo.AppendNewick(b, root, !p.topologyOnly, func(n *genetree.Node) string {
 		switch {
 		case n == root && p.unnamedRoot:
+			return ""
 		case n.Data.Member != nil:
 			return p.leaf(n.Data.Member)
 		case p.internal != nil:

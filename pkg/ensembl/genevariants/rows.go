@@ -134,6 +134,7 @@ func (s *rowSet) rowOf(fresh *row) (*row, error) {
 		s.byAllele[key], s.rows = fresh, append(s.rows, fresh)
 		return fresh, nil
 	case fresh.ID == r.ID || slices.Contains(r.OtherIDs, fresh.ID):
+		return r, nil
 	case isRS(fresh) && !isRS(r):
 		fresh.OtherIDs = append(r.OtherIDs, r.ID)
 		fresh.Frequency = r.Frequency

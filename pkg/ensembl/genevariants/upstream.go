@@ -153,14 +153,17 @@ func (t *table) addUpstreamRows(ctx context.Context, upstream ensembl.Upstream, 
 
 		for i, found := range responses {
 			for _, v := range found {
-				switch {
-				case firstOverlapped(requested, v.Start, v.End) != first+i: // an earlier response had it
-				case firstOverlapped(listed, v.Start, v.End) < 0:
+				inEarlierResponse := firstOverlapped(requested, v.Start, v.End) != first+i
+				if inEarlierResponse {
+					continue
+				}
+				if firstOverlapped(listed, v.Start, v.End) < 0 {
 					intronic++
-				default:
-					if err := set.add(v.known(), v.Consequence); err != nil {
-						return err
-					}
+					continue
+				}
+
+				if err := set.add(v.known(), v.Consequence); err != nil {
+					return err
 				}
 			}
 		}

@@ -143,8 +143,11 @@ func checkAnyPhenotypes(ctx context.Context, c ensembl.Call) error {
 
 	for _, s := range c.Genome.Species() {
 		db, ok := s.Database("variation")
+		if !ok {
+			continue
+		}
+
 		switch {
-		case !ok:
 		case !db.Held():
 			absent = db
 		case hasPhenotypes(db):

@@ -54,8 +54,11 @@ func (q *request) warnOfUnknownOptions(c ensembl.Call, served []string) {
 
 	remedy := func() string { return q.data.Species.Core().Advice().AddScores() }
 	for _, name := range unknown {
+		if slices.Contains(served, name) {
+			continue
+		}
+
 		switch {
-		case slices.Contains(served, name):
 		case slices.Contains(scores.Known(), name):
 			q.warn(variant.OptionIgnored, "%s was ignored: this server has no score files for %[1]s. %s", name, remedy())
 		case slices.Contains(plugin.Names, name):

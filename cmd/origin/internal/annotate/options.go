@@ -63,8 +63,11 @@ func (o *requestOptions) given() url.Values {
 	query := url.Values{}
 	for _, p := range o.declared {
 		f := o.flags.Lookup(p.Name)
+		if !f.Changed {
+			continue
+		}
+
 		switch {
-		case !f.Changed:
 		case p.Type != apispec.Boolean:
 			query.Set(p.Name, f.Value.String())
 		case f.Value.String() == "true":

@@ -38,8 +38,11 @@ func restore(r *httputil.ProxyRequest, outside *Outside) {
 
 	via := outside.proxyFor(target)
 	sendsWholeURL := via != nil && !isSOCKS(via) && target.Scheme == "http"
+	if target.RawPath == "" { // the usual encoding
+		return
+	}
+
 	switch {
-	case target.RawPath == "": // the usual encoding
 	case sendsWholeURL:
 		target.Opaque = "//" + target.Host + target.RawPath
 	case !strings.HasPrefix(target.RawPath, "//"):

@@ -43,8 +43,11 @@ func (s *ServerFlags) Add(f *pflag.FlagSet) {
 // Check rejects flags that have no effect without --dsn.
 func (s *ServerFlags) Check() error {
 	const message = "%[1]s requires --dsn; add --dsn or remove %[1]s"
+	if s.DSN != "" {
+		return nil
+	}
+
 	switch {
-	case s.DSN != "":
 	case s.connections != defaultConnections:
 		return cli.Usagef(message, "--dsn-connections")
 	case s.passwordFile != "":

@@ -36,6 +36,7 @@ func (l *Line) CheckAssembly(loaded string) error {
 	wanted, own := plainAssembly(name), plainAssembly(loaded)
 	switch {
 	case name == "" || wanted == own:
+		return nil
 	case standardAssembly.MatchString(wanted) && standardAssembly.MatchString(own):
 		return cli.Usagef("the command asks for the assembly %[1]s, and the genome is %[2]s; give a --db of %[1]s, or "+
 			"write --assembly %[2]s if the variants are on it", name, loaded)

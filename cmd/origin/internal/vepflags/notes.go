@@ -62,8 +62,11 @@ func (l *Line) noteMissing(data Data) {
 	for _, f := range l.flags {
 		needsIt := f.group.needs == data || (data == polyPhenScores && f.name == "polyphen")
 
+		if !needsIt {
+			continue
+		}
+
 		switch {
-		case !needsIt:
 		case f.implied && l.has("everything"):
 			implied = append(implied, "--"+f.name)
 		case l.given(f) && !f.implied:

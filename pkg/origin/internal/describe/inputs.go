@@ -74,6 +74,7 @@ func (o operation) parameter(p apispec.Param, example []string) obj {
 
 	switch {
 	case len(example) == 0:
+		return described
 	case p.Repeated:
 		described["examples"] = obj{"1": obj{"value": typedValues(p, example)}}
 	default:

@@ -62,8 +62,11 @@ func (an *Annotator) onMates(ctx context.Context, v *variant.Variant, genome *so
 		}
 
 		for _, t := range transcripts {
+			if !an.Filter.Wants(t) {
+				continue
+			}
+
 			switch {
-			case !an.Filter.Wants(t):
 			case a.OnOtherSequence(v):
 				if withinDistance(a.Break, t.Range) {
 					terms := truncated(a, t.Range)

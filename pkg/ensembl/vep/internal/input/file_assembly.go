@@ -78,6 +78,7 @@ func compareLengths(ctx context.Context, data *source.Data, h *varfile.Header) (
 		case err != nil && !ambiguous:
 			return nil, 0, err
 		case on == nil:
+			continue
 		case on.Length == c.Length:
 			equal++
 		case !isPlaceholder:
