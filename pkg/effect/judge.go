@@ -39,7 +39,7 @@ func sameVerdict(a, b Terms) bool {
 }
 
 // impact returns the highest impact of a transcript's terms, which may be none.
-func (s Terms) impact() Impact { return (s | SetOf(Sequence)).Worst().Impact() }
+func (terms Terms) impact() Impact { return (terms | SetOf(Sequence)).Worst().Impact() }
 
 // ownSpelling returns the spelling by which an allele is judged. It returns false if no other is better than v.
 func (p *Prepared) ownSpelling(v *Variant, genome Bases) (own Variant, ok bool) {

@@ -106,10 +106,10 @@ func (p *Prepared) resolve(n hgvs.Name, genome Bases) (Located, error) {
 		return Located{}, err
 	}
 
-	s := target{name: n, strand: p.Strand, genome: genome, own: p.withOwnBases(genome)}
-	s.Range = Range{start + n.Start.Offset*p.Strand, end + n.End.Offset*p.Strand}
+	t := target{name: n, strand: p.Strand, genome: genome, own: p.withOwnBases(genome)}
+	t.Range = Range{start + n.Start.Offset*p.Strand, end + n.End.Offset*p.Strand}
 	if p.Strand < 0 {
-		s.Start, s.End = s.End, s.Start
+		t.Start, t.End = t.End, t.Start
 	}
 
 	misfit := p.whyOffsetIsWrong(n, n.Start, start)
@@ -119,15 +119,15 @@ func (p *Prepared) resolve(n hgvs.Name, genome Bases) (Located, error) {
 
 	stated := statedLength(n)
 	lacksEnd := n.Start == n.End && stated > 1
-	if lacksEnd && misfit == "" && p.onTranscript(s.first(stated)).count > 1 {
+	if lacksEnd && misfit == "" && p.onTranscript(t.first(stated)).count > 1 {
 		return Located{}, contradictionf("The name states %d bases but one position, and they cross the end of an exon. "+
 			"Write the first and the last position", stated)
 	}
-	if min(s.Start, s.End) < 1 {
+	if min(t.Start, t.End) < 1 {
 		return Located{}, contradictionf("The name reaches past the end of the sequence of %s", p.ID)
 	}
 
-	found, err := s.locate()
+	found, err := t.locate()
 	if err == nil && found.Ambiguity == "" {
 		found.Ambiguity = p.otherNumbering(n)
 	}

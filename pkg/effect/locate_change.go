@@ -18,28 +18,28 @@ type target struct {
 }
 
 // locate returns the variant that the name describes.
-func (s target) locate() (Located, error) {
-	n := s.name
-	switch length := s.End - s.Start + 1; {
+func (t target) locate() (Located, error) {
+	n := t.name
+	switch length := t.End - t.Start + 1; {
 	case n.Type == hgvs.Insertion && length != 2:
 		return Located{}, errorf("Could not parse the HGVS notation %s: an insertion needs two adjacent positions", n.Text)
 	case n.Type == hgvs.Insertion:
-		return Located{Variant: Variant{Range: Range{s.End, s.Start}, Alt: onStrand(n.Alt, s.strand)}}, nil
+		return Located{Variant: Variant{Range: Range{t.End, t.Start}, Alt: onStrand(n.Alt, t.strand)}}, nil
 	case length < 1:
 		return Located{}, errorf("Could not parse the HGVS notation %s: the end position is before the start", n.Text)
 	case n.Type == hgvs.Repeat && length <= maxSpelledOut:
-		return s.repeat()
+		return t.repeat()
 	}
 
-	ambiguity, err := s.fitLength()
+	ambiguity, err := t.fitLength()
 	if err != nil {
 		return Located{}, err
 	}
-	if s.End-s.Start >= maxSpelledOut {
-		return s.structural()
+	if t.End-t.Start >= maxSpelledOut {
+		return t.structural()
 	}
 
-	found, err := s.change()
+	found, err := t.change()
 	found.Ambiguity = ambiguity
 	return found, err
 }
@@ -54,67 +54,67 @@ func statedLength(n hgvs.Name) int {
 }
 
 // fitLength compares the stated length with the interval. Older names such as c.10delGAA give only the first position.
-func (s *target) fitLength() (ambiguity string, err error) {
-	stated, length := statedLength(s.name), s.End-s.Start+1
+func (t *target) fitLength() (ambiguity string, err error) {
+	stated, length := statedLength(t.name), t.End-t.Start+1
 	switch {
 	case stated == 0 || stated == length:
 		return "", nil
-	case s.name.Start != s.name.End:
+	case t.name.Start != t.name.End:
 		return "", contradictionf("The name states %d bases, but its positions span %s. Correct the "+
 			"positions or the bases", stated, words.Count(length, "base of the genome", "bases of the genome"))
 	}
 
-	s.Range = s.first(stated)
-	if s.Start < 1 {
+	t.Range = t.first(stated)
+	if t.Start < 1 {
 		return "", contradictionf("The %d bases that the name states reach past the end of the sequence", stated)
 	}
 	return fmt.Sprintf("The name states %d bases but one position. That position was taken as the first of them",
 		stated), nil
 }
 
-// first returns the interval of the given length that begins where s does on its strand.
-func (s target) first(length int) Range {
-	if s.strand < 0 {
-		return Range{s.End - length + 1, s.End}
+// first returns the interval of the given length that begins where t does on its strand.
+func (t target) first(length int) Range {
+	if t.strand < 0 {
+		return Range{t.End - length + 1, t.End}
 	}
-	return Range{s.Start, s.Start + length - 1}
+	return Range{t.Start, t.Start + length - 1}
 }
 
 // structural returns a variant that is too long to hold its bases.
-func (s target) structural() (Located, error) {
+func (t target) structural() (Located, error) {
 	kind, ok := map[hgvs.Type]Kind{hgvs.Deletion: Deletion, hgvs.Duplication: TandemDuplication,
-		hgvs.Inversion: Inversion}[s.name.Type]
+		hgvs.Inversion: Inversion}[t.name.Type]
 
 	switch {
-	case !ok || s.name.Ref != "":
+	case !ok || t.name.Ref != "":
 		return Located{}, errorf("Region requested must be smaller than %d", maxSpelledOut)
-	case s.End-s.Start >= maxNameSpan:
+	case t.End-t.Start >= maxNameSpan:
 		return Located{}, errorf("Region requested must be smaller than %d", maxNameSpan)
 	}
-	return Located{Variant: Variant{Range: s.Range, Kind: kind}}, nil
+	return Located{Variant: Variant{Range: t.Range, Kind: kind}}, nil
 }
 
-// read returns the bases of an interval on the strand of s.
-func (s target) read(from Bases, at Range) string {
+// read returns the bases of an interval on the strand of t.
+func (t target) read(from Bases, at Range) string {
 	bases := make([]byte, 0, at.End-at.Start+1)
 	for i := at.Start; i <= at.End; i++ {
 		bases = append(bases, from.Base(i))
 	}
-	return onStrand(string(bases), s.strand)
+	return onStrand(string(bases), t.strand)
 }
 
-// change returns the variant of a name that deletes, duplicates or replaces the bases of s.
-func (s target) change() (found Located, err error) {
-	n := s.name
-	ref, own := s.read(s.genome, s.Range), s.read(s.own, s.Range)
-	if found.Mismatch, err = s.checkBases(ref, own); err != nil {
+// change returns the variant of a name that deletes, duplicates or replaces the bases of t.
+func (t target) change() (found Located, err error) {
+	n := t.name
+	ref, own := t.read(t.genome, t.Range), t.read(t.own, t.Range)
+	if found.Mismatch, err = t.checkBases(ref, own); err != nil {
 		return Located{}, err
 	}
 
 	alt := n.Alt
 	switch n.Type {
 	case hgvs.Duplication: // insert the copy before the original
-		found.Range, found.Alt = s.first(0), onStrand(own, s.strand)
+		found.Range, found.Alt = t.first(0), onStrand(own, t.strand)
 		return found, nil
 	case hgvs.Inversion:
 		alt = onStrand(own, -1)
@@ -123,24 +123,24 @@ func (s target) change() (found Located, err error) {
 	}
 
 	if alt == ref && own != ref {
-		found.Mismatch = s.onlyOnTranscript(own, ref)
+		found.Mismatch = t.onlyOnTranscript(own, ref)
 		ref = own
 	}
 	if alt == ref {
-		return Located{}, s.unchanged(ref)
+		return Located{}, t.unchanged(ref)
 	}
 
-	found.Range = s.Range
+	found.Range = t.Range
 	if n.Type == hgvs.Replacement {
-		ref, alt, found.Range = trimOnStrand(ref, alt, s.Range, s.strand)
+		ref, alt, found.Range = trimOnStrand(ref, alt, t.Range, t.strand)
 	}
-	found.Ref, found.Alt = onStrand(ref, s.strand), onStrand(alt, s.strand)
+	found.Ref, found.Alt = onStrand(ref, t.strand), onStrand(alt, t.strand)
 	return found, nil
 }
 
 // checkBases compares the bases that the name states with the genome's and with those of its own reference.
-func (s target) checkBases(ref, own string) (mismatch string, err error) {
-	n := s.name
+func (t target) checkBases(ref, own string) (mismatch string, err error) {
+	n := t.name
 	optional := statedLength(n) > 0 // the Perl server checks only the bases of a substitution
 
 	fits := func(bases string) bool { return n.Ref == bases || (optional && equalWhereKnown(n.Ref, bases)) }
@@ -154,7 +154,7 @@ func (s target) checkBases(ref, own string) (mismatch string, err error) {
 
 	return "", &hgvs.Error{Contradiction: optional, Sentence: fmt.Sprintf("Reference allele extracted from %s:%d-%d "+
 		"(%s) does not match reference allele given by HGVS notation %s (%s)",
-		unversioned(n.Reference), s.Start, s.End, shortened(own), n.Text, n.Ref)}
+		unversioned(n.Reference), t.Start, t.End, shortened(own), n.Text, n.Ref)}
 }
 
 // equalWhereKnown reports whether two sequences of one length are equal wherever both are known.
@@ -176,36 +176,36 @@ func shortened(bases string) string {
 	return bases
 }
 
-func (s target) onlyOnTranscript(own, ref string) string {
+func (t target) onlyOnTranscript(own, ref string) string {
 	return fmt.Sprintf("%s has %s, but the genome has the new allele %s already. The transcript's bases were used as the "+
-		"reference allele", s.name.Reference, shortened(own), shortened(ref))
+		"reference allele", t.name.Reference, shortened(own), shortened(ref))
 }
 
-func (s target) unchanged(ref string) error {
+func (t target) unchanged(ref string) error {
 	return errorf("Reference allele extracted from %s:%d-%d (%s) matches alt allele given by HGVS notation %s (%s)",
-		unversioned(s.name.Reference), s.Start, s.End, shortened(ref), s.name.Text, shortened(ref))
+		unversioned(t.name.Reference), t.Start, t.End, shortened(ref), t.name.Text, shortened(ref))
 }
 
 // repeat returns the variant of a name such as g.10CAG[21], whose count is the total number of copies. The positions
 // are those of the first base, of the first copy or of all copies.
-func (s target) repeat() (Located, error) {
-	n := s.name
-	unit, length := n.Ref, s.End-s.Start+1
+func (t target) repeat() (Located, error) {
+	n := t.name
+	unit, length := n.Ref, t.End-t.Start+1
 	if unit == "" {
-		unit = s.read(s.genome, s.Range)
+		unit = t.read(t.genome, t.Range)
 	}
 	if len(unit)*n.Count > maxSpelledOut {
 		return Located{}, errorf("Region requested must be smaller than %d", maxSpelledOut)
 	}
 
 	length = max(length, len(unit))
-	stated := s.read(s.genome, s.first(length))
+	stated := t.read(t.genome, t.first(length))
 	if stated != strings.Repeat(unit, length/len(unit)) || strings.Contains(unit, "N") {
 		return Located{}, contradictionf("The name states copies of %s, but the genome has %s", shortened(unit),
 			shortened(stated))
 	}
 
-	whole := s.runLength(unit)
+	whole := t.runLength(unit)
 	var found Located
 	switch {
 	case n.Ref != "" && length == len(unit):
@@ -216,23 +216,23 @@ func (s target) repeat() (Located, error) {
 			words.Count(n.Count, "copy", "copies"))
 	}
 
-	s.Range = s.first(length)
+	t.Range = t.first(length)
 	ref, alt := strings.Repeat(unit, length/len(unit)), strings.Repeat(unit, n.Count)
 	if ref == alt {
-		return Located{}, s.unchanged(ref)
+		return Located{}, t.unchanged(ref)
 	}
 
-	ref, alt, found.Range = trimOnStrand(ref, alt, s.Range, s.strand)
-	found.Ref, found.Alt = onStrand(ref, s.strand), onStrand(alt, s.strand)
+	ref, alt, found.Range = trimOnStrand(ref, alt, t.Range, t.strand)
+	found.Ref, found.Alt = onStrand(ref, t.strand), onStrand(alt, t.strand)
 	return found, nil
 }
 
-// runLength returns the number of bases in the copies of unit that begin where s does.
-func (s target) runLength(unit string) (length int) {
-	next := s.first(len(unit))
-	step := len(unit) * s.strand
+// runLength returns the number of bases in the copies of unit that begin where t does.
+func (t target) runLength(unit string) (length int) {
+	next := t.first(len(unit))
+	step := len(unit) * t.strand
 
-	for length < maxSpelledOut && s.read(s.genome, next) == unit {
+	for length < maxSpelledOut && t.read(t.genome, next) == unit {
 		length += len(unit)
 		next = Range{next.Start + step, next.End + step}
 	}

@@ -23,27 +23,27 @@ type mapping struct {
 	any         bool  // at least one part is mapped
 }
 
-func (r *mapping) add(p part) {
-	if r.count == 0 {
-		r.first = p
+func (m *mapping) add(p part) {
+	if m.count == 0 {
+		m.first = p
 	}
-	r.last = p
-	r.count++
+	m.last = p
+	m.count++
 	switch {
-	case p.ok && r.any:
-		r.all = Range{min(r.all.Start, p.Start), max(r.all.End, p.End)}
+	case p.ok && m.any:
+		m.all = Range{min(m.all.Start, p.Start), max(m.all.End, p.End)}
 	case p.ok:
-		r.all, r.any = p.Range, true
+		m.all, m.any = p.Range, true
 	}
 }
 
 // span returns the start of the first part and the end of the last. A gap yields 0.
-func (r *mapping) span() (s Range) {
-	if r.first.ok {
-		s.Start = r.first.Start
+func (m *mapping) span() (s Range) {
+	if m.first.ok {
+		s.Start = m.first.Start
 	}
-	if r.last.ok {
-		s.End = r.last.End
+	if m.last.ok {
+		s.End = m.last.End
 	}
 	return s
 }
@@ -176,11 +176,11 @@ func (l pieceList) search(place int) int {
 }
 
 // read maps a genomic interval within the piece to the cDNA.
-func (q *piece) read(r Range, strand int) part {
+func (p *piece) read(r Range, strand int) part {
 	if strand > 0 {
-		return part{Range{q.cdna + r.Start - q.Start, q.cdna + r.End - q.Start}, true}
+		return part{Range{p.cdna + r.Start - p.Start, p.cdna + r.End - p.Start}, true}
 	}
-	return part{Range{q.cdna + q.End - r.End, q.cdna + q.End - r.Start}, true}
+	return part{Range{p.cdna + p.End - r.End, p.cdna + p.End - r.Start}, true}
 }
 
 // appendOnGenome appends the genomic intervals of a cDNA interval.
@@ -200,13 +200,13 @@ func (p *Prepared) appendOnGenome(all []Range, r Range) []Range {
 }
 
 // inCoding converts a cDNA mapping to CDS positions. These include the bases missing from the first codon.
-func (p *Prepared) inCoding(r mapping) (out mapping) {
+func (p *Prepared) inCoding(m mapping) (out mapping) {
 	if p.CodingStart == 0 {
 		out.add(part{})
 		return out
 	}
-	out = r
-	out.any = r.any && r.all.End >= p.CodingStart && r.all.Start <= p.CodingEnd
+	out = m
+	out.any = m.any && m.all.End >= p.CodingStart && m.all.Start <= p.CodingEnd
 	if !out.any {
 		out.first, out.last = part{}, part{}
 		return out
@@ -216,10 +216,10 @@ func (p *Prepared) inCoding(r mapping) (out mapping) {
 	for _, q := range []*part{&out.first, &out.last} {
 		q.Start, q.End = q.Start+shift, q.End+shift
 	}
-	if r.first.Start < p.CodingStart || r.first.Start > p.CodingEnd {
+	if m.first.Start < p.CodingStart || m.first.Start > p.CodingEnd {
 		out.first = part{}
 	}
-	if r.last.End > p.CodingEnd || r.last.End < p.CodingStart {
+	if m.last.End > p.CodingEnd || m.last.End < p.CodingStart {
 		out.last = part{}
 	}
 	return out

@@ -9,8 +9,8 @@ type Regulatory struct {
 }
 
 // Predict returns the terms of an allele for the feature. The set is empty if they do not overlap.
-func (f *Regulatory) Predict(v *Variant) Terms {
-	return touches(f.Range, v, RegulatoryRegion, RegulatoryRegionAblation, RegulatoryRegionAmplification)
+func (r *Regulatory) Predict(v *Variant) Terms {
+	return touches(r.Range, v, RegulatoryRegion, RegulatoryRegionAblation, RegulatoryRegionAmplification)
 }
 
 // touches returns touched if v overlaps f. It adds ablated or amplified if v deletes or copies all of f.

@@ -91,29 +91,29 @@ func within(r, in Range) bool {
 }
 
 // add records the overlaps of the changed segment r with an intron.
-func (e *splice) add(r, in Range) {
+func (s *splice) add(r, in Range) {
 	both := Range{min(r.Start, r.End), max(r.Start, r.End)}
-	e.intron = e.intron || within(r, in)
+	s.intron = s.intron || within(r, in)
 
-	e.left.site = e.left.site || overlaps(r, Range{in.Start, in.Start + 1})
-	e.left.fifth = e.left.fifth || overlaps(r, Range{in.Start + 4, in.Start + 4})
-	e.left.near = e.left.near || overlaps(r, Range{in.Start + 2, in.Start + 5})
-	e.left.tract = e.left.tract || overlaps(both, Range{in.Start + 2, in.Start + 16})
+	s.left.site = s.left.site || overlaps(r, Range{in.Start, in.Start + 1})
+	s.left.fifth = s.left.fifth || overlaps(r, Range{in.Start + 4, in.Start + 4})
+	s.left.near = s.left.near || overlaps(r, Range{in.Start + 2, in.Start + 5})
+	s.left.tract = s.left.tract || overlaps(both, Range{in.Start + 2, in.Start + 16})
 
-	e.right.site = e.right.site || overlaps(r, Range{in.End - 1, in.End})
-	e.right.fifth = e.right.fifth || overlaps(r, Range{in.End - 4, in.End - 4})
-	e.right.near = e.right.near || overlaps(r, Range{in.End - 5, in.End - 2})
-	e.right.tract = e.right.tract || overlaps(both, Range{in.End - 16, in.End - 2})
+	s.right.site = s.right.site || overlaps(r, Range{in.End - 1, in.End})
+	s.right.fifth = s.right.fifth || overlaps(r, Range{in.End - 4, in.End - 4})
+	s.right.near = s.right.near || overlaps(r, Range{in.End - 5, in.End - 2})
+	s.right.tract = s.right.tract || overlaps(both, Range{in.End - 16, in.End - 2})
 
-	e.region = e.region ||
+	s.region = s.region ||
 		overlaps(r, Range{in.Start - 3, in.Start - 1}) || overlaps(r, Range{in.Start + 2, in.Start + 7}) ||
 		overlaps(r, Range{in.End - 7, in.End - 2}) || overlaps(r, Range{in.End + 1, in.End + 3}) ||
 		(r.Start > r.End && (r.Start == in.Start || r.End == in.End || r.Start == in.Start+2 || r.End == in.End-2))
 }
 
 // terms returns the splice terms for a transcript on the strand.
-func (e *splice) terms(strand int) (t Terms) {
-	donor, acceptor := &e.left, &e.right
+func (s *splice) terms(strand int) (t Terms) {
+	donor, acceptor := &s.left, &s.right
 	if strand < 0 {
 		donor, acceptor = acceptor, donor
 	}
@@ -129,10 +129,10 @@ func (e *splice) terms(strand int) (t Terms) {
 	case donor.near:
 		t |= SetOf(SpliceDonorRegion)
 	}
-	if t == 0 && e.region {
+	if t == 0 && s.region {
 		t |= SetOf(SpliceRegion)
 	}
-	if acceptor.tract && !e.exon {
+	if acceptor.tract && !s.exon {
 		t |= SetOf(SplicePolypyrimidineTract)
 	}
 	return t

@@ -146,15 +146,15 @@ func SetOf(list ...Term) Terms {
 }
 
 // Has reports whether t is in the set.
-func (s Terms) Has(t Term) bool { return s&(1<<t) != 0 }
+func (terms Terms) Has(t Term) bool { return terms&(1<<t) != 0 }
 
 // Worst returns the most severe term. The set must not be empty.
-func (s Terms) Worst() Term { return Term(bits.TrailingZeros64(uint64(s))) }
+func (terms Terms) Worst() Term { return Term(bits.TrailingZeros64(uint64(terms))) }
 
 // All iterates over the terms by rank.
-func (s Terms) All() func(yield func(Term) bool) {
+func (terms Terms) All() func(yield func(Term) bool) {
 	return func(yield func(Term) bool) {
-		for s := uint64(s); s != 0; s &= s - 1 {
+		for s := uint64(terms); s != 0; s &= s - 1 {
 			if !yield(Term(bits.TrailingZeros64(s))) {
 				return
 			}
@@ -163,9 +163,9 @@ func (s Terms) All() func(yield func(Term) bool) {
 }
 
 // String returns the comma-separated names.
-func (s Terms) String() string {
+func (terms Terms) String() string {
 	var names []string
-	for t := range s.All() {
+	for t := range terms.All() {
 		names = append(names, t.String())
 	}
 	return strings.Join(names, ",")

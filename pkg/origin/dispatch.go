@@ -66,22 +66,22 @@ func (d *dispatcher) serve(
 		req.Root = linkRoot(r)
 	}
 
-	m, err := d.execute(w, r, s, req)
-	defer m.reserved.Release()
-	if m.after != nil {
-		defer m.after()
+	res, err := d.execute(w, r, s, req)
+	defer res.reserved.Release()
+	if res.after != nil {
+		defer res.after()
 	}
 
-	if !m.begun {
+	if !res.begun {
 		err = preferAbsence(r.Context(), err)
 	}
-	if err != nil && !m.begun {
+	if err != nil && !res.begun {
 		err = attemptOf(r.Context()).after(err)
 	}
 
 	switch {
 	case errors.Is(err, errDeclined): // the caller forwards the request
-	case m.begun && err != nil:
+	case res.begun && err != nil:
 		level := slog.LevelWarn
 		if errors.Is(err, errClient) || r.Context().Err() != nil {
 			level = slog.LevelDebug
@@ -89,13 +89,13 @@ func (d *dispatcher) serve(
 		d.cfg.Logger.Log(r.Context(), level, "response aborted", "endpoint", req.Endpoint.ID, "target", r.RequestURI,
 			"err", err)
 		panic(http.ErrAbortHandler) // a truncated body must not look complete
-	case m.begun: // execute has sent the response
+	case res.begun: // execute has sent the response
 	case err != nil:
 		d.fail(w, r, s, req, err)
-	case m.Stream != nil:
-		d.writeStream(w, r, s, req, m)
+	case res.Stream != nil:
+		d.writeStream(w, r, s, req, res)
 	default:
-		writeResult(w, r, s, req, m)
+		writeResult(w, r, s, req, res)
 	}
 }
 
@@ -115,79 +115,79 @@ type result struct {
 // download.
 func (d *dispatcher) execute(
 	w http.ResponseWriter, r *http.Request, s *state, req apispec.Request,
-) (m result, err error) {
+) (res result, err error) {
 	partial := attemptOf(r.Context())
 	call, err := d.newCall(w.Header(), r, s, req)
 	partial.read(call)
 	if err != nil {
-		return m, err
+		return res, err
 	}
 	if req.Streams() {
-		err = d.serveLines(w, r, s, call, &m)
-		return m, err
+		err = d.serveLines(w, r, s, call, &res)
+		return res, err
 	}
 	if err := partial.before(&call); err != nil {
-		return m, err
+		return res, err
 	}
 
 	ctx, cancel := context.WithTimeout(r.Context(), d.cfg.Timeout)
 	defer cancel()
-	t := &permit{admission: d.admission, id: req.Endpoint.ID, canary: s.canaries[r.RequestURI]}
-	end, err := t.start(ctx)
+	p := &permit{admission: d.admission, id: req.Endpoint.ID, canary: s.canaries[r.RequestURI]}
+	end, err := p.start(ctx)
 	defer end()
 	if err != nil {
-		return m, err
+		return res, err
 	}
-	defer t.leave()
+	defer p.leave()
 
-	if err = d.serveElements(ctx, w, r, s, call, &m, t); err != nil || m.begun {
-		return m, err
+	if err = d.serveElements(ctx, w, r, s, call, &res, p); err != nil || res.begun {
+		return res, err
 	}
-	if m.Answer, err = d.endpoints[t.id].Handle(ctx, call); err != nil {
-		return m, err
+	if res.Answer, err = d.endpoints[p.id].Handle(ctx, call); err != nil {
+		return res, err
 	}
 	if r.Context().Err() != nil { // nobody would read the body
-		return m, r.Context().Err()
+		return res, r.Context().Err()
 	}
 	if err := genomedb.AbsenceIn(ctx); err != nil {
-		return m, err
+		return res, err
 	}
 	if err := partial.after(nil); err != nil {
-		return m, err
+		return res, err
 	}
-	m.Elements = nil // it would keep the data in memory while the body is sent
+	res.Elements = nil // it would keep the data in memory while the body is sent
 
 	if req.Format == apispec.HTML { // only a page of the sample shows its banner
-		req.Data = s.label(req, m.Tags).data
+		req.Data = s.label(req, res.Tags).data
 		call.Request.Data = req.Data
 	}
 
 	if req.Unsupported && req.Endpoint.Refuse415 { // as in the Perl server, other errors of a GET come first
-		return m, errUnsupported
+		return res, errUnsupported
 	}
-	if render.Incremental(req.Format, m.Answer) {
-		if err = d.deliver(w, r, s, call, &m, t); err == nil && !m.begun {
-			m.tag = etag(req.Format, m.body)
+	if render.Incremental(req.Format, res.Answer) {
+		if err = d.deliver(w, r, s, call, &res, p); err == nil && !res.begun {
+			res.tag = etag(req.Format, res.body)
 		}
-		return m, err
+		return res, err
 	}
-	if m.Stream != nil {
+	if res.Stream != nil {
 		sum := newETagHash(req.Format)
-		err = m.Stream.Write(ctx, sum)
-		m.tag = entityTag(sum)
-		if err == nil && m.Stream.Length > sendFrom && r.Header["Accept-Encoding"] != nil {
-			m.reserved, err = d.admission.reserve(ctx, budget.Response, coderCost)
+		err = res.Stream.Write(ctx, sum)
+		res.tag = entityTag(sum)
+		if err == nil && res.Stream.Length > sendFrom && r.Header["Accept-Encoding"] != nil {
+			res.reserved, err = d.admission.reserve(ctx, budget.Response, coderCost)
 		}
-		return m, err
+		return res, err
 	}
-	if m.body, err = render.Body(req, m.Answer); err != nil {
-		return m, err
+	if res.body, err = render.Body(req, res.Answer); err != nil {
+		return res, err
 	}
-	m.Value = nil // free the memory while the body is sent
-	if m.reserved, err = d.admission.reserve(ctx, budget.Response, len(m.body)); err == nil {
-		m.tag = etag(req.Format, m.body)
+	res.Value = nil // free the memory while the body is sent
+	if res.reserved, err = d.admission.reserve(ctx, budget.Response, len(res.body)); err == nil {
+		res.tag = etag(req.Format, res.body)
 	}
-	return m, err
+	return res, err
 }
 
 // newCall validates the request and reads its body. head is the header of the response.

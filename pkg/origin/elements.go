@@ -44,10 +44,10 @@ func declareElements(spec *apispec.Endpoint, e *ensembl.Endpoint, cfg *Config) e
 	return nil
 }
 
-// serveElements sends one result for each element of a batch, if an edge requested that. Unless it sets m.begun or
+// serveElements sends one result for each element of a batch, if an edge requested that. Unless it sets res.begun or
 // fails, the caller sends the ordinary response.
 func (d *dispatcher) serveElements(
-	ctx context.Context, w http.ResponseWriter, r *http.Request, s *state, call ensembl.Call, m *result, t *permit,
+	ctx context.Context, w http.ResponseWriter, r *http.Request, s *state, call ensembl.Call, res *result, p *permit,
 ) error {
 	mode := r.Header.Get(elements.Field)
 	if call.Body == nil || (mode != elements.Whole && mode != elements.Part) {
@@ -58,19 +58,19 @@ func (d *dispatcher) serveElements(
 
 	var refused *ensembl.Error
 	if errors.As(err, &refused) {
-		m.begun = mode == elements.Part
-		if m.begun {
+		res.begun = mode == elements.Part
+		if res.begun {
 			setCommonHeaders(w, s)
 			elements.Decline(w)
 		}
 		return nil
 	}
 	if err == nil {
-		m.reserved, err = d.admission.reserve(ctx, budget.Response, len(out.Bytes))
+		res.reserved, err = d.admission.reserve(ctx, budget.Response, len(out.Bytes))
 	}
-	m.begun = err == nil
-	if m.begun {
-		t.leave()
+	res.begun = err == nil
+	if res.begun {
+		p.leave()
 		setCommonHeaders(w, s)
 		out.Respond(deadlineWriter{w, http.NewResponseController(w)})
 	}
@@ -137,48 +137,51 @@ type elementEncoder struct {
 }
 
 // Write appends to the current element's body.
-func (o *elementEncoder) Write(p []byte) (int, error) {
-	if !o.HasRoom(o.body.Len() + len(p)) {
-		o.Cut = o.mayCut && len(o.Bytes) > 0
+func (enc *elementEncoder) Write(p []byte) (int, error) {
+	if !enc.HasRoom(enc.body.Len() + len(p)) {
+		enc.Cut = enc.mayCut && len(enc.Bytes) > 0
 		return 0, errWhole
 	}
-	return o.body.Write(p)
+	return enc.body.Write(p)
 }
 
-func (o *elementEncoder) add(ctx context.Context, e ensembl.Element) error {
-	i, ok := o.batch.Index(e.ID)
-	if !ok || o.added[e.ID] {
+func (enc *elementEncoder) add(ctx context.Context, e ensembl.Element) error {
+	i, ok := enc.batch.Index(e.ID)
+	if !ok || enc.added[e.ID] {
 		return fmt.Errorf("element %q is repeated or not in the batch", e.ID)
 	}
-	o.added[e.ID] = true
-	req := o.batch.GetRequest(i)
-	if err := o.render(ctx, req, e.Answer); err != nil {
+	enc.added[e.ID] = true
+	req := enc.batch.GetRequest(i)
+	if err := enc.render(ctx, req, e.Answer); err != nil {
 		return err
 	}
-	body := o.body.Bytes()
+	body := enc.body.Bytes()
 	streamed := len(body) > sendFrom && render.Incremental(req.Format, e.Answer) // the GET has another ETag
-	o.Add(elements.Result{ID: e.ID, BatchOnly: e.BatchOnly || streamed, Header: o.header(req, e.Answer, body), Body: body})
+	enc.Add(elements.Result{ID: e.ID, BatchOnly: e.BatchOnly || streamed,
+		Header: enc.header(req, e.Answer, body), Body: body})
+
 	// If the batch is likely to be too long, stop early, because the work will be repeated.
-	if !o.mayCut && len(o.Bytes) > sendFrom && len(o.Bytes)/len(o.added) > elements.MaxBytes/len(o.batch.IDs) {
+	size := len(enc.Bytes)
+	if !enc.mayCut && size > sendFrom && size/len(enc.added) > elements.MaxBytes/len(enc.batch.IDs) {
 		return errWhole
 	}
 	return nil
 }
 
-func (o *elementEncoder) render(ctx context.Context, req apispec.Request, a ensembl.Answer) error {
-	o.body.Reset()
+func (enc *elementEncoder) render(ctx context.Context, req apispec.Request, a ensembl.Answer) error {
+	enc.body.Reset()
 	if a.Stream != nil || render.Incremental(req.Format, a) {
-		return render.Write(ctx, o, req, a)
+		return render.Write(ctx, enc, req, a)
 	}
 	body, err := render.Body(req, a)
 	if err == nil {
-		_, err = o.Write(body)
+		_, err = enc.Write(body)
 	}
 	return err
 }
 
-func (o *elementEncoder) header(req apispec.Request, a ensembl.Answer, body []byte) http.Header {
+func (enc *elementEncoder) header(req apispec.Request, a ensembl.Answer, body []byte) http.Header {
 	w := &capture{header: make(http.Header, 12)}
-	setSuccessHeaders(w, o.state, req, a, etag(req.Format, body))
+	setSuccessHeaders(w, enc.state, req, a, etag(req.Format, body))
 	return w.header
 }

@@ -239,24 +239,24 @@ func (d *dispatcher) runExample(ctx context.Context, s *state, method string, x 
 }
 
 // hasContent reports whether the response has the given type and is not empty.
-func (a *capture) hasContent(contentType string) bool {
-	got, _, err := mime.ParseMediaType(a.header.Get("Content-Type"))
+func (c *capture) hasContent(contentType string) bool {
+	got, _, err := mime.ParseMediaType(c.header.Get("Content-Type"))
 	switch {
 	case err != nil || got != contentType:
 		return false
-	case a.truncated:
+	case c.truncated:
 		return true
 	}
 	switch contentType {
 	case apispec.JSON:
 		var v any
-		return json.Unmarshal(a.body, &v) == nil && hasValue(v)
+		return json.Unmarshal(c.body, &v) == nil && hasValue(v)
 	case apispec.XML:
-		return hasXMLValue(a.body)
+		return hasXMLValue(c.body)
 	case apispec.TSV: // the first row names the columns, and a table marks the IDs that it does not know
-		return bytes.Count(a.body, []byte("\n")) > 1 && !bytes.Contains(a.body, []byte("\tnot_found\t"))
+		return bytes.Count(c.body, []byte("\n")) > 1 && !bytes.Contains(c.body, []byte("\tnot_found\t"))
 	}
-	for line := range bytes.Lines(a.body) { // sequences or features
+	for line := range bytes.Lines(c.body) { // sequences or features
 		if !bytes.HasPrefix(line, []byte("#")) && !bytes.HasPrefix(line, []byte(">")) &&
 			len(bytes.Trim(line, "Nn \r\n")) > 0 {
 			return true

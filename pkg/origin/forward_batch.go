@@ -213,39 +213,39 @@ func record(h http.Handler, r *http.Request) (response *recording) {
 	return response
 }
 
-func (a *recording) Header() http.Header { return a.header }
+func (rec *recording) Header() http.Header { return rec.header }
 
-func (a *recording) WriteHeader(status int) {
-	if a.status < http.StatusOK {
-		a.status = status
+func (rec *recording) WriteHeader(status int) {
+	if rec.status < http.StatusOK {
+		rec.status = status
 	}
 }
 
-func (a *recording) Write(b []byte) (int, error) {
-	a.WriteHeader(http.StatusOK)
-	if a.body.Len()+len(b) > maxRecorded {
+func (rec *recording) Write(b []byte) (int, error) {
+	rec.WriteHeader(http.StatusOK)
+	if rec.body.Len()+len(b) > maxRecorded {
 		panic(http.ErrAbortHandler)
 	}
-	return a.body.Write(b)
+	return rec.body.Write(b)
 }
 
 // hasResults reports whether the response to a batch has anything but nulls.
-func (a *recording) hasResults() bool {
-	if a.status != http.StatusOK {
+func (rec *recording) hasResults() bool {
+	if rec.status != http.StatusOK {
 		return false
 	}
 
 	var list []json.RawMessage
-	if json.Unmarshal(a.body.Bytes(), &list) != nil {
+	if json.Unmarshal(rec.body.Bytes(), &list) != nil {
 		var object map[string]json.RawMessage
-		_ = json.Unmarshal(a.body.Bytes(), &object) // any other body has no results
+		_ = json.Unmarshal(rec.body.Bytes(), &object) // any other body has no results
 		list = slices.Collect(maps.Values(object))
 	}
 	return slices.ContainsFunc(list, func(result json.RawMessage) bool { return string(result) != "null" })
 }
 
-func (a *recording) replay(w http.ResponseWriter) {
-	maps.Copy(w.Header(), a.header)
-	w.WriteHeader(a.status)
-	w.Write(a.body.Bytes())
+func (rec *recording) replay(w http.ResponseWriter) {
+	maps.Copy(w.Header(), rec.header)
+	w.WriteHeader(rec.status)
+	w.Write(rec.body.Bytes())
 }

@@ -139,7 +139,7 @@ func testTagsOfStreams(t *testing.T, h *Handler) {
 		"the body":     func(d *delivery) { d.call.Body, _ = parseBody([]byte(`{"ids":["a"]}`)) },
 		"the source":   func(d *delivery) { d.cfg.GFF3Source = "lab" },
 	} {
-		d := &delivery{cfg: new(Config), s: s, call: ensembl.Call{Request: req}, m: new(result)}
+		d := &delivery{cfg: new(Config), s: s, call: ensembl.Call{Request: req}, result: new(result)}
 		change(d)
 		if other, taken := seen[d.tag()]; taken {
 			t.Errorf("a change of %s gives the same tag as one of %s", name, other)

@@ -36,9 +36,9 @@ const (
 // Only tests change it.
 var headAfter = 5 * time.Second
 
-// serveLines responds to a batch of lines while its lines arrive. It sets m.begun when it sends the header.
+// serveLines responds to a batch of lines while its lines arrive. It sets res.begun when it sends the header.
 func (d *dispatcher) serveLines(
-	w http.ResponseWriter, r *http.Request, s *state, call ensembl.Call, m *result,
+	w http.ResponseWriter, r *http.Request, s *state, call ensembl.Call, res *result,
 ) (err error) {
 	c := http.NewResponseController(w)
 	_ = c.EnableFullDuplex() // only HTTP/1 needs this
@@ -46,7 +46,7 @@ func (d *dispatcher) serveLines(
 	defer cancel(nil)
 	from := &bodyReader{Reader: r.Body, c: c}
 	in := spool.New(from, &d.spooled)
-	m.after = func() {
+	res.after = func() {
 		from.drainBody(in.Released())
 		if from.err != io.EOF {
 			respond.CloseAfter(w)
@@ -56,7 +56,7 @@ func (d *dispatcher) serveLines(
 		select {
 		case <-in.Released():
 		default:
-			if !m.begun {
+			if !res.begun {
 				w.Header().Set("Connection", "close") // the unread body must not be parsed as a request
 			}
 		}
@@ -116,7 +116,7 @@ func (d *dispatcher) serveLines(
 	if lines.object != nil {
 		lines = &lineReader{given: answers.Given}
 	}
-	if m.reserved, err = d.admission.reserve(ctx, budget.Batch, longCost); err != nil {
+	if res.reserved, err = d.admission.reserve(ctx, budget.Batch, longCost); err != nil {
 		return err
 	}
 
@@ -131,7 +131,7 @@ func (d *dispatcher) serveLines(
 		in.Close()
 		q.running.Wait()
 	}()
-	out := &lineWriter{label: s.label(call.Request, nil), w: w, r: r, s: s, m: m, in: in, c: c,
+	out := &lineWriter{label: s.label(call.Request, nil), w: w, r: r, s: s, result: res, in: in, c: c,
 		mediaType: call.Format, format: answers.Format}
 	return out.copy(q)
 }
@@ -144,16 +144,16 @@ type bodyReader struct {
 	err    error       // io.EOF at the end
 }
 
-func (s *bodyReader) Read(p []byte) (int, error) {
-	_ = s.c.SetReadDeadline(time.Now().Add(lineWait)) // not every writer supports deadlines
-	if s.ending.Load() {
-		_ = s.c.SetReadDeadline(time.Now().Add(lingerRead))
+func (b *bodyReader) Read(p []byte) (int, error) {
+	_ = b.c.SetReadDeadline(time.Now().Add(lineWait)) // not every writer supports deadlines
+	if b.ending.Load() {
+		_ = b.c.SetReadDeadline(time.Now().Add(lingerRead))
 	}
-	n, err := s.Reader.Read(p)
-	_ = s.c.SetWriteDeadline(time.Now().Add(writeTimeout)) // a client need not read while it sends
-	s.err = err
+	n, err := b.Reader.Read(p)
+	_ = b.c.SetWriteDeadline(time.Now().Add(writeTimeout)) // a client need not read while it sends
+	b.err = err
 	if err == io.EOF {
-		_ = s.c.SetReadDeadline(time.Time{}) // otherwise the deadline would cancel the request's context
+		_ = b.c.SetReadDeadline(time.Time{}) // otherwise the deadline would cancel the request's context
 	}
 	return n, err
 }
@@ -166,37 +166,37 @@ const (
 
 // drainBody drains the request body after the response has ended early. Closing a connection with unread data resets
 // it, and the client may then lose the response.
-func (s *bodyReader) drainBody(released <-chan struct{}) {
+func (b *bodyReader) drainBody(released <-chan struct{}) {
 	select {
 	case <-released:
 	default:
-		_ = s.c.Flush()
-		s.ending.Store(true)
-		_ = s.c.SetReadDeadline(time.Now().Add(lingerRead))
+		_ = b.c.Flush()
+		b.ending.Store(true)
+		_ = b.c.SetReadDeadline(time.Now().Add(lingerRead))
 		<-released
 	}
-	if s.err == io.EOF {
+	if b.err == io.EOF {
 		return
 	}
-	_ = s.c.Flush()
+	_ = b.c.Flush()
 	buf := make([]byte, 32<<10)
-	for end := time.Now().Add(lingerTime); s.err == nil && time.Now().Before(end); {
-		_ = s.c.SetReadDeadline(time.Now().Add(lingerRead))
-		_, s.err = s.Reader.Read(buf)
+	for end := time.Now().Add(lingerTime); b.err == nil && time.Now().Before(end); {
+		_ = b.c.SetReadDeadline(time.Now().Add(lingerRead))
+		_, b.err = b.Reader.Read(buf)
 	}
-	_ = s.c.SetReadDeadline(time.Unix(1, 0)) // otherwise net/http waits for more data before it closes
+	_ = b.c.SetReadDeadline(time.Unix(1, 0)) // otherwise net/http waits for more data before it closes
 }
 
 // lineWriter sends the response to a batch of lines.
 type lineWriter struct {
-	w     http.ResponseWriter
-	r     *http.Request
-	s     *state
-	label label
-	m     *result
-	in    *spool.Spool
-	c     *http.ResponseController
-	coded io.WriteCloser // nil until the header is sent
+	w      http.ResponseWriter
+	r      *http.Request
+	s      *state
+	label  label
+	result *result
+	in     *spool.Spool
+	c      *http.ResponseController
+	coded  io.WriteCloser // nil until the header is sent
 
 	mediaType string
 	format    ensembl.LineFormat // nil for NDJSON
@@ -258,7 +258,7 @@ func (l *lineWriter) begin() {
 	if l.coded != nil {
 		return
 	}
-	l.m.begun = true
+	l.result.begun = true
 	head := l.w.Header()
 	setCommonHeaders(l.w, l.s)
 	l.label.set(head)
@@ -302,7 +302,7 @@ func (l *lineWriter) end(err error) error {
 		l.begin()
 		return l.watch(l.coded.Close)
 	}
-	if l.m.begun && l.r.Context().Err() == nil {
+	if l.result.begun && l.r.Context().Err() == nil {
 		_ = l.write(lastLine(l.format, err))
 		_ = l.flush()
 	}

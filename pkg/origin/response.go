@@ -32,9 +32,9 @@ func writeBatchError(w http.ResponseWriter, r *http.Request, s *state, req apisp
 }
 
 // writeResult writes a buffered response, or 304.
-func writeResult(w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, m result) {
-	setSuccessHeaders(w, s, req, m.Answer, m.tag)
-	writeCoded(w, r, m.body)
+func writeResult(w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, res result) {
+	setSuccessHeaders(w, s, req, res.Answer, res.tag)
+	writeCoded(w, r, res.body)
 }
 
 // writeCoded sends a complete response with status 200, compressed if the client accepts that.

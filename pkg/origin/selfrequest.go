@@ -57,16 +57,16 @@ type capture struct {
 
 const maxCaptured = 64 << 10
 
-func (a *capture) Header() http.Header { return a.header }
+func (c *capture) Header() http.Header { return c.header }
 
-func (a *capture) WriteHeader(int) {}
+func (c *capture) WriteHeader(int) {}
 
-func (a *capture) Write(b []byte) (int, error) {
-	n := min(len(b), maxCaptured-len(a.body))
-	a.body = append(a.body, b[:n]...)
+func (c *capture) Write(b []byte) (int, error) {
+	n := min(len(b), maxCaptured-len(c.body))
+	c.body = append(c.body, b[:n]...)
 
 	if n < len(b) {
-		a.truncated = true
+		c.truncated = true
 		return n, io.ErrShortWrite
 	}
 	return n, nil

@@ -45,7 +45,7 @@ type delivery struct {
 	r         *http.Request
 	s         *state
 	call      ensembl.Call
-	m         *result
+	result    *result
 	permit    *permit
 	ctx       context.Context // cancelled with the request, or if the header is not sent in time
 	since     time.Time       // when rendering started
@@ -65,14 +65,14 @@ var (
 	errClient = errors.New("cannot write to the client")
 )
 
-// deliver renders the body of m. It leaves a body of up to sendFrom bytes in m.body. It sends a longer body itself and
-// sets m.begun.
+// deliver renders the body of res. It leaves a body of up to sendFrom bytes in res.body. It sends a longer body itself
+// and sets res.begun.
 func (d *dispatcher) deliver(
-	w http.ResponseWriter, r *http.Request, s *state, call ensembl.Call, m *result, t *permit,
+	w http.ResponseWriter, r *http.Request, s *state, call ensembl.Call, res *result, p *permit,
 ) error {
 	ctx, cancel := context.WithCancelCause(r.Context())
 	defer cancel(nil)
-	out := &delivery{cfg: d.cfg, admission: d.admission, w: w, r: r, s: s, call: call, m: m, permit: t, ctx: ctx,
+	out := &delivery{cfg: d.cfg, admission: d.admission, w: w, r: r, s: s, call: call, result: res, permit: p, ctx: ctx,
 		since: time.Now()}
 	out.late = time.AfterFunc(d.cfg.Timeout, func() { cancel(context.DeadlineExceeded) })
 	defer out.late.Stop()
@@ -92,19 +92,19 @@ func (d *dispatcher) deliver(
 	case err != nil && errors.Is(context.Cause(ctx), context.DeadlineExceeded):
 		return context.DeadlineExceeded
 	}
-	m.body = out.buf.Bytes()
+	res.body = out.buf.Bytes()
 
 	// Free the memory while the body is sent.
-	m.Value = nil
-	m.Series = nil
-	m.Stream = nil
+	res.Value = nil
+	res.Series = nil
+	res.Stream = nil
 	return err
 }
 
 // render writes the body to d. If a long body may need an absent database, render first computes it without sending
 // it, because a response that has begun cannot become a 421.
 func (d *delivery) render() error {
-	err := render.Write(d.ctx, d, d.call.Request, d.m.Answer)
+	err := render.Write(d.ctx, d, d.call.Request, d.result.Answer)
 	if !errors.Is(err, errMayLack) {
 		return err
 	}
@@ -112,11 +112,11 @@ func (d *delivery) render() error {
 	d.buf.Reset()
 	d.mayLack = false
 
-	err = render.Write(d.ctx, io.Discard, d.call.Request, d.m.Answer)
+	err = render.Write(d.ctx, io.Discard, d.call.Request, d.result.Answer)
 	if err := preferAbsence(d.ctx, err); err != nil {
 		return err
 	}
-	return render.Write(d.ctx, d, d.call.Request, d.m.Answer)
+	return render.Write(d.ctx, d, d.call.Request, d.result.Answer)
 }
 
 func (d *delivery) Write(p []byte) (int, error) {
@@ -170,14 +170,14 @@ func (d *delivery) send() error {
 
 func (d *delivery) begin() error {
 	var err error
-	if d.m.reserved, err = d.admission.reserve(d.ctx, budget.Response, longCost); err != nil {
+	if d.result.reserved, err = d.admission.reserve(d.ctx, budget.Response, longCost); err != nil {
 		return err
 	}
 	if !d.late.Stop() {
 		return context.DeadlineExceeded
 	}
-	d.m.begun = true
-	setSuccessHeaders(d.w, d.s, d.call.Request, d.m.Answer, d.tag())
+	d.result.begun = true
+	setSuccessHeaders(d.w, d.s, d.call.Request, d.result.Answer, d.tag())
 	w := deadlineWriter{d.w, http.NewResponseController(d.w)}
 	var done bool
 	d.coded, done = respond.BeginCoded(w, d.r, respond.Source{Status: http.StatusOK}, nil, respond.Options{})
@@ -205,7 +205,7 @@ func (d *delivery) tag() string {
 	req := d.call.Request
 	body, _ := json.Marshal(d.call.Body) // the body was parsed from JSON
 
-	data := d.s.catalogue.Fingerprints[d.s.scope(req, d.m.Tags)]
+	data := d.s.catalogue.Fingerprints[d.s.scope(req, d.result.Tags)]
 	if !d.s.genome.FingerprintsCoverRows() {
 		data += d.s.genome.Edition()
 	}
@@ -228,9 +228,9 @@ var build = sync.OnceValue(func() string {
 })
 
 // writeStream generates a stream of known length a second time and sends it.
-func (d *dispatcher) writeStream(w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, m result) {
-	setSuccessHeaders(w, s, req, m.Answer, m.tag)
-	w.Header().Set("Content-Length", strconv.FormatInt(m.Stream.Length, 10))
+func (d *dispatcher) writeStream(w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, res result) {
+	setSuccessHeaders(w, s, req, res.Answer, res.tag)
+	w.Header().Set("Content-Length", strconv.FormatInt(res.Stream.Length, 10))
 
 	client := deadlineWriter{w, http.NewResponseController(w)}
 	body, done := respond.BeginCoded(client, r, respond.Source{Status: http.StatusOK}, nil, respond.Options{})
@@ -239,7 +239,7 @@ func (d *dispatcher) writeStream(w http.ResponseWriter, r *http.Request, s *stat
 	}
 
 	// Config.Timeout does not apply here, because the client sets the pace.
-	err := m.Stream.Write(r.Context(), body)
+	err := res.Stream.Write(r.Context(), body)
 	if err == nil {
 		err = body.Close()
 	}
@@ -270,12 +270,12 @@ type deadlineWriter struct {
 }
 
 // Unwrap lets http.ResponseController reach the connection.
-func (p deadlineWriter) Unwrap() http.ResponseWriter { return p.ResponseWriter }
+func (w deadlineWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-func (p deadlineWriter) Write(b []byte) (written int, err error) {
+func (w deadlineWriter) Write(b []byte) (written int, err error) {
 	for part := range slices.Chunk(b, chunkSize) {
-		_ = p.c.SetWriteDeadline(time.Now().Add(writeTimeout)) // not every writer supports deadlines
-		n, err := p.ResponseWriter.Write(part)
+		_ = w.c.SetWriteDeadline(time.Now().Add(writeTimeout)) // not every writer supports deadlines
+		n, err := w.ResponseWriter.Write(part)
 		written += n
 		if err != nil {
 			return written, err

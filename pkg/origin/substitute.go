@@ -26,21 +26,21 @@ type missingEndpoints struct {
 	since map[string]time.Time // by ID
 }
 
-func (l *missingEndpoints) add(id string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
+func (m *missingEndpoints) add(id string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
 
-	if l.since == nil {
-		l.since = map[string]time.Time{}
+	if m.since == nil {
+		m.since = map[string]time.Time{}
 	}
-	l.since[id] = time.Now()
+	m.since[id] = time.Now()
 }
 
-func (l *missingEndpoints) has(id string) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
+func (m *missingEndpoints) has(id string) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
 
-	since, known := l.since[id]
+	since, known := m.since[id]
 	return known && time.Since(since) < lackLifetime
 }
 

@@ -272,7 +272,7 @@ func chooseBy(by genetable.By, source string) indexSearch {
 }
 
 // addPresenceFilter adds the filter that asks whether a feature has any record of a side table.
-func (s *schema) addPresenceFilter(name, display string, of provider) {
+func (s *schema) addPresenceFilter(name, display string, source provider) {
 	s.filters = append(s.filters, &filter{name: name, display: display, kind: booleanListFilter,
-		description: "Keeps the features that have such a record, or those that have none", provider: of})
+		description: "Keeps the features that have such a record, or those that have none", provider: source})
 }

@@ -46,29 +46,29 @@ func linkedResult(ctx context.Context, q *martquery.Query, first, second *plan) 
 	}
 
 	withRun := func(ctx context.Context, use func(*linkedRun) error) (err error) {
-		j := &linkedRun{orthologues: orthologues, isSwapped: isSwapped}
+		run := &linkedRun{orthologues: orthologues, isSwapped: isSwapped}
 
-		j.first, err = first.start(ctx)
+		run.first, err = first.start(ctx)
 		if err != nil {
 			return err
 		}
-		defer j.first.close()
+		defer run.first.close()
 
-		j.second, err = second.start(ctx)
+		run.second, err = second.start(ctx)
 		if err != nil {
 			return err
 		}
-		defer j.second.close()
+		defer run.second.close()
 
-		return use(j)
+		return use(run)
 	}
 
-	if err := withRun(ctx, func(j *linkedRun) error { return j.checkSize(ctx) }); err != nil {
+	if err := withRun(ctx, func(run *linkedRun) error { return run.checkSize(ctx) }); err != nil {
 		return nil, err
 	}
 
 	lines := func(ctx context.Context, add addLine, endOfPage func() error) error {
-		return withRun(ctx, func(j *linkedRun) error { return j.lines(ctx, add, endOfPage) })
+		return withRun(ctx, func(run *linkedRun) error { return run.lines(ctx, add, endOfPage) })
 	}
 	if first.order != nil && q.UniqueRows {
 		return &result{columns: columns, lines: distinctInOrder(lines), distinct: true}, nil
@@ -86,20 +86,20 @@ type linkedRun struct {
 }
 
 // checkSize refuses a query whose pairs multiply to more than maxRows.
-func (j *linkedRun) checkSize(ctx context.Context) error {
-	return j.first.checkSamples(ctx, func(genes []*genetable.Gene, count func(rows int64)) error {
-		return j.eachPair(ctx, wholeParts(genes), func(first, second *genetable.Gene) error {
-			count(min(j.first.size(first)*j.second.size(second), maxRows+1))
+func (run *linkedRun) checkSize(ctx context.Context) error {
+	return run.first.checkSamples(ctx, func(genes []*genetable.Gene, count func(rows int64)) error {
+		return run.eachPair(ctx, wholeParts(genes), func(first, second *genetable.Gene) error {
+			count(min(run.first.size(first)*run.second.size(second), maxRows+1))
 			return nil
 		})
 	})
 }
 
-func (j *linkedRun) lines(ctx context.Context, add addLine, endOfPage func() error) error {
-	join := func(first, second *genetable.Gene) error { return j.joinGenes(ctx, first, second, add) }
+func (run *linkedRun) lines(ctx context.Context, add addLine, endOfPage func() error) error {
+	join := func(first, second *genetable.Gene) error { return run.joinGenes(ctx, first, second, add) }
 
-	return j.first.parts(ctx, func(parts []genetable.Named) error {
-		if err := j.eachPair(ctx, parts, join); err != nil {
+	return run.first.parts(ctx, func(parts []genetable.Named) error {
+		if err := run.eachPair(ctx, parts, join); err != nil {
 			return err
 		}
 		return endOfPage()
@@ -107,19 +107,19 @@ func (j *linkedRun) lines(ctx context.Context, add addLine, endOfPage func() err
 }
 
 // eachPair calls visit for each part of a page of the first dataset, in order, with each of its orthologues.
-func (j *linkedRun) eachPair(
+func (run *linkedRun) eachPair(
 	ctx context.Context, parts []genetable.Named, visit func(first, second *genetable.Gene) error,
 ) error {
 	var ids []string
 	parts = slices.DeleteFunc(parts, func(part genetable.Named) bool {
-		j.first.keepOnly(part.Name)
-		return !j.first.hasRows(part.Gene)
+		run.first.keepOnly(part.Name)
+		return !run.first.hasRows(part.Gene)
 	})
 	for _, part := range parts {
 		ids = append(ids, part.Gene.ID)
 	}
 
-	found, err := j.orthologues.Of(ctx, lists.SortedSet(ids))
+	found, err := run.orthologues.Of(ctx, lists.SortedSet(ids))
 	if err != nil || len(found) == 0 {
 		return err
 	}
@@ -130,13 +130,13 @@ func (j *linkedRun) eachPair(
 			linkedIDs = append(linkedIDs, h.Gene)
 		}
 	}
-	linked, err := j.second.genesByID(ctx, linkedIDs)
+	linked, err := run.second.genesByID(ctx, linkedIDs)
 	if err != nil {
 		return err
 	}
 
 	for _, part := range parts {
-		j.first.keepOnly(part.Name)
+		run.first.keepOnly(part.Name)
 
 		for _, h := range found[part.Gene.ID] {
 			for _, orthologue := range linked[h.Gene] {
@@ -173,29 +173,29 @@ func (r *run) genesByID(ctx context.Context, ids []string) (map[string][]*geneta
 }
 
 // joinGenes adds the lines of two genes. The second run makes one row for each, so its limit of rows is the query's.
-func (j *linkedRun) joinGenes(ctx context.Context, first, second *genetable.Gene, add addLine) error {
-	if !j.second.hasRows(second) {
+func (run *linkedRun) joinGenes(ctx context.Context, first, second *genetable.Gene, add addLine) error {
+	if !run.second.hasRows(second) {
 		return nil
 	}
-	bothHaveColumns := len(j.first.columns) > 0 && len(j.second.columns) > 0
+	bothHaveColumns := len(run.first.columns) > 0 && len(run.second.columns) > 0
 
-	return j.first.allLines(ctx, first, func(own []byte) error {
-		return j.second.allLines(ctx, second, func(other []byte) error {
+	return run.first.allLines(ctx, first, func(own []byte) error {
+		return run.second.allLines(ctx, second, func(other []byte) error {
 			left, right := own, other
-			if j.isSwapped {
+			if run.isSwapped {
 				left, right = other, own
 			}
 
-			j.line = append(j.line[:0], left...)
+			run.line = append(run.line[:0], left...)
 			if bothHaveColumns {
-				j.line = append(j.line, separatorOf(j.first.format))
+				run.line = append(run.line, separatorOf(run.first.format))
 			}
-			j.line = append(j.line, right...)
+			run.line = append(run.line, right...)
 
-			if len(j.line) == 0 { // the only column is empty
+			if len(run.line) == 0 { // the only column is empty
 				return nil
 			}
-			return add(j.line)
+			return add(run.line)
 		})
 	})
 }

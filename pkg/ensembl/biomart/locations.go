@@ -48,7 +48,7 @@ const (
 )
 
 // addBound adds a filter that compares a number with its value.
-func (s *schema) addBound(name, display, description, operator string, of provider, value func(*row) int64) {
+func (s *schema) addBound(name, display, description, operator string, source provider, value func(*row) int64) {
 	test := func(_ context.Context, _ *dataset, values []string) (condition, error) {
 		lowest, highest, err := parseRange(values)
 
@@ -59,7 +59,7 @@ func (s *schema) addBound(name, display, description, operator string, of provid
 	}
 
 	s.filters = append(s.filters, &filter{name: name, display: display, description: description, kind: textFilter,
-		operators: operator, provider: of, test: test})
+		operators: operator, provider: source, test: test})
 }
 
 // parseNumber also reads 1e+05, which is how R writes a round number.

@@ -99,21 +99,21 @@ func (d *dataset) modified() string {
 }
 
 // tableName returns what the lists give as the table of an attribute or filter. No client uses it.
-func (s *schema) tableName(of *provider) string {
-	subject := [...]string{geneLevel: "gene", transcriptLevel: "transcript", exonLevel: "exon"}[of.level]
-	if of.table != nil {
+func (s *schema) tableName(source *provider) string {
+	subject := [...]string{geneLevel: "gene", transcriptLevel: "transcript", exonLevel: "exon"}[source.level]
+	if source.table != nil {
 		return s.name + "__" + subject + "__dm"
 	}
 	return s.name + "__" + subject + "__main"
 }
 
 // describe returns a description, with a remark if the data is not loaded.
-func (s *schema) describe(ctx context.Context, description string, of *provider) (string, error) {
-	if of.check == nil {
+func (s *schema) describe(ctx context.Context, description string, source *provider) (string, error) {
+	if source.check == nil {
 		return description, nil
 	}
 
-	err := of.check(ctx, s.dataset)
+	err := source.check(ctx, s.dataset)
 	if isUsageError(err) {
 		return description + " (not loaded on this server)", nil
 	}

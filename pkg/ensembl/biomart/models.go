@@ -48,8 +48,8 @@ func versionedCell(value func(*row) (id string, version int64)) cellFunc {
 }
 
 // add declares an attribute.
-func (s *schema) add(name, display, description string, pages pageSet, of provider, cell cellFunc) *attribute {
-	a := &attribute{name: name, display: display, description: description, pages: pages, provider: of, cell: cell}
+func (s *schema) add(name, display, description string, pages pageSet, source provider, cell cellFunc) *attribute {
+	a := &attribute{name: name, display: display, description: description, pages: pages, provider: source, cell: cell}
 	s.attributes = append(s.attributes, a)
 	return a
 }

@@ -70,10 +70,10 @@ func (t *termNames) of(r *row) (term ontology.GOTerm) {
 }
 
 // withCheck returns a provider with a further check, which runs if its own has passed.
-func (of provider) withCheck(further check) provider {
-	own := of.check
+func (source provider) withCheck(further check) provider {
+	own := source.check
 
-	of.check = func(ctx context.Context, d *dataset) (err error) {
+	source.check = func(ctx context.Context, d *dataset) (err error) {
 		if own != nil {
 			err = own(ctx, d)
 		}
@@ -82,7 +82,7 @@ func (of provider) withCheck(further check) provider {
 		}
 		return err
 	}
-	return of
+	return source
 }
 
 func declareOntology(_ context.Context, s *schema) error {

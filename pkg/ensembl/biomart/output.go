@@ -35,10 +35,10 @@ type result struct {
 }
 
 // write writes the whole response. The stamp follows only if nothing has failed.
-func (t *result) write(ctx context.Context, w io.Writer, q *martquery.Query) (err error) {
+func (r *result) write(ctx context.Context, w io.Writer, q *martquery.Query) (err error) {
 	var b []byte
 	if q.Header && !q.Count && q.Format != martquery.FASTA {
-		b = t.appendHeader(b, q.Format)
+		b = r.appendHeader(b, q.Format)
 	}
 
 	flush := func() error {
@@ -54,12 +54,12 @@ func (t *result) write(ctx context.Context, w io.Writer, q *martquery.Query) (er
 		return flush()
 	}
 
-	if q.UniqueRows && !t.distinct {
+	if q.UniqueRows && !r.distinct {
 		var seen lineSet
 		defer seen.release()
-		err = seen.distinct(func(add addLine) error { return t.lines(ctx, add, flush) }, add)
+		err = seen.distinct(func(add addLine) error { return r.lines(ctx, add, flush) }, add)
 	} else {
-		err = t.lines(ctx, add, flush)
+		err = r.lines(ctx, add, flush)
 	}
 	if err != nil {
 		return err
@@ -73,8 +73,8 @@ func (t *result) write(ctx context.Context, w io.Writer, q *martquery.Query) (er
 
 const completionStamp = "[success]\n"
 
-func (t *result) appendHeader(b []byte, format martquery.Format) []byte {
-	for i, a := range t.columns {
+func (r *result) appendHeader(b []byte, format martquery.Format) []byte {
+	for i, a := range r.columns {
 		if i > 0 {
 			b = append(b, separatorOf(format))
 		}

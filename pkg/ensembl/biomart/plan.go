@@ -150,28 +150,28 @@ func about(kind, name string, err error) error {
 }
 
 // use makes the plan read a source. It returns the index of its side table, or noTable.
-func (p *plan) use(ctx context.Context, of *provider) (int, error) {
-	if of.check != nil {
-		if err := of.check(ctx, p.dataset); err != nil {
+func (p *plan) use(ctx context.Context, source *provider) (int, error) {
+	if source.check != nil {
+		if err := source.check(ctx, p.dataset); err != nil {
 			return noTable, err
 		}
 	}
 
-	p.level = max(p.level, of.level)
-	p.reader.Details |= of.details | detailsOfLevel[of.level]
-	if of.table == nil {
+	p.level = max(p.level, source.level)
+	p.reader.Details |= source.details | detailsOfLevel[source.level]
+	if source.table == nil {
 		return noTable, nil
 	}
 
-	known := slices.IndexFunc(p.tables, func(t *joined) bool { return t.sideTable == of.table })
+	known := slices.IndexFunc(p.tables, func(t *joined) bool { return t.sideTable == source.table })
 	if known >= 0 {
 		return known, nil
 	}
 
-	if of.table.request != nil {
-		of.table.request(&p.reader)
+	if source.table.request != nil {
+		source.table.request(&p.reader)
 	}
-	p.tables = append(p.tables, &joined{sideTable: of.table, level: of.level})
+	p.tables = append(p.tables, &joined{sideTable: source.table, level: source.level})
 	return len(p.tables) - 1, nil
 }
 

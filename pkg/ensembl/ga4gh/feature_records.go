@@ -58,8 +58,8 @@ func newTranscript(t *feature.Transcript) *gaFeature {
 	return newLocated("transcript", t.ID, t.StableID, t.Version, t.At).named(t.Name, t.Biotype, t.Source)
 }
 
-func newExon(x *feature.Exon) *gaFeature {
-	return newLocated("exon", x.ID, x.StableID, x.Version, x.At)
+func newExon(exon *feature.Exon) *gaFeature {
+	return newLocated("exon", exon.ID, exon.StableID, exon.Version, exon.At)
 }
 
 func newProtein(p feature.Protein) *gaFeature {

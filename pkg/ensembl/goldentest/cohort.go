@@ -20,7 +20,7 @@ import (
 // WithRecords returns an origin with one human VCF collection. Each record has the space-separated columns CHROM, POS,
 // ID, REF and ALT, followed by genotypes. The samples S0, S1 … form the population P. settings holds further JSON
 // fields of the collection.
-func WithRecords(t testing.TB, m ensembl.Module, g *genomedb.Registry, settings string,
+func WithRecords(t testing.TB, m ensembl.Module, genome *genomedb.Registry, settings string,
 	records ...string) http.Handler {
 	t.Helper()
 	table, members := "#CHROM POS ID REF ALT QUAL FILTER INFO FORMAT", []string{}
@@ -37,7 +37,8 @@ func WithRecords(t testing.TB, m ensembl.Module, g *genomedb.Registry, settings 
 		[]byte(strings.ReplaceAll(table, " ", "\t")), tabix.Columns{Sequence: 1, Start: 2, VCF: true})); err != nil {
 		t.Fatal(err)
 	}
-	h, err := origin.New(origin.Config{Modules: []ensembl.Module{m}, Genome: g, VariantFiles: openCollections(t, name)})
+	cfg := origin.Config{Modules: []ensembl.Module{m}, Genome: genome, VariantFiles: openCollections(t, name)}
+	h, err := origin.New(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

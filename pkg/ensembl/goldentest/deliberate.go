@@ -58,42 +58,42 @@ var replacements = []replacement{
 }
 
 // compareReplaced checks the first replacement that applies. ok is false if there is none.
-func compareReplaced(x exchange) (res result, ok bool) {
+func compareReplaced(ex exchange) (res result, ok bool) {
 	for _, r := range replacements {
-		if !r.applies(x) {
+		if !r.applies(ex) {
 			continue
 		}
 
-		if !r.holds(x) {
-			return differs("want %s, got status %d: %.200s", r.name, x.got.Code, x.got.Body), true
+		if !r.holds(ex) {
+			return differs("want %s, got status %d: %.200s", r.name, ex.got.Code, ex.got.Body), true
 		}
 		return onPurpose(r.name), true
 	}
 	return result{}, false
 }
 
-func (x exchange) recordHas(text string) bool {
-	return bytes.Contains(x.rec.responseBody(), []byte(text))
+func (ex exchange) recordHas(text string) bool {
+	return bytes.Contains(ex.rec.responseBody(), []byte(text))
 }
 
-func (x exchange) isAnswer() bool { return x.got.Code == http.StatusOK && errorText(x.got) == "" }
+func (ex exchange) isAnswer() bool { return ex.got.Code == http.StatusOK && errorText(ex.got) == "" }
 
-func (x exchange) isJSONAnswer() bool {
-	return x.isAnswer() && x.got.Header().Get("Content-Type") == apispec.JSON && json.Valid(x.got.Body.Bytes())
+func (ex exchange) isJSONAnswer() bool {
+	return ex.isAnswer() && ex.got.Header().Get("Content-Type") == apispec.JSON && json.Valid(ex.got.Body.Bytes())
 }
 
-func (x exchange) isClientError() bool {
-	return x.got.Code >= 400 && x.got.Code < 500 && errorText(x.got) != ""
+func (ex exchange) isClientError() bool {
+	return ex.got.Code >= 400 && ex.got.Code < 500 && errorText(ex.got) != ""
 }
 
-func (x exchange) isBadRequest() bool {
-	return x.got.Code == http.StatusBadRequest && x.isClientError()
+func (ex exchange) isBadRequest() bool {
+	return ex.got.Code == http.StatusBadRequest && ex.isClientError()
 }
 
-func (x exchange) asksNoType() bool {
-	query := apispec.ParseQuery(x.req.URL.RawQuery)
-	_, suffix := apispec.CutExtension(x.req.URL.EscapedPath(), x.req.URL.RawQuery, x.req.Header)
-	return len(apispec.Asked(x.req.Method, query.Get("content-type"), suffix, x.req.Header)) == 0
+func (ex exchange) asksNoType() bool {
+	query := apispec.ParseQuery(ex.req.URL.RawQuery)
+	_, suffix := apispec.CutExtension(ex.req.URL.EscapedPath(), ex.req.URL.RawQuery, ex.req.Header)
+	return len(apispec.Asked(ex.req.Method, query.Get("content-type"), suffix, ex.req.Header)) == 0
 }
 
 // typedRegion matches a region that starts with a space, groups digits with underscores, or is a slice name.
@@ -106,14 +106,14 @@ var crash = regexp.MustCompile(`Can't call method .* on an undefined value at \S
 	`unblessed reference at \S+GeneTreePhyloXMLWriter|circular data structures|` +
 	`Can't encode a value of type: JSON::PP::Boolean`)
 
-func (x exchange) replacesCrash() bool {
-	return x.rec.Status == http.StatusBadRequest && x.got.Code == http.StatusOK && crash.Match(x.rec.responseBody())
+func (ex exchange) replacesCrash() bool {
+	return ex.rec.Status == http.StatusBadRequest && ex.got.Code == http.StatusOK && crash.Match(ex.rec.responseBody())
 }
 
 // lostSymbolError reports whether the record is the error for an unknown symbol under /homology. The Perl server loses
 // that message and sends only the species.
-func (x exchange) lostSymbolError() bool {
-	rest, ok := strings.CutPrefix(x.rec.Path, "/homology/symbol/")
+func (ex exchange) lostSymbolError() bool {
+	rest, ok := strings.CutPrefix(ex.rec.Path, "/homology/symbol/")
 	species, _, _ := strings.Cut(rest, "/")
-	return ok && string(x.rec.responseBody()) == `{"error":"`+species+`"}`
+	return ok && string(ex.rec.responseBody()) == `{"error":"`+species+`"}`
 }

@@ -47,39 +47,39 @@ func GenomeOnMariaDB(t testing.TB) *genomedb.Registry {
 	return onServer.use(t)
 }
 
-func (k *sharedGenome) use(t testing.TB) *genomedb.Registry {
+func (g *sharedGenome) use(t testing.TB) *genomedb.Registry {
 	from := sharedtest.Path(t, "ensembl/test-genome-DBs")
 
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.users == 0 {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.users == 0 {
 		var err error
-		if k.dir, err = os.MkdirTemp("", "mirrornet-golden-"); err != nil {
+		if g.dir, err = os.MkdirTemp("", "mirrornet-golden-"); err != nil {
 			t.Fatal(err)
 		}
-		if k.registry, k.end, err = k.open(from, k.dir); err != nil {
-			os.RemoveAll(k.dir)
+		if g.registry, g.end, err = g.open(from, g.dir); err != nil {
+			os.RemoveAll(g.dir)
 			t.Fatal(err)
 		}
 	}
 
-	k.users++
+	g.users++
 	t.Cleanup(func() {
-		k.mu.Lock()
-		defer k.mu.Unlock()
-		k.users--
-		if k.users == 0 {
-			if err := k.registry.Close(); err != nil {
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		g.users--
+		if g.users == 0 {
+			if err := g.registry.Close(); err != nil {
 				t.Error(err)
 			}
-			if err := k.end(); err != nil {
+			if err := g.end(); err != nil {
 				t.Error(err)
 			}
-			os.RemoveAll(k.dir)
+			os.RemoveAll(g.dir)
 		}
 	})
 
-	return k.registry
+	return g.registry
 }
 
 // loadInto returns a function that loads dumps into a single file or data folder of that name, and opens it.

@@ -41,13 +41,13 @@ var hashOrders = []hashOrder{
 	{name: "OrthoXML genes of a species", request: `^/(homology|genetree)/`, normalize: sortList("genes", "gene")},
 }
 
-func (r hashOrder) appliesTo(rec Record) bool {
+func (o hashOrder) appliesTo(rec Record) bool {
 	request := rec.Path + " "
 	if rec.Body != nil {
 		request += *rec.Body
 	}
-	return regexp.MustCompile(r.request).MatchString(request) &&
-		(r.except == "" || !regexp.MustCompile(r.except).MatchString(request))
+	return regexp.MustCompile(o.request).MatchString(request) &&
+		(o.except == "" || !regexp.MustCompile(o.except).MatchString(request))
 }
 
 // hashOrdersNeeded returns the names of the rules that make have equal to the record's body. If the bodies differ in
@@ -61,7 +61,7 @@ func hashOrdersNeeded(rec Record, have []byte) (names []string) {
 		w, h := outline(want, asTree), outline(have, asTree)
 		return w != nil && h != nil && w.normalize(rules).String() == h.normalize(rules).String()
 	}
-	rules := slices.DeleteFunc(slices.Clone(hashOrders), func(r hashOrder) bool { return !r.appliesTo(rec) })
+	rules := slices.DeleteFunc(slices.Clone(hashOrders), func(o hashOrder) bool { return !o.appliesTo(rec) })
 	if len(rules) == 0 || !equal(rules) {
 		return nil
 	}

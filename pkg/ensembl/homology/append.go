@@ -44,25 +44,25 @@ func (h *fullHomology) append(b []byte) []byte {
 }
 
 // size estimates the JSON of one side and of half the common fields, in bytes.
-func (s *alignedHomologue) size() int { return 256 + (len(s.Aligned)+len(s.Sequence))*9/8 }
+func (h *alignedHomologue) size() int { return 256 + (len(h.Aligned)+len(h.Sequence))*9/8 }
 
-func (s *alignedHomologue) append(b []byte) []byte {
-	b = appendField(b, `{"id":`, &s.ID)
-	b = appendField(b, `,"protein_id":`, &s.Protein)
-	b = appendField(b, `,"species":`, &s.Species)
-	if s.Taxon != 0 {
-		b = strconv.AppendInt(append(b, `,"taxon_id":`...), s.Taxon, 10)
+func (h *alignedHomologue) append(b []byte) []byte {
+	b = appendField(b, `{"id":`, &h.ID)
+	b = appendField(b, `,"protein_id":`, &h.Protein)
+	b = appendField(b, `,"species":`, &h.Species)
+	if h.Taxon != 0 {
+		b = strconv.AppendInt(append(b, `,"taxon_id":`...), h.Taxon, 10)
 	}
-	b = ensembl.AppendNumber(append(b, `,"perc_id":`...), s.Identity)
-	b = ensembl.AppendNumber(append(b, `,"perc_pos":`...), s.Positive)
-	if s.Cigar != nil {
-		b = appendField(b, `,"cigar_line":`, *s.Cigar)
+	b = ensembl.AppendNumber(append(b, `,"perc_id":`...), h.Identity)
+	b = ensembl.AppendNumber(append(b, `,"perc_pos":`...), h.Positive)
+	if h.Cigar != nil {
+		b = appendField(b, `,"cigar_line":`, *h.Cigar)
 	}
-	if s.Aligned != "" {
-		b = appendField(b, `,"align_seq":`, &s.Aligned)
+	if h.Aligned != "" {
+		b = appendField(b, `,"align_seq":`, &h.Aligned)
 	}
-	if s.Sequence != "" {
-		b = appendField(b, `,"seq":`, &s.Sequence)
+	if h.Sequence != "" {
+		b = appendField(b, `,"seq":`, &h.Sequence)
 	}
 	return append(b, '}')
 }

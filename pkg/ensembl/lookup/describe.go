@@ -237,10 +237,10 @@ func (d *describer) predicted(id string, t *feature.Transcript) *entry {
 	return e
 }
 
-func (d *describer) exon(id, kind string, x *feature.Exon) *entry {
-	e := d.identify(id, kind, x.Version)
+func (d *describer) exon(id, kind string, exon *feature.Exon) *entry {
+	e := d.identify(id, kind, exon.Version)
 	if d.full {
-		e.place(x.At)
+		e.place(exon.At)
 	}
 	return e
 }

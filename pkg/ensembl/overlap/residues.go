@@ -26,9 +26,9 @@ type residueGroup struct {
 type residueFeatures []residueGroup
 
 // values returns the features as a list that the origin can encode.
-func (l residueFeatures) values() []*typed {
+func (groups residueFeatures) values() []*typed {
 	list := []*typed{}
-	for _, group := range l {
+	for _, group := range groups {
 		all := make([]typed, len(group.list))
 		for i, f := range group.list {
 			all[i] = typed{kind: group.kind, feature: f}
@@ -39,9 +39,9 @@ func (l residueFeatures) values() []*typed {
 }
 
 // appendBED writes the features as BED, on the protein as a sequence.
-func (l residueFeatures) appendBED(protein string) ([]byte, error) {
+func (groups residueFeatures) appendBED(protein string) ([]byte, error) {
 	b := []byte{}
-	for _, group := range l {
+	for _, group := range groups {
 		for _, f := range group.list {
 			start, end, name, ok := f.bed()
 			if !ok {
@@ -128,15 +128,15 @@ type codingExon struct {
 	protein *protein
 }
 
-func (x *codingExon) Fields(f *Fields) {
-	f.Text("id", x.StableID)
-	f.Int("start", x.First)
-	f.Int("end", x.Last)
-	f.Int("rank", int64(x.rank))
-	f.Text("seq_region_name", x.protein.StableID)
+func (e *codingExon) Fields(f *Fields) {
+	f.Text("id", e.StableID)
+	f.Int("start", e.First)
+	f.Int("end", e.Last)
+	f.Int("rank", int64(e.rank))
+	f.Text("seq_region_name", e.protein.StableID)
 }
 
-func (x *codingExon) bed() (start, end int64, name string, ok bool) { return 0, 0, "", false }
+func (e *codingExon) bed() (start, end int64, name string, ok bool) { return 0, 0, "", false }
 
 // effect is a variant's consequence for the protein.
 type effect struct {

@@ -161,13 +161,13 @@ type typed struct {
 }
 
 // AppendJSON implements [ensembl.JSONAppender].
-func (e *typed) AppendJSON(b []byte) []byte {
-	f := e.fields
+func (t *typed) AppendJSON(b []byte) []byte {
+	f := t.fields
 	if f == nil {
 		f = new(Fields)
 	}
 	f.json, f.first = append(b, '{'), true
-	e.feature.Fields(f)
-	f.Text("feature_type", e.kind)
+	t.feature.Fields(f)
+	f.Text("feature_type", t.kind)
 	return append(f.json, '}')
 }

@@ -255,8 +255,8 @@ func servePostRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error
 // batchError is an element's error that replaces the response of its batch.
 type batchError struct{ refusal *ensembl.Error }
 
-func (l batchError) Error() string { return l.refusal.Message }
-func (l batchError) Unwrap() error { return l.refusal }
+func (e batchError) Error() string { return e.refusal.Message }
+func (e batchError) Unwrap() error { return e.refusal }
 
 // collect builds the response to a batch. It omits elements that fail with a client error.
 func collect(

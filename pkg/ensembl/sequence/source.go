@@ -41,26 +41,26 @@ type maskedBases struct {
 }
 
 // read returns the bases from start to end, counted along the slice's strand.
-func (s *maskedBases) read(ctx context.Context, start, end int64) ([]byte, error) {
-	if start > end || s.layout == nil {
+func (bases *maskedBases) read(ctx context.Context, start, end int64) ([]byte, error) {
+	if start > end || bases.layout == nil {
 		return nil, nil
 	}
-	part, ok := s.slice.Sub(start, end)
+	part, ok := bases.slice.Sub(start, end)
 	if !ok {
 		return nil, errors.New("sequence: range is outside the slice")
 	}
-	seq, err := s.layout.Bases(ctx, part)
+	seq, err := bases.layout.Bases(ctx, part)
 	if err != nil {
 		return nil, err
 	}
-	for _, at := range s.hidden {
+	for _, at := range bases.hidden {
 		p := within(seq, shift(at, start))
 		copy(p, bytes.Repeat([]byte{'N'}, len(p)))
 	}
-	for _, at := range s.lower {
+	for _, at := range bases.lower {
 		toLower(within(seq, shift(at, start)))
 	}
-	if s.flip {
+	if bases.flip {
 		for i, c := range seq {
 			if strings.IndexByte("ACGTacgt", c) >= 0 {
 				seq[i] = c ^ 0x20
@@ -93,10 +93,10 @@ func toLower(b []byte) {
 }
 
 // write streams the sequence. If width is positive, it wraps lines, and width must divide block.
-func (s *maskedBases) write(ctx context.Context, w io.Writer, width int) error {
-	n := s.slice.Length()
+func (bases *maskedBases) write(ctx context.Context, w io.Writer, width int) error {
+	n := bases.slice.Length()
 	for at := int64(1); at <= n; at += block {
-		seq, err := s.read(ctx, at, min(at+block-1, n))
+		seq, err := bases.read(ctx, at, min(at+block-1, n))
 		if err != nil {
 			return err
 		}

@@ -233,12 +233,12 @@ func (w *worker) newMaskedBases(ctx context.Context, a *assembly.Assembly, s ass
 }
 
 // put reads a short sequence into p. For a long one it stores the source instead.
-func (w *worker) put(ctx context.Context, p *piece, s *maskedBases) (err error) {
-	if s.slice.Length() > w.most {
-		p.long = s
+func (w *worker) put(ctx context.Context, p *piece, bases *maskedBases) (err error) {
+	if bases.slice.Length() > w.most {
+		p.long = bases
 		return nil
 	}
-	p.seq, err = s.read(ctx, 1, s.slice.Length())
+	p.seq, err = bases.read(ctx, 1, bases.slice.Length())
 	return err
 }
 

@@ -53,7 +53,7 @@ func (m *module) getRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer,
 		v.End = v.Start
 	}
 
-	q, err := m.readRequest(ctx, c, species)
+	req, err := m.readRequest(ctx, c, species)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -63,7 +63,7 @@ func (m *module) getRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer,
 				ensembl.BadRequest("%s has more than %d bases. Write DEL, DUP or TDUP instead of the allele's bases", text,
 					input.MaxAlleleLength)
 		}
-		found, err := q.data.Reference(ctx, on, v.Range, l.Strand)
+		found, err := req.data.Reference(ctx, on, v.Range, l.Strand)
 		if err != nil {
 			return ensembl.Answer{}, err
 		}
@@ -77,7 +77,7 @@ func (m *module) getRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer,
 	}
 
 	columns := []string{on.Name, strconv.Itoa(v.Start), strconv.Itoa(v.End), allele, strconv.Itoa(v.Strand)}
-	w := newWorker(q)
+	w := newWorker(req)
 	w.reader.Add(w.reader.ReadVEP(input.Join(columns), columns))
 	return w.respond(ctx)
 }
@@ -126,7 +126,7 @@ func rejoined(name, segment, next string) string {
 // get answers a GET whose path holds a variant in any format.
 func (m *module) get(ctx context.Context, c ensembl.Call, s source.SpeciesData, text string, usual spelling.Format) (
 	ensembl.Answer, error) {
-	q, err := m.readRequest(ctx, c, s)
+	req, err := m.readRequest(ctx, c, s)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -137,12 +137,12 @@ func (m *module) get(ctx context.Context, c ensembl.Call, s source.SpeciesData, 
 	}
 
 	text = rejoined(name, text, c.Path["rest"])
-	found, err := input.LookUp(ctx, &q.data, []string{text}, usual)
+	found, err := input.LookUp(ctx, &req.data, []string{text}, usual)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
 
-	w := newWorker(q)
+	w := newWorker(req)
 	if err := w.reader.ReadOne(ctx, text, usual, found); err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -180,19 +180,19 @@ func (m *module) readPost(ctx context.Context, c ensembl.Call, field string) (*r
 		return nil, nil, err
 	}
 
-	q, err := m.readRequest(ctx, c, species)
-	return q, items, err
+	req, err := m.readRequest(ctx, c, species)
+	return req, items, err
 }
 
 // post returns the handler of a JSON POST whose variants are in the field list.
 func (m *module) post(list string) func(context.Context, ensembl.Call) (ensembl.Answer, error) {
 	return func(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
-		q, items, err := m.readPost(ctx, c, list)
+		req, items, err := m.readPost(ctx, c, list)
 		if err != nil {
 			return ensembl.Answer{}, err
 		}
 
-		w := newWorker(q)
+		w := newWorker(req)
 		if list == "ids" && c.PerElement {
 			return ensembl.Answer{Elements: w.perElement(items)}, nil
 		}

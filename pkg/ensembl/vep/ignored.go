@@ -44,7 +44,7 @@ func unknownOptions(c ensembl.Call) []string {
 
 // warnOfUnknownOptions names the plugins that this server lacks, and the names that resemble an option. served lists
 // the score sources. Other names may belong to a proxy or a browser's cache, and get no warning.
-func (q *request) warnOfUnknownOptions(c ensembl.Call, served []string) {
+func (req *request) warnOfUnknownOptions(c ensembl.Call, served []string) {
 	unknown := unknownOptions(c)
 	if len(unknown) == 0 {
 		return
@@ -52,7 +52,7 @@ func (q *request) warnOfUnknownOptions(c ensembl.Call, served []string) {
 
 	options := slices.Concat(served, plugin.Names, queryParams(c.Endpoint))
 
-	remedy := func() string { return q.data.Species.Core().Advice().AddScores() }
+	remedy := func() string { return req.data.Species.Core().Advice().AddScores() }
 	for _, name := range unknown {
 		if slices.Contains(served, name) {
 			continue
@@ -60,23 +60,25 @@ func (q *request) warnOfUnknownOptions(c ensembl.Call, served []string) {
 
 		switch {
 		case slices.Contains(scores.Known(), name):
-			q.warn(variant.OptionIgnored, "%s was ignored: this server has no score files for %[1]s. %s", name, remedy())
-		case slices.Contains(plugin.Names, name):
-			q.warn(variant.OptionIgnored, "%s was ignored: this server has no score files for %[1]s and cannot compute it. %s",
+			req.warn(variant.OptionIgnored, "%s was ignored: this server has no score files for %[1]s. %s",
 				name, remedy())
+		case slices.Contains(plugin.Names, name):
+			req.warn(variant.OptionIgnored,
+				"%s was ignored: this server has no score files for %[1]s and cannot compute it. %s", name, remedy())
 		case slices.Contains(plugin.CommandLine, name):
-			q.warn(variant.OptionIgnored, "%s was ignored: it is an option of VEP's command line, not of this endpoint. "+
-				"/openapi.json lists the options", name)
+			req.warn(variant.OptionIgnored,
+				"%s was ignored: it is an option of VEP's command line, not of this endpoint. "+
+					"/openapi.json lists the options", name)
 		default:
-			q.warnOfMisspelling(name, options)
+			req.warnOfMisspelling(name, options)
 		}
 	}
 }
 
 // warnOfMisspellings is warnOfUnknownOptions for an endpoint without plugins.
-func (q *request) warnOfMisspellings(c ensembl.Call) {
+func (req *request) warnOfMisspellings(c ensembl.Call) {
 	for _, name := range unknownOptions(c) {
-		q.warnOfMisspelling(name, queryParams(c.Endpoint))
+		req.warnOfMisspelling(name, queryParams(c.Endpoint))
 	}
 }
 
@@ -89,54 +91,56 @@ func queryParams(e *apispec.Endpoint) (names []string) {
 	return names
 }
 
-func (q *request) warnOfMisspelling(name string, options []string) {
+func (req *request) warnOfMisspelling(name string, options []string) {
 	if meant := plugin.Meant(name, options); meant != "" {
-		q.warn(variant.OptionIgnored, "%s was ignored: there is no such option. Did you mean %s?", variant.Excerpt(name),
-			meant)
+		req.warn(variant.OptionIgnored, "%s was ignored: there is no such option. Did you mean %s?",
+			variant.Excerpt(name), meant)
 	}
 }
 
 var versionedTranscript = regexp.MustCompile(`^(ENS[A-Z]*T\d+)\.\d+$`)
 
 // warnOfUnusedOptions names the options that their value or another option makes useless.
-func (q *request) warnOfUnusedOptions(c ensembl.Call) {
-	if batch.Flag(c, "transcript_id") && q.filter.Transcript == "" {
-		q.warn(variant.OptionIgnored,
+func (req *request) warnOfUnusedOptions(c ensembl.Call) {
+	if batch.Flag(c, "transcript_id") && req.filter.Transcript == "" {
+		req.warn(variant.OptionIgnored,
 			"transcript_id was ignored: %s is not a transcript ID, so all transcripts are reported. "+
 				"Give one ID, such as ENST00000288602", variant.Excerpt(batch.Option(c, "transcript_id")))
 	}
 
-	versioned := versionedTranscript.FindStringSubmatch(q.filter.Transcript)
-	if versioned != nil && q.collection != annotation.RefSeq {
-		q.warn(variant.OptionIgnored,
+	versioned := versionedTranscript.FindStringSubmatch(req.filter.Transcript)
+	if versioned != nil && req.collection != annotation.RefSeq {
+		req.warn(variant.OptionIgnored,
 			"transcript_id %s has a version, and Ensembl's transcripts are selected without it. Write %s",
-			q.filter.Transcript, versioned[1])
+			req.filter.Transcript, versioned[1])
 	}
 
-	if q.annotate.Choice == annotate.Everything {
+	if req.annotate.Choice == annotate.Everything {
 		if batch.Flag(c, "pick_order") {
-			q.warn(variant.OptionIgnored, "pick_order was ignored: no option picks consequences. Add one, such as pick=1")
+			req.warn(variant.OptionIgnored,
+				"pick_order was ignored: no option picks consequences. Add one, such as pick=1")
 		}
 		return
 	}
 
-	for _, name := range annotate.Choices[q.annotate.Choice:] {
+	for _, name := range annotate.Choices[req.annotate.Choice:] {
 		if batch.Flag(c, name) {
-			q.warn(variant.OptionIgnored, "%s was ignored: %s takes precedence. Give only one of them", name,
-				annotate.Choices[q.annotate.Choice-1])
+			req.warn(variant.OptionIgnored, "%s was ignored: %s takes precedence. Give only one of them", name,
+				annotate.Choices[req.annotate.Choice-1])
 		}
 	}
 }
 
 // warn adds a warning to every result of the request.
-func (q *request) warn(code variant.WarningCode, format string, args ...any) {
-	q.warnings.Add(code, format, args...)
+func (req *request) warn(code variant.WarningCode, format string, args ...any) {
+	req.warnings.Add(code, format, args...)
 }
 
 // warnOfMissingData tells that an upstream server could add to the results.
-func (q *request) warnOfMissingData(c ensembl.Call) {
+func (req *request) warnOfMissingData(c ensembl.Call) {
 	if len(c.Missing) > 0 {
-		q.warn(variant.DataMissing, "This result comes from local data alone, and the upstream server may have more: %s",
+		req.warn(variant.DataMissing,
+			"This result comes from local data alone, and the upstream server may have more: %s",
 			strings.Join(c.Missing, ", "))
 	}
 }

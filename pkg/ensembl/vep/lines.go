@@ -18,26 +18,27 @@ import (
 // stream is a request with any number of lines, whose groups are annotated concurrently.
 type stream struct {
 	*request
-	list   string                 // the endpoint's list field
-	file   *output.File           // nil if the response is NDJSON
-	judge  *input.AssemblyChecker // nil unless the lines may state reference alleles
-	stated *input.StatedAssembly  // nil unless the header differs from the genome
-	notify func(ensembl.Notice)   // may be nil
+	list    string                 // the endpoint's list field
+	file    *output.File           // nil if the response is NDJSON
+	checker *input.AssemblyChecker // nil unless the lines may state reference alleles
+	stated  *input.StatedAssembly  // nil unless the header differs from the genome
+	notify  func(ensembl.Notice)   // may be nil
 }
 
 // lines returns the handler of streams for a list field. Each line is treated like a JSON POST with one element.
 func (m *module) lines(list string) func(context.Context, ensembl.Call) (ensembl.Lines, error) {
 	return func(ctx context.Context, c ensembl.Call) (ensembl.Lines, error) {
-		q, given, err := m.readStream(ctx, c, list)
+		req, given, err := m.readStream(ctx, c, list)
 		if err != nil {
 			return ensembl.Lines{}, err
 		}
 
-		s := &stream{request: q, list: list, file: output.NewFile(c, &q.data, q.outputOptions()), notify: c.Notify}
+		file := output.NewFile(c, &req.data, req.outputOptions())
+		s := &stream{request: req, list: list, file: file, notify: c.Notify}
 		l := ensembl.Lines{Given: given, Header: s.readHeader, Prepare: s.prepareLines}
 		if list == "variants" {
-			s.judge = input.NewAssemblyChecker(q.data, q.filter, q.input)
-			l.Inspect = s.judge.Inspect
+			s.checker = input.NewAssemblyChecker(req.data, req.filter, req.input)
+			l.Inspect = s.checker.Inspect
 		}
 		if s.file != nil {
 			l.Format, l.Verbatim = s, !s.file.TSV
@@ -58,8 +59,8 @@ func (m *module) readStream(ctx context.Context, c ensembl.Call, list string) (*
 	if err != nil {
 		return nil, nil, err
 	}
-	q, err := m.readRequest(ctx, c, species)
-	return q, nil, err
+	req, err := m.readRequest(ctx, c, species)
+	return req, nil, err
 }
 
 // prepareLines returns a function that annotates the i-th line. It looks up the IDs of all lines at once.
@@ -85,7 +86,7 @@ func (s *stream) prepareLines(ctx context.Context, lines []ensembl.Line) (ensemb
 		return nil, err
 	}
 
-	verdicts := s.judge.Verdicts()
+	verdicts := s.checker.Verdicts()
 	var w *worker
 	return func(ctx context.Context, dst []byte, i int) ([]byte, error) {
 		in := &inputs[i]

@@ -65,12 +65,12 @@ func (p *Predictor) predict(ctx context.Context, from Sources, inputs []string) 
 	for _, s := range from.Scores {
 		wanted.plugins.Scores = append(wanted.plugins.Scores, wanted.readScoreOption(s, "1"))
 	}
-	q, err := p.module.withSources(ctx, wanted)
+	req, err := p.module.withSources(ctx, wanted)
 	if err != nil {
 		return nil, err
 	}
 
-	w := newWorker(q)
+	w := newWorker(req)
 	if err := w.reader.ReadAll(ctx, inputs, spelling.Unknown); err != nil {
 		return nil, err
 	}

@@ -38,21 +38,21 @@ func (p *Predictor) ForGene(ctx context.Context, from Sources, id, sequence stri
 	if err != nil {
 		return nil, err
 	}
-	q, err := p.module.withSources(ctx, defaultRequest(species))
+	req, err := p.module.withSources(ctx, defaultRequest(species))
 	if err != nil {
 		return nil, err
 	}
 
-	nearby, err := q.data.Source.Transcripts(ctx, sequence, at.Start, at.End)
+	nearby, err := req.data.Source.Transcripts(ctx, sequence, at.Start, at.End)
 	if err != nil {
 		return nil, err
 	}
 
-	g := &GenePredictor{annotator: annotate.Annotator{Data: &q.data, Filter: q.filter, Genome: &source.Window{}}}
-	g.annotator.Genome.Reset(ctx, q.data.Source, sequence)
+	g := &GenePredictor{annotator: annotate.Annotator{Data: &req.data, Filter: req.filter, Genome: &source.Window{}}}
+	g.annotator.Genome.Reset(ctx, req.data.Source, sequence)
 
 	for _, t := range nearby {
-		if t.GeneID == id && q.filter.Wants(t) {
+		if t.GeneID == id && req.filter.Wants(t) {
 			g.transcripts = append(g.transcripts, t)
 		}
 	}

@@ -213,12 +213,12 @@ func (m *module) recoder(ctx context.Context, c ensembl.Call) (*recoder, error) 
 	wanted.warnOfMisspellings(c)
 	wanted.warnOfMissingData(c)
 
-	q, err := m.withSources(ctx, wanted)
+	req, err := m.withSources(ctx, wanted)
 	if err != nil {
 		return nil, err
 	}
 
-	r := &recoder{request: q, data: &q.data, reader: q.newReader(new(source.Window)),
+	r := &recoder{request: req, data: &req.data, reader: req.newReader(new(source.Window)),
 		vcf: on("vcf_string"), synonyms: on("var_synonyms"), ga4gh: on("ga4gh_vrs")}
 	fields := batch.Option(c, "fields")
 	if several, _, err := batch.List(c, "fields", 100); err == nil && len(several) > 0 {

@@ -35,12 +35,12 @@ type request struct {
 }
 
 // outputOptions returns the options of the output, with what the plugins and the request's warnings add to it.
-func (q *request) outputOptions() output.Options {
-	o := q.output
-	o.AnyPlugin = q.plugins.Any()
-	o.PluginColumns = q.plugins.Columns()
-	o.ReplacedColumns = q.replacedColumns
-	o.Warnings = q.warnings
+func (req *request) outputOptions() output.Options {
+	o := req.output
+	o.AnyPlugin = req.plugins.Any()
+	o.PluginColumns = req.plugins.Columns()
+	o.ReplacedColumns = req.replacedColumns
+	o.Warnings = req.warnings
 	return o
 }
 
@@ -51,60 +51,63 @@ func (m *module) readRequest(ctx context.Context, c ensembl.Call, s source.Speci
 		return nil, err
 	}
 
-	q := &request{data: source.Data{SpeciesData: s}, options: o}
-	m.preparePlugins(c, q)
-	q.warnOfMissingData(c)
+	req := &request{data: source.Data{SpeciesData: s}, options: o}
+	m.preparePlugins(c, req)
+	req.warnOfMissingData(c)
 
-	q, err = m.withSources(ctx, *q)
+	req, err = m.withSources(ctx, *req)
 	if err != nil {
 		return nil, err
 	}
-	q.setScoreColumns()
-	return q, nil
+	req.setScoreColumns()
+	return req, nil
 }
 
-// withSources returns q with the annotation source that its options select.
-func (m *module) withSources(ctx context.Context, q request) (*request, error) {
-	databases, err := m.databases.Source(ctx, q.data.Registry, q.data.Species, q.collection)
+// withSources returns req with the annotation source that its options select.
+func (m *module) withSources(ctx context.Context, req request) (*request, error) {
+	databases, err := m.databases.Source(ctx, req.data.Registry, req.data.Species, req.collection)
 	if err != nil {
 		return nil, err
 	}
-	databases = databases.Only(q.details())
+	databases = databases.Only(req.details())
 
-	q.data.Source = databases
-	q.data.Transcripts = databases
-	q.data.Recent = &source.RecentReads{}
-	q.data.Collection = q.collection
-	q.data.Rules = effect.RulesOf(q.data.Species.Core().Release())
-	if q.input.NamesOnly {
-		return &q, nil
+	req.data.Source = databases
+	req.data.Transcripts = databases
+	req.data.Recent = &source.RecentReads{}
+	req.data.Collection = req.collection
+	req.data.Rules = effect.RulesOf(req.data.Species.Core().Release())
+	if req.input.NamesOnly {
+		return &req, nil
 	}
 
-	cache, isCached, err := q.data.Caches.Source(q.data.Species.Name, q.data.Version, q.collection, databases.Bases)
+	cache, isCached, err := req.data.Caches.Source(req.data.Species.Name, req.data.Version, req.collection,
+		databases.Bases)
 	if refusal, lacksCache := errors.AsType[*genomedb.Refusal](err); lacksCache {
-		return nil, ensembl.BadRequest("%s. %s", refusal.Message, q.data.Species.Core().Advice().AddVEPCache())
+		return nil, ensembl.BadRequest("%s. %s", refusal.Message, req.data.Species.Core().Advice().AddVEPCache())
 	}
 	if isCached && err == nil {
 		release, _ := strconv.Atoi(cache.Info().Release)
-		q.data.Cache = cache
-		q.data.Source = cache
-		q.data.Rules = effect.RulesOf(release)
+		req.data.Cache = cache
+		req.data.Source = cache
+		req.data.Rules = effect.RulesOf(release)
 	}
 
 	// Without transcripts, every variant would be reported as intergenic.
-	_, isLoaded := q.data.Species.Database("otherfeatures")
-	if q.collection == annotation.RefSeq && !isCached && !isLoaded {
-		return nil, ensembl.BadRequest("This server has no RefSeq transcripts of %s. %s", q.data.Species.Name,
-			q.data.Species.Core().Advice().AddRefSeq())
+	_, isLoaded := req.data.Species.Database("otherfeatures")
+	if req.collection == annotation.RefSeq && !isCached && !isLoaded {
+		return nil, ensembl.BadRequest("This server has no RefSeq transcripts of %s. %s", req.data.Species.Name,
+			req.data.Species.Core().Advice().AddRefSeq())
 	}
-	return &q, err
+	return &req, err
 }
 
 // details returns the fields of transcripts that the options need. Picking compares CCDS IDs, and scores may be listed
 // by RefSeq accession.
-func (q *request) details() database.Details {
-	shown := q.output.CCDS || q.output.RefSeq || q.output.UniProt
-	return database.Details{References: shown || q.annotate.Choice != annotate.Everything || len(q.plugins.Scores) > 0,
-		Domains:   q.output.Domains,
-		Phenotype: q.local.GenePhenotype}
+func (req *request) details() database.Details {
+	shown := req.output.CCDS || req.output.RefSeq || req.output.UniProt
+	return database.Details{
+		References: shown || req.annotate.Choice != annotate.Everything || len(req.plugins.Scores) > 0,
+		Domains:    req.output.Domains,
+		Phenotype:  req.local.GenePhenotype,
+	}
 }

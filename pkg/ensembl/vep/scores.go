@@ -153,17 +153,17 @@ func (m *module) scoresForOthers(c ensembl.Call, species, assembly string) []str
 }
 
 // scoresFor returns the score sources that a request enables.
-func (m *module) scoresFor(c ensembl.Call, q *request) (list []annotate.RequestedScores) {
-	useless := m.scoresForOthers(c, q.data.Species.Name, q.data.Version)
+func (m *module) scoresFor(c ensembl.Call, req *request) (list []annotate.RequestedScores) {
+	useless := m.scoresForOthers(c, req.data.Species.Name, req.data.Version)
 
 	for _, s := range m.scores {
 		switch {
 		case slices.Contains(useless, s.Name):
-			q.warn(variant.OptionIgnored, "%s was ignored: this server's scores are for %s, not %s %s. %s", s.Name,
-				strings.TrimSpace(s.Species+" "+s.Assembly), q.data.Species.Name, q.data.Version,
-				q.data.Species.Core().Advice().AddScores())
-		case batch.Flag(c, s.Name) && s.Fits(q.data.Species.Name, q.data.Version):
-			list = append(list, q.readScoreOption(s, batch.Option(c, s.Name)))
+			req.warn(variant.OptionIgnored, "%s was ignored: this server's scores are for %s, not %s %s. %s", s.Name,
+				strings.TrimSpace(s.Species+" "+s.Assembly), req.data.Species.Name, req.data.Version,
+				req.data.Species.Core().Advice().AddScores())
+		case batch.Flag(c, s.Name) && s.Fits(req.data.Species.Name, req.data.Version):
+			list = append(list, req.readScoreOption(s, batch.Option(c, s.Name)))
 		}
 	}
 
@@ -203,7 +203,7 @@ func renameTakenFields(list []annotate.RequestedScores) {
 var covers = map[string]int{"1": 80, "80": 80, "90": 90, "100": 100, "exact": 0}
 
 // readScoreOption parses the value of a source's parameter, and warns of the parts that have no effect.
-func (q *request) readScoreOption(s *scores.Source, value string) annotate.RequestedScores {
+func (req *request) readScoreOption(s *scores.Source, value string) annotate.RequestedScores {
 	r := annotate.RequestedScores{Source: s, Value: value}
 
 	switch {
@@ -212,7 +212,8 @@ func (q *request) readScoreOption(s *scores.Source, value string) annotate.Reque
 		r.Cover, valid = covers[value]
 		if !valid {
 			r.Cover = covers["1"]
-			q.warn(variant.OptionIgnored, "The value %s of %s was ignored, and 80 was used. Write 80, 90, 100 or exact",
+			req.warn(variant.OptionIgnored,
+				"The value %s of %s was ignored, and 80 was used. Write 80, 90, 100 or exact",
 				variant.Excerpt(value), s.Name)
 		}
 
@@ -220,12 +221,12 @@ func (q *request) readScoreOption(s *scores.Source, value string) annotate.Reque
 		var unknown []string
 		r.Chosen, unknown = s.Requested(value)
 		if len(unknown) > 0 {
-			q.warn(variant.OptionIgnored, "%s has no column %s. List the names of its columns, or write %[1]s=ALL", s.Name,
-				variant.Excerpt(strings.Join(unknown, ",")))
+			req.warn(variant.OptionIgnored, "%s has no column %s. List the names of its columns, or write %[1]s=ALL",
+				s.Name, variant.Excerpt(strings.Join(unknown, ",")))
 		}
 
 	case strings.Contains(value, "="):
-		q.warn(variant.OptionIgnored,
+		req.warn(variant.OptionIgnored,
 			"The arguments %s of %s were ignored: this server's settings select its rows and columns. "+
 				"Write %[2]s=1", variant.Excerpt(value), s.Name)
 	}
@@ -235,14 +236,14 @@ func (q *request) readScoreOption(s *scores.Source, value string) annotate.Reque
 // setScoreColumns names the columns of the requested sources. Values of the same name share a column. A chosen column
 // that is named like a column of something else gets its source's name first, as in dbNSFP_TSL. One of --custom
 // replaces the other column.
-func (q *request) setScoreColumns() {
-	if len(q.plugins.Scores) == 0 {
+func (req *request) setScoreColumns() {
+	if len(req.plugins.Scores) == 0 {
 		return
 	}
 
-	p := &q.plugins
+	p := &req.plugins
 	owners := map[string]string{}
-	for _, name := range q.outputOptions().ColumnNames(&q.data) {
+	for _, name := range req.outputOptions().ColumnNames(&req.data) {
 		owners[strings.ToLower(name)] = "the response"
 	}
 	for _, s := range p.Scores {
@@ -262,7 +263,7 @@ func (q *request) setScoreColumns() {
 		key := strings.ToLower(name)
 		if s.Custom() { // the keys of INFO can differ by case alone
 			key = "custom:" + name
-			q.replacedColumns = append(q.replacedColumns, name)
+			req.replacedColumns = append(req.replacedColumns, name)
 		}
 
 		index, ok := indexes[key]
@@ -300,19 +301,19 @@ var notInColumns = regexp.MustCompile(`[^\w.+()-]`)
 var computed = map[string]string{"Blosum62": "blosum62", "NMD": "nmd", "ga4gh_vrs": "ga4gh_vrs"}
 
 // preparePlugins selects the plugins of a request, and warns of the options that will have no effect.
-func (m *module) preparePlugins(c ensembl.Call, q *request) {
-	q.plugins.Scores = m.scoresFor(c, q)
+func (m *module) preparePlugins(c ensembl.Call, req *request) {
+	req.plugins.Scores = m.scoresFor(c, req)
 
 	on := func(name string) bool {
-		replaced := slices.ContainsFunc(q.plugins.Scores, func(s annotate.RequestedScores) bool {
+		replaced := slices.ContainsFunc(req.plugins.Scores, func(s annotate.RequestedScores) bool {
 			return s.Name == name || slices.Contains(fieldsOf(s.Source), computed[name])
 		})
 		return batch.Flag(c, name) && !replaced
 	}
-	q.plugins.Blosum = on("Blosum62")
-	q.plugins.NMD = on("NMD")
-	q.plugins.VRS = on("ga4gh_vrs")
+	req.plugins.Blosum = on("Blosum62")
+	req.plugins.NMD = on("NMD")
+	req.plugins.VRS = on("ga4gh_vrs")
 
-	q.warnOfUnknownOptions(c, m.scoreNames())
-	q.warnOfUnusedOptions(c)
+	req.warnOfUnknownOptions(c, m.scoreNames())
+	req.warnOfUnusedOptions(c)
 }

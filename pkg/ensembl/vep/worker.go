@@ -27,38 +27,38 @@ type worker struct {
 	oversized bool          // a result exceeded maxPooledJSON
 }
 
-func newWorker(q *request) *worker {
+func newWorker(req *request) *worker {
 	w := new(worker)
-	w.serve(q)
+	w.serve(req)
 	return w
 }
 
 // serve points the stages at a request, and drops what they remember of another.
-func (w *worker) serve(q *request) {
-	if w.request == q {
+func (w *worker) serve(req *request) {
+	if w.request == req {
 		return
 	}
 
-	w.request = q
-	w.reader = q.newReader(&w.genome)
+	w.request = req
+	w.reader = req.newReader(&w.genome)
 
 	an := &w.annotator
-	an.Data, an.Genome = &q.data, &w.genome
-	an.Filter = q.filter
-	an.Options = q.annotate
-	an.Plugins = q.plugins
+	an.Data, an.Genome = &req.data, &w.genome
+	an.Filter = req.filter
+	an.Options = req.annotate
+	an.Plugins = req.plugins
 
 	out := &w.writer
 	out.Forget()
-	out.Data, out.Genome = &q.data, &w.genome
-	out.Options = q.outputOptions()
+	out.Data, out.Genome = &req.data, &w.genome
+	out.Options = req.outputOptions()
 	out.Annotator = an
 	out.Result, out.Size = &an.Result, &an.Size
 }
 
 // newReader returns a reader of the request's inputs.
-func (q *request) newReader(genome *source.Window) input.Reader {
-	return input.Reader{Data: &q.data, Filter: q.filter, Options: q.input, Genome: genome}
+func (req *request) newReader(genome *source.Window) input.Reader {
+	return input.Reader{Data: &req.data, Filter: req.filter, Options: req.input, Genome: genome}
 }
 
 // idleWorkers passes buffers from one group of lines to the next.
@@ -96,4 +96,4 @@ func (w *worker) respond(ctx context.Context) (ensembl.Answer, error) {
 // encoded is a result in JSON.
 type encoded []byte
 
-func (w encoded) AppendJSON(b []byte) []byte { return append(b, w...) }
+func (e encoded) AppendJSON(b []byte) []byte { return append(b, e...) }

@@ -54,38 +54,38 @@ func newSummary(w io.Writer, in *input, quiet bool) *summary {
 }
 
 // count adds lines that were read.
-func (r *summary) count(lines int) {
-	r.mu.Lock()
-	r.lines += lines
-	total := r.lines
-	r.mu.Unlock()
+func (s *summary) count(lines int) {
+	s.mu.Lock()
+	s.lines += lines
+	total := s.lines
+	s.mu.Unlock()
 
-	if !r.quiet {
-		r.progress.Update("", func(took time.Duration) string { return r.progressLine(total, took) })
+	if !s.quiet {
+		s.progress.Update("", func(took time.Duration) string { return s.progressLine(total, took) })
 	}
 }
 
-func (r *summary) progressLine(lines int, took time.Duration) string {
+func (s *summary) progressLine(lines int, took time.Duration) string {
 	text := fmt.Sprintf("%s  %.0f a second", words.Count(lines, "line"), float64(lines)/took.Seconds())
-	if r.in.info == nil || r.in.info.Size() == 0 {
+	if s.in.info == nil || s.in.info.Size() == 0 {
 		return text
 	}
 
-	share := min(float64(r.in.done.Load())/float64(r.in.info.Size()), 1)
+	share := min(float64(s.in.done.Load())/float64(s.in.info.Size()), 1)
 	left := time.Duration(float64(took) * (1 - share) / share)
 	return fmt.Sprintf("%3.0f %%  %s  %v left", 100*share, text, words.Duration(left.Round(time.Second)))
 }
 
 // note counts a warning or an error.
-func (r *summary) note(n ensembl.Notice) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+func (s *summary) note(n ensembl.Notice) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
 	code := cmp.Or(n.Code, failedCode)
-	t := r.codes[code]
+	t := s.codes[code]
 	if t == nil {
 		t = &codeCount{}
-		r.codes[code] = t
+		s.codes[code] = t
 	}
 
 	if n.Line > 0 {
@@ -99,28 +99,28 @@ func (r *summary) note(n ensembl.Notice) {
 }
 
 // print prints the summary. data is the kind of the genome's data, and unmet has the warnings about flags.
-func (r *summary) print(species *genomedb.Species, data string, unmet []string) {
-	isClean := len(r.codes)+len(unmet) == 0
-	if r.quiet && isClean {
+func (s *summary) print(species *genomedb.Species, data string, unmet []string) {
+	isClean := len(s.codes)+len(unmet) == 0
+	if s.quiet && isClean {
 		return
 	}
 
 	assembly := species.Core().MetaFirst("assembly.default")
-	fmt.Fprintf(r.w, "Read %s in %.1f s, for %s %s.\n", words.Count(r.lines, "line"),
-		time.Since(r.progress.Start).Seconds(), species.Name, assembly)
+	fmt.Fprintf(s.w, "Read %s in %.1f s, for %s %s.\n", words.Count(s.lines, "line"),
+		time.Since(s.progress.Start).Seconds(), species.Name, assembly)
 	if data == apispec.SampleData {
-		fmt.Fprintln(r.w, "This is the sample genome. Its sequences and positions are invented.")
+		fmt.Fprintln(s.w, "This is the sample genome. Its sequences and positions are invented.")
 	}
 	if isClean {
-		fmt.Fprintln(r.w, "No warnings or errors.")
+		fmt.Fprintln(s.w, "No warnings or errors.")
 	}
 
-	printUnmet(r.w, unmet)
-	for _, code := range slices.Sorted(maps.Keys(r.codes)) {
-		r.printCode(code)
+	printUnmet(s.w, unmet)
+	for _, code := range slices.Sorted(maps.Keys(s.codes)) {
+		s.printCode(code)
 	}
-	if t := r.codes[assemblyCode]; t != nil && t.lines > 0 {
-		fmt.Fprintf(r.w, "\nThe variants with %s are probably not on %s, and then their consequences are wrong.\n"+
+	if t := s.codes[assemblyCode]; t != nil && t.lines > 0 {
+		fmt.Fprintf(s.w, "\nThe variants with %s are probably not on %s, and then their consequences are wrong.\n"+
 			"Use a genome of their assembly, or lift them over first.\n", assemblyCode, assembly)
 	}
 }
@@ -132,16 +132,16 @@ func printUnmet(w io.Writer, unmet []string) {
 	}
 }
 
-func (r *summary) printCode(code string) {
-	t := r.codes[code]
-	fmt.Fprintf(r.w, "\n%s: %s\n", code, words.Count(t.lines, "line"))
+func (s *summary) printCode(code string) {
+	t := s.codes[code]
+	fmt.Fprintf(s.w, "\n%s: %s\n", code, words.Count(t.lines, "line"))
 
 	for i, n := range t.examples {
 		if i > 0 && n.Message == t.examples[i-1].Message {
 			continue
 		}
 
-		message := r.reword(n.Message)
+		message := s.reword(n.Message)
 		if message == n.Message { // advice stays whole
 			message = shortened(message)
 		}
@@ -150,7 +150,7 @@ func (r *summary) printCode(code string) {
 		if n.Line > 0 {
 			where = fmt.Sprint("line ", n.Line)
 		}
-		fmt.Fprintf(r.w, "  %s: %s\n", where, message)
+		fmt.Fprintf(s.w, "  %s: %s\n", where, message)
 	}
 }
 
@@ -164,13 +164,13 @@ func shortened(message string) string {
 }
 
 // checkSuccess returns an error if the output must not pass for a success.
-func (r *summary) checkSuccess(strict bool) error {
-	failed := cmp.Or(r.codes[failedCode], &codeCount{}).lines
+func (s *summary) checkSuccess(strict bool) error {
+	failed := cmp.Or(s.codes[failedCode], &codeCount{}).lines
 
 	switch {
 	case strict && failed > 0:
 		return fmt.Errorf("--strict refuses %s", words.Count(failed, "line"))
-	case failed > 0 && failed == r.lines:
+	case failed > 0 && failed == s.lines:
 		return errors.New("no line could be annotated")
 	}
 	return nil

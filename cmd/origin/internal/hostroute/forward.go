@@ -38,25 +38,25 @@ func (rt *Router) forward(w http.ResponseWriter, r *http.Request, s *server, p a
 		return
 	}
 
-	x := &exchange{request: r, header: forwardedHeader(r.Header), upload: body, server: s, promise: p}
-	x.header.Del("If-Modified-Since") // the client's copy may be another server's
-	x.header["Idempotency-Key"] = nil // every request only reads, so net/http may repeat it on a new connection
+	ex := &exchange{request: r, header: forwardedHeader(r.Header), upload: body, server: s, promise: p}
+	ex.header.Del("If-Modified-Since") // the client's copy may be another server's
+	ex.header["Idempotency-Key"] = nil // every request only reads, so net/http may repeat it on a new connection
 
-	x.mayBeRegistry = strings.Contains(r.URL.Path, martPath) &&
+	ex.mayBeRegistry = strings.Contains(r.URL.Path, martPath) &&
 		(strings.Contains(r.URL.RawQuery, "registry") || bytes.Contains(body.start, []byte("registry")))
-	if x.mayBeRegistry {
-		x.header.Set("Accept-Encoding", "identity")
-		x.header.Del("Range")
+	if ex.mayBeRegistry {
+		ex.header.Set("Accept-Encoding", "identity")
+		ex.header.Del("Range")
 	}
 
-	a, err := rt.askRegions(x)
+	a, err := rt.askRegions(ex)
 	if err != nil {
 		rt.refuse(w, r, failed, http.StatusBadGateway, fmt.Sprintf("the server %s %s", s.name, err))
 		return
 	}
 	defer a.close()
 
-	x.adapt(a)
+	ex.adapt(a)
 
 	// The count comes first, because the command may end as soon as it has the response.
 	name := hostname(r.URL.Host)
@@ -81,24 +81,24 @@ func isOutage(status int) bool {
 
 // askRegions tries each region once, until one has the answer. If all fail, it returns the last response that tells of
 // an outage, or else the first error.
-func (rt *Router) askRegions(x *exchange) (*answer, error) {
+func (rt *Router) askRegions(ex *exchange) (*answer, error) {
 	var outage *answer
 	var firstErr error
 
-	regions := x.server.regions
-	order := x.server.inOrder()
+	regions := ex.server.regions
+	order := ex.server.inOrder()
 
 	for i, r := range order {
 		if outage != nil && r == regions.named && regions.namedIsExtra {
 			continue
 		}
 
-		a, err := rt.ask(x, r, i < len(order)-1)
+		a, err := rt.ask(ex, r, i < len(order)-1)
 		if err != nil {
 			if firstErr == nil {
 				firstErr = err
 			}
-			if x.request.Context().Err() != nil {
+			if ex.request.Context().Err() != nil {
 				break
 			}
 			continue
@@ -129,19 +129,19 @@ func (rt *Router) askRegions(x *exchange) (*answer, error) {
 var errNoSignOfLife = errors.New("it shows no sign of life")
 
 // ask sends the request to one region, and checks the response. hasNext tells whether another region is left.
-func (rt *Router) ask(x *exchange, r *region, hasNext bool) (*answer, error) {
-	ctx, cancel := context.WithCancelCause(x.request.Context())
+func (rt *Router) ask(ex *exchange, r *region, hasNext bool) (*answer, error) {
+	ctx, cancel := context.WithCancelCause(ex.request.Context())
 
 	var received atomic.Bool
-	canRepeat := hasNext && x.upload.rest == nil
+	canRepeat := hasNext && ex.upload.rest == nil
 	if canRepeat {
-		stop := x.server.watch(ctx, r, &received, func() { cancel(errNoSignOfLife) })
+		stop := ex.server.watch(ctx, r, &received, func() { cancel(errNoSignOfLife) })
 		defer stop()
 	}
 
-	resp, err := x.server.client.follow(r.url, x.target(r.url), func(to *url.URL) *http.Request {
-		out := (&http.Request{Method: x.request.Method, URL: to, Header: x.header.Clone()}).WithContext(ctx)
-		if !x.upload.attach(out) {
+	resp, err := ex.server.client.follow(r.url, ex.target(r.url), func(to *url.URL) *http.Request {
+		out := (&http.Request{Method: ex.request.Method, URL: to, Header: ex.header.Clone()}).WithContext(ctx)
+		if !ex.upload.attach(out) {
 			return nil
 		}
 		return out
@@ -154,12 +154,12 @@ func (rt *Router) ask(x *exchange, r *region, hasNext bool) (*answer, error) {
 	resp.Body = notingBody{resp.Body, &received}
 	a := &answer{Response: resp, cancel: cancel}
 	if !isOutage(resp.StatusCode) {
-		err = rt.check(ctx, x.server, r, x.promise, resp.Header)
+		err = rt.check(ctx, ex.server, r, ex.promise, resp.Header)
 	}
 
 	// Waiting for the end of a stream pays only if the request can be repeated. For HTTP/1.0, it makes a cut visible.
-	mustHold := canRepeat || x.mayBeRegistry || resp.ContentLength >= 0 || !x.request.ProtoAtLeast(1, 1)
-	if err == nil && mustHold && x.request.Method != http.MethodHead {
+	mustHold := canRepeat || ex.mayBeRegistry || resp.ContentLength >= 0 || !ex.request.ProtoAtLeast(1, 1)
+	if err == nil && mustHold && ex.request.Method != http.MethodHead {
 		err = a.buffer()
 	}
 
@@ -171,8 +171,8 @@ func (rt *Router) ask(x *exchange, r *region, hasNext bool) (*answer, error) {
 }
 
 // target returns the request's URL at a server. Its path and query keep the client's bytes.
-func (x *exchange) target(base *url.URL) *url.URL {
-	sent := x.request.URL
+func (ex *exchange) target(base *url.URL) *url.URL {
+	sent := ex.request.URL
 
 	u := *base
 	u.Path += sent.Path
@@ -187,7 +187,7 @@ func (x *exchange) target(base *url.URL) *url.URL {
 }
 
 // adapt makes a server's response one of the host that the client used.
-func (x *exchange) adapt(a *answer) {
+func (ex *exchange) adapt(a *answer) {
 	// A client would remember these for Ensembl's name, also after the run.
 	for _, name := range []string{"Alt-Svc", "Strict-Transport-Security", "Expires"} {
 		a.Header.Del(name)
@@ -196,30 +196,30 @@ func (x *exchange) adapt(a *answer) {
 
 	for _, name := range []string{"Location", "Content-Location"} {
 		if location := a.Header.Get(name); location != "" {
-			a.Header.Set(name, x.clientLocation(location))
+			a.Header.Set(name, ex.clientLocation(location))
 		}
 	}
 
-	if x.mayBeRegistry && a.isWhole {
-		a.start = renameRegistry(a.start, x.request.URL)
+	if ex.mayBeRegistry && a.isWhole {
+		a.start = renameRegistry(a.start, ex.request.URL)
 		a.Header.Del("Etag")
 	}
 }
 
 // clientLocation returns the URL under which the client reaches a location of the server.
-func (x *exchange) clientLocation(location string) string {
+func (ex *exchange) clientLocation(location string) string {
 	u, err := url.Parse(location)
 	if err != nil {
 		return location
 	}
 
-	for _, r := range x.server.regions.all {
+	for _, r := range ex.server.regions.all {
 		isOnServer := u.Host == "" || strings.EqualFold(u.Host, r.url.Host)
 		if !isOnServer || !strings.HasPrefix(u.Path, r.url.Path+"/") {
 			continue
 		}
 
-		u.Scheme, u.Host = x.request.URL.Scheme, x.request.URL.Host
+		u.Scheme, u.Host = ex.request.URL.Scheme, ex.request.URL.Host
 		u.User = nil
 		u.Path = strings.TrimPrefix(u.Path, r.url.Path)
 		u.RawPath = strings.TrimPrefix(u.RawPath, r.url.EscapedPath())

@@ -36,19 +36,20 @@ type Flag struct {
 	size flagvalue.Size // zero if it is not given
 }
 
-func (m *Flag) Add(f *pflag.FlagSet) {
-	f.Var(&m.size, "memory", "memory for all caches and requests together, such as 4GiB (default: GOMEMLIMIT, or 1GiB)")
+func (limit *Flag) Add(f *pflag.FlagSet) {
+	f.Var(&limit.size, "memory",
+		"memory for all caches and requests together, such as 4GiB (default: GOMEMLIMIT, or 1GiB)")
 }
 
-func (m Flag) Check() error {
-	if m.size != 0 && m.size < minMemory {
+func (limit Flag) Check() error {
+	if limit.size != 0 && limit.size < minMemory {
 		return cli.Configf("--memory is too small: write 128MiB or more, or omit it for 1GiB")
 	}
 	return nil
 }
 
 // Bytes returns the limit.
-func (m Flag) Bytes() int64 { return memoryLimit(int64(m.size), FromEnvironment()) }
+func (limit Flag) Bytes() int64 { return memoryLimit(int64(limit.size), FromEnvironment()) }
 
 // memoryLimit combines --memory with GOMEMLIMIT, which is its default and its upper bound. Each is 0 if it is not set.
 func memoryLimit(flag, environment int64) int64 {
@@ -59,11 +60,11 @@ func memoryLimit(flag, environment int64) int64 {
 }
 
 // Govern keeps the process within the limit until stop is called.
-func (m Flag) Govern() (g *Governor, stop func()) {
+func (limit Flag) Govern() (g *Governor, stop func()) {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(collectorPercent)
 	}
-	g = New(m.Bytes())
+	g = New(limit.Bytes())
 
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup

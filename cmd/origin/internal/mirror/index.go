@@ -43,30 +43,30 @@ func compareReleases(a, b upstream.Release) int {
 		cmp.Compare(a.Name, b.Name), cmp.Compare(a.Data, b.Data))
 }
 
-func (l releases) has(r upstream.Release) bool {
-	_, found := slices.BinarySearchFunc(l, r, compareReleases)
+func (list releases) has(r upstream.Release) bool {
+	_, found := slices.BinarySearchFunc(list, r, compareReleases)
 	return found
 }
 
 // add inserts a release, unless it is listed.
-func (l *releases) add(r upstream.Release) {
-	i, found := slices.BinarySearchFunc(*l, r, compareReleases)
+func (list *releases) add(r upstream.Release) {
+	i, found := slices.BinarySearchFunc(*list, r, compareReleases)
 	if !found {
-		*l = slices.Insert(*l, i, r)
+		*list = slices.Insert(*list, i, r)
 	}
 }
 
 // latest returns the zero value for an empty list.
-func (l releases) latest() upstream.Release {
-	if len(l) == 0 {
+func (list releases) latest() upstream.Release {
+	if len(list) == 0 {
 		return upstream.Release{}
 	}
-	return l[len(l)-1]
+	return list[len(list)-1]
 }
 
 // find returns the last generation of a release. The mirror has given up the earlier ones.
-func (l releases) find(name string) (upstream.Release, bool) {
-	for _, r := range slices.Backward(l) {
+func (list releases) find(name string) (upstream.Release, bool) {
+	for _, r := range slices.Backward(list) {
 		if r.Name == name {
 			return r, true
 		}
@@ -75,9 +75,9 @@ func (l releases) find(name string) (upstream.Release, bool) {
 }
 
 // String lists the names.
-func (l releases) String() string {
+func (list releases) String() string {
 	var names []string
-	for _, r := range l {
+	for _, r := range list {
 		if r.Name != "" && !slices.Contains(names, r.Name) {
 			names = append(names, r.Name)
 		}
@@ -127,13 +127,13 @@ func readIndex(dir string) (index, error) {
 }
 
 // all returns the releases of mirrorFile and of the markers.
-func (x index) all() releases {
+func (idx index) all() releases {
 	var all releases
-	if x.release.Name != "" {
-		all.add(x.release)
+	if idx.release.Name != "" {
+		all.add(idx.release)
 	}
 
-	for _, r := range x.markers {
+	for _, r := range idx.markers {
 		all.add(r)
 	}
 	return all

@@ -18,24 +18,24 @@ type Flags struct {
 	bandwidth            bandwidth
 }
 
-func (p *Flags) Add(f *pflag.FlagSet) {
+func (flags *Flags) Add(f *pflag.FlagSet) {
 	f.Func("public-key", "the `key` that origin publish printed, or a file with it; repeatable",
-		flagvalue.AppendTo(&p.keys))
+		flagvalue.AppendTo(&flags.keys))
 	f.Func("species", "pull only these comma-separated `species` or databases (default: all)",
-		flagvalue.SplitInto(&p.species))
+		flagvalue.SplitInto(&flags.species))
 	f.Func("kinds", "pull only these `kinds` of database beside core: variation, funcgen … (default: all)",
-		flagvalue.SplitInto(&p.kinds))
-	f.Var(&p.bandwidth, "bandwidth", "limit of a pull in bytes a second, such as 50MB (default: none)")
+		flagvalue.SplitInto(&flags.kinds))
+	f.Var(&flags.bandwidth, "bandwidth", "limit of a pull in bytes a second, such as 50MB (default: none)")
 }
 
 // Config checks the flags, and combines them with the folder and the sources.
-func (p Flags) Config(dir string, sources []string) (Config, error) {
-	c := Config{Dir: dir, Species: p.species, Kinds: p.kinds, Bandwidth: int64(p.bandwidth)}
+func (flags Flags) Config(dir string, sources []string) (Config, error) {
+	c := Config{Dir: dir, Species: flags.species, Kinds: flags.kinds, Bandwidth: int64(flags.bandwidth)}
 
-	if len(p.keys) == 0 {
+	if len(flags.keys) == 0 {
 		return c, cli.Usagef("a pull requires --public-key KEY, the last line that origin publish prints")
 	}
-	for _, text := range p.keys {
+	for _, text := range flags.keys {
 		key, err := ParsePublicKey(text)
 		if err != nil {
 			return c, cli.Usagef("--public-key: %w", err)

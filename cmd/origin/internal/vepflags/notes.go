@@ -61,7 +61,6 @@ func (l *Line) noteMissing(data Data) {
 	var given, implied []string
 	for _, f := range l.flags {
 		needsIt := f.group.needs == data || (data == polyPhenScores && f.name == "polyphen")
-
 		if !needsIt {
 			continue
 		}

@@ -13,8 +13,8 @@ import (
 
 // describeVariant sets all fields of a result except its transcript consequences.
 func (an *Annotator) describeVariant(ctx context.Context, v *variant.Variant, all []*result.Consequence,
-	a *result.Result) (err error) {
-	*a = result.Result{
+	res *result.Result) (err error) {
+	*res = result.Result{
 		Input:      v.Input,
 		ID:         v.Identity(),
 		Sequence:   v.Sequence,
@@ -24,16 +24,16 @@ func (an *Annotator) describeVariant(ctx context.Context, v *variant.Variant, al
 		Strand:     v.Strand,
 		Assembly:   an.Data.Version,
 		Severe:     "?",
-		Intergenic: a.Intergenic[:0],
+		Intergenic: res.Intergenic[:0],
 	}
 	if v.Minimised {
-		a.Minimised = 1
+		res.Minimised = 1
 	}
 
 	if err := an.loadPlugins(ctx, v, all); err != nil {
 		return err
 	}
-	a.Custom = an.customAnnotations(v)
+	res.Custom = an.customAnnotations(v)
 
 	var terms effect.Terms
 	for i, c := range all {
@@ -44,14 +44,14 @@ func (an *Annotator) describeVariant(ctx context.Context, v *variant.Variant, al
 		if c.Transcript != nil {
 			continue
 		}
-		if err := an.describe(ctx, v, c, an.Genome, a); err != nil {
+		if err := an.describe(ctx, v, c, an.Genome, res); err != nil {
 			return err
 		}
 	}
 	if terms != 0 {
-		a.Severe = terms.Worst().String()
+		res.Severe = terms.Worst().String()
 	}
-	an.extras(v, an.Genome, a)
+	an.extras(v, an.Genome, res)
 
 	reach := max(an.Filter.Upstream, an.Filter.Downstream)
 	omitted, err := an.omittedNear(ctx, v, reach)
@@ -61,7 +61,7 @@ func (an *Annotator) describeVariant(ctx context.Context, v *variant.Variant, al
 	an.Filter.WarnOfOmitted(v, omitted, reach)
 	an.warnOfTranscripts(v, all)
 
-	a.Known, err = an.knownVariants(ctx, v.WithoutStructural(), an.Genome)
+	res.Known, err = an.knownVariants(ctx, v.WithoutStructural(), an.Genome)
 	return err
 }
 
@@ -158,19 +158,19 @@ func (an *Annotator) TermSet(terms effect.Terms) *result.TermSet {
 }
 
 // extras adds the optional variant-level fields.
-func (an *Annotator) extras(v *variant.Variant, genome *source.Window, a *result.Result) {
+func (an *Annotator) extras(v *variant.Variant, genome *source.Window, res *result.Result) {
 	if an.Options.Class {
-		a.Class = v.VariantClass()
+		res.Class = v.VariantClass()
 	}
 	if an.Options.Ambiguity && !v.Structural {
-		a.Ambiguity = variation.Ambiguity(v.Alleles)
+		res.Ambiguity = variation.Ambiguity(v.Alleles)
 	}
 	if !an.Options.VCF {
 		return
 	}
 	list := v.VCFStrings(genome)
-	a.VCF = list
+	res.VCF = list
 	if len(list) == 1 {
-		a.VCF = list[0]
+		res.VCF = list[0]
 	}
 }

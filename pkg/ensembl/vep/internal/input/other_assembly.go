@@ -99,32 +99,32 @@ func NewAssemblyChecker(own source.Data, filter source.Filter, options Options) 
 var startsWithPosition = regexp.MustCompile(`^\W*\w[\w.]*[\s:_,;"-]+\d`)
 
 // Inspect samples a group of lines. It implements [ensembl.Lines.Inspect].
-func (j *AssemblyChecker) Inspect(ctx context.Context, lines []ensembl.Line) error {
+func (checker *AssemblyChecker) Inspect(ctx context.Context, lines []ensembl.Line) error {
 	for _, line := range lines {
 		if line.Number > sampleAll && line.Number%sampleEvery != 0 {
 			continue
 		}
 
-		v, err := j.read(ctx, line)
+		v, err := checker.read(ctx, line)
 		reportedLater := errors.As(err, new(*ensembl.Error))
 		if err != nil && !reportedLater {
 			return err
 		}
 		if v != nil && v.RefChecked {
-			j.add(line.Number, v)
+			checker.add(line.Number, v)
 		}
 	}
 	return nil
 }
 
 // read returns the first variant of a line, or nil.
-func (j *AssemblyChecker) read(ctx context.Context, line ensembl.Line) (*variant.Variant, error) {
+func (checker *AssemblyChecker) read(ctx context.Context, line ensembl.Line) (*variant.Variant, error) {
 	text, err := Element(line, "variants")
 	if err != nil || !startsWithPosition.MatchString(text) {
 		return nil, err
 	}
 
-	r := j.sampler
+	r := checker.sampler
 	r.Reset()
 	if err := r.Read(ctx, text, UsualFormat("variants"), IDLookup{}); err != nil {
 		return nil, err
@@ -135,18 +135,18 @@ func (j *AssemblyChecker) read(ctx context.Context, line ensembl.Line) (*variant
 	return r.All[0], nil
 }
 
-func (j *AssemblyChecker) add(line int, v *variant.Variant) {
-	j.samples++
-	j.mismatches <<= 1
-	j.foreign <<= 1
+func (checker *AssemblyChecker) add(line int, v *variant.Variant) {
+	checker.samples++
+	checker.mismatches <<= 1
+	checker.foreign <<= 1
 	if v.ContradictsGenome() {
-		j.mismatches |= 1
+		checker.mismatches |= 1
 	}
 	if v.ContradictsGenome() && !v.Swapped {
-		j.foreign |= 1
+		checker.foreign |= 1
 	}
 
-	t := tally{min(j.samples, 64), bits.OnesCount64(j.mismatches), bits.OnesCount64(j.foreign)}
+	t := tally{min(checker.samples, 64), bits.OnesCount64(checker.mismatches), bits.OnesCount64(checker.foreign)}
 	now := undecided
 	switch {
 	case t.otherAssembly():
@@ -155,10 +155,10 @@ func (j *AssemblyChecker) add(line int, v *variant.Variant) {
 		now = ofThisAssembly
 	}
 
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	if now != j.changes.At(line) {
-		j.changes = append(j.changes, verdictChange{line, now})
+	checker.mu.Lock()
+	defer checker.mu.Unlock()
+	if now != checker.changes.At(line) {
+		checker.changes = append(checker.changes, verdictChange{line, now})
 	}
 }
 
@@ -179,15 +179,15 @@ type verdictChange struct {
 	to   Verdict
 }
 
-// Verdicts returns the verdicts on all inspected lines. j may be nil.
-func (j *AssemblyChecker) Verdicts() assemblyVerdicts {
-	if j == nil {
+// Verdicts returns the verdicts on all inspected lines. The checker may be nil.
+func (checker *AssemblyChecker) Verdicts() assemblyVerdicts {
+	if checker == nil {
 		return nil
 	}
 
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	return j.changes
+	checker.mu.Lock()
+	defer checker.mu.Unlock()
+	return checker.changes
 }
 
 // At returns the verdict on a line.

@@ -38,7 +38,7 @@ func (l *structuralLine) hasPlaceholder() bool {
 	return len(l.alts) == 1 && !isExact && variant.TermOf(l.info["SVTYPE"]) != ""
 }
 
-// IsStructural reports whether the line has a structural allele.
+// isStructural reports whether the line has a structural allele.
 func (l *structuralLine) isStructural() bool {
 	return slices.ContainsFunc(l.alts, isSymbolic) || l.hasPlaceholder()
 }

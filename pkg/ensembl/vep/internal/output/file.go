@@ -134,11 +134,11 @@ func (f *File) AppendAbort(dst []byte, message string) []byte {
 }
 
 // AppendUnchanged appends a line that states no variant. Only VCF keeps it. f may be nil.
-func (f *File) AppendUnchanged(dst []byte, in *Line) []byte {
-	if f == nil || f.TSV || !in.IsVCF {
+func (f *File) AppendUnchanged(dst []byte, line *Line) []byte {
+	if f == nil || f.TSV || !line.IsVCF {
 		return dst
 	}
-	return in.Record.AppendEnd(in.Record.AppendStart(dst), varfile.Remarks{})
+	return line.Record.AppendEnd(line.Record.AppendStart(dst), varfile.Remarks{})
 }
 
 // AppendComment appends a comment that follows the first variant. It is kept only if the input is VCF.
@@ -151,14 +151,14 @@ func (f *File) AppendComment(dst []byte, line ensembl.Line) []byte {
 
 func (f *File) emptyCells() string { return f.separators[1:] }
 
-func (in *Line) appendRowStart(dst []byte, r varfile.Record) []byte {
-	return varfile.AppendRowStart(dst, in.Number, in.Shown(r), r.Site())
+func (line *Line) appendRowStart(dst []byte, r varfile.Record) []byte {
+	return varfile.AppendRowStart(dst, line.Number, line.Shown(r), r.Site())
 }
 
 // Shown returns the text of the column INPUT.
-func (in *Line) Shown(r varfile.Record) string {
-	if in.IsVCF {
+func (line *Line) Shown(r varfile.Record) string {
+	if line.IsVCF {
 		return strings.Join(r.Site(), " ")
 	}
-	return in.Text
+	return line.Text
 }

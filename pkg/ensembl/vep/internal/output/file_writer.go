@@ -14,32 +14,32 @@ import (
 )
 
 // AppendLine appends the records or rows for the variants of a line.
-func (w *Writer) AppendLine(ctx context.Context, dst []byte, f *File, in *Line, variants []*variant.Variant) (
+func (w *Writer) AppendLine(ctx context.Context, dst []byte, f *File, line *Line, variants []*variant.Variant) (
 	_ []byte, err error) {
 	w.row.file = f
 	if f.table != nil {
 		return w.appendTableRows(ctx, dst, f.table, variants)
 	}
-	if in.IsVCF && !f.TSV {
-		return w.appendRecord(ctx, dst, in.Record, variants)
+	if line.IsVCF && !f.TSV {
+		return w.appendRecord(ctx, dst, line.Record, variants)
 	}
 
 	for i, v := range variants {
-		record := in.Record
-		if !in.IsVCF {
-			if err := w.Size.Add(ctx, v, len(in.Text)); err != nil {
+		record := line.Record
+		if !line.IsVCF {
+			if err := w.Size.Add(ctx, v, len(line.Text)); err != nil {
 				return nil, err
 			}
 
 			w.Genome.Reset(ctx, w.Data.Source, v.On.Name)
-			record = f.Generate(SiteOf(v, w.Genome), in.Text)
+			record = f.Generate(SiteOf(v, w.Genome), line.Text)
 			if w.Genome.Err != nil {
 				return nil, w.Genome.Err
 			}
 		}
 
 		if f.TSV {
-			dst, err = w.appendRows(ctx, dst, in, record, v)
+			dst, err = w.appendRows(ctx, dst, line, record, v)
 		} else {
 			dst, err = w.appendRecord(ctx, dst, record, variants[i:i+1])
 		}
@@ -78,7 +78,7 @@ func (w *Writer) appendRecord(ctx context.Context, b []byte, r varfile.Record, o
 }
 
 // appendRows appends a row of TSV for each consequence of a variant, or one row if it has none.
-func (w *Writer) appendRows(ctx context.Context, b []byte, in *Line, r varfile.Record, v *variant.Variant) ([]byte,
+func (w *Writer) appendRows(ctx context.Context, b []byte, line *Line, r varfile.Record, v *variant.Variant) ([]byte,
 	error) {
 	cells, list, err := w.appendConsequences(ctx, w.row.cells[:0], v, '\n')
 	if err != nil {
@@ -90,12 +90,12 @@ func (w *Writer) appendRows(ctx context.Context, b []byte, in *Line, r varfile.R
 	w.row.cells = cells
 
 	chosen := w.row.chosen
-	start, end := in.appendRowStart(nil, r), varfile.AppendRowEnd(nil, remarksOf(list))
+	start, end := line.appendRowStart(nil, r), varfile.AppendRowEnd(nil, remarksOf(list))
 	startOf := func(int) []byte { return start }
 	repeated := len(start)
 
 	if result.MustShortenAlleles(v, len(chosen), len(start)) {
-		starts, err := w.ownRowStarts(ctx, in, r, v)
+		starts, err := w.ownRowStarts(ctx, line, r, v)
 		if err != nil {
 			return nil, err
 		}
@@ -119,10 +119,10 @@ func (w *Writer) appendRows(ctx context.Context, b []byte, in *Line, r varfile.R
 }
 
 // ownRowStarts returns the start of each allele's rows. It has only that allele as ALT, and an abridged INPUT and ID.
-func (w *Writer) ownRowStarts(ctx context.Context, in *Line, r varfile.Record, v *variant.Variant) (
+func (w *Writer) ownRowStarts(ctx context.Context, line *Line, r varfile.Record, v *variant.Variant) (
 	map[*variant.Allele][]byte, error) {
 	site := r.Site()
-	input, alts := variant.Abridged(in.Shown(r)), variant.SplitAlleles(site[4])
+	input, alts := variant.Abridged(line.Shown(r)), variant.SplitAlleles(site[4])
 	if v.Structural { // a symbol may have a slash
 		alts = strings.Split(site[4], ",")
 	}
@@ -137,7 +137,7 @@ func (w *Writer) ownRowStarts(ctx context.Context, in *Line, r varfile.Record, v
 		if index < len(alts) {
 			site[4] = alts[index]
 		}
-		starts[v.Each[i]] = varfile.AppendRowStart(nil, in.Number, input, site)
+		starts[v.Each[i]] = varfile.AppendRowStart(nil, line.Number, input, site)
 	}
 	return starts, nil
 }

@@ -124,7 +124,7 @@ func (w *Writer) appendTranscript(ctx context.Context, b []byte, v *variant.Vari
 	return f, nil
 }
 
-// AppendAllele appends the value of variant_allele and the optional fields that follow it.
+// appendAllele appends the value of variant_allele and the optional fields that follow it.
 func (w *Writer) appendAllele(ctx context.Context, b []byte, v *variant.Variant, c *result.Consequence) (
 	_ []byte, err error) {
 	f := &w.common // a local would escape to the heap

@@ -35,45 +35,46 @@ func numbers(n effect.Numbers) string {
 }
 
 // describeNames adds the requested cross-references.
-func (w *Writer) describeNames(t *annotation.Transcript, d *result.Transcript) {
+func (w *Writer) describeNames(t *annotation.Transcript, out *result.Transcript) {
 	if w.Options.Protein {
-		d.ProteinID = t.ProteinID
+		out.ProteinID = t.ProteinID
 	}
 	if w.Options.CCDS {
-		d.CCDS = t.CCDS
+		out.CCDS = t.CCDS
 	}
 	if w.Options.RefSeq {
-		d.RefSeq = t.RefSeq
+		out.RefSeq = t.RefSeq
 	}
 	if w.Options.UniProt {
-		d.SwissProt = t.SwissProt
-		d.TrEMBL = t.TrEMBL
-		d.UniParc = t.UniParc
-		d.Isoform = t.Isoform
+		out.SwissProt = t.SwissProt
+		out.TrEMBL = t.TrEMBL
+		out.UniParc = t.UniParc
+		out.Isoform = t.Isoform
 	}
 }
 
 // describeAttributes adds the transcript's flags and the requested attributes.
-func (w *Writer) describeAttributes(t *annotation.Transcript, d *result.Transcript) {
+func (w *Writer) describeAttributes(t *annotation.Transcript, out *result.Transcript) {
 	if w.Options.Canonical && t.Canonical {
-		d.Canonical = 1
+		out.Canonical = 1
 	}
 	for _, a := range t.Attributes {
 		switch {
 		case strings.HasPrefix(a.Code, "cds_"):
-			d.Flags = append(d.Flags, a.Code)
+			out.Flags = append(out.Flags, a.Code)
 		case strings.HasPrefix(a.Code, "rseq") && w.Data.Collection != annotation.Ensembl:
-			d.RefSeqMatch = append(d.RefSeqMatch, a.Code)
+			out.RefSeqMatch = append(out.RefSeqMatch, a.Code)
 		case a.Code == "MANE_Select" && w.Options.MANE:
-			d.MANESelect, d.MANE = a.Value, append(d.MANE, a.Code)
+			out.MANESelect, out.MANE = a.Value, append(out.MANE, a.Code)
 		case a.Code == "MANE_Plus_Clinical" && w.Options.MANE:
-			d.MANEPlus, d.MANE = a.Value, append(d.MANE, a.Code)
+			out.MANEPlus, out.MANE = a.Value, append(out.MANE, a.Code)
 		case a.Code == "TSL" && w.Options.TSL:
 			if n := result.Grade(a.Value); n < 100 {
-				d.TSL = n
+				out.TSL = n
 			}
 		case a.Code == "appris" && w.Options.APPRIS:
-			d.APPRIS = result.Scalar(strings.Replace(strings.Replace(a.Value, "principal", "P", 1), "alternative", "A", 1))
+			short := strings.Replace(a.Value, "principal", "P", 1)
+			out.APPRIS = result.Scalar(strings.Replace(short, "alternative", "A", 1))
 		}
 	}
 }

@@ -79,51 +79,51 @@ func AppendList[T any](b []byte, name string, list []T, value func(T, []byte) []
 }
 
 // AppendJSON encodes a result without its transcript consequences, which appendTranscripts writes.
-func (a *Result) AppendJSON(b []byte) []byte { return a.AppendTail(a.AppendHead(b)) }
+func (r *Result) AppendJSON(b []byte) []byte { return r.AppendTail(r.AppendHead(b)) }
 
 // AppendHead appends the fields before transcript_consequences.
-func (a *Result) AppendHead(b []byte) []byte {
-	f := Fields(ensembl.AppendText(append(b, `{"input":`...), a.Input))
-	f.Text(`,"id":`, a.ID)
-	f.Text(`,"seq_region_name":`, a.Sequence)
-	f.Int(`,"start":`, a.Start)
-	f.Int(`,"end":`, a.End)
-	f.Int(`,"strand":`, a.Strand)
-	f.Text(`,"allele_string":`, a.Alleles)
-	f.Text(`,"assembly_name":`, a.Assembly)
-	f.Text(`,"most_severe_consequence":`, a.Severe)
-	f.Text(`,"variant_class":`, a.Class)
-	if a.VCF != nil {
-		f.Other(`,"vcf_string":`, a.VCF)
+func (r *Result) AppendHead(b []byte) []byte {
+	f := Fields(ensembl.AppendText(append(b, `{"input":`...), r.Input))
+	f.Text(`,"id":`, r.ID)
+	f.Text(`,"seq_region_name":`, r.Sequence)
+	f.Int(`,"start":`, r.Start)
+	f.Int(`,"end":`, r.End)
+	f.Int(`,"strand":`, r.Strand)
+	f.Text(`,"allele_string":`, r.Alleles)
+	f.Text(`,"assembly_name":`, r.Assembly)
+	f.Text(`,"most_severe_consequence":`, r.Severe)
+	f.Text(`,"variant_class":`, r.Class)
+	if r.VCF != nil {
+		f.Other(`,"vcf_string":`, r.VCF)
 	}
-	f.Text(`,"ambiguity":`, a.Ambiguity)
-	f.Int(`,"minimised":`, a.Minimised)
-	if len(a.Known) > 0 {
-		f.Other(`,"colocated_variants":`, a.Known)
+	f.Text(`,"ambiguity":`, r.Ambiguity)
+	f.Int(`,"minimised":`, r.Minimised)
+	if len(r.Known) > 0 {
+		f.Other(`,"colocated_variants":`, r.Known)
 	}
 	return f
 }
 
 // AppendTail appends the fields after transcript_consequences.
-func (a *Result) AppendTail(f []byte) []byte {
-	f = AppendList(f, `,"regulatory_feature_consequences":`, a.Regulatory, (*Regulatory).append)
-	f = AppendList(f, `,"motif_feature_consequences":`, a.Motifs, (*Motif).append)
-	f = AppendList(f, `,"intergenic_consequences":`, a.Intergenic, func(o Feature, b []byte) []byte {
-		return append(o.append(b), '}')
+func (r *Result) AppendTail(f []byte) []byte {
+	f = AppendList(f, `,"regulatory_feature_consequences":`, r.Regulatory, (*Regulatory).append)
+	f = AppendList(f, `,"motif_feature_consequences":`, r.Motifs, (*Motif).append)
+	f = AppendList(f, `,"intergenic_consequences":`, r.Intergenic, func(feature Feature, b []byte) []byte {
+		return append(feature.append(b), '}')
 	})
 
 	rest := Fields(f)
-	if len(a.Custom) > 0 {
-		rest.Other(`,"custom_annotations":`, a.Custom)
+	if len(r.Custom) > 0 {
+		rest.Other(`,"custom_annotations":`, r.Custom)
 	}
-	rest.Texts(`,"warnings":`, a.Warnings)
-	rest.Texts(`,"warning_codes":`, a.WarningCodes)
+	rest.Texts(`,"warnings":`, r.Warnings)
+	rest.Texts(`,"warning_codes":`, r.WarningCodes)
 	return append(rest, '}')
 }
 
 // append appends the object without its closing brace.
-func (o *Feature) append(b []byte) []byte {
-	return o.AppendAllele(AppendTerms(b, o.Terms, o.Impact))
+func (feature *Feature) append(b []byte) []byte {
+	return feature.AppendAllele(AppendTerms(b, feature.Terms, feature.Impact))
 }
 
 // AppendTerms opens a consequence object. It stops before the value of variant_allele.
@@ -134,18 +134,18 @@ func AppendTerms(b []byte, terms []string, impact string) []byte {
 }
 
 // AppendAllele continues the object that AppendTerms opened.
-func (o *Feature) AppendAllele(b []byte) []byte {
-	f := Fields(ensembl.AppendText(b, o.Allele))
-	f.Pointer(`,"allele_num":`, o.Number)
-	f.Text(`,"ref_allele":`, o.Ref)
-	f.Int(`,"pick":`, o.Pick)
-	f.Text(`,"location":`, o.Location)
-	f.Int(`,"bp_overlap":`, o.Overlap)
-	f.number(`,"percentage_overlap":`, o.Percentage)
-	if o.VRS != nil {
-		f.Other(`,"ga4gh_vrs":`, o.VRS)
+func (feature *Feature) AppendAllele(b []byte) []byte {
+	f := Fields(ensembl.AppendText(b, feature.Allele))
+	f.Pointer(`,"allele_num":`, feature.Number)
+	f.Text(`,"ref_allele":`, feature.Ref)
+	f.Int(`,"pick":`, feature.Pick)
+	f.Text(`,"location":`, feature.Location)
+	f.Int(`,"bp_overlap":`, feature.Overlap)
+	f.number(`,"percentage_overlap":`, feature.Percentage)
+	if feature.VRS != nil {
+		f.Other(`,"ga4gh_vrs":`, feature.VRS)
 	}
-	return append(f, o.Scores...)
+	return append(f, feature.Scores...)
 }
 
 func (r *Regulatory) append(b []byte) []byte {

@@ -18,17 +18,17 @@ type knownAllele struct {
 	overall     float64        // the highest frequency in [vcffreq.Overall]
 }
 
-// Of returns what d says about an allele. ok is false if d lacks that allele.
-func (d *Colocated) Of(a *variant.Allele) (k knownAllele, ok bool) {
-	i, ok := slices.BinarySearchFunc(d.matched, a.Number, func(k knownAllele, n int) int { return k.allele.Number - n })
+// Of returns what c says about an allele. ok is false if c lacks that allele.
+func (c *Colocated) Of(a *variant.Allele) (k knownAllele, ok bool) {
+	i, ok := slices.BinarySearchFunc(c.matched, a.Number, func(k knownAllele, n int) int { return k.allele.Number - n })
 	if !ok {
 		return knownAllele{}, false
 	}
-	return d.matched[i], true
+	return c.matched[i], true
 }
 
 // AddAllele records that k has an allele, and adds its frequencies under key.
-func (d *Colocated) AddAllele(a *variant.Allele, key, theirs string, k *annotation.Known) {
+func (c *Colocated) AddAllele(a *variant.Allele, key, theirs string, k *annotation.Known) {
 	var frequencies map[string]any
 	var overall float64
 	for _, f := range k.Frequencies {
@@ -47,15 +47,15 @@ func (d *Colocated) AddAllele(a *variant.Allele, key, theirs string, k *annotati
 		}
 		frequencies[strings.ToLower(f.Population)] = ensembl.Number(f.Frequency)
 	}
-	d.matched = append(d.matched, knownAllele{a, theirs, frequencies, overall})
+	c.matched = append(c.matched, knownAllele{a, theirs, frequencies, overall})
 
 	if frequencies == nil {
 		return
 	}
-	if d.Frequencies == nil {
-		d.Frequencies = map[string]map[string]any{}
+	if c.Frequencies == nil {
+		c.Frequencies = map[string]map[string]any{}
 	}
-	d.Frequencies[key] = frequencies
+	c.Frequencies[key] = frequencies
 }
 
 // Populations lists the populations whose frequencies are reported. AF is the global 1000 Genomes frequency.
@@ -65,18 +65,18 @@ var Populations = strings.Fields(`AF AFR AMR ASN EAS EUR SAS
 	gnomADg gnomADg_AFR gnomADg_AMI gnomADg_AMR gnomADg_ASJ gnomADg_EAS gnomADg_FIN gnomADg_MID
 	gnomADg_NFE gnomADg_REMAINING gnomADg_SAS`)
 
-// GlobalFrequency returns the frequency of an allele in the 1000 Genomes Project. If d does not tell it, the result is
+// GlobalFrequency returns the frequency of an allele in the 1000 Genomes Project. If c does not tell it, the result is
 // that in the whole of a VCF file's samples, or 0.
-func (d *Colocated) GlobalFrequency(a *variant.Allele) ensembl.Number {
-	match, hasAllele := d.Of(a)
+func (c *Colocated) GlobalFrequency(a *variant.Allele) ensembl.Number {
+	match, hasAllele := c.Of(a)
 	frequency, isStated := match.Frequencies["af"].(ensembl.Number)
 
-	isMinor := hasAllele && d.MinorFrequency != nil && match.Theirs == string(d.MinorAllele)
+	isMinor := hasAllele && c.MinorFrequency != nil && match.Theirs == string(c.MinorAllele)
 	switch {
 	case isStated:
 		return frequency
 	case isMinor:
-		return *d.MinorFrequency
+		return *c.MinorFrequency
 	}
 	return ensembl.Number(match.overall)
 }
