@@ -94,7 +94,10 @@ func (r *replicator) step(ctx context.Context) {
 	if own != r.published && network.Publish(topicIndex, own) == nil {
 		r.published = own
 	}
-	digests, pulled, next := network.Statements(topicIndex), map[string]string{}, ""
+
+	digests := network.Statements(topicIndex)
+	pulled := map[string]string{}
+	var next string
 	for peer, d := range digests {
 		if d == own || d == r.pulled[peer] {
 			pulled[peer] = d

@@ -259,8 +259,14 @@ func streamed(mediaType string) bool {
 // responses. It excludes documentation and examples, so editing them does not empty the edges' caches.
 func (e *Endpoint) Hash() string {
 	plain := *e
-	plain.Group, plain.Summary, plain.Description = "", "", ""
-	plain.Canaries, plain.Examples, plain.NoData, plain.Unavailable = nil, nil, false, ""
+	plain.Group = ""
+	plain.Summary = ""
+	plain.Description = ""
+	plain.Canaries = nil
+	plain.Examples = nil
+	plain.NoData = false
+	plain.Unavailable = ""
+
 	plain.Columns = nil // the default ones are in Params, and edges that ignore the field must compute the same keys
 	plain.Params = withoutDocs(e.Params)
 	if e.Body != nil {

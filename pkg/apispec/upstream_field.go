@@ -39,7 +39,10 @@ func (s UpstreamStatus) Public() (UpstreamStatus, bool) {
 		return UpstreamStatus{}, false
 	}
 
-	s.Since, s.Started, s.Reason = s.Since.UTC(), s.Started.UTC(), publicReason(s.Reason)
+	s.Since = s.Since.UTC()
+	s.Started = s.Started.UTC()
+	s.Reason = publicReason(s.Reason)
+
 	s.Waiting, s.Running = max(s.Waiting, 0), max(s.Running, 0)
 	s.StoredAnswers, s.StoredBytes = max(s.StoredAnswers, 0), max(s.StoredBytes, 0)
 

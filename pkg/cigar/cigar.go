@@ -54,7 +54,9 @@ func Parse(text string) (Line, error) { return AppendParsed(make(Line, 0, len(te
 
 // AppendParsed is like [Parse], but appends to line, so that a caller can reuse its memory.
 func AppendParsed(line Line, text string) (Line, error) {
-	count, digits, total := 0, 0, 0
+	var count, digits int // of the operation that is being read
+	var total int
+
 	for i := range len(text) {
 		if c := text[i]; '0' <= c && c <= '9' {
 			count, digits = min(count, MaxLength/10+1)*10+int(c-'0'), digits+1

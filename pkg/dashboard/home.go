@@ -47,7 +47,11 @@ func (p *Pages) serveHome(w http.ResponseWriter, r *http.Request, v *status.Visi
 		view.Working, view.Regions = display.RegionCounts(v.Report.Regions)
 	}
 
-	l.Title, l.Page, l.Class, l.View = v.Catalogue.Title, "home", "home", view
+	l.Title = v.Catalogue.Title
+	l.Page = "home"
+	l.Class = "home"
+	l.View = view
+
 	l.Styles = []string{"parts.css"}
 	l.Scripts = []string{"moved.js", "home.js"}
 	l.Canonical = canonicalURL(v, "/", "")

@@ -38,7 +38,10 @@ func (p *Pages) Explorer(w http.ResponseWriter, r *http.Request, v status.Visit)
 func (p *Pages) serveAPI(w http.ResponseWriter, r *http.Request, v *status.Visit, l layout, x explorer.View) {
 	x.IsEnsembl = l.Research != nil
 
-	l.Title, l.Page, l.Class, l.View = x.API, "explorer", "explorer", x
+	l.Title = x.API
+	l.Page = "explorer"
+	l.Class = "explorer"
+	l.View = x
 	l.Styles = []string{"parts.css", "explorer.css"}
 	l.Scripts = []string{"search.js"}
 
@@ -77,7 +80,10 @@ func (p *Pages) serveAPI(w http.ResponseWriter, r *http.Request, v *status.Visit
 func (p *Pages) serveResearch(w http.ResponseWriter, r *http.Request, v *status.Visit, l layout) {
 	name := l.Research.Page.Name
 
-	l.Title, l.Page, l.Class, l.View = l.Research.Title(), name, "research", l.Research
+	l.Title = l.Research.Title()
+	l.Page = name
+	l.Class = "research"
+	l.View = l.Research
 	l.Styles = []string{"parts.css"}
 	l.Scripts = []string{name + ".js"}
 	l.Canonical = canonicalURL(v, "/", researchQuery(l.Research))
@@ -131,7 +137,10 @@ func (p *Pages) serveNetwork(w http.ResponseWriter, r *http.Request, v status.Vi
 	}
 
 	l := newLayout(&v, nil)
-	l.Title, l.Page, l.Class, l.View = "Network", "network", "network", view
+	l.Title = "Network"
+	l.Page = "network"
+	l.Class = "network"
+	l.View = view
 	l.Base, l.Alone = view.Base, o != nil
 	l.Styles = []string{"network.css", "map.css"}
 	l.Scripts = []string{"network.js"}

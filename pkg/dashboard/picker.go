@@ -41,7 +41,9 @@ func choseEarlier(r *http.Request) bool {
 
 // newPicker returns the picker of the page with a path and an encoded query, or nil if there is nothing to choose.
 func newPicker(req *http.Request, v *status.Visit, path, query string) *picker {
-	regions, here, nearest := v.Report.Regions, v.Report.Region, v.Decision.Nearest
+	regions := v.Report.Regions
+	here := v.Report.Region
+	nearest := v.Decision.Nearest
 
 	current := v.Chosen
 	openedByName := nearest != "" && nearest != here

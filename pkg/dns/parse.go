@@ -72,7 +72,10 @@ func (q *query) parse(packet []byte) (rcode int, reply bool) {
 		if end < 0 || len(packet) < end+4 {
 			return q.unlessUnsupported(dns.RcodeFormatError), true
 		}
-		q.name, q.labels, q.question = packet[off:end], labels, packet[off:end+4]
+
+		q.name = packet[off:end]
+		q.labels = labels
+		q.question = packet[off : end+4]
 		q.qtype, q.class = binary.BigEndian.Uint16(packet[end:]), binary.BigEndian.Uint16(packet[end+2:])
 		off = end + 4
 	}
@@ -199,7 +202,11 @@ func (s *subnet) read(b []byte) bool {
 	if len(b) < 4 {
 		return false
 	}
-	family, bits, scope, address := binary.BigEndian.Uint16(b), b[2], b[3], b[4:]
+
+	family := binary.BigEndian.Uint16(b)
+	bits := b[2]
+	scope := b[3]
+	address := b[4:]
 	if scope != 0 || len(address) != (int(bits)+7)/8 {
 		return false
 	}
@@ -218,7 +225,10 @@ func (s *subnet) read(b []byte) bool {
 	if n := int(bits) % 8; n != 0 && address[len(address)-1]<<n != 0 {
 		return false // bits beyond the prefix
 	}
-	s.sent, s.family, s.bits = true, family, bits
+
+	s.sent = true
+	s.family = family
+	s.bits = bits
 	return true
 }
 

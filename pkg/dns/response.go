@@ -99,7 +99,9 @@ func (w *worker) opt(r *response, from netip.Addr, now time.Time) *dns.OPT {
 	}
 	if s := q.subnet; s.sent {
 		subnet := &w.records.subnet
-		subnet.Family, subnet.SourceNetmask, subnet.SourceScope = s.family, s.bits, uint8(r.scope)
+		subnet.Family = s.family
+		subnet.SourceNetmask = s.bits
+		subnet.SourceScope = uint8(r.scope)
 		subnet.Address = append(subnet.Address[:0], s.addr.AsSlice()...)
 		opt.Option = append(opt.Option, subnet)
 	}
@@ -120,7 +122,9 @@ func (w *worker) pack(r *response, tcp bool) ([]byte, error) {
 		return out, err
 	}
 	// Msg.Truncate would keep some records. The client retries over TCP, so they would only add amplification.
-	r.Answer, r.Ns, r.Truncated = nil, nil, true
+	r.Answer = nil
+	r.Ns = nil
+	r.Truncated = true
 	w.counts.truncated.Add(1)
 	return r.PackBuffer(w.out)
 }

@@ -155,7 +155,8 @@ func (p *pool) same(w route.World, addresses map[region.Name][]Address) bool {
 	}
 	for name, a := range p.world.Status {
 		b, ok := w.Status[name]
-		a.Why, b.Why, a.Nodes, b.Nodes = "", "", 0, 0
+		a.Why, b.Why = "", ""
+		a.Nodes, b.Nodes = 0, 0
 		a.Without, b.Without = nil, nil // endpoint classes do not affect DNS
 		if !ok || !equalStatus(a, b) {
 			return false

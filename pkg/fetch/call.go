@@ -81,7 +81,9 @@ func (c *Client) prepare(ctx context.Context, t *try, req Request, body *body) *
 
 	if sent != out.URL.RequestURI() && !strings.HasPrefix(sent, "//") {
 		// net/url would escape characters that the client did not
-		out.URL.Opaque, out.URL.RawQuery, out.URL.ForceQuery = sent, "", false
+		out.URL.Opaque = sent
+		out.URL.RawQuery = ""
+		out.URL.ForceQuery = false
 	}
 	k.out = out
 	for name, values := range req.Header {

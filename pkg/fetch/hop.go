@@ -136,7 +136,14 @@ func parseHop(text string) (h Hop, err error) {
 		rest = next
 		return value
 	}
-	version, at, node, client, proto := param("v"), param("t"), param("node"), param("client"), param("proto")
+
+	// Each call consumes its parameter, so the order matters.
+	version := param("v")
+	at := param("t")
+	node := param("node")
+	client := param("client")
+	proto := param("proto")
+
 	seconds, terr := strconv.ParseInt(at, 10, 64)
 	name, nerr := url.QueryUnescape(node)
 	switch {

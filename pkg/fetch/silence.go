@@ -47,7 +47,9 @@ func (s *originTracker) answered(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	o := s.origin(name)
-	o.heard, o.silent, o.losingSince = time.Now(), false, time.Time{}
+	o.heard = time.Now()
+	o.silent = false
+	o.losingSince = time.Time{}
 }
 
 // lastHeard returns the time of the origin's last response header.

@@ -131,7 +131,13 @@ func (g *Gossip) memberlistConfig(lines *lineLog) *memberlist.Config {
 	m.Keyring = g.ring
 	m.BindAddr, m.BindPort = c.Listen.Addr().String(), g.transport.GetAutoBindPort()
 	m.AdvertiseAddr, m.AdvertisePort = g.addr.Addr().String(), int(g.addr.Port())
-	m.Delegate, m.Events, m.Alive, m.Ping, m.Conflict = g.delegate, g.members, g.members, g.members, g.members
+
+	m.Delegate = g.delegate
+	m.Events = g.members
+	m.Alive = g.members
+	m.Ping = g.members
+	m.Conflict = g.members
+
 	for _, p := range c.Allowed { // filters the members that allowed nodes report
 		m.CIDRsAllowed = append(m.CIDRsAllowed, ipNet(p))
 	}

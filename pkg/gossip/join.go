@@ -52,7 +52,8 @@ func splitJoin(s string) (host string, port uint16, err error) {
 	}
 	host, text, err := net.SplitHostPort(s)
 	if addrErr, ok := errors.AsType[*net.AddrError](err); ok && addrErr.Err == "missing port in address" {
-		host, text, err = s, strconv.Itoa(defaultPort), nil
+		host, text = s, strconv.Itoa(defaultPort)
+		err = nil
 	}
 	n, perr := strconv.ParseUint(text, 10, 16)
 	if err != nil || perr != nil || n == 0 || host == "" || strings.ContainsFunc(host, invalidInHost) {

@@ -93,7 +93,9 @@ func (l *lineLog) mayWarn() bool {
 		if l.dropped > 0 {
 			l.to.Warn("gossip: warnings were suppressed", "dropped", l.dropped, "since", l.began)
 		}
-		l.began, l.warned, l.dropped = now, 0, 0
+		l.began = now
+		l.warned = 0
+		l.dropped = 0
 	}
 	if l.warned >= maxWarnings {
 		l.dropped++

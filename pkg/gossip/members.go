@@ -101,8 +101,12 @@ func (m *members) put(n *memberlist.Node) {
 		m.nodes[n.Name] = node
 		delete(m.unlisted, n.Name)
 	}
-	node.Region, node.Advertise, node.Revision, node.Digest = metadata.Region, metadata.Advertise, metadata.Revision,
-		metadata.Digest
+
+	node.Region = metadata.Region
+	node.Advertise = metadata.Advertise
+	node.Revision = metadata.Revision
+	node.Digest = metadata.Digest
+
 	if addr := addrOf(n); node.Addr != addr {
 		node.Addr, node.RTT = addr, 0
 	}

@@ -79,7 +79,11 @@ func newMachine(n, m int, weak bool, damp damping, now time.Time) machine {
 
 // resumed returns m without its progress towards recovery, for use after a gap in probing.
 func (m machine) resumed() machine {
-	m.good, m.goodAt, m.misses, m.back, m.restarted = 0, time.Time{}, 0, false, false
+	m.good = 0
+	m.goodAt = time.Time{}
+	m.misses = 0
+	m.back = false
+	m.restarted = false
 	return m
 }
 
@@ -92,7 +96,9 @@ func (m *machine) step(s sample, now time.Time) bool {
 
 	switch {
 	case s.outcome == drains:
-		m.bad, m.good, m.badRequests = 0, 0, 0
+		m.bad = 0
+		m.good = 0
+		m.badRequests = 0
 		m.err = ""
 		m.enter(Draining, now)
 		if s.warming { // like any new node, it serves after its first success
@@ -114,7 +120,9 @@ func (m *machine) step(s sample, now time.Time) bool {
 		m.good = 0
 		m.misses++
 		if m.misses >= m.n {
-			m.goodAt, m.misses, m.restarted = time.Time{}, 0, false
+			m.goodAt = time.Time{}
+			m.misses = 0
+			m.restarted = false
 		}
 		m.back = m.back && m.bad+m.badRequests < m.n
 		m.err, m.failed = s.err, now
@@ -215,7 +223,12 @@ func (m *machine) enter(s State, now time.Time) {
 	if s != m.state {
 		m.state, m.since = s, now
 		m.served = m.served || s == Serving
-		m.good, m.goodAt, m.misses, m.restarted, m.back = 0, time.Time{}, 0, false, false
+
+		m.good = 0
+		m.goodAt = time.Time{}
+		m.misses = 0
+		m.restarted = false
+		m.back = false
 	}
 }
 

@@ -106,7 +106,9 @@ func (h *Health) probe(ctx context.Context, c client, t Target, limit time.Durat
 		if connected, err = h.head(ctx, c, t); err != nil {
 			r.silent = connected && ctx.Err() != nil
 		}
-		r.outcome, r.usedHead, r.took = succeeded, true, time.Since(start)
+		r.outcome = succeeded
+		r.usedHead = true
+		r.took = time.Since(start)
 	} else if t.ConnectOnly {
 		r.outcome, err = succeeded, h.connect(ctx, t)
 		r.took = time.Since(start)

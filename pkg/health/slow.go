@@ -34,7 +34,9 @@ type probePlan struct {
 // planProbe plans t's next probe. mayWait is false while a patient probe is in flight.
 func (h *Health) planProbe(t *target, spec Target, limit time.Duration, mayWait bool) probePlan {
 	h.mu.Lock()
-	patience, slowness, suspect := t.Patience, t.slowness, t.suspect
+	patience := t.Patience
+	slowness := t.slowness
+	suspect := t.suspect
 	h.mu.Unlock()
 
 	p := probePlan{spec: spec, began: time.Now(), limit: limit}

@@ -257,7 +257,9 @@ func (t *target) readResponse(got result, now time.Time) (changed bool) {
 	dataChanged := t.release != got.release || t.tag != got.tag || t.catalogue != got.catalogue
 	originsChanged := t.noOrigin != body.NoOrigin || t.slowOrigin != body.SlowOrigin
 
-	t.release, t.tag, t.catalogue = got.release, got.tag, got.catalogue
+	t.release = got.release
+	t.tag = got.tag
+	t.catalogue = got.catalogue
 	t.noOrigin, t.slowOrigin = body.NoOrigin, body.SlowOrigin
 	return classesChanged || datasetsChanged || dataChanged || originsChanged
 }

@@ -166,7 +166,10 @@ func (c *conn) run(p []byte) (int, error) {
 	}
 	c.due = deadlineAfter(time.Now(), timeout) // the deadline that net/http has just set
 	c.set = c.due
-	c.p, c.n, c.ours = p, 0, false
+
+	c.p = p
+	c.n = 0
+	c.ours = false
 	defer func() { c.p = nil }()
 	for !c.l.draining.Load() { // checked after each SetReadDeadline, which may overwrite drain's deadline
 		c.out = io.EOF

@@ -20,7 +20,12 @@ const (
 //
 // Like net/http, parse checks a line once its LF has arrived. The lane therefore never delays a rejection by net/http.
 func parse(h *head[[]byte], b []byte) (n int, v verdict) {
-	h.has, h.host, h.cookie, h.forwardedFor, h.skipped = 0, nil, nil, nil, 0
+	h.has = 0
+	h.host = nil
+	h.cookie = nil
+	h.forwardedFor = nil
+	h.skipped = 0
+
 	end := bytes.IndexByte(b, '\n')
 	if end < 0 {
 		if begins(b, "GET /") || begins(b, "HEAD /") {

@@ -33,7 +33,9 @@ func (k *socket) Read(p []byte) (n int, err error) {
 // readableTLS is like readable for decrypted bytes.
 func (c *conn) readableTLS(fd uintptr) bool {
 	k := c.socket
-	k.polling, k.drained, k.fd = true, false, fd
+	k.polling = true
+	k.drained = false
+	k.fd = fd
 	defer func() { k.polling = false }()
 	for {
 		switch n, err := c.tls.Read(c.p[c.n:]); {

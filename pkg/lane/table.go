@@ -219,7 +219,8 @@ func (t *Table) Put(a *Alias) {
 	e.next.Store(slot.Load())
 	slot.Store(e)
 	if t.hand == nil {
-		e.left, e.ring, t.hand = e, e, e
+		e.left, e.ring = e, e
+		t.hand = e
 	} else { // insert behind the hand, so that e is visited last
 		e.left, e.ring = t.hand.left, t.hand
 		e.left.ring, t.hand.left = e, e

@@ -103,7 +103,8 @@ func (t *table) countComplete(a, b *Genotypes) {
 func (t *table) estimate() (LD, bool) {
 	// The haplotypes of a sample are certain unless it is heterozygous at both sites.
 	certain := func(i, j int) float64 { return float64(2*t[i][j] + t[1][j] + t[i][1]) }
-	refRef, refAlt, altRef, altAlt := certain(0, 0), certain(0, 2), certain(2, 0), certain(2, 2)
+	refRef, refAlt := certain(0, 0), certain(0, 2)
+	altRef, altAlt := certain(2, 0), certain(2, 2)
 	uncertain := float64(t[1][1])
 	n := refRef + refAlt + altRef + altAlt + 2*uncertain
 	if n < 2*MinSamples {

@@ -182,18 +182,20 @@ func (c *changes) node(before, n *status.Node) {
 
 // release adds an event if the data release changed. For the local node it also detects a new catalogue.
 func (c *changes) release(before, n *status.Node) {
-	old, now, hash := "", "", false
+	var old, now string
+	var catalogueChanged bool
 	if before.Figures != nil && n.Figures != nil {
 		old, now = before.Figures.Release, n.Figures.Release
 	}
 	if a, b := c.prev.Catalogue, c.cur.Catalogue; n.Self && a != nil && b != nil {
-		old, now, hash = a.Release, b.Release, a.Hash != b.Hash
+		old, now = a.Release, b.Release
+		catalogueChanged = a.Hash != b.Hash
 	}
 	e := status.Event{Kind: status.Release, Region: n.Region, Node: n.Name, To: now}
 	switch {
 	case old != now && old != "" && now != "":
 		c.add(e, "%s now serves release %s", n.Name, now)
-	case hash:
+	case catalogueChanged:
 		c.add(e, "%s now uses endpoint catalogue %s", n.Name, c.cur.Catalogue.Hash)
 	}
 }

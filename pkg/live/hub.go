@@ -272,7 +272,9 @@ func (h *Hub) record(list []status.Event) {
 // frame.
 func withoutTimings(r status.Report) status.Report {
 	r.Time = time.Time{}
-	r.Nodes, r.Regions, r.Origins = slices.Clone(r.Nodes), slices.Clone(r.Regions), withoutLastOK(r.Origins)
+	r.Nodes = slices.Clone(r.Nodes)
+	r.Regions = slices.Clone(r.Regions)
+	r.Origins = withoutLastOK(r.Origins)
 	r.Datasets = datasetsWithoutLastOK(r.Datasets)
 	for i := range r.Nodes {
 		n := &r.Nodes[i]

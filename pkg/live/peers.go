@@ -24,7 +24,10 @@ func (h *Hub) fetchDue(ctx context.Context) {
 		wait = watchedInterval
 	}
 
-	now, due, known := time.Now(), []string(nil), map[string]bool{}
+	now := time.Now()
+	var due []string
+	known := map[string]bool{}
+
 	nodes := h.cfg.Report().Nodes
 	// In a large network, a longer interval keeps the request rate bounded.
 	wait = max(wait, time.Duration(len(nodes))*fetchGap)

@@ -43,7 +43,9 @@ func (a *AccessLog) startFile(f *os.File) *logFile {
 	l, events := &logFile{stop: stop}, a.events.With("file", f.Name())
 	l.current.Store(f)
 	l.queue = NewBuffer(l)
-	l.queue.losses, l.queue.gapLog, l.queue.stream = &a.losses, events, isStream(f)
+	l.queue.losses = &a.losses
+	l.queue.gapLog = events
+	l.queue.stream = isStream(f)
 	l.queue.onOutage = func(err error) { events.Error(outageMessage, "error", err) }
 	a.writers.Go(func() {
 		l.queue.Run(ctx)

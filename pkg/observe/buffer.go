@@ -227,7 +227,9 @@ func (b *Buffer) next() bool {
 	if b.gap.reason != nil {
 		b.reportGap()
 	}
-	b.chunk, b.sent, b.queue = b.queue, 0, b.chunk[:0]
+
+	b.chunk, b.queue = b.queue, b.chunk[:0]
+	b.sent = 0
 	return len(b.chunk) > 0
 }
 

@@ -165,7 +165,10 @@ func (d buckets) quantile(q float64) time.Duration {
 	if d.all == 0 || len(d.bounds) == 0 {
 		return 0
 	}
-	rank, low, below := q*float64(d.all), 0.0, uint64(0)
+
+	rank := q * float64(d.all)
+	var low float64  // the bucket's lower bound
+	var below uint64 // the count up to that bound
 	for i, n := range d.counts {
 		if float64(n) >= rank && n > below {
 			at := low + (d.bounds[i]-low)*(rank-float64(below))/float64(n-below)

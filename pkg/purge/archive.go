@@ -301,7 +301,10 @@ type savedPart struct {
 
 // merge adds the parts to log. It reports whether they are a complete log.
 func (s *savedLog) merge(log *Log, base, recent []byte) bool {
-	s.recent, s.base, s.all = recent, version{}, version{}
+	s.recent = recent
+	s.base = version{}
+	s.all = version{}
+
 	var old, latest savedPart
 	if base != nil && decode(base, &old) == nil {
 		log.merge(&old.delta)
@@ -330,7 +333,9 @@ func (s *savedLog) write(ctx context.Context, log *Log) error {
 		if err := s.storage.Save(ctx, basePart, base); err != nil {
 			return err
 		}
-		s.base, s.baseSum, d = whole.Version, sha256.Sum256(base), &delta{Version: whole.Version}
+		s.base = whole.Version
+		s.baseSum = sha256.Sum256(base)
+		d = &delta{Version: whole.Version}
 	}
 
 	part := savedPart{delta: *d, After: s.base}

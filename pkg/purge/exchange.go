@@ -63,7 +63,11 @@ func (n *Network) reconcile(ctx context.Context, l *link) {
 func (n *Network) exchange(ctx context.Context, l *link, out message) (message, error) {
 	s, _ := n.state(l)
 	own, began := n.log.Position(), time.Now()
-	out.From, out.Stamp, out.pack = n.config.Self, own.stamp, s.unpacks
+
+	out.From = n.config.Self
+	out.Stamp = own.stamp
+	out.pack = s.unpacks
+
 	switch {
 	case out.Limit == noRecords:
 	case s.version == nil:
@@ -109,7 +113,10 @@ func (n *Network) receive(in message, own *Position) {
 	n.mu.Lock()
 	l := n.linkLocked(in.From)
 	wasLost := n.lostLocked(l)
-	l.heard, l.failed, l.unsupported = time.Now(), false, false
+
+	l.heard = time.Now()
+	l.failed = false
+	l.unsupported = false
 	l.unpacks = in.Unpacks
 	if theirs != nil {
 		l.version = theirs

@@ -185,12 +185,17 @@ func (l *Log) forgetOldest() {
 
 func (l *Log) setFloor(step uint64, stamp Stamp) {
 	delete(l.steps, l.floorName)
-	l.floor, l.floorName, l.steps[stamp] = step, stamp, step
+	l.floor = step
+	l.floorName = stamp
+	l.steps[stamp] = step
 }
 
 func (l *Log) reset(epoch uint64) {
 	l.version, l.digest = version{epoch, map[string]uint64{}}, term("", epoch)
-	l.records, l.steps, l.forgotten, l.index = nil, map[Stamp]uint64{}, map[string]uint64{}, newIndex()
+	l.records = nil
+	l.steps = map[Stamp]uint64{}
+	l.forgotten = map[string]uint64{}
+	l.index = newIndex()
 	l.stats.Bytes = 0
 }
 
@@ -211,7 +216,10 @@ func (l *Log) publish() {
 		l.enterEpoch(l.version.Epoch + 1)
 	}
 	p := &Position{stamp: l.digest.stamp(), version: version{l.version.Epoch, maps.Clone(l.version.Counts)}}
-	p.history, p.group, p.at = string(p.stamp), p.stamp, time.Now()
+	p.history = string(p.stamp)
+	p.group = p.stamp
+	p.at = time.Now()
+
 	if n := len(l.records) - busyPurges; n >= 0 && p.at.Sub(l.records[n].at) < busyPeriod {
 		p.group = l.Position().group
 	}

@@ -124,7 +124,10 @@ func (l *Limiter) Take(ctx context.Context, client netip.Addr) Verdict {
 		name := id + ":" + strconv.Itoa(int(w.Period/time.Second)) + ":" + strconv.FormatInt(began.Unix(), 36)
 		n := l.count(ctx, name, w)
 		if i == 0 {
-			v.Limit, v.Remaining, v.Reset, v.Period = w.Requests, max(0, w.Requests-n), ends, w.Period
+			v.Limit = w.Requests
+			v.Remaining = max(0, w.Requests-n)
+			v.Reset = ends
+			v.Period = w.Period
 		}
 		if n > w.Requests {
 			v.Allowed, v.Message = false, w.Message

@@ -73,7 +73,11 @@ func chooseCoding(request http.Header, stored string) string {
 
 	// Weights are in thousandths. If identity is not listed, it has the lowest priority.
 	const unset = -1
-	zstdQ, gzipQ, identityQ, anyQ := unset, unset, unset, unset
+	zstdQ := unset
+	gzipQ := unset
+	identityQ := unset
+	anyQ := unset
+
 	for _, line := range request["Accept-Encoding"] {
 		for member := range strings.SplitSeq(line, ",") {
 			name, params, _ := strings.Cut(member, ";")

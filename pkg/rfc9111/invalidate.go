@@ -48,7 +48,8 @@ func InvalidatedTargets(target *url.URL, h http.Header) []string {
 
 func plain(u *url.URL) string {
 	v := *u
-	v.Fragment, v.RawFragment, v.User = "", "", nil
+	v.Fragment, v.RawFragment = "", ""
+	v.User = nil
 	return v.String()
 }
 

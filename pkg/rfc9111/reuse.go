@@ -108,6 +108,8 @@ func Evaluate(req Request, resp Response, p Policy, now time.Time) Reuse {
 }
 
 func (r Reuse) forward(v Verdict, fwd, detail string) Reuse {
-	r.Verdict, r.Fwd, r.Detail = v, fwd, detail
+	r.Verdict = v
+	r.Fwd = fwd
+	r.Detail = detail
 	return r
 }

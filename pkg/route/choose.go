@@ -193,9 +193,13 @@ var nat64, localNAT64 = netip.MustParsePrefix("64:ff9b::/96"), netip.MustParsePr
 // work, so a client of 6to4 or Teredo counts as IPv6.
 func (c *chooser) obstacle(s *state) string {
 	client := c.q.Client
-	down, obstacle, outage := s.NoV6, s.ObstacleV6, "not reachable over IPv6"
+	down := s.NoV6
+	obstacle := s.ObstacleV6
+	outage := "not reachable over IPv6"
 	if client.Is4() || nat64.Contains(client) || localNAT64.Contains(client) {
-		down, obstacle, outage = s.NoV4, s.ObstacleV4, "not reachable over IPv4"
+		down = s.NoV4
+		obstacle = s.ObstacleV4
+		outage = "not reachable over IPv4"
 	}
 
 	switch {

@@ -145,7 +145,9 @@ func (n *networks) find(a netip.Addr) int32 {
 	if len(s.starts) == 0 {
 		return -1
 	}
-	at, low, high := number(a), 0, len(s.starts)
+
+	at := number(a)
+	low, high := 0, len(s.starts)
 	for low < high { // find the first range that starts after at
 		if mid := (low + high) / 2; at.less(s.starts[mid]) {
 			high = mid

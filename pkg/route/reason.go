@@ -46,7 +46,8 @@ func (d Decision) Reason() string {
 		return ""
 	}
 
-	nearest, which, would := string(d.Nearest), "nearest", " would be nearer"
+	nearest := string(d.Nearest)
+	which, would := "nearest", " would be nearer"
 	if d.spiller >= 0 {
 		which, would = "next", " would be next"
 	}

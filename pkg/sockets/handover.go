@@ -121,7 +121,8 @@ func (s *Set) startSuccessor(passed *offer) (*exec.Cmd, net.Conn, error) {
 
 	cmd := exec.Command(os.Args[0], os.Args[1:]...) // os.Executable would miss a changed symbolic link
 	cmd.Env = append(os.Environ(), handoverVariable+"=1")
-	cmd.Stdout, cmd.Stderr, cmd.ExtraFiles = os.Stdout, os.Stderr, []*os.File{remote}
+	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
+	cmd.ExtraFiles = []*os.File{remote}
 	defer func() {
 		for _, f := range cmd.ExtraFiles {
 			f.Close()

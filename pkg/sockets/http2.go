@@ -116,7 +116,9 @@ func (f *framePosition) advance(p []byte) {
 	for len(p) > 0 {
 		skipped := min(f.payload, len(p))
 		copied := copy(f.header[f.filled:], p[skipped:])
-		f.payload, f.filled, p = f.payload-skipped, f.filled+copied, p[skipped+copied:]
+		f.payload -= skipped
+		f.filled += copied
+		p = p[skipped+copied:]
 		if f.filled < len(f.header) {
 			return
 		}

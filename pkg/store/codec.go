@@ -138,7 +138,10 @@ type reader struct {
 // response parses the rest of the record as a Response.
 func (r *reader) response() (*Response, error) {
 	out := &Response{Status: int(r.varint()), RequestTime: r.time(), ResponseTime: r.time()}
-	lines, tags, vary := r.count(), r.count(), r.count()
+
+	lines := r.count()
+	tags := r.count()
+	vary := r.count()
 	if lines+tags+vary > len(r.rest) { // each takes at least one byte
 		return nil, errLengths
 	}

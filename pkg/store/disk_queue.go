@@ -97,7 +97,10 @@ type diskQueue struct {
 
 func (q *diskQueue) init() {
 	q.wake, q.advanced = make(chan struct{}, 1), make(chan struct{})
-	q.writes, q.removals, q.failed = map[fileName]*diskWrite{}, map[fileName]uint64{}, map[fileName]uint64{}
+
+	q.writes = map[fileName]*diskWrite{}
+	q.removals = map[fileName]uint64{}
+	q.failed = map[fileName]uint64{}
 }
 
 func (q *diskQueue) versionOf(name fileName) *atomic.Uint32 {

@@ -19,7 +19,8 @@ func Ungrouped(text string) string {
 		return ""
 	}
 
-	whole, fraction, unit := match[1], match[2], match[3]
+	whole, fraction := match[1], match[2]
+	unit := match[3]
 	if unit != "" && strings.Count(whole, ".") == 1 {
 		return ""
 	}

@@ -199,7 +199,10 @@ func (c *conn) announceHits() {
 	b := frame{0, http2.FrameHeaders, endHeaders | endStream, c.lastHit}.appendTo(c.forward.AvailableBuffer())
 	// The reset closes the stream even if the server's rejection has to wait for a slow client.
 	c.forward.Write(appendReset(b, c.lastHit, http2.ErrCodeCancel))
-	c.lastPassed, c.doubtful, c.announced = c.lastHit, false, c.now
+
+	c.lastPassed = c.lastHit
+	c.doubtful = false
+	c.announced = c.now
 }
 
 func (c *conn) widenWindow(increment int64) {

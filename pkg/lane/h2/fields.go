@@ -28,7 +28,11 @@ func (b *fieldBlock) init(tableSize uint32, limit int) {
 }
 
 func (b *fieldBlock) begin() {
-	b.size, b.encoded, b.regular, b.malformed = 0, 0, false, false
+	b.size = 0
+	b.encoded = 0
+	b.regular = false
+	b.malformed = false
+
 	b.decoder.SetEmitEnabled(true)
 }
 

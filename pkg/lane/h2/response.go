@@ -48,7 +48,8 @@ func appendResponse(b []byte, stream uint32, block, body []byte) []byte {
 	for len(body) > 0 {
 		b = append(f.appendTo(b), payload...)
 		n := min(len(body), minFrameSize)
-		f, payload, body = frame{n, http2.FrameData, 0, stream}, body[:n], body[n:]
+		f = frame{n, http2.FrameData, 0, stream}
+		payload, body = body[:n], body[n:]
 	}
 	f.flags |= endStream
 	return append(f.appendTo(b), payload...)

@@ -42,7 +42,9 @@ func (a *Authority) Sign(c *x509.Certificate, until time.Time) (*x509.Certificat
 		a.t.Fatal(err)
 	}
 	a.last++
-	c.SerialNumber, c.NotBefore, c.NotAfter = big.NewInt(a.last), time.Now().Add(-2*time.Hour), until
+	c.SerialNumber = big.NewInt(a.last)
+	c.NotBefore, c.NotAfter = time.Now().Add(-2*time.Hour), until
+
 	parent, signer := a.Cert, a.key
 	if parent == nil {
 		parent, signer = c, key

@@ -240,7 +240,11 @@ func (s *Store) take(step Step, target key) (ring, error) {
 	if err := writefile.Replace(s.path(), data, 0o600); err != nil {
 		return nil, fmt.Errorf("the node cannot save the key: %w", err)
 	}
-	s.file, s.saved, s.onDisk, s.unreadable = file, &next, data, nil
+
+	s.file = file
+	s.saved = &next
+	s.onDisk = data
+	s.unreadable = nil
 
 	s.config.Logger.Info("saved a step of the gossip key's rotation", "step", string(step), "key", target.fingerprint())
 	return keys, s.config.Apply(keys.secrets())

@@ -124,7 +124,10 @@ func (s *Service) offer(_ context.Context, c call) (any, error) {
 		return nil, err
 	}
 
-	o.Region, o.Seen, o.Resumed = c.invitation.Region, c.from, c.invitation.State == Used
+	o.Region = c.invitation.Region
+	o.Seen = c.from
+	o.Resumed = c.invitation.State == Used
+
 	for _, i := range s.recentlyUsed(c.invitation.ID) {
 		if i.Gossip.Addr() != c.from {
 			o.TakenNames = append(o.TakenNames, i.Node)

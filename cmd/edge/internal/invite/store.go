@@ -188,7 +188,11 @@ func (s store) read(id string, now time.Time) (record, error) {
 		if json.Unmarshal(data, &e) != nil || e.State != Used { // a damaged file must not open the invitation again
 			e.State = Revoked
 		}
-		r.State, r.Ended, r.Node, r.Gossip = e.State, cmp.Or(e.Time, r.Expires), e.Node, e.Gossip
+
+		r.State = e.State
+		r.Ended = cmp.Or(e.Time, r.Expires)
+		r.Node = e.Node
+		r.Gossip = e.Gossip
 		r.claimHash, r.RegionRemoved = e.ClaimHash, e.RegionRemoved
 	case !errors.Is(err, fs.ErrNotExist):
 		return record{}, err

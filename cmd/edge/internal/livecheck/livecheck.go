@@ -99,7 +99,9 @@ func Run(ctx context.Context, cfg Config) []Result {
 	results := slices.Concat(each(checks, func(run check) []Result { return run(ctx) })...)
 
 	for i, r := range results {
-		results[i].Subject, results[i].Detail, results[i].Advice = oneLine(r.Subject), oneLine(r.Detail), oneLine(r.Advice)
+		results[i].Subject = oneLine(r.Subject)
+		results[i].Detail = oneLine(r.Detail)
+		results[i].Advice = oneLine(r.Advice)
 	}
 	return results
 }

@@ -83,7 +83,8 @@ func (c *certificate) load(now time.Time) error {
 		return err
 	}
 
-	old, begins, ends := c.current.Load(), pair.Leaf.NotBefore, pair.Leaf.NotAfter
+	old := c.current.Load()
+	begins, ends := pair.Leaf.NotBefore, pair.Leaf.NotAfter
 	switch {
 	case now.Before(ends) && !now.Before(begins):
 	case old != nil && now.Before(old.Leaf.NotAfter):

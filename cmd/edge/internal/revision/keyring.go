@@ -48,7 +48,9 @@ func (k *keyring) readFiles(file Keys, fileErr error) {
 	chosen, k.chosenErr = readChosen(k.dir)
 	k.chosen = len(chosen) > 0
 	if k.chosen {
-		k.state.Chosen, k.state.ChosenOver, k.stateErr = chosen, k.state.File, nil
+		k.state.Chosen = chosen
+		k.state.ChosenOver = k.state.File
+		k.stateErr = nil
 	}
 }
 

@@ -37,7 +37,9 @@ func newView(a authority, history History, folder *region.Map, self region.Name)
 
 		m, err := r.Revision.Files.Map()
 		if err == nil {
-			v.applied, v.m, settled = r, m, r.Revision.Settled
+			v.applied = r
+			v.m = m
+			settled = r.Revision.Settled
 			break
 		}
 		if v.unusable == nil {

@@ -114,7 +114,9 @@ func (t totals) size(of func(*status.Figures) *status.CacheSize) cell {
 	for _, f := range t.list {
 		if c := of(f); c != nil {
 			known = true
-			sum.Bytes, sum.Limit, sum.Entries = sum.Bytes+c.Bytes, sum.Limit+c.Limit, sum.Entries+c.Entries
+			sum.Bytes += c.Bytes
+			sum.Limit += c.Limit
+			sum.Entries += c.Entries
 		}
 	}
 	if !known {
@@ -179,7 +181,9 @@ func worstOrigin(list []*status.Figures) (c cell) {
 		if len(f.Origins) == 0 {
 			continue
 		}
-		text, state, more := "unreachable", "unreachable", ""
+
+		text, state := "unreachable", "unreachable"
+		var more string
 		for i, o := range f.Origins {
 			if o.State == "serving" {
 				text, state = "serving", "serving"
@@ -196,6 +200,7 @@ func worstOrigin(list []*status.Figures) (c cell) {
 				break
 			}
 		}
+
 		if !seen || state == "unreachable" {
 			c = cell{Text: text, More: more, Sign: state, State: true}
 		}

@@ -81,7 +81,8 @@ func (v *View) own() *status.Figures {
 }
 
 func (v *View) nodesLine() string {
-	serving, all, isUniform := 0, 0, true
+	var serving, all int
+	isUniform := true
 	version := ""
 
 	for _, n := range v.Nodes {

@@ -14,7 +14,11 @@ import (
 )
 
 // The states in visitors' words.
-const working, paused, down = "working", "paused", "down"
+const (
+	working = "working"
+	paused  = "paused"
+	down    = "down"
+)
 
 func stateWord(state string) string { return strings.ToLower(display.StateWord(state)) }
 
@@ -117,13 +121,17 @@ func (v *View) regionStory(e status.Event) story {
 	case s.state == down:
 		s.Text, s.Lasts = name+" went down.", true
 	case s.byOperator:
-		s.Text, s.Lasts, s.state = "An operator paused "+name+".", true, paused
+		s.Text = "An operator paused " + name + "."
+		s.Lasts = true
+		s.state = paused
 	case s.state == paused:
 		s.Text, s.Lasts = name+" was paused.", true
 	case e.To == "overloaded": // it still works
 		s.back, s.state = name, working
 	default:
-		s.Text, s.back, s.state = name+" came online.", name, working
+		s.Text = name + " came online."
+		s.back = name
+		s.state = working
 	}
 	return s
 }

@@ -165,7 +165,8 @@ func separate(spots []*spot) (compared int) {
 				}
 
 				if d < 0.01 { // same position: pick a fixed direction per pair
-					dx, dy, d = math.Cos(float64(i*7+j)), math.Sin(float64(i*7+j)), 1
+					dx, dy = math.Cos(float64(i*7+j)), math.Sin(float64(i*7+j))
+					d = 1
 				}
 				push := (least - min(d, least) + 0.1) / 2
 				if a.fixed || b.fixed {

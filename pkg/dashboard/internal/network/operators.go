@@ -63,7 +63,10 @@ func (o *operators) drain(kind, name string) *drainRow {
 	row := &drainRow{Kind: kind, Name: name}
 	for _, d := range o.Drains {
 		if d.Kind == kind && d.Name == name {
-			row.InForce, row.By, row.Why, row.Until = true, d.By, d.Why, d.Until
+			row.InForce = true
+			row.By = d.By
+			row.Why = d.Why
+			row.Until = d.Until
 		}
 	}
 	return row

@@ -93,7 +93,8 @@ func (p *plot) drawLines(lines []graphLine, unit string, outages []outage) {
 				continue
 			}
 
-			l.end, l.EndX, l.EndY = i, p.percent(float64(i)), p.y(*value)
+			l.end = i
+			l.EndX, l.EndY = p.percent(float64(i)), p.y(*value)
 			l.Latest = readable(*value) + unit
 			switch {
 			case i > 0 && l.values[i-1] != nil:

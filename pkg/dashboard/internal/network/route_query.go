@@ -42,8 +42,12 @@ func (v *View) newRouteQuery(a *status.Asked) (q routeQuery) {
 		return q
 	}
 
-	q.Addr, q.Country, q.Error, q.Explanation, q.Point = display.Truncate(a.Addr), a.Country, a.Error, a.Explanation,
-		a.Point
+	q.Addr = display.Truncate(a.Addr)
+	q.Country = a.Country
+	q.Error = a.Error
+	q.Explanation = a.Explanation
+	q.Point = a.Point
+
 	if rest, ok := strings.CutPrefix(q.Error, "addr is "); ok { // the form does not show the parameter's name
 		q.Error = "That is " + rest
 	}

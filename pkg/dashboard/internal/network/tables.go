@@ -75,7 +75,10 @@ func (v *View) rows() {
 		for _, tier := range tiers {
 			row.Tiers = append(row.Tiers, sum.tier(tier))
 		}
-		row.Requests, row.P99, row.Hits = sum.requests(), sum.p99(), sum.hits()
+
+		row.Requests = sum.requests()
+		row.P99 = sum.p99()
+		row.Hits = sum.hits()
 		row.Figures = v.figures(row, sum)
 
 		v.Regions, v.rowOf[g.Name] = append(v.Regions, row), row

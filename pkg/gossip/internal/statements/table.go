@@ -194,7 +194,14 @@ func (t *Table) rejectStale(now time.Time, old *entry, s *record) {
 // makeTombstone turns an ended entry into a tombstone that lasts until e.tombstoneUntil.
 func (t *Table) makeTombstone(e *entry) {
 	t.account(&e.record, -1)
-	e.withdrawn, e.value, e.end, e.expired, e.orphanedAt, e.mine = true, nil, e.tombstoneUntil, false, time.Time{}, false
+
+	e.withdrawn = true
+	e.value = nil
+	e.end = e.tombstoneUntil
+	e.expired = false
+	e.orphanedAt = time.Time{}
+	e.mine = false
+
 	t.account(&e.record, 1)
 }
 
@@ -216,7 +223,10 @@ func (t *Table) reclaim(now time.Time, s record, old *entry) bool {
 	case s.withdrawn || s.left > 0 || t.inheriting:
 		return false
 	default:
-		s.withdrawn, s.value, s.left, s.version = true, nil, tombstoneTime, t.clock+1
+		s.withdrawn = true
+		s.value = nil
+		s.left = tombstoneTime
+		s.version = t.clock + 1
 		if !t.fits(&s, old) {
 			return false
 		}

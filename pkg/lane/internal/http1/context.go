@@ -104,7 +104,10 @@ type watcher struct {
 
 func (w *watcher) begin(c *Conn, request *requestContext, spare []byte) {
 	w.mu.Lock()
-	w.conn, w.request, w.spare, w.inherited = c, request, spare, true
+	w.conn = c
+	w.request = request
+	w.spare = spare
+	w.inherited = true
 	w.mu.Unlock()
 }
 
@@ -159,7 +162,10 @@ func (w *watcher) setDeadline(t time.Time) error {
 
 // start begins the read. The caller holds w.mu.
 func (w *watcher) start() {
-	received, request, spare, stream := make(chan int, 1), w.request, w.spare, w.conn.Stream
+	received := make(chan int, 1)
+	request := w.request
+	spare := w.spare
+	stream := w.conn.Stream
 	w.received = received
 
 	go func() {
@@ -180,7 +186,12 @@ func (w *watcher) start() {
 func (w *watcher) end() (n int, watched bool) {
 	w.mu.Lock()
 	received, socket := w.received, w.conn.Socket
-	w.request, w.spare, w.received, w.wanted, w.expires = nil, nil, nil, false, false
+
+	w.request = nil
+	w.spare = nil
+	w.received = nil
+	w.wanted = false
+	w.expires = false
 	w.mu.Unlock()
 
 	if received == nil {
