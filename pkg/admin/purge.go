@@ -54,15 +54,18 @@ func readPurge(body io.Reader) (request purge.Request, err error) {
 func decodePurge(text []byte, request *purge.Request) error {
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.DisallowUnknownFields()
-	var mismatch *json.UnmarshalTypeError
-	switch err := decoder.Decode(request); {
-	case err == io.EOF:
+
+	err := decoder.Decode(request)
+	if err == io.EOF {
 		return errors.New("it is empty")
-	case errors.As(err, &mismatch) && mismatch.Field != "":
+	}
+	if mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && mismatch.Field != "" {
 		return fmt.Errorf("unexpected %s in %s", mismatch.Value, mismatch.Field)
-	case err != nil:
+	}
+	if err != nil {
 		return err
 	}
+
 	if _, err := decoder.Token(); err != io.EOF {
 		return errors.New("text follows the JSON object")
 	}

@@ -173,12 +173,16 @@ func (k *call) connected(info httptrace.GotConnInfo) {
 
 // sent reports whether the source may have got a part of the request.
 func (k *call) sent(err error) bool {
-	var dial *net.OpError
-	switch c := k.used.Load(); {
-	case k.seeking.Load() && !k.try.connected.Load(), errors.As(err, &dial) && dial.Op == "dial":
+	conn := k.used.Load()
+	if k.seeking.Load() && !k.try.connected.Load() {
 		return false
-	case c != nil && !k.shared.Load():
-		return c.written.Load() > 0
+	}
+	if opErr, ok := errors.AsType[*net.OpError](err); ok && opErr.Op == "dial" {
+		return false
+	}
+
+	if conn != nil && !k.shared.Load() {
+		return conn.written.Load() > 0
 	}
 	return true
 }
@@ -250,7 +254,9 @@ func trimNames(h http.Header) {
 			continue
 		}
 		delete(h, name)
-		switch name = http.CanonicalHeaderKey(strings.TrimRight(name, " \t")); name {
+
+		name = http.CanonicalHeaderKey(strings.TrimRight(name, " \t"))
+		switch name {
 		case "Content-Length", "Transfer-Encoding": // the body was read without them
 		default:
 			h[name] = append(h[name], values...)

@@ -271,9 +271,16 @@ func (w *walk) untilHedge() time.Duration {
 		return 0
 	case waited < usual:
 		return usual - waited
-	case !t.connected.Load() && waited >= wait/2, w.silent.hedge(t.source.Name, t.began):
+	case !t.connected.Load() && waited >= wait/2:
 		return 0
-	case waited < wait:
+	}
+
+	mayHedge := w.silent.hedge(t.source.Name, t.began) // may take from the hedge budget
+	if mayHedge {
+		return 0
+	}
+
+	if waited < wait {
 		return min(hedgeAgain, wait-waited)
 	}
 	if heard := w.silent.lastHeard(t.source.Name); heard.After(t.began) {

@@ -182,9 +182,14 @@ func (c *conn) run(p []byte) (int, error) {
 			continue
 		case err == nil:
 			return c.n, c.out
-		case errors.Is(err, os.ErrDeadlineExceeded) && c.firedEarly():
-			continue
-		case err != io.EOF || (c.ours && c.n < peeked):
+		case errors.Is(err, os.ErrDeadlineExceeded):
+			extended := c.firedEarly()
+			if extended {
+				continue
+			}
+		}
+
+		if err != io.EOF || (c.ours && c.n < peeked) {
 			c.n = 0 // net/http responds to a partial head only after EOF
 		}
 		return c.n, err

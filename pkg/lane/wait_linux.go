@@ -44,13 +44,20 @@ func (c *conn) receive() error {
 // readable reads until the socket is drained and reports whether receive is done.
 func (c *conn) readable(fd uintptr) bool {
 	for {
-		switch n, drained, err := c.readNow(fd, c.p[c.n:]); {
-		case err != nil && !drained:
+		n, drained, err := c.readNow(fd, c.p[c.n:])
+		if err != nil && !drained {
 			c.err = err
 			return true
-		case n > 0 && c.received(fd, n):
-			return true
-		case drained:
+		}
+
+		if n > 0 {
+			done := c.received(fd, n)
+			if done {
+				return true
+			}
+		}
+
+		if drained {
 			return false
 		}
 	}

@@ -100,7 +100,8 @@ func (c *changes) regions() {
 			c.add(e, "%s is a new region, announced by its own nodes; it is %s", r.Name, r.State)
 		case before == nil:
 			c.add(e, "%s is a new region; it is %s", r.Name, r.State)
-		case c.drained(e, string(r.Name), before.Drained, r.Drained):
+		case before.Drained != r.Drained:
+			c.drainChanged(e, string(r.Name), r.Drained)
 		case before.State != r.State && r.State == "serving":
 			c.add(e, "%s is serving", r.Name)
 		case before.State != r.State && r.Why != "":
@@ -116,12 +117,9 @@ func (c *changes) regions() {
 	}
 }
 
-// drained adds an event if the drain of a region or node changed, and reports whether it did. e.To is the new
-// state.
-func (c *changes) drained(e status.Event, name, before, now string) bool {
+// drainChanged adds the event for a region or node whose drain has changed. e.To is the new state.
+func (c *changes) drainChanged(e status.Event, name, now string) {
 	switch {
-	case before == now:
-		return false
 	case now != "":
 		e.Kind = status.Drained
 		c.add(e, "%s is drained %s", name, now)
@@ -135,14 +133,14 @@ func (c *changes) drained(e status.Event, name, before, now string) bool {
 		e.Kind = status.Resumed
 		c.add(e, "%s is no longer drained; it is %s", name, e.To)
 	}
-	return true
 }
 
 // node adds the events of a node that is a member in both reports.
 func (c *changes) node(before, n *status.Node) {
 	e := status.Event{Kind: status.State, Region: n.Region, Node: n.Name, To: n.State}
 	switch {
-	case c.drained(e, n.Name, before.Drained, n.Drained):
+	case before.Drained != n.Drained:
+		c.drainChanged(e, n.Name, n.Drained)
 	case before.State == n.State, n.State == unknown, before.State == unknown && n.State == "serving":
 	case n.State == "serving":
 		c.add(e, "%s is serving", n.Name)

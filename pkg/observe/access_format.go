@@ -130,7 +130,9 @@ func appendField(b []byte, name, s string) []byte {
 	b = append(append(append(b, `,"`...), name...), `":"`...)
 	for b, s = appendPlain(b, s); s != ""; b, s = appendPlain(b, s) {
 		r, size := utf8.DecodeRuneInString(s)
-		switch s = s[size:]; {
+		s = s[size:]
+
+		switch {
 		case r == '"' || r == '\\':
 			b = append(b, '\\', byte(r))
 		case r < 0xA0 || r == '\u2028' || r == '\u2029': // control characters and line separators

@@ -9,9 +9,9 @@ import (
 
 // Status returns the HTTP status for the error of a purge.
 func Status(err error) int {
-	var invalid *RequestError
+	invalid, isInvalid := errors.AsType[*RequestError](err)
 	switch {
-	case !errors.As(err, &invalid):
+	case !isInvalid:
 		return http.StatusServiceUnavailable
 	case invalid.TooLarge:
 		return http.StatusRequestEntityTooLarge

@@ -74,8 +74,10 @@ func readOnce(dir string) []file {
 		case !e.Type().IsRegular():
 			files = append(files, nestedFiles(f.path)...)
 			continue
-		case !hasWrongExtension(f):
-			continue
+		default:
+			if !hasWrongExtension(f) {
+				continue
+			}
 		}
 		files = append(files, f)
 	}
@@ -102,10 +104,10 @@ func nestedFiles(dir string) (files []file) {
 		base := strings.ToLower(filepath.Base(f.path))
 		setAside := strings.HasPrefix(base, ".") || slices.Contains(backupExtensions, "."+base)
 
-		switch {
-		case setAside && e.IsDir():
+		if setAside && e.IsDir() {
 			return fs.SkipDir
-		case !setAside && isYAML(filepath.Ext(base)) && hasKeys(f.path, regionKeys):
+		}
+		if !setAside && isYAML(filepath.Ext(base)) && hasKeys(f.path, regionKeys) {
 			files = append(files, f)
 		}
 		return nil

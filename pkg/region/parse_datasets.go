@@ -138,8 +138,13 @@ func (d *doc) fits(n *yaml.Node, path string, limit int) bool {
 func (d *doc) origins(n *yaml.Node, path string) (list []Origin) {
 	const advice = "write a list: [" + exampleOrigin + "]"
 
+	if n == nil {
+		return nil
+	}
+
+	fits := d.fits(n, path, maxOrigins)
 	switch {
-	case n == nil, !d.fits(n, path, maxOrigins):
+	case !fits:
 		return nil
 	case n.Kind != yaml.SequenceNode:
 		d.fail(n, advice, "%s is %s, not a list", path, kind(n))

@@ -12,7 +12,8 @@ import (
 func VaryFields(h http.Header) (fields []string, any bool) {
 	for _, line := range h["Vary"] {
 		for name := range strings.SplitSeq(line, ",") {
-			switch name = strings.Trim(name, " \t"); name {
+			name = strings.Trim(name, " \t")
+			switch name {
 			case "":
 			case "*":
 				any = true

@@ -140,7 +140,8 @@ type network uint64
 const ipv6Flag network = 1 << 48
 
 func networkOf(a netip.Addr) (network, bool) {
-	switch a = a.Unmap(); {
+	a = a.Unmap()
+	switch {
 	case a.Is4():
 		b := a.As4()
 		return network(b[0])<<16 | network(b[1])<<8 | network(b[2]), true

@@ -34,10 +34,10 @@ func (k socket) warnOfMissingFamily(logger *slog.Logger) {
 	}
 	logger = logger.With("network", k.bound.Network(), "address", k.bound.String())
 
-	switch {
-	case bound.Addr().Is4() && hasIPv6():
+	if bound.Addr().Is4() && hasIPv6() {
 		logger.Warn("this socket from systemd does not serve IPv6 clients; write " + line + " in the socket unit")
-	case bound.Addr().Is6() && onlyIPv6(k.conn):
+	}
+	if bound.Addr().Is6() && onlyIPv6(k.conn) {
 		logger.Warn("this socket from systemd does not serve IPv4 clients; write BindIPv6Only=both in the socket unit")
 	}
 }

@@ -174,8 +174,11 @@ func (w *diskWriter) lock() (*os.File, error) {
 		w.markChangedShards(shardUnknown)
 	case w.needSurvey:
 		w.markChangedShards(shardEstimated)
-	case w.blobsChanged.Swap(false):
-		w.ledger.overhead = w.folder.overhead()
+	default:
+		blobsChanged := w.blobsChanged.Swap(false)
+		if blobsChanged {
+			w.ledger.overhead = w.folder.overhead()
+		}
 	}
 
 	w.ledger.limit = cmp.Or(w.config.Bytes, w.ledger.limit)

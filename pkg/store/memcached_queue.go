@@ -151,8 +151,11 @@ func (q *queue) run(ctx context.Context, grace time.Duration, apply func(context
 			wake.After(ctx, gatherTime)
 		case ctx.Err() == nil:
 			q.awaitWork(ctx)
-		case q.stopIfEmpty():
-			return
+		default:
+			stopped := q.stopIfEmpty()
+			if stopped {
+				return
+			}
 		}
 	}
 

@@ -91,18 +91,18 @@ func (c *clientCall) end(err error) {
 }
 
 func (c *clientCall) classify(err error) string {
-	var (
-		network net.Error
-		lookup  *net.DNSError
-	)
-	switch cause := context.Cause(c.ctx); {
-	case errors.Is(cause, context.DeadlineExceeded), errors.As(err, &network) && network.Timeout():
+	cause := context.Cause(c.ctx)
+	network, isNetwork := errors.AsType[net.Error](err)
+	_, isLookup := errors.AsType[*net.DNSError](err)
+
+	switch {
+	case errors.Is(cause, context.DeadlineExceeded), isNetwork && network.Timeout():
 		return "timeout"
 	case cause != nil && c.errorType != nil:
 		return c.errorType(cause)
 	case cause != nil:
 		return ""
-	case errors.As(err, &lookup):
+	case isLookup:
 		return "dns"
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return "connection_refused"

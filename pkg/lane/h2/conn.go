@@ -66,13 +66,25 @@ func (c *conn) Read(p []byte) (n int, err error) {
 		case c.verbatim > 0:
 			n, err = c.readVerbatim(p[:min(len(p), c.verbatim)])
 			c.verbatim -= n
-		case c.nextFrame():
-		case c.grant():
 		default:
-			err = c.fill()
+			err = c.step()
 		}
 	}
 	return n, err
+}
+
+// step handles the next frame, or else grants flow-control credit, or else waits for input.
+func (c *conn) step() error {
+	handled := c.nextFrame()
+	if handled {
+		return nil
+	}
+
+	granted := c.grant()
+	if granted {
+		return nil
+	}
+	return c.fill()
 }
 
 func (c *conn) readVerbatim(p []byte) (int, error) {

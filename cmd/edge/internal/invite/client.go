@@ -132,12 +132,16 @@ func (c *Client) post(ctx context.Context, path string, a Application, result an
 
 // decodeResponse does not repeat a malformed body, which may hold keys.
 func decodeResponse(status int, data []byte, result any) error {
-	var f failure
-	switch {
-	case status == http.StatusOK && json.Unmarshal(data, result) == nil:
-		return nil
-	case status != http.StatusOK && json.Unmarshal(data, &f) == nil && f.Error != "":
-		return errors.New(f.Error)
+	if status == http.StatusOK {
+		if err := json.Unmarshal(data, result); err == nil {
+			return nil
+		}
+	} else {
+		var f failure
+		if err := json.Unmarshal(data, &f); err == nil && f.Error != "" {
+			return errors.New(f.Error)
+		}
 	}
+
 	return fmt.Errorf("the inviting node sent an unknown response with status %d; run one version of edge on both", status)
 }

@@ -135,8 +135,10 @@ func (c *checker) outsideAddresses() []netip.Addr {
 func checkExposure(addresses []netip.Addr, port, harm string, isOpen func(address string) bool) Result {
 	results := each(addresses, func(a netip.Addr) Result {
 		address := net.JoinHostPort(a.String(), port)
+		open := isOpen(address)
+
 		switch {
-		case !isOpen(address):
+		case !open:
 			return ok("closed")
 		case a.IsPrivate():
 			return warning("%s %s, within its private network", address, harm)
