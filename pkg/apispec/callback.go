@@ -23,9 +23,10 @@ func ValidCallback(s string) bool {
 			return false
 		}
 		for i := range len(name) {
-			switch c := name[i]; {
-			case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', '0' <= c && c <= '9', c == '_', c == '$':
-			default:
+			c := name[i]
+			isLetter := ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z')
+			isDigit := '0' <= c && c <= '9'
+			if !isLetter && !isDigit && c != '_' && c != '$' {
 				return false
 			}
 		}

@@ -54,11 +54,13 @@ func appendAsked(types []string, method, parameter, suffixType string, h http.He
 		var m member
 		m, rest = nextMember(rest)
 
-		switch {
-		case m.name == "":
-		case m.hasQ:
+		if m.name == "" {
+			continue
+		}
+
+		if m.hasQ {
 			add(m.name, m.q)
-		default:
+		} else {
 			places++
 			add(m.name, accept-places/1000)
 		}

@@ -23,8 +23,11 @@ func advise(w route.World, addresses map[region.Name][]Address, old map[region.N
 	}
 	all := map[region.Name]string{}
 	for _, r := range w.Map.Regions() {
+		if r.State != region.Serving && r.State != region.Canary {
+			continue
+		}
+
 		switch list := addresses[r.Name]; {
-		case r.State != region.Serving && r.State != region.Canary:
 		case !w.Status[r.Name].Serving:
 			all[r.Name] = old[r.Name]
 		case len(list) == 0:

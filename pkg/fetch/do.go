@@ -218,11 +218,13 @@ func (w *walk) cancelAttempts() {
 		w.hedge(w.won)
 	}
 	for _, t := range w.tries {
-		switch {
-		case t.ended:
-		case t.trial:
+		if t.ended {
+			continue
+		}
+
+		if t.trial {
 			t.endSoon()
-		default:
+		} else {
 			t.cancel(nil)
 		}
 	}

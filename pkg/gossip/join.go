@@ -135,8 +135,11 @@ func (g *Gossip) join(ctx context.Context) {
 func (m *members) peers() (living map[netip.AddrPort]bool, dead []netip.AddrPort) {
 	living = map[netip.AddrPort]bool{}
 	for _, n := range m.list() {
+		if n.Self {
+			continue
+		}
+
 		switch {
-		case n.Self:
 		case n.State == Alive || n.State == Suspect:
 			living[n.Addr] = true
 		case n.State == Dead:

@@ -57,6 +57,7 @@ func (c *conn) readNow(fd uintptr, p []byte) (n int, drained bool, err error) {
 	for {
 		switch n, more, errno := c.recv(fd, p); {
 		case errno == syscall.EINTR:
+			continue
 		case errno == syscall.EAGAIN:
 			return 0, true, errDrained
 		case errno != 0:

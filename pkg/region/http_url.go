@@ -35,8 +35,11 @@ func (d *doc) httpURL(n *yaml.Node, url string) string {
 		name = "[" + name + "]"
 	}
 	base, _ := d.baseURL(n, "http_url", "http://"+name)
+	if base == "" || url == "" { // already reported
+		return ""
+	}
+
 	switch {
-	case base == "" || url == "": // already reported
 	case !strings.HasPrefix(url, "https://"):
 		d.fail(n, "write url: https://"+name+", or remove http_url", "http_url requires an https url, but url is %s", url)
 	case !strings.HasPrefix(base, "http://"):

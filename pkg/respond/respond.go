@@ -139,12 +139,13 @@ func (a *response) vary(line string) {
 	have := strings.Join(a.h["Vary"], ", ")
 	for name := range strings.SplitSeq(line, ",") {
 		name = strings.TrimSpace(name)
+		if name == "" || listed(have, name) {
+			continue
+		}
 
-		switch {
-		case name == "", listed(have, name):
-		case have == "":
+		if have == "" {
 			have = name
-		default:
+		} else {
 			have += ", " + name
 		}
 	}

@@ -57,9 +57,10 @@ func Evaluate(req Request, resp Response, p Policy, now time.Time) Reuse {
 	r.TTL = lifetime - r.Age
 	fresh, staleness := r.TTL > 0, -r.TTL
 
-	switch { // methods that can use a stored response (§4)
-	case req.Method == http.MethodGet, req.Method == http.MethodHead, p.StoreUnsafe && req.Method == http.MethodPost:
-	default:
+	// Only these methods can use a stored response (§4).
+	mayReuse := req.Method == http.MethodGet || req.Method == http.MethodHead ||
+		(p.StoreUnsafe && req.Method == http.MethodPost)
+	if !mayReuse {
 		return r.forward(Miss, "method", "")
 	}
 	if variesByAll(resp.Header) {

@@ -170,8 +170,11 @@ func (cs *Connections) drain(ctx context.Context, grace time.Duration, selected 
 // connection without a request gets it only after the delay.
 func (c *connection) announce(now time.Time, delay time.Duration) {
 	h2 := c.http2.Load()
+	if h2 == nil || c.insisted {
+		return
+	}
+
 	switch {
-	case h2 == nil || c.insisted:
 	case c.announced.IsZero():
 		c.announced = now
 		go h2.announceShutdown(false) // a write can block until the connection closes

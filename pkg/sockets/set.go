@@ -139,13 +139,14 @@ func (s *Set) take(network, address string) (socket, bool) {
 // explain adds a remedy to a bind error if an inherited socket occupies the port.
 func (s *Set) explain(err error, network, address string) error {
 	for _, k := range s.unused {
-		switch {
-		case k.bound.Network() != network || portOf(k.bound.String()) != portOf(address):
-		case k.Activated:
-			return fmt.Errorf("%w; systemd listens on %s, so write the same address here and in the socket unit", err, k.bound)
-		default:
-			return fmt.Errorf("%w; the running process listens on %s, so stop it to make this change", err, k.bound)
+		if k.bound.Network() != network || portOf(k.bound.String()) != portOf(address) {
+			continue
 		}
+
+		if k.Activated {
+			return fmt.Errorf("%w; systemd listens on %s, so write the same address here and in the socket unit", err, k.bound)
+		}
+		return fmt.Errorf("%w; the running process listens on %s, so stop it to make this change", err, k.bound)
 	}
 	return err
 }

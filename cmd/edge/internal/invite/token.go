@@ -88,14 +88,15 @@ var (
 func ParseToken(text string) (Token, error) {
 	text = strings.ToLower(text)
 	_, rest, current := strings.Cut(text, tokenPrefix)
-	switch {
-	case current:
-	case anyVersion.MatchString(text):
-		return Token{}, ErrNewerToken
-	case LooksLikeToken(text):
-		return Token{}, ErrMistyped
-	default:
-		return Token{}, ErrNoToken
+	if !current {
+		switch {
+		case anyVersion.MatchString(text):
+			return Token{}, ErrNewerToken
+		case LooksLikeToken(text):
+			return Token{}, ErrMistyped
+		default:
+			return Token{}, ErrNoToken
+		}
 	}
 
 	// The checksum tells at which word the token ends.

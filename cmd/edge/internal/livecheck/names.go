@@ -187,13 +187,14 @@ func (c *checker) judgeAddress(s site, a netip.Addr, published map[region.Name][
 	}
 
 	for name, addresses := range published {
-		switch {
-		case !slices.Contains(addresses, a):
-		case s.canonical || c.failsOver():
-			return ok("%s", a)
-		default:
-			return failed("%s is an address of region %s", a, name).advise("Point the record to region %s.", c.Node.Region)
+		if !slices.Contains(addresses, a) {
+			continue
 		}
+
+		if s.canonical || c.failsOver() {
+			return ok("%s", a)
+		}
+		return failed("%s is an address of region %s", a, name).advise("Point the record to region %s.", c.Node.Region)
 	}
 
 	switch {

@@ -71,13 +71,14 @@ func judgeUpstream(group originGroup, u *status.Upstream) Result {
 func (g originGroup) mirrorState() apispec.UpstreamState {
 	var states []apispec.UpstreamState
 	for _, o := range g.states {
-		switch {
-		case o.State != string(health.Serving):
-		case o.Upstream == nil || o.Upstream.LocalData:
-			return apispec.UpstreamUp
-		default:
-			states = append(states, o.Upstream.State)
+		if o.State != string(health.Serving) {
+			continue
 		}
+
+		if o.Upstream == nil || o.Upstream.LocalData {
+			return apispec.UpstreamUp
+		}
+		states = append(states, o.Upstream.State)
 	}
 
 	for _, state := range []apispec.UpstreamState{apispec.UpstreamUp, apispec.UpstreamSlow, apispec.UpstreamDown,

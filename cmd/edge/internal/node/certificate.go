@@ -85,12 +85,13 @@ func (c *certificate) load(now time.Time) error {
 
 	old := c.current.Load()
 	begins, ends := pair.Leaf.NotBefore, pair.Leaf.NotAfter
-	switch {
-	case now.Before(ends) && !now.Before(begins):
-	case old != nil && now.Before(old.Leaf.NotAfter):
-		return fmt.Errorf("%s is valid only from %s to %s", c.certFile, begins.UTC().Format(time.RFC3339),
-			ends.UTC().Format(time.RFC3339))
-	default:
+	isValid := now.Before(ends) && !now.Before(begins)
+
+	if !isValid {
+		if old != nil && now.Before(old.Leaf.NotAfter) {
+			return fmt.Errorf("%s is valid only from %s to %s", c.certFile, begins.UTC().Format(time.RFC3339),
+				ends.UTC().Format(time.RFC3339))
+		}
 		c.logger.Warn("the certificate is not currently valid", "file", c.certFile, "from", begins, "to", ends)
 	}
 

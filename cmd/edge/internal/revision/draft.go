@@ -89,11 +89,13 @@ func (b *Base) Return(earlier Record) (Draft, error) {
 
 	_, joined := b.history.withJoins(m, earlier.Revision.Settled)
 	for _, name := range b.Current.Revision.Removed {
-		switch {
-		case d.Files.Has(name), slices.Contains(earlier.Revision.Removed, name):
-		case joined.Has(name):
+		if d.Files.Has(name) || slices.Contains(earlier.Revision.Removed, name) {
+			continue
+		}
+
+		if joined.Has(name) {
 			d.Files[FileName(name)] = joined[FileName(name)]
-		default:
+		} else {
 			d.Readmit = append(d.Readmit, name)
 		}
 	}

@@ -104,9 +104,12 @@ func (r *Roster) observe() map[string]gossip.Node {
 	}
 
 	for name, known := range r.records.byName {
+		if known.removed() {
+			continue
+		}
+
 		n, present := living[name]
 		switch {
-		case known.removed():
 		case present:
 			r.records.noteAbsence(known, time.Time{}, false)
 			r.records.noteVersion(known, n)

@@ -188,8 +188,11 @@ func compareRegions(v *status.Visit) (r comparison) {
 	for _, c := range d.Candidates {
 		other := FindRegion(v.Report.Regions, c.Region)
 
+		if !isFaster(c, best) || other.State == string(region.Retired) || other.State == "canary" {
+			continue
+		}
+
 		switch {
-		case !isFaster(c, best) || other.State == string(region.Retired) || other.State == "canary":
 		case !c.Serving || !Working(other):
 			r.fasterIsDown = true
 		case best.Rule != "" || c.Excluded:

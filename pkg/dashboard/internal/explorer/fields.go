@@ -167,6 +167,7 @@ func (f field) validateValue(given string) string {
 	case f.Lenient && f.Type == apispec.Integer && given != "" && !number[apispec.Integer].MatchString(given):
 		return "The API would misread this value. Enter a whole number" + hint + "."
 	case given == "" || f.Lenient || f.List:
+		return ""
 	case f.Type == apispec.Integer && !number[apispec.Integer].MatchString(given):
 		return "Enter a whole number" + hint + "."
 	case f.Type == apispec.Float && !number[apispec.Float].MatchString(given):

@@ -171,12 +171,14 @@ func permalink(e *apispec.Endpoint, v values, format string) string {
 
 	for _, key := range keys(e) {
 		for _, one := range v[key] {
+			if one == "" {
+				continue
+			}
+
 			pair := escapeQuery(key) + "=" + escapeQuery(one)
-			switch {
-			case one == "":
-			case strings.HasPrefix(key, inBody):
+			if strings.HasPrefix(key, inBody) {
 				body = append(body, pair)
-			default:
+			} else {
 				query = append(query, pair)
 			}
 		}

@@ -49,11 +49,14 @@ func (p *problems) checkOrigins(r *status.Report) {
 		hasData := func(o status.Origin) bool {
 			return (o.Role == status.Leading || o.Role == status.SameData) && o.State != "unreachable"
 		}
-		switch {
-		case !slices.ContainsFunc(origins, func(o status.Origin) bool { return o.Role.Differs() }):
-		case slices.ContainsFunc(origins, hasData):
+		anyDiffers := slices.ContainsFunc(origins, func(o status.Origin) bool { return o.Role.Differs() })
+		if !anyDiffers {
+			continue
+		}
+
+		if slices.ContainsFunc(origins, hasData) {
 			differing = append(differing, n.Name)
-		default:
+		} else {
 			stranded = append(stranded, n.Name)
 		}
 	}

@@ -137,11 +137,13 @@ func (w *watcher) tick() {
 	defer w.mu.Unlock()
 
 	w.ticking = false
-	switch {
-	case !w.wanted || w.received != nil: // no read is needed, or it has begun
-	case w.inherited:
+	if !w.wanted || w.received != nil { // no read is needed, or it has begun
+		return
+	}
+
+	if w.inherited {
 		w.setTimer()
-	default:
+	} else {
 		w.conn.Socket.SetReadDeadline(time.Time{})
 		w.start()
 	}

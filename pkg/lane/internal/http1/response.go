@@ -42,8 +42,11 @@ func (w *response) Header() http.Header {
 
 func (w *response) WriteHeader(status int) {
 	o := w.out
+	if o == nil { // the handler has returned
+		return
+	}
+
 	switch {
-	case o == nil: // the handler has returned
 	case o.status != 0:
 		o.conn.logf("http: superfluous response.WriteHeader call with status %d", status)
 	case status < 100 || status > 999:
