@@ -36,9 +36,9 @@ func newDisk(c Config) *disk {
 
 func (d *disk) path(r record) string { return filepath.Join(d.dir, r.Kind+"-"+r.Name+".json") }
 
-// load reads this CA's records into s and returns the certificates of other CAs. It skips damaged files, because a
+// load reads this CA's records into recs and returns the certificates of other CAs. It skips damaged files, because a
 // peer or the CA can replace them.
-func (d *disk) load(s *records) map[string]*tls.Certificate {
+func (d *disk) load(recs *records) map[string]*tls.Certificate {
 	others := map[string]*tls.Certificate{}
 	root := filepath.Dir(d.dir)
 	files, _ := fs.Glob(os.DirFS(root), "*/*.json") // the pattern is valid
@@ -50,23 +50,23 @@ func (d *disk) load(s *records) map[string]*tls.Certificate {
 		case err != nil:
 			d.logger.Warn("acme: ignored an unreadable file", "file", file, "error", cmp.Or(readErr, err))
 		case filepath.Dir(file) == d.dir:
-			s.merge(r)
+			recs.merge(r)
 		case r.pair != nil && (old == nil || r.pair.Leaf.NotAfter.After(old.Leaf.NotAfter)):
 			others[r.Name] = r.pair
 		}
 	}
-	d.saved = s.all()
+	d.saved = recs.all()
 	return others
 }
 
-// saveAndMerge writes r before it adds r to s, so that a restart cannot lose a certificate that clients have seen. If
-// the write fails, r is added all the same, and save reports the failure.
-func (d *disk) saveAndMerge(s *records, r record) {
+// saveAndMerge writes r before it adds r to recs, so that a restart cannot lose a certificate that clients have seen.
+// If the write fails, r is added all the same, and save reports the failure.
+func (d *disk) saveAndMerge(recs *records, r record) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
 	id := recordID(r.Kind, r.Name)
-	if r.Version <= s.find(id).Version {
+	if r.Version <= recs.find(id).Version {
 		return
 	}
 
@@ -74,18 +74,18 @@ func (d *disk) saveAndMerge(s *records, r record) {
 	if err == nil {
 		d.saved[id] = r
 	}
-	s.merge(r)
+	recs.merge(r)
 }
 
 // save brings the files up to date. Unless force is set, it does nothing for a while after a failure.
-func (d *disk) save(s *records, force bool) {
+func (d *disk) save(recs *records, force bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
 	if !force && time.Since(d.failed) < saveRetry {
 		return
 	}
-	current := s.all()
+	current := recs.all()
 	for id, r := range d.saved {
 		if _, ok := current[id]; !ok {
 			_ = os.Remove(d.path(r)) // the next start tries again

@@ -44,11 +44,11 @@ type issuer struct {
 	validating bool // the current order has reached validation
 }
 
-func newIssuer(c Config, s *records) *issuer {
+func newIssuer(c Config, recs *records) *issuer {
 	return &issuer{
 		config:     c.Account,
-		records:    s,
-		registrar:  &registrar{config: c.Account, records: s, logger: c.Logger},
+		records:    recs,
+		registrar:  &registrar{config: c.Account, records: recs, logger: c.Logger},
 		challenges: c.Challenges,
 		transport: &http.Transport{
 			Proxy:             http.ProxyFromEnvironment,

@@ -85,62 +85,62 @@ type records struct {
 }
 
 // get returns the zero record if there is no such record.
-func (s *records) get(kind, name string) record { return s.find(recordID(kind, name)) }
+func (recs *records) get(kind, name string) record { return recs.find(recordID(kind, name)) }
 
-func (s *records) find(id string) record {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.byID[id]
+func (recs *records) find(id string) record {
+	recs.mu.RLock()
+	defer recs.mu.RUnlock()
+	return recs.byID[id]
 }
 
-func (s *records) all() map[string]record {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return maps.Clone(s.byID)
+func (recs *records) all() map[string]record {
+	recs.mu.RLock()
+	defer recs.mu.RUnlock()
+	return maps.Clone(recs.byID)
 }
 
 // failure returns the record of the failed orders since the name's latest certificate. If no order has failed, its Text
 // is empty.
-func (s *records) failure(name string) record {
-	current := s.get(kindCertificate, name).Version
-	if r := s.get(kindFailure, name); r.Text != "" && r.Replaces == current {
+func (recs *records) failure(name string) record {
+	current := recs.get(kindCertificate, name).Version
+	if r := recs.get(kindFailure, name); r.Text != "" && r.Replaces == current {
 		return r
 	}
 	return record{Kind: kindFailure, Name: name, Replaces: current}
 }
 
 // asLatest parses r and gives it the highest version, even if this node's clock is behind the previous writer's.
-func (s *records) asLatest(r record) (record, error) {
-	r.Version = max(time.Now().UnixNano(), s.get(r.Kind, r.Name).Version+1)
+func (recs *records) asLatest(r record) (record, error) {
+	r.Version = max(time.Now().UnixNano(), recs.get(r.Kind, r.Name).Version+1)
 	err := r.parse()
 	return r, err
 }
 
 // put stores r as the latest version.
-func (s *records) put(r record) error {
-	r, err := s.asLatest(r)
+func (recs *records) put(r record) error {
+	r, err := recs.asLatest(r)
 	if err != nil {
 		return err
 	}
 
-	s.merge(r)
+	recs.merge(r)
 	return nil
 }
 
 // merge stores a parsed record if it is newer than the current one.
-func (s *records) merge(r record) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if id := recordID(r.Kind, r.Name); r.Version > s.byID[id].Version {
-		s.byID[id] = r
+func (recs *records) merge(r record) {
+	recs.mu.Lock()
+	defer recs.mu.Unlock()
+	if id := recordID(r.Kind, r.Name); r.Version > recs.byID[id].Version {
+		recs.byID[id] = r
 	}
 }
 
 // expire removes the records of hostnames that are long out of use.
-func (s *records) expire(now time.Time) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	maps.DeleteFunc(s.byID, func(_ string, r record) bool {
+func (recs *records) expire(now time.Time) {
+	recs.mu.Lock()
+	defer recs.mu.Unlock()
+	maps.DeleteFunc(recs.byID, func(_ string, r record) bool {
 		return (r.pair != nil && now.Sub(r.pair.Leaf.NotAfter) > keepFor) || (r.Kind == kindFailure && now.Sub(r.Due) > keepFor)
 	})
 }

@@ -47,13 +47,13 @@ type Download struct {
 	Species   string // empty for the name that the site gives
 }
 
-func (g Download) command() command {
-	load := command{"load", "--genome", g.Accession}
-	if g.GeneSet != "" {
-		load = append(load, "--gene-set", g.GeneSet)
+func (d Download) command() command {
+	load := command{"load", "--genome", d.Accession}
+	if d.GeneSet != "" {
+		load = append(load, "--gene-set", d.GeneSet)
 	}
-	if g.Species != "" {
-		load = append(load, "--species", g.Species)
+	if d.Species != "" {
+		load = append(load, "--species", d.Species)
 	}
 	return append(load, "--site", genomesSite)
 }

@@ -274,25 +274,25 @@ type localEntry struct {
 	end   time.Time
 }
 
-func (a *localBoard) Share(_, subject string, value []byte, ttl time.Duration) error {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.entries[subject] = localEntry{value, a.now().Add(ttl)}
+func (b *localBoard) Share(_, subject string, value []byte, ttl time.Duration) error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.entries[subject] = localEntry{value, b.now().Add(ttl)}
 	return nil
 }
 
-func (a *localBoard) Withdraw(_, subject string) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	delete(a.entries, subject)
+func (b *localBoard) Withdraw(_, subject string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	delete(b.entries, subject)
 }
 
-func (a *localBoard) Statements(string) (list []Statement) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for subject, e := range a.entries {
-		if left := e.end.Sub(a.now()); left > 0 {
-			list = append(list, Statement{Subject: subject, Writer: a.node, Value: e.value, Left: left})
+func (b *localBoard) Statements(string) (list []Statement) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for subject, e := range b.entries {
+		if left := e.end.Sub(b.now()); left > 0 {
+			list = append(list, Statement{Subject: subject, Writer: b.node, Value: e.value, Left: left})
 		}
 	}
 	return list

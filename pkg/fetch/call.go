@@ -46,9 +46,10 @@ type call struct {
 
 // prepare builds the outgoing request. It copies the caller's header now, because a hedged call can outlive Do.
 func (c *Client) prepare(ctx context.Context, t *try, req Request, body *body) *call {
-	k := &call{Client: c, try: t, req: req, body: body, timer: newHeaderTimer(t.source.Life, t.wait, t.cancel)}
+	timer := newHeaderTimer(t.source.Life, t.wait, t.cancel)
+	prepared := &call{Client: c, try: t, req: req, body: body, timer: timer}
 	if t.source.Kind == Origin {
-		k.timer.watch(func(waited time.Duration) {
+		prepared.timer.watch(func(waited time.Duration) {
 			since := time.Now().Add(-waited)
 			suspect := !c.silent.respondedSince(t.source.Name, since)
 			if waited >= silence && t.source.Patience == 0 {
@@ -60,7 +61,7 @@ func (c *Client) prepare(ctx context.Context, t *try, req Request, body *body) *
 			}
 		})
 	}
-	k.ctx = httptrace.WithClientTrace(withServerName(ctx, t.source), k.trace())
+	prepared.ctx = httptrace.WithClientTrace(withServerName(ctx, t.source), prepared.trace())
 
 	src := t.source
 	target := strings.ReplaceAll(req.Target, "#", "%23") // a request target has no fragment, so # is data
@@ -68,15 +69,15 @@ func (c *Client) prepare(ctx context.Context, t *try, req Request, body *body) *
 
 	extendsHost := sent != "" && sent[0] != '/' && sent[0] != '?'
 	if extendsHost {
-		k.err = fmt.Errorf("fetch: target %q must begin with a slash", req.Target)
-		return k
+		prepared.err = fmt.Errorf("fetch: target %q must begin with a slash", req.Target)
+		return prepared
 	}
 
-	out, err := http.NewRequestWithContext(k.ctx, req.Method, src.URL.Scheme+"://"+src.URL.Host+sent,
-		body.reader(k.timer.restart))
+	out, err := http.NewRequestWithContext(prepared.ctx, req.Method, src.URL.Scheme+"://"+src.URL.Host+sent,
+		body.reader(prepared.timer.restart))
 	if err != nil {
-		k.err = fmt.Errorf("fetch: target %q: %w", req.Target, err)
-		return k
+		prepared.err = fmt.Errorf("fetch: target %q: %w", req.Target, err)
+		return prepared
 	}
 
 	if sent != out.URL.RequestURI() && !strings.HasPrefix(sent, "//") {
@@ -85,7 +86,7 @@ func (c *Client) prepare(ctx context.Context, t *try, req Request, body *body) *
 		out.URL.RawQuery = ""
 		out.URL.ForceQuery = false
 	}
-	k.out = out
+	prepared.out = out
 	for name, values := range req.Header {
 		out.Header[name] = slices.Clip(values) // Add must not write into the caller's slice
 	}
@@ -118,28 +119,28 @@ func (c *Client) prepare(ctx context.Context, t *try, req Request, body *body) *
 	if _, ok := out.Header["Idempotency-Key"]; !ok && req.Repeatable {
 		out.Header["Idempotency-Key"] = nil // not sent; lets net/http retry a POST
 	}
-	return k
+	return prepared
 }
 
-func (k *call) trace() *httptrace.ClientTrace {
+func (c *call) trace() *httptrace.ClientTrace {
 	trace := &httptrace.ClientTrace{
-		GetConn: func(string) { k.seeking.Store(true) },
-		GotConn: k.connected,
+		GetConn: func(string) { c.seeking.Store(true) },
+		GotConn: c.connected,
 		PutIdleConn: func(error) {
-			if c := k.used.Load(); c != nil && c.user.CompareAndSwap(k, nil) && c.outdated.Load() {
-				c.Close()
+			if conn := c.used.Load(); conn != nil && conn.user.CompareAndSwap(c, nil) && conn.outdated.Load() {
+				conn.Close()
 			}
 		},
 	}
-	if k.req.Interim != nil || k.try.source.Life > 0 || k.try.source.Kind == Origin {
+	if c.req.Interim != nil || c.try.source.Life > 0 || c.try.source.Kind == Origin {
 		trace.Got1xxResponse = func(status int, h textproto.MIMEHeader) error {
-			k.timer.noteAlive()
-			if k.try.source.Kind == Origin {
-				k.silent.answered(k.try.source.Name)
+			c.timer.noteAlive()
+			if c.try.source.Kind == Origin {
+				c.silent.answered(c.try.source.Name)
 			}
-			if status > http.StatusSwitchingProtocols && k.req.Interim != nil &&
-				!(status == http.StatusProcessing && k.try.source.Kind.Edge()) {
-				k.req.Interim(status, http.Header(h))
+			if status > http.StatusSwitchingProtocols && c.req.Interim != nil &&
+				!(status == http.StatusProcessing && c.try.source.Kind.Edge()) {
+				c.req.Interim(status, http.Header(h))
 			}
 			return nil
 		}
@@ -149,80 +150,80 @@ func (k *call) trace() *httptrace.ClientTrace {
 
 // connected records the request's connection and sets the Connection header. The transport calls it before it
 // writes the header.
-func (k *call) connected(info httptrace.GotConnInfo) {
-	k.try.connected.Store(true)
-	c, http2 := connectionOf(info.Conn)
-	k.used.Store(c)
-	k.shared.Store(http2)
-	k.reused.Store(info.Reused)
+func (c *call) connected(info httptrace.GotConnInfo) {
+	c.try.connected.Store(true)
+	conn, http2 := connectionOf(info.Conn)
+	c.used.Store(conn)
+	c.shared.Store(http2)
+	c.reused.Store(info.Reused)
 	var options []string
-	if len(k.out.Header["Te"]) > 0 && !http2 {
+	if len(c.out.Header["Te"]) > 0 && !http2 {
 		options = append(options, "TE") // RFC 9110 §10.1.4
 	}
-	if c != nil {
-		c.begin(k)
-		if c.outdated.Load() {
+	if conn != nil {
+		conn.begin(c)
+		if conn.outdated.Load() {
 			options = append(options, "close")
 		}
 	}
-	delete(k.out.Header, "Connection")
+	delete(c.out.Header, "Connection")
 	if len(options) > 0 {
-		k.out.Header["Connection"] = []string{strings.Join(options, ", ")}
+		c.out.Header["Connection"] = []string{strings.Join(options, ", ")}
 	}
 }
 
 // sent reports whether the source may have got a part of the request.
-func (k *call) sent(err error) bool {
-	conn := k.used.Load()
-	if k.seeking.Load() && !k.try.connected.Load() {
+func (c *call) sent(err error) bool {
+	conn := c.used.Load()
+	if c.seeking.Load() && !c.try.connected.Load() {
 		return false
 	}
 	if opErr, ok := errors.AsType[*net.OpError](err); ok && opErr.Op == "dial" {
 		return false
 	}
 
-	if conn != nil && !k.shared.Load() {
+	if conn != nil && !c.shared.Load() {
 		return conn.written.Load() > 0
 	}
 	return true
 }
 
-func (k *call) send() (got outcome, err error) {
-	cancel := k.try.cancel
-	if k.err != nil {
+func (c *call) send() (got outcome, err error) {
+	cancel := c.try.cancel
+	if c.err != nil {
 		cancel(nil)
-		k.timer.end()
-		return got, k.err
+		c.timer.end()
+		return got, c.err
 	}
 	stop := func() bool { return true }
-	if up := k.try.source.Up; up != nil && (k.req.Repeatable || k.try.source.Patience > 0) {
+	if up := c.try.source.Up; up != nil && (c.req.Repeatable || c.try.source.Patience > 0) {
 		stop = context.AfterFunc(up, func() { cancel(errUnreachable) })
 	}
-	resp, err := tracing.RoundTrip(k.transport, k.out, string(k.try.source.Kind), errorType)
-	if stop := stop; k.try.source.Shield {
-		context.AfterFunc(k.ctx, func() { stop() })
+	resp, err := tracing.RoundTrip(c.transport, c.out, string(c.try.source.Kind), errorType)
+	if stop := stop; c.try.source.Shield {
+		context.AfterFunc(c.ctx, func() { stop() })
 	} else {
 		stop()
 	}
-	timer := k.timer.end()
-	got.alive = k.timer.alive.Load()
+	timer := c.timer.end()
+	got.alive = c.timer.alive.Load()
 	if err != nil {
-		got.sent = k.sent(err)
-		if cause := context.Cause(k.ctx); cause != nil {
+		got.sent = c.sent(err)
+		if cause := context.Cause(c.ctx); cause != nil {
 			err = cause
 		} else {
-			got.idled = !got.sent && k.reused.Load()
+			got.idled = !got.sent && c.reused.Load()
 		}
 		cancel(nil)
 		return got, err
 	}
-	if k.try.source.Kind == Origin {
-		k.silent.answered(k.try.source.Name)
-		k.silent.noteResponseTime(k.try.source.Name, time.Since(k.try.began))
+	if c.try.source.Kind == Origin {
+		c.silent.answered(c.try.source.Name)
+		c.silent.noteResponseTime(c.try.source.Name, time.Since(c.try.began))
 	}
 
 	trimNames(resp.Header)
-	if err := k.check(resp); err != nil {
+	if err := c.check(resp); err != nil {
 		resp.Body.Close()
 		cancel(nil)
 		got.sent = true
@@ -230,20 +231,20 @@ func (k *call) send() (got outcome, err error) {
 	}
 
 	body := &cancelOnClose{ReadCloser: resp.Body, cancel: cancel, timer: timer}
-	if k.try.source.Kind == Origin {
-		body.sending = func() { k.silent.sending(k.try.source.Name) }
-		body.stalled = k.noteStall
+	if c.try.source.Kind == Origin {
+		body.sending = func() { c.silent.sending(c.try.source.Name) }
+		body.stalled = c.noteStall
 	}
 	resp.Body = body
 	return outcome{resp: resp, alive: true, sent: true}, nil
 }
 
 // check returns the reason why the caller must not get a response, or nil.
-func (k *call) check(resp *http.Response) error {
+func (c *call) check(resp *http.Response) error {
 	if resp.StatusCode < 200 || resp.StatusCode > 599 {
 		return fmt.Errorf("%w: status %d", errNotFinal, resp.StatusCode)
 	}
-	return k.try.source.takeDataset(resp.Header)
+	return c.try.source.takeDataset(resp.Header)
 }
 
 // trimNames removes the space that some servers write between a field's name and its colon (RFC 9112 §5.1). net/http

@@ -34,8 +34,8 @@ type connection struct {
 }
 
 // begin gives the connection to a request.
-func (c *connection) begin(k *call) {
-	c.user.Store(k)
+func (c *connection) begin(user *call) {
+	c.user.Store(user)
 	c.written.Store(0)
 }
 

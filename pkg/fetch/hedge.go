@@ -38,40 +38,40 @@ type latency struct {
 }
 
 // add records a response time, or a lower bound for one.
-func (p *latency) add(took time.Duration) {
-	p.took[p.n%len(p.took)] = took
-	p.n++
-	if p.n > 32 && p.n%16 != 0 {
+func (l *latency) add(took time.Duration) {
+	l.took[l.n%len(l.took)] = took
+	l.n++
+	if l.n > 32 && l.n%16 != 0 {
 		return // with many samples the percentile changes slowly
 	}
-	samples := p.took // a copy
-	sorted := samples[:min(p.n, len(samples))]
+	samples := l.took // a copy
+	sorted := samples[:min(l.n, len(samples))]
 	slices.Sort(sorted)
-	p.usual = sorted[len(sorted)*95/100]
+	l.usual = sorted[len(sorted)*95/100]
 }
 
 // addToBudget adds one request to the hedge budget.
-func (p *latency) addToBudget() {
-	if !p.begun {
-		p.saved, p.begun = hedgeShare*hedgeBurst, true
+func (l *latency) addToBudget() {
+	if !l.begun {
+		l.saved, l.begun = hedgeShare*hedgeBurst, true
 	}
-	p.saved = min(p.saved+1, hedgeShare*hedgeBurst)
+	l.saved = min(l.saved+1, hedgeShare*hedgeBurst)
 }
 
 // takeFromBudget reports whether one more request may be hedged.
-func (p *latency) takeFromBudget() bool {
-	if p.saved < hedgeShare {
+func (l *latency) takeFromBudget() bool {
+	if l.saved < hedgeShare {
 		return false
 	}
-	p.saved -= hedgeShare
+	l.saved -= hedgeShare
 	return true
 }
 
 // begin counts a request to an origin and returns the wait before hedging it.
-func (s *originTracker) begin(name string) time.Duration {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	p := &s.origin(name).latency
+func (t *originTracker) begin(name string) time.Duration {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	p := &t.origin(name).latency
 	p.addToBudget()
 	if p.usual == 0 {
 		return hedgeUnknown
@@ -80,18 +80,18 @@ func (s *originTracker) begin(name string) time.Duration {
 }
 
 // noteResponseTime records an origin's response time.
-func (s *originTracker) noteResponseTime(name string, d time.Duration) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.origin(name).latency.add(d)
+func (t *originTracker) noteResponseTime(name string, d time.Duration) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.origin(name).latency.add(d)
 }
 
 // hedge reports whether a request that started at since may be hedged. While the origin serves other requests,
 // the hedge budget applies.
-func (s *originTracker) hedge(name string, since time.Time) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	o := s.origin(name)
+func (t *originTracker) hedge(name string, since time.Time) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	o := t.origin(name)
 	if !o.losingSince.IsZero() && !o.heard.After(since) && !o.sent.After(since) {
 		return true
 	}
@@ -99,10 +99,10 @@ func (s *originTracker) hedge(name string, since time.Time) bool {
 }
 
 // noteLostHedge records that a hedge won against a request that started at since.
-func (s *originTracker) noteLostHedge(name string, since, now time.Time) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	o := s.origin(name)
+func (t *originTracker) noteLostHedge(name string, since, now time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	o := t.origin(name)
 	if o.heard.After(since) { // only this request is slow; the sample is a lower bound
 		o.latency.add(now.Sub(since))
 		return

@@ -30,49 +30,49 @@ type originActivity struct {
 	latency     latency
 }
 
-// origin returns an origin's record. The caller holds s.mu.
-func (s *originTracker) origin(name string) *originActivity {
-	o := s.of[name]
+// origin returns an origin's record. The caller holds t.mu.
+func (t *originTracker) origin(name string) *originActivity {
+	o := t.of[name]
 	if o == nil {
-		if s.of == nil {
-			s.of = map[string]*originActivity{}
+		if t.of == nil {
+			t.of = map[string]*originActivity{}
 		}
 		o = &originActivity{}
-		s.of[name] = o
+		t.of[name] = o
 	}
 	return o
 }
 
-func (s *originTracker) answered(name string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	o := s.origin(name)
+func (t *originTracker) answered(name string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	o := t.origin(name)
 	o.heard = time.Now()
 	o.silent = false
 	o.losingSince = time.Time{}
 }
 
 // lastHeard returns the time of the origin's last response header.
-func (s *originTracker) lastHeard(name string) time.Time {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.origin(name).heard
+func (t *originTracker) lastHeard(name string) time.Time {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.origin(name).heard
 }
 
 // sending records that the origin sent body data. This shows that the origin runs, but not that it serves new
 // requests.
-func (s *originTracker) sending(name string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.origin(name).sent = time.Now()
+func (t *originTracker) sending(name string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.origin(name).sent = time.Now()
 }
 
-// respondedSince reports whether the origin has sent anything since t.
-func (s *originTracker) respondedSince(name string, t time.Time) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	o := s.of[name]
-	return o != nil && (o.heard.After(t) || o.sent.After(t))
+// respondedSince reports whether the origin has sent anything since start.
+func (t *originTracker) respondedSince(name string, start time.Time) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	o := t.of[name]
+	return o != nil && (o.heard.After(start) || o.sent.After(start))
 }
 
 // Works reports whether the origin sent any data in the last two seconds. If connections to such an origin time
@@ -82,10 +82,10 @@ func (c *Client) Works(name string) bool {
 }
 
 // note records that a request that started at since is still waiting. It reports whether the origin is silent.
-func (s *originTracker) note(name string, since time.Time) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	o := s.origin(name)
+func (t *originTracker) note(name string, since time.Time) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	o := t.origin(name)
 	if o.heard.After(since) {
 		return false
 	}
@@ -97,15 +97,15 @@ func (s *originTracker) note(name string, since time.Time) bool {
 
 // order moves silent origins to the end. Once per trialEvery, a repeatable request keeps a silent origin first.
 // Then trial is true, and the caller tries the first two sources together.
-func (s *originTracker) order(sources []Source, repeatable bool, now time.Time) (ordered []Source, trial bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if len(sources) < 2 || len(s.of) == 0 {
+func (t *originTracker) order(sources []Source, repeatable bool, now time.Time) (ordered []Source, trial bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if len(sources) < 2 || len(t.of) == 0 {
 		return sources, false
 	}
 
 	isSilent := func(src Source) bool {
-		o := s.of[src.Name]
+		o := t.of[src.Name]
 		return src.Kind == Origin && src.Patience == 0 && o != nil && o.silent
 	}
 
@@ -118,7 +118,7 @@ func (s *originTracker) order(sources []Source, repeatable bool, now time.Time) 
 	if len(silent) == 0 || len(silent) == len(sources) {
 		return sources, false
 	}
-	if o := s.of[sources[0].Name]; repeatable && sources[0].Name == silent[0].Name && now.Sub(o.tried) >= trialEvery {
+	if o := t.of[sources[0].Name]; repeatable && sources[0].Name == silent[0].Name && now.Sub(o.tried) >= trialEvery {
 		o.tried = now
 		return sources, true
 	}

@@ -16,9 +16,9 @@ func (a *Answer) NoteStall() {
 	}
 }
 
-func (k *call) noteStall() {
+func (c *call) noteStall() {
 	now := time.Now()
-	k.stalled.Put(k.try.source.Name+" "+k.req.Target, struct{}{}, now.Add(stallLasts), now)
+	c.stalled.Put(c.try.source.Name+" "+c.req.Target, struct{}{}, now.Add(stallLasts), now)
 }
 
 // stalledLast moves the origins that have stalled a body of target to the end.

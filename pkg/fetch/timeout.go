@@ -39,58 +39,58 @@ func newHeaderTimer(life, wait time.Duration, cancel context.CancelCauseFunc) *h
 }
 
 // watch calls late after probeAfter and again after silence, unless the source responds first.
-func (p *headerTimer) watch(late func(waited time.Duration)) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.alarm = time.AfterFunc(probeAfter, func() {
-		p.mu.Lock()
+func (t *headerTimer) watch(late func(waited time.Duration)) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.alarm = time.AfterFunc(probeAfter, func() {
+		t.mu.Lock()
 		waited := probeAfter
-		if p.rung {
+		if t.rung {
 			waited = silence
-		} else if !p.ended && !p.alive.Load() {
-			p.alarm.Reset(silence - probeAfter)
+		} else if !t.ended && !t.alive.Load() {
+			t.alarm.Reset(silence - probeAfter)
 		}
-		p.rung = true
-		p.mu.Unlock()
+		t.rung = true
+		t.mu.Unlock()
 		late(waited)
 	})
 }
 
 // noteAlive notes a sign of life.
-func (p *headerTimer) noteAlive() {
-	if !p.alive.Swap(true) {
-		p.reset(p.wait - time.Since(p.began))
+func (t *headerTimer) noteAlive() {
+	if !t.alive.Swap(true) {
+		t.reset(t.wait - time.Since(t.began))
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.alarm != nil {
-		p.alarm.Stop()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.alarm != nil {
+		t.alarm.Stop()
 	}
 }
 
 // restart restarts the timeout after the source read part of the request body.
-func (p *headerTimer) restart() { p.reset(p.wait) }
+func (t *headerTimer) restart() { t.reset(t.wait) }
 
-func (p *headerTimer) reset(d time.Duration) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if !p.ended {
-		p.timer.Reset(d)
-		if p.alarm != nil {
-			p.rung = false
-			p.alarm.Reset(probeAfter)
+func (t *headerTimer) reset(d time.Duration) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if !t.ended {
+		t.timer.Reset(d)
+		if t.alarm != nil {
+			t.rung = false
+			t.alarm.Reset(probeAfter)
 		}
 	}
 }
 
 // end stops the timer and returns it for reuse.
-func (p *headerTimer) end() *time.Timer {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.ended = true
-	p.timer.Stop()
-	if p.alarm != nil {
-		p.alarm.Stop()
+func (t *headerTimer) end() *time.Timer {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.ended = true
+	t.timer.Stop()
+	if t.alarm != nil {
+		t.alarm.Stop()
 	}
-	return p.timer
+	return t.timer
 }

@@ -136,15 +136,15 @@ func (g *Gossip) Exchange(ctx context.Context, node, topic string, request []byt
 	return g.asks.ask(ctx, node, ask{topic: topic, body: string(request)})
 }
 
-func (s *asks) ask(ctx context.Context, node string, q ask) ([]byte, error) {
-	q.asker = s.self
+func (a *asks) ask(ctx context.Context, node string, q ask) ([]byte, error) {
+	q.asker = a.self
 	if !statements.ValidTopic(q.topic) {
 		return nil, errors.New("invalid topic")
 	}
-	if node == s.self {
-		return s.reply(q).read()
+	if node == a.self {
+		return a.reply(q).read()
 	}
-	if _, ok := s.members.address(node); !ok {
+	if _, ok := a.members.address(node); !ok {
 		return nil, ErrNotMember
 	}
 
@@ -153,45 +153,45 @@ func (s *asks) ask(ctx context.Context, node string, q ask) ([]byte, error) {
 	q.id = binary.BigEndian.Uint64(id[:])
 
 	got := make(chan askReply, 1)
-	s.mu.Lock()
-	s.waiting[q.id] = got
-	s.mu.Unlock()
+	a.mu.Lock()
+	a.waiting[q.id] = got
+	a.mu.Unlock()
 	defer func() {
-		s.mu.Lock()
-		delete(s.waiting, q.id)
-		s.mu.Unlock()
+		a.mu.Lock()
+		delete(a.waiting, q.id)
+		a.mu.Unlock()
 	}()
 	failed := make(chan error, 1)
 	send := func() {
-		if err := s.send(node, q.encode()); err != nil {
+		if err := a.send(node, q.encode()); err != nil {
 			failed <- err
 		}
 	}
 	if q.body != "" {
 		go send() // exchanges go to all nodes at once, and unreachable ones would hold all workers
-	} else if err := s.enqueue(ctx, send); err != nil {
+	} else if err := a.enqueue(ctx, send); err != nil {
 		return nil, err
 	}
 
 	select {
-	case a := <-got:
-		return a.read()
+	case reply := <-got:
+		return reply.read()
 	case err := <-failed:
 		return nil, err
 	case <-ctx.Done():
 		return nil, ctx.Err()
-	case <-s.end:
+	case <-a.end:
 		return nil, errEnded
 	}
 }
 
-func (s *asks) enqueue(ctx context.Context, job func()) error {
+func (a *asks) enqueue(ctx context.Context, job func()) error {
 	select {
-	case s.jobs <- job:
+	case a.jobs <- job:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
-	case <-s.end:
+	case <-a.end:
 		return errEnded
 	}
 }
@@ -206,13 +206,13 @@ func (a askReply) read() ([]byte, error) {
 	return a.text, nil
 }
 
-func (s *asks) reply(q ask) askReply {
+func (a *asks) reply(q ask) askReply {
 	var text []byte
 	limit := maxAnswer
 	if q.body == "" {
-		text = s.handler(q.topic)
+		text = a.handler(q.topic)
 	} else {
-		text, limit = s.respond(q.asker, q.topic, []byte(q.body)), maxExchange
+		text, limit = a.respond(q.asker, q.topic, []byte(q.body)), maxExchange
 	}
 
 	switch {
@@ -225,36 +225,36 @@ func (s *asks) reply(q ask) askReply {
 }
 
 // send delivers a message to a member over a new connection.
-func (s *asks) send(node string, msg []byte) error {
-	addr, ok := s.members.address(node)
+func (a *asks) send(node string, msg []byte) error {
+	addr, ok := a.members.address(node)
 	if !ok {
 		return ErrNotMember
 	}
-	return s.sendTo(node, addr, msg)
+	return a.sendTo(node, addr, msg)
 }
 
 // sendReply also reaches a node that is listed as dead or left. One that has just returned asks before all know that.
-func (s *asks) sendReply(node string, msg []byte) error {
-	for _, n := range s.members.list() {
+func (a *asks) sendReply(node string, msg []byte) error {
+	for _, n := range a.members.list() {
 		if n.Name == node {
-			return s.sendTo(node, n.Addr, msg)
+			return a.sendTo(node, n.Addr, msg)
 		}
 	}
 	return ErrNotMember
 }
 
-func (s *asks) sendTo(node string, addr netip.AddrPort, msg []byte) error {
-	return s.list.SendReliable(&memberlist.Node{Name: node, Addr: addr.Addr().AsSlice(), Port: addr.Port()}, msg)
+func (a *asks) sendTo(node string, addr netip.AddrPort, msg []byte) error {
+	return a.list.SendReliable(&memberlist.Node{Name: node, Addr: addr.Addr().AsSlice(), Port: addr.Port()}, msg)
 }
 
 // receive handles a request or a response. If the queue is full, it drops the request.
-func (s *asks) receive(msg []byte) {
-	if a, ok := decodeReply(msg); ok {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		if c := s.waiting[a.id]; c != nil {
-			delete(s.waiting, a.id)
-			c <- a
+func (a *asks) receive(msg []byte) {
+	if reply, ok := decodeReply(msg); ok {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		if c := a.waiting[reply.id]; c != nil {
+			delete(a.waiting, reply.id)
+			c <- reply
 		}
 		return
 	}
@@ -263,11 +263,11 @@ func (s *asks) receive(msg []byte) {
 		return
 	}
 	select {
-	case s.jobs <- func() {
-		a := s.reply(q)
-		a.id = q.id
-		if err := s.sendReply(q.asker, a.encode()); err != nil {
-			s.log.Debug("gossip: cannot send a response", "node", q.asker, "topic", q.topic, "err", err)
+	case a.jobs <- func() {
+		reply := a.reply(q)
+		reply.id = q.id
+		if err := a.sendReply(q.asker, reply.encode()); err != nil {
+			a.log.Debug("gossip: cannot send a response", "node", q.asker, "topic", q.topic, "err", err)
 		}
 	}:
 	default:
@@ -275,12 +275,12 @@ func (s *asks) receive(msg []byte) {
 }
 
 // work runs queued sends until ctx ends.
-func (s *asks) work(ctx context.Context) {
+func (a *asks) work(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case job := <-s.jobs:
+		case job := <-a.jobs:
 			job()
 		}
 	}

@@ -25,21 +25,21 @@ type refutations struct {
 
 // add records a refutation and reports whether to warn that this node is unreachable. A burst, as after a pause of the
 // process, counts once.
-func (u *refutations) add(now time.Time) bool {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if n := len(u.times); n > 0 && now.Sub(u.times[n-1]) < u.gap {
+func (r *refutations) add(now time.Time) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if n := len(r.times); n > 0 && now.Sub(r.times[n-1]) < r.gap {
 		return false
 	}
-	u.times = append(u.times, now)
-	if len(u.times) > maxRefutations {
-		u.times = u.times[1:]
+	r.times = append(r.times, now)
+	if len(r.times) > maxRefutations {
+		r.times = r.times[1:]
 	}
-	frequent := len(u.times) >= maxRefutations && now.Sub(u.times[0]) <= refutationWindow
-	warnedRecently := !u.warned.IsZero() && now.Sub(u.warned) < adviceTime
+	frequent := len(r.times) >= maxRefutations && now.Sub(r.times[0]) <= refutationWindow
+	warnedRecently := !r.warned.IsZero() && now.Sub(r.warned) < adviceTime
 	if !frequent || warnedRecently {
 		return false
 	}
-	u.warned = now
+	r.warned = now
 	return true
 }

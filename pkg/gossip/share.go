@@ -36,13 +36,13 @@ type delegate struct {
 }
 
 // do runs f on the locked table and signals any changes.
-func (t *delegate) do(f func(now time.Time, table *statements.Table)) {
-	t.mu.Lock()
-	f(t.now(), t.table)
-	changed := t.table.Changed()
-	t.mu.Unlock()
+func (d *delegate) do(f func(now time.Time, table *statements.Table)) {
+	d.mu.Lock()
+	f(d.now(), d.table)
+	changed := d.table.Changed()
+	d.mu.Unlock()
 	if changed {
-		t.changed()
+		d.changed()
 	}
 }
 
@@ -80,41 +80,41 @@ func (g *Gossip) Statements(topic string) []Statement {
 }
 
 // NodeMeta and the methods below implement memberlist.Delegate.
-func (t *delegate) NodeMeta(int) []byte { return t.meta() }
+func (d *delegate) NodeMeta(int) []byte { return d.meta() }
 
-func (t *delegate) NotifyMsg(msg []byte) {
+func (d *delegate) NotifyMsg(msg []byte) {
 	if len(msg) == 0 {
 		return
 	}
 	switch msg[0] {
 	case msgStatement:
 		var err error
-		t.do(func(now time.Time, table *statements.Table) { err = table.Receive(now, msg[1:]) })
+		d.do(func(now time.Time, table *statements.Table) { err = table.Receive(now, msg[1:]) })
 		if err != nil {
-			t.onError(err)
+			d.onError(err)
 		}
 	case msgAsk, msgAnswer:
-		t.ask(slices.Clone(msg))
+		d.ask(slices.Clone(msg))
 	}
 }
 
-func (t *delegate) GetBroadcasts(overhead, limit int) [][]byte {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.table.Broadcasts(t.now(), overhead, limit)
+func (d *delegate) GetBroadcasts(overhead, limit int) [][]byte {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.table.Broadcasts(d.now(), overhead, limit)
 }
 
-func (t *delegate) LocalState(bool) []byte {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.table.State(t.now())
+func (d *delegate) LocalState(bool) []byte {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.table.State(d.now())
 }
 
-func (t *delegate) MergeRemoteState(state []byte, _ bool) {
+func (d *delegate) MergeRemoteState(state []byte, _ bool) {
 	var err error
-	t.do(func(now time.Time, table *statements.Table) { err = table.MergeState(now, state) })
+	d.do(func(now time.Time, table *statements.Table) { err = table.MergeState(now, state) })
 	if err != nil {
-		t.onError(err)
+		d.onError(err)
 	}
 }
 

@@ -21,14 +21,14 @@ type backlog struct {
 	queue   *spill.Queue  // nil while the client keeps up
 }
 
-// sendOrSpill gives s.buffers to the client, or to the backlog if the client is slow. If the disk is full, it sends the
-// backlog and leaves the rest in s.buffers.
-func (c *conn) sendOrSpill(s *responseBatch) (sent int, err error) {
-	b := &s.backlog
+// sendOrSpill gives batch.buffers to the client, or to the backlog if the client is slow. If the disk is full, it
+// sends the backlog and leaves the rest in batch.buffers.
+func (c *conn) sendOrSpill(batch *responseBatch) (sent int, err error) {
+	b := &batch.backlog
 	if b.queue == nil {
 		began := time.Now()
 		c.TCPConn.SetWriteDeadline(began.Add(spill.Patience - b.waited))
-		n, err := s.buffers.WriteTo(c.TCPConn)
+		n, err := batch.buffers.WriteTo(c.TCPConn)
 		c.TCPConn.SetWriteDeadline(time.Time{})
 
 		sent = int(n)
@@ -39,33 +39,33 @@ func (c *conn) sendOrSpill(s *responseBatch) (sent int, err error) {
 		b.queue = c.l.Spill.NewQueue()
 	}
 
-	n, err := s.buffers.WriteTo(b.queue)
+	n, err := batch.buffers.WriteTo(b.queue)
 	sent += int(n)
 	if err == nil {
 		return sent, nil
 	}
 
 	b.allowed = false
-	unsent, err := c.sendBacklog(s)
+	unsent, err := c.sendBacklog(batch)
 	return sent - unsent, err
 }
 
 // finishBacklog drops the batch's references to the body and sends the backlog. accepted and failure are the result of
 // the writes so far. It returns the result of the whole response.
-func (c *conn) finishBacklog(s *responseBatch, accepted int, failure error) (int, error) {
+func (c *conn) finishBacklog(batch *responseBatch, accepted int, failure error) (int, error) {
 	if failure != nil {
-		s.backlog.queue.Close()
+		batch.backlog.queue.Close()
 		return accepted, failure
 	}
 
-	for i := range s.hits[:s.count] {
-		withoutBody := *s.hits[i].alias
+	for i := range batch.hits[:batch.count] {
+		withoutBody := *batch.hits[i].alias
 		withoutBody.Body = nil
-		s.hits[i].alias = &withoutBody
+		batch.hits[i].alias = &withoutBody
 	}
-	s.records = nil
+	batch.records = nil
 
-	unsent, err := c.sendBacklog(s)
+	unsent, err := c.sendBacklog(batch)
 	if err != nil && c.tls != nil {
 		c.socket.broken = err
 	}
@@ -73,12 +73,12 @@ func (c *conn) finishBacklog(s *responseBatch, accepted int, failure error) (int
 }
 
 // sendBacklog sends the backlog and deletes it. It returns the number of bytes that it could not send.
-func (c *conn) sendBacklog(s *responseBatch) (unsent int, err error) {
-	queue := s.backlog.queue
-	s.backlog.queue = nil
+func (c *conn) sendBacklog(batch *responseBatch) (unsent int, err error) {
+	queue := batch.backlog.queue
+	batch.backlog.queue = nil
 	defer queue.Close()
 
-	c.setWriteDeadline(s)
+	c.setWriteDeadline(batch)
 	length := queue.Len()
 	socket := struct{ io.Writer }{c.TCPConn} // its ReadFrom would allocate a larger buffer
 
@@ -88,5 +88,5 @@ func (c *conn) sendBacklog(s *responseBatch) (unsent int, err error) {
 
 // The wrappers of a connection give access to its socket, as a cleartext connection does.
 
-func (k *socket) SyscallConn() (syscall.RawConn, error)     { return k.c.TCPConn.SyscallConn() }
+func (s *socket) SyscallConn() (syscall.RawConn, error)     { return s.c.TCPConn.SyscallConn() }
 func (s *secureConn) SyscallConn() (syscall.RawConn, error) { return s.c.TCPConn.SyscallConn() }

@@ -39,9 +39,9 @@ func (client *Client) Find(request []byte, now time.Time) (Match, bool) {
 		return Match{}, false
 	}
 
-	s := c.l.buffers.Get().(*responseBatch)
-	defer c.l.buffers.Put(s)
-	if n, v := parse(&s.request, request); v != complete || n != len(request) {
+	batch := c.l.buffers.Get().(*responseBatch)
+	defer c.l.buffers.Put(batch)
+	if n, v := parse(&batch.request, request); v != complete || n != len(request) {
 		return Match{}, false
 	}
 	m := Match{at: now}
@@ -49,10 +49,10 @@ func (client *Client) Find(request []byte, now time.Time) (Match, bool) {
 		m.at = c.l.Now()
 	}
 
-	m.alias = c.find(s, m.at)
-	m.client = s.from.client
+	m.alias = c.find(batch, m.at)
+	m.client = batch.from.client
 	if m.alias != nil && m.alias.Alike != nil {
-		m.target = s.request.target
+		m.target = batch.request.target
 	}
 	return m, m.alias != nil && m.alias.Fetch == nil && len(m.alias.Body) <= MaxHTTP2Body
 }

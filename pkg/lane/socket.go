@@ -20,32 +20,32 @@ type socket struct {
 	socketIO
 }
 
-func (k *socket) RemoteAddr() net.Addr { return k.c.RemoteAddr() }
-func (k *socket) Close() error         { return k.c.closeSocket() }
+func (s *socket) RemoteAddr() net.Addr { return s.c.RemoteAddr() }
+func (s *socket) Close() error         { return s.c.closeSocket() }
 
-func (k *socket) Write(p []byte) (int, error) {
+func (s *socket) Write(p []byte) (int, error) {
 	switch {
-	case k.broken != nil:
-		return 0, k.broken
-	case k.batch != nil:
-		k.batch.records = append(k.batch.records, p...)
+	case s.broken != nil:
+		return 0, s.broken
+	case s.batch != nil:
+		s.batch.records = append(s.batch.records, p...)
 		return len(p), nil
 	}
-	return k.raw.Write(p)
+	return s.raw.Write(p)
 }
 
-// writeTLS encrypts and sends s.out followed by body. crypto/tls alone would make a system call for each record. The
-// result counts the cleartext of the complete writes.
-func (c *conn) writeTLS(fd uintptr, s *responseBatch, body []byte) (sent int, err error) {
-	c.socket.batch = s
-	for head := s.out; err == nil && len(head)+len(body) > 0; head = nil {
+// writeTLS encrypts and sends batch.out followed by body. crypto/tls alone would make a system call for each record.
+// The result counts the cleartext of the complete writes.
+func (c *conn) writeTLS(fd uintptr, batch *responseBatch, body []byte) (sent int, err error) {
+	c.socket.batch = batch
+	for head := batch.out; err == nil && len(head)+len(body) > 0; head = nil {
 		part := body[:min(len(body), flushBytes)]
-		body, s.records = body[len(part):], s.records[:0]
+		body, batch.records = body[len(part):], batch.records[:0]
 		if _, err = c.tls.Write(head); err == nil && len(part) > 0 {
 			_, err = c.tls.Write(part)
 		}
 		if err == nil {
-			_, err = c.write(fd, s, s.records, nil)
+			_, err = c.write(fd, batch, batch.records, nil)
 		}
 		if err == nil {
 			sent += len(head) + len(part)

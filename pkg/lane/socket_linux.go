@@ -17,26 +17,26 @@ type socketIO struct {
 	fd               uintptr
 }
 
-func (k *socket) Read(p []byte) (n int, err error) {
+func (s *socket) Read(p []byte) (n int, err error) {
 	switch {
 	case len(p) == 0:
 		return 0, nil
-	case k.polling && k.drained:
+	case s.polling && s.drained:
 		return 0, errDrained
-	case k.polling:
-		n, k.drained, err = k.c.readNow(k.fd, p)
+	case s.polling:
+		n, s.drained, err = s.c.readNow(s.fd, p)
 		return n, err
 	}
-	return k.raw.Read(p)
+	return s.raw.Read(p)
 }
 
 // readableTLS is like readable for decrypted bytes.
 func (c *conn) readableTLS(fd uintptr) bool {
-	k := c.socket
-	k.polling = true
-	k.drained = false
-	k.fd = fd
-	defer func() { k.polling = false }()
+	s := c.socket
+	s.polling = true
+	s.drained = false
+	s.fd = fd
+	defer func() { s.polling = false }()
 	for {
 		switch n, err := c.tls.Read(c.p[c.n:]); {
 		case n > 0: // the next Read repeats an error

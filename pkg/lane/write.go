@@ -47,19 +47,19 @@ func (c *conn) serveHits(fd uintptr, b []byte, now time.Time) (used int, rest ve
 		return 0, leave, nil
 	}
 
-	s := c.l.buffers.Get().(*responseBatch)
+	batch := c.l.buffers.Get().(*responseBatch)
 	at := now
 	if c.l.Now != nil {
 		at = c.l.Now()
 	}
 	rest = more
 	for used < len(b) {
-		n, v := parse(&s.request, b[used:])
+		n, v := parse(&batch.request, b[used:])
 		if v != complete {
 			rest = v
 			break
 		}
-		a := c.find(s, at)
+		a := c.find(batch, at)
 		var body []byte
 		if a != nil {
 			if a.Alike == nil {
@@ -77,100 +77,100 @@ func (c *conn) serveHits(fd uintptr, b []byte, now time.Time) (used int, rest ve
 			rest = leave
 			break
 		}
-		s.raw = b[used : used+n]
+		batch.raw = b[used : used+n]
 		used += n
-		if err = c.add(fd, s, a, body, at); err != nil {
+		if err = c.add(fd, batch, a, body, at); err != nil {
 			break
 		}
 	}
 	if err == nil {
-		err = c.send(fd, s, nil)
+		err = c.send(fd, batch, nil)
 	}
-	s.request, s.raw = head[[]byte]{}, nil // they point into net/http's buffer
-	c.l.buffers.Put(s)
+	batch.request, batch.raw = head[[]byte]{}, nil // they point into net/http's buffer
+	c.l.buffers.Put(batch)
 	return used, rest, err
 }
 
-// find returns the alias for s.request, or nil.
-func (c *conn) find(s *responseBatch, now time.Time) *Alias {
+// find returns the alias for batch.request, or nil.
+func (c *conn) find(batch *responseBatch, now time.Time) *Alias {
 	var ok bool
-	s.from, ok = c.senderOf(s.request.forwardedFor, now)
+	batch.from, ok = c.senderOf(batch.request.forwardedFor, now)
 	if !ok {
 		return nil
 	}
 
-	s.request.transport, s.request.trusted = c.transport, c.trusted
-	s.key = s.request.appendKey(s.key[:0])
-	a, cookie := c.l.Table.Get(s.key, s.from.class, s.from.generation, now), s.request.cookie
+	batch.request.transport, batch.request.trusted = c.transport, c.trusted
+	batch.key = batch.request.appendKey(batch.key[:0])
+	a, cookie := c.l.Table.Get(batch.key, batch.from.class, batch.from.generation, now), batch.request.cookie
 	if a != nil && (cookie == nil || (a.Cookie != nil && a.Cookie(cookie))) {
 		return a
 	}
 	if c.l.Table.alike.Load() == 0 {
 		return nil
 	}
-	return c.redirectAlias(s, now)
+	return c.redirectAlias(batch, now)
 }
 
 // redirectAlias returns the redirect alias that matches the request, or nil.
-func (c *conn) redirectAlias(s *responseBatch, now time.Time) *Alias {
-	target := s.request.target
-	s.request.target = nil
-	s.key = s.request.appendKey(s.key[:0])
-	s.request.target = target
-	a := c.l.Table.Get(s.key, s.from.class, s.from.generation, now)
-	if a == nil || a.Alike == nil || !a.Alike(target, s.request.cookie) {
+func (c *conn) redirectAlias(batch *responseBatch, now time.Time) *Alias {
+	target := batch.request.target
+	batch.request.target = nil
+	batch.key = batch.request.appendKey(batch.key[:0])
+	batch.request.target = target
+	a := c.l.Table.Get(batch.key, batch.from.class, batch.from.generation, now)
+	if a == nil || a.Alike == nil || !a.Alike(target, batch.request.cookie) {
 		return nil
 	}
 	return a
 }
 
 // add appends a response to the batch and sends the batch if it is full.
-func (c *conn) add(fd uintptr, s *responseBatch, a *Alias, body []byte, at time.Time) error {
+func (c *conn) add(fd uintptr, batch *responseBatch, a *Alias, body []byte, at time.Time) error {
 	length, target := len(body), []byte(nil)
 	if a.Alike != nil {
-		target = s.request.target
-		s.out, length = a.appendRedirect(s.out, target)
+		target = batch.request.target
+		batch.out, length = a.appendRedirect(batch.out, target)
 	} else {
-		s.out = a.appendHead(s.out, at)
+		batch.out = a.appendHead(batch.out, at)
 	}
 	if len(body) <= maxCopied {
-		s.out = append(s.out, body...)
+		batch.out = append(batch.out, body...)
 		body = nil
 	}
-	s.hits[s.count] = hit{a, s.raw, target, length, len(s.out) + len(body), s.from.client}
-	s.count++
-	if body == nil && len(s.out) < flushBytes && s.count < len(s.hits) {
+	batch.hits[batch.count] = hit{a, batch.raw, target, length, len(batch.out) + len(body), batch.from.client}
+	batch.count++
+	if body == nil && len(batch.out) < flushBytes && batch.count < len(batch.hits) {
 		return nil
 	}
-	return c.send(fd, s, body)
+	return c.send(fd, batch, body)
 }
 
-// send writes s.out followed by body, and calls Hit for each response.
-func (c *conn) send(fd uintptr, s *responseBatch, body []byte) error {
-	if s.count == 0 {
+// send writes batch.out followed by body, and calls Hit for each response.
+func (c *conn) send(fd uintptr, batch *responseBatch, body []byte) error {
+	if batch.count == 0 {
 		return nil
 	}
 
 	var n int
 	var err error
-	s.backlog.allowed = c.l.Spill != nil && len(body) > spill.ShortBody
+	batch.backlog.allowed = c.l.Spill != nil && len(body) > spill.ShortBody
 	if c.tls != nil {
-		n, err = c.writeTLS(fd, s, body)
+		n, err = c.writeTLS(fd, batch, body)
 	} else {
-		n, err = c.write(fd, s, s.out, body)
+		n, err = c.write(fd, batch, batch.out, body)
 	}
 
-	if s.backlog.queue != nil {
-		n, err = c.finishBacklog(s, n, err)
+	if batch.backlog.queue != nil {
+		n, err = c.finishBacklog(batch, n, err)
 	}
-	s.backlog = backlog{}
-	if s.timed {
-		s.timed = false
+	batch.backlog = backlog{}
+	if batch.timed {
+		batch.timed = false
 		c.TCPConn.SetWriteDeadline(time.Time{})
 	}
 
-	for i := range s.hits[:s.count] {
-		h := &s.hits[i]
+	for i := range batch.hits[:batch.count] {
+		h := &batch.hits[i]
 		sent := int64(min(h.length, max(0, n-h.end+h.length)))
 		if c.l.Log != nil {
 			c.l.Log(h.client, h.alias, h.head, sent)
@@ -179,14 +179,14 @@ func (c *conn) send(fd uintptr, s *responseBatch, body []byte) error {
 		*h = hit{}
 	}
 
-	s.out, s.count = s.out[:0], 0
+	batch.out, batch.count = batch.out[:0], 0
 	return err
 }
 
 // write sends head and body to the socket. It blocks until the client or the backlog has accepted them.
-func (c *conn) write(fd uintptr, s *responseBatch, head, body []byte) (int, error) {
+func (c *conn) write(fd uintptr, batch *responseBatch, head, body []byte) (int, error) {
 	sent := 0
-	if s.backlog.queue == nil {
+	if batch.backlog.queue == nil {
 		var err error
 		sent, err = sendNow(fd, head, body)
 		if err != nil || sent == len(head)+len(body) {
@@ -195,35 +195,35 @@ func (c *conn) write(fd uintptr, s *responseBatch, head, body []byte) (int, erro
 	}
 
 	if sent < len(head) {
-		s.pieces = [2][]byte{head[sent:], body}
+		batch.pieces = [2][]byte{head[sent:], body}
 	} else {
-		s.pieces = [2][]byte{body[sent-len(head):]}
+		batch.pieces = [2][]byte{body[sent-len(head):]}
 	}
-	s.buffers = s.pieces[:]
+	batch.buffers = batch.pieces[:]
 
-	n, err := c.writeBuffers(s)
-	s.pieces = [2][]byte{}
+	n, err := c.writeBuffers(batch)
+	batch.pieces = [2][]byte{}
 	return sent + n, err
 }
 
-// writeBuffers sends s.buffers, which the socket did not take at once.
-func (c *conn) writeBuffers(s *responseBatch) (sent int, err error) {
-	if s.backlog.allowed {
-		sent, err = c.sendOrSpill(s)
-		if err != nil || len(s.buffers) == 0 {
+// writeBuffers sends batch.buffers, which the socket did not take at once.
+func (c *conn) writeBuffers(batch *responseBatch) (sent int, err error) {
+	if batch.backlog.allowed {
+		sent, err = c.sendOrSpill(batch)
+		if err != nil || len(batch.buffers) == 0 {
 			return sent, err
 		}
 	}
 
-	c.setWriteDeadline(s)
-	n, err := s.buffers.WriteTo(c.TCPConn)
+	c.setWriteDeadline(batch)
+	n, err := batch.buffers.WriteTo(c.TCPConn)
 	return sent + int(n), err
 }
 
 // setWriteDeadline applies the server's WriteTimeout, once for a batch.
-func (c *conn) setWriteDeadline(s *responseBatch) {
-	if c.l.write > 0 && !s.timed {
-		s.timed = true
+func (c *conn) setWriteDeadline(batch *responseBatch) {
+	if c.l.write > 0 && !batch.timed {
+		batch.timed = true
 		c.TCPConn.SetWriteDeadline(time.Now().Add(c.l.write))
 	}
 }

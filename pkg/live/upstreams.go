@@ -101,6 +101,6 @@ func (c *changes) upstreams() {
 }
 
 // sharesDatasetWith reports whether other is of another mirror of the same dataset.
-func (s upstreamReport) sharesDatasetWith(other upstreamReport) bool {
-	return other.dataset == s.dataset && !other.Started.Equal(s.Started)
+func (r upstreamReport) sharesDatasetWith(other upstreamReport) bool {
+	return other.dataset == r.dataset && !other.Started.Equal(r.Started)
 }

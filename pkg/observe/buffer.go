@@ -116,9 +116,9 @@ func (b *Buffer) flushNow() {
 // lineFlusher is a Buffer that triggers a flush after every line.
 type lineFlusher struct{ *Buffer }
 
-func (p lineFlusher) Write(line []byte) (int, error) {
-	defer p.flushNow()
-	return p.Buffer.Write(line)
+func (f lineFlusher) Write(line []byte) (int, error) {
+	defer f.flushNow()
+	return f.Buffer.Write(line)
 }
 
 // Dropped returns the number of dropped lines.

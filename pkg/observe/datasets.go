@@ -81,11 +81,11 @@ type datasetRequests struct {
 	series *sync.Map
 }
 
-func (c datasetRequests) Describe(to chan<- *prometheus.Desc) { to <- c.desc }
+func (d datasetRequests) Describe(to chan<- *prometheus.Desc) { to <- d.desc }
 
-func (c datasetRequests) Collect(to chan<- prometheus.Metric) {
+func (d datasetRequests) Collect(to chan<- prometheus.Metric) {
 	sums := map[labels]uint64{}
-	for _, v := range c.series.Range {
+	for _, v := range d.series.Range {
 		s := v.(*Series)
 		if s.of.action != "self" {
 			sums[labels{dataset: cmp.Or(s.of.dataset, defaultDataset), cache: s.of.cache, class: s.of.class}] += s.count.Load()
@@ -94,6 +94,6 @@ func (c datasetRequests) Collect(to chan<- prometheus.Metric) {
 
 	for l, sum := range sums {
 		status := strconv.Itoa(l.class) + "xx"
-		to <- prometheus.MustNewConstMetric(c.desc, prometheus.CounterValue, float64(sum), l.dataset, l.cache, status)
+		to <- prometheus.MustNewConstMetric(d.desc, prometheus.CounterValue, float64(sum), l.dataset, l.cache, status)
 	}
 }

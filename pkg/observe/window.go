@@ -149,9 +149,9 @@ func subtract(now, before map[string]uint64) map[string]uint64 {
 	return d
 }
 
-func (d buckets) subtract(before buckets) buckets {
-	out := buckets{bounds: d.bounds, counts: make([]uint64, len(d.counts)), all: d.all - before.all}
-	for i, n := range d.counts {
+func (b buckets) subtract(before buckets) buckets {
+	out := buckets{bounds: b.bounds, counts: make([]uint64, len(b.counts)), all: b.all - before.all}
+	for i, n := range b.counts {
 		out.counts[i] = n
 		if i < len(before.counts) {
 			out.counts[i] -= before.counts[i]
@@ -161,20 +161,20 @@ func (d buckets) subtract(before buckets) buckets {
 }
 
 // quantile estimates the q-quantile by linear interpolation within a bucket. The result is capped at the last bound.
-func (d buckets) quantile(q float64) time.Duration {
-	if d.all == 0 || len(d.bounds) == 0 {
+func (b buckets) quantile(q float64) time.Duration {
+	if b.all == 0 || len(b.bounds) == 0 {
 		return 0
 	}
 
-	rank := q * float64(d.all)
+	rank := q * float64(b.all)
 	var low float64  // the bucket's lower bound
 	var below uint64 // the count up to that bound
-	for i, n := range d.counts {
+	for i, n := range b.counts {
 		if float64(n) >= rank && n > below {
-			at := low + (d.bounds[i]-low)*(rank-float64(below))/float64(n-below)
+			at := low + (b.bounds[i]-low)*(rank-float64(below))/float64(n-below)
 			return time.Duration(at * float64(time.Second))
 		}
-		low, below = d.bounds[i], n
+		low, below = b.bounds[i], n
 	}
 	return time.Duration(low * float64(time.Second))
 }

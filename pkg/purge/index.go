@@ -40,13 +40,13 @@ type index struct {
 
 func newIndex() index { return index{map[scoped]lastPurge{}, map[int]int{}} }
 
-func (x index) add(a applied) {
+func (idx index) add(a applied) {
 	issued := a.operatorTime()
 
 	for _, s := range a.Request.selectors() {
-		last, known := x.last[s]
+		last, known := idx.last[s]
 		if !known && s.kind == byPrefix {
-			x.lengths[len(s.text)]++
+			idx.lengths[len(s.text)]++
 		}
 
 		if a.Soft {
@@ -56,30 +56,30 @@ func (x index) add(a applied) {
 		}
 		last.issued = max(last.issued, issued)
 
-		x.last[s] = last
+		idx.last[s] = last
 	}
 }
 
 // remove deletes the selectors of r that were not purged again after step.
-func (x index) remove(r Request, step uint64) {
+func (idx index) remove(r Request, step uint64) {
 	for _, s := range r.selectors() {
-		if last, known := x.last[s]; !known || max(last.hard, last.soft) > step {
+		if last, known := idx.last[s]; !known || max(last.hard, last.soft) > step {
 			continue
 		}
-		delete(x.last, s)
+		delete(idx.last, s)
 		if s.kind == byPrefix {
-			x.lengths[len(s.text)]--
-			if x.lengths[len(s.text)] == 0 {
-				delete(x.lengths, len(s.text))
+			idx.lengths[len(s.text)]--
+			if idx.lengths[len(s.text)] == 0 {
+				delete(idx.lengths, len(s.text))
 			}
 		}
 	}
 }
 
-func (x index) match(dataset string, selectors []selector) (latest lastPurge) {
-	latest = x.last[scoped{selector: selector{kind: everything}}]
+func (idx index) match(dataset string, selectors []selector) (latest lastPurge) {
+	latest = idx.last[scoped{selector: selector{kind: everything}}]
 	try := func(s selector) {
-		last := x.last[scoped{dataset, s}]
+		last := idx.last[scoped{dataset, s}]
 		latest.hard = max(latest.hard, last.hard)
 		latest.soft = max(latest.soft, last.soft)
 		latest.issued = max(latest.issued, last.issued)
@@ -90,7 +90,7 @@ func (x index) match(dataset string, selectors []selector) (latest lastPurge) {
 			try(s)
 			continue
 		}
-		for n := range x.lengths {
+		for n := range idx.lengths {
 			if n <= len(s.text) {
 				try(selector{byPrefix, s.text[:n]})
 			}

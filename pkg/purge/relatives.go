@@ -69,16 +69,16 @@ func (r *Relatives) Handle(h http.Handler) {
 }
 
 // serve handles a request on the loopback listener.
-func (r *Relatives) serve(w http.ResponseWriter, q *http.Request) {
+func (r *Relatives) serve(w http.ResponseWriter, req *http.Request) {
 	r.mu.Lock()
 	n, handler := r.network, r.handler
 	r.mu.Unlock()
 
-	if handler == nil || IsMessage(q) {
-		n.ServeHTTP(w, q)
+	if handler == nil || IsMessage(req) {
+		n.ServeHTTP(w, req)
 		return
 	}
-	handler.ServeHTTP(w, q)
+	handler.ServeHTTP(w, req)
 }
 
 // Join copies the purges of the older processes and subscribes to their later ones.

@@ -17,46 +17,46 @@ func Begin(w http.ResponseWriter, r *http.Request, s Source, length int64, extra
 // caller writes the gzip. Otherwise it writes the content.
 func BeginGzip(w http.ResponseWriter, r *http.Request, s Source, length int64, extra http.Header,
 	o Options) (asIs, done bool) {
-	a := newStream(w, r, s, extra, o)
-	if codable(a.h) {
-		a.coding = gzipIfAccepted(r.Header)
+	resp := newStream(w, r, s, extra, o)
+	if codable(resp.h) {
+		resp.coding = gzipIfAccepted(r.Header)
 	}
-	return a.coding != "", a.begin(length)
+	return resp.coding != "", resp.begin(length)
 }
 
 // newStream returns a response whose body the caller writes.
 func newStream(w http.ResponseWriter, r *http.Request, s Source, extra http.Header, o Options) *response {
-	a := &response{w: w, r: r, h: w.Header(), status: s.Status}
-	a.setHeader(s.Header, extra, o)
-	a.tag, _, _ = scanTag(first(a.h, "Etag"))
+	resp := &response{w: w, r: r, h: w.Header(), status: s.Status}
+	resp.setHeader(s.Header, extra, o)
+	resp.tag, _, _ = scanTag(first(resp.h, "Etag"))
 
-	if codable(a.h) {
-		a.vary("Accept-Encoding") // also without a coding, because a stored copy may have one
+	if codable(resp.h) {
+		resp.vary("Accept-Encoding") // also without a coding, because a stored copy may have one
 	}
-	return a
+	return resp
 }
 
 // begin writes the header for a content of the given length, in the negotiated coding. It reports whether the response
 // is complete.
-func (a *response) begin(length int64) (done bool) {
-	method := a.r.Method
-	if a.status == http.StatusOK && (method == http.MethodGet || method == http.MethodHead) {
-		switch a.precondition() {
+func (resp *response) begin(length int64) (done bool) {
+	method := resp.r.Method
+	if resp.status == http.StatusOK && (method == http.MethodGet || method == http.MethodHead) {
+		switch resp.precondition() {
 		case http.StatusNotModified:
-			a.notModified()
+			resp.notModified()
 			return true
 		case http.StatusPreconditionFailed:
-			a.fail(http.StatusPreconditionFailed, preconditionFailed)
+			resp.fail(http.StatusPreconditionFailed, preconditionFailed)
 			return true
 		}
 	}
 
-	if a.coding != "" {
-		a.setCoding(length)
-	} else if length >= 0 && bodyAllowed(a.status) {
-		a.set("Content-Length", strconv.FormatInt(length, 10))
+	if resp.coding != "" {
+		resp.setCoding(length)
+	} else if length >= 0 && bodyAllowed(resp.status) {
+		resp.set("Content-Length", strconv.FormatInt(length, 10))
 	}
 
-	a.w.WriteHeader(a.status)
-	return method == http.MethodHead || !bodyAllowed(a.status)
+	resp.w.WriteHeader(resp.status)
+	return method == http.MethodHead || !bodyAllowed(resp.status)
 }

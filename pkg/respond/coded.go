@@ -22,15 +22,15 @@ func BeginCoded(w http.ResponseWriter, r *http.Request, s Source, extra http.Hea
 		length = -1
 	}
 
-	a := newStream(w, r, s, extra, o)
-	if short := length >= 0 && length < store.CompressFrom; codable(a.h) && !short {
-		a.coding = chooseCoding(r.Header, "")
+	resp := newStream(w, r, s, extra, o)
+	if short := length >= 0 && length < store.CompressFrom; codable(resp.h) && !short {
+		resp.coding = chooseCoding(r.Header, "")
 	}
 
-	if a.begin(length) {
+	if resp.begin(length) {
 		return nil, true
 	}
-	return newCoder(a.coding, w), false
+	return newCoder(resp.coding, w), false
 }
 
 // gzipWriters are pooled because each allocates several hundred kilobytes.

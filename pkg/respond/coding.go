@@ -23,17 +23,17 @@ const (
 func isCoding(s string) bool { return s == codingGzip || s == codingZstd || s == "br" }
 
 // negotiate chooses the content coding of a full response and adds Accept-Encoding to Vary.
-func (a *response) negotiate() {
-	partial := a.status == http.StatusPartialContent // ranges are never re-encoded
-	if a.body.Len() < store.CompressFrom || !bodyAllowed(a.status) || partial || !codable(a.h) {
+func (resp *response) negotiate() {
+	partial := resp.status == http.StatusPartialContent // ranges are never re-encoded
+	if resp.body.Len() < store.CompressFrom || !bodyAllowed(resp.status) || partial || !codable(resp.h) {
 		return
 	}
 
-	a.vary("Accept-Encoding")
-	if _, isGzip := a.body.LongGzip(); isGzip {
-		a.coding = gzipIfAccepted(a.r.Header)
+	resp.vary("Accept-Encoding")
+	if _, isGzip := resp.body.LongGzip(); isGzip {
+		resp.coding = gzipIfAccepted(resp.r.Header)
 	} else {
-		a.coding = chooseCoding(a.r.Header, a.body.Coding())
+		resp.coding = chooseCoding(resp.r.Header, resp.body.Coding())
 	}
 }
 

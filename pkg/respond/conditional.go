@@ -11,25 +11,25 @@ import (
 
 // precondition evaluates the request's preconditions in the order of RFC 9110 §13.2.2. It returns 304, 412, or 0 to
 // continue. ifRange handles If-Range.
-func (a *response) precondition() int {
-	in := a.r.Header
+func (resp *response) precondition() int {
+	in := resp.r.Header
 
 	if lines := in["If-Match"]; present(lines) {
 		list := parseTags(lines)
 		// Strong comparison: weak tags never match (§8.8.3.2).
-		match := func(t tag) bool { return !t.weak && !a.tag.weak && a.tag.covers(t) }
+		match := func(t tag) bool { return !t.weak && !resp.tag.weak && resp.tag.covers(t) }
 		if !list.any && !slices.ContainsFunc(list.tags, match) {
 			return http.StatusPreconditionFailed
 		}
 	} else if t, ok := parseSingleDate(in["If-Unmodified-Since"]); ok {
-		if modified, known := a.date("Last-Modified"); known && modified.After(t) {
+		if modified, known := resp.date("Last-Modified"); known && modified.After(t) {
 			return http.StatusPreconditionFailed
 		}
 	}
 
 	if lines := in["If-None-Match"]; present(lines) {
 		list := parseTags(lines)
-		if list.any || slices.ContainsFunc(list.tags, a.tag.covers) {
+		if list.any || slices.ContainsFunc(list.tags, resp.tag.covers) {
 			return http.StatusNotModified
 		}
 		return 0
@@ -40,9 +40,9 @@ func (a *response) precondition() int {
 		return 0
 	}
 
-	modified, known := a.date("Last-Modified")
+	modified, known := resp.date("Last-Modified")
 	if !known { // a cache falls back on Date (RFC 9111 §4.3.2)
-		modified, known = a.date("Date")
+		modified, known = resp.date("Date")
 	}
 	if known && !modified.After(t) {
 		return http.StatusNotModified
@@ -51,33 +51,35 @@ func (a *response) precondition() int {
 }
 
 // date parses a header of the response.
-func (a *response) date(name string) (time.Time, bool) { return rfc9111.ParseDate(first(a.h, name)) }
+func (resp *response) date(name string) (time.Time, bool) {
+	return rfc9111.ParseDate(first(resp.h, name))
+}
 
 // notModified writes a 304 with the headers of §15.4.5. It sends the entity tag of the coding that the client has
 // cached.
-func (a *response) notModified() (int, int64, error) {
-	list := parseTags(a.r.Header["If-None-Match"])
-	form := a.tag
-	if i := slices.IndexFunc(list.tags, a.tag.covers); i >= 0 {
+func (resp *response) notModified() (int, int64, error) {
+	list := parseTags(resp.r.Header["If-None-Match"])
+	form := resp.tag
+	if i := slices.IndexFunc(list.tags, resp.tag.covers); i >= 0 {
 		form.opaque = list.tags[i].opaque
-		if chosen := a.tag.of(a.coding); slices.ContainsFunc(list.tags, func(t tag) bool {
+		if chosen := resp.tag.of(resp.coding); slices.ContainsFunc(list.tags, func(t tag) bool {
 			return t.opaque == chosen.opaque
 		}) {
 			form = chosen
 		}
 	}
 	if form.opaque != "" {
-		a.setTag(form)
+		resp.setTag(form)
 	}
 	for _, name := range []string{"Accept-Ranges", "Content-Disposition", "Content-Encoding", "Content-Language",
 		"Content-Length", "Content-Range", "Content-Type"} {
-		delete(a.h, name)
+		delete(resp.h, name)
 	}
-	a.dropDigests()
-	if a.tag.opaque != "" {
-		delete(a.h, "Last-Modified")
+	resp.dropDigests()
+	if resp.tag.opaque != "" {
+		delete(resp.h, "Last-Modified")
 	}
-	a.w.WriteHeader(http.StatusNotModified)
+	resp.w.WriteHeader(http.StatusNotModified)
 	return http.StatusNotModified, 0, nil
 }
 

@@ -11,11 +11,12 @@ import (
 
 // wrap turns a JSON body into a call of callback. It leaves other bodies unchanged, because they are unsafe to run as a
 // script.
-func (a *response) wrap(callback string) error {
-	if a.status != http.StatusOK || first(a.h, "Content-Encoding") != "" || !jsonType(first(a.h, "Content-Type")) {
+func (resp *response) wrap(callback string) error {
+	if resp.status != http.StatusOK || first(resp.h, "Content-Encoding") != "" ||
+		!jsonType(first(resp.h, "Content-Type")) {
 		return nil
 	}
-	body, err := a.body.Identity()
+	body, err := resp.body.Identity()
 	if err != nil || !json.Valid(body) {
 		return err
 	}
@@ -26,14 +27,14 @@ func (a *response) wrap(callback string) error {
 	b := make([]byte, 0, len(callback)+len(body)+3)
 	b = append(append(b, callback...), '(')
 	b = append(append(b, body...), ");"...)
-	a.body = store.NewBody(b)
-	a.set("Content-Type", "text/javascript; charset=UTF-8")
-	a.set("X-Content-Type-Options", "nosniff")
-	a.dropDigests()
-	if a.tag.opaque != "" {
-		a.tag.opaque += "-jsonp-" + callback
+	resp.body = store.NewBody(b)
+	resp.set("Content-Type", "text/javascript; charset=UTF-8")
+	resp.set("X-Content-Type-Options", "nosniff")
+	resp.dropDigests()
+	if resp.tag.opaque != "" {
+		resp.tag.opaque += "-jsonp-" + callback
 	}
-	a.setTag(a.tag)
+	resp.setTag(resp.tag)
 	return nil
 }
 

@@ -21,8 +21,8 @@ func LocalURLs(h http.Header, base *url.URL) { LocalURLsOfHost(h, base, "") }
 // LocalURLsOfHost is [LocalURLs] for a request that was sent with the Host header host. URLs with that host point to
 // the upstream server too. An empty host means that of base.
 func LocalURLsOfHost(h http.Header, base *url.URL, host string) {
-	s := upstream{base, cmp.Or(host, base.Host), strings.TrimRight(base.EscapedPath(), "/")}
-	urlRewriter{s.reference, s.cookiePath}.apply(h)
+	up := upstream{base, cmp.Or(host, base.Host), strings.TrimRight(base.EscapedPath(), "/")}
+	urlRewriter{up.reference, up.cookiePath}.apply(h)
 }
 
 // WithPathPrefix is the inverse of [LocalURLs], for a server that a client reaches below a path such as /datasets/a.
@@ -60,11 +60,11 @@ type urlRewriter struct {
 	cookiePath func(string) string
 }
 
-func (s urlRewriter) apply(h http.Header) {
+func (rw urlRewriter) apply(h http.Header) {
 	for _, name := range urlFields {
 		values := h[name]
 		for i, old := range values {
-			if local := s.field(name, old); local != old {
+			if local := rw.field(name, old); local != old {
 				values = slices.Clone(values) // the slice may be shared
 				values[i] = local
 				h[name] = values
@@ -73,16 +73,16 @@ func (s urlRewriter) apply(h http.Header) {
 	}
 }
 
-func (s urlRewriter) field(name, value string) string {
+func (rw urlRewriter) field(name, value string) string {
 	switch name {
 	case "Link":
-		return s.link(value)
+		return rw.link(value)
 	case "Refresh":
-		return s.refresh(value)
+		return rw.refresh(value)
 	case "Set-Cookie":
-		return s.cookie(value)
+		return rw.cookie(value)
 	}
-	return s.reference(value)
+	return rw.reference(value)
 }
 
 // upstream maps URLs below a base URL to local paths.
@@ -93,18 +93,18 @@ type upstream struct {
 }
 
 // reference rewrites a URI reference (RFC 3986 §4.1). It removes a prefix and does not normalize the rest.
-func (s upstream) reference(ref string) string {
+func (up upstream) reference(ref string) string {
 	scheme, authority, path := splitReference(strings.Trim(ref, " \t"))
 	switch {
-	case authority == "" && (s.prefix == "" || !strings.HasPrefix(path, "/") || scheme != ""):
+	case authority == "" && (up.prefix == "" || !strings.HasPrefix(path, "/") || scheme != ""):
 		return ref // a relative reference resolves correctly on both servers
-	case authority != "" && !s.sameOrigin(scheme, authority):
+	case authority != "" && !up.sameOrigin(scheme, authority):
 		return ref
 	}
-	local, below := strings.CutPrefix(path, s.prefix)
+	local, below := strings.CutPrefix(path, up.prefix)
 	if !below || (local != "" && !strings.ContainsRune("/?#", rune(local[0]))) || leavesPath(local) {
 		if authority == "" {
-			return s.base.Scheme + "://" + s.host + path
+			return up.base.Scheme + "://" + up.host + path
 		}
 		return ref
 	}
@@ -118,9 +118,9 @@ func (s upstream) reference(ref string) string {
 }
 
 // cookiePath removes the prefix from the Path of a cookie.
-func (s upstream) cookiePath(path string) string {
-	local, below := strings.CutPrefix(path, s.prefix)
-	if s.prefix == "" || !below || (local != "" && local[0] != '/') {
+func (up upstream) cookiePath(path string) string {
+	local, below := strings.CutPrefix(path, up.prefix)
+	if up.prefix == "" || !below || (local != "" && local[0] != '/') {
 		return path
 	}
 	return cmp.Or(local, "/")
@@ -142,17 +142,17 @@ func splitReference(ref string) (scheme, authority, path string) {
 }
 
 // sameOrigin reports whether scheme, host and port match base or the Host header. An empty scheme matches.
-func (s upstream) sameOrigin(scheme, authority string) bool {
-	scheme = cmp.Or(scheme, s.base.Scheme)
-	if !strings.EqualFold(scheme, s.base.Scheme) {
+func (up upstream) sameOrigin(scheme, authority string) bool {
+	scheme = cmp.Or(scheme, up.base.Scheme)
+	if !strings.EqualFold(scheme, up.base.Scheme) {
 		return false
 	}
 	other := url.URL{Scheme: strings.ToLower(scheme), Host: authority[strings.LastIndexByte(authority, '@')+1:]}
-	named := url.URL{Scheme: s.base.Scheme, Host: s.host}
+	named := url.URL{Scheme: up.base.Scheme, Host: up.host}
 	if sameHost(other.Hostname(), named.Hostname()) { // some servers combine the Host header with their own port
-		return portOf(&other) == portOf(&named) || portOf(&other) == portOf(s.base)
+		return portOf(&other) == portOf(&named) || portOf(&other) == portOf(up.base)
 	}
-	return portOf(&other) == portOf(s.base) && sameHost(other.Hostname(), s.base.Hostname())
+	return portOf(&other) == portOf(up.base) && sameHost(other.Hostname(), up.base.Hostname())
 }
 
 func portOf(u *url.URL) string {
@@ -184,14 +184,14 @@ func leavesPath(path string) bool {
 }
 
 // link rewrites the targets of a Link header (RFC 8288 §3), which are in angle brackets outside quoted strings.
-func (s urlRewriter) link(value string) string {
+func (rw urlRewriter) link(value string) string {
 	var b strings.Builder
 	quoted := false
 	for i := 0; i < len(value); i++ {
 		c := value[i]
 		if c == '<' && !quoted {
 			if end := strings.IndexByte(value[i:], '>'); end > 0 {
-				b.WriteString("<" + s.reference(value[i+1:i+end]) + ">")
+				b.WriteString("<" + rw.reference(value[i+1:i+end]) + ">")
 				i += end
 				continue
 			}
@@ -210,7 +210,7 @@ func (s urlRewriter) link(value string) string {
 
 // refresh rewrites the URL of a Refresh field, such as 5; url=http://host/path
 // (HTML Standard, "shared declarative refresh steps").
-func (s urlRewriter) refresh(value string) string {
+func (rw urlRewriter) refresh(value string) string {
 	i := strings.IndexAny(value, ";,")
 	if i < 0 {
 		return value
@@ -232,14 +232,14 @@ func (s urlRewriter) refresh(value string) string {
 			ref = ref[1:]
 		}
 	}
-	return value[:at] + s.reference(ref) + after
+	return value[:at] + rw.reference(ref) + after
 }
 
 // leading returns the number of leading bytes of s that are in set.
 func leading(s, set string) int { return len(s) - len(strings.TrimLeft(s, set)) }
 
 // cookie rewrites the Path of a Set-Cookie field (RFC 6265 §5.2.4).
-func (s urlRewriter) cookie(value string) string {
+func (rw urlRewriter) cookie(value string) string {
 	parts := strings.Split(value, ";")
 	for i, part := range parts[1:] {
 		name, path, _ := strings.Cut(part, "=")
@@ -248,7 +248,7 @@ func (s urlRewriter) cookie(value string) string {
 		}
 
 		path = strings.Trim(path, " \t")
-		if local := s.cookiePath(path); local != path {
+		if local := rw.cookiePath(path); local != path {
 			parts[i+1] = name + "=" + local
 		}
 	}

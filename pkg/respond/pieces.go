@@ -15,8 +15,8 @@ type piece struct {
 }
 
 // sendPieces writes a response to GET that consists of pieces.
-func (a *response) sendPieces(status int, pieces ...piece) (int, int64, error) {
-	blocks, err := a.body.Open()
+func (resp *response) sendPieces(status int, pieces ...piece) (int, int64, error) {
+	blocks, err := resp.body.Open()
 	if err != nil {
 		return 0, 0, err
 	}
@@ -26,13 +26,13 @@ func (a *response) sendPieces(status int, pieces ...piece) (int, int64, error) {
 	for _, p := range pieces {
 		length += len(p.text) + p.length
 	}
-	a.head(status, length)
+	resp.head(status, length)
 
-	if a.body.Source() != nil { // its bytes may not have arrived yet
-		_ = http.NewResponseController(a.w).Flush() // after a failure, the first write fails too
+	if resp.body.Source() != nil { // its bytes may not have arrived yet
+		_ = http.NewResponseController(resp.w).Flush() // after a failure, the first write fails too
 	}
 
-	to := &counter{to: a.w}
+	to := &counter{to: resp.w}
 	for _, p := range pieces {
 		if p.text != "" {
 			_, err = io.WriteString(to, p.text)
@@ -41,7 +41,7 @@ func (a *response) sendPieces(status int, pieces ...piece) (int, int64, error) {
 			_, err = store.CopyBlocks(to, blocks, int64(p.start), int64(p.length))
 		}
 		if err != nil {
-			return status, to.n, fmt.Errorf("respond: body of %s: %w", a.r.URL.Path, err)
+			return status, to.n, fmt.Errorf("respond: body of %s: %w", resp.r.URL.Path, err)
 		}
 	}
 	return status, to.n, nil

@@ -33,18 +33,18 @@ const (
 )
 
 // ranges evaluates Range and If-Range.
-func (a *response) ranges() ([]span, rangeResult) {
-	lines := a.r.Header["Range"]
-	if len(lines) != 1 || a.body.Len() == 0 || !a.ifRange() {
+func (resp *response) ranges() ([]span, rangeResult) {
+	lines := resp.r.Header["Range"]
+	if len(lines) != 1 || resp.body.Len() == 0 || !resp.ifRange() {
 		// An empty body is sent with status 200, for clients that always use Range as a size limit.
 		return nil, rangeIgnored
 	}
-	return parseRange(lines[0], a.body.Len())
+	return parseRange(lines[0], resp.body.Len())
 }
 
 // ifRange reports whether If-Range is absent or matches the current identity representation (§13.1.5).
-func (a *response) ifRange() bool {
-	lines := a.r.Header["If-Range"]
+func (resp *response) ifRange() bool {
+	lines := resp.r.Header["If-Range"]
 	switch {
 	case len(lines) == 0:
 		return true
@@ -52,11 +52,11 @@ func (a *response) ifRange() bool {
 		return false
 	}
 	if t, rest, ok := scanTag(lines[0]); ok {
-		return strings.TrimSpace(rest) == "" && a.tag.opaque != "" && !t.weak && t == a.tag
+		return strings.TrimSpace(rest) == "" && resp.tag.opaque != "" && !t.weak && t == resp.tag
 	}
 	t, ok := rfc9111.ParseDate(lines[0])
-	modified, known := a.date("Last-Modified")
-	generated, dated := a.date("Date")
+	modified, known := resp.date("Last-Modified")
+	generated, dated := resp.date("Date")
 	// Last-Modified is a weak validator if it is within a second of Date (§8.8.2.2).
 	return ok && known && dated && t.Equal(modified) && generated.Sub(modified) >= time.Second
 }
@@ -154,22 +154,22 @@ func overlaps(spans []span) (n int) {
 }
 
 // partial writes a 206 (§15.3.7), in several parts if there are several spans.
-func (a *response) partial(spans []span) (int, int64, error) {
-	a.h.Del("Content-Md5")
-	a.h.Del("Content-Digest")
+func (resp *response) partial(spans []span) (int, int64, error) {
+	resp.h.Del("Content-Md5")
+	resp.h.Del("Content-Digest")
 
-	size := a.body.Len()
+	size := resp.body.Len()
 	if len(spans) == 1 {
-		a.h.Set("Content-Range", spans[0].contentRange(size))
-		return a.sendPieces(http.StatusPartialContent, piece{span: spans[0]})
+		resp.h.Set("Content-Range", spans[0].contentRange(size))
+		return resp.sendPieces(http.StatusPartialContent, piece{span: spans[0]})
 	}
 
 	boundary := rand.Text()
 	typ := ""
-	if t := a.h.Get("Content-Type"); t != "" {
+	if t := resp.h.Get("Content-Type"); t != "" {
 		typ = "Content-Type: " + t + "\r\n"
 	}
-	a.h.Set("Content-Type", "multipart/byteranges; boundary="+boundary)
+	resp.h.Set("Content-Type", "multipart/byteranges; boundary="+boundary)
 
 	var pieces []piece
 	for i, s := range spans {
@@ -180,5 +180,5 @@ func (a *response) partial(spans []span) (int, int64, error) {
 		pieces = append(pieces, piece{head, s})
 	}
 	pieces = append(pieces, piece{text: "\r\n--" + boundary + "--\r\n"})
-	return a.sendPieces(http.StatusPartialContent, pieces...)
+	return resp.sendPieces(http.StatusPartialContent, pieces...)
 }

@@ -23,47 +23,47 @@ import (
 // Write does not modify s or extra, and may be called concurrently with the same source.
 func Write(w http.ResponseWriter, r *http.Request, s Source, extra http.Header, o Options) (status int, written int64,
 	err error) {
-	a := response{w: w, r: r, h: w.Header(), status: s.Status, body: s.Body}
-	a.status = cmp.Or(a.status, http.StatusOK)
-	if a.status == http.StatusResetContent {
-		a.body = store.Body{}
+	resp := response{w: w, r: r, h: w.Header(), status: s.Status, body: s.Body}
+	resp.status = cmp.Or(resp.status, http.StatusOK)
+	if resp.status == http.StatusResetContent {
+		resp.body = store.Body{}
 	}
-	if a.status < 200 || a.status > 999 {
+	if resp.status < 200 || resp.status > 999 {
 		return 0, 0, fmt.Errorf("respond: invalid status %d: want a final status, 200 to 999", s.Status)
 	}
 	if o.Callback != "" && !apispec.ValidCallback(o.Callback) {
 		return 0, 0, fmt.Errorf("respond: callback %q: want a dotted JavaScript identifier of at most %d bytes",
 			o.Callback, apispec.MaxCallback)
 	}
-	a.setHeader(s.Header, extra, o)
-	a.tag, _, _ = scanTag(first(a.h, "Etag"))
+	resp.setHeader(s.Header, extra, o)
+	resp.tag, _, _ = scanTag(first(resp.h, "Etag"))
 	if o.Callback != "" {
-		if err := a.wrap(o.Callback); err != nil {
+		if err := resp.wrap(o.Callback); err != nil {
 			return 0, 0, fmt.Errorf("respond: %w", err)
 		}
 	}
-	a.negotiate()
+	resp.negotiate()
 
 	get := r.Method == http.MethodGet
-	if a.status == http.StatusOK && (get || r.Method == http.MethodHead) {
-		a.h["Accept-Ranges"] = acceptRanges
-		switch a.precondition() {
+	if resp.status == http.StatusOK && (get || r.Method == http.MethodHead) {
+		resp.h["Accept-Ranges"] = acceptRanges
+		switch resp.precondition() {
 		case http.StatusNotModified:
-			return a.notModified()
+			return resp.notModified()
 		case http.StatusPreconditionFailed:
-			return a.fail(http.StatusPreconditionFailed, preconditionFailed)
+			return resp.fail(http.StatusPreconditionFailed, preconditionFailed)
 		}
 		if get {
-			switch spans, result := a.ranges(); result {
+			switch spans, result := resp.ranges(); result {
 			case rangePartial:
-				return a.partial(spans)
+				return resp.partial(spans)
 			case rangeUnsatisfiable:
-				a.set("Content-Range", "bytes */"+strconv.Itoa(a.body.Len()))
-				return a.fail(http.StatusRequestedRangeNotSatisfiable, "the requested range is outside the content")
+				resp.set("Content-Range", "bytes */"+strconv.Itoa(resp.body.Len()))
+				return resp.fail(http.StatusRequestedRangeNotSatisfiable, "the requested range is outside the content")
 			}
 		}
 	}
-	return a.writeFull()
+	return resp.writeFull()
 }
 
 // acceptRanges is shared by all responses. Appending to it copies it.
@@ -84,41 +84,41 @@ type response struct {
 }
 
 // set is like h.Set for a name in canonical form. A response's calls share one allocation.
-func (a *response) set(name, value string) {
-	if len(a.values) == 0 {
-		a.values = make([]string, 4)
+func (resp *response) set(name, value string) {
+	if len(resp.values) == 0 {
+		resp.values = make([]string, 4)
 	}
 
-	a.values[0] = value
-	a.h[name], a.values = a.values[:1:1], a.values[1:]
+	resp.values[0] = value
+	resp.h[name], resp.values = resp.values[:1:1], resp.values[1:]
 }
 
 // setHeader merges source and extra into the response header. It clips the value slices so that a later Add cannot
 // write into the stored header.
-func (a *response) setHeader(source, extra http.Header, o Options) {
-	vary := slices.Clip(a.h["Vary"])
+func (resp *response) setHeader(source, extra http.Header, o Options) {
+	vary := slices.Clip(resp.h["Vary"])
 	for name, values := range source {
 		name = canonical(name)
 		if !rfc9111.HopByHop(name) && name != "Content-Length" {
-			a.h[name] = slices.Clip(values)
+			resp.h[name] = slices.Clip(values)
 		}
 	}
 	for name, values := range extra {
 		name = canonical(name)
 		if len(values) == 0 {
-			delete(a.h, name)
+			delete(resp.h, name)
 		} else {
-			a.h[name] = slices.Clip(values)
+			resp.h[name] = slices.Clip(values)
 		}
 	}
 	for _, line := range vary {
-		a.vary(line)
+		resp.vary(line)
 	}
-	if _, ok := a.h["Date"]; !ok && !o.Now.IsZero() {
-		a.set("Date", o.Now.UTC().Format(http.TimeFormat))
+	if _, ok := resp.h["Date"]; !ok && !o.Now.IsZero() {
+		resp.set("Date", o.Now.UTC().Format(http.TimeFormat))
 	}
-	if _, ok := a.h["Content-Type"]; !ok {
-		a.h["Content-Type"] = nil // disable content sniffing
+	if _, ok := resp.h["Content-Type"]; !ok {
+		resp.h["Content-Type"] = nil // disable content sniffing
 	}
 }
 
@@ -135,8 +135,8 @@ func canonical(name string) string {
 }
 
 // vary merges the names in line into the Vary header, which becomes one line.
-func (a *response) vary(line string) {
-	have := strings.Join(a.h["Vary"], ", ")
+func (resp *response) vary(line string) {
+	have := strings.Join(resp.h["Vary"], ", ")
 	for name := range strings.SplitSeq(line, ",") {
 		name = strings.TrimSpace(name)
 		if name == "" || listed(have, name) {
@@ -151,7 +151,7 @@ func (a *response) vary(line string) {
 	}
 
 	if have != "" {
-		a.set("Vary", have)
+		resp.set("Vary", have)
 	}
 }
 
@@ -167,58 +167,58 @@ func listed(line, name string) bool {
 }
 
 // writeFull writes the complete response in the negotiated coding.
-func (a *response) writeFull() (int, int64, error) {
-	if !bodyAllowed(a.status) {
-		delete(a.h, "Content-Length")
-		a.w.WriteHeader(a.status)
-		return a.status, 0, nil
+func (resp *response) writeFull() (int, int64, error) {
+	if !bodyAllowed(resp.status) {
+		delete(resp.h, "Content-Length")
+		resp.w.WriteHeader(resp.status)
+		return resp.status, 0, nil
 	}
 
-	if stored, ok := a.body.LongGzip(); ok && a.coding == codingGzip {
-		a.setCoding(int64(a.body.Len()))
-		a.body = stored
+	if stored, ok := resp.body.LongGzip(); ok && resp.coding == codingGzip {
+		resp.setCoding(int64(resp.body.Len()))
+		resp.body = stored
 	}
 
-	coded := a.coding != "" && a.body.Compressible()
-	long := a.body.Len() > longBody
-	if coded && long && a.coding != a.body.Coding() {
-		return a.stream(true)
+	coded := resp.coding != "" && resp.body.Compressible()
+	long := resp.body.Len() > longBody
+	if coded && long && resp.coding != resp.body.Coding() {
+		return resp.stream(true)
 	}
 	if coded {
-		if body, ok := a.coded(); ok {
-			return a.sendCoded(body)
+		if body, ok := resp.coded(); ok {
+			return resp.sendCoded(body)
 		}
 	}
 
-	if a.r.Method == http.MethodHead {
-		return a.head(a.status, a.body.Len())
+	if resp.r.Method == http.MethodHead {
+		return resp.head(resp.status, resp.body.Len())
 	}
-	if a.body.Source() != nil {
-		return a.sendPieces(a.status, piece{span: span{0, a.body.Len()}})
+	if resp.body.Source() != nil {
+		return resp.sendPieces(resp.status, piece{span: span{0, resp.body.Len()}})
 	}
-	if _, plain := a.body.Plain(); long && !plain {
-		return a.stream(false)
+	if _, plain := resp.body.Plain(); long && !plain {
+		return resp.stream(false)
 	}
 
-	body, release, err := a.identity()
+	body, release, err := resp.identity()
 	if err != nil {
 		return 0, 0, err
 	}
 	defer release()
-	return a.send(a.status, body)
+	return resp.send(resp.status, body)
 }
 
 // coded returns the body in the negotiated coding, unless that saves too little.
-func (a *response) coded() (body []byte, ok bool) {
-	if a.coding == codingZstd {
-		return a.body.Zstd()
+func (resp *response) coded() (body []byte, ok bool) {
+	if resp.coding == codingZstd {
+		return resp.body.Zstd()
 	}
-	return a.body.Gzip()
+	return resp.body.Gzip()
 }
 
-func (a *response) sendCoded(body []byte) (int, int64, error) {
-	a.setCoding(int64(a.body.Len()))
-	return a.send(a.status, body)
+func (resp *response) sendCoded(body []byte) (int, int64, error) {
+	resp.setCoding(int64(resp.body.Len()))
+	return resp.send(resp.status, body)
 }
 
 // statedLength is the length of a content from which a compressed response states it. An edge receives a shorter
@@ -226,76 +226,76 @@ func (a *response) sendCoded(body []byte) (int, int64, error) {
 const statedLength = 1 << 20
 
 // setCoding adapts the header to a body in the negotiated coding. length is that of the content, or -1.
-func (a *response) setCoding(length int64) {
-	a.set("Content-Encoding", a.coding)
-	a.setTag(a.tag.of(a.coding))
-	a.dropDigests()
-	delete(a.h, "Content-Length")
+func (resp *response) setCoding(length int64) {
+	resp.set("Content-Encoding", resp.coding)
+	resp.setTag(resp.tag.of(resp.coding))
+	resp.dropDigests()
+	delete(resp.h, "Content-Length")
 
 	if length > statedLength {
-		a.set(packed.LengthField, strconv.FormatInt(length, 10))
+		resp.set(packed.LengthField, strconv.FormatInt(length, 10))
 	}
 }
 
 // identity returns the uncompressed body, which is valid until release is called.
-func (a *response) identity() (body []byte, release func(), err error) {
-	if body, ok := a.body.Plain(); ok {
+func (resp *response) identity() (body []byte, release func(), err error) {
+	if body, ok := resp.body.Plain(); ok {
 		return body, func() {}, nil
 	}
 	buf := getBuffer()
-	buf.Grow(a.body.Len())
-	if body, err = a.body.AppendIdentity(buf.AvailableBuffer()); err != nil {
+	buf.Grow(resp.body.Len())
+	if body, err = resp.body.AppendIdentity(buf.AvailableBuffer()); err != nil {
 		err = fmt.Errorf("respond: %w", err)
 	}
 	return body, func() { putBuffer(buf) }, err
 }
 
 // send writes the head and the body.
-func (a *response) send(status int, body []byte) (int, int64, error) {
-	a.head(status, len(body))
-	if a.r.Method == http.MethodHead {
+func (resp *response) send(status int, body []byte) (int, int64, error) {
+	resp.head(status, len(body))
+	if resp.r.Method == http.MethodHead {
 		return status, 0, nil
 	}
 
-	n, err := a.w.Write(body)
+	n, err := resp.w.Write(body)
 	if err != nil {
-		err = fmt.Errorf("respond: body of %s: %w", a.r.URL.Path, err)
+		err = fmt.Errorf("respond: body of %s: %w", resp.r.URL.Path, err)
 	}
 	return status, int64(n), err
 }
 
-func (a *response) head(status, length int) (int, int64, error) {
-	a.set("Content-Length", strconv.Itoa(length))
-	a.w.WriteHeader(status)
+func (resp *response) head(status, length int) (int, int64, error) {
+	resp.set("Content-Length", strconv.Itoa(length))
+	resp.w.WriteHeader(status)
 	return status, 0, nil
 }
 
 // fail writes an uncacheable error in the API's JSON format. It keeps the validators, which the client needs to retry.
-func (a *response) fail(status int, message string) (int, int64, error) {
+func (resp *response) fail(status int, message string) (int, int64, error) {
 	for _, name := range []string{"Age", "Cdn-Cache-Control", "Content-Disposition", "Content-Encoding",
 		"Content-Language", "Content-Location", "Expires"} {
-		delete(a.h, name)
+		delete(resp.h, name)
 	}
-	a.dropDigests()
-	a.set("Cache-Control", "no-store")
-	a.set("Content-Type", "application/json")
-	return a.send(status, []byte(`{"error":"`+message+`"}`))
+	resp.dropDigests()
+	resp.set("Cache-Control", "no-store")
+	resp.set("Content-Type", "application/json")
+	return resp.send(status, []byte(`{"error":"`+message+`"}`))
 }
 
 // setTag sets the ETag of a transformed body. An invalid stored tag is removed, so that it cannot identify two
 // different bodies.
-func (a *response) setTag(t tag) {
+func (resp *response) setTag(t tag) {
 	if t.opaque == "" {
-		delete(a.h, "Etag")
+		delete(resp.h, "Etag")
 		return
 	}
-	a.set("Etag", t.String())
+	resp.set("Etag", t.String())
 }
 
 // dropDigests removes the digest headers, which are wrong once the body is transformed.
-func (a *response) dropDigests() {
+func (resp *response) dropDigests() {
 	for _, name := range []string{"Content-Digest", "Content-Md5", "Digest", "Repr-Digest"} {
-		delete(a.h, name)
+		delete(resp.h, name)
 	}
 }
 

@@ -12,30 +12,30 @@ import (
 const longBody = 256 << 10
 
 // stream writes a long body, in the negotiated coding if coded is true.
-func (a *response) stream(coded bool) (status int, written int64, err error) {
+func (resp *response) stream(coded bool) (status int, written int64, err error) {
 	if coded { // the length is not known in advance
-		a.setCoding(int64(a.body.Len()))
+		resp.setCoding(int64(resp.body.Len()))
 	} else {
-		a.set("Content-Length", strconv.Itoa(a.body.Len()))
+		resp.set("Content-Length", strconv.Itoa(resp.body.Len()))
 	}
-	a.w.WriteHeader(a.status)
-	if a.r.Method == http.MethodHead {
-		return a.status, 0, nil
+	resp.w.WriteHeader(resp.status)
+	if resp.r.Method == http.MethodHead {
+		return resp.status, 0, nil
 	}
-	to := &counter{to: a.w}
+	to := &counter{to: resp.w}
 	if coded {
-		coder := newCoder(a.coding, to)
+		coder := newCoder(resp.coding, to)
 		// A corrupt body must not end like a complete one.
-		if _, err = a.body.WriteTo(coder); err == nil {
+		if _, err = resp.body.WriteTo(coder); err == nil {
 			err = coder.Close()
 		}
 	} else {
-		_, err = a.body.WriteTo(to)
+		_, err = resp.body.WriteTo(to)
 	}
 	if err != nil {
-		err = fmt.Errorf("respond: body of %s: %w", a.r.URL.Path, err)
+		err = fmt.Errorf("respond: body of %s: %w", resp.r.URL.Path, err)
 	}
-	return a.status, to.n, err
+	return resp.status, to.n, err
 }
 
 // counter counts the bytes written.

@@ -19,19 +19,19 @@ type delta struct {
 }
 
 // keepMin keeps the smaller of two values.
-func (x *delta) keepMin(d time.Duration) {
-	if !x.set || d < x.d {
-		x.d = d
+func (dl *delta) keepMin(d time.Duration) {
+	if !dl.set || d < dl.d {
+		dl.d = d
 	}
-	x.set = true
+	dl.set = true
 }
 
 // keepMax keeps the larger of two values.
-func (x *delta) keepMax(d time.Duration) {
-	if !x.set || d > x.d {
-		x.d = d
+func (dl *delta) keepMax(d time.Duration) {
+	if !dl.set || d > dl.d {
+		dl.d = d
 	}
-	x.set = true
+	dl.set = true
 }
 
 // deltaSeconds parses §1.2.2: digits only, capped.

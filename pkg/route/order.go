@@ -139,15 +139,15 @@ func (p *plan) order(client netip.Addr, at *geo.Place) *order {
 }
 
 // hash selects the cache bucket. It must be cheap, and may differ between nodes.
-func (s *orderKey) hash() uint64 {
-	h := math.Float64bits(s.point.Lat()) ^ math.Float64bits(s.point.Lon())*0x9e3779b97f4a7c15
-	if len(s.country) >= 2 {
-		h ^= uint64(s.country[0])<<8 | uint64(s.country[1])
+func (k *orderKey) hash() uint64 {
+	h := math.Float64bits(k.point.Lat()) ^ math.Float64bits(k.point.Lon())*0x9e3779b97f4a7c15
+	if len(k.country) >= 2 {
+		h ^= uint64(k.country[0])<<8 | uint64(k.country[1])
 	}
-	if len(s.continent) >= 2 {
-		h ^= uint64(s.continent[0])<<24 | uint64(s.continent[1])<<16
+	if len(k.continent) >= 2 {
+		h ^= uint64(k.continent[0])<<24 | uint64(k.continent[1])<<16
 	}
-	return mix(h ^ uint64(s.asn)<<32 ^ uint64(uint32(s.network))<<20)
+	return mix(h ^ uint64(k.asn)<<32 ^ uint64(uint32(k.network))<<20)
 }
 
 // mix spreads a number over all bits (the finalizer of SplitMix64).
@@ -158,19 +158,19 @@ func mix(x uint64) uint64 {
 }
 
 // rank computes an order.
-func (p *plan) rank(s orderKey) *order {
-	point, reach := pointOf(s.point, s.country, s.vague), reachOf(&s)
-	o := &order{orderKey: s, placed: reach.Known(), ranked: make([]ranked, len(p.regions))}
-	continent := s.continent
+func (p *plan) rank(k orderKey) *order {
+	point, reach := pointOf(k.point, k.country, k.vague), reachOf(&k)
+	o := &order{orderKey: k, placed: reach.Known(), ranked: make([]ranked, len(p.regions))}
+	continent := k.continent
 	if continent == "" {
-		continent = geo.ContinentOf(s.country)
+		continent = geo.ContinentOf(k.country)
 	}
 	for i := range p.regions {
 		r := &p.regions[i]
 		o.ranked[i] = ranked{trip: reach.RoundTrip(p.sites[i]), km: point.DistanceKm(r.Location), index: int32(i),
-			class: match(&r.Serves, s, continent), avoid: match(&r.Avoid, s, continent)}
+			class: match(&r.Serves, k, continent), avoid: match(&r.Avoid, k, continent)}
 	}
-	for n := s.network; n >= 0; n = p.networks.list[n].outer {
+	for n := k.network; n >= 0; n = p.networks.list[n].outer {
 		of := &p.networks.list[n]
 		for _, i := range of.serves {
 			if e := &o.ranked[i]; e.class != byNetwork { // the innermost, longest prefix comes first
@@ -201,19 +201,19 @@ func pointOf(p geo.Point, country string, vague bool) geo.Point {
 	return p
 }
 
-func reachOf(s *orderKey) geo.Reach {
-	if at, known := geo.CountryPoint(s.country); known && (s.vague || s.point == at) {
-		return geo.ReachOf(geo.Point{}, s.country, s.continent)
+func reachOf(k *orderKey) geo.Reach {
+	if at, known := geo.CountryPoint(k.country); known && (k.vague || k.point == at) {
+		return geo.ReachOf(geo.Point{}, k.country, k.continent)
 	}
-	return geo.ReachOf(s.point, s.country, s.continent)
+	return geo.ReachOf(k.point, k.country, k.continent)
 }
 
 // match returns the class of the most specific matching rule. It ignores network rules.
-func match(r *region.Rules, s orderKey, continent string) class {
+func match(r *region.Rules, k orderKey, continent string) class {
 	switch {
-	case s.asn != 0 && slices.Contains(r.ASNs, s.asn):
+	case k.asn != 0 && slices.Contains(r.ASNs, k.asn):
 		return byASN
-	case slices.Contains(r.Countries, s.country):
+	case slices.Contains(r.Countries, k.country):
 		return byCountry
 	case slices.Contains(r.Continents, continent):
 		return byContinent

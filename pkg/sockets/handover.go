@@ -155,9 +155,9 @@ func (s *Set) addFiles(cmd *exec.Cmd, passed *offer) (failure error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	for _, k := range s.used {
-		if add(k.conn) {
-			passed.Sockets = append(passed.Sockets, k)
+	for _, sock := range s.used {
+		if add(sock.conn) {
+			passed.Sockets = append(passed.Sockets, sock)
 		}
 	}
 	for _, l := range s.links.offered {

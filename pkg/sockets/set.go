@@ -42,8 +42,8 @@ func (s *Set) Inherit() (err error) {
 	if s.predecessor == nil {
 		return s.inheritFromSystemd()
 	}
-	for i, k := range s.predecessor.Sockets {
-		if err := s.add(k, os.NewFile(uintptr(linkFD+1+i), k.Requested)); err != nil {
+	for i, sock := range s.predecessor.Sockets {
+		if err := s.add(sock, os.NewFile(uintptr(linkFD+1+i), sock.Requested)); err != nil {
 			return err
 		}
 	}
@@ -51,26 +51,26 @@ func (s *Set) Inherit() (err error) {
 }
 
 // add takes over an inherited socket and closes f.
-func (s *Set) add(k socket, f *os.File) error {
+func (s *Set) add(sock socket, f *os.File) error {
 	defer f.Close()
 	if l, err := net.FileListener(f); err == nil {
 		if tcp, ok := l.(*net.TCPListener); ok {
-			k.conn, k.bound = tcp, tcp.Addr()
+			sock.conn, sock.bound = tcp, tcp.Addr()
 		} else {
 			l.Close()
 		}
 	} else if c, err := net.FilePacketConn(f); err == nil {
 		if udp, ok := c.(*net.UDPConn); ok {
-			k.conn, k.bound = udp, udp.LocalAddr()
+			sock.conn, sock.bound = udp, udp.LocalAddr()
 		} else {
 			c.Close()
 		}
 	}
-	if k.conn == nil {
+	if sock.conn == nil {
 		return fmt.Errorf("the inherited socket %s is neither TCP nor UDP; "+
 			"write a port in ListenStream= or ListenDatagram=", f.Name())
 	}
-	s.unused = append(s.unused, k)
+	s.unused = append(s.unused, sock)
 	return nil
 }
 
@@ -79,8 +79,8 @@ func (s *Set) add(k socket, f *os.File) error {
 func (s *Set) Listen(address string) (net.Listener, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if k, ok := s.take("tcp", address); ok {
-		return k.conn.(net.Listener), nil
+	if sock, ok := s.take("tcp", address); ok {
+		return sock.conn.(net.Listener), nil
 	}
 	l, err := net.Listen("tcp", address)
 	if err != nil {
@@ -94,8 +94,8 @@ func (s *Set) Listen(address string) (net.Listener, error) {
 func (s *Set) ListenPacket(address string) (net.PacketConn, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if k, ok := s.take("udp", address); ok {
-		return k.conn.(net.PacketConn), nil
+	if sock, ok := s.take("udp", address); ok {
+		return sock.conn.(net.PacketConn), nil
 	}
 	c, err := net.ListenPacket("udp", address)
 	if err != nil {
@@ -126,11 +126,11 @@ func (s *Set) ListenBoth(address string) (*net.TCPListener, *net.UDPConn, error)
 
 // take marks the inherited socket for an address as used and returns it.
 func (s *Set) take(network, address string) (socket, bool) {
-	for i, k := range s.unused {
-		if k.bound.Network() == network && (k.Requested == address || sameAddress(k.bound.String(), address)) {
-			k.Requested = address
-			s.unused, s.used = slices.Delete(s.unused, i, i+1), append(s.used, k)
-			return k, true
+	for i, sock := range s.unused {
+		if sock.bound.Network() == network && (sock.Requested == address || sameAddress(sock.bound.String(), address)) {
+			sock.Requested = address
+			s.unused, s.used = slices.Delete(s.unused, i, i+1), append(s.used, sock)
+			return sock, true
 		}
 	}
 	return socket{}, false
@@ -138,15 +138,16 @@ func (s *Set) take(network, address string) (socket, bool) {
 
 // explain adds a remedy to a bind error if an inherited socket occupies the port.
 func (s *Set) explain(err error, network, address string) error {
-	for _, k := range s.unused {
-		if k.bound.Network() != network || portOf(k.bound.String()) != portOf(address) {
+	for _, sock := range s.unused {
+		if sock.bound.Network() != network || portOf(sock.bound.String()) != portOf(address) {
 			continue
 		}
 
-		if k.Activated {
-			return fmt.Errorf("%w; systemd listens on %s, so write the same address here and in the socket unit", err, k.bound)
+		if sock.Activated {
+			return fmt.Errorf("%w; systemd listens on %s, so write the same address here and in the socket unit",
+				err, sock.bound)
 		}
-		return fmt.Errorf("%w; the running process listens on %s, so stop it to make this change", err, k.bound)
+		return fmt.Errorf("%w; the running process listens on %s, so stop it to make this change", err, sock.bound)
 	}
 	return err
 }
@@ -156,19 +157,19 @@ func (s *Set) explain(err error, network, address string) error {
 func (s *Set) CloseUnused(logger *slog.Logger) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, k := range s.unused {
-		if k.Activated {
+	for _, sock := range s.unused {
+		if sock.Activated {
 			logger.Warn("no setting uses this socket from systemd, so its clients get no response; "+
 				"write the same addresses in the settings and in the socket unit",
-				"network", k.bound.Network(), "address", k.bound.String())
+				"network", sock.bound.Network(), "address", sock.bound.String())
 		}
-		k.conn.Close()
+		sock.conn.Close()
 	}
 	s.unused = nil
 	s.links.closeUnused()
 
-	for _, k := range s.used {
-		k.warnOfMissingFamily(logger)
+	for _, sock := range s.used {
+		sock.warnOfMissingFamily(logger)
 	}
 }
 

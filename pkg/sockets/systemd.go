@@ -22,22 +22,22 @@ func (s *Set) inheritFromSystemd() error {
 
 // warnOfMissingFamily logs if a setting asks for all addresses, but its socket from systemd has only one IP version.
 // A socket that the process binds itself has both.
-func (k socket) warnOfMissingFamily(logger *slog.Logger) {
-	bound, _ := netip.ParseAddrPort(k.bound.String())
-	if !k.Activated || !bound.Addr().IsUnspecified() {
+func (sock socket) warnOfMissingFamily(logger *slog.Logger) {
+	bound, _ := netip.ParseAddrPort(sock.bound.String())
+	if !sock.Activated || !bound.Addr().IsUnspecified() {
 		return
 	}
 
-	line := "ListenStream=" + portOf(k.bound.String())
-	if k.bound.Network() == "udp" {
-		line = "ListenDatagram=" + portOf(k.bound.String())
+	line := "ListenStream=" + portOf(sock.bound.String())
+	if sock.bound.Network() == "udp" {
+		line = "ListenDatagram=" + portOf(sock.bound.String())
 	}
-	logger = logger.With("network", k.bound.Network(), "address", k.bound.String())
+	logger = logger.With("network", sock.bound.Network(), "address", sock.bound.String())
 
 	if bound.Addr().Is4() && hasIPv6() {
 		logger.Warn("this socket from systemd does not serve IPv6 clients; write " + line + " in the socket unit")
 	}
-	if bound.Addr().Is6() && onlyIPv6(k.conn) {
+	if bound.Addr().Is6() && onlyIPv6(sock.conn) {
 		logger.Warn("this socket from systemd does not serve IPv4 clients; write BindIPv6Only=both in the socket unit")
 	}
 }
@@ -67,7 +67,7 @@ func onlyIPv6(c syscall.Conn) bool {
 func (s *Set) Activated() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.ContainsFunc(s.used, func(k socket) bool { return k.Activated })
+	return slices.ContainsFunc(s.used, func(sock socket) bool { return sock.Activated })
 }
 
 // Ready tells the predecessor or systemd that this process serves.

@@ -127,14 +127,14 @@ func openFrame(coding byte, frame []byte) (*frameReader, error) {
 }
 
 // atEnd reports whether the content has ended, and has the right checksum if the frame has one.
-func (d *frameReader) atEnd() bool {
-	_, err := io.ReadFull(d, d.probe[:])
+func (r *frameReader) atEnd() bool {
+	_, err := io.ReadFull(r, r.probe[:])
 	return err == io.EOF
 }
 
-func (d *frameReader) release() {
-	d.in.Reset(nil)
-	d.pool.Put(d)
+func (r *frameReader) release() {
+	r.in.Reset(nil)
+	r.pool.Put(r)
 }
 
 // decompress fills content from frame. It returns an error unless the frame holds exactly that many bytes.

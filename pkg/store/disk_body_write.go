@@ -183,12 +183,12 @@ type follower struct {
 	memory readerMemory
 }
 
-func (r *follower) From(offset int64) ([]byte, error) {
-	return r.memory.fill(func(block *blockBuffer) ([]byte, error) { return r.body.read(offset, block) })
+func (f *follower) From(offset int64) ([]byte, error) {
+	return f.memory.fill(func(block *blockBuffer) ([]byte, error) { return f.body.read(offset, block) })
 }
 
-func (r *follower) Close() error {
-	r.memory.release()
+func (f *follower) Close() error {
+	f.memory.release()
 	return nil
 }
 

@@ -41,7 +41,7 @@ type lookup struct {
 	leads bool      // guarded by batcher.mu
 }
 
-func (g *batcher) init() { g.limit = min(runtime.GOMAXPROCS(0), maxBatches) }
+func (b *batcher) init() { b.limit = min(runtime.GOMAXPROCS(0), maxBatches) }
 
 // getBatched fetches an item as part of a batch. It returns nil on a miss.
 func (s *server) getBatched(ctx context.Context, name string) (*memcache.Item, error) {

@@ -58,37 +58,37 @@ type RoundTrips struct {
 }
 
 // Parse returns the regions and the merged round-trip times.
-func (s Map) Parse() (*region.Map, *rtt.Map, error) {
-	for name := range s.Regions {
-		if m := region.Standalone(name); m.Revision() == s.Revision { // no region file can describe it
-			return m, nil, nil
+func (m Map) Parse() (*region.Map, *rtt.Map, error) {
+	for name := range m.Regions {
+		if parsed := region.Standalone(name); parsed.Revision() == m.Revision { // no region file can describe it
+			return parsed, nil, nil
 		}
 	}
 
-	network, err := region.ParseNetwork("network.yaml", []byte(s.Network))
+	network, err := region.ParseNetwork("network.yaml", []byte(m.Network))
 	if err != nil {
 		return nil, nil, err
 	}
 
 	var regions []region.Region
-	for name, text := range s.Regions {
+	for name, text := range m.Regions {
 		r, err := region.ParseRegion(name, string(name)+".yaml", []byte(text))
 		if err != nil {
 			return nil, nil, err
 		}
 		regions = append(regions, r)
 	}
-	m, err := region.NewMap(network, regions...)
+	parsed, err := region.NewMap(network, regions...)
 	if err != nil {
 		return nil, nil, err
 	}
 
 	var all []rtt.Said
-	for _, d := range s.RoundTrips {
+	for _, d := range m.RoundTrips {
 		if d.Region != "" {
 			all = append(all, rtt.Said{Region: d.Region, Digest: d.Digest})
 		}
 	}
 	trips, _ := rtt.Merge(all)
-	return m, trips, nil
+	return parsed, trips, nil
 }

@@ -36,9 +36,9 @@ type inviter struct {
 
 // newInviter lets the node invite others. That needs gossip, and a folder in which a used token stays used.
 func newInviter(c settings.Config, logger *slog.Logger, set *sockets.Set, node invitingNode) *inviter {
-	v := &inviter{node: node}
+	inv := &inviter{node: node}
 	if node.cluster.gossip == nil || c.State == "" {
-		return v
+		return inv
 	}
 
 	address := cmp.Or(c.InviteListen, netip.AddrPortFrom(c.Gossip.Addr(), 0))
@@ -47,117 +47,117 @@ func newInviter(c settings.Config, logger *slog.Logger, set *sockets.Set, node i
 		advertise = host
 	}
 
-	v.service = invite.New(invite.Config{
+	inv.service = invite.New(invite.Config{
 		Dir: filepath.Join(c.State, "invitations"), Network: node, Logger: logger,
 		Address: address, Advertise: advertise, Listen: set.Listen,
 	})
-	return v
+	return inv
 }
 
 // endRemoved ends the invitations to regions that the operator has removed.
-func (v *inviter) endRemoved() {
-	if v.service != nil {
-		v.service.EndRemoved()
+func (inv *inviter) endRemoved() {
+	if inv.service != nil {
+		inv.service.EndRemoved()
 	}
 }
 
 // joining returns the nodes that have used an invitation of this one, and that the roster has not heard of. They hold
 // the keys of that moment.
-func (v *inviter) joining() (names []string) {
-	if v.service == nil {
+func (inv *inviter) joining() (names []string) {
+	if inv.service == nil {
 		return nil
 	}
 
-	for _, i := range v.service.List() {
-		if i.State == invite.Used && !v.node.cluster.roster.Knows(i.Node) {
+	for _, i := range inv.service.List() {
+		if i.State == invite.Used && !inv.node.cluster.roster.Knows(i.Node) {
 			names = append(names, i.Node)
 		}
 	}
 	return names
 }
 
-func (v *inviter) start(t *tasks) {
-	if v.service != nil {
-		t.startExclusive("invitations", v.service.Run)
+func (inv *inviter) start(t *tasks) {
+	if inv.service != nil {
+		t.startExclusive("invitations", inv.service.Run)
 	}
 }
 
 // canInvite returns an error that names the missing setting.
-func (v *inviter) canInvite() error {
+func (inv *inviter) canInvite() error {
 	switch {
-	case v.node.cluster.gossip == nil:
+	case inv.node.cluster.gossip == nil:
 		return errors.New("this node runs alone; set gossip.listen and gossip.key_file, " +
 			"or create a network with edge init --gossip-listen ADDRESS:7946")
-	case v.service == nil:
+	case inv.service == nil:
 		return errors.New("this node cannot keep invitations; write a folder as state in its edge.yaml, and restart it")
 	}
 	return nil
 }
 
-func (v *inviter) list(*http.Request) ([]invite.Invitation, error) {
-	if err := v.canInvite(); err != nil {
+func (inv *inviter) list(*http.Request) ([]invite.Invitation, error) {
+	if err := inv.canInvite(); err != nil {
 		return nil, err
 	}
-	return v.service.List(), nil
+	return inv.service.List(), nil
 }
 
-func (v *inviter) revoke(r *http.Request) (invite.Invitation, error) {
-	if err := v.canInvite(); err != nil {
+func (inv *inviter) revoke(r *http.Request) (invite.Invitation, error) {
+	if err := inv.canInvite(); err != nil {
 		return invite.Invitation{}, err
 	}
-	return v.service.Revoke(r.PathValue("id"))
+	return inv.service.Revoke(r.PathValue("id"))
 }
 
-func (v *inviter) issue(r *http.Request) (invite.Issued, error) {
+func (inv *inviter) issue(r *http.Request) (invite.Issued, error) {
 	request, err := readJSON[invite.Request](r, maxInviteBody)
 	if err == nil {
-		err = cmp.Or(v.canInvite(), request.Check(), v.checkProof(request))
+		err = cmp.Or(inv.canInvite(), request.Check(), inv.checkProof(request))
 	}
 	if err != nil {
 		return invite.Issued{}, err
 	}
 
-	_, exists := v.node.maps.Map().Region(request.Region)
+	_, exists := inv.node.maps.Map().Region(request.Region)
 	switch {
 	case exists:
 		request.Grant = nil
 	case request.Grant != nil:
-		_, err = v.node.openGrant(request.Region, request.Grant)
+		_, err = inv.node.openGrant(request.Region, request.Grant)
 	default:
-		err = v.node.mayAnnounce(request.Region)
+		err = inv.node.mayAnnounce(request.Region)
 	}
 	if err != nil {
 		return invite.Issued{}, err
 	}
 
-	issued, err := v.service.Issue(request)
+	issued, err := inv.service.Issue(request)
 	issued.RegionExists = exists
 	return issued, err
 }
 
 // needsProof reports whether the admin listener would hand the gossip key to every user of the machine.
-func (v *inviter) needsProof() bool {
-	return v.node.config.Token == "" && v.node.config.GossipKeyFile != ""
+func (inv *inviter) needsProof() bool {
+	return inv.node.config.Token == "" && inv.node.config.GossipKeyFile != ""
 }
 
-func (v *inviter) requirements(*http.Request) (r invite.Requirements, err error) {
-	if err := v.canInvite(); err != nil {
+func (inv *inviter) requirements(*http.Request) (r invite.Requirements, err error) {
+	if err := inv.canInvite(); err != nil {
 		return r, err
 	}
 
-	if v.needsProof() {
-		r.KeyFile, err = filepath.Abs(v.node.config.GossipKeyFile)
+	if inv.needsProof() {
+		r.KeyFile, err = filepath.Abs(inv.node.config.GossipKeyFile)
 	}
 	return r, err
 }
 
-func (v *inviter) checkProof(request invite.Request) error {
-	if !v.needsProof() {
+func (inv *inviter) checkProof(request invite.Request) error {
+	if !inv.needsProof() {
 		return nil
 	}
 
 	// A rotation leaves the old key in the file, and the right to read that file is what counts.
-	keys := slices.Concat(v.node.keys.gossipKeys(), v.node.keys.store.FileKeys())
+	keys := slices.Concat(inv.node.keys.gossipKeys(), inv.node.keys.store.FileKeys())
 	if !request.Proves(keys, time.Now()) {
 		return errors.New("an invitation hands out the gossip key, so the request must prove that key; " +
 			"run edge invite on the node's machine, after edge reload if the key file has changed")

@@ -24,9 +24,9 @@ type keyring struct {
 // and after each change.
 func openKeyring(c settings.Config, logger *slog.Logger, restarts *restarts, changes changes,
 	setKeys func([][]byte) error) (_ *keyring, err error) {
-	r := &keyring{restarts: restarts}
+	k := &keyring{restarts: restarts}
 	if c.GossipKeyFile == "" {
-		return r, settingError("gossip.key_file", r.setGossip(nil))
+		return k, settingError("gossip.key_file", k.setGossip(nil))
 	}
 
 	apply := func(keys [][]byte) error {
@@ -35,66 +35,66 @@ func openKeyring(c settings.Config, logger *slog.Logger, restarts *restarts, cha
 		}
 
 		defer changes.notice() // publishes the fingerprints
-		return r.setGossip(keys)
+		return k.setGossip(keys)
 	}
-	r.store, err = gossipkeys.Open(gossipkeys.Config{KeyFile: c.GossipKeyFile, State: c.State, Logger: logger,
+	k.store, err = gossipkeys.Open(gossipkeys.Config{KeyFile: c.GossipKeyFile, State: c.State, Logger: logger,
 		Apply: apply})
-	return r, settingError("gossip.key_file", err)
+	return k, settingError("gossip.key_file", err)
 }
 
 // setGossip stores the gossip keys and derives the hop keys from them.
-func (r *keyring) setGossip(gossip [][]byte) error {
+func (k *keyring) setGossip(gossip [][]byte) error {
 	keys, err := fetch.NewHopKeys(gossip)
 	if err == nil {
-		r.hop.Store(keys)
-		r.gossip.Store(&gossip)
+		k.hop.Store(keys)
+		k.gossip.Store(&gossip)
 	}
 	return err
 }
 
 // fingerprints returns the first 8 hex digits of each gossip key's SHA-256. The key in use comes first.
-func (r *keyring) fingerprints() []string {
-	keys := r.gossip.Load()
+func (k *keyring) fingerprints() []string {
+	keys := k.gossip.Load()
 	if keys == nil {
 		return nil
 	}
 	out := make([]string, len(*keys))
-	for i, k := range *keys {
-		sum := sha256.Sum256(k)
+	for i, key := range *keys {
+		sum := sha256.Sum256(key)
 		out[i] = hex.EncodeToString(sum[:4])
 	}
 	return out
 }
 
 // gossipKeys returns the current keys. The first one sends.
-func (r *keyring) gossipKeys() [][]byte {
-	r.followSuccessor()
-	return *r.gossip.Load()
+func (k *keyring) gossipKeys() [][]byte {
+	k.followSuccessor()
+	return *k.gossip.Load()
 }
 
-func (r *keyring) hopKeys() *fetch.HopKeys {
-	r.followSuccessor()
-	return r.hop.Load()
+func (k *keyring) hopKeys() *fetch.HopKeys {
+	k.followSuccessor()
+	return k.hop.Load()
 }
 
 // followSuccessor keeps the keys current in a process that has handed over. It gets no steps of a rotation, but may
 // serve its open connections for minutes.
-func (r *keyring) followSuccessor() {
-	if r.restarts.passing.Load() && r.store != nil {
-		r.store.Follow()
+func (k *keyring) followSuccessor() {
+	if k.restarts.passing.Load() && k.store != nil {
+		k.store.Follow()
 	}
 }
 
-func (r *keyring) reload() error {
-	if r.store == nil {
+func (k *keyring) reload() error {
+	if k.store == nil {
 		return nil
 	}
-	return r.store.Reload()
+	return k.store.Reload()
 }
 
-func (r *keyring) warnings() []string {
-	if r.store == nil {
+func (k *keyring) warnings() []string {
+	if k.store == nil {
 		return nil
 	}
-	return r.store.Warnings()
+	return k.store.Warnings()
 }

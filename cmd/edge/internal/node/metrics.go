@@ -96,14 +96,14 @@ func (r *reporter) registerLoadMetrics(m *observe.Metrics) {
 		})
 }
 
-func (c *tiers) registerMetrics(m *observe.Metrics) {
-	storeGauge(m, "lane", "bytes", func() float64 { return float64(c.aliases.Bytes()) })
-	storeGauge(m, "lane", "entries", func() float64 { return float64(c.aliases.Len()) })
-	storeCounter(m, "lane", "evictions", func() float64 { return float64(c.aliases.Evictions()) })
+func (t *tiers) registerMetrics(m *observe.Metrics) {
+	storeGauge(m, "lane", "bytes", func() float64 { return float64(t.aliases.Bytes()) })
+	storeGauge(m, "lane", "entries", func() float64 { return float64(t.aliases.Len()) })
+	storeCounter(m, "lane", "evictions", func() float64 { return float64(t.aliases.Evictions()) })
 
-	if t := c.memory; t != nil {
-		storeGauge(m, "memory", "bytes", func() float64 { return float64(t.Stats().Bytes) })
-		storeGauge(m, "memory", "entries", func() float64 { return float64(t.Stats().Entries) })
+	if memory := t.memory; memory != nil {
+		storeGauge(m, "memory", "bytes", func() float64 { return float64(memory.Stats().Bytes) })
+		storeGauge(m, "memory", "entries", func() float64 { return float64(memory.Stats().Entries) })
 		for name, f := range map[string]func(store.MemoryStats) uint64{
 			"hits":      func(s store.MemoryStats) uint64 { return s.Hits },
 			"misses":    func(s store.MemoryStats) uint64 { return s.Misses },
@@ -111,19 +111,19 @@ func (c *tiers) registerMetrics(m *observe.Metrics) {
 			"evictions": func(s store.MemoryStats) uint64 { return s.Evictions },
 			"too_large": func(s store.MemoryStats) uint64 { return s.Refused },
 		} {
-			storeCounter(m, "memory", name, func() float64 { return float64(f(t.Stats())) })
+			storeCounter(m, "memory", name, func() float64 { return float64(f(memory.Stats())) })
 		}
 	}
 
-	if c.disk != nil {
-		registerDiskMetrics(m, c.disk)
+	if t.disk != nil {
+		registerDiskMetrics(m, t.disk)
 	}
 	m.Gauge("mirrornet_disk_unusable", "1 if the node could not open cache.disk at its start.", nil, func() float64 {
-		return oneIf(c.diskError != nil)
+		return oneIf(t.diskError != nil)
 	})
 
-	if t := c.memcached; t != nil {
-		storeGauge(m, "memcached", "queued", func() float64 { return float64(t.Stats().Queued) })
+	if memcached := t.memcached; memcached != nil {
+		storeGauge(m, "memcached", "queued", func() float64 { return float64(memcached.Stats().Queued) })
 		for name, f := range map[string]func(store.MemcachedStats) uint64{
 			"hits":      func(s store.MemcachedStats) uint64 { return s.Hits },
 			"misses":    func(s store.MemcachedStats) uint64 { return s.Misses },
@@ -136,16 +136,16 @@ func (c *tiers) registerMetrics(m *observe.Metrics) {
 			"dropped":   func(s store.MemcachedStats) uint64 { return s.Dropped },
 			"retries":   func(s store.MemcachedStats) uint64 { return s.Retries },
 		} {
-			storeCounter(m, "memcached", name, func() float64 { return float64(f(t.Stats())) })
+			storeCounter(m, "memcached", name, func() float64 { return float64(f(memcached.Stats())) })
 		}
 
 		const latency, help = "mirrornet_memcached_exchange_seconds", "Duration of memcached operations, " +
 			"including retries and failures."
 		m.Histogram(latency, help, map[string]string{"operation": "get"}, func() observe.Distribution {
-			return distribution(t.Stats().Gets)
+			return distribution(memcached.Stats().Gets)
 		})
 		m.Histogram(latency, help, map[string]string{"operation": "set"}, func() observe.Distribution {
-			return distribution(t.Stats().Sets)
+			return distribution(memcached.Stats().Sets)
 		})
 	}
 }

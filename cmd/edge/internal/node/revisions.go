@@ -72,14 +72,14 @@ func (r *reloader) reloadOperatorKeys() error {
 // revisionNetwork adapts gossip to [revision.Network].
 type revisionNetwork struct{ cluster func() *cluster }
 
-func (w revisionNetwork) Peers() []purge.Peer { return w.cluster().knownPeers() }
+func (n revisionNetwork) Peers() []purge.Peer { return n.cluster().knownPeers() }
 
-func (w revisionNetwork) Unlisted() string { return w.cluster().unlisted() }
+func (n revisionNetwork) Unlisted() string { return n.cluster().unlisted() }
 
-func (w revisionNetwork) Digests() map[string]string { return w.cluster().revisionDigests() }
+func (n revisionNetwork) Digests() map[string]string { return n.cluster().revisionDigests() }
 
-func (w revisionNetwork) Exchange(ctx context.Context, node string, request []byte) ([]byte, error) {
-	reply, err := w.cluster().gossip.Exchange(ctx, node, topicRevisions, request)
+func (n revisionNetwork) Exchange(ctx context.Context, node string, request []byte) ([]byte, error) {
+	reply, err := n.cluster().gossip.Exchange(ctx, node, topicRevisions, request)
 
 	switch {
 	case errors.Is(err, gossip.ErrNoAnswer):

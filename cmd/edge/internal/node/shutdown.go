@@ -26,27 +26,27 @@ type watchedListener struct {
 // fullAgain is the time without a shortage of file descriptors after which the next shortage is logged.
 const fullAgain = 10 * time.Minute
 
-func (a *watchedListener) Accept() (net.Conn, error) {
-	c, err := a.Listener.Accept()
+func (l *watchedListener) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
 	if err == nil {
 		now := time.Now()
-		a.last.Store(&now)
+		l.last.Store(&now)
 	} else if errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
-		a.reportFull(err)
+		l.reportFull(err)
 	}
 	return c, err
 }
 
-func (a *watchedListener) reportFull(err error) {
+func (l *watchedListener) reportFull(err error) {
 	now := time.Now()
-	if before := a.full.Swap(&now); before != nil && now.Sub(*before) < fullAgain {
+	if before := l.full.Swap(&now); before != nil && now.Sub(*before) < fullAgain {
 		return
 	}
 	var limit syscall.Rlimit
 	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit)
-	a.logger.Error("no file descriptors are left, so new connections wait or fail; raise the limit (ulimit -n, "+
+	l.logger.Error("no file descriptors are left, so new connections wait or fail; raise the limit (ulimit -n, "+
 		"LimitNOFILE= of systemd, --ulimit nofile= of docker)",
-		"limit", limit.Cur, "listener", a.Addr().String(), "error", err)
+		"limit", limit.Cur, "listener", l.Addr().String(), "error", err)
 }
 
 // waitForQuiet waits until no new clients connect, for at most maxQuietWait. Other nodes stop routing to a leaving node

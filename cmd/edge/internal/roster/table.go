@@ -56,9 +56,9 @@ func recordOf(n gossip.Node) record {
 func (r *record) removed() bool { return r.Removed != 0 }
 
 // compare orders the records of one node. The order is total, so all rosters choose the same one.
-func (r *record) compare(o *record) int {
-	return cmp.Or(cmp.Compare(r.Generation, o.Generation), cmp.Compare(r.Removed, o.Removed),
-		cmp.Compare(r.Region, o.Region), r.Addr.Compare(o.Addr), cmp.Compare(r.URL, o.URL))
+func (r *record) compare(other *record) int {
+	return cmp.Or(cmp.Compare(r.Generation, other.Generation), cmp.Compare(r.Removed, other.Removed),
+		cmp.Compare(r.Region, other.Region), r.Addr.Compare(other.Addr), cmp.Compare(r.URL, other.URL))
 }
 
 var nodeName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)

@@ -71,22 +71,22 @@ func formatName(mediaType string) string {
 }
 
 func newEndpointView(v *status.Visit, e *apispec.Endpoint, query apispec.Values) *endpointView {
-	x := &endpointView{E: e, Works: display.Works(e), Path: segmentsOf(e.Path), MaxAge: durationText(e.Freshness.MaxAge),
-		Stale: durationText(e.Freshness.StaleIfError)}
+	view := &endpointView{E: e, Works: display.Works(e), Path: segmentsOf(e.Path),
+		MaxAge: durationText(e.Freshness.MaxAge), Stale: durationText(e.Freshness.StaleIfError)}
 	for _, p := range shownPaths(e)[1:] {
 		if isUsable(e, p) {
-			x.Others = append(x.Others, DisplayPath(p))
+			view.Others = append(view.Others, DisplayPath(p))
 		}
 	}
-	x.Anywhere = cmp.Or(display.CanonicalURL(v), v.Prefix)
+	view.Anywhere = cmp.Or(display.CanonicalURL(v), v.Prefix)
 
 	given, wanted, unknown := fill(e, query)
-	x.Unknown = unknown
+	view.Unknown = unknown
 	submitted := len(given) > 0 || wanted != ""
 
 	for i, sample := range e.Examples {
 		shown := example{Example: sample, Name: formatName(sample.ContentType), Brief: display.Truncate(sample.Body)}
-		if held, ok := exampleValues(e, sample); ok && x.Works {
+		if held, ok := exampleValues(e, sample); ok && view.Works {
 			shown.Page = withBodyInQuery(permalink(e, held, sample.ContentType))
 			if i == 0 && !submitted {
 				given, wanted = held, sample.ContentType
@@ -94,7 +94,7 @@ func newEndpointView(v *status.Visit, e *apispec.Endpoint, query apispec.Values)
 		} else {
 			shown.Brief = sample.Body
 		}
-		x.Examples = append(x.Examples, shown)
+		view.Examples = append(view.Examples, shown)
 	}
 	if !submitted && len(e.Examples) == 0 {
 		for _, p := range e.Params {
@@ -104,16 +104,16 @@ func newEndpointView(v *status.Visit, e *apispec.Endpoint, query apispec.Values)
 		}
 	}
 
-	x.Format = x.chooseFormat(wanted)
-	x.addFields(given, submitted)
-	x.Open = len(x.Optional) < 3
-	x.addRequest(v, given)
-	return x
+	view.Format = view.chooseFormat(wanted)
+	view.addFields(given, submitted)
+	view.Open = len(view.Optional) < 3
+	view.addRequest(v, given)
+	return view
 }
 
 // BodyFields returns the names of the fields of the request's body, which must exist.
-func (x *endpointView) BodyFields() (names []string) {
-	for _, field := range x.E.Body.Fields {
+func (view *endpointView) BodyFields() (names []string) {
+	for _, field := range view.E.Body.Fields {
 		names = append(names, field.Name)
 	}
 	return names
@@ -133,59 +133,60 @@ func isUsable(e *apispec.Endpoint, alias string) bool {
 }
 
 // chooseFormat sets the format lists and returns the selected media type.
-func (x *endpointView) chooseFormat(wanted string) string {
-	for _, t := range x.E.Formats {
-		x.Formats = append(x.Formats, format{MediaType: t, Name: formatName(t)})
-		if t != apispec.JSONP || len(x.E.Formats) == 1 { // JSONP is of no use on the page
-			x.Offered = append(x.Offered, format{MediaType: t, Name: formatName(t)})
+func (view *endpointView) chooseFormat(wanted string) string {
+	for _, t := range view.E.Formats {
+		view.Formats = append(view.Formats, format{MediaType: t, Name: formatName(t)})
+		if t != apispec.JSONP || len(view.E.Formats) == 1 { // JSONP is of no use on the page
+			view.Offered = append(view.Offered, format{MediaType: t, Name: formatName(t)})
 		}
 	}
-	i := slices.IndexFunc(x.Offered, func(f format) bool { return f.MediaType == wanted })
+	i := slices.IndexFunc(view.Offered, func(f format) bool { return f.MediaType == wanted })
 	if i < 0 {
 		i = 0
 		if wanted != "" {
-			x.Unknown = append(x.Unknown, "content-type="+display.Truncate(wanted))
+			view.Unknown = append(view.Unknown, "content-type="+display.Truncate(wanted))
 		}
 	}
-	if len(x.Offered) == 0 {
+	if len(view.Offered) == 0 {
 		return ""
 	}
-	x.Offered[i].Selected = true
-	return x.Offered[i].MediaType
+	view.Offered[i].Selected = true
+	return view.Offered[i].MediaType
 }
 
-func (x *endpointView) addRequest(v *status.Visit, given values) {
-	e := x.E
+func (view *endpointView) addRequest(v *status.Visit, given values) {
+	e := view.E
 	at, complete := target(e, given)
-	x.Complete, x.Page = complete, permalink(e, given, x.Format)
+	view.Complete, view.Page = complete, permalink(e, given, view.Format)
 	base, canonical := display.RequestURLs(v)
-	x.URL = base + at
-	x.Local = localhostAlias(base)
+	view.URL = base + at
+	view.Local = localhostAlias(base)
 	if complete && e.Method != "POST" && !strings.HasPrefix(at, "//") {
-		x.Link = responseLink(at, x.Format)
+		view.Link = responseLink(at, view.Format)
 	}
-	r := snippet.Request{Method: e.Method, URL: x.URL, Accept: x.Format}
-	r.Body, r.ContentType = bodyOf(e, given, x.Format)
+	r := snippet.Request{Method: e.Method, URL: view.URL, Accept: view.Format}
+	r.Body, r.ContentType = bodyOf(e, given, view.Format)
 	if canonical != "" {
 		r.Again = canonical + at
 	}
-	x.Data = scriptData{Here: string(v.Report.Region), Base: base, Canonical: canonical, Languages: snippet.Languages(),
-		Prefix: v.Prefix, Regions: []regionData{}}
-	for _, l := range x.Data.Languages {
-		x.Programs = append(x.Programs, program{l, l.Program(r)})
+	view.Data = scriptData{Here: string(v.Report.Region), Base: base, Canonical: canonical,
+		Languages: snippet.Languages(), Prefix: v.Prefix, Regions: []regionData{}}
+	for _, l := range view.Data.Languages {
+		view.Programs = append(view.Programs, program{l, l.Program(r)})
 	}
 	if v.Catalogue != nil {
-		x.Data.API = v.Catalogue.Title
+		view.Data.API = v.Catalogue.Title
 	}
 	for _, r := range v.Report.Regions {
-		x.Data.Regions = append(x.Data.Regions, regionData{string(r.Name), r.Title, strings.TrimSuffix(r.URL, "/"), r.State})
+		view.Data.Regions = append(view.Data.Regions,
+			regionData{string(r.Name), r.Title, strings.TrimSuffix(r.URL, "/"), r.State})
 	}
-	x.Data.Endpoint = x.endpointData()
+	view.Data.Endpoint = view.endpointData()
 }
 
 // endpointData returns what request.js must know of the endpoint and its fields.
-func (x *endpointView) endpointData() endpointData {
-	e := x.E
+func (view *endpointView) endpointData() endpointData {
+	e := view.E
 	d := endpointData{ID: e.ID, Method: e.Method, Paths: shownPaths(e), Suffixes: apispec.Extensions(),
 		Fields:   []fieldData{},
 		Versions: slices.Contains(e.Tags, "archive") || e.IsTable(),
@@ -202,7 +203,7 @@ func (x *endpointView) endpointData() endpointData {
 
 	// Requests list their parameters in catalogue order.
 	for _, key := range keys(e) {
-		for _, f := range slices.Concat(x.Required, x.Filled, x.Optional) {
+		for _, f := range slices.Concat(view.Required, view.Filled, view.Optional) {
 			if f.Key == key {
 				in := string(f.In)
 				if strings.HasPrefix(key, inBody) {

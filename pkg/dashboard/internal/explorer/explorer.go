@@ -75,59 +75,59 @@ func (p *Page) View(v *status.Visit, query apispec.Values) View {
 		return View{API: "mirrornet", Prefix: v.Prefix, Uncatalogued: v.Uncatalogued,
 			Missing: id != "", Asked: display.Truncate(id)}
 	}
-	x := View{API: c.Title, Version: c.Version, Search: display.Prefix(display.Clean(query.Get("q"))),
+	view := View{API: c.Title, Version: c.Version, Search: display.Prefix(display.Clean(query.Get("q"))),
 		Prefix: v.Prefix}
-	x.API = cmp.Or(x.API, "mirrornet")
+	view.API = cmp.Or(view.API, "mirrornet")
 	if c.Release != apispec.NoRelease {
-		x.Release = c.Release
+		view.Release = c.Release
 	}
 
 	if id := query.Get("endpoint"); id != "" {
-		x.Asked = display.Truncate(id)
+		view.Asked = display.Truncate(id)
 		if i := slices.IndexFunc(c.Endpoints, func(e apispec.Endpoint) bool { return e.ID == id }); i >= 0 {
-			x.Endpoint = newEndpointView(v, &c.Endpoints[i], query)
+			view.Endpoint = newEndpointView(v, &c.Endpoints[i], query)
 		}
-		x.Missing = x.Endpoint == nil
+		view.Missing = view.Endpoint == nil
 	}
 
-	x.list = p.lists.of(c)
-	x.Groups = search(x.list.groups, strings.Fields(strings.ToLower(x.Search)))
-	for _, g := range x.Groups {
-		x.Total += len(g.Entries)
+	view.list = p.lists.of(c)
+	view.Groups = search(view.list.groups, strings.Fields(strings.ToLower(view.Search)))
+	for _, g := range view.Groups {
+		view.Total += len(g.Entries)
 		for _, e := range g.Entries {
 			if !e.Hidden {
-				x.Found++
+				view.Found++
 			}
 		}
 	}
-	return x
+	return view
 }
 
 // Documentation returns the page /documentation/info/NAME, or the list for an empty name. v must have a catalogue.
 func (p *Page) Documentation(v *status.Visit, name string) View {
-	x := p.View(v, nil)
+	view := p.View(v, nil)
 	if name == "" {
-		return x
+		return view
 	}
 
 	served, unserved := docpages.Find(v.Catalogue, name)
 	if served != nil {
-		x.Endpoint = newEndpointView(v, served, nil)
-		x.Endpoint.Open = true // a reader of the reference wants every parameter
-		return x
+		view.Endpoint = newEndpointView(v, served, nil)
+		view.Endpoint.Open = true // a reader of the reference wants every parameter
+		return view
 	}
 
-	x.Asked = display.Truncate(display.Clean(name))
-	x.Missing = unserved == nil
-	x.Unserved = unserved
-	x.Forwards = v.Catalogue.Upstream != nil
-	return x
+	view.Asked = display.Truncate(display.Clean(name))
+	view.Missing = unserved == nil
+	view.Unserved = unserved
+	view.Forwards = v.Catalogue.Upstream != nil
+	return view
 }
 
 // List returns the address of the list of endpoints.
-func (x View) List() string {
-	if x.IsEnsembl {
-		return x.Prefix + "/?" + ListQuery
+func (view View) List() string {
+	if view.IsEnsembl {
+		return view.Prefix + "/?" + ListQuery
 	}
-	return x.Prefix + "/"
+	return view.Prefix + "/"
 }

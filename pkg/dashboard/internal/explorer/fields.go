@@ -31,14 +31,14 @@ type option struct {
 // ID returns the HTML id of the field's input.
 func (f field) ID() string { return "f-" + f.Key }
 
-func (x *endpointView) addFields(given values, submitted bool) {
-	working := tried.Values(x.E)
+func (view *endpointView) addFields(given values, submitted bool) {
+	working := tried.Values(view.E)
 
 	add := func(f field, filled bool) {
 		switch {
-		case len(x.E.Examples) == 0: // the API has tried nothing
+		case len(view.E.Examples) == 0: // the API has tried nothing
 			f.Tried = f.Examples
-		case len(f.Examples) > 0 && x.Works:
+		case len(f.Examples) > 0 && view.Works:
 			f.Tried = working[f.Key]
 		}
 		f.Examples = tried.First(f.Tried, f.Examples)
@@ -48,18 +48,18 @@ func (x *endpointView) addFields(given values, submitted bool) {
 		}
 		switch {
 		case f.Required:
-			x.Required = append(x.Required, f)
+			view.Required = append(view.Required, f)
 		case filled:
-			x.Filled = append(x.Filled, f)
+			view.Filled = append(view.Filled, f)
 		default:
-			x.Optional = append(x.Optional, f)
+			view.Optional = append(view.Optional, f)
 		}
 	}
-	for _, p := range x.E.Params {
-		if p.In != apispec.InQuery && !inPattern(x.E, p.Name) {
+	for _, p := range view.E.Params {
+		if p.In != apispec.InQuery && !inPattern(view.E, p.Name) {
 			continue
 		}
-		f := field{Param: p, Key: p.Name, Values: given[p.Name], Either: inBoth(x.E, p.Name)}
+		f := field{Param: p, Key: p.Name, Values: given[p.Name], Either: inBoth(view.E, p.Name)}
 		if len(f.Values) == 0 || (p.Repeated && f.Values[len(f.Values)-1] != "") {
 			f.Values = append(slices.Clip(f.Values), "")
 		}
@@ -69,21 +69,22 @@ func (x *endpointView) addFields(given values, submitted bool) {
 		f.Options = options(p, f.Values[0])
 		add(f, given.first(p.Name) != "")
 	}
-	if x.E.Body == nil {
+	if view.E.Body == nil {
 		return
 	}
-	for _, p := range x.E.Body.Fields {
+	for _, p := range view.E.Body.Fields {
 		key := inBody + p.Name
-		if inBoth(x.E, p.Name) {
+		if inBoth(view.E, p.Name) {
 			continue
 		}
-		f := field{Param: p, Key: key, Values: []string{given.first(key)}, List: p.Repeated || p.Name == x.E.Body.ListOf}
-		f.Required = f.Required || p.Name == x.E.Body.ListOf
+		f := field{Param: p, Key: key, Values: []string{given.first(key)},
+			List: p.Repeated || p.Name == view.E.Body.ListOf}
+		f.Required = f.Required || p.Name == view.E.Body.ListOf
 		f.Options = options(p, f.Values[0])
 		if f.List {
 			f.Options, f.Count = nil, len(entries(f.Values[0]))
-			if p.Name == x.E.Body.ListOf && !sendsLines(x.E, x.Format) {
-				f.Max, f.Streams = x.E.Body.MaxItems, sendsLines(x.E, apispec.NDJSON)
+			if p.Name == view.E.Body.ListOf && !sendsLines(view.E, view.Format) {
+				f.Max, f.Streams = view.E.Body.MaxItems, sendsLines(view.E, apispec.NDJSON)
 			}
 		}
 		add(f, f.Values[0] != "")

@@ -60,27 +60,27 @@ func (l *endpointLists) of(c *apispec.Catalogue) *endpointList {
 
 // Tables returns the tables of endpoints. They are most of the page's cost, and without a search they are the
 // same for every visitor, so they are rendered once.
-func (x View) Tables() (template.HTML, error) {
-	if x.Search != "" {
-		return x.renderTables()
+func (view View) Tables() (template.HTML, error) {
+	if view.Search != "" {
+		return view.renderTables()
 	}
 
-	kept := x.list.tables.Load()
-	if kept != nil && kept.prefix == x.Prefix {
+	kept := view.list.tables.Load()
+	if kept != nil && kept.prefix == view.Prefix {
 		return kept.html, nil
 	}
 
-	html, err := x.renderTables()
+	html, err := view.renderTables()
 	if err != nil {
 		return "", err
 	}
 
-	x.list.tables.Store(&renderedTables{prefix: x.Prefix, html: html})
+	view.list.tables.Store(&renderedTables{prefix: view.Prefix, html: html})
 	return html, nil
 }
 
-func (x View) renderTables() (template.HTML, error) {
+func (view View) renderTables() (template.HTML, error) {
 	var html strings.Builder
-	err := tablesTemplate.ExecuteTemplate(&html, "tables", x)
+	err := tablesTemplate.ExecuteTemplate(&html, "tables", view)
 	return template.HTML(html.String()), err
 }

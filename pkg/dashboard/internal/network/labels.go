@@ -231,14 +231,14 @@ type boxes struct {
 	compared int
 }
 
-func (t *boxes) overlap(b box) bool {
-	for i, other := range t.list {
+func (bs *boxes) overlap(b box) bool {
+	for i, other := range bs.list {
 		if b.overlaps(other) {
-			t.compared += i + 1
+			bs.compared += i + 1
 			return true
 		}
 	}
-	t.compared += len(t.list)
+	bs.compared += len(bs.list)
 	return false
 }
 

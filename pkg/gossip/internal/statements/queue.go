@@ -16,15 +16,15 @@ type broadcast struct {
 // queue starts or restarts the broadcast of k.
 func (t *Table) queue(k key) {
 	t.unqueue(k)
-	p := &broadcast{key: k}
-	t.pending[k] = p
-	t.requeue(p)
+	b := &broadcast{key: k}
+	t.pending[k] = b
+	t.requeue(b)
 	t.entries[k].deferred = false
 }
 
 func (t *Table) unqueue(k key) {
-	if p := t.pending[k]; p != nil {
-		p.done = true
+	if b := t.pending[k]; b != nil {
+		b.done = true
 		delete(t.pending, k)
 	}
 }
@@ -33,22 +33,22 @@ func (t *Table) unqueue(k key) {
 // alone can fill every packet.
 const lowPriority = 40
 
-func (p *broadcast) level() int {
-	switch p.topic {
+func (b *broadcast) level() int {
+	switch b.topic {
 	case "load", "rtt", CoordinateTopic:
-		return p.sends + lowPriority
+		return b.sends + lowPriority
 	}
-	return p.sends
+	return b.sends
 }
 
-func (t *Table) requeue(p *broadcast) {
-	at := p.level()
+func (t *Table) requeue(b *broadcast) {
+	at := b.level()
 	for len(t.sends) <= at {
 		t.sends = append(t.sends, nil)
 	}
-	level := append(t.sends[at], p)
+	level := append(t.sends[at], b)
 	if len(level) > 2*len(t.pending)+64 { // a node without peers never drains its queue
-		level = slices.DeleteFunc(level, func(p *broadcast) bool { return p.done })
+		level = slices.DeleteFunc(level, func(b *broadcast) bool { return b.done })
 	}
 	t.sends[at] = level
 }
@@ -67,33 +67,33 @@ func (t *Table) Broadcasts(now time.Time, overhead, limit int) [][]byte {
 	for n, waiting := range t.sends {
 		large = large[:0]
 		for len(waiting) > 0 && len(large) < 8 && limit >= overhead+minRecord {
-			p := waiting[len(waiting)-1]
+			b := waiting[len(waiting)-1]
 			waiting = waiting[:len(waiting)-1]
-			if p.done {
+			if b.done {
 				continue
 			}
 
-			e := t.entries[p.key]
-			s, ok := e.outgoing(now)
+			e := t.entries[b.key]
+			rec, ok := e.outgoing(now)
 			if !ok {
 				e.deferred = !e.orphanedAt.IsZero() // until its writer becomes a member
-				t.unqueue(p.key)
+				t.unqueue(b.key)
 				continue
 			}
 
-			msg := appendRecord([]byte{MessageType}, &s)
+			msg := appendRecord([]byte{MessageType}, &rec)
 			if overhead+len(msg) > limit {
-				large = append(large, p)
+				large = append(large, b)
 				continue
 			}
 
 			limit -= overhead + len(msg)
 			msgs = append(msgs, msg)
-			p.sends++
-			if p.sends >= most {
-				t.unqueue(p.key)
+			b.sends++
+			if b.sends >= most {
+				t.unqueue(b.key)
 			} else {
-				again = append(again, p)
+				again = append(again, b)
 			}
 		}
 
@@ -101,8 +101,8 @@ func (t *Table) Broadcasts(now time.Time, overhead, limit int) [][]byte {
 		t.sends[n] = append(waiting, large...)
 	}
 
-	for _, p := range again {
-		t.requeue(p)
+	for _, b := range again {
+		t.requeue(b)
 	}
 	return msgs
 }
@@ -111,8 +111,8 @@ func (t *Table) Broadcasts(now time.Time, overhead, limit int) [][]byte {
 func (t *Table) State(now time.Time) []byte {
 	b := []byte{stateVersion}
 	for _, e := range t.entries {
-		if s, ok := e.outgoing(now); ok {
-			b = appendRecord(b, &s)
+		if rec, ok := e.outgoing(now); ok {
+			b = appendRecord(b, &rec)
 		}
 	}
 	return b
@@ -120,9 +120,9 @@ func (t *Table) State(now time.Time) []byte {
 
 // Receive merges a broadcast, given without its MessageType byte, and queues its new records for forwarding.
 func (t *Table) Receive(now time.Time, msg []byte) error {
-	return decodeRecords(msg, func(s record) {
-		if t.merge(now, s) {
-			t.queue(s.key)
+	return decodeRecords(msg, func(rec record) {
+		if t.merge(now, rec) {
+			t.queue(rec.key)
 		}
 	})
 }
@@ -138,9 +138,9 @@ func (t *Table) MergeState(now time.Time, state []byte) error {
 	}
 	had := len(t.entries)
 	var news []key
-	err := decodeRecords(state[1:], func(s record) {
-		if t.merge(now, s) {
-			news = append(news, s.key)
+	err := decodeRecords(state[1:], func(rec record) {
+		if t.merge(now, rec) {
+			news = append(news, rec.key)
 		}
 	})
 	if len(news) <= max(had, alwaysForward) {

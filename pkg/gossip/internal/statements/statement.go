@@ -86,23 +86,23 @@ type record struct {
 }
 
 // check validates a local or received record.
-func (s *record) check() error {
+func (rec *record) check() error {
 	switch {
-	case !ValidTopic(s.topic):
-		return fmt.Errorf("topic %q: 1 to %d lower-case letters, digits and hyphens", s.topic, MaxTopic)
-	case s.subject == "" || len(s.subject) > MaxSubject || !utf8.ValidString(s.subject) ||
-		strings.ContainsFunc(s.subject, unicode.IsControl):
-		return fmt.Errorf("subject %q: 1 to %d bytes of text", s.subject, MaxSubject)
-	case !ValidNode(s.writer):
-		return fmt.Errorf("writer %q is not a node name", s.writer)
-	case len(s.value) > MaxValue || (s.withdrawn && len(s.value) > 0):
-		return fmt.Errorf("value of %d bytes: at most %d", len(s.value), MaxValue)
-	case s.version == 0 || s.version > maxVersion:
-		return fmt.Errorf("version %d", s.version)
-	case s.left < 0 || s.left > MaxTTL || (s.withdrawn && s.left == 0):
-		return fmt.Errorf("time left %v: at most %v", words.Duration(s.left), words.Duration(MaxTTL))
-	case ownTopic(s.topic) && !ownSubject(s.subject, s.writer):
-		return fmt.Errorf("%s of %q cannot be shared by node %s", s.topic, s.subject, s.writer)
+	case !ValidTopic(rec.topic):
+		return fmt.Errorf("topic %q: 1 to %d lower-case letters, digits and hyphens", rec.topic, MaxTopic)
+	case rec.subject == "" || len(rec.subject) > MaxSubject || !utf8.ValidString(rec.subject) ||
+		strings.ContainsFunc(rec.subject, unicode.IsControl):
+		return fmt.Errorf("subject %q: 1 to %d bytes of text", rec.subject, MaxSubject)
+	case !ValidNode(rec.writer):
+		return fmt.Errorf("writer %q is not a node name", rec.writer)
+	case len(rec.value) > MaxValue || (rec.withdrawn && len(rec.value) > 0):
+		return fmt.Errorf("value of %d bytes: at most %d", len(rec.value), MaxValue)
+	case rec.version == 0 || rec.version > maxVersion:
+		return fmt.Errorf("version %d", rec.version)
+	case rec.left < 0 || rec.left > MaxTTL || (rec.withdrawn && rec.left == 0):
+		return fmt.Errorf("time left %v: at most %v", words.Duration(rec.left), words.Duration(MaxTTL))
+	case ownTopic(rec.topic) && !ownSubject(rec.subject, rec.writer):
+		return fmt.Errorf("%s of %q cannot be shared by node %s", rec.topic, rec.subject, rec.writer)
 	}
 	return nil
 }
@@ -112,13 +112,14 @@ func ValidTopic(s string) bool {
 	return len(s) >= 1 && len(s) <= MaxTopic && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
 }
 
-// after reports whether s wins over o. The order is total, so all nodes agree even if a writer used one version twice.
-func (s *record) after(o *record) bool {
-	c := cmp.Or(cmp.Compare(s.version, o.version), cmp.Compare(s.writer, o.writer))
-	if c == 0 && s.withdrawn != o.withdrawn {
-		return s.withdrawn
+// after reports whether rec wins over other. The order is total, so all nodes agree even if a writer used one version
+// twice.
+func (rec *record) after(other *record) bool {
+	c := cmp.Or(cmp.Compare(rec.version, other.version), cmp.Compare(rec.writer, other.writer))
+	if c == 0 && rec.withdrawn != other.withdrawn {
+		return rec.withdrawn
 	}
-	return cmp.Or(c, bytes.Compare(s.value, o.value)) > 0
+	return cmp.Or(c, bytes.Compare(rec.value, other.value)) > 0
 }
 
 // ValidNode reports whether s is a node name: 1 to 64 letters, digits, dots, hyphens and underscores, starting with a

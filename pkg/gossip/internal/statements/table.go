@@ -52,84 +52,84 @@ func NewTable(self string) *Table {
 // Share stores a statement of this node and queues its broadcast. The table keeps value without copying it.
 // If ttl is 0, the statement lasts while this node is a member.
 func (t *Table) Share(now time.Time, topic, name string, value []byte, ttl time.Duration) error {
-	s := record{key: key{topic, name}, writer: t.self, version: t.clock + 1, left: ttl, value: value}
-	if err := s.check(); err != nil {
+	rec := record{key: key{topic, name}, writer: t.self, version: t.clock + 1, left: ttl, value: value}
+	if err := rec.check(); err != nil {
 		return err
 	}
-	old := t.entries[s.key]
+	old := t.entries[rec.key]
 	ownAndLasting := old != nil && old.mine && !old.withdrawn && old.end.IsZero()
 	if ownAndLasting && ttl == 0 && bytes.Equal(old.value, value) {
 		return nil // unchanged
 	}
-	if !t.fits(&s, old) {
+	if !t.fits(&rec, old) {
 		return errors.New("too many statements")
 	}
-	t.put(now, s, true)
-	t.queue(s.key)
+	t.put(now, rec, true)
+	t.queue(rec.key)
 	return nil
 }
 
 // Withdraw replaces a statement with a tombstone and queues its broadcast.
 // If this node may not write the subject or a limit is reached, it does nothing.
 func (t *Table) Withdraw(now time.Time, topic, name string) {
-	s := record{key: key{topic, name}, writer: t.self, version: t.clock + 1, withdrawn: true, left: tombstoneTime}
-	old := t.entries[s.key]
+	rec := record{key: key{topic, name}, writer: t.self, version: t.clock + 1, withdrawn: true, left: tombstoneTime}
+	old := t.entries[rec.key]
 	alreadyWithdrawn := old != nil && old.withdrawn && !old.expired
-	if s.check() != nil || alreadyWithdrawn || !t.fits(&s, old) {
+	if rec.check() != nil || alreadyWithdrawn || !t.fits(&rec, old) {
 		return
 	}
-	t.put(now, s, true)
-	t.queue(s.key)
+	t.put(now, rec, true)
+	t.queue(rec.key)
 }
 
-// put stores s, replacing the entry with the same key.
-func (t *Table) put(now time.Time, s record, mine bool) {
-	t.clock = max(t.clock, s.version)
-	e := &entry{record: s, mine: mine}
+// put stores rec, replacing the entry with the same key.
+func (t *Table) put(now time.Time, rec record, mine bool) {
+	t.clock = max(t.clock, rec.version)
+	e := &entry{record: rec, mine: mine}
 	e.left = 0
-	if s.left > 0 {
-		e.end = now.Add(s.left)
-	} else if !t.members[s.writer] {
+	if rec.left > 0 {
+		e.end = now.Add(rec.left)
+	} else if !t.members[rec.writer] {
 		e.orphanedAt = now
 	}
-	old := t.entries[s.key]
+	old := t.entries[rec.key]
 	if old != nil {
 		e.tombstoneUntil = old.tombstoneUntil
 		e.keepLongerThan(now, &old.record, old.end)
 		t.account(&old.record, -1)
 	}
-	t.account(&s, 1)
-	t.entries[s.key] = e
+	t.account(&rec, 1)
+	t.entries[rec.key] = e
 	if !e.withdrawn || (old != nil && !old.withdrawn) {
-		t.changed[s.topic] = true
+		t.changed[rec.topic] = true
 	}
 }
 
-func (t *Table) account(s *record, sign int) {
-	u := t.usage[s.writer]
+func (t *Table) account(rec *record, sign int) {
+	u := t.usage[rec.writer]
 	if u == nil {
 		u = &usage{}
-		t.usage[s.writer] = u
+		t.usage[rec.writer] = u
 	}
 	u.count += sign
-	u.bytes += sign * s.size()
-	t.bytes += sign * s.size()
+	u.bytes += sign * rec.size()
+	t.bytes += sign * rec.size()
 	if u.count == 0 {
-		delete(t.usage, s.writer)
+		delete(t.usage, rec.writer)
 	}
 }
 
-// fits reports whether the table stays within its limits if s replaces old, which may be nil.
-func (t *Table) fits(s *record, old *entry) bool {
+// fits reports whether the table stays within its limits if rec replaces old, which may be nil.
+func (t *Table) fits(rec *record, old *entry) bool {
 	var u usage
-	if p := t.usage[s.writer]; p != nil {
+	if p := t.usage[rec.writer]; p != nil {
 		u = *p
 	}
-	all, size := len(t.entries)+1, t.bytes+s.size()
-	u.count, u.bytes = u.count+1, u.bytes+s.size()
+	all, size := len(t.entries)+1, t.bytes+rec.size()
+	u.count, u.bytes = u.count+1, u.bytes+rec.size()
 	if old != nil {
 		all, size = all-1, size-old.size()
-		if old.writer == s.writer {
+		if old.writer == rec.writer {
 			u.count, u.bytes = u.count-1, u.bytes-old.size()
 		}
 	}
@@ -137,31 +137,31 @@ func (t *Table) fits(s *record, old *entry) bool {
 }
 
 // merge applies a received record and reports whether it is new and should be forwarded. It ignores invalid records.
-func (t *Table) merge(now time.Time, s record) bool {
-	if s.check() != nil {
+func (t *Table) merge(now time.Time, rec record) bool {
+	if rec.check() != nil {
 		return false
 	}
-	t.clock = max(t.clock, s.version)
-	old := t.entries[s.key]
-	if old != nil && !s.after(&old.record) {
-		t.rejectStale(now, old, &s)
+	t.clock = max(t.clock, rec.version)
+	old := t.entries[rec.key]
+	if old != nil && !rec.after(&old.record) {
+		t.rejectStale(now, old, &rec)
 		return false
 	}
-	if s.writer == t.self && t.reclaim(now, s, old) {
+	if rec.writer == t.self && t.reclaim(now, rec, old) {
 		return false
 	}
-	if !t.fits(&s, old) {
+	if !t.fits(&rec, old) {
 		t.refused++
 		return false
 	}
-	t.put(now, s, false)
+	t.put(now, rec, false)
 	return true
 }
 
-// keepLongerThan keeps e for as long as a copy of s, which e replaced, can exist. end is the expiry of s, or zero.
-func (e *entry) keepLongerThan(now time.Time, s *record, end time.Time) {
+// keepLongerThan keeps e for as long as a copy of rec, which e replaced, can exist. end is the expiry of rec, or zero.
+func (e *entry) keepLongerThan(now time.Time, rec *record, end time.Time) {
 	if end.IsZero() {
-		if e.end.IsZero() && e.writer == s.writer {
+		if e.end.IsZero() && e.writer == rec.writer {
 			return // both end with their writer
 		}
 		end = now.Add(tombstoneTime)
@@ -174,17 +174,17 @@ func (e *entry) keepLongerThan(now time.Time, s *record, end time.Time) {
 	}
 }
 
-// rejectStale handles a received record s that does not win over old. If old has expired, it is broadcast as a
-// tombstone, so that the sender drops s.
-func (t *Table) rejectStale(now time.Time, old *entry, s *record) {
-	if !old.after(s) {
+// rejectStale handles a received record rec that does not win over old. If old has expired, it is broadcast as a
+// tombstone, so that the sender drops rec.
+func (t *Table) rejectStale(now time.Time, old *entry, rec *record) {
+	if !old.after(rec) {
 		return // a duplicate
 	}
 	var end time.Time
-	if s.left > 0 {
-		end = now.Add(s.left)
+	if rec.left > 0 {
+		end = now.Add(rec.left)
 	}
-	old.keepLongerThan(now, s, end)
+	old.keepLongerThan(now, rec, end)
 	if old.expired && now.Before(old.tombstoneUntil) {
 		t.makeTombstone(old)
 		t.queue(old.key)
@@ -208,7 +208,7 @@ func (t *Table) makeTombstone(e *entry) {
 // reclaim handles a record that this node wrote before a restart, and reports whether it superseded the record. If this
 // process has a value for the key, that value gets a higher version. Otherwise a record without expiry is withdrawn,
 // unless the table inherits it. One with an expiry stays.
-func (t *Table) reclaim(now time.Time, s record, old *entry) bool {
+func (t *Table) reclaim(now time.Time, rec record, old *entry) bool {
 	switch {
 	case old != nil && old.mine:
 		again := old.record
@@ -220,19 +220,19 @@ func (t *Table) reclaim(now time.Time, s record, old *entry) bool {
 			}
 		}
 		t.put(now, again, true)
-	case s.withdrawn || s.left > 0 || t.inheriting:
+	case rec.withdrawn || rec.left > 0 || t.inheriting:
 		return false
 	default:
-		s.withdrawn = true
-		s.value = nil
-		s.left = tombstoneTime
-		s.version = t.clock + 1
-		if !t.fits(&s, old) {
+		rec.withdrawn = true
+		rec.value = nil
+		rec.left = tombstoneTime
+		rec.version = t.clock + 1
+		if !t.fits(&rec, old) {
 			return false
 		}
-		t.put(now, s, true)
+		t.put(now, rec, true)
 	}
-	t.queue(s.key)
+	t.queue(rec.key)
 	return true
 }
 
@@ -304,12 +304,12 @@ func (t *Table) Prune(now time.Time) {
 // outgoing returns e as a record to send. Expired and orphaned entries are not sent, because circulating would keep
 // them alive.
 func (e *entry) outgoing(now time.Time) (record, bool) {
-	s := e.record
+	rec := e.record
 	if !e.end.IsZero() {
-		s.left = min(e.end.Sub(now), MaxTTL).Truncate(time.Millisecond)
-		return s, s.left > 0
+		rec.left = min(e.end.Sub(now), MaxTTL).Truncate(time.Millisecond)
+		return rec, rec.left > 0
 	}
-	return s, e.orphanedAt.IsZero()
+	return rec, e.orphanedAt.IsZero()
 }
 
 // List returns the topic's current statements, sorted by subject.

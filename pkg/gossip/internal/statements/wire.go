@@ -29,28 +29,28 @@ var (
 // A record is encoded as its length, a flags byte, the version, the remaining lifetime if recordTimed is set, topic,
 // subject, writer and value. Topic, subject and writer are prefixed with their lengths. All numbers are uvarints.
 
-// size returns an upper bound on the encoded size of s.
-func (s *record) size() int {
-	return len(s.topic) + len(s.subject) + len(s.writer) + len(s.value) + 24
+// size returns an upper bound on the encoded size of rec.
+func (rec *record) size() int {
+	return len(rec.topic) + len(rec.subject) + len(rec.writer) + len(rec.value) + 24
 }
 
-func appendRecord(b []byte, s *record) []byte {
-	r := make([]byte, 1, s.size())
-	if s.withdrawn {
+func appendRecord(b []byte, rec *record) []byte {
+	r := make([]byte, 1, rec.size())
+	if rec.withdrawn {
 		r[0] |= recordGone
 	}
-	if s.left > 0 {
+	if rec.left > 0 {
 		r[0] |= recordTimed
 	}
-	r = binary.AppendUvarint(r, s.version)
-	if s.left > 0 {
-		r = binary.AppendUvarint(r, uint64(s.left.Milliseconds()))
+	r = binary.AppendUvarint(r, rec.version)
+	if rec.left > 0 {
+		r = binary.AppendUvarint(r, uint64(rec.left.Milliseconds()))
 	}
-	for _, text := range []string{s.topic, s.subject, s.writer} {
+	for _, text := range []string{rec.topic, rec.subject, rec.writer} {
 		r = binary.AppendUvarint(r, uint64(len(text)))
 		r = append(r, text...)
 	}
-	r = append(r, s.value...)
+	r = append(r, rec.value...)
 	b = binary.AppendUvarint(b, uint64(len(r)))
 	return append(b, r...)
 }
@@ -64,8 +64,8 @@ func decodeRecords(b []byte, yield func(record)) error {
 		if !ok {
 			return errTruncated
 		}
-		if s, ok := decodeRecord(encoded); ok {
-			yield(s)
+		if rec, ok := decodeRecord(encoded); ok {
+			yield(rec)
 		}
 	}
 	return nil

@@ -35,16 +35,16 @@ type Outcome struct {
 
 // Serve calls the server's handler and completes its response. It may read into spare, which must not be empty. A panic
 // of the handler passes through Serve, and the caller must then close the connection.
-func (c *Conn) Serve(x *Exchange, spare []byte) (o Outcome) {
-	w := &x.response
-	w.begin(c, x)
-	c.watcher.begin(c, &x.context, spare)
+func (c *Conn) Serve(ex *Exchange, spare []byte) (o Outcome) {
+	w := &ex.response
+	w.begin(c, ex)
+	c.watcher.begin(c, &ex.context, spare)
 	if timeout := c.Server.WriteTimeout; timeout > 0 {
 		w.SetWriteDeadline(time.Now().Add(timeout))
 	}
 
 	defer func() {
-		x.context.cancel()
+		ex.context.cancel()
 		w.release()
 		o.Received, o.Watched = c.watcher.end()
 	}()
@@ -53,9 +53,9 @@ func (c *Conn) Serve(x *Exchange, spare []byte) (o Outcome) {
 	if handler == nil {
 		handler = http.DefaultServeMux
 	}
-	handler.ServeHTTP(w, &x.request)
+	handler.ServeHTTP(w, &ex.request)
 
-	x.context.cancel()
+	ex.context.cancel()
 	return Outcome{Reusable: w.finish()}
 }
 

@@ -24,62 +24,62 @@ type requestContext struct {
 	cancelStandard context.CancelFunc
 }
 
-func (x *requestContext) Deadline() (time.Time, bool) { return x.parent.Deadline() }
+func (ctx *requestContext) Deadline() (time.Time, bool) { return ctx.parent.Deadline() }
 
-func (x *requestContext) Done() <-chan struct{} {
-	x.mu.Lock()
-	defer x.mu.Unlock()
+func (ctx *requestContext) Done() <-chan struct{} {
+	ctx.mu.Lock()
+	defer ctx.mu.Unlock()
 
-	x.watch()
-	if x.standard == nil {
-		x.standard, x.cancelStandard = context.WithCancel(x.parent)
-		if x.canceled {
-			x.cancelStandard()
+	ctx.watch()
+	if ctx.standard == nil {
+		ctx.standard, ctx.cancelStandard = context.WithCancel(ctx.parent)
+		if ctx.canceled {
+			ctx.cancelStandard()
 		}
 	}
-	return x.standard.Done()
+	return ctx.standard.Done()
 }
 
-func (x *requestContext) Err() error {
-	x.mu.Lock()
-	defer x.mu.Unlock()
+func (ctx *requestContext) Err() error {
+	ctx.mu.Lock()
+	defer ctx.mu.Unlock()
 
-	x.watch()
+	ctx.watch()
 	switch {
-	case x.standard != nil:
-		return x.standard.Err()
-	case x.canceled:
+	case ctx.standard != nil:
+		return ctx.standard.Err()
+	case ctx.canceled:
 		return context.Canceled
 	}
-	return x.parent.Err()
+	return ctx.parent.Err()
 }
 
-func (x *requestContext) Value(key any) any {
-	x.mu.Lock()
-	values := x.standard
-	x.mu.Unlock()
+func (ctx *requestContext) Value(key any) any {
+	ctx.mu.Lock()
+	values := ctx.standard
+	ctx.mu.Unlock()
 
 	if values == nil {
-		values = x.parent
+		values = ctx.parent
 	}
 	return values.Value(key)
 }
 
-// watch asks the watcher, once, to notice that the client leaves. The caller holds x.mu.
-func (x *requestContext) watch() {
-	if x.watcher != nil {
-		x.watcher.want()
-		x.watcher = nil
+// watch asks the watcher, once, to notice that the client leaves. The caller holds ctx.mu.
+func (ctx *requestContext) watch() {
+	if ctx.watcher != nil {
+		ctx.watcher.want()
+		ctx.watcher = nil
 	}
 }
 
-func (x *requestContext) cancel() {
-	x.mu.Lock()
-	defer x.mu.Unlock()
+func (ctx *requestContext) cancel() {
+	ctx.mu.Lock()
+	defer ctx.mu.Unlock()
 
-	x.canceled, x.watcher = true, nil
-	if x.standard != nil {
-		x.cancelStandard()
+	ctx.canceled, ctx.watcher = true, nil
+	if ctx.standard != nil {
+		ctx.cancelStandard()
 	}
 }
 

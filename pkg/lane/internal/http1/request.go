@@ -22,7 +22,7 @@ type Exchange struct {
 
 // Parse parses the request at the start of b and returns its length. It returns nil unless b holds the whole head of an
 // HTTP/1.1 GET or HEAD in origin-form that needs nothing from the server but a call of the handler.
-func (c *Conn) Parse(b []byte) (x *Exchange, length int) {
+func (c *Conn) Parse(b []byte) (ex *Exchange, length int) {
 	if !bytes.HasPrefix(b, []byte("GET /")) && !bytes.HasPrefix(b, []byte("HEAD /")) {
 		return nil, 0
 	}
@@ -51,10 +51,10 @@ func (c *Conn) Parse(b []byte) (x *Exchange, length int) {
 	}
 	r.Host = c.host
 
-	x = &Exchange{url: u, context: requestContext{parent: c.Context, watcher: &c.watcher}}
-	r.URL = &x.url
-	x.request = *r.WithContext(&x.context) // the call is inlined, so its copy stays on the stack
-	return x, end + len("\r\n\r\n")
+	ex = &Exchange{url: u, context: requestContext{parent: c.Context, watcher: &c.watcher}}
+	r.URL = &ex.url
+	ex.request = *r.WithContext(&ex.context) // the call is inlined, so its copy stays on the stack
+	return ex, end + len("\r\n\r\n")
 }
 
 // literal marks the bytes that a path holds without escaping.

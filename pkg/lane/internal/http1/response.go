@@ -23,10 +23,10 @@ type response struct {
 	timed   atomic.Bool
 }
 
-func (w *response) begin(c *Conn, x *Exchange) {
+func (w *response) begin(c *Conn, ex *Exchange) {
 	w.out = outputs.Get().(*output)
-	w.out.state = state{conn: c, context: &x.context, isHead: x.request.Method == http.MethodHead,
-		closes: x.request.Close, length: -1}
+	w.out.state = state{conn: c, context: &ex.context, isHead: ex.request.Method == http.MethodHead,
+		closes: ex.request.Close, length: -1}
 	if w.out.body == nil {
 		w.out.header, w.out.body = http.Header{}, bufio.NewWriterSize(w.out, unframedBytes)
 	}
