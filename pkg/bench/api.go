@@ -64,7 +64,12 @@ const minMariaDBRatio = 0.3
 func benchAPI(ctx context.Context, o apiOptions, out io.Writer) error {
 	common := o.options
 	common.edge = o.program
-	common.entries, common.requests, common.rows = 1, 100, nil // check validates these for the cache rows
+
+	// check validates these for the cache rows.
+	common.entries = 1
+	common.requests = 100
+	common.rows = nil
+
 	if err := common.check(); err != nil {
 		return err
 	}

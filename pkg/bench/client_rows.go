@@ -62,7 +62,10 @@ func clientRows() []row {
 	}
 
 	for i := range list {
-		list[i].size, list[i].conns, list[i].setup.CacheMB, list[i].client = 1000, 32, 256, true
+		list[i].size = 1000
+		list[i].conns = 32
+		list[i].setup.CacheMB = 256
+		list[i].client = true
 	}
 	return list
 }

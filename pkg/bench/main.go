@@ -88,7 +88,9 @@ func main() {
 		"`DIR` with the genomes yeast and human-chr22; if it is missing, the sample genome is used")
 	flag.IntVar(&o.requests, "requests", 3000, "different requests in a round of real traffic")
 	flag.BoolFunc("quick", "a few seconds for each row: the same as -rounds 3 -requests 1000 -d 1s", func(string) error {
-		o.rounds, o.requests, o.duration = 3, 1000, time.Second
+		o.rounds = 3
+		o.requests = 1000
+		o.duration = time.Second
 		return nil
 	})
 	flag.StringVar(&o.profile, "profile", "", "write CPU profiles of the edge or mirror under real traffic to this "+

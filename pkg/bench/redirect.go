@@ -89,7 +89,12 @@ func startConstant(_ context.Context, r *rig, s *server) error {
 // startOther starts the edge of the destination region on the load core. Both edges share the region files.
 func (s *server) startOther(r *rig) error {
 	o := *s
-	o.Node, o.Region, o.Addr, o.Admin, o.Gossip, o.Join = "other-1", "other", s.OtherAddr, s.OtherAdmin, s.Join, s.Gossip
+	o.Node = "other-1"
+	o.Region = "other"
+	o.Addr = s.OtherAddr
+	o.Admin = s.OtherAdmin
+	o.Gossip, o.Join = s.Join, s.Gossip
+
 	file := filepath.Join(s.Dir, "other.yaml")
 	if err := write(file, "edge.yaml", o); err != nil {
 		return err
@@ -167,16 +172,17 @@ func (s *server) redirected() (int64, error) {
 
 // addRedirectNotes adds further comparisons to a row of redirects.
 func addRedirectNotes(result *Result) {
-	edge, same, least := result.server(edgeName), result.server(constant), result.server(bare)
+	edge := result.server(edgeName)
 	if edge == nil || len(edge.Samples) == 0 {
 		return
 	}
+
 	rate := edge.median(perSecond).Mid
-	if same != nil && len(same.Samples) > 0 {
+	if same := result.server(constant); same != nil && len(same.Samples) > 0 {
 		result.Notes = append(result.Notes, fmt.Sprintf("requests/s, edge/%s: %.2f", constant,
 			rate/same.median(perSecond).Mid))
 	}
-	if least != nil && len(least.Samples) > 0 {
+	if least := result.server(bare); least != nil && len(least.Samples) > 0 {
 		result.Notes = append(result.Notes, fmt.Sprintf("requests per CPU second, edge/%s (Location header only): %.2f",
 			bare, least.median(cpu).Mid/edge.median(cpu).Mid))
 	}

@@ -147,7 +147,9 @@ func (r *Result) judge() {
 		r.Measure = "p99, edge/peer"
 	case budget:
 		if floor := r.server(floorName); floor != nil && len(floor.Samples) > 0 {
-			r.Measure, r.Best, r.Ratio = "CPU time, edge/bare net/http server", floorName, value(*edge)/value(*floor)
+			r.Measure = "CPU time, edge/bare net/http server"
+			r.Best = floorName
+			r.Ratio = value(*edge) / value(*floor)
 		}
 		r.verdict(value(*edge) <= r.Goal)
 		return

@@ -84,7 +84,10 @@ func (r Result) cell(server string, value func(sample) float64) string {
 // goalCells returns the columns ratio, goal and met.
 func (r Result) goalCells(ratio float64) []string {
 	yesNo := map[bool]string{true: "yes", false: "no"}
-	text, goal, met := fmt.Sprintf("%.2f", ratio), "≤ "+decimal(r.Goal), yesNo[ratio <= r.Goal]
+	text := fmt.Sprintf("%.2f", ratio)
+	goal := "≤ " + decimal(r.Goal)
+	met := yesNo[ratio <= r.Goal]
+
 	switch r.kind {
 	case hits, redirects:
 		goal, met = "≥ "+decimal(r.Goal), yesNo[ratio >= r.Goal]
@@ -92,7 +95,9 @@ func (r Result) goalCells(ratio float64) []string {
 			goal, met = goal+", then "+decimal(r.Stretch), met+", "+yesNo[ratio >= r.Stretch]
 		}
 	case budget:
-		text, goal, met = text+" × floor", fmt.Sprintf("≤ %.0f µs", r.Goal), yesNo[r.Verdict == "ok"]
+		text += " × floor"
+		goal = fmt.Sprintf("≤ %.0f µs", r.Goal)
+		met = yesNo[r.Verdict == "ok"]
 	}
 	if r.Goal == 0 {
 		goal, met = "–", "–"

@@ -139,7 +139,10 @@ func readTranscripts(addr string) (list []transcript, err error) {
 			if _, err := fmt.Sscan(f[len(f)-1], &t.chromosome, &t.start, &t.end); err != nil {
 				return nil, fmt.Errorf("the table of %s has the row %q: %w", species.Name, line, err)
 			}
-			t.id, t.gene, t.protein = f[0], f[1], f[2]
+
+			t.id = f[0]
+			t.gene = f[1]
+			t.protein = f[2]
 			list = append(list, t)
 		}
 	}

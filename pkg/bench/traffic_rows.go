@@ -44,7 +44,11 @@ func trafficRows() []row {
 
 	for i := range list {
 		r := &list[i]
-		r.kind, r.conns, r.setup.Real, r.setup.CacheMB = traffic, 16, true, 256
+		r.kind = traffic
+		r.conns = 16
+		r.setup.Real = true
+		r.setup.CacheMB = 256
+
 		if r.peer == "" {
 			r.peer = "nginx"
 		}

@@ -35,7 +35,11 @@ func startBridge(edge, certFile string) (*httptest.Server, error) {
 
 func (b bridge) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	req := r.Clone(r.Context())
-	req.URL.Scheme, req.URL.Host, req.Host, req.RequestURI, req.Close = "https", b.edge, b.edge, "", false
+	req.URL.Scheme = "https"
+	req.URL.Host = b.edge
+	req.Host = b.edge
+	req.RequestURI = ""
+	req.Close = false
 	req.Header.Del("Connection")
 	resp, err := b.transport.RoundTrip(req)
 	if err != nil {

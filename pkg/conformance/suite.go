@@ -43,7 +43,11 @@ func openSuite(ctx context.Context, home, folder string) (*suite, error) {
 		if err != nil {
 			return nil, err
 		}
-		s.dir, s.pinned, s.remove = copied, false, copied
+
+		s.dir = copied
+		s.pinned = false
+		s.remove = copied
+
 		if err := os.CopyFS(copied, withoutModules{os.DirFS(folder)}); err != nil {
 			s.close()
 			return nil, fmt.Errorf("copying %s: %w", folder, err)

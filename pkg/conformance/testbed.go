@@ -75,7 +75,9 @@ func startTestbed(ctx context.Context, s *suite, edge, store string) (b *testbed
 		}
 	}
 
-	memory, memcached, disk := "64MiB", "", ""
+	var memcached, disk string
+	memory := "64MiB"
+
 	switch store {
 	case "memory":
 	case "disk":

@@ -127,7 +127,10 @@ func (f *Follower) check(ctx context.Context, forced bool) {
 	now := f.statWatchedFile()
 	fresh := forced || f.isNewAndStable(now) || f.signatureChanged()
 	if fresh {
-		f.seen, f.changed, f.retryWait, f.failure = now, nil, 0, ""
+		f.seen = now
+		f.changed = nil
+		f.retryWait = 0
+		f.failure = ""
 	} else if !sameFile(now, f.seen) || !f.retryDue() { // a new file is tried once it has settled
 		return
 	}

@@ -59,7 +59,11 @@ type ownerAndKind struct{ owner, kind string }
 // newPool returns the connections for all files of a folder. A connection holds a schema, prepared statements and a
 // page cache, so their number follows the memory budget.
 func newPool() *sqlitepool.Pool {
-	const fewest, most, budgetForEach = 16, 512, 4 << 20
+	const (
+		fewest        = 16
+		most          = 512
+		budgetForEach = 4 << 20
+	)
 
 	_, budget := memory.Usage()
 	return sqlitepool.New(int(min(max(budget/budgetForEach, fewest), most)))

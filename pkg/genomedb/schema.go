@@ -26,7 +26,11 @@ type details struct {
 
 // size estimates the bytes of the details, without their expansions.
 func (d *details) size() int64 {
-	const perTable, perColumn, perValue = 200, 60, 80
+	const (
+		perTable  = 200
+		perColumn = 60
+		perValue  = 80
+	)
 
 	size := len(d.dumpFiles)
 	for _, t := range d.tables {

@@ -82,7 +82,8 @@ func (r *rig) compare(ctx context.Context, out io.Writer) error {
 // printRow prints and returns the median round. The memory is that of the largest process in any round.
 func printRow(w io.Writer, name string, rounds []result) result {
 	slices.SortFunc(rounds, func(a, b result) int { return cmp.Compare(a.Wall, b.Wall) })
-	fastest, median, slowest := rounds[0], rounds[len(rounds)/2], rounds[len(rounds)-1]
+	fastest, slowest := rounds[0], rounds[len(rounds)-1]
+	median := rounds[len(rounds)/2]
 	largest := slices.MaxFunc(rounds, func(a, b result) int { return cmp.Compare(a.PeakKiB, b.PeakKiB) })
 
 	fmt.Fprintf(w, "%s\t%.2f\t%.2f to %.2f\t%.2f\t%d\n", name, median.Wall.Seconds(), fastest.Wall.Seconds(),

@@ -196,7 +196,9 @@ func (e endpoint) request(keys []key) (r request, ok bool) {
 	for _, k := range keys {
 		want, hasWant := fill(e.want, k, verbatim)
 		value, hasValue := fill(e.value, k, verbatim)
-		r.want, values, ok = append(r.want, want), append(values, value), ok && hasWant && hasValue
+		r.want = append(r.want, want)
+		values = append(values, value)
+		ok = ok && hasWant && hasValue
 	}
 
 	if e.list != "" {

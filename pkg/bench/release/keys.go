@@ -50,7 +50,9 @@ func rowsOf(kind, table string) keySource {
 // locate adds the values chromosome, start, before (the 0-based start) and farther (10 kb on), and intervals such as
 // 1kb that begin at start.
 func locate(k key, chromosome string, start int) key {
-	k["chromosome"], k["start"], k["before"] = chromosome, strconv.Itoa(start), strconv.Itoa(start-1)
+	k["chromosome"] = chromosome
+	k["start"] = strconv.Itoa(start)
+	k["before"] = strconv.Itoa(start - 1)
 	k["farther"] = strconv.Itoa(start + 10_000)
 
 	for name, length := range map[string]int{"30b": 30, "100b": 100, "1kb": 1000, "10kb": 10_000} {
@@ -151,7 +153,10 @@ func knownSNVs(k keyring, n int) (keys []key, err error) {
 	for _, row := range rows {
 		ref, alt, _ := strings.Cut(row["allele_string"], "/")
 		if len(ref) == 1 && len(alt) == 1 {
-			row["name"], row["ref"], row["alt"], row["assembly"] = row["variation_name"], ref, alt, "GRCh37"
+			row["name"] = row["variation_name"]
+			row["ref"] = ref
+			row["alt"] = alt
+			row["assembly"] = "GRCh37"
 			keys = append(keys, row)
 		}
 	}

@@ -57,7 +57,9 @@ func (b *bench) tables(ctx context.Context) error {
 		r := request{path: "/table/human/" + path}
 		return func() (export, error) { return b.exportFromOrigin(ctx, l.dir, r) }
 	}
-	shell, whole, tenth := &export{}, &export{}, &export{}
+	shell := &export{}
+	whole := &export{}
+	tenth := &export{}
 
 	t := table{title: "Tables", head: []string{"Table", "Rows", "Size", "CPU", "Peak memory"},
 		note: "Default columns as uncompressed TSV, each from a new process. Transcripts show the median CPU time."}

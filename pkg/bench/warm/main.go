@@ -117,7 +117,10 @@ func newLoad() load {
 
 // send makes count requests at the given interval, and reports for each whether it was a hit.
 func (l load) send(ctx context.Context, base string, seed uint64, count int, every time.Duration) ([]bool, error) {
-	hits, errs, began := make([]bool, count), make([]error, connections), time.Now()
+	hits := make([]bool, count)
+	errs := make([]error, connections)
+	began := time.Now()
+
 	var wg sync.WaitGroup
 	for c := range connections {
 		random := rand.New(rand.NewPCG(seed, uint64(c)))

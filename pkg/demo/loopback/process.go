@@ -59,7 +59,8 @@ func (ps *processes) start(p *process, program string, args ...string) error {
 
 	p.cmd = exec.Command(program, args...)
 	// Stderr is a pipe, so that Wait also waits for the process that "edge restart" starts.
-	p.cmd.Stdout, p.cmd.Stderr, p.cmd.Env = log, io.MultiWriter(log), p.env
+	p.cmd.Stdout, p.cmd.Stderr = log, io.MultiWriter(log)
+	p.cmd.Env = p.env
 	p.cmd.SysProcAttr = attributes() // the demo handles Ctrl-C, and stops its children in order
 	if err := p.cmd.Start(); err != nil {
 		log.Close()

@@ -167,7 +167,9 @@ func (h *history) versioned(id, version, kind string) *Record {
 	n, _ := strconv.ParseInt(version, 10, 64)
 	if v, ok := h.current[key(id, kind)]; ok && v == n {
 		rec := h.currentRecord(id, kind)
-		rec.Version, rec.Asked, rec.Current = version, true, true
+		rec.Version = version
+		rec.Asked = true
+		rec.Current = true
 		return rec
 	}
 	var last *event

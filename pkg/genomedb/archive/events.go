@@ -110,7 +110,9 @@ func (h *history) score(rec *Record, successor string) (score float64, ok bool) 
 	for _, e := range h.events[sqltext.Fold(rec.StableID)] {
 		switch {
 		case sameID(e.old.id, rec.StableID) && sameID(e.new.id, successor) && e.session.old.same(own):
-			score, ok, ends = e.score, true, true
+			score = e.score
+			ok = true
+			ends = true
 		case sameID(e.new.id, rec.StableID) && sameID(e.old.id, successor) && began && !ends:
 			score, ok = e.score, true
 		}

@@ -228,7 +228,9 @@ func (a *Assembly) pairs(ctx context.Context, id, start, end int64, from, to *Co
 // chain joins the pairs of a first step with those of a second.
 func (a *Assembly) chain(ctx context.Context, id int64, first []Pair, r *mapping) (*Mapper, error) {
 	middle, last := r.systems[1], r.systems[2]
-	one, two, out := &Mapper{}, &Mapper{}, &Mapper{}
+	one, two := &Mapper{}, &Mapper{}
+	out := &Mapper{}
+
 	for _, p := range first {
 		one.Add(p)
 		next, err := a.pairs(ctx, p.To.ID, p.To.Start, p.To.End, middle, last)

@@ -47,7 +47,10 @@ func CheckLocation(text string) error {
 	if m == nil {
 		return genomedb.Refuse("Location %s not understood", text)
 	}
-	start, end, strand := m[2], m[4], m[5]
+
+	start, end := m[2], m[4]
+	strand := m[5]
+
 	if falsy(start) {
 		start = "1"
 	}

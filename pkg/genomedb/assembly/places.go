@@ -169,7 +169,8 @@ func (a *Assembly) Places(ctx context.Context, s Slice, db *genomedb.Database, t
 		for _, fs := range systems {
 			base := Place{longest: fs.length, slice: s, segment: seg, borrowed: i < len(segments)-1, crossings: crossings}
 			if fs.system == seg.To.On.System {
-				base.sequence, base.from, base.to = seg.To.On.ID, seg.To.Start, seg.To.End
+				base.sequence = seg.To.On.ID
+				base.from, base.to = seg.To.Start, seg.To.End
 				base.circular = a.circular[base.sequence]
 				out = append(out, &base)
 				continue
@@ -232,7 +233,8 @@ func (a *Assembly) mappedPlaces(ctx context.Context, base Place, fs featureSyste
 			continue
 		}
 		p := base
-		p.sequence, p.from, p.to = m.To.On.ID, m.To.Start, m.To.End
+		p.sequence = m.To.On.ID
+		p.from, p.to = m.To.Start, m.To.End
 		out = append(out, &p)
 	}
 

@@ -20,7 +20,9 @@ type Known map[int64][]*variation.Variant
 // Known reads the variants that can match the records of an interval.
 func (r *Reader) Known(ctx context.Context, s assembly.Slice) (Known, error) {
 	// An indel starts one base after its record.
-	s.Start, s.End, s.Strand = max(s.Start, 1), min(s.End+1, s.On.Length), 1
+	s.Start, s.End = max(s.Start, 1), min(s.End+1, s.On.Length)
+	s.Strand = 1
+
 	known := Known{}
 	if s.Start > s.End {
 		return known, nil
@@ -78,7 +80,8 @@ func minimalForms(start int, ref, alt string) [2]effect.Variant {
 	v := effect.Variant{Range: effect.Range{Start: start, End: start + len(ref) - 1}, Ref: ref, Alt: alt}
 	left := v.Trim()
 	for v.Ref != "" && strings.HasSuffix(v.Alt, v.Ref[len(v.Ref)-1:]) {
-		v.Ref, v.Alt, v.End = v.Ref[:len(v.Ref)-1], v.Alt[:len(v.Alt)-1], v.End-1
+		v.Ref, v.Alt = v.Ref[:len(v.Ref)-1], v.Alt[:len(v.Alt)-1]
+		v.End--
 	}
 	return [2]effect.Variant{left, v.Trim()}
 }
@@ -87,7 +90,9 @@ func minimalForms(start int, ref, alt string) [2]effect.Variant {
 // without an ID gets a name like 7_140_A/T.
 func Novel(rec *vcf.Record) *variation.Variant {
 	v := &variation.Variant{Name: rec.IDs[0]}
-	v.Start, v.End, v.Strand = int64(rec.Position), int64(rec.Position+len(rec.Ref)-1), 1
+	v.Start = int64(rec.Position)
+	v.End = int64(rec.Position + len(rec.Ref) - 1)
+	v.Strand = 1
 	alleles := append([]string{rec.Ref}, rec.Alts...)
 	if slices.ContainsFunc(alleles, func(a string) bool { return len(a) != len(rec.Ref) }) &&
 		!slices.ContainsFunc(alleles, func(a string) bool { return !strings.HasPrefix(a, rec.Ref[:1]) }) {

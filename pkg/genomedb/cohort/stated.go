@@ -131,7 +131,10 @@ func (s *statedAlleles) read(in info) {
 	case s.found && !s.fromCounts && fromCounts:
 		s.others *= total
 	}
-	s.found, s.fromCounts, s.total = true, fromCounts, total
+
+	s.found = true
+	s.fromCounts = fromCounts
+	s.total = total
 	s.others += sum(values)
 
 	for i, x := range values {

@@ -77,7 +77,9 @@ func (db *DB) Members(ctx context.Context, ids []int64) (map[int64]*Member, erro
 			var genome, start, end sql.NullInt64
 			err := scan(&m.ID, &m.StableID, &label, &source, &m.TaxonID, &genome, &m.GeneID, &geneLabel, &sequence,
 				&start, &end)
-			m.Label, m.GeneLabel, m.Coding = label.String, geneLabel.String, strings.HasSuffix(source.String, "PEP")
+			m.Label = label.String
+			m.GeneLabel = geneLabel.String
+			m.Coding = strings.HasSuffix(source.String, "PEP")
 			m.Location = fmt.Sprintf("%s:%d-%d", sequence.String, start.Int64, end.Int64)
 			m.Genome = db.Genome(genome.Int64)
 			if m.Genome != nil {

@@ -55,7 +55,9 @@ func (c Config) driverConfig() (*mysql.Config, error) {
 	m.ReadTimeout = cmp.Or(m.ReadTimeout, 60*time.Second)
 	m.WriteTimeout = cmp.Or(m.WriteTimeout, 10*time.Second)
 	m.InterpolateParams, m.CheckConnLiveness = true, true
-	m.ParseTime, m.MultiStatements, m.AllowAllFiles = false, false, false
+	m.ParseTime = false
+	m.MultiStatements = false
+	m.AllowAllFiles = false
 	m.Collation = "utf8mb4_general_ci" // MySQL and MariaDB both have it
 	m.Logger = &mysql.NopLogger{}      // the driver also returns the errors that it logs
 	return m, nil
@@ -95,7 +97,9 @@ func fromURL(dsn string) (string, error) {
 	m := mysql.NewConfig()
 	m.User = u.User.Username()
 	m.Passwd, _ = u.User.Password()
-	m.Net, m.Addr, m.DBName = "tcp", net.JoinHostPort(u.Hostname(), port), strings.Trim(u.Path, "/")
+	m.Net = "tcp"
+	m.Addr = net.JoinHostPort(u.Hostname(), port)
+	m.DBName = strings.Trim(u.Path, "/")
 	text := m.FormatDSN()
 	if u.RawQuery != "" {
 		sep := "?"

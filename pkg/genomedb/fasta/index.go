@@ -121,7 +121,11 @@ func (x *indexer) endLine() error {
 		if len(fields) == 0 {
 			return fmt.Errorf("line %d has no name: write > and the name of the sequence", x.number)
 		}
-		x.name, x.record, x.started, x.last = string(fields[0]), record{start: x.at}, true, false
+
+		x.name = string(fields[0])
+		x.record = record{start: x.at}
+		x.started = true
+		x.last = false
 	case !x.started && bases > 0:
 		return fmt.Errorf("line %d is no FASTA: the file must start with > and a sequence name", x.number)
 	case bases == 0:
@@ -130,7 +134,10 @@ func (x *indexer) endLine() error {
 		return fmt.Errorf("line %d comes after a shorter line of the sequence %.100s: all lines but the last must "+
 			"have the same length, as samtools and Ensembl write them", x.number, x.name)
 	case x.record.bases == 0:
-		x.record.bases, x.record.line, x.record.start, x.record.length = bases, length, start, bases
+		x.record.bases = bases
+		x.record.line = length
+		x.record.start = start
+		x.record.length = bases
 	case bases > x.record.bases:
 		return fmt.Errorf("line %d is longer than those before it: all lines of a sequence but the last must have the "+
 			"same length", x.number)

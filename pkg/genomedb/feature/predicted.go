@@ -13,7 +13,9 @@ func (r *Reader) PredictedByLabel(ctx context.Context, labels []string) (map[str
 		return nil, nil
 	}
 
-	byID, ids, at := map[int64]*Transcript{}, []int64{}, places{}
+	at := places{}
+	ids := []int64{}
+	byID := map[int64]*Transcript{}
 	byLabel := map[string]*Transcript{}
 	err := eachID(ctx, r.DB, `SELECT t.prediction_transcript_id, t.display_label, t.seq_region_id,
 		t.seq_region_start, t.seq_region_end,

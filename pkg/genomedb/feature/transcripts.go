@@ -24,7 +24,10 @@ func (r *Reader) TranscriptsByID(ctx context.Context, ids []string) (map[string]
 }
 
 func (r *Reader) transcriptsByStableID(ctx context.Context, ids []string) (map[string]*Transcript, error) {
-	found, all, at := map[string][]*Transcript{}, []*Transcript{}, places{}
+	found := map[string][]*Transcript{}
+	all := []*Transcript{}
+	at := places{}
+
 	err := eachID(ctx, r.DB, transcriptColumns+"FROM {transcript} t"+transcriptJoins+
 		"WHERE t.stable_id IN (%s) AND t.is_current = 1 ORDER BY t.transcript_id", candidates(ids),
 		readTranscript(&at, func(t *Transcript, _ int64) {
@@ -46,7 +49,11 @@ func (r *Reader) TranscriptsOf(ctx context.Context, genes []*Gene) (map[int64][]
 	for i, g := range genes {
 		ids[i] = g.ID
 	}
-	out, all, at := map[int64][]*Transcript{}, []*Transcript{}, places{}
+
+	out := map[int64][]*Transcript{}
+	all := []*Transcript{}
+	at := places{}
+
 	err := eachID(ctx, r.DB, transcriptColumns+"FROM {transcript} t"+transcriptJoins+
 		"WHERE t.gene_id IN (%s) ORDER BY t.transcript_id", ids,
 		readTranscript(&at, func(t *Transcript, gene int64) {
@@ -61,7 +68,9 @@ func (r *Reader) TranscriptsOf(ctx context.Context, genes []*Gene) (map[int64][]
 
 // TranscriptsByKey loads complete transcripts by Transcript.ID.
 func (r *Reader) TranscriptsByKey(ctx context.Context, keys []int64) (map[int64]*Transcript, error) {
-	found, all, at := make(map[int64]*Transcript, len(keys)), []*Transcript{}, places{}
+	found := make(map[int64]*Transcript, len(keys))
+	all := []*Transcript{}
+	at := places{}
 	keep := func(t *Transcript, _ int64) {
 		if found[t.ID] == nil {
 			found[t.ID] = t
@@ -89,7 +98,9 @@ func (r *Reader) ProteinsByID(ctx context.Context, ids []string) (map[string]Pro
 }
 
 func (r *Reader) proteinsByStableID(ctx context.Context, ids []string) (map[string]Protein, error) {
-	byTranscript, all, at := map[int64]*Transcript{}, []*Transcript{}, places{}
+	byTranscript := map[int64]*Transcript{}
+	all := []*Transcript{}
+	at := places{}
 	want := candidates(ids)
 	err := eachID(ctx, r.DB, transcriptColumns+
 		"FROM {translation} l JOIN {transcript} t ON t.transcript_id = l.transcript_id"+transcriptJoins+

@@ -61,7 +61,10 @@ func (w *walker) walk(ctx context.Context, number uint32, depth int) error {
 	if err := errors.Join(err, ctx.Err()); err != nil {
 		return err
 	}
-	leaf, cells, pointers := page[0] == tableLeaf, int(binary.BigEndian.Uint16(page[3:])), page[12:]
+
+	leaf := page[0] == tableLeaf
+	cells := int(binary.BigEndian.Uint16(page[3:]))
+	pointers := page[12:]
 	if leaf {
 		pointers = page[8:]
 	}

@@ -67,7 +67,9 @@ func (d *Database) VariantFiles() []VCF {
 
 // SetVariantFiles sets VCF, Linked and VCFs. One file gets the form that all versions read.
 func (d *Database) SetVariantFiles(files []VCF) {
-	d.VCF, d.Linked, d.VCFs = "", nil, nil
+	d.VCF = ""
+	d.Linked = nil
+	d.VCFs = nil
 
 	switch {
 	case len(files) == 1:

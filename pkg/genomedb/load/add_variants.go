@@ -123,7 +123,8 @@ type loadedDNA struct {
 const readAhead = 4096
 
 func (d *loadedDNA) AppendBases(to []byte, sequenceID, start, end int) ([]byte, error) {
-	id, first, last := int64(sequenceID), int64(start), int64(end)
+	id := int64(sequenceID)
+	first, last := int64(start), int64(end)
 
 	inWindow := d.window.On != nil && d.window.On.ID == id && d.window.Start <= first && last <= d.window.End
 	if !inWindow {

@@ -152,7 +152,12 @@ func (e *genomeEstimate) addVariants(path string) {
 }
 
 func (e *genomeEstimate) addXrefs(path string) {
-	const usualExpansion, usualLine, stored, sorted = 12, 120, 250, 100
+	const (
+		usualExpansion = 12
+		usualLine      = 120
+		stored         = 250
+		sorted         = 100
+	)
 
 	size, start := e.measure(path, usualExpansion)
 	rows := size * start.expansion / averageLine(start, usualLine)

@@ -55,7 +55,8 @@ func lengthIndex(database string, t *dump.Table) []index {
 
 	values := make([]dump.Value, len(x.parts))
 	x.filter = func(row []dump.Value) ([]dump.Value, bool) {
-		sequence, start, end := row[at[0]], row[at[1]], row[at[2]]
+		sequence := row[at[0]]
+		start, end := row[at[1]], row[at[2]]
 		if start.Kind != dump.IsInt || end.Kind != dump.IsInt {
 			return nil, false
 		}

@@ -24,7 +24,10 @@ func (l *loader) generate(ctx context.Context, database string, t generate.Table
 	b := newBuilder(l, t.Definition, &state, t.Unsorted)
 	defer func() { err = errors.Join(err, b.close()) }()
 
-	l.progress.Database, l.progress.Table, l.progress.Rows = database, state.Table, 0
+	l.progress.Database = database
+	l.progress.Table = state.Table
+	l.progress.Rows = 0
+
 	err = t.Each(func(row []dump.Value) error {
 		if err := b.add(row); err != nil {
 			return err

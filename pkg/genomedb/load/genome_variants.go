@@ -160,7 +160,9 @@ func (g *genomeLoader) describeVCF(ctx context.Context, path string) (genomedb.S
 
 // reportVariants adds a file to the report.
 func (g *genomeLoader) reportVariants(file vcfscan.File) {
-	total, s, path := g.variants, file.Summary, file.Path
+	total := g.variants
+	s := file.Summary
+	path := file.Path
 	total.Files++
 	total.Short += s.Short
 	total.Structural += s.Structural

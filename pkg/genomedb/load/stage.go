@@ -56,7 +56,9 @@ func (l *loader) commit(ctx context.Context) error {
 
 // announce reports a step that belongs to no table.
 func (l *loader) announce(database, doing string) {
-	l.progress.Database, l.progress.Table, l.progress.Doing = database, "", doing
+	l.progress.Database = database
+	l.progress.Table = ""
+	l.progress.Doing = doing
 	l.reportProgress(0, l.done)
 }
 

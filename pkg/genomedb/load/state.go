@@ -39,6 +39,13 @@ type tableState struct {
 	Source      *genomedb.SourceFile `json:",omitempty"` // its file in a dump
 }
 
+// clearContent forgets what an earlier attempt to build the table wrote.
+func (s *tableState) clearContent() {
+	s.Rows = 0
+	s.Ignored = 0
+	s.Objects = nil
+}
+
 // object is a row of SQLite's schema. An index belongs to the last table before it.
 type object struct {
 	Kind string

@@ -33,11 +33,19 @@ func (l *loader) table(ctx context.Context, database string, t plannedTable) (ta
 		state.Source = source
 	}
 
-	before, notes, text := l.done, len(l.notes), l.text
+	doneBefore := l.done
+	notesBefore := len(l.notes)
+	textBefore := l.text
+	resetProgress := func() {
+		l.done = doneBefore
+		l.notes = l.notes[:notesBefore]
+		l.text = textBefore
+	}
+
 	err := l.build(ctx, &state, t, false)
 	if errors.Is(err, errUnsorted) {
 		if err = l.rewind(state); err == nil {
-			l.done, l.notes, l.text = before, l.notes[:notes], text
+			resetProgress()
 			err = l.build(ctx, &state, t, true)
 		}
 	}
@@ -47,7 +55,7 @@ func (l *loader) table(ctx context.Context, database string, t plannedTable) (ta
 			return state, l.explain(t, d)
 		}
 		if err = l.rewind(state); err == nil {
-			l.done, l.notes, l.text = before, l.notes[:notes], text
+			resetProgress()
 			err = l.deduplicate(ctx, &state, t)
 		}
 	}
@@ -59,7 +67,7 @@ func (l *loader) table(ctx context.Context, database string, t plannedTable) (ta
 			words.Count(state.Ignored, "row that repeats", "rows that repeat"))
 	}
 	l.noteStale(t.file)
-	state.Notes = slices.Clone(l.notes[notes:])
+	state.Notes = slices.Clone(l.notes[notesBefore:])
 	if t.has && t.file.from != nil {
 		l.partial.spent = append(l.partial.spent, t.file.path)
 	}
@@ -154,7 +162,7 @@ func newBuilder(l *loader, t *dump.Table, state *tableState, sort bool) *builder
 	for i := range b.indexes {
 		b.indexes[i].entries = b.indexes[i].newEntries(dir, l.memory/shares)
 	}
-	state.Rows, state.Ignored, state.Objects = 0, 0, nil
+	state.clearContent()
 	return b
 }
 

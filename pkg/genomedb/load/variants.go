@@ -70,7 +70,7 @@ func (l *loader) newVariationBuilder(t *dump.Table, state *tableState) tableBuil
 	}
 
 	w := variantstore.NewVariantWriter(l.sorters(2), uniqueNames)
-	state.Rows, state.Ignored, state.Objects = 0, 0, nil
+	state.clearContent()
 
 	add := func(id int64, row []dump.Value) error {
 		v := variantstore.Variant{ID: id, MinorCount: nullableInt(row[count]), Details: details.read(row)}
@@ -88,7 +88,7 @@ func (l *loader) newFeatureBuilder(t *dump.Table, state *tableState) tableBuilde
 	}
 
 	w := variantstore.NewFeatureWriter(l.sorters(2))
-	state.Rows, state.Ignored, state.Objects = 0, 0, nil
+	state.clearContent()
 
 	add := func(id int64, row []dump.Value) error {
 		f := columns.read(id, row)

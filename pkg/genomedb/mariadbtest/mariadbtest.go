@@ -138,8 +138,13 @@ func (s *Server) DSN() string { return "anyone@unix(" + s.socket + ")/" }
 
 func (s *Server) open(database string) (*sql.DB, error) {
 	c := mysql.NewConfig()
-	c.User, c.Net, c.Addr, c.DBName = "anyone", "unix", s.socket, database
-	c.MultiStatements, c.AllowAllFiles, c.Logger = true, true, &mysql.NopLogger{}
+	c.User = "anyone"
+	c.Net = "unix"
+	c.Addr = s.socket
+	c.DBName = database
+	c.MultiStatements = true
+	c.AllowAllFiles = true
+	c.Logger = &mysql.NopLogger{}
 	c.Params = map[string]string{"sql_mode": "''", "character_set_database": "utf8mb4"} // the charset of files
 	connector, err := mysql.NewConnector(c)
 	if err != nil {

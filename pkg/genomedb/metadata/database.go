@@ -97,7 +97,9 @@ func (db database) readStatistics(ctx context.Context, g *Genome) error {
 		UNION ALL SELECT 2, x.type, x.name, x.count FROM {genome_variation} x WHERE genome_id = ?
 		UNION ALL SELECT 3, x.type, x.value, 0 FROM {genome_annotation} x WHERE genome_id = ?`,
 		[]any{g.id, g.id, g.id, g.id}, func(scan func(...any) error) error {
-			table, kind, text, count := 0, "", "", int64(0)
+			var table int
+			var kind, text string
+			var count int64
 			err := scan(&table, &kind, &text, &count)
 			switch {
 			case table == len(counts):
@@ -121,11 +123,15 @@ func (db database) readAnalyses(ctx context.Context, g *Genome) error {
 		JOIN {genome} g ON g.genome_id = m.genome_id JOIN {organism} o ON o.organism_id = g.organism_id
 		WHERE own.genome_id = ? AND c.method IN ('PROTEIN_TREES', 'ATAC', 'BLASTZ_NET', 'LASTZ_NET', 'TRANSLATED_BLAT_NET')
 		ORDER BY c.compara_analysis_id, g.genome_id`, []any{g.id}, func(scan func(...any) error) error {
-		id, a, member := int64(0), new(ComparaAnalysis), ""
+		var id int64
+		var member string
+		a := new(ComparaAnalysis)
 		err := scan(&id, &a.Method, &a.Division, &a.DBName, &a.SetName, &member)
 		if id != last {
 			pan, trees := a.Division == "EnsemblPan", a.Method == "PROTEIN_TREES"
-			a.IsPan, a.IsPeptide, a.IsDNA = boolean.Int(pan), boolean.Int(trees && !pan), boolean.Int(!trees)
+			a.IsPan = boolean.Int(pan)
+			a.IsPeptide = boolean.Int(trees && !pan)
+			a.IsDNA = boolean.Int(!trees)
 			last, g.Compara = id, append(g.Compara, *a)
 		}
 		a = &g.Compara[len(g.Compara)-1]

@@ -216,8 +216,13 @@ func among(name string, list ...string) bool {
 // expandSequences initialises the fields of an expanded genome, and reads its sequences with a query.
 func (g *Genome) expandSequences(ctx context.Context, db *genomedb.Database, query string, args ...any) error {
 	type counts = map[string]map[string]int64
-	g.Sequences, g.Compara, g.Annotations = []GenomeSequence{}, []ComparaAnalysis{}, map[string]string{}
-	g.Features, g.OtherAlignments, g.Variations = counts{}, counts{}, counts{}
+	g.Sequences = []GenomeSequence{}
+	g.Compara = []ComparaAnalysis{}
+	g.Annotations = map[string]string{}
+	g.Features = counts{}
+	g.OtherAlignments = counts{}
+	g.Variations = counts{}
+
 	return db.Each(ctx, query, args, func(scan func(...any) error) error {
 		var s GenomeSequence
 		err := scan(&s.Name, &s.Accession)

@@ -31,7 +31,10 @@ func (r *Reader) Relatives(ctx context.Context, terms []*Term, relation string) 
 // related reads the terms at the far end of relations. order matches the index order that the Perl server gets.
 func (r *Reader) related(ctx context.Context, terms []*Term, relation, near, far, which, order string,
 	add func(of, t *Term)) error {
-	by, ids, all := map[int64][]*Term{}, []int64{}, []*Term{}
+	by := map[int64][]*Term{}
+	ids := []int64{}
+	all := []*Term{}
+
 	for _, t := range terms {
 		if by[t.ID] == nil {
 			ids = append(ids, t.ID)

@@ -91,8 +91,9 @@ func (r *Reader) Named(ctx context.Context, pattern string, ontology *string) ([
 		WHERE t.is_obsolete = 0`
 	args, order := []any{arg, arg}, " ORDER BY o.ontology_id, t.accession"
 	if ontology != nil {
-		query, args, order = query+" AND o.name = ?", append(args, strings.TrimRight(*ontology, " ")),
-			" ORDER BY o.namespace, t.accession"
+		query += " AND o.name = ?"
+		args = append(args, strings.TrimRight(*ontology, " "))
+		order = " ORDER BY o.namespace, t.accession"
 	}
 	terms, err := r.list(ctx, query+order+" LIMIT 20001", args, nil)
 	if len(terms) > MaxFound {

@@ -66,7 +66,10 @@ func (r *rows) read(scan func(...any) error, more ...any) error {
 	if description != nil {
 		a.Description = new(r.intern(description))
 	}
-	a.Type, a.Study, a.Start, a.End = r.intern(kind), r.intern(study), *start, *end
+
+	a.Type = r.intern(kind)
+	a.Study = r.intern(study)
+	a.Start, a.End = *start, *end
 	if object != nil {
 		a.Object = *object
 	}

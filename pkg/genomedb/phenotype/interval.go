@@ -42,7 +42,8 @@ func (r *Reader) On(ctx context.Context, s assembly.Slice, f Filter) ([]*Annotat
 		for _, a := range found {
 			at, ok := p.Carry(a.Start, a.End, 1)
 			if ok && at.Start <= s.End && at.End >= s.Start {
-				a.Start, a.End, a.Sequence = at.Start, at.End, s.On.Name
+				a.Sequence = s.On.Name
+				a.Start, a.End = at.Start, at.End
 				out = append(out, a)
 			}
 		}

@@ -31,7 +31,10 @@ type annotator struct {
 type lookup struct{ id, object string }
 
 func (a *annotator) annotate() {
-	a.next, a.regions, a.counts, a.terms = 900_000, map[string]int{}, map[string]int{}, map[string]int{}
+	a.next = 900_000
+	a.regions = map[string]int{}
+	a.counts = map[string]int{}
+	a.terms = map[string]int{}
 	a.reference()
 	for _, c := range a.chromosomes {
 		var genes []gene
@@ -116,7 +119,10 @@ func (a *annotator) contigs(chromosome int, name string, seq []byte, from, to in
 	const longest = 80_000
 	for n := 0; from < to; n++ {
 		piece := seq[from:min(to, from+longest)]
-		own, ori, skip := piece, 1, 0
+		own := piece
+		ori := 1
+		skip := 0
+
 		if n%3 == 2 {
 			own, ori = genome.ReverseComplement(piece), -1
 		}
@@ -159,9 +165,14 @@ func (a *annotator) onChromosome(c chromosome, id int, seq []byte, firstGap int)
 	for i := range 40 { // repeats of two kinds, spread over the sequence before the first gap
 		at := ends + (firstGap-ends)/41*(i+1)
 		length := a.random.between(12, 300)
-		kind, analysis, strand := 1, analysisID("dust"), 0
+		kind := 1
+		analysis := analysisID("dust")
+		strand := 0
+
 		if i%2 == 1 {
-			kind, analysis, strand = 2, analysisID("repeatmask"), 1-i/2%2*2
+			kind = 2
+			analysis = analysisID("repeatmask")
+			strand = 1 - i/2%2*2
 		}
 		a.add("repeat_feature", "seq_region_id", id, "seq_region_start", at+1, "seq_region_end", at+length,
 			"seq_region_strand", strand,
@@ -237,7 +248,11 @@ func (a *annotator) gene(region, start int, g gene) {
 
 // transcript adds the i-th transcript of a gene, and returns its stable ID.
 func (a *annotator) transcript(p placed, i int, t transcript) string {
-	g, geneID, region, place, exons := p.gene, p.id, p.region, p.at, p.exons
+	g := p.gene
+	region := p.region
+	place := p.at
+	exons := p.exons
+
 	first, last := t.exons[0], t.exons[len(t.exons)-1]
 	from, to := place(span{first.from, last.to})
 
@@ -251,7 +266,7 @@ func (a *annotator) transcript(p placed, i int, t transcript) string {
 	if t.coding != nil {
 		translation = len(a.values["translation"]) + 1
 	}
-	id := a.add("transcript", "gene_id", geneID, "analysis_id", analysisID(g.spec.analysis), "seq_region_id", region,
+	id := a.add("transcript", "gene_id", p.id, "analysis_id", analysisID(g.spec.analysis), "seq_region_id", region,
 		"seq_region_start", from,
 		"seq_region_end", to, "seq_region_strand", g.spec.strand, "display_xref_id", symbol, "source",
 		source(g.spec.analysis), "biotype", t.biotype,

@@ -128,7 +128,9 @@ func (f *families) treeOfCopies(c *clade, symbol string) *geneNode {
 // addMember adds a gene, its protein and their sequence. All three get the same ID.
 func (f *families) addMember(c *clade, p placed) (id int, protein string) {
 	id = len(f.values["seq_member"]) + 1
-	t, geneID, proteinID := p.read(0), p.spec.id, p.spec.proteins[0]
+	t := p.read(0)
+	geneID := p.spec.id
+	proteinID := p.spec.proteins[0]
 	cds := []byte(t.Spliced[t.CodingStart-1 : t.CodingEnd-3])
 	if c.prefix != "" {
 		geneID, proteinID = fmt.Sprintf("%sG%011d", c.prefix, 900_000+id), fmt.Sprintf("%sP%011d", c.prefix, 900_000+id)

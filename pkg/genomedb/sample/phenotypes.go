@@ -67,7 +67,10 @@ func (v *variations) phenotypes(a *annotator) {
 		}
 		n := 0
 		for _, row := range places {
-			name, at, somatic := row[column[0]].(string), row[column[2]].(int64), row[column[4]].(int64)
+			name := row[column[0]].(string)
+			at := row[column[2]].(int64)
+			somatic := row[column[4]].(int64)
+
 			if row[column[1]].(int64) != int64(p.region) || at < int64(start) || at > int64(end) {
 				continue
 			}
@@ -75,7 +78,9 @@ func (v *variations) phenotypes(a *annotator) {
 			if n%4 != 0 {
 				continue
 			}
-			on, from, to := row[column[1]], row[column[2]], row[column[3]]
+
+			on := row[column[1]]
+			from, to := row[column[2]], row[column[3]]
 			switch {
 			case somatic == 1:
 				found(tumour, cosmic, nil, "Variation", name, on, from, to)

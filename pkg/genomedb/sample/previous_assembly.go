@@ -23,7 +23,10 @@ func (a *annotator) former() {
 			a.add("assembly", "asm_seq_region_id", now, "cmp_seq_region_id", then, "asm_start", from, "asm_end", to,
 				"cmp_start", at, "cmp_end", at+to-from, "ori", orientation)
 		}
-		first, turned, straight := c.length/10, c.length/2, c.length/2+formerTurned
+
+		first := c.length / 10
+		turned := c.length / 2
+		straight := c.length/2 + formerTurned
 		piece(1, first, 1, 1)
 		piece(first+formerGap+1, turned, first+1, 1)
 		piece(turned+1, straight, turned+1-formerGap, -1)

@@ -29,7 +29,10 @@ const vcfHeader = `##fileformat=VCFv4.2
 // WriteVariantFiles writes an indexed VCF file with invented genotypes for the sample genome's human variants to dir.
 // It returns the path of a settings file for package vcf. The collection has the ID "1" and the samples S001 to S060.
 func WriteVariantFiles(ctx context.Context, genome *genomedb.Registry, dir string) (settingsFile string, err error) {
-	sp, table, populations := human(), []byte(vcfHeader), map[string][]string{}
+	sp := human()
+	table := []byte(vcfHeader)
+	populations := map[string][]string{}
+
 	for i := range cohortSize {
 		name := fmt.Sprintf("S%03d", i+1)
 		table = append(table, "\t"+name...)

@@ -167,9 +167,14 @@ func (v *variations) variant(p placed, s span, other string) {
 	}
 
 	n := len(v.values["variation"]) + 1
-	somatic, source, name := 0, dbSNP, fmt.Sprintf("rs9%08d", n)
+	somatic := 0
+	source := dbSNP
+	name := fmt.Sprintf("rs9%08d", n)
+
 	if n%5 == 0 {
-		somatic, source, name = 1, cosmic, fmt.Sprintf("COSV9%07d", n)
+		somatic = 1
+		source = cosmic
+		name = fmt.Sprintf("COSV9%07d", n)
 	}
 
 	var clinical, frequency, minor any
@@ -178,7 +183,9 @@ func (v *variations) variant(p placed, s span, other string) {
 	case n%17 == 0:
 		sets, display = fmt.Sprint(failed), 0
 	case somatic == 0 && n%3 == 0:
-		sets, frequency, minor = fmt.Sprint(common), float64(v.random.between(1, 4999))/10_000, other
+		sets = fmt.Sprint(common)
+		frequency = float64(v.random.between(1, 4999)) / 10_000
+		minor = other
 	}
 	if all(effects).Has(effect.StopGained) {
 		clinical = "pathogenic"

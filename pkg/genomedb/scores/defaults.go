@@ -83,7 +83,9 @@ func (s settings) withoutLines() settings {
 		}
 	}
 
-	s.object.line, s.option.line, s.attributes.line = 0, 0, 0
+	s.object.line = 0
+	s.option.line = 0
+	s.attributes.line = 0
 	return s
 }
 

@@ -34,7 +34,9 @@ func splitRow(line, separator string) (cells []string, isOpen bool) {
 			isOpen = isOpen || (!quoted && strings.HasPrefix(line, `"`))
 			cell, after, found = strings.Cut(line, separator)
 		}
-		cells, line, more = append(cells, strings.TrimSpace(cell)), after, found
+
+		cells = append(cells, strings.TrimSpace(cell))
+		line, more = after, found
 	}
 	return cells, isOpen
 }

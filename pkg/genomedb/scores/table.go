@@ -68,7 +68,10 @@ func (t *table) openIndexed(s *settings, line int) (err error) {
 		}
 	}
 
-	t.version, t.detected, t.sequences = t.Version(), t.assembly(header), map[string]string{}
+	t.version = t.Version()
+	t.detected = t.assembly(header)
+	t.sequences = map[string]string{}
+
 	for _, name := range slices.Backward(t.Sequences()) {
 		t.sequences[plainChromosome(name)] = name
 	}
@@ -140,7 +143,10 @@ func (t *table) placeAll(s *settings) (err error) {
 		}
 		return list
 	}
-	t.only, t.skip, t.attributes = filters(s.only), filters(s.skip), place(cell{column: s.attributes})
+
+	t.only = filters(s.only)
+	t.skip = filters(s.skip)
+	t.attributes = place(cell{column: s.attributes})
 	return err
 }
 

@@ -32,9 +32,20 @@ func (r *Row) Annotation() *Annotation { return r.annotation }
 
 // Numbers of columns.
 const (
-	vcfPOS, vcfID, vcfREF, vcfFILTER, vcfINFO = 2, 3, 4, 7, 8
-	bedStart, bedEnd, bedName                 = 2, 3, 4
-	gffType, gffStart, gffEnd, gffAttributes  = 3, 4, 5, 9
+	vcfPOS    = 2
+	vcfID     = 3
+	vcfREF    = 4
+	vcfFILTER = 7
+	vcfINFO   = 8
+
+	bedStart = 2
+	bedEnd   = 3
+	bedName  = 4
+
+	gffType       = 3
+	gffStart      = 4
+	gffEnd        = 5
+	gffAttributes = 9
 )
 
 // overlapField is the field that has the percentage of the overlap.

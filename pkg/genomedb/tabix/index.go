@@ -131,7 +131,9 @@ func readIndex(data []byte) (*index, error) {
 func (x *index) header(c *cursor) {
 	format := c.int32()
 	x.FromZero, x.VCF = format&0x10000 != 0, format&0xFFFF == 2
-	x.Sequence, x.Start, x.End = c.int32(), c.int32(), c.int32()
+	x.Sequence = c.int32()
+	x.Start = c.int32()
+	x.End = c.int32()
 	x.Comment, x.Skip = byte(c.int32()), c.int32()
 	names := c.take(c.count(1))
 	if c.err == nil && len(names) > 0 {

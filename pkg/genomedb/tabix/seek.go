@@ -59,7 +59,9 @@ func (f *File) skip(k chunk, sequence string, start int) uint64 {
 			}
 			at, err := f.index.begin(line)
 			if err == nil && string(cut(line, f.index.Sequence)) == sequence {
-				before, lines[i], places[i] = at < start, end, at
+				before = at < start
+				lines[i] = end
+				places[i] = at
 			}
 			return true
 		})

@@ -151,7 +151,9 @@ func (r *Reader) taxa(ctx context.Context, column string, values []int64) (taxa 
 		func(row func(...any) error) error {
 			t := &Taxon{Names: map[string][]string{}}
 			err := row(&t.ID, &t.Parent, &t.Rank, &t.Hidden, &t.Leaf)
-			taxa, by[t.ID], ids = append(taxa, t), t, append(ids, t.ID)
+			taxa = append(taxa, t)
+			by[t.ID] = t
+			ids = append(ids, t.ID)
 			return err
 		})
 	if err != nil {
@@ -179,7 +181,10 @@ type Relatives struct {
 
 // Relatives returns the relatives of each taxon, keyed by taxon ID.
 func (r *Reader) Relatives(ctx context.Context, taxa []*Taxon) (map[int64]*Relatives, error) {
-	out, parents, ids := map[int64]*Relatives{}, []int64{}, []int64{}
+	out := map[int64]*Relatives{}
+	parents := []int64{}
+	ids := []int64{}
+
 	for _, t := range taxa {
 		out[t.ID] = &Relatives{}
 		ids = append(ids, t.ID)

@@ -77,7 +77,11 @@ func (t *Track) loadGenes(ctx context.Context, c condition) ([]*Gene, error) {
 				&g.Description, &label, &canonical, &version); err != nil {
 				return err
 			}
-			g.StableID, g.Name, g.Analysis = sqltext.OrEmpty(stable), sqltext.OrEmpty(label), t.Words.Analysis(g.analysis)
+
+			g.StableID = sqltext.OrEmpty(stable)
+			g.Name = sqltext.OrEmpty(label)
+			g.Analysis = t.Words.Analysis(g.analysis)
+
 			if canonical != nil {
 				g.Canonical = *canonical
 				if version != nil {

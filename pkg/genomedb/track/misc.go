@@ -32,17 +32,21 @@ func (t *Track) Miscs(ctx context.Context, set string) ([]On[*Misc], error) {
 		return nil, nil
 	}
 
-	more, wanted, longest := "", []any(nil), int64(0)
+	var setFilter string
+	var setArgs []any
+	var maxLength int64
+
 	if set != "" {
 		var id int64
 		err := t.DB.Each(ctx, "SELECT misc_set_id, max_length FROM {misc_set} WHERE code = ?", []any{set},
 			func(scan func(...any) error) error {
-				return scan(&id, &longest)
+				return scan(&id, &maxLength)
 			})
 		if err != nil || id == 0 {
 			return nil, err
 		}
-		more, wanted = " AND l.misc_set_id = ?", []any{id}
+		setFilter = " AND l.misc_set_id = ?"
+		setArgs = []any{id}
 	}
 
 	places, err := t.Assembly.Places(ctx, t.Slice, t.DB, "misc_feature")
@@ -53,10 +57,11 @@ func (t *Track) Miscs(ctx context.Context, set string) ([]On[*Misc], error) {
 	var out []On[*Misc]
 	for _, p := range places {
 		least := int64(0)
-		if _, from, _, _, _ := p.Range(); longest > 0 {
-			least = from - longest
+		if _, from, _, _, _ := p.Range(); maxLength > 0 {
+			least = from - maxLength
 		}
-		c := condition{p.Where() + "AND x.seq_region_start >= ?" + more, append(append(p.Args(), least), wanted...)}
+		args := append(append(p.Args(), least), setArgs...)
+		c := condition{p.Where() + "AND x.seq_region_start >= ?" + setFilter, args}
 
 		found, err := t.loadMiscs(ctx, c)
 		if err != nil {

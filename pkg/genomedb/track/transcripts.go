@@ -91,7 +91,9 @@ func (t *Track) loadTranscripts(ctx context.Context, c condition) ([]*Transcript
 				return err
 			}
 
-			x.StableID, x.Name, x.Analysis = sqltext.OrEmpty(stable), sqltext.OrEmpty(label), t.Words.Analysis(x.analysis)
+			x.StableID = sqltext.OrEmpty(stable)
+			x.Name = sqltext.OrEmpty(label)
+			x.Analysis = t.Words.Analysis(x.analysis)
 			x.Gene = Owner{sqltext.OrEmpty(gene), sqltext.OrEmpty(name), sqltext.OrEmpty(biotype)}
 			x.Source = cmp.Or(x.Source, "ensembl")
 			out = append(out, x)
@@ -122,7 +124,9 @@ func (t *Track) loadTranscripts(ctx context.Context, c condition) ([]*Transcript
 func (t *Track) describe(ctx context.Context, c condition, byID map[int64]*Transcript) error {
 	codes := append([]string{"gencode_basic", "gencode_primary", "TSL", "proj_parent_t", "cds_start_NF", "cds_end_NF",
 		"trans_spliced"}, t.Words.mane...)
-	basic, primary, ends := map[int64]bool{}, map[int64]bool{}, map[int64]string{}
+	basic := map[int64]bool{}
+	primary := map[int64]bool{}
+	ends := map[int64]string{}
 
 	err := t.attributes(ctx, "transcript", c, codes, func(id int64, code, value string) {
 		x := byID[id]

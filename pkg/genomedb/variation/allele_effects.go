@@ -50,8 +50,9 @@ func (r *Reader) AlleleEffects(ctx context.Context, sites []int64) (map[int64][]
 				&e.CDS[1], &e.Protein[0], &e.Protein[1], &e.HGVSGenomic, &e.HGVSTranscript, &e.HGVSProtein,
 				&e.SIFT.Label, &sift, &e.PolyPhen.Label, &polyphen)
 			e.Reference, e.Alternative = alleles(bases, codons, peptides)
-			e.Terms, e.SIFT.Score, e.PolyPhen.Score = sqltext.Split(cmp.Or(terms, "sequence_variant")), number(sift),
-				number(polyphen)
+			e.Terms = sqltext.Split(cmp.Or(terms, "sequence_variant"))
+			e.SIFT.Score = number(sift)
+			e.PolyPhen.Score = number(polyphen)
 			out[site] = append(out[site], e)
 			return err
 		})

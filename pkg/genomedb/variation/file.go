@@ -228,7 +228,9 @@ func (f fileReader) known(ctx context.Context, places []vcfstore.Variant) (*Know
 		k.Evidence = lists.AppendNew(k.Evidence, details.Evidence...)
 
 		if k.Frequency == nil {
-			k.MinorAllele, k.Frequency, k.Count = details.MinorAllele, details.MinorFrequency, details.MinorCount
+			k.MinorAllele = details.MinorAllele
+			k.Frequency = details.MinorFrequency
+			k.Count = details.MinorCount
 			minorIsDerived = details.MinorIsDerived
 		}
 		if v.Failed != "" {

@@ -50,7 +50,10 @@ func Phenotypes(ctx context.Context, db *genomedb.Database, kind string, objects
 	}
 
 	found := map[string][]*Phenotype{}
-	byID, byPhenotype, byStudy := map[int64][]*Phenotype{}, map[int64][]*Phenotype{}, map[int64][]*Phenotype{}
+	byID := map[int64][]*Phenotype{}
+	byPhenotype := map[int64][]*Phenotype{}
+	byStudy := map[int64][]*Phenotype{}
+
 	err := genomedb.EachOf(ctx, db,
 		`SELECT f.object_id, f.phenotype_feature_id, f.phenotype_id, COALESCE(f.study_id, 0), p.description, s.name,
 			COALESCE(y.external_reference, '')

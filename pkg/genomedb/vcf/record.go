@@ -78,7 +78,8 @@ func (r *Record) InfoFields() iter.Seq2[string, string] {
 
 // seek returns the line from a sample's column on, or nil if the line has no such column.
 func (r *Record) seek(sample int) []byte {
-	column, offset, text := r.column, r.offset, r.samples
+	text := r.samples
+	column, offset := r.column, r.offset
 	if sample < column {
 		column, offset = 0, 0
 	}

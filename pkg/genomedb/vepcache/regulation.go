@@ -115,7 +115,9 @@ func (b *builder) motif(v storable.Value, matrices map[matrixKey]*annotation.Mot
 	}
 
 	m := *matrices[key]
-	m.ID, m.Range, m.Strand = b.text(v.Get("stable_id")), place(v), v.Get("strand").Int()
+	m.ID = b.text(v.Get("stable_id"))
+	m.Range = place(v)
+	m.Strand = v.Get("strand").Int()
 	m.Sequence = b.text(v.Get("_variation_effect_feature_cache").Get("seq"))
 	m.Number = v.Get("dbID").Int()
 	return &m

@@ -42,7 +42,8 @@ func (r Random) Gene(biotype string) (Gene, []byte) {
 	g := Gene{Biotype: biotype, Strand: r.Strand()}
 	coding := biotype == Coding
 
-	exons, utr5, utr3 := 2+r.IntN(4), 0, 0
+	var utr5, utr3 int
+	exons := 2 + r.IntN(4)
 	if coding {
 		exons = r.LogNormal(8, 0.7, 1, 80)
 		utr5, utr3 = r.LogNormal(150, 0.7, 20, 800), r.LogNormal(900, 0.9, 60, 8000)

@@ -127,9 +127,14 @@ func (l *locus) addReadingFrame(phase int) {
 }
 
 func (g *generator) writeGene(l *locus, transcripts int) {
-	geneType, transcriptType, biotype := "ncRNA_gene", "lnc_RNA", "lncRNA"
+	geneType := "ncRNA_gene"
+	transcriptType := "lnc_RNA"
+	biotype := "lncRNA"
+
 	if l.cds.to > 0 {
-		geneType, transcriptType, biotype = "gene", "mRNA", "protein_coding"
+		geneType = "gene"
+		transcriptType = "mRNA"
+		biotype = "protein_coding"
 	}
 
 	g.genes++

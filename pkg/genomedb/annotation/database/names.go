@@ -127,7 +127,9 @@ func rank(t *annotation.Transcript) []int {
 		return boolean.Int(!yes)
 	}
 	has := func(code string) bool { _, ok := t.Attribute(code); return ok }
-	level, appris, length := 100, 100, 0
+
+	const unranked = 100
+	level, appris := unranked, unranked
 	if value, ok := t.Attribute("TSL"); ok {
 		if m := support.FindStringSubmatch(value); m != nil {
 			n, _ := strconv.Atoi(m[1])
@@ -143,6 +145,8 @@ func rank(t *annotation.Transcript) []int {
 			appris = cmp.Or(n, appris)
 		}
 	}
+
+	length := 0
 	for _, x := range t.Exons {
 		length += x.End - x.Start + 1
 	}
@@ -259,7 +263,8 @@ func placeAll(all ...*feature.Transcript) (n placed) {
 
 		at := t.At.Parts()[0] // one side of the origin is enough to find it
 		if n.sequence == "" {
-			n.sequence, n.start, n.end = at.On.Name, at.Start, at.End
+			n.sequence = at.On.Name
+			n.start, n.end = at.Start, at.End
 		}
 		n.start, n.end = min(n.start, at.Start), max(n.end, at.End)
 		n.ids = append(n.ids, t.StableID, t.Name) // some RefSeq transcripts use their display name as ID

@@ -82,7 +82,10 @@ type partReader[T any] struct {
 }
 
 func (r *partReader[T]) init(s *shared, db *genomedb.Database, k kind, load loadFunc[T]) {
-	r.cache, r.db, r.kind, r.load = s.parts, db, k, load
+	r.cache = s.parts
+	r.db = db
+	r.kind = k
+	r.load = load
 	r.recent = make([]atomic.Pointer[part[T]], 2+2*runtime.GOMAXPROCS(0)) // each worker of a stream has its position
 }
 

@@ -60,7 +60,9 @@ func (r *recentGenes) add(keys []key, genes []*gene) {
 	defer r.mu.Unlock()
 
 	if r.newer == nil || r.newerBytes > limit {
-		r.older, r.newer, r.newerBytes = r.newer, make(map[key]*gene, len(r.newer)), 0
+		r.older = r.newer
+		r.newer = make(map[key]*gene, len(r.newer))
+		r.newerBytes = 0
 	}
 	for i, g := range genes {
 		r.newer[withoutDetails(keys[i])] = g

@@ -83,7 +83,8 @@ func (q *Query) windowOf(ref *Fragment, h hit) (window, error) {
 		head, tail = tail, head
 	}
 	if from, to := line.Span(head, line.Residues()-tail); to-from < w.to {
-		w.from, w.to, w.minBases = from, to, 1
+		w.from, w.to = from, to
+		w.minBases = 1
 		if q.Set.storesTrees() {
 			w.minBases = 2 // as on the Perl server
 		}

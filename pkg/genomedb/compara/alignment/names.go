@@ -39,7 +39,9 @@ func (b *Block) arrange(n *Node, first int64) subtree {
 	})
 	t := subtree{node: n, least: children[0].least, first: children[0].first}
 	for i, c := range children {
-		n.Children[i], t.species, t.least = c.node, append(t.species, c.species...), min(t.least, c.least)
+		n.Children[i] = c.node
+		t.species = append(t.species, c.species...)
+		t.least = min(t.least, c.least)
 	}
 	slices.Sort(t.species)
 	t.key, n.Data.Name = t.least, fmt.Sprintf("%s[%d]", strings.Join(t.species, "-"), len(t.species))
@@ -52,7 +54,8 @@ func (b *Block) arrangeLeaf(n *Node, first int64) subtree {
 	for _, f := range n.Data.Fragments {
 		all.Start, all.End = min(all.Start, f.Start), max(all.End, f.End)
 		if f.Sequence != all.Sequence {
-			all.Sequence, all.Start, all.End = Composite, 1, int64(b.Columns)
+			all.Sequence = Composite
+			all.Start, all.End = 1, int64(b.Columns)
 		}
 		if f.Strand > 0 {
 			sign = '+'

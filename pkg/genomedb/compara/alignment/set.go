@@ -75,7 +75,9 @@ func readMethod(ctx context.Context, db *compara.DB, name string) (m *Method, si
 			ON t.method_link_species_set_id = m.method_link_species_set_id AND t.tag = 'max_align'
 		WHERE m.method_link_id = ? ORDER BY m.method_link_species_set_id DESC, s.genome_db_id`, []any{id},
 		func(scan func(...any) error) error {
-			s, genome, longest := &Set{Method: m}, int64(0), ""
+			var genome int64
+			var longest string
+			s := &Set{Method: m}
 			if err := scan(&s.id, &s.group, &genome, &longest); err != nil {
 				return err
 			}

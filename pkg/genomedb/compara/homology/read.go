@@ -86,7 +86,9 @@ func readRows(ctx context.Context, db *compara.DB, sources []int64, onlyAnalysis
 			&r.GenomeCoverage, &r.TreeCompliant, &r.HighConfidence, &r.ancestor.Root, &r.ancestor.ID, &r.target,
 			&cigar[0], &identity[0], &positive[0], &cigar[1], &identity[1], &positive[1], &r.source)
 		for i, s := range []*Side{&r.Source, &r.Target} {
-			s.Cigar, s.Identity, s.Positive = cigar[i].String, identity[i].Float64, positive[i].Float64
+			s.Cigar = cigar[i].String
+			s.Identity = identity[i].Float64
+			s.Positive = positive[i].Float64
 		}
 		rows = append(rows, r)
 		return err

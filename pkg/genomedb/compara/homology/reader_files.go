@@ -216,7 +216,9 @@ func (f *fileReader) Of(ctx context.Context, genes []string) (map[string][]Homol
 	for _, list := range found {
 		for i := range list {
 			h, g := &list[i], described[list[i].Gene]
-			h.Name, h.Sequence, h.Start, h.End = g.name.String, g.sequence, g.start, g.end
+			h.Name = g.name.String
+			h.Sequence = g.sequence
+			h.Start, h.End = g.start, g.end
 		}
 	}
 	return found, err

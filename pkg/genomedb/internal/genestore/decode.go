@@ -41,7 +41,10 @@ func (d *geneDecoder) decodeSealed(id int64, record []byte, details Details) (*G
 // decode returns a gene that shares no memory with body.
 func (d *geneDecoder) decode(body []byte, details Details) (*Gene, error) {
 	record := decoder{data: body}
-	models, references, domains := record.section(), record.section(), record.section()
+	models := record.section()
+	references := record.section()
+	domains := record.section()
+
 	if err := record.finish(); err != nil {
 		return nil, err
 	}

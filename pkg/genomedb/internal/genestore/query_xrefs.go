@@ -80,7 +80,10 @@ func (r *Reader) useNCBIGeneIDs(ctx context.Context, genes []*Gene) error {
 		}
 
 		x := found[g.Key][0]
-		g.GeneID, g.GeneVersion, g.SymbolSource, g.HGNC = x.accession, 0, x.database, ""
+		g.GeneID = x.accession
+		g.GeneVersion = 0
+		g.SymbolSource = x.database
+		g.HGNC = ""
 		g.Symbol = cmp.Or(g.Symbol, x.label)
 	}
 	return err

@@ -183,7 +183,9 @@ func (d *decoder) section() []byte { return d.bytes(d.count(1)) }
 
 // open starts to read a section. All its texts share one allocation.
 func (d *decoder) open(section []byte) {
-	d.data, d.texts, d.failed = section, d.texts[:0], false
+	d.data = section
+	d.texts = d.texts[:0]
+	d.failed = false
 
 	letters := string(d.bytes(d.count(1)))
 	for range d.count(1) {

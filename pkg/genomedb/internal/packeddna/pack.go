@@ -90,7 +90,9 @@ func (p *Packer) Append(to []byte, place int64, bases []byte) []byte {
 
 // scan fills the runs and the bits.
 func (p *Packer) scan(bases []byte) {
-	p.others, p.lower, p.bits = p.others[:0], p.lower[:0], p.bits[:0]
+	p.others = p.others[:0]
+	p.lower = p.lower[:0]
+	p.bits = p.bits[:0]
 
 	at := 0
 	for ; at+4 <= len(bases); at += 4 {

@@ -148,7 +148,9 @@ func (p *Piece) unpack(to []byte, offset int) {
 	bits := p.bits[offset/4:]
 	for len(to) >= 8 && len(bits) >= 2 {
 		binary.LittleEndian.PutUint64(to, uint64(letters[bits[0]])|uint64(letters[bits[1]])<<32)
-		to, bits, offset = to[8:], bits[2:], offset+8
+		to = to[8:]
+		bits = bits[2:]
+		offset += 8
 	}
 
 	for i := range to {

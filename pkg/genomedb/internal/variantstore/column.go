@@ -185,7 +185,9 @@ func (w *textWriter) flush(to []byte) []byte {
 	to = append(to, w.dictionary...)
 
 	clear(w.codeOf)
-	w.codes, w.bounds, w.dictionary = w.codes[:0], w.bounds[:1], w.dictionary[:0]
+	w.codes = w.codes[:0]
+	w.bounds = w.bounds[:1]
+	w.dictionary = w.dictionary[:0]
 	return to
 }
 

@@ -116,7 +116,10 @@ func fieldsOf(all *Population) map[string]*Population {
 		case allOfGnomADExomes, allOfGnomADGenomes:
 			p.Name, p.InVEP = prefix+lower, strings.Replace(p.InVEP, "OTH", "REMAINING", 1)
 		}
-		byKey[group+"_AF"], byKey["AF_"+group], byKey["AF_"+lower] = p, p, p
+
+		byKey[group+"_AF"] = p
+		byKey["AF_"+group] = p
+		byKey["AF_"+lower] = p
 	}
 	return byKey
 }

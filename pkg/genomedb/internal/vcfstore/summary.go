@@ -43,7 +43,11 @@ func (s *Store) CountWithin(ctx context.Context, on *assembly.Sequence, start, e
 
 // countPassedShort counts the valid records of which [Append] makes a short variant that has not failed.
 func countPassedShort(text []byte) (count int) {
-	const refColumn, altColumn, filterColumn = 3, 4, 6
+	const (
+		refColumn    = 3
+		altColumn    = 4
+		filterColumn = 6
+	)
 
 	for line := range strings.Lines(string(text)) {
 		var columns [filterColumn + 1]string

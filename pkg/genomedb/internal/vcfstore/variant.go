@@ -121,7 +121,9 @@ func NameByRS(variants []Variant) {
 			}
 		}
 		if len(names) > 0 {
-			v.OwnName, v.Names, v.Unnamed = v.Names[0], append(names, v.Names...), false
+			v.OwnName = v.Names[0]
+			v.Names = append(names, v.Names...)
+			v.Unnamed = false
 		}
 	}
 }
@@ -160,7 +162,10 @@ func short(v Variant, alleles []string) Variant {
 	}
 
 	ref := alleles[0]
-	sameLength, sameFirst, sameLast := true, true, true
+	sameLength := true
+	sameFirst := true
+	sameLast := true
+
 	for _, alt := range alleles[1:] {
 		sameLength = sameLength && len(alt) == len(ref)
 		sameFirst = sameFirst && alt[0] == ref[0]

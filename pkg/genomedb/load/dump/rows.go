@@ -178,7 +178,7 @@ func split(row []byte, fields []Field) []Field {
 		}
 	}
 
-	start, write, escapes := 0, 0, 0
+	var start, write, escapes int
 	finish := func() {
 		f := Field{Data: row[start:write:write]}
 		f.Null = escapes == 1 && string(f.Data) == "N"
@@ -192,7 +192,8 @@ func split(row []byte, fields []Field) []Field {
 		switch c := row[i]; {
 		case c == '\t':
 			finish()
-			start, write, escapes = i+1, i+1, 0
+			start, write = i+1, i+1
+			escapes = 0
 			continue
 		case c == '\\' && i+1 < len(row):
 			i++

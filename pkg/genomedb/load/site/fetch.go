@@ -313,9 +313,12 @@ func (w *activityReader) Read(p []byte) (int, error) {
 // failure count.
 func (c *Client) retry(ctx context.Context, what string,
 	attempt func(ctx context.Context, alive func()) (progressed bool, err error)) error {
-	idle, attempts, first := cmp.Or(c.Idle, time.Minute), cmp.Or(c.Attempts, 8), cmp.Or(c.Backoff, time.Second/2)
+	idle := cmp.Or(c.Idle, time.Minute)
+	attempts := cmp.Or(c.Attempts, 8)
+	firstWait := cmp.Or(c.Backoff, time.Second/2)
 
-	wait, failed := first, 0
+	wait := firstWait
+	failed := 0
 	for {
 		progressed, err := func() (bool, error) {
 			ctx, cancel := context.WithCancelCause(ctx)
@@ -339,7 +342,8 @@ func (c *Client) retry(ctx context.Context, what string,
 
 		failed++
 		if progressed {
-			failed, wait = 1, first
+			failed = 1
+			wait = firstWait
 		}
 		if permanent(err) {
 			return err
@@ -362,6 +366,6 @@ func (c *Client) retry(ctx context.Context, what string,
 			return context.Cause(ctx)
 		case <-time.After(pause):
 		}
-		wait = min(2*wait, 60*first)
+		wait = min(2*wait, 60*firstWait)
 	}
 }

@@ -145,7 +145,10 @@ func (c *chromosome) addCodingGenes(r genemodel.Random, transcripts int) {
 		r.AddIsoforms(&g, seq, min(r.LogNormal(1+1.25*exons, 0.6, 1, 200), transcripts))
 		d := draft{g, seq, drawGap()}
 		drafts = append(drafts, d)
-		free, gaps, transcripts = free-len(seq), gaps+d.gap, transcripts-len(g.Transcripts)
+
+		free -= len(seq)
+		gaps += d.gap
+		transcripts -= len(g.Transcripts)
 	}
 
 	at := c.usable.From
@@ -216,7 +219,9 @@ func (c *chromosome) model(g *genemodel.Gene, t *genemodel.Transcript) *effect.T
 
 	if t.Codes() {
 		first, last := t.CodingEnds(g.Strand)
-		m.CodingStart, m.CodingEnd, m.ProteinID, m.ProteinVersion = first.CDNA, last.CDNA, t.ProteinID, 1
+		m.CodingStart, m.CodingEnd = first.CDNA, last.CDNA
+		m.ProteinID = t.ProteinID
+		m.ProteinVersion = 1
 
 		code, _ := genome.Codons(1)
 		m.Protein = string(code.Translate(spliced[m.CodingStart-1 : m.CodingEnd-3]))

@@ -158,10 +158,16 @@ func (db *compara) addGeneTree(f family) {
 // addMember adds the human protein, or a relative's copy with substitutions and one deletion.
 func (db *compara) addMember(f family, genome int) member {
 	s, m := db.genomes[genome], member{id: db.Rows("seq_member") + 1, cigar: strconv.Itoa(len(f.protein)) + "M"}
-	geneID, proteinID, protein, dnafrag := f.ID, f.Transcripts[0].ProteinID, []byte(f.protein), f.chromosome
+	geneID := f.ID
+	proteinID := f.Transcripts[0].ProteinID
+	protein := []byte(f.protein)
+	dnafrag := f.chromosome
 
 	if s != human {
-		geneID, proteinID, dnafrag = s.stableID('G', m.id), s.stableID('P', m.id), db.dnafrag(genome)
+		geneID = s.stableID('G', m.id)
+		proteinID = s.stableID('P', m.id)
+		dnafrag = db.dnafrag(genome)
+
 		for range len(protein) / 6 {
 			protein[db.random.IntN(len(protein))] = "ACDEFGHIKLMNPQRSTVWY"[db.random.IntN(20)]
 		}

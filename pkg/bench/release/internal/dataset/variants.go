@@ -41,7 +41,8 @@ func (k *known) trimmed() effect.Variant {
 	v := effect.Variant{Ref: k.Ref, Alt: k.Alt, Rules: effect.RulesOf(release)}
 	v.Start, v.End = k.At, k.At+len(k.Ref)-1
 	if len(k.Ref) != len(k.Alt) {
-		v.Start, v.Ref, v.Alt = v.Start+1, v.Ref[1:], v.Alt[1:]
+		v.Start++
+		v.Ref, v.Alt = v.Ref[1:], v.Alt[1:]
 	}
 	return v
 }

@@ -174,7 +174,9 @@ func (db *variation) addVariant(c *chromosome, k *known) {
 	var count int
 	if k.common {
 		count = 50 + db.random.IntN(cohortSize-50)
-		evidence, minor, frequency = "368,370,573,585", v.Alt, float64(count*10_000/(2*cohortSize))/10_000
+		evidence = "368,370,573,585"
+		minor = v.Alt
+		frequency = float64(count*10_000/(2*cohortSize)) / 10_000
 		db.addFrequencies(k, count)
 	}
 

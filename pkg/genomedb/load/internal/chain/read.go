@@ -136,7 +136,9 @@ func readSide(fields []string) (side, error) {
 	if err != nil {
 		return side{}, err
 	}
-	length, start, end := numbers[0], numbers[1], numbers[2]
+
+	length := numbers[0]
+	start, end := numbers[1], numbers[2]
 
 	switch {
 	case len(name) > maxName:

@@ -130,7 +130,7 @@ func (s *Set) looksBacterial() bool {
 	const sample, fewest = 500, 3
 	code := codeTable(bacterialCode)
 
-	seen, spliced, otherStarts := 0, 0, 0
+	var seen, spliced, otherStarts int
 	for sequence, t := range s.coding {
 		seen++
 		if seen > sample {

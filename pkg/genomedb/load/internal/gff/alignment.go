@@ -182,7 +182,9 @@ func (t *Transcript) align(rows []match) bool {
 	try := func(blocks []block) {
 		indels, distance, fits := t.indelsOf(blocks)
 		if fits && (!found || distance < best) {
-			t.Indels, best, found = indels, distance, true
+			t.Indels = indels
+			best = distance
+			found = true
 		}
 	}
 

@@ -261,7 +261,9 @@ func (r *reader) collectTranscript(role kind) {
 		draft = r.newTranscript(name)
 	}
 
-	draft.typ, draft.Segment, draft.Line = row.typ, row.Segment, r.line
+	draft.typ = row.typ
+	draft.Segment = row.Segment
+	draft.Line = r.line
 	r.describeTranscript(draft)
 
 	locus := row.get(keyGeneID, keyLocusTag)

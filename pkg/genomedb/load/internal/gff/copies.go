@@ -248,7 +248,10 @@ func (d *transcriptDraft) withRows(rows []part) transcriptDraft {
 	own := *d
 	own.Transcript = new(*d.Transcript)
 	own.OtherIDs = slices.Clone(d.OtherIDs)
-	own.typ, own.parts, own.proteins, own.kinds = nil, nil, nil, 0
+	own.typ = nil
+	own.parts = nil
+	own.proteins = nil
+	own.kinds = 0
 
 	var log partLog
 	indexes := map[uint32]uint32{}

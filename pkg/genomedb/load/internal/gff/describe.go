@@ -42,7 +42,9 @@ func (r *reader) source(k key) string {
 func (r *reader) describeGene(gene *geneDraft) {
 	row := &r.row
 
-	gene.typ, gene.Segment, gene.Line = row.typ, row.Segment, r.line
+	gene.typ = row.typ
+	gene.Segment = row.Segment
+	gene.Line = r.line
 	gene.Symbol = row.text(keyGeneName, keyName)
 	gene.Description = cmp.Or(row.text(keyDescription, keyProduct, keyFullName), gene.Description)
 	gene.Biotype = ensemblBiotype(r.word(row.get(keyGeneBiotype, keyBiotype)))

@@ -115,7 +115,9 @@ func (r *reader) describesSequence() bool {
 }
 
 func (r *reader) readSequenceRow() {
-	row, sequence, header := &r.row, r.scope.Sequence, &r.result.Header
+	row := &r.row
+	sequence := r.scope.Sequence
+	header := &r.result.Header
 
 	// On a circle, NCBI lets this row run on to the end of a gene that crosses the origin.
 	if sequence.Length == 0 {

@@ -125,7 +125,10 @@ func (r *reader) readFile(ctx context.Context, in Input) error {
 	result.Files = append(result.Files, File{Name: in.Name, FirstLine: before + 1})
 
 	earlierFASTA := result.FASTALine
-	result.FASTALine, r.unterminated, r.geneticCode = 0, false, 0
+	result.FASTALine = 0
+	r.unterminated = false
+	r.geneticCode = 0
+
 	if err := r.readLines(ctx, in.Text); err != nil {
 		return err
 	}

@@ -136,7 +136,9 @@ func (w *Writer) Add(in Input) ([]homologystore.Part, error) {
 	first := len(w.parts)
 	for _, name := range species {
 		part := model
-		part.Species, part.EnsemblIDs, part.Rows = name, ensemblIDs[name], map[string]int64{}
+		part.Species = name
+		part.EnsemblIDs = ensemblIDs[name]
+		part.Rows = map[string]int64{}
 
 		for _, b := range blocks {
 			if b.species == name {
@@ -157,7 +159,9 @@ func (w *Writer) Add(in Input) ([]homologystore.Part, error) {
 func speciesOf(in Input, blocks []*unfinished) ([]string, error) {
 	first, named := map[string]bool{}, map[string]bool{}
 	for _, b := range blocks {
-		first[b.species], named[b.species], named[b.other] = true, true, true
+		first[b.species] = true
+		named[b.species] = true
+		named[b.other] = true
 	}
 
 	switch {
