@@ -177,9 +177,11 @@ func replay(c *corpus, n int) (warmUp, measured []*call) {
 	for i := range zipf(len(questions), 4*n) {
 		q := questions[i]
 		isBatch := random.IntN(100) < batchShare
+		isRepeated := isBatch && len(batches) > 0 && random.IntN(100) < repeatedShare
+		isRespelled := !isBatch && random.IntN(100) < respelledShare
 
 		switch {
-		case isBatch && len(batches) > 0 && random.IntN(100) < repeatedShare:
+		case isRepeated:
 			measured = append(measured, batches[random.IntN(len(batches))])
 
 		case isBatch:
@@ -192,7 +194,7 @@ func replay(c *corpus, n int) (warmUp, measured []*call) {
 			batches = append(batches, c.batch(ids))
 			measured = append(measured, c.batch(ids))
 
-		case random.IntN(100) < respelledShare:
+		case isRespelled:
 			measured = append(measured, c.get(q[1+random.IntN(len(q)-1)]))
 
 		default:

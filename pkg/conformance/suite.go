@@ -155,17 +155,22 @@ var volatile = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{
 
 // UnmarshalJSON accepts true, the suite's [name, message] pair, or a saved message.
 func (r *result) UnmarshalJSON(b []byte) error {
+	if err := json.Unmarshal(b, &r.passed); err == nil {
+		return nil
+	}
+
 	var message string
-	var pair []string
-	switch {
-	case json.Unmarshal(b, &r.passed) == nil:
-	case json.Unmarshal(b, &message) == nil:
+	if err := json.Unmarshal(b, &message); err == nil {
 		r.message = message
-	case json.Unmarshal(b, &pair) == nil && len(pair) == 2:
-		r.message = volatile.ReplaceAllString(pair[0]+": "+pair[1], "…")
-	default:
+		return nil
+	}
+
+	var pair []string
+	if err := json.Unmarshal(b, &pair); err != nil || len(pair) != 2 {
 		return fmt.Errorf("invalid result %s: want true or a failure message", b)
 	}
+
+	r.message = volatile.ReplaceAllString(pair[0]+": "+pair[1], "…")
 	return nil
 }
 

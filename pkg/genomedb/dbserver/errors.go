@@ -40,13 +40,14 @@ const (
 
 // classify wraps a driver error in the matching sentinel error.
 func classify(ctx context.Context, err error) error {
-	var server *mysql.MySQLError
-	switch {
-	case err == nil:
+	if err == nil {
 		return nil
-	case ctx.Err() != nil:
+	}
+	if ctx.Err() != nil {
 		return ctx.Err() // the driver reports a cancellation as a bad connection
-	case errors.As(err, &server):
+	}
+
+	if server, ok := errors.AsType[*mysql.MySQLError](err); ok {
 		switch server.Number {
 		case badField, noSuchTable:
 			return fmt.Errorf("%w: %w", ErrNoTable, err)
@@ -56,7 +57,9 @@ func classify(ctx context.Context, err error) error {
 			return fmt.Errorf("%w: %w", context.DeadlineExceeded, err)
 		}
 		return err
-	case connectionFailed(err):
+	}
+
+	if connectionFailed(err) {
 		return fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
 	return err

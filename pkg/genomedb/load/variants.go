@@ -120,13 +120,13 @@ func (b *blockBuilder) add(row []dump.Value) error {
 func (b *blockBuilder) finish(ctx context.Context) error {
 	err := b.l.writeBlocks(ctx, b.state, b.name, b.writer)
 
-	var repeated *variantstore.RepeatedIDError
-	switch {
-	case errors.As(err, &repeated):
+	if repeated, ok := errors.AsType[*variantstore.RepeatedIDError](err); ok {
 		primary, _ := b.table.PrimaryKey()
 		key := btree.AppendKey(nil, &dump.Value{Kind: dump.IsInt, Int: repeated.ID}, false)
 		return &duplicate{primary, key, index{parts: []btree.Part{{Column: b.idColumn}}, unique: true, numbers: true}}
-	case errors.Is(err, variantstore.ErrRepeatedName):
+	}
+
+	if errors.Is(err, variantstore.ErrRepeatedName) {
 		return &duplicate{key: uniqueKeys(b.table)[0]}
 	}
 	return err

@@ -57,9 +57,11 @@ func (k *track) isGFF() bool { return k.format == "gff" || k.format == "gtf" }
 func (k *track) find(ctx context.Context, t *table, sequence string, given effect.Variant, q Query) ([]Row, error) {
 	var rows []Row
 	add := func(a *Annotation) error {
-		switch {
-		case mergeCOSMIC(rows, a):
+		if merged := mergeCOSMIC(rows, a); merged {
 			return nil
+		}
+
+		switch {
 		case float64(len(rows)) >= k.records:
 			rows = append(rows, Row{annotation: &Annotation{Name: "..."}})
 			return errEnough

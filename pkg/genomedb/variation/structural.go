@@ -163,7 +163,9 @@ func (r *Reader) structuralDetails(ctx context.Context, all map[int64]*KnownStru
 
 	for _, f := range places {
 		k := all[f.variant]
-		switch f.On, err = r.Assembly.Sequence(ctx, f.sequence); {
+		f.On, err = r.Assembly.Sequence(ctx, f.sequence)
+
+		switch {
 		case errors.Is(err, assembly.ErrNoSequence):
 			k.Unmapped = true
 		case err != nil:

@@ -104,12 +104,18 @@ func (r *Reader) Read(p []byte) (n int, err error) {
 		}
 
 		letters := r.alphabet.copyLetters(p[n:], r.unread)
-		switch {
-		case letters > 0:
+		if letters > 0 {
 			n += letters
 			r.unread = r.unread[letters:]
 			r.lineStart, r.afterCR = false, false
-		case r.skipLayout():
+			continue
+		}
+
+		if skipped := r.skipLayout(); skipped {
+			continue
+		}
+
+		switch {
 		case r.unread[0] != '>':
 			return n, r.errorf("%q is not %s: check that this is the right FASTA file", r.unread[0], r.alphabet.letter)
 		case r.lineStart:
