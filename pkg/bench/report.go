@@ -191,11 +191,13 @@ func (r *Result) judge() {
 }
 
 func (r *Result) verdict(good bool) {
-	switch {
-	case r.Goal == 0:
-	case good:
+	if r.Goal == 0 {
+		return
+	}
+
+	if good {
 		r.Verdict = "ok"
-	default:
+	} else {
 		r.Verdict = "short"
 	}
 }

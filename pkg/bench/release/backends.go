@@ -95,8 +95,11 @@ func (b *bench) compareBatches(ctx context.Context, g generated, all []backend, 
 	var first []answer
 	for i, source := range all {
 		result, err := b.askTwice(ctx, source.name, source.target, requests)
+		if err != nil {
+			return fmt.Errorf("%s: %w", source.name, err)
+		}
+
 		switch {
-		case err != nil:
 		case i == 0:
 			first = result.first
 		case i == len(all)-1:

@@ -107,16 +107,20 @@ func (r *rig) compare(ctx context.Context) error {
 
 		theirs, n := map[genemodel.Change]worstTerms{}, 0
 		for line := range bytes.Lines(text) {
-			switch {
-			case line[0] == '#' || (p.name != inProcess && bytes.Count(line, []byte{'\t'}) < 7): // SnpEff also prints log lines
-			case p.name == inProcess:
+			isLog := p.name != inProcess && bytes.Count(line, []byte{'\t'}) < 7 // SnpEff also prints log lines
+			if line[0] == '#' || isLog {
+				continue
+			}
+
+			switch p.name {
+			case inProcess:
 				s, err := readJSON(line)
 				if err != nil {
 					return err
 				}
 				ours[r.changes[n]] = s
 				n++
-			case p.name == bcftools:
+			case bcftools:
 				c, s := readVCF(line, "BCSQ", 0, 2)
 				theirs[c] = s
 			default:

@@ -87,8 +87,12 @@ func (cs *coordSystems) leadsToComponent(from, to *CoordSystem) bool {
 	}
 	for _, long := range []bool{false, true} {
 		for _, m := range cs.mappings {
+			isLong := len(m.systems) > 2
+			if isLong != long {
+				continue
+			}
+
 			switch {
-			case len(m.systems) > 2 != long:
 			case follows(m, from, to):
 				return true
 			case follows(m, to, from):

@@ -55,8 +55,11 @@ func (cs *coordSystems) named(name, version string) *CoordSystem {
 		version = ""
 	}
 	for _, c := range cs.byRank {
+		if !strings.EqualFold(c.Name, name) {
+			continue
+		}
+
 		switch {
-		case !strings.EqualFold(c.Name, name):
 		case version != "" && strings.EqualFold(c.Version, version), version == "" && c.Default:
 			return c
 		case version == "" && first == nil:

@@ -35,9 +35,11 @@ func (c *Choice) And(other *Choice) *Choice {
 	both := &Choice{genes: map[int64][]int64{}}
 	for gene, ours := range c.genes {
 		theirs, shared := other.genes[gene]
+		if !shared {
+			continue
+		}
 
 		switch {
-		case !shared:
 		case ours == nil:
 			both.genes[gene] = theirs
 		case theirs == nil:

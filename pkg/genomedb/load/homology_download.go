@@ -52,9 +52,11 @@ func (l *loader) findHomologies(ctx context.Context, from string, want selection
 			name = dumps[named].entry.Owner
 		}
 		isShared := name == "multi" || (named >= 0 && dumps[named].entry.Kind == "compara")
+		if isShared {
+			continue
+		}
 
 		switch {
-		case isShared:
 		case slices.Contains(all.Folders, want.former[i]):
 			species = append(species, want.former[i])
 		case slices.Contains(all.Folders, name):

@@ -237,11 +237,13 @@ func (l *loader) noteResumed(why string) {
 	resumed := len(l.partial.state.Tables)
 	l.resumed += resumed
 
-	switch {
-	case why == "":
-	case resumed == 0:
+	if why == "" {
+		return
+	}
+
+	if resumed == 0 {
 		l.note("cannot resume the earlier run in %s: %s", l.partial.dir, why)
-	default:
+	} else {
 		l.note("resuming the earlier run in %s with only %s: %s", l.partial.dir, words.Count(resumed, "table"), why)
 	}
 }

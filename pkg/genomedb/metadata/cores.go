@@ -78,8 +78,13 @@ func readComparaFlags(ctx context.Context, db *genomedb.Database, genomes map[st
 		func(scan func(...any) error) error {
 			var name, method string
 			err := scan(&name, &method)
-			switch g := genomes[name]; {
-			case g == nil:
+
+			g := genomes[name]
+			if g == nil {
+				return err
+			}
+
+			switch {
 			case db.Owner == "pan_homology":
 				g.HasPanCompara = 1
 			case method == "PROTEIN_TREES":

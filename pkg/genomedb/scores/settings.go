@@ -290,12 +290,11 @@ func (s *settings) has(names ...string) bool {
 
 // derive fills in the settings that follow from the others.
 func (s *settings) derive() {
-	switch {
-	case s.match != "":
-	case s.has("alt"):
-		s.match = byAllele
-	default:
+	if s.match == "" {
 		s.match = byPosition
+		if s.has("alt") {
+			s.match = byAllele
+		}
 	}
 
 	switch {

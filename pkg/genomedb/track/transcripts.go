@@ -110,8 +110,11 @@ func (t *Track) loadTranscripts(ctx context.Context, c condition) ([]*Transcript
 
 	return out, t.xrefs(ctx, "transcript", c, []string{"Vega_transcript", "CCDS"}, func(id int64, name string, r Curated) {
 		x := byID[id]
+		if x == nil {
+			return
+		}
+
 		switch {
-		case x == nil:
 		case same(name, "CCDS"):
 			x.CCDS = cmp.Or(x.CCDS, r.Label)
 		case x.Havana == nil && strings.Contains(r.Label, "OTT"):

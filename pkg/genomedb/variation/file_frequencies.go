@@ -34,8 +34,11 @@ func (t *frequencyTable) add(v *vcfstore.Variant, stated []vcfstore.Frequency) {
 
 		row := &(*t)[i]
 		samePlace := v.On.ID == row.first.On.ID && v.Start == row.first.Start
+		if !samePlace {
+			continue
+		}
+
 		switch {
-		case !samePlace:
 		case f.Allele < 0:
 			row.sum += f.Value
 		case !row.has(v.Alleles[f.Allele]):

@@ -31,8 +31,11 @@ func (v *Variant) Details() (d Details) {
 
 	record := vcf.Record{Info: v.info}
 	for key, value := range record.InfoFields() {
+		if value == "." {
+			continue
+		}
+
 		switch {
-		case value == ".":
 		case key == "AA":
 			d.Ancestral = allele(value)
 		case key == "MA":

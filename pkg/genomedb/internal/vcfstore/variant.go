@@ -47,8 +47,11 @@ func Append(dst []Variant, r *vcf.Record, on *assembly.Sequence) ([]Variant, err
 	var symbols []string
 	for _, alt := range r.Alts {
 		alt = strings.ToUpper(alt)
+		if slices.Contains(placeholders, alt) || alt == alleles[0] {
+			continue
+		}
+
 		switch {
-		case slices.Contains(placeholders, alt), alt == alleles[0]:
 		case isBases(alt):
 			alleles = append(alleles, alt)
 		case strings.ContainsAny(alt, "<[]."):

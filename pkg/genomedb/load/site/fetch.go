@@ -190,8 +190,11 @@ func (c *Client) transfer(ctx context.Context, at *url.URL, path string, begin b
 	}
 	defer res.Body.Close()
 
+	resumes := res.StatusCode == http.StatusPartialContent && head.Get("Range") != "" && rangeStart(res) == have
+
 	switch {
-	case res.StatusCode == http.StatusPartialContent && head.Get("Range") != "" && rangeStart(res) == have:
+	case resumes:
+		// The body continues the partial file.
 	case res.StatusCode == http.StatusRequestedRangeNotSatisfiable && have == v.Size:
 		// The partial file is already complete.
 		f, err = nil, errors.Join(f.Close(), os.Rename(part, path), os.Remove(note))

@@ -270,8 +270,11 @@ func cutValue(text []byte, equals bool) (value, rest []byte, closed bool) {
 }
 
 func (a *attributes) set(k key, value []byte) {
+	if k == keyUnused || len(value) == 0 {
+		return
+	}
+
 	switch {
-	case k == keyUnused, len(value) == 0:
 	case !a.has(k):
 		a.present |= 1 << k
 		a.values[k] = value

@@ -99,8 +99,11 @@ func (s *splicer) unwrap() {
 	var before, after part
 
 	for _, p := range s.all {
+		if p.kind > kindCDS && p.kind != kindStopCodon && s.draft.hasParts() {
+			continue
+		}
+
 		switch {
-		case p.kind > kindCDS && p.kind != kindStopCodon && s.draft.hasParts():
 		case p.End == length && p.Start > 1:
 			before = p
 		case p.Start == 1 && p.End < length:

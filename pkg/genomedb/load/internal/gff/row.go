@@ -94,8 +94,11 @@ func (r *reader) readRow(line []byte) error {
 }
 
 func (r *reader) detectFormat() {
+	if r.result.Format != "" {
+		return
+	}
+
 	switch {
-	case r.result.Format != "":
 	case r.row.has(keyID), r.row.has(keyParent):
 		r.result.Format = "GFF3"
 	case r.row.has(keyTranscriptID):

@@ -99,8 +99,11 @@ func read(r io.Reader, name string, skipsOdd bool, add func(*Record) error) (fil
 		number++
 		line := lines.Text()
 
+		if strings.Trim(line, " \t,;") == "" {
+			continue
+		}
+
 		switch {
-		case strings.Trim(line, " \t,;") == "":
 		case columns == nil || strings.Contains(line, homologystore.Headers[homologystore.OtherGene]):
 			// Joined files repeat the header.
 			columns, err = parseHeader(line, &file)
