@@ -228,8 +228,8 @@ func (g *generator) run(n int, due func(i int) time.Duration, length time.Durati
 var headEnd = []byte("\r\n\r\n")
 
 // read consumes the available bytes and reports whether the response is complete.
-func (c *link) read(status []byte) (bool, error) {
-	k, err := syscall.Read(c.fd, c.in[c.have:])
+func (l *link) read(status []byte) (bool, error) {
+	k, err := syscall.Read(l.fd, l.in[l.have:])
 	switch {
 	case err == syscall.EAGAIN || err == syscall.EINTR:
 		return false, nil
@@ -238,18 +238,18 @@ func (c *link) read(status []byte) (bool, error) {
 	case k == 0:
 		return false, errors.New("the server closed a connection")
 	}
-	c.have += k
-	if c.have >= len(status) && !bytes.HasPrefix(c.in, status) {
-		return false, fmt.Errorf("the server answered %.40q", c.in[:c.have])
+	l.have += k
+	if l.have >= len(status) && !bytes.HasPrefix(l.in, status) {
+		return false, fmt.Errorf("the server answered %.40q", l.in[:l.have])
 	}
-	head := bytes.Index(c.in[:c.have], headEnd)
-	if head < 0 || c.have < head+len(headEnd)+c.body {
+	head := bytes.Index(l.in[:l.have], headEnd)
+	if head < 0 || l.have < head+len(headEnd)+l.body {
 		return false, nil
 	}
-	if c.have > head+len(headEnd)+c.body {
+	if l.have > head+len(headEnd)+l.body {
 		return false, errors.New("unexpected bytes after the response")
 	}
-	c.have = 0
+	l.have = 0
 	return true, nil
 }
 

@@ -129,13 +129,13 @@ func measure(ctx context.Context, s *suite, edge, home, store string) (report, e
 		return r, err
 	}
 
-	b, err := startTestbed(ctx, s, edge, store)
+	bed, err := startTestbed(ctx, s, edge, store)
 	if err != nil {
 		return r, err
 	}
-	defer b.stop()
+	defer bed.stop()
 
-	if r.results, err = b.tests(ctx, s); err != nil {
+	if r.results, err = bed.tests(ctx, s); err != nil {
 		return r, err
 	}
 	if s.pinned {
@@ -143,7 +143,7 @@ func measure(ctx context.Context, s *suite, edge, home, store string) (report, e
 	}
 
 	for try := 1; try < tries && len(r.regressed) > 0; try++ {
-		again, err := b.tests(ctx, s)
+		again, err := bed.tests(ctx, s)
 		if err != nil {
 			return r, err
 		}

@@ -42,36 +42,36 @@ cache: {memory: %[3]q, memcached: [%[4]s], disk: %[6]q}
 `
 
 // startTestbed starts the processes. The edge listens on loopback. The suite's origin listens on all addresses.
-func startTestbed(ctx context.Context, s *suite, edge, store string) (b *testbed, err error) {
-	b = &testbed{}
+func startTestbed(ctx context.Context, s *suite, edge, store string) (bed *testbed, err error) {
+	bed = &testbed{}
 	defer func() {
 		if err != nil {
-			b.stop()
+			bed.stop()
 		}
 	}()
-	if b.dir, err = os.MkdirTemp("", "conformance-"); err != nil {
-		return b, err
+	if bed.dir, err = os.MkdirTemp("", "conformance-"); err != nil {
+		return bed, err
 	}
 
 	var origin, secure string
-	if err := testproc.FreeAddrs(&b.edge, &origin, &secure); err != nil {
-		return b, err
+	if err := testproc.FreeAddrs(&bed.edge, &origin, &secure); err != nil {
+		return bed, err
 	}
 
 	_, port, _ := net.SplitHostPort(origin)
-	server := testproc.Command{Args: []string{"node", s.program(filepath.Join("server", "server.mjs"))}, Dir: b.dir,
+	server := testproc.Command{Args: []string{"node", s.program(filepath.Join("server", "server.mjs"))}, Dir: bed.dir,
 		Env: append(os.Environ(), "npm_config_protocol=http", "npm_config_port="+port,
-			"npm_config_pidfile="+filepath.Join(b.dir, "server.pid"))}
-	if _, err := b.processes.Start(ctx, server, testproc.Listens("tcp", origin)); err != nil {
-		return b, err
+			"npm_config_pidfile="+filepath.Join(bed.dir, "server.pid"))}
+	if _, err := bed.processes.Start(ctx, server, testproc.Listens("tcp", origin)); err != nil {
+		return bed, err
 	}
 
-	ready, https := b.edge, ""
+	ready, https := bed.edge, ""
 	store, http2 := strings.CutSuffix(store, http2Suffix)
 	if http2 {
 		ready = secure
-		if https, err = b.useHTTP2(ready); err != nil {
-			return b, err
+		if https, err = bed.useHTTP2(ready); err != nil {
+			return bed, err
 		}
 	}
 
@@ -85,66 +85,68 @@ func startTestbed(ctx context.Context, s *suite, edge, store string) (b *testbed
 	case "disk-only":
 		memory, disk = "0", "./cache"
 	case "memcached", "memcached-only":
-		socket := filepath.Join(b.dir, "memcached.sock")
+		socket := filepath.Join(bed.dir, "memcached.sock")
 		args := []string{"memcached", "-s", socket, "-m", "64", "-t", "1"}
 		if os.Geteuid() == 0 {
 			args = append(args, "-u", "root")
 		}
-		if _, err := b.processes.Start(ctx, testproc.Command{Args: args}, testproc.Listens("unix", socket)); err != nil {
-			return b, err
+		listens := testproc.Listens("unix", socket)
+		if _, err := bed.processes.Start(ctx, testproc.Command{Args: args}, listens); err != nil {
+			return bed, err
 		}
 		memcached = strconv.Quote(socket)
 		if store == "memcached-only" {
 			memory = "0"
 		}
 	default:
-		return b, fmt.Errorf("unknown store %q; use memory, memcached, memcached-only, disk or disk-only", store)
+		return bed, fmt.Errorf("unknown store %q; use memory, memcached, memcached-only, disk or disk-only", store)
 	}
 
-	config := fmt.Sprintf(edgeFile, b.edge, origin, memory, memcached, https, disk)
+	config := fmt.Sprintf(edgeFile, bed.edge, origin, memory, memcached, https, disk)
 	for name, text := range map[string]string{
-		"edge.yaml":            config,
-		"regions/here.yaml":    "title: Here\nurl: http://" + b.edge + "\nlocation: {lat: 52.08, lon: 0.19, country: GB}\n",
+		"edge.yaml": config,
+		"regions/here.yaml": "title: Here\nurl: http://" + bed.edge +
+			"\nlocation: {lat: 52.08, lon: 0.19, country: GB}\n",
 		"regions/network.yaml": "canonical: [\"http://rest.localhost:1\"]\nhome: here\n",
 	} {
-		file := filepath.Join(b.dir, filepath.FromSlash(name))
+		file := filepath.Join(bed.dir, filepath.FromSlash(name))
 		if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, []byte(text), 0o644)); err != nil {
-			return b, err
+			return bed, err
 		}
 	}
 
-	command := testproc.Command{Args: []string{edge, "serve", "--config", filepath.Join(b.dir, "edge.yaml")}}
-	_, err = b.processes.Start(ctx, command, testproc.Listens("tcp", ready))
-	return b, err
+	command := testproc.Command{Args: []string{edge, "serve", "--config", filepath.Join(bed.dir, "edge.yaml")}}
+	_, err = bed.processes.Start(ctx, command, testproc.Listens("tcp", ready))
+	return bed, err
 }
 
 // useHTTP2 starts a bridge to addr, and returns the edge's setting for an HTTPS listener there.
-func (b *testbed) useHTTP2(addr string) (setting string, err error) {
-	cert := filepath.Join(b.dir, "cert.pem")
+func (bed *testbed) useHTTP2(addr string) (setting string, err error) {
+	cert := filepath.Join(bed.dir, "cert.pem")
 	if err := selfsigned.Write(cert); err != nil {
 		return "", err
 	}
-	b.bridge, err = startBridge(addr, cert)
+	bed.bridge, err = startBridge(addr, cert)
 	return fmt.Sprintf(", https: {listen: %q, cert_file: %q, key_file: %[2]q}", addr, cert), err
 }
 
 // stop stops the processes in reverse order.
-func (b *testbed) stop() {
-	b.processes.Stop()
-	if b.bridge != nil {
-		b.bridge.Close()
+func (bed *testbed) stop() {
+	bed.processes.Stop()
+	if bed.bridge != nil {
+		bed.bridge.Close()
 	}
-	os.RemoveAll(b.dir)
+	os.RemoveAll(bed.dir)
 }
 
 // tests runs the suite's client against the edge.
-func (b *testbed) tests(ctx context.Context, s *suite) (results, error) {
+func (bed *testbed) tests(ctx context.Context, s *suite) (results, error) {
 	ctx, cancel := context.WithTimeout(ctx, runTime)
 	defer cancel()
 
-	base := "http://" + b.edge
-	if b.bridge != nil {
-		base = b.bridge.URL
+	base := "http://" + bed.edge
+	if bed.bridge != nil {
+		base = bed.bridge.URL
 	}
 
 	var stdout bytes.Buffer

@@ -49,26 +49,26 @@ type expansions struct {
 	kept map[string]string
 }
 
-func (t *expansions) get(query string) (string, bool) {
-	t.mu.RLock()
-	defer t.mu.RUnlock()
-	text, ok := t.kept[query]
+func (e *expansions) get(query string) (string, bool) {
+	e.mu.RLock()
+	defer e.mu.RUnlock()
+	text, ok := e.kept[query]
 	return text, ok
 }
 
-func (t *expansions) put(query, text string) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.kept == nil || len(t.kept) >= maxExpansions {
-		t.kept = map[string]string{}
+func (e *expansions) put(query, text string) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if e.kept == nil || len(e.kept) >= maxExpansions {
+		e.kept = map[string]string{}
 	}
-	t.kept[query] = text
+	e.kept[query] = text
 }
 
-func (t *expansions) clear() {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.kept = nil
+func (e *expansions) clear() {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.kept = nil
 }
 
 var (

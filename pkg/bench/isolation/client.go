@@ -35,18 +35,18 @@ type client struct {
 }
 
 // newClient returns the client with the given number. The caller calls its close.
-func (g *rig) newClient(number int) (*client, error) {
+func (r *rig) newClient(number int) (*client, error) {
 	address := net.IPv4(127, byte(1+number>>8), byte(number), 1) // a /24 each
-	secure := &tls.Config{RootCAs: g.roots}
-	if g.version == "3" {
-		return newQUICClient(g.url, address, secure)
+	secure := &tls.Config{RootCAs: r.roots}
+	if r.version == "3" {
+		return newQUICClient(r.url, address, secure)
 	}
 
 	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: address}, Control: limitSocket}
 	transport := &http.Transport{DialContext: dialer.DialContext, TLSClientConfig: secure, DisableCompression: true,
-		MaxIdleConnsPerHost: *flood, ForceAttemptHTTP2: g.version == "2",
+		MaxIdleConnsPerHost: *flood, ForceAttemptHTTP2: r.version == "2",
 		HTTP2: &http.HTTP2Config{MaxReceiveBufferPerStream: smallWindow}}
-	return &client{g.url, transport, transport.CloseIdleConnections}, nil
+	return &client{r.url, transport, transport.CloseIdleConnections}, nil
 }
 
 func limitSocket(_, _ string, socket syscall.RawConn) (err error) {

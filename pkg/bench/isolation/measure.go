@@ -26,46 +26,46 @@ const (
 )
 
 // measure runs the scenario for one HTTP version.
-func measure(ctx context.Context, version string, edgeFlags []string) (r result, err error) {
-	g := &rig{version: version}
-	defer g.close()
-	if err := g.start(ctx, edgeFlags); err != nil {
-		return r, err
+func measure(ctx context.Context, version string, edgeFlags []string) (res result, err error) {
+	r := &rig{version: version}
+	defer r.close()
+	if err := r.start(ctx, edgeFlags); err != nil {
+		return res, err
 	}
 
-	c, err := g.newClient(0)
+	c, err := r.newClient(0)
 	if err != nil {
-		return r, err
+		return res, err
 	}
 	defer c.close()
 
 	for i := range storedResponses {
-		if _, err := c.get(ctx, fmt.Sprint("/large/stored/", i), g.large); err != nil {
-			return r, err
+		if _, err := c.get(ctx, fmt.Sprint("/large/stored/", i), r.large); err != nil {
+			return res, err
 		}
 	}
 
-	user := &ordinary{client: c, want: g.small}
-	r.alone = user.during(ctx, func() { harness.Pause(ctx, *duration) })
+	user := &ordinary{client: c, want: r.small}
+	res.alone = user.during(ctx, func() { harness.Pause(ctx, *duration) })
 
-	others := newCrowd(ctx, g)
+	others := newCrowd(ctx, r)
 	defer others.leave()
 
 	began := time.Now()
-	r.arriving = user.during(ctx, others.arrive)
-	r.arrival = time.Since(began)
+	res.arriving = user.during(ctx, others.arrive)
+	res.arrival = time.Since(began)
 
-	r.beside = user.during(ctx, func() { harness.Pause(ctx, *duration) })
-	r.cached, r.spilled = isCached(ctx, c, g.large), g.spilled()
+	res.beside = user.during(ctx, func() { harness.Pause(ctx, *duration) })
+	res.cached, res.spilled = isCached(ctx, c, r.large), r.spilled()
 
-	r.crowdErrors = others.finish()
-	r.flooded, r.refused = others.flooded.Load(), others.refused.Load()
+	res.crowdErrors = others.finish()
+	res.flooded, res.refused = others.flooded.Load(), others.refused.Load()
 	if ctx.Err() != nil {
-		return r, ctx.Err()
+		return res, ctx.Err()
 	}
 
-	r.peak, err = testproc.PeakMemory(g.edge.Pid)
-	return r, err
+	res.peak, err = testproc.PeakMemory(r.edge.Pid)
+	return res, err
 }
 
 // isCached reports whether a new large response becomes a hit within three requests.
@@ -138,8 +138,8 @@ type crowd struct {
 	errors []error
 }
 
-func newCrowd(ctx context.Context, g *rig) *crowd {
-	c := &crowd{rig: g}
+func newCrowd(ctx context.Context, r *rig) *crowd {
+	c := &crowd{rig: r}
 	c.ctx, c.cancel = context.WithCancel(ctx)
 	c.finishing, c.hurry = context.WithCancel(c.ctx)
 	return c

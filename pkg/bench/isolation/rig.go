@@ -36,15 +36,15 @@ type rig struct {
 }
 
 // start starts the origin and the edge. The caller must call close, even after an error.
-func (g *rig) start(ctx context.Context, edgeFlags []string) (err error) {
-	g.small, g.large = records(1000), records(*size)
-	g.folder, err = os.MkdirTemp("", "bench-isolation-*")
+func (r *rig) start(ctx context.Context, edgeFlags []string) (err error) {
+	r.small, r.large = records(1000), records(*size)
+	r.folder, err = os.MkdirTemp("", "bench-isolation-*")
 	if err != nil {
 		return err
 	}
 
-	pem := filepath.Join(g.folder, "server.pem")
-	if err := g.startOrigin(pem); err != nil {
+	pem := filepath.Join(r.folder, "server.pem")
+	if err := r.startOrigin(pem); err != nil {
 		return err
 	}
 
@@ -52,31 +52,31 @@ func (g *rig) start(ctx context.Context, edgeFlags []string) (err error) {
 	if err := testproc.FreeAddrs(&plain, &secure, &admin); err != nil {
 		return err
 	}
-	g.url, g.admin = "https://"+secure, "http://"+admin
+	r.url, r.admin = "https://"+secure, "http://"+admin
 
-	args := append([]string{*program, "serve", "--origins", g.origin.URL, "--catalogue", "none",
+	args := append([]string{*program, "serve", "--origins", r.origin.URL, "--catalogue", "none",
 		"--listen-http", plain, "--listen-https-listen", secure, "--admin-listen", admin,
 		"--listen-https-cert-file", pem, "--listen-https-key-file", pem, "--advertise-ca-file", pem,
 		"--cache-memory", fmt.Sprintf("%dMiB", *memory)}, edgeFlags...)
 
-	g.edge, err = testproc.Start(ctx, testproc.Command{Args: args, Log: filepath.Join(g.folder, "edge.log")})
+	r.edge, err = testproc.Start(ctx, testproc.Command{Args: args, Log: filepath.Join(r.folder, "edge.log")})
 	if err != nil {
 		return err
 	}
-	return g.edge.Await(ctx, testproc.Answers(g.admin+"/readyz"))
+	return r.edge.Await(ctx, testproc.Answers(r.admin+"/readyz"))
 }
 
-func (g *rig) close() {
-	if g.edge != nil {
-		g.edge.Kill()
+func (r *rig) close() {
+	if r.edge != nil {
+		r.edge.Kill()
 	}
-	if g.origin != nil {
-		g.origin.Close()
+	if r.origin != nil {
+		r.origin.Close()
 	}
-	os.RemoveAll(g.folder)
+	os.RemoveAll(r.folder)
 }
 
-func (g *rig) startOrigin(pem string) error {
+func (r *rig) startOrigin(pem string) error {
 	if err := selfsigned.Write(pem); err != nil {
 		return err
 	}
@@ -85,32 +85,32 @@ func (g *rig) startOrigin(pem string) error {
 	if err != nil {
 		return err
 	}
-	g.roots, err = selfsigned.Roots(pem)
+	r.roots, err = selfsigned.Roots(pem)
 	if err != nil {
 		return err
 	}
 
-	g.origin = httptest.NewUnstartedServer(g.originHandler())
-	g.origin.Config.ErrorLog = log.New(io.Discard, "", 0)
+	r.origin = httptest.NewUnstartedServer(r.originHandler())
+	r.origin.Config.ErrorLog = log.New(io.Discard, "", 0)
 	if *originTLS {
-		g.origin.EnableHTTP2, g.origin.TLS = true, &tls.Config{Certificates: []tls.Certificate{cert}}
-		g.origin.StartTLS()
+		r.origin.EnableHTTP2, r.origin.TLS = true, &tls.Config{Certificates: []tls.Certificate{cert}}
+		r.origin.StartTLS()
 	} else {
-		g.origin.Start()
+		r.origin.Start()
 	}
 	return nil
 }
 
 // originHandler serves a large response below /large/, and a small one elsewhere.
-func (g *rig) originHandler() http.HandlerFunc {
+func (r *rig) originHandler() http.HandlerFunc {
 	busy := make(chan struct{}, *workers)
 
-	return func(w http.ResponseWriter, r *http.Request) {
+	return func(w http.ResponseWriter, req *http.Request) {
 		w.Header().Set("Cache-Control", "max-age=3600")
 		w.Header().Set("Content-Type", "application/json")
-		if strings.HasPrefix(r.URL.Path, "/large/") {
-			w.Header().Set("Content-Length", strconv.Itoa(len(g.large)))
-			w.Write(g.large)
+		if strings.HasPrefix(req.URL.Path, "/large/") {
+			w.Header().Set("Content-Length", strconv.Itoa(len(r.large)))
+			w.Write(r.large)
 			return
 		}
 
@@ -118,8 +118,8 @@ func (g *rig) originHandler() http.HandlerFunc {
 			busy <- struct{}{}
 			defer func() { <-busy }()
 		}
-		harness.Pause(r.Context(), *delay)
-		w.Write(g.small)
+		harness.Pause(req.Context(), *delay)
+		w.Write(r.small)
 	}
 }
 
@@ -134,9 +134,9 @@ func records(n int) []byte {
 	return text.Bytes()[:n]
 }
 
-func (g *rig) askAdmin(path string) ([]byte, error) {
+func (r *rig) askAdmin(path string) ([]byte, error) {
 	client := http.Client{Timeout: requestTimeout}
-	resp, err := client.Get(g.admin + path)
+	resp, err := client.Get(r.admin + path)
 	if err != nil {
 		return nil, err
 	}
@@ -151,8 +151,8 @@ func (g *rig) askAdmin(path string) ([]byte, error) {
 var spillLine = regexp.MustCompile(`(?m)^mirrornet_spill_bytes\S* (\S+)`)
 
 // spilled returns the bytes that the edge keeps on disk for slow clients, or 0 if it does not tell.
-func (g *rig) spilled() int64 {
-	metrics, _ := g.askAdmin("/metrics")
+func (r *rig) spilled() int64 {
+	metrics, _ := r.askAdmin("/metrics")
 	found := spillLine.FindSubmatch(metrics)
 	if found == nil {
 		return 0

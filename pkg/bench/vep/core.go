@@ -18,18 +18,18 @@ import (
 const coreDatabase = "homo_sapiens_core_115_38"
 
 // writeCore writes the genes to dir as a dump of an Ensembl core database.
-func (w *genomeModel) writeCore(dir string) error {
+func (model *genomeModel) writeCore(dir string) error {
 	dir = filepath.Join(dir, coreDatabase)
 	if err := os.Mkdir(dir, 0o755); err != nil {
 		return err
 	}
 	d := dump{}
-	w.addAssembly(d)
+	model.addAssembly(d)
 
 	genes, longest := geneWriter{dump: d}, 0
-	for i := range w.genes {
-		genes.addGene(i+1, &w.genes[i])
-		longest = max(longest, w.genes[i].Len())
+	for i := range model.genes {
+		genes.addGene(i+1, &model.genes[i])
+		longest = max(longest, model.genes[i].Len())
 	}
 
 	for i, table := range []string{"gene", "transcript", "exon"} {
@@ -44,44 +44,44 @@ type geneWriter struct {
 	transcripts, exons, proteins int
 }
 
-func (d *geneWriter) addGene(id int, g *genemodel.Gene) {
-	d.row("xref", id, 1, fmt.Sprintf("HGNC:%d", id), g.Symbol, 0, null, "DIRECT", "")
-	d.row("gene", id, g.Biotype, 1, 1, g.From+1, g.To, g.Strand, id, "ensembl", null, 1, d.transcripts+1, g.ID, 1,
+func (w *geneWriter) addGene(id int, g *genemodel.Gene) {
+	w.row("xref", id, 1, fmt.Sprintf("HGNC:%d", id), g.Symbol, 0, null, "DIRECT", "")
+	w.row("gene", id, g.Biotype, 1, 1, g.From+1, g.To, g.Strand, id, "ensembl", null, 1, w.transcripts+1, g.ID, 1,
 		null, null)
 
 	exons := map[genemodel.ExonKey]int{}
 	for _, t := range g.Transcripts {
-		d.transcripts++
-		ids := d.addExons(&t, g.Strand, exons)
+		w.transcripts++
+		ids := w.addExons(&t, g.Strand, exons)
 
 		protein := null
 		if t.Codes() {
-			d.proteins++
-			protein = fmt.Sprint(d.proteins)
+			w.proteins++
+			protein = fmt.Sprint(w.proteins)
 
 			first, last := t.CodingEnds(g.Strand)
-			d.row("translation", d.proteins, d.transcripts, first.Offset, ids[first.Exon], last.Offset, ids[last.Exon],
+			w.row("translation", w.proteins, w.transcripts, first.Offset, ids[first.Exon], last.Offset, ids[last.Exon],
 				t.ProteinID, 1, null, null)
 		}
 
 		s := t.Span()
-		d.row("transcript", d.transcripts, id, 1, 1, s.From+1, s.To, g.Strand, null, "ensembl", t.Biotype, null, 1,
+		w.row("transcript", w.transcripts, id, 1, 1, s.From+1, s.To, g.Strand, null, "ensembl", t.Biotype, null, 1,
 			protein, t.ID, 1, null, null)
 	}
 }
 
 // addExons adds the exons that are not yet known, and returns the IDs of all exons of the transcript.
-func (d *geneWriter) addExons(t *genemodel.Transcript, strand int, known map[genemodel.ExonKey]int) (ids []int) {
+func (w *geneWriter) addExons(t *genemodel.Transcript, strand int, known map[genemodel.ExonKey]int) (ids []int) {
 	for rank, e := range t.Parts(strand) {
 		key := e.Key()
 		if known[key] == 0 {
-			d.exons++
-			known[key] = d.exons
-			d.row("exon", d.exons, 1, e.From+1, e.To, strand, key.Phase, key.EndPhase, 1, 0,
-				fmt.Sprintf("ENSE%011d", d.exons), 1, null, null)
+			w.exons++
+			known[key] = w.exons
+			w.row("exon", w.exons, 1, e.From+1, e.To, strand, key.Phase, key.EndPhase, 1, 0,
+				fmt.Sprintf("ENSE%011d", w.exons), 1, null, null)
 		}
 
-		d.row("exon_transcript", known[key], d.transcripts, rank+1)
+		w.row("exon_transcript", known[key], w.transcripts, rank+1)
 		ids = append(ids, known[key])
 	}
 	return ids
@@ -121,7 +121,7 @@ func (d dump) write(dir string) error {
 const null = `\N`
 
 // addAssembly adds the species, the chromosome and the rows that all genes refer to.
-func (w *genomeModel) addAssembly(d dump) {
+func (model *genomeModel) addAssembly(d dump) {
 	for i, m := range [][3]any{{null, "schema_type", "core"}, {null, "schema_version", 115},
 		{1, "species.production_name", "homo_sapiens"}, {1, "species.alias", "human"},
 		{1, "species.scientific_name", "Homo sapiens"}, {1, "species.taxonomy_id", 9606},
@@ -131,9 +131,9 @@ func (w *genomeModel) addAssembly(d dump) {
 	}
 	d.row("coord_system", 1, 1, "chromosome", "GRCh38", 1, "default_version,sequence_level")
 	d.row("attrib_type", 1, "toplevel", "Top Level", null)
-	d.row("seq_region", 1, chromosome, 1, len(w.seq))
+	d.row("seq_region", 1, chromosome, 1, len(model.seq))
 	d.row("seq_region_attrib", 1, 1, 1)
-	d.row("dna", 1, string(w.seq))
+	d.row("dna", 1, string(model.seq))
 	d.row("analysis", 1, null, "ensembl", null, null, null, null, null, null, null, null, null, "ensembl", null)
 	d.row("external_db", 1, "HGNC", 1, "KNOWNXREF", 100, "HGNC Symbol", "PRIMARY_DB_SYNONYM", null, null, null)
 }

@@ -26,31 +26,31 @@ const perGene = 77_000
 func generate(seed uint64, size int) *genomeModel {
 	const ends = 10_000
 	r := genemodel.NewRandom(seed, uint64(size))
-	w := &genomeModel{next: 1, seq: r.AppendBases(nil, ends)}
+	model := &genomeModel{next: 1, seq: r.AppendBases(nil, ends)}
 
-	for i := 0; len(w.seq) < size-ends; i++ {
-		w.seq = r.AppendBases(w.seq, int(min(r.ExpFloat64(), 5)*perGene/2))
+	for i := 0; len(model.seq) < size-ends; i++ {
+		model.seq = r.AppendBases(model.seq, int(min(r.ExpFloat64(), 5)*perGene/2))
 
-		g, seq := w.gene(r, i%2 == 0)
-		g.Place(len(w.seq))
+		g, seq := model.gene(r, i%2 == 0)
+		g.Place(len(model.seq))
 		if g.Strand < 0 {
 			seq = genome.ReverseComplement(seq)
 		}
-		w.seq, w.genes = append(w.seq, seq...), append(w.genes, g)
+		model.seq, model.genes = append(model.seq, seq...), append(model.genes, g)
 	}
 
-	w.seq = r.AppendBases(w.seq, ends)
-	return w
+	model.seq = r.AppendBases(model.seq, ends)
+	return model
 }
 
 // id returns a new stable ID. kind is G, T or P.
-func (w *genomeModel) id(kind string) string {
-	w.next++
-	return fmt.Sprintf("ENS%s%011d", kind, w.next)
+func (model *genomeModel) id(kind string) string {
+	model.next++
+	return fmt.Sprintf("ENS%s%011d", kind, model.next)
 }
 
 // gene returns a new gene and its sequence. A coding gene has about eight transcripts.
-func (w *genomeModel) gene(r genemodel.Random, coding bool) (genemodel.Gene, []byte) {
+func (model *genomeModel) gene(r genemodel.Random, coding bool) (genemodel.Gene, []byte) {
 	biotype := "lincRNA"
 	if coding {
 		biotype = genemodel.Coding
@@ -63,12 +63,12 @@ func (w *genomeModel) gene(r genemodel.Random, coding bool) (genemodel.Gene, []b
 	}
 	r.AddIsoforms(&g, seq, transcripts)
 
-	g.ID, g.Symbol = w.id("G"), fmt.Sprintf("GEN%d", len(w.genes)+1)
+	g.ID, g.Symbol = model.id("G"), fmt.Sprintf("GEN%d", len(model.genes)+1)
 	for i := range g.Transcripts {
 		t := &g.Transcripts[i]
-		t.ID = w.id("T")
+		t.ID = model.id("T")
 		if t.Codes() {
-			t.ProteinID = w.id("P")
+			t.ProteinID = model.id("P")
 		}
 	}
 	return g, seq

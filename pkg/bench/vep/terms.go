@@ -40,8 +40,8 @@ var common = map[string]string{
 }
 
 // add records the most severe of the terms.
-func (s worstTerms) add(transcript string, terms []string) {
-	worst, ok := s[transcript]
+func (w worstTerms) add(transcript string, terms []string) {
+	worst, ok := w[transcript]
 	for _, name := range terms {
 		name = strings.TrimPrefix(name, "*")
 		if t, known := effect.TermNamed(cmp.Or(common[name], name)); known && (!ok || t < worst) {
@@ -49,7 +49,7 @@ func (s worstTerms) add(transcript string, terms []string) {
 		}
 	}
 	if ok && transcript != "" {
-		s[transcript] = worst
+		w[transcript] = worst
 	}
 }
 

@@ -11,9 +11,9 @@ import (
 
 // variants returns n sorted variants. Half are uniformly distributed, as in genome sequencing. Half are within 50 bases
 // of an exon, as in exome sequencing.
-func (w *genomeModel) variants(seed uint64, n int) []genemodel.Change {
+func (model *genomeModel) variants(seed uint64, n int) []genemodel.Change {
 	var exons []genemodel.Span
-	for _, g := range w.genes {
+	for _, g := range model.genes {
 		for _, t := range g.Transcripts {
 			exons = append(exons, t.Exons...)
 		}
@@ -24,12 +24,12 @@ func (w *genomeModel) variants(seed uint64, n int) []genemodel.Change {
 	r := genemodel.NewRandom(seed, uint64(n))
 	list := make([]genemodel.Change, n)
 	for i := range list {
-		at := 100 + r.IntN(len(w.seq)-200)
+		at := 100 + r.IntN(len(model.seq)-200)
 		if i%2 == 0 {
 			e := exons[r.IntN(len(exons))]
 			at = e.From - 50 + r.IntN(e.Len()+100)
 		}
-		list[i] = r.Change(w.seq, at)
+		list[i] = r.Change(model.seq, at)
 	}
 
 	slices.SortFunc(list, func(a, b genemodel.Change) int { return a.At - b.At })

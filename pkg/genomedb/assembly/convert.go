@@ -146,24 +146,24 @@ func (a *Assembly) mapTop(ctx context.Context, s Slice) ([]Mapped, error) {
 
 // mapSlice maps a slice onto another coordinate system. If no mapping joins the two systems, it returns nil.
 func (a *Assembly) mapSlice(ctx context.Context, s Slice, to *CoordSystem) ([]Mapped, error) {
-	r := a.systems.mappingPath(s.On.System, to)
-	if r == nil {
+	route := a.systems.mappingPath(s.On.System, to)
+	if route == nil {
 		return nil, nil
 	}
-	if len(r.systems) > 3 {
+	if len(route.systems) > 3 {
 		return nil, genomedb.Refuse("Only 1 and 2 step coordinate system mapping is currently supported.")
 	}
 
-	down := a.systems.leadsToComponent(r.systems[0], r.systems[1])
-	from, until := chunks(s, r.steps() == 1 && down)
+	down := a.systems.leadsToComponent(route.systems[0], route.systems[1])
+	from, until := chunks(s, route.steps() == 1 && down)
 	id := s.On.ID
-	first, err := a.pairs(ctx, id, from, until, r.systems[0], r.systems[1])
+	first, err := a.pairs(ctx, id, from, until, route.systems[0], route.systems[1])
 	if err != nil {
 		return nil, err
 	}
 
 	switch {
-	case r.steps() > 1:
+	case route.steps() > 1:
 	case down:
 		first = firstPerComponent(first)
 	case len(first) > 1:
@@ -173,11 +173,11 @@ func (a *Assembly) mapSlice(ctx context.Context, s Slice, to *CoordSystem) ([]Ma
 	}
 
 	m := &Mapper{}
-	if len(r.systems) == 2 {
+	if len(route.systems) == 2 {
 		for _, p := range first {
 			m.Add(p)
 		}
-	} else if m, err = a.chain(ctx, id, first, r); err != nil {
+	} else if m, err = a.chain(ctx, id, first, route); err != nil {
 		return nil, err
 	}
 
@@ -226,8 +226,8 @@ func (a *Assembly) pairs(ctx context.Context, id, start, end int64, from, to *Co
 }
 
 // chain joins the pairs of a first step with those of a second.
-func (a *Assembly) chain(ctx context.Context, id int64, first []Pair, r *mapping) (*Mapper, error) {
-	middle, last := r.systems[1], r.systems[2]
+func (a *Assembly) chain(ctx context.Context, id int64, first []Pair, route *mapping) (*Mapper, error) {
+	middle, last := route.systems[1], route.systems[2]
 	one, two := &Mapper{}, &Mapper{}
 	out := &Mapper{}
 

@@ -28,21 +28,21 @@ func ReadIndex(data []byte) (*Index, error) {
 		return nil, fmt.Errorf("the index declares %s of 16 bytes, but has %d bytes of entries",
 			words.Count(n, "block"), len(data))
 	}
-	x := &Index{make([]block, 1, n+1)}
+	idx := &Index{make([]block, 1, n+1)}
 	for ; len(data) > 0; data = data[16:] {
 		b := block{int64(binary.LittleEndian.Uint64(data)), int64(binary.LittleEndian.Uint64(data[8:]))}
-		if last := x.blocks[len(x.blocks)-1]; b.packed <= last.packed || b.plain < last.plain {
-			return nil, fmt.Errorf("block %d is out of order", len(x.blocks))
+		if last := idx.blocks[len(idx.blocks)-1]; b.packed <= last.packed || b.plain < last.plain {
+			return nil, fmt.Errorf("block %d is out of order", len(idx.blocks))
 		}
-		x.blocks = append(x.blocks, b)
+		idx.blocks = append(idx.blocks, b)
 	}
-	return x, nil
+	return idx, nil
 }
 
 // Bytes encodes the index in .gzi format.
-func (x *Index) Bytes() []byte {
-	data := binary.LittleEndian.AppendUint64(nil, uint64(len(x.blocks)-1))
-	for _, b := range x.blocks[1:] {
+func (idx *Index) Bytes() []byte {
+	data := binary.LittleEndian.AppendUint64(nil, uint64(len(idx.blocks)-1))
+	for _, b := range idx.blocks[1:] {
 		data = binary.LittleEndian.AppendUint64(data, uint64(b.packed))
 		data = binary.LittleEndian.AppendUint64(data, uint64(b.plain))
 	}
@@ -50,25 +50,25 @@ func (x *Index) Bytes() []byte {
 }
 
 // Offset converts an uncompressed offset to a virtual offset.
-func (x *Index) Offset(at int64) (Offset, error) {
-	i := sort.Search(len(x.blocks), func(i int) bool { return x.blocks[i].plain > at }) - 1
-	if i < 0 || at-x.blocks[i].plain > math.MaxUint16 {
+func (idx *Index) Offset(at int64) (Offset, error) {
+	i := sort.Search(len(idx.blocks), func(i int) bool { return idx.blocks[i].plain > at }) - 1
+	if i < 0 || at-idx.blocks[i].plain > math.MaxUint16 {
 		return Offset{}, fmt.Errorf("byte %d is outside the indexed blocks", at)
 	}
-	return Offset{File: x.blocks[i].packed, Block: uint16(at - x.blocks[i].plain)}, nil
+	return Offset{File: idx.blocks[i].packed, Block: uint16(at - idx.blocks[i].plain)}, nil
 }
 
 // MakeIndex builds an index by reading the whole file. It calls each with the data of every block.
 func (f *File) MakeIndex(each func(data []byte) error) (*Index, error) {
-	x := &Index{}
+	idx := &Index{}
 	plain := int64(0)
 	err := f.Read(Offset{}, nil, func(at Offset, data []byte) (bool, error) {
-		x.blocks = append(x.blocks, block{at.File, plain})
+		idx.blocks = append(idx.blocks, block{at.File, plain})
 		plain += int64(len(data))
 		return true, each(data)
 	})
-	if len(x.blocks) == 0 { // empty file
-		x.blocks = []block{{}}
+	if len(idx.blocks) == 0 { // empty file
+		idx.blocks = []block{{}}
 	}
-	return x, err
+	return idx, err
 }

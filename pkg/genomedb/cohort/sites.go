@@ -60,9 +60,9 @@ func (r *Reader) Panels(ctx context.Context, on *assembly.Sequence, population s
 }
 
 // Comparable reports whether both panels have the same samples of one collection, in the same order.
-func (p *Panel) Comparable(q *Panel) bool {
-	return p.Collection == q.Collection &&
-		slices.EqualFunc(p.samples, q.samples, func(i, j int) bool { return p.File.Samples[i] == q.File.Samples[j] })
+func (p *Panel) Comparable(other *Panel) bool {
+	sameSample := func(i, j int) bool { return p.File.Samples[i] == other.File.Samples[j] }
+	return p.Collection == other.Collection && slices.EqualFunc(p.samples, other.samples, sameSample)
 }
 
 // Sites returns the sites that overlap an interval, sorted by start. The caller must not modify them.

@@ -43,20 +43,20 @@ type genomes struct {
 }
 
 // Genomes returns all genomes, sorted by ID.
-func (s *genomes) Genomes() []*Genome { return s.all }
+func (known *genomes) Genomes() []*Genome { return known.all }
 
 // Genome returns the genome with a genome_db_id, or nil.
-func (s *genomes) Genome(id int64) *Genome { return s.byID[id] }
+func (known *genomes) Genome(id int64) *Genome { return known.byID[id] }
 
 // GenomeNamed returns the newest genome with a production name, ignoring case, or nil.
-func (s *genomes) GenomeNamed(name string) *Genome { return s.byName[strings.ToLower(name)] }
+func (known *genomes) GenomeNamed(name string) *Genome { return known.byName[strings.ToLower(name)] }
 
 // GenomeOf returns the genome with the name and assembly of a core database, or nil.
-func (s *genomes) GenomeOf(species *genomedb.Species) *Genome {
+func (known *genomes) GenomeOf(species *genomedb.Species) *Genome {
 	if species.Assembly == "" {
-		return s.GenomeNamed(species.Name)
+		return known.GenomeNamed(species.Name)
 	}
-	for _, g := range s.all {
+	for _, g := range known.all {
 		if g.Component == "" && strings.EqualFold(g.Name, species.Name) &&
 			strings.EqualFold(g.Assembly, species.Assembly) {
 			return g

@@ -125,13 +125,13 @@ type pool struct {
 
 // query runs a query on a real connection and retries if the connection is broken. After a server restart, all idle
 // connections are broken.
-func (l *pool) query(ctx context.Context, query string, args []driver.NamedValue) (*rows, error) {
+func (p *pool) query(ctx context.Context, query string, args []driver.NamedValue) (*rows, error) {
 	for fresh := 0; ; {
-		c, err := l.db.Conn(ctx)
+		c, err := p.db.Conn(ctx)
 		if err != nil {
 			return nil, err
 		}
-		r := &rows{pool: l, ctx: ctx}
+		r := &rows{pool: p, ctx: ctx}
 		r.query, r.cancel = context.WithCancel(ctx)
 		err = c.Raw(func(real any) error { return r.start(real, query, args) })
 		if err == nil && r.real != nil { // the result is streamed
@@ -148,7 +148,7 @@ func (l *pool) query(ctx context.Context, query string, args []driver.NamedValue
 		}
 		// ErrBadConn marks a stale connection and is cheap, so it gets more retries.
 		fresh++
-		if fresh > l.retries || (!errors.Is(err, driver.ErrBadConn) && fresh > 2) {
+		if fresh > p.retries || (!errors.Is(err, driver.ErrBadConn) && fresh > 2) {
 			return nil, err
 		}
 	}

@@ -110,16 +110,16 @@ func (f *File) openIndexes(log func(string)) error {
 func (f *File) makeIndexes(log func(string)) error {
 	log(fmt.Sprintf("%s has no complete index: building it, which takes a minute for the human genome", f.name))
 
-	x := &indexer{}
+	idx := &indexer{}
 	var err error
 	if f.packed != nil {
-		f.blocks, err = f.packed.MakeIndex(x.read)
+		f.blocks, err = f.packed.MakeIndex(idx.read)
 	} else {
 		buffer := make([]byte, 1<<20)
 		var n int
 		for at := int64(0); err == nil; at += int64(n) {
 			n, err = f.plain.ReadAt(buffer, at)
-			if bad := x.read(buffer[:n]); bad != nil {
+			if bad := idx.read(buffer[:n]); bad != nil {
 				err = bad
 			}
 		}
@@ -128,7 +128,7 @@ func (f *File) makeIndexes(log func(string)) error {
 		}
 	}
 	if err == nil {
-		err = x.end()
+		err = idx.end()
 	}
 	if err != nil {
 		if strings.Contains(err.Error(), f.name) {
@@ -137,7 +137,7 @@ func (f *File) makeIndexes(log func(string)) error {
 		return fmt.Errorf("%s: %w", f.name, err)
 	}
 
-	text := x.String()
+	text := idx.String()
 	if f.sequences, f.names, err = readIndex(text); err != nil {
 		return fmt.Errorf("%s: %w", f.name, err)
 	}

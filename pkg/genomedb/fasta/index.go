@@ -78,7 +78,7 @@ type indexer struct {
 // maxName limits the length of a header line.
 const maxName = 1 << 20
 
-func (x *indexer) read(data []byte) error {
+func (idx *indexer) read(data []byte) error {
 	for len(data) > 0 {
 		i := bytes.IndexByte(data, '\n')
 		piece := data
@@ -87,16 +87,16 @@ func (x *indexer) read(data []byte) error {
 		}
 		data = data[len(piece):]
 		// For a sequence line, only the length and the last two bytes matter.
-		if len(x.line) > 0 && x.line[0] != '>' && len(x.line) > 2 {
-			x.length += int64(len(x.line) - 2)
-			x.line = append(x.line[:0], x.line[len(x.line)-2:]...)
+		if len(idx.line) > 0 && idx.line[0] != '>' && len(idx.line) > 2 {
+			idx.length += int64(len(idx.line) - 2)
+			idx.line = append(idx.line[:0], idx.line[len(idx.line)-2:]...)
 		}
-		x.line = append(x.line, piece...)
-		if len(x.line) > maxName && x.line[0] == '>' {
-			return fmt.Errorf("line %d: the name of a sequence has more than %d bytes", x.number+1, maxName)
+		idx.line = append(idx.line, piece...)
+		if len(idx.line) > maxName && idx.line[0] == '>' {
+			return fmt.Errorf("line %d: the name of a sequence has more than %d bytes", idx.number+1, maxName)
 		}
 		if i >= 0 {
-			if err := x.endLine(); err != nil {
+			if err := idx.endLine(); err != nil {
 				return err
 			}
 		}
@@ -104,64 +104,64 @@ func (x *indexer) read(data []byte) error {
 	return nil
 }
 
-func (x *indexer) endLine() error {
-	x.number++
-	length := x.length + int64(len(x.line))
-	text := bytes.TrimSuffix(bytes.TrimSuffix(x.line, []byte("\n")), []byte("\r"))
-	bases := length - int64(len(x.line)-len(text))
-	start := x.at
-	x.at += length
-	first := x.line[0]
-	x.line, x.length = x.line[:0], 0
+func (idx *indexer) endLine() error {
+	idx.number++
+	length := idx.length + int64(len(idx.line))
+	text := bytes.TrimSuffix(bytes.TrimSuffix(idx.line, []byte("\n")), []byte("\r"))
+	bases := length - int64(len(idx.line)-len(text))
+	start := idx.at
+	idx.at += length
+	first := idx.line[0]
+	idx.line, idx.length = idx.line[:0], 0
 
 	switch {
 	case first == '>' && bases == int64(len(text)):
-		x.flush()
+		idx.flush()
 		fields := bytes.Fields(text[1:])
 		if len(fields) == 0 {
-			return fmt.Errorf("line %d has no name: write > and the name of the sequence", x.number)
+			return fmt.Errorf("line %d has no name: write > and the name of the sequence", idx.number)
 		}
 
-		x.name = string(fields[0])
-		x.record = record{start: x.at}
-		x.started = true
-		x.last = false
-	case !x.started && bases > 0:
-		return fmt.Errorf("line %d is no FASTA: the file must start with > and a sequence name", x.number)
+		idx.name = string(fields[0])
+		idx.record = record{start: idx.at}
+		idx.started = true
+		idx.last = false
+	case !idx.started && bases > 0:
+		return fmt.Errorf("line %d is no FASTA: the file must start with > and a sequence name", idx.number)
 	case bases == 0:
-		x.last = true
-	case x.last:
+		idx.last = true
+	case idx.last:
 		return fmt.Errorf("line %d comes after a shorter line of the sequence %.100s: all lines but the last must "+
-			"have the same length, as samtools and Ensembl write them", x.number, x.name)
-	case x.record.bases == 0:
-		x.record.bases = bases
-		x.record.line = length
-		x.record.start = start
-		x.record.length = bases
-	case bases > x.record.bases:
+			"have the same length, as samtools and Ensembl write them", idx.number, idx.name)
+	case idx.record.bases == 0:
+		idx.record.bases = bases
+		idx.record.line = length
+		idx.record.start = start
+		idx.record.length = bases
+	case bases > idx.record.bases:
 		return fmt.Errorf("line %d is longer than those before it: all lines of a sequence but the last must have the "+
-			"same length", x.number)
+			"same length", idx.number)
 	default:
-		x.last = bases < x.record.bases || length != x.record.line
-		x.record.length += bases
+		idx.last = bases < idx.record.bases || length != idx.record.line
+		idx.record.length += bases
 	}
 	return nil
 }
 
-func (x *indexer) flush() {
-	if x.started {
-		r := x.record
-		fmt.Fprintf(x, "%s\t%d\t%d\t%d\t%d\n", x.name, r.length, r.start, r.bases, r.line)
+func (idx *indexer) flush() {
+	if idx.started {
+		r := idx.record
+		fmt.Fprintf(idx, "%s\t%d\t%d\t%d\t%d\n", idx.name, r.length, r.start, r.bases, r.line)
 	}
 }
 
 // end finishes the last line and sequence.
-func (x *indexer) end() error {
-	if len(x.line) > 0 {
-		if err := x.endLine(); err != nil {
+func (idx *indexer) end() error {
+	if len(idx.line) > 0 {
+		if err := idx.endLine(); err != nil {
 			return err
 		}
 	}
-	x.flush()
+	idx.flush()
 	return nil
 }

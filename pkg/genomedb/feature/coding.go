@@ -67,17 +67,17 @@ func (t *Transcript) attribute(code string) (int64, bool) {
 }
 
 // coding returns a translation's interval on the spliced transcript, and whether it has one.
-func (t *Transcript) coding(p *Translation) (start, end int64, ok bool) {
+func (t *Transcript) coding(tl *Translation) (start, end int64, ok bool) {
 	if t.Predicted {
 		n := t.Length()
 		return 1, n, n > 0
 	}
-	if p == nil {
+	if tl == nil {
 		return 0, 0, false
 	}
 
 	all := t.rnaEdits()
-	cds := t.locate(p)
+	cds := t.locate(tl)
 	start, end = cds.Start, cds.End
 	if len(all) > 0 {
 		if n, ok := t.attribute("_transl_start"); ok {
@@ -108,9 +108,9 @@ func (t *Transcript) coding(p *Translation) (start, end int64, ok bool) {
 func (t *Transcript) Coding() (start, end int64, ok bool) { return t.coding(t.Translation) }
 
 // locate places a translation on the exons, without RNA edits.
-func (t *Transcript) locate(p *Translation) cdna.CDS {
-	return cdna.Locate(cdna.Translation[*Exon]{First: p.First, Last: p.Last, Start: p.Start, End: p.End}, t.Exons,
-		func(x **Exon) (*Exon, int64) { return *x, (*x).At.Length() })
+func (t *Transcript) locate(tl *Translation) cdna.CDS {
+	return cdna.Locate(cdna.Translation[*Exon]{First: tl.First, Last: tl.Last, Start: tl.Start, End: tl.End}, t.Exons,
+		func(e **Exon) (*Exon, int64) { return *e, (*e).At.Length() })
 }
 
 // genomic maps an interval of the spliced transcript onto the genome, in
@@ -162,8 +162,8 @@ func (t *Transcript) Residues(start, end int64) (first, last int64, ok bool) {
 }
 
 // residues returns the first and last residue that a genomic interval encodes, for each block that has any.
-func (t *Transcript) residues(p *Translation, start, end int64) (list []assembly.Span) {
-	codingStart, codingEnd, ok := t.coding(p)
+func (t *Transcript) residues(tl *Translation, start, end int64) (list []assembly.Span) {
+	codingStart, codingEnd, ok := t.coding(tl)
 	if !ok || len(t.Exons) == 0 {
 		return nil
 	}

@@ -190,7 +190,7 @@ func (f *Finder) load(ctx context.Context, l Location, ids []string) (map[string
 			func(o *Object, p Protein) { o.Protein = &p })
 	case "exon":
 		return objects(r, l, func() (map[string]*Exon, error) { return r.ExonsByID(ctx, ids) },
-			func(o *Object, x *Exon) { o.Exon = x })
+			func(o *Object, e *Exon) { o.Exon = e })
 	case predicted:
 		return objects(r, l, func() (map[string]*Transcript, error) { return r.PredictedByLabel(ctx, ids) },
 			func(o *Object, t *Transcript) { o.Transcript = t })

@@ -97,16 +97,16 @@ func (t *Translation) bounds() (start, end int64) {
 }
 
 // position returns the genomic position of the exon's n-th base.
-func (x *Exon) position(n int64) int64 {
-	base, inside := x.At.Sub(n, n)
+func (e *Exon) position(n int64) int64 {
+	base, inside := e.At.Sub(n, n)
 
 	switch {
 	case inside:
 		return base.Start
-	case x.At.Forward():
-		return x.At.Start + n - 1
+	case e.At.Forward():
+		return e.At.Start + n - 1
 	}
-	return x.At.End - n + 1
+	return e.At.End - n + 1
 }
 
 // Has reports whether an attribute with the code exists.

@@ -25,7 +25,7 @@ type Domain struct {
 }
 
 // Domains returns a translation's protein features, sorted by hit name and position.
-func (r *Reader) Domains(ctx context.Context, p *Translation) ([]*Domain, error) {
+func (r *Reader) Domains(ctx context.Context, tl *Translation) ([]*Domain, error) {
 	if !r.DB.HasTable("protein_feature") {
 		return nil, nil
 	}
@@ -42,9 +42,9 @@ func (r *Reader) Domains(ctx context.Context, p *Translation) ([]*Domain, error)
 		FROM {protein_feature} p LEFT JOIN {interpro} i ON i.id = p.hit_name
 		LEFT JOIN {xref} x ON x.dbprimary_acc = i.interpro_ac
 		LEFT JOIN {analysis} a ON a.analysis_id = p.analysis_id
-		WHERE p.translation_id = ? ORDER BY p.protein_feature_id`, []any{p.ID},
+		WHERE p.translation_id = ? ORDER BY p.protein_feature_id`, []any{tl.ID},
 		func(scan func(...any) error) error {
-			d := &Domain{Protein: p.ID}
+			d := &Domain{Protein: tl.ID}
 			var cigar *string
 			err := scan(&d.Start, &d.End, &d.HitStart, &d.HitEnd, &d.Hit, &d.HitDescription, &cigar, &d.AlignType,
 				&d.InterProText, &d.InterPro, &d.Logic, &d.Database)
@@ -69,13 +69,13 @@ type CodingExon struct {
 
 // CodingExons returns a translation's coding exons in order. If the translation starts outside its first exon, it
 // returns nil.
-func (t *Transcript) CodingExons(p *Translation) []CodingExon {
-	if p == nil {
+func (t *Transcript) CodingExons(tl *Translation) []CodingExon {
+	if tl == nil {
 		return nil
 	}
 
 	var out []CodingExon
-	cds := t.locate(p)
+	cds := t.locate(tl)
 	for i, x := range t.Exons {
 		from, to, coding := cds.Part(i, x.At.Length())
 		if !coding {
@@ -85,7 +85,7 @@ func (t *Transcript) CodingExons(p *Translation) []CodingExon {
 		c := CodingExon{Exon: x, Bases: max(to-from+1, 0)}
 		if at, ok := x.At.Sub(from, to); ok {
 			// If edits split the exon, only its first block counts, as on the Perl server.
-			if list := t.residues(p, at.Start, at.End); len(list) > 0 {
+			if list := t.residues(tl, at.Start, at.End); len(list) > 0 {
 				c.First, c.Last = list[0].Start, list[0].End
 			}
 		}

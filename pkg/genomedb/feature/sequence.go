@@ -24,8 +24,8 @@ type baseReaderFunc struct {
 	bases func(context.Context, assembly.Slice) ([]byte, error)
 }
 
-func (s *baseReaderFunc) Bases(ctx context.Context, at assembly.Slice) ([]byte, error) {
-	return s.bases(ctx, at)
+func (f *baseReaderFunc) Bases(ctx context.Context, at assembly.Slice) ([]byte, error) {
+	return f.bases(ctx, at)
 }
 
 // Sequences returns a reader optimized for features inside within. Other features need one projection each.
@@ -94,8 +94,8 @@ func lower(c byte) byte {
 }
 
 // Coding returns the sequence from start codon to stop codon, or nil. A partial first codon is padded with N.
-func (s *Sequences) Coding(ctx context.Context, t *Transcript, p *Translation) ([]byte, error) {
-	start, end, ok := t.coding(p)
+func (s *Sequences) Coding(ctx context.Context, t *Transcript, tl *Translation) ([]byte, error) {
+	start, end, ok := t.coding(tl)
 	if !ok {
 		return nil, nil
 	}
@@ -104,38 +104,38 @@ func (s *Sequences) Coding(ctx context.Context, t *Transcript, p *Translation) (
 		return nil, err
 	}
 	start, end = min(start, int64(len(mrna))+1), min(end, int64(len(mrna)))
-	return append(bytes.Repeat([]byte{'N'}, t.missingStartBases(p)), mrna[start-1:end]...), nil
+	return append(bytes.Repeat([]byte{'N'}, t.missingStartBases(tl)), mrna[start-1:end]...), nil
 }
 
 // missingStartBases returns the number of bases missing from the first codon.
-func (t *Transcript) missingStartBases(p *Translation) int {
+func (t *Transcript) missingStartBases(tl *Translation) int {
 	first := 0
 	switch {
 	case t.Predicted && len(t.Exons) > 0:
 		first = t.Exons[0].Phase
-	case p != nil:
-		first = p.First.Phase
+	case tl != nil:
+		first = tl.First.Phase
 	}
 	return min(max(first, 0), 2)
 }
 
 // Protein returns the translation's sequence, or nil.
-func (s *Sequences) Protein(ctx context.Context, t *Transcript, p *Translation) ([]byte, error) {
-	residues, _, err := s.protein(ctx, t, p)
+func (s *Sequences) Protein(ctx context.Context, t *Transcript, tl *Translation) ([]byte, error) {
+	residues, _, err := s.protein(ctx, t, tl)
 	return residues, err
 }
 
 // ProteinWithStop is like Protein, but a final stop codon becomes *.
-func (s *Sequences) ProteinWithStop(ctx context.Context, t *Transcript, p *Translation) ([]byte, error) {
-	residues, stops, err := s.protein(ctx, t, p)
+func (s *Sequences) ProteinWithStop(ctx context.Context, t *Transcript, tl *Translation) ([]byte, error) {
+	residues, stops, err := s.protein(ctx, t, tl)
 	if stops {
 		residues = append(residues, '*')
 	}
 	return residues, err
 }
 
-func (s *Sequences) protein(ctx context.Context, t *Transcript, p *Translation) (out []byte, stops bool, err error) {
-	mrna, err := s.Coding(ctx, t, p)
+func (s *Sequences) protein(ctx context.Context, t *Transcript, tl *Translation) (out []byte, stops bool, err error) {
+	mrna, err := s.Coding(ctx, t, tl)
 	if err != nil || len(mrna) < 3 {
 		return nil, false, err
 	}
@@ -143,8 +143,8 @@ func (s *Sequences) protein(ctx context.Context, t *Transcript, p *Translation) 
 	out = translate(s.codons(t), mrna)
 	stops = len(out) < len(mrna)/3
 
-	if p != nil {
-		out = apply(out, edits(p.Attributes, "initial_met", "_selenocysteine", "amino_acid_sub", "_stop_codon_rt"))
+	if tl != nil {
+		out = apply(out, edits(tl.Attributes, "initial_met", "_selenocysteine", "amino_acid_sub", "_stop_codon_rt"))
 	}
 	return out, stops, nil
 }
@@ -176,22 +176,22 @@ func (s *Sequences) codons(t *Transcript) *genome.CodonTable {
 
 // ProteinLength returns the length of Protein's result, usually without reading the sequence. If there is no protein,
 // ok is false.
-func (s *Sequences) ProteinLength(ctx context.Context, t *Transcript, p *Translation) (n int64, ok bool, err error) {
+func (s *Sequences) ProteinLength(ctx context.Context, t *Transcript, tl *Translation) (n int64, ok bool, err error) {
 	grown := int64(0)
-	for _, e := range edits(p.Attributes, "initial_met", "_selenocysteine", "amino_acid_sub", "_stop_codon_rt") {
+	for _, e := range edits(tl.Attributes, "initial_met", "_selenocysteine", "amino_acid_sub", "_stop_codon_rt") {
 		grown += e.growth()
 	}
 
-	start, end, has := t.coding(p)
+	start, end, has := t.coding(tl)
 	if !has {
 		return 0, false, nil
 	}
 	if grown != 0 || len(t.rnaEdits()) > 0 || t.Predicted {
-		seq, err := s.Protein(ctx, t, p)
+		seq, err := s.Protein(ctx, t, tl)
 		return int64(len(seq)), seq != nil, err
 	}
 
-	lead := int64(t.missingStartBases(p))
+	lead := int64(t.missingStartBases(tl))
 	n = (end - start + 1 + lead) / 3
 	if n == 0 {
 		return 0, false, nil
@@ -219,7 +219,7 @@ func (s *Sequences) ProteinLength(ctx context.Context, t *Transcript, p *Transla
 }
 
 // Translates reports whether a translation has at least one complete codon.
-func (t *Transcript) Translates(p *Translation) bool {
-	start, end, ok := t.coding(p)
-	return ok && end-start+1+int64(t.missingStartBases(p)) >= 3
+func (t *Transcript) Translates(tl *Translation) bool {
+	start, end, ok := t.coding(tl)
+	return ok && end-start+1+int64(t.missingStartBases(tl)) >= 3
 }

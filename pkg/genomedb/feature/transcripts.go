@@ -161,7 +161,7 @@ func (r *Reader) ExonsByID(ctx context.Context, ids []string) (map[string]*Exon,
 	if err := at.resolve(ctx, r.Assembly); err != nil {
 		return nil, err
 	}
-	return match(ids, found, func(x *Exon) (string, *int64) { return x.StableID, x.Version }), nil
+	return match(ids, found, func(e *Exon) (string, *int64) { return e.StableID, e.Version }), nil
 }
 
 // readTranscript reads one row of transcriptColumns.

@@ -46,12 +46,12 @@ type selection struct {
 
 // All emits the rows of the whole genome, in the order of their genes' positions. It calls endOfPage after each page
 // of genes, even if the filters have left no rows. It leaves out LRGs, unless a filter names their biotype or sequence.
-func (x *Export) All(ctx context.Context, emit Emit, endOfPage func() error) error {
-	pages, err := newLoader(ctx, x)
+func (ex *Export) All(ctx context.Context, emit Emit, endOfPage func() error) error {
+	pages, err := newLoader(ctx, ex)
 	if err != nil {
 		return err
 	}
-	keys, err := x.geneKeys(ctx)
+	keys, err := ex.geneKeys(ctx)
 	if err != nil {
 		return err
 	}
@@ -65,10 +65,10 @@ func (x *Export) All(ctx context.Context, emit Emit, endOfPage func() error) err
 
 		for _, key := range page {
 			g := genes[key]
-			if g == nil || !x.listsGene(g) {
+			if g == nil || !ex.listsGene(g) {
 				continue
 			}
-			if err := x.emitGene(g, selection{gene: key}, &row, emit); err != nil {
+			if err := ex.emitGene(g, selection{gene: key}, &row, emit); err != nil {
 				return err
 			}
 		}
@@ -80,16 +80,16 @@ func (x *Export) All(ctx context.Context, emit Emit, endOfPage func() error) err
 }
 
 // emitGene emits the selected rows of a gene that pass the filters. g is nil if the gene is not current.
-func (x *Export) emitGene(g *Gene, part selection, row *Row, emit Emit) error {
-	if g == nil || !x.keepsGene(g) {
+func (ex *Export) emitGene(g *Gene, part selection, row *Row, emit Emit) error {
+	if g == nil || !ex.keepsGene(g) {
 		return nil
 	}
 	*row = Row{Input: row.Input, Match: row.Match, Gene: g}
 
 	switch {
-	case x.Level == Genes:
+	case ex.Level == Genes:
 		return emit(row)
-	case x.Level == Xrefs && !part.continues:
+	case ex.Level == Xrefs && !part.continues:
 		if err := emitXrefs(g.Xrefs, row, emit); err != nil {
 			return err
 		}
@@ -97,20 +97,20 @@ func (x *Export) emitGene(g *Gene, part selection, row *Row, emit Emit) error {
 
 	for _, t := range g.transcripts {
 		selected := part.transcript == 0 || part.transcript == t.key
-		if !selected || !x.keepsTranscript(t) {
+		if !selected || !ex.keepsTranscript(t) {
 			continue
 		}
 
 		row.Transcript = t
-		if err := x.emitTranscript(t, part, row, emit); err != nil {
+		if err := ex.emitTranscript(t, part, row, emit); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (x *Export) emitTranscript(t *Transcript, part selection, row *Row, emit Emit) error {
-	switch x.Level {
+func (ex *Export) emitTranscript(t *Transcript, part selection, row *Row, emit Emit) error {
+	switch ex.Level {
 	case Transcripts:
 		return emit(row)
 	case Xrefs:
@@ -120,7 +120,7 @@ func (x *Export) emitTranscript(t *Transcript, part selection, row *Row, emit Em
 	for i := range t.Exons {
 		row.Exon = &t.Exons[i]
 		selected := part.exon == 0 || part.exon == row.Exon.key
-		if !selected || !x.inIntervals(&row.Exon.Feature) {
+		if !selected || !ex.inIntervals(&row.Exon.Feature) {
 			continue
 		}
 
@@ -142,40 +142,40 @@ func emitXrefs(xrefs []Xref, row *Row, emit Emit) error {
 }
 
 // filtersGenes reports whether the biotypes and intervals apply to genes rather than to transcripts.
-func (x *Export) filtersGenes() bool { return x.Level == Genes || x.Level == Xrefs }
+func (ex *Export) filtersGenes() bool { return ex.Level == Genes || ex.Level == Xrefs }
 
-func (x *Export) hasFilters() bool {
-	return len(x.Biotypes) > 0 || len(x.Intervals) > 0 || x.Canonical || x.MANE || x.Coding
+func (ex *Export) hasFilters() bool {
+	return len(ex.Biotypes) > 0 || len(ex.Intervals) > 0 || ex.Canonical || ex.MANE || ex.Coding
 }
 
-func (x *Export) keepsGene(g *Gene) bool {
-	if !x.filtersGenes() {
+func (ex *Export) keepsGene(g *Gene) bool {
+	if !ex.filtersGenes() {
 		return true
 	}
-	if !x.hasBiotype(g.Biotype) || !x.inIntervals(&g.Feature) {
+	if !ex.hasBiotype(g.Biotype) || !ex.inIntervals(&g.Feature) {
 		return false
 	}
 
-	needsTranscript := x.Canonical || x.MANE
-	return !needsTranscript || slices.ContainsFunc(g.transcripts, x.keepsTranscript)
+	needsTranscript := ex.Canonical || ex.MANE
+	return !needsTranscript || slices.ContainsFunc(g.transcripts, ex.keepsTranscript)
 }
 
-func (x *Export) keepsTranscript(t *Transcript) bool {
+func (ex *Export) keepsTranscript(t *Transcript) bool {
 	switch {
-	case x.Canonical && !t.Canonical, x.MANE && t.MANE == "", x.Coding && !t.hasProtein:
+	case ex.Canonical && !t.Canonical, ex.MANE && t.MANE == "", ex.Coding && !t.hasProtein:
 		return false
-	case x.filtersGenes():
+	case ex.filtersGenes():
 		return true
 	}
-	return x.hasBiotype(t.Biotype) && x.inIntervals(&t.Feature)
+	return ex.hasBiotype(t.Biotype) && ex.inIntervals(&t.Feature)
 }
 
-func (x *Export) hasBiotype(biotype string) bool {
-	return len(x.Biotypes) == 0 || lists.ContainsFold(x.Biotypes, biotype)
+func (ex *Export) hasBiotype(biotype string) bool {
+	return len(ex.Biotypes) == 0 || lists.ContainsFold(ex.Biotypes, biotype)
 }
 
-func (x *Export) inIntervals(f *Feature) bool {
-	return len(x.Intervals) == 0 || slices.ContainsFunc(x.places, f.overlaps)
+func (ex *Export) inIntervals(f *Feature) bool {
+	return len(ex.Intervals) == 0 || slices.ContainsFunc(ex.places, f.overlaps)
 }
 
 func (f *Feature) overlaps(place *assembly.Place) bool {

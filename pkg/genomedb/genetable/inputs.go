@@ -11,12 +11,12 @@ import (
 // not empty, the inputs are read as accessions and labels of that external database.
 //
 // An input that names nothing is split at its separators. If one of its parts names something, each part gets rows.
-func (x *Export) ForInputs(ctx context.Context, inputs []string, inputDatabase string, emit Emit) error {
-	pages, err := newLoader(ctx, x)
+func (ex *Export) ForInputs(ctx context.Context, inputs []string, inputDatabase string, emit Emit) error {
+	pages, err := newLoader(ctx, ex)
 	if err != nil {
 		return err
 	}
-	names, err := newResolver(ctx, x, inputDatabase)
+	names, err := newResolver(ctx, ex, inputDatabase)
 	if err != nil {
 		return err
 	}

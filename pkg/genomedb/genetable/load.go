@@ -22,23 +22,23 @@ type loader struct {
 	analysisNames  map[int64]string // by analysis_id; only the needed ones
 }
 
-func newLoader(ctx context.Context, x *Export) (*loader, error) {
-	l := &loader{Export: x, details: x.Details}
+func newLoader(ctx context.Context, ex *Export) (*loader, error) {
+	l := &loader{Export: ex, details: ex.Details}
 
-	switch x.Level {
+	switch ex.Level {
 	case Exons:
 		l.details |= TranscriptExons
 	case Xrefs:
 		l.details |= GeneXrefs | TranscriptXrefs | ProteinXrefs
 	}
-	if x.Coding {
+	if ex.Coding {
 		l.details |= TranscriptProtein
 	}
-	if x.MANE {
+	if ex.MANE {
 		l.details |= TranscriptMANE
 	}
 
-	if err := x.findPlaces(ctx); err != nil {
+	if err := ex.findPlaces(ctx); err != nil {
 		return nil, err
 	}
 	if err := l.readAttributeCodes(ctx); err != nil {
@@ -52,7 +52,7 @@ func newLoader(ctx context.Context, x *Export) (*loader, error) {
 	}
 
 	var err error
-	l.databaseNames, err = databasesNamed(ctx, x.DB, x.Databases)
+	l.databaseNames, err = databasesNamed(ctx, ex.DB, ex.Databases)
 	return l, err
 }
 

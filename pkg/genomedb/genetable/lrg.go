@@ -23,13 +23,13 @@ func IsLRG(source, biotype string) bool {
 }
 
 // listsGene reports whether a table without a list of IDs has a gene. It has an LRG only if a filter asks for one.
-func (x *Export) listsGene(g *Gene) bool {
+func (ex *Export) listsGene(g *Gene) bool {
 	if !IsLRG(g.Source, g.Biotype) {
 		return true
 	}
 
 	isOwnSequence := func(interval assembly.Slice) bool { return interval.On.ID == g.sequence }
-	return lists.ContainsFold(x.Biotypes, lrgBiotype) || slices.ContainsFunc(x.Intervals, isOwnSequence)
+	return lists.ContainsFold(ex.Biotypes, lrgBiotype) || slices.ContainsFunc(ex.Intervals, isOwnSequence)
 }
 
 // dropLRGs removes the hits in LRGs, which share their names and external IDs with the genes that they copy.

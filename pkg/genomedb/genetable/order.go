@@ -16,48 +16,48 @@ type position struct{ sequence, start, key int64 }
 const selectPositions = "SELECT x.seq_region_id, x.seq_region_start, x.gene_id FROM {gene} x"
 
 // geneKeys lists the genes that may have rows, in the order of their positions. The caller must not modify the list.
-func (x *Export) geneKeys(ctx context.Context) ([]int64, error) {
-	if len(x.Intervals) > 0 {
-		return x.genesInIntervals(ctx)
+func (ex *Export) geneKeys(ctx context.Context) ([]int64, error) {
+	if len(ex.Intervals) > 0 {
+		return ex.genesInIntervals(ctx)
 	}
 
 	type allGenes struct{}
-	return genomedb.Cached(ctx, x.DB, allGenes{}, func(ctx context.Context) ([]int64, int64, error) {
+	return genomedb.Cached(ctx, ex.DB, allGenes{}, func(ctx context.Context) ([]int64, int64, error) {
 		var all []position
-		err := x.DB.Each(ctx, selectPositions, nil, scanPosition(func(p position) { all = append(all, p) }))
+		err := ex.DB.Each(ctx, selectPositions, nil, scanPosition(func(p position) { all = append(all, p) }))
 		if err != nil {
 			return nil, 0, err
 		}
 
 		const keySize = 8
-		keys, err := x.sortedKeys(ctx, all)
+		keys, err := ex.sortedKeys(ctx, all)
 		return keys, keySize * int64(len(keys)), err
 	})
 }
 
 // findPlaces follows the intervals to the sequences that hold their genes, as from a contig to its chromosome.
-func (x *Export) findPlaces(ctx context.Context) error {
-	x.places = nil
-	for _, interval := range x.Intervals {
-		places, err := x.Assembly.Places(ctx, interval, x.DB, "gene")
+func (ex *Export) findPlaces(ctx context.Context) error {
+	ex.places = nil
+	for _, interval := range ex.Intervals {
+		places, err := ex.Assembly.Places(ctx, interval, ex.DB, "gene")
 		if err != nil {
 			return err
 		}
-		x.places = append(x.places, places...)
+		ex.places = append(ex.places, places...)
 	}
 	return nil
 }
 
-func (x *Export) genesInIntervals(ctx context.Context) ([]int64, error) {
+func (ex *Export) genesInIntervals(ctx context.Context) ([]int64, error) {
 	found := map[position]bool{}
 	add := scanPosition(func(p position) { found[p] = true })
 
-	for _, place := range x.places {
-		if err := x.DB.Each(ctx, selectPositions+" WHERE"+place.Where(), place.Args(), add); err != nil {
+	for _, place := range ex.places {
+		if err := ex.DB.Each(ctx, selectPositions+" WHERE"+place.Where(), place.Args(), add); err != nil {
 			return nil, err
 		}
 	}
-	return x.sortedKeys(ctx, slices.Collect(maps.Keys(found)))
+	return ex.sortedKeys(ctx, slices.Collect(maps.Keys(found)))
 }
 
 func scanPosition(use func(position)) func(scanFunc) error {
@@ -70,8 +70,8 @@ func scanPosition(use func(position)) func(scanFunc) error {
 }
 
 // sortedKeys orders genes by sequence and start. The chromosomes come first, in the order of the karyotype.
-func (x *Export) sortedKeys(ctx context.Context, genes []position) ([]int64, error) {
-	ranks, err := x.karyotypeRanks(ctx)
+func (ex *Export) sortedKeys(ctx context.Context, genes []position) ([]int64, error) {
+	ranks, err := ex.karyotypeRanks(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -91,11 +91,11 @@ func (x *Export) sortedKeys(ctx context.Context, genes []position) ([]int64, err
 }
 
 // karyotypeRanks gives the chromosomes negative ranks, so that they precede the sequences that the map lacks.
-func (x *Export) karyotypeRanks(ctx context.Context) (map[int64]int, error) {
-	if !x.DB.HasTable("seq_region_attrib") {
+func (ex *Export) karyotypeRanks(ctx context.Context) (map[int64]int, error) {
+	if !ex.DB.HasTable("seq_region_attrib") {
 		return nil, nil
 	}
-	chromosomes, err := holdings.Karyotype(ctx, x.DB)
+	chromosomes, err := holdings.Karyotype(ctx, ex.DB)
 
 	ranks := map[int64]int{}
 	for i, c := range chromosomes {

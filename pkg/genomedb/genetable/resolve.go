@@ -48,12 +48,12 @@ type step struct {
 	versioned bool
 }
 
-func newResolver(ctx context.Context, x *Export, database string) (_ *resolver, err error) {
-	r := &resolver{Export: x}
+func newResolver(ctx context.Context, ex *Export, database string) (_ *resolver, err error) {
+	r := &resolver{Export: ex}
 
 	if database != "" {
 		r.steps = []step{{byExternalID, r.externalIDs, false}, {byExternalID, r.accessions, true}}
-		r.databases, err = databasesNamed(ctx, x.DB, []string{database})
+		r.databases, err = databasesNamed(ctx, ex.DB, []string{database})
 		return r, err
 	}
 

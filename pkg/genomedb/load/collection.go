@@ -35,7 +35,7 @@ func (l *loader) refuseCollections(ctx context.Context, found []dumpFolder, from
 		return l.searchCollections(ctx, from, species, want)
 	}
 
-	loadable := slices.ContainsFunc(found, func(s dumpFolder) bool { return !s.multiSpecies })
+	loadable := slices.ContainsFunc(found, func(d dumpFolder) bool { return !d.multiSpecies })
 	if loadable || len(found) == 0 {
 		return nil
 	}

@@ -90,8 +90,8 @@ func checkUnmixed(m *folder.Manifest) error {
 // checkPlan fails early if the planned databases cannot join those of the folder.
 func (c *change) checkPlan(planned []plannedDump) error {
 	var added []folder.Database
-	for _, s := range planned {
-		added = append(added, folder.Database{Name: s.entry.Name, Owner: s.entry.Owner, Kind: s.entry.Kind})
+	for _, d := range planned {
+		added = append(added, folder.Database{Name: d.entry.Name, Owner: d.entry.Owner, Kind: d.entry.Kind})
 	}
 
 	trial := &folder.Manifest{Databases: slices.Clone(c.next.Databases)}

@@ -150,35 +150,35 @@ func (l *loader) planConversion(ctx context.Context, f *singleFile) error {
 		}
 
 		entry := genomedb.Entry{Name: d.Name, Owner: d.Owner, Kind: d.Kind, SchemaVersion: d.SchemaVersion}
-		s := plannedDump{dumpFolder: dumpFolder{entry: entry, dir: f.path}, converted: converted}
+		planned := plannedDump{dumpFolder: dumpFolder{entry: entry, dir: f.path}, converted: converted}
 		for _, stored := range schema[d.Name] {
-			l.planStoredTable(&s, stored, f.version)
+			l.planStoredTable(&planned, stored, f.version)
 		}
-		l.planned = append(l.planned, s)
+		l.planned = append(l.planned, planned)
 	}
 	return nil
 }
 
-func (l *loader) planStoredTable(s *plannedDump, stored *storedTable, version string) {
+func (l *loader) planStoredTable(planned *plannedDump, stored *storedTable, version string) {
 	name := stored.definition.Name
-	if l.leavesOut(s.entry.Kind, name) {
-		if !isUnread(s.entry.Kind, name) { // some answers change
-			s.converted.fingerprint = fingerprint.Of(s.converted.fingerprint, "without "+name)
+	if l.leavesOut(planned.entry.Kind, name) {
+		if !isUnread(planned.entry.Kind, name) { // some answers change
+			planned.converted.fingerprint = fingerprint.Of(planned.converted.fingerprint, "without "+name)
 		}
 		return
 	}
 
 	t := plannedTable{Table: stored.definition, has: true, stored: stored}
-	t.file = file{name: s.converted.fingerprint, path: s.dir + ": table " + stored.name, size: stored.bytes,
+	t.file = file{name: planned.converted.fingerprint, path: planned.dir + ": table " + stored.name, size: stored.bytes,
 		stamp: version}
-	t.fingerprint = tableHash(s.dumpFolder, t)
+	t.fingerprint = tableHash(planned.dumpFolder, t)
 
 	// The manifest of a folder says where a VCF file is.
 	if name == "vcf_path" {
 		t.has, t.file.size = false, 0
 	}
 
-	s.tables = append(s.tables, t)
+	planned.tables = append(planned.tables, t)
 	l.progress.BytesTotal += t.file.size
 }
 

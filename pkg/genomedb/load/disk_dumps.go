@@ -65,11 +65,11 @@ func (l *loader) checkDisk(c Config) error {
 // estimate follows the planned tables in the order of the load.
 func (l *loader) estimate(c Config) (disk Disk) {
 	var first, later []plannedDump
-	for _, s := range l.planned {
-		if l.compact && s.entry.Kind != "core" {
-			later = append(later, s)
+	for _, d := range l.planned {
+		if l.compact && d.entry.Kind != "core" {
+			later = append(later, d)
 		} else {
-			first = append(first, s)
+			first = append(first, d)
 		}
 	}
 
@@ -88,24 +88,24 @@ func (l *loader) estimate(c Config) (disk Disk) {
 	return disk
 }
 
-func (l *loader) estimateDatabase(disk *Disk, s plannedDump) {
+func (l *loader) estimateDatabase(disk *Disk, planned plannedDump) {
 	var downloads []float64 // the sizes of the files that are not loaded yet
-	for _, t := range s.tables {
+	for _, t := range planned.tables {
 		if t.file.from != nil {
 			downloads = append(downloads, float64(max(t.file.size, 0)))
 		}
 	}
 
 	var models float64
-	for _, t := range s.tables {
-		size := l.tableSize(s.entry.Name, t)
+	for _, t := range planned.tables {
+		size := l.tableSize(planned.entry.Name, t)
 		if t.file.size < 0 {
 			disk.UnknownFiles++
 		}
 		if isTranscriptVariation(t.Name) {
 			disk.TranscriptVariation += wholeBytes(size.stored)
 		}
-		if l.compact && s.entry.Kind == "core" {
+		if l.compact && planned.entry.Kind == "core" {
 			models += size.rows * modelBytesPerRow[strings.ToLower(t.Name)]
 		}
 
@@ -173,9 +173,9 @@ func (l *loader) tableSize(database string, t plannedTable) tableSize {
 	// Each sorter's file is deleted when its tree is written. Any dump may need one for its rows.
 	all, largest := row, row
 	indexes := indexesOf(database, t.Table)
-	for _, x := range indexes {
+	for _, idx := range indexes {
 		entry := float64(entryOverhead)
-		for _, part := range x.parts {
+		for _, part := range idx.parts {
 			entry += shape.stored[part.Column]
 		}
 		all, largest = all+entry, max(largest, entry)

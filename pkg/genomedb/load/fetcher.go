@@ -72,8 +72,8 @@ const mostSizeChecks = 100
 // checkListedSizes compares the largest planned downloads with the sizes in CHECKSUMS, as the load will.
 func (l *loader) checkListedSizes(ctx context.Context) error {
 	var files []file
-	for _, s := range l.planned {
-		for _, t := range s.tables {
+	for _, d := range l.planned {
+		for _, t := range d.tables {
 			files = append(files, t.file)
 		}
 	}

@@ -16,16 +16,16 @@ import (
 type rowFilter func(row []dump.Value) ([]dump.Value, bool)
 
 // add adds a row's entry, if the index has one.
-func (x *index) add(row []dump.Value, rowid int64) error {
-	if x.filter == nil {
-		return x.entries.Add(row, rowid)
+func (idx *index) add(row []dump.Value, rowid int64) error {
+	if idx.filter == nil {
+		return idx.entries.Add(row, rowid)
 	}
 
-	values, held := x.filter(row)
+	values, held := idx.filter(row)
 	if !held {
 		return nil
 	}
-	return x.entries.Add(values, rowid)
+	return idx.entries.Add(values, rowid)
 }
 
 // partialIndexes returns the indexes that hold only a few rows of a large table. MySQL has no such indexes.
@@ -49,12 +49,12 @@ func lengthIndex(database string, t *dump.Table) []index {
 		return nil
 	}
 
-	x := newPartialIndex(database, t, partialindex.Lengths)
-	x.parts = []btree.Part{{Column: 0}, {Column: 1}, {Column: 2}, {Column: 3}}
-	x.numbers = true
+	idx := newPartialIndex(database, t, partialindex.Lengths)
+	idx.parts = []btree.Part{{Column: 0}, {Column: 1}, {Column: 2}, {Column: 3}}
+	idx.numbers = true
 
-	values := make([]dump.Value, len(x.parts))
-	x.filter = func(row []dump.Value) ([]dump.Value, bool) {
+	values := make([]dump.Value, len(idx.parts))
+	idx.filter = func(row []dump.Value) ([]dump.Value, bool) {
 		sequence := row[at[0]]
 		start, end := row[at[1]], row[at[2]]
 		if start.Kind != dump.IsInt || end.Kind != dump.IsInt {
@@ -64,7 +64,7 @@ func lengthIndex(database string, t *dump.Table) []index {
 		class, long := longfeature.Class(start.Int, end.Int)
 		return append(values[:0], sequence, dump.Value{Kind: dump.IsInt, Int: class}, start, end), long
 	}
-	return []index{x}
+	return []index{idx}
 }
 
 // codingIndex returns [partialindex.Coding], if the table has its columns.
@@ -75,12 +75,12 @@ func codingIndex(database string, t *dump.Table) []index {
 		return nil
 	}
 
-	x := newPartialIndex(database, t, partialindex.Coding)
-	x.parts = []btree.Part{{Column: transcript[0], Fold: !t.Columns[transcript[0]].Binary}}
-	x.filter = func(row []dump.Value) ([]dump.Value, bool) {
+	idx := newPartialIndex(database, t, partialindex.Coding)
+	idx.parts = []btree.Part{{Column: transcript[0], Fold: !t.Columns[transcript[0]].Binary}}
+	idx.filter = func(row []dump.Value) ([]dump.Value, bool) {
 		return row, row[cds[0]].Int > 0 || row[cds[1]].Int > 0
 	}
-	return []index{x}
+	return []index{idx}
 }
 
 // listIndex returns [partialindex.Lists], if the table has its columns.
@@ -91,19 +91,19 @@ func listIndex(database string, t *dump.Table) []index {
 		return nil
 	}
 
-	x := newPartialIndex(database, t, partialindex.Lists)
-	x.parts = []btree.Part{{Column: kind[0]}, {Column: value[0], Fold: !t.Columns[value[0]].Binary}}
-	x.filter = func(row []dump.Value) ([]dump.Value, bool) {
+	idx := newPartialIndex(database, t, partialindex.Lists)
+	idx.parts = []btree.Part{{Column: kind[0]}, {Column: value[0], Fold: !t.Columns[value[0]].Binary}}
+	idx.filter = func(row []dump.Value) ([]dump.Value, bool) {
 		text, _, _ := bytes.Cut(row[value[0]].Data, []byte{0}) // LIKE stops there
 		return row, bytes.Contains(text, []byte(","))
 	}
-	return []index{x}
+	return []index{idx}
 }
 
 func newPartialIndex(database string, t *dump.Table, p partialindex.Index) index {
-	x := index{key: dump.Key{Kind: dump.Index, Name: p.Name}, name: database + "." + t.Name + "." + p.Name}
-	x.sql = createIndex(x, database, t, []string{p.Columns}) + " WHERE " + p.Where
-	return x
+	idx := index{key: dump.Key{Kind: dump.Index, Name: p.Name}, name: database + "." + t.Name + "." + p.Name}
+	idx.sql = createIndex(idx, database, t, []string{p.Columns}) + " WHERE " + p.Where
+	return idx
 }
 
 // columnsOf returns the places of columns in a row, and reports whether all exist with the affinity.

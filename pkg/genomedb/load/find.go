@@ -58,8 +58,8 @@ func (f file) place() string {
 	return f.path
 }
 
-func (s dumpFolder) bytes() (n int64) {
-	for _, f := range s.tables {
+func (d dumpFolder) bytes() (n int64) {
+	for _, f := range d.tables {
 		n += max(f.size, 0)
 	}
 	return n
@@ -114,7 +114,7 @@ func (l *loader) selectDumps(ctx context.Context, from string, want selection) (
 	}
 
 	want = want.among(found)
-	found = slices.DeleteFunc(found, func(s dumpFolder) bool { return !want.matches(s) })
+	found = slices.DeleteFunc(found, func(d dumpFolder) bool { return !want.matches(d) })
 
 	if want.anyOntology && want.hasOnly("ontology", homologystore.Kind) {
 		want.species = nil // they need no dumps
@@ -131,7 +131,7 @@ func (l *loader) selectDumps(ctx context.Context, from string, want selection) (
 
 // checkOntology reports a selected ontology database that is missing. That fails a load of BioMart's data.
 func (l *loader) checkOntology(found []dumpFolder, from string, want selection) error {
-	isFound := slices.ContainsFunc(found, func(s dumpFolder) bool { return s.entry.Kind == "ontology" })
+	isFound := slices.ContainsFunc(found, func(d dumpFolder) bool { return d.entry.Kind == "ontology" })
 	if isFound || !slices.Contains(want.kinds, "ontology") {
 		return nil
 	}
@@ -282,101 +282,102 @@ func inspect(dir string, want selection) (dumpFolder, bool, error) {
 func assemble(dir, base, parent string, files []file, want selection,
 	read func(file) ([]byte, error)) (dumpFolder, bool, error) {
 	base = databaseName(base)
-	s := dumpFolder{dir: dir, tables: map[string]file{}}
+	d := dumpFolder{dir: dir, tables: map[string]file{}}
 	byName := map[string]file{}
 	var schemas []string
 	for _, f := range files {
 		byName[f.name] = f
-		s.files = append(s.files, f.name)
-		s.complete = s.complete || f.from != nil || strings.EqualFold(f.name, "CHECKSUMS")
+		d.files = append(d.files, f.name)
+		d.complete = d.complete || f.from != nil || strings.EqualFold(f.name, "CHECKSUMS")
 		plain := strings.TrimSuffix(strings.ToLower(f.name), ".gz")
 		switch filepath.Ext(plain) {
 		case ".sql":
 			schemas = append(schemas, f.name)
 		case ".txt":
 			table := strings.TrimSuffix(plain, ".txt")
-			if other, ok := s.tables[table]; ok {
-				return s, false, fmt.Errorf("%s and %s hold the same table: remove one of them", other.place(), f.place())
+			if other, ok := d.tables[table]; ok {
+				return d, false, fmt.Errorf("%s and %s hold the same table: remove one of them",
+					other.place(), f.place())
 			}
-			s.tables[table] = f
+			d.tables[table] = f
 		}
 	}
 	if len(schemas) == 0 {
-		if published.MatchString(base) && len(s.tables) > 0 {
-			return s, false, fmt.Errorf("%s has tables but no schema: %s.sql.gz or table.sql is missing, fetch it again",
-				dir, base)
+		if published.MatchString(base) && len(d.tables) > 0 {
+			return d, false, fmt.Errorf("%s has tables but no schema: %s.sql.gz or table.sql is missing, "+
+				"fetch it again", dir, base)
 		}
-		return s, false, nil
+		return d, false, nil
 	}
 	var err error
-	s.entry, s.release, s.genomes, err = identify(dir, base, parent)
+	d.entry, d.release, d.genomes, err = identify(dir, base, parent)
 	if err != nil && (parent == "mysql" || want.any()) {
-		return s, false, nil // a mart or an internal Ensembl database
+		return d, false, nil // a mart or an internal Ensembl database
 	}
-	if err != nil || !want.matches(s) {
-		return s, false, err
+	if err != nil || !want.matches(d) {
+		return d, false, err
 	}
-	if isCollection(s.entry.Owner) {
-		s.multiSpecies = true
-		return s, true, nil
+	if isCollection(d.entry.Owner) {
+		d.multiSpecies = true
+		return d, true, nil
 	}
 
-	omitted := func(table string) bool { return want.omitted.has(s.entry.Kind, table) }
-	maps.DeleteFunc(s.tables, func(table string, _ file) bool { return omitted(table) })
+	omitted := func(table string) bool { return want.omitted.has(d.entry.Kind, table) }
+	maps.DeleteFunc(d.tables, func(table string, _ file) bool { return omitted(table) })
 
 	schema := choose(schemas, base)
 	if schema == "" {
-		if err := s.perTable(schemas); err != nil {
-			return s, false, err
+		if err := d.perTable(schemas); err != nil {
+			return d, false, err
 		}
 		for _, name := range schemas {
-			s.schemas = append(s.schemas, byName[name])
+			d.schemas = append(d.schemas, byName[name])
 		}
 	} else {
-		s.schemas = []file{byName[schema]}
+		d.schemas = []file{byName[schema]}
 	}
 
 	// A schema may bear another name of the species. The meta table tells the species and the release.
 	named := published.FindStringSubmatch(strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(schema), ".gz"), ".sql"))
 	folder := published.FindStringSubmatch(base)
 	if named != nil && folder != nil && named[2] != folder[2] {
-		return s, false, fmt.Errorf("%s is named as a %s database, but holds the schema of %s: load a folder whose "+
+		return d, false, fmt.Errorf("%s is named as a %s database, but holds the schema of %s: load a folder whose "+
 			"name and schema agree", dir, folder[2], named[0])
 	}
 
 	for name, sums := range byName {
 		if strings.EqualFold(name, "CHECKSUMS") {
-			err = errors.Join(err, s.check(sums, byName, omitted, read))
+			err = errors.Join(err, d.check(sums, byName, omitted, read))
 		}
 	}
-	return s, err == nil, err
+	return d, err == nil, err
 }
 
 // perTable checks that each TABLE.txt has a TABLE.sql, as mysqldump --tab writes them.
-func (s *dumpFolder) perTable(schemas []string) error {
+func (d *dumpFolder) perTable(schemas []string) error {
 	defined := map[string]bool{}
 	for _, name := range schemas {
 		defined[strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(name), ".gz"), ".sql")] = true
 	}
 	var without []string
-	for table := range s.tables {
+	for table := range d.tables {
 		if !defined[table] {
 			without = append(without, table)
 		}
 	}
-	if len(without) == len(s.tables) {
-		return fmt.Errorf("%s has several schemas (%s): rename the right one to table.sql", s.dir, shortList(schemas))
+	if len(without) == len(d.tables) {
+		return fmt.Errorf("%s has several schemas (%s): rename the right one to table.sql", d.dir, shortList(schemas))
 	}
 	if len(without) > 0 {
 		slices.Sort(without)
-		return fmt.Errorf("%s has a .sql file per table, but none for %s: dump it again", s.dir, shortList(without))
+		return fmt.Errorf("%s has a .sql file per table, but none for %s: dump it again", d.dir, shortList(without))
 	}
 	return nil
 }
 
 // check assigns each file its checksum from CHECKSUMS. A listed dump file that a local folder lacks is an error,
 // unless its table is omitted. What a site lacks cannot be fetched, and is left to [loader.missing].
-func (s *dumpFolder) check(sums file, byName map[string]file, omitted func(table string) bool,
+func (d *dumpFolder) check(sums file, byName map[string]file, omitted func(table string) bool,
 	read func(file) ([]byte, error)) error {
 	text, err := read(sums)
 	if err != nil {
@@ -384,7 +385,7 @@ func (s *dumpFolder) check(sums file, byName map[string]file, omitted func(table
 	}
 
 	var known map[string]site.Checksum
-	known, s.oddSums, err = parseSums(sums, text)
+	known, d.oddSums, err = parseSums(sums, text)
 	if err != nil {
 		return err
 	}
@@ -398,18 +399,19 @@ func (s *dumpFolder) check(sums file, byName map[string]file, omitted func(table
 		table, _, _ := strings.Cut(name, ".")
 		needed := (strings.Contains(name, ".txt") && !omitted(table)) || strings.Contains(name, ".sql")
 		if needed && sums.from == nil && !there[strings.ToLower(name)] {
-			return fmt.Errorf("%s names %s, which is missing from %s: %s", sums.place(), name, s.dir, adviceOn(s.files, table))
+			return fmt.Errorf("%s names %s, which is missing from %s: %s", sums.place(), name, d.dir,
+				adviceOn(d.files, table))
 		}
 
-		for i := range s.schemas {
-			if strings.EqualFold(name, s.schemas[i].name) {
-				s.schemas[i].sum = sum
+		for i := range d.schemas {
+			if strings.EqualFold(name, d.schemas[i].name) {
+				d.schemas[i].sum = sum
 			}
 		}
-		for table, f := range s.tables {
+		for table, f := range d.tables {
 			if strings.EqualFold(f.name, name) {
 				f.sum = sum
-				s.tables[table] = f
+				d.tables[table] = f
 			}
 		}
 	}

@@ -196,12 +196,12 @@ func (l *loader) intoFile(ctx context.Context, replace bool, want selection) ([]
 
 	var all []Loaded
 	owners := productionNames{}
-	for _, s := range l.planned {
-		d, err := l.summarize(s, want, owners)
+	for _, d := range l.planned {
+		loaded, err := l.summarize(d, want, owners)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, d)
+		all = append(all, loaded)
 	}
 
 	for i := range all {

@@ -151,9 +151,9 @@ func (d sharedDefinitions) share(t dump.Table) *dump.Table {
 }
 
 // schema parses and merges a source's schema files.
-func (l *loader) schema(ctx context.Context, s dumpFolder) (all dump.Schema, err error) {
-	for _, f := range s.schemas {
-		part, err := l.readSchema(ctx, s.entry.Name, f)
+func (l *loader) schema(ctx context.Context, d dumpFolder) (all dump.Schema, err error) {
+	for _, f := range d.schemas {
+		part, err := l.readSchema(ctx, d.entry.Name, f)
 		if err != nil {
 			return all, err
 		}
@@ -186,10 +186,10 @@ func (l *loader) readSchema(ctx context.Context, database string, f file) (dump.
 }
 
 // tableHash hashes a table's definition and file version, to detect changes between runs.
-func tableHash(s dumpFolder, t plannedTable) string {
+func tableHash(d dumpFolder, t plannedTable) string {
 	h := sha256.New()
-	fmt.Fprintln(h, createTable(s.entry.Name, t.Table))
-	fmt.Fprintln(h, createIndexes(s.entry.Name, t.Table))
+	fmt.Fprintln(h, createTable(d.entry.Name, t.Table))
+	fmt.Fprintln(h, createIndexes(d.entry.Name, t.Table))
 	for _, c := range t.Columns { // these properties affect decoding
 		value := "none"
 		if c.Default != nil {
@@ -205,8 +205,8 @@ func tableHash(s dumpFolder, t plannedTable) string {
 // begin resumes an earlier load of a single file, or starts a new one.
 func (l *loader) begin(ctx context.Context, base string) error {
 	count := len(l.homologySources) // so that a file without them is not taken for complete
-	for _, s := range l.planned {
-		count += len(s.tables)
+	for _, d := range l.planned {
+		count += len(d.tables)
 	}
 
 	why, err := l.partial.begin(ctx, base, count, unchangedIn(l.planned))
@@ -220,9 +220,9 @@ func (l *loader) begin(ctx context.Context, base string) error {
 // unchangedIn returns a function that reports whether a finished table is still planned as it was loaded.
 func unchangedIn(planned []plannedDump) func(tableState) bool {
 	prints := map[[2]string]string{}
-	for _, s := range planned {
-		for _, t := range s.tables {
-			prints[[2]string{s.entry.Name, t.Name}] = t.fingerprint
+	for _, d := range planned {
+		for _, t := range d.tables {
+			prints[[2]string{d.entry.Name, t.Name}] = t.fingerprint
 		}
 	}
 
@@ -257,13 +257,13 @@ func (l *loader) tables(ctx context.Context, planned []plannedDump) (err error) 
 
 	before := l.done
 	var ahead []fetchJob
-	for _, s := range planned {
-		for _, t := range s.tables {
-			if f, ok := finished[[2]string{s.entry.Name, t.Name}]; ok {
+	for _, d := range planned {
+		for _, t := range d.tables {
+			if f, ok := finished[[2]string{d.entry.Name, t.Name}]; ok {
 				l.done += max(t.file.size, 0)
 				l.notes = append(l.notes, f.Notes...)
 			} else if t.has && t.file.from != nil {
-				ahead = append(ahead, fetchJob{s.entry.Name, t.file})
+				ahead = append(ahead, fetchJob{d.entry.Name, t.file})
 			}
 		}
 	}
@@ -278,14 +278,14 @@ func (l *loader) tables(ctx context.Context, planned []plannedDump) (err error) 
 		}()
 	}
 
-	for _, s := range planned {
-		l.progress.Database = s.entry.Name
-		for _, t := range s.tables {
-			if _, ok := finished[[2]string{s.entry.Name, t.Name}]; ok {
+	for _, d := range planned {
+		l.progress.Database = d.entry.Name
+		for _, t := range d.tables {
+			if _, ok := finished[[2]string{d.entry.Name, t.Name}]; ok {
 				continue
 			}
 			l.progress.Table, l.progress.Rows = t.Name, 0
-			state, err := l.table(ctx, s.entry.Name, t)
+			state, err := l.table(ctx, d.entry.Name, t)
 			if err != nil {
 				return err
 			}

@@ -28,36 +28,36 @@ var lostWithout = map[[2]string]string{
 
 // missing rejects a dump with missing table files. The tables would be empty, and the API would report that existing
 // genes do not exist. An official dump usually has a file for every table.
-func (l *loader) missing(s plannedDump) error {
+func (l *loader) missing(planned plannedDump) error {
 	var absent, refused []string
 	lost := ""
 
-	for _, t := range s.tables {
+	for _, t := range planned.tables {
 		if t.has {
 			continue
 		}
 		table := strings.ToLower(t.Name)
 
 		absent = append(absent, t.Name)
-		if t.published || slices.Contains(requiredTables[s.entry.Kind], table) {
+		if t.published || slices.Contains(requiredTables[planned.entry.Kind], table) {
 			refused = append(refused, t.Name)
 		}
-		if consequence := lostWithout[[2]string{s.entry.Kind, table}]; consequence != "" {
+		if consequence := lostWithout[[2]string{planned.entry.Kind, table}]; consequence != "" {
 			lost += "; " + consequence
 		}
 	}
 
 	if len(refused) > 0 && !l.lenient {
-		cause := adviceOn(s.files, refused[0])
-		if s.complete && len(renamed(s.files, refused[0])) == 0 {
+		cause := adviceOn(planned.files, refused[0])
+		if planned.complete && len(renamed(planned.files, refused[0])) == 0 {
 			cause = "the dump was published that way"
 		}
 		return fmt.Errorf("%s has no file for %s: %s%s; --allow-missing-tables loads the rest, with such tables empty",
-			s.dir, shortList(refused), cause, lost)
+			planned.dir, shortList(refused), cause, lost)
 	}
 
 	if len(absent) > 0 {
-		l.note("%s: these tables have no file and stay empty: %s%s", s.dir, shortList(absent), lost)
+		l.note("%s: these tables have no file and stay empty: %s%s", planned.dir, shortList(absent), lost)
 	}
 	return nil
 }

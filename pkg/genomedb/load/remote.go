@@ -46,12 +46,12 @@ func findSite(ctx context.Context, from string, client *site.Client, want select
 	if err != nil {
 		return nil, err
 	}
-	e := &crawler{ctx: ctx, client: client, want: want}
-	if err := e.folder(base, 0); err != nil {
+	c := &crawler{ctx: ctx, client: client, want: want}
+	if err := c.folder(base, 0); err != nil {
 		return nil, err
 	}
-	slices.SortFunc(e.found, func(a, b dumpFolder) int { return strings.Compare(a.dir, b.dir) })
-	return e.found, nil
+	slices.SortFunc(c.found, func(a, b dumpFolder) int { return strings.Compare(a.dir, b.dir) })
+	return c.found, nil
 }
 
 // folderURL parses the URL of a folder, and ends it with a slash.
@@ -78,14 +78,14 @@ func lastPart(at *url.URL) (base, parent string) {
 	return base, parent
 }
 
-func (e *crawler) folder(at *url.URL, depth int) error {
-	e.visited++
-	if e.visited > maxFolders {
+func (c *crawler) folder(at *url.URL, depth int) error {
+	c.visited++
+	if c.visited > maxFolders {
 		return fmt.Errorf("more than %d folders to search: select a species or a kind, or give the URL of one folder",
 			maxFolders)
 	}
 
-	page, final, err := e.client.Get(e.ctx, at, maxPage)
+	page, final, err := c.client.Get(c.ctx, at, maxPage)
 	if err != nil {
 		return err
 	}
@@ -97,24 +97,24 @@ func (e *crawler) folder(at *url.URL, depth int) error {
 	if slices.ContainsFunc(l.Files, func(n string) bool {
 		return strings.HasSuffix(strings.TrimSuffix(strings.ToLower(n), ".gz"), ".sql")
 	}) {
-		return e.dump(final, l)
+		return c.dump(final, l)
 	}
 
 	if depth == maxSiteDepth {
 		return nil
 	}
-	next, err := e.follow(at, l.Folders)
+	next, err := c.follow(at, l.Folders)
 	if err != nil {
 		return err
 	}
 
 	// Further down, one division may lack a release that another has.
 	if depth == 0 && len(next) == 0 {
-		return e.want.lacksRelease(at.String(), l.Folders)
+		return c.want.lacksRelease(at.String(), l.Folders)
 	}
 
 	for _, name := range next {
-		if err := e.folder(final.JoinPath(name, "/"), depth+1); err != nil {
+		if err := c.folder(final.JoinPath(name, "/"), depth+1); err != nil {
 			return err
 		}
 	}
@@ -126,8 +126,8 @@ const maxUnknown = 50
 
 // follow returns the subfolders to visit: one release, mysql and the selected databases. If it recognizes no name, it
 // returns all.
-func (e *crawler) follow(at *url.URL, folders []string) (next []string, err error) {
-	releases, err := e.want.releaseFolders(at.String(), folders)
+func (c *crawler) follow(at *url.URL, folders []string) (next []string, err error) {
+	releases, err := c.want.releaseFolders(at.String(), folders)
 	if err != nil {
 		return nil, err
 	}
@@ -141,7 +141,7 @@ func (e *crawler) follow(at *url.URL, folders []string) (next []string, err erro
 		}
 		entry, release, genomes, err := identify(name, name, base)
 		known = known || err == nil || name == "mysql"
-		wanted := err == nil && e.want.matches(dumpFolder{entry: entry, release: release, genomes: genomes})
+		wanted := err == nil && c.want.matches(dumpFolder{entry: entry, release: release, genomes: genomes})
 		if wanted || name == "mysql" {
 			next = append(next, name)
 		}
@@ -219,36 +219,36 @@ func (s selection) afterLastRelease() string {
 		lastRelease)
 }
 
-func (e *crawler) dump(at *url.URL, l site.Listing) error {
+func (c *crawler) dump(at *url.URL, l site.Listing) error {
 	var files []file
 	for _, name := range l.Files {
 		files = append(files, file{name: name, from: at.JoinPath(name), size: -1})
 	}
 	base, parent := lastPart(at)
-	s, ok, err := assemble(at.String(), base, parent, files, e.want, func(f file) ([]byte, error) {
-		text, _, err := e.client.Get(e.ctx, f.from, maxSums)
+	s, ok, err := assemble(at.String(), base, parent, files, c.want, func(f file) ([]byte, error) {
+		text, _, err := c.client.Get(c.ctx, f.from, maxSums)
 		return text, err
 	})
 	if err != nil || !ok {
 		return err
 	}
 	if s.multiSpecies { // it is not loaded, so its files need no requests
-		e.found = append(e.found, s)
+		c.found = append(c.found, s)
 		return nil
 	}
 
 	for i := range s.schemas {
-		if err := s.schemas[i].setVersion(e.ctx, e.client); err != nil {
+		if err := s.schemas[i].setVersion(c.ctx, c.client); err != nil {
 			return err
 		}
 	}
 	for table, f := range s.tables {
-		if err := f.setVersion(e.ctx, e.client); err != nil {
+		if err := f.setVersion(c.ctx, c.client); err != nil {
 			return err
 		}
 		s.tables[table] = f
 	}
-	e.found = append(e.found, s)
+	c.found = append(c.found, s)
 	return nil
 }
 

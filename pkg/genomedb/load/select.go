@@ -24,15 +24,15 @@ func Select(m *folder.Manifest, species, kinds []string) (map[string]bool, error
 	want = want.among(all)
 	for i, name := range species {
 		want.species[i] = preferExact(all, name, want.species[i])
-		if !slices.ContainsFunc(all, func(s dumpFolder) bool { return isOf(s, want.species[i]) }) {
+		if !slices.ContainsFunc(all, func(d dumpFolder) bool { return isOf(d, want.species[i]) }) {
 			return nil, fmt.Errorf("there is no species or database %q; the databases are %s", name, someNames(all))
 		}
 	}
 
 	selected := map[string]bool{}
-	for _, s := range all {
-		if want.matches(s) {
-			selected[s.entry.Name] = true
+	for _, d := range all {
+		if want.matches(d) {
+			selected[d.entry.Name] = true
 		}
 	}
 	return selected, nil
@@ -41,7 +41,7 @@ func Select(m *folder.Manifest, species, kinds []string) (map[string]bool, error
 // preferExact returns name if a database has it, and otherwise its production name. A species that is really named
 // "human" is not homo_sapiens.
 func preferExact(all []dumpFolder, name, production string) string {
-	if slices.ContainsFunc(all, func(s dumpFolder) bool { return isOf(s, name) }) {
+	if slices.ContainsFunc(all, func(d dumpFolder) bool { return isOf(d, name) }) {
 		return name
 	}
 	return production

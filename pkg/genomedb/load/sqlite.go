@@ -61,8 +61,8 @@ type index struct {
 	entries *btree.Entries
 }
 
-func (x *index) newEntries(dir string, memory int) *btree.Entries {
-	return btree.NewEntries(dir, memory, x.parts, x.unique, x.numbers)
+func (idx *index) newEntries(dir string, memory int) *btree.Entries {
+	return btree.NewEntries(dir, memory, idx.parts, idx.unique, idx.numbers)
 }
 
 // indexesOf returns the table's indexes, unique ones first. A prefix key becomes an index on the full columns, which
@@ -119,17 +119,17 @@ func indexesOf(database string, t *dump.Table) []index {
 // createIndexes returns the CREATE INDEX statements for SQLite.
 func createIndexes(database string, t *dump.Table) []string {
 	var all []string
-	for _, x := range indexesOf(database, t) {
-		all = append(all, x.sql)
+	for _, idx := range indexesOf(database, t) {
+		all = append(all, idx.sql)
 	}
 	return all
 }
 
-func createIndex(x index, database string, t *dump.Table, parts []string) string {
+func createIndex(idx index, database string, t *dump.Table, parts []string) string {
 	what := "INDEX"
-	if x.unique {
+	if idx.unique {
 		what = "UNIQUE INDEX"
 	}
-	return fmt.Sprintf("CREATE %s %s ON %s (%s)", what, quote(x.name), genomedb.Physical(database, t.Name),
+	return fmt.Sprintf("CREATE %s %s ON %s (%s)", what, quote(idx.name), genomedb.Physical(database, t.Name),
 		strings.Join(parts, ", "))
 }

@@ -23,13 +23,13 @@ func (l *loader) intoFolder(ctx context.Context, dir string, want selection) ([]
 	all := make([]Loaded, len(l.planned))
 	owners := productionNames{}
 	for _, cores := range []bool{true, false} {
-		for i, s := range l.planned {
-			if (s.entry.Kind == "core") != cores {
+		for i, d := range l.planned {
+			if (d.entry.Kind == "core") != cores {
 				continue
 			}
 
 			var err error
-			all[i], err = l.stage(ctx, l.change.path(dir, s.entry.Name), s, want, owners)
+			all[i], err = l.stage(ctx, l.change.path(dir, d.entry.Name), d, want, owners)
 			if err != nil {
 				return nil, err
 			}
@@ -63,20 +63,20 @@ func (l *loader) announce(database, doing string) {
 }
 
 // stage builds the file of one database in dir, or resumes it.
-func (l *loader) stage(ctx context.Context, dir string, s plannedDump, want selection,
+func (l *loader) stage(ctx context.Context, dir string, planned plannedDump, want selection,
 	owners productionNames) (d Loaded, err error) {
-	l.partial, err = l.change.newPartial(ctx, dir, s.entry.Kind)
+	l.partial, err = l.change.newPartial(ctx, dir, planned.entry.Kind)
 	if err != nil {
 		return d, err
 	}
 	defer func() { err = errors.Join(err, l.partial.release()) }()
 
-	if s.converted != nil {
-		l.partial.converted = *s.converted
+	if planned.converted != nil {
+		l.partial.converted = *planned.converted
 	}
 
-	one := []plannedDump{s}
-	why, err := l.partial.beginDatabase(owners.of(s.entry.Owner), len(s.tables), unchangedIn(one))
+	one := []plannedDump{planned}
+	why, err := l.partial.beginDatabase(owners.of(planned.entry.Owner), len(planned.tables), unchangedIn(one))
 	if err != nil {
 		return d, err
 	}
@@ -86,7 +86,7 @@ func (l *loader) stage(ctx context.Context, dir string, s plannedDump, want sele
 		return d, errors.Join(err, l.partial.saveIfOpen())
 	}
 
-	d, err = l.summarize(s, want, owners)
+	d, err = l.summarize(planned, want, owners)
 	if err != nil {
 		return d, err
 	}

@@ -16,9 +16,9 @@ type productionNames map[string]string
 func (p productionNames) of(owner string) string { return cmp.Or(p[owner], owner) }
 
 // summarize checks and counts the finished tables of a database. It adds a core database's species to owners.
-func (l *loader) summarize(s plannedDump, want selection, owners productionNames) (Loaded, error) {
-	d := Loaded{Entry: s.entry}
-	needsRows := s.converted == nil && d.Kind == "core" && d.Owner != "ancestral_sequences" &&
+func (l *loader) summarize(planned plannedDump, want selection, owners productionNames) (Loaded, error) {
+	d := Loaded{Entry: planned.entry}
+	needsRows := planned.converted == nil && d.Kind == "core" && d.Owner != "ancestral_sequences" &&
 		published.MatchString(d.Name)
 
 	var meta map[string][]string
@@ -35,17 +35,17 @@ func (l *loader) summarize(s plannedDump, want selection, owners productionNames
 		}
 
 		hasFile := func(p plannedTable) bool { return p.Name == t.Table && p.has }
-		emptyFile := t.Rows == 0 && slices.ContainsFunc(s.tables, hasFile)
+		emptyFile := t.Rows == 0 && slices.ContainsFunc(planned.tables, hasFile)
 		if needsRows && emptyFile && slices.Contains(requiredTables["core"], strings.ToLower(t.Table)) {
 			l.note("%s: table %s has no rows; if it should have some, fetch its file again", t.Database, t.Table)
 		}
 	}
-	if s.converted != nil { // its first load has checked it
+	if planned.converted != nil { // its first load has checked it
 		return d, nil
 	}
 
 	var err error
-	d.SchemaVersion, err = schemaVersion(s, meta, want)
+	d.SchemaVersion, err = schemaVersion(planned, meta, want)
 	if err != nil {
 		return d, err
 	}
@@ -89,19 +89,19 @@ const genomesBehind = 53
 
 // schemaVersion returns the schema version from the meta table, or 0. It must match the release in the folder name, or
 // else the selected release.
-func schemaVersion(s plannedDump, meta map[string][]string, want selection) (int, error) {
+func schemaVersion(planned plannedDump, meta map[string][]string, want selection) (int, error) {
 	versions := meta[metaVersion]
 	if len(versions) == 0 {
 		return 0, nil
 	}
-	name := s.entry.Name
+	name := planned.entry.Name
 	n, err := strconv.Atoi(strings.TrimSpace(versions[0]))
 	if err != nil {
 		return 0, fmt.Errorf("%s: meta schema_version is %q, and should be a number such as 115", name, versions[0])
 	}
-	if named := cmp.Or(s.release, want.release); named != 0 && named != n && named+genomesBehind != n {
+	if named := cmp.Or(planned.release, want.release); named != 0 && named != n && named+genomesBehind != n {
 		return 0, fmt.Errorf("%s: meta schema_version is %d, expected release %d: the folder %s holds another "+
-			"release's dump", name, n, named, s.dir)
+			"release's dump", name, n, named, planned.dir)
 	}
 	return n, nil
 }

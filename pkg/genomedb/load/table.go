@@ -214,12 +214,12 @@ func (b *builder) finish(ctx context.Context) error {
 		err := b.sorter.Each(func(key, record []byte) error {
 			if bytes.Equal(key, last) {
 				primary, _ := b.table.PrimaryKey()
-				x := index{parts: []btree.Part{{Column: b.rowid}}, unique: true, numbers: true}
+				idx := index{parts: []btree.Part{{Column: b.rowid}}, unique: true, numbers: true}
 				id := dump.Value{Kind: dump.IsInt, Int: btree.Rowid(key)}
 				if b.dna != nil {
 					id.Int = genomedb.DNAOwner(id.Int)
 				}
-				return &duplicate{primary, btree.AppendKey(nil, &id, false), x}
+				return &duplicate{primary, btree.AppendKey(nil, &id, false), idx}
 			}
 			last = append(last[:0], key...)
 			return b.tree.Add(btree.Rowid(key), record)
@@ -240,17 +240,17 @@ func (b *builder) finish(ctx context.Context) error {
 	b.state.Objects = append(b.state.Objects, object{"table", b.state.Database + "." + b.table.Name, root, create})
 
 	for i := range b.indexes {
-		x := &b.indexes[i]
+		idx := &b.indexes[i]
 		b.l.reportStep("indexing")
-		root, err := x.entries.Build(b.l.partial.file)
+		root, err := idx.entries.Build(b.l.partial.file)
 		var d *btree.Duplicate
 		if errors.As(err, &d) {
-			return &duplicate{x.key, d.Key, *x}
+			return &duplicate{idx.key, d.Key, *idx}
 		}
-		if err := errors.Join(err, x.entries.Close(), ctx.Err()); err != nil {
+		if err := errors.Join(err, idx.entries.Close(), ctx.Err()); err != nil {
 			return err
 		}
-		b.state.Objects = append(b.state.Objects, object{"index", x.name, root, x.sql})
+		b.state.Objects = append(b.state.Objects, object{"index", idx.name, root, idx.sql})
 	}
 
 	b.l.reportStep("")
@@ -263,8 +263,8 @@ func (b *builder) close() error {
 	if b.sorter != nil {
 		errs = append(errs, b.sorter.Close())
 	}
-	for _, x := range b.indexes {
-		errs = append(errs, x.entries.Close())
+	for _, idx := range b.indexes {
+		errs = append(errs, idx.entries.Close())
 	}
 	return errors.Join(errs...)
 }

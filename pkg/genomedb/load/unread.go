@@ -95,9 +95,9 @@ func (l *loader) leavesOut(kind, table string) bool {
 
 // marksOfSkipped returns an empty table for each track of a schema that the load leaves out. Without that mark, a
 // reader would take the species for one that has no such features.
-func (l *loader) marksOfSkipped(s dumpFolder, schema []dump.Table) (marks []plannedTable) {
+func (l *loader) marksOfSkipped(d dumpFolder, schema []dump.Table) (marks []plannedTable) {
 	for _, t := range schema {
-		if !l.omitted.hasTrack(s.entry.Kind, t.Name) {
+		if !l.omitted.hasTrack(d.entry.Kind, t.Name) {
 			continue
 		}
 
@@ -105,7 +105,7 @@ func (l *loader) marksOfSkipped(s dumpFolder, schema []dump.Table) (marks []plan
 			Name:    loadlog.SkippedPrefix + strings.ToLower(t.Name),
 			Columns: []dump.Column{{Name: "unused", Type: "int"}},
 		}}
-		mark.fingerprint = tableHash(s, mark)
+		mark.fingerprint = tableHash(d, mark)
 		marks = append(marks, mark)
 	}
 	return marks

@@ -48,10 +48,10 @@ func New[K comparable](limit int64) *LRU[K] {
 }
 
 // Lookup returns the cached value for key.
-func (m *LRU[K]) Lookup(key K) (data any, ok bool) {
-	m.mu.RLock()
-	e := m.entries[key]
-	m.mu.RUnlock()
+func (lru *LRU[K]) Lookup(key K) (data any, ok bool) {
+	lru.mu.RLock()
+	e := lru.entries[key]
+	lru.mu.RUnlock()
 
 	if e == nil {
 		return nil, false
@@ -64,10 +64,10 @@ func (m *LRU[K]) Lookup(key K) (data any, ok bool) {
 
 // Get returns the value for key. On a miss it calls read, which returns the value and its approximate size in bytes.
 // Concurrent misses of one key share one call. If read panics, the error is a [*collapse.PanicError].
-func (m *LRU[K]) Get(ctx context.Context, key K, read func(context.Context) (data any, size int64, err error)) (any,
+func (lru *LRU[K]) Get(ctx context.Context, key K, read func(context.Context) (data any, size int64, err error)) (any,
 	error) {
 	for {
-		data, ok := m.Lookup(key)
+		data, ok := lru.Lookup(key)
 		if ok {
 			return data, nil
 		}
@@ -75,12 +75,12 @@ func (m *LRU[K]) Get(ctx context.Context, key K, read func(context.Context) (dat
 			return nil, context.Cause(ctx)
 		}
 
-		l, first := m.join(key)
+		l, first := lru.join(key)
 		if l == nil { // another caller has just stored it
 			continue
 		}
 		if first {
-			m.run(ctx, key, l, read)
+			lru.run(ctx, key, l, read)
 			return l.data, l.err
 		}
 
@@ -96,36 +96,36 @@ func (m *LRU[K]) Get(ctx context.Context, key K, read func(context.Context) (dat
 }
 
 // join returns the load of key, and whether the caller must run it. It returns nil if key is cached.
-func (m *LRU[K]) join(key K) (l *load, first bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+func (lru *LRU[K]) join(key K) (l *load, first bool) {
+	lru.mu.Lock()
+	defer lru.mu.Unlock()
 
-	if m.entries[key] != nil {
+	if lru.entries[key] != nil {
 		return nil, false
 	}
-	if running := m.loading[key]; running != nil {
+	if running := lru.loading[key]; running != nil {
 		return running, false
 	}
 
-	if m.loading == nil {
-		m.loading = map[K]*load{}
+	if lru.loading == nil {
+		lru.loading = map[K]*load{}
 	}
 	l = &load{done: make(chan struct{})}
-	m.loading[key] = l
+	lru.loading[key] = l
 	return l, true
 }
 
 // run calls read, stores its value and wakes the callers that wait for it.
-func (m *LRU[K]) run(ctx context.Context, key K, l *load, read func(context.Context) (any, int64, error)) {
+func (lru *LRU[K]) run(ctx context.Context, key K, l *load, read func(context.Context) (any, int64, error)) {
 	l.abandoned = true // stays if read ends the goroutine
 	defer func() {
 		if p := recover(); p != nil {
 			l.err, l.abandoned = &collapse.PanicError{Value: p, Stack: debug.Stack()}, false
 		}
 
-		m.mu.Lock()
-		delete(m.loading, key)
-		m.mu.Unlock()
+		lru.mu.Lock()
+		delete(lru.loading, key)
+		lru.mu.Unlock()
 		close(l.done)
 	}()
 
@@ -133,7 +133,7 @@ func (m *LRU[K]) run(ctx context.Context, key K, l *load, read func(context.Cont
 	l.err, l.abandoned = err, err != nil && ctx.Err() != nil
 	if err == nil {
 		l.data = data
-		m.Add(key, data, size)
+		lru.Add(key, data, size)
 	}
 }
 
@@ -144,70 +144,70 @@ func overhead[K comparable]() int64 {
 }
 
 // Add stores a value of about size bytes, unless key has one.
-func (m *LRU[K]) Add(key K, data any, size int64) {
-	e := &entry{data: data, size: size + overhead[K](), owner: &m.queue, forget: func() { m.forget(key) }}
+func (lru *LRU[K]) Add(key K, data any, size int64) {
+	e := &entry{data: data, size: size + overhead[K](), owner: &lru.queue, forget: func() { lru.forget(key) }}
 
 	shared.mu.Lock()
 	defer shared.mu.Unlock()
 
-	_, cached := m.Lookup(key)
-	tooLarge := e.size > shared.limit || (m.limited && e.size > m.limit)
+	_, cached := lru.Lookup(key)
+	tooLarge := e.size > shared.limit || (lru.limited && e.size > lru.limit)
 	if cached || tooLarge {
 		return
 	}
 
-	if m.limited {
-		shared.shrink(&m.queue, m.limit-e.size)
+	if lru.limited {
+		shared.shrink(&lru.queue, lru.limit-e.size)
 	}
 	shared.shrink(&shared.queue, shared.limit-e.size)
 	shared.add(e)
 
-	m.mu.Lock()
-	defer m.mu.Unlock()
+	lru.mu.Lock()
+	defer lru.mu.Unlock()
 
-	if m.entries == nil {
-		m.entries = map[K]*entry{}
+	if lru.entries == nil {
+		lru.entries = map[K]*entry{}
 	}
-	m.entries[key] = e
-	m.peak = max(m.peak, len(m.entries))
+	lru.entries[key] = e
+	lru.peak = max(lru.peak, len(lru.entries))
 }
 
 // forget removes the key of an evicted entry.
-func (m *LRU[K]) forget(key K) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+func (lru *LRU[K]) forget(key K) {
+	lru.mu.Lock()
+	defer lru.mu.Unlock()
 
-	delete(m.entries, key)
+	delete(lru.entries, key)
 
 	// A map never returns its memory.
-	if len(m.entries) <= m.peak/4 {
-		smaller := make(map[K]*entry, len(m.entries))
-		maps.Copy(smaller, m.entries)
-		m.entries, m.peak = smaller, len(smaller)
+	if len(lru.entries) <= lru.peak/4 {
+		smaller := make(map[K]*entry, len(lru.entries))
+		maps.Copy(smaller, lru.entries)
+		lru.entries, lru.peak = smaller, len(smaller)
 	}
 }
 
 // Clear removes all entries.
-func (m *LRU[K]) Clear() {
+func (lru *LRU[K]) Clear() {
 	shared.mu.Lock()
 	defer shared.mu.Unlock()
 
-	shared.shrink(&m.queue, 0)
+	shared.shrink(&lru.queue, 0)
 }
 
 // DeleteFunc removes the entries whose keys match.
-func (m *LRU[K]) DeleteFunc(matches func(K) bool) {
+func (lru *LRU[K]) DeleteFunc(matches func(K) bool) {
 	shared.mu.Lock()
 	defer shared.mu.Unlock()
 
 	var doomed []*entry
-	m.mu.RLock()
-	for key, e := range m.entries {
+	lru.mu.RLock()
+	for key, e := range lru.entries {
 		if matches(key) {
 			doomed = append(doomed, e)
 		}
 	}
-	m.mu.RUnlock()
+	lru.mu.RUnlock()
 
 	for _, e := range doomed {
 		shared.evict(e)

@@ -19,17 +19,17 @@ type Reader struct {
 // Open returns a reader for a variation database. a is the assembly of the species' core database.
 func Open(ctx context.Context, db *genomedb.Database, a *assembly.Assembly) (*Reader, error) {
 	type factsKey struct{}
-	f, err := genomedb.Cached(ctx, db, factsKey{}, func(ctx context.Context) (*lookupTables, int64, error) {
-		f, err := readLookupTables(ctx, db)
+	tables, err := genomedb.Cached(ctx, db, factsKey{}, func(ctx context.Context) (*lookupTables, int64, error) {
+		tables, err := readLookupTables(ctx, db)
 		if err != nil {
 			return nil, 0, err
 		}
-		return f, f.size(), nil
+		return tables, tables.size(), nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	return &Reader{db, a, f}, nil
+	return &Reader{db, a, tables}, nil
 }
 
 // Cache holds nothing, because each database keeps its own lookup tables.
@@ -53,19 +53,19 @@ type lookupTables struct {
 	submitters map[string]string
 }
 
-// size returns the approximate bytes that f takes in memory.
-func (f *lookupTables) size() int64 {
+// size returns the approximate bytes that the tables take in memory.
+func (tables *lookupTables) size() int64 {
 	const rowSize = 128
-	return rowSize * int64(len(f.codes)+len(f.classes)+len(f.sources)+len(f.submitters))
+	return rowSize * int64(len(tables.codes)+len(tables.classes)+len(tables.sources)+len(tables.submitters))
 }
 
 func readLookupTables(ctx context.Context, db *genomedb.Database) (*lookupTables, error) {
-	f := &lookupTables{submitters: map[string]string{}}
+	tables := &lookupTables{submitters: map[string]string{}}
 	var err error
-	if f.codes, err = names(ctx, db, "SELECT attrib_type_id, code FROM {attrib_type}"); err != nil {
+	if tables.codes, err = names(ctx, db, "SELECT attrib_type_id, code FROM {attrib_type}"); err != nil {
 		return nil, err
 	}
-	if f.sources, err = names(ctx, db, "SELECT source_id, name FROM {source}"); err != nil {
+	if tables.sources, err = names(ctx, db, "SELECT source_id, name FROM {source}"); err != nil {
 		return nil, err
 	}
 	classes, err := names(ctx, db,
@@ -74,18 +74,18 @@ func readLookupTables(ctx context.Context, db *genomedb.Database) (*lookupTables
 	if err != nil {
 		return nil, err
 	}
-	f.classes = map[string]int64{}
+	tables.classes = map[string]int64{}
 	for id, name := range classes {
-		f.classes[name] = id
+		tables.classes[name] = id
 	}
 	if !db.HasTable("submitter") {
-		return f, nil
+		return tables, nil
 	}
 	submitters, err := names(ctx, db, "SELECT submitter_id, COALESCE(description, '') FROM {submitter}")
 	for id, name := range submitters {
-		f.submitters[strconv.FormatInt(id, 10)] = name
+		tables.submitters[strconv.FormatInt(id, 10)] = name
 	}
-	return f, err
+	return tables, err
 }
 
 // names reads a lookup table into a map from ID to name.
@@ -101,20 +101,20 @@ func names(ctx context.Context, db *genomedb.Database, query string) (map[int64]
 }
 
 // submitterNames resolves a comma-separated list of submitter IDs to names.
-func (f *lookupTables) submitterNames(list string) (names []string) {
+func (tables *lookupTables) submitterNames(list string) (names []string) {
 	for id := range strings.SplitSeq(list, ",") {
-		names = append(names, f.submitters[id])
+		names = append(names, tables.submitters[id])
 	}
 	return names
 }
 
 // classFilter returns the SQL condition that selects the classes. Early releases have no classes.
-func (f *lookupTables) classFilter(c Classes) (condition string, args []any) {
-	if len(f.classes) == 0 {
+func (tables *lookupTables) classFilter(c Classes) (condition string, args []any) {
+	if len(tables.classes) == 0 {
 		return "", nil
 	}
 	for name, wanted := range map[string]bool{"trait": c.Trait, "tumour": c.Tumour, "non_specified": c.NonSpecified} {
-		if id, ok := f.classes[name]; wanted && ok {
+		if id, ok := tables.classes[name]; wanted && ok {
 			args = append(args, id)
 		}
 	}

@@ -56,8 +56,8 @@ func (r *Reader) Naming(ctx context.Context, gene string, wanted Classes) ([]*An
 	return found.newestFirst(ctx)
 }
 
-func (f *lookupTables) code(name string) (int64, bool) {
-	for id, code := range f.codes {
+func (tables *lookupTables) code(name string) (int64, bool) {
+	for id, code := range tables.codes {
 		if code == name {
 			return id, true
 		}

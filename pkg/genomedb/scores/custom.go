@@ -54,29 +54,29 @@ func (c CommandLine) Custom(ctx context.Context, argument string) *Source {
 		return nil
 	}
 
-	k, problems := parseTrack(argument)
-	k.wholeLists = c.MultiAllelic
-	k.addsFilter = k.format == "vcf" && k.fields != nil && !c.SuppressFilter && !slices.Contains(k.fields, "FILTER")
+	tr, problems := parseTrack(argument)
+	tr.wholeLists = c.MultiAllelic
+	tr.addsFilter = tr.format == "vcf" && tr.fields != nil && !c.SuppressFilter && !slices.Contains(tr.fields, "FILTER")
 
-	label := strings.TrimSpace("--custom " + k.name)
+	label := strings.TrimSpace("--custom " + tr.name)
 	warn := func(problem error) { c.Warn("%s: %v", label, problem) }
 	for _, problem := range problems {
 		warn(problem)
 	}
 
-	s, err := k.open()
+	s, err := tr.open()
 	if err != nil {
 		c.Warn("%s: its fields are missing: %v", label, err)
 		return nil
 	}
 
 	if !s.Fits(c.Species, c.Assembly) {
-		warn(fmt.Errorf("%s seems to be for %s, and the genome is %s. It is read all the same", k.file, s.Assembly,
+		warn(fmt.Errorf("%s seems to be for %s, and the genome is %s. It is read all the same", tr.file, s.Assembly,
 			c.Assembly))
 	}
 	s.Assembly, s.byAccessions = "", false
 
-	for _, problem := range k.inspect(ctx, s.tables[0], c.HasGenesOf) {
+	for _, problem := range tr.inspect(ctx, s.tables[0], c.HasGenesOf) {
 		warn(problem)
 	}
 	return s
@@ -90,7 +90,7 @@ var errBigWig = errors.New("bigWig is not read. Convert it with bigWigToBedGraph
 func isRemote(argument string) bool { return strings.Contains(argument, "://") }
 
 // parseTrack reads the argument of --custom. problems lists the options that it leaves out.
-func parseTrack(argument string) (k *track, problems []error) {
+func parseTrack(argument string) (tr *track, problems []error) {
 	words := strings.Split(argument, ",")
 	if !strings.Contains(argument, "=") {
 		keys := []string{"file", "short_name", "format", "type", "coords", "fields"}
@@ -103,31 +103,31 @@ func parseTrack(argument string) (k *track, problems []error) {
 		}
 	}
 
-	k = &track{kind: "overlap", distance: math.Inf(1), records: 50}
+	tr = &track{kind: "overlap", distance: math.Inf(1), records: 50}
 	for _, word := range words {
 		key, value, hasKey := strings.Cut(word, "=")
-		if err := k.set(strings.TrimSpace(key), strings.TrimSpace(value)); err != nil {
+		if err := tr.set(strings.TrimSpace(key), strings.TrimSpace(value)); err != nil {
 			problems = append(problems, fmt.Errorf("%s is ignored: %w", word, err))
 		} else if !hasKey && word != "" {
 			problems = append(problems, fmt.Errorf("%s is ignored: write KEY=VALUE, and %% between fields", word))
 		}
 	}
 
-	if k.promoters {
-		k.name = cmp.Or(k.name, "GENCODE_PROMOTER")
-		k.fields = []string{"type", "feature_id", "associated_gene"}
+	if tr.promoters {
+		tr.name = cmp.Or(tr.name, "GENCODE_PROMOTER")
+		tr.fields = []string{"type", "feature_id", "associated_gene"}
 	}
-	if k.name == "" && k.file != "" {
-		k.name = filepath.Base(k.file)
+	if tr.name == "" && tr.file != "" {
+		tr.name = filepath.Base(tr.file)
 	}
-	return k, problems
+	return tr, problems
 }
 
 // set reads an option. An empty value leaves the default.
-func (k *track) set(key, value string) error {
-	texts := map[string]*string{"file": &k.file, "short_name": &k.name}
-	switches := map[string]*bool{"coords": &k.coords, "reciprocal": &k.reciprocal, "same_type": &k.sameType}
-	numbers := map[string]*float64{"overlap_cutoff": &k.cutoff, "distance": &k.distance, "num_records": &k.records}
+func (tr *track) set(key, value string) error {
+	texts := map[string]*string{"file": &tr.file, "short_name": &tr.name}
+	switches := map[string]*bool{"coords": &tr.coords, "reciprocal": &tr.reciprocal, "same_type": &tr.sameType}
+	numbers := map[string]*float64{"overlap_cutoff": &tr.cutoff, "distance": &tr.distance, "num_records": &tr.records}
 
 	switch {
 	case value == "", key == "summary_stats" && value == "none", key == "gff_type" && value == "transcript":
@@ -135,15 +135,15 @@ func (k *track) set(key, value string) error {
 	case texts[key] != nil:
 		*texts[key] = value
 	case key == "format":
-		k.format = strings.ToLower(value)
+		tr.format = strings.ToLower(value)
 	case key == "type":
-		k.kind = strings.ToLower(value)
+		tr.kind = strings.ToLower(value)
 	case key == "fields":
-		k.fields = lists.AppendNew(nil, strings.FieldsFunc(value, func(r rune) bool { return r == '%' })...)
+		tr.fields = lists.AppendNew(nil, strings.FieldsFunc(value, func(r rune) bool { return r == '%' })...)
 	case key == "gff_type" && value == "gencode_promoter":
-		k.promoters = true
+		tr.promoters = true
 	case key == "num_records" && value == "all":
-		k.records = math.Inf(1)
+		tr.records = math.Inf(1)
 
 	case switches[key] != nil:
 		if value != "0" && value != "1" {
@@ -169,31 +169,31 @@ func (k *track) set(key, value string) error {
 const anyChromosome = "###CHR###"
 
 // open returns the source that reads the track.
-func (k *track) open() (*Source, error) {
+func (tr *track) open() (*Source, error) {
 	switch {
-	case k.file == "":
+	case tr.file == "":
 		return nil, errors.New("no file is named. Write file=FILE")
-	case k.format == "bigwig":
+	case tr.format == "bigwig":
 		return nil, fmt.Errorf("%w, and write format=bed and type=overlap", errBigWig)
-	case !slices.Contains([]string{"vcf", "bed", "gff", "gtf"}, k.format):
-		return nil, fmt.Errorf("the format is %q. Write vcf, bed, gff or gtf", k.format)
-	case !slices.Contains([]string{"overlap", "exact", "within", "surrounding"}, k.kind):
-		return nil, fmt.Errorf("the type is %q. Write overlap, exact, within or surrounding", k.kind)
+	case !slices.Contains([]string{"vcf", "bed", "gff", "gtf"}, tr.format):
+		return nil, fmt.Errorf("the format is %q. Write vcf, bed, gff or gtf", tr.format)
+	case !slices.Contains([]string{"overlap", "exact", "within", "surrounding"}, tr.kind):
+		return nil, fmt.Errorf("the type is %q. Write overlap, exact, within or surrounding", tr.kind)
 	}
 
-	one := settings{name: "custom:" + k.name, match: byCover, rows: allRows, track: k, object: setting{text: k.name}}
-	if k.format == "vcf" {
+	one := settings{name: "custom:" + tr.name, match: byCover, rows: allRows, track: tr, object: setting{text: tr.name}}
+	if tr.format == "vcf" {
 		one.cells = map[string]cell{"ref": {column: setting{text: "4"}}, "alt": {column: setting{text: "5"}}}
 	}
 
-	one.values = []value{{csq: k.name}}
-	for _, field := range k.fields {
-		one.values = append(one.values, value{Output: Output{Name: field}, csq: k.name + "_" + field})
+	one.values = []value{{csq: tr.name}}
+	for _, field := range tr.fields {
+		one.values = append(one.values, value{Output: Output{Name: field}, csq: tr.name + "_" + field})
 	}
 
-	files := filesByChromosome(one, k.file)
+	files := filesByChromosome(one, tr.file)
 	if files == nil {
-		files = []string{k.file}
+		files = []string{tr.file}
 	}
 
 	s, err := openFiles(one, files...)
@@ -203,9 +203,9 @@ func (k *track) open() (*Source, error) {
 
 	for _, t := range s.tables {
 		isVCF := t.Columns().VCF || slices.Contains(t.names, "INFO")
-		if isVCF != (k.format == "vcf") {
+		if isVCF != (tr.format == "vcf") {
 			Close([]*Source{s})
-			return nil, fmt.Errorf("%s is not of the format %s. Name its own format", t.name, k.format)
+			return nil, fmt.Errorf("%s is not of the format %s. Name its own format", t.name, tr.format)
 		}
 	}
 	return s, nil
@@ -266,14 +266,14 @@ var errEnough = errors.New("enough rows")
 var declaredField = regexp.MustCompile(`^##INFO=<ID=([^,>]+)`)
 
 // inspect reads the header and the first records of a table. It returns what the table cannot give.
-func (k *track) inspect(ctx context.Context, t *table, hasGenesOf func(file string) bool) (problems []error) {
-	lacking := slices.Clone(k.fields)
+func (tr *track) inspect(ctx context.Context, t *table, hasGenesOf func(file string) bool) (problems []error) {
+	lacking := slices.Clone(tr.fields)
 	found := func(has func(field string) bool) { lacking = slices.DeleteFunc(lacking, has) }
-	found(func(field string) bool { return field == overlapField || k.promoters })
+	found(func(field string) bool { return field == overlapField || tr.promoters })
 
 	header, err := t.Header()
 	for _, line := range header {
-		k.wholeLists = k.wholeLists || line == "##source=ClinVar"
+		tr.wholeLists = tr.wholeLists || line == "##source=ClinVar"
 		if m := declaredField.FindStringSubmatch(line); m != nil {
 			found(func(field string) bool { return field == m[1] })
 		}
@@ -283,10 +283,10 @@ func (k *track) inspect(ctx context.Context, t *table, hasGenesOf func(file stri
 	var hasGenes bool
 	look := func(line []byte) error {
 		r := t.row(line)
-		found(func(field string) bool { return k.field(&r, field, false) != "" })
+		found(func(field string) bool { return tr.field(&r, field, false) != "" })
 
 		isPart := at(r.cells, gffType) == "exon" || at(r.cells, gffType) == "CDS"
-		hasGenes = hasGenes || (k.isGFF() && isPart)
+		hasGenes = hasGenes || (tr.isGFF() && isPart)
 
 		records++
 		if records == inspected {
@@ -307,7 +307,7 @@ func (k *track) inspect(ctx context.Context, t *table, hasGenesOf func(file stri
 		problems = append(problems, fmt.Errorf("%s has no field %s, neither in its header nor in its first %d records",
 			t.name, strings.Join(lacking, " or "), inspected))
 	}
-	if hasGenes && !k.promoters && !hasGenesOf(t.name) {
+	if hasGenes && !tr.promoters && !hasGenesOf(t.name) {
 		problems = append(problems, fmt.Errorf("the transcripts of %s are reported by overlap, and get no consequences. "+
 			"Only the genes of --db get them", t.name))
 	}

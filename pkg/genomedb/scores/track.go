@@ -51,10 +51,10 @@ const (
 // overlapField is the field that has the percentage of the overlap.
 const overlapField = "PC"
 
-func (k *track) isGFF() bool { return k.format == "gff" || k.format == "gtf" }
+func (tr *track) isGFF() bool { return tr.format == "gff" || tr.format == "gtf" }
 
 // find returns the records of a table for a variant. q has the leftmost form of given.
-func (k *track) find(ctx context.Context, t *table, sequence string, given effect.Variant, q Query) ([]Row, error) {
+func (tr *track) find(ctx context.Context, t *table, sequence string, given effect.Variant, q Query) ([]Row, error) {
 	var rows []Row
 	add := func(a *Annotation) error {
 		if merged := mergeCOSMIC(rows, a); merged {
@@ -62,7 +62,7 @@ func (k *track) find(ctx context.Context, t *table, sequence string, given effec
 		}
 
 		switch {
-		case float64(len(rows)) >= k.records:
+		case float64(len(rows)) >= tr.records:
 			rows = append(rows, Row{annotation: &Annotation{Name: "..."}})
 			return errEnough
 		case len(rows) == MaxRows:
@@ -74,20 +74,20 @@ func (k *track) find(ctx context.Context, t *table, sequence string, given effec
 	}
 
 	var err error
-	if k.format == "vcf" && k.kind == "exact" && given.Kind == effect.Small {
+	if tr.format == "vcf" && tr.kind == "exact" && given.Kind == effect.Small {
 		var same []Row
 		same, err = t.withAllele(ctx, sequence, changeOf(given, q))
 		for i := 0; i < len(same) && err == nil; i++ {
-			err = add(k.describe(&same[i], true, ""))
+			err = add(tr.describe(&same[i], true, ""))
 		}
 	} else {
 		err = t.Each(ctx, sequence, given.Start-1, given.End+1, func(line []byte) error {
 			r := t.row(line)
-			percentage, fits := k.overlap(&r, given)
+			percentage, fits := tr.overlap(&r, given)
 			if !fits {
 				return nil
 			}
-			return add(k.describe(&r, false, percentage))
+			return add(tr.describe(&r, false, percentage))
 		})
 	}
 
@@ -114,24 +114,24 @@ func mergeCOSMIC(rows []Row, a *Annotation) bool {
 }
 
 // overlap reports whether a record lies as the options demand, and returns the percentage of the overlap.
-func (k *track) overlap(r *Row, v effect.Variant) (percentage string, fits bool) {
-	record := k.interval(r)
-	isVCF := k.format == "vcf"
+func (tr *track) overlap(r *Row, v effect.Variant) (percentage string, fits bool) {
+	record := tr.interval(r)
+	isVCF := tr.format == "vcf"
 
-	needsType := k.sameType || (k.kind == "exact" && v.Kind == effect.Breakpoint)
+	needsType := tr.sameType || (tr.kind == "exact" && v.Kind == effect.Breakpoint)
 	switch {
 	case isVCF && needsType && r.kind() != kindOf(v):
 		return "", false
-	case k.promoters && at(r.cells, gffType) != "promoter_window":
+	case tr.promoters && at(r.cells, gffType) != "promoter_window":
 		return "", false
-	case k.kind == "exact":
+	case tr.kind == "exact":
 		return "100", record == v.Range
 	case record.Start > v.End+1:
 		return "", false
 	}
 
 	// Between two small variants, the base before an indel counts, and no limit does.
-	isSmall := isVCF && k.kind == "overlap" && v.Kind == effect.Small && !r.isSymbolic()
+	isSmall := isVCF && tr.kind == "overlap" && v.Kind == effect.Small && !r.isSymbolic()
 	if isSmall {
 		record.Start = r.number(vcfPOS)
 		record.End = record.Start + len(at(r.cells, vcfREF)) - 1
@@ -140,7 +140,7 @@ func (k *track) overlap(r *Row, v effect.Variant) (percentage string, fits bool)
 	start, end := min(v.Start, v.End), max(v.Start, v.End) // an insertion counts as its two flanking bases
 	shared := float64(min(end, record.End) - max(start, record.Start) + 1)
 	covered := 100 * shared / float64(end-start+1)
-	if k.reciprocal && !isSmall && record.End >= record.Start {
+	if tr.reciprocal && !isSmall && record.End >= record.Start {
 		covered = min(covered, 100*shared/float64(record.End-record.Start+1))
 	}
 	distance := max(start-record.Start, record.Start-start, end-record.End, record.End-end)
@@ -148,22 +148,22 @@ func (k *track) overlap(r *Row, v effect.Variant) (percentage string, fits bool)
 	switch {
 	case record.End < start || record.Start > end:
 		return "", false
-	case k.kind == "within" && (record.Start < start || record.End > end):
+	case tr.kind == "within" && (record.Start < start || record.End > end):
 		return "", false
-	case k.kind == "surrounding" && (record.Start > start || record.End < end):
+	case tr.kind == "surrounding" && (record.Start > start || record.End < end):
 		return "", false
-	case !isSmall && (covered < k.cutoff || float64(distance) > k.distance):
+	case !isSmall && (covered < tr.cutoff || float64(distance) > tr.distance):
 		return "", false
 	}
 	return strconv.FormatFloat(covered, 'f', 3, 64), true
 }
 
 // interval returns the bases of a record. Those of a VCF record do not include the base before an indel.
-func (k *track) interval(r *Row) effect.Range {
+func (tr *track) interval(r *Row) effect.Range {
 	switch {
-	case k.format == "bed":
+	case tr.format == "bed":
 		return effect.Range{Start: r.number(bedStart) + 1, End: r.number(bedEnd)}
-	case k.isGFF():
+	case tr.isGFF():
 		return effect.Range{Start: r.number(gffStart), End: r.number(gffEnd)}
 	}
 
@@ -240,17 +240,17 @@ func kindOf(v effect.Variant) effect.Kind {
 }
 
 // describe returns the name and the fields of a record. ofAllele means that the row has the variant's allele.
-func (k *track) describe(r *Row, ofAllele bool, percentage string) *Annotation {
-	a := &Annotation{Name: k.nameOf(r), OfAllele: ofAllele}
+func (tr *track) describe(r *Row, ofAllele bool, percentage string) *Annotation {
+	a := &Annotation{Name: tr.nameOf(r), OfAllele: ofAllele}
 
-	fields := k.fields
-	if k.addsFilter {
+	fields := tr.fields
+	if tr.addsFilter {
 		fields = append(slices.Clip(fields), "FILTER")
 	}
 	for _, field := range fields {
 		text := percentage
 		if field != overlapField {
-			text = k.field(r, field, ofAllele)
+			text = tr.field(r, field, ofAllele)
 		}
 		if text != "" {
 			a.Fields = append(a.Fields, Value{Output{Name: field}, strings.Clone(text)}) // a line can be very long
@@ -260,11 +260,11 @@ func (k *track) describe(r *Row, ofAllele bool, percentage string) *Annotation {
 }
 
 // nameOf returns a record's ID, or else its interval.
-func (k *track) nameOf(r *Row) string {
+func (tr *track) nameOf(r *Row) string {
 	var name string
 	sequence := at(r.cells, 1)
 
-	switch k.format {
+	switch tr.format {
 	case "vcf":
 		name, _, _ = strings.Cut(at(r.cells, vcfID), ";")
 	case "bed":
@@ -276,32 +276,32 @@ func (k *track) nameOf(r *Row) string {
 		name = cmp.Or(r.attribute("exon_id"), r.attribute("transcript_id"), r.attribute("gene_id"))
 	}
 
-	if k.coords || k.promoters || name == "" || name == "." {
-		record := k.interval(r)
+	if tr.coords || tr.promoters || name == "" || name == "." {
+		record := tr.interval(r)
 		return fmt.Sprintf("%s:%d-%d", sequence, record.Start, record.End)
 	}
 	return strings.Clone(name)
 }
 
 // field returns the value of a record's field, or "".
-func (k *track) field(r *Row, name string, ofAllele bool) string {
+func (tr *track) field(r *Row, name string, ofAllele bool) string {
 	switch {
-	case k.format == "bed":
+	case tr.format == "bed":
 		return ""
-	case k.promoters && name == "feature_id":
+	case tr.promoters && name == "feature_id":
 		return r.attribute("ID")
-	case k.promoters && name == "associated_gene":
+	case tr.promoters && name == "associated_gene":
 		return cmp.Or(r.attribute("gene_id"), ".")
-	case k.isGFF() && name == "type":
+	case tr.isGFF() && name == "type":
 		return at(r.cells, gffType)
-	case k.isGFF():
+	case tr.isGFF():
 		return r.attribute(name)
 	case name == "FILTER":
 		return at(r.cells, vcfFILTER)
 	}
 
 	text := r.info(name)
-	if k.wholeLists || !strings.Contains(text, ",") {
+	if tr.wholeLists || !strings.Contains(text, ",") {
 		return text
 	}
 

@@ -92,8 +92,8 @@ func (r *Row) entries() int {
 }
 
 // matches returns the matches of a cell's pattern.
-func (r *Row) matches(c placed) [][]string {
-	found, ok := r.matched[c.regexp]
+func (r *Row) matches(p placed) [][]string {
+	found, ok := r.matched[p.regexp]
 	if ok {
 		return found
 	}
@@ -101,21 +101,21 @@ func (r *Row) matches(c placed) [][]string {
 	if r.matched == nil {
 		r.matched = map[*regexp.Regexp][][]string{}
 	}
-	found = c.regexp.FindAllStringSubmatch(c.text(r.cells), -1)
-	r.matched[c.regexp] = found
+	found = p.regexp.FindAllStringSubmatch(p.text(r.cells), -1)
+	r.matched[p.regexp] = found
 	return found
 }
 
 // text returns the cell's column, or the value of its key in that column.
-func (c placed) text(cells []string) string {
-	text := at(cells, c.at)
-	if c.withAt != 0 {
-		text += "/" + at(cells, c.withAt)
+func (p placed) text(cells []string) string {
+	text := at(cells, p.at)
+	if p.withAt != 0 {
+		text += "/" + at(cells, p.withAt)
 	}
-	if c.key == "" {
+	if p.key == "" {
 		return text
 	}
-	_, after, ok := strings.Cut(";"+text, ";"+c.key+"=")
+	_, after, ok := strings.Cut(";"+text, ";"+p.key+"=")
 	if !ok {
 		return ""
 	}
@@ -124,27 +124,27 @@ func (c placed) text(cells []string) string {
 }
 
 // pick returns the cell's value for the row's allele, or the configured part of an entry.
-func (r *Row) pick(c placed, entry int) string {
-	if c.regexp != nil {
-		found := r.matches(c)
+func (r *Row) pick(p placed, entry int) string {
+	if p.regexp != nil {
+		found := r.matches(p)
 		if entry >= len(found) {
 			return ""
 		}
 		return found[entry][1]
 	}
 
-	text := c.text(r.cells)
-	if c.part == 0 {
+	text := p.text(r.cells)
+	if p.part == 0 {
 		if list := strings.Split(text, ","); r.alts > 1 && len(list) == r.alts {
 			return list[r.alt]
 		}
 		return text
 	}
 	parts := strings.Split(item(text, ",", entry), "|")
-	if c.part > len(parts) {
+	if p.part > len(parts) {
 		return ""
 	}
-	return parts[c.part-1]
+	return parts[p.part-1]
 }
 
 // item returns item n of a list. A list of one item returns that item for any n.

@@ -84,20 +84,20 @@ func (c *cursor) count(size int) int {
 // readIndex parses a decompressed .tbi or .csi file.
 func readIndex(data []byte) (*index, error) {
 	c := &cursor{data: data}
-	x := &index{minShift: 14, depth: 5}
+	idx := &index{minShift: 14, depth: 5}
 	var count int
 	switch magic := string(c.take(4)); magic {
 	case "TBI\x01":
 		count = c.count(8)
-		x.header(c)
+		idx.header(c)
 	case "CSI\x01":
-		x.minShift, x.depth = c.int32(), c.int32()
-		validBins := x.minShift >= 1 && x.depth >= 1 && x.depth <= 9 && x.minShift+3*x.depth <= 60
+		idx.minShift, idx.depth = c.int32(), c.int32()
+		validBins := idx.minShift >= 1 && idx.depth >= 1 && idx.depth <= 9 && idx.minShift+3*idx.depth <= 60
 		if c.err == nil && !validBins {
-			return nil, fmt.Errorf("its bins have %d levels from 2^%d bases up", x.depth, x.minShift)
+			return nil, fmt.Errorf("its bins have %d levels from 2^%d bases up", idx.depth, idx.minShift)
 		}
 		header := &cursor{data: c.take(c.count(1))}
-		x.header(header)
+		idx.header(header)
 		if c.err == nil && header.err != nil {
 			return nil, errors.New("it is the index of a BAM or BCF file")
 		}
@@ -108,40 +108,40 @@ func readIndex(data []byte) (*index, error) {
 
 	csi := string(data[:3]) == "CSI"
 	for range count {
-		x.sequences = append(x.sequences, x.sequence(c, csi))
+		idx.sequences = append(idx.sequences, idx.sequence(c, csi))
 	}
 	if c.err != nil {
 		return nil, c.err
 	}
 
-	if len(x.names) != len(x.sequences) {
-		return nil, fmt.Errorf("it has %s and %s", words.Count(len(x.sequences), "sequence"),
-			words.Count(len(x.names), "name"))
+	if len(idx.names) != len(idx.sequences) {
+		return nil, fmt.Errorf("it has %s and %s", words.Count(len(idx.sequences), "sequence"),
+			words.Count(len(idx.names), "name"))
 	}
-	if x.Sequence < 1 || x.Start < 1 || x.End < 0 || x.Skip < 0 {
-		return nil, fmt.Errorf("its columns are %d, %d and %d, after %s", x.Sequence, x.Start, x.End,
-			words.Count(x.Skip, "line"))
+	if idx.Sequence < 1 || idx.Start < 1 || idx.End < 0 || idx.Skip < 0 {
+		return nil, fmt.Errorf("its columns are %d, %d and %d, after %s", idx.Sequence, idx.Start, idx.End,
+			words.Count(idx.Skip, "line"))
 	}
 
 	sum := sha256.Sum256(data)
-	x.version = hex.EncodeToString(sum[:8])
-	return x, nil
+	idx.version = hex.EncodeToString(sum[:8])
+	return idx, nil
 }
 
-func (x *index) header(c *cursor) {
+func (idx *index) header(c *cursor) {
 	format := c.int32()
-	x.FromZero, x.VCF = format&0x10000 != 0, format&0xFFFF == 2
-	x.Sequence = c.int32()
-	x.Start = c.int32()
-	x.End = c.int32()
-	x.Comment, x.Skip = byte(c.int32()), c.int32()
+	idx.FromZero, idx.VCF = format&0x10000 != 0, format&0xFFFF == 2
+	idx.Sequence = c.int32()
+	idx.Start = c.int32()
+	idx.End = c.int32()
+	idx.Comment, idx.Skip = byte(c.int32()), c.int32()
 	names := c.take(c.count(1))
 	if c.err == nil && len(names) > 0 {
-		x.names = strings.Split(strings.TrimSuffix(string(names), "\x00"), "\x00")
+		idx.names = strings.Split(strings.TrimSuffix(string(names), "\x00"), "\x00")
 	}
 }
 
-func (x *index) sequence(c *cursor, csi bool) sequence {
+func (idx *index) sequence(c *cursor, csi bool) sequence {
 	s := sequence{bins: map[uint32]bin{}}
 	for range c.count(8) {
 		number := uint32(c.int32())
@@ -154,11 +154,11 @@ func (x *index) sequence(c *cursor, csi bool) sequence {
 		for range n {
 			b.chunks = append(b.chunks, chunk{c.uint64(), c.uint64()})
 		}
-		if number >= x.bins(x.depth+1) { // a pseudo-bin with line counts
+		if number >= idx.bins(idx.depth+1) { // a pseudo-bin with line counts
 			continue
 		}
 		for _, k := range b.chunks {
-			x.last = max(x.last, k.to)
+			idx.last = max(idx.last, k.to)
 		}
 		s.bins[number] = b
 	}
@@ -173,27 +173,27 @@ func (x *index) sequence(c *cursor, csi bool) sequence {
 }
 
 // bins returns the total number of bins in the top levels of the tree.
-func (x *index) bins(levels int) uint32 { return uint32((uint64(1)<<(3*levels) - 1) / 7) }
+func (idx *index) bins(levels int) uint32 { return uint32((uint64(1)<<(3*levels) - 1) / 7) }
 
 // chunks returns the sorted, disjoint chunks that may hold lines in a 0-based, half-open interval.
-func (x *index) chunks(name string, start, end int) (list []chunk) {
-	i := slices.Index(x.names, name)
-	start, end = max(start, 0), min(end, 1<<(x.minShift+3*x.depth))
+func (idx *index) chunks(name string, start, end int) (list []chunk) {
+	i := slices.Index(idx.names, name)
+	start, end = max(start, 0), min(end, 1<<(idx.minShift+3*idx.depth))
 	if i < 0 || start >= end {
 		return nil
 	}
 
-	s := x.sequences[i]
+	s := idx.sequences[i]
 	var first uint64
 	if len(s.first) > 0 {
-		first = s.first[min(start>>x.minShift, len(s.first)-1)]
+		first = s.first[min(start>>idx.minShift, len(s.first)-1)]
 	} else {
-		first = s.firstInBins(x, start)
+		first = s.firstInBins(idx, start)
 	}
 
-	for level := range x.depth + 1 {
-		shift := x.minShift + 3*(x.depth-level)
-		from, to := x.bins(level)+uint32(start>>shift), x.bins(level)+uint32((end-1)>>shift)
+	for level := range idx.depth + 1 {
+		shift := idx.minShift + 3*(idx.depth-level)
+		from, to := idx.bins(level)+uint32(start>>shift), idx.bins(level)+uint32((end-1)>>shift)
 		add := func(b bin) {
 			for _, k := range b.chunks {
 				if k.to > first && k.to > k.from {
@@ -229,9 +229,9 @@ func (x *index) chunks(name string, start, end int) (list []chunk) {
 
 // firstInBins returns the lowest offset of a line that may overlap a position. It uses the smallest existing bin that
 // contains the position.
-func (s *sequence) firstInBins(x *index, at int) uint64 {
-	for level := x.depth; level >= 0; level-- {
-		if b, ok := s.bins[x.bins(level)+uint32(at>>(x.minShift+3*(x.depth-level)))]; ok {
+func (s *sequence) firstInBins(idx *index, at int) uint64 {
+	for level := idx.depth; level >= 0; level-- {
+		if b, ok := s.bins[idx.bins(level)+uint32(at>>(idx.minShift+3*(idx.depth-level)))]; ok {
 			return b.first
 		}
 	}

@@ -106,11 +106,11 @@ func openIndex(name string) (x *index, file string, err error) {
 			return nil, file, err
 		}
 		defer f.Close()
-		x, err := unpackIndex(f)
+		idx, err := unpackIndex(f)
 		if err != nil {
 			return nil, file, fmt.Errorf("%s is not a valid index (%w): make it again with tabix, or copy it again", file, err)
 		}
-		return x, file, nil
+		return idx, file, nil
 	}
 	return nil, "", fmt.Errorf("%s has no index: neither %[1]s.tbi nor %[1]s.csi exists. Copy it too, or make it "+
 		"with tabix", name)

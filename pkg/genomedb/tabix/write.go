@@ -24,7 +24,7 @@ func Write(name string, table []byte, c Columns) error {
 		return err
 	}
 	virtual := func(at int) uint64 { return uint64(blocks[at/writeBlockSize])<<16 | uint64(at%writeBlockSize) }
-	x, at := index{Columns: c}, 0
+	idx, at := index{Columns: c}, 0
 	for line := range bytes.Lines(table) {
 		k := chunk{virtual(at), virtual(at + len(line))}
 		at += len(line)
@@ -37,9 +37,9 @@ func Write(name string, table []byte, c Columns) error {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 		_, end, _ := c.place(line) // a line without a valid end covers one base
-		x.add(string(cut(line, c.Sequence)), start, max(start, end), k)
+		idx.add(string(cut(line, c.Sequence)), start, max(start, end), k)
 	}
-	packedIndex, _, err := compress(x.encode())
+	packedIndex, _, err := compress(idx.encode())
 	if err != nil {
 		return err
 	}
@@ -61,16 +61,16 @@ func compress(data []byte) (packed []byte, blocks []int, err error) {
 }
 
 // add indexes the line at k.
-func (x *index) add(name string, start, end int, k chunk) {
-	i := slices.Index(x.names, name)
+func (idx *index) add(name string, start, end int, k chunk) {
+	i := slices.Index(idx.names, name)
 	if i < 0 {
-		i = len(x.names)
-		x.names, x.sequences = append(x.names, name), append(x.sequences, sequence{bins: map[uint32]bin{}})
+		i = len(idx.names)
+		idx.names, idx.sequences = append(idx.names, name), append(idx.sequences, sequence{bins: map[uint32]bin{}})
 	}
-	s := &x.sequences[i]
+	s := &idx.sequences[i]
 	// Find the smallest bin that contains the line. From the bottom, the levels have bins of 2^14, 2^17 … 2^29 bases.
 	level := (max(bits.Len32(uint32((start-1)^(end-1))), 14) - 14 + 2) / 3
-	n := x.bins(5-level) + uint32(start-1)>>(14+3*level)
+	n := idx.bins(5-level) + uint32(start-1)>>(14+3*level)
 	if list := s.bins[n].chunks; len(list) > 0 && list[len(list)-1].to == k.from {
 		list[len(list)-1].to = k.to
 	} else {
@@ -82,20 +82,20 @@ func (x *index) add(name string, start, end int, k chunk) {
 }
 
 // encode returns the index in the .tbi format.
-func (x *index) encode() []byte {
+func (idx *index) encode() []byte {
 	little, format := binary.LittleEndian, 0
-	if x.VCF {
+	if idx.VCF {
 		format = 2
 	}
-	if x.FromZero {
+	if idx.FromZero {
 		format |= 0x10000
 	}
-	b, names := []byte("TBI\x01"), strings.Join(x.names, "\x00")+"\x00"
-	for _, n := range []int{len(x.names), format, x.Sequence, x.Start, x.End, '#', 0, len(names)} {
+	b, names := []byte("TBI\x01"), strings.Join(idx.names, "\x00")+"\x00"
+	for _, n := range []int{len(idx.names), format, idx.Sequence, idx.Start, idx.End, '#', 0, len(names)} {
 		b = little.AppendUint32(b, uint32(n))
 	}
 	b = append(b, names...)
-	for _, s := range x.sequences {
+	for _, s := range idx.sequences {
 		b = little.AppendUint32(b, uint32(len(s.bins)))
 		for _, n := range slices.Sorted(maps.Keys(s.bins)) {
 			b = little.AppendUint32(little.AppendUint32(b, n), uint32(len(s.bins[n].chunks)))

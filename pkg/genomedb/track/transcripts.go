@@ -44,13 +44,13 @@ type Transcript struct {
 // Owner is a transcript's gene.
 type Owner struct{ StableID, Name, Biotype string }
 
-func (x *Transcript) span() (start, end int64) { return x.start, x.end }
+func (t *Transcript) span() (start, end int64) { return t.start, t.end }
 
-func (x *Transcript) size() int64 {
-	return int64(unsafe.Sizeof(*x)) + x.Havana.size() + 2*textSize(x.Tags...) +
-		textSize(x.StableID, x.Biotype, x.Source, sqltext.OrEmpty(x.Description), x.Name, x.CCDS, x.Parent, x.Support,
-			x.RefSeq) +
-		textSize(x.Gene.StableID, x.Gene.Name, x.Gene.Biotype)
+func (t *Transcript) size() int64 {
+	return int64(unsafe.Sizeof(*t)) + t.Havana.size() + 2*textSize(t.Tags...) +
+		textSize(t.StableID, t.Biotype, t.Source, sqltext.OrEmpty(t.Description), t.Name, t.CCDS, t.Parent, t.Support,
+			t.RefSeq) +
+		textSize(t.Gene.StableID, t.Gene.Name, t.Gene.Biotype)
 }
 
 // Transcripts returns the current transcripts on the slice, sorted by database ID.

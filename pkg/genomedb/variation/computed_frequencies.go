@@ -19,14 +19,14 @@ type population struct {
 
 // counted computes frequencies for the populations that do not store them, keyed by variant ID. of maps a
 // sample's alleles to the values to count.
-func (r genotypeTables) counted(ctx context.Context, variants []int64,
+func (g genotypeTables) counted(ctx context.Context, variants []int64,
 	of func(alleles []string) []string) (map[int64][]Frequency, error) {
 	out := map[int64][]Frequency{}
-	all, err := r.calls(ctx, variants)
+	all, err := g.calls(ctx, variants)
 	if err != nil || len(all) == 0 {
 		return out, err
 	}
-	populations, err := r.countedPopulations(ctx, all)
+	populations, err := g.countedPopulations(ctx, all)
 	if err != nil || len(populations) == 0 {
 		return out, err
 	}
@@ -34,7 +34,7 @@ func (r genotypeTables) counted(ctx context.Context, variants []int64,
 	for _, c := range all {
 		byVariant[c.variant], codes[c.genotype] = append(byVariant[c.variant], c), nil
 	}
-	err = r.genotypeCodes(ctx, codes)
+	err = g.genotypeCodes(ctx, codes)
 	for variant, calls := range byVariant {
 		for _, p := range populations {
 			out[variant] = append(out[variant], p.count(calls, func(genotype int64) []string { return of(codes[genotype]) })...)
@@ -44,13 +44,13 @@ func (r genotypeTables) counted(ctx context.Context, variants []int64,
 }
 
 // countedPopulations finds the populations that samples belong to, by id.
-func (r genotypeTables) countedPopulations(ctx context.Context, all []called) (list []*population, err error) {
+func (g genotypeTables) countedPopulations(ctx context.Context, all []called) (list []*population, err error) {
 	samples := map[int64]bool{}
 	for _, c := range all {
 		samples[c.sample] = true
 	}
 	byID := map[int64]*population{}
-	err = genomedb.EachOf(ctx, r.DB, `SELECT m.sample_id, p.population_id, COALESCE(p.name, '') FROM {sample_population} m
+	err = genomedb.EachOf(ctx, g.DB, `SELECT m.sample_id, p.population_id, COALESCE(p.name, '') FROM {sample_population} m
 		JOIN {population} p ON p.population_id = m.population_id JOIN {sample} s ON s.sample_id = m.sample_id
 		WHERE m.sample_id IN (%s) AND p.freqs_from_gts = 1`, nil, keys(samples), func(scan func(...any) error) error {
 		var sample int64

@@ -29,13 +29,13 @@ type called struct {
 type genotypeTables Reader
 
 // calls reads the packed genotypes of variants, each once.
-func (r genotypeTables) calls(ctx context.Context, variants []int64) (all []called, err error) {
+func (g genotypeTables) calls(ctx context.Context, variants []int64) (all []called, err error) {
 	type row struct {
 		called
 		packed []byte
 	}
 	var rows []row // no query is open while they are unpacked
-	err = genomedb.EachOf(ctx, r.DB,
+	err = genomedb.EachOf(ctx, g.DB,
 		"SELECT variation_id, subsnp_id, genotypes FROM {compressed_genotype_var} WHERE variation_id IN (%s)", nil, variants,
 		func(scan func(...any) error) error {
 			var x row
@@ -51,7 +51,7 @@ func (r genotypeTables) calls(ctx context.Context, variants []int64) (all []call
 
 	seen := map[called]bool{}
 	for _, x := range rows {
-		calls, err := r.unpack(ctx, x.packed)
+		calls, err := g.unpack(ctx, x.packed)
 		if err != nil {
 			return nil, err
 		}
@@ -102,25 +102,25 @@ func submission(number *string) string {
 }
 
 // samples reads the name and gender of each sample.
-func (r genotypeTables) samples(ctx context.Context, byID map[int64]*Genotype) error {
-	return genomedb.EachOf(ctx, r.DB,
+func (g genotypeTables) samples(ctx context.Context, byID map[int64]*Genotype) error {
+	return genomedb.EachOf(ctx, g.DB,
 		`SELECT s.sample_id, s.name, i.gender FROM {sample} s JOIN {individual} i ON i.individual_id = s.individual_id
 		WHERE s.sample_id IN (%s)`, nil, keys(byID), func(scan func(...any) error) error {
 			var id int64
-			g := &Genotype{}
-			err := scan(&id, &g.Sample, &g.Gender)
-			byID[id] = g
+			genotype := &Genotype{}
+			err := scan(&id, &genotype.Sample, &genotype.Gender)
+			byID[id] = genotype
 			return err
 		})
 }
 
 // genotypeCodes reads the alleles of genotype codes, up to the ploidy of the species.
-func (r genotypeTables) genotypeCodes(ctx context.Context, byCode map[int64][]string) error {
+func (g genotypeTables) genotypeCodes(ctx context.Context, byCode map[int64][]string) error {
 	sets := 2
-	if n, err := strconv.Atoi(r.DB.MetaFirst("ploidy")); err == nil {
+	if n, err := strconv.Atoi(g.DB.MetaFirst("ploidy")); err == nil {
 		sets = n
 	}
-	return genomedb.EachOf(ctx, r.DB,
+	return genomedb.EachOf(ctx, g.DB,
 		`SELECT g.genotype_code_id, COALESCE(a.allele, '') FROM {genotype_code} g
 			JOIN {allele_code} a ON a.allele_code_id = g.allele_code_id
 		WHERE g.genotype_code_id IN (%s) ORDER BY g.genotype_code_id, g.haplotype_id`, nil, keys(byCode),

@@ -18,7 +18,7 @@ type nameSet struct {
 // newNameSet normalizes names for the species owner. Human variant names may contain "+", which URL decoding
 // turns into a space.
 func newNameSet(names []string, owner string) nameSet {
-	a := nameSet{by: make(map[string][]string, len(names))}
+	set := nameSet{by: make(map[string][]string, len(names))}
 	for _, name := range names {
 		key := fold(name)
 		if i := strings.IndexFunc(key, unicode.IsSpace); i >= 0 && owner == "homo_sapiens" {
@@ -29,17 +29,17 @@ func newNameSet(names []string, owner string) nameSet {
 		}) {
 			continue // cannot be a variant name, and would cause a full table scan
 		}
-		if _, ok := a.by[key]; !ok {
-			a.keys = append(a.keys, key)
+		if _, ok := set.by[key]; !ok {
+			set.keys = append(set.keys, key)
 		}
-		a.by[key] = append(a.by[key], name)
+		set.by[key] = append(set.by[key], name)
 	}
-	return a
+	return set
 }
 
 // unresolved returns the keys that have no ID yet.
-func (a nameSet) unresolved(ids map[string]int64) (rest []string) {
-	for _, key := range a.keys {
+func (s nameSet) unresolved(ids map[string]int64) (rest []string) {
+	for _, key := range s.keys {
 		if _, ok := ids[key]; !ok {
 			rest = append(rest, key)
 		}

@@ -14,19 +14,19 @@ type call struct{ sample, genotype int64 }
 // unpack decodes a row of compressed_genotype_var. Ensembl's databases store bytes, and its test databases store them
 // in hexadecimal. Bytes can look like hexadecimal digits too. Such a row is hexadecimal only if its bytes name unknown
 // samples or genotypes, and the table's other rows look the same.
-func (r genotypeTables) unpack(ctx context.Context, packed []byte) ([]call, error) {
+func (g genotypeTables) unpack(ctx context.Context, packed []byte) ([]call, error) {
 	asBytes, bytesErr := readCalls(packed)
 	asDigits, ok := readHexCalls(packed)
 	if !ok || len(packed) == 0 {
 		return asBytes, bytesErr
 	}
 
-	stored, err := r.allStored(ctx, asBytes)
+	stored, err := g.allStored(ctx, asBytes)
 	if err != nil || stored {
 		return asBytes, err
 	}
 
-	binary, err := r.hasBinaryRows(ctx)
+	binary, err := g.hasBinaryRows(ctx)
 	if err != nil || binary {
 		return asBytes, err
 	}
@@ -34,16 +34,16 @@ func (r genotypeTables) unpack(ctx context.Context, packed []byte) ([]call, erro
 }
 
 // allStored reports whether the database has all samples and genotype codes of calls.
-func (r genotypeTables) allStored(ctx context.Context, calls []call) (bool, error) {
+func (g genotypeTables) allStored(ctx context.Context, calls []call) (bool, error) {
 	samples, codes := map[int64]*Genotype{}, map[int64][]string{}
 	for _, c := range calls {
 		samples[c.sample], codes[c.genotype] = nil, nil
 	}
 
-	if err := r.samples(ctx, samples); err != nil {
+	if err := g.samples(ctx, samples); err != nil {
 		return false, err
 	}
-	if err := r.genotypeCodes(ctx, codes); err != nil {
+	if err := g.genotypeCodes(ctx, codes); err != nil {
 		return false, err
 	}
 
@@ -56,8 +56,8 @@ func (r genotypeTables) allStored(ctx context.Context, calls []call) (bool, erro
 }
 
 // hasBinaryRows reports whether one of the table's first rows has a byte that is not a hexadecimal digit.
-func (r genotypeTables) hasBinaryRows(ctx context.Context) (binary bool, err error) {
-	err = r.DB.Each(ctx, "SELECT genotypes FROM {compressed_genotype_var} LIMIT 100", nil,
+func (g genotypeTables) hasBinaryRows(ctx context.Context) (binary bool, err error) {
+	err = g.DB.Each(ctx, "SELECT genotypes FROM {compressed_genotype_var} LIMIT 100", nil,
 		func(scan func(...any) error) error {
 			var packed []byte
 			if err := scan(&packed); err != nil {

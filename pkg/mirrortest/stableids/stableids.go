@@ -8,7 +8,7 @@ import (
 )
 
 // First returns count distinct IDs, first without and then with their versions.
-func First(t testing.TB, g *genomedb.Registry, count int) (ids []string) {
+func First(t testing.TB, registry *genomedb.Registry, count int) (ids []string) {
 	t.Helper()
 	add := func(scan func(...any) error) error {
 		ids = append(ids, "")
@@ -16,7 +16,7 @@ func First(t testing.TB, g *genomedb.Registry, count int) (ids []string) {
 	}
 	for _, column := range []string{"stable_id", "stable_id || '.' || version"} {
 		for _, table := range []string{"gene", "transcript", "translation", "exon"} {
-			for _, species := range g.Species() {
+			for _, species := range registry.Species() {
 				db, _ := species.Database("core")
 				query := "SELECT DISTINCT " + column + " FROM {" + table + "} WHERE " + column + " <> '' ORDER BY 1"
 				if err := db.Each(t.Context(), query, nil, add); err != nil {

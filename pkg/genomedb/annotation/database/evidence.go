@@ -34,14 +34,14 @@ func groupByID(all []variant, wanted func(*variant) bool) (byID map[int64][]*ann
 }
 
 // addEvidence queries further tables for the few variants whose flags point to them.
-func (s *shared) addEvidence(ctx context.Context, f *lookups, on *assembly.Sequence, all []variant) error {
+func (s *shared) addEvidence(ctx context.Context, l *lookups, on *assembly.Sequence, all []variant) error {
 	if err := s.publications(ctx, all); err != nil {
 		return err
 	}
-	if err := s.frequencies(ctx, f, all); err != nil {
+	if err := s.frequencies(ctx, l, all); err != nil {
 		return err
 	}
-	return s.clinical(ctx, f, on, all)
+	return s.clinical(ctx, l, on, all)
 }
 
 // publications adds the PubMed IDs of citing publications.
@@ -64,9 +64,9 @@ func (s *shared) publications(ctx context.Context, all []variant) error {
 }
 
 // frequencies adds allele frequencies for the populations that VEP caches include.
-func (s *shared) frequencies(ctx context.Context, f *lookups, all []variant) error {
-	if f.store.Frequencies == nil {
-		return s.selectFrequencies(ctx, f, all)
+func (s *shared) frequencies(ctx context.Context, l *lookups, all []variant) error {
+	if l.store.Frequencies == nil {
+		return s.selectFrequencies(ctx, l, all)
 	}
 
 	for i := range all {
@@ -75,8 +75,8 @@ func (s *shared) frequencies(ctx context.Context, f *lookups, all []variant) err
 			continue
 		}
 
-		err := f.store.Frequencies.OfVariant(ctx, v.id, func(found variantstore.Frequency) error {
-			return s.addFrequency(ctx, f, &v.Known, found)
+		err := l.store.Frequencies.OfVariant(ctx, v.id, func(found variantstore.Frequency) error {
+			return s.addFrequency(ctx, l, &v.Known, found)
 		})
 		if err != nil {
 			return err
@@ -86,7 +86,7 @@ func (s *shared) frequencies(ctx context.Context, f *lookups, all []variant) err
 }
 
 // selectFrequencies is frequencies with SQL.
-func (s *shared) selectFrequencies(ctx context.Context, f *lookups, all []variant) error {
+func (s *shared) selectFrequencies(ctx context.Context, l *lookups, all []variant) error {
 	byID, ids := groupByID(all, func(v *variant) bool { return v.hasFrequency })
 	if len(ids) == 0 || !s.known.HasTable("allele") {
 		return nil
@@ -111,7 +111,7 @@ func (s *shared) selectFrequencies(ctx context.Context, f *lookups, all []varian
 
 	for _, r := range rows {
 		for _, k := range byID[r.variant] {
-			if err := s.addFrequency(ctx, f, k, r.Frequency); err != nil {
+			if err := s.addFrequency(ctx, l, k, r.Frequency); err != nil {
 				return err
 			}
 		}
@@ -119,8 +119,8 @@ func (s *shared) selectFrequencies(ctx context.Context, f *lookups, all []varian
 	return nil
 }
 
-func (s *shared) addFrequency(ctx context.Context, f *lookups, k *annotation.Known, row variantstore.Frequency) error {
-	population := f.populations[row.Population]
+func (s *shared) addFrequency(ctx context.Context, l *lookups, k *annotation.Known, row variantstore.Frequency) error {
+	population := l.populations[row.Population]
 	if population == "" {
 		return nil
 	}
@@ -157,14 +157,14 @@ type assertion struct {
 
 // clinical adds ClinVar's per-allele and somatic classifications. It looks for them where a variant has a phenotype or
 // a clinical significance.
-func (s *shared) clinical(ctx context.Context, f *lookups, on *assembly.Sequence, all []variant) error {
+func (s *shared) clinical(ctx context.Context, l *lookups, on *assembly.Sequence, all []variant) error {
 	var flagged []effect.Range
 	for i := range all {
 		if all[i].Phenotype || all[i].ClinicalSignificance != nil {
 			flagged = append(flagged, all[i].Range)
 		}
 	}
-	if f.clinVar == 0 || len(flagged) == 0 {
+	if l.clinVar == 0 || len(flagged) == 0 {
 		return nil
 	}
 
@@ -176,7 +176,7 @@ func (s *shared) clinical(ctx context.Context, f *lookups, on *assembly.Sequence
 	}
 	slices.Sort(starts)
 
-	claims, err := s.loadAssertions(ctx, f, on, slices.Compact(starts))
+	claims, err := s.loadAssertions(ctx, l, on, slices.Compact(starts))
 	if err != nil {
 		return err
 	}
@@ -213,10 +213,10 @@ func classify(k *annotation.Known, claims []*assertion) {
 }
 
 // loadAssertions loads the ClinVar assertions that begin at one of the sorted starts. They are sorted by position.
-func (s *shared) loadAssertions(ctx context.Context, f *lookups, on *assembly.Sequence,
+func (s *shared) loadAssertions(ctx context.Context, l *lookups, on *assembly.Sequence,
 	starts []int64) (list []*assertion, err error) {
 	somatic := "0"
-	if f.somatic {
+	if l.somatic {
 		somatic = "CASE WHEN x.DNA_type = 'Somatic' THEN 1 ELSE 0 END"
 	}
 
@@ -229,7 +229,7 @@ func (s *shared) loadAssertions(ctx context.Context, f *lookups, on *assembly.Se
 		WHERE x.source_id = ? AND x.is_significant = 1 AND a.attrib_type_id IN (?, ?, ?, ?)
 		AND x.seq_region_id = ? AND x.seq_region_start IN (%s)
 		ORDER BY x.seq_region_start, x.seq_region_end, x.phenotype_feature_id`,
-		[]any{f.clinVar, f.risk, f.clinical, f.tier, f.oncogenic, on.ID}, starts,
+		[]any{l.clinVar, l.risk, l.clinical, l.tier, l.oncogenic, on.ID}, starts,
 		func(scan func(...any) error) error {
 			var id, kind int64
 			var value string
@@ -245,13 +245,13 @@ func (s *shared) loadAssertions(ctx context.Context, f *lookups, on *assembly.Se
 			}
 
 			switch kind {
-			case f.risk:
+			case l.risk:
 				c.risk = value
-			case f.clinical:
+			case l.clinical:
 				c.clinical = value
-			case f.tier:
+			case l.tier:
 				c.tiers = value
-			case f.oncogenic:
+			case l.oncogenic:
 				c.oncogenic = value
 			}
 			return nil

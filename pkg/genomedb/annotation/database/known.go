@@ -73,15 +73,15 @@ func touches(start, end int64, at assembly.Slice) bool {
 
 // knownVariants returns the variants that touch an interval, sorted by their first base and feature ID.
 func (s *shared) knownVariants(ctx context.Context, at assembly.Slice) (found []variant, err error) {
-	f, err := genomedb.Derived(ctx, s.known, readLookups)
+	l, err := genomedb.Derived(ctx, s.known, readLookups)
 	if err != nil {
 		return nil, err
 	}
 
-	if f.store.Features != nil {
-		found, err = s.knownInStore(ctx, f, at)
+	if l.store.Features != nil {
+		found, err = s.knownInStore(ctx, l, at)
 	} else {
-		found, err = s.knownInWindows(ctx, f, at)
+		found, err = s.knownInWindows(ctx, l, at)
 	}
 	if err != nil {
 		return nil, err
@@ -102,16 +102,16 @@ func (s *shared) knownVariants(ctx context.Context, at assembly.Slice) (found []
 }
 
 // knownInStore builds the variants that touch an interval, and no others.
-func (s *shared) knownInStore(ctx context.Context, f *lookups, at assembly.Slice) (found []variant, err error) {
-	err = f.store.Features.Overlapping(ctx, at.On.ID, at.Start, at.End+maxInsertionGap,
+func (s *shared) knownInStore(ctx context.Context, l *lookups, at assembly.Slice) (found []variant, err error) {
+	err = l.store.Features.Overlapping(ctx, at.On.ID, at.Start, at.End+maxInsertionGap,
 		func(row variantstore.Feature) (err error) {
 			if !touches(row.Start, row.End, at) {
 				return nil
 			}
 
-			v := newVariant(f, &row)
-			if f.store.Failed != nil {
-				v.Failed, err = f.store.Failed.Has(ctx, v.id)
+			v := newVariant(l, &row)
+			if l.store.Failed != nil {
+				v.Failed, err = l.store.Failed.Has(ctx, v.id)
 			}
 
 			found = append(found, v)
@@ -121,10 +121,10 @@ func (s *shared) knownInStore(ctx context.Context, f *lookups, at assembly.Slice
 		return nil, err
 	}
 
-	return found, s.addEvidence(ctx, f, at.On, found)
+	return found, s.addEvidence(ctx, l, at.On, found)
 }
 
-func newVariant(f *lookups, row *variantstore.Feature) variant {
+func newVariant(l *lookups, row *variantstore.Feature) variant {
 	v := variant{feature: row.ID, id: row.VariantID, displayed: row.Displayed}
 	v.Known = annotation.Known{Name: row.Name, Range: effect.Range{Start: int(row.Start), End: int(row.End)},
 		Strand: row.Strand, Alleles: cleanAlleles(row.Alleles), Somatic: row.Somatic, MinorAllele: row.MinorAllele.String,
@@ -136,12 +136,12 @@ func newVariant(f *lookups, row *variantstore.Feature) variant {
 
 	for evidence := range strings.SplitSeq(row.Evidence, ",") {
 		switch {
-		case evidence == f.phenotype:
+		case evidence == l.phenotype:
 			v.Phenotype = true
-		case evidence == f.cited:
+		case evidence == l.cited:
 			v.cited = true
-		case slices.Contains(f.frequent, evidence):
-			v.hasFrequency = len(f.populations) > 0
+		case slices.Contains(l.frequent, evidence):
+			v.hasFrequency = len(l.populations) > 0
 		}
 	}
 	return v

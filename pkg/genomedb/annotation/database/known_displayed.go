@@ -37,12 +37,12 @@ func (s *Source) CountDisplayed(ctx context.Context, at assembly.Slice) (count i
 		return vcfstore.Of(s.known, s.assembly).CountWithin(ctx, at.On, at.Start, at.End)
 	}
 
-	f, err := genomedb.Derived(ctx, s.known, readLookups)
+	l, err := genomedb.Derived(ctx, s.known, readLookups)
 	if err != nil {
 		return 0, err
 	}
-	if f.store.Features != nil {
-		return f.store.Features.CountDisplayed(ctx, at.On.ID, at.Start, at.End)
+	if l.store.Features != nil {
+		return l.store.Features.CountDisplayed(ctx, at.On.ID, at.Start, at.End)
 	}
 
 	err = s.known.QueryRow(ctx, `SELECT COUNT(*) FROM {variation_feature} x WHERE x.seq_region_id = ?
@@ -59,11 +59,11 @@ func (s *Source) HasEvidence(ctx context.Context) (frequencies, clinical bool, e
 		return e.frequencies, e.clinical, err
 	}
 
-	f, err := genomedb.Derived(ctx, s.known, readLookups)
+	l, err := genomedb.Derived(ctx, s.known, readLookups)
 	if err != nil {
 		return false, false, err
 	}
-	return len(f.populations) > 0, true, nil
+	return len(l.populations) > 0, true, nil
 }
 
 // fileEvidence tells what VCF files state about their variants.

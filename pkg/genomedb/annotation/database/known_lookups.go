@@ -29,10 +29,10 @@ func readLookups(ctx context.Context, db *genomedb.Database) (*lookups, error) {
 		return nil, err
 	}
 
-	f := &lookups{store: store, failed: "0", phenotype: "-", cited: "-", populations: map[int64]string{},
+	l := &lookups{store: store, failed: "0", phenotype: "-", cited: "-", populations: map[int64]string{},
 		somatic: db.HasColumn("phenotype_feature", "DNA_type")}
 	if db.HasTable("failed_variation") {
-		f.failed = "EXISTS (SELECT 1 FROM {failed_variation} y WHERE y.variation_id = x.variation_id)"
+		l.failed = "EXISTS (SELECT 1 FROM {failed_variation} y WHERE y.variation_id = x.variation_id)"
 	}
 	for _, read := range []struct {
 		table, text string
@@ -42,26 +42,26 @@ func readLookups(ctx context.Context, db *genomedb.Database) (*lookups, error) {
 			"'Frequency', '1000Genomes', 'gnomAD')", func(id int64, name string) {
 			switch number := strconv.FormatInt(id, 10); name {
 			case "Phenotype_or_Disease":
-				f.phenotype = number
+				l.phenotype = number
 			case "Cited":
-				f.cited = number
+				l.cited = number
 			default:
-				f.frequent = append(f.frequent, number)
+				l.frequent = append(l.frequent, number)
 			}
 		}},
 		{"attrib_type", "SELECT attrib_type_id, code FROM {attrib_type} WHERE code IN ('risk_allele', " +
 			"'clinvar_clin_sig', 'somatic_clin_sig', 'oncogenic_clin_sig')", func(id int64, name string) {
-			*map[string]*int64{"risk_allele": &f.risk, "clinvar_clin_sig": &f.clinical, "somatic_clin_sig": &f.tier,
-				"oncogenic_clin_sig": &f.oncogenic}[name] = id
+			*map[string]*int64{"risk_allele": &l.risk, "clinvar_clin_sig": &l.clinical, "somatic_clin_sig": &l.tier,
+				"oncogenic_clin_sig": &l.oncogenic}[name] = id
 		}},
 		{"source", "SELECT source_id, name FROM {source} WHERE name = 'ClinVar'", func(id int64, _ string) {
-			f.clinVar = id
+			l.clinVar = id
 		}},
 		{"population", "SELECT population_id, COALESCE(name, '') FROM {population} WHERE name LIKE " +
 			"'1000GENOMES:phase_3:%' OR name LIKE 'gnomAD%'", func(id int64, name string) {
 			name = column(name)
 			if name != "" {
-				f.populations[id] = name
+				l.populations[id] = name
 			}
 		}},
 	} {
@@ -79,7 +79,7 @@ func readLookups(ctx context.Context, db *genomedb.Database) (*lookups, error) {
 			return nil, err
 		}
 	}
-	return f, nil
+	return l, nil
 }
 
 // column returns a population's name in VEP caches, or "" if they omit it. For example, 1000GENOMES:phase_3:AFR is AFR,

@@ -34,7 +34,7 @@ func windowAt(on *assembly.Sequence, position, width int64) knownWindow {
 }
 
 // knownInWindows returns the variants that touch an interval.
-func (s *shared) knownInWindows(ctx context.Context, f *lookups, at assembly.Slice) (found []variant, err error) {
+func (s *shared) knownInWindows(ctx context.Context, l *lookups, at assembly.Slice) (found []variant, err error) {
 	width, err := s.windowWidth(ctx, at)
 	if err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func (s *shared) knownInWindows(ctx context.Context, f *lookups, at assembly.Sli
 	for position := at.Start; position <= at.End; {
 		w := windowAt(at.On, position, width)
 		all, err := genomedb.Cached(ctx, s.known, w, func(ctx context.Context) ([]variant, int64, error) {
-			return s.readWindow(ctx, f, assembly.Slice{On: at.On, Start: w.start, End: w.end})
+			return s.readWindow(ctx, l, assembly.Slice{On: at.On, Start: w.start, End: w.end})
 		})
 		if err != nil {
 			return nil, err
@@ -90,7 +90,7 @@ func (s *shared) isDense(ctx context.Context, w knownWindow) (bool, error) {
 }
 
 // readWindow returns the variants that touch a window, and their size in bytes.
-func (s *shared) readWindow(ctx context.Context, f *lookups, at assembly.Slice) (all []variant, size int64, err error) {
+func (s *shared) readWindow(ctx context.Context, l *lookups, at assembly.Slice) (all []variant, size int64, err error) {
 	longest, err := s.longestKnown(ctx, at.On)
 	if err != nil {
 		return nil, 0, err
@@ -99,7 +99,7 @@ func (s *shared) readWindow(ctx context.Context, f *lookups, at assembly.Slice) 
 	query := `SELECT x.variation_feature_id, x.variation_id, COALESCE(x.variation_name, ''), x.seq_region_start,
 		x.seq_region_end, x.seq_region_strand, COALESCE(x.allele_string, ''), x.somatic, x.minor_allele,
 		x.minor_allele_freq, COALESCE(x.clinical_significance, ''), COALESCE(x.evidence_attribs, ''),
-		COALESCE(x.display, 0) = 1, ` + f.failed + `
+		COALESCE(x.display, 0) = 1, ` + l.failed + `
 		FROM {variation_feature} x
 		WHERE x.seq_region_id = ? AND x.seq_region_start >= ? AND x.seq_region_start <= ? AND x.seq_region_end >= ?`
 	args := []any{at.On.ID, at.Start - 1 - longest, at.End + maxInsertionGap, at.Start - maxInsertionGap}
@@ -113,7 +113,7 @@ func (s *shared) readWindow(ctx context.Context, f *lookups, at assembly.Slice) 
 			return err
 		}
 
-		v := newVariant(f, &row)
+		v := newVariant(l, &row)
 		v.Failed = failed
 		all = append(all, v)
 		return nil
@@ -122,7 +122,7 @@ func (s *shared) readWindow(ctx context.Context, f *lookups, at assembly.Slice) 
 		return nil, 0, err
 	}
 
-	err = s.addEvidence(ctx, f, at.On, all)
+	err = s.addEvidence(ctx, l, at.On, all)
 	return all, sizeOfVariants(all), err
 }
 

@@ -30,23 +30,23 @@ func Open(path string) (*Index, error) {
 		return nil, err
 	}
 
-	x := &Index{file: file}
-	if err := x.readHead(); err != nil {
+	idx := &Index{file: file}
+	if err := idx.readHead(); err != nil {
 		return nil, errors.Join(fmt.Errorf("%s: %w", path, err), file.Close())
 	}
-	return x, nil
+	return idx, nil
 }
 
 // Close closes the file.
-func (x *Index) Close() error { return x.file.Close() }
+func (idx *Index) Close() error { return idx.file.Close() }
 
-func (x *Index) readHead() error {
-	info, err := x.file.Stat()
+func (idx *Index) readHead() error {
+	info, err := idx.file.Stat()
 	if err != nil {
 		return err
 	}
 
-	header, err := x.read(0, headerSize)
+	header, err := idx.read(0, headerSize)
 	if err != nil {
 		return err
 	}
@@ -56,7 +56,7 @@ func (x *Index) readHead() error {
 		return ErrDamaged
 	}
 
-	list, err := x.read(headerSize, listSize)
+	list, err := idx.read(headerSize, listSize)
 	if err != nil {
 		return err
 	}
@@ -70,36 +70,36 @@ func (x *Index) readHead() error {
 			stored, version)
 	}
 
-	x.bits = binary.LittleEndian.Uint32(header[20:])
-	return x.layOut(list, info.Size())
+	idx.bits = binary.LittleEndian.Uint32(header[20:])
+	return idx.layOut(list, info.Size())
 }
 
 // layOut finds the parts of the file, which must fill it exactly.
-func (x *Index) layOut(list []byte, size int64) error {
+func (idx *Index) layOut(list []byte, size int64) error {
 	databases, ok := parseList(list)
-	if !ok || x.bits > maxBits {
+	if !ok || idx.bits > maxBits {
 		return ErrDamaged
 	}
 
 	for _, d := range databases {
-		if d.entries > uint64(size)/entrySize-x.entries {
+		if d.entries > uint64(size)/entrySize-idx.entries {
 			return ErrDamaged
 		}
-		x.entries += d.entries
+		idx.entries += d.entries
 	}
 
-	x.databases = databases
-	x.entriesAt = int64(headerSize + len(list))
-	x.slotsAt = x.entriesAt + int64(x.entries)*entrySize
-	if x.slotsAt+slotSize<<x.bits != size {
+	idx.databases = databases
+	idx.entriesAt = int64(headerSize + len(list))
+	idx.slotsAt = idx.entriesAt + int64(idx.entries)*entrySize
+	if idx.slotsAt+slotSize<<idx.bits != size {
 		return ErrDamaged
 	}
 	return nil
 }
 
-func (x *Index) read(offset, size int64) ([]byte, error) {
+func (idx *Index) read(offset, size int64) ([]byte, error) {
 	data := make([]byte, size)
-	_, err := x.file.ReadAt(data, offset)
+	_, err := idx.file.ReadAt(data, offset)
 	if errors.Is(err, io.EOF) {
 		return nil, ErrDamaged
 	}
@@ -107,18 +107,18 @@ func (x *Index) read(offset, size int64) ([]byte, error) {
 }
 
 // Len returns the number of databases in the index.
-func (x *Index) Len() int { return len(x.databases) }
+func (idx *Index) Len() int { return len(idx.databases) }
 
 // Place returns the place of the database with a [Source.Key], and reports whether the index covers it.
-func (x *Index) Place(key string) (int, bool) {
-	return slices.BinarySearchFunc(x.databases, key, func(d listed, key string) int {
+func (idx *Index) Place(key string) (int, bool) {
+	return slices.BinarySearchFunc(idx.databases, key, func(d listed, key string) int {
 		return strings.Compare(d.key, key)
 	})
 }
 
 // Lookup returns, for each ID, the places of the databases that may hold it in any spelling. The lists may share
 // memory.
-func (x *Index) Lookup(ids []string) ([][]int, error) {
+func (idx *Index) Lookup(ids []string) ([][]int, error) {
 	places := make([][]int, len(ids))
 	byFamily := map[string][]int{}
 
@@ -127,8 +127,8 @@ func (x *Index) Lookup(ids []string) ([][]int, error) {
 		known, ok := byFamily[name]
 		if !ok {
 			var err error
-			if known, err = x.holders(hashOf(name)); err != nil {
-				return nil, fmt.Errorf("%s: %w", x.file.Name(), err)
+			if known, err = idx.holders(hashOf(name)); err != nil {
+				return nil, fmt.Errorf("%s: %w", idx.file.Name(), err)
 			}
 			byFamily[name] = known
 		}
@@ -138,8 +138,8 @@ func (x *Index) Lookup(ids []string) ([][]int, error) {
 }
 
 // holders returns the places of the databases that have a hash.
-func (x *Index) holders(hash entry) ([]int, error) {
-	entries, err := x.bucket(hash.bucket(x.bits))
+func (idx *Index) holders(hash entry) ([]int, error) {
+	entries, err := idx.bucket(hash.bucket(idx.bits))
 
 	var places []int
 	for _, e := range entries {
@@ -151,18 +151,18 @@ func (x *Index) holders(hash entry) ([]int, error) {
 }
 
 // bucket reads and checks the entries of one bucket.
-func (x *Index) bucket(number uint64) ([]entry, error) {
-	data, err := x.read(x.slotsAt+int64(number)*slotSize, slotSize)
+func (idx *Index) bucket(number uint64) ([]entry, error) {
+	data, err := idx.read(idx.slotsAt+int64(number)*slotSize, slotSize)
 	if err != nil {
 		return nil, err
 	}
 
 	s, ok := parseSlot(data, number)
-	if !ok || s.first > x.entries || uint64(s.count) > x.entries-s.first {
+	if !ok || s.first > idx.entries || uint64(s.count) > idx.entries-s.first {
 		return nil, ErrDamaged
 	}
 
-	data, err = x.read(x.entriesAt+int64(s.first)*entrySize, int64(s.count)*entrySize)
+	data, err = idx.read(idx.entriesAt+int64(s.first)*entrySize, int64(s.count)*entrySize)
 	if err != nil {
 		return nil, err
 	}
@@ -173,7 +173,7 @@ func (x *Index) bucket(number uint64) ([]entry, error) {
 	entries := make([]entry, s.count)
 	for i := range entries {
 		entries[i] = entry(binary.LittleEndian.Uint64(data[i*entrySize:]))
-		if entries[i].database() >= len(x.databases) {
+		if entries[i].database() >= len(idx.databases) {
 			return nil, ErrDamaged
 		}
 	}
@@ -181,9 +181,9 @@ func (x *Index) bucket(number uint64) ([]entry, error) {
 }
 
 // each calls use for all entries in ascending order.
-func (x *Index) each(use func(entry) error) error {
-	for number := range uint64(1) << x.bits {
-		entries, err := x.bucket(number)
+func (idx *Index) each(use func(entry) error) error {
+	for number := range uint64(1) << idx.bits {
+		entries, err := idx.bucket(number)
 		if err != nil {
 			return err
 		}

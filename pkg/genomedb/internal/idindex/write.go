@@ -45,12 +45,12 @@ func openIntact(ctx context.Context, path string) (*Index, error) {
 		return nil, nil
 	}
 
-	x, err := Open(path)
+	idx, err := Open(path)
 	if err == nil {
-		if err = x.each(func(entry) error { return ctx.Err() }); err == nil {
-			return x, nil
+		if err = idx.each(func(entry) error { return ctx.Err() }); err == nil {
+			return idx, nil
 		}
-		x.Close()
+		idx.Close()
 	}
 
 	if errors.Is(err, ErrDamaged) || errors.Is(err, fs.ErrNotExist) {

@@ -98,17 +98,17 @@ func read(_ context.Context, db *genomedb.Database) (*Index, error) {
 }
 
 // Named returns the transcript with a name in any case, or nil.
-func (x *Index) Named(name string) *Transcript {
-	if len(x.names) == 0 {
+func (idx *Index) Named(name string) *Transcript {
+	if len(idx.names) == 0 {
 		return nil
 	}
 
-	return x.names[strings.ToUpper(name)]
+	return idx.names[strings.ToUpper(name)]
 }
 
 // Overlapping returns the spans that overlap an interval.
-func (x *Index) Overlapping(sequence string, start, end int) (found []Span) {
-	spans := x.spans[sequence]
+func (idx *Index) Overlapping(sequence string, start, end int) (found []Span) {
+	spans := idx.spans[sequence]
 	first := sort.Search(len(spans), func(i int) bool { return spans[i].reach >= start })
 
 	for _, span := range spans[first:] {

@@ -36,10 +36,10 @@ const LengthClass = "length(seq_region_end - seq_region_start)"
 
 // Hint returns the clause that makes a query use the index, or "" if the table lacks it. The planner needs the hint,
 // because its statistics come from samples. They do not show how many more rows a value has in a full index.
-func (x Index) Hint(ctx context.Context, db *genomedb.Database, table string) (string, error) {
+func (idx Index) Hint(ctx context.Context, db *genomedb.Database, table string) (string, error) {
 	indexes, err := db.Indexes(ctx, table)
 	for name := range indexes {
-		if strings.HasSuffix(name, "."+x.Name) {
+		if strings.HasSuffix(name, "."+idx.Name) {
 			return ` INDEXED BY "` + strings.ReplaceAll(name, `"`, `""`) + `"`, nil
 		}
 	}

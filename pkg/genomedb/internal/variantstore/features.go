@@ -99,24 +99,27 @@ type Features struct{ byPosition, rowsByVariant, lowest tree }
 
 // Overlapping calls each for the features that start at or before to, and start or end at or after from. They are
 // sorted by start, end and ID. No query is open during a call.
-func (s *Features) Overlapping(ctx context.Context, sequence, from, to int64, each func(Feature) error) error {
+func (store *Features) Overlapping(ctx context.Context, sequence, from, to int64, each func(Feature) error) error {
 	if !validSequence(sequence) || from > math.MaxInt32 || to < math.MinInt32 {
 		return nil
 	}
 
 	low, high := positionKey(sequence, from), positionKey(sequence, to)
-	return s.byPosition.search(ctx, low, high, func(leaf *block, row int) error { return each(readFeature(leaf, row)) })
+	return store.byPosition.search(ctx, low, high, func(leaf *block, row int) error {
+		return each(readFeature(leaf, row))
+	})
 }
 
 // CountDisplayed counts the displayed germline features that neither start before from nor end after to. It reads only
 // their positions and flags.
-func (s *Features) CountDisplayed(ctx context.Context, sequence, from, to int64) (count int, err error) {
+func (store *Features) CountDisplayed(ctx context.Context, sequence, from, to int64) (count int, err error) {
 	if !validSequence(sequence) {
 		return 0, nil
 	}
 
 	low, high := positionKey(sequence, from), positionKey(sequence, to)
-	err = s.byPosition.search(ctx, low, high+1, func(leaf *block, row int) error { // an insertion may start after to
+	// An insertion may start after to.
+	err = store.byPosition.search(ctx, low, high+1, func(leaf *block, row int) error {
 		start := leaf.numbers[featurePosition].at(row)
 		within := start >= low && start+leaf.numbers[featureExtent].at(row) <= high
 
@@ -129,15 +132,15 @@ func (s *Features) CountDisplayed(ctx context.Context, sequence, from, to int64)
 }
 
 // OfVariant returns the features of a variant, sorted by ID.
-func (s *Features) OfVariant(ctx context.Context, variantID int64) ([]Feature, error) {
-	numbers, err := s.rowsByVariant.values(ctx, variantID)
+func (store *Features) OfVariant(ctx context.Context, variantID int64) ([]Feature, error) {
+	numbers, err := store.rowsByVariant.values(ctx, variantID)
 	if err != nil {
 		return nil, err
 	}
 
 	features := make([]Feature, len(numbers))
 	for i, number := range numbers {
-		leaf, row, err := s.byPosition.row(ctx, number)
+		leaf, row, err := store.byPosition.row(ctx, number)
 		if err != nil {
 			return nil, err
 		}
@@ -149,8 +152,8 @@ func (s *Features) OfVariant(ctx context.Context, variantID int64) ([]Feature, e
 }
 
 // First returns the feature with the lowest ID, or the zero Feature if there is none.
-func (s *Features) First(ctx context.Context) (f Feature, err error) {
-	err = s.lowest.search(ctx, math.MinInt64, math.MaxInt64, func(leaf *block, row int) error {
+func (store *Features) First(ctx context.Context) (f Feature, err error) {
+	err = store.lowest.search(ctx, math.MinInt64, math.MaxInt64, func(leaf *block, row int) error {
 		f = readFeature(leaf, row)
 		return nil
 	})

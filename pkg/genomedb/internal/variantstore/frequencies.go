@@ -35,8 +35,8 @@ var (
 type Frequencies struct{ byVariant tree }
 
 // OfVariant calls each for the frequencies of a variant. They are sorted by population and allele_id.
-func (s *Frequencies) OfVariant(ctx context.Context, variantID int64, each func(Frequency) error) error {
-	return s.byVariant.search(ctx, variantID, variantID, func(leaf *block, row int) error {
+func (store *Frequencies) OfVariant(ctx context.Context, variantID int64, each func(Frequency) error) error {
+	return store.byVariant.search(ctx, variantID, variantID, func(leaf *block, row int) error {
 		n := leaf.numbers
 		value := unpackFloat(n[alleleDigits].at(row), n[alleleDecimals].at(row))
 

@@ -64,8 +64,8 @@ func lowerASCII(name string) string {
 type Variants struct{ byID, idsByName tree }
 
 // WithID returns the variant that has an ID, or nil.
-func (s *Variants) WithID(ctx context.Context, id int64) (v *Variant, err error) {
-	err = s.byID.search(ctx, id, id, func(leaf *block, row int) error {
+func (store *Variants) WithID(ctx context.Context, id int64) (v *Variant, err error) {
+	err = store.byID.search(ctx, id, id, func(leaf *block, row int) error {
 		v = &Variant{ID: id, MinorCount: unpackNullable(leaf.numbers[variantMinorCount].at(row)),
 			Details: readDetails(leaf, row)}
 		return nil
@@ -74,15 +74,15 @@ func (s *Variants) WithID(ctx context.Context, id int64) (v *Variant, err error)
 }
 
 // Named returns the variants that have a name, ignoring case. They are sorted by ID.
-func (s *Variants) Named(ctx context.Context, name string) (found []*Variant, err error) {
+func (store *Variants) Named(ctx context.Context, name string) (found []*Variant, err error) {
 	name = lowerASCII(name)
-	candidates, err := s.idsByName.values(ctx, nameKey(splitName(name)))
+	candidates, err := store.idsByName.values(ctx, nameKey(splitName(name)))
 	if err != nil {
 		return nil, err
 	}
 
 	for _, id := range candidates {
-		v, err := s.WithID(ctx, id)
+		v, err := store.WithID(ctx, id)
 		if err != nil {
 			return nil, err
 		}

@@ -45,15 +45,15 @@ type Index struct {
 func (f *File) Index() *Index { return &Index{tree: tree{file: f}} }
 
 // Add adds an entry: the record of the indexed values and the rowid.
-func (x *Index) Add(record []byte) error {
-	cell := appendVarint(x.cell[:0], uint64(len(record)))
-	cell, err := x.tree.payload(cell, record)
+func (idx *Index) Add(record []byte) error {
+	cell := appendVarint(idx.cell[:0], uint64(len(record)))
+	cell, err := idx.tree.payload(cell, record)
 	if err != nil {
 		return err
 	}
-	x.cell = cell
-	return x.tree.put(cell)
+	idx.cell = cell
+	return idx.tree.put(cell)
 }
 
 // Finish completes the index and returns its root page.
-func (x *Index) Finish() (uint32, error) { return x.tree.finish() }
+func (idx *Index) Finish() (uint32, error) { return idx.tree.finish() }

@@ -85,7 +85,7 @@ func (e *Entries) Add(row []dump.Value, rowid int64) error {
 
 // Build writes the index and returns its root page. If a unique key repeats, it returns a *Duplicate.
 func (e *Entries) Build(f *File) (uint32, error) {
-	x := f.Index()
+	idx := f.Index()
 	var last []byte
 	first := true
 	err := e.sorter.Each(func(key, data []byte) error {
@@ -105,12 +105,12 @@ func (e *Entries) Build(f *File) (uint32, error) {
 			e.data = AppendRecord(e.data[:0], e.values)
 			data = e.data
 		}
-		return x.Add(data)
+		return idx.Add(data)
 	})
 	if err != nil {
 		return 0, err
 	}
-	return x.Finish()
+	return idx.Finish()
 }
 
 // hasNull reports whether a key contains NULL.

@@ -160,30 +160,30 @@ type stream struct {
 	prefix    uint64
 }
 
-func (t *stream) next() (bool, error) {
-	k, err := binary.ReadUvarint(t.r)
+func (s *stream) next() (bool, error) {
+	k, err := binary.ReadUvarint(s.r)
 	if err == io.EOF {
 		return false, nil
 	}
-	n, err2 := binary.ReadUvarint(t.r)
+	n, err2 := binary.ReadUvarint(s.r)
 	if err := errors.Join(err, err2); err != nil {
 		return false, err
 	}
-	t.key = slices.Grow(t.key[:0], int(k))[:k]
-	t.data = slices.Grow(t.data[:0], int(n))[:n]
-	_, err = io.ReadFull(t.r, t.key)
+	s.key = slices.Grow(s.key[:0], int(k))[:k]
+	s.data = slices.Grow(s.data[:0], int(n))[:n]
+	_, err = io.ReadFull(s.r, s.key)
 	if err == nil {
-		_, err = io.ReadFull(t.r, t.data)
+		_, err = io.ReadFull(s.r, s.data)
 	}
-	t.prefix = prefix(t.key)
+	s.prefix = prefix(s.key)
 	return err == nil, err
 }
 
-func (t *stream) less(o *stream) bool {
-	if t.prefix != o.prefix {
-		return t.prefix < o.prefix
+func (s *stream) less(other *stream) bool {
+	if s.prefix != other.prefix {
+		return s.prefix < other.prefix
 	}
-	return bytes.Compare(t.key, o.key) < 0
+	return bytes.Compare(s.key, other.key) < 0
 }
 
 // merge merges all runs in one pass. Their buffers share the budget.

@@ -304,10 +304,10 @@ type activityReader struct {
 	alive func()
 }
 
-func (w *activityReader) Read(p []byte) (int, error) {
-	n, err := w.r.Read(p)
+func (r *activityReader) Read(p []byte) (int, error) {
+	n, err := r.r.Read(p)
 	if n > 0 {
-		w.alive()
+		r.alive()
 	}
 	return n, err
 }

@@ -162,18 +162,18 @@ func exonObjects(t *genemodel.Transcript, strand int) (exons, introns, pairs per
 	return exons, introns, pairs
 }
 
-func (w cacheWriter) codingFields(m *effect.Transcript) []perlField {
+func (w cacheWriter) codingFields(t *effect.Transcript) []perlField {
 	sequence := func(bases string) perlHash {
 		primary := perlHash{"Bio::PrimarySeq", []perlField{{"seq", perlText(bases)}}}
 		return perlHash{"Bio::Seq", []perlField{{"primary_seq", primary}}}
 	}
-	predictions := []perlField{{"sift", w.matrix(len(m.Protein))}, {"polyphen_humvar", w.matrix(len(m.Protein))}}
+	predictions := []perlField{{"sift", w.matrix(len(t.Protein))}, {"polyphen_humvar", w.matrix(len(t.Protein))}}
 
 	return []perlField{
-		{"peptide", perlText(m.Protein)},
-		{"five_prime_utr", sequence(m.Spliced[:m.CodingStart-1])},
-		{"translateable_seq", perlText(m.Spliced[m.CodingStart-1 : m.CodingEnd])},
-		{"three_prime_utr", sequence(m.Spliced[m.CodingEnd:])},
+		{"peptide", perlText(t.Protein)},
+		{"five_prime_utr", sequence(t.Spliced[:t.CodingStart-1])},
+		{"translateable_seq", perlText(t.Spliced[t.CodingStart-1 : t.CodingEnd])},
+		{"three_prime_utr", sequence(t.Spliced[t.CodingEnd:])},
 		{"protein_function_predictions", perlHash{fields: predictions}},
 	}
 }

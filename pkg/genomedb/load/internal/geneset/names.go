@@ -96,19 +96,19 @@ func assignName(owners map[string]*Sequence, name string, sequence *Sequence) {
 	owners[name] = sequence
 }
 
-func (x nameIndex) find(name string) *Sequence {
-	sequence := cmp.Or(x.exact[name], x.folded[strings.ToLower(name)])
+func (idx nameIndex) find(name string) *Sequence {
+	sequence := cmp.Or(idx.exact[name], idx.folded[strings.ToLower(name)])
 	if sequence != nil {
 		return sequence
 	}
 
-	sequence = x.similar[plainName(name)]
+	sequence = idx.similar[plainName(name)]
 	if sequence != nil || accessionIn(name) == "" {
 		return sequence
 	}
 
 	// The FASTA file may lack the version. If it has another, the bases differ.
-	sequence = x.similar[plainName(Unversioned(accessionIn(name)))]
+	sequence = idx.similar[plainName(Unversioned(accessionIn(name)))]
 	if sequence == nil || accessionIn(sequence.Name) != "" {
 		return nil
 	}
@@ -127,10 +127,10 @@ func accessionIn(name string) string {
 }
 
 // addSynonyms adds the names that the annotation gives the sequences.
-func (x nameIndex) addSynonyms(sequences []*Sequence) {
+func (idx nameIndex) addSynonyms(sequences []*Sequence) {
 	for _, sequence := range sequences {
 		for _, name := range sequence.Synonyms {
-			x.folded[strings.ToLower(name)] = sequence
+			idx.folded[strings.ToLower(name)] = sequence
 		}
 	}
 }
@@ -161,14 +161,14 @@ func (s *Set) Find(name string) *Sequence { return s.names.find(name) }
 
 // match finds the sequence that the annotation describes. An alias counts only with the right length, because NCBI
 // gives a scaffold the name of its chromosome.
-func (x nameIndex) match(annotated *gff.Sequence) *Sequence {
-	sequence := x.find(annotated.Name)
+func (idx nameIndex) match(annotated *gff.Sequence) *Sequence {
+	sequence := idx.find(annotated.Name)
 	if sequence != nil {
 		return sequence
 	}
 
 	for _, alias := range annotated.Aliases {
-		sequence = x.find(alias)
+		sequence = idx.find(alias)
 		if sequence != nil && (annotated.Length == 0 || annotated.Length == sequence.Length) {
 			return sequence
 		}

@@ -159,7 +159,7 @@ func (s *Set) indexProteins() proteinIndex {
 }
 
 // find tries the IDs in a header, the surest first.
-func (x proteinIndex) find(header fastatext.Header) []located {
+func (idx proteinIndex) find(header fastatext.Header) []located {
 	// Prodigal numbers the sequences in ID=, so the name 2_1 may be the ID of another protein.
 	ids := []string{header.Field("ID"), header.Name}
 	ids = append(ids, strings.Split(header.Name, "|")...)
@@ -171,10 +171,10 @@ func (x proteinIndex) find(header fastatext.Header) []located {
 	ids = append(ids, "PAC:"+header.Field("pacid"), strings.TrimSuffix(header.Name, ".p"))
 
 	for _, id := range ids {
-		found := slices.Clone(x[id])
+		found := slices.Clone(idx[id])
 
 		// AT1G01010.2 is another transcript than AT1G01010.1, so only an ID with a version may lose it.
-		for _, t := range x[Unversioned(id)] {
+		for _, t := range idx[Unversioned(id)] {
 			if t.CDS.ID.Version != 0 || t.ID.Version != 0 || t.CDS.ID.Name == Unversioned(id) {
 				found = append(found, t)
 			}

@@ -68,10 +68,10 @@ func (t *Transcript) indexExons() exonIndex {
 }
 
 // position is locate for many segments. Two exons hold a base where the ribosome slips.
-func (x exonIndex) position(segment Segment) (position int) {
-	after := sort.Search(len(x), func(i int) bool { return x[i].Start > segment.Start })
+func (idx exonIndex) position(segment Segment) (position int) {
+	after := sort.Search(len(idx), func(i int) bool { return idx[i].Start > segment.Start })
 
-	for _, exon := range x[max(after-2, 0):after] {
+	for _, exon := range idx[max(after-2, 0):after] {
 		here := exon.target + exon.offset(segment.first())
 		if exon.contains(segment) && (position == 0 || here < position) {
 			position = here

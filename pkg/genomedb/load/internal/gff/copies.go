@@ -13,24 +13,24 @@ type singlePartCounts struct {
 	startBases, stopBases, firstExons, firstCDS uint8
 }
 
-func (l *singlePartCounts) add(p *part) {
+func (c *singlePartCounts) add(p *part) {
 	count := func(counter *uint8, n int) { *counter = uint8(min(int(*counter)+n, 255)) }
 
 	switch {
 	case p.kind == kindStartCodon:
-		count(&l.startBases, min(p.Len(), 3))
+		count(&c.startBases, min(p.Len(), 3))
 	case p.kind == kindStopCodon:
-		count(&l.stopBases, min(p.Len(), 3))
+		count(&c.stopBases, min(p.Len(), 3))
 	case p.kind == kindExon && p.rank == 1:
-		count(&l.firstExons, 1)
+		count(&c.firstExons, 1)
 	case p.kind == kindCDS && p.rank == 1:
-		count(&l.firstCDS, 1)
+		count(&c.firstCDS, 1)
 	}
 }
 
-func (l singlePartCounts) repeatsCodon() bool { return l.startBases > 3 || l.stopBases > 3 }
+func (c singlePartCounts) repeatsCodon() bool { return c.startBases > 3 || c.stopBases > 3 }
 
-func (l singlePartCounts) repeatsNumber() bool { return l.firstExons > 1 || l.firstCDS > 1 }
+func (c singlePartCounts) repeatsNumber() bool { return c.firstExons > 1 || c.firstCDS > 1 }
 
 // cluster is a run of rows that overlap or touch on one strand. No copy ends inside one.
 type cluster struct {

@@ -26,8 +26,8 @@ type orderPenalty struct {
 	jumps  int // junctions that are no intron
 }
 
-func (m orderPenalty) less(other orderPenalty) bool {
-	return cmp.Or(m.breaks-other.breaks, m.phases-other.phases, m.jumps-other.jumps) < 0
+func (p orderPenalty) less(other orderPenalty) bool {
+	return cmp.Or(p.breaks-other.breaks, p.phases-other.phases, p.jumps-other.jumps) < 0
 }
 
 // spliceInOrder joins exons whose order is not that of their positions.

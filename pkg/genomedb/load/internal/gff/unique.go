@@ -25,21 +25,21 @@ type namePriority struct {
 	numbered bool // the file calls it a further copy
 }
 
-func (s namePriority) order() int {
-	if s.numbered {
-		return 2*int(s.sequence) + 1
+func (p namePriority) order() int {
+	if p.numbered {
+		return 2*int(p.sequence) + 1
 	}
-	return 2 * int(s.sequence)
+	return 2 * int(p.sequence)
 }
 
-// of returns the standing of a feature within one that has the standing s.
-func (s namePriority) of(id ID, spellings []string) namePriority {
+// of returns the standing of a feature within one that has the standing p.
+func (p namePriority) of(id ID, spellings []string) namePriority {
 	// NCBI writes rna-NM_002116.8-2 or NM_002116.8_1.
-	s.numbered = s.numbered || slices.ContainsFunc(spellings, func(spelling string) bool {
+	p.numbered = p.numbered || slices.ContainsFunc(spellings, func(spelling string) bool {
 		original := copies.Original(spelling)
 		return original != "" && id.isWrittenAs(withoutType(original))
 	})
-	return s
+	return p
 }
 
 // nameFeatures gives every gene, transcript and protein an ID of its own.

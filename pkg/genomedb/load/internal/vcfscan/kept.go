@@ -36,15 +36,15 @@ type loadedFile struct {
 // Extend is like [Scan], but the Index also has the files of earlier, which are not read again. A new file takes the
 // place of the one with its content, or else of its earlier version.
 func Extend(ctx context.Context, c Config, earlier Loaded) (*Index, error) {
-	x := &Index{chunker: newChunker(c.TempDir)}
+	idx := &Index{chunker: newChunker(c.TempDir)}
 
-	if err := x.extend(ctx, c, earlier); err != nil {
-		return nil, errors.Join(err, x.Close())
+	if err := idx.extend(ctx, c, earlier); err != nil {
+		return nil, errors.Join(err, idx.Close())
 	}
-	return x, nil
+	return idx, nil
 }
 
-func (x *Index) extend(ctx context.Context, c Config, earlier Loaded) error {
+func (idx *Index) extend(ctx context.Context, c Config, earlier Loaded) error {
 	files, err := earlier.readFiles(ctx)
 	if err != nil {
 		return err
@@ -62,9 +62,9 @@ func (x *Index) extend(ctx context.Context, c Config, earlier Loaded) error {
 
 	for _, f := range files {
 		if f.successor != "" {
-			err = x.addFile(ctx, c, f.successor)
+			err = idx.addFile(ctx, c, f.successor)
 		} else {
-			err = x.keepFile(ctx, earlier.DB, f)
+			err = idx.keepFile(ctx, earlier.DB, f)
 			keptBytes += f.identity.Bytes
 		}
 		if err != nil {
@@ -72,16 +72,16 @@ func (x *Index) extend(ctx context.Context, c Config, earlier Loaded) error {
 		}
 	}
 	for _, path := range further {
-		if err := x.addFile(ctx, c, path); err != nil {
+		if err := idx.addFile(ctx, c, path); err != nil {
 			return err
 		}
 	}
 
-	if !slices.ContainsFunc(x.Files, func(f File) bool { return f.Short+f.Structural > 0 }) {
-		firstNew := slices.IndexFunc(x.Files, func(f File) bool { return f.Kept == nil })
-		return noVariants(x.Files[max(firstNew, 0)], c.Genome)
+	if !slices.ContainsFunc(idx.Files, func(f File) bool { return f.Short+f.Structural > 0 }) {
+		firstNew := slices.IndexFunc(idx.Files, func(f File) bool { return f.Kept == nil })
+		return noVariants(idx.Files[max(firstNew, 0)], c.Genome)
 	}
-	return x.keepNames(ctx, earlier.DB, files)
+	return idx.keepNames(ctx, earlier.DB, files)
 }
 
 func (l Loaded) readFiles(ctx context.Context) (files []*loadedFile, err error) {
@@ -179,7 +179,7 @@ func earlierVersion(ctx context.Context, files []*loadedFile, path string) (*loa
 }
 
 // keepFile adds the chunks of a loaded file.
-func (x *Index) keepFile(ctx context.Context, db *genomedb.Database, f *loadedFile) error {
+func (idx *Index) keepFile(ctx context.Context, db *genomedb.Database, f *loadedFile) error {
 	if f.inPlace == nil {
 		f.Copied = "an earlier load copied it"
 	} else {
@@ -190,15 +190,15 @@ func (x *Index) keepFile(ctx context.Context, db *genomedb.Database, f *loadedFi
 		f.Path = f.inPlace.Path()
 	}
 
-	f.shift = x.open.ID + 1 - f.firstChunk
-	x.open.ID = f.lastChunk + f.shift
-	if x.open.ID >= vcfstore.MaxChunk {
+	f.shift = idx.open.ID + 1 - f.firstChunk
+	idx.open.ID = f.lastChunk + f.shift
+	if idx.open.ID >= vcfstore.MaxChunk {
 		return errors.New("the VCF files are too large together: remove their genotypes with bcftools view -G")
 	}
 
 	kept := f.File
-	kept.lastChunk = x.open.ID
-	x.Files = append(x.Files, kept)
+	kept.lastChunk = idx.open.ID
+	idx.Files = append(idx.Files, kept)
 
 	const query = `SELECT chunk_id, seq_region_id, first_base, last_base, file_offset, bytes, crc, deflated
 		FROM {vcf_chunk} WHERE chunk_id BETWEEN ? AND ?`
@@ -216,12 +216,12 @@ func (x *Index) keepFile(ctx context.Context, db *genomedb.Database, f *loadedFi
 			return err
 		}
 		row.Write(deflated)
-		return x.chunks.Add(btree.AppendRowid(nil, c.ID), row.Bytes())
+		return idx.chunks.Add(btree.AppendRowid(nil, c.ID), row.Bytes())
 	})
 }
 
 // keepNames adds the name keys of the loaded files that stay.
-func (x *Index) keepNames(ctx context.Context, db *genomedb.Database, files []*loadedFile) error {
+func (idx *Index) keepNames(ctx context.Context, db *genomedb.Database, files []*loadedFile) error {
 	if !slices.ContainsFunc(files, func(f *loadedFile) bool { return f.successor == "" }) {
 		return nil
 	}
@@ -242,7 +242,7 @@ func (x *Index) keepNames(ctx context.Context, db *genomedb.Database, files []*l
 			return nil
 		}
 
-		x.key = btree.AppendRowid(x.key[:0], key+files[owner].shift)
-		return x.names.Add(x.key, nil)
+		idx.key = btree.AppendRowid(idx.key[:0], key+files[owner].shift)
+		return idx.names.Add(idx.key, nil)
 	})
 }

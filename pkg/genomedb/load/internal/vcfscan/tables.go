@@ -25,19 +25,19 @@ type Database struct {
 }
 
 // Tables returns all tables of a variation database. Those of Ensembl's schema are empty, except meta and source.
-func (x *Index) Tables(d Database) (tables []generate.Table, err error) {
+func (idx *Index) Tables(d Database) (tables []generate.Table, err error) {
 	schema, err := dump.ParseSchema("variation.sql", strings.NewReader(variationschema.SQL+vcfstore.Schema))
 	if err != nil {
 		return nil, err
 	}
 
 	filled := map[string]generate.Table{
-		"meta":      x.metaTable(d),
-		"source":    x.sourceTable(),
-		"vcf_file":  x.fileTable(),
-		"vcf_path":  x.pathTable(d.GenomeFile),
-		"vcf_chunk": x.chunkTable(),
-		"vcf_name":  x.nameTable(),
+		"meta":      idx.metaTable(d),
+		"source":    idx.sourceTable(),
+		"vcf_file":  idx.fileTable(),
+		"vcf_path":  idx.pathTable(d.GenomeFile),
+		"vcf_chunk": idx.chunkTable(),
+		"vcf_name":  idx.nameTable(),
 	}
 	for i, definition := range schema.Tables {
 		t := filled[definition.Name]
@@ -51,13 +51,13 @@ func table(columns string, fill func(*generate.Rows) error) generate.Table {
 	return generate.Table{Columns: strings.Fields(columns), Fill: fill}
 }
 
-func (x *Index) metaTable(d Database) generate.Table {
+func (idx *Index) metaTable(d Database) generate.Table {
 	return table("meta_key meta_value", func(rows *generate.Rows) error {
 		rows.Add(generate.Text("schema_type"), generate.Text("variation"))
 		rows.Add(generate.Text("schema_version"), generate.Text(strconv.Itoa(d.SchemaVersion)))
 		rows.Add(generate.Text("mirrornet.release"), generate.Text(d.Release))
 
-		if slices.ContainsFunc(x.Files, func(f File) bool { return f.HasAF && f.Project == vcfstore.Cohort }) {
+		if slices.ContainsFunc(idx.Files, func(f File) bool { return f.HasAF && f.Project == vcfstore.Cohort }) {
 			rows.Add(generate.Text(vcffreq.CohortKey), generate.Text("1"))
 		}
 
@@ -72,11 +72,11 @@ func (x *Index) metaTable(d Database) generate.Table {
 	})
 }
 
-func (x *Index) sourceTable() generate.Table {
+func (idx *Index) sourceTable() generate.Table {
 	return table("name description data_types", func(rows *generate.Rows) error {
 		listed := map[string]bool{} // files in different folders may share a name
 
-		for _, f := range x.Files {
+		for _, f := range idx.Files {
 			var kinds []string
 			if f.dataTypes != "" {
 				kinds = append(kinds, f.dataTypes)
@@ -100,10 +100,10 @@ func (x *Index) sourceTable() generate.Table {
 	})
 }
 
-func (x *Index) fileTable() generate.Table {
+func (idx *Index) fileTable() generate.Table {
 	return table("format name in_place bytes digest last_chunk project", func(rows *generate.Rows) error {
-		for _, f := range x.Files {
-			rows.Add(generate.Int(vcfstore.Format(len(x.Files))), generate.Text(f.name()),
+		for _, f := range idx.Files {
+			rows.Add(generate.Int(vcfstore.Format(len(idx.Files))), generate.Text(f.name()),
 				generate.Bool(f.Copied == ""), generate.Int(f.identity.Bytes), generate.Text(f.identity.Digest),
 				generate.Int(f.lastChunk), generate.Text(string(f.Project)))
 		}
@@ -111,14 +111,14 @@ func (x *Index) fileTable() generate.Table {
 	})
 }
 
-func (x *Index) pathTable(genomeFile string) generate.Table {
+func (idx *Index) pathTable(genomeFile string) generate.Table {
 	t := table("relative_path absolute_path", func(rows *generate.Rows) error {
 		dir, err := filepath.Abs(filepath.Dir(genomeFile))
 		if err != nil || genomeFile == "" {
 			return err
 		}
 
-		for _, f := range x.Files {
+		for _, f := range idx.Files {
 			if f.Copied != "" {
 				continue
 			}
@@ -140,11 +140,11 @@ func (x *Index) pathTable(genomeFile string) generate.Table {
 	return t
 }
 
-func (x *Index) chunkTable() generate.Table {
+func (idx *Index) chunkTable() generate.Table {
 	const columns = "chunk_id seq_region_id width first_base last_base file_offset bytes crc deflated"
 
 	return table(columns, func(rows *generate.Rows) error {
-		return x.eachChunk(func(c chunkRow, deflated []byte) error {
+		return idx.eachChunk(func(c chunkRow, deflated []byte) error {
 			var text dump.Value
 			if len(deflated) > 0 {
 				text = dump.Value{Kind: dump.IsBlob, Data: deflated}
@@ -158,9 +158,9 @@ func (x *Index) chunkTable() generate.Table {
 	})
 }
 
-func (x *Index) nameTable() generate.Table {
+func (idx *Index) nameTable() generate.Table {
 	return table("name_key", func(rows *generate.Rows) error {
-		return x.eachNameKey(func(key int64) error {
+		return idx.eachNameKey(func(key int64) error {
 			rows.Add(generate.Int(key))
 			return rows.Err()
 		})

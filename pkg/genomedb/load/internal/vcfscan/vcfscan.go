@@ -89,23 +89,23 @@ var errUnsorted = errors.New("it is not sorted by position")
 
 // Scan reads the files. One of them must have a variant on the genome. The caller closes the Index.
 func Scan(ctx context.Context, c Config) (*Index, error) {
-	x := &Index{chunker: newChunker(c.TempDir)}
+	idx := &Index{chunker: newChunker(c.TempDir)}
 
 	for _, path := range c.Paths {
-		if err := x.addFile(ctx, c, path); err != nil {
-			x.Close()
+		if err := idx.addFile(ctx, c, path); err != nil {
+			idx.Close()
 			return nil, err
 		}
 	}
 
-	if !slices.ContainsFunc(x.Files, func(f File) bool { return f.Short+f.Structural > 0 }) {
-		x.Close()
-		return nil, noVariants(x.Files[0], c.Genome)
+	if !slices.ContainsFunc(idx.Files, func(f File) bool { return f.Short+f.Structural > 0 }) {
+		idx.Close()
+		return nil, noVariants(idx.Files[0], c.Genome)
 	}
-	return x, nil
+	return idx, nil
 }
 
-func (x *Index) addFile(ctx context.Context, c Config, path string) error {
+func (idx *Index) addFile(ctx context.Context, c Config, path string) error {
 	before, err := os.Stat(path)
 	if err != nil {
 		return err
@@ -118,16 +118,16 @@ func (x *Index) addFile(ctx context.Context, c Config, path string) error {
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(x.Files, func(f File) bool { return f.identity == identity }) {
-		x.Repeated = append(x.Repeated, path)
+	if slices.ContainsFunc(idx.Files, func(f File) bool { return f.identity == identity }) {
+		idx.Repeated = append(idx.Repeated, path)
 		return nil
 	}
 
-	summary, err := x.scan(ctx, c, path, true)
+	summary, err := idx.scan(ctx, c, path, true)
 	if errors.Is(err, errNotBgzip) || errors.Is(err, errUnsorted) {
 		reason := err.Error()
-		x.dropFile()
-		summary, err = x.scan(ctx, c, path, false)
+		idx.dropFile()
+		summary, err = idx.scan(ctx, c, path, false)
 		summary.Copied = reason
 	}
 	if err != nil {
@@ -143,13 +143,13 @@ func (x *Index) addFile(ctx context.Context, c Config, path string) error {
 		c.Note("%s: skipped %s; the first is %s", path, words.Count(summary.Odd, "odd record"), summary.FirstOdd)
 	}
 
-	x.Files = append(x.Files, File{Summary: summary, Path: path, identity: identity, lastChunk: x.open.ID})
+	idx.Files = append(idx.Files, File{Summary: summary, Path: path, identity: identity, lastChunk: idx.open.ID})
 	return nil
 }
 
-func (x *Index) scan(ctx context.Context, c Config, path string, inPlace bool) (Summary, error) {
-	s := &scanner{Config: c, Path: path, chunks: x.chunker, lengths: map[string]int64{}}
-	for _, f := range x.Files {
+func (idx *Index) scan(ctx context.Context, c Config, path string, inPlace bool) (Summary, error) {
+	s := &scanner{Config: c, Path: path, chunks: idx.chunker, lengths: map[string]int64{}}
+	for _, f := range idx.Files {
 		s.earlierRecords += f.Short + f.Structural
 		s.earlierBytes += f.identity.Bytes
 	}
@@ -159,11 +159,11 @@ func (x *Index) scan(ctx context.Context, c Config, path string, inPlace bool) (
 		read = s.indexInPlace
 	}
 
-	x.startFile(inPlace)
+	idx.startFile(inPlace)
 	if err := read(ctx); err != nil {
 		return Summary{}, err
 	}
-	if err := x.flush(); err != nil {
+	if err := idx.flush(); err != nil {
 		return Summary{}, err
 	}
 

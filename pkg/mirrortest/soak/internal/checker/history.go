@@ -125,18 +125,18 @@ func editionOf(content []byte) age {
 	return age{edition: oldest}
 }
 
-func (g age) precedes(p Purge) bool {
-	if g.edition > 0 {
-		return g.edition < p.Edition
+func (a age) precedes(p Purge) bool {
+	if a.edition > 0 {
+		return a.edition < p.Edition
 	}
-	return !g.date.IsZero() && g.date.Add(time.Second).Before(p.Issued) // Date is rounded down
+	return !a.date.IsZero() && a.date.Add(time.Second).Before(p.Issued) // Date is rounded down
 }
 
-func (g age) String() string {
-	if g.edition > 0 {
-		return fmt.Sprint("the body is of edition ", g.edition)
+func (a age) String() string {
+	if a.edition > 0 {
+		return fmt.Sprint("the body is of edition ", a.edition)
 	}
-	return "the response was made at " + g.date.Local().Format(time.TimeOnly)
+	return "the response was made at " + a.date.Local().Format(time.TimeOnly)
 }
 
 // isStale reports whether a node on the way has declared the response as stale (RFC 9211).
