@@ -77,7 +77,9 @@ func broken(old, new map[string]*types.Package) (problems []string) {
 // exported loads the packages of a source tree that other modules may import.
 func exported(t *testing.T, source string) map[string]*types.Package {
 	t.Helper()
-	mode := packages.NeedName | packages.NeedTypes // with NeedDeps, it would check the source of every library
+
+	// With NeedDeps, it would check the source of every library.
+	mode := packages.NeedName | packages.NeedFiles | packages.NeedTypes
 	config := &packages.Config{Mode: mode, Dir: source,
 		BuildFlags: []string{"-trimpath"}, Env: append(os.Environ(), "CGO_ENABLED=0")} // shares the compiled packages
 
@@ -91,7 +93,8 @@ func exported(t *testing.T, source string) map[string]*types.Package {
 			t.Fatalf("%s: %v", p.PkgPath, e)
 		}
 		path := strings.TrimPrefix(p.PkgPath, "mirrornet/")
-		if p.Types != nil && p.Name != "main" && !strings.Contains(path+"/", "/internal/") {
+		isImportable := p.Name != "main" && len(p.GoFiles) > 0 // a folder of tests alone is not
+		if p.Types != nil && isImportable && !strings.Contains(path+"/", "/internal/") {
 			all[p.PkgPath] = p.Types
 		}
 	}
