@@ -4,6 +4,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,7 +16,10 @@ import (
 var headerUse = regexp.MustCompile(`(?:Header|\bh)\.(?:Get|Values)\("([\w-]+)"|(?:Get\(|Values\(|\[)"([A-Z][\w-]*)"|` +
 	`"([A-Z][A-Za-z]*(?:-[A-Z]\w*)+)"|\.(UserAgent|Referer|Cookies?|CookiesNamed)\(`)
 
-var projectImport = regexp.MustCompile(`"mirrornet/(pkg/[\w/]+)"`)
+// modulePath is not "mirrornet" in the tagged copy of a release.
+var modulePath = strings.TrimSuffix(reflect.TypeFor[conn]().PkgPath(), "/pkg/lane")
+
+var projectImport = regexp.MustCompile(`"` + regexp.QuoteMeta(modulePath) + `/(pkg/[\w/]+)"`)
 
 // responseHeaders are never read from a request.
 var responseHeaders = strings.Fields(`Accept-Ranges Age Alt-Svc Cache-Status Cache-Tag Cdn-Cache-Control Date ETag Etag

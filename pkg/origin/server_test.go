@@ -112,7 +112,7 @@ func TestServerCutsOffAfterDrain(t *testing.T) {
 
 func TestServerFastPath(t *testing.T) {
 	h, err := New(Config{Upstream: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		fmt.Fprint(w, strings.Contains(string(debug.Stack()), "mirrornet/pkg/lane.(*conn)."))
+		fmt.Fprint(w, strings.Contains(string(debug.Stack()), "/pkg/lane.(*conn)."))
 	})})
 	if err != nil {
 		t.Fatal(err)
