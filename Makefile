@@ -14,7 +14,7 @@ export CGO_ENABLED := 0
 # names such as GENOME and SITE are often set there for other programs.
 option = $(if $(filter command,$(origin $2)),-$1 '$(subst ','\'',$($2))')
 
-.PHONY: help go-version build bin/demo run edge check-live package install uninstall clean
+.PHONY: help go-version build bin/demo run edge check-live package install uninstall clean module-copy prove-install
 
 help:
 	@grep -hE '^([a-z0-9-]+:.*)?## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '/^## / { print "\n" substr($$0, 4); next } { printf "  make %-16s %s\n", $$1, $$2 }'
@@ -71,5 +71,13 @@ uninstall: ## remove what make install wrote, except the settings
 
 clean: ## remove what make run, make build and make package wrote
 	rm -rf bin dist run
+
+## Release
+
+module-copy: go-version ## the commit that a release tags for go install: HEAD under a real module path (MODULE=example.org/mirrornet)
+	@go run ./deploy/internal/modulecopy '$(subst ','\'',$(MODULE))'
+
+prove-install: go-version ## install both programs from such a copy with go install, run them, and compile an importer; needs Linux
+	@deploy/package/prove-install.sh
 
 include .ci/tests.mk .ci/bench.mk
