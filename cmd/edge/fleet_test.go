@@ -154,7 +154,8 @@ func (r *testNode) run() {
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() {
-		ended <- node.Run(ctx, r.config, version, &observe.Logs{Events: slog.New(slog.NewTextHandler(r.log, nil))})
+		logs := &observe.Logs{Events: slog.New(slog.NewTextHandler(r.log, nil))}
+		ended <- node.Run(ctx, r.config, version, logs, nil)
 	}()
 	r.stop = sync.OnceFunc(func() {
 		cancel()

@@ -84,7 +84,7 @@ func start(t *testing.T, c settings.Config) served {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	at, ended := make(addresses, 1), make(chan error, 1)
-	go func() { ended <- node.Run(ctx, c, version, &observe.Logs{Events: slog.New(at)}) }()
+	go func() { ended <- node.Run(ctx, c, version, &observe.Logs{Events: slog.New(at)}, nil) }()
 	end := func() {
 		if ctx.Err() == nil {
 			cancel()

@@ -2,11 +2,14 @@ package main
 
 import (
 	"io"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/pflag"
 )
+
+var developersFlags = []string{"fast-path", "upstream-combine"}
 
 func TestHelpListsEachFlagInOneGroup(t *testing.T) {
 	for _, name := range []string{"serve", "load", "run"} {
@@ -24,9 +27,27 @@ func TestHelpListsEachFlagInOneGroup(t *testing.T) {
 		command, _, err := rootCommand().Find([]string{name})
 		must(t, err)
 		command.Flags().VisitAll(func(flag *pflag.Flag) {
-			if n := strings.Count(grouped, "\n      --"+flag.Name+" "); n != 1 {
-				t.Errorf("origin %s --%s is in %d groups; name it once in flagGroups", name, flag.Name, n)
+			want := 1
+			if slices.Contains(developersFlags, flag.Name) {
+				want = 0
+			}
+			if n := strings.Count(grouped, "\n      --"+flag.Name+" "); n != want {
+				t.Errorf("origin %s --%s is in %d groups, want %d; see flagGroups", name, flag.Name, n, want)
 			}
 		})
+	}
+}
+
+func TestDevelopersFlagsAreHiddenAndAccepted(t *testing.T) {
+	for _, test := range []struct{ command, flag string }{
+		{"serve", "fast-path"}, {"serve", "upstream-combine"}, {"run", "upstream-combine"},
+		{"prefetch", "upstream-combine"},
+	} {
+		var out strings.Builder
+		status := run([]string{test.command, "--" + test.flag + "=false", "--help"}, &out, &out)
+		if status != 0 || strings.Contains(out.String(), test.flag) {
+			t.Errorf("origin %s --%s=false --help: got status %d, want 0 and a help without the flag:\n%s",
+				test.command, test.flag, status, &out)
+		}
 	}
 }

@@ -91,7 +91,7 @@ func NewRoot(name, summary, version string) *cobra.Command {
 	root.SetVersionTemplate("{{.Name}} {{.Version}}\n")
 	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return usageError{err} })
 	root.AddCommand(&cobra.Command{
-		Use: "version", Short: "Print the version", Args: NoArgs,
+		Use: "version", Short: "Print the version", Example: "  " + name + " version", Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			_, err := fmt.Fprintln(c.OutOrStdout(), name, version)
 			return err

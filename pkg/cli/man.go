@@ -10,6 +10,13 @@ import (
 	"github.com/spf13/pflag"
 )
 
+// MarkForDevelopers hides a flag from the help and the shell's completions.
+// The man page keeps it, because that is the full reference.
+func MarkForDevelopers(f *pflag.Flag) {
+	f.Hidden = true
+	annotate(f, developersKey, "true")
+}
+
 // manCommand returns the hidden command that make install and make package use.
 func manCommand() *cobra.Command {
 	return &cobra.Command{
@@ -41,9 +48,13 @@ func helpToMarkdown(c *cobra.Command, converted map[*pflag.Flag]bool) {
 	}
 	c.Long = strings.Join(paragraphs, "\n\n")
 	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		if f.Annotations[developersKey] != nil {
+			f.Hidden = false
+		}
 		if !converted[f] {
 			_, usage := pflag.UnquoteUsage(f)
-			f.Usage, converted[f] = escapeMarkdown(usage), true
+			f.Usage = escapeMarkdown(usage)
+			converted[f] = true
 		}
 	})
 	for _, sub := range c.Commands() {

@@ -14,6 +14,7 @@ import (
 const (
 	repeatableKey = "repeatable"
 	sectionKey    = "section"
+	developersKey = "developers"
 )
 
 // MarkRepeatable tells [Run] that a flag uses or judges all its values. Flags of lists and functions need no mark.

@@ -3,19 +3,22 @@ package flaggroup
 
 import (
 	"fmt"
+	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"golang.org/x/term"
 )
 
 // A Group is a heading of the help, with the names of its flags. Spaces separate the names.
 type Group struct{ Title, Flags string }
 
 // Set makes the help of a command without subcommands list its flags in the order of the groups. Flags without a group
-// follow under "Other flags". Man pages keep their single list.
+// follow under "Other flags". A group may name hidden flags, which stay hidden. Man pages keep their single list.
 func Set(c *cobra.Command, groups []Group) {
 	c.SetUsageFunc(func(c *cobra.Command) error {
+		width := lineWidth()
 		text := fmt.Sprintf("Usage:\n  %s\n\nExamples:\n%s\n", c.UseLine(), c.Example)
 
 		listed := map[*pflag.Flag]bool{}
@@ -26,7 +29,7 @@ func Set(c *cobra.Command, groups []Group) {
 				flags.AddFlag(flag)
 				listed[flag] = true
 			}
-			text += "\n" + group.Title + ":\n" + flags.FlagUsages()
+			text += "\n" + group.Title + ":\n" + flags.FlagUsagesWrapped(width)
 		}
 
 		others := &pflag.FlagSet{}
@@ -36,7 +39,17 @@ func Set(c *cobra.Command, groups []Group) {
 			}
 		})
 
-		_, err := fmt.Fprintf(c.OutOrStderr(), "%s\nOther flags:\n%s", text, others.FlagUsages())
+		_, err := fmt.Fprintf(c.OutOrStderr(), "%s\nOther flags:\n%s", text, others.FlagUsagesWrapped(width))
 		return err
 	})
+}
+
+// lineWidth returns the width of the terminal, or 100 without one. It asks standard error, which is still the terminal
+// when the help goes through a pager.
+func lineWidth() int {
+	width, _, err := term.GetSize(int(os.Stderr.Fd()))
+	if err != nil || width == 0 {
+		return 100
+	}
+	return max(width, 60) // pflag garbles very narrow lines
 }

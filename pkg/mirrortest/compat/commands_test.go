@@ -26,7 +26,11 @@ var examples = map[string]string{"string": "x", "strings": "x", "stringArray": "
 	"uint": "1", "float": "1", "file": "x", "hostnames": "x.test", "path": "/x", "tag": "x", "share": "1",
 	"URL": "http://127.0.0.1:1/x", "networks": "127.0.0.0/8", "endpoints": "vep", "folder": "x", "name": "x",
 	"kinds": "variation", "number": "1", "size": "50GiB", "species": "human", "NAME=VALUE": "CADD=1", "bases": "1",
-	"key": "RWWuCKi2Rn/9hJLEmtB5yTNr9DqFWkJRCf2qShWzPeAMRnOgCrq0sg/K"}
+	"address": "x", "addresses": "x", "choice": "x", "code": "x", "continents": "x", "countries": "x", "dataset": "x",
+	"degrees": "1", "format": "x", "hostname": "x", "ID": "x", "kind": "x", "mode": "x", "names": "x", "numbers": "1",
+	"percentage": "1", "reason": "x", "region": "x", "requests": "1", "servers": "x", "source": "x", "state": "x",
+	"URLs": "x",
+	"key":  "RWWuCKi2Rn/9hJLEmtB5yTNr9DqFWkJRCf2qShWzPeAMRnOgCrq0sg/K"}
 
 // commands reads all commands of a program from its help texts.
 func commands(t *testing.T, program string, words ...string) []command {
@@ -81,6 +85,43 @@ func compareCommands(t *testing.T, before, now version) {
 				t.Errorf("%s, which the released version has: %v\n%s", strings.Join(append([]string{p.name}, args...), " "),
 					err, out)
 			}
+		}
+	}
+}
+
+// hiddenSettings are missing from the help since 0.5.0. The help of 0.4.0 has them, so its tests still try them.
+var hiddenSettings = []string{"EDGE_FAST_PATH", "EDGE_LIMITS_TAKE_TURNS", "EDGE_CACHE_SHIELD_DETOUR",
+	"EDGE_CACHE_WARM_TIME", "EDGE_CACHE_WARM_BANDWIDTH"}
+
+// Once this version is released, the tests read its commands and settings from its help.
+func TestHelpOfThisEdgeIsUnderstood(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds the programs; run by make compat")
+	}
+	t.Parallel()
+
+	now, err := current()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	found := map[string]command{}
+	for _, c := range commands(t, now.edge) {
+		found[strings.Join(c.words, " ")] = c
+	}
+	for _, name := range []string{"init", "serve", "keys rotate gossip", "purge", "version"} {
+		if _, ok := found[name]; !ok {
+			t.Errorf("edge %s was not found in the help", name)
+		}
+	}
+
+	serve := found["serve"]
+	if got, want := len(serve.flags), len(serve.env)+1; got != want { // --debug has no variable
+		t.Errorf("found %d flags of edge serve, want %d", got, want)
+	}
+	for name := range releasedSettings {
+		if got, want := slices.Contains(serve.env, name), !slices.Contains(hiddenSettings, name); got != want {
+			t.Errorf("edge serve --help names %s: got %t, want %t", name, got, want)
 		}
 	}
 }

@@ -191,7 +191,7 @@ origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/c
 
 cmd/internal/duration: github.com/spf13
 cmd/edge/internal/adminapi:
-cmd/edge/internal/edgetest:
+cmd/edge/internal/edgetest: golang.org/x/sys
 cmd/edge/internal/geoupdate:
 cmd/edge/internal/gossipkeys:
 cmd/edge/internal/invite: cmd/edge/internal/pemkey golang.org/x/net/netutil
@@ -209,10 +209,10 @@ cmd/edge/internal/node: cmd/edge/internal/adminapi cmd/edge/internal/geoupdate c
 	cmd/edge/internal/gossipkeys cmd/edge/internal/originfault golang.org/x/sync
 cmd/edge/internal/ctl: cmd/edge/internal/adminapi cmd/edge/internal/invite cmd/edge/internal/livecheck
 	cmd/edge/internal/revision cmd/edge/internal/settings github.com/aymanbagabas/go-udiff github.com/spf13
-	cmd/edge/internal/gossipkeys golang.org/x/net/publicsuffix
-cmd/edge: cmd/edge/internal/... github.com/spf13
+	cmd/edge/internal/gossipkeys cmd/internal/flaggroup golang.org/x/net/publicsuffix
+cmd/edge: cmd/edge/internal/... cmd/internal/flaggroup github.com/spf13
 cmd/origin/internal/bgzf: github.com/klauspost/compress
-cmd/internal/flaggroup: github.com/spf13
+cmd/internal/flaggroup: github.com/spf13 golang.org/x/term
 cmd/internal/commandtest: github.com/spf13/cobra
 cmd/origin/internal/memlimit: genomedb/memory cmd/origin/internal/flagvalue github.com/spf13
 cmd/origin/internal/mirror:

@@ -32,26 +32,31 @@ func addCommand() *cobra.Command {
 		Long: `Create the file for a new region. On a terminal, the command prompts for values
 that are not given as flags. It validates the whole folder with the new file
 before writing, and never replaces an existing file.`,
+		Example: `  edge regions add africa --url https://africa.example.org --country ZA
+  edge regions add africa --regions network`,
 		Args: cli.Args(cobra.ExactArgs(1))}
 	var a regionDraft
 	f := c.Flags()
 	read := configFlag(c)
-	dir := f.String("regions", "", "folder of the region files (default: regions in edge.yaml)")
-	f.StringVar(&a.url, "url", "", "public URL of the region, like https://africa.example.org (required)")
-	f.StringVar(&a.httpURL, "http-url", "", "URL for plain HTTP clients if --url is https, like http://africa.example.org")
-	f.StringVar(&a.title, "title", "", "display name, like Africa (Cape Town)")
-	f.StringVar(&a.lat, "lat", "", "latitude of the servers in degrees, north positive (default: the country's centre)")
-	f.StringVar(&a.lon, "lon", "", "longitude of the servers in degrees, east positive (default: the country's centre)")
-	f.StringVar(&a.country, "country", "", "country code of the servers, like ZA (required without --lat and --lon)")
-	f.StringVar(&a.parent, "parent", "", "region to try before the origin on a cache miss")
-	f.StringSliceVar(&a.continents, "continents", nil, "continents to serve, like AF")
-	f.StringSliceVar(&a.countries, "countries", nil, "countries to serve, like ZA,NA")
-	f.StringSliceVar(&a.networks, "networks", nil, "client networks to serve, like 192.0.2.0/24")
-	f.StringSliceVar(&a.asns, "asns", nil, "autonomous systems to serve, like 64500")
-	f.StringVar(&a.soft, "soft-rps", "", "requests per second above which excess clients go to their next region")
-	f.StringVar(&a.hard, "hard-rps", "", "requests per second above which the region takes no new clients")
-	f.StringVar(&a.state, "state", "", "serving, canary, draining or retired (default: serving)")
-	f.StringVar(&a.share, "share", "", "percentage of its clients that a canary region serves")
+	dir := f.String("regions", "", "`folder` of the region files (default: regions in edge.yaml)")
+	f.StringVar(&a.url, "url", "", "public `URL` of the region, like https://africa.example.org (required)")
+	f.StringVar(&a.httpURL, "http-url", "",
+		"`URL` for plain HTTP clients if --url is https, like http://africa.example.org")
+	f.StringVar(&a.title, "title", "", "display `name`, like Africa (Cape Town)")
+	f.StringVar(&a.lat, "lat", "",
+		"latitude of the servers in `degrees`, north positive (default: the country's centre)")
+	f.StringVar(&a.lon, "lon", "",
+		"longitude of the servers in `degrees`, east positive (default: the country's centre)")
+	f.StringVar(&a.country, "country", "", "country `code` of the servers, like ZA (required without --lat and --lon)")
+	f.StringVar(&a.parent, "parent", "", "`region` to try before the origin on a cache miss")
+	f.StringSliceVar(&a.continents, "continents", nil, "`continents` to serve, like AF")
+	f.StringSliceVar(&a.countries, "countries", nil, "`countries` to serve, like ZA,NA")
+	f.StringSliceVar(&a.networks, "networks", nil, "client `networks` to serve, like 192.0.2.0/24")
+	f.StringSliceVar(&a.asns, "asns", nil, "`numbers` of autonomous systems to serve, like 64500")
+	f.StringVar(&a.soft, "soft-rps", "", "`requests` per second above which excess clients go to their next region")
+	f.StringVar(&a.hard, "hard-rps", "", "`requests` per second above which the region takes no new clients")
+	f.StringVar(&a.state, "state", "", "`state` of the region: serving, canary, draining or retired (default: serving)")
+	f.StringVar(&a.share, "share", "", "`percentage` of its clients that a canary region serves")
 	c.RunE = func(c *cobra.Command, args []string) error {
 		folder := *dir
 		if folder == "" {

@@ -9,7 +9,7 @@ import (
 
 func TestAdvisedCommandsSelectTheCheckedNode(t *testing.T) {
 	root, check := &cobra.Command{Use: "edge"}, &cobra.Command{Use: "test"}
-	root.AddCommand(append(Commands(), check)...)
+	AddCommands(root, check)
 
 	a := newClient(check)
 	if err := check.ParseFlags([]string{"-c", "my $node.yaml", "--admin", "127.0.0.1:9"}); err != nil {

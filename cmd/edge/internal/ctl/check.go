@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"mirrornet/cmd/edge/internal/revision"
 	"mirrornet/cmd/edge/internal/settings"
@@ -20,7 +19,8 @@ import (
 func checkCommand() *cobra.Command {
 	c := &cobra.Command{Use: "check", Short: "Validate edge.yaml and the region files, or check a running node",
 		Long: `Validate edge.yaml and the region files, and report all errors. These are the
-checks that edge serve runs at start-up.
+checks that edge serve runs at start-up. The command takes every setting of
+edge serve, also as a flag or a variable.
 
 With --regions and without --config, only the region files are validated. Use
 this in the CI of a configuration repository.
@@ -28,9 +28,12 @@ this in the CI of a configuration repository.
 With --live, the command checks the running node as a client meets it: DNS,
 certificate, ports, clock, memcached, GeoIP, origins and an API request. It says
 what to do about each fault. The exit status is 1 if a check fails.`,
+		Example: `  edge check
+  edge check --config /etc/mirrornet/edge.yaml
+  edge check --regions ./regions
+  edge check --live`,
 		Args: cli.NoArgs}
-	a := newClient(c)
-	c.Flags().VisitAll(func(f *pflag.Flag) { f.Hidden = false })
+	a := newClient(c, "regions")
 
 	var live liveFlags
 	live.add(c.Flags())

@@ -33,9 +33,12 @@ var liveOnly = []string{"admin", "output", "resolver", "ca-file", "path", "timeo
 
 func (l *liveFlags) add(f *pflag.FlagSet) {
 	f.BoolVar(&l.on, "live", false, "check the running node as a client meets it")
-	f.StringVar(&l.resolver, "resolver", "", "with --live: IP address of the DNS server to ask (default: the system's)")
-	f.StringVar(&l.caFile, "ca-file", "", "with --live: PEM file with further certificate authorities that clients trust")
-	f.StringVar(&l.path, "path", "", "with --live: API request to send, like /info/data (default: from the catalogue)")
+	f.StringVar(&l.resolver, "resolver", "",
+		"with --live: IP `address` of the DNS server to ask (default: the system's)")
+	f.StringVar(&l.caFile, "ca-file", "",
+		"with --live: PEM `file` with further certificate authorities that clients trust")
+	f.StringVar(&l.path, "path", "",
+		"with --live: `path` of the API request to send, like /info/data (default: from the catalogue)")
 	l.timeout = settings.DurationFlag(f, "timeout", requestTimeout, "with --live: how long to wait for each response")
 }
 

@@ -130,8 +130,8 @@ func newClient(c *cobra.Command, shown ...string) *client {
 
 	c.Flags().Lookup("config").Usage = settings.SearchHelp
 	c.Flags().StringVar(&a.admin, "admin",
-		"", "admin address of the node (default: admin.listen from the configuration, else "+defaultAdmin+")")
-	c.Flags().StringVarP(&a.output, "output", "o", "table", "output format: table or json")
+		"", "admin `address` of the node (default: admin.listen from the configuration, else "+defaultAdmin+")")
+	c.Flags().StringVarP(&a.output, "output", "o", "table", "output `format`: table or json")
 	return a
 }
 

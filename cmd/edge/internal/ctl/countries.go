@@ -21,6 +21,8 @@ const codesInLine = 24
 
 func countriesCommand() *cobra.Command {
 	c := &cobra.Command{Use: "countries [CODE...]", Short: "Show the first and second choice of region for each country",
+		Example: `  edge regions countries
+  edge regions countries JP BR`,
 		Args: cli.Args(cobra.ArbitraryArgs)}
 	a := newClient(c)
 	c.RunE = func(c *cobra.Command, args []string) error {

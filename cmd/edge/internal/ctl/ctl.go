@@ -3,11 +3,18 @@ package ctl
 
 import "github.com/spf13/cobra"
 
-// Commands returns the subcommands that this package adds to edge.
-func Commands() []*cobra.Command {
-	return []*cobra.Command{
-		initCommand(), demoCommand(), checkCommand(), routeCommand(), membersCommand(), regionsCommand(), keysCommand(),
-		drainCommand(), resumeCommand(), purgeCommand(), reloadCommand(), restartCommand(), healthcheckCommand(),
-		promoteCommand(), inviteCommand(), joinCommand(),
+// AddCommands adds serve and the commands of this package to edge. The help lists them by job.
+func AddCommands(root, serve *cobra.Command) {
+	group := func(title string, commands ...*cobra.Command) {
+		root.AddGroup(&cobra.Group{ID: title, Title: title + " Commands:"})
+		for _, c := range commands {
+			c.GroupID = title
+			root.AddCommand(c)
+		}
 	}
+
+	group("Setup", demoCommand(), initCommand(), inviteCommand(), joinCommand())
+	group("Node", serve, checkCommand(), reloadCommand(), restartCommand(), healthcheckCommand())
+	group("Network", membersCommand(), regionsCommand(), routeCommand(), keysCommand())
+	group("Maintenance", purgeCommand(), drainCommand(), resumeCommand(), promoteCommand())
 }

@@ -20,15 +20,19 @@ links and commands that show redirects by location, the caches, gossip, a failov
 and a new region. Ctrl-C stops all processes.
 
 The program origin must be in the same folder as edge, or in PATH. If memcached
-is installed, each edge gets one.`}
+is installed, each edge gets one.`,
+		Example: `  edge demo
+  edge demo --db data/
+  edge demo --offset 1000 --dir second-demo`}
 	var cfg loopback.Config
 	f := c.Flags()
-	f.StringVar(&cfg.Dir, "dir", loopback.DefaultDir, "folder for the demo's settings, region files and logs")
-	f.IntVar(&cfg.Offset, "offset", 0, "number to add to every port")
-	f.StringVar(&cfg.DB, "db", "", "data folder or file, made by origin load, to serve instead of the sample genome")
-	f.StringVar(&cfg.Upstream, "upstream", "", "URL of an API to serve instead of the sample genome")
+	f.StringVar(&cfg.Dir, "dir", loopback.DefaultDir, "`folder` for the demo's settings, region files and logs")
+	f.IntVar(&cfg.Offset, "offset", 0, "`number` to add to every port")
+	f.StringVar(&cfg.DB, "db", "", "data `folder` or file, made by origin load, to serve instead of the sample genome")
+	f.StringVar(&cfg.Upstream, "upstream", "", "`URL` of an API to serve instead of the sample genome")
 	noTraffic := f.Bool("no-traffic", false, "send no made-up traffic; there is never any with --upstream")
-	region := f.String("region", "", "add this region's edge to a running demo; its file is DIR/regions/REGION.yaml")
+	region := f.String("region", "",
+		"add the edge of this `region` to a running demo; its file is DIR/regions/REGION.yaml")
 	c.RunE = func(c *cobra.Command, _ []string) (err error) {
 		switch {
 		case cfg.DB != "" && cfg.Upstream != "":

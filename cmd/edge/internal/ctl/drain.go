@@ -32,11 +32,14 @@ The drain ends automatically. It survives restarts if the node that you contact
 has a state folder.
 
 Without a name, the command lists the active drains.`,
+		Example: `  edge drain asia --for 2h --why "Moving the servers"
+  edge drain asia-1 --for 30m
+  edge drain`,
 		Args: cli.Args(cobra.MaximumNArgs(1)),
 	}
 	a := newClient(c)
 	howLong := settings.DurationFlag(c.Flags(), "for", 0, "duration of the drain, from 1m to 7d (required with a name)")
-	why := c.Flags().String("why", "", "reason, shown to other operators")
+	why := c.Flags().String("why", "", "`reason`, shown to other operators")
 	kind := kindFlag(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if err := a.check(); err != nil {
@@ -90,7 +93,8 @@ Without a name, the command lists the active drains.`,
 }
 
 func resumeCommand() *cobra.Command {
-	c := &cobra.Command{Use: "resume REGION|NODE", Short: "End a drain early", Args: cli.Args(cobra.ExactArgs(1))}
+	c := &cobra.Command{Use: "resume REGION|NODE", Short: "End a drain early", Args: cli.Args(cobra.ExactArgs(1)),
+		Example: "  edge resume asia"}
 	a := newClient(c)
 	kind := kindFlag(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
@@ -121,7 +125,8 @@ func warnIfAlone(c *cobra.Command, r status.Report) {
 }
 
 func kindFlag(c *cobra.Command) *string {
-	return c.Flags().String("kind", "", "region or node; required if a region and a node share the name")
+	return c.Flags().String("kind", "",
+		"`kind` of the name: region or node; required if a region and a node share the name")
 }
 
 // subject determines whether name refers to a region or a node. Names in active drains count too.

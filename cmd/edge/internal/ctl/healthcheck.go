@@ -17,10 +17,12 @@ import (
 
 func healthcheckCommand() *cobra.Command {
 	c := &cobra.Command{Use: "healthcheck", Short: "Check a running node; exit 0 if it is healthy, otherwise 1",
+		Example: `  edge healthcheck
+  edge healthcheck --url http://127.0.0.1:9080/readyz`,
 		Args: cli.NoArgs}
 	read := configFlag(c)
 	target := c.Flags().String("url", "",
-		"URL to request (default: "+edge.HealthPath+" at listen.http of the configuration, else at 127.0.0.1:8080)")
+		"`URL` to request (default: "+edge.HealthPath+" at listen.http of the configuration, else at 127.0.0.1:8080)")
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		if !c.Flags().Changed("url") {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirrornet/cmd/internal/flaggroup"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/textfile"
@@ -73,13 +74,24 @@ To add nodes, run edge invite on this node and edge join on the new machine.`,
 	return c
 }
 
+// setupGroups orders the help of edge init and edge join.
+var setupGroups = []flaggroup.Group{
+	{Title: "Describe the region", Flags: "region url country title lat lon canonical"},
+	{Title: "Set up this node",
+		Flags: "origins dir node listen-http admin-listen state cache-memcached catalogue origin-key-file"},
+	{Title: "Reach the other nodes",
+		Flags: "gossip-listen gossip-advertise advertise gossip-join gossip-key-file gossip-label regions"},
+	{Title: "Locate clients", Flags: "geo-update geo-database"},
+}
+
 // newSetup adds the flags of edge init to c. folder describes the default of --dir.
 func newSetup(c *cobra.Command, folder string) *setup {
 	s := &setup{given: map[string]string{}}
-	c.Flags().StringVar(&s.dir, "dir", "", "folder to write to (default: "+folder+")")
+	c.Flags().StringVar(&s.dir, "dir", "", "`folder` to write to (default: "+folder+")")
 	for _, q := range s.questions() {
 		c.Flags().String(q.flag, "", q.help)
 	}
+	flaggroup.Set(c, setupGroups)
 	return s
 }
 
@@ -187,7 +199,7 @@ func (s *setup) accept(q question, value string) error {
 	s.values[q.flag] = value
 	switch {
 	case value == "" && q.required:
-		return fmt.Errorf("%w: %s", errRequired, q.help)
+		return fmt.Errorf("%w: %s", errRequired, strings.ReplaceAll(q.help, "`", ""))
 	case value == "":
 		return nil
 	case q.check != nil:

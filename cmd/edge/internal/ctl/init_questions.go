@@ -41,20 +41,21 @@ func textIf(condition bool, text string) string {
 
 func (s *setup) nodeQuestions() []question {
 	return []question{
-		{flag: "origins", help: "URLs of the origins, like http://127.0.0.1:8000", required: true,
+		{flag: "origins", help: "`URLs` of the origins, like http://127.0.0.1:8000", required: true,
 			prompt: "URL of the API to cache, like http://127.0.0.1:8000"},
-		{flag: "node", help: "name of this node (default: the hostname)", required: true,
+		{flag: "node", help: "`name` of this node (default: the hostname)", required: true,
 			prompt: "Name of this node", preset: settings.DefaultNode()},
-		{flag: "listen-http", help: "address of the HTTP listener (default " + settings.DefaultHTTP + ")", required: true,
-			prompt: "Address to listen on", preset: settings.DefaultHTTP},
-		{flag: "admin-listen", help: "address of the admin listener (default " + settings.DefaultAdmin + ")",
+		{flag: "listen-http", help: "`address` of the HTTP listener (default " + settings.DefaultHTTP + ")",
+			required: true, prompt: "Address to listen on", preset: settings.DefaultHTTP},
+		{flag: "admin-listen", help: "`address` of the admin listener (default " + settings.DefaultAdmin + ")",
 			prompt: "Address for metrics and operators' commands", preset: settings.DefaultAdmin},
-		{flag: "catalogue", help: "auto (default) for an origin of this project; none for any other HTTP API"},
-		{flag: "state", help: "folder that keeps state across restarts (default: the service's, else state beside edge.yaml)",
+		{flag: "catalogue", help: "`mode`: auto (default) for an origin of this project; none for any other HTTP API"},
+		{flag: "state",
+			help:   "`folder` that keeps state across restarts (default: the service's, else state beside edge.yaml)",
 			preset: s.installation.kept["state"]},
-		{flag: "cache-memcached", help: "memcached servers, each host:port or a Unix socket path, or none",
+		{flag: "cache-memcached", help: "memcached `servers`, each host:port or a Unix socket path, or none",
 			preset: s.memcached, aliases: map[string]string{"none": ""}},
-		{flag: "geo-database", help: "GeoIP City or Country database, for locating clients"},
+		{flag: "geo-database", help: "`file` of a GeoIP City or Country database, for locating clients"},
 		originKeyQuestion(),
 	}
 }
@@ -62,7 +63,7 @@ func (s *setup) nodeQuestions() []question {
 // geoQuestion offers GeoIP downloads. They contact the Internet, so they are off unless the user asks for them.
 func (s *setup) geoQuestion() question {
 	const prompt = "Download the free GeoIP database DB-IP Lite, and keep it current? yes or no"
-	return question{flag: "geo-update", help: "source of GeoIP downloads: dbip (DB-IP Lite, no account), a URL or no",
+	return question{flag: "geo-update", help: "`source` of GeoIP downloads: dbip (DB-IP Lite, no account), a URL or no",
 		prompt: textIf(s.values["geo-database"] == "", prompt), terminalOnly: true, preset: "no",
 		aliases: map[string]string{"yes": "dbip", "y": "dbip", "no": "", "n": "", "none": "", "off": ""}}
 }
@@ -74,19 +75,21 @@ func (s *setup) networkQuestions() []question {
 	wildcard := listen.Addr().IsUnspecified()
 	hasNetwork := cmp.Or(s.existingFile("regions/network.yaml"), s.existingFile("regions/network.yml")) != ""
 	return []question{
-		{flag: "gossip-join", help: "gossip addresses of running nodes, like 198.51.100.7:7946",
+		{flag: "gossip-join", help: "gossip `addresses` of running nodes, like 198.51.100.7:7946",
 			prompt: "Node to join, like 198.51.100.7:7946 (empty for a new network)"},
-		{flag: "gossip-listen", help: "this node's IP address and gossip port, like 198.51.100.8:7946", required: joins,
-			prompt: "Gossip address of this node, like 198.51.100.8:7946" + textIf(!joins, " (empty for a single node)")},
-		{flag: "gossip-advertise", help: "gossip address that other nodes connect to, like 198.51.100.8:7946",
+		{flag: "gossip-listen", help: "this node's IP `address` and gossip port, like 198.51.100.8:7946",
+			prompt: "Gossip address of this node, like 198.51.100.8:7946" +
+				textIf(!joins, " (empty for a single node)"),
+			required: joins},
+		{flag: "gossip-advertise", help: "gossip `address` that other nodes connect to, like 198.51.100.8:7946",
 			prompt: textIf(wildcard, "Gossip address that other nodes connect to"), required: wildcard, unused: alone},
-		{flag: "advertise", help: "URL at which other edges reach this node (default: from its addresses)",
+		{flag: "advertise", help: "`URL` at which other edges reach this node (default: from its addresses)",
 			preset: s.advertisedURL(), unused: alone},
-		{flag: "gossip-label", help: "name of the network, the same on all nodes (default mirrornet)", unused: alone},
-		{flag: "gossip-key-file", help: "the network's gossip key file, to copy; a new network gets a new key",
+		{flag: "gossip-label", help: "`name` of the network, the same on all nodes (default mirrornet)", unused: alone},
+		{flag: "gossip-key-file", help: "the network's gossip key `file`, to copy; a new network gets a new key",
 			prompt: textIf(joins, "Copy of the network's gossip.key"), preset: s.existingFile(keyFile),
 			required: joins && !listen.Addr().IsLoopback(), unused: alone},
-		{flag: "regions", help: "folder with the region files of the network to join, to copy", required: joins,
+		{flag: "regions", help: "`folder` with the region files of the network to join, to copy", required: joins,
 			prompt: textIf(joins, "Copy of the network's regions folder"), preset: textIf(hasNetwork, s.existingFile("regions")),
 			check: func(dir string) (err error) { s.network, err = region.Load(dir); return err }},
 	}
@@ -99,20 +102,21 @@ func (s *setup) regionQuestions() []question {
 	centre, located := geo.CountryPoint(strings.ToUpper(v["country"]))
 	placed := v["country"] != "" || s.given["lat"] != "" // otherwise the country is missing, and nothing else
 	list := []question{
-		{flag: "region", help: "name of this node's region, like europe", required: true,
+		{flag: "region", help: "`name` of this node's region, like europe", required: true,
 			prompt: "Region of this node, like europe", preset: textIf(s.network == nil, settings.DefaultRegion)},
 	}
 	for _, q := range []question{
-		{flag: "url", help: "public URL of the region, like https://europe.example.org", required: true,
+		{flag: "url", help: "public `URL` of the region, like https://europe.example.org", required: true,
 			prompt: "Public URL of the region", preset: textIf(s.network == nil, "http://"+v["region"]+".localhost:"+port)},
-		{flag: "title", help: "display name of the region, like Europe (Hinxton)"},
-		{flag: "country", help: "country code of the servers, like GB", required: s.given["lat"] == "",
+		{flag: "title", help: "display `name` of the region, like Europe (Hinxton)"},
+		{flag: "country", help: "country `code` of the servers, like GB", required: s.given["lat"] == "",
 			prompt: "Country of the servers, like GB"},
-		{flag: "lat", help: "latitude of the servers, north positive (default: the country's centre)", required: placed,
+		{flag: "lat", help: "latitude in `degrees`, north positive (default: the country's centre)", required: placed,
 			prompt: "Latitude, north positive", preset: textIf(located, fmt.Sprintf("%.2f", centre.Lat()))},
-		{flag: "lon", help: "longitude of the servers, east positive (default: the country's centre)", required: placed,
+		{flag: "lon", help: "longitude in `degrees`, east positive (default: the country's centre)", required: placed,
 			prompt: "Longitude, east positive", preset: textIf(located, fmt.Sprintf("%.2f", centre.Lon()))},
-		{flag: "canonical", help: "URL that all regions serve, with a hostname of its own, like https://rest.example.org",
+		{flag: "canonical",
+			help:   "`URL` that all regions serve, with a hostname of its own, like https://rest.example.org",
 			prompt: "URL that all regions serve", preset: canonicalFor(v["url"]), required: v["url"] != "",
 			unused: textIf(s.network != nil, "the existing network.yaml sets the canonical URLs")},
 	} {

@@ -43,7 +43,7 @@ key. The new machine connects to this node's TCP port 7947 (invite.listen).`,
 	c.Flags().Lookup("region").Usage = "region of the new node, like africa (required)"
 	lifetime := settings.DurationFlag(c.Flags(), "for", 24*time.Hour, "how long the token is valid, at most 30d")
 	address := c.Flags().String("address", "",
-		"host or host:port at which the new machine reaches this node (default: its gossip address)")
+		"`address`, with or without a port, at which the new machine reaches this node (default: its gossip address)")
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		name := region.Name(c.Flags().Lookup("region").Value.String())
@@ -178,7 +178,8 @@ func printIssued(t *tabwriter.Writer, i invite.Issued) {
 
 func inviteListCommand() *cobra.Command {
 	c := &cobra.Command{Use: "list", Short: "List this node's open invitations, and those that ended in the last week",
-		Args: noInviteArgs}
+		Example: "  edge invite list",
+		Args:    noInviteArgs}
 	a := newClient(c)
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
@@ -205,7 +206,8 @@ func inviteListCommand() *cobra.Command {
 
 func inviteRevokeCommand() *cobra.Command {
 	c := &cobra.Command{Use: "revoke ID", Short: "Withdraw an invitation, named by its ID or its token",
-		Args: cli.Args(cobra.ExactArgs(1))}
+		Example: "  edge invite revoke ID",
+		Args:    cli.Args(cobra.ExactArgs(1))}
 	a := newClient(c)
 
 	c.RunE = func(c *cobra.Command, args []string) error {

@@ -34,7 +34,7 @@ region needs --url and --country. A further node of a region needs no flag.`,
 		Args: cobra.ArbitraryArgs}
 
 	s := newSetup(c, "the installed settings folder, else the working directory")
-	file := c.Flags().String("token-file", "", "file that holds the token")
+	file := c.Flags().String("token-file", "", "`file` that holds the token")
 	skipPorts := c.Flags().Bool("skip-port-check", false, "join although the inviting node cannot reach this machine yet")
 
 	c.RunE = func(c *cobra.Command, args []string) error {

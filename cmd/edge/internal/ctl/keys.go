@@ -18,13 +18,16 @@ import (
 
 func keysCommand() *cobra.Command {
 	c := &cobra.Command{Use: "keys", Short: "List, create and rotate the network's keys", Args: cli.NoArgs,
+		Example: `  edge keys list
+  edge keys rotate gossip`,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 
 	list := &cobra.Command{Use: "list", Short: "List each node's gossip keys",
 		Long: `List each node's gossip keys by fingerprint (8 hex digits of the SHA-256).
 A node sends with one key, and accepts all that it has. Absent members are named,
 because their keys are unknown. edge keys rotate gossip replaces the key.`,
-		Args: cli.NoArgs}
+		Example: "  edge keys list",
+		Args:    cli.NoArgs}
 	a := newClient(list)
 
 	list.RunE = func(c *cobra.Command, _ []string) error {
@@ -69,6 +72,8 @@ because their keys are unknown. edge keys rotate gossip replaces the key.`,
 
 func rotateCommand() *cobra.Command {
 	c := &cobra.Command{Use: "rotate", Short: "Replace a key on all nodes", Args: cli.NoArgs,
+		Example: `  edge keys rotate gossip
+  edge keys rotate operator`,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(rotateGossipCommand(), rotateOperatorCommand())
 	return c

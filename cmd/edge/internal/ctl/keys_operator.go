@@ -38,10 +38,11 @@ func operatorKeyCommand() *cobra.Command {
 		Long: `Create the operator's key: operator.key signs the revisions of edge regions apply,
 and nodes verify them with operator.pub. edge init does this for a new network.
 The command never replaces a file.`,
-		Args: cli.NoArgs}
+		Example: "  edge keys operator --dir ~/keys",
+		Args:    cli.NoArgs}
 
 	read := configFlag(c)
-	dir := c.Flags().String("dir", "", "folder to write to (default: that of edge.yaml)")
+	dir := c.Flags().String("dir", "", "`folder` to write to (default: that of edge.yaml)")
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		cfg, _ := read() // only the location of the file matters here
@@ -86,7 +87,8 @@ history stay. FILE is a new operator.pub, or - for the standard input.
 The command writes to the node's state folder, so it needs the rights of the
 node's user or of root. The keys win over the node's operator.pub until that file
 changes. A stopped node uses them when it starts.`,
-		Args: cli.Args(cobra.ExactArgs(1))}
+		Example: "  sudo edge keys operator trust operator.pub",
+		Args:    cli.Args(cobra.ExactArgs(1))}
 
 	a := newClient(c, "state")
 	c.RunE = func(c *cobra.Command, args []string) error {
@@ -170,7 +172,8 @@ func awaitTrust(a *client, state string, keys revision.Keys) (running bool, err 
 
 func showOperatorCommand() *cobra.Command {
 	c := &cobra.Command{Use: "show", Short: "Print the operator's public keys that a node trusts, as an operator.pub",
-		Args: cli.NoArgs}
+		Example: "  edge keys operator show > operator.pub",
+		Args:    cli.NoArgs}
 
 	a := newClient(c)
 	c.Flags().Lookup("output").Hidden = true

@@ -52,12 +52,14 @@ If a node does not confirm, the old key stays accepted and the exit status is 1.
 Run the command again to finish, also after an interruption.
 
 If the old key is lost or stolen, see edge keys operator trust.`,
+		Example: `  edge keys rotate operator
+  edge keys rotate operator --operator-key-file old.key --new-key-file new.key --yes`,
 		Args: cli.NoArgs}
 
 	r := &operatorRotation{reviser: &reviser{client: newClient(c, "operator-key-file")}}
 	c.Flags().BoolVarP(&r.yes, "yes", "y", false, "do not ask before replacing the key")
 	c.Flags().StringVar(&r.newFile, "new-key-file", "",
-		"file of the new private key, created if it is missing; the old file then stays as it is")
+		"`file` of the new private key, created if it is missing; the old file then stays as it is")
 
 	c.RunE = func(*cobra.Command, []string) error { return r.run() }
 	return c

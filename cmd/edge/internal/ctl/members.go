@@ -23,7 +23,9 @@ import (
 const membersTimeout = 20 * time.Second
 
 func membersCommand() *cobra.Command {
-	c := &cobra.Command{Use: "members", Short: "List the nodes of the network, including absent ones", Args: cli.NoArgs}
+	c := &cobra.Command{Use: "members", Short: "List the nodes of the network, including absent ones", Args: cli.NoArgs,
+		Example: `  edge members
+  edge members --output json`}
 	a := newClient(c)
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
@@ -83,7 +85,8 @@ func forgetCommand() *cobra.Command {
 
 All nodes forget it, including those that are away now. If it starts again, it
 is a member again. To remove a running node, use edge members leave.`,
-		Args: cli.Args(cobra.ExactArgs(1)),
+		Example: "  edge members forget asia-2",
+		Args:    cli.Args(cobra.ExactArgs(1)),
 	}
 	a := newClient(c)
 
@@ -114,7 +117,8 @@ func leaveCommand() *cobra.Command {
 It finishes its requests and exits with status 0.
 
 If it starts again, it is a member again, so disable its service too.`,
-		Args: cli.NoArgs,
+		Example: "  edge members leave",
+		Args:    cli.NoArgs,
 	}
 	a := newClient(c)
 

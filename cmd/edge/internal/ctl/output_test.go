@@ -39,7 +39,7 @@ func compareWithFile(t *testing.T, path, got string) {
 func execute(stdin string, args ...string) string {
 	var out strings.Builder
 	root := &cobra.Command{Use: "edge", SilenceErrors: true, SilenceUsage: true}
-	root.AddCommand(Commands()...)
+	AddCommands(root, &cobra.Command{Use: "serve"})
 	root.SetArgs(args)
 	root.SetIn(strings.NewReader(stdin))
 	root.SetOut(&out)

@@ -36,12 +36,15 @@ If the leading origin is away, its data returns when it does. If it is running,
 its present data stays out of use until you promote it again.
 
 With --dataset, the command applies to that dataset and its origins alone.`,
+		Example: `  edge promote
+  edge promote 2 --dataset grch37 --yes`,
 		Args: cli.Args(cobra.MaximumNArgs(1)),
 	}
 	a := newClient(c)
 
 	var request admin.PromoteRequest
-	c.Flags().StringVar(&request.Dataset, "dataset", "", "name of a dataset in network.yaml (default: the default one)")
+	c.Flags().StringVar(&request.Dataset, "dataset", "",
+		"`name` of a dataset in network.yaml (default: the default one)")
 	yes := c.Flags().BoolP("yes", "y", false, "do not ask if species would vanish")
 
 	c.RunE = func(c *cobra.Command, args []string) error {

@@ -10,31 +10,12 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"golang.org/x/sys/unix"
+	"mirrornet/cmd/edge/internal/edgetest"
 )
 
 // typed returns a terminal on which a user has typed a line.
 func typed(t *testing.T, line string) *os.File {
-	keyboard, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
-	if err != nil {
-		t.Skip("needs a pseudo-terminal; in a container, mount /dev/pts:", err)
-	}
-	t.Cleanup(func() { keyboard.Close() })
-
-	if err := unix.IoctlSetPointerInt(int(keyboard.Fd()), unix.TIOCSPTLCK, 0); err != nil {
-		t.Fatal(err)
-	}
-	number, err := unix.IoctlGetInt(int(keyboard.Fd()), unix.TIOCGPTN)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	terminal, err := os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { terminal.Close() })
-
+	terminal, keyboard := edgetest.Terminal(t)
 	fmt.Fprintln(keyboard, line)
 	return terminal
 }

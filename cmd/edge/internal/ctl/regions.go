@@ -18,6 +18,9 @@ import (
 
 func regionsCommand() *cobra.Command {
 	c := &cobra.Command{Use: "regions", Short: "List the regions, with their revisions, announcements and errors",
+		Example: `  edge regions
+  edge regions export network
+  edge regions apply network --dry-run`,
 		Args: cli.NoArgs}
 	a := newClient(c)
 	c.RunE = func(c *cobra.Command, _ []string) error {
@@ -166,6 +169,8 @@ func allNodes(n int, verb string) string {
 
 func schemaCommand() *cobra.Command {
 	c := &cobra.Command{Use: "schema", Short: "Print the JSON Schema of region files, for editors and CI",
+		Example: `  edge regions schema > region.schema.json
+  edge regions schema --network > network.schema.json`,
 		Args: cli.NoArgs}
 	network := c.Flags().Bool("network", false, "print the schema of network.yaml instead")
 	c.RunE = func(c *cobra.Command, _ []string) error {

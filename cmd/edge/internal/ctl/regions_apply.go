@@ -75,6 +75,8 @@ func rollbackCommand() *cobra.Command {
 	c := &cobra.Command{Use: "rollback [REVISION]", Short: "Return to the files of an earlier revision",
 		Long: `Apply the files of an earlier revision as a new revision. Without an argument, that
 is the one before the current revision. Regions that have joined since then stay.`,
+		Example: `  edge regions rollback
+  edge regions rollback 3 --dry-run`,
 		Args: cli.Args(cobra.MaximumNArgs(1))}
 
 	r := newReviser(c)
@@ -117,6 +119,8 @@ func removeCommand() *cobra.Command {
 nodes cannot announce it again. They stay members until you run edge members leave
 on them, or edge members forget on another node. Each node revokes the open
 invitations that it has issued for the region.`,
+		Example: `  edge regions remove africa --dry-run
+  edge regions remove africa --yes --message "The site has closed"`,
 		Args: cli.Args(cobra.ExactArgs(1))}
 
 	r := newReviser(c)

@@ -82,7 +82,8 @@ func historyCommand() *cobra.Command {
 		Long: `List the last 100 revisions, the current one first. A revision is lost if another
 one that was applied at the same time has won. edge regions export DIR --revision ID
 writes its files.`,
-		Args: cli.NoArgs}
+		Example: "  edge regions history",
+		Args:    cli.NoArgs}
 
 	a := newClient(c)
 	c.RunE = func(c *cobra.Command, _ []string) error {
@@ -112,12 +113,14 @@ func exportCommand() *cobra.Command {
 		Long: `Write the region files in force to a folder, including those of joined and announced
 regions. Files that the folder has already stay as they are, unless you give --force.
 The command never deletes a file.`,
+		Example: `  edge regions export network
+  edge regions export earlier --revision 3`,
 		Args: cli.Args(cobra.ExactArgs(1))}
 
 	a := newClient(c)
 	c.Flags().Lookup("output").Hidden = true
 	force := c.Flags().Bool("force", false, "replace files that differ")
-	wanted := c.Flags().String("revision", "", "ID or number of an earlier revision to write instead")
+	wanted := c.Flags().String("revision", "", "`ID` or number of an earlier revision to write instead")
 
 	c.RunE = func(c *cobra.Command, args []string) error {
 		o, err := fetchOverview(a)

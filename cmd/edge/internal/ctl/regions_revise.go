@@ -42,7 +42,7 @@ func newReviser(c *cobra.Command) *reviser {
 	r := &reviser{client: newClient(c, "operator-key-file")}
 	c.Flags().BoolVarP(&r.yes, "yes", "y", false, "do not ask before applying")
 	c.Flags().BoolVar(&r.dryRun, "dry-run", false, "only show what would change; needs no key")
-	c.Flags().StringVarP(&r.message, "message", "m", "", "reason for the change, shown by edge regions history")
+	c.Flags().StringVarP(&r.message, "message", "m", "", "`reason` for the change, shown by edge regions history")
 	return r
 }
 

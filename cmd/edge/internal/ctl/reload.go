@@ -17,7 +17,9 @@ func reloadCommand() *cobra.Command {
 		Long: `Make a running node reload edge.yaml, the region files, the certificate and the
 keys, as SIGHUP does. Print the applied settings and those that need a restart.
 
-If edge.yaml is invalid, the node keeps all its settings and the command fails.`}
+If edge.yaml is invalid, the node keeps all its settings and the command fails.`,
+		Example: `  edge reload
+  edge reload --config /etc/mirrornet/edge.yaml`}
 	a := newClient(c)
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		var r adminapi.Reload

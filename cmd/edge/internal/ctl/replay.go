@@ -35,11 +35,12 @@ compared with the region files named in edge.yaml.
 Logs may come from an edge, or from nginx or Apache in the common or combined
 format. They may be compressed with gzip. Line prefixes added by docker compose
 or a log collector are ignored.`,
-		Args: cli.NoArgs,
+		Example: "  edge regions replay --log access.log.gz --to network",
+		Args:    cli.NoArgs,
 	}
 	a := newClient(c, "regions", "geo-database", "geo-asn-database", "trusted-proxies")
-	logs := c.Flags().StringArray("log", nil, "access log, or - for standard input; may be repeated (required)")
-	to := c.Flags().String("to", "", "folder with the changed region files (required)")
+	logs := c.Flags().StringArray("log", nil, "access log `file`, or - for standard input; may be repeated (required)")
+	to := c.Flags().String("to", "", "`folder` with the changed region files (required)")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		if err := a.check(); err != nil {
 			return err

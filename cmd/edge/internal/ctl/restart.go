@@ -18,7 +18,9 @@ func restartCommand() *cobra.Command {
 SIGUSR2 does. The command returns when the new process serves.
 
 If the new program or edge.yaml is broken, the old process keeps serving and the
-command fails. A container's main process cannot restart in this way.`}
+command fails. A container's main process cannot restart in this way.`,
+		Example: `  edge restart
+  edge restart --config /etc/mirrornet/edge.yaml`}
 	a := newClient(c)
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		if err := a.check(); err != nil {

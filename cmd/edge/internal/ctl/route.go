@@ -54,14 +54,17 @@ files and assumes that every region is healthy.
 
 ` +
 			"With --file, it reads many addresses and prints one line for each.",
+		Example: `  edge route 203.0.113.9
+  edge route 203.0.113.9 --navigate
+  edge route --file addresses.txt`,
 		Args: cli.Args(cobra.MaximumNArgs(1))}
 	a := newClient(c, "region", "regions", "geo-database", "geo-asn-database")
 
 	var q routeQuery
-	c.Flags().StringVar(&q.host, "host", "", "hostname that the client uses (default: the first canonical hostname)")
-	c.Flags().StringVar(&q.dataset, "dataset", "", "dataset that the client asks for (default: that of the hostname)")
+	c.Flags().StringVar(&q.host, "host", "", "`hostname` that the client uses (default: the first canonical hostname)")
+	c.Flags().StringVar(&q.dataset, "dataset", "", "`dataset` that the client asks for (default: that of the hostname)")
 	c.Flags().BoolVar(&q.navigate, "navigate", false, "route a browser's page load instead of an API call")
-	file := c.Flags().String("file", "", "file with one address per line; - reads standard input")
+	file := c.Flags().String("file", "", "`file` with one address per line; - reads standard input")
 
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if err := a.check(); err != nil {

@@ -6,6 +6,7 @@ package node
 import (
 	"context"
 	"errors"
+	"io"
 	"os"
 	"os/signal"
 	"syscall"
@@ -16,7 +17,9 @@ import (
 
 // Run starts a node and serves until ctx is done, SIGINT or SIGTERM arrives, or a part fails. It then shuts the node
 // down gracefully. It also returns after it has handed its sockets to a new process.
-func Run(ctx context.Context, c settings.Config, version string, logs *observe.Logs) error {
+//
+// Once the node serves, Run prints the URLs to open to terminal, unless that is nil.
+func Run(ctx context.Context, c settings.Config, version string, logs *observe.Logs, terminal io.Writer) error {
 	n, err := newNode(c, version, logs)
 	if err != nil {
 		return err
@@ -39,6 +42,9 @@ func Run(ctx context.Context, c settings.Config, version string, logs *observe.L
 
 	t := newTasks()
 	leave := n.start(ctx, t, &l)
+	if terminal != nil {
+		go io.WriteString(terminal, n.servingLines(&l)) // a paused terminal must not hold the node up
+	}
 	replaced := serveUntilReplaced(ctx, n, t, &l)
 	restoreSignals() // a second signal kills the process
 

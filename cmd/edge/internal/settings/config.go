@@ -1,7 +1,8 @@
 // Package settings reads an edge's configuration from edge.yaml, the environment and flags.
 //
 // [Read] parses the values, [Check] also validates the files that they name, and [Config.Warnings] finds likely
-// mistakes. To add a setting, extend document.go, Config, parse.go and the table in docs/settings.md.
+// mistakes. To add a setting, extend document.go, Config, parse.go, the table in docs/settings.md, and serveGroups in
+// cmd/edge/serve.go.
 package settings
 
 import (
@@ -93,9 +94,7 @@ type Config struct {
 //
 // An error is of type [cli.Problems]. Even then the Config holds the valid settings, so that checks can continue.
 func Read(file string, lookupEnv func(string) (string, bool), flags map[string]string) (Config, error) {
-	s := document{Catalogue: string(edge.Auto), FastPath: true}
-	s.Cache.Memory, s.Cache.Shield, s.Gossip.Label = "256MiB", true, "mirrornet"
-	s.Limits.TakeTurns = true
+	s := defaults()
 
 	var problems cli.Problems
 	variables := map[string]string{}

@@ -21,10 +21,11 @@ type dnsSettings struct {
 
 func (d *dnsSettings) all() []setting {
 	return []setting{
-		{"listen.dns.listen", &d.Listen, false, "address of the DNS listener (UDP and TCP); empty disables it"},
-		{"listen.dns.names", &d.Names, false, "hostnames of the network's DNS servers; default the regions' hostnames"},
-		{"listen.dns.ttl", &d.TTL, false, "TTL of DNS responses; default 20s"},
-		{"listen.dns.limit", &d.Limit, false,
+		{"listen.dns.listen", &d.Listen, anAddress, "address of the DNS listener (UDP and TCP); empty disables it"},
+		{"listen.dns.names", &d.Names, someNames,
+			"hostnames of the network's DNS servers; default the regions' hostnames"},
+		{"listen.dns.ttl", &d.TTL, aDuration, "TTL of DNS responses; default 20s"},
+		{"listen.dns.limit", &d.Limit, aNumber,
 			"UDP responses per second to one /24 or /56 network; default 500, 0 is unlimited"},
 	}
 }

@@ -18,7 +18,7 @@ const (
 )
 
 // SearchHelp is the help of --config for a command that calls [FindFile].
-const SearchHelp = "path of edge.yaml; default ./edge.yaml, else the installed file (EDGE_CONFIG)"
+const SearchHelp = "settings `file`; default ./edge.yaml, else the installed file (EDGE_CONFIG)"
 
 // UseLocalFile is a PreRun function for a command with the flags of [AddFlags]. If neither a settings file nor origins
 // are given, it selects edge.yaml in the working directory.

@@ -2,6 +2,7 @@ package settings
 
 import (
 	"os"
+	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,19 +14,37 @@ import (
 // AddFlags adds --config and one flag per setting to c. Call the returned function after the flags are parsed to read
 // the configuration.
 func AddFlags(c *cobra.Command) func() (Config, error) {
-	file := c.Flags().StringP("config", "c", os.Getenv("EDGE_CONFIG"), "path of edge.yaml (EDGE_CONFIG)")
-	var s document
-	for _, f := range s.all() {
-		c.Flags().String(f.flag(), "", f.help+" ("+f.env()+")")
-		if _, ok := f.value.(*bool); ok {
-			c.Flags().Lookup(f.flag()).NoOptDefVal = "true"
+	file := c.Flags().StringP("config", "c", os.Getenv("EDGE_CONFIG"), "settings `file`, like edge.yaml (EDGE_CONFIG)")
+
+	doc := defaults()
+	for _, s := range doc.all() {
+		flag := c.Flags().VarPF(&flagText{kind: s.kind}, s.flag(), "", s.help+" ("+s.env()+")")
+		if on, isSwitch := s.value.(*bool); isSwitch {
+			flag.NoOptDefVal = "true"
+			flag.DefValue = strconv.FormatBool(*on)
 		}
 	}
+
 	return func() (Config, error) {
 		given := map[string]string{}
 		c.Flags().Visit(func(f *pflag.Flag) { given[f.Name] = f.Value.String() })
 		return Read(*file, os.LookupEnv, given)
 	}
+}
+
+// flagText is a flag's value as it was typed. [Read] parses it, so that a flag takes the same spellings as a variable.
+type flagText struct {
+	kind kind
+	text string
+}
+
+func (f *flagText) Type() string { return string(f.kind) }
+
+func (f *flagText) String() string { return f.text }
+
+func (f *flagText) Set(text string) error {
+	f.text = text
+	return nil
 }
 
 // ParseDuration reads a duration like 90m, 2h, 7d or 1d12h.

@@ -18,11 +18,11 @@ type limitSettings struct {
 
 func (l *limitSettings) all() []setting {
 	return []setting{
-		{"limits.per_second", &l.PerSecond, false, "requests of one client in a second; default unlimited"},
-		{"limits.per_hour", &l.PerHour, false, "requests of one client in an hour; default unlimited"},
-		{"limits.count", &l.Count, false, "requests that count against these limits: all (default) or misses"},
-		{"limits.exempt", &l.Exempt, false, "networks of clients that have no limit"},
-		{"limits.take_turns", &l.TakeTurns, false, "let clients take turns when misses must queue; default true"},
+		{"limits.per_second", &l.PerSecond, aNumber, "requests of one client in a second; default unlimited"},
+		{"limits.per_hour", &l.PerHour, aNumber, "requests of one client in an hour; default unlimited"},
+		{"limits.count", &l.Count, aChoice, "requests that count against these limits: all (default) or misses"},
+		{"limits.exempt", &l.Exempt, someNetworks, "networks of clients that have no limit"},
+		{"limits.take_turns", &l.TakeTurns, aSwitch, "let clients take turns when misses must queue"},
 	}
 }
 

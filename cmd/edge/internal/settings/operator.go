@@ -15,9 +15,9 @@ type operatorSettings struct {
 
 func (o *operatorSettings) all() []setting {
 	return []setting{
-		{"operator.key_file", &o.KeyFile, true,
+		{"operator.key_file", &o.KeyFile, aFile,
 			"file with the operator's private key, which only commands read; default operator.key beside edge.yaml"},
-		{"operator.public_key_file", &o.PublicKeyFile, true,
+		{"operator.public_key_file", &o.PublicKeyFile, aFile,
 			"file with the public keys that verify revisions; default operator.pub beside edge.yaml"},
 	}
 }

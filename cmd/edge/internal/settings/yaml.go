@@ -96,7 +96,7 @@ func (s *document) read(file string, data []byte) (problems cli.Problems) {
 	}
 
 	for _, f := range s.all() {
-		if v, ok := f.value.(*string); ok && f.file && *v != "" && !filepath.IsAbs(*v) {
+		if v, ok := f.value.(*string); ok && f.kind.isPath() && *v != "" && !filepath.IsAbs(*v) {
 			*v = filepath.Join(filepath.Dir(file), *v)
 		}
 	}

@@ -131,6 +131,7 @@ func (cfg *config) addFlags(f *pflag.FlagSet) {
 	duration.Var(f, &cfg.notice, "notice", 0, "at shutdown, how long to report not ready before refusing connections")
 	duration.Var(f, &cfg.drain, "drain", 10*time.Second, "at shutdown, how long to wait for requests in flight")
 	f.BoolVar(&cfg.fastPath, "fast-path", true, "serve plain GET and HEAD requests with less work than Go's HTTP server")
+	cli.MarkForDevelopers(f.Lookup("fast-path"))
 	f.BoolVar(&cfg.access, "access-log", false, "log each request")
 	f.BoolVar(&cfg.debug, "debug", false, "log debug messages")
 }

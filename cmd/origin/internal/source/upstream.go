@@ -139,6 +139,7 @@ func (q *queueFlags) add(f *pflag.FlagSet) {
 		"most requests that the upstream server works on at a time")
 	f.BoolVar(&q.combine, "upstream-combine", defaultQueueFlags.combine,
 		"send GETs that wait in the queue as one POST, where the answers are the same")
+	cli.MarkForDevelopers(f.Lookup("upstream-combine"))
 }
 
 // check validates the flags. address is the value of --upstream.
