@@ -73,10 +73,10 @@ func countrySummary(t *tabwriter.Writer, list []status.CountryRoute) {
 		if i == 0 {
 			fmt.Fprintln(t, "\nFIRST\tSECOND\tBY\tCOUNTRIES (details: edge regions countries)")
 		}
-		first, second, why := string(w.first), string(w.second), w.why
+		heading := fmt.Sprintf("%s\t%s\t%s", w.first, w.second, w.why)
 		for part := range slices.Chunk(codes[w], codesInLine) {
-			fmt.Fprintf(t, "%s\t%s\t%s\t%s\n", first, second, why, strings.Join(part, " "))
-			first, second, why = "", "", ""
+			fmt.Fprintf(t, "%s\t%s\n", heading, strings.Join(part, " "))
+			heading = "\t\t" // further lines leave these columns empty
 		}
 	}
 }

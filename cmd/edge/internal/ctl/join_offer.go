@@ -53,7 +53,9 @@ func (s *setup) adaptForJoin(q question) question {
 	switch q.flag {
 	case "url", "country", "lat", "lon", "title":
 		if s.repeatsRegion(q.flag) {
-			q.unused, q.required, q.prompt = "", false, ""
+			q.unused = ""
+			q.required = false
+			q.prompt = ""
 			q.check = func(string) error { return nil }
 		}
 		return q

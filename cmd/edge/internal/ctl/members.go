@@ -45,7 +45,9 @@ func membersTable(t *tabwriter.Writer, r adminapi.Status) {
 
 	fmt.Fprintln(t, "NODE\tREGION\tMEMBERSHIP\tSTATE\tREVISION\tRTT\tVERSION")
 	for _, n := range r.Nodes {
-		name, state, rtt := n.Name, n.State, "-"
+		name := n.Name
+		state := n.State
+		rtt := "-"
 		if n.Self {
 			name += " (asked)"
 		}

@@ -117,7 +117,10 @@ func (r *reviser) revise(base *revision.Base, draft revision.Draft) error {
 		})
 	}
 
-	draft.Author, draft.Message, draft.Time = author(), cmp.Or(firstLine(r.message), draft.Message), time.Now()
+	draft.Author = author()
+	draft.Message = cmp.Or(firstLine(r.message), draft.Message)
+	draft.Time = time.Now()
+
 	if r.output != "json" {
 		p.print(out)
 	}

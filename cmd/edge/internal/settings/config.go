@@ -134,7 +134,9 @@ func Read(file string, lookupEnv func(string) (string, bool), flags map[string]s
 	s.Operator.setDefaults(file)
 
 	c, wrong := s.parse()
-	c.File, c.variables, c.values = file, variables, s.values()
+	c.File = file
+	c.variables = variables
+	c.values = s.values()
 	c.reread = func() (Config, error) { return Read(file, lookupEnv, flags) }
 
 	if len(problems) > 0 { // unparsed settings would be reported as missing

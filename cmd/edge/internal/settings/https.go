@@ -16,7 +16,9 @@ func (s *document) https(c *Config, report reportFunc) {
 	s.acme(c, report)
 
 	h := s.Listen.HTTPS
-	c.HTTPS, c.CertFile, c.CertKeyFile = h.Listen, h.CertFile, h.KeyFile
+	c.HTTPS = h.Listen
+	c.CertFile, c.CertKeyFile = h.CertFile, h.KeyFile
+
 	if h.Listen != "" {
 		if _, port, err := net.SplitHostPort(h.Listen); err != nil || !validPort(port) {
 			report("listen.https.listen", "%q is not an address with a port; write one like 0.0.0.0:8443", h.Listen)
