@@ -207,12 +207,12 @@ func (a *regionDraft) add(w io.Writer, dir string, name region.Name) error {
 	}
 
 	m, err := region.Add(dir, name, []byte(text))
-	var bad region.Problems
+	_, isInvalid := errors.AsType[region.Problems](err)
 	switch {
 	case errors.Is(err, fs.ErrExist):
 		there := strings.TrimSuffix(err.Error(), ": "+fs.ErrExist.Error()) // the file may end in .yml
 		return fmt.Errorf("%s already exists; edit it, or remove it first", there)
-	case errors.As(err, &bad):
+	case isInvalid:
 		return cli.Problems{err.Error(), "Nothing was written. The file would have been:\n" + strings.TrimSuffix(text, "\n")}
 	case err != nil:
 		return err

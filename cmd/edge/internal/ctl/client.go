@@ -83,7 +83,7 @@ func send(ctx context.Context, method, admin, path, token string, body []byte, v
 	if err != nil {
 		return err
 	}
-	var failure struct{ Error string }
+
 	switch {
 	case (resp.StatusCode == http.StatusForbidden || resp.StatusCode == http.StatusUnauthorized) &&
 		strings.Contains(string(data), "Authorization: Bearer"):
@@ -93,9 +93,11 @@ func send(ctx context.Context, method, admin, path, token string, body []byte, v
 		}
 		return fmt.Errorf("%s rejected the token; give --admin-token-file FILE, "+
 			"with the file that admin.token_file names in that node's edge.yaml", admin)
-	case resp.StatusCode != http.StatusOK && json.Unmarshal(data, &failure) == nil && failure.Error != "":
-		return fmt.Errorf("%s returned %s: %s", admin, resp.Status, failure.Error)
 	case resp.StatusCode != http.StatusOK:
+		var failure struct{ Error string }
+		if err := json.Unmarshal(data, &failure); err == nil && failure.Error != "" {
+			return fmt.Errorf("%s returned %s: %s", admin, resp.Status, failure.Error)
+		}
 		return fmt.Errorf("%s%s returned %s: %s", admin, path, resp.Status, strings.TrimSpace(string(data)))
 	}
 	if err := json.Unmarshal(data, v); err != nil {

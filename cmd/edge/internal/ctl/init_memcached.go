@@ -31,11 +31,12 @@ func (s *setup) findMemcached(c *cobra.Command) {
 	out := c.OutOrStdout()
 	s.memcached = firstMemcached(usualMemcached)
 	isSocket := strings.HasPrefix(s.memcached, "/")
+	isDenied := isSocket && s.installation.group != nil && !serviceMayUse(s.memcached)
 
 	switch {
 	case s.memcached == "":
 		fmt.Fprintln(out, "Found no memcached on this machine. The node works without one.")
-	case isSocket && s.installation.group != nil && !serviceMayUse(s.memcached):
+	case isDenied:
 		fmt.Fprintf(out, "Found memcached at %s, but the user %s may not open that socket. "+
 			"Add the user to the socket's group, and the path to cache.memcached.\n", s.memcached, serviceUser)
 		s.memcached = ""

@@ -82,16 +82,13 @@ func (s *document) read(file string, data []byte) (problems cli.Problems) {
 	err = s.load(data)
 	s.clean()
 
-	var many *yaml.LoadErrors
-	var one *yaml.LoadError
-	switch {
-	case errors.As(err, &many):
+	if many, ok := errors.AsType[*yaml.LoadErrors](err); ok {
 		for _, e := range many.Errors {
 			problems = append(problems, yamlProblem(file, e))
 		}
-	case errors.As(err, &one):
+	} else if one, ok := errors.AsType[*yaml.LoadError](err); ok {
 		problems = cli.Problems{yamlProblem(file, one)}
-	case err != nil:
+	} else if err != nil {
 		problems = cli.Problems{file + ": " + err.Error()}
 	}
 
