@@ -35,28 +35,28 @@ before writing, and never replaces an existing file.`,
 		Example: `  edge regions add africa --url https://africa.example.org --country ZA
   edge regions add africa --regions network`,
 		Args: cli.Args(cobra.ExactArgs(1))}
-	var a regionDraft
+	var d regionDraft
 	f := c.Flags()
 	read := configFlag(c)
 	dir := f.String("regions", "", "`folder` of the region files (default: regions in edge.yaml)")
-	f.StringVar(&a.url, "url", "", "public `URL` of the region, like https://africa.example.org (required)")
-	f.StringVar(&a.httpURL, "http-url", "",
+	f.StringVar(&d.url, "url", "", "public `URL` of the region, like https://africa.example.org (required)")
+	f.StringVar(&d.httpURL, "http-url", "",
 		"`URL` for plain HTTP clients if --url is https, like http://africa.example.org")
-	f.StringVar(&a.title, "title", "", "display `name`, like Africa (Cape Town)")
-	f.StringVar(&a.lat, "lat", "",
+	f.StringVar(&d.title, "title", "", "display `name`, like Africa (Cape Town)")
+	f.StringVar(&d.lat, "lat", "",
 		"latitude of the servers in `degrees`, north positive (default: the country's centre)")
-	f.StringVar(&a.lon, "lon", "",
+	f.StringVar(&d.lon, "lon", "",
 		"longitude of the servers in `degrees`, east positive (default: the country's centre)")
-	f.StringVar(&a.country, "country", "", "country `code` of the servers, like ZA (required without --lat and --lon)")
-	f.StringVar(&a.parent, "parent", "", "`region` to try before the origin on a cache miss")
-	f.StringSliceVar(&a.continents, "continents", nil, "`continents` to serve, like AF")
-	f.StringSliceVar(&a.countries, "countries", nil, "`countries` to serve, like ZA,NA")
-	f.StringSliceVar(&a.networks, "networks", nil, "client `networks` to serve, like 192.0.2.0/24")
-	f.StringSliceVar(&a.asns, "asns", nil, "`numbers` of autonomous systems to serve, like 64500")
-	f.StringVar(&a.soft, "soft-rps", "", "`requests` per second above which excess clients go to their next region")
-	f.StringVar(&a.hard, "hard-rps", "", "`requests` per second above which the region takes no new clients")
-	f.StringVar(&a.state, "state", "", "`state` of the region: serving, canary, draining or retired (default: serving)")
-	f.StringVar(&a.share, "share", "", "`percentage` of its clients that a canary region serves")
+	f.StringVar(&d.country, "country", "", "country `code` of the servers, like ZA (required without --lat and --lon)")
+	f.StringVar(&d.parent, "parent", "", "`region` to try before the origin on a cache miss")
+	f.StringSliceVar(&d.continents, "continents", nil, "`continents` to serve, like AF")
+	f.StringSliceVar(&d.countries, "countries", nil, "`countries` to serve, like ZA,NA")
+	f.StringSliceVar(&d.networks, "networks", nil, "client `networks` to serve, like 192.0.2.0/24")
+	f.StringSliceVar(&d.asns, "asns", nil, "`numbers` of autonomous systems to serve, like 64500")
+	f.StringVar(&d.soft, "soft-rps", "", "`requests` per second above which excess clients go to their next region")
+	f.StringVar(&d.hard, "hard-rps", "", "`requests` per second above which the region takes no new clients")
+	f.StringVar(&d.state, "state", "", "`state` of the region: serving, canary, draining or retired (default: serving)")
+	f.StringVar(&d.share, "share", "", "`percentage` of its clients that a canary region serves")
 	c.RunE = func(c *cobra.Command, args []string) error {
 		folder := *dir
 		if folder == "" {
@@ -68,27 +68,27 @@ before writing, and never replaces an existing file.`,
 		}
 
 		if in := c.InOrStdin(); cli.IsTerminal(in) {
-			if err := a.prompt(in, c.ErrOrStderr(), args[0]); err != nil {
+			if err := d.prompt(in, c.ErrOrStderr(), args[0]); err != nil {
 				return err
 			}
 		}
-		return a.add(c.OutOrStdout(), folder, region.Name(args[0]))
+		return d.add(c.OutOrStdout(), folder, region.Name(args[0]))
 	}
 	return c
 }
 
 // prompt asks the user for each missing field. An empty reply leaves the field unset.
-func (a *regionDraft) prompt(in io.Reader, out io.Writer, name string) error {
+func (d *regionDraft) prompt(in io.Reader, out io.Writer, name string) error {
 	lines := bufio.NewScanner(in)
 	for _, q := range []struct {
 		value *string
 		text  string
 	}{
-		{&a.url, "Public URL, like https://" + name + ".example.org"},
-		{&a.title, "Display name, like Africa (Cape Town)"},
-		{&a.lat, "Latitude in degrees, north positive (empty for the country's centre)"},
-		{&a.lon, "Longitude in degrees, east positive (empty for the country's centre)"},
-		{&a.country, "Country, like ZA"},
+		{&d.url, "Public URL, like https://" + name + ".example.org"},
+		{&d.title, "Display name, like Africa (Cape Town)"},
+		{&d.lat, "Latitude in degrees, north positive (empty for the country's centre)"},
+		{&d.lon, "Longitude in degrees, east positive (empty for the country's centre)"},
+		{&d.country, "Country, like ZA"},
 	} {
 		if *q.value != "" {
 			continue
@@ -101,10 +101,10 @@ func (a *regionDraft) prompt(in io.Reader, out io.Writer, name string) error {
 		*q.value = strings.TrimSpace(lines.Text())
 	}
 
-	if len(a.continents)+len(a.countries)+len(a.networks)+len(a.asns) == 0 {
+	if len(d.continents)+len(d.countries)+len(d.networks)+len(d.asns) == 0 {
 		fmt.Fprint(out, "Continents to serve, like AF (leave empty to serve the nearest clients): ")
 		if lines.Scan() {
-			a.continents = strings.FieldsFunc(lines.Text(), func(r rune) bool { return r == ',' || r == ' ' })
+			d.continents = strings.FieldsFunc(lines.Text(), func(r rune) bool { return r == ',' || r == ' ' })
 		}
 	}
 	return lines.Err()
@@ -122,7 +122,7 @@ func scalar(s string) string {
 }
 
 // text returns the content of the region file.
-func (a *regionDraft) text() string {
+func (d *regionDraft) text() string {
 	var b strings.Builder
 	line := func(key, value string) {
 		if value != "" {
@@ -156,21 +156,21 @@ func (a *regionDraft) text() string {
 		return "{" + strings.Join(parts, ", ") + "}"
 	}
 
-	if a.title != "" {
-		line("title", strconv.Quote(a.title))
+	if d.title != "" {
+		line("title", strconv.Quote(d.title))
 	}
-	if a.url != "" {
-		line("url", scalar(a.url))
+	if d.url != "" {
+		line("url", scalar(d.url))
 	}
-	if a.httpURL != "" {
-		line("http_url", scalar(a.httpURL))
+	if d.httpURL != "" {
+		line("http_url", scalar(d.httpURL))
 	}
 
-	line("location", flow(given("lat", a.lat), given("lon", a.lon), given("country", a.country)))
-	line("serves", flow(list("continents", a.continents), list("countries", a.countries), list("networks", a.networks),
-		list("asns", a.asns)))
-	line("capacity", flow(given("soft_rps", a.soft), given("hard_rps", a.hard)))
-	for _, f := range [][2]string{{"parent", a.parent}, {"state", a.state}, {"share", a.share}} {
+	line("location", flow(given("lat", d.lat), given("lon", d.lon), given("country", d.country)))
+	line("serves", flow(list("continents", d.continents), list("countries", d.countries), list("networks", d.networks),
+		list("asns", d.asns)))
+	line("capacity", flow(given("soft_rps", d.soft), given("hard_rps", d.hard)))
+	for _, f := range [][2]string{{"parent", d.parent}, {"state", d.state}, {"share", d.share}} {
 		if f[1] != "" {
 			line(f[0], scalar(f[1]))
 		}
@@ -180,28 +180,28 @@ func (a *regionDraft) text() string {
 }
 
 // locate places the region at the centre of its country, unless it has coordinates.
-func (a *regionDraft) locate() error {
-	a.country = strings.ToUpper(a.country)
-	if a.country == "" || a.lat != "" || a.lon != "" {
+func (d *regionDraft) locate() error {
+	d.country = strings.ToUpper(d.country)
+	if d.country == "" || d.lat != "" || d.lon != "" {
 		return nil
 	}
 
-	centre, known := geo.CountryPoint(a.country)
+	centre, known := geo.CountryPoint(d.country)
 	if !known {
-		return cli.Usagef("--country %q has no known centre; write a code like ZA, or give --lat and --lon", a.country)
+		return cli.Usagef("--country %q has no known centre; write a code like ZA, or give --lat and --lon", d.country)
 	}
 
-	a.lat, a.lon = fmt.Sprintf("%.2f", centre.Lat()), fmt.Sprintf("%.2f", centre.Lon())
+	d.lat, d.lon = fmt.Sprintf("%.2f", centre.Lat()), fmt.Sprintf("%.2f", centre.Lon())
 	return nil
 }
 
 // add writes the region's file into dir and prints the next steps.
-func (a *regionDraft) add(w io.Writer, dir string, name region.Name) error {
-	if err := a.locate(); err != nil {
+func (d *regionDraft) add(w io.Writer, dir string, name region.Name) error {
+	if err := d.locate(); err != nil {
 		return err
 	}
 
-	text := a.text()
+	text := d.text()
 	if text == "" {
 		return cli.Usagef("give --url and --country, or run the command on a terminal to be prompted")
 	}

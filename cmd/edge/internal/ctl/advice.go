@@ -21,7 +21,7 @@ var (
 
 // withNodeFlags adds the flags that selected the node to each edge command in a message. Without them, the command
 // could act on another node of the machine.
-func (a *client) withNodeFlags(message string) string {
+func (cl *client) withNodeFlags(message string) string {
 	var done strings.Builder
 
 	for {
@@ -31,12 +31,12 @@ func (a *client) withNodeFlags(message string) string {
 		}
 
 		before, text := message[:at[0]], message[at[0]:]
-		advised, _, _ := a.command.Root().Find(strings.Fields(message[at[0]:at[1]])[1:]) // the root, for other words
+		advised, _, _ := cl.command.Root().Find(strings.Fields(message[at[0]:at[1]])[1:]) // the root, for other words
 		end := max(len(advised.CommandPath()), len(operands.FindString(text)))
 		command, after := text[:end], text[end:]
 
 		forThisNode := !strings.HasSuffix(before, "on another node: ") && !elsewhere.MatchString(after)
-		if flags := a.flagsFor(advised, command); forThisNode && flags != "" {
+		if flags := cl.flagsFor(advised, command); forThisNode && flags != "" {
 			command += flags
 			if after == "." { // it would be copied as part of the last value
 				after = ""
@@ -49,15 +49,15 @@ func (a *client) withNodeFlags(message string) string {
 }
 
 // flagsFor returns the given nodeFlags that a command accepts. A space precedes each.
-func (a *client) flagsFor(advised *cobra.Command, command string) (flags string) {
+func (cl *client) flagsFor(advised *cobra.Command, command string) (flags string) {
 	if slices.Contains([]string{"edge init", "edge join", "edge serve"}, command) { // these concern no running node
 		return ""
 	}
 
 	for _, name := range nodeFlags {
 		needsLive := command == "edge check" && slices.Contains(liveOnly, name)
-		if a.given(name) && advised.Flags().Lookup(name) != nil && !needsLive {
-			flags += " --" + name + " " + shellWord(a.command.Flags().Lookup(name).Value.String())
+		if cl.given(name) && advised.Flags().Lookup(name) != nil && !needsLive {
+			flags += " --" + name + " " + shellWord(cl.command.Flags().Lookup(name).Value.String())
 		}
 	}
 	return flags

@@ -33,26 +33,26 @@ what to do about each fault. The exit status is 1 if a check fails.`,
   edge check --regions ./regions
   edge check --live`,
 		Args: cli.NoArgs}
-	a := newClient(c, "regions")
+	cl := newClient(c, "regions")
 
 	var live liveFlags
 	live.add(c.Flags())
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		if live.on {
-			return a.checkLive(c, &live)
+			return cl.checkLive(c, &live)
 		}
 
 		for _, flag := range liveOnly {
-			if a.given(flag) {
+			if cl.given(flag) {
 				return cli.Usagef("--%s works only with --live", flag)
 			}
 		}
 
-		if a.given("regions") && !a.given("config") {
+		if cl.given("regions") && !cl.given("config") {
 			return checkRegionFiles(c.OutOrStdout(), c.Flags().Lookup("regions").Value.String())
 		}
-		return a.checkNodeFiles(c.OutOrStdout())
+		return cl.checkNodeFiles(c.OutOrStdout())
 	}
 	return c
 }
@@ -68,8 +68,8 @@ func checkRegionFiles(w io.Writer, dir string) error {
 	return err
 }
 
-func (a *client) checkNodeFiles(w io.Writer) error {
-	cfg, m, err := settings.Check(a.config)
+func (cl *client) checkNodeFiles(w io.Writer) error {
+	cfg, m, err := settings.Check(cl.config)
 	if err != nil {
 		return err
 	}
@@ -87,7 +87,7 @@ func (a *client) checkNodeFiles(w io.Writer) error {
 
 	_, err = fmt.Fprintf(w, "good: node %s in region %s, %s\nlisten: %s%s%s\n",
 		cfg.Node, cfg.Region, regions, cfg.Listeners(), settings.UnreadFiles(m),
-		a.withNodeFlags(warnings)+cfg.FailoverAdvice(m))
+		cl.withNodeFlags(warnings)+cfg.FailoverAdvice(m))
 	return err
 }
 

@@ -85,8 +85,8 @@ func (r liveReport) count(state livecheck.State) (n int) {
 }
 
 // checkLive runs edge check --live.
-func (a *client) checkLive(c *cobra.Command, flags *liveFlags) error {
-	if err := a.check(); err != nil {
+func (cl *client) checkLive(c *cobra.Command, flags *liveFlags) error {
+	if err := cl.check(); err != nil {
 		return err
 	}
 
@@ -95,20 +95,20 @@ func (a *client) checkLive(c *cobra.Command, flags *liveFlags) error {
 		return err
 	}
 
-	where, err := a.address()
+	where, err := cl.address()
 	if err != nil {
 		return err
 	}
 
-	report := liveReport{Checks: a.runChecks(c.Context(), where, cfg)}
+	report := liveReport{Checks: cl.runChecks(c.Context(), where, cfg)}
 	for i, result := range report.Checks {
-		report.Checks[i].Advice = a.withNodeFlags(result.Advice)
+		report.Checks[i].Advice = cl.withNodeFlags(result.Advice)
 	}
 
 	failures := report.count(livecheck.Failed)
 	report.OK = failures == 0
 
-	if err := a.print(c.OutOrStdout(), report, report.table); err != nil {
+	if err := cl.print(c.OutOrStdout(), report, report.table); err != nil {
 		return err
 	}
 	if !report.OK {
@@ -118,20 +118,20 @@ func (a *client) checkLive(c *cobra.Command, flags *liveFlags) error {
 }
 
 // runChecks asks the node at where for its status, and checks it.
-func (a *client) runChecks(ctx context.Context, where string, cfg livecheck.Config) []livecheck.Result {
+func (cl *client) runChecks(ctx context.Context, where string, cfg livecheck.Config) []livecheck.Result {
 	asking, cancel := context.WithTimeout(ctx, cfg.Timeout)
 	defer cancel()
-	a.command.SetContext(asking)
+	cl.command.SetContext(asking)
 
 	sent := time.Now()
-	err := a.get(a.command, where, "/status.json", &cfg.Node)
+	err := cl.get(cl.command, where, "/status.json", &cfg.Node)
 	cfg.Clock = livecheck.Read(cfg.Node.Time, sent, time.Now())
 	if err != nil {
 		detail, _, _ := strings.Cut(err.Error(), "\n")
 		return nodeFailure(detail, "Start the node, and read its log if it stops. To check another node, give --admin.")
 	}
 
-	file, _ := a.config() // settingsResult reports the errors
+	file, _ := cl.config() // settingsResult reports the errors
 	ownFile := file.File != "" && file.Node == cfg.Node.Node
 	cfg.OwnRoots = file.Roots
 
@@ -147,7 +147,7 @@ func (a *client) runChecks(ctx context.Context, where string, cfg livecheck.Conf
 
 	results := livecheck.Run(ctx, cfg)
 	if ownFile {
-		results = slices.Insert(results, 1, a.settingsResult())
+		results = slices.Insert(results, 1, cl.settingsResult())
 	}
 	return results
 }
@@ -157,8 +157,8 @@ func nodeFailure(detail, advice string) []livecheck.Result {
 }
 
 // settingsResult tells whether the node would start again with its files.
-func (a *client) settingsResult() livecheck.Result {
-	cfg, _, err := settings.Check(a.config)
+func (cl *client) settingsResult() livecheck.Result {
+	cfg, _, err := settings.Check(cl.config)
 	r := livecheck.Result{Check: "settings", Subject: cfg.File, State: livecheck.OK, Detail: "the files are valid"}
 	if err == nil {
 		return r

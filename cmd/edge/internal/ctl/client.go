@@ -120,21 +120,21 @@ type client struct {
 // defaultAdmin is the admin address used when there is no configuration. The examples of edge.yaml use it too.
 const defaultAdmin = settings.DefaultAdmin
 
-func (a *client) given(flag string) bool { return a.command.Flags().Changed(flag) }
+func (cl *client) given(flag string) bool { return cl.command.Flags().Changed(flag) }
 
 // newClient adds the flags for reaching a node to c. The command accepts every setting as a flag, but its help
 // lists only the token file and the flags in shown.
 func newClient(c *cobra.Command, shown ...string) *client {
-	a := &client{read: settings.AddFlags(c), command: c}
+	cl := &client{read: settings.AddFlags(c), command: c}
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		f.Hidden = f.Name != "config" && f.Name != "admin-token-file" && !slices.Contains(shown, f.Name)
 	})
 
 	c.Flags().Lookup("config").Usage = settings.SearchHelp
-	c.Flags().StringVar(&a.admin, "admin",
+	c.Flags().StringVar(&cl.admin, "admin",
 		"", "admin `address` of the node (default: admin.listen from the configuration, else "+defaultAdmin+")")
-	c.Flags().StringVarP(&a.output, "output", "o", "table", "output `format`: table or json")
-	return a
+	c.Flags().StringVarP(&cl.output, "output", "o", "table", "output `format`: table or json")
+	return cl
 }
 
 // configFlag adds only --config to c. The returned function finds and reads the settings as a client does.
@@ -146,25 +146,25 @@ func configFlag(c *cobra.Command) func() (settings.Config, error) {
 	}
 }
 
-func (a *client) check() error { return cli.CheckOutput(a.output) }
+func (cl *client) check() error { return cli.CheckOutput(cl.output) }
 
 // config reads the settings. If no file is named, it uses the one that [settings.FindFile] finds.
-func (a *client) config() (settings.Config, error) {
-	if !a.searched {
-		a.source, a.searched = settings.FindFile(a.command), true
+func (cl *client) config() (settings.Config, error) {
+	if !cl.searched {
+		cl.source, cl.searched = settings.FindFile(cl.command), true
 	}
-	return a.read()
+	return cl.read()
 }
 
 // address returns the address of the admin listener.
-func (a *client) address() (string, error) {
-	if a.admin != "" {
-		return a.admin, nil
+func (cl *client) address() (string, error) {
+	if cl.admin != "" {
+		return cl.admin, nil
 	}
 
-	c, err := a.config()
-	chosen := a.given("admin-listen")
-	if a.source != settings.Named && a.given("regions") && !chosen { // the user asks about these files, not about a node
+	c, err := cl.config()
+	chosen := cl.given("admin-listen")
+	if cl.source != settings.Named && cl.given("regions") && !chosen { // the user means these files, not a node
 		return "", errors.Join(errNotRunning, cli.Problems{"--regions selects no node; give --admin"})
 	}
 	if c.Admin != "" {
@@ -172,12 +172,13 @@ func (a *client) address() (string, error) {
 	}
 
 	unconfigured := c.File == "" && c.Regions == ""
-	found := a.source != settings.Named // its node may have got the default address by a flag
-	mayNameAnother := a.source == settings.Local && err != nil && hasAdminSection(c.File)
+	found := cl.source != settings.Named // its node may have got the default address by a flag
+	mayNameAnother := cl.source == settings.Local && err != nil && hasAdminSection(c.File)
 	if !chosen && !mayNameAnother && (unconfigured || found) {
-		if !a.notified {
-			a.notified = true
-			fmt.Fprintf(a.command.ErrOrStderr(), "edge: using the node at %s; select another one with --admin\n", defaultAdmin)
+		if !cl.notified {
+			cl.notified = true
+			fmt.Fprintf(cl.command.ErrOrStderr(), "edge: using the node at %s; select another one with --admin\n",
+				defaultAdmin)
 		}
 		return defaultAdmin, nil
 	}
@@ -199,21 +200,21 @@ func hasAdminSection(file string) bool {
 
 // get requests path from the admin listener at where. It ignores an unreadable token file unless a flag named it,
 // because most nodes allow reads without a token.
-func (a *client) get(c *cobra.Command, where, path string, v any) error {
-	token, err := a.token()
-	if err != nil && a.given("admin-token-file") {
+func (cl *client) get(c *cobra.Command, where, path string, v any) error {
+	token, err := cl.token()
+	if err != nil && cl.given("admin-token-file") {
 		return err
 	}
 	return send(c.Context(), http.MethodGet, where, path, token, nil, v)
 }
 
 // token returns the admin token for the node that the command contacts. It ignores errors in other settings.
-func (a *client) token() (string, error) {
-	cfg, err := a.config()
-	if a.source != settings.Named && !a.usesFoundToken(cfg) {
+func (cl *client) token() (string, error) {
+	cfg, err := cl.config()
+	if cl.source != settings.Named && !cl.usesFoundToken(cfg) {
 		flags := map[string]string{}
-		if a.given("admin-token-file") {
-			flags["admin-token-file"] = a.command.Flags().Lookup("admin-token-file").Value.String()
+		if cl.given("admin-token-file") {
+			flags["admin-token-file"] = cl.command.Flags().Lookup("admin-token-file").Value.String()
 		} else if os.Getenv(tokenVariable) == "" {
 			return "", nil
 		}
@@ -232,13 +233,13 @@ const tokenVariable = "EDGE_ADMIN_TOKEN_FILE"
 
 // usesFoundToken reports whether the token comes from a settings file that the user did not name. Such a token goes
 // only to the admin listener in that file.
-func (a *client) usesFoundToken(cfg settings.Config) bool {
-	if a.given("admin-token-file") || os.Getenv(tokenVariable) != "" {
+func (cl *client) usesFoundToken(cfg settings.Config) bool {
+	if cl.given("admin-token-file") || os.Getenv(tokenVariable) != "" {
 		return false
 	}
 
 	inFile, _ := settings.Read(cfg.File, func(string) (string, bool) { return "", false }, nil)
-	return sameListener(cmp.Or(a.admin, cfg.Admin), inFile.Admin)
+	return sameListener(cmp.Or(cl.admin, cfg.Admin), inFile.Admin)
 }
 
 // sameListener reports whether address leads to a listener of this machine that is bound to listen.
@@ -247,8 +248,8 @@ func sameListener(address, listen string) bool {
 	return listen != "" && livecheck.LocalAddress(address) == livecheck.LocalAddress(listen)
 }
 
-func (a *client) print(w io.Writer, v any, table func(*tabwriter.Writer)) error {
-	if a.output == "json" {
+func (cl *client) print(w io.Writer, v any, table func(*tabwriter.Writer)) error {
+	if cl.output == "json" {
 		e := json.NewEncoder(w)
 		e.SetIndent("", "  ")
 		return e.Encode(v)
@@ -259,16 +260,16 @@ func (a *client) print(w io.Writer, v any, table func(*tabwriter.Writer)) error 
 }
 
 // status fetches the node's status into v.
-func (a *client) status(c *cobra.Command, v any) error { return a.fetch(c, "/status.json", v) }
+func (cl *client) status(c *cobra.Command, v any) error { return cl.fetch(c, "/status.json", v) }
 
 // fetch validates the flags and requests path from the admin listener.
-func (a *client) fetch(c *cobra.Command, path string, v any) error {
-	if err := a.check(); err != nil {
+func (cl *client) fetch(c *cobra.Command, path string, v any) error {
+	if err := cl.check(); err != nil {
 		return err
 	}
-	where, err := a.address()
+	where, err := cl.address()
 	if err != nil {
 		return err
 	}
-	return a.get(c, where, path, v)
+	return cl.get(c, where, path, v)
 }

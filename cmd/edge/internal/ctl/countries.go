@@ -24,7 +24,7 @@ func countriesCommand() *cobra.Command {
 		Example: `  edge regions countries
   edge regions countries JP BR`,
 		Args: cli.Args(cobra.ArbitraryArgs)}
-	a := newClient(c)
+	cl := newClient(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		for i, code := range args {
 			args[i] = strings.ToUpper(code)
@@ -33,13 +33,13 @@ func countriesCommand() *cobra.Command {
 			}
 		}
 		var list []status.CountryRoute
-		if err := a.fetch(c, "/route?countries=all", &list); err != nil {
+		if err := cl.fetch(c, "/route?countries=all", &list); err != nil {
 			return err
 		}
 		if len(args) > 0 {
 			list = slices.DeleteFunc(list, func(x status.CountryRoute) bool { return !slices.Contains(args, x.Country) })
 		}
-		return a.print(c.OutOrStdout(), list, func(t *tabwriter.Writer) {
+		return cl.print(c.OutOrStdout(), list, func(t *tabwriter.Writer) {
 			fmt.Fprintln(t, "COUNTRY\tNAME\tFIRST\tSECOND\tWHY")
 			for _, x := range list {
 				fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\n", x.Country, x.Name, cmp.Or(x.First, "-"), cmp.Or(x.Second, "-"), x.Reason)

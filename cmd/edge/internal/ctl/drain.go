@@ -37,24 +37,24 @@ Without a name, the command lists the active drains.`,
   edge drain`,
 		Args: cli.Args(cobra.MaximumNArgs(1)),
 	}
-	a := newClient(c)
+	cl := newClient(c)
 	howLong := settings.DurationFlag(c.Flags(), "for", 0, "duration of the drain, from 1m to 7d (required with a name)")
 	why := c.Flags().String("why", "", "`reason`, shown to other operators")
 	kind := kindFlag(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
-		if err := a.check(); err != nil {
+		if err := cl.check(); err != nil {
 			return err
 		}
 		if len(args) == 1 && *howLong <= 0 {
 			return cli.Usagef("a drain needs a duration; give --for 2h, for example")
 		}
 		if len(args) == 1 {
-			k, name, r, err := a.subject(c, args[0], *kind)
+			k, name, r, err := cl.subject(c, args[0], *kind)
 			if err != nil {
 				return err
 			}
 			var made drain.Drain
-			err = a.change(c, http.MethodPost, "/drains", admin.DrainRequest{
+			err = cl.change(c, http.MethodPost, "/drains", admin.DrainRequest{
 				Kind: k, Name: name, For: howLong.String(), Why: *why,
 			}, &made)
 			if err != nil {
@@ -66,19 +66,19 @@ Without a name, the command lists the active drains.`,
 			}) {
 				fmt.Fprintf(c.ErrOrStderr(), "edge: no other region serves now, so clients have nowhere else to go\n")
 			}
-			return a.print(c.OutOrStdout(), made, func(t *tabwriter.Writer) {
+			return cl.print(c.OutOrStdout(), made, func(t *tabwriter.Writer) {
 				fmt.Fprintf(t, "%s %s is drained %s\nedge resume %s ends the drain early.\n", made.Kind, made.Name, made, made.Name)
 			})
 		}
-		where, err := a.address()
+		where, err := cl.address()
 		if err != nil {
 			return err
 		}
 		var list []drain.Drain
-		if err := a.get(c, where, "/drains", &list); err != nil {
+		if err := cl.get(c, where, "/drains", &list); err != nil {
 			return err
 		}
-		return a.print(c.OutOrStdout(), list, func(t *tabwriter.Writer) {
+		return cl.print(c.OutOrStdout(), list, func(t *tabwriter.Writer) {
 			if len(list) == 0 {
 				fmt.Fprintln(t, "No drain is active.")
 				return
@@ -95,22 +95,23 @@ Without a name, the command lists the active drains.`,
 func resumeCommand() *cobra.Command {
 	c := &cobra.Command{Use: "resume REGION|NODE", Short: "End a drain early", Args: cli.Args(cobra.ExactArgs(1)),
 		Example: "  edge resume asia"}
-	a := newClient(c)
+	cl := newClient(c)
 	kind := kindFlag(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
-		if err := a.check(); err != nil {
+		if err := cl.check(); err != nil {
 			return err
 		}
-		k, name, r, err := a.subject(c, args[0], *kind)
+		k, name, r, err := cl.subject(c, args[0], *kind)
 		if err != nil {
 			return err
 		}
 		var done map[string]any
-		if err := a.change(c, http.MethodDelete, "/drains/"+string(k)+"/"+url.PathEscape(name), nil, &done); err != nil {
+		path := "/drains/" + string(k) + "/" + url.PathEscape(name)
+		if err := cl.change(c, http.MethodDelete, path, nil, &done); err != nil {
 			return err
 		}
 		warnIfAlone(c, r.Report)
-		return a.print(c.OutOrStdout(), done, func(t *tabwriter.Writer) {
+		return cl.print(c.OutOrStdout(), done, func(t *tabwriter.Writer) {
 			fmt.Fprintf(t, "%s %s takes clients again\n", k, name)
 		})
 	}
@@ -130,13 +131,13 @@ func kindFlag(c *cobra.Command) *string {
 }
 
 // subject determines whether name refers to a region or a node. Names in active drains count too.
-func (a *client) subject(c *cobra.Command, name, kind string) (drain.Kind, string, adminapi.Status, error) {
+func (cl *client) subject(c *cobra.Command, name, kind string) (drain.Kind, string, adminapi.Status, error) {
 	var r adminapi.Status
 	if kind != "" && kind != string(drain.Region) && kind != string(drain.Node) {
 		return "", "", r, cli.Usagef("--kind %q; write region or node", kind)
 	}
 
-	if err := a.status(c, &r); err != nil {
+	if err := cl.status(c, &r); err != nil {
 		return "", "", r, err
 	}
 	if kind != "" {
@@ -177,12 +178,12 @@ func (a *client) subject(c *cobra.Command, name, kind string) (drain.Kind, strin
 }
 
 // change sends a request that requires the admin token.
-func (a *client) change(c *cobra.Command, method, path string, body, v any) error {
-	where, err := a.address()
+func (cl *client) change(c *cobra.Command, method, path string, body, v any) error {
+	where, err := cl.address()
 	if err != nil {
 		return err
 	}
-	token, err := a.token()
+	token, err := cl.token()
 	if err != nil {
 		return err
 	}

@@ -39,7 +39,7 @@ key. The new machine connects to this node's TCP port 7947 (invite.listen).`,
 		Args:    noInviteArgs}
 
 	// Every setting has a flag, so --region exists already.
-	a := newClient(c, "region", "operator-key-file")
+	cl := newClient(c, "region", "operator-key-file")
 	c.Flags().Lookup("region").Usage = "region of the new node, like africa (required)"
 	lifetime := settings.DurationFlag(c.Flags(), "for", 24*time.Hour, "how long the token is valid, at most 30d")
 	address := c.Flags().String("address", "",
@@ -57,20 +57,20 @@ key. The new machine connects to this node's TCP port 7947 (invite.listen).`,
 		}
 
 		var err error
-		request.Grant, err = signGrant(a, name)
+		request.Grant, err = signGrant(cl, name)
 		if err != nil {
 			return err
 		}
 
-		if err := proveKey(a, &request); err != nil {
+		if err := proveKey(cl, &request); err != nil {
 			return err
 		}
 
 		var issued invite.Issued
-		if err := changeInvitations(a, http.MethodPost, "/invitations", request, &issued); err != nil {
+		if err := changeInvitations(cl, http.MethodPost, "/invitations", request, &issued); err != nil {
 			return err
 		}
-		return a.print(c.OutOrStdout(), issued, func(t *tabwriter.Writer) { printIssued(t, issued) })
+		return cl.print(c.OutOrStdout(), issued, func(t *tabwriter.Writer) { printIssued(t, issued) })
 	}
 
 	c.AddCommand(inviteListCommand(), inviteRevokeCommand())
@@ -85,26 +85,26 @@ func noInviteArgs(c *cobra.Command, args []string) error {
 	return cli.NoArgs(c, args)
 }
 
-func changeInvitations(a *client, method, path string, body, result any) error {
-	ctx, cancel := context.WithTimeout(a.command.Context(), inviteTimeout)
+func changeInvitations(cl *client, method, path string, body, result any) error {
+	ctx, cancel := context.WithTimeout(cl.command.Context(), inviteTimeout)
 	defer cancel()
 
-	a.command.SetContext(ctx)
-	return a.change(a.command, method, path, body, result)
+	cl.command.SetContext(ctx)
+	return cl.change(cl.command, method, path, body, result)
 }
 
 // proveKey shows that the user can read the gossip key, if the node asks for that instead of an admin token.
-func proveKey(a *client, request *invite.Request) error {
+func proveKey(cl *client, request *invite.Request) error {
 	var needs invite.Requirements
-	if err := a.fetch(a.command, "/invitations/requirements", &needs); err != nil || needs.KeyFile == "" {
+	if err := cl.fetch(cl.command, "/invitations/requirements", &needs); err != nil || needs.KeyFile == "" {
 		return err
 	}
 
 	file := needs.KeyFile
-	if a.given("gossip-key-file") {
-		cfg, _ := a.config() // only the key file matters here
+	if cl.given("gossip-key-file") {
+		cfg, _ := cl.config() // only the key file matters here
 		file = cfg.GossipKeyFile
-	} else if !a.onLoopback() { // another machine must not choose which of this one's keys is proved
+	} else if !cl.onLoopback() { // another machine must not choose which of this one's keys is proved
 		return errors.New("the node has no admin token, so it invites only from its own machine; run the command there")
 	}
 
@@ -119,20 +119,20 @@ func proveKey(a *client, request *invite.Request) error {
 }
 
 // onLoopback reports whether the command contacts a node of this machine.
-func (a *client) onLoopback() bool {
-	address, _ := a.address() // an earlier request has reported any error
+func (cl *client) onLoopback() bool {
+	address, _ := cl.address() // an earlier request has reported any error
 	host, _, _ := net.SplitHostPort(strings.TrimSuffix(strings.TrimPrefix(address, "http://"), "/"))
 	return isLoopbackHost(host)
 }
 
 // signGrant returns the operator's permission to add a region, or nil if this machine cannot give it.
-func signGrant(a *client, name region.Name) ([]byte, error) {
-	overview, err := fetchOverview(a)
+func signGrant(cl *client, name region.Name) ([]byte, error) {
+	overview, err := fetchOverview(cl)
 	if err != nil {
 		return nil, err
 	}
 
-	cfg, _ := a.config() // only the key file matters here
+	cfg, _ := cl.config() // only the key file matters here
 	if cfg.OperatorKeyFile == "" {
 		return nil, nil
 	}
@@ -141,10 +141,10 @@ func signGrant(a *client, name region.Name) ([]byte, error) {
 	if err == nil && !overview.Trust.Keys.Has(revision.PublicKey(key)) {
 		err = fmt.Errorf("the node does not trust the key in %s", cfg.OperatorKeyFile)
 	}
-	if err != nil && a.given("operator-key-file") {
+	if err != nil && cl.given("operator-key-file") {
 		return nil, fmt.Errorf("--operator-key-file: %w", err)
 	} else if err != nil {
-		fmt.Fprintf(a.command.ErrOrStderr(), "edge: the invitation is not signed: %v\n", err)
+		fmt.Fprintf(cl.command.ErrOrStderr(), "edge: the invitation is not signed: %v\n", err)
 		return nil, nil
 	}
 
@@ -180,15 +180,15 @@ func inviteListCommand() *cobra.Command {
 	c := &cobra.Command{Use: "list", Short: "List this node's open invitations, and those that ended in the last week",
 		Example: "  edge invite list",
 		Args:    noInviteArgs}
-	a := newClient(c)
+	cl := newClient(c)
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		var list []invite.Invitation
-		if err := a.fetch(c, "/invitations", &list); err != nil {
+		if err := cl.fetch(c, "/invitations", &list); err != nil {
 			return err
 		}
 
-		return a.print(c.OutOrStdout(), list, func(t *tabwriter.Writer) {
+		return cl.print(c.OutOrStdout(), list, func(t *tabwriter.Writer) {
 			if len(list) == 0 {
 				fmt.Fprintln(t, "This node has no invitations.")
 				return
@@ -208,22 +208,22 @@ func inviteRevokeCommand() *cobra.Command {
 	c := &cobra.Command{Use: "revoke ID", Short: "Withdraw an invitation, named by its ID or its token",
 		Example: "  edge invite revoke ID",
 		Args:    cli.Args(cobra.ExactArgs(1))}
-	a := newClient(c)
+	cl := newClient(c)
 
 	c.RunE = func(c *cobra.Command, args []string) error {
 		id, err := invitationID(args[0])
 		if err != nil {
 			return cli.Usagef("%w", err)
 		}
-		if err := a.check(); err != nil {
+		if err := cl.check(); err != nil {
 			return err
 		}
 
 		var ended invite.Invitation
-		if err := changeInvitations(a, http.MethodDelete, "/invitations/"+id, nil, &ended); err != nil {
+		if err := changeInvitations(cl, http.MethodDelete, "/invitations/"+id, nil, &ended); err != nil {
 			return err
 		}
-		return a.print(c.OutOrStdout(), ended, func(t *tabwriter.Writer) {
+		return cl.print(c.OutOrStdout(), ended, func(t *tabwriter.Writer) {
 			fmt.Fprintf(t, "Invitation %s for region %s is %s.\n", ended.ID, ended.Region, ended.State)
 		})
 	}

@@ -28,11 +28,11 @@ A node sends with one key, and accepts all that it has. Absent members are named
 because their keys are unknown. edge keys rotate gossip replaces the key.`,
 		Example: "  edge keys list",
 		Args:    cli.NoArgs}
-	a := newClient(list)
+	cl := newClient(list)
 
 	list.RunE = func(c *cobra.Command, _ []string) error {
 		var r adminapi.Status
-		if err := a.status(c, &r); err != nil {
+		if err := cl.status(c, &r); err != nil {
 			return err
 		}
 
@@ -43,7 +43,7 @@ because their keys are unknown. edge keys rotate gossip replaces the key.`,
 			Advice []string `json:"advice"`
 		}{rows, absentNodes(r.Nodes), advice}
 
-		return a.print(c.OutOrStdout(), v, func(t *tabwriter.Writer) {
+		return cl.print(c.OutOrStdout(), v, func(t *tabwriter.Writer) {
 			fmt.Fprintln(t, "NODE\tUSES\tALSO HAS\tLACKS")
 			for _, k := range rows {
 				uses, too := "-", "-"

@@ -44,11 +44,11 @@ through any node. It does so after an interruption too.
 Every member gets the new key. To shut one out, write a new key file on the others.`,
 		Example: "  edge keys rotate gossip --yes",
 		Args:    cli.NoArgs}
-	a := newClient(c)
+	cl := newClient(c)
 	yes := c.Flags().BoolP("yes", "y", false, "do not ask before rotating")
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		if err := a.check(); err != nil {
+		if err := cl.check(); err != nil {
 			return err
 		}
 		if !*yes {
@@ -57,25 +57,25 @@ Every member gets the new key. To shut one out, write a new key file on the othe
 			}
 		}
 
-		p, err := rotateGossip(a)
+		p, err := rotateGossip(cl)
 		if err != nil {
 			return err
 		}
-		return reportGossipRotation(a, p)
+		return reportGossipRotation(cl, p)
 	}
 	return c
 }
 
 // rotateGossip asks the node for one step after another, until the rotation is finished or a member holds it up.
-func rotateGossip(a *client) (p gossipkeys.Progress, err error) {
-	c, whole := a.command, a.command.Context()
+func rotateGossip(cl *client) (p gossipkeys.Progress, err error) {
+	c, whole := cl.command, cl.command.Context()
 	resumed := false
 
 	for i := range maxGossipSteps {
 		ctx, cancel := context.WithTimeout(whole, gossipStepTimeout)
 		c.SetContext(ctx)
 		p = gossipkeys.Progress{}
-		err = a.change(c, http.MethodPost, "/keys/gossip/rotate", gossipkeys.Order{Begin: i == 0}, &p)
+		err = cl.change(c, http.MethodPost, "/keys/gossip/rotate", gossipkeys.Order{Begin: i == 0}, &p)
 		cancel()
 
 		switch {
@@ -90,7 +90,7 @@ func rotateGossip(a *client) (p gossipkeys.Progress, err error) {
 		}
 		p.Resumed = resumed
 
-		if news, known := gossipStepNews[p.Step]; known && p.Complete() && a.output != "json" {
+		if news, known := gossipStepNews[p.Step]; known && p.Complete() && cl.output != "json" {
 			fmt.Fprintf(c.OutOrStdout(), news, p.ID)
 		}
 		if p.Finished || !p.Complete() {
@@ -100,8 +100,8 @@ func rotateGossip(a *client) (p gossipkeys.Progress, err error) {
 	return p, nil
 }
 
-func reportGossipRotation(a *client, p gossipkeys.Progress) error {
-	err := a.print(a.command.OutOrStdout(), p, func(t *tabwriter.Writer) {
+func reportGossipRotation(cl *client, p gossipkeys.Progress) error {
+	err := cl.print(cl.command.OutOrStdout(), p, func(t *tabwriter.Writer) {
 		printReceipt(t, p.Receipt, "gossip key")
 		if p.Finished && p.Resumed {
 			fmt.Fprintln(t, "This finished a rotation that an earlier command began.")

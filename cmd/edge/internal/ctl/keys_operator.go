@@ -90,9 +90,9 @@ changes. A stopped node uses them when it starts.`,
 		Example: "  sudo edge keys operator trust operator.pub",
 		Args:    cli.Args(cobra.ExactArgs(1))}
 
-	a := newClient(c, "state")
+	cl := newClient(c, "state")
 	c.RunE = func(c *cobra.Command, args []string) error {
-		if err := a.check(); err != nil {
+		if err := cl.check(); err != nil {
 			return err
 		}
 
@@ -101,14 +101,14 @@ changes. A stopped node uses them when it starts.`,
 			return err
 		}
 
-		cfg, err := a.config()
-		unconfigured := cfg.File == "" && cfg.Regions == "" && !a.given("state")
+		cfg, err := cl.config()
+		unconfigured := cfg.File == "" && cfg.Regions == "" && !cl.given("state")
 		if cfg.State == "" || unconfigured {
 			return errors.Join(errors.New("the node's state folder is not known; run the command on the node's machine "+
 				"with --config or --state, or replace operator.pub on a node that has no such folder"), err)
 		}
 
-		o, err := fetchOverview(a)
+		o, err := fetchOverview(cl)
 		if err == nil && !o.Rotates {
 			return errors.New("the node's version cannot keep a key; upgrade it, or append the key to its operator.pub")
 		}
@@ -116,7 +116,7 @@ changes. A stopped node uses them when it starts.`,
 			return fmt.Errorf("state: %w\nRun the command on the node's machine, as root or as the node's user", err)
 		}
 
-		running, err := awaitTrust(a, cfg.State, keys)
+		running, err := awaitTrust(cl, cfg.State, keys)
 		if err != nil {
 			return err
 		}
@@ -129,7 +129,7 @@ changes. A stopped node uses them when it starts.`,
 			result.Keys = append(result.Keys, revision.Fingerprint(key))
 		}
 
-		return a.print(c.OutOrStdout(), result, func(t *tabwriter.Writer) {
+		return cl.print(c.OutOrStdout(), result, func(t *tabwriter.Writer) {
 			fmt.Fprintf(t, "The node trusts only %s%s. Its revisions stay.\n", keys,
 				textIf(!running, " from its next start or reload; it does not respond now"))
 			fmt.Fprintln(t, "When all nodes trust the new key, run edge regions apply with it.")
@@ -153,11 +153,11 @@ func readPublicKeys(c *cobra.Command, file string) (revision.Keys, error) {
 }
 
 // awaitTrust reloads the node, and returns an error unless it then trusts exactly these keys.
-func awaitTrust(a *client, state string, keys revision.Keys) (running bool, err error) {
+func awaitTrust(cl *client, state string, keys revision.Keys) (running bool, err error) {
 	// A reload also fails for files that do not matter here.
-	reloadErr := a.change(a.command, http.MethodPost, "/reload", nil, new(adminapi.Reload))
+	reloadErr := cl.change(cl.command, http.MethodPost, "/reload", nil, new(adminapi.Reload))
 
-	o, err := fetchOverview(a)
+	o, err := fetchOverview(cl)
 	switch {
 	case errors.Is(err, errNotRunning):
 		return false, nil
@@ -175,12 +175,12 @@ func showOperatorCommand() *cobra.Command {
 		Example: "  edge keys operator show > operator.pub",
 		Args:    cli.NoArgs}
 
-	a := newClient(c)
+	cl := newClient(c)
 	c.Flags().Lookup("output").Hidden = true
 	all := c.Flags().Bool("all", false, "also print the replaced keys that signed the node's revisions")
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		o, err := fetchOverview(a)
+		o, err := fetchOverview(cl)
 		if err != nil {
 			return err
 		}

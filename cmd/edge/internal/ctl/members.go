@@ -26,14 +26,14 @@ func membersCommand() *cobra.Command {
 	c := &cobra.Command{Use: "members", Short: "List the nodes of the network, including absent ones", Args: cli.NoArgs,
 		Example: `  edge members
   edge members --output json`}
-	a := newClient(c)
+	cl := newClient(c)
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		var r adminapi.Status
-		if err := a.status(c, &r); err != nil {
+		if err := cl.status(c, &r); err != nil {
 			return err
 		}
-		return a.print(c.OutOrStdout(), r.Nodes, func(t *tabwriter.Writer) { membersTable(t, r) })
+		return cl.print(c.OutOrStdout(), r.Nodes, func(t *tabwriter.Writer) { membersTable(t, r) })
 	}
 
 	c.AddCommand(forgetCommand(), leaveCommand())
@@ -90,7 +90,7 @@ is a member again. To remove a running node, use edge members leave.`,
 		Example: "  edge members forget asia-2",
 		Args:    cli.Args(cobra.ExactArgs(1)),
 	}
-	a := newClient(c)
+	cl := newClient(c)
 
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if strings.Trim(args[0], "./") == "" {
@@ -98,10 +98,10 @@ is a member again. To remove a running node, use edge members leave.`,
 		}
 
 		var done adminapi.Forgotten
-		if err := a.changeMembers(c, http.MethodDelete, "/members/"+url.PathEscape(args[0]), &done); err != nil {
+		if err := cl.changeMembers(c, http.MethodDelete, "/members/"+url.PathEscape(args[0]), &done); err != nil {
 			return err
 		}
-		return a.print(c.OutOrStdout(), done, func(t *tabwriter.Writer) {
+		return cl.print(c.OutOrStdout(), done, func(t *tabwriter.Writer) {
 			fmt.Fprintf(t, "%s is forgotten; receipts no longer count it\n", done.Node)
 			if len(done.Pending) > 0 {
 				fmt.Fprintf(t, "%s will forget it when connected\n", strings.Join(done.Pending, ", "))
@@ -122,14 +122,14 @@ If it starts again, it is a member again, so disable its service too.`,
 		Example: "  edge members leave",
 		Args:    cli.NoArgs,
 	}
-	a := newClient(c)
+	cl := newClient(c)
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		var done adminapi.Left
-		if err := a.changeMembers(c, http.MethodPost, "/leave", &done); err != nil {
+		if err := cl.changeMembers(c, http.MethodPost, "/leave", &done); err != nil {
 			return err
 		}
-		return a.print(c.OutOrStdout(), done, func(t *tabwriter.Writer) {
+		return cl.print(c.OutOrStdout(), done, func(t *tabwriter.Writer) {
 			fmt.Fprintf(t, "%s has left the network and is stopping\n", done.Node)
 			fmt.Fprintln(t, "Disable its service and socket unit, or it joins again at its next start.")
 		})
@@ -137,8 +137,8 @@ If it starts again, it is a member again, so disable its service too.`,
 	return c
 }
 
-func (a *client) changeMembers(c *cobra.Command, method, path string, result any) error {
-	if err := a.check(); err != nil {
+func (cl *client) changeMembers(c *cobra.Command, method, path string, result any) error {
+	if err := cl.check(); err != nil {
 		return err
 	}
 
@@ -146,5 +146,5 @@ func (a *client) changeMembers(c *cobra.Command, method, path string, result any
 	defer cancel()
 	c.SetContext(ctx)
 
-	return a.change(c, method, path, nil, result)
+	return cl.change(c, method, path, nil, result)
 }

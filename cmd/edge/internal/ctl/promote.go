@@ -40,7 +40,7 @@ With --dataset, the command applies to that dataset and its origins alone.`,
   edge promote 2 --dataset grch37 --yes`,
 		Args: cli.Args(cobra.MaximumNArgs(1)),
 	}
-	a := newClient(c)
+	cl := newClient(c)
 
 	var request admin.PromoteRequest
 	c.Flags().StringVar(&request.Dataset, "dataset", "",
@@ -48,7 +48,7 @@ With --dataset, the command applies to that dataset and its origins alone.`,
 	yes := c.Flags().BoolP("yes", "y", false, "do not ask if species would vanish")
 
 	c.RunE = func(c *cobra.Command, args []string) error {
-		if err := a.check(); err != nil {
+		if err := cl.check(); err != nil {
 			return err
 		}
 
@@ -60,7 +60,7 @@ With --dataset, the command applies to that dataset and its origins alone.`,
 			request.Origin = number
 		}
 
-		origin, loss, err := a.previewPromotion(request)
+		origin, loss, err := cl.previewPromotion(request)
 		if err != nil {
 			return err
 		}
@@ -76,11 +76,11 @@ With --dataset, the command applies to that dataset and its origins alone.`,
 		}
 
 		var p status.Promotion
-		if err := a.change(c, http.MethodPost, "/promote", request, &p); err != nil {
+		if err := cl.change(c, http.MethodPost, "/promote", request, &p); err != nil {
 			return err
 		}
 
-		return a.print(c.OutOrStdout(), p, func(t *tabwriter.Writer) {
+		return cl.print(c.OutOrStdout(), p, func(t *tabwriter.Writer) {
 			fmt.Fprintf(t, "Origin %d leads with release %s, in place of release %s.\n",
 				p.Origin, p.To.Release, p.From.Release)
 			fmt.Fprintln(t, "Other nodes with the same origins follow within seconds; /network shows their releases.")
@@ -94,13 +94,13 @@ With --dataset, the command applies to that dataset and its origins alone.`,
 
 // previewPromotion returns the origin that a request selects, and describes the species that would vanish. The
 // description is empty if all stay.
-func (a *client) previewPromotion(request admin.PromoteRequest) (origin int, loss string, err error) {
+func (cl *client) previewPromotion(request admin.PromoteRequest) (origin int, loss string, err error) {
 	query := url.Values{"origin": {strconv.Itoa(request.Origin)}, "dataset": {request.Dataset}}
 
 	var preview adminapi.PromotionPreview
-	err = a.fetch(a.command, "/promote/preview?"+query.Encode(), &preview)
+	err = cl.fetch(cl.command, "/promote/preview?"+query.Encode(), &preview)
 	if err != nil && strings.Contains(err.Error(), "404 Not Found") {
-		return a.previewFromStatus(request)
+		return cl.previewFromStatus(request)
 	}
 	if err != nil || len(preview.Vanishing) == 0 {
 		return 0, "", err
@@ -110,9 +110,9 @@ func (a *client) previewPromotion(request admin.PromoteRequest) (origin int, los
 }
 
 // previewFromStatus is previewPromotion for a node of an earlier version, which only counts the species.
-func (a *client) previewFromStatus(request admin.PromoteRequest) (origin int, loss string, err error) {
+func (cl *client) previewFromStatus(request admin.PromoteRequest) (origin int, loss string, err error) {
 	var report status.Report
-	if err := a.status(a.command, &report); err != nil {
+	if err := cl.status(cl.command, &report); err != nil {
 		return 0, "", err
 	}
 

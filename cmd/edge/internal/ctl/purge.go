@@ -40,11 +40,11 @@ An item that may match no response gets a warning on standard error.`,
   edge purge --all --dataset grch37`,
 		Args: cobra.ArbitraryArgs,
 	}
-	a := newClient(c)
+	cl := newClient(c)
 	var flags purgeFlags
 	flags.add(c.Flags())
 	c.RunE = func(c *cobra.Command, args []string) error {
-		if err := a.check(); err != nil {
+		if err := cl.check(); err != nil {
 			return err
 		}
 		if c.Flags().Changed("dataset") && flags.dataset == "" { // an unset variable must not widen --all
@@ -58,7 +58,7 @@ An item that may match no response gets a warning on standard error.`,
 		defer cancel()
 		c.SetContext(ctx)
 		var receipt purge.Receipt
-		if err := a.change(c, http.MethodPost, "/purge", request, &receipt); err != nil {
+		if err := cl.change(c, http.MethodPost, "/purge", request, &receipt); err != nil {
 			return flags.locate(err)
 		}
 		if len(receipt.Nodes) == 0 {
@@ -66,7 +66,7 @@ An item that may match no response gets a warning on standard error.`,
 		}
 
 		table := func(t *tabwriter.Writer) { printReceipt(t, receipt, "purge") }
-		if err := a.print(c.OutOrStdout(), receipt, table); err != nil {
+		if err := cl.print(c.OutOrStdout(), receipt, table); err != nil {
 			return err
 		}
 

@@ -22,14 +22,14 @@ func regionsCommand() *cobra.Command {
   edge regions export network
   edge regions apply network --dry-run`,
 		Args: cli.NoArgs}
-	a := newClient(c)
+	cl := newClient(c)
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		var r adminapi.Status
-		if err := a.status(c, &r); err != nil {
+		if err := cl.status(c, &r); err != nil {
 			return err
 		}
 		var countries []status.CountryRoute
-		if err := a.fetch(c, "/route?countries=all", &countries); err != nil {
+		if err := cl.fetch(c, "/route?countries=all", &countries); err != nil {
 			countries = nil // older nodes do not support this query
 		}
 		v := struct {
@@ -43,7 +43,7 @@ func regionsCommand() *cobra.Command {
 			Countries []status.CountryRoute `json:"countries,omitempty"`
 			Applied   string                `json:"applied_revision,omitempty"`
 		}{r.Revision, r.Regions, r.Nodes, r.Announcements, r.Drains, r.Problems, countries, r.Applied}
-		return a.print(c.OutOrStdout(), v, func(t *tabwriter.Writer) {
+		return cl.print(c.OutOrStdout(), v, func(t *tabwriter.Writer) {
 			regionsTable(t, r)
 			if len(r.Regions) != 1 || r.Regions[0].URL != "" { // a single edge serves every country
 				countrySummary(t, countries)

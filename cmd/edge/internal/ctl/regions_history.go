@@ -21,19 +21,19 @@ import (
 )
 
 // fetchRecords allows more time than other requests have, because a revision can have a megabyte.
-func fetchRecords(a *client, path string, v any) error {
-	unlimited := a.command.Context()
-	defer a.command.SetContext(unlimited)
+func fetchRecords(cl *client, path string, v any) error {
+	unlimited := cl.command.Context()
+	defer cl.command.SetContext(unlimited)
 
 	ctx, cancel := context.WithTimeout(unlimited, reviseTimeout)
 	defer cancel()
 
-	a.command.SetContext(ctx)
-	return a.fetch(a.command, path, v)
+	cl.command.SetContext(ctx)
+	return cl.fetch(cl.command, path, v)
 }
 
-func fetchOverview(a *client) (o revision.Overview, err error) {
-	err = fetchRecords(a, "/revisions", &o)
+func fetchOverview(cl *client) (o revision.Overview, err error) {
+	err = fetchRecords(cl, "/revisions", &o)
 	if err != nil && strings.Contains(err.Error(), "404 Not Found") {
 		return o, fmt.Errorf("%w\nThe node's version knows no revisions; upgrade it, or use another node", err)
 	}
@@ -41,7 +41,7 @@ func fetchOverview(a *client) (o revision.Overview, err error) {
 }
 
 // fetchRevision returns the revision with the given ID or number, if it can be verified.
-func fetchRevision(a *client, o revision.Overview, trusted revision.Verifier, wanted string) (
+func fetchRevision(cl *client, o revision.Overview, trusted revision.Verifier, wanted string) (
 	revision.Record, error) {
 	var found []string
 	for _, entry := range o.History {
@@ -60,7 +60,7 @@ func fetchRevision(a *client, o revision.Overview, trusted revision.Verifier, wa
 	}
 
 	var signed revision.Signed
-	if err := fetchRecords(a, "/revisions/"+found[0], &signed); err != nil {
+	if err := fetchRecords(cl, "/revisions/"+found[0], &signed); err != nil {
 		return revision.Record{}, err
 	}
 
@@ -85,14 +85,14 @@ writes its files.`,
 		Example: "  edge regions history",
 		Args:    cli.NoArgs}
 
-	a := newClient(c)
+	cl := newClient(c)
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		o, err := fetchOverview(a)
+		o, err := fetchOverview(cl)
 		if err != nil {
 			return err
 		}
 
-		return a.print(c.OutOrStdout(), o.History, func(t *tabwriter.Writer) {
+		return cl.print(c.OutOrStdout(), o.History, func(t *tabwriter.Writer) {
 			if len(o.History) == 0 {
 				fmt.Fprintln(t, "No revision has been applied. Each node reads its own regions folder.")
 				return
@@ -117,18 +117,18 @@ The command never deletes a file.`,
   edge regions export earlier --revision 3`,
 		Args: cli.Args(cobra.ExactArgs(1))}
 
-	a := newClient(c)
+	cl := newClient(c)
 	c.Flags().Lookup("output").Hidden = true
 	force := c.Flags().Bool("force", false, "replace files that differ")
 	wanted := c.Flags().String("revision", "", "`ID` or number of an earlier revision to write instead")
 
 	c.RunE = func(c *cobra.Command, args []string) error {
-		o, err := fetchOverview(a)
+		o, err := fetchOverview(cl)
 		if err != nil {
 			return err
 		}
 
-		files, err := filesToExport(a, o, *wanted)
+		files, err := filesToExport(cl, o, *wanted)
 		if err != nil {
 			return err
 		}
@@ -139,7 +139,7 @@ The command never deletes a file.`,
 			return err
 		}
 
-		cfg, _ := a.config() // a node of an earlier version does not name its folder
+		cfg, _ := cl.config() // a node of an earlier version does not name its folder
 		if sameFolder(args[0], o.Dir) || sameFolder(args[0], cfg.Regions) {
 			fmt.Fprintf(c.ErrOrStderr(), liveFolderNote, args[0])
 		}
@@ -152,9 +152,9 @@ const liveFolderNote = `note: %s is the node's live regions folder. Until the fi
 at once, and no rollback undoes it. To prepare a change, export to another folder, such as network.
 `
 
-func filesToExport(a *client, o revision.Overview, wanted string) (revision.Files, error) {
+func filesToExport(cl *client, o revision.Overview, wanted string) (revision.Files, error) {
 	if wanted != "" {
-		record, err := fetchRevision(a, o, o.Verifier(), wanted)
+		record, err := fetchRevision(cl, o, o.Verifier(), wanted)
 		if err != nil {
 			return nil, err
 		}

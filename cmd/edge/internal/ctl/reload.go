@@ -20,13 +20,13 @@ keys, as SIGHUP does. Print the applied settings and those that need a restart.
 If edge.yaml is invalid, the node keeps all its settings and the command fails.`,
 		Example: `  edge reload
   edge reload --config /etc/mirrornet/edge.yaml`}
-	a := newClient(c)
+	cl := newClient(c)
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		var r adminapi.Reload
-		if err := a.change(c, http.MethodPost, "/reload", nil, &r); err != nil {
+		if err := cl.change(c, http.MethodPost, "/reload", nil, &r); err != nil {
 			return err
 		}
-		return a.print(c.OutOrStdout(), r, func(t *tabwriter.Writer) {
+		return cl.print(c.OutOrStdout(), r, func(t *tabwriter.Writer) {
 			switch {
 			case r.Applied == nil:
 				fmt.Fprintln(t, "reloaded; this node's version reads edge.yaml only at start-up")

@@ -38,11 +38,11 @@ or a log collector are ignored.`,
 		Example: "  edge regions replay --log access.log.gz --to network",
 		Args:    cli.NoArgs,
 	}
-	a := newClient(c, "regions", "geo-database", "geo-asn-database", "trusted-proxies")
+	cl := newClient(c, "regions", "geo-database", "geo-asn-database", "trusted-proxies")
 	logs := c.Flags().StringArray("log", nil, "access log `file`, or - for standard input; may be repeated (required)")
 	to := c.Flags().String("to", "", "`folder` with the changed region files (required)")
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		if err := a.check(); err != nil {
+		if err := cl.check(); err != nil {
 			return err
 		}
 		if len(*logs) == 0 || *to == "" {
@@ -53,11 +53,11 @@ or a log collector are ignored.`,
 			return cli.Problems{err.Error()}
 		}
 		var live adminapi.Map
-		before, trips, err := a.currentMap(c, &live)
+		before, trips, err := cl.currentMap(c, &live)
 		if err != nil {
 			return err
 		}
-		cfg, _ := a.config() // only the GeoIP and proxy settings matter here
+		cfg, _ := cl.config() // only the GeoIP and proxy settings matter here
 		geo, err := geoip.Open(cfg.GeoIP())
 		if err != nil {
 			return cli.Problems{"geo: " + err.Error()}
@@ -83,26 +83,26 @@ or a log collector are ignored.`,
 		if v.Lines.Read+v.Lines.Forwarded == 0 {
 			return v.Lines.noRequests(*logs)
 		}
-		return a.print(c.OutOrStdout(), v, func(t *tabwriter.Writer) { replayTable(t, v) })
+		return cl.print(c.OutOrStdout(), v, func(t *tabwriter.Writer) { replayTable(t, v) })
 	}
 	return c
 }
 
 // currentMap returns the running node's map, or the map of the region files if no node is running.
 // It stores the node's answer in live.
-func (a *client) currentMap(c *cobra.Command, live *adminapi.Map) (*region.Map, *rtt.Map, error) {
-	where, err := a.address()
+func (cl *client) currentMap(c *cobra.Command, live *adminapi.Map) (*region.Map, *rtt.Map, error) {
+	where, err := cl.address()
 	if err == nil {
-		err = a.get(c, where, "/map", live)
+		err = cl.get(c, where, "/map", live)
 	}
 	if err == nil {
 		return live.Parse()
 	}
 	var problems cli.Problems // other settings may be invalid if the regions folder is given
-	if (!errors.Is(err, errNotRunning) && !errors.As(err, &problems)) || a.admin != "" {
+	if (!errors.Is(err, errNotRunning) && !errors.As(err, &problems)) || cl.admin != "" {
 		return nil, nil, err
 	}
-	cfg, err := a.config()
+	cfg, err := cl.config()
 	if cfg.Regions == "" && cfg.File == "" && len(cfg.Origins) == 0 {
 		return nil, nil, cli.Problems{"regions: no running node found; name the current region files with --regions or --config"}
 	}
@@ -125,18 +125,18 @@ type replayResult struct {
 	Lines lineCounts `json:"lines"`
 }
 
-func replayTable(t *tabwriter.Writer, v replayResult) {
+func replayTable(t *tabwriter.Writer, result replayResult) {
 	period := ""
-	if !v.From.IsZero() {
-		period = ", " + v.From.UTC().Format(time.RFC3339) + " to " + v.To.UTC().Format(time.RFC3339)
+	if !result.From.IsZero() {
+		period = ", " + result.From.UTC().Format(time.RFC3339) + " to " + result.To.UTC().Format(time.RFC3339)
 	}
-	fmt.Fprintf(t, "%s of %s%s; revision %s against %s\n", words.Count(v.Requests, "request"),
-		words.Count(v.Clients, "client"), period, v.Before, v.After)
-	if v.Unlocated > 0 {
-		fmt.Fprintf(t, "%s from unknown locations\n", words.Count(v.Unlocated, "request"))
+	fmt.Fprintf(t, "%s of %s%s; revision %s against %s\n", words.Count(result.Requests, "request"),
+		words.Count(result.Clients, "client"), period, result.Before, result.After)
+	if result.Unlocated > 0 {
+		fmt.Fprintf(t, "%s from unknown locations\n", words.Count(result.Unlocated, "request"))
 	}
 
-	if l := v.Lines; l.Forwarded+l.Other+l.Broken > 0 {
+	if l := result.Lines; l.Forwarded+l.Other+l.Broken > 0 {
 		fmt.Fprintf(t, "left out: %s that another edge forwarded, %s of other kinds, %d broken\n",
 			words.Count(l.Forwarded, "request"), words.Count(l.Other, "line"), l.Broken)
 		if l.Unread != nil {
@@ -144,12 +144,13 @@ func replayTable(t *tabwriter.Writer, v replayResult) {
 		}
 	}
 
-	if len(v.Moves) == 0 {
+	if len(result.Moves) == 0 {
 		fmt.Fprintln(t, "No client moves.")
 	} else {
-		fmt.Fprintf(t, "%s (%s) with %s (%s) would move to another region\n\n", words.Count(v.Moved.Clients, "client"),
-			share(v.Moved.Clients, v.Clients), words.Count(v.Moved.Requests, "request"),
-			share(v.Moved.Requests, v.Requests))
+		fmt.Fprintf(t, "%s (%s) with %s (%s) would move to another region\n\n",
+			words.Count(result.Moved.Clients, "client"),
+			share(result.Moved.Clients, result.Clients), words.Count(result.Moved.Requests, "request"),
+			share(result.Moved.Requests, result.Requests))
 		fmt.Fprintln(t, "FROM\tTO\tCLIENTS\tREQUESTS\tKM\tROUND TRIP\tEXAMPLE")
 
 		row := func(from, to, example string, m replay.Moved) {
@@ -164,14 +165,14 @@ func replayTable(t *tabwriter.Writer, v replayResult) {
 			fmt.Fprintf(t, "%s\t%s\t%d\t%d\t%s\t%s\t%s\n", from, to, m.Clients, m.Requests, km, trip, example)
 		}
 
-		for _, m := range v.Moves {
+		for _, m := range result.Moves {
 			row(cmp.Or(string(m.From), "(none)"), cmp.Or(string(m.To), "(none)"), m.Example.String(), m.Moved)
 		}
-		row("all", "", "", v.Moved)
+		row("all", "", "", result.Moved)
 	}
 
 	fmt.Fprintln(t, "\nREGION\tREQUESTS\tCLIENTS\tBUSIEST MINUTE, REQUESTS/S\tLIMITS")
-	for _, l := range v.Regions {
+	for _, l := range result.Regions {
 		var limits []string
 		if l.SoftRPS > 0 {
 			limits = append(limits, fmt.Sprintf("soft %g", l.SoftRPS))

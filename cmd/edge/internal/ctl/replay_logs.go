@@ -57,10 +57,10 @@ type logFiles struct {
 	err     error
 }
 
-func (l *logFiles) entries(v *replayResult) iter.Seq[replay.Entry] {
+func (l *logFiles) entries(result *replayResult) iter.Seq[replay.Entry] {
 	return func(yield func(replay.Entry) bool) {
 		for _, name := range l.names {
-			l.err = l.readFile(name, v, yield)
+			l.err = l.readFile(name, result, yield)
 			if l.err != nil {
 				l.err = fmt.Errorf("%s: %w", name, l.err)
 				return
@@ -69,7 +69,7 @@ func (l *logFiles) entries(v *replayResult) iter.Seq[replay.Entry] {
 	}
 }
 
-func (l *logFiles) readFile(name string, v *replayResult, yield func(replay.Entry) bool) error {
+func (l *logFiles) readFile(name string, result *replayResult, yield func(replay.Entry) bool) error {
 	var file io.Reader = l.stdin
 	if name != "-" {
 		f, err := os.Open(name)
@@ -99,12 +99,12 @@ func (l *logFiles) readFile(name string, v *replayResult, yield func(replay.Entr
 		}
 	}
 
-	v.Lines.Read += log.Read
-	v.Lines.Forwarded += log.Forwarded
-	v.Lines.Other += log.Other
-	v.Lines.Broken += log.Broken
-	if log.Unread.Line > 0 && v.Lines.Unread == nil {
-		v.Lines.Unread = &unreadLine{name, log.Unread}
+	result.Lines.Read += log.Read
+	result.Lines.Forwarded += log.Forwarded
+	result.Lines.Other += log.Other
+	result.Lines.Broken += log.Broken
+	if log.Unread.Line > 0 && result.Lines.Unread == nil {
+		result.Lines.Unread = &unreadLine{name, log.Unread}
 	}
 
 	return log.Err()

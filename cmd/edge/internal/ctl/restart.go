@@ -21,19 +21,19 @@ If the new program or edge.yaml is broken, the old process keeps serving and the
 command fails. A container's main process cannot restart in this way.`,
 		Example: `  edge restart
   edge restart --config /etc/mirrornet/edge.yaml`}
-	a := newClient(c)
+	cl := newClient(c)
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		if err := a.check(); err != nil {
+		if err := cl.check(); err != nil {
 			return err
 		}
 		ctx, cancel := context.WithTimeout(c.Context(), sockets.StartTimeout+requestTimeout)
 		defer cancel()
 		c.SetContext(ctx)
 		var result map[string]any
-		if err := a.change(c, http.MethodPost, "/restart", nil, &result); err != nil {
+		if err := cl.change(c, http.MethodPost, "/restart", nil, &result); err != nil {
 			return err
 		}
-		return a.print(c.OutOrStdout(), result, func(t *tabwriter.Writer) {
+		return cl.print(c.OutOrStdout(), result, func(t *tabwriter.Writer) {
 			fmt.Fprintln(t, "restarted; the new process is serving")
 		})
 	}

@@ -58,7 +58,7 @@ files and assumes that every region is healthy.
   edge route 203.0.113.9 --navigate
   edge route --file addresses.txt`,
 		Args: cli.Args(cobra.MaximumNArgs(1))}
-	a := newClient(c, "region", "regions", "geo-database", "geo-asn-database")
+	cl := newClient(c, "region", "regions", "geo-database", "geo-asn-database")
 
 	var q routeQuery
 	c.Flags().StringVar(&q.host, "host", "", "`hostname` that the client uses (default: the first canonical hostname)")
@@ -67,7 +67,7 @@ files and assumes that every region is healthy.
 	file := c.Flags().String("file", "", "`file` with one address per line; - reads standard input")
 
 	c.RunE = func(c *cobra.Command, args []string) error {
-		if err := a.check(); err != nil {
+		if err := cl.check(); err != nil {
 			return err
 		}
 
@@ -75,7 +75,7 @@ files and assumes that every region is healthy.
 		case (*file == "") == (len(args) == 0):
 			return cli.Usagef("give one address, or --file with many")
 		case *file != "":
-			return a.routeFile(c, *file, q)
+			return cl.routeFile(c, *file, q)
 		}
 
 		client, err := netip.ParseAddr(args[0])
@@ -83,11 +83,11 @@ files and assumes that every region is healthy.
 			return cli.Usagef("%q is not an IP address; write one like 203.0.113.9", args[0])
 		}
 
-		x, err := a.explain(c, client, q)
+		x, err := cl.explain(c, client, q)
 		if err != nil {
 			return err
 		}
-		return a.print(c.OutOrStdout(), x, func(t *tabwriter.Writer) { explanationTable(t, x) })
+		return cl.print(c.OutOrStdout(), x, func(t *tabwriter.Writer) { explanationTable(t, x) })
 	}
 	return c
 }
@@ -95,16 +95,16 @@ files and assumes that every region is healthy.
 const notRunning = "edge: no running node found; deciding from the files and assuming that every region is healthy"
 
 // explain asks the running node if there is one, and otherwise uses the files.
-func (a *client) explain(c *cobra.Command, client netip.Addr, q routeQuery) (x status.Explanation, err error) {
-	where, err := a.address()
+func (cl *client) explain(c *cobra.Command, client netip.Addr, q routeQuery) (x status.Explanation, err error) {
+	where, err := cl.address()
 	if err == nil {
-		err = a.get(c, where, q.path(client), &x)
+		err = cl.get(c, where, q.path(client), &x)
 	}
-	if !errors.Is(err, errNotRunning) || a.admin != "" {
+	if !errors.Is(err, errNotRunning) || cl.admin != "" {
 		return x, err
 	}
 
-	explainer, places, err := a.explainerFromFiles(c.ErrOrStderr(), q)
+	explainer, places, err := cl.explainerFromFiles(c.ErrOrStderr(), q)
 	if err != nil {
 		return x, err
 	}
@@ -114,10 +114,10 @@ func (a *client) explain(c *cobra.Command, client netip.Addr, q routeQuery) (x s
 }
 
 // explainerFromFiles replaces a node that does not run, and says so.
-func (a *client) explainerFromFiles(notes io.Writer, q routeQuery) (edge.Explainer, *geoip.Locator, error) {
+func (cl *client) explainerFromFiles(notes io.Writer, q routeQuery) (edge.Explainer, *geoip.Locator, error) {
 	fmt.Fprintln(notes, notRunning)
 
-	m, c, places, err := a.loadFiles(notes)
+	m, c, places, err := cl.loadFiles(notes)
 	if err != nil {
 		return edge.Explainer{}, nil, err
 	}
@@ -127,8 +127,8 @@ func (a *client) explainerFromFiles(notes io.Writer, q routeQuery) (edge.Explain
 }
 
 // loadFiles loads everything that a node routes by, except health.
-func (a *client) loadFiles(notes io.Writer) (*region.Map, settings.Config, *geoip.Locator, error) {
-	c, err := a.config()
+func (cl *client) loadFiles(notes io.Writer) (*region.Map, settings.Config, *geoip.Locator, error) {
+	c, err := cl.config()
 	if err != nil {
 		return nil, c, nil, err
 	}

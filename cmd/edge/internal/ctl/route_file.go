@@ -21,7 +21,7 @@ import (
 const batchSize = 500
 
 // routeFile routes each address in file and prints one line for each, as JSON or tab-separated columns.
-func (a *client) routeFile(c *cobra.Command, file string, q routeQuery) error {
+func (cl *client) routeFile(c *cobra.Command, file string, q routeQuery) error {
 	in := c.InOrStdin()
 	if file != "-" {
 		f, err := os.Open(file)
@@ -32,13 +32,13 @@ func (a *client) routeFile(c *cobra.Command, file string, q routeQuery) error {
 		in = textfile.NewReader(f)
 	}
 
-	route, err := a.router(c, q)
+	route, err := cl.router(c, q)
 	if err != nil {
 		return err
 	}
 
 	out := bufio.NewWriterSize(c.OutOrStdout(), 64<<10)
-	write := a.routedLines(out)
+	write := cl.routedLines(out)
 	printBatch := func(addrs []netip.Addr) error {
 		list, err := route(addrs)
 		for i := 0; err == nil && i < len(list); i++ {
@@ -77,8 +77,8 @@ func (a *client) routeFile(c *cobra.Command, file string, q routeQuery) error {
 }
 
 // routedLines returns a function that prints one result per line.
-func (a *client) routedLines(w io.Writer) func(status.Routed) error {
-	if a.output == "json" {
+func (cl *client) routedLines(w io.Writer) func(status.Routed) error {
+	if cl.output == "json" {
 		e := json.NewEncoder(w)
 		return func(r status.Routed) error { return e.Encode(r) }
 	}
@@ -91,16 +91,16 @@ func (a *client) routedLines(w io.Writer) func(status.Routed) error {
 
 // router returns a function that routes a batch of addresses. It uses the running node if there is one, and otherwise
 // the files.
-func (a *client) router(c *cobra.Command, q routeQuery) (func([]netip.Addr) ([]status.Routed, error), error) {
-	where, err := a.address()
+func (cl *client) router(c *cobra.Command, q routeQuery) (func([]netip.Addr) ([]status.Routed, error), error) {
+	where, err := cl.address()
 	var node status.Report
 	if err == nil {
-		err = a.get(c, where, "/status.json", &node)
+		err = cl.get(c, where, "/status.json", &node)
 	}
 
 	switch {
-	case errors.Is(err, errNotRunning) && a.admin == "":
-		return a.routerFromFiles(c.ErrOrStderr(), q)
+	case errors.Is(err, errNotRunning) && cl.admin == "":
+		return cl.routerFromFiles(c.ErrOrStderr(), q)
 	case err != nil:
 		return nil, err
 	}
@@ -114,13 +114,13 @@ func (a *client) router(c *cobra.Command, q routeQuery) (func([]netip.Addr) ([]s
 			asked = []netip.Addr{addrs[0], addrs[0]} // a single address would get the long response format
 		}
 
-		err = a.get(c, where, q.path(asked...), &list)
+		err = cl.get(c, where, q.path(asked...), &list)
 		return list[:min(len(list), len(addrs))], err
 	}, nil
 }
 
-func (a *client) routerFromFiles(notes io.Writer, q routeQuery) (func([]netip.Addr) ([]status.Routed, error), error) {
-	x, places, err := a.explainerFromFiles(notes, q)
+func (cl *client) routerFromFiles(notes io.Writer, q routeQuery) (func([]netip.Addr) ([]status.Routed, error), error) {
+	x, places, err := cl.explainerFromFiles(notes, q)
 	if err != nil {
 		return nil, err
 	}

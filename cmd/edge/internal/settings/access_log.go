@@ -10,11 +10,11 @@ import (
 	"mirrornet/pkg/observe"
 )
 
-func (s *document) accessLog(c *Config, report reportFunc) {
-	c.AccessLogFile = s.AccessLogFile
-	c.AccessLogFormat = cmp.Or(observe.Format(strings.ToLower(s.AccessLogFormat)), observe.JSON)
+func (doc *document) accessLog(c *Config, report reportFunc) {
+	c.AccessLogFile = doc.AccessLogFile
+	c.AccessLogFormat = cmp.Or(observe.Format(strings.ToLower(doc.AccessLogFormat)), observe.JSON)
 	if !c.AccessLogFormat.Valid() {
-		report("access_log_format", "%q is not a log format; write json or combined", s.AccessLogFormat)
+		report("access_log_format", "%q is not a log format; write json or combined", doc.AccessLogFormat)
 	}
 }
 

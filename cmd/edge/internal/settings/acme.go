@@ -37,12 +37,12 @@ type ACME struct {
 // Enabled reports whether the node obtains certificates by itself.
 func (a ACME) Enabled() bool { return a.Directory != "" }
 
-func (s *document) acme(c *Config, report reportFunc) {
-	a := s.Listen.HTTPS.ACME
+func (doc *document) acme(c *Config, report reportFunc) {
+	a := doc.Listen.HTTPS.ACME
 	if a == (acmeSettings{}) {
 		return
 	}
-	s.Listen.HTTPS.Listen = cmp.Or(s.Listen.HTTPS.Listen, "0.0.0.0:443")
+	doc.Listen.HTTPS.Listen = cmp.Or(doc.Listen.HTTPS.Listen, "0.0.0.0:443")
 	c.ACME = ACME{
 		Directory: cmp.Or(a.Directory, letsEncrypt),
 		Email:     a.Email,
@@ -63,19 +63,19 @@ func (s *document) acme(c *Config, report reportFunc) {
 			report("listen.https.acme.ca_file", "%v", err)
 		}
 	}
-	if s.standalone() {
+	if doc.standalone() {
 		report("regions", "is required with listen.https.acme, because the region files name the hostnames; "+
 			"write them with edge init")
 	}
-	if s.State == "" {
+	if doc.State == "" {
 		report("state", "is required with listen.https.acme, to keep certificates across restarts; "+
 			"write a folder like ./state")
 	}
-	if s.Gossip.Listen == "" && s.Listen.DNS.Listen == "" {
+	if doc.Gossip.Listen == "" && doc.Listen.DNS.Listen == "" {
 		report("listen.dns.listen", "is required with listen.https.acme on a standalone node, because hostnames are "+
 			"validated through DNS; write an address like 0.0.0.0:53")
 	}
-	if s.Gossip.Listen != "" && s.Gossip.KeyFile == "" {
+	if doc.Gossip.Listen != "" && doc.Gossip.KeyFile == "" {
 		report("gossip.key_file", "is required with listen.https.acme, because nodes share private keys; "+
 			"make one with: openssl rand -base64 32 > gossip.key")
 	}

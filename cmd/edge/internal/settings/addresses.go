@@ -52,11 +52,11 @@ func checkMemcached(server string) error {
 type clash struct{ field, address, other string }
 
 // clashes finds listeners that cannot be open at once.
-func (s *document) clashes() (list []clash) {
+func (doc *document) clashes() (list []clash) {
 	type listener struct{ field, address string }
-	listeners := []listener{{"listen.http", s.Listen.HTTP}, {"listen.https.listen", s.Listen.HTTPS.Listen},
-		{"listen.dns.listen", s.Listen.DNS.Listen},
-		{"admin.listen", s.Admin.Listen}, {"gossip.listen", s.Gossip.Listen}, {"invite.listen", s.Invite.Listen}}
+	listeners := []listener{{"listen.http", doc.Listen.HTTP}, {"listen.https.listen", doc.Listen.HTTPS.Listen},
+		{"listen.dns.listen", doc.Listen.DNS.Listen},
+		{"admin.listen", doc.Admin.Listen}, {"gossip.listen", doc.Gossip.Listen}, {"invite.listen", doc.Invite.Listen}}
 	for i, l := range listeners {
 		for _, earlier := range listeners[:i] {
 			if overlap(l.address, earlier.address) {

@@ -9,10 +9,10 @@ import (
 )
 
 // cacheDisk parses cache.disk and cache.disk_size into c.
-func (s *document) cacheDisk(c *Config, report reportFunc) {
-	text := s.Cache.DiskSize
-	if s.Cache.Disk != "" {
-		c.Disk, c.DiskSize = s.Cache.Disk, store.DefaultDiskBytes
+func (doc *document) cacheDisk(c *Config, report reportFunc) {
+	text := doc.Cache.DiskSize
+	if doc.Cache.Disk != "" {
+		c.Disk, c.DiskSize = doc.Cache.Disk, store.DefaultDiskBytes
 	}
 	if text == "" {
 		return

@@ -10,30 +10,30 @@ import (
 )
 
 // cacheRules parses cache.max_object, cache.spill, cache.ignore_query and cache.purge_from into c.
-func (s *document) cacheRules(c *Config, report reportFunc) {
-	if text := s.Cache.MaxObject; text != "" {
+func (doc *document) cacheRules(c *Config, report reportFunc) {
+	if text := doc.Cache.MaxObject; text != "" {
 		var err error
 		c.MaxObject, err = parseSize(text)
 
 		switch {
 		case err != nil || c.MaxObject < 1<<10:
 			report("cache.max_object", "%q is not a size of at least 1KiB; write one like 4MiB", text)
-		case c.MaxObject > store.MaxBody && s.Cache.Disk == "":
+		case c.MaxObject > store.MaxBody && doc.Cache.Disk == "":
 			report("cache.max_object", "%q needs a disk tier; set cache.disk, or write at most %dMiB", text, store.MaxBody>>20)
 		}
 	}
-	if text := s.Cache.Spill; text != "" {
+	if text := doc.Cache.Spill; text != "" {
 		size, err := parseSize(text)
 		if err != nil {
 			report("cache.spill", "%v", err)
 		}
 		c.Spill = cmp.Or(size, -1)
 	}
-	c.PurgeFrom = parsePrefixes("cache.purge_from", s.Cache.PurgeFrom, report)
+	c.PurgeFrom = parsePrefixes("cache.purge_from", doc.Cache.PurgeFrom, report)
 	if len(c.PurgeFrom) > 0 && c.Catalogue != edge.None {
 		report("cache.purge_from", "requires catalogue: none; remove it and use edge purge, or POST /purge on admin.listen")
 	}
-	c.IgnoreQuery = s.Cache.IgnoreQuery
+	c.IgnoreQuery = doc.Cache.IgnoreQuery
 	for i, pattern := range c.IgnoreQuery {
 		if pattern == "" || strings.ContainsAny(strings.TrimSuffix(pattern, "*"), "*?&;=,^| ") {
 			report(fmt.Sprintf("cache.ignore_query[%d]", i),

@@ -94,7 +94,7 @@ type Config struct {
 //
 // An error is of type [cli.Problems]. Even then the Config holds the valid settings, so that checks can continue.
 func Read(file string, lookupEnv func(string) (string, bool), flags map[string]string) (Config, error) {
-	s := defaults()
+	doc := defaults()
 
 	var problems cli.Problems
 	variables := map[string]string{}
@@ -103,40 +103,41 @@ func Read(file string, lookupEnv func(string) (string, bool), flags map[string]s
 		if err != nil {
 			return Config{File: file}, cli.Problems{fmt.Sprintf("%v; name an existing file with --config", err)}
 		}
-		problems = append(problems, s.read(file, data)...)
+		problems = append(problems, doc.read(file, data)...)
 	}
 
-	for _, f := range s.all() {
-		if text, ok := lookupEnv(f.env()); ok {
-			variables[f.path] = f.env()
+	for _, s := range doc.all() {
+		if text, ok := lookupEnv(s.env()); ok {
+			variables[s.path] = s.env()
 			inQuotes := len(text) >= 2 && text[0] == text[len(text)-1] && (text[0] == '"' || text[0] == '\'')
 			if inQuotes {
-				if f.path == "geo.update" { // its URL may hold credentials
+				if s.path == "geo.update" { // its URL may hold credentials
 					text = text[:1] + "…" + text[:1]
 				}
 				problems = append(problems,
-					fmt.Sprintf("%s: the value %s is in quotes, which docker's --env-file keeps; remove them", f.env(), text))
-			} else if err := f.set(text); err != nil {
-				problems = append(problems, fmt.Sprintf("%s: %v", f.env(), err))
+					fmt.Sprintf("%s: the value %s is in quotes, which docker's --env-file keeps; remove them",
+						s.env(), text))
+			} else if err := s.set(text); err != nil {
+				problems = append(problems, fmt.Sprintf("%s: %v", s.env(), err))
 			}
 		}
 
-		if text, ok := flags[f.flag()]; ok {
-			delete(variables, f.path)
-			if err := f.set(text); err != nil {
-				problems = append(problems, fmt.Sprintf("--%s: %v", f.flag(), err))
+		if text, ok := flags[s.flag()]; ok {
+			delete(variables, s.path)
+			if err := s.set(text); err != nil {
+				problems = append(problems, fmt.Sprintf("--%s: %v", s.flag(), err))
 			}
 		}
 	}
 
 	_, adminFlag := flags["admin-listen"]
-	s.setStandaloneDefaults(file != "" || adminFlag || variables["admin.listen"] != "")
-	s.Operator.setDefaults(file)
+	doc.setStandaloneDefaults(file != "" || adminFlag || variables["admin.listen"] != "")
+	doc.Operator.setDefaults(file)
 
-	c, wrong := s.parse()
+	c, wrong := doc.parse()
 	c.File = file
 	c.variables = variables
-	c.values = s.values()
+	c.values = doc.values()
 	c.reread = func() (Config, error) { return Read(file, lookupEnv, flags) }
 
 	if len(problems) > 0 { // unparsed settings would be reported as missing

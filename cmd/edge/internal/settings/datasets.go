@@ -36,16 +36,16 @@ func (l *datasetList) UnmarshalYAML(n *yaml.Node) error {
 }
 
 // datasets parses this node's own origins for datasets into c, which must already have its timeouts.
-func (s *document) datasets(c *Config, report reportFunc) {
-	if len(s.Datasets) == 0 {
+func (doc *document) datasets(c *Config, report reportFunc) {
+	if len(doc.Datasets) == 0 {
 		return
 	}
-	if s.standalone() {
+	if doc.standalone() {
 		report("datasets", "needs region files, because network.yaml declares the datasets; write them with edge init")
 	}
 
 	texts := map[region.DatasetName][]string{}
-	for _, item := range s.Datasets {
+	for _, item := range doc.Datasets {
 		key, origin, paired := strings.Cut(item, "=")
 		name := region.DatasetName(key)
 

@@ -41,10 +41,10 @@ type DNS struct {
 var serverName = regexp.MustCompile(
 	`^([A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?\.)+[A-Za-z]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?\.?$`)
 
-func (s *document) dns(c *Config, report reportFunc) {
-	d := s.Listen.DNS
+func (doc *document) dns(c *Config, report reportFunc) {
+	d := doc.Listen.DNS
 
-	for i, a := range s.Addresses {
+	for i, a := range doc.Addresses {
 		addr, err := netip.ParseAddr(a)
 		if err != nil || addr.Zone() != "" || addr.IsUnspecified() || addr.IsMulticast() {
 			report(fmt.Sprintf("addresses[%d]", i), "%q is not an IP address of a node; write one like 198.51.100.7", a)
@@ -52,8 +52,9 @@ func (s *document) dns(c *Config, report reportFunc) {
 		}
 		c.Addresses = append(c.Addresses, addr.Unmap())
 	}
-	if len(s.Addresses) > edge.MaxAddresses {
-		report("addresses", "%d addresses exceed the limit of %d per node; remove some", len(s.Addresses), edge.MaxAddresses)
+	if len(doc.Addresses) > edge.MaxAddresses {
+		report("addresses", "%d addresses exceed the limit of %d per node; remove some",
+			len(doc.Addresses), edge.MaxAddresses)
 	}
 
 	c.DNS = DNS{Listen: d.Listen, Names: d.Names, TTL: 20 * time.Second, Limit: 500}
@@ -91,7 +92,7 @@ func (s *document) dns(c *Config, report reportFunc) {
 	if _, port, err := net.SplitHostPort(d.Listen); err != nil || !validPort(port) {
 		report("listen.dns.listen", "%q is not an address with a port; write one like 0.0.0.0:53", d.Listen)
 	}
-	if len(s.Addresses) == 0 {
+	if len(doc.Addresses) == 0 {
 		report("addresses", "is required with listen.dns.listen, or no DNS answer would lead to this node; "+
 			"write its public addresses, like [198.51.100.7]")
 	}

@@ -13,8 +13,8 @@ import (
 const downloadedDatabase = "geoip.mmdb"
 
 // geo parses geo.update. With updates, Config.GeoDatabase is the place of the download.
-func (s *document) geo(c *Config, report reportFunc) {
-	source, err := geoupdate.ParseSource(s.Geo.Update)
+func (doc *document) geo(c *Config, report reportFunc) {
+	source, err := geoupdate.ParseSource(doc.Geo.Update)
 	if err != nil {
 		report("geo.update", "%v", err)
 		return
@@ -25,11 +25,11 @@ func (s *document) geo(c *Config, report reportFunc) {
 		return
 	}
 
-	if s.State == "" {
+	if doc.State == "" {
 		report("geo.update", "needs a place for the database; write a folder as state, or a file as geo.database")
 		return
 	}
-	c.GeoDatabase = filepath.Join(s.State, downloadedDatabase)
+	c.GeoDatabase = filepath.Join(doc.State, downloadedDatabase)
 }
 
 // GeoIP returns the configuration for [geoip.Open]. With geo.update, the database need not exist yet.

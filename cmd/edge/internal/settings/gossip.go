@@ -8,8 +8,8 @@ import (
 )
 
 // gossip parses the gossip section into c.
-func (s *document) gossip(c *Config, report reportFunc) {
-	g := s.Gossip
+func (doc *document) gossip(c *Config, report reportFunc) {
+	g := doc.Gossip
 	c.Label, c.LeaveAtStop = g.Label, g.LeaveAtStop
 	c.Allow = parsePrefixes("gossip.allow", g.Allow, report)
 	if g.Listen == "" {

@@ -12,10 +12,10 @@ import (
 )
 
 // https parses the settings for the HTTPS listener and for HTTPS between edges into c.
-func (s *document) https(c *Config, report reportFunc) {
-	s.acme(c, report)
+func (doc *document) https(c *Config, report reportFunc) {
+	doc.acme(c, report)
 
-	h := s.Listen.HTTPS
+	h := doc.Listen.HTTPS
 	c.HTTPS = h.Listen
 	c.CertFile, c.CertKeyFile = h.CertFile, h.KeyFile
 
@@ -41,9 +41,9 @@ func (s *document) https(c *Config, report reportFunc) {
 		report("listen.https.listen", "is required with a certificate; write an address like 0.0.0.0:8443")
 	}
 
-	if s.AdvertiseCAFile != "" {
+	if doc.AdvertiseCAFile != "" {
 		var err error
-		if c.Roots, err = LoadRoots(s.AdvertiseCAFile); err != nil {
+		if c.Roots, err = LoadRoots(doc.AdvertiseCAFile); err != nil {
 			report("advertise_ca_file", "%v", err)
 		}
 	}

@@ -10,12 +10,12 @@ import (
 )
 
 // invite parses invite.listen. Port 0 leaves the choice of the port to the node.
-func (s *document) invite(c *Config, report reportFunc) {
-	if s.Invite.Listen == "" {
+func (doc *document) invite(c *Config, report reportFunc) {
+	if doc.Invite.Listen == "" {
 		return
 	}
 
-	text := s.Invite.Listen
+	text := doc.Invite.Listen
 	if strings.HasPrefix(text, ":") {
 		text = "0.0.0.0" + text
 	}
@@ -23,7 +23,7 @@ func (s *document) invite(c *Config, report reportFunc) {
 	var err error
 	c.InviteListen, err = netip.ParseAddrPort(text)
 	if err != nil {
-		report("invite.listen", "%q is not an address with a port; write one like 0.0.0.0:7947", s.Invite.Listen)
+		report("invite.listen", "%q is not an address with a port; write one like 0.0.0.0:7947", doc.Invite.Listen)
 	}
 }
 

@@ -60,17 +60,17 @@ func (o *originItem) UnmarshalYAML(n *yaml.Node) error {
 }
 
 // origins parses the origins into c, which must already have its timeouts.
-func (s *document) origins(c *Config, report reportFunc) {
-	if len(s.Origins) == 0 {
+func (doc *document) origins(c *Config, report reportFunc) {
+	if len(doc.Origins) == 0 {
 		report("origins", "is required; write at least one URL, like [http://127.0.0.1:8000]")
 	}
 
-	for _, o := range c.parseOrigins("origins", s.Origins, report) {
+	for _, o := range c.parseOrigins("origins", doc.Origins, report) {
 		c.addOrigin(o)
 	}
 
 	if c.Catalogue != edge.Auto && c.Catalogue != edge.None {
-		report("catalogue", "%q; write auto or none", s.Catalogue)
+		report("catalogue", "%q; write auto or none", doc.Catalogue)
 	}
 }
 

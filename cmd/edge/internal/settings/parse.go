@@ -15,82 +15,83 @@ import (
 // A reportFunc records a problem with a field.
 type reportFunc func(field, format string, args ...any)
 
-// parse converts s to a Config and returns every problem that it finds.
-func (s *document) parse() (Config, cli.Problems) {
-	s.clean()
+// parse converts doc to a Config and returns every problem that it finds.
+func (doc *document) parse() (Config, cli.Problems) {
+	doc.clean()
 	c := Config{
-		Node:          s.Node,
-		Region:        region.Name(s.Region),
-		Regions:       s.Regions,
-		State:         s.State,
-		HTTP:          s.Listen.HTTP,
-		Admin:         s.Admin.Listen,
-		Advertise:     strings.TrimSuffix(s.Advertise, "/"),
-		Memcached:     s.Cache.Memcached,
-		GeoDatabase:   s.Geo.Database,
-		ASNDatabase:   s.Geo.ASNDatabase,
-		Join:          s.Gossip.Join,
-		GossipKeyFile: s.Gossip.KeyFile,
-		OriginKeyFile: s.OriginKeyFile,
-		NoFastPath:    !s.FastPath,
-		AccessLog:     s.AccessLog,
-		Catalogue:     edge.Mode(s.Catalogue),
+		Node:          doc.Node,
+		Region:        region.Name(doc.Region),
+		Regions:       doc.Regions,
+		State:         doc.State,
+		HTTP:          doc.Listen.HTTP,
+		Admin:         doc.Admin.Listen,
+		Advertise:     strings.TrimSuffix(doc.Advertise, "/"),
+		Memcached:     doc.Cache.Memcached,
+		GeoDatabase:   doc.Geo.Database,
+		ASNDatabase:   doc.Geo.ASNDatabase,
+		Join:          doc.Gossip.Join,
+		GossipKeyFile: doc.Gossip.KeyFile,
+		OriginKeyFile: doc.OriginKeyFile,
+		NoFastPath:    !doc.FastPath,
+		AccessLog:     doc.AccessLog,
+		Catalogue:     edge.Mode(doc.Catalogue),
 
-		OperatorKeyFile:       s.Operator.KeyFile,
-		OperatorPublicKeyFile: s.Operator.PublicKeyFile,
+		OperatorKeyFile:       doc.Operator.KeyFile,
+		OperatorPublicKeyFile: doc.Operator.PublicKeyFile,
 	}
 	var problems cli.Problems
 	report := func(field, format string, args ...any) {
 		problems = append(problems, adviseUngrouped(field+": "+fmt.Sprintf(format, args...)))
 	}
-	for _, f := range []struct{ path, value, example string }{{"node", s.Node, "asia-1"}, {"region", s.Region, "asia"},
-		{"regions", s.Regions, "./regions"}, {"listen.http", s.Listen.HTTP, "0.0.0.0:8080"}} {
-		if f.value == "" && !s.standalone() {
+	for _, f := range []struct{ path, value, example string }{{"node", doc.Node, "asia-1"},
+		{"region", doc.Region, "asia"},
+		{"regions", doc.Regions, "./regions"}, {"listen.http", doc.Listen.HTTP, "0.0.0.0:8080"}} {
+		if f.value == "" && !doc.standalone() {
 			report(f.path, "is required; write one like %s", f.example)
 		}
 	}
-	if s.Listen.HTTP != "" {
-		if _, port, err := net.SplitHostPort(s.Listen.HTTP); err != nil || !validPort(port) {
-			report("listen.http", "%q is not an address with a port; write one like 0.0.0.0:8080", s.Listen.HTTP)
+	if doc.Listen.HTTP != "" {
+		if _, port, err := net.SplitHostPort(doc.Listen.HTTP); err != nil || !validPort(port) {
+			report("listen.http", "%q is not an address with a port; write one like 0.0.0.0:8080", doc.Listen.HTTP)
 		}
 	}
-	s.https(&c, report)
-	s.dns(&c, report)
-	s.protocols(&c, report)
-	s.timeouts(&c, report)
-	c.Limits = s.Limits.parse(report)
-	c.Tracing = s.Tracing.parse(report)
-	if s.Region != "" && !c.Region.Valid() {
-		report("region", "%q cannot name a region; write a lower-case name like asia", s.Region)
+	doc.https(&c, report)
+	doc.dns(&c, report)
+	doc.protocols(&c, report)
+	doc.timeouts(&c, report)
+	c.Limits = doc.Limits.parse(report)
+	c.Tracing = doc.Tracing.parse(report)
+	if doc.Region != "" && !c.Region.Valid() {
+		report("region", "%q cannot name a region; write a lower-case name like asia", doc.Region)
 	}
-	s.origins(&c, report)
-	s.datasets(&c, report)
-	s.geo(&c, report)
-	s.cacheDisk(&c, report)
-	s.cache(&c, report)
-	s.cacheRules(&c, report)
-	s.cacheNetwork(&c, report)
-	c.TrustedProxies = parsePrefixes("trusted_proxies", s.TrustedProxies, report)
-	s.gossip(&c, report)
-	s.invite(&c, report)
-	s.advertise(&c, report)
-	s.admin(&c, report)
-	s.accessLog(&c, report)
-	for _, clash := range s.clashes() {
+	doc.origins(&c, report)
+	doc.datasets(&c, report)
+	doc.geo(&c, report)
+	doc.cacheDisk(&c, report)
+	doc.cache(&c, report)
+	doc.cacheRules(&c, report)
+	doc.cacheNetwork(&c, report)
+	c.TrustedProxies = parsePrefixes("trusted_proxies", doc.TrustedProxies, report)
+	doc.gossip(&c, report)
+	doc.invite(&c, report)
+	doc.advertise(&c, report)
+	doc.admin(&c, report)
+	doc.accessLog(&c, report)
+	for _, clash := range doc.clashes() {
 		report(clash.field, "%s is taken by %s; give each listener a port of its own", clash.address, clash.other)
 	}
 	return c, problems
 }
 
-func (s *document) cache(c *Config, report reportFunc) {
+func (doc *document) cache(c *Config, report reportFunc) {
 	var err error
-	if c.Memory, err = parseSize(s.Cache.Memory); err != nil {
+	if c.Memory, err = parseSize(doc.Cache.Memory); err != nil {
 		report("cache.memory", "%v", err)
 	} else if c.Memory == 0 && len(c.Memcached) == 0 && c.Disk == "" {
 		report("cache.memory", "0 without cache.memcached or cache.disk leaves no cache; give one of them")
 	}
 	c.Memcached = nil
-	for i, server := range s.Cache.Memcached {
+	for i, server := range doc.Cache.Memcached {
 		if err := checkMemcached(server); err != nil {
 			report(fmt.Sprintf("cache.memcached[%d]", i), "%v", err)
 			continue
@@ -99,14 +100,14 @@ func (s *document) cache(c *Config, report reportFunc) {
 	}
 }
 
-func (s *document) advertise(c *Config, report reportFunc) {
-	if s.Advertise != "" {
-		if _, err := httpURL(s.Advertise); err != nil {
+func (doc *document) advertise(c *Config, report reportFunc) {
+	if doc.Advertise != "" {
+		if _, err := httpURL(doc.Advertise); err != nil {
 			report("advertise", "%v", err)
 		}
-	} else if host, _, err := net.SplitHostPort(s.Listen.HTTP); err == nil {
+	} else if host, _, err := net.SplitHostPort(doc.Listen.HTTP); err == nil {
 		if ip, err := netip.ParseAddr(host); err == nil && !ip.IsUnspecified() {
-			c.Advertise = "http://" + s.Listen.HTTP
+			c.Advertise = "http://" + doc.Listen.HTTP
 		} else if c.Gossip.IsValid() {
 			report("advertise", "is required when listen.http names no single address; "+
 				"write the URL at which other edges reach this node, like http://198.51.100.7:8080")
@@ -114,27 +115,27 @@ func (s *document) advertise(c *Config, report reportFunc) {
 	}
 }
 
-func (s *document) admin(c *Config, report reportFunc) {
-	if s.Admin.Listen != "" {
-		host, port, err := net.SplitHostPort(s.Admin.Listen)
+func (doc *document) admin(c *Config, report reportFunc) {
+	if doc.Admin.Listen != "" {
+		host, port, err := net.SplitHostPort(doc.Admin.Listen)
 		ip, ipErr := netip.ParseAddr(host)
 		switch {
 		case err != nil || !validPort(port):
-			report("admin.listen", "%q is not an address with a port; write one like 127.0.0.1:9080", s.Admin.Listen)
-		case s.Admin.TokenFile == "" && !(host == "localhost" || (ipErr == nil && ip.IsLoopback())):
+			report("admin.listen", "%q is not an address with a port; write one like 127.0.0.1:9080", doc.Admin.Listen)
+		case doc.Admin.TokenFile == "" && !(host == "localhost" || (ipErr == nil && ip.IsLoopback())):
 			report("admin.token_file", "is required since admin.listen %s is not loopback; "+
-				"write the path of a file that holds a long random text", s.Admin.Listen)
+				"write the path of a file that holds a long random text", doc.Admin.Listen)
 		}
 	}
-	if s.Admin.TokenFile != "" {
-		token, err := ReadToken(s.Admin.TokenFile)
+	if doc.Admin.TokenFile != "" {
+		token, err := ReadToken(doc.Admin.TokenFile)
 		if err != nil {
 			report("admin.token_file", "%v", err)
 		}
-		c.Token, c.TokenFile = token, s.Admin.TokenFile
+		c.Token, c.TokenFile = token, doc.Admin.TokenFile
 	}
-	c.GuardReads = s.Admin.GuardReads
-	if c.GuardReads && s.Admin.TokenFile == "" {
+	c.GuardReads = doc.Admin.GuardReads
+	if c.GuardReads && doc.Admin.TokenFile == "" {
 		report("admin.guard_reads",
 			"needs a token; write the path of a file that holds a long random text as admin.token_file")
 	}

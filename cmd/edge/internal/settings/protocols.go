@@ -10,19 +10,19 @@ type HTTP3 struct {
 }
 
 // protocols parses the settings for the PROXY protocol and HTTP/3 into c.
-func (s *document) protocols(c *Config, report reportFunc) {
-	c.ProxyProtocol = parsePrefixes("listen.proxy_protocol", s.Listen.ProxyProtocol, report)
-	switch on, ok := parseBool(s.Listen.HTTP3); {
-	case s.Listen.HTTP3 == "" || s.Listen.HTTP3 == "auto":
+func (doc *document) protocols(c *Config, report reportFunc) {
+	c.ProxyProtocol = parsePrefixes("listen.proxy_protocol", doc.Listen.ProxyProtocol, report)
+	switch on, ok := parseBool(doc.Listen.HTTP3); {
+	case doc.Listen.HTTP3 == "" || doc.Listen.HTTP3 == "auto":
 		c.HTTP3.Off = len(c.ProxyProtocol) > 0 // the load balancer would hide the addresses of UDP clients
 	case !ok:
-		report("listen.http3", "%q is not known; write auto, true or false", s.Listen.HTTP3)
+		report("listen.http3", "%q is not known; write auto, true or false", doc.Listen.HTTP3)
 	case on && c.HTTPS == "":
 		report("listen.http3", "requires HTTPS; set listen.https.listen, or write auto")
 	default:
 		c.HTTP3.Off, c.HTTP3.Required = !on, on
 	}
-	if text := s.Listen.HTTP3Port; text != "" {
+	if text := doc.Listen.HTTP3Port; text != "" {
 		port, err := strconv.ParseUint(text, 10, 16)
 		if err != nil || port == 0 {
 			report("listen.http3_port", "%q is not a port; write a number from 1 to 65535, like 443", text)

@@ -70,10 +70,10 @@ func (c Config) KeepMemory(previous Config) Config {
 }
 
 // values returns a comparable form of each setting, by path.
-func (s *document) values() map[string]string {
+func (doc *document) values() map[string]string {
 	values := map[string]string{}
-	for _, f := range s.all() {
-		values[f.path] = fmt.Sprintf("%q", reflect.ValueOf(f.value).Elem())
+	for _, s := range doc.all() {
+		values[s.path] = fmt.Sprintf("%q", reflect.ValueOf(s.value).Elem())
 	}
 	return values
 }

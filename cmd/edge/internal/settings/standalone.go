@@ -38,23 +38,23 @@ func NodeName(hostname string) string {
 }
 
 // standalone reports whether the node can run without region files. Gossip and DNS need the regions' URLs.
-func (s *document) standalone() bool {
-	return s.Regions == "" && s.Gossip.Listen == "" && len(s.Gossip.Join) == 0 && s.Listen.DNS.Listen == ""
+func (doc *document) standalone() bool {
+	return doc.Regions == "" && doc.Gossip.Listen == "" && len(doc.Gossip.Join) == 0 && doc.Listen.DNS.Listen == ""
 }
 
 // setStandaloneDefaults fills in the settings that only a network requires. adminChosen means that an empty
 // admin.listen may be deliberate.
-func (s *document) setStandaloneDefaults(adminChosen bool) {
-	if !s.standalone() {
+func (doc *document) setStandaloneDefaults(adminChosen bool) {
+	if !doc.standalone() {
 		return
 	}
 	// An edge on another port may be the machine's second one, so it leaves the default admin port to the first.
-	if s.Listen.HTTP == "" && len(s.Origins) > 0 && !adminChosen {
-		s.Admin.Listen = DefaultAdmin
+	if doc.Listen.HTTP == "" && len(doc.Origins) > 0 && !adminChosen {
+		doc.Admin.Listen = DefaultAdmin
 	}
-	s.Node = cmp.Or(s.Node, DefaultNode())
-	s.Region = cmp.Or(s.Region, DefaultRegion)
-	s.Listen.HTTP = cmp.Or(s.Listen.HTTP, DefaultHTTP)
+	doc.Node = cmp.Or(doc.Node, DefaultNode())
+	doc.Region = cmp.Or(doc.Region, DefaultRegion)
+	doc.Listen.HTTP = cmp.Or(doc.Listen.HTTP, DefaultHTTP)
 }
 
 // LoadRegions reads the region files. Without a regions folder, it returns the map of a single edge.

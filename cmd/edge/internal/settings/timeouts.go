@@ -48,13 +48,13 @@ func (c Config) AnswerTimeouts() (answer, unsafe time.Duration) {
 	return 0, 0
 }
 
-func (s *document) timeouts(c *Config, report reportFunc) {
-	c.answerSet, c.unsafeAnswerSet = s.Timeouts.Answer != "", s.Timeouts.UnsafeAnswer != ""
+func (doc *document) timeouts(c *Config, report reportFunc) {
+	c.answerSet, c.unsafeAnswerSet = doc.Timeouts.Answer != "", doc.Timeouts.UnsafeAnswer != ""
 	c.Timeouts = Timeouts{Connect: fetch.ConnectTimeout, Answer: 30 * time.Second, UnsafeAnswer: 60 * time.Second,
 		Body: 30 * time.Second, Send: time.Minute}
 	for i, d := range []*time.Duration{&c.Timeouts.Connect, &c.Timeouts.Answer, &c.Timeouts.UnsafeAnswer,
 		&c.Timeouts.Body, &c.Timeouts.Send, &c.Timeouts.Takeover} {
-		f := s.Timeouts.all()[i]
+		f := doc.Timeouts.all()[i]
 		text := *f.value.(*string)
 		if text == "" {
 			continue

@@ -61,9 +61,9 @@ var kubernetesVariable = regexp.MustCompile(`^EDGE_(SERVICE_|PORT(_|$))`)
 
 func unknownVariables(environ []string) (list []string) {
 	known := map[string]bool{"EDGE_CONFIG": true}
-	var s document
-	for _, f := range s.all() {
-		known[f.env()] = true
+	var doc document
+	for _, s := range doc.all() {
+		known[s.env()] = true
 	}
 	for _, variable := range environ {
 		name, _, _ := strings.Cut(variable, "=")

@@ -15,9 +15,9 @@ import (
 )
 
 // load decodes YAML. If that fails and the text has non-breaking spaces, it retries with plain spaces.
-func (s *document) load(data []byte) error {
-	before := *s
-	err := yaml.Load(data, s, yaml.WithKnownFields())
+func (doc *document) load(data []byte) error {
+	before := *doc
+	err := yaml.Load(data, doc, yaml.WithKnownFields())
 	if err == nil {
 		return nil
 	}
@@ -25,14 +25,14 @@ func (s *document) load(data []byte) error {
 	if !held {
 		return err
 	}
-	*s = before
-	return yaml.Load(plain, s, yaml.WithKnownFields())
+	*doc = before
+	return yaml.Load(plain, doc, yaml.WithKnownFields())
 }
 
 // clean trims spaces and typographic quotes from all values, and schemes from memcached addresses.
-func (s *document) clean() {
-	for _, f := range s.all() {
-		switch v := f.value.(type) {
+func (doc *document) clean() {
+	for _, s := range doc.all() {
+		switch v := s.value.(type) {
 		case *string:
 			*v = textfile.Value(*v)
 		case *[]string:
@@ -41,8 +41,8 @@ func (s *document) clean() {
 			}
 		}
 	}
-	for i, server := range s.Cache.Memcached {
-		s.Cache.Memcached[i] = memcachedServer(server)
+	for i, server := range doc.Cache.Memcached {
+		doc.Cache.Memcached[i] = memcachedServer(server)
 	}
 }
 
@@ -50,9 +50,9 @@ func (s *document) clean() {
 // if there is no such key.
 func similar(key string) string {
 	key = strings.ReplaceAll(key, "-", "_")
-	var s document
-	for _, f := range s.all() {
-		for part := range strings.SplitSeq(f.path, ".") {
+	var doc document
+	for _, s := range doc.all() {
+		for part := range strings.SplitSeq(s.path, ".") {
 			if strings.EqualFold(part, key) {
 				return part
 			}
@@ -72,15 +72,15 @@ func parseBool(text string) (value, ok bool) {
 	return false, false
 }
 
-// read parses the content of edge.yaml into s. It resolves relative paths against the file's folder.
-func (s *document) read(file string, data []byte) (problems cli.Problems) {
+// read parses the content of edge.yaml into doc. It resolves relative paths against the file's folder.
+func (doc *document) read(file string, data []byte) (problems cli.Problems) {
 	data, err := textfile.Decode(data)
 	if err != nil {
 		return cli.Problems{file + ": " + err.Error()}
 	}
 
-	err = s.load(data)
-	s.clean()
+	err = doc.load(data)
+	doc.clean()
 
 	if many, ok := errors.AsType[*yaml.LoadErrors](err); ok {
 		for _, e := range many.Errors {
@@ -92,14 +92,14 @@ func (s *document) read(file string, data []byte) (problems cli.Problems) {
 		problems = cli.Problems{file + ": " + err.Error()}
 	}
 
-	for _, f := range s.all() {
-		if v, ok := f.value.(*string); ok && f.kind.isPath() && *v != "" && !filepath.IsAbs(*v) {
+	for _, s := range doc.all() {
+		if v, ok := s.value.(*string); ok && s.kind.isPath() && *v != "" && !filepath.IsAbs(*v) {
 			*v = filepath.Join(filepath.Dir(file), *v)
 		}
 	}
-	for i, m := range s.Cache.Memcached {
+	for i, m := range doc.Cache.Memcached {
 		if strings.Contains(m, "/") && !filepath.IsAbs(m) {
-			s.Cache.Memcached[i] = filepath.Join(filepath.Dir(file), m)
+			doc.Cache.Memcached[i] = filepath.Join(filepath.Dir(file), m)
 		}
 	}
 
