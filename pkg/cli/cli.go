@@ -82,6 +82,15 @@ func IsTerminal(stream any) bool {
 	return ok && term.IsTerminal(int(f.Fd()))
 }
 
+// TerminalWidth returns the number of a terminal's columns. It returns 0 if f is no terminal.
+func TerminalWidth(f *os.File) int {
+	width, _, err := term.GetSize(int(f.Fd()))
+	if err != nil {
+		return 0
+	}
+	return width
+}
+
 // NewRoot returns a program's root command, with a version command and a --version flag.
 func NewRoot(name, summary, version string) *cobra.Command {
 	root := &cobra.Command{

@@ -8,7 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"golang.org/x/term"
+
+	"mirrornet/pkg/cli"
 )
 
 // A Group is a heading of the help, with the names of its flags. Spaces separate the names.
@@ -47,8 +48,8 @@ func Set(c *cobra.Command, groups []Group) {
 // lineWidth returns the width of the terminal, or 100 without one. It asks standard error, which is still the terminal
 // when the help goes through a pager.
 func lineWidth() int {
-	width, _, err := term.GetSize(int(os.Stderr.Fd()))
-	if err != nil || width == 0 {
+	width := cli.TerminalWidth(os.Stderr)
+	if width == 0 {
 		return 100
 	}
 	return max(width, 60) // pflag garbles very narrow lines

@@ -212,7 +212,7 @@ cmd/edge/internal/ctl: cmd/edge/internal/adminapi cmd/edge/internal/invite cmd/e
 	cmd/edge/internal/gossipkeys cmd/internal/flaggroup golang.org/x/net/publicsuffix
 cmd/edge: cmd/edge/internal/... cmd/internal/flaggroup github.com/spf13
 cmd/origin/internal/bgzf: github.com/klauspost/compress
-cmd/internal/flaggroup: github.com/spf13 golang.org/x/term
+cmd/internal/flaggroup: github.com/spf13
 cmd/internal/commandtest: github.com/spf13/cobra
 cmd/origin/internal/memlimit: genomedb/memory cmd/origin/internal/flagvalue github.com/spf13
 cmd/origin/internal/mirror:
