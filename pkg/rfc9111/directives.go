@@ -247,44 +247,44 @@ type parsedControl struct {
 	directives responseDirectives
 }
 
-func (r *responseDirectives) add(d directive) {
-	seconds := func() time.Duration { n, _ := d.seconds(); return n } // invalid: 0
+func (d *responseDirectives) add(given directive) {
+	seconds := func() time.Duration { n, _ := given.seconds(); return n } // invalid: 0
 	names := func(unqualified *bool) {
-		fields, ok := fieldNames(d.value)
-		if !ok || d.arg == malformed {
+		fields, ok := fieldNames(given.value)
+		if !ok || given.arg == malformed {
 			*unqualified = true
 			return
 		}
 		if slices.Contains(fields, "Vary") { // without Vary, one client's variant would look valid for all clients
-			*unqualified, r.noCache = true, true // noCache also covers a response that is already stored
+			*unqualified, d.noCache = true, true // noCache also covers a response that is already stored
 			fields = slices.DeleteFunc(fields, func(name string) bool { return name == "Vary" })
 		}
-		r.hidden = append(r.hidden, fields...)
+		d.hidden = append(d.hidden, fields...)
 	}
 
-	switch d.name {
+	switch given.name {
 	case "no-store":
-		r.noStore = true
+		d.noStore = true
 	case "no-cache":
-		names(&r.noCache)
+		names(&d.noCache)
 	case "private":
-		names(&r.private)
+		names(&d.private)
 	case "public":
-		r.public = r.public || d.arg == none
+		d.public = d.public || given.arg == none
 	case "must-revalidate":
-		r.mustRevalidate = true
+		d.mustRevalidate = true
 	case "proxy-revalidate":
-		r.proxyRevalidate = true
+		d.proxyRevalidate = true
 	case "must-understand":
-		r.mustUnderstand = true
+		d.mustUnderstand = true
 	case "max-age":
-		r.maxAge.keepMin(seconds())
+		d.maxAge.keepMin(seconds())
 	case "s-maxage":
-		r.sMaxAge.keepMin(seconds())
+		d.sMaxAge.keepMin(seconds())
 	case "stale-while-revalidate":
-		r.staleWhileRevalidate.keepMin(seconds())
+		d.staleWhileRevalidate.keepMin(seconds())
 	case "stale-if-error":
-		r.staleIfError.keepMin(seconds())
+		d.staleIfError.keepMin(seconds())
 	}
 }
 
