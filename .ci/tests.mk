@@ -3,19 +3,27 @@
 # Property tests draw the same cases in each run. "make properties" draws others.
 export RAPID_SEED ?= 1
 
+# FULL=1 runs the costly tests at their full size; see pkg/internal/testlength.
+ifeq ($(FULL),1)
+export MIRRORNET_FULL := 1
+endif
+
 # $(TIMED) COMMAND prints how long a step took, and how much of that it computed.
 TIMED = TIMEFORMAT='$@ took %0lR, with %P%% of a core'; time
 suite = $$(.ci/suite $1)
 
 ## Test
 
-.PHONY: test check test-all tools compiled quick changed formatted lint vet staticcheck
+.PHONY: test check test-all long-tests tools compiled quick changed formatted lint vet staticcheck
 
 test: go-version quick changed ## quick tests of routing, cache, mirror, loader, API and commands, and of what you changed; as root on Debian it installs what is missing
 
 check: go-version formatted lint ## gofmt, vet and staticcheck
 
-test-all: go-version ## every test whole, with the race detector, browsers, databases and the released versions
+test-all: test ## also the long tests, with the race detector, browsers, databases and the released versions (FULL=1: at full size)
+	@$(MAKE) long-tests
+
+long-tests: go-version
 	@.ci/tools all
 	@$(MAKE) -j3 IN_ORDER=1 long-world long-packages
 	@$(MAKE) long-memory
@@ -49,7 +57,7 @@ vet:
 staticcheck:
 	go tool staticcheck ./...
 
-# The steps of test-all. Each can also run alone.
+# The steps of long-tests. Each can also run alone.
 
 .PHONY: race-edge race-packages race-short long-networks long-browser long-soak long-world long-packages long-memory
 
@@ -69,15 +77,19 @@ LONG_TEST = go test $(THRIFTY_TOOLS) -vet=off -timeout 40m
 RACE = CGO_ENABLED=1 GORACE=atexit_sleep_ms=0
 RACE_IMPORTS = go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' $(call suite,race)
 
+# The detector would make SQLite and the compressors many times slower. It still sees the locks that they take.
+UNWATCHED = modernc.org/... github.com/klauspost/compress/...
+RACE_TEST = $(LONG_TEST) -race $(foreach packages,$(UNWATCHED),-gcflags '$(packages)=-dwarf=false -race=false -d=checkptr=0')
+
 race-edge:
-	@$(TIMED) $(RACE) $(LONG_TEST) -race $(call suite,race-edge)
+	@$(TIMED) $(RACE) $(RACE_TEST) $(call suite,race-edge)
 
 race-packages: # the longest package starts first
-	@$(TIMED) $(RACE) $(LONG_TEST) -race -cpu 1 ./pkg/edge $$($(RACE_IMPORTS) | grep testing/synctest | cut -d' ' -f1)
-	@$(TIMED) $(RACE) $(LONG_TEST) -race $$($(RACE_IMPORTS) | grep -v testing/synctest | cut -d' ' -f1)
+	@$(TIMED) $(RACE) $(RACE_TEST) -cpu 1 ./pkg/edge $$($(RACE_IMPORTS) | grep testing/synctest | cut -d' ' -f1)
+	@$(TIMED) $(RACE) $(RACE_TEST) $$($(RACE_IMPORTS) | grep -v testing/synctest | cut -d' ' -f1)
 
 race-short:
-	@$(TIMED) $(RACE) nice -n 19 $(LONG_TEST) -race -cpu 1 -short $(call suite,race-short)
+	@$(TIMED) $(RACE) nice -n 19 $(RACE_TEST) -cpu 1 -short $(call suite,race-short)
 
 long-networks:
 	@$(TIMED) $(LONG_TEST) ./pkg/mirrortest $(call suite,networks)
@@ -104,7 +116,7 @@ long-memory: # alone, because CPU load and the race detector distort memory use
 .PHONY: compat conformance properties keys oracle fuzz restarts soak e2e-world prove-package deadcode cover
 
 compat: ## this version against each released one: Go names, commands, flags, settings, fields, stored data
-	go test -count=1 ./pkg/mirrortest/compat
+	MIRRORNET_FULL=1 go test -count=1 -timeout 40m ./pkg/mirrortest/compat
 
 pkg/conformance/node_modules: pkg/conformance/package-lock.json
 	npm ci --prefix pkg/conformance --no-audit --no-fund

@@ -14,7 +14,7 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # These jobs run side by side what .ci/run runs on one machine.
+  # These jobs run side by side what .ci/run runs on one machine, and so have the time for each test's full size.
   test:
     name: make ${{ matrix.targets }}
     strategy:
@@ -50,7 +50,7 @@ jobs:
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/tools all
         if: matrix.targets != 'check' && matrix.targets != 'test'
-      - run: make ${{ matrix.targets }}
+      - run: make ${{ matrix.targets }} FULL=1
 
   macos:
     runs-on: macos-15

@@ -19,7 +19,7 @@ func TestWorkflows(t *testing.T) {
 	packageScript(t, Root(t), "actionlint", `
 		actionlint .github/workflows/*.yml
 		test "$(grep -l 'make check-live' .github/workflows/*.yml)" = .github/workflows/live.yml
-		steps=$(make --dry-run test-all | sed -n "s/^.*TIMEFORMAT='\([a-z-]*\) took.*/\1/p" | sort -u)
+		steps=$(make --dry-run long-tests | sed -n "s/^.*TIMEFORMAT='\([a-z-]*\) took.*/\1/p" | sort -u)
 		test -n "$steps"
 		for step in check test $steps; do
 			grep -E "^ +- ([a-z-]+ )*$step( |$)" .github/workflows/ci.yml

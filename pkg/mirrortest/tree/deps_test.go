@@ -62,6 +62,7 @@ advice: internal/shellquote
 internal/signature:
 internal/sqlwatch:
 internal/testconn:
+internal/testlength:
 internal/teststall:
 internal/testproc: internal/logtest golang.org/x/sys
 internal/tried: apispec
