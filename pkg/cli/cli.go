@@ -98,7 +98,7 @@ func NewRoot(name, summary, version string) *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
 	root.SetVersionTemplate("{{.Name}} {{.Version}}\n")
-	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return usageError{err} })
+	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return usageError{suggestFlags(c, err)} })
 	root.AddCommand(&cobra.Command{
 		Use: "version", Short: "Print the version", Example: "  " + name + " version", Args: NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
