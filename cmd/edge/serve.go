@@ -25,12 +25,12 @@ var serveGroups = []flaggroup.Group{
 	{Title: "Serve HTTPS",
 		Flags: "listen-https-listen listen-https-cert-file listen-https-key-file listen-https-acme-email " +
 			"listen-http3 listen-http3-port"},
-	{Title: "Be a node of a network",
-		Flags: "node region regions gossip-listen gossip-join gossip-key-file advertise datasets"},
-	{Title: "Locate clients", Flags: "geo-update geo-database geo-asn-database"},
 	{Title: "Limit the rate of clients",
 		Flags: "limits-per-second limits-per-hour limits-count limits-exempt origin-key-file"},
 	{Title: "Run behind a load balancer", Flags: "trusted-proxies listen-proxy-protocol"},
+	{Title: "Be a node of a network",
+		Flags: "node region regions gossip-listen gossip-join gossip-key-file advertise datasets"},
+	{Title: "Locate clients", Flags: "geo-update geo-database geo-asn-database"},
 	{Title: "Answer DNS queries", Flags: "listen-dns-listen addresses listen-dns-names listen-dns-ttl listen-dns-limit"},
 	{Title: "Choose a certificate authority",
 		Flags: "listen-https-acme-directory listen-https-acme-ca-file listen-https-acme-eab-key-id " +
@@ -68,7 +68,13 @@ SIGUSR2 hands the sockets to a new process; see edge restart.`,
     --cache-memory 1GiB --access-log
   # Cache any other HTTP API or site, on disk.
   edge serve --origins https://files.example.org --catalogue none \
-    --cache-disk cache --cache-disk-size 50GiB`}
+    --cache-disk cache --cache-disk-size 50GiB
+  # Replace an nginx cache: HTTPS, a rate limit, a log and Prometheus metrics.
+  edge serve --origins http://127.0.0.1:8000 --cache-disk cache \
+    --listen-https-listen :8443 --listen-https-cert-file cert.pem \
+    --listen-https-key-file key.pem --limits-per-second 15 \
+    --access-log --access-log-file access.log --access-log-format combined \
+    --admin-listen 127.0.0.1:9080`}
 
 	read := settings.AddFlags(c)
 	debug := c.Flags().Bool("debug", false, "log debug messages")
@@ -96,7 +102,7 @@ SIGUSR2 hands the sockets to a new process; see edge restart.`,
 		for _, text := range cfg.Warnings(m, os.Environ(), time.Now()) {
 			logs.Events.Warn("configuration", "warning", text)
 		}
-		return node.Run(c.Context(), cfg, cli.Version(version), logs, terminal())
+		return cfg.NameFlagsIn(node.Run(c.Context(), cfg, cli.Version(version), logs, terminal()))
 	}
 	return c
 }

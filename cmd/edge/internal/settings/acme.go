@@ -86,12 +86,13 @@ func (a acmeSettings) macKey(report reportFunc) string {
 	const field = "listen.https.acme.eab_key_file"
 	if a.EABKeyFile == "" {
 		if a.EABKeyID != "" {
-			report(field, "is required with eab_key_id; write the path of a file with the authority's HMAC key")
+			report(field, "is required with listen.https.acme.eab_key_id; "+
+				"write the path of a file with the authority's HMAC key")
 		}
 		return ""
 	}
 	if a.EABKeyID == "" {
-		report("listen.https.acme.eab_key_id", "is required with eab_key_file; write the key ID from the authority")
+		report("listen.https.acme.eab_key_id", "is required with %s; write the key ID from the authority", field)
 	}
 	text, err := textfile.Read(a.EABKeyFile)
 	if err != nil {

@@ -31,7 +31,7 @@ func Check(read func() (Config, error)) (Config, *region.Map, error) {
 	m, more := c.checkFiles()
 	problems = append(problems, more...)
 	if len(problems) > 0 {
-		return c, nil, problems
+		return c, nil, c.NameFlagsIn(problems)
 	}
 	return c, m, nil
 }

@@ -82,6 +82,7 @@ type Config struct {
 	OperatorPublicKeyFile string
 
 	File      string            // path of edge.yaml, if any
+	flagsOnly bool              // the command has a flag for each setting, and read no file
 	variables map[string]string // maps a setting's path to the environment variable that set it
 	values    map[string]string // each setting as written, by path
 	reread    func() (Config, error)

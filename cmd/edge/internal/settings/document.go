@@ -156,7 +156,9 @@ func (doc *document) all() []setting {
 			"public UDP port of HTTP/3; default the public HTTPS port"},
 		{"listen.proxy_protocol", &doc.Listen.ProxyProtocol, someNetworks,
 			"networks whose PROXY protocol header is trusted"},
-		{"admin.listen", &doc.Admin.Listen, anAddress, "address of the admin listener; empty disables it"},
+		{"admin.listen", &doc.Admin.Listen, anAddress,
+			"address of the admin listener, which takes commands and serves Prometheus metrics at /metrics; default " +
+				DefaultAdmin + " for a single edge without --config and --listen-http, otherwise off"},
 		{"admin.token_file", &doc.Admin.TokenFile, aFile,
 			"file with the admin token; required unless the admin listener is on loopback"},
 		{"admin.guard_reads", &doc.Admin.GuardReads, aSwitch,
@@ -222,8 +224,9 @@ func (doc *document) all() []setting {
 		{"fast_path", &doc.FastPath, aSwitch, "serve plain GET and HEAD requests with less work"},
 		{"access_log", &doc.AccessLog, aSwitch, "log every request"},
 		{"access_log_file", &doc.AccessLogFile, aFile,
-			"file of the access log, reopened on SIGHUP; default standard output"},
-		{"access_log_format", &doc.AccessLogFormat, aChoice, "format of the access log: json (default) or combined"},
+			"file of the access log, reopened on SIGHUP; needs --access-log; default standard output"},
+		{"access_log_format", &doc.AccessLogFormat, aChoice,
+			"format of the access log: json (default) or combined, as nginx writes it"},
 	}, slices.Concat(doc.Operator.all(), doc.Limits.all(), doc.Timeouts.all(), doc.Listen.DNS.all())...)
 }
 

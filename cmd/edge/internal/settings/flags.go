@@ -28,7 +28,10 @@ func AddFlags(c *cobra.Command) func() (Config, error) {
 	return func() (Config, error) {
 		given := map[string]string{}
 		c.Flags().Visit(func(f *pflag.Flag) { given[f.Name] = f.Value.String() })
-		return Read(*file, os.LookupEnv, given)
+
+		config, err := Read(*file, os.LookupEnv, given)
+		config.flagsOnly = *file == ""
+		return config, err
 	}
 }
 

@@ -81,11 +81,11 @@ func (c Config) GeoWarnings(m *region.Map, now time.Time) []string {
 
 	list := append(c.DatabaseWarnings(l, now), c.CityWarnings(l, m)...)
 	if !c.GeoUpdate.Enabled() {
-		return list
+		return c.nameFlagsInAll(list)
 	}
 
 	if err := writable(filepath.Dir(c.GeoDatabase)); err != nil {
 		list = append(list, "geo.update: "+err.Error()+"; the node must be able to write the database's folder")
 	}
-	return append(list, geoupdate.ReadStatus(c.GeoUpdate, c.GeoDatabase).Warnings()...)
+	return c.nameFlagsInAll(append(list, geoupdate.ReadStatus(c.GeoUpdate, c.GeoDatabase).Warnings()...))
 }

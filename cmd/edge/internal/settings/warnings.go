@@ -21,7 +21,7 @@ import (
 func (c Config) Warnings(m *region.Map, environ []string, now time.Time) []string {
 	list := unknownVariables(environ)
 	if c.AccessLogFile != "" && !c.AccessLog {
-		list = append(list, "access_log_file: no request is logged while access_log is off; write access_log: true")
+		list = append(list, "access_log_file: no request is logged while the access log is off; write access_log: true")
 	}
 	if err := writable(c.State); err != nil {
 		list = append(list, fmt.Sprintf("state: %v; drains and the last catalogue cannot be kept there", err))
@@ -29,12 +29,12 @@ func (c Config) Warnings(m *region.Map, environ []string, now time.Time) []strin
 	list = append(append(list, c.gossipWarnings()...), RegionWarnings(m)...)
 	if host, _, _ := net.SplitHostPort(c.Admin); c.Token != "" && !c.GuardReads && c.Admin != "" && !loopback(host) {
 		list = append(list, "admin.guard_reads: not set, so anyone who reaches admin.listen "+c.Admin+
-			" reads addresses, metrics and profiles without the token; write true")
+			" reads addresses, metrics and profiles without the token; write admin.guard_reads: true")
 	}
 	list = append(list, c.acmeWarnings(m)...)
 	list = append(list, publicServerWarnings("origins", c.defaultOrigins())...)
 	list = append(list, c.DatasetWarnings(m)...)
-	return append(list, c.certificateWarnings(m, now)...)
+	return c.nameFlagsInAll(append(list, c.certificateWarnings(m, now)...))
 }
 
 // publicServerWarnings recognises Ensembl's own servers by name, because a check of the settings sends no requests.
