@@ -66,7 +66,10 @@ func TestDrains(t *testing.T) {
 		t.Fatal(err)
 	}
 	asia.within(spreadTime, "asia-1 fails its health check", func() error { return contains(asia.healthz(), "503") })
-	europe.within(spreadTime, "europe-1 knows", func() error { return contains(europe.command("members"), "draining") })
+	europe.within(spreadTime, "europe-1 knows", func() error { return contains(europe.command("drain"), "node asia-1") })
+	if err := contains(europe.command("members"), "draining"); err != nil {
+		t.Error(err)
+	}
 
 	// All nodes restart at once and restore their drains.
 	for _, n := range both {

@@ -87,8 +87,27 @@ func (cl *client) checkNodeFiles(w io.Writer) error {
 
 	_, err = fmt.Fprintf(w, "good: node %s in region %s, %s\nlisten: %s%s%s\n",
 		cfg.Node, cfg.Region, regions, cfg.Listeners(), settings.UnreadFiles(m),
-		cl.withNodeFlags(warnings)+cfg.FailoverAdvice(m))
+		cl.withNodeFlags(savedRegionsNote(cfg, m)+warnings)+cfg.FailoverAdvice(m))
 	return err
+}
+
+// savedRegionsNote tells if the node does not run its regions folder alone. A newline precedes the note.
+func savedRegionsNote(cfg settings.Config, folder *region.Map) string {
+	if cfg.Regions == "" {
+		return ""
+	}
+
+	applied, m := revision.Saved(cfg.State, cfg.Label, cfg.OperatorPublicKeyFile, folder, cfg.Region)
+	regions := words.Count(len(m.Regions()), "region")
+	switch {
+	case applied != "":
+		return fmt.Sprintf("\nnote: revision %s overrides the folder %s, so the node runs %s; edge regions lists them",
+			applied, cfg.Regions, regions)
+	case m.Revision() != folder.Revision():
+		return fmt.Sprintf("\nnote: regions have joined that the folder %s lacks, so the node runs %s; "+
+			"edge regions lists them", cfg.Regions, regions)
+	}
+	return ""
 }
 
 func describeMap(m *region.Map) string {

@@ -301,12 +301,13 @@ func (s *setup) printNextSteps(out io.Writer, cfg settings.Config, m *region.Map
 	}
 	s.printOriginFlags(out, cfg)
 
+	thisNode := "--config " + shellWord(cfg.File) // the machine may have other nodes
 	switch {
 	case s.invitation != nil:
-		fmt.Fprintln(out, "Then check the node: edge check --live")
+		fmt.Fprintln(out, "Then check the node: edge check --live", thisNode)
 	case s.network == nil && cfg.Gossip.IsValid():
 		fmt.Fprintf(out, "Other nodes connect to %s by TCP and UDP.\n", cmp.Or(cfg.GossipAdvertise, cfg.Gossip))
-		fmt.Fprintln(out, "To add a region, start the node and run: edge invite --region NAME")
+		fmt.Fprintln(out, "To add a region, start the node and run: edge invite --region NAME", thisNode)
 	case s.network == nil:
 		fmt.Fprintln(out, "This node runs alone. For edge invite, it needs gossip.listen and gossip.key_file.")
 	case !s.knownRegion() && !m.Network().Announced.AllowsURL(r.URL):

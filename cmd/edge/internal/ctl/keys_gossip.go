@@ -109,6 +109,7 @@ func reportGossipRotation(cl *client, p gossipkeys.Progress) error {
 		if p.Finished {
 			fmt.Fprintln(t, "The key files are unchanged. For a node that starts without its state folder, "+
 				"edge keys export writes the new key.")
+			fmt.Fprintln(t, "edge keys list may show the old key for some seconds, until each node's report arrives.")
 		}
 	})
 
@@ -122,7 +123,7 @@ func reportGossipRotation(cl *client, p gossipkeys.Progress) error {
 			strings.Join(p.Missing(), ", "))
 	}
 	return fmt.Errorf("%s did not confirm, so the old key stays accepted; "+
-		"remove the cause, and run the command again to finish", strings.Join(p.Missing(), ", "))
+		"remove the cause that the receipt names, and run the command again to finish", strings.Join(p.Missing(), ", "))
 }
 
 func exportKeysCommand() *cobra.Command {

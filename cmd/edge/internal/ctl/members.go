@@ -46,7 +46,6 @@ func membersTable(t *tabwriter.Writer, r adminapi.Status) {
 	fmt.Fprintln(t, "NODE\tREGION\tMEMBERSHIP\tSTATE\tREVISION\tRTT\tVERSION")
 	for _, n := range r.Nodes {
 		name := n.Name
-		state := n.State
 		rtt := "-"
 		if n.Self {
 			name += " (asked)"
@@ -54,17 +53,17 @@ func membersTable(t *tabwriter.Writer, r adminapi.Status) {
 		if n.RTT > 0 {
 			rtt = fmt.Sprintf("%.1f ms", n.RTT)
 		}
-		if slices.ContainsFunc(r.Drains, func(d drain.Drain) bool { return d.Kind == drain.Node && d.Name == n.Name }) {
-			state = "draining"
-		}
 		if n.Absent {
 			absent = append(absent, n)
 		}
 
-		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", name, n.Region, n.Membership, state, cmp.Or(n.Revision, "-"), rtt,
-			cmp.Or(n.Version, "unknown"))
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", name, n.Region, n.Membership, memberState(r, n),
+			cmp.Or(n.Revision, "-"), rtt, cmp.Or(n.Version, "unknown"))
 	}
 
+	if r.Applied != "" {
+		fmt.Fprintf(t, "\n%s\n", explainHash(r))
+	}
 	if r.Alone {
 		fmt.Fprintf(t, "\n%s is alone: it reaches no other node.\n", r.Node)
 	}
@@ -77,6 +76,20 @@ func membersTable(t *tabwriter.Writer, r adminapi.Status) {
 		fmt.Fprintf(t, "%s is absent since %s.\n", n.Name, n.Since.UTC().Format("2006-01-02 15:04 UTC"))
 	}
 	fmt.Fprintln(t, "Receipts count an absent node. If it will not return, run: edge members forget NAME")
+}
+
+// memberState returns a node's state, with its own drain and that of its region.
+func memberState(r adminapi.Status, n status.Node) string {
+	drainsNode := func(d drain.Drain) bool { return d.Kind == drain.Node && d.Name == n.Name }
+	if slices.ContainsFunc(r.Drains, drainsNode) {
+		return "draining"
+	}
+
+	isDrainingRegion := func(g status.Region) bool { return g.Name == n.Region && g.State == "draining" }
+	if n.State == "serving" && slices.ContainsFunc(r.Regions, isDrainingRegion) {
+		return "draining"
+	}
+	return n.State
 }
 
 func forgetCommand() *cobra.Command {

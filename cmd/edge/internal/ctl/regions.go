@@ -82,8 +82,13 @@ func regionsTable(t *tabwriter.Writer, r adminapi.Status) {
 	if absent := absentNodes(r.Nodes); absent != nil {
 		fmt.Fprintf(t, "Absent, and not counted: %s. See edge members.\n", strings.Join(absent, ", "))
 	}
+	for _, n := range r.Nodes {
+		if isSilent(n) && !r.Differs(&n) {
+			fmt.Fprintf(t, "%s does not respond, and is not counted.\n", n.Name)
+		}
+	}
 	if r.Applied != "" {
-		fmt.Fprintf(t, "The files of this node are those of revision %s in edge regions history.\n", r.Applied)
+		fmt.Fprintln(t, explainHash(r))
 	}
 
 	for i, o := range withNotes(r.Announcements) {
@@ -106,6 +111,15 @@ func regionsTable(t *tabwriter.Writer, r adminapi.Status) {
 	}
 }
 
+// explainHash relates the hash that nodes report to the numbered revision that edge regions apply printed.
+func explainHash(r adminapi.Status) string {
+	return fmt.Sprintf("%s is the hash of the regions in force. This node has them from revision %s in "+
+		"edge regions history.", r.Revision, r.Applied)
+}
+
+// isSilent reports whether a node answers neither gossip nor probes, but is not yet declared absent.
+func isSilent(n status.Node) bool { return n.Membership == "suspect" && n.State == "unreachable" }
+
 // withNotes returns the announcements that have notes.
 func withNotes(list []region.Outcome) (out []region.Outcome) {
 	for _, o := range list {
@@ -125,6 +139,8 @@ func revisionsTable(t *tabwriter.Writer, r adminapi.Status) {
 		switch there := n.Membership == "alive" || n.Membership == "suspect"; {
 		case r.Differs(&n):
 			revision = n.Revision
+		case isSilent(n):
+			continue
 		case n.Self, there && n.Revision == revision:
 		case there: // the node has just joined or has not reported a revision
 			unknown = append(unknown, n.Name)
@@ -149,8 +165,8 @@ func revisionsTable(t *tabwriter.Writer, r adminapi.Status) {
 		return
 	}
 
-	fmt.Fprintln(t, "\nNodes run different revisions; compare their region files, especially network.yaml, "+
-		"or use edge regions apply:\nREVISION\tNODES")
+	fmt.Fprintln(t, "\nNodes report different revisions. That is normal for some seconds after a change.\n"+
+		"If it lasts, compare their region files, especially network.yaml, or use edge regions apply:\nREVISION\tNODES")
 	for _, revision := range order {
 		fmt.Fprintf(t, "%s%s\t%s\n", revision, textIf(revision == r.Revision, " (asked)"), strings.Join(nodes[revision], " "))
 	}

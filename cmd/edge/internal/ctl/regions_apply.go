@@ -74,7 +74,10 @@ func strandedError(dir string, base *revision.Base, names []region.Name) error {
 func rollbackCommand() *cobra.Command {
 	c := &cobra.Command{Use: "rollback [REVISION]", Short: "Return to the files of an earlier revision",
 		Long: `Apply the files of an earlier revision as a new revision. Without an argument, that
-is the one before the current revision. Regions that have joined since then stay.`,
+is the one before the current revision. Regions that have joined since then stay.
+
+So a second rollback undoes the first. To go further back, give a number from
+edge regions history.`,
 		Example: `  edge regions rollback
   edge regions rollback 3 --dry-run`,
 		Args: cli.Args(cobra.MaximumNArgs(1))}

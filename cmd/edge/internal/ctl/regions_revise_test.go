@@ -173,6 +173,31 @@ func TestRotationReplacesTheOperatorsFiles(t *testing.T) {
 	expect("regions apply regions --yes", "operator.key", "(revision 2-")
 }
 
+func TestCheckNamesTheRevisionThatOverridesTheFolder(t *testing.T) {
+	t.Chdir(t.TempDir())
+	private, public := revision.NewKeyFiles()
+	putFiles(t, ".", map[string]string{"operator.key": string(private), "operator.pub": string(public),
+		"edge.yaml": "node: asia-1\nregion: asia\nregions: regions\nstate: state\norigins: [http://127.0.0.1:1]\n" +
+			"listen: {http: 127.0.0.1:8080}"})
+
+	files := map[string]string{"network.yaml": "canonical: [https://rest.test]\nhome: asia",
+		"asia.yaml": regionText("asia", "")}
+	putFiles(t, "regions", files)
+	files["europe.yaml"] = regionText("europe", "")
+	putFiles(t, "next", files)
+	node := serveRevisions(t, "regions", "state", public)
+
+	if got := execute("", "check"); !strings.HasPrefix(got, "good:") || strings.Contains(got, "note: re") {
+		t.Errorf("before any revision, edge check prints\n%swant no note on revisions", got)
+	}
+
+	applied := transcript(node.URL, "regions apply next --yes", "", "--operator-key-file", "operator.key")
+	want := regexp.MustCompile(`note: revision 1-\w+ overrides the folder \S*regions, so the node runs 2 regions`)
+	if got := execute("", "check"); !want.MatchString(got) {
+		t.Errorf("after\n%sedge check prints\n%swant %s", applied, got, want)
+	}
+}
+
 func TestNotesOnDatasetsAndReplicas(t *testing.T) {
 	build := func(datasets, replicas string) *region.Map {
 		m, err := revision.Files{"network.yaml": "canonical: [https://rest.test]\nhome: asia\ndatasets: " + datasets,

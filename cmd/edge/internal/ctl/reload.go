@@ -3,6 +3,7 @@ package ctl
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -38,10 +39,19 @@ If edge.yaml is invalid, the node keeps all its settings and the command fails.`
 			if len(r.NeedsRestart) > 0 {
 				fmt.Fprintln(t, "needs a restart:", strings.Join(r.NeedsRestart, ", "))
 			}
+			if slices.ContainsFunc(r.NeedsRestart, isAddress) {
+				fmt.Fprintln(t, "edge restart cannot change the gossip address, or move a port to or from all "+
+					"interfaces. For that, stop and start the node.")
+			}
 			for _, text := range r.Warnings {
 				fmt.Fprintln(t, "warning:", text)
 			}
 		})
 	}
 	return c
+}
+
+// isAddress reports whether a setting belongs to a listener or to the gossip address.
+func isAddress(setting string) bool {
+	return strings.Contains(setting, "listen") || setting == "gossip.advertise"
 }

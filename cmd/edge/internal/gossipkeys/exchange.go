@@ -102,9 +102,12 @@ func (n *Network) ask(ctx context.Context, p purge.Peer, out request) outcome {
 	}
 	o.Milliseconds = float64(time.Since(began).Microseconds()) / 1000
 
+	absence := n.absenceOf(p.Node) // the member may have been declared dead meanwhile
 	switch {
 	case errors.Is(err, gossip.ErrNoAnswer):
 		o.State, o.Detail = purge.Unsupported, "the node runs a version that cannot rotate keys; upgrade it"
+	case err != nil && absence != "":
+		o.Detail = absence
 	case errors.Is(err, context.DeadlineExceeded):
 		o.Detail = "no response in time"
 	case err != nil:
@@ -115,6 +118,16 @@ func (n *Network) ask(ctx context.Context, p purge.Peer, out request) outcome {
 		o.State = purge.Confirmed
 	}
 	return o
+}
+
+// absenceOf tells why a member is away, or returns "".
+func (n *Network) absenceOf(node string) string {
+	for _, p := range n.Peers() {
+		if p.Node == node {
+			return p.Absence
+		}
+	}
+	return ""
 }
 
 func (n *Network) exchange(ctx context.Context, node string, out request) (reply, error) {

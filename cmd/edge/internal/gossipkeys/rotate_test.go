@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/purge"
@@ -114,6 +115,26 @@ func (c *cluster) rotate(t *testing.T, through string) Progress {
 			return p
 		}
 	}
+}
+
+func TestMemberIsDeclaredDeadWhileItIsAsked(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const absence = "unreachable; run: edge members forget n3"
+		c := newCluster(t)
+		c.fault = func(string) error { return gossip.ErrNotMember }
+
+		start := time.Now()
+		c.nodes["n1"].Peers = func() []purge.Peer {
+			if time.Since(start) < time.Second {
+				return []purge.Peer{{Node: "n3"}}
+			}
+			return []purge.Peer{{Node: "n3", Absence: absence}}
+		}
+
+		if got := c.rotate(t, "n1").Nodes[1].Detail; got != absence {
+			t.Errorf("the detail of n3 is %q, want %q", got, absence)
+		}
+	})
 }
 
 func TestMemberFailsAtEachRequest(t *testing.T) {

@@ -52,6 +52,16 @@ func newView(a authority, history History, folder *region.Map, self region.Name)
 	return v
 }
 
+// Saved returns the revision and the regions that a node would start with. It only reads the state folder. The ID is
+// empty while the regions folder applies.
+func Saved(state, network, keyFile string, folder *region.Map, self region.Name) (ID, *region.Map) {
+	keys, err := ReadPublicKeys(keyFile)
+	ring, history := openKeyring(state, Trust{network, keys}, err)
+
+	v := newView(ring.state.authority(network), history, folder, self)
+	return v.applied.ID, v.m
+}
+
 // addOwnRegion lets a node announce its region, as it does in a network without revisions.
 func (v *view) addOwnRegion(self region.Name) {
 	_, described := v.m.Region(self)
