@@ -46,6 +46,7 @@ func readOptions(c ensembl.Call) (o options, err error) {
 		Table: o.local.Table, Fields: o.local.Fields, TotalLength: o.local.TotalLength, NoEscape: o.local.NoEscape,
 		GenePhenotype: o.local.GenePhenotype, HGVSg: o.local.HGVSg, EmptyField: o.local.EmptyField,
 		RefAllele: o.local.RefAllele, MostSevere: o.local.MostSevere, Summary: o.local.Summary, Command: o.local.Command,
+		Filtered: a.CodingOnly || a.NoIntergenic,
 	}
 
 	for _, pair := range [][2]string{{"refseq", "gencode_basic"}, {"refseq", "merged"},

@@ -77,9 +77,20 @@ written then.
 
 A command line of Ensembl's VEP works with --db added. Its flags, such as -i, --vcf,
 --tab and --everything, are not listed here. Beside --vcf, --tab or --json, --format
-names the input. A flag without an effect gets a note.`,
+names the input. A flag without an effect gets a note. These filters of VEP work:
+
+  --coding_only    keep only the consequences in a coding sequence
+  --no_intergenic  leave out the intergenic consequences
+  --filter_common  leave out the alleles with a frequency of 1% or more
+
+A variant that the first two leave without a consequence stays in VCF. A .tsv file
+has a row for it only if it has a warning.
+
+--pick prefers the best-supported transcript, even of a neighbouring gene, so it can
+hide a missense variant. The second example keeps each gene's most severe consequence.
+Its rows with the IMPACT HIGH or MODERATE are the variants that change a protein.`,
 		Example: `  origin annotate --db data/ in.vcf.gz -o out.vcf.gz
-  origin annotate --db data/ --hgvs --pick in.vcf.gz -o out.tsv
+  origin annotate --db data/ --hgvs --pick-allele-gene --pick-order rank in.vcf.gz -o out.tsv
   origin annotate --db data/ --species mouse --vep-cache /data/vep in.vcf -o out.ndjson
   origin annotate --db data/ --scores scores.yaml --option CADD=1 in.vcf -o out.vcf
   origin annotate --db data/ -i in.vcf -o out.vcf --vcf --everything --offline

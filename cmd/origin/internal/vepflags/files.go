@@ -125,8 +125,11 @@ func (l *Line) readFormat(f *Files, isNamed bool) error {
 		chosen = []string{"vep"}
 	}
 	if len(chosen) == 0 && f.Format == "" {
-		l.note(differs, "without --vcf, --tab or --json, the name of the output chooses the format, and standard output "+
-			"gets VCF. For VEP's default table, add --output_format vep")
+		outcome := "the name " + f.Output + " chooses the format"
+		if f.Output == "-" || strings.HasPrefix(f.Output, "/dev/") {
+			outcome = "the output is VCF"
+		}
+		l.note(differs, "without --vcf, --tab or --json, %s. For VEP's default table, add --output_format vep", outcome)
 	}
 	if len(chosen) == 0 {
 		return nil

@@ -28,6 +28,10 @@ func Respell(set *pflag.FlagSet, args []string) []string {
 			continue
 		}
 
+		if isFilterExpression(args[i:]) {
+			continue // the parser refuses it, and Explain says why
+		}
+
 		var f *pflag.Flag
 		f, args[i] = lookUp(set, args[i])
 		if f == nil {
@@ -65,6 +69,24 @@ func Respell(set *pflag.FlagSet, args []string) []string {
 }
 
 func isFlag(word string) bool { return len(word) > 1 && word[0] == '-' }
+
+// isFilterExpression reports whether args start like --filter "IMPACT is HIGH". That is a flag of VEP's program
+// filter_vep, and must not pass for an abbreviation of --filter_common and the input.
+func isFilterExpression(args []string) bool {
+	name, _, hasValue := strings.Cut(strings.TrimLeft(args[0], "-"), "=")
+	if !strings.EqualFold(name, "filter") {
+		return false
+	}
+	if hasValue {
+		return true
+	}
+	if len(args) == 1 || strings.HasPrefix(args[1], "-") {
+		return false
+	}
+
+	_, err := os.Stat(args[1])
+	return err != nil
+}
 
 // lookUp returns the flag that a word names, or nil, and the word with the flag's long name after two dashes.
 func lookUp(set *pflag.FlagSet, word string) (*pflag.Flag, string) {
@@ -131,7 +153,7 @@ func completions(prefix string) (names []string) {
 	return names
 }
 
-// Explain adds the possible meanings to the parser's error about an ambiguous abbreviation.
+// Explain adds the possible meanings to the parser's error about an ambiguous abbreviation, or about --filter.
 func Explain(err error) error {
 	unknown, ok := errors.AsType[*pflag.NotExistError](err)
 	if !ok {
@@ -139,6 +161,11 @@ func Explain(err error) error {
 	}
 
 	name, _, _ := strings.Cut(cmp.Or(unknown.GetSpecifiedShortnames(), unknown.GetSpecifiedName()), "=")
+	if strings.EqualFold(name, "filter") {
+		return errors.New("--filter takes no expression here; write a .tsv file and select its rows, as by the column " +
+			"IMPACT. To leave out common alleles, write --filter_common")
+	}
+
 	names := completions(name)
 	if len(names) < 2 {
 		return err

@@ -2,6 +2,10 @@
 //
 // table.go says what becomes of each flag. [Respell] rewrites what only Perl's parser reads. [Line] holds the flags
 // that were given, turns them into options, and collects the notes about those without an effect.
+//
+// So vcf2maf can call the command as VEP. Give it a --vep-path whose file vep has this line of Perl:
+//
+//	exec 'origin', 'annotate', '--db', '/data/', @ARGV;
 package vepflags
 
 import (

@@ -77,12 +77,18 @@ func (w *Writer) appendRecord(ctx context.Context, b []byte, r varfile.Record, o
 	return r.AppendEnd(b, remarksOf(all)), nil
 }
 
-// appendRows appends a row of TSV for each consequence of a variant, or one row if it has none.
+// appendRows appends a row of TSV for each consequence of a variant, or one row if it has none. See
+// Options.Filtered for the exception.
 func (w *Writer) appendRows(ctx context.Context, b []byte, line *Line, r varfile.Record, v *variant.Variant) ([]byte,
 	error) {
 	cells, list, err := w.appendConsequences(ctx, w.row.cells[:0], v, '\n')
 	if err != nil {
 		return nil, err
+	}
+
+	remarks := remarksOf(list)
+	if len(cells) == 0 && w.Options.Filtered && len(remarks.Warnings) == 0 {
+		return b, nil
 	}
 	if len(cells) == 0 {
 		cells = append(append(cells, w.row.file.emptyCells()...), '\n')
@@ -90,7 +96,7 @@ func (w *Writer) appendRows(ctx context.Context, b []byte, line *Line, r varfile
 	w.row.cells = cells
 
 	chosen := w.row.chosen
-	start, end := line.appendRowStart(nil, r), varfile.AppendRowEnd(nil, remarksOf(list))
+	start, end := line.appendRowStart(nil, r), varfile.AppendRowEnd(nil, remarks)
 	startOf := func(int) []byte { return start }
 	repeated := len(start)
 

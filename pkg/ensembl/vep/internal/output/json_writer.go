@@ -122,6 +122,8 @@ type Options struct {
 	Fields                                      []string
 	TotalLength, NoEscape, GenePhenotype, HGVSg bool
 	EmptyField                                  func(name string)
+	// Filtered means that a filter removes consequences. A variant that keeps none has a row only for its warnings.
+	Filtered bool
 
 	AnyPlugin     bool
 	PluginColumns []string
