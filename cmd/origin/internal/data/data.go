@@ -92,6 +92,7 @@ VCF files and downloads are never deleted.`,
 	flags.add(c)
 	c.Flags().StringSliceVar(&kinds, "kinds", nil, "remove only these kinds of database: variation, funcgen …")
 
+	c.PostRun = func(c *cobra.Command, _ []string) { loadcmd.NoteUnpublished(c.ErrOrStderr(), flags.dir) }
 	c.RunE = func(c *cobra.Command, names []string) error {
 		if err := flags.checkExists(); err != nil {
 			return err
@@ -141,6 +142,7 @@ run the same command to resume.`,
 	c.Flags().BoolVar(&config.SkipTranscriptVariation, "skip-transcript-variation", false,
 		"leave out the stored consequences of variants, as origin load does with this flag")
 
+	c.PostRun = func(c *cobra.Command, _ []string) { loadcmd.NoteUnpublished(c.ErrOrStderr(), flags.dir) }
 	c.RunE = func(c *cobra.Command, args []string) error {
 		config.From, config.DB = args[0], flags.dir
 		if err := flagvalue.CheckParent(config.DB); err != nil {

@@ -80,6 +80,7 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 	disk.add(c.Flags())
 	flaggroup.Set(c, flagGroups)
 
+	c.PostRun = func(c *cobra.Command, _ []string) { NoteUnpublished(c.ErrOrStderr(), cfg.DB) }
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		hasInput := cfg.From != "" || genome.given() || genome.adds()
 		if cfg.DB == "" || !hasInput {

@@ -5,14 +5,34 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"mirrornet/cmd/origin/internal/display"
+	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/words"
 )
+
+// NoteUnpublished prints a note if db is a published folder that has changed since its last publication.
+func NoteUnpublished(w io.Writer, db string) {
+	if _, err := os.Stat(filepath.Join(db, folder.SignatureName)); err != nil {
+		return
+	}
+
+	snapshot, err := folder.Open(db)
+	if err != nil {
+		return
+	}
+	defer snapshot.Close()
+
+	if snapshot.KeyID() == "" {
+		display.Notes(w, []string{"replicas get the changes of " + db + " only after you run origin publish again"})
+	}
+}
 
 // printGenomeReport prints what the load of an annotation did.
 func printGenomeReport(w io.Writer, output string, r load.GenomeReport, took time.Duration) error {
