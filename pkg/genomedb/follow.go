@@ -222,8 +222,14 @@ func (f *Follower) open(ctx context.Context) error {
 	if err != nil {
 		return errors.Join(err, next.Close())
 	}
-	f.logger.Info("switched to a new release", "release", next.ReleaseName(), "former", f.current.ReleaseName(),
+
+	message := "switched to a new release"
+	if next.ReleaseName() == f.current.ReleaseName() {
+		message = "switched to new data"
+	}
+	f.logger.Info(message, "release", next.ReleaseName(), "former", f.current.ReleaseName(),
 		"species", len(next.species), "databases", len(next.databases))
+
 	old := f.current
 	f.current = next
 	f.former.Go(func() { // waits for the last request to the old release

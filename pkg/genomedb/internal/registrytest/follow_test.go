@@ -142,8 +142,12 @@ func TestFollowFile(t *testing.T) {
 	if got := f.Current().Release(); got != 119 {
 		t.Errorf("release %d", got)
 	}
-	if n := strings.Count(f.log.String(), "the new release is not used"); n != 2 {
-		t.Errorf("logged %d times, want 2:\n%s", n, &f.log)
+	for message, want := range map[string]int{
+		"the new release is not used": 2, "switched to a new release": 4, "switched to new data": 1,
+	} {
+		if n := strings.Count(f.log.String(), message); n != want {
+			t.Errorf("%q was logged %d times, want %d:\n%s", message, n, want, &f.log)
+		}
 	}
 
 	refusing := follow(t, genomedb.Config{SQLite: file})
