@@ -1,6 +1,7 @@
 package effect
 
-// Rules selects the release of VEP whose rules a prediction follows.
+// Rules selects the release of VEP whose rules a prediction follows. Under 115, an indel that destroys the stop codon
+// also has frameshift_variant or inframe_deletion, and a codon inserted before the stop also has stop_retained_variant.
 type Rules uint8
 
 const (

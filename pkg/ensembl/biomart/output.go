@@ -135,7 +135,7 @@ func finishCell(b []byte, start int, format martquery.Format) []byte {
 }
 
 // pairQuotes turns a cell's unpaired double quote into two apostrophes. R would read on to the next quote, and so
-// swallow rows.
+// swallow rows. R itself removes paired quotes, unless getBM has quote = "".
 func pairQuotes(b []byte, start int) []byte {
 	if bytes.Count(b[start:], []byte{'"'})%2 == 0 {
 		return b
