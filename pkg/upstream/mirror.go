@@ -39,8 +39,6 @@ var (
 	errOtherRelease = &failure{http.StatusTooManyRequests, changingRelease, busyInterval}
 	// errInDoubt means that the server's machines disagree about the release.
 	errInDoubt = &failure{http.StatusTooManyRequests, changingRelease, busyInterval}
-	errOffline = &failure{status: http.StatusGatewayTimeout,
-		message: "This request is not in the mirror, which is offline. " + advice.Prefetch()}
 )
 
 // MirrorConfig makes a [Transport] the mirror of one Ensembl REST server. Its entries then belong to a release and
@@ -266,7 +264,7 @@ func (c *mirrorCall) beforeFetch(ctx context.Context) error {
 	m := c.mirror
 	switch {
 	case m.Offline:
-		return errOffline
+		return c.missingOffline()
 	case !m.knownRelease.Load().known && m.failed.Load():
 		m.await(ctx, unknownInterval, checkPatience)
 	case !m.knownRelease.Load().known: // a slow server is worth the wait, because no response can be stored without it
@@ -295,6 +293,18 @@ func (c *mirrorCall) beforeFetch(ctx context.Context) error {
 		return errOtherRelease
 	}
 	return nil
+}
+
+// missingOffline returns the error of an offline mirror that lacks c's response.
+func (c *mirrorCall) missingOffline() *failure {
+	what := "This request"
+	if c.endpoint != nil {
+		what = fmt.Sprintf("The response to %s '%.200s' in the format %s", c.endpoint.Method, c.canonical.Target,
+			c.canonical.Request.Format)
+	}
+
+	return &failure{status: http.StatusGatewayTimeout, message: what + " is not in the mirror, which is offline. " +
+		"The mirror stores each format, each spelling and each set of parameters separately. " + advice.Prefetch()}
 }
 
 func (c *mirrorCall) afterFetch(ctx context.Context, o outcome, began time.Time) error {
