@@ -180,7 +180,7 @@ func TestPrefetchFindsNamesInEitherForm(t *testing.T) {
 	dir := t.TempDir()
 	const list = "CDC28\nARG5,6\nYFL039C\nYAL069W\nAT1G01010\nENSG00000157764.3\nNONE"
 	code, output := prefetchFrom(t.Context(), server, dir, list, "--species", "yeast")
-	if code != 3 || !strings.Contains(output, "6 fetched, 0 already stored, 1 unknown, 0 failed") {
+	if code != 3 || !strings.Contains(output, "6 fetched, 0 already stored, 1 unknown or refused, 0 failed") {
 		t.Fatalf("exit code %d:\n%s", code, output)
 	}
 

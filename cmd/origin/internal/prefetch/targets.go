@@ -59,7 +59,7 @@ func (l *List) template(endpoint string) (string, error) {
 
 	target := l.expand(template, "X")
 	if _, err := l.resolve(target); err != nil || strings.Contains(target, "{") {
-		return "", fmt.Errorf("--endpoint %q is not a GET endpoint; write one like '/sequence/id/{id}?type=cds', "+
+		return "", fmt.Errorf("--endpoint %q is not a GET endpoint; write one like '/lookup/id/{id}?expand=1', "+
 			"and see origin endpoints", endpoint)
 	}
 

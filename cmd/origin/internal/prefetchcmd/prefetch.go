@@ -51,22 +51,29 @@ A name that the server does not know as a symbol is tried as a stable ID, and
 the other way round. A gene is also stored under its stable ID. Batches of the
 listed IDs work too, with the same options and in any grouping.
 
+A response is stored as JSON, unless its URL or --endpoint names another format,
+such as content-type=text/x-fasta. --endpoint puts each ID in the place of {id}
+as it is written, so /sequence/id needs stable IDs.
+
 The dashboard shows the summary of a stored gene. --pages stores the rest of
 its page, for about 15 requests of the server's quota.
 
 What the folder holds is skipped, so the same command resumes after Ctrl-C.
-Lines that are not stored are listed on standard output.
+Lines that are not stored are listed on standard output. A running mirror may
+use the folder meanwhile.
 
 The command drops no stored response. It stops if the folder is full, or if the
 server has another release than the folder. --release then confirms the change.
 
-The exit code is 0 if all is stored, 3 if only unknown IDs are missing, 1 after
-another failure, and 130 after Ctrl-C.`,
+The exit code is 0 if all is stored, 3 if only unknown IDs or requests that the
+server refuses are missing, 1 after another failure, and 130 after Ctrl-C.`,
 		Example: `  origin prefetch --upstream https://rest.ensembl.org --cache-dir mirror ids.txt
   origin prefetch --upstream https://rest.ensembl.org --cache-dir mirror access.log.gz
   origin prefetch --upstream https://rest.ensembl.org --cache-dir mirror --pages genes.txt
   origin prefetch --upstream https://rest.ensembl.org --cache-dir mirror \
-    --column gene_id --endpoint '/lookup/id/{id}?expand=1' genes.csv`}
+    --column gene_id --endpoint '/lookup/id/{id}?expand=1' genes.csv
+  origin prefetch --upstream https://rest.ensembl.org --cache-dir mirror \
+    --endpoint '/sequence/id/{id}?content-type=text/x-fasta' ids.txt`}
 
 	f := c.Flags()
 	cfg.upstream.Add(f)
@@ -75,7 +82,7 @@ another failure, and 130 after Ctrl-C.`,
 		"the only release to fetch; needed to add another release to a folder (default: the folder's)")
 	f.StringVar(&cfg.list.Species, "species", "homo_sapiens", "species of symbols and rsIDs, spelled as your scripts do")
 	f.StringArrayVar(&cfg.list.Endpoints, "endpoint", nil,
-		"request for each ID, like '/sequence/id/{id}?type=cds'; may be repeated")
+		"request for each ID, like '/lookup/id/{id}?expand=1'; may be repeated")
 	f.BoolVar(&cfg.list.Pages, "pages", false, "also store all that the dashboard's page of each listed gene shows")
 	f.StringVar(&cfg.list.Column, "column", "", "heading or number of the column of IDs in a CSV, TSV or VCF file")
 

@@ -118,8 +118,8 @@ func (r *reporter) end(result prefetch.Result, stopped error) error {
 	}
 
 	failed := result.Failed + result.FailedBatches + len(r.list.Problems)
-	r.progress.PrintLine("release %s: %d fetched, %d already stored, %d unknown, %d failed, in %v", r.release,
-		result.Fetched, result.Present, result.Unknown, failed,
+	r.progress.PrintLine("release %s: %d fetched, %d already stored, %d unknown or refused, %d failed, in %v",
+		r.release, result.Fetched, result.Present, result.Unknown, failed,
 		words.Duration(time.Since(r.progress.Start).Round(time.Second/10)))
 
 	left := len(r.list.Requests) - result.Done()
@@ -138,7 +138,8 @@ func (r *reporter) end(result prefetch.Result, stopped error) error {
 	case failed > 0:
 		return errors.New("the listed lines are not stored")
 	case result.Unknown > 0:
-		return cli.WithExitCode(exitUnknownIDs, errors.New("some IDs are unknown; all others are stored"))
+		return cli.WithExitCode(exitUnknownIDs,
+			errors.New("the listed requests are unknown or refused, for the reasons given; all others are stored"))
 	default:
 		return nil
 	}

@@ -42,7 +42,8 @@ func TestExitCodeOfARun(t *testing.T) {
 		want    string
 	}{
 		{done, nil, store.DiskStats{}, "0 "},
-		{prefetch.Result{Counts: counts{Unknown: 1}}, nil, store.DiskStats{}, "3 origin: some IDs are unknown"},
+		{prefetch.Result{Counts: counts{Unknown: 1}}, nil, store.DiskStats{},
+			"3 origin: the listed requests are unknown or refused"},
 		{prefetch.Result{Counts: counts{Unknown: 1, Failed: 1}}, nil, store.DiskStats{}, "1 origin: the listed lines"},
 		{prefetch.Result{FailedBatches: 1}, nil, store.DiskStats{}, "1 origin: the listed lines"},
 		{done, stop, store.DiskStats{}, "1 origin: stop; batches are left"},
@@ -96,7 +97,7 @@ warning: the cache of 900 MiB seems too small for the list; write --cache-size 1
  60 %  600 of 1000  13 a second  30 seconds left
 100 %  1000 of 1000  storing the batches
 pages of genes stored: 1
-release 115: 790 fetched, 200 already stored, 6 unknown, 7 failed, in 40 seconds
+release 115: 790 fetched, 200 already stored, 6 unknown or refused, 7 failed, in 40 seconds
 `
 		if stderr.String() != want || stdout.String() != "f:3: unknown\nf:5: a date\n" {
 			t.Errorf("got\n%s%s", &stderr, &stdout)

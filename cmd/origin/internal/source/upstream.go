@@ -38,7 +38,8 @@ func (cfg *UpstreamFlags) Add(f *pflag.FlagSet) {
 		"`folder` that keeps the upstream server's responses across restarts (default: memory only)")
 	f.Var(&cfg.CacheSize, "cache-size",
 		"most space that --cache-dir takes, such as 50GiB (default: the folder's last size, or 10GiB)")
-	f.BoolVar(&cfg.Offline, "offline", false, "serve only what --cache-dir holds, and contact no server")
+	f.BoolVar(&cfg.Offline, "offline", false,
+		"contact no upstream server; answer from --cache-dir, and from local data such as --db")
 	cfg.queue.add(f)
 }
 

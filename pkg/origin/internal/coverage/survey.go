@@ -16,6 +16,7 @@ import (
 type Get func(ctx context.Context, target string) (status int, body []byte)
 
 // Survey asks which of genome's species the complete data has. It returns [Complete.Species] and [Complete.Absent].
+// In an outage, a mirror must have stored /info/species, or nothing tells whether its answers fit the local release.
 func Survey(ctx context.Context, get Get, genome *genomedb.Registry) (map[string]Species, map[string]bool, error) {
 	known, absent := map[string]Species{}, map[string]bool{}
 
