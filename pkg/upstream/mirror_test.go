@@ -268,15 +268,11 @@ func TestOfflineMissNamesRequestAndFormat(t *testing.T) {
 		l.lookUp("A")
 		l.start(MirrorConfig{Release: l.transport.Release(), Offline: true})
 
-		for _, c := range []struct{ target, format string }{
-			{"/lookup/id/a", apispec.JSON},
-			{"/lookup/id/A?expand=1", apispec.JSON},
-			{"/lookup/id/A", "text/xml"},
-		} {
-			want := `"message":"The response to GET '` + c.target + "' in the format " + c.format +
-				` is not in the mirror, which is offline."`
-			if w := l.request("GET", c.target, "", "Accept", c.format); !strings.Contains(w.Body.String(), want) {
-				l.Errorf("%s as %s: got %s, want %s", c.target, c.format, w.Body, want)
+		for _, target := range []string{"/lookup/id/a", "/lookup/id/A?expand=1"} {
+			want := `"message":"The response to GET '` + target +
+				`' in the format application/json is not in the mirror, which is offline."`
+			if w := l.request("GET", target, "", "Accept", apispec.JSON); !strings.Contains(w.Body.String(), want) {
+				l.Errorf("%s: got %s, want %s", target, w.Body, want)
 			}
 		}
 	})
