@@ -161,6 +161,11 @@ var adviceCases = []adviceCase{
 		then: "true", gives: "Saccharomyces"},
 }
 
+// onlyAtFullSize names cases whose advice comes from a function that another case covers. Each loads dumps.
+var onlyAtFullSize = []string{"phenotypes", "funcgen", "empty compara tables", "aligned species",
+	"stored consequences", "beacon without human", "plants' compara", "plants' ontology", "GRCh37", "GTF and ontology",
+	"mart's GO terms", "GTF and orthologues", "skipped tracks"}
+
 const (
 	publishAndPull = "origin publish --db data/ --key-file secret | tail -n 1 >public && " +
 		"origin pull data --db copy/ --public-key public"
@@ -229,6 +234,10 @@ func TestAdvice(t *testing.T) {
 
 	for _, c := range adviceCases {
 		t.Run(c.name, func(sub *testing.T) {
+			if c.covers == "" && slices.Contains(onlyAtFullSize, c.name) && !fullSize() {
+				sub.Skip("runs with MIRRORNET_FULL=1: another case covers the same function of package advice")
+			}
+
 			if prepared[c.before] == "" {
 				dir := t.TempDir()
 				(&shell{sub, dir, env}).must(c.before)

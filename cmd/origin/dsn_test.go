@@ -15,7 +15,6 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/mariadbtest"
-	"mirrornet/pkg/mirrortest"
 )
 
 // release is the SQL that creates a small core database. Its argument is the release number.
@@ -45,10 +44,8 @@ func TestServeDSN(t *testing.T) {
 	if err := os.WriteFile(password, []byte("any\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	bin := filepath.Join(t.TempDir(), "origin")
-	mirrortest.Build(t, mirrortest.Root(t), filepath.Dir(bin))
 
-	c := exec.Command(bin, "serve", "--listen", "127.0.0.1:0", "--dsn", s.DSN(), "--dsn-password-file", password)
+	c := exec.Command("origin", "serve", "--listen", "127.0.0.1:0", "--dsn", s.DSN(), "--dsn-password-file", password)
 	var log strings.Builder
 	c.Stderr = &log
 	out, err := c.StdoutPipe()

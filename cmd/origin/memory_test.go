@@ -9,16 +9,12 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
 	"testing"
 
 	_ "modernc.org/sqlite"
-
-	"mirrornet/pkg/genomedb/sample"
-	"mirrornet/pkg/mirrortest"
 )
 
 const (
@@ -32,15 +28,18 @@ func TestMemoryOfLongResponse(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long; run by make test-all")
 	}
-	dir := t.TempDir()
-	file, bin := filepath.Join(dir, "dense.sqlite"), filepath.Join(dir, "origin")
-	region := writeDense(t, file)
-	mirrortest.Build(t, mirrortest.Root(t), dir)
+	file := sampleFile(t)
+	region := addDenseVariants(t, file)
 
-	for _, format := range []string{"application/json", "text/xml", "text/x-gff3", "text/x-bed"} {
+	formats := []string{"application/json", "text/x-gff3"}
+	if fullSize() {
+		formats = append(formats, "text/xml", "text/x-bed")
+	}
+
+	for _, format := range formats {
 		t.Run(format, func(t *testing.T) {
 			ctx, stop := context.WithCancel(t.Context())
-			c := exec.CommandContext(ctx, bin, "serve", "--listen", "127.0.0.1:0", "--db", file)
+			c := exec.CommandContext(ctx, "origin", "serve", "--listen", "127.0.0.1:0", "--db", file)
 			out, err := c.StdoutPipe()
 			if err != nil {
 				t.Fatal(err)
@@ -73,12 +72,9 @@ func TestMemoryOfLongResponse(t *testing.T) {
 	}
 }
 
-// writeDense writes the sample genome with many extra variants and returns the interval that holds them.
-func writeDense(t *testing.T, file string) (region string) {
+// addDenseVariants adds many variants to the sample genome and returns the interval that holds them.
+func addDenseVariants(t *testing.T, file string) (region string) {
 	t.Helper()
-	if err := sample.Write(t.Context(), file); err != nil {
-		t.Fatal(err)
-	}
 	db, err := sql.Open("sqlite", file)
 	if err != nil {
 		t.Fatal(err)

@@ -5,15 +5,17 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/mirrortest"
 )
 
 // The current edge must pass every test that passes in testdata.
 func TestSuite(t *testing.T) {
 	if testing.Short() {
-		t.Skip("-short: takes half a minute")
+		t.Skip("-short: takes minutes")
 	}
 	for _, program := range []string{"node", "npm", "memcached"} {
 		if _, err := exec.LookPath(program); err != nil {
@@ -30,9 +32,17 @@ func TestSuite(t *testing.T) {
 	mirrortest.Build(t, mirrortest.Root(t), filepath.Dir(edge))
 
 	before := savedTimes(t)
-	if err := run(t.Context(), []string{"-edge", edge, "-home", "."}); err != nil {
-		t.Fatal(err)
+
+	// One store runs at a time, because many responses of the suite are fresh for only a few seconds.
+	const eachTierAlone = "memory,memcached-only,disk-only,memory" + http2Suffix
+	for store := range strings.SplitSeq(testlength.Choose(eachTierAlone, allStores), ",") {
+		t.Run(store, func(t *testing.T) {
+			if err := run(t.Context(), []string{"-edge", edge, "-home", ".", "-stores", store}); err != nil {
+				t.Error(err)
+			}
+		})
 	}
+
 	if !maps.Equal(savedTimes(t), before) {
 		t.Error("a run without -write wrote to testdata")
 	}

@@ -47,12 +47,14 @@ func main() {
 	}
 }
 
+const allStores = "memory,memcached,memcached-only,disk,disk-only,memory" + http2Suffix
+
 func run(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet("conformance", flag.ContinueOnError)
 	edge := flags.String("edge", "bin/edge", "path of the edge binary")
 	home := flags.String("home", "pkg/conformance", "directory with testdata and node_modules")
 	folder := flags.String("suite", "", "directory with another version of the test suite")
-	stores := flags.String("stores", "memory,memcached,memcached-only,disk,disk-only,memory"+http2Suffix,
+	stores := flags.String("stores", allStores,
 		"comma-separated stores to test: memory, memcached (below memory), memcached-only, disk, disk-only;\n"+
 			"add "+http2Suffix+" to a store for HTTPS with HTTP/2")
 	write := flags.Bool("write", false, "save the results in testdata unless a test regressed")

@@ -109,6 +109,12 @@ func isolate(t *testing.T) (bin string) {
 	return bin
 }
 
+// fetchModuleFiles prepares for inner runs, which have no network. A workspace needs the go.mod of every module, also
+// of those that nothing builds.
+var fetchModuleFiles = sync.OnceValues(func() ([]byte, error) {
+	return exec.Command("go", "mod", "graph").CombinedOutput()
+})
+
 func rerunIsolated(t *testing.T) {
 	isolated := func(args ...string) *exec.Cmd {
 		return exec.Command("unshare", append([]string{"--map-root-user", "--net", "--uts", "--mount", "sh", "-ec",
@@ -121,10 +127,7 @@ func rerunIsolated(t *testing.T) {
 	bin := t.TempDir()
 	Build(t, Root(t), bin)
 
-	// The inner run has no network. A workspace needs the go.mod of every module, also of those that nothing builds.
-	graph := exec.Command("go", "mod", "graph")
-	graph.Dir = Root(t)
-	if out, err := graph.CombinedOutput(); err != nil {
+	if out, err := fetchModuleFiles(); err != nil {
 		t.Fatalf("go mod graph: %v\n%s", err, out)
 	}
 
@@ -217,9 +220,21 @@ func (f folder) serve(line string) *terminal {
 // expect repeats a script until it succeeds and prints each line of want.
 func (f folder) expect(script, want string) {
 	f.Helper()
-	Within(f.T, 2*time.Minute, script, func() error {
+	withPauses(f.T, 2*time.Minute, script, func() error {
 		out, err := f.command(script).CombinedOutput()
 		return errors.Join(err, hasLines(string(out), want))
+	})
+}
+
+// withPauses is Within for a try that starts programs. Without pauses, the tries would keep a core busy.
+func withPauses(t *testing.T, limit time.Duration, what string, try func() error) {
+	t.Helper()
+	Within(t, limit, what, func() error {
+		err := try()
+		if err != nil {
+			time.Sleep(250 * time.Millisecond)
+		}
+		return err
 	})
 }
 

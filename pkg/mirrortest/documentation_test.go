@@ -210,7 +210,7 @@ func TestDocumentation(t *testing.T) {
 			}
 
 			// A new region takes a few seconds to appear.
-			Within(t, time.Minute, where, func() error { return hasLines(run(), want) })
+			withPauses(t, time.Minute, where, func() error { return hasLines(run(), want) })
 		}
 	}
 
@@ -219,7 +219,7 @@ func TestDocumentation(t *testing.T) {
 	expectRegion := func(visitor, region string) {
 		t.Helper()
 		route := "bin/edge route " + visitor + " --navigate --admin 127.0.0.1:9081"
-		Within(t, time.Minute, route, func() error { return hasLines(shell("README.md", route), "nearest  "+region) })
+		withPauses(t, time.Minute, route, func() error { return hasLines(shell("README.md", route), "nearest  "+region) })
 	}
 
 	expectRegion(tokyo, "useast")

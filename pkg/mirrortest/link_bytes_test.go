@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/testlength"
 )
 
 // For a content of more than longContent bytes, a link may carry mostRatio times the bytes of a direct gzip client.
@@ -104,15 +105,18 @@ func TestBytesOnEachLink(t *testing.T) {
 		cases[!c.needsLocalData()] = append(cases[!c.needsLocalData()], c)
 	}
 
-	for _, way := range []struct {
+	ways := []struct {
 		name, coding string
 		withMirror   bool
 	}{
-		{"gzip through a mirror", "gzip", true},
 		{"plain through a mirror", "", true},
 		{"gzip from local data", "gzip", false},
+		{"gzip through a mirror", "gzip", true},
 		{"plain from local data", "", false},
-	} {
+	}
+
+	// The first two ways have each endpoint and each coding.
+	for _, way := range testlength.Choose(ways[:2], ways) {
 		t.Run(way.name, func(t *testing.T) {
 			c := startLinkedEdges(t, bin, origin, way.withMirror)
 			round := func(name string, used int) {

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"mirrornet/pkg/internal/testlength"
 )
 
 var longMB = flag.Int64("long-mb", 40, "size of the file in the tests of long bodies, in MiB; at least 40")
@@ -125,7 +127,10 @@ func afterKill(t *testing.T, site *downloadSite, servers []*fileServer, path, ke
 	}
 }
 
-func TestLongBodyInTwoRegions(t *testing.T) { eachKind(t, inTwoRegions, archive, gzipText) }
+// The usual run leaves gzip to TestLongBodyInAMirror, which has the same clients, and to TestLongBodyAfterDamage.
+func TestLongBodyInTwoRegions(t *testing.T) {
+	eachKind(t, inTwoRegions, testlength.Choose([]fileKind{archive}, []fileKind{archive, gzipText})...)
+}
 
 func inTwoRegions(t *testing.T, bin string, site *downloadSite) {
 	path := site.kind.path()

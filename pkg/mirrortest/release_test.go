@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/mirrortest/internal/editedsample"
 )
 
@@ -75,10 +76,14 @@ func TestReleaseSwitch(t *testing.T) {
 	var asked, last, failed atomic.Int64 // last is the time of the last response from the old release
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
+
+	pause := testlength.Choose(20*time.Millisecond, 0) // without it, the workers take all cores
 	var wg sync.WaitGroup
 	for worker := range 8 {
 		wg.Go(func() {
 			for i := 0; ctx.Err() == nil; i++ {
+				time.Sleep(pause)
+
 				port := []int{europe, second}[(i+worker)%2]
 				method, target, body := http.MethodGet, "/lookup/id/ENSG00000157764", ""
 				switch i % 8 {
@@ -91,7 +96,7 @@ func TestReleaseSwitch(t *testing.T) {
 				case 4: // always a miss
 					target = fmt.Sprintf("/lookup/id/ENSG00000157764?x=%d-%d", worker, i)
 				case 5: // a mix of hits and misses
-					target = fmt.Sprintf("/lookup/id/ENSG00000157764?y=%d", i%200)
+					target = fmt.Sprintf("/lookup/id/ENSG00000157764?y=%d", i%testlength.Choose(40, 200))
 				}
 				r, err := n.Ask(method, port, target, body, "Content-Type", "application/json")
 				asked.Add(1)
@@ -112,7 +117,7 @@ func TestReleaseSwitch(t *testing.T) {
 		})
 	}
 	Within(t, time.Minute, "there is load", func() error {
-		if asked.Load() < 2000 {
+		if asked.Load() < testlength.Choose[int64](400, 2000) {
 			return fmt.Errorf("%d requests", asked.Load())
 		}
 		return nil

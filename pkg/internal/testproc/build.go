@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"sync"
 	"syscall"
 )
 
@@ -22,6 +23,9 @@ func Root() (string, error) {
 	}
 	return "", errors.New("no go.mod above the test's folder")
 }
+
+// built holds each root whose programs this process has brought up to date. Even that check takes Go seconds.
+var built sync.Map
 
 // Build builds edge, origin and demo into the folder bin. Linking them takes seconds, and Go does not cache it. Build
 // therefore copies them from bin/test below root, where Go links them again only if they are out of date.
@@ -42,10 +46,13 @@ func Build(root, bin string) error {
 	}
 
 	ctx := context.Background()
-	_, _, err = Run(ctx, Command{Dir: root, Env: append(os.Environ(), "CGO_ENABLED=0"),
-		Args: []string{"go", "build", "-o", linked, "./cmd/edge", "./cmd/origin", "./pkg/demo"}})
-	if err != nil {
-		return err
+	if _, isBuilt := built.Load(root); !isBuilt {
+		_, _, err = Run(ctx, Command{Dir: root, Env: append(os.Environ(), "CGO_ENABLED=0"),
+			Args: []string{"go", "build", "-o", linked, "./cmd/edge", "./cmd/origin", "./pkg/demo"}})
+		if err != nil {
+			return err
+		}
+		built.Store(root, true)
 	}
 
 	// If this process wrote the copies, a child that it starts meanwhile could keep them busy (go.dev/issue/22315).

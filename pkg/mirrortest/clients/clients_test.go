@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/mirrortest"
 )
 
@@ -152,6 +153,11 @@ func testRecipes(t *testing.T, n *mirrortest.Network, hosts []host) {
 		}
 		for _, h := range hosts {
 			t.Run(r.file+" "+h.name, func(t *testing.T) {
+				startsSlowly := r.command[0] == "java" || r.command[0] == "Rscript"
+				if startsSlowly && h.name == "direct" {
+					testlength.OnlyFull(t, "the recipe also runs through the edge")
+				}
+
 				file := filepath.Join(t.TempDir(), r.file)
 				changed := strings.ReplaceAll(string(text), published, h.address)
 				if err := os.WriteFile(file, []byte(changed), 0o644); err != nil {

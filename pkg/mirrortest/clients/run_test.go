@@ -14,6 +14,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/internal/testproc"
 	"mirrornet/pkg/mirrortest"
 	"mirrornet/pkg/mirrortest/internal/editedsample"
@@ -222,7 +223,7 @@ print(ssl.DER_cert_to_PEM_cert(certificate) + answer.read().decode())`
 func (l *lab) testKilledRegion(t *testing.T) {
 	need(t, "python3", "--version")
 
-	const lookups = 2000
+	lookups := testlength.Choose(400, 2000)
 	half := strings.Repeat("ENSG00000157764\nENSG00000139618\n", lookups/4)
 
 	var said strings.Builder

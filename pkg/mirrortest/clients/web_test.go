@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/mirrortest"
 )
 
@@ -78,6 +79,10 @@ func testBrowser(t *testing.T, n *mirrortest.Network) {
 		"direct": fmt.Sprintf("http://localhost:%d", n.Port(origin)),
 		"edge":   fmt.Sprintf("http://asia.localhost:%d", n.Port(asia)),
 	} {
+		if name == "direct" && !testlength.Full() { // testPreflight checks the origin's own headers
+			continue
+		}
+
 		cmd := exec.Command(browser, "--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
 			"--no-first-run", "--no-proxy-server",
 			"--user-data-dir="+t.TempDir(), "--remote-debugging-port=0", site.URL+"/?"+api)

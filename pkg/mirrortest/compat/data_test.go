@@ -46,9 +46,7 @@ gossip: {listen: "%s"}
 	if err := os.WriteFile(filepath.Join(m.dir, "edge.yaml"), []byte(settings), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if out, err := exec.Command(before.sample, filepath.Join(m.dir, "genome.sqlite")).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	before.sampleFile(t, m.dir)
 	return m
 }
 
@@ -108,6 +106,12 @@ func (m *machine) start(url, program string, args ...string) (stop func()) {
 
 func (m *machine) startOrigin(v version) (stop func()) {
 	return m.start("http://"+m.origin+"/info/ping", v.origin, "serve", "--listen", m.origin, "--db", "genome.sqlite")
+}
+
+// startSample starts a released origin with its sample genome at an address.
+func (m *machine) startSample(v version, address string) (stop func()) {
+	genome := v.sampleFile(m.t, m.t.TempDir())
+	return m.start("http://"+address+"/info/ping", v.origin, "serve", "--listen", address, "--db", genome)
 }
 
 func (m *machine) startEdge(v version) (stop func()) {

@@ -63,7 +63,7 @@ func compareDiskTier(t *testing.T, before, now version) {
 			"--cache-disk=cache", "--cache-disk-size=64MiB")
 	}
 
-	stopOrigin := m.start("http://"+m.origin+"/info/ping", before.origin, "serve", "--listen", m.origin)
+	stopOrigin := m.startSample(before, m.origin)
 	stopEdge := serve(before)
 	want := m.bodies(m.edge, sharedTargets)
 	m.wantHits(want)

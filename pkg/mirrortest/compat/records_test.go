@@ -42,9 +42,7 @@ func compareSharedMemcached(t *testing.T, before, now version) {
 	}
 
 	server := &machine{t: t, dir: t.TempDir()}
-	startOrigin := func() (stop func()) {
-		return server.start("http://"+origin+"/info/ping", before.origin, "serve", "--listen", origin)
-	}
+	startOrigin := func() (stop func()) { return server.startSample(before, origin) }
 	stopOrigin := startOrigin()
 
 	// A version without gzip meets more unreadable records than would open its breaker.

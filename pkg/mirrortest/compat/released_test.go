@@ -14,6 +14,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"mirrornet/pkg/internal/testproc"
 )
 
 // releaseLine matches a version and its commit in releases.txt.
@@ -77,7 +79,7 @@ func released(commit string) (version, error) {
 	if err := os.WriteFile(filepath.Join(sample, "main.go"), []byte(writeSample), 0o644); err != nil {
 		return v, err
 	}
-	if err := build(work, filepath.Join(work, "bin"), "./cmd/sample"); err != nil {
+	if err := build(work, filepath.Join(work, "bin")); err != nil {
 		return v, err
 	}
 	if err := os.Rename(work, home); err != nil && !errors.Is(err, fs.ErrExist) {
@@ -104,6 +106,31 @@ func main() {
 	}
 }
 `
+
+// samples holds a function for each release that returns its sample genome. Making one takes about a second.
+var samples sync.Map
+
+// sampleFile copies the sample genome of the released version v into a folder, and returns the path.
+func (v version) sampleFile(t *testing.T, dir string) string {
+	t.Helper()
+	file := filepath.Join(dir, "genome.sqlite")
+
+	generate, _ := samples.LoadOrStore(v.commit, sync.OnceValues(func() ([]byte, error) {
+		if out, err := exec.Command(v.sample, file).CombinedOutput(); err != nil {
+			return nil, fmt.Errorf("the sample genome of %s: %w: %s", v.commit, err, out)
+		}
+		return os.ReadFile(file)
+	}))
+
+	content, err := generate.(func() ([]byte, error))()
+	if err == nil {
+		err = os.WriteFile(file, content, 0o644)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return file
+}
 
 // findCommit returns an error if the clone lacks a released commit.
 func findCommit(commit string) error {
@@ -138,10 +165,10 @@ func unpack(commit, folder string) error {
 	return archive.Wait()
 }
 
-// build compiles edge, origin and further commands of a source tree.
-func build(source, bin string, further ...string) error {
-	args := []string{"build", "-trimpath", "-o", bin + string(filepath.Separator), "./cmd/edge", "./cmd/origin"}
-	c := exec.Command("go", append(args, further...)...)
+// build compiles edge, origin and sample of a released source tree.
+func build(source, bin string) error {
+	c := exec.Command("go", "build", "-trimpath", "-o", bin+string(filepath.Separator),
+		"./cmd/edge", "./cmd/origin", "./cmd/sample")
 	c.Dir = source
 	c.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := c.CombinedOutput(); err != nil {
@@ -170,7 +197,7 @@ var current = sync.OnceValues(func() (version, error) {
 	}
 	programs = bin
 	v := version{source: repository(), edge: filepath.Join(bin, "edge"), origin: filepath.Join(bin, "origin")}
-	return v, build(v.source, bin)
+	return v, testproc.Build(v.source, bin)
 })
 
 func TestMain(m *testing.M) {

@@ -117,7 +117,7 @@ func compareMembers(t *testing.T, before, now version) {
 		useast.put(name, string(key))
 	}
 
-	europe.start("http://"+origin+"/info/ping", before.origin, "serve", "--listen", origin)
+	europe.startSample(before, origin)
 	europe.stop, asia.stop, useast.stop = europe.startEdge(before), asia.startEdge(now), useast.startEdge(before)
 	wantMembers(t, all)
 
@@ -155,7 +155,7 @@ func startMembers(t *testing.T, v version) []*member {
 	origin := freeAddress(t)
 	all := newMembers(t, origin, "europe-1", "asia-1", "useast-1")
 
-	all[0].start("http://"+origin+"/info/ping", v.origin, "serve", "--listen", origin)
+	all[0].startSample(v, origin)
 	for _, m := range all {
 		m.stop = m.startEdge(v)
 	}
