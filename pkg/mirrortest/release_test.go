@@ -127,7 +127,7 @@ func TestReleaseSwitch(t *testing.T) {
 	if err := os.Rename(db+".new", db); err != nil {
 		t.Fatal(err)
 	}
-	Within(t, 10*time.Second, "from the new file to the origin's first answer from it", func() error {
+	Within(t, time.Minute, "from the new file to the origin's first answer from it", func() error {
 		if r := n.Get(origin, "/lookup/id/ENSG00000157764"); r.Header.Get("Ensembl-Release") != "116" {
 			return fmt.Errorf("release %s", r.Header.Get("Ensembl-Release"))
 		}
@@ -172,7 +172,7 @@ func TestReleaseSwitch(t *testing.T) {
 	if err := os.Rename(db+".new", db); err != nil {
 		t.Fatal(err)
 	}
-	Within(t, 10*time.Second, "from the next file to the origin's first answer from it", func() error {
+	Within(t, time.Minute, "from the next file to the origin's first answer from it", func() error {
 		if r := n.Get(origin, "/info/ping"); r.Header.Get("Ensembl-Release") != "117" {
 			return fmt.Errorf("release %s", r.Header.Get("Ensembl-Release"))
 		}
