@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/mirrortest"
 )
 
@@ -22,8 +23,8 @@ func TestShortRun(t *testing.T) {
 	mirrortest.Build(t, mirrortest.Root(t), bin)
 
 	var table strings.Builder
-	o := options{bin: bin, ids: 1000, jobs: 200, sample: 3, errors: 0.1, delay: 20 * time.Millisecond, seed: 1,
-		limit: time.Minute}
+	o := options{bin: bin, ids: testlength.Choose(400, 1000), jobs: testlength.Choose(80, 200), sample: 3,
+		errors: 0.1, delay: 20 * time.Millisecond, seed: 1, limit: time.Minute}
 	if err := run(t.Context(), o, &table); err != nil {
 		t.Errorf("%v\n%s", err, &table)
 	}
