@@ -7,11 +7,15 @@ import (
 
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/performance"
+
+	"mirrornet/pkg/internal/testlength"
 )
 
-// A file of 100,000 variants goes out in small requests, and only a few of its rows become elements.
+// A file of many variants goes out in small requests, and only a few of its rows become elements.
 func testAnnotateLarge(t *testing.T, c *chromium) {
-	const variants, step, perRequest = 100_000, 50, 2000
+	variants := testlength.Choose(10_000, 100_000)
+	const perRequest = 2000
+	step := 5_000_000 / variants
 	const first = 45_500_001
 
 	interval := fmt.Sprintf("22:%d..%d", first, first+variants*step)
@@ -33,7 +37,7 @@ func testAnnotateLarge(t *testing.T, c *chromium) {
 	for request := range variants / perRequest {
 		p.until("the next batch is sent", fmt.Sprintf("bodies.length > %d", request+1))
 	}
-	p.shows("#job", "Annotated 100,000 variants")
+	p.shows("#job", fmt.Sprintf("Annotated %d,000 variants", variants/1000))
 	t.Logf("%s Annotating took %.2f s of CPU", p.text("caption"), p.cpuSeconds())
 
 	for _, control := range []string{"th:nth-child(1) button", "th:nth-child(2) button", "[data-term=missense_variant]"} {

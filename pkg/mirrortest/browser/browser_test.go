@@ -24,10 +24,7 @@ func TestBrowser(t *testing.T) {
 			testLab(t, c)
 		})
 		for _, v := range []view{desk, phone} {
-			for _, s := range []step{{"requests", testRequests}, {"example", testExample},
-				{"stable buttons", testStableButtons}, {"consequences", testConsequences}, {"compare", testCompare},
-				{"graphs", testGraphs},
-				{"search", testSearch}, {"permalink", testPermalink}, {"no script", testNoScript}} {
+			for _, s := range parallelSteps(v) {
 				t.Run(v.name+"/"+s.name, func(t *testing.T) {
 					t.Parallel()
 					s.test(t, c, v)
@@ -68,4 +65,20 @@ func TestBrowser(t *testing.T) {
 type step struct {
 	name string
 	test func(*testing.T, *chromium, view)
+}
+
+// parallelSteps returns the steps for a view that change nothing. At the usual size, each step has one view.
+func parallelSteps(v view) []step {
+	onDesk := []step{{"requests", testRequests}, {"consequences", testConsequences}, {"graphs", testGraphs},
+		{"search", testSearch}, {"no script", testNoScript}}
+	onPhone := []step{{"example", testExample}, {"stable buttons", testStableButtons}, {"compare", testCompare},
+		{"permalink", testPermalink}}
+
+	switch {
+	case repeatsLooks():
+		return append(onDesk, onPhone...)
+	case v == phone:
+		return onPhone
+	}
+	return onDesk
 }

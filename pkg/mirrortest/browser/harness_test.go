@@ -31,9 +31,10 @@ type chromium struct {
 	hosts map[string]bool
 }
 
-// unusedFeatures begins with the two that chromedp disables. The others load parts of the address bar as web pages, in
-// each new window. That doubles the CPU time of opening a profile.
-const unusedFeatures = "Translate,BlinkGenPropertyTrees," +
+// unusedFeatures begins with the two that chromedp disables. The next loads a renderer in advance, which a new profile
+// cannot use. The others load parts of the address bar as web pages, in each new window. That doubles the CPU time of
+// opening a profile.
+const unusedFeatures = "Translate,BlinkGenPropertyTrees,SpareRendererForSitePerProcess," +
 	"WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,InitialWebUI,WebUIReloadButton,PreloadTopChromeWebUI"
 
 // startChromium starts a Chromium that resolves only loopback names.
@@ -230,25 +231,23 @@ func (p *page) visit(address string) {
 	p.do(chromedp.Navigate(address))
 }
 
-// until waits for an expression to be true and returns the elapsed time. An error during navigation counts as
-// false.
-func (p *page) until(what, expression string) time.Duration {
+// until waits for an expression to be true. An error during navigation counts as false. Each try costs CPU time in
+// three processes, so the pauses grow with the wait.
+func (p *page) until(what, expression string) {
 	p.Helper()
 	begin := time.Now()
 	ctx, cancel := p.within()
 	defer cancel()
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
 	for {
 		ok, err := chromedp.Run(ctx, chromedp.Evaluate[bool](`(async () => Boolean(await (`+expression+`)))()`,
 			chromedp.EvalAwaitPromise))
 		if ok {
-			return time.Since(begin)
+			return
 		}
 		if ctx.Err() != nil {
 			p.fatal("%s: not within %s (%v): %s", what, timeout, err, expression)
 		}
-		<-tick.C
+		<-time.After(min(20*time.Millisecond+time.Since(begin)/8, 200*time.Millisecond))
 	}
 }
 

@@ -3,6 +3,7 @@ package browser
 import (
 	"encoding/json"
 	"flag"
+	"hash/crc32"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/chromedp/cdproto/network"
+
+	"mirrornet/pkg/internal/testlength"
 )
 
 // state is a page state and the steps that reach it.
@@ -134,6 +137,9 @@ func breakdown(t *testing.T, c *chromium) {
 
 var everyLook = flag.Bool("looks", false, "check four combinations of theme and width, and each step on a phone too")
 
+// repeatsLooks reports whether a check that has run in one look also runs in a second.
+func repeatsLooks() bool { return *everyLook || testlength.Full() }
+
 // looks lists the widths and themes to check.
 var looks = []view{
 	{name: "light-1280", width: 1280, height: 900},
@@ -156,14 +162,18 @@ func testStates(t *testing.T, c *chromium, list []state) {
 	}
 }
 
-// checkLooks checks the page in each look. axe is the result of axeSource.
+// checkLooks checks the page in the first and the last look, or with -looks in each. axe is the result of axeSource.
+// At the usual size it runs in only one of the two, which the name selects.
 func (p *page) checkLooks(axe, name string) {
 	p.Helper()
 
-	for i, v := range looks {
-		if !*everyLook && i != 0 && i != len(looks)-1 {
-			continue
-		}
+	checked := []view{looks[0], looks[len(looks)-1]}
+	if *everyLook {
+		checked = looks
+	}
+	selected := checked[crc32.ChecksumIEEE([]byte(name))%2]
+
+	for _, v := range checked {
 		p.emulate(v)
 		p.settle()
 
@@ -174,7 +184,8 @@ func (p *page) checkLooks(axe, name string) {
 			p.Errorf("%s, %s: cut off, without a title: %s", name, v.name, strings.Join(cut, "\n"))
 		}
 
-		if axe == "" {
+		needsAxe := v == selected || repeatsLooks()
+		if axe == "" || !needsAxe {
 			continue
 		}
 		for _, violation := range p.axe(axe, "html", 10) {
@@ -233,6 +244,7 @@ func axeSource(t *testing.T) string {
 }
 
 // axe returns the accessibility violations in an element. It fails the test if fewer than minPassed rules pass.
+// resultTypes saves axe from describing each element that passes.
 func (p *page) axe(source, selector string, minPassed int) []string {
 	p.Helper()
 	if !eval[bool](p, `'axe' in window`) {
@@ -243,7 +255,9 @@ func (p *page) axe(source, selector string, minPassed int) []string {
 		Violations []string
 	}
 	text := eval[string](p, `axe.run(`+quote(selector)+`,
-		{preload: false, runOnly: {type: 'tag', values: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice']}}).then((r) => JSON.stringify({
+		{preload: false, resultTypes: ['violations'],
+		runOnly: {type: 'tag', values: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice']}})
+		.then((r) => JSON.stringify({
 		held: r.passes.length, violations: r.violations.map((v) => v.id + ': ' + v.help + ': ' + v.nodes.slice(0, 3)
 			.map((n) => n.target.join(' ') + ' ' + n.html.slice(0, 160) + ' ' + (n.any[0] ?? n.all[0] ?? n.none[0])?.message).join(' | '))}))`)
 	if err := json.Unmarshal([]byte(text), &found); err != nil || found.Held < minPassed {
