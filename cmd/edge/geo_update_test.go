@@ -115,6 +115,10 @@ func TestGeoUpdate(t *testing.T) {
 }
 
 func TestGeoUpdateWithARealDatabase(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: reads a whole database several times")
+	}
+
 	data, err := os.ReadFile(sharedGeo(t, "geo-whois-asn-country.mmdb"))
 	if err != nil {
 		t.Fatal(err)

@@ -25,7 +25,7 @@ import (
 	"mirrornet/cmd/edge/internal/node"
 )
 
-// TestMemoryOfManyLongResponses has 500 clients fetch different 10 MB responses at once. The edge must stay below the
+// TestMemoryOfManyLongResponses has 500 clients fetch different long responses at once. The edge must stay below the
 // memory limit in docs/deploy.md, and no request may fail. The latency of small responses depends on the machine, so
 // it is only logged.
 func TestMemoryOfManyLongResponses(t *testing.T) {
@@ -38,7 +38,17 @@ func TestMemoryOfManyLongResponses(t *testing.T) {
 	if _, err := os.Stat("/proc/self/status"); err != nil {
 		t.Skip("the peak of a process's memory is read from /proc: ", err)
 	}
-	const clients, length = 500, 10_000_000
+
+	// Either variable would turn off the edge's own limit.
+	t.Setenv("GOGC", "")
+	t.Setenv("GOMEMLIMIT", "")
+
+	const clients = 500
+	length := 3_000_000 // all responses together are seven times the limit
+	if fullSize() {
+		length = 10_000_000
+	}
+
 	long := make([]byte, length)
 	random := rand.New(rand.NewPCG(1, 2))
 	for i := range long {
@@ -56,6 +66,10 @@ func TestMemoryOfManyLongResponses(t *testing.T) {
 		{"without Content-Length", 64, false, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if c.memory > 64 && !fullSize() {
+				t.Skip("runs with MIRRORNET_FULL=1: the other cases have a tighter limit")
+			}
+
 			origin := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				w.Header().Set("Cache-Control", "public, max-age=3600")
 				if strings.HasPrefix(r.URL.Path, "/small/") {

@@ -18,7 +18,14 @@ import (
 	"github.com/miekg/dns"
 )
 
-var restartCount = flag.Int("restarts", 2, "number of restarts in TestRestartUnderLoad")
+var restartCount = flag.Int("restarts", defaultRestarts(), "number of restarts in TestRestartUnderLoad")
+
+func defaultRestarts() int {
+	if fullSize() {
+		return 2
+	}
+	return 1
+}
 
 // A region's only node restarts under 1,000 HTTP requests a second. No TCP client sends a request twice.
 func TestRestartUnderLoad(t *testing.T) {

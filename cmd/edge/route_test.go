@@ -246,13 +246,22 @@ func bruteFiles(t *testing.T, dir string) {
 // raced is true if the race detector is on.
 var raced bool
 
-// With a real country database, edge route agrees with the reference router on a million random addresses.
+// fullSize reports whether tests run at their full size, as with "make test-all FULL=1".
+func fullSize() bool { return os.Getenv("MIRRORNET_FULL") == "1" }
+
+// With a real country database, edge route agrees with the reference router on random addresses. The full size is a
+// million.
 func TestRouteMillion(t *testing.T) {
 	database, points := sharedGeo(t, "geo-whois-asn-country.mmdb"), sharedGeo(t, "country_points.csv")
-	n := 1_000_000
-	if testing.Short() || raced {
+
+	n := 200_000
+	switch {
+	case testing.Short() || raced:
 		n = 30_000
+	case fullSize():
+		n = 1_000_000
 	}
+
 	dir := t.TempDir()
 	bruteFiles(t, dir)
 	b := newBrute(t, dir, database, points)

@@ -8,6 +8,10 @@ import (
 )
 
 func TestUnlocatedClientsAreReported(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: sends hundreds of requests to a node")
+	}
+
 	files := map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile}
 	n := newFleet(t).start(t, "europe", files)
 	admin, public := n.config.Admin, n.config.HTTP

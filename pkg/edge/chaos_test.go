@@ -112,6 +112,10 @@ func TestBurstWhileMemcachedFails(t *testing.T) {
 
 // A long body is stored in chunks. If the chunks are lost, it is fetched again.
 func TestLongBodyThroughMemcached(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
+
 	d := storetest.Memcached(t)
 	s := newEdge(t, withMemcached(t, d, false, time.Minute))
 	text := content(10 << 20)

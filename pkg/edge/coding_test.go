@@ -191,6 +191,10 @@ func TestCodingIsKept(t *testing.T) {
 
 // A truncated compressed response is resumed without compression.
 func TestCompressedResponseIsResumed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
+
 	var b strings.Builder
 	for rnd := rand.New(rand.NewPCG(1, 1)); b.Len() < 3*fanout.SmallBody; {
 		fmt.Fprintln(&b, rnd.Uint64())

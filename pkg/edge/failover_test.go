@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/region"
 )
 
@@ -22,10 +23,11 @@ func roundDivisor() int {
 
 // A failed region gets no clients after three seconds, whenever it fails. A restarted region returns quickly.
 func TestFailover(t *testing.T) {
-	rounds := 20 / roundDivisor()
 	if testing.Short() {
-		rounds = 1
+		t.Skip("long: simulates many seconds of a network")
 	}
+
+	rounds := testlength.Choose(1, 20/roundDivisor())
 
 	for _, rtt := range []time.Duration{10 * time.Millisecond, 300 * time.Millisecond} {
 		for _, how := range []string{"killed", "swallowed"} {
@@ -83,6 +85,10 @@ func TestFailover(t *testing.T) {
 
 // Nodes learn of a dead member at different times. A node that knows must not count as a vote for it.
 func TestDeadByGossipIsNotServing(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: simulates many seconds of a network")
+	}
+
 	for _, state := range []string{"dead", "left"} {
 		synctest.Test(t, func(t *testing.T) {
 			o := newSimNetwork(t, 100*time.Millisecond, roundTripTimes...)

@@ -45,6 +45,10 @@ var balancerHeaders = map[string]string{
 
 // Clients of two regions take turns on one connection.
 func TestLaneServesBalancers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: sends many requests")
+	}
+
 	for name, lines := range balancerHeaders {
 		t.Run(name, func(t *testing.T) {
 			c := newLaneEdge(t).client("127.0.0.1")
@@ -219,6 +223,10 @@ func bothSchemes(t testing.TB) func(*edge.Config) {
 
 // On shared HTTP/1.1 connections, each client gets its own route and scheme. Only 127.0.0.1 is trusted.
 func TestLaneRoutesEachClientOfAConnection(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: sends many requests")
+	}
+
 	now := time.Now()
 	l := newLaneEdge(t, bothSchemes(t), func(c *edge.Config) {
 		c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}

@@ -20,6 +20,10 @@ func withClientLimits(limits edge.Limits) func(*edge.Config) {
 
 // One client keeps 200 requests open at an origin with four workers. Another client must not queue behind them.
 func TestClientsTakeTurns(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: sends many requests")
+	}
+
 	const service = 40 * time.Millisecond
 
 	tests := []struct {

@@ -20,6 +20,10 @@ import (
 
 // Ten results are longer than a list between edges, and than a response that is joined in memory.
 func TestLongBatchIsJoinedFromTheStore(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
+
 	result := strings.Repeat("ACGT", 300<<10)
 
 	for _, nodes := range [][]string{{"europe-1:a", "europe-2:a"}, {"oceania-1:a", "asia-1:a"}} {
@@ -61,10 +65,14 @@ func TestLongBatchIsJoinedFromTheStore(t *testing.T) {
 					content, _ = gzip.NewReader(w.Body)
 				}
 
+				// Decoding megabytes of JSON is slow, so a star replaces each intact result.
+				text, err := io.ReadAll(content)
 				var got map[string]string
-				err := json.NewDecoder(content).Decode(&got)
+				if err == nil {
+					err = json.Unmarshal([]byte(strings.ReplaceAll(string(text), result, "*")), &got)
+				}
 
-				isWrong := func(id string) bool { return got[id] != id+result }
+				isWrong := func(id string) bool { return got[id] != id+"*" }
 				if err != nil || slices.ContainsFunc(ids, isWrong) || w.Header().Get("Content-Encoding") != coding {
 					t.Errorf("%v at %s of %v: status %d, %d results, header %v, %v", ids, node, nodes, w.Code, len(got),
 						w.Header(), err)

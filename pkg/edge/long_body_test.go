@@ -32,6 +32,10 @@ func (c getCounter) Get(ctx context.Context, key string) (*store.Response, store
 
 // A long body is fetched once, streamed to early and late clients, and then stored.
 func TestLongBodyIsSharedWhileItArrives(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
+
 	for name, declared := range map[string]bool{"length known": true, "length unknown": false} {
 		t.Run(name, func(t *testing.T) {
 			s := newEdge(t)
@@ -95,6 +99,10 @@ func TestLongBodyIsSharedWhileItArrives(t *testing.T) {
 
 // All readers share one copy of a body. Of a body that is too long to store, only a window stays in memory.
 func TestOneCopyInMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
+
 	for name, tc := range map[string]struct {
 		size     int
 		declared bool
@@ -105,9 +113,6 @@ func TestOneCopyInMemory(t *testing.T) {
 		"too long":           {40 << 20, false, 8 << 20},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && name != "kept, not declared" {
-				t.Skip("long: transfers large responses")
-			}
 			var looked, joined atomic.Int64
 			s := newEdge(t, func(c *edge.Config) { c.Store = getCounter{c.Store, &looked} })
 			piece := content(1 << 20)

@@ -31,6 +31,10 @@ func TestChangeUnderAnotherHostnameKeepsARunningDownloadFromTheDisk(t *testing.T
 }
 
 func TestPurgeAppliesToALongBody(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
+
 	for name, tc := range map[string]struct {
 		request          purge.Request
 		running          bool
@@ -64,6 +68,10 @@ func TestPurgeAppliesToALongBody(t *testing.T) {
 }
 
 func TestLongBodyOfOneClientIsNotGivenToAnother(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
+
 	for name, tc := range map[string]struct{ request, response []string }{
 		"private":       {nil, []string{"Cache-Control", "private, max-age=60"}},
 		"Vary":          {[]string{"X-Team", "a"}, []string{"Vary", "X-Team"}},
@@ -126,6 +134,10 @@ func TestLongBodyThatChangesBeforeItIsResumedIsAborted(t *testing.T) {
 }
 
 func TestRunningDownloadsStayWithinTheTier(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
+
 	const limit = 48 << 20 // for two of the bodies
 	s, rest := newFileSetup(t, limit), make(chan struct{})
 	s.offer("max-age=60", true, s.sendMost(rest))

@@ -197,6 +197,10 @@ func TestLongBodyIsStoredOnDisk(t *testing.T) {
 }
 
 func TestLongBodyBeyondALimitIsStreamed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
+
 	for name, tc := range map[string]struct{ disk, maxObject int64 }{
 		"half of the tier": {34 << 20, 0},
 		"max_object":       {64 << 20, 17 << 20},
@@ -216,6 +220,10 @@ func TestLongBodyBeyondALimitIsStreamed(t *testing.T) {
 }
 
 func TestSlowClientHoldsUpNobodyOnceTheFileIsFull(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
+
 	s, rest := newFileSetup(t, 36<<20), make(chan struct{})
 	s.text = content(40 << 20)
 	s.offer("max-age=60", false, func(w http.ResponseWriter) {

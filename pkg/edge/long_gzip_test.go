@@ -60,6 +60,10 @@ func (s *fileSetup) offerGzip(contentType, content string, coded []byte) {
 
 // Each client gets the bytes that the origin would have given it, from one fetch.
 func TestGzipTravelsAndRestsAsItWasMade(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
+
 	long, longGzip := longTable()
 	medium, short := long[:3<<20], long[:5000]
 	withCatalogue := func(*edge.Config) {}
@@ -144,6 +148,10 @@ func TestDamagedGzipIsNeverStoredOrServedAsComplete(t *testing.T) {
 }
 
 func TestGzipThatEndsEarlyIsCompletedByARange(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
+
 	content, coded := longTable()
 
 	for _, sent := range []int{len(coded) / 2, len(coded) - 8} {

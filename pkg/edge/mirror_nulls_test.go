@@ -24,6 +24,10 @@ func (n *mirrorNetwork) batch(ids, want string, fields ...string) {
 }
 
 func TestNullHidesNoStoredAnswer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: simulates many seconds of a network")
+	}
+
 	kinds := map[string]mirrorKind{"current": currentMirror, "older": olderMirror, "offline": offlineMirror}
 
 	for name, kind := range kinds {

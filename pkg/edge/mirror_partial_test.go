@@ -12,6 +12,10 @@ import (
 // An origin whose upstream server is down answers from its local data. An edge's complete copy is better, and the
 // partial answer is never stored.
 func TestPartialAnswerIsOnlyALastResort(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: simulates many seconds of a network")
+	}
+
 	kinds := map[string]mirrorKind{"online": {upstream: currentMirror.upstream, source: "local"}, "offline": localData}
 
 	for name, kind := range kinds {

@@ -15,6 +15,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/mirrortest/standin"
 	"mirrornet/pkg/upstream"
 )
@@ -114,6 +115,10 @@ func TestFullQueueOfAMirror(t *testing.T) {
 
 // Without a key the mirror sees one client, so the edge's turns must protect a modest client from a flood.
 func TestClientsTakeTurnsBeforeAMirror(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: sends many requests")
+	}
+
 	for _, jobs := range []int{60, 200} {
 		beforeMirror(t, standin.Config{}, false, func(t *testing.T, s *setup) {
 			var keys atomic.Int64
@@ -151,10 +156,11 @@ func TestClientsTakeTurnsBeforeAMirror(t *testing.T) {
 // The edge must not hold back the requests that a mirror would combine.
 func TestEdgeLetsAMirrorCombine(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long: sends 4,000 requests")
+		t.Skip("long: sends thousands of requests")
 	}
 
-	const jobs, each = 200, 20
+	const jobs = 200
+	each := testlength.Choose(8, 20)
 
 	server := standin.Config{ElementDelay: time.Millisecond, ServerErrors: 0.02}
 	beforeMirror(t, server, true, func(t *testing.T, s *setup) {
@@ -172,7 +178,7 @@ func TestEdgeLetsAMirrorCombine(t *testing.T) {
 		}
 		clients.Wait()
 
-		rate := jobs * each / time.Since(began).Seconds()
+		rate := float64(jobs*each) / time.Since(began).Seconds()
 		t.Logf("%.0f IDs a second", rate)
 		if rate < 30*15 {
 			t.Error("want 30 times the server's limit")

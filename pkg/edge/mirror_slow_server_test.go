@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/mirrortest/standin"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/upstream"
@@ -107,10 +108,11 @@ func TestLongBatchThroughAMirror(t *testing.T) {
 // Scripts retry only after 429.
 func TestJobsFinishThroughASlowMirror(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long: sends 3,000 requests")
+		t.Skip("long: sends many requests")
 	}
 
-	const jobs, each = 200, 2
+	const jobs = 200
+	each := testlength.Choose(1, 2)
 
 	for _, addresses := range []int{1, jobs} {
 		withSlowServer(t, func(t *testing.T, rig *slowServerRig) {

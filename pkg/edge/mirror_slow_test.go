@@ -186,6 +186,10 @@ func TestExpiredAnswersDoNotWaitForAMirror(t *testing.T) {
 
 // An expired answer stands in for a mirror that fails, not for a parent that fails while the mirror works.
 func TestExpiredElementsWaitForTheSourceAfterAFailedOne(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: simulates many seconds of a network")
+	}
+
 	unavailable := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(503) })
 
 	for name, failure := range map[string]http.HandlerFunc{"dead": nil, "overloaded": unavailable} {

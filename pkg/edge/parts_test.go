@@ -201,6 +201,10 @@ func TestPartsNeedAStrongValidator(t *testing.T) {
 }
 
 func TestPartsOfTwoVersionsAreNeverJoined(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
+
 	old, changed := versions()[0], versions()[1]
 
 	for name, tag := range map[string]string{"another tag": `"2"`, "only another length": `"1"`} {
@@ -213,6 +217,9 @@ func TestPartsOfTwoVersionsAreNeverJoined(t *testing.T) {
 		s.publish(shorter, "Etag", tag)
 		s.wantRange(shorter, 0, 2*parts.Size)
 
+		// A download would share a part that is still arriving, and would not ask the site before it begins.
+		s.awaitStores(2 + 4)
+
 		// So does a download, which its client would resume after an error.
 		s.publish(changed, "Etag", `"3"`)
 		if _, body, err := get(t, s.base+longFile); err != nil || !bytes.Equal(body, changed) {
@@ -222,6 +229,7 @@ func TestPartsOfTwoVersionsAreNeverJoined(t *testing.T) {
 		// A range without an end has begun by then.
 		s = newDownloadSite(t, 64<<20)
 		s.wantRange(old, 0, 10)
+		s.awaitStores(2)
 		s.publish(shorter, "Etag", tag)
 
 		_, body, err := get(t, s.base+longFile, "Range", "bytes=0-")
@@ -349,6 +357,10 @@ func TestStoredStartOfAFileCostsHtslibNoRequest(t *testing.T) {
 }
 
 func TestDownloadThatIsLeftKeepsItsParts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
+
 	const sent = 3 * parts.Size
 	file := versions()[0]
 
@@ -407,6 +419,10 @@ func (w *stallingWriter) Write(p []byte) (int, error) {
 }
 
 func TestFileOfRangesServesAWholeDownload(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
+
 	s, file := newDownloadSite(t, 64<<20), versions()[0]
 	s.wantRange(file, 0, len(file)-1)
 	s.awaitStores(uint64(len(file)/parts.Size + 2))

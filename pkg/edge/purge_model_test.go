@@ -15,15 +15,18 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/purge"
 )
 
-var purgeSteps = flag.Int("purge-steps", 3000, "steps of TestNoResponseOutlivesItsPurge")
+var (
+	stepsPerSeed = testlength.Choose(400, 1000)
+	purgeSteps   = flag.Int("purge-steps", 3*stepsPerSeed, "steps of TestNoResponseOutlivesItsPurge")
+)
 
 const (
 	modelKeys     = 8
 	modelLifetime = 100_000 // in seconds; only a purge makes a response stale
-	stepsPerSeed  = 1000
 )
 
 // floors has the oldest version of each key that a node may serve at all, and as fresh.

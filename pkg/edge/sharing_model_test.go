@@ -14,14 +14,16 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
 )
 
 var (
-	sharingRounds = flag.Int("sharing.rounds", 400, "how many histories TestNoUserGetsAnothersPage tries")
-	sharingSeed   = flag.Uint64("sharing.seed", 0, "the first of their seeds; 0: 1")
+	sharingRounds = flag.Int("sharing.rounds", testlength.Choose(100, 400),
+		"how many histories TestNoUserGetsAnothersPage tries")
+	sharingSeed = flag.Uint64("sharing.seed", 0, "the first of their seeds; 0: 1")
 )
 
 // user is a client and the header that identifies it.
@@ -240,7 +242,7 @@ func TestNoUserGetsAnothersPage(t *testing.T) {
 			shared := 0
 			rounds := *sharingRounds / 4
 			if testing.Short() {
-				rounds /= 4
+				rounds = min(rounds, 10)
 			}
 			for round := range rounds {
 				shared += f.history(t, max(*sharingSeed, 1)+uint64(round*4+i))

@@ -29,6 +29,10 @@ func (n *lineNetwork) missEverywhere() string {
 }
 
 func TestShieldChoice(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: sends many requests")
+	}
+
 	for name, c := range map[string]struct {
 		origins []int
 		change  func(*edge.Config)

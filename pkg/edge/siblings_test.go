@@ -15,12 +15,14 @@ import (
 	"testing"
 	"time"
 
+	"encoding/json"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/health"
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/internal/teststall"
 	"mirrornet/pkg/rendezvous"
 	"mirrornet/pkg/store"
@@ -62,13 +64,28 @@ func (o *testOrigin) maxPerTarget() (n int) {
 	return n
 }
 
-// Concurrent requests for 10,000 keys at two nodes cause one origin request per key.
+// Concurrent requests for many keys at two nodes cause one origin request per key.
 func TestOncePerRegion(t *testing.T) {
 	if testing.Short() {
 		t.Skip("sends thousands of requests")
 	}
-	keys := 10_000 / roundDivisor()
-	f := newFleet(t, testMap(t), []string{"asia-1", "asia-2"})
+	teststall.Repeat(t, testOncePerRegion) // a node does not wait long for a sibling that stands still
+}
+
+func testOncePerRegion(t testing.TB) {
+	keys := testlength.Choose(300, 10_000/roundDivisor())
+
+	lasting := testCatalogue()
+	lasting.Endpoints[0].Freshness.MaxAge = 86_400 // no response expires during a slow run
+	text, err := json.Marshal(lasting)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	f := newFleet(t, testMap(t), []string{"asia-1", "asia-2"},
+		func(_ string, c *edge.Config) { c.Copies = savedCatalogue(text) })
+	f.origin.catalogue.Store(text)
+
 	var failed, hits atomic.Int64
 	ask := func(order []int) {
 		var wg sync.WaitGroup
@@ -107,6 +124,10 @@ func TestOncePerRegion(t *testing.T) {
 
 // If a sibling dies, requests go to the origin and succeed.
 func TestSiblingDies(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: sends many requests")
+	}
+
 	f := newFleet(t, testMap(t), []string{"asia-1", "asia-2"})
 	var failed, asked atomic.Int64
 	var wg sync.WaitGroup

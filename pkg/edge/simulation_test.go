@@ -241,15 +241,19 @@ func (n *simNode) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // advance advances the time and calls look every 10 ms.
 func (o *simNetwork) advance(d time.Duration, look func(time.Duration)) {
+	if look == nil {
+		time.Sleep(d)
+		synctest.Wait()
+		return
+	}
+
 	start := time.Now()
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
 	for time.Since(start) < d {
 		<-tick.C
 		synctest.Wait()
-		if look != nil {
-			look(time.Since(start))
-		}
+		look(time.Since(start))
 	}
 }
 

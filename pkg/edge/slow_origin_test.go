@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/testlength"
 )
 
 const (
@@ -178,12 +179,17 @@ func TestSlowOriginServes(t *testing.T) {
 		t.Skip("long: runs many networks")
 	}
 
+	delays := []time.Duration{2500 * time.Millisecond, 25 * time.Second}
+	if testlength.Full() {
+		delays = append(delays, 10*time.Second)
+	}
+
 	for name, nodes := range map[string][]string{
 		"one node":           {"europe-1:a"},
 		"sibling and shield": {"europe-1:a", "asia-1:a", "asia-2:a"},
 		"parent":             {"asia-1:a", "oceania-1:a", "oceania-2:a"},
 	} {
-		for _, delay := range []time.Duration{2500 * time.Millisecond, 10 * time.Second, 25 * time.Second} {
+		for _, delay := range delays {
 			for _, first := range []time.Duration{time.Millisecond, delay} {
 				t.Run(fmt.Sprint(name, " ", first, " then ", delay), func(t *testing.T) {
 					synctest.Test(t, func(t *testing.T) {
@@ -200,6 +206,10 @@ func TestSlowOriginServes(t *testing.T) {
 }
 
 func TestSlowOriginInAnotherRegion(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: simulates many seconds of a network")
+	}
+
 	const delay = 25 * time.Second
 
 	for _, nodes := range [][2]string{{"europe-1", "asia"}, {"asia-1", "oceania"}} { // the second has a parent

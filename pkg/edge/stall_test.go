@@ -228,6 +228,10 @@ func withStalls(t *testing.T, name string, s stalling, nodes []string, test func
 var oneNode = []string{"europe-1"}
 
 func TestSilentBodyTakesNoNewReaders(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: simulates many seconds of a network")
+	}
+
 	for _, nodes := range [][]string{oneNode, {"europe-1", "europe-2"}, {"europe-1", "asia-1"}} {
 		for name, s := range map[string]stalling{
 			"length":           {length: 2 << 20, sent: 3 << 19, framing: "length"},
@@ -340,6 +344,10 @@ func TestClientThatHasGotNothingLeavesASilentBody(t *testing.T) {
 }
 
 func TestDrippingBodyIsNotCut(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: simulates many seconds of a network")
+	}
+
 	const length, drops = 2 << 20, 100
 
 	for _, framing := range []string{"length", "chunks", "gzip"} {
@@ -361,6 +369,10 @@ func TestDrippingBodyIsNotCut(t *testing.T) {
 }
 
 func TestSilentStreamIsNotCut(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: simulates many seconds of a network")
+	}
+
 	for _, fields := range [][]string{{"Content-Type", "text/event-stream"}, {"Cache-Control", "no-store"}} {
 		s := stalling{length: 2000, sent: 1000, framing: "chunks", fields: fields, pause: time.Hour}
 

@@ -17,10 +17,12 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/region"
 )
 
-var switchSeeds = flag.Int("switch-seeds", 12, "number of random histories in TestNoOldDataAfterNew")
+var switchSeeds = flag.Int("switch-seeds", testlength.Choose(3, 12),
+	"number of random histories in TestNoOldDataAfterNew")
 
 // Each script has the words ORIGIN=GENERATION, ORIGIN=down, ORIGIN=hung, a duration to wait, kill:NODE, start:NODE,
 // restart:NODE, forget:NODE, freeze:NODE, late:ORIGIN for a delayed catalogue, and NODE/ID?GENERATION or NODE/ID?503
@@ -61,6 +63,10 @@ func TestNodeStartsWhileTheLeaderHangs(t *testing.T) {
 
 // After a freeze, a node serves clients while its sibling's requests still wait behind dead connections.
 func TestNodeFollowsASwitchAfterAFreeze(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: simulates many seconds of a network")
+	}
+
 	for name, wait := range map[string]string{"at once": "0s", "soon": "5s", "late": "15s"} {
 		for _, next := range []string{"1", "2"} {
 			script := fmt.Sprintf("freeze:asia-2 %s asia-2/x?0 asia-2/x?0 europe-a=%[2]s asia-b=down "+
@@ -73,6 +79,10 @@ func TestNodeFollowsASwitchAfterAFreeze(t *testing.T) {
 
 // During a handover, the old process still answers on its open connections.
 func TestProcessesOfAHandoverSwitchTogether(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: simulates many seconds of a network")
+	}
+
 	for name, script := range map[string]string{
 		"old process first":   "asia-2-old/y?N asia-2/x?N asia-1/x?N",
 		"new process first":   "asia-2/y?N asia-2-old/x?N asia-1/x?N",
@@ -163,6 +173,10 @@ func TestBatchDoesNotMixDataDuringASwitch(t *testing.T) {
 // The leading origin answers misses with new data, while its catalogue is still on the way. It is the nearer origin, so
 // it gets each miss first.
 func TestNewDataWaitsForALateCatalogue(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: simulates many seconds of a network")
+	}
+
 	for name, script := range map[string]string{
 		"release":    "asia-a=2 late:asia-a asia-1/y?0 asia-1/z?0 10s asia-1/x?2 asia-2/w?2",
 		"correction": "asia-a=1 late:asia-a asia-1/y?0 asia-1/z?0 10s asia-1/x?1 asia-2/w?1",

@@ -29,6 +29,10 @@ func postWithoutLength(target string, body io.Reader) *http.Request {
 }
 
 func TestBodyWithoutLengthIsCached(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
+
 	for _, version := range []int{1, 2, 3} {
 		for _, length := range []int{20, 100 << 10, 4 << 20} {
 			s := newEdge(t)

@@ -320,6 +320,10 @@ func (s waitScene) play(t *testing.T, kind stallKind, limit time.Duration) {
 }
 
 func TestEachWaitHasItsLimit(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: simulates many seconds of a network")
+	}
+
 	rows := readWaits(t)
 	if len(rows) != len(waitScenes)+len(otherWaits) {
 		t.Errorf("doc.go has %d rows, want %d", len(rows), len(waitScenes)+len(otherWaits))

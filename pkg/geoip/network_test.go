@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testlength"
 )
 
 func TestNetwork(t *testing.T) {
@@ -65,7 +66,7 @@ func TestNetworkHasOneLocation(t *testing.T) {
 	}
 	for _, all := range []string{"0.0.0.0/0", "2000::/3", "::/0", "::/3", "64:ff9b::/96", "2000::/14", "2001::/23",
 		"2001::/32"} {
-		for range 20_000 {
+		for range testlength.Choose(2000, 20_000) {
 			a := random(netip.MustParsePrefix(all))
 			p := l.Network(a)
 			if !p.Contains(a) {

@@ -13,9 +13,11 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/internal/testlength"
 )
 
-var simNodes = flag.Int("nodes", 30, "nodes of TestSimulation, five in each region")
+var simNodes = flag.Int("nodes", testlength.Choose(15, 30), "nodes of TestSimulation, five in each region")
 
 // simulation is a running network.
 type simulation struct {
@@ -133,7 +135,7 @@ func quantiles(all []time.Duration) string {
 func TestSimulation(t *testing.T) {
 	n := *simNodes
 	if testing.Short() {
-		n = min(n, 20)
+		n = min(n, 10)
 	}
 	synctest.Test(t, func(t *testing.T) {
 		s := &simulation{t: t, net: newSimNet(n + 1), began: time.Now(), heard: map[string][]time.Duration{}}

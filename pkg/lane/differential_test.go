@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"mirrornet/pkg/internal/testlength"
 )
 
 // exchange sends the pieces on one connection, half-closes it and returns all response bytes. reset means that
@@ -125,12 +127,16 @@ func TestDifferential(t *testing.T) {
 func TestEverySplit(t *testing.T) {
 	p := newPair(t)
 	all := streams()
+
+	// Streams begin alike, so each starts at another cut.
+	step := testlength.Choose(5, 1)
+
 	for i, s := range all[:len(all)-len(sharedStreams())] { // TestRandom splits the others
 		if len(s) > 250 || testing.Short() && i%10 != 0 {
 			continue
 		}
 		want, reset := p.plain.exchange(t, s)
-		for cut := 1; cut < len(s); cut++ {
+		for cut := 1 + i%step; cut < len(s); cut += step {
 			p.equal(t, want, reset, s, []int{cut})
 		}
 		every := make([]int, 0, len(s))
@@ -145,7 +151,7 @@ func TestEverySplit(t *testing.T) {
 func TestRandom(t *testing.T) {
 	p := newPair(t)
 	all := slices.DeleteFunc(streams(), func(s string) bool { return len(s) > 1000 })
-	n := 400
+	n := testlength.Choose(120, 400)
 	if testing.Short() {
 		n = 60
 	}

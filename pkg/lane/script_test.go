@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/respond"
 )
 
@@ -180,7 +181,7 @@ func (p scriptedPair) compareScript(t testing.TB, variant byte, script []byte) {
 
 func TestScripts(t *testing.T) {
 	p := newScriptedPair(t)
-	n := 600
+	n := testlength.Choose(200, 600)
 	if testing.Short() {
 		n = 150
 	}

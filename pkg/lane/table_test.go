@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"mirrornet/pkg/internal/testlength"
 )
 
 func alias(key string, body int) *Alias {
@@ -237,7 +239,7 @@ func TestEvictionDuringWrite(t *testing.T) {
 			runtime.Gosched()
 		}
 	})
-	for i := 0; i < 200 || s.table.Evictions() == 0; i++ {
+	for i := 0; i < testlength.Choose(50, 200) || s.table.Evictions() == 0; i++ {
 		c := s.dial(t)
 		c.send(strings.Repeat(get("/size/16000"), 5))
 		for range 5 {

@@ -78,6 +78,10 @@ func expectPrompt(t *testing.T, h http.Handler, from string, length int) {
 }
 
 func TestUnfinishedUploadsDelayNobody(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: sends large bodies")
+	}
+
 	for name, h := range budgetHandlers(t, 10, atOnce) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

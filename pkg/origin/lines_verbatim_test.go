@@ -77,6 +77,10 @@ func TestOneLongResultAtATime(t *testing.T) {
 }
 
 func TestVerbatimLines(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: sends large bodies")
+	}
+
 	// Busy cores take seconds to read the longest bodies, whose errors must still set the status.
 	usual := headAfter
 	headAfter = time.Hour

@@ -59,6 +59,10 @@ func slowProxy(t testing.TB, socket string, piece int, pause time.Duration) stri
 
 // All items of a record share one deadline. Missing it does not mark the server as down.
 func TestOneDeadlineForAllItems(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: writes much to memcached")
+	}
+
 	teststall.Repeat(t, testOneDeadlineForAllItems)
 }
 

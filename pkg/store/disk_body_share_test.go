@@ -124,6 +124,10 @@ func TestLongerBodyGoesOnlyForAStoredOne(t *testing.T) {
 }
 
 func TestOneClientLeavesRoomForOtherDownloads(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: fills a disk tier")
+	}
+
 	for name, stated := range map[string]bool{"stated lengths": true, "unknown lengths": false} {
 		t.Run(name, func(t *testing.T) {
 			d, _ := fullDisk(t, 48)

@@ -110,6 +110,10 @@ func TestLongBodyLivesAndDiesWithItsRecord(t *testing.T) {
 }
 
 func TestLongBodiesLeaveHalfOfTheTier(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: fills a disk tier")
+	}
+
 	const limit = 32 << 20
 	dir, content := t.TempDir(), noise(2, 6<<20)
 	d := diskOn(t, store.DiskConfig{Dir: dir, Bytes: limit, Synchronous: true})

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
 )
@@ -42,7 +43,7 @@ func TestDiskSurvivesKills(t *testing.T) {
 		return
 	}
 
-	kills := 100
+	kills := testlength.Choose(20, 100)
 	if testing.Short() {
 		kills = 5
 	}

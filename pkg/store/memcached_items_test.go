@@ -12,6 +12,7 @@ import (
 
 	"github.com/bradfitz/gomemcache/memcache"
 
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
 )
@@ -187,7 +188,7 @@ func TestEvictionUnderPressure(t *testing.T) {
 		all = append(all, storetest.Sample(fmt.Sprint(i), 2_500_000+i))
 	}
 	there, gone := 0, 0
-	for range 3 {
+	for range testlength.Choose(1, 3) {
 		for i, r := range all {
 			m.Put(t.Context(), r, time.Hour)
 			for _, r := range all[:i+1] {

@@ -100,6 +100,10 @@ func TestBatchesTakeFewRoundTrips(t *testing.T) {
 }
 
 func TestLastWriteOfAKeyWins(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: writes much to memcached")
+	}
+
 	m := patientOn(t, storetest.Memcached(t), storetest.Memcached(t))
 	m.QueueWrites()
 	stop := run(t, m)
@@ -154,6 +158,10 @@ func TestRefusedWriteSparesItsNeighbours(t *testing.T) {
 }
 
 func TestStalledServerCostsOnlyItsOwnWrites(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: writes much to memcached")
+	}
+
 	stalled, healthy := storetest.Memcached(t), storetest.Memcached(t)
 	m := patientOn(t, stalled, healthy)
 	keysOf := func(d *storetest.Daemon, n int) []string {

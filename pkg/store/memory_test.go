@@ -16,6 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
 )
@@ -65,10 +66,13 @@ func residentNow() int64 {
 
 // Stats matches the heap for new and replaced records of every size.
 func TestMemoryStatsMatchHeap(t *testing.T) {
+	scale := testlength.Choose(1, 4)
+
 	for _, tc := range []struct {
 		entries, size, times int
 	}{
-		{50_000, 1000, 1}, {30_000, 0, 1}, {15_000, 300, 2}, {5_000, 5000, 1}, {500, 100_000, 2}, {20, 3_000_000, 1},
+		{12_500 * scale, 1000, 1}, {30_000, 0, 1}, {15_000, 300, 2},
+		{1250 * scale, 5000, 1}, {125 * scale, 100_000, 2}, {5 * scale, 3_000_000, 1},
 	} {
 		t.Run(fmt.Sprintf("%d of %d", tc.entries, tc.size), func(t *testing.T) {
 			if testing.Short() && tc.entries != 15_000 {

@@ -73,6 +73,10 @@ func TestBatchThatIsStoredWholeIsNotSentAgain(t *testing.T) {
 }
 
 func TestLongBatchIsJoinedFromTheStore(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
+
 	result := `{"found":"` + strings.Repeat("x", elements.MaxBytes/3) + `"}`
 	long := func(r standin.Request) *standin.Fault {
 		if len(r.IDs) == 0 {

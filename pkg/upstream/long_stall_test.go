@@ -84,6 +84,10 @@ func (m *mirrored) download(want string) (state func() string) {
 }
 
 func TestSilentLongAnswerIsReplaced(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
+
 	text := `{"seq":"` + strings.Repeat("x", store.MaxBody+1<<20) + `"}`
 
 	for name, c := range map[string]struct {

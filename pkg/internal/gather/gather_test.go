@@ -68,7 +68,7 @@ func (r *rig) job(ids ...string) *gather.Job {
 }
 
 func (r *rig) result(id string) []byte {
-	return fmt.Appendf(nil, "%q", id+strings.Repeat(".", r.length))
+	return []byte(`"` + id + strings.Repeat(".", r.length) + `"`)
 }
 
 func (r *rig) adopt(p *httpcache.Request, h http.Header, body []byte) *httpcache.Response {

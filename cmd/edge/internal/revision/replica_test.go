@@ -331,7 +331,12 @@ func TestNodesConverge(t *testing.T) {
 		t.Skip("long: saves hundreds of revisions")
 	}
 
-	for seed := range uint64(5) {
+	seeds := uint64(2)
+	if os.Getenv("MIRRORNET_FULL") == "1" {
+		seeds = 5
+	}
+
+	for seed := range seeds {
 		inNetwork(t, 5, func(t *testing.T, w *network) {
 			random := rand.New(rand.NewPCG(seed, 0))
 			for step := range 40 {

@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/logtest"
+	"mirrornet/pkg/internal/testlength"
 )
 
 // reply is a server's response to each poll. The status 0 refuses the connection.
@@ -80,7 +81,7 @@ func TestServerWithoutCatalogue(t *testing.T) {
 				ctx, stop := context.WithCancel(t.Context())
 				defer stop()
 				go keeper.Run(ctx)
-				if testing.Short() && !c.absent { // such a server is polled far more often
+				if !testlength.Full() && !c.absent { // such a server is polled far more often
 					time.Sleep(5 * time.Minute)
 				} else {
 					time.Sleep(time.Hour)

@@ -9,11 +9,13 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"mirrornet/pkg/internal/testlength"
 )
 
 var (
-	historyLength = flag.Int("history-length", 6, "number of events in TestAllHistories")
-	historySeeds  = flag.Int("history-seeds", 2000, "number of histories in TestLongHistories")
+	historyLength = flag.Int("history-length", testlength.Choose(5, 6), "number of events in TestAllHistories")
+	historySeeds  = flag.Int("history-seeds", testlength.Choose(400, 2000), "number of histories in TestLongHistories")
 )
 
 // outageLimit is how long misses may get 503 while a reachable origin has the newest data. That needs a rollback, a
