@@ -219,7 +219,9 @@ func TestDocumentation(t *testing.T) {
 	expectRegion := func(visitor, region string) {
 		t.Helper()
 		route := "bin/edge route " + visitor + " --navigate --admin 127.0.0.1:9081"
-		withPauses(t, time.Minute, route, func() error { return hasLines(shell("README.md", route), "nearest  "+region) })
+		withPauses(t, time.Minute, route, func() error {
+			return hasLines(shell("README.md", route), "nearest  "+region)
+		})
 	}
 
 	expectRegion(tokyo, "useast")
