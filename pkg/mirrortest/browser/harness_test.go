@@ -17,6 +17,7 @@ import (
 	devpage "github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/mirrortest"
 )
 
@@ -40,7 +41,7 @@ const unusedFeatures = "Translate,BlinkGenPropertyTrees,SpareRendererForSitePerP
 // startChromium starts a Chromium that resolves only loopback names.
 func startChromium(t *testing.T) *chromium {
 	t.Helper()
-	program, err := exec.LookPath("chromium")
+	program, err := findChromium()
 	if err != nil {
 		t.Skipf("%v; on Debian: sudo apt-get install chromium", err)
 	}
@@ -56,6 +57,17 @@ func startChromium(t *testing.T) *chromium {
 		t.Fatalf("chromium does not start: %v", err)
 	}
 	return &chromium{ctx: ctx, hosts: map[string]bool{}}
+}
+
+// findChromium prefers Chromium's headless shell at the usual size. It has the same engine without the browser around
+// it, and needs about half the CPU time.
+func findChromium() (string, error) {
+	shell, err := exec.LookPath("chromium-headless-shell")
+	if err == nil && !testlength.Full() {
+		return shell, nil
+	}
+
+	return exec.LookPath("chromium")
 }
 
 // launch starts a Chromium whose pages may contact a network.
