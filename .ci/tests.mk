@@ -81,8 +81,13 @@ RACE_IMPORTS = go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' $
 UNWATCHED = modernc.org/... github.com/klauspost/compress/...
 RACE_TEST = $(LONG_TEST) -race $(foreach packages,$(UNWATCHED),-gcflags '$(packages)=-dwarf=false -race=false -d=checkptr=0')
 
+# The tests of cmd/edge start hundreds of processes. At the usual size, the detector watches those tests that change a
+# running node or use one of its further protocols.
+WATCHED_EDGE_TESTS = Reload|Handover|Restart|Drains|Apply|TestJoin$$|KeyRotates|ACMENetwork|EventStream|HTTP3|ServeDNS
+
 race-edge:
-	@$(TIMED) $(RACE) $(RACE_TEST) $(call suite,race-edge)
+	@$(TIMED) $(RACE) $(RACE_TEST) -run '$(if $(MIRRORNET_FULL),.,$(WATCHED_EDGE_TESTS))' $(call suite,race-edge)
+	@$(TIMED) $(LONG_TEST) -skip 'Memory|$(WATCHED_EDGE_TESTS)' $(call suite,race-edge)
 
 race-packages: # the longest package starts first
 	@$(TIMED) $(RACE) $(RACE_TEST) -cpu 1 ./pkg/edge $$($(RACE_IMPORTS) | grep testing/synctest | cut -d' ' -f1)
@@ -105,7 +110,6 @@ long-world:
 
 long-packages: # with the CPU time that the other steps leave
 	@$(TIMED) GOGC=300 nice -n 19 $(LONG_TEST) $(call suite,plain) ./.ci/lint
-	@$(TIMED) nice -n 19 $(LONG_TEST) -run Million ./cmd/edge # under the race detector it tries fewer cases
 	cd pkg/mirrortest/mysql8 && nice -n 19 go vet . && nice -n 19 go test .
 
 long-memory: # alone, because CPU load and the race detector distort memory use
