@@ -7,12 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"math/big"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
 	"slices"
 	"sort"
+	"strconv"
 	"strings"
 
 	"mirrornet/pkg/apispec"
@@ -175,8 +177,13 @@ func compareJSON(want, have []byte, unordered bool) result {
 	if err != nil {
 		return differs("not JSON: %v", err)
 	}
-	if canonical(w, false, unordered) != canonical(h, false, unordered) {
-		return differs("%s", firstDifference([]byte(canonical(h, false, unordered)), []byte(canonical(w, false, unordered))))
+	if identical(w, h) {
+		return equal
+	}
+
+	wantText, haveText := canonical(w, false, unordered), canonical(h, false, unordered)
+	if wantText != haveText {
+		return differs("%s", firstDifference([]byte(haveText), []byte(wantText)))
 	}
 	return result{verdict: verdictEqual, loose: canonical(w, true, unordered) != canonical(h, true, unordered)}
 }
@@ -191,6 +198,22 @@ func decode(b []byte) (v any, err error) {
 		return nil, errors.New("more than one value")
 	}
 	return v, nil
+}
+
+// identical reports whether two decoded values have the same types, order and spelling. It is much faster than
+// [canonical].
+func identical(a, b any) bool {
+	switch a := a.(type) {
+	case nil, bool, string, json.Number:
+		return a == b
+	case []any:
+		list, ok := b.([]any)
+		return ok && (a == nil) == (list == nil) && slices.EqualFunc(a, list, identical)
+	case map[string]any:
+		fields, ok := b.(map[string]any)
+		return ok && maps.EqualFunc(a, fields, identical)
+	}
+	return false
 }
 
 // canonical returns a string that is equal for equal values. Unless strict is set, a decimal string equals its number.
@@ -235,6 +258,9 @@ var isDecimal = regexp.MustCompile(`^-?[0-9]{1,40}(?:\.[0-9]{1,40})?(?:[eE][-+]?
 
 // decimal returns the canonical spelling of a number.
 func decimal(s string) string {
+	if n, err := strconv.ParseInt(s, 10, 64); err == nil {
+		return strconv.FormatInt(n, 10)
+	}
 	if r, ok := new(big.Rat).SetString(s); ok {
 		return r.RatString()
 	}

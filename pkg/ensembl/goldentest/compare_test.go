@@ -4,7 +4,10 @@ import (
 	"bytes"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
+
+	"mirrornet/pkg/internal/testlength"
 )
 
 // A spoiled response is never equal to its record. A 404 for a 200 is always a difference.
@@ -15,8 +18,13 @@ func TestSpoiledResponses(t *testing.T) {
 		return bytes.Join(parts, []byte(separator))
 	}
 
+	every := testlength.Choose(3, 1)
+	if testing.Short() {
+		every = 20
+	}
+
 	for i, rec := range Records(t) {
-		if testing.Short() && i%20 != 0 {
+		if i%every != 0 {
 			continue
 		}
 
@@ -56,6 +64,37 @@ func TestCorrectionsMaskNothingElse(t *testing.T) {
 		`[{"input":"1 5 . A C","start":5,"warnings":["?"],"warning_codes":["wibble"]}]`: verdictDiffers,
 		`[]`: verdictDiffers,
 	} {
+		if got := verdictOn(rec, http.StatusOK, []byte(body)); got != want {
+			t.Errorf("%s: %s, want %s", body, got, want)
+		}
+	}
+}
+
+// Results and consequences that agree do not hide one that differs, is missing or has moved.
+func TestIdenticalNeighboursHideNothing(t *testing.T) {
+	batch := func(transcripts string) string {
+		var list []string
+		for id := range strings.FieldsSeq(transcripts) {
+			list = append(list, `{"transcript_id":"`+id+`"}`)
+		}
+		return `[{"input":"a"},{"input":"b","transcript_consequences":[` + strings.Join(list, ",") + `]}]`
+	}
+
+	recorded := batch("T1 T2 T3")
+	rec := Record{Method: "GET", Path: "/vep/human/region", Status: http.StatusOK, Text: &recorded,
+		Headers:  map[string]string{"Accept": "application/json"},
+		Response: map[string]string{"content-type": "application/json"}}
+
+	for transcripts, want := range map[string]verdict{
+		"T1 T2 T3":    verdictOnPurpose,
+		"T1 T2 T4":    verdictDiffers,
+		"T1 T3 T2":    verdictDiffers,
+		"T1 T2":       verdictDiffers,
+		"T1 T2 T3 T3": verdictDiffers,
+	} {
+		const warned = `"input":"b","warnings":["REF is A"],"warning_codes":["ref_mismatch"]`
+
+		body := strings.Replace(batch(transcripts), `"input":"b"`, warned, 1)
 		if got := verdictOn(rec, http.StatusOK, []byte(body)); got != want {
 			t.Errorf("%s: %s, want %s", body, got, want)
 		}

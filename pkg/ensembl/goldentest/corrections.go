@@ -2,6 +2,7 @@ package goldentest
 
 import (
 	"encoding/json"
+	"maps"
 	"slices"
 	"strings"
 
@@ -116,15 +117,17 @@ func compareCorrected(rec Record, have []byte) (res result, ok bool) {
 		return result{}, false
 	}
 
-	res, ok = compareMasked(rec, have, corrections)
-	if !ok || !res.held() {
-		return res, ok
+	a := answers{rec: rec, recorded: resultsOf(rec.responseBody()), ours: resultsOf(have)}
+	if a.recorded == nil || a.ours == nil {
+		return result{}, false
 	}
 
-	needed := neededOf(nil, corrections, func(list []correction) bool {
-		res, _ := compareMasked(rec, have, list)
-		return res.held()
-	})
+	res = compareMasked(a, corrections)
+	if !res.held() {
+		return res, true
+	}
+
+	needed := neededOf(nil, corrections, func(list []correction) bool { return compareMasked(a, list).held() })
 	if len(needed) == 0 {
 		return result{}, false // the bodies differ in something that results do not show
 	}
@@ -151,21 +154,88 @@ func neededOf(kept, candidates []correction, suffice func([]correction) bool, la
 	return neededOf(kept, second, suffice, later...)
 }
 
-func compareMasked(rec Record, have []byte, list []correction) (res result, ok bool) {
-	a := &answers{rec: rec, recorded: resultsOf(rec.responseBody()), ours: resultsOf(have)}
-	if a.recorded == nil || a.ours == nil {
-		return result{}, false
-	}
-
+// compareMasked applies corrections to a copy of the results, and compares what remains.
+func compareMasked(a answers, list []correction) result {
+	a.recorded, a.ours = copyResults(a.recorded), copyResults(a.ours)
 	for _, c := range list {
-		c.mask(a)
+		c.mask(&a)
 	}
+	a.dropIdentical()
 
 	// Decoded values can always be encoded.
 	recorded, _ := json.Marshal(a.recorded)
 	ours, _ := json.Marshal(a.ours)
-	rec.Text, rec.Bytes = nil, recorded
-	return compareBody(rec, apispec.JSON, ours), true
+	a.rec.Text, a.rec.Bytes = nil, recorded
+	return compareBody(a.rec, apispec.JSON, ours)
+}
+
+// dropIdentical removes the results and consequences that both sides have at the same place. They cannot change the
+// verdict, and comparing them in full would take most of the time.
+func (a *answers) dropIdentical() {
+	const list = "transcript_consequences"
+
+	a.recorded, a.ours = withoutPairs(a.recorded, a.ours, func(recorded, ours object) bool {
+		return maps.EqualFunc(recorded, ours, identical)
+	})
+
+	pairedInOrder := len(a.recorded) == len(a.ours) && a.rec.Stability != "unordered"
+	if !pairedInOrder {
+		return
+	}
+	for i, recorded := range a.recorded {
+		ours := a.ours[i]
+		if len(recorded.list(list)) > 0 && len(ours.list(list)) > 0 {
+			recorded[list], ours[list] = withoutPairs(recorded.list(list), ours.list(list), identical)
+		}
+	}
+}
+
+// withoutPairs removes from two lists of one length the elements that are the same in both.
+func withoutPairs[T any](a, b []T, same func(T, T) bool) (restOfA, restOfB []T) {
+	if len(a) != len(b) {
+		return a, b
+	}
+
+	restOfA, restOfB = []T{}, []T{}
+	for i := range a {
+		if !same(a[i], b[i]) {
+			restOfA, restOfB = append(restOfA, a[i]), append(restOfB, b[i])
+		}
+	}
+	return restOfA, restOfB
+}
+
+func copyResults(results []object) []object {
+	copies := make([]object, len(results))
+	for i, o := range results {
+		copies[i] = copyFields(o)
+	}
+	return copies
+}
+
+func copyFields(fields map[string]any) map[string]any {
+	copies := maps.Clone(fields)
+	for name, value := range fields {
+		switch value.(type) {
+		case []any, map[string]any:
+			copies[name] = copyValue(value)
+		}
+	}
+	return copies
+}
+
+func copyValue(value any) any {
+	switch value := value.(type) {
+	case map[string]any:
+		return copyFields(value)
+	case []any:
+		copies := slices.Clone(value)
+		for i, element := range value {
+			copies[i] = copyValue(element)
+		}
+		return copies
+	}
+	return value
 }
 
 // resultsOf returns the results in a JSON, JSONP or XML body, or nil if it is no list of objects.

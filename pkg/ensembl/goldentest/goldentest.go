@@ -91,11 +91,11 @@ func Groups(names ...string) func(Record) bool {
 //
 // The subtest MariaDB then requires that every record that matched on SQLite also matches on MariaDB.
 //
-// In short runs Run skips t, because pkg/ensembl/all replays all records.
+// In short runs Run skips t, because pkg/ensembl/all replays a part of each group.
 func Run(t *testing.T, modules []ensembl.Module, filter func(Record) bool) Report {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("short runs replay these records in pkg/ensembl/all")
+		t.Skip("short runs replay some of these records in pkg/ensembl/all")
 	}
 	rep := OnFile(t, modules, filter)
 	t.Run("MariaDB", func(t *testing.T) {
