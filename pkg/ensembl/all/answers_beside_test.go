@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/origin"
 )
 
@@ -126,8 +127,9 @@ func replayBeside(t *testing.T, cfg origin.Config, pattern string) {
 
 	replayed, partial, forwarded := 0, 0, 0
 	for _, file := range answerFiles(t, pattern) {
-		for _, x := range readExchanges(t, file) {
-			if !strings.HasPrefix(x.answer, "200 ") {
+		for i, x := range readExchanges(t, file) {
+			spared := strings.HasPrefix(x.line, ">>") && i%testlength.Choose(4, 1) != 0 // a variation of a request
+			if spared || !strings.HasPrefix(x.answer, "200 ") {
 				continue
 			}
 			replayed++

@@ -19,6 +19,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/origin"
 )
 
@@ -324,10 +325,10 @@ func excerpt(body, shown string, limit int) string {
 	return text.String()
 }
 
-// quickModules returns all modules. In short runs they have no examples, because an origin tries each as it starts.
+// quickModules returns all modules. Only the full size has examples, because an origin tries each as it starts.
 func quickModules() []ensembl.Module {
 	modules := all.Modules()
-	if !testing.Short() {
+	if testlength.Full() && !testing.Short() {
 		return modules
 	}
 

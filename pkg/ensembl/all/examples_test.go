@@ -25,7 +25,12 @@ func TestExamples(t *testing.T) {
 		"test databases":            goldentest.GenomeInFolder,
 		"test databases on MariaDB": goldentest.GenomeOnMariaDB,
 	} {
-		t.Run(name, func(t *testing.T) { testExamples(t, open(t)) })
+		t.Run(name, func(t *testing.T) {
+			if testing.Short() && name != "sample" {
+				t.Skip("long: starts two origins on the test databases")
+			}
+			testExamples(t, open(t))
+		})
 	}
 }
 

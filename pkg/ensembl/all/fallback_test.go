@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/sample"
@@ -38,7 +37,7 @@ func TestFallback(t *testing.T) {
 	if err := sample.Write(t.Context(), file); err != nil {
 		t.Fatal(err)
 	}
-	complete := newOrigin(t, origin.Config{Modules: all.Modules(), Genome: openWithout(t, file, "0")})
+	complete := newOrigin(t, origin.Config{Modules: quickModules(), Genome: openWithout(t, file, "0")})
 	core := openWithout(t, file, "kind <> 'core'")
 
 	start := func(t *testing.T, upstream http.Handler, noForward ...string) *site {
@@ -49,7 +48,7 @@ func TestFallback(t *testing.T) {
 			}
 			s.upstream.ServeHTTP(w, r)
 		})
-		s.Handler = newOrigin(t, origin.Config{Modules: all.Modules(), Genome: core, Fallback: fallback,
+		s.Handler = newOrigin(t, origin.Config{Modules: quickModules(), Genome: core, Fallback: fallback,
 			NoForward: noForward})
 		return s
 	}
@@ -244,7 +243,7 @@ func testElements(t *testing.T, s *site) {
 
 // A refusal by strict=1 is final, unless the local data lacks something.
 func testStrict(t *testing.T, genome *genomedb.Registry, upstream http.Handler) {
-	s := &site{Handler: newOrigin(t, origin.Config{Modules: all.Modules(), Genome: genome, Fallback: upstream})}
+	s := &site{Handler: newOrigin(t, origin.Config{Modules: quickModules(), Genome: genome, Fallback: upstream})}
 	s.SetFallbackRelease(genome.ReleaseName(), "", nil)
 
 	const wrongReference = `"variants":["7 43810 . G A . . ."]`
@@ -259,7 +258,7 @@ func testStrict(t *testing.T, genome *genomedb.Registry, upstream http.Handler) 
 
 func testNoForward(t *testing.T, s *site) {
 	s.SetFallbackRelease(s.genome.ReleaseName(), "", nil)
-	mirror := newOrigin(t, origin.Config{Modules: all.Modules(), NoForward: []string{"vep", "variant_recoder"},
+	mirror := newOrigin(t, origin.Config{Modules: quickModules(), NoForward: []string{"vep", "variant_recoder"},
 		Upstream: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 			s.forwarded = append(s.forwarded, r.RequestURI)
 		})})
@@ -297,7 +296,7 @@ func testNoForward(t *testing.T, s *site) {
 	}
 	s.expect(t, getJSON("/variation/human/rs699"), 200, "upstream")
 
-	err := origin.CheckNoForward(all.Modules(), []string{"vepp"})
+	err := origin.CheckNoForward(quickModules(), []string{"vepp"})
 	if err == nil || !strings.Contains(err.Error(), "variant_recoder, variation, vep") {
 		t.Errorf("an unknown name gives %v", err)
 	}

@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb/memory"
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/origin"
 )
 
@@ -134,7 +135,7 @@ func evictAll() {
 // Wherever the client leaves, every endpoint stops soon. It gives no partial answer and caches nothing incomplete.
 func TestWorkEndsWhenTheClientLeaves(t *testing.T) {
 	const maxLaterSteps = 12 // some handlers try a few queries before they look at the errors
-	const attempts = 8
+	attempts := testlength.Choose(3, 8)
 
 	if testing.Short() {
 		t.Skip("long: runs every example many times")

@@ -21,10 +21,11 @@ import (
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/origin"
 )
 
-var everyRecord = flag.Bool("every-record", false, "send all recorded requests to the partial origins, not every tenth")
+var everyRecord = flag.Bool("every-record", false, "send all recorded requests to the partial origins, not a sample")
 
 // A question is a request that can be sent many times.
 type question struct {
@@ -83,14 +84,22 @@ func TestPartialOriginGivesTheExamplesTheCompleteAnswers(t *testing.T) {
 	comparePartialOrigins(t, file, examples())
 }
 
-// someRecordedQuestions returns every tenth recorded request, or all of them with -every-record.
+// someRecordedQuestions returns a sample of the recorded requests, or all of them with -every-record.
 func someRecordedQuestions(t *testing.T) (questions []question) {
+	every := testlength.Choose(20, 10)
+
 	for i, q := range recordedQuestions(t) {
-		if i%10 == 0 || *everyRecord {
+		if i%every == 0 || *everyRecord {
 			questions = append(questions, q)
 		}
 	}
 	return questions
+}
+
+// isSparedPrediction reports whether a run leaves out the nth recorded request. Those to /vep make up most of the work
+// and differ mostly in their variants, so the usual size sends every fifth.
+func isSparedPrediction(n int, target string) bool {
+	return strings.HasPrefix(target, "/vep/") && n%testlength.Choose(5, 1) != 0
 }
 
 func examples() (questions []question) {
@@ -111,7 +120,7 @@ func examples() (questions []question) {
 // comparePartialOrigins puts origins with parts of file in front of one with all of it.
 func comparePartialOrigins(t *testing.T, file string, questions []question) {
 	complete := openWithout(t, file, "0")
-	cfg := goldentest.Config(t, all.Modules(), complete)
+	cfg := goldentest.Config(t, quickModules(), complete)
 	cfg.Limits = goldentest.Limits()
 	upstream := newOrigin(t, cfg)
 
@@ -173,7 +182,7 @@ func isAPI(target string) bool {
 // A new batch endpoint fails this test until it reports the IDs that it omits.
 func TestEveryBatchWithAnUnknownElementIsForwarded(t *testing.T) {
 	genome := goldentest.SampleGenome(t)
-	cfg := origin.Config{Modules: all.Modules(), Genome: genome}
+	cfg := origin.Config{Modules: quickModules(), Genome: genome}
 	cfg.Fallback = newOrigin(t, cfg)
 	partial := newOrigin(t, cfg)
 	partial.SetFallbackRelease(genome.ReleaseName(), genome.Data(), nil)

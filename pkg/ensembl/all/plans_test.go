@@ -50,7 +50,14 @@ func TestQueryPlans(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	questions := slices.Concat(recordedQuestions(t), examples(), rare)
+	var questions []question
+	for i, q := range recordedQuestions(t) {
+		if !isSparedPrediction(i, q.target) {
+			questions = append(questions, q)
+		}
+	}
+	questions = slices.Concat(questions, examples(), rare)
+
 	w.ask(w.open(file), questions)
 	w.ask(w.open(folder), questions)
 

@@ -45,10 +45,10 @@ func TestWithoutStoredConsequences(t *testing.T) {
 	goldentest.Get(forwarding, "/info/ping") // compares the species
 
 	refused := map[string]int{}
-	for _, rec := range goldentest.Records(t) {
+	for i, rec := range goldentest.Records(t) {
 		_, err := url.ParseRequestURI(rec.Path)
 		aboutVariants := strings.Contains(rec.Path, "varia") || strings.HasPrefix(rec.Path, "/vep/")
-		if err != nil || !aboutVariants || !isAPI(rec.Path) {
+		if err != nil || !aboutVariants || !isAPI(rec.Path) || isSparedPrediction(i, rec.Path) {
 			continue
 		}
 

@@ -61,6 +61,10 @@ func TestHomologuesEqualTheEndpoint(t *testing.T) {
 		"sample": goldentest.SampleGenome, "file": goldentest.Genome, "MariaDB": goldentest.GenomeOnMariaDB,
 	} {
 		t.Run(name, func(t *testing.T) {
+			if testing.Short() && name != "sample" {
+				t.Skip("long: loads the test databases")
+			}
+
 			h := serveHomologs(t, open(t))
 			genes := homologLines(h, "", homologDataset("hsapiens", "ensembl_gene_id"))
 			compared := 0

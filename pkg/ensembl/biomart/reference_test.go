@@ -26,6 +26,10 @@ import (
 
 // TestReferenceDatabases runs queries on the Perl server's test databases.
 func TestReferenceDatabases(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: loads the test databases")
+	}
+
 	dumps := extendedDumps(t)
 
 	run := func(t *testing.T, config genomedb.Config) {
@@ -48,9 +52,6 @@ func TestReferenceDatabases(t *testing.T) {
 	})
 
 	t.Run("MariaDB", func(t *testing.T) {
-		if testing.Short() {
-			t.Skip("long: loads the test databases into MariaDB")
-		}
 		server := mariadbtest.Start(t)
 		if err := server.LoadAll(t.Context(), dumps); err != nil {
 			t.Fatal(err)

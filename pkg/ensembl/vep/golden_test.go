@@ -8,14 +8,15 @@ import (
 	"mirrornet/pkg/ensembl/vep"
 )
 
-// These tests compare the module with the Perl server's recorded responses.
-func TestGolden(t *testing.T)        { testGolden(t, "vep") }
-func TestGoldenRecoder(t *testing.T) { testGolden(t, "variant_recoder") }
+// TestGolden compares the module with the Perl server's recorded responses.
+func TestGolden(t *testing.T) {
+	groups := []string{"vep", "variant_recoder"}
 
-func testGolden(t *testing.T, group string) {
-	rep := goldentest.Run(t, []ensembl.Module{vep.Module()}, goldentest.Groups(group))
-	if rep.Total == 0 {
-		t.Fatal("no record was compared")
+	rep := goldentest.Run(t, []ensembl.Module{vep.Module()}, goldentest.Groups(groups...))
+	for _, group := range groups {
+		if rep.Groups[group] == nil {
+			t.Errorf("no record of the group %s was compared", group)
+		}
 	}
 	for _, d := range rep.Diffs {
 		if goldentest.ByLot[d.Record.ID] == "" {

@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/vep"
+	"mirrornet/pkg/internal/testlength"
 )
 
 // post sends a POST and returns the response.
@@ -162,7 +163,7 @@ func (v *variants) Read(p []byte) (int, error) {
 
 // Memory use does not grow with the length of a batch.
 func TestBatchMemory(t *testing.T) {
-	lengths := []int{10_000, 1_000_000}
+	lengths := []int{10_000, testlength.Choose(200_000, 1_000_000)}
 	if testing.Short() {
 		lengths = []int{1000, 3000}
 	}

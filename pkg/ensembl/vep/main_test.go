@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/vep"
+	"mirrornet/pkg/internal/testlength"
 )
 
 var sharedSample struct {
@@ -26,11 +27,11 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// sampleOrigin returns an origin of the sample genome. The tests of a short run share one. In a long run, each starts
-// with empty caches.
+// sampleOrigin returns an origin of the sample genome. The tests share one. In a long run of the full size, each
+// starts with empty caches.
 func sampleOrigin(t *testing.T) http.Handler {
 	t.Helper()
-	if !testing.Short() {
+	if testlength.Full() && !testing.Short() {
 		return goldentest.Sample(t, vep.Module())
 	}
 

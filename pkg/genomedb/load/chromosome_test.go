@@ -80,6 +80,10 @@ func storedBases(t *testing.T, path string, id int64, length int) string {
 }
 
 func TestRowsOfWholeChromosomes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: loads long rows")
+	}
+
 	long, round := randomBases(3_000_017), randomBases(128*genomedb.DNAPiece)
 	want := map[int64]string{1: long, 2: "ACGT", 3: round}
 

@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testlength"
 )
 
 // checkEstimate compares an estimate with the bytes at a load's target.
@@ -84,8 +85,12 @@ func TestEstimateOfRealGenomes(t *testing.T) {
 		t.Skip("long: loads real genomes")
 	}
 
-	for _, annotation := range []string{"yeast/ensembl115.gtf.gz", "human-chr22/ensembl111.gtf.gz"} {
-		for _, target := range []string{"/data/", "/genome.sqlite"} {
+	for i, annotation := range []string{"yeast/ensembl115.gtf.gz", "human-chr22/ensembl111.gtf.gz"} {
+		for j, target := range []string{"/data/", "/genome.sqlite"} {
+			if i != j && !testlength.Full() { // each genome and each target once
+				continue
+			}
+
 			config := load.GenomeConfig{DB: t.TempDir() + target, Species: "one", Assembly: "v1"}
 			config.Annotation = sharedtest.Path(t, "genomes/"+annotation)
 			config.FASTA = filepath.Join(filepath.Dir(config.Annotation), "genome.fa.gz")

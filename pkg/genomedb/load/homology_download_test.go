@@ -237,6 +237,10 @@ func TestMartDataEstimate(t *testing.T) {
 }
 
 func TestMartDataIsAllOrNothingAndResumes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: loads many times")
+	}
+
 	for species, list := range map[string]string{"homo_sapiens": "MD5SUM", "mus_musculus": "CHECKSUMS"} {
 		t.Run(list, func(t *testing.T) {
 			forBothTargets(t, func(t *testing.T, db string) {

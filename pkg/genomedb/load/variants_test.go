@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/mariadbtest"
 	"mirrornet/pkg/genomedb/variation"
+	"mirrornet/pkg/internal/testlength"
 )
 
 const (
@@ -324,7 +325,8 @@ func compareVariants(t *testing.T, longest, questions int, openReference func(du
 }
 
 func TestFolderAndFileHaveEqualVariants(t *testing.T) {
-	stated, questions := []int{5001, 10, 0}, 300 // the true maximum length, too short a one, and none
+	stated := []int{5001, 10, 0} // the true maximum length, too short a one, and none
+	questions := testlength.Choose(100, 300)
 	if testing.Short() {
 		stated, questions = stated[:1], 30
 	}

@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/origin"
 )
 
@@ -188,9 +189,9 @@ func (s server) expect(t *testing.T, target string, want int, parts ...string) {
 	}
 }
 
-// quickModules returns all modules. In short runs they have no examples, because an origin tries each as it starts.
+// quickModules returns all modules. Only the full size has examples, because an origin tries each as it starts.
 func quickModules() []ensembl.Module {
-	if !testing.Short() {
+	if testlength.Full() && !testing.Short() {
 		return all.Modules()
 	}
 	return withoutExamples(all.Modules())

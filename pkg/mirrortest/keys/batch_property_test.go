@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/origin"
 )
 
@@ -60,7 +61,7 @@ func TestBatchProperty(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: loads the test databases")
 	}
-	g, seed, rounds := genome(t), cmp.Or(*seeds, 1), cmp.Or(*pairs/batchRound, 70)
+	g, seed, rounds := genome(t), cmp.Or(*seeds, 1), cmp.Or(*pairs/batchRound, testlength.Choose(35, 70))
 	defer g.Close()
 	n, kinds := newBatchNetwork(t, newBatchOrigin(t, origin.Config{Genome: g})), batchKinds(t, g)
 	n.start(nil, "europe", "europe")

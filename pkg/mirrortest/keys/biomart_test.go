@@ -94,10 +94,19 @@ func TestMartQueriesThroughEdges(t *testing.T) {
 			ids = append(ids, fmt.Sprintf("ENSG9%010d", i))
 		}
 
-		got := n.postForm(n.edges[2], host, geneNames(humanMart, ids...))
-		if !got.isText("BRAF\n") || got.header.Get("Mirror-Region") != "europe" {
-			t.Error(got)
-		}
+		// On a busy machine, europe may be silent for so long that asia asks the origin itself.
+		mirrortest.Within(t, 2*time.Minute, "europe answers", func() error {
+			ids = append(ids, fmt.Sprintf("ENSG8%010d", len(ids))) // no edge has stored this query
+
+			got := n.postForm(n.edges[2], host, geneNames(humanMart, ids...))
+			if !got.isText("BRAF\n") {
+				t.Fatal(got)
+			}
+			if got.header.Get("Mirror-Region") != "europe" {
+				return fmt.Errorf("%v", got)
+			}
+			return nil
+		})
 	})
 
 	t.Run("a query that is too long is refused", func(t *testing.T) {

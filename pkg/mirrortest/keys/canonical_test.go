@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/all"
+	"mirrornet/pkg/internal/testlength"
 )
 
 // A handler must give the same result for a request as written (with defaults, empty values and mixed case) and
@@ -29,8 +30,8 @@ func TestCanonicalFormKeepsMeaning(t *testing.T) {
 		}
 	}
 	endpoints := w.index.Catalogue().Endpoints
-	tried := 0
-	for i := range 6000 / raceFactor {
+	cases, tried := testlength.Choose(2400, 6000)/raceFactor, 0
+	for i := range cases {
 		r := rand.New(rand.NewPCG(1, uint64(i)))
 		e := &endpoints[i%len(endpoints)]
 		s := v.draw(r, e)
@@ -72,7 +73,7 @@ func TestCanonicalFormKeepsMeaning(t *testing.T) {
 				req.Target(), want, wantErr)
 		}
 	}
-	if tried < 1000/raceFactor {
+	if tried < cases/6 {
 		t.Errorf("only %d cases were tried", tried)
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"mirrornet/pkg/internal/testlength"
 )
 
 const (
@@ -16,6 +18,9 @@ const (
 	// laneRepeats is the number of equal requests of which the last takes the fast path: a miss, two hits and an alias.
 	laneRepeats = 4
 )
+
+// defaultDatasetCases returns the number of cases in three datasets for runs without -pairs.
+func defaultDatasetCases() int { return testlength.Choose(400, round/pairsPerDatasetCase) }
 
 // datasetCounts counts the responses of one dataset.
 type datasetCounts struct {
@@ -62,8 +67,9 @@ func (w *testbed) checkDatasets(t *testing.T, v *values, seed uint64, first, end
 		t.Logf("%s: %d responses, %d with a marked body, %d hits, %d on the fast path, %d through a sibling, "+
 			"%d batches with stored elements", d.name, c.responses, c.marked, c.hits, c.lane, c.hops, c.batches)
 
+		isDefaultRun := *pairs == 0 && *seeds == 0 && end-first == defaultDatasetCases()
 		manyCases := end-first >= round/pairsPerDatasetCase
-		if manyCases && min(c.marked, c.hits, c.lane, c.hops, c.batches) == 0 {
+		if (isDefaultRun || manyCases) && min(c.marked, c.hits, c.lane, c.hops, c.batches) == 0 {
 			t.Errorf("%s: the cases left out one of these paths", d.name)
 		}
 	}

@@ -13,14 +13,14 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/testlength"
 )
 
-// A full run tries 20,000 pairs. A short run, or a run under the race detector, tries 2,000. A million take
-// minutes:
+// A million pairs take minutes:
 //
 //	go test ./pkg/mirrortest/keys -run TestKeys -pairs 1000000 -timeout 1h -v
 var (
-	pairs = flag.Int("pairs", 0, "how many pairs to try; 0: 5,000, or fewer in short runs")
+	pairs = flag.Int("pairs", 0, "how many pairs to try; 0: 2,000, or 5,000 at the full size")
 	seeds = flag.Uint64("seed", 0, "seed of the cases; 0: a fixed one, or with -pairs the current time")
 	only  = flag.Int("only", -1, "run only the case with this number")
 )
@@ -30,10 +30,7 @@ const (
 	minSharedRatio = 0.40   // of the pairs share a key
 	minOKRatio     = 0.50   // of the requests are answered with 200
 
-	// defaultPairs limits the pairs in one dataset for runs without -pairs. "make keys" tries a million.
-	defaultPairs = 5000
-
-	// defaultSeed is for runs without -pairs and -seed. Its first 1,000 cases in three datasets take every path.
+	// defaultSeed is for runs without -pairs and -seed. Its default cases in three datasets take every path.
 	defaultSeed = 2
 )
 
@@ -79,7 +76,8 @@ func TestKeys(t *testing.T) {
 
 	first, datasetCases := 0, n/pairsPerDatasetCase
 	if *pairs == 0 {
-		n = min(n, defaultPairs)
+		n = min(n, testlength.Choose(2000, 5000))
+		datasetCases = min(datasetCases, defaultDatasetCases())
 	}
 	if *only >= 0 {
 		first, n, datasetCases = *only, *only+1, *only+1
@@ -179,7 +177,7 @@ func TestOracle(t *testing.T) {
 	}
 	w := newTestbed(t)
 	v := newValues(t, w)
-	for i := range uint64(500) {
+	for i := range testlength.Choose[uint64](200, 500) {
 		p := v.pair(1, i, w.index.Catalogue())
 		if _, ok := p.b.request(); !ok {
 			continue

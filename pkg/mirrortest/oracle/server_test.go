@@ -7,11 +7,13 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/go-json-experiment/json"
 
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation/cached"
@@ -70,23 +72,28 @@ func serve(t *testing.T, set dataSet, c *catalogue, release int) server {
 	t.Cleanup(func() { registry.Close() })
 
 	if len(c.vcf) == 0 {
-		database, err := origin.New(origin.Config{Modules: all.Modules(), Genome: registry})
+		database, err := origin.New(origin.Config{Modules: askedOf(all.Modules()), Genome: registry})
 		must(t, err)
 		return server{release: release, database: database}
 	}
 
 	modules, err := all.WithScores(openScores(t, c))
 	must(t, err)
-	database, err := origin.New(origin.Config{Modules: modules, Genome: registry})
+	database, err := origin.New(origin.Config{Modules: askedOf(modules), Genome: registry})
 	must(t, err)
 
 	folders := openCache(t, set.genome, c, release)
 	_, _, err = folders.Fit(registry)
 	must(t, err)
-	cache, err := origin.New(origin.Config{Modules: all.Modules(), Genome: registry, VEPCache: folders})
+	cache, err := origin.New(origin.Config{Modules: askedOf(all.Modules()), Genome: registry, VEPCache: folders})
 	must(t, err)
 
 	return server{release, database, cache}
+}
+
+// askedOf returns the modules that the tests ask. An origin tries the examples of each module as it starts.
+func askedOf(modules []ensembl.Module) []ensembl.Module {
+	return slices.DeleteFunc(modules, func(m ensembl.Module) bool { return m.Name != "vep" && m.Name != "overlap" })
 }
 
 func openScores(t *testing.T, c *catalogue) []*scores.Source {
