@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/info"
 	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/mirrortest"
 	"mirrornet/pkg/origin"
 )
@@ -94,15 +95,15 @@ func TestMartQueriesThroughEdges(t *testing.T) {
 			ids = append(ids, fmt.Sprintf("ENSG9%010d", i))
 		}
 
-		// On a busy machine, europe may be silent for so long that asia asks the origin itself.
+		// On a busy machine, europe may be silent for so long that asia asks the origin itself. At the usual size,
+		// further tries are shorter.
 		mirrortest.Within(t, 2*time.Minute, "europe answers", func() error {
-			ids = append(ids, fmt.Sprintf("ENSG8%010d", len(ids))) // no edge has stored this query
-
 			got := n.postForm(n.edges[2], host, geneNames(humanMart, ids...))
 			if !got.isText("BRAF\n") {
 				t.Fatal(got)
 			}
 			if got.header.Get("Mirror-Region") != "europe" {
+				ids = ids[:testlength.Choose(min(len(ids), 10_000), len(ids))-1] // no edge has stored this query
 				return fmt.Errorf("%v", got)
 			}
 			return nil
