@@ -14,12 +14,17 @@ import (
 // that a plain word like "state" means the setting.
 var mention = regexp.MustCompile(`"(?:\\.|[^"\\])*"|(write|requires) ([a-z_.]+): (\w+)|as state\b|[^\s,;:()"]+`)
 
+// listExample matches an example of a YAML list. A flag takes the items without brackets.
+var listExample = regexp.MustCompile(`like \[([^\]]+)\]$`)
+
 // nameFlags rewrites a message for a user who has no settings file, so that it names flags in place of the file's keys.
 // If c comes from a file, or from a command without those flags, the message stays as it is.
 func (c Config) nameFlags(message string) string {
 	if !c.flagsOnly {
 		return message
 	}
+
+	message = listExample.ReplaceAllString(message, "like $1")
 
 	flags := flagsByPath()
 	field, text, _ := strings.Cut(message, ": ")
