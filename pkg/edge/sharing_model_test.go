@@ -242,7 +242,7 @@ func TestNoUserGetsAnothersPage(t *testing.T) {
 			shared := 0
 			rounds := *sharingRounds / 4
 			if testing.Short() {
-				rounds = min(rounds, 10)
+				rounds = min(rounds, 25)
 			}
 			for round := range rounds {
 				shared += f.history(t, max(*sharingSeed, 1)+uint64(round*4+i))
