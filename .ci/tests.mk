@@ -77,8 +77,9 @@ LONG_TEST = go test $(THRIFTY_TOOLS) -vet=off -timeout 40m
 RACE = CGO_ENABLED=1 GORACE=atexit_sleep_ms=0
 RACE_IMPORTS = go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' $(call suite,race)
 
-# The detector would make SQLite and the compressors many times slower. It still sees the locks that they take.
-UNWATCHED = modernc.org/... github.com/klauspost/compress/...
+# The detector would make SQLite and zstd many times slower. It still sees the locks that they take. List no package that
+# instantiates a generic type of sync/atomic: the linker may use that copy for all, and the detector then reports false races.
+UNWATCHED = modernc.org/sqlite/lib modernc.org/libc/... modernc.org/memory $(addprefix github.com/klauspost/compress/,zstd/... huff0)
 RACE_TEST = $(LONG_TEST) -race $(foreach packages,$(UNWATCHED),-gcflags '$(packages)=-dwarf=false -race=false -d=checkptr=0')
 
 # The tests of cmd/edge start hundreds of processes. At the usual size, the detector watches those tests that change a

@@ -67,7 +67,8 @@ func printedURLs(t *testing.T, screen *os.File, schemes ...string) (urls []strin
 	}
 
 	if len(urls) < len(schemes) {
-		t.Fatalf("got the URLs %q, want one for each of %q; the terminal shows:\n%s", urls, schemes, &shown)
+		t.Fatalf("got the URLs %q (%v), want one for each of %q; the terminal shows:\n%s",
+			urls, lines.Err(), schemes, &shown)
 	}
 	return urls
 }
