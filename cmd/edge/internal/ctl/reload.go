@@ -51,7 +51,7 @@ If edge.yaml is invalid, the node keeps all its settings and the command fails.`
 	return c
 }
 
-// isAddress reports whether a setting belongs to a listener or to the gossip address.
+// isAddress reports whether a setting is the address of a listener, or the one that gossip advertises.
 func isAddress(setting string) bool {
-	return strings.Contains(setting, "listen") || setting == "gossip.advertise"
+	return strings.HasSuffix(setting, ".listen") || setting == "listen.http" || setting == "gossip.advertise"
 }
