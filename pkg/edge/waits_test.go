@@ -36,7 +36,8 @@ func readWaits(t *testing.T) map[string]waitRow {
 	const limit = ` +([0-9.]+m?s|-)`
 	rows := map[string]waitRow{}
 
-	for _, row := range regexp.MustCompile(`(?m)^//\t(\D+?)`+limit+limit+limit+` `).FindAllStringSubmatch(string(text), -1) {
+	line := regexp.MustCompile(`(?m)^//\t([^\d\n]+?)` + limit + limit + limit + ` `)
+	for _, row := range line.FindAllStringSubmatch(string(text), -1) {
 		var limits [3]time.Duration
 		for i := range limits {
 			limits[i], _ = time.ParseDuration(row[2+i])
