@@ -32,7 +32,8 @@
 //
 // This table lists what a request can wait for, at an edge or a mirror, with the default settings. "Frozen" is the
 // limit for a source that reacts to nothing, and "lost" for one that fails to answer only this request. "Body" is the
-// limit for a silence within the body. A client that comes later needs no longer than the first.
+// limit for a silence within the body. A client that comes later needs no longer than the first. A batch asks its
+// neighbours' stores first, so a frozen sibling costs it the limits of both rows.
 //
 //	wait for            frozen  lost   body  what follows
 //	a sibling           1s      30s    30s   the next step

@@ -136,6 +136,8 @@ type waitScene struct {
 	batchesOnly bool
 	retries     bool // the second client comes at the limit, because its own request replaces the lost one
 	overlaps    bool // the second client's batch only shares an ID with the first
+
+	batchesAlsoWait time.Duration // for the same host in another role, if it is frozen
 }
 
 func probedScene(from, stalls string, nodes ...string) func(*testing.T) waitScene {
@@ -151,10 +153,15 @@ func mirrorScene(t *testing.T) waitScene {
 
 // waitScenes has a scene for each row that names a source.
 var waitScenes = map[string]func(*testing.T) waitScene{
-	"a sibling": probedScene("europe-1", "europe-2", "europe-1:a", "europe-2:a"),
 	"a parent":  probedScene("oceania-1", "asia-1", "oceania-1:a", "asia-1:a"),
 	"an origin": probedScene("europe-1", "a", "europe-1:ab"),
 	"a mirror":  mirrorScene,
+
+	"a sibling": func(t *testing.T) waitScene {
+		scene := probedScene("europe-1", "europe-2", "europe-1:a", "europe-2:a")(t)
+		scene.batchesAlsoWait = readWaits(t)["a neighbour's store"].frozen
+		return scene
+	},
 
 	"another region": func(t *testing.T) waitScene {
 		scene := probedScene("europe-1", "asia-1", "europe-1:c", "asia-1:a", "useast-1:a")(t) // c is no host
@@ -276,6 +283,9 @@ func (s waitScene) play(t *testing.T, kind stallKind, limit time.Duration) {
 	expect := func(who string, r waitRequest, within time.Duration) {
 		if s.batchesOnly && r.body == "" {
 			return
+		}
+		if kind == frozen && r.body != "" {
+			within += s.batchesAlsoWait
 		}
 
 		clients.Go(func() {

@@ -114,6 +114,9 @@ func TestEveryShellBlockIsRun(t *testing.T) {
 // cloneCommand is the README's first command.
 const cloneCommand = "git clone https://example.org/mirrornet.git && cd mirrornet"
 
+// joinContinued puts a shell command that spans several lines on one line.
+var joinContinued = strings.NewReplacer("\\\n", " ", "|\n", "| ")
+
 // TestDocumentation runs the blocks that are marked "sh" against a running network. It also checks the expected outputs
 // and the sample files.
 func TestDocumentation(t *testing.T) {
@@ -187,7 +190,7 @@ func TestDocumentation(t *testing.T) {
 			t.Logf("%s is skipped: dig is not installed; on Debian and Ubuntu: sudo apt-get install dnsutils", where)
 		case b.language == "sh":
 			run := func() (out string) {
-				for command := range strings.Lines(b.text) {
+				for command := range strings.Lines(joinContinued.Replace(b.text)) {
 					switch command, _, _ = strings.Cut(strings.TrimSpace(command), "    #"); {
 					case command == cloneCommand:
 						// The URL is a placeholder, and the test runs in a clone already.
