@@ -90,8 +90,10 @@ race-edge:
 	@$(TIMED) $(RACE) $(RACE_TEST) -run '$(if $(MIRRORNET_FULL),.,$(WATCHED_EDGE_TESTS))' $(call suite,race-edge)
 	@$(TIMED) $(LONG_TEST) -skip 'Memory|$(WATCHED_EDGE_TESTS)' $(call suite,race-edge)
 
-race-packages: # the longest package starts first
-	@$(TIMED) $(RACE) $(RACE_TEST) -cpu 1 ./pkg/edge $$($(RACE_IMPORTS) | grep testing/synctest | cut -d' ' -f1)
+race-packages:
+	@$(TIMED) $(LONG_TEST) $(call suite,race-part)
+	@$(TIMED) $(RACE) $(RACE_TEST) -cpu 1 $(if $(MIRRORNET_FULL),,-short) $(call suite,race-part)
+	@$(TIMED) $(RACE) $(RACE_TEST) -cpu 1 $$($(RACE_IMPORTS) | grep testing/synctest | cut -d' ' -f1)
 	@$(TIMED) $(RACE) $(RACE_TEST) $$($(RACE_IMPORTS) | grep -v testing/synctest | cut -d' ' -f1)
 
 race-short:
