@@ -217,9 +217,6 @@ func TestPartsOfTwoVersionsAreNeverJoined(t *testing.T) {
 		s.publish(shorter, "Etag", tag)
 		s.wantRange(shorter, 0, 2*parts.Size)
 
-		// A download would share a part that is still arriving, and would not ask the site before it begins.
-		s.awaitStores(2 + 4)
-
 		// So does a download, which its client would resume after an error.
 		s.publish(changed, "Etag", `"3"`)
 		if _, body, err := get(t, s.base+longFile); err != nil || !bytes.Equal(body, changed) {

@@ -8,7 +8,8 @@
 // it.
 //
 // A download that is cut is often resumed by a client that cannot tell two versions apart. So a reader of a whole file,
-// or of a range with an end, asks for its first missing part before it returns any stored one.
+// or of a range with an end, asks for its first missing part before it returns any stored one. A part that was
+// already arriving counts as stored for that, because it may be of an older version too.
 //
 // Readers get a part's bytes as they arrive, and share them. A download goes on to its next part only when a reader
 // wants that. A reader that falls behind finds the parts in the store, so nobody waits for a slow one. A part that has

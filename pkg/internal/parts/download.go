@@ -12,8 +12,9 @@ var errEnded = errors.New("parts: the download has ended")
 
 // Downloads holds the parts that are on their way. The zero value is ready to use.
 type Downloads struct {
-	mu       sync.Mutex // guards expected, and the changing fields of all downloads and parts
+	mu       sync.Mutex // guards the fields below, and the changing fields of all downloads and parts
 	expected map[place]*part
+	answers  int64 // the responses that have begun
 }
 
 type place struct {
@@ -27,9 +28,9 @@ type download struct {
 	file *File
 	end  int64 // the number of the part after the last one
 
-	answered bool          // the source has begun its response
-	readers  int           // that hold one of its parts
-	changed  chan struct{} // closed on any change; nil without waiters
+	answer  int64         // the number of its response among all answers; zero until that begins
+	readers int           // that hold one of its parts
+	changed chan struct{} // closed on any change; nil without waiters
 }
 
 // part is a part in memory.
@@ -45,7 +46,7 @@ type part struct {
 // part.
 func (ds *Downloads) join(f *File, number int64) *part {
 	p := ds.expected[place{f.ID, number}]
-	if p == nil || (!p.download.answered && p.download.file.Hops < f.Hops) {
+	if p == nil || (p.download.answer == 0 && p.download.file.Hops < f.Hops) {
 		return nil
 	}
 
@@ -78,6 +79,14 @@ func (ds *Downloads) begin(f *File, first, end int64) (p *part, isNew bool) {
 	}
 	ds.expected[place{f.ID, first}] = p
 	return p, true
+}
+
+// runEnd returns the number of the first part after p that the download of p, if any, does not bring.
+func (p *part) runEnd() int64 {
+	if p.download == nil {
+		return p.number + 1
+	}
+	return p.download.end
 }
 
 // release ends a reader's interest in the download of p, which may be nil.
@@ -158,7 +167,10 @@ func (d *download) notify() {
 
 // start reads the parts from source, beginning with first, on another goroutine.
 func (d *download) start(first *part, source io.ReadCloser) {
-	d.change(func() { d.answered = true })
+	d.change(func() {
+		d.all.answers++
+		d.answer = d.all.answers
+	})
 
 	go func() {
 		defer source.Close()

@@ -195,6 +195,52 @@ func TestClientsShareADownloadAndNoneWaitsForASlowOne(t *testing.T) {
 	})
 }
 
+func TestChangeIsFoundBesideEarlierDownloads(t *testing.T) {
+	for name, c := range map[string]struct {
+		stored   []int64
+		arriving [][2]int64 // runs of parts whose responses began before the file changed
+		want     error
+	}{
+		"none":                 {[]int64{0}, nil, parts.ErrOtherVersion},
+		"at the start":         {nil, [][2]int64{{0, 3}}, parts.ErrOtherVersion},
+		"after a stored part":  {[]int64{0}, [][2]int64{{1, 3}}, parts.ErrOtherVersion},
+		"several":              {[]int64{4}, [][2]int64{{0, 2}, {2, 4}, {5, 9}}, parts.ErrOtherVersion},
+		"all that is required": {[]int64{0}, [][2]int64{{1, 40}}, nil},
+	} {
+		for _, reading := range []parts.Reading{parts.Bounded, parts.Whole} {
+			synctest.Test(t, func(t *testing.T) {
+				s := newSite()
+				defer s.requests(t)
+
+				for _, number := range c.stored {
+					s.Save(number, content[number*parts.Size:][:parts.Size])
+				}
+				for _, run := range c.arriving {
+					span := between(run[0]*parts.Size, run[1]*parts.Size)
+					earlier := s.NewReader(t.Context(), s.file(), span, parts.Bounded)
+					defer earlier.Close()
+
+					if _, err := earlier.Prepare(); err != nil {
+						t.Fatal(err)
+					}
+				}
+
+				changed := s.file()
+				changed.Fetch = func(context.Context, parts.Span) (io.ReadCloser, error) {
+					return nil, parts.ErrOtherVersion
+				}
+
+				r := s.NewReader(t.Context(), changed, between(0, 40*parts.Size), reading)
+				defer r.Close()
+
+				if _, err := r.Prepare(); err != c.want {
+					t.Errorf("%s, reading %d: got %v before the response begins, want %v", name, reading, err, c.want)
+				}
+			})
+		}
+	}
+}
+
 // The client's request may be waiting for another node, whose own request for the part arrives here.
 func TestForwardedRequestDoesNotWaitForAClients(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -35,6 +35,8 @@ type Reader struct {
 	reading   Reading
 	wanted    Span
 
+	earlierAnswers int64 // the responses that began before this reader
+
 	fetched int64 // the parts that this reader has asked for
 	part    *part // that was read last, or nil
 	ahead   *part // a later part whose download must not end yet, or nil
@@ -42,7 +44,10 @@ type Reader struct {
 
 // NewReader returns a Reader for a client that wants a span. It may read other bytes too. ctx ends its waits.
 func (ds *Downloads) NewReader(ctx context.Context, f *File, wanted Span, reading Reading) *Reader {
-	return &Reader{ctx: ctx, downloads: ds, file: f, reading: reading, wanted: wanted}
+	ds.mu.Lock()
+	defer ds.mu.Unlock()
+
+	return &Reader{ctx: ctx, downloads: ds, file: f, reading: reading, wanted: wanted, earlierAnswers: ds.answers}
 }
 
 // Adopt takes over a response that the caller has fetched. It holds the bytes of a span of whole parts.
@@ -68,32 +73,46 @@ func (r *Reader) Prepare() (stored bool, err error) {
 		return false, err
 	}
 
-	stored, missing := true, r.part.number+1
-	if arriving := r.part.download; arriving != nil {
-		stored, missing = false, arriving.end
-	}
+	stored = r.part.download == nil
 	if r.reading == Open {
 		return stored, nil
 	}
 
-	for missing < count(r.wanted.End) && r.file.Store.Has(r.ctx, missing) {
-		missing++
-	}
-	if missing >= count(r.wanted.End) {
-		return stored, nil
-	}
+	for next := r.part.runEnd(); next < count(r.wanted.End); {
+		if r.file.Store.Has(r.ctx, next) {
+			next++
+			continue
+		}
+		stored = false
 
-	first := r.part
-	r.part = nil
-	_, err = r.read(missing * Size)
-
-	r.ahead.release()
-	r.part, r.ahead = first, r.part
+		err = r.readAhead(next)
+		if err != nil || r.confirmsVersion(r.ahead) {
+			break
+		}
+		next = r.ahead.runEnd()
+	}
 
 	if r.reading == Whole && err != ErrOtherVersion {
 		err = nil
 	}
-	return false, err
+	return stored, err
+}
+
+// readAhead waits for the first bytes of a later part, and keeps that part in r.ahead.
+func (r *Reader) readAhead(number int64) error {
+	current := r.part
+	r.part = nil
+	_, err := r.read(number * Size)
+
+	r.ahead.release()
+	r.part, r.ahead = current, r.part
+	return err
+}
+
+// confirmsVersion reports whether a part whose bytes are arriving shows that the source still has this version. A
+// response that began before the reader does not, because the file may have changed since.
+func (r *Reader) confirmsVersion(p *part) bool {
+	return p.download != nil && p.download.answer > r.earlierAnswers
 }
 
 // From returns at least one byte, beginning at offset, or an error. At the end it returns io.EOF. The client's response
