@@ -72,7 +72,7 @@ before writing, and never replaces an existing file.`,
 				return err
 			}
 		}
-		return d.add(c.OutOrStdout(), folder, region.Name(args[0]))
+		return d.add(c.OutOrStdout(), folder, region.Name(args[0]), sameNodeFlags(c))
 	}
 	return c
 }
@@ -195,8 +195,8 @@ func (d *regionDraft) locate() error {
 	return nil
 }
 
-// add writes the region's file into dir and prints the next steps.
-func (d *regionDraft) add(w io.Writer, dir string, name region.Name) error {
+// add writes the region's file into dir and prints the next steps, whose commands end with the flags in sameNode.
+func (d *regionDraft) add(w io.Writer, dir string, name region.Name, sameNode string) error {
 	if err := d.locate(); err != nil {
 		return err
 	}
@@ -220,7 +220,7 @@ func (d *regionDraft) add(w io.Writer, dir string, name region.Name) error {
 
 	path := filepath.Join(dir, string(name)+".yaml")
 	fmt.Fprintf(w, "wrote %s: %s, revision %s\n%s\n", path, words.Count(len(m.Regions()), "region"), m.Revision(), text)
-	fmt.Fprintf(w, addSteps, scalar(dir), name)
+	fmt.Fprintf(w, addSteps, shellWord(dir), name, sameNode)
 
 	r, _ := m.Region(name)
 	if m.Network().Announced.AllowsURL(r.URL) {
@@ -235,8 +235,8 @@ func (d *regionDraft) add(w io.Writer, dir string, name region.Name) error {
 }
 
 const addSteps = `Next:
-  1. Send the folder to all nodes: edge regions apply %s
-  2. Invite the region's first node: edge invite --region %s
+  1. Send the folder to all nodes: edge regions apply %[1]s%[3]s
+  2. Invite the region's first node: edge invite --region %[2]s%[3]s
   3. Run the printed command on the new machine, and start its node.
 
 `

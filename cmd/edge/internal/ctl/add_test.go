@@ -2,6 +2,7 @@ package ctl
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -25,7 +26,7 @@ func TestAddPrompts(t *testing.T) {
 		!strings.Contains(asked.String(), "like https://africa.example.org: ") {
 		t.Errorf("asked %q", asked.String())
 	}
-	if err := a.add(&out, dir, "africa"); err != nil {
+	if err := a.add(&out, dir, "africa", ""); err != nil {
 		t.Fatal(err)
 	}
 	m, err := region.Load(dir)
@@ -48,6 +49,24 @@ func TestAddPrompts(t *testing.T) {
 	}
 	if files, _ := filepath.Glob(filepath.Join(dir, "*")); len(files) != 5 {
 		t.Errorf("%v", files)
+	}
+}
+
+func TestShellReadsTheAdvisedPathsAsText(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "Ann's $HOME `pwd`")
+	if err := os.CopyFS(dir, os.DirFS("../../../../regions")); err != nil {
+		t.Fatal(err)
+	}
+	config := filepath.Join(dir, "..", "my $node.yaml")
+
+	out := execute("", "regions", "add", "kenya", "--url", "https://kenya.ensembl.org", "--country", "KE",
+		"--regions", dir, "--config", config)
+	_, advice, _ := strings.Cut(out, "edge regions apply ")
+	arguments, _, _ := strings.Cut(advice, "\n")
+
+	got, err := exec.Command("sh", "-c", "printf '%s|' "+arguments).Output()
+	if want := dir + "|--config|" + config + "|"; err != nil || string(got) != want {
+		t.Errorf("the shell reads %q, %v; want %q from:\n%s", got, err, want, out)
 	}
 }
 

@@ -49,15 +49,29 @@ func (cl *client) withNodeFlags(message string) string {
 }
 
 // flagsFor returns the given nodeFlags that a command accepts. A space precedes each.
-func (cl *client) flagsFor(advised *cobra.Command, command string) (flags string) {
+func (cl *client) flagsFor(advised *cobra.Command, command string) string {
 	if slices.Contains([]string{"edge init", "edge join", "edge serve"}, command) { // these concern no running node
 		return ""
 	}
 
+	var accepted []string
 	for _, name := range nodeFlags {
 		needsLive := command == "edge check" && slices.Contains(liveOnly, name)
-		if cl.given(name) && advised.Flags().Lookup(name) != nil && !needsLive {
-			flags += " --" + name + " " + shellWord(cl.command.Flags().Lookup(name).Value.String())
+		if advised.Flags().Lookup(name) != nil && !needsLive {
+			accepted = append(accepted, name)
+		}
+	}
+	return givenFlags(cl.command, accepted)
+}
+
+// sameNodeFlags returns the flags that make another command act on the node that c selected. A space precedes each.
+func sameNodeFlags(c *cobra.Command) string { return givenFlags(c, nodeFlags) }
+
+// givenFlags repeats those of the named flags that the command line of c has. A space precedes each.
+func givenFlags(c *cobra.Command, names []string) (flags string) {
+	for _, name := range names {
+		if c.Flags().Changed(name) {
+			flags += " --" + name + " " + shellWord(c.Flag(name).Value.String())
 		}
 	}
 	return flags

@@ -246,7 +246,7 @@ func dropInText(listen string) []byte {
 func (i installation) prepareStart(ctx context.Context, cfg settings.Config) string {
 	_, err := os.Stat("/run/systemd/system")
 	if err != nil || !i.hasSocket {
-		return textIf(i.group != nil, "runuser -u "+serviceUser+" -- ") + "edge serve --config " + scalar(cfg.File)
+		return textIf(i.group != nil, "runuser -u "+serviceUser+" -- ") + "edge serve --config " + shellWord(cfg.File)
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)

@@ -70,7 +70,7 @@ key. The new machine connects to this node's TCP port 7947 (invite.listen).`,
 		if err := changeInvitations(cl, http.MethodPost, "/invitations", request, &issued); err != nil {
 			return err
 		}
-		return cl.print(c.OutOrStdout(), issued, func(t *tabwriter.Writer) { printIssued(t, issued) })
+		return cl.print(c.OutOrStdout(), issued, func(t *tabwriter.Writer) { printIssued(t, issued, sameNodeFlags(c)) })
 	}
 
 	c.AddCommand(inviteListCommand(), inviteRevokeCommand())
@@ -155,7 +155,7 @@ func signGrant(cl *client, name region.Name) ([]byte, error) {
 	return json.Marshal(grant)
 }
 
-func printIssued(t *tabwriter.Writer, i invite.Issued) {
+func printIssued(t *tabwriter.Writer, i invite.Issued, sameNode string) {
 	fmt.Fprintf(t, "Run this on the new machine:\n\n  edge join %s%s\n\n", i.Token,
 		textIf(!i.RegionExists, " --url URL --country CODE"))
 
@@ -172,8 +172,8 @@ func printIssued(t *tabwriter.Writer, i invite.Issued) {
 	host, port, _ := net.SplitHostPort(i.Address)
 	fmt.Fprintf(t, "The new machine connects to TCP port %s of %s.%s\n", port, host,
 		textIf(isLoopbackHost(host), " That is loopback, so it works only on this machine."))
-	fmt.Fprintf(t, "The token is a secret. It works once, until %s. To withdraw it: edge invite revoke %s\n",
-		i.Expires.UTC().Format(time.RFC3339), i.ID)
+	fmt.Fprintf(t, "The token is a secret. It works once, until %s. To withdraw it: edge invite revoke %s%s\n",
+		i.Expires.UTC().Format(time.RFC3339), i.ID, sameNode)
 }
 
 func inviteListCommand() *cobra.Command {

@@ -36,7 +36,7 @@ because their keys are unknown. edge keys rotate gossip replaces the key.`,
 			return err
 		}
 
-		rows, advice := keyTable(r.Report, r.Keys)
+		rows, advice := keyTable(r.Report, r.Keys, sameNodeFlags(c))
 		v := struct {
 			Nodes  []keyRow `json:"nodes"`
 			Absent []string `json:"absent,omitempty"`
@@ -86,7 +86,7 @@ type keyRow struct {
 }
 
 // keyTable returns the keys that each node has and lacks, and advice on the next step of a key rotation.
-func keyTable(report status.Report, holders []adminapi.KeyHolder) (rows []keyRow, advice []string) {
+func keyTable(report status.Report, holders []adminapi.KeyHolder, sameNode string) (rows []keyRow, advice []string) {
 	users, owners := map[string][]string{}, map[string]int{}
 	var silent []string
 
@@ -136,7 +136,7 @@ func keyTable(report status.Report, holders []adminapi.KeyHolder) (rows []keyRow
 	if absent != nil {
 		advice = append(advice, fmt.Sprintf("The keys of %s are unknown: absent, or sharing no key with the others. "+
 			"Do not change or remove the key in use. "+
-			"For a node that will not return, run: edge members forget NAME", strings.Join(absent, ", ")))
+			"For a node that will not return, run: edge members forget NAME%s", strings.Join(absent, ", "), sameNode))
 	}
 
 	if report.Alone && absent == nil {

@@ -27,8 +27,8 @@ Next:
      To replace a lost or stolen key, copy operator.pub to any folder of each node, and run there:
        edge keys operator trust operator.pub
   3. Sign the region files with the new key:
-       edge regions export DIR
-       edge regions apply DIR --operator-key-file %[4]s
+       edge regions export DIR%[5]s
+       edge regions apply DIR --operator-key-file %[4]s%[5]s
 
 If you still have the old key and nobody else has, edge keys rotate operator replaces it in one step.
 `
@@ -70,7 +70,7 @@ The command never replaces a file.`,
 		}
 
 		_, err = fmt.Fprintf(c.OutOrStdout(), operatorKeyAdvice, privatePath, publicPath, revision.Fingerprint(keys[0]),
-			scalar(privatePath))
+			shellWord(privatePath), sameNodeFlags(c))
 		return err
 	}
 

@@ -23,7 +23,7 @@ func TestKeyAdviceOfAbsentNodes(t *testing.T) {
 	} {
 		c.third.Name = "useast-1"
 		rows, advice := keyTable(status.Report{Nodes: []status.Node{{Name: "asia-1", Membership: "alive"},
-			{Name: "europe-1", Self: true, Membership: "alive"}, c.third}}, holders)
+			{Name: "europe-1", Self: true, Membership: "alive"}, c.third}}, holders, "")
 
 		text := strings.Join(advice, "\n")
 		if len(rows) != 2 || strings.Contains(text, "useast-1") != c.named || strings.Contains(text, "All ") == c.named {

@@ -33,14 +33,14 @@ func membersCommand() *cobra.Command {
 		if err := cl.status(c, &r); err != nil {
 			return err
 		}
-		return cl.print(c.OutOrStdout(), r.Nodes, func(t *tabwriter.Writer) { membersTable(t, r) })
+		return cl.print(c.OutOrStdout(), r.Nodes, func(t *tabwriter.Writer) { membersTable(t, r, sameNodeFlags(c)) })
 	}
 
 	c.AddCommand(forgetCommand(), leaveCommand())
 	return c
 }
 
-func membersTable(t *tabwriter.Writer, r adminapi.Status) {
+func membersTable(t *tabwriter.Writer, r adminapi.Status, sameNode string) {
 	var absent []status.Node
 
 	fmt.Fprintln(t, "NODE\tREGION\tMEMBERSHIP\tSTATE\tREVISION\tRTT\tVERSION")
@@ -75,7 +75,7 @@ func membersTable(t *tabwriter.Writer, r adminapi.Status) {
 	for _, n := range absent {
 		fmt.Fprintf(t, "%s is absent since %s.\n", n.Name, n.Since.UTC().Format("2006-01-02 15:04 UTC"))
 	}
-	fmt.Fprintln(t, "Receipts count an absent node. If it will not return, run: edge members forget NAME")
+	fmt.Fprintln(t, "Receipts count an absent node. If it will not return, run: edge members forget NAME"+sameNode)
 }
 
 // memberState returns a node's state, with its own drain and that of its region.

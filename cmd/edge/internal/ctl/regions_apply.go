@@ -48,7 +48,7 @@ and a disconnected node applies it when it reconnects.`,
 			return err
 		}
 		if stranded := base.Stranded(next); len(stranded) > 0 {
-			return strandedError(dir, base, stranded)
+			return strandedError(dir, base, stranded, sameNodeFlags(c))
 		}
 
 		return r.revise(base, revision.Draft{Files: files})
@@ -56,7 +56,7 @@ and a disconnected node applies it when it reconnects.`,
 	return c
 }
 
-func strandedError(dir string, base *revision.Base, names []region.Name) error {
+func strandedError(dir string, base *revision.Base, names []region.Name, sameNode string) error {
 	var problems []error
 	for _, name := range names {
 		cause := ""
@@ -65,8 +65,8 @@ func strandedError(dir string, base *revision.Base, names []region.Name) error {
 		}
 
 		problems = append(problems, fmt.Errorf("region %s is part of the network, but %s lacks %s%s\n"+
-			"  to keep it:   edge regions export %s\n  to remove it: edge regions remove %s",
-			name, dir, revision.FileName(name), cause, shellWord(dir), name))
+			"  to keep it:   edge regions export %s%s\n  to remove it: edge regions remove %s%s",
+			name, dir, revision.FileName(name), cause, shellWord(dir), sameNode, name, sameNode))
 	}
 	return errors.Join(append(problems, errors.New("nothing was applied"))...)
 }
