@@ -66,6 +66,15 @@ func TestEachCommandHasExamplesThatParse(t *testing.T) {
 	}
 }
 
+func TestLongHelpsBeginWithExamples(t *testing.T) {
+	for _, name := range []string{"serve", "init", "join"} {
+		before, _, _ := strings.Cut(printed(t, name, "--help"), "\n\nExamples:\n")
+		if strings.Contains(before, "\n") {
+			t.Errorf("edge %s --help has %q before its examples, want one line", name, before)
+		}
+	}
+}
+
 // parseCommandLine checks a command's flags and arguments, and does not run it.
 func parseCommandLine(args []string) error {
 	c, args, err := rootCommand().Find(args)

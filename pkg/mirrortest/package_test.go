@@ -73,7 +73,7 @@ var packageChecks = []struct{ name, programs, script string }{
 			silent groff -man -Kutf8 -Tutf8 -wmac -z page
 			groff -man -Kutf8 -Tutf8 -rHY=0 -rLL=2000n -P-cbou page | words >rendered
 			prefix/bin/$command --help >help
-			{ sed '/^Usage:/,$d' help; grep -oE -- '--[a-z0-9-]+' help; } | words | not grep -vxFf rendered
+			{ sed '/^Usage:/,$d; /^Examples:$/d' help; grep -oE -- '--[a-z0-9-]+' help; } | words | not grep -vxFf rendered
 		done`},
 	{"units", "systemd-analyze", `
 		systemd-analyze verify --man=no prefix/lib/systemd/system/* 2>warnings || { cat warnings; false; }

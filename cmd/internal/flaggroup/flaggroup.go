@@ -3,6 +3,7 @@ package flaggroup
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"strings"
 
@@ -15,34 +16,40 @@ import (
 // A Group is a heading of the help, with the names of its flags. Spaces separate the names.
 type Group struct{ Title, Flags string }
 
-// Set makes the help of a command without subcommands list its flags in the order of the groups. Flags without a group
-// follow under "Other flags". A group may name hidden flags, which stay hidden. Man pages keep their single list.
+// Set makes the help of a command without subcommands begin with its examples, and list its flags in the order of the
+// groups. Flags without a group follow under "Other flags". A group may name hidden flags, which stay hidden. Man pages
+// keep their single list.
 func Set(c *cobra.Command, groups []Group) {
-	c.SetUsageFunc(func(c *cobra.Command) error {
-		width := lineWidth()
-		text := fmt.Sprintf("Usage:\n  %s\n\nExamples:\n%s\n", c.UseLine(), c.Example)
+	c.SetHelpFunc(func(c *cobra.Command, _ []string) {
+		out := c.OutOrStdout()
 
-		listed := map[*pflag.Flag]bool{}
-		for _, group := range groups {
-			flags := &pflag.FlagSet{} // unlike those of NewFlagSet, it does not sort
-			for name := range strings.FieldsSeq(group.Flags) {
-				flag := c.Flag(name)
-				flags.AddFlag(flag)
-				listed[flag] = true
-			}
-			text += "\n" + group.Title + ":\n" + flags.FlagUsagesWrapped(width)
-		}
-
-		others := &pflag.FlagSet{}
-		c.Flags().VisitAll(func(flag *pflag.Flag) {
-			if !listed[flag] {
-				others.AddFlag(flag)
-			}
-		})
-
-		_, err := fmt.Fprintf(c.OutOrStderr(), "%s\nOther flags:\n%s", text, others.FlagUsagesWrapped(width))
-		return err
+		fmt.Fprintf(out, "%s.\n\nExamples:\n%s\n\n", c.Short, c.Example)
+		fmt.Fprintf(out, "%s\n\nUsage:\n  %s\n", c.Long, c.UseLine())
+		printFlags(out, c, groups)
 	})
+}
+
+func printFlags(out io.Writer, c *cobra.Command, groups []Group) {
+	width := lineWidth()
+
+	listed := map[*pflag.Flag]bool{}
+	for _, group := range groups {
+		flags := &pflag.FlagSet{} // unlike those of NewFlagSet, it does not sort
+		for name := range strings.FieldsSeq(group.Flags) {
+			flag := c.Flag(name)
+			flags.AddFlag(flag)
+			listed[flag] = true
+		}
+		fmt.Fprintf(out, "\n%s:\n%s", group.Title, flags.FlagUsagesWrapped(width))
+	}
+
+	others := &pflag.FlagSet{}
+	c.Flags().VisitAll(func(flag *pflag.Flag) {
+		if !listed[flag] {
+			others.AddFlag(flag)
+		}
+	})
+	fmt.Fprintf(out, "\nOther flags:\n%s", others.FlagUsagesWrapped(width))
 }
 
 // lineWidth returns the width of the terminal, or 100 without one. It asks standard error, which is still the terminal

@@ -34,9 +34,7 @@ func Command() *cobra.Command {
 		Use:   "load (--annotation FILE --fasta FILE | --genome NAME | --from DIR|URL) --db DIR/",
 		Short: "Load a genome's annotation, or Ensembl database dumps, into a data folder",
 		Args:  cli.NoArgs,
-		Long: `Load a genome's annotation, or Ensembl database dumps, into a data folder.
-
---annotation loads one species from a GFF3 or GTF file and its FASTA file, each
+		Long: `--annotation loads one species from a GFF3 or GTF file and its FASTA file, each
 plain, gzip or bgzip. --species and --assembly are needed unless the files name
 them. The report lists what was inferred or skipped.
 
