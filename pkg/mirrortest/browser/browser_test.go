@@ -50,7 +50,7 @@ func TestBrowser(t *testing.T) {
 		for _, s := range []step{{"places", testPlaces}, {"note", testNote}, {"choice", testChoice},
 			{"copied", testCopied}, {"keyboard", testKeyboard}, {"network", testNetwork}, {"hidden", testHidden},
 			{"admin", testAdmin}, {"purge", testPurge},
-			{"loading", testLoading}, {"killed", testKilled}} {
+			{"loading", testLoading}, {"in pieces", testLoadingInPieces}, {"killed", testKilled}} {
 			t.Run(v.name+"/"+s.name, func(t *testing.T) { s.test(t, c, v) })
 		}
 	}
