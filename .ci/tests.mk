@@ -14,7 +14,7 @@ suite = $$(.ci/suite $1)
 
 ## Test
 
-.PHONY: test check test-all long-tests tools compiled quick changed formatted lint vet staticcheck
+.PHONY: test check test-all long-tests tools long-tools compiled quick changed formatted lint vet staticcheck
 
 test: go-version quick changed ## quick tests of routing, cache, mirror, loader, API and commands, and of what you changed; as root on Debian it installs what is missing
 
@@ -23,21 +23,25 @@ check: go-version formatted lint ## gofmt, vet and staticcheck
 test-all: test ## also the long tests, with the race detector, browsers, databases and the released versions (FULL=1: at full size)
 	@$(MAKE) long-tests
 
-long-tests: go-version
-	@.ci/tools all
-	@$(MAKE) -j3 IN_ORDER=1 long-world long-packages
+long-tests: go-version long-tools
+	@$(MAKE) -j4 IN_ORDER=1 long-world long-packages long-compiled
 	@$(MAKE) long-memory
 
 tools:
 	@.ci/tools
 
-# Compilers and linkers use less CPU time with one thread each and without garbage collection.
-THRIFTY_TOOLS = -toolexec 'env GOMAXPROCS=1 GOGC=off GOMEMLIMIT=1GiB'
+long-tools:
+	@.ci/tools all
+
+# Compilers and linkers use less CPU time with one thread each and without garbage collection. GOFLAGS passes that on
+# to the builds that tests start.
+THRIFTY_GO = env GOFLAGS="$$GOFLAGS '-toolexec=env GOMAXPROCS=1 GOGC=off GOMEMLIMIT=1GiB'" go
+COMPILE_TESTS = $(THRIFTY_GO) list -export -test -deps
 
 compiled:
-	@$(TIMED) go list $(THRIFTY_TOOLS) -export -test -deps $(call suite,quick) >/dev/null
+	@$(TIMED) $(COMPILE_TESTS) $(call suite,quick) >/dev/null
 
-QUICK_TEST = go test $(THRIFTY_TOOLS) -short -vet=off -timeout 20m -p 4
+QUICK_TEST = $(THRIFTY_GO) test -short -vet=off -timeout 20m -p 4
 
 quick: tools compiled # fewer garbage collections speed up the tests
 	@$(TIMED) GOGC=300 $(QUICK_TEST) $(call suite,quick)
@@ -49,7 +53,7 @@ formatted:
 	@unformatted=$$(gofmt -l cmd deploy pkg .ci); test -z "$$unformatted" || { echo "gofmt wants: $$unformatted"; exit 1; }
 
 lint: # vet and staticcheck in one process; without garbage collection it is a fifth faster
-	@$(TIMED) GOGC=off GOMEMLIMIT=2GiB nice go run ./.ci/lint -go $(shell sed -n 's/^go //p' go.mod) $(or $(PACKAGES),./... ./.ci/fuzz ./.ci/lint)
+	@$(TIMED) GOGC=off GOMEMLIMIT=2GiB nice $(THRIFTY_GO) run ./.ci/lint -go $(shell sed -n 's/^go //p' go.mod) $(or $(PACKAGES),./... ./.ci/fuzz ./.ci/lint)
 
 vet:
 	go vet ./...
@@ -60,6 +64,7 @@ staticcheck:
 # The steps of long-tests. Each can also run alone.
 
 .PHONY: race-edge race-packages race-short long-networks long-browser long-soak long-world long-packages long-memory
+.PHONY: long-compiled
 
 # Steps that wait for their processes run beside steps that compute. The browser and the soak each need most of a core.
 ifdef IN_ORDER
@@ -70,7 +75,7 @@ long-soak: long-browser long-networks
 long-world: long-soak
 endif
 
-LONG_TEST = go test $(THRIFTY_TOOLS) -vet=off -timeout 40m
+LONG_TEST = $(THRIFTY_GO) test -vet=off -timeout 40m
 
 # By default, the race detector makes every process sleep for a second when it exits. It can crash if timers of one
 # synctest bubble fire on two threads at once (go.dev/issue/78156), so packages that use synctest run on one thread.
@@ -85,6 +90,10 @@ RACE_TEST = $(LONG_TEST) -race $(foreach packages,$(UNWATCHED),-gcflags '$(packa
 # The tests of cmd/edge start hundreds of processes. At the usual size, the detector watches those tests that change a
 # running node or use one of its further protocols.
 WATCHED_EDGE_TESTS = Reload|Handover|Restart|Drains|Apply|TestJoin$$|KeyRotates|ACMENetwork|EventStream|HTTP3|ServeDNS
+
+long-compiled: # uses the moments in which the first steps wait; a test might time out with so little CPU time
+	@nice -n 19 $(COMPILE_TESTS) $(call suite,networks) $(call suite,browser) $(call suite,plain) >/dev/null
+	@cd pkg/mirrortest/mysql8 && nice -n 19 $(COMPILE_TESTS) . >/dev/null
 
 race-edge:
 	@$(TIMED) $(RACE) $(RACE_TEST) -run '$(if $(MIRRORNET_FULL),.,$(WATCHED_EDGE_TESTS))' $(call suite,race-edge)
@@ -113,7 +122,7 @@ long-world:
 
 long-packages: # with the CPU time that the other steps leave
 	@$(TIMED) GOGC=300 nice -n 19 $(LONG_TEST) $(call suite,plain) ./.ci/lint
-	cd pkg/mirrortest/mysql8 && nice -n 19 go vet . && nice -n 19 go test .
+	cd pkg/mirrortest/mysql8 && nice -n 19 $(THRIFTY_GO) vet . && nice -n 19 $(LONG_TEST) .
 
 long-memory: # alone, because CPU load and the race detector distort memory use
 	@$(TIMED) $(LONG_TEST) -run 'Alloc|Memory' ./pkg/lane ./cmd/edge

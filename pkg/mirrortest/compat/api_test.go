@@ -29,7 +29,7 @@ func TestExportedNames(t *testing.T) {
 		if today == nil {
 			today = exported(t, now.source)
 		}
-		for _, problem := range broken(exported(t, before.source), today) {
+		for _, problem := range broken(exported(t, before.source, unoptimized), today) {
 			t.Error(problem)
 		}
 	})
@@ -74,14 +74,15 @@ func broken(old, new map[string]*types.Package) (problems []string) {
 	return problems
 }
 
-// exported loads the packages of a source tree that other modules may import.
-func exported(t *testing.T, source string) map[string]*types.Package {
+// exported loads the packages of a source tree that other modules may import. With the flags that built the tree, Go
+// does not compile them again.
+func exported(t *testing.T, source string, buildFlags ...string) map[string]*types.Package {
 	t.Helper()
 
 	// With NeedDeps, it would check the source of every library.
 	mode := packages.NeedName | packages.NeedFiles | packages.NeedTypes
 	config := &packages.Config{Mode: mode, Dir: source,
-		BuildFlags: []string{"-trimpath"}, Env: append(os.Environ(), "CGO_ENABLED=0")} // shares the compiled packages
+		BuildFlags: append(buildFlags, "-trimpath"), Env: append(os.Environ(), "CGO_ENABLED=0")}
 
 	loaded, err := packages.Load(config, "./pkg/...")
 	if err != nil {
