@@ -165,7 +165,7 @@ func unpack(commit, folder string) error {
 	return archive.Wait()
 }
 
-// unoptimized halves the time to compile a release's own packages. No test here measures speed. The libraries keep the
+// unoptimized shortens the compilation of a release's own packages. No test here measures speed. The libraries keep the
 // usual flags, so that Go compiles them once for all versions.
 const unoptimized = "-gcflags=mirrornet/...=-N -l -dwarf=false"
 
