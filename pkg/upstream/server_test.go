@@ -176,4 +176,7 @@ func (m *mirrored) wantState(state apispec.UpstreamState, reason string) {
 }
 
 // dataRequests returns the number of requests to the server, without the mirror's checks.
-func (m *mirrored) dataRequests() int { return len(m.Log()) - len(m.Log().Under("/info/")) }
+func (m *mirrored) dataRequests() int {
+	log := m.Log() // read once, because a check can arrive at any moment
+	return len(log) - len(log.Under("/info/"))
+}
