@@ -83,9 +83,8 @@ func (v *View) observeOrigins(snap *Snapshot, view *health.View) (unreached bool
 	losers, reached := map[string]int{}, false
 	for n, o := range origins {
 		t := view.Status[OriginID(o.name())]
-		s := originState{source: o.source(), state: fetchState(t),
-			busy: (t.TimedOut && (t.OneByOne || v.tracker.OriginWorks(o.name().String()))) ||
-				(!t.Failed.IsZero() && t.LastOK.After(t.Failed))}
+		working := t.TimedOut && (t.OneByOne || v.tracker.OriginWorks(o.name().String()))
+		s := originState{source: o.source(), state: fetchState(t), busy: working || recovering(t)}
 
 		classes := byOrigin[n]
 		reached = reached || t.State != health.Unreachable
@@ -132,6 +131,16 @@ func (v *View) observeOrigins(snap *Snapshot, view *health.View) (unreached bool
 	}
 
 	return !snap.Slow && !reached
+}
+
+// recovering reports whether an unreachable origin has responded since its last failure.
+func recovering(t health.TargetStatus) bool {
+	failed := t.Failed
+	if t.Since.After(failed) { // client requests have made it unreachable, not a probe
+		failed = t.Since
+	}
+
+	return !failed.IsZero() && t.LastOK.After(failed)
 }
 
 // fetchState returns an origin's state without damping. Clients are never redirected to an origin, so flapping is
