@@ -117,7 +117,8 @@ func (c *fileCache) ask(who string, q fileRequest) (cacheStatus string, err erro
 	defer resp.Body.Close()
 
 	if resp.StatusCode >= http.StatusInternalServerError {
-		return "", fmt.Errorf("%s: %+v gives %s, want the file", who, q, resp.Status)
+		reason, _ := io.ReadAll(resp.Body)
+		return "", fmt.Errorf("%s: %+v gives %s and %q, want the file", who, q, resp.Status, reason)
 	}
 	if q.end > 0 && resp.StatusCode != http.StatusOK { // a server may ignore a range
 		want, status = want[q.start:q.end], http.StatusPartialContent
@@ -221,9 +222,11 @@ func rollBack(t *testing.T, c *fileCache, before, now version, requests []fileRe
 			t.Errorf("%s: %+v has the Cache-Status %q and the error %v, want a hit", before.number, q, status, err)
 		}
 	}
+	stop()
 
-	stopSite = startSite(t, c.origin)
-	mirrortest.Within(t, time.Minute, "the end of the outage", func() error {
+	// A released edge can cancel a request just after an outage, so a new process serves the rest.
+	stopSite, stop = startSite(t, c.origin), c.serve(before)
+	mirrortest.Within(t, time.Minute, "a response from the site", func() error {
 		_, err := c.ask(before.number, fileRequest{"archive", "identity", 10, 20})
 		return err
 	})
