@@ -33,8 +33,10 @@ type assets struct {
 type asset struct {
 	mediaType string
 	plain     []byte
-	zipped    func() []byte // compresses at the first call, so that a node starts sooner
-	imports   []string      // modules that a script imports statically
+
+	// These do their work at the first call, so that a node starts sooner.
+	zipped  func() []byte
+	imports func() []string // modules that a script imports statically
 }
 
 var mediaTypes = map[string]string{".css": "text/css; charset=utf-8", ".js": "text/javascript; charset=utf-8",
@@ -62,7 +64,8 @@ func newAssets() (*assets, error) {
 		fmt.Fprintf(sum, "%s %d\n%s", name, len(text), text)
 
 		zipped := sync.OnceValue(func() []byte { return zipAsset(text) })
-		a.files[name] = asset{mediaType, text, zipped, importsOf(text)}
+		imports := sync.OnceValue(func() []string { return importsOf(text) })
+		a.files[name] = asset{mediaType, text, zipped, imports}
 		return nil
 	})
 	a.base = AssetPath + hex.EncodeToString(sum.Sum(nil)[:8]) + "/"
@@ -92,7 +95,12 @@ func (a *assets) imports(scripts []string) []string {
 	all := slices.Clone(scripts)
 
 	for i := 0; i < len(all); i++ {
-		for _, name := range a.files[all[i]].imports {
+		script, found := a.files[all[i]]
+		if !found {
+			continue // url reports it
+		}
+
+		for _, name := range script.imports() {
 			if !slices.Contains(all, name) {
 				all = append(all, name)
 			}

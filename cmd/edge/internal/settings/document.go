@@ -230,7 +230,9 @@ func (doc *document) all() []setting {
 	}, slices.Concat(doc.Operator.all(), doc.Limits.all(), doc.Timeouts.all(), doc.Listen.DNS.all())...)
 }
 
-func (s setting) flag() string { return strings.NewReplacer(".", "-", "_", "-").Replace(s.path) }
+var toHyphens = strings.NewReplacer(".", "-", "_", "-")
+
+func (s setting) flag() string { return toHyphens.Replace(s.path) }
 
 func (s setting) env() string {
 	return "EDGE_" + strings.ToUpper(strings.ReplaceAll(s.path, ".", "_"))
