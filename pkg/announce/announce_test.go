@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/internal/logtest"
+	"mirrornet/pkg/internal/testkit/logtest"
 	"mirrornet/pkg/region"
 )
 

@@ -19,7 +19,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // apiOptions are the flags of "bench api".

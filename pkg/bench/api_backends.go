@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 
 	"mirrornet/pkg/genomedb/mariadbtest"
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 const sqliteName, mariaDBName = "SQLite", "MariaDB"

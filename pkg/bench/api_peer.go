@@ -17,7 +17,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // originName labels the direct measurement of the origin in a row of misses.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // tick is the unit of CPU times in /proc: USER_HZ is 100 on every Linux.

@@ -17,7 +17,7 @@ import (
 	"text/template"
 
 	"mirrornet/pkg/bench/internal/harness"
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 //go:embed conf

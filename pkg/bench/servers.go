@@ -16,7 +16,7 @@ import (
 	"syscall"
 	"time"
 
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // edgeName is the name of the server that the others are compared with.

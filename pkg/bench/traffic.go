@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/bench/internal/harness"
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // chunks is the number of turns that each server takes in a round. A change in the machine's speed thus hits all.

@@ -17,7 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // genomes are the folders of -genomes that the origin serves.

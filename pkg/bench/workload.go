@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/bench/internal/harness"
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // runLoad loads a server with a row's requests.

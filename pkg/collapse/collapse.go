@@ -17,7 +17,7 @@ package collapse
 import (
 	"context"
 
-	"mirrornet/pkg/internal/flights"
+	"mirrornet/pkg/internal/cache/flights"
 )
 
 // ErrGoexit is returned if the function called [runtime.Goexit].

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/bench/selfsigned"
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // runTime is the timeout for one run of the suite.

@@ -7,8 +7,8 @@ import (
 
 	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/edge/internal/miss"
-	"mirrornet/pkg/internal/elements"
-	"mirrornet/pkg/internal/gather"
+	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/cache/gather"
 	"mirrornet/pkg/rfc9111"
 )
 

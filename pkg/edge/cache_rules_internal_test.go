@@ -15,7 +15,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )

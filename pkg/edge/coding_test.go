@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/fanout"
+	"mirrornet/pkg/internal/cache/fanout"
 	"mirrornet/pkg/respond"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge"
-	"mirrornet/pkg/internal/logtest"
+	"mirrornet/pkg/internal/testkit/logtest"
 	"mirrornet/pkg/store"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/cachekey"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/rfc9111"
 )
 

@@ -16,7 +16,7 @@ import (
 	"unsafe"
 
 	"mirrornet/pkg/edge/internal/warm"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/purge"

@@ -20,7 +20,7 @@ import (
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/health"
-	"mirrornet/pkg/internal/logtest"
+	"mirrornet/pkg/internal/testkit/logtest"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/region"
 )

@@ -23,7 +23,7 @@ import (
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/health"
-	"mirrornet/pkg/internal/testconn"
+	"mirrornet/pkg/internal/testkit/testconn"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/store/storetest"
 )

@@ -14,7 +14,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
-	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/store"
 )
 

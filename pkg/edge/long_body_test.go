@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/store"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
-	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/cache/elements"
 )
 
 // mirrorLimit is the time that a fakeMirror states in its catalogue.

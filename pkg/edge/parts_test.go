@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge"
-	"mirrornet/pkg/internal/parts"
+	"mirrornet/pkg/internal/cache/parts"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/store"
 )

@@ -6,7 +6,7 @@ import (
 
 	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"
 )

@@ -10,7 +10,7 @@ import (
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/rfc9111"

@@ -13,7 +13,7 @@ import (
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/health"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/purge"
 )
 

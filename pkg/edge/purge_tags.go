@@ -12,7 +12,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 )
 
 const (

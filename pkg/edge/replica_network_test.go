@@ -21,7 +21,7 @@ import (
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/health"
-	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/store"
 )

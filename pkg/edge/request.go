@@ -16,7 +16,7 @@ import (
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/geo"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/noproxy"
 	"mirrornet/pkg/internal/packed"
 	"mirrornet/pkg/internal/spill"

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/rfc9111"
 )
 

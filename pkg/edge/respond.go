@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/budget"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/spill"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/respond"

@@ -7,7 +7,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/budget"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"

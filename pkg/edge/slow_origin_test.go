@@ -16,7 +16,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/health"
-	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/internal/testlength"
 )
 

@@ -17,7 +17,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/health"
-	"mirrornet/pkg/internal/parts"
+	"mirrornet/pkg/internal/cache/parts"
 	"mirrornet/pkg/store"
 )
 

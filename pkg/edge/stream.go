@@ -8,8 +8,8 @@ import (
 	"net/http"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/fanout"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/fanout"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/packed"
 	"mirrornet/pkg/internal/spill"
 	"mirrornet/pkg/respond"

@@ -13,7 +13,7 @@ import (
 
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/internal/topology"
-	"mirrornet/pkg/internal/testconn"
+	"mirrornet/pkg/internal/testkit/testconn"
 	"mirrornet/pkg/internal/teststall"
 )
 

@@ -17,7 +17,7 @@ import (
 	"go.uber.org/goleak"
 
 	"mirrornet/pkg/geo"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"testing"
 
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 	"mirrornet/pkg/internal/testlength"
 )
 

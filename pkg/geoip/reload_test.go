@@ -15,7 +15,7 @@ import (
 
 	"github.com/maxmind/mmdbwriter/mmdbtype"
 
-	"mirrornet/pkg/internal/logtest"
+	"mirrornet/pkg/internal/testkit/logtest"
 )
 
 // A running Locator follows valid replacements of its file and survives invalid ones.

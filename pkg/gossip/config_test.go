@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/logtest"
+	"mirrornet/pkg/internal/testkit/logtest"
 	"mirrornet/pkg/region"
 )
 

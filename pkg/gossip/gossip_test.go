@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/logtest"
+	"mirrornet/pkg/internal/testkit/logtest"
 	"mirrornet/pkg/internal/teststall"
 	"mirrornet/pkg/internal/wake"
 

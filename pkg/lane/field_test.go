@@ -35,11 +35,11 @@ var reviewedUses = map[string][]string{
 	"Accept-Charset": {"pkg/rfc9111"}, // only if Vary names it
 
 	// Its presence, Alias.Cookie and requests to sources.
-	"Cookie": {"pkg/edge", "pkg/edge/internal/miss", "pkg/internal/httpcache", "pkg/lane"},
+	"Cookie": {"pkg/edge", "pkg/edge/internal/miss", "pkg/internal/cache/httpcache", "pkg/lane"},
 
 	// For logs, traces and the node's own requests, and for files in parts, which have no aliases.
 	"Referer": {"pkg/edge"},
-	"User-Agent": {"pkg/edge", "pkg/edge/internal/warm", "pkg/fetch", "pkg/health", "pkg/internal/httpcache",
+	"User-Agent": {"pkg/edge", "pkg/edge/internal/warm", "pkg/fetch", "pkg/health", "pkg/internal/cache/httpcache",
 		"pkg/rfc9111", "pkg/tracing", unlocated},
 
 	// Read for purges, which never use the lane.
@@ -51,7 +51,7 @@ var reviewedUses = map[string][]string{
 	// The client's class, Alt-Svc (by their presence), purges and requests to sources.
 	"X-Forwarded-For": {"cmd/edge/internal/node", "pkg/edge", "pkg/purge", unlocated},
 	"Forwarded":       {"pkg/edge", "pkg/purge"},
-	"Via": {"cmd/edge/internal/node", "pkg/edge", "pkg/edge/internal/assemble", "pkg/internal/httpcache",
+	"Via": {"cmd/edge/internal/node", "pkg/edge", "pkg/edge/internal/assemble", "pkg/internal/cache/httpcache",
 		"pkg/purge"},
 
 	// Only for the warning about clients without a location.

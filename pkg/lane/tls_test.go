@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/testconn"
+	"mirrornet/pkg/internal/testkit/testconn"
 	"mirrornet/pkg/proxied"
 )
 

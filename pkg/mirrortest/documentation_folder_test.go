@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/logtest"
+	"mirrornet/pkg/internal/testkit/logtest"
 )
 
 // folderBin names the folder of the programs. It is set only inside the namespaces.

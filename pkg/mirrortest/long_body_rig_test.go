@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/logtest"
+	"mirrornet/pkg/internal/testkit/logtest"
 )
 
 // fileServer is an edge or a mirror with a disk tier.

@@ -17,9 +17,9 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/logtest"
-	"mirrornet/pkg/internal/sharedtest"
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/logtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // Network is a running network of the three regions of "make run".

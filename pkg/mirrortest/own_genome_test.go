@@ -17,7 +17,7 @@ import (
 	"testing/fstest"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
 func TestMakeRunPassesGenome(t *testing.T) {

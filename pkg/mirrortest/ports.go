@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // networkPorts are the ports of make run.

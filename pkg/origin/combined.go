@@ -13,7 +13,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/internal/urlpath"
 	"mirrornet/pkg/origin/internal/coverage"
 )

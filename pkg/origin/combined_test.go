@@ -10,7 +10,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/cache/elements"
 )
 
 // failingServer lists its species, and has stored the results of the IDs that begin with "stored". It fails the rest.

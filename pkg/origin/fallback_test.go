@@ -10,7 +10,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/cache/elements"
 )
 
 // completeServer has the data of which fourSpecies is a part. It lacks the yeti, and has another mouse.

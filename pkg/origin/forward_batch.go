@@ -11,7 +11,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/origin/internal/coverage"
 )
 

@@ -18,7 +18,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/cache/elements"
 )
 
 // fourSpecies returns a folder of release 115 without genes. The zebrafish has an older release, and the yeti is

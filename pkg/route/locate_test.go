@@ -7,7 +7,7 @@ import (
 
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/geoip"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
 )

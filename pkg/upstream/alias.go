@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/elements"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/store"
 )
 

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/elements"
-	"mirrornet/pkg/internal/gather"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/cache/gather"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/upstream/internal/batches"
 )

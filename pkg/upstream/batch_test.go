@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/mirrortest/standin"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/store"

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/internal/testconn"
+	"mirrornet/pkg/internal/testkit/testconn"
 )
 
 // droppable loses what is written to it once it is dropped.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/budget"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/packed"
 	"mirrornet/pkg/tracing"
 	"mirrornet/pkg/upstream/internal/monitor"

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/elements"
-	"mirrornet/pkg/internal/flights"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/cache/flights"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/upstream/internal/queue"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/flights"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/flights"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/upstream/internal/queue"
 )
 

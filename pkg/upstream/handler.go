@@ -13,7 +13,7 @@ import (
 	"slices"
 	"time"
 
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"
 )

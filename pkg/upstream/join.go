@@ -8,9 +8,9 @@ import (
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/elements"
-	"mirrornet/pkg/internal/gather"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/cache/gather"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/packed"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"

@@ -5,8 +5,8 @@ import (
 	"io"
 	"net/http"
 
-	"mirrornet/pkg/internal/fanout"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/fanout"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/packed"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"

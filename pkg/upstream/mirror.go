@@ -15,8 +15,8 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/internal/budget"
-	"mirrornet/pkg/internal/gather"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/gather"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/store"
 )

@@ -8,7 +8,7 @@ import (
 	"net/url"
 	"time"
 
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/upstream/internal/verdict"
 )
 

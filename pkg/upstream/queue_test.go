@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/mirrortest/standin"
 )

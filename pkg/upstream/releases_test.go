@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/mirrortest/standin"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/elements"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/upstream/internal/batches"

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/gather"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/gather"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/urlpath"
 	"mirrornet/pkg/upstream/internal/batches"
 	"mirrornet/pkg/upstream/internal/monitor"

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/elements"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/mirrortest/standin"
 )
 

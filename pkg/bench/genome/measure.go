@@ -13,7 +13,7 @@ import (
 	"slices"
 	"text/tabwriter"
 
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // run is what one run of a program took.

@@ -20,7 +20,7 @@ import (
 
 	"mirrornet/pkg/bench/internal/harness"
 	"mirrornet/pkg/bench/selfsigned"
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // rig is an edge process in front of an origin in this process.

@@ -8,7 +8,7 @@ import (
 
 	"mirrornet/pkg/bench/internal/generated"
 	"mirrornet/pkg/bench/internal/harness"
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // rig runs the processes in a temporary folder. Each keeps its address across restarts.

@@ -15,7 +15,7 @@ import (
 
 	"mirrornet/pkg/bench/internal/generated"
 	"mirrornet/pkg/bench/internal/harness"
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 const lookup = "/lookup/id/ENSG00000000001?content-type=application/json"

@@ -15,7 +15,7 @@ import (
 
 	"mirrornet/pkg/bench/internal/generated"
 	"mirrornet/pkg/genomedb/folder"
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // A generated species has this many transcripts for each MB of -mb. About ten species make the data.

@@ -12,7 +12,7 @@ import (
 
 	"mirrornet/pkg/bench/release/internal/dataset"
 	"mirrornet/pkg/genomedb/mariadbtest"
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // backend is one way to hold the single chromosome.

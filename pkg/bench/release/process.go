@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"time"
 
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // defaultMemory is the default of the origin's --memory.

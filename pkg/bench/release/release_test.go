@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/bench/internal/dumps"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/mirrortest"
 )

@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/bench/internal/harness"
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // post sends VCF lines and returns the response body.

@@ -15,7 +15,7 @@ import (
 
 	"mirrornet/pkg/bench/internal/genemodel"
 	"mirrornet/pkg/bench/internal/harness"
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // rig is the benchmark's environment: a RAM-backed directory with genes and variants, and an origin that serves them.

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 const regionHost = "europe.localhost"

@@ -20,7 +20,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/sample"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/origin"
 )

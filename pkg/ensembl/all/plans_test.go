@@ -16,8 +16,8 @@ import (
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/internal/sqlwatch"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 	"mirrornet/pkg/origin"
 )
 

@@ -23,9 +23,9 @@ import (
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/sample"
-	"mirrornet/pkg/internal/elements"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/internal/sqlwatch"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 	"mirrornet/pkg/origin"
 )
 

@@ -15,7 +15,7 @@ import (
 	"mirrornet/pkg/genomedb/holdings"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/internal/martquery"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
 // gencodeGTF has a named gene with two transcripts, of which the shorter is canonical, and a gene without a name. Each

@@ -18,8 +18,8 @@ import (
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/internal/martquery"
-	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/internal/sqlwatch"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
 func metadataText(t *testing.T, genome *genomedb.Registry, r martquery.Metadata) string {

@@ -17,7 +17,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
 // recording is a table that Ensembl's BioMart sent. Its first row is the header.

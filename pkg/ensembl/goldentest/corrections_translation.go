@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/internal/vepfault"
+	"mirrornet/pkg/internal/testkit/vepfault"
 )
 
 func init() {

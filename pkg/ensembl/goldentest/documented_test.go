@@ -9,7 +9,7 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/vep"
-	"mirrornet/pkg/internal/vepfault"
+	"mirrornet/pkg/internal/testkit/vepfault"
 )
 
 // TestDocumentedRows checks the rows of docs/ensembl-differences.md whose input is of the test databases. Some record

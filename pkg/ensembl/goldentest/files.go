@@ -9,7 +9,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/refset"
 	"mirrornet/pkg/genomedb/sample"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 	"mirrornet/pkg/origin"
 )
 

@@ -10,7 +10,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/mariadbtest"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
 // sharedGenome keeps the test databases open while any test uses them, because loading takes seconds.

@@ -24,7 +24,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/tabix/tabixtest"
 	"mirrornet/pkg/genomedb/vepcache"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 	"mirrornet/pkg/origin"
 )
 

@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genome"
-	"mirrornet/pkg/internal/vepfault"
+	"mirrornet/pkg/internal/testkit/vepfault"
 )
 
 // TestEngine compares pkg/effect with the transcript consequences in the recorded /vep responses. Human transcripts

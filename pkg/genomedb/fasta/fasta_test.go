@@ -12,7 +12,7 @@ import (
 
 	"github.com/biogo/hts/bgzf"
 
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
 const small = ">1 dna:chromosome\nACGTacgtNN\nRYKMacgtAC\nGT\n>chrX\r\nAACC\r\nGG\r\n>MT\nACGT\n\n>empty\n>last\nGATTACA"

@@ -15,7 +15,7 @@ import (
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
 func loadAnnotation(t *testing.T, annotation, fasta string) genetable.Reader {

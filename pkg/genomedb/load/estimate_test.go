@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 	"mirrornet/pkg/internal/testlength"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
 // shared finds the test databases beside the repository.

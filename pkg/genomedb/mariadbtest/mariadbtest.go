@@ -18,7 +18,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"mirrornet/pkg/genomedb/load/dump"
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // Server is a running MariaDB server. It accepts any user without a password and grants all privileges.

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
 func write(t testing.TB, name, table string, endColumn int) {

@@ -18,7 +18,7 @@ import (
 	"mirrornet/pkg/genomedb/tabix/tabixtest"
 	"mirrornet/pkg/genomedb/variation"
 	"mirrornet/pkg/genomedb/vepcache/storable"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
 func open(t testing.TB, folder string, o Options) *Cache {

@@ -21,7 +21,7 @@ import (
 
 	"golang.org/x/net/http2"
 
-	"mirrornet/pkg/internal/testconn"
+	"mirrornet/pkg/internal/testkit/testconn"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/lane/h2"
 )

@@ -15,7 +15,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"mirrornet/pkg/internal/shellquote"
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 	"mirrornet/pkg/mirrortest"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 	"mirrornet/pkg/mirrortest"
 	"mirrornet/pkg/mirrortest/internal/editedsample"
 )

@@ -14,8 +14,8 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testkit/testproc"
 	"mirrornet/pkg/internal/testlength"
-	"mirrornet/pkg/internal/testproc"
 	"mirrornet/pkg/mirrortest"
 	"mirrornet/pkg/mirrortest/internal/editedsample"
 )

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 	"mirrornet/pkg/store/storetest"
 )
 

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"testing"
 
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // releaseLine matches a version and its commit in releases.txt.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/effect"
-	"mirrornet/pkg/internal/vepfault"
+	"mirrornet/pkg/internal/testkit/vepfault"
 )
 
 // The names of the corrections in TestEdges.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/internal/vepfault"
+	"mirrornet/pkg/internal/testkit/vepfault"
 )
 
 // documentedRows returns the rows of docs/ensembl-differences.md whose input is on chromosome 22.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/effect"
-	"mirrornet/pkg/internal/vepfault"
+	"mirrornet/pkg/internal/testkit/vepfault"
 )
 
 var otherEdges = flag.String("edges", "", "a folder with other recordings for TestEdges, whose counts are not pinned")

@@ -10,8 +10,8 @@ import (
 
 	"mirrornet/pkg/effect"
 	vepmodule "mirrornet/pkg/ensembl/vep"
-	"mirrornet/pkg/internal/sharedtest"
-	"mirrornet/pkg/internal/vepfault"
+	"mirrornet/pkg/internal/testkit/sharedtest"
+	"mirrornet/pkg/internal/testkit/vepfault"
 	"mirrornet/pkg/origin"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/internal/vepfault"
+	"mirrornet/pkg/internal/testkit/vepfault"
 )
 
 func TestHumanChr22(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"mirrornet/pkg/genome"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/database"
-	"mirrornet/pkg/internal/vepfault"
+	"mirrornet/pkg/internal/testkit/vepfault"
 )
 
 // The recordings were made from a GTF and a FASTA file, and VEP misreads some transcripts from these files. A row is

@@ -16,7 +16,7 @@ import (
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/origin"
 )

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/origin"
 )
 

@@ -24,7 +24,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/health"
-	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/region"

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/mirrortest/stableids"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/purge"

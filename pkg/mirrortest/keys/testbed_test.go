@@ -27,7 +27,7 @@ import (
 	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/health"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/region"

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
 var (

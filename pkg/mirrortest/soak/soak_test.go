@@ -52,7 +52,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 	"mirrornet/pkg/mirrortest"
 	"mirrornet/pkg/mirrortest/soak/internal/checker"
 )

@@ -42,29 +42,29 @@ MODULES: ensembl/...
 // Predictor gives consequences to the others. Its stages count as modules, and VEP holds what they share.
 const policy = `
 words:
-collapse: internal/flights
-internal/flights:
+collapse: internal/cache/flights
+internal/cache/flights:
 internal/boolean:
 internal/budget: internal/spill internal/turns
 internal/lists:
-internal/logtest:
+internal/testkit/logtest:
 internal/madeup:
 internal/martquery: apispec github.com/klauspost/compress
 internal/noproxy: apispec
 internal/packed: github.com/klauspost/compress
-internal/parts: internal/wake
+internal/cache/parts: internal/wake
 internal/rawio:
 internal/refseq:
 internal/spill: internal/wake
-internal/sharedtest:
+internal/testkit/sharedtest:
 internal/shellquote:
 advice: internal/shellquote
 internal/signature:
 internal/sqlwatch:
-internal/testconn:
+internal/testkit/testconn:
 internal/testlength:
 internal/teststall:
-internal/testproc: internal/logtest golang.org/x/sys
+internal/testkit/testproc: internal/testkit/logtest golang.org/x/sys
 internal/tried: apispec
 internal/docpages: apispec
 internal/ttlmap:
@@ -72,7 +72,7 @@ internal/turns:
 internal/typedcase:
 internal/urlpath:
 internal/vcffreq:
-internal/vepfault:
+internal/testkit/vepfault:
 internal/wake:
 ratelimit:
 redact:
@@ -114,44 +114,44 @@ rfc9111: github.com/dunglas/httpsfv
 internal/iditem: textfile
 internal/idlist: apispec textfile internal/iditem
 cachekey: apispec internal/idlist github.com/go-json-experiment/json
-internal/elements: apispec respond store github.com/go-json-experiment/json
+internal/cache/elements: apispec respond store github.com/go-json-experiment/json
 store/...: rendezvous writefile internal/budget internal/packed internal/rawio github.com/bradfitz/gomemcache
 	github.com/maypok86/otter/v2 github.com/sony/gobreaker/v2
 	github.com/klauspost/compress golang.org/x/sys internal/turns internal/wake
-store/storetest: store internal/testproc
+store/storetest: store internal/testkit/testproc
 respond: rfc9111 store apispec internal/packed github.com/klauspost/compress
 fetch: internal/rawio tracing vouch internal/signature internal/ttlmap
 lane: internal/budget internal/rawio internal/spill internal/turns lane/internal/http1 rfc9111
 lane/internal/http1: golang.org/x/net/http/httpguts
 lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
-internal/fanout: internal/budget store
-internal/httpcache: purge tracing apispec fetch internal/fanout internal/flights internal/ttlmap respond rfc9111 store
-	internal/budget internal/packed internal/parts internal/spill internal/turns
-internal/gather: internal/flights fetch apispec cachekey internal/budget internal/elements internal/httpcache rfc9111 store
-upstream: advice tracing apispec cachekey fetch internal/httpcache internal/turns rfc9111 store respond
-	internal/budget internal/elements internal/fanout internal/flights internal/gather internal/packed internal/urlpath
+internal/cache/fanout: internal/budget store
+internal/cache/httpcache: purge tracing apispec fetch internal/cache/fanout internal/cache/flights internal/ttlmap respond rfc9111 store
+	internal/budget internal/packed internal/cache/parts internal/spill internal/turns
+internal/cache/gather: internal/cache/flights fetch apispec cachekey internal/budget internal/cache/elements internal/cache/httpcache rfc9111 store
+upstream: advice tracing apispec cachekey fetch internal/cache/httpcache internal/turns rfc9111 store respond
+	internal/budget internal/cache/elements internal/cache/fanout internal/cache/flights internal/cache/gather internal/packed internal/urlpath
 	upstream/internal/... golang.org/x/sys internal/wake
-upstream/internal/...: apispec internal/elements internal/turns rfc9111 upstream/internal/...
+upstream/internal/...: apispec internal/cache/elements internal/turns rfc9111 upstream/internal/...
 
 status: apispec region
 live: apispec region status internal/wake
 history: observe region writefile internal/wake
 admin: drain purge redact status textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history internal/madeup internal/tried region snippet status textfile internal/docpages
-edge/internal/assemble: edge/internal/leader apispec fetch internal/elements internal/gather internal/httpcache
+edge/internal/assemble: edge/internal/leader apispec fetch internal/cache/elements internal/cache/gather internal/cache/httpcache
 	internal/packed store
 edge/internal/leader: apispec cachekey collapse internal/ttlmap fetch status writefile internal/wake
 	internal/packed respond
-edge/internal/miss: edge/internal/assemble edge/internal/leader edge/internal/topology apispec fetch internal/elements
-	internal/gather internal/httpcache internal/ttlmap internal/turns observe purge internal/budget rfc9111 tracing internal/wake
+edge/internal/miss: edge/internal/assemble edge/internal/leader edge/internal/topology apispec fetch internal/cache/elements
+	internal/cache/gather internal/cache/httpcache internal/ttlmap internal/turns observe purge internal/budget rfc9111 tracing internal/wake
 edge/internal/outage: status
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status internal/reach
 edge/internal/unlocated: geo region
 edge/internal/warm: internal/signature store golang.org/x/time
-edge: edge/internal/... apispec cachekey fetch geo health internal/fanout internal/httpcache internal/ttlmap lane
+edge: edge/internal/... apispec cachekey fetch geo health internal/cache/fanout internal/cache/httpcache internal/ttlmap lane
 	internal/budget internal/martquery internal/packed internal/spill internal/turns internal/urlpath ratelimit
-	purge internal/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
-	internal/gather internal/noproxy internal/wake
+	purge internal/cache/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
+	internal/cache/gather internal/noproxy internal/wake
 
 genome:
 cigar:
@@ -186,7 +186,7 @@ origin/internal/describe: apispec ensembl internal/tried origin/internal/render 
 	internal/docpages
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
 	advice internal/idlist internal/lists
-	internal/budget internal/elements internal/spill internal/turns internal/urlpath ensembl/batch internal/docpages
+	internal/budget internal/cache/elements internal/spill internal/turns internal/urlpath ensembl/batch internal/docpages
 	genomedb/fingerprint internal/martquery internal/noproxy fetch lane
 	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
 
@@ -244,30 +244,30 @@ cmd/origin/internal/checklive: cmd/origin/internal/organisms
 cmd/origin: cmd/origin/internal/... github.com/spf13
 
 genomedb/load/loadbench: LOADER genomedb/mariadbtest
-genomedb/mariadbtest: internal/testproc genomedb/load/dump github.com/go-sql-driver/mysql
+genomedb/mariadbtest: internal/testkit/testproc genomedb/load/dump github.com/go-sql-driver/mysql
 genomedb/tabix/tabixtest: genomedb/tabix
-ensembl/goldentest: apispec ensembl genomedb/... internal/sharedtest internal/vepfault origin
+ensembl/goldentest: apispec ensembl genomedb/... internal/testkit/sharedtest internal/testkit/vepfault origin
 demo/...: apispec region status internal/madeup internal/wake internal/shellquote github.com/maxmind/mmdbwriter
 bench: genomedb/mariadbtest genomedb/load/loadbench bench/selfsigned github.com/klauspost/compress
-	github.com/maxmind/mmdbwriter github.com/quic-go/quic-go bench/internal/harness internal/testproc
+	github.com/maxmind/mmdbwriter github.com/quic-go/quic-go bench/internal/harness internal/testkit/testproc
 bench/selfsigned:
-bench/genome: bench/internal/generated github.com/biogo/hts/bgzf bench/internal/harness internal/testproc
+bench/genome: bench/internal/generated github.com/biogo/hts/bgzf bench/internal/harness internal/testkit/testproc
 bench/internal/dumps: genomedb/load/dump
 bench/internal/genemodel:
 bench/internal/generated: bench/internal/harness
 bench/internal/harness:
 bench/release/...: bench/internal/dumps bench/internal/genemodel effect genome genomedb/mariadbtest genomedb/tabix
-	genomedb/folder golang.org/x/sync golang.org/x/sys bench/internal/harness internal/testproc
-bench/mirror: bench/internal/generated mirrortest/standin bench/internal/harness internal/testproc
-bench/pull: bench/internal/generated genomedb/folder bench/internal/harness internal/testproc
-bench/file: bench/internal/harness internal/testproc
-bench/warm: bench/internal/harness internal/testproc
-bench/proxy: bench/internal/generated bench/internal/harness internal/testproc
-bench/isolation: bench/selfsigned github.com/quic-go/quic-go bench/internal/harness internal/testproc
+	genomedb/folder golang.org/x/sync golang.org/x/sys bench/internal/harness internal/testkit/testproc
+bench/mirror: bench/internal/generated mirrortest/standin bench/internal/harness internal/testkit/testproc
+bench/pull: bench/internal/generated genomedb/folder bench/internal/harness internal/testkit/testproc
+bench/file: bench/internal/harness internal/testkit/testproc
+bench/warm: bench/internal/harness internal/testkit/testproc
+bench/proxy: bench/internal/generated bench/internal/harness internal/testkit/testproc
+bench/isolation: bench/selfsigned github.com/quic-go/quic-go bench/internal/harness internal/testkit/testproc
 bench/vep: bench/internal/genemodel apispec effect ensembl ensembl/vep genome genomedb genomedb/sample
-	bench/internal/harness internal/testproc
-conformance: bench/selfsigned internal/testproc
-mirrortest/...: internal/logtest internal/sharedtest internal/testproc
+	bench/internal/harness internal/testkit/testproc
+conformance: bench/selfsigned internal/testkit/testproc
+mirrortest/...: internal/testkit/logtest internal/testkit/sharedtest internal/testkit/testproc
 mirrortest/collector: go.opentelemetry.io/collector
 mirrortest/internal/editedsample: genomedb/sample
 mirrortest/stableids: genomedb

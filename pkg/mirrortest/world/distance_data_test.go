@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
 const yeastAnnotation = "yeast/ensembl115.gtf.gz"

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/internal/testkit/testproc"
 )
 
 // Daemon is a memcached process that is killed when the test ends.

@@ -15,9 +15,9 @@ import (
 
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/elements"
-	"mirrornet/pkg/internal/gather"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/cache/gather"
+	"mirrornet/pkg/internal/cache/httpcache"
 )
 
 // fromUpstream is the value of [gather.SourceField] in a mirror's responses. It also marks those of an offline mirror,

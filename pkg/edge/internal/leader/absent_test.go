@@ -16,7 +16,7 @@ import (
 
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/logtest"
+	"mirrornet/pkg/internal/testkit/logtest"
 	"mirrornet/pkg/internal/testlength"
 )
 

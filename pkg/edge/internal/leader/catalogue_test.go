@@ -21,7 +21,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/logtest"
+	"mirrornet/pkg/internal/testkit/logtest"
 )
 
 func text(t *testing.T, release string) []byte {

@@ -8,8 +8,8 @@ import (
 	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/gather"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/gather"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/rfc9111"
 )
 

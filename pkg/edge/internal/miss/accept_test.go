@@ -12,7 +12,7 @@ import (
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/store"
 )
 

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/elements"
-	"mirrornet/pkg/internal/gather"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/cache/gather"
+	"mirrornet/pkg/internal/cache/httpcache"
 )
 
 func TestWhichBatchesAreSplit(t *testing.T) {

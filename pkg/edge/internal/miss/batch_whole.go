@@ -12,9 +12,9 @@ import (
 	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/budget"
-	"mirrornet/pkg/internal/elements"
-	"mirrornet/pkg/internal/gather"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/cache/gather"
+	"mirrornet/pkg/internal/cache/httpcache"
 )
 
 // isListPost reports whether the request is a POST of a list, even one that cannot be split.

@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/turns"
 )
 

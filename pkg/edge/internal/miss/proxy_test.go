@@ -13,7 +13,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/purge"
 )
 

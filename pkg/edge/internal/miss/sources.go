@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/rfc9111"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/httpcache"
 )
 
 var errOtherVariant = errors.New("miss: the response is for clients without a cookie")

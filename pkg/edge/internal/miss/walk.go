@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/gather"
-	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/cache/gather"
+	"mirrornet/pkg/internal/cache/httpcache"
 )
 
 const (

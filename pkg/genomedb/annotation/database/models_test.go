@@ -19,7 +19,7 @@ import (
 	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/genomedb/internal/genestore"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
 const (

@@ -16,7 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/internal/testconn"
+	"mirrornet/pkg/internal/testkit/testconn"
 )
 
 // flakyServer serves one file, with scripted failures.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
 // testdata/transcript.storable was written by Perl 5.36:

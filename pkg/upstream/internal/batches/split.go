@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"slices"
 
-	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/cache/elements"
 )
 
 // A Portion is one element's part of a response.

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/internal/sharedtest"
+	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
 func genomesFolder(t testing.TB) string {

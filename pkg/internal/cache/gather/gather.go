@@ -1,0 +1,258 @@
+// Package gather builds the response to a POST batch from its elements, for edges and for mirrors. They pass in how to
+// fetch elements, and which absences they doubt.
+//
+//	stored.go  reads the store
+//	gather.go  applies [httpcache.Decide] to the elements
+//	fetch.go   fetches the missing ones, once for all batches that want them
+//	join.go    joins the results, or encodes them for another edge
+//
+// # Decisions
+//
+// An error response to a GET is never used, because it does not tell whether a batch omits the element or fails.
+// Results that only a batch has, such as "unknown", are stored under a second key.
+//
+// A server whose database fails answers batches with nulls. A doubted absence therefore yields to a stored answer of
+// any age.
+//
+// The length of the results has no limit. They are fetched in parts, and a long response is joined while it is sent.
+// A stored result for which there is no memory is read a second time. Fetched results must fit into the budget in
+// compressed form, or the batch is forwarded whole.
+package gather
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/cache/httpcache"
+)
+
+// ErrWhole means that the caller must forward the batch as a whole.
+var ErrWhole = errors.New("gather: the batch cannot be built from its elements")
+
+// Engine holds the state that all batches share. It is safe for concurrent use.
+type Engine struct {
+	Cache  *httpcache.Cache
+	Budget *budget.Budget
+
+	claims claims
+}
+
+// Job describes a batch. It does not change.
+type Job struct {
+	*Engine
+	Batch   *elements.Batch
+	Request *httpcache.Request // of the whole batch
+	Release string             // labels a response whose elements are of several releases
+
+	// Key returns the cache key of a GET.
+	Key func(target, accept string) string
+	// BatchOnly means that no result is the response to a GET. An element then has only its second key.
+	BatchOnly bool
+	// Doubts reports whether an absence with this header may be false.
+	Doubts func(http.Header) bool
+}
+
+// Source supplies the elements that are not stored.
+type Source struct {
+	httpcache.Sources
+	// Name is equal for sources whose fetches may stand for each other. Two nodes must differ in it, so that they never
+	// wait for each other.
+	Name string
+	// Deadline ends the wait for other batches' fetches.
+	Deadline time.Time
+	// Merges means that Fetch itself shares the work of identical batches.
+	Merges bool
+	// Fetch gets the wanted elements, and passes each to [Results.Put]. It is called again for those that
+	// it leaves out. An error that is an [io.Closer] is closed if the caller does not get it.
+	Fetch func(ctx context.Context, r *Results, wanted []int) error
+}
+
+// Provenance says where a result has come from.
+type Provenance uint8
+
+const (
+	Missing Provenance = iota
+	FromStore
+	FromPeer
+	FromOrigin
+	FromStaleCopy
+)
+
+// Element holds the result for one ID. The body of an absent element is empty.
+type Element struct {
+	*httpcache.Response // a stale one or nil, while the element is Missing
+	From                Provenance
+	BatchOnly           bool // the result belongs to the second key
+	Length              int  // of its body; [Results.Put] sets it
+
+	// Get and Second are the requests under which a fetched result is stored. Both are nil after a hit.
+	Get, Second *httpcache.Request
+
+	dropped bool // the result lacks its body, which is read again when it is needed
+}
+
+// Results holds the elements of one batch.
+type Results struct {
+	*Job
+	Began   time.Time
+	Renewal bool // no client waits
+	state
+
+	reserved atomic.Int64
+}
+
+// state is what a fetch changes.
+type state struct {
+	Elements []Element // one for each of Batch.IDs
+	// Answer is the last response of a source, or nil. Its body is closed.
+	Answer *fetch.Answer
+	// Irregular means that a result does not stand for its element elsewhere, as one of a standby's data.
+	Irregular bool
+}
+
+// Close releases the memory of the results. r may be nil.
+func (r *Results) Close() {
+	if r != nil {
+		r.Budget.Release(r.reserved.Swap(0))
+	}
+}
+
+// Complete gets the missing elements, or uses their stale results if [httpcache.Decide] says so.
+func (r *Results) Complete(ctx context.Context, src Source) error {
+	plan := httpcache.Decide(r.Stock(), src.Sources)
+	if r.Renewal || plan.Action == httpcache.Fetch {
+		return r.fetchOnce(ctx, src)
+	}
+
+	work := httpcache.Work{Outlasts: true}
+	work.Fetch = func(ctx context.Context) error { return r.fetchBeside(ctx, src) }
+	work.Renew = func() {
+		renewed := r.clone()
+		r.Cache.Renew(r.Request.Key+"\nelements of "+src.Name, func(ctx context.Context) {
+			defer renewed.Close()
+			Drop(renewed.fetchOnce(ctx, src))
+		})
+	}
+
+	useStored, err := plan.Follow(ctx, work)
+	if !useStored {
+		return err
+	}
+
+	Drop(err)
+	r.UseStale()
+	return nil
+}
+
+// clone returns the results for a renewal.
+func (r *Results) clone() *Results {
+	return &Results{Job: r.Job, Renewal: true, state: state{Elements: slices.Clone(r.Elements)}}
+}
+
+// fetchBeside fetches in the background, and takes the results over unless ctx ends first. A quick failure is a result
+// too, so the caller can try its next source.
+func (r *Results) fetchBeside(ctx context.Context, src Source) error {
+	renewed, result := r.clone(), make(chan error)
+
+	started := r.Cache.Background(func(background context.Context) {
+		err := renewed.fetchOnce(background, src)
+
+		select {
+		case result <- err:
+		case <-ctx.Done():
+			Drop(err)
+			renewed.Close()
+		}
+	})
+	if !started {
+		return r.fetchOnce(ctx, src)
+	}
+
+	select {
+	case err := <-result:
+		r.state = renewed.state
+		r.reserved.Add(renewed.reserved.Load())
+		return err
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+// Drop closes the error of a fetch, if it holds a response.
+func Drop(err error) {
+	if response, ok := err.(io.Closer); ok {
+		response.Close()
+	}
+}
+
+// Stock returns the lowest stock of the elements. An expired element is never Renewable, because an edge stores the
+// joined batch, and applies stale-while-revalidate to that.
+func (r *Results) Stock() httpcache.Stock {
+	stock := httpcache.Fresh
+	for _, e := range r.Elements {
+		if e.From != Missing {
+			continue
+		}
+		if e.Response == nil {
+			return httpcache.Nothing
+		}
+		stock = httpcache.Stale
+	}
+	return stock
+}
+
+// Missing lists the elements that have no result yet.
+func (r *Results) Missing() (positions []int) {
+	for i, e := range r.Elements {
+		if e.From == Missing {
+			positions = append(positions, i)
+		}
+	}
+	return positions
+}
+
+// StillMissing returns a new list of the wanted elements that have no result yet.
+func (r *Results) StillMissing(wanted []int) []int {
+	return slices.DeleteFunc(slices.Clone(wanted), func(i int) bool { return r.Elements[i].From != Missing })
+}
+
+// UseStale completes the batch with stale results, if each missing element has one.
+func (r *Results) UseStale() bool {
+	if r.Stock() == httpcache.Nothing {
+		return false
+	}
+
+	for _, i := range r.Missing() {
+		r.UseStaleAt(i)
+	}
+	return true
+}
+
+// UseStaleAt completes element i with its stale result, if it has one.
+func (r *Results) UseStaleAt(i int) bool {
+	e := &r.Elements[i]
+	if e.Response != nil {
+		e.From = FromStaleCopy
+	}
+	return e.Response != nil
+}
+
+// Split counts a batch's distinct elements by their provenance.
+type Split struct{ Store, Peer, Origin, Stale int }
+
+// Split counts the elements that have a result.
+func (r *Results) Split() Split {
+	var count [FromStaleCopy + 1]int
+	for _, e := range r.Elements {
+		count[e.From]++
+	}
+	return Split{count[FromStore], count[FromPeer], count[FromOrigin], count[FromStaleCopy]}
+}

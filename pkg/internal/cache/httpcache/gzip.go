@@ -1,0 +1,119 @@
+package httpcache
+
+import (
+	"context"
+	"errors"
+	"io"
+	"math"
+	"strings"
+
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/cache/fanout"
+	"mirrornet/pkg/internal/packed"
+	"mirrornet/pkg/store"
+)
+
+var errCorrupt = errors.New("httpcache: the source's gzip is corrupt")
+
+// gzipDownload is the state of a download of gzip. The source's bytes pass through a checker before they are published.
+type gzipDownload struct {
+	*packed.Checker
+	received []byte // the space for the next read
+}
+
+func newGzipDownload() *gzipDownload {
+	return &gzipDownload{packed.NewChecker(), make([]byte, fanout.WindowChunk)}
+}
+
+// publish checks the result of a read, and adds the bytes that the checker releases to b.
+func (g *gzipDownload) publish(b *fanout.Body, got readResult) error {
+	released, err := g.Add(got.bytes)
+	length := g.Length()
+	if err != nil || (b.Content >= 0 && length > b.Content) {
+		return errCorrupt
+	}
+	b.SetUnpacked(length)
+
+	for len(released) > 0 {
+		n := copy(b.Space(), released)
+		b.Grow(n)
+		released = released[n:]
+	}
+
+	if got.err != io.EOF {
+		return got.err
+	}
+	if err := g.End(); err != nil {
+		return err
+	}
+	if length < b.Content {
+		return errCorrupt
+	}
+	return io.EOF
+}
+
+// resumeGzip fetches the rest of the content, and compresses it so that it continues the published gzip.
+func (c *Cache) resumeGzip(ctx context.Context, resp *Response, sources []fetch.Source) (*fetch.Answer, error) {
+	offset, ok := resp.in.gzip.ResumesAt()
+	if !ok {
+		return nil, errCorrupt
+	}
+
+	// A range must have a byte, even if only the trailer is missing.
+	overlap := min(offset, 1)
+	a, err := c.Resumer.Resume(ctx, sources, resp.in.req, offset-overlap,
+		resp.Entry.Header.Get("ETag"), resp.Stream.Content)
+	if err != nil {
+		return nil, err
+	}
+
+	a.Through(func(rest io.ReadCloser) (io.ReadCloser, bool) {
+		return resp.in.gzip.Resume(&skipping{rest, overlap}), true
+	})
+	return a, nil
+}
+
+// bodyOf returns the body of a complete download that is in memory.
+func (d *download) bodyOf(all []byte) (store.Body, error) {
+	if d.gzip == nil {
+		return store.NewBody(all), nil
+	}
+	return store.BodyOfGzip(all, int(d.gzip.Length()))
+}
+
+// bodyIn returns the body of a complete download that is in a file.
+func (d *download) bodyIn(file *store.BodyWriter) (store.Body, error) {
+	if d.gzip == nil {
+		return file.Finish()
+	}
+
+	index := io.NewSectionReader(&d.gzip.Index, 0, d.gzip.Index.Size())
+	body, err := file.FinishGzip(d.gzip.Length(), index)
+	if err != nil || body.Len() > MaxBody {
+		return body, err
+	}
+
+	// It is in a file only for lack of memory. As a record, older versions can read it too.
+	coded, _ := body.LongGzip()
+	if all, err := coded.Identity(); err == nil {
+		return d.bodyOf(all)
+	}
+	return body, nil
+}
+
+// arrivingGzip is the [store.Opener] of the content of a running download. That has no index yet, so a range unpacks
+// all before it.
+type arrivingGzip struct{ coded store.Opener }
+
+func (g arrivingGzip) Open() (store.Blocks, error) {
+	blocks, err := g.coded.Open()
+	if err != nil {
+		return nil, err
+	}
+
+	coded := io.NewSectionReader(packed.NewReaderAt(blocks), 0, math.MaxInt64)
+	return struct {
+		*packed.Seeker
+		io.Closer
+	}{packed.NewSeeker(coded, strings.NewReader("")), blocks}, nil
+}

@@ -1,0 +1,175 @@
+package httpcache
+
+import (
+	"context"
+	"net/http"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"mirrornet/pkg/internal/cache/fanout"
+	"mirrornet/pkg/internal/cache/parts"
+	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/store"
+)
+
+// partPrefix begins the key of a part, and names the version of this format. No response has such a key, so no version
+// without parts reads one. A part is an ordinary record of the disk tier, which counts it and evicts it by its own use.
+const partPrefix = "part 1 "
+
+// validatorOf returns the strong validator in a response's header, or "".
+func validatorOf(h http.Header) string {
+	_, validator := rfc9111.StrongValidator(rfc9111.Response{Header: h})
+	return validator
+}
+
+// lengthIn returns the length of the file that head describes.
+func lengthIn(head *store.Response) int64 {
+	length, _ := strconv.ParseInt(head.Header.Get("Content-Length"), 10, 64) // it was checked before it was stored
+	return length
+}
+
+// versionOf differs between any two versions of a file.
+func versionOf(head *store.Response) string {
+	h := head.Header
+	return strings.Join([]string{validatorOf(h), h.Get("Content-Length"), h.Get("Content-Encoding"),
+		strings.Join(selectingFields(h), ",")}, " ")
+}
+
+// generationFor returns the body of a file's header: the stamp of the request that has begun to store its parts. Their
+// keys have it too. So a purge that removes the header also hides the parts, even if the source has changed the bytes
+// and not the validator. stored is the header that is being replaced, if any.
+func generationFor(req *Request, head *store.Response, stored Lookup) store.Body {
+	if stored.Found() && versionOf(stored.response) == versionOf(head) {
+		return stored.response.Body
+	}
+	return store.NewBody([]byte(req.Since.Stamp()))
+}
+
+// keepHead stores the header of a file whose parts are stored.
+func (c *Cache) keepHead(ctx context.Context, req *Request, resp *Response) {
+	resp.inParts = true
+	resp.Stored = resp.storable && c.storage.mayStore(req, resp)
+
+	if resp.Stored {
+		head := *resp.Entry
+		c.storage.put(context.WithoutCancel(ctx), req, resp, &head)
+	}
+}
+
+// newFile returns the version of a file that head describes, without a source.
+func (c *Cache) newFile(req *Request, head *store.Response) *parts.File {
+	variant := rfc9111.VaryKey(selectingFields(head.Header), req.ClientHeader)
+	generation, _ := head.Body.Identity() // it is too short to be compressed
+	name := partPrefix + strings.Join([]string{req.fetchKey(), variant, versionOf(head), string(generation), ""}, "\n")
+
+	length := lengthIn(head)
+	return &parts.File{ID: name, Length: length, Store: storedParts{c, name, length}}
+}
+
+// storedParts is the [parts.Store] of one version of a file.
+type storedParts struct {
+	cache  *Cache
+	name   string // the key of a part without its number
+	length int64
+}
+
+func (s storedParts) key(number int64) string { return s.name + strconv.FormatInt(number, 10) }
+
+func (s storedParts) Has(ctx context.Context, number int64) bool {
+	return s.cache.Disk.Has(ctx, s.key(number))
+}
+
+func (s storedParts) Load(ctx context.Context, number int64) []byte {
+	part, _, ok := s.cache.Disk.Get(ctx, s.key(number))
+	if !ok {
+		return nil
+	}
+
+	content, _ := part.Body.Plain()
+	return content
+}
+
+// asItIs keeps the store from compressing a part, which each range would have to unpack.
+var asItIs = http.Header{"Content-Encoding": {"identity"}}
+
+func (s storedParts) Save(number int64, content []byte) {
+	if s.hasRoom(len(content)) {
+		part := &store.Response{Key: s.key(number), Status: http.StatusOK, Body: store.NewBody(content).Packed(asItIs)}
+		s.cache.Disk.PutAndWait(part, keepLasting)
+	}
+}
+
+// sharePeriod is the time in which one file may fill half of the disk tier.
+const sharePeriod = time.Hour
+
+// hasRoom keeps the download of a huge file from displacing all others, however many ranges it has.
+func (s storedParts) hasRoom(bytes int) bool {
+	c, share := s.cache, s.cache.Disk.Stats().Limit/2
+	if s.length <= share {
+		return true
+	}
+
+	now := c.Settings().Now()
+	saved, known := c.savedParts.Get(s.name, now)
+	if !known {
+		saved = new(atomic.Int64)
+		c.savedParts.Put(s.name, saved, now.Add(sharePeriod), now)
+	}
+	return saved.Add(int64(bytes)) <= share
+}
+
+// partKeeper keeps the finished parts of a download that is not stored whole. A nil partKeeper keeps nothing.
+type partKeeper struct {
+	cache    *Cache
+	request  *Request
+	head     *Response
+	splitter parts.Splitter
+	filed    bool // the download has a file, which becomes the stored body if it is completed
+}
+
+// newPartKeeper returns nil unless the download of resp is a long file with a strong validator. It is called before any
+// of that has been read.
+func (c *Cache) newPartKeeper(req *Request, resp *Response, stored Lookup) *partKeeper {
+	isLongFile := resp.Entry.Status == http.StatusOK && resp.Stream.Length > MaxBody && !resp.Gzip
+	if !req.Strict || c.Disk == nil || !resp.storable || !isLongFile || validatorOf(resp.Entry.Header) == "" {
+		return nil
+	}
+
+	entry := *resp.Entry
+	entry.Header = entry.Header.Clone()
+	entry.Header.Set("Content-Length", strconv.FormatInt(resp.Stream.Length, 10))
+	entry.Body = generationFor(req, &entry, stored.fileHead())
+	head := &Response{Entry: &entry, Reuse: resp.Reuse, storable: true, vary: resp.vary, variant: resp.variant}
+
+	resp.Stream.EndAtMultiplesOf(parts.Size)
+	return &partKeeper{cache: c, request: req, head: head, filed: resp.Stream.Filed(),
+		splitter: parts.Splitter{File: c.newFile(req, &entry)}}
+}
+
+// begin stores the file's header if its parts are stored as they arrive.
+func (k *partKeeper) begin(ctx context.Context) {
+	if k != nil && !k.filed {
+		k.cache.keepHead(ctx, k.request, k.head)
+	}
+}
+
+// add takes the next bytes of the download.
+func (k *partKeeper) add(bytes []byte) {
+	if k != nil && !k.filed {
+		k.splitter.Write(bytes)
+	}
+}
+
+// rescue copies the parts out of the file of a download that has ended early.
+func (k *partKeeper) rescue(ctx context.Context, b *fanout.Body) {
+	if k == nil || b.File() == nil || b.Size() < parts.Size {
+		return
+	}
+	k.cache.keepHead(ctx, k.request, k.head)
+
+	blocks, _ := b.File().Open() // it never fails
+	defer blocks.Close()
+	_, _ = store.CopyBlocks(&k.splitter, blocks, 0, b.Size()) // the tier counts a damaged file
+}

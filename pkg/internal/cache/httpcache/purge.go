@@ -1,0 +1,215 @@
+package httpcache
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/cache/fanout"
+	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/store"
+)
+
+// PurgesField tells another edge which purges a response takes into account. Its value is a [purge.Position.History].
+const PurgesField = "Mirror-Purges"
+
+// stampPrefix marks the last tag of a stored response as its stamp. Versions without purging ignore it.
+const stampPrefix = " "
+
+// StampOf returns the stamp of a stored response.
+func StampOf(r *store.Response) purge.Stamp {
+	if n := len(r.Tags); n > 0 {
+		if stamp, ok := strings.CutPrefix(r.Tags[n-1], stampPrefix); ok {
+			return purge.Stamp(stamp)
+		}
+	}
+	return ""
+}
+
+func withStamp(tags []string, stamp purge.Stamp) []string {
+	if stamp == "" {
+		return tags
+	}
+	return append(slices.Clip(tags), stampPrefix+string(stamp))
+}
+
+// subject describes a response to req for the purge log.
+func (req *Request) subject(r *store.Response) purge.Subject {
+	return purge.Subject{Dataset: req.Dataset, Target: req.Target, Body: req.Body, Tags: r.Tags, Header: r.Header}
+}
+
+// purged returns the effect of the purges after stamp on a response to req.
+func (req *Request) purged(stamp purge.Stamp, r *store.Response) purge.Verdict {
+	if req.purges == nil || stamp == req.purges.Position().Stamp() {
+		return purge.Valid
+	}
+	verdict := req.purges.Check(stamp, req.subject(r))
+	if req.InBatch.ID != "" {
+		verdict = max(verdict, req.purges.Check(stamp, req.InBatch.subject(req.Dataset)))
+	}
+	return verdict
+}
+
+// admitted is newResponse for a source that may be another edge, which may be behind this one. It returns nil if the
+// response is purged. A softly purged one is kept as a last resort, unless lookup has a response.
+func (l *loader) admitted(req *Request, lookup Lookup, a *fetch.Answer, isGzip bool) *Response {
+	if req.purges == nil || !a.Source.Kind.Edge() {
+		return l.newResponse(req, lookup, a, isGzip)
+	}
+	stamp := req.purges.Latest(a.Response.Header.Get(PurgesField))
+	resp := l.newResponse(req, lookup, a, isGzip)
+	switch verdict := req.purged(stamp, resp.Entry); {
+	case verdict == purge.Valid:
+		return resp
+	case verdict == purge.Hard, !resp.storable, lookup.response != nil:
+		return nil
+	}
+	resp.Reuse = req.asStale(resp.Entry, resp.Reuse, resp.Entry.ResponseTime)
+	if !resp.Reuse.StaleIfError {
+		return nil
+	}
+	resp.Entry.Tags = withStamp(resp.Entry.Tags, stamp)
+	resp.storable = false
+	resp.FromStore = true
+	resp.Detail = softPurge
+	resp.EarlierHops = nil
+
+	return resp
+}
+
+// softPurge is the detail of a softly purged response's Reuse.
+const softPurge = "purged"
+
+// Purged reports whether the response is stale because of a soft purge. Reuse.Age is then past its lifetime.
+func (resp *Response) Purged() bool { return resp.Reuse.Detail == softPurge }
+
+// asStale evaluates a softly purged response as if it had expired. It must be validated before use.
+func (req *Request) asStale(r *store.Response, actual rfc9111.Reuse, now time.Time) rfc9111.Reuse {
+	if stored := r.ResponseTime.Add(r.ClockSet); now.Before(stored) { // by a node whose clock is ahead
+		now = stored
+	}
+	reuse := rfc9111.Evaluate(req.rules(), ForRules(r), req.Policy, now.Add(max(0, actual.TTL+time.Second)))
+	reuse.Verdict = rfc9111.Validate
+	reuse.Fwd = "stale"
+	reuse.Detail = softPurge
+
+	return reuse
+}
+
+// AfterPurges returns what is left of a lookup after the purges so far.
+func (req *Request) AfterPurges(lookup Lookup, now func() time.Time) Lookup {
+	if !lookup.Found() {
+		return lookup
+	}
+	switch verdict := req.purged(StampOf(lookup.response), lookup.response); {
+	case verdict == purge.Valid:
+	case verdict == purge.Hard, lookup.response.Status == http.StatusPartialContent:
+		return Lookup{}
+	case lookup.reuse.Detail != softPurge:
+		lookup.reuse = req.asStale(lookup.response, lookup.reuse, now())
+	}
+	return lookup
+}
+
+// mayStore reports whether a fetched response has been neither invalidated nor purged since the request arrived.
+// A purged one would never be served as fresh, but could replace a newer one.
+func (s *storage) mayStore(req *Request, resp *Response) bool {
+	return s.isCurrent(req) && req.purged(req.Since.Stamp(), resp.Entry) != purge.Hard
+}
+
+// minSlowCheck is the length of a request body from which a check against the purge log slows a hit.
+const minSlowCheck = 256
+
+// needsNewStamp reports whether a fresh hit is worth storing again. That keeps it from being dropped when the log
+// forgets unrelated purges, and saves a batch from checking each element on every hit. A GET of a catalogue endpoint
+// keeps its stamp, because it does not check the purges that apply to its entry as an element of a batch.
+func (req *Request) needsNewStamp(r *store.Response) bool {
+	if len(req.Body) >= minSlowCheck && r.Body.Len() <= fanout.SmallBody {
+		return StampOf(r) != req.Since.Stamp()
+	}
+	return req.ByVary && req.purges.Expiring(StampOf(r))
+}
+
+// renewStamp records that a fresh hit has survived all purges so far.
+func (s *storage) renewStamp(ctx context.Context, req *Request, lookup Lookup) {
+	if !req.needsNewStamp(lookup.response) || !s.isCurrent(req) || s.writes.of(req.fetchKey()) != lookup.writes {
+		return
+	}
+	s.writes.add(req.fetchKey(), time.Time{}) // concurrent hits need not write too
+	r := *lookup.response
+	if StampOf(&r) != "" {
+		r.Tags = r.Tags[:len(r.Tags)-1]
+	}
+	r.Tags = withStamp(r.Tags, req.Since.Stamp())
+	s.Settings().Store.Put(context.WithoutCancel(ctx), &r, req.keep(&r, lookup.reuse.TTL))
+}
+
+// NoFallbackDirective, in a request with no-cache, asks an origin's own cache for an error rather than the stored
+// response if its source fails. It removes nothing, so any client may send it.
+const NoFallbackDirective = "stale-if-error=0"
+
+// cachedFor returns an upper bound of the age of a response from another cache. transit is the time since the request
+// was sent. Age leaves that out, and it is long on a slow link or after a pause.
+func cachedFor(h http.Header, transit time.Duration) (age time.Duration, cached bool) {
+	if len(h["Age"]) == 0 {
+		return 0, false
+	}
+
+	seconds, err := strconv.ParseUint(h.Get("Age"), 10, 32)
+	return time.Duration(seconds+2)*time.Second + transit, err == nil // Age and Date are rounded down
+}
+
+// purgedWithin reports whether a purge of the given recent time may match r.
+func (req *Request) purgedWithin(age time.Duration, r *store.Response) bool {
+	return req.purges != nil && req.purged(req.purges.StampAgo(age), r) != purge.Valid
+}
+
+// bypassOriginCache reports whether an origin's own cache has supplied a response that is older than a matching purge.
+// If so, it returns the header for one retry. The result of that retry is accepted, because many caches ignore
+// no-cache, and refusing them would turn a purge into an outage.
+func (req *Request) bypassOriginCache(sent http.Header, lookup Lookup, a *fetch.Answer,
+	now time.Time) (http.Header, bool) {
+	h := a.Response.Header
+	age, cached := cachedFor(h, now.Sub(a.RequestTime))
+	assembled := h[PurgesField] != nil // a batch, whose elements have been checked
+	if !cached || assembled || a.Source.Kind.Edge() || slices.Contains(sent["Cache-Control"], "no-cache") {
+		return nil, false
+	}
+
+	r := &store.Response{Tags: req.Tags, Header: h}
+	if a.Response.StatusCode == http.StatusNotModified && lookup.Found() {
+		r = lookup.response
+	}
+	if !req.purgedWithin(age, r) {
+		return nil, false
+	}
+
+	sent = sent.Clone()
+	sent.Add("Cache-Control", "no-cache")
+
+	// This holds for a soft purge too, or the edge would store the other cache's old copy as fresh.
+	if !req.Strict && req.purges.IssuedWithin(age, req.subject(r)) {
+		sent.Add("Cache-Control", NoFallbackDirective)
+	}
+	return sent, true
+}
+
+// PredatesPurge is [Request.bypassOriginCache] for a request that the caller forwards itself. req may have no key.
+func (c *Cache) PredatesPurge(req *Request, sent http.Header, a *fetch.Answer) (validating http.Header, isOld bool) {
+	asked := &Request{Dataset: req.Dataset, Target: req.Target, Body: req.Body, Tags: req.Tags,
+		Strict: req.Strict, purges: c.Purges}
+	return asked.bypassOriginCache(sent, Lookup{}, a, c.Settings().Now())
+}
+
+// atCurrentPosition returns a copy of req for a fetch that starts now. All requests that have waited for a purged
+// response can share that fetch. The caller must check its lookup again.
+func (req *Request) atCurrentPosition() *Request {
+	next := *req
+	next.Since = req.purges.Position()
+	return &next
+}
