@@ -56,7 +56,9 @@ internal/cache/parts: internal/wake
 internal/rawio:
 internal/refseq:
 internal/spill: internal/wake
+internal/testkit/race:
 internal/testkit/sharedtest:
+internal/testkit/simnet:
 internal/shellquote:
 advice: internal/shellquote
 internal/signature:
