@@ -2,11 +2,14 @@ package dashboard
 
 import (
 	"encoding/json"
+	"maps"
 	"math"
 	"net/http"
 	"net/http/httptest"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -81,6 +84,37 @@ func TestAssets(t *testing.T) {
 	}
 	if w := get(AssetPath + "x/none.js"); w.Code != 404 || w.Header().Get("Cache-Control") != "no-store" {
 		t.Errorf("%d %v", w.Code, w.Header())
+	}
+}
+
+// Imports on demand count too. One with a computed name stands for all scripts that it could name.
+func TestScriptsImportInNoCircle(t *testing.T) {
+	files := pages(t).assets.files
+	names := slices.Sorted(maps.Keys(files))
+	onDemand := regexp.MustCompile("import\\(['`]\\./([\\w.-]+)")
+	visited := map[string]bool{}
+
+	var visit func(name string, importers []string)
+	visit = func(name string, importers []string) {
+		if i := slices.Index(importers, name); i >= 0 {
+			t.Errorf("%s imports %s, want no circle", strings.Join(importers[i:], " imports "), name)
+		}
+		if visited[name] {
+			return
+		}
+		visited[name] = true
+
+		calls := onDemand.FindAllStringSubmatch(string(files[name].plain), -1)
+		for _, other := range names {
+			namesOther := func(call []string) bool { return strings.HasPrefix(other, call[1]) }
+			if slices.Contains(files[name].imports(), other) || slices.ContainsFunc(calls, namesOther) {
+				visit(other, append(importers, name))
+			}
+		}
+	}
+
+	for _, name := range names {
+		visit(name, nil)
 	}
 }
 

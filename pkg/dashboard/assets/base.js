@@ -25,11 +25,6 @@ document.addEventListener('keydown', (event) => {
   box.select();
 });
 
-// The pages API and Network load the search box's script only when it is used.
-document.addEventListener('focusin', (event) => {
-  if (event.target.id === 'find') import('./find-box.js');
-});
-
 document.addEventListener('click', async (event) => {
   const button = event.target.closest?.('[data-copy-row]');
   if (button) flash(button, await copy(button.closest('.code-row').querySelector('pre').textContent));

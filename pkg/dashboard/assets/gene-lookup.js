@@ -1,6 +1,7 @@
 // Finds the gene that a page's address names.
 import {firstStored, has, orStored, preload, query, request} from './api.js';
 import {firstCalls} from './gene-overview.js';
+import {lookupCall} from './gene-transcripts.js';
 import {section} from './match-list.js';
 import {isByName, plainLookups, searchGenome} from './matches.js';
 import {text} from './picture-data.js';
@@ -9,9 +10,6 @@ import {currentSpecies, likelySpecies} from './species.js';
 
 const ensemblGeneID = /^(ENS[A-Z]*G\d+)(?:\.(\d+))?$/i;
 const geneID = (result) => text(result.type === 'gene' ? result.id : result.gene_id);
-
-/** lookupCall returns the call for a gene with its transcripts. */
-export const lookupCall = (id, species) => ({endpoint: 'lookup_id', params: {id, species, expand: 1, mane: 1}});
 
 const symbolCall = (symbol, species) => ({endpoint: 'lookup_symbol', params: {species, symbol}});
 

@@ -1,7 +1,7 @@
 // The tabs Overview and Variants of a gene's page. They share one list of variants.
 import {has, isMirror, localSpecies, offline} from './api.js';
 import {el} from './base.js';
-import {lookupCall} from './gene-lookup.js';
+import {lookupCall} from './gene-transcripts.js';
 import {ShortIntrons} from './gene-variants-picture.js';
 import {fetchListing, hasListing, listingCall, showVariants, variantLink} from './gene-variants.js';
 import {isSample} from './links.js';

@@ -1,6 +1,5 @@
 // The transcripts of a gene, and their sequences.
 import {el} from './base.js';
-import {lookupCall} from './gene-lookup.js';
 import {panel} from './panel.js';
 import {choice} from './picture-controls.js';
 import {count, grouped, number, objects, text, words} from './picture-data.js';
@@ -9,6 +8,9 @@ import {fastaLink, notice, sequenceView} from './result.js';
 
 // The kinds of a transcript's sequence, by the value of the parameter type.
 const kinds = {protein: 'Protein', cds: 'CDS', cdna: 'cDNA', genomic: 'Genomic'};
+
+/** lookupCall returns the call for a gene with its transcripts. */
+export const lookupCall = (id, species) => ({endpoint: 'lookup_id', params: {id, species, expand: 1, mane: 1}});
 
 const byName = new Intl.Collator('en', {numeric: true}).compare;
 

@@ -1,10 +1,10 @@
 // The page of a gene.
 import {pageLink, query} from './api.js';
 import {el, shellWord} from './base.js';
-import {findGene, lookupCall, preloadSearch, similarGenes} from './gene-lookup.js';
+import {findGene, preloadSearch, similarGenes} from './gene-lookup.js';
 import {genePanels} from './gene-overview.js';
 import {relatedPanels} from './gene-related.js';
-import {proteinLink, sequencesPanel, transcriptsOf, transcriptsPanel} from './gene-transcripts.js';
+import {lookupCall, proteinLink, sequencesPanel, transcriptsOf, transcriptsPanel} from './gene-transcripts.js';
 import {geneLinks} from './links.js';
 import {adviseStoring, panel, sampleAdvice} from './panel.js';
 import {capital, facts, number, strandName, text, words} from './picture-data.js';

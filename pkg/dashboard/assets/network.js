@@ -9,6 +9,9 @@ if (document.getElementById('ask')) offerRouting();
 if (document.getElementById('drain')) import('./network-operate.js');
 if (document.getElementById('purge')) import('./network-purge.js');
 
+// The header's search box gets its script only when it is used.
+document.getElementById('find')?.addEventListener('focus', () => import('./find-box.js'));
+
 follow(refresh);
 
 // Select a region or a range without a reload.

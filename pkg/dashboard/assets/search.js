@@ -1,6 +1,9 @@
 // Search and keyboard navigation for the endpoint list.
 import './base.js';
 
+// The header's search box gets its script only when it is used.
+document.getElementById('find')?.addEventListener('focus', () => import('./find-box.js'));
+
 const input = document.getElementById('search');
 const list = document.getElementById('list');
 const home = input?.form.getAttribute('action'); // of this dataset
