@@ -57,6 +57,8 @@ internal/rawio:
 internal/refseq:
 internal/spill: internal/wake
 internal/testkit/race:
+internal/testkit/rig: apispec edge fetch geo health internal/testkit/logtest internal/testkit/simnet
+	internal/testkit/testconn lane observe region status store upstream
 internal/testkit/sharedtest:
 internal/testkit/simnet:
 internal/shellquote:
