@@ -50,6 +50,7 @@ func (s *stream) put(p []byte) int {
 
 	s.segments = append(s.segments, segment{data: bytes.Clone(p), arrival: s.send(len(p))})
 	s.unread += len(p)
+	s.from.network.traffic.Bytes += len(p)
 	s.changed.raise()
 	return len(p)
 }
@@ -108,6 +109,8 @@ func (c *Conn) Read(p []byte) (int, error) {
 		switch {
 		case c.closed:
 			return 0, c.failure("read", net.ErrClosed)
+		case len(p) == 0:
+			return 0, nil
 		case hasCome(c.in.readDeadline):
 			return 0, c.failure("read", os.ErrDeadlineExceeded)
 		case !hasCome(arrival):

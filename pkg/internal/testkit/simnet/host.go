@@ -16,12 +16,13 @@ type Host struct {
 	Name string
 	Addr netip.Addr
 
-	network   *Network
-	listeners map[uint16]*listener // by port
-	conns     map[*Conn]bool
-	ports     uint16 // how many it has chosen
-	frozen    bool
-	isolated  bool
+	network     *Network
+	listeners   map[uint16]*listener   // by port
+	packetConns map[uint16]*packetConn // by port
+	conns       map[*Conn]bool
+	ports       uint16 // how many it has chosen
+	frozen      bool
+	isolated    bool
 }
 
 // Freeze looks to other hosts like a stopped process: they can connect and fill the buffers, but the host accepts,
@@ -37,7 +38,7 @@ func (h *Host) Isolate() { h.network.change(func() { h.isolated = true }) }
 // Rejoin ends Isolate.
 func (h *Host) Rejoin() { h.network.change(func() { h.isolated = false }) }
 
-// Kill closes the host's listeners and connections. It then refuses connections until it listens again.
+// Kill closes the host's sockets. It then refuses connections until it listens again.
 func (h *Host) Kill() { h.network.change(h.kill) }
 
 func (h *Host) kill() {
@@ -45,6 +46,9 @@ func (h *Host) kill() {
 
 	for _, l := range h.listeners {
 		l.close()
+	}
+	for _, c := range h.packetConns {
+		c.close()
 	}
 	for c := range h.conns {
 		c.close()
@@ -70,7 +74,7 @@ func (h *Host) Listen(port uint16) net.Listener {
 		panic(fmt.Sprintf("simnet: %s already listens on port %d", h.Name, port))
 	}
 
-	h.listeners[port] = &listener{host: h, port: port}
+	h.listeners[port] = &listener{host: h, port: port, closed: h.network.closed}
 	return h.listeners[port]
 }
 

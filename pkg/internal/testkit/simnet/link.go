@@ -2,14 +2,16 @@ package simnet
 
 import (
 	"context"
+	"maps"
 	"net"
+	"slices"
 	"time"
 )
 
 // Link is the way between two hosts. At first it takes no time. A change also applies to open connections.
 type Link struct {
 	network *Network
-	paths   []*path
+	paths   []*path // nil means all
 }
 
 // OneWay returns one direction of a link.
@@ -26,6 +28,9 @@ func (n *Network) Between(a, b string) Link {
 	return Link{n, append(n.OneWay(a, b).paths, n.OneWay(b, a).paths...)}
 }
 
+// Everywhere returns all links, also those from a host to itself and those of later hosts.
+func (n *Network) Everywhere() Link { return Link{network: n} }
+
 // Delay sets the time of one direction. As with TCP, a new connection takes a round trip.
 func (l Link) Delay(oneWay time.Duration) {
 	l.DelayBy(func() time.Duration { return oneWay })
@@ -41,6 +46,11 @@ func (l Link) Rate(bytesPerSecond int) {
 	l.each(func(p *path) { p.rate = bytesPerSecond })
 }
 
+// Lose asks whether to lose each datagram, one call at a time. Connections lose nothing.
+func (l Link) Lose(loses func() bool) {
+	l.each(func(p *path) { p.loses = loses })
+}
+
 // Cut lets nothing through, and tells neither side.
 func (l Link) Cut() {
 	l.each(func(p *path) { p.cut = true })
@@ -53,7 +63,12 @@ func (l Link) Mend() {
 
 func (l Link) each(apply func(*path)) {
 	l.network.change(func() {
-		for _, p := range l.paths {
+		paths := l.paths
+		if paths == nil {
+			paths = append(slices.Collect(maps.Values(l.network.paths)), &l.network.template)
+		}
+
+		for _, p := range paths {
 			apply(p)
 		}
 	})
@@ -65,6 +80,7 @@ type ends struct{ from, to *Host }
 type path struct {
 	ends
 	delay func() time.Duration // may be nil
+	loses func() bool          // may be nil
 	rate  int
 	cut   bool
 	free  time.Time // when all bytes so far have left the sender
@@ -73,7 +89,8 @@ type path struct {
 func (n *Network) path(from, to *Host) *path {
 	key := ends{from, to}
 	if n.paths[key] == nil {
-		n.paths[key] = &path{ends: key}
+		n.paths[key] = new(n.template)
+		n.paths[key].ends = key
 	}
 	return n.paths[key]
 }

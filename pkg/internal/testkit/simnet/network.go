@@ -24,6 +24,8 @@ type Network struct {
 	mu          sync.Mutex       // guards the fields below, and all hosts, paths and connections
 	hosts       map[string]*Host // by name and by address
 	paths       map[ends]*path
+	template    path // what a new path is like
+	traffic     Traffic
 	lastAddress netip.Addr
 	changed     signal // a path or a host has changed
 	closed      bool
@@ -69,10 +71,26 @@ func (n *Network) Host(name string) *Host {
 		address = n.lastAddress
 	}
 
-	h := &Host{Name: name, Addr: address, network: n, listeners: map[uint16]*listener{}, conns: map[*Conn]bool{}}
+	h := &Host{
+		Name: name, Addr: address, network: n,
+		listeners: map[uint16]*listener{}, packetConns: map[uint16]*packetConn{}, conns: map[*Conn]bool{},
+	}
 	n.hosts[name] = h
 	n.hosts[address.String()] = h
 	return h
+}
+
+// Traffic is what hosts have sent, whether or not it arrived.
+type Traffic struct {
+	Datagrams int
+	Bytes     int // of datagrams and connections, without headers
+}
+
+// Traffic returns the totals so far.
+func (n *Network) Traffic() Traffic {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.traffic
 }
 
 func (n *Network) close() {

@@ -82,6 +82,36 @@ func TestFullWindowAndEndOfAConnection(t *testing.T) {
 	}
 }
 
+func TestDatagramMeetsTheStateOfTheNetwork(t *testing.T) {
+	const never = time.Minute
+
+	for name, test := range map[string]struct {
+		prepare func(simnet.Link, *simnet.Host)
+		takes   time.Duration
+	}{
+		"near":   {func(simnet.Link, *simnet.Host) {}, 0},
+		"far":    {func(l simnet.Link, _ *simnet.Host) { l.Delay(time.Second) }, time.Second},
+		"lossy":  {func(l simnet.Link, _ *simnet.Host) { l.Lose(func() bool { return true }) }, never},
+		"mended": {func(l simnet.Link, _ *simnet.Host) { l.Cut(); time.AfterFunc(time.Second, l.Mend) }, never},
+		"thawed": {func(_ simnet.Link, h *simnet.Host) { h.Freeze(); time.AfterFunc(time.Second, h.Thaw) }, time.Second},
+	} {
+		simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+			near, far := n.Host("client").ListenPacket(0), n.Host("server").ListenPacket(53)
+			test.prepare(n.Everywhere(), n.Host("server"))
+
+			start := time.Now()
+			near.WriteTo([]byte("ping"), far.LocalAddr())
+			far.SetDeadline(start.Add(never))
+			size, from, err := far.ReadFrom(make([]byte, 10))
+
+			arrived := size == 4 && from.String() == near.LocalAddr().String()
+			if took := time.Since(start); took != test.takes || arrived != (took < never) {
+				t.Errorf("%s: %d bytes from %v after %v (%v), want a wait of %v", name, size, from, took, err, test.takes)
+			}
+		})
+	}
+}
+
 func connect(t *testing.T, n *simnet.Network) (near, far net.Conn) {
 	listener := n.Host("server").Listen(0)
 
