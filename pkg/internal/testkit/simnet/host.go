@@ -99,8 +99,14 @@ func (h *Host) connect(ctx context.Context, address string) (*Conn, error) {
 	}
 
 	out, back := n.path(h, server), n.path(server, h)
+	atOnce := out.pooled && server.listeners[port] != nil
+
 	for _, p := range []*path{out, back} {
-		if err := n.cross(ctx, p); err != nil {
+		arrival := time.Now()
+		if !atOnce {
+			arrival = p.send(0)
+		}
+		if err := n.cross(ctx, p, arrival); err != nil {
 			return nil, err
 		}
 	}

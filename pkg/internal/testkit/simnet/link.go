@@ -41,6 +41,11 @@ func (l Link) DelayBy(oneWay func() time.Duration) {
 	l.each(func(p *path) { p.delay = oneWay })
 }
 
+// ConnectAtOnce lets a successful dial take no time, as if it came from a pool. A refusal still takes a round trip.
+func (l Link) ConnectAtOnce() {
+	l.each(func(p *path) { p.pooled = true })
+}
+
 // Rate limits each direction. Its connections share the rate. Zero means no limit.
 func (l Link) Rate(bytesPerSecond int) {
 	l.each(func(p *path) { p.rate = bytesPerSecond })
@@ -79,11 +84,12 @@ type ends struct{ from, to *Host }
 // path is one direction of a link.
 type path struct {
 	ends
-	delay func() time.Duration // may be nil
-	loses func() bool          // may be nil
-	rate  int
-	cut   bool
-	free  time.Time // when all bytes so far have left the sender
+	delay  func() time.Duration // may be nil
+	loses  func() bool          // may be nil
+	rate   int
+	cut    bool
+	pooled bool      // see ConnectAtOnce
+	free   time.Time // when all bytes so far have left the sender
 }
 
 func (n *Network) path(from, to *Host) *path {
@@ -127,9 +133,7 @@ func (p *path) due(arrival time.Time) time.Time {
 }
 
 // cross waits until one packet of a handshake has arrived.
-func (n *Network) cross(ctx context.Context, p *path) error {
-	arrival := p.send(0)
-
+func (n *Network) cross(ctx context.Context, p *path, arrival time.Time) error {
 	for {
 		switch {
 		case n.closed:

@@ -24,6 +24,7 @@ func TestRequestMeetsTheStateOfTheNetwork(t *testing.T) {
 	}{
 		"near":     {func(simnet.Link, *simnet.Host) {}, 0, nil},
 		"far":      {func(l simnet.Link, _ *simnet.Host) { l.Delay(time.Second) }, 4 * time.Second, nil},
+		"pooled":   {func(l simnet.Link, _ *simnet.Host) { l.Delay(time.Second); l.ConnectAtOnce() }, 2 * time.Second, nil},
 		"narrow":   {func(l simnet.Link, _ *simnet.Host) { l.Rate(10_000) }, 10 * time.Second, nil},
 		"cut":      {func(l simnet.Link, _ *simnet.Host) { l.Cut() }, limit, context.DeadlineExceeded},
 		"mended":   {func(l simnet.Link, _ *simnet.Host) { l.Cut(); time.AfterFunc(limit/2, l.Mend) }, limit / 2, nil},
