@@ -78,10 +78,6 @@ func expectPrompt(t *testing.T, h http.Handler, from string, length int) {
 }
 
 func TestUnfinishedUploadsDelayNobody(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: sends large bodies")
-	}
-
 	for name, h := range budgetHandlers(t, 10, atOnce) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -152,10 +148,6 @@ func TestUnreadResponsesDelayNobody(t *testing.T) {
 	for _, length := range []int{200 << 10, 2 << 20} {
 		for name, h := range budgetHandlers(t, length, atOnce) {
 			t.Run(name, func(t *testing.T) {
-				if testing.Short() && length > 1<<20 {
-					t.Skip("long: transfers large responses")
-				}
-
 				synctest.Test(t, func(t *testing.T) {
 					take := make(chan bool)
 					var clients sync.WaitGroup

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"mirrornet/pkg/apispec"
@@ -15,20 +17,32 @@ import (
 	"mirrornet/pkg/genomedb/load"
 )
 
-// tiny returns a genome that contains only a release number.
-func tiny(t testing.TB) *genomedb.Registry {
-	t.Helper()
-	db := filepath.Join(t.TempDir(), "tiny.sqlite")
-	if _, err := load.Run(t.Context(), load.Config{From: "testdata/dump", DB: db}); err != nil {
-		t.Fatal(err)
-	}
-	r, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: db})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { r.Close() })
-	return r
+// tinyContent is the SQLite file of tiny. The first test that needs it loads it.
+var tinyContent struct {
+	once  sync.Once
+	bytes []byte
+	err   error
 }
+
+// tinyFile returns the path of a copy of tinyContent.
+func tinyFile(t testing.TB) string {
+	t.Helper()
+	file, c := filepath.Join(t.TempDir(), "tiny.sqlite"), &tinyContent
+
+	c.once.Do(func() {
+		if _, c.err = load.Run(t.Context(), load.Config{From: "testdata/dump", DB: file}); c.err == nil {
+			c.bytes, c.err = os.ReadFile(file)
+		}
+	})
+
+	if err := errors.Join(c.err, os.WriteFile(file, c.bytes, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	return file
+}
+
+// tiny returns a genome that contains only a release number.
+func tiny(t testing.TB) *genomedb.Registry { return openGenome(t, tinyFile(t)) }
 
 var fresh = apispec.Freshness{MaxAge: 60, StaleIfError: 600, Negative: 5}
 

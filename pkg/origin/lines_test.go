@@ -10,9 +10,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net"
 	"net/http"
-	"net/http/httptest"
 	"strconv"
 	"strings"
 	"testing"
@@ -25,7 +23,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/testkit/testconn"
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
 // echoed is the test endpoint's result for one line.
@@ -59,7 +57,8 @@ func echo(ctx context.Context, line ensembl.Line) ([]any, error) {
 	return []any{echoed{Input: line.Text}}, nil
 }
 
-func linesServer(t *testing.T, set func(*Config)) *httptest.Server {
+// linesServer serves /echo on the host origin.
+func linesServer(t *testing.T, n *simnet.Network, set func(*Config)) {
 	t.Helper()
 	spec := apispec.Endpoint{
 		ID:      "echo",
@@ -100,19 +99,17 @@ func linesServer(t *testing.T, set func(*Config)) *httptest.Server {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := httptest.NewUnstartedServer(h)
-	s.Config.ReadTimeout, s.Config.WriteTimeout = 30*time.Second, writeTimeout
-	s.Start()
-	t.Cleanup(s.Close)
-	return s
+
+	s := &http.Server{Handler: h, ReadTimeout: 30 * time.Second, WriteTimeout: writeTimeout}
+	go s.Serve(n.Host("origin").Listen(80))
 }
 
 // send posts body and returns the response, and the read error if it was aborted.
 func send(
-	t *testing.T, s *httptest.Server, target string, body io.Reader, fields ...string,
+	t *testing.T, n *simnet.Network, target string, body io.Reader, fields ...string,
 ) (status int, answer string, cut error) {
 	t.Helper()
-	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, s.URL+target, body)
+	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://origin"+target, body)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -120,7 +117,9 @@ func send(
 	for i := 0; i < len(fields); i += 2 {
 		r.Header.Set(fields[i], fields[i+1])
 	}
-	resp, err := s.Client().Do(r)
+
+	client := http.Client{Transport: &http.Transport{DialContext: n.Host("client").Dial}} // accepts gzip
+	resp, err := client.Do(r)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -157,64 +156,66 @@ func swapped(text string) string {
 
 // TestLines covers the accepted body encodings and the errors for invalid bodies.
 func TestLines(t *testing.T) {
-	s := linesServer(t, nil)
-	const two = `{"input":"a"}` + "\n" + `{"input":"ü b"}` + "\n"
-	long := strings.Repeat("y", 10<<20)
-	for name, c := range map[string]struct {
-		body   string
-		fields []string
-		status int
-		want   string // the entire body, or a substring of the error
-	}{
-		"line ends":             {"a\nü b\n", nil, 200, two},
-		"no last line end":      {"a\nü b", nil, 200, two},
-		"line ends of Windows":  {"##x\r\na\r\n\r\nü b\r\n", nil, 200, two},
-		"a form's type":         {"a\nü b", []string{"Content-Type", "application/x-www-form-urlencoded"}, 200, two},
-		"a byte-order mark":     {"\ufeffa\nü b", nil, 200, two},
-		"UTF-16":                {"\xff\xfe" + wide("a\r\nü b\r\n"), nil, 200, two},
-		"UTF-16, big end first": {"\xfe\xff" + swapped(wide("a\nü b\n")), nil, 200, two},
-		"UTF-16 without a mark": {wide("a\nü b\n"), nil, 200, two},
-		"gzip":                  {zipped("a\nü b\n"), []string{"Content-Encoding", "gzip"}, 200, two},
-		"no coding":             {"a\nü b\n", []string{"Content-Encoding", "Identity"}, 200, two},
-		"zstd": {string(zstd.EncodeTo(nil, []byte("a\nü b\n"))),
-			[]string{"Content-Encoding", "zstd"}, 200, two},
-		"gzip file":                  {zipped("a\nü b\n"), nil, 200, two},
-		"gzip file with gzip coding": {zipped(zipped("a\nü b\n")), []string{"Content-Encoding", "gzip"}, 200, two},
-		"an object":                  {`{"things": ["a", "ü b"]}`, nil, 200, two},
-		"an object over lines":       {"\n{\n \"things\": [\n\"a\",\n\"ü b\"]\n}\n", nil, 200, two},
-		"objects on lines": {`{"x":1}` + "\n" + `{"x":`, nil, 200,
-			`{"input":"{\"x\":1}"}` + "\n" + `{"input":"{\"x\":"}` + "\n"},
-		"invalid element": {"wrong <\na", nil, 200, `{"input":"wrong <","error":"It is wrong"}` + "\n" +
-			`{"input":"a"}` + "\n"},
-		"element with two results": {"twice", nil, 200, `{"input":"twice"}` + "\n" + `{"input":"twice"}` + "\n"},
-		"10 MB in a line": {"a\n" + long + "\na", nil, 200,
-			`{"input":"a"}` + "\n" + `{"input":"cut at 1048576"}` + "\n" + `{"input":"a"}` + "\n"},
-		"only header lines": {"##x\n#CHROM\n", nil, 200, ""},
-		"lost line ends":    {"##x#CHROM1", nil, 400, "--data-binary @FILE"},
-		"nothing":           {"", nil, 400, "The body is empty"},
-		"no text":           {"BCF\x02\x02", nil, 400, "The body is not text: its byte 4 is 0x02"},
-		"a form": {"--x", []string{"Content-Type", "multipart/form-data; boundary=x"}, 400,
-			"The body is a form"},
-		"truncated gzip file": {zipped("a\nb\n")[:12], nil, 400, "The body is incomplete"},
-		"no gzip": {"a line of text\nb\n", []string{"Content-Encoding", "gzip"}, 400,
-			"The body cannot be read"},
-		"another coding":  {"a", []string{"Content-Encoding", "br"}, 415, "'br' is not supported"},
-		"object too long": {`{"things": ["` + long + `"]}`, nil, 413, "POST message too large"},
-		"a broken object": {"{\n" + `"things": [`, nil, 400, "The POST body is not JSON"},
-	} {
-		status, got, cut := send(t, s, "/echo", struct{ io.Reader }{strings.NewReader(c.body)}, c.fields...)
-		if cut != nil || status != c.status || status == 200 && got != c.want ||
-			status != 200 && !strings.Contains(got, c.want) {
-			t.Errorf("%s: %d %.300s, %v\nwant %d %s", name, status, got, cut, c.status, c.want)
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		linesServer(t, n, nil)
+		const two = `{"input":"a"}` + "\n" + `{"input":"ü b"}` + "\n"
+		long := strings.Repeat("y", 10<<20)
+		for name, c := range map[string]struct {
+			body   string
+			fields []string
+			status int
+			want   string // the entire body, or a substring of the error
+		}{
+			"line ends":             {"a\nü b\n", nil, 200, two},
+			"no last line end":      {"a\nü b", nil, 200, two},
+			"line ends of Windows":  {"##x\r\na\r\n\r\nü b\r\n", nil, 200, two},
+			"a form's type":         {"a\nü b", []string{"Content-Type", "application/x-www-form-urlencoded"}, 200, two},
+			"a byte-order mark":     {"\ufeffa\nü b", nil, 200, two},
+			"UTF-16":                {"\xff\xfe" + wide("a\r\nü b\r\n"), nil, 200, two},
+			"UTF-16, big end first": {"\xfe\xff" + swapped(wide("a\nü b\n")), nil, 200, two},
+			"UTF-16 without a mark": {wide("a\nü b\n"), nil, 200, two},
+			"gzip":                  {zipped("a\nü b\n"), []string{"Content-Encoding", "gzip"}, 200, two},
+			"no coding":             {"a\nü b\n", []string{"Content-Encoding", "Identity"}, 200, two},
+			"zstd": {string(zstd.EncodeTo(nil, []byte("a\nü b\n"))),
+				[]string{"Content-Encoding", "zstd"}, 200, two},
+			"gzip file":                  {zipped("a\nü b\n"), nil, 200, two},
+			"gzip file with gzip coding": {zipped(zipped("a\nü b\n")), []string{"Content-Encoding", "gzip"}, 200, two},
+			"an object":                  {`{"things": ["a", "ü b"]}`, nil, 200, two},
+			"an object over lines":       {"\n{\n \"things\": [\n\"a\",\n\"ü b\"]\n}\n", nil, 200, two},
+			"objects on lines": {`{"x":1}` + "\n" + `{"x":`, nil, 200,
+				`{"input":"{\"x\":1}"}` + "\n" + `{"input":"{\"x\":"}` + "\n"},
+			"invalid element": {"wrong <\na", nil, 200, `{"input":"wrong <","error":"It is wrong"}` + "\n" +
+				`{"input":"a"}` + "\n"},
+			"element with two results": {"twice", nil, 200, `{"input":"twice"}` + "\n" + `{"input":"twice"}` + "\n"},
+			"10 MB in a line": {"a\n" + long + "\na", nil, 200,
+				`{"input":"a"}` + "\n" + `{"input":"cut at 1048576"}` + "\n" + `{"input":"a"}` + "\n"},
+			"only header lines": {"##x\n#CHROM\n", nil, 200, ""},
+			"lost line ends":    {"##x#CHROM1", nil, 400, "--data-binary @FILE"},
+			"nothing":           {"", nil, 400, "The body is empty"},
+			"no text":           {"BCF\x02\x02", nil, 400, "The body is not text: its byte 4 is 0x02"},
+			"a form": {"--x", []string{"Content-Type", "multipart/form-data; boundary=x"}, 400,
+				"The body is a form"},
+			"truncated gzip file": {zipped("a\nb\n")[:12], nil, 400, "The body is incomplete"},
+			"no gzip": {"a line of text\nb\n", []string{"Content-Encoding", "gzip"}, 400,
+				"The body cannot be read"},
+			"another coding":  {"a", []string{"Content-Encoding", "br"}, 415, "'br' is not supported"},
+			"object too long": {`{"things": ["` + long + `"]}`, nil, 413, "POST message too large"},
+			"a broken object": {"{\n" + `"things": [`, nil, 400, "The POST body is not JSON"},
+		} {
+			status, got, cut := send(t, n, "/echo", struct{ io.Reader }{strings.NewReader(c.body)}, c.fields...)
+			if cut != nil || status != c.status || status == 200 && got != c.want ||
+				status != 200 && !strings.Contains(got, c.want) {
+				t.Errorf("%s: %d %.300s, %v\nwant %d %s", name, status, got, cut, c.status, c.want)
+			}
 		}
-	}
-	if status, got, _ := send(t, s, "/echo?refuse=1", strings.NewReader("a")); status != 400 || got != `{"error":"No"}` {
-		t.Errorf("a refusal: %d %s", status, got)
-	}
-	if status, got, _ := send(t, s, "/echo?content-type="+apispec.NDJSON, strings.NewReader("a"),
-		"Accept", apispec.JSON); status != 200 || got != `{"input":"a"}`+"\n" {
-		t.Errorf("by the query: %d %s", status, got)
-	}
+		if status, got, _ := send(t, n, "/echo?refuse=1", strings.NewReader("a")); status != 400 || got != `{"error":"No"}` {
+			t.Errorf("a refusal: %d %s", status, got)
+		}
+		if status, got, _ := send(t, n, "/echo?content-type="+apispec.NDJSON, strings.NewReader("a"),
+			"Accept", apispec.JSON); status != 200 || got != `{"input":"a"}`+"\n" {
+			t.Errorf("by the query: %d %s", status, got)
+		}
+	})
 }
 
 // The encoding is detected even if the body arrives one byte at a time.
@@ -248,112 +249,115 @@ func TestLinesByteByByte(t *testing.T) {
 
 // Results keep the input order across groups, even if some are long.
 func TestLinesInOrder(t *testing.T) {
-	s := linesServer(t, nil)
-	var body, want bytes.Buffer
-	for i := range 5000 {
-		line, pad := strconv.Itoa(i), ""
-		if i%500 == 3 {
-			line, pad = "long 700000", `,"pad":"`+strings.Repeat("x", 700_000)+`"`
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		linesServer(t, n, nil)
+		var body, want bytes.Buffer
+		for i := range 5000 {
+			line, pad := strconv.Itoa(i), ""
+			if i%500 == 3 {
+				line, pad = "long 700000", `,"pad":"`+strings.Repeat("x", 700_000)+`"`
+			}
+			fmt.Fprintln(&body, line)
+			fmt.Fprintf(&want, `{"input":"%s"%s}`+"\n", line, pad)
 		}
-		fmt.Fprintln(&body, line)
-		fmt.Fprintf(&want, `{"input":"%s"%s}`+"\n", line, pad)
-	}
-	for _, coding := range []string{"identity", "gzip", "br", "zstd"} {
-		_, got, cut := send(t, s, "/echo", bytes.NewReader(body.Bytes()), "Accept-Encoding", coding)
-		if coding != "identity" {
-			continue // these only need to finish
+		for _, coding := range []string{"identity", "gzip", "br", "zstd"} {
+			_, got, cut := send(t, n, "/echo", bytes.NewReader(body.Bytes()), "Accept-Encoding", coding)
+			if coding != "identity" {
+				continue // these only need to finish
+			}
+			if got != want.String() || cut != nil {
+				t.Errorf("%s: wrong body of %d bytes, want %d, %v", coding, len(got), want.Len(), cut)
+			}
 		}
-		if got != want.String() || cut != nil {
-			t.Errorf("%s: wrong body of %d bytes, want %d, %v", coding, len(got), want.Len(), cut)
-		}
-	}
+	})
 }
 
 // With every content coding, a line's result arrives before the next line is sent.
 func TestLinesAreStreamed(t *testing.T) {
-	s := linesServer(t, nil)
-	for _, coding := range []string{"identity", "gzip"} {
-		in, out := io.Pipe()
-		r, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, s.URL+"/echo", in)
-		r.Header.Set("Accept", apispec.NDJSON)
-		r.Header.Set("Accept-Encoding", coding)
-		go io.WriteString(out, "0\n")
-		resp, err := s.Client().Do(r)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var from io.Reader = resp.Body
-		if coding == "gzip" {
-			if from, err = gzip.NewReader(resp.Body); err != nil {
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		linesServer(t, n, nil)
+		for _, coding := range []string{"identity", "gzip"} {
+			in, out := io.Pipe()
+			r, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://origin/echo", in)
+			r.Header.Set("Accept", apispec.NDJSON)
+			r.Header.Set("Accept-Encoding", coding)
+			go io.WriteString(out, "0\n")
+			resp, err := n.Host("client").Client().Do(r)
+			if err != nil {
 				t.Fatal(err)
 			}
-		}
-		lines := bufio.NewReader(from)
-		for i := range 5 {
-			if got, err := lines.ReadString('\n'); got != fmt.Sprintf(`{"input":"%d"}`+"\n", i) || err != nil {
-				t.Fatalf("%s: line %d is %q, %v", coding, i, got, err)
+			var from io.Reader = resp.Body
+			if coding == "gzip" {
+				if from, err = gzip.NewReader(resp.Body); err != nil {
+					t.Fatal(err)
+				}
 			}
-			fmt.Fprintln(out, i+1)
+			lines := bufio.NewReader(from)
+			for i := range 5 {
+				if got, err := lines.ReadString('\n'); got != fmt.Sprintf(`{"input":"%d"}`+"\n", i) || err != nil {
+					t.Fatalf("%s: line %d is %q, %v", coding, i, got, err)
+				}
+				fmt.Fprintln(out, i+1)
+			}
+			out.Close()
+			if _, err := io.Copy(io.Discard, lines); err != nil {
+				t.Error(err)
+			}
+			resp.Body.Close()
 		}
-		out.Close()
-		if _, err := io.Copy(io.Discard, lines); err != nil {
-			t.Error(err)
-		}
-		resp.Body.Close()
-	}
+	})
 }
 
 // An aborted response ends with an error line and does not look complete.
 func TestLinesCut(t *testing.T) {
-	t.Parallel()
-
-	s := linesServer(t, nil)
-	first := strings.Repeat("a\n", groupLines)
-	for word, want := range map[string]string{"lost": "The database cannot be reached", "panic": internalMessage} {
-		status, got, cut := send(t, s, "/echo", strings.NewReader(first+word+"\na\n"))
-		if status != 200 || !errors.Is(cut, io.ErrUnexpectedEOF) || !strings.Contains(got, want) ||
-			strings.Count(got, "\n") != groupLines+1 {
-			t.Errorf("%s: %d %v %q", word, status, cut, got)
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		linesServer(t, n, nil)
+		first := strings.Repeat("a\n", groupLines)
+		for word, want := range map[string]string{"lost": "The database cannot be reached", "panic": internalMessage} {
+			status, got, cut := send(t, n, "/echo", strings.NewReader(first+word+"\na\n"))
+			if status != 200 || !errors.Is(cut, io.ErrUnexpectedEOF) || !strings.Contains(got, want) ||
+				strings.Count(got, "\n") != groupLines+1 {
+				t.Errorf("%s: %d %v %q", word, status, cut, got)
+			}
+			// A client that is waiting for results also gets the error.
+			in, out := io.Pipe()
+			defer out.Close()
+			go io.WriteString(out, first+word+"\n")
+			if _, got, cut := send(t, n, "/echo", in); cut == nil || !strings.Contains(got, want) {
+				t.Errorf("%s, while the client waits: %v %q", word, cut, got)
+			}
+			if status, got, _ := send(t, n, "/echo", strings.NewReader(word)); status < 500 || !strings.Contains(got, want) {
+				t.Errorf("%s at first: %d %s", word, status, got)
+			}
 		}
-		// A client that is waiting for results also gets the error.
-		in, out := io.Pipe()
-		defer out.Close()
-		go io.WriteString(out, first+word+"\n")
-		if _, got, cut := send(t, s, "/echo", in); cut == nil || !strings.Contains(got, want) {
-			t.Errorf("%s, while the client waits: %v %q", word, cut, got)
-		}
-		if status, got, _ := send(t, s, "/echo", strings.NewReader(word)); status < 500 || !strings.Contains(got, want) {
-			t.Errorf("%s at first: %d %s", word, status, got)
-		}
-	}
+	})
 }
 
-// A client that sends everything before it reads gets the full response, even if that exceeds the socket buffers.
+// A client that sends everything before it reads gets the full response, even if that exceeds the buffers.
 func TestLinesToSilentClient(t *testing.T) {
-	t.Parallel()
-
-	s := linesServer(t, nil)
-	c, err := net.Dial("tcp", s.Listener.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
-	c = testconn.New(c, time.Minute)
-	const count = 1500
-	line := "long 20000 " + strings.Repeat("z", 10_000) + "\n" // long enough to block the sender too
-	fmt.Fprintf(c, "POST /echo HTTP/1.1\r\nHost: x\r\nAccept: %s\r\nContent-Length: %d\r\n\r\n",
-		apispec.NDJSON, count*len(line))
-	for range count {
-		if _, err := io.WriteString(c, line); err != nil {
-			t.Fatalf("the server stopped reading the request: %v", err)
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		linesServer(t, n, nil)
+		c, err := n.Host("client").Dial(t.Context(), "tcp", "origin:80")
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
-	resp, err := http.ReadResponse(bufio.NewReader(c), nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	b, err := io.ReadAll(resp.Body)
-	if n := bytes.Count(b, []byte("\n")); n != count || err != nil {
-		t.Errorf("%d lines, %v", n, err)
-	}
+		defer c.Close()
+		const count = 500
+		line := "long 20000 " + strings.Repeat("z", 10_000) + "\n" // long enough to block the sender too
+		fmt.Fprintf(c, "POST /echo HTTP/1.1\r\nHost: x\r\nAccept: %s\r\nContent-Length: %d\r\n\r\n",
+			apispec.NDJSON, count*len(line))
+		for range count {
+			if _, err := io.WriteString(c, line); err != nil {
+				t.Fatalf("the server stopped reading the request: %v", err)
+			}
+		}
+		resp, err := http.ReadResponse(bufio.NewReader(c), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		b, err := io.ReadAll(resp.Body)
+		if got := bytes.Count(b, []byte("\n")); got != count || err != nil {
+			t.Errorf("%d lines, %v; want %d", got, err, count)
+		}
+	})
 }

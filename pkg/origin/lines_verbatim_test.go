@@ -11,10 +11,10 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/iotest"
-	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
 // copyFormat marks errors in a copy of the input.
@@ -52,69 +52,64 @@ func copyInput(cfg *Config) {
 
 func TestOneLongResultAtATime(t *testing.T) {
 	var done, early atomic.Int64
-	s := linesServer(t, func(cfg *Config) {
-		cfg.Modules[0].Endpoints[0].Lines = func(context.Context, ensembl.Call) (l ensembl.Lines, _ error) {
-			l.Prepare = func(_ context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
-				return func(ctx context.Context, dst []byte, i int) ([]byte, error) {
-					if ensembl.DefersLongResults(ctx) {
-						return nil, ensembl.ErrLongResult
-					}
-					if done.Add(1) != int64(lines[i].Number) {
-						early.Add(1)
-					}
-					return append(dst, "1\n"...), nil
-				}, nil
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		linesServer(t, n, func(cfg *Config) {
+			cfg.Modules[0].Endpoints[0].Lines = func(context.Context, ensembl.Call) (l ensembl.Lines, _ error) {
+				l.Prepare = func(_ context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
+					return func(ctx context.Context, dst []byte, i int) ([]byte, error) {
+						if ensembl.DefersLongResults(ctx) {
+							return nil, ensembl.ErrLongResult
+						}
+						if done.Add(1) != int64(lines[i].Number) {
+							early.Add(1)
+						}
+						return append(dst, "1\n"...), nil
+					}, nil
+				}
+				return l, nil
 			}
-			return l, nil
+		})
+
+		body := strings.Repeat("1\n", 8*groupLines)
+		_, got, err := send(t, n, "/echo?content-type="+apispec.NDJSON, strings.NewReader(body))
+		if err != nil || got != body || early.Load() > 0 {
+			t.Errorf("%d of %d bytes, %d results out of turn: %v", len(got), len(body), early.Load(), err)
 		}
 	})
-
-	body := strings.Repeat("1\n", 8*groupLines)
-	_, got, err := send(t, s, "/echo?content-type="+apispec.NDJSON, strings.NewReader(body))
-	if err != nil || got != body || early.Load() > 0 {
-		t.Errorf("%d of %d bytes, %d results out of turn: %v", len(got), len(body), early.Load(), err)
-	}
 }
 
 func TestVerbatimLines(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: sends large bodies")
-	}
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		linesServer(t, n, copyInput)
+		wide, tooWide := strings.Repeat("x", 2*ensembl.MaxLine)+"\n", strings.Repeat("x", maxVerbatim+1)+"\n"
+		many := strings.Repeat("a\n", 3*groupLines)
 
-	// Busy cores take seconds to read the longest bodies, whose errors must still set the status.
-	usual := headAfter
-	headAfter = time.Hour
-	t.Cleanup(func() { headAfter = usual })
+		for _, c := range []struct {
+			name, body string
+			status     int
+			end        string // of the response; empty if it equals the body
+			aborted    bool
+		}{
+			{"wide lines", "#a\n#" + wide + wide + "#b\n" + many + wide + wide + "z\n", 200, "", false},
+			{"only a header", "#a\n#b\n", 200, "", false},
+			{"an error", "#a\nwrong\n", 200, "#a\nwrong: It is wrong\n", false},
+			{"a failure", "#a\n" + many + "lost\n", 200, "again in a few seconds.\n", true},
+			{"a line beyond the limit", "#a\nb\n" + tooWide, 200, "b\naborted: The body has a line of more than 16 MiB, " +
+				"at line 3. Remove samples or header lines, or use the command origin annotate\n", true},
+			{"BCF", zipped("BCF\x02\x02"), 400, `bcftools view"}`, false},
+			{"old line ends", "#a\rb\rc\r", 400, `Windows line ends"}`, false},
+			{"too many short comments", strings.Repeat("#\n", maxVerbatim/minCommentBytes+1), 400, `origin annotate"}`, false},
+			{"too many fields", strings.Repeat("x\t", maxVerbatim/fieldBytes) + "x\n", 400, `origin annotate"}`, false},
+			{"a header beyond the limit", strings.Repeat("#"+wide, 9), 400, `origin annotate"}`, false},
+		} {
+			status, got, err := send(t, n, "/echo?content-type="+apispec.VCF, strings.NewReader(c.body))
 
-	s := linesServer(t, copyInput)
-	wide, tooWide := strings.Repeat("x", 2*ensembl.MaxLine)+"\n", strings.Repeat("x", maxVerbatim+1)+"\n"
-	many := strings.Repeat("a\n", 3*groupLines)
-
-	for _, c := range []struct {
-		name, body string
-		status     int
-		end        string // of the response; empty if it equals the body
-		aborted    bool
-	}{
-		{"wide lines", "#a\n#" + wide + wide + "#b\n" + many + wide + wide + "z\n", 200, "", false},
-		{"only a header", "#a\n#b\n", 200, "", false},
-		{"an error", "#a\nwrong\n", 200, "#a\nwrong: It is wrong\n", false},
-		{"a failure", "#a\n" + many + "lost\n", 200, "again in a few seconds.\n", true},
-		{"a line beyond the limit", "#a\nb\n" + tooWide, 200, "b\naborted: The body has a line of more than 16 MiB, " +
-			"at line 3. Remove samples or header lines, or use the command origin annotate\n", true},
-		{"BCF", zipped("BCF\x02\x02"), 400, `bcftools view"}`, false},
-		{"old line ends", "#a\rb\rc\r", 400, `Windows line ends"}`, false},
-		{"too many short comments", strings.Repeat("#\n", maxVerbatim/minCommentBytes+1), 400, `origin annotate"}`, false},
-		{"too many fields", strings.Repeat("x\t", maxVerbatim/fieldBytes) + "x\n", 400, `origin annotate"}`, false},
-		{"a header beyond the limit", strings.Repeat("#"+wide, 9), 400, `origin annotate"}`, false},
-	} {
-		status, got, err := send(t, s, "/echo?content-type="+apispec.VCF, strings.NewReader(c.body))
-
-		right := got == c.body || (c.end != "" && strings.HasSuffix(got, c.end))
-		if status != c.status || (err != nil) != c.aborted || !right {
-			t.Errorf("%s: %d, %v, %d bytes that end with %q", c.name, status, err, len(got), got[max(len(got)-200, 0):])
+			right := got == c.body || (c.end != "" && strings.HasSuffix(got, c.end))
+			if status != c.status || (err != nil) != c.aborted || !right {
+				t.Errorf("%s: %d, %v, %d bytes that end with %q", c.name, status, err, len(got), got[max(len(got)-200, 0):])
+			}
 		}
-	}
+	})
 }
 
 // A file of bgzip that is cut between two blocks is valid gzip.
@@ -136,8 +131,11 @@ func TestBGZFWithoutItsLastBlock(t *testing.T) {
 		}
 	}
 
-	_, got, err := send(t, linesServer(t, nil), "/echo", strings.NewReader(block("a\nb\n")))
-	if !strings.Contains(got, "The body is incomplete") {
-		t.Errorf("the response is %q, %v", got, err)
-	}
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		linesServer(t, n, nil)
+		_, got, err := send(t, n, "/echo", strings.NewReader(block("a\nb\n")))
+		if !strings.Contains(got, "The body is incomplete") {
+			t.Errorf("the response is %q, %v", got, err)
+		}
+	})
 }

@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -203,38 +204,40 @@ func TestConditional(t *testing.T) {
 }
 
 func TestStatusAndReadiness(t *testing.T) {
-	h := newHandler(t, nil)
-	for range 2 {
-		request(h, "GET", "/thing/a", "")
-	}
-	request(h, "GET", "/thing/a", "", "If-None-Match", "*")
-	request(h, "GET", "/wibble", "")
-	for _, own := range []string{"/", "/openapi.json", apispec.WellKnown, "/-/healthz", "/-/status.json"} {
-		if w := request(h, "GET", own, ""); w.Code != 200 {
-			t.Errorf("%s: %d", own, w.Code)
+	synctest.Test(t, func(t *testing.T) {
+		h := newHandler(t, nil)
+		for range 2 {
+			request(h, "GET", "/thing/a", "")
 		}
-	}
-	if probe := request(h, "GET", "/thing/a", "",
-		"User-Agent", probeAgent); probe.Header().Get("Mirror-Catalogue") != h.Catalogue().Hash() {
-		t.Errorf("probe: %v", probe.Header())
-	}
-	var st Status
-	if err := json.Unmarshal(request(h, "GET", "/-/status.json", "").Body.Bytes(), &st); err != nil {
-		t.Fatal(err)
-	}
-	want := Status{Requests: 4, ByEndpoint: map[string]int64{"thing": 3}, Release: "115",
-		Catalogue: h.Catalogue().Hash(), UptimeS: st.UptimeS, State: "serving"}
-	if diff := cmp.Diff(want, st); diff != "" {
-		t.Error(diff)
-	}
-	h.Stop()
-	if w := request(h, "GET", "/-/healthz", ""); w.Code != 503 ||
-		!strings.Contains(w.Body.String(), `"state":"draining"`) {
-		t.Errorf("stopping: %d %s", w.Code, w.Body)
-	}
-	if w := request(h, "GET", "/thing/a", ""); w.Code != 200 {
-		t.Errorf("a draining origin refuses: %d", w.Code)
-	}
+		request(h, "GET", "/thing/a", "", "If-None-Match", "*")
+		request(h, "GET", "/wibble", "")
+		for _, own := range []string{"/", "/openapi.json", apispec.WellKnown, "/-/healthz", "/-/status.json"} {
+			if w := request(h, "GET", own, ""); w.Code != 200 {
+				t.Errorf("%s: %d", own, w.Code)
+			}
+		}
+		if probe := request(h, "GET", "/thing/a", "",
+			"User-Agent", probeAgent); probe.Header().Get("Mirror-Catalogue") != h.Catalogue().Hash() {
+			t.Errorf("probe: %v", probe.Header())
+		}
+		var st Status
+		if err := json.Unmarshal(request(h, "GET", "/-/status.json", "").Body.Bytes(), &st); err != nil {
+			t.Fatal(err)
+		}
+		want := Status{Requests: 4, ByEndpoint: map[string]int64{"thing": 3}, Release: "115",
+			Catalogue: h.Catalogue().Hash(), UptimeS: st.UptimeS, State: "serving"}
+		if diff := cmp.Diff(want, st); diff != "" {
+			t.Error(diff)
+		}
+		h.Stop()
+		if w := request(h, "GET", "/-/healthz", ""); w.Code != 503 ||
+			!strings.Contains(w.Body.String(), `"state":"draining"`) {
+			t.Errorf("stopping: %d %s", w.Code, w.Body)
+		}
+		if w := request(h, "GET", "/thing/a", ""); w.Code != 200 {
+			t.Errorf("a draining origin refuses: %d", w.Code)
+		}
+	})
 }
 
 func TestNotReady(t *testing.T) {
@@ -305,32 +308,34 @@ func TestUpstreamMode(t *testing.T) {
 }
 
 func TestPanicIsLogged(t *testing.T) {
-	var log bytes.Buffer
-	m := observe.NewMetrics("origin", "")
-	h := newHandler(t, func(c *Config) {
-		c.Logger = slog.New(slog.NewTextHandler(&log, nil))
-		c.Access = c.Logger
-		c.Metrics = m
+	synctest.Test(t, func(t *testing.T) {
+		var log bytes.Buffer
+		m := observe.NewMetrics("origin", "")
+		h := newHandler(t, func(c *Config) {
+			c.Logger = slog.New(slog.NewTextHandler(&log, nil))
+			c.Access = c.Logger
+			c.Metrics = m
+		})
+		request(h, "GET", "/thing/panic", "")
+		request(h, "GET", "/thing/a", "")
+		for _, want := range []string{"oh no", "testModule", "endpoint=thing status=200", "endpoint=thing status=500"} {
+			if !strings.Contains(log.String(), want) {
+				t.Errorf("log has no %q:\n%s", want, log.String())
+			}
+		}
+		if w := request(h.Admin("example.com"), "GET", "/metrics", ""); !strings.Contains(w.Body.String(),
+			`mirrornet_requests_total{action="serve"`) {
+			t.Error("no request counted in /metrics")
+		}
+		for _, path := range []string{"/livez", "/readyz", "/status.json"} {
+			if w := request(h.Admin("example.com"), "GET", path, ""); w.Code != 200 {
+				t.Errorf("%s: %d", path, w.Code)
+			}
+			if w := request(h.Admin("127.0.0.1"), "GET", path, ""); w.Code != 403 { // Host is example.com
+				t.Errorf("%s with a foreign Host: %d", path, w.Code)
+			}
+		}
 	})
-	request(h, "GET", "/thing/panic", "")
-	request(h, "GET", "/thing/a", "")
-	for _, want := range []string{"oh no", "testModule", "endpoint=thing status=200", "endpoint=thing status=500"} {
-		if !strings.Contains(log.String(), want) {
-			t.Errorf("log has no %q:\n%s", want, log.String())
-		}
-	}
-	if w := request(h.Admin("example.com"), "GET", "/metrics", ""); !strings.Contains(w.Body.String(),
-		`mirrornet_requests_total{action="serve"`) {
-		t.Error("no request counted in /metrics")
-	}
-	for _, path := range []string{"/livez", "/readyz", "/status.json"} {
-		if w := request(h.Admin("example.com"), "GET", path, ""); w.Code != 200 {
-			t.Errorf("%s: %d", path, w.Code)
-		}
-		if w := request(h.Admin("127.0.0.1"), "GET", path, ""); w.Code != 403 { // Host is example.com
-			t.Errorf("%s with a foreign Host: %d", path, w.Code)
-		}
-	}
 }
 
 func TestNewErrors(t *testing.T) {

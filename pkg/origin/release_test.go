@@ -5,7 +5,7 @@ import (
 	"database/sql"
 	"fmt"
 	"net/http"
-	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -14,16 +14,12 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/load"
 )
 
 // tinyOf is like tiny, with the given release.
 func tinyOf(t *testing.T, release int) *genomedb.Registry {
 	t.Helper()
-	file := filepath.Join(t.TempDir(), "tiny.sqlite")
-	if _, err := load.Run(t.Context(), load.Config{From: "testdata/dump", DB: file}); err != nil {
-		t.Fatal(err)
-	}
+	file := tinyFile(t)
 	db, err := sql.Open("sqlite", file)
 	if err != nil {
 		t.Fatal(err)
@@ -84,7 +80,7 @@ func TestSwitch(t *testing.T) {
 	var load sync.WaitGroup
 	for range 4 {
 		load.Go(func() {
-			for !stop.Load() {
+			for ; !stop.Load(); runtime.Gosched() {
 				w := request(h, "GET", "/release", "")
 				if r := w.Header().Get("Ensembl-Release"); w.Code != http.StatusOK || w.Body.String() != r ||
 					!strings.Contains(w.Header().Get("Cache-Tag"), "release:"+r) {

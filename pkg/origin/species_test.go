@@ -54,7 +54,7 @@ func fourSpecies(t *testing.T) string {
 	return data
 }
 
-func openGenome(t *testing.T, dir string) *genomedb.Registry {
+func openGenome(t testing.TB, dir string) *genomedb.Registry {
 	t.Helper()
 	genome, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: dir})
 	if err != nil {

@@ -15,6 +15,8 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/testkit/race"
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
 const (
@@ -103,7 +105,7 @@ func (b *behind) Write(p []byte) (int, error) {
 // In every format, only a small part of a long response is in memory.
 func TestStreamBuffersLittle(t *testing.T) {
 	formats := longFormats
-	if testing.Short() {
+	if race.Enabled { // the formats only compute
 		formats = formats[:1]
 	}
 
@@ -157,52 +159,58 @@ func TestStreamHeaders(t *testing.T) {
 
 // An early error sets the status. A later one aborts the body.
 func TestStreamError(t *testing.T) {
-	source := &longSource{fail: 100}
-	h := source.handler(t, nil)
-	if w := request(h, "GET", "/long", ""); w.Code != http.StatusInternalServerError || w.Header().Get("ETag") != "" {
-		t.Errorf("early: %d %v", w.Code, w.Header())
-	}
-	source.fail = longCount - 1
-	server := httptest.NewServer(h)
-	defer server.Close()
-	for _, coding := range []string{"identity", "gzip"} {
-		r, err := http.NewRequest("GET", server.URL+"/long", nil)
-		if err != nil {
-			t.Fatal(err)
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		source := &longSource{fail: 100}
+		h := source.handler(t, nil)
+		if w := request(h, "GET", "/long", ""); w.Code != http.StatusInternalServerError || w.Header().Get("ETag") != "" {
+			t.Errorf("early: %d %v", w.Code, w.Header())
 		}
-		r.Header.Set("Accept-Encoding", coding)
-		res, err := http.DefaultTransport.RoundTrip(r)
-		if err != nil {
-			t.Fatal(err)
+		source.fail = longCount - 1
+		server := n.Host("origin").Serve(h)
+		for _, coding := range []string{"identity", "gzip"} {
+			r, err := http.NewRequest("GET", server.URL+"/long", nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			r.Header.Set("Accept-Encoding", coding)
+			res, err := n.Host("client").Client().Do(r)
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, err = io.Copy(io.Discard, res.Body)
+			if res.StatusCode != http.StatusOK || !errors.Is(err, io.ErrUnexpectedEOF) {
+				t.Errorf("late, %s: %d, %v", coding, res.StatusCode, err)
+			}
+			res.Body.Close()
 		}
-		if _, err := io.Copy(io.Discard, res.Body); res.StatusCode != http.StatusOK || !errors.Is(err, io.ErrUnexpectedEOF) {
-			t.Errorf("late, %s: %d, %v", coding, res.StatusCode, err)
-		}
-		res.Body.Close()
-	}
+	})
 }
 
 // A disconnect cancels the work, even while nothing is being written.
 func TestStreamClientDisconnects(t *testing.T) {
-	source := &longSource{fail: longCount / 2, parked: true, ended: make(chan struct{}, 1)}
-	server := httptest.NewServer(source.handler(t, nil))
-	defer server.Close()
-	ctx, leave := context.WithCancel(t.Context())
-	r, err := http.NewRequestWithContext(ctx, "GET", server.URL+"/long", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r.Header.Set("Accept-Encoding", "identity")
-	res, err := http.DefaultClient.Do(r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer res.Body.Close()
-	if _, err := io.CopyN(io.Discard, res.Body, 1<<20); err != nil {
-		t.Fatal(err)
-	}
-	leave()
-	<-source.ended
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		source := &longSource{fail: longCount / 2, parked: true, ended: make(chan struct{}, 1)}
+		server := n.Host("origin").Serve(source.handler(t, nil))
+		ctx, leave := context.WithCancel(t.Context())
+		r, err := http.NewRequestWithContext(ctx, "GET", server.URL+"/long", nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.Header.Set("Accept-Encoding", "identity")
+		res, err := n.Host("client").Client().Do(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer res.Body.Close()
+		if _, err := io.CopyN(io.Discard, res.Body, 1<<20); err != nil {
+			t.Fatal(err)
+		}
+		leave()
+		synctest.Wait()
+		if len(source.ended) == 0 {
+			t.Error("the source still runs after the client has left")
+		}
+	})
 }
 
 // A slow reader occupies no worker, and only the deadline per chunk applies to it.
