@@ -56,6 +56,7 @@ internal/cache/parts: internal/wake
 internal/rawio:
 internal/refseq:
 internal/spill: internal/wake
+internal/testkit/pools:
 internal/testkit/race:
 internal/testkit/rig: apispec edge fetch geo health internal/testkit/logtest internal/testkit/simnet
 	internal/testkit/testconn lane observe region status store upstream
@@ -135,6 +136,7 @@ internal/cache/gather: internal/cache/flights fetch apispec cachekey internal/bu
 upstream: advice tracing apispec cachekey fetch internal/cache/httpcache internal/turns rfc9111 store respond
 	internal/budget internal/cache/elements internal/cache/fanout internal/cache/flights internal/cache/gather internal/packed internal/urlpath
 	upstream/internal/... golang.org/x/sys internal/wake
+upstream/internal/ensembltest: apispec internal/testkit/sharedtest
 upstream/internal/...: apispec internal/cache/elements internal/turns rfc9111 upstream/internal/...
 
 status: apispec region
