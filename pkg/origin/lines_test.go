@@ -23,6 +23,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/testkit/pools"
 	"mirrornet/pkg/internal/testkit/simnet"
 )
 
@@ -156,6 +157,8 @@ func swapped(text string) string {
 
 // TestLines covers the accepted body encodings and the errors for invalid bodies.
 func TestLines(t *testing.T) {
+	defer pools.Empty()
+
 	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 		linesServer(t, n, nil)
 		const two = `{"input":"a"}` + "\n" + `{"input":"ü b"}` + "\n"
