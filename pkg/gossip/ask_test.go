@@ -8,10 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/memberlist"
-
 	"mirrornet/pkg/gossip/internal/statements"
-	"mirrornet/pkg/internal/teststall"
 )
 
 // Decoded requests and responses survive a round trip.
@@ -49,98 +46,90 @@ func FuzzAsk(f *testing.F) {
 }
 
 func TestAsk(t *testing.T) {
-	teststall.Repeat(t, testAsk)
-}
-
-func testAsk(t testing.TB) {
-	large := bytes.Repeat([]byte("x"), maxAnswer)
-	a := start(t, "a", func(c *Config) {
-		c.Answer = func(topic string) []byte {
-			switch topic {
-			case "region":
-				return []byte("title: Asia\n")
-			case "large":
-				return large
-			case "too-large":
-				return append(large, 'x')
-			case "empty":
-				return []byte{}
+	simulate(t, func(t *testing.T, cl *cluster) {
+		large := bytes.Repeat([]byte("x"), maxAnswer)
+		a := cl.start("a", func(c *Config) {
+			c.Answer = func(topic string) []byte {
+				switch topic {
+				case "region":
+					return []byte("title: Asia\n")
+				case "large":
+					return large
+				case "too-large":
+					return append(large, 'x')
+				case "empty":
+					return []byte{}
+				}
+				return nil
 			}
-			return nil
+		})
+		b := cl.start("b", nil, a)
+		b.untilState("a", Alive)
+		a.untilState("b", Alive)
+		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		defer cancel()
+		for _, p := range []*peer{a, b} {
+			for topic, want := range map[string]string{"region": "title: Asia\n", "large": string(large), "empty": ""} {
+				if got, err := p.Ask(ctx, "a", topic); err != nil || string(got) != want {
+					t.Errorf("%s: %d bytes, %v", topic, len(got), err)
+				}
+			}
+			if _, err := p.Ask(ctx, "a", "nothing"); !errors.Is(err, ErrNoAnswer) {
+				t.Errorf("nothing: %v", err)
+			}
+			if _, err := p.Ask(ctx, "a", "too-large"); err == nil || !strings.Contains(err.Error(), "more than 65536 bytes") {
+				t.Errorf("too large: %v", err)
+			}
+			if _, err := p.Ask(ctx, "b", "region"); !errors.Is(err, ErrNoAnswer) {
+				t.Errorf("of b: %v", err)
+			}
+			if _, err := p.Ask(ctx, "c", "region"); err == nil || !strings.Contains(err.Error(), "not a member") {
+				t.Errorf("Ask of an unknown node: %v", err)
+			}
+			if _, err := p.Ask(ctx, "a", "No Topic"); err == nil {
+				t.Error("an invalid topic was accepted")
+			}
+		}
+		a.kill()
+		if _, err := b.Ask(ctx, "a", "region"); err == nil || ctx.Err() != nil {
+			t.Errorf("Ask of a dead node: %v", err)
+		}
+		b.stop()
+		if _, err := b.Ask(ctx, "a", "region"); err == nil || ctx.Err() != nil {
+			t.Errorf("Ask after Run ended: %v", err)
 		}
 	})
-	b := start(t, "b", nil, a)
-	b.untilState("a", Alive)
-	a.untilState("b", Alive)
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
-	defer cancel()
-	for _, p := range []*peer{a, b} {
-		for topic, want := range map[string]string{"region": "title: Asia\n", "large": string(large), "empty": ""} {
-			if got, err := p.Ask(ctx, "a", topic); err != nil || string(got) != want {
-				t.Errorf("%s: %d bytes, %v", topic, len(got), err)
-			}
-		}
-		if _, err := p.Ask(ctx, "a", "nothing"); !errors.Is(err, ErrNoAnswer) {
-			t.Errorf("nothing: %v", err)
-		}
-		if _, err := p.Ask(ctx, "a", "too-large"); err == nil || !strings.Contains(err.Error(), "more than 65536 bytes") {
-			t.Errorf("too large: %v", err)
-		}
-		if _, err := p.Ask(ctx, "b", "region"); !errors.Is(err, ErrNoAnswer) {
-			t.Errorf("of b: %v", err)
-		}
-		if _, err := p.Ask(ctx, "c", "region"); err == nil || !strings.Contains(err.Error(), "not a member") {
-			t.Errorf("Ask of an unknown node: %v", err)
-		}
-		if _, err := p.Ask(ctx, "a", "No Topic"); err == nil {
-			t.Error("an invalid topic was accepted")
-		}
-	}
-	a.kill()
-	if _, err := b.Ask(ctx, "a", "region"); err == nil || ctx.Err() != nil {
-		t.Errorf("Ask of a dead node: %v", err)
-	}
-	b.stop()
-	if _, err := b.Ask(ctx, "a", "region"); err == nil || ctx.Err() != nil {
-		t.Errorf("Ask after Run ended: %v", err)
-	}
 }
 
 func TestExchange(t *testing.T) {
-	patient := func(c *Config) { // a busy machine needs seconds for the largest exchange, and misses probes meanwhile
-		c.tune = func(m *memberlist.Config) {
-			quick(m)
-			m.ProbeInterval, m.TCPTimeout = time.Hour, time.Minute
-		}
-	}
-
-	a := start(t, "a", func(c *Config) {
-		patient(c)
-		c.Respond = func(node, topic string, request []byte) []byte {
-			if node != "b" || topic != "echo" {
-				return nil
+	simulate(t, func(t *testing.T, cl *cluster) {
+		a := cl.start("a", func(c *Config) {
+			c.Respond = func(node, topic string, request []byte) []byte {
+				if node != "b" || topic != "echo" {
+					return nil
+				}
+				return request
 			}
-			return request
+		})
+		b := cl.start("b", nil, a)
+		b.untilState("a", Alive)
+		a.untilState("b", Alive)
+
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+
+		largest := bytes.Repeat([]byte("ACGT"), maxExchange/4)
+		if got, err := b.Exchange(ctx, "a", "echo", largest); err != nil || !bytes.Equal(got, largest) {
+			t.Errorf("%d bytes, %v", len(got), err)
+		}
+		if _, err := b.Exchange(ctx, "a", "echo", append(largest, 'A')); err == nil {
+			t.Error("a request above the limit was sent")
+		}
+		if _, err := a.Exchange(ctx, "b", "echo", []byte("A")); !errors.Is(err, ErrNoAnswer) {
+			t.Errorf("a node without Respond: %v", err)
+		}
+		if _, err := a.Exchange(ctx, "c", "echo", []byte("A")); !errors.Is(err, ErrNotMember) {
+			t.Errorf("an unknown node: %v", err)
 		}
 	})
-	b := start(t, "b", patient, a)
-	b.untilState("a", Alive)
-	a.untilState("b", Alive)
-
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-
-	largest := bytes.Repeat([]byte("ACGT"), maxExchange/4)
-	if got, err := b.Exchange(ctx, "a", "echo", largest); err != nil || !bytes.Equal(got, largest) {
-		t.Errorf("%d bytes, %v", len(got), err)
-	}
-	if _, err := b.Exchange(ctx, "a", "echo", append(largest, 'A')); err == nil {
-		t.Error("a request above the limit was sent")
-	}
-	if _, err := a.Exchange(ctx, "b", "echo", []byte("A")); !errors.Is(err, ErrNoAnswer) {
-		t.Errorf("a node without Respond: %v", err)
-	}
-	if _, err := a.Exchange(ctx, "c", "echo", []byte("A")); !errors.Is(err, ErrNotMember) {
-		t.Errorf("an unknown node: %v", err)
-	}
 }

@@ -72,32 +72,34 @@ func TestNewRefuses(t *testing.T) {
 
 // The longest URL that New accepts fits in the metadata with all other fields at their maximum.
 func TestLongestMeta(t *testing.T) {
-	c := Config{Node: strings.Repeat("n", maxName), Region: region.Name("r" + strings.Repeat("x", 31)), Listen: loopback}
-	var n int
-	for n = maxMeta; n > 0; n-- {
-		c.Advertise = "http://" + strings.Repeat("a", n)
-		if c.check() == nil {
-			break
+	simulate(t, func(t *testing.T, cl *cluster) {
+		c := Config{Node: strings.Repeat("n", maxName), Region: region.Name("r" + strings.Repeat("x", 31)), Listen: loopback}
+		var n int
+		for n = maxMeta; n > 0; n-- {
+			c.Advertise = "http://" + strings.Repeat("a", n)
+			if c.check() == nil {
+				break
+			}
 		}
-	}
-	if n < 300 {
-		t.Errorf("at most %d bytes of host", n)
-	}
-	p := start(t, c.Node, func(d *Config) { d.Region, d.Advertise = c.Region, c.Advertise })
-	other := start(t, "other", nil, p)
-	p.until("other", "alive", func(n Node) bool { return n.State == Alive })
-	p.setRevision(strings.Repeat("long", 100))
-	p.Update()
-	got := other.until(c.Node, "with its revision", func(n Node) bool { return len(n.Revision) == maxRevision })
-	if got.Advertise != c.Advertise || got.Region != c.Region {
-		t.Errorf("%+v", got)
-	}
-	p.stop() // the leaving flag fits too
-	other.untilState(c.Node, Left)
+		if n < 300 {
+			t.Errorf("at most %d bytes of host", n)
+		}
+		p := cl.start(c.Node, func(d *Config) { d.Region, d.Advertise = c.Region, c.Advertise })
+		other := cl.start("other", nil, p)
+		p.until("other", "alive", func(n Node) bool { return n.State == Alive })
+		p.setRevision(strings.Repeat("long", 100))
+		p.Update()
+		got := other.until(c.Node, "with its revision", func(n Node) bool { return len(n.Revision) == maxRevision })
+		if got.Advertise != c.Advertise || got.Region != c.Region {
+			t.Errorf("%+v", got)
+		}
+		p.stop() // the leaving flag fits too
+		other.untilState(c.Node, Left)
+	})
 }
 
 func TestPortTaken(t *testing.T) {
-	p := start(t, "a", nil)
+	p := onSockets(t).start("a", nil)
 	_, err := New(Config{Node: "b", Region: "europe", Listen: p.Addr()})
 	if err == nil || !strings.Contains(err.Error(), p.Addr().String()) {
 		t.Errorf("a port that is taken: %v", err)

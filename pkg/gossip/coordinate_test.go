@@ -118,29 +118,31 @@ func FuzzCoordinate(f *testing.F) {
 
 // Nodes measure their own round trips and estimate those between others. Estimates are marked.
 func TestDistance(t *testing.T) {
-	place := func(c *Config) { c.coordinateEvery = 100 * time.Millisecond }
-	a := start(t, "a", place)
-	b := start(t, "b", place, a)
-	c := start(t, "c", place, a)
-	a.untilState("c", Alive)
-	n := a.until("b", "measured", func(n Node) bool { return n.RTT > 0 && !n.Estimated })
-	if d := a.Distance("a", "b"); d <= 0 || d > time.Second || a.Distance("a", "a") != 0 ||
-		a.Distance("a", "x") != 0 || a.Distance("x", "y") != 0 {
-		t.Errorf("b measured at %v is %v away", n.RTT, d)
-	}
-	poll(t, "a to know how far b is from c", func() bool { return a.Distance("b", "c") > 0 })
-	poll(t, "coordinates of all to be shared", func() bool { return len(c.Statements(coordinateTopic)) == 3 })
-	if a.Distance("b", "c") != a.Distance("c", "b") || a.Distance("b", "a") != a.Distance("a", "b") {
-		t.Error("Distance is not symmetric")
-	}
-	// A node that b knows of and cannot ping.
-	b.members.mu.Lock()
-	b.members.nodes["d"] = &Node{Name: "d", State: Left, Since: time.Now()}
-	b.members.mu.Unlock()
-	poll(t, "b to estimate d", func() bool {
-		b.coordinates.record("d", c.coordinates.own())
-		d := b.Nodes()[3]
-		return d.Name == "d" && d.RTT > 0 && d.Estimated
+	simulate(t, func(t *testing.T, cl *cluster) {
+		place := func(c *Config) { c.coordinateEvery = 100 * time.Millisecond }
+		a := cl.start("a", place)
+		b := cl.start("b", place, a)
+		c := cl.start("c", place, a)
+		a.untilState("c", Alive)
+		n := a.until("b", "measured", func(n Node) bool { return n.RTT > 0 && !n.Estimated })
+		if d := a.Distance("a", "b"); d <= 0 || d > time.Second || a.Distance("a", "a") != 0 ||
+			a.Distance("a", "x") != 0 || a.Distance("x", "y") != 0 {
+			t.Errorf("b measured at %v is %v away", n.RTT, d)
+		}
+		poll(t, "a to know how far b is from c", func() bool { return a.Distance("b", "c") > 0 })
+		poll(t, "coordinates of all to be shared", func() bool { return len(c.Statements(coordinateTopic)) == 3 })
+		if a.Distance("b", "c") != a.Distance("c", "b") || a.Distance("b", "a") != a.Distance("a", "b") {
+			t.Error("Distance is not symmetric")
+		}
+		// A node that b knows of and cannot ping.
+		b.members.mu.Lock()
+		b.members.nodes["d"] = &Node{Name: "d", State: Left, Since: time.Now()}
+		b.members.mu.Unlock()
+		poll(t, "b to estimate d", func() bool {
+			b.coordinates.record("d", c.coordinates.own())
+			d := b.Nodes()[3]
+			return d.Name == "d" && d.RTT > 0 && d.Estimated
+		})
 	})
 }
 

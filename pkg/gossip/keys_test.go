@@ -50,87 +50,86 @@ func TestSetKeys(t *testing.T) {
 
 // Key rotation under constant traffic loses no broadcast and makes no node suspect.
 func TestRotation(t *testing.T) {
-	var all []*listener
-	for _, name := range []string{"a", "b", "c", "d"} {
-		all = append(all, listen(t, name, func(c *Config) {
-			c.Keys = [][]byte{key(1)}
-			c.tune = func(m *memberlist.Config) {
-				quick(m)
-				m.PushPullInterval = time.Hour
-				m.ProbeInterval, m.ProbeTimeout = 500*time.Millisecond, 300*time.Millisecond
-			}
-		}, all...))
-	}
-	for _, l := range all {
-		for _, o := range all {
-			l.untilState(o.conf.Node, Alive)
+	simulate(t, func(t *testing.T, cl *cluster) {
+		var all []*peer
+		for _, name := range []string{"a", "b", "c", "d"} {
+			all = append(all, cl.start(name, func(c *Config) {
+				c.Keys = [][]byte{key(1)}
+				c.tune = func(m *memberlist.Config) {
+					quick(m)
+					m.PushPullInterval = time.Hour
+					m.ProbeInterval, m.ProbeTimeout = 500*time.Millisecond, 300*time.Millisecond
+				}
+			}, all...))
 		}
-	}
-	rotate := make(chan [][]byte)
-	var wg sync.WaitGroup
-	shared := 0
-	tick := time.NewTicker(8 * time.Millisecond)
-	defer tick.Stop()
-	shareAll := func() {
-		<-tick.C
 		for _, l := range all {
-			share(t, l, "talk", fmt.Sprintf("%s-%03d", l.conf.Node, shared), "x", 0)
+			for _, o := range all {
+				l.untilState(o.conf.Node, Alive)
+			}
 		}
-		shared++
-	}
-	for range 20 {
-		shareAll()
-	}
-	for _, keys := range [][][]byte{{key(1), key(2)}, {key(2), key(1)}, {key(2)}} {
-		wg.Go(func() { // one node after the other, some messages apart
+		rotate := make(chan [][]byte)
+		var wg sync.WaitGroup
+		shared := 0
+		tick := time.NewTicker(8 * time.Millisecond)
+		defer tick.Stop()
+		shareAll := func() {
+			<-tick.C
 			for _, l := range all {
-				if err := l.SetKeys(<-rotate); err != nil {
-					t.Error(err)
+				share(t, l, "talk", fmt.Sprintf("%s-%03d", l.conf.Node, shared), "x", 0)
+			}
+			shared++
+		}
+		for range 20 {
+			shareAll()
+		}
+		for _, keys := range [][][]byte{{key(1), key(2)}, {key(2), key(1)}, {key(2)}} {
+			wg.Go(func() { // one node after the other, some messages apart
+				for _, l := range all {
+					if err := l.SetKeys(<-rotate); err != nil {
+						t.Error(err)
+					}
+				}
+			})
+			for range all {
+				rotate <- keys
+				for range 19 {
+					shareAll()
 				}
 			}
-		})
-		for range all {
-			rotate <- keys
-			for range 19 {
-				shareAll()
+			wg.Wait()
+			for _, l := range all {
+				if got := l.Keys(); len(got) != len(keys) || got[0] != keyfile.Fingerprint(keys[0]) {
+					t.Errorf("%s has keys %q", l.conf.Node, got)
+				}
 			}
-		}
-		wg.Wait()
-		for _, l := range all {
-			if got := l.Keys(); len(got) != len(keys) || got[0] != keyfile.Fingerprint(keys[0]) {
-				t.Errorf("%s has keys %q", l.conf.Node, got)
-			}
-		}
-		// Wait until no message with the old keys is in transit.
-		want := len(all) * shared
-		for _, l := range all {
-			for len(l.Statements("talk")) != want {
-				select {
-				case <-l.heard:
-				case <-time.After(20 * time.Second):
+			// Wait until no message with the old keys is in transit.
+			want := len(all) * shared
+			for _, l := range all {
+				if !l.await(func() bool { return len(l.Statements("talk")) == want }) {
 					t.Fatalf("%s has %d of %d", l.conf.Node, len(l.Statements("talk")), want)
 				}
 			}
 		}
-	}
-	t.Logf("%d statements, each to %d nodes", len(all)*shared, len(all))
-	for _, l := range all {
-		// A probe with a wrong key logs this too. A probe that only fails may have met a busy machine.
-		if strings.Contains(l.log.String(), "ecrypt") {
-			t.Errorf("%s logged a decryption error", l.conf.Node)
+		t.Logf("%d statements, each to %d nodes", len(all)*shared, len(all))
+		for _, l := range all {
+			if log := l.log.String(); strings.Contains(log, "ecrypt") || strings.Contains(log, "node suspect") {
+				t.Errorf("%s logged a decryption error or a suspicion", l.conf.Node)
+			}
 		}
-	}
+	})
 }
 
 func TestFingerprint(t *testing.T) {
-	// printf %32s | openssl dgst -sha256
-	if got := keyfile.Fingerprint([]byte(strings.Repeat(" ", 32))); got != "85e7eac2" {
-		t.Errorf("got %s", got)
-	}
-	plain := start(t, "plain", nil)
-	if plain.Keys() != nil {
-		t.Errorf("keys without encryption: %q", plain.Keys())
-	}
+	simulate(t, func(t *testing.T, cl *cluster) {
+		// printf %32s | openssl dgst -sha256
+		if got := keyfile.Fingerprint([]byte(strings.Repeat(" ", 32))); got != "85e7eac2" {
+			t.Errorf("got %s", got)
+		}
+		plain := cl.start("plain", nil)
+		if plain.Keys() != nil {
+			t.Errorf("keys without encryption: %q", plain.Keys())
+		}
+	})
 }
 
 // memberlist reads the ring's keys without a lock. Under the race detector this
@@ -168,62 +167,61 @@ func TestSetKeysUnderReaders(t *testing.T) {
 }
 
 func TestKeys(t *testing.T) {
-	with := func(keys ...[]byte) func(*Config) {
-		return func(c *Config) { c.Keys = keys; c.Label = "test" }
-	}
-	a := start(t, "a", with(key(1)))
-	b := start(t, "b", with(key(1)), a)
-	a.untilState("b", Alive)
-	revision := 1
-	stillTalk := func() {
-		t.Helper()
-		revision++
-		want := fmt.Sprint("r", revision)
-		for _, p := range []*peer{a, b} {
-			p.setRevision(want)
-			p.Update()
+	simulate(t, func(t *testing.T, cl *cluster) {
+		with := func(keys ...[]byte) func(*Config) {
+			return func(c *Config) { c.Keys = keys; c.Label = "test" }
 		}
-		for _, p := range []*peer{a, b} {
-			for _, name := range []string{"a", "b"} {
-				p.until(name, want, func(n Node) bool { return n.Revision == want && n.State != Dead })
+		a := cl.start("a", with(key(1)))
+		b := cl.start("b", with(key(1)), a)
+		a.untilState("b", Alive)
+		revision := 1
+		stillTalk := func() {
+			t.Helper()
+			revision++
+			want := fmt.Sprint("r", revision)
+			for _, p := range []*peer{a, b} {
+				p.setRevision(want)
+				p.Update()
+			}
+			for _, p := range []*peer{a, b} {
+				for _, name := range []string{"a", "b"} {
+					p.until(name, want, func(n Node) bool { return n.Revision == want && n.State != Dead })
+				}
 			}
 		}
-	}
-	for _, step := range [][][]byte{{key(1), key(2)}, {key(2), key(1)}, {key(2)}} {
-		for _, p := range []*peer{a, b} {
-			if err := p.SetKeys(step); err != nil {
-				t.Fatal(err)
+		for _, step := range [][][]byte{{key(1), key(2)}, {key(2), key(1)}, {key(2)}} {
+			for _, p := range []*peer{a, b} {
+				if err := p.SetKeys(step); err != nil {
+					t.Fatal(err)
+				}
+				stillTalk()
 			}
-			stillTalk()
 		}
-	}
 
-	// A node with the old key, a wrong label or no key cannot join.
-	for name, change := range map[string]func(*Config){
-		"old-key":     with(key(1)),
-		"wrong-label": func(c *Config) { c.Keys = [][]byte{key(2)}; c.Label = "other" },
-		"no-key":      func(c *Config) { c.Label = "test" },
-	} {
-		stranger := start(t, name, change, a)
-		// Refused streams are logged; wait for one.
-		for !strings.Contains(stranger.log.String(), "cannot join") {
+		// A node with the old key, a wrong label or no key cannot join.
+		for name, change := range map[string]func(*Config){
+			"old-key":     with(key(1)),
+			"wrong-label": func(c *Config) { c.Keys = [][]byte{key(2)}; c.Label = "other" },
+			"no-key":      func(c *Config) { c.Label = "test" },
+		} {
+			stranger := cl.start(name, change, a)
+			stranger.untilLogged("cannot join")
 			stillTalk()
+			if len(a.Nodes()) != 2 || len(stranger.Nodes()) != 1 {
+				t.Errorf("%s: a sees %+v, it sees %+v", name, a.Nodes(), stranger.Nodes())
+			}
+			stranger.stop()
+		}
+
+		for _, bad := range [][][]byte{nil, {}, {key(2)[:5]}, {key(2), nil}} {
+			if err := a.SetKeys(bad); err == nil {
+				t.Errorf("SetKeys(%x) succeeded", bad)
+			}
 		}
 		stillTalk()
-		if len(a.Nodes()) != 2 || len(stranger.Nodes()) != 1 {
-			t.Errorf("%s: a sees %+v, it sees %+v", name, a.Nodes(), stranger.Nodes())
+		plain := cl.start("plain", nil)
+		if err := plain.SetKeys([][]byte{key(1)}); err == nil || !strings.Contains(err.Error(), "restart") {
+			t.Errorf("SetKeys without encryption: %v", err)
 		}
-		stranger.stop()
-	}
-
-	for _, bad := range [][][]byte{nil, {}, {key(2)[:5]}, {key(2), nil}} {
-		if err := a.SetKeys(bad); err == nil {
-			t.Errorf("SetKeys(%x) succeeded", bad)
-		}
-	}
-	stillTalk()
-	plain := start(t, "plain", nil)
-	if err := plain.SetKeys([][]byte{key(1)}); err == nil || !strings.Contains(err.Error(), "restart") {
-		t.Errorf("SetKeys without encryption: %v", err)
-	}
+	})
 }

@@ -10,19 +10,21 @@ import (
 
 // A node that advertises an unreachable address logs which setting to change.
 func TestUnreachableNodeWarns(t *testing.T) {
-	fast := func(c *Config) {
-		c.tune = func(m *memberlist.Config) {
-			quick(m)
-			m.ProbeInterval, m.ProbeTimeout, m.TCPTimeout, m.PushPullInterval =
-				40*time.Millisecond, 20*time.Millisecond, 100*time.Millisecond, 60*time.Millisecond
+	simulate(t, func(t *testing.T, cl *cluster) {
+		fast := func(c *Config) {
+			c.tune = func(m *memberlist.Config) {
+				quick(m)
+				m.ProbeInterval, m.ProbeTimeout, m.TCPTimeout, m.PushPullInterval =
+					40*time.Millisecond, 20*time.Millisecond, 100*time.Millisecond, 60*time.Millisecond
+			}
 		}
-	}
-	a := start(t, "a", fast)
-	b := start(t, "b", func(c *Config) {
-		fast(c)
-		c.AdvertiseAddr, c.refutationGap = netip.MustParseAddrPort("127.0.0.9:9"), time.Millisecond
-	}, a)
-	b.untilLogged(`gossip.advertise sets another address" addr=127\.0\.0\.9:9`)
+		a := cl.start("a", fast)
+		b := cl.start("b", func(c *Config) {
+			fast(c)
+			c.AdvertiseAddr, c.refutationGap = netip.MustParseAddrPort("127.0.0.9:9"), time.Millisecond
+		}, a)
+		b.untilLogged(`gossip.advertise sets another address" addr=127\.0\.0\.9:9`)
+	})
 }
 
 func TestRefutations(t *testing.T) {

@@ -1,127 +1,47 @@
 package gossip
 
 import (
-	"context"
 	"flag"
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"net/netip"
 	"slices"
+	"strings"
 	"sync"
 	"syscall"
 	"testing"
-	"testing/synctest"
 	"time"
-
-	"mirrornet/pkg/internal/testlength"
 )
 
-var simNodes = flag.Int("nodes", testlength.Choose(15, 30), "nodes of TestSimulation, five in each region")
-
-// simulation is a running network.
-type simulation struct {
-	t     *testing.T
-	net   *simNet
-	began time.Time
-	nodes []*Gossip
-	stop  []context.CancelFunc
-	wg    sync.WaitGroup
-
-	mu    sync.Mutex
-	heard map[string][]time.Duration // arrival times since began, by subject of topic sim
-}
-
-func (s *simulation) start(i int) { s.startAs(i, simName(i)) }
-
-// startAs starts a node at the place of node i.
-func (s *simulation) startAs(i int, name string) {
-	c := s.net.nodes[simName(i)]
-	var g *Gossip
-	conf := Config{
-		Node: name, Region: simRegion(i), Advertise: "http://" + c.addr.String(), Listen: c.addr,
-		Revision: func() string { return "0123456789abcdef" }, Digest: func() string { return "0123456789ab" },
-		Keys: [][]byte{key(1)}, Label: "sim",
-		carrier: func(netip.AddrPort, *lineLog) (carrier, error) { return c, nil },
-		OnStatement: func(topic string) {
-			if topic != "sim" {
-				return
-			}
-			all := g.Statements(topic)
-			s.mu.Lock()
-			defer s.mu.Unlock()
-			for _, st := range all {
-				s.heard[st.Subject] = append(s.heard[st.Subject], time.Since(s.began))
-			}
-		},
-	}
-	for j := range 3 {
-		conf.Join = append(conf.Join, s.net.nodes[simName(j)].addr.String())
-	}
-	var err error
-	if g, err = New(conf); err != nil {
-		s.t.Fatal(err)
-	}
-	ctx, cancel := context.WithCancel(context.Background())
-	s.nodes, s.stop = append(s.nodes, g), append(s.stop, cancel)
-	s.wg.Go(func() { g.Run(ctx) })
-	if err := g.Share("node", g.conf.Node, []byte(`{"addresses":["198.51.100.7","2001:db8::7"],"keys":["85e7eac2"]}`),
-		0); err != nil {
-		s.t.Fatal(err)
-	}
-	if err := g.Share("health", g.conf.Node, []byte(`{"isolated":false}`), 0); err != nil {
-		s.t.Fatal(err)
-	}
-}
-
-// end kills all nodes and drains the messages in transit.
-func (s *simulation) end() {
-	for i, stop := range s.stop {
-		s.net.nodes[simName(i)].kill(s.nodes[i], stop)
-	}
-	s.wg.Wait()
-	for _, c := range s.net.nodes {
-		for more := true; more; synctest.Wait() {
-			select {
-			case <-c.PacketCh():
-			case conn := <-c.StreamCh():
-				conn.Close()
-			default:
-				more = false
-			}
-		}
-	}
-	<-time.After(time.Minute)
-}
-
-// until waits until all live nodes satisfy ok, and returns the time taken.
-func (s *simulation) until(what string, ok func(g *Gossip) bool) time.Duration {
-	began := time.Now()
-	for {
-		all := true
-		for i, g := range s.nodes {
-			if !s.net.nodes[simName(i)].dead.Load() && !ok(g) {
-				all = false
-				break
-			}
-		}
-		if all {
-			return time.Since(began)
-		}
-		if time.Since(began) > 5*time.Minute {
-			s.t.Fatalf("5 minutes without %s", what)
-		}
-		<-time.After(20 * time.Millisecond)
-	}
-}
+var simNodes = flag.Int("nodes", 30, "nodes of TestSimulation, five in each region")
 
 // rate measures each node's traffic over d.
-func (s *simulation) rate(d time.Duration) string {
-	packets, bytes := s.net.packets.Load(), s.net.bytes.Load()
-	<-time.After(d)
-	per := d.Seconds() * float64(len(s.nodes))
+func (w *world) rate(d time.Duration) string {
+	const headers = 28 // of UDP and IP
+
+	before := w.Traffic()
+	time.Sleep(d)
+	packets, bytes := w.Traffic().Datagrams-before.Datagrams, w.Traffic().Bytes-before.Bytes
+
+	per := d.Seconds() * float64(len(w.nodes))
 	return fmt.Sprintf("%.1f packets/s and %.0f bytes/s per node",
-		float64(s.net.packets.Load()-packets)/per, float64(s.net.bytes.Load()-bytes)/per)
+		float64(packets)/per, float64(bytes+headers*packets)/per)
+}
+
+// spread shares a statement, and returns the time that it takes to each node.
+func (w *world) spread(subject string) []time.Duration {
+	began, took := time.Now(), make([]time.Duration, len(w.nodes))
+	share(w.t, w.nodes[rand.IntN(len(w.nodes))], "sim", subject, "x", time.Minute)
+
+	var all sync.WaitGroup
+	for place, p := range w.nodes {
+		all.Go(func() {
+			p.await(func() bool { return strings.Contains(p.holds("sim"), subject+"=") })
+			took[place] = time.Since(began)
+		})
+	}
+	all.Wait()
+	return took
 }
 
 func quantiles(all []time.Duration) string {
@@ -137,49 +57,22 @@ func TestSimulation(t *testing.T) {
 	if testing.Short() {
 		n = min(n, 10)
 	}
-	synctest.Test(t, func(t *testing.T) {
-		s := &simulation{t: t, net: newSimNet(n + 1), began: time.Now(), heard: map[string][]time.Duration{}}
-		defer s.end()
-		for i := range n {
-			s.start(i)
-			<-time.After(10 * time.Millisecond)
-		}
-		knows := func(want int) func(g *Gossip) bool {
-			return func(g *Gossip) bool {
-				living, _ := g.members.peers()
-				return len(living)+1 == want
-			}
-		}
-		t.Logf("%d nodes in %d regions, %.0f %% of packets lost", n, (n+4)/5, 100*simLoss)
-		s.until("a whole network", knows(n))
-		t.Logf("all started within %v, all know all after %v",
-			time.Duration(n)*10*time.Millisecond, time.Since(s.began).Round(10*time.Millisecond))
-		s.until("the statements of all", func(g *Gossip) bool {
+	simulateWorld(t, n+1, func(t *testing.T, w *world) {
+		t.Logf("%d nodes in %d regions, %.0f %% of packets lost", n, (n+4)/5, 100*worldLoss)
+		began := time.Now()
+		w.populate(n)
+		t.Logf("all started within %v, all know all after %v", time.Duration(n)*10*time.Millisecond, time.Since(began))
+		w.until("the statements of all", func(g *peer) bool {
 			return len(g.Statements("node")) == n && len(g.Statements("health")) == n
 		})
-		t.Logf("and all statements after %v", time.Since(s.began).Round(10*time.Millisecond))
+		t.Logf("and all statements after %v", time.Since(began).Round(10*time.Millisecond))
 		<-time.After(2 * time.Minute)
-		t.Logf("idle: %s", s.rate(time.Minute))
+		t.Logf("idle: %s", w.rate(time.Minute))
 
 		var last, each []time.Duration
 		for i := range 20 {
-			subject, by := fmt.Sprint("news ", i), s.nodes[rand.IntN(n)]
-			at := time.Since(s.began)
-			if err := by.Share("sim", subject, []byte("x"), time.Minute); err != nil {
-				t.Fatal(err)
-			}
-			s.until(subject, func(g *Gossip) bool {
-				return slices.ContainsFunc(g.Statements("sim"), func(st Statement) bool { return st.Subject == subject })
-			})
-			synctest.Wait()
-			s.mu.Lock()
-			first := s.heard[subject][:n:n]
-			slices.Sort(first)
-			for _, h := range first {
-				each = append(each, h-at)
-			}
-			last = append(last, first[n-1]-at)
-			s.mu.Unlock()
+			took := w.spread(fmt.Sprint("news ", i))
+			each, last = append(each, took...), append(last, slices.Max(took))
 		}
 		t.Logf("a statement reaches a node: %s; all nodes: %s", quantiles(each), quantiles(last))
 		if slices.Max(last) > 2*time.Second {
@@ -187,14 +80,15 @@ func TestSimulation(t *testing.T) {
 		}
 
 		done := make(chan struct{})
-		s.wg.Go(func() {
+		var stating sync.WaitGroup
+		stating.Go(func() {
 			for i := 0; ; i++ {
 				select {
 				case <-done:
 					return
 				case <-time.After(5 * time.Second / time.Duration(n)): // each node once in 5 s
 				}
-				by := s.nodes[i%n]
+				by := w.nodes[i%n]
 				if err := by.Share("load", by.conf.Node, fmt.Appendf(nil, `{"rps":%d.4}`, i), 0); err != nil {
 					t.Error(err)
 					return
@@ -202,34 +96,34 @@ func TestSimulation(t *testing.T) {
 			}
 		})
 		<-time.After(10 * time.Second)
-		t.Logf("each node states its load every 5 s: %s", s.rate(20*time.Second))
+		t.Logf("each node states its load every 5 s: %s", w.rate(20*time.Second))
 		close(done)
+		stating.Wait()
 		<-time.After(5 * time.Second)
 
-		s.start(n)
+		w.startAt(n, nameAt(n))
 		t.Logf("a newcomer is known to all, and knows all, after %v",
-			s.until("the newcomer", knows(n+1)).Round(10*time.Millisecond))
-		took := s.until("its statements", func(g *Gossip) bool { return len(g.Statements("node")) == n+1 })
+			w.until("the newcomer", knows(n+1)).Round(10*time.Millisecond))
+		took := w.until("its statements", func(g *peer) bool { return len(g.Statements("node")) == n+1 })
 		t.Logf("and its statements %v later", took.Round(10*time.Millisecond))
 
 		victim := n / 2
-		began := time.Now()
-		s.net.nodes[simName(victim)].kill(s.nodes[victim], s.stop[victim])
-		gone := func(g *Gossip) bool { _, ok := g.members.address(simName(victim)); return !ok }
-		for !slices.ContainsFunc(s.nodes, func(g *Gossip) bool { return g != s.nodes[victim] && gone(g) }) {
+		began = time.Now()
+		w.kill(victim)
+		gone := func(g *peer) bool { _, ok := g.members.address(nameAt(victim)); return !ok }
+		for w.count(gone) == 0 {
 			<-time.After(20 * time.Millisecond)
 		}
 		first := time.Since(began)
-		s.until("the death", gone)
+		w.until("the death", gone)
 		t.Logf("a death is known to the first after %v, to all after %v",
 			first.Round(10*time.Millisecond), time.Since(began).Round(10*time.Millisecond))
 
 		var off []float64
 		for range 2000 {
 			i, j := rand.IntN(n), rand.IntN(n)
-			a, b := s.net.nodes[simName(i)], s.net.nodes[simName(j)]
-			if d := s.nodes[0].Distance(simName(i), simName(j)); i/5 != j/5 && d > 0 {
-				want := 2 * float64(a.oneWay(b))
+			if d := w.nodes[0].Distance(nameAt(i), nameAt(j)); i/5 != j/5 && d > 0 {
+				want := 2 * float64(w.delay(i, j))
 				off = append(off, math.Abs(float64(d)-want)/want)
 			}
 		}
