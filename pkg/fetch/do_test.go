@@ -3,19 +3,20 @@ package fetch
 import (
 	"errors"
 	"io"
-	"net"
 	"net/http"
-	"net/http/httptrace"
-	"net/url"
 	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
-// origins is a transport in memory: each host answers after a time of its own, or never.
+// origins are servers that each answer after a time of their own, or never.
 type origins struct {
+	sources []Source
+
 	mu    sync.Mutex // guards the fields below
 	takes map[string]time.Duration
 	asked map[string]int
@@ -35,44 +36,39 @@ func (o *origins) count(host string) int {
 	return o.asked[host]
 }
 
-func (o *origins) RoundTrip(r *http.Request) (*http.Response, error) {
-	o.mu.Lock()
-	takes := o.takes[r.URL.Host]
-	o.asked[r.URL.Host]++
-	o.mu.Unlock()
-	trace := httptrace.ContextClientTrace(r.Context())
-	trace.GetConn(r.URL.Host)
-	a, b := net.Pipe()
-	defer a.Close()
-	defer b.Close()
-	trace.GotConn(httptrace.GotConnInfo{Conn: a})
-	if strings.HasPrefix(r.URL.Path, "/quick") {
-		takes = 0
+// serveOrigins starts origins a, b … that take the given times to answer.
+func serveOrigins(n *simnet.Network, takes ...time.Duration) *origins {
+	o := &origins{takes: map[string]time.Duration{}, asked: map[string]int{}}
+	for i, d := range takes {
+		name := string(rune('a' + i))
+		o.takes[name] = d
+		o.sources = append(o.sources, serve(n, name, o.respond))
 	}
-	select {
-	case <-time.After(takes):
-	case <-r.Context().Done():
-		return nil, r.Context().Err()
-	}
-	return &http.Response{StatusCode: 200, Header: http.Header{}, Body: io.NopCloser(strings.NewReader(r.URL.Host)),
-		Request: r}, nil
+	return o
 }
 
-// bubble runs a test with origins a, b … that take the given times to answer.
+func (o *origins) respond(w http.ResponseWriter, r *http.Request) {
+	name := strings.TrimSuffix(r.Host, ".test")
+
+	o.mu.Lock()
+	takes := o.takes[name]
+	o.asked[name]++
+	o.mu.Unlock()
+
+	if r.URL.Path == "/quick" {
+		takes = 0
+	}
+	answersAfter(takes, 200, name)(w, r)
+}
+
+// bubble runs a test with the origins of serveOrigins.
 func bubble(t *testing.T, test func(*testing.T, *origins, func(method, target string) (string, time.Duration, error)),
 	takes ...time.Duration) {
-	synctest.Test(t, func(t *testing.T) {
-		o := &origins{takes: map[string]time.Duration{}, asked: map[string]int{}}
-		var sources []Source
-		for i, d := range takes {
-			host := string(rune('a' + i))
-			o.takes[host] = d
-			sources = append(sources, Source{Kind: Origin, Name: host, URL: &url.URL{Scheme: "http", Host: host}})
-		}
-		c := New(Config{Transport: o})
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		o, c := serveOrigins(n, takes...), clientOn(n, Config{})
 		test(t, o, func(method, target string) (string, time.Duration, error) {
 			began := time.Now()
-			answer, err := c.Do(t.Context(), sources, Request{Method: method, Target: target, Repeatable: method == "GET"})
+			answer, err := c.Do(t.Context(), o.sources, Request{Method: method, Target: target, Repeatable: method == "GET"})
 			if err != nil {
 				return "", time.Since(began), err
 			}

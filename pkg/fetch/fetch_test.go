@@ -1,79 +1,25 @@
 package fetch
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"io"
-	"net"
 	"net/http"
-	"net/http/httptest"
-	"net/url"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
-func source(t *testing.T, h http.HandlerFunc) Source {
-	t.Helper()
-	s := httptest.NewServer(h)
-	t.Cleanup(s.Close)
-	return at(t, s.URL)
-}
-
-func at(t testing.TB, raw string) Source {
-	t.Helper()
-	u, err := url.Parse(raw)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return Source{Kind: Origin, Name: raw, URL: u}
-}
-
-// closed returns a source on a closed port.
-func closed(t *testing.T) Source {
-	t.Helper()
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer ln.Close()
-	return at(t, "http://"+ln.Addr().String())
-}
-
-func answers(status int, body string) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
-		io.Copy(io.Discard, r.Body)
-		w.WriteHeader(status)
-		io.WriteString(w, body)
-	}
-}
-
 func TestDo(t *testing.T) {
-	garbage, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer garbage.Close()
-	go func() {
-		for {
-			c, err := garbage.Accept()
-			if err != nil {
-				return
-			}
-			c.Read(make([]byte, 1000))
-			io.WriteString(c, "not http at all\r\n\r\n")
-			c.Close()
-		}
-	}()
-	good, bad := source(t, answers(200, "good")), source(t, answers(503, "bad"))
-	lacking := source(t, answers(421, "lacking"))
-	dead, noise := closed(t), at(t, "http://"+garbage.Addr().String())
+	good, bad := madeUpOrigin("good"), madeUpOrigin("bad")
+	lacking := madeUpOrigin("lacking")
+	dead, noise := madeUpOrigin("dead"), madeUpOrigin("noise")
 	for _, tc := range []struct {
 		name       string
 		sources    []Source
@@ -106,107 +52,123 @@ func TestDo(t *testing.T) {
 			attempts: 2},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			var reported int
-			c := New(Config{Node: "a-1", Report: func(Attempt) { reported++ }})
-			req := Request{Method: "GET", Target: "/x", Repeatable: tc.repeatable}
-			if tc.body != "" {
-				req.Method, req.Body, req.ContentLength = "POST", strings.NewReader(tc.body), int64(len(tc.body))
-			}
-			a, err := c.Do(context.Background(), tc.sources, req)
-			if reported != tc.attempts {
-				t.Errorf("%d attempts reported, want %d", reported, tc.attempts)
-			}
-			if tc.status == 0 {
-				var fe *Error
-				if !errors.As(err, &fe) || fe.Unusable != tc.unusable {
-					t.Fatalf("error %v, want unusable=%v", err, tc.unusable)
+			simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+				serve(n, "good", answers(200, "good"))
+				serve(n, "bad", answers(503, "bad"))
+				serve(n, "lacking", answers(421, "lacking"))
+				serveText(n, "noise", "not http at all\r\n\r\n")
+
+				var reported int
+				c := clientOn(n, Config{Node: "a-1", Report: func(Attempt) { reported++ }})
+				req := Request{Method: "GET", Target: "/x", Repeatable: tc.repeatable}
+				if tc.body != "" {
+					req.Method, req.Body, req.ContentLength = "POST", strings.NewReader(tc.body), int64(len(tc.body))
 				}
-				return
-			}
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer a.Response.Body.Close()
-			b, err := io.ReadAll(a.Response.Body)
-			if err != nil || a.Response.StatusCode != tc.status || string(b) != tc.text {
-				t.Errorf("%d %q %v, want %d %q", a.Response.StatusCode, b, err, tc.status, tc.text)
-			}
+				a, err := c.Do(t.Context(), tc.sources, req)
+				if reported != tc.attempts {
+					t.Errorf("%d attempts reported, want %d", reported, tc.attempts)
+				}
+				if tc.status == 0 {
+					var fe *Error
+					if !errors.As(err, &fe) || fe.Unusable != tc.unusable {
+						t.Fatalf("error %v, want unusable=%v", err, tc.unusable)
+					}
+					return
+				}
+				if err != nil {
+					t.Fatal(err)
+				}
+				defer a.Response.Body.Close()
+				b, err := io.ReadAll(a.Response.Body)
+				if err != nil || a.Response.StatusCode != tc.status || string(b) != tc.text {
+					t.Errorf("%d %q %v, want %d %q", a.Response.StatusCode, b, err, tc.status, tc.text)
+				}
+			})
 		})
 	}
 }
 
 func TestHeadTimeout(t *testing.T) {
-	release := make(chan struct{})
-	slow := source(t, func(w http.ResponseWriter, r *http.Request) { <-release })
-	defer close(release)
-	c := New(Config{HeaderTimeout: 30 * time.Millisecond})
-	_, err := c.Do(context.Background(), []Source{slow}, Request{Method: "GET", Target: "/", Repeatable: true})
-	var fe *Error
-	if !errors.As(err, &fe) || fe.Unusable || !errors.Is(err, errHeaderTimeout) {
-		t.Errorf("%v", err)
-	}
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		slow := serve(n, "slow", hangs)
+		c := clientOn(n, Config{HeaderTimeout: 30 * time.Millisecond})
+		_, err := c.Do(t.Context(), []Source{slow}, Request{Method: "GET", Target: "/", Repeatable: true})
+		var fe *Error
+		if !errors.As(err, &fe) || fe.Unusable || !errors.Is(err, errHeaderTimeout) {
+			t.Errorf("%v", err)
+		}
+	})
 }
 
 func TestCancellationIsNotReported(t *testing.T) {
-	var reports atomic.Int32
-	ctx, cancel := context.WithCancel(context.Background())
-	hang := make(chan struct{})
-	slow := source(t, func(w http.ResponseWriter, r *http.Request) { cancel(); <-hang })
-	defer close(hang)
-	c := New(Config{Report: func(Attempt) { reports.Add(1) }})
-	_, err := c.Do(ctx, []Source{slow, slow}, Request{Method: "GET", Target: "/", Repeatable: true})
-	if !errors.Is(err, context.Canceled) || reports.Load() != 0 {
-		t.Errorf("%v, %d reports; a client disconnect must not count as a source failure", err, reports.Load())
-	}
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		var reports atomic.Int32
+		ctx, cancel := context.WithCancel(t.Context())
+		hang := make(chan struct{})
+		slow := serve(n, "a", func(w http.ResponseWriter, r *http.Request) { cancel(); <-hang })
+		defer close(hang)
+		c := clientOn(n, Config{Report: func(Attempt) { reports.Add(1) }})
+		_, err := c.Do(ctx, []Source{slow, slow}, Request{Method: "GET", Target: "/", Repeatable: true})
+		if !errors.Is(err, context.Canceled) || reports.Load() != 0 {
+			t.Errorf("%v, %d reports; a client disconnect must not count as a source failure", err, reports.Load())
+		}
+	})
 }
 
 func TestTargetCannotNameAnotherHost(t *testing.T) {
-	chosen, other := source(t, answers(200, "chosen")), source(t, answers(200, "other"))
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		chosen, other := serve(n, "a", answers(200, "chosen")), serve(n, "other", answers(200, "other"))
 
-	_, err := New(Config{}).Do(t.Context(), []Source{chosen}, Request{Method: "GET", Target: "@" + other.URL.Host + "/"})
-	if err == nil || !strings.Contains(err.Error(), "must begin with a slash") {
-		t.Errorf("got %v, want a refusal", err)
-	}
+		_, err := clientOn(n, Config{}).Do(t.Context(), []Source{chosen},
+			Request{Method: "GET", Target: "@" + other.URL.Host + "/"})
+		if err == nil || !strings.Contains(err.Error(), "must begin with a slash") {
+			t.Errorf("got %v, want a refusal", err)
+		}
+	})
 }
 
 func TestOutgoingRequest(t *testing.T) {
-	var got *http.Request
-	var body []byte
-	s := source(t, func(w http.ResponseWriter, r *http.Request) {
-		got = r.Clone(context.Background())
-		body, _ = io.ReadAll(r.Body)
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		var got *http.Request
+		var body []byte
+		s := serve(n, "a", func(w http.ResponseWriter, r *http.Request) {
+			got = r.Clone(t.Context())
+			body, _ = io.ReadAll(r.Body)
+		})
+		c := clientOn(n, Config{Node: `a"1`})
+		a, err := c.Do(t.Context(), []Source{s}, Request{Method: "POST", Target: "/a%2Fb?x=1",
+			Header: http.Header{"Cdn-Loop": {"other"}},
+			Body:   strings.NewReader("hello"), ContentLength: 5})
+		if err != nil {
+			t.Fatal(err)
+		}
+		a.Response.Body.Close()
+		if got.URL.RequestURI() != "/a%2Fb?x=1" || string(body) != "hello" || got.ContentLength != 5 {
+			t.Errorf("%s %q %d", got.URL.RequestURI(), body, got.ContentLength)
+		}
+		if want := s.URL.Host; got.Host != want {
+			t.Errorf("Host %q, want the source's own %q", got.Host, want)
+		}
+		if Hops(got.Header) != 1 || len(got.Header.Values("CDN-Loop")) != 2 {
+			t.Errorf("CDN-Loop %q", got.Header.Values("CDN-Loop"))
+		}
 	})
-	c := New(Config{Node: `a"1`})
-	a, err := c.Do(context.Background(), []Source{s}, Request{Method: "POST", Target: "/a%2Fb?x=1",
-		Header: http.Header{"Cdn-Loop": {"other"}},
-		Body:   strings.NewReader("hello"), ContentLength: 5})
-	if err != nil {
-		t.Fatal(err)
-	}
-	a.Response.Body.Close()
-	if got.URL.RequestURI() != "/a%2Fb?x=1" || string(body) != "hello" || got.ContentLength != 5 {
-		t.Errorf("%s %q %d", got.URL.RequestURI(), body, got.ContentLength)
-	}
-	if want := s.URL.Host; got.Host != want {
-		t.Errorf("Host %q, want the source's own %q", got.Host, want)
-	}
-	if Hops(got.Header) != 1 || len(got.Header.Values("CDN-Loop")) != 2 {
-		t.Errorf("CDN-Loop %q", got.Header.Values("CDN-Loop"))
-	}
 }
 
 // A request target has no fragment, so text after # is data.
 func TestNumberSign(t *testing.T) {
-	var got string
-	s := source(t, func(_ http.ResponseWriter, r *http.Request) { got = r.URL.Query().Get("x") })
-	a, err := New(Config{}).Do(context.Background(), []Source{s}, Request{Method: "GET", Target: "/a?x=#1#2"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	a.Response.Body.Close()
-	if got != "#1#2" {
-		t.Errorf("x is %q", got)
-	}
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		var got string
+		s := serve(n, "a", func(_ http.ResponseWriter, r *http.Request) { got = r.URL.Query().Get("x") })
+		a, err := clientOn(n, Config{}).Do(t.Context(), []Source{s}, Request{Method: "GET", Target: "/a?x=#1#2"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		a.Response.Body.Close()
+		if got != "#1#2" {
+			t.Errorf("x is %q", got)
+		}
+	})
 }
 
 func TestHops(t *testing.T) {
@@ -221,17 +183,16 @@ func TestHops(t *testing.T) {
 // Total covers all sources and counts against none of them. A 5xx response that arrived in time is returned. A
 // hung source is reported only if it had its full timeout.
 func TestTotal(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		serve(n, "bad", answers(503, ""))
+		for _, name := range []string{"a", "b", "c"} {
+			serve(n, name, hangs)
+		}
+
 		var blamed []string
-		c := New(Config{HeaderTimeout: 20 * time.Second, Transport: roundTrip(func(r *http.Request) (*http.Response, error) {
-			if r.URL.Host == "bad" {
-				return &http.Response{StatusCode: 503, Body: http.NoBody}, nil
-			}
-			<-r.Context().Done()
-			return nil, r.Context().Err()
-		}), Report: func(a Attempt) {
+		c := clientOn(n, Config{HeaderTimeout: 20 * time.Second, Report: func(a Attempt) {
 			if !errors.Is(a.Err, ErrWaiting) {
-				blamed = append(blamed, a.Source.URL.Host)
+				blamed = append(blamed, a.Source.Name)
 			}
 		}})
 		for _, tt := range []struct {
@@ -247,7 +208,7 @@ func TestTotal(t *testing.T) {
 		} {
 			var sources []Source
 			for _, host := range tt.sources {
-				sources = append(sources, at(t, "http://"+host))
+				sources = append(sources, madeUpOrigin(host))
 			}
 			blamed = nil
 			began := time.Now()
@@ -265,63 +226,49 @@ func TestTotal(t *testing.T) {
 	})
 }
 
-type roundTrip func(*http.Request) (*http.Response, error)
-
-func (f roundTrip) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
-
 // Some servers write a space before the colon; the fields count all the same.
 func TestSpaceBeforeColon(t *testing.T) {
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer ln.Close()
-	go func() {
-		c, err := ln.Accept()
-		if err != nil {
-			return
-		}
-		defer c.Close()
-		http.ReadRequest(bufio.NewReader(c))
-		io.WriteString(c, "HTTP/1.1 200 OK\r\nCache-Control : private\r\nSet-Cookie: a=1\r\nSet-Cookie : "+
-			"b=2\r\nContent-Length : 1\r\n\r\nwhole")
-	}()
-	a, err := New(Config{}).Do(t.Context(), []Source{at(t, "http://"+ln.Addr().String())},
-		Request{Method: "GET", Target: "/", Repeatable: true})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer a.Response.Body.Close()
-	body, err := io.ReadAll(a.Response.Body)
-	want := http.Header{"Cache-Control": {"private"}, "Set-Cookie": {"a=1", "b=2"}}
-	if diff := cmp.Diff(want, a.Response.Header); diff != "" || err != nil || string(body) != "whole" {
-		t.Errorf("%q %v, fields (-want +got):\n%s", body, err, diff)
-	}
-}
-
-func TestWithin(t *testing.T) {
-	release := make(chan struct{})
-	s := source(t, func(w http.ResponseWriter, r *http.Request) {
-		w.Write([]byte("begun"))
-		w.(http.Flusher).Flush()
-		<-release
-		w.Write([]byte(", ended"))
-	})
-	c := New(Config{})
-	for _, bound := range []time.Duration{20 * time.Millisecond, 0} {
-		a, err := c.Do(context.Background(), []Source{s}, Request{Method: "GET", Target: "/", Repeatable: true})
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		s := serveText(n, "a", "HTTP/1.1 200 OK\r\nCache-Control : private\r\nSet-Cookie: a=1\r\nSet-Cookie : b=2\r\n"+
+			"Content-Length : 1\r\n\r\nwhole")
+		a, err := clientOn(n, Config{}).Do(t.Context(), []Source{s}, Request{Method: "GET", Target: "/", Repeatable: true})
 		if err != nil {
 			t.Fatal(err)
 		}
-		a.Within(time.Hour)
-		a.Within(bound)
-		if bound == 0 {
-			close(release)
+		defer a.Response.Body.Close()
+		body, err := io.ReadAll(a.Response.Body)
+		want := http.Header{"Cache-Control": {"private"}, "Set-Cookie": {"a=1", "b=2"}}
+		if diff := cmp.Diff(want, a.Response.Header); diff != "" || err != nil || string(body) != "whole" {
+			t.Errorf("%q %v, fields (-want +got):\n%s", body, err, diff)
 		}
-		b, err := io.ReadAll(a.Response.Body)
-		a.Response.Body.Close()
-		if whole := err == nil && string(b) == "begun, ended"; whole != (bound == 0) {
-			t.Errorf("within %s: %q %v", bound, b, err)
+	})
+}
+
+func TestWithin(t *testing.T) {
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		release := make(chan struct{})
+		s := serve(n, "a", func(w http.ResponseWriter, r *http.Request) {
+			w.Write([]byte("begun"))
+			w.(http.Flusher).Flush()
+			<-release
+			w.Write([]byte(", ended"))
+		})
+		c := clientOn(n, Config{})
+		for _, bound := range []time.Duration{20 * time.Millisecond, 0} {
+			a, err := c.Do(t.Context(), []Source{s}, Request{Method: "GET", Target: "/", Repeatable: true})
+			if err != nil {
+				t.Fatal(err)
+			}
+			a.Within(time.Hour)
+			a.Within(bound)
+			if bound == 0 {
+				close(release)
+			}
+			b, err := io.ReadAll(a.Response.Body)
+			a.Response.Body.Close()
+			if whole := err == nil && string(b) == "begun, ended"; whole != (bound == 0) {
+				t.Errorf("within %s: %q %v", bound, b, err)
+			}
 		}
-	}
+	})
 }

@@ -7,8 +7,9 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
 // Dead addresses of a host delay a new connection only briefly.
@@ -31,33 +32,30 @@ func TestSeveralAddresses(t *testing.T) {
 		{"none", "", "", 0},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				d := newDialer(time.Second)
+			simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+				n.Host(silent).Isolate()
+				n.Host(silent6).Isolate()
+				n.Host(refuses)
+				n.Host(answers).Listen(80)
+				n.Host(answers6).Listen(80)
+
+				d := dialerOn(n)
+				d.timeout = time.Second
 				d.lookUp = func(context.Context, string) (list []netip.Addr, err error) {
 					for a := range strings.FieldsSeq(tt.addresses) {
 						list = append(list, netip.MustParseAddr(a))
 					}
 					return list, nil
 				}
-				var got string
-				d.dial = func(ctx context.Context, network, address string) (net.Conn, error) {
-					host, port, _ := net.SplitHostPort(address)
-					switch {
-					case port != "80":
-						t.Errorf("dialled %s", address)
-					case host == refuses:
-						return nil, &net.OpError{Op: "dial", Err: errors.New("connection refused")}
-					case host == silent, host == silent6:
-						<-ctx.Done()
-						return nil, &net.OpError{Op: "dial", Err: ctx.Err()}
-					}
-					got = host
-					a, b := net.Pipe()
-					b.Close()
-					return a, nil
-				}
+
 				began := time.Now()
 				c, err := d.DialContext(t.Context(), "tcp", "origin.example:80")
+				got := ""
+				if err == nil {
+					got, _, _ = net.SplitHostPort(c.RemoteAddr().String())
+					c.Close()
+				}
+
 				var failed *net.OpError
 				if got != tt.want || (err == nil) != (tt.want != "") ||
 					err != nil && (!errors.As(err, &failed) || failed.Op != "dial") {
@@ -65,9 +63,6 @@ func TestSeveralAddresses(t *testing.T) {
 				}
 				if took := time.Since(began); took != tt.after {
 					t.Errorf("took %v, want %v", took, tt.after)
-				}
-				if err == nil {
-					c.Close()
 				}
 			})
 		})

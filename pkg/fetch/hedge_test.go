@@ -2,11 +2,11 @@ package fetch
 
 import (
 	"bytes"
-	"net/url"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
 // When a fast origin hangs, all its pending requests are hedged after its usual latency.
@@ -69,18 +69,12 @@ func TestHedgeWaitsLongerForALargeBatch(t *testing.T) {
 		{950, 600 * time.Millisecond, "a", 600 * time.Millisecond},
 		{950, never, "b", silence},
 	} {
-		synctest.Test(t, func(t *testing.T) {
-			o := &origins{takes: map[string]time.Duration{"a": time.Millisecond}, asked: map[string]int{}}
-			client := New(Config{Transport: o})
-
-			var sources []Source
-			for _, host := range []string{"a", "b"} {
-				sources = append(sources, Source{Kind: Origin, Name: host, URL: &url.URL{Scheme: "http", Host: host}})
-			}
+		simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+			o, client := serveOrigins(n, time.Millisecond, 0), clientOn(n, Config{})
 
 			post := func(ids int) string {
 				body := bytes.Repeat([]byte(`"ENSG00000157764",`), ids)
-				answer, err := client.Do(t.Context(), sources, Request{Method: "POST", Target: "/", Repeatable: true,
+				answer, err := client.Do(t.Context(), o.sources, Request{Method: "POST", Target: "/", Repeatable: true,
 					Body: bytes.NewReader(body), ContentLength: int64(len(body))})
 				if err != nil {
 					t.Fatal(err)

@@ -11,19 +11,15 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
-	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
 // transportFunc is a transport without a network.
 type transportFunc func(*http.Request) (*http.Response, error)
 
 func (f transportFunc) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
-
-// madeUpOrigin returns a source that only a transportFunc can reach.
-func madeUpOrigin(name string) Source {
-	return Source{Kind: Origin, Name: name, URL: &url.URL{Scheme: "http", Host: name + ".test"}}
-}
 
 func clientThatGets(status int, h http.Header, body string) *Client {
 	return New(Config{Transport: transportFunc(func(*http.Request) (*http.Response, error) {
@@ -46,11 +42,6 @@ func TestHighestFinalStatus(t *testing.T) {
 }
 
 func TestWhichTimeoutApplies(t *testing.T) {
-	hangs := transportFunc(func(r *http.Request) (*http.Response, error) {
-		<-r.Context().Done()
-		return nil, r.Context().Err()
-	})
-
 	for _, c := range []struct {
 		repeatable                           bool
 		wait, total, timeout, patience, want time.Duration // in seconds
@@ -65,11 +56,11 @@ func TestWhichTimeoutApplies(t *testing.T) {
 		{repeatable: true, wait: 5, patience: 90, want: 5},
 		{repeatable: false, wait: 5, patience: 90, want: 90},
 	} {
-		synctest.Test(t, func(t *testing.T) {
-			source, began := madeUpOrigin("a"), time.Now()
+		simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+			source, began := serve(n, "a", hangs), time.Now()
 			source.Timeout, source.Patience = c.timeout*time.Second, c.patience*time.Second
 
-			_, err := New(Config{Transport: hangs}).Do(t.Context(), []Source{source}, Request{Method: "GET", Target: "/",
+			_, err := clientOn(n, Config{}).Do(t.Context(), []Source{source}, Request{Method: "GET", Target: "/",
 				Repeatable: c.repeatable, Wait: c.wait * time.Second, Total: c.total * time.Second})
 			if took := time.Since(began); err == nil || took != c.want*time.Second {
 				t.Errorf("%+v: %v after %s", c, err, took)

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
 // clientThat returns a client whose sources call serve, and then respond with its status.
@@ -98,12 +100,8 @@ func TestSlowGatewayTimeoutIsFinal(t *testing.T) {
 }
 
 func TestSourcesOwnTimeoutMakesARequestLate(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		client := New(Config{Transport: transportFunc(func(r *http.Request) (*http.Response, error) {
-			<-r.Context().Done()
-			return nil, r.Context().Err()
-		})})
-		source := madeUpOrigin("a")
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		client, source := clientOn(n, Config{}), serve(n, "a", hangs)
 		source.Timeout = time.Second
 
 		_, err := client.Do(t.Context(), []Source{source}, Request{Method: "GET", Target: "/", Repeatable: true})

@@ -1,27 +1,14 @@
 package fetch
 
 import (
-	"io"
-	"net/http"
-	"net/url"
-	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
-// statuses is a transport in memory: each host answers with its status after half a second.
+// statuses are what each host answers after half a second.
 type statuses map[string]int
-
-func (s statuses) RoundTrip(r *http.Request) (*http.Response, error) {
-	select {
-	case <-time.After(time.Second / 2):
-	case <-r.Context().Done():
-		return nil, r.Context().Err()
-	}
-	return &http.Response{StatusCode: s[r.URL.Host], Header: http.Header{},
-		Body: io.NopCloser(strings.NewReader(r.URL.Host)), Request: r}, nil
-}
 
 func TestRegionsAtOnce(t *testing.T) {
 	for _, c := range []struct {
@@ -42,13 +29,15 @@ func TestRegionsAtOnce(t *testing.T) {
 			2 * time.Second},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 				var sources []Source
 				for _, host := range []string{"a", "b", "c", "d"} {
-					sources = append(sources, Source{Kind: c.kind, Name: host, URL: &url.URL{Scheme: "http", Host: host}})
+					s := serve(n, host, answersAfter(time.Second/2, c.answer[host], host))
+					s.Kind = c.kind
+					sources = append(sources, s)
 				}
 				began := time.Now()
-				answer, err := New(Config{Transport: c.answer}).Do(t.Context(), sources,
+				answer, err := clientOn(n, Config{}).Do(t.Context(), sources,
 					Request{Method: c.method, Target: "/x", Repeatable: c.method == "GET"})
 				if err != nil {
 					t.Fatal(err)

@@ -8,33 +8,35 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
 func TestResume(t *testing.T) {
 	const content = "0123456789"
-	serve := func(tag, content string) Source {
-		return source(t, func(w http.ResponseWriter, r *http.Request) {
+	tagged := func(tag, content string) http.HandlerFunc {
+		return func(w http.ResponseWriter, r *http.Request) {
 			w.Header().Set("ETag", tag)
 			http.ServeContent(w, r, "", time.Time{}, strings.NewReader(content))
-		})
+		}
 	}
-	fixed := func(status int, fields ...string) Source {
-		return source(t, func(w http.ResponseWriter, r *http.Request) {
+	fixed := func(status int, fields ...string) http.HandlerFunc {
+		return func(w http.ResponseWriter, r *http.Request) {
 			for i := 0; i < len(fields)-1; i += 2 {
 				w.Header().Set(fields[i], fields[i+1])
 			}
 			w.WriteHeader(status)
 			io.WriteString(w, fields[len(fields)-1])
-		})
+		}
 	}
-	good := serve(`"v1"`, content)
+	good := tagged(`"v1"`, content)
 	for name, tc := range map[string]struct {
-		source Source
-		ok     bool
+		handler http.HandlerFunc
+		ok      bool
 	}{
 		"a part":                     {good, true},
 		"the whole again":            {fixed(200, "ETag", `"v1"`, content), true},
-		"another representation":     {serve(`"v2"`, content), false},
+		"another representation":     {tagged(`"v2"`, content), false},
 		"a weak tag":                 {fixed(200, "ETag", `W/"v1"`, content), false},
 		"full response without ETag": {fixed(200, content), false},
 		"a part without a tag":       {fixed(206, "Content-Range", "bytes 4-9/10", content[4:]), true},
@@ -46,71 +48,83 @@ func TestResume(t *testing.T) {
 		"no Content-Range":           {fixed(206, content[4:]), false},
 		"an error":                   {fixed(500, "broken"), false},
 		"shorter full response":      {fixed(200, "ETag", `"v1"`, "012"), false},
-		"connection refused":         {closed(t), false},
+		"connection refused":         {nil, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := New(Config{})
-			req := Request{Method: "GET", Target: "/", Header: http.Header{"If-None-Match": {`"old"`}}, Repeatable: true}
-			a, err := c.Resume(context.Background(), []Source{tc.source}, req, 4, `"v1"`, 10)
-			if tc.ok != (err == nil) {
-				t.Fatalf("%v", err)
-			}
-			if err != nil {
-				var fe *Error
-				if !errors.As(err, &fe) {
-					t.Errorf("%v is no Error", err)
+			simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+				first := madeUpOrigin("first")
+				if tc.handler != nil {
+					serve(n, "first", tc.handler)
 				}
-				a, err = c.Resume(context.Background(), []Source{tc.source, good}, req, 4, `"v1"`, 10)
+
+				c := clientOn(n, Config{})
+				req := Request{Method: "GET", Target: "/", Header: http.Header{"If-None-Match": {`"old"`}}, Repeatable: true}
+				a, err := c.Resume(context.Background(), []Source{first}, req, 4, `"v1"`, 10)
+				if tc.ok != (err == nil) {
+					t.Fatalf("%v", err)
+				}
 				if err != nil {
-					t.Fatalf("with a good source after it: %v", err)
+					var fe *Error
+					if !errors.As(err, &fe) {
+						t.Errorf("%v is no Error", err)
+					}
+					a, err = c.Resume(context.Background(), []Source{first, serve(n, "good", good)}, req, 4, `"v1"`, 10)
+					if err != nil {
+						t.Fatalf("with a good source after it: %v", err)
+					}
 				}
-			}
-			defer a.Response.Body.Close()
-			if b, err := io.ReadAll(a.Response.Body); err != nil || string(b) != content[4:] {
-				t.Errorf("%q %v", b, err)
-			}
-			if req.Header.Get("Range") != "" {
-				t.Error("the caller's header was changed")
-			}
+				defer a.Response.Body.Close()
+				if b, err := io.ReadAll(a.Response.Body); err != nil || string(b) != content[4:] {
+					t.Errorf("%q %v", b, err)
+				}
+				if req.Header.Get("Range") != "" {
+					t.Error("the caller's header was changed")
+				}
+			})
 		})
 	}
 }
 
 // The timeout also applies while the beginning of a full response is skipped.
 func TestResumeFromStalledFullResponse(t *testing.T) {
-	stalled := source(t, func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("ETag", `"v1"`)
-		io.WriteString(w, "01")
-		http.NewResponseController(w).Flush()
-		<-r.Context().Done()
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		stalled := serve(n, "a", func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("ETag", `"v1"`)
+			io.WriteString(w, "01")
+			http.NewResponseController(w).Flush()
+			<-r.Context().Done()
+		})
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		req := Request{Method: "GET", Target: "/", Repeatable: true, Total: 100 * time.Millisecond}
+		_, err := clientOn(n, Config{}).Resume(ctx, []Source{stalled}, req, 4, `"v1"`, 10)
+		if err == nil || ctx.Err() != nil {
+			t.Errorf("%v, %v", err, ctx.Err())
+		}
 	})
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	req := Request{Method: "GET", Target: "/", Repeatable: true, Total: 100 * time.Millisecond}
-	if _, err := New(Config{}).Resume(ctx, []Source{stalled}, req, 4, `"v1"`, 10); err == nil || ctx.Err() != nil {
-		t.Errorf("%v, %v", err, ctx.Err())
-	}
 }
 
 // A resumed body has the announced length, or reading it fails.
 func TestResumedLength(t *testing.T) {
-	for _, sent := range []string{"45", "456789more"} {
-		s := source(t, func(w http.ResponseWriter, r *http.Request) {
-			w.Header().Set("Content-Range", "bytes 4-9/10")
-			w.WriteHeader(http.StatusPartialContent)
-			http.NewResponseController(w).Flush()
-			io.WriteString(w, sent)
-		})
-		a, err := New(Config{}).Resume(t.Context(), []Source{s}, Request{Method: "GET", Target: "/", Repeatable: true}, 4,
-			`"v1"`, -1)
-		if err != nil {
-			t.Fatal(err)
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		for _, sent := range []string{"45", "456789more"} {
+			s := serve(n, sent, func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set("Content-Range", "bytes 4-9/10")
+				w.WriteHeader(http.StatusPartialContent)
+				http.NewResponseController(w).Flush()
+				io.WriteString(w, sent)
+			})
+			a, err := clientOn(n, Config{}).Resume(t.Context(), []Source{s},
+				Request{Method: "GET", Target: "/", Repeatable: true}, 4, `"v1"`, -1)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer a.Response.Body.Close()
+			if b, err := io.ReadAll(a.Response.Body); err == nil && string(b) != "456789" {
+				t.Errorf("%q looks whole", b)
+			}
 		}
-		defer a.Response.Body.Close()
-		if b, err := io.ReadAll(a.Response.Body); err == nil && string(b) != "456789" {
-			t.Errorf("%q looks whole", b)
-		}
-	}
+	})
 }
 
 func FuzzContentRange(f *testing.F) {

@@ -1,84 +1,78 @@
 package fetch
 
 import (
-	"crypto/x509"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
 // Paused downloads hold a bounded number of windows. Each is wide enough for a distant source, and none stalls another.
 func TestPausedDownloadsHoldBoundedWindows(t *testing.T) {
-	const windows = (maxStreams + longWeight - 1) / longWeight
-	const downloads = windows + 8
-	piece := make([]byte, streamWindow)
-	filled, overfilled := make(chan struct{}, downloads), make(chan struct{}, downloads)
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		const windows = (maxStreams + longWeight - 1) / longWeight
+		const downloads = windows + 8
+		piece := make([]byte, streamWindow)
+		filled, overfilled := make(chan struct{}, downloads), make(chan struct{}, downloads)
 
-	origin := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.Write(piece)
-		if r.URL.Path != "/paused" || r.ProtoMajor != 2 {
-			return
+		roots := serveTLS(n.Host("example.com"), true, func(w http.ResponseWriter, r *http.Request) {
+			w.Write(piece)
+			if r.URL.Path != "/paused" || r.ProtoMajor != 2 {
+				return
+			}
+
+			filled <- struct{}{}
+			if _, err := w.Write(piece[:64<<10]); err == nil {
+				overfilled <- struct{}{}
+			}
+		})
+		client := http.Client{Transport: poolOf(dialerOn(n), roots), Timeout: time.Minute}
+
+		get := func(path string) *http.Response {
+			resp, err := client.Get(secureOrigin.URL.String() + path)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return resp
+		}
+		complete := func(wantVersion int) {
+			resp := get("/")
+			defer resp.Body.Close()
+
+			n, err := io.Copy(io.Discard, resp.Body)
+			if err != nil || n != streamWindow || resp.ProtoMajor != wantVersion {
+				t.Errorf("%d bytes over %s, %v; want all over HTTP/%d", n, resp.Proto, err, wantVersion)
+			}
 		}
 
-		filled <- struct{}{}
-		if _, err := w.Write(piece[:64<<10]); err == nil {
-			overfilled <- struct{}{}
-		}
-	}))
-	origin.EnableHTTP2 = true
-	origin.StartTLS()
-	defer origin.Close()
+		var paused []*http.Response
+		for i := range downloads {
+			if i == windows-1 {
+				complete(2) // on the connection of the paused streams
+			}
 
-	roots := x509.NewCertPool()
-	roots.AddCert(origin.Certificate())
-	client := http.Client{Transport: NewPool(roots, time.Minute), Timeout: time.Minute}
+			resp := get("/paused")
+			defer resp.Body.Close()
+			paused = append(paused, resp)
 
-	get := func(path string) *http.Response {
-		resp, err := client.Get(origin.URL + path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return resp
-	}
-	complete := func(wantVersion int) {
-		resp := get("/")
-		defer resp.Body.Close()
-
-		n, err := io.Copy(io.Discard, resp.Body)
-		if err != nil || n != streamWindow || resp.ProtoMajor != wantVersion {
-			t.Errorf("%d bytes over %s, %v; want all over HTTP/%d", n, resp.Proto, err, wantVersion)
-		}
-	}
-
-	var paused []*http.Response
-	for i := range downloads {
-		if i == windows-1 {
-			complete(2) // on the connection of the paused streams
+			if multiplexed := resp.ProtoMajor == 2; multiplexed != (i < windows) {
+				t.Fatalf("download %d uses %s", i, resp.Proto)
+			}
 		}
 
-		resp := get("/paused")
-		defer resp.Body.Close()
-		paused = append(paused, resp)
-
-		if multiplexed := resp.ProtoMajor == 2; multiplexed != (i < windows) {
-			t.Fatalf("download %d uses %s", i, resp.Proto)
+		synctest.Wait()
+		if len(filled) != windows {
+			t.Fatalf("%d sources have sent a whole window without waiting, want %d", len(filled), windows)
 		}
-	}
-
-	for range windows {
-		select {
-		case <-filled:
-		case <-time.After(time.Minute):
-			t.Fatal("a source cannot send a whole window without waiting")
+		complete(1)
+		if len(overfilled) > 0 {
+			t.Error("a paused stream took more than its window")
 		}
-	}
-	complete(1)
-	if len(overfilled) > 0 {
-		t.Error("a paused stream took more than its window")
-	}
 
-	paused[0].Body.Close()
-	complete(2)
+		paused[0].Body.Close()
+		complete(2)
+	})
 }

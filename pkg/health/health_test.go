@@ -224,9 +224,6 @@ func TestIntervalCountsFromProbeStart(t *testing.T) {
 }
 
 func TestSlowTargetsDoNotDelayOthers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: probes many targets")
-	}
 	var targets []Target
 	for i := range maxProbes - 1 {
 		targets = append(targets, edge(fmt.Sprintf("slow%d", i)))
@@ -252,11 +249,13 @@ func TestSlowTargetsDoNotDelayOthers(t *testing.T) {
 }
 
 func TestProbesAreBounded(t *testing.T) {
+	count := 3 * maxProbes
 	if testing.Short() {
-		t.Skip("long: simulates a thousand targets; run by make test-all")
+		count = maxProbes + 50
 	}
+
 	var targets []Target
-	for i := range 3 * maxProbes {
+	for i := range count {
 		targets = append(targets, edge(fmt.Sprintf("slow%d", i)))
 	}
 	run(t, Config{}, func(f *fixture) {

@@ -4,14 +4,13 @@ import (
 	"fmt"
 	"testing"
 
-	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/region"
 )
 
 // A large network splits in half. The far half's old votes for each other must not keep its nodes serving.
 func TestHalfOfALargeNetwork(t *testing.T) {
 	for _, size := range []struct{ regions, each int }{{12, 5}, {60, 5}, {20, 2}} {
-		if !testlength.Full() && size.regions*size.each > 100 {
+		if testing.Short() && size.regions*size.each > 100 {
 			continue
 		}
 

@@ -1,7 +1,6 @@
 package health
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"net"
@@ -12,200 +11,164 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/internal/testkit/simnet"
 )
+
+// newOn is New for the host "prober". It keeps the default client.
+func newOn(n *simnet.Network, c Config) *Health {
+	h := New(c)
+	h.dial = n.Host("prober").Dial
+	if transport, ok := h.client.Transport.(*http.Transport); ok {
+		transport.DialContext = h.dial
+	}
+	return h
+}
+
+// serveCounting serves HTTP, and returns the number of connections.
+func serveCounting(host *simnet.Host, handler http.HandlerFunc) *atomic.Int32 {
+	var connections atomic.Int32
+	server := &http.Server{Handler: handler, ConnState: func(_ net.Conn, state http.ConnState) {
+		if state == http.StateNew {
+			connections.Add(1)
+		}
+	}}
+
+	go server.Serve(host.Listen(80))
+	return &connections
+}
 
 // TestKilledAndRestarted probes a real server that dies and comes back.
 func TestKilledAndRestarted(t *testing.T) {
-	var conns atomic.Int32
-	var process atomic.Int32
-	var host atomic.Pointer[string]
-	handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		host.Store(&r.Host)
-		fmt.Fprintf(w, `{"state":"serving","process":"%d"}`, process.Load())
-	})
-	start := func(addr string) *httptest.Server {
-		ln, err := net.Listen("tcp", addr)
-		if err != nil {
-			t.Fatal(err)
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		start := func(process int) *atomic.Int32 {
+			return serveCounting(n.Host("a"), func(w http.ResponseWriter, r *http.Request) {
+				if r.Host != "asia.example" {
+					t.Errorf("Host is %q, want asia.example", r.Host)
+				}
+				fmt.Fprintf(w, `{"state":"serving","process":"%d"}`, process)
+			})
 		}
-		s := httptest.NewUnstartedServer(handler)
-		s.Listener.Close()
-		s.Listener = ln
-		s.Config.ConnState = func(_ net.Conn, state http.ConnState) {
-			if state == http.StateNew {
-				conns.Add(1)
-			}
-		}
-		s.Start()
-		return s
-	}
-	s := start("127.0.0.1:0")
-	addr := s.Listener.Addr().String()
+		n.Everywhere().Delay(time.Millisecond)
+		start(1)
 
-	changed := make(chan struct{}, 1)
-	h := New(Config{
-		Interval: 40 * time.Millisecond, Fast: 10 * time.Millisecond, Timeout: 500 * time.Millisecond,
-		Targets: func() []Target {
-			return []Target{{ID: "a", Kind: Edge, URL: "http://" + addr + "/-/healthz", Host: "asia.example"}}
-		},
-		OnChange: func() {
-			select {
-			case changed <- struct{}{}:
-			default:
-			}
-		},
-	})
-	ctx, cancel := context.WithCancel(t.Context())
-	done := make(chan error, 1)
-	go func() { done <- h.Run(ctx) }()
-	limit := time.After(30 * time.Second)
-	until := func(want State) {
-		t.Helper()
-		for h.View().Status["a"].State != want {
-			select {
-			case <-changed:
-			case <-limit:
-				t.Fatalf("%+v, want %s", h.View().Status["a"], want)
-			}
+		target := edge("a")
+		target.Host = "asia.example"
+		f := &fixture{t: t, Health: newOn(n, Config{Targets: func() []Target { return []Target{target} }})}
+		go f.Run(t.Context())
+		f.until("a", Serving, time.Second)
+
+		n.Host("a").Kill()
+		f.until("a", Unreachable, 2*time.Second)
+		if s := f.View().Status["a"]; !strings.Contains(s.Err, "refused") || s.RTT <= 0 || s.LastOK.IsZero() {
+			t.Errorf("after the kill: %+v", s)
 		}
-	}
-	until(Serving)
-	if got := *host.Load(); got != "asia.example" {
-		t.Errorf("Host %q", got)
-	}
-	s.CloseClientConnections()
-	s.Close()
-	until(Unreachable)
-	if s := h.View().Status["a"]; !strings.Contains(s.Err, "refused") || s.RTT <= 0 || s.LastOK.IsZero() {
-		t.Errorf("after the kill: %+v", s)
-	}
-	conns.Store(0)
-	process.Add(1)
-	s = start(addr)
-	defer s.Close()
-	until(Serving)
-	if n := conns.Load(); n != 1 {
-		t.Errorf("%d connections for at least %d probes, want 1", n, h.conf.Successes)
-	}
-	cancel()
-	if err := <-done; err != nil {
-		t.Error(err)
-	}
+
+		connections := start(2)
+		f.until("a", Serving, 5*time.Second)
+		if got := connections.Load(); got != 1 {
+			t.Errorf("%d connections for at least %d probes, want 1", got, f.conf.Successes)
+		}
+	})
 }
 
 // TestBodies probes a real server that sends endless, truncated, stalled and error responses.
 func TestBodies(t *testing.T) {
-	mux := http.NewServeMux()
-	mux.HandleFunc("/endless", func(w http.ResponseWriter, r *http.Request) {
-		for r.Context().Err() == nil {
-			if _, err := w.Write(make([]byte, 32<<10)); err != nil {
-				return
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		mux := http.NewServeMux()
+		mux.HandleFunc("/endless", func(w http.ResponseWriter, r *http.Request) {
+			for r.Context().Err() == nil {
+				if _, err := w.Write(make([]byte, 32<<10)); err != nil {
+					return
+				}
+			}
+		})
+		mux.HandleFunc("/cut", func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Content-Length", "100")
+			io.WriteString(w, "short")
+		})
+		mux.HandleFunc("/stalled", func(w http.ResponseWriter, r *http.Request) {
+			io.WriteString(w, "…")
+			w.(http.Flusher).Flush()
+			<-r.Context().Done()
+		})
+		mux.HandleFunc("/redirect", func(w http.ResponseWriter, r *http.Request) {
+			http.Redirect(w, r, "/endless", http.StatusFound)
+		})
+		mux.HandleFunc("/drains", func(w http.ResponseWriter, r *http.Request) {
+			w.WriteHeader(503)
+			io.WriteString(w, `{"state":"draining","until":"12:00"}`)
+		})
+		mux.HandleFunc("/busy", func(w http.ResponseWriter, r *http.Request) {
+			w.WriteHeader(503)
+			io.WriteString(w, `<html>draining</html>`)
+		})
+		s := n.Host("a").Serve(mux)
+		h := newOn(n, Config{})
+		for _, tc := range []struct {
+			path string
+			want outcome
+			err  string
+		}{
+			{"/endless", succeeded, ""},
+			{"/cut", failed, "incomplete response"},
+			{"/stalled", failed, "no response within 200 ms"},
+			{"/redirect", failed, "status 302 Found"},
+			{"/drains", drains, ""},
+			{"/busy", failed, "status 503 Service Unavailable"},
+			{"/nothing", failed, "status 404 Not Found"},
+		} {
+			got := h.probe(t.Context(), h.client, Target{ID: "x", Kind: Edge, URL: s.URL + tc.path}, 200*time.Millisecond)
+			if got.outcome != tc.want || !strings.Contains(got.err, tc.err) || (tc.err == "") != (got.err == "") {
+				t.Errorf("%s: outcome %d, error %q; want %d, %q", tc.path, got.outcome, got.err, tc.want, tc.err)
 			}
 		}
 	})
-	mux.HandleFunc("/cut", func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Content-Length", "100")
-		io.WriteString(w, "short")
-	})
-	mux.HandleFunc("/stalled", func(w http.ResponseWriter, r *http.Request) {
-		io.WriteString(w, "…")
-		w.(http.Flusher).Flush()
-		<-r.Context().Done()
-	})
-	mux.HandleFunc("/redirect", func(w http.ResponseWriter, r *http.Request) {
-		http.Redirect(w, r, "/endless", http.StatusFound)
-	})
-	mux.HandleFunc("/drains", func(w http.ResponseWriter, r *http.Request) {
-		w.WriteHeader(503)
-		io.WriteString(w, `{"state":"draining","until":"12:00"}`)
-	})
-	mux.HandleFunc("/busy", func(w http.ResponseWriter, r *http.Request) {
-		w.WriteHeader(503)
-		io.WriteString(w, `<html>draining</html>`)
-	})
-	s := httptest.NewServer(mux)
-	defer s.Close()
-	h := New(Config{})
-	defer h.client.CloseIdleConnections()
-	for _, tc := range []struct {
-		path string
-		want outcome
-		err  string
-	}{
-		{"/endless", succeeded, ""},
-		{"/cut", failed, "incomplete response"},
-		{"/stalled", failed, "no response within 200 ms"},
-		{"/redirect", failed, "status 302 Found"},
-		{"/drains", drains, ""},
-		{"/busy", failed, "status 503 Service Unavailable"},
-		{"/nothing", failed, "status 404 Not Found"},
-	} {
-		limit := time.Minute
-		if tc.path == "/stalled" {
-			limit = 200 * time.Millisecond
-		}
-
-		got := h.probe(t.Context(), h.client, Target{ID: "x", Kind: Edge, URL: s.URL + tc.path}, limit)
-		if got.outcome != tc.want || !strings.Contains(got.err, tc.err) || (tc.err == "") != (got.err == "") {
-			t.Errorf("%s: outcome %d, error %q; want %d, %q", tc.path, got.outcome, got.err, tc.want, tc.err)
-		}
-	}
 }
 
 // An origin is probed once for each endpoint class. The server holds each response until all probes have arrived.
 func TestOverlappingProbesKeepTheirConnections(t *testing.T) {
-	const classes = 16
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		const classes = 16
 
-	var arrived sync.WaitGroup
-	var connections atomic.Int32
-	s := httptest.NewUnstartedServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
-		arrived.Done()
-		arrived.Wait()
-	}))
-	s.Config.ConnState = func(_ net.Conn, state http.ConnState) {
-		if state == http.StateNew {
-			connections.Add(1)
+		connections := serveCounting(n.Host("a"), func(http.ResponseWriter, *http.Request) { time.Sleep(time.Second) })
+		h := newOn(n, Config{})
+
+		for range 3 {
+			var probes sync.WaitGroup
+			for range classes {
+				probes.Go(func() { h.probe(t.Context(), h.client, edge("a"), time.Minute) })
+			}
+			probes.Wait()
+			synctest.Wait()
 		}
-	}
-	s.Start()
-	defer s.Close()
 
-	h := New(Config{})
-	defer h.client.CloseIdleConnections()
-
-	for range 3 {
-		arrived.Add(classes)
-
-		var probes sync.WaitGroup
-		for range classes {
-			probes.Go(func() { h.probe(t.Context(), h.client, Target{ID: "x", URL: s.URL}, time.Minute) })
+		if connections.Load() != classes {
+			t.Errorf("three rounds of %d probes opened %d connections", classes, connections.Load())
 		}
-		probes.Wait()
-	}
-
-	if connections.Load() != classes {
-		t.Errorf("three rounds of %d probes opened %d connections", classes, connections.Load())
-	}
+	})
 }
 
 // The server offers HTTP/2. Config.Client explains why probes must not use it.
 func TestDefaultClientUsesHTTP1(t *testing.T) {
-	var proto atomic.Int32
-	s := httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		proto.Store(int32(r.ProtoMajor))
-	}))
-	s.EnableHTTP2 = true
-	s.StartTLS()
-	defer s.Close()
-	h := New(Config{Roots: s.Client().Transport.(*http.Transport).TLSClientConfig.RootCAs})
-	defer h.client.CloseIdleConnections()
-	if got := h.probe(t.Context(), h.client, Target{ID: "x", URL: s.URL}, time.Minute); got.outcome != succeeded {
-		t.Fatalf("%+v", got)
-	}
-	if proto.Load() != 1 {
-		t.Errorf("spoke HTTP/%d", proto.Load())
-	}
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		var proto atomic.Int32
+		handler := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			proto.Store(int32(r.ProtoMajor))
+		})
+		s := &httptest.Server{Listener: n.Host("127.0.0.1").Listen(0), EnableHTTP2: true,
+			Config: &http.Server{Handler: handler}}
+		s.StartTLS()
+		h := newOn(n, Config{Roots: s.Client().Transport.(*http.Transport).TLSClientConfig.RootCAs})
+		if got := h.probe(t.Context(), h.client, Target{ID: "x", URL: s.URL}, time.Minute); got.outcome != succeeded {
+			t.Fatalf("%+v", got)
+		}
+		if proto.Load() != 1 {
+			t.Errorf("spoke HTTP/%d", proto.Load())
+		}
+	})
 }
 
 func FuzzReadAnswer(f *testing.F) {

@@ -8,16 +8,14 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
 // hang accepts the connection and never responds.
 func hang(r *http.Request) (*http.Response, error) {
-	a, b := net.Pipe()
-	defer a.Close()
-	defer b.Close()
-	httptrace.ContextClientTrace(r.Context()).GotConn(httptrace.GotConnInfo{Conn: a})
+	httptrace.ContextClientTrace(r.Context()).GotConn(httptrace.GotConnInfo{})
 	return blackhole(r)
 }
 
@@ -39,17 +37,13 @@ func TestLateRequestStartsHeadProbes(t *testing.T) {
 			false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+				n.Host("o").Listen(8000)
 				network := newNetwork()
 				network.set("o:8000", tt.probe)
-				h := New(Config{Client: &http.Client{Transport: network}, Targets: func() []Target {
+				h := newOn(n, Config{Client: &http.Client{Transport: network}, Targets: func() []Target {
 					return []Target{{ID: "o", Kind: Origin, URL: "http://o:8000", ConnectOnly: true, Every: time.Second}}
 				}})
-				h.dial = func(context.Context, string, string) (net.Conn, error) {
-					a, b := net.Pipe()
-					b.Close()
-					return a, nil
-				}
 				ctx, cancel := context.WithCancel(t.Context())
 				done := make(chan error, 1)
 				go func() { done <- h.Run(ctx) }()
@@ -115,18 +109,12 @@ func TestFailedRequestsSpeedUpDetection(t *testing.T) {
 
 func TestClientRequestsToConnectOnlyTarget(t *testing.T) {
 	origin := Target{ID: "o", Kind: Origin, URL: "http://o:8000", ConnectOnly: true, AlwaysTry: true}
-	synctest.Test(t, func(t *testing.T) {
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		n.Host("o").Listen(8000)
 		network := newNetwork()
 		network.set("o:8000", respond(404, ""))
-		h := New(Config{Targets: func() []Target { return []Target{origin} }, Client: &http.Client{Transport: network}})
-		h.dial = func(_ context.Context, _, addr string) (net.Conn, error) {
-			if addr != "o:8000" {
-				t.Errorf("dialled %q", addr)
-			}
-			a, b := net.Pipe()
-			b.Close()
-			return a, nil
-		}
+		h := newOn(n, Config{Targets: func() []Target { return []Target{origin} },
+			Client: &http.Client{Transport: network}})
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error, 1)
 		go func() { done <- h.Run(ctx) }()

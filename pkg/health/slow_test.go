@@ -1,11 +1,11 @@
 package health
 
 import (
-	"context"
-	"net"
 	"net/http"
 	"testing"
 	"time"
+
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
 const patience = 30 * time.Second
@@ -145,11 +145,9 @@ func TestOneSlowProbeChangesNothing(t *testing.T) {
 func TestSlowOriginWithoutCatalogue(t *testing.T) {
 	for _, delay := range []time.Duration{2500 * time.Millisecond, 10 * time.Second} {
 		run(t, Config{}, func(f *fixture) {
-			f.dial = func(context.Context, string, string) (net.Conn, error) {
-				a, b := net.Pipe()
-				b.Close()
-				return a, nil
-			}
+			o := simnet.New(f.t).Host("o")
+			o.Listen(80)
+			f.dial = o.Dial
 			f.net.set("o", delayed(delay))
 
 			connectOnly := patientOrigin("")

@@ -10,6 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/region"
 )
 
@@ -265,7 +266,7 @@ func TestEncodeFitsOnePacket(t *testing.T) {
 
 func TestObserved(t *testing.T) {
 	for _, size := range []struct{ regions, each int }{{3, 2}, {15, 2}, {16, 2}, {60, 5}, {8, 40}} {
-		if testing.Short() && size.regions*size.each > 100 {
+		if race.Enabled && size.regions*size.each > 100 {
 			continue
 		}
 

@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"testing"
 	"time"
+
+	"mirrornet/pkg/internal/testkit/race"
 )
 
 // process responds like an edge after its nth start.
@@ -49,7 +51,7 @@ func TestDetectionTimes(t *testing.T) {
 		t.Run(fmt.Sprint(tc.name, " ", tc.rtt), func(t *testing.T) {
 			var worst time.Duration
 			for round := range 20 { // vary the failure's offset between two probes
-				if testing.Short() && round%4 != 0 {
+				if testing.Short() && race.Enabled && round%4 != 0 {
 					continue
 				}
 

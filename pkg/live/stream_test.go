@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	"fmt"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -13,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/internal/teststall"
+	"mirrornet/pkg/internal/testkit/simnet"
 	"mirrornet/pkg/status"
 )
 
@@ -133,67 +132,67 @@ func TestPerClientLimit(t *testing.T) {
 
 // Open streams over HTTP/1.0, HTTP/1.1 and HTTP/2 do not delay shutdown.
 func TestOverHTTP(t *testing.T) {
-	teststall.Repeat(t, testOverHTTP)
-}
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		h := New(newNetwork().config())
+		ctx, end := context.WithCancel(t.Context())
+		ran := make(chan error, 1)
+		go func() { ran <- h.Run(ctx) }()
 
-func testOverHTTP(t testing.TB) {
-	h := New(newNetwork().config())
-	ctx, end := context.WithCancel(t.Context())
-	ran := make(chan error, 1)
-	go func() { ran <- h.Run(ctx) }()
-	s := httptest.NewUnstartedServer(h.Events())
-	s.EnableHTTP2 = true
-	s.StartTLS()
-	plain := httptest.NewServer(h.Events())
-	event := func(r *bufio.Reader) {
-		t.Helper()
-		for _, want := range []string{"event: report\n", "id: ", "data: {", "\n"} {
-			line, err := r.ReadString('\n')
-			if err != nil || !strings.HasPrefix(line, want) {
-				t.Fatalf("%q %v, want %q", line, err, want)
+		host := n.Host("127.0.0.1") // in httptest's certificate
+		s := &httptest.Server{Listener: host.Listen(443), EnableHTTP2: true, Config: &http.Server{Handler: h.Events()}}
+		s.StartTLS()
+		s.Client().Transport.(*http.Transport).DialContext = host.Dial
+		plain := host.Serve(h.Events())
+
+		event := func(r *bufio.Reader) {
+			t.Helper()
+			for _, want := range []string{"event: report\n", "id: ", "data: {", "\n"} {
+				line, err := r.ReadString('\n')
+				if err != nil || !strings.HasPrefix(line, want) {
+					t.Fatalf("%q %v, want %q", line, err, want)
+				}
 			}
 		}
-	}
-	for h.newest.Load() == nil {
-		<-time.After(time.Millisecond)
-	}
-	var open []*http.Response
-	for _, base := range []string{s.URL, plain.URL} {
-		resp, err := s.Client().Get(base + "/-/events")
+		for h.newest.Load() == nil {
+			<-time.After(time.Millisecond)
+		}
+		var open []*http.Response
+		for _, base := range []string{s.URL, plain.URL} {
+			resp, err := s.Client().Get(base + "/-/events")
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer resp.Body.Close()
+			event(bufio.NewReader(resp.Body))
+			open = append(open, resp)
+		}
+		if open[0].ProtoMajor != 2 || open[1].ProtoMajor != 1 {
+			t.Errorf("%s and %s", open[0].Proto, open[1].Proto)
+		}
+		old, err := host.Dial(t.Context(), "tcp", "127.0.0.1:80")
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer resp.Body.Close()
+		defer old.Close()
+		fmt.Fprint(old, "GET /-/events HTTP/1.0\r\n\r\n")
+		r := bufio.NewReader(old)
+		resp, err := http.ReadResponse(r, nil)
+		if err != nil || resp.StatusCode != 200 || len(resp.TransferEncoding) > 0 {
+			t.Fatalf("HTTP/1.0: %v %v", resp, err)
+		}
 		event(bufio.NewReader(resp.Body))
-		open = append(open, resp)
-	}
-	if open[0].ProtoMajor != 2 || open[1].ProtoMajor != 1 {
-		t.Errorf("%s and %s", open[0].Proto, open[1].Proto)
-	}
-	old, err := net.Dial("tcp", plain.Listener.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer old.Close()
-	fmt.Fprint(old, "GET /-/events HTTP/1.0\r\n\r\n")
-	r := bufio.NewReader(old)
-	resp, err := http.ReadResponse(r, nil)
-	if err != nil || resp.StatusCode != 200 || len(resp.TransferEncoding) > 0 {
-		t.Fatalf("HTTP/1.0: %v %v", resp, err)
-	}
-	event(bufio.NewReader(resp.Body))
-	begin := time.Now()
-	end()
-	for _, server := range []*http.Server{s.Config, plain.Config} {
-		if err := server.Shutdown(t.Context()); err != nil {
+		begin := time.Now()
+		end()
+		for _, server := range []*http.Server{s.Config, plain.Server} {
+			if err := server.Shutdown(t.Context()); err != nil {
+				t.Error(err)
+			}
+		}
+		if took := time.Since(begin); took > 2*time.Second {
+			t.Errorf("shutdown took %v", took)
+		}
+		if err := <-ran; err != nil {
 			t.Error(err)
 		}
-	}
-	if took := time.Since(begin); took > 2*time.Second {
-		t.Errorf("shutdown took %v", took)
-	}
-	if err := <-ran; err != nil {
-		t.Error(err)
-	}
-	s.Client().CloseIdleConnections()
+	})
 }
