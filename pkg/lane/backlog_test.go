@@ -35,6 +35,7 @@ func TestBacklog(t *testing.T) {
 			}
 
 			s.long(16) // replaces the alias
+			until(t, "the backlog has begun", func() bool { return disk.Used() > 0 || len(full) > 0 })
 			until(t, "the body is freed or the disk is full", func() bool {
 				runtime.GC()
 				select {

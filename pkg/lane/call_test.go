@@ -13,7 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/teststall"
+	"mirrornet/pkg/internal/testkit/race"
+	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/lane/internal/http1"
 )
 
@@ -29,9 +30,6 @@ func TestCalling(t *testing.T) {
 	t.Run("ShutdownClosesIdleConnections", TestShutdownClosesIdleConnections)
 	t.Run("ConnState", TestConnState)
 	t.Run("Generation", TestGeneration)
-	if testing.Short() {
-		return
-	}
 	t.Run("Random", TestRandom)
 	t.Run("Deadlines", TestDeadlines)
 }
@@ -42,8 +40,8 @@ func TestCallingOverTLS(t *testing.T) {
 	t.Run("RequestDuringCall", TestRequestDuringCall)
 	t.Run("ShutdownFinishesCalls", TestShutdownFinishesCalls)
 	t.Run("DeadlinesOfCalls", TestDeadlinesOfCalls)
-	if testing.Short() {
-		return
+	if testing.Short() && race.Enabled {
+		return // the run without the detector has these thousands of handshakes
 	}
 	t.Run("Differential", TestDifferential)
 	t.Run("Scripts", TestScripts)
@@ -263,7 +261,6 @@ func TestStatesOfCalls(t *testing.T) {
 }
 
 func TestDeadlinesOfCalls(t *testing.T) {
-	const short = 50 * time.Millisecond
 	flood := func(w http.ResponseWriter, r *http.Request) (err error) {
 		for piece := make([]byte, 64<<10); err == nil; {
 			_, err = w.Write(piece)
@@ -278,13 +275,13 @@ func TestDeadlinesOfCalls(t *testing.T) {
 		handle       func(http.ResponseWriter, *http.Request) error
 		want         error
 	}{
-		{"the server's for writing", time.Second, flood, os.ErrDeadlineExceeded}, // it also limits a TLS handshake
+		{"the server's for writing", brief, flood, os.ErrDeadlineExceeded},
 		{"the handler's for writing", time.Hour, func(w http.ResponseWriter, r *http.Request) error {
-			http.NewResponseController(w).SetWriteDeadline(time.Now().Add(short))
+			http.NewResponseController(w).SetWriteDeadline(time.Now().Add(brief))
 			return flood(w, r)
 		}, os.ErrDeadlineExceeded},
 		{"the handler's for reading", 0, func(w http.ResponseWriter, r *http.Request) error {
-			http.NewResponseController(w).SetReadDeadline(time.Now().Add(short))
+			http.NewResponseController(w).SetReadDeadline(time.Now().Add(brief))
 			<-r.Context().Done()
 			return r.Context().Err()
 		}, context.Canceled},
@@ -292,7 +289,13 @@ func TestDeadlinesOfCalls(t *testing.T) {
 		t.Run(k.name, func(t *testing.T) {
 			results := make(chan error, 1)
 			s := serveCalls(t, func(w http.ResponseWriter, r *http.Request) { results <- k.handle(w, r) },
-				func(srv *http.Server) { srv.WriteTimeout = k.writeTimeout })
+				func(srv *http.Server) {
+					srv.ConnState = func(_ net.Conn, state http.ConnState) {
+						if state == http.StateActive { // before, it would also limit a TLS handshake
+							srv.WriteTimeout = k.writeTimeout
+						}
+					}
+				})
 
 			s.dial(t).send(get("/a"))
 			if err := receiveFrom(t, results); !errors.Is(err, k.want) {
@@ -304,36 +307,35 @@ func TestDeadlinesOfCalls(t *testing.T) {
 
 // Neither the timeout for a request's head nor a handler's write deadline outlasts its purpose.
 func TestCallOutlastsDeadlines(t *testing.T) {
-	t.Parallel()
-	teststall.Repeat(t, testCallOutlastsDeadlines)
-}
-
-func testCallOutlastsDeadlines(t testing.TB) {
-	const timeout = time.Second
 	s := serveCalls(t, func(w http.ResponseWriter, r *http.Request) {
-		switch r.URL.Path {
-		case "/deadline":
-			http.NewResponseController(w).SetWriteDeadline(time.Now().Add(timeout))
-		case "/wait":
-			select {
-			case <-r.Context().Done():
-			case <-time.After(timeout + timeout/4):
-			}
+		control := http.NewResponseController(w)
+
+		if r.URL.Path == "/read" {
+			r.Context().Value(connKey{}).(*conn).expire()
+			wake.After(r.Context(), 3*brief) // the lane starts to watch the connection
 		}
-		fmt.Fprint(w, r.Context().Err())
-	}, func(srv *http.Server) { srv.ReadHeaderTimeout = timeout })
+
+		body := fmt.Sprint(r.Context().Err())
+		w.Header().Set("Content-Length", fmt.Sprint(len(body)))
+		io.WriteString(w, body)
+
+		if r.URL.Path == "/write" {
+			control.Flush()
+			control.SetWriteDeadline(time.Unix(1, 0))
+		}
+	})
 
 	c := s.dial(t)
-	for _, target := range []string{"/deadline", "/wait", "/a"} {
+	for _, target := range []string{"/write", "/read", "/a"} {
 		if _, body := c.get(target); body != "<nil>" {
-			t.Errorf("%s: %s", target, body)
+			t.Errorf("%s: the context has the error %s, want none", target, body)
 		}
 	}
 }
 
 // The server's share of a call is the request line, the header's text, map and values, and the exchange.
 func TestAllocationsOfCall(t *testing.T) {
-	if raceEnabled {
+	if race.Enabled {
 		t.Skip("sync.Pool drops items")
 	}
 
@@ -362,35 +364,30 @@ func (discarding) Write(p []byte) (int, error) { return len(p), nil }
 // net/http starts the ReadTimeout of its first request when the connection opens. The lane may serve that connection
 // for much longer before it passes a request on.
 func TestUploadOnOldConnection(t *testing.T) {
-	t.Parallel()
-	const timeout = time.Second
-	s := serve(t, true, func(srv *http.Server, c *Config) {
-		c.CallHandler = true
-		srv.ReadTimeout, srv.ReadHeaderTimeout, srv.IdleTimeout = timeout, time.Hour, time.Hour
-		srv.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if r.Method == http.MethodGet {
-				<-time.After(timeout)
-			}
-			body, err := io.ReadAll(r.Body)
-			fmt.Fprint(w, string(body), " ", errors.Is(err, os.ErrDeadlineExceeded))
-		})
-	})
-
-	for name, k := range map[string]struct{ sent, want string }{
-		"complete": {"abcd", "abcd false"},
-		"stalled":  {"ab", "ab true"},
+	for name, k := range map[string]struct {
+		atFirst, later time.Duration // the ReadTimeout
+		sent, want     string
+	}{
+		"complete": {time.Nanosecond, time.Hour, "abcd", "abcd false"},
+		"stalled":  {time.Hour, brief, "", " true"},
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			c := s.dial(t)
-			c.get("/slow")
-
-			c.send("POST /a HTTP/1.1\r\nHost: a\r\nContent-Length: 4\r\nExpect: 100-continue\r\n\r\n")
-			c.answer("POST") // 100 (Continue)
-			c.send(k.sent)
-			if _, got := c.answer("POST"); got != k.want {
-				t.Errorf("got %q, want %q", got, k.want)
-			}
+		s := serve(t, true, func(srv *http.Server, c *Config) {
+			c.CallHandler = true
+			srv.ReadTimeout, srv.ReadHeaderTimeout, srv.IdleTimeout = k.atFirst, time.Hour, time.Hour
+			srv.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				srv.ReadTimeout = k.later
+				body, err := io.ReadAll(r.Body)
+				fmt.Fprint(w, string(body), " ", errors.Is(err, os.ErrDeadlineExceeded))
+			})
 		})
+		c := s.dial(t)
+		c.get("/a")
+
+		c.send("POST /a HTTP/1.1\r\nHost: a\r\nContent-Length: 4\r\nExpect: 100-continue\r\n\r\n")
+		c.answer("POST") // 100 (Continue)
+		c.send(k.sent)
+		if _, got := c.answer("POST"); got != k.want {
+			t.Errorf("%s: got %q, want %q", name, got, k.want)
+		}
 	}
 }

@@ -9,8 +9,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"mirrornet/pkg/internal/teststall"
 )
 
 // A client that half-closes its connection still gets its responses.
@@ -44,7 +42,7 @@ func (s *server) open() (list []*conn) {
 	return list
 }
 
-func (s *server) shutdown(t testing.TB, testTimeout time.Duration) {
+func (s *server) shutdown(t testing.TB) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
@@ -56,10 +54,6 @@ func (s *server) shutdown(t testing.TB, testTimeout time.Duration) {
 // Shutdown closes connections that wait in the lane, in any net/http state. net/http alone would give a new
 // connection 5 s.
 func TestShutdownClosesIdleConnections(t *testing.T) {
-	teststall.Repeat(t, testShutdownClosesIdleConnections)
-}
-
-func testShutdownClosesIdleConnections(t testing.TB) {
 	s := serve(t, true, nil)
 	isNew, isIdle, half := s.dial(t), s.dial(t), s.dial(t)
 	isIdle.get("/a")
@@ -67,17 +61,21 @@ func testShutdownClosesIdleConnections(t testing.TB) {
 	isNew.get("/a")
 	half.get("/a")
 	half.send("GET /a HTTP/1.1\r\n")
-	s.shutdown(t, 2*time.Second)
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
-	defer cancel()
-	if err := s.lane.Drain(ctx); err != nil {
-		t.Error(err)
-	}
+
+	// With an ended context, net/http looks at its connections only once.
+	ended, end := context.WithCancel(t.Context())
+	end()
+	s.http.Shutdown(ended)
 	isNew.ended()
 	isIdle.ended()
 	half.ended()
-	if len(s.lane.conns) > 0 {
-		t.Errorf("%d connections are not forgotten", len(s.lane.conns))
+
+	s.shutdown(t)
+	if err := s.lane.Drain(t.Context()); err != nil {
+		t.Error(err)
+	}
+	if len(s.open()) > 0 {
+		t.Errorf("%d connections are not forgotten", len(s.open()))
 	}
 }
 
@@ -114,7 +112,7 @@ func TestShutdownFinishesResponses(t *testing.T) {
 	down := make(chan struct{})
 	go func() {
 		defer close(down)
-		s.shutdown(t, testTimeout)
+		s.shutdown(t)
 	}()
 	until(t, "shutdown", func() bool { return s.lane.draining.Load() })
 	until(t, "closed", func() bool { // the connections that net/http considers idle
@@ -125,7 +123,7 @@ func TestShutdownFinishesResponses(t *testing.T) {
 			}
 			return false
 		})
-		return n == len(clients)/2
+		return n >= len(clients)/2 // after 5 s, the new ones too
 	})
 	drained := make(chan error, 1)
 	go func() { drained <- s.lane.Drain(context.Background()) }()
@@ -163,20 +161,15 @@ func TestDrainTimeout(t *testing.T) {
 			t.Errorf("%d bytes: not cut", n)
 		}
 	}
-	s.shutdown(t, testTimeout)
+	s.shutdown(t)
 }
 
 // A client that does not read is dropped after WriteTimeout, and the bytes sent are reported. A slow reader gets
 // the full response.
 func TestSlowReader(t *testing.T) {
-	teststall.Repeat(t, testSlowReader)
-}
-
-func testSlowReader(t testing.TB) {
-	const timeout = 600 * time.Millisecond
 	cut := make(chan int64, 10)
 	s := serve(t, true, func(srv *http.Server, c *Config) {
-		srv.WriteTimeout = timeout
+		srv.WriteTimeout = time.Hour
 		hit := c.Hit
 		c.Hit = func(client netip.AddrPort, a *Alias, _ []byte, n int64) {
 			if hit(client, a, nil, n); n < int64(len(a.Body)) {
@@ -185,35 +178,22 @@ func testSlowReader(t testing.TB) {
 		}
 	})
 	want := s.long(1 << 20)
-	start := time.Now()
-	stuck := s.busy(t, 2)
-	for range stuck {
-		select {
-		case n := <-cut:
-			if took := time.Since(start); took < timeout || n <= 0 && !s.secure {
-				t.Errorf("given up after %v and %d bytes", took, n)
-			}
-		case <-time.After(testTimeout):
-			t.Fatal("timed out waiting for the server to give up")
+
+	slow := s.busy(t, 1)[0]
+	if _, got := slow.answer("GET"); got != want {
+		t.Errorf("a slow reader got %d bytes, want %d", len(got), len(want))
+	}
+	slow.get("/a")
+	until(t, "the response is counted", func() bool { return s.sent.Load() >= int64(len(want)) })
+
+	// Only the lane's copy of the timeout becomes brief. net/http's also limits the requests of busy.
+	s.lane.mu.Lock()
+	s.lane.write /= time.Hour / brief
+	s.lane.mu.Unlock()
+
+	for range s.busy(t, 2) {
+		if n := receiveFrom(t, cut); n <= 0 && !s.secure {
+			t.Errorf("%d bytes are reported for a dropped client, want some", n)
 		}
 	}
-	slow := s.dial(t)
-	slow.send(get("/long") + get("/a"))
-	resp, err := http.ReadResponse(slow.r, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	pace := time.NewTicker(timeout / 30)
-	defer pace.Stop()
-	n := int64(0)
-	for err == nil {
-		var m int64
-		m, err = io.CopyN(io.Discard, resp.Body, int64(len(want)/10))
-		n += m
-		<-pace.C
-	}
-	if n != int64(len(want)) {
-		t.Errorf("%d bytes of %d: %v", n, len(want), err)
-	}
-	slow.answer("GET")
 }

@@ -180,7 +180,8 @@ func TestBackoffAfterMisses(t *testing.T) {
 		t.Errorf("%d looks at %d requests", n, 10*missLimit)
 	}
 	hits := s.hits.Load()
-	for range 3 * missLimit { // an attempt may come just before the alias exists
+	// An attempt may come just before the alias exists, or when net/http has read ahead.
+	for n := 0; n < 30*missLimit && s.hits.Load() == hits; n++ {
 		c.get("/a")
 	}
 	if s.hits.Load() == hits {

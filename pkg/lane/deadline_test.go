@@ -1,195 +1,192 @@
 package lane
 
 import (
-	"errors"
-	"flag"
+	"io"
+	"net"
 	"net/http"
-	"os"
-	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/internal/teststall"
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
-// The deadline tests mostly wait, so they all run in parallel.
-func TestMain(m *testing.M) {
-	flag.Parse()
-	if flag.Lookup("test.fuzz").Value.String() == "" { // the fuzzer would start as many processes
-		flag.Set("test.parallel", "64")
-	}
-	os.Exit(m.Run())
-}
+// The lane runs only on real sockets. TestWhenAConnectionEnds therefore plays the socket, to check exact times. In the
+// other tests, a timeout is either an hour or it is meant to expire.
+const brief = 20 * time.Millisecond
 
-// quiet expects neither data nor EOF for a while.
-func (c *client) quiet(d time.Duration) {
-	c.t.Helper()
-	c.SetReadDeadline(time.Now().Add(d))
-	if b, err := c.r.Peek(1); !errors.Is(err, os.ErrDeadlineExceeded) {
-		c.t.Fatalf("%q, %v; expected quiet for %v", b, err, d)
-	}
-	c.SetReadDeadline(time.Time{})
-}
+const (
+	halfHead   = "GET /long HTT"
+	restOfHead = "P/1.1\r\nHost: test\r\n\r\n"
+	hitHead    = halfHead + restOfHead
+	// foreignHead is unfinished, and the lane passes it to net/http.
+	foreignHead = "GET /a HTTP/1.1\r\nHost: test\r\nAuthorization: a\r\n"
+)
 
-// endsAfter expects EOF no earlier than d after since.
-func (c *client) endsAfter(since time.Time, d time.Duration) {
-	c.t.Helper()
-	c.ended()
-	if took := time.Since(since); took < d || took > 5*time.Second {
-		c.t.Fatalf("ended after %v, want %v", took, d)
-	}
-}
+// timeline says what a client sends at each second.
+type timeline map[int]string
 
-// Deadlines are net/http's own, with and without the lane.
-func TestDeadlines(t *testing.T) {
-	const head, idle, tick = 800 * time.Millisecond, 2400 * time.Millisecond, 250 * time.Millisecond
-	both := func(srv *http.Server) { srv.ReadHeaderTimeout, srv.IdleTimeout = head, idle }
-	cases := []struct {
-		name  string
-		setup func(*http.Server)
-		run   func(*client)
+// never is the last second of a timeline.
+const never = 200
+
+func TestWhenAConnectionEnds(t *testing.T) {
+	for name, k := range map[string]struct {
+		head, idle, read time.Duration // in seconds
+		sends            timeline
+		want             int
 	}{
-		{"nothing is sent", both, func(c *client) { c.endsAfter(time.Now().Add(-tick), head) }},
-		{"half a first head", both, func(c *client) {
-			start := time.Now()
-			c.quiet(2 * tick)
-			c.send("GET /a HTTP/1.1\r\n")
-			c.ended()
-			if took := time.Since(start); took > head+2*tick {
-				c.t.Errorf("%v: a first byte renewed the deadline", took)
-			}
-		}},
-		{"idle after the first response", both, func(c *client) {
-			c.get("/a")
-			c.endsAfter(time.Now(), idle-tick)
-		}},
-		{"answers renew", both, func(c *client) {
-			for range 3 {
-				c.get("/a")
-				c.quiet(idle / 2)
-			}
-			c.get("/a")
-			c.endsAfter(time.Now(), idle-tick)
-		}},
-		{"half a later head, dribbled", both, func(c *client) {
-			c.get("/a")
-			c.quiet(head + tick)
-			start := time.Now()
-			c.send("GET /a HTT")
-			c.quiet(2 * tick)
-			c.send("P/1.1\r\n")
-			c.ended()
-			if took := time.Since(start); took < head-tick || took > head+2*tick {
-				c.t.Errorf("ended after %v, want %v", took, head)
-			}
-		}},
-		{"late header, then idle", both, func(c *client) {
-			c.get("/a")
-			c.send("GET /a HTT")
-			c.quiet(2 * tick)
-			c.send("P/1.1\r\nHost: test\r\n\r\n")
-			c.answer("GET")
-			c.endsAfter(time.Now(), idle-tick)
-		}},
-		{"header handed over after the first deadline", both, func(c *client) {
-			c.get("/a")
-			c.quiet(head + 2*tick)
-			c.send("GET /a HTTP/1.1\r\nHost: test\r\nAuthorization: a\r\n")
-			c.quiet(tick)
-			c.send("\r\n")
-			c.answer("GET")
-		}},
-		{"header handed over and never completed", both, func(c *client) {
-			c.get("/a")
-			c.quiet(head + tick)
-			start := time.Now()
-			c.send("GET /a HTTP/1.1\r\nHost: test\r\nAuthorization: a\r\n")
-			c.ended()
-			if took := time.Since(start); took < head-tick || took > head+2*tick {
-				c.t.Errorf("ended after %v, want %v", took, head)
-			}
-		}},
-		{"header handed over late", both, func(c *client) {
-			c.get("/a")
-			c.send("GET /a HTTP/1.1\r\nHost: test\r\n")
-			c.quiet(2 * tick)
-			c.send("Authorization: a\r\nX-")
-			c.quiet(tick / 2)
-			c.send("Y: z\r\n\r\n")
-			c.answer("GET")
-		}},
-		{"a body has no deadline of a head", both, func(c *client) {
-			c.get("/a")
-			c.quiet(head + tick)
-			c.send("POST /own HTTP/1.1\r\nHost: test\r\nContent-Length: 2\r\n\r\na")
-			c.quiet(head + tick)
-			c.send("b")
-			c.answer("POST")
-		}},
-		{"idle is shorter than a head", func(srv *http.Server) { srv.ReadHeaderTimeout, srv.IdleTimeout = idle, head },
-			func(c *client) {
-				c.get("/a")
-				c.send("GET /a HTT")
-				c.quiet(head + tick)
-				c.send("P/1.1\r\nHost: test\r\n\r\n")
-				c.answer("GET")
-				start := time.Now()
-				c.ended()
-				if took := time.Since(start); took < head-tick || took > head+2*tick {
-					c.t.Errorf("ended after %v, want %v", took, head)
-				}
-			}},
-		{"one for all", func(srv *http.Server) { srv.ReadTimeout = head }, func(c *client) {
-			c.get("/a")
-			c.endsAfter(time.Now(), head-tick)
-		}},
-		{"idle timeout only", func(srv *http.Server) { srv.IdleTimeout = idle }, func(c *client) {
-			c.get("/a")
-			c.endsAfter(time.Now(), idle-tick)
-		}},
-		{"only a head's", func(srv *http.Server) { srv.ReadHeaderTimeout, srv.IdleTimeout = head, -1 }, func(c *client) {
-			c.get("/a")
-			c.quiet(head + 2*tick)
-			c.get("/a")
-			c.send("GET /a HTTP/1.1\r\nHo")
-			c.quiet(tick)
-			c.send("st: test\r\n\r\n")
-			c.answer("GET")
-			c.quiet(head + 2*tick)
-			c.get("/a")
-		}},
-		{"none", func(*http.Server) {}, func(c *client) {
-			c.quiet(tick)
-			c.get("/a")
-			c.send("GET /a HTTP/1.1\r\nHo")
-			c.quiet(tick)
-			c.send("st: test\r\n\r\n")
-			c.answer("GET")
-		}},
-	}
-	for _, where := range []string{"plain", "lane, new", "lane, idle"} {
-		for _, k := range cases {
-			t.Run(where+"/"+k.name, func(t *testing.T) {
-				t.Parallel()
-				onlyNew := strings.Contains(k.name, "nothing") || strings.Contains(k.name, "first head")
-				if where == "lane, idle" && onlyNew {
-					t.Skip("of new connections only")
-				}
+		"half a first head":           {8, 24, 0, timeline{5: halfHead}, 8},
+		"idle after a response":       {8, 24, 0, timeline{1: hitHead}, 25},
+		"responses renew":             {8, 24, 0, timeline{0: hitHead, 20: hitHead, 40: hitHead}, 64},
+		"half a later head, dribbled": {8, 24, 0, timeline{0: hitHead, 10: halfHead, 15: "P/1.1\r\n"}, 18},
+		"half a head behind a hit":    {8, 24, 0, timeline{1: hitHead + halfHead}, 9},
+		"a late head, then idle":      {8, 24, 0, timeline{0: hitHead, 1: halfHead, 6: restOfHead}, 30},
+		"a first head is passed on":   {8, 24, 0, timeline{5: foreignHead}, 8},
+		"a later head is passed on":   {8, 24, 0, timeline{0: hitHead, 10: foreignHead}, 18},
+		"a head is passed on late":    {8, 24, 0, timeline{0: hitHead, 10: foreignHead[:9], 15: foreignHead[9:]}, 18},
+		"idle is shorter than a head": {24, 8, 0, timeline{0: hitHead, 1: halfHead, 11: restOfHead}, 19},
+		"one for all, when idle":      {0, 0, 8, timeline{1: hitHead}, 9},
+		"one for all, in a head":      {0, 0, 8, timeline{1: hitHead, 5: halfHead}, 13},
+		"only an idle timeout":        {0, 24, 0, timeline{30: hitHead}, 54},
+		"only a head's timeout":       {8, -1, 8, timeline{0: hitHead, 20: halfHead, 22: restOfHead}, never},
+		"none":                        {0, 0, 0, timeline{2: hitHead, 4: halfHead}, never},
+	} {
+		setup := func(srv *http.Server, _ *Config) {
+			srv.ReadHeaderTimeout = k.head * time.Second
+			srv.IdleTimeout = k.idle * time.Second
+			srv.ReadTimeout = k.read * time.Second
+		}
 
-				teststall.Repeat(t, func(t testing.TB) {
-					s := serve(t, where != "plain", func(srv *http.Server, _ *Config) { k.setup(srv) })
-					s.warm(t, "/a")
-					c := s.dial(t)
-					if where == "lane, idle" {
-						c.get("/a", "Authorization: a")
-						until(t, "back in the lane", func() bool { c.get("/a"); return s.hits.Load() > 0 })
-					}
-					k.run(c)
-					if where != "plain" && s.hits.Load() == 0 && strings.Contains(k.name, "answer") {
-						t.Error("the lane served no request")
-					}
-				})
-			})
+		plain, lane := k.sends.endInNetHTTP(t, setup), k.sends.endInLane(t, setup)
+		if plain != k.want || lane != k.want {
+			t.Errorf("%s: the lane ends at %d s and net/http at %d s, want %d s", name, lane, plain, k.want)
 		}
 	}
+}
+
+func (sends timeline) endInNetHTTP(t *testing.T, setup func(*http.Server, *Config)) (second int) {
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		srv := &http.Server{Handler: http.NotFoundHandler()}
+		setup(srv, nil)
+		go srv.Serve(n.Host("server").Listen(80))
+
+		c, err := n.Host("client").Dial(t.Context(), "tcp", "server:80")
+		if err != nil {
+			t.Fatal(err)
+		}
+		for at, text := range sends {
+			time.AfterFunc(time.Duration(at)*time.Second, func() { io.WriteString(c, text) })
+		}
+
+		began := time.Now()
+		c.SetDeadline(began.Add(never * time.Second))
+		io.Copy(io.Discard, c)
+		second = int(time.Since(began).Seconds())
+	})
+	return second
+}
+
+// endInLane does the work of conn.run and of the socket's timer. The responses go to a socket that nobody reads.
+func (sends timeline) endInLane(t *testing.T, setup func(*http.Server, *Config)) (second int) {
+	s := serve(t, true, setup)
+	s.long(16)
+
+	sink, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer sink.Close()
+
+	c := &conn{TCPConn: dialTCP(t, sink.Addr().String()).tcp, l: s.lane, p: make([]byte, 4096)}
+	c.phase.move(inHTTP, waiting)
+	socket, _ := c.SyscallConn()
+
+	synctest.Test(t, func(*testing.T) {
+		c.wait(deadlineAfter(time.Now(), c.l.head))
+
+		for ; second < never; second++ {
+			if text := sends[second]; text != "" {
+				socket.Control(func(fd uintptr) {
+					if passedOn := c.received(fd, copy(c.p[c.n:], text)); passedOn {
+						c.set = c.due
+					}
+				})
+			}
+
+			if c.set.Equal(time.Now()) && !c.firedEarly() {
+				return
+			}
+			time.Sleep(time.Second)
+		}
+	})
+	return second
+}
+
+// inLane gets a hit on the server's only connection. It then calls change, while the lane waits for a request.
+func (s *server) inLane(c *client, change func(*conn)) {
+	s.long(16)
+	until(c.t, "a hit", func() bool { c.get("/long"); return s.hits.Load() > 0 })
+
+	k := s.open()[0]
+	until(c.t, "the lane waits", func() bool { return k.phase.is(waiting) })
+	change(k)
+	k.phase.move(waiting, waiting) // publishes the change
+}
+
+// expire lets the socket's read deadline pass, as that of an earlier request does.
+func (c *conn) expire() { c.TCPConn.SetReadDeadline(time.Unix(1, 0)) }
+
+// The times of TestWhenAConnectionEnds reach the socket.
+func TestDeadlines(t *testing.T) {
+	briefHead := func(k *conn) { k.l.head = brief }
+	briefIdle := func(k *conn) { k.l.idle = brief }
+
+	for name, run := range map[string]func(*server, *client){
+		"idle after a hit": func(s *server, c *client) {
+			s.inLane(c, briefIdle)
+			c.get("/long")
+			s.lane.each(func(k *conn) bool { k.expire(); return false })
+			c.ended()
+		},
+		"half a later head": func(s *server, c *client) {
+			s.inLane(c, briefHead)
+			c.send(halfHead)
+			c.ended()
+		},
+		"half a head after net/http's response": func(s *server, c *client) {
+			c.get("/a", "Content-Length: 0")
+			s.inLane(c, briefHead)
+			c.send(halfHead)
+			c.ended()
+		},
+		"a head is passed on": func(s *server, c *client) {
+			s.inLane(c, briefHead)
+			c.send(foreignHead)
+			c.ended()
+		},
+		"an earlier deadline ends nothing": func(s *server, c *client) {
+			s.inLane(c, (*conn).expire)
+			c.get("/long")
+			c.get("/long")
+			c.get("/a", "Content-Length: 0")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := serve(t, true, func(srv *http.Server, _ *Config) {
+				srv.ReadHeaderTimeout, srv.IdleTimeout = time.Hour, time.Hour
+			})
+			run(s, s.dial(t))
+		})
+	}
+
+	t.Run("nothing is sent", func(t *testing.T) {
+		s := serve(t, true, func(srv *http.Server, _ *Config) { srv.ReadHeaderTimeout, srv.IdleTimeout = brief, time.Hour })
+		dialTCP(t, s.addr).ended()
+	})
+	t.Run("idle after a miss", func(t *testing.T) {
+		s := serve(t, true, func(srv *http.Server, _ *Config) { srv.ReadHeaderTimeout, srv.IdleTimeout = time.Hour, brief })
+		c := s.dial(t)
+		c.get("/a")
+		c.ended()
+	})
 }

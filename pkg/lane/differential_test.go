@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/testlength"
+	"mirrornet/pkg/internal/testkit/race"
 )
 
 // exchange sends the pieces on one connection, half-closes it and returns all response bytes. reset means that
@@ -110,17 +110,20 @@ func (p pair) equal(t testing.TB, want []byte, wantReset bool, stream string, cu
 }
 
 func TestDifferential(t *testing.T) {
+	const rounds = 3
+
 	p := newPair(t)
 	for _, s := range streams() {
-		for range 3 {
-			p.compare(t, s)
+		want, reset := p.plain.exchange(t, s)
+		for range rounds {
+			p.equal(t, want, reset, s, nil)
 		}
 	}
 	if p.lane.hits.Load() < 300 {
 		t.Errorf("only %d hits: this compares net/http with itself", p.lane.hits.Load())
 	}
-	if !testing.Short() && p.lane.hits.Load()+p.lane.calls.Load() < p.plain.calls.Load() {
-		t.Errorf("%d hits and %d calls, of %d", p.lane.hits.Load(), p.lane.calls.Load(), p.plain.calls.Load())
+	if p.lane.hits.Load()+p.lane.calls.Load() < rounds*p.plain.calls.Load() {
+		t.Errorf("%d hits and %d calls, of %d", p.lane.hits.Load(), p.lane.calls.Load(), rounds*p.plain.calls.Load())
 	}
 }
 
@@ -129,10 +132,13 @@ func TestEverySplit(t *testing.T) {
 	all := streams()
 
 	// Streams begin alike, so each starts at another cut.
-	step := testlength.Choose(5, 1)
+	step := 1
+	if testing.Short() {
+		step = 5
+	}
 
 	for i, s := range all[:len(all)-len(sharedStreams())] { // TestRandom splits the others
-		if len(s) > 250 || testing.Short() && i%10 != 0 {
+		if len(s) > 250 || (testing.Short() && race.Enabled && i%10 != 0) {
 			continue
 		}
 		want, reset := p.plain.exchange(t, s)
@@ -151,7 +157,7 @@ func TestEverySplit(t *testing.T) {
 func TestRandom(t *testing.T) {
 	p := newPair(t)
 	all := slices.DeleteFunc(streams(), func(s string) bool { return len(s) > 1000 })
-	n := testlength.Choose(120, 400)
+	n := 400
 	if testing.Short() {
 		n = 60
 	}

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"mirrornet/pkg/internal/testkit/race"
 )
 
 // headerUse matches a header lookup by name, any string that looks like a header name with a hyphen, and the methods of
@@ -68,7 +70,7 @@ var reviewedUses = map[string][]string{
 
 // The lane skips harmless and unknown headers and the values of cookies. Code that starts to read one must be reviewed.
 func TestRequestPathReadsKnownHeaders(t *testing.T) {
-	if raceEnabled {
+	if race.Enabled {
 		t.Skip("reads only source files; run it without -race")
 	}
 	t.Parallel()
@@ -101,8 +103,17 @@ func TestRequestPathReadsKnownHeaders(t *testing.T) {
 
 func usedHeaders(source string) (names []string) {
 	methods := strings.NewReplacer("UserAgent", "User-Agent", "CookiesNamed", "Cookie", "Cookies", "Cookie")
-	for _, m := range headerUse.FindAllStringSubmatch(source, -1) {
-		names = append(names, m[1]+m[2]+m[3]+methods.Replace(m[4]))
+	for line := range strings.Lines(source) {
+		// The expression is slow, and most lines cannot match.
+		mayMatch := slices.ContainsFunc([]string{`"`, ".UserAgent", ".Referer", ".Cookie"},
+			func(part string) bool { return strings.Contains(line, part) })
+		if !mayMatch {
+			continue
+		}
+
+		for _, m := range headerUse.FindAllStringSubmatch(line, -1) {
+			names = append(names, m[1]+m[2]+m[3]+methods.Replace(m[4]))
+		}
 	}
 	return names
 }
@@ -110,7 +121,7 @@ func usedHeaders(source string) (names []string) {
 func TestParseDoesNotAllocate(t *testing.T) {
 	request, h := []byte(get("/a", "Cookie: a=b", "X-Request-Id: 7", "X-Forwarded-For: 192.0.2.1")),
 		new(head[[]byte])
-	if n := testing.AllocsPerRun(10, func() { parse(h, request) }); n > 0 && !raceEnabled {
+	if n := testing.AllocsPerRun(10, func() { parse(h, request) }); n > 0 && !race.Enabled {
 		t.Errorf("%v allocations", n)
 	}
 }

@@ -11,8 +11,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-
-	"mirrornet/pkg/internal/testlength"
 )
 
 // net/http reads in the background while a handler runs. Those bytes must not be lost, and EOF must be noticed.
@@ -42,7 +40,7 @@ func TestBackgroundRead(t *testing.T) {
 func TestAbortWindow(t *testing.T) {
 	s := serve(t, true, nil)
 	_, hit := s.warm(t, "/a")
-	n := testlength.Choose(250, 1000)
+	n := 1000
 	if testing.Short() {
 		n = 100
 	}

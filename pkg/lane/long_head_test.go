@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"mirrornet/pkg/internal/budget"
 )
@@ -12,7 +13,7 @@ func TestLongHeadsWaitForMemory(t *testing.T) {
 	for _, name := range []string{"cleartext", "OverTLS"} {
 		t.Run(name, func(t *testing.T) {
 			memory := &budget.Budget{Limit: longHeadBytes}
-			s := serve(t, true, func(_ *http.Server, c *Config) { c.Budget = memory })
+			s := serve(t, true, func(srv *http.Server, c *Config) { srv.ReadHeaderTimeout, c.Budget = time.Hour, memory })
 			unfinished := "GET /a HTTP/1.1\r\nHost: x\r\nReferer: " + strings.Repeat("x", 20<<10) + "\r\n"
 
 			first, second := s.dial(t), s.dial(t)

@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/respond"
 )
 
@@ -181,9 +180,9 @@ func (p scriptedPair) compareScript(t testing.TB, variant byte, script []byte) {
 
 func TestScripts(t *testing.T) {
 	p := newScriptedPair(t)
-	n := testlength.Choose(200, 600)
+	n := 600
 	if testing.Short() {
-		n = 150
+		n = 200
 	}
 
 	for i := 0; i < n && !t.Failed(); i++ {
@@ -204,6 +203,10 @@ func TestRequestsOfCalls(t *testing.T) {
 	}
 
 	for b := range byte(0x81) {
+		if testing.Short() && p.lane.secure {
+			break // cleartext has the same parser
+		}
+
 		c := string([]byte{b})
 		for _, request := range []string{get("/a" + c + "b"), get("/a?b" + c), get("/a", "A"+c+"b: c"),
 			get("/a", "A: b"+c), "GET /a HTTP/1.1\r\nHost: a" + c + "\r\n\r\n"} {

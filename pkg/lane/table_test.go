@@ -15,7 +15,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"mirrornet/pkg/internal/testlength"
+	"mirrornet/pkg/internal/testkit/race"
 )
 
 func alias(key string, body int) *Alias {
@@ -221,9 +221,6 @@ func TestBytesMatchHeap(t *testing.T) {
 
 // A response is sent completely even if its alias is evicted, replaced or invalidated during the write.
 func TestEvictionDuringWrite(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: transfers large responses")
-	}
 	s := serve(t, true, func(_ *http.Server, c *Config) { c.Table = NewTable(256 << 10) })
 	_, want := s.warm(t, "/size/16000")
 	var stop atomic.Bool
@@ -239,7 +236,14 @@ func TestEvictionDuringWrite(t *testing.T) {
 			runtime.Gosched()
 		}
 	})
-	for i := 0; i < testlength.Choose(50, 200) || s.table.Evictions() == 0; i++ {
+	defer wg.Wait()
+	defer stop.Store(true)
+
+	left := 200
+	if testing.Short() {
+		left = 10
+	}
+	until(t, "hits beside evictions", func() bool {
 		c := s.dial(t)
 		c.send(strings.Repeat(get("/size/16000"), 5))
 		for range 5 {
@@ -248,16 +252,11 @@ func TestEvictionDuringWrite(t *testing.T) {
 			}
 		}
 		c.Close()
-	}
-	stop.Store(true)
-	wg.Wait()
-	if s.hits.Load() == 0 {
-		t.Error("no hits")
-	}
-}
 
-// raceEnabled is set under -race, where sync.Pool drops items at random.
-var raceEnabled bool
+		left--
+		return left <= 0 && s.table.Evictions() > 0 && s.hits.Load() > 0
+	})
+}
 
 // One alias serves many targets, and each hit is reported. It does not serve targets that have their own alias
 // or do not match.
@@ -308,7 +307,7 @@ func TestAliasServesManyTargets(t *testing.T) {
 
 // A hit allocates nothing, from reading the request to reporting the hit.
 func TestNoAlloc(t *testing.T) {
-	if raceEnabled {
+	if race.Enabled {
 		t.Skip("the race detector allocates")
 	}
 	for _, target := range []string{"/a", "/size/16384"} {
@@ -320,6 +319,7 @@ func TestNoAlloc(t *testing.T) {
 		h := http.Header{"Age": {"7"}, "Cache-Status": {"ttl=93"}, "Content-Length": {fmt.Sprint(len(body))}}
 		a := newAlias(key, 0, 200, h, body)
 		a.At, a.Until = time.Now(), time.Now().Add(time.Hour)
+		a.Age, a.TTL = time.Hour, 2*time.Hour // both keep four digits
 		s.table.Put(a)
 		c := s.dial(t)
 		request := []byte(get(target, "User-Agent: Mozilla/5.0", "Accept: */*", "Connection: keep-alive"))

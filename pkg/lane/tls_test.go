@@ -17,13 +17,15 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/testconn"
 	"mirrornet/pkg/proxied"
 )
 
 var certificate = sync.OnceValue(func() tls.Certificate {
 	public, private, _ := ed25519.GenerateKey(nil)
-	der, err := x509.CreateCertificate(rand.Reader, new(x509.Certificate), new(x509.Certificate), public, private)
+	template := &x509.Certificate{NotAfter: time.Now().AddDate(1, 0, 0)}
+	der, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
 	if err != nil {
 		panic(err)
 	}
@@ -38,6 +40,8 @@ func clientTLS() *tls.Config {
 	return &tls.Config{InsecureSkipVerify: true, CurvePreferences: []tls.CurveID{tls.CurveP256}}
 }
 
+var sessions = tls.NewLRUClientSessionCache(0)
+
 // stream is a client's TCP or TLS connection.
 type stream interface {
 	net.Conn
@@ -49,7 +53,12 @@ func (s *server) stream(t testing.TB, nc net.Conn) stream {
 	if !s.secure {
 		return limited
 	}
-	return secureClient(t, limited, clientTLS()).stream
+
+	config := clientTLS()
+	if s.lane == nil { // the cheapest handshake will do for net/http alone
+		config.MaxVersion, config.ClientSessionCache = tls.VersionTLS12, sessions
+	}
+	return secureClient(t, limited, config).stream
 }
 
 func secureClient(t testing.TB, nc net.Conn, config *tls.Config) *client {
@@ -67,14 +76,14 @@ func dialTCP(t *testing.T, addr string) *client { return (&server{addr: addr}).d
 func TestOverTLS(t *testing.T) {
 	t.Parallel()
 	t.Run("DrainTimeout", TestDrainTimeout)
-	if testing.Short() {
-		return
-	}
-	t.Run("Differential", TestDifferential)
 	t.Run("Random", TestRandom)
 	t.Run("ShutdownFinishesResponses", TestShutdownFinishesResponses)
 	t.Run("SlowReader", TestSlowReader)
 	t.Run("Deadlines", TestDeadlines)
+	if testing.Short() && race.Enabled {
+		return // the run without the detector has these hundreds of handshakes
+	}
+	t.Run("Differential", TestDifferential)
 }
 
 // alteredConn passes the client's records to write, once that is set.

@@ -1,5 +1,0 @@
-//go:build race
-
-package lane
-
-func init() { raceEnabled = true }
