@@ -14,18 +14,8 @@ import (
 )
 
 func TestLongRecordsAreReadWithinTheBudget(t *testing.T) {
-	disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Bytes: 1 << 30, Timeout: time.Minute,
-		Synchronous: true})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer disk.Close()
-
-	memcached, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{storetest.Memcached(t).Socket},
-		Timeout: time.Minute})
-	if err != nil {
-		t.Fatal(err)
-	}
+	disk := diskOn(t, store.DiskConfig{Bytes: 1 << 30, Synchronous: true})
+	memcached := patientOn(t, storetest.Memcached(t))
 
 	client := turns.ClientOf(netip.MustParseAddr("192.0.2.1"))
 	for name, tier := range map[string]store.Store{"disk": disk, "memcached": memcached} {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
 )
@@ -60,6 +61,13 @@ func run(t testing.TB, m interface{ Run(context.Context) error }) (stop func()) 
 	return stop
 }
 
+// skipBulkUnderDetector leaves a test to the plain run. It is for one caller that moves tens of megabytes.
+func skipBulkUnderDetector(t *testing.T) {
+	if testing.Short() && race.Enabled {
+		t.Skip("size: the run without the detector has it")
+	}
+}
+
 func TestConformance(t *testing.T) {
 	t.Run("memory", func(t *testing.T) { storetest.Run(t, memory) })
 	t.Run("tiered", func(t *testing.T) {
@@ -75,8 +83,8 @@ func TestConformance(t *testing.T) {
 			return diskOn(t, store.DiskConfig{Now: now, Synchronous: true})
 		})
 	})
-	if testing.Short() {
-		return // the other configurations are slow
+	if testing.Short() && race.Enabled {
+		return // the run without the detector has the other configurations
 	}
 	t.Run("memory with Run", func(t *testing.T) {
 		storetest.Run(t, func(t *testing.T, now func() time.Time) store.Store {

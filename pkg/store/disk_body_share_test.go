@@ -64,9 +64,7 @@ func fullDisk(t *testing.T, size int) (*store.Disk, []string) {
 }
 
 func TestEndlessBodiesDisplaceLittle(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: fills a disk tier")
-	}
+	skipBulkUnderDetector(t)
 
 	for name, sizes := range map[string][]int{"several files": {22, 22, 22, 22}, "one long file": {90}} {
 		t.Run(name, func(t *testing.T) {
@@ -101,9 +99,7 @@ func TestEndlessBodiesDisplaceLittle(t *testing.T) {
 }
 
 func TestLongerBodyGoesOnlyForAStoredOne(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: fills a disk tier")
-	}
+	skipBulkUnderDetector(t)
 
 	d, _ := fullDisk(t, 100)
 	storeDownload(t, d, "old", 45, true)
@@ -124,9 +120,7 @@ func TestLongerBodyGoesOnlyForAStoredOne(t *testing.T) {
 }
 
 func TestOneClientLeavesRoomForOtherDownloads(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: fills a disk tier")
-	}
+	skipBulkUnderDetector(t)
 
 	for name, stated := range map[string]bool{"stated lengths": true, "unknown lengths": false} {
 		t.Run(name, func(t *testing.T) {

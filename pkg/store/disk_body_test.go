@@ -110,9 +110,7 @@ func TestLongBodyLivesAndDiesWithItsRecord(t *testing.T) {
 }
 
 func TestLongBodiesLeaveHalfOfTheTier(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: fills a disk tier")
-	}
+	skipBulkUnderDetector(t)
 
 	const limit = 32 << 20
 	dir, content := t.TempDir(), noise(2, 6<<20)

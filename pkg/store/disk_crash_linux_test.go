@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
 )
@@ -43,9 +42,9 @@ func TestDiskSurvivesKills(t *testing.T) {
 		return
 	}
 
-	kills := testlength.Choose(20, 100)
+	kills := 100
 	if testing.Short() {
-		kills = 5
+		kills = 10
 	}
 
 	c.Dir = t.TempDir()

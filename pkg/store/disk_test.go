@@ -114,10 +114,6 @@ func TestDiskChecksWhatItReads(t *testing.T) {
 }
 
 func TestDiskStaysWithinItsSize(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: fills a disk tier")
-	}
-
 	const limit = 6 << 20
 	dir := t.TempDir()
 	c := store.DiskConfig{Dir: dir, Bytes: limit, Synchronous: true}

@@ -1,6 +1,14 @@
 package store
 
-import "github.com/bradfitz/gomemcache/memcache"
+import (
+	"context"
+	"math"
+	"net"
+
+	"github.com/bradfitz/gomemcache/memcache"
+
+	"mirrornet/pkg/internal/testkit/simnet"
+)
 
 // SetMaxBatches limits the concurrent batched reads per server.
 func (m *Memcached) SetMaxBatches(n int) {
@@ -39,4 +47,14 @@ func (m *Memcached) QueueWrites() {
 func (m *Memcached) ServerOf(key string) string {
 	_, s := m.place(key)
 	return s.name
+}
+
+// DialFrom makes reads and synchronous writes use a simulated network.
+func (m *Memcached) DialFrom(host *simnet.Host) {
+	for _, s := range m.servers {
+		s.client.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+			c, err := host.Dial(ctx, network, address)
+			return &exchangeConn{Conn: c, io: c, timeout: s.client.Timeout, maxReply: math.MaxInt, replied: true}, err
+		}
+	}
 }

@@ -73,18 +73,13 @@ func TestDiskConfigErrors(t *testing.T) {
 	}
 }
 
-// patientDisk returns a disk tier that busy cores do not make fail.
-func patientDisk(t *testing.T, dir string, readOnly bool) *store.Disk {
-	d, err := store.OpenDisk(store.DiskConfig{Dir: dir, Bytes: store.MinDiskBytes, Synchronous: true,
-		ReadOnly: readOnly, Timeout: time.Minute})
-	must(t, err)
-	t.Cleanup(func() { d.Close() })
-	return d
+func smallestDisk(t *testing.T, dir string, readOnly bool) *store.Disk {
+	return diskOn(t, store.DiskConfig{Dir: dir, Bytes: store.MinDiskBytes, Synchronous: true, ReadOnly: readOnly})
 }
 
 func TestDiskTellsMissingFromDamagedBlobs(t *testing.T) {
 	dir := t.TempDir()
-	d := patientDisk(t, dir, false)
+	d := smallestDisk(t, dir, false)
 	path := func(name string) string { return filepath.Join(dir, "responses-v1", name+".blob") }
 
 	must(t, d.SaveBlob(t.Context(), "kept", []byte("data")))
@@ -108,14 +103,14 @@ func TestDiskTellsMissingFromDamagedBlobs(t *testing.T) {
 
 func TestDiskHidesRecordsWithoutRemovingThem(t *testing.T) {
 	dir, r := t.TempDir(), storetest.Sample("key", 10)
-	d := patientDisk(t, dir, false)
+	d := smallestDisk(t, dir, false)
 	d.Put(t.Context(), r, time.Hour)
 
 	resume := d.SuspendReads()
 	storetest.Absent(t, d, "key")
 	resume()
 
-	readOnly := patientDisk(t, dir, true)
+	readOnly := smallestDisk(t, dir, true)
 	storetest.Present(t, readOnly, r)
 	readOnly.Put(t.Context(), storetest.Sample("key", 20), time.Hour)
 	must(t, readOnly.Flush(t.Context()))
@@ -129,7 +124,7 @@ func TestDiskHidesRecordsWithoutRemovingThem(t *testing.T) {
 }
 
 func TestRejectedRecordRemovesTheOlderOne(t *testing.T) {
-	d := patientDisk(t, t.TempDir(), false)
+	d := smallestDisk(t, t.TempDir(), false)
 
 	quarter, foreign := store.NewBody(make([]byte, store.MinDiskBytes/4)), store.LongBody(new(store.BodyWriter), 1)
 	coded := http.Header{"Content-Encoding": {"br"}}
@@ -146,7 +141,7 @@ func TestRejectedRecordRemovesTheOlderOne(t *testing.T) {
 }
 
 func TestLongBodiesAroundTheEndOfABlock(t *testing.T) {
-	d := patientDisk(t, t.TempDir(), false)
+	d := smallestDisk(t, t.TempDir(), false)
 
 	for _, length := range []int64{64<<10 - 1, 64 << 10, 64<<10 + 1} {
 		content := noise(1, int(length))
@@ -202,7 +197,7 @@ func TestMemoryCountsOnlyLaterClockAdjustments(t *testing.T) {
 }
 
 func TestFirstHitOnDiskFillsATierOtherThanMemory(t *testing.T) {
-	memory, d := store.NewMemory(store.MemoryConfig{}), patientDisk(t, t.TempDir(), false)
+	memory, d := store.NewMemory(store.MemoryConfig{}), smallestDisk(t, t.TempDir(), false)
 	r := storetest.Sample("key", 10)
 	d.Put(t.Context(), r, math.MaxInt64)
 

@@ -14,10 +14,6 @@ import (
 
 // Readers may be cancelled at any time. Each gets its own item or a miss, and later readers are still served.
 func TestBatchWithCancelledReaders(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: writes much to memcached")
-	}
-
 	for _, limit := range []int{1, 3} {
 		t.Run(fmt.Sprint(limit), func(t *testing.T) {
 			d := storetest.Memcached(t)

@@ -48,6 +48,8 @@ func TestCommandsForMemcached(t *testing.T) {
 		{func(m *Memcached) { m.SaveBlob(ctx, "a", nil) }, "STORED\r\n", "set " + blob + aYear},
 		{func(m *Memcached) { m.Put(ctx, &Response{Key: "a", Body: LongBody(new(BodyWriter), 1)}, time.Hour) },
 			"DELETED\r\n", "delete " + KeyOf("a").String()},
+		{func(m *Memcached) { m.Put(ctx, &Response{Key: "a"}, time.Second) },
+			"STORED\r\n", "set " + KeyOf("a").String() + " 0 1 "},
 		{func(m *Memcached) { m.SuspendReads(); m.Get(ctx, "a"); m.GetBlob(ctx, "a") }, "END\r\n", "gets " + blob},
 		{func(m *Memcached) { (&Counters{servers: m.servers, names: m.names}).Add(ctx, "n", 90*time.Second) },
 			"NOT_FOUND\r\nSTORED\r\n", "incr n 1\r\nadd n 0 90 1\r\n1\r\n"},

@@ -12,7 +12,6 @@ import (
 
 	"github.com/bradfitz/gomemcache/memcache"
 
-	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
 )
@@ -39,8 +38,9 @@ type planted struct {
 
 func plant(t *testing.T) *planted {
 	d := storetest.Memcached(t)
-	return &planted{memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}, Prefix: "x"}, false), t,
-		memcache.New(d.Socket)}
+	raw := memcache.New(d.Socket)
+	raw.Timeout = time.Minute
+	return &planted{memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}, Prefix: "x"}, false), t, raw}
 }
 
 func (p *planted) name(key string) string { return "x" + store.KeyOf(key).String() }
@@ -178,17 +178,21 @@ func TestEvictedChunk(t *testing.T) {
 
 // Under memory pressure, a record is either complete or missing.
 func TestEvictionUnderPressure(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: fills the store")
-	}
+	skipBulkUnderDetector(t)
+
 	d := storetest.Memcached(t, "-m", "24")
 	m := memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}}, false)
 	var all []*store.Response
 	for i := range 12 {
 		all = append(all, storetest.Sample(fmt.Sprint(i), 2_500_000+i))
 	}
+	rounds := 3
+	if testing.Short() {
+		rounds = 1
+	}
+
 	there, gone := 0, 0
-	for range testlength.Choose(1, 3) {
+	for range rounds {
 		for i, r := range all {
 			m.Put(t.Context(), r, time.Hour)
 			for _, r := range all[:i+1] {
@@ -207,9 +211,7 @@ func TestEvictionUnderPressure(t *testing.T) {
 
 // Sequences of 10 MB and incompressible bodies are stored in chunks below memcached's item limit.
 func TestTenMegabytes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: stores large responses")
-	}
+	skipBulkUnderDetector(t)
 
 	p := plant(t)
 	for _, tc := range []struct {
@@ -240,7 +242,7 @@ func TestTenMegabytes(t *testing.T) {
 func TestExpiryBeyondThirtyDays(t *testing.T) {
 	m := memcachedOn(t, store.MemcachedConfig{Servers: []string{storetest.Memcached(t).Socket}}, false)
 	const day = 24 * time.Hour
-	for _, keep := range []time.Duration{time.Second, day, 30*day - time.Second, 30 * day, 30*day + 1,
+	for _, keep := range []time.Duration{time.Hour, day, 30*day - time.Second, 30 * day, 30*day + 1,
 		30*day + time.Second, 31 * day, 400 * day, 100 * 365 * day} {
 		r := storetest.Sample(keep.String(), 10)
 		m.Put(t.Context(), r, keep)

@@ -100,10 +100,6 @@ func TestBatchesTakeFewRoundTrips(t *testing.T) {
 }
 
 func TestLastWriteOfAKeyWins(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: writes much to memcached")
-	}
-
 	m := patientOn(t, storetest.Memcached(t), storetest.Memcached(t))
 	m.QueueWrites()
 	stop := run(t, m)
@@ -158,10 +154,6 @@ func TestRefusedWriteSparesItsNeighbours(t *testing.T) {
 }
 
 func TestStalledServerCostsOnlyItsOwnWrites(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: writes much to memcached")
-	}
-
 	stalled, healthy := storetest.Memcached(t), storetest.Memcached(t)
 	m := patientOn(t, stalled, healthy)
 	keysOf := func(d *storetest.Daemon, n int) []string {

@@ -1,12 +1,11 @@
 package store_test
 
 import (
-	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/store"
@@ -24,22 +23,6 @@ func eventually(t *testing.T, what string, yes func() bool) {
 		}
 	}
 	t.Fatalf("not within a minute: %s", what)
-}
-
-// lateness measures timer delays on this machine. The returned function stops it and returns the longest delay.
-func lateness(t *testing.T) func() time.Duration {
-	ctx, cancel := context.WithCancel(t.Context())
-	worst := make(chan time.Duration, 1)
-	go func() {
-		var most time.Duration
-		for ctx.Err() == nil {
-			began := time.Now()
-			<-time.After(2 * time.Millisecond)
-			most = max(most, time.Since(began)-2*time.Millisecond)
-		}
-		worst <- most
-	}()
-	return func() time.Duration { cancel(); return <-worst }
 }
 
 // written puts r until it can be read from memcached itself.
@@ -60,13 +43,17 @@ func written(t *testing.T, m *store.Memcached, r *store.Response) {
 // A new process finds the records in a warm memcached.
 func TestSurvivesRestart(t *testing.T) {
 	d := storetest.Memcached(t)
-	first := memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}, Prefix: "a"}, false)
-	stop := run(t, first)
+	first := memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}, Prefix: "a",
+		Now: storetest.NewClock().Now}, false)
+	first.QueueWrites()
 	r, big := storetest.Sample("k", 100), storetest.Sample("big", 5_000_000)
 	first.Put(t.Context(), r, time.Hour)
 	first.Put(t.Context(), big, time.Hour)
 	first.PutBlob(t.Context(), "catalogue", []byte("{}"))
-	stop() // flushes the write queue
+
+	// The end of Run flushes the queue for a second. Simulated time stands still during the real writes.
+	synctest.Test(t, func(t *testing.T) { run(t, first)() })
+
 	second := memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}, Prefix: "a"}, true)
 	storetest.Present(t, second, r)
 	storetest.Present(t, second, big)
@@ -78,63 +65,6 @@ func TestSurvivesRestart(t *testing.T) {
 	}
 	other := memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}, Prefix: "b"}, true)
 	storetest.Absent(t, other, "k")
-}
-
-// With the production timeout, a hung memcached delays a request by at most 100 ms and is soon skipped. It is
-// used again after it resumes.
-func TestStoppedDaemon(t *testing.T) {
-	d := storetest.Memcached(t)
-	m := memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}, Timeout: 40 * time.Millisecond}, true)
-	r := storetest.Sample("k", 2_000_000)
-	written(t, m, r)
-
-	d.Pause()
-	late := lateness(t)
-	var mu sync.Mutex // guards took
-	var took []time.Duration
-	request := func(key string) {
-		began := time.Now()
-		if _, _, ok := m.Get(t.Context(), key); ok {
-			t.Errorf("a stopped memcached had %s", key)
-		}
-		m.Put(t.Context(), storetest.Sample("other "+key, 1000), time.Hour)
-		mu.Lock()
-		defer mu.Unlock()
-		took = append(took, time.Since(began))
-	}
-	for i := range 10 {
-		request(fmt.Sprint("k", i))
-	}
-	var all sync.WaitGroup
-	for g := range 100 {
-		all.Go(func() {
-			for i := range 20 {
-				request(fmt.Sprint(g, i))
-			}
-		})
-	}
-	all.Wait()
-	slices.Sort(took)
-	slack := 4 * late()
-	if worst := took[len(took)-1]; worst > 100*time.Millisecond+slack {
-		t.Errorf("a request took %v with a scheduling delay of %v", worst, slack/4)
-	}
-	if median := took[len(took)/2]; median > 5*time.Millisecond+slack {
-		t.Errorf("half of the requests took %v or more: the breaker does not open", median)
-	}
-	st := m.Stats()
-	if !st.Servers[0].Open || st.Unasked == 0 || st.Errors == 0 {
-		t.Errorf("%+v", st)
-	}
-
-	d.Resume()
-	eventually(t, "used again", func() bool { // on a busy machine, any single read may miss the short timeout
-		got, _, ok := m.Get(t.Context(), "k")
-		return ok && got.Body.Equal(r.Body)
-	})
-	if m.Stats().Servers[0].Open {
-		t.Error("the breaker is still open")
-	}
 }
 
 func TestKilledDaemon(t *testing.T) {
@@ -229,16 +159,12 @@ func TestTooLargeReplaces(t *testing.T) {
 
 // While memcached hangs, writes beyond the queue's limit are dropped without blocking.
 func TestQueueIsBounded(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: fills the write queue")
-	}
 	d := storetest.Memcached(t)
-	m := memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}, Timeout: 2 * time.Second}, true)
-	eventually(t, "running", func() bool {
-		d.Pause()
-		m.Put(t.Context(), storetest.Sample("first", 10), time.Hour)
-		return m.Stats().Queued > 0
-	})
+	m := patientOn(t, d)
+	d.Pause()
+	m.QueueWrites()
+	run(t, m)
+
 	for i := range 40_000 {
 		m.Put(t.Context(), &store.Response{Key: fmt.Sprint(i), Status: 200}, time.Hour)
 	}

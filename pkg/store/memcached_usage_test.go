@@ -30,9 +30,14 @@ func TestUsage(t *testing.T) {
 	if u, err := m.Usage(t.Context()); err != nil || u.Items < 6 || u.Bytes < 60_000 || u.Bytes > u.Limit {
 		t.Errorf("%+v %v", u, err)
 	}
+
 	b.Pause()
-	defer b.Resume()
-	m, _ = store.NewMemcached(store.MemcachedConfig{Servers: []string{a.Socket, b.Socket}})
+	hasty, _ := store.NewMemcached(store.MemcachedConfig{Servers: []string{b.Socket}})
+	if _, err := hasty.Usage(t.Context()); !store.IsTimeout(err) {
+		t.Errorf("a stopped server gives %v, want a timeout", err)
+	}
+
+	b.Kill()
 	if u, err := m.Usage(t.Context()); err == nil || u != (store.Usage{}) || !strings.Contains(err.Error(), b.Socket) {
 		t.Errorf("%+v %v", u, err)
 	}

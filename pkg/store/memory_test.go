@@ -16,7 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/internal/testlength"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
 )
@@ -66,7 +66,14 @@ func residentNow() int64 {
 
 // Stats matches the heap for new and replaced records of every size.
 func TestMemoryStatsMatchHeap(t *testing.T) {
-	scale := testlength.Choose(1, 4)
+	if race.Enabled {
+		t.Skip("counts memory on one goroutine")
+	}
+
+	scale := 4
+	if testing.Short() {
+		scale = 1
+	}
 
 	for _, tc := range []struct {
 		entries, size, times int
@@ -75,9 +82,6 @@ func TestMemoryStatsMatchHeap(t *testing.T) {
 		{1250 * scale, 5000, 1}, {125 * scale, 100_000, 2}, {5 * scale, 3_000_000, 1},
 	} {
 		t.Run(fmt.Sprintf("%d of %d", tc.entries, tc.size), func(t *testing.T) {
-			if testing.Short() && tc.entries != 15_000 {
-				t.Skip("long: fills the memory tier; run by make test-all")
-			}
 			// the compressor's own tables
 			store.NewMemory(store.MemoryConfig{}).Put(t.Context(), typicalResponse(0, tc.size+16), time.Hour)
 			before, _ := heap()
