@@ -209,10 +209,6 @@ func TestRenewalInformation(t *testing.T) {
 	})
 
 	withCA(t, "windows in the past cause no series of orders", func(t *testing.T, ca *testCA) {
-		if testing.Short() {
-			t.Skip("long: polls for an hour of virtual time")
-		}
-
 		ca.window, ca.recheck = time.Now().Add(-time.Hour), "60"
 		ca.run(61 * time.Minute)
 		ca.wantTimes("order", time.Minute, "[0s 0s 1h0m0s]")

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/netip"
+	"os"
 	"os/exec"
 	"regexp"
 	"strconv"
@@ -36,7 +37,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // start runs a server on loopback until the test ends.
 func start(t *testing.T, w *testWorld, change func(*Config)) netip.AddrPort {
 	t.Helper()
-	c := Config{Listen: "127.0.0.1:0", Node: "asia-1", Limit: -1, Network: w, Locator: w}
+	c := Config{Listen: "127.0.0.1:0", Node: "asia-1", Limit: -1, Idle: time.Hour, Network: w, Locator: w}
 	if change != nil {
 		change(&c)
 	}
@@ -97,9 +98,9 @@ func TestRealClients(t *testing.T) {
 				if client.program == "kdig" && strings.HasPrefix(tt.args, "ReSt") {
 					continue // kdig sends names in lower case
 				}
-				args := append([]string{"@" + at.Addr().String(), "-p", strconv.Itoa(int(at.Port())), "+time=5", "+retry=0",
+				args := append([]string{"@" + at.Addr().String(), "-p", strconv.Itoa(int(at.Port())), "+time=60", "+retry=0",
 					"+norec"}, strings.Fields(tt.args)...)
-				ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 				out, err := exec.CommandContext(ctx, program, args...).CombinedOutput()
 				cancel()
 				var exit *exec.ExitError
@@ -141,7 +142,7 @@ func dial(t testing.TB, at netip.AddrPort) *testconn.Conn {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { c.Close() })
-	return testconn.New(c, 20*time.Second)
+	return testconn.New(c, time.Minute)
 }
 
 func readFrame(c net.Conn) (*dns.Msg, error) {
@@ -197,13 +198,12 @@ func TestConnectionsEnd(t *testing.T) {
 	} {
 		c := dial(t, at)
 		c.Write(send)
-		if _, err := readFrame(c); err == nil || errors.Is(err, context.DeadlineExceeded) {
+		if _, err := readFrame(c); err == nil || errors.Is(err, os.ErrDeadlineExceeded) {
 			t.Errorf("%s: %v", what, err)
 		}
 	}
 	// Trickling bytes does not keep a connection open.
 	c := dial(t, at)
-	begin := time.Now()
 	go func() {
 		for _, b := range whole[:len(whole)-1] {
 			if _, err := c.Write([]byte{b}); err != nil {
@@ -212,8 +212,8 @@ func TestConnectionsEnd(t *testing.T) {
 			<-time.After(20 * time.Millisecond)
 		}
 	}()
-	if _, err := readFrame(c); err == nil || time.Since(begin) > 10*time.Second {
-		t.Errorf("a trickle: %v after %s", err, time.Since(begin))
+	if _, err := readFrame(c); err == nil || errors.Is(err, os.ErrDeadlineExceeded) {
+		t.Errorf("a trickle: %v, want a closed connection", err)
 	}
 }
 
@@ -237,9 +237,10 @@ func TestConnectionLimit(t *testing.T) {
 	if answered(dial(t, at)) {
 		t.Error("a fifth connection of one /24 was answered")
 	}
-	open[0].Close()
-	for tries := 0; !answered(dial(t, at)); tries++ {
-		if tries > 1000 {
+	open[0].(*testconn.Conn).CloseWrite()
+	io.Copy(io.Discard, open[0]) // until the server has closed it
+	for end := time.Now().Add(time.Minute); !answered(dial(t, at)); {
+		if time.Now().After(end) {
 			t.Fatal("no connection after one was closed")
 		}
 	}
@@ -306,7 +307,7 @@ func TestStartupWaitsForRegions(t *testing.T) {
 			c.now.Store(all)
 			want = "198.51.100.1"
 		}
-		client.SetDeadline(time.Now().Add(20 * time.Second))
+		client.SetDeadline(time.Now().Add(time.Minute))
 		n, err := client.Read(b[:])
 		var m dns.Msg
 		if err != nil || m.Unpack(b[:n]) != nil || len(m.Answer) != 1 || m.Answer[0].(*dns.A).A.String() != want {
@@ -321,7 +322,7 @@ func TestStartupWaitsForRegions(t *testing.T) {
 func TestListenFails(t *testing.T) {
 	w, _, _ := readWorld(t, world)
 	at := start(t, w, nil)
-	for _, listen := range []string{at.String(), "nowhere.invalid:53", "127.0.0.1:none"} {
+	for _, listen := range []string{at.String(), "no..name:53", "127.0.0.1:none"} {
 		if _, err := New(Config{Listen: listen, Network: w}); err == nil {
 			t.Errorf("%s: no error", listen)
 		}

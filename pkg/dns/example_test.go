@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
+	"time"
 
 	wire "github.com/miekg/dns"
 
@@ -56,7 +57,7 @@ func ExampleServer() {
 		q.IsEdns0().Option = []wire.EDNS0{&wire.EDNS0_SUBNET{
 			Code: wire.EDNS0SUBNET, Family: 1, SourceNetmask: 24, Address: netip.MustParseAddr(subnet).AsSlice(),
 		}}
-		a, err := wire.Exchange(q, s.Addr().String())
+		a, _, err := (&wire.Client{Timeout: time.Minute}).Exchange(q, s.Addr().String())
 		if err != nil {
 			fmt.Println(err)
 			continue

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/netip"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -125,6 +126,7 @@ func TestRefreshDuringQueries(t *testing.T) {
 				case <-done:
 					return
 				default:
+					runtime.Gosched()
 				}
 				var a dns.Msg
 				if err := a.Unpack(wk.respondSafely(p, netip.MustParseAddr("192.0.2.1"), false, noon)); err != nil {
@@ -151,6 +153,7 @@ func TestRefreshDuringQueries(t *testing.T) {
 	for i := 0; i < 200 || (seen[0].Load() == 0 || seen[1].Load() == 0) && i < 1_000_000; i++ {
 		c.now.Store([]*testWorld{one, two}[i%2])
 		s.Refresh()
+		runtime.Gosched()
 	}
 	close(done)
 	wg.Wait()

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"mirrornet/pkg/internal/testkit/sharedtest"
-	"mirrornet/pkg/internal/testlength"
 )
 
 func TestNetwork(t *testing.T) {
@@ -64,9 +63,14 @@ func TestNetworkHasOneLocation(t *testing.T) {
 		a, _ := netip.AddrFromSlice(b)
 		return a
 	}
+
+	addresses := 20_000
+	if testing.Short() {
+		addresses = 2000
+	}
 	for _, all := range []string{"0.0.0.0/0", "2000::/3", "::/0", "::/3", "64:ff9b::/96", "2000::/14", "2001::/23",
 		"2001::/32"} {
-		for range testlength.Choose(2000, 20_000) {
+		for range addresses {
 			a := random(netip.MustParsePrefix(all))
 			p := l.Network(a)
 			if !p.Contains(a) {

@@ -108,8 +108,16 @@ func (f *fixture) begin(want string) (finish func() error) {
 		sent := bytes.Repeat([]byte("ACGT"), 1<<17)
 		go func() {
 			upload.Write(sent)
-			upload.Close()
+			if !f.mayMissEnd {
+				upload.Close()
+			}
 		}()
+
+		if f.mayMissEnd {
+			defer io.Copy(io.Discard, download)
+			defer upload.Close()
+			download = io.LimitReader(download, int64(len(sent)))
+		}
 
 		received, err := io.ReadAll(download)
 		if err == nil && !bytes.Equal(received, sent) {
@@ -221,6 +229,7 @@ func TestHandoverFromVersionWithoutLinks(t *testing.T) {
 	skipWithoutLinks(t)
 	f := newFixture(t)
 	f.config.Handler = named("old")
+	f.mayMissEnd = true
 
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
@@ -285,10 +294,11 @@ func (p narrowPath) WriteTo(b []byte, to net.Addr) (int, error) {
 }
 
 func TestSmallestMTU(t *testing.T) {
-	f := newFixture(t)
-	f.socket, f.config.Handler = narrowPath{f.socket}, named("narrow")
-	f.serve()
-	f.check(f.begin("narrow")())
+	simulate(t, func(t *testing.T, f *fixture) {
+		f.socket, f.config.Handler = narrowPath{f.socket}, named("narrow")
+		f.serve()
+		f.check(f.begin("narrow")())
+	})
 }
 
 func FuzzForwardedPacket(f *testing.F) {

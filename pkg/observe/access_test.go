@@ -68,27 +68,29 @@ func FuzzAccessFormats(f *testing.F) {
 }
 
 func TestAccessLogChanges(t *testing.T) {
-	var standard bytes.Buffer
-	file := filepath.Join(t.TempDir(), "access.log")
-	os.WriteFile(file, []byte("partial"), 0o600)
-	l := OpenLogs(io.Discard, &standard, false, slog.LevelInfo)
-	l.Access.Log(outcome("off"))
-	configure(t, l, file, Combined)
-	if l.Access.Configure(AccessConfig{Enabled: true, File: file + "/x"}) == nil {
-		t.Error("no error for a bad path")
-	}
-	l.Access.Log(outcome("\"é\\\n"))
-	configure(t, l, "", JSON)
-	l.Access.Log(outcome("last"))
-	l.Close()
-	want := "partial\n" + `2001:db8::1 - - [01/Mar/2026:09:05:07 +0900] "GET /\x22\xC3\xA9\x5C\x0A HTTP/2.0" 200 12 ` +
-		`"-" "\x22\xC3\xA9\x5C\x0A"` + "\n"
-	if got := content(t, file); got != want {
-		t.Errorf("file: %s", got)
-	}
-	if !json.Valid(standard.Bytes()) || !strings.Contains(standard.String(), "/last") {
-		t.Errorf("standard output: %s", &standard)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		var standard bytes.Buffer
+		file := filepath.Join(t.TempDir(), "access.log")
+		os.WriteFile(file, []byte("partial"), 0o600)
+		l := OpenLogs(io.Discard, &standard, false, slog.LevelInfo)
+		l.Access.Log(outcome("off"))
+		configure(t, l, file, Combined)
+		if l.Access.Configure(AccessConfig{Enabled: true, File: file + "/x"}) == nil {
+			t.Error("no error for a bad path")
+		}
+		l.Access.Log(outcome("\"é\\\n"))
+		configure(t, l, "", JSON)
+		l.Access.Log(outcome("last"))
+		l.Close()
+		want := "partial\n" + `2001:db8::1 - - [01/Mar/2026:09:05:07 +0900] "GET /\x22\xC3\xA9\x5C\x0A HTTP/2.0" 200 12 ` +
+			`"-" "\x22\xC3\xA9\x5C\x0A"` + "\n"
+		if got := content(t, file); got != want {
+			t.Errorf("file: %s", got)
+		}
+		if !json.Valid(standard.Bytes()) || !strings.Contains(standard.String(), "/last") {
+			t.Errorf("standard output: %s", &standard)
+		}
+	})
 }
 
 // limitFileSize makes writes beyond size fail, as on a full disk. The limit ends with the test, or with a call of lift.
@@ -185,44 +187,47 @@ func TestAccessLogFullDisk(t *testing.T) {
 
 // Two writers share a file, as during a restart, while logrotate rotates it. GoAccess then reads all files.
 func TestAccessLogRotation(t *testing.T) {
-	for _, program := range []string{"logrotate", "goaccess"} {
-		if _, err := exec.LookPath(program); err != nil || testing.Short() {
-			t.Skip("long: needs " + program)
-		}
-	}
-	t.Chdir(t.TempDir())
-	file, _ := filepath.Abs("access.log")
-	os.WriteFile("conf", []byte(file+" {\nrotate 9\ncreate\n}\n"), 0o600)
-	logs := []*Logs{OpenLogs(io.Discard, io.Discard, false, 0), OpenLogs(io.Discard, io.Discard, false, 0)}
-	var writers sync.WaitGroup
-	for round := range 5 {
-		for i, l := range logs {
-			configure(t, l, file, Combined)
-			writers.Go(func() {
-				for n := range 1000 {
-					l.Access.Log(outcome(fmt.Sprintf(`"%d.%d.%d`, round, i, n)))
-				}
-			})
-		}
-		if out, err := exec.Command("logrotate", "-f", "-s", "state", "conf").CombinedOutput(); err != nil {
-			t.Errorf("%v: %s", err, out)
-		}
-	}
-	writers.Wait()
-	logs[0].Close()
-	logs[1].Close()
-	files, _ := filepath.Glob(file + "*")
-	seen := map[string]bool{}
-	for _, f := range files {
-		for l := range strings.Lines(content(t, f)) {
-			if seen[l] || !combinedLine.MatchString(l) {
-				t.Fatalf("%s: repeated or torn: %q", f, l)
+	synctest.Test(t, func(t *testing.T) {
+		for _, program := range []string{"logrotate", "goaccess"} {
+			if _, err := exec.LookPath(program); err != nil {
+				t.Skip(program + " is not installed")
 			}
-			seen[l] = true
 		}
-	}
-	out, err := exec.Command("goaccess", append(files, "--log-format=COMBINED", "-o", "json")...).Output()
-	if len(seen) != 10000 || len(files) != 6 || !regexp.MustCompile(`"valid_requests": *10000,`).Match(out) {
-		t.Errorf("%d lines in %d files; goaccess: %v %.300s", len(seen), len(files), err, out)
-	}
+		t.Chdir(t.TempDir())
+		file, _ := filepath.Abs("access.log")
+		os.WriteFile("conf", []byte(file+" {\nrotate 9\ncreate\n}\n"), 0o600)
+		logs := []*Logs{OpenLogs(io.Discard, io.Discard, false, 0), OpenLogs(io.Discard, io.Discard, false, 0)}
+		var writers sync.WaitGroup
+		for round := range 5 {
+			for i, l := range logs {
+				configure(t, l, file, Combined)
+				writers.Go(func() {
+					for n := range 1000 {
+						l.Access.Log(outcome(fmt.Sprintf(`"%d.%d.%d`, round, i, n)))
+					}
+				})
+			}
+			time.Sleep(flushEvery) // the lines are written while logrotate starts
+			if out, err := exec.Command("logrotate", "-f", "-s", "state", "conf").CombinedOutput(); err != nil {
+				t.Errorf("%v: %s", err, out)
+			}
+		}
+		writers.Wait()
+		logs[0].Close()
+		logs[1].Close()
+		files, _ := filepath.Glob(file + "*")
+		seen := map[string]bool{}
+		for _, f := range files {
+			for l := range strings.Lines(content(t, f)) {
+				if seen[l] || !combinedLine.MatchString(l) {
+					t.Fatalf("%s: repeated or torn: %q", f, l)
+				}
+				seen[l] = true
+			}
+		}
+		out, err := exec.Command("goaccess", append(files, "--log-format=COMBINED", "-o", "json")...).Output()
+		if len(seen) != 10000 || len(files) != 6 || !regexp.MustCompile(`"valid_requests": *10000,`).Match(out) {
+			t.Errorf("%d lines in %d files; goaccess: %v %.300s", len(seen), len(files), err, out)
+		}
+	})
 }

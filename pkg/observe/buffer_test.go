@@ -170,45 +170,50 @@ func TestBufferLogFile(t *testing.T) {
 
 // If both logs go to one pipe, their lines are not mixed.
 func TestLogsToOneOutput(t *testing.T) {
-	r, w, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer r.Close()
-	same, err := syscall.Dup(int(w.Fd()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	l := OpenLogs(w, os.NewFile(uintptr(same), "stdout"), false, slog.LevelInfo)
-	if l.events != l.requests {
-		t.Error("two writers for one pipe")
-	}
-	l.Events.Info("one")
-	l.Requests.Info("two")
-	l.Close()
-	w.Close()
-	got := make([]byte, 1000)
-	n, _ := r.Read(got)
-	if text := string(got[:n]); strings.Count(text, "\n") != 2 || strings.Index(text, "one") > strings.Index(text, "two") {
-		t.Errorf("%q", text)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		r, w, err := os.Pipe()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer r.Close()
+		same, err := syscall.Dup(int(w.Fd()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		l := OpenLogs(w, os.NewFile(uintptr(same), "stdout"), false, slog.LevelInfo)
+		if l.events != l.requests {
+			t.Error("two writers for one pipe")
+		}
+		l.Events.Info("one")
+		l.Requests.Info("two")
+		l.Close()
+		w.Close()
+		got := make([]byte, 1000)
+		n, _ := r.Read(got)
+		text := string(got[:n])
+		if strings.Count(text, "\n") != 2 || strings.Index(text, "one") > strings.Index(text, "two") {
+			t.Errorf("%q", text)
+		}
+	})
 }
 
 // A closed pipe must be a write error, not a SIGPIPE that ends the process.
 func TestLogsClosedPipe(t *testing.T) {
-	r, w, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer w.Close()
-	var events bytes.Buffer
-	l := OpenLogs(&events, w, false, slog.LevelInfo)
-	r.Close()
-	l.Requests.Info("request")
-	l.Close()
-	if err := l.requests.outage(); !errors.Is(err, syscall.EPIPE) {
-		t.Errorf("outage %v", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		r, w, err := os.Pipe()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer w.Close()
+		var events bytes.Buffer
+		l := OpenLogs(&events, w, false, slog.LevelInfo)
+		r.Close()
+		l.Requests.Info("request")
+		l.Close()
+		if err := l.requests.outage(); !errors.Is(err, syscall.EPIPE) {
+			t.Errorf("outage %v", err)
+		}
+	})
 }
 
 func BenchmarkBuffer(b *testing.B) {
@@ -247,37 +252,39 @@ func TestBufferAfterTruncation(t *testing.T) {
 }
 
 func TestLogsShareFileWithStdout(t *testing.T) {
-	for redirection, open := range map[string]func(*os.File) (*os.File, error){
-		">log 2>&1": func(f *os.File) (*os.File, error) {
-			fd, err := syscall.Dup(int(f.Fd()))
-			return os.NewFile(uintptr(fd), f.Name()), err
-		},
-		">log 2>log": func(f *os.File) (*os.File, error) { return os.Create(f.Name()) },
-	} {
-		stdout, err := os.Create(filepath.Join(t.TempDir(), "log"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		stderr, err := open(stdout)
-		if err != nil {
-			t.Fatal(err)
-		}
+	synctest.Test(t, func(t *testing.T) {
+		for redirection, open := range map[string]func(*os.File) (*os.File, error){
+			">log 2>&1": func(f *os.File) (*os.File, error) {
+				fd, err := syscall.Dup(int(f.Fd()))
+				return os.NewFile(uintptr(fd), f.Name()), err
+			},
+			">log 2>log": func(f *os.File) (*os.File, error) { return os.Create(f.Name()) },
+		} {
+			stdout, err := os.Create(filepath.Join(t.TempDir(), "log"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			stderr, err := open(stdout)
+			if err != nil {
+				t.Fatal(err)
+			}
 
-		original := os.Stdout
-		os.Stdout = stdout
-		l := OpenLogs(stderr, stderr, false, slog.LevelInfo)
-		os.Stdout = original
+			original := os.Stdout
+			os.Stdout = stdout
+			l := OpenLogs(stderr, stderr, false, slog.LevelInfo)
+			os.Stdout = original
 
-		l.Events.Info("first")
-		l.Close()
-		stdout.WriteString("serving\n")
-		stderr.WriteString("error\n")
-		stdout.Close()
-		stderr.Close()
+			l.Events.Info("first")
+			l.Close()
+			stdout.WriteString("serving\n")
+			stderr.WriteString("error\n")
+			stdout.Close()
+			stderr.Close()
 
-		text, _ := os.ReadFile(stdout.Name())
-		if !bytes.HasPrefix(text, []byte("{")) || !bytes.HasSuffix(text, []byte("}\nserving\nerror\n")) {
-			t.Errorf("%s: %q", redirection, text)
+			text, _ := os.ReadFile(stdout.Name())
+			if !bytes.HasPrefix(text, []byte("{")) || !bytes.HasSuffix(text, []byte("}\nserving\nerror\n")) {
+				t.Errorf("%s: %q", redirection, text)
+			}
 		}
-	}
+	})
 }

@@ -10,6 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
+
+	"mirrornet/pkg/internal/testkit/race"
 )
 
 func limiter(t testing.TB, c Config) *Limiter {
@@ -147,8 +149,8 @@ func TestCounterUnavailable(t *testing.T) {
 }
 
 func TestLocalIsBounded(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: fills the table twice over")
+	if race.Enabled {
+		t.Skip("fills the table on one goroutine")
 	}
 
 	l := NewLocal(func() time.Time { return time.Unix(0, 0) })

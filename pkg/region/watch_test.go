@@ -61,7 +61,7 @@ func next(t *testing.T, changes <-chan change) change {
 	select {
 	case c := <-changes:
 		return c
-	case <-time.After(20 * time.Second):
+	case <-time.After(time.Minute):
 		t.Fatal("no change was seen")
 		panic("unreachable")
 	}

@@ -274,9 +274,6 @@ func TestNetworks(t *testing.T) {
 
 // Decisions stay correct when the order cache overflows.
 func TestManyPlaces(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: routes many places")
-	}
 	w, queries := benchWorld(t, 12)
 	w.Clients = nil
 	r := Compile(w)

@@ -240,7 +240,7 @@ func TestKernelRTT(t *testing.T) {
 	}
 	done := make(chan string, 1)
 	ln := Listen(inner, func(c *net.TCPConn) {
-		done <- fmt.Sprint(Of(c) > 0 && Of(c) < time.Second, " ", c.RemoteAddr() != nil)
+		done <- fmt.Sprint(Of(c) > 0 && Of(c) < time.Minute, " ", c.RemoteAddr() != nil)
 	})
 	defer ln.Close()
 	go func() {

@@ -11,10 +11,13 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/testkit/race"
 )
 
 // programs holds the command that runs each language.
@@ -35,6 +38,41 @@ var programs = map[string]struct {
 	"ruby":       {"ask.rb", []string{"ruby"}, []string{"ruby", "--version"}},
 }
 
+func eachLanguage(t *testing.T, test func(*testing.T, Language)) {
+	if race.Enabled {
+		t.Skip("runs only other programs")
+	}
+
+	for _, l := range Languages() {
+		t.Run(l.ID, func(t *testing.T) {
+			if testing.Short() && slices.Contains([]string{"r", "go", "java"}, l.ID) {
+				t.Skip("size: each program takes seconds to start")
+			}
+
+			p, known := programs[l.ID]
+			if !known {
+				t.Fatalf("%s: missing from programs", l.Name)
+			}
+			if out, err := exec.Command(p.check[0], p.check[1:]...).CombinedOutput(); err != nil {
+				t.Skipf("%s is not installed: %v %.200s", l.Name, err, out)
+			}
+			test(t, l)
+		})
+	}
+}
+
+func execute(t *testing.T, l Language, r Request) ([]byte, error) {
+	p := programs[l.ID]
+	file := filepath.Join(t.TempDir(), p.file)
+	if err := os.WriteFile(file, []byte(l.Program(r)), 0o644); err != nil {
+		t.Fatal(err)
+	}
+
+	cmd := exec.Command(p.command[0], append(slices.Clone(p.command[1:]), file)...)
+	cmd.Env = append(os.Environ(), "no_proxy=*", "NO_PROXY=*")
+	return cmd.CombinedOutput()
+}
+
 // awkward holds characters that are special in at least one language.
 const awkward = `it's "quoted" \n \\ $HOME ${x} #{y} @z %d %s %% ` + "`date` \n\t<&> ü 🧬 \u2028 end"
 
@@ -47,9 +85,6 @@ var (
 
 // Each program sends exactly the request that it was generated from.
 func TestPrograms(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: runs a program in each language")
-	}
 	type received struct{ method, target, accept, contentType, body string }
 	requested := make(chan received, 8)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -90,47 +125,41 @@ func TestPrograms(t *testing.T) {
 		"POST JSON again": {Method: "POST", URL: busy.URL + target, Accept: apispec.JSON, Body: string(body), Again: good},
 		"GET JSON hung":   {Method: "GET", URL: hung.URL + target, Accept: apispec.JSON, Again: good},
 	}
-	for _, l := range Languages() {
-		waits := timeout.MatchString(l.Text)
-		l.Text = timeout.ReplaceAllString(pause.ReplaceAllString(l.Text, "0"), "1")
-		p, ok := programs[l.ID]
-		if !ok {
-			t.Errorf("%s: missing from programs", l.Name)
-			continue
-		}
-		if out, err := exec.Command(p.check[0], p.check[1:]...).CombinedOutput(); err != nil {
-			t.Logf("%s is not run: %s: %v %.200s", l.Name, strings.Join(p.check, " "), err, out)
-			continue
-		}
+	eachLanguage(t, func(t *testing.T, l Language) {
+		text := pause.ReplaceAllString(l.Text, "0")
+		slowToStart := l.ID == "python" || l.ID == "javascript"
+
 		for name, r := range requests {
-			again := strings.Contains(l.Text, "«again»")
-			if r.Again != "" && !again || name == "GET JSON hung" && !waits {
+			hangs := name == "GET JSON hung"
+			lacksRetry := r.Again != "" && !strings.Contains(text, "«again»")
+			leftOut := testing.Short() && (hangs || (slowToStart && name != "POST JSON"))
+			if lacksRetry || leftOut || (hangs && !timeout.MatchString(text)) {
 				continue
 			}
-			t.Run(l.ID+" "+name, func(t *testing.T) {
-				file := filepath.Join(t.TempDir(), p.file)
-				if err := os.WriteFile(file, []byte(l.Program(r)), 0o644); err != nil {
-					t.Fatal(err)
+
+			l.Text = text
+			if hangs { // the retry has the same second, so only its request is checked
+				l.Text = timeout.ReplaceAllString(text, "1")
+			}
+			out, err := execute(t, l, r)
+			if printed := err == nil && strings.Contains(string(out), "BRAF"); !printed && !hangs {
+				t.Errorf("%s: %v: it printed %s\n%s", name, err, out, l.Program(r))
+			}
+
+			want := received{r.Method, target, r.Accept, "", r.Body}
+			if r.Method == "POST" {
+				want.contentType = cmp.Or(r.ContentType, apispec.JSON)
+			}
+			select {
+			case got := <-requested:
+				if got != want || len(requested) > 0 {
+					t.Errorf("%s: sent\n%+v and %d more, want only\n%+v", name, got, len(requested), want)
 				}
-				cmd := exec.Command(p.command[0], append(p.command[1:len(p.command):len(p.command)], file)...)
-				cmd.Env = append(os.Environ(), "no_proxy=*", "NO_PROXY=*")
-				out, err := cmd.CombinedOutput()
-				if err != nil || !strings.Contains(string(out), "BRAF") {
-					t.Errorf("%v: it printed %s\n%s", err, out, l.Program(r))
-				}
-				want := received{r.Method, target, r.Accept, "", r.Body}
-				if r.Method == "POST" {
-					want.contentType = cmp.Or(r.ContentType, apispec.JSON)
-				}
-				if len(requested) != 1 {
-					t.Fatalf("got %d requests, want 1", len(requested))
-				}
-				if got := <-requested; got != want {
-					t.Errorf("sent\n%+v, want\n%+v", got, want)
-				}
-			})
+			case <-time.After(time.Minute):
+				t.Fatalf("%s: no request has arrived; it printed %s", name, out)
+			}
 		}
-	}
+	})
 }
 
 // Every program prints the API's error message.
@@ -140,22 +169,13 @@ func TestRefused(t *testing.T) {
 		io.WriteString(w, `{"error":"ID 'x' not found"}`)
 	}))
 	defer server.Close()
-	for _, l := range Languages() {
-		p := programs[l.ID]
-		if testing.Short() && l.ID != "curl" && l.ID != "python" || exec.Command(p.check[0], p.check[1:]...).Run() != nil {
-			continue
-		}
-		file := filepath.Join(t.TempDir(), p.file)
-		if err := os.WriteFile(file, []byte(l.Program(Request{URL: server.URL, Accept: apispec.JSON})), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		cmd := exec.Command(p.command[0], append(p.command[1:len(p.command):len(p.command)], file)...)
-		cmd.Env = append(os.Environ(), "no_proxy=*", "NO_PROXY=*")
-		if out, err := cmd.CombinedOutput(); !strings.Contains(string(out), "ID 'x' not found") ||
-			err == nil && l.ID != "curl" {
+
+	eachLanguage(t, func(t *testing.T, l Language) {
+		out, err := execute(t, l, Request{URL: server.URL, Accept: apispec.JSON})
+		if !strings.Contains(string(out), "ID 'x' not found") || (err == nil && l.ID != "curl") {
 			t.Errorf("%s: %v, printed %s", l.Name, err, out)
 		}
-	}
+	})
 }
 
 // Any quoted string passes through a shell unchanged.

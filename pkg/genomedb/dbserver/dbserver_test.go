@@ -1,6 +1,7 @@
 package dbserver_test
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -24,15 +25,38 @@ INSERT INTO d.words VALUES ('BRAF', 'ген');
 CREATE TABLE d.rows (n INT PRIMARY KEY, s CHAR(100)) SELECT seq n, REPEAT('x', 100) s FROM d.words, d.seq_1_to_20000;
 `
 
+// shared serves all tests, which cannot write to it. The first one starts it.
+var shared *mariadbtest.Server
+
+func TestMain(m *testing.M) {
+	m.Run()
+	if shared != nil {
+		shared.Stop()
+	}
+}
+
 func server(t testing.TB) *mariadbtest.Server {
-	s := mariadbtest.Start(t)
-	if err := s.Exec(t.Context(), "", tables); err != nil {
+	if why := mariadbtest.Missing(); why != "" {
+		t.Skip(why)
+	}
+	if shared != nil {
+		return shared
+	}
+
+	var err error
+	if shared, err = mariadbtest.Launch(); err == nil {
+		err = shared.Exec(t.Context(), "", tables)
+	}
+	if err != nil {
 		t.Fatal(err)
 	}
-	return s
+	return shared
 }
 
 func open(t testing.TB, c dbserver.Config) *sql.DB {
+	c.DSN += "?timeout=1m&writeTimeout=1m"
+	c.Greeting = cmp.Or(c.Greeting, time.Minute)
+
 	db, err := dbserver.Open(c)
 	if err != nil {
 		t.Fatal(err)
@@ -189,7 +213,7 @@ func TestAbandonedQueries(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if _, err := db.QueryContext(ctx, "SELECT SLEEP(20)"); !errors.Is(err, context.DeadlineExceeded) {
+	if _, err := db.QueryContext(ctx, "SELECT SLEEP(60)"); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("a query out of time: %v", err)
 	}
 	var n int

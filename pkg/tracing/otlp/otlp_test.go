@@ -54,6 +54,19 @@ func start(s tracing.Settings) (*tracing.Tracer, func(), *bytes.Buffer) {
 	return tracer, stop, log
 }
 
+// record runs a tracer and returns its log. Simulated time stands still during a real upload, so no flush times out.
+func record(t *testing.T, s tracing.Settings, trace func(*tracing.Tracer)) (text string) {
+	t.Setenv("OTEL_EXPORTER_OTLP_TIMEOUT", "60000")
+
+	synctest.Test(t, func(*testing.T) {
+		tracer, stop, log := start(s)
+		trace(tracer)
+		stop()
+		text = log.String()
+	})
+	return text
+}
+
 func TestEnvironment(t *testing.T) {
 	const on = "_ENDPOINT=http://c.test/base/ "
 	for _, c := range []struct{ variables, log string }{
@@ -96,11 +109,11 @@ func TestStopFlushesOverHTTPS(t *testing.T) {
 	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: collector.Certificate().Raw})
 	setenv(t, "_ENDPOINT="+collector.URL+" _COMPRESSION=gzip _HEADERS=authorization=Basic%20a+b== "+
 		"OTEL_SERVICE_NAME=renamed OTEL_TRACES_SAMPLER=always_off _CERTIFICATE="+writeFile(t, string(ca)))
-	tracer, stop, log := start(tracing.Settings{Ratio: new(1.0)})
-	r := httptest.NewRequest("GET", "/"+strings.Repeat("x", 100_000), nil)
-	r.Header.Set("User-Agent", "caf\xe9")
-	tracer.StartServer(r, tracing.Sender{}).EndServer(502, 0)
-	stop()
+	log := record(t, tracing.Settings{Ratio: new(1.0)}, func(tracer *tracing.Tracer) {
+		r := httptest.NewRequest("GET", "/"+strings.Repeat("x", 100_000), nil)
+		r.Header.Set("User-Agent", "caf\xe9")
+		tracer.StartServer(r, tracing.Sender{}).EndServer(502, 0)
+	})
 	if len(uploads) == 0 {
 		t.Fatalf("no upload: %s", log)
 	}
@@ -113,9 +126,6 @@ func TestStopFlushesOverHTTPS(t *testing.T) {
 }
 
 func TestHangingCollectorBlocksNeitherRequestsNorShutdown(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: waits for the flush timeout")
-	}
 	release := make(chan struct{})
 	collector := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-release }))
 	defer collector.Close()
@@ -170,17 +180,17 @@ func TestClientSpansNameErrorsWithoutTheirText(t *testing.T) {
 	setenv(t, "")
 	for want, cause := range map[string]error{"connection_refused": syscall.ECONNREFUSED,
 		"timeout": os.ErrDeadlineExceeded, "connection_closed": io.EOF, "mirrornet.cancelled": context.Canceled} {
-		tracer, stop, _ := start(tracing.Settings{Endpoint: collector.URL, Ratio: new(1.0)})
-		r := httptest.NewRequest("GET", "http://user:SECRET@origin.test/", nil)
-		ctx, cancel := context.WithCancel(tracer.StartServer(r, tracing.Sender{}).Context(t.Context()))
-		tracing.RoundTrip(roundTripper(func(*http.Request) (*http.Response, error) {
-			if cause == context.Canceled {
-				cancel()
-			}
-			return nil, fmt.Errorf("SECRET: %w", cause)
-		}), r.WithContext(ctx), "origin", nil)
-		cancel()
-		stop()
+		record(t, tracing.Settings{Endpoint: collector.URL, Ratio: new(1.0)}, func(tracer *tracing.Tracer) {
+			r := httptest.NewRequest("GET", "http://user:SECRET@origin.test/", nil)
+			ctx, cancel := context.WithCancel(tracer.StartServer(r, tracing.Sender{}).Context(r.Context()))
+			tracing.RoundTrip(roundTripper(func(*http.Request) (*http.Response, error) {
+				if cause == context.Canceled {
+					cancel()
+				}
+				return nil, fmt.Errorf("SECRET: %w", cause)
+			}), r.WithContext(ctx), "origin", nil)
+			cancel()
+		})
 		if got := string(<-uploads); !strings.Contains(got, want) || strings.Contains(got, "SECRET") {
 			t.Errorf("want %s and no secret: %q", want, got)
 		}
