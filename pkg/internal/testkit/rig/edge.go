@@ -21,8 +21,11 @@ import (
 	"mirrornet/pkg/store"
 )
 
-// Option changes the settings of an edge.
+// Option changes the settings of an edge. Nil changes nothing.
 type Option = func(*edge.Config)
+
+// Configure adds options for each further edge. They apply before its own.
+func (n *Network) Configure(options ...Option) { n.Options = append(n.Options, options...) }
 
 // NoCatalogue makes an edge a plain RFC 9111 cache.
 func NoCatalogue(c *edge.Config) { c.Catalogue = edge.None }
@@ -76,12 +79,7 @@ func (n *Network) Edge(name string, options ...Option) *Edge {
 	probes := e.build()
 	e.Origin = n.Server(e.Origins[0].Hostname())
 	e.Caller = n.newCaller(name, string(e.Region)+".test", e.ServeHTTP)
-	e.Handle(e.ServeHTTP)
 	n.t.Cleanup(e.running.Wait)
-
-	n.mu.Lock()
-	n.edges[name] = e
-	n.mu.Unlock()
 
 	if probes != nil {
 		e.Go(probes.Run)
@@ -89,7 +87,26 @@ func (n *Network) Edge(name string, options ...Option) *Edge {
 	if n.isSimulated() {
 		e.StartBackground()
 	}
+
+	n.open(e)
 	return e
+}
+
+// open lets clients, other nodes and their statements reach a new process.
+func (n *Network) open(e *Edge) {
+	e.Handle(e.ServeHTTP)
+
+	n.mu.Lock()
+	n.edges[e.Name] = e
+	n.mu.Unlock()
+
+	for _, other := range n.Nodes() {
+		if other != e {
+			other.view.tell(e.view)
+		}
+	}
+	e.Refresh()
+	n.settle()
 }
 
 // Edges starts several nodes.
@@ -103,7 +120,9 @@ func (n *Network) Edges(names ...string) {
 func (e *Edge) build() (probes *health.Health) {
 	n, c := e.network, e.defaults()
 	for _, option := range slices.Concat(n.Options, e.options) {
-		option(&c)
+		if option != nil {
+			option(&c)
+		}
 	}
 
 	if c.Health == nil {

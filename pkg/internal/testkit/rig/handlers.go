@@ -45,6 +45,10 @@ func Respond(status int, body string, fields ...string) http.HandlerFunc {
 		for field := range slices.Chunk(fields, 2) {
 			w.Header().Add(field[0], field[1])
 		}
+		if body != "" {
+			w.Header().Set("Content-Length", fmt.Sprint(len(body)))
+		}
+
 		w.WriteHeader(status)
 		io.WriteString(w, body)
 	}

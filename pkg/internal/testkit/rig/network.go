@@ -51,6 +51,7 @@ type Network struct {
 	*simnet.Network
 
 	// RoundTrip returns the distance between two servers. The default is zero. Set it before adding a server.
+	// A new connection takes no further time, so that no duration depends on a pool.
 	RoundTrip func(a, b string) time.Duration
 	// Options apply to each further edge, before its own.
 	Options []Option
@@ -73,6 +74,12 @@ type Network struct {
 func Run(t *testing.T, test func(*testing.T, *Network)) {
 	t.Helper()
 	simnet.Run(t, func(t *testing.T, wires *simnet.Network) { test(t, newNetwork(t, wires)) })
+}
+
+// RunCase is [Run] in a subtest.
+func RunCase(t *testing.T, name string, test func(*testing.T, *Network)) {
+	t.Helper()
+	t.Run(name, func(t *testing.T) { Run(t, test) })
 }
 
 // New returns a network in real time, for benchmarks, fuzz targets, the lane and memcached. A pause of the machine must
@@ -122,10 +129,12 @@ func (n *Network) Now() time.Time {
 // Skip moves [Network.Now] forward, so that stored responses age. No timer fires. It does not suit [Probing].
 func (n *Network) Skip(d time.Duration) { n.skipped.Add(int64(d)) }
 
-// Await returns when the condition holds. The test fails if that takes more than a minute.
+// Await returns when the condition holds. The test fails if that takes more than a minute. Only the test's own
+// goroutine may call it.
 func (n *Network) Await(condition func() bool) {
 	n.t.Helper()
 	began := time.Now()
+	n.settle()
 
 	for pause := 50 * time.Microsecond; !condition(); pause = min(2*pause, 100*time.Millisecond) {
 		if time.Since(began) > time.Minute {

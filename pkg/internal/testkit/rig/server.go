@@ -53,6 +53,7 @@ func (n *Network) Server(name string) *Server {
 	}
 	for other := range n.servers {
 		n.Between(name, other).Delay(n.RoundTrip(name, other) / 2)
+		n.Between(name, other).ConnectAtOnce()
 	}
 
 	s := &Server{Host: n.Host(name), network: n}

@@ -47,11 +47,6 @@ func (n *Network) newView(e *Edge) *view {
 	for _, name := range n.members {
 		v.add(name)
 	}
-	for _, other := range n.Nodes() {
-		if other.Name != e.Name {
-			other.view.tell(v)
-		}
-	}
 	return v
 }
 
