@@ -55,7 +55,7 @@ func (c Caller) Do(method, target, body string, fields ...string) *Response {
 // NewRequest returns a request for Send or Open. The body may be nil. Its length is known if it is a reader of the
 // package strings or bytes.
 func (c Caller) NewRequest(method, target string, body io.Reader, fields ...string) *http.Request {
-	r := httptest.NewRequestWithContext(c.rig.t.Context(), method, target, body)
+	r := httptest.NewRequestWithContext(c.rig.ctx, method, target, body)
 	r.Host, r.RemoteAddr = c.host, net.JoinHostPort(c.address, "5")
 
 	for field := range slices.Chunk(fields, 2) {
@@ -103,7 +103,7 @@ func (c Caller) Open(r *http.Request) *http.Response {
 func (c Caller) Connect() (*testconn.Conn, *bufio.Reader) {
 	c.rig.t.Helper()
 
-	raw, err := c.rig.Host(c.address).Dial(c.rig.t.Context(), "tcp", net.JoinHostPort(c.server, "80"))
+	raw, err := c.rig.Host(c.address).Dial(c.rig.ctx, "tcp", net.JoinHostPort(c.server, "80"))
 	c.rig.must(err)
 
 	conn := testconn.New(raw, time.Minute)

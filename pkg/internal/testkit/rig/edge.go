@@ -72,7 +72,7 @@ func (n *Network) Edge(name string, options ...Option) *Edge {
 	}
 
 	e := &Edge{Server: n.Server(name), options: options}
-	e.alive, e.end = context.WithCancel(n.t.Context())
+	e.alive, e.end = context.WithCancel(n.ctx)
 	n.join(name)
 	e.view = n.newView(e)
 

@@ -96,7 +96,7 @@ func (e *Edge) DialLane(from string) *LaneConn {
 	n := e.network
 	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(from)}}
 
-	socket, err := dialer.DialContext(n.t.Context(), "tcp", e.LaneAddress())
+	socket, err := dialer.DialContext(n.ctx, "tcp", e.LaneAddress())
 	n.must(err)
 	n.t.Cleanup(func() { socket.Close() })
 

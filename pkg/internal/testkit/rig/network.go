@@ -21,7 +21,7 @@
 // [Edge.See], unless it has the option [Probing].
 //
 // There are two ways to a later time. time.Sleep runs every timer, poll and probe on the way. [Network.Skip] only moves
-// the clocks, and costs nothing.
+// the clocks, and costs nothing. Without either, all requests happen at one instant, and none is older than another.
 package rig
 
 import (
@@ -57,7 +57,8 @@ type Network struct {
 	Options []Option
 
 	t         testing.TB
-	stoppedAt time.Time // of the clocks in real time; zero in simulated time
+	ctx       context.Context // of t; a fuzz target may not ask for it
+	stoppedAt time.Time       // of the clocks in real time; zero in simulated time
 	skipped   atomic.Int64
 	regions   atomic.Pointer[region.Map]
 	catalogue atomic.Pointer[[]byte]
@@ -92,7 +93,8 @@ func New(t testing.TB) *Network {
 }
 
 func newNetwork(t testing.TB, wires *simnet.Network) *Network {
-	n := &Network{Network: wires, t: t, servers: map[string]*Server{}, edges: map[string]*Edge{},
+	n := &Network{Network: wires, t: t, ctx: t.Context(),
+		servers: map[string]*Server{}, edges: map[string]*Edge{},
 		places:    map[netip.Addr]geo.Place{Japan: Tokyo, Japan6: Tokyo},
 		RoundTrip: func(string, string) time.Duration { return 0 }}
 

@@ -88,7 +88,7 @@ func (n *Network) Peer(name string, handler http.HandlerFunc) *Server {
 
 // Mirror starts an origin that is a real cache of another server. It sets c.Base, and c.Mirror if c has a catalogue.
 func (n *Network) Mirror(name, server string, c upstream.Config) *upstream.Transport {
-	c.Base = n.transport(n.t.Context(), n.Host(name))
+	c.Base = n.transport(n.ctx, n.Host(name))
 	if c.Catalogue != nil && c.Mirror == nil {
 		c.Mirror = &upstream.MirrorConfig{URL: URL(server)}
 	}
@@ -109,7 +109,7 @@ func (s *Server) Handle(handler http.HandlerFunc) {
 	case handler == nil:
 		s.Host.Kill()
 	case s.handler == nil:
-		untilTheEnd := func(net.Listener) context.Context { return s.network.t.Context() }
+		untilTheEnd := func(net.Listener) context.Context { return s.network.ctx }
 		server := &http.Server{Handler: http.HandlerFunc(s.serve), BaseContext: untilTheEnd}
 		go server.Serve(s.Listen(80))
 	}
