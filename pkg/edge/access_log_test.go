@@ -4,13 +4,14 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"net/http"
 	"net/netip"
 	"slices"
 	"strings"
 	"testing"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/race"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/replay"
@@ -21,21 +22,21 @@ func TestLaneAccessLog(t *testing.T) {
 	var log bytes.Buffer
 	logs := observe.OpenLogs(io.Discard, &log, false, 0)
 	logs.Access.Configure(observe.AccessConfig{Enabled: true, Format: observe.Combined})
-	c := newLaneEdge(t, func(c *edge.Config) { c.Access = logs.Access }).client("127.0.0.1")
-	c.warm("GET", "/thing/x?expand=1", "User-Agent: first", "Referer: http://first/")
-	hit := c.request("GET", "/thing/x?expand=1", `user-AGENT:  a "b" `, "Referer: http://r/")
+	c := rig.New(t).Edge("europe-1", rig.Lane, func(c *edge.Config) { c.Access = logs.Access }).DialLane("127.0.0.1")
+	c.Warm("GET", "/thing/x?expand=1", "User-Agent: first", "Referer: http://first/")
+	hit := c.Do("GET", "/thing/x?expand=1", `user-AGENT:  a "b" `, "Referer: http://r/")
 	logs.Access.Log(&observe.Outcome{Forwarded: true, Status: 200})
 	logs.Close()
 	text := log.String()
-	if !hit.lane || !strings.Contains(text, ` "http://r/" "a \x22b\x22"`+"\n") {
-		t.Errorf("lane %v: %s", hit.lane, text)
+	if !hit.ByLane || !strings.Contains(text, ` "http://r/" "a \x22b\x22"`+"\n") {
+		t.Errorf("lane %v: %s", hit.ByLane, text)
 	}
 	if !strings.Contains(text, ` "http://first/" "first"`+"\n") || strings.Contains(text, `"first" "http`) {
 		t.Errorf("the requests that made the alias: %s", text)
 	}
 	read := replay.ReadLog(&log)
-	if n := len(slices.Collect(read.Entries())); read.Forwarded != 1 || read.Other != 0 ||
-		n != strings.Count(text, `"GET /thing/x?expand=1 HTTP/1.1" 200 `) {
+	if count := len(slices.Collect(read.Entries())); read.Forwarded != 1 || read.Other != 0 ||
+		count != strings.Count(text, `"GET /thing/x?expand=1 HTTP/1.1" 200 `) {
 		t.Errorf("replay: %+v of %s", read, text)
 	}
 }
@@ -45,28 +46,25 @@ func TestLaneLogsEachClientOfABatch(t *testing.T) {
 	var log bytes.Buffer
 	logs := observe.OpenLogs(io.Discard, &log, false, 0)
 	logs.Access.Configure(observe.AccessConfig{Enabled: true, Format: observe.Combined})
-	c := newLaneEdge(t, func(c *edge.Config) { c.Access = logs.Access }).client("127.0.0.1")
-	c.warm("GET", "/thing/x", "X-Forwarded-For: 192.0.2.1")
+	c := rig.New(t).Edge("europe-1", rig.Lane, func(c *edge.Config) { c.Access = logs.Access }).DialLane("127.0.0.1")
+	c.Warm("GET", "/thing/x", "X-Forwarded-For: 192.0.2.1")
 
 	logged := map[string]string{"192.0.2.2": "192.0.2.2", "192.0.2.3:5, 127.0.0.2": "192.0.2.3", "unknown": "127.0.0.1"}
 	var requests []byte
 	for list := range logged {
 		requests = fmt.Appendf(requests, "GET /thing/x HTTP/1.1\r\nHost: europe.test\r\nX-Forwarded-For: %s\r\n\r\n", list)
 	}
-	c.conn.Write(requests)
+	c.Write(requests)
 	for range logged {
-		resp, err := http.ReadResponse(c.in, nil)
-		if err != nil || !strings.HasSuffix(resp.Header.Get("Server-Timing"), "lane") {
-			t.Fatalf("%v, %v", resp, err)
+		if got := c.Receive("GET"); !got.ByLane {
+			t.Fatalf("got %v, want it from the lane", got)
 		}
-		resp.Body.Close()
 	}
-	c.request("GET", "/-/healthz", "X-Forwarded-For: 192.0.2.1") // the hits are logged before this is read
 
 	logs.Close()
 	for list, client := range logged {
-		if n := strings.Count(log.String(), "\n"+client+" "); n != 1 {
-			t.Errorf("%q: %d lines for %s in\n%s", list, n, client, &log)
+		if count := strings.Count(log.String(), "\n"+client+" "); count != 1 {
+			t.Errorf("%q: %d lines for %s in\n%s", list, count, client, &log)
 		}
 	}
 }
@@ -74,18 +72,17 @@ func TestLaneLogsEachClientOfABatch(t *testing.T) {
 func TestLaneAccessLogDoesNotAllocate(t *testing.T) {
 	logs := observe.OpenLogs(io.Discard, io.Discard, false, 0)
 	defer logs.Close()
-	s := newEdge(t, func(c *edge.Config) { c.Access, c.Aliases = logs.Access, lane.NewTable(1<<20) })
-	config, aliases := s.edge.Lane(), make(chan *lane.Alias, 3)
-	log := config.Log
-	config.Log = func(_ netip.AddrPort, a *lane.Alias, _ []byte, _ int64) { aliases <- a }
+	e := rig.New(t).Edge("europe-1", rig.Lane, func(c *edge.Config) { c.Access = logs.Access })
 	logs.Access.Configure(observe.AccessConfig{Enabled: true})
-	serveLane(t, s, config).client("127.0.0.1").warm("GET", "/thing/x")
-	a, head := <-aliases, []byte("GET /thing/x HTTP/1.1\r\nHost: h\r\nUser-Agent: é\r\n\r\n")
+
+	log := e.Lane().Log
+	a, head := aliasOf(e, e.NewRequest("GET", "/thing/x", nil), lane.AppendKey),
+		[]byte("GET /thing/x HTTP/1.1\r\nHost: h\r\nUser-Agent: é\r\n\r\n")
 	for _, f := range []observe.Format{observe.JSON, observe.Combined} {
 		logs.Access.Configure(observe.AccessConfig{Enabled: true, Format: f})
 		peer := netip.MustParseAddrPort("127.0.0.1:1")
-		if n := testing.AllocsPerRun(1000, func() { log(peer, a, head, 1) }); n > 0 && raceFactor == 1 {
-			t.Errorf("%s: %v allocations", f, n)
+		if count := testing.AllocsPerRun(1000, func() { log(peer, a, head, 1) }); count > 0 && !race.Enabled {
+			t.Errorf("%s: %v allocations", f, count)
 		}
 	}
 }

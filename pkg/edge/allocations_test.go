@@ -5,35 +5,38 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"mirrornet/pkg/internal/testkit/race"
 )
 
 func TestAllocationsPerRequest(t *testing.T) {
-	if raceFactor > 1 {
+	if race.Enabled {
 		t.Skip("the race detector empties pools at random")
 	}
-	s := benchEdge(t)
+	e := benchEdge(t)
 	for _, c := range []struct {
 		name, cacheStatus string
 		targets           int
 		limit             float64
 	}{
 		{"hit", "; hit", 1, 14},
-		{"miss", "; stored", 501, 150},
+		{"miss", "; stored", 501, 150 + 6}, // simnet allocates three times for each of the two messages
 	} {
 		requests := make([]*http.Request, c.targets)
 		for i := range requests {
 			requests[i] = benchRequest("/" + c.name + "/" + strconv.Itoa(i))
 			requests[i].Header.Set("Cache-Control", "max-stale=5")
 		}
-		w, sent := &sink{http.Header{}}, 0
-		n := testing.AllocsPerRun(500, func() {
+		w, sent := &sink{h: http.Header{}}, 0
+		count := testing.AllocsPerRun(500, func() {
 			clear(w.h)
-			s.edge.ServeHTTP(w, requests[sent%len(requests)])
+			e.ServeHTTP(w, requests[sent%len(requests)])
 			sent++
 		})
-		t.Logf("%s: %v allocations", c.name, n)
-		if got := w.h.Get("Cache-Status"); n > c.limit || !strings.Contains(got, c.cacheStatus) {
-			t.Errorf("%s: %v allocations with Cache-Status %q; want at most %v with %q", c.name, n, got, c.limit, c.cacheStatus)
+		t.Logf("%s: %v allocations", c.name, count)
+		if got := w.h.Get("Cache-Status"); count > c.limit || !strings.Contains(got, c.cacheStatus) {
+			t.Errorf("%s: %v allocations with Cache-Status %q; want at most %v with %q", c.name, count, got, c.limit,
+				c.cacheStatus)
 		}
 	}
 }

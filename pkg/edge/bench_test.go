@@ -4,10 +4,8 @@ import (
 	"bufio"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
-	"net/netip"
 	"strconv"
 	"strings"
 	"syscall"
@@ -15,19 +13,15 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/rig"
 )
 
 // cannedOrigin serves a fixed 1 kB response without net/http, so that the benchmark measures only the edge.
-func cannedOrigin(tb testing.TB) string {
-	tb.Helper()
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		tb.Fatal(err)
-	}
-	tb.Cleanup(func() { ln.Close() })
+func cannedOrigin(n *rig.Network) string {
+	ln := n.Host("canned").Listen(80)
 	body := strings.Repeat("x", 1000)
-	answer := []byte("HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nCache-Control: max-age=60\r\nETag: \"v1\"\r\n" +
-		"Content-Length: " + strconv.Itoa(len(body)) + "\r\n\r\n" + body)
+	answer := []byte("HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nCache-Control: max-age=3600\r\n" +
+		"ETag: \"v1\"\r\nContent-Length: " + strconv.Itoa(len(body)) + "\r\n\r\n" + body)
 	go func() {
 		for {
 			c, err := ln.Accept()
@@ -50,25 +44,28 @@ func cannedOrigin(tb testing.TB) string {
 			}()
 		}
 	}()
-	return "http://" + ln.Addr().String()
+	return "canned"
 }
 
 // sink discards a response.
-type sink struct{ h http.Header }
+type sink struct {
+	h        http.Header
+	received int
+}
 
 func (s *sink) Header() http.Header { return s.h }
 
-func (s *sink) Write(b []byte) (int, error) { return len(b), nil }
+func (s *sink) Write(b []byte) (int, error) {
+	s.received += len(b)
+	return len(b), nil
+}
 
 func (s *sink) WriteHeader(int) {}
 
-func benchEdge(b testing.TB, change ...func(*edge.Config)) *setup {
-	origin := cannedOrigin(b)
-	all := append([]func(*edge.Config){func(c *edge.Config) {
-		c.Catalogue, c.TrustedProxies = edge.None, []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
-		withOrigins(nil, origin)(c)
-	}}, change...)
-	return newEdge(b, all...)
+func benchEdge(b testing.TB, change ...rig.Option) *rig.Edge {
+	n := rig.New(b)
+	n.Configure(rig.NoCatalogue, rig.Origins(cannedOrigin(n)), func(c *edge.Config) { c.Now = time.Now })
+	return n.Edge("europe-1", change...)
 }
 
 // cpu reports CPU time per operation, because wall time is unreliable on a busy machine.
@@ -98,12 +95,12 @@ func benchRequest(target string) *http.Request {
 func BenchmarkHit(b *testing.B) {
 	for name, mode := range map[string]edge.Mode{"none": edge.None, "auto": edge.Auto} {
 		b.Run(name, func(b *testing.B) {
-			s := benchEdge(b, func(c *edge.Config) { c.Catalogue = mode })
+			e := benchEdge(b, func(c *edge.Config) { c.Catalogue = mode })
 			r := benchRequest("/thing/x")
-			s.edge.ServeHTTP(&sink{http.Header{}}, r)
+			e.ServeHTTP(&sink{h: http.Header{}}, r)
 			cpu(b, func() {
 				for range b.N {
-					s.edge.ServeHTTP(&sink{make(http.Header, 24)}, r)
+					e.ServeHTTP(&sink{h: make(http.Header, 24)}, r)
 				}
 			})
 		})
@@ -113,14 +110,14 @@ func BenchmarkHit(b *testing.B) {
 func BenchmarkMiss(b *testing.B) {
 	for name, mode := range map[string]edge.Mode{"none": edge.None, "auto": edge.Auto} {
 		b.Run(name, func(b *testing.B) {
-			s := benchEdge(b, func(c *edge.Config) { c.Catalogue = mode })
+			e := benchEdge(b, func(c *edge.Config) { c.Catalogue = mode })
 			requests := make([]*http.Request, b.N)
 			for i := range requests {
 				requests[i] = benchRequest("/thing/" + strconv.Itoa(i))
 			}
 			cpu(b, func() {
 				for _, r := range requests {
-					s.edge.ServeHTTP(&sink{make(http.Header, 24)}, r)
+					e.ServeHTTP(&sink{h: make(http.Header, 24)}, r)
 				}
 			})
 		})
@@ -129,8 +126,8 @@ func BenchmarkMiss(b *testing.B) {
 
 // BenchmarkBare measures a direct request to the origin.
 func BenchmarkBare(b *testing.B) {
-	origin := cannedOrigin(b)
-	t := &http.Transport{}
+	n := rig.New(b)
+	origin, t := rig.URL(cannedOrigin(n)), n.Host("client").Transport()
 	cpu(b, func() {
 		for i := range b.N {
 			r, _ := http.NewRequest(http.MethodGet, fmt.Sprint(origin, "/thing/", i), nil)

@@ -1,8 +1,8 @@
 package edge_test
 
 import (
-	"bytes"
 	"crypto/rand"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -10,20 +10,25 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/race"
+	"mirrornet/pkg/internal/testkit/rig"
+	"mirrornet/pkg/internal/testkit/simnet"
 	"mirrornet/pkg/store"
 )
 
 // Concurrent long downloads use at most the budget plus two small buffers per client.
 func TestLongResponsesShareOneBudget(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: transfers large responses")
+	const size, limit = 3 << 20, store.FetchBytes
+
+	clients := int64(60)
+	if race.Enabled { // the plain run measures the memory
+		clients = 10
 	}
-	const clients, size, limit = 60, 3 << 20, store.FetchBytes
+
 	for name, tt := range map[string]struct {
 		declared     bool
 		cacheControl string
@@ -33,10 +38,10 @@ func TestLongResponsesShareOneBudget(t *testing.T) {
 		"length unknown": {false, "no-store", 1},
 		"stored":         {false, "max-age=60", 2}, // the store's copy is outside the budget
 	} {
-		t.Run(name, func(t *testing.T) {
-			s := newEdge(t, plainMode)
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			e := n.Edge("europe-1", rig.NoCatalogue)
 			text := content(size)
-			s.origin.set(func(w http.ResponseWriter, r *http.Request) {
+			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 				w.Header().Set("Content-Type", "text/plain")
 				w.Header().Set("Cache-Control", tt.cacheControl)
 				if tt.declared {
@@ -44,39 +49,23 @@ func TestLongResponsesShareOneBudget(t *testing.T) {
 				}
 				w.Write(text)
 			})
-			base := s.serve(t)
 			before := liveHeap()
-			var wg, begun sync.WaitGroup
-			var whole atomic.Int32
-			begun.Add(clients)
-			rest := make(chan struct{})
+
+			var bodies []io.Reader
 			for i := range clients {
-				wg.Go(func() {
-					resp, err := http.Get(base + "/long/" + strconv.Itoa(i))
-					if err != nil {
-						t.Error(err)
-						begun.Done()
-						return
-					}
-					defer resp.Body.Close()
-					n, _ := io.CopyN(io.Discard, resp.Body, 1<<20)
-					begun.Done()
-					<-rest // a slow client
-					m, err := io.Copy(io.Discard, resp.Body)
-					if err == nil && n+m == size {
-						whole.Add(1)
-					}
-				})
+				bodies = append(bodies, e.Open(e.NewRequest("GET", fmt.Sprint("/long/", i), nil)).Body)
+				io.CopyN(io.Discard, bodies[i], 1<<20)
 			}
-			begun.Wait()
-			grown := liveHeap() - before
-			close(rest)
-			wg.Wait()
+			synctest.Wait()
+			grown := liveHeap() - before - clients*2*simnet.Window // a kernel would hold those
+
 			if most := tt.copies*limit + clients*200<<10; grown > most { // connections at both ends included
 				t.Errorf("%d clients: the heap has grown by %d kB, want at most %d", clients, grown>>10, most>>10)
 			}
-			if whole.Load() != clients {
-				t.Errorf("%d of %d clients got all of their response", whole.Load(), clients)
+			for i, body := range bodies {
+				if rest, err := readMatching(body, text[1<<20:]); err != nil || rest != size-1<<20 {
+					t.Errorf("client %d got %d further bytes, %v; want the rest", i, rest, err)
+				}
 			}
 		})
 	}
@@ -99,24 +88,15 @@ func (c *stalledClient) Write(b []byte) (int, error) {
 func TestLongHitsOnDiskShareTheBudget(t *testing.T) {
 	const clients, size = 30, 4 << 20
 
-	synctest.Test(t, func(t *testing.T) {
-		disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Bytes: 1 << 30, Synchronous: true})
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer disk.Close()
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		disk := openDisk(t, store.DiskConfig{Dir: t.TempDir(), Bytes: 1 << 30, Synchronous: true})
 
 		text := make([]byte, size)
 		rand.Read(text)
-		origin := roundTripper(func(*http.Request) (*http.Response, error) {
-			return &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Cache-Control": {"max-age=60"}},
-				Body: io.NopCloser(bytes.NewReader(text)), ContentLength: size}, nil
-		})
-		s := newSyncEdge(t, origins{"a.test": nil}, plainMode, func(c *edge.Config) {
-			c.Transport, c.Store, c.SpillBytes = origin, disk, 1
-		})
+		n.Origin("origin", serveAs("application/octet-stream", text, true))
+		e := n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) { c.Store, c.SpillBytes = disk, 1 })
 
-		s.request("GET", "/long", "")
+		e.Get("/long")
 		synctest.Wait()
 		before := liveHeap()
 
@@ -125,7 +105,7 @@ func TestLongHitsOnDiskShareTheBudget(t *testing.T) {
 		for range clients {
 			running.Go(func() {
 				c := &stalledClient{ResponseRecorder: httptest.NewRecorder(), resume: resume}
-				s.edge.ServeHTTP(c, benchRequest("/long"))
+				e.ServeHTTP(c, benchRequest("/long"))
 
 				if status := c.Header().Get("Cache-Status"); c.received != size || !strings.Contains(status, "; hit") {
 					t.Errorf("%d bytes with %q, want a whole hit", c.received, status)

@@ -1,38 +1,26 @@
 package edge_test
 
 import (
-	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"net/netip"
 	"net/url"
 	"strings"
-	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/purge"
 )
 
-// cacheRig is an edge in a synctest bubble. Its origin a.test responds with a handler.
-type cacheRig struct {
-	*setup
-	t       *testing.T
-	handler http.HandlerFunc
-	asked   []string
-}
-
-// withCacheRig adds endpoints to the test catalogue: an unsafe POST, a parameter named redirect, and BioMart.
-func withCacheRig(t *testing.T, test func(*cacheRig), change ...func(*edge.Config)) {
-	spec := testCatalogue()
+// wideCatalogue adds endpoints to the test catalogue: an unsafe POST, a parameter named redirect, and BioMart.
+func wideCatalogue() *apispec.Catalogue {
+	spec := rig.Catalogue()
 	get, post := spec.Endpoints[0], spec.Endpoints[1]
 	get.Canaries, get.Examples, post.Formats = nil, nil, []string{apispec.JSON}
 
@@ -44,76 +32,38 @@ func withCacheRig(t *testing.T, test func(*cacheRig), change ...func(*edge.Confi
 	steered.Params = []apispec.Param{{Name: "redirect", In: apispec.InQuery, Type: apispec.String}}
 
 	spec.Endpoints = append(spec.Endpoints, save, mart, steered)
-	text, _ := json.Marshal(spec)
-
-	synctest.Test(t, func(t *testing.T) {
-		r := &cacheRig{t: t}
-		r.respond(200, "body", "Cache-Control", "max-age=60")
-
-		own := func(c *edge.Config) { c.Transport, c.Copies = r, savedCatalogue(text) }
-		r.setup = newSyncEdge(t, origins{"a.test": nil}, append([]func(*edge.Config){own}, change...)...)
-		test(r)
-	})
-}
-
-func (r *cacheRig) RoundTrip(out *http.Request) (*http.Response, error) {
-	if out.URL.Path == apispec.WellKnown {
-		return nil, io.EOF
-	}
-	r.asked = append(r.asked, strings.TrimSpace(out.Method+" "+out.URL.RequestURI()+" "+out.Header.Get("Range")))
-
-	w := httptest.NewRecorder()
-	r.handler(w, out)
-	return w.Result(), nil
-}
-
-// respond sets the origin's response. fields are alternating names and values.
-func (r *cacheRig) respond(status int, body string, fields ...string) {
-	r.handler = func(w http.ResponseWriter, _ *http.Request) {
-		for i := 0; i < len(fields); i += 2 {
-			w.Header().Add(fields[i], fields[i+1])
-		}
-		w.WriteHeader(status)
-		io.WriteString(w, body)
-	}
-}
-
-// originGot checks the requests since the last call.
-func (r *cacheRig) originGot(want ...string) {
-	r.t.Helper()
-	synctest.Wait()
-
-	if fmt.Sprintf("%q", r.asked) != fmt.Sprintf("%q", want) {
-		r.t.Errorf("the origin got %q, want %q", r.asked, want)
-	}
-	r.asked = nil
+	return spec
 }
 
 func TestRequestsThatBypassTheCatalogueCache(t *testing.T) {
 	const batch = `{"ids":["x"]}`
 
-	withCacheRig(t, func(r *cacheRig) {
-		r.request("GET", "/thing/x", "")
-		r.originGot("GET /thing/x")
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Publish(wideCatalogue())
+		n.Origin("a.test", cacheable)
+		e := n.Edge("europe-1", purgeFromLoopback)
+
+		e.Get("/thing/x")
+		wantRequests(t, e.Origin, "GET /thing/x")
 
 		for range 2 {
-			r.request("POST", "/thing", batch, "Content-Type", apispec.JSON, "Ensembl-Forward", "no")
-			r.request("GET", "/thing/x", "")
-			r.originGot("POST /thing")
+			e.Post("/thing", batch, "Ensembl-Forward", "no")
+			e.Get("/thing/x")
+			wantRequests(t, e.Origin, "POST /thing")
 
-			r.request("POST", "/thing/x", batch, "Content-Type", apispec.JSON)
-			r.request("GET", "/thing/x", "")
-			r.originGot("POST /thing/x", "GET /thing/x")
+			e.Post("/thing/x", batch)
+			e.Get("/thing/x")
+			wantRequests(t, e.Origin, "POST /thing/x", "GET /thing/x")
 		}
 
-		r.request("OPTIONS", "/thing/x", "", "Origin", "http://site.test")
-		r.request("OPTIONS", "/thing/x", "", "Access-Control-Request-Method", "GET")
-		r.request("PURGE", "/thing/x", "")
-		r.originGot("OPTIONS /thing/x", "OPTIONS /thing/x", "PURGE /thing/x")
+		e.Do("OPTIONS", "/thing/x", "", "Origin", "http://site.test")
+		e.Do("OPTIONS", "/thing/x", "", "Access-Control-Request-Method", "GET")
+		e.Do("PURGE", "/thing/x", "")
+		wantRequests(t, e.Origin, "OPTIONS /thing/x", "OPTIONS /thing/x", "PURGE /thing/x")
 
-		r.request("GET", "/steered?redirect=no", "", "Authorization", "Bearer x")
-		r.originGot("GET /steered?redirect=no")
-	}, purgeFromLoopback)
+		e.Get("/steered?redirect=no", "Authorization", "Bearer x")
+		wantRequests(t, e.Origin, "GET /steered?redirect=no")
+	})
 }
 
 func purgeFromLoopback(c *edge.Config) {
@@ -121,12 +71,16 @@ func purgeFromLoopback(c *edge.Config) {
 }
 
 func TestPublicResponseAllowsNoCredentials(t *testing.T) {
-	withCacheRig(t, func(r *cacheRig) {
-		r.respond(200, "body", "Cache-Control", "private", "Access-Control-Allow-Credentials", "true")
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Publish(wideCatalogue())
+		n.Origin("a.test", cacheable)
+		e := n.Edge("europe-1")
 
-		h := r.request("GET", "/thing/x", "").Header()
+		e.Origin.Handle(rig.Respond(200, "body", "Cache-Control", "private", "Access-Control-Allow-Credentials", "true"))
+
+		h := e.Get("/thing/x").Header
 		if h.Get("Access-Control-Allow-Origin") != "*" || h.Get("Access-Control-Allow-Credentials") != "" {
-			r.t.Errorf("got %v", h)
+			t.Errorf("got %v", h)
 		}
 	})
 }
@@ -134,23 +88,27 @@ func TestPublicResponseAllowsNoCredentials(t *testing.T) {
 func TestBioMartQueryIsCachedAsItsTranslation(t *testing.T) {
 	const query = `<Query><Dataset name="d"><Attribute name="a"/></Dataset></Query>`
 
-	withCacheRig(t, func(r *cacheRig) {
-		r.respond(200, "row\n", "Cache-Control", "max-age=60", "Content-Type", apispec.Plain)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Publish(wideCatalogue())
+		n.Origin("a.test", cacheable)
+		e := n.Edge("europe-1", rig.Lane)
+
+		e.Origin.Handle(rig.Respond(200, "row\n", "Cache-Control", "max-age=60", "Content-Type", apispec.Plain))
 		form := "query=" + url.QueryEscape(query)
 
 		for range 3 {
-			byGet := r.request("GET", martquery.ServicePath+"?"+form, "")
-			byPost := r.request("POST", martquery.ServicePath, form, "Content-Type", "application/x-www-form-urlencoded")
-			if byGet.Body.String() != "row\n" || byPost.Body.String() != "row\n" {
-				r.t.Errorf("got %q and %q", byGet.Body, byPost.Body)
+			byGet := e.Get(martquery.ServicePath + "?" + form)
+			byPost := e.Do("POST", martquery.ServicePath, form, "Content-Type", "application/x-www-form-urlencoded")
+			if byGet.Body != "row\n" || byPost.Body != "row\n" {
+				t.Errorf("got %q and %q", byGet.Body, byPost.Body)
 			}
 		}
-		r.originGot("POST " + martquery.QueryPath)
+		wantRequests(t, e.Origin, "POST "+martquery.QueryPath)
 
-		if n := r.edge.Aliases.Len(); n != 0 {
-			r.t.Errorf("the lane has %d aliases", n)
+		if count := e.Aliases.Len(); count != 0 {
+			t.Errorf("the lane has %d aliases", count)
 		}
-	}, func(c *edge.Config) { c.Aliases = lane.NewTable(1 << 20) })
+	})
 }
 
 func TestWhichHitsBecomeAliases(t *testing.T) {
@@ -175,88 +133,106 @@ func TestWhichHitsBecomeAliases(t *testing.T) {
 		{name: "the head of a coding", body: strings.Repeat("a", 2000), request: []string{"Accept-Encoding", "gzip"},
 			heads: true, want: 0},
 	} {
-		withCacheRig(t, func(r *cacheRig) {
-			r.respond(200, c.body, append(c.response, "Cache-Control", "max-age=60", "Content-Type", "text/plain")...)
-			r.request("GET", "/a", "")
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			n.Origin("a.test", cacheable)
+			e := n.Edge("europe-1", rig.NoCatalogue, func(config *edge.Config) {
+				config.Aliases,
+					config.AliasHeads = lane.NewTable(64<<10), c.heads
+			})
+
+			e.Origin.Handle(rig.Respond(200, c.body, append(c.response, "Cache-Control", "max-age=60", "Content-Type",
+				"text/plain")...))
+			e.Get("/a")
 			time.Sleep(c.wait)
 
 			for range 3 {
-				r.request("GET", "/a", "", c.request...)
+				e.Get("/a", c.request...)
 			}
-			if got := r.edge.Aliases.Len(); got != c.want {
-				r.t.Errorf("%s: %d aliases, want %d", c.name, got, c.want)
+			if got := e.Aliases.Len(); got != c.want {
+				t.Errorf("%s: %d aliases, want %d", c.name, got, c.want)
 			}
-		}, plainMode, func(config *edge.Config) { config.Aliases, config.AliasHeads = lane.NewTable(64<<10), c.heads })
+		})
 	}
 }
 
 func TestPartOfAnOldVersionIsNotCompleted(t *testing.T) {
-	withCacheRig(t, func(r *cacheRig) {
-		r.respond(206, "ol", "Cache-Control", "max-age=60", "Etag", `"1"`, "Content-Range", "bytes 0-1/3")
-		r.request("GET", "/a?utm=1", "", "Range", "bytes=0-1")
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Origin("a.test", cacheable)
+		e := n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) { c.IgnoreQuery = []string{"utm"} })
 
-		r.handler = func(w http.ResponseWriter, out *http.Request) {
-			out = out.Clone(out.Context())
+		e.Origin.Handle(rig.Respond(206, "ol", "Cache-Control", "max-age=60", "Etag", `"1"`, "Content-Range", "bytes 0-1/3"))
+		e.Get("/a?utm=1", "Range", "bytes=0-1")
+
+		e.Origin.Handle(func(w http.ResponseWriter, out *http.Request) {
 			out.Header.Del("If-Range")
 			w.Header().Set("Etag", `"2"`)
 			http.ServeContent(w, out, "", time.Time{}, strings.NewReader("new"))
+		})
+		if w := e.Get("/a"); w.Status != 200 || w.Body != "new" {
+			t.Errorf("got %d %s", w.Status, w.Body)
 		}
-		if w := r.request("GET", "/a", ""); w.Code != 200 || w.Body.String() != "new" {
-			r.t.Errorf("got %d %s", w.Code, w.Body)
-		}
-		r.originGot("GET /a bytes=0-1", "GET /a bytes=2-", "GET /a")
-	}, plainMode, func(c *edge.Config) { c.IgnoreQuery = []string{"utm"} })
+		wantRequests(t, e.Origin, "GET /a bytes=0-1", "GET /a bytes=2-", "GET /a")
+	})
 }
 
 func TestOnlyTheOriginsCookieDomainIsRemoved(t *testing.T) {
-	withCacheRig(t, func(r *cacheRig) {
-		for domain, kept := range map[string]bool{"a.test": false, "test": true, "other.test": true, "": true} {
-			r.respond(200, "", "Set-Cookie", "a=1; Domain="+domain)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Origin("a.test", cacheable)
+		e := n.Edge("europe-1", rig.NoCatalogue)
 
-			if got := r.request("GET", "/a", "").Header().Get("Set-Cookie"); (got != "a=1") != kept {
-				r.t.Errorf("the domain %q: got %s", domain, got)
+		for domain, kept := range map[string]bool{"a.test": false, "test": true, "other.test": true, "": true} {
+			e.Origin.Handle(rig.Respond(200, "", "Set-Cookie", "a=1; Domain="+domain))
+
+			if got := e.Get("/a").Header.Get("Set-Cookie"); (got != "a=1") != kept {
+				t.Errorf("the domain %q: got %s", domain, got)
 			}
 		}
-	}, plainMode)
+	})
 }
 
 func TestRefusedPurgeRequests(t *testing.T) {
-	withCacheRig(t, func(r *cacheRig) {
-		got := fmt.Sprint(r.request("PURGE", "/a", "").Code, r.request("PURGE", "/a", "tag").Code,
-			r.request("PURGE", "/a", "", "Mirror-Hop", "v=1").Code)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Origin("a.test", cacheable)
+		e := n.Edge("europe-1", rig.NoCatalogue, purgeFromLoopback)
+
+		got := fmt.Sprint(e.Do("PURGE", "/a", "").Status, e.Do("PURGE", "/a", "tag").Status,
+			e.Do("PURGE", "/a", "", "Mirror-Hop", "v=1").Status)
 		if got != "200 400 403" {
-			r.t.Errorf("plain, with a body, and through an edge: got %s", got)
+			t.Errorf("plain, with a body, and through an edge: got %s", got)
 		}
 
-		r.world.mu.Lock()
-		r.world.members = append(r.world.members, edge.Member{Node: "asia-1", Advertise: "http://Node.test:81"})
-		r.world.mu.Unlock()
+		n.Peer("asia-1", nil)
+		e.ChangeMember("asia-1", func(m *edge.Member) { m.Advertise = "http://Node.test:81" })
 
 		for host, valid := range map[string]bool{"node.test": true, "other.test": false} {
-			_, err := r.edge.Purge(r.t.Context(), purge.Request{URLs: []string{"http://" + host + "/a"}})
+			_, err := e.Purge(t.Context(), purge.Request{URLs: []string{"http://" + host + "/a"}})
 			if (err == nil) != valid {
-				r.t.Errorf("a URL of %s: %v", host, err)
+				t.Errorf("a URL of %s: %v", host, err)
 			}
 		}
-	}, plainMode, purgeFromLoopback)
+	})
 }
 
 func TestPurgesBeforeTheFirstCatalogue(t *testing.T) {
-	withCacheRig(t, func(r *cacheRig) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Publish(nil)
+		n.Origin("origin", cacheable)
+		e := n.Edge("europe-1")
+
 		for _, request := range []purge.Request{{URLs: []string{"/thing/x"}}, {Prefixes: []string{"/thing/"}}} {
-			if _, err := r.edge.Purge(r.t.Context(), request); err == nil || purge.Status(err) != 503 {
-				r.t.Errorf("%+v: got %v", request, err)
+			if _, err := e.Purge(t.Context(), request); err == nil || purge.Status(err) != 503 {
+				t.Errorf("%+v: got %v", request, err)
 			}
 		}
 
-		receipt, err := r.edge.Purge(r.t.Context(), purge.Request{Tags: []string{"id:x"}})
+		receipt, err := e.Purge(t.Context(), purge.Request{Tags: []string{"id:x"}})
 		if err != nil || len(receipt.Warnings) != 1 {
-			r.t.Errorf("a tag: got %+v, %v", receipt, err)
+			t.Errorf("a tag: got %+v, %v", receipt, err)
 		}
 
-		r.request("POST", "/thing", "{}")
-		r.originGot("POST /thing")
-	}, func(c *edge.Config) { c.Copies = nil })
+		e.Do("POST", "/thing", "{}")
+		wantRequests(t, e.Origin, "POST /thing")
+	})
 }
 
 func TestMirrorsBatchMustNotLoseResults(t *testing.T) {
@@ -266,19 +242,23 @@ func TestMirrorsBatchMustNotLoseResults(t *testing.T) {
 		status     int
 		body, want string
 	}{{200, `{"x":null}`, stored}, {404, `{"error":"none"}`, stored}, {200, `{"x":2}`, `{"x":2}`}, {200, "text", "text"}} {
-		withCacheRig(t, func(r *cacheRig) {
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			n.Publish(wideCatalogue())
+			n.Origin("a.test", cacheable)
+			e := n.Edge("europe-1")
+
 			post := func() string {
-				return r.request("POST", "/thing", `{"ids":["x"]}`, "Content-Type", apispec.JSON).Body.String()
+				return e.Post("/thing", `{"ids":["x"]}`).Body
 			}
 
-			r.respond(200, stored, "Cache-Control", "max-age=1")
+			e.Origin.Handle(rig.Respond(200, stored, "Cache-Control", "max-age=1"))
 			post()
-			r.respond(c.status, c.body, "Cache-Control", "max-age=60", "Ensembl-Source", "upstream")
+			e.Origin.Handle(rig.Respond(c.status, c.body, "Cache-Control", "max-age=60", "Ensembl-Source", "upstream"))
 
 			for range 2 { // a 404 would otherwise be confirmed
 				time.Sleep(2 * time.Second)
 				if got := post(); got != c.want {
-					r.t.Errorf("%+v: got %s", c, got)
+					t.Errorf("%+v: got %s", c, got)
 				}
 			}
 		})
@@ -286,39 +266,37 @@ func TestMirrorsBatchMustNotLoseResults(t *testing.T) {
 }
 
 func TestRelayedEventStreamEndsAtShutdown(t *testing.T) {
-	events := roundTripper(func(out *http.Request) (*http.Response, error) {
-		body, source := io.Pipe()
-		context.AfterFunc(out.Context(), func() { source.CloseWithError(io.ErrUnexpectedEOF) })
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Origin("origin", func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Content-Type", "text/event-stream")
+			io.WriteString(flushing{w}, "data: 1\n\n")
+			rig.Hang(w, r)
+		})
+		e := n.Edge("europe-1", rig.NoCatalogue)
+		time.AfterFunc(time.Second, e.EndStreams)
 
-		return &http.Response{StatusCode: 200, Header: http.Header{"Content-Type": {"text/event-stream"}},
-			ContentLength: -1, Body: io.NopCloser(io.MultiReader(strings.NewReader("data: 1\n\n"), body))}, nil
-	})
-
-	withCacheRig(t, func(r *cacheRig) {
-		began := time.Now()
-		time.AfterFunc(time.Second, r.edge.EndStreams)
-
-		w := r.request("POST", "/events", "")
-		if took := time.Since(began).Round(time.Second); w.Body.String() != "data: 1\n\n" || took != time.Second {
-			r.t.Errorf("got %q after %s", w.Body, took)
+		w := e.Do("POST", "/events", "")
+		if w.Body != "data: 1\n\n" || w.Err != nil || w.Took.Round(time.Second) != time.Second {
+			t.Errorf("got %v, want one event and a clean end after a second", w)
 		}
-	}, plainMode, func(c *edge.Config) { c.Transport = events })
+	})
 }
 
 // The endpoint's stale-if-error is an hour, but the response has none.
 func TestStaleResponseReplacesAnErrorForADay(t *testing.T) {
 	for age, want := range map[time.Duration]int{24*time.Hour + time.Minute: 200, 25 * time.Hour: 500} {
-		var ahead atomic.Int64
-		clock := func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			n.Publish(wideCatalogue())
+			n.Origin("a.test", cacheable)
+			e := n.Edge("europe-1")
 
-		withCacheRig(t, func(r *cacheRig) {
-			r.request("GET", "/thing/x", "")
-			ahead.Store(int64(age))
+			e.Get("/thing/x")
+			n.Skip(age)
 
-			r.respond(500, "")
-			if got := r.request("GET", "/thing/x", "").Code; got != want {
-				r.t.Errorf("after %s: got %d, want %d", age, got, want)
+			e.Origin.Handle(rig.Respond(500, ""))
+			if got := e.Get("/thing/x").Status; got != want {
+				t.Errorf("after %s: got %d, want %d", age, got, want)
 			}
-		}, func(c *edge.Config) { c.Now = clock })
+		})
 	}
 }

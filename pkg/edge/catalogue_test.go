@@ -1,83 +1,55 @@
 package edge_test
 
 import (
-	"context"
-	"encoding/json"
-	"strings"
 	"testing"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/rig"
 )
 
 func TestCatalogueIsKept(t *testing.T) {
-	s := newEdge(t, func(c *edge.Config) { c.State, c.Copies = t.TempDir(), nil })
-	awaitRelease(t, s.edge, "1")
-	s.origin.Close()
-	c := s.edge.Config
-	again, err := edge.New(c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if again.Status().Catalogue == nil {
-		t.Error("a restarted node without its origin has no catalogue")
-	}
-	c.State = t.TempDir()
-	none, err := edge.New(c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if none.Status().Catalogue != nil {
-		t.Error("unexpected catalogue")
-	}
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		state := t.TempDir()
+		e := n.Edge("europe-1", withoutSavedFiles, func(c *edge.Config) { c.State = state })
+		e.Origin.Kill()
+
+		e = e.Restart()
+		if e.Status().Catalogue == nil {
+			t.Error("a restarted node without its origin has no catalogue")
+		}
+
+		state = t.TempDir()
+		if e.Restart().Status().Catalogue != nil {
+			t.Error("a node with an empty folder has a catalogue")
+		}
+	})
 }
 
 // In catalogue mode, nothing is stored until a catalogue is known.
 func TestNothingIsStoredWithoutACatalogue(t *testing.T) {
-	s := newEdge(t, func(c *edge.Config) { c.Copies = nil })
-	for range 2 {
-		if w := s.request("GET", "/thing/x", ""); w.Code != 200 || strings.Contains(w.Header().Get("Cache-Status"), "hit") {
-			t.Errorf("%d %v", w.Code, w.Header())
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Publish(nil)
+		n.Origin("origin", cacheable)
+		e := n.Edge("europe-1")
+		for range 2 {
+			if w := e.Get("/thing/x"); w.Status != 200 || w.IsHit() {
+				t.Errorf("%d %v", w.Status, w.Header)
+			}
 		}
-	}
-	if n := s.origin.total(); n != 2 {
-		t.Errorf("got %d requests, want 2", n)
-	}
+		if count := e.Origin.Count(); count != 2 {
+			t.Errorf("got %d requests, want 2", count)
+		}
+	})
 }
 
-// savedCatalogue gives an edge its catalogue at startup.
-type savedCatalogue []byte
-
-func (s savedCatalogue) GetBlob(_ context.Context, name string) ([]byte, bool) {
-	return s, name == "catalogue.json"
-}
-
-func (s savedCatalogue) PutBlob(context.Context, string, []byte) {}
-
-// withCanaries starts an edge with a catalogue that has one more endpoint class for each target.
-func withCanaries(t *testing.T, base []apispec.Endpoint, targets ...string) func(*edge.Config) {
-	spec := testCatalogue()
+// publishCanaries publishes a catalogue that has one more endpoint class for each target.
+func publishCanaries(n *rig.Network, base []apispec.Endpoint, targets ...string) {
+	spec := rig.Catalogue()
 	spec.Endpoints = base
 	for _, target := range targets {
 		spec.Endpoints = append(spec.Endpoints, apispec.Endpoint{ID: apispec.ClassOf(target), Group: "G", Method: "GET",
 			Path: target, Formats: []string{apispec.JSON}, Canaries: []string{target}})
 	}
-	text, err := json.Marshal(spec)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return func(c *edge.Config) { c.Copies = savedCatalogue(text) }
-}
-
-// awaitRelease runs the edge until it has downloaded the catalogue of a release.
-func awaitRelease(t *testing.T, e *edge.Edge, release string) {
-	t.Helper()
-	ctx, cancel := context.WithCancel(t.Context())
-	done := make(chan struct{})
-	go func() { e.Run(ctx); close(done) }()
-	defer func() { cancel(); <-done }()
-	until(t, func() bool {
-		c := e.Status().Catalogue
-		return c != nil && c.Release == release
-	})
+	n.Publish(spec)
 }

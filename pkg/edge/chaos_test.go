@@ -10,12 +10,13 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
 )
 
 // withMemcached puts a real memcached below the memory tier, or in its place. A timeout of 0 is the default.
-func withMemcached(t *testing.T, d *storetest.Daemon, memory bool, timeout time.Duration) func(*edge.Config) {
+func withMemcached(t *testing.T, d *storetest.Daemon, memory bool, timeout time.Duration) rig.Option {
 	m, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{d.Socket}, Timeout: timeout})
 	if err != nil {
 		t.Fatal(err)
@@ -46,29 +47,30 @@ func TestColdKeyWithoutMemcached(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := storetest.Memcached(t)
-			s := newEdge(t, withMemcached(t, d, true, 0))
-			s.origin.set(echo)
-			if w := s.request("GET", "/thing/warm", ""); w.Code != 200 {
-				t.Fatalf("%d %s", w.Code, w.Body)
+			n := rig.New(t)
+			e := n.Edge("europe-1", withMemcached(t, d, true, 0))
+			e.Origin.Handle(echo)
+			if w := e.Get("/thing/warm"); w.Status != 200 {
+				t.Fatalf("%d %s", w.Status, w.Body)
 			}
 			harm(d)
 			release := make(chan struct{})
-			s.origin.set(func(w http.ResponseWriter, r *http.Request) { <-release; echo(w, r) })
+			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) { <-release; echo(w, r) })
 			var wg sync.WaitGroup
 			var good, begun atomic.Int32
 			for range 1000 {
 				wg.Go(func() {
 					begun.Add(1)
-					if w := s.request("GET", "/thing/cold", ""); w.Code == 200 && w.Body.String() == `"/thing/cold"` {
+					if w := e.Get("/thing/cold"); w.Status == 200 && w.Body == `"/thing/cold"` {
 						good.Add(1)
 					}
 				})
 			}
-			until(t, func() bool { return begun.Load() == 1000 && s.origin.total() == 2 })
+			n.Await(func() bool { return begun.Load() == 1000 && e.Origin.Count() == 2 })
 			close(release)
 			wg.Wait()
-			if n := s.origin.total() - 1; n != 1 || good.Load() != 1000 {
-				t.Errorf("%d correct responses of 1000, the origin got %d requests", good.Load(), n)
+			if count := e.Origin.Count() - 1; count != 1 || good.Load() != 1000 {
+				t.Errorf("%d correct responses of 1000, the origin got %d requests", good.Load(), count)
 			}
 		})
 	}
@@ -76,35 +78,37 @@ func TestColdKeyWithoutMemcached(t *testing.T) {
 
 // Every response is correct while memcached is stopped, killed and restarted during a burst.
 func TestBurstWhileMemcachedFails(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: sends a burst of requests")
-	}
 	for name, memory := range map[string]bool{"below memory": true, "alone": false} {
 		t.Run(name, func(t *testing.T) {
 			d := storetest.Memcached(t)
-			s := newEdge(t, withMemcached(t, d, memory, 0))
-			s.origin.set(echo)
-			const requests, keys = 6000, 300
+			n := rig.New(t)
+			e := n.Edge("europe-1", withMemcached(t, d, memory, 0))
+			e.Origin.Handle(echo)
+			requests, keys := int32(6000), int32(300)
+			if testing.Short() {
+				requests, keys = 1000, 100
+			}
+
 			var next, answered atomic.Int32
 			var wg sync.WaitGroup
 			for range 32 {
 				wg.Go(func() {
-					for n := next.Add(1); n <= requests; n = next.Add(1) {
-						target := fmt.Sprint("/thing/", n*7919%keys)
-						if w := s.request("GET", target, ""); w.Code != 200 || w.Body.String() != fmt.Sprintf("%q", target) {
-							t.Errorf("%s: %d %s", target, w.Code, w.Body)
+					for i := next.Add(1); i <= requests; i = next.Add(1) {
+						target := fmt.Sprint("/thing/", i*7919%keys)
+						if w := e.Get(target); w.Status != 200 || w.Body != fmt.Sprintf("%q", target) {
+							t.Errorf("%s: %d %s", target, w.Status, w.Body)
 						}
 						answered.Add(1)
 					}
 				})
 			}
 			for at, do := range []func(){d.Pause, d.Kill, d.Start} {
-				until(t, func() bool { return answered.Load() >= int32(at+1)*requests/5 })
+				n.Await(func() bool { return answered.Load() >= int32(at+1)*requests/5 })
 				do()
 			}
 			wg.Wait()
-			if n := s.origin.total(); memory && n != keys {
-				t.Errorf("the origin got %d requests for %d keys", n, keys)
+			if count := e.Origin.Count(); memory && count != int(keys) {
+				t.Errorf("the origin got %d requests for %d keys", count, keys)
 			}
 		})
 	}
@@ -112,35 +116,30 @@ func TestBurstWhileMemcachedFails(t *testing.T) {
 
 // A long body is stored in chunks. If the chunks are lost, it is fetched again.
 func TestLongBodyThroughMemcached(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: transfers large responses")
-	}
-
 	d := storetest.Memcached(t)
-	s := newEdge(t, withMemcached(t, d, false, time.Minute))
+	n := rig.New(t)
+	e := n.Edge("europe-1", withMemcached(t, d, false, time.Minute))
 	text := content(10 << 20)
-	s.origin.set(func(w http.ResponseWriter, r *http.Request) {
+	e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/plain")
 		w.Write(text)
 	})
-	base := s.serve(t) + "/thing/long?content-type=text/plain"
-	began := time.Now()
-	for hit := false; !hit; {
-		resp, b, err := get(t, base)
-		if err != nil || len(b) != len(text) || string(b) != string(text) {
-			t.Fatalf("%d bytes, %v", len(b), err)
+
+	const target = "/thing/long?content-type=text/plain"
+	n.Await(func() bool {
+		w := e.Get(target)
+		if w.Err != nil || w.Body != string(text) {
+			t.Fatalf("got %v, want the origin's %d bytes", w, len(text))
 		}
-		hit = resp.Header.Get("Cache-Status") != "" && resp.Header.Get("Age") != ""
-		if time.Since(began) > 20*time.Second {
-			t.Fatal("never stored")
-		}
-	}
-	before := s.origin.total()
+		return w.IsHit()
+	})
+
+	before := e.Origin.Count()
 	d.Kill()
 	d.Start()
-	resp, b, err := get(t, base)
-	if err != nil || string(b) != string(text) || s.origin.total() != before+1 {
-		t.Errorf("after memcached lost it: %d, %d bytes, %v; %d more origin requests", resp.StatusCode, len(b), err,
-			s.origin.total()-before)
+	got := e.Get(target)
+	if got.Err != nil || got.Body != string(text) || e.Origin.Count() != before+1 {
+		t.Errorf("after memcached lost it: %d, %d bytes, %v; %d more origin requests", got.Status, len(got.Body), got.Err,
+			e.Origin.Count()-before)
 	}
 }

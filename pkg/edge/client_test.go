@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/rig"
 )
 
 // X-Forwarded-For is understood in every address format that proxies use.
@@ -102,5 +103,5 @@ func TestClientAddress(t *testing.T) {
 }
 
 func trusting(t testing.TB, proxies []netip.Prefix) *edge.Edge {
-	return newEdge(t, plainMode, func(c *edge.Config) { c.TrustedProxies = proxies }).edge
+	return rig.New(t).Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) { c.TrustedProxies = proxies }).Edge
 }

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/cache/fanout"
+	"mirrornet/pkg/internal/testkit/pools"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/respond"
 )
 
@@ -59,15 +61,15 @@ func withoutLength(api http.HandlerFunc) http.HandlerFunc {
 }
 
 // contentOf decodes a response. It returns false if the client could not.
-func contentOf(w *httptest.ResponseRecorder, accepted string) (string, bool) {
-	coding := w.Header().Get("Content-Encoding")
+func contentOf(w *rig.Response, accepted string) (string, bool) {
+	coding := w.Header.Get("Content-Encoding")
 	if coding == "" {
-		return w.Body.String(), true
+		return w.Body, true
 	}
 	if !strings.Contains(accepted, coding) && !strings.Contains(accepted, "*") {
 		return "in " + coding, false
 	}
-	r, ok := respond.Decode(coding, io.NopCloser(w.Body))
+	r, ok := respond.Decode(coding, io.NopCloser(strings.NewReader(w.Body)))
 	if !ok {
 		return "in " + coding, false
 	}
@@ -89,30 +91,32 @@ func TestSourceGzipIsKept(t *testing.T) {
 		"two members": {short + short, append(zipped(short), zipped(short)...), false},
 		"empty last":  {short, append(zipped(short), zipped("")...), false},
 	} {
-		c.sent[9] = 42 // no compressor names this operating system
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			c.sent[9] = 42 // no compressor names this operating system
 
-		s := newEdge(t, plainMode)
-		s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-			w.Header().Set("Content-Type", "text/plain")
-			w.Header().Set("Cache-Control", "max-age=60")
-			w.Header().Set("Content-Encoding", "gzip")
-			w.Header().Set("Vary", "Accept-Encoding")
-			w.Write(c.sent)
+			e := n.Edge("europe-1", rig.NoCatalogue)
+			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set("Content-Type", "text/plain")
+				w.Header().Set("Cache-Control", "max-age=60")
+				w.Header().Set("Content-Encoding", "gzip")
+				w.Header().Set("Vary", "Accept-Encoding")
+				w.Write(c.sent)
+			})
+
+			var w *rig.Response
+			n.Await(func() bool {
+				w = e.Get("/a", "Accept-Encoding", "gzip, br, zstd")
+				return w.IsHit()
+			})
+
+			kept := bytes.Equal([]byte(w.Body), c.sent)
+			if got, ok := contentOf(w, "gzip"); !ok || got != c.content || kept != c.kept {
+				t.Errorf("%s: %d bytes of content, kept %v: %v", name, len(got), kept, w.Header)
+			}
+			if got := e.Get("/a").Body; got != c.content {
+				t.Errorf("%s: %d bytes without gzip", name, len(got))
+			}
 		})
-
-		var w *httptest.ResponseRecorder
-		until(t, func() bool {
-			w = s.request("GET", "/a", "", "Accept-Encoding", "gzip, br, zstd")
-			return strings.Contains(w.Header().Get("Cache-Status"), "; hit")
-		})
-
-		kept := bytes.Equal(w.Body.Bytes(), c.sent)
-		if got, ok := contentOf(w, "gzip"); !ok || got != c.content || kept != c.kept {
-			t.Errorf("%s: %d bytes of content, kept %v: %v", name, len(got), kept, w.Header())
-		}
-		if got := s.request("GET", "/a", "").Body.String(); got != c.content {
-			t.Errorf("%s: %d bytes without gzip", name, len(got))
-		}
 	}
 }
 
@@ -130,92 +134,96 @@ func TestOneFetchForAllCodings(t *testing.T) {
 			compressing(content, `"v1"`, `"v1"`)(w, r)
 		},
 	} {
-		s := newEdge(t, plainMode)
-		var asked []string
-		s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-			asked = append(asked, r.Header.Get("Accept-Encoding"))
-			api(w, r)
-		})
-		for _, accepted := range []string{"identity", "gzip", "br", "gzip, deflate, br", "zstd", "", "gzip;q=0.5", "*",
-			"deflate"} {
-			w := s.request("GET", "/a", "", "Accept-Encoding", accepted)
-			if got, ok := contentOf(w, accepted); !ok || got != content {
-				t.Errorf("%s, Accept-Encoding %q: %.40q %v", name, accepted, got, w.Header())
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			e := n.Edge("europe-1", rig.NoCatalogue)
+			t.Cleanup(pools.Empty)
+
+			var asked []string
+			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+				asked = append(asked, r.Header.Get("Accept-Encoding"))
+				api(w, r)
+			})
+			for _, accepted := range []string{"identity", "gzip", "br", "gzip, deflate, br", "zstd", "", "gzip;q=0.5", "*",
+				"deflate"} {
+				w := e.Get("/a", "Accept-Encoding", accepted)
+				if got, ok := contentOf(w, accepted); !ok || got != content {
+					t.Errorf("%s, Accept-Encoding %q: %.40q %v", name, accepted, got, w.Header)
+				}
 			}
-		}
-		if len(asked) != 1 || !strings.Contains(asked[0], "gzip") {
-			t.Errorf("%s: asked with Accept-Encoding %q", name, asked)
-		}
-		if w := s.request("GET", "/a", "", "Range", "bytes=2-6"); w.Code != 206 || w.Body.String() != "hello" {
-			t.Errorf("%s, a part: %d %.40q", name, w.Code, w.Body)
-		}
-		s.request("HEAD", "/a", "")
-		s.clock.Add(int64(2 * time.Minute))
-		w := s.request("GET", "/a", "")
-		if got := w.Header().Get("Cache-Status"); w.Body.String() != content ||
-			name != "without tags" && !strings.Contains(got, "fwd=stale; fwd-status=304") {
-			t.Errorf("%s, stale: %.40q %s", name, w.Body, got)
-		}
+			if len(asked) != 1 || !strings.Contains(asked[0], "gzip") {
+				t.Errorf("%s: asked with Accept-Encoding %q", name, asked)
+			}
+			if w := e.Get("/a", "Range", "bytes=2-6"); w.Status != 206 || w.Body != "hello" {
+				t.Errorf("%s, a part: %d %.40q", name, w.Status, w.Body)
+			}
+			e.Do("HEAD", "/a", "")
+			n.Skip(2 * time.Minute)
+			w := e.Get("/a")
+			if got := w.CacheStatus(); w.Body != content ||
+				name != "without tags" && !strings.Contains(got, "fwd=stale; fwd-status=304") {
+				t.Errorf("%s, stale: %.40q %s", name, w.Body, got)
+			}
+		})
 	}
 }
 
 // A no-transform response keeps the API's encoding, and archives are not decompressed.
 func TestCodingIsKept(t *testing.T) {
-	content := strings.Repeat("ACGT", 500)
-	s := newEdge(t, plainMode)
-	s.origin.set(compressing(content, `"v1"`, `"v1-gzip"`, "Cache-Control: max-age=60, no-transform"))
-	for i := range 2 {
-		for _, accepted := range []string{"identity", "gzip"} {
-			if w := s.request("GET", fmt.Sprint("/a", i), "", "Accept-Encoding", accepted); w.Body.String() != content ||
-				w.Header().Get("Content-Encoding") != "" {
-				t.Errorf("no-transform, %s: %v", accepted, w.Header())
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		content := strings.Repeat("ACGT", 500)
+		e := n.Edge("europe-1", rig.NoCatalogue)
+		e.Origin.Handle(compressing(content, `"v1"`, `"v1-gzip"`, "Cache-Control: max-age=60, no-transform"))
+		for i := range 2 {
+			for _, accepted := range []string{"identity", "gzip"} {
+				if w := e.Get(fmt.Sprint("/a", i), "Accept-Encoding", accepted); w.Body != content ||
+					w.Header.Get("Content-Encoding") != "" {
+					t.Errorf("no-transform, %s: %v", accepted, w.Header)
+				}
 			}
 		}
-	}
-	if n := s.origin.total(); n != 3 { // the first resource is fetched twice
-		t.Errorf("the API got %d requests", n)
-	}
-	s = newEdge(t, plainMode)
-	file := zipped(content)
-	s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Content-Encoding", "gzip")
-		w.Header().Set("Content-Type", r.URL.Query().Get("type"))
-		w.Write(file)
-	})
-	for _, target := range []string{"/variants.vcf.gz?type=text/plain", "/download?type=application/x-gzip"} {
-		if w := s.request("GET", target, ""); !bytes.Equal(w.Body.Bytes(), file) {
-			t.Errorf("%s: %d bytes, want the file's %d: %v", target, w.Body.Len(), len(file), w.Header())
+		if count := e.Origin.Count(); count != 3 { // the first resource is fetched twice
+			t.Errorf("the API got %d requests", count)
 		}
-	}
+		e = n.Edge("europe-1", rig.NoCatalogue)
+		file := zipped(content)
+		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Content-Encoding", "gzip")
+			w.Header().Set("Content-Type", r.URL.Query().Get("type"))
+			w.Write(file)
+		})
+		for _, target := range []string{"/variants.vcf.gz?type=text/plain", "/download?type=application/x-gzip"} {
+			if w := e.Get(target); !bytes.Equal([]byte(w.Body), file) {
+				t.Errorf("%s: %d bytes, want the file's %d: %v", target, len(w.Body), len(file), w.Header)
+			}
+		}
+	})
 }
 
 // A truncated compressed response is resumed without compression.
 func TestCompressedResponseIsResumed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: transfers large responses")
-	}
-
 	var b strings.Builder
 	for rnd := rand.New(rand.NewPCG(1, 1)); b.Len() < 3*fanout.SmallBody; {
 		fmt.Fprintln(&b, rnd.Uint64())
 	}
 	content := b.String()
-	s := newEdge(t, plainMode)
-	api := compressing(content, `"v1"`, `"v1-gzip"`)
-	s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-		if r.Header.Get("Range") != "" {
-			api(w, r)
-			return
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := n.Edge("europe-1", rig.NoCatalogue)
+		api := compressing(content, `"v1"`, `"v1-gzip"`)
+		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+			if r.Header.Get("Range") != "" {
+				api(w, r)
+				return
+			}
+			all := httptest.NewRecorder()
+			api(all, r)
+			for name, v := range all.Header() {
+				w.Header()[name] = v
+			}
+			w.Write(all.Body.Bytes()[:all.Body.Len()*2/3])
+			panic(http.ErrAbortHandler)
+		})
+		if w := e.Get("/long"); w.Body != content {
+			t.Errorf("%d of %d bytes", len(w.Body), len(content))
 		}
-		all := httptest.NewRecorder()
-		api(all, r)
-		for name, v := range all.Header() {
-			w.Header()[name] = v
-		}
-		w.Write(all.Body.Bytes()[:all.Body.Len()*2/3])
-		panic(http.ErrAbortHandler)
 	})
-	if w := s.request("GET", "/long", ""); w.Body.String() != content {
-		t.Errorf("%d of %d bytes", w.Body.Len(), len(content))
-	}
 }

@@ -8,28 +8,32 @@ import (
 
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/internal/testkit/logtest"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/store"
 )
 
 func TestFieldsAssignedAfterNew(t *testing.T) {
-	s := newEdge(t, plainMode)
-	var log logtest.Buffer
-	other, memory, now := newOrigin(t), store.NewMemory(store.MemoryConfig{}), time.Now()
-	e := s.edge
-	e.Catalogue, e.Store, e.Logger = edge.Auto, memory, slog.New(slog.NewTextHandler(&log, nil))
-	e.Now = func() time.Time { return now }
-	withOrigins(t, other.URL)(&e.Config)
-	e.Refresh()
-	awaitRelease(t, e, "1")
-	if !strings.Contains(log.String(), "catalogue in use") {
-		t.Errorf("the new logger got %q", log.String())
-	}
-	s.request("GET", "/thing/x", "")
-	if n := memory.Stats().Entries; n != 1 || other.total() != 1 {
-		t.Errorf("the new store has %d entries, and the new origin got %d requests", n, other.total())
-	}
-	now = now.Add(time.Hour)
-	if got := s.cacheStatus(); !strings.Contains(got, "fwd=stale") {
-		t.Errorf("an hour later on the new clock: %s", got)
-	}
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := n.Edge("europe-1", rig.NoCatalogue)
+		var log logtest.Buffer
+		e.StopBackground()
+		other, memory, now := n.Origin("other", rig.Echo), store.NewMemory(store.MemoryConfig{}), time.Now()
+		e.Catalogue, e.Store, e.Logger = edge.Auto, memory, slog.New(slog.NewTextHandler(&log, nil))
+		e.Now = func() time.Time { return now }
+		rig.Origins("other")(&e.Config)
+		e.Refresh()
+		e.StartBackground()
+		e.StopBackground()
+		if !strings.Contains(log.String(), "catalogue in use") {
+			t.Errorf("the new logger got %q", log.String())
+		}
+		e.Get("/thing/x")
+		if count := memory.Stats().Entries; count != 1 || other.Count() != 1 {
+			t.Errorf("the new store has %d entries, and the new origin got %d requests", count, other.Count())
+		}
+		now = now.Add(time.Hour)
+		if got := cacheStatus(e); !strings.Contains(got, "fwd=stale") {
+			t.Errorf("an hour later on the new clock: %s", got)
+		}
+	})
 }

@@ -1,16 +1,11 @@
 package edge_test
 
 import (
-	"encoding/json"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"maps"
-	"net"
 	"net/http"
-	"net/http/httptest"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -23,11 +18,9 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
-	"mirrornet/pkg/edge/internal/topology"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/geo"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
 	"mirrornet/pkg/status"
@@ -38,7 +31,7 @@ var update = flag.Bool("update", false, "rewrite the results in testdata/exchang
 // Each file pins the whole messages that the node europe-1 sends to its clients and to its sources. A paragraph starts
 // a new node. Indented lines are results, and the others are these commands:
 //
-//	with OPTION...                                only as the first command; see exchangeOptions
+//	with OPTION...                                only as the first command; see startWith
 //	HOST responds STATUS | NAME: VALUE | ...      the hosts are a.test, the origin, and asia-1.test, a node
 //	METHOD HOST/TARGET | NAME: VALUE | ...        the name Body gives the body, here and in a response
 //	HOST responds never
@@ -61,7 +54,7 @@ func TestExchanges(t *testing.T) {
 
 		paragraphs := strings.Split(strings.TrimSpace(string(text)), "\n\n")
 		for i, want := range paragraphs {
-			synctest.Test(t, func(t *testing.T) { paragraphs[i] = playExchanges(t, want) })
+			rig.Run(t, func(t *testing.T, n *rig.Network) { paragraphs[i] = playExchanges(t, n, want) })
 			if paragraphs[i] != want && !*update {
 				t.Errorf("%s: got\n%s\n\nwant\n%s", file, paragraphs[i], want)
 			}
@@ -75,55 +68,53 @@ func TestExchanges(t *testing.T) {
 	}
 }
 
-func exchangeOptions(t *testing.T) map[string]func(*edge.Config) {
-	keys := gossipKeys(t, "k")
+// startWith starts the node of a paragraph.
+func startWith(t *testing.T, n *rig.Network, options []string) *rig.Edge {
+	n.Configure(rig.Origins("a.test"), func(c *edge.Config) { c.HopKeys, c.Home, c.Network = nil, nil, nil })
 
-	return map[string]func(*edge.Config){
-		"no-catalogue": plainMode,
-		"purge-method": purgeFromLoopback,
-		"ignored-utm":  func(c *edge.Config) { c.IgnoreQuery = []string{"utm"} },
-		"one-an-hour":  func(c *edge.Config) { c.Limits.PerHour = 1 },
-		"hop-keys":     func(c *edge.Config) { c.HopKeys = func() *fetch.HopKeys { return keys } },
-		"pages": func(c *edge.Config) {
+	for _, option := range options {
+		switch option {
+		case "no-catalogue":
+			n.Configure(rig.NoCatalogue)
+		case "purge-method":
+			n.Configure(purgeFromLoopback)
+		case "ignored-utm":
+			n.Configure(func(c *edge.Config) { c.IgnoreQuery = []string{"utm"} })
+		case "one-an-hour":
+			n.Configure(func(c *edge.Config) { c.Limits.PerHour = 1 })
+		case "hop-keys":
+			n.Configure(withHopKeys(gossipKeys(t, "k")))
+		case "pages":
 			page := func(http.ResponseWriter, *http.Request, status.Visit) {}
-			c.Home, c.Network = page, page
-		},
-		"biomart": func(c *edge.Config) {
-			spec := testCatalogue()
+			n.Configure(func(c *edge.Config) { c.Home, c.Network = page, page })
+		case "biomart":
+			spec := rig.Catalogue()
 			spec.Endpoints[1].Path, spec.Endpoints[1].Formats = martquery.QueryPath, []string{apispec.Plain}
-			text, _ := json.Marshal(spec)
-			c.Copies = catalogueForAll(text)
-		},
-		"dataset-old": func(c *edge.Config) {
-			old := region.Dataset{Name: "old", Origins: []region.Origin{{URL: mustURL("http://a.test")}}}
-			c.Maps = m1{declaring(t, c.Maps.Map(), old)}
-		},
-		"asia-as-parent": func(c *edge.Config) {
-			regions := slices.Clone(c.Maps.Map().Regions())
-			regions[1].Parent = "asia"
-
-			m, err := region.NewMap(c.Maps.Map().Network(), regions...)
-			if err != nil {
-				t.Fatal(err)
-			}
-			c.Maps = m1{m}
-		},
-		"asia": func(c *edge.Config) {
-			w := c.Members.(*testWorld)
-			w.members = append(w.members,
-				edge.Member{Node: "asia-1", Region: "asia", State: "alive", Advertise: "https://asia-1.test"})
-			w.states[topology.NodeID("asia-1")] = health.TargetStatus{State: health.Serving,
-				LastOK: time.Now().Add(24 * time.Hour)}
-			w.places = map[netip.Addr]geo.Place{japan: {Country: "JP", Continent: "AS"}}
-		},
+			n.Publish(spec)
+		case "dataset-old":
+			old := region.Dataset{Name: "old", Origins: []region.Origin{{URL: rig.URL("a.test")}}}
+			n.ChangeNetwork(func(network *region.Network) { network.Datasets = []region.Dataset{old} })
+		case "asia-as-parent":
+			n.ChangeRegion("europe", func(r *region.Region) { r.Parent = "asia" })
+		case "asia":
+		default:
+			t.Fatalf("%q is no option", option)
+		}
 	}
+
+	e := n.Edge("europe-1")
+	if slices.Contains(options, "asia") {
+		n.Peer("asia-1", nil)
+		e.See("asia-1", health.Serving) // without further datasets
+		e.ChangeMember("asia-1", func(m *edge.Member) { m.Advertise = "https://asia-1.test" })
+	}
+	return e
 }
 
-// transcript is a transport that responds as it is told, and notes each request.
+// transcript collects the lines of a paragraph.
 type transcript struct {
-	mu        sync.Mutex // guards the fields below
-	lines     []string
-	responses map[string]string // by host
+	mu    sync.Mutex
+	lines []string
 }
 
 func (tr *transcript) note(line string) {
@@ -132,36 +123,32 @@ func (tr *transcript) note(line string) {
 	tr.lines = append(tr.lines, line)
 }
 
-func (tr *transcript) RoundTrip(r *http.Request) (*http.Response, error) {
-	tr.mu.Lock()
-	response := tr.responses[r.URL.Host]
-	tr.mu.Unlock()
+// respond returns a handler that notes each request, and sends a response with no further headers than its length.
+func (tr *transcript) respond(host, response string) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if rig.IsRoutine(r) {
+			rig.Abort(w, r)
+		}
 
-	if response == "" || r.URL.Path == apispec.WellKnown {
-		return nil, &net.OpError{Op: "dial", Err: errors.New("refused")}
+		sent, _ := io.ReadAll(r.Body)
+		tr.note(formatMessage(host+" gets "+r.Method+" "+r.RequestURI, r.Header, string(sent)))
+		if response == "never" {
+			rig.Hang(w, r)
+		}
+
+		first, h, body := parseMessage(response)
+		w.Header()["Content-Type"], w.Header()["Date"] = nil, nil
+		maps.Copy(w.Header(), h)
+
+		code, _ := strconv.Atoi(first)
+		rig.Respond(code, body)(w, r)
 	}
-
-	var sent []byte
-	if r.Body != nil {
-		sent, _ = io.ReadAll(r.Body)
-	}
-	tr.note(formatMessage(r.URL.Host+" gets "+r.Method+" "+r.URL.RequestURI(), r.Header, string(sent)))
-
-	if response == "never" {
-		<-r.Context().Done()
-		return nil, r.Context().Err()
-	}
-
-	first, h, body := parseMessage(response)
-	code, err := strconv.Atoi(first)
-	return &http.Response{StatusCode: code, Header: h, ContentLength: int64(len(body)),
-		Body: io.NopCloser(strings.NewReader(body))}, err
 }
 
 // playExchanges returns a paragraph with its actual results.
-func playExchanges(t *testing.T, paragraph string) string {
-	tr := &transcript{responses: map[string]string{}}
-	var s *setup
+func playExchanges(t *testing.T, n *rig.Network, paragraph string) string {
+	tr := new(transcript)
+	var e *rig.Edge
 
 	for line := range strings.SplitSeq(paragraph, "\n") {
 		if strings.HasPrefix(line, " ") {
@@ -174,19 +161,13 @@ func playExchanges(t *testing.T, paragraph string) string {
 		switch {
 		case command == "#":
 		case command == "with":
-			changes := []func(*edge.Config){func(c *edge.Config) { c.Transport = tr }}
-			for name := range strings.FieldsSeq(rest) {
-				changes = append(changes, exchangeOptions(t)[name])
-			}
-			s = newSyncEdge(t, origins{"a.test": nil}, changes...)
+			e = startWith(t, n, strings.Fields(rest))
 		case isResponse:
-			tr.mu.Lock()
-			tr.responses[command] = response
-			tr.mu.Unlock()
+			n.Server(command).Handle(tr.respond(command, response))
 		case line == "lose a.test":
-			s.world.set(topology.OriginID(s.edge.Origins[0]), health.Unreachable, s.edge)
+			e.See(e.Origin.Name, health.Unreachable)
 		case line == "overload":
-			s.edge.World().Status["europe"] = route.Status{Serving: true, Overloaded: true}
+			e.World().Status["europe"] = route.Status{Serving: true, Overloaded: true}
 		case command == "wait":
 			d, err := time.ParseDuration(rest)
 			if err != nil {
@@ -194,7 +175,7 @@ func playExchanges(t *testing.T, paragraph string) string {
 			}
 			time.Sleep(d)
 		default:
-			tr.note(exchangeWith(s.edge, command, rest))
+			tr.note(exchangeWith(e, command, rest))
 		}
 		synctest.Wait()
 	}
@@ -202,31 +183,29 @@ func playExchanges(t *testing.T, paragraph string) string {
 }
 
 // exchangeWith sends a request through a trusted proxy, and describes the response.
-func exchangeWith(e *edge.Edge, method, message string) string {
+func exchangeWith(e *rig.Edge, method, message string) string {
 	address, h, body := parseMessage(message)
 	host, target, _ := strings.Cut(address, "/")
 
-	r := httptest.NewRequest(method, "/"+target, strings.NewReader(body))
-	r.RemoteAddr, r.Host, r.Header = "127.0.0.1:5", host, h
+	r := e.NewRequest(method, "/"+target, strings.NewReader(body))
+	r.Host, r.Header = host, h
+	w := e.Send(r)
 
-	w, began := httptest.NewRecorder(), time.Now()
-	e.ServeHTTP(final{w}, r)
-
-	result := fmt.Sprint("the client gets ", w.Code)
-	if took := time.Since(began); took > 0 {
-		result += " after " + took.String()
+	result := fmt.Sprint("the client gets ", w.Status)
+	if w.Took > 0 {
+		result += " after " + w.Took.String()
 	}
 	synctest.Wait() // background requests come first in the transcript
 
-	if wait, _ := strconv.Atoi(w.Header().Get("Retry-After")); strings.Contains(w.Body.String(), "overloaded") {
-		w.Header().Set("Retry-After", fmt.Sprint("from 5 to 14 is ", 5 <= wait && wait <= 14)) // it is random
+	if wait, _ := strconv.Atoi(w.Header.Get("Retry-After")); strings.Contains(w.Body, "overloaded") {
+		w.Header.Set("Retry-After", fmt.Sprint("from 5 to 14 is ", 5 <= wait && wait <= 14)) // it is random
 	}
 
-	text := strings.TrimSpace(w.Body.String())
-	if strings.HasPrefix(w.Header().Get("Content-Type"), apispec.JSON) && w.Header().Get("Age") == "" {
+	text := strings.TrimSpace(w.Body)
+	if strings.HasPrefix(w.Header.Get("Content-Type"), apispec.JSON) && w.Header.Get("Age") == "" {
 		text = "" // the wording of errors and reports is not pinned
 	}
-	return formatMessage(result, w.Header(), text)
+	return formatMessage(result, w.Header, text)
 }
 
 func parseMessage(text string) (first string, h http.Header, body string) {

@@ -1,74 +1,81 @@
 package edge_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/internal/testlength"
+	"mirrornet/pkg/edge"
+	"mirrornet/pkg/edge/internal/topology"
+	"mirrornet/pkg/internal/testkit/race"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/region"
 )
 
-var roundTripTimes = []string{"africa", "asia", "europe", "oceania", "useast"}
+var fiveNodes = []string{"africa", "asia", "europe", "oceania", "useast"}
 
-// roundDivisor returns the divisor for simulation rounds in short runs and under the race detector.
-func roundDivisor() int {
-	if testing.Short() {
-		return max(raceFactor, 10)
+// startRegions starts one node in each region, named as that is, with real health checks.
+func startRegions(n *rig.Network, roundTrip time.Duration, names ...string) {
+	n.RoundTrip = func(string, string) time.Duration { return roundTrip }
+	n.Configure(rig.Probing)
+	n.Edges(names...)
+}
+
+// routesTo reports whether a node sends clients to a region.
+func routesTo(n *rig.Network, node, to string) bool {
+	return n.Node(node).World().Status[region.Name(to)].Serving
+}
+
+// watchFor lets some time pass, and calls look every 20 ms.
+func watchFor(d time.Duration, look func(passed time.Duration)) {
+	for began := time.Now(); time.Since(began) < d; look(time.Since(began)) {
+		time.Sleep(20 * time.Millisecond)
+		synctest.Wait()
 	}
-	return raceFactor
 }
 
 // A failed region gets no clients after three seconds, whenever it fails. A restarted region returns quickly.
 func TestFailover(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: simulates many seconds of a network")
+	rounds := 20
+	if testing.Short() || race.Enabled {
+		rounds = 1
 	}
-
-	rounds := testlength.Choose(1, 20/roundDivisor())
 
 	for _, rtt := range []time.Duration{10 * time.Millisecond, 300 * time.Millisecond} {
 		for _, how := range []string{"killed", "swallowed"} {
 			var last, back time.Duration
 			for round := range rounds {
-				synctest.Test(t, func(t *testing.T) {
-					o := newSimNetwork(t, rtt, roundTripTimes...)
-					o.advance(15*time.Second+time.Duration(round)*25*time.Millisecond, nil)
-					for _, n := range roundTripTimes {
-						for _, r := range roundTripTimes {
-							if !o.routesTo(n, r) {
-								t.Fatalf("%s does not route to %s: %+v", n, r, o.nodes[n].current().World().Status[region.Name(r)])
+				rig.Run(t, func(t *testing.T, n *rig.Network) {
+					startRegions(n, rtt, fiveNodes...)
+					time.Sleep(15*time.Second + time.Duration(round)*25*time.Millisecond)
+					for _, node := range fiveNodes {
+						for _, r := range fiveNodes {
+							if !routesTo(n, node, r) {
+								t.Fatalf("%s does not route to %s: %+v", node, r, n.Node(node).World().Status[region.Name(r)])
 							}
 						}
 					}
-					end := func(gone bool) {
-						if how == "killed" {
-							o.kill("asia", gone)
-						} else {
-							o.isolate("asia", gone)
-						}
+					if how == "swallowed" {
+						n.Node("asia").Isolate()
 					}
-					end(true)
-					o.nodes["asia"].stop()
-					o.advance(10*time.Second, func(at time.Duration) {
-						for _, n := range roundTripTimes {
-							if n != "asia" && o.routesTo(n, "asia") {
+					n.Node("asia").Kill()
+					watchFor(10*time.Second, func(at time.Duration) {
+						for _, node := range fiveNodes {
+							if node != "asia" && routesTo(n, node, "asia") {
 								last = max(last, at)
 							}
 						}
 					})
-					o.nodes["asia"].start()
-					end(false)
-					o.advance(10*time.Second, func(at time.Duration) {
-						for _, n := range roundTripTimes {
-							if n != "asia" && !o.routesTo(n, "asia") {
+					n.Node("asia").Restart().Rejoin()
+					watchFor(10*time.Second, func(at time.Duration) {
+						for _, node := range fiveNodes {
+							if node != "asia" && !routesTo(n, node, "asia") {
 								back = max(back, at)
 							}
-							for _, r := range roundTripTimes {
-								if n != "asia" && r != "asia" && !o.routesTo(n, r) {
-									t.Fatalf("%s does not route to %s", n, r)
+							for _, r := range fiveNodes {
+								if node != "asia" && r != "asia" && !routesTo(n, node, r) {
+									t.Fatalf("%s does not route to %s", node, r)
 								}
 							}
 						}
@@ -85,24 +92,19 @@ func TestFailover(t *testing.T) {
 
 // Nodes learn of a dead member at different times. A node that knows must not count as a vote for it.
 func TestDeadByGossipIsNotServing(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: simulates many seconds of a network")
-	}
-
 	for _, state := range []string{"dead", "left"} {
-		synctest.Test(t, func(t *testing.T) {
-			o := newSimNetwork(t, 100*time.Millisecond, roundTripTimes...)
-			o.advance(10*time.Second, nil)
-			o.kill("asia", true)
-			o.nodes["asia"].stop()
-			o.advance(5*time.Second, nil)
-			for _, n := range []string{"africa", "oceania", "useast"} {
-				o.nodes[n].setMember("asia", state)
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			startRegions(n, 100*time.Millisecond, fiveNodes...)
+			time.Sleep(10 * time.Second)
+			n.Node("asia").Kill()
+			time.Sleep(5 * time.Second)
+			for _, node := range []string{"africa", "oceania", "useast"} {
+				n.Node(node).ChangeMember("asia", func(m *edge.Member) { m.State = state })
 			}
-			o.advance(5*time.Second, func(at time.Duration) {
-				if o.routesTo("europe", "asia") {
+			watchFor(5*time.Second, func(at time.Duration) {
+				if routesTo(n, "europe", "asia") {
 					t.Fatalf("%s: europe routes to asia again %v after others know it %[1]s: %s", state, at,
-						o.nodes["europe"].current().World().Status["asia"].Why)
+						n.Node("europe").World().Status["asia"].Why)
 				}
 			})
 		})
@@ -112,39 +114,38 @@ func TestDeadByGossipIsNotServing(t *testing.T) {
 // Two regions that cannot reach each other keep serving if others reach both. A region that reaches no other is
 // isolated: it sends and receives no redirects.
 func TestPartition(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		o := newSimNetwork(t, 100*time.Millisecond, roundTripTimes...)
-		o.advance(10*time.Second, nil)
-		o.cut("asia", "europe", true)
-		o.cut("europe", "asia", true)
-		o.advance(30*time.Second, func(time.Duration) {
-			for _, n := range roundTripTimes {
-				for _, r := range roundTripTimes {
-					if !o.routesTo(n, r) {
-						t.Fatalf("%s does not route to %s", n, r)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		startRegions(n, 100*time.Millisecond, fiveNodes...)
+		time.Sleep(10 * time.Second)
+		n.Between("asia", "europe").Cut()
+		watchFor(30*time.Second, func(time.Duration) {
+			for _, node := range fiveNodes {
+				for _, r := range fiveNodes {
+					if !routesTo(n, node, r) {
+						t.Fatalf("%s does not route to %s", node, r)
 					}
 				}
 			}
 		})
-		if e := o.nodes["asia"].current(); reaches(e, "europe") || !reaches(e, "africa") {
+		if e := n.Node("asia"); reaches(e, "europe") || !reaches(e, "africa") {
 			t.Error("asia would fetch from europe, which it does not reach")
 		}
-		if st := o.nodes["asia"].current().Status(); st.Isolated {
+		if st := n.Node("asia").Status(); st.Isolated {
 			t.Error("asia is isolated")
 		}
 
-		o.isolate("useast", true)
-		o.advance(4*time.Second, nil)
-		lonely := o.nodes["useast"].current()
+		n.Node("useast").Isolate()
+		time.Sleep(4 * time.Second)
+		lonely := n.Node("useast")
 		if !lonely.Status().Isolated {
 			t.Error("useast is not isolated")
 		}
-		for _, n := range roundTripTimes {
-			if n != "useast" && (o.routesTo(n, "useast") || o.routesTo("useast", n)) {
-				t.Errorf("%s and useast still route to each other", n)
+		for _, node := range fiveNodes {
+			if node != "useast" && (routesTo(n, node, "useast") || routesTo(n, "useast", node)) {
+				t.Errorf("%s and useast still route to each other", node)
 			}
 		}
-		if got := string(o.nodes["useast"].said["health useast"].Value); !strings.Contains(got, "isolated") {
+		if got := lonely.Says(topology.HealthTopic); !strings.Contains(got, "isolated") {
 			t.Errorf("says %s", got)
 		}
 	})
@@ -152,34 +153,43 @@ func TestPartition(t *testing.T) {
 
 // A flapping link changes a node's routing at most once a minute.
 func TestFlappingLink(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: simulates many link changes")
+	nodes, length := fiveNodes, 5*time.Minute
+	if testing.Short() || race.Enabled {
+		nodes, length = fiveNodes[:3], 12*time.Second
 	}
+
 	for _, half := range []time.Duration{time.Second, 3 * time.Second, 8 * time.Second, 20 * time.Second,
 		45 * time.Second} {
-		synctest.Test(t, func(t *testing.T) {
-			o := newSimNetwork(t, 100*time.Millisecond, roundTripTimes...)
-			o.advance(10*time.Second, nil)
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			// A probe that outlasted a cut would find the origin slow, which ends an isolation at once.
+			n.Configure(withTimeout(200 * time.Millisecond))
+			startRegions(n, 100*time.Millisecond, nodes...)
+			time.Sleep(10 * time.Second)
 			states := map[string]bool{}
 			changes := map[string][]time.Duration{}
 			began := time.Now()
-			for lost := true; time.Since(began) < 5*time.Minute/time.Duration(roundDivisor()); lost = !lost {
-				o.isolate("asia", lost)
-				o.advance(half, func(time.Duration) {
+
+			for lost := true; time.Since(began) < max(length, 2*half); lost = !lost {
+				if lost {
+					n.Node("asia").Isolate()
+				} else {
+					n.Node("asia").Rejoin()
+				}
+				watchFor(half, func(time.Duration) {
 					note := func(key string, now bool) {
 						if before, known := states[key]; known && now != before {
 							changes[key] = append(changes[key], time.Since(began))
 						}
 						states[key] = now
 					}
-					for _, n := range roundTripTimes {
-						for _, r := range roundTripTimes {
-							if n != "asia" {
-								note(n+" names "+r, o.routesTo(n, r))
+					for _, node := range nodes {
+						for _, r := range nodes {
+							if node != "asia" {
+								note(node+" names "+r, routesTo(n, node, r))
 							}
 						}
 					}
-					note("isolated asia", o.nodes["asia"].current().World().Isolated)
+					note("isolated asia", n.Node("asia").World().Isolated)
 				})
 			}
 			for key, at := range changes {
@@ -190,7 +200,6 @@ func TestFlappingLink(t *testing.T) {
 					t.Errorf("every %v: %s changed", half, key)
 				}
 			}
-			t.Log(half, fmt.Sprint(len(changes)), "changes")
 		})
 	}
 }

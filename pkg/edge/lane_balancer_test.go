@@ -20,6 +20,8 @@ import (
 	"pgregory.net/rapid"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/race"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/region"
 )
@@ -45,24 +47,22 @@ var balancerHeaders = map[string]string{
 
 // Clients of two regions take turns on one connection.
 func TestLaneServesBalancers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: sends many requests")
-	}
-
 	for name, lines := range balancerHeaders {
 		t.Run(name, func(t *testing.T) {
-			c := newLaneEdge(t).client("127.0.0.1")
-			fields := func(client string, n int) []string {
-				return strings.Split(strings.NewReplacer("@", client, "#", fmt.Sprint(n)).Replace(lines), "|")
+			n := rig.New(t)
+			n.Peer("asia-1", nil)
+			c := n.Edge("europe-1", rig.Lane).DialLane("127.0.0.1")
+			fields := func(client string, i int) []string {
+				return strings.Split(strings.NewReplacer("@", client, "#", fmt.Sprint(i)).Replace(lines), "|")
 			}
-			c.warm("GET", "/thing/x", fields(japan.String(), 0)...)
-			c.warm("GET", "/thing/x", fields("192.0.2.1", 0)...)
+			c.Warm("GET", "/thing/x", fields(rig.Japan.String(), 0)...)
+			c.Warm("GET", "/thing/x", fields("192.0.2.1", 0)...)
 
-			for n := 1; n < 4; n++ {
-				for client, nearest := range map[string]string{japan.String(): "asia", fmt.Sprint("192.0.2.", n): "europe"} {
-					a := c.request("GET", "/thing/x", fields(client, n)...)
-					if got := a.header.Get("Mirror-Nearest"); !a.lane || got != nearest {
-						t.Errorf("%s: lane %t, nearest region %q", client, a.lane, got)
+			for i := 1; i < 4; i++ {
+				for client, nearest := range map[string]string{rig.Japan.String(): "asia", fmt.Sprint("192.0.2.", i): "europe"} {
+					a := c.Do("GET", "/thing/x", fields(client, i)...)
+					if got := a.Header.Get("Mirror-Nearest"); !a.ByLane || got != nearest {
+						t.Errorf("%s: lane %t, nearest region %q", client, a.ByLane, got)
 					}
 				}
 			}
@@ -72,36 +72,38 @@ func TestLaneServesBalancers(t *testing.T) {
 
 // Once a proxy is no longer trusted, its open connection names no client.
 func TestLaneFollowsTrustedProxies(t *testing.T) {
-	l := newLaneEdge(t)
-	c, field := l.client("127.0.0.1"), "X-Forwarded-For: "+japan.String()
-	c.warm("GET", "/thing/x", field)
+	n := rig.New(t)
+	n.Peer("asia-1", nil)
+	e := n.Edge("europe-1", rig.Lane)
+	c, field := e.DialLane("127.0.0.1"), "X-Forwarded-For: "+rig.Japan.String()
+	c.Warm("GET", "/thing/x", field)
 
-	if err := l.edge.Reconfigure(edge.Settings{Origins: l.edge.Origins}); err != nil {
+	if err := e.Reconfigure(edge.Settings{Origins: e.Origins}); err != nil {
 		t.Fatal(err)
 	}
-	if _, a := c.warm("GET", "/thing/x", field); a.header.Get("Mirror-Nearest") != "europe" {
-		t.Errorf("the nearest region is %q", a.header.Get("Mirror-Nearest"))
+	if _, a := c.Warm("GET", "/thing/x", field); a.Header.Get("Mirror-Nearest") != "europe" {
+		t.Errorf("the nearest region is %q", a.Header.Get("Mirror-Nearest"))
 	}
 }
 
-// bothPaths sends requests to the normal path and to the fast path of one edge. Its clock stands still.
+// bothPaths sends requests to the normal path and to the fast path of one edge. It needs no socket.
 type bothPaths struct {
-	*setup
+	*rig.Edge
 	log         *bytes.Buffer           // the lines that no result has read
 	connections map[string]*lane.Client // by peer
 }
 
 // The first peer is a trusted proxy.
-var peers = []string{"127.0.0.1:5", "192.0.2.9:5", japan.String() + ":5"}
+var peers = []string{"127.0.0.1:5", "192.0.2.9:5", rig.Japan.String() + ":5"}
 
-func newBothPaths(t testing.TB, change ...func(*edge.Config)) *bothPaths {
-	b, now := &bothPaths{log: &bytes.Buffer{}, connections: map[string]*lane.Client{}}, time.Now()
-	b.setup = newEdge(t, append(change, func(c *edge.Config) {
-		c.Aliases, c.Now = lane.NewTable(16<<20), func() time.Time { return now }
-		c.AccessLog = slog.New(slog.NewJSONHandler(b.log, nil))
+func newBothPaths(t testing.TB, n *rig.Network, options ...rig.Option) *bothPaths {
+	b := &bothPaths{log: &bytes.Buffer{}, connections: map[string]*lane.Client{}}
+	n.Peer("asia-1", nil)
+	b.Edge = n.Edge("europe-1", append(options, func(c *edge.Config) {
+		c.Aliases, c.AccessLog = lane.NewTable(16<<20), slog.New(slog.NewJSONHandler(b.log, nil))
 	})...)
 
-	l, err := lane.Wrap(nil, new(http.Server), b.edge.Lane())
+	l, err := lane.Wrap(nil, new(http.Server), b.Lane())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -148,9 +150,8 @@ func (b *bothPaths) normal(t *testing.T, peer, head string) (result, bool) {
 	r.RemoteAddr, r.TLS = peer, new(tls.ConnectionState)
 	r.Proto, r.ProtoMajor, r.ProtoMinor = "HTTP/2.0", 2, 0
 
-	w := httptest.NewRecorder()
-	b.edge.ServeHTTP(w, r)
-	return b.result(t, w.Code, w.Header()), true
+	w := b.Send(r)
+	return b.result(t, w.Status, w.Header), true
 }
 
 // fast sends an HTTP/2 request to the lane. It returns false if there is no alias.
@@ -171,15 +172,15 @@ func (b *bothPaths) fast(t *testing.T, peer, head string) (result, bool) {
 
 // Whatever other clients have left in the lane, it gives a client the response and the log line of the normal path.
 func FuzzLaneAgreesOnClient(f *testing.F) {
-	for _, list := range []string{"", "192.0.2.1", japan.String(), "192.0.2.2", "[2001:200::1]:443", "127.0.0.2",
+	for _, list := range []string{"", "192.0.2.1", rig.Japan.String(), "192.0.2.2", "[2001:200::1]:443", "127.0.0.2",
 		"192.0.2.1, 133.39.1.1:5, 127.0.0.2", "133.39.1.1, unknown", `"::ffff:133.39.1.1"`, "fe80::1%eth0", ", ,"} {
 		for peer := range peers {
 			f.Add(uint8(peer), list, "127.0.0.3", true)
-			f.Add(uint8(peer), japan.String(), list, false)
+			f.Add(uint8(peer), rig.Japan.String(), list, false)
 		}
 	}
 
-	b := newBothPaths(f)
+	b := newBothPaths(f, rig.New(f))
 	f.Fuzz(func(t *testing.T, which uint8, first, second string, page bool) {
 		if strings.ContainsFunc(first+second, func(r rune) bool { return r < ' ' || r == 0x7f }) {
 			return
@@ -206,37 +207,24 @@ func FuzzLaneAgreesOnClient(f *testing.F) {
 }
 
 // bothSchemes gives each region an HTTPS URL beside its cleartext one.
-func bothSchemes(t testing.TB) func(*edge.Config) {
-	return func(c *edge.Config) {
-		regions := slices.Clone(c.Maps.Map().Regions())
-		for i, r := range regions {
-			regions[i].URL, regions[i].HTTPURL = "https://"+r.Host, r.URL
-		}
-
-		m, err := region.NewMap(c.Maps.Map().Network(), regions...)
-		if err != nil {
-			t.Fatal(err)
-		}
-		c.Maps.(*testWorld).m = m
+func bothSchemes(n *rig.Network) {
+	for _, name := range []region.Name{"asia", "europe"} {
+		n.ChangeRegion(name, func(r *region.Region) { r.URL, r.HTTPURL = "https://"+r.Host, r.URL })
 	}
 }
 
 // On shared HTTP/1.1 connections, each client gets its own route and scheme. Only 127.0.0.1 is trusted.
 func TestLaneRoutesEachClientOfAConnection(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: sends many requests")
-	}
-
-	now := time.Now()
-	l := newLaneEdge(t, bothSchemes(t), func(c *edge.Config) {
+	n := rig.New(t)
+	n.Peer("asia-1", nil)
+	bothSchemes(n)
+	e := n.Edge("europe-1", rig.Lane, func(c *edge.Config) {
 		c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
-		c.Now = func() time.Time { return now }
-		places := c.Locator.(*testWorld).places
-		places[netip.MustParseAddr("127.0.0.2")] = places[japan]
 	})
-	connections := map[string]*client{}
+	n.Place("127.0.0.2", rig.Tokyo)
+	connections := map[string]*rig.LaneConn{}
 	for _, peer := range []string{"127.0.0.1", "127.0.0.2", "127.0.0.3"} {
-		connections[peer] = l.client(peer)
+		connections[peer] = e.DialLane(peer)
 	}
 
 	compare := func(t rapid.TB, peer, accept, client, scheme, trace string) {
@@ -249,39 +237,38 @@ func TestLaneRoutesEachClientOfAConnection(t *testing.T) {
 			name, value, _ := strings.Cut(field, ": ")
 			r.Header.Set(name, value)
 		}
-		want := httptest.NewRecorder()
-		l.edge.ServeHTTP(want, r)
+		want := e.Send(r)
 
-		got := connections[peer].request("GET", "/thing/x", fields...)
+		got := connections[peer].Do("GET", "/thing/x", fields...)
 		for _, name := range []string{"Location", "Link", "Mirror-Nearest", "Mirror-Region"} {
-			if got.status != want.Code || got.header.Get(name) != want.Header().Get(name) {
-				t.Fatalf("%d %v, want %d %v", got.status, got.header, want.Code, want.Header())
+			if got.Status != want.Status || got.Header.Get(name) != want.Header.Get(name) {
+				t.Fatalf("%d %v, want %d %v", got.Status, got.Header, want.Status, want.Header)
 			}
 		}
 	}
 
 	for _, accept := range []string{"text/html", "application/json"} { // the draws may never repeat a request
 		for range 4 {
-			compare(t, "127.0.0.1", accept, japan.String(), "https", "1")
+			compare(t, "127.0.0.1", accept, rig.Japan.String(), "https", "1")
 		}
 	}
 
 	rapid.Check(t, func(t *rapid.T) {
 		draw := func(name string, values ...string) string { return rapid.SampledFrom(values).Draw(t, name) }
 		compare(t, draw("peer", "127.0.0.1", "127.0.0.2", "127.0.0.3"), draw("accept", "text/html", "application/json"),
-			draw("client", japan.String(), japan6.String(), "192.0.2.1", "unknown"), draw("scheme", "http", "https"),
+			draw("client", rig.Japan.String(), rig.Japan6.String(), "192.0.2.1", "unknown"), draw("scheme", "http", "https"),
 			draw("trace", "1", "2"))
 	})
 
 	for _, action := range []string{"redirect", "serve"} {
-		if !strings.Contains(l.laneHits(), `action="`+action+`"`) {
-			t.Errorf("the lane counted no %s:\n%s", action, l.laneHits())
+		if _, byLane := countedRequests(e, action); byLane == 0 {
+			t.Errorf("the lane counted no %s", action)
 		}
 	}
 }
 
 func TestForwardedHitAllocations(t *testing.T) {
-	b := newBothPaths(t)
+	b := newBothPaths(t, rig.New(t))
 	for _, client := range []string{"133.39.1.1", "133.39.1.1:5, 127.0.0.2", "2001:200::1"} {
 		head := "GET /thing/x HTTP/1.1\r\nHost: europe.test\r\nX-Forwarded-For: " + client + "\r\n\r\n"
 		for range 3 {
@@ -289,9 +276,9 @@ func TestForwardedHitAllocations(t *testing.T) {
 		}
 
 		request, found := []byte(head), false
-		n := testing.AllocsPerRun(100, func() { _, found = b.connections[peers[0]].Find(request, time.Now()) })
-		if !found || (n > 0 && raceFactor == 1) {
-			t.Errorf("%s: found %t with %v allocations", client, found, n)
+		count := testing.AllocsPerRun(100, func() { _, found = b.connections[peers[0]].Find(request, time.Now()) })
+		if !found || (count > 0 && !race.Enabled) {
+			t.Errorf("%s: found %t with %v allocations", client, found, count)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/lane"
 )
 
@@ -31,15 +32,15 @@ var clientHeaders = map[string]string{
 }
 
 func TestLaneServesRealClients(t *testing.T) {
-	l := newLaneEdge(t)
+	e := rig.New(t).Edge("europe-1", rig.Lane)
 	for name, lines := range clientHeaders {
-		var a answer
-		for i := 0; i < 50 && !a.lane; i++ {
-			a = l.client("127.0.0.1").request("GET", "/thing/x",
-				strings.Split(strings.ReplaceAll(lines, "#", fmt.Sprint(i)), "|")...)
+		a := new(rig.Response)
+		for i := 0; i < 50 && !a.ByLane; i++ {
+			a = e.DialLane("127.0.0.1").Do("GET", "/thing/x", strings.Split(strings.ReplaceAll(lines, "#", fmt.Sprint(i)),
+				"|")...)
 		}
-		if !a.lane || a.status != http.StatusOK {
-			t.Errorf("%s: status %d, lane %t", name, a.status, a.lane)
+		if !a.ByLane || a.Status != http.StatusOK {
+			t.Errorf("%s: status %d, lane %t", name, a.Status, a.ByLane)
 		}
 	}
 }
@@ -72,19 +73,21 @@ func TestLaneKeepsClientsApart(t *testing.T) {
 		{heuristic, "Accept", "DNT: 1", "Cookie: id=2"},
 		{heuristic, "Accept", "Cookie: mirror_note=a", "Cookie: id=2"},
 	} {
-		l := newLaneEdge(t, func(c *edge.Config) { c.Catalogue = edge.None })
-		l.origin.set(func(w http.ResponseWriter, r *http.Request) {
+		n := rig.New(t)
+		n.Peer("asia-1", nil)
+		e := n.Edge("europe-1", rig.Lane, rig.NoCatalogue)
+		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 			name, value, _ := strings.Cut(k.lifetime, ": ")
 			w.Header().Set(name, value)
 			w.Header().Set("Vary", k.vary)
 			fmt.Fprint(w, "text")
 		})
-		c := l.client("127.0.0.1")
-		c.request("GET", "/x")
+		c := e.DialLane("127.0.0.1")
+		c.Do("GET", "/x")
 		for range 4 {
-			c.request("GET", "/x", k.first)
+			c.Do("GET", "/x", k.first)
 		}
-		if l.client("127.0.0.1").request("GET", "/x", k.second).lane {
+		if e.DialLane("127.0.0.1").Do("GET", "/x", k.second).ByLane {
 			t.Errorf("%+v: served by the lane", k)
 		}
 	}
@@ -102,23 +105,25 @@ func TestHTTP2KeepsNoUnusableBodies(t *testing.T) {
 		{true, "GET", "identity", 0, false},
 		{true, "HEAD", "identity", 1, true},
 	} {
-		table := lane.NewTable(2 << 20)
-		s := newEdge(t, func(c *edge.Config) { c.Aliases, c.AliasHeads = table, k.headsOnly })
-		s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-			w.Header().Set("Content-Type", "application/json")
-			fmt.Fprintf(w, `"%s"`, strings.Repeat("a", lane.MaxHTTP2Body))
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			table := lane.NewTable(2 << 20)
+			e := n.Edge("europe-1", func(c *edge.Config) { c.Aliases, c.AliasHeads = table, k.headsOnly })
+			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set("Content-Type", "application/json")
+				fmt.Fprintf(w, `"%s"`, strings.Repeat("a", lane.MaxHTTP2Body))
+			})
+			for _, method := range []string{"GET", k.method, k.method, k.method, k.method} {
+				r := httptest.NewRequest(method, "/thing/x", nil)
+				r.Host, r.TLS, r.ProtoMajor, r.ProtoMinor = "europe.test", new(tls.ConnectionState), 2, 0
+				r.Header.Set("Accept-Encoding", k.encoding)
+				e.Send(r)
+			}
+			l, _ := lane.Wrap(nil, new(http.Server), e.Lane())
+			_, usable := l.Client(&net.TCPAddr{IP: net.IPv4(192, 0, 2, 1)}).Find(fmt.Appendf(nil, // httptest's client address
+				"%s /thing/x HTTP/1.1\r\nHost: europe.test\r\nAccept-Encoding: %s\r\n\r\n", k.method, k.encoding), time.Now())
+			if table.Len() != k.aliases || table.Bytes() > lane.MaxHTTP2Body || usable != k.usable {
+				t.Errorf("%+v: %d aliases in %d bytes, usable %t", k, table.Len(), table.Bytes(), usable)
+			}
 		})
-		for _, method := range []string{"GET", k.method, k.method, k.method, k.method} {
-			r := httptest.NewRequest(method, "/thing/x", nil)
-			r.Host, r.TLS, r.ProtoMajor, r.ProtoMinor = "europe.test", new(tls.ConnectionState), 2, 0
-			r.Header.Set("Accept-Encoding", k.encoding)
-			s.edge.ServeHTTP(httptest.NewRecorder(), r)
-		}
-		l, _ := lane.Wrap(nil, new(http.Server), s.edge.Lane())
-		_, usable := l.Client(&net.TCPAddr{IP: net.IPv4(192, 0, 2, 1)}).Find(fmt.Appendf(nil, // httptest's client address
-			"%s /thing/x HTTP/1.1\r\nHost: europe.test\r\nAccept-Encoding: %s\r\n\r\n", k.method, k.encoding), time.Now())
-		if table.Len() != k.aliases || table.Bytes() > lane.MaxHTTP2Body || usable != k.usable {
-			t.Errorf("%+v: %d aliases in %d bytes, usable %t", k, table.Len(), table.Bytes(), usable)
-		}
 	}
 }

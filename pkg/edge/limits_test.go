@@ -8,22 +8,18 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/rig"
 )
 
-func withClientLimits(limits edge.Limits) func(*edge.Config) {
+func withClientLimits(limits edge.Limits) rig.Option {
 	return func(c *edge.Config) { c.Limits = limits }
 }
 
 // One client keeps 200 requests open at an origin with four workers. Another client must not queue behind them.
 func TestClientsTakeTurns(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: sends many requests")
-	}
-
 	const service = 40 * time.Millisecond
 
 	tests := []struct {
@@ -38,44 +34,43 @@ func TestClientsTakeTurns(t *testing.T) {
 		{name: "turned off", method: "GET", limits: edge.Limits{NoTurns: true}},
 	}
 	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				workers := make(chan struct{}, 4)
-				s := newSyncEdge(t, origins{"a.test": func(*http.Request) (int, string) {
-					workers <- struct{}{}
-					time.Sleep(service)
-					<-workers
-					return 200, "x"
-				}}, withClientLimits(tt.limits))
+		rig.RunCase(t, tt.name, func(t *testing.T, n *rig.Network) {
+			workers := make(chan struct{}, 4)
+			n.Origin("a.test", tagged(func(*http.Request) (int, string) {
+				workers <- struct{}{}
+				time.Sleep(service)
+				<-workers
+				return 200, "x"
+			}))
+			e := n.Edge("europe-1", withClientLimits(tt.limits))
 
-				var keys atomic.Int64
-				ask := func(client string, headers ...string) time.Duration {
-					began, target := time.Now(), fmt.Sprint("/thing/", keys.Add(1))
-					w := s.request(tt.method, target, "", slices.Concat(headers, []string{"X-Forwarded-For", client})...)
-					if w.Body.String() != "x" {
-						t.Errorf("%s got %d %s", client, w.Code, w.Body)
+			var keys atomic.Int64
+			ask := func(client string, headers ...string) time.Duration {
+				began, target := time.Now(), fmt.Sprint("/thing/", keys.Add(1))
+				w := e.Do(tt.method, target, "", slices.Concat(headers, []string{"X-Forwarded-For", client})...)
+				if w.Body != "x" {
+					t.Errorf("%s got %d %s", client, w.Status, w.Body)
+				}
+				return time.Since(began)
+			}
+
+			end := time.Now().Add(6 * time.Second)
+			var flood sync.WaitGroup
+			for range 200 {
+				flood.Go(func() {
+					for time.Now().Before(end) {
+						ask("192.0.2.1", tt.headers...)
 					}
-					return time.Since(began)
-				}
+				})
+			}
 
-				end := time.Now().Add(6 * time.Second)
-				var flood sync.WaitGroup
-				for range 200 {
-					flood.Go(func() {
-						for time.Now().Before(end) {
-							ask("192.0.2.1", tt.headers...)
-						}
-					})
-				}
+			time.Sleep(5 * time.Second)
+			took := ask("192.0.2.2")
+			flood.Wait()
 
-				time.Sleep(5 * time.Second)
-				took := ask("192.0.2.2")
-				flood.Wait()
-
-				if isolated := took <= 3*service; isolated != tt.isolated {
-					t.Errorf("the other client's request took %s", took)
-				}
-			})
+			if isolated := took <= 3*service; isolated != tt.isolated {
+				t.Errorf("the other client's request took %s", took)
+			}
 		})
 	}
 }
@@ -99,50 +94,48 @@ func TestRateLimit(t *testing.T) {
 		{"health checks", edge.Limits{PerSecond: 1}, []string{"/-/status.json", "/-/status.json"}, []int{200, 200}},
 	}
 	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				s := newSyncEdge(t, origins{"a.test": func(*http.Request) (int, string) { return 200, "x" }},
-					withClientLimits(tt.limits))
-				s.request("GET", hit, "", "X-Forwarded-For", "192.0.2.1")
+		rig.RunCase(t, tt.name, func(t *testing.T, n *rig.Network) {
+			n.Origin("a.test", tagged(func(*http.Request) (int, string) { return 200, "x" }))
+			e := n.Edge("europe-1", withClientLimits(tt.limits))
+			e.Get(hit, "X-Forwarded-For", "192.0.2.1")
 
-				for i, target := range tt.targets {
-					w := s.request("GET", target, "", "X-Forwarded-For", client)
-					if w.Code != tt.want[i] {
-						t.Fatalf("request %d: %d %s, want %d", i+1, w.Code, w.Body, tt.want[i])
-					}
-					if w.Code != 429 {
-						continue
-					}
-
-					if other := s.request("GET", target, "", "X-Forwarded-For", "192.0.2.2"); other.Code != 200 {
-						t.Errorf("another client got %d", other.Code)
-					}
-
-					wait, err := time.ParseDuration(w.Header().Get("Retry-After") + "s")
-					if err != nil {
-						t.Fatal(err)
-					}
-					time.Sleep(wait)
-					if again := s.request("GET", "/thing/new", "", "X-Forwarded-For", client); again.Code != 200 {
-						t.Errorf("after Retry-After: %d", again.Code)
-					}
+			for i, target := range tt.targets {
+				w := e.Get(target, "X-Forwarded-For", client)
+				if w.Status != tt.want[i] {
+					t.Fatalf("request %d: %d %s, want %d", i+1, w.Status, w.Body, tt.want[i])
 				}
-			})
+				if w.Status != 429 {
+					continue
+				}
+
+				if other := e.Get(target, "X-Forwarded-For", "192.0.2.2"); other.Status != 200 {
+					t.Errorf("another client got %d", other.Status)
+				}
+
+				wait, err := time.ParseDuration(w.Header.Get("Retry-After") + "s")
+				if err != nil {
+					t.Fatal(err)
+				}
+				n.Skip(wait)
+				if again := e.Get("/thing/new", "X-Forwarded-For", client); again.Status != 200 {
+					t.Errorf("after Retry-After: %d", again.Status)
+				}
+			}
 		})
 	}
 }
 
 func TestLimitedMissGetsAStaleResponse(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s := newSyncEdge(t, origins{"a.test": func(*http.Request) (int, string) { return 200, "stored" }},
-			withClientLimits(edge.Limits{PerSecond: 1, MissesOnly: true}))
-		s.request("GET", "/thing/x", "", "X-Forwarded-For", "192.0.2.1")
-		time.Sleep(time.Hour)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Origin("a.test", tagged(func(*http.Request) (int, string) { return 200, "stored" }))
+		e := n.Edge("europe-1", withClientLimits(edge.Limits{PerSecond: 1, MissesOnly: true}))
+		e.Get("/thing/x", "X-Forwarded-For", "192.0.2.1")
+		n.Skip(time.Hour)
 
-		s.request("GET", "/thing/y", "", "X-Forwarded-For", "192.0.2.1")
-		w := s.request("GET", "/thing/x", "", "X-Forwarded-For", "192.0.2.1")
-		if w.Code != 200 || w.Header().Get("Age") != "3600" {
-			t.Errorf("%d with Age %s, want the stale response", w.Code, w.Header().Get("Age"))
+		e.Get("/thing/y", "X-Forwarded-For", "192.0.2.1")
+		w := e.Get("/thing/x", "X-Forwarded-For", "192.0.2.1")
+		if w.Status != 200 || w.Header.Get("Age") != "3600" {
+			t.Errorf("%d with Age %s, want the stale response", w.Status, w.Header.Get("Age"))
 		}
 	})
 }
@@ -150,21 +143,19 @@ func TestLimitedMissGetsAStaleResponse(t *testing.T) {
 // An exempt client records an alias. A limited client must not get past its limit through it.
 func TestFastPathObeysTheRateLimit(t *testing.T) {
 	exempt := []netip.Prefix{netip.MustParsePrefix("192.0.2.1/32")}
-	now := time.Now()
 
 	for _, missesOnly := range []bool{false, true} {
 		limits := edge.Limits{PerHour: 1, Exempt: exempt, MissesOnly: missesOnly}
-		stopClock := func(c *edge.Config) { c.Now = func() time.Time { return now } }
 
-		c := newLaneEdge(t, withClientLimits(limits), stopClock).client("127.0.0.1")
-		c.warm("GET", "/thing/x", "X-Forwarded-For: 192.0.2.1")
+		c := rig.New(t).Edge("europe-1", rig.Lane, withClientLimits(limits)).DialLane("127.0.0.1")
+		c.Warm("GET", "/thing/x", "X-Forwarded-For: 192.0.2.1")
 
-		c.request("GET", "/thing/x", "X-Forwarded-For: 192.0.2.2")
-		second := c.request("GET", "/thing/x", "X-Forwarded-For: 192.0.2.2")
+		c.Do("GET", "/thing/x", "X-Forwarded-For: 192.0.2.2")
+		second := c.Do("GET", "/thing/x", "X-Forwarded-For: 192.0.2.2")
 
-		refused := second.header.Get("Retry-After") != ""
-		if second.lane != missesOnly || refused == missesOnly {
-			t.Errorf("%+v: fast path %t, refused %t", limits, second.lane, refused)
+		refused := second.Header.Get("Retry-After") != ""
+		if second.ByLane != missesOnly || refused == missesOnly {
+			t.Errorf("%+v: fast path %t, refused %t", limits, second.ByLane, refused)
 		}
 	}
 }

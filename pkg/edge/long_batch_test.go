@@ -10,31 +10,27 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/internal/cache/elements"
-	"mirrornet/pkg/store"
+	"mirrornet/pkg/internal/testkit/pools"
+	"mirrornet/pkg/internal/testkit/rig"
 )
 
 // Ten results are longer than a list between edges, and than a response that is joined in memory.
 func TestLongBatchIsJoinedFromTheStore(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: transfers large responses")
-	}
-
 	result := strings.Repeat("ACGT", 300<<10)
 
-	for _, nodes := range [][]string{{"europe-1:a", "europe-2:a"}, {"oceania-1:a", "asia-1:a"}} {
-		synctest.Test(t, func(t *testing.T) {
-			roomy := func(c *edge.Config) { c.Store = store.NewMemory(store.MemoryConfig{Bytes: 256 << 20}) }
-			n := newProbedNetwork(t, 0, roomy, nodes...)
+	for _, nodes := range [][]node{{nodeOf("europe-1", "a"), nodeOf("europe-2", "a")},
+		{nodeOf("oceania-1", "a"), nodeOf("asia-1", "a")}} {
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			t.Cleanup(pools.Empty)
+			a := startDelayedOrigins(n, 0, nil, nodes...)
 
 			var asked atomic.Int64
-			n.handlers.Store("a", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			n.Server("a").Handle(func(w http.ResponseWriter, r *http.Request) {
 				if r.Method != http.MethodPost {
-					n.a.ServeHTTP(w, r)
+					a.ServeHTTP(w, r)
 					return
 				}
 
@@ -53,16 +49,15 @@ func TestLongBatchIsJoinedFromTheStore(t *testing.T) {
 					list.Add(elements.Result{ID: id, Header: h, Body: fmt.Appendf(nil, `"%s%s"`, id, result)})
 				}
 				list.Respond(w)
-			}))
+			})
 
 			ask := func(node string, ids []string, coding string) {
-				node, _, _ = strings.Cut(node, ":")
 				body, _ := json.Marshal(map[string][]string{"ids": ids})
-				w := n.request(node, "POST", "/thing", string(body), "Content-Type", apispec.JSON, "Accept-Encoding", coding)
+				w := n.Node(node).Post("/thing", string(body), "Accept-Encoding", coding)
 
-				content := io.Reader(w.Body)
-				if w.Header().Get("Content-Encoding") == "gzip" {
-					content, _ = gzip.NewReader(w.Body)
+				content := io.Reader(strings.NewReader(w.Body))
+				if w.Header.Get("Content-Encoding") == "gzip" {
+					content, _ = gzip.NewReader(content)
 				}
 
 				// Decoding megabytes of JSON is slow, so a star replaces each intact result.
@@ -73,16 +68,16 @@ func TestLongBatchIsJoinedFromTheStore(t *testing.T) {
 				}
 
 				isWrong := func(id string) bool { return got[id] != id+"*" }
-				if err != nil || slices.ContainsFunc(ids, isWrong) || w.Header().Get("Content-Encoding") != coding {
-					t.Errorf("%v at %s of %v: status %d, %d results, header %v, %v", ids, node, nodes, w.Code, len(got),
-						w.Header(), err)
+				if err != nil || slices.ContainsFunc(ids, isWrong) || w.Header.Get("Content-Encoding") != coding {
+					t.Errorf("%v at %s of %v: status %d, %d results, header %v, %v", ids, node, nodes, w.Status, len(got),
+						w.Header, err)
 				}
 			}
 
 			ids := strings.Fields("a b c d e f g h i j")
 			for i, node := range append(nodes, nodes[0]) {
 				ids[0], ids[i+1] = ids[i+1], ids[0]
-				ask(node, ids, []string{"gzip", ""}[i%2])
+				ask(node.name, ids, []string{"gzip", ""}[i%2])
 			}
 
 			if asked.Load() != int64(len(ids)) {

@@ -2,46 +2,28 @@ package edge_test
 
 import (
 	"bytes"
-	"context"
 	"fmt"
 	"io"
 	"net/http"
-	"runtime"
 	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/store"
+	"mirrornet/pkg/internal/testkit/rig"
 )
-
-// getCounter is a store that counts the look-ups.
-type getCounter struct {
-	store.Store
-	gets *atomic.Int64
-}
-
-func (c getCounter) Get(ctx context.Context, key string) (*store.Response, store.Tier, bool) {
-	c.gets.Add(1)
-	return c.Store.Get(ctx, key)
-}
 
 // A long body is fetched once, streamed to early and late clients, and then stored.
 func TestLongBodyIsSharedWhileItArrives(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: transfers large responses")
-	}
-
 	for name, declared := range map[string]bool{"length known": true, "length unknown": false} {
-		t.Run(name, func(t *testing.T) {
-			s := newEdge(t)
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			e := n.Edge("europe-1")
 			text := content(4 << 20)
 			half := make(chan struct{})
-			s.origin.set(func(w http.ResponseWriter, r *http.Request) {
+			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 				w.Header().Set("Content-Type", "text/plain")
 				w.Header().Set("ETag", `"v1"`)
 				if declared {
@@ -52,17 +34,11 @@ func TestLongBodyIsSharedWhileItArrives(t *testing.T) {
 				<-half
 				w.Write(text[2<<20:])
 			})
-			base := s.serve(t)
 			var wg sync.WaitGroup
 			var begun, good atomic.Int32
 			for range 20 {
 				wg.Go(func() {
-					resp, err := http.Get(base + "/thing/long.txt?content-type=text/plain")
-					if err != nil {
-						t.Error(err)
-						return
-					}
-					defer resp.Body.Close()
+					resp := e.Open(e.NewRequest("GET", "/thing/long.txt?content-type=text/plain", nil))
 					first, err := readMatching(io.LimitReader(resp.Body, 1<<20), text)
 					if err != nil || first != 1<<20 {
 						t.Errorf("%d bytes, %v", first, err)
@@ -78,20 +54,15 @@ func TestLongBodyIsSharedWhileItArrives(t *testing.T) {
 				})
 			}
 			wg.Wait()
-			if good.Load() != 20 || s.origin.total() != 1 {
-				t.Errorf("%d good responses of 20, origin got %d requests", good.Load(), s.origin.total())
+			if good.Load() != 20 || e.Origin.Count() != 1 {
+				t.Errorf("%d good responses of 20, origin got %d requests", good.Load(), e.Origin.Count())
 			}
-			for { // it is stored once the flight has ended
-				resp, b, err := get(t, base+"/thing/long.txt?content-type=text/plain")
-				if err != nil || !bytes.Equal(b, text) {
-					t.Fatalf("afterwards: %d bytes, %v", len(b), err)
-				}
-				if strings.Contains(resp.Header.Get("Cache-Status"), "hit") {
-					break
-				}
+			synctest.Wait()
+			if w := e.Get("/thing/long.txt?content-type=text/plain"); w.Err != nil || w.Body != string(text) || !w.IsHit() {
+				t.Errorf("afterwards: got %v, want a whole hit", w)
 			}
-			if s.origin.total() != 1 {
-				t.Errorf("origin got %d requests", s.origin.total())
+			if e.Origin.Count() != 1 {
+				t.Errorf("origin got %d requests", e.Origin.Count())
 			}
 		})
 	}
@@ -99,10 +70,6 @@ func TestLongBodyIsSharedWhileItArrives(t *testing.T) {
 
 // All readers share one copy of a body. Of a body that is too long to store, only a window stays in memory.
 func TestOneCopyInMemory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: transfers large responses")
-	}
-
 	for name, tc := range map[string]struct {
 		size     int
 		declared bool
@@ -112,23 +79,22 @@ func TestOneCopyInMemory(t *testing.T) {
 		"kept, not declared": {12 << 20, false, 16 << 20},
 		"too long":           {40 << 20, false, 8 << 20},
 	} {
-		t.Run(name, func(t *testing.T) {
-			var looked, joined atomic.Int64
-			s := newEdge(t, func(c *edge.Config) { c.Store = getCounter{c.Store, &looked} })
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			e := n.Edge("europe-1")
 			piece := content(1 << 20)
 			checked := make(chan struct{})
-			s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-				until(t, func() bool { return looked.Load() >= 10 })
+			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+				time.Sleep(time.Millisecond) // all clients arrive
 				w.Header().Set("Content-Type", "text/plain")
 				if tc.declared {
 					w.Header().Set("Content-Length", strconv.Itoa(tc.size))
 				}
-				for n := 0; n < tc.size; n += len(piece) {
-					if n == 4*len(piece) { // wait for all clients; a late one would start its own fetch
+				for sent := 0; sent < tc.size; sent += len(piece) {
+					if sent == 4*len(piece) { // wait for all clients; a late one would start its own fetch
 						http.NewResponseController(w).Flush()
-						until(t, func() bool { return joined.Load() == 10 })
+						time.Sleep(time.Millisecond)
 					}
-					if n == tc.size-len(piece) { // almost complete
+					if sent == tc.size-len(piece) { // almost complete
 						http.NewResponseController(w).Flush()
 						select {
 						case <-checked:
@@ -138,49 +104,30 @@ func TestOneCopyInMemory(t *testing.T) {
 					w.Write(piece)
 				}
 			})
-			base := s.serve(t)
-			heap := func() uint64 {
-				runtime.GC()
-				var m runtime.MemStats
-				runtime.ReadMemStats(&m)
-				return m.HeapAlloc
-			}
-			before := heap()
+			before := liveHeap()
 			var wg sync.WaitGroup
-			var read, whole atomic.Int64
-			for range 10 {
-				wg.Go(func() {
-					resp, err := http.Get(base + "/thing/x?content-type=text/plain")
-					if err != nil {
-						t.Error(err)
-						return
-					}
-					defer resp.Body.Close()
-					n, buf := 0, make([]byte, 64<<10)
-					for {
-						k, err := resp.Body.Read(buf)
-						if n == 0 && k > 0 {
-							joined.Add(1)
-						}
-						n += k
-						read.Add(int64(k))
-						if err != nil {
-							break
-						}
-					}
-					if n == tc.size {
-						whole.Add(1)
-					}
-				})
+			clients := make([]sink, 10)
+			for i := range clients {
+				clients[i].h = http.Header{}
+				wg.Go(func() { e.ServeHTTP(&clients[i], e.NewRequest("GET", longThing, nil)) })
 			}
-			until(t, func() bool { return read.Load() >= int64(10*(tc.size-len(piece)-64<<10)) })
-			if grown := int64(heap()) - int64(before); grown > tc.most {
+
+			time.Sleep(time.Second)
+			synctest.Wait()
+			for _, c := range clients {
+				if c.received < tc.size-len(piece)-64<<10 {
+					t.Errorf("a client has only %d bytes before the last piece", c.received)
+				}
+			}
+			if grown := liveHeap() - before; grown > tc.most {
 				t.Errorf("10 readers of %d MiB: the heap has grown by %d kB", tc.size>>20, grown>>10)
 			}
 			close(checked)
 			wg.Wait()
-			if whole.Load() != 10 || s.origin.total() != 1 {
-				t.Errorf("%d of 10 got all of it, origin got %d requests", whole.Load(), s.origin.total())
+			for _, c := range clients {
+				if c.received != tc.size || e.Origin.Count() != 1 {
+					t.Errorf("a client got %d bytes from %d fetches, want %d from one", c.received, e.Origin.Count(), tc.size)
+				}
 			}
 		})
 	}
@@ -188,43 +135,40 @@ func TestOneCopyInMemory(t *testing.T) {
 
 // During a download, preconditions are evaluated at once, and a range waits for the full body.
 func TestConditionsOnAnArrivingBody(t *testing.T) {
-	s := newEdge(t)
-	text := content(2 << 20)
-	rest := make(chan struct{})
-	s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Content-Type", "text/plain")
-		w.Header().Set("ETag", `"v1"`)
-		w.Header().Set("Content-Length", strconv.Itoa(len(text)))
-		w.Write(text[:1<<20])
-		http.NewResponseController(w).Flush()
-		<-rest
-		w.Write(text[1<<20:])
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := n.Edge("europe-1")
+		text := content(2 << 20)
+		rest := make(chan struct{})
+		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Content-Type", "text/plain")
+			w.Header().Set("ETag", `"v1"`)
+			w.Header().Set("Content-Length", strconv.Itoa(len(text)))
+			w.Write(text[:1<<20])
+			http.NewResponseController(w).Flush()
+			<-rest
+			w.Write(text[1<<20:])
+		})
+		const target = "/thing/long?content-type=text/plain"
+		e.Open(e.NewRequest("GET", target, nil))
+		if got := e.Get(target, "If-None-Match", `"v1"`); got.Status != 304 || len(got.Body) != 0 {
+			t.Errorf("If-None-Match: %d, %d bytes", got.Status, len(got.Body))
+		}
+		if got := e.Get(target, "If-Match", `"v2"`); got.Status != 412 {
+			t.Errorf("If-Match: %d", got.Status)
+		}
+		if head := e.Open(e.NewRequest("HEAD", target, nil)); head.StatusCode != 200 ||
+			head.ContentLength != int64(len(text)) {
+			t.Errorf("HEAD: %v", head)
+		}
+		close(rest)
+		got := e.Get(target, "Range", "bytes=1048570-1048579")
+		if got.Err != nil || got.Status != 206 || got.Body != string(text[1048570:1048580]) {
+			t.Errorf("Range: %d %d bytes %v", got.Status, len(got.Body), got.Err)
+		}
+		if e.Origin.Count() != 1 {
+			t.Errorf("origin got %d requests: %v", e.Origin.Count(), e.Origin.Requests())
+		}
 	})
-	base := s.serve(t) + "/thing/long?content-type=text/plain"
-	first, err := http.Get(base)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer first.Body.Close()
-	if resp, b, _ := get(t, base, "If-None-Match", `"v1"`); resp.StatusCode != 304 || len(b) != 0 {
-		t.Errorf("If-None-Match: %d, %d bytes", resp.StatusCode, len(b))
-	}
-	if resp, _, _ := get(t, base, "If-Match", `"v2"`); resp.StatusCode != 412 {
-		t.Errorf("If-Match: %d", resp.StatusCode)
-	}
-	r, _ := http.NewRequest("HEAD", base, nil)
-	if resp, err := http.DefaultTransport.RoundTrip(r); err != nil || resp.StatusCode != 200 ||
-		resp.ContentLength != int64(len(text)) {
-		t.Errorf("HEAD: %v %v", resp, err)
-	}
-	close(rest)
-	resp, b, err := get(t, base, "Range", "bytes=1048570-1048579")
-	if err != nil || resp.StatusCode != 206 || !bytes.Equal(b, text[1048570:1048580]) {
-		t.Errorf("Range: %d %d bytes %v", resp.StatusCode, len(b), err)
-	}
-	if s.origin.total() != 1 {
-		t.Errorf("origin got %d requests: %v", s.origin.total(), s.origin.requests)
-	}
 }
 
 // truncating sends n bytes and aborts.
@@ -271,31 +215,30 @@ func TestSourceDiesInTheMiddle(t *testing.T) {
 			w.Write(text[2<<20+17:][:1000])
 		}, false, "resumed"},
 	} {
-		t.Run(name, func(t *testing.T) {
-			s := newEdge(t)
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			e := n.Edge("europe-1")
 			first := truncating(text, 2<<20+17, tc.tag)
 			var asked atomic.Int32
-			s.origin.set(func(w http.ResponseWriter, r *http.Request) {
+			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 				if asked.Add(1) == 1 {
 					first(w, r)
 				}
 				tc.then(w, r)
 			})
-			base := s.serve(t)
-			resp, b, err := get(t, base+"/thing/x?content-type=text/plain")
+			got := e.Get("/thing/x?content-type=text/plain")
 			// 502 means that it failed before the reader opened
-			if whole := err == nil && bytes.Equal(b, text); whole != tc.good ||
-				resp.StatusCode != 200 && (tc.good || resp.StatusCode != 502) {
-				t.Errorf("%d, %d bytes, %v", resp.StatusCode, len(b), err)
+			if whole := got.Err == nil && got.Body == string(text); whole != tc.good ||
+				got.Status != 200 && (tc.good || got.Status != 502) {
+				t.Errorf("%d, %d bytes, %v", got.Status, len(got.Body), got.Err)
 			}
-			if n := s.counter(`mirrornet_broken_bodies_total{node="europe-1",region="europe",result="` +
-				tc.conclusion); n != "1" {
-				t.Errorf("%s: %q", tc.conclusion, n)
+			if count := e.Metric(`mirrornet_broken_bodies_total{node="europe-1",region="europe",result="` +
+				tc.conclusion); count != "1" {
+				t.Errorf("%s: %q", tc.conclusion, count)
 			}
-			before := s.origin.total()
-			resp, _, _ = get(t, base+"/thing/x?content-type=text/plain")
-			if asked := s.origin.total() > before; asked == tc.good { // stored, or about to be
-				t.Errorf("afterwards: %v", resp.Header)
+			before := e.Origin.Count()
+			got = e.Get("/thing/x?content-type=text/plain")
+			if asked := e.Origin.Count() > before; asked == tc.good { // stored, or about to be
+				t.Errorf("afterwards: %v", got.Header)
 			}
 		})
 	}
@@ -314,11 +257,11 @@ func TestRangeMiss(t *testing.T) {
 		"long":                 {httpcache.MaxBody + 5000, true, true},
 		"long, length unknown": {httpcache.MaxBody + 5000, false, true},
 	} {
-		t.Run(name, func(t *testing.T) {
-			s := newEdge(t)
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			e := n.Edge("europe-1")
 			text := content(tc.size)
 			var ranges atomic.Int32
-			s.origin.set(func(w http.ResponseWriter, r *http.Request) {
+			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 				w.Header().Set("ETag", `"v1"`)
 				w.Header().Set("Content-Type", "text/plain")
 				if r.Header.Get("Range") != "" {
@@ -331,19 +274,19 @@ func TestRangeMiss(t *testing.T) {
 				}
 				w.Write(text)
 			})
-			base := s.serve(t)
 			for range 2 {
-				resp, b, err := get(t, base+"/thing/x?content-type=text/plain", "Range", "bytes=4000-4099")
-				if err != nil || resp.StatusCode != 206 || !bytes.Equal(b, text[4000:4100]) ||
-					resp.Header.Get("Content-Range") != fmt.Sprintf("bytes 4000-4099/%d", len(text)) {
-					t.Errorf("%d, %d bytes, %v, %v", resp.StatusCode, len(b), err, resp.Header)
+				got := e.Get("/thing/x?content-type=text/plain", "Range", "bytes=4000-4099")
+				if got.Err != nil || got.Status != 206 || got.Body != string(text[4000:4100]) ||
+					got.Header.Get("Content-Range") != fmt.Sprintf("bytes 4000-4099/%d", len(text)) {
+					t.Errorf("%d, %d bytes, %v, %v", got.Status, len(got.Body), got.Err, got.Header)
 				}
 			}
 			if got := ranges.Load() > 0; got != tc.passed {
 				t.Errorf("the origin saw a Range: %v", got)
 			}
-			if n := s.origin.total(); !tc.passed && n != 1 || tc.passed && n != 3 { // one extra request reveals the length
-				t.Errorf("the origin got %d requests", n)
+			if count := e.Origin.Count(); !tc.passed && count != 1 || tc.passed &&
+				count != 3 { // one extra request reveals the length
+				t.Errorf("the origin got %d requests", count)
 			}
 		})
 	}

@@ -2,7 +2,6 @@ package edge_test
 
 import (
 	"bytes"
-	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -10,31 +9,30 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/purge"
 )
 
 // An invalidation is remembered only until the process ends, so an outdated download must not reach the disk.
 func TestChangeUnderAnotherHostnameKeepsARunningDownloadFromTheDisk(t *testing.T) {
-	s, rest := newFileSetup(t, 64<<20), make(chan struct{})
-	s.offer("max-age=60", true, s.sendMost(rest))
-	_, finish := s.begin(longFile, 1<<20)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s, rest := newFileScene(t, n, 64<<20), make(chan struct{})
+		s.offer("max-age=60", true, s.sendMost(rest))
+		_, finish := s.begin(longFile, 1<<20)
 
-	s.origin.set(func(w http.ResponseWriter, r *http.Request) { io.WriteString(w, "short") })
-	s.request("PUT", longFile, "short", "Host", "rest.test")
-	close(rest)
-	finish()
+		s.Origin.Handle(rig.Respond(200, "short"))
+		s.Do("PUT", longFile, "short", "Host", "rest.test")
+		close(rest)
+		finish()
 
-	until(t, func() bool { return s.files() == 0 || s.disk.Stats().Stores > 0 })
-	if s.files() != 0 {
-		t.Error("the outdated body is stored")
-	}
+		n.Await(func() bool { return s.files() == 0 || s.disk.Stats().Stores > 0 })
+		if s.files() != 0 {
+			t.Error("the outdated body is stored")
+		}
+	})
 }
 
 func TestPurgeAppliesToALongBody(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: transfers large responses")
-	}
-
 	for name, tc := range map[string]struct {
 		request          purge.Request
 		running          bool
@@ -46,19 +44,19 @@ func TestPurgeAppliesToALongBody(t *testing.T) {
 		"soft, running":      {purge.Request{URLs: []string{longFile}, Soft: true}, true, 1, 1},
 		"another prefix":     {purge.Request{Prefixes: []string{"/other/"}}, true, 1, 0},
 	} {
-		t.Run(name, func(t *testing.T) {
-			s, rest := newFileSetup(t, 64<<20), make(chan struct{})
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			s, rest := newFileScene(t, n, 64<<20), make(chan struct{})
 			s.offer("max-age=60", true, s.sendMost(rest))
 			_, finish := s.begin(longFile, 1<<20)
 
 			if tc.running {
-				s.edge.Purges.Purge(t.Context(), tc.request)
+				s.Purges.Purge(t.Context(), tc.request)
 			}
 			close(rest)
 			finish()
-			until(t, func() bool { return s.files() == 0 || s.disk.Stats().Stores > 0 })
+			n.Await(func() bool { return s.files() == 0 || s.disk.Stats().Stores > 0 })
 			if !tc.running {
-				s.edge.Purges.Purge(t.Context(), tc.request)
+				s.Purges.Purge(t.Context(), tc.request)
 			}
 
 			s.getWhole(longFile)
@@ -68,48 +66,33 @@ func TestPurgeAppliesToALongBody(t *testing.T) {
 }
 
 func TestLongBodyOfOneClientIsNotGivenToAnother(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: transfers large responses")
-	}
-
 	for name, tc := range map[string]struct{ request, response []string }{
 		"private":       {nil, []string{"Cache-Control", "private, max-age=60"}},
 		"Vary":          {[]string{"X-Team", "a"}, []string{"Vary", "X-Team"}},
 		"Vary: *":       {nil, []string{"Vary", "*"}},
 		"Authorization": {[]string{"Authorization", "Bearer a"}, []string{"X-User", "a"}},
 	} {
-		t.Run(name, func(t *testing.T) {
-			s, rest := newFileSetup(t, 64<<20, plainMode), make(chan struct{})
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			s, rest := newFileScene(t, n, 64<<20, rig.NoCatalogue), make(chan struct{})
 			s.offer("max-age=60", true, func(w http.ResponseWriter) {
 				w.Header().Set(tc.response[0], tc.response[1])
 				s.sendMost(rest)(w)
 			})
 
-			first, _ := http.NewRequest("GET", s.base+longFile, nil)
-			if tc.request != nil {
-				first.Header.Set(tc.request[0], tc.request[1])
-			}
-			resp, err := http.DefaultClient.Do(first)
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer resp.Body.Close()
+			resp := s.Open(s.NewRequest("GET", longFile, nil, tc.request...))
 
-			s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-				w.Header().Set("Cache-Control", "no-store")
-				io.WriteString(w, "other")
-			})
+			s.Origin.Handle(rig.Respond(200, "other", "Cache-Control", "no-store"))
 			askOther := func(when string) {
-				w := s.request("GET", longFile, "", "Range", "bytes=0-")
-				if !strings.HasPrefix(w.Body.String(), "other") {
-					t.Errorf("%s: %d with %d bytes", when, w.Code, w.Body.Len())
+				w := s.Get(longFile, "Range", "bytes=0-")
+				if !strings.HasPrefix(w.Body, "other") {
+					t.Errorf("%s: %d with %d bytes", when, w.Status, len(w.Body))
 				}
 			}
 
 			askOther("during the download")
 			close(rest)
-			if body, err := io.ReadAll(resp.Body); err != nil || !bytes.Equal(body, s.text) {
-				t.Errorf("the first client got %d bytes: %v", len(body), err)
+			if length, err := readMatching(resp.Body, s.text); err != nil || length != len(s.text) {
+				t.Errorf("the first client got %d bytes: %v", length, err)
 			}
 			askOther("after the download")
 		})
@@ -117,50 +100,50 @@ func TestLongBodyOfOneClientIsNotGivenToAnother(t *testing.T) {
 }
 
 func TestLongBodyThatChangesBeforeItIsResumedIsAborted(t *testing.T) {
-	s := newFileSetup(t, 64<<20)
-	s.offer("max-age=60", true, func(w http.ResponseWriter) {
-		s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-			w.Header().Set("ETag", `"v2"`)
-			http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(make([]byte, len(s.text))))
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := newFileScene(t, n, 64<<20)
+		s.offer("max-age=60", true, func(w http.ResponseWriter) {
+			s.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set("ETag", `"v2"`)
+				http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(make([]byte, len(s.text))))
+			})
+			w.Write(s.text[:3<<20])
+			panic(http.ErrAbortHandler)
 		})
-		w.Write(s.text[:3<<20])
-		panic(http.ErrAbortHandler)
-	})
 
-	if _, body, err := get(t, s.base+longFile); err == nil || !bytes.HasPrefix(s.text, body) {
-		t.Errorf("%d bytes, %v", len(body), err)
-	}
-	until(t, func() bool { return s.files() == 0 })
+		if got := s.Get(longFile); got.Err == nil || !bytes.HasPrefix(s.text, []byte(got.Body)) {
+			t.Errorf("%d bytes, %v", len(got.Body), got.Err)
+		}
+		n.Await(func() bool { return s.files() == 0 })
+	})
 }
 
 func TestRunningDownloadsStayWithinTheTier(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: transfers large responses")
-	}
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		const limit = 48 << 20 // for two of the bodies
+		s, rest := newFileScene(t, n, limit), make(chan struct{})
+		s.offer("max-age=60", true, s.sendMost(rest))
 
-	const limit = 48 << 20 // for two of the bodies
-	s, rest := newFileSetup(t, limit), make(chan struct{})
-	s.offer("max-age=60", true, s.sendMost(rest))
-
-	var finishes []func()
-	for _, path := range []string{"/data/a", "/data/b", "/data/c"} {
-		_, finish := s.begin(path, len(s.text)-5)
-		finishes = append(finishes, finish)
-	}
-
-	var used int64
-	files, _ := filepath.Glob(filepath.Join(s.dir, "*", "*", "*"))
-	for _, file := range files {
-		if info, err := os.Stat(file); err == nil {
-			used += info.Size()
+		var finishes []func()
+		for _, path := range []string{"/data/a", "/data/b", "/data/c"} {
+			_, finish := s.begin(path, len(s.text)-5)
+			finishes = append(finishes, finish)
 		}
-	}
-	if used > limit || used < int64(len(s.text)) {
-		t.Errorf("the files take %d of %d bytes", used, limit)
-	}
 
-	close(rest)
-	for _, finish := range finishes {
-		finish()
-	}
+		var used int64
+		files, _ := filepath.Glob(filepath.Join(s.dir, "*", "*", "*"))
+		for _, file := range files {
+			if info, err := os.Stat(file); err == nil {
+				used += info.Size()
+			}
+		}
+		if used > limit || used < int64(len(s.text)) {
+			t.Errorf("the files take %d of %d bytes", used, limit)
+		}
+
+		close(rest)
+		for _, finish := range finishes {
+			finish()
+		}
+	})
 }

@@ -6,20 +6,20 @@ import (
 	"net/http"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/testkit/rig"
 )
 
 // limitedOrigin refuses the ID "long" if its limit is below 1000.
-func limitedOrigin(limit int64) *switchHost {
+func limitedOrigin(limit int64) http.HandlerFunc {
 	var data generation
 	c := data.catalogue()
 	c.Limits = map[string]int64{"max-sequence": limit, "max-post": 5}
 	c.Endpoints[0].Freshness.Negative = 300
 
-	return &switchHost{stop: func() {}, handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case r.URL.Path == apispec.WellKnown:
 			json.NewEncoder(w).Encode(c)
@@ -30,31 +30,31 @@ func limitedOrigin(limit int64) *switchHost {
 		default:
 			data.ServeHTTP(w, r)
 		}
-	})}
+	}
 }
 
 func TestRefusalOfAStricterStandbyIsNotStored(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := newSwitchNetwork(t, "asia-1", "asia-a europe-b")
-		n.put("asia-a", limitedOrigin(1000))
-		n.put("europe-b", limitedOrigin(100))
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := startRollout(t, n, []string{"asia-1"}, []string{"asia-a", "europe-b"}).Node("asia-1")
+		n.Origin("asia-a", limitedOrigin(1000))
+		n.Origin("europe-b", limitedOrigin(100))
 		time.Sleep(time.Minute)
 
-		origins := n.host("asia-1").edge.Status().Origins
+		origins := e.Status().Origins
 		if len(origins[0].OtherLimits) > 0 || !slices.Equal(origins[1].OtherLimits, []string{"max-sequence"}) {
 			t.Errorf("the origins are %+v", origins)
 		}
 
-		n.kill("asia-a")
+		n.Server("asia-a").Kill()
 		time.Sleep(10 * time.Second)
-		if status, _, detail := n.get("asia-1", "long"); status != http.StatusBadRequest {
-			t.Errorf("in the outage: %d %s", status, detail)
+		if w := e.Get("/thing/long"); w.Status != http.StatusBadRequest {
+			t.Errorf("in the outage: got %v", w)
 		}
 
-		n.put("asia-a", limitedOrigin(1000))
+		n.Origin("asia-a", limitedOrigin(1000))
 		time.Sleep(time.Minute)
-		if status, _, detail := n.get("asia-1", "long"); status != http.StatusOK {
-			t.Errorf("after the outage: %d %s", status, detail)
+		if w := e.Get("/thing/long"); w.Status != http.StatusOK {
+			t.Errorf("after the outage: got %v", w)
 		}
 	})
 }

@@ -15,6 +15,7 @@ import (
 
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/internal/cache/parts"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/store"
 )
@@ -30,7 +31,7 @@ var versions = sync.OnceValue(func() (two [2][]byte) {
 
 // downloadSite is an edge without a catalogue, in front of a site that has one file under every path.
 type downloadSite struct {
-	*fileSetup
+	*fileScene
 
 	mu     sync.Mutex // guards the fields below
 	file   []byte
@@ -39,11 +40,11 @@ type downloadSite struct {
 	asked  []string // the Range of each request, and whether it was conditional
 }
 
-func newDownloadSite(t *testing.T, diskBytes int64, change ...func(*edge.Config)) *downloadSite {
-	s := &downloadSite{fileSetup: newFileSetup(t, diskBytes, append(change, plainMode)...)}
+func newDownloadSite(t *testing.T, n *rig.Network, diskBytes int64, change ...rig.Option) *downloadSite {
+	s := &downloadSite{fileScene: newFileScene(t, n, diskBytes, append(change, rig.NoCatalogue)...)}
 	s.publish(versions()[0], "Etag", `"1"`)
 
-	s.origin.set(func(w http.ResponseWriter, r *http.Request) {
+	s.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 		s.mu.Lock()
 		file, fields, down := s.file, s.fields, s.down
 		request := cmp.Or(r.Header.Get("Range"), "all")
@@ -61,7 +62,6 @@ func newDownloadSite(t *testing.T, diskBytes int64, change ...func(*edge.Config)
 		h := w.Header()
 		h.Set("Content-Type", "application/octet-stream")
 		h.Set("Cache-Control", "max-age=60")
-		h.Set("Date", time.Now().Add(time.Duration(s.clock.Load())).UTC().Format(http.TimeFormat))
 		for i := 0; i < len(fields); i += 2 {
 			h.Set(fields[i], fields[i+1])
 		}
@@ -104,13 +104,13 @@ func (s *downloadSite) wantRange(file []byte, first, last int, fields ...string)
 	s.t.Helper()
 
 	field := fmt.Sprintf("bytes=%d-%d", first, last)
-	resp, body, err := get(s.t, s.base+longFile, append(fields, "Range", field)...)
+	got := s.Get(longFile, append(fields, "Range", field)...)
 
-	described := resp.Header.Get("Content-Range") == fmt.Sprintf("bytes %d-%d/%d", first, last, len(file))
-	if err != nil || !described || !bytes.Equal(body, file[first:last+1]) {
-		s.t.Errorf("%s: %s with %d wrong bytes, %v: %v", field, resp.Status, len(body), err, resp.Header)
+	described := got.Header.Get("Content-Range") == fmt.Sprintf("bytes %d-%d/%d", first, last, len(file))
+	if got.Err != nil || !described || got.Body != string(file[first:last+1]) {
+		s.t.Errorf("%s: %d with %d wrong bytes, %v: %v", field, got.Status, len(got.Body), got.Err, got.Header)
 	}
-	return resp.Header.Get("Cache-Status")
+	return got.CacheStatus()
 }
 
 // partsFrom returns the Range for the parts from first up to, but not including, end.
@@ -119,19 +119,21 @@ func partsFrom(first, end int) string {
 }
 
 func TestRangesAreFetchedAndKeptInParts(t *testing.T) {
-	s, file := newDownloadSite(t, 64<<20), versions()[0]
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s, file := newDownloadSite(t, n, 64<<20), versions()[0]
 
-	s.wantRange(file, 3*parts.Size+10, 3*parts.Size+20)
-	s.wantAsked(partsFrom(3, 4))
+		s.wantRange(file, 3*parts.Size+10, 3*parts.Size+20)
+		s.wantAsked(partsFrom(3, 4))
 
-	// Until its part is stored, a range shares the download.
-	until(t, func() bool { return strings.Contains(s.wantRange(file, 3*parts.Size, 4*parts.Size-1), "; hit") })
-	s.wantAsked()
+		// Until its part is stored, a range shares the download.
+		n.Await(func() bool { return strings.Contains(s.wantRange(file, 3*parts.Size, 4*parts.Size-1), "; hit") })
+		s.wantAsked()
 
-	if got := s.wantRange(file, 2*parts.Size+1, 5*parts.Size); !strings.Contains(got, "fwd=partial") {
-		t.Errorf("a range around a stored part: %s, want fwd=partial", got)
-	}
-	s.wantAsked(partsFrom(2, 3), partsFrom(4, 6))
+		if got := s.wantRange(file, 2*parts.Size+1, 5*parts.Size); !strings.Contains(got, "fwd=partial") {
+			t.Errorf("a range around a stored part: %s, want fwd=partial", got)
+		}
+		s.wantAsked(partsFrom(2, 3), partsFrom(4, 6))
+	})
 }
 
 func TestRequestsOfEveryFormAreServedFromParts(t *testing.T) {
@@ -157,27 +159,29 @@ func TestRequestsOfEveryFormAreServedFromParts(t *testing.T) {
 	} {
 		// A site without a validator is asked for whole parts too, and the client must not notice that.
 		for _, fields := range [][]string{{"Etag", `"1"`}, {"Etag", `"1"`, "Cache-Control", "no-store"}} {
-			s := newDownloadSite(t, 64<<20)
-			s.publish(file, fields...)
+			rig.Run(t, func(t *testing.T, n *rig.Network) {
+				s := newDownloadSite(t, n, 64<<20)
+				s.publish(file, fields...)
 
-			for _, cache := range []string{"empty", "filled"} {
-				resp, body, err := get(t, s.base+longFile, c.fields...)
+				for _, cache := range []string{"empty", "filled"} {
+					got := s.Get(longFile, c.fields...)
 
-				complete := len(c.want) != 1 || len(body) == len(c.want[0])
-				for _, piece := range c.want {
-					complete = complete && bytes.Contains(body, piece)
+					complete := len(c.want) != 1 || len(got.Body) == len(c.want[0])
+					for _, piece := range c.want {
+						complete = complete && strings.Contains(got.Body, string(piece))
+					}
+					if got.Err != nil || got.Status != c.status || !complete {
+						t.Errorf("%s, %q, %s: %d with %d bytes, %v; want %d", name, fields, cache, got.Status, len(got.Body), got.Err,
+							c.status)
+					}
 				}
-				if err != nil || resp.StatusCode != c.status || !complete {
-					t.Errorf("%s, %q, %s: %s with %d bytes, %v; want %d", name, fields, cache, resp.Status, len(body), err,
-						c.status)
-				}
-			}
+			})
 		}
 	}
 }
 
 func TestPartsNeedAStrongValidator(t *testing.T) {
-	const old = "Sat, 25 Jul 2020 11:41:25 GMT"
+	const old = "Sat, 25 Jul 1998 11:41:25 GMT"
 
 	for name, c := range map[string]struct {
 		fields []string
@@ -189,175 +193,181 @@ func TestPartsNeedAStrongValidator(t *testing.T) {
 		"none":        {nil, false},
 		"private":     {[]string{"Etag", `"1"`, "Cache-Control", "private, max-age=60"}, false},
 	} {
-		s, file := newDownloadSite(t, 64<<20), versions()[0]
-		s.publish(file, c.fields...)
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			s, file := newDownloadSite(t, n, 64<<20), versions()[0]
+			s.publish(file, c.fields...)
 
-		s.wantRange(file, 10, 20)
-		s.wantRange(file, 30, 40)
-		if kept := s.origin.total() == 1; kept != c.kept {
-			t.Errorf("%s: two ranges of one part took %d requests", name, s.origin.total())
-		}
+			s.wantRange(file, 10, 20)
+			s.wantRange(file, 30, 40)
+			if kept := s.Origin.Count() == 1; kept != c.kept {
+				t.Errorf("%s: two ranges of one part took %d requests", name, s.Origin.Count())
+			}
+		})
 	}
 }
 
 func TestPartsOfTwoVersionsAreNeverJoined(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: transfers large responses")
-	}
-
 	old, changed := versions()[0], versions()[1]
 
 	for name, tag := range map[string]string{"another tag": `"2"`, "only another length": `"1"`} {
-		s := newDownloadSite(t, 64<<20)
-		s.wantRange(old, 0, 10)
-		s.awaitStores(2)
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			s := newDownloadSite(t, n, 64<<20)
+			s.wantRange(old, 0, 10)
+			s.awaitStores(2)
 
-		// A range with an end learns of the change before its response begins.
-		shorter := changed[:len(changed)-1]
-		s.publish(shorter, "Etag", tag)
-		s.wantRange(shorter, 0, 2*parts.Size)
+			// A range with an end learns of the change before its response begins.
+			shorter := changed[:len(changed)-1]
+			s.publish(shorter, "Etag", tag)
+			s.wantRange(shorter, 0, 2*parts.Size)
 
-		// So does a download, which its client would resume after an error.
-		s.publish(changed, "Etag", `"3"`)
-		if _, body, err := get(t, s.base+longFile); err != nil || !bytes.Equal(body, changed) {
-			t.Errorf("%s: a download got %d bytes that are not the new version, %v", name, len(body), err)
-		}
+			// So does a download, which its client would resume after an error.
+			s.publish(changed, "Etag", `"3"`)
+			if got := s.Get(longFile); got.Err != nil || got.Body != string(changed) {
+				t.Errorf("%s: a download got %d bytes that are not the new version, %v", name, len(got.Body), got.Err)
+			}
 
-		// A range without an end has begun by then.
-		s = newDownloadSite(t, 64<<20)
-		s.wantRange(old, 0, 10)
-		s.awaitStores(2)
-		s.publish(shorter, "Etag", tag)
+			// A range without an end has begun by then.
+			s = newDownloadSite(t, n, 64<<20)
+			s.wantRange(old, 0, 10)
+			s.awaitStores(2)
+			s.publish(shorter, "Etag", tag)
 
-		_, body, err := get(t, s.base+longFile, "Range", "bytes=0-")
-		if err == nil || !bytes.HasPrefix(old, body) {
-			t.Errorf("%s: an open range got %d bytes, %v; want an error after bytes of one version", name, len(body), err)
-		}
-		s.wantRange(shorter, 0, len(shorter)-1)
+			got := s.Get(longFile, "Range", "bytes=0-")
+			if got.Err == nil || !bytes.HasPrefix(old, []byte(got.Body)) {
+				t.Errorf("%s: an open range got %d bytes, %v; want an error after bytes of one version",
+					name, len(got.Body), got.Err)
+			}
+			s.wantRange(shorter, 0, len(shorter)-1)
+		})
 	}
 }
 
 func TestStoredRangesWorkInAnOutageAndAreRenewedByA304(t *testing.T) {
-	s, file := newDownloadSite(t, 64<<20), versions()[0]
-	s.wantRange(file, 0, parts.Size)
-	s.awaitStores(3)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s, file := newDownloadSite(t, n, 64<<20), versions()[0]
+		s.wantRange(file, 0, parts.Size)
+		s.awaitStores(3)
 
-	s.setDown(true)
-	s.clock.Add(int64(time.Hour))
-	s.wantRange(file, 5, 2*parts.Size-1)
+		s.setDown(true)
+		n.Skip(time.Hour)
+		s.wantRange(file, 5, 2*parts.Size-1)
 
-	if resp, _, _ := get(t, s.base+longFile, "Range", "bytes=5-300000"); resp.StatusCode < 500 {
-		t.Errorf("a range with a missing part: %s, want an error", resp.Status)
-	}
+		if got := s.Get(longFile, "Range", "bytes=5-300000"); got.Status < 500 {
+			t.Errorf("a range with a missing part: %d, want an error", got.Status)
+		}
 
-	// htslib begins with a plain GET, of which it reads only the start.
-	resp, body, err := get(t, s.base+longFile)
-	if resp.StatusCode != http.StatusOK || err == nil || !bytes.Equal(body, file[:2*parts.Size]) {
-		t.Errorf("the whole file: %s with %d bytes, %v; want the stored start, then an error", resp.Status, len(body), err)
-	}
+		// htslib begins with a plain GET, of which it reads only the start.
+		got := s.Get(longFile)
+		if got.Status != http.StatusOK || got.Err == nil || got.Body != string(file[:2*parts.Size]) {
+			t.Errorf("the whole file: %d with %d bytes, %v; want the stored start, then an error", got.Status, len(got.Body),
+				got.Err)
+		}
 
-	s.setDown(false)
-	s.clock.Add(int64(365 * 24 * time.Hour))
-	s.mu.Lock()
-	s.asked = nil
-	s.mu.Unlock()
+		s.setDown(false)
+		n.Skip(365 * 24 * time.Hour)
+		s.mu.Lock()
+		s.asked = nil
+		s.mu.Unlock()
 
-	s.wantRange(file, 5, 10)
-	s.wantRange(file, parts.Size, parts.Size+10)
-	s.wantAsked(partsFrom(0, 1) + " if changed")
+		s.wantRange(file, 5, 10)
+		s.wantRange(file, parts.Size, parts.Size+10)
+		s.wantAsked(partsFrom(0, 1) + " if changed")
+	})
 }
 
 func TestPurgeAppliesToParts(t *testing.T) {
-	old, changed := versions()[0], versions()[1]
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		old, changed := versions()[0], versions()[1]
 
-	s := newDownloadSite(t, 64<<20)
-	s.wantRange(old, 0, 3*parts.Size)
-	s.wantAsked(partsFrom(0, 4))
-	s.awaitStores(5)
+		s := newDownloadSite(t, n, 64<<20)
+		s.wantRange(old, 0, 3*parts.Size)
+		s.wantAsked(partsFrom(0, 4))
+		s.awaitStores(5)
 
-	s.edge.Purges.Purge(t.Context(), purge.Request{URLs: []string{longFile}, Soft: true})
-	s.wantRange(old, 0, parts.Size)
-	s.wantAsked(partsFrom(0, 2) + " if changed")
+		s.Purges.Purge(t.Context(), purge.Request{URLs: []string{longFile}, Soft: true})
+		s.wantRange(old, 0, parts.Size)
+		s.wantAsked(partsFrom(0, 2) + " if changed")
 
-	s.publish(changed, "Etag", `"1"`) // only the purge tells
-	s.edge.Purges.Purge(t.Context(), purge.Request{URLs: []string{longFile}})
-	s.wantRange(changed, 0, 10)
-	s.wantRange(changed, parts.Size, 3*parts.Size)
-	s.wantAsked(partsFrom(0, 1), partsFrom(1, 4))
+		s.publish(changed, "Etag", `"1"`) // only the purge tells
+		s.Purges.Purge(t.Context(), purge.Request{URLs: []string{longFile}})
+		s.wantRange(changed, 0, 10)
+		s.wantRange(changed, parts.Size, 3*parts.Size)
+		s.wantAsked(partsFrom(0, 1), partsFrom(1, 4))
+	})
 }
 
 func TestPartsOfOneVariantAreNotGivenToAnother(t *testing.T) {
-	s := newDownloadSite(t, 64<<20)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := newDownloadSite(t, n, 64<<20)
 
-	for round := range 2 {
-		for i, team := range []string{"a", "b"} {
-			s.publish(versions()[i], "Etag", `"1"`, "Vary", "X-Team")
-			s.wantRange(versions()[i], round, 10, "X-Team", team)
+		for round := range 2 {
+			for i, team := range []string{"a", "b"} {
+				s.publish(versions()[i], "Etag", `"1"`, "Vary", "X-Team")
+				s.wantRange(versions()[i], round, 10, "X-Team", team)
+			}
 		}
-	}
-	s.wantAsked(partsFrom(0, 1), partsFrom(0, 1))
+		s.wantAsked(partsFrom(0, 1), partsFrom(0, 1))
+	})
 }
 
 func TestPrivateRangeIsNotStoredAsAPart(t *testing.T) {
-	public, private := versions()[0], versions()[1]
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		public, private := versions()[0], versions()[1]
 
-	s := newDownloadSite(t, 64<<20)
-	s.wantRange(public, 0, 10)
+		s := newDownloadSite(t, n, 64<<20)
+		s.wantRange(public, 0, 10)
 
-	s.publish(private, "Etag", `"1"`, "Cache-Control", "private")
-	s.wantRange(private, parts.Size, parts.Size+10, "Cookie", "user=a")
+		s.publish(private, "Etag", `"1"`, "Cache-Control", "private")
+		s.wantRange(private, parts.Size, parts.Size+10, "Cookie", "user=a")
 
-	s.publish(public, "Etag", `"1"`)
-	s.wantRange(public, parts.Size, parts.Size+10)
+		s.publish(public, "Etag", `"1"`)
+		s.wantRange(public, parts.Size, parts.Size+10)
+	})
 }
 
 func TestRangesOfAHugeFileLeaveHalfOfTheTier(t *testing.T) {
-	s, file := newDownloadSite(t, 8<<20), versions()[0]
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s, file := newDownloadSite(t, n, 8<<20), versions()[0]
 
-	for first := 0; first < store.MaxBody; first += 1 << 20 {
-		s.wantRange(file, first, first+1<<20-1)
-	}
+		for first := 0; first < store.MaxBody; first += 1 << 20 {
+			s.wantRange(file, first, first+1<<20-1)
+		}
 
-	s.disk.Flush(t.Context())
-	if stats := s.disk.Stats(); stats.Evictions > 0 || stats.Bytes < 3<<20 {
-		t.Errorf("%d bytes are stored after %d evictions, want about 4 MiB and none", stats.Bytes, stats.Evictions)
-	}
+		s.disk.Flush(t.Context())
+		if stats := s.disk.Stats(); stats.Evictions > 0 || stats.Bytes < 3<<20 {
+			t.Errorf("%d bytes are stored after %d evictions, want about 4 MiB and none", stats.Bytes, stats.Evictions)
+		}
+	})
 }
 
 func TestOtherVersionInIfRangeCostsOneFurtherRequest(t *testing.T) {
-	s, file := newDownloadSite(t, 64<<20), versions()[0]
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s, file := newDownloadSite(t, n, 64<<20), versions()[0]
 
-	_, body, err := get(t, s.base+longFile, "Range", "bytes=0-9", "If-Range", `"0"`)
-	if err != nil || !bytes.Equal(body, file) {
-		t.Errorf("%d bytes that are not the file, %v", len(body), err)
-	}
-	s.wantAsked(partsFrom(0, 1), fmt.Sprintf("bytes=%d-%d", parts.Size, len(file)-1))
+		got := s.Get(longFile, "Range", "bytes=0-9", "If-Range", `"0"`)
+		if got.Err != nil || got.Body != string(file) {
+			t.Errorf("%d bytes that are not the file, %v", len(got.Body), got.Err)
+		}
+		s.wantAsked(partsFrom(0, 1), fmt.Sprintf("bytes=%d-%d", parts.Size, len(file)-1))
+	})
 }
 
 func TestStoredStartOfAFileCostsHtslibNoRequest(t *testing.T) {
-	s := newDownloadSite(t, 64<<20)
-	s.wantRange(versions()[0], 0, store.MaxBody-1)
-	s.awaitStores(store.MaxBody/parts.Size + 1)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := newDownloadSite(t, n, 64<<20)
+		s.wantRange(versions()[0], 0, store.MaxBody-1)
+		s.awaitStores(store.MaxBody/parts.Size + 1)
 
-	r, _ := http.NewRequest("GET", s.base+longFile, nil)
-	r.Header.Set("User-Agent", "htslib/1.16 libcurl/7.88.1")
+		resp := s.Open(s.NewRequest("GET", longFile, nil, "User-Agent", "htslib/1.16 libcurl/7.88.1"))
+		resp.Body.Close()
 
-	resp, err := http.DefaultClient.Do(r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	resp.Body.Close()
-
-	if got := resp.Header.Get("Cache-Status"); !strings.Contains(got, "; hit") {
-		t.Errorf("%s, want a hit", got)
-	}
+		if got := resp.Header.Get("Cache-Status"); !strings.Contains(got, "; hit") {
+			t.Errorf("%s, want a hit", got)
+		}
+	})
 }
 
 func TestDownloadThatIsLeftKeepsItsParts(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: transfers large responses")
-	}
-
 	const sent = 3 * parts.Size
 	file := versions()[0]
 
@@ -369,27 +379,24 @@ func TestDownloadThatIsLeftKeepsItsParts(t *testing.T) {
 		"too long for the tier":   {16 << 20, nil},
 		"the site ignores ranges": {64 << 20, []string{"Accept-Ranges", "none"}},
 	} {
-		t.Run(name, func(t *testing.T) {
-			s := newDownloadSite(t, c.diskBytes)
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			s := newDownloadSite(t, n, c.diskBytes)
 			s.publish(file, append(c.fields, "Etag", `"1"`)...)
 
-			site := s.origin.handler
-			s.origin.set(func(w http.ResponseWriter, r *http.Request) { site(&stallingWriter{w, r, sent}, r) })
+			site := s.Origin.Handler()
+			s.Origin.Handle(func(w http.ResponseWriter, r *http.Request) { site(&stallingWriter{w, r, sent}, r) })
 
-			resp, err := http.Get(s.base + longFile)
-			if err != nil {
-				t.Fatal(err)
-			}
+			resp := s.Open(s.NewRequest("GET", longFile, nil))
 			io.CopyN(io.Discard, resp.Body, sent)
 			resp.Body.Close()
 
 			s.awaitStores(4)
-			s.origin.set(site)
+			s.Origin.Handle(site)
 			s.wantRange(file, 0, sent-1)
 			s.wantAsked("all")
 
-			if _, body, err := get(t, s.base+longFile); err != nil || !bytes.Equal(body, file) {
-				t.Errorf("the second download has %d wrong bytes, %v", len(body), err)
+			if got := s.Get(longFile); got.Err != nil || got.Body != string(file) {
+				t.Errorf("the second download has %d wrong bytes, %v", len(got.Body), got.Err)
 			}
 			s.wantAsked(fmt.Sprintf("bytes=%d-%d", sent, len(file)-1))
 		})
@@ -416,45 +423,47 @@ func (w *stallingWriter) Write(p []byte) (int, error) {
 }
 
 func TestFileOfRangesServesAWholeDownload(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: transfers large responses")
-	}
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s, file := newDownloadSite(t, n, 64<<20), versions()[0]
+		s.wantRange(file, 0, len(file)-1)
+		s.awaitStores(uint64(len(file)/parts.Size + 2))
+		s.setDown(true)
 
-	s, file := newDownloadSite(t, 64<<20), versions()[0]
-	s.wantRange(file, 0, len(file)-1)
-	s.awaitStores(uint64(len(file)/parts.Size + 2))
-	s.setDown(true)
-
-	if _, body, err := get(t, s.base+longFile); err != nil || !bytes.Equal(body, file) {
-		t.Errorf("GET: %d wrong bytes, %v", len(body), err)
-	}
-	if w := s.request("HEAD", longFile, ""); w.Code != 200 || w.Header().Get("Content-Length") != fmt.Sprint(len(file)) {
-		t.Errorf("HEAD: %d %v", w.Code, w.Header())
-	}
-	s.wantRange(file, 7, 9, "Cache-Control", "only-if-cached")
+		if got := s.Get(longFile); got.Err != nil || got.Body != string(file) {
+			t.Errorf("GET: %d wrong bytes, %v", len(got.Body), got.Err)
+		}
+		if w := s.Do("HEAD", longFile, ""); w.Status != 200 || w.Header.Get("Content-Length") != fmt.Sprint(len(file)) {
+			t.Errorf("HEAD: %d %v", w.Status, w.Header)
+		}
+		s.wantRange(file, 7, 9, "Cache-Control", "only-if-cached")
+	})
 }
 
 func TestFileBeyondMaxObjectHasNoParts(t *testing.T) {
-	s := newDownloadSite(t, 64<<20, func(c *edge.Config) { c.MaxObject = store.MaxBody })
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := newDownloadSite(t, n, 64<<20, func(c *edge.Config) { c.MaxObject = store.MaxBody })
 
-	s.wantRange(versions()[0], 10, 20)
-	s.wantRange(versions()[0], 30, 40)
-	s.wantAsked(partsFrom(0, 1), partsFrom(0, 1))
+		s.wantRange(versions()[0], 10, 20)
+		s.wantRange(versions()[0], 30, 40)
+		s.wantAsked(partsFrom(0, 1), partsFrom(0, 1))
+	})
 }
 
 func TestAbsenceOfACSIIndexIsKeptBriefly(t *testing.T) {
 	for target, want := range map[string]int{"/calls.vcf.gz.csi": 2, "/calls.vcf.gz.tbi": 3} {
-		s := newEdge(t, plainMode)
-		s.origin.set(http.NotFound)
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			e := n.Edge("europe-1", rig.NoCatalogue)
+			e.Origin.Handle(http.NotFound)
 
-		for _, wait := range []time.Duration{0, time.Minute, 5 * time.Minute} {
-			s.clock.Add(int64(wait))
-			if w := s.request("GET", target, ""); w.Code != http.StatusNotFound {
-				t.Errorf("%s: %d, want 404", target, w.Code)
+			for _, wait := range []time.Duration{0, time.Minute, 5 * time.Minute} {
+				n.Skip(wait)
+				if w := e.Get(target); w.Status != http.StatusNotFound {
+					t.Errorf("%s: %d, want 404", target, w.Status)
+				}
 			}
-		}
-		if got := s.origin.total(); got != want {
-			t.Errorf("%s: the site got %d requests, want %d", target, got, want)
-		}
+			if got := e.Origin.Count(); got != want {
+				t.Errorf("%s: the site got %d requests, want %d", target, got, want)
+			}
+		})
 	}
 }

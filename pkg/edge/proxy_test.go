@@ -1,16 +1,11 @@
 package edge_test
 
 import (
-	"bufio"
 	"fmt"
-	"hash/crc64"
+	"hash/crc32"
 	"io"
 	"math/rand/v2"
-	"net"
 	"net/http"
-	"net/http/httptest"
-	"runtime"
-	gometrics "runtime/metrics"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -18,8 +13,9 @@ import (
 
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/internal/topology"
-	"mirrornet/pkg/internal/testkit/testconn"
-	"mirrornet/pkg/internal/teststall"
+	"mirrornet/pkg/health"
+	"mirrornet/pkg/internal/testkit/race"
+	"mirrornet/pkg/internal/testkit/rig"
 )
 
 // pattern generates n bytes.
@@ -49,161 +45,126 @@ var noise = func() []byte {
 	return b
 }()
 
-var crc = crc64.MakeTable(crc64.ECMA)
-
-func sumOf(t testing.TB, r io.Reader) (int64, uint64) {
+func sumOf(t testing.TB, r io.Reader) (int64, uint32) {
 	t.Helper()
-	h := crc64.New(crc)
+	h := crc32.NewIEEE()
 	n, err := io.Copy(h, r)
 	if err != nil {
 		t.Errorf("after %d bytes: %v", n, err)
 	}
-	return n, h.Sum64()
+	return n, h.Sum32()
 }
 
-// 200 MB pass through two edges in both directions without being buffered.
+// Long bodies pass through two edges in both directions without being buffered.
 func TestProxyLong(t *testing.T) {
-	if testing.Short() {
-		t.Skip("transfers long bodies")
+	size, allowed := int64(200<<20), int64(48<<20)
+	switch {
+	case race.Enabled: // the plain run measures the memory
+		size = 5 << 20
+	case testing.Short():
+		size, allowed = 49<<20, 36<<20
 	}
-	size := int64(200 << 20 / raceFactor)
-	f := newFleet(t, testMap(t), []string{"europe-1", "asia-1"})
-	var before runtime.MemStats
-	var peak atomic.Uint64
-	live := func() uint64 { // HeapAlloc would include garbage, which depends on the load
-		m := []gometrics.Sample{{Name: "/gc/heap/live:bytes"}}
-		gometrics.Read(m)
-		return m[0].Value.Uint64()
-	}
-	sample := func() { peak.Store(max(peak.Load(), live())) }
-	_, want := sumOf(t, &pattern{n: size})
-	f.origin.set(func(w http.ResponseWriter, r *http.Request) {
-		if r.Method == "POST" {
-			if n, sum := sumOf(t, r.Body); n != size || sum != want {
-				t.Errorf("the origin got %d other bytes", n)
+
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		origin := n.Origin("origin", rig.Echo)
+		n.Edges("europe-1", "asia-1")
+
+		var peak atomic.Int64
+		sample := func() { peak.Store(max(peak.Load(), liveHeap())) }
+		_, want := sumOf(t, &pattern{n: size})
+		origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+			if r.Method == "POST" {
+				if count, sum := sumOf(t, r.Body); count != size || sum != want {
+					t.Errorf("the origin got %d other bytes", count)
+				}
+			}
+			io.Copy(w, &pattern{n: size, each: sample})
+		})
+		for _, tt := range []struct {
+			name string
+			body io.Reader
+			size int64
+		}{{"POST of known length", &pattern{n: size, each: sample}, size},
+			{"POST in chunks", &pattern{n: size, each: sample}, -1}, {"GET", nil, 0}} {
+			start := liveHeap()
+			peak.Store(start)
+			method := "GET"
+			if tt.body != nil {
+				method = "POST"
+			}
+			r := n.Node("europe-1").NewRequest(method, "/other", tt.body, "Host", "asia.test")
+			r.ContentLength = tt.size
+			resp := n.Node("europe-1").Open(r)
+			if count, sum := sumOf(t, resp.Body); count != size || sum != want || resp.Header.Get("Mirror-Region") != "asia" {
+				t.Errorf("%s: got %d other bytes, by %s", tt.name, count, resp.Header.Get("Mirror-Region"))
+			}
+			if grown := peak.Load() - start; grown > allowed {
+				t.Errorf("%s: the heap grew by %d MB", tt.name, grown>>20)
 			}
 		}
-		io.Copy(w, &pattern{n: size, each: sample})
 	})
-	for _, tt := range []struct {
-		name string
-		body io.Reader
-		size int64
-	}{{"POST of known length", &pattern{n: size, each: sample}, size},
-		{"POST in chunks", &pattern{n: size, each: sample}, -1}, {"GET", nil, 0}} {
-		runtime.GC()
-		runtime.ReadMemStats(&before)
-		start := live()
-		peak.Store(start)
-		method := "GET"
-		if tt.body != nil {
-			method = "POST"
-		}
-		r, err := http.NewRequestWithContext(t.Context(), method, f.nodes["europe-1"].srv.URL+"/other", tt.body)
-		if err != nil {
-			t.Fatal(err)
-		}
-		r.Host, r.ContentLength = "asia.test", tt.size
-		resp, err := http.DefaultClient.Do(r)
-		if err != nil {
-			t.Fatal(tt.name, err)
-		}
-		if n, sum := sumOf(t, resp.Body); n != size || sum != want || resp.Header.Get("Mirror-Region") != "asia" {
-			t.Errorf("%s: got %d other bytes, by %s", tt.name, n, resp.Header.Get("Mirror-Region"))
-		}
-		resp.Body.Close()
-		var after runtime.MemStats
-		runtime.ReadMemStats(&after)
-		t.Logf("%s: %d MB live at most, %d MB allocated", tt.name, peak.Load()>>20, (after.TotalAlloc-before.TotalAlloc)>>20)
-		if grown := peak.Load() - start; grown > 48<<20 {
-			t.Errorf("%s: the heap grew by %d MB", tt.name, grown>>20)
-		}
-	}
 }
 
 func TestProxyKeepsTheRequest(t *testing.T) {
-	f := newFleet(t, testMap(t), []string{"europe-1", "asia-1"})
-	f.origin.set(func(w http.ResponseWriter, r *http.Request) {
-		body, _ := io.ReadAll(r.Body)
-		w.Header().Set("Trailer", "X-Sum")
-		w.Header()["X-Many"] = []string{"1", "2"}
-		w.WriteHeader(http.StatusMultiStatus)
-		fmt.Fprintf(w, "%s %s %q own=%q body=%s trailer=%q te=%s", r.Method, r.RequestURI, r.Header["X-Own"],
-			r.Header["X-Private"], body, r.Trailer, r.Header.Get("Te"))
-		w.Header().Set("X-Sum", "42")
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		origin := n.Origin("origin", rig.Echo)
+		n.Edges("europe-1", "asia-1")
+
+		origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+			body, _ := io.ReadAll(r.Body)
+			w.Header().Set("Trailer", "X-Sum")
+			w.Header()["X-Many"] = []string{"1", "2"}
+			w.WriteHeader(http.StatusMultiStatus)
+			fmt.Fprintf(w, "%s %s %q own=%q body=%s trailer=%q te=%s", r.Method, r.RequestURI, r.Header["X-Own"],
+				r.Header["X-Private"], body, r.Trailer, r.Header.Get("Te"))
+			w.Header().Set("X-Sum", "42")
+		})
+		r := n.Node("europe-1").NewRequest("PATCH", "/other/a%2Fb?x=1;redirect=no&y=%20", chunked("content"),
+			"Host", "asia.test", "X-Own", "1", "X-Own", "2", "X-Private", "x", "Connection", "x-private", "Te", "trailers")
+		r.Trailer = http.Header{"X-After": {"late"}, "X-Forwarded-For": {"192.0.2.1"}}
+		resp := n.Node("europe-1").Open(r)
+		got, _ := io.ReadAll(resp.Body)
+		want := `PATCH /other/a%2Fb?x=1;y=%20 ["1" "2"] own=[] body=content trailer=map["X-After":["late"]] te=trailers`
+		if string(got) != want || resp.StatusCode != http.StatusMultiStatus || len(resp.Header["X-Many"]) != 2 ||
+			resp.Trailer.Get("X-Sum") != "42" {
+			t.Errorf("%d %s\nwant %s\n%v, trailer %v", resp.StatusCode, got, want, resp.Header, resp.Trailer)
+		}
 	})
-	body := struct{ io.Reader }{strings.NewReader("content")}
-	r, err := http.NewRequestWithContext(t.Context(), "PATCH",
-		f.nodes["europe-1"].srv.URL+"/other/a%2Fb?x=1;redirect=no&y=%20", body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r.Host = "asia.test"
-	r.Header["X-Own"] = []string{"1", "2"}
-	r.Header.Set("X-Private", "x")
-	r.Header.Set("Connection", "x-private")
-	r.Header.Set("Te", "trailers")
-	r.Trailer = http.Header{"X-After": {"late"}, "X-Forwarded-For": {"192.0.2.1"}}
-	resp, err := http.DefaultClient.Do(r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer resp.Body.Close()
-	got, _ := io.ReadAll(resp.Body)
-	want := `PATCH /other/a%2Fb?x=1;y=%20 ["1" "2"] own=[] body=content trailer=map["X-After":["late"]] te=trailers`
-	if string(got) != want || resp.StatusCode != http.StatusMultiStatus || len(resp.Header["X-Many"]) != 2 ||
-		resp.Trailer.Get("X-Sum") != "42" {
-		t.Errorf("%d %s\nwant %s\n%v, trailer %v", resp.StatusCode, got, want, resp.Header, resp.Trailer)
-	}
 }
 
 // "Expect: 100-continue" is decided by the origin, even through two edges.
 func TestProxyExpect(t *testing.T) {
-	f := newFleet(t, testMap(t), []string{"europe-1", "asia-1"}, func(_ string, c *edge.Config) {
-		c.Transport.(*http.Transport).ExpectContinueTimeout = time.Minute
-	})
-	for _, code := range []int{http.StatusExpectationFailed, http.StatusOK} {
-		f.origin.set(func(w http.ResponseWriter, r *http.Request) {
-			if r.Header.Get("Expect") != "100-continue" {
-				t.Errorf("the origin received Expect %q", r.Header.Get("Expect"))
-			}
-			if code == http.StatusOK {
-				io.Copy(io.Discard, r.Body)
-			}
-			w.WriteHeader(code)
-		})
-		c, err := net.Dial("tcp", f.nodes["europe-1"].srv.Listener.Addr().String())
-		if err != nil {
-			t.Fatal(err)
-		}
-		c = testconn.New(c, 20*time.Second)
-		fmt.Fprintf(c, "PUT /other HTTP/1.1\r\nHost: asia.test\r\nContent-Length: %d\r\nExpect: 100-continue\r\n\r\n", 5<<20)
-		in := bufio.NewReader(c)
-		r := &http.Request{Method: "PUT"}
-		resp, err := http.ReadResponse(in, r)
-		if err == nil && resp.StatusCode == http.StatusContinue {
-			if code != http.StatusOK {
-				t.Error("got 100 Continue although the origin refused the body")
-			}
-			io.Copy(c, &pattern{n: 5 << 20})
-			resp, err = http.ReadResponse(in, r)
-		}
-		if err != nil || resp.StatusCode != code {
-			t.Errorf("%v %v, want %d", resp, err, code)
-		}
-		c.Close()
-	}
-}
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		origin := n.Origin("origin", rig.Echo)
+		n.Edges("europe-1", "asia-1")
 
-// refusing returns an address that refuses connections.
-func refusing(t testing.TB) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return "http://" + l.Addr().String()
+		for _, code := range []int{http.StatusExpectationFailed, http.StatusOK} {
+			origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+				if r.Header.Get("Expect") != "100-continue" {
+					t.Errorf("the origin received Expect %q", r.Header.Get("Expect"))
+				}
+				if code == http.StatusOK {
+					io.Copy(io.Discard, r.Body)
+				}
+				w.WriteHeader(code)
+			})
+			c, in := n.Node("europe-1").Connect()
+			fmt.Fprintf(c, "PUT /other HTTP/1.1\r\nHost: asia.test\r\nContent-Length: %d\r\nExpect: 100-continue\r\n\r\n", 5<<20)
+			r := &http.Request{Method: "PUT"}
+			resp, err := http.ReadResponse(in, r)
+			if err == nil && resp.StatusCode == http.StatusContinue {
+				if code != http.StatusOK {
+					t.Error("got 100 Continue although the origin refused the body")
+				}
+				io.Copy(c, &pattern{n: 5 << 20})
+				resp, err = http.ReadResponse(in, r)
+			}
+			if err != nil || resp.StatusCode != code {
+				t.Errorf("%v %v, want %d", resp, err, code)
+			}
+			c.Close()
+		}
+	})
 }
 
 // chunked is a body that cannot be sent twice.
@@ -239,56 +200,45 @@ func TestProxyFallsBack(t *testing.T) {
 		{"the API's own error", fakeEdge(500), fakeEdge(500), "GET", nil, "500 asia-1 "},
 		{"not found", fakeEdge(404), fakeEdge(200), "GET", nil, "404 asia-1 "},
 	} {
-		f := newFleet(t, testMap(t), []string{"europe-1", "asia-1", "asia-2"})
-		f.origin.set(func(w http.ResponseWriter, r *http.Request) {
-			body, _ := io.ReadAll(r.Body)
-			fmt.Fprintf(w, "here %s", body)
-		})
-		w := f.nodes["europe-1"].world
-		for i, h := range []func(http.ResponseWriter, *http.Request){tt.asia1, tt.asia2} {
-			m := &w.members[1+i]
-			m.RTT = time.Duration(1+i) * time.Millisecond // asia-1 is nearer
-			if m.Advertise = refusing(t); h != nil {
-				srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-					w.Header().Set("Node", m.Node)
-					h(w, r)
-				}))
-				t.Cleanup(srv.Close)
-				m.Advertise = srv.URL
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			e := n.Edge("europe-1")
+			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+				body, _ := io.ReadAll(r.Body)
+				fmt.Fprintf(w, "here %s", body)
+			})
+			for i, h := range []http.HandlerFunc{tt.asia1, tt.asia2} {
+				peer := n.Peer(fmt.Sprint("asia-", 1+i), nil)
+				e.ChangeMember(peer.Name, func(m *edge.Member) { m.RTT = time.Duration(1+i) * time.Millisecond })
+				if h != nil {
+					peer.Handle(func(w http.ResponseWriter, r *http.Request) {
+						w.Header().Set("Node", peer.Name)
+						h(w, r)
+					})
+				}
 			}
-		}
-		f.nodes["europe-1"].edge.Refresh()
-		target := "/other"
-		if tt.method == "POST" {
-			target = "/thing"
-		}
-		var body io.Reader
-		if tt.body != nil {
-			body = tt.body()
-		}
-		r, err := http.NewRequestWithContext(t.Context(), tt.method, f.nodes["europe-1"].srv.URL+target, body)
-		if err != nil {
-			t.Fatal(err)
-		}
-		r.Host = "asia.test"
-		r.Header.Set("Content-Type", "application/json")
-		resp, err := http.DefaultClient.Do(r)
-		if err != nil {
-			t.Errorf("%s: %v", tt.name, err)
-			continue
-		}
-		text, _ := io.ReadAll(resp.Body)
-		resp.Body.Close()
-		got := fmt.Sprintf("%d %s", resp.StatusCode, text)
-		if strings.HasPrefix(string(text), `{"error"`) {
-			got = fmt.Sprintf("%d ", resp.StatusCode)
-		}
-		if got != tt.want {
-			t.Errorf("%s: %s, want %s", tt.name, got, tt.want)
-		}
-		if by, want := resp.Header.Get("Mirror-Region"), strings.Contains(tt.want, "here"); want != (by == "europe") {
-			t.Errorf("%s: Mirror-Region %s", tt.name, by)
-		}
+
+			target := "/other"
+			if tt.method == "POST" {
+				target = "/thing"
+			}
+			var body io.Reader
+			if tt.body != nil {
+				body = tt.body()
+			}
+			resp := e.Open(e.NewRequest(tt.method, target, body, "Host", "asia.test", "Content-Type", "application/json"))
+			text, _ := io.ReadAll(resp.Body)
+			resp.Body.Close()
+			got := fmt.Sprintf("%d %s", resp.StatusCode, text)
+			if strings.HasPrefix(string(text), `{"error"`) {
+				got = fmt.Sprintf("%d ", resp.StatusCode)
+			}
+			if got != tt.want {
+				t.Errorf("%s: %s, want %s", tt.name, got, tt.want)
+			}
+			if by, want := resp.Header.Get("Mirror-Region"), strings.Contains(tt.want, "here"); want != (by == "europe") {
+				t.Errorf("%s: Mirror-Region %s", tt.name, by)
+			}
+		})
 	}
 }
 
@@ -308,69 +258,49 @@ func fakeEdge(status int) func(http.ResponseWriter, *http.Request) {
 
 // A slow upload does not trigger the response header timeout.
 func TestSlowUpload(t *testing.T) {
-	teststall.Repeat(t, testSlowUpload)
-}
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		// 300 ms for the header
+		origin := n.Origin("origin", rig.Echo)
+		n.Configure(func(c *edge.Config) { c.Timeout = 600 * time.Millisecond })
+		n.Edges("europe-1", "asia-1")
 
-func testSlowUpload(t testing.TB) {
-	// 300 ms for the header
-	f := newFleet(t, testMap(t), []string{"europe-1", "asia-1"}, func(_ string, c *edge.Config) {
-		c.Timeout = 600 * time.Millisecond
-	})
-	f.origin.set(func(w http.ResponseWriter, r *http.Request) {
-		n, err := io.Copy(io.Discard, r.Body)
-		fmt.Fprint(w, n, err)
-	})
-	in, out := io.Pipe()
-	go func() {
-		for range 10 {
-			out.Write(make([]byte, 1000))
-			<-time.After(100 * time.Millisecond)
+		origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+			count, err := io.Copy(io.Discard, r.Body)
+			fmt.Fprint(w, count, err)
+		})
+		in, out := io.Pipe()
+		go func() {
+			for range 10 {
+				out.Write(make([]byte, 1000))
+				time.Sleep(100 * time.Millisecond)
+			}
+			out.Close()
+		}()
+		e := n.Node("europe-1")
+		resp := e.Open(e.NewRequest("PUT", "/other", in, "Host", "asia.test"))
+		if body, _ := io.ReadAll(resp.Body); string(body) != "10000 <nil>" {
+			t.Errorf("%d %s", resp.StatusCode, body)
 		}
-		out.Close()
-	}()
-	r, err := http.NewRequestWithContext(t.Context(), "PUT", f.nodes["europe-1"].srv.URL+"/other", in)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r.Host = "asia.test"
-	resp, err := http.DefaultClient.Do(r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer resp.Body.Close()
-	if body, _ := io.ReadAll(resp.Body); string(body) != "10000 <nil>" {
-		t.Errorf("%d %s", resp.StatusCode, body)
-	}
+	})
 }
 
 // A silent node is abandoned after two seconds. A node that waits for its origin is not.
 func TestProxySilent(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for real timeouts")
-	}
-	teststall.Repeat(t, testProxySilent)
-}
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Origin("origin", rig.After(topology.RemoteLife+200*time.Millisecond, rig.Respond(200, "slow")))
+		n.Peer("asia-1", rig.Hang)
+		n.Edges("europe-1", "asia-2")
+		n.Node("europe-1").SeeStatus("asia-1", measured(health.Serving, 1))
+		n.Node("europe-1").SeeStatus("asia-2", measured(health.Serving, 2))
 
-func testProxySilent(t testing.TB) {
-	f := newFleet(t, testMap(t), []string{"europe-1", "asia-1", "asia-2"})
-	silent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
-	defer silent.Close()
-	defer silent.CloseClientConnections()
-	f.origin.set(func(w http.ResponseWriter, r *http.Request) {
-		<-time.After(topology.RemoteLife + 200*time.Millisecond)
-		io.WriteString(w, "slow")
+		got := n.Node("europe-1").Do("DELETE", "/other", "", "Host", "asia.test")
+		if d := got.Took; got.Status != http.StatusGatewayTimeout || got.Header.Get("Retry-After") != "" ||
+			d < topology.RemoteLife || d > 2*topology.RemoteLife {
+			t.Errorf("unsafe request: %d after %s", got.Status, d)
+		}
+		if got := n.Node("europe-1").Get("/other", "Host", "asia.test"); got.Status != 200 ||
+			got.Body != "slow" || !strings.Contains(strings.Join(got.Header.Values("Via"), ","), "asia-2") {
+			t.Errorf("%d %s, Via %q", got.Status, got.Body, got.Header.Values("Via"))
+		}
 	})
-	w := f.nodes["europe-1"].world
-	w.members[1].Advertise, w.members[1].RTT, w.members[2].RTT = silent.URL, 1, 2
-	f.nodes["europe-1"].edge.Refresh()
-	start := time.Now()
-	got := f.request("europe-1", "DELETE", "/other", "", "Host", "asia.test")
-	if d := time.Since(start); got.Code != http.StatusGatewayTimeout || got.Header().Get("Retry-After") != "" ||
-		d < topology.RemoteLife || d > 2*topology.RemoteLife {
-		t.Errorf("unsafe request: %d after %s", got.Code, d)
-	}
-	if got := f.request("europe-1", "GET", "/other", "", "Host", "asia.test"); got.Code != 200 ||
-		got.Body.String() != "slow" || !strings.Contains(strings.Join(got.Header().Values("Via"), ","), "asia-2") {
-		t.Errorf("%d %s, Via %q", got.Code, got.Body, got.Header().Values("Via"))
-	}
 }

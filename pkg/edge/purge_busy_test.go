@@ -9,22 +9,14 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/upstream"
 )
-
-func transportTo(h http.HandlerFunc) http.RoundTripper {
-	return roundTripper(func(r *http.Request) (*http.Response, error) {
-		w := httptest.NewRecorder()
-		h(w, r)
-		return w.Result(), nil
-	})
-}
 
 // countingAPI takes two seconds to respond with the number of the request. The path is the response's tag.
 func countingAPI(fetches *atomic.Int32) http.HandlerFunc {
@@ -37,19 +29,19 @@ func countingAPI(fetches *atomic.Int32) http.HandlerFunc {
 }
 
 // edgeWithShortLog returns an edge without a catalogue that remembers about 60 purges.
-func edgeWithShortLog(t *testing.T, origin http.HandlerFunc) *setup {
-	return newSyncEdge(t, origins{"a.test": nil}, func(c *edge.Config) {
-		c.Catalogue, c.Transport = edge.None, transportTo(origin)
+func edgeWithShortLog(n *rig.Network, origin http.HandlerFunc) *rig.Edge {
+	n.Origin("origin", origin)
+	return n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) {
 		c.Purges = purge.New(purge.Config{Log: purge.NewLog(purge.LogConfig{Bytes: 10_000})})
 	})
 }
 
 func TestFrequentPurgesKeepRequestsCollapsed(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		var fetches atomic.Int32
-		s := edgeWithShortLog(t, countingAPI(&fetches))
+		e := edgeWithShortLog(n, countingAPI(&fetches))
 		for range 10 {
-			mustPurge(t, s.edge, purge.Request{Tags: []string{"other"}})
+			mustPurge(t, e, purge.Request{Tags: []string{"other"}})
 		}
 		var clients sync.WaitGroup
 		for i := range 15 {
@@ -57,66 +49,73 @@ func TestFrequentPurgesKeepRequestsCollapsed(t *testing.T) {
 			if i == 14 {
 				tag = "/a"
 			}
-			mustPurge(t, s.edge, purge.Request{Tags: []string{tag}})
+			mustPurge(t, e, purge.Request{Tags: []string{tag}})
 			clients.Go(func() {
-				if got := s.request("GET", "/a", "").Body.String(); got == "1" && tag == "/a" {
+				if got := e.Get("/a").Body; got == "1" && tag == "/a" {
 					t.Error("a request after the purge got the response from before it")
 				}
 			})
 			time.Sleep(100 * time.Millisecond)
 		}
 		clients.Wait()
-		if s.request("GET", "/a", ""); fetches.Load() != 2 {
+		if e.Get("/a"); fetches.Load() != 2 {
 			t.Errorf("%d fetches, want one before the matching purge and one after it", fetches.Load())
 		}
 	})
 }
 
 func TestUsedResponseOutlivesAFullPurgeLog(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		var fetches atomic.Int32
-		s := edgeWithShortLog(t, countingAPI(&fetches))
+		e := edgeWithShortLog(n, countingAPI(&fetches))
 		for i := range 300 {
 			if i%10 == 0 {
-				s.request("GET", "/a", "")
+				e.Get("/a")
 			}
-			mustPurge(t, s.edge, purge.Request{Tags: []string{strconv.Itoa(i)}})
+			mustPurge(t, e, purge.Request{Tags: []string{strconv.Itoa(i)}})
 		}
-		mustPurge(t, s.edge, purge.Request{Tags: []string{"/a"}})
-		if s.request("GET", "/a", ""); fetches.Load() != 2 {
+		mustPurge(t, e, purge.Request{Tags: []string{"/a"}})
+		if e.Get("/a"); fetches.Load() != 2 {
 			t.Errorf("%d fetches, want one before the matching purge and one after it", fetches.Load())
 		}
 	})
 }
 
 func TestPurgeReachesTheCacheOfAnUpstreamOrigin(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		var fetches atomic.Int32
-		origin := upstream.NewHandler(upstream.HandlerConfig{URL: mustURL("http://api.test"),
-			Transport: upstream.New(upstream.Config{Base: transportTo(countingAPI(&fetches))})})
-		s := edgeWithShortLog(t, origin.ServeHTTP)
-		s.request("GET", "/a", "")
+		n.Server("api").Handle(countingAPI(&fetches))
+		n.Mirror("origin", "api", upstream.Config{})
+		e := edgeWithShortLog(n, n.Server("origin").Handler())
+		e.Get("/a")
 		for i, r := range []purge.Request{{URLs: []string{"/a"}}, {Tags: []string{"/a"}, Soft: true}, {All: true}} {
-			mustPurge(t, s.edge, r)
+			mustPurge(t, e, r)
 			time.Sleep(time.Minute)
-			if got := s.request("GET", "/a", "").Body.String(); got != strconv.Itoa(i+2) {
+			if got := e.Get("/a").Body; got != strconv.Itoa(i+2) {
 				t.Errorf("%+v: got the response of fetch %s, want %d", r, got, i+2)
 			}
 		}
-		other := edgeWithShortLog(t, origin.ServeHTTP)
-		mustPurge(t, other.edge, purge.Request{URLs: []string{"/b"}})
-		if other.request("GET", "/a", ""); fetches.Load() != 4 {
+		other := edgeWithShortLog(n, n.Server("origin").Handler())
+		mustPurge(t, other, purge.Request{URLs: []string{"/b"}})
+		if other.Get("/a"); fetches.Load() != 4 {
 			t.Error("an unrelated purge bypassed the origin's cache")
 		}
 	})
 }
 
 func TestSingleEdgeRefusesToPurgeAForeignURL(t *testing.T) {
-	s := newEdge(t, func(c *edge.Config) { c.Catalogue, c.Maps = edge.None, &testWorld{m: region.Standalone("europe")} })
-	s.edge.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", "http://API.test:8080/a", nil))
-	mustPurge(t, s.edge, purge.Request{URLs: []string{"https://api.test/b", "http://localhost/a", "/a"}})
-	_, err := s.edge.Purge(t.Context(), purge.Request{URLs: []string{"https://one.test/a", "https://two.test/a"}})
-	if purge.Status(err) != http.StatusBadRequest || !strings.Contains(err.Error(), "write only the path") {
-		t.Errorf("got %v", err)
-	}
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) { c.Maps = fixedMap{region.Standalone("europe")} })
+		e.Send(httptest.NewRequest("GET", "http://API.test:8080/a", nil))
+		mustPurge(t, e, purge.Request{URLs: []string{"https://api.test/b", "http://localhost/a", "/a"}})
+		_, err := e.Purge(t.Context(), purge.Request{URLs: []string{"https://one.test/a", "https://two.test/a"}})
+		if purge.Status(err) != http.StatusBadRequest || !strings.Contains(err.Error(), "write only the path") {
+			t.Errorf("got %v", err)
+		}
+	})
 }
+
+// fixedMap is the map of one edge alone.
+type fixedMap struct{ regions *region.Map }
+
+func (m fixedMap) Map() *region.Map { return m.regions }

@@ -8,18 +8,18 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/mirrortest/standin"
 	"mirrornet/pkg/purge"
 )
 
 // Age does not count the time that a response takes to reach the edge.
 func TestPurgedResponseOfAnOriginCacheArrivesLate(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s := edgeWithShortLog(t, func(w http.ResponseWriter, r *http.Request) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := edgeWithShortLog(n, func(w http.ResponseWriter, r *http.Request) {
 			w.Header().Set("Cache-Control", "max-age=600")
 			if r.Header.Get("Cache-Control") == "no-cache" {
 				io.WriteString(w, "new")
@@ -31,8 +31,8 @@ func TestPurgedResponseOfAnOriginCacheArrivesLate(t *testing.T) {
 			time.Sleep(10 * time.Second)
 		})
 
-		mustPurge(t, s.edge, purge.Request{All: true})
-		if got := s.request("GET", "/a", "").Body.String(); got != "new" {
+		mustPurge(t, e, purge.Request{All: true})
+		if got := e.Get("/a").Body; got != "new" {
 			t.Errorf("got %q", got)
 		}
 	})
@@ -59,10 +59,10 @@ func (c *changingServer) respond(r standin.Request) *standin.Fault {
 }
 
 // requestsForX return the body of a response.
-var requestsForX = map[string]func(*setup) string{
-	"GET": func(s *setup) string { return s.request("GET", "/thing/x", "").Body.String() },
-	"POST": func(s *setup) string {
-		return s.request("POST", "/thing", `{"ids":["x"]}`, "Content-Type", apispec.JSON).Body.String()
+var requestsForX = map[string]func(*rig.Edge) string{
+	"GET": func(e *rig.Edge) string { return e.Get("/thing/x").Body },
+	"POST": func(e *rig.Edge) string {
+		return e.Post("/thing", `{"ids":["x"]}`).Body
 	},
 }
 
@@ -70,14 +70,15 @@ func TestPurgeOvertakesAFetchOfAMirror(t *testing.T) {
 	for method, request := range requestsForX {
 		server := &changingServer{delay: 5 * time.Second}
 
-		beforeMirror(t, standin.Config{Hook: server.respond}, false, func(t *testing.T, s *setup) {
-			go request(s)
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			e := beforeMirror(t, n, standin.Config{Hook: server.respond}, false)
+			go request(e)
 			time.Sleep(time.Second)
 
 			server.edition.Store(1)
-			mustPurge(t, s.edge, purge.Request{All: true})
+			mustPurge(t, e, purge.Request{All: true})
 
-			if got := request(s); !strings.Contains(got, `"edition":1`) {
+			if got := request(e); !strings.Contains(got, `"edition":1`) {
 				t.Errorf("%s: got %s", method, got)
 			}
 		})
@@ -89,18 +90,19 @@ func TestSecondPurgeOvertakesAFetchOfAMirror(t *testing.T) {
 	for method, request := range requestsForX {
 		server := &changingServer{delay: 5 * time.Second}
 
-		beforeMirror(t, standin.Config{Hook: server.respond}, false, func(t *testing.T, s *setup) {
-			request(s)
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			e := beforeMirror(t, n, standin.Config{Hook: server.respond}, false)
+			request(e)
 
 			server.edition.Store(1)
-			mustPurge(t, s.edge, purge.Request{All: true})
-			go request(s)
+			mustPurge(t, e, purge.Request{All: true})
+			go request(e)
 			time.Sleep(time.Second)
 
 			server.edition.Store(2)
-			mustPurge(t, s.edge, purge.Request{All: true})
+			mustPurge(t, e, purge.Request{All: true})
 
-			if got := request(s); !strings.Contains(got, `"edition":2`) {
+			if got := request(e); !strings.Contains(got, `"edition":2`) {
 				t.Errorf("%s: got %s", method, got)
 			}
 		})
@@ -112,19 +114,20 @@ func TestSoftPurgeOutlastsAnOutageBehindAMirror(t *testing.T) {
 	for method, request := range requestsForX {
 		server := &changingServer{}
 
-		beforeMirror(t, standin.Config{Hook: server.respond}, false, func(t *testing.T, s *setup) {
-			request(s)
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			e := beforeMirror(t, n, standin.Config{Hook: server.respond}, false)
+			request(e)
 			server.edition.Store(1)
 			server.failing.Store(true)
-			mustPurge(t, s.edge, purge.Request{All: true, Soft: true})
+			mustPurge(t, e, purge.Request{All: true, Soft: true})
 
-			if got := request(s); !strings.Contains(got, `"edition":0`) {
+			if got := request(e); !strings.Contains(got, `"edition":0`) {
 				t.Errorf("%s: during the outage, got %s", method, got)
 			}
 
 			server.failing.Store(false)
 			time.Sleep(10 * time.Second)
-			if got := request(s); !strings.Contains(got, `"edition":1`) {
+			if got := request(e); !strings.Contains(got, `"edition":1`) {
 				t.Errorf("%s: after the outage, got %s", method, got)
 			}
 		})
@@ -132,7 +135,7 @@ func TestSoftPurgeOutlastsAnOutageBehindAMirror(t *testing.T) {
 }
 
 // dropStoredResponses makes an edge read a damaged purge log, as it may at a restart.
-func dropStoredResponses(t *testing.T, s *setup) {
+func dropStoredResponses(t *testing.T, e *rig.Edge) {
 	t.Helper()
 
 	folder := purge.Folder(t.TempDir())
@@ -141,7 +144,7 @@ func dropStoredResponses(t *testing.T, s *setup) {
 		t.Fatal(err)
 	}
 
-	log := s.edge.Purges.Log()
+	log := e.Purges.Log()
 	before := log.Position().Stamp()
 
 	purge.OpenArchive(t.Context(), purge.ArchiveConfig{Log: log, Folder: folder, Logger: slog.New(slog.DiscardHandler)})
@@ -161,16 +164,17 @@ func TestDamagedPurgeLogDuringAnOutageBehindAMirror(t *testing.T) {
 		t.Run(fmt.Sprintf("%+v", test), func(t *testing.T) {
 			server, request := &changingServer{}, requestsForX[test.method]
 
-			beforeMirror(t, standin.Config{Hook: server.respond}, false, func(t *testing.T, s *setup) {
-				request(s)
+			rig.Run(t, func(t *testing.T, n *rig.Network) {
+				e := beforeMirror(t, n, standin.Config{Hook: server.respond}, false)
+				request(e)
 				server.failing.Store(true)
 
 				if test.purged {
-					mustPurge(t, s.edge, purge.Request{Prefixes: []string{"/thing"}})
+					mustPurge(t, e, purge.Request{Prefixes: []string{"/thing"}})
 				}
-				dropStoredResponses(t, s)
+				dropStoredResponses(t, e)
 
-				got := request(s)
+				got := request(e)
 				gotOldCopy := strings.Contains(got, `"edition":0`)
 				if gotOldCopy == test.purged {
 					t.Errorf("got %s", got)
@@ -189,8 +193,8 @@ func TestPurgeHoldsForRequestsThatBypassTheCache(t *testing.T) {
 		"several ranges": {"GET", []string{"Range", "bytes=0-0,2-2"}},
 		"one range":      {"GET", []string{"Range", "bytes=0-1"}},
 	} {
-		synctest.Test(t, func(t *testing.T) {
-			s := edgeWithShortLog(t, func(w http.ResponseWriter, r *http.Request) {
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			e := edgeWithShortLog(n, func(w http.ResponseWriter, r *http.Request) {
 				w.Header().Set("Cache-Control", "max-age=600")
 				w.Header().Set("Edition", "new")
 
@@ -201,8 +205,8 @@ func TestPurgeHoldsForRequestsThatBypassTheCache(t *testing.T) {
 				http.ServeContent(w, r, "", time.Time{}, strings.NewReader("text"))
 			})
 
-			mustPurge(t, s.edge, purge.Request{All: true})
-			if got := s.request(c.method, "/a", "", c.fields...).Header().Get("Edition"); got != "new" {
+			mustPurge(t, e, purge.Request{All: true})
+			if got := e.Do(c.method, "/a", "", c.fields...).Header.Get("Edition"); got != "new" {
 				t.Errorf("%s: got the %s edition", name, got)
 			}
 		})

@@ -10,19 +10,15 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge"
-	"mirrornet/pkg/internal/testlength"
+	"mirrornet/pkg/internal/testkit/race"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/purge"
 )
 
-var (
-	stepsPerSeed = testlength.Choose(400, 1000)
-	purgeSteps   = flag.Int("purge-steps", 3*stepsPerSeed, "steps of TestNoResponseOutlivesItsPurge")
-)
+var purgeSteps = flag.Int("purge-steps", 3000, "steps of TestNoResponseOutlivesItsPurge")
 
 const (
 	modelKeys     = 8
@@ -40,7 +36,7 @@ func (f *floors) raise(to floors) {
 
 // purgeModel is one map of versions. The origin increments a key's version before each purge of it.
 type purgeModel struct {
-	purgeRig
+	purgingNodes
 	random  *rand.Rand
 	clients sync.WaitGroup
 
@@ -52,28 +48,52 @@ type purgeModel struct {
 }
 
 func TestNoResponseOutlivesItsPurge(t *testing.T) {
-	steps, counts := *purgeSteps, map[string]int{}
-	if testing.Short() {
-		steps = stepsPerSeed
-	}
-	for seed := uint64(0); int(seed)*stepsPerSeed < steps && !t.Failed(); seed++ {
-		synctest.Test(t, func(t *testing.T) {
-			m := &purgeModel{random: rand.New(rand.NewPCG(seed, 1)), counts: counts}
-			m.t, m.origin, m.mode = t, m.serveVersion, [...]edge.Mode{edge.Auto, edge.None}[seed%2]
-			m.limits = [...]purge.LogConfig{{}, {Bytes: 700}, {Issuers: 6}}[seed%3]
-			m.start(seed)
-			for i := 0; i < stepsPerSeed && !t.Failed(); i++ {
-				m.step()
-			}
-			if m.clients.Wait(); t.Failed() {
-				t.Logf("seed %d", seed)
-			}
-		})
-	}
-	t.Logf("%d steps: %v", steps, counts)
+	steps, counts := runPurgeModel(t, false)
 	if !t.Failed() && (counts["hit"] < steps/10 || counts["confirmed"] < steps/10) {
 		t.Error("too few hits or confirmations to prove anything")
 	}
+}
+
+// The nodes have a real disk tier in place of memcached, and lose their state folder at each restart.
+func TestNoResponseOutlivesItsPurgeOnDisk(t *testing.T) {
+	steps, counts := runPurgeModel(t, true)
+	if !t.Failed() && counts["disk hit"] < steps/200 {
+		t.Error("too few hits on disk to prove anything")
+	}
+}
+
+func runPurgeModel(t *testing.T, onDisk bool) (steps int, counts map[string]int) {
+	steps, stepsPerSeed := *purgeSteps, 1000
+	switch {
+	case testing.Short() && race.Enabled:
+		steps, stepsPerSeed = 400, 400
+	case testing.Short():
+		steps, stepsPerSeed = 1200, 400
+	}
+
+	counts = map[string]int{}
+	for seed := uint64(0); int(seed)*stepsPerSeed < steps && !t.Failed(); seed++ {
+		rig.RunCase(t, fmt.Sprint("seed ", seed), func(t *testing.T, n *rig.Network) {
+			m := &purgeModel{random: rand.New(rand.NewPCG(seed, 1)), counts: counts}
+			m.t, m.Network = t, n
+			m.limits = [...]purge.LogConfig{{}, {Bytes: 700}, {Issuers: 6}}[seed%3]
+			if seed%2 == 1 {
+				n.Configure(rig.NoCatalogue)
+			}
+			if onDisk {
+				m.diskTiers = t.TempDir()
+			}
+
+			m.start(seed, 5*time.Minute, m.serveVersion)
+			for i := 0; i < stepsPerSeed && !t.Failed(); i++ {
+				m.step()
+			}
+			m.clients.Wait()
+		})
+	}
+
+	t.Logf("%d steps: %v", steps, counts)
+	return steps, counts
 }
 
 // serveVersion responds with the version at the start of the request. Key 0 is slow, and key 1 does not exist.
@@ -130,7 +150,7 @@ func (m *purgeModel) step() {
 }
 
 func (m *purgeModel) fetch(i int) {
-	key, p := m.random.IntN(modelKeys), m.nodes[i].process.Load()
+	key, p := m.random.IntN(modelKeys), m.Node(m.nodes[i].name)
 	target, body, accept := fmt.Sprint("/thing/k", key), "", apispec.JSON
 	switch m.random.IntN(8) {
 	case 0:
@@ -144,24 +164,29 @@ func (m *purgeModel) fetch(i int) {
 	floor := m.applied[i][key]
 	m.state.Unlock()
 	m.clients.Go(func() {
-		w := p.request(target, body, "Accept", accept)
-		if w.Code >= 500 || p.alive.Err() != nil {
+		var w *rig.Response
+		if body == "" {
+			w = p.Get(target, "Accept", accept)
+		} else {
+			w = p.Post(target, body, "Accept", accept)
+		}
+		if w.Status >= 500 || !p.IsAlive() {
 			return
 		}
-		version, err := strconv.Atoi(w.Body.String())
-		age, _ := strconv.Atoi(w.Header().Get("Age"))
+		version, err := strconv.Atoi(w.Body)
+		age, _ := strconv.Atoi(w.Header.Get("Age"))
 		if err != nil || version < floor.served || version < floor.fresh && age < modelLifetime {
-			m.t.Errorf("stale: %s served version %s of %s%s below %+v: %v", p.Node, w.Body, target, body, floor, w.Header())
+			m.t.Errorf("stale: %s served version %s of %s%s below %+v: %v", p.Node, w.Body, target, body, floor, w.Header)
 		}
 		m.state.Lock()
 		defer m.state.Unlock()
-		if strings.Contains(w.Header().Get("Server-Timing"), "disk") {
+		if strings.Contains(w.Header.Get("Server-Timing"), "disk") {
 			m.counts["disk hit"]++
 		}
 		switch {
 		case age >= modelLifetime:
 			m.counts["served as stale"]++
-		case strings.Contains(w.Header().Get("Cache-Status"), "; hit"):
+		case w.IsHit():
 			m.counts["hit"]++
 		default:
 			m.counts["fetched"]++
@@ -193,9 +218,9 @@ func (m *purgeModel) purge(i int) {
 			after[k].served = m.versions[k]
 		}
 	}
-	var before []*purgeProcess
+	var before []*rig.Edge
 	for _, n := range m.nodes {
-		before = append(before, n.process.Load())
+		before = append(before, m.Node(n.name))
 	}
 	m.clients.Go(func() {
 		receipt, err := before[i].Purge(m.t.Context(), r)
@@ -207,7 +232,7 @@ func (m *purgeModel) purge(i int) {
 		for _, result := range receipt.Nodes {
 			m.counts[string(result.State)]++
 			for j, p := range before {
-				if p.Node == result.Node && result.State == purge.Confirmed && p.alive.Err() == nil {
+				if p.Node == result.Node && result.State == purge.Confirmed && p.IsAlive() {
 					if m.applied[j].raise(after); result.Detail == "" {
 						m.saved[j].raise(after)
 					}
@@ -231,8 +256,11 @@ func (m *purgeModel) crash(i int) {
 			m.applied[i].raise(m.applied[j])
 		}
 	}
-	m.restart(n)
+	n.unmount()
+	m.Node(n.name).Kill()
 	m.state.Unlock()
+
+	m.startProcess(n)
 	for range 4 {
 		m.fetch(i)
 	}

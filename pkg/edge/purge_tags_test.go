@@ -10,23 +10,20 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/purge"
 )
 
 // newTaggingEdge returns an edge whose origin tags responses as the real one does. The alias "busy" gets status 503.
-func newTaggingEdge(t *testing.T) *setup {
-	catalogue := testCatalogue()
+func newTaggingEdge(n *rig.Network) *rig.Edge {
+	catalogue := rig.Catalogue()
 	catalogue.Endpoints[0].Tags = []string{"lookup", "id:{id}"}
 	catalogue.Fingerprints = apispec.Fingerprints{apispec.AllData: "1", "homo_sapiens": "2"}
 
-	text, err := json.Marshal(catalogue)
-	if err != nil {
-		t.Fatal(err)
-	}
+	n.Publish(catalogue)
 
-	s := newEdge(t, func(c *edge.Config) { c.Copies = savedCatalogue(text) })
-	s.origin.set(func(w http.ResponseWriter, r *http.Request) {
+	e := n.Edge("europe-1")
+	e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set(apispec.FingerprintField, "homo_sapiens=2")
 		w.Header().Set("Cache-Control", "max-age=60")
 
@@ -42,90 +39,96 @@ func newTaggingEdge(t *testing.T) *setup {
 			w.WriteHeader(http.StatusBadRequest)
 		}
 	})
-	return s
+	return e
 }
 
 func TestPurgeItemsAreResolvedOrWarnedAbout(t *testing.T) {
-	s := newTaggingEdge(t)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := newTaggingEdge(n)
 
-	for _, test := range []struct {
-		list, item string
-		purged     bool
-		warning    string
-	}{
-		{"prefixes", "/data/", false, ""},
-		{"urls", "/data/published/x.zst", false, ""},
-		{"tags", "species:homo_sapiens", true, ""},
-		{"tags", "Species:Homo_sapiens", true, ""},
-		{"tags", "species:Human", true, ""},
-		{"tags", "species:9606", true, ""},
-		{"tags", "species:homo%20sapiens", true, ""},
-		{"tags", "species:yeti", false, "names no species"},
-		{"tags", "species:all", false, "names no species"},
-		{"tags", "species:busy", false, "could not be asked"},
-		{"tags", "id:ENSG1.14", true, ""},
-		{"tags", "ID:ensg1", true, ""},
-		{"tags", "id:ENSG2", false, ""},
-		{"tags", "ENSG1.14", true, "write id:ENSG1"},
-		{"tags", "id:ENSG*", false, "no wildcard"},
-		{"tags", "id:", false, "not a tag"},
-		{"tags", "gene:ENSG1", false, "not a tag"},
-		{"tags", "homo_sapiens", false, "not a tag"},
-		{"tags", "Lookup", true, ""},
-		{"tags", "release:1", true, ""},
-		{"tags", "release:2", false, "write release:1"},
-		{"urls", "/thing/ENSG1", true, ""},
-		{"urls", "/thing", false, ""},
-		{"urls", "/thing/", false, "as a prefix"},
-		{"urls", "/thing/*", false, "no wildcard"},
-		{"urls", "/things/ENSG1", false, "no endpoint"},
-		{"prefixes", "/", true, ""},
-		{"prefixes", "/th", true, ""},
-		{"prefixes", "/thing/EN", true, ""},
-		{"prefixes", "/*/ENSG1", false, "no wildcard"},
-		{"prefixes", "/th/", false, "no endpoint"},
-		{"prefixes", "/thing/ENSG1/", false, "no endpoint"},
-	} {
-		var request purge.Request
-		if err := json.Unmarshal(fmt.Appendf(nil, `{%q: [%q]}`, test.list, test.item), &request); err != nil {
-			t.Fatal(err)
+		for _, test := range []struct {
+			list, item string
+			purged     bool
+			warning    string
+		}{
+			{"prefixes", "/data/", false, ""},
+			{"urls", "/data/published/x.zst", false, ""},
+			{"tags", "species:homo_sapiens", true, ""},
+			{"tags", "Species:Homo_sapiens", true, ""},
+			{"tags", "species:Human", true, ""},
+			{"tags", "species:9606", true, ""},
+			{"tags", "species:homo%20sapiens", true, ""},
+			{"tags", "species:yeti", false, "names no species"},
+			{"tags", "species:all", false, "names no species"},
+			{"tags", "species:busy", false, "could not be asked"},
+			{"tags", "id:ENSG1.14", true, ""},
+			{"tags", "ID:ensg1", true, ""},
+			{"tags", "id:ENSG2", false, ""},
+			{"tags", "ENSG1.14", true, "write id:ENSG1"},
+			{"tags", "id:ENSG*", false, "no wildcard"},
+			{"tags", "id:", false, "not a tag"},
+			{"tags", "gene:ENSG1", false, "not a tag"},
+			{"tags", "homo_sapiens", false, "not a tag"},
+			{"tags", "Lookup", true, ""},
+			{"tags", "release:1", true, ""},
+			{"tags", "release:2", false, "write release:1"},
+			{"urls", "/thing/ENSG1", true, ""},
+			{"urls", "/thing", false, ""},
+			{"urls", "/thing/", false, "as a prefix"},
+			{"urls", "/thing/*", false, "no wildcard"},
+			{"urls", "/things/ENSG1", false, "no endpoint"},
+			{"prefixes", "/", true, ""},
+			{"prefixes", "/th", true, ""},
+			{"prefixes", "/thing/EN", true, ""},
+			{"prefixes", "/*/ENSG1", false, "no wildcard"},
+			{"prefixes", "/th/", false, "no endpoint"},
+			{"prefixes", "/thing/ENSG1/", false, "no endpoint"},
+		} {
+			var request purge.Request
+			if err := json.Unmarshal(fmt.Appendf(nil, `{%q: [%q]}`, test.list, test.item), &request); err != nil {
+				t.Fatal(err)
+			}
+
+			e.Get("/thing/ENSG1")
+			receipt, err := e.Purge(t.Context(), request)
+
+			before := e.Origin.Count()
+			e.Get("/thing/ENSG1")
+			if purged := e.Origin.Count() > before; err != nil || purged != test.purged {
+				t.Errorf("%s: purged %t, error %v", test.item, purged, err)
+			}
+
+			got := strings.Join(receipt.Warnings, "\n")
+			warned := strings.HasPrefix(got, test.list+"[0]: ")
+			if warned != (test.warning != "") || !strings.Contains(got, test.warning) {
+				t.Errorf("%s: warning %q, want %q", test.item, got, test.warning)
+			}
 		}
-
-		s.request("GET", "/thing/ENSG1", "")
-		receipt, err := s.edge.Purge(t.Context(), request)
-
-		before := s.origin.total()
-		s.request("GET", "/thing/ENSG1", "")
-		if purged := s.origin.total() > before; err != nil || purged != test.purged {
-			t.Errorf("%s: purged %t, error %v", test.item, purged, err)
-		}
-
-		got := strings.Join(receipt.Warnings, "\n")
-		warned := strings.HasPrefix(got, test.list+"[0]: ")
-		if warned != (test.warning != "") || !strings.Contains(got, test.warning) {
-			t.Errorf("%s: warning %q, want %q", test.item, got, test.warning)
-		}
-	}
+	})
 }
 
 func TestPurgeWarningsAndAliasRequestsAreLimited(t *testing.T) {
-	s := newTaggingEdge(t)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := newTaggingEdge(n)
 
-	receipt, err := s.edge.Purge(t.Context(), purge.Request{Tags: slices.Repeat([]string{"species:yeti"}, 1000)})
-	if err != nil || len(receipt.Warnings) != 21 || !strings.HasPrefix(receipt.Warnings[20], "980 more") {
-		t.Errorf("%v, %q", err, receipt.Warnings)
-	}
-	if s.origin.total() > 100 {
-		t.Errorf("%d requests to the origin", s.origin.total())
-	}
+		receipt, err := e.Purge(t.Context(), purge.Request{Tags: slices.Repeat([]string{"species:yeti"}, 1000)})
+		if err != nil || len(receipt.Warnings) != 21 || !strings.HasPrefix(receipt.Warnings[20], "980 more") {
+			t.Errorf("%v, %q", err, receipt.Warnings)
+		}
+		if e.Origin.Count() > 100 {
+			t.Errorf("%d requests to the origin", e.Origin.Count())
+		}
+	})
 }
 
 func TestAnyTagIsValidWithoutACatalogue(t *testing.T) {
-	s := newEdge(t, plainMode)
-	request := purge.Request{Tags: []string{"product7", "species:human"}, URLs: []string{"/a", "/a/*"}}
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := n.Edge("europe-1", rig.NoCatalogue)
+		request := purge.Request{Tags: []string{"product7", "species:human"}, URLs: []string{"/a", "/a/*"}}
 
-	receipt, err := s.edge.Purge(t.Context(), request)
-	if err != nil || len(receipt.Warnings) != 1 || !strings.HasPrefix(receipt.Warnings[0], "urls[1]: ") {
-		t.Errorf("%v, %q", err, receipt.Warnings)
-	}
+		receipt, err := e.Purge(t.Context(), request)
+		if err != nil || len(receipt.Warnings) != 1 || !strings.HasPrefix(receipt.Warnings[0], "urls[1]: ") {
+			t.Errorf("%v, %q", err, receipt.Warnings)
+		}
+	})
 }

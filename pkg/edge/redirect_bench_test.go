@@ -9,6 +9,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"mirrornet/pkg/internal/testkit/rig"
 )
 
 // scripted is an in-memory connection that requests n different pages and discards the responses.
@@ -78,17 +80,19 @@ func (l *oneConn) Addr() net.Addr { return l.c.LocalAddr() }
 
 // BenchmarkRedirect compares a redirect with a constant handler, both through net/http without the kernel.
 func BenchmarkRedirect(b *testing.B) {
-	s := newEdge(b)
+	n := rig.New(b)
+	n.Peer("asia-1", nil)
+	e := n.Edge("europe-1")
 	for _, c := range []struct {
 		name    string
 		handler http.Handler
-	}{{"edge", s.edge}, {"same fields", constant(s, true)}, {"Location alone", constant(s, false)}} {
+	}{{"edge", e}, {"same fields", constant(e, true)}, {"Location alone", constant(e, false)}} {
 		b.Run(c.name, func(b *testing.B) {
 			served := make(chan struct{}, 1)
-			n := 0
+			done := 0
 			count := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				c.handler.ServeHTTP(w, r)
-				if n++; n == b.N {
+				if done++; done == b.N {
 					served <- struct{}{}
 				}
 			})
@@ -103,12 +107,11 @@ func BenchmarkRedirect(b *testing.B) {
 	}
 }
 
-func constant(s *setup, all bool) http.Handler {
-	w := s.request("GET", "/thing/10000000?a=1", "", "Host", "rest.test", "Accept", "text/html", "X-Forwarded-For",
-		japan.String())
-	fields, body := http.Header{"Location": w.Header()["Location"]}, []byte(nil)
+func constant(e *rig.Edge, all bool) http.Handler {
+	w := e.Get("/thing/10000000?a=1", "Host", "rest.test", "Accept", "text/html", "X-Forwarded-For", rig.Japan.String())
+	fields, body := http.Header{"Location": w.Header["Location"]}, []byte(nil)
 	if all {
-		fields, body = w.Header(), w.Body.Bytes()
+		fields, body = w.Header, []byte(w.Body)
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()

@@ -3,16 +3,15 @@ package edge_test
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/rig"
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
 const (
@@ -55,64 +54,58 @@ var (
 )
 
 // miss sends a request with a new key.
-func (n *replicaNetwork) miss(node string, q replicaRequest) (w *httptest.ResponseRecorder, took time.Duration) {
-	n.keys++
-	number := strings.NewReplacer("#", fmt.Sprint(n.keys))
+func (s *replicaScene) miss(node string, q replicaRequest) *rig.Response {
+	s.keys++
+	number := strings.NewReplacer("#", fmt.Sprint(s.keys))
 
-	method, body := http.MethodGet, io.Reader(nil)
+	method := http.MethodGet
 	if q.body != "" {
-		method, body = http.MethodPost, strings.NewReader(number.Replace(q.body))
+		method = http.MethodPost
 	}
 
-	r := httptest.NewRequest(method, number.Replace(q.target), body)
-	r.RemoteAddr, r.Host = "203.0.113.4:5", string(regionOf(node))+".test"
+	client := s.Node(node).From(outsider)
+	r := client.NewRequest(method, number.Replace(q.target), strings.NewReader(number.Replace(q.body)), q.fields...)
 	r.Header.Set("Content-Type", apispec.JSON)
-	for i := 0; i < len(q.fields); i += 2 {
-		r.Header.Set(q.fields[i], q.fields[i+1])
-	}
 	if q.chunked {
 		r.ContentLength = -1
 	}
-
-	w, began := httptest.NewRecorder(), time.Now()
-	n.nodes[node].edge.ServeHTTP(final{w}, r)
-	return w, time.Since(began)
+	return client.Send(r)
 }
 
 // expect checks that a miss gets the leading origin's data in time. Unless asked is empty, it lists the fetches.
-func (n *replicaNetwork) expect(node string, q replicaRequest, within time.Duration, asked string) {
-	n.t.Helper()
-	n.asked()
+func (s *replicaScene) expect(node string, q replicaRequest, within time.Duration, asked string) {
+	s.t.Helper()
+	s.asked()
 
-	w, took := n.miss(node, q)
-	got := n.asked()
+	w := s.miss(node, q)
+	got := s.asked()
 
-	rightData := w.Code == http.StatusOK && strings.Contains(w.Body.String(), leadingOrigin.result(q.target+q.body))
-	if !rightData || took > within || got != cmp.Or(asked, got) {
-		n.t.Errorf("%s, %v: %d %s after %s, by %q; want it within %s, by %q", node, q, w.Code, w.Body, took, got, within,
+	rightData := w.Status == http.StatusOK && strings.Contains(w.Body, leadingOrigin.result(q.target+q.body))
+	if !rightData || w.Took > within || got != cmp.Or(asked, got) {
+		s.t.Errorf("%s, %v: %d %s after %s, by %q; want it within %s, by %q", node, q, w.Status, w.Body, w.Took, got, within,
 			asked)
 	}
 }
 
 func TestPartialReplicaServesWhatItHolds(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := newReplicaNetwork(t, partialReplica)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := startReplicas(t, n, partialReplica)
 		for _, q := range humanRequests {
-			n.expect("asia-1", q, inRegion, fromReplica)
+			s.expect("asia-1", q, inRegion, fromReplica)
 		}
 
 		const oneTrip = 210 * time.Millisecond
-		n.expect("asia-1", fishGene, oneTrip, throughShield)
-		n.expect("asia-1", fishID, oneTrip, fromReplica+":421 "+throughShield)
-		n.expect("asia-1", mixedBatch, oneTrip, fromReplica+" "+throughShield)
-		n.expect("asia-1", fishStream, oneTrip, fromLeader)
-		n.expect("asia-1", replicaRequest{target: "/data/human.#"}, oneTrip, throughShield)
+		s.expect("asia-1", fishGene, oneTrip, throughShield)
+		s.expect("asia-1", fishID, oneTrip, fromReplica+":421 "+throughShield)
+		s.expect("asia-1", mixedBatch, oneTrip, fromReplica+" "+throughShield)
+		s.expect("asia-1", fishStream, oneTrip, fromLeader)
+		s.expect("asia-1", replicaRequest{target: "/data/human.#"}, oneTrip, throughShield)
 
 		// The replica is farther from these than the leading origin is.
-		n.expect("useast-1", humanGene, oneTrip, throughShield)
-		n.expect("europe-1", humanGene, inRegion, throughShield)
+		s.expect("useast-1", humanGene, oneTrip, throughShield)
+		s.expect("europe-1", humanGene, inRegion, throughShield)
 
-		report := n.nodes["asia-1"].edge.Status()
+		report := s.Node("asia-1").Status()
 		if replica := report.Origins[1]; replica.State != "serving" || replica.Without != nil || report.Shield != "europe" {
 			t.Errorf("the replica is %+v, and the shield is %s", replica, report.Shield)
 		}
@@ -120,23 +113,20 @@ func TestPartialReplicaServesWhatItHolds(t *testing.T) {
 }
 
 func TestWhichOriginIsAskedFirst(t *testing.T) {
-	listed := func(hosts ...string) func(*replicaNetwork) {
-		return func(n *replicaNetwork) {
-			n.change = func(c *edge.Config) {
+	listed := func(hosts ...string) func(*replicaScene) {
+		return func(s *replicaScene) {
+			s.change = func(c *edge.Config) {
 				if c.Region == "asia" {
-					c.Origins = nil
-					for _, host := range hosts {
-						c.Origins = append(c.Origins, mustURL("http://"+host))
-					}
+					rig.Origins(hosts...)(c)
 				}
 			}
 		}
 	}
-	secondReplica := func(n *replicaNetwork) {
-		n.setOrigin("useast-replica", leadingOrigin)
-		n.origins = []string{"europe-origin", "useast-replica", "asia-replica"}
+	secondReplica := func(s *replicaScene) {
+		s.setOrigin("useast-replica", leadingOrigin)
+		s.origins = []string{"europe-origin", "useast-replica", "asia-replica"}
 	}
-	noShield := func(n *replicaNetwork) { n.change = func(c *edge.Config) { c.ShieldDetour = 0 } }
+	noShield := func(s *replicaScene) { s.change = func(c *edge.Config) { c.ShieldDetour = 0 } }
 
 	type fetches struct {
 		request replicaRequest
@@ -144,7 +134,7 @@ func TestWhichOriginIsAskedFirst(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		replica speciesOrigin
-		change  func(*replicaNetwork)
+		change  func(*replicaScene)
 		steps   []fetches
 	}{
 		"complete": {leadingOrigin, nil,
@@ -173,62 +163,52 @@ func TestWhichOriginIsAskedFirst(t *testing.T) {
 		"partial and alone": {partialReplica, listed("asia-replica"),
 			[]fetches{{humanID, fromReplica}, {fishID, fromReplica + ":421 " + throughShield}}},
 	} {
-		t.Run(name, func(t *testing.T) {
-			if testing.Short() && !c.replica.partial {
-				t.Skip("long: runs many networks")
-			}
-
-			synctest.Test(t, func(t *testing.T) {
-				n := newReplicaNetwork(t, c.replica, func(n *replicaNetwork) {
-					if c.change != nil {
-						c.change(n)
-					}
-				})
-				for _, step := range c.steps {
-					n.expect("asia-1", step.request, 500*time.Millisecond, step.want)
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			s := startReplicas(t, n, c.replica, func(s *replicaScene) {
+				if c.change != nil {
+					c.change(s)
 				}
 			})
+			for _, step := range c.steps {
+				s.expect("asia-1", step.request, 500*time.Millisecond, step.want)
+			}
 		})
 	}
 }
 
 func TestSiblingsAskTheReplicaOnce(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := newReplicaNetwork(t, partialReplica, func(n *replicaNetwork) {
-			n.members = []string{"europe-1", "asia-1", "asia-2"}
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := startReplicas(t, n, partialReplica, func(s *replicaScene) {
+			s.members = []string{"europe-1", "asia-1", "asia-2"}
 		})
 
 		for i := range 8 {
 			for _, node := range []string{"asia-1", "asia-2"} {
-				n.request(node, "GET", fmt.Sprint("/id/human.s", i), "")
+				s.Node(node).Get(fmt.Sprint("/id/human.s", i))
 			}
-			if got := n.asked(); got != fromReplica && got != "asia-2>asia-replica" {
+			if got := s.asked(); got != fromReplica && got != "asia-2>asia-replica" {
 				t.Errorf("key %d was fetched by %q", i, got)
 			}
 
-			n.expect("asia-1", humanBatch, inRegion, "")
-			n.expect("asia-1", mixedBatch, 220*time.Millisecond, "")
-			n.asked()
+			s.expect("asia-1", humanBatch, inRegion, "")
+			s.expect("asia-1", mixedBatch, 220*time.Millisecond, "")
+			s.asked()
 		}
 	})
 }
 
 func TestRegionWithReplicaIsCutOff(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: simulates minutes of probes")
-	}
-
-	synctest.Test(t, func(t *testing.T) {
-		n := newReplicaNetwork(t, partialReplica)
-		n.request("asia-1", "GET", "/id/fish.stored", "")
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := startReplicas(t, n, partialReplica)
+		s.Node("asia-1").Get("/id/fish.stored")
 
 		servesItsData := func() {
 			t.Helper()
 			for _, q := range humanRequests {
-				n.expect("asia-1", q, inRegion, fromReplica)
+				s.expect("asia-1", q, inRegion, fromReplica)
 			}
 
-			asia := n.nodes["asia-1"].edge
+			asia := s.Node("asia-1")
 			if report, own := asia.Status(), asia.World().Status["asia"]; report.Isolated || !own.Serving || own.Without != nil {
 				t.Errorf("isolated: %v, status: %+v", report.Isolated, own)
 			}
@@ -236,63 +216,68 @@ func TestRegionWithReplicaIsCutOff(t *testing.T) {
 		refusesTheRest := func() {
 			t.Helper()
 			for _, q := range fishRequests {
-				if w, took := n.miss("asia-1", q); w.Code != 503 || took > time.Second {
-					t.Errorf("%v: %d %s after %s", q, w.Code, w.Body, took)
+				if w := s.miss("asia-1", q); w.Status != 503 || w.Took > time.Second {
+					t.Errorf("%v: %d %s after %s", q, w.Status, w.Body, w.Took)
 				}
 			}
 		}
 
-		n.cutOff.Store("asia", true)
+		eachLinkOfAsia := func(change func(simnet.Link)) {
+			for _, outside := range []string{"europe-1", "europe-origin", "useast-1"} {
+				change(s.Between("asia-1", outside))
+				change(s.Between("asia-replica", outside))
+			}
+		}
+
+		eachLinkOfAsia(simnet.Link.Cut)
 		for range 14 { // before and after the probes notice
 			servesItsData()
-			n.wait(500 * time.Millisecond)
+			time.Sleep(500 * time.Millisecond)
 		}
 		refusesTheRest()
-		n.expect("asia-1", humanChunked, inRegion, fromReplica)
+		s.expect("asia-1", humanChunked, inRegion, fromReplica)
 
-		n.wait(time.Minute)
-		began := time.Now()
-		if w := n.request("asia-1", "GET", "/id/fish.stored", ""); w.Code != 200 || time.Since(began) > inRegion {
-			t.Errorf("the stale copy: %d after %s", w.Code, time.Since(began))
+		n.Skip(time.Minute)
+		if w := s.Node("asia-1").Get("/id/fish.stored"); w.Status != 200 || w.Took > inRegion {
+			t.Errorf("the stale copy: %d after %s", w.Status, w.Took)
 		}
 
-		n.stops["asia-1"]()
-		n.start("asia-1")
-		n.expect("asia-1", humanID, 1100*time.Millisecond, fromReplica) // nothing is known of the origins yet
+		s.Node("asia-1").Restart()
+		s.expect("asia-1", humanID, 1100*time.Millisecond, fromReplica) // nothing is known of the origins yet
 		for range 14 {
-			n.wait(500 * time.Millisecond)
+			time.Sleep(500 * time.Millisecond)
 			servesItsData()
 		}
 		refusesTheRest()
 
-		n.cutOff.Delete("asia")
-		n.wait(15 * time.Second)
+		eachLinkOfAsia(simnet.Link.Mend)
+		time.Sleep(15 * time.Second)
 		servesItsData()
-		n.expect("asia-1", fishGene, 210*time.Millisecond, throughShield)
+		s.expect("asia-1", fishGene, 210*time.Millisecond, throughShield)
 	})
 }
 
 func TestPartialReplicaWithoutTheLeadingOrigin(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := newReplicaNetwork(t, partialReplica, func(n *replicaNetwork) {
-			n.change = func(c *edge.Config) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := startReplicas(t, n, partialReplica, func(s *replicaScene) {
+			s.change = func(c *edge.Config) {
 				if c.Region == "europe" {
 					c.Origins = c.Origins[:1]
 				}
 			}
 		})
-		n.handlers.Delete("europe-origin")
-		n.wait(4 * time.Second)
+		s.Server("europe-origin").Kill()
+		time.Sleep(4 * time.Second)
 
-		for _, node := range n.members {
-			n.expect(node, humanID, 500*time.Millisecond, "")
+		for _, node := range s.members {
+			s.expect(node, humanID, 500*time.Millisecond, "")
 
 			for _, q := range fishRequests {
-				if w, took := n.miss(node, q); w.Code != 503 || took > 2*time.Second {
-					t.Errorf("%s, %v: %d %s after %s", node, q, w.Code, w.Body, took)
+				if w := s.miss(node, q); w.Status != 503 || w.Took > 2*time.Second {
+					t.Errorf("%s, %v: %d %s after %s", node, q, w.Status, w.Body, w.Took)
 				}
 			}
-			if shield := n.nodes[node].edge.Status().Shield; shield != "" {
+			if shield := s.Node(node).Status().Shield; shield != "" {
 				t.Errorf("%s has the shield %s", node, shield)
 			}
 		}
@@ -300,63 +285,55 @@ func TestPartialReplicaWithoutTheLeadingOrigin(t *testing.T) {
 }
 
 func TestFailingReplicaFailsNoRequest(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: runs many networks")
-	}
-
-	failWith := func(status int) func(*replicaNetwork) {
+	failWith := func(status int) func(*replicaScene) {
 		o := partialReplica
 		o.status = status
-		return func(n *replicaNetwork) { n.setOrigin("asia-replica", o) }
+		return func(s *replicaScene) { s.setOrigin("asia-replica", o) }
 	}
-	hangs := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
-	breaksOff := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Length", "100")
-		w.(*pipedResponse).WriteHeader(200)
-		w.(*pipedResponse).pipe.CloseWithError(io.ErrUnexpectedEOF)
-	})
+	breaksOff := rig.Respond(200, "", "Content-Length", "100")
 
 	const oneTrip, hedged = 210 * time.Millisecond, 2500 * time.Millisecond
 	for name, c := range map[string]struct {
-		fail    func(*replicaNetwork)
+		fail    func(*replicaScene)
 		within  time.Duration
 		streams bool
 	}{
-		"dead":               {func(n *replicaNetwork) { n.handlers.Delete("asia-replica") }, oneTrip, true},
-		"breaks off":         {func(n *replicaNetwork) { n.handlers.Store("asia-replica", breaksOff) }, oneTrip, false},
-		"hung":               {func(n *replicaNetwork) { n.handlers.Store("asia-replica", hangs) }, hedged, false},
+		"dead":               {func(s *replicaScene) { s.Server("asia-replica").Kill() }, oneTrip, true},
+		"breaks off":         {func(s *replicaScene) { s.Server("asia-replica").Handle(breaksOff) }, oneTrip, false},
+		"hung":               {func(s *replicaScene) { s.Server("asia-replica").Handle(rig.Hang) }, hedged, false},
 		"passes only probes": {failWith(102), hedged, false},
 		"500":                {failWith(500), oneTrip, false},
 		"has dropped human":  {failWith(421), oneTrip, false},
 	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				n := newReplicaNetwork(t, partialReplica)
-				c.fail(n)
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			s := startReplicas(t, n, partialReplica)
+			c.fail(s)
+			time.Sleep(time.Millisecond) // the ends of connections arrive
 
-				requests := []replicaRequest{humanBatch, humanGene, humanID, humanPost, humanNoCache}
-				if c.streams {
-					requests = append([]replicaRequest{humanStream}, requests...)
+			requests := []replicaRequest{humanBatch, humanGene, humanID, humanPost, humanNoCache}
+			if c.streams {
+				requests = append([]replicaRequest{humanStream}, requests...)
+			}
+			for range 3 {
+				for _, q := range requests {
+					s.expect("asia-1", q, c.within, "")
 				}
-				for range 3 {
-					for _, q := range requests {
-						n.expect("asia-1", q, c.within, "")
-					}
-				}
+			}
 
-				n.setOrigin("asia-replica", partialReplica)
-				n.wait(12 * time.Second)
-				n.expect("asia-1", humanGene, inRegion, "")
-			})
+			s.setOrigin("asia-replica", partialReplica)
+			time.Sleep(12 * time.Second)
+			s.expect("asia-1", humanGene, inRegion, "")
 		})
 	}
 }
 
 func TestWithoutReplicasA421IsRelayed(t *testing.T) {
-	s := newEdge(t)
-	s.origin.set(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusMisdirectedRequest) })
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := n.Edge("europe-1")
+		e.Origin.Handle(rig.Respond(http.StatusMisdirectedRequest, ""))
 
-	if w := s.request("GET", "/thing/x", ""); w.Code != http.StatusMisdirectedRequest {
-		t.Errorf("status %d, want 421", w.Code)
-	}
+		if w := e.Get("/thing/x"); w.Status != http.StatusMisdirectedRequest {
+			t.Errorf("status %d, want 421", w.Status)
+		}
+	})
 }

@@ -1,18 +1,14 @@
 package edge_test
 
 import (
-	"bufio"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
-	"mirrornet/pkg/edge/internal/topology"
+	"mirrornet/pkg/internal/testkit/rig"
 )
 
 // These tests cover the RFC 9111 behaviour that the request path adds to pkg/rfc9111.
@@ -32,283 +28,285 @@ func TestPostAnswersGet_RFC9110_9_3_3(t *testing.T) {
 		{"private", "/a?x=1", "private, max-age=60", 200, "fwd=uri-miss"},
 		{"not 200", "/a?x=1", "max-age=60", 201, "fwd=uri-miss"},
 	} {
-		s := newEdge(t, plainMode)
-		s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-			w.Header().Set("Cache-Control", c.cacheControl)
-			if r.Method == "POST" {
-				if c.location != "" {
-					w.Header().Set("Content-Location", c.location)
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			n.Peer("asia-1", nil)
+			e := n.Edge("europe-1", rig.NoCatalogue)
+			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set("Cache-Control", c.cacheControl)
+				if r.Method == "POST" {
+					if c.location != "" {
+						w.Header().Set("Content-Location", c.location)
+					}
+					w.WriteHeader(c.status)
 				}
-				w.WriteHeader(c.status)
+				io.WriteString(w, r.Method)
+			})
+			e.Get("/a?x=1")
+			e.Do("POST", "/a?x=1", "body")
+			w := e.Get("/a?x=1")
+			if got := w.CacheStatus(); !strings.HasPrefix(got, "europe-1; "+c.want) ||
+				(w.Body == "POST") != (c.want == "hit") {
+				t.Errorf("%s: %s %s", c.name, got, w.Body)
 			}
-			io.WriteString(w, r.Method)
+			if w := e.Do("POST", "/a?x=1", "body"); w.Body != "POST" ||
+				w.IsHit() {
+				t.Errorf("%s: a POST is answered by %s %s", c.name, w.CacheStatus(), w.Body)
+			}
 		})
-		s.request("GET", "/a?x=1", "")
-		s.request("POST", "/a?x=1", "body")
-		w := s.request("GET", "/a?x=1", "")
-		if got := w.Header().Get("Cache-Status"); !strings.HasPrefix(got, "europe-1; "+c.want) ||
-			(w.Body.String() == "POST") != (c.want == "hit") {
-			t.Errorf("%s: %s %s", c.name, got, w.Body)
-		}
-		if w := s.request("POST", "/a?x=1", "body"); w.Body.String() != "POST" ||
-			strings.Contains(w.Header().Get("Cache-Status"), "hit") {
-			t.Errorf("%s: a POST is answered by %s %s", c.name, w.Header().Get("Cache-Status"), w.Body)
-		}
 	}
 }
 
 func TestHead_RFC9111_4_3_5(t *testing.T) {
-	etag, length, x, cacheControl := `"v1"`, "5", "1", "max-age=60"
-	s := newEdge(t, plainMode)
-	s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Date", s.edge.Now().UTC().Format(http.TimeFormat))
-		w.Header().Set("ETag", etag)
-		w.Header().Set("X", x)
-		w.Header().Set("Content-Length", length)
-		w.Header().Set("Cache-Control", cacheControl)
-		if r.Method == "GET" {
-			io.WriteString(w, "hello")
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		etag, length, x, cacheControl := `"v1"`, "5", "1", "max-age=60"
+		e := n.Edge("europe-1", rig.NoCatalogue)
+		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("ETag", etag)
+			w.Header().Set("X", x)
+			w.Header().Set("Content-Length", length)
+			w.Header().Set("Cache-Control", cacheControl)
+			if r.Method == "GET" {
+				io.WriteString(w, "hello")
+			}
+		})
+		e.Get("/a")
+		n.Skip(2 * time.Minute)
+		x, cacheControl = "2", "max-age=3600"
+		if w := e.Do("HEAD", "/a", ""); w.Header.Get("X") != "2" || e.Origin.Count() != 2 ||
+			e.Origin.Requests()[1].Method != "HEAD" {
+			t.Errorf("a stale response: %v", w.Header)
+		}
+		if w := e.Get("/a"); !strings.Contains(w.CacheStatus(), "; hit; ttl=") ||
+			w.Header.Get("X") != "2" || w.Body != "hello" {
+			t.Errorf("updated: %v %s", w.Header, w.Body)
+		}
+		if w := e.Do("HEAD", "/a", ""); !w.IsHit() ||
+			w.Header.Get("Content-Length") != "5" || len(w.Body) != 0 {
+			t.Errorf("HEAD of a fresh one: %v", w.Header)
+		}
+		n.Skip(2 * time.Hour)
+		etag, length = `"v2"`, "6"
+		e.Do("HEAD", "/a", "")
+		length = "5"
+		if w := e.Get("/a"); !strings.Contains(w.CacheStatus(), "fwd=uri-miss; fwd-status=200") {
+			t.Errorf("after a HEAD with different validators: %v", w.Header)
 		}
 	})
-	s.request("GET", "/a", "")
-	s.clock.Add(int64(2 * time.Minute))
-	x, cacheControl = "2", "max-age=3600"
-	if w := s.request("HEAD", "/a", ""); w.Header().Get("X") != "2" || s.origin.requests["HEAD /a"] != 1 {
-		t.Errorf("a stale response: %v", w.Header())
-	}
-	if w := s.request("GET", "/a", ""); !strings.Contains(w.Header().Get("Cache-Status"), "; hit; ttl=") ||
-		w.Header().Get("X") != "2" || w.Body.String() != "hello" {
-		t.Errorf("updated: %v %s", w.Header(), w.Body)
-	}
-	if w := s.request("HEAD", "/a", ""); !strings.Contains(w.Header().Get("Cache-Status"), "; hit") ||
-		w.Header().Get("Content-Length") != "5" || w.Body.Len() != 0 {
-		t.Errorf("HEAD of a fresh one: %v", w.Header())
-	}
-	s.clock.Add(int64(2 * time.Hour))
-	etag, length = `"v2"`, "6"
-	s.request("HEAD", "/a", "")
-	length = "5"
-	if w := s.request("GET", "/a", ""); !strings.Contains(w.Header().Get("Cache-Status"), "fwd=uri-miss; fwd-status=200") {
-		t.Errorf("after a HEAD with different validators: %v", w.Header())
-	}
 }
 
 func TestAuthorization_RFC9111_3_5(t *testing.T) {
 	for cacheControl, want := range map[string]string{
 		"max-age=60": "fwd=uri-miss", "max-age=60, public": "hit", "max-age=60, must-revalidate": "hit", "s-maxage=60": "hit",
 	} {
-		s := newEdge(t, plainMode)
-		s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-			w.Header().Set("Cache-Control", cacheControl)
-			io.WriteString(w, r.Header.Get("Authorization"))
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			e := n.Edge("europe-1", rig.NoCatalogue)
+			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set("Cache-Control", cacheControl)
+				io.WriteString(w, r.Header.Get("Authorization"))
+			})
+			if w := e.Get("/a", "Authorization", "Basic x"); w.Body != "Basic x" {
+				t.Errorf("%s: the origin saw Authorization %q", cacheControl, w.Body)
+			}
+			if w := e.Get("/a"); !strings.HasPrefix(w.CacheStatus(), "europe-1; "+want) {
+				t.Errorf("%s: %s", cacheControl, w.CacheStatus())
+			}
 		})
-		if w := s.request("GET", "/a", "", "Authorization", "Basic x"); w.Body.String() != "Basic x" {
-			t.Errorf("%s: the origin saw Authorization %q", cacheControl, w.Body)
-		}
-		if w := s.request("GET", "/a", ""); !strings.HasPrefix(w.Header().Get("Cache-Status"), "europe-1; "+want) {
-			t.Errorf("%s: %s", cacheControl, w.Header().Get("Cache-Status"))
-		}
 	}
 }
 
-// Set-Cookie is stored only without a catalogue and with an explicit lifetime (§7.3).
+// Set-Cookie is stored only without a catalogue and with an explicit lifetime (.7.3).
 func TestSetCookie(t *testing.T) {
 	for _, c := range []struct {
 		name, field, value string
-		mode               func(*edge.Config)
+		mode               rig.Option
 		hit                bool
 	}{
-		{"none", "Cache-Control", "max-age=60", plainMode, true},
-		{"none, heuristic freshness", "Last-Modified", "Mon, 02 Jan 2006 15:04:05 GMT", plainMode, false},
-		{"auto", "Cache-Control", "max-age=60", func(*edge.Config) {}, false},
+		{"none", "Cache-Control", "max-age=60", rig.NoCatalogue, true},
+		{"none, heuristic freshness", "Last-Modified", "Mon, 02 Jan 1995 15:04:05 GMT", rig.NoCatalogue, false},
+		{"auto", "Cache-Control", "max-age=60", nil, false},
 	} {
-		s := newEdge(t, c.mode)
-		s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-			w.Header().Set(c.field, c.value)
-			w.Header().Set("Set-Cookie", "a=b")
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			e := n.Edge("europe-1", c.mode)
+			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set(c.field, c.value)
+				w.Header().Set("Set-Cookie", "a=b")
+			})
+			e.Get("/other")
+			w := e.Get("/other")
+			if hit := w.IsHit(); hit != c.hit ||
+				w.Header.Get("Set-Cookie") != "a=b" {
+				t.Errorf("%s: %v", c.name, w.Header)
+			}
 		})
-		s.request("GET", "/other", "")
-		w := s.request("GET", "/other", "")
-		if hit := strings.Contains(w.Header().Get("Cache-Status"), "; hit"); hit != c.hit ||
-			w.Header().Get("Set-Cookie") != "a=b" {
-			t.Errorf("%s: %v", c.name, w.Header())
-		}
 	}
 }
 
 // A GET with a body bypasses the cache.
 func TestGetWithContent(t *testing.T) {
-	s := newEdge(t, plainMode)
-	s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Cache-Control", "max-age=60")
-		io.Copy(w, r.Body)
-	})
-	for _, body := range []string{"one", "two", "", "three"} {
-		if w := s.request("GET", "/a", body); w.Body.String() != body {
-			t.Errorf("%q: %q (%s)", body, w.Body, w.Header().Get("Cache-Status"))
-		}
-	}
-}
-
-// Interim responses reach the requesting client and are not stored (RFC 9110 §15.2).
-func TestInterim_RFC9110_15_2(t *testing.T) {
-	s := newEdge(t, plainMode)
-	s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-		w.WriteHeader(http.StatusProcessing)
-		w.Header().Set("Link", "</a.css>; rel=preload")
-		w.Header().Set("X-Early", "1")
-		w.WriteHeader(http.StatusEarlyHints)
-		w.Header().Del("Link")
-		w.Header().Del("X-Early")
-		w.Header().Set("Cache-Control", "max-age=60")
-		io.WriteString(w, "x")
-	})
-	front := httptest.NewServer(s.edge)
-	defer front.Close()
-	ask := func(method, version string) (heads []string) {
-		t.Helper()
-		c, err := net.Dial("tcp", front.Listener.Addr().String())
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer c.Close()
-		fmt.Fprintf(c, "%s /a HTTP/%s\r\nHost: europe.test\r\nConnection: close\r\n\r\n", method, version)
-		text, err := io.ReadAll(bufio.NewReader(c))
-		if err != nil {
-			t.Fatal(err)
-		}
-		for head := range strings.SplitSeq(string(text), "\r\n\r\n") {
-			if strings.HasPrefix(head, "HTTP/") {
-				heads = append(heads, head)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := n.Edge("europe-1", rig.NoCatalogue)
+		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Cache-Control", "max-age=60")
+			io.Copy(w, r.Body)
+		})
+		for _, body := range []string{"one", "two", "", "three"} {
+			if w := e.Do("GET", "/a", body); w.Body != body {
+				t.Errorf("%q: %q (%s)", body, w.Body, w.CacheStatus())
 			}
 		}
-		return heads
-	}
-	first := ask("GET", "1.1")
-	if len(first) != 3 || !strings.HasPrefix(first[0], "HTTP/1.1 102") || !strings.HasPrefix(first[1], "HTTP/1.1 103") ||
-		!strings.Contains(first[1], "X-Early: 1") || !strings.Contains(first[1], "Link: </a.css>") ||
-		strings.Contains(first[2], "X-Early") {
-		t.Errorf("the first: %q", first)
-	}
-	if hit := ask("GET", "1.1"); len(hit) != 1 || !strings.Contains(hit[0], "; hit") ||
-		strings.Contains(hit[0], "X-Early") {
-		t.Errorf("from store: %q", hit)
-	}
-	if passed := ask("DELETE", "1.1"); len(passed) != 3 {
-		t.Errorf("passed on: %q", passed)
-	}
-	if old := ask("GET", "1.0"); len(old) != 1 {
-		t.Errorf("HTTP/1.0 knows none: %q", old)
-	}
+	})
 }
 
-// A cache is only disconnected after a failed attempt (§4.2.4).
-func TestDisconnected_RFC9111_4_2_4(t *testing.T) {
-	s := newEdge(t, plainMode)
-	answers := func(cacheControl, body string) {
-		s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-			w.Header().Set("Cache-Control", cacheControl)
-			io.WriteString(w, body)
+// Interim responses reach the requesting client and are not stored (RFC 9110 .15.2).
+func TestInterim_RFC9110_15_2(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := n.Edge("europe-1", rig.NoCatalogue)
+		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+			w.WriteHeader(http.StatusProcessing)
+			w.Header().Set("Link", "</a.css>; rel=preload")
+			w.Header().Set("X-Early", "1")
+			w.WriteHeader(http.StatusEarlyHints)
+			w.Header().Del("Link")
+			w.Header().Del("X-Early")
+			w.Header().Set("Cache-Control", "max-age=60")
+			io.WriteString(w, "x")
 		})
-	}
-	breaks := func() { s.origin.set(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }) }
-	answers("max-age=60", "1")
-	s.request("GET", "/a", "")
-	s.world.set(topology.OriginID(s.edge.Origins[0]), "unreachable", s.edge)
-	s.clock.Add(int64(2 * time.Minute))
-	answers("max-age=60", "2")
-	if w := s.request("GET", "/a", ""); w.Body.String() != "2" {
-		t.Errorf("the working origin got no request: %s", w.Header().Get("Cache-Status"))
-	}
-	s.clock.Add(int64(2 * time.Minute))
-	breaks()
-	if w := s.request("GET", "/a", ""); w.Body.String() != "2" ||
-		!strings.Contains(w.Header().Get("Cache-Status"), "stale-if-error") {
-		t.Errorf("disconnected: %d %s", w.Code, w.Header().Get("Cache-Status"))
-	}
-	for i, cacheControl := range []string{"max-age=60, must-revalidate", "max-age=60, proxy-revalidate", "s-maxage=60",
-		"no-cache"} {
-		answers(cacheControl, "x")
-		s.request("GET", fmt.Sprint("/", i), "")
-		s.clock.Add(int64(2 * time.Minute))
-		breaks()
-		if w := s.request("GET", fmt.Sprint("/", i), ""); w.Code < 500 {
-			t.Errorf("%s: %d %s", cacheControl, w.Code, w.Header().Get("Cache-Status"))
+		ask := func(method, version string) (heads []string) {
+			t.Helper()
+			c, in := e.Connect()
+			fmt.Fprintf(c, "%s /a HTTP/%s\r\nHost: europe.test\r\nConnection: close\r\n\r\n", method, version)
+			text, err := io.ReadAll(in)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for head := range strings.SplitSeq(string(text), "\r\n\r\n") {
+				if strings.HasPrefix(head, "HTTP/") {
+					heads = append(heads, head)
+				}
+			}
+			return heads
 		}
-	}
+		first := ask("GET", "1.1")
+		if len(first) != 3 || !strings.HasPrefix(first[0], "HTTP/1.1 102") || !strings.HasPrefix(first[1], "HTTP/1.1 103") ||
+			!strings.Contains(first[1], "X-Early: 1") || !strings.Contains(first[1], "Link: </a.css>") ||
+			strings.Contains(first[2], "X-Early") {
+			t.Errorf("the first: %q", first)
+		}
+		if hit := ask("GET", "1.1"); len(hit) != 1 || !strings.Contains(hit[0], "; hit") ||
+			strings.Contains(hit[0], "X-Early") {
+			t.Errorf("from store: %q", hit)
+		}
+		if passed := ask("DELETE", "1.1"); len(passed) != 3 {
+			t.Errorf("passed on: %q", passed)
+		}
+		if old := ask("GET", "1.0"); len(old) != 1 {
+			t.Errorf("HTTP/1.0 knows none: %q", old)
+		}
+	})
+}
+
+// A cache is only disconnected after a failed attempt (.4.2.4).
+func TestDisconnected_RFC9111_4_2_4(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := n.Edge("europe-1", rig.NoCatalogue)
+		answers := func(cacheControl, body string) {
+			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set("Cache-Control", cacheControl)
+				io.WriteString(w, body)
+			})
+		}
+		breaks := func() { e.Origin.Handle(rig.Abort) }
+		answers("max-age=60", "1")
+		e.Get("/a")
+		e.See(e.Origin.Name, "unreachable")
+		n.Skip(2 * time.Minute)
+		answers("max-age=60", "2")
+		if w := e.Get("/a"); w.Body != "2" {
+			t.Errorf("the working origin got no request: %s", w.CacheStatus())
+		}
+		n.Skip(2 * time.Minute)
+		breaks()
+		if w := e.Get("/a"); w.Body != "2" ||
+			!strings.Contains(w.CacheStatus(), "stale-if-error") {
+			t.Errorf("disconnected: %d %s", w.Status, w.CacheStatus())
+		}
+		for i, cacheControl := range []string{"max-age=60, must-revalidate", "max-age=60, proxy-revalidate", "s-maxage=60",
+			"no-cache"} {
+			answers(cacheControl, "x")
+			e.Get(fmt.Sprint("/", i))
+			n.Skip(2 * time.Minute)
+			breaks()
+			if w := e.Get(fmt.Sprint("/", i)); w.Status < 500 {
+				t.Errorf("%s: %d %s", cacheControl, w.Status, w.CacheStatus())
+			}
+		}
+	})
 }
 
 // Trailers of a forwarded response reach clients that accept them.
 func TestTrailers_RFC9110_6_5(t *testing.T) {
-	s := newEdge(t, plainMode)
-	s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Trailer", "X-Sum")
-		io.WriteString(w, "TE: "+r.Header.Get("TE"))
-		w.Header().Set("X-Sum", "7")
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := n.Edge("europe-1", rig.NoCatalogue)
+		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Trailer", "X-Sum")
+			io.WriteString(w, "TE: "+r.Header.Get("TE"))
+			w.Header().Set("X-Sum", "7")
+		})
+		for te, want := range map[string]string{"": "", "trailers": "7", "gzip, Trailers": "7", "gzip": ""} {
+			resp := e.Open(e.NewRequest("POST", "/a", strings.NewReader("x"), "TE", te))
+			body, err := io.ReadAll(resp.Body)
+			resp.Body.Close()
+			asked := map[bool]string{true: "TE: trailers", false: "TE: "}[want != ""]
+			if err != nil || resp.Trailer.Get("X-Sum") != want || string(body) != asked {
+				t.Errorf("TE %q: %q, trailer %v, %v", te, body, resp.Trailer, err)
+			}
+		}
 	})
-	front := httptest.NewServer(s.edge)
-	defer front.Close()
-	for te, want := range map[string]string{"": "", "trailers": "7", "gzip, Trailers": "7", "gzip": ""} {
-		req, err := http.NewRequestWithContext(t.Context(), "POST", front.URL+"/a", strings.NewReader("x"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		req.Header.Set("TE", te)
-		resp, err := front.Client().Do(req)
-		if err != nil {
-			t.Fatal(err)
-		}
-		body, err := io.ReadAll(resp.Body)
-		resp.Body.Close()
-		asked := map[bool]string{true: "TE: trailers", false: "TE: "}[want != ""]
-		if err != nil || resp.Trailer.Get("X-Sum") != want || string(body) != asked {
-			t.Errorf("TE %q: %q, trailer %v, %v", te, body, resp.Trailer, err)
-		}
-	}
 }
 
 // Like GET, HEAD gets a stale response when the origin fails.
 func TestHeadWhileDisconnected_RFC9111_4_2_4(t *testing.T) {
 	for name, fail := range map[string]http.HandlerFunc{
-		"an error": func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(500) },
-		"nothing":  func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) },
+		"an error": rig.Respond(500, ""),
+		"nothing":  rig.Abort,
 	} {
 		for _, method := range []string{"GET", "HEAD"} {
-			s := newEdge(t, plainMode)
-			s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-				w.Header().Set("Cache-Control", "max-age=60")
-				io.WriteString(w, "hello")
+			rig.Run(t, func(t *testing.T, n *rig.Network) {
+				e := n.Edge("europe-1", rig.NoCatalogue)
+				e.Origin.Handle(rig.Respond(200, "hello", "Cache-Control", "max-age=60"))
+				e.Get("/a")
+				n.Skip(2 * time.Minute)
+				e.Origin.Handle(fail)
+				if w := e.Do(method, "/a", ""); w.Status != 200 || w.Header.Get("Content-Length") != "5" ||
+					w.Header.Get("Age") == "" ||
+					!strings.Contains(w.CacheStatus(), "fwd=stale") {
+					t.Errorf("%s, %s: %d %v", name, method, w.Status, w.Header)
+				}
 			})
-			s.request("GET", "/a", "")
-			s.clock.Add(int64(2 * time.Minute))
-			s.origin.set(fail)
-			if w := s.request(method, "/a", ""); w.Code != 200 || w.Header().Get("Content-Length") != "5" ||
-				w.Header().Get("Age") == "" ||
-				!strings.Contains(w.Header().Get("Cache-Status"), "fwd=stale") {
-				t.Errorf("%s, %s: %d %v", name, method, w.Code, w.Header())
-			}
 		}
 	}
 }
 
-// Cache-Status has fwd only if the request was forwarded (RFC 9211 §2.2).
+// Cache-Status has fwd only if the request was forwarded (RFC 9211 .2.2).
 func TestNotForwarded_RFC9211_2_2(t *testing.T) {
-	s := newEdge(t)
-	for _, tc := range [][]string{
-		{"GET", "/thing/x", "Cache-Control", "only-if-cached"},
-		{"GET", "/thing/x?callback=1;content-type=text/javascript"},
-		{"TRACE", "/thing/x"},
-		{"GET", "/thing/x", "Authorization", "Basic x", "Cache-Control", "only-if-cached"},
-	} {
-		w := s.request(tc[0], tc[1], "", tc[2:]...)
-		if cs := w.Header().Get("Cache-Status"); w.Code < 400 || s.origin.total() != 0 || strings.Contains(cs, "fwd") ||
-			!strings.Contains(cs, "europe-1") {
-			t.Errorf("%v: %d %s", tc, w.Code, cs)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := n.Edge("europe-1")
+		for _, tc := range [][]string{
+			{"GET", "/thing/x", "Cache-Control", "only-if-cached"},
+			{"GET", "/thing/x?callback=1;content-type=text/javascript"},
+			{"TRACE", "/thing/x"},
+			{"GET", "/thing/x", "Authorization", "Basic x", "Cache-Control", "only-if-cached"},
+		} {
+			w := e.Do(tc[0], tc[1], "", tc[2:]...)
+			if cs := w.CacheStatus(); w.Status < 400 || e.Origin.Count() != 0 || strings.Contains(cs, "fwd") ||
+				!strings.Contains(cs, "europe-1") {
+				t.Errorf("%v: %d %s", tc, w.Status, cs)
+			}
 		}
-	}
-	s.origin.set(func(w http.ResponseWriter, r *http.Request) { w.WriteHeader(http.StatusTooManyRequests) })
-	if w := s.request("GET", "/thing/x", ""); w.Code != 429 ||
-		!strings.Contains(w.Header().Get("Cache-Status"), "fwd=uri-miss") {
-		t.Errorf("forwarded: %d %v", w.Code, w.Header())
-	}
+		e.Origin.Handle(rig.Respond(http.StatusTooManyRequests, ""))
+		if w := e.Get("/thing/x"); w.Status != 429 ||
+			!strings.Contains(w.CacheStatus(), "fwd=uri-miss") {
+			t.Errorf("forwarded: %d %v", w.Status, w.Header)
+		}
+	})
 }

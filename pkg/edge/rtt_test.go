@@ -2,14 +2,15 @@ package edge_test
 
 import (
 	"bytes"
-	"net"
+	"context"
 	"strings"
-	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/internal/topology"
+	"mirrornet/pkg/internal/testkit/rig"
 )
 
 // Each closed connection of a direct client yields one sample.
@@ -20,31 +21,36 @@ func TestConnectionsAreMeasured(t *testing.T) {
 		want             int
 	}{{"loopback", false, false, 0}, {"a private network", false, true, 1}, {"a proxy", true, true, 0}} {
 		t.Run(c.name, func(t *testing.T) {
-			start, passed := time.Now(), atomic.Int64{}
-			s := newLaneEdge(t, plainMode, func(cfg *edge.Config) {
-				cfg.Now = func() time.Time { return start.Add(time.Duration(passed.Load())) }
+			n := rig.New(t)
+			e := n.Edge("europe-1", rig.Lane, rig.NoCatalogue, func(cfg *edge.Config) {
 				cfg.PrivateClients = c.private
 				if !c.trusted {
 					cfg.TrustedProxies = nil
 				}
 			})
 			for range 3 {
-				conn, err := net.Dial("tcp", s.addr)
-				if err != nil {
-					t.Fatal(err)
-				}
+				conn := e.DialLane("127.0.0.1")
 				conn.Write([]byte("GET /thing/x HTTP/1.1\r\nHost: europe.test\r\nConnection: close\r\n\r\n"))
-				var answer bytes.Buffer
-				if _, err := answer.ReadFrom(conn); err != nil || !strings.HasPrefix(answer.String(), "HTTP/1.1 200") {
-					t.Fatal(answer.String(), err)
+				var text bytes.Buffer
+				if _, err := text.ReadFrom(conn); err != nil || !strings.HasPrefix(text.String(), "HTTP/1.1 200") {
+					t.Fatal(text.String(), err)
 				}
 				conn.Close()
 			}
-			passed.Add(int64(topology.RTTMergeInterval))
-			runOneSecond(t, s.edge)
-			if n := s.edge.Networks(); n != c.want {
-				t.Errorf("%d networks are measured, want %d", n, c.want)
+			n.Skip(topology.RTTMergeInterval)
+			runOneSecond(t, e)
+			if count := e.Networks(); count != c.want {
+				t.Errorf("%d networks are measured, want %d", count, c.want)
 			}
 		})
 	}
+}
+
+// runOneSecond lets an edge of real time sample its round-trip times once, without waiting.
+func runOneSecond(t *testing.T, e *rig.Edge) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second+time.Millisecond)
+		defer cancel()
+		e.Run(ctx)
+	})
 }

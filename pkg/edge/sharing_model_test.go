@@ -14,16 +14,14 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge"
-	"mirrornet/pkg/internal/testlength"
-	"mirrornet/pkg/lane"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
 )
 
 var (
-	sharingRounds = flag.Int("sharing.rounds", testlength.Choose(100, 400),
-		"how many histories TestNoUserGetsAnothersPage tries")
-	sharingSeed = flag.Uint64("sharing.seed", 0, "the first of their seeds; 0: 1")
+	sharingRounds = flag.Int("sharing.rounds", 400, "how many histories TestNoUserGetsAnothersPage tries")
+	sharingSeed   = flag.Uint64("sharing.seed", 0, "the first of their seeds; 0: 1")
 )
 
 // user is a client and the header that identifies it.
@@ -44,7 +42,7 @@ var users = []user{
 type cachedPage struct {
 	fields string // "Name: value" lines
 	// lifetime: the API states a shared lifetime. authorized: it also applies to requests with Authorization
-	// (RFC 9111 §3.5). personal: the API forbids sharing or sets a cookie without a lifetime.
+	// (RFC 9111 .3.5). personal: the API forbids sharing or sets a cookie without a lifetime.
 	lifetime, authorized, personal bool
 	vary                           string
 }
@@ -135,35 +133,28 @@ func (a *userAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // front is an edge with a listener for HTTP/1.1, which has the lane, and one for HTTP/2.
 type front struct {
-	*setup
+	*rig.Network
 	plain, tls  string
 	client      *http.Client
 	api         atomic.Pointer[userAPI]
 	begun, want atomic.Int32
 }
 
-func newFront(t *testing.T, change ...func(*edge.Config)) *front {
-	f := &front{}
-	f.setup = newEdge(t, append(change, func(c *edge.Config) { c.Aliases = lane.NewTable(1 << 20) })...)
-	f.world.members = f.world.members[:1]
-	f.edge.Refresh()
-	f.origin.set(func(w http.ResponseWriter, r *http.Request) { f.api.Load().ServeHTTP(w, r) })
-	counted := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+func newFront(t *testing.T, change ...rig.Option) *front {
+	f := &front{Network: rig.New(t)}
+	f.Origin("origin", func(w http.ResponseWriter, r *http.Request) { f.api.Load().ServeHTTP(w, r) })
+
+	e := f.Edge("europe-1", append(change, rig.Lane)...)
+	e.Handle(func(w http.ResponseWriter, r *http.Request) {
 		f.arrived()
-		f.edge.ServeHTTP(w, r)
+		e.ServeHTTP(w, r)
 	})
-	plain, tls := httptest.NewUnstartedServer(counted), httptest.NewUnstartedServer(counted)
-	l, err := lane.Wrap(plain.Listener, plain.Config, f.edge.Lane())
-	if err != nil {
-		t.Fatal(err)
-	}
-	plain.Listener = l
-	plain.Start()
+
+	tls := httptest.NewUnstartedServer(e.Handler())
 	tls.EnableHTTP2 = true
 	tls.StartTLS()
-	t.Cleanup(plain.Close)
 	t.Cleanup(tls.Close)
-	f.plain, f.tls, f.client = plain.URL, tls.URL, tls.Client()
+	f.plain, f.tls, f.client = "http://"+e.LaneAddress(), tls.URL, tls.Client()
 	return f
 }
 
@@ -184,22 +175,22 @@ func (f *front) request(base, target string, u user, fields http.Header) (made u
 		r.Header[name] = v
 	}
 	r.Header.Set(u.field, u.value)
-	w, err := f.client.Do(r)
+	resp, err := f.client.Do(r)
 	if err != nil {
 		return user{}, "", err
 	}
-	defer w.Body.Close()
-	if strings.HasSuffix(w.Header.Get("Server-Timing"), "lane") { // no handler counted it
+	defer resp.Body.Close()
+	if strings.HasSuffix(resp.Header.Get("Server-Timing"), "lane") { // no handler counted it
 		f.arrived()
 	}
-	body, err := io.ReadAll(w.Body)
-	text = fmt.Sprintf("%d %s, Set-Cookie %q, %s", w.StatusCode, body, w.Header.Get("Set-Cookie"),
-		w.Header.Get("Cache-Status"))
-	name := w.Header.Get("X-Made-For")
+	body, err := io.ReadAll(resp.Body)
+	text = fmt.Sprintf("%d %s, Set-Cookie %q, %s", resp.StatusCode, body, resp.Header.Get("Set-Cookie"),
+		resp.Header.Get("Cache-Status"))
+	name := resp.Header.Get("X-Made-For")
 	if _, by, ok := strings.Cut(string(body), "made for "); ok && len(by) > 2 {
 		name = strings.TrimSpace(by)
 	}
-	if _, by, ok := strings.Cut(w.Header.Get("Set-Cookie"), "id="); ok && by != u.name {
+	if _, by, ok := strings.Cut(resp.Header.Get("Set-Cookie"), "id="); ok && by != u.name {
 		name = by
 	}
 	for _, v := range users {
@@ -223,15 +214,15 @@ func TestNoUserGetsAnothersPage(t *testing.T) {
 	}
 	for i, tt := range []struct {
 		name   string
-		mode   func(*edge.Config)
+		mode   rig.Option
 		stored func(*testing.T) store.Store // nil: in memory
 	}{
-		{"memory", plainMode, nil},
-		{"memcached", plainMode, memcached},
-		{"both tiers", plainMode, func(t *testing.T) store.Store {
+		{"memory", rig.NoCatalogue, nil},
+		{"memcached", rig.NoCatalogue, memcached},
+		{"both tiers", rig.NoCatalogue, func(t *testing.T) store.Store {
 			return store.NewTiered(store.NewMemory(store.MemoryConfig{}), memcached(t))
 		}},
-		{"beside a catalogue", func(*edge.Config) {}, nil},
+		{"beside a catalogue", nil, nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			f := newFront(t, tt.mode, func(c *edge.Config) {
@@ -273,7 +264,7 @@ func (f *front) history(t *testing.T, seed uint64) (shared int) {
 			fields.Set("Cache-Control", "max-stale")
 		}
 		if rnd.IntN(3) == 0 {
-			f.clock.Add(int64(2 * time.Minute))
+			f.Skip(2 * time.Minute)
 		}
 		asking := make([]user, 1+rnd.IntN(3))
 		for i := range asking {

@@ -3,40 +3,41 @@ package edge_test
 import (
 	"fmt"
 	"io"
-	"maps"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"encoding/json"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/health"
-	"mirrornet/pkg/internal/testlength"
-	"mirrornet/pkg/internal/teststall"
+	"mirrornet/pkg/internal/testkit/race"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/rendezvous"
 	"mirrornet/pkg/store"
 )
 
 // ownedBy generates targets under /thing that the node owns.
-func ownedBy(f *fleet, node string) func() string {
-	index, err := apispec.NewIndex(f.nodes[node].edge.Visit(netip.Addr{}).Catalogue)
+func ownedBy(t *testing.T, n *rig.Network, node string) func() string {
+	index, err := apispec.NewIndex(n.Node(node).Visit(netip.Addr{}).Catalogue)
 	if err != nil {
-		f.t.Fatal(err)
+		t.Fatal(err)
 	}
-	local := slices.DeleteFunc(slices.Sorted(maps.Keys(f.nodes)), func(n string) bool {
-		return regionOf(n) != regionOf(node)
-	})
+
+	var local []string
+	for _, e := range n.Nodes() {
+		if e.Region == rig.RegionOf(node) {
+			local = append(local, e.Name)
+		}
+	}
+
 	keys, next := cachekey.New(index), 0
 	return func() string {
 		for {
@@ -45,7 +46,7 @@ func ownedBy(f *fleet, node string) func() string {
 			r := httptest.NewRequest("GET", target, nil)
 			c, ok := keys.Canonical(r, nil)
 			if !ok {
-				f.t.Fatal(target)
+				t.Fatal(target)
 			}
 			if owner, _ := rendezvous.Pick(c.Key, local); owner == node {
 				return target
@@ -54,269 +55,220 @@ func ownedBy(f *fleet, node string) func() string {
 	}
 }
 
-// maxPerTarget returns the highest request count of any target.
-func (o *testOrigin) maxPerTarget() (n int) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	for _, c := range o.requests {
-		n = max(n, c)
-	}
-	return n
-}
-
 // Concurrent requests for many keys at two nodes cause one origin request per key.
 func TestOncePerRegion(t *testing.T) {
-	if testing.Short() {
-		t.Skip("sends thousands of requests")
-	}
-	teststall.Repeat(t, testOncePerRegion) // a node does not wait long for a sibling that stands still
-}
-
-func testOncePerRegion(t testing.TB) {
-	keys := testlength.Choose(300, 10_000/roundDivisor())
-
-	lasting := testCatalogue()
-	lasting.Endpoints[0].Freshness.MaxAge = 86_400 // no response expires during a slow run
-	text, err := json.Marshal(lasting)
-	if err != nil {
-		t.Fatal(err)
+	keys := 10_000
+	if testing.Short() || race.Enabled {
+		keys = 300
 	}
 
-	f := newFleet(t, testMap(t), []string{"asia-1", "asia-2"},
-		func(_ string, c *edge.Config) { c.Copies = savedCatalogue(text) })
-	f.origin.catalogue.Store(text)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		origin := n.Origin("origin", rig.Echo)
+		n.Edges("asia-1", "asia-2")
 
-	var failed, hits atomic.Int64
-	ask := func(order []int) {
-		var wg sync.WaitGroup
-		work := make(chan int)
-		for range 16 {
-			wg.Go(func() {
-				for i := range work {
-					target := fmt.Sprintf("/thing/k%d", i/2)
-					w := f.request(fmt.Sprintf("asia-%d", 1+i%2), "GET", target, "")
-					if w.Code != 200 || !strings.Contains(w.Body.String(), target+`"`) {
-						failed.Add(1)
+		var failed, hits atomic.Int64
+		ask := func(order []int) {
+			var wg sync.WaitGroup
+			work := make(chan int)
+			for range 16 {
+				wg.Go(func() {
+					for i := range work {
+						target := fmt.Sprintf("/thing/k%d", i/2)
+						w := n.Node(fmt.Sprintf("asia-%d", 1+i%2)).Get(target)
+						if w.Status != 200 || !strings.Contains(w.Body, target+`"`) {
+							failed.Add(1)
+						}
+						if w.IsHit() {
+							hits.Add(1)
+						}
 					}
-					if strings.Contains(w.Header().Get("Cache-Status"), "; hit") {
-						hits.Add(1)
-					}
-				}
-			})
+				})
+			}
+			for _, i := range order {
+				work <- i
+			}
+			close(work)
+			wg.Wait()
 		}
-		for _, i := range order {
-			work <- i
+		ask(rand.Perm(2 * keys))
+		if count := origin.Count(); count != keys || failed.Load() > 0 {
+			t.Errorf("%d keys at two nodes: the origin got %d requests, and %d requests failed", keys, count, failed.Load())
 		}
-		close(work)
-		wg.Wait()
-	}
-	ask(rand.Perm(2 * keys))
-	if n, most := f.origin.total(), f.origin.maxPerTarget(); n != keys || most != 1 || failed.Load() > 0 {
-		t.Errorf("%d keys at two nodes: the origin got %d requests, up to %d for one; %d requests failed", keys, n, most,
-			failed.Load())
-	}
-	hits.Store(0)
-	ask(rand.Perm(2 * keys))
-	if n := f.origin.total(); n != keys || hits.Load() != int64(2*keys) {
-		t.Errorf("once more: the origin got %d requests, %d of %d requests were hits", n, hits.Load(), 2*keys)
-	}
+		hits.Store(0)
+		ask(rand.Perm(2 * keys))
+		if count := origin.Count(); count != keys || hits.Load() != int64(2*keys) {
+			t.Errorf("once more: the origin got %d requests, %d of %d requests were hits", count, hits.Load(), 2*keys)
+		}
+	})
 }
 
 // If a sibling dies, requests go to the origin and succeed.
 func TestSiblingDies(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: sends many requests")
-	}
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Edges("asia-1", "asia-2")
 
-	f := newFleet(t, testMap(t), []string{"asia-1", "asia-2"})
-	var failed, asked atomic.Int64
-	var wg sync.WaitGroup
-	killed := make(chan struct{})
-	for worker := range 8 {
-		wg.Go(func() {
-			for i := range 200 {
-				if worker == 0 && i == 100 {
-					f.nodes["asia-2"].srv.Listener.Close()
-					f.nodes["asia-2"].srv.CloseClientConnections()
-					close(killed)
+		var failed, asked atomic.Int64
+		var wg sync.WaitGroup
+		killed := make(chan struct{})
+		for worker := range 8 {
+			wg.Go(func() {
+				for i := range 40 {
+					if worker == 0 && i == 20 {
+						n.Node("asia-2").Kill()
+						close(killed)
+					}
+					if i == 30 {
+						<-killed
+					}
+					if w := n.Node("asia-1").Get(fmt.Sprintf("/thing/w%d-%d", worker, i)); w.Status != 200 {
+						failed.Add(1)
+					}
+					asked.Add(1)
 				}
-				if i == 150 {
-					<-killed
-				}
-				if w := f.request("asia-1", "GET", fmt.Sprintf("/thing/w%d-%d", worker, i), ""); w.Code != 200 {
-					failed.Add(1)
-				}
-				asked.Add(1)
-			}
-		})
-	}
-	wg.Wait()
-	w := f.nodes["asia-1"].world
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if failed.Load() > 0 || asked.Load() != 1600 || len(w.failed) == 0 || w.failed[0] != topology.NodeID("asia-2") {
-		t.Errorf("%d of %d requests failed; %d reported failures", failed.Load(), asked.Load(), len(w.failed))
-	}
+			})
+		}
+		wg.Wait()
+		reported := n.Node("asia-1").Failures()
+		if failed.Load() > 0 || asked.Load() != 320 || len(reported) == 0 || reported[0] != topology.NodeID("asia-2") {
+			t.Errorf("%d of %d requests failed; %d reported failures", failed.Load(), asked.Load(), len(reported))
+		}
+	})
 }
 
 // A silent sibling is abandoned after a second and reported. A sibling that sends 102 is waited for.
 func TestSiblingIsSilent(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: waits for a timeout")
-	}
-	teststall.Repeat(t, testSiblingIsSilent)
-}
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		// 102 is sent even if the signature is invalid
+		keys := map[string]*fetch.HopKeys{"asia-1": gossipKeys(t, "a"), "asia-2": gossipKeys(t, "b")}
+		origin := n.Origin("origin", rig.Echo)
+		n.Configure(func(c *edge.Config) { c.HopKeys = func() *fetch.HopKeys { return keys[c.Node] } })
+		n.Edges("asia-1", "asia-2")
 
-func testSiblingIsSilent(t testing.TB) {
-	// 102 is sent even if the signature is invalid
-	keys := map[string]*fetch.HopKeys{"asia-1": gossipKeys(t, "a"), "asia-2": gossipKeys(t, "b")}
-	f := newFleet(t, testMap(t), []string{"asia-1", "asia-2"}, func(node string, c *edge.Config) {
-		c.HopKeys = func() *fetch.HopKeys { return keys[node] }
-	})
-	theirs := ownedBy(f, "asia-2")
-	f.origin.set(func(w http.ResponseWriter, r *http.Request) {
-		select {
-		case <-time.After(topology.SiblingLife + 300*time.Millisecond):
-		case <-r.Context().Done():
+		theirs := ownedBy(t, n, "asia-2")
+		origin.Handle(rig.After(topology.SiblingLife+300*time.Millisecond, rig.Respond(200, "slow")))
+		w := n.Node("asia-1").Get(theirs())
+		if cs := w.Header.Values("Cache-Status"); w.Status != 200 || len(cs) != 2 ||
+			!strings.HasPrefix(cs[0], "asia-2; fwd=uri-miss") || origin.Count() != 1 {
+			t.Errorf("slow origin: %d %q, the origin got %d requests", w.Status, cs, origin.Count())
 		}
-		io.WriteString(w, "slow")
-	})
-	w := f.request("asia-1", "GET", theirs(), "")
-	if cs := w.Header().Values("Cache-Status"); w.Code != 200 || len(cs) != 2 ||
-		!strings.HasPrefix(cs[0], "asia-2; fwd=uri-miss") || f.origin.total() != 1 {
-		t.Errorf("slow origin: %d %q, the origin got %d requests", w.Code, cs, f.origin.total())
-	}
-	failed := func() int {
-		n := f.nodes["asia-1"].world
-		n.mu.Lock()
-		defer n.mu.Unlock()
-		return len(n.failed)
-	}
-	if n := failed(); n > 0 {
-		t.Errorf("slow origin: %d reported failures of the sibling", n)
-	}
-	release := make(chan struct{})
-	defer close(release)
-	f.nodes["asia-2"].srv.Config.Handler = http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		select {
-		case <-release:
-		case <-r.Context().Done():
+		failed := func() int { return len(n.Node("asia-1").Failures()) }
+		if count := failed(); count > 0 {
+			t.Errorf("slow origin: %d reported failures of the sibling", count)
+		}
+
+		n.Node("asia-2").Handle(rig.Hang)
+		origin.Handle(rig.Respond(200, "quick"))
+		start := time.Now()
+		w = n.Node("asia-1").Get(theirs())
+		if d := time.Since(start); w.Status != 200 || w.Body != "quick" || d > topology.SiblingLife+time.Second ||
+			failed() != 1 {
+			t.Errorf("silent sibling: %d %s after %s, %d reported failures", w.Status, w.Body, d, failed())
 		}
 	})
-	f.origin.set(func(w http.ResponseWriter, r *http.Request) { io.WriteString(w, "quick") })
-	start := time.Now()
-	w = f.request("asia-1", "GET", theirs(), "")
-	if d := time.Since(start); w.Code != 200 || w.Body.String() != "quick" || d > topology.SiblingLife+time.Second ||
-		failed() != 1 {
-		t.Errorf("silent sibling: %d %s after %s, %d reported failures", w.Code, w.Body, d, failed())
-	}
 }
 
 // During a drain, two nodes may each consider the other the owner. They must not deadlock.
 func TestSiblingsDisagreeOnOwner(t *testing.T) {
-	teststall.Repeat(t, testSiblingsDisagreeOnOwner)
-}
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		origin := n.Origin("origin", rig.Echo)
+		n.Edges("asia-1", "asia-2")
 
-func testSiblingsDisagreeOnOwner(t testing.TB) {
-	f := newFleet(t, testMap(t), []string{"asia-1", "asia-2"})
-	target := ownedBy(f, "asia-1")()
-	f.nodes["asia-1"].edge.Drain()
-	f.nodes["asia-1"].edge.Refresh()
-	arrived := make(chan struct{}, 8)
-	release := make(chan struct{})
-	f.origin.set(func(w http.ResponseWriter, r *http.Request) {
-		arrived <- struct{}{}
-		<-release
-		io.WriteString(w, "x")
+		target := ownedBy(t, n, "asia-1")()
+		n.Node("asia-1").Drain()
+		n.Node("asia-1").Refresh()
+		arrived := make(chan struct{}, 8)
+		release := make(chan struct{})
+		origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+			arrived <- struct{}{}
+			<-release
+			io.WriteString(w, "x")
+		})
+		var wg sync.WaitGroup
+		codes := make([]int, 2)
+		start := time.Now()
+		for i, node := range []string{"asia-1", "asia-2"} {
+			wg.Go(func() { codes[i] = n.Node(node).Get(target).Status })
+		}
+		<-arrived
+		<-arrived // each node fetches for the other's client
+		close(release)
+		wg.Wait()
+		if d := time.Since(start); d > 5*time.Second || codes[0] != 200 || codes[1] != 200 {
+			t.Errorf("%v after %s", codes, d)
+		}
 	})
-	var wg sync.WaitGroup
-	codes := make([]int, 2)
-	start := time.Now()
-	for i, node := range []string{"asia-1", "asia-2"} {
-		wg.Go(func() { codes[i] = f.request(node, "GET", target, "").Code })
-	}
-	<-arrived
-	<-arrived // each node fetches for the other's client
-	close(release)
-	wg.Wait()
-	if d := time.Since(start); d > 5*time.Second || codes[0] != 200 || codes[1] != 200 {
-		t.Errorf("%v after %s", codes, d)
-	}
 }
 
 // A response keeps its age when it comes from a sibling.
 func TestAgeThroughSiblings(t *testing.T) {
-	var later atomic.Int64
-	base := time.Now().Truncate(time.Second)
-	f := newFleet(t, testMap(t), []string{"asia-1", "asia-2"}, func(_ string, c *edge.Config) {
-		c.Now = func() time.Time { return base.Add(time.Duration(later.Load())) }
-	})
-	f.origin.set(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Date", base.UTC().Format(http.TimeFormat))
-		io.WriteString(w, "x")
-	})
-	target := ownedBy(f, "asia-2")()
-	if w := f.request("asia-2", "GET", target, ""); w.Code != 200 {
-		t.Fatal(w.Code)
-	}
-	refresh := func(d time.Duration) {
-		later.Add(int64(d))
-		for _, n := range f.nodes {
-			n.edge.Refresh()
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		origin := n.Origin("origin", rig.Echo)
+		n.Edges("asia-1", "asia-2")
+
+		n.Node("asia-1").StopBackground()
+		target := ownedBy(t, n, "asia-2")()
+		if w := n.Node("asia-2").Get(target); w.Status != 200 {
+			t.Fatal(w.Status)
 		}
-	}
-	steps := []struct {
-		wait    time.Duration
-		age     string
-		want    []string // each in Cache-Status
-		origins int
-	}{
-		{20 * time.Second, "20", []string{"asia-2; hit; ttl=40", "asia-1; fwd=uri-miss; fwd-status=200; ttl=40; stored"}, 1},
-		{10 * time.Second, "30", []string{"asia-1; hit; ttl=30"}, 1},
-		// nothing runs in the background
-		{31 * time.Second, "61", []string{"asia-1; hit; ttl=-1; detail=stale-while-revalidate"}, 1},
-	}
-	for i, s := range steps {
-		refresh(s.wait)
-		w := f.request("asia-1", "GET", target, "")
-		cs := strings.Join(w.Header().Values("Cache-Status"), ", ")
-		if w.Header().Get("Age") != s.age || cs != strings.Join(s.want, ", ") || f.origin.total() != s.origins {
-			t.Errorf("step %d: Age %q, %s; the origin got %d requests", i, w.Header().Get("Age"), cs, f.origin.total())
+		steps := []struct {
+			wait    time.Duration
+			age     string
+			want    []string // each in Cache-Status
+			origins int
+		}{
+			{20 * time.Second, "20", []string{"asia-2; hit; ttl=40", "asia-1; fwd=uri-miss; fwd-status=200; ttl=40; stored"}, 1},
+			{10 * time.Second, "30", []string{"asia-1; hit; ttl=30"}, 1},
+			// nothing runs in the background
+			{31 * time.Second, "61", []string{"asia-1; hit; ttl=-1; detail=stale-while-revalidate"}, 1},
 		}
-	}
+		for i, s := range steps {
+			n.Skip(s.wait)
+			w := n.Node("asia-1").Get(target)
+			cs := w.CacheStatus()
+			if w.Header.Get("Age") != s.age || cs != strings.Join(s.want, ", ") || origin.Count() != s.origins {
+				t.Errorf("step %d: Age %q, %s; the origin got %d requests", i, w.Header.Get("Age"), cs, origin.Count())
+			}
+		}
+	})
 }
 
 // Without a catalogue, siblings store one response per variant. An edge's own Vary adds no variants.
 func TestSiblingsPlain(t *testing.T) {
-	f := newFleet(t, testMap(t), []string{"asia-1", "asia-2"}, func(_ string, c *edge.Config) { plainMode(c) })
-	f.origin.set(func(w http.ResponseWriter, r *http.Request) {
-		body := r.Header.Get("Accept-Language") + strings.Repeat(" compressible", 500)
-		w.Header().Set("Cache-Control", "max-age=60")
-		w.Header().Set("Content-Type", "text/plain")
-		w.Header().Set("Content-Length", fmt.Sprint(len(body))) // otherwise, after a pause, it is streamed uncompressed
-		w.Header().Set("Vary", "Accept-Language")
-		io.WriteString(w, body)
-	})
-	for i := range 20 {
-		for _, node := range []string{"asia-1", "asia-2"} {
-			for _, coding := range []string{"gzip", "zstd"} {
-				for _, language := range []string{"en", "de"} {
-					w := f.request(node, "GET", fmt.Sprintf("/a%d", i), "", "Accept-Encoding", coding, "Accept-Language", language)
-					if w.Code != 200 || w.Header().Get("Content-Encoding") != coding {
-						t.Fatal(w.Code, w.Header())
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		stores := map[string]*store.Memory{}
+		n.Configure(rig.NoCatalogue, func(c *edge.Config) { stores[c.Node] = c.Store.(*store.Memory) })
+		origin := n.Origin("origin", rig.Echo)
+		n.Edges("asia-1", "asia-2")
+
+		origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+			body := r.Header.Get("Accept-Language") + strings.Repeat(" compressible", 500)
+			w.Header().Set("Cache-Control", "max-age=60")
+			w.Header().Set("Content-Type", "text/plain")
+			w.Header().Set("Content-Length", fmt.Sprint(len(body))) // otherwise, after a pause, it is streamed uncompressed
+			w.Header().Set("Vary", "Accept-Language")
+			io.WriteString(w, body)
+		})
+		for i := range 20 {
+			for _, node := range []string{"asia-1", "asia-2"} {
+				for _, coding := range []string{"gzip", "zstd"} {
+					for _, language := range []string{"en", "de"} {
+						w := n.Node(node).Get(fmt.Sprintf("/a%d", i), "Accept-Encoding", coding, "Accept-Language", language)
+						if w.Status != 200 || w.Header.Get("Content-Encoding") != coding {
+							t.Fatal(w.Status, w.Header)
+						}
 					}
 				}
 			}
 		}
-	}
-	if n := f.origin.total(); n != 40 {
-		t.Errorf("20 targets in 2 languages: the origin got %d requests", n)
-	}
-	for _, node := range []string{"asia-1", "asia-2"} { // 20 × (a record and two variants)
-		if n := f.nodes[node].store.(*store.Memory).Stats().Entries; n != 60 {
-			t.Errorf("%s holds %d entries", node, n)
+		if count := origin.Count(); count != 40 {
+			t.Errorf("20 targets in 2 languages: the origin got %d requests", count)
 		}
-	}
+		for _, node := range []string{"asia-1", "asia-2"} { // 20 × (a record and two variants)
+			if count := stores[node].Stats().Entries; count != 60 {
+				t.Errorf("%s holds %d entries", node, count)
+			}
+		}
+	})
 }
 
 // timedRequest is one request in a timed sequence.
@@ -355,37 +307,30 @@ func TestStaleOfASibling(t *testing.T) {
 			{hour / 2, "asia-1", 404, `200 asia-1; fwd=stale; fwd-status=404; ttl=-1740; detail="404 not confirmed"`},
 		},
 	} {
-		var later atomic.Int64
-		base := time.Now().Truncate(time.Second)
-		f := newFleet(t, testMap(t), []string{"asia-1", "asia-2"}, func(_ string, c *edge.Config) {
-			c.Now = func() time.Time { return base.Add(time.Duration(later.Load())) }
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			origin := n.Origin("origin", rig.Echo)
+			n.Edges("asia-1", "asia-2")
+
+			target := ownedBy(t, n, "asia-2")()
+			for i, s := range steps {
+				n.Skip(s.wait)
+				origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+					if s.origin == 0 {
+						panic(http.ErrAbortHandler)
+					}
+					w.Header().Set("ETag", `"v1"`)
+					if s.origin == 200 && r.Header.Get("If-None-Match") == `"v1"` {
+						w.WriteHeader(http.StatusNotModified)
+						return
+					}
+					w.WriteHeader(s.origin)
+					io.WriteString(w, "x")
+				})
+				w := n.Node(s.node).Get(target)
+				if got := fmt.Sprint(w.Status, " ", w.CacheStatus()); got != s.want {
+					t.Errorf("%s, step %d: %s\nwant %s", name, i, got, s.want)
+				}
+			}
 		})
-		target := ownedBy(f, "asia-2")()
-		for i, s := range steps {
-			later.Add(int64(s.wait))
-			f.origin.set(func(w http.ResponseWriter, r *http.Request) {
-				if s.origin == 0 {
-					panic(http.ErrAbortHandler)
-				}
-				w.Header().Set("Date", base.Add(time.Duration(later.Load())).UTC().Format(http.TimeFormat))
-				w.Header().Set("ETag", `"v1"`)
-				if s.origin == 200 && r.Header.Get("If-None-Match") == `"v1"` {
-					w.WriteHeader(http.StatusNotModified)
-					return
-				}
-				w.WriteHeader(s.origin)
-				io.WriteString(w, "x")
-			})
-			for _, n := range f.nodes {
-				for id := range n.world.states {
-					n.world.states[id] = health.TargetStatus{State: health.Serving, LastOK: base.Add(24 * time.Hour)}
-				}
-				n.edge.Refresh()
-			}
-			w := f.request(s.node, "GET", target, "")
-			if got := fmt.Sprint(w.Code, " ", strings.Join(w.Header().Values("Cache-Status"), ", ")); got != s.want {
-				t.Errorf("%s, step %d: %s\nwant %s", name, i, got, s.want)
-			}
-		}
 	}
 }

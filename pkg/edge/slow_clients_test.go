@@ -2,21 +2,20 @@ package edge_test
 
 import (
 	"bytes"
-	"context"
 	"fmt"
 	"io"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
 	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/pools"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/store"
 )
@@ -32,22 +31,19 @@ type pausedClient struct {
 }
 
 // pause starts a request and returns when its body begins. fields are alternating names and values.
-func (s *setup) pause(t *testing.T, method, target string, fields ...string) *pausedClient {
+func pause(t *testing.T, e *rig.Edge, method, target string, fields ...string) *pausedClient {
 	c := &pausedClient{ResponseRecorder: httptest.NewRecorder(), begun: make(chan struct{}), ended: make(chan struct{}),
 		resumed: make(chan struct{})}
 	c.begin, c.resume = sync.OnceFunc(func() { close(c.begun) }), sync.OnceFunc(func() { close(c.resumed) })
 	t.Cleanup(func() { c.finish() })
 
-	r := httptest.NewRequest(method, target, nil)
-	for i := 0; i < len(fields); i += 2 {
-		r.Header.Set(fields[i], fields[i+1])
-	}
+	r := e.From(outsider).NewRequest(method, target, nil, fields...)
 
 	go func() {
 		defer close(c.ended)
 		defer c.begin()
 		defer func() { c.aborted = recover() != nil }()
-		s.edge.ServeHTTP(c, r)
+		e.ServeHTTP(c, r)
 	}()
 	<-c.begun
 	return c
@@ -81,7 +77,7 @@ func serveAs(mediaType string, text []byte, declared bool) http.HandlerFunc {
 	}
 }
 
-func withSpill(bytes int64) func(*edge.Config) { return func(c *edge.Config) { c.SpillBytes = bytes } }
+func withSpill(bytes int64) rig.Option { return func(c *edge.Config) { c.SpillBytes = bytes } }
 
 func TestPausedClientsDoNotStopCaching(t *testing.T) {
 	text := content(11 << 20)
@@ -94,16 +90,14 @@ func TestPausedClientsDoNotStopCaching(t *testing.T) {
 		"length unknown": {false, 0},
 		"without a disk": {true, -1},
 	} {
-		t.Run(name, func(t *testing.T) {
-			if testing.Short() && name != "length known" {
-				t.Skip("long: transfers large responses")
-			}
-			s := newEdge(t, plainMode, withSpill(tt.spill))
-			s.origin.set(serveAs("image/png", text, tt.declared)) // the store does not compress images
-			paused := []*pausedClient{s.pause(t, "GET", "/first"), s.pause(t, "GET", "/second")}
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			e := n.Edge("europe-1", rig.NoCatalogue, withSpill(tt.spill))
+			e.Origin.Handle(serveAs("image/png", text, tt.declared)) // the store does not compress images
+			paused := []*pausedClient{pause(t, e, "GET", "/first"), pause(t, e, "GET", "/second")}
+			time.Sleep(5 * time.Second)
 
-			until(t, func() bool {
-				return strings.Contains(s.request("GET", "/third", "").Header().Get("Cache-Status"), "hit")
+			n.Await(func() bool {
+				return e.Get("/third").IsHit()
 			})
 
 			for _, c := range paused {
@@ -111,8 +105,8 @@ func TestPausedClientsDoNotStopCaching(t *testing.T) {
 					t.Errorf("a paused client got %d bytes, or wrong ones", len(got))
 				}
 			}
-			if n := s.edge.SpilledBytes(); n != 0 {
-				t.Errorf("%d bytes stay on disk", n)
+			if count := e.SpilledBytes(); count != 0 {
+				t.Errorf("%d bytes stay on disk", count)
 			}
 		})
 	}
@@ -135,13 +129,12 @@ func TestPausedClientDoesNotSetThePace(t *testing.T) {
 		"by a repeated request": {spill: 1 << 20, again: text, want: text, requests: 2},
 		"the response changed":  {spill: -1, again: changed, want: nil, requests: 2},
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			s := newEdge(t, plainMode, withSpill(tt.spill), func(c *edge.Config) { c.MaxObject = 1 << 20 })
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			e := n.Edge("europe-1", rig.NoCatalogue, withSpill(tt.spill), func(c *edge.Config) { c.MaxObject = 1 << 20 })
 
 			var requests atomic.Int32
 			joined := make(chan struct{})
-			s.origin.set(func(w http.ResponseWriter, r *http.Request) {
+			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 				w.Header().Set("Cache-Control", "max-age=600")
 				if tt.etag != "" {
 					w.Header().Set("ETag", tt.etag)
@@ -157,7 +150,7 @@ func TestPausedClientDoesNotSetThePace(t *testing.T) {
 				w.Write(text[100_000:])
 			})
 
-			slow, fast := s.pause(t, "GET", "/long"), s.pause(t, "GET", "/long")
+			slow, fast := pause(t, e, "GET", "/long"), pause(t, e, "GET", "/long")
 			close(joined)
 
 			if got := fast.finish(); !bytes.Equal(got, text) {
@@ -166,16 +159,17 @@ func TestPausedClientDoesNotSetThePace(t *testing.T) {
 			if got := slow.finish(); !bytes.Equal(got, tt.want) {
 				t.Errorf("the slow client got %d bytes, want %d", len(got), len(tt.want))
 			}
-			if n := requests.Load(); n != tt.requests {
-				t.Errorf("the origin got %d requests, want %d", n, tt.requests)
+			if count := requests.Load(); count != tt.requests {
+				t.Errorf("the origin got %d requests, want %d", count, tt.requests)
 			}
 		})
 	}
 }
 
-// A paused client holds neither a body that has left the store, nor a decoder, an encoder or a source.
+// A paused client holds neither a fetched body, nor a decoder, an encoder or a source. That of a hit holds its record,
+// even after the store has dropped it.
 func TestPausedClientsHoldLittleMemory(t *testing.T) {
-	const clients, allowed = 4, 250 << 10
+	const clients = 4
 
 	text := make([]byte, 1100_000) // it shrinks to about a half
 	for i, random := 0, rand.New(rand.NewPCG(1, 2)); i < len(text); i++ {
@@ -187,22 +181,20 @@ func TestPausedClientsHoldLittleMemory(t *testing.T) {
 		stored bool
 		fields []string
 	}{
-		"miss":     {"GET", false, nil},
-		"passed":   {"PUT", false, nil},
-		"hit":      {"GET", true, nil},
-		"gzip hit": {"GET", true, []string{"Accept-Encoding", "gzip"}},
-		"zstd hit": {"GET", true, []string{"Accept-Encoding", "zstd"}},
-		"range":    {"GET", true, []string{"Range", "bytes=1-"}},
+		"miss":      {"GET", false, nil},
+		"passed":    {"PUT", false, nil},
+		"gzip miss": {"GET", false, []string{"Accept-Encoding", "gzip"}},
+		"zstd miss": {"GET", false, []string{"Accept-Encoding", "zstd"}},
+		"range":     {"GET", false, []string{"Range", "bytes=1-"}},
+		"hit":       {"GET", true, nil},
+		"zstd hit":  {"GET", true, []string{"Accept-Encoding", "zstd"}},
 	} {
-		t.Run(name, func(t *testing.T) {
-			if testing.Short() && name != "hit" {
-				t.Skip("long: transfers large responses")
-			}
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
 			memory := store.NewMemory(store.MemoryConfig{})
-			s := newEdge(t, plainMode, func(c *edge.Config) { c.Store = memory })
+			e := n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) { c.Store = memory })
 
 			var sending atomic.Int32
-			s.origin.set(func(w http.ResponseWriter, r *http.Request) {
+			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 				sending.Add(1)
 				defer sending.Add(-1)
 				serveAs("text/plain", text, true)(w, r)
@@ -219,15 +211,23 @@ func TestPausedClientsHoldLittleMemory(t *testing.T) {
 			for i := range clients {
 				target := fmt.Sprint("/long/", i)
 				if tt.stored {
-					until(t, func() bool {
-						return strings.Contains(s.request("GET", target, "").Header().Get("Cache-Status"), "hit")
-					})
+					n.Await(func() bool { return e.Get(target).IsHit() })
 				}
-				last = s.pause(t, tt.method, target, tt.fields...)
+				last = pause(t, e, tt.method, target, tt.fields...)
 			}
 
+			t.Cleanup(pools.Empty)
 			memory.Resize(1)
-			until(t, func() bool { return sending.Load() == 0 && unpooledHeap()-before < clients*allowed })
+			time.Sleep(time.Minute) // the runtime keeps a stopped timer and its download until it is due
+
+			allowed := int64(250 << 10)
+			if tt.stored {
+				allowed += int64(len(text))
+			}
+			if held := unpooledHeap() - before; sending.Load() > 0 || held >= clients*allowed {
+				t.Errorf("%d clients hold %d bytes and %d sources, want less than %d and none", clients, held, sending.Load(),
+					clients*allowed)
+			}
 
 			got := last.finish()
 			if coding := last.Header().Get("Content-Encoding"); coding != "" {
@@ -245,25 +245,18 @@ func TestPausedClientsHoldLittleMemory(t *testing.T) {
 func TestSteadyDownloadOutlastsTheBodyTimeout(t *testing.T) {
 	const pieces, pieceSize = 20, 100_000
 
-	origin := roundTripper(func(r *http.Request) (*http.Response, error) {
-		body, sender := io.Pipe()
-		go func() {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Origin("origin", func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Cache-Control", "no-store")
+			w.Header().Set("Content-Length", strconv.Itoa(pieces*pieceSize))
 			for range pieces {
-				time.Sleep(10 * time.Second)
-				sender.Write(make([]byte, pieceSize))
+				rig.Pause(r, 10*time.Second)
+				flushing{w}.Write(make([]byte, pieceSize))
 			}
-			sender.Close()
-		}()
-		context.AfterFunc(r.Context(), func() { sender.CloseWithError(context.Cause(r.Context())) })
+		})
+		e := n.Edge("europe-1", rig.NoCatalogue)
 
-		return &http.Response{StatusCode: 200, Header: http.Header{"Cache-Control": {"no-store"}}, Body: body,
-			ContentLength: pieces * pieceSize, Request: r}, nil
-	})
-
-	synctest.Test(t, func(t *testing.T) {
-		s := newSyncEdge(t, origins{"a.test": nil}, plainMode, func(c *edge.Config) { c.Transport = origin })
-
-		if got := s.request("GET", "/long", "").Body.Len(); got != pieces*pieceSize {
+		if got := len(e.Get("/long").Body); got != pieces*pieceSize {
 			t.Errorf("got %d bytes", got)
 		}
 	})

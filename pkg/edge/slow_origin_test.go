@@ -3,9 +3,7 @@ package edge_test
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
-	"net/url"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -15,9 +13,8 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
-	"mirrornet/pkg/health"
 	"mirrornet/pkg/internal/cache/elements"
-	"mirrornet/pkg/internal/testlength"
+	"mirrornet/pkg/internal/testkit/rig"
 )
 
 const (
@@ -30,27 +27,17 @@ const (
 type delayedOrigin struct {
 	delay   atomic.Int64
 	version atomic.Int64 // the value of each thing
-	fetches atomic.Int64 // without probes and catalogue polls
 }
 
 func (o *delayedOrigin) setDelay(d time.Duration) { o.delay.Store(int64(d)) }
 
 func (o *delayedOrigin) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if r.UserAgent() != "mirrornet-health" && r.URL.Path != apispec.WellKnown {
-		o.fetches.Add(1)
-	}
-
-	select {
-	case <-time.After(time.Duration(o.delay.Load())):
-	case <-r.Context().Done():
-		return
-	}
+	rig.Pause(r, time.Duration(o.delay.Load()))
 
 	w.Header().Set("Content-Type", apispec.JSON)
 	w.Header().Set("Cache-Control", "max-age=60, stale-if-error=3600")
-	w.Header().Set("Date", time.Now().UTC().Format(http.TimeFormat))
 	if r.URL.Path == apispec.WellKnown {
-		w.Write(twoClassCatalogue())
+		json.NewEncoder(w).Encode(twoClassCatalogue())
 		return
 	}
 
@@ -69,84 +56,65 @@ func (o *delayedOrigin) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	results.Respond(w)
 }
 
-func twoClassCatalogue() []byte {
-	spec := testCatalogue()
+func twoClassCatalogue() *apispec.Catalogue {
+	spec := rig.Catalogue()
 	spec.Endpoints[1].Body.Elements = &apispec.Elements{Get: "thing", Param: "id", Join: apispec.JoinObject, Limit: 10}
 	spec.Endpoints = append(spec.Endpoints, apispec.Endpoint{ID: "ping", Group: "G", Method: "GET", Path: "/info/ping",
 		Formats: []string{apispec.JSON}, Canaries: []string{"/info/ping"}})
 
-	text, _ := json.Marshal(spec)
-	return text
+	return spec
 }
 
-// probedNetwork is a lineNetwork with real health checks and the origins a and b.
-type probedNetwork struct {
-	*lineNetwork
-	a, b delayedOrigin
+// node is the name of a node, and those of its origins.
+type node struct {
+	name    string
+	origins []string
 }
 
-// newProbedNetwork starts nodes. Each is written as its name, a colon and its origins, such as "asia-1:ab". The origin
-// a has the given delay from the start.
-func newProbedNetwork(t *testing.T, delay time.Duration, change func(*edge.Config), nodes ...string) *probedNetwork {
-	n := &probedNetwork{lineNetwork: newLineNetwork(t, nil)}
-	n.a.setDelay(delay)
-	n.handlers.Store("a", http.HandlerFunc(n.a.ServeHTTP))
-	n.handlers.Store("b", http.HandlerFunc(n.b.ServeHTTP))
-	n.addProbed(twoClassCatalogue(), change, nodes...)
+func nodeOf(name string, origins ...string) node { return node{name, origins} }
 
-	time.Sleep(delay + noticeTime)
-	return n
-}
-
-// addProbed starts nodes with real health checks, and with a saved catalogue.
-func (n *lineNetwork) addProbed(catalogue []byte, change func(*edge.Config), nodes ...string) {
-	t := n.t
-
-	var running sync.WaitGroup
-	t.Cleanup(running.Wait)
-
+// startProbing starts nodes with real health checks, and waits for their verdicts. The parent of oceania is asia.
+func startProbing(n *rig.Network, option rig.Option, nodes ...node) {
+	mapLine(n)
 	for _, node := range nodes {
-		name, origins, _ := strings.Cut(node, ":")
-		var e *edge.Edge
-		probes := health.New(health.Config{Client: &http.Client{Transport: n},
-			Targets: func() []health.Target { return e.Targets() }, OnChange: func() { e.Refresh() }})
-
-		n.change = func(c *edge.Config) {
-			c.Health, c.Copies, c.Origins = probes, savedCatalogue(catalogue), nil
-			for _, host := range origins {
-				c.Origins = append(c.Origins, &url.URL{Scheme: "http", Host: string(host)})
-			}
-			if change != nil {
-				change(c)
-			}
-		}
-		e = n.add(name)
-		e.WarmUp(t.Context(), nil)
-		running.Go(func() { probes.Run(t.Context()) })
+		n.Edge(node.name, rig.Probing, rig.Origins(node.origins...), option)
 	}
+	time.Sleep(noticeTime)
+}
+
+// startDelayedOrigins starts the origins a and b, and nodes. It returns a, which has the delay from the start.
+func startDelayedOrigins(n *rig.Network, delay time.Duration, option rig.Option, nodes ...node) *delayedOrigin {
+	a := new(delayedOrigin)
+	a.setDelay(delay)
+
+	n.Publish(twoClassCatalogue())
+	n.Server("a").Handle(a.ServeHTTP)
+	n.Server("b").Handle(new(delayedOrigin).ServeHTTP)
+
+	startProbing(n, option, nodes...)
+	time.Sleep(delay)
+	return a
 }
 
 // expect sends a request and checks its status and duration. It returns the body.
-func (n *probedNetwork) expect(status int, within time.Duration, node, method, target, body string) string {
-	n.t.Helper()
-	began := time.Now()
-	w := n.request(node, method, target, body, "Content-Type", apispec.JSON)
+func expect(t *testing.T, e *rig.Edge, status int, within time.Duration, method, target, body string) string {
+	t.Helper()
 
-	if took := time.Since(began); w.Code != status || took > within {
-		n.t.Errorf("%s %s at %s: %d after %v, want %d within %v", method, target, node, w.Code, took, status, within)
+	w := e.From(outsider).Do(method, target, body, "Content-Type", apispec.JSON)
+	if w.Status != status || w.Took > within || w.Err != nil {
+		t.Errorf("%s %s at %s: got %v, want %d within %v", method, target, e.Name, w, status, within)
 	}
-	text, _ := io.ReadAll(w.Body)
-	return string(text)
+	return w.Body
 }
 
 // servesSlowly sends all kinds of misses to all nodes. Each must take one fetch, and every region must be in service.
-func (n *probedNetwork) servesSlowly(delay time.Duration) {
-	n.t.Helper()
+func servesSlowly(t *testing.T, n *rig.Network, delay time.Duration) {
+	t.Helper()
 	var clients sync.WaitGroup
-	var sent int64
-	before := n.a.fetches.Load() + n.b.fetches.Load()
+	var sent int
 
-	for node := range n.nodes {
+	for _, e := range n.Nodes() {
+		node := e.Name
 		for _, r := range [][3]string{
 			{"GET", "/thing/1" + node, ""},
 			{"GET", "/thing/2" + node, ""},
@@ -156,49 +124,43 @@ func (n *probedNetwork) servesSlowly(delay time.Duration) {
 			{"DELETE", "/other/" + node, ""},
 		} {
 			sent++
-			clients.Go(func() { n.expect(200, delay, node, r[0], r[1], r[2]) })
+			clients.Go(func() { expect(t, n.Node(node), 200, delay, r[0], r[1], r[2]) })
 		}
 	}
 	clients.Wait()
 
-	if got := n.a.fetches.Load() + n.b.fetches.Load() - before; got != sent {
-		n.t.Errorf("the origins got %d requests for %d misses", got, sent)
+	if got := n.Server("a").Count(); got != sent {
+		t.Errorf("the origins got %d requests for %d misses", got, sent)
 	}
-	for name, node := range n.nodes {
-		for other := range n.nodes {
-			world := node.edge.World()
-			if s := world.Status[regionOf(other)]; !s.Serving || len(s.Without) > 0 || world.Isolated {
-				n.t.Errorf("%s sees %s as %+v; isolated: %v", name, other, s, world.Isolated)
+	for _, e := range n.Nodes() {
+		for _, other := range n.Nodes() {
+			world := e.World()
+			if s := world.Status[other.Region]; !s.Serving || len(s.Without) > 0 || world.Isolated {
+				t.Errorf("%s sees %s as %+v; isolated: %v", e.Name, other.Name, s, world.Isolated)
 			}
 		}
 	}
 }
 
 func TestSlowOriginServes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: runs many networks")
-	}
-
 	delays := []time.Duration{2500 * time.Millisecond, 25 * time.Second}
-	if testlength.Full() {
+	if !testing.Short() {
 		delays = append(delays, 10*time.Second)
 	}
 
-	for name, nodes := range map[string][]string{
-		"one node":           {"europe-1:a"},
-		"sibling and shield": {"europe-1:a", "asia-1:a", "asia-2:a"},
-		"parent":             {"asia-1:a", "oceania-1:a", "oceania-2:a"},
+	for name, nodes := range map[string][]node{
+		"one node":           {nodeOf("europe-1", "a")},
+		"sibling and shield": {nodeOf("europe-1", "a"), nodeOf("asia-1", "a"), nodeOf("asia-2", "a")},
+		"parent":             {nodeOf("asia-1", "a"), nodeOf("oceania-1", "a"), nodeOf("oceania-2", "a")},
 	} {
 		for _, delay := range delays {
 			for _, first := range []time.Duration{time.Millisecond, delay} {
-				t.Run(fmt.Sprint(name, " ", first, " then ", delay), func(t *testing.T) {
-					synctest.Test(t, func(t *testing.T) {
-						n := newProbedNetwork(t, first, nil, nodes...)
-						n.a.setDelay(delay)
-						time.Sleep(delay + noticeTime)
+				rig.RunCase(t, fmt.Sprint(name, " ", first, " then ", delay), func(t *testing.T, n *rig.Network) {
+					a := startDelayedOrigins(n, first, nil, nodes...)
+					a.setDelay(delay)
+					time.Sleep(delay + noticeTime)
 
-						n.servesSlowly(delay)
-					})
+					servesSlowly(t, n, delay)
 				})
 			}
 		}
@@ -206,19 +168,15 @@ func TestSlowOriginServes(t *testing.T) {
 }
 
 func TestSlowOriginInAnotherRegion(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: simulates many seconds of a network")
-	}
-
 	const delay = 25 * time.Second
 
 	for _, nodes := range [][2]string{{"europe-1", "asia"}, {"asia-1", "oceania"}} { // the second has a parent
-		synctest.Test(t, func(t *testing.T) {
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
 			cutOff := nodes[1] + "-1"
-			n := newProbedNetwork(t, delay, nil, nodes[0]+":a", cutOff+":x", nodes[1]+"-2:x")
+			startDelayedOrigins(n, delay, nil, nodeOf(nodes[0], "a"), nodeOf(cutOff, "down"), nodeOf(nodes[1]+"-2", "down"))
 
 			for i := range 4 {
-				n.expect(200, delay, cutOff, "GET", fmt.Sprint("/thing/", i), "")
+				expect(t, n.Node(cutOff), 200, delay, "GET", fmt.Sprint("/thing/", i), "")
 			}
 		})
 	}
@@ -227,35 +185,33 @@ func TestSlowOriginInAnotherRegion(t *testing.T) {
 func TestFasterOriginIsPreferred(t *testing.T) {
 	const delay = 10 * time.Second
 
-	for name, nodes := range map[string][]string{
-		"second origin":  {"europe-1:ab"},
-		"another region": {"europe-1:a", "europe-2:a", "asia-1:b"},
-		"slow parent":    {"asia-1:a", "oceania-1:b"},
+	for name, nodes := range map[string][]node{
+		"second origin":  {nodeOf("europe-1", "a", "b")},
+		"another region": {nodeOf("europe-1", "a"), nodeOf("europe-2", "a"), nodeOf("asia-1", "b")},
+		"slow parent":    {nodeOf("asia-1", "a"), nodeOf("oceania-1", "b")},
 	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				n := newProbedNetwork(t, time.Millisecond, nil, nodes...)
-				n.a.setDelay(delay)
-				time.Sleep(delay + noticeTime)
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			a := startDelayedOrigins(n, time.Millisecond, nil, nodes...)
+			a.setDelay(delay)
+			time.Sleep(delay + noticeTime)
 
-				for node := range n.nodes {
-					for i := range 4 {
-						n.expect(200, 0, node, "GET", fmt.Sprint("/thing/", node, i), "")
-					}
+			for _, e := range n.Nodes() {
+				for i := range 4 {
+					expect(t, e, 200, 0, "GET", fmt.Sprint("/thing/", e.Name, i), "")
 				}
+			}
 
-				first, _, _ := strings.Cut(nodes[0], ":")
-				o := n.nodes[first].edge.Status().Origins[0]
-				if o.State != "serving" || !o.Slow || n.a.fetches.Load() > 0 {
-					t.Errorf("the slow origin is %+v and got %d requests", o, n.a.fetches.Load())
-				}
+			first := nodes[0].name
+			o := n.Node(first).Status().Origins[0]
+			if o.State != "serving" || !o.Slow || n.Server("a").Count() > 0 {
+				t.Errorf("the slow origin is %+v and got %d requests", o, n.Server("a").Count())
+			}
 
-				n.a.setDelay(0)
-				time.Sleep(delay + 2*noticeTime)
-				if o := n.nodes[first].edge.Status().Origins[0]; o.State != "serving" || o.Slow {
-					t.Errorf("fast again: %+v", o)
-				}
-			})
+			a.setDelay(0)
+			time.Sleep(delay + 2*noticeTime)
+			if o := n.Node(first).Status().Origins[0]; o.State != "serving" || o.Slow {
+				t.Errorf("fast again: %+v", o)
+			}
 		})
 	}
 }
@@ -267,31 +223,29 @@ func TestStaleCopyIsPreferredToSlowOrigin(t *testing.T) {
 	}
 
 	for name, tt := range map[string]struct {
-		change func(*edge.Config)
+		change rig.Option
 		within time.Duration
 	}{
 		"catalogue":    {nil, 0},
 		"no catalogue": {withoutCatalogue, time.Second},
 	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				n := newProbedNetwork(t, 0, tt.change, "europe-1:a")
-				n.expect(200, 0, "europe-1", "GET", "/thing/x", "")
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			a := startDelayedOrigins(n, 0, tt.change, nodeOf("europe-1", "a"))
+			expect(t, n.Node("europe-1"), 200, 0, "GET", "/thing/x", "")
 
-				n.a.setDelay(delay)
-				n.a.version.Store(1)
-				time.Sleep(2 * time.Minute)
+			a.setDelay(delay)
+			a.version.Store(1)
+			time.Sleep(2 * time.Minute)
 
-				for _, want := range []string{`{"version":0}`, `{"version":1}`} {
-					if got := n.expect(200, tt.within, "europe-1", "GET", "/thing/x", ""); got != want {
-						t.Errorf("got %s, want %s", got, want)
-					}
-					time.Sleep(delay + time.Second)
+			for _, want := range []string{`{"version":0}`, `{"version":1}`} {
+				if got := expect(t, n.Node("europe-1"), 200, tt.within, "GET", "/thing/x", ""); got != want {
+					t.Errorf("got %s, want %s", got, want)
 				}
-				if got := n.a.fetches.Load(); got != 2 {
-					t.Errorf("the origin got %d requests, want 2", got)
-				}
-			})
+				time.Sleep(delay + time.Second)
+			}
+			if got := n.Server("a").Count(); got != 2 {
+				t.Errorf("the origin got %d requests, want 2", got)
+			}
 		})
 	}
 }
@@ -299,10 +253,11 @@ func TestStaleCopyIsPreferredToSlowOrigin(t *testing.T) {
 func TestBatchesFromSlowOrigin(t *testing.T) {
 	const delay = 25 * time.Second
 
-	synctest.Test(t, func(t *testing.T) {
-		n := newProbedNetwork(t, delay, nil, "europe-1:a")
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		a := startDelayedOrigins(n, delay, nil, nodeOf("europe-1", "a"))
 		post := func(ids string, within time.Duration, want string) {
-			if got := n.expect(200, within, "europe-1", "POST", "/thing", `{"ids":`+ids+`}`); !strings.Contains(got, want) {
+			if got := expect(t, n.Node("europe-1"), 200, within, "POST", "/thing", `{"ids":`+ids+`}`); !strings.Contains(got,
+				want) {
 				t.Errorf("%s: got %s, want %s in it", ids, got, want)
 			}
 		}
@@ -315,13 +270,13 @@ func TestBatchesFromSlowOrigin(t *testing.T) {
 		first.Wait()
 
 		// A stale element is served at once, and refreshed.
-		n.a.version.Store(1)
+		a.version.Store(1)
 		time.Sleep(2 * time.Minute)
 		post(`["y"]`, 0, `"y":{"version":0}`)
 		time.Sleep(delay + time.Second)
 		post(`["y","y"]`, 0, `"y":{"version":1}`)
 
-		if got := n.a.fetches.Load(); got != 2 {
+		if got := n.Server("a").Count(); got != 2 {
 			t.Errorf("the origin got %d requests, want 2", got)
 		}
 	})
@@ -330,26 +285,26 @@ func TestBatchesFromSlowOrigin(t *testing.T) {
 func TestCatalogueFromSlowOrigin(t *testing.T) {
 	const delay = 25 * time.Second
 
-	synctest.Test(t, func(t *testing.T) {
-		n := newProbedNetwork(t, delay, func(c *edge.Config) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		startDelayedOrigins(n, delay, func(c *edge.Config) {
 			c.Copies, c.OriginOptions = nil, []edge.OriginOptions{{HealthPath: "/health"}}
-		}, "europe-1:a")
+		}, nodeOf("europe-1", "a"))
 		time.Sleep(delay + noticeTime)
 
-		if n.nodes["europe-1"].edge.Status().Catalogue == nil {
+		if n.Node("europe-1").Status().Catalogue == nil {
 			t.Error("the node has no catalogue")
 		}
 	})
 }
 
 func TestHungOriginHoldsNoClient(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := newProbedNetwork(t, time.Millisecond, nil, "europe-1:a", "asia-1:a")
-		n.a.setDelay(forever)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		a := startDelayedOrigins(n, time.Millisecond, nil, nodeOf("europe-1", "a"), nodeOf("asia-1", "a"))
+		a.setDelay(forever)
 
 		var clients sync.WaitGroup
 		for i := range 70 {
-			clients.Go(func() { n.expect(503, 5*time.Second, "asia-1", "GET", fmt.Sprint("/thing/", i), "") })
+			clients.Go(func() { expect(t, n.Node("asia-1"), 503, 5*time.Second, "GET", fmt.Sprint("/thing/", i), "") })
 			time.Sleep(time.Second)
 		}
 		clients.Wait()

@@ -2,22 +2,20 @@ package edge_test
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
-	"net/url"
 	"strconv"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/internal/cache/parts"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/store"
 )
 
@@ -37,63 +35,36 @@ type stalling struct {
 	catalogued   bool
 }
 
-// stallNetwork is a lineNetwork in front of those origins.
-type stallNetwork struct {
-	*lineNetwork
+// stallScene has nodes on a line in front of those origins.
+type stallScene struct {
+	*rig.Network
 	stalling
-	text    []byte
-	fetches atomic.Int32
+	text []byte
 }
 
-func newStallNetwork(t *testing.T, s stalling, nodes ...string) *stallNetwork {
-	n := &stallNetwork{stalling: s, text: content(s.length)}
-
-	n.lineNetwork = newLineNetwork(t, func(c *edge.Config) {
+func (n *stallScene) start(t *testing.T, nodes []string) {
+	startLine(t, n.Network, func(c *edge.Config) {
 		c.BodyTimeout = stallTimeout
-		if !s.catalogued {
-			plainMode(c)
+		c.Origins = append(c.Origins, rig.URL("standby"))
+		if !n.catalogued {
+			rig.NoCatalogue(c)
 		}
-		c.Origins = append(c.Origins, &url.URL{Scheme: "http", Host: "standby"})
-
-		if s.disk {
-			disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true})
-			if err != nil {
-				t.Fatal(err)
-			}
-			t.Cleanup(func() { disk.Close() })
-			c.Store = store.NewTiered(c.Store, disk)
+		if n.disk {
+			c.Store = store.NewTiered(c.Store, openDisk(t, store.DiskConfig{Dir: t.TempDir(), Synchronous: true}))
 		}
 	}, nodes...)
 
-	n.handlers.Store("origin", http.HandlerFunc(n.serveText))
-	n.handlers.Store("standby", http.HandlerFunc(n.serveText))
+	n.Origin("origin", n.serveText)
+	n.Origin("standby", n.serveText)
 	for _, name := range nodes {
-		n.handlers.Store(name, abortable(n.nodes[name].edge))
-		n.probe(name, "origin http://standby", health.Serving, lineDistance(name, 0))
+		n.Node(name).SeeStatus("standby", measured(health.Serving, lineDistance(name, 0)))
 	}
-	n.placeOrigins(0)
-	return n
+	placeOrigins(n.Network, 0)
 }
 
-// abortable breaks the connection of a response that is aborted, as net/http does.
-func abortable(h http.Handler) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
-		defer func() {
-			if recover() != nil {
-				w.(*pipedResponse).pipe.CloseWithError(io.ErrUnexpectedEOF)
-			}
-		}()
-		h.ServeHTTP(w, r)
-	}
-}
+func (n *stallScene) fetches() int { return n.Server("origin").Count() + n.Server("standby").Count() }
 
-func (n *stallNetwork) serveText(w http.ResponseWriter, r *http.Request) {
-	if r.URL.Path == apispec.WellKnown {
-		n.serveOrigin(w, r)
-		return
-	}
-
-	n.fetches.Add(1)
+func (n *stallScene) serveText(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/plain")
 	w.Header().Set("Cache-Control", "max-age=3600")
 	for i := 0; i < len(n.fields); i += 2 {
@@ -106,12 +77,13 @@ func (n *stallNetwork) serveText(w http.ResponseWriter, r *http.Request) {
 	}
 
 	text, out := n.text, io.Writer(w)
+	status := http.StatusOK
 	var first, last int
 	if _, err := fmt.Sscanf(r.Header.Get("Range"), "bytes=%d-%d", &first, &last); err == nil && n.disk {
 		text = text[first : last+1]
 		w.Header().Set("Content-Range", fmt.Sprintf("bytes %d-%d/%d", first, last, n.length))
 		w.Header().Set("Content-Length", strconv.Itoa(len(text)))
-		w.WriteHeader(http.StatusPartialContent)
+		status = http.StatusPartialContent
 	}
 
 	switch n.framing {
@@ -120,19 +92,20 @@ func (n *stallNetwork) serveText(w http.ResponseWriter, r *http.Request) {
 	case "gzip":
 		w.Header().Set("Content-Encoding", "gzip")
 		w.Header().Set("Vary", "Accept-Encoding")
-		z := gzip.NewWriter(w)
+		z, _ := gzip.NewWriterLevel(w, gzip.BestSpeed)
 		defer z.Close()
 		out = flushedGzip{z}
 	}
-	w.WriteHeader(http.StatusOK)
+	w.WriteHeader(status)
 
 	for piece := n.sent; len(text) > 0; {
 		if piece > 0 {
 			out.Write(text[:piece])
 		}
 		text = text[piece:]
-		if len(text) > 0 && !n.sleep(r) {
-			return
+		http.NewResponseController(w).Flush()
+		if len(text) > 0 {
+			rig.Pause(r, cmp.Or(n.pause, forever))
 		}
 
 		piece = len(text)
@@ -140,22 +113,6 @@ func (n *stallNetwork) serveText(w http.ResponseWriter, r *http.Request) {
 			piece = 1
 		}
 	}
-}
-
-// sleep makes the pause, and reports whether the request is still wanted.
-func (n *stallNetwork) sleep(r *http.Request) bool {
-	var end <-chan time.Time
-	if n.pause > 0 {
-		end = time.After(n.pause)
-	}
-
-	select {
-	case <-end:
-		return true
-	case <-r.Context().Done():
-	case <-n.t.Context().Done():
-	}
-	return false
 }
 
 type flushedGzip struct{ *gzip.Writer }
@@ -168,35 +125,22 @@ func (z flushedGzip) Write(p []byte) (int, error) {
 // stallClient is a request that never gives up.
 type stallClient struct {
 	want  []byte
-	ended chan string
+	ended <-chan *rig.Response
 	state string
 }
 
 // ask starts a client of the whole text, or of the bytes from span[0] to span[1].
-func (n *stallNetwork) ask(node string, span ...int) *stallClient {
-	c := &stallClient{want: n.text, ended: make(chan string, 1), state: "waiting"}
+func (n *stallScene) ask(node string, span ...int) *stallClient {
+	c := &stallClient{want: n.text, state: "waiting"}
 
-	r := httptest.NewRequestWithContext(n.t.Context(), "GET", stallPath, nil)
-	r.Host = string(regionOf(node)) + ".test"
+	client := n.Node(node).From(outsider)
+	r := client.NewRequest("GET", stallPath, nil)
 	if span != nil {
 		c.want = n.text[span[0] : span[1]+1]
 		r.Header.Set("Range", fmt.Sprintf("bytes=%d-%d", span[0], span[1]))
 	}
 
-	go func() {
-		w := httptest.NewRecorder()
-		defer func() {
-			switch {
-			case recover() != nil:
-				c.ended <- "cut"
-			case bytes.Equal(w.Body.Bytes(), c.want):
-				c.ended <- "complete"
-			default:
-				c.ended <- fmt.Sprintf("%d with %d bytes", w.Code, w.Body.Len())
-			}
-		}()
-		n.nodes[node].edge.ServeHTTP(final{w}, r)
-	}()
+	c.ended = client.Start(r)
 	return c
 }
 
@@ -207,7 +151,15 @@ func (c *stallClient) expect(t *testing.T, who string, after time.Duration, want
 	synctest.Wait()
 
 	select {
-	case c.state = <-c.ended:
+	case w := <-c.ended:
+		switch {
+		case w.Err != nil:
+			c.state = "cut"
+		case w.Body == string(c.want):
+			c.state = "complete"
+		default:
+			c.state = w.String()
+		}
 	default:
 	}
 	if c.state != want {
@@ -215,23 +167,18 @@ func (c *stallClient) expect(t *testing.T, who string, after time.Duration, want
 	}
 }
 
-// withStalls runs a test in simulated time. Downloads without readers end before it does.
-func withStalls(t *testing.T, name string, s stalling, nodes []string, test func(*testing.T, *stallNetwork)) {
-	t.Run(name, func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) {
-			t.Cleanup(func() { time.Sleep(time.Minute) })
-			test(t, newStallNetwork(t, s, nodes...))
-		})
+// withStalls runs a test in such a scene.
+func withStalls(t *testing.T, name string, s stalling, nodes []string, test func(*testing.T, *stallScene)) {
+	rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+		scene := &stallScene{Network: n, stalling: s, text: longText()[:s.length]}
+		scene.start(t, nodes)
+		test(t, scene)
 	})
 }
 
 var oneNode = []string{"europe-1"}
 
 func TestSilentBodyTakesNoNewReaders(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: simulates many seconds of a network")
-	}
-
 	for _, nodes := range [][]string{oneNode, {"europe-1", "europe-2"}, {"europe-1", "asia-1"}} {
 		for name, s := range map[string]stalling{
 			"length":           {length: 2 << 20, sent: 3 << 19, framing: "length"},
@@ -244,7 +191,7 @@ func TestSilentBodyTakesNoNewReaders(t *testing.T) {
 				continue
 			}
 
-			withStalls(t, fmt.Sprint(name, nodes), s, nodes, func(t *testing.T, n *stallNetwork) {
+			withStalls(t, fmt.Sprint(name, nodes), s, nodes, func(t *testing.T, n *stallScene) {
 				var early, late []*stallClient
 				for _, node := range nodes {
 					early = append(early, n.ask(node))
@@ -261,7 +208,7 @@ func TestSilentBodyTakesNoNewReaders(t *testing.T) {
 				for _, c := range early {
 					c.expect(t, "a client of the overtaken download", time.Second, "cut")
 				}
-				if got := n.fetches.Load(); got != 2 {
+				if got := n.fetches(); got != 2 {
 					t.Errorf("the origins got %d requests, want 2", got)
 				}
 			})
@@ -272,23 +219,23 @@ func TestSilentBodyTakesNoNewReaders(t *testing.T) {
 func TestReadersOfASilentBody(t *testing.T) {
 	table := stalling{length: 2000, sent: 1000, framing: "chunks"}
 
-	withStalls(t, "wait 10 minutes", table, oneNode, func(t *testing.T, n *stallNetwork) {
+	withStalls(t, "wait 10 minutes", table, oneNode, func(t *testing.T, n *stallScene) {
 		c := n.ask("europe-1")
 		c.expect(t, "the client", 10*time.Minute-time.Second, "waiting")
 		c.expect(t, "the client", 2*time.Second, "cut")
 	})
 
-	withStalls(t, "are cut when the origin is down", table, oneNode, func(t *testing.T, n *stallNetwork) {
+	withStalls(t, "are cut when the origin is down", table, oneNode, func(t *testing.T, n *stallScene) {
 		c := n.ask("europe-1")
 		c.expect(t, "the client", time.Minute, "waiting")
 
-		n.probe("europe-1", lineOrigin, health.Unreachable, 1)
+		n.Node("europe-1").SeeStatus("origin", measured(health.Unreachable, 1))
 		c.expect(t, "the client", time.Second, "cut")
 	})
 
 	tagged := table
 	tagged.fields = []string{"Etag", `"1"`}
-	withStalls(t, "get the rest from the standby", tagged, oneNode, func(t *testing.T, n *stallNetwork) {
+	withStalls(t, "get the rest from the standby", tagged, oneNode, func(t *testing.T, n *stallScene) {
 		c := n.ask("europe-1")
 		c.expect(t, "the client", time.Minute, "waiting")
 
@@ -298,8 +245,8 @@ func TestReadersOfASilentBody(t *testing.T) {
 
 	slow := table
 	slow.pause = time.Minute
-	withStalls(t, "outlast a fetch that gets no further", slow, oneNode, func(t *testing.T, n *stallNetwork) {
-		n.handlers.Delete("standby")
+	withStalls(t, "outlast a fetch that gets no further", slow, oneNode, func(t *testing.T, n *stallScene) {
+		n.Server("standby").Kill()
 
 		first := n.ask("europe-1")
 		first.expect(t, "the first client", 2*stallTimeout, "waiting")
@@ -309,7 +256,7 @@ func TestReadersOfASilentBody(t *testing.T) {
 	})
 
 	long := stalling{length: 2 << 20, sent: 3 << 19, framing: "length"}
-	withStalls(t, "are not kept waiting by further readers", long, oneNode, func(t *testing.T, n *stallNetwork) {
+	withStalls(t, "are not kept waiting by further readers", long, oneNode, func(t *testing.T, n *stallScene) {
 		first := n.ask("europe-1")
 		first.expect(t, "the first client", stallTimeout-time.Second, "waiting")
 
@@ -334,7 +281,7 @@ func TestClientThatHasGotNothingLeavesASilentBody(t *testing.T) {
 		"the parts of a file": {stalling{length: file, framing: "length", disk: true, fields: tagged},
 			[]int{0, 9}, []int{5, parts.Size}},
 	} {
-		withStalls(t, name, c.stalling, oneNode, func(t *testing.T, n *stallNetwork) {
+		withStalls(t, name, c.stalling, oneNode, func(t *testing.T, n *stallScene) {
 			n.ask("europe-1", c.first...)
 			time.Sleep(stallTimeout - time.Second)
 
@@ -344,16 +291,12 @@ func TestClientThatHasGotNothingLeavesASilentBody(t *testing.T) {
 }
 
 func TestDrippingBodyIsNotCut(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: simulates many seconds of a network")
-	}
-
 	const length, drops = 2 << 20, 100
 
 	for _, framing := range []string{"length", "chunks", "gzip"} {
 		s := stalling{length: length, sent: length - drops, framing: framing, pause: stallTimeout - time.Second, drips: true}
 
-		withStalls(t, framing, s, oneNode, func(t *testing.T, n *stallNetwork) {
+		withStalls(t, framing, s, oneNode, func(t *testing.T, n *stallScene) {
 			first := n.ask("europe-1")
 			first.expect(t, "the first client", 11*time.Minute, "waiting")
 
@@ -361,7 +304,7 @@ func TestDrippingBodyIsNotCut(t *testing.T) {
 			first.expect(t, "the first client", 5*time.Minute, "complete")
 			second.expect(t, "the second client", 0, "complete")
 
-			if got := n.fetches.Load(); got != 1 {
+			if got := n.fetches(); got != 1 {
 				t.Errorf("the origins got %d requests, want 1", got)
 			}
 		})
@@ -369,14 +312,11 @@ func TestDrippingBodyIsNotCut(t *testing.T) {
 }
 
 func TestSilentStreamIsNotCut(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: simulates many seconds of a network")
-	}
-
 	for _, fields := range [][]string{{"Content-Type", "text/event-stream"}, {"Cache-Control", "no-store"}} {
 		s := stalling{length: 2000, sent: 1000, framing: "chunks", fields: fields, pause: time.Hour}
 
-		withStalls(t, fields[1], s, oneNode, func(t *testing.T, n *stallNetwork) {
+		withStalls(t, fields[1], s, oneNode, func(t *testing.T, n *stallScene) {
+			n.Node("europe-1").StopBackground()
 			n.ask("europe-1").expect(t, "the client", time.Hour+time.Second, "complete")
 		})
 	}

@@ -1,69 +1,43 @@
 package edge_test
 
 import (
+	"bufio"
 	"context"
 	"io"
 	"net/http"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/rig"
 )
 
-// pipeOrigin is an origin whose body the test writes. It records when the body is closed.
-type pipeOrigin struct {
-	header http.Header
-	out    *io.PipeWriter
-	left   context.Context
-}
+// openStream requests a body of unknown length. The test sends its pieces, and ends it by closing the channel.
+func openStream(n *rig.Network, field, value string) (pieces chan string, body io.Reader, sending *atomic.Bool) {
+	pieces, sending = make(chan string), new(atomic.Bool)
 
-func (p *pipeOrigin) RoundTrip(r *http.Request) (*http.Response, error) {
-	in, out := io.Pipe()
-	p.out, p.left = out, r.Context()
-	context.AfterFunc(r.Context(), func() { out.CloseWithError(context.Cause(r.Context())) })
-	return &http.Response{StatusCode: 200, Header: p.header.Clone(), Body: in, ContentLength: -1, Request: r}, nil
-}
+	n.Origin("origin", func(w http.ResponseWriter, r *http.Request) {
+		sending.Store(true)
+		context.AfterFunc(r.Context(), func() { sending.Store(false) })
 
-// listener is an http.ResponseWriter whose reader sees what was flushed.
-type listener struct {
-	header  http.Header
-	waiting string
-	got     chan string // the data of each flush
-}
-
-func (c *listener) Header() http.Header { return c.header }
-
-func (c *listener) WriteHeader(int) {}
-
-func (c *listener) Write(b []byte) (int, error) {
-	c.waiting += string(b)
-	return len(b), nil
-}
-
-func (c *listener) Flush() {
-	if c.waiting != "" {
-		c.got <- c.waiting
-		c.waiting = ""
-	}
-}
-
-// watch requests the origin's stream. ended receives nil or the panic that aborts the connection.
-func watch(t *testing.T, p *pipeOrigin, timeout time.Duration) (s *setup, got chan string, ended chan any) {
-	s = newSyncEdge(t, origins{"a.test": nil}, func(c *edge.Config) {
-		c.Transport, c.Catalogue, c.Timeout = p, edge.None, timeout
+		w.Header().Set(field, value)
+		io.WriteString(flushing{w}, "")
+		for piece := range pieces {
+			io.WriteString(flushing{w}, piece)
+		}
 	})
-	c := &listener{header: http.Header{}, got: make(chan string, 1)}
-	ended = make(chan any, 1)
-	r, _ := http.NewRequestWithContext(t.Context(), "GET", "http://rest.test/stream", nil)
-	r.RemoteAddr, r.RequestURI = "192.0.2.1:1234", "/stream"
-	go func() {
-		defer func() { ended <- recover() }()
-		s.edge.ServeHTTP(c, r)
+
+	e := n.Edge("europe-1", rig.NoCatalogue, withTimeout(10*time.Second))
+	body, received := io.Pipe()
+	go func() { // the header may wait for the first piece
+		_, err := io.Copy(received, e.Open(e.NewRequest("GET", "/stream", nil)).Body)
+		received.CloseWithError(err)
 	}()
+
 	time.Sleep(30 * time.Millisecond) // the cache waits this long for the first chunk
 	synctest.Wait()
-	return s, c.got, ended
+	return pieces, body, sending
 }
 
 // Any incremental body of unknown length is forwarded at once and may be idle for longer than the timeouts.
@@ -74,24 +48,22 @@ func TestStreamIsFlushedAtOnce(t *testing.T) {
 		"long polling":  {"Cache-Control", "no-store"},
 		"to be stored":  {"Cache-Control", "max-age=60"},
 	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				p := &pipeOrigin{header: http.Header{field[0]: {field[1]}}}
-				_, got, ended := watch(t, p, 10*time.Second)
-				defer p.out.Close()
-				for _, text := range []string{"data: 1\n", "data: 2\n", "data: 3\n"} {
-					began := time.Now()
-					io.WriteString(p.out, text)
-					if g := <-got; g != text || time.Since(began) > 0 {
-						t.Fatalf("%q after %s; want %q at once", g, time.Since(began), text)
-					}
-					time.Sleep(time.Minute) // simulated time
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			pieces, body, _ := openStream(n, field[0], field[1])
+			lines := bufio.NewReader(body)
+
+			for _, text := range []string{"data: 1\n", "data: 2\n", "data: 3\n"} {
+				began := time.Now()
+				pieces <- text
+				if g, _ := lines.ReadString('\n'); g != text || time.Since(began) > 0 {
+					t.Errorf("%q after %s; want %q at once", g, time.Since(began), text)
 				}
-				p.out.Close()
-				if why := <-ended; why != nil {
-					t.Errorf("the complete response was aborted: %v", why)
-				}
-			})
+				time.Sleep(time.Minute) // simulated time
+			}
+			close(pieces)
+			if _, why := io.ReadAll(lines); why != nil {
+				t.Errorf("the complete response was aborted: %v", why)
+			}
 		})
 	}
 }
@@ -99,31 +71,35 @@ func TestStreamIsFlushedAtOnce(t *testing.T) {
 // EndStreams ends event streams cleanly and leaves other responses running.
 func TestEndStreams(t *testing.T) {
 	for kind, ends := range map[string]bool{"text/event-stream; charset=utf-8": true, "application/x-ndjson": false} {
-		t.Run(kind, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				p := &pipeOrigin{header: http.Header{"Content-Type": {kind}}}
-				s, got, ended := watch(t, p, 10*time.Second)
-				io.WriteString(p.out, "data: 1\n\n")
-				<-got
-				s.edge.EndStreams()
-				synctest.Wait()
-				select {
-				case why := <-ended:
-					if !ends || why != nil {
-						t.Errorf("the response ended with %v", why)
-					}
-					time.Sleep(time.Second)
-					if p.left.Err() == nil {
-						t.Error("the origin still sends")
-					}
-				default:
-					if ends {
-						t.Error("the stream did not end")
-					}
-					p.out.Close()
-					<-ended
+		rig.RunCase(t, kind, func(t *testing.T, n *rig.Network) {
+			pieces, body, sending := openStream(n, "Content-Type", kind)
+			defer close(pieces)
+
+			ended := make(chan error, 1)
+			go func() {
+				_, err := io.ReadAll(body)
+				ended <- err
+			}()
+
+			pieces <- "data: 1\n\n"
+			synctest.Wait()
+			n.Node("europe-1").EndStreams()
+			synctest.Wait()
+
+			select {
+			case why := <-ended:
+				if !ends || why != nil {
+					t.Errorf("the response ended with %v", why)
 				}
-			})
+				time.Sleep(time.Second)
+				if sending.Load() {
+					t.Error("the origin still sends")
+				}
+			default:
+				if ends {
+					t.Error("the stream did not end")
+				}
+			}
 		})
 	}
 }

@@ -2,170 +2,175 @@ package edge_test
 
 import (
 	"context"
-	"encoding/json"
 	"flag"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/edge"
-	"mirrornet/pkg/internal/testlength"
+	"mirrornet/pkg/internal/testkit/race"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/region"
 )
 
-var switchSeeds = flag.Int("switch-seeds", testlength.Choose(3, 12),
-	"number of random histories in TestNoOldDataAfterNew")
+var switchSeeds = flag.Int("switch-seeds", 12, "number of random histories in TestNoOldDataAfterNew")
 
-// Each script has the words ORIGIN=GENERATION, ORIGIN=down, ORIGIN=hung, a duration to wait, kill:NODE, start:NODE,
-// restart:NODE, forget:NODE, freeze:NODE, late:ORIGIN for a delayed catalogue, and NODE/ID?GENERATION or NODE/ID?503
-// for a request with its expected result. ID,ID is a batch.
+// farLeader lists a leading origin in europe, and a replica beside the nodes.
+var farLeader = []string{"europe-a", "asia-b"}
+
 func TestRegionSwitchesAsOne(t *testing.T) {
-	for name, script := range map[string]string{
-		"a miss reveals a release":    "europe-a=2 asia-b=down asia-1/y?2 asia-1/x?2 asia-2/x?2",
-		"a miss reveals a correction": "europe-a=1 asia-b=down asia-1/y?1 asia-2/x?1 asia-1/x?1",
-		"no stale copy":               "europe-a=2 asia-b=down asia-1/y?2 europe-a=down asia-2/x?503 10s asia-2/x?503",
-		"replica ahead":               "asia-b=2 asia-1/y?0 asia-2/z?0 10s asia-1/x?0",
-		"replica takes over":          "asia-b=2 europe-a=down asia-1/y?2 asia-2/x?2 europe-a=0 10s asia-2/z?2",
-		"correction takes over":       "asia-b=1 europe-a=down asia-1/y?1 asia-2/x?1 europe-a=0 10s asia-2/z?1",
-		"leader hangs":                "asia-b=2 europe-a=hung asia-1/y?2 asia-2/x?2",
-		"replica behind":              "europe-a=2 10s europe-a=down 5s asia-1/y?503 asia-b=2 asia-1/y?2",
-		"correction behind":           "europe-a=1 10s europe-a=down 5s asia-1/y?503 asia-b=1 asia-1/y?1",
-		"earlier serial returns":      "asia-b=3 europe-a=down asia-1/y?3 europe-a=2 10s asia-1/z?3",
-		"node was down":               "kill:asia-2 europe-a=2 10s europe-a=down start:asia-2 asia-2/x?503",
-		"new node":                    "kill:asia-2 forget:asia-2 asia-b=2 europe-a=down 5s europe-a=0 start:asia-2 asia-2/x?2",
-		"rollback":                    "europe-a=2 10s asia-1/x?2 europe-a=0 10s asia-1/x?0 asia-2/x?0",
+	for name, script := range map[string][]event{
+		"a miss reveals a release": {serves("europe-a", 2), dies("asia-b"), gives("asia-1", 2, "y"),
+			gives("asia-1", 2, "x"), gives("asia-2", 2, "x")},
+		"a miss reveals a correction": {serves("europe-a", 1), dies("asia-b"), gives("asia-1", 1, "y"),
+			gives("asia-2", 1, "x"), gives("asia-1", 1, "x")},
+		"no stale copy": {serves("europe-a", 2), dies("asia-b"), gives("asia-1", 2, "y"), dies("europe-a"),
+			refuses("asia-2", "x"), wait(10 * time.Second), refuses("asia-2", "x")},
+		"replica ahead": {serves("asia-b", 2), gives("asia-1", 0, "y"), gives("asia-2", 0, "z"),
+			wait(10 * time.Second), gives("asia-1", 0, "x")},
+		"replica takes over": {serves("asia-b", 2), dies("europe-a"), gives("asia-1", 2, "y"),
+			gives("asia-2", 2, "x"), serves("europe-a", 0), wait(10 * time.Second), gives("asia-2", 2, "z")},
+		"correction takes over": {serves("asia-b", 1), dies("europe-a"), gives("asia-1", 1, "y"),
+			gives("asia-2", 1, "x"), serves("europe-a", 0), wait(10 * time.Second), gives("asia-2", 1, "z")},
+		"leader hangs": {serves("asia-b", 2), hangs("europe-a"), gives("asia-1", 2, "y"),
+			gives("asia-2", 2, "x")},
+		"replica behind": {serves("europe-a", 2), wait(10 * time.Second), dies("europe-a"),
+			wait(5 * time.Second), refuses("asia-1", "y"), serves("asia-b", 2), gives("asia-1", 2, "y")},
+		"correction behind": {serves("europe-a", 1), wait(10 * time.Second), dies("europe-a"),
+			wait(5 * time.Second), refuses("asia-1", "y"), serves("asia-b", 1), gives("asia-1", 1, "y")},
+		"earlier serial returns": {serves("asia-b", 3), dies("europe-a"), gives("asia-1", 3, "y"),
+			serves("europe-a", 2), wait(10 * time.Second), gives("asia-1", 3, "z")},
+		"node was down": {dies("asia-2"), serves("europe-a", 2), wait(10 * time.Second), dies("europe-a"),
+			starts("asia-2"), refuses("asia-2", "x")},
+		"new node": {dies("asia-2"), losesFiles("asia-2"), serves("asia-b", 2), dies("europe-a"),
+			wait(5 * time.Second), serves("europe-a", 0), starts("asia-2"), gives("asia-2", 2, "x")},
+		"rollback": {serves("europe-a", 2), wait(10 * time.Second), gives("asia-1", 2, "x"),
+			serves("europe-a", 0), wait(10 * time.Second), gives("asia-1", 0, "x"), gives("asia-2", 0, "x")},
 	} {
-		t.Run(name, func(t *testing.T) { playScript(t, "europe-a asia-b", script) })
+		t.Run(name, func(t *testing.T) { playScript(t, farLeader, script) })
 	}
 }
 
 // A node starts with the old data in its state folder, and the leading origin cannot tell it of the new.
 func TestNodeStartsWhileTheLeaderHangs(t *testing.T) {
-	const missedSwitch = "kill:asia-2 europe-a=2 10s asia-1/x?2 "
+	missedSwitch := []event{dies("asia-2"), serves("europe-a", 2), wait(10 * time.Second), gives("asia-1", 2, "x")}
 
-	for name, script := range map[string]string{
-		"replica has the new data": "asia-b=2 europe-a=hung 5s start:asia-2 asia-2/x?2 asia-2/y?2",
-		"hang begins at the start": "asia-b=2 europe-a=hung start:asia-2 asia-2/x?2 asia-2/y?2",
-		"replica is behind":        "europe-a=hung 5s start:asia-2 asia-2/y?503",
-		"replica hangs too":        "europe-a=hung asia-b=hung 5s start:asia-2 asia-2/y?503",
+	for name, script := range map[string][]event{
+		"replica has the new data": {serves("asia-b", 2), hangs("europe-a"), wait(5 * time.Second), starts("asia-2"),
+			gives("asia-2", 2, "x"), gives("asia-2", 2, "y")},
+		"hang begins at the start": {serves("asia-b", 2), hangs("europe-a"), starts("asia-2"), gives("asia-2", 2, "x"),
+			gives("asia-2", 2, "y")},
+		"replica is behind": {hangs("europe-a"), wait(5 * time.Second), starts("asia-2"), refuses("asia-2", "y")},
+		"replica hangs too": {hangs("europe-a"), hangs("asia-b"), wait(5 * time.Second), starts("asia-2"),
+			refuses("asia-2", "y")},
 	} {
-		t.Run(name, func(t *testing.T) { playScript(t, "europe-a asia-b", missedSwitch+script) })
+		t.Run(name, func(t *testing.T) { playScript(t, farLeader, missedSwitch, script) })
 	}
 }
 
 // After a freeze, a node serves clients while its sibling's requests still wait behind dead connections.
 func TestNodeFollowsASwitchAfterAFreeze(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: simulates many seconds of a network")
-	}
+	for name, later := range map[string]time.Duration{"at once": 0, "soon": 5 * time.Second, "late": 15 * time.Second} {
+		for _, next := range []generation{1, 2} {
+			script := []event{freezes("asia-2"), wait(later), gives("asia-2", 0, "x"), gives("asia-2", 0, "x"),
+				serves("europe-a", next), dies("asia-b"), gives("asia-1", next, "y"), gives("asia-2", next, "x")}
 
-	for name, wait := range map[string]string{"at once": "0s", "soon": "5s", "late": "15s"} {
-		for _, next := range []string{"1", "2"} {
-			script := fmt.Sprintf("freeze:asia-2 %s asia-2/x?0 asia-2/x?0 europe-a=%[2]s asia-b=down "+
-				"asia-1/y?%[2]s asia-2/x?%[2]s", wait, next)
-
-			t.Run(name+" to "+next, func(t *testing.T) { playScript(t, "europe-a asia-b", script) })
+			t.Run(fmt.Sprint(name, " to ", next), func(t *testing.T) { playScript(t, farLeader, script) })
 		}
 	}
 }
 
 // During a handover, the old process still answers on its open connections.
 func TestProcessesOfAHandoverSwitchTogether(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: simulates many seconds of a network")
-	}
+	for _, next := range []generation{1, 2} {
+		handover := []event{handsOver("asia-2"), wait(time.Second), gives("asia-2", 0, "x"), gives("asia-2-old", 0, "x"),
+			serves("europe-a", next), dies("asia-b")}
 
-	for name, script := range map[string]string{
-		"old process first":   "asia-2-old/y?N asia-2/x?N asia-1/x?N",
-		"new process first":   "asia-2/y?N asia-2-old/x?N asia-1/x?N",
-		"other node first":    "asia-1/y?N asia-2-old/x?N asia-2/x?N",
-		"old, then the other": "asia-2-old/y?N asia-1/x?N",
-		"only node, old":      "kill:asia-1 asia-2-old/y?N asia-2/x?N",
-		"only node, new":      "kill:asia-1 asia-2/y?N asia-2-old/x?N",
-	} {
-		for _, next := range []string{"1", "2"} {
-			const handover = "restart:asia-2 1s asia-2/x?0 asia-2-old/x?0 europe-a=N asia-b=down "
-			script := strings.ReplaceAll(handover+script, "N", next)
-
-			t.Run(name+" to "+next, func(t *testing.T) { playScript(t, "europe-a asia-b", script) })
+		for name, script := range map[string][]event{
+			"old process first":   {gives("asia-2-old", next, "y"), gives("asia-2", next, "x"), gives("asia-1", next, "x")},
+			"new process first":   {gives("asia-2", next, "y"), gives("asia-2-old", next, "x"), gives("asia-1", next, "x")},
+			"other node first":    {gives("asia-1", next, "y"), gives("asia-2-old", next, "x"), gives("asia-2", next, "x")},
+			"old, then the other": {gives("asia-2-old", next, "y"), gives("asia-1", next, "x")},
+			"only node, old":      {dies("asia-1"), gives("asia-2-old", next, "y"), gives("asia-2", next, "x")},
+			"only node, new":      {dies("asia-1"), gives("asia-2", next, "y"), gives("asia-2-old", next, "x")},
+		} {
+			t.Run(fmt.Sprint(name, " to ", next), func(t *testing.T) { playScript(t, farLeader, handover, script) })
 		}
 	}
 }
 
 // A process of a handover that hangs does not keep the other from switching with the region's nodes.
 func TestHungRelativeDoesNotHoldBackSiblings(t *testing.T) {
-	for cause, change := range map[string]string{
-		"new data at the leader": "europe-a=2 asia-b=down",
-		"new data at a standby":  "asia-b=2 europe-a=down",
+	for cause, change := range map[string][]event{
+		"new data at the leader": {serves("europe-a", 2), dies("asia-b")},
+		"new data at a standby":  {serves("asia-b", 2), dies("europe-a")},
 	} {
-		for name, requests := range map[string]string{
-			"this node first":  "asia-2/y?2 asia-1/x?2",
-			"other node first": "asia-1/y?2 asia-2/x?2",
+		for name, requests := range map[string][]event{
+			"this node first":  {gives("asia-2", 2, "y"), gives("asia-1", 2, "x")},
+			"other node first": {gives("asia-1", 2, "y"), gives("asia-2", 2, "x")},
 		} {
-			const handover = "restart:asia-2 4s asia-1/x?0 asia-2/x?0 asia-2-old=hung " // x has just been stored
-			script := handover + change + " " + requests
+			// Both nodes have just stored x.
+			handover := []event{handsOver("asia-2"), wait(4 * time.Second), gives("asia-1", 0, "x"), gives("asia-2", 0, "x"),
+				hangs("asia-2-old")}
 
-			t.Run(cause+", "+name, func(t *testing.T) { playScript(t, "europe-a asia-b", script) })
+			t.Run(cause+", "+name, func(t *testing.T) { playScript(t, farLeader, handover, change, requests) })
 		}
 	}
 }
 
 // A node that was down learns from its sibling that the data of a preferred origin was rolled back.
 func TestNodeFollowsAMissedRollback(t *testing.T) {
-	playScript(t, "europe-a europe-b asia-c", "kill:asia-2 europe-a=down europe-b=down asia-c=4 10s asia-1/x?4 "+
-		"asia-c=2 10s europe-b=4 10s asia-1/x?2 start:asia-2 asia-2/y?2 1s asia-2/z?2 10s asia-2/x?2 asia-1/y?2")
+	playScript(t, []string{"europe-a", "europe-b", "asia-c"}, []event{
+		dies("asia-2"), dies("europe-a"), dies("europe-b"),
+		serves("asia-c", 4), wait(10 * time.Second), gives("asia-1", 4, "x"),
+		serves("asia-c", 2), wait(10 * time.Second),
+		serves("europe-b", 4), wait(10 * time.Second), gives("asia-1", 2, "x"),
+		starts("asia-2"), gives("asia-2", 2, "y"), wait(time.Second), gives("asia-2", 2, "z"),
+		wait(10 * time.Second), gives("asia-2", 2, "x"), gives("asia-1", 2, "y"),
+	})
 }
 
 // A preferred origin returns with old data, and finishes its pull while its response travels. It then leads again.
 func TestOldResponseOfANewLeaderIsRefused(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := newSwitchNetwork(t, "asia-1", "europe-a asia-b")
-		for word := range strings.FieldsSeq("asia-b=3 europe-a=down asia-1/y?3 asia-b=down europe-a=2") {
-			n.play(word)
-		}
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		r := startRollout(t, n, []string{"asia-1"}, farLeader)
+		r.play(serves("asia-b", 3), dies("europe-a"), gives("asia-1", 3, "y"), dies("asia-b"), serves("europe-a", 2))
 
-		time.AfterFunc(100*time.Millisecond, func() { n.serve("europe-a", 3) })
-		n.play("asia-1/z?503") // no origin had the data when the request began
-		n.play("asia-1/z?3")
+		time.AfterFunc(100*time.Millisecond, func() { r.play(serves("europe-a", 3)) })
+		r.play(refuses("asia-1", "z")) // no origin had the data when the request began
+		r.play(gives("asia-1", 3, "z"))
 	})
 }
 
 // A miss makes a replica lead while batches are in flight. One element of each batch is stored with the old data.
 func TestBatchDoesNotMixDataDuringASwitch(t *testing.T) {
-	for name, script := range map[string]string{
-		"release":       "europe-b=2",
-		"correction":    "europe-b=1",
-		"stale element": "4s europe-b=2",
+	for name, script := range map[string][]event{
+		"release":       {serves("europe-b", 2)},
+		"correction":    {serves("europe-b", 1)},
+		"stale element": {wait(4 * time.Second), serves("europe-b", 2)},
 	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				n := newSwitchNetwork(t, "asia-1", "europe-a europe-b")
-				for word := range strings.FieldsSeq("asia-1/x?0 " + script + " europe-a=down") {
-					n.play(word)
-				}
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			r := startRollout(t, n, []string{"asia-1"}, []string{"europe-a", "europe-b"})
+			r.play(gives("asia-1", 0, "x"))
+			r.play(script...)
+			r.play(dies("europe-a"))
 
-				var clients sync.WaitGroup
-				clients.Go(func() { n.get("asia-1", "y") })
+			var clients sync.WaitGroup
+			clients.Go(func() { r.get("asia-1", "y") })
 
-				for i := range 20 {
-					clients.Go(func() {
-						status, _, detail := n.get("asia-1", fmt.Sprint("x,new", i)) // get reports a mix
-						if status != http.StatusOK {
-							t.Errorf("batch %d: status %d: %s", i, status, detail)
-						}
-					})
-					time.Sleep(25 * time.Millisecond)
-				}
-				clients.Wait()
-			})
+			for i := range 20 {
+				clients.Go(func() {
+					if w, _ := r.get("asia-1", "x", fmt.Sprint("new", i)); w.Status != http.StatusOK { // get reports a mix
+						t.Errorf("batch %d: got %v, want 200", i, w)
+					}
+				})
+				time.Sleep(25 * time.Millisecond)
+			}
+			clients.Wait()
 		})
 	}
 }
@@ -173,75 +178,36 @@ func TestBatchDoesNotMixDataDuringASwitch(t *testing.T) {
 // The leading origin answers misses with new data, while its catalogue is still on the way. It is the nearer origin, so
 // it gets each miss first.
 func TestNewDataWaitsForALateCatalogue(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: simulates many seconds of a network")
-	}
+	for name, script := range map[string][]event{
+		"release": {serves("asia-a", 2), delaysCatalogue("asia-a"), gives("asia-1", 0, "y"), gives("asia-1", 0, "z"),
+			wait(10 * time.Second), gives("asia-1", 2, "x"), gives("asia-2", 2, "w")},
+		"correction": {serves("asia-a", 1), delaysCatalogue("asia-a"), gives("asia-1", 0, "y"), gives("asia-1", 0, "z"),
+			wait(10 * time.Second), gives("asia-1", 1, "x"), gives("asia-2", 1, "w")},
+		"no replica": {serves("asia-a", 2), delaysCatalogue("asia-a"), dies("europe-b"), refuses("asia-1", "y"),
+			wait(10 * time.Second), gives("asia-1", 2, "y")},
+		"same data": {delaysCatalogue("asia-a"), dies("europe-b"), wait(7 * time.Second), gives("asia-1", 0, "y"),
+			gives("asia-2", 0, "z")},
 
-	for name, script := range map[string]string{
-		"release":    "asia-a=2 late:asia-a asia-1/y?0 asia-1/z?0 10s asia-1/x?2 asia-2/w?2",
-		"correction": "asia-a=1 late:asia-a asia-1/y?0 asia-1/z?0 10s asia-1/x?1 asia-2/w?1",
-		"no replica": "asia-a=2 late:asia-a europe-b=down asia-1/y?503 10s asia-1/y?2",
-		"same data":  "late:asia-a europe-b=down 7s asia-1/y?0 asia-2/z?0",
-
-		"new batch":                 "asia-a=2 late:asia-a asia-1/y,z?0 asia-2/v,w?0 10s asia-1/y,z?2",
-		"partly cached batch":       "asia-a=2 late:asia-a asia-1/x,y?0 asia-2/x,z?0 10s asia-1/x,y?2",
-		"batch of a correction":     "asia-a=1 late:asia-a asia-1/x,y?0 asia-2/x,z?0 10s asia-1/x,y?1",
-		"batch without any replica": "asia-a=2 late:asia-a europe-b=down asia-1/x,y?503 10s asia-1/x,y?2",
+		"new batch": {serves("asia-a", 2), delaysCatalogue("asia-a"), gives("asia-1", 0, "y", "z"),
+			gives("asia-2", 0, "v", "w"), wait(10 * time.Second), gives("asia-1", 2, "y", "z")},
+		"partly cached batch": {serves("asia-a", 2), delaysCatalogue("asia-a"), gives("asia-1", 0, "x", "y"),
+			gives("asia-2", 0, "x", "z"), wait(10 * time.Second), gives("asia-1", 2, "x", "y")},
+		"batch of a correction": {serves("asia-a", 1), delaysCatalogue("asia-a"), gives("asia-1", 0, "x", "y"),
+			gives("asia-2", 0, "x", "z"), wait(10 * time.Second), gives("asia-1", 1, "x", "y")},
+		"batch without any replica": {serves("asia-a", 2), delaysCatalogue("asia-a"), dies("europe-b"),
+			refuses("asia-1", "x", "y"), wait(10 * time.Second), gives("asia-1", 2, "x", "y")},
 	} {
-		t.Run(name, func(t *testing.T) { playScript(t, "asia-a europe-b", script) })
+		t.Run(name, func(t *testing.T) { playScript(t, []string{"asia-a", "europe-b"}, script) })
 	}
 }
 
 // playScript runs a script on the two nodes of asia, after both have served x.
-func playScript(t *testing.T, origins, script string) {
-	const warm = "asia-1/x?0 asia-2/x?0 "
-
-	synctest.Test(t, func(t *testing.T) {
-		n := newSwitchNetwork(t, "asia-1 asia-2", origins)
-		for word := range strings.FieldsSeq(warm + script) {
-			n.play(word)
-		}
+func playScript(t *testing.T, origins []string, script ...[]event) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		r := startRollout(t, n, []string{"asia-1", "asia-2"}, origins)
+		r.play(gives("asia-1", 0, "x"), gives("asia-2", 0, "x"))
+		r.play(slices.Concat(script...)...)
 	})
-}
-
-func (n *switchNetwork) play(word string) {
-	origin, state, assigns := strings.Cut(word, "=")
-	request, want, asks := strings.Cut(word, "?")
-	command, node, _ := strings.Cut(word, ":")
-	duration, _ := time.ParseDuration(word)
-
-	switch {
-	case state == "down":
-		n.kill(origin)
-	case state == "hung":
-		n.hang(origin)
-	case assigns:
-		number, _ := strconv.Atoi(state)
-		n.serve(origin, generation(number))
-	case asks:
-		node, id, _ := strings.Cut(request, "/")
-		status, g, detail := n.get(node, id)
-		if status == http.StatusOK {
-			status = int(g)
-		}
-		if strconv.Itoa(status) != want {
-			n.t.Fatalf("%s: got %d: %s", word, status, detail)
-		}
-	case command == "kill":
-		n.kill(node)
-	case command == "start":
-		n.start(node)
-	case command == "restart":
-		n.restart(node)
-	case command == "forget":
-		n.forget(node)
-	case command == "freeze":
-		n.freeze(node)
-	case command == "late":
-		n.delayCatalogue(node)
-	default:
-		time.Sleep(duration)
-	}
 }
 
 // Data spreads over four origins in any order, while origins and nodes are killed and restarted. Clients check that a
@@ -249,28 +215,33 @@ func (n *switchNetwork) play(word string) {
 // origin has the newest data.
 func TestNoOldDataAfterNew(t *testing.T) {
 	seeds := *switchSeeds
-	if testing.Short() {
+	switch {
+	case testing.Short() && race.Enabled:
 		seeds = 1
+	case testing.Short():
+		seeds = 3
 	}
 
 	for seed := range uint64(seeds) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				n := newSwitchNetwork(t, "asia-1 asia-2 asia-3 europe-1", "europe-a asia-b europe-c asia-d")
-				s := &spread{switchNetwork: n, held: map[string]generation{}, delivered: map[region.Name]generation{}}
-				s.run(seed)
-			})
+		rig.RunCase(t, fmt.Sprint(seed), func(t *testing.T, n *rig.Network) {
+			s := &spread{names: []string{"asia-1", "asia-2", "asia-3", "europe-1"},
+				origins: []string{"europe-a", "asia-b", "europe-c", "asia-d"},
+				held:    map[string]generation{}, since: map[string]time.Time{}, delivered: map[region.Name]generation{}}
+			s.rollout = startRollout(t, n, s.names, s.origins)
+			s.run(seed)
 		})
 	}
 }
 
 // spread is one random history of TestNoOldDataAfterNew.
 type spread struct {
-	*switchNetwork
-	held map[string]generation // by origin, also while it is down
+	*rollout
+	names, origins []string
 
-	checking  sync.Mutex // guards the fields below
-	newest    generation // that any origin has served
+	checking  sync.Mutex            // guards the fields below
+	held      map[string]generation // by origin, also while it is down
+	since     map[string]time.Time  // when each origin began to serve that
+	newest    generation            // that any origin has served
 	delivered map[region.Name]generation
 }
 
@@ -296,9 +267,8 @@ func (s *spread) run(seed uint64) {
 	time.Sleep(6 * time.Second)
 
 	for _, node := range s.names {
-		status, g, detail := s.get(node, "0")
-		if status != 0 && (status != http.StatusOK || g != s.newest) {
-			s.t.Errorf("in the end, %s responds with %d %s, want generation %d", node, status, detail, s.newest)
+		if w, g := s.get(node, "0"); w.Status != 0 && (w.Status != http.StatusOK || g != s.newest) {
+			s.t.Errorf("in the end, %s responds with %v, want generation %d", node, w, s.newest)
 		}
 	}
 }
@@ -306,7 +276,6 @@ func (s *spread) run(seed uint64) {
 func (s *spread) change(random *rand.Rand) {
 	origin := s.origins[max(0, random.IntN(len(s.origins)+1)-1)] // the leading one changes most often
 	node := s.names[random.IntN(2)]                              // asia-3 remembers the region's data
-	what := ""
 
 	switch choice := random.IntN(10); {
 	case choice < 2:
@@ -315,105 +284,111 @@ func (s *spread) change(random *rand.Rand) {
 		s.checking.Unlock()
 		fallthrough
 	case choice < 5:
-		what, s.held[origin] = fmt.Sprint(origin, "=", s.newest), s.newest
-	case choice < 8 && s.host(origin) != nil:
-		what = origin + "=down"
+		s.serve(origin, s.newest)
+	case choice < 8 && s.Server(origin).Handler() != nil:
+		s.note(origin+" dies", dies(origin))
 	case choice < 8:
-		what = fmt.Sprint(origin, "=", s.held[origin])
-	case s.host(node) != nil:
-		what = "kill:" + node
+		s.serve(origin, s.held[origin])
+	case s.Node(node).IsAlive():
+		s.note(node+" dies", dies(node))
 	case choice == 8:
-		what = "start:" + node
+		s.note(node+" starts", starts(node))
 	default:
-		what = "forget:" + node + " start:" + node
+		s.note(node+" starts without files", losesFiles(node), starts(node))
 	}
+}
 
+func (s *spread) serve(origin string, g generation) {
+	s.checking.Lock()
+	defer s.checking.Unlock()
+
+	s.held[origin], s.since[origin] = g, time.Now()
+	s.note(fmt.Sprint(origin, " serves ", g), serves(origin, g))
+}
+
+// note logs and plays events.
+func (s *spread) note(what string, events ...event) {
 	s.t.Log(time.Now().Format("05.000"), what)
-	for word := range strings.FieldsSeq(what) {
-		s.play(word)
-	}
+	s.play(events...)
 }
 
 func (s *spread) askUntil(ctx context.Context, node string, random *rand.Rand) {
 	for ctx.Err() == nil && !s.t.Failed() {
-		id := strconv.Itoa(random.IntN(3))
+		ids := []string{strconv.Itoa(random.IntN(3))}
 		if random.IntN(3) == 0 {
-			id = strconv.Itoa(random.Int()) // a miss
+			ids[0] = strconv.Itoa(random.Int()) // a miss
 		}
 		if random.IntN(4) == 0 {
-			id += ",batched" + strconv.Itoa(random.IntN(3))
+			ids = append(ids, fmt.Sprint("batched", random.IntN(3)))
 		}
 
-		s.check(node, id)
+		s.check(node, ids)
 		time.Sleep(time.Duration(random.IntN(100)) * time.Millisecond)
 	}
 }
 
-func (s *spread) check(node, id string) {
-	began, home := time.Now(), regionOf(node)
+func (s *spread) check(node string, ids []string) {
+	began, home := time.Now(), rig.RegionOf(node)
 
 	s.checking.Lock()
 	floor := s.delivered[home]
 	s.checking.Unlock()
 
-	status, g, detail := s.get(node, id)
+	w, g := s.get(node, ids...)
 
 	s.checking.Lock()
 	defer s.checking.Unlock()
 
-	request := fmt.Sprintf("%s to %s, %s/%s", began.Format("05.000"), time.Now().Format("05.000"), node, id)
+	request := fmt.Sprintf("%s to %s, %s/%s", began.Format("05.000"), time.Now().Format("05.000"), node, ids)
 	switch {
-	case status == 0:
-	case status == http.StatusOK && g < floor:
-		s.t.Errorf("%s: generation %d after %d: %s", request, g, floor, detail)
-	case status == http.StatusOK:
+	case w.Status == 0:
+	case w.Status == http.StatusOK && g < floor:
+		s.t.Errorf("%s: generation %d after %d: %s", request, g, floor, w)
+	case w.Status == http.StatusOK:
 		s.delivered[home] = max(s.delivered[home], g)
 	case s.hasLivedSince(began):
-		s.t.Errorf("%s: status %d, although an origin has the newest data: %s", request, status, detail)
+		s.t.Errorf("%s: got %v, although an origin has the newest data", request, w)
 	}
 }
 
 // hasLivedSince reports whether an origin has served the newest data all the time. The caller holds s.checking.
 func (s *spread) hasLivedSince(began time.Time) bool {
 	return slices.ContainsFunc(s.origins, func(origin string) bool {
-		h := s.host(origin)
-		return h != nil && h.data == s.newest && h.since.Before(began)
+		return s.Server(origin).Handler() != nil && s.held[origin] == s.newest && s.since[origin].Before(began)
 	})
 }
 
 // The fast path stops replaying the old data before a miss delivers the new data.
 func TestFastPathFollowsASwitch(t *testing.T) {
-	var current atomic.Int64
-	l := newLaneEdge(t, func(c *edge.Config) { c.Copies = nil })
-	publish := func(g generation) {
-		c := g.catalogue()
-		c.Endpoints = testCatalogue().Endpoints // they stay fresh for a minute
-		text, _ := json.Marshal(c)
-		l.origin.catalogue.Store(text)
-		current.Store(int64(g))
-	}
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		publish := func(g generation) {
+			c := g.catalogue()
+			c.Endpoints = rig.Catalogue().Endpoints // they stay fresh for a minute
+			n.Publish(c)
+			n.Origin("origin", g.ServeHTTP)
+		}
 
-	publish(0)
-	l.origin.set(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Cache-Control", "max-age=3600")
-		generation(current.Load()).ServeHTTP(w, r)
-	})
+		publish(0)
+		b := newBothPaths(t, n, withoutSavedFiles)
+		const head = "GET /thing/x HTTP/1.1\r\nHost: europe.test\r\n\r\n"
 
-	ctx, stop := context.WithCancel(t.Context())
-	var running sync.WaitGroup
-	running.Go(func() { l.edge.Run(ctx) })
-	defer running.Wait()
-	defer stop()
+		for g := range generation(2) {
+			n.Await(func() bool {
+				b.log.Reset()
+				b.normal(t, peers[0], head)
+				_, replayed := b.fast(t, peers[0], head)
+				return replayed
+			})
+			publish(g + 1)
 
-	c := l.client("127.0.0.1")
-	for g := range generation(2) {
-		until(t, func() bool { return c.request("GET", "/thing/x").lane })
-		publish(g + 1)
+			for _, id := range []string{fmt.Sprint("miss", g), "x"} {
+				got := b.Get("/thing/" + id)
+				b.log.Reset()
 
-		for _, id := range []string{fmt.Sprint("miss", g), "x"} {
-			if got := c.request("GET", "/thing/"+id); got.body != fmt.Sprint(g+1) {
-				t.Fatalf("%s has generation %s, want %d: %v", id, got.body, g+1, got.header)
+				if _, replayed := b.fast(t, peers[0], head); replayed || got.Body != fmt.Sprint(g+1) {
+					t.Fatalf("%s: got %v, want generation %d; the old data is replayed: %t", id, got, g+1, replayed)
+				}
 			}
 		}
-	}
+	})
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	sdk "go.opentelemetry.io/otel/sdk/trace"
@@ -17,23 +16,20 @@ import (
 
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/testkit/race"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/tracing"
 )
 
 const clientTraceID = "0af7651916cd43dd0000000000000001" // any positive ratio samples it
 
-// newTracedEdge returns an edge that trusts the traces of 10.0.0.0/8 and of edges on loopback.
-func newTracedEdge(t *testing.T, ratio float64, o origins) (*setup, *tracetest.SpanRecorder) {
+// newTracedEdge returns an edge that trusts the traces of 10.0.0.0/8 and of other edges.
+func newTracedEdge(n *rig.Network, ratio float64) (*rig.Edge, *tracetest.SpanRecorder) {
 	spans := tracetest.NewSpanRecorder()
-	keys, err := fetch.NewHopKeys(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
 	provider := sdk.NewTracerProvider(sdk.WithSpanProcessor(spans),
 		sdk.WithSampler(sdk.ParentBased(sdk.TraceIDRatioBased(ratio))))
-	return newSyncEdge(t, o, func(c *edge.Config) {
+	return n.Edge("europe-1", func(c *edge.Config) {
 		c.Tracer = tracing.New(provider, []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")})
-		c.HopKeys = func() *fetch.HopKeys { return keys }
 	}), spans
 }
 
@@ -64,16 +60,17 @@ next:
 }
 
 func respondAfterASecond(*http.Request) (int, string) {
-	<-time.After(time.Second)
+	time.Sleep(time.Second)
 	return 200, "one"
 }
 
 func TestTracingOfCollapsedAndBackgroundFetches(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s, spans := newTracedEdge(t, 1, origins{"a.test": respondAfterASecond})
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Origin("a.test", tagged(respondAfterASecond))
+		e, spans := newTracedEdge(n, 1)
 		var clients sync.WaitGroup
 		for range 2 {
-			clients.Go(func() { s.cacheStatus() })
+			clients.Go(func() { cacheStatus(e) })
 		}
 		clients.Wait()
 		attempt := findSpan(t, spans, "client GET:", "url.full=http://a.test/thing/x", "source=origin", "status_code=200")
@@ -83,25 +80,26 @@ func TestTracingOfCollapsedAndBackgroundFetches(t *testing.T) {
 		}
 
 		spans.Reset()
-		<-time.After(70 * time.Second)
-		s.cacheStatus()
-		<-time.After(2 * time.Second)
+		time.Sleep(70 * time.Second)
+		cacheStatus(e)
+		time.Sleep(2 * time.Second)
 		hit := findSpan(t, spans, "server", "cache.result=hit", "cache.tier=memory", "stale-while-revalidate")
 		background, attempt := findSpan(t, spans, "internal revalidate:"), findSpan(t, spans, "client GET:")
 		if !background.Parent().Equal(hit.SpanContext()) || !attempt.Parent().Equal(background.SpanContext()) {
 			t.Error("the revalidation is not below the stale hit")
 		}
-		if n := len(spans.Started()); n != 3 {
-			t.Errorf("%d spans, want 3; catalogue polls have no span", n)
+		if count := len(spans.Started()); count != 3 {
+			t.Errorf("%d spans, want 3; catalogue polls have no span", count)
 		}
 	})
 }
 
 func TestTracingOfFailover(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s, spans := newTracedEdge(t, 1, origins{
-			"a.test": func(*http.Request) (int, string) { return 503, "" }, "b.test": respondAfterASecond})
-		s.cacheStatus()
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Origin("a.test", rig.Respond(503, ""))
+		n.Origin("b.test", tagged(respondAfterASecond))
+		e, spans := newTracedEdge(n, 1)
+		cacheStatus(e)
 		findSpan(t, spans, "client GET:", "server.address=a.test", "error.type=503")
 		findSpan(t, spans, "client GET:", "server.address=b.test", "status_code=200")
 		if text := describeSpan(findSpan(t, spans, "server GET")); strings.Contains(text, "error.type") {
@@ -122,18 +120,16 @@ func TestTracingFollowsOnlyTrustedSenders(t *testing.T) {
 		{"edge without tracing", nil, true, false},
 		{"edge with tracing", []string{"Mirror-Trace", "1"}, true, true},
 	} {
-		synctest.Test(t, func(t *testing.T) {
-			var sent http.Header
-			s, spans := newTracedEdge(t, 1e-12, origins{"a.test": func(r *http.Request) (int, string) {
-				sent = r.Header
-				return 200, "one"
-			}})
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			e, spans := newTracedEdge(n, 1e-12)
 			fields := append(c.fields, "Traceparent", "00-"+clientTraceID+"-b7ad6b7169203331-01", "Tracestate", "a=b")
 			if c.hop {
-				fields = append(fields, fetch.HopField, s.edge.HopKeys().Sign(
-					fetch.Hop{Node: "asia-1", Proto: "http", At: time.Now()}, fetch.Asked{}))
+				fields = append(fields, fetch.HopField, e.HopKeys().Sign(
+					fetch.Hop{Node: "asia-1", Proto: "http", At: time.Now()}, fetch.Asked{Method: "GET", Target: "/thing/x",
+						Authority: "europe.test"}))
 			}
-			s.cacheStatus(fields...)
+			cacheStatus(e, fields...)
+			sent := e.Origin.Requests()[0].Header
 			parent := sent.Get("Traceparent")
 			for _, got := range []bool{len(spans.Ended()) > 0, strings.Contains(parent, clientTraceID),
 				!strings.HasSuffix(parent, "-00"), sent.Get("Tracestate") == "a=b"} {
@@ -146,19 +142,20 @@ func TestTracingFollowsOnlyTrustedSenders(t *testing.T) {
 }
 
 func TestTracingOmitsProbesAndSecrets(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s, spans := newTracedEdge(t, 1, origins{"a.test": respondAfterASecond})
-		s.request("GET", "/-/healthz", "")
-		s.request("GET", "/-/events", "")
-		s.request("GET", "/thing/a", "", "User-Agent", "mirrornet-health")
-		s.request("GET", "/feed", "", "Accept", "text/event-stream")
-		if n := len(spans.Started()); n != 0 {
-			t.Errorf("%d spans for probes and event streams", n)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Origin("a.test", tagged(respondAfterASecond))
+		e, spans := newTracedEdge(n, 1)
+		e.Get("/-/healthz")
+		e.Get("/-/events")
+		e.Get("/thing/a", "User-Agent", "mirrornet-health")
+		e.Get("/feed", "Accept", "text/event-stream")
+		if count := len(spans.Started()); count != 0 {
+			t.Errorf("%d spans for probes and event streams", count)
 		}
 		for _, target := range []string{"/thing/x?key=SECRET", "/a|b?key=SECRET", "/a;jsessionid=SECRET"} {
-			s.request("GET", target, "", "Authorization", "Bearer SECRET", "Cookie", "id=SECRET")
+			e.Get(target, "Authorization", "Bearer SECRET", "Cookie", "id=SECRET")
 		}
-		s.request("SECRET", "/other", "SECRET")
+		e.Do("SECRET", "/other", "SECRET")
 		findSpan(t, spans, "server HTTP:", "method=_OTHER")
 		for _, span := range spans.Started() {
 			if text := describeSpan(span); strings.Contains(text, "SECRET") || span.EndTime().IsZero() {
@@ -169,16 +166,21 @@ func TestTracingOmitsProbesAndSecrets(t *testing.T) {
 }
 
 func TestTracingOffAllocatesNothingOnAHit(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s := newSyncEdge(t, origins{"a.test": respondAfterASecond})
-		s.cacheStatus()
+	if race.Enabled {
+		t.Skip("the plain run counts the allocations")
+	}
+
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Origin("a.test", tagged(respondAfterASecond))
+		e := n.Edge("europe-1")
+		cacheStatus(e)
 		r := httptest.NewRequest("GET", "http://europe.test/thing/x", nil)
 		r.Header.Set("Traceparent", "00-"+clientTraceID+"-b7ad6b7169203331-01")
-		hit := func() { s.edge.ServeHTTP(httptest.NewRecorder(), r) }
-		if n := tracingAllocations(hit); n != 0 {
-			t.Errorf("%d allocations for tracing while it is off", n)
+		hit := func() { e.Send(r) }
+		if count := tracingAllocations(hit); count != 0 {
+			t.Errorf("%d allocations for tracing while it is off", count)
 		}
-		s.edge.Tracer = tracing.New(sdk.NewTracerProvider(), nil)
+		e.Tracer = tracing.New(sdk.NewTracerProvider(), nil)
 		if tracingAllocations(hit) == 0 {
 			t.Error("the measurement misses the allocations of tracing while it is on")
 		}

@@ -2,36 +2,32 @@ package edge_test
 
 import (
 	"cmp"
-	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"net/netip"
 	"strings"
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/geo"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/region"
 )
 
-// visitFrom sends n requests from a peer, with header lines.
-func (s *setup) visitFrom(peer, target string, n int, lines ...string) {
-	for range n {
-		r := httptest.NewRequest("GET", target, nil)
-		r.RemoteAddr, r.Host = peer+":5", "europe.test"
-		for _, line := range lines {
-			if name, value, ok := strings.Cut(line, ": "); ok {
-				r.Header.Set(name, value)
-			}
-		}
-		s.edge.ServeHTTP(httptest.NewRecorder(), r)
+// visitFrom sends requests from a peer, with a header line.
+func visitFrom(e *rig.Edge, peer, target string, requests int, line ...string) {
+	var fields []string
+	if name, value, ok := strings.Cut(strings.Join(line, ""), ": "); ok {
+		fields = []string{name, value}
+	}
+
+	r := e.From(peer).NewRequest("GET", target, nil, fields...)
+	for range requests {
+		e.Send(r)
 	}
 }
 
-func (s *setup) wantCause(t *testing.T, when, want string) {
+func wantCause(t *testing.T, e *rig.Edge, when, want string) {
 	t.Helper()
-	share, cause := s.edge.Unlocated()
+	share, cause := e.Unlocated()
 	if !strings.Contains(cause, want) || (share > 0) != (want != "") {
 		t.Errorf("%s: share %v and cause %q, want %q", when, share, cause, want)
 	}
@@ -42,7 +38,7 @@ func TestUnlocatedNamesTheCause(t *testing.T) {
 
 	for _, test := range []struct{ peer, target, line, want string }{
 		{untrusted, "", fromJapan, `trusted_proxies: ["10.0.0.5/32"]`},
-		{"[fd00::5]", "", fromJapan, `trusted_proxies: ["fd00::5/128"]`},
+		{"fd00::5", "", fromJapan, `trusted_proxies: ["fd00::5/128"]`},
 		{untrusted, "", "X-Real-IP: 133.39.1.1", "10.0.0.5 sends X-Real-IP, which an edge does not read, and is not"},
 		{untrusted, "", "", "private addresses such as 10.0.0.5, with no header"},
 		{trusted, "", "X-Real-IP: 133.39.1.1", "trusted proxy at 127.0.0.1 sends X-Real-IP"},
@@ -60,38 +56,44 @@ func TestUnlocatedNamesTheCause(t *testing.T) {
 		{untrusted, "", "User-Agent: mirrornet-check", ""},
 		{untrusted, "", "User-Agent: kube-probe/1.30", ""},
 	} {
-		s := newEdge(t)
-		s.visitFrom(test.peer, cmp.Or(test.target, "/"), 200, test.line)
-		s.wantCause(t, test.peer+" "+test.target+" "+test.line, test.want)
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			n.Peer("asia-1", nil)
+			e := n.Edge("europe-1")
+			visitFrom(e, test.peer, cmp.Or(test.target, "/"), 200, test.line)
+			wantCause(t, e, test.peer+" "+test.target+" "+test.line, test.want)
+		})
 	}
 }
 
 func TestUnlocatedBeginsAndEnds(t *testing.T) {
-	s := newEdge(t)
-	s.visitFrom("8.8.8.8", "/", 199)
-	s.wantCause(t, "199 requests", "")
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Peer("asia-1", nil)
+		e := n.Edge("europe-1")
+		visitFrom(e, "8.8.8.8", "/", 199)
+		wantCause(t, e, "199 requests", "")
 
-	s.visitFrom("8.8.8.8", "/", 71)
-	s.visitFrom(japan.String(), "/", 29)
-	s.wantCause(t, "270 of 299", "8.8.8.8")
+		visitFrom(e, "8.8.8.8", "/", 71)
+		visitFrom(e, rig.Japan.String(), "/", 29)
+		wantCause(t, e, "270 of 299", "8.8.8.8")
 
-	s.visitFrom(japan.String(), "/", 1)
-	s.wantCause(t, "270 of 300", "")
+		visitFrom(e, rig.Japan.String(), "/", 1)
+		wantCause(t, e, "270 of 300", "")
 
-	s.visitFrom("8.8.8.8", "/", 400)
-	s.wantCause(t, "400 more", "8.8.8.8")
+		visitFrom(e, "8.8.8.8", "/", 400)
+		wantCause(t, e, "400 more", "8.8.8.8")
 
-	s.clock.Add(int64(time.Hour))
-	s.wantCause(t, "an hour later", "")
+		n.Skip(time.Hour)
+		wantCause(t, e, "an hour later", "")
 
-	s.visitFrom("8.8.8.8", "/", 200)
-	s.world.places[netip.MustParseAddr("8.8.8.8")] = geo.Place{Country: "US"}
-	s.wantCause(t, "with a better database", "")
+		visitFrom(e, "8.8.8.8", "/", 200)
+		n.Place("8.8.8.8", geo.Place{Country: "US"})
+		wantCause(t, e, "with a better database", "")
+	})
 }
 
 func TestUnlocatedSparesLabs(t *testing.T) {
 	const proxied = "X-Forwarded-For: 10.1.2.3"
-	usual := testMap(t)
+	usual := rig.New(t).Map()
 	asia, europe := usual.Regions()[0], usual.Regions()[1]
 
 	campus := asia
@@ -106,16 +108,15 @@ func TestUnlocatedSparesLabs(t *testing.T) {
 		{"a user on localhost", "http://rest.localhost:8080", "", "", []region.Region{europe, asia}},
 		{"a proxy on localhost", "http://rest.localhost:8080", proxied, "10.1.2.3", []region.Region{europe, asia}},
 	} {
-		network := usual.Network()
-		network.Canonical = []string{test.canonical}
-		m, err := region.NewMap(network, test.regions...)
-		if err != nil {
-			t.Fatal(err)
-		}
+		rig.RunCase(t, test.name, func(t *testing.T, n *rig.Network) {
+			network := usual.Network()
+			network.Canonical = []string{test.canonical}
+			n.SetMap(network, test.regions...)
 
-		s := newEdge(t, func(c *edge.Config) { c.Maps = &testWorld{m: m} })
-		s.visitFrom("127.0.0.1", "/", 200, test.line)
-		s.wantCause(t, test.name, test.want)
+			e := n.Edge("europe-1")
+			visitFrom(e, "127.0.0.1", "/", 200, test.line)
+			wantCause(t, e, test.name, test.want)
+		})
 	}
 }
 
@@ -126,18 +127,15 @@ func TestUnlocatedCountsTheFastPath(t *testing.T) {
 		{"X-Forwarded-For: 133.39.1.1", ""},
 		{"User-Agent: ELB-HealthChecker/2.0", ""},
 	} {
-		l := newLaneEdge(t)
-		c := l.client("127.0.0.1")
-		c.warm("GET", "/thing/a", test.line)
+		n := rig.New(t)
+		n.Peer("asia-1", nil)
+		e := n.Edge("europe-1", rig.Lane)
+		c := e.DialLane("127.0.0.1")
+		c.Warm("GET", "/thing/a", test.line)
 
-		for range 201 { // the last one may be noted after its response
-			fmt.Fprintf(c.conn, "GET /thing/a HTTP/1.1\r\nHost: europe.test\r\n%s\r\n\r\n", test.line)
-			resp, err := http.ReadResponse(c.in, nil)
-			if err != nil {
-				t.Fatal(err)
-			}
-			resp.Body.Close()
+		for range 200 {
+			c.Do("GET", "/thing/a", test.line)
 		}
-		l.wantCause(t, test.line, test.want)
+		wantCause(t, e, test.line, test.want)
 	}
 }

@@ -14,24 +14,26 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/testkit/rig"
 )
 
 // crowd sends requests to an edge whose origin answers /wait only when the crowd ends.
 type crowd struct {
-	*setup
+	*rig.Edge
 	running          sync.WaitGroup
 	waiting, refused atomic.Int32 // at the origin; with 429 and Retry-After
 }
 
-func newCrowd(t *testing.T) *crowd {
+func newCrowd(t *testing.T, n *rig.Network) *crowd {
 	c, ended := new(crowd), make(chan bool)
-	c.setup = newSyncEdge(t, origins{"a.test": func(r *http.Request) (int, string) {
+	n.Origin("origin", func(_ http.ResponseWriter, r *http.Request) {
+		io.Copy(io.Discard, r.Body)
 		if r.URL.Path == "/wait" {
 			c.waiting.Add(1)
 			<-ended
 		}
-		return http.StatusOK, "{}"
-	}}, plainMode, withTimeout(time.Hour))
+	})
+	c.Edge = n.Edge("europe-1", rig.NoCatalogue, withTimeout(time.Hour))
 
 	t.Cleanup(func() {
 		close(ended)
@@ -43,9 +45,8 @@ func newCrowd(t *testing.T) *crowd {
 // send starts a request of the client 192.0.2.1, and returns when it waits or has ended.
 func (c *crowd) send(r *http.Request) {
 	c.running.Go(func() {
-		w := httptest.NewRecorder()
-		c.edge.ServeHTTP(w, r)
-		if w.Code == http.StatusTooManyRequests && w.Header().Get("Retry-After") != "" {
+		w := c.Send(r)
+		if w.Status == http.StatusTooManyRequests && w.Header.Get("Retry-After") != "" {
 			c.refused.Add(1)
 		}
 	})
@@ -57,15 +58,15 @@ func (c *crowd) expectPrompt(t *testing.T, from string, length int) {
 	t.Helper()
 
 	began := time.Now()
-	w := c.request("POST", "/other", strings.Repeat("x", length), "X-Forwarded-For", from)
-	if w.Code != http.StatusOK || time.Since(began) > 2*time.Second {
-		t.Errorf("%d bytes from %s: %d after %s", length, from, w.Code, time.Since(began))
+	w := c.Do("POST", "/other", strings.Repeat("x", length), "X-Forwarded-For", from)
+	if w.Status != http.StatusOK || time.Since(began) > 2*time.Second {
+		t.Errorf("%d bytes from %s: %d after %s", length, from, w.Status, time.Since(began))
 	}
 }
 
 func TestUnfinishedUploadsHoldNoMemory(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c, piece := newCrowd(t), make([]byte, 1<<20)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		c, piece := newCrowd(t, n), make([]byte, 1<<20)
 		before := liveHeap()
 
 		for range 40 {
@@ -86,8 +87,8 @@ func TestUnfinishedUploadsHoldNoMemory(t *testing.T) {
 }
 
 func TestUploadsForASlowOriginLeaveRoom(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c, body := newCrowd(t), make([]byte, 2<<20)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		c, body := newCrowd(t, n), make([]byte, 2<<20)
 		for range 12 {
 			c.send(httptest.NewRequest("POST", "/wait", bytes.NewReader(body)))
 		}
@@ -121,19 +122,17 @@ func TestWaitingRequestsAreBounded(t *testing.T) {
 			return httptest.NewRequest("POST", "/wait", io.MultiReader(strings.NewReader(long)))
 		},
 	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				c := newCrowd(t)
-				for i := range 300 {
-					c.send(newRequest(i))
-				}
-				c.expectPrompt(t, "192.0.2.2", 1<<20)
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			c := newCrowd(t, n)
+			for i := range 300 {
+				c.send(newRequest(i))
+			}
+			c.expectPrompt(t, "192.0.2.2", 1<<20)
 
-				time.Sleep(budget.MaxWait + time.Second) // chunked bodies first wait for their turn
-				if refused := c.refused.Load(); refused < 100 || refused > 250 {
-					t.Errorf("%d of 300 requests were refused", refused)
-				}
-			})
+			time.Sleep(budget.MaxWait + time.Second) // chunked bodies first wait for their turn
+			if refused := c.refused.Load(); refused < 100 || refused > 250 {
+				t.Errorf("%d of 300 requests were refused", refused)
+			}
 		})
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/rig"
 )
 
 // batchOf returns a batch of one ID that is length bytes long.
@@ -29,39 +30,37 @@ func postWithoutLength(target string, body io.Reader) *http.Request {
 }
 
 func TestBodyWithoutLengthIsCached(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: transfers large responses")
-	}
-
 	for _, version := range []int{1, 2, 3} {
 		for _, length := range []int{20, 100 << 10, 4 << 20} {
-			s := newEdge(t)
+			rig.Run(t, func(t *testing.T, n *rig.Network) {
+				e := n.Edge("europe-1")
 
-			var last *httptest.ResponseRecorder
-			for range 2 {
-				r := postWithoutLength("/thing", strings.NewReader(batchOf(length)))
-				r.ProtoMajor = version
+				var last *rig.Response
+				for range 2 {
+					r := postWithoutLength("/thing", strings.NewReader(batchOf(length)))
+					r.ProtoMajor = version
 
-				last = httptest.NewRecorder()
-				s.edge.ServeHTTP(last, r)
-			}
-			stated := s.request("POST", "/thing", batchOf(length), "Content-Type", apispec.JSON)
+					last = e.Send(r)
+				}
+				stated := e.Post("/thing", batchOf(length))
 
-			if last.Code != http.StatusOK || last.Body.String() != stated.Body.String() || s.origin.total() != 1 {
-				t.Errorf("HTTP/%d, %d bytes: %d %.80s after %d fetches, want 200 %.80s after one",
-					version, length, last.Code, last.Body, s.origin.total(), stated.Body)
-			}
+				if last.Status != http.StatusOK || last.Body != stated.Body || e.Origin.Count() != 1 {
+					t.Errorf("HTTP/%d, %d bytes: %d %.80s after %d fetches, want 200 %.80s after one",
+						version, length, last.Status, last.Body, e.Origin.Count(), stated.Body)
+				}
+			})
 		}
 	}
 }
 
 // The start of such a body is read in vain. It must neither be lost nor keep its memory.
 func TestTooLongBodyWithoutLengthIsPassedOn(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s := newSyncEdge(t, origins{"a.test": func(r *http.Request) (int, string) {
-			n, err := io.Copy(io.Discard, r.Body)
-			return http.StatusOK, fmt.Sprint(n, err)
-		}})
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Origin("a.test", tagged(func(r *http.Request) (int, string) {
+			count, err := io.Copy(io.Discard, r.Body)
+			return http.StatusOK, fmt.Sprint(count, err)
+		}))
+		e := n.Edge("europe-1")
 		start := batchOf(5 << 20)
 
 		answers := make(chan string)
@@ -73,9 +72,8 @@ func TestTooLongBodyWithoutLengthIsPassedOn(t *testing.T) {
 			go func() {
 				defer body.Close()
 
-				w := httptest.NewRecorder()
-				s.edge.ServeHTTP(w, postWithoutLength("/thing", body))
-				answers <- w.Body.String()
+				w := e.Send(postWithoutLength("/thing", body))
+				answers <- w.Body
 			}()
 			go io.WriteString(client, start)
 			time.Sleep(time.Second)
@@ -94,17 +92,23 @@ func TestTooLongBodyWithoutLengthIsPassedOn(t *testing.T) {
 
 func TestStreamedUploadIsNotBuffered(t *testing.T) {
 	for target, accept := range map[string]string{"/thing": apispec.NDJSON, "/other": apispec.JSON} {
-		synctest.Test(t, func(t *testing.T) {
-			s := newSyncEdge(t, origins{"a.test": func(*http.Request) (int, string) { return http.StatusOK, "{}" }})
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			e := n.Edge("europe-1")
+			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+				http.NewResponseController(w).EnableFullDuplex()
+				rig.Respond(200, "{}")(flushing{w}, r)
+			})
 
 			body, client := io.Pipe()
 			defer client.Close()
 
-			r, w := postWithoutLength(target, body), httptest.NewRecorder()
+			r := postWithoutLength(target, body)
+			w := httptest.NewRecorder()
 			r.ProtoMajor = 2
 			r.Header.Set("Accept", accept)
 
-			go s.edge.ServeHTTP(w, r)
+			go e.ServeHTTP(w, r)
+			time.Sleep(time.Second)
 			synctest.Wait()
 
 			if w.Body.String() != "{}" {
@@ -115,15 +119,16 @@ func TestStreamedUploadIsNotBuffered(t *testing.T) {
 }
 
 func TestStalledChunkedBatchTimesOut(t *testing.T) {
-	f := newFleet(t, testMap(t), []string{"europe-1"}, func(_ string, c *edge.Config) {
-		c.BodyTimeout = 100 * time.Millisecond
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Configure(func(c *edge.Config) { c.BodyTimeout = 100 * time.Millisecond })
+		n.Edges("europe-1")
+
+		c, in := n.Node("europe-1").Connect()
+		fmt.Fprint(c, "POST /thing HTTP/1.1\r\nHost: europe.test\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n{\r\n")
+
+		resp, err := http.ReadResponse(in, &http.Request{Method: "POST"})
+		if err != nil || resp.StatusCode != http.StatusRequestTimeout {
+			t.Errorf("a batch that stalls after one chunk got %v, %v; want 408", resp, err)
+		}
 	})
-
-	c, in := dialServer(t, f.nodes["europe-1"])
-	fmt.Fprint(c, "POST /thing HTTP/1.1\r\nHost: europe.test\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n{\r\n")
-
-	resp, err := http.ReadResponse(in, &http.Request{Method: "POST"})
-	if err != nil || resp.StatusCode != http.StatusRequestTimeout {
-		t.Errorf("a batch that stalls after one chunk got %v, %v; want 408", resp, err)
-	}
 }

@@ -7,17 +7,19 @@ import (
 	"strconv"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/vouch"
 )
 
-// limited makes the origin allow each client a number of requests.
-func (s *setup) limited(keys *vouch.Keys, each int) {
+// limited is an origin that allows each client a number of requests.
+func limited(keys *vouch.Keys, each int) http.HandlerFunc {
 	var mu sync.Mutex
 	taken := map[netip.Addr]int{}
-	s.origin.set(func(w http.ResponseWriter, r *http.Request) {
+	return func(w http.ResponseWriter, r *http.Request) {
 		client, err := keys.Verify(r.Header.Get(vouch.Field), time.Now())
 		if err != nil || !client.IsValid() {
 			w.WriteHeader(http.StatusTeapot) // the edge did not name the client
@@ -37,7 +39,7 @@ func (s *setup) limited(keys *vouch.Keys, each int) {
 		}
 		w.Header().Set("Content-Type", "application/json")
 		io.WriteString(w, `{}`)
-	})
+	}
 }
 
 // With a shared key, rate limits apply per client, and only forwarded requests count.
@@ -46,35 +48,37 @@ func TestRateLimitsArePerClient(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := newEdge(t, func(c *edge.Config) { c.ClientKeys = func() *vouch.Keys { return keys } })
-	s.limited(keys, 2)
-	// The client's own Mirror-Client header is dropped.
-	forged := keys.Sign(netip.MustParseAddr("203.0.113.1"), time.Now())
-	as := func(client, target string) (int, string, string) {
-		w := s.request("GET", target, "", "X-Forwarded-For", client, vouch.Field, forged)
-		return w.Code, w.Header().Get("X-RateLimit-Remaining"), w.Header().Get("Retry-After")
-	}
-	for i, tc := range []struct {
-		client, target   string
-		code             int
-		remaining, retry string
-	}{
-		{"192.0.2.1", "/thing/a", 200, "1", ""},
-		{"192.0.2.1", "/thing/a", 200, "", ""}, // a hit is free
-		{"192.0.2.1", "/thing/b", 200, "0", ""},
-		{"192.0.2.1", "/thing/c", 429, "0", "7"},
-		{"192.0.2.1", "/thing/a", 200, "", ""},
-		{"192.0.2.2", "/thing/c", 200, "1", ""},
-		{"192.0.2.1", "/thing/c", 200, "", ""},
-		{"192.0.2.1", "/other", 429, "0", "7"}, // bypasses the cache
-		{"192.0.2.2", "/other", 200, "0", ""},
-	} {
-		code, remaining, retry := as(tc.client, tc.target)
-		if code != tc.code || remaining != tc.remaining || retry != tc.retry {
-			t.Errorf("request %d, %s %s: %d, remaining %q, retry %q; want %d, %q, %q", i+1, tc.client, tc.target, code,
-				remaining, retry, tc.code, tc.remaining, tc.retry)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := n.Edge("europe-1", func(c *edge.Config) { c.ClientKeys = func() *vouch.Keys { return keys } })
+		e.Origin.Handle(limited(keys, 2))
+		// The client's own Mirror-Client header is dropped.
+		forged := keys.Sign(netip.MustParseAddr("203.0.113.1"), time.Now())
+		as := func(client, target string) (int, string, string) {
+			w := e.Get(target, "X-Forwarded-For", client, vouch.Field, forged)
+			return w.Status, w.Header.Get("X-RateLimit-Remaining"), w.Header.Get("Retry-After")
 		}
-	}
+		for i, tc := range []struct {
+			client, target   string
+			code             int
+			remaining, retry string
+		}{
+			{"192.0.2.1", "/thing/a", 200, "1", ""},
+			{"192.0.2.1", "/thing/a", 200, "", ""}, // a hit is free
+			{"192.0.2.1", "/thing/b", 200, "0", ""},
+			{"192.0.2.1", "/thing/c", 429, "0", "7"},
+			{"192.0.2.1", "/thing/a", 200, "", ""},
+			{"192.0.2.2", "/thing/c", 200, "1", ""},
+			{"192.0.2.1", "/thing/c", 200, "", ""},
+			{"192.0.2.1", "/other", 429, "0", "7"}, // bypasses the cache
+			{"192.0.2.2", "/other", 200, "0", ""},
+		} {
+			code, remaining, retry := as(tc.client, tc.target)
+			if code != tc.code || remaining != tc.remaining || retry != tc.retry {
+				t.Errorf("request %d, %s %s: %d, remaining %q, retry %q; want %d, %q, %q", i+1, tc.client, tc.target, code,
+					remaining, retry, tc.code, tc.remaining, tc.retry)
+			}
+		}
+	})
 }
 
 // One client's 429 does not reach another client that waits for the same fetch.
@@ -83,57 +87,62 @@ func TestRefusalIsNotShared(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := newEdge(t, func(c *edge.Config) { c.ClientKeys = func() *vouch.Keys { return keys } })
-	var first sync.Once
-	arrived, release := make(chan struct{}), make(chan struct{})
-	s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-		refused := false
-		first.Do(func() {
-			close(arrived)
-			<-release
-			refused = true
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := n.Edge("europe-1", func(c *edge.Config) { c.ClientKeys = func() *vouch.Keys { return keys } })
+		var first sync.Once
+		arrived, release := make(chan struct{}), make(chan struct{})
+		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+			refused := false
+			first.Do(func() {
+				close(arrived)
+				<-release
+				refused = true
+			})
+			if refused {
+				w.WriteHeader(http.StatusTooManyRequests)
+				return
+			}
+			w.Header().Set("Content-Type", "application/json")
+			io.WriteString(w, `{}`)
 		})
-		if refused {
-			w.WriteHeader(http.StatusTooManyRequests)
-			return
+		codes := make([]int, 20)
+		var wg sync.WaitGroup
+		ask := func(i int) {
+			codes[i] = e.Get("/thing/x", "X-Forwarded-For", "192.0.2."+strconv.Itoa(i)).Status
 		}
-		w.Header().Set("Content-Type", "application/json")
-		io.WriteString(w, `{}`)
+		wg.Go(func() { ask(0) })
+		<-arrived
+		for i := range codes[1:] {
+			wg.Go(func() { ask(i + 1) })
+		}
+		synctest.Wait()
+		close(release)
+		wg.Wait()
+		for i, code := range codes {
+			if want := map[bool]int{true: 429, false: 200}[i == 0]; code != want {
+				t.Errorf("client %d got %d, want %d", i, code, want)
+			}
+		}
 	})
-	codes := make([]int, 20)
-	var wg sync.WaitGroup
-	ask := func(i int) {
-		codes[i] = s.request("GET", "/thing/x", "", "X-Forwarded-For", "192.0.2."+strconv.Itoa(i)).Code
-	}
-	wg.Go(func() { ask(0) })
-	<-arrived
-	for i := range codes[1:] {
-		wg.Go(func() { ask(i + 1) })
-	}
-	close(release)
-	wg.Wait()
-	for i, code := range codes {
-		if want := map[bool]int{true: 429, false: 200}[i == 0]; code != want {
-			t.Errorf("client %d got %d, want %d", i, code, want)
-		}
-	}
 }
 
 // Without a key, the origin's limit applies to the node and so to all of its clients.
 func TestLimitsWithoutKey(t *testing.T) {
-	s := newEdge(t)
-	s.origin.set(func(w http.ResponseWriter, r *http.Request) {
-		if r.Header.Get(vouch.Field) != "" {
-			t.Error("the origin got the client's own field")
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := n.Edge("europe-1")
+		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+			if r.Header.Get(vouch.Field) != "" {
+				t.Error("the origin got the client's own field")
+			}
+			w.Header().Set("X-RateLimit-Remaining", "0")
+			w.Header().Set("Retry-After", "7")
+			w.WriteHeader(http.StatusTooManyRequests)
+		})
+		for _, target := range []string{"/thing/x", "/other"} {
+			w := e.Get(target, vouch.Field, "v=1; t=1; client=192.0.2.1; sig=")
+			if w.Status != 429 || w.Header.Get("Retry-After") != "7" || w.Header.Get("X-RateLimit-Remaining") != "0" {
+				t.Errorf("%s: %d %v %s", target, w.Status, w.Header, w.Body)
+			}
 		}
-		w.Header().Set("X-RateLimit-Remaining", "0")
-		w.Header().Set("Retry-After", "7")
-		w.WriteHeader(http.StatusTooManyRequests)
 	})
-	for _, target := range []string{"/thing/x", "/other"} {
-		w := s.request("GET", target, "", vouch.Field, "v=1; t=1; client=192.0.2.1; sig=")
-		if w.Code != 429 || w.Header().Get("Retry-After") != "7" || w.Header().Get("X-RateLimit-Remaining") != "0" {
-			t.Errorf("%s: %d %v %s", target, w.Code, w.Header(), w.Body)
-		}
-	}
 }

@@ -15,12 +15,11 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/upstream"
 )
 
@@ -58,14 +57,13 @@ const (
 	dripping     stallKind = "dripping"
 )
 
-// stall makes a host's handler stop, once it is switched on.
+// stall makes a host's handler stop.
 type stall struct {
 	kind    stallKind
-	next    http.Handler
+	next    http.HandlerFunc
 	selects func(*http.Request) bool // may be nil
 	isEdge  bool
 
-	on      atomic.Bool
 	seen    sync.Map
 	stalled atomic.Int32
 }
@@ -84,7 +82,7 @@ func (s *stall) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		r.Body, r.ContentLength = sent.Body, sent.ContentLength
 	}
 
-	stalls := s.on.Load() && (s.selects == nil || s.selects(r))
+	stalls := s.selects == nil || s.selects(r)
 	if id := stuckID.FindString(fmt.Sprint(r.URL.Path, batch.IDs)); stalls && s.kind != frozen {
 		_, repeated := s.seen.LoadOrStore(r.Method+id, true)
 		stalls = id != "" && !repeated
@@ -99,8 +97,7 @@ func (s *stall) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusProcessing)
 	}
 	if s.kind == frozen || s.kind == lost {
-		<-r.Context().Done()
-		return
+		rig.Hang(w, r)
 	}
 
 	whole := httptest.NewRecorder()
@@ -113,23 +110,29 @@ func (s *stall) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	w.WriteHeader(whole.Code)
 
-	for w.Write(whole.Body.Next(1)); whole.Body.Len() > 0; w.Write(whole.Body.Next(1)) {
-		var drop <-chan time.Time
-		if s.kind == dripping {
-			drop = time.After(20 * time.Second)
-		}
+	pause := forever
+	if s.kind == dripping {
+		pause = 20 * time.Second
+	}
+	for whole.Body.Len() > 1 {
+		flushing{w}.Write(whole.Body.Next(1))
+		rig.Pause(r, pause)
+	}
+	w.Write(whole.Body.Bytes())
+}
 
-		select {
-		case <-drop:
-		case <-r.Context().Done():
-			return
-		}
+// final is a ResponseRecorder that records no interim response.
+type final struct{ *httptest.ResponseRecorder }
+
+func (f final) WriteHeader(status int) {
+	if status >= 200 {
+		f.ResponseRecorder.WriteHeader(status)
 	}
 }
 
 // waitScene is a network in which the node "from" waits for the host "stalls".
 type waitScene struct {
-	*lineNetwork
+	*rig.Network
 	from, stalls string
 	selects      func(*http.Request) bool
 
@@ -140,61 +143,61 @@ type waitScene struct {
 	batchesAlsoWait time.Duration // for the same host in another role, if it is frozen
 }
 
-func probedScene(from, stalls string, nodes ...string) func(*testing.T) waitScene {
-	return func(t *testing.T) waitScene {
-		return waitScene{lineNetwork: newProbedNetwork(t, 0, nil, nodes...).lineNetwork, from: from, stalls: stalls}
+func probedScene(from, stalls string, nodes ...node) func(*testing.T, *rig.Network) waitScene {
+	return func(t *testing.T, n *rig.Network) waitScene {
+		startDelayedOrigins(n, 0, nil, nodes...)
+		return waitScene{Network: n, from: from, stalls: stalls}
 	}
 }
 
-func mirrorScene(t *testing.T) waitScene {
-	return waitScene{lineNetwork: newMirrorNetwork(t, currentMirror, nil, "europe-1:ab").lineNetwork, from: "europe-1",
-		stalls: "a"}
+func mirrorScene(t *testing.T, n *rig.Network) waitScene {
+	startMirrors(n, currentMirror, nil, nodeOf("europe-1", "a", "b"))
+	return waitScene{Network: n, from: "europe-1", stalls: "a"}
 }
 
 // waitScenes has a scene for each row that names a source.
-var waitScenes = map[string]func(*testing.T) waitScene{
-	"a parent":  probedScene("oceania-1", "asia-1", "oceania-1:a", "asia-1:a"),
-	"an origin": probedScene("europe-1", "a", "europe-1:ab"),
+var waitScenes = map[string]func(*testing.T, *rig.Network) waitScene{
+	"a parent":  probedScene("oceania-1", "asia-1", nodeOf("oceania-1", "a"), nodeOf("asia-1", "a")),
+	"an origin": probedScene("europe-1", "a", nodeOf("europe-1", "a", "b")),
 	"a mirror":  mirrorScene,
 
-	"a sibling": func(t *testing.T) waitScene {
-		scene := probedScene("europe-1", "europe-2", "europe-1:a", "europe-2:a")(t)
+	"a sibling": func(t *testing.T, n *rig.Network) waitScene {
+		scene := probedScene("europe-1", "europe-2", nodeOf("europe-1", "a"), nodeOf("europe-2", "a"))(t, n)
 		scene.batchesAlsoWait = readWaits(t)["a neighbour's store"].frozen
 		return scene
 	},
 
-	"another region": func(t *testing.T) waitScene {
-		scene := probedScene("europe-1", "asia-1", "europe-1:c", "asia-1:a", "useast-1:a")(t) // c is no host
+	"another region": func(t *testing.T, n *rig.Network) waitScene {
+		scene := probedScene("europe-1", "asia-1", nodeOf("europe-1", "c"), nodeOf("asia-1", "a"),
+			nodeOf("useast-1", "a"))(t, n) // c is down
 		scene.retries = true
 		return scene
 	},
 
-	"the shield": func(t *testing.T) waitScene {
-		n := newLineNetwork(t, func(c *edge.Config) { c.Copies = savedCatalogue(twoClassCatalogue()) })
-		n.handlers.Store("origin", http.HandlerFunc(new(delayedOrigin).ServeHTTP))
-		for _, name := range []string{"europe-1", "asia-1"} {
-			n.add(name).WarmUp(t.Context(), nil)
-		}
+	"the shield": func(t *testing.T, n *rig.Network) waitScene {
+		n.Publish(twoClassCatalogue())
+		startLine(t, n, nil, "europe-1", "asia-1")
+		n.Origin("origin", new(delayedOrigin).ServeHTTP)
 
-		n.placeOrigins(0)
-		return waitScene{lineNetwork: n, from: "asia-1", stalls: "europe-1"}
+		placeOrigins(n, 0)
+		return waitScene{Network: n, from: "asia-1", stalls: "europe-1"}
 	},
 
-	"a neighbour's store": func(t *testing.T) waitScene {
-		scene := probedScene("europe-1", "europe-2", "europe-1:a", "europe-2:a")(t)
+	"a neighbour's store": func(t *testing.T, n *rig.Network) waitScene {
+		scene := probedScene("europe-1", "europe-2", nodeOf("europe-1", "a"), nodeOf("europe-2", "a"))(t, n)
 		scene.selects = func(r *http.Request) bool { return r.Header.Get(elements.Field) == elements.Stored }
 		scene.batchesOnly = true
 		return scene
 	},
 
-	"another's batch": func(t *testing.T) waitScene {
-		scene := mirrorScene(t)
+	"another's batch": func(t *testing.T, n *rig.Network) waitScene {
+		scene := mirrorScene(t, n)
 		scene.batchesOnly, scene.overlaps = true, true
 		return scene
 	},
 
-	"a renewal": func(t *testing.T) waitScene {
-		scene := mirrorScene(t)
+	"a renewal": func(t *testing.T, n *rig.Network) waitScene {
+		scene := mirrorScene(t, n)
 		for _, r := range waitRequests("stuck") {
 			scene.ask(t.Context(), r)
 		}
@@ -202,32 +205,20 @@ var waitScenes = map[string]func(*testing.T) waitScene{
 			scene.ask(t.Context(), r)
 		}
 
-		time.Sleep(2 * time.Minute)
+		n.Skip(2 * time.Minute)
 		return scene
 	},
 
-	"a mirror's server": func(t *testing.T) waitScene {
-		n := newLineNetwork(t, nil)
-		n.handlers.Store("server", http.HandlerFunc(new(delayedOrigin).ServeHTTP))
+	"a mirror's server": func(t *testing.T, n *rig.Network) waitScene {
+		n.Server("server").Handle(new(delayedOrigin).ServeHTTP)
 
-		var spec apispec.Catalogue
 		catalogue := newFakeMirror(currentMirror).catalogue
-		json.Unmarshal(catalogue, &spec)
-		index, _ := apispec.NewIndex(&spec)
+		index, _ := apispec.NewIndex(catalogue)
+		n.Publish(catalogue)
+		n.Mirror("a", "server", upstream.Config{Catalogue: index, PerSecond: 1000})
 
-		server := mustURL("http://server")
-		mirror := upstream.New(upstream.Config{Base: n, Catalogue: index, PerSecond: 1000,
-			Mirror: &upstream.MirrorConfig{URL: server}})
-		t.Cleanup(mirror.Close)
-
-		api := http.NewServeMux()
-		api.Handle("/", upstream.NewHandler(upstream.HandlerConfig{URL: server, Transport: mirror}))
-		api.HandleFunc(apispec.WellKnown, func(w http.ResponseWriter, _ *http.Request) { w.Write(catalogue) })
-		n.handlers.Store("a", abortable(api))
-
-		n.addProbed(catalogue, nil, "europe-1:a")
-		time.Sleep(noticeTime)
-		return waitScene{lineNetwork: n, from: "europe-1", stalls: "server", retries: true}
+		startProbing(n, nil, nodeOf("europe-1", "a"))
+		return waitScene{Network: n, from: "europe-1", stalls: "server", retries: true}
 	},
 }
 
@@ -255,29 +246,20 @@ func waitRequests(name string) (list []waitRequest) {
 
 // ask reports whether a client gets a complete answer.
 func (s waitScene) ask(ctx context.Context, r waitRequest) (complete bool) {
-	defer func() { _ = recover() }() // the response was aborted
+	client := s.Node(s.from).From(outsider)
+	request := client.NewRequest(r.method, r.target, strings.NewReader(r.body), "Content-Type", apispec.JSON)
 
-	request := httptest.NewRequestWithContext(ctx, r.method, r.target, strings.NewReader(r.body))
-	request.Host = string(regionOf(s.from)) + ".test"
-	request.Header.Set("Content-Type", apispec.JSON)
-
-	w := httptest.NewRecorder()
-	s.nodes[s.from].edge.ServeHTTP(final{w}, request)
-	return w.Code == http.StatusOK && json.Valid(w.Body.Bytes()) && w.Body.Len() > 0
+	w := client.Send(request.WithContext(ctx))
+	return w.Status == http.StatusOK && w.Err == nil && json.Valid([]byte(w.Body))
 }
 
 // play stalls the source for some first clients. It checks the second clients of their URLs, and clients of other URLs.
 func (s waitScene) play(t *testing.T, kind stallKind, limit time.Duration) {
 	const margin = 50 * time.Millisecond
 
-	for name, node := range s.nodes {
-		s.handlers.Store(name, abortable(node.edge))
-	}
-
-	healthy, _ := s.handlers.Load(s.stalls)
-	source := &stall{kind: kind, next: healthy.(http.HandlerFunc), selects: s.selects, isEdge: s.nodes[s.stalls] != nil}
-	source.on.Store(true)
-	s.handlers.Store(s.stalls, http.HandlerFunc(source.ServeHTTP))
+	healthy := s.Server(s.stalls).Handler()
+	source := &stall{kind: kind, next: healthy, selects: s.selects, isEdge: s.Node(s.stalls) != nil}
+	s.Server(s.stalls).Handle(source.ServeHTTP)
 
 	var clients sync.WaitGroup
 	expect := func(who string, r waitRequest, within time.Duration) {
@@ -331,10 +313,6 @@ func (s waitScene) play(t *testing.T, kind stallKind, limit time.Duration) {
 }
 
 func TestEachWaitHasItsLimit(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: simulates many seconds of a network")
-	}
-
 	rows := readWaits(t)
 	if len(rows) != len(waitScenes)+len(otherWaits) {
 		t.Errorf("doc.go has %d rows, want %d", len(rows), len(waitScenes)+len(otherWaits))
@@ -353,11 +331,8 @@ func TestEachWaitHasItsLimit(t *testing.T) {
 				continue
 			}
 
-			t.Run(name+", "+string(kind), func(t *testing.T) {
-				synctest.Test(t, func(t *testing.T) {
-					t.Cleanup(func() { time.Sleep(15 * time.Minute) }) // fetches without clients end
-					newScene(t).play(t, kind, limit)
-				})
+			rig.RunCase(t, name+", "+string(kind), func(t *testing.T, n *rig.Network) {
+				newScene(t, n).play(t, kind, limit)
 			})
 		}
 	}

@@ -3,29 +3,28 @@ package edge_test
 import (
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/purge"
 )
 
-// join starts a node after the others have published their state. It returns how long the warm start took.
-func (n *lineNetwork) join(name string) time.Duration {
-	<-time.After(time.Second)
+// joinLater starts a node after the others have published their state. It returns how long the warm start took.
+func joinLater(t *testing.T, n *rig.Network, name string, options ...rig.Option) time.Duration {
+	time.Sleep(time.Second)
 	began := time.Now()
-	n.add(name).WarmUp(n.t.Context(), nil)
+	addToLine(n, name, options...).WarmUp(t.Context(), nil)
 	return time.Since(began)
 }
 
-func (n *lineNetwork) holds(node, target string, fields ...string) bool {
-	return n.request(node, "GET", target, "", append(fields, "Cache-Control", "only-if-cached")...).Code == 200
+func holds(e *rig.Edge, target string, fields ...string) bool {
+	return e.Get(target, append(fields, "Cache-Control", "only-if-cached")...).Status == 200
 }
 
 func TestWarmStartSources(t *testing.T) {
-	hang := func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
 	for _, c := range []struct {
 		node, hung, want string
 		took             time.Duration
@@ -35,16 +34,16 @@ func TestWarmStartSources(t *testing.T) {
 		{node: "useast-1", want: "europe-1 "},
 		{node: "asia-2", hung: "asia-1", want: "europe-1 ", took: 2 * time.Second},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
 			names := []string{"asia-1", "europe-1", "europe-2"}
-			n := newLineNetwork(t, plainMode, names...)
+			startLine(t, n, rig.NoCatalogue, names...)
 			for _, name := range names {
-				n.get(name, "/"+name, "Cache-Control", "no-cache")
+				getPath(t, n.Node(name), "/"+name, "Cache-Control", "no-cache")
 			}
-			n.handlers.Store(c.hung, http.HandlerFunc(hang))
-			took, got := n.join(c.node), ""
+			n.Server(c.hung).Handle(rig.Hang)
+			took, got := joinLater(t, n, c.node), ""
 			for _, name := range names {
-				if n.holds(c.node, "/"+name) {
+				if holds(n.Node(c.node), "/"+name) {
 					got += name + " "
 				}
 			}
@@ -56,10 +55,10 @@ func TestWarmStartSources(t *testing.T) {
 }
 
 func TestWarmStartSkipsEmptyNodes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := newLineNetwork(t, nil, "asia-1")
-		n.handlers.Store("asia-1", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
-		if took := n.join("asia-2"); took != 0 {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		startLine(t, n, nil, "asia-1")
+		n.Server("asia-1").Handle(rig.Hang)
+		if took := joinLater(t, n, "asia-2"); took != 0 {
 			t.Errorf("the start took %s", took)
 		}
 	})
@@ -67,16 +66,16 @@ func TestWarmStartSkipsEmptyNodes(t *testing.T) {
 
 func TestWarmStartKeepsAges(t *testing.T) {
 	for _, skew := range []time.Duration{0, 5 * time.Minute, -5 * time.Minute, -1000 * time.Hour} {
-		synctest.Test(t, func(t *testing.T) {
-			n := newLineNetwork(t, nil, "asia-1")
-			n.get("asia-1", "/thing/a")
-			<-time.After(39 * time.Second)
-			n.change = func(c *edge.Config) { c.Now = func() time.Time { return time.Now().Add(skew) } }
-			n.join("asia-2")
-			if h := n.get("asia-2", "/thing/a", "Cache-Control", "only-if-cached").Header(); h.Get("Age") != "40" {
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			startLine(t, n, nil, "asia-1")
+			getPath(t, n.Node("asia-1"), "/thing/a")
+			time.Sleep(39 * time.Second)
+			n.Configure(func(c *edge.Config) { c.Now = func() time.Time { return time.Now().Add(skew) } })
+			joinLater(t, n, "asia-2")
+			if h := getPath(t, n.Node("asia-2"), "/thing/a", "Cache-Control", "only-if-cached").Header; h.Get("Age") != "40" {
 				t.Errorf("skew %s: %v", skew, h)
 			}
-			if <-time.After(21 * time.Second); n.holds("asia-2", "/thing/a") {
+			if <-time.After(21 * time.Second); holds(n.Node("asia-2"), "/thing/a") {
 				t.Errorf("skew %s: the copy outlives its lifetime", skew)
 			}
 		})
@@ -84,14 +83,14 @@ func TestWarmStartKeepsAges(t *testing.T) {
 }
 
 func TestWarmStartKeepsVariantsApart(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := newLineNetwork(t, plainMode, "asia-1")
-		n.get("asia-1", "/vary", "Accept-Language", "fr")
-		n.request("asia-1", "PUT", "/vary", "")
-		n.get("asia-1", "/vary", "Accept-Language", "de")
-		n.join("europe-1")
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		startLine(t, n, rig.NoCatalogue, "asia-1")
+		getPath(t, n.Node("asia-1"), "/vary", "Accept-Language", "fr")
+		n.Node("asia-1").Do("PUT", "/vary", "")
+		getPath(t, n.Node("asia-1"), "/vary", "Accept-Language", "de")
+		joinLater(t, n, "europe-1")
 		for language, want := range map[string]bool{"de": true, "fr": false, "ja": false} {
-			if got := n.holds("europe-1", "/vary", "Accept-Language", language); got != want {
+			if got := holds(n.Node("europe-1"), "/vary", "Accept-Language", language); got != want {
 				t.Errorf("%s: stored is %t", language, got)
 			}
 		}
@@ -99,31 +98,31 @@ func TestWarmStartKeepsVariantsApart(t *testing.T) {
 }
 
 func TestWarmStartWithinLimits(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := newLineNetwork(t, plainMode, "asia-1")
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		startLine(t, n, rig.NoCatalogue, "asia-1")
 		for i := range 20 {
 			for range 20 - i {
-				n.get("asia-1", fmt.Sprint("/large", i))
+				getPath(t, n.Node("asia-1"), fmt.Sprint("/large", i))
 			}
 		}
-		n.change = func(c *edge.Config) {
+		n.Configure(func(c *edge.Config) {
 			c.Catalogue, c.WarmStart.Time, c.WarmStart.Bandwidth = edge.None, 3*time.Second, 64<<10
-		}
+		})
 		took := make(chan time.Duration)
-		go func() { took <- n.join("asia-2") }()
-		<-time.After(2 * time.Second)
+		go func() { took <- joinLater(t, n, "asia-2") }()
+		time.Sleep(2 * time.Second)
 		synctest.Wait()
-		if w := n.request("asia-2", "GET", edge.HealthPath, ""); w.Code != 503 || !n.holds("asia-2", "/large1") {
-			t.Errorf("while copying: health %d, or no hit", w.Code)
+		if w := n.Node("asia-2").Get(edge.HealthPath); w.Status != 503 || !holds(n.Node("asia-2"), "/large1") {
+			t.Errorf("while copying: health %d, or no hit", w.Status)
 		}
-		n.get("asia-2", "/other")
-		n.request("asia-1", "PUT", "/large1", "") // already copied
-		n.request("asia-2", "PUT", "/large6", "") // not yet copied
-		if d := <-took; d > 3*time.Second || n.request("asia-2", "GET", edge.HealthPath, "").Code != 200 {
+		getPath(t, n.Node("asia-2"), "/other")
+		n.Node("asia-1").Do("PUT", "/large1", "") // already copied
+		n.Node("asia-2").Do("PUT", "/large6", "") // not yet copied
+		if d := <-took; d > 3*time.Second || n.Node("asia-2").Get(edge.HealthPath).Status != 200 {
 			t.Errorf("late or not ready after %s", d)
 		}
 		for i, want := range map[int]bool{0: true, 1: false, 5: true, 6: false, 7: true, 11: false, 19: false} {
-			if got := n.holds("asia-2", fmt.Sprint("/large", i)); got != want {
+			if got := holds(n.Node("asia-2"), fmt.Sprint("/large", i)); got != want {
 				t.Errorf("rank %d: stored is %t", i, got)
 			}
 		}
@@ -131,44 +130,58 @@ func TestWarmStartWithinLimits(t *testing.T) {
 }
 
 func TestLaneHitsCountForWarmStart(t *testing.T) {
-	old := newLaneEdge(t, func(c *edge.Config) { c.WarmStart = edge.WarmStart{Time: time.Minute, Bytes: 1 << 20} })
-	old.edge.WarmUp(t.Context(), nil)
-	client := old.client("127.0.0.1")
+	old := rig.New(t).Edge("europe-1", rig.Lane, func(c *edge.Config) {
+		c.WarmStart = edge.WarmStart{Time: time.Minute,
+			Bytes: 1 << 20}
+	})
+	old.WarmUp(t.Context(), nil)
+	c := old.DialLane("127.0.0.1")
 	for range 10 {
-		old.request("GET", "/thing/b", "")
-		client.request("GET", "/thing/a")
-		client.request("GET", "/thing/a")
+		old.Get("/thing/b")
+		c.Do("GET", "/thing/a")
+		c.Do("GET", "/thing/a")
 	}
-	if !client.request("GET", "/thing/a").lane {
+	if !c.Do("GET", "/thing/a").ByLane {
 		t.Fatal("the lane is not in use")
 	}
-	handler, token := old.edge.OfferCache()
-	server := httptest.NewServer(handler)
-	defer server.Close()
-	const oneEntry = 600
-	next := newEdge(t, func(c *edge.Config) { c.WarmStart = edge.WarmStart{Time: time.Minute, Bytes: oneEntry} })
-	next.edge.WarmUp(t.Context(), &edge.Predecessor{URL: server.URL, Token: token})
-	for target, want := range map[string]int{"/thing/a": 200, "/thing/b": 504} {
-		if got := next.request("GET", target, "", "Cache-Control", "only-if-cached").Code; got != want {
-			t.Errorf("%s: status %d, want %d", target, got, want)
+
+	takeOverOneEntry(t, old)
+}
+
+// takeOverOneEntry checks that a successor with room for one entry copies /thing/a.
+func takeOverOneEntry(t *testing.T, old *rig.Edge) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) { // a donor has only two seconds to respond
+		handler, token := old.OfferCache()
+		n.Server("old").Handle(func(w http.ResponseWriter, r *http.Request) {
+			r.RemoteAddr = "127.0.0.1:5"
+			handler.ServeHTTP(w, r)
+		})
+
+		next := n.Edge("europe-1", func(c *edge.Config) { c.WarmStart = edge.WarmStart{Time: time.Minute, Bytes: 600} })
+		next.WarmUp(t.Context(), &edge.Predecessor{URL: "http://old", Token: token})
+
+		for target, want := range map[string]bool{"/thing/a": true, "/thing/b": false} {
+			if holds(next, target) != want {
+				t.Errorf("%s: stored is %t, want %t", target, !want, want)
+			}
 		}
-	}
+	})
 }
 
 func TestWarmStartDoesNotRevivePurgedEntries(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := newLineNetwork(t, nil, "asia-1")
-		donor := n.nodes["asia-1"].edge
-		n.change = func(c *edge.Config) { c.Purges = donor.Purges } // as after the new node has caught up
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		startLine(t, n, nil, "asia-1")
+		donor := n.Node("asia-1")
+		n.Configure(func(c *edge.Config) { c.Purges = donor.Purges }) // as after the new node has caught up
 		want := map[string]bool{"/thing/before": false, "/thing/after": false, "/thing/kept": true}
 		for target := range want {
-			n.get("asia-1", target)
+			getPath(t, n.Node("asia-1"), target)
 		}
 		donor.Purge(t.Context(), purge.Request{URLs: []string{"/thing/before"}})
-		n.join("asia-2")
+		joinLater(t, n, "asia-2")
 		donor.Purge(t.Context(), purge.Request{URLs: []string{"/thing/after"}})
 		for target, stored := range want {
-			if n.holds("asia-2", target) != stored {
+			if holds(n.Node("asia-2"), target) != stored {
 				t.Errorf("%s: stored is %t", target, !stored)
 			}
 		}
@@ -176,14 +189,14 @@ func TestWarmStartDoesNotRevivePurgedEntries(t *testing.T) {
 }
 
 func TestWarmStartNeedsTheDonorsPurges(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := newLineNetwork(t, nil, "asia-1")
-		n.get("asia-1", "/thing/a")
-		mustPurge(t, n.nodes["asia-1"].edge, purge.Request{All: true})
-		n.change = func(c *edge.Config) { // without keys, every exchange of purges fails
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		startLine(t, n, nil, "asia-1")
+		getPath(t, n.Node("asia-1"), "/thing/a")
+		mustPurge(t, n.Node("asia-1"), purge.Request{All: true})
+		n.Configure(func(c *edge.Config) { // without keys, every exchange of purges fails
 			c.Purges = purge.New(purge.Config{Peers: func() []purge.Peer { return []purge.Peer{{Node: "asia-1"}} }})
-		}
-		if n.join("asia-2"); n.holds("asia-2", "/thing/a") {
+		})
+		if joinLater(t, n, "asia-2"); holds(n.Node("asia-2"), "/thing/a") {
 			t.Error("the new node serves a purged response")
 		}
 	})

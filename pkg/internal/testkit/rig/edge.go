@@ -131,7 +131,7 @@ func (e *Edge) build() (probes *health.Health) {
 		}
 		probes = health.New(health.Config{Targets: targets, OnChange: func() { e.Refresh() },
 			Client: &http.Client{Transport: n.transport(e.alive, e.Host)}})
-		c.Health = probes
+		c.Health = shiftedProbes{probes, n}
 	}
 
 	var err error

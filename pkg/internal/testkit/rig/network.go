@@ -128,7 +128,7 @@ func (n *Network) Now() time.Time {
 	return now.Add(time.Duration(n.skipped.Load()))
 }
 
-// Skip moves [Network.Now] forward, so that stored responses age. No timer fires. It does not suit [Probing].
+// Skip moves [Network.Now] forward, so that stored responses age. No timer fires.
 func (n *Network) Skip(d time.Duration) { n.skipped.Add(int64(d)) }
 
 // Await returns when the condition holds. The test fails if that takes more than a minute. Only the test's own

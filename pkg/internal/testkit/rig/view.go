@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"syscall"
+	"time"
 
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/health"
@@ -213,4 +214,30 @@ func (v *view) ReportFailure(id string, _ error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.failures = append(v.failures, id)
+}
+
+// shiftedProbes are real health checks whose results do not age by [Network.Skip].
+type shiftedProbes struct {
+	*health.Health
+	network *Network
+}
+
+func (p shiftedProbes) View() *health.View {
+	skipped := time.Duration(p.network.skipped.Load())
+	if skipped == 0 {
+		return p.Health.View()
+	}
+
+	shifted := *p.Health.View()
+	shifted.Status = maps.Clone(shifted.Status)
+
+	for id, status := range shifted.Status {
+		for _, at := range []*time.Time{&status.Since, &status.LastOK, &status.Failed} {
+			if !at.IsZero() {
+				*at = at.Add(skipped)
+			}
+		}
+		shifted.Status[id] = status
+	}
+	return &shifted
 }

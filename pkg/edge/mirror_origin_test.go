@@ -7,21 +7,19 @@ import (
 	"net/http"
 	"path"
 	"sync"
-	"testing"
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/testkit/rig"
 )
 
-// mirrorLimit is the time that a fakeMirror states in its catalogue.
+// mirrorLimit is the time that a fakeMirror usually states in its catalogue.
 const mirrorLimit = 10 * time.Minute
 
 // mirrorState says how a fakeMirror responds.
 type mirrorState struct {
-	delay   time.Duration // of its server; after mirrorLimit, the response is 504
-	hangs   bool          // it responds to nothing, not even to probes
+	delay   time.Duration // of its server; after the mirror's limit, the response is 504
 	version int           // the value of each thing
 	nulls   string        // if not empty, a batch has only nulls, with this Cache-Control
 	whole   bool          // it does not split batches
@@ -31,12 +29,11 @@ type mirrorState struct {
 
 // fakeMirror responds to probes at once, and to other requests as slowly as its server.
 type fakeMirror struct {
-	catalogue []byte
+	catalogue *apispec.Catalogue
 	source    string // its Ensembl-Source
 
-	mu      sync.Mutex
-	state   mirrorState
-	fetches int
+	mu    sync.Mutex
+	state mirrorState
 }
 
 func (m *fakeMirror) set(state mirrorState) {
@@ -45,44 +42,24 @@ func (m *fakeMirror) set(state mirrorState) {
 	m.state = state
 }
 
-// fetched returns the number of API requests since the last call.
-func (m *fakeMirror) fetched() int {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-
-	n := m.fetches
-	m.fetches = 0
-	return n
-}
-
 func (m *fakeMirror) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	forwards := r.UserAgent() != "mirrornet-health" && r.URL.Path != apispec.WellKnown
-
 	m.mu.Lock()
 	state := m.state
-	if forwards {
-		m.fetches++
-	}
 	m.mu.Unlock()
 
-	var wait time.Duration
-	switch {
-	case state.hangs:
-		wait = forever
-	case forwards:
-		wait = min(state.delay, mirrorLimit)
+	limit := mirrorLimit
+	if u := m.catalogue.Upstream; u != nil && u.TimeoutSeconds > 0 {
+		limit = time.Duration(u.TimeoutSeconds) * time.Second
 	}
 
-	select {
-	case <-time.After(wait):
-	case <-r.Context().Done():
-		return
+	forwards := !rig.IsRoutine(r)
+	if forwards {
+		rig.Pause(r, min(state.delay, limit))
 	}
 
 	h := w.Header()
 	h.Set("Content-Type", apispec.JSON)
 	h.Set("Cache-Control", "max-age=60, stale-if-error=3600")
-	h.Set("Date", time.Now().UTC().Format(http.TimeFormat))
 	if forwards && state.partial {
 		h.Set("Cache-Control", "no-store")
 		h.Set("Ensembl-Missing", "variation")
@@ -90,8 +67,8 @@ func (m *fakeMirror) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 	switch {
 	case r.URL.Path == apispec.WellKnown:
-		w.Write(m.catalogue)
-	case wait == mirrorLimit:
+		json.NewEncoder(w).Encode(m.catalogue)
+	case forwards && state.delay >= limit:
 		h.Set("Cache-Control", "no-store")
 		w.WriteHeader(http.StatusGatewayTimeout)
 		fmt.Fprint(w, "the mirror's own")
@@ -150,28 +127,19 @@ var (
 )
 
 func newFakeMirror(kind mirrorKind) *fakeMirror {
-	var spec apispec.Catalogue
-	json.Unmarshal(twoClassCatalogue(), &spec)
+	spec := twoClassCatalogue()
 	spec.Upstream, spec.Endpoints[1].Body.Elements.Null = kind.upstream, true
 
-	text, _ := json.Marshal(spec)
-	return &fakeMirror{catalogue: text, source: cmp.Or(kind.source, "local")}
+	return &fakeMirror{catalogue: spec, source: cmp.Or(kind.source, "local")}
 }
 
-// mirrorNetwork has real health checks and the mirrors a and b.
-type mirrorNetwork struct {
-	probedNetwork
-	a, b *fakeMirror
-}
+// startMirrors starts the mirrors a and b, and nodes with real health checks.
+func startMirrors(n *rig.Network, kind mirrorKind, option rig.Option, nodes ...node) (a, b *fakeMirror) {
+	a, b = newFakeMirror(kind), newFakeMirror(kind)
+	n.Publish(a.catalogue)
+	n.Server("a").Handle(a.ServeHTTP)
+	n.Server("b").Handle(b.ServeHTTP)
 
-// newMirrorNetwork starts nodes, which are written as for newProbedNetwork.
-func newMirrorNetwork(t *testing.T, kind mirrorKind, change func(*edge.Config), nodes ...string) *mirrorNetwork {
-	n := &mirrorNetwork{a: newFakeMirror(kind), b: newFakeMirror(kind)}
-	n.lineNetwork = newLineNetwork(t, nil)
-	n.handlers.Store("a", http.HandlerFunc(n.a.ServeHTTP))
-	n.handlers.Store("b", http.HandlerFunc(n.b.ServeHTTP))
-	n.addProbed(n.a.catalogue, change, nodes...)
-
-	time.Sleep(noticeTime)
-	return n
+	startProbing(n, option, nodes...)
+	return a, b
 }
