@@ -12,7 +12,7 @@ import (
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/internal/testlength"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
 
@@ -35,10 +35,6 @@ func TestAnswersBesideAnUpstream(t *testing.T) {
 	t.Parallel()
 
 	t.Run("sample", func(t *testing.T) {
-		if testing.Short() {
-			t.Skip("long: sends each golden request four times")
-		}
-
 		replayBeside(t, goldentest.Config(t, quickModules(), goldentest.SampleGenome(t)), "sample/*.txt")
 	})
 
@@ -52,7 +48,7 @@ func TestAnswersBesideAnUpstream(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		files := origin.Config{Modules: quickModules(), Genome: openDataFolder(t, config.DB)}
+		files := origin.Config{Modules: quickModules(), Genome: fixture.Open(t, config.DB)}
 		replayBeside(t, files, "gtf.txt")
 		checkIDsOfFiles(t, files)
 	})
@@ -128,7 +124,7 @@ func replayBeside(t *testing.T, cfg origin.Config, pattern string) {
 	replayed, partial, forwarded := 0, 0, 0
 	for _, file := range answerFiles(t, pattern) {
 		for i, x := range readExchanges(t, file) {
-			spared := strings.HasPrefix(x.line, ">>") && i%testlength.Choose(4, 1) != 0 // a variation of a request
+			spared := testing.Short() && strings.HasPrefix(x.line, ">>") && i%4 != 0 // a variation of a request
 			if spared || !strings.HasPrefix(x.answer, "200 ") {
 				continue
 			}

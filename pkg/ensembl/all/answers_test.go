@@ -2,6 +2,7 @@ package all_test
 
 import (
 	"crypto/sha256"
+	"flag"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -18,10 +19,11 @@ import (
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/genomedb/sample"
-	"mirrornet/pkg/internal/testlength"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
+
+var update = flag.Bool("update", false, "rewrite the golden files in testdata")
 
 // The files in testdata/answers hold requests, each followed by its golden answer. They need no reference data.
 //
@@ -43,19 +45,13 @@ const shownOfAnswer, shownOfVariation = 2000, 200
 func TestAnswersOfSample(t *testing.T) {
 	t.Parallel()
 
-	folder := t.TempDir()
-	if err := sample.Write(t.Context(), folder); err != nil {
-		t.Fatal(err)
-	}
+	folder := fixture.Sample(t, t.TempDir())
 
 	inFile := goldentest.Config(t, quickModules(), goldentest.SampleGenome(t))
 	inFolder := inFile
-	inFolder.Genome = openDataFolder(t, folder)
+	inFolder.Genome = fixture.Open(t, folder)
 	checkAnswers(t, newOrigin(t, inFolder), "sample/*.txt", *update)
-
-	if !testing.Short() {
-		checkAnswers(t, newOrigin(t, inFile), "sample/*.txt", false)
-	}
+	checkAnswers(t, newOrigin(t, inFile), "sample/*.txt", false)
 }
 
 // The genome in testdata/genome has genes on both strands, split codons, UTRs, a CDS without a start, a non-coding
@@ -75,7 +71,7 @@ func TestAnswersOfOwnGenome(t *testing.T) {
 					t.Fatal(err)
 				}
 
-				h := newOrigin(t, origin.Config{Modules: quickModules(), Genome: openDataFolder(t, config.DB)})
+				h := newOrigin(t, origin.Config{Modules: quickModules(), Genome: fixture.Open(t, config.DB)})
 				checkAnswers(t, h, format+".txt", *update && db == "data/")
 			})
 		}
@@ -328,7 +324,7 @@ func excerpt(body, shown string, limit int) string {
 // quickModules returns all modules. Only the full size has examples, because an origin tries each as it starts.
 func quickModules() []ensembl.Module {
 	modules := all.Modules()
-	if testlength.Full() && !testing.Short() {
+	if !testing.Short() {
 		return modules
 	}
 

@@ -8,7 +8,6 @@ import (
 	"net/url"
 	"strings"
 	"testing"
-	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl/all"
@@ -26,9 +25,6 @@ func TestExamples(t *testing.T) {
 		"test databases on MariaDB": goldentest.GenomeOnMariaDB,
 	} {
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && name != "sample" {
-				t.Skip("long: starts two origins on the test databases")
-			}
 			testExamples(t, open(t))
 		})
 	}
@@ -45,12 +41,10 @@ func testExamples(t *testing.T, genome *genomedb.Registry) {
 			stated[e.Spec.ID] = e.Spec
 		}
 	}
-	begin := time.Now()
 	h, err := origin.New(goldentest.Config(t, all.Modules(), genome))
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Logf("an origin is ready after %v", time.Since(begin).Round(time.Millisecond))
 	c, shown := h.Catalogue(), 0
 	for _, e := range c.Endpoints {
 		if len(e.Examples) == 0 {

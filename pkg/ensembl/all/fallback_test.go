@@ -12,8 +12,8 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
 
@@ -33,10 +33,7 @@ const (
 )
 
 func TestFallback(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "complete.sqlite")
-	if err := sample.Write(t.Context(), file); err != nil {
-		t.Fatal(err)
-	}
+	file := fixture.Sample(t, filepath.Join(t.TempDir(), "complete.sqlite"))
 	complete := newOrigin(t, origin.Config{Modules: quickModules(), Genome: openWithout(t, file, "0")})
 	core := openWithout(t, file, "kind <> 'core'")
 

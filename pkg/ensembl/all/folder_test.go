@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"mirrornet/pkg/ensembl/all"
-	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
 
@@ -50,16 +50,6 @@ func birdFolder(t *testing.T, letters string) string {
 	return dir
 }
 
-func openDataFolder(t *testing.T, dir string) *genomedb.Registry {
-	t.Helper()
-	genome, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: dir})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { genome.Close() })
-	return genome
-}
-
 // openDatabases lists the databases of a folder that this process has open.
 func openDatabases(dir string) []string {
 	var names []string
@@ -83,7 +73,7 @@ func TestFolderOpensOnlyWhatRequestsNeed(t *testing.T) {
 	}
 
 	dir := birdFolder(t, "abcd")
-	h, err := origin.New(origin.Config{Modules: all.Modules(), Genome: openDataFolder(t, dir)})
+	h, err := origin.New(origin.Config{Modules: all.Modules(), Genome: fixture.Open(t, dir)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -111,16 +101,10 @@ func TestFolderOpensOnlyWhatRequestsNeed(t *testing.T) {
 
 // The canaries ask for a human gene. That does not keep the species from being removed.
 func TestOriginFollowsARemoval(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: writes the sample genome into a folder")
-	}
 	t.Parallel()
 
-	dir := t.TempDir()
-	if err := sample.Write(t.Context(), dir); err != nil {
-		t.Fatal(err)
-	}
-	h, err := origin.New(origin.Config{Modules: all.Modules(), Genome: openDataFolder(t, dir)})
+	dir := fixture.Sample(t, t.TempDir())
+	h, err := origin.New(origin.Config{Modules: all.Modules(), Genome: fixture.Open(t, dir)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -133,7 +117,7 @@ func TestOriginFollowsARemoval(t *testing.T) {
 	if _, err := load.Remove(t.Context(), load.RemoveConfig{DB: dir, Names: []string{"homo_sapiens"}}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := h.Switch(t.Context(), openDataFolder(t, dir)); err != nil {
+	if _, err := h.Switch(t.Context(), fixture.Open(t, dir)); err != nil {
 		t.Fatal(err)
 	}
 	if asksForHuman() {

@@ -17,7 +17,6 @@ import (
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb/memory"
-	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/origin"
 )
 
@@ -135,10 +134,9 @@ func evictAll() {
 // Wherever the client leaves, every endpoint stops soon. It gives no partial answer and caches nothing incomplete.
 func TestWorkEndsWhenTheClientLeaves(t *testing.T) {
 	const maxLaterSteps = 12 // some handlers try a few queries before they look at the errors
-	attempts := testlength.Choose(3, 8)
-
+	attempts := 8
 	if testing.Short() {
-		t.Skip("long: runs every example many times")
+		attempts = 3
 	}
 
 	rnd := rand.New(rand.NewPCG(1, 2))
@@ -175,10 +173,6 @@ func TestWorkEndsWhenTheClientLeaves(t *testing.T) {
 
 // Answers do not depend on what the caches hold, even if entries are evicted in the middle of a request.
 func TestEvictionChangesNoAnswer(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: runs every example without caches")
-	}
-
 	for _, x := range exampleCalls(t) {
 		want, err := x.run(t.Context())
 		if err != nil {

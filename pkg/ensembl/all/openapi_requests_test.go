@@ -36,10 +36,6 @@ func checkCutOff(t *testing.T, h http.Handler, e *apispec.Endpoint, path string)
 
 // Each GET succeeds with the examples of its required parameters alone.
 func TestOpenAPIRequiresEnough(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: sends a request for every operation")
-	}
-
 	var document struct {
 		Paths map[string]struct {
 			Get *struct {
@@ -129,10 +125,6 @@ func TestOpenAPIOfMirrorOmitsAdditions(t *testing.T) {
 
 // A genome from annotation files has neither an ontology nor a compara database.
 func TestOpenAPIOmitsUnloaded(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads a genome")
-	}
-
 	h, err := origin.New(origin.Config{Modules: all.Modules(), Genome: newVCFGenome(t, vcfRecords()[:6]).open()})
 	if err != nil {
 		t.Fatal(err)

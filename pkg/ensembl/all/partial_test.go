@@ -18,10 +18,7 @@ import (
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/genomedb/sample"
-	"mirrornet/pkg/internal/testkit/sharedtest"
-	"mirrornet/pkg/internal/testlength"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
 
@@ -58,35 +55,23 @@ var removals = map[string]string{
 }
 
 func TestPartialOriginGivesTheRecordedRequestsTheCompleteAnswers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads the test databases")
-	}
-
 	questions := someRecordedQuestions(t)
 
-	file := filepath.Join(t.TempDir(), "complete.sqlite")
-	from := sharedtest.Path(t, "ensembl/test-genome-DBs")
-	if _, err := load.Run(t.Context(), load.Config{From: from, DB: file}); err != nil {
-		t.Fatal(err)
-	}
+	file := fixture.Databases(t, filepath.Join(t.TempDir(), "complete.sqlite"))
 	comparePartialOrigins(t, file, questions)
 }
 
 func TestPartialOriginGivesTheExamplesTheCompleteAnswers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: starts eight origins")
-	}
-
-	file := filepath.Join(t.TempDir(), "complete.sqlite")
-	if err := sample.Write(t.Context(), file); err != nil {
-		t.Fatal(err)
-	}
+	file := fixture.Sample(t, filepath.Join(t.TempDir(), "complete.sqlite"))
 	comparePartialOrigins(t, file, examples())
 }
 
 // someRecordedQuestions returns a sample of the recorded requests, or all of them with -every-record.
 func someRecordedQuestions(t *testing.T) (questions []question) {
-	every := testlength.Choose(20, 10)
+	every := 10
+	if testing.Short() {
+		every = 20
+	}
 
 	for i, q := range recordedQuestions(t) {
 		if i%every == 0 || *everyRecord {
@@ -97,9 +82,9 @@ func someRecordedQuestions(t *testing.T) (questions []question) {
 }
 
 // isSparedPrediction reports whether a run leaves out the nth recorded request. Those to /vep make up most of the work
-// and differ mostly in their variants, so the usual size sends every fifth.
+// and differ mostly in their variants, so a short run sends every fifth.
 func isSparedPrediction(n int, target string) bool {
-	return strings.HasPrefix(target, "/vep/") && n%testlength.Choose(5, 1) != 0
+	return testing.Short() && strings.HasPrefix(target, "/vep/") && n%5 != 0
 }
 
 func examples() (questions []question) {

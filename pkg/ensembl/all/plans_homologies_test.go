@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 // paralogueRequests run the mart's reader of homologues, on a compara database or on homology files.
@@ -26,9 +26,7 @@ func sampleWithHomologyFiles(t *testing.T) string {
 
 	dir := t.TempDir()
 	config := load.HomologiesConfig{DB: filepath.Join(dir, "sample.sqlite")}
-	if err := sample.Write(t.Context(), config.DB); err != nil {
-		t.Fatal(err)
-	}
+	fixture.Sample(t, config.DB)
 
 	for name, text := range map[string]string{"protein.tsv": header + row, "ncrna.tsv": header} {
 		path := filepath.Join(dir, name)

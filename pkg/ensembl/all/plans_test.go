@@ -17,7 +17,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/internal/sqlwatch"
-	"mirrornet/pkg/internal/testkit/sharedtest"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
 
@@ -30,11 +30,6 @@ func TestQueryPlans(t *testing.T) {
 	w := &watched{t: t}
 	w.ask(goldentest.SampleGenome(t), examples())
 
-	if testing.Short() {
-		w.checkPlans(t)
-		return
-	}
-
 	rare := questionsOf(rareRequests)
 	w.ask(goldentest.SampleGenome(t), rare)
 	w.ask(goldentest.SampleGenome(t), questionsOf(paralogueRequests))
@@ -43,8 +38,7 @@ func TestQueryPlans(t *testing.T) {
 	w.ask(w.open(annotated.DB), append(questionsOf(slices.Sorted(maps.Keys(vcfAnswers))), rare...))
 	w.ask(w.open(loadDumps(t, metadataDump(t), t.TempDir())), rare)
 
-	dumps := sharedtest.Path(t, "ensembl/test-genome-DBs")
-	file, folder := loadDumps(t, dumps, filepath.Join(t.TempDir(), "single.sqlite")), t.TempDir()
+	file, folder := fixture.Databases(t, filepath.Join(t.TempDir(), "single.sqlite")), t.TempDir()
 	addRareRows(t, file)
 	if _, err := load.Convert(t.Context(), load.ConvertConfig{From: file, DB: folder}); err != nil {
 		t.Fatal(err)

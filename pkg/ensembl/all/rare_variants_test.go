@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/tabix"
 	"mirrornet/pkg/genomedb/vcf"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
 
@@ -47,7 +48,7 @@ func TestAnswersOfCohortGenome(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	h := newOrigin(t, origin.Config{Modules: quickModules(), Genome: openDataFolder(t, config.DB),
+	h := newOrigin(t, origin.Config{Modules: quickModules(), Genome: fixture.Open(t, config.DB),
 		VariantFiles: collectionsInFolder(t, folder)})
 	checkAnswers(t, h, "cohort_genome.txt", *update)
 }
@@ -89,7 +90,7 @@ func sampleAfterScripts(t *testing.T, scripts []string) *genomedb.Registry {
 	if err := db.Close(); err != nil {
 		t.Fatal(err)
 	}
-	return openDataFolder(t, file)
+	return fixture.Open(t, file)
 }
 
 // collectionsInFolder compresses and indexes the VCF files of a folder, and opens them with its collections.json.

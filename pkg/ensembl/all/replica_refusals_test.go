@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
 
@@ -56,7 +57,7 @@ func carelessModule() ensembl.Module {
 func TestReplicaRefusesOrForwardsWhatItLacks(t *testing.T) {
 	source := birdFolder(t, "ab")
 	dir := replicaOf(t, source, func(d folder.Database) bool { return d.Owner == "avis_b" })
-	cfg := origin.Config{Modules: append(all.Modules(), carelessModule()), Genome: openDataFolder(t, dir)}
+	cfg := origin.Config{Modules: append(all.Modules(), carelessModule()), Genome: fixture.Open(t, dir)}
 
 	const (
 		held    = "/sequence/region/avis_b/CM000001.1:1..4?content-type=text/plain"
@@ -118,7 +119,7 @@ func TestReplicaRefusesOrForwardsWhatItLacks(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			cfg := cfg
 			cfg.NoForward = c.noForward
-			cfg.Fallback = newOrigin(t, origin.Config{Modules: all.Modules(), Genome: openDataFolder(t, c.upstream)})
+			cfg.Fallback = newOrigin(t, origin.Config{Modules: all.Modules(), Genome: fixture.Open(t, c.upstream)})
 
 			replica := newOrigin(t, cfg)
 			replica.SetFallbackRelease("115", "", nil)

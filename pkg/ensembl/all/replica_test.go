@@ -21,11 +21,9 @@ import (
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb/folder"
-	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/internal/sqlwatch"
-	"mirrornet/pkg/internal/testkit/sharedtest"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
 
@@ -85,28 +83,14 @@ func replicaOf(t *testing.T, source string, holds selection) string {
 }
 
 func TestReplicaGivesTheRecordedRequestsTheSameBytesOr421(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads the test databases")
-	}
 	questions := someRecordedQuestions(t)
 
-	dir := t.TempDir()
-	from := sharedtest.Path(t, "ensembl/test-genome-DBs")
-	if _, err := load.Run(t.Context(), load.Config{From: from, DB: dir}); err != nil {
-		t.Fatal(err)
-	}
-	compareReplicas(t, goldentest.Config(t, all.Modules(), openDataFolder(t, dir)), dir, questions)
+	dir := fixture.Databases(t, t.TempDir())
+	compareReplicas(t, goldentest.Config(t, all.Modules(), fixture.Open(t, dir)), dir, questions)
 }
 
 func TestReplicaGivesTheExamplesTheSameBytesOr421(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: starts eight origins")
-	}
-
-	dir := t.TempDir()
-	if err := sample.Write(t.Context(), dir); err != nil {
-		t.Fatal(err)
-	}
+	dir := fixture.Sample(t, t.TempDir())
 
 	// Each batch is also sent as an edge sends it, and as a stream.
 	questions := examples()
@@ -149,7 +133,7 @@ func martQuestions() (questions []question) {
 
 // compareReplicas sends questions to an origin that serves a whole folder, and to partial replicas of that folder.
 func compareReplicas(t *testing.T, cfg origin.Config, dir string, questions []question) {
-	cfg.Genome, cfg.Limits = openDataFolder(t, dir), goldentest.Limits()
+	cfg.Genome, cfg.Limits = fixture.Open(t, dir), goldentest.Limits()
 	whole := newOrigin(t, cfg)
 
 	questions = slices.DeleteFunc(questions, func(q question) bool { return !isAPI(q.target) })
@@ -160,7 +144,7 @@ func compareReplicas(t *testing.T, cfg origin.Config, dir string, questions []qu
 
 	for _, name := range slices.Sorted(maps.Keys(selections)) {
 		t.Run(name, func(t *testing.T) {
-			cfg.Genome = openDataFolder(t, replicaOf(t, dir, selections[name]))
+			cfg.Genome = fixture.Open(t, replicaOf(t, dir, selections[name]))
 			replica := newOrigin(t, cfg)
 			compareCatalogues(t, replica, whole)
 

@@ -149,9 +149,6 @@ func (c *responseChecker) requireCoverage(responses, endpoints int) {
 
 // The OpenAPI document declares every field that the sample genome's responses have, with its type.
 func TestOpenAPIAnswers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: validates responses of every endpoint")
-	}
 	c := newResponseChecker(t, goldentest.Config(t, all.Modules(), goldentest.SampleGenome(t)))
 
 	t.Run("examples", func(t *testing.T) {
@@ -297,9 +294,6 @@ func builtInScoreTables(t *testing.T) map[string]scoreTable {
 // The OpenAPI document declares every field of the responses to the recorded requests. That holds for the origin's
 // responses, and for those of the Perl server, which an origin with an upstream passes on.
 func TestOpenAPIRecordedAnswers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: validates the responses to all recorded requests")
-	}
 	t.Parallel() // with TestGolden, which uses the same databases
 
 	records := goldentest.Records(t)

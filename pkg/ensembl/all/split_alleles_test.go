@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/ensembl/haplotypes"
 	"mirrornet/pkg/ensembl/ld"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 // The known variants have one record per alternative allele, and the cohort has one per position.
@@ -39,7 +40,7 @@ func TestKnownVariantsWithOneRecordPerAllele(t *testing.T) {
 	if _, err := load.Genome(t.Context(), config); err != nil {
 		t.Fatal(err)
 	}
-	genome := openDataFolder(t, config.DB)
+	genome := fixture.Open(t, config.DB)
 
 	get := func(into any, m ensembl.Module, target, settings string, records ...string) {
 		t.Helper()

@@ -16,10 +16,6 @@ import (
 // TestWithoutStoredConsequences checks that each recorded request about variants gets the complete data's answer, or
 // else is refused, and forwarded if there is an upstream server.
 func TestWithoutStoredConsequences(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads the test databases")
-	}
-
 	open := func(skip bool) origin.Config {
 		from := sharedtest.Path(t, "ensembl/test-genome-DBs")
 		config := load.Config{From: from, DB: t.TempDir(), Species: []string{"human", "multi"},

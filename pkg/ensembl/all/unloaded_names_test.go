@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
 
@@ -37,7 +38,7 @@ func serveSmallGenome(t *testing.T, edit func(gtf string) string, xrefs string) 
 	if _, err := load.Genome(t.Context(), config); err != nil {
 		t.Fatal(err)
 	}
-	return newOrigin(t, origin.Config{Modules: quickModules(), Genome: openDataFolder(t, config.DB)})
+	return newOrigin(t, origin.Config{Modules: quickModules(), Genome: fixture.Open(t, config.DB)})
 }
 
 // answerTo returns the body of the response to a request, which is written as in testdata/answers.

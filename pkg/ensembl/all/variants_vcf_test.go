@@ -221,10 +221,6 @@ func TestLostVCFIsAnError(t *testing.T) {
 
 // A folder opens a VCF file on demand, so its loss affects only the requests that read it.
 func TestVCFOfAFolder(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads two genomes")
-	}
-
 	g := newVCFGenome(t, vcfRecords())
 	g.DB = filepath.Join(filepath.Dir(g.DB), "data") + "/"
 	g.load()
@@ -256,10 +252,6 @@ func TestVCFOfAFolder(t *testing.T) {
 }
 
 func TestVCFFingerprint(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads three genomes")
-	}
-
 	fingerprint := func(records []string) string {
 		_, species := newVCFGenome(t, records).open().Fingerprints()
 		return species["homo_sapiens"]

@@ -189,10 +189,6 @@ func TestColumnsHaveEnsemblsValuesOrAreRefused(t *testing.T) {
 // Ensembl's release 111 and GENCODE 44, which is release 110, have the same genes here. The former is stored as an
 // earlier version did.
 func TestGENCODEAgreesWithEnsembl(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads two real genomes")
-	}
-
 	open := func(name string, isOld bool) *genomedb.Registry {
 		path := sharedtest.Path(t, "genomes/human-chr22/"+name)
 		return openLoaded(t, load.GenomeConfig{DB: t.TempDir() + "/genome.sqlite", Species: human, Assembly: "GRCh38",

@@ -73,10 +73,6 @@ func annotatedGenome(t *testing.T, annotation, xrefs string) *genomedb.Registry 
 }
 
 func TestWhatAnnotationFilesSupply(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads six genomes")
-	}
-
 	const refused = ""
 
 	for _, c := range []struct {

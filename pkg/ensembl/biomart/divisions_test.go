@@ -45,10 +45,6 @@ func relatedGenomes(t *testing.T, first, second, secondAssembly string) http.Han
 
 // Ensembl's build names homologues after the datasets, which have _eg in all marts but the main one.
 func TestHomologuesInEachDivision(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads genomes of four divisions")
-	}
-
 	for division, c := range map[string]struct{ first, second, own, other string }{
 		"plants":   {"oryza_sativa", "arabidopsis_thaliana", "osativa", "athaliana"},
 		"fungi":    {"saccharomyces_cerevisiae", "schizosaccharomyces_pombe", "scerevisiae", "spombe"},

@@ -61,10 +61,6 @@ func TestHomologuesEqualTheEndpoint(t *testing.T) {
 		"sample": goldentest.SampleGenome, "file": goldentest.Genome, "MariaDB": goldentest.GenomeOnMariaDB,
 	} {
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && name != "sample" {
-				t.Skip("long: loads the test databases")
-			}
-
 			h := serveHomologs(t, open(t))
 			genes := homologLines(h, "", homologDataset("hsapiens", "ensembl_gene_id"))
 			compared := 0
@@ -261,10 +257,6 @@ func TestHomologuesFromFiles(t *testing.T) {
 }
 
 func TestLinkedDatasetsAreRefusedBeforeTheyMultiplyTooFar(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads 14,000 transcripts")
-	}
-
 	const transcripts = 7100 // the square is just above the limit of rows
 
 	h := homologGenomes(t, transcripts-2)

@@ -106,10 +106,6 @@ func withoutRepeats(rows []string) []string {
 }
 
 func TestRowsAreSortedByTheFilteredID(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: tries each ID filter")
-	}
-
 	genome := scatteredGenome(t)
 
 	for name := range strings.FieldsSeq("ensembl_gene_id ensembl_transcript_id_version ensembl_peptide_id " +

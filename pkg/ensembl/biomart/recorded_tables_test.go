@@ -151,9 +151,6 @@ const (
 // TestRecordedYeast compares the genes of release 115 with tables of release 96. The GTF has no descriptions, NCBI IDs
 // or orthologues. The last two are loaded from the tables, which thus test the rows that they multiply to.
 func TestRecordedYeast(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads a real genome")
-	}
 	t.Parallel()
 
 	genes := readRecording(t, "yeast-96-genes.tsv.gz")
@@ -255,9 +252,6 @@ func TestRecordedMitochondrion(t *testing.T) {
 
 // TestRecordedChromosome22 compares the genes of release 111 with tables of release 109 and older.
 func TestRecordedChromosome22(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads a real genome")
-	}
 	t.Parallel()
 	is22 := func(name string) bool { return name == "22" }
 

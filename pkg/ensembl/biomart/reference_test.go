@@ -26,10 +26,6 @@ import (
 
 // TestReferenceDatabases runs queries on the Perl server's test databases.
 func TestReferenceDatabases(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads the test databases")
-	}
-
 	dumps := extendedDumps(t)
 
 	run := func(t *testing.T, config genomedb.Config) {
@@ -52,6 +48,10 @@ func TestReferenceDatabases(t *testing.T) {
 	})
 
 	t.Run("MariaDB", func(t *testing.T) {
+		if testing.Short() {
+			t.Skip("database: the same queries on MariaDB")
+		}
+
 		server := mariadbtest.Start(t)
 		if err := server.LoadAll(t.Context(), dumps); err != nil {
 			t.Fatal(err)

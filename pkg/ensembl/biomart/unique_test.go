@@ -8,10 +8,6 @@ import (
 )
 
 func TestDistinctLinesInLimitedMemory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: fills several blocks of lines")
-	}
-
 	const distinct = 5 * linesPerBlock
 
 	for _, c := range []struct {

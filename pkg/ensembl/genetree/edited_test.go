@@ -72,10 +72,6 @@ func TestEndpointsWithoutRowsAreNotListed(t *testing.T) {
 
 // The cache counts only the length of an ID, so it must not retain the rest of the URL.
 func TestCacheDoesNotRetainURLs(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: sends 400 long URLs")
-	}
-
 	h, padding := edited(t, "SELECT 1"), "?x="+strings.Repeat("x", 60_000)
 	heap := func() int64 {
 		var m runtime.MemStats
@@ -110,10 +106,6 @@ func TestIncompleteDatabase(t *testing.T) {
 
 // The tree has 15,000 leaves, ten times Ensembl's limit. Node i has the children 2i and 2i+1.
 func TestLargeTree(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: writes a tree of 15,000 genes")
-	}
-
 	h := edited(t, `CREATE TEMP TABLE n AS WITH RECURSIVE c(i) AS (SELECT 1 UNION ALL SELECT i+1 FROM c WHERE i < 29999)
 			SELECT i FROM c;
 		INSERT INTO {gene_tree_root} VALUES (1001, 'default', 0, 1, 1001, NULL, 'LARGE');

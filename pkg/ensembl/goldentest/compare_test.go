@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"mirrornet/pkg/internal/testlength"
 )
 
 // A spoiled response is never equal to its record. A 404 for a 200 is always a difference.
@@ -18,7 +16,7 @@ func TestSpoiledResponses(t *testing.T) {
 		return bytes.Join(parts, []byte(separator))
 	}
 
-	every := testlength.Choose(3, 1)
+	every := 1
 	if testing.Short() {
 		every = 20
 	}

@@ -15,10 +15,6 @@ import (
 // TestDocumentedRows checks the rows of docs/ensembl-differences.md whose input is of the test databases. Some record
 // with that input must have VEP's values, and our answer to it ours. Package mirrortest/genomes checks the other rows.
 func TestDocumentedRows(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads the test databases")
-	}
-
 	page, err := os.ReadFile("../../../docs/ensembl-differences.md")
 	if err != nil {
 		t.Fatal(err)

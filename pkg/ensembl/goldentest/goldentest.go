@@ -7,17 +7,17 @@
 // missing (see [Shared]), the tests are skipped.
 //
 // Each record gets a verdict. A deliberate difference (docs/ensembl-differences.md) has a rule in deliberate.go or
-// corrections_*.go, and a list in random order has one in hash_order.go. pkg/ensembl/all pins the number of records
-// that need each rule, so that a rule cannot hide a new difference.
+// corrections_*.go, and a list in random order has one in hash_order.go. pkg/mirrortest/recorded pins the number of
+// records that need each rule, so that a rule cannot hide a new difference.
 package goldentest
 
 import (
-	"bufio"
 	"bytes"
 	"compress/gzip"
 	"encoding/json"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -26,6 +26,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"mirrornet/pkg/apispec"
@@ -90,16 +91,11 @@ func Groups(names ...string) func(Record) bool {
 // fail t. If the reference data is missing, Run skips t.
 //
 // The subtest MariaDB then requires that every record that matched on SQLite also matches on MariaDB.
-//
-// In short runs Run skips t, because pkg/ensembl/all replays a part of each group.
 func Run(t *testing.T, modules []ensembl.Module, filter func(Record) bool) Report {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("short runs replay some of these records in pkg/ensembl/all")
-	}
 	rep := OnFile(t, modules, filter)
 	t.Run("MariaDB", func(t *testing.T) {
-		other := run(t, modules, GenomeOnMariaDB(t), filter)
+		other := run(t, modules, loadIntoMariaDB(t), filter)
 		failed := map[string]bool{}
 		for _, d := range rep.Diffs {
 			failed[d.Record.ID] = true
@@ -122,7 +118,7 @@ func Run(t *testing.T, modules []ensembl.Module, filter func(Record) bool) Repor
 	return rep
 }
 
-// OnFile is like Run, but uses only SQLite and also runs under -short.
+// OnFile is like Run, but uses only SQLite.
 func OnFile(t *testing.T, modules []ensembl.Module, filter func(Record) bool) Report {
 	t.Helper()
 	return run(t, modules, Genome(t), filter)
@@ -264,28 +260,59 @@ func replay(h http.Handler, rec Record) (*http.Request, *httptest.ResponseRecord
 // recorded lists the files of records.
 var recorded = []string{"golden.jsonl", "golden_part2.jsonl"}
 
-// Records reads all records, or skips t.
+// parsed holds the records of each file that this process has read.
+var parsed = struct {
+	sync.Mutex
+	byPath map[string][]Record
+}{byPath: map[string][]Record{}}
+
+// Records returns a copy of all records, or skips t.
 func Records(t testing.TB) (all []Record) {
 	t.Helper()
+	parsed.Lock()
+	defer parsed.Unlock()
+
 	for _, name := range recorded {
-		b, err := os.ReadFile(sharedtest.Path(t, "ensembl/"+name))
-		if err != nil {
-			t.Fatal(err)
+		path := sharedtest.Path(t, "ensembl/"+name)
+		if parsed.byPath[path] == nil {
+			parsed.byPath[path] = readRecords(t, path)
 		}
-		sc := bufio.NewScanner(bytes.NewReader(b))
-		sc.Buffer(nil, len(b)+1)
-		for n := 1; sc.Scan(); n++ {
-			var r Record
-			if err := json.Unmarshal(sc.Bytes(), &r); err != nil {
-				t.Fatalf("%s: record %d: %v", name, n, err)
-			}
-			all = append(all, r)
-		}
-		if err := sc.Err(); err != nil {
-			t.Fatalf("%s: %v", name, err)
+
+		for _, r := range parsed.byPath[path] {
+			all = append(all, r.clone())
 		}
 	}
 	return all
+}
+
+func readRecords(t testing.TB, path string) (records []Record) {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for line := range bytes.Lines(text) {
+		var r Record
+		if err := json.Unmarshal(line, &r); err != nil {
+			t.Fatalf("%s: record %d: %v", path, len(records)+1, err)
+		}
+		records = append(records, r)
+	}
+	return records
+}
+
+func (r *Record) clone() Record {
+	c := *r
+	c.Headers, c.Response = maps.Clone(r.Headers), maps.Clone(r.Response)
+	c.Bytes = bytes.Clone(r.Bytes)
+
+	if r.Body != nil {
+		c.Body = new(*r.Body)
+	}
+	if r.Text != nil {
+		c.Text = new(*r.Text)
+	}
+	return c
 }
 
 // Shared returns the folder of reference data: $MIRRORNET_SHARED, or "shared" next to the repository. If the folder is

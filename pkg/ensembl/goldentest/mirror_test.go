@@ -33,7 +33,7 @@ const replayEvery = 4
 // Each group of records is a subtest with a mirror of its own.
 func TestMirror(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long: sends all recorded requests three times")
+		t.Skip("soak: sends the recorded requests three times, through a real mirror for each group")
 	}
 
 	groups := map[string][]Record{}

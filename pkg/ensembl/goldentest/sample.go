@@ -1,54 +1,23 @@
 package goldentest
 
 import (
-	"context"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
-	"sync"
 	"testing"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
-
-// sampleFile returns the sample genome's SQLite file. It is generated once per process.
-var sampleFile = sync.OnceValues(func() ([]byte, error) {
-	dir, err := os.MkdirTemp("", "mirrornet-sample-")
-	if err != nil {
-		return nil, err
-	}
-	defer os.RemoveAll(dir)
-	file := filepath.Join(dir, "sample.sqlite")
-	if err := sample.Write(context.Background(), file); err != nil {
-		return nil, err
-	}
-	return os.ReadFile(file)
-})
 
 // SampleGenome returns a private copy of the sample genome, valid until t ends.
 func SampleGenome(t testing.TB) *genomedb.Registry {
 	t.Helper()
-	content, err := sampleFile()
-	if err != nil {
-		t.Fatal(err)
-	}
-	file := filepath.Join(t.TempDir(), "sample.sqlite")
-	if err := os.WriteFile(file, content, 0o644); err != nil {
-		t.Fatal(err)
-	}
-	genome, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: file})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { genome.Close() })
-	return genome
+	return fixture.OpenSample(t)
 }
 
 // Sample returns an origin that serves one module from the sample genome until t ends.

@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/mariadbtest"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
 
@@ -55,7 +56,7 @@ func OnGenomes(t *testing.T, databases map[string]string, test func(*testing.T, 
 	t.Run("folder", onSQLite("data/"))
 	t.Run("MariaDB", func(t *testing.T) {
 		if testing.Short() {
-			t.Skip("long: starts MariaDB")
+			t.Skip("database: the same tables in MariaDB")
 		}
 		server := mariadbtest.Start(t)
 		for name := range databases {
@@ -78,12 +79,7 @@ func FolderOf(t *testing.T, databases map[string]string) *genomedb.Registry {
 		t.Fatal(err)
 	}
 
-	genome, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: db})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { genome.Close() })
-	return genome
+	return fixture.Open(t, db)
 }
 
 func writeDump(t *testing.T, dir, tables string) {

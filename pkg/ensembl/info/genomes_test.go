@@ -79,3 +79,10 @@ func TestAddedGenomeBesideMetadata(t *testing.T) {
 		})
 	})
 }
+
+// The test databases state clinical significance, but do not list ClinVar as a source.
+func TestLoadedWithoutClinVar(t *testing.T) {
+	goldentest.CheckResponses(t, goldentest.Serve(t, info.Module(), goldentest.Genome(t)), map[string]string{
+		"/info/variation/homo_sapiens?loaded=1": `200 .*"loaded":\["frequency","clinical_significance"\]`,
+	})
+}

@@ -18,7 +18,7 @@ import (
 	"mirrornet/pkg/ensembl/sequence"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
 
@@ -235,10 +235,6 @@ func TestGRCh37WithAChainFile(t *testing.T) {
 
 func TestChainsAcrossLoads(t *testing.T) {
 	eachForm(t, func(t *testing.T, db string) {
-		if testing.Short() && strings.HasSuffix(db, "/") {
-			t.Skip("long: loads a folder five times")
-		}
-
 		var fingerprints []string
 		serve := func() http.Handler {
 			h, fingerprint := open(t, db)
@@ -302,7 +298,7 @@ func TestRefusedChainsChangeNothing(t *testing.T) {
 
 func TestChainsBesideADumpsAssemblies(t *testing.T) {
 	db := filepath.Join(t.TempDir(), "sample.sqlite")
-	must(t, sample.Write(t.Context(), db))
+	fixture.Sample(t, db)
 	must(t, addChains(t, db, chainFile(t, "hs1", "chain 1 chr7 500 + 0 500 chr7 420000 + 42000 42500\n500\n")))
 
 	h, _ := open(t, db)

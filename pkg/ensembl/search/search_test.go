@@ -362,10 +362,6 @@ func TestGenesAreReadOnce(t *testing.T) {
 }
 
 func TestBackendsGiveTheSameBytes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads the test databases")
-	}
-
 	texts := strings.Fields(`f FOX foxc1 r RP11- e ENSG00000176515.1 ENST00000314040 ensp00000320396 ENSE00001271861
 		FKHL7 Q12948 NM_001453 FOXC1-001 GO:0005515 rs2299222 esv93078 CA1 6 chr6:1,000-2,000 X AL359852.20
 		unknown1 é fóx forkhead protein fxoc1`)

@@ -17,7 +17,7 @@ import (
 	"mirrornet/pkg/ensembl/sequence"
 	"mirrornet/pkg/genome"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
 
@@ -31,10 +31,7 @@ const (
 // has contigs on both strands.
 func long(t testing.TB) (http.Handler, []byte) {
 	t.Helper()
-	file := filepath.Join(t.TempDir(), "long.sqlite")
-	if err := sample.Write(t.Context(), file); err != nil {
-		t.Fatal(err)
-	}
+	file := fixture.Sample(t, filepath.Join(t.TempDir(), "long.sqlite"))
 	db, err := sql.Open("sqlite", file)
 	if err != nil {
 		t.Fatal(err)
@@ -93,9 +90,6 @@ func long(t testing.TB) (http.Handler, []byte) {
 }
 
 func TestLong(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: makes a chromosome of megabases; run by make test-all")
-	}
 	h, bases := long(t)
 	t.Run("same", func(t *testing.T) { testStream(t, h, bases) })
 	t.Run("memory", func(t *testing.T) { testStreamMemory(t, h) })

@@ -42,10 +42,6 @@ with urllib.request.urlopen(os.environ["TABLE"]) as response:
 )
 
 func TestRAndPythonReadTheURL(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: starts R and Python")
-	}
-
 	const want = `ALPHA|-1|"Quoted" start and a line
 'SEPT2|1|5'-nucleotidase #2, 3" long; <b>bold</b>
 |1|

@@ -69,9 +69,6 @@ func TestGenomeWithoutDNA(t *testing.T) {
 func TestSequencesEqualThoseOfSequence(t *testing.T) {
 	t.Run("sample", func(t *testing.T) { checkAgainstSequence(t, goldentest.SampleGenome(t)) })
 	t.Run("test databases", func(t *testing.T) {
-		if testing.Short() {
-			t.Skip("long: loads the test databases")
-		}
 		checkAgainstSequence(t, goldentest.GenomeInFolder(t))
 	})
 }

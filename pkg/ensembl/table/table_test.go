@@ -241,10 +241,6 @@ func checkLimits(t *testing.T, h http.Handler) {
 }
 
 func TestInputWithTooManyFeatures(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads the genome once more")
-	}
-
 	const header = "ensembl_object_type varchar(20), xref_id int)\n"
 	core := strings.Replace(readFile(t, "testdata/core.txt"), header, header+strings.Repeat("0|3|Gene|6\n", 5000), 1)
 

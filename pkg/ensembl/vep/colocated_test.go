@@ -288,9 +288,6 @@ func TestIncompleteCache(t *testing.T) {
 
 // Ensembl's test cache has no file for the megabase in which CROT ends.
 func TestGeneThatExtendsIntoAMissingFile(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads the test databases")
-	}
 	folder := sharedtest.Path(t, "ensembl/test-genome-DBs/testdata/vep/homo_sapiens")
 	h := withCache(t, goldentest.Genome(t), folder)
 

@@ -30,9 +30,6 @@ func (r regulated) String() string {
 // TestEngineRegulation compares pkg/effect with the recorded regulatory and motif consequences. Old caches have no
 // feature IDs, so a variant's consequences are compared as a set.
 func TestEngineRegulation(t *testing.T) {
-	if testing.Short() {
-		t.Skip("reads all recorded responses")
-	}
 	l := newLibrary(t)
 	compared, wrong := 0, 0
 	for _, r := range goldentest.Records(t) {

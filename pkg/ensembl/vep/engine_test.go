@@ -17,9 +17,6 @@ import (
 // TestEngine compares pkg/effect with the transcript consequences in the recorded /vep responses. Human transcripts
 // come from the VEP cache, and others from the databases.
 func TestEngine(t *testing.T) {
-	if testing.Short() {
-		t.Skip("reads all recorded responses")
-	}
 	l := newLibrary(t)
 	var compared, renamed, raised, respliced, translated, wrong int
 	for _, r := range goldentest.Records(t) {

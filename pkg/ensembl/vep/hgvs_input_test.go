@@ -9,10 +9,12 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/vep"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 // nameResult is the part of a result that shows how a name was read.
@@ -168,7 +170,7 @@ func TestHGVSBatch(t *testing.T) {
 // withCrossReferences returns the sample genome with RefSeq and CCDS accessions for BRAF's MANE transcript, and without
 // the accessions of its chromosomes.
 func withCrossReferences(t *testing.T) *genomedb.Registry {
-	file := copyOfSample(t)
+	file := fixture.Sample(t, t.TempDir()+"/sample.sqlite")
 	db, err := sql.Open("sqlite", file)
 	if err != nil {
 		t.Fatal(err)
@@ -227,34 +229,38 @@ func TestHGVSWithoutRefSeq(t *testing.T) {
 
 // The RNA edit replaces the G of c.2326 with T.
 func TestHGVSWithRefSeq(t *testing.T) {
-	server := serveChangedSample(t, nil,
-		`UPDATE "OTHER.transcript" SET stable_id = 'NM_004333.6', version = NULL, display_xref_id = NULL
+	synctest.Test(t, func(t *testing.T) {
+		server := serveChangedSample(t, nil,
+			`UPDATE "OTHER.transcript" SET stable_id = 'NM_004333.6', version = NULL, display_xref_id = NULL
 			WHERE stable_id = 'ENST00000288602'`,
-		`UPDATE "OTHER.translation" SET stable_id = 'NP_004324.2', version = NULL WHERE stable_id = 'ENSP00000288602'`,
-		`INSERT INTO "OTHER.attrib_type" (attrib_type_id, code, name) VALUES (9145, '_rna_edit', 'RNA edit')`,
-		`INSERT INTO "OTHER.transcript_attrib" SELECT transcript_id, 9145, '2364 2364 T' FROM "OTHER.transcript"
+			`UPDATE "OTHER.translation" SET stable_id = 'NP_004324.2', version = NULL WHERE stable_id = 'ENSP00000288602'`,
+			`INSERT INTO "OTHER.attrib_type" (attrib_type_id, code, name) VALUES (9145, '_rna_edit', 'RNA edit')`,
+			`INSERT INTO "OTHER.transcript_attrib" SELECT transcript_id, 9145, '2364 2364 T' FROM "OTHER.transcript"
 			WHERE stable_id = 'NM_004333.6'`)
 
-	checkHGVS(t, server.Config.Handler, [][2]string{
-		{"NM_004333.6(BRAF):c.2326T>A (p.Phe776Ile)", "43810-43810 G/A"},
-		{"NM_004333:c.2326T>A", "43810-43810 G/A"},
-		{"NM_004333.7:c.2326T>A", "43810-43810 G/A other_version"},
-		{"NM_004333.6:c.2326=", onBRAF},
-		{"NM_004333.6:c.2326T>G", "43810-43810 T/G ref_mismatch"},
-		{"NM_004333.6:c.2326G>A", "43810-43810 G/A ref_mismatch"},
-		{"NP_004324:p.Phe776Ile", "43810-43810 G/A"},
-		{"NP_004324.1:p.Phe776Val", "43810-43810 T/G other_version ref_mismatch"},
+		checkHGVS(t, server.Handler, [][2]string{
+			{"NM_004333.6(BRAF):c.2326T>A (p.Phe776Ile)", "43810-43810 G/A"},
+			{"NM_004333:c.2326T>A", "43810-43810 G/A"},
+			{"NM_004333.7:c.2326T>A", "43810-43810 G/A other_version"},
+			{"NM_004333.6:c.2326=", onBRAF},
+			{"NM_004333.6:c.2326T>G", "43810-43810 T/G ref_mismatch"},
+			{"NM_004333.6:c.2326G>A", "43810-43810 G/A ref_mismatch"},
+			{"NP_004324:p.Phe776Ile", "43810-43810 G/A"},
+			{"NP_004324.1:p.Phe776Val", "43810-43810 T/G other_version ref_mismatch"},
+		})
 	})
 }
 
 // The database tells where an accession is, and a RefSeq cache has the transcript with its own bases.
 func TestHGVSWithRefSeqCache(t *testing.T) {
-	server := serveChangedSample(t, correctedCache(t),
-		`UPDATE "OTHER.transcript" SET stable_id = 'NM_900001.2', version = NULL, display_xref_id = NULL
+	synctest.Test(t, func(t *testing.T) {
+		server := serveChangedSample(t, correctedCache(t),
+			`UPDATE "OTHER.transcript" SET stable_id = 'NM_900001.2', version = NULL, display_xref_id = NULL
 			WHERE stable_id = 'ENST00000288602'`)
 
-	checkHGVS(t, server.Config.Handler, [][2]string{
-		{"NM_900001.3:c.25C>A", "43810-43810 G/A"},
-		{"NM_900001.3:c.25T>A", "400 43810-43810 (C) does not match"},
+		checkHGVS(t, server.Handler, [][2]string{
+			{"NM_900001.3:c.25C>A", "43810-43810 G/A"},
+			{"NM_900001.3:c.25T>A", "400 43810-43810 (C) does not match"},
+		})
 	})
 }

@@ -10,12 +10,13 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/vep"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
 
 // withLRG returns the sample genome plus LRG_1, the reverse complement of 7:43001-44000.
 func withLRG(t *testing.T) *genomedb.Registry {
-	file := copyOfSample(t)
+	file := fixture.Sample(t, t.TempDir()+"/sample.sqlite")
 	db, err := sql.Open("sqlite", file)
 	if err != nil {
 		t.Fatal(err)

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
@@ -35,7 +35,7 @@ const locusLength = 900
 
 // loci serves some loci on one strand. All positions are given as on the forward strand.
 type loci struct {
-	*httptest.Server
+	*testServer
 	strand     int
 	bases      map[string]string // in the direction of the transcript
 	accessions map[string]string
@@ -111,8 +111,7 @@ func serveLoci(t *testing.T, strand int, all ...locus) *loci {
 
 	handler, err := origin.New(origin.Config{Modules: []ensembl.Module{vep.Module()}, Genome: registry})
 	must(err)
-	l.Server = httptest.NewServer(handler)
-	t.Cleanup(l.Close)
+	l.testServer = newServer(t, handler)
 	return l
 }
 
@@ -161,7 +160,7 @@ func (d doubted) name() string {
 
 func (l *loci) annotate(t *testing.T, options, line string) (result doubted) {
 	t.Helper()
-	_, text := post(t, l.Server, "/vep/homo_sapiens/region?"+options, apispec.NDJSON, line)
+	_, text := post(t, l.testServer, "/vep/homo_sapiens/region?"+options, apispec.NDJSON, line)
 	if err := json.Unmarshal([]byte(text), &result); err != nil {
 		t.Fatalf("%s: %v in %.300s", line, err, text)
 	}
@@ -191,150 +190,160 @@ var alignedLoci = []locus{
 }
 
 func TestNamesFollowTheAlignment(t *testing.T) {
-	for _, strand := range []int{1, -1} {
-		l := serveLoci(t, strand, alignedLoci...)
+	synctest.Test(t, func(t *testing.T) {
+		for _, strand := range []int{1, -1} {
+			l := serveLoci(t, strand, alignedLoci...)
 
-		for _, c := range []struct {
-			locus    string
-			position int
-			number   string
-		}{
-			{"deleted", 220, "c.20"}, {"deleted", 246, "c.37"}, {"deleted", 510, "c.151"}, {"deleted", 495, "c.142-6"},
-			{"deleted", 655, "c.*5"}, {"inserted", 227, "c.27"}, {"inserted", 240, "c.43"}, {"inserted", 356, "c.153+6"},
-			{"frameshift", 510, "c.159"}, {"frameshift", 652, "c.*1"}, {"hole", 510, "c.190"},
-			{"utr", 150, "c.-49"}, {"utr", 153, "c.-48"}, {"utr", 510, "c.160"}, {"utr", 651, "c.*5"},
-			{"noncoding", 101, "n.41"}, {"noncoding", 510, "n.300"}, {"several", 510, "c.157"},
-		} {
-			want := fmt.Sprintf("%s%c>T", c.number, l.bases[c.locus][c.position-1])
-			got := l.annotate(t, "hgvs=1", l.change(c.locus, c.position, c.position, "T"))
-			if got.name() != want || got.Codes != nil {
-				t.Errorf("strand %d, %s %d: %+v, want %s", strand, c.locus, c.position, got, want)
+			for _, c := range []struct {
+				locus    string
+				position int
+				number   string
+			}{
+				{"deleted", 220, "c.20"}, {"deleted", 246, "c.37"}, {"deleted", 510, "c.151"}, {"deleted", 495, "c.142-6"},
+				{"deleted", 655, "c.*5"}, {"inserted", 227, "c.27"}, {"inserted", 240, "c.43"}, {"inserted", 356, "c.153+6"},
+				{"frameshift", 510, "c.159"}, {"frameshift", 652, "c.*1"}, {"hole", 510, "c.190"},
+				{"utr", 150, "c.-49"}, {"utr", 153, "c.-48"}, {"utr", 510, "c.160"}, {"utr", 651, "c.*5"},
+				{"noncoding", 101, "n.41"}, {"noncoding", 510, "n.300"}, {"several", 510, "c.157"},
+			} {
+				want := fmt.Sprintf("%s%c>T", c.number, l.bases[c.locus][c.position-1])
+				got := l.annotate(t, "hgvs=1", l.change(c.locus, c.position, c.position, "T"))
+				if got.name() != want || got.Codes != nil {
+					t.Errorf("strand %d, %s %d: %+v, want %s", strand, c.locus, c.position, got, want)
+				}
+
+				back := l.annotate(t, "", l.accessions[c.locus]+":"+want)
+				if back.Start != l.place(c.position) || back.Codes != nil {
+					t.Errorf("strand %d, %s %s: %+v, want %d", strand, c.locus, want, back, l.place(c.position))
+				}
 			}
 
-			back := l.annotate(t, "", l.accessions[c.locus]+":"+want)
-			if back.Start != l.place(c.position) || back.Codes != nil {
-				t.Errorf("strand %d, %s %s: %+v, want %d", strand, c.locus, want, back, l.place(c.position))
+			if got := l.annotate(t, "", l.accessions["inserted"]+":c.32del"); !strings.Contains(got.Error, "genome lacks") {
+				t.Errorf("strand %d: a base that only the record has gives %+v", strand, got)
+			}
+
+			for _, c := range []struct {
+				locus      string
+				start, end int
+				alt        string
+				term, name string
+				warns      bool
+			}{
+				{"deleted", 235, 235, "T", "coding_sequence_variant", "", true},
+				{"utr", 151, 151, "T", "5_prime_UTR_variant", "", true},
+				{"deleted", 231, 239, "", "synonymous_variant", "c.30_31=", false},
+				{"inserted", 231, 230, "TTT", "", "c.31_33delinsTTT", true},
+			} {
+				got := l.annotate(t, "hgvs=1", l.change(c.locus, c.start, c.end, c.alt))
+				wrongTerm := c.term != "" && got.Term != c.term
+				if wrongTerm || got.name() != c.name || slices.Contains(got.Codes, "refseq_mismatch") != c.warns {
+					t.Errorf("strand %d, %+v: %+v", strand, c, got)
+				}
 			}
 		}
-
-		if got := l.annotate(t, "", l.accessions["inserted"]+":c.32del"); !strings.Contains(got.Error, "genome lacks") {
-			t.Errorf("strand %d: a base that only the record has gives %+v", strand, got)
-		}
-
-		for _, c := range []struct {
-			locus      string
-			start, end int
-			alt        string
-			term, name string
-			warns      bool
-		}{
-			{"deleted", 235, 235, "T", "coding_sequence_variant", "", true},
-			{"utr", 151, 151, "T", "5_prime_UTR_variant", "", true},
-			{"deleted", 231, 239, "", "synonymous_variant", "c.30_31=", false},
-			{"inserted", 231, 230, "TTT", "", "c.31_33delinsTTT", true},
-		} {
-			got := l.annotate(t, "hgvs=1", l.change(c.locus, c.start, c.end, c.alt))
-			wrongTerm := c.term != "" && got.Term != c.term
-			if wrongTerm || got.name() != c.name || slices.Contains(got.Codes, "refseq_mismatch") != c.warns {
-				t.Errorf("strand %d, %+v: %+v", strand, c, got)
-			}
-		}
-	}
+	})
 }
 
 func TestDoubtfulTranscripts(t *testing.T) {
-	const exception = "exception=annotated by transcript or proteomic data"
-	stop := map[int]string{231: "TGA"}
+	synctest.Test(t, func(t *testing.T) {
+		const exception = "exception=annotated by transcript or proteomic data"
+		stop := map[int]string{231: "TGA"}
 
-	l := serveLoci(t, 1,
-		locus{name: "stop", bases: stop},
-		locus{name: "seleno", bases: stop, cds: []string{"201 350 transl_except=(pos:231..233%2Caa:Sec)", "501 650 "}},
-		locus{name: "pseudo", bases: stop, attributes: "transcript_biotype=polymorphic_pseudogene"},
-		locus{name: "biotype", cds: []string{}, attributes: "biotype=protein_coding"},
-		locus{name: "mrna", cds: []string{}},
-		locus{name: "note", attributes: indelNote},
-		locus{name: "exception", attributes: exception},
-		locus{name: "misfit", matches: []string{"101 350 ID=a;Target=@ 1 250 +"}},
-		locus{name: "substitution",
-			attributes: exception + ";Note=The RefSeq transcript has 2 substitutions compared to this genomic sequence"},
-		locus{name: "partial", attributes: "partial=true;start_range=.,101;end_range=700,."},
-		locus{name: "tail", attributes: exception + ";partial=true;end_range=700,."},
-		locus{name: "head", attributes: exception + ";partial=true;start_range=.,101",
-			cds:     []string{"101 350 start_range=.,101", "501 650 "},
-			bases:   map[int]string{201: "CCC", 648: "CCC"},
-			matches: []string{"101 350 ID=a;Target=@ 801 1050 +", "501 700 ID=a;Target=@ 1051 1250 +"}},
-	)
+		l := serveLoci(t, 1,
+			locus{name: "stop", bases: stop},
+			locus{name: "seleno", bases: stop, cds: []string{"201 350 transl_except=(pos:231..233%2Caa:Sec)", "501 650 "}},
+			locus{name: "pseudo", bases: stop, attributes: "transcript_biotype=polymorphic_pseudogene"},
+			locus{name: "biotype", cds: []string{}, attributes: "biotype=protein_coding"},
+			locus{name: "mrna", cds: []string{}},
+			locus{name: "note", attributes: indelNote},
+			locus{name: "exception", attributes: exception},
+			locus{name: "misfit", matches: []string{"101 350 ID=a;Target=@ 1 250 +"}},
+			locus{name: "substitution",
+				attributes: exception + ";Note=The RefSeq transcript has 2 substitutions compared to this genomic sequence"},
+			locus{name: "partial", attributes: "partial=true;start_range=.,101;end_range=700,."},
+			locus{name: "tail", attributes: exception + ";partial=true;end_range=700,."},
+			locus{name: "head", attributes: exception + ";partial=true;start_range=.,101",
+				cds:     []string{"101 350 start_range=.,101", "501 650 "},
+				bases:   map[int]string{201: "CCC", 648: "CCC"},
+				matches: []string{"101 350 ID=a;Target=@ 801 1050 +", "501 700 ID=a;Target=@ 1051 1250 +"}},
+		)
 
-	const upstream, utr, intron, coding = 50, 150, 420, 510
-	for name, c := range map[string]struct {
-		code string
-		at   []int
-	}{
-		"stop": {"inner_stop", []int{coding}}, "seleno": {}, "pseudo": {},
-		"biotype": {"cds_missing", []int{utr, coding}}, "mrna": {"cds_missing", []int{utr, coding}},
-		"note":         {"refseq_mismatch", []int{utr, intron, coding}},
-		"exception":    {"refseq_mismatch", []int{utr, intron, coding}},
-		"misfit":       {"refseq_mismatch", []int{utr, intron, coding}},
-		"head":         {"refseq_mismatch", []int{utr, intron, coding}},
-		"substitution": {}, "partial": {}, "tail": {},
-	} {
-		for _, position := range []int{upstream, utr, intron, coding} {
-			want := ""
-			if slices.Contains(c.at, position) {
-				want = c.code
+		const upstream, utr, intron, coding = 50, 150, 420, 510
+		for name, c := range map[string]struct {
+			code string
+			at   []int
+		}{
+			"stop": {"inner_stop", []int{coding}}, "seleno": {}, "pseudo": {},
+			"biotype": {"cds_missing", []int{utr, coding}}, "mrna": {"cds_missing", []int{utr, coding}},
+			"note":         {"refseq_mismatch", []int{utr, intron, coding}},
+			"exception":    {"refseq_mismatch", []int{utr, intron, coding}},
+			"misfit":       {"refseq_mismatch", []int{utr, intron, coding}},
+			"head":         {"refseq_mismatch", []int{utr, intron, coding}},
+			"substitution": {}, "partial": {}, "tail": {},
+		} {
+			for _, position := range []int{upstream, utr, intron, coding} {
+				want := ""
+				if slices.Contains(c.at, position) {
+					want = c.code
+				}
+
+				got := l.annotate(t, "hgvs=1", l.change(name, position, position, "T"))
+				if strings.Join(got.Codes, ",") != want || got.Error != "" || got.Term == "intergenic_variant" {
+					t.Errorf("%s %d: %+v, want the codes %q", name, position, got, want)
+				}
+			}
+			if c.code == "" {
+				continue
 			}
 
-			got := l.annotate(t, "hgvs=1", l.change(name, position, position, "T"))
-			if strings.Join(got.Codes, ",") != want || got.Error != "" || got.Term == "intergenic_variant" {
-				t.Errorf("%s %d: %+v, want the codes %q", name, position, got, want)
+			line := l.change(name, coding, coding, "T")
+			for _, format := range []string{apispec.VCF, apispec.TSV} {
+				if got := postFile(t, l.testServer, "/vep/homo_sapiens/region", format, line); !strings.Contains(got, c.code) {
+					t.Errorf("%s as %s lacks %s", name, format, c.code)
+				}
+			}
+
+			_, recoded := postList(t, l.testServer, "/variant_recoder/homo_sapiens", line)
+			status, _ := postList(t, l.testServer, "/vep/homo_sapiens/region?strict=1", line)
+			if !slices.Contains(recoded[0].Codes, c.code) || status != http.StatusBadRequest {
+				t.Errorf("%s: the recoder gives %+v, and strict=1 the status %d", name, recoded, status)
 			}
 		}
-		if c.code == "" {
-			continue
-		}
 
-		line := l.change(name, coding, coding, "T")
-		for _, format := range []string{apispec.VCF, apispec.TSV} {
-			if got := postFile(t, l.Server, "/vep/homo_sapiens/region", format, line); !strings.Contains(got, c.code) {
-				t.Errorf("%s as %s lacks %s", name, format, c.code)
-			}
+		if got := l.annotate(t, "", l.change("note", intron, intron, "T")); got.Codes != nil {
+			t.Errorf("an intronic variant without a name has no number, but gives %+v", got)
 		}
-
-		_, recoded := postList(t, l.Server, "/variant_recoder/homo_sapiens", line)
-		status, _ := postList(t, l.Server, "/vep/homo_sapiens/region?strict=1", line)
-		if !slices.Contains(recoded[0].Codes, c.code) || status != http.StatusBadRequest {
-			t.Errorf("%s: the recoder gives %+v, and strict=1 the status %d", name, recoded, status)
+		if got := l.annotate(t, "", l.accessions["note"]+":c.150+70del"); !slices.Contains(got.Codes, "refseq_mismatch") {
+			t.Errorf("a name on a doubtful transcript gives %+v", got)
 		}
-	}
-
-	if got := l.annotate(t, "", l.change("note", intron, intron, "T")); got.Codes != nil {
-		t.Errorf("an intronic variant without a name has no number, but gives %+v", got)
-	}
-	if got := l.annotate(t, "", l.accessions["note"]+":c.150+70del"); !slices.Contains(got.Codes, "refseq_mismatch") {
-		t.Errorf("a name on a doubtful transcript gives %+v", got)
-	}
+	})
 }
 
 func TestUnknownReferenceAllele(t *testing.T) {
-	l := serveLoci(t, 1, locus{name: "c", bases: map[int]string{207: "CAA"}})
+	synctest.Test(t, func(t *testing.T) {
+		l := serveLoci(t, 1, locus{name: "c", bases: map[int]string{207: "CAA"}})
 
-	for line, want := range map[string]string{
-		"c 207 . N T": "stop_gained", "c 207 . n t": "stop_gained", "c 207 207 N/A -": "stop_gained",
-		"c 206 . NCN NTN": "stop_gained", "c 207 . N T,G": "stop_gained", "c 206 . NNNN N": "inframe_deletion",
-	} {
-		if got := l.annotate(t, "", line); got.Term != want || got.Codes != nil {
-			t.Errorf("%s: %+v, want %s", line, got, want)
+		for line, want := range map[string]string{
+			"c 207 . N T": "stop_gained", "c 207 . n t": "stop_gained", "c 207 207 N/A -": "stop_gained",
+			"c 206 . NCN NTN": "stop_gained", "c 207 . N T,G": "stop_gained", "c 206 . NNNN N": "inframe_deletion",
+		} {
+			if got := l.annotate(t, "", line); got.Term != want || got.Codes != nil {
+				t.Errorf("%s: %+v, want %s", line, got, want)
+			}
 		}
-	}
 
-	for _, line := range []string{"c 207 . N C", "c 207 209 N/T +"} {
-		if got := l.annotate(t, "hgvs=1", line); !slices.Equal(got.Codes, []string{"ambiguous_input"}) {
-			t.Errorf("%s: %+v, want a warning", line, got)
+		for _, line := range []string{"c 207 . N C", "c 207 209 N/T +"} {
+			if got := l.annotate(t, "hgvs=1", line); !slices.Equal(got.Codes, []string{"ambiguous_input"}) {
+				t.Errorf("%s: %+v, want a warning", line, got)
+			}
 		}
-	}
+	})
 }
 
 func TestOtherAssemblyNeedsEvidence(t *testing.T) {
+	synctest.Test(t, testOtherAssemblyNeedsEvidence)
+}
+
+func testOtherAssemblyNeedsEvidence(t *testing.T) {
 	l := serveLoci(t, 1, locus{name: "c"}, locus{name: "d"})
 
 	// The loci have no T here.
@@ -360,7 +369,7 @@ func TestOtherAssemblyNeedsEvidence(t *testing.T) {
 		"##contig=<ID=c,length=950>\n" + structural:                           1,
 		"##source=PLINKv1.90\n##contig=<ID=c,length=30>\n" + wrong:            18,
 	} {
-		got := postFile(t, l.Server, "/vep/homo_sapiens/region", apispec.NDJSON, input)
+		got := postFile(t, l.testServer, "/vep/homo_sapiens/region", apispec.NDJSON, input)
 
 		n := 0
 		for line := range strings.Lines(got) {
@@ -371,7 +380,7 @@ func TestOtherAssemblyNeedsEvidence(t *testing.T) {
 		}
 	}
 
-	_, results := postList(t, l.Server, "/vep/homo_sapiens/region", strings.Split(strings.TrimSpace(swapped), "\n")...)
+	_, results := postList(t, l.testServer, "/vep/homo_sapiens/region", strings.Split(strings.TrimSpace(swapped), "\n")...)
 	if !slices.Equal(results[0].Codes, []string{"ref_mismatch"}) {
 		t.Errorf("a list of swapped alleles gives %+v", results[0])
 	}

@@ -4,50 +4,22 @@ import (
 	"database/sql"
 	"encoding/json"
 	"fmt"
-	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
+	"testing/synctest"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/vep"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation/cached"
-	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
 
-// sampleContent is the sample genome's file, once a test has generated it.
-var sampleContent struct {
-	sync.Mutex
-	data []byte
-}
-
-// copyOfSample returns a file of the sample genome that a test may change.
-func copyOfSample(t *testing.T) string {
-	t.Helper()
-	sampleContent.Lock()
-	defer sampleContent.Unlock()
-
-	file := filepath.Join(t.TempDir(), "sample.sqlite")
-	var err error
-	if sampleContent.data != nil {
-		err = os.WriteFile(file, sampleContent.data, 0o600)
-	} else if err = sample.Write(t.Context(), file); err == nil {
-		sampleContent.data, err = os.ReadFile(file)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return file
-}
-
 // serveChangedSample serves the sample genome with an otherfeatures database, which begins as a copy of the core
 // database. In the SQL statements, CORE and OTHER stand for the names of these databases.
-func serveChangedSample(t *testing.T, caches *cached.Folders, statements ...string) *httptest.Server {
+func serveChangedSample(t *testing.T, caches *cached.Folders, statements ...string) *testServer {
 	t.Helper()
 	must := func(err error) {
 		t.Helper()
@@ -56,7 +28,7 @@ func serveChangedSample(t *testing.T, caches *cached.Folders, statements ...stri
 		}
 	}
 
-	file := copyOfSample(t)
+	file := fixture.Sample(t, t.TempDir()+"/sample.sqlite")
 	db, err := sql.Open("sqlite", file)
 	must(err)
 	defer db.Close()
@@ -79,13 +51,12 @@ func serveChangedSample(t *testing.T, caches *cached.Folders, statements ...stri
 
 	handler, err := origin.New(origin.Config{Modules: []ensembl.Module{vep.Module()}, Genome: registry, VEPCache: caches})
 	must(err)
-	server := httptest.NewServer(handler)
-	t.Cleanup(server.Close)
+	server := newServer(t, handler)
 	return server
 }
 
 // ownBasesOf returns the fields of a variant's first consequence that depend on the transcript's own bases.
-func ownBasesOf(t *testing.T, server *httptest.Server, options, line string) string {
+func ownBasesOf(t *testing.T, server *testServer, options, line string) string {
 	t.Helper()
 
 	status, text := post(t, server, "/vep/human/region?hgvs=1&"+options, apispec.JSON, `{"variants": ["`+line+`"]}`)
@@ -109,43 +80,47 @@ func ownBasesOf(t *testing.T, server *httptest.Server, options, line string) str
 
 // The cache corrects NM_900001.3, which has C at c.25 where the reverse strand of the genome has G.
 func TestOwnBasesFromCache(t *testing.T) {
-	server := serveChangedSample(t, correctedCache(t))
+	synctest.Test(t, func(t *testing.T) {
+		server := serveChangedSample(t, correctedCache(t))
 
-	for _, c := range []struct{ transcript, line, want string }{
-		{"NM_900001.3", "7 43810 . C G", "C G [synonymous_variant] Ctc/Ctc NM_900001.3:c.25= NP_900001.2:p.Leu9="},
-		{"NM_900001.3", "7 43810 43810 G/A -",
-			"G C [missense_variant] Ctc/Atc NM_900001.3:c.25C>A NP_900001.2:p.Leu9Ile"},
-		{"NM_900001.3", "7 43809 43811 ACA/- +",
-			"ACA AGA [inframe_deletion] tcTCTc/tcc NM_900001.3:c.24_26del NP_900001.2:p.Leu9del"},
-		{"NM_900001.3", "7 43840 . C T", "C C [upstream_gene_variant]"},
-		{"NM_900001.3", "7 43828 . T TCC",
-			"- - [frameshift_variant] -/GG NM_900001.3:c.6_7insGG NP_900001.2:p.Ile3GlyfsTer2"},
-		{"NR_900002.1", "7 43810 . C G", "C C [non_coding_transcript_exon_variant] NR_900002.1:n.28G>C"},
-	} {
-		got := ownBasesOf(t, server, "refseq=1&transcript_id="+c.transcript, c.line)
-		if got != c.want {
-			t.Errorf("%s: %s, want %s", c.line, got, c.want)
+		for _, c := range []struct{ transcript, line, want string }{
+			{"NM_900001.3", "7 43810 . C G", "C G [synonymous_variant] Ctc/Ctc NM_900001.3:c.25= NP_900001.2:p.Leu9="},
+			{"NM_900001.3", "7 43810 43810 G/A -",
+				"G C [missense_variant] Ctc/Atc NM_900001.3:c.25C>A NP_900001.2:p.Leu9Ile"},
+			{"NM_900001.3", "7 43809 43811 ACA/- +",
+				"ACA AGA [inframe_deletion] tcTCTc/tcc NM_900001.3:c.24_26del NP_900001.2:p.Leu9del"},
+			{"NM_900001.3", "7 43840 . C T", "C C [upstream_gene_variant]"},
+			{"NM_900001.3", "7 43828 . T TCC",
+				"- - [frameshift_variant] -/GG NM_900001.3:c.6_7insGG NP_900001.2:p.Ile3GlyfsTer2"},
+			{"NR_900002.1", "7 43810 . C G", "C C [non_coding_transcript_exon_variant] NR_900002.1:n.28G>C"},
+		} {
+			got := ownBasesOf(t, server, "refseq=1&transcript_id="+c.transcript, c.line)
+			if got != c.want {
+				t.Errorf("%s: %s, want %s", c.line, got, c.want)
+			}
 		}
-	}
+	})
 }
 
 // The edits add four bases to the 5' UTR, and replace the G of c.2326 with T.
 func TestOwnBasesFromDatabase(t *testing.T) {
-	server := serveChangedSample(t, nil,
-		`UPDATE "OTHER.transcript" SET stable_id = 'NM_004333.6', version = NULL, display_xref_id = NULL
+	synctest.Test(t, func(t *testing.T) {
+		server := serveChangedSample(t, nil,
+			`UPDATE "OTHER.transcript" SET stable_id = 'NM_004333.6', version = NULL, display_xref_id = NULL
 			WHERE stable_id = 'ENST00000288602'`,
-		`INSERT INTO "OTHER.attrib_type" (attrib_type_id, code, name) VALUES (9145, '_rna_edit', 'RNA edit')`,
-		`INSERT INTO "OTHER.transcript_attrib" SELECT transcript_id, 9145, column1
+			`INSERT INTO "OTHER.attrib_type" (attrib_type_id, code, name) VALUES (9145, '_rna_edit', 'RNA edit')`,
+			`INSERT INTO "OTHER.transcript_attrib" SELECT transcript_id, 9145, column1
 			FROM "OTHER.transcript", (VALUES ('5 4 GGGG'), ('2364 2364 T')) WHERE stable_id = 'NM_004333.6'`)
 
-	for _, c := range []struct{ line, want string }{
-		{"7 43810 . C A", "C A [synonymous_variant] Ttc/Ttc NM_004333.6:c.2326= ENSP00000288602.1:p.Phe776= 4"},
-		{"7 43810 . C T", "C A [missense_variant] Ttc/Atc NM_004333.6:c.2326T>A ENSP00000288602.1:p.Phe776Ile 4"},
-		{"7 43809 . A G", "[missense_variant] tTc/tCc NM_004333.6:c.2327T>C ENSP00000288602.1:p.Phe776Ser 4"},
-	} {
-		got := ownBasesOf(t, server, "refseq=1&transcript_id=NM_004333.6", c.line)
-		if got != c.want {
-			t.Errorf("%s: %s, want %s", c.line, got, c.want)
+		for _, c := range []struct{ line, want string }{
+			{"7 43810 . C A", "C A [synonymous_variant] Ttc/Ttc NM_004333.6:c.2326= ENSP00000288602.1:p.Phe776= 4"},
+			{"7 43810 . C T", "C A [missense_variant] Ttc/Atc NM_004333.6:c.2326T>A ENSP00000288602.1:p.Phe776Ile 4"},
+			{"7 43809 . A G", "[missense_variant] tTc/tCc NM_004333.6:c.2327T>C ENSP00000288602.1:p.Phe776Ser 4"},
+		} {
+			got := ownBasesOf(t, server, "refseq=1&transcript_id=NM_004333.6", c.line)
+			if got != c.want {
+				t.Errorf("%s: %s, want %s", c.line, got, c.want)
+			}
 		}
-	}
+	})
 }

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"mirrornet/pkg/apispec"
 )
@@ -220,17 +221,19 @@ func TestClassOfTrimmedAlleles(t *testing.T) {
 
 // In VCF, the allele * gets no anchor base.
 func TestSpanningDeletionInVCF(t *testing.T) {
-	server := fileServer(t)
-	got := readings(t, server.Config.Handler, "/vep/human/region?vcf_string=1", apispec.NDJSON, "7 43810 . CA C,*")
-	if want := "[7-43810-CA-C 7-43810-CA-*]"; fmt.Sprint(got[0].VCF) != want {
-		t.Errorf("vcf_string is %v, want %s", got[0].VCF, want)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		server := fileServer(t)
+		got := readings(t, server.Handler, "/vep/human/region?vcf_string=1", apispec.NDJSON, "7 43810 . CA C,*")
+		if want := "[7-43810-CA-C 7-43810-CA-*]"; fmt.Sprint(got[0].VCF) != want {
+			t.Errorf("vcf_string is %v, want %s", got[0].VCF, want)
+		}
 
-	text := postFile(t, server, "/vep/human/region", apispec.VCF, "7 43811 43811 A/-/* +\n7 1 1 N/-/* +\n")
-	records := readVCF(text).records
-	if len(records) != 2 || records[0][4] != "C,*" || records[1][4] != records[1][3][1:]+",*" {
-		t.Errorf("the records are %.12q", records)
-	}
+		text := postFile(t, server, "/vep/human/region", apispec.VCF, "7 43811 43811 A/-/* +\n7 1 1 N/-/* +\n")
+		records := readVCF(text).records
+		if len(records) != 2 || records[0][4] != "C,*" || records[1][4] != records[1][3][1:]+",*" {
+			t.Errorf("the records are %.12q", records)
+		}
+	})
 }
 
 func TestVCFStringIsLeftAlignedForEachKindOfInput(t *testing.T) {

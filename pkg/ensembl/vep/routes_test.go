@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/effect"
@@ -110,11 +111,13 @@ func TestDatabasesThatARequestReads(t *testing.T) {
 }
 
 func TestStreamOfTheRecoderKeepsFaultyLines(t *testing.T) {
-	text := postFile(t, fileServer(t), "/variant_recoder/human?fields=id", apispec.NDJSON, "{\"x\": 1}\nrs699\n")
-	first, second, _ := strings.Cut(text, "\n")
-	if !strings.Contains(first, "Unsupported JSON line") || !strings.Contains(second, `"id":["rs699"`) {
-		t.Errorf("got %s", text)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		text := postFile(t, fileServer(t), "/variant_recoder/human?fields=id", apispec.NDJSON, "{\"x\": 1}\nrs699\n")
+		first, second, _ := strings.Cut(text, "\n")
+		if !strings.Contains(first, "Unsupported JSON line") || !strings.Contains(second, `"id":["rs699"`) {
+			t.Errorf("got %s", text)
+		}
+	})
 }
 
 func TestPredictorLeavesOutInvalidVariants(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/vep"
-	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/genomedb/scores"
 	"mirrornet/pkg/genomedb/tabix/tabixtest"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
 
@@ -61,11 +61,7 @@ func open(t *testing.T, settings string) []*scores.Source {
 }
 
 func TestScores(t *testing.T) {
-	genome, err := sample.Open(t.Context(), t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer genome.Close()
+	genome := fixture.OpenSample(t)
 	module, err := vep.WithScores(open(t, settings))
 	if err != nil {
 		t.Fatal(err)

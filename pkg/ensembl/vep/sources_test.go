@@ -3,8 +3,8 @@ package vep_test
 import (
 	"encoding/json"
 	"fmt"
-	"net/http/httptest"
 	"testing"
+	"testing/synctest"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -36,68 +36,66 @@ type consequence struct {
 
 // The databases and a VEP cache yield the same consequences for every transcript that both contain.
 func TestSourcesAgree(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads the test databases; run by make test-all")
-	}
-	reg := goldentest.Genome(t)
-	caches, err := cached.Open(sharedtest.Path(t, "ensembl/test-genome-DBs/testdata/vep/homo_sapiens"),
-		vepcache.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	servers := map[*cached.Folders]*httptest.Server{nil: nil, caches: nil}
-	for from := range servers {
-		h, err := origin.New(origin.Config{Modules: []ensembl.Module{vep.Module()}, Genome: reg, VEPCache: from})
+	synctest.Test(t, func(t *testing.T) {
+		reg := goldentest.Genome(t)
+		caches, err := cached.Open(sharedtest.Path(t, "ensembl/test-genome-DBs/testdata/vep/homo_sapiens"),
+			vepcache.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		servers[from] = httptest.NewServer(h)
-		defer servers[from].Close()
-	}
-	source, _, err := caches.Source("homo_sapiens", "GRCh37", annotation.Ensembl, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	both, coding := 0, 0
-	for _, chromosome := range []string{"4", "6", "7", "8"} {
-		all, err := source.Transcripts(t.Context(), chromosome, 1, 200_000_000)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, tr := range all {
-			var variants []string
-			for _, exon := range tr.Exons {
-				for _, at := range []int{exon.Start - 3, exon.Start - 1, exon.Start, (exon.Start + exon.End) / 2, exon.End,
-					exon.End + 1, exon.End + 7} {
-					variants = append(variants, fmt.Sprintf("%s %d %d N/- 1", chromosome, at, at),
-						fmt.Sprintf("%s %d %d -/A 1", chromosome, at+1, at))
-				}
+		servers := map[*cached.Folders]*testServer{nil: nil, caches: nil}
+		for from := range servers {
+			h, err := origin.New(origin.Config{Modules: []ensembl.Module{vep.Module()}, Genome: reg, VEPCache: from})
+			if err != nil {
+				t.Fatal(err)
 			}
-			for len(variants) > 0 {
-				part := variants[:min(len(variants), 200)]
-				variants = variants[len(part):]
-				want, got := consequences(t, servers[caches], tr.ID, part), consequences(t, servers[nil], tr.ID, part)
-				if len(got) == 0 { // the databases lack this transcript
-					break
-				}
-				both += len(got)
-				for _, c := range got {
-					if c.CDS != nil {
-						coding++
+			servers[from] = newServer(t, h)
+		}
+		source, _, err := caches.Source("homo_sapiens", "GRCh37", annotation.Ensembl, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		both, coding := 0, 0
+		for _, chromosome := range []string{"4", "6", "7", "8"} {
+			all, err := source.Transcripts(t.Context(), chromosome, 1, 200_000_000)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, tr := range all {
+				var variants []string
+				for _, exon := range tr.Exons {
+					for _, at := range []int{exon.Start - 3, exon.Start - 1, exon.Start, (exon.Start + exon.End) / 2, exon.End,
+						exon.End + 1, exon.End + 7} {
+						variants = append(variants, fmt.Sprintf("%s %d %d N/- 1", chromosome, at, at),
+							fmt.Sprintf("%s %d %d -/A 1", chromosome, at+1, at))
 					}
 				}
-				if diff := cmp.Diff(want, got); diff != "" {
-					t.Errorf("%s: from the cache (-) and the databases (+):\n%.2000s", tr.ID, diff)
+				for len(variants) > 0 {
+					part := variants[:min(len(variants), 200)]
+					variants = variants[len(part):]
+					want, got := consequences(t, servers[caches], tr.ID, part), consequences(t, servers[nil], tr.ID, part)
+					if len(got) == 0 { // the databases lack this transcript
+						break
+					}
+					both += len(got)
+					for _, c := range got {
+						if c.CDS != nil {
+							coding++
+						}
+					}
+					if diff := cmp.Diff(want, got); diff != "" {
+						t.Errorf("%s: from the cache (-) and the databases (+):\n%.2000s", tr.ID, diff)
+					}
 				}
 			}
 		}
-	}
-	if both < 700 || coding < 150 {
-		t.Errorf("%d consequences were compared, %d of them in coding sequences", both, coding)
-	}
+		if both < 700 || coding < 150 {
+			t.Errorf("%d consequences were compared, %d of them in coding sequences", both, coding)
+		}
+	})
 }
 
-func consequences(t *testing.T, server *httptest.Server, transcript string, variants []string) (all []consequence) {
+func consequences(t *testing.T, server *testServer, transcript string, variants []string) (all []consequence) {
 	t.Helper()
 	body, err := json.Marshal(map[string]any{"variants": variants, "transcript_id": transcript, "numbers": 1,
 		"distance": 0})

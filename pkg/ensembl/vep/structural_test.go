@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"mirrornet/pkg/apispec"
 )
@@ -16,61 +17,65 @@ import (
 
 // Each allele has its own consequence, in JSON and VCF alike.
 func TestStructuralAlleles(t *testing.T) {
-	const target = "/vep/human/region?transcript_id=ENST00000288602&pick_allele=1"
-	server := fileServer(t)
+	synctest.Test(t, func(t *testing.T) {
+		const target = "/vep/human/region?transcript_id=ENST00000288602&pick_allele=1"
+		server := fileServer(t)
 
-	for line, want := range map[string]string{
-		"7 1 . N <CN0>,<CN2>,<CN3> . . END=300000": "1 transcript_ablation; 2 transcript_amplification; " +
-			"3 transcript_amplification",
-		"7 43810 . C A,<DEL> . . SVTYPE=DEL;END=43816": "1 missense_variant; 2 feature_truncation&inframe_deletion",
-		"7 43810 . N A,<DEL> . . END=43816":            "1 missense_variant; 2 feature_truncation&inframe_deletion",
-		"7 43810 . C <DEL>,<DEL> . . SVLEN=-3,-4": "1 feature_truncation&inframe_deletion; " +
-			"2 frameshift_variant&feature_truncation",
-		"7 43810 . C <STR1>,<STR40> . . END=43816;REF=2;RU=CAG": "1 inframe_deletion; 2 inframe_insertion",
-		"7 43810 . C CTT.,<INV> . . END=43816": "1 feature_truncation&coding_sequence_variant; " +
-			"2 feature_truncation&coding_sequence_variant",
-	} {
-		var results []struct {
-			Consequences []struct {
-				Number int      `json:"allele_num"`
-				Terms  []string `json:"consequence_terms"`
-			} `json:"transcript_consequences"`
-		}
-		response := postFile(t, server, target, apispec.JSON, listOf("variants", line))
-		if err := json.Unmarshal([]byte(response), &results); err != nil || len(results) != 1 {
-			t.Fatalf("%s: %v in %s", line, err, response)
-		}
+		for line, want := range map[string]string{
+			"7 1 . N <CN0>,<CN2>,<CN3> . . END=300000": "1 transcript_ablation; 2 transcript_amplification; " +
+				"3 transcript_amplification",
+			"7 43810 . C A,<DEL> . . SVTYPE=DEL;END=43816": "1 missense_variant; 2 feature_truncation&inframe_deletion",
+			"7 43810 . N A,<DEL> . . END=43816":            "1 missense_variant; 2 feature_truncation&inframe_deletion",
+			"7 43810 . C <DEL>,<DEL> . . SVLEN=-3,-4": "1 feature_truncation&inframe_deletion; " +
+				"2 frameshift_variant&feature_truncation",
+			"7 43810 . C <STR1>,<STR40> . . END=43816;REF=2;RU=CAG": "1 inframe_deletion; 2 inframe_insertion",
+			"7 43810 . C CTT.,<INV> . . END=43816": "1 feature_truncation&coding_sequence_variant; " +
+				"2 feature_truncation&coding_sequence_variant",
+		} {
+			var results []struct {
+				Consequences []struct {
+					Number int      `json:"allele_num"`
+					Terms  []string `json:"consequence_terms"`
+				} `json:"transcript_consequences"`
+			}
+			response := postFile(t, server, target, apispec.JSON, listOf("variants", line))
+			if err := json.Unmarshal([]byte(response), &results); err != nil || len(results) != 1 {
+				t.Fatalf("%s: %v in %s", line, err, response)
+			}
 
-		var inJSON, inVCF []string
-		for _, c := range results[0].Consequences {
-			inJSON = append(inJSON, fmt.Sprint(c.Number, " ", strings.Join(c.Terms, "&")))
-		}
+			var inJSON, inVCF []string
+			for _, c := range results[0].Consequences {
+				inJSON = append(inJSON, fmt.Sprint(c.Number, " ", strings.Join(c.Terms, "&")))
+			}
 
-		file := readVCF(postFile(t, server, target, apispec.VCF, line))
-		_, entries, _ := strings.Cut(file.records[0][7], "CSQ=")
-		entries, _, _ = strings.Cut(entries, ";")
-		for entry := range strings.SplitSeq(entries, ",") {
-			values := strings.Split(entry, "|")
-			inVCF = append(inVCF, values[slices.Index(file.fields, "ALLELE_NUM")]+" "+values[1])
-		}
+			file := readVCF(postFile(t, server, target, apispec.VCF, line))
+			_, entries, _ := strings.Cut(file.records[0][7], "CSQ=")
+			entries, _, _ = strings.Cut(entries, ";")
+			for entry := range strings.SplitSeq(entries, ",") {
+				values := strings.Split(entry, "|")
+				inVCF = append(inVCF, values[slices.Index(file.fields, "ALLELE_NUM")]+" "+values[1])
+			}
 
-		if strings.Join(inJSON, "; ") != want || !slices.Equal(inJSON, inVCF) {
-			t.Errorf("%s\nJSON %q\n VCF %q\nwant %s", line, inJSON, inVCF, want)
+			if strings.Join(inJSON, "; ") != want || !slices.Equal(inJSON, inVCF) {
+				t.Errorf("%s\nJSON %q\n VCF %q\nwant %s", line, inJSON, inVCF, want)
+			}
 		}
-	}
+	})
 }
 
 // Bases beside a symbol keep their names and known variants.
 func TestSpelledAlleleOfStructuralLine(t *testing.T) {
-	server := fileServer(t)
-	response := postFile(t, server, "/vep/human/region?hgvs=1", apispec.JSON,
-		listOf("variants", "7 43810 . C <DEL>,A,G,T . . END=43816"))
+	synctest.Test(t, func(t *testing.T) {
+		server := fileServer(t)
+		response := postFile(t, server, "/vep/human/region?hgvs=1", apispec.JSON,
+			listOf("variants", "7 43810 . C <DEL>,A,G,T . . END=43816"))
 
-	for _, want := range []string{`"hgvsp":`, `"id":"rs699"`} {
-		if !strings.Contains(response, want) {
-			t.Errorf("no %s in %s", want, response)
+		for _, want := range []string{`"hgvsp":`, `"id":"rs699"`} {
+			if !strings.Contains(response, want) {
+				t.Errorf("no %s in %s", want, response)
+			}
 		}
-	}
+	})
 }
 
 // A variant above the limit keeps its place, and caches keep the response no longer than an error.

@@ -4,80 +4,87 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"mirrornet/pkg/apispec"
 )
 
 func TestErrorValuesOfSpreadsheetsAreReported(t *testing.T) {
-	server := fileServer(t)
-	const valid = "7\t43810\t.\tC\tA"
+	synctest.Test(t, func(t *testing.T) {
+		server := fileServer(t)
+		const valid = "7\t43810\t.\tC\tA"
 
-	for _, row := range []string{"#N/A\t4711\t.\tC\tA", `"#NV";4711;C;A`, "#REF!", "\t#WERT!\t4711", "7\t#N/A\t.\tC\tA"} {
-		_, value, _ := strings.Cut(row, "#")
+		for _, row := range []string{"#N/A\t4711\t.\tC\tA", `"#NV";4711;C;A`, "#REF!", "\t#WERT!\t4711", "7\t#N/A\t.\tC\tA"} {
+			_, value, _ := strings.Cut(row, "#")
 
-		for _, lines := range [][]string{{"# a remark", row, valid}, {vcfColumns, valid, "# a remark", row}} {
-			for _, c := range []struct{ path, format, want string }{
-				{"/vep/human/region", apispec.NDJSON, `"error"`},
-				{"/vep/human/region", apispec.VCF, "VEP_ERROR="},
-				{"/vep/human/region", apispec.TSV, ""},
-				{"/variant_recoder/human", apispec.NDJSON, `"error"`},
-				{"/variant_recoder/human", apispec.JSON, "input_skipped"},
-			} {
-				body := strings.Join(lines, "\n")
-				if c.format == apispec.JSON {
-					body = batchOf(lines...)
-				}
+			for _, lines := range [][]string{{"# a remark", row, valid}, {vcfColumns, valid, "# a remark", row}} {
+				for _, c := range []struct{ path, format, want string }{
+					{"/vep/human/region", apispec.NDJSON, `"error"`},
+					{"/vep/human/region", apispec.VCF, "VEP_ERROR="},
+					{"/vep/human/region", apispec.TSV, ""},
+					{"/variant_recoder/human", apispec.NDJSON, `"error"`},
+					{"/variant_recoder/human", apispec.JSON, "input_skipped"},
+				} {
+					body := strings.Join(lines, "\n")
+					if c.format == apispec.JSON {
+						body = batchOf(lines...)
+					}
 
-				text := postFile(t, server, c.path, c.format, body)
-				hasRemark := c.format != apispec.VCF && strings.Contains(text, "remark")
-				if !strings.Contains(text, "#"+value[:2]) || !strings.Contains(text, c.want) || hasRemark {
-					t.Errorf("%q to %s as %s: %.2000s", lines, c.path, c.format, text)
+					text := postFile(t, server, c.path, c.format, body)
+					hasRemark := c.format != apispec.VCF && strings.Contains(text, "remark")
+					if !strings.Contains(text, "#"+value[:2]) || !strings.Contains(text, c.want) || hasRemark {
+						t.Errorf("%q to %s as %s: %.2000s", lines, c.path, c.format, text)
+					}
 				}
 			}
 		}
-	}
 
-	text := postFile(t, server, "/vep/human/region", apispec.JSON, batchOf(valid, "#N/A 4711 C A"))
-	if !strings.Contains(text, "not_annotated") {
-		t.Errorf("a JSON batch drops the row: %s", text)
-	}
+		text := postFile(t, server, "/vep/human/region", apispec.JSON, batchOf(valid, "#N/A 4711 C A"))
+		if !strings.Contains(text, "not_annotated") {
+			t.Errorf("a JSON batch drops the row: %s", text)
+		}
+	})
 }
 
 func TestTablesWithAnEnd(t *testing.T) {
-	server := fileServer(t)
-	rows := map[string]string{
-		"7\t43810\t43810\tC\tA\texonic": "7 43810 . C A",
-		"7\t43810\t43810\t-\tT":         "7 43810 . C CT",
-		"7\t43810\t43811\t-\tT":         "7 43810 . C CT",
-		"7\t43811\t43812\tAG\t-":        "7 43810 . CAG C",
-		"7\t43810\t4711\tC\tA":          "7 43810 4711 C A",
-	}
+	synctest.Test(t, func(t *testing.T) {
+		server := fileServer(t)
+		rows := map[string]string{
+			"7\t43810\t43810\tC\tA\texonic": "7 43810 . C A",
+			"7\t43810\t43810\t-\tT":         "7 43810 . C CT",
+			"7\t43810\t43811\t-\tT":         "7 43810 . C CT",
+			"7\t43811\t43812\tAG\t-":        "7 43810 . CAG C",
+			"7\t43810\t4711\tC\tA":          "7 43810 4711 C A",
+		}
 
-	for row, want := range rows {
-		for _, title := range []string{"", "Chr\tStart\tEnd\tRef\tAlt\n"} {
-			records := readVCF(postFile(t, server, "/vep/human/region?strict=1", apispec.VCF, title+row)).records
-			if len(records) != 1 || strings.Join(records[0][:5], " ") != want || infoValue(records[0], "CSQ") == "" {
-				t.Errorf("%q became %q, want %s", title+row, records, want)
+		for row, want := range rows {
+			for _, title := range []string{"", "Chr\tStart\tEnd\tRef\tAlt\n"} {
+				records := readVCF(postFile(t, server, "/vep/human/region?strict=1", apispec.VCF, title+row)).records
+				if len(records) != 1 || strings.Join(records[0][:5], " ") != want || infoValue(records[0], "CSQ") == "" {
+					t.Errorf("%q became %q, want %s", title+row, records, want)
+				}
 			}
 		}
-	}
 
-	for row, advice := range map[string]string{"7 43809 43810 C A": "ANNOVAR", "7 43810 - T": "start REF and ALT"} {
-		status, text := post(t, server, "/vep/human/region", apispec.JSON, batchOf(row))
-		if status != http.StatusBadRequest || !strings.Contains(text, advice) {
-			t.Errorf("%q: %d %s", row, status, text)
+		for row, advice := range map[string]string{"7 43809 43810 C A": "ANNOVAR", "7 43810 - T": "start REF and ALT"} {
+			status, text := post(t, server, "/vep/human/region", apispec.JSON, batchOf(row))
+			if status != http.StatusBadRequest || !strings.Contains(text, advice) {
+				t.Errorf("%q: %d %s", row, status, text)
+			}
 		}
-	}
+	})
 }
 
 func TestWrongResidueIsNamed(t *testing.T) {
-	server := fileServer(t)
-	body := `{"hgvs_notations":["BRAF p.Asn775Ser"],"ids":["BRAF p.Asn775Ser"]}`
+	synctest.Test(t, func(t *testing.T) {
+		server := fileServer(t)
+		body := `{"hgvs_notations":["BRAF p.Asn775Ser"],"ids":["BRAF p.Asn775Ser"]}`
 
-	for _, path := range []string{"/vep/human/hgvs", "/vep/human/hgvs?ambiguous_hgvs=1", "/variant_recoder/human"} {
-		status, text := post(t, server, path, apispec.JSON, body)
-		if status != http.StatusBadRequest || !strings.Contains(text, "775 is Ser") || strings.Contains(text, " : ") {
-			t.Errorf("%s: %d %s", path, status, text)
+		for _, path := range []string{"/vep/human/hgvs", "/vep/human/hgvs?ambiguous_hgvs=1", "/variant_recoder/human"} {
+			status, text := post(t, server, path, apispec.JSON, body)
+			if status != http.StatusBadRequest || !strings.Contains(text, "775 is Ser") || strings.Contains(text, " : ") {
+				t.Errorf("%s: %d %s", path, status, text)
+			}
 		}
-	}
+	})
 }

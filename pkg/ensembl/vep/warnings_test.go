@@ -3,10 +3,10 @@ package vep_test
 import (
 	"encoding/json"
 	"net/http"
-	"net/http/httptest"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"mirrornet/pkg/apispec"
 )
@@ -25,7 +25,7 @@ type warned struct {
 }
 
 // postList sends a JSON POST of lines to /vep or the recoder.
-func postList(t *testing.T, server *httptest.Server, path string, lines ...string) (int, []warned) {
+func postList(t *testing.T, server *testServer, path string, lines ...string) (int, []warned) {
 	t.Helper()
 	field := "variants"
 	if strings.HasPrefix(path, "/variant_recoder") {
@@ -45,7 +45,7 @@ func postList(t *testing.T, server *httptest.Server, path string, lines ...strin
 	return status, results
 }
 
-func postStream(t *testing.T, server *httptest.Server, path string, lines ...string) (results []warned) {
+func postStream(t *testing.T, server *testServer, path string, lines ...string) (results []warned) {
 	t.Helper()
 	_, response := post(t, server, path, apispec.NDJSON, strings.Join(lines, "\n"))
 
@@ -64,68 +64,70 @@ func postStream(t *testing.T, server *httptest.Server, path string, lines ...str
 }
 
 func TestWarningsAndStrict(t *testing.T) {
-	server := httptest.NewServer(sampleOrigin(t))
-	defer server.Close()
+	synctest.Test(t, func(t *testing.T) {
+		server := fileServer(t)
 
-	for _, path := range []string{"/vep/human/region", "/variant_recoder/human"} {
-		_, results := postList(t, server, path, rightRefLine, wrongRefLine)
-		if len(results) != 2 || results[0].Warnings != nil || results[0].Codes != nil {
-			t.Fatalf("%s: %+v, want a clean result and another", path, results)
-		}
-		if len(results[1].Warnings) != 1 || !slices.Equal(results[1].Codes, []string{"ref_mismatch"}) {
-			t.Errorf("%s: a wrong REF gives %+v", path, results[1])
-		}
-
-		strict := path + "?strict=1"
-		if status, _ := postList(t, server, strict, rightRefLine); status != http.StatusOK {
-			t.Errorf("%s: a clean request gets %d", strict, status)
-		}
-
-		for line, want := range map[string]string{wrongRefLine: "ref_mismatch", "wibble 5 . C A . . .": "wibble"} {
-			status, results := postList(t, server, strict, rightRefLine, line)
-			if status != http.StatusBadRequest || !strings.Contains(results[0].Error, want) {
-				t.Errorf("%s: a list with %q gives %d %+v", strict, line, status, results)
+		for _, path := range []string{"/vep/human/region", "/variant_recoder/human"} {
+			_, results := postList(t, server, path, rightRefLine, wrongRefLine)
+			if len(results) != 2 || results[0].Warnings != nil || results[0].Codes != nil {
+				t.Fatalf("%s: %+v, want a clean result and another", path, results)
 			}
-			if strings.Contains(results[0].Error, "was annotated") {
-				t.Errorf("%s: the refusal claims a result: %s", strict, results[0].Error)
+			if len(results[1].Warnings) != 1 || !slices.Equal(results[1].Codes, []string{"ref_mismatch"}) {
+				t.Errorf("%s: a wrong REF gives %+v", path, results[1])
 			}
 
-			results = postStream(t, server, strict, line, rightRefLine)
-			if !strings.Contains(results[0].Error, want) || results[1].Error != "" {
-				t.Errorf("%s: a stream with %q gives %+v", strict, line, results)
+			strict := path + "?strict=1"
+			if status, _ := postList(t, server, strict, rightRefLine); status != http.StatusOK {
+				t.Errorf("%s: a clean request gets %d", strict, status)
+			}
+
+			for line, want := range map[string]string{wrongRefLine: "ref_mismatch", "wibble 5 . C A . . .": "wibble"} {
+				status, results := postList(t, server, strict, rightRefLine, line)
+				if status != http.StatusBadRequest || !strings.Contains(results[0].Error, want) {
+					t.Errorf("%s: a list with %q gives %d %+v", strict, line, status, results)
+				}
+				if strings.Contains(results[0].Error, "was annotated") {
+					t.Errorf("%s: the refusal claims a result: %s", strict, results[0].Error)
+				}
+
+				results = postStream(t, server, strict, line, rightRefLine)
+				if !strings.Contains(results[0].Error, want) || results[1].Error != "" {
+					t.Errorf("%s: a stream with %q gives %+v", strict, line, results)
+				}
 			}
 		}
-	}
+	})
 }
 
 func TestOtherAssembly(t *testing.T) {
-	server := httptest.NewServer(sampleOrigin(t))
-	defer server.Close()
+	synctest.Test(t, func(t *testing.T) {
+		server := fileServer(t)
 
-	const path = "/vep/human/region"
-	told := func(result warned) bool { return slices.Contains(result.Codes, "other_assembly") }
-	mostlyWrong := []string{wrongRefLine, wrongRefLine, wrongRefLine, rightRefLine}
-	halfWrong := slices.Repeat([]string{rightRefLine, wrongRefLine}, 5)
+		const path = "/vep/human/region"
+		told := func(result warned) bool { return slices.Contains(result.Codes, "other_assembly") }
+		mostlyWrong := []string{wrongRefLine, wrongRefLine, wrongRefLine, rightRefLine}
+		halfWrong := slices.Repeat([]string{rightRefLine, wrongRefLine}, 5)
 
-	_, results := postList(t, server, path, mostlyWrong...)
-	if i := slices.IndexFunc(results, func(r warned) bool { return !told(r) }); i >= 0 {
-		t.Errorf("result %d of a mostly wrong list has the codes %q", i, results[i].Codes)
-	}
+		_, results := postList(t, server, path, mostlyWrong...)
+		if i := slices.IndexFunc(results, func(r warned) bool { return !told(r) }); i >= 0 {
+			t.Errorf("result %d of a mostly wrong list has the codes %q", i, results[i].Codes)
+		}
 
-	_, results = postList(t, server, path, halfWrong...)
-	if slices.ContainsFunc(results, told) || slices.ContainsFunc(postStream(t, server, path, halfWrong...), told) {
-		t.Error("half of the alleles are right, but the input is told to be of another assembly")
-	}
+		_, results = postList(t, server, path, halfWrong...)
+		if slices.ContainsFunc(results, told) || slices.ContainsFunc(postStream(t, server, path, halfWrong...), told) {
+			t.Error("half of the alleles are right, but the input is told to be of another assembly")
+		}
 
-	results = postStream(t, server, path, slices.Repeat(mostlyWrong[:3], 300)...)
-	if first := slices.IndexFunc(results, told); first != 2 || !told(results[len(results)-1]) {
-		t.Errorf("a wrong stream is told from line %d on, want 3", first+1)
-	}
+		results = postStream(t, server, path, slices.Repeat(mostlyWrong[:3], 300)...)
+		if first := slices.IndexFunc(results, told); first != 2 || !told(results[len(results)-1]) {
+			t.Errorf("a wrong stream is told from line %d on, want 3", first+1)
+		}
 
-	// Two assemblies may agree at the start of a file. 33 wrong samples are the majority of 64.
-	lateLines := slices.Concat(slices.Repeat([]string{rightRefLine}, 200), slices.Repeat([]string{wrongRefLine}, 3400))
-	results = postStream(t, server, path, lateLines...)
-	if first := slices.IndexFunc(results, told); first+1 != 3500 {
-		t.Errorf("a stream that turns wrong at line 201 is told from line %d on, want 3500", first+1)
-	}
+		// Two assemblies may agree at the start of a file. 33 wrong samples are the majority of 64.
+		lateLines := slices.Concat(slices.Repeat([]string{rightRefLine}, 200), slices.Repeat([]string{wrongRefLine}, 3400))
+		results = postStream(t, server, path, lateLines...)
+		if first := slices.IndexFunc(results, told); first+1 != 3500 {
+			t.Errorf("a stream that turns wrong at line 201 is told from line %d on, want 3500", first+1)
+		}
+	})
 }

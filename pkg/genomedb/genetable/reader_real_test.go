@@ -112,10 +112,6 @@ func TestCountedGCEqualsBioMarts(t *testing.T) {
 
 // Package feature divides transcripts by other code, for /overlap and /sequence.
 func TestExonPartsEqualThoseOfPackageFeature(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads the test databases")
-	}
-
 	r := readerOf(t, goldentest.Genome(t), "homo_sapiens")
 	r.Details = genetable.TranscriptCoding
 	features := feature.Reader{DB: r.DB, Assembly: r.Assembly}

@@ -54,10 +54,6 @@ func wantNotes(t *testing.T, notes []string, parts ...string) {
 }
 
 func TestAddedTableGivesTheRowsOfAWholeLoad(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads several genomes")
-	}
-
 	fasta := fmt.Sprintf(">MT\n%s\n>1\n%s\n>1_alt\n%s\n", strings.Repeat("C", 60), strings.Repeat("C", 200),
 		strings.Repeat("C", 30))
 
@@ -114,10 +110,6 @@ func TestAddedTableCompletesEarlierEntries(t *testing.T) {
 }
 
 func TestAddedVariantsKeepTheOtherFiles(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads several genomes")
-	}
-
 	for _, db := range []string{newFolder(t), ""} {
 		c := genomeWithVariants(t, db)
 		c.MoreVariants = []string{tabFile(t, "a.vcf", vcfHeader+"1|5|rs2|A|G|.|.|.\n")}
@@ -175,10 +167,6 @@ func TestAddedVariantsOfOneName(t *testing.T) {
 }
 
 func TestEstimateOfAnAdditionCountsTheLoadedVariants(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads several genomes")
-	}
-
 	for _, db := range []string{newFolder(t), ""} {
 		c := oneCDS("1", "ATGAAATAG", "").write(t, load.GenomeConfig{DB: db})
 		mustLoadGenome(t, c)
@@ -230,10 +218,6 @@ func TestRefusedAdditionsChangeNothing(t *testing.T) {
 }
 
 func TestReplacingAGenomeNamesWhatDiffers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads several genomes")
-	}
-
 	for _, db := range []string{newFolder(t), ""} {
 		files := oneCDS("1", "ATGAGAATATAA", "").withProteins(">p\nMSM\n")
 		files.xrefs = "gene_stable_id|xref_id|db_name\np|1|HGNC\n"

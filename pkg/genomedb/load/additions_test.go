@@ -139,10 +139,6 @@ func TestRowsWithFewerOrEmptyFields(t *testing.T) {
 }
 
 func TestSingleFileOfSeveralGenomes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads several genomes")
-	}
-
 	c := genomeWithVariants(t, "")
 	c.Chains = []load.ChainFile{{Assembly: "old", Path: tree(t, map[string]string{
 		"a": "chain 1 x 20 + 0 4 1 9 + 0 4\n4\n",

@@ -303,9 +303,6 @@ func TestBroken(t *testing.T) {
 			root := tree(t, files)
 			// Into a new file, and into one that exists.
 			for _, before := range []string{"kept", ""} {
-				if testing.Short() && before == "" {
-					break
-				}
 				dir := t.TempDir()
 				db := filepath.Join(dir, "g.db")
 				if before != "" {

@@ -80,10 +80,6 @@ func storedBases(t *testing.T, path string, id int64, length int) string {
 }
 
 func TestRowsOfWholeChromosomes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads long rows")
-	}
-
 	long, round := randomBases(3_000_017), randomBases(128*genomedb.DNAPiece)
 	want := map[int64]string{1: long, 2: "ACGT", 3: round}
 
@@ -117,10 +113,6 @@ func TestRowsOfWholeChromosomes(t *testing.T) {
 }
 
 func TestChromosomeIsNeverInMemory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: measures the memory of rows of 34 MiB")
-	}
-
 	allocated := func(db string, megabytes int) int64 {
 		config := dnaDump(t, db, "1\t"+strings.Repeat("ACGTTGCA", megabytes<<17)+"\n")
 

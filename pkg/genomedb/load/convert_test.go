@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 func mustConvert(t *testing.T, c load.ConvertConfig) load.Report {
@@ -90,9 +91,15 @@ func checkSameTables(t *testing.T, got, want string) {
 
 // checkConversion loads dumps into a folder and into a single file. The converted file must equal the folder.
 func checkConversion(t *testing.T, dumps string) {
-	file, loaded, converted := filepath.Join(t.TempDir(), "g.sqlite"), newFolder(t), newFolder(t)
+	file, loaded := filepath.Join(t.TempDir(), "g.sqlite"), newFolder(t)
 	mustLoad(t, load.Config{From: dumps, DB: file})
 	mustLoad(t, load.Config{From: dumps, DB: loaded})
+
+	checkConvertsTo(t, file, loaded)
+}
+
+func checkConvertsTo(t *testing.T, file, loaded string) {
+	converted := newFolder(t)
 
 	report := mustConvert(t, load.ConvertConfig{From: file, DB: converted})
 	if len(report.Notes) > 0 {
@@ -118,16 +125,10 @@ func TestConvertKeepsKeysAndValues(t *testing.T) {
 }
 
 func TestConvertSharedDatabases(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads the test databases three times")
-	}
-	checkConversion(t, shared(t))
+	checkConvertsTo(t, fixture.Databases(t, t.TempDir()+"/g.sqlite"), fixture.Databases(t, newFolder(t)))
 }
 
 func TestConvertGenomes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads several genomes")
-	}
 	file, loaded, converted := filepath.Join(t.TempDir(), "g.sqlite"), newFolder(t), newFolder(t)
 
 	for _, db := range []string{file, loaded} {
@@ -201,15 +202,12 @@ func TestConvertWithoutEffects(t *testing.T) {
 }
 
 func TestWriterReplacesAFolder(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: writes the sample twice")
-	}
 	file, dir := filepath.Join(t.TempDir(), "g.sqlite"), newFolder(t)
 	mustLoad(t, load.Config{DB: dir, From: tinyDumps(t, tinyGenes, "ape_core_115_1")})
 
-	if err := errors.Join(sample.Write(t.Context(), file), sample.Write(t.Context(), dir)); err != nil {
+	if err := sample.Write(t.Context(), dir); err != nil {
 		t.Fatal(err)
 	}
 	tidyManifest(t, dir)
-	checkPublishesTheSame(t, file, dir)
+	checkPublishesTheSame(t, fixture.Sample(t, file), dir)
 }

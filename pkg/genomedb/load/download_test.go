@@ -4,17 +4,16 @@ import (
 	"crypto/md5"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/load/site"
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
 func wantNote(t *testing.T, notes []string, text string) {
@@ -101,13 +100,15 @@ func TestFormsOfChecksums(t *testing.T) {
 }
 
 // The site sends the second half of a file only when the progress has shown the first.
-func TestProgressCountsBytesAsTheyArrive(t *testing.T) {
+func TestProgressCountsBytesAsTheyArrive(t *testing.T) { simnet.Run(t, testProgressOfDownloads) }
+
+func testProgressOfDownloads(t *testing.T, network *simnet.Network) {
 	for name, kinds := range map[string]string{"meta.txt.gz": "core", ncRNAOnSite: "homologies"} {
-		s := newMartSite(t)
+		s := martFiles(t)
 		shown := make(chan struct{})
 		show := sync.OnceFunc(func() { close(shown) })
 
-		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		server := network.Host(kinds).Serve(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.Method != http.MethodGet || !strings.HasSuffix(r.URL.Path, "/"+name) {
 				s.ServeHTTP(w, r)
 				return
@@ -124,12 +125,11 @@ func TestProgressCountsBytesAsTheyArrive(t *testing.T) {
 			case <-r.Context().Done():
 			}
 		}))
-		defer server.Close()
 
 		var last load.Progress
 		config := s.config(newFolder(t), "mouse", kinds)
 		config.From = server.URL + "/pub/"
-		config.Site = &site.Client{Attempts: 1, Idle: 20 * time.Second}
+		config.Site = &site.Client{Attempts: 1, HTTP: network.Host("loader").Client()}
 
 		config.Progress = func(p load.Progress) {
 			if p.BytesDone < last.BytesDone || p.BytesDone > p.BytesTotal {

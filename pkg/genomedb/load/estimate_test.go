@@ -10,7 +10,6 @@ import (
 
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/internal/testkit/sharedtest"
-	"mirrornet/pkg/internal/testlength"
 )
 
 // checkEstimate compares an estimate with the bytes at a load's target.
@@ -73,21 +72,14 @@ func TestEstimateOfGeneratedDump(t *testing.T) {
 }
 
 func TestEstimateOfRealDumps(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads test databases")
-	}
 	checkDumpEstimates(t, filepath.Join(shared(t), "homo_sapiens"), 1.3, "data/", "genome.sqlite")
 	checkDumpEstimates(t, filepath.Join(shared(t), "homology"), 1.3, "data/")
 }
 
 func TestEstimateOfRealGenomes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads real genomes")
-	}
-
 	for i, annotation := range []string{"yeast/ensembl115.gtf.gz", "human-chr22/ensembl111.gtf.gz"} {
 		for j, target := range []string{"/data/", "/genome.sqlite"} {
-			if i != j && !testlength.Full() { // each genome and each target once
+			if i != j && testing.Short() { // each genome and each target once
 				continue
 			}
 

@@ -263,9 +263,6 @@ func genomeWithVariants(t *testing.T, db string) load.GenomeConfig {
 }
 
 func TestFolderOfGenomes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads several genomes")
-	}
 	dir := newFolder(t)
 	c := genomeWithVariants(t, dir)
 	mustLoadGenome(t, c)

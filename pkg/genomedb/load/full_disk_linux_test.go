@@ -70,9 +70,6 @@ func (d *smallDisk) free() {
 
 // TestFolderSurvivesAFullDisk runs a load with each amount of free space, and fills the disk at each of its steps.
 func TestFolderSurvivesAFullDisk(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: fills a disk many times")
-	}
 	disk := mountSmallDisk(t)
 	if disk == nil {
 		return
@@ -125,9 +122,6 @@ func TestFolderSurvivesAFullDisk(t *testing.T) {
 
 // A removal must work when the disk has room for the manifest, but not for another index.
 func TestRemoveFreesAFullDisk(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: mounts a file system")
-	}
 	disk := mountSmallDisk(t)
 	if disk == nil {
 		return

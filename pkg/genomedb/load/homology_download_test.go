@@ -62,8 +62,18 @@ type martSite struct {
 	size    int64 // of the fetched files
 }
 
-// newMartSite gives human an MD5SUM, mouse a CHECKSUMS, and the orangutan plain files without either.
+// newMartSite serves martFiles until t ends.
 func newMartSite(t *testing.T) *martSite {
+	s := martFiles(t)
+	server := httptest.NewServer(s)
+	t.Cleanup(server.Close)
+
+	s.url = server.URL + "/pub/"
+	return s
+}
+
+// martFiles gives human an MD5SUM, mouse a CHECKSUMS, and the orangutan plain files without either.
+func martFiles(t *testing.T) *martSite {
 	s := &martSite{root: filepath.Dir(siteFolder(t))}
 
 	// The reader of homologies looks for their genes.
@@ -93,10 +103,6 @@ func newMartSite(t *testing.T) *martSite {
 	if err := os.CopyFS(s.path(""), os.DirFS(tree(t, files))); err != nil {
 		t.Fatal(err)
 	}
-
-	server := httptest.NewServer(s)
-	t.Cleanup(server.Close)
-	s.url = server.URL + "/pub/"
 	return s
 }
 
@@ -237,10 +243,6 @@ func TestMartDataEstimate(t *testing.T) {
 }
 
 func TestMartDataIsAllOrNothingAndResumes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads many times")
-	}
-
 	for species, list := range map[string]string{"homo_sapiens": "MD5SUM", "mus_musculus": "CHECKSUMS"} {
 		t.Run(list, func(t *testing.T) {
 			forBothTargets(t, func(t *testing.T, db string) {

@@ -15,6 +15,7 @@ import (
 
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/genomedb/load/site"
 )
 
 // update is a load that replaces one database of a folder and adds two.
@@ -73,6 +74,19 @@ type killPlan struct {
 	Delay    time.Duration
 }
 
+// run loads in a child process. It reports whether that was killed before the load ended.
+func (p killPlan) run(t *testing.T) (killed bool) {
+	text, _ := json.Marshal(p)
+	child := exec.Command(os.Args[0], "-test.run=^$")
+	child.Env = append(os.Environ(), killedVariable+"="+string(text))
+
+	out, err := child.CombinedOutput()
+	if err != nil && !strings.Contains(err.Error(), "killed") {
+		t.Fatalf("%+v: %v\n%s", p, err, out)
+	}
+	return err != nil
+}
+
 func loadUntilKilled(text string) {
 	var plan killPlan
 	if err := json.Unmarshal([]byte(text), &plan); err != nil {
@@ -81,7 +95,8 @@ func loadUntilKilled(text string) {
 	kill := func() { syscall.Kill(os.Getpid(), syscall.SIGKILL) }
 
 	step := 0
-	_, err := load.Run(context.Background(), load.Config{From: plan.From, DB: plan.DB, Progress: func(load.Progress) {
+	config := load.Config{From: plan.From, DB: plan.DB, Site: &site.Client{Backoff: time.Nanosecond}}
+	config.Progress = func(load.Progress) {
 		step++
 		switch {
 		case step != plan.Step:
@@ -90,8 +105,9 @@ func loadUntilKilled(text string) {
 		default:
 			time.AfterFunc(plan.Delay, kill)
 		}
-	}})
-	if err != nil {
+	}
+
+	if _, err := load.Run(context.Background(), config); err != nil {
 		panic(err)
 	}
 	os.Exit(0)
@@ -100,9 +116,6 @@ func loadUntilKilled(text string) {
 // TestFolderSurvivesKills kills a load at each step. It also kills it inside each step of the second half, which has
 // every kind of step.
 func TestFolderSurvivesKills(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: kills many processes")
-	}
 	u := newUpdate(t)
 	dir := newFolder(t)
 
@@ -115,16 +128,10 @@ func TestFolderSurvivesKills(t *testing.T) {
 
 		for _, delay := range delays {
 			when := fmt.Sprintf("killed %v after step %d", delay, step)
-			plan, _ := json.Marshal(killPlan{From: u.dumps, DB: u.copyServed(t, dir), Step: step, Delay: delay})
+			plan := killPlan{From: u.dumps, DB: u.copyServed(t, dir), Step: step, Delay: delay}
 
-			child := exec.Command(os.Args[0], "-test.run=^$")
-			child.Env = append(os.Environ(), killedVariable+"="+string(plan))
-			out, err := child.CombinedOutput()
-
-			killed := err != nil && strings.Contains(err.Error(), "killed")
-			finishedFirst := err == nil && delay > 0
-			if !killed && !finishedFirst {
-				t.Fatalf("not %s: %v\n%s", when, err, out)
+			if killed := plan.run(t); !killed && delay == 0 {
+				t.Fatalf("the load ended, want it %s", when)
 			}
 
 			outcomes[u.checkWhole(t, when, dir)]++

@@ -37,9 +37,6 @@ func countRows(t *testing.T, path string) int64 {
 }
 
 func TestSharedDatabases(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads the test databases")
-	}
 	from := shared(t)
 	db := filepath.Join(t.TempDir(), "genomes.db")
 	var last load.Progress

@@ -5,20 +5,20 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime/debug"
-	"slices"
 	"syscall"
 	"testing"
 
 	"mirrornet/pkg/genomedb/load/loadbench"
+	"mirrornet/pkg/internal/testkit/race"
 )
 
 // TestMemory checks that a larger dump needs no more memory. Each load runs in its own process.
 func TestMemory(t *testing.T) {
 	if testing.Short() {
-		t.Skip("-short: this loads 60 MB")
+		t.Skip("size: loads 60 MB")
 	}
-	if b, ok := debug.ReadBuildInfo(); ok && slices.Contains(b.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+
+	if race.Enabled {
 		t.Skip("the race detector's own memory would be measured")
 	}
 	small, great := peakMemory(t, 12_000_000), peakMemory(t, 48_000_000)

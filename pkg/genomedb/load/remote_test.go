@@ -1,12 +1,10 @@
 package load_test
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -156,51 +154,22 @@ func TestSiteDamaged(t *testing.T) {
 	}
 }
 
-// TestSiteKilled kills and restarts a load from a slow, unreliable site. No finished file is downloaded twice.
+// TestSiteKilled kills and restarts a load from a site that breaks off some responses.
 func TestSiteKilled(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: ends processes while they load")
-	}
-	from := dumpOf(t, 8, 20_000)
-	whole := filepath.Join(t.TempDir(), "g.db")
-	mustLoad(t, load.Config{From: from, DB: whole})
-	var requests atomic.Int64
-	files := http.FileServer(http.Dir(from))
+	dumps := dumpToKill(t)
+	files := http.FileServer(http.Dir(dumps))
+
+	var downloads atomic.Int64
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if n := requests.Add(1); n%5 == 0 && strings.HasSuffix(r.URL.Path, ".txt") {
-			w = &broken{w, 300_000}
+		isDownload := r.Method == http.MethodGet && strings.HasSuffix(r.URL.Path, ".txt")
+		if isDownload && downloads.Add(1)%3 == 0 {
+			w = &broken{w, 100_000}
 		}
 		files.ServeHTTP(w, r)
 	}))
 	defer server.Close()
-	db := filepath.Join(t.TempDir(), "g.db")
-	config, err := json.Marshal(map[string]any{"From": server.URL, "DB": db})
-	if err != nil {
-		t.Fatal(err)
-	}
-	kills := 0
-	for wait := 150 * time.Millisecond; ; wait += 150 * time.Millisecond {
-		child := exec.Command(os.Args[0], "-test.run=^$")
-		child.Env = append(os.Environ(), "LOAD_TEST_CHILD="+string(config))
-		child.Stderr = os.Stderr
-		if err := child.Start(); err != nil {
-			t.Fatal(err)
-		}
-		timer := time.AfterFunc(wait, func() { child.Process.Kill() })
-		err := child.Wait()
-		timer.Stop()
-		if err == nil {
-			break
-		}
-		if kills++; kills > 40 {
-			t.Fatal("the load never finishes")
-		}
-	}
-	t.Logf("%d loaders were killed, %d requests", kills, requests.Load())
-	if contents(t, db) != contents(t, whole) {
-		t.Errorf("after %d kills the contents differ", kills)
-	}
-	checkFile(t, db)
+
+	checkSurvivesKills(t, dumps, server.URL)
 }
 
 // broken truncates a response.

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -166,9 +165,6 @@ func checkFile(t *testing.T, db string) {
 
 // TestResumeAfterChange changes the input between two runs. The affected tables are reloaded and reported.
 func TestResumeAfterChange(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads many times")
-	}
 	const rows = 3000
 	for name, tt := range map[string]struct {
 		change  func(from, db string) error
@@ -303,40 +299,38 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// TestKilled kills loaders at ever later times until one ends.
 func TestKilled(t *testing.T) {
+	dumps := dumpToKill(t)
+	checkSurvivesKills(t, dumps, dumps)
+}
+
+// dumpToKill returns a dump whose tables each take several steps to load.
+func dumpToKill(t *testing.T) string {
 	if testing.Short() {
-		t.Skip("long: ends processes while they load")
+		return dumpOf(t, 4, 6000)
 	}
-	from := dumpOf(t, 12, 20_000)
+	return dumpOf(t, 12, 20_000)
+}
+
+// checkSurvivesKills kills loaders at ever later steps until one ends. They read the dumps at from.
+func checkSurvivesKills(t *testing.T, dumps, from string) {
 	whole := filepath.Join(t.TempDir(), "g.db")
-	mustLoad(t, load.Config{From: from, DB: whole})
-	db := filepath.Join(t.TempDir(), "g.db")
-	config, err := json.Marshal(map[string]any{"From": from, "DB": db})
-	if err != nil {
-		t.Fatal(err)
-	}
+	mustLoad(t, load.Config{From: dumps, DB: whole})
+
+	plan := killPlan{From: from, DB: filepath.Join(t.TempDir(), "g.db"), Step: 1}
 	kills := 0
-	for wait := 100 * time.Millisecond; ; wait += 100 * time.Millisecond {
-		child := exec.Command(os.Args[0], "-test.run=^$")
-		child.Env = append(os.Environ(), "LOAD_TEST_CHILD="+string(config))
-		child.Stderr = os.Stderr
-		if err := child.Start(); err != nil {
-			t.Fatal(err)
-		}
-		timer := time.AfterFunc(wait, func() { child.Process.Kill() })
-		err := child.Wait()
-		timer.Stop()
-		if err == nil {
-			break
-		}
-		if kills++; kills > 60 {
-			t.Fatal("the load never finishes")
-		}
+
+	for plan.run(t) {
+		kills++
+		plan.Step++
+		plan.Delay = time.Duration(kills%2) * time.Millisecond // every other kill comes inside a step
 	}
-	t.Logf("%d loaders were killed", kills)
-	if diff := cmp.Diff(contents(t, whole), contents(t, db)); diff != "" {
+
+	if kills == 0 {
+		t.Error("no loader was killed")
+	}
+	if diff := cmp.Diff(contents(t, whole), contents(t, plan.DB)); diff != "" {
 		t.Errorf("after %d kills the contents differ: %.2000s", kills, diff)
 	}
-	checkFile(t, db)
+	checkFile(t, plan.DB)
 }

@@ -18,7 +18,6 @@ import (
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/mariadbtest"
 	"mirrornet/pkg/genomedb/variation"
-	"mirrornet/pkg/internal/testlength"
 )
 
 const (
@@ -326,9 +325,9 @@ func compareVariants(t *testing.T, longest, questions int, openReference func(du
 
 func TestFolderAndFileHaveEqualVariants(t *testing.T) {
 	stated := []int{5001, 10, 0} // the true maximum length, too short a one, and none
-	questions := testlength.Choose(100, 300)
+	questions := 300
 	if testing.Short() {
-		stated, questions = stated[:1], 30
+		questions = 50
 	}
 
 	for _, longest := range stated {
@@ -340,7 +339,7 @@ func TestFolderAndFileHaveEqualVariants(t *testing.T) {
 
 func TestFolderAndMariaDBHaveEqualVariants(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long: starts MariaDB")
+		t.Skip("database: the same questions on MariaDB")
 	}
 
 	server := mariadbtest.Start(t)

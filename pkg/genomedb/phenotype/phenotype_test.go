@@ -7,18 +7,14 @@ import (
 
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/phenotype"
-	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 var everything = phenotype.Classes{Trait: true, Tumour: true, NonSpecified: true}
 
 func open(t *testing.T) (*phenotype.Reader, assembly.Slice) {
 	t.Helper()
-	reg, err := sample.Open(t.Context(), t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { reg.Close() })
+	reg := fixture.OpenSample(t)
 	human, _ := reg.Resolve("human")
 	core, _ := human.Database("core")
 	db, _ := human.Database("variation")

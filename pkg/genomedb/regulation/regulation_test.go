@@ -1,24 +1,17 @@
 package regulation_test
 
 import (
-	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 
-	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/regulation"
-	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 func open(t *testing.T) (*regulation.Reader, assembly.Slice) {
 	t.Helper()
-	reg, err := openSample(t)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { reg.Close() })
+	reg := fixture.OpenSample(t)
 	human, _ := reg.Resolve("human")
 	core, _ := human.Database("core")
 	db, _ := human.Database("funcgen")
@@ -84,26 +77,4 @@ func TestMotifs(t *testing.T) {
 	if none, err := r.Motifs(t.Context(), s); len(none) != 0 || err != nil {
 		t.Errorf("%v, %v", none, err)
 	}
-}
-
-// sampleContent is the sample genome's file, which the first test generates. The tests run one after another.
-var sampleContent []byte
-
-// openSample opens a private copy of the sample genome.
-func openSample(t testing.TB) (reg *genomedb.Registry, err error) {
-	file := filepath.Join(t.TempDir(), "sample.sqlite")
-
-	if sampleContent == nil {
-		if err := sample.Write(t.Context(), file); err != nil {
-			return nil, err
-		}
-		sampleContent, err = os.ReadFile(file)
-	} else {
-		err = os.WriteFile(file, sampleContent, 0o644)
-	}
-	if err != nil {
-		return nil, err
-	}
-
-	return genomedb.Open(t.Context(), genomedb.Config{SQLite: file})
 }

@@ -12,8 +12,8 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
-	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/genomedb/scan"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 const inserted = 3*scan.Batch + 100
@@ -55,10 +55,7 @@ func edit(t *testing.T, file string, statements ...string) *genomedb.Database {
 // TestRows: batches hold every row of one query over the whole place once, in order. That holds with and without the
 // index of long features, and whatever meta_coord states as the longest.
 func TestRows(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "dense.sqlite")
-	if err := sample.Write(t.Context(), file); err != nil {
-		t.Fatal(err)
-	}
+	file := fixture.Sample(t, filepath.Join(t.TempDir(), "dense.sqlite"))
 
 	const longest = "UPDATE {meta_coord} SET max_length = %s WHERE table_name = 'simple_feature'"
 	for _, step := range []struct {

@@ -3,8 +3,6 @@ package track
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"sync"
 	"testing"
@@ -13,7 +11,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
-	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 type row struct{ start, end int64 }
@@ -25,11 +23,7 @@ func (*row) size() int64 { return 16 }
 // human is the sample's human core database and its chromosome 7.
 func human(t testing.TB) (*genomedb.Registry, *genomedb.Database, *assembly.Assembly, *assembly.Sequence) {
 	t.Helper()
-	reg, err := openSample(t)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { reg.Close() })
+	reg := fixture.OpenSample(t)
 	db, _ := reg.Owned("homo_sapiens", "core")
 	a, err := assembly.New(t.Context(), db)
 	if err != nil {
@@ -157,26 +151,4 @@ func TestShared(t *testing.T) {
 		})
 	}
 	wg.Wait()
-}
-
-// sampleContent is the sample genome's file, which the first test generates. The tests run one after another.
-var sampleContent []byte
-
-// openSample opens a private copy of the sample genome.
-func openSample(t testing.TB) (reg *genomedb.Registry, err error) {
-	file := filepath.Join(t.TempDir(), "sample.sqlite")
-
-	if sampleContent == nil {
-		if err := sample.Write(t.Context(), file); err != nil {
-			return nil, err
-		}
-		sampleContent, err = os.ReadFile(file)
-	} else {
-		err = os.WriteFile(file, sampleContent, 0o644)
-	}
-	if err != nil {
-		return nil, err
-	}
-
-	return genomedb.Open(t.Context(), genomedb.Config{SQLite: file})
 }

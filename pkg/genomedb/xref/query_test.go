@@ -4,16 +4,12 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 // TestMatching: patterns match as on the reference server.
 func TestMatching(t *testing.T) {
-	reg, err := sample.Open(t.Context(), t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer reg.Close()
+	reg := fixture.OpenSample(t)
 	s, _ := reg.Resolve("human")
 	db, _ := s.Database("core")
 	for _, c := range []struct {

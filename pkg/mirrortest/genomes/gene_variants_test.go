@@ -190,10 +190,6 @@ func TestGeneVariantsInDatabases(t *testing.T) {
 		"compact tables": {goldentest.GenomeInFolder, "ENSG00000176515"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && name != "sample" {
-				t.Skip("long: loads the test databases")
-			}
-
 			s := serveOrigin(t, origin.Config{Genome: c.open(t)})
 			if checkGeneTable(t, s, "human", c.gene) == 0 {
 				t.Error("the table is empty")

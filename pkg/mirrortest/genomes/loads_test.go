@@ -16,7 +16,6 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/tabix/tabixtest"
-	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/origin"
 )
 
@@ -290,10 +289,10 @@ func (l *lab) check(step labLoad, notes []string, species string, before, after 
 
 // After each load, every answer is unchanged, unless the load has named its file or the report has named the change.
 func TestLoadsChangeOnlyWhatTheyName(t *testing.T) {
+	steps := 30
 	if testing.Short() {
-		t.Skip("long: starts an origin after each of many loads")
+		steps = 16
 	}
-	steps := testlength.Choose(16, 30)
 
 	for db, seed := range map[string]uint64{"data/": 1, "genome.sqlite": 2} {
 		t.Run(filepath.Clean(db), func(t *testing.T) {

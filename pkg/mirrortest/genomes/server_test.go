@@ -17,7 +17,6 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/internal/testkit/sharedtest"
-	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/origin"
 )
 
@@ -86,10 +85,6 @@ func serveReal(t *testing.T, annotation string) server {
 // realFile returns the path of a file of the real genomes.
 func realFile(t *testing.T, name string) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("long: loads a real genome")
-	}
-
 	return sharedtest.Path(t, "genomes/"+name)
 }
 
@@ -191,7 +186,7 @@ func (s server) expect(t *testing.T, target string, want int, parts ...string) {
 
 // quickModules returns all modules. Only the full size has examples, because an origin tries each as it starts.
 func quickModules() []ensembl.Module {
-	if testlength.Full() && !testing.Short() {
+	if !testing.Short() {
 		return all.Modules()
 	}
 	return withoutExamples(all.Modules())

@@ -52,10 +52,6 @@ type dataSet struct {
 // genomeFile returns the path of a file or folder among the real genomes.
 func genomeFile(t *testing.T, name string) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("long: loads real genomes")
-	}
-
 	file := sharedtest.Path(t, "genomes/"+name)
 	return file
 }

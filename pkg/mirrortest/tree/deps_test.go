@@ -253,6 +253,8 @@ genomedb/load/loadbench: LOADER genomedb/mariadbtest
 genomedb/mariadbtest: internal/testkit/testproc genomedb/load/dump github.com/go-sql-driver/mysql
 genomedb/tabix/tabixtest: genomedb/tabix
 ensembl/goldentest: apispec ensembl genomedb/... internal/testkit/sharedtest internal/testkit/vepfault origin
+	internal/testkit/fixture
+internal/testkit/fixture: genomedb genomedb/folder genomedb/load genomedb/sample internal/testkit/sharedtest
 demo/...: apispec region status internal/madeup internal/wake internal/shellquote github.com/maxmind/mmdbwriter
 bench: genomedb/mariadbtest genomedb/load/loadbench bench/selfsigned github.com/klauspost/compress
 	github.com/maxmind/mmdbwriter github.com/quic-go/quic-go bench/internal/harness internal/testkit/testproc
@@ -275,7 +277,7 @@ bench/vep: bench/internal/genemodel apispec effect ensembl ensembl/vep genome ge
 conformance: bench/selfsigned internal/testkit/testproc
 mirrortest/...: internal/testkit/logtest internal/testkit/sharedtest internal/testkit/testproc
 mirrortest/collector: go.opentelemetry.io/collector
-mirrortest/internal/editedsample: genomedb/sample
+mirrortest/internal/editedsample: genomedb/sample internal/testkit/fixture
 mirrortest/stableids: genomedb
 mirrortest/mysql8: vitess.io/vitess
 `

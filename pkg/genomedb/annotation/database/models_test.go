@@ -273,10 +273,6 @@ func TestStoredModels(t *testing.T) {
 }
 
 func TestStoredModelsOfRealGenomes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads real genomes")
-	}
-
 	for _, name := range []string{"demo/ensembl111.gtf.gz", "human-mt/ensembl.gff3.gz", "human-refseq/refseq.gff3.gz",
 		"sars-cov-2/ensembl101.gff3.gz", "chloroplast/genes.gff3.gz"} {
 		t.Run(name, func(t *testing.T) {

@@ -17,10 +17,6 @@ import (
 
 // A source that advances in order reads ahead, and caches only its first genes. Scattered calls get the same answers.
 func TestReadingInOrder(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads thousands of genes")
-	}
-
 	const genes = 3000 // their sequence is longer than one queried index
 	gff3 := writeGenome(t, genes)
 

@@ -19,9 +19,6 @@ import (
 
 // The tables of the test databases yield the same transcripts as the test VEP cache and as the stored models.
 func TestTablesMatchOtherSources(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads the test databases; run by make test-all")
-	}
 	folder := goldentest.GenomeInFolder(t)
 
 	for name, genome := range map[string]func(testing.TB) *genomedb.Registry{"SQLite": goldentest.Genome,

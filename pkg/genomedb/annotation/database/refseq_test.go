@@ -12,15 +12,12 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/database"
-	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 // withRefSeq returns the sample genome plus an otherfeatures database, copied from core, with RefSeq accessions.
 func withRefSeq(t *testing.T) *genomedb.Registry {
-	file := filepath.Join(t.TempDir(), "sample.sqlite")
-	if err := sample.Write(t.Context(), file); err != nil {
-		t.Fatal(err)
-	}
+	file := fixture.Sample(t, filepath.Join(t.TempDir(), "sample.sqlite"))
 	db, err := sql.Open("sqlite", file)
 	if err != nil {
 		t.Fatal(err)

@@ -7,10 +7,11 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/memory"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 func TestDerivedData(t *testing.T) {
-	reg := openSample(t)
+	reg := fixture.OpenSample(t)
 	first, second := reg.Databases()[0], reg.Databases()[1]
 
 	type name string

@@ -11,11 +11,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/mariadbtest"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 // releaseOf copies a genome file and changes its release number.
@@ -84,15 +86,17 @@ func (f *followed) next(want string) {
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			f.t.Errorf("looked: %v, want %q", err, want)
 		}
-	case <-time.After(30 * time.Second):
+	case <-time.After(time.Minute):
 		f.t.Fatalf("the new file is not seen, want %q", want)
 	}
 }
 
-func TestFollowFile(t *testing.T) {
+func TestFollowFile(t *testing.T) { synctest.Test(t, testFollowFile) }
+
+func testFollowFile(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "genome.sqlite")
-	writeSample(t, file)
+	fixture.Sample(t, file)
 	base, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
@@ -160,9 +164,11 @@ func TestFollowFile(t *testing.T) {
 	}
 }
 
-func TestFailedSwitchIsTriedAgain(t *testing.T) {
+func TestFailedSwitchIsTriedAgain(t *testing.T) { synctest.Test(t, testFailedSwitchIsTriedAgain) }
+
+func testFailedSwitchIsTriedAgain(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "genome.sqlite")
-	writeSample(t, file)
+	fixture.Sample(t, file)
 
 	f := follow(t, genomedb.Config{SQLite: file})
 	attempts := 0
@@ -184,7 +190,9 @@ func TestFailedSwitchIsTriedAgain(t *testing.T) {
 }
 
 // A load replaces the file, and the Follower notices.
-func TestFollowLoad(t *testing.T) {
+func TestFollowLoad(t *testing.T) { synctest.Test(t, testFollowLoad) }
+
+func testFollowLoad(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "genome.sqlite")
 	c := load.Config{From: "../../../origin/testdata/dump", DB: file}
 	if _, err := load.Run(t.Context(), c); err != nil {

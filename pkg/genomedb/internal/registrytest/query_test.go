@@ -13,18 +13,8 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
-
-func open(t testing.TB) *genomedb.Registry {
-	t.Helper()
-	r := openSample(t)
-	t.Cleanup(func() {
-		if err := r.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	return r
-}
 
 func core(t testing.TB, r *genomedb.Registry, species string) *genomedb.Database {
 	t.Helper()
@@ -40,7 +30,7 @@ func core(t testing.TB, r *genomedb.Registry, species string) *genomedb.Database
 }
 
 func TestQuery(t *testing.T) {
-	r := open(t)
+	r := fixture.OpenSample(t)
 	human, mouse := core(t, r, "human"), core(t, r, "mouse")
 	var label, quoted string
 	// Quoted text is unchanged. Table names are case-insensitive.
@@ -94,7 +84,7 @@ func TestQuery(t *testing.T) {
 
 // The types that handlers rely on.
 func TestTypes(t *testing.T) {
-	d := core(t, open(t), "human")
+	d := core(t, fixture.OpenSample(t), "human")
 	var values [5]any
 	if err := d.QueryRow(t.Context(),
 		"SELECT seq_region_start, s.score, display_label, evalue, external_data FROM {simple_feature} s, "+
@@ -116,7 +106,7 @@ func TestTypes(t *testing.T) {
 // TestConcurrent runs nested queries from many goroutines. The pool and statement cache must not block or mix
 // results.
 func TestConcurrent(t *testing.T) {
-	d := core(t, open(t), "human")
+	d := core(t, fixture.OpenSample(t), "human")
 	var wg sync.WaitGroup
 	for g := range 40 {
 		wg.Go(func() {
@@ -216,7 +206,7 @@ func TestOpenErrors(t *testing.T) {
 }
 
 func BenchmarkQueryRow(b *testing.B) {
-	d := core(b, open(b), "human")
+	d := core(b, fixture.OpenSample(b), "human")
 	for b.Loop() {
 		var id int64
 		if err := d.QueryRow(b.Context(), "SELECT gene_id FROM {gene} WHERE stable_id = ?",

@@ -12,8 +12,9 @@ import (
 // TestMeasurements checks that the measurements run, not what they measure.
 func TestMeasurements(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long: generates a million rows")
+		t.Skip("benchmark: the loader beside MariaDB's")
 	}
+
 	dir := t.TempDir()
 	if err := loadbench.Generate(dir, 1_000_000, false); err != nil {
 		t.Fatal(err)

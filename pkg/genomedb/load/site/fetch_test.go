@@ -16,7 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/internal/testkit/testconn"
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
 // flakyServer serves one file, with scripted failures.
@@ -70,14 +70,11 @@ func serve(t *testing.T, h http.Handler) *url.URL {
 	return u
 }
 
-// serveInMemory returns a client whose requests all reach h. Both run in simulated time.
+// serveInMemory serves h as the host of somewhere, and returns a client that can reach it.
 func serveInMemory(t *testing.T, h http.Handler) *http.Client {
-	listener := testconn.Listen()
-	server := &http.Server{Handler: h}
-	go server.Serve(listener)
-	t.Cleanup(func() { server.Close() })
-
-	return &http.Client{Transport: &http.Transport{DialContext: listener.Dial}}
+	network := simnet.New(t)
+	network.Host(somewhere.Host).Serve(h)
+	return network.Host("loader").Client()
 }
 
 func TestFetch(t *testing.T) {
@@ -169,31 +166,32 @@ func TestFetchResumesInAnotherProcess(t *testing.T) {
 	}
 }
 
-func TestRefusals(t *testing.T) {
+func TestRefusals(t *testing.T) { synctest.Test(t, testRefusals) }
+
+func testRefusals(t *testing.T) {
 	m := &flakyServer{data: []byte("x"), answers: []string{"404"}}
-	at := serve(t, m)
-	c := &Client{Backoff: time.Millisecond, Attempts: 3}
-	if _, _, err := c.Get(t.Context(), at, 10); err == nil || len(m.asked) != 1 ||
-		!strings.Contains(err.Error(), at.String()+": the server returned 404") {
+	c := &Client{HTTP: serveInMemory(t, m), Attempts: 3}
+	if _, _, err := c.Get(t.Context(), somewhere, 10); err == nil || len(m.asked) != 1 ||
+		!strings.Contains(err.Error(), somewhere.String()+": the server returned 404") {
 		t.Errorf("404: %v after %d requests", err, len(m.asked))
 	}
 	m.answers = []string{"503", "503", "503", "503"}
 	told := 0
 	c.Retrying = func(string, error, time.Duration) { told++ }
-	if _, err := c.Head(t.Context(), at); err == nil || !strings.Contains(err.Error(), "503") || told != 2 {
+	if _, err := c.Head(t.Context(), somewhere); err == nil || !strings.Contains(err.Error(), "503") || told != 2 {
 		t.Errorf("503: %v, reported %d times", err, told)
 	}
 	m.answers, m.data = nil, make([]byte, 100)
-	if _, _, err := c.Get(t.Context(), at, 10); err == nil || !strings.Contains(err.Error(), "more than 10 bytes") {
+	if _, _, err := c.Get(t.Context(), somewhere, 10); err == nil || !strings.Contains(err.Error(), "more than 10 bytes") {
 		t.Errorf("long response: %v", err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	m.answers = []string{"503", "503", "503", "503"}
 	c.Backoff, c.Retrying = time.Hour, func(string, error, time.Duration) { cancel() }
-	if _, err := c.Head(ctx, at); !errors.Is(err, context.Canceled) {
+	if _, err := c.Head(ctx, somewhere); !errors.Is(err, context.Canceled) {
 		t.Errorf("cancelled while it waits: %v", err)
 	}
-	if _, err := c.Fetch(t.Context(), at, filepath.Join(t.TempDir(), "none", "f"), nil); err == nil ||
+	if _, err := c.Fetch(t.Context(), somewhere, filepath.Join(t.TempDir(), "none", "f"), nil); err == nil ||
 		!errors.Is(err, errLocal) {
 		t.Errorf("missing folder: %v", err)
 	}

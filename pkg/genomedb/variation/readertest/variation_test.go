@@ -6,44 +6,24 @@ package readertest
 import (
 	"bytes"
 	"compress/gzip"
-	"context"
 	"errors"
 	"maps"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"testing"
 
 	"pgregory.net/rapid"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
-	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/genomedb/variation"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
-
-var folder string // of the sample genome, which all tests read
-
-func TestMain(m *testing.M) {
-	m.Run()
-	os.RemoveAll(folder)
-}
-
-var openSample = sync.OnceValues(func() (reg *genomedb.Registry, err error) {
-	if folder, err = os.MkdirTemp("", "variation"); err != nil {
-		return nil, err
-	}
-	return sample.Open(context.Background(), folder)
-})
 
 func open(t *testing.T) (*genomedb.Registry, *variation.Reader, assembly.Slice) {
 	t.Helper()
-	reg, err := openSample()
-	if err != nil {
-		t.Fatal(err)
-	}
+	reg := fixture.OpenSample(t)
 	human, _ := reg.Resolve("human")
 	core, _ := human.Database("core")
 	db, _ := human.Database("variation")

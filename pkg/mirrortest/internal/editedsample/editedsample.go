@@ -9,15 +9,14 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 // Write writes the sample genome to a file, and runs SQL statements on it.
 func Write(t testing.TB, file string, statements ...string) {
 	t.Helper()
 
-	if err := sample.Write(t.Context(), file); err != nil {
-		t.Fatal(err)
-	}
+	fixture.Sample(t, file)
 
 	db, err := sql.Open("sqlite", file)
 	if err != nil {

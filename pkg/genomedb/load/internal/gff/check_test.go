@@ -48,10 +48,6 @@ func TestSignsOfJoinedCopies(t *testing.T) {
 }
 
 func TestRegularFilesGetNoWarning(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: reads every real annotation")
-	}
-
 	paths, _ := filepath.Glob(filepath.Join(genomesFolder(t), "*", "*.g[ft]f*.gz"))
 
 	for _, path := range paths {

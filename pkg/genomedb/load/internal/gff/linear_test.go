@@ -33,7 +33,7 @@ func TestManyProteinsDoNotRepeatTheirParent(t *testing.T) {
 
 func TestLongListsTakeLinearTime(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long: reads 32,000 repeats of each pattern")
+		t.Skip("benchmark: the CPU time of 32,000 repeats of each pattern")
 	}
 
 	const gene, mRNA = "1 . gene 1 9000000 . + . ID=g", "1 . mRNA 1 9000000 . + . ID=t"

@@ -233,10 +233,6 @@ func TestDialectsEqualTheirRepairs(t *testing.T) {
 }
 
 func TestRealFiles(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: reads every real annotation")
-	}
-
 	folder := genomesFolder(t)
 	paths, _ := filepath.Glob(filepath.Join(folder, "*", "*.g[ft]f*.gz"))
 	singles, _ := filepath.Glob(filepath.Join(folder, "single-genes", "*", "*.gff.gz"))
