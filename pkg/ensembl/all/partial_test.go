@@ -58,7 +58,7 @@ func TestPartialOriginGivesTheRecordedRequestsTheCompleteAnswers(t *testing.T) {
 	questions := someRecordedQuestions(t)
 
 	file := fixture.Databases(t, filepath.Join(t.TempDir(), "complete.sqlite"))
-	comparePartialOrigins(t, file, questions)
+	comparePartialOrigins(t, file, questions, "all but core", "all but one")
 }
 
 func TestPartialOriginGivesTheExamplesTheCompleteAnswers(t *testing.T) {
@@ -87,6 +87,14 @@ func isSparedPrediction(n int, target string) bool {
 	return testing.Short() && strings.HasPrefix(target, "/vep/") && n%5 != 0
 }
 
+// namesOf returns the names of the parts to try. The examples try all, and so do the recorded requests at the full size.
+func namesOf[T any](parts map[string]T, inShortRuns []string) []string {
+	if testing.Short() && inShortRuns != nil {
+		return inShortRuns
+	}
+	return slices.Sorted(maps.Keys(parts))
+}
+
 func examples() (questions []question) {
 	for _, m := range all.Modules() {
 		for _, e := range m.Endpoints {
@@ -103,7 +111,7 @@ func examples() (questions []question) {
 }
 
 // comparePartialOrigins puts origins with parts of file in front of one with all of it.
-func comparePartialOrigins(t *testing.T, file string, questions []question) {
+func comparePartialOrigins(t *testing.T, file string, questions []question, inShortRuns ...string) {
 	complete := openWithout(t, file, "0")
 	cfg := goldentest.Config(t, quickModules(), complete)
 	cfg.Limits = goldentest.Limits()
@@ -114,7 +122,7 @@ func comparePartialOrigins(t *testing.T, file string, questions []question) {
 		want[i] = q.ask(upstream)
 	}
 
-	for _, name := range slices.Sorted(maps.Keys(removals)) {
+	for _, name := range namesOf(removals, inShortRuns) {
 		var known *httptest.ResponseRecorder // saves computing a forwarded response again
 
 		cfg.Genome = openWithout(t, file, removals[name])
@@ -232,10 +240,5 @@ func openWithout(t *testing.T, file, condition string) *genomedb.Registry {
 		t.Fatal(err)
 	}
 
-	genome, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: part})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { genome.Close() })
-	return genome
+	return fixture.Open(t, part)
 }

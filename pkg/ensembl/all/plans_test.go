@@ -23,14 +23,14 @@ import (
 
 // TestQueryPlans fails if a statement would scan a table that grows with the data. It sends the examples, the recorded
 // requests and some more, and has SQLite plan their statements for tables of a release's size. It then checks that
-// these statements include each SQL text of the serving code.
+// these statements include each SQL text of the serving code. A short run lacks the recorded requests and that check.
 //
 // It is not parallel, because it watches the whole process.
 func TestQueryPlans(t *testing.T) {
 	w := &watched{t: t}
-	w.ask(goldentest.SampleGenome(t), examples())
-
 	rare := questionsOf(rareRequests)
+
+	w.ask(goldentest.SampleGenome(t), examples())
 	w.ask(goldentest.SampleGenome(t), rare)
 	w.ask(goldentest.SampleGenome(t), questionsOf(paralogueRequests))
 	w.ask(w.open(sampleWithHomologyFiles(t)), questionsOf(paralogueRequests))
@@ -38,19 +38,18 @@ func TestQueryPlans(t *testing.T) {
 	w.ask(w.open(annotated.DB), append(questionsOf(slices.Sorted(maps.Keys(vcfAnswers))), rare...))
 	w.ask(w.open(loadDumps(t, metadataDump(t), t.TempDir())), rare)
 
+	if testing.Short() {
+		w.checkPlans(t)
+		return
+	}
+
 	file, folder := fixture.Databases(t, filepath.Join(t.TempDir(), "single.sqlite")), t.TempDir()
 	addRareRows(t, file)
 	if _, err := load.Convert(t.Context(), load.ConvertConfig{From: file, DB: folder}); err != nil {
 		t.Fatal(err)
 	}
 
-	var questions []question
-	for i, q := range recordedQuestions(t) {
-		if !isSparedPrediction(i, q.target) {
-			questions = append(questions, q)
-		}
-	}
-	questions = slices.Concat(questions, examples(), rare)
+	questions := slices.Concat(recordedQuestions(t), examples(), rare)
 
 	w.ask(w.open(file), questions)
 	w.ask(w.open(folder), questions)

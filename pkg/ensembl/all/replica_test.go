@@ -16,6 +16,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl/all"
@@ -83,31 +84,36 @@ func replicaOf(t *testing.T, source string, holds selection) string {
 }
 
 func TestReplicaGivesTheRecordedRequestsTheSameBytesOr421(t *testing.T) {
-	questions := someRecordedQuestions(t)
+	synctest.Test(t, func(t *testing.T) {
+		questions := someRecordedQuestions(t)
 
-	dir := fixture.Databases(t, t.TempDir())
-	compareReplicas(t, goldentest.Config(t, all.Modules(), fixture.Open(t, dir)), dir, questions)
+		dir := fixture.Databases(t, t.TempDir())
+		cfg := goldentest.Config(t, all.Modules(), fixture.Open(t, dir))
+		compareReplicas(t, cfg, dir, questions, "only core", "only human")
+	})
 }
 
 func TestReplicaGivesTheExamplesTheSameBytesOr421(t *testing.T) {
-	dir := fixture.Sample(t, t.TempDir())
+	synctest.Test(t, func(t *testing.T) {
+		dir := fixture.Sample(t, t.TempDir())
 
-	// Each batch is also sent as an edge sends it, and as a stream.
-	questions := examples()
-	for _, q := range questions {
-		if q.method != http.MethodPost {
-			continue
-		}
+		// Each batch is also sent as an edge sends it, and as a stream.
+		questions := examples()
+		for _, q := range questions {
+			if q.method != http.MethodPost {
+				continue
+			}
 
-		for _, header := range []map[string]string{{elements.Field: elements.Part}, {"Accept": apispec.NDJSON}} {
-			other := q
-			other.header = maps.Clone(q.header)
-			maps.Copy(other.header, header)
-			questions = append(questions, other)
+			for _, header := range []map[string]string{{elements.Field: elements.Part}, {"Accept": apispec.NDJSON}} {
+				other := q
+				other.header = maps.Clone(q.header)
+				maps.Copy(other.header, header)
+				questions = append(questions, other)
+			}
 		}
-	}
-	questions = append(questions, martQuestions()...)
-	compareReplicas(t, goldentest.Config(t, all.Modules(), goldentest.SampleGenome(t)), dir, questions)
+		questions = append(questions, martQuestions()...)
+		compareReplicas(t, goldentest.Config(t, all.Modules(), goldentest.SampleGenome(t)), dir, questions)
+	})
 }
 
 // martQuestions returns requests of BioMart's clients. A replica must not shorten a list, or deny a dataset.
@@ -132,7 +138,8 @@ func martQuestions() (questions []question) {
 }
 
 // compareReplicas sends questions to an origin that serves a whole folder, and to partial replicas of that folder.
-func compareReplicas(t *testing.T, cfg origin.Config, dir string, questions []question) {
+// It needs simulated time, because a slow response is streamed, and then has another header.
+func compareReplicas(t *testing.T, cfg origin.Config, dir string, questions []question, inShortRuns ...string) {
 	cfg.Genome, cfg.Limits = fixture.Open(t, dir), goldentest.Limits()
 	whole := newOrigin(t, cfg)
 
@@ -142,42 +149,40 @@ func compareReplicas(t *testing.T, cfg origin.Config, dir string, questions []qu
 		want[i] = q.ask(whole)
 	}
 
-	for _, name := range slices.Sorted(maps.Keys(selections)) {
-		t.Run(name, func(t *testing.T) {
-			cfg.Genome = fixture.Open(t, replicaOf(t, dir, selections[name]))
-			replica := newOrigin(t, cfg)
-			compareCatalogues(t, replica, whole)
+	for _, name := range namesOf(selections, inShortRuns) {
+		cfg.Genome = fixture.Open(t, replicaOf(t, dir, selections[name]))
+		replica := newOrigin(t, cfg)
+		compareCatalogues(t, replica, whole)
 
-			// Without a query, a look at the tables or meta keys of an absent database gives no error. The response
-			// would be right only by luck.
-			var touched atomic.Bool
-			stop := sqlwatch.Start(func(s sqlwatch.Statement) {
-				if s.Query == "" {
-					touched.Store(true)
-				}
-			})
-			defer stop()
-
-			answered := 0
-			for i, q := range questions {
-				touched.Store(false)
-				got := q.ask(replica)
-
-				problem := compareResponses(q, got, want[i], touched.Load())
-				if problem != "" {
-					t.Errorf("%s %s %.200s: %s\ngot  %d %.200s\nwant %d %.200s", q.method, q.target, q.body, problem,
-						got.Code, got.Body, want[i].Code, want[i].Body)
-				}
-				if got.Code != http.StatusMisdirectedRequest {
-					answered++
-				}
-			}
-
-			t.Logf("%d of %d requests are answered", answered, len(questions))
-			if name != "no human" && answered < len(questions)/4 {
-				t.Error("too many requests are refused")
+		// Without a query, a look at the tables or meta keys of an absent database gives no error. The response
+		// would be right only by luck.
+		var touched atomic.Bool
+		stop := sqlwatch.Start(func(s sqlwatch.Statement) {
+			if s.Query == "" {
+				touched.Store(true)
 			}
 		})
+
+		answered := 0
+		for i, q := range questions {
+			touched.Store(false)
+			got := q.ask(replica)
+
+			problem := compareResponses(q, got, want[i], touched.Load())
+			if problem != "" {
+				t.Errorf("%s: %s %s %.200s: %s\ngot  %d %.200s\nwant %d %.200s", name, q.method, q.target, q.body, problem,
+					got.Code, got.Body, want[i].Code, want[i].Body)
+			}
+			if got.Code != http.StatusMisdirectedRequest {
+				answered++
+			}
+		}
+		stop()
+
+		t.Logf("%s: %d of %d requests are answered", name, answered, len(questions))
+		if name != "no human" && answered < len(questions)/4 {
+			t.Errorf("%s: too many requests are refused", name)
+		}
 	}
 }
 

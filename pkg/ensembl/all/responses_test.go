@@ -3,6 +3,7 @@ package all_test
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"net/http"
 	"net/http/httptest"
@@ -294,14 +295,24 @@ func builtInScoreTables(t *testing.T) map[string]scoreTable {
 // The OpenAPI document declares every field of the responses to the recorded requests. That holds for the origin's
 // responses, and for those of the Perl server, which an origin with an upstream passes on.
 func TestOpenAPIRecordedAnswers(t *testing.T) {
-	t.Parallel() // with TestGolden, which uses the same databases
+	t.Parallel()
 
-	records := goldentest.Records(t)
 	cfg := goldentest.Config(t, all.Modules(), goldentest.GenomeInFolder(t))
 	cfg.Limits, cfg.VEPCache = goldentest.Limits(), recordedVEPCache(t)
+	c := newResponseChecker(t, cfg)
+
+	records := goldentest.Records(t)
+	responses, recordedResponses := 4500, 4000
+
+	if testing.Short() {
+		records = c.firstOfEachKind(records)
+		responses, recordedResponses = 500, 500
+	}
 
 	t.Run("origin", func(t *testing.T) {
-		c := newResponseChecker(t, cfg)
+		c.t = t
+		clear(c.succeeded)
+
 		for _, r := range records {
 			e := c.endpointOf(r)
 			if e == nil {
@@ -314,18 +325,36 @@ func TestOpenAPIRecordedAnswers(t *testing.T) {
 			}
 			c.request(e, r.Path, body)
 		}
-		c.requireCoverage(4500, 100)
+		c.requireCoverage(responses, 100)
 	})
 
 	t.Run("Perl server", func(t *testing.T) {
-		c := newResponseChecker(t, cfg)
+		c.t = t
+		clear(c.succeeded)
+
 		for _, r := range records {
 			e := c.endpointOf(r)
 			if e != nil && hasJSONAnswer(r) {
 				c.check(e, r.ID+" "+r.Method+" "+r.Path, r.Status, []byte(*r.Text))
 			}
 		}
-		c.requireCoverage(4000, 95)
+		c.requireCoverage(recordedResponses, 95)
+	})
+}
+
+// firstOfEachKind keeps the first records of each endpoint and status.
+func (c *responseChecker) firstOfEachKind(records []goldentest.Record) []goldentest.Record {
+	seen := map[string]int{}
+
+	return slices.DeleteFunc(records, func(r goldentest.Record) bool {
+		e := c.endpointOf(r)
+		if e == nil {
+			return true
+		}
+
+		kind := fmt.Sprint(e.ID, r.Status, hasJSONAnswer(r))
+		seen[kind]++
+		return seen[kind] > 8
 	})
 }
 

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"mirrornet/pkg/ensembl/goldentest"
-	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 // relatedGenomes serves two species. The gene A1 of the first has the paralogue A2, and the orthologue B1. No gene has
@@ -35,12 +35,7 @@ func relatedGenomes(t *testing.T, first, second, secondAssembly string) http.Han
 		}
 	}
 
-	genome, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: db})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { genome.Close() })
-	return serveHomologs(t, genome)
+	return serveHomologs(t, fixture.Open(t, db))
 }
 
 // Ensembl's build names homologues after the datasets, which have _eg in all marts but the main one.

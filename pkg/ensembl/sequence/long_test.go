@@ -3,6 +3,7 @@ package sequence_test
 import (
 	"database/sql"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -16,7 +17,6 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/sequence"
 	"mirrornet/pkg/genome"
-	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
@@ -36,10 +36,14 @@ func long(t testing.TB) (http.Handler, []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	tx, err := db.Begin()
+	if err != nil {
+		t.Fatal(err)
+	}
 	exec := func(table, columns string, values ...any) {
 		t.Helper()
 		marks := strings.TrimSuffix(strings.Repeat("?,", len(values)), ",")
-		if _, err := db.ExecContext(t.Context(), `INSERT INTO "homo_sapiens_core_115_38.`+table+`" (`+columns+`) VALUES (`+
+		if _, err := tx.ExecContext(t.Context(), `INSERT INTO "homo_sapiens_core_115_38.`+table+`" (`+columns+`) VALUES (`+
 			marks+`)`, values...); err != nil {
 			t.Fatal(err)
 		}
@@ -74,15 +78,10 @@ func long(t testing.TB) (http.Handler, []byte) {
 			"repeat_start, repeat_end, repeat_consensus_id, analysis_id",
 			900_000+i, 9000, start, start+rnd.IntN(400), 0, 1, 10, 1, 5)
 	}
-	if err := db.Close(); err != nil {
+	if err := errors.Join(tx.Commit(), db.Close()); err != nil {
 		t.Fatal(err)
 	}
-	reg, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: file})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { reg.Close() })
-	h, err := origin.New(origin.Config{Modules: []ensembl.Module{sequence.Module()}, Genome: reg})
+	h, err := origin.New(origin.Config{Modules: []ensembl.Module{sequence.Module()}, Genome: fixture.Open(t, file)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -169,6 +168,10 @@ func testStream(t *testing.T, h http.Handler, bases []byte) {
 
 // testStreamMemory checks in every format that memory use does not grow with the length or number of sequences.
 func testStreamMemory(t *testing.T, h http.Handler) {
+	if testing.Short() {
+		t.Skip("size: the memory of 150 MB of responses")
+	}
+
 	const region = "/sequence/region/human/LONG:1..10000000:-1?mask=soft;content-type="
 	measure := func(name string, r *http.Request, bases int) {
 		r.RequestURI = r.URL.RequestURI()

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/goldentest"
@@ -99,28 +100,30 @@ func newOrigin(t *testing.T, cfg origin.Config) *origin.Handler {
 }
 
 func TestSlowClientAndFailingDatabase(t *testing.T) {
-	genome := goldentest.SampleGenome(t)
-	h := newOrigin(t, origin.Config{Modules: []ensembl.Module{Module()}, Genome: genome, Workers: 1})
+	synctest.Test(t, func(t *testing.T) {
+		genome := goldentest.SampleGenome(t)
+		h := newOrigin(t, origin.Config{Modules: []ensembl.Module{Module()}, Genome: genome, Workers: 1})
 
-	slow := &pausedClient{httptest.NewRecorder(), make(chan struct{}), make(chan struct{})}
-	ended := make(chan any)
-	go func() {
-		defer func() { ended <- recover() }()
-		h.ServeHTTP(slow, newRequest("/table/human/exons", longList))
-	}()
-	<-slow.paused
+		slow := &pausedClient{httptest.NewRecorder(), make(chan struct{}), make(chan struct{})}
+		ended := make(chan any)
+		go func() {
+			defer func() { ended <- recover() }()
+			h.ServeHTTP(slow, newRequest("/table/human/exons", longList))
+		}()
+		<-slow.paused
 
-	if len(lines(t, h, "/table/human/exons", `{"ids": ["BRCA2"]}`)) == 0 {
-		t.Error("another client gets no rows")
-	}
+		if len(lines(t, h, "/table/human/exons", `{"ids": ["BRCA2"]}`)) == 0 {
+			t.Error("another client gets no rows")
+		}
 
-	genome.Close()
-	close(slow.resume)
+		genome.Close()
+		close(slow.resume)
 
-	cause, _ := (<-ended).(error)
-	if !errors.Is(cause, http.ErrAbortHandler) {
-		t.Errorf("the response ended with %v after %d bytes; want an aborted connection", cause, slow.Body.Len())
-	}
+		cause, _ := (<-ended).(error)
+		if !errors.Is(cause, http.ErrAbortHandler) {
+			t.Errorf("the response ended with %v after %d bytes; want an aborted connection", cause, slow.Body.Len())
+		}
+	})
 }
 
 func TestUpstreamWithoutTables(t *testing.T) {

@@ -8,9 +8,11 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl/goldentest"
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/vep"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/internal/testkit/simnet"
+	"mirrornet/pkg/origin"
 )
 
 // sampleOrigin returns an origin of the sample genome. It has no examples, because an origin tries each as it starts.
@@ -22,7 +24,12 @@ func sampleOrigin(t *testing.T) http.Handler {
 		e := &module.Endpoints[i]
 		e.Spec.Examples, e.Spec.Canaries, e.Elsewhere = nil, nil, nil
 	}
-	return goldentest.Sample(t, module)
+
+	h, err := origin.New(origin.Config{Modules: []ensembl.Module{module}, Genome: fixture.OpenSample(t)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return h
 }
 
 // testServer is an origin on a network in memory. Its tests run in simulated time, because a stream that has waited for

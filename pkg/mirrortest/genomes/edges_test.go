@@ -44,7 +44,7 @@ func TestEdges(t *testing.T) {
 			t.Parallel()
 
 			folder := realFile(t, "human-chr22")
-			s := serveRelease(t, filepath.Join(folder, "ensembl111.gtf.gz"), filepath.Join(folder, "genome.fa.gz"), c.release)
+			s := serveLoaded(t, loadReal(t, "human-chr22/ensembl111.gtf.gz", c.release))
 			if *otherEdges != "" {
 				folder, c.want = *otherEdges, nil
 			}

@@ -4,18 +4,21 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/internal/testkit/sharedtest"
 	"mirrornet/pkg/origin"
 )
@@ -27,7 +30,6 @@ const species, assembly = "test_species", "Test1"
 type server struct {
 	*httptest.Server
 	registry *genomedb.Registry
-	report   load.GenomeReport
 }
 
 // serve loads a genome and serves it until t ends.
@@ -48,16 +50,15 @@ func serveRelease(t *testing.T, annotation, fasta string, release int) server {
 func serveConfig(t *testing.T, config load.GenomeConfig) server {
 	t.Helper()
 
-	report, err := load.Genome(t.Context(), config)
-	if err != nil {
+	if _, err := load.Genome(t.Context(), config); err != nil {
 		t.Fatal(err)
 	}
+	return serveLoaded(t, config.DB)
+}
 
-	registry, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: config.DB})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { registry.Close() })
+func serveLoaded(t *testing.T, db string) server {
+	t.Helper()
+	registry := fixture.Open(t, db)
 
 	handler, err := origin.New(origin.Config{Modules: quickModules(), Genome: registry})
 	if err != nil {
@@ -65,7 +66,7 @@ func serveConfig(t *testing.T, config load.GenomeConfig) server {
 	}
 	s := httptest.NewServer(handler)
 	t.Cleanup(s.Close)
-	return server{s, registry, report}
+	return server{s, registry}
 }
 
 // serveReal serves an annotation of the reference data with the genome beside it.
@@ -73,13 +74,24 @@ func serveReal(t *testing.T, annotation string) server {
 	t.Helper()
 	t.Parallel()
 
-	file := realFile(t, annotation)
-	s := serve(t, file, filepath.Join(filepath.Dir(file), "genome.fa.gz"))
+	return serveLoaded(t, loadReal(t, annotation, 115))
+}
 
-	if len(s.report.Warnings) > 0 {
-		t.Errorf("the load of a regular file warns: %+v", s.report.Warnings)
-	}
-	return s
+// loadReal returns a single file with a real genome.
+func loadReal(t *testing.T, annotation string, release int) string {
+	file := realFile(t, annotation)
+	name := fmt.Sprint(strings.ReplaceAll(annotation, "/", "-"), "-", release)
+
+	return fixture.Copy(t, name, t.TempDir()+"/genome.sqlite", func(db string) error {
+		report, err := load.Genome(t.Context(), load.GenomeConfig{
+			DB: db, Annotation: file, FASTA: filepath.Join(filepath.Dir(file), "genome.fa.gz"),
+			Species: species, Assembly: assembly, Release: release,
+		})
+		if err == nil && len(report.Warnings) > 0 {
+			return fmt.Errorf("the load of %s warns: %+v", annotation, report.Warnings)
+		}
+		return err
+	})
 }
 
 // realFile returns the path of a file of the real genomes.

@@ -52,8 +52,7 @@ type dataSet struct {
 // genomeFile returns the path of a file or folder among the real genomes.
 func genomeFile(t *testing.T, name string) string {
 	t.Helper()
-	file := sharedtest.Path(t, "genomes/"+name)
-	return file
+	return sharedtest.Path(t, "genomes/"+name)
 }
 
 func readHuman(t *testing.T) dataSet { return readEnsembl(t, "human-chr22/ensembl111.gtf.gz") }
@@ -111,7 +110,7 @@ func (p plan) run(t *testing.T) *report {
 			r.run(t, found, r.alleles)
 			r.runRecords(t, found, r.records)
 
-			if done == 0 {
+			if done == 0 && !testing.Short() { // this tests the oracle, and not the server
 				r.plantFaults(t)
 			}
 		})
@@ -205,4 +204,9 @@ func (r *round) spellings(alleles []*allele, turn int) (predicted, recoded []*sp
 }
 
 // sampled reports whether to run a costly check.
-func (r *round) sampled() bool { return r.IntN(*sample) == 0 }
+func (r *round) sampled() bool {
+	if testing.Short() {
+		return r.IntN(max(*sample, 5)) == 0
+	}
+	return r.IntN(*sample) == 0
+}

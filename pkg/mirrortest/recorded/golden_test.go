@@ -25,9 +25,7 @@ const verdictsFile = "testdata/verdicts.txt"
 // TestGolden replays all records on a data folder. It also replays them on a single file and on MariaDB; a short run
 // sends those a part of each group.
 func TestGolden(t *testing.T) {
-	everything := func(goldentest.Record) bool { return true }
-
-	inFolder := goldentest.InFolder(t, all.Modules(), everything)
+	inFolder := goldentest.InFolder(t, all.Modules(), isComparable)
 	goldentest.Check(t, inFolder)
 	checkVerdicts(t, inFolder)
 	checkHaplotypes(t, inFolder)
@@ -38,10 +36,15 @@ func TestGolden(t *testing.T) {
 			return
 		}
 
-		onFile := goldentest.Run(t, all.Modules(), everything)
+		onFile := goldentest.Run(t, all.Modules(), isComparable)
 		goldentest.Check(t, onFile)
 		goldentest.CheckSameAnswers(t, inFolder, onFile)
 	})
+}
+
+// isComparable leaves out the Perl server's icon, and the page of its route for testing errors.
+func isComparable(r goldentest.Record) bool {
+	return !slices.Contains([]string{"misc-1348", "misc-1349", "misc-1409"}, r.ID)
 }
 
 func checkVerdicts(t *testing.T, report goldentest.Report) {
@@ -69,7 +72,7 @@ func partOfEachGroup(t *testing.T) func(goldentest.Record) bool {
 		selected[r.ID] = seen[r.Group]%10 == 0
 		seen[r.Group]++
 	}
-	return func(r goldentest.Record) bool { return selected[r.ID] }
+	return func(r goldentest.Record) bool { return selected[r.ID] && isComparable(r) }
 }
 
 // checkHaplotypes requires that the haplotypes of [goldentest.ByLot] differ only in what it says.
