@@ -25,6 +25,7 @@ import (
 	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/internal/sqlwatch"
 	"mirrornet/pkg/internal/testkit/fixture"
+	"mirrornet/pkg/internal/testkit/pools"
 	"mirrornet/pkg/origin"
 )
 
@@ -140,6 +141,8 @@ func martQuestions() (questions []question) {
 // compareReplicas sends questions to an origin that serves a whole folder, and to partial replicas of that folder.
 // It needs simulated time, because a slow response is streamed, and then has another header.
 func compareReplicas(t *testing.T, cfg origin.Config, dir string, questions []question, inShortRuns ...string) {
+	t.Cleanup(pools.Empty)
+
 	cfg.Genome, cfg.Limits = fixture.Open(t, dir), goldentest.Limits()
 	whole := newOrigin(t, cfg)
 

@@ -54,6 +54,8 @@ func wantNotes(t *testing.T, notes []string, parts ...string) {
 }
 
 func TestAddedTableGivesTheRowsOfAWholeLoad(t *testing.T) {
+	skipWithDetector(t)
+
 	fasta := fmt.Sprintf(">MT\n%s\n>1\n%s\n>1_alt\n%s\n", strings.Repeat("C", 60), strings.Repeat("C", 200),
 		strings.Repeat("C", 30))
 
@@ -110,6 +112,8 @@ func TestAddedTableCompletesEarlierEntries(t *testing.T) {
 }
 
 func TestAddedVariantsKeepTheOtherFiles(t *testing.T) {
+	skipWithDetector(t)
+
 	for _, db := range []string{newFolder(t), ""} {
 		c := genomeWithVariants(t, db)
 		c.MoreVariants = []string{tabFile(t, "a.vcf", vcfHeader+"1|5|rs2|A|G|.|.|.\n")}
@@ -167,6 +171,8 @@ func TestAddedVariantsOfOneName(t *testing.T) {
 }
 
 func TestEstimateOfAnAdditionCountsTheLoadedVariants(t *testing.T) {
+	skipWithDetector(t)
+
 	for _, db := range []string{newFolder(t), ""} {
 		c := oneCDS("1", "ATGAAATAG", "").write(t, load.GenomeConfig{DB: db})
 		mustLoadGenome(t, c)
@@ -218,6 +224,8 @@ func TestRefusedAdditionsChangeNothing(t *testing.T) {
 }
 
 func TestReplacingAGenomeNamesWhatDiffers(t *testing.T) {
+	skipWithDetector(t)
+
 	for _, db := range []string{newFolder(t), ""} {
 		files := oneCDS("1", "ATGAGAATATAA", "").withProteins(">p\nMSM\n")
 		files.xrefs = "gene_stable_id|xref_id|db_name\np|1|HGNC\n"

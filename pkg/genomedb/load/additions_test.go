@@ -139,6 +139,8 @@ func TestRowsWithFewerOrEmptyFields(t *testing.T) {
 }
 
 func TestSingleFileOfSeveralGenomes(t *testing.T) {
+	skipWithDetector(t)
+
 	c := genomeWithVariants(t, "")
 	c.Chains = []load.ChainFile{{Assembly: "old", Path: tree(t, map[string]string{
 		"a": "chain 1 x 20 + 0 4 1 9 + 0 4\n4\n",

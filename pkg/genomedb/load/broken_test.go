@@ -175,6 +175,8 @@ func TestFolderAndProductionNameDiffer(t *testing.T) {
 const published = "root/mysql/pongo_abelii_core_115_3"
 
 func TestBroken(t *testing.T) {
+	skipWithDetector(t)
+
 	seeded := filepath.Join(t.TempDir(), "g.db")
 	seedFile(t, seeded)
 	seed, err := os.ReadFile(seeded)

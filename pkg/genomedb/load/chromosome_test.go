@@ -80,6 +80,8 @@ func storedBases(t *testing.T, path string, id int64, length int) string {
 }
 
 func TestRowsOfWholeChromosomes(t *testing.T) {
+	skipWithDetector(t)
+
 	long, round := randomBases(3_000_017), randomBases(128*genomedb.DNAPiece)
 	want := map[int64]string{1: long, 2: "ACGT", 3: round}
 
@@ -113,6 +115,12 @@ func TestRowsOfWholeChromosomes(t *testing.T) {
 }
 
 func TestChromosomeIsNeverInMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("size: the memory of rows of 34 MiB")
+	}
+
+	skipWithDetector(t)
+
 	allocated := func(db string, megabytes int) int64 {
 		config := dnaDump(t, db, "1\t"+strings.Repeat("ACGTTGCA", megabytes<<17)+"\n")
 

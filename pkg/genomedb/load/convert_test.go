@@ -3,6 +3,7 @@ package load_test
 import (
 	"context"
 	"errors"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -83,9 +84,9 @@ func checkSameTables(t *testing.T, got, want string) {
 		return tables
 	}
 
-	diff := cmp.Diff(tablesOf(want), tablesOf(got))
-	if diff != "" {
-		t.Errorf("-loaded +converted:\n%.3000s", diff)
+	loaded, converted := tablesOf(want), tablesOf(got)
+	if !maps.EqualFunc(loaded, converted, slices.Equal) {
+		t.Errorf("-loaded +converted:\n%.3000s", cmp.Diff(loaded, converted))
 	}
 }
 
@@ -125,10 +126,14 @@ func TestConvertKeepsKeysAndValues(t *testing.T) {
 }
 
 func TestConvertSharedDatabases(t *testing.T) {
+	skipWithDetector(t)
+
 	checkConvertsTo(t, fixture.Databases(t, t.TempDir()+"/g.sqlite"), fixture.Databases(t, newFolder(t)))
 }
 
 func TestConvertGenomes(t *testing.T) {
+	skipWithDetector(t)
+
 	file, loaded, converted := filepath.Join(t.TempDir(), "g.sqlite"), newFolder(t), newFolder(t)
 
 	for _, db := range []string{file, loaded} {
@@ -202,6 +207,8 @@ func TestConvertWithoutEffects(t *testing.T) {
 }
 
 func TestWriterReplacesAFolder(t *testing.T) {
+	skipWithDetector(t)
+
 	file, dir := filepath.Join(t.TempDir(), "g.sqlite"), newFolder(t)
 	mustLoad(t, load.Config{DB: dir, From: tinyDumps(t, tinyGenes, "ape_core_115_1")})
 

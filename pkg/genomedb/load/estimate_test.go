@@ -72,11 +72,15 @@ func TestEstimateOfGeneratedDump(t *testing.T) {
 }
 
 func TestEstimateOfRealDumps(t *testing.T) {
+	skipWithDetector(t)
+
 	checkDumpEstimates(t, filepath.Join(shared(t), "homo_sapiens"), 1.3, "data/", "genome.sqlite")
 	checkDumpEstimates(t, filepath.Join(shared(t), "homology"), 1.3, "data/")
 }
 
 func TestEstimateOfRealGenomes(t *testing.T) {
+	skipWithDetector(t)
+
 	for i, annotation := range []string{"yeast/ensembl115.gtf.gz", "human-chr22/ensembl111.gtf.gz"} {
 		for j, target := range []string{"/data/", "/genome.sqlite"} {
 			if i != j && testing.Short() { // each genome and each target once

@@ -263,6 +263,8 @@ func genomeWithVariants(t *testing.T, db string) load.GenomeConfig {
 }
 
 func TestFolderOfGenomes(t *testing.T) {
+	skipWithDetector(t)
+
 	dir := newFolder(t)
 	c := genomeWithVariants(t, dir)
 	mustLoadGenome(t, c)

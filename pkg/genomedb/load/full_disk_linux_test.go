@@ -70,6 +70,8 @@ func (d *smallDisk) free() {
 
 // TestFolderSurvivesAFullDisk runs a load with each amount of free space, and fills the disk at each of its steps.
 func TestFolderSurvivesAFullDisk(t *testing.T) {
+	skipWithDetector(t)
+
 	disk := mountSmallDisk(t)
 	if disk == nil {
 		return
@@ -122,6 +124,8 @@ func TestFolderSurvivesAFullDisk(t *testing.T) {
 
 // A removal must work when the disk has room for the manifest, but not for another index.
 func TestRemoveFreesAFullDisk(t *testing.T) {
+	skipWithDetector(t)
+
 	disk := mountSmallDisk(t)
 	if disk == nil {
 		return

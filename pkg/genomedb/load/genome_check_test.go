@@ -33,6 +33,8 @@ func numbered(n int, rows string) string {
 }
 
 func TestGenomeWarnings(t *testing.T) {
+	skipWithDetector(t)
+
 	const ids = `gene_id "g"; transcript_id "t";`
 
 	// Each warning is its code, count and first line.

@@ -92,6 +92,8 @@ func withUTRs(before, cds string) genomeTexts {
 }
 
 func TestGenomeProteins(t *testing.T) {
+	skipWithDetector(t)
+
 	type config = load.GenomeConfig
 	for name, c := range map[string]struct {
 		files   genomeTexts

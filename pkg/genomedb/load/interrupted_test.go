@@ -116,6 +116,8 @@ func loadUntilKilled(text string) {
 // TestFolderSurvivesKills kills a load at each step. It also kills it inside each step of the second half, which has
 // every kind of step.
 func TestFolderSurvivesKills(t *testing.T) {
+	skipWithDetector(t)
+
 	u := newUpdate(t)
 	dir := newFolder(t)
 

@@ -13,12 +13,20 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
 // shared finds the test databases beside the repository.
 func shared(t testing.TB) string {
 	return sharedtest.Path(t, "ensembl/test-genome-DBs")
+}
+
+// skipWithDetector skips a costly test whose goroutines cheaper tests start too.
+func skipWithDetector(t *testing.T) {
+	if race.Enabled {
+		t.Skip("the run without the race detector has this test")
+	}
 }
 
 // countRows counts a dump file's rows independently of the loader.
@@ -37,6 +45,8 @@ func countRows(t *testing.T, path string) int64 {
 }
 
 func TestSharedDatabases(t *testing.T) {
+	skipWithDetector(t)
+
 	from := shared(t)
 	db := filepath.Join(t.TempDir(), "genomes.db")
 	var last load.Progress

@@ -146,6 +146,8 @@ func TestAdviceNamesTheSiteOfAPartner(t *testing.T) {
 }
 
 func TestAdviceOnHomologiesLosesNone(t *testing.T) {
+	skipWithDetector(t)
+
 	root := twoSites(t)
 	url, _ := recordingSite(t, root)
 

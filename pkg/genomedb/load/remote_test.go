@@ -156,6 +156,8 @@ func TestSiteDamaged(t *testing.T) {
 
 // TestSiteKilled kills and restarts a load from a site that breaks off some responses.
 func TestSiteKilled(t *testing.T) {
+	skipWithDetector(t)
+
 	dumps := dumpToKill(t)
 	files := http.FileServer(http.Dir(dumps))
 

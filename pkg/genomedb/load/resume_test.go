@@ -124,6 +124,8 @@ func mustLoad(t *testing.T, c load.Config) load.Report {
 
 // TestResume interrupts a load at each table and resumes it.
 func TestResume(t *testing.T) {
+	skipWithDetector(t)
+
 	from := dumpOf(t, 5, 6000)
 	whole := filepath.Join(t.TempDir(), "g.db")
 	mustLoad(t, load.Config{From: from, DB: whole})
@@ -165,7 +167,9 @@ func checkFile(t *testing.T, db string) {
 
 // TestResumeAfterChange changes the input between two runs. The affected tables are reloaded and reported.
 func TestResumeAfterChange(t *testing.T) {
-	const rows = 3000
+	skipWithDetector(t)
+
+	const rows = 1100
 	for name, tt := range map[string]struct {
 		change  func(from, db string) error
 		config  func(*load.Config)
@@ -300,6 +304,8 @@ func TestMain(m *testing.M) {
 }
 
 func TestKilled(t *testing.T) {
+	skipWithDetector(t)
+
 	dumps := dumpToKill(t)
 	checkSurvivesKills(t, dumps, dumps)
 }

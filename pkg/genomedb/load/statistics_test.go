@@ -12,6 +12,8 @@ import (
 
 // Nearly all rows have one type, so that index suits only a search without a better one.
 func TestPlansAvoidUnselectiveIndexes(t *testing.T) {
+	skipWithDetector(t)
+
 	var rows strings.Builder
 	for i := range 300_000 {
 		fmt.Fprintf(&rows, "%d\trs%[1]d\t%d\n", i+1, i/299_000)

@@ -15,6 +15,8 @@ import (
 // TestDumpByMariaDBTool loads the output of mariadb-dump --tab, including tool comments, views and newer
 // keywords. Output without --tab is refused with advice.
 func TestDumpByMariaDBTool(t *testing.T) {
+	skipWithDetector(t)
+
 	tool, err := exec.LookPath("mariadb-dump")
 	if err != nil {
 		t.Skip("mariadb-dump is not installed (Debian, Ubuntu: apt-get install mariadb-client)")

@@ -324,6 +324,8 @@ func compareVariants(t *testing.T, longest, questions int, openReference func(du
 }
 
 func TestFolderAndFileHaveEqualVariants(t *testing.T) {
+	skipWithDetector(t)
+
 	stated := []int{5001, 10, 0} // the true maximum length, too short a one, and none
 	questions := 300
 	if testing.Short() {
@@ -338,6 +340,8 @@ func TestFolderAndFileHaveEqualVariants(t *testing.T) {
 }
 
 func TestFolderAndMariaDBHaveEqualVariants(t *testing.T) {
+	skipWithDetector(t)
+
 	if testing.Short() {
 		t.Skip("database: the same questions on MariaDB")
 	}

@@ -1,7 +1,6 @@
 package gff
 
 import (
-	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -43,17 +42,6 @@ func TestSignsOfJoinedCopies(t *testing.T) {
 		warnings := mustRead(t, withTabs(rows)).Warnings
 		if len(warnings) != 1 || warnings[0].Code != JoinedCopies || !strings.Contains(warnings[0].Message, sign) {
 			t.Errorf("%s: got %+v", sign, warnings)
-		}
-	}
-}
-
-func TestRegularFilesGetNoWarning(t *testing.T) {
-	paths, _ := filepath.Glob(filepath.Join(genomesFolder(t), "*", "*.g[ft]f*.gz"))
-
-	for _, path := range paths {
-		annotation := mustRead(t, gunzip(t, path))
-		if len(annotation.Warnings)+len(annotation.Omitted) > 0 {
-			t.Errorf("%s: %+v, and %d omitted transcripts", path, annotation.Warnings, len(annotation.Omitted))
 		}
 	}
 }

@@ -255,6 +255,11 @@ func TestRealFiles(t *testing.T) {
 			text := gunzip(t, path)
 			annotation := mustRead(t, text)
 
+			isRegular := slices.Contains(paths, path)
+			if isRegular && len(annotation.Warnings)+len(annotation.Omitted) > 0 {
+				t.Errorf("got %+v and %d omitted transcripts, want none", annotation.Warnings, len(annotation.Omitted))
+			}
+
 			missing := without(plainModels(text), modelsOf(annotation))
 			if len(missing) != differences[name] {
 				t.Errorf("%d models differ, want %d: %.400s", len(missing), differences[name], fmt.Sprint(missing))
