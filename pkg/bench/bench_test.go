@@ -239,7 +239,7 @@ func TestGenerator(t *testing.T) {
 // Every configuration is accepted by the program that it is for.
 func TestConfigurations(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long: starts the peers")
+		t.Skip("benchmark: starts the peers")
 	}
 	for _, change := range []setup{{}, {Large: true, Logs: true}, {Memcached: true}, {Redirects: true},
 		{Real: true, Stale: true}} {

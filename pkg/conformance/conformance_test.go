@@ -8,14 +8,13 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/mirrortest"
 )
 
 // The current edge must pass every test that passes in testdata.
 func TestSuite(t *testing.T) {
 	if testing.Short() {
-		t.Skip("-short: takes minutes")
+		t.Skip("soak: the public suite waits in real time, for minutes")
 	}
 	for _, program := range []string{"node", "npm", "memcached"} {
 		if _, err := exec.LookPath(program); err != nil {
@@ -34,8 +33,7 @@ func TestSuite(t *testing.T) {
 	before := savedTimes(t)
 
 	// One store runs at a time, because many responses of the suite are fresh for only a few seconds.
-	const eachTierAlone = "memory,memcached-only,disk-only,memory" + http2Suffix
-	for store := range strings.SplitSeq(testlength.Choose(eachTierAlone, allStores), ",") {
+	for store := range strings.SplitSeq(allStores, ",") {
 		t.Run(store, func(t *testing.T) {
 			if err := run(t.Context(), []string{"-edge", edge, "-home", ".", "-stores", store}); err != nil {
 				t.Error(err)

@@ -46,10 +46,7 @@ func TestRanks(t *testing.T) {
 }
 
 func TestAssets(t *testing.T) {
-	p, err := New()
-	if err != nil {
-		t.Fatal(err)
-	}
+	p := pages(t)
 	get := func(path string, fields ...string) *httptest.ResponseRecorder {
 		r := httptest.NewRequest(http.MethodGet, path, nil)
 		for i := 0; i < len(fields); i += 2 {
@@ -131,10 +128,7 @@ func TestGzip(t *testing.T) {
 
 // The page and its own assets stay small.
 func TestNetworkPageSize(t *testing.T) {
-	p, err := New()
-	if err != nil {
-		t.Fatal(err)
-	}
+	p := pages(t)
 	w := httptest.NewRecorder()
 	r := httptest.NewRequest(http.MethodGet, "/network", nil)
 	r.Header.Set("Accept-Encoding", "gzip")

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/dashboard/internal/network"
@@ -69,8 +70,15 @@ func TestSearchKeepsCachedList(t *testing.T) {
 }
 
 // A render waits for a free slot. Clients that disconnect or read slowly do not hold one.
-func TestRenderSlots(t *testing.T) {
-	p, v := pages(t), full()
+func TestRenderSlots(t *testing.T) { synctest.Test(t, renderSlots) }
+
+func renderSlots(t *testing.T) {
+	p, err := New()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	v := full()
 	for range cap(p.slots) {
 		p.slots <- struct{}{}
 	}
@@ -191,10 +199,7 @@ func TestLargeNetwork(t *testing.T) {
 }
 
 func BenchmarkNetwork(b *testing.B) {
-	p, err := New()
-	if err != nil {
-		b.Fatal(err)
-	}
+	p := pages(b)
 	for _, n := range []int{10, 100, 1000} {
 		v := large(n)
 		b.Run(fmt.Sprint(n), func(b *testing.B) {

@@ -21,10 +21,7 @@ func request(method string) *http.Request {
 
 func render(t *testing.T, method string, show func(*Pages, http.ResponseWriter, *http.Request)) *http.Response {
 	t.Helper()
-	p, err := New()
-	if err != nil {
-		t.Fatal(err)
-	}
+	p := pages(t)
 	w := httptest.NewRecorder()
 	show(p, w, request(method))
 	return w.Result()

@@ -60,10 +60,7 @@ func TestDatasetsAndHoldings(t *testing.T) {
 func TestLinksStayInsideTheDataset(t *testing.T) {
 	const prefix = "/datasets/e110"
 
-	pages, err := New()
-	if err != nil {
-		t.Fatal(err)
-	}
+	pages := pages(t)
 
 	v := withDatasets()
 	v.Prefix, v.Report.Dataset, v.StayURL = prefix, "e110", "http://rest.example.org"+prefix+"/?redirect=no"
@@ -102,10 +99,7 @@ func TestLinksStayInsideTheDataset(t *testing.T) {
 }
 
 func TestPurgeDialogOffersDatasets(t *testing.T) {
-	pages, err := New()
-	if err != nil {
-		t.Fatal(err)
-	}
+	pages := pages(t)
 
 	operatorsPage := func(v status.Visit) string {
 		w := httptest.NewRecorder()

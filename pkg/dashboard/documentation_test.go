@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/status"
 )
 
@@ -124,6 +125,10 @@ func TestReleasedAddressesOfTheAPI(t *testing.T) {
 
 // Each page name of Ensembl opens its endpoint. No page casts doubt on the values that it gives as examples.
 func TestEveryPageNameOfEnsembl(t *testing.T) {
+	if race.Enabled {
+		t.Skip("computes on one goroutine")
+	}
+
 	p, v := pages(t), full()
 	v.Catalogue = catalogue(t)
 

@@ -3,6 +3,7 @@ package dashboard
 import (
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
@@ -30,9 +31,12 @@ func FuzzExplorer(f *testing.F) {
 		}
 		return n
 	}
-	for _, id := range append([]string{"", "no such"}, ids(v.Catalogue)...) {
-		body, _ := renderExplorer(f, p, v, "endpoint="+url.QueryEscape(id))
-		elements[id] = count(f, body)
+	countDefault := func(t testing.TB, id string) {
+		body, _ := renderExplorer(t, p, v, "endpoint="+url.QueryEscape(id))
+		elements[id] = count(t, body)
+	}
+	for _, id := range []string{"", "no such", "lookup_id", "sequence_id_post", "overlap_region"} {
+		countDefault(f, id)
 	}
 
 	plain := researchQueries("x")
@@ -46,6 +50,10 @@ func FuzzExplorer(f *testing.F) {
 		body, w := renderExplorer(t, p, v, query)
 		values := apispec.ParseQuery(query)
 		id := values.Get("endpoint")
+		if elements[id] == nil && slices.Contains(ids(v.Catalogue), id) {
+			countDefault(t, id)
+		}
+
 		wanted := http.StatusOK
 		if _, ok := elements[id]; !ok {
 			id, wanted = "no such", http.StatusNotFound

@@ -6,11 +6,13 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/dashboard/internal/explorer"
 	"mirrornet/pkg/ensembl/all"
+	"mirrornet/pkg/internal/testkit/race"
 	api "mirrornet/pkg/origin"
 	"mirrornet/pkg/status"
 )
@@ -29,9 +31,12 @@ func renderExplorer(t testing.TB, p *Pages, v status.Visit, query string, fields
 	return w.Body.String(), w
 }
 
+var sharedPages = sync.OnceValues(New)
+
+// pages returns the Pages that all tests share.
 func pages(t testing.TB) *Pages {
 	t.Helper()
-	p, err := New()
+	p, err := sharedPages()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,9 +45,10 @@ func pages(t testing.TB) *Pages {
 
 // The list links to every endpoint. Each endpoint's page is small and shows its whole catalogue entry.
 func TestEveryEndpoint(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: renders every endpoint")
+	if race.Enabled {
+		t.Skip("computes on one goroutine")
 	}
+
 	v, p := full(), pages(t)
 	v.Catalogue = catalogue(t)
 	list, w := renderExplorer(t, p, v, "page=api", "Accept-Encoding", "gzip")
@@ -323,9 +329,14 @@ func TestUnknownEndpoint(t *testing.T) {
 // catalogue returns the catalogue of the real API.
 func catalogue(t testing.TB) *apispec.Catalogue {
 	t.Helper()
-	c, err := api.Catalogue(api.Config{Modules: all.Modules()})
+	c, err := sharedCatalogue()
 	if err != nil {
 		t.Fatal(err)
 	}
-	return c
+	return new(*c)
 }
+
+// No test may change the endpoints of sharedCatalogue.
+var sharedCatalogue = sync.OnceValues(func() (*apispec.Catalogue, error) {
+	return api.Catalogue(api.Config{Modules: all.Modules()})
+})

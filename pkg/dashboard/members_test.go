@@ -10,10 +10,7 @@ import (
 )
 
 func TestAbsentNodes(t *testing.T) {
-	pages, err := New()
-	if err != nil {
-		t.Fatal(err)
-	}
+	pages := pages(t)
 
 	v := full()
 	here := v.Report.Region

@@ -44,10 +44,7 @@ func world() status.Visit {
 
 func networkAt(t *testing.T, query string, v status.Visit, o *status.Operators) (page, *html.Node) {
 	t.Helper()
-	p, err := New()
-	if err != nil {
-		t.Fatal(err)
-	}
+	p := pages(t)
 	w := httptest.NewRecorder()
 	r := httptest.NewRequest(http.MethodGet, "http://x.example/network?"+query, nil)
 	if o == nil {

@@ -10,10 +10,7 @@ import (
 )
 
 func TestOriginsWithDifferentData(t *testing.T) {
-	pages, err := New()
-	if err != nil {
-		t.Fatal(err)
-	}
+	pages := pages(t)
 
 	const differ, away = "have different data", "is away, and the standby has other data"
 	for _, tt := range []struct {

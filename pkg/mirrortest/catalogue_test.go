@@ -10,13 +10,9 @@ import (
 	"mirrornet/pkg/apispec"
 )
 
-// TestCatalogue requests every example in every format through an edge. The edge must store each response under its own
-// key, for the lifetime that the catalogue states.
-func TestCatalogue(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: starts seven processes")
-	}
-	n := Start(t)
+// examplesAreStored requests every example in every format through an edge. The edge must store each response under its
+// own key, for the lifetime that the catalogue states. No response is older than started.
+func examplesAreStored(t *testing.T, n *Network, started time.Time) {
 	c, err := apispec.Decode(strings.NewReader(n.Get(origin, apispec.WellKnown).Text))
 	if err != nil {
 		t.Fatal(err)
@@ -69,10 +65,17 @@ func TestCatalogue(t *testing.T) {
 					}
 					continue
 				}
+				if !second.isHit() { // an edge may store a response after it has sent it
+					Within(t, time.Minute, "a hit for "+name, func() error {
+						hit = ask(europe, e, x.Target, format, x.Body).CacheStatus()
+						return hasLines(hit, "europe-1; hit")
+					})
+				}
+
+				oldest := int(time.Since(started).Seconds()) + 3 // each hop may round the age up
 				_, ttl, _ := strings.Cut(hit, "ttl=")
 				left, err := strconv.Atoi(strings.TrimSpace(strings.Split(ttl, ";")[0]))
-				if !strings.Contains(hit, "; hit") || err != nil || left > freshness.MaxAge ||
-					left < freshness.MaxAge-int(time.Minute/time.Second) {
+				if err != nil || left > freshness.MaxAge || left < freshness.MaxAge-oldest {
 					t.Errorf("%s: Cache-Status %q, want a hit that is fresh for %d s", name, hit, freshness.MaxAge)
 				}
 			}

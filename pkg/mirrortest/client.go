@@ -80,8 +80,7 @@ func (n *Network) OriginCount() int {
 func Within(t testing.TB, limit time.Duration, what string, try func() error) time.Duration {
 	t.Helper()
 	begin := time.Now()
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
+
 	for {
 		isLast := time.Since(begin) > limit
 
@@ -92,6 +91,8 @@ func Within(t testing.TB, limit time.Duration, what string, try func() error) ti
 		} else if isLast {
 			t.Fatalf("%s: not within %s: %v", what, limit, err)
 		}
-		<-tick.C
+
+		// Each call costs CPU time, so the pauses grow with the wait.
+		time.Sleep(min(20*time.Millisecond+time.Since(begin)/8, 250*time.Millisecond))
 	}
 }

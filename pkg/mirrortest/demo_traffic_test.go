@@ -9,9 +9,8 @@ import (
 
 // TestDemoTraffic expects visitors in every region of a demo that nobody uses, and a page that tells why.
 func TestDemoTraffic(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: waits for the edges' figures")
-	}
+	t.Parallel()
+
 	n := Start(t, "-no-traffic=false")
 
 	for _, port := range []int{8083, asia, europe} {

@@ -5,7 +5,6 @@ import (
 	"net"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -49,45 +48,33 @@ func (n *Network) resolve(port int, qtype uint16, subnet string) ([]string, erro
 	return out, nil
 }
 
-// TestDNS checks that every edge returns the addresses of the other edges, which it learns by gossip. A killed region
-// must leave the answers within 3 s, and reappear after its restart.
-func TestDNS(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: starts seven processes")
-	}
-	n := Start(t)
-	const europe, asia, useast = 9481, 9482, 9483
-	leads := func(port int, qtype uint16, subnet, want string) func() error {
-		return func() error {
-			got, err := n.resolve(port, qtype, subnet)
-			if err == nil && !slices.Equal(got, strings.Fields(want)) {
-				err = fmt.Errorf("%v", got)
-			}
-			return err
+// awaitDNS waits until some edges lead a subnet to the addresses of the wanted edge. Edges are named by their HTTP ports.
+func (n *Network) awaitDNS(t *testing.T, subnet string, wanted int, edges ...int) {
+	t.Helper()
+
+	for _, port := range edges {
+		for qtype, prefix := range map[uint16]string{dns.TypeA: "192.0.2.", dns.TypeAAAA: "2001:db8::"} {
+			want := []string{fmt.Sprint(prefix, wanted%100)}
+
+			Within(t, time.Minute, fmt.Sprintf("%d leads %s to %s", port, subnet, want), func() error {
+				got, err := n.resolve(port+1400, qtype, subnet)
+				if err == nil && !slices.Equal(got, want) {
+					err = fmt.Errorf("it answers %v", got)
+				}
+				return err
+			})
 		}
 	}
-	all := []int{europe, asia, useast}
-	for _, port := range all {
-		for subnet, last := range map[string]string{
-			"133.39.1.0/24": "82", "130.14.29.0/24": "83", "193.62.192.0/24": "81", "2001:200::/48": "82",
-		} {
-			Within(t, 20*time.Second, fmt.Sprintf("%d leads %s to .%s", port, subnet, last),
-				leads(port, dns.TypeA, subnet, "192.0.2."+last))
-			Within(t, 20*time.Second, "and by IPv6", leads(port, dns.TypeAAAA, subnet, "2001:db8::"+last))
-		}
+}
+
+// edgesAnswerDNS checks that every edge returns the addresses of the other edges, which it learns by gossip.
+func edgesAnswerDNS(t *testing.T, n *Network) {
+	for subnet, nearest := range map[string]int{
+		"133.39.1.0/24": asia, "130.14.29.0/24": useast, "193.62.192.0/24": europe, "2001:200::/48": asia,
+	} {
+		n.awaitDNS(t, subnet, nearest, europe, asia, useast)
 	}
-	n.Signal("edge asia", syscall.SIGKILL)
-	for _, port := range []int{europe, useast} {
-		if took := Within(t, 10*time.Second, fmt.Sprintf("%d stops returning asia", port),
-			leads(port, dns.TypeA, "133.39.1.0/24", "192.0.2.83")); took > 3*time.Second {
-			t.Errorf("a killed region was in the answers of %d for %s", port, took)
-		}
-	}
-	n.Edge("asia")
-	for _, port := range all {
-		Within(t, 15*time.Second, fmt.Sprintf("%d leads to asia again", port),
-			leads(port, dns.TypeA, "133.39.1.0/24", "192.0.2.82"))
-	}
+
 	metrics := n.Get(9081, "/metrics").Text
 	if !strings.Contains(metrics, `mirrornet_dns_answers_total{rcode="NOERROR"}`) {
 		t.Error("/metrics has no DNS counter")

@@ -93,12 +93,9 @@ func (f folder) checkDemoOptions() {
 // isolate runs the calling test again in namespaces that have only loopback, so that it can use the default ports.
 // In that run it returns the folder of the programs, which is also in PATH. In the outer run it returns "".
 func isolate(t *testing.T) (bin string) {
-	if testing.Short() {
-		t.Skip("long: builds and starts programs")
-	}
-
 	bin = os.Getenv(folderBin)
 	if bin == "" {
+		t.Parallel()
 		rerunIsolated(t)
 		return ""
 	}
@@ -110,8 +107,11 @@ func isolate(t *testing.T) (bin string) {
 }
 
 // fetchModuleFiles prepares for inner runs, which have no network. A workspace needs the go.mod of every module, also
-// of those that nothing builds.
+// of those that nothing builds. A short run makes no workspace.
 var fetchModuleFiles = sync.OnceValues(func() ([]byte, error) {
+	if testing.Short() {
+		return nil, nil
+	}
 	return exec.Command("go", "mod", "graph").CombinedOutput()
 })
 
@@ -124,8 +124,7 @@ func rerunIsolated(t *testing.T) {
 		t.Skipf("needs Linux namespaces, unshare and ip: %v %s", err, out)
 	}
 
-	bin := t.TempDir()
-	Build(t, Root(t), bin)
+	bin := buildPrograms(t)
 
 	if out, err := fetchModuleFiles(); err != nil {
 		t.Fatalf("go mod graph: %v\n%s", err, out)
@@ -137,7 +136,7 @@ func rerunIsolated(t *testing.T) {
 		selection += "/" + subtests
 	}
 
-	cmd := isolated(os.Args[0], "-test.run="+selection, "-test.v")
+	cmd := isolated(os.Args[0], "-test.run="+selection, "-test.v", fmt.Sprint("-test.short=", testing.Short()))
 	cmd.Env = append(os.Environ(), folderBin+"="+bin)
 	out, err := cmd.CombinedOutput()
 	t.Logf("%s", out)
@@ -167,6 +166,10 @@ func (f folder) run(script string, args ...string) {
 
 // prepareProgram writes main.go, and commits the working tree to a new repository at $REPOSITORY.
 func (f folder) prepareProgram(root, source string) {
+	if testing.Short() {
+		f.Skip("size: compiles and links another origin")
+	}
+
 	repository := f.TempDir()
 	f.Setenv("REPOSITORY", "file://"+repository)
 	f.run(`printf %s "$3" >main.go; git init --bare "$2"; cd "$1"; export GIT_DIR="$2" GIT_WORK_TREE=.

@@ -15,7 +15,10 @@ import (
 // module builds the origin with the API module of pkg/ensembl/README.md, and calls the module. A build overlay keeps
 // the tree unchanged.
 func module(t *testing.T, root, text string) {
-	t.Helper()
+	if testing.Short() {
+		t.Skip("size: compiles and links another origin")
+	}
+
 	path, _, _ := strings.Cut(strings.TrimPrefix(text, "// "), "\n")
 	name := filepath.Base(filepath.Dir(path))
 	all := filepath.Join(root, "pkg/ensembl/all/all.go")

@@ -117,12 +117,14 @@ const cloneCommand = "git clone https://example.org/mirrornet.git && cd mirrorne
 // joinContinued puts a shell command that spans several lines on one line.
 var joinContinued = strings.NewReplacer("\\\n", " ", "|\n", "| ")
 
+// showsNetworkState matches a block whose output follows gossip and probes. The test waits for the state that it shows.
+var showsNetworkState = regexp.MustCompile(`:9081|^dig |/-/route|X-Forwarded-For`)
+
 // TestDocumentation runs the blocks that are marked "sh" against a running network. It also checks the expected outputs
 // and the sample files.
 func TestDocumentation(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: starts seven processes")
-	}
+	t.Parallel()
+
 	n := Start(t)
 	texts := pages(t, n.Root)
 	// The test network uses its own ports and folders.
@@ -185,7 +187,7 @@ func TestDocumentation(t *testing.T) {
 				t.Errorf("%s: %v", where, err)
 			}
 		case b.language == "go":
-			module(t, n.Root, b.text)
+			t.Run("module", func(t *testing.T) { module(t, n.Root, b.text) })
 		case b.language == "sh" && strings.HasPrefix(b.text, "dig ") && !digs:
 			t.Logf("%s is skipped: dig is not installed; on Debian and Ubuntu: sudo apt-get install dnsutils", where)
 		case b.language == "sh":
@@ -207,13 +209,13 @@ func TestDocumentation(t *testing.T) {
 			}
 
 			want := here(expectedOutput(list, i))
-			if want == "" {
-				run()
-				continue
-			}
+			check := func() error { return hasLines(run(), want) }
 
-			// A new region takes a few seconds to appear.
-			withPauses(t, time.Minute, where, func() error { return hasLines(run(), want) })
+			if showsNetworkState.MatchString(b.text) {
+				withPauses(t, time.Minute, where, check)
+			} else if err := check(); err != nil {
+				t.Errorf("%s: %v", where, err)
+			}
 		}
 	}
 

@@ -12,8 +12,6 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
-
-	"mirrornet/pkg/internal/testlength"
 )
 
 // fileLimit is the limit of open files of the programs in TestIdleConnectionsMakeRoom.
@@ -21,6 +19,10 @@ const fileLimit = 256
 
 // TestIdleConnectionsMakeRoom lets one client open more connections than a program has files.
 func TestIdleConnectionsMakeRoom(t *testing.T) {
+	if testing.Short() {
+		t.Skip("size: 5,000 connections")
+	}
+
 	bin := isolate(t)
 	if bin == "" {
 		return
@@ -44,11 +46,6 @@ func TestIdleConnectionsMakeRoom(t *testing.T) {
 				{url: "https://127.0.0.1:8443", admin: "127.0.0.1:9080"},
 				{url: "https://127.0.0.1:8443", admin: "127.0.0.1:9080", http2: true},
 			} {
-				// Handshakes take most of the time, so the usual run makes them only with the default setting.
-				if strings.HasPrefix(server.url, "https:") && !fastPath && !testlength.Full() {
-					continue
-				}
-
 				server.check(t, "a request", func(c *keptConnection) { c.get(t) })
 				server.check(t, "no request", func(c *keptConnection) { c.open(t) })
 			}

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/testlength"
 )
 
 // For a content of more than longContent bytes, a link may carry mostRatio times the bytes of a direct gzip client.
@@ -97,6 +96,10 @@ func linkCases(t *testing.T, origin *link) (cases []linkCase) {
 // TestBytesOnEachLink sends every endpoint through an edge, its parent and a mirror. No link may carry much more than a
 // gzip client of the origin would need, whichever cache has the response.
 func TestBytesOnEachLink(t *testing.T) {
+	if testing.Short() {
+		t.Skip("benchmark: measures each endpoint on each link")
+	}
+
 	bin := buildPrograms(t)
 	origin := startOrigin(t, bin)
 
@@ -115,8 +118,7 @@ func TestBytesOnEachLink(t *testing.T) {
 		{"plain from local data", "", false},
 	}
 
-	// The first two ways have each endpoint and each coding.
-	for _, way := range testlength.Choose(ways[:2], ways) {
+	for _, way := range ways {
 		t.Run(way.name, func(t *testing.T) {
 			c := startLinkedEdges(t, bin, origin, way.withMirror)
 			round := func(name string, used int) {

@@ -20,7 +20,13 @@ func tenSegments(t *testing.T, site *downloadSite, servers []*fileServer, path s
 	inParallel(slow, (*download).finish)
 }
 
-func TestLongBodyByRangesInTwoRegions(t *testing.T) { eachKind(t, byRangesInTwoRegions, byRanges) }
+func TestLongBodyByRangesInTwoRegions(t *testing.T) {
+	if testing.Short() {
+		t.Skip("size: twenty ranges of a long file at three edges")
+	}
+
+	eachKind(t, byRangesInTwoRegions, byRanges)
+}
 
 func byRangesInTwoRegions(t *testing.T, bin string, site *downloadSite) {
 	path := site.kind.path()

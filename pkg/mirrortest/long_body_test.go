@@ -10,8 +10,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"mirrornet/pkg/internal/testlength"
 )
 
 var longMB = flag.Int64("long-mb", 40, "size of the file in the tests of long bodies, in MiB; at least 40")
@@ -26,15 +24,16 @@ const partSize = 128 << 10
 func eachKind(t *testing.T, test func(t *testing.T, bin string, site *downloadSite), kinds ...fileKind) {
 	bin := buildPrograms(t)
 	for _, kind := range kinds {
-		t.Run(string(kind), func(t *testing.T) { test(t, bin, newDownloadSite(t, kind, *longMB<<20+17)) })
+		t.Run(string(kind), func(t *testing.T) {
+			if testing.Short() && kind.isText() {
+				t.Skip("size: packs and unpacks 40 MiB many times")
+			}
+			test(t, bin, newDownloadSite(t, kind, *longMB<<20+17))
+		})
 	}
 }
 
 func buildPrograms(t *testing.T) (bin string) {
-	if testing.Short() {
-		t.Skip("long: builds and starts programs")
-	}
-
 	bin = t.TempDir()
 	Build(t, Root(t), bin)
 	return bin
@@ -127,9 +126,12 @@ func afterKill(t *testing.T, site *downloadSite, servers []*fileServer, path, ke
 	}
 }
 
-// The usual run leaves gzip to TestLongBodyInAMirror, which has the same clients, and to TestLongBodyAfterDamage.
 func TestLongBodyInTwoRegions(t *testing.T) {
-	eachKind(t, inTwoRegions, testlength.Choose([]fileKind{archive}, []fileKind{archive, gzipText})...)
+	if testing.Short() {
+		t.Skip("size: ten clients of a long file at three edges")
+	}
+
+	eachKind(t, inTwoRegions, archive, gzipText)
 }
 
 func inTwoRegions(t *testing.T, bin string, site *downloadSite) {
@@ -260,6 +262,10 @@ func damage(t *testing.T, name string) {
 
 // The disk fills during the download, and is then too small for the file.
 func TestLongBodyOnAFullDisk(t *testing.T) {
+	if testing.Short() {
+		t.Skip("size: fills a disk of 100 MiB")
+	}
+
 	bin := isolate(t)
 	if bin == "" {
 		return

@@ -98,9 +98,8 @@ func TestMonitoringAlertsHaveCasesAndDocs(t *testing.T) {
 }
 
 func TestMonitoringFilesPassPromtool(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: runs promtool")
-	}
+	t.Parallel()
+
 	promtool(t, "", "check", "config", "prometheus.yml")
 	promtool(t, "", "test", "rules", "alerts_test.yml")
 	rules := "groups:\n- name: dashboard\n  rules:\n"

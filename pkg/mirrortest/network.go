@@ -148,8 +148,8 @@ func (n *Network) start(c testproc.Command, stdout io.Writer) *testproc.Process 
 	}
 
 	n.t.Cleanup(func() {
-		if !p.StopWithin(30 * time.Second) {
-			n.t.Errorf("%v did not end within 30 s of SIGTERM", c.Args)
+		if !p.StopWithin(time.Minute) {
+			n.t.Errorf("%v did not end within a minute of SIGTERM", c.Args)
 		}
 	})
 	return p

@@ -34,8 +34,11 @@ func TestMakeRunPassesGenome(t *testing.T) {
 
 func TestRunWithYeast(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long: starts seven processes")
+		t.Skip("size: loads a whole genome")
 	}
+
+	t.Parallel()
+
 	dir := sharedtest.Path(t, "genomes/yeast")
 
 	n := Start(t, "-annotation", filepath.Join(dir, "ensembl115.gtf.gz"), "-fasta", filepath.Join(dir, "genome.fa.gz"))
@@ -44,9 +47,7 @@ func TestRunWithYeast(t *testing.T) {
 }
 
 func TestRunWithGenomeFromSite(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: starts seven processes")
-	}
+	t.Parallel()
 
 	vcf := filepath.Join(t.TempDir(), "known.vcf")
 	const known = "##fileformat=VCFv4.2\n#CHROM POS ID REF ALT QUAL FILTER INFO\nI 108 known1 C A . . .\n"

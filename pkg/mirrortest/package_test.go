@@ -129,7 +129,7 @@ var packageChecks = []struct{ name, programs, script string }{
 // TestPackage checks the archive. make prove-package checks the .deb, because compiling nfpm is slow.
 func TestPackage(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long: builds both programs")
+		t.Skip("release: links both programs again, and packs them")
 	}
 	dir := t.TempDir()
 	packageScript(t, dir, "make dpkg", `
@@ -145,10 +145,6 @@ func TestPackage(t *testing.T) {
 
 // TestLicensesOfAModule runs licenses.sh on a program that links one package of one library.
 func TestLicensesOfAModule(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: lists the standard library")
-	}
-
 	packageScript(t, t.TempDir(), "", `
 		mkdir -p 'a folder'/library/{linked/deep,unused}; cd 'a folder'
 		echo 'module example.org/library' >library/go.mod

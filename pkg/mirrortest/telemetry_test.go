@@ -32,11 +32,7 @@ const (
 )
 
 func TestTelemetry(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: starts two edges, two origins and Prometheus")
-	}
-	bin := t.TempDir()
-	Build(t, Root(t), bin)
+	bin := buildPrograms(t)
 	t.Setenv("OTEL_BSP_SCHEDULE_DELAY", "3600000") // only the flush at shutdown sends spans
 	t.Run("in-process receiver", func(t *testing.T) {
 		receiver := newSpanReceiver(t)

@@ -17,12 +17,9 @@ import (
 
 // TestLabSeesAnOutage runs a single edge in front of a mirror whose server fails, and then in front of its folder.
 func TestLabSeesAnOutage(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: starts an edge and two origins")
-	}
+	t.Parallel()
 
-	bin := t.TempDir()
-	Build(t, Root(t), bin)
+	bin := buildPrograms(t)
 	c := newChain(t, bin)
 	folder := filepath.Join(c.Dir, "mirror")
 	const stored, absent = "/lookup/id/ENSG00000157764?content-type=application/json", "/lookup/id/ENSG00000000001"

@@ -11,9 +11,8 @@ import (
 
 // TestUpstream runs the network in front of an existing API, then stops that API.
 func TestUpstream(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: starts seven processes")
-	}
+	t.Parallel()
+
 	var mu sync.Mutex // guards asked
 	asked := map[string]int{}
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

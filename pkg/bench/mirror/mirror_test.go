@@ -6,14 +6,13 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/mirrortest"
 )
 
 // All conditions except the speed hold for fewer IDs and more errors.
 func TestShortRun(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long: builds and starts the programs")
+		t.Skip("benchmark: builds and starts the programs")
 	}
 	if _, err := exec.LookPath("memcached"); err != nil {
 		t.Skip("memcached is missing; install it (Debian, Ubuntu: apt-get install memcached)")
@@ -23,7 +22,7 @@ func TestShortRun(t *testing.T) {
 	mirrortest.Build(t, mirrortest.Root(t), bin)
 
 	var table strings.Builder
-	o := options{bin: bin, ids: testlength.Choose(400, 1000), jobs: testlength.Choose(80, 200), sample: 3,
+	o := options{bin: bin, ids: 1000, jobs: 200, sample: 3,
 		errors: 0.1, delay: 20 * time.Millisecond, seed: 1, limit: time.Minute}
 	if err := run(t.Context(), o, &table); err != nil {
 		t.Errorf("%v\n%s", err, &table)

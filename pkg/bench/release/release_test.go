@@ -15,17 +15,14 @@ import (
 
 	"mirrornet/pkg/bench/internal/dumps"
 	"mirrornet/pkg/internal/testkit/sharedtest"
-	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/mirrortest"
 )
 
 // The rows run on the smallest data, and all their answers are right. Times are not judged. The row many-species is
-// left out, because it is the row species with more to load. The rows endpoints, backends and sizing run only at the
-// full size, because they load a second genome three times, and the test databases. So does the row search, which is
-// search-variants with more kinds of text.
+// left out, because it is the row species with more to load.
 func TestTinyRun(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long: builds the origin, and loads and serves generated data")
+		t.Skip("benchmark: builds the origin, and loads and serves generated data")
 	}
 	for _, program := range []string{"bcftools", "sqlite3"} {
 		if _, err := exec.LookPath(program); err != nil {
@@ -36,14 +33,10 @@ func TestTinyRun(t *testing.T) {
 	from := sharedtest.Path(t, "ensembl/test-genome-DBs")
 	t.Setenv("MIRRORNET_MARIADB", "off") // filling it takes seconds
 
-	selected := "scattered,sorted,search-variants,tables,long-gene,mart,species,memory"
+	selected := strings.Replace(rowNames(), "many-species,", "", 1)
 	wanted := []string{"scattered variants", "against bcftools", "HGVS and known", "two cores", "ready with 3 species",
 		"idle memory", "unknown ID", "memory under all", "a suggestion", "table of transcripts",
-		"IDs through the mart", "transcripts through the mart", "uniqueRows", "a long gene"}
-	if testlength.Full() {
-		selected = strings.Replace(rowNames(), "many-species,", "", 1)
-		wanted = append(wanted, "new keys", "disk for")
-	}
+		"IDs through the mart", "transcripts through the mart", "uniqueRows", "a long gene", "new keys", "disk for"}
 
 	o := options{origin: filepath.Join(t.TempDir(), "origin"), dir: t.TempDir(), from: from,
 		scale: 0.001, rows: selected, keys: 2, starts: 1,

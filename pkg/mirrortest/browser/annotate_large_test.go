@@ -7,13 +7,11 @@ import (
 
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/performance"
-
-	"mirrornet/pkg/internal/testlength"
 )
 
 // A file of many variants goes out in small requests, and only a few of its rows become elements.
 func testAnnotateLarge(t *testing.T, c *chromium) {
-	variants := testlength.Choose(10_000, 100_000)
+	const variants = 100_000
 	const perRequest = 2000
 	step := 5_000_000 / variants
 	const first = 45_500_001

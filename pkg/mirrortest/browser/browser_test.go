@@ -12,7 +12,7 @@ import (
 // change the network, then tests that kill processes.
 func TestBrowser(t *testing.T) {
 	if testing.Short() {
-		t.Skip("-short: starts seven processes and a browser")
+		t.Skip("size: each state and look of the pages API and Network")
 	}
 	n := mirrortest.Start(t)
 	c := launch(t, n)
@@ -24,7 +24,7 @@ func TestBrowser(t *testing.T) {
 			testLab(t, c)
 		})
 		for _, v := range []view{desk, phone} {
-			for _, s := range parallelSteps(v) {
+			for _, s := range parallelSteps {
 				t.Run(v.name+"/"+s.name, func(t *testing.T) {
 					t.Parallel()
 					s.test(t, c, v)
@@ -67,18 +67,7 @@ type step struct {
 	test func(*testing.T, *chromium, view)
 }
 
-// parallelSteps returns the steps for a view that change nothing. At the usual size, each step has one view.
-func parallelSteps(v view) []step {
-	onDesk := []step{{"requests", testRequests}, {"consequences", testConsequences}, {"graphs", testGraphs},
-		{"search", testSearch}, {"no script", testNoScript}}
-	onPhone := []step{{"example", testExample}, {"stable buttons", testStableButtons}, {"compare", testCompare},
-		{"permalink", testPermalink}}
-
-	switch {
-	case repeatsLooks():
-		return append(onDesk, onPhone...)
-	case v == phone:
-		return onPhone
-	}
-	return onDesk
-}
+// parallelSteps change nothing in the network.
+var parallelSteps = []step{{"requests", testRequests}, {"consequences", testConsequences}, {"graphs", testGraphs},
+	{"search", testSearch}, {"no script", testNoScript}, {"example", testExample},
+	{"stable buttons", testStableButtons}, {"compare", testCompare}, {"permalink", testPermalink}}

@@ -15,7 +15,7 @@ import (
 // TestDatasetPages uses the pages of a pinned release, by its path prefix and by its hostname.
 func TestDatasetPages(t *testing.T) {
 	if testing.Short() {
-		t.Skip("-short: starts eight processes and a browser")
+		t.Skip("size: the pages under each address of a second dataset")
 	}
 
 	const prefix = "/datasets/pinned"

@@ -22,10 +22,6 @@ import (
 // TestDemo follows each line that make run prints, as it is printed. The browser sends no special header. The demo's
 // folder needs quotes, and holds a region from an earlier run.
 func TestDemo(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: starts seven processes and a browser")
-	}
-
 	dir := filepath.Join(t.TempDir(), "Ann's demo")
 	earlier := filepath.Join(dir, "regions", "africa.yaml")
 	if err := os.MkdirAll(filepath.Dir(earlier), 0o755); err != nil {

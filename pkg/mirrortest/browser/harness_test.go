@@ -17,7 +17,6 @@ import (
 	devpage "github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 
-	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/mirrortest"
 )
 
@@ -46,6 +45,7 @@ func startChromium(t *testing.T) *chromium {
 		t.Skipf("%v; on Debian: sudo apt-get install chromium", err)
 	}
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(program), chromedp.NoSandbox,
+		chromedp.WSURLReadTimeout(timeout),
 		chromedp.Flag("disable-quic", true), chromedp.Flag("disable-component-update", true),
 		chromedp.Flag("no-proxy-server", true), chromedp.Flag("disable-features", unusedFeatures),
 		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE *.localhost, EXCLUDE 127.0.0.1"))
@@ -59,11 +59,11 @@ func startChromium(t *testing.T) *chromium {
 	return &chromium{ctx: ctx, hosts: map[string]bool{}}
 }
 
-// findChromium prefers Chromium's headless shell at the usual size. It has the same engine without the browser around
+// findChromium prefers Chromium's headless shell in a short run. It has the same engine without the browser around
 // it, and needs about half the CPU time.
 func findChromium() (string, error) {
 	shell, err := exec.LookPath("chromium-headless-shell")
-	if err == nil && !testlength.Full() {
+	if err == nil && testing.Short() {
 		return shell, nil
 	}
 

@@ -9,7 +9,6 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/dashboard"
-	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/status"
 )
 
@@ -17,7 +16,7 @@ const markup = `"><img src=x onerror=alert(1)></script><script>alert(2)</script>
 
 // testHostile checks that a malicious catalogue or response cannot run code or hang the page.
 func testHostile(t *testing.T, c *chromium, v view) {
-	long := strings.Repeat("x", testlength.Choose(2<<20, 50<<20)) // the page shows 1 MB as text
+	long := strings.Repeat("x", 50<<20) // the page shows 1 MB as text
 	deep := strings.Repeat("[", 400_000) + strings.Repeat("]", 400_000)
 	const line = `{"input":"7 1 . A C","id":".","seq_region_name":"7","start":1,"end":1,"allele_string":"A/C","most_severe_consequence":"missense_variant","transcript_consequences":[` +
 		`{"consequence_terms":["intron_variant"],"impact":"MODIFIER","transcript_id":"T1"},{"consequence_terms":["missense_variant"],"impact":"MODERATE","transcript_id":"T2","sift_score":0.010}]}`

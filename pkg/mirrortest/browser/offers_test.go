@@ -22,7 +22,7 @@ var followEndpoints string
 // TestOffers follows every example, suggestion and menu item that it finds on the pages of four servers.
 func TestOffers(t *testing.T) {
 	if testing.Short() {
-		t.Skip("-short: starts thirteen processes and a browser")
+		t.Skip("size: each link of four servers")
 	}
 	c := launch(t, mirrortest.Start(t))
 

@@ -4,36 +4,96 @@ import (
 	"fmt"
 	"path"
 	"path/filepath"
+	"strings"
 	"testing"
+
+	"github.com/chromedp/chromedp/kb"
 
 	"mirrornet/pkg/mirrortest"
 )
 
-// TestPagesLoad opens each page once, and runs every script. It is the only browser test of a short run, and "make test"
-// adds it when the pages' assets have changed.
+// TestPagesLoad opens each page, does its main job once, and checks its accessibility. It runs every script.
 func TestPagesLoad(t *testing.T) {
 	c := launch(t, mirrortest.Start(t))
 	p := c.open(t, desk, hinxton)
 	loaded := map[string]bool{}
 
-	for _, target := range []string{
-		"/",
-		"/?page=api",
-		"/?page=annotate",
-		"/?page=tables",
-		"/?find=BRA" + ofHuman,
-		"/?gene=ENSG00000157764" + ofHuman,
-		"/?variant=rs699" + ofHuman,
-		"/?interval=7:1-150000" + ofHuman,
+	for _, visit := range []struct {
+		name, address string
+		job           func(*page)
+	}{
+		{"home", c.url(europe, "/"), suggestGene},
+		{"find", c.url(europe, "/?find=BRA"+ofHuman), func(p *page) { p.shows("main", "ENSG00000157764") }},
+		{"gene", c.url(europe, "/?gene=BRAF"+ofHuman), readGene},
+		{"variant", c.url(europe, "/?variant=rs699"+ofHuman), func(p *page) { p.shows("#consequences", "missense") }},
+		{"interval", c.url(europe, "/?interval=7:1-150000"+ofHuman), func(p *page) { p.shows("#genes", "BRAF") }},
+		{"annotate", c.url(europe, "/?page=annotate"+ofHuman), annotateFile},
+		{"tables", c.url(europe, "/?page=tables"+ofHuman), convertSymbol},
+		{"api", c.url(europe, "/?page=api"), filterEndpoints},
+		{"endpoint", c.url(europe, stored), sendLookup},
+		{"network", c.url(europe, "/network"), readNetwork},
+		{"operators", c.admin(europe, "/network"), purgeTag},
 	} {
-		p.loadWithScripts(c.url(europe, target), loaded)
+		p.loadWithScripts(visit.address, loaded)
+		visit.job(p)
+		p.review(visit.name)
 	}
-
-	p.loadWithScripts(c.admin(europe, "/network"), loaded)
 	p.importRemaining("network-*.js", loaded)
 
-	p.loadWithScripts(c.url(europe, "/?endpoint=lookup_id"), loaded)
+	p.loadWithScripts(c.url(europe, stored), loaded)
 	p.importRemaining("*.js", loaded)
+}
+
+// suggestGene uses the search box. The pages API and Network load its script on demand.
+func suggestGene(p *page) {
+	p.focusOn("#find")
+	p.keys("BRA")
+	p.shows("#find-list", "BRAF")
+}
+
+func readGene(p *page) {
+	p.says("#overview svg", "Missense or in-frame")
+	checkProtein(p)
+}
+
+func annotateFile(p *page) {
+	p.shows("#destination", "This server")
+	annotatePage{page: p}.drop("one.vcf", vcfColumns+"\n7\t43810\t.\tC\tA\t.\t.\t.\n")
+	p.shows("#table", "missense")
+}
+
+func convertSymbol(p *page) {
+	p.shows("main tbody", "ENSG")
+	p.focusOn("#ids")
+	p.keys("BRAF")
+	p.shows("#found", "Found 1 of 1")
+
+	rows := p.downloadTable("#download-list", "homo_sapiens.genes.tsv")
+	if len(rows) != 2 || !strings.Contains(rows[1], "ENSG00000157764") {
+		p.Errorf("BRAF is converted to %q, want a heading and ENSG00000157764", rows)
+	}
+}
+
+func filterEndpoints(p *page) {
+	suggestGene(p)
+
+	p.focusOn("#search")
+	p.keys("karyotype")
+	p.until("the list is filtered", `document.querySelector('[data-endpoint=info_assembly]').checkVisibility() &&
+		!document.querySelector('[data-endpoint=lookup_id]').checkVisibility()`)
+}
+
+func sendLookup(p *page) {
+	p.submit()
+	p.shows("#answer-body", "BRAF")
+}
+
+func readNetwork(p *page) {
+	suggestGene(p)
+	p.keys(kb.Escape)
+
+	live(p)
+	p.shows("h1", "All 3 regions are working")
 }
 
 // loadWithScripts visits a page, waits for its scripts and panels, and adds the scripts' names to loaded.

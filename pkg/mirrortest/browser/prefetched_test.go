@@ -19,7 +19,7 @@ import (
 // TestPrefetchedPage opens the pages of a lab's mirror while its server is up, in an outage, and offline.
 func TestPrefetchedPage(t *testing.T) {
 	if testing.Short() {
-		t.Skip("-short: starts eleven processes and a browser")
+		t.Skip("size: the pages in each state of a mirror")
 	}
 
 	c := launch(t, mirrortest.Start(t))

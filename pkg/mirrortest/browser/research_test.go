@@ -51,7 +51,7 @@ var researchSteps = []struct {
 // TestResearch shares one browser and one network, whose default dataset has human chromosome 22 and yeast.
 func TestResearch(t *testing.T) {
 	if testing.Short() {
-		t.Skip("-short: starts eight processes and a browser")
+		t.Skip("size: each state of the researchers' pages, on two real genomes")
 	}
 
 	folder := *genomes

@@ -12,8 +12,6 @@ import (
 	"testing"
 
 	"github.com/chromedp/cdproto/network"
-
-	"mirrornet/pkg/internal/testlength"
 )
 
 // state is a page state and the steps that reach it.
@@ -137,9 +135,6 @@ func breakdown(t *testing.T, c *chromium) {
 
 var everyLook = flag.Bool("looks", false, "check four combinations of theme and width, and each step on a phone too")
 
-// repeatsLooks reports whether a check that has run in one look also runs in a second.
-func repeatsLooks() bool { return *everyLook || testlength.Full() }
-
 // looks lists the widths and themes to check.
 var looks = []view{
 	{name: "light-1280", width: 1280, height: 900},
@@ -163,7 +158,7 @@ func testStates(t *testing.T, c *chromium, list []state) {
 }
 
 // checkLooks checks the page in the first and the last look, or with -looks in each. axe is the result of axeSource.
-// At the usual size it runs in only one of the two, which the name selects.
+// In a short run, axe runs in only one of the two, which the name selects.
 func (p *page) checkLooks(axe, name string) {
 	p.Helper()
 
@@ -184,7 +179,7 @@ func (p *page) checkLooks(axe, name string) {
 			p.Errorf("%s, %s: cut off, without a title: %s", name, v.name, strings.Join(cut, "\n"))
 		}
 
-		needsAxe := v == selected || repeatsLooks()
+		needsAxe := v == selected || !testing.Short()
 		if axe == "" || !needsAxe {
 			continue
 		}

@@ -43,6 +43,10 @@ again 3 genes, 0 at the origin
 
 // testBiomaRt runs Bioconductor's biomaRt through an edge. Only its host and port are changed.
 func testBiomaRt(t *testing.T, n *mirrortest.Network) {
+	if testing.Short() {
+		t.Skip("size: R loads Bioconductor; the recipe of docs/recipes.md is the short test")
+	}
+
 	out, err := exec.Command("Rscript", "--vanilla", "-e", `find.package("biomaRt")`).CombinedOutput()
 	if err != nil {
 		t.Skipf("biomaRt is not installed (sudo apt-get install r-bioc-biomart): %v %s", err, lastLine(out))

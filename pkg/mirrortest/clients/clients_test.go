@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/mirrortest"
 )
 
@@ -24,9 +23,8 @@ const published = "rest.ensembl.org"
 
 // TestClients runs all clients against one network.
 func TestClients(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: starts eight processes and many clients")
-	}
+	t.Parallel()
+
 	n := mirrortest.Start(t, "-pinned", pinnedGenome(t))
 	hosts := []host{
 		{"direct", fmt.Sprintf("127.0.0.1:%d", n.Port(origin)), nil},
@@ -35,9 +33,15 @@ func TestClients(t *testing.T) {
 	t.Run("recipes", func(t *testing.T) { testRecipes(t, n, hosts) })
 	t.Run("pyEnsemblRest", func(t *testing.T) { testPyEnsemblRest(t, n) })
 	t.Run("biomaRt", func(t *testing.T) { testBiomaRt(t, n) })
-	modules := npm(t)
-	t.Run("published package", func(t *testing.T) { testPackage(t, hosts, modules) })
-	t.Run("generated client", func(t *testing.T) { testGenerated(t, n, hosts, modules) })
+	t.Run("npm", func(t *testing.T) {
+		if testing.Short() {
+			t.Skip("size: installs packages, and compiles a client in TypeScript")
+		}
+
+		modules := npm(t)
+		t.Run("published package", func(t *testing.T) { testPackage(t, hosts, modules) })
+		t.Run("generated client", func(t *testing.T) { testGenerated(t, n, hosts, modules) })
+	})
 	t.Run("preflight", func(t *testing.T) { testPreflight(t, n) })
 	t.Run("browser", func(t *testing.T) { testBrowser(t, n) })
 }
@@ -143,6 +147,11 @@ func testRecipes(t *testing.T, n *mirrortest.Network, hosts []host) {
 
 	fetched := -1 // origin requests caused by the first recipe
 	for _, r := range recipes {
+		startsSlowly := r.command[0] == "java" || r.command[0] == "Rscript"
+		if startsSlowly && testing.Short() {
+			continue
+		}
+
 		if out, err := exec.Command(r.check[0], r.check[1:]...).CombinedOutput(); err != nil {
 			t.Logf("%s is skipped: %s: %v %s", r.file, strings.Join(r.check, " "), err, lastLine(out))
 			continue
@@ -153,11 +162,6 @@ func testRecipes(t *testing.T, n *mirrortest.Network, hosts []host) {
 		}
 		for _, h := range hosts {
 			t.Run(r.file+" "+h.name, func(t *testing.T) {
-				startsSlowly := r.command[0] == "java" || r.command[0] == "Rscript"
-				if startsSlowly && h.name == "direct" {
-					testlength.OnlyFull(t, "the recipe also runs through the edge")
-				}
-
 				file := filepath.Join(t.TempDir(), r.file)
 				changed := strings.ReplaceAll(string(text), published, h.address)
 				if err := os.WriteFile(file, []byte(changed), 0o644); err != nil {

@@ -15,7 +15,6 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/internal/testkit/testproc"
-	"mirrornet/pkg/internal/testlength"
 	"mirrornet/pkg/mirrortest"
 	"mirrornet/pkg/mirrortest/internal/editedsample"
 )
@@ -33,9 +32,8 @@ type lab struct {
 
 // TestRun runs unchanged programs under "origin run".
 func TestRun(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: starts a network and many clients")
-	}
+	t.Parallel()
+
 	if !isolate(t) {
 		return
 	}
@@ -144,6 +142,10 @@ func (l *lab) testRecipes(t *testing.T) {
 
 // testBiomaRt opens a mart in each usual way. GRCh37 is the first server, so the order alone cannot give the results.
 func (l *lab) testBiomaRt(t *testing.T) {
+	if testing.Short() {
+		t.Skip("size: R loads Bioconductor; the recipe of docs/recipes.md is the short test")
+	}
+
 	need(t, "Rscript", "--vanilla", "-e", `find.package("biomaRt")`)
 
 	const want = "useMart: gene of 116\n" +
@@ -223,7 +225,10 @@ print(ssl.DER_cert_to_PEM_cert(certificate) + answer.read().decode())`
 func (l *lab) testKilledRegion(t *testing.T) {
 	need(t, "python3", "--version")
 
-	lookups := testlength.Choose(400, 2000)
+	lookups := 2000
+	if testing.Short() {
+		lookups = 200
+	}
 	half := strings.Repeat("ENSG00000157764\nENSG00000139618\n", lookups/4)
 
 	var said strings.Builder

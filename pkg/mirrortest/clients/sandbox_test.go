@@ -71,7 +71,8 @@ func isolate(t *testing.T) (inside bool) {
 		selection += "/" + subtests
 	}
 
-	inner := isolated(os.Args[0], "-test.run="+selection, "-test.v", "-test.timeout=15m")
+	inner := isolated(os.Args[0], "-test.run="+selection, "-test.v", "-test.timeout=15m",
+		fmt.Sprint("-test.short=", testing.Short()))
 	inner.Env = append(slices.DeleteFunc(os.Environ(), isNetworkSetting), insideVariable+"=1", "TMPDIR="+folder)
 
 	out, err := inner.CombinedOutput()

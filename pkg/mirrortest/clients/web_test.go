@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/testlength"
+	"mirrornet/pkg/internal/testkit/testproc"
 	"mirrornet/pkg/mirrortest"
 )
 
@@ -50,7 +50,10 @@ func testPreflight(t *testing.T, n *mirrortest.Network) {
 
 // testBrowser checks in Chromium that a cross-origin page can read a GET, a POST and an error.
 func testBrowser(t *testing.T, n *mirrortest.Network) {
-	browser, err := exec.LookPath("chromium")
+	browser, err := exec.LookPath("chromium-headless-shell")
+	if err != nil || !testing.Short() {
+		browser, err = exec.LookPath("chromium")
+	}
 	if err != nil {
 		t.Skipf("%v; on Debian: sudo apt-get install chromium", err)
 	}
@@ -79,18 +82,17 @@ func testBrowser(t *testing.T, n *mirrortest.Network) {
 		"direct": fmt.Sprintf("http://localhost:%d", n.Port(origin)),
 		"edge":   fmt.Sprintf("http://asia.localhost:%d", n.Port(asia)),
 	} {
-		if name == "direct" && !testlength.Full() { // testPreflight checks the origin's own headers
+		if name == "direct" && testing.Short() { // testPreflight checks the origin's own headers
 			continue
 		}
 
-		cmd := exec.Command(browser, "--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
-			"--no-first-run", "--no-proxy-server",
-			"--user-data-dir="+t.TempDir(), "--remote-debugging-port=0", site.URL+"/?"+api)
-		var said strings.Builder
-		cmd.Stdout, cmd.Stderr = &said, &said
-		if err := cmd.Start(); err != nil {
+		chromium, err := testproc.Start(t.Context(), testproc.Command{Args: []string{browser, "--headless",
+			"--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run", "--no-proxy-server",
+			"--user-data-dir=" + t.TempDir(), "--remote-debugging-port=0", site.URL + "/?" + api}})
+		if err != nil {
 			t.Fatal(err)
 		}
+
 		var got map[string]any
 		select {
 		case report := <-reports:
@@ -100,8 +102,8 @@ func testBrowser(t *testing.T, n *mirrortest.Network) {
 		case <-time.After(60 * time.Second):
 			t.Errorf("%s: the page reported nothing", name)
 		}
-		cmd.Process.Signal(os.Interrupt)
-		cmd.Wait()
+		chromium.Kill()
+
 		want := map[string]any{"get": "BRAF", "post": "BRAF", "text": "7", "error": "400 ID 'ENSG00000000000' not found",
 			"release": "115"}
 		for k, w := range want {
@@ -111,7 +113,7 @@ func testBrowser(t *testing.T, n *mirrortest.Network) {
 			}
 		}
 		if t.Failed() {
-			t.Logf("%s", said.String())
+			t.Log(chromium.Log())
 		}
 	}
 }

@@ -23,7 +23,7 @@ const lookup = "/lookup/id/ENSG00000157764"
 
 func TestKubernetes(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long: starts a Kubernetes control plane and the pods of three clusters")
+		t.Skip("size: a Kubernetes control plane and the pods of three clusters")
 	}
 	if home() == "" {
 		rerunInSandbox(t)

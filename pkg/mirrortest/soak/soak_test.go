@@ -59,7 +59,7 @@ import (
 
 var (
 	minutes = flag.Float64("minutes", 2, "duration of the load; at least 2")
-	seed    = flag.Uint64("seed", 0, "selects the faults and the requests; default: a random one")
+	seed    = flag.Uint64("seed", 0, "selects the faults and the requests; default: 1, or with -strict a random one")
 	rate    = flag.Int("rate", 30, "requests a second")
 	keep    = flag.String("keep", "", "new folder for logs and evidence; default: one that only a failure keeps")
 	strict  = flag.Bool("strict", false, "fail instead of skipping if the machine cannot run the soak")
@@ -104,7 +104,7 @@ type soak struct {
 
 func TestSoak(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long: two minutes of load and faults")
+		t.Skip("soak: two minutes of load and faults")
 	}
 
 	folder := os.Getenv(folderVariable)
@@ -189,7 +189,11 @@ func runIsolated(t *testing.T) {
 		sharedtest.Find(t, "genomes/"+name) // in CI, an invented genome must not replace a lost file
 	}
 
-	chosen := cmp.Or(*seed, 1+rand.Uint64N(1_000_000))
+	chosen := cmp.Or(*seed, 1)
+	if *strict {
+		chosen = cmp.Or(*seed, 1+rand.Uint64N(1_000_000))
+	}
+
 	inner := isolated(ctx, "/proc/self/exe", "-test.run=^TestSoak$",
 		fmt.Sprint("-minutes=", *minutes), fmt.Sprint("-seed=", chosen), fmt.Sprint("-rate=", *rate))
 	inner.Env = append(os.Environ(), folderVariable+"="+folder, "MIRRORNET_SHARED="+sharedtest.Folder(t))

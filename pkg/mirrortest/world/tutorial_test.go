@@ -52,7 +52,7 @@ type tutorial struct {
 // A block marked "sh on NAME…" runs once on each of these machines. With "sh eventually on", it may need retries.
 func TestTutorial(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long: builds the package and boots three machines")
+		t.Skip("distance: builds the package and boots three machines")
 	}
 	if why := skipReason(); why != "" {
 		t.Skip(why)

@@ -96,7 +96,7 @@ func schedule(thread, nice int, slack time.Duration) error {
 
 func TestWorld(t *testing.T) {
 	if testing.Short() {
-		t.Skip("-short: starts a whole network")
+		t.Skip("distance: five regions in network namespaces")
 	}
 	if why := skipReason(); why != "" {
 		t.Skip(why)

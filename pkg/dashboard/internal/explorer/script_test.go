@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl/all"
+	"mirrornet/pkg/internal/testkit/race"
 	api "mirrornet/pkg/origin"
 	"mirrornet/pkg/snippet"
 	"mirrornet/pkg/status"
@@ -114,6 +115,10 @@ var awkward = []string{"ENSG00000157764", "7:100000-130000:1", "X.json", "v1.2",
 
 // The scripts and the Go code produce the same requests, links, programs and validation messages.
 func TestScriptsAgreeWithGo(t *testing.T) {
+	if race.Enabled {
+		t.Skip("computes on one goroutine")
+	}
+
 	c := catalogue(t)
 	ix, err := apispec.NewIndex(c)
 	if err != nil {
