@@ -8,12 +8,9 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
-	"net/url"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -21,33 +18,20 @@ import (
 
 	"mirrornet/cmd/edge/internal/edgetest"
 	"mirrornet/cmd/edge/internal/settings"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/region"
 )
 
 // acmeNode prepares a node with a name server and automatic certificates. It does not start the node.
 func acmeNode(t *testing.T, f *fleet, ca *pebble, name region.Name) *testNode {
-	gossip, listen := f.free(t), f.free(t)
-	n := &testNode{t: t, log: &lockedBuffer{}, config: settings.Config{
-		Node: string(name) + "-1", Region: name, Regions: t.TempDir(), State: t.TempDir(),
-		HTTP: listen, Advertise: "http://" + listen, HTTPS: f.free(t), Admin: f.free(t), ACME: ca.account,
-		DNS:       settings.DNS{Listen: f.free(t), Names: []string{"ns.example.test"}},
-		Addresses: []netip.Addr{netip.MustParseAddr("127.0.0.1")},
-		Origins:   []*url.URL{f.origin}, Catalogue: edge.None, Memory: 8 << 20,
-		Gossip: netip.MustParseAddrPort(gossip), Join: slices.Clone(f.join), GossipKeyFile: filepath.Join(t.TempDir(), "key"),
-	}}
-	f.join = append(f.join, gossip)
-	edgetest.WriteFile(t, n.config.GossipKeyFile, []byte("MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=\n"))
-	n.write("network.yaml", networkFile)
-	n.write("europe.yaml", europeFile)
-	n.write("asia.yaml", asiaFile)
-	return n
-}
+	n := f.prepare(t, name, twoRegionFiles)
 
-// shows waits until a page of the admin listener contains want.
-func (r *testNode) shows(path, want string) {
-	r.t.Helper()
-	r.within(time.Minute, path, func() error { return contains(r.get(r.config.Admin, path), want) })
+	c := &n.config
+	c.State = t.TempDir()
+	c.HTTPS, c.ACME = freeAddress(t), ca.account
+	c.DNS = settings.DNS{Listen: freeAddress(t), Names: []string{"ns.example.test"}}
+	c.Addresses = []netip.Addr{netip.MustParseAddr("127.0.0.1")}
+	c.GossipKeyFile = gossipKeyFile(t)
+	return n
 }
 
 // makeDue checks the renewal time of a stopped node's saved certificate and moves it to now.
@@ -67,11 +51,9 @@ func makeDue(t *testing.T, n *testNode, host string) {
 }
 
 func TestACMENetwork(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: orders certificates from pebble")
-	}
+	t.Parallel()
 	f := newFleet(t)
-	ca := startPebble(t, f)
+	ca := startPebble(t)
 	europe, asia, africa := acmeNode(t, f, ca, "europe"), acmeNode(t, f, ca, "asia"), acmeNode(t, f, ca, "africa")
 	ca.nameServers.Store(&[]string{europe.config.DNS.Listen, asia.config.DNS.Listen})
 
@@ -94,7 +76,7 @@ func TestACMENetwork(t *testing.T) {
 	ca.wantIssued(4)
 
 	t.Log("that region renews the certificate of a stopped region, with the shared account and a new address")
-	stopAll(asia, africa)
+	stopTogether(asia, africa)
 	ca.nameServers.Store(&[]string{europe.config.DNS.Listen})
 	makeDue(t, africa, "asia")
 	africa.config.ACME.Email = "team@example.test"
@@ -112,25 +94,12 @@ func TestACMENetwork(t *testing.T) {
 	if got := ca.serves(asia, "asia", old); got != renewed {
 		t.Errorf("serial number %s, want %s", got, renewed)
 	}
-	stopAll(europe, asia, africa)
-}
-
-func stopAll(nodes ...*testNode) {
-	var wg sync.WaitGroup
-	for _, n := range nodes {
-		wg.Go(n.stop)
-	}
-	wg.Wait()
 }
 
 // standaloneACMENode prepares a node without gossip, and starts its certificate authority.
 func standaloneACMENode(t *testing.T) (*testNode, *pebble) {
-	if testing.Short() {
-		t.Skip("long: orders certificates from pebble")
-	}
-
 	f := newFleet(t)
-	ca := startPebble(t, f)
+	ca := startPebble(t)
 	n := acmeNode(t, f, ca, "europe")
 	n.config.Gossip = netip.AddrPort{}
 	ca.nameServers.Store(&[]string{n.config.DNS.Listen})
@@ -138,6 +107,7 @@ func standaloneACMENode(t *testing.T) (*testNode, *pebble) {
 }
 
 func TestACMEStandalone(t *testing.T) {
+	parallelWithoutDetector(t)
 	n, ca := standaloneACMENode(t)
 
 	t.Log("the first hostname fails validation, and nothing can be saved")
@@ -158,11 +128,7 @@ func TestACMEStandalone(t *testing.T) {
 	t.Log("a reload retries the order")
 	ca.undelegated.Store(nil)
 	os.Remove(obstacle)
-	resp, err := http.Post("http://"+n.config.Admin+"/reload", "", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	resp.Body.Close()
+	must(t, contains(n.command("reload"), "reloaded"))
 	ca.serves(n, "europe", "")
 	ca.wantIssued(3)
 	if leaf := withoutSNI(t, n).PeerCertificates[0]; leaf.VerifyHostname("europe.example.test") != nil {
@@ -172,10 +138,7 @@ func TestACMEStandalone(t *testing.T) {
 	t.Log("the node restarts while the authority is down, with a certificate file for other names")
 	n.stop()
 	ca.stop()
-	cert, key := edgetest.NewAuthority(t).Pair(time.Now().Add(time.Hour))
-	n.config.CertFile = filepath.Join(t.TempDir(), "pair.pem")
-	n.config.CertKeyFile = n.config.CertFile
-	edgetest.WriteFile(t, n.config.CertFile, append(cert, key...))
+	addCertificate(t, &n.config)
 	n.run()
 	ca.serves(n, "rest", "")
 	n.shows("/metrics", "mirrornet_certificate_warnings 0")
@@ -187,15 +150,14 @@ func TestACMEStandalone(t *testing.T) {
 func withoutSNI(t *testing.T, n *testNode) tls.ConnectionState {
 	t.Helper()
 	conn, err := tls.Dial("tcp", n.config.HTTPS, &tls.Config{InsecureSkipVerify: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer conn.Close()
 	return conn.ConnectionState()
 }
 
 // A request in flight keeps the node running, and the directory never responds.
 func TestStoppingNodeAbandonsItsOrder(t *testing.T) {
+	parallelWithoutDetector(t)
 	var events lockedBuffer
 	stall := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/dir" || r.URL.Path == "/slow" {
@@ -214,14 +176,12 @@ func TestStoppingNodeAbandonsItsOrder(t *testing.T) {
 	account.Roots.AddCert(directory.Certificate())
 	n := acmeNode(t, &fleet{origin: mustParse(t, origin.URL)}, &pebble{account: account}, "europe")
 	n.config.Gossip = netip.AddrPort{}
-	await := func(event string) {
-		n.within(20*time.Second, event, func() error { return contains(events.String(), event) })
-	}
+
 	n.run()
-	go http.Post("http://"+n.config.HTTP+"/slow", "", nil)
-	await("started /dir")
-	await("started /slow")
+	go oneShot.Post("http://"+n.config.HTTP+"/slow", "", nil)
+	n.await("started /dir", events.String)
+	n.await("started /slow", events.String)
 	go n.stop()
-	await("abandoned /dir")
+	n.await("abandoned /dir", events.String)
 	n.shows("/livez", "ok")
 }

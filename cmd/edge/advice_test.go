@@ -7,5 +7,6 @@ import (
 )
 
 func TestMessagesNameRealCommands(t *testing.T) {
+	parallelWithoutDetector(t)
 	commandtest.CheckWords(t, rootCommand(), commandtest.Texts(t))
 }

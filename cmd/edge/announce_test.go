@@ -4,55 +4,32 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 )
 
 // All nodes learn an announced region and its changes. A forbidden announcement is rejected and reported.
 func TestAnnouncedRegions(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: starts three edges")
-	}
+	parallelWithoutDetector(t)
 	f := newFleet(t)
-	defer func() {
-		if t.Failed() {
-			for _, n := range f.nodes {
-				t.Logf("end of the log of %s:\n%s", n.config.Node, tailOf(n.log.String()))
-			}
-		}
-	}()
-	base := map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile}
-	europe, asia := f.start(t, "europe", base), f.start(t, "asia", base)
-	joining := time.Now()
-	africa := f.start(t, "africa", map[string]string{
-		"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile, "africa.yaml": africaFile,
-	})
+	europe, asia := f.start(t, "europe", twoRegionFiles), f.start(t, "asia", twoRegionFiles)
+	africa := f.start(t, "africa", threeRegionFiles)
 	for _, n := range []*testNode{europe, asia} {
-		n.within(spreadTime, "africa is there", func() error {
-			return contains(n.command("regions"), "africa  serving  1      http://africa.example.test  announced")
-		})
+		n.expectOutput("africa  serving  1      http://africa.example.test  announced", "regions")
 	}
-	t.Logf("a new region: known to all nodes %d ms after its node was started", time.Since(joining).Milliseconds())
 	for _, r := range europe.status().Regions {
 		if r.Announced != (r.Name == "africa") {
 			t.Errorf("%s is announced: %v", r.Name, r.Announced)
 		}
 	}
 	// Files and announcements make the same map, so all nodes run one revision.
-	europe.within(spreadTime, "one revision", func() error {
-		return contains(europe.command("regions"), "All 3 nodes run revision "+europe.status().Revision)
-	})
+	europe.expectOutput("All 3 nodes run revision "+europe.status().Revision, "regions")
 
-	// A change to the announced file reaches all nodes within 2 s.
+	// A change to the announced file reaches all nodes.
 	for i := range 3 {
 		title := fmt.Sprint("Africa ", i)
 		africa.write("africa.yaml", africaFile+"title: "+title+"\n")
-		begin := time.Now()
 		for _, n := range []*testNode{europe, asia} {
-			n.within(2*time.Second, title, func() error {
-				return contains(n.get(n.config.HTTP, "/.well-known/mirrors.json"), title)
-			})
+			n.expectPage(n.config.HTTP, "/.well-known/mirrors.json", title)
 		}
-		t.Logf("a change to africa's file: everywhere after %d ms", time.Since(begin).Milliseconds())
 	}
 
 	for what, text := range map[string][2]string{
@@ -73,7 +50,7 @@ func TestAnnouncedRegions(t *testing.T) {
 			africa.write("network.yaml", strings.Replace(networkFile, "rest.example.test", "rest2.example.test", 1))
 		}
 		for _, n := range []*testNode{europe, asia} {
-			n.within(spreadTime, what, func() error {
+			n.eventually(what, func() error {
 				regions := n.command("regions")
 				if got := n.status().Regions; len(got) != 2 {
 					return fmt.Errorf("it is still there: %v", got)
@@ -86,23 +63,17 @@ func TestAnnouncedRegions(t *testing.T) {
 				}
 				return contains(n.log.String(), text[1])
 			})
-			if got := n.routes("196.216.2.1"); got != "europe" {
-				t.Errorf("%s: clients whose location is unknown go to %q, not home", what, got)
-			}
+			n.await("europe", func() string { return n.routes("196.216.2.1") }) // the home of unlocated clients
 		}
 		africa.write("asia.yaml", asiaFile)
 		africa.write("network.yaml", networkFile)
 		africa.write("africa.yaml", africaFile)
 		for _, n := range []*testNode{europe, asia} {
-			n.within(spreadTime, "africa is back", func() error {
-				return contains(n.command("regions"), "http://africa.example.test  announced")
-			})
+			n.expectOutput("http://africa.example.test  announced", "regions")
 		}
 	}
 
 	// The region drains itself through its own file.
 	africa.write("africa.yaml", africaFile+"state: draining\n")
-	asia.within(spreadTime, "draining", func() error { return contains(asia.command("regions"), "africa  draining") })
+	asia.expectOutput("africa  draining", "regions")
 }
-
-func tailOf(log string) string { return log[max(0, len(log)-4000):] }

@@ -61,7 +61,7 @@ func newLiveRig(t *testing.T) *liveRig {
 	t.Cleanup(r.originServer.Close)
 	r.origin, _ = url.Parse(r.originServer.URL)
 
-	https := r.free(t)
+	https := freeAddress(t)
 	_, r.port, _ = net.SplitHostPort(https)
 	files := map[string]string{
 		"network.yaml": "canonical: [\"https://rest.example.test:" + r.port + "\"]\nhome: europe\n",
@@ -72,7 +72,7 @@ func newLiveRig(t *testing.T) *liveRig {
 	r.europe = r.prepare(t, "europe", files)
 	c := &r.europe.config
 	c.HTTPS, c.CertFile, c.CertKeyFile = https, filepath.Join(dir, "pair.pem"), filepath.Join(dir, "pair.pem")
-	c.DNS.Listen, c.Addresses = r.free(t), []netip.Addr{netip.MustParseAddr("127.0.0.1")}
+	c.DNS.Listen, c.Addresses = freeAddress(t), []netip.Addr{netip.MustParseAddr("127.0.0.1")}
 	c.Memcached, c.OriginKeyFile = []string{r.memcached.Socket}, filepath.Join(dir, "origin.key")
 	edgetest.WriteFile(t, c.CertFile, pairFor(t, r.authority, inAYear, europeHost, "rest.example.test"))
 	edgetest.WriteFile(t, c.OriginKeyFile, []byte("MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=\n"))
@@ -87,9 +87,7 @@ func pairFor(t *testing.T, authority *edgetest.Authority, left time.Duration, na
 	template := &x509.Certificate{Subject: pkix.Name{CommonName: names[0]}, DNSNames: names}
 	cert, key := authority.Sign(template, time.Now().Add(left))
 	der, err := x509.MarshalPKCS8PrivateKey(key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 
 	return append(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert.Raw}),
 		pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der})...)
@@ -111,9 +109,7 @@ func (r *liveRig) serveOrigin(w http.ResponseWriter, q *http.Request) {
 
 func (r *liveRig) startResolver(t *testing.T) {
 	socket, err := net.ListenPacket("udp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	r.resolver = socket.LocalAddr().String()
 
 	server := &dns.Server{PacketConn: socket, Handler: dns.HandlerFunc(func(w dns.ResponseWriter, q *dns.Msg) {
@@ -146,9 +142,7 @@ func (r *liveRig) point(t *testing.T, addresses ...string) {
 // listenInFront opens Europe's port on another address, and points Europe's name to it.
 func (r *liveRig) listenInFront(t *testing.T) net.Listener {
 	socket, err := net.Listen("tcp", net.JoinHostPort(frontIP, r.port))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	t.Cleanup(func() { socket.Close() })
 
 	r.point(t, frontIP)
@@ -158,9 +152,7 @@ func (r *liveRig) listenInFront(t *testing.T) net.Listener {
 // serveInFront lets an HTTPS server take the requests for Europe's name.
 func (r *liveRig) serveInFront(t *testing.T, pair []byte, handler http.Handler) {
 	certificate, err := tls.X509KeyPair(pair, pair)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 
 	socket := tls.NewListener(r.listenInFront(t), &tls.Config{Certificates: []tls.Certificate{certificate}})
 	server := &http.Server{Handler: handler, ErrorLog: log.New(io.Discard, "", 0)}
@@ -184,10 +176,9 @@ func (r *liveRig) expect(t *testing.T, n *testNode, flags []string, lines ...liv
 	args := append([]string{"check", "--live", "-o", "json", "--config=", "--admin", n.config.Admin,
 		"--resolver", r.resolver, "--ca-file", r.caFile, "--path", "/thing", "--timeout", "10s"}, flags...)
 
-	// Under load a node may miss probes, and the others then distrust it for a minute.
-	(&testNode{t: t, config: n.config}).within(90*time.Second, "the check's result", func() error {
+	eventually(t, "the check's result", func() error {
 		var out, stderr bytes.Buffer
-		code = run(args, &out, &stderr)
+		code = runPatiently(args, &out, &stderr)
 
 		var report struct {
 			OK     bool
@@ -232,9 +223,7 @@ func matchLines(results []livecheck.Result, lines []liveLine) error {
 }
 
 func TestCheckLive(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: runs five nodes")
-	}
+	parallelWithoutDetector(t)
 	const good, warns, fails, skips = livecheck.OK, livecheck.Warning, livecheck.Failed, livecheck.Skipped
 
 	r := newLiveRig(t)
@@ -325,17 +314,16 @@ func TestCheckLive(t *testing.T) {
 		line  liveLine
 	}{
 		"advertise": {
-			func(n *testNode) { n.config.Advertise = "http://" + r.free(t) },
+			func(n *testNode) { n.config.Advertise = "http://" + freeAddress(t) },
 			liveLine{fails, "advertise", "Write the URL of this node's own listener"}},
 		"label": {
 			func(n *testNode) { n.config.Label = "other" },
 			liveLine{fails, "port gossip", "gossip.label"}},
 		"join": {
-			func(n *testNode) { n.config.Join = []string{r.free(t)} },
+			func(n *testNode) { n.config.Join = []string{freeAddress(t)} },
 			liveLine{fails, "port gossip", "connection refused"}},
 	} {
-		files := map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile}
-		n := r.prepare(t, "asia", files)
+		n := r.prepare(t, "asia", twoRegionFiles)
 		n.config.Node, n.config.Join = "wrong-"+name, []string{r.europe.config.Gossip.String()}
 		test.spoil(n)
 

@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/miekg/dns"
 
@@ -26,12 +25,6 @@ func declareOld(origins string) string {
 	return fmt.Sprintf("datasets: {old: {hostnames: [%s], origins: [%s]}}\n", oldHost, origins)
 }
 
-// await repeats look until its result contains want.
-func (r *testNode) await(want string, look func() string) {
-	r.t.Helper()
-	r.within(time.Minute, want, func() error { return contains(look(), want) })
-}
-
 // awaitBody repeats a request until the response's body contains want.
 func (r *testNode) awaitBody(host, path, want string) {
 	r.t.Helper()
@@ -39,7 +32,7 @@ func (r *testNode) awaitBody(host, path, want string) {
 		request, _ := http.NewRequest(http.MethodGet, "http://"+r.config.HTTP+path, nil)
 		request.Host = host
 
-		resp, err := http.DefaultClient.Do(request)
+		resp, err := oneShot.Do(request)
 		if err != nil {
 			return err.Error()
 		}
@@ -61,10 +54,7 @@ func (r *testNode) awaitAddress(host, want string) {
 // A dataset reaches the nodes one by one. DNS and routing use only those that have it, and a promotion affects no other
 // dataset.
 func TestDatasetInNetwork(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: waits for gossip")
-	}
-
+	parallelWithoutDetector(t)
 	// Both datasets have the same releases, so a promotion for one would fit the other.
 	var down atomic.Bool
 	origins := func() []string { return []string{releaseOrigin(t, "116", &down), releaseOrigin(t, "115", &down)} }
@@ -75,15 +65,11 @@ func TestDatasetInNetwork(t *testing.T) {
 	files := map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile,
 		"asia.yaml": asiaFile + "serves: {networks: [127.0.0.0/8]}\n"}
 	europe, asia := f.prepare(t, "europe", files), f.prepare(t, "asia", files)
-	europe.config.DNS.Listen, europe.config.DNS.Limit = f.free(t), -1
+	europe.config.DNS.Listen, europe.config.DNS.Limit = freeAddress(t), -1
 
 	for i, n := range f.nodes {
-		n.config.Catalogue, n.config.Origins = edge.Auto, nil
-		for _, origin := range standard {
-			base, _ := url.Parse(origin)
-			n.config.Origins = append(n.config.Origins, base)
-		}
-
+		n.config.Catalogue = edge.Auto
+		n.config.Origins = []*url.URL{mustParse(t, standard[0]), mustParse(t, standard[1])}
 		n.config.Addresses = []netip.Addr{netip.AddrFrom4([4]byte{192, 0, 2, byte(1 + i)})}
 		n.run()
 	}
@@ -121,8 +107,7 @@ func TestDatasetInNetwork(t *testing.T) {
 
 	// The saved catalogues outlast a restart during which no origin and no other node responds.
 	down.Store(true)
-	asia.stop()
-	europe.stop()
+	stopTogether(asia, europe)
 	europe.run()
 	europe.awaitBody(oldHost, "/.well-known/catalogue.json", `"release":"115"`)
 	europe.awaitBody("rest.example.test", "/.well-known/catalogue.json", `"release":"116"`)
@@ -133,12 +118,9 @@ func TestDatasetInNetwork(t *testing.T) {
 
 // A signed revision declares and removes a dataset, and says what clients will notice.
 func TestApplyDatasets(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: restarts a node")
-	}
-
+	t.Parallel()
 	f, o := newFleet(t), newOperator(t)
-	europe := f.start(t, "europe", map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile})
+	europe := f.prepare(t, "europe", map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile})
 	o.equip(europe)
 
 	o.write("europe.yaml", europeFile)
@@ -157,6 +139,7 @@ func TestApplyDatasets(t *testing.T) {
 }
 
 func TestReloadDatasetOrigins(t *testing.T) {
+	t.Parallel()
 	folder := t.TempDir()
 	e := newConfiguredEdge(t, "--catalogue=none", "--regions="+folder)
 
@@ -179,6 +162,7 @@ func TestReloadDatasetOrigins(t *testing.T) {
 
 // A running node orders the certificate of a new dataset's hostname.
 func TestDatasetCertificate(t *testing.T) {
+	parallelWithoutDetector(t)
 	n, ca := standaloneACMENode(t)
 	n.run()
 	ca.serves(n, "rest", "")
@@ -188,18 +172,14 @@ func TestDatasetCertificate(t *testing.T) {
 }
 
 func TestCheckLiveDatasets(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: starts two nodes and memcached")
-	}
+	parallelWithoutDetector(t)
 	r := newLiveRig(t)
 
 	network, err := os.ReadFile(filepath.Join(r.europe.config.Regions, "network.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	r.europe.write("network.yaml", string(network)+fmt.Sprintf(`datasets:
   old: {hostnames: [%s], origins: [%s]}
-  gone: {origins: ["http://%s"]}`, oldHost, namedOrigin(t, "old"), r.free(t)))
+  gone: {origins: ["http://%s"]}`, oldHost, namedOrigin(t, "old"), freeAddress(t)))
 
 	r.expect(t, r.europe, nil,
 		liveLine{livecheck.OK, "dataset", "old 200"},

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"mirrornet/pkg/status"
 )
@@ -24,7 +23,7 @@ type watcher struct {
 
 func (r *testNode) watch(at string) *watcher {
 	r.t.Helper()
-	resp, err := http.Get("http://" + at + "/-/events")
+	resp, err := oneShot.Get("http://" + at + "/-/events")
 	if err != nil || resp.StatusCode != 200 {
 		r.t.Fatalf("%s: %v %v", r.config.Node, resp, err)
 	}
@@ -70,18 +69,11 @@ func (w *watcher) output() string {
 // The event stream reports changes to nodes and configuration. Only the admin stream has private details. An open
 // stream does not delay shutdown.
 func TestEventStream(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: starts two edges")
-	}
+	t.Parallel()
 	f := newFleet(t)
-	files := map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile}
-	europe, asia := f.start(t, "europe", files), f.start(t, "asia", files)
-	for _, n := range []*testNode{europe, asia} {
-		n.within(spreadTime, "both serve", func() error {
-			out := n.command("regions")
-			return errors.Join(contains(out, "asia    serving"), contains(out, "europe  serving"))
-		})
-	}
+	europe, asia := f.start(t, "europe", twoRegionFiles), f.start(t, "asia", twoRegionFiles)
+	awaitRegions("asia serving, europe serving", europe, asia)
+
 	public := europe.watch(europe.config.HTTP)
 	if public.header.Get("Content-Type") != "text/event-stream" ||
 		public.header.Get("Access-Control-Allow-Origin") != "*" {
@@ -91,7 +83,7 @@ func TestEventStream(t *testing.T) {
 	for range 20 {
 		europe.get(europe.config.HTTP, "/thing")
 	}
-	europe.within(spreadTime, "figures of both", func() error {
+	europe.eventually("figures of both", func() error {
 		r := europe.status()
 		for _, n := range r.Nodes {
 			f := n.Figures
@@ -125,7 +117,7 @@ func TestEventStream(t *testing.T) {
 		"is drained until"); err != nil {
 		t.Fatal(err)
 	}
-	europe.within(spreadTime, "both events arrive", func() error {
+	europe.eventually("both events arrive", func() error {
 		return errors.Join(public.received(status.ConfigRefused, "europe-1 rejected its region files (1 error)"),
 			public.received(status.Drained, "asia is drained until"))
 	})
@@ -149,7 +141,7 @@ func TestEventStream(t *testing.T) {
 	if inside.header.Get("Access-Control-Allow-Origin") != "" {
 		t.Error("other sites can read the admin events")
 	}
-	europe.within(spreadTime, "the admin stream has the details", func() error {
+	europe.eventually("the admin stream has the details", func() error {
 		text := inside.output()
 		return errors.Join(contains(text, "flavour"), contains(text, "new disks"), contains(text, asia.config.Advertise),
 			contains(text, "UTC, by europe-1"))
@@ -161,17 +153,16 @@ func TestEventStream(t *testing.T) {
 	// A node leaves.
 	europe.write("asia.yaml", asiaFile)
 	asiaWatched := asia.watch(asia.config.HTTP)
-	begin := time.Now()
 	asia.stop()
-	if took := time.Since(begin); took > 15*time.Second {
-		t.Errorf("with a watcher the node took %s to stop", took)
+	if strings.Contains(asia.log.String(), "aborted requests in flight") {
+		t.Error("the node waited for its watcher until the timeout, want it to end the stream")
 	}
 	<-asiaWatched.ended
 	if asiaWatched.last.State != "draining" {
 		t.Errorf("last reported state is %s, want draining", asiaWatched.last.State)
 	}
-	europe.within(spreadTime, "it left", func() error { return public.received(status.Left, "asia-1 left") })
-	europe.within(spreadTime, "its files are taken", func() error {
+	europe.eventually("it left", func() error { return public.received(status.Left, "asia-1 left") })
+	europe.eventually("its files are taken", func() error {
 		return public.received(status.ConfigRefused, "loaded its corrected region files")
 	})
 }

@@ -13,10 +13,10 @@ func servedByLane(resp *http.Response) bool {
 
 // A connection carries direct and forwarded requests. Only the direct ones may learn of HTTP/3.
 func TestFastPathKeepsAltSvcFromProxies(t *testing.T) {
-	config, trust := protocolConfig(t)
+	parallelWithoutDetector(t)
+	config, trust := httpsConfig(t, protocolOrigin)
 	config.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
 	n := start(t, config)
-	defer n.end()
 
 	for _, major := range []int{1, 2} {
 		client := &http.Transport{TLSClientConfig: trust.Clone(), ForceAttemptHTTP2: major == 2}
@@ -32,7 +32,7 @@ func TestFastPathKeepsAltSvcFromProxies(t *testing.T) {
 			{"Accept", "*/*", true},
 		} {
 			waitUntilTrue(t, "an alias for "+c.name, func() bool {
-				resp, _ := getVia(t, client, "https://"+n.https+"/a", c.name, c.value)
+				resp, _ := getVia(t, client, "https://"+n.config.HTTPS+"/a", c.name, c.value)
 				if altSvc := resp.Header.Get("Alt-Svc"); resp.ProtoMajor != major || (altSvc != "") != c.announced {
 					t.Fatalf("%s with %s: Alt-Svc is %q", resp.Proto, c.name, altSvc)
 				}
@@ -43,18 +43,18 @@ func TestFastPathKeepsAltSvcFromProxies(t *testing.T) {
 }
 
 func TestFastPathOff(t *testing.T) {
-	config, trust := protocolConfig(t)
+	parallelWithoutDetector(t)
+	config, trust := httpsConfig(t, protocolOrigin)
 	config.NoFastPath = true
 	n := start(t, config)
-	defer n.end()
 
 	for _, major := range []int{1, 2} {
 		client := &http.Transport{TLSClientConfig: trust.Clone(), ForceAttemptHTTP2: major == 2}
 		defer client.CloseIdleConnections()
 
-		getVia(t, client, "https://"+n.https+"/a")
+		getVia(t, client, "https://"+n.config.HTTPS+"/a")
 		for range 20 {
-			resp, _ := getVia(t, client, "https://"+n.https+"/a")
+			resp, _ := getVia(t, client, "https://"+n.config.HTTPS+"/a")
 			hit := strings.Contains(resp.Header.Get("Cache-Status"), "hit")
 			if resp.ProtoMajor != major || !hit || servedByLane(resp) {
 				t.Fatalf("%s %v", resp.Proto, resp.Header)
@@ -64,6 +64,7 @@ func TestFastPathOff(t *testing.T) {
 }
 
 func TestFastPathSetting(t *testing.T) {
+	parallelWithoutDetector(t)
 	e := newConfiguredEdge(t, "--catalogue=none")
 	origins := "origins: [" + namedOrigin(t, "a") + "]\n"
 	e.serve(origins + "fast_path: false")

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -15,12 +14,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"mirrornet/cmd/edge/internal/adminapi"
+	"mirrornet/cmd/edge/internal/edgetest"
 	"mirrornet/cmd/edge/internal/node"
 	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/edge"
@@ -35,6 +34,17 @@ const (
 	africaFile  = "url: http://africa.example.test\nlocation: {lat: -33.92, lon: 18.42, country: ZA}\nserves: " +
 		"{continents: [AF]}\n"
 )
+
+var (
+	twoRegionFiles = map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile}
+
+	threeRegionFiles = map[string]string{
+		"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile, "africa.yaml": africaFile,
+	}
+)
+
+// oneShot keeps no connection, because after a restart that would lead to the old node.
+var oneShot = &http.Client{Transport: &http.Transport{DisableKeepAlives: true, ResponseHeaderTimeout: stepLimit}}
 
 // testNode is an edge that runs in this process, with its own folders.
 type testNode struct {
@@ -68,43 +78,19 @@ type fleet struct {
 	keyFile string // gossip key file, if any
 	label   string // gossip label
 	nodes   []*testNode
-	ports   int // tried so far
 }
 
-func newFleet(t *testing.T) *fleet {
-	origin := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Cache-Control", "max-age=60")
-		io.WriteString(w, "hello")
-	}))
+func newFleet(t *testing.T) *fleet { return &fleet{origin: startOrigin(t, helloOrigin)} }
+
+func startOrigin(t *testing.T, h http.HandlerFunc) *url.URL {
+	origin := httptest.NewServer(h)
 	t.Cleanup(origin.Close)
-	base, err := url.Parse(origin.URL)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &fleet{origin: base}
+	return mustParse(t, origin.URL)
 }
 
-// free returns a loopback address that is free for TCP and UDP. Its port is below the ephemeral range, so it stays free
-// while an edge restarts. It is above the ports that mirrortest uses.
-func (f *fleet) free(t *testing.T) string {
-	t.Helper()
-	for ; f.ports < 7800; f.ports++ {
-		at := netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), uint16(24200+(os.Getpid()*97+f.ports)%7800))
-		l, err := net.Listen("tcp", at.String())
-		if err != nil {
-			continue
-		}
-		l.Close()
-		u, err := net.ListenPacket("udp", at.String())
-		if err != nil {
-			continue
-		}
-		u.Close()
-		f.ports++
-		return at.String()
-	}
-	t.Fatal("no free port on loopback")
-	return ""
+func helloOrigin(w http.ResponseWriter, _ *http.Request) {
+	w.Header().Set("Cache-Control", "max-age=600")
+	io.WriteString(w, "hello")
 }
 
 // start runs an edge with the given region files and waits until it serves.
@@ -121,17 +107,18 @@ func (f *fleet) prepare(t *testing.T, name region.Name, files map[string]string)
 	dir := t.TempDir()
 	r := &testNode{t: t, log: &lockedBuffer{}}
 	f.nodes = append(f.nodes, r)
-	gossip := f.free(t)
+	gossip := freeAddress(t)
 	r.config = settings.Config{
 		Node:           string(name) + "-1",
 		Region:         name,
 		Regions:        filepath.Join(dir, "regions"),
 		State:          filepath.Join(dir, "state"),
-		HTTP:           f.free(t),
-		Admin:          f.free(t),
+		HTTP:           freeAddress(t),
+		Admin:          freeAddress(t),
 		Origins:        []*url.URL{f.origin},
 		Catalogue:      edge.None,
 		Memory:         8 << 20,
+		Timeouts:       settings.Timeouts{Connect: time.Minute},
 		Gossip:         netip.MustParseAddrPort(gossip),
 		Join:           slices.Clone(f.join),
 		GossipKeyFile:  f.keyFile,
@@ -140,83 +127,75 @@ func (f *fleet) prepare(t *testing.T, name region.Name, files map[string]string)
 	}
 	r.config.Advertise = "http://" + r.config.HTTP
 	f.join = append(f.join, gossip)
-	if err := os.Mkdir(r.config.Regions, 0o755); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.Mkdir(r.config.Regions, 0o755))
 	for file, text := range files {
 		r.write(file, text)
 	}
 	return r
 }
 
+// run starts the node and waits until it serves. All nodes of a test stop together at its end.
 func (r *testNode) run() {
 	r.t.Helper()
-	ctx, cancel := context.WithCancel(context.Background())
+	os.Setenv("GOGC", "200") // or else all nodes of this process would share the memory limit of one
+
+	ctx, cancel := context.WithCancel(r.t.Context())
 	ended := make(chan error, 1)
 	go func() {
 		logs := &observe.Logs{Events: slog.New(slog.NewTextHandler(r.log, nil))}
 		ended <- node.Run(ctx, r.config, version, logs, nil)
 	}()
+
 	r.stop = sync.OnceFunc(func() {
 		cancel()
 		if err := <-ended; err != nil {
 			r.t.Errorf("%s: %v", r.config.Node, err)
 		}
+		if r.t.Failed() {
+			r.t.Logf("end of the log of %s:\n%s", r.config.Node, tailOf(r.log.String()))
+		}
+		r.awaitFreePorts()
 	})
 	r.t.Cleanup(r.stop)
-	r.within(time.Minute, "it serves", func() error {
-		select {
-		case err := <-ended:
-			ended <- err
-			return err
-		default:
+
+	r.eventually("it serves", func() error {
+		if len(ended) > 0 {
+			r.t.FailNow() // stop reports the error
 		}
-		_, err := http.Get("http://" + r.config.HTTP + "/-/healthz")
+
+		_, err := oneShot.Head("http://" + r.config.HTTP + "/-/healthz")
 		return err
 	})
 }
 
-// write replaces a region file atomically.
-func (r *testNode) write(file, text string) {
-	r.t.Helper()
-	at := filepath.Join(r.config.Regions, file)
-	if err := os.WriteFile(at+".new", []byte(text), 0o644); err != nil {
-		r.t.Fatal(err)
+func stopTogether(nodes ...*testNode) {
+	var stopping sync.WaitGroup
+	for _, n := range nodes {
+		stopping.Go(n.stop)
 	}
-	if err := os.Rename(at+".new", at); err != nil {
-		r.t.Fatal(err)
+	stopping.Wait()
+}
+
+func restartTogether(nodes ...*testNode) {
+	stopTogether(nodes...)
+	for _, n := range nodes {
+		n.run()
 	}
 }
 
-// spreadTime is the wait for a change to reach all nodes. It allows for a busy machine, but is shorter than the 30 s
-// between gossip's full exchanges, which would hide a lost broadcast.
-const spreadTime = 20 * time.Second
+func tailOf(log string) string { return log[max(0, len(log)-4000):] }
 
-// within calls try until it succeeds. It fails the test if a call that began after limit fails.
-func (r *testNode) within(limit time.Duration, what string, try func() error) time.Duration {
+// write replaces a region file atomically.
+func (r *testNode) write(file, text string) {
 	r.t.Helper()
-	begin := time.Now()
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		isLast := time.Since(begin) > limit
-
-		err := try()
-		if err == nil {
-			return time.Since(begin)
-		}
-		if isLast {
-			r.t.Fatalf("%s: %s: not within %s: %v", r.config.Node, what, limit, err)
-		}
-		<-tick.C
-	}
+	edgetest.WriteFile(r.t, filepath.Join(r.config.Regions, file), []byte(text))
 }
 
 // command runs an edge command against this node and returns its output.
 func (r *testNode) command(args ...string) string {
 	r.t.Helper()
 	var out, stderr bytes.Buffer
-	if code := run(append(args, "--admin", r.config.Admin), &out, &stderr); code != 0 {
+	if code := runPatiently(append(args, "--admin", r.config.Admin), &out, &stderr); code != 0 {
 		return fmt.Sprintf("exit %d: %s%s", code, out.String(), stderr.String())
 	}
 	return out.String()
@@ -232,7 +211,7 @@ func (r *testNode) status() (o adminapi.Status) {
 }
 
 func (r *testNode) get(at, path string) string {
-	resp, err := http.Get("http://" + at + path)
+	resp, err := oneShot.Get("http://" + at + path)
 	if err != nil {
 		return err.Error()
 	}
@@ -249,12 +228,4 @@ func (r *testNode) routes(client string) string {
 	var x struct{ Nearest string }
 	json.Unmarshal([]byte(r.get(r.config.HTTP, "/-/route?navigate=1&addr="+client)), &x)
 	return x.Nearest
-}
-
-// contains returns an error unless s contains want.
-func contains(s, want string) error {
-	if !strings.Contains(s, want) {
-		return fmt.Errorf("no %q in\n%s", want, s)
-	}
-	return nil
 }

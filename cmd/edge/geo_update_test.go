@@ -11,7 +11,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/maxmind/mmdbwriter"
 	"github.com/maxmind/mmdbwriter/mmdbtype"
@@ -22,14 +21,10 @@ import (
 // dbipDatabase returns a database of DB-IP's type that places 133.0.0.0/8 in Japan.
 func dbipDatabase(t *testing.T) []byte {
 	tree, err := mmdbwriter.New(mmdbwriter.Options{DatabaseType: "DBIP-City-Lite"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 
 	_, network, _ := net.ParseCIDR("133.0.0.0/8")
-	if err := tree.Insert(network, mmdbtype.Map{"country": mmdbtype.Map{"iso_code": mmdbtype.String("JP")}}); err != nil {
-		t.Fatal(err)
-	}
+	must(t, tree.Insert(network, mmdbtype.Map{"country": mmdbtype.Map{"iso_code": mmdbtype.String("JP")}}))
 
 	var b bytes.Buffer
 	if _, err := tree.WriteTo(&b); err != nil {
@@ -64,27 +59,22 @@ func (r *geoUpdateRig) publish(body []byte) {
 	r.expect(r.command("reload"), "reloaded")
 }
 
-func (r *geoUpdateRig) awaitAdmin(path, want string) {
-	r.t.Helper()
-	r.within(time.Minute, path, func() error { return contains(r.get(r.config.Admin, path), want) })
-}
-
 // offline runs a command on the node's files, as if the node were stopped.
 func (r *geoUpdateRig) offline(args ...string) string {
-	var ports fleet
 	var out bytes.Buffer
-	run(append(args, "--config="+r.file, "--node=asia-1", "--region=asia", "--regions="+r.regions,
-		"--listen-http=127.0.0.1:0", "--admin-listen="+ports.free(r.t)), &out, &out)
+	runPatiently(append(args, "--config="+r.file, "--node=asia-1", "--region=asia", "--regions="+r.regions,
+		"--listen-http=127.0.0.1:0", "--admin-listen="+freeAddress(r.t)), &out, &out)
 	return out.String()
 }
 
 func TestGeoUpdate(t *testing.T) {
+	parallelWithoutDetector(t)
 	const credit = `<a href="https://db-ip.com">IP Geolocation by DB-IP</a>`
 	errorPage := []byte("<html>Try later")
 	r := newGeoUpdateRig(t, errorPage)
 
 	// The node serves without a database.
-	r.awaitAdmin("/metrics", "mirrornet_geo_update_failures 1")
+	r.shows("/metrics", "mirrornet_geo_update_failures 1")
 	r.expect(r.send("GET", "/x"), "200 OK")
 	r.expect(r.get(r.config.Admin, "/readyz?verbose"), "no GeoIP database yet", "the server sent a web page")
 	r.expect(r.offline("check"), "no GeoIP database yet", "the server sent a web page")
@@ -93,8 +83,9 @@ func TestGeoUpdate(t *testing.T) {
 		t.Error("the page has a credit without a database")
 	}
 
-	r.publish(dbipDatabase(t))
-	r.awaitAdmin("/metrics", "mirrornet_geo_update_failures 0")
+	data := dbipDatabase(t)
+	r.publish(data)
+	r.shows("/metrics", "mirrornet_geo_update_failures 0")
 	r.expect(r.get(r.config.Admin, "/metrics"), "mirrornet_geo_warnings 0")
 	r.expect(r.command("route", "133.1.1.1"), "JP")
 	r.expect(r.offline("route", "133.1.1.1"), "no running node", "JP")
@@ -102,8 +93,20 @@ func TestGeoUpdate(t *testing.T) {
 	r.expect(r.get(r.config.Admin, "/network"), credit)
 
 	r.publish(errorPage)
-	r.awaitAdmin("/metrics", "mirrornet_geo_update_failures 1")
+	r.shows("/metrics", "mirrornet_geo_update_failures 1")
 	r.expect(r.command("route", "133.1.1.1"), "JP")
+
+	// The node repairs a damaged file. A reload saves it the wait.
+	file := filepath.Join(filepath.Dir(r.file), "state", "geoip.mmdb")
+	edgetest.WriteFile(t, file, data[:len(data)/2])
+	r.publish(data)
+	r.eventually("repair", func() error {
+		stored, _ := os.ReadFile(file)
+		if !bytes.Equal(stored, data) {
+			return fmt.Errorf("the file has %d bytes", len(stored))
+		}
+		return nil
+	})
 
 	shown := r.log.String() + r.offline("check")
 	for _, path := range []string{"/status.json", "/readyz?verbose", "/network", "/metrics"} {
@@ -115,28 +118,15 @@ func TestGeoUpdate(t *testing.T) {
 }
 
 func TestGeoUpdateWithARealDatabase(t *testing.T) {
+	parallelWithoutDetector(t)
 	if testing.Short() {
-		t.Skip("long: reads a whole database several times")
+		t.Skip("size: verifies a whole GeoIP database")
 	}
 
 	data, err := os.ReadFile(sharedGeo(t, "geo-whois-asn-country.mmdb"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 
 	r := newGeoUpdateRig(t, data)
-	r.awaitAdmin("/status.json", `"succeeded"`)
+	r.shows("/status.json", `"succeeded"`)
 	r.expect(r.command("route", "133.1.1.1"), "JP")
-
-	// The node repairs a damaged file. A reload saves it the wait.
-	file := filepath.Join(filepath.Dir(r.file), "state", "geoip.mmdb")
-	edgetest.WriteFile(t, file, data[:1000])
-	r.publish(data)
-	r.within(time.Minute, "repair", func() error {
-		stored, _ := os.ReadFile(file)
-		if !bytes.Equal(stored, data) {
-			return fmt.Errorf("the file has %d bytes", len(stored))
-		}
-		return nil
-	})
 }

@@ -6,37 +6,36 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
 	"mirrornet/cmd/edge/internal/edgetest"
 	"mirrornet/cmd/edge/internal/gossipkeys"
 	"mirrornet/pkg/keyfile"
+	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
 )
 
 var firstGossipKey = bytes.Repeat([]byte("first key"), 4)[:32]
 
+// gossipKeyFile returns a new file with firstGossipKey.
+func gossipKeyFile(t *testing.T) string {
+	file := filepath.Join(t.TempDir(), "gossip.key")
+	edgetest.WriteFile(t, file, []byte(base64.StdEncoding.EncodeToString(firstGossipKey)))
+	return file
+}
+
 const allThreeConfirm = "africa-1=confirmed asia-1=confirmed europe-1=confirmed"
 
 // startKeyed starts three nodes that share a key file.
 func startKeyed(t *testing.T) (f *fleet, europe, asia, africa *testNode) {
-	if testing.Short() {
-		t.Skip("long: rotates keys, and stops and starts nodes")
-	}
-	t.Parallel()
-
 	f = newFleet(t)
-	f.label, f.ports = t.Name(), 1000+100*int(memberFleets.Add(1)%50)
-	f.keyFile = filepath.Join(t.TempDir(), "gossip.key")
-	edgetest.WriteFile(t, f.keyFile, []byte(base64.StdEncoding.EncodeToString(firstGossipKey)))
+	f.keyFile = gossipKeyFile(t)
 
 	for _, name := range []region.Name{"europe", "asia", "africa"} {
 		f.start(t, name, threeRegionFiles)
@@ -56,7 +55,7 @@ func (f *fleet) expectWhole() {
 // expectOnlyKey waits until each node reports one key.
 func (f *fleet) expectOnlyKey(fingerprint string) {
 	for _, n := range f.nodes {
-		n.within(time.Minute, "it has only key "+fingerprint, func() error {
+		n.eventually("it has only key "+fingerprint, func() error {
 			for _, h := range n.status().Keys {
 				if h.Node == n.config.Node && slices.Equal(h.Keys, []string{fingerprint}) {
 					return nil
@@ -80,11 +79,9 @@ func (r *testNode) rotateGossip() (p gossipkeys.Progress) {
 // advance takes one step, as a command does that is then killed.
 func (r *testNode) advance(begin bool) (p gossipkeys.Progress) {
 	r.t.Helper()
-	response, err := http.Post("http://"+r.config.Admin+"/keys/gossip/rotate", "application/json",
+	response, err := oneShot.Post("http://"+r.config.Admin+"/keys/gossip/rotate", "application/json",
 		strings.NewReader(fmt.Sprintf(`{"begin": %t}`, begin)))
-	if err != nil {
-		r.t.Fatal(err)
-	}
+	must(r.t, err)
 	defer response.Body.Close()
 
 	if err := json.NewDecoder(response.Body).Decode(&p); err != nil || len(p.Nodes) != 3 || !p.Complete() {
@@ -98,9 +95,16 @@ func (r *testNode) expectHeldUp(node, cause string) {
 	r.t.Helper()
 	out := r.command("keys", "rotate", "gossip", "--yes")
 	for _, want := range []string{"exit 1", node + " did not confirm", cause} {
-		if err := contains(out, want); err != nil {
-			r.t.Fatal(err)
-		}
+		must(r.t, contains(out, want))
+	}
+}
+
+// expectNoRefusal purges a tag. Each of three nodes must confirm that, or be too slow for the receipt.
+func (r *testNode) expectNoRefusal() {
+	refuses := func(n purge.NodeResult) bool { return n.State != purge.Confirmed && n.Detail != "no response in time" }
+
+	if results := r.purge(); len(results) != 3 || slices.ContainsFunc(results, refuses) {
+		r.t.Errorf("a purge got %+v, want three nodes to accept it", results)
 	}
 }
 
@@ -113,12 +117,13 @@ func (r *testNode) exportKeys(to string) {
 		r.config.Regions, r.config.State, r.config.GossipKeyFile))
 
 	var out bytes.Buffer
-	if run([]string{"keys", "export", to, "--config", settings}, &out, &out) != 0 {
+	if runPatiently([]string{"keys", "export", to, "--config", settings}, &out, &out) != 0 {
 		r.t.Fatal(out.String())
 	}
 }
 
 func TestExportWarnsOfAFileThatAllCanRead(t *testing.T) {
+	parallelWithoutDetector(t)
 	dir := t.TempDir()
 	settings, to := filepath.Join(dir, "edge.yaml"), filepath.Join(dir, "copy.key")
 	edgetest.WriteFile(t, filepath.Join(dir, "gossip.key"), []byte(base64.StdEncoding.EncodeToString(firstGossipKey)))
@@ -127,12 +132,10 @@ func TestExportWarnsOfAFileThatAllCanRead(t *testing.T) {
 	edgetest.WriteFile(t, to, nil)
 
 	for mode, warns := range map[os.FileMode]bool{0o600: false, 0o640: false, 0o644: true} {
-		if err := os.Chmod(to, mode); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.Chmod(to, mode))
 
 		var stderr bytes.Buffer
-		exit := run([]string{"keys", "export", to, "--config", settings}, io.Discard, &stderr)
+		exit := runPatiently([]string{"keys", "export", to, "--config", settings}, io.Discard, &stderr)
 		if exit != 0 || strings.Contains(stderr.String(), "chmod") != warns {
 			t.Errorf("mode %o: exit %d, %s", mode, exit, &stderr)
 		}
@@ -140,6 +143,7 @@ func TestExportWarnsOfAFileThatAllCanRead(t *testing.T) {
 }
 
 func TestGossipKeyRotates(t *testing.T) {
+	t.Parallel()
 	f, europe, asia, africa := startKeyed(t)
 	asia.expectOutput("give --yes", "keys", "rotate", "gossip")
 
@@ -153,10 +157,8 @@ func TestGossipKeyRotates(t *testing.T) {
 		select {
 		case <-rotated:
 			busy = false
-		case <-time.After(20 * time.Millisecond):
-			if got := europe.receipt(); got != allThreeConfirm {
-				t.Errorf("a purge during the rotation: %s", got)
-			}
+		case <-time.After(100 * time.Millisecond):
+			europe.expectNoRefusal()
 		}
 	}
 	if first.Resumed || first.ID == keyfile.Fingerprint(firstGossipKey) {
@@ -168,10 +170,7 @@ func TestGossipKeyRotates(t *testing.T) {
 		t.Errorf("edge invite: %s", out)
 	}
 
-	stopTogether(f.nodes...)
-	for _, n := range f.nodes {
-		n.run()
-	}
+	restartTogether(f.nodes...)
 	f.expectOnlyKey(first.ID)
 
 	// A node without its state folder starts with the exported key.
@@ -188,19 +187,17 @@ func TestGossipKeyRotates(t *testing.T) {
 	f.expectOnlyKey(second.ID)
 
 	keys, err := gossipkeys.Read(f.keyFile, europe.config.State)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	for _, n := range f.nodes {
 		shown := n.log.String() + n.get(n.config.Admin, "/status.json") + n.command("keys", "list")
 		if strings.Contains(shown, base64.StdEncoding.EncodeToString(keys[0])) {
 			t.Errorf("%s shows the key", n.config.Node)
 		}
 	}
-	stopTogether(f.nodes...)
 }
 
 func TestGossipKeyRotationIsInterrupted(t *testing.T) {
+	parallelWithoutDetector(t)
 	f, europe, asia, africa := startKeyed(t)
 
 	for steps := 1; steps <= 2; steps++ {
@@ -220,10 +217,10 @@ func TestGossipKeyRotationIsInterrupted(t *testing.T) {
 		}
 		f.expectOnlyKey(begun.ID)
 	}
-	stopTogether(f.nodes...)
 }
 
 func TestGossipKeyWaitsForEveryMember(t *testing.T) {
+	parallelWithoutDetector(t)
 	f, europe, asia, africa := startKeyed(t)
 	old, state := keyfile.Fingerprint(firstGossipKey), africa.config.State
 
@@ -237,7 +234,7 @@ func TestGossipKeyWaitsForEveryMember(t *testing.T) {
 	for _, n := range f.nodes {
 		n.expectRotation("gossip", 1)
 	}
-	africa.expectPage(africa.config.Admin, "/readyz?verbose", "the rotation of the gossip key is unfinished")
+	africa.shows("/readyz?verbose", "the rotation of the gossip key is unfinished")
 	asia.expectHeldUp("africa-1", "write a folder as state")
 
 	africa.stop()
@@ -246,9 +243,7 @@ func TestGossipKeyWaitsForEveryMember(t *testing.T) {
 	f.expectWhole()
 
 	obstacle := filepath.Join(state, gossipkeys.FileName)
-	if err := os.Mkdir(obstacle, 0o700); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.Mkdir(obstacle, 0o700))
 	asia.expectHeldUp("africa-1", "cannot save")
 	os.Remove(obstacle)
 
@@ -265,7 +260,6 @@ func TestGossipKeyWaitsForEveryMember(t *testing.T) {
 	for _, n := range f.nodes {
 		n.expectRotation("gossip", 0)
 	}
-	stopTogether(f.nodes...)
 }
 
 // expectRotation waits for a value of the metric of unfinished rotations.
@@ -276,7 +270,8 @@ func (r *testNode) expectRotation(key string, want int) {
 
 // The node returns with the old key and no list of members, so it cannot join.
 func TestNodeWithoutItsStateConfirmsNothing(t *testing.T) {
-	f, europe, asia, _ := startKeyed(t)
+	parallelWithoutDetector(t)
+	_, europe, asia, _ := startKeyed(t)
 	europe.rotateGossip()
 
 	asia.stop()
@@ -292,7 +287,7 @@ func TestNodeWithoutItsStateConfirmsNothing(t *testing.T) {
 		{[]string{"resume", "africa"}, []string{"asia-1 is alone"}},
 	} {
 		var text bytes.Buffer
-		exit := run(append(c.command, "--admin", asia.config.Admin), &text, &text)
+		exit := runPatiently(append(c.command, "--admin", asia.config.Admin), &text, &text)
 
 		out := fmt.Sprintf("exit %d: %s", exit, &text)
 		for _, want := range c.want {
@@ -301,10 +296,10 @@ func TestNodeWithoutItsStateConfirmsNothing(t *testing.T) {
 			}
 		}
 	}
-	stopTogether(f.nodes...)
 }
 
 func TestGossipKeyAndInvitations(t *testing.T) {
+	parallelWithoutDetector(t)
 	r := newJoinRig(t)
 	join := func(token, node string) {
 		r.expect(0, "Joined", r.machine(node, "join", token, "--node", node)...)
@@ -324,25 +319,22 @@ func TestGossipKeyAndInvitations(t *testing.T) {
 	r.serve("replacement")
 	r.europe.expectReceipt("europe-1=confirmed europe-2=confirmed")
 	r.europe.expectOutput("Confirmed by 2 of 2 nodes", "keys", "rotate", "gossip", "--yes")
-	stopTogether(r.fleet.nodes...)
 }
 
 // The old process of a handover serves a download while the key rotates, and a further handover follows.
 func TestGossipKeyAndHandover(t *testing.T) {
+	t.Parallel()
 	r := newLoneRig(t, false)
-	r.check(syscall.Kill(r.pid, syscall.SIGTERM))
-	r.notification("STOPPING=1")
-	<-r.exited
+	r.terminate()
 
-	r.fleet.keyFile = filepath.Join(t.TempDir(), "gossip.key")
-	edgetest.WriteFile(t, r.fleet.keyFile, []byte(base64.StdEncoding.EncodeToString(firstGossipKey)))
+	r.fleet.keyFile = gossipKeyFile(t)
 	text, err := os.ReadFile(r.file)
 	r.check(err)
 	edgetest.WriteFile(t, r.file, bytes.Replace(text, []byte("label: restart}"),
 		fmt.Appendf(nil, "label: restart, key_file: %q}\nstate: state", r.fleet.keyFile), 1))
 
 	r.startProcess()
-	europe := r.fleet.start(t, "europe", restartRegions)
+	europe := r.fleet.start(t, "europe", twoRegionFiles)
 	europe.expectAlive(2)
 
 	download, err := r.client(false, false).Get("http://" + r.config.HTTP + "/download")

@@ -44,6 +44,7 @@ var (
 )
 
 func TestEachCommandHasExamplesThatParse(t *testing.T) {
+	parallelWithoutDetector(t)
 	for _, c := range listedCommands(rootCommand()) {
 		beforeFlags, _, _ := strings.Cut(helpOf(t, c), "\n      --")
 		if c.Example == "" || !strings.Contains(beforeFlags, "\nExamples:\n"+c.Example) {
@@ -67,6 +68,7 @@ func TestEachCommandHasExamplesThatParse(t *testing.T) {
 }
 
 func TestLongHelpsBeginWithExamples(t *testing.T) {
+	parallelWithoutDetector(t)
 	for _, name := range []string{"serve", "init", "join"} {
 		before, _, _ := strings.Cut(printed(t, name, "--help"), "\n\nExamples:\n")
 		if strings.Contains(before, "\n") {
@@ -88,6 +90,7 @@ func parseCommandLine(args []string) error {
 }
 
 func TestHelpNamesValues(t *testing.T) {
+	parallelWithoutDetector(t)
 	goType := regexp.MustCompile(`(?m)^ +(-\w, )?--[\w-]+( string|\S*\[=).*`)
 
 	for _, c := range listedCommands(rootCommand()) {
@@ -98,6 +101,7 @@ func TestHelpNamesValues(t *testing.T) {
 }
 
 func TestEachCommandIsInGroup(t *testing.T) {
+	parallelWithoutDetector(t)
 	for _, c := range rootCommand().Commands() {
 		if c.GroupID == "" && !c.Hidden && c.Name() != "version" {
 			t.Errorf("%s is in no group of edge --help", c.CommandPath())
@@ -106,6 +110,7 @@ func TestEachCommandIsInGroup(t *testing.T) {
 }
 
 func TestServeListsEachFlagInOneGroup(t *testing.T) {
+	parallelWithoutDetector(t)
 	grouped, _, _ := strings.Cut(printed(t, "serve", "--help"), "\nOther flags:")
 
 	serveCommand().Flags().VisitAll(func(flag *pflag.Flag) {
@@ -122,6 +127,7 @@ func TestServeListsEachFlagInOneGroup(t *testing.T) {
 }
 
 func TestOnlyServeListsAllSettings(t *testing.T) {
+	parallelWithoutDetector(t)
 	for _, c := range listedCommands(rootCommand()) {
 		if got := strings.Count(helpOf(t, c), "(EDGE_"); got > 6 && c.Name() != "serve" {
 			t.Errorf("%s --help lists %d settings, want at most 6", c.CommandPath(), got)
@@ -130,12 +136,11 @@ func TestOnlyServeListsAllSettings(t *testing.T) {
 }
 
 func TestOnlyManPageHasDevelopersFlags(t *testing.T) {
+	parallelWithoutDetector(t)
 	dir := t.TempDir()
 	printed(t, "man", dir)
 	page, err := os.ReadFile(filepath.Join(dir, "edge-serve.1"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	completions := printed(t, cobra.ShellCompRequestCmd, "serve", "--")
 
 	serveCommand().Flags().VisitAll(func(flag *pflag.Flag) {

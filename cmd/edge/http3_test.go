@@ -3,23 +3,20 @@ package main
 import (
 	"bufio"
 	"crypto/tls"
-	"crypto/x509"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
-	"net/http/httptest"
-	"net/url"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/quic-go/quic-go"
 	"github.com/quic-go/quic-go/http3"
 
 	"mirrornet/cmd/edge/internal/edgetest"
 	"mirrornet/cmd/edge/internal/settings"
-	"mirrornet/pkg/edge"
 )
 
 // protocolOrigin responds with a cacheable text, except on the paths that test one feature.
@@ -44,19 +41,11 @@ func protocolOrigin(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// protocolConfig returns the settings of an HTTPS node in front of protocolOrigin, and its clients' TLS settings.
-func protocolConfig(t *testing.T) (settings.Config, *tls.Config) {
-	origin := httptest.NewServer(http.HandlerFunc(protocolOrigin))
-	t.Cleanup(origin.Close)
-	authority, dir, roots := edgetest.NewAuthority(t), t.TempDir(), x509.NewCertPool()
-	roots.AddCert(authority.Cert)
-	c := settings.Config{Node: "asia-1", Region: "asia", Regions: regionFolder(t), HTTP: "127.0.0.1:0",
-		HTTPS: new(fleet).free(t), CertFile: filepath.Join(dir, "cert"), CertKeyFile: filepath.Join(dir, "key"),
-		Origins: []*url.URL{mustParse(t, origin.URL)}, Catalogue: edge.None, Memory: 32 << 20}
-	cert, key := authority.Pair(time.Now().Add(time.Hour))
-	edgetest.WriteFile(t, c.CertFile, cert)
-	edgetest.WriteFile(t, c.CertKeyFile, key)
-	return c, &tls.Config{RootCAs: roots}
+func http3Transport(t *testing.T, trust *tls.Config) *http3.Transport {
+	patient := &quic.Config{HandshakeIdleTimeout: time.Minute, MaxIdleTimeout: time.Minute}
+	transport := &http3.Transport{TLSClientConfig: trust.Clone(), QUICConfig: patient}
+	t.Cleanup(func() { transport.Close() })
+	return transport
 }
 
 // getVia sends a GET with the given header names and values.
@@ -73,21 +62,19 @@ func getVia(t *testing.T, via http.RoundTripper, url string, header ...string) (
 func sendVia(t *testing.T, via http.RoundTripper, r *http.Request) (*http.Response, string) {
 	t.Helper()
 	resp, err := via.RoundTrip(r)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer resp.Body.Close()
 	body, err := io.ReadAll(resp.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return resp, string(body)
 }
 
 func TestHTTP3(t *testing.T) {
-	c, trust := protocolConfig(t)
-	n, client, base := start(t, c), &http3.Transport{TLSClientConfig: trust}, "https://"+c.HTTPS
-	defer client.Close()
+	t.Parallel()
+	c, trust := httpsConfig(t, protocolOrigin)
+	n := start(t, c)
+	client, base := http3Transport(t, trust), "https://"+c.HTTPS
+
 	for _, want := range []string{"uri-miss", "hit"} {
 		resp, body := getVia(t, client, base+"/a")
 		if got := resp.Header.Get("Cache-Status"); body != "hello" || !strings.Contains(got, want) {
@@ -109,9 +96,7 @@ func TestHTTP3(t *testing.T) {
 		}
 	}
 	resp, err := (&http.Client{Transport: client}).Get(base + "/events")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer resp.Body.Close()
 	events := bufio.NewReader(resp.Body)
 	if line, err := events.ReadString('\n'); line != "data: 1\n" {
@@ -119,13 +104,14 @@ func TestHTTP3(t *testing.T) {
 	}
 	ended := make(chan error)
 	go func() { _, err := io.ReadAll(events); ended <- err }()
-	n.end()
+	n.stop()
 	if err := <-ended; err != nil {
 		t.Errorf("shutdown aborted the event stream: %v", err)
 	}
 }
 
 func TestAltSvc(t *testing.T) {
+	parallelWithoutDetector(t)
 	for name, c := range map[string]struct {
 		http3               settings.HTTP3
 		header, value, port string
@@ -139,25 +125,22 @@ func TestAltSvc(t *testing.T) {
 		"proxy":        {header: "Via", value: "1.1 europe-1"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			config, trust := protocolConfig(t)
+			config, trust := httpsConfig(t, protocolOrigin)
 			config.HTTP3 = c.http3
 			edgetest.WriteFile(t, filepath.Join(config.Regions, "asia.yaml"),
 				[]byte("url: https://asia.test:444\nlocation: {lat: 1, lon: 103}\n"))
 			if name == "port taken" {
 				taken, err := net.ListenPacket("udp", config.HTTPS)
-				if err != nil {
-					t.Fatal(err)
-				}
+				must(t, err)
 				defer taken.Close()
 			}
 			n, want := start(t, config), ""
-			defer n.end()
 			if c.port != "" {
 				want = fmt.Sprintf(`h3=":%s"; ma=86400`, c.port)
 			}
 			client := &http.Transport{TLSClientConfig: trust, DisableKeepAlives: true}
 			for range 2 { // a miss and a hit
-				resp, _ := getVia(t, client, "https://"+n.https+"/a", c.header, c.value)
+				resp, _ := getVia(t, client, "https://"+n.config.HTTPS+"/a", c.header, c.value)
 				if got := strings.Join(resp.Header["Alt-Svc"], ","); got != want {
 					t.Errorf("Alt-Svc: %s, want %s", got, want)
 				}

@@ -7,14 +7,12 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"mirrornet/cmd/edge/internal/invite"
 	"mirrornet/cmd/edge/internal/settings"
@@ -30,17 +28,11 @@ type joinRig struct {
 }
 
 func newJoinRig(t *testing.T) *joinRig {
-	if testing.Short() {
-		t.Skip("long: runs a network")
-	}
-
 	r := &joinRig{t: t, fleet: newFleet(t), dir: t.TempDir()}
 	originKey := filepath.Join(r.dir, "origin.key")
-	if err := os.WriteFile(originKey, []byte(strings.Repeat("o", 42)+"A=\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.WriteFile(originKey, []byte(strings.Repeat("o", 42)+"A=\n"), 0o600))
 
-	origin := r.fleet.origin.String() + "#host=api.example.test#health_path=/ok#timeout=5s"
+	origin := r.fleet.origin.String() + "#host=api.example.test#health_path=/ok#timeout=25s"
 	r.expect(0, "edge invite", r.machine("europe", "init", "--origins", origin, "--catalogue", "none",
 		"--node", "europe-1", "--region", "europe", "--country", "GB", "--url", "http://europe.example.test",
 		"--gossip-label", "joining", "--origin-key-file", originKey)...)
@@ -51,14 +43,14 @@ func newJoinRig(t *testing.T) *joinRig {
 // machine adds the flags that give a node its own folder and ports.
 func (r *joinRig) machine(folder, command string, args ...string) []string {
 	return append([]string{command, "--dir", filepath.Join(r.dir, folder), "--cache-memcached", "none",
-		"--listen-http", r.fleet.free(r.t), "--admin-listen", r.fleet.free(r.t), "--gossip-listen", r.fleet.free(r.t)},
+		"--listen-http", freeAddress(r.t), "--admin-listen", freeAddress(r.t), "--gossip-listen", freeAddress(r.t)},
 		args...)
 }
 
 func (r *joinRig) expect(code int, want string, args ...string) {
 	r.t.Helper()
 	var out bytes.Buffer
-	got := run(args, &out, &out)
+	got := runPatiently(args, &out, &out)
 	r.output.Write(out.Bytes())
 	if got != code || !strings.Contains(out.String(), want) {
 		r.t.Fatalf("edge %s: exit %d, want %d and %q:\n%s", args[0], got, code, want, &out)
@@ -78,13 +70,12 @@ func (r *joinRig) serve(folder string) *testNode {
 	r.t.Helper()
 	noVariables := func(string) (string, bool) { return "", false }
 	config, err := settings.Read(filepath.Join(r.dir, folder, "edge.yaml"), noVariables,
-		map[string]string{"invite-listen": r.fleet.free(r.t)})
-	if err != nil {
-		r.t.Fatal(err)
-	}
+		map[string]string{"invite-listen": freeAddress(r.t)})
+	must(r.t, err)
 
 	n := &testNode{t: r.t, config: config, log: &lockedBuffer{}}
 	r.fleet.nodes = append(r.fleet.nodes, n)
+	n.awaitFreePorts() // edge join has listened on them
 	n.run()
 	return n
 }
@@ -105,15 +96,14 @@ func (r *joinRig) read(path string) string {
 }
 
 func TestJoin(t *testing.T) {
+	t.Parallel()
 	r := newJoinRig(t)
 	token := r.invite(r.europe, "africa")
 	africa := []string{token, "--url", "http://cape.elsewhere.test", "--country", "ZA"}
 
 	// No mistake uses up the token.
 	busy, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer busy.Close()
 
 	r.refused(2, "--country: a value is required", token)
@@ -162,9 +152,7 @@ func TestJoin(t *testing.T) {
 	// A further node needs no flag, also in a region that is only announced.
 	further := r.invite(r.europe, "asia")
 	file := filepath.Join(r.dir, "token")
-	if err := os.WriteFile(file, []byte("\ufeffedge join '"+further+"'\r\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.WriteFile(file, []byte("\ufeffedge join '"+further+"'\r\n"), 0o600))
 	r.expect(0, "as node asia-1 of region asia", r.machine("asia-2", "join", "--token-file", file)...)
 	r.serve("asia-2")
 	r.agree(4)
@@ -180,9 +168,7 @@ func TestJoin(t *testing.T) {
 func (r *joinRig) agree(nodes int) {
 	r.t.Helper()
 	for _, n := range r.fleet.nodes {
-		n.within(30*time.Second, "all nodes agree", func() error {
-			return contains(n.command("regions"), fmt.Sprintf("All %d nodes", nodes))
-		})
+		n.expectOutput(fmt.Sprintf("All %d nodes", nodes), "regions")
 	}
 }
 
@@ -209,14 +195,13 @@ func (r *joinRig) checkSecrets(tokens ...string) {
 }
 
 func TestJoinNamesClosedPorts(t *testing.T) {
+	parallelWithoutDetector(t)
 	r := newJoinRig(t)
 
 	// Nothing accepts on the advertised TCP port, and the UDP port is silent.
-	wrong := r.fleet.free(t)
+	wrong := freeAddress(t)
 	silent, err := net.ListenPacket("udp", wrong)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer silent.Close()
 
 	args := []string{r.invite(r.europe, "europe"), "--gossip-advertise", wrong, "--advertise", "http://" + wrong}
@@ -231,11 +216,9 @@ func TestJoinNamesClosedPorts(t *testing.T) {
 	r.expect(0, "Joined", r.machine("later", "join", append(args, "--skip-port-check")...)...)
 
 	// Access to an admin listener without a token is not enough to get the gossip key.
-	resp, err := http.Post("http://"+r.europe.config.Admin+"/invitations", "application/json",
+	resp, err := oneShot.Post("http://"+r.europe.config.Admin+"/invitations", "application/json",
 		strings.NewReader(`{"region": "europe", "for_ns": 60000000000}`))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer resp.Body.Close()
 
 	body, _ := io.ReadAll(resp.Body)
@@ -246,12 +229,11 @@ func TestJoinNamesClosedPorts(t *testing.T) {
 
 // The copy is the folder as a kill during the use of the token would leave it.
 func TestKilledJoinIsRepeated(t *testing.T) {
+	parallelWithoutDetector(t)
 	r := newJoinRig(t)
 
 	front, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer front.Close()
 
 	out := r.europe.command("invite", "--config", r.europe.config.File, "--region", "africa",
@@ -284,9 +266,7 @@ func TestKilledJoinIsRepeated(t *testing.T) {
 
 	join := r.machine("africa", "join", place...)
 	r.expect(0, "Joined", join...)
-	if err := errors.Join(<-copied, os.RemoveAll(folder), os.Rename(killed, folder)); err != nil {
-		t.Fatal(err)
-	}
+	must(t, errors.Join(<-copied, os.RemoveAll(folder), os.Rename(killed, folder)))
 
 	journal := r.read("africa/.unfinished-setup")
 	r.expect(78, "edge.yaml", "check", "--config", filepath.Join(folder, "edge.yaml"))
@@ -297,9 +277,7 @@ func TestKilledJoinIsRepeated(t *testing.T) {
 	}
 
 	// A kill after the last file leaves only the journal.
-	if err := os.WriteFile(filepath.Join(folder, ".unfinished-setup"), []byte(journal), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.WriteFile(filepath.Join(folder, ".unfinished-setup"), []byte(journal), 0o600))
 	r.expect(0, "Start the node", join...)
 	r.expect(1, "already exists", join...)
 

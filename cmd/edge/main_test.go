@@ -3,8 +3,10 @@ package main
 import (
 	"bytes"
 	"compress/gzip"
+	"context"
 	"encoding/json"
 	"errors"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -20,6 +22,7 @@ import (
 
 	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/pkg/admin"
+	"mirrornet/pkg/cli"
 	"mirrornet/pkg/drain"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/rtt"
@@ -28,8 +31,31 @@ import (
 
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){
-		"edge": func() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) },
+		"edge": func() { os.Exit(runPatiently(os.Args[1:], os.Stdout, os.Stderr)) },
 	})
+}
+
+// runPatiently is like run. Its deadline replaces the three seconds that a command waits for a node.
+func runPatiently(args []string, stdout, stderr io.Writer) int {
+	if len(args) > 0 && args[0] == "serve" {
+		return run(args, stdout, stderr)
+	}
+
+	ctx, cancel := context.WithTimeout(context.Background(), stepLimit)
+	defer cancel()
+	return cli.Run(ctx, rootCommand(), args, stdout, stderr)
+}
+
+// raced is true if the race detector is on.
+var raced bool
+
+// parallelWithoutDetector is like t.Parallel, but a short run with the race detector skips the test. Nodes are costly
+// there, so that run is for tests that change a running node or use one of its further protocols.
+func parallelWithoutDetector(t *testing.T) {
+	if raced && testing.Short() {
+		t.Skip("the run without the race detector has this test")
+	}
+	t.Parallel()
 }
 
 // TestScripts runs the real binary. It adds these commands to those of testscript:
@@ -37,6 +63,7 @@ func TestMain(m *testing.M) {
 //	exits CODE ARGS…  run edge; its output goes to the files out and err
 //	node              start a fake admin listener; $ADMIN is its address
 func TestScripts(t *testing.T) {
+	parallelWithoutDetector(t)
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script",
 		Setup: func(env *testscript.Env) error {

@@ -4,14 +4,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"testing"
-	"time"
 
 	"mirrornet/cmd/edge/internal/edgetest"
 	"mirrornet/pkg/purge"
@@ -19,22 +15,9 @@ import (
 	"mirrornet/pkg/status"
 )
 
-// memberFleets counts the fleets of startMembers.
-var memberFleets atomic.Int32
-
-var threeRegionFiles = map[string]string{
-	"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile, "africa.yaml": africaFile,
-}
-
 // startMembers starts a node for each region. All join only the first, as edge init advises.
 func startMembers(t *testing.T, regions ...region.Name) (*fleet, []*testNode) {
-	if testing.Short() {
-		t.Skip("long: stops and starts nodes")
-	}
-	t.Parallel()
-
 	f := newFleet(t)
-	f.label, f.ports = t.Name(), 1000+100*int(memberFleets.Add(1)%50) // parallel tests need ports of their own
 	for _, name := range regions {
 		f.start(t, name, threeRegionFiles)
 		f.join = f.join[:1]
@@ -49,7 +32,7 @@ func startMembers(t *testing.T, regions ...region.Name) (*fleet, []*testNode) {
 // expectAlive waits until the node lists count nodes, and all as alive.
 func (r *testNode) expectAlive(count int) {
 	r.t.Helper()
-	r.within(time.Minute, "all nodes are alive", func() error {
+	r.eventually("all nodes are alive", func() error {
 		away := func(n status.Node) bool { return n.Membership != "alive" }
 		listed := r.status().Nodes
 		if len(listed) != count || slices.ContainsFunc(listed, away) {
@@ -59,21 +42,23 @@ func (r *testNode) expectAlive(count int) {
 	})
 }
 
-// receipt purges a tag, and returns each node's name and state.
-func (r *testNode) receipt() string {
-	response, err := http.Post("http://"+r.config.Admin+"/purge", "application/json", strings.NewReader(`{"tags":["x"]}`))
-	if err != nil {
-		return err.Error()
-	}
+// purge purges a tag, and returns each node's result.
+func (r *testNode) purge() []purge.NodeResult {
+	r.t.Helper()
+	response, err := oneShot.Post("http://"+r.config.Admin+"/purge", "application/json",
+		strings.NewReader(`{"tags":["x"]}`))
+	must(r.t, err)
 	defer response.Body.Close()
 
 	var receipt purge.Receipt
-	if err := json.NewDecoder(response.Body).Decode(&receipt); err != nil {
-		return err.Error()
-	}
+	must(r.t, json.NewDecoder(response.Body).Decode(&receipt))
+	return receipt.Nodes
+}
 
+// receipt purges a tag, and returns each node's name and state.
+func (r *testNode) receipt() string {
 	var lines []string
-	for _, n := range receipt.Nodes {
+	for _, n := range r.purge() {
 		lines = append(lines, n.Node+"="+string(n.State))
 	}
 	return strings.Join(lines, " ")
@@ -81,7 +66,7 @@ func (r *testNode) receipt() string {
 
 func (r *testNode) waitForReceipt(right func(string) bool) {
 	r.t.Helper()
-	r.within(time.Minute, "the receipt is right", func() error {
+	r.eventually("the receipt is right", func() error {
 		if got := r.receipt(); !right(got) {
 			return errors.New(got)
 		}
@@ -94,25 +79,8 @@ func (r *testNode) expectReceipt(want string) {
 	r.waitForReceipt(func(got string) bool { return got == want })
 }
 
-func (r *testNode) expectPage(at, path, want string) {
-	r.t.Helper()
-	r.within(time.Minute, path, func() error { return contains(r.get(at, path), want) })
-}
-
-func (r *testNode) expectOutput(want string, args ...string) {
-	r.t.Helper()
-	r.within(time.Minute, fmt.Sprint(args), func() error { return contains(r.command(args...), want) })
-}
-
-func stopTogether(nodes ...*testNode) {
-	var stopping sync.WaitGroup
-	for _, n := range nodes {
-		stopping.Go(n.stop)
-	}
-	stopping.Wait()
-}
-
 func TestNodesRememberEachOther(t *testing.T) {
+	parallelWithoutDetector(t)
 	_, nodes := startMembers(t, "europe", "asia", "africa")
 	europe, asia, africa := nodes[0], nodes[1], nodes[2]
 	stopTogether(nodes...)
@@ -125,8 +93,8 @@ func TestNodesRememberEachOther(t *testing.T) {
 	asia.expectOutput("europe-1 is absent since", "members")
 	asia.expectOutput("africa-1 is absent", "regions")
 	asia.expectOutput("none would hear of it", "members", "leave")
-	asia.expectPage(asia.config.Admin, "/readyz?verbose", "this node is alone: it cannot reach africa-1, europe-1")
-	asia.expectPage(asia.config.Admin, "/network", "asia-1 is alone")
+	asia.shows("/readyz?verbose", "this node is alone: it cannot reach africa-1, europe-1")
+	asia.shows("/network", "asia-1 is alone")
 	asia.expectPage(asia.config.HTTP, "/-/network", "asia-1 is alone")
 	asia.expectGauge("mirrornet_alone", 1)
 
@@ -143,12 +111,11 @@ func TestNodesRememberEachOther(t *testing.T) {
 
 	europe.run() // it has no join address
 	africa.expectReceipt("africa-1=confirmed asia-1=confirmed europe-1=confirmed")
-	stopTogether(nodes...)
 }
 
 func (r *testNode) expectGauge(name string, want int) {
 	r.t.Helper()
-	r.within(time.Minute, name, func() error {
+	r.eventually(name, func() error {
 		for line := range strings.Lines(r.get(r.config.Admin, "/metrics")) {
 			if strings.HasPrefix(line, name) {
 				return contains(line, fmt.Sprintf(" %d\n", want))
@@ -159,6 +126,7 @@ func (r *testNode) expectGauge(name string, want int) {
 }
 
 func TestNodesLeaveForGood(t *testing.T) {
+	parallelWithoutDetector(t)
 	f, nodes := startMembers(t, "europe", "asia")
 	europe, asia := nodes[0], nodes[1]
 
@@ -191,6 +159,7 @@ func TestNodesLeaveForGood(t *testing.T) {
 }
 
 func TestOnlyNodeLeaves(t *testing.T) {
+	parallelWithoutDetector(t)
 	_, nodes := startMembers(t, "europe")
 	if err := contains(nodes[0].command("members", "leave"), "europe-1 has left the network"); err != nil {
 		t.Error(err)
@@ -198,42 +167,42 @@ func TestOnlyNodeLeaves(t *testing.T) {
 }
 
 func TestDamagedListOfNodes(t *testing.T) {
+	parallelWithoutDetector(t)
 	_, nodes := startMembers(t, "europe", "asia")
 	europe, asia := nodes[0], nodes[1]
 	stopTogether(nodes...)
 
 	edgetest.WriteFile(t, filepath.Join(europe.config.State, "members.json"), []byte(`{"version": 1, "nod`))
 	europe.run() // it has no join address
-	europe.expectPage(europe.config.Admin, "/readyz?verbose", "alone: it could not read its list of nodes")
+	europe.shows("/readyz?verbose", "alone: it could not read its list of nodes")
 	europe.expectOutput("it knows no other node", "purge", "--all")
 	europe.expectReceipt("europe-1=unconfirmed")
 
 	asia.run()
 	europe.expectReceipt("asia-1=confirmed europe-1=confirmed")
 	europe.expectGauge("mirrornet_alone", 0)
-	stopTogether(nodes...)
 }
 
 func TestDriftIsReported(t *testing.T) {
+	parallelWithoutDetector(t)
 	_, nodes := startMembers(t, "europe", "asia")
 	europe, asia := nodes[0], nodes[1]
 
 	asia.write("network.yaml", strings.Replace(networkFile, "home: europe", "home: asia", 1))
-	europe.expectPage(europe.config.Admin, "/readyz?verbose", "the region map differs between this node and asia-1")
+	europe.shows("/readyz?verbose", "the region map differs between this node and asia-1")
 	europe.expectGauge("mirrornet_nodes_drifting", 1)
 
 	asia.write("network.yaml", networkFile)
 	europe.expectGauge("mirrornet_nodes_drifting", 0)
-	stopTogether(nodes...)
 }
 
 func TestHandoverKeepsAbsentNodes(t *testing.T) {
+	t.Parallel()
 	r := newRestartRig(t, false) // asia has no state folder
 	r.europe.expectReceipt("asia-1=confirmed europe-1=confirmed")
 	r.europe.stop()
 
 	r.restartCommand(0, "restarted")
-	http.DefaultClient.CloseIdleConnections()
 	if got, want := r.receipt(), "asia-1=confirmed europe-1=unconfirmed"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -2,8 +2,6 @@ package main
 
 import (
 	"bytes"
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -12,7 +10,6 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -21,8 +18,8 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/cmd/edge/internal/edgetest"
 	"mirrornet/cmd/edge/internal/node"
+	"mirrornet/cmd/edge/internal/settings"
 )
 
 // TestMemoryOfManyLongResponses has 500 clients fetch different long responses at once. The edge must stay below the
@@ -30,7 +27,7 @@ import (
 // it is only logged.
 func TestMemoryOfManyLongResponses(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long; run by make test-all")
+		t.Skip("size: 500 responses of 10 MB")
 	}
 	if raced {
 		t.Skip("the race detector takes memory of its own; make test-all runs this without it")
@@ -43,11 +40,7 @@ func TestMemoryOfManyLongResponses(t *testing.T) {
 	t.Setenv("GOGC", "")
 	t.Setenv("GOMEMLIMIT", "")
 
-	const clients = 500
-	length := 3_000_000 // all responses together are seven times the limit
-	if fullSize() {
-		length = 10_000_000
-	}
+	const clients, length = 500, 10_000_000
 
 	long := make([]byte, length)
 	random := rand.New(rand.NewPCG(1, 2))
@@ -66,10 +59,6 @@ func TestMemoryOfManyLongResponses(t *testing.T) {
 		{"without Content-Length", 64, false, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if c.memory > 64 && !fullSize() {
-				t.Skip("runs with MIRRORNET_FULL=1: the other cases have a tighter limit")
-			}
-
 			origin := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				w.Header().Set("Cache-Control", "public, max-age=3600")
 				if strings.HasPrefix(r.URL.Path, "/small/") {
@@ -85,23 +74,16 @@ func TestMemoryOfManyLongResponses(t *testing.T) {
 			}))
 			defer origin.Close()
 			log, edgeLog, err := os.Pipe()
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			defer log.Close()
 			more := []string{fmt.Sprintf("--cache-memory=%dMiB", c.memory)}
 			transport := &http.Transport{DisableCompression: true, MaxIdleConnsPerHost: clients}
 			defer transport.CloseIdleConnections()
 			if c.https {
-				a, dir := edgetest.NewAuthority(t), t.TempDir()
-				cert, key := a.Pair(time.Now().Add(time.Hour))
-				edgetest.WriteFile(t, filepath.Join(dir, "cert.pem"), cert)
-				edgetest.WriteFile(t, filepath.Join(dir, "key.pem"), key)
-				more = append(more, "--listen-https-listen=127.0.0.1:0", "--listen-https-cert-file="+filepath.Join(dir, "cert.pem"),
-					"--listen-https-key-file="+filepath.Join(dir, "key.pem"))
-				roots := x509.NewCertPool()
-				roots.AddCert(a.Cert)
-				transport.TLSClientConfig, transport.ForceAttemptHTTP2 = &tls.Config{RootCAs: roots}, true
+				var files settings.Config
+				transport.TLSClientConfig, transport.ForceAttemptHTTP2 = addCertificate(t, &files), true
+				more = append(more, "--listen-https-listen=127.0.0.1:0", "--listen-https-cert-file="+files.CertFile,
+					"--listen-https-key-file="+files.CertKeyFile)
 			}
 			edge := &exec.Cmd{Stdout: edgeLog, Stderr: edgeLog}
 			startEdge(t, edge, origin.URL, more...)
@@ -202,9 +184,7 @@ func (e *expected) Write(b []byte) (int, error) {
 func peakMemory(t *testing.T, pid int) int64 {
 	t.Helper()
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	found := regexp.MustCompile(`VmHWM:\s+(\d+) kB`).FindSubmatch(status)
 	if found == nil {
 		t.Skip("this kernel does not report peak memory")

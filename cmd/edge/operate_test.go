@@ -3,19 +3,17 @@ package main
 import (
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"mirrornet/cmd/edge/internal/edgetest"
 )
 
 // healthz returns the status of the node's public health check.
 func (r *testNode) healthz() string {
-	resp, err := http.Get("http://" + r.config.HTTP + "/-/healthz")
+	resp, err := oneShot.Get("http://" + r.config.HTTP + "/-/healthz")
 	if err != nil {
 		return err.Error()
 	}
@@ -25,31 +23,20 @@ func (r *testNode) healthz() string {
 
 // A drain applies on all nodes, survives a restart of all nodes, and can be ended from any node.
 func TestDrains(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: two edges that wait for each other")
-	}
+	t.Parallel()
 	f := newFleet(t)
-	files := map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile}
-	europe, asia := f.start(t, "europe", files), f.start(t, "asia", files)
+	europe, asia := f.start(t, "europe", twoRegionFiles), f.start(t, "asia", twoRegionFiles)
 	both := []*testNode{europe, asia}
-	for _, n := range both {
-		n.within(spreadTime, "both serve", func() error {
-			out := n.command("regions")
-			return errors.Join(contains(out, "asia    serving"), contains(out, "europe  serving"))
-		})
-	}
+	awaitRegions("asia serving, europe serving", europe, asia)
+
 	// Drain a region through one node.
 	if err := contains(europe.command("drain", "asia", "--for", "2h", "--why", "disks"),
 		"region asia is drained until "); err != nil {
 		t.Fatal(err)
 	}
 	for _, n := range both {
-		n.within(spreadTime, "asia is drained", func() error {
-			return contains(n.command("regions"), "by europe-1: disks")
-		})
-		if err := contains(n.command("regions"), "asia    draining"); err != nil {
-			t.Errorf("%s: %v", n.config.Node, err)
-		}
+		n.expectOutput("by europe-1: disks", "regions")
+		n.expectOutput("asia    draining", "regions")
 		// The author and the reason are not public.
 		public := n.get(n.config.HTTP, "/-/status.json") + n.get(n.config.HTTP, "/-/route?addr=192.0.2.1&navigate=1") +
 			n.get(n.config.HTTP, "/.well-known/mirrors.json")
@@ -57,29 +44,18 @@ func TestDrains(t *testing.T) {
 			!strings.Contains(public, `"drained": "until 20`) {
 			t.Errorf("%s has a wrong public status:\n%s", n.config.Node, public)
 		}
-		if got := n.routes("127.0.0.1"); got != "europe" {
-			t.Errorf("%s: clients go to %q", n.config.Node, got)
-		}
+		n.await("europe", func() string { return n.routes("127.0.0.1") })
 	}
 	// A node drains itself, which also fails its health check.
-	if err := contains(asia.command("drain", "asia-1", "--for", "90m"), "node asia-1 is drained until "); err != nil {
-		t.Fatal(err)
-	}
-	asia.within(spreadTime, "asia-1 fails its health check", func() error { return contains(asia.healthz(), "503") })
-	europe.within(spreadTime, "europe-1 knows", func() error { return contains(europe.command("drain"), "node asia-1") })
-	if err := contains(europe.command("members"), "draining"); err != nil {
-		t.Error(err)
-	}
+	must(t, contains(asia.command("drain", "asia-1", "--for", "90m"), "node asia-1 is drained until "))
+	asia.eventually("asia-1 fails its health check", func() error { return contains(asia.healthz(), "503") })
+	europe.expectOutput("node asia-1", "drain")
+	europe.expectOutput("draining", "members")
 
 	// All nodes restart at once and restore their drains.
+	restartTogether(both...)
 	for _, n := range both {
-		n.stop()
-	}
-	for _, n := range both {
-		n.run()
-	}
-	for _, n := range both {
-		n.within(spreadTime, "both drains hold after the restart", func() error {
+		n.eventually("both drains hold after the restart", func() error {
 			out := n.command("drain")
 			return errors.Join(contains(out, "region asia"), contains(out, "node asia-1"), contains(out, "europe-1"))
 		})
@@ -94,16 +70,11 @@ func TestDrains(t *testing.T) {
 		}
 	}
 	for _, n := range both {
-		n.within(spreadTime, "asia is back", func() error { return contains(n.command("regions"), "asia    serving") })
+		n.expectOutput("asia    serving", "regions")
 	}
-	asia.within(spreadTime, "asia-1 serves", func() error { return contains(asia.healthz(), "200") })
+	asia.eventually("asia-1 serves", func() error { return contains(asia.healthz(), "200") })
 	// And a restart does not bring them back.
-	for _, n := range both {
-		n.stop()
-	}
-	for _, n := range both {
-		n.run()
-	}
+	restartTogether(both...)
 	for _, n := range both {
 		if err := contains(n.command("drain"), "No drain is active."); err != nil {
 			t.Errorf("%s: %v", n.config.Node, err)
@@ -113,11 +84,9 @@ func TestDrains(t *testing.T) {
 
 // A running edge rejects each invalid file with the expected message, keeps serving, and accepts the next valid file.
 func TestBadFiles(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: an edge that reads fifty files")
-	}
+	parallelWithoutDetector(t)
 	n := newFleet(t).start(t, "europe", map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile})
-	n.within(time.Minute, "it serves", func() error { return contains(n.command("regions"), "europe  serving") })
+	n.expectOutput("europe  serving", "regions")
 	bad, err := filepath.Glob("../../pkg/region/testdata/*.bad.yaml")
 	if err != nil || len(bad) < 30 {
 		t.Fatalf("%d bad files, %v", len(bad), err)
@@ -125,13 +94,9 @@ func TestBadFiles(t *testing.T) {
 	revision := n.status().Revision
 	for i, file := range bad {
 		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		expected, err := os.ReadFile(strings.TrimSuffix(file, ".yaml") + ".txt")
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		name, _, _ := strings.Cut(filepath.Base(file), ".")
 		place := name + ".yaml"
 		if strings.HasPrefix(name, "network") {
@@ -140,7 +105,7 @@ func TestBadFiles(t *testing.T) {
 		n.write(place, string(text))
 		first, _, _ := strings.Cut(string(expected), "\n")
 		_, message, _ := strings.Cut(first, ".bad.yaml:")
-		n.within(spreadTime, file, func() error {
+		n.eventually(file, func() error {
 			return contains(strings.Join(n.status().Problems, "\n"), strings.TrimSuffix(place, ".yaml")+".yaml:"+message)
 		})
 		if got := n.status(); got.Revision != revision || got.State != "serving" ||
@@ -154,14 +119,12 @@ func TestBadFiles(t *testing.T) {
 		// Remove the error and make a valid change.
 		if place == "network.yaml" {
 			n.write(place, networkFile)
-		} else if err := os.Remove(filepath.Join(n.config.Regions, place)); err != nil {
-			t.Fatal(err)
+		} else {
+			must(t, os.Remove(filepath.Join(n.config.Regions, place)))
 		}
 		title := fmt.Sprint("Europe ", i)
 		n.write("europe.yaml", europeFile+"title: "+title+"\n")
-		n.within(spreadTime, "a good file", func() error {
-			return contains(n.get(n.config.HTTP, "/.well-known/mirrors.json"), title)
-		})
+		n.expectPage(n.config.HTTP, "/.well-known/mirrors.json", title)
 		if p := n.status().Problems; len(p) != 0 {
 			t.Errorf("%s: still %q", file, p)
 		}
@@ -175,36 +138,15 @@ func TestBadFiles(t *testing.T) {
 
 // Nodes report their key fingerprints, also after a reload.
 func TestKeysList(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: two edges that wait for each other")
-	}
+	parallelWithoutDetector(t)
 	f := newFleet(t)
 	files := map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile}
 	const one, two = "MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=", "YWJjZGVmZ2hpamtsbW5vcHFyc3R1dnd4eXoxMjM0NTY="
 	f.keyFile = filepath.Join(t.TempDir(), "gossip.key")
 	edgetest.WriteFile(t, f.keyFile, []byte(one+"\n"))
 	europe, asia := f.start(t, "europe", files), f.start(t, "asia", files)
-	asia.within(spreadTime, "both use one key", func() error {
-		return contains(asia.command("keys", "list"), "All 2 nodes use 861009ec.")
-	})
+	asia.expectOutput("All 2 nodes use 861009ec.", "keys", "list")
 	edgetest.WriteFile(t, f.keyFile, []byte(one+"\n"+two+"\n"))
-	if out := europe.reload(); out != "" {
-		t.Fatal(out)
-	}
-	asia.within(spreadTime, "one has the new key", func() error {
-		return contains(asia.command("keys", "list"), "f6d527e6 is also accepted, by 1 node")
-	})
-}
-
-// reload posts to /reload. It returns the error text, or "" on success.
-func (r *testNode) reload() string {
-	resp, err := http.Post("http://"+r.config.Admin+"/reload", "application/json", nil)
-	if err != nil {
-		return err.Error()
-	}
-	resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		return resp.Status
-	}
-	return ""
+	must(t, contains(europe.command("reload"), "reloaded"))
+	asia.expectOutput("f6d527e6 is also accepted, by 1 node", "keys", "list")
 }

@@ -13,7 +13,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"mirrornet/cmd/edge/internal/revision"
 	"mirrornet/pkg/region"
@@ -55,7 +54,7 @@ func titleOf(n *testNode) string { return n.status().Regions[0].Title }
 func awaitTitle(want string, nodes ...*testNode) {
 	for _, n := range nodes {
 		n.t.Helper()
-		n.within(30*time.Second, "the title", func() error { return contains(titleOf(n), want) })
+		n.eventually("the title", func() error { return contains(titleOf(n), want) })
 	}
 }
 
@@ -64,9 +63,7 @@ func (o operator) file(name string) string { return filepath.Join(o.keys, name) 
 func (o operator) copy(from, to string) {
 	o.t.Helper()
 	text, err := os.ReadFile(from)
-	if err := errors.Join(err, os.WriteFile(to, text, 0o600)); err != nil {
-		o.t.Fatal(err)
-	}
+	must(o.t, errors.Join(err, os.WriteFile(to, text, 0o600)))
 }
 
 // twin returns an operator with a copy of the present key.
@@ -81,15 +78,18 @@ func (o operator) rotate(n *testNode, flags ...string) string {
 	return n.command(append(args, flags...)...)
 }
 
-// finishRotation repeats the command, because a busy machine can miss the receipt's time limit.
+// finishRotation runs the command until no node's confirmation is outstanding.
 func (o operator) finishRotation(n *testNode) {
 	o.t.Helper()
-	n.within(time.Minute, "the rotation ends", func() error {
+	n.eventually("the rotation ends", func() error {
 		var result struct{ Finished bool }
 
 		out := o.rotate(n, "--output", "json")
-		if json.Unmarshal([]byte(out), &result) != nil || !result.Finished {
+		if strings.Contains(out, `"unconfirmed"`) {
 			return errors.New(out)
+		}
+		if json.Unmarshal([]byte(out), &result) != nil || !result.Finished {
+			o.t.Fatalf("the rotation is not finished: %s", out)
 		}
 		return nil
 	})
@@ -99,9 +99,7 @@ func (o operator) finishRotation(n *testNode) {
 func (o operator) wantSoleKey(nodes ...*testNode) {
 	o.t.Helper()
 	key, err := revision.ReadPrivateKey(o.file("operator.key"))
-	if err != nil {
-		o.t.Fatal(err)
-	}
+	must(o.t, err)
 
 	want := revision.Keys{revision.PublicKey(key)}
 	if got, err := revision.ReadPublicKeys(o.file("operator.pub")); !got.Same(want) {
@@ -114,23 +112,11 @@ func (o operator) wantSoleKey(nodes ...*testNode) {
 	}
 }
 
-func (w signedNetwork) restartAll() {
-	for _, n := range w.nodes {
-		n.stop()
-	}
-	for _, n := range w.nodes {
-		n.run()
-	}
-}
-
 func TestRotateOperatorKey(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: restarts two nodes")
-	}
-
+	parallelWithoutDetector(t)
 	w := newSignedNetwork(t, "europe", "asia")
 	europe, asia, old := w.nodes[0], w.nodes[1], w.twin()
-	europe.within(time.Minute, "both are members", func() error {
+	europe.eventually("both are members", func() error {
 		return contains(w.revise(europe, "apply", w.at), "Confirmed by 2 of 2")
 	})
 	history := europe.command("regions", "history")
@@ -142,14 +128,14 @@ func TestRotateOperatorKey(t *testing.T) {
 	asia.run()
 	for _, n := range w.nodes {
 		n.expectRotation("operator", 1)
-		n.expectPage(n.config.Admin, "/readyz?verbose", "the rotation of the operator's key is unfinished")
+		n.shows("/readyz?verbose", "the rotation of the operator's key is unfinished")
 	}
 
 	w.finishRotation(europe)
 	for _, n := range w.nodes {
 		n.expectRotation("operator", 0)
 	}
-	w.restartAll()
+	restartTogether(w.nodes...)
 	w.wantSoleKey(europe, asia)
 
 	for _, n := range w.nodes {
@@ -165,10 +151,7 @@ func TestRotateOperatorKey(t *testing.T) {
 
 // The command loses its node before and after each of its requests. That leaves what a kill would.
 func TestInterruptedRotationOfOperatorKey(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: rotates the key some dozen times")
-	}
-
+	parallelWithoutDetector(t)
 	w := newSignedNetwork(t, "europe")
 	n := w.nodes[0]
 
@@ -207,13 +190,14 @@ func TestInterruptedRotationOfOperatorKey(t *testing.T) {
 		w.wantSoleKey(n)
 	}
 
-	w.restartAll()
+	restartTogether(w.nodes...)
 	w.wantSoleKey(n)
 	w.expect(w.revise(n, "rollback"), "(revision 3-")
 	awaitTitle("First", n)
 }
 
 func TestNewOperatorKeyInAnotherFile(t *testing.T) {
+	parallelWithoutDetector(t)
 	w := newSignedNetwork(t, "europe")
 	n, next := w.nodes[0], operator{t, t.TempDir(), w.at}
 
@@ -230,6 +214,7 @@ func TestNewOperatorKeyInAnotherFile(t *testing.T) {
 }
 
 func TestLostOperatorKey(t *testing.T) {
+	parallelWithoutDetector(t)
 	w, next := newSignedNetwork(t, "europe"), newOperator(t)
 	n := w.nodes[0]
 	trust := func(state string) string {
@@ -240,7 +225,7 @@ func TestLostOperatorKey(t *testing.T) {
 	w.expect(trust(t.TempDir()), "exit 1", "is its state folder")
 	w.expect(trust(n.config.State), "trusts only")
 
-	w.restartAll()
+	restartTogether(w.nodes...)
 	next.wantSoleKey(n)
 	w.expect(titleOf(n), "Second")
 	w.expect(w.revise(n, "rollback"), "exit 1", "not this network's key")
@@ -260,10 +245,7 @@ func TestLostOperatorKey(t *testing.T) {
 }
 
 func TestChangedOperatorKeyFileKeepsTheRevision(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: restarts a node four times")
-	}
-
+	parallelWithoutDetector(t)
 	w := newSignedNetwork(t, "europe")
 	n, file := w.nodes[0], w.nodes[0].config.OperatorPublicKeyFile
 
@@ -278,9 +260,7 @@ func TestChangedOperatorKeyFileKeepsTheRevision(t *testing.T) {
 			if !running {
 				n.stop()
 			}
-			if err := change(); err != nil {
-				t.Fatal(err)
-			}
+			must(t, change())
 
 			if running {
 				w.expect(n.command("reload"), "operator.pub")

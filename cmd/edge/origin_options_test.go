@@ -11,13 +11,13 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"mirrornet/cmd/edge/internal/edgetest"
 )
 
 // Two virtual hosts share one HTTP/2 server. Its certificate covers *.example.com.
 func TestOriginOptions(t *testing.T) {
+	parallelWithoutDetector(t)
 	e := newConfiguredEdge(t)
 	var seen lockedBuffer
 	var failing atomic.Bool
@@ -44,16 +44,17 @@ origins:
 
 	e.expect(e.send("POST", "/x"), "<a.example.com/rest/x>", "Location:[/rest/next]", "[a=1; Path=/]")
 	for _, request := range []string{"a.example.com/rest/.well-known/catalogue.json", "b.example.com/rest/up"} {
-		e.within(30*time.Second, request, func() error { return contains(seen.String(), request) })
+		e.eventually(request, func() error { return contains(seen.String(), request) })
 	}
 	failing.Store(true)
-	e.within(30*time.Second, "failover", func() error { return contains(e.send("POST", "/x"), "<b.example.com") })
+	e.eventually("failover", func() error { return contains(e.send("POST", "/x"), "<b.example.com") })
 
 	e.apply("origins: [" + s.URL + "#host=other.test]") // not in the certificate
 	e.expect(e.send("POST", "/x"), "502 Bad")
 }
 
 func TestOriginTimeout(t *testing.T) {
+	parallelWithoutDetector(t)
 	hangs := namedOrigin(t, "a") + "#timeout=100ms"
 	e := newConfiguredEdge(t, "--catalogue=none", "--timeouts-answer=1h", "--timeouts-unsafe-answer=1h")
 	e.serve("origins: [" + hangs + "]")
@@ -64,6 +65,7 @@ func TestOriginTimeout(t *testing.T) {
 }
 
 func TestMaxObject(t *testing.T) {
+	parallelWithoutDetector(t)
 	e := newConfiguredEdge(t, "--catalogue=none")
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		size, _ := strconv.Atoi(r.FormValue("size"))
@@ -81,7 +83,7 @@ func TestMaxObject(t *testing.T) {
 		e.apply(fmt.Sprintf("origins: [%s]\ncache: {max_object: %d}", s.URL, limit))
 		for _, path := range []string{"/sized", "/chunked"} {
 			get := func(size int) string { return e.send("GET", fmt.Sprint(path, "?size=", size)) }
-			e.within(30*time.Second, "a hit at the limit", func() error { return contains(get(limit), "; hit") })
+			e.eventually("a hit at the limit", func() error { return contains(get(limit), "; hit") })
 			for _, size := range []int{limit + 1, 3 * limit, limit + 1, 3 * limit} {
 				e.expect(get(size), "fwd=uri-miss", "<"+strings.Repeat("x", size)+">")
 			}

@@ -32,19 +32,17 @@ type pebble struct {
 	undelegated atomic.Pointer[string] // a hostname that does not resolve
 }
 
-func startPebble(t *testing.T, f *fleet) *pebble {
+func startPebble(t *testing.T) *pebble {
 	if _, err := exec.LookPath("pebble"); err != nil {
 		t.Skip("pebble is not installed; run .ci/tools all")
 	}
-	listen, management, dir := f.free(t), f.free(t), t.TempDir()
+	listen, management, dir := freeAddress(t), freeAddress(t), t.TempDir()
 	p := &pebble{t: t, roots: x509.NewCertPool(), account: settings.ACME{
 		Directory: "https://" + listen + "/dir", Email: "Ops@example.test", Roots: x509.NewCertPool(),
 		KeyID: "ops", MACKey: strings.Repeat("a-b_", 12),
 	}}
 	socket, err := net.ListenPacket("udp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	go dns.ActivateAndServe(nil, socket, p)
 	t.Cleanup(func() { socket.Close() })
 
@@ -59,13 +57,11 @@ func startPebble(t *testing.T, f *fleet) *pebble {
 	cmd := exec.Command("pebble", "-config", "pebble.json", "-dnsserver", socket.LocalAddr().String())
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &p.log, &p.log
 	cmd.Env = []string{"PEBBLE_VA_NOSLEEP=1", "PEBBLE_AUTHZREUSE=0", "PEBBLE_WFE_NONCEREJECT=0"}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	must(t, cmd.Start())
 	p.stop = sync.OnceFunc(func() { cmd.Process.Kill(); cmd.Wait() })
 	t.Cleanup(p.stop)
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: p.account.Roots}}}
-	(&testNode{t: t}).within(time.Minute, "pebble starts", func() error {
+	eventually(t, "pebble starts", func() error {
 		resp, err := client.Get("https://" + management + "/roots/0")
 		if err != nil {
 			return err
@@ -88,7 +84,7 @@ func (p *pebble) ServeDNS(w dns.ResponseWriter, q *dns.Msg) {
 	}
 	mixed := strings.ReplaceAll(name, "e", "E")
 	for _, server := range *p.nameServers.Load() {
-		client := &dns.Client{Timeout: 30 * time.Second}
+		client := &dns.Client{Timeout: time.Minute}
 		r, _, err := client.Exchange(new(dns.Msg).SetQuestion(mixed, dns.TypeTXT), server)
 		if err != nil || len(r.Answer) == 0 || !strings.HasPrefix(r.Answer[0].String(), mixed+"\t1\tIN\tTXT") {
 			p.t.Errorf("%s lacks the TXT record during validation: %v, %v", server, r, err)
@@ -100,16 +96,19 @@ func (p *pebble) ServeDNS(w dns.ResponseWriter, q *dns.Msg) {
 
 func (p *pebble) wantIssued(want int) {
 	p.t.Helper()
-	if got := strings.Count(p.log.String(), "Issued certificate serial"); got != want {
-		p.t.Errorf("pebble issued %d certificates, want %d", got, want)
-	}
+	eventually(p.t, "pebble's log", func() error {
+		if got := strings.Count(p.log.String(), "Issued certificate serial"); got != want {
+			return fmt.Errorf("pebble issued %d certificates, want %d", got, want)
+		}
+		return nil
+	})
 }
 
 // serves waits until a node has a trusted certificate for a host of example.test, with a serial number other than old.
 // It returns the serial number.
 func (p *pebble) serves(n *testNode, host, old string) (serial string) {
 	p.t.Helper()
-	n.within(90*time.Second, "a certificate for "+host, func() error {
+	n.eventually("a certificate for "+host, func() error {
 		conn, err := tls.Dial("tcp", n.config.HTTPS, &tls.Config{ServerName: host + ".example.test", RootCAs: p.roots})
 		if err != nil {
 			return fmt.Errorf("%w\n%s", err, n.get(n.config.Admin, "/readyz?verbose"))

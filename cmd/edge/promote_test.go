@@ -3,13 +3,11 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"mirrornet/pkg/apispec"
 )
@@ -45,6 +43,7 @@ func releaseOrigin(t *testing.T, release string, down *atomic.Bool, species ...s
 
 // An older standby takes over by edge promote or by timeouts.takeover, until the first origin is back.
 func TestOlderStandbyTakesOver(t *testing.T) {
+	parallelWithoutDetector(t)
 	e := newConfiguredEdge(t)
 	var down atomic.Bool
 	yaml := fmt.Sprintf("origins: [%s, %s]\n", releaseOrigin(t, "116", &down, "bos_taurus", "danio_rerio", "ovis_aries"),
@@ -53,27 +52,18 @@ func TestOlderStandbyTakesOver(t *testing.T) {
 
 	await := func(want string) {
 		t.Helper()
-		e.within(time.Minute, want, func() error { return contains(e.send("GET", "/gene"), want) })
+		e.eventually(want, func() error { return contains(e.send("GET", "/gene"), want) })
 	}
 	awaitAdmin := func(path, pattern string) {
 		t.Helper()
-		e.within(time.Minute, pattern, func() error {
-			resp, err := e.client.Get("http://" + e.config.Admin + path)
-			if err != nil {
-				return err
-			}
-			defer resp.Body.Close()
-
-			text, _ := io.ReadAll(resp.Body)
-			if !regexp.MustCompile(pattern).Match(text) {
-				return fmt.Errorf("not in %s", path)
-			}
-			return nil
+		waitUntilTrue(t, pattern, func() bool {
+			return regexp.MustCompile(pattern).MatchString(e.get(e.config.Admin, path))
 		})
 	}
 	awaitAdmin("/metrics", `(?m)^mirrornet_origins_differing\S* 1$`)
 	await("gene of 116")
-	e.expect(e.command("check", "--live"), "run edge promote 2 --admin "+e.config.Admin)
+	e.expectOutput("run edge promote 2 --admin "+e.config.Admin,
+		"check", "--live", "--resolver", freeAddress(t), "--timeout", "1m")
 
 	down.Store(true)
 	awaitAdmin("/status.json", `"order": 1,\s+"state": "unreachable"`)

@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"mirrornet/cmd/edge/internal/edgetest"
 )
@@ -29,23 +28,12 @@ func startBalancer(t *testing.T, listen, target string) {
 		stream { server { listen %s; proxy_pass %s; proxy_bind 127.0.0.2; proxy_protocol on; } }`, module, listen, target))
 	nginx := exec.CommandContext(t.Context(), "/usr/sbin/nginx", "-p", dir, "-c", "conf", "-e", "stderr")
 	nginx.Stderr = t.Output()
-	if err := nginx.Start(); err != nil {
-		t.Fatal(err)
-	}
+	must(t, nginx.Start())
 	t.Cleanup(func() { nginx.Wait() })
 	waitUntilTrue(t, "nginx listens", func() bool {
 		c, err := net.Dial("tcp", listen)
 		return err == nil && c.Close() == nil
 	})
-}
-
-func waitUntilTrue(t *testing.T, name string, condition func() bool) {
-	t.Helper()
-	for tick, end := time.Tick(10*time.Millisecond), time.Now().Add(30*time.Second); !condition(); {
-		if (<-tick).After(end) {
-			t.Fatal("timeout: " + name)
-		}
-	}
 }
 
 func clientAt(address string, trust *tls.Config) *http.Transport {
@@ -55,30 +43,28 @@ func clientAt(address string, trust *tls.Config) *http.Transport {
 }
 
 // balancedNetwork starts asia behind nginx, and europe, which serves 127.0.0.9. It returns asia and nginx's addresses.
-func balancedNetwork(t *testing.T) (asia served, front map[string]string, trust *tls.Config) {
-	c, trust := protocolConfig(t)
+func balancedNetwork(t *testing.T) (asia *testNode, front map[string]string, trust *tls.Config) {
+	c, trust := httpsConfig(t, protocolOrigin)
 	edgetest.WriteFile(t, filepath.Join(c.Regions, "europe.yaml"), []byte("url: https://europe.test\n"+
 		"http_url: http://europe.test\nlocation: {lat: 52, lon: 0}\nserves: {networks: [127.0.0.9/32]}\n"))
-	c.HTTPS, c.ProxyProtocol = "127.0.0.1:0", []netip.Prefix{netip.MustParsePrefix("127.0.0.2/32")}
-	var ports fleet
-	run := func() served {
-		c.HTTP, c.Gossip = ports.free(t), netip.MustParseAddrPort(ports.free(t))
+	c.ProxyProtocol = []netip.Prefix{netip.MustParsePrefix("127.0.0.2/32")}
+	run := func() *testNode {
+		c.HTTPS, c.Admin = freeAddress(t), freeAddress(t)
+		c.HTTP, c.Gossip = freeAddress(t), netip.MustParseAddrPort(freeAddress(t))
 		c.Advertise = "http://" + c.HTTP
 		return start(t, c)
 	}
 	asia = run()
 	c.Node, c.Region, c.Join = "europe-1", "europe", []string{c.Gossip.String()}
 	run()
-	front = map[string]string{"http": ports.free(t), "https": ports.free(t)}
-	startBalancer(t, front["http"], asia.http)
-	startBalancer(t, front["https"], asia.https)
+	front = map[string]string{"http": freeAddress(t), "https": freeAddress(t)}
+	startBalancer(t, front["http"], asia.config.HTTP)
+	startBalancer(t, front["https"], asia.config.HTTPS)
 	return asia, front, trust
 }
 
 func TestClientAddressAndSchemeBehindNginx(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: starts nginx and two nodes")
-	}
+	parallelWithoutDetector(t)
 	asia, front, trust := balancedNetwork(t)
 	european, asian := clientAt("127.0.0.9", trust), clientAt("127.0.0.8", trust)
 	for scheme, address := range front {
@@ -108,11 +94,9 @@ func TestClientAddressAndSchemeBehindNginx(t *testing.T) {
 	}
 
 	balancer := clientAt("127.0.0.2", trust)
-	for scheme, address := range map[string]string{"http": asia.http, "https": asia.https} {
+	for scheme, address := range map[string]string{"http": asia.config.HTTP, "https": asia.config.HTTPS} {
 		slow, err := balancer.DialContext(t.Context(), "tcp", address)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		io.WriteString(slow, "PROXY TCP4 ")
 		if _, body := getVia(t, balancer, scheme+"://"+address+"/-/route"); !strings.Contains(body, `"127.0.0.2"`) {
 			t.Errorf("probe without a header: %q", body)

@@ -31,24 +31,19 @@ type configuredEdge struct {
 }
 
 func newConfiguredEdge(t *testing.T, flags ...string) *configuredEdge {
-	if testing.Short() {
-		t.Skip("long: starts the binary")
-	}
 	e := &configuredEdge{testNode: &testNode{t: t, log: &lockedBuffer{}}, file: filepath.Join(t.TempDir(), "edge.yaml")}
-	var ports fleet
-	e.config.Admin = ports.free(t)
+	e.config.Admin = freeAddress(t)
 	e.process = exec.Command("edge", append([]string{"serve", "--config=" + e.file, "--node=asia-1", "--region=asia",
 		"--regions=" + regionFolder(t), "--listen-http=127.0.0.1:0", "--admin-listen=" + e.config.Admin}, flags...)...)
+	e.process.Env = append(os.Environ(), "EDGE_TIMEOUTS_CONNECT=1m")
 	e.process.Stderr = e.log
-	e.client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 8}, Timeout: time.Minute,
+	e.client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 8}, Timeout: stepLimit,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	return e
 }
 
 func (e *configuredEdge) launch() {
-	if err := e.process.Start(); err != nil {
-		e.t.Fatal(err)
-	}
+	must(e.t, e.process.Start())
 	e.t.Cleanup(func() {
 		e.process.Process.Kill()
 		e.process.Wait()
@@ -60,7 +55,7 @@ func (e *configuredEdge) launch() {
 
 func (e *configuredEdge) awaitLog(text string) {
 	e.t.Helper()
-	e.within(30*time.Second, "log line", func() error { return contains(e.log.String(), text) })
+	e.eventually("log line", func() error { return contains(e.log.String(), text) })
 }
 
 func (e *configuredEdge) serve(yaml string) {
@@ -119,15 +114,15 @@ func namedOrigin(t *testing.T, name string) string {
 }
 
 func TestReloadSettings(t *testing.T) {
-	e := newConfiguredEdge(t, "--catalogue=none", "--timeouts-body=9s")
-	e.process.Env = append(os.Environ(), "EDGE_TIMEOUTS_CONNECT=9s")
+	t.Parallel()
+	e := newConfiguredEdge(t, "--catalogue=none", "--timeouts-body=1m") // a variable sets timeouts.connect
 	a, b := "origins: ["+namedOrigin(t, "a")+"]\n", "origins: ["+namedOrigin(t, "b")+"]\n"
 	warnings := func() string { return e.get(e.config.Admin, "/readyz?verbose") }
 	client := func() string { return e.send("POST", "/x", "X-Forwarded-For", "192.0.2.1") }
 	e.serve(a)
 	e.expect(client(), "Client:[127.0.0.1]")
 	e.send("GET", "/kept")
-	e.within(30*time.Second, "an alias", func() error { return contains(e.send("GET", "/x?utm_a=1"), "lane") })
+	e.eventually("an alias", func() error { return contains(e.send("GET", "/x?utm_a=1"), "lane") })
 
 	e.expect(e.apply(b+"trusted_proxies: [nonsense]"), "exit 1", "trusted_proxies[0]")
 	e.expect(e.send("GET", "/new"), "<a /new>")
@@ -157,7 +152,9 @@ func TestReloadSettings(t *testing.T) {
 }
 
 func TestReloadUnderLoad(t *testing.T) {
+	t.Parallel()
 	e := newConfiguredEdge(t, "--catalogue=none")
+	e.process.Env = nil // edge.yaml sets timeouts.connect
 	arrived, release := make(chan bool), make(chan bool)
 	slow := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/slow" {
@@ -166,7 +163,7 @@ func TestReloadUnderLoad(t *testing.T) {
 		}
 	}))
 	t.Cleanup(slow.Close)
-	e.serve("origins: [" + slow.URL + "]\ntimeouts: {answer: 1m}")
+	e.serve("origins: [" + slow.URL + "]\ntimeouts: {answer: 1h, connect: 1m}")
 	var clients sync.WaitGroup
 	var sent atomic.Int64
 	var done atomic.Bool
@@ -185,27 +182,32 @@ func TestReloadUnderLoad(t *testing.T) {
 			}
 		})
 	}
-	for i := range 20 {
+
+	reloads := 20
+	if testing.Short() {
+		reloads = 4
+	}
+
+	for i := range reloads {
 		name := fmt.Sprint("origin-", i)
 		edgetest.WriteFile(t, e.file, fmt.Appendf(nil, "origins: [%s]\ntimeouts: {connect: %ds}\n"+
-			"cache: {memory: %dMiB}\ntrusted_proxies: [127.0.0.%d]", namedOrigin(t, name), 10+i, 64-i, i%2))
+			"cache: {memory: %dMiB}\ntrusted_proxies: [127.0.0.%d]", namedOrigin(t, name), 61+i, 64-i, i%2))
 		e.process.Process.Signal(syscall.SIGHUP)
 		for until := sent.Load() + 100; sent.Load() < until; {
 			e.expect(e.send("GET", fmt.Sprint("/miss/", sent.Add(1))), "200 OK")
 		}
-		e.within(30*time.Second, "the new origin", func() error { return contains(e.send("POST", "/x"), name) })
+		e.eventually("the new origin", func() error { return contains(e.send("POST", "/x"), name) })
 	}
 }
 
 // A pipe as edge.yaml holds the process in its start-up.
 func TestHangupDuringStart(t *testing.T) {
+	parallelWithoutDetector(t)
 	e := newConfiguredEdge(t)
-	if err := syscall.Mkfifo(e.file, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must(t, syscall.Mkfifo(e.file, 0o600))
 	e.launch()
 	var pipe *os.File
-	e.within(30*time.Second, "it opens edge.yaml", func() (err error) {
+	e.eventually("it opens edge.yaml", func() (err error) {
 		pipe, err = os.OpenFile(e.file, os.O_WRONLY|syscall.O_NONBLOCK, 0)
 		return err
 	})
@@ -216,6 +218,7 @@ func TestHangupDuringStart(t *testing.T) {
 }
 
 func TestReloadDNSLimit(t *testing.T) {
+	t.Parallel()
 	e := newConfiguredEdge(t, "--origins="+namedOrigin(t, "a"), "--listen-dns-listen=127.0.0.1:0", "--addresses=127.0.0.1")
 	e.serve("listen: {dns: {limit: 1}}")
 	address := regexp.MustCompile(`"dns":"([^"]+)"`).FindStringSubmatch(e.log.String())[1]
@@ -232,7 +235,7 @@ func TestReloadDNSLimit(t *testing.T) {
 		t.Error("a limit of 1 allowed 20 responses")
 	}
 	e.expect(e.apply("listen: {dns: {limit: 0}}"), "applied: listen.dns.limit")
-	if limited(30 * time.Second) {
+	if limited(time.Minute) {
 		t.Error("the limit still applies")
 	}
 }

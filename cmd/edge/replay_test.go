@@ -10,6 +10,7 @@ import (
 
 // Two folders and a log are enough, so replay works in a repository without edge.yaml.
 func TestReplayFolders(t *testing.T) {
+	parallelWithoutDetector(t)
 	folder := func(networks string) string {
 		dir := t.TempDir()
 		edgetest.WriteFile(t, filepath.Join(dir, "network.yaml"), []byte("canonical: [http://rest.test]\nhome: asia\n"))
@@ -25,7 +26,7 @@ func TestReplayFolders(t *testing.T) {
 		[]byte(
 			`{"time":"2026-11-25T17:13:45Z","level":"INFO","msg":"request","client":"192.0.2.7","method":"GET","host":"rest.test","target":"/x","status":200,"action":"serve"}`+"\n"))
 	var out, stderr strings.Builder
-	code := run([]string{"regions", "replay", "--regions", before, "--to", after, "--log", log}, &out, &stderr)
+	code := runPatiently([]string{"regions", "replay", "--regions", before, "--to", after, "--log", log}, &out, &stderr)
 	if code != 0 || !strings.Contains(out.String(), "asia  europe  1") ||
 		!strings.Contains(out.String(), "1 request of 1 client") {
 		t.Errorf("exit %d\n%s%s", code, &out, &stderr)
@@ -33,7 +34,7 @@ func TestReplayFolders(t *testing.T) {
 	out.Reset()
 	stderr.Reset()
 	noNode := []string{"regions", "replay", "--admin-listen=", "--to", after, "--log", log}
-	if code := run(noNode, &out, &stderr); code != 78 || !strings.Contains(stderr.String(), "regions: ") {
+	if code := runPatiently(noNode, &out, &stderr); code != 78 || !strings.Contains(stderr.String(), "regions: ") {
 		t.Errorf("without --regions: exit %d\n%s%s", code, &out, &stderr)
 	}
 }

@@ -9,13 +9,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 )
 
 // awaitOrigins waits until a node has these origins, in this order.
 func (r *testNode) awaitOrigins(want ...string) {
 	r.t.Helper()
-	r.within(time.Minute, "its origins", func() error {
+	r.eventually("its origins", func() error {
 		text := r.get(r.config.Admin, "/status.json")
 		_, setup, _ := strings.Cut(text, `"setup"`)
 
@@ -32,26 +31,24 @@ func (r *testNode) awaitOrigins(want ...string) {
 
 // An edit of the file takes effect by itself. The announcement of the region does not carry it.
 func TestReplicaInAnEditedFile(t *testing.T) {
+	parallelWithoutDetector(t)
 	f, replica := newFleet(t), namedOrigin(t, "replica")
 	files := map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile}
 	europe := f.start(t, "europe", files)
 	files["asia.yaml"] = asiaFile
 	asia := f.start(t, "asia", files)
-	defer stopTogether(europe, asia)
 
 	asia.write("asia.yaml", fmt.Sprintf("%stitle: Edited\nreplicas: [%s, %s]\n", asiaFile, replica, f.origin))
 	asia.awaitOrigins(f.origin.String(), replica)
 
-	europe.within(time.Minute, "the announcement", func() error {
-		return contains(europe.get(europe.config.Admin, "/status.json"), "Edited")
-	})
+	europe.shows("/status.json", "Edited")
 	europe.awaitOrigins(f.origin.String())
 	if text := europe.get(europe.config.Admin, "/revisions"); strings.Contains(text, replica) {
 		t.Errorf("europe has learnt of the replica: %s", text)
 	}
 
 	// It responds, but serves no published folder.
-	asia.expectPage(asia.config.Admin, "/readyz?verbose", "origin 2: the replica is unused")
+	asia.shows("/readyz?verbose", "origin 2: the replica is unused")
 	europe.expectGauge("mirrornet_replicas_unused", 0)
 
 	asia.write("asia.yaml", asiaFile)
@@ -60,9 +57,9 @@ func TestReplicaInAnEditedFile(t *testing.T) {
 }
 
 func TestJoinGetsOwnReplicas(t *testing.T) {
+	parallelWithoutDetector(t)
 	r, replica := newJoinRig(t), namedOrigin(t, "replica")
 	europe, leader := r.europe, r.fleet.origin.String()
-	defer func() { stopTogether(r.fleet.nodes...) }()
 
 	// The inviting node still lists the replica in its settings.
 	europe.stop()
@@ -72,9 +69,7 @@ func TestJoinGetsOwnReplicas(t *testing.T) {
 	o := operator{t, filepath.Join(r.dir, "europe"), t.TempDir()}
 	o.expect(europe.command("regions", "export", o.at), "europe.yaml")
 	file, err := os.ReadFile(filepath.Join(o.at, "europe.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	o.write("europe.yaml", fmt.Sprintf("%sreplicas: [%s]\n", file, replica))
 	o.expect(o.revise(europe, "apply", o.at), "try the replica "+replica, "Confirmed by 1 of 1")
 	europe.awaitOrigins(leader, replica)
@@ -92,6 +87,7 @@ func TestJoinGetsOwnReplicas(t *testing.T) {
 }
 
 func TestRemovedReplicaFinishesItsRequests(t *testing.T) {
+	parallelWithoutDetector(t)
 	arrived, removed := make(chan struct{}), make(chan struct{})
 	replica := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/slow" { // a probe or a poll
@@ -108,7 +104,7 @@ func TestRemovedReplicaFinishesItsRequests(t *testing.T) {
 	t.Cleanup(replica.Close)
 
 	f := newFleet(t)
-	f.origin = mustParse(t, "http://"+f.free(t)) // the leading origin is away
+	f.origin = mustParse(t, "http://"+freeAddress(t)) // the leading origin is away
 	europe := f.start(t, "europe", map[string]string{"network.yaml": networkFile,
 		"europe.yaml": europeFile + "replicas: [" + replica.URL + "]\n"})
 

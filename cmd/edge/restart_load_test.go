@@ -18,26 +18,30 @@ import (
 	"github.com/miekg/dns"
 )
 
-var restartCount = flag.Int("restarts", defaultRestarts(), "number of restarts in TestRestartUnderLoad")
-
-func defaultRestarts() int {
-	if fullSize() {
-		return 2
-	}
-	return 1
-}
+var restartCount = flag.Int("restarts", 2, "number of restarts in TestRestartUnderLoad")
 
 // A region's only node restarts under 1,000 HTTP requests a second. No TCP client sends a request twice.
+// A short run has one handover, under a fifth of that load.
 func TestRestartUnderLoad(t *testing.T) {
+	t.Parallel()
+	clients, restarts := 10, *restartCount
+	if testing.Short() {
+		clients, restarts = 2, 1
+	}
+
 	for _, way := range []string{"handover", "activation"} {
 		t.Run(way, func(t *testing.T) {
+			if way == "activation" && testing.Short() {
+				t.Skip("soak: no client may pause for a second")
+			}
+
 			r := newRestartRig(t, way == "activation")
 			ctx, cancel := context.WithCancel(t.Context())
 			requests, queries, begin := &steadyLoad{}, &steadyLoad{}, time.Now()
 			stop := func() { cancel(); requests.clients.Wait(); queries.clients.Wait() }
 			defer stop()
 			http2 := r.client(true, true)
-			for range 10 {
+			for range clients {
 				requests.start(ctx, r.http1Sender("GET", false, false))
 				requests.start(ctx, r.http1Sender("GET", true, false))
 				requests.start(ctx, r.http1Sender("POST", true, false))
@@ -55,14 +59,9 @@ func TestRestartUnderLoad(t *testing.T) {
 				})
 			}
 			for i := 0; ; i++ {
-				goal := requests.count() + 500
-				r.within(time.Minute, "500 more responses", func() error {
-					if n := requests.count(); n < goal {
-						return fmt.Errorf("%d of %d", n, goal)
-					}
-					return nil
-				})
-				if i == *restartCount {
+				goal := requests.count() + 50*clients
+				waitUntilTrue(t, "more responses", func() bool { return requests.count() >= goal })
+				if i == restarts {
 					break
 				}
 				r.waitForNetwork()
@@ -71,7 +70,7 @@ func TestRestartUnderLoad(t *testing.T) {
 			}
 			stop()
 			for name, l := range map[string]*steadyLoad{"HTTP": requests, "DNS": queries} {
-				t.Logf("%s: %d restarts, %d requests (%.0f a second), %d failed, longest wait %s", name, *restartCount, l.sent,
+				t.Logf("%s: %d restarts, %d requests (%.0f a second), %d failed, longest wait %s", name, restarts, l.sent,
 					float64(l.sent)/time.Since(begin).Seconds(), len(l.failures), l.longest.Round(time.Millisecond))
 				if len(l.failures) > 0 {
 					t.Errorf("first failures: %v\n%s", l.failures[:min(10, len(l.failures))], tailOf(r.log.String()))
@@ -82,6 +81,23 @@ func TestRestartUnderLoad(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A request that arrives while no process runs is served by the next one.
+func TestRestartWithSocketActivation(t *testing.T) {
+	t.Parallel()
+	r := newRestartRig(t, true)
+	r.terminate()
+
+	waiting, err := net.Dial("tcp", r.config.HTTP)
+	r.check(err)
+	defer waiting.Close()
+	io.WriteString(waiting, "GET /a HTTP/1.1\r\nHost: asia.example.test\r\n\r\n")
+
+	r.startProcess()
+	r.check(expectHello(http.ReadResponse(bufio.NewReader(waiting), nil)))
+	r.check(sendHTTP2(r.client(true, true), "https://"+r.https+"/a"))
+	r.check(r.resolve())
 }
 
 type steadyLoad struct {
@@ -169,7 +185,7 @@ func expectHello(response *http.Response, err error) error {
 }
 
 func (r *restartRig) resolve() error {
-	client := dns.Client{Timeout: 20 * time.Second}
+	client := dns.Client{Timeout: time.Minute}
 	response, _, err := client.Exchange(new(dns.Msg).SetQuestion("asia.example.test.", dns.TypeA), r.config.DNS.Listen)
 	if err != nil {
 		return err

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"crypto/tls"
 	"errors"
 	"io"
@@ -10,14 +9,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quic-go/quic-go/http3"
 	"golang.org/x/net/http2"
+
+	"mirrornet/pkg/sockets"
 )
 
 func (r *restartRig) http3Client() *http.Client {
-	transport := &http3.Transport{TLSClientConfig: r.tls.Clone()}
-	r.t.Cleanup(func() { transport.Close() })
-	return &http.Client{Transport: transport, Timeout: time.Minute}
+	return &http.Client{Transport: http3Transport(r.t, r.tls), Timeout: time.Minute}
 }
 
 // download returns a response whose body ends after finishDownload.
@@ -31,22 +29,17 @@ func (r *restartRig) download(client *http.Client) *http.Response {
 // handOver returns when the old process no longer accepts clients.
 func (r *restartRig) handOver() {
 	r.t.Helper()
-	http.DefaultClient.CloseIdleConnections() // they lead to an earlier process
 	r.restartCommand(0, "restarted")
 	r.followHandover()
 }
 
 func (r *restartRig) waitForExit(pid int) {
 	r.t.Helper()
-	r.within(time.Minute, "the old process exits", func() error {
-		if syscall.Kill(pid, 0) == nil {
-			return errors.New("it is running")
-		}
-		return nil
-	})
+	waitUntilTrue(r.t, "the old process exits", func() bool { return syscall.Kill(pid, 0) != nil })
 }
 
 func TestHTTP3DownloadsOutliveHandovers(t *testing.T) {
+	t.Parallel()
 	r := newLoneRig(t, false)
 	first := r.pid
 
@@ -65,6 +58,7 @@ func TestHTTP3DownloadsOutliveHandovers(t *testing.T) {
 }
 
 func TestTLSSessionsResumeAfterHandover(t *testing.T) {
+	t.Parallel()
 	r := newLoneRig(t, false)
 	resumes := map[string]func() bool{}
 	for name, newClient := range map[string]func() *http.Client{
@@ -79,12 +73,7 @@ func TestTLSSessionsResumeAfterHandover(t *testing.T) {
 			return response.TLS.DidResume
 		}
 
-		r.within(time.Minute, "a session resumes", func() error {
-			if !resumes[name]() {
-				return errors.New("no ticket yet")
-			}
-			return nil
-		})
+		waitUntilTrue(t, "a session resumes", resumes[name])
 	}
 
 	r.handOver()
@@ -96,6 +85,7 @@ func TestTLSSessionsResumeAfterHandover(t *testing.T) {
 }
 
 func TestUnusedHTTP2ConnectionGetsGoAway(t *testing.T) {
+	parallelWithoutDetector(t)
 	r := newLoneRig(t, false)
 	config := r.tls.Clone()
 	config.NextProtos = []string{"h2"}
@@ -119,6 +109,7 @@ func TestUnusedHTTP2ConnectionGetsGoAway(t *testing.T) {
 
 // systemd sees the exit of the new process only after the old one has exited.
 func TestOldProcessExitsWithItsSuccessor(t *testing.T) {
+	parallelWithoutDetector(t)
 	for signal, wantCode := range map[syscall.Signal]int{syscall.SIGKILL: 1, syscall.SIGTERM: 0} {
 		t.Run(signal.String(), func(t *testing.T) {
 			r := newLoneRig(t, false)
@@ -128,7 +119,7 @@ func TestOldProcessExitsWithItsSuccessor(t *testing.T) {
 			r.check(syscall.Kill(r.pid, signal))
 			select {
 			case <-r.exited:
-			case <-time.After(30 * time.Second):
+			case <-time.After(stepLimit):
 				t.Fatal("the old process keeps running")
 			}
 
@@ -142,6 +133,7 @@ func TestOldProcessExitsWithItsSuccessor(t *testing.T) {
 
 // The end of a process that was replaced in turn does not concern its predecessor.
 func TestDownloadOutlivesKilledMiddleProcess(t *testing.T) {
+	parallelWithoutDetector(t)
 	r := newLoneRig(t, false)
 	download := r.download(r.http3Client())
 	r.handOver()
@@ -157,6 +149,7 @@ func TestDownloadOutlivesKilledMiddleProcess(t *testing.T) {
 
 // With socket activation, the next process starts only after the old one has exited.
 func TestStoppingProcessAcceptsDuringDownloads(t *testing.T) {
+	parallelWithoutDetector(t)
 	for _, kind := range []string{"HTTP/3", "begun during the stop"} {
 		t.Run(kind, func(t *testing.T) {
 			r := newLoneRig(t, true)
@@ -174,7 +167,7 @@ func TestStoppingProcessAcceptsDuringDownloads(t *testing.T) {
 				download = r.download(r.client(true, true))
 				earlier.Body.Close()
 			}
-			r.keepsServing(3 * time.Second)
+			r.keepsServing()
 
 			r.finishDownload()
 			r.check(expectHello(download, nil))
@@ -187,7 +180,7 @@ func TestStoppingProcessAcceptsDuringDownloads(t *testing.T) {
 func (r *restartRig) waitForEndOfKeepAlive() {
 	r.t.Helper()
 	client := r.client(true, false)
-	r.within(time.Minute, "responses end their connections", func() error {
+	r.eventually("responses end their connections", func() error {
 		response, err := client.Get("http://" + r.config.HTTP + "/a")
 		r.check(expectHello(response, err))
 		if !response.Close {
@@ -197,25 +190,17 @@ func (r *restartRig) waitForEndOfKeepAlive() {
 	})
 }
 
-// keepsServing sends requests on new connections for a time. None may wait long.
-func (r *restartRig) keepsServing(duration time.Duration) {
+// keepsServing sends requests on new connections, until a stopping process has paused its listeners and resumed.
+func (r *restartRig) keepsServing() {
 	r.t.Helper()
-	ctx, cancel := context.WithTimeout(r.t.Context(), duration)
-	defer cancel()
+	end := time.Now().Add(3 * sockets.ExitGrace)
 
-	var load steadyLoad
-	for _, newClient := range []func() *http.Client{
-		func() *http.Client { return r.client(false, false) },
-		r.http3Client,
-	} {
-		load.start(ctx, func() error {
-			client := newClient()
-			client.Timeout = 15 * time.Second
-			defer client.CloseIdleConnections()
-			return expectHello(client.Get("https://" + r.https + "/a"))
-		})
-	}
+	waitUntilTrue(r.t, "the end of the pause", func() bool {
+		client := r.http3Client()
+		defer client.CloseIdleConnections()
 
-	load.clients.Wait()
-	r.check(errors.Join(load.failures...))
+		r.check(expectHello(client.Get("https://" + r.https + "/a")))
+		r.check(r.http1Sender("GET", false, false)())
+		return time.Now().After(end)
+	})
 }

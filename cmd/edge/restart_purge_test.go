@@ -11,7 +11,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"mirrornet/pkg/store/storetest"
 )
@@ -30,112 +29,118 @@ func (r *restartRig) connect() func(path string) bool {
 }
 
 func (r *restartRig) waitForHit(path string) {
-	r.within(time.Minute, "a hit", func() error { return contains(fmt.Sprint(r.connect()(path)), "true") })
+	waitUntilTrue(r.t, "a hit", func() bool { return r.connect()(path) })
+}
+
+// expectStored waits until the cache supplies a response. Its requests cannot refill the cache.
+func (r *restartRig) expectStored(when, path string) {
+	r.t.Helper()
+	r.eventually(path+" is stored "+when, func() error {
+		q, _ := http.NewRequest("GET", "http://"+r.config.HTTP+path, nil)
+		q.Host = "asia.example.test"
+		q.Header.Set("Cache-Control", "only-if-cached")
+		return expectHello(oneShot.Do(q))
+	})
+}
+
+func (r *restartRig) expectMiss(when, path string) {
+	r.t.Helper()
+	if r.connect()(path) {
+		r.t.Errorf("%s is a hit %s, want a miss\n%s", path, when, tailOf(r.log.String()))
+	}
+}
+
+// purgeForGood purges a URL, and waits until that is saved for a restart.
+func (r *restartRig) purgeForGood(path string) {
+	waitUntilTrue(r.t, "the purge is saved", func() bool {
+		return !strings.Contains(r.command("purge", "--url", path), "not yet saved")
+	})
+}
+
+// standAlone writes the settings of a node that has no gossip, and one tier other than memory.
+func (r *restartRig) standAlone(state, tier string) {
+	r.check(os.WriteFile(r.file, fmt.Appendf(nil, `origins: [%q]
+catalogue: none
+state: %q
+listen: {http: %q}
+admin: {listen: %q}
+cache: {memory: 0, %s}
+`, r.fleet.origin, state, r.config.HTTP, r.config.Admin, tier), 0o644))
+}
+
+// crash kills the process, removes the lost files, and starts it again.
+func (r *restartRig) crash(lost ...string) {
+	r.check(syscall.Kill(r.pid, syscall.SIGKILL))
+	<-r.exited
+
+	for _, path := range lost {
+		r.check(os.RemoveAll(path))
+	}
+	r.startProcess()
 }
 
 func TestPurgeReachesTheOldProcess(t *testing.T) {
-	r := newRestartRig(t, false)
-	r.europe.stop() // it would relay the purge
+	parallelWithoutDetector(t)
+	r := newLoneRig(t, false) // another node would relay the purge
 	r.waitForHit("/a")
 	toOldProcess := r.connect()
 	r.restartCommand(0, "restarted")
-	http.DefaultClient.CloseIdleConnections()
-	run([]string{"purge", "--url", "/a", "--admin", r.config.Admin}, r.log, r.log) // europe may still be listed
+	r.expectOutput("Confirmed by 1 of 1", "purge", "--url", "/a")
 	if toOldProcess("/a") {
 		t.Errorf("the old process served a purged response\n%s", tailOf(r.log.String()))
 	}
 }
 
 func TestPurgeSurvivesACrash(t *testing.T) {
-	r := newRestartRig(t, false)
-	r.europe.stop()
-	crash := func() {
-		r.check(syscall.Kill(r.pid, syscall.SIGKILL))
-		http.DefaultClient.CloseIdleConnections()
-		<-r.exited
-	}
+	parallelWithoutDetector(t)
+	r := newLoneRig(t, false)
+
 	for _, state := range []string{"", t.TempDir()} {
 		memcached := storetest.MemcachedTCP(t)
-		r.check(os.WriteFile(r.file, fmt.Appendf(nil, `origins: [%q]
-catalogue: none
-state: %q
-listen: {http: %q}
-admin: {listen: %q}
-cache: {memory: 0, memcached: [%q]}
-`, r.europe.config.Origins[0], state, r.config.HTTP, r.config.Admin, memcached.Socket), 0o644))
-		crash()
-		r.startProcess()
+		r.standAlone(state, fmt.Sprintf("memcached: [%q]", memcached.Socket))
+		r.crash()
 		r.waitForHit("/purged")
 		r.waitForHit("/kept")
-		kept := func() error { // only-if-cached cannot refill the cache
-			q, _ := http.NewRequest("GET", "http://"+r.config.HTTP+"/kept", nil)
-			q.Host, q.Header["Cache-Control"] = "asia.example.test", []string{"only-if-cached"}
-			return expectHello(http.DefaultClient.Do(q))
-		}
-		r.restartCommand(0, "restarted") // the new process can only have the responses from memcached
-		r.followHandover()
-		r.within(time.Minute, "memcached has the responses", kept)
+
+		r.handOver() // the new process can only have the responses from memcached
+		r.expectStored("after a handover", "/kept")
+
 		if state != "" {
 			memcached.Pause()
 		}
-		r.within(time.Minute, "the purge is saved", func() error {
-			return contains(fmt.Sprint(strings.Contains(r.command("purge", "--url", "/purged"), "not yet saved")), "false")
-		})
-		crash()
-		r.startProcess()
+		r.purgeForGood("/purged")
+		r.crash()
 		memcached.Resume()
-		r.within(time.Minute, "memcached is still warm", kept)
-		if r.connect()("/purged") {
-			t.Errorf("state %q: a purged response came back", state)
-		}
+
+		when := fmt.Sprintf("after a crash with the state folder %q", state)
+		r.expectStored(when, "/kept")
+		r.expectMiss(when, "/purged")
 	}
 }
 
 func TestDiskTierSurvivesCrashes(t *testing.T) {
-	r := newRestartRig(t, false)
-	r.europe.stop()
-
+	parallelWithoutDetector(t)
+	r := newLoneRig(t, false)
 	state, disk := t.TempDir(), t.TempDir()
-	r.check(os.WriteFile(r.file, fmt.Appendf(nil, `origins: [%q]
-catalogue: none
-state: %q
-listen: {http: %q}
-admin: {listen: %q}
-cache: {memory: 0, disk: %q}
-`, r.europe.config.Origins[0], state, r.config.HTTP, r.config.Admin, disk), 0o644))
+	r.standAlone(state, fmt.Sprintf("disk: %q", disk))
 
-	crashAndRemove := func(path string) {
-		r.check(syscall.Kill(r.pid, syscall.SIGKILL))
-		http.DefaultClient.CloseIdleConnections()
-		<-r.exited
-
-		r.check(os.RemoveAll(path))
-		r.startProcess()
-	}
-	expectHit := func(when, path string, want bool) {
-		if r.connect()(path) != want {
-			t.Errorf("%s: %s is a hit: %v\n%s", when, path, !want, tailOf(r.log.String()))
-		}
-	}
-
-	crashAndRemove(state)
+	r.crash(state)
 	r.waitForHit("/purged")
 	r.waitForHit("/kept")
-	r.within(time.Minute, "both responses are on disk", func() error {
+	waitUntilTrue(t, "both responses are on disk", func() bool {
 		files, _ := filepath.Glob(filepath.Join(disk, "responses-v1", "??", "[0-9a-f]*"))
-		return contains(fmt.Sprint(len(files) >= 2), "true")
+		return len(files) >= 2
 	})
 
-	r.command("purge", "--url", "/purged")
-	crashAndRemove(state)
-	expectHit("without the state folder", "/kept", true)
-	expectHit("without the state folder", "/purged", false)
+	r.purgeForGood("/purged")
+	r.crash(state)
+	r.expectStored("without the state folder", "/kept")
+	r.expectMiss("without the state folder", "/purged")
 
-	crashAndRemove(filepath.Join(disk, "responses-v1", "purges-recent.blob"))
-	expectHit("without the disk's purge log", "/kept", false)
+	r.crash(filepath.Join(disk, "responses-v1", "purges-recent.blob"))
+	r.expectMiss("without the disk's purge log", "/kept")
 
 	r.waitForHit("/kept")
-	r.restartCommand(0, "restarted")
-	r.followHandover()
-	expectHit("after a handover", "/kept", true)
+	r.handOver()
+	r.expectStored("after a handover", "/kept")
 }

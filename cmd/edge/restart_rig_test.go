@@ -2,7 +2,6 @@ package main
 
 import (
 	"crypto/tls"
-	"crypto/x509"
 	"fmt"
 	"io"
 	"net"
@@ -37,38 +36,33 @@ type restartRig struct {
 
 func newRestartRig(t *testing.T, activated bool) *restartRig {
 	r := newLoneRig(t, activated)
-	r.europe = r.fleet.start(t, "europe", restartRegions)
+	r.europe = r.fleet.start(t, "europe", twoRegionFiles)
 	r.waitForNetwork()
 	return r
 }
 
-var restartRegions = map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile}
-
 // newLoneRig omits the node of europe, which takes seconds to join and leave.
 func newLoneRig(t *testing.T, activated bool) *restartRig {
-	if testing.Short() {
-		t.Skip("long: restarts processes")
-	}
-	dir, authority := t.TempDir(), edgetest.NewAuthority(t)
-	r := &restartRig{testNode: &testNode{t: t, log: &lockedBuffer{}}, tls: &tls.Config{RootCAs: x509.NewCertPool()},
+	dir := t.TempDir()
+	r := &restartRig{testNode: &testNode{t: t, log: &lockedBuffer{}},
 		program: filepath.Join(dir, "edge"), file: filepath.Join(dir, "edge.yaml")}
 	f := &fleet{origin: mustParse(t, r.startOrigin()), label: "restart"}
 	c := &r.config
-	c.Regions, c.HTTP, c.Admin, c.DNS.Listen, r.https = t.TempDir(), f.free(t), f.free(t), f.free(t), f.free(t)
-	f.join = []string{f.free(t)}
+	c.Regions, c.HTTP, c.Admin, c.DNS.Listen, r.https = t.TempDir(), freeAddress(t), freeAddress(t), freeAddress(t), freeAddress(t)
+	f.join = []string{freeAddress(t)}
 	r.fleet = f
-	for name, text := range restartRegions {
+	for name, text := range twoRegionFiles {
 		r.write(name, text)
 	}
-	cert, key := authority.Pair(time.Now().Add(time.Hour))
-	r.tls.RootCAs.AddCert(authority.Cert)
-	edgetest.WriteFile(t, filepath.Join(dir, "cert.pem"), cert)
-	edgetest.WriteFile(t, filepath.Join(dir, "key.pem"), key)
+	c.CertFile, c.CertKeyFile = filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")
+	r.tls = addCertificate(t, c)
 	edgetest.WriteFile(t, r.file, fmt.Appendf(nil, `node: asia-1
 region: asia
 regions: %q
 origins: [%q]
 catalogue: none
+timeouts: {connect: 1m, body: 1h}
+cache: {warm_time: 45s}
 advertise: http://%[3]s
 addresses: [198.51.100.7]
 listen: {http: %[3]q, https: {listen: %q, cert_file: cert.pem, key_file: key.pem}, dns: {listen: %q}}
@@ -122,6 +116,15 @@ func (r *restartRig) installProgram() {
 	r.check(os.Symlink(path, r.program))
 }
 
+// replaceProgram installs a script, or a damaged program.
+func (r *restartRig) replaceProgram(text string) {
+	syscall.ForkLock.RLock() // a new process with a copy of the open file would keep it from running
+	defer syscall.ForkLock.RUnlock()
+
+	r.check(os.Remove(r.program))
+	r.check(os.WriteFile(r.program, []byte(text), 0o755))
+}
+
 func (r *restartRig) hold(socket io.Closer, err error) {
 	r.check(err)
 	defer socket.Close()
@@ -159,7 +162,7 @@ func (r *restartRig) startProcess() {
 // notification returns the rest of the next sd_notify message, which must start with prefix.
 func (r *restartRig) notification(prefix string) string {
 	r.t.Helper()
-	r.notifications.SetReadDeadline(time.Now().Add(30 * time.Second))
+	r.notifications.SetReadDeadline(time.Now().Add(stepLimit))
 	message := make([]byte, 256)
 	n, _, err := r.notifications.ReadFrom(message)
 	r.check(err)
@@ -168,9 +171,7 @@ func (r *restartRig) notification(prefix string) string {
 }
 
 func (r *restartRig) waitForNetwork() {
-	r.within(30*time.Second, "asia knows europe", func() error {
-		return contains(r.get(r.config.Admin, "/status.json"), "europe-1")
-	})
+	r.shows("/status.json", "europe-1")
 }
 
 // restart replaces the process by a handover or, with socket activation, as systemctl restart does.
@@ -180,10 +181,14 @@ func (r *restartRig) restart() {
 		r.followHandover()
 		return
 	}
+	r.terminate()
+	r.startProcess()
+}
+
+func (r *restartRig) terminate() {
 	r.check(syscall.Kill(r.pid, syscall.SIGTERM))
 	r.notification("STOPPING=1")
 	<-r.exited
-	r.startProcess()
 }
 
 func (r *restartRig) followHandover() {

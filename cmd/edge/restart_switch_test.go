@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"mirrornet/pkg/apispec"
 )
@@ -64,13 +65,14 @@ func (r *restartRig) geneClient(host string) (releaseOf func(gene string) string
 
 // A miss reveals a release to one process of a handover. The other one has the old release in its cache.
 func TestBothProcessesOfAHandoverSwitchRelease(t *testing.T) {
+	t.Parallel()
 	r := newLoneRig(t, false)
 
 	var release, furtherRelease atomic.Int64
 	release.Store(115)
 	furtherRelease.Store(75)
 
-	r.write("network.yaml", restartRegions["network.yaml"]+"\n"+declareOld(switchingOrigin(t, &furtherRelease)))
+	r.write("network.yaml", twoRegionFiles["network.yaml"]+"\n"+declareOld(switchingOrigin(t, &furtherRelease)))
 
 	settings, err := os.ReadFile(r.file)
 	r.check(err)
@@ -94,14 +96,21 @@ func (r *restartRig) switchDuringHandovers(host string, release *atomic.Int64) {
 
 	for _, missAt := range []string{"old", "new"} {
 		processes := map[string]func(string) string{"old": r.geneClient(host)}
-		expect("before the restart", processes["old"]("cached"))
+		r.await(fmt.Sprint(release.Load()), func() string { return processes["old"]("cached") })
 
 		r.handOver()
 		processes["new"] = r.geneClient(host)
 		expect("after the restart", processes["new"]("cached"))
 
 		release.Add(1)
+		asked := time.Now()
 		expect("miss at the "+missAt+" process", processes[missAt]("uncached-"+missAt))
+
+		// A process waits only so long for the other, which then follows later. pkg/edge tests that in simulated time.
+		const patience = 500 * time.Millisecond
+		if time.Since(asked) >= patience {
+			continue
+		}
 
 		delete(processes, missAt)
 		for name, releaseOf := range processes {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bufio"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -11,13 +10,12 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 )
 
 func (r *restartRig) restartCommand(wantCode int, want string) {
 	r.t.Helper()
 	var out strings.Builder
-	code := run([]string{"restart", "--admin", r.config.Admin}, &out, &out)
+	code := runPatiently([]string{"restart", "--admin", r.config.Admin}, &out, &out)
 	if code != wantCode || !strings.Contains(out.String(), want) {
 		r.t.Fatalf("exit code %d, want %d and %q:\n%s", code, wantCode, want, &out)
 	}
@@ -25,6 +23,7 @@ func (r *restartRig) restartCommand(wantCode int, want string) {
 }
 
 func TestFailedRestartKeepsServing(t *testing.T) {
+	t.Parallel()
 	r := newRestartRig(t, false)
 	good, err := os.ReadFile(r.file)
 	r.check(err)
@@ -37,8 +36,7 @@ func TestFailedRestartKeepsServing(t *testing.T) {
 	}
 	r.check(os.WriteFile(r.file, good, 0o644))
 	for want, text := range map[string]string{"exec format error": "cut off", "exit status 3": "#!/bin/sh\nexit 3\n"} {
-		r.check(os.Remove(r.program))
-		r.check(os.WriteFile(r.program, []byte(text), 0o755))
+		r.replaceProgram(text)
 		r.restartCommand(1, want)
 	}
 	r.command("drain", "europe", "--for", "1h", "--why", "new disks")
@@ -47,13 +45,11 @@ func TestFailedRestartKeepsServing(t *testing.T) {
 }
 
 func TestHandoverKeepsClientsAndState(t *testing.T) {
+	t.Parallel()
 	r := newRestartRig(t, false)
 	first := r.pid
 	r.command("drain", "europe", "--for", "1h", "--why", "new disks")
-	r.within(time.Minute, "the drain spreads", func() error { return contains(r.europe.command("regions"), "new disks") })
-	silent, err := net.Dial("tcp", r.config.HTTP)
-	r.check(err)
-	defer silent.Close()
+	r.eventually("the drain spreads", func() error { return contains(r.europe.command("regions"), "new disks") })
 	var downloads []*http.Response
 	for _, base := range []string{"http://" + r.config.HTTP, "https://" + r.https} {
 		response, err := r.client(false, true).Get(base + "/download")
@@ -61,10 +57,13 @@ func TestHandoverKeepsClientsAndState(t *testing.T) {
 		downloads = append(downloads, response)
 	}
 
+	silent, err := net.Dial("tcp", r.config.HTTP)
+	r.check(err)
+	defer silent.Close()
+
 	r.restartCommand(0, "restarted")
 	io.WriteString(silent, "GET /a HTTP/1.1\r\nHost: asia.example.test\r\n\r\n")
 	r.check(expectHello(http.ReadResponse(bufio.NewReader(silent), nil)))
-	http.DefaultClient.CloseIdleConnections()
 	r.check(contains(r.command("members"), "europe-1"))
 	r.check(contains(r.command("regions"), "new disks"))
 
@@ -83,22 +82,23 @@ func TestHandoverKeepsClientsAndState(t *testing.T) {
 }
 
 func TestChangesDuringHandoverAreNotLost(t *testing.T) {
+	t.Parallel()
 	r := newRestartRig(t, false)
 	program, err := os.Readlink(r.program)
 	r.check(err)
 	gate := r.program + ".gate" // the new process starts when this pipe gets a line
-	r.check(errors.Join(syscall.Mkfifo(gate, 0o600), os.Remove(r.program)))
-	r.check(os.WriteFile(r.program, fmt.Appendf(nil, "#!/bin/sh\nread line <%q\nexec %q \"$@\"\n", gate, program), 0o755))
+	r.check(syscall.Mkfifo(gate, 0o600))
+	r.replaceProgram(fmt.Sprintf("#!/bin/sh\nread line <%q\nexec %q \"$@\"\n", gate, program))
 	r.check(syscall.Kill(r.pid, syscall.SIGUSR2))
-	r.within(time.Minute, "the handover starts", func() error { return contains(r.log.String(), "restarting") })
+	r.eventually("the handover starts", func() error { return contains(r.log.String(), "restarting") })
 
 	var out strings.Builder
-	run([]string{"drain", "europe", "--for", "1h", "--why", "new disks", "--admin", r.config.Admin}, &out, &out)
+	runPatiently([]string{"drain", "europe", "--for", "1h", "--why", "new disks", "--admin", r.config.Admin}, &out, &out)
 	r.check(contains(out.String(), "the node is restarting"))
 	r.command("reload")
 	r.check(os.WriteFile(gate, []byte("\n"), 0))
 	r.followHandover()
-	r.within(time.Minute, "both processes reload", func() error {
+	r.eventually("both processes reload", func() error {
 		_, rest, _ := strings.Cut(r.log.String(), "reloaded the settings")
 		return contains(rest, "reloaded the settings")
 	})

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 )
 
 // An operator has a key and a folder of region files.
@@ -21,23 +20,21 @@ func newOperator(t *testing.T) operator {
 	o := operator{t, t.TempDir(), t.TempDir()}
 
 	var out bytes.Buffer
-	if run([]string{"keys", "operator", "--dir", o.keys}, &out, &out) != 0 {
+	if runPatiently([]string{"keys", "operator", "--dir", o.keys}, &out, &out) != 0 {
 		t.Fatal(&out)
 	}
 	return o
 }
 
-// equip restarts a node with the public key.
-func (o operator) equip(n *testNode) {
-	n.stop()
-	n.config.OperatorPublicKeyFile = filepath.Join(o.keys, "operator.pub")
+// equip gives a stopped node the public key, and starts it.
+func (o operator) equip(n *testNode) *testNode {
+	n.config.OperatorPublicKeyFile = o.file("operator.pub")
 	n.run()
+	return n
 }
 
 func (o operator) write(name, text string) {
-	if err := os.WriteFile(filepath.Join(o.at, name), []byte(text), 0o644); err != nil {
-		o.t.Fatal(err)
-	}
+	must(o.t, os.WriteFile(filepath.Join(o.at, name), []byte(text), 0o644))
 }
 
 func (o operator) revise(n *testNode, args ...string) string {
@@ -45,15 +42,15 @@ func (o operator) revise(n *testNode, args ...string) string {
 	return n.command(append(append([]string{"regions"}, args...), "--yes", "--operator-key-file", key)...)
 }
 
-// reviseAll is like revise, and expects all nodes to confirm. A busy machine can miss the receipt's time limit, or
-// still take a restarted node for absent. So it applies the operator's folder again, for a new receipt.
+// reviseAll is like revise, and waits until all nodes have confirmed. Applying the same files again makes no revision,
+// and only gets a new receipt.
 func (o operator) reviseAll(n *testNode, args ...string) string {
 	o.t.Helper()
 	first := o.revise(n, args...)
 	o.expect(first, "of 3 nodes (revision ")
 
 	latest := first
-	n.within(time.Minute, "all nodes confirm", func() error {
+	n.eventually("all nodes confirm", func() error {
 		if strings.Contains(latest, " unconfirmed ") {
 			latest = o.revise(n, "apply", o.at)
 		}
@@ -65,9 +62,7 @@ func (o operator) reviseAll(n *testNode, args ...string) string {
 func (o operator) expect(output string, parts ...string) {
 	o.t.Helper()
 	for _, part := range parts {
-		if err := contains(output, part); err != nil {
-			o.t.Fatal(err)
-		}
+		must(o.t, contains(output, part))
 	}
 }
 
@@ -83,7 +78,7 @@ func regionStates(n *testNode) string {
 func awaitRegions(want string, nodes ...*testNode) {
 	for _, n := range nodes {
 		n.t.Helper()
-		n.within(2*time.Minute, want, func() error {
+		n.eventually(want, func() error {
 			if got := regionStates(n); got != want {
 				return errors.New(got)
 			}
@@ -93,21 +88,17 @@ func awaitRegions(want string, nodes ...*testNode) {
 }
 
 func TestApplyRegions(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: restarts three nodes")
-	}
-
+	t.Parallel()
 	f, o := newFleet(t), newOperator(t)
 	files := map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile}
 	europe := f.start(t, "europe", files)
 	o.expect(o.revise(europe, "apply", europe.config.Regions), "exit 1", "edge keys operator")
+	europe.stop()
 	o.equip(europe)
 
-	asia := f.start(t, "asia", files)
-	o.equip(asia)
+	asia := o.equip(f.prepare(t, "asia", files))
 	files["africa.yaml"] = africaFile // only its own node has the file
-	africa := f.start(t, "africa", files)
-	o.equip(africa)
+	africa := o.equip(f.prepare(t, "africa", files))
 
 	const allServe = "africa serving, asia serving, europe serving"
 	awaitRegions(allServe, europe, asia, africa)
@@ -136,9 +127,7 @@ func TestApplyRegions(t *testing.T) {
 		"did not confirm")
 	africa.run()
 	awaitRegions(allServe, europe, asia, africa)
-	africa.within(30*time.Second, "history", func() error {
-		return contains(africa.command("regions", "history"), "return to 0-")
-	})
+	africa.expectOutput("return to 0-", "regions", "history")
 
 	o.write("network.yaml", "canonical: [http://rest.example.test]\nhome: europe\n")
 	o.expect(o.revise(europe, "apply", o.at), "exit 1", "lacks africa.yaml", "announcement")
@@ -147,9 +136,7 @@ func TestApplyRegions(t *testing.T) {
 	o.expect(o.reviseAll(europe, "apply", o.at), "No country moves")
 
 	o.expect(o.revise(europe, "remove", "europe"), "exit 1", `home "europe" is not a region`)
-	if err := os.Remove(filepath.Join(o.at, "africa.yaml")); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.Remove(filepath.Join(o.at, "africa.yaml")))
 	o.expect(o.reviseAll(europe, "remove", "africa"), " ZA")
 	o.expect(europe.command("regions", "export", africa.config.Regions), "africa.yaml, which the network lacks")
 	awaitRegions("asia serving, europe serving", europe, asia, africa)

@@ -75,45 +75,33 @@ func newBrute(t *testing.T, dir, database, points string) *brute {
 	}
 	for _, file := range files {
 		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
 		if name == "network" {
 			var network struct{ Home string }
-			if err := yaml.Unmarshal(text, &network); err != nil {
-				t.Fatal(err)
-			}
+			must(t, yaml.Unmarshal(text, &network))
 			b.home = network.Home
 			continue
 		}
 		r := bruteRegion{name: name}
-		if err := yaml.Unmarshal(text, &r); err != nil {
-			t.Fatal(err)
-		}
+		must(t, yaml.Unmarshal(text, &r))
 		for _, p := range slices.Concat(r.Serves.Networks, r.Avoid.Networks) {
 			b.networks[p] = netip.MustParsePrefix(p)
 		}
 		b.regions = append(b.regions, r)
 	}
 	f, err := os.Open(points)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer f.Close()
 	rows, err := csv.NewReader(f).ReadAll()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	for _, row := range rows[1:] {
 		lat, _ := strconv.ParseFloat(row[2], 64)
 		lon, _ := strconv.ParseFloat(row[3], 64)
 		b.countries[row[0]] = [2]float64{lat, lon}
 	}
 	data, err := os.ReadFile(database)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	if b.database, err = maxminddb.OpenBytes(data); err != nil {
 		t.Fatal(err)
 	}
@@ -237,29 +225,19 @@ func bruteFiles(t *testing.T, dir string) {
 		if name != "network" {
 			text = "url: https://" + name + ".example.org\n" + text
 		}
-		if err := os.WriteFile(filepath.Join(dir, name+".yaml"), []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(filepath.Join(dir, name+".yaml"), []byte(text), 0o644))
 	}
 }
-
-// raced is true if the race detector is on.
-var raced bool
-
-// fullSize reports whether tests run at their full size, as with "make test-all FULL=1".
-func fullSize() bool { return os.Getenv("MIRRORNET_FULL") == "1" }
 
 // With a real country database, edge route agrees with the reference router on random addresses. The full size is a
 // million.
 func TestRouteMillion(t *testing.T) {
+	parallelWithoutDetector(t)
 	database, points := sharedGeo(t, "geo-whois-asn-country.mmdb"), sharedGeo(t, "country_points.csv")
 
-	n := 200_000
-	switch {
-	case testing.Short() || raced:
+	n := 1_000_000
+	if testing.Short() || raced {
 		n = 30_000
-	case fullSize():
-		n = 1_000_000
 	}
 
 	dir := t.TempDir()
@@ -276,9 +254,7 @@ func TestRouteMillion(t *testing.T) {
 	random := rand.New(rand.NewPCG(2026, 11))
 	file := filepath.Join(dir, "addresses")
 	f, err := os.Create(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	w := bufio.NewWriter(f)
 	addrs := make([]netip.Addr, n)
 	for i := range addrs {
@@ -303,24 +279,18 @@ func TestRouteMillion(t *testing.T) {
 		}
 		fmt.Fprintln(w, addrs[i])
 	}
-	if err := w.Flush(); err != nil {
-		t.Fatal(err)
-	}
+	must(t, w.Flush())
 	f.Close()
 
 	config := filepath.Join(dir, "edge.conf") // a .yaml file here would be read as a region
 	text := "node: nairobi-1\nregion: nairobi\nregions: .\nlisten: {http: 127.0.0.1:8080}\norigins: " +
 		"[http://127.0.0.1:8000]\ngeo: {database: " + database + "}\n"
-	if err := os.WriteFile(config, []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.WriteFile(config, []byte(text), 0o644))
 	out, err := os.Create(filepath.Join(dir, "out"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer out.Close()
 	var stderr strings.Builder
-	if code := run([]string{"route", "--file", file, "--config", config, "--admin-listen=", "--navigate", "-o",
+	if code := runPatiently([]string{"route", "--file", file, "--config", config, "--admin-listen=", "--navigate", "-o",
 		"json"}, out, &stderr); code != 0 {
 		t.Fatalf("exit %d: %s", code, stderr.String())
 	}
@@ -331,9 +301,7 @@ func TestRouteMillion(t *testing.T) {
 	regions, countries := map[string]int{}, map[string]int{}
 	for _, a := range addrs {
 		var got status.Routed
-		if err := results.Decode(&got); err != nil {
-			t.Fatal(err)
-		}
+		must(t, results.Decode(&got))
 		country := b.country(a)
 		want, action := b.nearest(a, country, "nairobi"), "redirect"
 		if want == "nairobi" {

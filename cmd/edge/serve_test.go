@@ -1,107 +1,92 @@
 package main
 
 import (
-	"context"
-	"io"
-	"log/slog"
+	"crypto/tls"
+	"crypto/x509"
 	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"path/filepath"
-	"strings"
 	"testing"
+	"time"
 
 	"mirrornet/cmd/edge/internal/edgetest"
-	"mirrornet/cmd/edge/internal/node"
 	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/edge"
-	"mirrornet/pkg/observe"
 	"mirrornet/pkg/store/storetest"
 )
 
 // A node serves from either tier alone, and from both.
 func TestServeByTiers(t *testing.T) {
+	parallelWithoutDetector(t)
 	for name, memory := range map[string]int64{"memory": 32 << 20, "memcached": 0, "both": 32 << 20} {
 		t.Run(name, func(t *testing.T) {
-			origin := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-				w.Header().Set("Cache-Control", "max-age=60")
-				_, _ = io.WriteString(w, "hello")
-			}))
-			defer origin.Close()
-			base, err := url.Parse(origin.URL)
-			if err != nil {
-				t.Fatal(err)
-			}
-			c := settings.Config{Node: "asia-1", Region: "asia", Regions: regionFolder(t), HTTP: "127.0.0.1:0",
-				Origins: []*url.URL{base}, Catalogue: edge.None, Memory: memory}
+			c := loneConfig(t, helloOrigin)
+			c.Memory = memory
 			if name != "memory" {
 				c.Memcached = []string{storetest.Memcached(t).Socket}
 			}
-			n := start(t, c)
-			defer n.end()
-			statuses := []string{"fwd=uri-miss", "hit", "hit", "hit"}
-			for i, want := range statuses {
-				resp, err := http.Get("http://" + n.http + "/x")
-				if err != nil {
-					t.Fatal(err)
+			n, client := start(t, c), new(http.Transport)
+			defer client.CloseIdleConnections()
+
+			cacheStatus := func() string {
+				resp, body := getVia(t, client, "http://"+c.HTTP+"/x")
+				if body != "hello" {
+					t.Fatalf("GET /x: got %q, want hello", body)
 				}
-				body, err := io.ReadAll(resp.Body)
-				resp.Body.Close()
-				if got := resp.Header.Get("Cache-Status"); err != nil || string(body) != "hello" ||
-					!strings.HasPrefix(got, "asia-1; "+want) {
-					t.Errorf("request %d: %q, %s, %v", i, body, got, err)
+				return resp.Header.Get("Cache-Status")
+			}
+
+			must(t, contains(cacheStatus(), "asia-1; fwd=uri-miss"))
+			for range 3 {
+				if name == "memcached" { // a late reply of memcached counts as a miss
+					n.await("asia-1; hit", cacheStatus)
+				} else {
+					must(t, contains(cacheStatus(), "asia-1; hit"))
 				}
 			}
 		})
 	}
 }
 
-// served holds the addresses of a node that runs in this process.
-type served struct {
-	http, https, dns string
-	end              func()
-}
-
-// addresses is a log handler that delivers the attributes of the "serving" line.
-type addresses chan map[string]string
-
-func (addresses) Enabled(context.Context, slog.Level) bool { return true }
-
-func (a addresses) WithAttrs([]slog.Attr) slog.Handler { return a }
-
-func (a addresses) WithGroup(string) slog.Handler { return a }
-
-func (a addresses) Handle(_ context.Context, r slog.Record) error {
-	if r.Message == "serving" {
-		found := map[string]string{}
-		r.Attrs(func(at slog.Attr) bool { found[at.Key] = at.Value.String(); return true })
-		a <- found
+// loneConfig returns the settings of a node without gossip.
+func loneConfig(t *testing.T, origin http.HandlerFunc) settings.Config {
+	return settings.Config{
+		Node: "asia-1", Region: "asia", Regions: regionFolder(t), HTTP: freeAddress(t), Admin: freeAddress(t),
+		Origins: []*url.URL{startOrigin(t, origin)}, Catalogue: edge.None, Memory: 32 << 20,
+		Timeouts: settings.Timeouts{Connect: time.Minute},
 	}
-	return nil
 }
 
-func start(t *testing.T, c settings.Config) served {
+// httpsConfig is like loneConfig, with HTTPS. It also returns the TLS settings of the node's clients.
+func httpsConfig(t *testing.T, origin http.HandlerFunc) (settings.Config, *tls.Config) {
+	c := loneConfig(t, origin)
+	c.HTTPS = freeAddress(t)
+	trust := addCertificate(t, &c)
+	return c, trust
+}
+
+// addCertificate writes a certificate for 127.0.0.1, from a new authority. It returns TLS settings that trust it.
+func addCertificate(t *testing.T, c *settings.Config) *tls.Config {
+	if c.CertFile == "" {
+		dir := t.TempDir()
+		c.CertFile, c.CertKeyFile = filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")
+	}
+
+	authority := edgetest.NewAuthority(t)
+	cert, key := authority.Pair(time.Now().Add(time.Hour))
+	edgetest.WriteFile(t, c.CertFile, cert)
+	edgetest.WriteFile(t, c.CertKeyFile, key)
+
+	roots := x509.NewCertPool()
+	roots.AddCert(authority.Cert)
+	return &tls.Config{RootCAs: roots}
+}
+
+func start(t *testing.T, c settings.Config) *testNode {
 	t.Helper()
-	ctx, cancel := context.WithCancel(t.Context())
-	at, ended := make(addresses, 1), make(chan error, 1)
-	go func() { ended <- node.Run(ctx, c, version, &observe.Logs{Events: slog.New(at)}, nil) }()
-	end := func() {
-		if ctx.Err() == nil {
-			cancel()
-			if err := <-ended; err != nil {
-				t.Error(err)
-			}
-		}
-	}
-	select {
-	case found := <-at:
-		t.Cleanup(end)
-		return served{found["http"], found["https"], found["dns"], end}
-	case err := <-ended:
-		cancel()
-		t.Fatal(err)
-	}
-	panic("not reached")
+	n := &testNode{t: t, config: c, log: &lockedBuffer{}}
+	n.run()
+	return n
 }
 
 func regionFolder(t *testing.T) string {
@@ -116,8 +101,6 @@ func regionFolder(t *testing.T) string {
 func mustParse(t *testing.T, s string) *url.URL {
 	t.Helper()
 	u, err := url.Parse(s)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return u
 }

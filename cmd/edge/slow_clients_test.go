@@ -8,8 +8,6 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/http"
-	"net/http/httptest"
-	"net/url"
 	"regexp"
 	"runtime"
 	"strconv"
@@ -18,11 +16,6 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"github.com/quic-go/quic-go"
-	"github.com/quic-go/quic-go/http3"
-
-	"mirrornet/cmd/edge/internal/settings"
 )
 
 // narrowClient reaches a node by one protocol. It takes only a few kilobytes without reading.
@@ -32,7 +25,7 @@ type narrowClient struct {
 }
 
 // narrowClients returns a client for each protocol. window is that of an HTTP/2 or HTTP/3 stream.
-func narrowClients(t *testing.T, n served, trust *tls.Config, window int) map[string]narrowClient {
+func narrowClients(t *testing.T, n *testNode, trust *tls.Config, window int) map[string]narrowClient {
 	dialer := net.Dialer{Control: func(_, _ string, socket syscall.RawConn) error {
 		return socket.Control(func(fd uintptr) {
 			syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, syscall.SO_RCVBUF, 16<<10)
@@ -46,28 +39,26 @@ func narrowClients(t *testing.T, n served, trust *tls.Config, window int) map[st
 		return transport
 	}
 
-	udp := &http3.Transport{TLSClientConfig: trust.Clone(), DisableCompression: true,
-		QUICConfig: &quic.Config{InitialStreamReceiveWindow: uint64(window), MaxStreamReceiveWindow: uint64(window)}}
-	t.Cleanup(func() { udp.Close() })
+	udp := http3Transport(t, trust)
+	udp.DisableCompression = true
+	udp.QUICConfig.InitialStreamReceiveWindow, udp.QUICConfig.MaxStreamReceiveWindow = uint64(window), uint64(window)
 
 	return map[string]narrowClient{
-		"cleartext": {"http://" + n.http, tcp(false)},
-		"TLS":       {"https://" + n.https, tcp(false)},
-		"HTTP2":     {"https://" + n.https, tcp(true)},
-		"HTTP3":     {"https://" + n.https, udp},
+		"cleartext": {"http://" + n.config.HTTP, tcp(false)},
+		"TLS":       {"https://" + n.config.HTTPS, tcp(false)},
+		"HTTP2":     {"https://" + n.config.HTTPS, tcp(true)},
+		"HTTP3":     {"https://" + n.config.HTTPS, udp},
 	}
 }
 
 func (c narrowClient) open(t *testing.T, method, path string) *http.Response {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), stepLimit)
 	t.Cleanup(cancel)
 
 	r, _ := http.NewRequestWithContext(ctx, method, c.base+path, nil)
 	resp, err := c.transport.RoundTrip(r)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	t.Cleanup(func() { resp.Body.Close() })
 	return resp
 }
@@ -86,15 +77,9 @@ func (c narrowClient) openOnFastPath(t *testing.T, path string) *http.Response {
 	return nil
 }
 
-func withOrigin(t *testing.T, c *settings.Config, h http.HandlerFunc) {
-	origin := httptest.NewServer(h)
-	t.Cleanup(origin.Close)
-	c.Origins = []*url.URL{mustParse(t, origin.URL)}
-}
-
 func metricOf(t *testing.T, admin, name string) float64 {
 	t.Helper()
-	_, text := getVia(t, http.DefaultTransport, "http://"+admin+"/metrics")
+	_, text := getVia(t, oneShot.Transport, "http://"+admin+"/metrics")
 	found := regexp.MustCompile(`(?m)^` + name + `\S* (\S+)`).FindStringSubmatch(text)
 	if found == nil {
 		t.Fatal("no metric", name)
@@ -106,10 +91,11 @@ func metricOf(t *testing.T, admin, name string) float64 {
 
 // On every protocol and path, a paused client is dropped. A slow client and an idle event stream stay.
 func TestSendTimeout(t *testing.T) {
-	if testing.Short() || runtime.GOOS != "linux" {
-		t.Skip("long: waits for the timeout, which needs Linux")
+	parallelWithoutDetector(t)
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux reports the progress of a connection")
 	}
-	const timeout, rate = 4 * time.Second, 50_000
+	const timeout, rate = 10 * time.Second, 20_000 // the slow clients outlast a pause of the machine
 
 	long := make([]byte, 2<<20)
 	rand.NewChaCha8([32]byte{}).Read(long)
@@ -117,10 +103,7 @@ func TestSendTimeout(t *testing.T) {
 	allDropped := sync.OnceFunc(func() { close(dropped) })
 	defer allDropped()
 
-	c, trust := protocolConfig(t)
-	ports := new(fleet)
-	c.Timeouts.Send, c.Memory, c.HTTPS, c.Admin = timeout, 256<<20, ports.free(t), ports.free(t)
-	withOrigin(t, &c, func(w http.ResponseWriter, r *http.Request) {
+	c, trust := httpsConfig(t, func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "max-age=600")
 		w.Header().Set("Content-Type", "image/png")
 		switch r.URL.Path {
@@ -136,6 +119,7 @@ func TestSendTimeout(t *testing.T) {
 			w.Write(long)
 		}
 	})
+	c.Timeouts.Send, c.Memory = timeout, 256<<20
 	n := start(t, c)
 
 	var staying sync.WaitGroup
@@ -176,16 +160,9 @@ func TestSendTimeout(t *testing.T) {
 	tiny := narrowClients(t, n, trust, 1000)
 	paused["HTTP2 short"] = tiny["HTTP2"].open(t, "GET", "/short")
 
-	for end := time.Now().Add(30 * time.Second); ; <-time.After(timeout / 20) {
-		got := metricOf(t, c.Admin, "mirrornet_stalled_clients_total")
-		if int(got) >= len(paused) {
-			break
-		}
-		if time.Now().After(end) {
-			t.Errorf("%.0f of %d paused clients were dropped", got, len(paused))
-			break
-		}
-	}
+	waitUntilTrue(t, "all paused clients are dropped", func() bool {
+		return int(metricOf(t, c.Admin, "mirrornet_stalled_clients_total")) >= len(paused)
+	})
 	allDropped()
 
 	for name, resp := range paused {
@@ -198,8 +175,8 @@ func TestSendTimeout(t *testing.T) {
 
 // HTTP/2 and HTTP/3 clients get the trailers of the response that was fetched for them, even without "TE: trailers".
 func TestResponseTrailers(t *testing.T) {
-	c, trust := protocolConfig(t)
-	withOrigin(t, &c, func(w http.ResponseWriter, r *http.Request) {
+	parallelWithoutDetector(t)
+	c, trust := httpsConfig(t, func(w http.ResponseWriter, r *http.Request) {
 		length, _ := strconv.ParseInt(r.URL.Query().Get("length"), 10, 64)
 		w.Header().Set("Cache-Control", "max-age=600")
 		w.Header().Set("Trailer", "Sum")

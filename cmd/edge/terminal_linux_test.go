@@ -17,9 +17,10 @@ import (
 
 // The printed URLs work. The stream that is no terminal has only JSON lines.
 func TestServePrintsURLsOnTerminal(t *testing.T) {
+	parallelWithoutDetector(t)
 	for _, redirected := range []string{"stdout", "stderr"} {
 		t.Run(redirected, func(t *testing.T) {
-			config, trust := protocolConfig(t)
+			config, trust := httpsConfig(t, protocolOrigin)
 			terminal, screen := edgetest.Terminal(t)
 
 			var log strings.Builder

@@ -2,30 +2,23 @@ package main
 
 import (
 	"errors"
-	"net/http"
 	"strings"
 	"testing"
 )
 
 func TestUnlocatedClientsAreReported(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: sends hundreds of requests to a node")
-	}
-
-	files := map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile}
-	n := newFleet(t).start(t, "europe", files)
+	parallelWithoutDetector(t)
+	n := newFleet(t).start(t, "europe", twoRegionFiles)
 	admin, public := n.config.Admin, n.config.HTTP
 
 	for range 200 {
-		resp, err := http.Head("http://" + public + "/thing")
-		if err != nil {
-			t.Fatal(err)
-		}
+		resp, err := oneShot.Head("http://" + public + "/thing")
+		must(t, err)
 		resp.Body.Close()
 	}
 
 	const cause = "unlocated, because the node has no GeoIP database"
-	n.within(spreadTime, "the warning", func() error {
+	n.eventually("the warning", func() error {
 		return errors.Join(
 			contains(n.get(admin, "/status.json"), cause),
 			contains(n.get(admin, "/network"), cause),

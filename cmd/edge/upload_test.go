@@ -1,20 +1,11 @@
 package main
 
 import (
-	"crypto/tls"
-	"crypto/x509"
 	"io"
 	"net/http"
-	"net/http/httptest"
-	"net/url"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
-
-	"mirrornet/cmd/edge/internal/edgetest"
-	"mirrornet/cmd/edge/internal/settings"
-	"mirrornet/pkg/edge"
 )
 
 // zeros is an endless body.
@@ -25,8 +16,9 @@ func (zeros) Read(b []byte) (int, error) { clear(b); return len(b), nil }
 // One HTTP/2 connection carries all requests between two edges. An upload that the origin does not read must not block
 // the others.
 func TestStuckUpload(t *testing.T) {
+	parallelWithoutDetector(t)
 	stuck, release := make(chan struct{}), make(chan struct{})
-	origin := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	c, trust := httpsConfig(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/stuck" {
 			close(stuck)
 			<-release
@@ -34,32 +26,15 @@ func TestStuckUpload(t *testing.T) {
 		}
 		body, _ := io.ReadAll(r.Body)
 		w.Write(body)
-	}))
-	defer origin.Close()
-	defer close(release)
-	a, dir := edgetest.NewAuthority(t), t.TempDir()
-	certFile, keyFile := filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")
-	cert, key := a.Pair(time.Now().Add(time.Hour))
-	edgetest.WriteFile(t, certFile, cert)
-	edgetest.WriteFile(t, keyFile, key)
-	n := start(t, settings.Config{
-		Node:        "asia-1",
-		Region:      "asia",
-		Regions:     regionFolder(t),
-		HTTP:        "127.0.0.1:0",
-		HTTPS:       "127.0.0.1:0",
-		CertFile:    certFile,
-		CertKeyFile: keyFile,
-		Origins:     []*url.URL{mustParse(t, origin.URL)},
-		Catalogue:   edge.None,
-		Memory:      32 << 20,
 	})
-	roots := x509.NewCertPool()
-	roots.AddCert(a.Cert)
-	tr := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, ForceAttemptHTTP2: true}
+	defer close(release)
+
+	c.Timeouts.Body = time.Hour
+	n := start(t, c)
+	tr := &http.Transport{TLSClientConfig: trust, ForceAttemptHTTP2: true}
 	defer tr.CloseIdleConnections()
 	put := func(path string, body io.Reader) (string, error) {
-		r, err := http.NewRequestWithContext(t.Context(), "PUT", "https://"+n.https+path, body)
+		r, err := http.NewRequestWithContext(t.Context(), "PUT", "https://"+n.config.HTTPS+path, body)
 		if err != nil {
 			return "", err
 		}
@@ -95,7 +70,7 @@ func TestStuckUpload(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-	case <-time.After(20 * time.Second): // before a timeout of the edge ends the first upload
+	case <-time.After(50 * time.Second): // before a timeout of the edge ends the first upload
 		t.Error("another upload over the same connection does not get through")
 	}
 }

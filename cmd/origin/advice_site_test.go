@@ -15,15 +15,15 @@ import (
 
 // writeSite writes the sample as dumps, laid out as on Ensembl's sites, and the settings of its VCF files.
 func writeSite(t *testing.T, root string) (variantFiles string) {
-	dir := t.TempDir()
-	genome, err := sample.Open(t.Context(), dir)
+	path := sampleFile(t)
+	genome, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: path})
 	must(t, err)
 	defer genome.Close()
 
-	variantFiles, err = sample.WriteVariantFiles(t.Context(), genome, dir)
+	variantFiles, err = sample.WriteVariantFiles(t.Context(), genome, filepath.Dir(path))
 	must(t, err)
 
-	file, err := sql.Open("sqlite", filepath.Join(dir, "sample.sqlite"))
+	file, err := sql.Open("sqlite", path)
 	must(t, err)
 	defer file.Close()
 

@@ -161,11 +161,6 @@ var adviceCases = []adviceCase{
 		then: "true", gives: "Saccharomyces"},
 }
 
-// onlyAtFullSize names cases whose advice comes from a function that another case covers. Each loads dumps.
-var onlyAtFullSize = []string{"phenotypes", "funcgen", "empty compara tables", "aligned species",
-	"stored consequences", "beacon without human", "plants' compara", "plants' ontology", "GRCh37", "GTF and ontology",
-	"mart's GO terms", "GTF and orthologues", "skipped tracks"}
-
 const (
 	publishAndPull = "origin publish --db data/ --key-file secret | tail -n 1 >public && " +
 		"origin pull data --db copy/ --public-key public"
@@ -224,9 +219,6 @@ var adviceFiles = map[string]string{
 
 // TestAdvice runs the commands that messages recommend, as they are printed.
 func TestAdvice(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads data for each case")
-	}
 	env := adviceEnvironment(t)
 
 	// Cases that start alike get copies of one folder.
@@ -234,10 +226,6 @@ func TestAdvice(t *testing.T) {
 
 	for _, c := range adviceCases {
 		t.Run(c.name, func(sub *testing.T) {
-			if c.covers == "" && slices.Contains(onlyAtFullSize, c.name) && !fullSize() {
-				sub.Skip("runs with MIRRORNET_FULL=1: another case covers the same function of package advice")
-			}
-
 			if prepared[c.before] == "" {
 				dir := t.TempDir()
 				(&shell{sub, dir, env}).must(c.before)
@@ -400,7 +388,7 @@ func adviceEnvironment(t *testing.T) []string {
 	env := append(os.Environ(), "HOME="+files, "XDG_CACHE_HOME="+files, "FILES="+files, "CACHES="+caches,
 		"GENOTYPES="+genotypes, "SITE="+site.URL, "GENOMES="+site.URL+"/pub/ensemblorganisms/")
 
-	upstream, _ := (&shell{t, t.TempDir(), env}).serve("origin serve")
+	upstream, _ := (&shell{t, t.TempDir(), env}).serve("origin serve --db " + sampleFile(t))
 	address, err := url.Parse(upstream)
 	must(t, err)
 

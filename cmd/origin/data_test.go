@@ -21,17 +21,13 @@ func folderOfSpecies(t *testing.T, species ...string) string {
 	dumps, dir := t.TempDir(), t.TempDir()
 	for _, name := range species {
 		core := filepath.Join(dumps, name, "core")
-		if err := os.MkdirAll(core, 0o755); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.MkdirAll(core, 0o755))
 
 		for file, text := range map[string]string{
 			"table.sql": "CREATE TABLE `meta` (\n`meta_id` int,\n`species_id` int,\n`meta_key` text,\n`meta_value` text\n);\n",
 			"meta.txt":  "1\t\\N\tschema_version\t115\n2\t1\tspecies.production_name\t" + name + "\n",
 		} {
-			if err := os.WriteFile(filepath.Join(core, file), []byte(text), 0o644); err != nil {
-				t.Fatal(err)
-			}
+			must(t, os.WriteFile(filepath.Join(core, file), []byte(text), 0o644))
 		}
 	}
 
@@ -44,9 +40,7 @@ func folderOfSpecies(t *testing.T, species ...string) string {
 func TestCommandsOfADataFolder(t *testing.T) {
 	source, replica := folderOfSpecies(t, "mus_musculus", "homo_sapiens"), t.TempDir()
 	snapshot, err := folder.Open(source)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	m := snapshot.Manifest
 	snapshot.Close()
 
@@ -102,17 +96,13 @@ func TestCommandsOfADataFolder(t *testing.T) {
 	run("data list --db $REPLICA --output json", 0, `…"replica":true,"lacking":["$MOUSE"]}`)
 	run("data verify --db $REPLICA", 0, "all 2 files are intact ($ONE)")
 
-	if err := os.Truncate(filepath.Join(replica, human.File.Path), 10); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.Truncate(filepath.Join(replica, human.File.Path), 10))
 	run("data verify --db $REPLICA", 1, "…run origin pull again …missing or damaged: 1 of 2 files")
 
 	run("data remove mus_musculus --kinds variation --db $SOURCE", 1, "…no database of $SOURCE was removed…")
 	run("data remove mus_musculus --db $SOURCE", 0, "removed $MOUSE")
 
-	if err := os.MkdirAll(filepath.Join(source, ".partial/load/yeti/step"), 0o755); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.MkdirAll(filepath.Join(source, ".partial/load/yeti/step"), 0o755))
 	run("data list --db $SOURCE", 0, "… in all the load of yeti is unfinished")
 
 	human.Assembly, human.Meta, human.VCF = "GRCh38", map[string][]string{genomedb.ReleaseKey: {"7"}}, "a.vcf.gz"
@@ -126,14 +116,10 @@ func TestCommandsOfADataFolder(t *testing.T) {
 
 func putDatabase(t *testing.T, dir string, d folder.Database) {
 	w, err := folder.Lock(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer w.Close()
 
 	m := w.Manifest()
 	m.Put(d)
-	if err := w.Commit(m); err != nil {
-		t.Fatal(err)
-	}
+	must(t, w.Commit(m))
 }

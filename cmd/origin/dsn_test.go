@@ -30,31 +30,23 @@ INSERT INTO homo_sapiens_core_%[1]d_38.external_db VALUES (1, 'HGNC', '1', 'HGNC
 // TestServeDSN runs an origin while its database server stops, restarts and gains a new release.
 func TestServeDSN(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long: starts a database server")
+		t.Skip("database: starts MariaDB")
 	}
 	s := mariadbtest.Start(t)
 	load := func(n int) {
 		t.Helper()
-		if err := s.Exec(t.Context(), "", fmt.Sprintf(release, n)); err != nil {
-			t.Fatal(err)
-		}
+		must(t, s.Exec(t.Context(), "", fmt.Sprintf(release, n)))
 	}
 	load(115)
 	password := filepath.Join(t.TempDir(), "password")
-	if err := os.WriteFile(password, []byte("any\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.WriteFile(password, []byte("any\n"), 0o600))
 
 	c := exec.Command("origin", "serve", "--listen", "127.0.0.1:0", "--dsn", s.DSN(), "--dsn-password-file", password)
 	var log strings.Builder
 	c.Stderr = &log
 	out, err := c.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
+	must(t, c.Start())
 	defer func() {
 		c.Process.Signal(syscall.SIGTERM)
 		if err := c.Wait(); err != nil || t.Failed() {
@@ -62,21 +54,15 @@ func TestServeDSN(t *testing.T) {
 		}
 	}()
 	line, err := bufio.NewReader(out).ReadString('\n')
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	url := strings.TrimSpace(strings.TrimPrefix(line, "serving "))
 	get := func(target string) (*http.Response, string) {
 		t.Helper()
 		r, err := http.Get(url + target)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		defer r.Body.Close()
 		body, err := io.ReadAll(r.Body)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		return r, string(body)
 	}
 	const dbs = "/info/external_dbs/human"
@@ -97,15 +83,11 @@ func TestServeDSN(t *testing.T) {
 	}
 	expect("/-/healthz", 503, "unreachable")
 	expect("/info/ping", 410, "Database is unavailable")
-	if err := s.Start(); err != nil {
-		t.Fatal(err)
-	}
+	must(t, s.Start())
 	expect(dbs, 200, "HGNC of 115")
 	expect("/info/ping", 200, "1")
 	load(116)
-	if err := c.Process.Signal(syscall.SIGHUP); err != nil {
-		t.Fatal(err)
-	}
+	must(t, c.Process.Signal(syscall.SIGHUP))
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for end := time.Now().Add(time.Minute); ; <-tick.C {
@@ -119,17 +101,13 @@ func TestServeDSN(t *testing.T) {
 
 func TestFingerprintsOfDSN(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long: starts a database server")
+		t.Skip("database: starts MariaDB")
 	}
 	s := mariadbtest.Start(t)
 	after := func(statements string) [3]string {
-		if err := s.Exec(t.Context(), "", statements); err != nil {
-			t.Fatal(err)
-		}
+		must(t, s.Exec(t.Context(), "", statements))
 		r, err := genomedb.Open(t.Context(), genomedb.Config{DSN: s.DSN()})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		defer r.Close()
 		all, species := r.Fingerprints()
 		return [3]string{all, species["homo_sapiens"], species["mus_musculus"]}

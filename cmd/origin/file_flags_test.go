@@ -19,9 +19,7 @@ func TestRepeatedFilesAllCount(t *testing.T) {
 		"2.vcf":  header + "2 1 77 A C . . RS=2;AF=0.5;AN=2\n",
 		"in.vcf": header + "1 4 common G A . . .\nNC_000001.11 4 rare G T . . .\n2 1 single A C . . .\n",
 	} {
-		if err := os.WriteFile(name, []byte(strings.ReplaceAll(text, " ", "\t")), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(name, []byte(strings.ReplaceAll(text, " ", "\t")), 0o600))
 	}
 
 	const load = "load --annotation g.gff3 --fasta 1.fa --fasta=2.fa --variants 1.vcf 2.vcf --species human " +

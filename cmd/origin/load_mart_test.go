@@ -59,10 +59,6 @@ func writeTestRelease(t *testing.T, release string) {
 
 // TestLoadForMart runs the manual's command, and asks the mart for each kind of its data.
 func TestLoadForMart(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads the test databases")
-	}
-
 	root := t.TempDir()
 	writeTestRelease(t, filepath.Join(root, "pub/release-115"))
 	site := httptest.NewServer(http.FileServer(http.Dir(root)))

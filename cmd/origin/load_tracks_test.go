@@ -31,10 +31,6 @@ var trackRequests = []string{
 // TestSkippedTracksAreNeverSilentlyEmpty replays the sample's golden requests on a whole load, and on a replica of one
 // with --skip-tracks. Each gets the same answer, or else is refused, and forwarded if there is an upstream server.
 func TestSkippedTracksAreNeverSilentlyEmpty(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: loads the sample twice")
-	}
-
 	sh := &shell{t, t.TempDir(), os.Environ()}
 	writeSite(t, filepath.Join(sh.dir, "site"))
 

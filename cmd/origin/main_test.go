@@ -9,7 +9,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -30,23 +29,6 @@ func TestMain(m *testing.M) {
 	})
 }
 
-// fullSize reports whether tests run at their full size. See package testlength, which cmd cannot import.
-func fullSize() bool { return os.Getenv("MIRRORNET_FULL") == "1" }
-
-// longScripts wait for the long run. The other scripts also load, serve and annotate, and compare the answers.
-var longScripts = []string{"annotate", "annotate_custom", "annotate_vep", "chain", "load_parts", "load_tables",
-	"offer", "replica", "serve", "usage", "variant_files"}
-
-// scriptFiles returns the scripts of this run.
-func scriptFiles(t *testing.T) []string {
-	files, err := filepath.Glob("testdata/script/*.txtar")
-	must(t, err)
-
-	return slices.DeleteFunc(files, func(file string) bool {
-		return testing.Short() && slices.Contains(longScripts, strings.TrimSuffix(filepath.Base(file), ".txtar"))
-	})
-}
-
 // TestScripts runs the real binary. It adds these commands to those of testscript:
 //
 //	serve ARGS…             start origin serve on a free port; $URL is its address
@@ -64,7 +46,7 @@ func TestScripts(t *testing.T) {
 		"## CADD GRCh38-v1.7\n#Chrom\tPos\tRef\tAlt\tRawScore\tPHRED\n"+
 			"7\t5\tT\tC\t1\t2\n7\t43812\tG\tC\t3.5\t25.30\n7\t43812\tG\tT\t-0.1\t1.17\n", 1, 2, 2)
 	testscript.Run(t, testscript.Params{
-		Files:         scriptFiles(t),
+		Dir:           "testdata/script",
 		UpdateScripts: *update,
 		Setup: func(env *testscript.Env) error {
 			env.Values[running{}] = new(*exec.Cmd)

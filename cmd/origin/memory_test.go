@@ -26,38 +26,25 @@ const (
 // length of the response.
 func TestMemoryOfLongResponse(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long; run by make test-all")
+		t.Skip("size: responses with 140,000 variants")
 	}
 	file := sampleFile(t)
 	region := addDenseVariants(t, file)
 
-	formats := []string{"application/json", "text/x-gff3"}
-	if fullSize() {
-		formats = append(formats, "text/xml", "text/x-bed")
-	}
-
-	for _, format := range formats {
+	for _, format := range []string{"application/json", "text/x-gff3", "text/xml", "text/x-bed"} {
 		t.Run(format, func(t *testing.T) {
 			ctx, stop := context.WithCancel(t.Context())
 			c := exec.CommandContext(ctx, "origin", "serve", "--listen", "127.0.0.1:0", "--db", file)
 			out, err := c.StdoutPipe()
-			if err != nil {
-				t.Fatal(err)
-			}
-			if err := c.Start(); err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
+			must(t, c.Start())
 			defer c.Wait()
 			defer stop()
 			line, err := bufio.NewReader(out).ReadString('\n')
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			url := strings.TrimSpace(strings.TrimPrefix(line, "serving "))
 			res, err := http.Get(url + "/overlap/region/human/" + region + "?feature=variation;content-type=" + format)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			defer res.Body.Close()
 			n, err := io.Copy(io.Discard, res.Body)
 			if err != nil || res.StatusCode != http.StatusOK || n < denseVariants*30 {
@@ -76,16 +63,12 @@ func TestMemoryOfLongResponse(t *testing.T) {
 func addDenseVariants(t *testing.T, file string) (region string) {
 	t.Helper()
 	db, err := sql.Open("sqlite", file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer db.Close()
 	var table string
 	err = db.QueryRow(
 		`SELECT name FROM sqlite_master WHERE type = 'table' AND name LIKE 'homo_sapiens_variation%.variation_feature'`).Scan(&table)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	core := strings.Replace(strings.TrimSuffix(table, ".variation_feature"), "_variation", "_core", 1)
 	var name string
 	var template, start int64
@@ -93,18 +76,12 @@ func addDenseVariants(t *testing.T, file string) (region string) {
 		fmt.Sprintf(`SELECT v.variation_feature_id, s.name, v.seq_region_start FROM %q v JOIN %q s USING (seq_region_id)
 		WHERE v.display = 1 AND v.somatic = 0 ORDER BY v.seq_region_start LIMIT 1`, table, core+".seq_region")).Scan(
 		&template, &name, &start)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	rows, err := db.Query(fmt.Sprintf("SELECT * FROM %q LIMIT 0", table))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	columns, err := rows.Columns()
 	rows.Close()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	values := make([]string, len(columns))
 	for i, c := range columns {
 		switch c {
@@ -120,9 +97,7 @@ func addDenseVariants(t *testing.T, file string) (region string) {
 		fmt.Sprintf(`WITH RECURSIVE numbers(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < %[1]d)
 		INSERT INTO %[2]q SELECT %[3]s FROM numbers, %[2]q v WHERE v.variation_feature_id = %[4]d`,
 			denseVariants, table, strings.Join(values, ", "), template))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return fmt.Sprintf("%s:%d-%d", name, start, start+denseBases)
 }
 

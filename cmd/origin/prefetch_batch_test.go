@@ -23,15 +23,11 @@ func openOffline(t *testing.T, dir string) http.Handler {
 	var flags source.UpstreamFlags
 	set := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.Add(set)
-	if err := set.Parse([]string{"--offline", "--cache-dir", dir}); err != nil {
-		t.Fatal(err)
-	}
+	must(t, set.Parse([]string{"--offline", "--cache-dir", dir}))
 
 	logger := slog.New(slog.NewTextHandler(t.Output(), nil))
 	m, err := flags.Open(t.Context(), origin.Config{Logger: logger, Metrics: observe.NewMetrics("origin", "")}, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	t.Cleanup(m.Close)
 
 	return m
@@ -209,9 +205,7 @@ func TestOfflineMirrorAnswersPingInEveryFormat(t *testing.T) {
 	stored := openOffline(t, dir).(*mirror.Mirror)
 	offline, err := origin.New(origin.Config{Modules: all.Modules(), Upstream: stored.Handler(),
 		UpstreamStatus: stored.Status, Release: "115"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 
 	for format, want := range map[string]string{
 		"application/json":           `{"ping":1}`,

@@ -31,15 +31,11 @@ func prefetchFrom(ctx context.Context, server *standin.Server, dir, input string
 
 func startSampleServer(t *testing.T, config standin.Config) *standin.Server {
 	genome, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: sampleFile(t)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	t.Cleanup(func() { genome.Close() })
 
 	config.Origin, err = origin.New(origin.Config{Modules: all.Modules(), Genome: genome})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 
 	server := standin.Start(config)
 	server.SetRelease(sample.Release, nil)
@@ -49,9 +45,7 @@ func startSampleServer(t *testing.T, config standin.Config) *standin.Server {
 }
 
 func TestPrefetchThenServeOffline(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: waits for the upstream server's rate limit")
-	}
+	t.Parallel()
 
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
@@ -91,9 +85,7 @@ func TestPrefetchThenServeOffline(t *testing.T) {
 	server.Close()
 
 	copied := filepath.Join(t.TempDir(), "copy")
-	if err := os.CopyFS(copied, os.DirFS(dir)); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.CopyFS(copied, os.DirFS(dir)))
 	checkOffline(t, copied)
 }
 

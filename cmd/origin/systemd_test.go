@@ -15,23 +15,14 @@ import (
 
 // A request that arrives while no origin runs is served by the next process.
 func TestSocketActivation(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: starts two processes")
-	}
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	socket, err := net.Listen("tcp", "127.0.0.1:0")
-	check(err)
+	must(t, err)
 	defer socket.Close()
 	file, err := socket.(*net.TCPListener).File()
-	check(err)
+	must(t, err)
 	defer file.Close()
 	systemd, err := net.ListenPacket("unixgram", filepath.Join(t.TempDir(), "n"))
-	check(err)
+	must(t, err)
 	defer systemd.Close()
 	expect := func(want string) {
 		systemd.SetReadDeadline(time.Now().Add(time.Minute))
@@ -42,22 +33,22 @@ func TestSocketActivation(t *testing.T) {
 	}
 	for range 2 {
 		client, err := net.Dial("tcp", socket.Addr().String())
-		check(err)
+		must(t, err)
 		io.WriteString(client, "GET /info/ping HTTP/1.1\r\nHost: localhost\r\n\r\n")
-		c := exec.CommandContext(t.Context(), "sh", "-c", `LISTEN_PID=$$ exec origin serve --listen "$0"`,
-			socket.Addr().String())
+		c := exec.CommandContext(t.Context(), "sh", "-c", `LISTEN_PID=$$ exec origin serve --listen "$0" --db "$1"`,
+			socket.Addr().String(), sampleFile(t))
 		c.Env = append(os.Environ(), "LISTEN_FDS=1", "NOTIFY_SOCKET="+systemd.LocalAddr().String())
 		c.ExtraFiles = []*os.File{file}
-		check(c.Start())
+		must(t, c.Start())
 		expect("READY=1")
 		response, err := http.ReadResponse(bufio.NewReader(client), nil)
-		check(err)
+		must(t, err)
 		client.Close()
 		if response.StatusCode != http.StatusOK {
 			t.Error(response.Status)
 		}
-		check(c.Process.Signal(syscall.SIGTERM))
+		must(t, c.Process.Signal(syscall.SIGTERM))
 		expect("STOPPING=1")
-		check(c.Wait())
+		must(t, c.Wait())
 	}
 }

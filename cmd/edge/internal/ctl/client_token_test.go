@@ -1,10 +1,12 @@
 package ctl
 
 import (
+	"context"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestTokenGoesOnlyToTheListener(t *testing.T) {
@@ -36,7 +38,9 @@ func TestUnspecifiedAddressMeansThisMachine(t *testing.T) {
 
 	var host string
 	address := strings.Replace(listener.URL, "127.0.0.1", "0.0.0.0", 1)
-	err := send(t.Context(), http.MethodGet, address, "/", "", nil, &host)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	err := send(ctx, http.MethodGet, address, "/", "", nil, &host)
 	if err != nil || host != "localhost" {
 		t.Errorf("the listener got the Host %q (%v)", host, err)
 	}

@@ -2,6 +2,7 @@ package ctl
 
 import (
 	"bytes"
+	"context"
 	"flag"
 	"fmt"
 	"io"
@@ -12,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/rogpeppe/go-internal/txtar"
@@ -45,10 +47,17 @@ func execute(stdin string, args ...string) string {
 	root.SetOut(&out)
 	root.SetErr(&out)
 
-	if err := root.Execute(); err != nil {
+	if err := executePatiently(root); err != nil {
 		fmt.Fprintln(&out, "error:", err)
 	}
 	return out.String()
+}
+
+// executePatiently runs a command with a deadline, which replaces requestTimeout.
+func executePatiently(c *cobra.Command) error {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	return c.ExecuteContext(ctx)
 }
 
 // transcript runs a command against an admin listener, and returns the command with all that it prints.

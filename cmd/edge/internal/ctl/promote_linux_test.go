@@ -67,7 +67,7 @@ func TestPromoteAsksIfSpeciesWouldVanish(t *testing.T) {
 			c.SetIn(typed(t, test.reply))
 		}
 
-		err := c.Execute()
+		err := executePatiently(c)
 		if promoted.Load() != test.promotes || (err == nil) != test.promotes || !strings.Contains(out.String(), test.want) {
 			t.Errorf("want %+v; promoted is %v, the error %v, and the output %q", test, promoted.Load(), err, out.String())
 		}

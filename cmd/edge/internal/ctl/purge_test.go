@@ -45,7 +45,7 @@ func TestPurgeCommand(t *testing.T) {
 		c.SetArgs(append(strings.Fields(tt.args), "--admin", node.URL))
 		c.SetIn(strings.NewReader(tt.stdin))
 		c.SetOut(out)
-		if err := c.Execute(); !strings.Contains(out.String(), tt.out) || !strings.Contains(fmt.Sprint(err), tt.err) {
+		if err := executePatiently(c); !strings.Contains(out.String(), tt.out) || !strings.Contains(fmt.Sprint(err), tt.err) {
 			t.Errorf("%s: got %q, %v; want %q, %s", tt.args, out, err, tt.out, tt.err)
 		}
 	}
@@ -65,7 +65,7 @@ func TestPurgeWarningsNameTheLine(t *testing.T) {
 	c.SetOut(new(strings.Builder))
 	c.SetErr(stderr)
 
-	if err := c.Execute(); err != nil || stderr.String() != "warning: standard input:3: unknown\n" {
+	if err := executePatiently(c); err != nil || stderr.String() != "warning: standard input:3: unknown\n" {
 		t.Errorf("%q, %v", stderr, err)
 	}
 }

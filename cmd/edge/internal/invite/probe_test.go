@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"net/netip"
+	"strings"
 	"testing"
 	"time"
 )
@@ -35,37 +36,55 @@ func newResponder(t *testing.T) *Responder {
 	return nil
 }
 
+// replaceTCP gives the TCP port of r to a Responder with another nonce.
+func replaceTCP(t *testing.T, r *Responder) {
+	r.tcp.Close()
+	listener, err := net.Listen("tcp", r.tcp.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { listener.Close() })
+
+	go (&Responder{Nonce: strings.ToLower(r.Nonce), tcp: listener}).serveTCP()
+}
+
+func TestProbeNamesASilentUDPPort(t *testing.T) {
+	closed := newResponder(t)
+	closed.udp.Close()
+
+	for nonce, r := range map[string]*Responder{closed.Nonce: closed, "other": newResponder(t)} {
+		ctx, cancel := context.WithTimeout(t.Context(), resendEvery)
+		defer cancel()
+
+		address := r.tcp.Addr().(*net.TCPAddr).AddrPort()
+		a := Application{Gossip: address, URL: "http://" + address.String(), Nonce: nonce}
+		ports, err := probe(ctx, a, loopback)
+		if err != nil || ports[1].Problem != "no reply" {
+			t.Errorf("nonce %s: got %+v, %v; want no reply over UDP", nonce, ports, err)
+		}
+	}
+}
+
 func TestProbeNamesEachClosedPort(t *testing.T) {
 	const open, forbidden = "", "other machines cannot use this address"
 	for name, c := range map[string]struct {
-		change func(*Responder, *Application)
+		change func(*Responder)
 		from   netip.Addr
 		want   [3]string // gossip by TCP, gossip by UDP, HTTP
 	}{
-		"all open":   {func(*Responder, *Application) {}, loopback, [3]string{open, open, open}},
-		"UDP closed": {func(r *Responder, _ *Application) { r.udp.Close() }, loopback, [3]string{open, "no reply", open}},
-		"another program": {func(_ *Responder, a *Application) { a.Nonce = "other" }, loopback,
-			[3]string{"another program responds there", "no reply", open}},
-		"loopback of the inviter": {func(*Responder, *Application) {}, netip.MustParseAddr("198.51.100.7"),
+		"all open": {func(*Responder) {}, loopback, [3]string{open, open, open}},
+		"another program": {func(r *Responder) { replaceTCP(t, r) }, loopback,
+			[3]string{"another program responds there", open, open}},
+		"loopback of the inviter": {func(*Responder) {}, netip.MustParseAddr("198.51.100.7"),
 			[3]string{forbidden, forbidden, forbidden}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			waits := c.want[1] == "no reply"
-			if waits && testing.Short() {
-				t.Skip("long: waits for a datagram")
-			}
-			t.Parallel()
-
 			r := newResponder(t)
 			address := r.tcp.Addr().(*net.TCPAddr).AddrPort()
 			a := Application{Gossip: address, URL: "http://" + address.String(), Nonce: r.Nonce}
-			c.change(r, &a)
+			c.change(r)
 
-			limit := time.Minute
-			if waits {
-				limit = probeTime
-			}
-			ctx, cancel := context.WithTimeout(t.Context(), limit)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
 			ports, err := probe(ctx, a, c.from)
 			if err != nil {

@@ -49,7 +49,7 @@ func TestDrainOutlivesCrash(t *testing.T) {
 	waitForDrains := func(p peer, want string) {
 		t.Helper()
 		got, tick := "", time.Tick(10*time.Millisecond)
-		for end := time.Now().Add(20 * time.Second); time.Now().Before(end); <-tick {
+		for end := time.Now().Add(time.Minute); time.Now().Before(end); <-tick {
 			got = ""
 			for _, d := range p.drains.List() {
 				got += d.Name + " "

@@ -302,10 +302,6 @@ func TestEditedFolderIsReported(t *testing.T) {
 }
 
 func TestDamagedRecordsAreFetchedAgain(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: saves hundreds of revisions")
-	}
-
 	inNetwork(t, 2, func(t *testing.T, w *network) {
 		a, b := w.nodes[0], w.nodes[1]
 		for i := range maxRevisions + 5 {
@@ -327,13 +323,9 @@ func TestDamagedRecordsAreFetchedAgain(t *testing.T) {
 
 // After random applies, joins, partitions and restarts, all nodes agree. A confirmed revision is on disk.
 func TestNodesConverge(t *testing.T) {
+	seeds := uint64(5)
 	if testing.Short() {
-		t.Skip("long: saves hundreds of revisions")
-	}
-
-	seeds := uint64(2)
-	if os.Getenv("MIRRORNET_FULL") == "1" {
-		seeds = 5
+		seeds = 2
 	}
 
 	for seed := range seeds {

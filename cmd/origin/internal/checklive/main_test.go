@@ -19,10 +19,6 @@ import (
 var update = flag.Bool("update", false, "rewrite the golden file")
 
 func TestAgainstStandIns(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: builds the sample genome")
-	}
-
 	data, healthy := sampleOrigin(t), healthyFiles(t)
 	fresh := func() *standIns {
 		rest := standin.New(standin.Config{Origin: data, PerSecond: -1})

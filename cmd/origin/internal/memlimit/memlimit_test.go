@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"sync"
 	"testing"
+	"time"
 
 	"mirrornet/pkg/genomedb/memory"
 )
@@ -57,7 +58,7 @@ func TestGovernorFollowsTheHeap(t *testing.T) {
 	t.Cleanup(running.Wait)
 
 	collectUntil := func(what string, done func() bool) {
-		for range 10_000 {
+		for end := time.Now().Add(time.Minute); time.Now().Before(end); {
 			runtime.GC()
 			if done() {
 				return

@@ -35,13 +35,14 @@ const (
 )
 
 func TestMain(m *testing.M) {
+	flag.Parse()
+
 	// Each case of a property runs a mirror with a real folder.
-	if os.Getenv("MIRRORNET_FULL") != "1" && os.Getenv("RAPID_CHECKS") == "" {
+	if testing.Short() && os.Getenv("RAPID_CHECKS") == "" {
 		flag.Set("rapid.checks", "25")
 	}
 
 	// A full disk also fails the writes to the file in which go test notes what a test has opened.
-	flag.Parse()
 	flag.Set("test.testlogfile", "")
 
 	m.Run()

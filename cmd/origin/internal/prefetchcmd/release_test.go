@@ -80,9 +80,7 @@ func storedReleases(t *testing.T, dir string, pinned int, ids ...string) string 
 }
 
 func TestPrefetchChangesReleaseOnlyIfTold(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: starts several origins")
-	}
+	t.Parallel()
 
 	server, dir := startReleaseServer(t, 0, nil), t.TempDir()
 	for _, step := range []struct {
@@ -110,9 +108,7 @@ func TestPrefetchChangesReleaseOnlyIfTold(t *testing.T) {
 }
 
 func TestPrefetchStopsAtSwitch(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: waits for the upstream server's rate limit")
-	}
+	t.Parallel()
 
 	var server *releaseServer
 	server = startReleaseServer(t, 0, func(r standin.Request) *standin.Fault {
@@ -133,9 +129,7 @@ func TestPrefetchStopsAtSwitch(t *testing.T) {
 }
 
 func TestPrefetchEvictsNothing(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: waits for the upstream server's rate limit")
-	}
+	t.Parallel()
 
 	server, dir := startReleaseServer(t, 540_000, nil), t.TempDir()
 	ids := strings.Split("A B C D E F G H I J K L M N O P Q R S T", " ")
@@ -162,9 +156,7 @@ func TestPrefetchEvictsNothing(t *testing.T) {
 }
 
 func TestPrefetchIntoSmallCache(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: waits for the upstream server's rate limit")
-	}
+	t.Parallel()
 
 	server := standin.Start(standin.Config{Origin: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")

@@ -53,10 +53,6 @@ func TestKilledPulls(t *testing.T) {
 		plan.run(t)
 		return
 	}
-	if testing.Short() {
-		t.Skip("long: starts many processes")
-	}
-
 	p := newPublisher(t)
 	first := p.mirror()
 	p.release(3)
@@ -98,10 +94,6 @@ func TestKilledPulls(t *testing.T) {
 
 // TestFullDisk fills a small file system at the start, the middle and the end of a pull.
 func TestFullDisk(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: fills a disk many times")
-	}
-
 	const variable = "REPLICA_TEST_DISK"
 	disk := os.Getenv(variable)
 	if disk == "" {

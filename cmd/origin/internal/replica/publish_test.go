@@ -104,7 +104,6 @@ func TestOnlyPublishedFilesAreOffered(t *testing.T) {
 
 // TestOtherTools checks the formats against the minisign and zstd programs.
 func TestOtherTools(t *testing.T) {
-	skipIfShort(t)
 	run := func(name string, args ...string) []byte {
 		if _, err := exec.LookPath(name); err != nil {
 			t.Skipf("%s is not installed; on Debian and Ubuntu: sudo apt-get install %[1]s", name)

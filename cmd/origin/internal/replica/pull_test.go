@@ -140,7 +140,6 @@ func TestBadPublicationsLeaveTheOldData(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			if name != "changed manifest" && name != "changed time" && name != "huge file" {
-				skipIfShort(t)
 			}
 			synctest.Test(t, func(t *testing.T) {
 				p := newPublisher(t)
@@ -353,7 +352,6 @@ func TestSeveralSources(t *testing.T) {
 }
 
 func TestRetriesEnd(t *testing.T) {
-	skipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		p := newPublisher(t)
 		c := p.newReplica()
@@ -397,7 +395,6 @@ func TestPublicationChangesDuringAPull(t *testing.T) {
 }
 
 func TestBandwidth(t *testing.T) {
-	skipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		p := newPublisher(t)
 		p.release(3)

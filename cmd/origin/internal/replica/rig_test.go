@@ -272,9 +272,3 @@ func (s *unreliable) count(path string) (n int) {
 }
 
 func hexSum(data []byte) string { return fmt.Sprintf("%x", sha256.Sum256(data)) }
-
-func skipIfShort(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: publishes and pulls several times")
-	}
-}

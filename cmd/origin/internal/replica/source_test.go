@@ -14,7 +14,6 @@ import (
 )
 
 func TestWebServers(t *testing.T) {
-	skipIfShort(t)
 	p := newPublisher(t)
 	p.load("odd %3F?#_core", content(3, 100))
 	p.release(4)

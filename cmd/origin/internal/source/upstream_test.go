@@ -30,10 +30,6 @@ func askMirror(s *Source, target, agent string) *httptest.ResponseRecorder {
 }
 
 func TestCacheFolder(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: starts several origins")
-	}
-
 	var down atomic.Bool
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if down.Load() {
