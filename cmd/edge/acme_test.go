@@ -51,7 +51,7 @@ func makeDue(t *testing.T, n *testNode, host string) {
 }
 
 func TestACMENetwork(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	f := newFleet(t)
 	ca := startPebble(t)
 	europe, asia, africa := acmeNode(t, f, ca, "europe"), acmeNode(t, f, ca, "asia"), acmeNode(t, f, ca, "africa")

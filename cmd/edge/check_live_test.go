@@ -328,7 +328,6 @@ func TestCheckLive(t *testing.T) {
 		test.spoil(n)
 
 		t.Run("wrong "+name, func(t *testing.T) {
-			t.Parallel()
 			n.t = t
 			n.run()
 			r.expect(t, n, nil, test.line)

@@ -118,7 +118,7 @@ func TestDatasetInNetwork(t *testing.T) {
 
 // A signed revision declares and removes a dataset, and says what clients will notice.
 func TestApplyDatasets(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	f, o := newFleet(t), newOperator(t)
 	europe := f.prepare(t, "europe", map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile})
 	o.equip(europe)
@@ -139,7 +139,7 @@ func TestApplyDatasets(t *testing.T) {
 }
 
 func TestReloadDatasetOrigins(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	folder := t.TempDir()
 	e := newConfiguredEdge(t, "--catalogue=none", "--regions="+folder)
 

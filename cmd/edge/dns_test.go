@@ -13,7 +13,7 @@ import (
 
 // A node returns its own address over UDP and TCP, counts the queries, and frees the port when it stops.
 func TestServeDNS(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	c := loneConfig(t, http.NotFound)
 	c.Addresses = []netip.Addr{netip.MustParseAddr("198.51.100.7"), netip.MustParseAddr("2001:db8::7")}
 	c.DNS = settings.DNS{Listen: freeAddress(t), Names: []string{"ns1.example.org"}, TTL: 30 * time.Second, Limit: -1}

@@ -69,7 +69,7 @@ func (w *watcher) output() string {
 // The event stream reports changes to nodes and configuration. Only the admin stream has private details. An open
 // stream does not delay shutdown.
 func TestEventStream(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	f := newFleet(t)
 	europe, asia := f.start(t, "europe", twoRegionFiles), f.start(t, "asia", twoRegionFiles)
 	awaitRegions("asia serving, europe serving", europe, asia)

@@ -143,7 +143,7 @@ func TestExportWarnsOfAFileThatAllCanRead(t *testing.T) {
 }
 
 func TestGossipKeyRotates(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	f, europe, asia, africa := startKeyed(t)
 	asia.expectOutput("give --yes", "keys", "rotate", "gossip")
 
@@ -323,7 +323,7 @@ func TestGossipKeyAndInvitations(t *testing.T) {
 
 // The old process of a handover serves a download while the key rotates, and a further handover follows.
 func TestGossipKeyAndHandover(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	r := newLoneRig(t, false)
 	r.terminate()
 

@@ -70,7 +70,7 @@ func sendVia(t *testing.T, via http.RoundTripper, r *http.Request) (*http.Respon
 }
 
 func TestHTTP3(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	c, trust := httpsConfig(t, protocolOrigin)
 	n := start(t, c)
 	client, base := http3Transport(t, trust), "https://"+c.HTTPS

@@ -69,7 +69,8 @@ func TestServeHTTPS(t *testing.T) {
 	old := client(func(tr *http.Transport) {
 		tr.TLSClientConfig.MinVersion, tr.TLSClientConfig.MaxVersion = tls.VersionTLS10, tls.VersionTLS11
 	})
-	if _, _, err := get(old, "https://"+n.config.HTTPS+"/a"); err == nil || !strings.Contains(err.Error(), "protocol version") {
+	_, _, err := get(old, "https://"+c.HTTPS+"/a")
+	if err == nil || !strings.Contains(err.Error(), "protocol version") {
 		t.Errorf("TLS 1.1: %v", err)
 	}
 

@@ -96,7 +96,7 @@ func (r *joinRig) read(path string) string {
 }
 
 func TestJoin(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	r := newJoinRig(t)
 	token := r.invite(r.europe, "africa")
 	africa := []string{token, "--url", "http://cape.elsewhere.test", "--country", "ZA"}

@@ -21,6 +21,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"mirrornet/cmd/edge/internal/adminapi"
+	"mirrornet/cmd/edge/internal/gossipkeys"
 	"mirrornet/pkg/admin"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/drain"
@@ -30,6 +31,8 @@ import (
 )
 
 func TestMain(m *testing.M) {
+	gossipkeys.MemberTimeout = 25 * time.Second // a command waits 30 seconds for a step
+
 	testscript.Main(m, map[string]func(){
 		"edge": func() { os.Exit(runPatiently(os.Args[1:], os.Stdout, os.Stderr)) },
 	})
@@ -49,13 +52,26 @@ func runPatiently(args []string, stdout, stderr io.Writer) int {
 // raced is true if the race detector is on.
 var raced bool
 
-// parallelWithoutDetector is like t.Parallel, but a short run with the race detector skips the test. Nodes are costly
+// watchedTests limits the parallel tests under the race detector. Their nodes are slow, and may share one thread.
+var watchedTests = make(chan struct{}, 3)
+
+// parallel is t.Parallel, within the limit of watchedTests. The test must have no parallel subtests, which might
+// never get their turn.
+func parallel(t *testing.T) {
+	t.Parallel()
+	if raced {
+		watchedTests <- struct{}{}
+		t.Cleanup(func() { <-watchedTests })
+	}
+}
+
+// parallelWithoutDetector is like parallel, but a short run with the race detector skips the test. Nodes are costly
 // there, so that run is for tests that change a running node or use one of its further protocols.
 func parallelWithoutDetector(t *testing.T) {
 	if raced && testing.Short() {
 		t.Skip("the run without the race detector has this test")
 	}
-	t.Parallel()
+	parallel(t)
 }
 
 // TestScripts runs the real binary. It adds these commands to those of testscript:
@@ -63,7 +79,10 @@ func parallelWithoutDetector(t *testing.T) {
 //	exits CODE ARGS…  run edge; its output goes to the files out and err
 //	node              start a fake admin listener; $ADMIN is its address
 func TestScripts(t *testing.T) {
-	parallelWithoutDetector(t)
+	if raced && testing.Short() {
+		t.Skip("the run without the race detector has this test")
+	}
+
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script",
 		Setup: func(env *testscript.Env) error {

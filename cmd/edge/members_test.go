@@ -197,7 +197,7 @@ func TestDriftIsReported(t *testing.T) {
 }
 
 func TestHandoverKeepsAbsentNodes(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	r := newRestartRig(t, false) // asia has no state folder
 	r.europe.expectReceipt("asia-1=confirmed europe-1=confirmed")
 	r.europe.stop()

@@ -23,7 +23,7 @@ func (r *testNode) healthz() string {
 
 // A drain applies on all nodes, survives a restart of all nodes, and can be ended from any node.
 func TestDrains(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	f := newFleet(t)
 	europe, asia := f.start(t, "europe", twoRegionFiles), f.start(t, "asia", twoRegionFiles)
 	both := []*testNode{europe, asia}

@@ -114,7 +114,7 @@ func namedOrigin(t *testing.T, name string) string {
 }
 
 func TestReloadSettings(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	e := newConfiguredEdge(t, "--catalogue=none", "--timeouts-body=1m") // a variable sets timeouts.connect
 	a, b := "origins: ["+namedOrigin(t, "a")+"]\n", "origins: ["+namedOrigin(t, "b")+"]\n"
 	warnings := func() string { return e.get(e.config.Admin, "/readyz?verbose") }
@@ -151,8 +151,8 @@ func TestReloadSettings(t *testing.T) {
 	}
 }
 
+// This test runs alone, because its load would starve the nodes of other tests.
 func TestReloadUnderLoad(t *testing.T) {
-	t.Parallel()
 	e := newConfiguredEdge(t, "--catalogue=none")
 	e.process.Env = nil // edge.yaml sets timeouts.connect
 	arrived, release := make(chan bool), make(chan bool)
@@ -218,7 +218,7 @@ func TestHangupDuringStart(t *testing.T) {
 }
 
 func TestReloadDNSLimit(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	e := newConfiguredEdge(t, "--origins="+namedOrigin(t, "a"), "--listen-dns-listen=127.0.0.1:0", "--addresses=127.0.0.1")
 	e.serve("listen: {dns: {limit: 1}}")
 	address := regexp.MustCompile(`"dns":"([^"]+)"`).FindStringSubmatch(e.log.String())[1]

@@ -22,8 +22,8 @@ var restartCount = flag.Int("restarts", 2, "number of restarts in TestRestartUnd
 
 // A region's only node restarts under 1,000 HTTP requests a second. No TCP client sends a request twice.
 // A short run has one handover, under a fifth of that load.
+// This test runs alone, because its load would starve the nodes of other tests.
 func TestRestartUnderLoad(t *testing.T) {
-	t.Parallel()
 	clients, restarts := 10, *restartCount
 	if testing.Short() {
 		clients, restarts = 2, 1
@@ -70,8 +70,9 @@ func TestRestartUnderLoad(t *testing.T) {
 			}
 			stop()
 			for name, l := range map[string]*steadyLoad{"HTTP": requests, "DNS": queries} {
-				t.Logf("%s: %d restarts, %d requests (%.0f a second), %d failed, longest wait %s", name, restarts, l.sent,
-					float64(l.sent)/time.Since(begin).Seconds(), len(l.failures), l.longest.Round(time.Millisecond))
+				t.Logf("%s: %d restarts, %d requests (%.0f a second), %d failed, longest wait %s",
+					name, restarts, l.sent, float64(l.sent)/time.Since(begin).Seconds(),
+					len(l.failures), l.longest.Round(time.Millisecond))
 				if len(l.failures) > 0 {
 					t.Errorf("first failures: %v\n%s", l.failures[:min(10, len(l.failures))], tailOf(r.log.String()))
 				}
@@ -85,7 +86,7 @@ func TestRestartUnderLoad(t *testing.T) {
 
 // A request that arrives while no process runs is served by the next one.
 func TestRestartWithSocketActivation(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	r := newRestartRig(t, true)
 	r.terminate()
 

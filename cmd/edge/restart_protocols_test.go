@@ -39,7 +39,7 @@ func (r *restartRig) waitForExit(pid int) {
 }
 
 func TestHTTP3DownloadsOutliveHandovers(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	r := newLoneRig(t, false)
 	first := r.pid
 
@@ -58,7 +58,7 @@ func TestHTTP3DownloadsOutliveHandovers(t *testing.T) {
 }
 
 func TestTLSSessionsResumeAfterHandover(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	r := newLoneRig(t, false)
 	resumes := map[string]func() bool{}
 	for name, newClient := range map[string]func() *http.Client{

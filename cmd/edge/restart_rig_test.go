@@ -48,7 +48,9 @@ func newLoneRig(t *testing.T, activated bool) *restartRig {
 		program: filepath.Join(dir, "edge"), file: filepath.Join(dir, "edge.yaml")}
 	f := &fleet{origin: mustParse(t, r.startOrigin()), label: "restart"}
 	c := &r.config
-	c.Regions, c.HTTP, c.Admin, c.DNS.Listen, r.https = t.TempDir(), freeAddress(t), freeAddress(t), freeAddress(t), freeAddress(t)
+	c.Regions = t.TempDir()
+	c.HTTP, r.https = freeAddress(t), freeAddress(t)
+	c.Admin, c.DNS.Listen = freeAddress(t), freeAddress(t)
 	f.join = []string{freeAddress(t)}
 	r.fleet = f
 	for name, text := range twoRegionFiles {

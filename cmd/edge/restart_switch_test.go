@@ -65,7 +65,7 @@ func (r *restartRig) geneClient(host string) (releaseOf func(gene string) string
 
 // A miss reveals a release to one process of a handover. The other one has the old release in its cache.
 func TestBothProcessesOfAHandoverSwitchRelease(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	r := newLoneRig(t, false)
 
 	var release, furtherRelease atomic.Int64

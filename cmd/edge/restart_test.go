@@ -23,7 +23,7 @@ func (r *restartRig) restartCommand(wantCode int, want string) {
 }
 
 func TestFailedRestartKeepsServing(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	r := newRestartRig(t, false)
 	good, err := os.ReadFile(r.file)
 	r.check(err)
@@ -45,7 +45,7 @@ func TestFailedRestartKeepsServing(t *testing.T) {
 }
 
 func TestHandoverKeepsClientsAndState(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	r := newRestartRig(t, false)
 	first := r.pid
 	r.command("drain", "europe", "--for", "1h", "--why", "new disks")
@@ -82,7 +82,7 @@ func TestHandoverKeepsClientsAndState(t *testing.T) {
 }
 
 func TestChangesDuringHandoverAreNotLost(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	r := newRestartRig(t, false)
 	program, err := os.Readlink(r.program)
 	r.check(err)
@@ -92,9 +92,7 @@ func TestChangesDuringHandoverAreNotLost(t *testing.T) {
 	r.check(syscall.Kill(r.pid, syscall.SIGUSR2))
 	r.eventually("the handover starts", func() error { return contains(r.log.String(), "restarting") })
 
-	var out strings.Builder
-	runPatiently([]string{"drain", "europe", "--for", "1h", "--why", "new disks", "--admin", r.config.Admin}, &out, &out)
-	r.check(contains(out.String(), "the node is restarting"))
+	r.check(contains(r.command("drain", "europe", "--for", "1h", "--why", "new disks"), "the node is restarting"))
 	r.command("reload")
 	r.check(os.WriteFile(gate, []byte("\n"), 0))
 	r.followHandover()

@@ -88,7 +88,7 @@ func awaitRegions(want string, nodes ...*testNode) {
 }
 
 func TestApplyRegions(t *testing.T) {
-	t.Parallel()
+	parallel(t)
 	f, o := newFleet(t), newOperator(t)
 	files := map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile}
 	europe := f.start(t, "europe", files)

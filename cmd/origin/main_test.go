@@ -29,6 +29,9 @@ func TestMain(m *testing.M) {
 	})
 }
 
+// fewCollections spares a process the garbage collections of its start.
+const fewCollections = "GOGC=400"
+
 // TestScripts runs the real binary. It adds these commands to those of testscript:
 //
 //	serve ARGS…             start origin serve on a free port; $URL is its address
@@ -98,7 +101,7 @@ func command(ts *testscript.TestScript, args ...string) *exec.Cmd {
 	ts.Check(err)
 	c := exec.Command(path, args...)
 	c.Dir = ts.MkAbs(".")
-	c.Env = append(os.Environ(), "HOME="+ts.Getenv("HOME"), "TMPDIR="+ts.MkAbs("tmp"))
+	c.Env = append(os.Environ(), "HOME="+ts.Getenv("HOME"), "TMPDIR="+ts.MkAbs("tmp"), fewCollections)
 	return c
 }
 

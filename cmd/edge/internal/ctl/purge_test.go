@@ -45,7 +45,8 @@ func TestPurgeCommand(t *testing.T) {
 		c.SetArgs(append(strings.Fields(tt.args), "--admin", node.URL))
 		c.SetIn(strings.NewReader(tt.stdin))
 		c.SetOut(out)
-		if err := executePatiently(c); !strings.Contains(out.String(), tt.out) || !strings.Contains(fmt.Sprint(err), tt.err) {
+		err := executePatiently(c)
+		if !strings.Contains(out.String(), tt.out) || !strings.Contains(fmt.Sprint(err), tt.err) {
 			t.Errorf("%s: got %q, %v; want %q, %s", tt.args, out, err, tt.out, tt.err)
 		}
 	}

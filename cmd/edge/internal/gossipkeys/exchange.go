@@ -20,10 +20,12 @@ const Topic = "gossip-keys"
 const Refused purge.State = "refused"
 
 const (
-	memberTimeout  = 6 * time.Second // outlasts a handover
 	attemptTimeout = 3 * time.Second // a node ignores a request until it knows the sender
 	retryPause     = 200 * time.Millisecond
 )
+
+// MemberTimeout limits the wait for one member. It outlasts a handover. Only tests change it.
+var MemberTimeout = 6 * time.Second
 
 // request asks a node to take a step. Without one, it asks only for the node's keys.
 type request struct {
@@ -88,7 +90,7 @@ func (n *Network) ask(ctx context.Context, p purge.Peer, out request) outcome {
 		return o
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, memberTimeout)
+	ctx, cancel := context.WithTimeout(ctx, MemberTimeout)
 	defer cancel()
 	began := time.Now()
 

@@ -34,7 +34,8 @@ func TestAgainstStandIns(t *testing.T) {
 		t.Run(f.name, func(t *testing.T) {
 			s := fresh()
 			f.cause(s)
-			status, output := s.check(t)
+			faultySite, _, _ := strings.Cut(f.line, ":")
+			status, output := s.check(t, faultySite)
 
 			failed := linesOf(output, "FAIL")
 			want := regexp.MustCompile("^FAIL  " + strings.ReplaceAll(regexp.QuoteMeta(f.line), "…", ".*"))

@@ -11,6 +11,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -223,10 +224,15 @@ func (s *standIns) handler(name string) http.HandlerFunc {
 	}
 }
 
-// check runs the program with an address for each site. In its output, the servers' addresses are replaced by SITE.
-func (s *standIns) check(t *testing.T) (status int, output string) {
+// check runs the program with an address for the named sites, or else for all. In its output, the servers' addresses
+// are replaced by SITE.
+func (s *standIns) check(t *testing.T, only ...string) (status int, output string) {
 	var args, replacements []string
 	for _, known := range sites {
+		if len(only) > 0 && !slices.Contains(only, known.name) {
+			continue
+		}
+
 		server := httptest.NewServer(s.handler(known.name))
 		defer server.Close()
 

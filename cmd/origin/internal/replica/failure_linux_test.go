@@ -60,9 +60,14 @@ func TestKilledPulls(t *testing.T) {
 	unbroken := p.newReplica()
 	pull(t, unbroken)
 
+	growth := 4.0 / 3
+	if testing.Short() {
+		growth = 2
+	}
+
 	plans := []killPlan{{Percent: 0}, {Percent: 40}, {Percent: 90}}
-	for delay := 100 * time.Microsecond; delay < 50*time.Millisecond; delay += delay / 3 {
-		plans = append(plans, killPlan{Percent: 100, Delay: delay})
+	for micros := 100.0; micros < 50_000; micros *= growth {
+		plans = append(plans, killPlan{Percent: 100, Delay: time.Duration(micros) * time.Microsecond})
 	}
 
 	stayedOld := 0
