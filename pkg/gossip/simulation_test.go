@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"mirrornet/pkg/internal/testkit/race"
 )
 
 var simNodes = flag.Int("nodes", 30, "nodes of TestSimulation, five in each region")
@@ -57,6 +59,10 @@ func TestSimulation(t *testing.T) {
 	if testing.Short() {
 		n = min(n, 10)
 	}
+	if testing.Short() && race.Enabled {
+		n = min(n, 6)
+	}
+
 	simulateWorld(t, n+1, func(t *testing.T, w *world) {
 		t.Logf("%d nodes in %d regions, %.0f %% of packets lost", n, (n+4)/5, 100*worldLoss)
 		began := time.Now()

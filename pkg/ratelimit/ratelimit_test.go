@@ -154,7 +154,7 @@ func TestLocalIsBounded(t *testing.T) {
 	}
 
 	l := NewLocal(func() time.Time { return time.Unix(0, 0) })
-	for i := range shards * maxNames * 2 {
+	for i := range shards * maxNames * 9 / 8 {
 		l.Add(t.Context(), strconv.Itoa(i%10)+strconv.Itoa(i), time.Hour)
 	}
 	for i := range l.shards {

@@ -277,9 +277,14 @@ func TestManyPlaces(t *testing.T) {
 	w, queries := benchWorld(t, 12)
 	w.Clients = nil
 	r := Compile(w)
-	for i := range 3 * slots {
+
+	places := 2 * slots
+	if testing.Short() {
+		places = slots / 2 // about a hundred buckets still overflow
+	}
+	for i := range places * 3 / 2 {
 		q := queries[i%len(queries)]
-		at := i * 7919 % (2 * slots)
+		at := i * 7919 % places
 		q.Place.Point, q.Place.AccuracyKm = mustAt(t, float64(at%1700)/10-85, float64(at%3500)/10-175), 20
 		if got, want := r.Decide(q).Nearest, oracle(w, w.Map.Regions(), "r0", q); got != want {
 			t.Fatalf("%+v: nearest %q, want %q", q, got, want)
