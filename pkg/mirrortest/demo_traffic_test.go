@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 )
 
 // TestDemoTraffic expects visitors in every region of a demo that nobody uses, and a page that tells why.
@@ -14,7 +13,7 @@ func TestDemoTraffic(t *testing.T) {
 	n := Start(t, "-no-traffic=false")
 
 	for _, port := range []int{8083, asia, europe} {
-		Within(t, 2*time.Minute, fmt.Sprint("traffic at port ", port), func() error {
+		Within(t, routingLimit, fmt.Sprint("traffic at port ", port), func() error {
 			if !strings.Contains(n.Get(port, "/-/status.json?own").Text, "nearest region") {
 				return fmt.Errorf("no visitor has been routed to %d", port)
 			}

@@ -56,7 +56,7 @@ func (n *Network) awaitDNS(t *testing.T, subnet string, wanted int, edges ...int
 		for qtype, prefix := range map[uint16]string{dns.TypeA: "192.0.2.", dns.TypeAAAA: "2001:db8::"} {
 			want := []string{fmt.Sprint(prefix, wanted%100)}
 
-			Within(t, time.Minute, fmt.Sprintf("%d leads %s to %s", port, subnet, want), func() error {
+			Within(t, routingLimit, fmt.Sprintf("%d leads %s to %s", port, subnet, want), func() error {
 				got, err := n.resolve(port+1400, qtype, subnet)
 				if err == nil && !slices.Equal(got, want) {
 					err = fmt.Errorf("it answers %v", got)

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 )
 
 // block is one fenced block of a page.
@@ -212,7 +211,7 @@ func TestDocumentation(t *testing.T) {
 			check := func() error { return hasLines(run(), want) }
 
 			if showsNetworkState.MatchString(b.text) {
-				withPauses(t, time.Minute, where, check)
+				withPauses(t, routingLimit, where, check)
 			} else if err := check(); err != nil {
 				t.Errorf("%s: %v", where, err)
 			}
@@ -224,7 +223,7 @@ func TestDocumentation(t *testing.T) {
 	expectRegion := func(visitor, region string) {
 		t.Helper()
 		route := "bin/edge route " + visitor + " --navigate --admin 127.0.0.1:9081"
-		withPauses(t, time.Minute, route, func() error {
+		withPauses(t, routingLimit, route, func() error {
 			return hasLines(shell("README.md", route), "nearest  "+region)
 		})
 	}

@@ -14,7 +14,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"mirrornet/pkg/apispec"
 )
@@ -141,7 +140,7 @@ func (c *linkedEdges) start(t *testing.T, edges ...*fileServer) {
 		e.start(t)
 	}
 
-	Within(t, time.Minute, "a miss through all links", func() error {
+	Within(t, routingLimit, "a miss through all links", func() error {
 		c.probes++
 		probe := apiRequest{http.MethodGet, fmt.Sprint("/sequence/region/human/13:1-", c.probes), apispec.JSON, ""}
 

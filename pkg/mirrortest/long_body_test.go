@@ -43,7 +43,7 @@ func buildPrograms(t *testing.T) (bin string) {
 func awaitShield(t *testing.T, site *downloadSite, edges []*fileServer) {
 	const files = 10
 
-	Within(t, time.Minute, "one request for all edges", func() error {
+	Within(t, routingLimit, "one request for all edges", func() error {
 		before := site.short.Load()
 		for range files {
 			path := fmt.Sprint("/short/", site.short.Load())

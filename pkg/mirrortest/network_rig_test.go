@@ -17,6 +17,10 @@ import (
 	"mirrornet/pkg/status"
 )
 
+// routingLimit limits a wait for routing. A pause of the machine can fail some probes, and an edge then avoids the other
+// node for a minute, or for two after the second time.
+const routingLimit = 4 * time.Minute
+
 // awaitHit asks until an edge has a hit in a tier, or in any tier if that is "". An edge may store a response after it
 // has sent it. Each response on the way must have the wanted body.
 func (n *Network) awaitHit(t *testing.T, port int, target, tier, want string) {
@@ -46,7 +50,7 @@ func (r *Reply) isHit() bool {
 func (n *Network) awaitHeader(t *testing.T, name, want string, port int, target string, fields ...string) (r *Reply) {
 	t.Helper()
 
-	Within(t, time.Minute, fmt.Sprintf("%s at %d with %q", target, port, fields), func() error {
+	Within(t, routingLimit, fmt.Sprintf("%s at %d with %q", target, port, fields), func() error {
 		r = n.Get(port, target, fields...)
 		if got := r.Header.Get(name); got != want {
 			return fmt.Errorf("%s with %s %q, want %q", r.Status, name, got, want)
@@ -80,7 +84,7 @@ func startSecondNode(t *testing.T, n *Network, changes ...string) {
 	n.Process(filepath.Join(n.Bin, "edge"), "serve", "--config", file)
 
 	for _, port := range []int{second, europe} {
-		Within(t, time.Minute, fmt.Sprint(port, " sees four nodes serving"), func() error {
+		Within(t, routingLimit, fmt.Sprint(port, " sees four nodes serving"), func() error {
 			r, err := n.Ask("GET", port, "/-/status.json", "")
 			if err != nil {
 				return err

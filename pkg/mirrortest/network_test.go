@@ -142,7 +142,7 @@ func regionIsOneFile(t *testing.T, n *Network) {
 		"-33.92, lon: 18.42, country: ZA}\nserves: {continents: [AF]}\n", n.Port(africa)))
 	n.Edge("africa")
 	for _, port := range []int{europe, asia, useast, africa} {
-		Within(t, time.Minute, fmt.Sprintf("edge on %d routes 196.216.2.1 to africa", port), func() error {
+		Within(t, routingLimit, fmt.Sprintf("edge on %d routes 196.216.2.1 to africa", port), func() error {
 			r, err := n.Ask("GET", port, "/-/route?addr=196.216.2.1&navigate=1", "")
 			if err == nil && !strings.Contains(r.Text, `"nearest": "africa"`) {
 				err = fmt.Errorf("%s", r.Text)

@@ -144,7 +144,7 @@ func (c chain) start(collector string) (traceID string) {
 		c.await(europe+i, "/.well-known/catalogue.json", 200)
 	}
 	attempt := 0
-	Within(c.t, time.Minute, "a fetch from the parent", func() error {
+	Within(c.t, routingLimit, "a fetch from the parent", func() error {
 		attempt++
 		traceID = fmt.Sprintf("%032x", attempt)
 		r := c.Get(asia, fmt.Sprint("/lookup/id/unknown", attempt), "Host", fmt.Sprint("asia.localhost:", c.Port(asia)),
