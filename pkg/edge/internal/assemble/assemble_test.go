@@ -10,7 +10,6 @@ import (
 	"net/url"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/apispec"
@@ -22,6 +21,7 @@ import (
 	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/internal/cache/gather"
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/internal/testkit/simnet"
 	"mirrornet/pkg/store"
 )
 
@@ -35,13 +35,13 @@ const (
 // server's name.
 type servers map[string]map[string]string
 
-func (s servers) RoundTrip(r *http.Request) (*http.Response, error) {
+func (s servers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var batch struct{ IDs []string }
 	json.NewDecoder(r.Body).Decode(&batch)
 
 	var out elements.Encoder
 	for _, id := range batch.IDs {
-		lines, known := s[r.URL.Host][id]
+		lines, known := s[r.Host][id]
 		if !known {
 			continue
 		}
@@ -52,13 +52,11 @@ func (s servers) RoundTrip(r *http.Request) (*http.Response, error) {
 				h.Set(name, value)
 			}
 		}
-		out.Add(elements.Result{ID: id, Header: h, Body: fmt.Appendf(nil, "%q", r.URL.Host)})
+		out.Add(elements.Result{ID: id, Header: h, Body: fmt.Appendf(nil, "%q", r.Host)})
 	}
 
-	w := httptest.NewRecorder()
 	w.Header().Set("Date", time.Now().Add(-2*time.Second).UTC().Format(http.TimeFormat))
 	out.Respond(w)
-	return w.Result(), nil
 }
 
 func source(kind fetch.Kind) []fetch.Source {
@@ -78,7 +76,7 @@ type incomplete struct{ otherData bool }
 func (e incomplete) Error() string { return fmt.Sprint("incomplete, other data: ", e.otherData) }
 
 // newJob returns a job for the IDs A and B, with one source.
-func newJob(t *testing.T, s servers, kind fetch.Kind) *job {
+func newJob(t *testing.T, n *simnet.Network, s servers, kind fetch.Kind) *job {
 	fresh, formats := apispec.Freshness{MaxAge: 60}, []string{apispec.JSON}
 	index, err := apispec.NewIndex(&apispec.Catalogue{Release: "115", OtherReleases: []string{"62"},
 		Fingerprints: apispec.Fingerprints{"all": "a", "human": "h", "wheat": "w"},
@@ -93,8 +91,12 @@ func newJob(t *testing.T, s servers, kind fetch.Kind) *job {
 		t.Fatal(err)
 	}
 
+	for _, server := range []fetch.Kind{fetch.Origin, fetch.Parent, fetch.Region, fetch.Sibling} {
+		n.Host(string(server)).Serve(s)
+	}
+
 	settings := httpcache.Settings{Store: store.NewMemory(store.MemoryConfig{Bytes: 4 << 20}), Now: time.Now}
-	network := fetch.New(fetch.Config{Transport: s})
+	network := fetch.New(fetch.Config{Transport: n.Host("edge").Transport()})
 	engine := &gather.Engine{Budget: new(budget.Budget),
 		Cache: httpcache.New(httpcache.Config{Settings: func() httpcache.Settings { return settings }})}
 
@@ -167,8 +169,8 @@ func TestHeaderOfAJoinedBatch(t *testing.T) {
 		{"Ensembl-Source: upstream", "Ensembl-Source: local", "|||local, upstream||2|[]"},
 		{"Cache-Tag: id:A, id:G, s:1", "Cache-Tag: id:G, s:1, id:B, s:2, id:H", "||||s:1, s:2|2|[id:G id:H]"},
 	} {
-		synctest.Test(t, func(t *testing.T) {
-			job := newJob(t, servers{"origin": {"A": c.a, "B": c.b}}, fetch.Origin)
+		simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+			job := newJob(t, n, servers{"origin": {"A": c.a, "B": c.b}}, fetch.Origin)
 			_, resp := outcome(t, job)
 
 			got := ""
@@ -210,8 +212,8 @@ func TestWhichElementsAreAccepted(t *testing.T) {
 		{kind: fetch.Region, b: expired, want: `["region","region"] {0 1 0 1} transient: true`},
 		{kind: fetch.Region, b: expired + "|Cache-Control: max-age=60, must-revalidate", want: incomplete},
 	} {
-		synctest.Test(t, func(t *testing.T) {
-			job := newJob(t, servers{string(c.kind): {"A": human, "B": c.b}}, c.kind)
+		simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+			job := newJob(t, n, servers{string(c.kind): {"A": human, "B": c.b}}, c.kind)
 			job.Judge = func(fetch.Source, http.Header, bool) leader.Verdict { return c.verdict }
 			job.Strict, job.FromMirror = func(fetch.Source) bool { return c.strict }, c.mirror
 
@@ -228,8 +230,8 @@ func TestNeighboursComeBeforeTheOrigin(t *testing.T) {
 		`["region","sibling"] {0 2 0 0} transient: false`: {"sibling": {"B": human}, "region": {"A": human}},
 		"incomplete, other data: false":                   {"sibling": {"B": human}, "region": {"B": human}},
 	} {
-		synctest.Test(t, func(t *testing.T) {
-			job := newJob(t, s, fetch.Origin)
+		simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+			job := newJob(t, n, s, fetch.Origin)
 			job.Neighbours = append(source(fetch.Sibling), source(fetch.Region)...)
 
 			if got, _ := outcome(t, job); got != want {
@@ -244,9 +246,9 @@ func TestStaleElementsInAnOutage(t *testing.T) {
 		"max-age=9":                  `["origin","origin"] {1 0 0 1} transient: true`,
 		"max-age=9, must-revalidate": "incomplete, other data: false",
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 			s := servers{"origin": {"A": human, "B": "Cache-Control: " + control}}
-			job := newJob(t, s, fetch.Origin)
+			job := newJob(t, n, s, fetch.Origin)
 			outcome(t, job)
 
 			time.Sleep(10 * time.Second)
@@ -260,8 +262,8 @@ func TestStaleElementsInAnOutage(t *testing.T) {
 }
 
 func TestBatchWithoutMemory(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		job := newJob(t, servers{"origin": {"A": human, "B": human}}, fetch.Origin)
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		job := newJob(t, n, servers{"origin": {"A": human, "B": human}}, fetch.Origin)
 
 		for _, c := range []struct{ elementsAre, want string }{{"fetched", "whole"}, {"stored", "streamed"}} {
 			job.Budget.Limit = 1
@@ -278,25 +280,28 @@ func TestBatchWithoutMemory(t *testing.T) {
 // An error that says nothing about the elements goes to the caller. After any other, the batch is sent whole.
 func TestErrorResponseToAPartOfABatch(t *testing.T) {
 	for status, passedOn := range map[int]bool{421: true, 429: true, 500: true, 204: false, 400: false} {
-		job := newJob(t, nil, fetch.Origin)
-		job.Send = func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) {
-			answer, err := job.Network.Do(ctx, source(fetch.Origin), out)
-			if err == nil {
-				answer.Response.StatusCode = status
+		simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+			job := newJob(t, n, nil, fetch.Origin)
+			job.Send = func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) {
+				answer, err := job.Network.Do(ctx, source(fetch.Origin), out)
+				if err == nil {
+					answer.Response.StatusCode = status
+				}
+				return answer, err
 			}
-			return answer, err
-		}
 
-		_, err := job.gather(t)
-		if _, isOther := errors.AsType[*assemble.Other](err); isOther != passedOn || errors.Is(err, gather.ErrWhole) == passedOn {
-			t.Errorf("%d: got %v", status, err)
-		}
+			_, err := job.gather(t)
+			_, isOther := errors.AsType[*assemble.Other](err)
+			if isOther != passedOn || errors.Is(err, gather.ErrWhole) == passedOn {
+				t.Errorf("%d: got %v", status, err)
+			}
+		})
 	}
 }
 
 func TestAnotherEdgeGetsTheAgesAndTheEarlierHops(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		job := newJob(t, servers{"parent": {"A": "Age: 7", "B": "Age: 30"}}, fetch.Parent)
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		job := newJob(t, n, servers{"parent": {"A": "Age: 7", "B": "Age: 30"}}, fetch.Parent)
 		send := job.Send
 		job.Send = func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) {
 			answer, err := send(ctx, out)
@@ -336,8 +341,8 @@ func TestOnlyASuccessfulGetIsAnElement(t *testing.T) {
 		200: `["stored","origin"] {1 0 1 0} transient: false`,
 		400: `["origin","origin"] {0 0 2 0} transient: false`,
 	} {
-		synctest.Test(t, func(t *testing.T) {
-			job := newJob(t, servers{"origin": {"A": "", "B": ""}}, fetch.Origin)
+		simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+			job := newJob(t, n, servers{"origin": {"A": "", "B": ""}}, fetch.Origin)
 
 			var get httpcache.Request
 			job.Cache.SetKey(&get, job.catalogue.Keys.Get(job.Batch.Get, job.Batch.Targets[0], apispec.JSON))
@@ -353,8 +358,8 @@ func TestOnlyASuccessfulGetIsAnElement(t *testing.T) {
 }
 
 func TestRegionsPartLeavesTheOtherElementsMissing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		job := newJob(t, servers{"region": {"A": human, "B": human}}, fetch.Region)
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		job := newJob(t, n, servers{"region": {"A": human, "B": human}}, fetch.Region)
 		outcome(t, job)
 		time.Sleep(2 * time.Minute)
 

@@ -2,22 +2,19 @@ package leader_test
 
 import (
 	"context"
+	"io"
 	"log/slog"
-	"net"
 	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"strings"
 	"sync/atomic"
-	"syscall"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/testkit/logtest"
-	"mirrornet/pkg/internal/testlength"
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
 // reply is a server's response to each poll. The status 0 refuses the connection.
@@ -31,22 +28,15 @@ type pollCounter struct {
 	polls atomic.Int64
 }
 
-func (s *pollCounter) RoundTrip(*http.Request) (*http.Response, error) {
+func (s *pollCounter) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 	s.polls.Add(1)
 
 	r := s.reply.Load()
-	if r.status == 0 {
-		return nil, &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}
-	}
-
-	w := httptest.NewRecorder()
 	if r.header != "" {
 		w.Header().Set(r.header, "1")
 	}
 	w.WriteHeader(r.status)
-	w.WriteString(r.body)
-
-	return w.Result(), nil
+	io.WriteString(w, r.body)
 }
 
 func TestServerWithoutCatalogue(t *testing.T) {
@@ -62,10 +52,15 @@ func TestServerWithoutCatalogue(t *testing.T) {
 		"an origin is starting": {reply{503, "", ""}, false, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 				var server pollCounter
 				var log logtest.Buffer
 				server.reply.Store(&c.reply)
+
+				api := n.Host("api")
+				if c.reply.status != 0 {
+					api.Serve(&server)
+				}
 
 				settings := leader.Settings{Logger: slog.New(slog.NewTextHandler(&log, nil)), Now: time.Now}
 				origins := func() []fetch.Source {
@@ -73,7 +68,7 @@ func TestServerWithoutCatalogue(t *testing.T) {
 				}
 				keeper := leader.New(leader.Config{
 					Settings: func() leader.Settings { return settings },
-					Fetcher:  fetch.New(fetch.Config{Node: "test", Transport: &server}),
+					Fetcher:  fetch.New(fetch.Config{Node: "test", Transport: n.Host("edge").Transport()}),
 					Origins:  origins, Reachable: origins, Peers: func() []fetch.Source { return nil },
 					Promotion: func() []byte { return nil }, Changed: func() {}, RolesChanged: func() {},
 				})
@@ -81,7 +76,7 @@ func TestServerWithoutCatalogue(t *testing.T) {
 				ctx, stop := context.WithCancel(t.Context())
 				defer stop()
 				go keeper.Run(ctx)
-				if !testlength.Full() && !c.absent { // such a server is polled far more often
+				if testing.Short() && !c.absent { // such a server is polled far more often
 					time.Sleep(5 * time.Minute)
 				} else {
 					time.Sleep(time.Hour)
@@ -98,6 +93,10 @@ func TestServerWithoutCatalogue(t *testing.T) {
 				}
 
 				server.reply.Store(&reply{status: 200, body: string(text(t, "115"))})
+				if c.reply.status == 0 {
+					api.Serve(&server)
+				}
+
 				time.Sleep(time.Second)
 				if c.absent {
 					time.Sleep(time.Minute)

@@ -8,10 +8,10 @@ import (
 	"hash/crc32"
 	"log/slog"
 	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -22,6 +22,7 @@ import (
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/testkit/logtest"
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
 func text(t *testing.T, release string) []byte {
@@ -57,9 +58,14 @@ func newNode(t *testing.T) *node {
 			return []fetch.Source{{Kind: kind, Name: host, URL: &url.URL{Scheme: "http", Host: host}}}
 		}
 	}
+
+	network := simnet.New(t)
+	network.Host("origin").Serve(n)
+	network.Host("peer").Serve(n)
+
 	n.Keeper = leader.New(leader.Config{
 		Settings: func() leader.Settings { return settings },
-		Fetcher:  fetch.New(fetch.Config{Node: "test", Transport: n}),
+		Fetcher:  fetch.New(fetch.Config{Node: "test", Transport: network.Host("edge").Transport()}),
 		Origins:  source("origin", fetch.Origin), Peers: source("peer", fetch.Region),
 		Reachable: source("origin", fetch.Origin), Promotion: func() []byte { return nil }, RolesChanged: func() {},
 		Changed: func() { n.record("release ", n.Current().Summary().Release) },
@@ -80,16 +86,21 @@ func load(m *sync.Map, key string) []byte {
 	return b
 }
 
-func (n *node) RoundTrip(r *http.Request) (*http.Response, error) {
-	w := httptest.NewRecorder()
-	if body, ok := n.served.Load(r.URL.Host); ok {
-		w.Header().Set("ETag", `"`+tag(body.([]byte))+`"`)
-		http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(body.([]byte)))
-	} else {
-		w.WriteHeader(404)
+func (n *node) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	body, status := load(&n.served, r.Host), http.StatusNotFound
+	if body != nil {
+		etag := strconv.Quote(tag(body))
+		w.Header().Set("ETag", etag)
+
+		status = http.StatusOK
+		if r.Header.Get("If-None-Match") == etag {
+			status = http.StatusNotModified
+		}
 	}
-	n.record(r.URL.Host, " ", w.Code)
-	return w.Result(), nil
+
+	n.record(r.Host, " ", status)
+	w.WriteHeader(status)
+	w.Write(body)
 }
 
 func tag(text []byte) string { return fmt.Sprint(crc32.ChecksumIEEE(text)) }

@@ -10,12 +10,12 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/testlength"
+	"mirrornet/pkg/internal/testkit/race"
 )
 
 var (
-	historyLength = flag.Int("history-length", testlength.Choose(5, 6), "number of events in TestAllHistories")
-	historySeeds  = flag.Int("history-seeds", testlength.Choose(400, 2000), "number of histories in TestLongHistories")
+	historyLength = flag.Int("history-length", 6, "number of events in TestAllHistories")
+	historySeeds  = flag.Int("history-seeds", 2000, "number of histories in TestLongHistories")
 )
 
 // outageLimit is how long misses may get 503 while a reachable origin has the newest data. That needs a rollback, a
@@ -293,8 +293,11 @@ func (h *history) key(b []byte) []byte {
 // longer than outageLimit while a reachable origin has the newest data.
 func TestAllHistories(t *testing.T) {
 	length := *historyLength
-	if testing.Short() {
-		length = 4
+	switch {
+	case race.Enabled: // it only computes
+		length = 3
+	case testing.Short():
+		length = 5
 	}
 
 	for _, l := range []layout{{origins: 1, firstContent: 0}, {origins: 2, firstContent: 1}} {
@@ -344,8 +347,11 @@ func walk(t *testing.T, first history, length int) {
 // Long histories also have single polls and misses, nodes that lose their state, and lists of origins that change.
 func TestLongHistories(t *testing.T) {
 	seeds := *historySeeds
-	if testing.Short() {
-		seeds /= 10
+	switch {
+	case race.Enabled: // it only computes
+		seeds /= 200
+	case testing.Short():
+		seeds /= 5
 	}
 
 	books, moves := library{}, slices.Concat(allMoves(), fineMoves())

@@ -4,10 +4,8 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"io"
 	"log/slog"
 	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"strconv"
 	"strings"
@@ -19,6 +17,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/testkit/simnet"
 	"mirrornet/pkg/status"
 )
 
@@ -47,9 +46,10 @@ func spec(data string) apispec.Catalogue {
 // story is a node with the origins a, b and so on, and the peer p.
 type story struct {
 	*leader.Keeper
-	t     *testing.T
-	state string
-	stop  func()
+	t       *testing.T
+	network *simnet.Network
+	state   string
+	stop    func()
 
 	mu     sync.Mutex        // guards the values
 	values map[string]string // a host's data, "down" or "hung"; also the settings
@@ -64,27 +64,32 @@ func (s *story) get(name string) string {
 func (s *story) set(name, value string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
+	isHost := len(name) == 1
+	wasDown := s.values[name] == "" || s.values[name] == "down"
 	s.values[name] = value
+
+	switch {
+	case value == "down":
+		s.network.Host(name).Kill()
+	case isHost && wasDown:
+		s.network.Host(name).Serve(s)
+	}
 }
 
-func (s *story) RoundTrip(r *http.Request) (*http.Response, error) {
-	data := s.get(r.URL.Host)
-	switch data {
-	case "", "down":
-		return nil, io.EOF
-	case "hung":
+func (s *story) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	data := s.get(r.Host)
+	if data == "hung" {
 		<-r.Context().Done()
-		return nil, r.Context().Err()
+		return
 	}
 
-	if r.URL.Host == s.get("slow") {
+	if r.Host == s.get("slow") {
 		time.Sleep(4 * time.Second)
 	}
 	text, _ := json.Marshal(spec(data))
-	w := httptest.NewRecorder()
 	w.Header().Set("ETag", strconv.Quote(data))
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(text))
-	return w.Result(), nil
 }
 
 func sources(names string, kind fetch.Kind) (list []fetch.Source) {
@@ -101,7 +106,7 @@ func (s *story) start() {
 			return leader.Settings{State: s.state, Logger: slog.New(slog.DiscardHandler), Now: time.Now,
 				Takeover: takeover}
 		},
-		Fetcher: fetch.New(fetch.Config{Node: "test", Transport: s}),
+		Fetcher: fetch.New(fetch.Config{Node: "test", Transport: s.network.Host("edge").Transport()}),
 		Origins: func() []fetch.Source { return sources(s.get("origins"), fetch.Origin) },
 		Reachable: func() []fetch.Source {
 			return sources(strings.ReplaceAll(s.get("origins"), s.get("failing"), ""), fetch.Origin)
@@ -235,8 +240,9 @@ func TestLeadingOrigin(t *testing.T) {
 		"first origin removed": "a=116#2 b=115#1 start 1s origins=b 3s ?115",
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				s := &story{t: t, state: t.TempDir(), stop: func() {}, values: map[string]string{"origins": "ab"}}
+			simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+				s := &story{t: t, network: n, state: t.TempDir(), stop: func() {},
+					values: map[string]string{"origins": "ab"}}
 				defer func() { s.stop() }()
 
 				for word := range strings.FieldsSeq(script) {

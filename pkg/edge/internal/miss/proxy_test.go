@@ -8,12 +8,14 @@ import (
 	"net/http"
 	"net/url"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/internal/testkit/simnet"
 	"mirrornet/pkg/purge"
 )
 
@@ -41,37 +43,37 @@ func newKeeper() *leader.Keeper {
 	return k
 }
 
-// otherRegion is a transport that responds with its header.
-type otherRegion http.Header
-
-func (h otherRegion) RoundTrip(*http.Request) (*http.Response, error) {
-	return &http.Response{StatusCode: 200, Header: http.Header(h), Body: http.NoBody}, nil
-}
-
 func TestProxyRefusesWhatThisNodeHasPurged(t *testing.T) {
-	purges := purge.New(purge.Config{})
-	purges.Purge(t.Context(), purge.Request{Tags: []string{"id:A"}, URLs: []string{"/lookup/id/B"}})
-	nodes := []fetch.Source{{Kind: fetch.Region, URL: &url.URL{Scheme: "http", Host: "asia.test"}}}
+	synctest.Test(t, func(t *testing.T) {
+		purges := purge.New(purge.Config{})
+		purges.Purge(t.Context(), purge.Request{Tags: []string{"id:A"}, URLs: []string{"/lookup/id/B"}})
+		nodes := []fetch.Source{{Kind: fetch.Region, URL: &url.URL{Scheme: "http", Host: "asia.test"}}}
 
-	for _, c := range []struct {
-		target, cacheStatus, history string
-		want                         error
-	}{
-		{"/lookup/A", "hit", "", errPurged},
-		{"/lookup/B", "hit", "", errPurged},
-		{"/lookup/C", "hit", "", nil},
-		{"/lookup/A", "", "", nil},
-		{"/lookup/A", "hit", purges.Log().Position().History(), nil},
-	} {
-		region := otherRegion{"Cache-Status": {c.cacheStatus}, httpcache.PurgesField: {c.history}}
-		f := New(Config{Network: fetch.New(fetch.Config{Transport: region}), Catalogue: newKeeper(),
-			Cache: new(httpcache.Cache), Purges: func() *purge.Network { return purges }})
+		for _, c := range []struct {
+			target, cacheStatus, history string
+			want                         error
+		}{
+			{"/lookup/A", "hit", "", errPurged},
+			{"/lookup/B", "hit", "", errPurged},
+			{"/lookup/C", "hit", "", nil},
+			{"/lookup/A", "", "", nil},
+			{"/lookup/A", "hit", purges.Log().Position().History(), nil},
+		} {
+			n := simnet.New(t)
+			n.Host("asia.test").Serve(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				w.Header().Set("Cache-Status", c.cacheStatus)
+				w.Header().Set(httpcache.PurgesField, c.history)
+			}))
 
-		out := fetch.Request{Method: "GET", Target: c.target, Header: http.Header{}, Repeatable: true}
-		if _, err := f.Proxy(t.Context(), "", nodes, out, nil); !errors.Is(err, c.want) {
-			t.Errorf("%+v: got %v", c, err)
+			f := New(Config{Network: fetch.New(fetch.Config{Transport: n.Host("edge").Transport()}), Catalogue: newKeeper(),
+				Cache: new(httpcache.Cache), Purges: func() *purge.Network { return purges }})
+
+			out := fetch.Request{Method: "GET", Target: c.target, Header: http.Header{}, Repeatable: true}
+			if _, err := f.Proxy(t.Context(), "", nodes, out, nil); !errors.Is(err, c.want) {
+				t.Errorf("%+v: got %v", c, err)
+			}
 		}
-	}
+	})
 }
 
 func TestStaleCopyIsBetterThanAStandbysData(t *testing.T) {

@@ -3,9 +3,9 @@ package topology_test
 import (
 	"context"
 	"encoding/json"
-	"io"
 	"log/slog"
 	"maps"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -22,6 +22,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/health"
+	"mirrornet/pkg/internal/testkit/simnet"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/region"
 )
@@ -29,7 +30,7 @@ import (
 // network runs Trackers with real health checks in a synctest bubble. Every node has the default dataset, whose origin
 // is in europe. The origin of grch37 is in asia.
 type network struct {
-	t       *testing.T
+	*simnet.Network
 	regions *region.Map
 	members []topology.Member
 	nodes   map[string]*datasetNode
@@ -69,8 +70,8 @@ func regionOf(host string) region.Name {
 
 // startNetwork starts the nodes and waits until they know each other. A name that ends in "-old" lacks grch37.
 func startNetwork(t *testing.T, change func(*topology.Settings), names ...string) *network {
-	n := &network{t: t, nodes: map[string]*datasetNode{}, statements: map[string]topology.Statement{},
-		faults: map[string]fault{}}
+	n := &network{Network: simnet.New(t), nodes: map[string]*datasetNode{},
+		statements: map[string]topology.Statement{}, faults: map[string]fault{}}
 
 	var regions []region.Region
 	for i, name := range []string{"europe", "asia", "useast"} {
@@ -97,6 +98,10 @@ func startNetwork(t *testing.T, change func(*topology.Settings), names ...string
 		tasks = append(tasks, n.nodes[name].build(netip.AddrFrom4([4]byte{192, 0, 2, byte(i + 1)}), change)...)
 	}
 
+	for _, host := range append([]string{defaultOrigin, grch37Origin}, names...) {
+		n.Host(host).Serve(n)
+	}
+
 	var running sync.WaitGroup
 	for _, task := range tasks {
 		running.Go(func() { task(t.Context()) })
@@ -109,7 +114,7 @@ func startNetwork(t *testing.T, change func(*topology.Settings), names ...string
 
 // build returns the node's background tasks.
 func (n *datasetNode) build(address netip.Addr, change func(*topology.Settings)) []func(context.Context) {
-	probes := health.New(health.Config{Client: &http.Client{Transport: n},
+	probes := health.New(health.Config{Client: n.network.Host(n.name).Client(),
 		Targets: func() []health.Target { return n.Targets() }})
 
 	settings := topology.Settings{Node: n.name, Region: regionOf(n.name), Addresses: []netip.Addr{address},
@@ -167,21 +172,23 @@ func (n *datasetNode) Statements(topic string) []topology.Statement {
 	})
 }
 
-// RoundTrip carries the node's probes. They take 100 ms between regions.
-func (n *datasetNode) RoundTrip(r *http.Request) (*http.Response, error) {
-	host, delay := r.URL.Host, 2*time.Millisecond
-	if regionOf(host) != regionOf(n.name) {
+// ServeHTTP answers the probes of all hosts. They take 100 ms between regions.
+func (n *network) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	address, _, _ := net.SplitHostPort(r.RemoteAddr)
+	prober := n.Host(address).Name
+
+	delay := 2 * time.Millisecond
+	if regionOf(r.Host) != regionOf(prober) {
 		delay = 100 * time.Millisecond
 	}
 
-	n.network.mu.Lock()
-	faults := n.network.faults
-	problem := max(faults[host], faults[n.name+" "+host], faults[host+r.URL.Path])
-	n.network.mu.Unlock()
+	n.mu.Lock()
+	problem := max(n.faults[r.Host], n.faults[prober+" "+r.Host], n.faults[r.Host+r.URL.Path])
+	n.mu.Unlock()
 
 	switch problem {
 	case refuses:
-		return nil, io.EOF
+		panic(http.ErrAbortHandler)
 	case hangs:
 		delay = time.Hour
 	case crawls:
@@ -191,14 +198,12 @@ func (n *datasetNode) RoundTrip(r *http.Request) (*http.Response, error) {
 	select {
 	case <-time.After(delay):
 	case <-r.Context().Done():
-		return nil, r.Context().Err()
+		return
 	}
 
-	w := httptest.NewRecorder()
-	if other := n.network.nodes[host]; other != nil {
+	if other := n.nodes[r.Host]; other != nil {
 		json.NewEncoder(w).Encode(other.Snapshot().ProbeAnswer())
 	}
-	return w.Result(), nil
 }
 
 // set changes what happens to some probes, and waits until all nodes know.

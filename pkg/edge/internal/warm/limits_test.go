@@ -10,7 +10,7 @@ import (
 
 func newDonor(bandwidth int64) *Server {
 	return &Server{Usage: NewUsage(1 << 14), Token: "token", Bandwidth: bandwidth, Now: time.Now,
-		Keys: func() [][]byte { return nil }, Export: func() Export { return link{} }}
+		Keys: func() [][]byte { return nil }, Export: func() Export { return fullCache{} }}
 }
 
 func TestWhichRequestsADonorAccepts(t *testing.T) {
@@ -47,8 +47,7 @@ func TestDonorLimitsTimeAndBandwidth(t *testing.T) {
 			s, got := newDonor(bandwidth), 0
 			s.Usage.Add("key", 1)
 
-			p := Pull{Limits: Limits{time.Hour, 1 << 30, 1 << 20}, URL: "http://donor", Token: "token",
-				Transport: link{server: s}, Now: time.Now, Receive: func(Entry, int64, time.Time) { got++ }}
+			p := newPull(t, s.ServeHTTP, func(Entry) { got++ })
 			if err := p.Run(t.Context()); err != nil || got != want {
 				t.Errorf("%d bytes a second: %d entries, %v", bandwidth, got, err)
 			}

@@ -4,23 +4,23 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"io"
+	"maps"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"mirrornet/pkg/internal/testkit/pools"
+	"mirrornet/pkg/internal/testkit/simnet"
 	"mirrornet/pkg/store"
 )
 
-// link is a transport to a Server whose cache has a response for every key. edit changes the bytes in transit.
-type link struct {
-	server *Server
-	edit   func([]byte) []byte
-}
+// fullCache has a response for every key.
+type fullCache struct{}
 
-func (link) Get(_ context.Context, key string) ([]*store.Response, bool) {
+func (fullCache) Get(_ context.Context, key string) ([]*store.Response, bool) {
 	body := store.NewBody([]byte("secret"))
 	if key == "long" {
 		body = longBody
@@ -30,80 +30,100 @@ func (link) Get(_ context.Context, key string) ([]*store.Response, bool) {
 
 var longBody = store.NewBody(bytes.Repeat([]byte("secret"), 500))
 
-func (link) Invalidated(string) bool { return false }
+func (fullCache) Invalidated(string) bool { return false }
 
-func (l link) RoundTrip(r *http.Request) (*http.Response, error) {
-	w := httptest.NewRecorder()
-	l.server.ServeHTTP(w, r)
-	resp := w.Result()
-	if bytes.Contains(w.Body.Bytes(), []byte("secret")) {
-		return nil, fmt.Errorf("cleartext: %q", w.Body)
+// newPull returns a Pull from a donor on a network of its own.
+func newPull(t *testing.T, donor http.HandlerFunc, receive func(Entry)) Pull {
+	n := simnet.New(t)
+	return Pull{Limits: Limits{time.Hour, 1 << 30, 1 << 20}, URL: n.Host("donor").Serve(donor).URL, Token: "token",
+		Transport: n.Host("receiver").Transport(), Now: time.Now,
+		Receive: func(e Entry, _ int64, _ time.Time) { receive(e) }}
+}
+
+// inTransit checks that a donor sends no cleartext. If edit is not nil, it changes the bytes.
+func inTransit(t *testing.T, donor *Server, edit func([]byte) []byte) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		sent := httptest.NewRecorder()
+		donor.ServeHTTP(sent, r)
+
+		body := sent.Body.Bytes()
+		if bytes.Contains(body, []byte("secret")) {
+			t.Errorf("the donor sent cleartext: %q", body)
+		}
+		if edit != nil {
+			body = edit(body)
+		}
+
+		maps.Copy(w.Header(), sent.Header())
+		w.WriteHeader(sent.Code)
+		w.Write(body)
 	}
-	if l.edit != nil {
-		resp.Body = io.NopCloser(bytes.NewReader(l.edit(w.Body.Bytes())))
-	}
-	return resp, nil
 }
 
 func TestStream(t *testing.T) {
-	s := &Server{Usage: NewUsage(64), Token: "token", Bandwidth: 1 << 30, Now: time.Now,
-		Keys: func() [][]byte { return [][]byte{{1}, {2}} }, Export: func() Export { return link{} }}
-	for key, uses := range map[string]uint32{"secret a": 2, "secret b": 1, "secret stale": 9} {
-		s.Usage.Add(key, uses)
-	}
-	edit := func(f func([]byte) []byte) func(*Pull) { return func(p *Pull) { p.Transport = link{s, f} } }
 	const refused, damaged = "warm: the node responded with status 403", "warm: the stream is damaged or has another key"
 	for name, c := range map[string]struct {
 		change func(*Pull)
+		edit   func([]byte) []byte
 		want   string
 	}{
-		"complete":       {edit(nil), "a b stale <nil>"},
-		"second key":     {func(p *Pull) { p.Keys = [][]byte{{2}} }, "a b stale <nil>"},
-		"little memory":  {func(p *Pull) { p.Bytes = 250 }, "a <nil>"},
-		"foreign key":    {func(p *Pull) { p.Keys = [][]byte{{3}} }, refused},
-		"foreign token":  {func(p *Pull) { p.Token = "" }, refused},
-		"changed byte":   {edit(func(b []byte) []byte { b[9]++; return b }), damaged},
-		"dropped frame":  {edit(func(b []byte) []byte { return b[4+b[3]:] }), damaged},
-		"enormous frame": {edit(func(b []byte) []byte { b[0] = 255; return b }), damaged},
-		"truncated":      {edit(func(b []byte) []byte { return b[:4+b[3]] }), "a EOF"},
+		"complete":       {nil, nil, "a b stale <nil>"},
+		"second key":     {func(p *Pull) { p.Keys = [][]byte{{2}} }, nil, "a b stale <nil>"},
+		"little memory":  {func(p *Pull) { p.Bytes = 250 }, nil, "a <nil>"},
+		"foreign key":    {func(p *Pull) { p.Keys = [][]byte{{3}} }, nil, refused},
+		"foreign token":  {func(p *Pull) { p.Token = "" }, nil, refused},
+		"changed byte":   {nil, func(b []byte) []byte { b[9]++; return b }, damaged},
+		"dropped frame":  {nil, func(b []byte) []byte { return b[4+b[3]:] }, damaged},
+		"enormous frame": {nil, func(b []byte) []byte { b[0] = 255; return b }, damaged},
+		"truncated":      {nil, func(b []byte) []byte { return b[:4+b[3]] }, "a EOF"},
 	} {
-		got := ""
-		p := Pull{Limits: Limits{time.Minute, 1 << 30, 1 << 20}, URL: "http://donor", Token: "token", Keys: s.Keys(),
-			Transport: link{server: s}, Now: time.Now,
-			Receive: func(e Entry, _ int64, _ time.Time) { got += e.Key[len("secret "):] + " " }}
-		c.change(&p)
-		if err := p.Run(t.Context()); got+fmt.Sprint(err) != c.want {
-			t.Errorf("%s: got %s%v, want %s", name, got, err, c.want)
-		}
+		synctest.Test(t, func(t *testing.T) {
+			s := newDonor(1 << 30)
+			s.Keys = func() [][]byte { return [][]byte{{1}, {2}} }
+			for key, uses := range map[string]uint32{"secret a": 2, "secret b": 1, "secret stale": 9} {
+				s.Usage.Add(key, uses)
+			}
+
+			got := ""
+			p := newPull(t, inTransit(t, s, c.edit), func(e Entry) { got += e.Key[len("secret "):] + " " })
+			p.Keys = s.Keys()
+			if c.change != nil {
+				c.change(&p)
+			}
+
+			if err := p.Run(t.Context()); got+fmt.Sprint(err) != c.want {
+				t.Errorf("%s: got %s%v, want %s", name, got, err, c.want)
+			}
+		})
 	}
 }
 
-// olderReceiver does not say which records it reads.
-type olderReceiver struct{ link }
-
-func (o olderReceiver) RoundTrip(r *http.Request) (*http.Response, error) {
-	r.Header.Del(recordsField)
-	return o.link.RoundTrip(r)
-}
-
+// An older receiver does not say which records it reads.
 func TestOlderReceiverGetsNoGzip(t *testing.T) {
-	s := &Server{Usage: NewUsage(64), Token: "token", Bandwidth: 1 << 30, Now: time.Now,
-		Keys: func() [][]byte { return nil }, Export: func() Export { return link{} }}
-	s.Usage.Add("long", 1)
+	defer pools.Empty()
 
-	current := link{server: s}
-	for want, transport := range map[string]http.RoundTripper{"gzip": current, "zstd": olderReceiver{current}} {
-		var got Entry
-		p := Pull{Limits: Limits{time.Minute, 1 << 30, 1 << 20}, URL: "http://donor", Token: "token",
-			Transport: transport, Now: time.Now, Receive: func(e Entry, _ int64, _ time.Time) { got = e }}
-		if err := p.Run(t.Context()); err != nil {
-			t.Fatal(err)
+	synctest.Test(t, func(t *testing.T) {
+		s := newDonor(1 << 30)
+		s.Usage.Add("long", 1)
+
+		current := inTransit(t, s, nil)
+		older := func(w http.ResponseWriter, r *http.Request) {
+			r.Header.Del(recordsField)
+			current(w, r)
 		}
 
-		if got.Body.Coding() != want || !got.Body.Equal(longBody) {
-			t.Errorf("%d bytes as %q, want %s", got.Body.Len(), got.Body.Coding(), want)
+		for want, donor := range map[string]http.HandlerFunc{"gzip": current, "zstd": older} {
+			var got Entry
+			p := newPull(t, donor, func(e Entry) { got = e })
+			if err := p.Run(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+
+			if got.Body.Coding() != want || !got.Body.Equal(longBody) {
+				t.Errorf("%d bytes as %q, want %s", got.Body.Len(), got.Body.Coding(), want)
+			}
 		}
-	}
+	})
 }
 
 func TestUsageFollowsPopularKeys(t *testing.T) {
