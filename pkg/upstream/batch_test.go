@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/mirrortest/standin"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/store"
@@ -73,8 +74,8 @@ func TestBatchThatIsStoredWholeIsNotSentAgain(t *testing.T) {
 }
 
 func TestLongBatchIsJoinedFromTheStore(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: transfers large responses")
+	if testing.Short() && race.Enabled {
+		t.Skip("size: four long batches with the race detector")
 	}
 
 	result := `{"found":"` + strings.Repeat("x", elements.MaxBytes/3) + `"}`

@@ -2,65 +2,45 @@ package upstream
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"net/http"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/internal/testkit/testconn"
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
-// droppable loses what is written to it once it is dropped.
-type droppable struct {
-	net.Conn
-	dropped atomic.Bool
-}
-
-func (c *droppable) Write(b []byte) (int, error) {
-	if c.dropped.Load() {
-		return len(b), nil
-	}
-	return c.Conn.Write(b)
-}
-
 func TestSilentHTTP2ConnectionIsReplaced(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 		var h2 http.Protocols
 		h2.SetUnencryptedHTTP2(true)
 
-		listener := testconn.Listen()
 		server := &http.Server{Protocols: &h2, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/thing/slow" {
 				time.Sleep(5 * time.Minute)
 			}
 			w.Write([]byte("{}"))
 		})}
-		go server.Serve(listener)
-		t.Cleanup(func() { server.Close() })
+		go server.Serve(n.Host("api.test").Listen(80))
 
-		var opened []*droppable
-		base := defaultBase(1).(*http.Transport)
-		base.Protocols, base.Proxy = &h2, nil
+		// Each connection has a link of its own.
+		var opened atomic.Int32
+		base := baseOn(n.Host("mirror"))
+		base.Protocols = &h2
 		base.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
-			conn, err := listener.Dial(ctx, network, address)
-			if err != nil {
-				return nil, err
-			}
-
-			opened = append(opened, &droppable{Conn: conn})
-			return opened[len(opened)-1], nil
+			return n.Host(fmt.Sprint("mirror-", opened.Add(1))).Dial(ctx, network, address)
 		}
 
 		transport := New(Config{Base: base, Catalogue: index(t), Timeout: DefaultTimeout})
 		defer transport.Close()
 
-		if status := get(t, transport, "/thing/slow").StatusCode; status != http.StatusOK || len(opened) != 1 {
-			t.Fatalf("a slow answer: status %d on %d connections", status, len(opened))
+		if status := get(t, transport, "/thing/slow").StatusCode; status != http.StatusOK || opened.Load() != 1 {
+			t.Fatalf("a slow answer: status %d on %d connections", status, opened.Load())
 		}
 
-		opened[0].dropped.Store(true)
+		n.OneWay("mirror-1", "api.test").Cut()
 		began := time.Now()
 		status := get(t, transport, "/thing/x").StatusCode
 		if status != http.StatusOK || time.Since(began) > 20*time.Second {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/mirrortest/standin"
 	"mirrornet/pkg/store"
 )
@@ -84,8 +85,8 @@ func (m *mirrored) download(want string) (state func() string) {
 }
 
 func TestSilentLongAnswerIsReplaced(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: transfers large responses")
+	if testing.Short() && race.Enabled {
+		t.Skip("size: five long bodies with the race detector")
 	}
 
 	text := `{"seq":"` + strings.Repeat("x", store.MaxBody+1<<20) + `"}`

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -195,9 +196,19 @@ func TestLostRenewalIsRepeated(t *testing.T) {
 	for _, r := range []request{requestsForG[0], requestsForG[2]} {
 		server := &picky{delay: func(nth int) time.Duration { return map[int]time.Duration{2: time.Hour}[nth] }}
 
-		withMirror(t, standin.Config{}, server.install, func(m *mirrored) {
+		// The mirror's clock starts 25 hours ago. Sleeping that long would run thousands of checks.
+		var behind atomic.Int64
+		behind.Store(int64(25 * time.Hour))
+
+		adjust := func(c *Config) {
+			server.install(c)
+			c.Now = func() time.Time { return time.Now().Add(-time.Duration(behind.Load())) }
+		}
+
+		withMirror(t, standin.Config{}, adjust, func(m *mirrored) {
 			m.try(r, time.Second)
-			time.Sleep(25 * time.Hour)
+			time.Sleep(time.Minute)
+			behind.Store(0)
 
 			for range 4 {
 				if !m.try(r, time.Second) {

@@ -299,25 +299,27 @@ func TestFetchWithoutFallbackIsRepeated(t *testing.T) {
 }
 
 func TestRedirectKeepsBodyAndDropsCredentials(t *testing.T) {
-	for _, status := range []int{301, 302, 307, 308} {
-		var got string
-		tr := New(Config{Catalogue: index(t), Base: roundTrip(func(r *http.Request) (*http.Response, error) {
-			resp := reply200(r)
-			if r.URL.Host == "api.test" {
-				resp.StatusCode = status
-				resp.Header.Set("Location", "http://archive.test/rest"+r.URL.Path)
-				return resp, nil
+	synctest.Test(t, func(t *testing.T) {
+		for _, status := range []int{301, 302, 307, 308} {
+			var got string
+			tr := New(Config{Catalogue: index(t), Base: roundTrip(func(r *http.Request) (*http.Response, error) {
+				resp := reply200(r)
+				if r.URL.Host == "api.test" {
+					resp.StatusCode = status
+					resp.Header.Set("Location", "http://archive.test/rest"+r.URL.Path)
+					return resp, nil
+				}
+
+				body, err := io.ReadAll(r.Body)
+				got = fmt.Sprint(r.Method, " ", r.URL, " ", string(body), r.Header.Get("Authorization"))
+				return resp, err
+			})})
+
+			r := httptest.NewRequest("POST", "http://api.test/thing", strings.NewReader(`{"ids":["a"]}`))
+			r.Header.Set("Authorization", "Basic eDp5")
+			if _, err := tr.RoundTrip(r); err != nil || got != `POST http://archive.test/rest/thing {"ids":["a"]}` {
+				t.Errorf("%d: the archive got %q, %v", status, got, err)
 			}
-
-			body, err := io.ReadAll(r.Body)
-			got = fmt.Sprint(r.Method, " ", r.URL, " ", string(body), r.Header.Get("Authorization"))
-			return resp, err
-		})})
-
-		r := httptest.NewRequest("POST", "http://api.test/thing", strings.NewReader(`{"ids":["a"]}`))
-		r.Header.Set("Authorization", "Basic eDp5")
-		if _, err := tr.RoundTrip(r); err != nil || got != `POST http://archive.test/rest/thing {"ids":["a"]}` {
-			t.Errorf("%d: the archive got %q, %v", status, got, err)
 		}
-	}
+	})
 }

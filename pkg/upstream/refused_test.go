@@ -108,18 +108,20 @@ func TestRefusals(t *testing.T) {
 
 // A 403 for one path or one client's credentials does not start a pause.
 func TestOwnRefusal(t *testing.T) {
-	tr := New(Config{Base: &refusing{}, Catalogue: index(t)})
-	if resp := get(t, tr, "/private"); resp.StatusCode != 403 {
-		t.Errorf("a private path: %d, want 403", resp.StatusCode)
-	}
-	r := httptest.NewRequest("GET", "http://api.test/private", nil)
-	r.Header.Set("Authorization", "Basic eDp5")
-	if resp, err := tr.RoundTrip(r); err != nil || resp.StatusCode != 403 {
-		t.Errorf("refused credentials: %v, %v, want 403", resp, err)
-	}
-	if resp := get(t, tr, "/thing/x"); resp.StatusCode != 200 {
-		t.Errorf("another path: %d, want 200", resp.StatusCode)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		tr := New(Config{Base: &refusing{}, Catalogue: index(t)})
+		if resp := get(t, tr, "/private"); resp.StatusCode != 403 {
+			t.Errorf("a private path: %d, want 403", resp.StatusCode)
+		}
+		r := httptest.NewRequest("GET", "http://api.test/private", nil)
+		r.Header.Set("Authorization", "Basic eDp5")
+		if resp, err := tr.RoundTrip(r); err != nil || resp.StatusCode != 403 {
+			t.Errorf("refused credentials: %v, %v, want 403", resp, err)
+		}
+		if resp := get(t, tr, "/thing/x"); resp.StatusCode != 200 {
+			t.Errorf("another path: %d, want 200", resp.StatusCode)
+		}
+	})
 }
 
 // If the API hangs, every kind of request gets 504 within FetchTime.
@@ -152,18 +154,20 @@ func TestHangingAPI(t *testing.T) {
 
 // A byte-order mark is removed from a JSON body.
 func TestBodyFromWindows(t *testing.T) {
-	var got string
-	tr := New(Config{Catalogue: index(t), Base: roundTrip(func(r *http.Request) (*http.Response, error) {
-		b, err := io.ReadAll(r.Body)
-		got = string(b)
-		return reply200(r), err
-	})})
-	for _, path := range []string{"/thing", "/elsewhere"} {
-		r := httptest.NewRequestWithContext(context.Background(), "POST", "http://api.test"+path,
-			strings.NewReader("\xEF\xBB\xBF"+`{"ids":["a"]}`))
-		r.Header.Set("Content-Type", "application/json")
-		if _, err := tr.RoundTrip(r); err != nil || got != `{"ids":["a"]}` {
-			t.Errorf("%s: the API got %q, %v", path, got, err)
+	synctest.Test(t, func(t *testing.T) {
+		var got string
+		tr := New(Config{Catalogue: index(t), Base: roundTrip(func(r *http.Request) (*http.Response, error) {
+			b, err := io.ReadAll(r.Body)
+			got = string(b)
+			return reply200(r), err
+		})})
+		for _, path := range []string{"/thing", "/elsewhere"} {
+			r := httptest.NewRequestWithContext(context.Background(), "POST", "http://api.test"+path,
+				strings.NewReader("\xEF\xBB\xBF"+`{"ids":["a"]}`))
+			r.Header.Set("Content-Type", "application/json")
+			if _, err := tr.RoundTrip(r); err != nil || got != `{"ids":["a"]}` {
+				t.Errorf("%s: the API got %q, %v", path, got, err)
+			}
 		}
-	}
+	})
 }

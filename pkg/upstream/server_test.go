@@ -10,24 +10,14 @@ import (
 	"net/url"
 	"path"
 	"strings"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/mirrortest/standin"
-	"mirrornet/pkg/origin"
+	"mirrornet/pkg/upstream/internal/ensembltest"
 )
-
-var ensemblIndex = sync.OnceValues(func() (*apispec.Index, error) {
-	catalogue, err := origin.Catalogue(origin.Config{Modules: all.Modules()})
-	if err != nil {
-		return nil, err
-	}
-	return apispec.NewIndex(catalogue)
-})
 
 // batchEndpoint is a POST of Ensembl's server.
 type batchEndpoint struct{ path, list string }
@@ -100,18 +90,13 @@ type mirrored struct {
 
 // withMirror runs a test in simulated time. adjust may be nil.
 func withMirror(t *testing.T, c standin.Config, adjust func(*Config), test func(*mirrored)) {
-	index, err := ensemblIndex()
-	if err != nil {
-		t.Fatal(err)
-	}
-
 	synctest.Test(t, func(t *testing.T) {
 		if c.Origin == nil {
 			c.Origin = http.HandlerFunc(serveData)
 		}
 
 		server, address := standin.New(c), &url.URL{Scheme: "http", Host: "api.test"}
-		config := Config{Base: server, Catalogue: index, Mirror: &MirrorConfig{URL: address}}
+		config := Config{Base: server, Catalogue: ensembltest.Index(t), Mirror: &MirrorConfig{URL: address}}
 		if adjust != nil {
 			adjust(&config)
 		}

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/mirrortest/standin"
 )
 
@@ -158,7 +159,7 @@ func TestFetchesWithoutClientsHoldAQuarterOfTheSlots(t *testing.T) {
 
 func TestJobsFinishWhileTheServerIsSlow(t *testing.T) {
 	count := 200
-	if testing.Short() {
+	if testing.Short() && race.Enabled {
 		count = DefaultMaxConcurrent + 16
 	}
 

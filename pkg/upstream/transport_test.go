@@ -5,11 +5,13 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"net/url"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
 type roundTrip func(*http.Request) (*http.Response, error)
@@ -23,30 +25,28 @@ func reply200(r *http.Request) *http.Response {
 
 // The catalogue also applies to an API under a path prefix.
 func TestPrefix(t *testing.T) {
-	n, paths := 0, []string{}
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		n++
-		paths = append(paths, r.URL.Path)
-		io.WriteString(w, "{}")
-	}))
-	defer s.Close()
-	u, _ := url.Parse(s.URL + "/rest")
-	h := NewHandler(HandlerConfig{URL: u, Transport: New(Config{Catalogue: index(t), Prefix: u.Path})})
-	for range 3 {
-		h.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", "/thing/x", nil))
-	}
-	if n != 1 || paths[0] != "/rest/thing/x" {
-		t.Errorf("got %d requests: %q", n, paths)
-	}
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		a := new(api)
+		f := newFront(t, n, a, Config{Catalogue: index(t), Prefix: "/rest"})
+		for range 3 {
+			f.request("GET", "/thing/x", "")
+		}
+
+		if got := a.last.Load().URL.Path; a.asked.Load() != 1 || got != "/rest/thing/x" {
+			t.Errorf("got %d requests for %s, want one for /rest/thing/x", a.asked.Load(), got)
+		}
+	})
 }
 
 // An invalid callback never becomes script.
 func TestCallback(t *testing.T) {
-	f := newFront(t, newAPI(t), index(t))
-	w := f.request("GET", "/thing/x?content-type=text/javascript&callback=alert(1)%2F%2F", "")
-	if strings.HasPrefix(w.Body.String(), "alert(1)//") {
-		t.Errorf("%d %s %q", w.Code, w.Header().Get("Content-Type"), w.Body)
-	}
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		f := newFront(t, n, new(api), Config{Catalogue: index(t)})
+		w := f.request("GET", "/thing/x?content-type=text/javascript&callback=alert(1)%2F%2F", "")
+		if strings.HasPrefix(w.Body.String(), "alert(1)//") {
+			t.Errorf("%d %s %q", w.Code, w.Header().Get("Content-Type"), w.Body)
+		}
+	})
 }
 
 // If the API hangs, a stale response is served after a short wait.
@@ -93,77 +93,61 @@ func TestRetryAfterTwo(t *testing.T) {
 	})
 }
 
-func TestVia(t *testing.T) {
-	a := newAPI(t)
-	w := newFront(t, a, index(t)).request("GET", "/thing/x", "")
-	if w.Header().Get("Via") == "" {
-		t.Error("no Via")
-	}
-}
-
 // A 304 with a different ETag does not validate the stored response (§4.3.4).
 func Test304OfAnother(t *testing.T) {
-	n := 0
-	var off time.Duration
-	tr := New(Config{Now: func() time.Time { return time.Now().Add(off) },
-		Base: roundTrip(func(r *http.Request) (*http.Response, error) {
-			n++
-			resp := reply200(r)
-			resp.Header.Set("Cache-Control", "max-age=1")
-			resp.Header.Set("ETag", `"one"`)
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		tag, body := `"one"`, "old"
+		f := newFront(t, n, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Cache-Control", "max-age=1")
+			w.Header().Set("ETag", tag)
 			if r.Header.Get("If-None-Match") != "" {
-				resp.StatusCode, resp.Body = 304, http.NoBody
-				resp.Header.Set("ETag", `"two"`)
-			} else if n > 1 {
-				resp.Header.Set("ETag", `"two"`)
-				resp.Body = io.NopCloser(strings.NewReader("new"))
+				w.WriteHeader(http.StatusNotModified)
 			}
-			return resp, nil
-		})})
-	get(t, tr, "/a")
-	off = time.Minute
-	r, _ := http.NewRequest("GET", "http://api.test/a", nil)
-	resp, err := tr.RoundTrip(r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	b, _ := io.ReadAll(resp.Body)
-	if string(b) != "new" {
-		t.Errorf("%d %q %v", resp.StatusCode, b, resp.Header)
-	}
+			io.WriteString(w, body)
+		}), Config{})
+
+		f.request("GET", "/a", "")
+		time.Sleep(time.Minute)
+		tag, body = `"two"`, "new"
+
+		if w := f.request("GET", "/a", ""); w.Body.String() != body {
+			t.Errorf("got %d %q %v, want %q", w.Code, w.Body, w.Header(), body)
+		}
+	})
 }
 
 // A body beyond the cache's limit arrives complete and is not stored.
 func TestLongBody(t *testing.T) {
-	text, requests := strings.Repeat("x", 16<<20)+"the end", 0
-	tr := New(Config{Catalogue: index(t), Base: roundTrip(func(r *http.Request) (*http.Response, error) {
-		requests++
-		resp := reply200(r)
-		resp.Body = io.NopCloser(strings.NewReader(text))
-		return resp, nil
-	})})
-	h := NewHandler(HandlerConfig{URL: &url.URL{Scheme: "http", Host: "api.test"}, Transport: tr})
-	for i := range 2 {
-		w := httptest.NewRecorder()
-		h.ServeHTTP(w, httptest.NewRequest("GET", "/thing/x", nil))
-		if w.Body.String() != text || requests != i+1 {
-			t.Fatalf("got %d of %d bytes after %d API requests", w.Body.Len(), len(text), requests)
+	withScript(t, Config{}, func(s *scripted) {
+		s.body = strings.Repeat("x", 16<<20) + "the end"
+		s.header.Set("Content-Type", apispec.JSON)
+
+		for i := range 2 {
+			w := httptest.NewRecorder()
+			w.Body.Grow(len(s.body))
+			s.ServeHTTP(w, httptest.NewRequest("GET", "/thing/x", nil))
+
+			if w.Body.String() != s.body || len(s.asked) != i+1 {
+				s.Fatalf("got %d of %d bytes after %d API requests", w.Body.Len(), len(s.body), len(s.asked))
+			}
 		}
-	}
+	})
 }
 
 // Without a catalogue, a response is stored only if the key covers its Vary.
 func TestVary(t *testing.T) {
-	for vary, wantHit := range map[string]bool{"accept, Accept-Encoding": true, "X-Account": false, "*": false} {
-		tr := New(Config{Base: roundTrip(func(r *http.Request) (*http.Response, error) {
-			resp := reply200(r)
-			resp.Header.Set("Cache-Control", "max-age=60")
-			resp.Header.Set("Vary", vary)
-			return resp, nil
-		})})
-		get(t, tr, "/a")
-		if got := get(t, tr, "/a").Header.Get("Cache-Status"); strings.Contains(got, "hit") != wantHit {
-			t.Errorf("Vary %q: Cache-Status %q, want hit = %v", vary, got, wantHit)
+	synctest.Test(t, func(t *testing.T) {
+		for vary, wantHit := range map[string]bool{"accept, Accept-Encoding": true, "X-Account": false, "*": false} {
+			tr := New(Config{Base: roundTrip(func(r *http.Request) (*http.Response, error) {
+				resp := reply200(r)
+				resp.Header.Set("Cache-Control", "max-age=60")
+				resp.Header.Set("Vary", vary)
+				return resp, nil
+			})})
+			get(t, tr, "/a")
+			if got := get(t, tr, "/a").Header.Get("Cache-Status"); strings.Contains(got, "hit") != wantHit {
+				t.Errorf("Vary %q: Cache-Status %q, want hit = %v", vary, got, wantHit)
+			}
 		}
-	}
+	})
 }

@@ -14,37 +14,32 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/testkit/simnet"
 )
 
 // api sends no caching headers, like Ensembl, and counts requests.
 type api struct {
-	*httptest.Server
 	asked atomic.Int32
 	fail  atomic.Int32 // status to fail with; 0: none
 	last  atomic.Pointer[http.Request]
 }
 
-func newAPI(t *testing.T) *api {
-	a := &api{}
-	a.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		a.asked.Add(1)
-		a.last.Store(r)
-		if s := a.fail.Load(); s != 0 {
-			w.WriteHeader(int(s))
-			return
-		}
-		w.Header().Set("X-RateLimit-Limit", "55000")
-		w.Header().Set("Set-Cookie", "a=b")
-		body, _ := io.ReadAll(r.Body)
-		if r.URL.Path == "/old" {
-			http.Redirect(w, r, "http://"+r.Host+"/new?x=1", http.StatusMovedPermanently)
-			return
-		}
-		w.Header().Set("Content-Type", r.Header.Get("Accept"))
-		fmt.Fprintf(w, `{"path":%q,"body":%q}`, r.URL.RequestURI(), body)
-	}))
-	t.Cleanup(a.Close)
-	return a
+func (a *api) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	a.asked.Add(1)
+	a.last.Store(r)
+	if s := a.fail.Load(); s != 0 {
+		w.WriteHeader(int(s))
+		return
+	}
+	w.Header().Set("X-RateLimit-Limit", "55000")
+	w.Header().Set("Set-Cookie", "a=b")
+	body, _ := io.ReadAll(r.Body)
+	if r.URL.Path == "/old" {
+		http.Redirect(w, r, "http://"+r.Host+"/new?x=1", http.StatusMovedPermanently)
+		return
+	}
+	w.Header().Set("Content-Type", r.Header.Get("Accept"))
+	fmt.Fprintf(w, `{"path":%q,"body":%q}`, r.URL.RequestURI(), body)
 }
 
 func index(t *testing.T) *apispec.Index {
@@ -64,22 +59,26 @@ func index(t *testing.T) *apispec.Index {
 	return ix
 }
 
-type front struct {
-	http.Handler
-	clock atomic.Int64
+// front is a mirror's handler.
+type front struct{ http.Handler }
+
+// newFront starts a server on the host api.test, and returns a mirror of it.
+func newFront(t *testing.T, n *simnet.Network, server http.Handler, c Config) *front {
+	n.Host("api.test").Serve(server)
+	c.Base = baseOn(n.Host("mirror"))
+
+	transport := New(c)
+	t.Cleanup(func() { transport.Close() })
+
+	address := &url.URL{Scheme: "http", Host: "api.test", Path: c.Prefix}
+	return &front{NewHandler(HandlerConfig{URL: address, Transport: transport})}
 }
 
-func newFront(t *testing.T, a *api, ix *apispec.Index) *front {
-	t.Helper()
-	f := &front{}
-	u, err := url.Parse(a.URL)
-	if err != nil {
-		t.Fatal(err)
-	}
-	now := func() time.Time { return time.Now().Add(time.Duration(f.clock.Load())) }
-	tr := New(Config{Catalogue: ix, Now: now, MaxWait: 100 * time.Millisecond}) // retries take real time
-	f.Handler = NewHandler(HandlerConfig{URL: u, Transport: tr})
-	return f
+// baseOn returns the default of Config.Base, with the connections of a host.
+func baseOn(host *simnet.Host) *http.Transport {
+	base := defaultBase(1).(*http.Transport)
+	base.DialContext, base.Proxy = host.Dial, nil
+	return base
 }
 
 func (f *front) request(method, target, body string, fields ...string) *httptest.ResponseRecorder {
@@ -93,111 +92,121 @@ func (f *front) request(method, target, body string, fields ...string) *httptest
 }
 
 func TestOneRequestWhileFresh(t *testing.T) {
-	a := newAPI(t)
-	f := newFront(t, a, index(t))
-	first := f.request("GET", "/thing/x", "", "Cookie", "secret=1")
-	if first.Code != 200 || !strings.Contains(first.Header().Get("Cache-Control"), "max-age=60") ||
-		first.Header().Get("ETag") == "" ||
-		!strings.Contains(first.Header().Get("Vary"), "Accept") || first.Header().Get("X-RateLimit-Limit") != "" ||
-		first.Header().Get("Set-Cookie") != "" {
-		t.Fatalf("%d %v", first.Code, first.Header())
-	}
-	if r := a.last.Load(); r.Header.Get("Cookie") != "" || r.Header.Get("Accept") != apispec.JSON ||
-		r.Host != strings.TrimPrefix(a.URL, "http://") {
-		t.Errorf("the API got Host %s, %v", r.Host, r.Header)
-	}
-	for _, same := range []string{"/thing/x", "/thing/x.json", "/thing/x?content-type=application/json"} {
-		if w := f.request("GET", same, ""); w.Body.String() != first.Body.String() ||
-			!strings.Contains(w.Header().Get("Cache-Status"), "hit") {
-			t.Errorf("%s: %v", same, w.Header())
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		a := new(api)
+		f := newFront(t, n, a, Config{Catalogue: index(t)})
+		first := f.request("GET", "/thing/x", "", "Cookie", "secret=1")
+		if first.Code != 200 || !strings.Contains(first.Header().Get("Cache-Control"), "max-age=60") ||
+			first.Header().Get("ETag") == "" ||
+			!strings.Contains(first.Header().Get("Vary"), "Accept") || first.Header().Get("X-RateLimit-Limit") != "" ||
+			first.Header().Get("Set-Cookie") != "" {
+			t.Fatalf("%d %v", first.Code, first.Header())
 		}
-	}
-	if w := f.request("GET", "/thing/x?callback=f;content-type=text/javascript", ""); !strings.HasPrefix(w.Body.String(),
-		"f({") {
-		t.Errorf("JSONP %s", w.Body)
-	}
-	if w := f.request("GET", "/thing/x", "", "If-None-Match", first.Header().Get("ETag")); w.Code != 304 {
-		t.Errorf("If-None-Match: %d", w.Code)
-	}
-	if w := f.request("HEAD", "/thing/x", ""); w.Code != 200 || w.Body.Len() != 0 {
-		t.Errorf("HEAD: %d %q", w.Code, w.Body)
-	}
-	if n := a.asked.Load(); n != 1 {
-		t.Errorf("got %d requests, want 1", n)
-	}
-	if w := f.request("GET", "/thing/x", "", "Accept", "text/x-fasta"); w.Header().Get("Content-Type") != apispec.FASTA {
-		t.Errorf("FASTA: %v", w.Header())
-	}
-	f.clock.Store(int64(2 * time.Minute))
-	f.request("GET", "/thing/x", "")
-	if n := a.asked.Load(); n != 3 {
-		t.Errorf("got %d requests once stale, want 3", n)
-	}
+		if r := a.last.Load(); r.Header.Get("Cookie") != "" || r.Header.Get("Accept") != apispec.JSON ||
+			r.Host != "api.test" {
+			t.Errorf("the API got Host %s, %v", r.Host, r.Header)
+		}
+		for _, same := range []string{"/thing/x", "/thing/x.json", "/thing/x?content-type=application/json"} {
+			if w := f.request("GET", same, ""); w.Body.String() != first.Body.String() ||
+				!strings.Contains(w.Header().Get("Cache-Status"), "hit") {
+				t.Errorf("%s: %v", same, w.Header())
+			}
+		}
+		w := f.request("GET", "/thing/x?callback=f;content-type=text/javascript", "")
+		if !strings.HasPrefix(w.Body.String(), "f({") {
+			t.Errorf("JSONP %s", w.Body)
+		}
+		if w := f.request("GET", "/thing/x", "", "If-None-Match", first.Header().Get("ETag")); w.Code != 304 {
+			t.Errorf("If-None-Match: %d", w.Code)
+		}
+		if w := f.request("HEAD", "/thing/x", ""); w.Code != 200 || w.Body.Len() != 0 {
+			t.Errorf("HEAD: %d %q", w.Code, w.Body)
+		}
+		if got := a.asked.Load(); got != 1 {
+			t.Errorf("got %d requests, want 1", got)
+		}
+		if w := f.request("GET", "/thing/x", "", "Accept", "text/x-fasta"); w.Header().Get("Content-Type") != apispec.FASTA {
+			t.Errorf("FASTA: %v", w.Header())
+		}
+		time.Sleep(2 * time.Minute)
+		f.request("GET", "/thing/x", "")
+		if got := a.asked.Load(); got != 3 {
+			t.Errorf("got %d requests once stale, want 3", got)
+		}
+	})
 }
 
 func TestSafePost(t *testing.T) {
-	a := newAPI(t)
-	f := newFront(t, a, index(t))
-	x := f.request("POST", "/thing", `{"ids":["a"]}`, "Content-Type", "application/json")
-	y := f.request("POST", "/thing", `{ "ids": ["a"] }`, "Content-Type", "application/json")
-	if x.Code != 200 || x.Body.String() != y.Body.String() || a.asked.Load() != 1 {
-		t.Errorf("%s %s, asked %d", x.Body, y.Body, a.asked.Load())
-	}
-	if f.request("POST", "/other", "x"); a.asked.Load() != 2 {
-		t.Error("an unsafe POST was not passed on")
-	}
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		a := new(api)
+		f := newFront(t, n, a, Config{Catalogue: index(t)})
+		x := f.request("POST", "/thing", `{"ids":["a"]}`, "Content-Type", "application/json")
+		y := f.request("POST", "/thing", `{ "ids": ["a"] }`, "Content-Type", "application/json")
+		if x.Code != 200 || x.Body.String() != y.Body.String() || a.asked.Load() != 1 {
+			t.Errorf("%s %s, asked %d", x.Body, y.Body, a.asked.Load())
+		}
+		if f.request("POST", "/other", "x"); a.asked.Load() != 2 {
+			t.Error("an unsafe POST was not passed on")
+		}
+	})
 }
 
 func TestStaleWhenTheAPIFails(t *testing.T) {
-	a := newAPI(t)
-	f := newFront(t, a, index(t))
-	first := f.request("GET", "/thing/x", "")
-	f.clock.Store(int64(10 * time.Minute))
-	a.fail.Store(500)
-	for _, how := range []string{"fails", "is gone"} {
-		w := f.request("GET", "/thing/x", "")
-		age, _ := strconv.Atoi(w.Header().Get("Age")) // real time passes too
-		if w.Code != 200 || w.Body.String() != first.Body.String() ||
-			!strings.Contains(w.Header().Get("Cache-Status"), "fwd=stale") || age < 600 {
-			t.Errorf("%s: %d %v", how, w.Code, w.Header())
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		a := new(api)
+		f := newFront(t, n, a, Config{Catalogue: index(t)})
+		first := f.request("GET", "/thing/x", "")
+		time.Sleep(10 * time.Minute)
+		a.fail.Store(500)
+		for _, how := range []string{"fails", "is gone"} {
+			w := f.request("GET", "/thing/x", "")
+			age, _ := strconv.Atoi(w.Header().Get("Age"))
+			if w.Code != 200 || w.Body.String() != first.Body.String() ||
+				!strings.Contains(w.Header().Get("Cache-Status"), "fwd=stale") || age < 600 {
+				t.Errorf("%s: %d %v", how, w.Code, w.Header())
+			}
+			n.Host("api.test").Kill()
 		}
-		a.Close()
-	}
-	if w := f.request("GET", "/thing/new", ""); w.Code != 503 || !strings.Contains(w.Body.String(), `"error"`) ||
-		w.Header().Get("Retry-After") == "" {
-		t.Errorf("%d %s", w.Code, w.Body)
-	}
+		if w := f.request("GET", "/thing/new", ""); w.Code != 503 || !strings.Contains(w.Body.String(), `"error"`) ||
+			w.Header().Get("Retry-After") == "" {
+			t.Errorf("%d %s", w.Code, w.Body)
+		}
+	})
 }
 
 func TestCollapsed(t *testing.T) {
-	a := newAPI(t)
-	f := newFront(t, a, index(t))
-	var wg sync.WaitGroup
-	for range 200 {
-		wg.Go(func() {
-			if w := f.request("GET", "/thing/cold", ""); w.Code != 200 {
-				t.Errorf("%d", w.Code)
-			}
-		})
-	}
-	wg.Wait()
-	if n := a.asked.Load(); n != 1 {
-		t.Errorf("got %d requests, want 1", n)
-	}
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		a := new(api)
+		f := newFront(t, n, a, Config{Catalogue: index(t)})
+		var wg sync.WaitGroup
+		for range 200 {
+			wg.Go(func() {
+				if w := f.request("GET", "/thing/cold", ""); w.Code != 200 {
+					t.Errorf("%d", w.Code)
+				}
+			})
+		}
+		wg.Wait()
+		if got := a.asked.Load(); got != 1 {
+			t.Errorf("got %d requests, want 1", got)
+		}
+	})
 }
 
 func TestWithoutACatalogue(t *testing.T) {
-	a := newAPI(t)
-	f := newFront(t, a, nil)
-	for range 2 {
-		f.request("GET", "/thing/x", "")
-	}
-	if n := a.asked.Load(); n != 2 { // the response has no lifetime
-		t.Errorf("got %d requests, want 2", n)
-	}
-	if w := f.request("GET", "/old", ""); w.Code != 301 || w.Header().Get("Location") != "/new?x=1" {
-		t.Errorf("%d to %q", w.Code, w.Header().Get("Location"))
-	}
+	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+		a := new(api)
+		f := newFront(t, n, a, Config{})
+		for range 2 {
+			f.request("GET", "/thing/x", "")
+		}
+		if got := a.asked.Load(); got != 2 { // the response has no lifetime
+			t.Errorf("got %d requests, want 2", got)
+		}
+		if w := f.request("GET", "/old", ""); w.Code != 301 || w.Header().Get("Location") != "/new?x=1" {
+			t.Errorf("%d to %q", w.Code, w.Header().Get("Location"))
+		}
+	})
 }
 
 func get(t *testing.T, tr *Transport, target string) *http.Response {

@@ -9,9 +9,8 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl/all"
-	"mirrornet/pkg/ensembl/goldentest"
-	"mirrornet/pkg/origin"
+	"mirrornet/pkg/internal/testkit/race"
+	"mirrornet/pkg/upstream/internal/ensembltest"
 )
 
 func decode(text []byte) (value any) {
@@ -20,7 +19,7 @@ func decode(text []byte) (value any) {
 }
 
 // samePost reports whether a record is the POST that e's group would send, whatever its IDs.
-func samePost(ix *apispec.Index, e *Element, record goldentest.Record) bool {
+func samePost(ix *apispec.Index, e *Element, record ensembltest.Record) bool {
 	path, query, _ := strings.Cut(record.Path, "?")
 	r, _, ok := ix.Resolve("POST", path, query, http.Header{"Accept": {apispec.JSON}})
 	if !ok || r.Target() != e.Target {
@@ -37,21 +36,14 @@ func samePost(ix *apispec.Index, e *Element, record goldentest.Record) bool {
 
 // Each endpoint and option needs a recorded GET and POST that agree, and no pair may disagree.
 func TestRulesAgainstRecordings(t *testing.T) {
-	if testing.Short() {
-		t.Skip("reads all recordings")
+	if race.Enabled {
+		t.Skip("it only computes, on one goroutine")
 	}
 
-	catalogue, err := origin.Catalogue(origin.Config{Modules: all.Modules()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	ix, err := apispec.NewIndex(catalogue)
-	if err != nil {
-		t.Fatal(err)
-	}
+	ix := ensembltest.Index(t)
 
-	var gets, posts []goldentest.Record
-	for _, record := range goldentest.Records(t) {
+	var gets, posts []ensembltest.Record
+	for _, record := range ensembltest.Records(t) {
 		switch {
 		case record.Text == nil || record.Response["content-type"] != apispec.JSON:
 		case record.Method == "GET":

@@ -7,19 +7,11 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl/all"
-	"mirrornet/pkg/origin"
+	"mirrornet/pkg/upstream/internal/ensembltest"
 )
 
 func TestPostOfAGet(t *testing.T) {
-	catalogue, err := origin.Catalogue(origin.Config{Modules: all.Modules()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	ix, err := apispec.NewIndex(catalogue)
-	if err != nil {
-		t.Fatal(err)
-	}
+	ix := ensembltest.Index(t)
 
 	groups := map[string]bool{}
 	for target, want := range map[string]string{ // the limit, the target and the body

@@ -6,9 +6,8 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl/all"
-	"mirrornet/pkg/ensembl/goldentest"
-	"mirrornet/pkg/origin"
+	"mirrornet/pkg/internal/testkit/race"
+	"mirrornet/pkg/upstream/internal/ensembltest"
 )
 
 func response(status int, contentType string) *http.Response {
@@ -93,20 +92,13 @@ func TestSaysNotFound(t *testing.T) {
 
 // The recorded server lacked only a VEP cache. None of its other responses below 500 may count as a failure.
 func TestRecordedResponsesAreAnswers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: reads all recordings")
+	if race.Enabled {
+		t.Skip("it only computes, on one goroutine")
 	}
 
-	catalogue, err := origin.Catalogue(origin.Config{Modules: all.Modules()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	ix, err := apispec.NewIndex(catalogue)
-	if err != nil {
-		t.Fatal(err)
-	}
+	ix := ensembltest.Index(t)
 
-	for _, record := range goldentest.Records(t) {
+	for _, record := range ensembltest.Records(t) {
 		header := http.Header{}
 		for name, value := range record.Headers {
 			header.Set(name, value)
