@@ -2,6 +2,7 @@ package cachekey
 
 import (
 	"encoding/json"
+	"flag"
 	"fmt"
 	"maps"
 	"net/http"
@@ -15,6 +16,15 @@ import (
 
 	"mirrornet/pkg/apispec"
 )
+
+// With -short, rapid draws a fifth of its 100 cases. That is too few for pairs of requests, and a case is cheap.
+func TestMain(m *testing.M) {
+	flag.Parse()
+	if checks := flag.Lookup("rapid.checks").Value; testing.Short() && checks.String() == "100" {
+		checks.Set("500")
+	}
+	m.Run()
+}
 
 // drawnRequest is a generated request, independent of its spelling.
 type drawnRequest struct {
@@ -170,7 +180,7 @@ func TestKeysEqualExactlyForEqualMeaning(t *testing.T) {
 			different++
 		}
 	})
-	if !testing.Short() && (equal == 0 || different == 0) { // -short draws a fifth
+	if equal == 0 || different == 0 {
 		t.Errorf("%d equal and %d different pairs: want some of each", equal, different)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/testkit/race"
 )
 
 // smallestBudget belongs to the smallest value of --memory.
@@ -78,6 +79,10 @@ func expectPrompt(t *testing.T, h http.Handler, from string, length int) {
 }
 
 func TestUnfinishedUploadsDelayNobody(t *testing.T) {
+	if testing.Short() && race.Enabled {
+		t.Skip("size: 80 uploads of 1 MiB with the race detector")
+	}
+
 	for name, h := range budgetHandlers(t, 10, atOnce) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -148,6 +153,10 @@ func TestUnreadResponsesDelayNobody(t *testing.T) {
 	for _, length := range []int{200 << 10, 2 << 20} {
 		for name, h := range budgetHandlers(t, length, atOnce) {
 			t.Run(name, func(t *testing.T) {
+				if testing.Short() && race.Enabled && length > 1<<20 {
+					t.Skip("size: 30 responses of 2 MiB with the race detector")
+				}
+
 				synctest.Test(t, func(t *testing.T) {
 					take := make(chan bool)
 					var clients sync.WaitGroup
@@ -204,6 +213,10 @@ func TestWithoutFilesUnreadResponsesAreBounded(t *testing.T) {
 }
 
 func TestBodyWithTooManyValuesIsRefused(t *testing.T) {
+	if race.Enabled {
+		t.Skip("it only computes, on one goroutine")
+	}
+
 	for body, refused := range map[string]bool{
 		`{"ids":[` + strings.Repeat("1,", maxValues) + `1]}`:      true,
 		`{"ids":[` + strings.Repeat(`"ab",`, maxValues/2) + `1]}`: false,

@@ -103,15 +103,10 @@ func testSilentServer(t *testing.T, genome *genomedb.Registry) {
 		UpstreamStatus: func() apispec.UpstreamStatus { return apispec.UpstreamStatus{State: apispec.UpstreamDown} }})
 	h.SetFallbackRelease("115", "", []string{"110"})
 
-	for _, row := range [][2]string{
+	wantAnswers(t, h, [][2]string{
 		{"/gene/human/h1?reads=funcgen", "200 local (funcgen) …"},
 		{"/gene/human/q?reads=funcgen", far},
-	} {
-		t.Run(row[0], func(t *testing.T) {
-			t.Parallel()
-			wantAnswers(t, h, [][2]string{row})
-		})
-	}
+	})
 }
 
 func testOtherRelease(t *testing.T, genome *genomedb.Registry) {

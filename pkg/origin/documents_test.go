@@ -9,7 +9,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin/internal/render"
 )
 
@@ -40,15 +40,10 @@ func TestDocs(t *testing.T) {
 		},
 		Examples: []apispec.Example{{Target: "/own", ContentType: apispec.JSON, Body: `{"ids": ["it's"]}`}},
 	}
-	genome, err := sample.Open(t.Context(), t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer genome.Close()
 	found := func(context.Context, ensembl.Call) (ensembl.Answer, error) {
 		return ensembl.Answer{Value: map[string]string{"id": "A"}}, nil
 	}
-	h, err := New(Config{Genome: genome, Site: "https://api.example/",
+	h, err := New(Config{Genome: fixture.OpenSample(t), Site: "https://api.example/",
 		Modules: []ensembl.Module{{Name: "m", Endpoints: []ensembl.Endpoint{
 			{Spec: spec, Handle: found}, {Spec: own, Handle: found}}}}})
 	if err != nil {

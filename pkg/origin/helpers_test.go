@@ -5,40 +5,23 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
-// tinyContent is the SQLite file of tiny. The first test that needs it loads it.
-var tinyContent struct {
-	once  sync.Once
-	bytes []byte
-	err   error
-}
-
-// tinyFile returns the path of a copy of tinyContent.
+// tinyFile returns a private copy of the SQLite file of tiny.
 func tinyFile(t testing.TB) string {
-	t.Helper()
-	file, c := filepath.Join(t.TempDir(), "tiny.sqlite"), &tinyContent
-
-	c.once.Do(func() {
-		if _, c.err = load.Run(t.Context(), load.Config{From: "testdata/dump", DB: file}); c.err == nil {
-			c.bytes, c.err = os.ReadFile(file)
-		}
+	return fixture.Copy(t, "origin-tiny", filepath.Join(t.TempDir(), "tiny.sqlite"), func(db string) error {
+		_, err := load.Run(t.Context(), load.Config{From: "testdata/dump", DB: db})
+		return err
 	})
-
-	if err := errors.Join(c.err, os.WriteFile(file, c.bytes, 0o600)); err != nil {
-		t.Fatal(err)
-	}
-	return file
 }
 
 // tiny returns a genome that contains only a release number.

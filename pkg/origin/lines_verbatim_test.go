@@ -14,6 +14,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/simnet"
 )
 
@@ -79,6 +80,10 @@ func TestOneLongResultAtATime(t *testing.T) {
 }
 
 func TestVerbatimLines(t *testing.T) {
+	if testing.Short() && race.Enabled {
+		t.Skip("size: lines of 16 MiB with the race detector")
+	}
+
 	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 		linesServer(t, n, copyInput)
 		wide, tooWide := strings.Repeat("x", 2*ensembl.MaxLine)+"\n", strings.Repeat("x", maxVerbatim+1)+"\n"

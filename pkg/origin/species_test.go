@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
@@ -224,7 +225,9 @@ func TestSeveralSpecies(t *testing.T) {
 	t.Run("examples", func(t *testing.T) { testEndpointWithoutLocalData(t, genome) })
 	t.Run("kept requests", func(t *testing.T) { testKeptRequests(t, genome) })
 	t.Run("failing server", func(t *testing.T) { testFailingServer(t, genome) })
-	t.Run("silent server", func(t *testing.T) { testSilentServer(t, genome) })
+	t.Run("silent server", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) { testSilentServer(t, genome) })
+	})
 	t.Run("other release", func(t *testing.T) { testOtherRelease(t, genome) })
 	t.Run("conflicts", func(t *testing.T) { testConflicts(t, genome) })
 	t.Run("changes upstream", func(t *testing.T) { testChangesUpstream(t, genome) })

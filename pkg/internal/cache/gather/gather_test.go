@@ -22,6 +22,7 @@ import (
 	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/internal/cache/gather"
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/store"
 )
 
@@ -127,65 +128,69 @@ func someIDs(from, to int) (ids []string) {
 }
 
 func TestLongBatchUsesTheStore(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: it joins 100 MB")
+	if testing.Short() && race.Enabled {
+		t.Skip("size: batches of 16 MiB with the race detector")
 	}
 
-	disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true, Timeout: time.Minute})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer disk.Close()
-
-	for name, db := range map[string]store.Store{"memory": store.NewMemory(store.MemoryConfig{Bytes: 256 << 20}),
-		"disk": disk} {
-		r := newRig(t, db)
-		r.length = 1<<20 - 100
-		r.engine.Budget.Limit = 4 << 20
-
-		r.check(someIDs(0, 1))
-		r.check(someIDs(0, 16))
-
-		reordered := someIDs(0, 16)
-		slices.Reverse(reordered)
-		streamed := r.check(reordered)
-
-		if want := []int{1, 6, 6, 3}; !slices.Equal(r.asked, want) || !streamed || r.engine.Budget.Used() != 0 {
-			t.Errorf("%s: the fetches had %v IDs, want %v; streamed: %t; %d bytes are still reserved", name, r.asked, want,
-				streamed, r.engine.Budget.Used())
+	synctest.Test(t, func(t *testing.T) {
+		disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true, Timeout: time.Minute})
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
+		defer disk.Close()
+
+		for name, db := range map[string]store.Store{"memory": store.NewMemory(store.MemoryConfig{Bytes: 256 << 20}),
+			"disk": disk} {
+			r := newRig(t, db)
+			r.length = 1<<20 - 100
+			r.engine.Budget.Limit = 4 << 20
+
+			r.check(someIDs(0, 1))
+			r.check(someIDs(0, 16))
+
+			reordered := someIDs(0, 16)
+			slices.Reverse(reordered)
+			streamed := r.check(reordered)
+
+			if want := []int{1, 6, 6, 3}; !slices.Equal(r.asked, want) || !streamed || r.engine.Budget.Used() != 0 {
+				t.Errorf("%s: the fetches had %v IDs, want %v; streamed: %t; %d bytes are still reserved", name, r.asked, want,
+					streamed, r.engine.Budget.Used())
+			}
+		}
+	})
 }
 
 func TestResultsWithoutMemoryStayInTheStore(t *testing.T) {
-	disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true, Timeout: time.Minute})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer disk.Close()
+	synctest.Test(t, func(t *testing.T) {
+		disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true, Timeout: time.Minute})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer disk.Close()
 
-	r := newRig(t, disk)
-	r.length = 100 << 10
-	r.engine.Budget.Limit = 300 << 10
-	r.check(someIDs(0, 20))
+		r := newRig(t, disk)
+		r.length = 100 << 10
+		r.engine.Budget.Limit = 300 << 10
+		r.check(someIDs(0, 20))
 
-	job := r.job(someIDs(0, 20)...)
-	results := job.Read(t.Context())
-	defer results.Close()
+		job := r.job(someIDs(0, 20)...)
+		results := job.Read(t.Context())
+		defer results.Close()
 
-	held := 0
-	for i, e := range results.Elements {
-		held += e.Entry.Body.Len()
-		disk.Delete(t.Context(), job.NewRequest(i, false).Key)
-	}
-	if held > int(r.engine.Budget.Limit) {
-		t.Errorf("the batch holds %d bytes, and the budget has %d", held, r.engine.Budget.Limit)
-	}
+		held := 0
+		for i, e := range results.Elements {
+			held += e.Entry.Body.Len()
+			disk.Delete(t.Context(), job.NewRequest(i, false).Key)
+		}
+		if held > int(r.engine.Budget.Limit) {
+			t.Errorf("the batch holds %d bytes, and the budget has %d", held, r.engine.Budget.Limit)
+		}
 
-	_, long, _ := results.Join(t.Context())
-	if body, err := io.ReadAll(long); err == nil {
-		t.Errorf("after the results have left the store, the body ends well with %d bytes", len(body))
-	}
+		_, long, _ := results.Join(t.Context())
+		if body, err := io.ReadAll(long); err == nil {
+			t.Errorf("after the results have left the store, the body ends well with %d bytes", len(body))
+		}
+	})
 }
 
 func TestOverlappingBatchesFetchEachElementOnce(t *testing.T) {
