@@ -13,36 +13,37 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/testkit/fixture"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/mirrortest/stableids"
 	"mirrornet/pkg/origin"
 )
 
-// BenchmarkBatch compares 1,000 IDs, of which the edge has 950, with the other 50 alone. It reports median times over
-// loopback for each added round-trip time to the origin. "unsplit" is the same batch, forwarded and stored whole.
+// BenchmarkBatch compares 1,000 IDs, of which the edge has 950, with the other 50 alone. It reports median times for
+// each added round-trip time to the origin. The client uses loopback, and the edge a network in memory. "unsplit" is
+// the same batch, forwarded and stored whole.
 func BenchmarkBatch(b *testing.B) {
-	g := sampleGenome(b)
+	g := fixture.OpenSample(b)
 	h, ids := newBatchOrigin(b, origin.Config{Genome: g}), stableids.First(b, g, 1000)
 	rand.New(rand.NewPCG(1, 1)).Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
 	for _, rtt := range []time.Duration{0, 20 * time.Millisecond, 80 * time.Millisecond} {
 		b.Run("rtt="+rtt.String(), func(b *testing.B) {
-			n, times := newBatchNetwork(b, h), map[string][]float64{}
-			n.replaceOrigin(func(w http.ResponseWriter, r *http.Request) {
-				time.Sleep(rtt)
-				h.ServeHTTP(w, r)
-			})
+			n, times := rig.New(b), map[string][]float64{}
+			addOrigin(b, n, h).Handle(rig.After(rtt, h.ServeHTTP))
+
 			measure := func(name, target string, ids []string, sizes ...int) {
-				wall, cpu := n.timed(target, idList(ids...), sizes)
+				wall, cpu := timed(b, n.Node("europe-1"), target, idList(ids...), sizes)
 				times[name] = append(times[name], wall.Seconds()*1000)
 				if rtt == 0 {
 					times[name+"-cpu"] = append(times[name+"-cpu"], cpu.Seconds()*1000)
 				}
 			}
 			for b.Loop() {
-				n.start(nil, "europe")
+				n.Edge("europe-1", rig.Lane)
 				measure("950-cold", lookupID, ids[50:], 950)
 				measure("1000", lookupID, ids, 50)
 				measure("repeated", lookupID, ids)
-				n.start(nil, "europe")
+				n.Edge("europe-1", rig.Lane)
 				measure("unsplit", lookupID+"?undeclared=1", ids, 1000)
 				measure("50-alone", lookupID, ids[:50], 50)
 			}
@@ -55,21 +56,21 @@ func BenchmarkBatch(b *testing.B) {
 	}
 }
 
-// timed returns the duration of a POST to the first edge. It checks the body and the sizes of the origin's requests.
-func (n *batchNetwork) timed(target, text string, sizes []int) (wall, cpu time.Duration) {
-	want := call(n.origin, target, text).body.Bytes()
-	r, _ := http.NewRequest(http.MethodPost, n.urls[0]+target, strings.NewReader(text))
+// timed returns the duration of a POST to an edge. It checks the body and the sizes of the origin's requests.
+func timed(t testing.TB, e *rig.Edge, target, text string, sizes []int) (wall, cpu time.Duration) {
+	want := e.Origin.Post(target, text).Body
+	r, _ := http.NewRequest(http.MethodPost, "http://"+e.LaneAddress()+target, strings.NewReader(text))
 	r.Header = http.Header{"Content-Type": {apispec.JSON}, "Accept-Encoding": {"identity"}}
 	got, began := bytes.NewBuffer(make([]byte, 0, 2*len(want))), time.Now()
-	cpu = -processTime(n.t)
+	cpu = -processTime(t)
 	resp, err := http.DefaultClient.Do(r)
-	must(n.t, err)
+	must(t, err)
 	defer resp.Body.Close()
 	_, err = io.Copy(got, resp.Body)
-	wall, cpu = time.Since(began), cpu+processTime(n.t)
-	must(n.t, err)
-	if seen := n.seen(); !bytes.Equal(got.Bytes(), want) || !slices.Equal(seen, sizes) {
-		n.t.Fatalf("origin requests %v, want %v; body %.200s, want %.200s", seen, sizes, got, want)
+	wall, cpu = time.Since(began), cpu+processTime(t)
+	must(t, err)
+	if seen := batchSizes(e.Origin); got.String() != want || !slices.Equal(seen, sizes) {
+		t.Fatalf("origin requests %v, want %v; body %.200s, want %.200s", seen, sizes, got, want)
 	}
 	return wall, cpu
 }
@@ -84,27 +85,29 @@ func processTime(t testing.TB) time.Duration {
 // BenchmarkHitAfterPurges compares hits on an edge that has applied 10,000 unrelated purges since it stored the
 // response with hits on an edge without purges. The edges take turns. It reports median times without the network.
 func BenchmarkHitAfterPurges(b *testing.B) {
-	g := sampleGenome(b)
+	g := fixture.OpenSample(b)
 	h, ids := newBatchOrigin(b, origin.Config{Genome: g}), stableids.First(b, g, 1000)
 	for _, c := range []struct{ name, target, text string }{
 		{"GET", lookupID + "/" + ids[0], ""}, {"POST", lookupID, idList(ids...)},
 	} {
 		b.Run(c.name, func(b *testing.B) {
-			var networks [2]*batchNetwork
-			for i := range networks {
-				networks[i] = newBatchNetwork(b, h).start(nil, "europe")
-				networks[i].compare(0, c.target, c.text)
+			var edges [2]*rig.Edge
+			for i := range edges {
+				n := rig.New(b)
+				addOrigin(b, n, h)
+				edges[i] = n.Edge("europe-1")
+				compare(b, edges[i], c.target, c.text)
 			}
 			for i := range 10_000 {
-				networks[1].purgeTags("other:" + strconv.Itoa(i))
+				purgeTags(b, edges[1], "other:"+strconv.Itoa(i))
 			}
 			var times [2][]float64
 			for b.Loop() {
 				i, began := rand.N(2), time.Now()
-				call(networks[i].edges[0], c.target, c.text)
+				call(edges[i].Caller, c.target, c.text)
 				times[i] = append(times[i], time.Since(began).Seconds()*1e6)
 			}
-			networks[1].expect(c.target, c.text, "; hit")
+			expect(b, edges[1], c.target, c.text, "; hit")
 			b.ReportMetric(median(times[0]), "µs/without")
 			b.ReportMetric(median(times[1]), "µs/with")
 			b.ReportMetric(median(times[1])/median(times[0]), "ratio")

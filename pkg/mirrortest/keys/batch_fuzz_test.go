@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
 
@@ -37,7 +38,7 @@ func FuzzElementResults(f *testing.F) {
 
 // A split batch has the elements that encoding/json reads, and each has the target of its GET request.
 func FuzzSplit(f *testing.F) {
-	ix, err := apispec.NewIndex(newBatchOrigin(f, origin.Config{Genome: sampleGenome(f)}).Catalogue())
+	ix, err := apispec.NewIndex(newBatchOrigin(f, origin.Config{Genome: fixture.OpenSample(f)}).Catalogue())
 	must(f, err)
 	req, _, _ := ix.Resolve(http.MethodPost, lookupID, "", http.Header{"Content-Type": {apispec.JSON}})
 	for _, seed := range []string{idList("A", "A.1", "A.1x", "a.json", "symbol", "a/b", "é<", "A"), idList("A", ".."),

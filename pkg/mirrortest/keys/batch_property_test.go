@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/testlength"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/origin"
 )
 
@@ -58,28 +58,36 @@ func batchKinds(t *testing.T, g *genomedb.Registry) []batchKind {
 
 // TestBatchProperty sends overlapping batches and GET requests to two siblings. Every response must be the origin's.
 func TestBatchProperty(t *testing.T) {
+	rounds := 70
 	if testing.Short() {
-		t.Skip("long: loads the test databases")
+		rounds = 35
 	}
-	g, seed, rounds := genome(t), cmp.Or(*seeds, 1), cmp.Or(*pairs/batchRound, testlength.Choose(35, 70))
-	defer g.Close()
-	n, kinds := newBatchNetwork(t, newBatchOrigin(t, origin.Config{Genome: g})), batchKinds(t, g)
-	n.start(nil, "europe", "europe")
-	reused := 0
-	for i := range rounds {
-		if reused += kinds[i%len(kinds)].round(n, rand.New(rand.NewPCG(seed, uint64(i)))); t.Failed() {
-			t.Fatalf("-seed %d, round %d", seed, i)
+	rounds = cmp.Or(*pairs/batchRound, rounds)
+
+	g, seed := testDatabases(t), cmp.Or(*seeds, 1)
+	h, kinds := newBatchOrigin(t, origin.Config{Genome: g}), batchKinds(t, g)
+
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		addOrigin(t, n, h)
+		n.Edges("europe-1", "europe-2")
+
+		reused := 0
+		for i := range rounds {
+			reused += kinds[i%len(kinds)].round(t, n.Nodes(), rand.New(rand.NewPCG(seed, uint64(i))))
+			if t.Failed() {
+				t.Fatalf("-seed %d, round %d", seed, i)
+			}
 		}
-	}
-	if t.Logf("%d requests, of which %d batches reused elements", rounds*batchRound, reused); reused < rounds {
-		t.Error("too few batches reused elements")
-	}
+		if reused < rounds {
+			t.Errorf("%d of %d requests reused elements, want at least %d", reused, rounds*batchRound, rounds)
+		}
+	})
 }
 
 // batchRound is the number of requests that share their options and a small set of elements.
 const batchRound = 10
 
-func (k batchKind) round(n *batchNetwork, r *rand.Rand) (reused int) {
+func (k batchKind) round(t *testing.T, edges []*rig.Edge, r *rand.Rand) (reused int) {
 	pool := []string{pick(r, []string{"unknown", "a/b", "a b", "<é\u2028\">", "x.json", "%41", "pmid", "0",
 		"X:1-99999999"})}
 	for range 6 {
@@ -93,7 +101,7 @@ func (k batchKind) round(n *batchNetwork, r *rand.Rand) (reused int) {
 	}
 	for range batchRound {
 		if chance(r, 0.35) {
-			n.compare(r.IntN(2), k.path+"/"+url.PathEscape(pick(r, pool))+"?"+strings.Join(options, ";"), "")
+			compare(t, pick(r, edges), k.path+"/"+url.PathEscape(pick(r, pool))+"?"+strings.Join(options, ";"), "")
 			continue
 		}
 		list := make([]string, 1+r.IntN(6))
@@ -112,7 +120,7 @@ func (k batchKind) round(n *batchNetwork, r *rand.Rand) (reused int) {
 			}
 		}
 		text, _ := json.Marshal(object)
-		status := n.compare(r.IntN(2), fmt.Sprint(k.path, "?", query), string(text))
+		status := compare(t, pick(r, edges), fmt.Sprint(k.path, "?", query), string(text))
 		if strings.Count(status, "elements: ") > strings.Count(status, "elements: 0 store") {
 			reused++
 		}

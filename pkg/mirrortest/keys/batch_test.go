@@ -2,61 +2,83 @@ package keys
 
 import (
 	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"mirrornet/pkg/edge"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/health"
 	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/testkit/fixture"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/mirrortest/stableids"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/purge"
-	"mirrornet/pkg/region"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
 )
 
 const lookupID = "/lookup/id"
 
+// Each case gets a network with an origin, and 1,000 of its IDs.
 func TestBatch(t *testing.T) {
-	g := sampleGenome(t)
-	h, ids := newBatchOrigin(t, origin.Config{Genome: g, Limits: ensembl.Limits{PostSequence: 30}}), stableids.First(t, g, 1000)
-	for name, check := range map[string]func(*batchNetwork, []string){
+	g := fixture.OpenSample(t)
+	h := newBatchOrigin(t, origin.Config{Genome: g, Limits: ensembl.Limits{PostSequence: 30}})
+	ids := stableids.First(t, g, 1000)
+
+	for name, check := range map[string]func(*testing.T, *rig.Network, []string){
 		"950 of 1000": batchMostlyKnown, "GET": batchSharesWithGET, "whole": batchStaysWhole, "expiry": batchExpires,
 		"old origin": batchOfOldOrigin, "failures": batchFailures, "concurrent": batchCollapses,
-		"neighbours": batchUsesNeighbours, "memcached": batchInMemcached, "upstream": batchOfUpstream,
-		"release": batchDuringRelease, "long": batchOfLongResults, "purge": batchPurged, "overlap": batchesOverlap,
-		"failed overlap": batchAfterFailedOverlap, "unrelated purge": batchAfterUnrelatedPurge,
-		"compression": batchIsCompressed,
+		"neighbours": batchUsesNeighbours, "upstream": batchOfUpstream, "release": batchDuringRelease,
+		"long": batchOfLongResults, "purge": batchPurged, "purge with a sibling": batchPurgedBesideASibling,
+		"overlap": batchesOverlap, "failed overlap": batchAfterFailedOverlap,
+		"unrelated purge": batchAfterUnrelatedPurge, "compression": batchIsCompressed,
 	} {
-		t.Run(name, func(t *testing.T) { check(newBatchNetwork(t, h).start(nil, "europe"), ids) })
+		t.Run(name, func(t *testing.T) {
+			rig.Run(t, func(t *testing.T, n *rig.Network) {
+				addOrigin(t, n, h)
+				check(t, n, ids)
+			})
+		})
 	}
+
+	t.Run("memcached", func(t *testing.T) {
+		n := rig.New(t)
+		addOrigin(t, n, h)
+		batchInMemcached(t, n, ids)
+	})
 }
 
-func batchMostlyKnown(n *batchNetwork, ids []string) {
-	n.expect(lookupID, idList(ids[50:]...), "0 store + 0 peer + 950 origin", 950)
-	n.expect(lookupID, idList(ids...), "950 store + 0 peer + 50 origin", 50)
-	n.expect(lookupID, idList(ids...), "; hit")
-	metrics := call(n.edges[0].Metrics.Handler(), "/metrics", "").body.String()
+func batchMostlyKnown(t *testing.T, n *rig.Network, ids []string) {
+	e := n.Edge("europe-1")
+	expect(t, e, lookupID, idList(ids[50:]...), "0 store + 0 peer + 950 origin", 950)
+	expect(t, e, lookupID, idList(ids...), "950 store + 0 peer + 50 origin", 50)
+	expect(t, e, lookupID, idList(ids...), "; hit")
+	metrics := e.MetricsPage()
 	for _, want := range []string{`source="store"} 950`, `source="origin"} 1000`} { // the repeated batch adds nothing
 		if !strings.Contains(metrics, want) {
-			n.t.Errorf("the metrics lack %s", want)
+			t.Errorf("the metrics lack %s", want)
 		}
 	}
 }
 
-func batchIsCompressed(n *batchNetwork, ids []string) {
+func batchIsCompressed(t *testing.T, n *rig.Network, ids []string) {
+	e := n.Edge("europe-1")
 	text := idList(ids[:100]...)
-	results := call(n.origin, lookupID, text, elements.Field, elements.Part)
-	if got, plain := results.body.Len(), call(n.origin, lookupID, text).body.Len(); got > plain/2 {
-		n.t.Errorf("the results take %d bytes, and the ordinary response %d", got, plain)
+	results := call(e.Origin.Caller, lookupID, text, elements.Field, elements.Part)
+	if got, plain := len(results.Body), len(e.Origin.Post(lookupID, text).Body); got > plain/2 {
+		t.Errorf("the results take %d bytes, and the ordinary response %d", got, plain)
 	}
 }
 
-func batchSharesWithGET(n *batchNetwork, _ []string) {
+func batchSharesWithGET(t *testing.T, n *rig.Network, _ []string) {
+	e := n.Edge("europe-1")
 	for _, c := range []struct{ path, list, a, b string }{
 		{lookupID, "ids", "ENSG00000157764", "ENST00000288602"},
 		{"/lookup/symbol/human", "symbols", "BRAF", "brca2"},
@@ -66,222 +88,259 @@ func batchSharesWithGET(n *batchNetwork, _ []string) {
 		{"/variation/human", "ids", "rs56116432", "COSM476"},
 		{"/vep/human/id", "ids", "rs56116432", "COSM476"},
 	} {
-		n.expect(c.path+"/"+c.a, "", "stored", 0)
-		n.expect(c.path, fmt.Sprintf(`{%q:[%q,"unknown",%q,%[2]q]}`, c.list, c.b, c.a), "fwd=partial", 2)
-		n.expect(c.path+"/"+c.b, "", "; hit")
-		n.expect(c.path, fmt.Sprintf(`{%q:["unknown",%q]}`, c.list, c.b), "; hit")
-		n.expect(c.path+"/unknown", "", "uri-miss", 0)
+		expect(t, e, c.path+"/"+c.a, "", "stored", 0)
+		expect(t, e, c.path, fmt.Sprintf(`{%q:[%q,"unknown",%q,%[2]q]}`, c.list, c.b, c.a), "fwd=partial", 2)
+		expect(t, e, c.path+"/"+c.b, "", "; hit")
+		expect(t, e, c.path, fmt.Sprintf(`{%q:["unknown",%q]}`, c.list, c.b), "; hit")
+		expect(t, e, c.path+"/unknown", "", "uri-miss", 0)
 	}
-	n.expect(lookupID, `{"ids":["ENSG00000157764"],"expand":true}`, "1 origin", 1)
-	n.expect(lookupID+"/ENSG00000157764?expand=1", "", "; hit")
+	expect(t, e, lookupID, `{"ids":["ENSG00000157764"],"expand":true}`, "1 origin", 1)
+	expect(t, e, lookupID+"/ENSG00000157764?expand=1", "", "; hit")
 }
 
-func batchStaysWhole(n *batchNetwork, ids []string) {
+func batchStaysWhole(t *testing.T, n *rig.Network, ids []string) {
+	e := n.Edge("europe-1")
 	const target = "/sequence/id?end=10"
-	n.expect(target, idList(ids[:30]...), "30 origin", 30)
-	n.expect(target, idList(slices.Repeat(ids[:1], 31)...), "fwd-status=400", 31)
-	n.expect(target, idList("unknown"), "fwd-status=404", 1)
-	n.expect(target, idList(ids[0], ""), "uri-miss", 2)
-	n.expect(target, `{"ids":[`, "fwd=method", 0)
-	n.expect(target, `{"ids":"x"}`, "fwd-status=400", 0)
+	expect(t, e, target, idList(ids[:30]...), "30 origin", 30)
+	expect(t, e, target, idList(slices.Repeat(ids[:1], 31)...), "fwd-status=400", 31)
+	expect(t, e, target, idList("unknown"), "fwd-status=404", 1)
+	expect(t, e, target, idList(ids[0], ""), "uri-miss", 2)
+	expect(t, e, target, `{"ids":[`, "fwd=method", 0)
+	expect(t, e, target, `{"ids":"x"}`, "fwd-status=400", 0)
 	for _, fields := range [][]string{{"Accept", "text/x-fasta"}, {"Accept", "text/xml"}, {"Cache-Control", "no-cache"}} {
-		n.compare(0, target, idList(ids[:2]...), fields...)
-		if seen := n.seen(); !slices.Equal(seen, []int{2}) {
-			n.t.Errorf("%v: origin requests %v, want one for both elements", fields, seen)
+		compare(t, e, target, idList(ids[:2]...), fields...)
+		if seen := batchSizes(e.Origin); !slices.Equal(seen, []int{2}) {
+			t.Errorf("%v: origin requests %v, want one for both elements", fields, seen)
 		}
 	}
 }
 
-func batchOfLongResults(n *batchNetwork, _ []string) {
-	if testing.Short() {
-		n.t.Skip("long: transfers 40 MB")
-	}
+func batchOfLongResults(t *testing.T, n *rig.Network, _ []string) {
+	e := n.Edge("europe-1")
 	const target = "/sequence/region/human"
 	list := `{"regions":["X:1-100"`
-	n.expect(target, list+"]}", "1 origin", 1)
+	expect(t, e, target, list+"]}", "1 origin", 1)
 	for i := range 10 {
 		list += fmt.Sprintf(`,"X:%d-900000"`, i+1)
 	}
-	n.expect(target, list+"]}", "1 store + 0 peer + 10 origin", 10, 1) // the first list is cut
-	n.expect(target, `{"regions":["X:1-900000"`+strings.Repeat(`,"X:1-900000"`, 10)+"]}", "1 store + 0 peer + 0 origin")
+	expect(t, e, target, list+"]}", "1 store + 0 peer + 10 origin", 10, 1) // the first list is cut
+	expect(t, e, target, `{"regions":["X:1-900000"`+strings.Repeat(`,"X:1-900000"`, 10)+"]}",
+		"1 store + 0 peer + 0 origin")
 }
 
-func batchExpires(n *batchNetwork, ids []string) {
-	n.expect(lookupID, idList(ids[0], "unknown"), "2 origin", 2)
-	n.ahead.Add(int64(20 * time.Hour))
-	n.expect(lookupID, idList(ids[0], "unknown"), "; hit")
-	n.expect(lookupID, idList(ids[0], ids[1], "unknown"), "1 store + 0 peer + 2 origin", 2)
-	n.ahead.Add(int64(5 * time.Hour))
-	n.expect(lookupID, idList(ids[0], ids[1], "unknown"), "ttl=-") // it expired with its oldest element
-	n.expect(lookupID, idList(ids[:2]...), "1 store + 0 peer + 1 origin", 1)
+func batchExpires(t *testing.T, n *rig.Network, ids []string) {
+	e := n.Edge("europe-1")
+	e.StopBackground() // it would renew the stale batch
+
+	expect(t, e, lookupID, idList(ids[0], "unknown"), "2 origin", 2)
+	n.Skip(20 * time.Hour)
+	expect(t, e, lookupID, idList(ids[0], "unknown"), "; hit")
+	expect(t, e, lookupID, idList(ids[0], ids[1], "unknown"), "1 store + 0 peer + 2 origin", 2)
+	n.Skip(5 * time.Hour)
+	expect(t, e, lookupID, idList(ids[0], ids[1], "unknown"), "ttl=-") // it expired with its oldest element
+	expect(t, e, lookupID, idList(ids[:2]...), "1 store + 0 peer + 1 origin", 1)
 }
 
-func batchOfOldOrigin(n *batchNetwork, ids []string) {
-	n.replaceOrigin(func(w http.ResponseWriter, r *http.Request) {
+func batchOfOldOrigin(t *testing.T, n *rig.Network, ids []string) {
+	e := n.Edge("europe-1")
+	h := e.Origin.Handler()
+
+	e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 		r.Header.Del(elements.Field)
-		n.origin.ServeHTTP(w, r)
+		h.ServeHTTP(w, r)
 	})
-	n.expect(lookupID, idList(ids[:2]...), "stored", 2)
-	n.expect(lookupID+"/"+ids[0], "", "stored", 0)
-	n.expect(lookupID, idList(ids[:3]...), "stored", 2, 3)
+	expect(t, e, lookupID, idList(ids[:2]...), "stored", 2)
+	expect(t, e, lookupID+"/"+ids[0], "", "stored", 0)
+	expect(t, e, lookupID, idList(ids[:3]...), "stored", 2, 3)
 }
 
-func batchOfUpstream(n *batchNetwork, ids []string) {
-	n = newBatchNetwork(n.t, newBatchOrigin(n.t, origin.Config{Upstream: n.origin})).start(nil, "europe")
-	n.expect(lookupID+"/"+ids[0], "", "stored", 0)
-	n.expect(lookupID, idList(ids[:3]...), "stored", 3)
+func batchOfUpstream(t *testing.T, n *rig.Network, ids []string) {
+	addOrigin(t, n, newBatchOrigin(t, origin.Config{Upstream: n.Server("origin").Handler()}))
+	e := n.Edge("europe-1")
+
+	expect(t, e, lookupID+"/"+ids[0], "", "stored", 0)
+	expect(t, e, lookupID, idList(ids[:3]...), "stored", 3)
 }
 
-func batchDuringRelease(n *batchNetwork, ids []string) {
-	n.expect(lookupID, idList(ids[0]), "1 origin", 1)
-	defer n.origin.SetRelease(n.origin.Catalogue().Release)
-	must(n.t, n.origin.SetRelease("999"))
-	n.expect(lookupID, idList(ids[:3]...), "another release", 2, 3)
-	n.expect(lookupID+"/"+ids[1], "", "another release", 0)
+func batchDuringRelease(t *testing.T, n *rig.Network, ids []string) {
+	h := newBatchOrigin(t, origin.Config{Genome: fixture.OpenSample(t)})
+	addOrigin(t, n, h) // the edge keeps this catalogue
+	e := n.Edge("europe-1")
+
+	expect(t, e, lookupID, idList(ids[0]), "1 origin", 1)
+	must(t, h.SetRelease("999"))
+	expect(t, e, lookupID, idList(ids[:3]...), "another release", 2, 3)
+	expect(t, e, lookupID+"/"+ids[1], "", "another release", 0)
 }
 
-func batchFailures(n *batchNetwork, ids []string) {
-	n.expect(lookupID, idList(ids[:3]...), "3 origin", 3)
-	n.ahead.Add(int64(72 * time.Hour))
+func batchFailures(t *testing.T, n *rig.Network, ids []string) {
+	e := n.Edge("europe-1")
+	h := e.Origin.Handler()
+
+	expect(t, e, lookupID, idList(ids[:3]...), "3 origin", 3)
+	n.Skip(72 * time.Hour)
 	for _, c := range []struct{ sent, want int }{{503, 503}, {429, 429}, {200, 502}} {
-		n.replaceOrigin(func(w http.ResponseWriter, _ *http.Request) {
+		e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+			io.Copy(io.Discard, r.Body)
 			w.Header().Set("Content-Type", elements.MediaType)
 			w.WriteHeader(c.sent)
 			fmt.Fprint(w, "truncated")
 		})
-		n.expect(lookupID, idList(ids[:2]...), "+ 2 stale", 2)
-		if got := call(n.edges[0], lookupID, idList(ids[:4]...)); got.status != c.want {
-			n.t.Errorf("origin status %d and a missing element: status %d, want %d", c.sent, got.status, c.want)
+		expect(t, e, lookupID, idList(ids[:2]...), "+ 2 stale", 2)
+		if got := call(e.Caller, lookupID, idList(ids[:4]...)); got.Status != c.want {
+			t.Errorf("origin status %d and a missing element: status %d, want %d", c.sent, got.Status, c.want)
 		}
 	}
-	n.replaceOrigin(nil)
-	n.expect(lookupID, idList(ids[:2]...), "2 origin", 2)
+	e.Origin.Handle(h)
+	expect(t, e, lookupID, idList(ids[:2]...), "2 origin", 2)
 }
 
-func batchCollapses(n *batchNetwork, ids []string) {
-	n.start(nil, "europe", "europe", "europe")
+func batchCollapses(t *testing.T, n *rig.Network, ids []string) {
+	e := n.Edge("europe-1")
+	n.Edges("europe-2", "europe-3")
+	e.Origin.Handle(rig.After(time.Millisecond, e.Origin.Handler()))
+
 	var wg sync.WaitGroup
 	for i := range 12 {
-		wg.Go(func() { n.compare(i%3, lookupID, idList(ids[:40]...)) })
+		wg.Go(func() { compare(t, n.Nodes()[i%3], lookupID, idList(ids[:40]...)) })
 	}
 	wg.Wait()
-	if seen := n.seen(); !slices.Equal(seen, []int{40}) {
-		n.t.Errorf("origin requests %v, want one", seen)
+	if seen := batchSizes(e.Origin); !slices.Equal(seen, []int{40}) {
+		t.Errorf("origin requests %v, want one", seen)
 	}
 }
 
-func batchesOverlap(n *batchNetwork, ids []string) {
+func batchesOverlap(t *testing.T, n *rig.Network, ids []string) {
+	e := n.Edge("europe-1")
+	e.Origin.Handle(rig.After(time.Millisecond, e.Origin.Handler()))
+
 	var wg sync.WaitGroup
 	for i := range 16 {
-		wg.Go(func() { n.compare(0, lookupID, idList(ids[4*i:][:40]...)) })
+		wg.Go(func() { compare(t, e, lookupID, idList(ids[4*i:][:40]...)) })
 	}
 	wg.Wait()
-	seen, sum := n.seen(), 0
+	seen, sum := batchSizes(e.Origin), 0
 	for _, size := range seen {
 		sum += size
 	}
 	if sum != 100 || len(seen) > 16 {
-		n.t.Errorf("origin requests %v, want each of 100 elements once", seen)
+		t.Errorf("origin requests %v, want each of 100 elements once", seen)
 	}
 }
 
 // The first batch fails while the second one relies on it for five elements.
-func batchAfterFailedOverlap(n *batchNetwork, ids []string) {
-	var second sync.WaitGroup
-	n.replaceOrigin(func(w http.ResponseWriter, _ *http.Request) {
-		arrived := make(chan struct{})
-		n.replaceOrigin(func(w http.ResponseWriter, r *http.Request) {
-			n.replaceOrigin(nil)
-			close(arrived)
-			n.origin.ServeHTTP(w, r)
-		})
-		second.Go(func() { n.compare(0, lookupID, idList(ids[5:13]...)) })
-		<-arrived
+func batchAfterFailedOverlap(t *testing.T, n *rig.Network, ids []string) {
+	e := n.Edge("europe-1")
+	h := e.Origin.Handler()
+
+	e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
+		io.Copy(io.Discard, r.Body)
+		e.Origin.Handle(h)
+
+		rig.Pause(r, time.Millisecond)
 		w.WriteHeader(http.StatusTooManyRequests)
 	})
-	first := call(n.edges[0], lookupID, idList(ids[:10]...))
-	seen := n.seen() // its lock orders second.Go before Wait
-	second.Wait()
-	if seen = append(seen, n.seen()...); first.status != 429 || !slices.Equal(seen, []int{10, 3, 5}) {
-		n.t.Errorf("first status %d, origin requests %v", first.status, seen)
+
+	first := make(chan *rig.Response, 1)
+	go func() { first <- e.Post(lookupID, idList(ids[:10]...)) }()
+	synctest.Wait()
+
+	compare(t, e, lookupID, idList(ids[5:13]...))
+	if got, seen := <-first, batchSizes(e.Origin); got.Status != 429 || !slices.Equal(seen, []int{10, 3, 5}) {
+		t.Errorf("the first batch got %v, and the origin %v; want 429 and [10 3 5]", got, seen)
 	}
 }
 
-func batchUsesNeighbours(n *batchNetwork, ids []string) {
-	n.start(nil, "europe", "europe", "europe", "near", "far")
+func batchUsesNeighbours(t *testing.T, n *rig.Network, ids []string) {
+	distances := map[string]time.Duration{"near-1": time.Millisecond, "far-1": time.Second}
+	n.RoundTrip = func(a, b string) time.Duration { return max(distances[a], distances[b]) }
+
+	e := n.Edge("europe-1")
+	n.Edges("europe-2", "europe-3", "near-1", "far-1")
+	for _, node := range n.Nodes() {
+		node.SeeStatus("origin", health.TargetStatus{State: health.Serving, RTT: 8 * time.Second})
+	}
+
 	for i, id := range ids[:12] {
-		n.compare(i%3, lookupID+"/"+id, "")
+		compare(t, n.Nodes()[i%3], lookupID+"/"+id, "")
 	}
-	n.compare(3, lookupID, idList(ids[12:20]...))
-	n.compare(4, lookupID, idList(ids[20:23]...)) // too far away to be queried
-	n.expect(lookupID, idList(ids[:25]...), "+ 5 origin", 5)
+	compare(t, n.Node("near-1"), lookupID, idList(ids[12:20]...))
+	compare(t, n.Node("far-1"), lookupID, idList(ids[20:23]...)) // too far away to be queried
+	expect(t, e, lookupID, idList(ids[:25]...), "+ 5 origin", 5)
 }
 
-func batchInMemcached(n *batchNetwork, ids []string) {
-	if testing.Short() {
-		n.t.Skip("long: starts memcached")
-	}
-	daemon := storetest.Memcached(n.t)
+func batchInMemcached(t *testing.T, n *rig.Network, ids []string) {
+	daemon := storetest.Memcached(t)
 	m, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{daemon.Socket}, Timeout: time.Minute})
-	must(n.t, err)
-	batchMostlyKnown(n.start(m, "europe"), ids)
+	must(t, err)
+
+	n.Configure(withStore(m))
+	batchMostlyKnown(t, n, ids)
+	e := n.Node("europe-1")
 
 	before := m.Stats().Gets.Count
-	n.expect(lookupID, idList(ids[1:]...), "999 store")
+	expect(t, e, lookupID, idList(ids[1:]...), "999 store")
 	if trips := m.Stats().Gets.Count - before; trips > 10 {
-		n.t.Errorf("a batch of 999 stored IDs took %d reads of memcached, want at most 10", trips)
+		t.Errorf("a batch of 999 stored IDs took %d reads of memcached, want at most 10", trips)
 	}
 
 	daemon.Kill()
-	n.expect(lookupID, idList(ids...), "1000 origin", 1000)
+	expect(t, e, lookupID, idList(ids...), "1000 origin", 1000)
 }
 
-func batchPurged(n *batchNetwork, _ []string) {
+func batchPurged(t *testing.T, n *rig.Network, _ []string) {
+	e := n.Edge("europe-1")
 	const gene, symbols = "ENSG00000157764", "/lookup/symbol/human"
 	ids := idList(gene, "ENST00000288602", "unknown")
-	for _, regions := range [][]region.Name{{"europe"}, {"europe", "europe"}} {
-		n.start(nil, regions...) // without gossip, the sibling misses the purges
-		for _, c := range []struct {
-			target, text string
-			purge        purge.Request
-			fetched      int
-		}{
-			{lookupID, ids, purge.Request{Tags: []string{"id:" + gene}}, 1},
-			{lookupID, ids, purge.Request{Tags: []string{"id:" + gene}, Soft: true}, 1},
-			{lookupID, ids, purge.Request{URLs: []string{"/lookup/" + gene}}, 1},
-			{lookupID, ids, purge.Request{URLs: []string{"/lookup/id/unknown"}}, 1},
-			{lookupID, ids, purge.Request{URLs: []string{lookupID}}, 3},
-			{lookupID, ids, purge.Request{Tags: []string{"species:homo_sapiens"}}, 3},
-			{symbols, `{"symbols":["BRAF","BRCA2"]}`, purge.Request{Tags: []string{"id:" + gene}}, 1},
-			{"/variation/human", idList("rs699", "COSM476"), purge.Request{Tags: []string{"id:rs699"}}, 1},
-		} {
-			for node := range regions {
-				n.compare(node, c.target, c.text)
-			}
-			_, err := n.edges[0].Purge(n.t.Context(), c.purge)
-			must(n.t, err)
-			n.expect(c.target, c.text, fmt.Sprintf("+ %d origin", c.fetched), c.fetched)
-			n.expect(c.target, c.text, "; hit")
+
+	for _, c := range []struct {
+		target, text string
+		purge        purge.Request
+		fetched      int
+	}{
+		{lookupID, ids, purge.Request{Tags: []string{"id:" + gene}}, 1},
+		{lookupID, ids, purge.Request{Tags: []string{"id:" + gene}, Soft: true}, 1},
+		{lookupID, ids, purge.Request{URLs: []string{"/lookup/" + gene}}, 1},
+		{lookupID, ids, purge.Request{URLs: []string{"/lookup/id/unknown"}}, 1},
+		{lookupID, ids, purge.Request{URLs: []string{lookupID}}, 3},
+		{lookupID, ids, purge.Request{Tags: []string{"species:homo_sapiens"}}, 3},
+		{symbols, `{"symbols":["BRAF","BRCA2"]}`, purge.Request{Tags: []string{"id:" + gene}}, 1},
+		{"/variation/human", idList("rs699", "COSM476"), purge.Request{Tags: []string{"id:rs699"}}, 1},
+	} {
+		for _, node := range n.Nodes() {
+			compare(t, node, c.target, c.text)
 		}
+		_, err := e.Purge(t.Context(), c.purge)
+		must(t, err)
+		expect(t, e, c.target, c.text, fmt.Sprintf("+ %d origin", c.fetched), c.fetched)
+		expect(t, e, c.target, c.text, "; hit")
 	}
 }
 
-func batchAfterUnrelatedPurge(n *batchNetwork, ids []string) {
+// The sibling misses the purges.
+func batchPurgedBesideASibling(t *testing.T, n *rig.Network, ids []string) {
+	n.Edge("europe-2", func(c *edge.Config) { c.Statements = nil })
+	batchPurged(t, n, ids)
+}
+
+func batchAfterUnrelatedPurge(t *testing.T, n *rig.Network, ids []string) {
 	memory, text := store.NewMemory(store.MemoryConfig{}), idList(ids[:40]...)
-	n.start(memory, "europe").expect(lookupID, text, "40 origin", 40)
-	n.purgeTags("other")
+	e := n.Edge("europe-1", withStore(memory))
+
+	expect(t, e, lookupID, text, "40 origin", 40)
+	purgeTags(t, e, "other")
 	before := memory.Stats().Stores
 	for range 3 {
-		n.expect(lookupID, text, "; hit")
+		expect(t, e, lookupID, text, "; hit")
 	}
 	if writes := memory.Stats().Stores - before; writes != 1 {
-		n.t.Errorf("three hits renewed the stamp %d times, want once", writes)
+		t.Errorf("three hits renewed the stamp %d times, want once", writes)
 	}
-	n.purgeTags("id:" + ids[7])
-	n.expect(lookupID, text, "39 store", 1)
+	purgeTags(t, e, "id:"+ids[7])
+	expect(t, e, lookupID, text, "39 store", 1)
 }
 
-func (n *batchNetwork) purgeTags(tags ...string) {
-	_, err := n.edges[0].Purge(n.t.Context(), purge.Request{Tags: tags})
-	must(n.t, err)
+func purgeTags(t testing.TB, e *rig.Edge, tags ...string) {
+	_, err := e.Purge(t.Context(), purge.Request{Tags: tags})
+	must(t, err)
 }

@@ -4,21 +4,20 @@ import (
 	"encoding/xml"
 	"fmt"
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ensembl/info"
 	"mirrornet/pkg/internal/martquery"
-	"mirrornet/pkg/internal/testlength"
-	"mirrornet/pkg/mirrortest"
+	"mirrornet/pkg/internal/testkit/fixture"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/origin"
+	"mirrornet/pkg/store"
 )
 
 const (
@@ -27,128 +26,163 @@ const (
 	queryError = "Query ERROR: caught BioMart::Exception::Usage: "
 )
 
+// Each case gets europe-1 in a network with europe-2 and asia-1. All three have a disk.
 func TestMartQueriesThroughEdges(t *testing.T) {
-	n := newMartNetwork(t, martOrigin(t, origin.Config{Genome: sampleGenome(t)}))
-	const host = "europe.test"
+	h := martOrigin(t, origin.Config{Genome: fixture.OpenSample(t)})
 
-	t.Run("all transports, spellings and siblings share one fetch", func(t *testing.T) {
-		query := geneNames(humanMart, brafID, "a;b")
-		respelt := strings.ReplaceAll(geneNames(humanMart, "a;b", brafID), `"`, "'")
-		asWget := strings.ReplaceAll(query, " ", "%20")
-		n.fetches.Store(0)
+	for name, check := range map[string]func(*testing.T, *rig.Network, *rig.Edge){
+		"spellings": martSpellingsShareOneFetch, "tags": martResultDependsOnAllData,
+		"errors": martErrorHasTheLifetimeOfA400, "metadata": martMetadataIsSharedBetweenHosts,
+		"long query": longMartQueryPassesAProxy, "too long": tooLongMartQueryIsRefused,
+		"long result": longMartResultIsStoredOnDisk, "failure": martFailureNeverLooksLikeATable,
+	} {
+		t.Run(name, func(t *testing.T) {
+			rig.Run(t, func(t *testing.T, n *rig.Network) {
+				addMart(t, n, h)
 
-		var clients sync.WaitGroup
-		for _, base := range n.edges[:2] {
-			for _, ask := range []func() martResponse{
-				func() martResponse { return n.get(base+martService+"?query="+asWget, host) },
-				func() martResponse { return n.get(base+"/mart:80"+martService+"/?query="+asWget, "rest.test") },
-				func() martResponse { return n.postForm(base, host, respelt) },
-				func() martResponse { return n.postForm(base, host, query, "Transfer-Encoding", "chunked") },
-				func() martResponse { return n.postMultipart(base, host, query) },
-			} {
-				clients.Go(func() {
-					for range 4 { // enough for an alias of the fast path
-						if got := ask(); !got.isText("") || got.body != "BRAF\n" {
-							t.Error(got)
-						}
+				for _, node := range []string{"europe-1", "europe-2", "asia-1"} {
+					disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Bytes: 256 << 20})
+					must(t, err)
+					t.Cleanup(func() { disk.Close() })
+
+					n.Edge(node, withStore(store.NewTiered(store.NewMemory(store.MemoryConfig{}), disk)))
+				}
+				check(t, n, n.Node("europe-1"))
+			})
+		})
+	}
+}
+
+func martSpellingsShareOneFetch(t *testing.T, n *rig.Network, e *rig.Edge) {
+	query := geneNames(humanMart, brafID, "a;b")
+	respelt := strings.ReplaceAll(geneNames(humanMart, "a;b", brafID), `"`, "'")
+	asWget := "?query=" + strings.ReplaceAll(query, " ", "%20")
+	e.Origin.Handle(rig.After(time.Millisecond, e.Origin.Handler()))
+
+	var clients sync.WaitGroup
+	for _, c := range []rig.Caller{e.Caller, n.Node("europe-2").Caller} {
+		for name, ask := range map[string]func() *rig.Response{
+			"GET":       func() *rig.Response { return c.Get(martService + asWget) },
+			"port":      func() *rig.Response { return c.Get("/mart:80"+martService+"/"+asWget, "Host", "rest.test") },
+			"form":      func() *rig.Response { return postForm(c, respelt) },
+			"chunks":    func() *rig.Response { return postChunked(c, query) },
+			"multipart": func() *rig.Response { return postMultipart(c, query) },
+		} {
+			clients.Go(func() {
+				for range 2 {
+					if got := ask(); !isText(got, "") || got.Body != "BRAF\n" {
+						t.Errorf("%s: got %v, want BRAF", name, got)
 					}
-				})
+				}
+			})
+		}
+	}
+	clients.Wait()
+
+	wantText(t, "HEAD", e.Do(http.MethodHead, martService+asWget, ""), "")
+	wantFetches(t, e.Origin, "all spellings", 1)
+}
+
+func martResultDependsOnAllData(t *testing.T, _ *rig.Network, e *rig.Edge) {
+	got := postForm(e.Caller, geneNames(humanMart, brafID)).Header
+	tags := strings.Split(got.Get("Cache-Tag"), ", ")
+
+	hasTags := slices.Contains(tags, "biomart") && slices.Contains(tags, "species:homo_sapiens")
+	if !hasTags || !strings.HasPrefix(got.Get(apispec.FingerprintField), apispec.AllData+"=") {
+		t.Errorf("got %v, want the tags of BioMart and the species, and the fingerprint of all data", got)
+	}
+}
+
+func martErrorHasTheLifetimeOfA400(t *testing.T, n *rig.Network, e *rig.Edge) {
+	for _, query := range []string{geneNames("unknown", brafID), "<Query><" + strings.Repeat("x", 50)} {
+		for _, c := range []rig.Caller{e.Caller, e.Caller, n.Node("europe-2").Caller, e.Origin.Caller} {
+			got := c.Get(martService + "?" + formOf(query))
+			wantText(t, query, got, queryError)
+
+			if control := got.Header.Get("Cache-Control"); control != "public, max-age=300" {
+				t.Errorf("%s: Cache-Control is %q, want 300 seconds", query, control)
 			}
 		}
-		clients.Wait()
+		wantFetches(t, e.Origin, query, 1)
+	}
+}
 
-		head := n.send(http.MethodHead, n.edges[0]+martService+"?query="+asWget, host, "")
-		if !head.isText("") || n.fetches.Load() != 1 {
-			t.Errorf("%d fetches; HEAD: %v", n.fetches.Load(), head)
+func martMetadataIsSharedBetweenHosts(t *testing.T, _ *rig.Network, e *rig.Edge) {
+	for _, host := range []string{"rest.test", "europe.test"} {
+		wantText(t, host, e.Get(martService+"?type=datasets&mart=ensembl&requestid="+host, "Host", host), "")
+	}
+	wantFetches(t, e.Origin, "two hosts", 1)
+}
+
+func longMartQueryPassesAProxy(t *testing.T, n *rig.Network, _ *rig.Edge) {
+	ids := []string{brafID}
+	for i := range 100_000 {
+		ids = append(ids, fmt.Sprintf("ENSG9%010d", i))
+	}
+
+	got := postForm(n.Node("asia-1").Caller, geneNames(humanMart, ids...), "Host", "europe.test")
+	if from := got.Header.Get("Mirror-Region"); !isText(got, "BRAF\n") || from != "europe" {
+		t.Errorf("%d IDs: got %v from %s, want BRAF from europe", len(ids), got, from)
+	}
+}
+
+func tooLongMartQueryIsRefused(t *testing.T, _ *rig.Network, e *rig.Edge) {
+	for _, size := range []int{martquery.MaxBytes, martquery.MaxRequestBytes} {
+		got := postForm(e.Caller, geneNames(humanMart, strings.Repeat("a", size)))
+		wantText(t, fmt.Sprint(size, " bytes"), got, queryError, fmt.Sprint(size))
+	}
+}
+
+func longMartResultIsStoredOnDisk(t *testing.T, n *rig.Network, _ *rig.Edge) {
+	for _, tier := range []string{"", "disk"} {
+		got := postForm(n.Node("asia-1").Caller, geneNames("long"))
+		synctest.Wait()
+
+		timing := got.Header.Get("Server-Timing")
+		if !isText(got, "") || got.Body != string(longResult()) || !strings.HasSuffix(timing, tier) {
+			t.Errorf("got %v from %q, want %d bytes from %q", got, timing, len(longResult()), tier)
 		}
-	})
+	}
+}
 
-	t.Run("a result depends on all data, and has tags", func(t *testing.T) {
-		got := n.postForm(n.edges[0], host, geneNames(humanMart, brafID)).header
-		tags := strings.Split(got.Get("Cache-Tag"), ", ")
-
-		hasTags := slices.Contains(tags, "biomart") && slices.Contains(tags, "species:homo_sapiens")
-		if !hasTags || !strings.HasPrefix(got.Get(apispec.FingerprintField), apispec.AllData+"=") {
-			t.Error(got)
+func martFailureNeverLooksLikeATable(t *testing.T, _ *rig.Network, e *rig.Edge) {
+	for _, c := range []rig.Caller{e.Origin.Caller, e.Caller, e.Caller} {
+		if got := postForm(c, geneNames("broken")); isWhole(got) {
+			t.Errorf("a broken result: got %v, want an error", got)
 		}
-	})
 
-	t.Run("an error has status 200 and the lifetime of a 400", func(t *testing.T) {
-		for _, query := range []string{geneNames("unknown", brafID), "<Query><" + strings.Repeat("x", 50)} {
-			n.fetches.Store(0)
+		got := postForm(c, geneNames("unreachable"))
+		if got.Status != http.StatusServiceUnavailable || got.Header.Get("Content-Type") != plainText {
+			t.Errorf("without the database: got %v, want 503 as text", got)
+		}
+	}
+}
 
-			for _, base := range []string{n.edges[0], n.edges[0], n.edges[0], n.edges[0], n.edges[1], n.origin} {
-				got := n.get(base+martService+"?query="+url.QueryEscape(query), host)
-				if !got.isText(queryError) || got.header.Get("Cache-Control") != "public, max-age=300" {
-					t.Error(got)
+func TestFastPathChangesNoMartResponse(t *testing.T) {
+	n := rig.New(t)
+	addMart(t, n, martOrigin(t, origin.Config{Genome: fixture.OpenSample(t)}))
+	e := n.Edge("europe-1", rig.Lane)
+	conn := e.DialLane("127.0.0.1")
+
+	for _, query := range []string{geneNames(humanMart, brafID, "a;b"), geneNames("unknown", brafID), "<Query><x"} {
+		want := postForm(e.Origin.Caller, query)
+
+		for path, host := range map[string]string{martService: "europe.test", "/mart:80" + martService + "/": "rest.test"} {
+			for range laneRepeats {
+				got := conn.Do(http.MethodGet, path+"?query="+strings.ReplaceAll(query, " ", "%20"), "Host: "+host)
+
+				sameLifetime := got.Header.Get("Cache-Control") == want.Header.Get("Cache-Control")
+				if !isText(got, "") || got.Body != want.Body || !sameLifetime {
+					t.Errorf("%s %s: got %v %v, want %v %v", path, query, got, got.Header, want, want.Header)
 				}
 			}
-			if n.fetches.Load() != 2 {
-				t.Errorf("the edges have fetched %d times", n.fetches.Load()-1)
-			}
 		}
-	})
-
-	t.Run("a long query passes a proxy and a sibling", func(t *testing.T) {
-		ids := []string{brafID}
-		for i := range 100_000 {
-			ids = append(ids, fmt.Sprintf("ENSG9%010d", i))
-		}
-
-		// On a busy machine, europe may be silent for so long that asia asks the origin itself. At the usual size,
-		// further tries are shorter.
-		mirrortest.Within(t, 2*time.Minute, "europe answers", func() error {
-			got := n.postForm(n.edges[2], host, geneNames(humanMart, ids...))
-			if !got.isText("BRAF\n") {
-				t.Fatal(got)
-			}
-			if got.header.Get("Mirror-Region") != "europe" {
-				ids = ids[:testlength.Choose(min(len(ids), 10_000), len(ids))-1] // no edge has stored this query
-				return fmt.Errorf("%v", got)
-			}
-			return nil
-		})
-	})
-
-	t.Run("a query that is too long is refused", func(t *testing.T) {
-		for _, size := range []int{martquery.MaxBytes, martquery.MaxRequestBytes} {
-			got := n.postForm(n.edges[0], host, geneNames(humanMart, strings.Repeat("a", size)))
-			if !got.isText(queryError) || !strings.Contains(got.body, fmt.Sprint(size)) {
-				t.Error(got)
-			}
-		}
-	})
-
-	t.Run("a long result is stored on disk", func(t *testing.T) {
-		query := geneNames("long")
-		mirrortest.Within(t, time.Minute, "the result is a hit", func() error {
-			got := n.postForm(n.edges[2], "asia.test", query)
-			if !got.isText("") || got.body != string(longResult()) {
-				t.Fatalf("%d bytes: %v", len(got.body), got)
-			}
-			if !strings.HasSuffix(got.header.Get("Server-Timing"), "disk") {
-				return fmt.Errorf("%v", got.header)
-			}
-			return nil
-		})
-	})
-
-	t.Run("a failure never looks like a table", func(t *testing.T) {
-		for _, base := range []string{n.origin, n.edges[0], n.edges[0]} {
-			if got := n.postForm(base, host, geneNames("broken")); got.err == nil && got.status == http.StatusOK {
-				t.Errorf("%d bytes look whole", len(got.body))
-			}
-
-			got := n.postForm(base, host, geneNames("unreachable"))
-			if got.status != http.StatusServiceUnavailable || got.header.Get("Content-Type") != plainText {
-				t.Error(got)
-			}
-		}
-	})
+		wantFetches(t, e.Origin, query, 1)
+	}
 }
 
 // martLocation returns the host, port and path of a registry's first mart.
-func martLocation(got martResponse) string {
+func martLocation(got *rig.Response) string {
 	var registry struct {
 		MartURLLocation []struct {
 			Host string `xml:"host,attr"`
@@ -157,8 +191,8 @@ func martLocation(got martResponse) string {
 		}
 	}
 
-	err := xml.Unmarshal([]byte(got.body), &registry)
-	if err != nil || !got.isText("\n<MartRegistry>\n") || len(registry.MartURLLocation) == 0 {
+	err := xml.Unmarshal([]byte(got.Body), &registry)
+	if err != nil || !isText(got, "\n<MartRegistry>\n") || len(registry.MartURLLocation) == 0 {
 		return got.String()
 	}
 
@@ -167,7 +201,15 @@ func martLocation(got martResponse) string {
 }
 
 func TestMartRegistryNamesTheClientsAddress(t *testing.T) {
-	n := newMartNetwork(t, martOrigin(t, origin.Config{Genome: sampleGenome(t)}))
+	n := rig.New(t) // the fast path needs real sockets
+	addMart(t, n, martOrigin(t, origin.Config{Genome: fixture.OpenSample(t)}))
+
+	var conns []*rig.LaneConn
+	for _, name := range []string{"europe-1", "europe-2", "asia-1"} {
+		conns = append(conns, n.Edge(name, rig.Lane).DialLane("127.0.0.1"))
+	}
+
+	e := n.Node("europe-1")
 	const registry = martService + "?type=registry&requestid=biomaRt"
 
 	for _, test := range []struct{ host, before, want string }{
@@ -180,77 +222,58 @@ func TestMartRegistryNamesTheClientsAddress(t *testing.T) {
 		{"rest.test:8000", "/datasets/e1/mart:80", "rest.test:8000/datasets/e1/mart 80 "},
 		{"rest.test:8000", "/datasets/e1:80", "rest.test:8000/datasets/e1/mart 80 "},
 	} {
-		for _, base := range n.edges {
-			for range 4 { // enough for an alias of the fast path
-				got := n.get(base+test.before+registry, test.host)
+		for _, conn := range conns {
+			for range laneRepeats {
+				got := conn.Do(http.MethodGet, test.before+registry, "Host: "+test.host)
 				isE1 := strings.Contains(test.host+test.before, "e1")
 
-				if martLocation(got) != test.want+martService || isE1 != (got.header.Get(datasetField) == "e1") {
+				if martLocation(got) != test.want+martService || isE1 != (got.Header.Get(datasetField) == "e1") {
 					t.Errorf("%s%s: %s, want %s", test.host, test.before, martLocation(got), test.want)
 				}
 			}
 		}
 	}
 
-	if got := martLocation(n.get(n.origin+registry, "lab:8001")); got != "lab 8001 "+martService {
+	if got := martLocation(e.Origin.Get(registry, "Host", "lab:8001")); got != "lab 8001 "+martService {
 		t.Errorf("at the origin: %s", got)
 	}
-	if got := n.get(n.edges[0]+registry, "a'b&c"); !got.isText("Problem retrieving registry") {
-		t.Errorf("an invalid Host: %v", got)
+	wantText(t, "an invalid Host", e.Get(registry, "Host", "a'b&c"), "Problem retrieving registry")
+
+	// An edge that does not translate reveals no inner address.
+	for dataset, response := range map[string]*rig.Response{
+		"":   e.Origin.Get(registry, "Cdn-Loop", "mirrornet"),
+		"e1": e.Get("/datasets/e1"+registry, "Host", e.Name, "Cdn-Loop", "mirrornet", datasetField, "e1"),
+	} {
+		got := martLocation(response)
+		if !strings.Contains(got, ".invalid 80 ") || !strings.HasSuffix(got, dataset+martService) {
+			t.Errorf("the dataset %q through such an edge: got %s, want an invalid host", dataset, got)
+		}
 	}
 
-	t.Run("an edge that does not translate reveals no inner address", func(t *testing.T) {
-		for base, dataset := range map[string]string{n.origin: "", n.edges[0] + "/datasets/e1": "e1"} {
-			got := martLocation(n.get(base+registry, "", "Cdn-Loop", "mirrornet", datasetField, dataset))
-			if !strings.Contains(got, ".invalid 80 ") || !strings.HasSuffix(got, dataset+martService) {
-				t.Error(got)
-			}
-		}
-	})
-
-	t.Run("other metadata is shared between hosts", func(t *testing.T) {
-		n.fetches.Store(0)
-		for _, host := range []string{"rest.test", "europe.test"} {
-			if got := n.get(n.edges[0]+martService+"?type=datasets&mart=ensembl&requestid="+host, host); !got.isText("") {
-				t.Error(got)
-			}
-		}
-		if n.fetches.Load() != 1 {
-			t.Errorf("%d fetches", n.fetches.Load())
-		}
-	})
-
-	t.Run("nothing is redirected", func(t *testing.T) {
-		browser := []string{"Accept", "text/html", "Sec-Fetch-Mode", "navigate"}
-
-		for _, fields := range [][]string{nil, browser} {
-			for _, target := range []string{martService, "/mart:80" + martService + "/", registry + "&redirect=force"} {
-				for range 4 { // the fast path learns to redirect any target
-					if got := n.get(n.edges[0]+"/info/ping", "rest.test", fields...); got.status != 307 {
-						t.Fatal(got)
-					}
-				}
-				if got := n.get(n.edges[0]+target, "rest.test", fields...); !got.isText("") {
-					t.Errorf("%s: %v", target, got)
+	// Nothing is redirected.
+	script, browser := []string{"Host: rest.test"}, []string{"Accept: text/html", "Sec-Fetch-Mode: navigate"}
+	for _, lines := range [][]string{script, slices.Concat(script, browser)} {
+		for _, target := range []string{martService, "/mart:80" + martService + "/", registry + "&redirect=force"} {
+			for range laneRepeats { // the fast path learns to redirect any target
+				if got := conns[0].Do(http.MethodGet, "/info/ping", lines...); got.Status != 307 {
+					t.Fatalf("/info/ping %q: got %v, want 307", lines, got)
 				}
 			}
+			wantText(t, target, conns[0].Do(http.MethodGet, target, lines...), "")
 		}
-	})
+	}
 }
 
 func TestEdgePassesMartRequestsToAnOriginWithoutTheModule(t *testing.T) {
-	h, err := origin.New(origin.Config{Modules: []ensembl.Module{info.Module()}, Genome: sampleGenome(t)})
-	must(t, err)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		addMart(t, n, newOrigin(t, origin.Config{Genome: fixture.OpenSample(t)}, "info"))
+		e := n.Edge("europe-1")
 
-	n := newMartNetwork(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("X-Target", r.RequestURI)
-		h.ServeHTTP(w, r)
-	}))
-
-	got := n.postForm(n.edges[0], "europe.test", geneNames(humanMart, brafID))
-	if got.status != http.StatusNotFound || got.header.Get("X-Target") != martService {
-		t.Error(got)
-	}
+		got, seen := postForm(e.Caller, geneNames(humanMart, brafID)), e.Origin.Requests()
+		if got.Status != http.StatusNotFound || len(seen) != 1 || seen[0].Target != martService {
+			t.Errorf("got %v after the requests %v, want the origin's 404 for %s", got, seen, martService)
+		}
+	})
 }
 
 func TestMartRequestsAreNeverForwarded(t *testing.T) {
@@ -261,46 +284,42 @@ func TestMartRequestsAreNeverForwarded(t *testing.T) {
 		http.NotFound(w, r)
 	})
 
-	t.Run("without local data", func(t *testing.T) {
-		n := newMartNetwork(t, martOrigin(t, origin.Config{Upstream: upstream}))
+	// The origin has no local data.
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		addMart(t, n, martOrigin(t, origin.Config{Upstream: upstream}))
+		e := n.Edge("europe-1")
 
-		for _, base := range []string{n.origin, n.edges[0]} {
-			for prefix, got := range map[string]martResponse{
-				queryError:                    n.postForm(base, "europe.test", geneNames(humanMart, brafID)),
-				"Problem retrieving datasets": n.get(base+martService+"?type=datasets&mart=ensembl", "europe.test"),
-				"This server has no mart":     n.get(base+martService, "europe.test"),
+		for name, c := range map[string]rig.Caller{"origin": e.Origin.Caller, "edge": e.Caller} {
+			for prefix, got := range map[string]*rig.Response{
+				queryError:                    postForm(c, geneNames(humanMart, brafID)),
+				"Problem retrieving datasets": c.Get(martService + "?type=datasets&mart=ensembl"),
+				"This server has no mart":     c.Get(martService),
 			} {
-				if !got.isText(prefix) || !strings.Contains(got.body, advice.AddMartToMirror()) {
-					t.Error(got)
-				}
+				wantText(t, name, got, prefix, advice.AddMartToMirror())
 			}
 
-			got := n.get(base+martService+"?type=registry", "europe.test")
-			if martLocation(got) != "europe.test 80 "+martService || !strings.Contains(got.body, "origin load") {
-				t.Error(got)
+			got := c.Get(martService+"?type=registry", "Host", "europe.test")
+			if martLocation(got) != "europe.test 80 "+martService || !strings.Contains(got.Body, "origin load") {
+				t.Errorf("%s: got %v, want a registry of europe.test with advice", name, got)
 			}
 		}
 	})
 
-	t.Run("with local data", func(t *testing.T) {
-		genome := sampleGenome(t)
+	// The origin has local data.
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		genome := fixture.OpenSample(t)
 		h := martOrigin(t, origin.Config{Genome: genome, Fallback: upstream})
 		h.SetFallbackRelease(genome.ReleaseName(), genome.Data(), nil)
-		n := newMartNetwork(t, h)
+		addMart(t, n, h)
+		e := n.Edge("europe-1")
 
-		got := n.postForm(n.edges[0], "europe.test", geneNames(humanMart, brafID, "unknown"))
-		if !got.isText("BRAF\n") || got.header.Get(origin.SourceField) != "local" {
-			t.Error(got)
+		got := postForm(e.Caller, geneNames(humanMart, brafID, "unknown"))
+		if source := got.Header.Get(origin.SourceField); !isText(got, "BRAF\n") || source != "local" {
+			t.Errorf("human: got %v from %q, want BRAF from local data", got, source)
 		}
-
-		got = n.postForm(n.edges[0], "europe.test", geneNames("ggallus_gene_ensembl", brafID))
-		if !got.isText(queryError) || !strings.Contains(got.body, "origin load") {
-			t.Error(got)
-		}
+		wantText(t, "chicken", postForm(e.Caller, geneNames("ggallus_gene_ensembl", brafID)), queryError, "origin load")
 
 		h.SetFallbackRelease("999", genome.Data(), nil)
-		if got := n.postForm(n.origin, "", geneNames(humanMart, brafID)); !got.isText("BRAF\n") {
-			t.Errorf("after the server's next release: %v, want BRAF", got)
-		}
+		wantText(t, "after the server's next release", postForm(e.Origin.Caller, geneNames(humanMart, brafID)), "BRAF\n")
 	})
 }

@@ -12,16 +12,12 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/all"
-	"mirrornet/pkg/internal/testlength"
 )
 
 // A handler must give the same result for a request as written (with defaults, empty values and mixed case) and
 // for its canonical form. The origin passes only canonical forms to handlers, so this test calls them directly.
 func TestCanonicalFormKeepsMeaning(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: calls all handlers")
-	}
-	w := newTestbed(t)
+	w := newOracle(t)
 	v := newValues(t, w)
 	handlers := map[string]ensembl.Endpoint{}
 	for _, m := range all.Modules() {
@@ -30,7 +26,12 @@ func TestCanonicalFormKeepsMeaning(t *testing.T) {
 		}
 	}
 	endpoints := w.index.Catalogue().Endpoints
-	cases, tried := testlength.Choose(2400, 6000)/raceFactor, 0
+
+	cases, tried := 6000, 0
+	if testing.Short() {
+		cases = 2400
+	}
+
 	for i := range cases {
 		r := rand.New(rand.NewPCG(1, uint64(i)))
 		e := &endpoints[i%len(endpoints)]
@@ -78,7 +79,7 @@ func TestCanonicalFormKeepsMeaning(t *testing.T) {
 	}
 }
 
-func (w *testbed) handle(t *testing.T, e ensembl.Endpoint, r apispec.Request, body string) (response, refusal string) {
+func (w *oracle) handle(t *testing.T, e ensembl.Endpoint, r apispec.Request, body string) (response, refusal string) {
 	c := ensembl.Call{Request: r, Genome: w.genome, Limits: ensembl.Limits{}.WithDefaults()}
 	if body != "" {
 		if err := json.Unmarshal([]byte(body), &c.Body); err != nil {

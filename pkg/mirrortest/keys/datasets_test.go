@@ -3,13 +3,17 @@ package keys
 import (
 	"bytes"
 	"fmt"
+	"iter"
 	"math/rand/v2"
 	"net/http"
 	"slices"
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/internal/testlength"
+	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/rig"
+	"mirrornet/pkg/lane"
+	"mirrornet/pkg/store"
 )
 
 const (
@@ -18,9 +22,6 @@ const (
 	// laneRepeats is the number of equal requests of which the last takes the fast path: a miss, two hits and an alias.
 	laneRepeats = 4
 )
-
-// defaultDatasetCases returns the number of cases in three datasets for runs without -pairs.
-func defaultDatasetCases() int { return testlength.Choose(400, round/pairsPerDatasetCase) }
 
 // datasetCounts counts the responses of one dataset.
 type datasetCounts struct {
@@ -32,8 +33,8 @@ type datasetCounts struct {
 	batches   int // that reused stored elements
 }
 
-func (c *datasetCounts) add(rec *recorder, marked bool) {
-	status := strings.Join(rec.header["Cache-Status"], ", ")
+func (c *datasetCounts) add(rec *rig.Response, marked bool) {
+	status := rec.CacheStatus()
 	count := func(n *int, happened bool) {
 		if happened {
 			*n++
@@ -43,31 +44,51 @@ func (c *datasetCounts) add(rec *recorder, marked bool) {
 	c.responses++
 	count(&c.marked, marked)
 	count(&c.hits, strings.Contains(status, "; hit"))
-	count(&c.lane, strings.HasSuffix(rec.header.Get("Server-Timing"), ", lane"))
+	count(&c.lane, strings.HasSuffix(rec.Header.Get("Server-Timing"), ", lane"))
 	count(&c.hops, strings.Count(status, "europe-") > 1)
 	count(&c.batches, strings.Count(status, "elements: ") > strings.Count(status, "elements: 0 store"))
 }
 
 // checkDatasets sends the requests of each case to three datasets in turn. Every response must be that of the
 // dataset's own origin.
-func (w *testbed) checkDatasets(t *testing.T, v *values, seed uint64, first, end int) {
-	n := newDatasetNetwork(t, w)
+func (w *oracle) checkDatasets(t *testing.T, v *values, seed uint64, first, end int) {
+	n := rig.New(t) // the fast path needs real sockets
+	datasets := addDatasets(n, w.origin)
+
+	conns := map[*rig.Edge]*rig.LaneConn{}
+	for _, name := range []string{"europe-1", "europe-2"} {
+		memory := store.NewMemory(store.MemoryConfig{Bytes: 512 << 20})
+		go memory.Run(t.Context())
+
+		e := n.Edge(name, withStore(memory), func(c *edge.Config) { c.Aliases = lane.NewTable(64 << 20) })
+		conns[e] = e.DialLane("127.0.0.1")
+	}
 
 	for i := first; i < end && !t.Failed(); i++ {
 		p := v.pair(seed, uint64(i), w.index.Catalogue())
 		random := rand.New(rand.NewPCG(seed, ^uint64(i)))
-		name := fmt.Sprintf("-seed %d -only %d", seed, i)
 
-		n.try(random, p.a, name)
-		n.try(random, p.b, name)
+		for _, a := range []rawRequest{p.a, p.b} {
+			if _, valid := a.request(); !valid || !strings.HasPrefix(a.path, "/") {
+				continue
+			}
+
+			e := pick(random, n.Nodes())
+			for d, addressed := range turns(random, datasets, a) {
+				got := addressed.sendTo(e, conns[e])
+				if problem := w.judge(datasets, d, a, got); problem != "" {
+					t.Errorf("-seed %d -only %d: %s %s:\n%s\n%v", seed, i, d.name, problem, addressed, got)
+				}
+			}
+		}
 	}
 
-	for _, d := range n.datasets {
+	for _, d := range datasets {
 		c := d.counts
 		t.Logf("%s: %d responses, %d with a marked body, %d hits, %d on the fast path, %d through a sibling, "+
 			"%d batches with stored elements", d.name, c.responses, c.marked, c.hits, c.lane, c.hops, c.batches)
 
-		isDefaultRun := *pairs == 0 && *seeds == 0 && end-first == defaultDatasetCases()
+		isDefaultRun := *pairs == 0 && *seeds == 0 && *only < 0
 		manyCases := end-first >= round/pairsPerDatasetCase
 		if (isDefaultRun || manyCases) && min(c.marked, c.hits, c.lane, c.hops, c.batches) == 0 {
 			t.Errorf("%s: the cases left out one of these paths", d.name)
@@ -75,21 +96,16 @@ func (w *testbed) checkDatasets(t *testing.T, v *values, seed uint64, first, end
 	}
 }
 
-// try sends a request to all datasets of one node. It alternates between them, so that each finds the others' entries
-// and aliases in place.
-func (n *datasetNetwork) try(random *rand.Rand, a rawRequest, name string) {
-	if _, valid := a.request(); !valid || !strings.HasPrefix(a.path, "/") {
-		return
-	}
+// turns repeats a request for all datasets. It alternates between them, so that each finds the others' entries and
+// aliases in place.
+func turns(random *rand.Rand, datasets []*markedDataset, a rawRequest) iter.Seq2[*markedDataset, rawRequest] {
+	order := random.Perm(len(datasets))
 
-	node := pick(random, n.nodes)
-	order := random.Perm(len(n.datasets))
-
-	addressed := make([]rawRequest, len(n.datasets))
-	for i, d := range n.datasets {
+	addressed := make([]rawRequest, len(datasets))
+	for i, d := range datasets {
 		addressed[i] = d.address(random, a)
 		if chance(random, 0.1) { // only an edge may name a dataset
-			addressed[i] = addressed[i].with(datasetField, string(pick(random, n.datasets).name))
+			addressed[i] = addressed[i].with(datasetField, string(pick(random, datasets).name))
 		}
 	}
 
@@ -97,12 +113,11 @@ func (n *datasetNetwork) try(random *rand.Rand, a rawRequest, name string) {
 	if a.suitsLane() {
 		repeats = laneRepeats
 	}
-	for range repeats {
-		for _, i := range order {
-			rec := node.send(n.t, addressed[i])
-			if problem := n.judge(n.datasets[i], a, rec); problem != "" {
-				n.t.Errorf("%s: %s %s:\n%s\n%d %q %.300q", name, n.datasets[i].name, problem, addressed[i], rec.status,
-					rec.header["Cache-Status"], rec.body.Bytes())
+
+	return func(yield func(*markedDataset, rawRequest) bool) {
+		for _, i := range slices.Repeat(order, repeats) {
+			if !yield(datasets[i], addressed[i]) {
+				return
 			}
 		}
 	}
@@ -123,35 +138,35 @@ func (d *markedDataset) address(random *rand.Rand, a rawRequest) rawRequest {
 }
 
 // judge compares a dataset's response with the origin's response to a. It returns what is wrong, or "".
-func (n *datasetNetwork) judge(d *markedDataset, a rawRequest, rec *recorder) string {
+func (w *oracle) judge(datasets []*markedDataset, d *markedDataset, a rawRequest, rec *rig.Response) string {
 	body := decodedBody(rec, a)
 	d.counts.add(rec, bytes.Contains(body, d.mark))
 
-	for _, other := range n.datasets {
-		fromOther := slices.Contains(rec.header[originField], string(other.name)) || bytes.Contains(body, other.mark)
+	for _, other := range datasets {
+		fromOther := slices.Contains(rec.Header[originField], string(other.name)) || bytes.Contains(body, other.mark)
 		if other != d && fromOther {
 			return "answered with the data of " + string(other.name)
 		}
 	}
 
 	// A proxy may resolve ".." to a path outside the prefix, so the edge refuses it.
-	if a.hasParentSegment() && rec.status == http.StatusBadRequest {
+	if a.hasParentSegment() && rec.Status == http.StatusBadRequest {
 		return ""
 	}
-	if got := rec.header.Get(datasetField); got != d.field() {
+	if got := rec.Header.Get(datasetField); got != d.field() {
 		return fmt.Sprintf("has the %s %q", datasetField, got)
 	}
 
-	unmarked := &recorder{status: rec.status, header: http.Header{"Content-Type": rec.header["Content-Type"]}}
-	unmarked.body.Write(bytes.ReplaceAll(body, d.mark, assemblyPrefix))
+	unmarked := &rig.Response{Status: rec.Status, Header: http.Header{"Content-Type": rec.Header["Content-Type"]}}
+	unmarked.Body = string(bytes.ReplaceAll(body, d.mark, assemblyPrefix))
 
 	if d.field() != "" { // edges name the dataset to its origin, for the links in pages
 		a = a.with(datasetField, d.field())
 	}
 
-	got, want := responseOf(unmarked, a), n.oracle(a)
+	got, want := responseOf(unmarked, a), w.answer(a)
 	sameBody := a.method == http.MethodHead || got.sum == want.sum
-	if got.status != want.status || !sameBody {
+	if got.status != want.status || !sameBody || rec.Err != nil {
 		return fmt.Sprintf("differs from its origin, which answers %d with %d bytes", want.status, want.length)
 	}
 	return ""

@@ -1,38 +1,31 @@
 package keys
 
 import (
-	"database/sql"
-	"path/filepath"
 	"testing"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/testkit/fixture"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/origin"
 )
 
 // If the mouse genes change within a release, the edge fetches them again, also in batches. Human genes stay cached.
 func TestChangedSpecies(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: writes two genome files")
-	}
-	before, file := sampleGenome(t), filepath.Join(t.TempDir(), "changed.sqlite")
-	core, _ := before.Owned("mus_musculus", "core")
-	must(t, sample.Write(t.Context(), file))
-	db, err := sql.Open("sqlite", file)
-	must(t, err)
-	_, err = db.Exec("UPDATE " + genomedb.Physical(core.Name, "gene") + " SET description = 'corrected'")
-	must(t, err)
-	must(t, db.Close())
-	after, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: file})
-	must(t, err)
-	defer after.Close()
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		before := fixture.OpenSample(t)
+		core, _ := before.Owned("mus_musculus", "core")
+		after := sampleFile(t, "UPDATE "+genomedb.Physical(core.Name, "gene")+" SET description = 'corrected'")
 
-	n := newBatchNetwork(t, newBatchOrigin(t, origin.Config{Genome: before})).start(nil, "europe")
-	human, mouse := "ENSG00000157764", read(t, core, "SELECT stable_id FROM {gene} ORDER BY 1")[0]
-	n.expect(lookupID, idList(human, mouse, "unknown"), "3 origin", 3)
-	n.switchTo(t, after)
-	n.seen()
-	n.expect(lookupID+"/"+human, "", "; hit")
-	n.expect(lookupID, idList(human, mouse, "unknown"), "1 store + 0 peer + 2 origin", 2)
-	n.expect(lookupID+"/"+mouse, "", "; hit")
+		h := newBatchOrigin(t, origin.Config{Genome: before})
+		addOrigin(t, n, h)
+		e := n.Edge("europe-1")
+
+		human, mouse := "ENSG00000157764", read(t, core, "SELECT stable_id FROM {gene} ORDER BY 1")[0]
+		expect(t, e, lookupID, idList(human, mouse, "unknown"), "3 origin", 3)
+
+		switchGenome(t, n, h, fixture.Open(t, after))
+		expect(t, e, lookupID+"/"+human, "", "; hit")
+		expect(t, e, lookupID, idList(human, mouse, "unknown"), "1 store + 0 peer + 2 origin", 2)
+		expect(t, e, lookupID+"/"+mouse, "", "; hit")
+	})
 }

@@ -1,4 +1,5 @@
-// Package keys is a property test of cache keys, with the origin as oracle.
+// Package keys tests edges in front of real origins. TestKeys is a property test of cache keys, with the origin
+// as oracle.
 package keys
 
 import (
@@ -13,14 +14,15 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/testlength"
+	"mirrornet/pkg/internal/testkit/rig"
+	"mirrornet/pkg/store"
 )
 
 // A million pairs take minutes:
 //
 //	go test ./pkg/mirrortest/keys -run TestKeys -pairs 1000000 -timeout 1h -v
 var (
-	pairs = flag.Int("pairs", 0, "how many pairs to try; 0: 2,000, or 5,000 at the full size")
+	pairs = flag.Int("pairs", 0, "how many pairs to try; 0: 5,000, or 2,000 with -short")
 	seeds = flag.Uint64("seed", 0, "seed of the cases; 0: a fixed one, or with -pairs the current time")
 	only  = flag.Int("only", -1, "run only the case with this number")
 )
@@ -54,14 +56,7 @@ func (c *counts) add(o counts) {
 // differ only in spelling share a cache entry. Requests with different responses never share one,
 // nor do equal requests to different datasets.
 func TestKeys(t *testing.T) {
-	n, seed := *pairs, *seeds
-	if n == 0 {
-		n = round / raceFactor
-		if testing.Short() {
-			n /= 10
-		}
-	}
-
+	seed := *seeds
 	switch {
 	case seed != 0:
 	case *pairs == 0:
@@ -71,16 +66,19 @@ func TestKeys(t *testing.T) {
 	}
 	t.Logf("seed %d", seed)
 
-	w := newTestbed(t)
+	w := newOracle(t)
 	v := newValues(t, w)
 
-	first, datasetCases := 0, n/pairsPerDatasetCase
-	if *pairs == 0 {
-		n = min(n, testlength.Choose(2000, 5000))
-		datasetCases = min(datasetCases, defaultDatasetCases())
-	}
-	if *only >= 0 {
-		first, n, datasetCases = *only, *only+1, *only+1
+	first := 0
+	n, datasetCases := 5000, round/pairsPerDatasetCase
+	switch {
+	case *only >= 0:
+		first = *only
+		n, datasetCases = first+1, first+1
+	case *pairs > 0:
+		n, datasetCases = *pairs, *pairs/pairsPerDatasetCase
+	case testing.Short():
+		n, datasetCases = 2000, 400
 	}
 
 	t.Run("one dataset", func(t *testing.T) { w.checkPairs(t, v, seed, first, n) })
@@ -88,26 +86,35 @@ func TestKeys(t *testing.T) {
 }
 
 // checkPairs tries the cases from first to n-1.
-func (w *testbed) checkPairs(t *testing.T, v *values, seed uint64, first, n int) {
+func (w *oracle) checkPairs(t *testing.T, v *values, seed uint64, first, n int) {
 	c := w.index.Catalogue()
 	total := counts{byMutation: map[string][2]int{}}
 	start := time.Now()
 
 	for from := first; from < n; from += round {
-		w.resetEdge(t)
+		w.meant.clear()
 		to := min(from+round, n)
 		workers := runtime.GOMAXPROCS(0)
 		parts := make([]counts, workers)
-		var wg sync.WaitGroup
-		for k := range workers {
-			wg.Go(func() {
-				parts[k].byMutation = map[string][2]int{}
-				for i := from + k; i < to; i += workers {
-					w.try(t, v.pair(seed, uint64(i), c), fmt.Sprintf("-seed %d -only %d", seed, i), &parts[k])
-				}
-			})
-		}
-		wg.Wait()
+
+		rig.Run(t, func(t *testing.T, network *rig.Network) {
+			addOrigin(t, network, w.origin)
+
+			// The cache holds a full round, because evictions would look like key mismatches.
+			e := network.Edge("europe-1", withStore(store.NewMemory(store.MemoryConfig{Bytes: 4 << 30})))
+
+			var wg sync.WaitGroup
+			for k := range workers {
+				wg.Go(func() {
+					parts[k].byMutation = map[string][2]int{}
+					for i := from + k; i < to; i += workers {
+						w.try(t, e, v.pair(seed, uint64(i), c), fmt.Sprintf("-seed %d -only %d", seed, i), &parts[k])
+					}
+				})
+			}
+			wg.Wait()
+		})
+
 		for _, part := range parts {
 			total.add(part)
 		}
@@ -172,20 +179,23 @@ func sorted(m map[string][2]int) []string {
 
 // The origin must be deterministic: without the memo, it gives the same response again.
 func TestOracle(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: checks the oracle of TestKeys")
-	}
-	w := newTestbed(t)
+	w := newOracle(t)
 	v := newValues(t, w)
-	for i := range testlength.Choose[uint64](200, 500) {
+
+	cases := uint64(500)
+	if testing.Short() {
+		cases = 200
+	}
+
+	for i := range cases {
 		p := v.pair(1, i, w.index.Catalogue())
 		if _, ok := p.b.request(); !ok {
 			continue
 		}
-		before := w.oracle(p.b)
+		before := w.answer(p.b)
 		w.bypassMemo.Store(true)
 		r, _ := p.b.request()
-		if after := responseOf(serve(w.origin, r), p.b); after != before {
+		if after := responseOf(w.client.Send(r), p.b); after != before {
 			t.Errorf("two responses to %s\n%+v\n%+v", p.b, before, after)
 		}
 		w.bypassMemo.Store(false)
@@ -193,7 +203,7 @@ func TestOracle(t *testing.T) {
 }
 
 // try sends both requests of a pair and checks the properties.
-func (w *testbed) try(t *testing.T, p pair, name string, c *counts) {
+func (w *oracle) try(t *testing.T, e *rig.Edge, p pair, name string, c *counts) {
 	ra, oka := p.a.request()
 	rb, okb := p.b.request()
 	if !oka || !okb {
@@ -228,8 +238,8 @@ func (w *testbed) try(t *testing.T, p pair, name string, c *counts) {
 			w.checkKey(t, x.a, x.key, name, c)
 		}
 	}
-	stored := w.send(t, p.a, ra, name, c)
-	again := w.send(t, p.b, rb, name, c)
+	stored := w.send(t, e, p.a, ra, name, c)
+	again := w.send(t, e, p.b, rb, name, c)
 	if !shared {
 		return
 	}
@@ -243,8 +253,8 @@ func (w *testbed) try(t *testing.T, p pair, name string, c *counts) {
 }
 
 // checkKey checks that the origin responds to a as it does to the other requests with this key.
-func (w *testbed) checkKey(t *testing.T, a rawRequest, key, name string, c *counts) {
-	v := w.oracle(asGET(a))
+func (w *oracle) checkKey(t *testing.T, a rawRequest, key, name string, c *counts) {
+	v := w.answer(asGET(a))
 	if other, ok := w.meant.agrees(key, a, v); !ok {
 		c.wrong++
 		t.Errorf("%s: one key %q for different responses of the origin:\n%s\n%+v\n%s\n%+v", name, key, other.first,
@@ -261,19 +271,21 @@ func asGET(a rawRequest) rawRequest {
 }
 
 // send compares the edge's response with the origin's, and returns the edge's Cache-Status.
-func (w *testbed) send(t *testing.T, a rawRequest, r *http.Request, name string, c *counts) string {
-	rec := serve(w.edge, r)
-	got, want := responseOf(rec, a), w.oracle(a)
+func (w *oracle) send(t *testing.T, e *rig.Edge, a rawRequest, r *http.Request, name string, c *counts) string {
+	rec := e.Send(r)
+	got, want := responseOf(rec, a), w.answer(a)
 	c.asked++
 	if want.status == http.StatusOK {
 		c.good++
 	}
-	if got.status != want.status || got.media != want.media || got.sum != want.sum || got.length != want.length {
+
+	sameBody := got.sum == want.sum && got.length == want.length && rec.Err == nil
+	if got.status != want.status || got.media != want.media || !sameBody {
 		c.differ++
 		q, _ := a.request()
 		t.Errorf("%s: the edge's response differs from the origin's:\n%s\nedge   %d %s %q %.300q\norigin %d %s %.300q",
-			name, a, got.status, got.media, rec.header["Cache-Status"], rec.body.Bytes(),
-			want.status, want.media, serve(w.origin, q).body.Bytes())
+			name, a, got.status, got.media, rec.CacheStatus(), rec.Body,
+			want.status, want.media, w.client.Send(q).Body)
 	}
-	return strings.Join(rec.header["Cache-Status"], ", ")
+	return rec.CacheStatus()
 }

@@ -1,25 +1,20 @@
 package keys
 
 import (
-	"context"
 	"crypto/sha256"
-	"database/sql"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ensembl/info"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/genomedb/sample"
-	"mirrornet/pkg/mirrortest"
+	"mirrornet/pkg/internal/testkit/fixture"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/origin"
 )
 
@@ -51,72 +46,38 @@ func addGenome(t *testing.T, file, species string, release int) *genomedb.Regist
 	t.Helper()
 	_, err := load.Genome(t.Context(), tinyGenome(t, file, species, release))
 	must(t, err)
-	return openGenome(t, file)
+	return fixture.Open(t, file)
 }
 
-func openGenome(t *testing.T, file string) *genomedb.Registry {
-	genome, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: file})
-	must(t, err)
-	t.Cleanup(func() { genome.Close() })
-	return genome
-}
-
-func newInfoNetwork(t *testing.T, genome *genomedb.Registry) *batchNetwork {
-	config := origin.Config{Genome: genome, Modules: []ensembl.Module{info.Module()}}
-	return newBatchNetwork(t, newBatchOrigin(t, config)).start(nil, "europe")
-}
-
-// switchTo gives the origin another genome and waits until the first edge knows it.
-func (n *batchNetwork) switchTo(t *testing.T, genome *genomedb.Registry) {
-	_, err := n.origin.Switch(t.Context(), genome)
-	must(t, err)
-
-	ctx, cancel := context.WithCancel(t.Context())
-	done := make(chan struct{})
-	go func() { n.edges[0].Run(ctx); close(done) }()
-	defer func() { cancel(); <-done }() // further polls would count as requests
-
-	mirrortest.Within(t, time.Minute, "the edge has the new catalogue", func() error {
-		if got := n.edges[0].Status().Catalogue.Hash; got != n.origin.Catalogue().Hash() {
-			return fmt.Errorf("it has %s", got)
-		}
-		return nil
-	})
-}
-
-// expectCached repeats a request until the edge serves it from its cache.
-func (n *batchNetwork) expectCached(t *testing.T, target, body string) {
+// expectCached sends a request twice. The second response must come from the edge's cache.
+func expectCached(t *testing.T, e *rig.Edge, target, body string) {
 	t.Helper()
-	mirrortest.Within(t, time.Minute, "a hit for "+target, func() error {
-		if status := n.compare(0, target, body); !strings.Contains(status, "; hit") {
-			return fmt.Errorf("got %s", status)
-		}
-		return nil
-	})
+	compare(t, e, target, body)
+	expect(t, e, target, body, "; hit")
 }
 
 // Added genomes sort first by name, and share an ID and a taxon with the first species. That species keeps its
 // responses, at the origin and in the edge's cache.
 func TestAddedGenomes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: writes genome files")
-	}
-
 	for _, first := range []string{"dump", "annotation"} {
-		t.Run(first, func(t *testing.T) {
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			t.Log("the first species is from:", first)
 			file := filepath.Join(t.TempDir(), "genome.sqlite")
 			if first == "dump" {
-				must(t, sample.Write(t.Context(), file))
+				file = sampleFile(t)
 			} else {
 				addGenome(t, file, "zeta", 0)
 			}
-			n := newInfoNetwork(t, openGenome(t, file))
 
-			before := map[string]*recorder{}
+			h := newBatchOrigin(t, origin.Config{Genome: fixture.Open(t, file)}, "info")
+			addOrigin(t, n, h)
+			e := n.Edge("europe-1")
+
+			before := map[string]*rig.Response{}
 			for _, target := range []string{"/lookup/id/" + sharedGene + "?expand=1", "/sequence/id/" + sharedGene,
 				"/archive/id/" + sharedGene, "/info/assembly/9606?sources=1"} {
-				n.expectCached(t, target, "")
-				before[target] = call(n.origin, target, "")
+				expectCached(t, e, target, "")
+				before[target] = call(e.Origin.Caller, target, "")
 			}
 
 			addGenome(t, file, "alpha", 0)
@@ -125,31 +86,24 @@ func TestAddedGenomes(t *testing.T) {
 			if first == "annotation" {
 				addGenome(t, file, "zeta", 0) // keeps its place
 			}
-			n.switchTo(t, openGenome(t, file))
+			switchGenome(t, n, h, fixture.Open(t, file))
 
 			for target, want := range before {
-				got := call(n.origin, target, "")
-				if diff := cmp.Diff(want.header, got.header); diff != "" || got.status != 200 {
-					t.Errorf("%s: status %d, headers:\n%s", target, got.status, diff)
+				got := call(e.Origin.Caller, target, "")
+				if diff := cmp.Diff(want.Header, got.Header); diff != "" || got.Status != 200 {
+					t.Errorf("%s: status %d, headers:\n%s", target, got.Status, diff)
 				}
-				if status := n.compare(0, target, ""); !strings.Contains(status, "; hit") {
-					t.Errorf("%s left the cache: %s", target, status)
-				}
+				expect(t, e, target, "", "; hit")
 			}
 		})
 	}
 }
 
 func TestReleasesOfSpecies(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: writes genome files")
-	}
-
-	file := filepath.Join(t.TempDir(), "mixed.sqlite")
-	must(t, sample.Write(t.Context(), file))
+	file := sampleFile(t)
 	addGenome(t, file, "alpha", 0)
-	mixed := newInfoNetwork(t, addGenome(t, file, "beta", 100))
-	alone := newInfoNetwork(t, addGenome(t, filepath.Join(t.TempDir(), "alone.sqlite"), "alpha", 0))
+	mixed := addGenome(t, file, "beta", 100)
+	alone := addGenome(t, filepath.Join(t.TempDir(), "alone.sqlite"), "alpha", 0)
 
 	_, err := load.Genome(t.Context(), tinyGenome(t, file, "hsapiens", 0))
 	if err == nil || !strings.Contains(err.Error(), "alias of homo_sapiens") {
@@ -157,65 +111,62 @@ func TestReleasesOfSpecies(t *testing.T) {
 	}
 
 	checksum := fmt.Sprintf(`"name":"genome.fa","bytes":28,"sha256":"%x"`, sha256.Sum256([]byte(tinyFASTA)))
-	for _, tt := range []struct {
-		network                          *batchNetwork
-		target, body, release, data, has string
-	}{
-		{mixed, "/lookup/id/" + sharedGene, "", "115", "sample", "homo_sapiens"},
-		{mixed, "/lookup/id/" + sharedGene + "?species=beta", "", "100", "", "beta"},
-		{mixed, "/lookup/id/alpha_t", "", "none", "", `"ens_canon_extended":0`},
-		{mixed, "/lookup/id/beta_t", "", "100", "", `"gencode_primary":0}`},
-		{mixed, "/archive/id/beta", "", "100", "", `"release":"100"`},
-		{mixed, "/lookup/symbol/alpha/missing", "", "none", "", "error"},
-		{mixed, "/vep/alpha/region/1:4/T?gnomAD_SV=80", "", "none", "", "gnomAD_SV"},
-		{mixed, "/vep/alpha/region/1:4/T?ProtVar=1", "", "none", "", "no score files for ProtVar"},
-		{mixed, "/vep/beta/region/1:4/T?ProtVar=1", "", "100", "", "missense_variant"},
-		{mixed, lookupID, idList("absent", "beta"), "100", "", "beta"},
-		{mixed, lookupID, idList("alpha", "beta"), "115", "", "beta"},
-		{mixed, lookupID, idList("alpha", sharedGene), "115", "sample", "alpha"},
-		{mixed, "/info/assembly/alpha?sources=1", "", "none", "", checksum},
-		{mixed, "/info/data", "", "115", "sample", "[115,100]"},
-		{mixed, "/info/software", "", "115", "sample", "115"},
-		{mixed, "/info/rest", "", "115", "sample", "15.11"},
-		{alone, "/info/data", "", "none", "", "[0]"},
-		{alone, "/info/software", "", "none", "", "116"},
-		{alone, "/info/rest", "", "none", "", "15.12"},
-		{alone, "/info/species", "", "none", "", `"release":0`},
-		{alone, "/info/genomes/alpha", "", "none", "", `"name":"alpha"`},
+	for genome, cases := range map[*genomedb.Registry][]struct{ target, body, release, data, has string }{
+		mixed: {
+			{"/lookup/id/" + sharedGene, "", "115", "sample", "homo_sapiens"},
+			{"/lookup/id/" + sharedGene + "?species=beta", "", "100", "", "beta"},
+			{"/lookup/id/alpha_t", "", "none", "", `"ens_canon_extended":0`},
+			{"/lookup/id/beta_t", "", "100", "", `"gencode_primary":0}`},
+			{"/archive/id/beta", "", "100", "", `"release":"100"`},
+			{"/lookup/symbol/alpha/missing", "", "none", "", "error"},
+			{"/vep/alpha/region/1:4/T?gnomAD_SV=80", "", "none", "", "gnomAD_SV"},
+			{"/vep/alpha/region/1:4/T?ProtVar=1", "", "none", "", "no score files for ProtVar"},
+			{"/vep/beta/region/1:4/T?ProtVar=1", "", "100", "", "missense_variant"},
+			{lookupID, idList("absent", "beta"), "100", "", "beta"},
+			{lookupID, idList("alpha", "beta"), "115", "", "beta"},
+			{lookupID, idList("alpha", sharedGene), "115", "sample", "alpha"},
+			{"/info/assembly/alpha?sources=1", "", "none", "", checksum},
+			{"/info/data", "", "115", "sample", "[115,100]"},
+			{"/info/software", "", "115", "sample", "115"},
+			{"/info/rest", "", "115", "sample", "15.11"},
+		},
+		alone: {
+			{"/info/data", "", "none", "", "[0]"},
+			{"/info/software", "", "none", "", "116"},
+			{"/info/rest", "", "none", "", "15.12"},
+			{"/info/species", "", "none", "", `"release":0`},
+			{"/info/genomes/alpha", "", "none", "", `"name":"alpha"`},
+		},
 	} {
-		tt.network.expectCached(t, tt.target, tt.body)
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			addOrigin(t, n, newBatchOrigin(t, origin.Config{Genome: genome}, "info"))
+			e := n.Edge("europe-1")
 
-		got := call(tt.network.origin, tt.target, tt.body)
-		release, data := got.header.Get(apispec.ReleaseField), got.header.Get(apispec.DataField)
-		if release != tt.release || data != tt.data || !strings.Contains(got.body.String(), tt.has) {
-			t.Errorf("%s %s: release %q, data %q, %s; want %q, %q, %s", tt.target, tt.body, release, data, &got.body,
-				tt.release, tt.data, tt.has)
-		}
+			for _, tt := range cases {
+				expectCached(t, e, tt.target, tt.body)
 
-		tags := got.header.Get("Cache-Tag")
-		if tt.body == "" && !strings.Contains(tags, "release:"+tt.release) {
-			t.Errorf("%s: the tags %q lack release %s", tt.target, tags, tt.release)
-		}
+				got := call(e.Origin.Caller, tt.target, tt.body)
+				release, data := got.Header.Get(apispec.ReleaseField), got.Header.Get(apispec.DataField)
+				if release != tt.release || data != tt.data || !strings.Contains(got.Body, tt.has) {
+					t.Errorf("%s %s: release %q, data %q, %s; want %q, %q, %s", tt.target, tt.body, release, data, got.Body,
+						tt.release, tt.data, tt.has)
+				}
+
+				tags := got.Header.Get("Cache-Tag")
+				if tt.body == "" && !strings.Contains(tags, "release:"+tt.release) {
+					t.Errorf("%s: the tags %q lack release %s", tt.target, tags, tt.release)
+				}
+			}
+		})
 	}
 }
 
 // The stable_ids database may place an added genome's ID in a species that is not loaded.
 func TestIDOfUnloadedSpecies(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: writes genome files")
-	}
-
-	file := filepath.Join(t.TempDir(), "genome.sqlite")
-	must(t, sample.Write(t.Context(), file))
-	db, err := sql.Open("sqlite", file)
-	must(t, err)
-	_, err = db.Exec(`DELETE FROM "` + genomedb.CatalogueTable + `" WHERE owner = 'homo_sapiens'`)
-	must(t, err)
-	must(t, db.Close())
-
+	file := sampleFile(t, `DELETE FROM "`+genomedb.CatalogueTable+`" WHERE owner = 'homo_sapiens'`)
 	h := newBatchOrigin(t, origin.Config{Genome: addGenome(t, file, "alpha", 0)})
-	got := call(h, "/lookup/id/"+sharedGene, "")
-	if !strings.Contains(got.body.String(), `"species":"alpha"`) {
-		t.Errorf("got %d %s", got.status, &got.body)
+	got := call(clientOf(t, h), "/lookup/id/"+sharedGene, "")
+	if !strings.Contains(got.Body, `"species":"alpha"`) {
+		t.Errorf("got %d %s", got.Status, got.Body)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/testkit/rig"
 )
 
 // response holds the parts of a response that the origin determines: status, media type and decoded body.
@@ -27,9 +28,9 @@ var seed = maphash.MakeSeed() // sums are compared only within one process
 // responseOf summarises the response to a. It normalises two known differences between edge and origin: the
 // newline after the edge's rejection of a callback, and the two Unicode line separators that the edge escapes in
 // JSONP.
-func responseOf(rec *recorder, a rawRequest) response {
+func responseOf(rec *rig.Response, a rawRequest) response {
 	b := decodedBody(rec, a)
-	got := response{status: rec.status, media: rec.header.Get("Content-Type")}
+	got := response{status: rec.Status, media: rec.Header.Get("Content-Type")}
 	got.kind = got.media
 	data := b
 	if strings.HasPrefix(got.media, apispec.JSONP) {
@@ -50,9 +51,9 @@ func responseOf(rec *recorder, a rawRequest) response {
 }
 
 // decodedBody returns the body of the response to a, without its content coding.
-func decodedBody(rec *recorder, a rawRequest) []byte {
-	body := rec.body.Bytes()
-	if rec.header.Get("Content-Encoding") != "gzip" || a.method == http.MethodHead {
+func decodedBody(rec *rig.Response, a rawRequest) []byte {
+	body := []byte(rec.Body)
+	if rec.Header.Get("Content-Encoding") != "gzip" || a.method == http.MethodHead {
 		return body
 	}
 

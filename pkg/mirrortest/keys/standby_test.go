@@ -1,34 +1,20 @@
 package keys
 
 import (
-	"context"
 	"encoding/json"
-	"errors"
-	"log/slog"
-	"net"
-	"net/http"
-	"net/http/httptest"
-	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
-	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ensembl/info"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/health"
-	"mirrornet/pkg/mirrortest"
-	"mirrornet/pkg/observe"
+	"mirrornet/pkg/internal/testkit/fixture"
+	"mirrornet/pkg/internal/testkit/pools"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/status"
-	"mirrornet/pkg/store"
 )
 
 // tinyOrigin serves tiny genomes of one release. A species that ends in "'" has a later version of its genes.
@@ -46,83 +32,24 @@ func tinyOrigin(t *testing.T, release int, species ...string) *origin.Handler {
 		_, err := load.Genome(t.Context(), config)
 		must(t, err)
 	}
-	return newBatchOrigin(t, origin.Config{Genome: openGenome(t, file), Modules: []ensembl.Module{info.Module()}})
+	return newBatchOrigin(t, origin.Config{Genome: fixture.Open(t, file)}, "info")
 }
 
-// standbyNetwork is a region whose nodes have a leading origin and a standby.
-type standbyNetwork struct {
-	t         *testing.T
-	leader    string // host and port
-	transport *http.Transport
-	edges     []*edge.Edge
-	away      atomic.Bool  // the leading origin refuses connections
-	ahead     atomic.Int64 // offset of all clocks
-}
+// addStandby starts a leading origin, a standby and some nodes, which then know both catalogues.
+func addStandby(t *testing.T, n *rig.Network, leader, standby *origin.Handler, nodes ...string) {
+	t.Cleanup(pools.Empty)
 
-func (n *standbyNetwork) now() time.Time { return time.Now().Add(time.Duration(n.ahead.Load())) }
+	n.Publish(nil)
+	n.Origin("leader", leader.ServeHTTP)
+	n.Origin("standby", standby.ServeHTTP)
 
-func (n *standbyNetwork) RoundTrip(r *http.Request) (*http.Response, error) {
-	if r.URL.Host == n.leader && n.away.Load() {
-		return nil, &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}
-	}
-	return n.transport.RoundTrip(r)
-}
-
-func (n *standbyNetwork) listen(h http.Handler) *url.URL {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Date", n.now().UTC().Format(http.TimeFormat))
-		h.ServeHTTP(w, r)
-	}))
-	n.t.Cleanup(server.Close)
-
-	u, _ := url.Parse(server.URL)
-	return u
-}
-
-// newStandbyNetwork returns when all nodes know both origins' catalogues.
-func newStandbyNetwork(t *testing.T, leader, standby *origin.Handler, nodes ...string) *standbyNetwork {
-	n := &standbyNetwork{t: t, transport: &http.Transport{DisableCompression: true}}
-	origins := []*url.URL{n.listen(leader), n.listen(standby)}
-	n.leader = origins[0].Host
-
-	view := &health.View{Status: map[string]health.TargetStatus{}}
-	var members []edge.Member
-	var servers []*httptest.Server
-	for i, name := range nodes {
-		servers = append(servers, httptest.NewUnstartedServer(nil))
-		members = append(members, edge.Member{Node: name, Region: "europe", State: "alive",
-			Advertise: "http://" + servers[i].Listener.Addr().String()})
-		view.Status["node "+name] = health.TargetStatus{State: health.Serving, LastOK: time.Now().AddDate(0, 1, 0)}
-	}
-
-	ctx, cancel := context.WithCancel(t.Context())
-	var running sync.WaitGroup
-	t.Cleanup(func() { cancel(); running.Wait() })
-	for i, name := range nodes {
-		known := &fixedNodes{singleNode{europe(t)}, append([]edge.Member{}, members...), view}
-		known.members[i].Self = true
-		e, err := edge.New(edge.Config{Node: name, Region: "europe", Origins: origins, Now: n.now, Transport: n,
-			Maps: known, Members: known, Health: known, Locator: known, Store: store.NewMemory(store.MemoryConfig{}),
-			Metrics: observe.NewMetrics(name, "europe"), Logger: slog.New(slog.DiscardHandler)})
-		must(t, err)
-
-		servers[i].Config.Handler = e
-		servers[i].Start()
-		t.Cleanup(servers[i].Close)
-		running.Go(func() { e.Run(ctx) })
-		n.edges = append(n.edges, e)
-	}
-
-	for _, e := range n.edges {
-		mirrortest.Within(t, time.Minute, "the standby has a role", func() error {
+	for _, name := range nodes {
+		e := n.Edge(name)
+		n.Await(func() bool {
 			origins := e.Status().Origins
-			if origins[0].Role != status.Leading || origins[1].Role == "" {
-				return errors.New("not yet")
-			}
-			return nil
+			return origins[0].Role == status.Leading && origins[1].Role != ""
 		})
 	}
-	return n
 }
 
 // ask is a request to every node, and the expected response.
@@ -132,14 +59,13 @@ type ask struct {
 	has          string // a part of the body
 }
 
-func (n *standbyNetwork) check(asks []ask, fields ...string) {
-	n.t.Helper()
+func askAll(t *testing.T, n *rig.Network, asks []ask, fields ...string) {
+	t.Helper()
 	for _, a := range asks {
-		for _, e := range n.edges {
-			got := call(e, a.target, a.body, fields...)
-			if got.status != a.status || !strings.Contains(got.body.String(), a.has) {
-				n.t.Errorf("%s: %s %s %v: %d %.300s (%s); want %d with %s", e.Node, a.target, a.body, fields, got.status,
-					&got.body, got.header["Cache-Status"], a.status, a.has)
+		for _, e := range n.Nodes() {
+			got := call(e.Caller, a.target, a.body, fields...)
+			if got.Status != a.status || !strings.Contains(got.Body, a.has) {
+				t.Errorf("%s: %s %s %v: %v; want %d with %s", e.Name, a.target, a.body, fields, got, a.status, a.has)
 			}
 		}
 	}
@@ -171,31 +97,32 @@ func TestStandbyWithOtherData(t *testing.T) {
 		{lookupID, idList("alpha", "gamma_t"), 503, ""},
 	}
 
-	for name, nodes := range map[string][]string{"one node": {"e1"}, "siblings": {"e1", "e2"}} {
-		t.Run(name, func(t *testing.T) {
-			n := newStandbyNetwork(t, leader, standby, nodes...)
-			n.check(stored)
+	for _, nodes := range [][]string{{"europe-1"}, {"europe-1", "europe-2"}} {
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			t.Log("nodes:", nodes)
+			addStandby(t, n, leader, standby, nodes...)
+			askAll(t, n, stored)
 
-			n.away.Store(true)
+			n.Server("leader").Kill()
 			for range 2 { // fresh, then stale
-				n.check(stored)
-				n.check(misses)
-				n.ahead.Add(int64(72 * time.Hour))
+				askAll(t, n, stored)
+				askAll(t, n, misses)
+				n.Skip(72 * time.Hour)
 			}
 
 			// These requests bypass the cache, or are not split into elements.
 			for _, fields := range [][]string{
 				{"Authorization", "Bearer x"}, {"Cache-Control", "no-store"}, {"Accept", "text/xml"},
 			} {
-				n.check([]ask{
+				askAll(t, n, []ask{
 					{"/lookup/id/alpha_t", "", 200, "alpha_t"},
 					{"/lookup/id/gamma_t", "", 503, ""},
 					{lookupID, idList("alpha", "gamma_t"), 503, ""},
 				}, fields...)
 			}
 
-			n.away.Store(false)
-			n.check([]ask{
+			n.Server("leader").Handle(leader.ServeHTTP)
+			askAll(t, n, []ask{
 				{"/lookup/id/gamma_t", "", 200, ""},
 				{"/lookup/id/beta?expand=1", "", 200, corrected},
 				{lookupID, idList("alpha_t", "beta_t"), 200, `"species":"beta"`},
@@ -207,28 +134,30 @@ func TestStandbyWithOtherData(t *testing.T) {
 
 // A standby that has all the data and more knows what does not exist.
 func TestStandbyWithMoreData(t *testing.T) {
-	n := newStandbyNetwork(t, tinyOrigin(t, 115, "alpha"), tinyOrigin(t, 115, "alpha", "beta"), "e1")
-	n.away.Store(true)
-	n.check([]ask{{"/lookup/id/unknown", "", 400, ""}, {lookupID, idList("alpha", "unknown"), 200, "null"}})
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		addStandby(t, n, tinyOrigin(t, 115, "alpha"), tinyOrigin(t, 115, "alpha", "beta"), "europe-1")
+		n.Server("leader").Kill()
+		askAll(t, n, []ask{{"/lookup/id/unknown", "", 400, ""}, {lookupID, idList("alpha", "unknown"), 200, "null"}})
+	})
 }
 
 func TestStandbyWithOlderRelease(t *testing.T) {
-	n := newStandbyNetwork(t, tinyOrigin(t, 116, "alpha'"), tinyOrigin(t, 115, "alpha"), "e1")
-	stored := []ask{{"/lookup/id/alpha", "", 200, `"version":2`}, {lookupID, idList("alpha"), 200, `"version":2`}}
-	n.check(stored)
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		addStandby(t, n, tinyOrigin(t, 116, "alpha'"), tinyOrigin(t, 115, "alpha"), "europe-1")
+		stored := []ask{{"/lookup/id/alpha", "", 200, `"version":2`}, {lookupID, idList("alpha"), 200, `"version":2`}}
+		askAll(t, n, stored)
 
-	n.away.Store(true)
-	for range 2 { // fresh, then stale
-		n.check(stored)
-		n.check([]ask{{"/lookup/id/alpha_t", "", 503, ""}, {lookupID, idList("alpha_t"), 503, ""}})
-		n.ahead.Add(int64(72 * time.Hour))
-	}
+		n.Server("leader").Kill()
+		for range 2 { // fresh, then stale
+			askAll(t, n, stored)
+			askAll(t, n, []ask{{"/lookup/id/alpha_t", "", 503, ""}, {lookupID, idList("alpha_t"), 503, ""}})
+			n.Skip(72 * time.Hour)
+		}
 
-	mirrortest.Within(t, time.Minute, "promotion", func() error { // a poll that spans the clock's jump looks overdue
-		_, err := n.edges[0].Promote(t.Context(), 2)
-		return err
+		_, err := n.Node("europe-1").Promote(t.Context(), 2)
+		must(t, err)
+		askAll(t, n, []ask{{"/lookup/id/alpha", "", 200, `"version":1`}, {"/lookup/id/alpha_t", "", 200, ""}})
 	})
-	n.check([]ask{{"/lookup/id/alpha", "", 200, `"version":1`}, {"/lookup/id/alpha_t", "", 200, ""}})
 }
 
 func TestCatalogueNamesSpeciesReleases(t *testing.T) {
@@ -237,7 +166,7 @@ func TestCatalogueNamesSpeciesReleases(t *testing.T) {
 	h := newBatchOrigin(t, origin.Config{Genome: addGenome(t, file, "beta", 0)})
 
 	var c apispec.Catalogue
-	must(t, json.Unmarshal(call(h, apispec.WellKnown, "").body.Bytes(), &c))
+	must(t, json.Unmarshal([]byte(clientOf(t, h).Get(apispec.WellKnown).Body), &c))
 	if len(c.SpeciesReleases) != 1 || c.SpeciesReleases["beta"] != apispec.NoRelease {
 		t.Errorf("got %v, want only beta with none", c.SpeciesReleases)
 	}

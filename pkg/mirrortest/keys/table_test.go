@@ -1,109 +1,95 @@
 package keys
 
 import (
-	"io"
 	"net/http"
 	"strings"
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ensembl/table"
+	"mirrornet/pkg/internal/testkit/fixture"
+	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/origin"
 )
 
+const geneTable = "/table/human/genes"
+
 func TestTablesThroughAnEdge(t *testing.T) {
-	h, err := origin.New(origin.Config{Modules: []ensembl.Module{table.Module()}, Genome: sampleGenome(t)})
-	must(t, err)
-	n := newBatchNetwork(t, h).start(nil, "europe")
+	h := newOrigin(t, origin.Config{Genome: fixture.OpenSample(t)}, "table")
 
-	fetch := func(base, target, body string) (string, error) {
-		method := http.MethodPost
-		if body == "" {
-			method = http.MethodGet
+	for name, check := range map[string]func(*testing.T, *rig.Edge){
+		"formats": eachFormatIsFetchedOnce, "lists": listsShareATableButNotItsNote,
+		"missing format": missingFormatOfAStoredTableIsRefused, "broken": brokenTableIsNotStored,
+	} {
+		t.Run(name, func(t *testing.T) {
+			rig.Run(t, func(t *testing.T, n *rig.Network) {
+				addOrigin(t, n, h)
+				check(t, n.Edge("europe-1"))
+			})
+		})
+	}
+}
+
+func eachFormatIsFetchedOnce(t *testing.T, e *rig.Edge) {
+	for _, body := range []string{"", idList("BRAF", "unknown"), idList("unknown", "BRAF")} {
+		for _, format := range []string{apispec.TSV, apispec.CSV, apispec.NDJSON} {
+			target := geneTable + "?content-type=" + format
+			want := call(e.Origin.Caller, target, body)
+
+			for range 2 {
+				got := call(e.Caller, target, body, "Accept-Encoding", "gzip")
+				media := got.Header.Get("Content-Type")
+
+				hasFormat := media == want.Header.Get("Content-Type") && strings.HasPrefix(media, format)
+				if !isWhole(got) || !hasFormat || string(decodedBody(got, rawRequest{})) != want.Body {
+					t.Errorf("%s %s: %v as %s, want %v", target, body, got, media, want)
+				}
+			}
+			wantFetches(t, e.Origin, target+" "+body, 1)
 		}
-		r, err := http.NewRequest(method, base+"/table/human/"+target, strings.NewReader(body))
-		must(t, err)
-		r.Header.Set("Content-Type", apispec.JSON)
+	}
+}
 
-		response, err := http.DefaultClient.Do(r)
-		if err != nil {
-			return "", err
+func listsShareATableButNotItsNote(t *testing.T, e *rig.Edge) {
+	for _, c := range []struct{ query, body, note string }{
+		{"", "hit\tlfc\n1\tBRCA2\t1.5\n2\tIRAK1\t2\n", `column=2, title="hit"`},
+		{"", "BRCA2\nIRAK1\n", ""},
+		{"?input_column=2", "BRAF,BRCA2\nBRAF,IRAK1\n", "column=2"},
+	} {
+		got := e.Do(http.MethodPost, geneTable+c.query, c.body, "Content-Type", apispec.Plain)
+		must(t, got.Err)
+
+		note := got.Header.Get(apispec.InputField)
+		if note != c.note || strings.Count(got.Body, "\tsymbol\t") != 2 || strings.Contains(got.Body, "BRAF") {
+			t.Errorf("%q gives %s (%s), want BRCA2 and IRAK1 (%s)", c.body, got.Body, note, c.note)
 		}
-		defer response.Body.Close()
+	}
+	wantFetches(t, e.Origin, "three lists", 1)
+}
 
-		text, err := io.ReadAll(response.Body)
-		return response.Status + " " + response.Header.Get("Content-Type") + "\n" + string(text), err
+func missingFormatOfAStoredTableIsRefused(t *testing.T, e *rig.Edge) {
+	for _, c := range []struct {
+		query string
+		want  int
+	}{{"", 200}, {"?content-type=application/json", 400}, {"", 200}} {
+		if got := call(e.Caller, geneTable+c.query, ""); got.Status != c.want || got.Err != nil {
+			t.Errorf("%s: got %v, want status %d", geneTable+c.query, got, c.want)
+		}
+	}
+}
+
+func brokenTableIsNotStored(t *testing.T, e *rig.Edge) {
+	const exons = "/table/human/exons"
+	h := e.Origin.Handler()
+
+	e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) { h(breakingWriter{w}, r) })
+	if got := e.Get(exons); isWhole(got) {
+		t.Errorf("half a table: got %v, want an error", got)
 	}
 
-	t.Run("each format is fetched once", func(t *testing.T) {
-		for _, body := range []string{"", idList("BRAF", "unknown"), idList("unknown", "BRAF")} {
-			for _, format := range []string{apispec.TSV, apispec.CSV, apispec.NDJSON} {
-				target := "genes?content-type=" + format
-				want, err := fetch(n.url.String(), target, body)
-				must(t, err)
-				n.seen()
-
-				for range 2 {
-					got, err := fetch(n.urls[0], target, body)
-					if err != nil || got != want || !strings.HasPrefix(got, "200 OK "+format) {
-						t.Errorf("%s %s: %v %.200q, want %.200q", target, body, err, got, want)
-					}
-				}
-				if fetches := len(n.seen()); fetches != 1 {
-					t.Errorf("%s %s: %d fetches", target, body, fetches)
-				}
-			}
-		}
-	})
-
-	t.Run("a list shares the response of a table, but not its note", func(t *testing.T) {
-		n.seen()
-		for _, c := range []struct{ query, body, note string }{
-			{"", "hit\tlfc\n1\tBRCA2\t1.5\n2\tIRAK1\t2\n", `column=2, title="hit"`},
-			{"", "BRCA2\nIRAK1\n", ""},
-			{"?input_column=2", "BRAF,BRCA2\nBRAF,IRAK1\n", "column=2"},
-		} {
-			response, err := http.Post(n.urls[0]+"/table/human/genes"+c.query, apispec.Plain, strings.NewReader(c.body))
-			must(t, err)
-			text, err := io.ReadAll(response.Body)
-			response.Body.Close()
-			must(t, err)
-
-			note := response.Header.Get(apispec.InputField)
-			if note != c.note || strings.Count(string(text), "\tsymbol\t") != 2 || strings.Contains(string(text), "BRAF") {
-				t.Errorf("%q gives %s (%s), want BRCA2 and IRAK1 (%s)", c.body, text, note, c.note)
-			}
-		}
-		if fetches := len(n.seen()); fetches != 1 {
-			t.Errorf("%d fetches, want 1", fetches)
-		}
-	})
-
-	t.Run("a missing format is refused although the table is stored", func(t *testing.T) {
-		for _, c := range [][2]string{{"genes", "200"}, {"genes?content-type=application/json", "400"}, {"genes", "200"}} {
-			got, err := fetch(n.urls[0], c[0], "")
-			if err != nil || !strings.HasPrefix(got, c[1]) {
-				t.Errorf("%s: got %.100q %v, want status %s", c[0], got, err, c[1])
-			}
-		}
-	})
-
-	t.Run("a broken table is an error, and is not stored", func(t *testing.T) {
-		n.replaceOrigin(func(w http.ResponseWriter, r *http.Request) { h.ServeHTTP(breakingWriter{w}, r) })
-		got, err := fetch(n.urls[0], "exons", "")
-		if err == nil && strings.HasPrefix(got, "200") {
-			t.Errorf("%d bytes look like a whole table", len(got))
-		}
-
-		n.replaceOrigin(nil)
-		want, err := fetch(n.url.String(), "exons", "")
-		must(t, err)
-		got, err = fetch(n.urls[0], "exons", "")
-		if err != nil || got != want {
-			t.Errorf("afterwards: %d bytes of %d, %v", len(got), len(want), err)
-		}
-	})
+	e.Origin.Handle(h)
+	if got, want := e.Get(exons), e.Origin.Get(exons); !isWhole(got) || got.Body != want.Body {
+		t.Errorf("afterwards: got %v, want %v", got, want)
+	}
 }
 
 // breakingWriter sends half of the first write, without a length as for a long table, and drops the connection.

@@ -29,7 +29,7 @@ type values struct {
 // speciesData holds the values of one species.
 type speciesData struct{ symbols, sequences, regions []string }
 
-func newValues(t testing.TB, w *testbed) *values {
+func newValues(t testing.TB, w *oracle) *values {
 	v := &values{names: map[string][]string{}, of: map[string]*speciesData{}, words: map[string][]string{},
 		examples: map[string][]apispec.Request{}}
 	for _, s := range w.genome.Species() {

@@ -1,5 +1,0 @@
-//go:build !race
-
-package keys
-
-const raceFactor = 1
