@@ -1,7 +1,7 @@
 #!/bin/sh
 # Prints the version of the checkout in the current folder: the last line of pkg/cli/releases.txt. In a git clone, a
-# version in development also names its commit, so that a later commit has a higher version. For Debian, 0.5.0~dev sorts
-# before 0.5.0.
+# version in development also names its commit, so that a later commit has a higher version. For Debian, 0.6.0~dev sorts
+# before 0.6.0.
 set -eu
 version=$(tail -n 1 pkg/cli/releases.txt)
 

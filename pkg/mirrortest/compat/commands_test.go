@@ -1,22 +1,15 @@
 package compat_test
 
 import (
-	"os/exec"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 )
 
-// command is one command of a program, as its help text shows it.
-type command struct {
-	words []string // after the program's name
-	flags []string // each with a valid value
-	env   []string // environment variables named in the help text
-}
-
 var (
-	helpFlag     = regexp.MustCompile(`(?m)^ +(?:-\w, )?--([\w-]+)(\[="true"\])?(?: ([\w=]+)(\[="true"\])?)?  +\S`)
+	helpFlag = regexp.MustCompile(
+		`(?m)^ +(?:(-\w), )?(--[\w-]+)(?: ([\w=]+))?(\[="true"\])?  +(\S.*(?:\n {10,}\S.*)*)`)
+	helpDefault  = regexp.MustCompile(`default:? (?:"([^"]+)"|(\d(?:[\w.:]*\w)?|true|false))|(\w+) \(default\)`)
 	helpVariable = regexp.MustCompile(`\((EDGE_\w+)\)`)
 	helpCommands = regexp.MustCompile(`(?ms)^\w+ Commands:\n(.*?)\n\n`)
 )
@@ -32,96 +25,128 @@ var examples = map[string]string{"string": "x", "strings": "x", "stringArray": "
 	"URLs": "x",
 	"key":  "RWWuCKi2Rn/9hJLEmtB5yTNr9DqFWkJRCf2qShWzPeAMRnOgCrq0sg/K"}
 
-// commands reads all commands of a program from its help texts.
-func commands(t *testing.T, program string, words ...string) []command {
-	t.Helper()
-	out, err := exec.Command(program, append(slices.Clone(words), "--help")...).CombinedOutput()
-	if err != nil {
-		t.Fatalf("%s %s --help: %v\n%s", program, strings.Join(words, " "), err, out)
+// A shownFlag is a flag in a help text.
+type shownFlag struct {
+	letter   string // such as -c
+	kind     string // the type of its value; empty for a switch
+	preset   string // its default, if that is a value and no description
+	variable string
+}
+
+// shownFlags returns the flags of a help text, by names such as --config.
+func shownFlags(help string) map[string]shownFlag {
+	flags := map[string]shownFlag{}
+
+	for _, m := range helpFlag.FindAllStringSubmatch(help, -1) {
+		f, usage := shownFlag{letter: m[1]}, strings.Join(strings.Fields(m[5]), " ")
+		if needsValue := m[4] == ""; needsValue {
+			f.kind = m[3]
+		}
+		if found := helpDefault.FindStringSubmatch(usage); found != nil {
+			f.preset = strings.Join(found[1:], "")
+		}
+		if found := helpVariable.FindStringSubmatch(usage); found != nil {
+			f.variable = found[1]
+		}
+		flags[m[2]] = f
 	}
-	c := command{words: words}
-	for _, m := range helpFlag.FindAllStringSubmatch(string(out), -1) {
-		name, kind := m[1], m[3]
+
+	delete(flags, "--help")
+	return flags
+}
+
+// help returns the help of a command such as "edge drain". No command runs, but the flags are parsed.
+func (v version) help(t *testing.T, command string, flags ...string) (string, error) {
+	words := append(strings.Fields(command), flags...)
+	program := map[string]string{"edge": v.edge, "origin": v.origin}[words[0]]
+
+	return (&machine{t: t}).output(program, append(words[1:], "--help")...)
+}
+
+// addFlags lists the flags of a command, each with a valid value.
+func (l listing) addFlags(t *testing.T, command string, flags map[string]shownFlag) {
+	for name, f := range flags {
 		switch {
-		case name == "help":
-		case kind == "" || m[4] != "":
-			c.flags = append(c.flags, "--"+name)
-		case examples[kind] == "":
-			t.Fatalf("--%s of %q takes a value of type %s; add an example of one", name, words, kind)
+		case f.kind == "":
+			l.add("%s %s", command, name)
+		case examples[f.kind] == "":
+			t.Errorf("%s %s takes a value of type %s; add one to examples", command, name, f.kind)
 		default:
-			c.flags = append(c.flags, "--"+name+"="+examples[kind])
+			l.add("%s %s=%s", command, name, examples[f.kind])
+		}
+
+		if f.letter != "" {
+			l.add("%s %s is also %s", command, name, f.letter)
+		}
+		if f.preset != "" {
+			l.add("%s %s defaults to %s", command, name, f.preset)
 		}
 	}
-	for _, m := range helpVariable.FindAllStringSubmatch(string(out), -1) {
-		c.env = append(c.env, m[1])
+}
+
+func writeCommands(t *testing.T, v version) {
+	lines := listing{}
+
+	for queue := []string{"edge", "origin"}; len(queue) > 0; queue = queue[1:] {
+		command := queue[0]
+		help, err := v.help(t, command)
+		must(t, err)
+
+		lines[command] = true
+		lines.addFlags(t, command, shownFlags(help))
+
+		for _, name := range subcommands(help) {
+			queue = append(queue, command+" "+name)
+		}
 	}
-	all := []command{c}
-	for _, list := range helpCommands.FindAllStringSubmatch(string(out)+"\n\n", -1) {
+	v.writeListing(t, commandsFile, lines, v.listedBefore(t, commandsFile))
+}
+
+func subcommands(help string) (names []string) {
+	for _, list := range helpCommands.FindAllStringSubmatch(help+"\n\n", -1) {
 		for line := range strings.Lines(list[1]) {
 			if name := strings.Fields(line)[0]; name != "help" {
-				all = append(all, commands(t, program, append(slices.Clone(words), name)...)...)
+				names = append(names, name)
 			}
 		}
 	}
-	return all
+	return names
 }
 
-// TestCommands checks that every released command and flag is still accepted.
-func TestCommands(t *testing.T) { eachRelease(t, compareCommands) }
+// commandLine splits a line of the listing into a command, a flag, its value and a fact about it.
+var commandLine = regexp.MustCompile(`^(.*?)(?: (--[\w-]+)(=\S+)?( .+)?)?$`)
 
-func compareCommands(t *testing.T, before, now version) {
-	for _, p := range []struct{ name, before, now string }{{"edge", before.edge, now.edge},
-		{"origin", before.origin, now.origin}} {
-		list := commands(t, p.before)
-		if len(list) < 5 {
-			t.Fatalf("the released %s has %d commands, which is too few: its help text was not understood", p.name, len(list))
-		}
-		for _, c := range list {
-			// With --help no command runs, but the flags before it are read.
-			args := slices.Concat(c.words, c.flags, []string{"--help"})
-			out, err := exec.Command(p.now, args...).CombinedOutput()
-			usage := strings.Join(append([]string{p.name}, c.words...), " ")
-			if err != nil || !strings.Contains(string(out), "  "+usage) {
-				t.Errorf("%s, which the released version has: %v\n%s", strings.Join(append([]string{p.name}, args...), " "),
-					err, out)
-			}
-		}
-	}
-}
-
-// hiddenSettings are missing from the help since 0.5.0. The help of 0.4.0 has them, so its tests still try them.
-var hiddenSettings = []string{"EDGE_FAST_PATH", "EDGE_LIMITS_TAKE_TURNS", "EDGE_CACHE_SHIELD_DETOUR",
-	"EDGE_CACHE_WARM_TIME", "EDGE_CACHE_WARM_BANDWIDTH"}
-
-// Once this version is released, the tests read its commands and settings from its help.
-func TestHelpOfThisEdgeIsUnderstood(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: builds the programs; run by make compat")
-	}
+// TestCommands checks that every released command and flag is still accepted. A flag that the help shows must also
+// keep its letter and its default.
+func TestCommands(t *testing.T) {
 	t.Parallel()
 
-	now, err := current()
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	found := map[string]command{}
-	for _, c := range commands(t, now.edge) {
-		found[strings.Join(c.words, " ")] = c
-	}
-	for _, name := range []string{"init", "serve", "keys rotate gossip", "purge", "version"} {
-		if _, ok := found[name]; !ok {
-			t.Errorf("edge %s was not found in the help", name)
+	arguments := map[string][]string{} // by command
+	for _, line := range promised(t, commandsFile).sorted() {
+		if m := commandLine.FindStringSubmatch(line); m[4] == "" {
+			arguments[m[1]] = append(arguments[m[1]], strings.Fields(m[2]+m[3])...)
 		}
 	}
 
-	serve := found["serve"]
-	if got, want := len(serve.flags), len(serve.env)+1; got != want { // --debug has no variable
-		t.Errorf("found %d flags of edge serve, want %d", got, want)
-	}
-	for name := range releasedSettings {
-		if got, want := slices.Contains(serve.env, name), !slices.Contains(hiddenSettings, name); got != want {
-			t.Errorf("edge serve --help names %s: got %t, want %t", name, got, want)
+	lines, shown := listing{}, map[string]map[string]shownFlag{}
+	for command, flags := range arguments {
+		help, err := current(t).help(t, command, flags...)
+		if err != nil || !strings.Contains(help, "  "+command) {
+			t.Errorf("%s with its released flags gives the error %v and %.100q, want its help", command, err, help)
 		}
+		if strings.Contains(help, command+" [command]") && len(subcommands(help)) == 0 {
+			t.Errorf("found no commands in the help of %s; the next release's listing would lack them", command)
+		}
+
+		shown[command] = shownFlags(help)
+		lines.addFlags(t, command, shown[command])
 	}
+
+	wantPromised(t, commandsFile, func(line string) bool {
+		m := commandLine.FindStringSubmatch(line)
+		f, isShown := shown[m[1]][m[2]]
+		tookValue := m[3] != "" && f.kind != ""
+
+		return lines[line] || tookValue || !isShown
+	})
 }

@@ -1,7 +1,6 @@
 package compat_test
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -16,7 +15,7 @@ import (
 
 const (
 	// beforeDatasets is the last release that serves only one dataset.
-	beforeDatasets = "fe82b11aa5372b07c6c00df40362d7ae974f1587"
+	beforeDatasets = "0.2.0"
 
 	pinned       = "grch37"
 	pinnedPrefix = "/datasets/" + pinned
@@ -37,18 +36,9 @@ type mixedNetwork struct {
 
 // TestDatasetsBesideReleasedNodes gives a dataset to a node whose shield and sibling run a released version. These
 // serve the default dataset as before, and never answer for the other one.
-func TestDatasetsBesideReleasedNodes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: builds a released version; run by make compat")
-	}
-	t.Parallel()
+func TestDatasetsBesideReleasedNodes(t *testing.T) { oneRelease(t, beforeDatasets, addDataset) }
 
-	now, nowErr := current()
-	before, beforeErr := released(beforeDatasets)
-	if err := errors.Join(nowErr, beforeErr); err != nil {
-		t.Fatal(err)
-	}
-
+func addDataset(t *testing.T, before, now version) {
 	n, stopMirror := newMixedNetwork(t, now)
 	all := []*member{n.shield, n.node, n.sibling}
 	defer stopTogether(all)
@@ -91,9 +81,7 @@ func newMixedNetwork(t *testing.T, now version) (n *mixedNetwork, stopMirror fun
 	n = &mixedNetwork{t: t, shield: members[0], node: members[1], sibling: members[2], mirror: freeAddress(t)}
 
 	serve := func(address string, flags ...string) (stop func()) {
-		m := &machine{t: t, dir: t.TempDir()}
-		args := append([]string{"serve", "--listen", address}, flags...)
-		return m.start("http://"+address+"/info/ping", now.origin, args...)
+		return (&machine{t: t, dir: t.TempDir(), origin: address}).startOrigin(now, flags...)
 	}
 	serve(origin)
 	serve(upstream, "--db", editedsample.File(t, editedsample.MarkGenes(pinned)))
@@ -128,22 +116,16 @@ func (n *mixedNetwork) ask(m *member, host, target string) geneReply {
 	n.t.Helper()
 
 	req, err := http.NewRequest(http.MethodGet, "http://"+m.edge+target, nil)
-	if err != nil {
-		n.t.Fatal(err)
-	}
+	must(n.t, err)
 	req.Host = host
 	req.Header.Set("Content-Type", "application/json")
 
 	resp, err := http.DefaultTransport.RoundTrip(req)
-	if err != nil {
-		n.t.Fatal(err)
-	}
+	must(n.t, err)
 	defer resp.Body.Close()
 
 	body, err := io.ReadAll(resp.Body)
-	if err != nil {
-		n.t.Fatal(err)
-	}
+	must(n.t, err)
 	return geneReply{resp.StatusCode, strings.Join(resp.Header["Cache-Status"], ", "),
 		strings.Contains(string(body), editedsample.Description(pinned))}
 }

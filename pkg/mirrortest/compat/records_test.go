@@ -2,26 +2,20 @@ package compat_test
 
 import (
 	"fmt"
-	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"mirrornet/pkg/mirrortest"
 	"mirrornet/pkg/store/storetest"
 )
 
-// firstWithGzip is the first release that reads gzip records, and that stores bodies over 16 MiB.
-const firstWithGzip = "0.4.0"
-
 // The first two of sharedTargets are stored as gzip. The third is short.
 const (
+	geneLookup   = "/lookup/id/ENSG00000157764"
 	geneSequence = "/sequence/id/ENSG00000157764"
 	geneExpanded = geneLookup + "?expand=1"
 )
@@ -30,7 +24,7 @@ var sharedTargets = []string{geneSequence, geneExpanded, geneLookup}
 
 // TestSharedMemcached lets nodes of two versions take turns on one memcached. They are no members of one network, so
 // memcached is all that they share.
-func TestSharedMemcached(t *testing.T) { eachRelease(t, compareSharedMemcached) }
+func TestSharedMemcached(t *testing.T) { eachRelease(t, firstRelease, compareSharedMemcached) }
 
 func compareSharedMemcached(t *testing.T, before, now version) {
 	origin, cache := freeAddress(t), storetest.Memcached(t)
@@ -41,16 +35,15 @@ func compareSharedMemcached(t *testing.T, before, now version) {
 		return m
 	}
 
-	server := &machine{t: t, dir: t.TempDir()}
-	startOrigin := func() (stop func()) { return server.startSample(before, origin) }
-	stopOrigin := startOrigin()
+	server := &machine{t: t, dir: t.TempDir(), origin: origin}
+	stopOrigin := server.startSample(before)
 
 	// A version without gzip meets more unreadable records than would open its breaker.
 	targets := slices.Clone(sharedTargets)
 	for n := 1; n <= 6; n++ {
 		targets = append(targets, fmt.Sprintf("%s?expand_3prime=%d", geneSequence, n))
 	}
-	want := server.bodies(origin, targets)
+	want := server.bodies(targets...)
 
 	// A node that stops writes what it has queued.
 	first := node(now)
@@ -61,11 +54,11 @@ func compareSharedMemcached(t *testing.T, before, now version) {
 	old := node(before)
 	if before.predates(firstWithGzip) {
 		old.wantHits(map[string]string{geneLookup: want[geneLookup]})
-		stopOrigin = startOrigin()
+		stopOrigin = server.startSample(before)
 	}
 	old.wantHits(want)
 
-	_, metrics := old.get(old.admin + "/metrics")
+	metrics := old.get(old.admin + "/metrics")
 	metForeign := regexp.MustCompile(`(?m)^mirrornet_store_foreign\S* [1-9]`).MatchString(metrics)
 	if metForeign != before.predates(firstWithGzip) {
 		t.Errorf("the released version has met a record that it cannot read: %v\n%s", metForeign, metrics)
@@ -73,9 +66,8 @@ func compareSharedMemcached(t *testing.T, before, now version) {
 	old.stop()
 	stopOrigin()
 
-	log, err := os.ReadFile(filepath.Join(old.dir, "edge.log"))
-	if err != nil || strings.Contains(string(log), "without it") {
-		t.Errorf("the released version's breaker has opened: %v\n%s", err, log)
+	if log := old.read("edge.log"); strings.Contains(log, "without it") {
+		t.Errorf("the released version's breaker has opened:\n%s", log)
 	}
 
 	// Only memcached can answer now. This version leaves its records readable for the other.
@@ -90,20 +82,15 @@ func compareSharedMemcached(t *testing.T, before, now version) {
 
 // TestDiskAfterRollback gives this version's disk tier to a released edge, and then takes it back.
 func TestDiskAfterRollback(t *testing.T) {
-	eachReleaseFrom(t, firstWithFolders, compareRolledBackDisk)
+	eachRelease(t, firstWithFolders, compareRolledBackDisk)
 }
 
 func compareRolledBackDisk(t *testing.T, before, now version) {
-	m := newMembers(t, freeAddress(t), "europe-1")[0]
-	serve := func(v version) (stop func()) {
-		return m.start("http://"+m.edge+"/-/healthz", v.edge, "serve", "--config", "edge.yaml",
-			"--cache-disk=cache", "--cache-disk-size=64MiB")
-	}
+	m := newNode(t)
+	stopOrigin := m.startOrigin(now)
+	want := m.bodies(sharedTargets...)
 
-	stopOrigin := m.start("http://"+m.origin+"/info/ping", now.origin, "serve", "--listen", m.origin)
-	want := m.bodies(m.origin, sharedTargets)
-
-	stop := serve(now)
+	stop := m.startEdge(now, diskFlags...)
 	m.wantHits(want)
 	stop()
 
@@ -112,23 +99,50 @@ func compareRolledBackDisk(t *testing.T, before, now version) {
 		stopOrigin()
 	}
 
-	stop = serve(before)
+	stop = m.startEdge(before, diskFlags...)
 	m.wantHits(want)
 	stop()
 	stopOrigin()
 
-	serve(now)
+	m.startEdge(now, diskFlags...)
 	m.wantHits(want)
+}
+
+// TestMirrorFolder serves a released mirror's folder while the server is down, and offline. The released version must
+// then still read the folder.
+func TestMirrorFolder(t *testing.T) { eachRelease(t, firstWithFolders, passMirrorFolder) }
+
+// passMirrorFolder lets one version fill a mirror's folder. The other version serves it, and then the first again.
+func passMirrorFolder(t *testing.T, writer, reader version) {
+	server := newMachine(t)
+	stopServer := server.startOrigin(writer)
+
+	m := newMachine(t)
+	upstream := "--upstream=http://" + server.origin
+
+	stop := m.startMirror(writer, upstream)
+	want := m.bodies(sharedTargets...)
+	stop()
+	stopServer()
+
+	for _, run := range []struct {
+		version version
+		source  string
+	}{{reader, upstream}, {reader, "--offline"}, {writer, "--offline"}} {
+		stop = m.startMirror(run.version, run.source)
+		m.wantBodies(want)
+		stop()
+	}
 }
 
 // TestMirrorAfterRollback gives this version's mirror folder to a released version while the server is down, and then
 // takes it back. Versions without gzip delete what they cannot read, so docs/upgrade.md gives them a copy.
 func TestMirrorAfterRollback(t *testing.T) {
-	eachReleaseFrom(t, firstWithGzip, func(t *testing.T, before, now version) { passMirrorFolder(t, now, before) })
+	eachRelease(t, firstWithGzip, func(t *testing.T, before, now version) { passMirrorFolder(t, now, before) })
 }
 
 // TestLongBodyOnDisk answers from a body over 16 MiB that a released edge stored. That edge must then still read it.
-func TestLongBodyOnDisk(t *testing.T) { eachReleaseFrom(t, firstWithGzip, compareLongBody) }
+func TestLongBodyOnDisk(t *testing.T) { eachRelease(t, firstWithGzip, compareLongBody) }
 
 func compareLongBody(t *testing.T, before, now version) {
 	const target = "/genome.fa"
@@ -143,36 +157,9 @@ func compareLongBody(t *testing.T, before, now version) {
 
 	m := newMembers(t, site.Listener.Addr().String(), "europe-1")[0]
 	for _, v := range []version{before, now, before} {
-		stop := m.start("http://"+m.edge+"/-/healthz", v.edge, "serve", "--config", "edge.yaml",
-			"--catalogue=none", "--cache-disk=cache", "--cache-disk-size=64MiB")
+		stop := m.startEdge(v, append(diskFlags, "--catalogue=none")...)
 		m.wantHits(map[string]string{target: body})
 		stop()
 		site.Close() // only the first edge may fetch
-	}
-}
-
-// wantHits requests each target until it is a hit. Every response with status 200 must have the right body.
-func (m *machine) wantHits(want map[string]string) {
-	m.t.Helper()
-
-	for target, body := range want {
-		mirrortest.Within(m.t, 30*time.Second, target+" is a hit", func() error {
-			resp, err := http.Get("http://" + m.edge + target)
-			if err != nil {
-				return err
-			}
-			defer resp.Body.Close()
-
-			got, err := io.ReadAll(resp.Body)
-			if resp.StatusCode == http.StatusOK && (err != nil || string(got) != body) {
-				m.t.Fatalf("%s gives %v and\n%.2000s\nwant\n%.2000s", target, err, got, body)
-			}
-
-			status := resp.Header.Get("Cache-Status")
-			if resp.StatusCode != http.StatusOK || !strings.Contains(status, "; hit") {
-				return fmt.Errorf("%s with Cache-Status %q", resp.Status, status)
-			}
-			return nil
-		})
 	}
 }

@@ -1,38 +1,60 @@
 // Package compat_test compares this version with each released one. Programs, commands, settings and stored data that
 // work there must work here. pkg/cli/releases.txt lists the released versions.
+//
+// The short tests read each release from its folder in testdata, which TestWriteRelease writes. The other tests build
+// the released programs from the git history, and run them beside this version.
 package compat_test
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 
 	"mirrornet/pkg/internal/testkit/testproc"
 )
 
+const repository = "../../.."
+
+// These are the first releases with a feature.
+const (
+	firstRelease      = "0.1.0"
+	firstWithPurges   = "0.2.0"
+	firstWithFolders  = "0.3.0" // data folders, a mirror's folder, a disk tier and revisions
+	firstWithGzip     = "0.4.0" // gzip records, and stored bodies over 16 MiB
+	firstWithRotation = "0.4.0" // rotated keys in the state folder
+	firstWithParts    = "0.5.0" // stored ranges of files
+)
+
 // releaseLine matches a version and its commit in releases.txt.
 var releaseLine = regexp.MustCompile(`(?m)^(\d\S*) ([0-9a-f]{40})$`)
 
-// version is a source tree with the programs built from it.
-type version struct {
-	number       string // such as 0.3.0; set by eachRelease
-	commit       string // abbreviated; empty for this version
-	source       string
-	edge, origin string // the programs
-	sample       string // writes a genome file; of the released version alone
+// A release is a line of releases.txt. The zero release stands for this version.
+type release struct{ number, commit string }
+
+// releases returns all releases, oldest first.
+func releases(t *testing.T) (all []release) {
+	for _, m := range releaseLine.FindAllStringSubmatch(readFile(t, repository+"/pkg/cli/releases.txt"), -1) {
+		all = append(all, release{m[1], m[2]})
+	}
+	return all
 }
 
-// predates reports whether v was released before the version with that number.
-func (v version) predates(number string) bool {
-	return slices.Compare(numberParts(v.number), numberParts(number)) < 0
+func findRelease(t *testing.T, number string) release {
+	all := releases(t)
+	i := slices.IndexFunc(all, func(r release) bool { return r.number == number })
+	if i < 0 {
+		t.Fatalf("pkg/cli/releases.txt has no commit for %s; write it after the version", number)
+	}
+	return all[i]
+}
+
+// predates reports whether r was released before the version with that number.
+func (r release) predates(number string) bool {
+	return r != release{} && slices.Compare(numberParts(r.number), numberParts(number)) < 0
 }
 
 func numberParts(number string) []int {
@@ -41,11 +63,65 @@ func numberParts(number string) []int {
 	return parts
 }
 
+func (r release) path(name string) string { return filepath.Join("testdata", r.number, name) }
+
+// read returns a file of the release's data.
+func (r release) read(t *testing.T, name string) string {
+	t.Helper()
+
+	content, err := os.ReadFile(r.path(name))
+	if err != nil {
+		t.Fatalf("%v; run make release-data VERSION=%s", err, r.number)
+	}
+	return string(content)
+}
+
+// eachStored runs a subtest for each release from the version first on. It builds none of them.
+func eachStored(t *testing.T, first string, check func(t *testing.T, r release, now version)) {
+	t.Parallel()
+
+	for _, r := range releases(t) {
+		if !r.predates(first) {
+			t.Run(r.number, func(t *testing.T) { check(t, r, current(t)) })
+		}
+	}
+}
+
+// A comparison runs the programs of a release beside those of this version.
+type comparison func(t *testing.T, before, now version)
+
+// eachRelease runs a subtest for each release from the version first on.
+func eachRelease(t *testing.T, first string, compare comparison) {
+	skipIfShort(t)
+	eachStored(t, first, func(t *testing.T, r release, now version) { compare(t, r.build(t), now) })
+}
+
+// oneRelease runs a subtest for the release with that number.
+func oneRelease(t *testing.T, number string, compare comparison) {
+	skipIfShort(t)
+	t.Parallel()
+	t.Run(number, func(t *testing.T) { compare(t, findRelease(t, number).build(t), current(t)) })
+}
+
+func skipIfShort(t *testing.T) {
+	if testing.Short() {
+		t.Skip("release: builds and runs released programs; run make compat")
+	}
+}
+
+// version is a source tree with the programs built from it.
+type version struct {
+	release
+	source       string
+	edge, origin string // the programs
+	sample       string // writes a genome file; only a release has it
+}
+
 // building keeps parallel tests from building the same release.
 var building sync.Mutex
 
-// released builds a released commit, unless the user's cache folder holds it.
-func released(commit string) (version, error) {
+// build builds the release, unless the user's cache folder holds it.
+func (r release) build(t *testing.T) version {
 	building.Lock()
 	defer building.Unlock()
 
@@ -53,41 +129,40 @@ func released(commit string) (version, error) {
 	if err != nil {
 		cache = os.TempDir()
 	}
-	home := filepath.Join(cache, "mirrornet-released", commit)
-	v := version{source: home, edge: filepath.Join(home, "bin", "edge"), origin: filepath.Join(home, "bin", "origin"),
-		commit: commit[:7], sample: filepath.Join(home, "bin", "sample")}
+	home := filepath.Join(cache, "mirrornet-released", r.commit)
+	v := version{r, home, home + "/bin/edge", home + "/bin/origin", home + "/bin/sample"}
 	if _, err := os.Stat(home); err == nil {
-		return v, nil
-	} else if !errors.Is(err, fs.ErrNotExist) {
-		return v, err
+		return v
 	}
-	if err := os.MkdirAll(filepath.Dir(home), 0o755); err != nil {
-		return v, err
+
+	if testproc.Do(t.Context(), "git", "cat-file", "-e", r.commit+"^{commit}") != nil {
+		t.Fatalf("this clone lacks the commit of %s; run git fetch --unshallow", r.number)
 	}
-	work, err := os.MkdirTemp(filepath.Dir(home), "build-")
-	if err != nil {
-		return v, err
+	archive := filepath.Join(t.TempDir(), "source.tar")
+	must(t, testproc.Do(t.Context(), "git", "-C", repository, "archive", "-o", archive, r.commit))
+
+	work := &machine{t: t, dir: fmt.Sprint(home, "-build-", os.Getpid()), env: []string{"CGO_ENABLED=0"}}
+	defer os.RemoveAll(work.dir)
+
+	work.put("cmd/sample/main.go", writeSample)
+	work.execute("tar", "-xf", archive)
+	work.execute("go", slices.Concat([]string{"build", "-o", "bin/"}, r.buildFlags(t),
+		[]string{"./cmd/edge", "./cmd/origin", "./cmd/sample"})...)
+
+	if err := os.Rename(work.dir, home); !os.IsExist(err) { // another process may have built it too
+		must(t, err)
 	}
-	defer os.RemoveAll(work)
-	if err := unpack(commit, work); err != nil {
-		return v, err
+	return v
+}
+
+// buildFlags shortens the compilation of a release's own packages, because no test here measures speed. The libraries
+// keep the usual flags, so that Go compiles them once. So does the latest release, which is much like this tree.
+func (r release) buildFlags(t *testing.T) []string {
+	all := releases(t)
+	if r == all[len(all)-1] {
+		return []string{"-trimpath"}
 	}
-	sample := filepath.Join(work, "cmd", "sample")
-	if err := os.Mkdir(sample, 0o755); err != nil {
-		return v, err
-	}
-	if err := os.WriteFile(filepath.Join(sample, "main.go"), []byte(writeSample), 0o644); err != nil {
-		return v, err
-	}
-	if err := build(work, filepath.Join(work, "bin")); err != nil {
-		return v, err
-	}
-	if err := os.Rename(work, home); err != nil && !errors.Is(err, fs.ErrExist) {
-		if _, there := os.Stat(home); there != nil { // no concurrent run created it either
-			return v, err
-		}
-	}
-	return v, nil
+	return []string{"-trimpath", "-gcflags=mirrornet/...=-N -l -dwarf=false"}
 }
 
 // writeSample is a program of the released version: it writes the sample genome into the file that it is given.
@@ -107,148 +182,31 @@ func main() {
 }
 `
 
-// samples holds a function for each release that returns its sample genome. Making one takes about a second.
-var samples sync.Map
-
-// sampleFile copies the sample genome of the released version v into a folder, and returns the path.
-func (v version) sampleFile(t *testing.T, dir string) string {
-	t.Helper()
-	file := filepath.Join(dir, "genome.sqlite")
-
-	generate, _ := samples.LoadOrStore(v.commit, sync.OnceValues(func() ([]byte, error) {
-		if out, err := exec.Command(v.sample, file).CombinedOutput(); err != nil {
-			return nil, fmt.Errorf("the sample genome of %s: %w: %s", v.commit, err, out)
-		}
-		return os.ReadFile(file)
-	}))
-
-	content, err := generate.(func() ([]byte, error))()
-	if err == nil {
-		err = os.WriteFile(file, content, 0o644)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return file
-}
-
-// findCommit returns an error if the clone lacks a released commit.
-func findCommit(commit string) error {
-	if out, err := exec.Command("git", "cat-file", "-e", commit+"^{commit}").CombinedOutput(); err != nil {
-		return fmt.Errorf("the released version, commit %s, is not in this clone: %s\n"+
-			"Fetch the history with git fetch --unshallow",
-			commit, strings.TrimSpace(string(out)))
-	}
-	return nil
-}
-
-// unpack writes the files of a commit into a folder.
-func unpack(commit, folder string) error {
-	if err := findCommit(commit); err != nil {
-		return err
-	}
-
-	archive := exec.Command("git", "archive", commit)
-	archive.Dir = repository()
-	extract := exec.Command("tar", "-x", "-C", folder)
-	pipe, err := archive.StdoutPipe()
-	if err != nil {
-		return err
-	}
-	extract.Stdin = pipe
-	if err := archive.Start(); err != nil {
-		return err
-	}
-	if out, err := extract.CombinedOutput(); err != nil {
-		return fmt.Errorf("tar: %w: %s", err, out)
-	}
-	return archive.Wait()
-}
-
-// unoptimized shortens the compilation of a release's own packages. No test here measures speed. The libraries keep the
-// usual flags, so that Go compiles them once for all versions.
-const unoptimized = "-gcflags=mirrornet/...=-N -l -dwarf=false"
-
-// build compiles edge, origin and sample of a released source tree.
-func build(source, bin string) error {
-	c := exec.Command("go", "build", "-trimpath", unoptimized, "-o", bin+string(filepath.Separator),
-		"./cmd/edge", "./cmd/origin", "./cmd/sample")
-	c.Dir = source
-	c.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := c.CombinedOutput(); err != nil {
-		return fmt.Errorf("build of %s: %w: %s", source, err, out)
-	}
-	return nil
-}
-
-// repository is the root of this source tree.
-func repository() string {
-	dir, err := filepath.Abs("../../..")
-	if err != nil {
-		panic(err)
-	}
-	return dir
-}
-
-// programs is the folder of this version's programs; empty until current has made it.
+// programs is the folder of this version's programs; empty until buildCurrent has made it.
 var programs string
 
-// current builds this version.
-var current = sync.OnceValues(func() (version, error) {
-	bin, err := os.MkdirTemp("", "mirrornet-current-")
-	if err != nil {
-		return version{}, err
+var buildCurrent = sync.OnceValues(func() (version, error) {
+	root, err := testproc.Root()
+	if err == nil {
+		programs, err = os.MkdirTemp("", "mirrornet-current-")
 	}
-	programs = bin
-	v := version{source: repository(), edge: filepath.Join(bin, "edge"), origin: filepath.Join(bin, "origin")}
-	return v, testproc.Build(v.source, bin)
+	if err == nil {
+		err = testproc.Build(root, programs)
+	}
+	return version{source: root, edge: programs + "/edge", origin: programs + "/origin"}, err
 })
 
+// current returns this version.
+func current(t *testing.T) version {
+	v, err := buildCurrent()
+	must(t, err)
+	return v
+}
+
 func TestMain(m *testing.M) {
+	os.Setenv("GOGC", "800") // the programs live too briefly to gain from collecting garbage
+
 	code := m.Run()
 	os.RemoveAll(programs)
 	os.Exit(code)
-}
-
-// releaseLines returns the matches of releaseLine, oldest first.
-func releaseLines(t *testing.T) [][]string {
-	text, err := os.ReadFile(filepath.Join(repository(), "pkg/cli/releases.txt"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return releaseLine.FindAllStringSubmatch(string(text), -1)
-}
-
-// eachRelease compares this version with each released one, in a subtest.
-func eachRelease(t *testing.T, compare func(t *testing.T, before, now version)) {
-	eachReleaseFrom(t, "0.1.0", compare)
-}
-
-// eachReleaseFrom leaves out the releases before the version first.
-func eachReleaseFrom(t *testing.T, first string, compare func(t *testing.T, before, now version)) {
-	if testing.Short() {
-		t.Skip("long: builds the released versions; run by make compat")
-	}
-	t.Parallel()
-
-	now, err := current()
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	releases := releaseLines(t)
-	from := slices.IndexFunc(releases, func(line []string) bool { return line[1] == first })
-
-	for _, line := range releases[from:] {
-		number, commit := line[1], line[2]
-
-		t.Run(number, func(t *testing.T) {
-			before, err := released(commit)
-			if err != nil {
-				t.Fatal(err)
-			}
-			before.number = number
-			compare(t, before, now)
-		})
-	}
 }

@@ -1,10 +1,7 @@
 package compat_test
 
 import (
-	"errors"
 	"fmt"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -15,21 +12,12 @@ import (
 )
 
 // beforeReplicas is the last release that rejects replicas in a region's file.
-const beforeReplicas = "4f7cb888cab1209e34045bdcffc1fdfd29c9831a"
+const beforeReplicas = "0.3.0"
 
 // TestReplicasWaitForUpgrade names a replica in a region's file. That is refused until the released node is upgraded.
-func TestReplicasWaitForUpgrade(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: builds a released version; run by make compat")
-	}
-	t.Parallel()
+func TestReplicasWaitForUpgrade(t *testing.T) { oneRelease(t, beforeReplicas, addReplica) }
 
-	now, nowErr := current()
-	before, beforeErr := released(beforeReplicas)
-	if err := errors.Join(nowErr, beforeErr); err != nil {
-		t.Fatal(err)
-	}
-
+func addReplica(t *testing.T, before, now version) {
 	leader, replica := freeAddress(t), freeAddress(t)
 	all := newMembers(t, leader, "europe-1", "asia-1", "useast-1")
 	defer stopTogether(all)
@@ -41,7 +29,7 @@ func TestReplicasWaitForUpgrade(t *testing.T) {
 		useast.put(name, europe.read(name))
 	}
 
-	stopLeader := europe.startPublished(now, leader, replica)
+	stopLeader := europe.startPublished(now, replica)
 	europe.stop, asia.stop, useast.stop = europe.startEdge(now), asia.startEdge(now), useast.startEdge(before)
 	wantMembers(t, all)
 
@@ -80,7 +68,7 @@ func TestReplicasWaitForUpgrade(t *testing.T) {
 	europe.wantRoles(status.Leading)
 
 	for _, path := range []string{"/-/status.json", "/network", "/.well-known/mirrors.json"} {
-		if _, body := asia.get(asia.edge + path); strings.Contains(body, replica) {
+		if body := asia.get(asia.edge + path); strings.Contains(body, replica) {
 			t.Errorf("%s shows the replica's address", path)
 		}
 	}
@@ -91,34 +79,15 @@ func TestReplicasWaitForUpgrade(t *testing.T) {
 }
 
 // startPublished starts an origin with a published folder, and a replica of it. It returns the stop of the first.
-func (m *member) startPublished(v version, leader, replica string) (stop func()) {
+func (m *member) startPublished(v version, replica string) (stop func()) {
 	m.t.Helper()
-	origin := func(args ...string) []string {
-		c := exec.Command(v.origin, args...)
-		c.Dir = m.dir
 
-		out, err := c.Output()
-		if err != nil {
-			m.t.Fatalf("origin %s: %v\n%s", args[0], err, out)
-		}
-		return strings.Fields(string(out))
-	}
-
-	origin("load", "--from", filepath.Join(v.source, "pkg/origin/testdata/dump"), "--db", "source/")
-	words := origin("publish", "--db", "source/", "--key-file", "publish.key")
-	origin("pull", "source/", "--db", "replica/", "--public-key", words[len(words)-1])
+	m.execute(v.origin, "load", "--from", filepath.Join(v.source, "pkg/origin/testdata/dump"), "--db", "data/")
+	m.publish(v)
+	m.pull(v, "replica/")
 
 	m.start("http://"+replica+"/info/ping", v.origin, "serve", "--listen", replica, "--db", "replica/")
-	return m.start("http://"+leader+"/info/ping", v.origin, "serve", "--listen", leader, "--db", "source/")
-}
-
-func (m *member) read(name string) string {
-	m.t.Helper()
-	text, err := os.ReadFile(filepath.Join(m.dir, name))
-	if err != nil {
-		m.t.Fatal(err)
-	}
-	return string(text)
+	return m.startOrigin(v, "--db", "data/")
 }
 
 // wantRoles waits until the node's origins serve in these roles.

@@ -1,16 +1,13 @@
 package compat_test
 
 import (
-	"bytes"
 	"fmt"
+	"strings"
 	"time"
 
 	"mirrornet/pkg/mirrortest"
 	"mirrornet/pkg/purge"
 )
-
-// firstWithRotation is the first release that rotates keys, and keeps them in the state folder.
-const firstWithRotation = "0.4.0"
 
 // rotate replaces a key on all nodes. A busy machine can miss the receipt's time limit, so it may repeat the command.
 func (m *member) rotate(v version, key string) {
@@ -26,7 +23,7 @@ func (m *member) wantRotationHeldBack(v version) {
 	m.t.Helper()
 	mirrortest.Within(m.t, time.Minute, "the receipt names both released nodes", func() error {
 		out, err := m.command(v, "keys", "rotate", "operator", "--yes")
-		if err == nil || bytes.Count(out, []byte(purge.Unsupported)) != 2 {
+		if err == nil || strings.Count(out, string(purge.Unsupported)) != 2 {
 			return fmt.Errorf("the command ended with %v:\n%s", err, out)
 		}
 		return nil

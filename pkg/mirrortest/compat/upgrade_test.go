@@ -1,16 +1,11 @@
 package compat_test
 
 import (
-	"bytes"
 	"crypto/rand"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -24,9 +19,9 @@ import (
 )
 
 // beforeRevisions is the last release that cannot apply revisions of the region files.
-const beforeRevisions = "fe82b11aa5372b07c6c00df40362d7ae974f1587"
+const beforeRevisions = "0.2.0"
 
-const networkFile = "canonical: [http://rest.localhost]\nhome: europe\n"
+const networkFile = "canonical: [http://rest.localhost]\nhome: europe\nannounced: {urls: ['http://*.new.localhost']}\n"
 
 var unableRow = regexp.MustCompile(`(?m)^(asia|useast)-1 .*unable to apply`)
 
@@ -40,18 +35,9 @@ type member struct {
 
 // TestRollingUpgrade upgrades a network of the released version one node at a time, and applies revisions meanwhile.
 // One node then returns to the released version.
-func TestRollingUpgrade(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: builds a released version; run by make compat")
-	}
-	t.Parallel()
+func TestRollingUpgrade(t *testing.T) { oneRelease(t, beforeRevisions, upgradeOneByOne) }
 
-	now, nowErr := current()
-	before, beforeErr := released(beforeRevisions)
-	if err := errors.Join(nowErr, beforeErr); err != nil {
-		t.Fatal(err)
-	}
-
+func upgradeOneByOne(t *testing.T, before, now version) {
 	all := startMembers(t, before)
 	defer stopTogether(all)
 	europe, asia, useast := all[0], all[1], all[2]
@@ -64,7 +50,7 @@ func TestRollingUpgrade(t *testing.T) {
 
 	europe.putRegions("next", "Trial")
 	table, _ := europe.applyNext(now)
-	if len(unableRow.FindAll(table, -1)) != 2 {
+	if len(unableRow.FindAllString(table, -1)) != 2 {
 		t.Errorf("the receipt does not name both old nodes as unable to apply:\n%s", table)
 	}
 
@@ -74,12 +60,8 @@ func TestRollingUpgrade(t *testing.T) {
 	asia.wantTitle("", "Unchanged")
 	useast.wantTitle("", "Unchanged")
 
-	publicKey, err := os.ReadFile(filepath.Join(europe.dir, "operator.pub"))
-	if err != nil {
-		t.Fatal(err)
-	}
 	for _, m := range []*member{asia, useast} {
-		m.put("operator.pub", string(publicKey))
+		m.put("operator.pub", europe.read("operator.pub"))
 		m.replace(now)
 		m.wantTitle(first, "First")
 		wantMembers(t, all)
@@ -99,25 +81,20 @@ func TestRollingUpgrade(t *testing.T) {
 }
 
 // TestMixedNetwork runs this version beside released nodes that apply revisions. Purges and revisions pass both ways.
-func TestMixedNetwork(t *testing.T) { eachReleaseFrom(t, firstWithFolders, compareMembers) }
+func TestMixedNetwork(t *testing.T) { eachRelease(t, firstWithFolders, compareMembers) }
 
 func compareMembers(t *testing.T, before, now version) {
-	origin := freeAddress(t)
-	all := newMembers(t, origin, "europe-1", "asia-1", "useast-1")
+	all := newMembers(t, freeAddress(t), "europe-1", "asia-1", "useast-1")
 	defer stopTogether(all)
 	europe, asia, useast := all[0], all[1], all[2]
 
 	europe.run(before, "keys", "operator")
 	for _, name := range []string{"operator.key", "operator.pub"} {
-		key, err := os.ReadFile(filepath.Join(europe.dir, name))
-		if err != nil {
-			t.Fatal(err)
-		}
-		asia.put(name, string(key))
-		useast.put(name, string(key))
+		asia.put(name, europe.read(name))
+		useast.put(name, europe.read(name))
 	}
 
-	europe.startSample(before, origin)
+	europe.startSample(before)
 	europe.stop, asia.stop, useast.stop = europe.startEdge(before), asia.startEdge(now), useast.startEdge(before)
 	wantMembers(t, all)
 
@@ -152,10 +129,9 @@ func compareMembers(t *testing.T, before, now version) {
 
 // startMembers starts an origin, and the nodes of europe, asia and useast.
 func startMembers(t *testing.T, v version) []*member {
-	origin := freeAddress(t)
-	all := newMembers(t, origin, "europe-1", "asia-1", "useast-1")
+	all := newMembers(t, freeAddress(t), "europe-1", "asia-1", "useast-1")
 
-	all[0].startSample(v, origin)
+	all[0].startSample(v)
 	for _, m := range all {
 		m.stop = m.startEdge(v)
 	}
@@ -182,6 +158,9 @@ func newMembers(t *testing.T, origin string, names ...string) (all []*member) {
 	return all
 }
 
+// newNode writes the files of a network's only node.
+func newNode(t *testing.T) *member { return newMembers(t, freeAddress(t), "europe-1")[0] }
+
 // putSettings writes edge.yaml. memcached is a socket's path, or empty.
 func (m *member) putSettings(memcached string) {
 	region, _, _ := strings.Cut(m.name, "-")
@@ -207,21 +186,13 @@ func stopTogether(all []*member) {
 	stopping.Wait()
 }
 
-func (m *member) put(name, text string) {
-	m.t.Helper()
-	file := filepath.Join(m.dir, name)
-	if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, []byte(text), 0o600)); err != nil {
-		m.t.Fatal(err)
-	}
-}
-
 // putRegions writes a regions folder in which europe has the given title.
 func (m *member) putRegions(folder, title string) {
-	const region = "title: %s\nurl: http://%s.localhost\nlocation: {lat: %d, lon: %d}\n"
+	const region = "title: %s\nurl: http://%s.localhost\nlocation: {lat: %d, lon: %d, country: %s}\n"
 	m.put(folder+"/network.yaml", networkFile)
-	m.put(folder+"/europe.yaml", fmt.Sprintf(region, title, "europe", 52, 0))
-	m.put(folder+"/asia.yaml", fmt.Sprintf(region, "Asia", "asia", 1, 104))
-	m.put(folder+"/useast.yaml", fmt.Sprintf(region, "US East", "useast", 39, -77))
+	m.put(folder+"/europe.yaml", fmt.Sprintf(region, title, "europe", 52, 0, "GB"))
+	m.put(folder+"/asia.yaml", fmt.Sprintf(region, "Asia", "asia", 1, 104, "SG"))
+	m.put(folder+"/useast.yaml", fmt.Sprintf(region, "US East", "useast", 39, -77, "US"))
 }
 
 // replace restarts the node as another version.
@@ -231,31 +202,21 @@ func (m *member) replace(v version) {
 }
 
 // command runs an edge command in the node's folder, and returns its standard output.
-func (m *member) command(v version, args ...string) ([]byte, error) {
-	var messages bytes.Buffer
-	c := exec.Command(v.edge, append(args, "--config", "edge.yaml")...)
-	c.Dir, c.Stderr = m.dir, &messages
-
-	out, err := c.Output()
-	if err != nil {
-		err = fmt.Errorf("edge %s: %w\n%s%s", strings.Join(args, " "), err, out, &messages)
-	}
-	return out, err
+func (m *member) command(v version, args ...string) (string, error) {
+	return m.output(v.edge, append(args, "--config", "edge.yaml")...)
 }
 
-func (m *member) run(v version, args ...string) {
+func (m *member) run(v version, args ...string) string {
 	m.t.Helper()
-	if _, err := m.command(v, args...); err != nil {
-		m.t.Fatal(err)
-	}
+	return m.execute(v.edge, append(args, "--config", "edge.yaml")...)
 }
 
 // applyNext applies the folder next. A busy machine can miss the receipt's time limit, so it may ask for a new receipt.
-func (m *member) applyNext(v version, flags ...string) (out []byte, exit error) {
+func (m *member) applyNext(v version, flags ...string) (out string, exit error) {
 	m.t.Helper()
 	mirrortest.Within(m.t, time.Minute, "all nodes respond to a revision", func() error {
 		out, exit = m.command(v, append([]string{"regions", "apply", "next", "--yes"}, flags...)...)
-		if bytes.Contains(out, []byte(purge.Unconfirmed)) {
+		if strings.Contains(out, string(purge.Unconfirmed)) {
 			return fmt.Errorf("the receipt is\n%s", out)
 		}
 		return nil
@@ -270,7 +231,7 @@ func (m *member) apply(v version, title string, old ...*member) string {
 	out, err := m.applyNext(v, "--output", "json")
 
 	var receipt purge.Receipt
-	if json.Unmarshal(out, &receipt) != nil {
+	if json.Unmarshal([]byte(out), &receipt) != nil {
 		m.t.Fatalf("no receipt: %s (%v)", out, err)
 	}
 	if (err != nil) != (len(old) > 0) {
@@ -301,7 +262,7 @@ type memberStatus struct {
 
 func (m *member) status() (s memberStatus) {
 	m.t.Helper()
-	_, text := m.get(m.admin + "/status.json")
+	text := m.get(m.admin + "/status.json")
 	if err := json.Unmarshal([]byte(text), &s); err != nil {
 		m.t.Fatal(err)
 	}
@@ -326,7 +287,7 @@ func (m *member) wantPurgeConfirmed(v version) {
 	m.t.Helper()
 	mirrortest.Within(m.t, time.Minute, "all nodes confirm a purge from "+m.name, func() error {
 		out, err := m.command(v, "purge", "--all")
-		if err == nil && !bytes.Contains(out, []byte("3 of 3")) {
+		if err == nil && !strings.Contains(out, "3 of 3") {
 			return fmt.Errorf("the receipt lacks a node:\n%s", out)
 		}
 		return err
