@@ -87,7 +87,7 @@ func isSparedPrediction(n int, target string) bool {
 	return testing.Short() && strings.HasPrefix(target, "/vep/") && n%5 != 0
 }
 
-// namesOf returns the names of the parts to try. The examples try all, and so do the recorded requests at the full size.
+// namesOf returns the names of the parts to try. The examples try all, and so do the recorded requests at full size.
 func namesOf[T any](parts map[string]T, inShortRuns []string) []string {
 	if testing.Short() && inShortRuns != nil {
 		return inShortRuns

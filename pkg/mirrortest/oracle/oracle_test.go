@@ -204,9 +204,4 @@ func (r *round) spellings(alleles []*allele, turn int) (predicted, recoded []*sp
 }
 
 // sampled reports whether to run a costly check.
-func (r *round) sampled() bool {
-	if testing.Short() {
-		return r.IntN(max(*sample, 5)) == 0
-	}
-	return r.IntN(*sample) == 0
-}
+func (r *round) sampled() bool { return r.IntN(*sample) == 0 }
