@@ -95,7 +95,7 @@ func benchRequest(target string) *http.Request {
 func BenchmarkHit(b *testing.B) {
 	for name, mode := range map[string]edge.Mode{"none": edge.None, "auto": edge.Auto} {
 		b.Run(name, func(b *testing.B) {
-			e := benchEdge(b, func(c *edge.Config) { c.Catalogue = mode })
+			e := benchEdge(b, withMode(mode))
 			r := benchRequest("/thing/x")
 			e.ServeHTTP(&sink{h: http.Header{}}, r)
 			cpu(b, func() {
@@ -110,7 +110,7 @@ func BenchmarkHit(b *testing.B) {
 func BenchmarkMiss(b *testing.B) {
 	for name, mode := range map[string]edge.Mode{"none": edge.None, "auto": edge.Auto} {
 		b.Run(name, func(b *testing.B) {
-			e := benchEdge(b, func(c *edge.Config) { c.Catalogue = mode })
+			e := benchEdge(b, withMode(mode))
 			requests := make([]*http.Request, b.N)
 			for i := range requests {
 				requests[i] = benchRequest("/thing/" + strconv.Itoa(i))

@@ -83,8 +83,7 @@ func TestWildcardCORSIsStoredOnce(t *testing.T) {
 			t.Errorf("the origin got %d requests, want 1", count)
 		}
 		e.Do("POST", "/a", "", "Origin", "https://a.example")
-		if cs := e.Get("/a", "Origin", "https://b.example").CacheStatus(); strings.Contains(cs,
-			"; hit") {
+		if cs := e.Get("/a", "Origin", "https://b.example").CacheStatus(); strings.Contains(cs, "; hit") {
 			t.Errorf("Cache-Status %q after a POST", cs)
 		}
 	})

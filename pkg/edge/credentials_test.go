@@ -105,7 +105,7 @@ func TestSecretsInClearText(t *testing.T) {
 					n.ChangeRegion("asia", func(r *region.Region) { r.Parent = "europe" })
 					origin := n.Origin("origin", rig.Abort)
 					sibling, asia := n.Peer("europe-2", rig.Respond(200, "")), n.Peer("asia-1", rig.Respond(200, ""))
-					reachBy(n.Edge("europe-1", func(c *edge.Config) { c.Catalogue = mode }), scheme, "europe-2", "asia-1")
+					reachBy(n.Edge("europe-1", withMode(mode)), scheme, "europe-2", "asia-1")
 
 					n.Node("europe-1").Do(tt.method, tt.target, "", "Host", tt.host, "Authorization", "Basic x", "Cookie", "a=b")
 					n.Node("europe-1").Do(tt.method, tt.target, "", "Host", tt.host, "Cookie", "a=b")

@@ -160,7 +160,7 @@ func TestDatasetsShareNoResponse(t *testing.T) {
 	for _, mode := range []edge.Mode{edge.Auto, edge.None} {
 		rig.Run(t, func(t *testing.T, n *rig.Network) {
 			declareDatasets(n, nil)
-			e := n.Edge("europe-1", func(c *edge.Config) { c.Catalogue = mode })
+			e := n.Edge("europe-1", withMode(mode))
 			random, hits, joined := rand.New(rand.NewPCG(3, 2)), 0, 0
 
 			for _, target := range []string{"/thing/a", "/datasets/e115/thing/a"} { // elements of the first batches

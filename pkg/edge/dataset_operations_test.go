@@ -45,7 +45,7 @@ func TestWarmStartKeepsDatasetsApart(t *testing.T) {
 	for _, mode := range []edge.Mode{edge.Auto, edge.None} {
 		rig.Run(t, func(t *testing.T, n *rig.Network) {
 			declareDatasets(n, nil)
-			startLine(t, n, func(c *edge.Config) { c.Catalogue = mode }, "asia-1")
+			startLine(t, n, withMode(mode), "asia-1")
 
 			for _, name := range datasetNames {
 				n.Node("asia-1").Get("/datasets/" + name + "/thing/a")

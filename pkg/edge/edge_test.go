@@ -27,8 +27,7 @@ func TestHitAfterMiss(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		e := n.Edge("europe-1")
 		first := e.Get("/thing/x?expand=1")
-		if first.Status != 200 || !strings.Contains(first.CacheStatus(),
-			"europe-1; fwd=uri-miss; fwd-status=200") ||
+		if first.Status != 200 || !strings.Contains(first.CacheStatus(), "europe-1; fwd=uri-miss; fwd-status=200") ||
 			!strings.Contains(first.CacheStatus(), "stored") {
 			t.Fatalf("first: %d %v", first.Status, first.Header)
 		}
@@ -48,8 +47,7 @@ func TestHitAfterMiss(t *testing.T) {
 				}
 			}
 		}
-		if h := e.Do("HEAD", "/thing/x?expand=1", ""); len(h.Body) != 0 ||
-			!h.IsHit() {
+		if h := e.Do("HEAD", "/thing/x?expand=1", ""); len(h.Body) != 0 || !h.IsHit() {
 			t.Errorf("HEAD: %q %v", h.Body, h.Header)
 		}
 		if p := e.Get("/thing/x?expand=1;callback=f;content-type=text/javascript"); !strings.HasPrefix(p.Body, "f({") {
@@ -127,8 +125,7 @@ func TestStaleWhenOriginsAreLost(t *testing.T) {
 			t.Errorf("Age %q, want 2400", w.Header.Get("Age"))
 		}
 		e.See(e.Origin.Name, health.Unreachable)
-		if w := e.Get("/thing/kept"); w.Status != 200 ||
-			!w.IsHit() {
+		if w := e.Get("/thing/kept"); w.Status != 200 || !w.IsHit() {
 			t.Errorf("stored, origins known to be lost: %d %v", w.Status, w.Header)
 		}
 		w = e.Get("/thing/new")

@@ -42,8 +42,7 @@ func TestOneVocabulary(t *testing.T) {
 				t.Fatal(err)
 			}
 			var x status.Explanation
-			if err := json.Unmarshal([]byte(e.Get("/-/route?addr="+client+"&host="+host+param).Body),
-				&x); err != nil {
+			if err := json.Unmarshal([]byte(e.Get("/-/route?addr="+client+"&host="+host+param).Body), &x); err != nil {
 				t.Fatal(err)
 			}
 			w := explainToOperator(e, fmt.Sprintf("addr=%s&addr=%s&host=%s%s", client, client, host, param))

@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/testkit/rig"
@@ -102,7 +101,7 @@ func TestPlainForwardedPoisoning(t *testing.T) {
 	for _, name := range []string{"X-Forwarded-Host", "X-Forwarded-Proto", "X-Forwarded-Prefix", "X-Forwarded-Port",
 		"X-Original-Url", "X-Rewrite-Url"} {
 		rig.Run(t, func(t *testing.T, n *rig.Network) {
-			e := n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) { c.TrustedProxies = nil })
+			e := n.Edge("europe-1", rig.NoCatalogue, trustingNoProxy)
 			e.Origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 				w.Header().Set("Cache-Control", "max-age=60")
 				fmt.Fprintf(w, "%s=%s", name, r.Header.Get(name))

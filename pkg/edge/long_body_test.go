@@ -47,8 +47,7 @@ func TestLongBodyIsSharedWhileItArrives(t *testing.T) {
 						close(half)
 					}
 					rest, err := readMatching(resp.Body, text[first:])
-					if err == nil && first+rest == len(text) &&
-						(!declared || resp.ContentLength == int64(len(text))) {
+					if err == nil && first+rest == len(text) && (!declared || resp.ContentLength == int64(len(text))) {
 						good.Add(1)
 					}
 				})

@@ -29,8 +29,7 @@ func TestParts_RFC9111_3_3(t *testing.T) {
 			t.Helper()
 			asked = nil
 			w := e.Get("/a", fields...)
-			if w.Status != status || w.Body != body ||
-				!strings.HasPrefix(w.CacheStatus(), "europe-1; "+cacheStatus) {
+			if w.Status != status || w.Body != body || !strings.HasPrefix(w.CacheStatus(), "europe-1; "+cacheStatus) {
 				t.Errorf("%s: %d %q %s", name, w.Status, w.Body, w.CacheStatus())
 			}
 			if fmt.Sprint(asked) != fmt.Sprint(origin) {
@@ -48,8 +47,7 @@ func TestParts_RFC9111_3_3(t *testing.T) {
 			`"v0"`)
 		step("that was the whole", 206, "89", "hit", nil, "Range", "bytes=-2")
 
-		e = n.Edge("europe-1", rig.NoCatalogue)
-		e.Origin.Handle(partsOf(&content, &etag, &asked))
+		e = e.Restart()
 		step("first part", 206, "0123", "fwd=uri-miss", []string{"bytes=0-3"}, "Range", "bytes=0-3")
 		step("second part", 206, "678", "fwd=partial; fwd-status=206; stored", []string{"bytes=6-8"}, "Range", "bytes=6-8")
 		step("the first still", 206, "23", "hit", nil, "Range", "bytes=2-3")
@@ -60,8 +58,7 @@ func TestParts_RFC9111_3_3(t *testing.T) {
 		step("and is stored", 200, content, "hit", nil)
 		step("a range of it", 206, "9", "hit", nil, "Range", "bytes=9-")
 
-		e = n.Edge("europe-1", rig.NoCatalogue)
-		e.Origin.Handle(partsOf(&content, &etag, &asked))
+		e = e.Restart()
 		step("a part", 206, "0123", "fwd=uri-miss", []string{"bytes=0-3"}, "Range", "bytes=0-3")
 		content, etag = "abcdefghij", `"v2"`
 		step("the whole has changed", 200, content, "fwd=partial; fwd-status=200; stored", []string{`bytes=4- "v1"`})
@@ -69,8 +66,7 @@ func TestParts_RFC9111_3_3(t *testing.T) {
 		n.Skip(2 * time.Minute)
 		step("stale: validated as a whole", 206, "bc", "fwd=stale; fwd-status=304", []string{""}, "Range", "bytes=1-2")
 
-		e = n.Edge("europe-1", rig.NoCatalogue)
-		e.Origin.Handle(partsOf(&content, &etag, &asked))
+		e = e.Restart()
 		step("a part", 206, "abcd", "fwd=uri-miss", []string{"bytes=0-3"}, "Range", "bytes=0-3")
 		e.Do("POST", "/a", "")
 		step("is invalidated", 206, "bc", "fwd=uri-miss", []string{"bytes=1-2"}, "Range", "bytes=1-2")

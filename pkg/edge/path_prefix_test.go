@@ -10,7 +10,7 @@ import (
 func TestPathStaysBelowTheOriginsPrefix(t *testing.T) {
 	for _, mode := range []edge.Mode{edge.Auto, edge.None} {
 		rig.Run(t, func(t *testing.T, n *rig.Network) {
-			e := n.Edge("europe-1", rig.Origins("origin/api"), func(c *edge.Config) { c.Catalogue = mode })
+			e := n.Edge("europe-1", rig.Origins("origin/api"), withMode(mode))
 
 			for target, want := range map[string]int{
 				"/../private": 400, "/%2e%2e/private": 400, "/x/../../private": 400, "/thing/..%2f..%2fprivate": 400,

@@ -48,8 +48,7 @@ func TestPostAnswersGet_RFC9110_9_3_3(t *testing.T) {
 				(w.Body == "POST") != (c.want == "hit") {
 				t.Errorf("%s: %s %s", c.name, got, w.Body)
 			}
-			if w := e.Do("POST", "/a?x=1", "body"); w.Body != "POST" ||
-				w.IsHit() {
+			if w := e.Do("POST", "/a?x=1", "body"); w.Body != "POST" || w.IsHit() {
 				t.Errorf("%s: a POST is answered by %s %s", c.name, w.CacheStatus(), w.Body)
 			}
 		})
@@ -80,8 +79,7 @@ func TestHead_RFC9111_4_3_5(t *testing.T) {
 			w.Header.Get("X") != "2" || w.Body != "hello" {
 			t.Errorf("updated: %v %s", w.Header, w.Body)
 		}
-		if w := e.Do("HEAD", "/a", ""); !w.IsHit() ||
-			w.Header.Get("Content-Length") != "5" || len(w.Body) != 0 {
+		if w := e.Do("HEAD", "/a", ""); !w.IsHit() || w.Header.Get("Content-Length") != "5" || len(w.Body) != 0 {
 			t.Errorf("HEAD of a fresh one: %v", w.Header)
 		}
 		n.Skip(2 * time.Hour)
@@ -133,8 +131,7 @@ func TestSetCookie(t *testing.T) {
 			})
 			e.Get("/other")
 			w := e.Get("/other")
-			if hit := w.IsHit(); hit != c.hit ||
-				w.Header.Get("Set-Cookie") != "a=b" {
+			if hit := w.IsHit(); hit != c.hit || w.Header.Get("Set-Cookie") != "a=b" {
 				t.Errorf("%s: %v", c.name, w.Header)
 			}
 		})
@@ -226,8 +223,7 @@ func TestDisconnected_RFC9111_4_2_4(t *testing.T) {
 		}
 		n.Skip(2 * time.Minute)
 		breaks()
-		if w := e.Get("/a"); w.Body != "2" ||
-			!strings.Contains(w.CacheStatus(), "stale-if-error") {
+		if w := e.Get("/a"); w.Body != "2" || !strings.Contains(w.CacheStatus(), "stale-if-error") {
 			t.Errorf("disconnected: %d %s", w.Status, w.CacheStatus())
 		}
 		for i, cacheControl := range []string{"max-age=60, must-revalidate", "max-age=60, proxy-revalidate", "s-maxage=60",
@@ -304,8 +300,7 @@ func TestNotForwarded_RFC9211_2_2(t *testing.T) {
 			}
 		}
 		e.Origin.Handle(rig.Respond(http.StatusTooManyRequests, ""))
-		if w := e.Get("/thing/x"); w.Status != 429 ||
-			!strings.Contains(w.CacheStatus(), "fwd=uri-miss") {
+		if w := e.Get("/thing/x"); w.Status != 429 || !strings.Contains(w.CacheStatus(), "fwd=uri-miss") {
 			t.Errorf("forwarded: %d %v", w.Status, w.Header)
 		}
 	})

@@ -21,6 +21,8 @@ import (
 
 func withTimeout(d time.Duration) rig.Option { return func(c *edge.Config) { c.Timeout = d } }
 
+func withMode(mode edge.Mode) rig.Option { return func(c *edge.Config) { c.Catalogue = mode } }
+
 func withoutSavedFiles(c *edge.Config) { c.Copies = nil }
 
 // withOnlyAPeer starts an edge without a catalogue. Its origin is down, and a handler plays the node of asia.

@@ -348,8 +348,7 @@ func TestTargetAsWritten(t *testing.T) {
 			"/%7Ba%7D%7C%22b%22?c={d}", "/é",
 		} {
 			for _, want := range []string{"fwd=uri-miss", "hit"} {
-				if w := e.Get(target); w.Body != target ||
-					!strings.Contains(w.CacheStatus(), want) {
+				if w := e.Get(target); w.Body != target || !strings.Contains(w.CacheStatus(), want) {
 					t.Errorf("%s: the API received %s, %s, want %s", target, w.Body, w.CacheStatus(), want)
 				}
 			}

@@ -63,7 +63,7 @@ func TestCopyAtAnotherRegionsOwner(t *testing.T) {
 	for _, mode := range []edge.Mode{edge.Auto, edge.None} {
 		rig.Run(t, func(t *testing.T, n *rig.Network) {
 			origin := n.Origin("origin", rig.Echo)
-			n.Configure(func(c *edge.Config) { c.Catalogue = mode })
+			n.Configure(withMode(mode))
 			n.Edges("asia-1", "asia-2", "europe-1")
 
 			origin.Handle(rig.Respond(200, "x", "Cache-Control", "max-age=60"))

@@ -17,7 +17,7 @@ func TestTargetStaysOnTheOrigin(t *testing.T) {
 		rig.Run(t, func(t *testing.T, n *rig.Network) {
 			n.Origin("origin", rig.Respond(200, "")) // a request to any other host or port fails
 			n.Peer("asia-1", nil)
-			e := n.Edge("europe-1", func(c *edge.Config) { c.Catalogue = mode })
+			e := n.Edge("europe-1", withMode(mode))
 
 			for _, target := range targets {
 				for _, method := range []string{http.MethodGet, http.MethodPut} {

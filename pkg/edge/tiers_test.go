@@ -64,8 +64,7 @@ func TestFreshEdgeBesideWarmMemcached(t *testing.T) {
 
 	fresh, shared := edgeOverMemcached(t, n, d)
 	w := fresh.Get("/thing/x?expand=1")
-	if !strings.HasPrefix(w.CacheStatus(), "europe-1; hit; ttl=") ||
-		w.Body != first.Body ||
+	if !strings.HasPrefix(w.CacheStatus(), "europe-1; hit; ttl=") || w.Body != first.Body ||
 		w.Header.Get("ETag") != `"v1"` || w.Header.Get("Age") == "" {
 		t.Errorf("%d %v %s", w.Status, w.Header, w.Body)
 	}
@@ -169,8 +168,7 @@ func TestInvalidatedWhileMemcachedHangs(t *testing.T) {
 		if w := e.Get(target); w.Body != "2" {
 			t.Errorf("%s: %s %s", target, w.Body, w.CacheStatus())
 		}
-		if w := e.Get(target); w.Body != "2" ||
-			!w.IsHit() {
+		if w := e.Get(target); w.Body != "2" || !w.IsHit() {
 			t.Errorf("%s, afterwards: %s %s", target, w.Body, w.CacheStatus())
 		}
 	}
