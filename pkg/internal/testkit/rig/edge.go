@@ -25,7 +25,7 @@ import (
 type Option = func(*edge.Config)
 
 // Configure adds options for each further edge. They apply before its own.
-func (n *Network) Configure(options ...Option) { n.Options = append(n.Options, options...) }
+func (n *Network) Configure(options ...Option) { n.options = append(n.options, options...) }
 
 // NoCatalogue makes an edge a plain RFC 9111 cache.
 func NoCatalogue(c *edge.Config) { c.Catalogue = edge.None }
@@ -119,7 +119,7 @@ func (n *Network) Edges(names ...string) {
 // build creates the handler, and returns its real health checks or nil.
 func (e *Edge) build() (probes *health.Health) {
 	n, c := e.network, e.defaults()
-	for _, option := range slices.Concat(n.Options, e.options) {
+	for _, option := range slices.Concat(n.options, e.options) {
 		if option != nil {
 			option(&c)
 		}

@@ -53,8 +53,6 @@ type Network struct {
 	// RoundTrip returns the distance between two servers. The default is zero. Set it before adding a server.
 	// A new connection takes no further time, so that no duration depends on a pool.
 	RoundTrip func(a, b string) time.Duration
-	// Options apply to each further edge, before its own.
-	Options []Option
 
 	t         testing.TB
 	ctx       context.Context // of t; a fuzz target may not ask for it
@@ -64,6 +62,7 @@ type Network struct {
 	catalogue atomic.Pointer[[]byte]
 	origins   []string
 	members   []string
+	options   []Option
 
 	mu      sync.Mutex // guards the fields below
 	servers map[string]*Server
