@@ -1,6 +1,7 @@
 package compat_test
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net/http"
@@ -99,9 +100,10 @@ func (m *machine) startOrigin(v version, flags ...string) (stop func()) {
 	return m.start("http://"+m.origin+"/-/healthz", v.origin, args...)
 }
 
-// startSample starts a released origin with its sample genome.
+// startSample starts an origin on its release's sample genome. This version gets that of the latest release, because
+// making its own takes seconds.
 func (m *machine) startSample(v version) (stop func()) {
-	m.unpack(v.release, sampleArchive)
+	m.unpack(cmp.Or(v.release, latestRelease(m.t)), sampleArchive)
 	return m.startOrigin(v, "--db", "genome.sqlite")
 }
 

@@ -87,7 +87,7 @@ func TestDiskAfterRollback(t *testing.T) {
 
 func compareRolledBackDisk(t *testing.T, before, now version) {
 	m := newNode(t)
-	stopOrigin := m.startOrigin(now)
+	stopOrigin := m.startSample(now)
 	want := m.bodies(sharedTargets...)
 
 	stop := m.startEdge(now, diskFlags...)
@@ -115,7 +115,7 @@ func TestMirrorFolder(t *testing.T) { eachRelease(t, firstWithFolders, passMirro
 // passMirrorFolder lets one version fill a mirror's folder. The other version serves it, and then the first again.
 func passMirrorFolder(t *testing.T, writer, reader version) {
 	server := newMachine(t)
-	stopServer := server.startOrigin(writer)
+	stopServer := server.startSample(writer)
 
 	m := newMachine(t)
 	upstream := "--upstream=http://" + server.origin

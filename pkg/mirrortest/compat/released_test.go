@@ -43,6 +43,11 @@ func releases(t *testing.T) (all []release) {
 	return all
 }
 
+func latestRelease(t *testing.T) release {
+	all := releases(t)
+	return all[len(all)-1]
+}
+
 func findRelease(t *testing.T, number string) release {
 	all := releases(t)
 	i := slices.IndexFunc(all, func(r release) bool { return r.number == number })
@@ -158,8 +163,7 @@ func (r release) build(t *testing.T) version {
 // buildFlags shortens the compilation of a release's own packages, because no test here measures speed. The libraries
 // keep the usual flags, so that Go compiles them once. So does the latest release, which is much like this tree.
 func (r release) buildFlags(t *testing.T) []string {
-	all := releases(t)
-	if r == all[len(all)-1] {
+	if r == latestRelease(t) {
 		return []string{"-trimpath"}
 	}
 	return []string{"-trimpath", "-gcflags=mirrornet/...=-N -l -dwarf=false"}
