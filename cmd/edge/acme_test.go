@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -58,8 +59,13 @@ func TestACMENetwork(t *testing.T) {
 	ca.nameServers.Store(&[]string{europe.config.DNS.Listen, asia.config.DNS.Listen})
 
 	t.Log("nodes that start together order each certificate once")
+	must(t, ca.process.Signal(syscall.SIGSTOP)) // a validation needs both name servers
 	europe.run()
 	asia.run()
+	europe.expectAlive(2)
+	asia.expectAlive(2)
+	must(t, ca.process.Signal(syscall.SIGCONT))
+
 	for _, host := range []string{"rest", "europe", "ASIA"} {
 		if ca.serves(europe, host, "") != ca.serves(asia, host, "") {
 			t.Errorf("the nodes have different certificates for %s", host)

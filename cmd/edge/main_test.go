@@ -53,7 +53,7 @@ func runPatiently(args []string, stdout, stderr io.Writer) int {
 var raced bool
 
 // watchedTests limits the parallel tests under the race detector. Their nodes are slow, and may share one thread.
-var watchedTests = make(chan struct{}, 3)
+var watchedTests = make(chan struct{}, 2)
 
 // parallel is t.Parallel, within the limit of watchedTests. The test must have no parallel subtests, which might
 // never get their turn.

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -27,6 +28,7 @@ type pebble struct {
 	account     settings.ACME
 	roots       *x509.CertPool // verifies the issued certificates
 	log         lockedBuffer
+	process     *os.Process
 	stop        func()
 	nameServers atomic.Pointer[[]string]
 	undelegated atomic.Pointer[string] // a hostname that does not resolve
@@ -58,6 +60,7 @@ func startPebble(t *testing.T) *pebble {
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &p.log, &p.log
 	cmd.Env = []string{"PEBBLE_VA_NOSLEEP=1", "PEBBLE_AUTHZREUSE=0", "PEBBLE_WFE_NONCEREJECT=0"}
 	must(t, cmd.Start())
+	p.process = cmd.Process
 	p.stop = sync.OnceFunc(func() { cmd.Process.Kill(); cmd.Wait() })
 	t.Cleanup(p.stop)
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: p.account.Roots}}}

@@ -79,6 +79,7 @@ func (r *restartRig) crash(lost ...string) {
 	r.startProcess()
 }
 
+// The old process serves a connection that was silent during the handover, and obeys a purge at the new one.
 func TestPurgeReachesTheOldProcess(t *testing.T) {
 	parallelWithoutDetector(t)
 	r := newLoneRig(t, false) // another node would relay the purge

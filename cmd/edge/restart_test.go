@@ -1,10 +1,7 @@
 package main
 
 import (
-	"bufio"
 	"fmt"
-	"io"
-	"net"
 	"net/http"
 	"os"
 	"strings"
@@ -57,13 +54,7 @@ func TestHandoverKeepsClientsAndState(t *testing.T) {
 		downloads = append(downloads, response)
 	}
 
-	silent, err := net.Dial("tcp", r.config.HTTP)
-	r.check(err)
-	defer silent.Close()
-
 	r.restartCommand(0, "restarted")
-	io.WriteString(silent, "GET /a HTTP/1.1\r\nHost: asia.example.test\r\n\r\n")
-	r.check(expectHello(http.ReadResponse(bufio.NewReader(silent), nil)))
 	r.check(contains(r.command("members"), "europe-1"))
 	r.check(contains(r.command("regions"), "new disks"))
 
