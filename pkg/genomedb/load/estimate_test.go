@@ -57,6 +57,8 @@ func checkDumpEstimates(t *testing.T, from string, tolerance float64, targets ..
 }
 
 func TestEstimateOfGeneratedDump(t *testing.T) {
+	skipWithDetector(t)
+
 	random := rand.New(rand.NewPCG(1, 2))
 	var genes strings.Builder
 	for i := range 15_000 {

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"mirrornet/pkg/internal/testkit/race"
 )
 
 var (
@@ -76,6 +78,10 @@ func TestPossibleTables(t *testing.T) {
 
 // stringsOfServingCode returns the string literals of each package that serves requests.
 func stringsOfServingCode(t *testing.T) map[string][]string {
+	if race.Enabled {
+		t.Skip("reads source code on one goroutine")
+	}
+
 	writers := []string{"load", "sample", "goldentest", "mariadbtest", "testdata"}
 	texts := map[string][]string{}
 

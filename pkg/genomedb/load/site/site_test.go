@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"mirrornet/pkg/internal/testkit/race"
 )
 
 var base = &url.URL{Scheme: "https", Host: "ftp.example.org", Path: "/pub/release-115/mysql/"}
@@ -33,6 +35,10 @@ const (
 )
 
 func TestParseListing(t *testing.T) {
+	if race.Enabled {
+		t.Skip("only computes, on one goroutine")
+	}
+
 	want := Listing{Folders: []string{"homo_sapiens_core_115_38"}, Files: []string{"README.txt", "gene.txt.gz"}}
 	for name, page := range map[string]string{"apache": apache, "nginx": nginx, "absolute": absolute} {
 		got, err := ParseListing(base, []byte(page))
