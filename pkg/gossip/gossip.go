@@ -306,7 +306,10 @@ func (g *Gossip) leave() {
 		// Let the recipients forward the metadata before the leave message arrives.
 		<-time.After(2 * g.interval)
 	}
-	if err := g.list.Leave(min(time.Until(end), max(rounds, leaveTimeout/8))); err != nil {
+
+	// A pause of the process can use the time up, and memberlist takes a timeout of zero or less for none.
+	remaining := max(time.Until(end), time.Millisecond)
+	if err := g.list.Leave(min(remaining, max(rounds, leaveTimeout/8))); err != nil {
 		g.log.Debug("gossip: some nodes may have missed the leave message", "err", err)
 	}
 }
