@@ -18,11 +18,12 @@ const (
 	// MinDiskBytes is the smallest size of a disk tier. Its directories alone take a quarter of that.
 	MinDiskBytes = 4 << 20
 
-	// diskPatience limits the waits for flushing, closing and a synchronous write.
-	diskPatience = 5 * time.Second
 	// blobTimeout limits the waits for opening and for a blob, unless DiskConfig.Timeout is longer.
 	blobTimeout = 2 * time.Second
 )
+
+// diskPatience limits the waits for flushing, closing and a synchronous write. Only tests change it.
+var diskPatience = 5 * time.Second
 
 // DiskConfig configures a [Disk]. Dir is required.
 type DiskConfig struct {

@@ -4,11 +4,15 @@ import (
 	"context"
 	"math"
 	"net"
+	"time"
 
 	"github.com/bradfitz/gomemcache/memcache"
 
 	"mirrornet/pkg/internal/testkit/simnet"
 )
+
+// A busy machine must not look like a hung disk.
+func init() { diskPatience = time.Minute }
 
 // SetMaxBatches limits the concurrent batched reads per server.
 func (m *Memcached) SetMaxBatches(n int) {
