@@ -280,11 +280,11 @@ func TestSequenceNamesAreCovered(t *testing.T) {
 // after makes a change, waits for the Follower, and returns the names of the databases that it kept.
 func (f *followed) after(change func()) (kept []string) {
 	f.t.Helper()
-	before := f.Current().Databases()
+	before := f.current().Databases()
 	change()
 	f.next("")
 
-	for _, d := range f.Current().Databases() {
+	for _, d := range f.current().Databases() {
 		if slices.Contains(before, d) {
 			kept = append(kept, d.Name)
 		}
@@ -310,7 +310,7 @@ func TestFollowFolder(t *testing.T) {
 			}
 		}
 
-		mouse := core(t, f.Current(), "mouse")
+		mouse := core(t, f.current(), "mouse")
 		wantNote(t, mouse, "m")
 		genomedb.CacheOf[string](mouse).Add("key", "value", 1)
 
@@ -335,7 +335,7 @@ func TestFollowFolder(t *testing.T) {
 		wantKept("", func() {
 			changeFolder(t, dir, func(_ *folder.Writer, m *folder.Manifest) { m.Databases = nil })
 		})
-		must(t, f.Current().Ping(t.Context()))
+		must(t, f.current().Ping(t.Context()))
 	})
 }
 
@@ -346,7 +346,7 @@ func TestFollowerNoticesASignature(t *testing.T) {
 		f := follow(t, genomedb.Config{SQLite: dir})
 		defer f.end()
 
-		if _, published := f.Current().Published(); published {
+		if _, published := f.current().Published(); published {
 			t.Error("an unsigned folder counts as published")
 		}
 
@@ -360,7 +360,7 @@ func TestFollowerNoticesASignature(t *testing.T) {
 			must(t, w.Publish(text, []byte("untrusted comment: only the key's ID\nRUQBAAAAAAAAAA==\n")))
 		})
 
-		key, published := f.Current().Published()
+		key, published := f.current().Published()
 		if key != "0000000000000001" || !published || len(kept) != 1 {
 			t.Errorf("key %q, published: %v, kept %v", key, published, kept)
 		}
@@ -381,7 +381,7 @@ func TestFollowIncompleteFolder(t *testing.T) {
 		time.Sleep(time.Second)
 
 		f.after(func() { must(t, os.Rename(path+".part", path)) })
-		wantNote(t, core(t, f.Current(), "fly"), "f")
+		wantNote(t, core(t, f.current(), "fly"), "f")
 
 		f.end()
 		if n := strings.Count(f.log.String(), "is not used"); n != 1 {
@@ -403,8 +403,8 @@ func TestFollowLinkToFolder(t *testing.T) {
 		f.after(func() {
 			must(t, os.Symlink(next, link+".new"))
 			must(t, os.Rename(link+".new", link))
-			wantNote(t, core(t, f.Current(), "mouse"), "old")
+			wantNote(t, core(t, f.current(), "mouse"), "old")
 		})
-		wantNote(t, core(t, f.Current(), "mouse"), "new")
+		wantNote(t, core(t, f.current(), "mouse"), "new")
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -47,7 +48,11 @@ type followed struct {
 	reload chan struct{}
 	refuse func(*genomedb.Registry) error
 	end    func()
+	inUse  atomic.Pointer[genomedb.Registry]
 }
+
+// current returns the registry of the last switch. Follower.Current may not be called while it runs.
+func (f *followed) current() *genomedb.Registry { return f.inUse.Load() }
 
 func follow(t *testing.T, c genomedb.Config) *followed {
 	t.Helper()
@@ -62,11 +67,14 @@ func follow(t *testing.T, c genomedb.Config) *followed {
 			if f.refuse != nil {
 				return nil, f.refuse(r)
 			}
+			f.inUse.Store(r)
 			return unused, nil
 		}})
 	if err != nil {
 		t.Fatal(err)
 	}
+	f.inUse.Store(f.Current())
+
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- f.Run(ctx) }()
