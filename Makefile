@@ -14,7 +14,7 @@ export CGO_ENABLED := 0
 # names such as GENOME and SITE are often set there for other programs.
 option = $(if $(filter command,$(origin $2)),-$1 '$(subst ','\'',$($2))')
 
-.PHONY: help go-version build bin/demo run edge check-live package install uninstall clean module-copy prove-install
+.PHONY: help go-version build bin/demo run edge check-live package install uninstall clean release-data module-copy prove-install
 
 help:
 	@grep -hE '^([a-z0-9-]+:.*)?## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '/^## / { print "\n" substr($$0, 4); next } { printf "  make %-16s %s\n", $$1, $$2 }'
@@ -73,6 +73,9 @@ clean: ## remove what make run, make build and make package wrote
 	rm -rf bin dist run
 
 ## Release
+
+release-data: go-version ## write the listings and stored files of a version in pkg/cli/releases.txt (VERSION=0.6.0)
+	go test -count=1 -timeout 40m ./pkg/mirrortest/compat -run TestWriteRelease -release '$(VERSION)'
 
 module-copy: go-version ## the commit that a release tags for go install: HEAD under a real module path (MODULE=example.org/mirrornet)
 	@go run ./deploy/internal/modulecopy '$(subst ','\'',$(MODULE))'

@@ -1,59 +1,86 @@
-# The table in .ci/suite says which package runs in which suite.
+# "go test -short" runs the tests that a submission waits for. Without -short, all tests run at their full size.
 
 # Property tests draw the same cases in each run. "make properties" draws others.
 export RAPID_SEED ?= 1
 
-# FULL=1 runs the costly tests at their full size; see pkg/internal/testlength.
-ifeq ($(FULL),1)
-export MIRRORNET_FULL := 1
-endif
+# Compilers and linkers use less CPU time with one thread each and without garbage collection. GOFLAGS passes that on
+# to the builds that tests start.
+THRIFTY_GO = env GOFLAGS="$$GOFLAGS '-toolexec=env GOMAXPROCS=1 GOGC=off GOMEMLIMIT=1GiB'" go
 
-# $(TIMED) COMMAND prints how long a step took, and how much of that it computed.
-TIMED = TIMEFORMAT='$@ took %0lR, with %P%% of a core'; time
-suite = $$(.ci/suite $1)
+GO_TEST = $(THRIFTY_GO) test -vet=off
+
+# Many short tests wait for a process, so more of them run at once than a small machine has cores.
+SHORT = -short -timeout 30m -p 4 -parallel 8
+FULL_SIZE = -count 1 -timeout 2h -p 1
+
+# By default, the race detector makes every process sleep for a second when it exits. It can crash if timers of one
+# synctest bubble fire on two threads at once (go.dev/issue/78156), so the tests run on one thread.
+RACE_TEST = CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) -race -cpu 1 \
+	$(foreach packages,$(UNWATCHED),-gcflags '$(packages)=-dwarf=false -race=false -d=checkptr=0')
+
+# The detector would make SQLite and zstd many times slower. It still sees the locks that they take. List no package that
+# instantiates a generic type of sync/atomic: the linker may use that copy for all, and the detector then reports false races.
+UNWATCHED = modernc.org/sqlite/lib modernc.org/libc/... modernc.org/memory $(addprefix github.com/klauspost/compress/,zstd/... huff0)
+
+# Sets of packages. $(call folders,ARGUMENTS) gives those of our packages that "go list" finds.
+folders = $(shell go list $1 | sed -n "s|^$$(go list -m)/|./|p")
+
+PROGRAM_PACKAGES = $(filter-out ./pkg/bench% ./pkg/conformance ./pkg/mirrortest%,$(call folders,-find ./...))
+NETWORK_SIDE = $(call folders,-deps ./cmd/edge ./pkg/upstream)
+
+# The detector watches the network's side, and each package that starts a goroutine. registrytest holds the tests of
+# genomedb. At full size, a goroutine of a test counts too.
+GOROUTINE = ^[[:space:]]*go [^[:space:]]|\.Go\(|time\.AfterFunc\(
+with_goroutine = $(shell grep -rlE --include '*.go' $1 '$(GOROUTINE)' ./cmd ./pkg | sed 's|/[^/]*$$||')
+
+WATCHED = $(filter $(NETWORK_SIDE) $(call with_goroutine,--exclude '*_test.go') %/registrytest,$(PROGRAM_PACKAGES))
+WATCHED_AT_FULL_SIZE = $(filter $(NETWORK_SIDE) $(call with_goroutine),$(PROGRAM_PACKAGES))
 
 ## Test
 
-.PHONY: test check test-all long-tests tools long-tools compiled quick changed formatted lint vet staticcheck
+.PHONY: test check test-race test-real test-all long-tests long-race
+.PHONY: compiled tools real-tools long-tools formatted lint vet staticcheck
 
-test: go-version quick changed ## quick tests of routing, cache, mirror, loader, API and commands, and of what you changed; as root on Debian it installs what is missing
+# With -short, a property test draws a fifth of RAPID_CHECKS.
+test: go-version tools ## the short tests of every package of the two programs; as root on Debian it installs what is missing
+	@GOGC=300 RAPID_CHECKS=500 $(GO_TEST) $(SHORT) $(PROGRAM_PACKAGES)
 
 check: go-version formatted lint ## gofmt, vet and staticcheck
 
-test-all: test ## also the long tests, with the race detector, browsers, databases and the released versions (FULL=1: at full size)
-	@$(MAKE) long-tests
+test-race: go-version tools
+	@GOGC=300 $(RACE_TEST) $(SHORT) $(WATCHED)
+
+# Go's cache of results cannot see the programs that these tests build.
+test-real: go-version real-tools
+	@GOGC=300 $(GO_TEST) $(SHORT) -count 1 ./pkg/mirrortest/...
+
+test-all: ## all tests at their full size, one suite at a time: also soaks, distances, further databases and the released programs
+	@$(MAKE) -j1 --keep-going long-tests long-race compat
 
 long-tests: go-version long-tools
-	@$(MAKE) -j4 IN_ORDER=1 long-world long-packages long-compiled
-	@$(MAKE) long-memory
+	@$(GO_TEST) $(FULL_SIZE) $(filter-out %/compat,$(call folders,-find ./...)) ./.ci/lint
+	cd pkg/mirrortest/mysql8 && $(THRIFTY_GO) vet . && $(GO_TEST) $(FULL_SIZE) .
+
+long-race: go-version long-tools
+	@$(RACE_TEST) $(FULL_SIZE) $(WATCHED_AT_FULL_SIZE)
+
+compiled: # what "make build" compiles, in less CPU time
+	@$(THRIFTY_GO) list -export -deps ./cmd/edge ./cmd/origin >/dev/null
 
 tools:
 	@.ci/tools
 
+real-tools:
+	@.ci/tools real
+
 long-tools:
 	@.ci/tools all
-
-# Compilers and linkers use less CPU time with one thread each and without garbage collection. GOFLAGS passes that on
-# to the builds that tests start.
-THRIFTY_GO = env GOFLAGS="$$GOFLAGS '-toolexec=env GOMAXPROCS=1 GOGC=off GOMEMLIMIT=1GiB'" go
-COMPILE_TESTS = $(THRIFTY_GO) list -export -test -deps
-
-compiled:
-	@$(TIMED) $(COMPILE_TESTS) $(call suite,quick) >/dev/null
-
-QUICK_TEST = $(THRIFTY_GO) test -short -vet=off -timeout 20m -p 4
-
-quick: tools compiled # fewer garbage collections speed up the tests
-	@$(TIMED) GOGC=300 $(QUICK_TEST) $(call suite,quick)
-
-changed: tools
-	@GOGC=300 .ci/changed $(QUICK_TEST)
 
 formatted:
 	@unformatted=$$(gofmt -l cmd deploy pkg .ci); test -z "$$unformatted" || { echo "gofmt wants: $$unformatted"; exit 1; }
 
 lint: # vet and staticcheck in one process; without garbage collection it is a fifth faster
-	@$(TIMED) GOGC=off GOMEMLIMIT=2GiB nice $(THRIFTY_GO) run ./.ci/lint -go $(shell sed -n 's/^go //p' go.mod) $(or $(PACKAGES),./... ./.ci/fuzz ./.ci/lint)
+	@GOGC=off GOMEMLIMIT=2GiB $(THRIFTY_GO) run ./.ci/lint -go $(shell sed -n 's/^go //p' go.mod) $(or $(PACKAGES),./... ./.ci/fuzz ./.ci/lint)
 
 vet:
 	go vet ./...
@@ -61,78 +88,12 @@ vet:
 staticcheck:
 	go tool staticcheck ./...
 
-# The steps of long-tests. Each can also run alone.
-
-.PHONY: race-edge race-packages race-short long-networks long-browser long-soak long-world long-packages long-memory
-.PHONY: long-compiled
-
-# Steps that wait for their processes run beside steps that compute. The browser and the soak each need most of a core.
-ifdef IN_ORDER
-long-networks: race-edge
-long-browser race-short: race-packages
-long-packages: race-short
-long-soak: long-browser long-networks
-long-world: long-soak
-endif
-
-LONG_TEST = $(THRIFTY_GO) test -vet=off -timeout 40m
-
-# By default, the race detector makes every process sleep for a second when it exits. It can crash if timers of one
-# synctest bubble fire on two threads at once (go.dev/issue/78156), so packages that use synctest run on one thread.
-RACE = CGO_ENABLED=1 GORACE=atexit_sleep_ms=0
-RACE_IMPORTS = go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' $(call suite,race)
-
-# The detector would make SQLite and zstd many times slower. It still sees the locks that they take. List no package that
-# instantiates a generic type of sync/atomic: the linker may use that copy for all, and the detector then reports false races.
-UNWATCHED = modernc.org/sqlite/lib modernc.org/libc/... modernc.org/memory $(addprefix github.com/klauspost/compress/,zstd/... huff0)
-RACE_TEST = $(LONG_TEST) -race $(foreach packages,$(UNWATCHED),-gcflags '$(packages)=-dwarf=false -race=false -d=checkptr=0')
-
-# The tests of cmd/edge start hundreds of processes. At the usual size, the detector watches those tests that change a
-# running node or use one of its further protocols.
-WATCHED_EDGE_TESTS = Reload|Handover|Restart|Drains|Apply|TestJoin$$|KeyRotates|ACMENetwork|EventStream|HTTP3|ServeDNS
-
-long-compiled: # uses the moments in which the first steps wait; a test might time out with so little CPU time
-	@nice -n 19 $(COMPILE_TESTS) $(call suite,networks) $(call suite,browser) $(call suite,plain) >/dev/null
-	@cd pkg/mirrortest/mysql8 && nice -n 19 $(COMPILE_TESTS) . >/dev/null
-
-race-edge:
-	@$(TIMED) $(RACE) $(RACE_TEST) -run '$(if $(MIRRORNET_FULL),.,$(WATCHED_EDGE_TESTS))' $(call suite,race-edge)
-	@$(TIMED) $(LONG_TEST) -skip 'Memory|$(WATCHED_EDGE_TESTS)' $(call suite,race-edge)
-
-race-packages:
-	@$(TIMED) $(LONG_TEST) $(call suite,race-part)
-	@$(TIMED) $(RACE) $(RACE_TEST) -cpu 1 $(if $(MIRRORNET_FULL),,-short) $(call suite,race-part)
-	@$(TIMED) $(RACE) $(RACE_TEST) -cpu 1 $$($(RACE_IMPORTS) | grep testing/synctest | cut -d' ' -f1)
-	@$(TIMED) $(RACE) $(RACE_TEST) $$($(RACE_IMPORTS) | grep -v testing/synctest | cut -d' ' -f1)
-
-race-short:
-	@$(TIMED) $(RACE) nice -n 19 $(RACE_TEST) -cpu 1 -short $(call suite,race-short)
-
-long-networks:
-	@$(TIMED) $(LONG_TEST) ./pkg/mirrortest $(call suite,networks)
-
-long-browser:
-	@$(TIMED) $(LONG_TEST) $(call suite,browser)
-
-long-soak:
-	@$(TIMED) $(LONG_TEST) $(call suite,soak) -seed 1
-
-long-world:
-	@$(TIMED) $(LONG_TEST) $(call suite,world)
-
-long-packages: # with the CPU time that the other steps leave
-	@$(TIMED) GOGC=300 nice -n 19 $(LONG_TEST) $(call suite,plain) ./.ci/lint
-	cd pkg/mirrortest/mysql8 && nice -n 19 $(THRIFTY_GO) vet . && nice -n 19 $(LONG_TEST) .
-
-long-memory: # alone, because CPU load and the race detector distort memory use
-	@$(TIMED) $(LONG_TEST) -run 'Alloc|Memory' ./pkg/lane ./cmd/edge
-
-## Test at length; CI runs these shortened, or not at all
+## Test at length; "make test-all" runs these shortened, or not at all
 
 .PHONY: compat conformance properties keys oracle fuzz restarts soak e2e-world prove-package deadcode cover
 
-compat: ## this version against each released one: Go names, commands, flags, settings, fields, stored data
-	MIRRORNET_FULL=1 go test -count=1 -timeout 40m ./pkg/mirrortest/compat
+compat: ## this version beside the programs of each released one: mixed networks, upgrades and rollbacks
+	go test -count=1 -timeout 1h ./pkg/mirrortest/compat
 
 pkg/conformance/node_modules: pkg/conformance/package-lock.json
 	npm ci --prefix pkg/conformance --no-audit --no-fund

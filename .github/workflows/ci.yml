@@ -14,23 +14,16 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # These jobs run side by side what .ci/run runs on one machine, and so have the time for each test's full size.
   test:
-    name: make ${{ matrix.targets }}
+    name: ${{ matrix.command }}
     strategy:
       fail-fast: false
       matrix:
-        targets:
-          - check
-          - test
-          - race-edge long-memory
-          - race-packages race-short
-          - long-networks
-          - long-browser
-          - long-packages
-          - long-soak long-world
+        command:
+          - .ci/run
+          - make test-all
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 300
     # .ci/tools installs Debian's packages as root, and Ubuntu has Chromium only as a snap.
     container:
       image: golang:1.26-bookworm
@@ -41,16 +34,14 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the tests of compatibility build the released commits
+          fetch-depth: 0 # make compat builds the released commits
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
           node-version: 22
       - name: Let root use the runner's clone
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/tools all
-        if: matrix.targets != 'check' && matrix.targets != 'test'
-      - run: make ${{ matrix.targets }} FULL=1
+      - run: ${{ matrix.command }}
 
   macos:
     runs-on: macos-15

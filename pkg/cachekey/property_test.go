@@ -2,7 +2,6 @@ package cachekey
 
 import (
 	"encoding/json"
-	"flag"
 	"fmt"
 	"maps"
 	"net/http"
@@ -16,15 +15,6 @@ import (
 
 	"mirrornet/pkg/apispec"
 )
-
-// With -short, rapid draws a fifth of its 100 cases. That is too few for pairs of requests, and a case is cheap.
-func TestMain(m *testing.M) {
-	flag.Parse()
-	if checks := flag.Lookup("rapid.checks").Value; testing.Short() && checks.String() == "100" {
-		checks.Set("500")
-	}
-	m.Run()
-}
 
 // drawnRequest is a generated request, independent of its spelling.
 type drawnRequest struct {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
@@ -116,6 +117,8 @@ func TestBurstWhileMemcachedFails(t *testing.T) {
 
 // A long body is stored in chunks. If the chunks are lost, it is fetched again.
 func TestLongBodyThroughMemcached(t *testing.T) {
+	race.SkipCostly(t)
+
 	d := storetest.Memcached(t)
 	n := rig.New(t)
 	e := n.Edge("europe-1", withMemcached(t, d, false, time.Minute))

@@ -14,6 +14,7 @@ import (
 
 	"mirrornet/pkg/internal/cache/fanout"
 	"mirrornet/pkg/internal/testkit/pools"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/respond"
 )
@@ -201,6 +202,8 @@ func TestCodingIsKept(t *testing.T) {
 
 // A truncated compressed response is resumed without compression.
 func TestCompressedResponseIsResumed(t *testing.T) {
+	race.SkipCostly(t)
+
 	var b strings.Builder
 	for rnd := rand.New(rand.NewPCG(1, 1)); b.Len() < 3*fanout.SmallBody; {
 		fmt.Fprintln(&b, rnd.Uint64())

@@ -37,6 +37,8 @@ func watchFor(d time.Duration, look func(passed time.Duration)) {
 
 // A failed region gets no clients after three seconds, whenever it fails. A restarted region returns quickly.
 func TestFailover(t *testing.T) {
+	race.SkipCostly(t)
+
 	rounds := 20
 	if testing.Short() || race.Enabled {
 		rounds = 1
@@ -153,6 +155,8 @@ func TestPartition(t *testing.T) {
 
 // A flapping link changes a node's routing at most once a minute.
 func TestFlappingLink(t *testing.T) {
+	race.SkipCostly(t)
+
 	nodes, length := fiveNodes, 5*time.Minute
 	if testing.Short() || race.Enabled {
 		nodes, length = fiveNodes[:3], 12*time.Second

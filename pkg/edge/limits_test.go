@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
 )
 
@@ -20,6 +21,8 @@ func withClientLimits(limits edge.Limits) rig.Option {
 
 // One client keeps 200 requests open at an origin with four workers. Another client must not queue behind them.
 func TestClientsTakeTurns(t *testing.T) {
+	race.SkipCostly(t)
+
 	const service = 40 * time.Millisecond
 
 	tests := []struct {

@@ -14,11 +14,14 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/internal/testkit/pools"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
 )
 
 // Ten results are longer than a list between edges, and than a response that is joined in memory.
 func TestLongBatchIsJoinedFromTheStore(t *testing.T) {
+	race.SkipCostly(t)
+
 	result := strings.Repeat("ACGT", 300<<10)
 
 	for _, nodes := range [][]node{{nodeOf("europe-1", "a"), nodeOf("europe-2", "a")},

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
 )
 
@@ -69,6 +70,8 @@ func TestLongBodyIsSharedWhileItArrives(t *testing.T) {
 
 // All readers share one copy of a body. Of a body that is too long to store, only a window stays in memory.
 func TestOneCopyInMemory(t *testing.T) {
+	race.SkipCostly(t)
+
 	for name, tc := range map[string]struct {
 		size     int
 		declared bool

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/purge"
 )
@@ -33,6 +34,8 @@ func TestChangeUnderAnotherHostnameKeepsARunningDownloadFromTheDisk(t *testing.T
 }
 
 func TestPurgeAppliesToALongBody(t *testing.T) {
+	race.SkipCostly(t)
+
 	for name, tc := range map[string]struct {
 		request          purge.Request
 		running          bool

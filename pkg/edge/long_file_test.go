@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/store"
@@ -187,6 +188,8 @@ func TestLongBodyIsStoredOnDisk(t *testing.T) {
 }
 
 func TestLongBodyBeyondALimitIsStreamed(t *testing.T) {
+	race.SkipCostly(t)
+
 	for name, tc := range map[string]struct{ disk, maxObject int64 }{
 		"half of the tier": {34 << 20, 0},
 		"max_object":       {64 << 20, 17 << 20},

@@ -14,6 +14,7 @@ import (
 
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/internal/packed"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/store"
 )
@@ -60,6 +61,8 @@ func (s *fileScene) offerGzip(contentType, content string, coded []byte) {
 
 // Each client gets the bytes that the origin would have given it, from one fetch.
 func TestGzipTravelsAndRestsAsItWasMade(t *testing.T) {
+	race.SkipCostly(t)
+
 	long, longGzip := longTable()
 	medium, short := long[:3<<20], long[:5000]
 	var withCatalogue rig.Option
@@ -146,6 +149,8 @@ func TestDamagedGzipIsNeverStoredOrServedAsComplete(t *testing.T) {
 }
 
 func TestGzipThatEndsEarlyIsCompletedByARange(t *testing.T) {
+	race.SkipCostly(t)
+
 	content, coded := longTable()
 
 	for _, sent := range []int{len(coded) / 2, len(coded) - 8} {

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
 )
 
@@ -23,6 +24,8 @@ func expectBatch(t *testing.T, n *rig.Network, ids, want string, fields ...strin
 }
 
 func TestNullHidesNoStoredAnswer(t *testing.T) {
+	race.SkipCostly(t)
+
 	kinds := map[string]mirrorKind{"current": currentMirror, "older": olderMirror, "offline": offlineMirror}
 
 	for name, kind := range kinds {

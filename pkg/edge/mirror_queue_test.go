@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/mirrortest/standin"
 	"mirrornet/pkg/upstream"
@@ -81,6 +82,8 @@ func TestFullQueueOfAMirror(t *testing.T) {
 
 // Without a key the mirror sees one client, so the edge's turns must protect a modest client from a flood.
 func TestClientsTakeTurnsBeforeAMirror(t *testing.T) {
+	race.SkipCostly(t)
+
 	for _, jobs := range []int{60, 200} {
 		rig.Run(t, func(t *testing.T, n *rig.Network) {
 			e := beforeMirror(t, n, standin.Config{}, false)
@@ -118,6 +121,8 @@ func TestClientsTakeTurnsBeforeAMirror(t *testing.T) {
 
 // The edge must not hold back the requests that a mirror would combine.
 func TestEdgeLetsAMirrorCombine(t *testing.T) {
+	race.SkipCostly(t)
+
 	const jobs = 200
 	each := 20
 	if testing.Short() {

@@ -15,6 +15,7 @@ import (
 
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/internal/cache/parts"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/store"
@@ -207,6 +208,8 @@ func TestPartsNeedAStrongValidator(t *testing.T) {
 }
 
 func TestPartsOfTwoVersionsAreNeverJoined(t *testing.T) {
+	race.SkipCostly(t)
+
 	old, changed := versions()[0], versions()[1]
 
 	for name, tag := range map[string]string{"another tag": `"2"`, "only another length": `"1"`} {
@@ -368,6 +371,8 @@ func TestStoredStartOfAFileCostsHtslibNoRequest(t *testing.T) {
 }
 
 func TestDownloadThatIsLeftKeepsItsParts(t *testing.T) {
+	race.SkipCostly(t)
+
 	const sent = 3 * parts.Size
 	file := versions()[0]
 
@@ -423,6 +428,8 @@ func (w *stallingWriter) Write(p []byte) (int, error) {
 }
 
 func TestFileOfRangesServesAWholeDownload(t *testing.T) {
+	race.SkipCostly(t)
+
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		s, file := newDownloadSite(t, n, 64<<20), versions()[0]
 		s.wantRange(file, 0, len(file)-1)

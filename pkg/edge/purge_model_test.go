@@ -56,6 +56,8 @@ func TestNoResponseOutlivesItsPurge(t *testing.T) {
 
 // The nodes have a real disk tier in place of memcached, and lose their state folder at each restart.
 func TestNoResponseOutlivesItsPurgeOnDisk(t *testing.T) {
+	race.SkipCostly(t)
+
 	steps, counts := runPurgeModel(t, true)
 	if !t.Failed() && counts["disk hit"] < steps/200 {
 		t.Error("too few hits on disk to prove anything")

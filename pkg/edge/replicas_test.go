@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/internal/testkit/simnet"
 )
@@ -198,6 +199,8 @@ func TestSiblingsAskTheReplicaOnce(t *testing.T) {
 }
 
 func TestRegionWithReplicaIsCutOff(t *testing.T) {
+	race.SkipCostly(t)
+
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		s := startReplicas(t, n, partialReplica)
 		s.Node("asia-1").Get("/id/fish.stored")
@@ -285,6 +288,8 @@ func TestPartialReplicaWithoutTheLeadingOrigin(t *testing.T) {
 }
 
 func TestFailingReplicaFailsNoRequest(t *testing.T) {
+	race.SkipCostly(t)
+
 	failWith := func(status int) func(*replicaScene) {
 		o := partialReplica
 		o.status = status

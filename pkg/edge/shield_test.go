@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/health"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/vouch"
@@ -30,6 +31,8 @@ func missEverywhere(t *testing.T, n *rig.Network) string {
 }
 
 func TestShieldChoice(t *testing.T) {
+	race.SkipCostly(t)
+
 	for name, c := range map[string]struct {
 		origins []int
 		change  rig.Option

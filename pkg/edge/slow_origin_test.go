@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
 )
 
@@ -143,6 +144,8 @@ func servesSlowly(t *testing.T, n *rig.Network, delay time.Duration) {
 }
 
 func TestSlowOriginServes(t *testing.T) {
+	race.SkipCostly(t)
+
 	delays := []time.Duration{2500 * time.Millisecond, 25 * time.Second}
 	if !testing.Short() {
 		delays = append(delays, 10*time.Second)
@@ -168,6 +171,8 @@ func TestSlowOriginServes(t *testing.T) {
 }
 
 func TestSlowOriginInAnotherRegion(t *testing.T) {
+	race.SkipCostly(t)
+
 	const delay = 25 * time.Second
 
 	for _, nodes := range [][2]string{{"europe-1", "asia"}, {"asia-1", "oceania"}} { // the second has a parent

@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/internal/cache/parts"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/store"
 )
@@ -179,6 +180,8 @@ func withStalls(t *testing.T, name string, s stalling, nodes []string, test func
 var oneNode = []string{"europe-1"}
 
 func TestSilentBodyTakesNoNewReaders(t *testing.T) {
+	race.SkipCostly(t)
+
 	for _, nodes := range [][]string{oneNode, {"europe-1", "europe-2"}, {"europe-1", "asia-1"}} {
 		for name, s := range map[string]stalling{
 			"length":           {length: 2 << 20, sent: 3 << 19, framing: "length"},
@@ -291,6 +294,8 @@ func TestClientThatHasGotNothingLeavesASilentBody(t *testing.T) {
 }
 
 func TestDrippingBodyIsNotCut(t *testing.T) {
+	race.SkipCostly(t)
+
 	const length, drops = 2 << 20, 100
 
 	for _, framing := range []string{"length", "chunks", "gzip"} {

@@ -74,6 +74,8 @@ func TestNodeStartsWhileTheLeaderHangs(t *testing.T) {
 
 // After a freeze, a node serves clients while its sibling's requests still wait behind dead connections.
 func TestNodeFollowsASwitchAfterAFreeze(t *testing.T) {
+	race.SkipCostly(t)
+
 	for name, later := range map[string]time.Duration{"at once": 0, "soon": 5 * time.Second, "late": 15 * time.Second} {
 		for _, next := range []generation{1, 2} {
 			script := []event{freezes("asia-2"), wait(later), gives("asia-2", 0, "x"), gives("asia-2", 0, "x"),
@@ -86,6 +88,8 @@ func TestNodeFollowsASwitchAfterAFreeze(t *testing.T) {
 
 // During a handover, the old process still answers on its open connections.
 func TestProcessesOfAHandoverSwitchTogether(t *testing.T) {
+	race.SkipCostly(t)
+
 	for _, next := range []generation{1, 2} {
 		handover := []event{handsOver("asia-2"), wait(time.Second), gives("asia-2", 0, "x"), gives("asia-2-old", 0, "x"),
 			serves("europe-a", next), dies("asia-b")}
@@ -178,6 +182,8 @@ func TestBatchDoesNotMixDataDuringASwitch(t *testing.T) {
 // The leading origin answers misses with new data, while its catalogue is still on the way. It is the nearer origin, so
 // it gets each miss first.
 func TestNewDataWaitsForALateCatalogue(t *testing.T) {
+	race.SkipCostly(t)
+
 	for name, script := range map[string][]event{
 		"release": {serves("asia-a", 2), delaysCatalogue("asia-a"), gives("asia-1", 0, "y"), gives("asia-1", 0, "z"),
 			wait(10 * time.Second), gives("asia-1", 2, "x"), gives("asia-2", 2, "w")},

@@ -19,6 +19,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/upstream"
 )
@@ -313,6 +314,8 @@ func (s waitScene) play(t *testing.T, kind stallKind, limit time.Duration) {
 }
 
 func TestEachWaitHasItsLimit(t *testing.T) {
+	race.SkipCostly(t)
+
 	rows := readWaits(t)
 	if len(rows) != len(waitScenes)+len(otherWaits) {
 		t.Errorf("doc.go has %d rows, want %d", len(rows), len(waitScenes)+len(otherWaits))

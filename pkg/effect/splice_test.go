@@ -9,6 +9,10 @@ import (
 
 // A longer allele spans more introns. Its time must not be the product of the two.
 func TestTimeOfLongAlleleDoesNotGrowWithIntrons(t *testing.T) {
+	if testing.Short() {
+		t.Skip("benchmark: a ratio of CPU times")
+	}
+
 	const length = 40_000
 	v := &Variant{Range: Range{1, length}, Ref: strings.Repeat("AC", length/2), Alt: strings.Repeat("GC", length/2)}
 

@@ -79,9 +79,7 @@ func expectPrompt(t *testing.T, h http.Handler, from string, length int) {
 }
 
 func TestUnfinishedUploadsDelayNobody(t *testing.T) {
-	if testing.Short() && race.Enabled {
-		t.Skip("size: 80 uploads of 1 MiB with the race detector")
-	}
+	race.SkipCostly(t)
 
 	for name, h := range budgetHandlers(t, 10, atOnce) {
 		t.Run(name, func(t *testing.T) {

@@ -80,9 +80,7 @@ func TestOneLongResultAtATime(t *testing.T) {
 }
 
 func TestVerbatimLines(t *testing.T) {
-	if testing.Short() && race.Enabled {
-		t.Skip("size: lines of 16 MiB with the race detector")
-	}
+	race.SkipCostly(t)
 
 	simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 		linesServer(t, n, copyInput)

@@ -61,13 +61,6 @@ func run(t testing.TB, m interface{ Run(context.Context) error }) (stop func()) 
 	return stop
 }
 
-// skipBulkUnderDetector leaves a test to the plain run. It is for one caller that moves tens of megabytes.
-func skipBulkUnderDetector(t *testing.T) {
-	if testing.Short() && race.Enabled {
-		t.Skip("size: the run without the detector has it")
-	}
-}
-
 func TestConformance(t *testing.T) {
 	t.Run("memory", func(t *testing.T) { storetest.Run(t, memory) })
 	t.Run("tiered", func(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/store"
 )
@@ -64,7 +65,7 @@ func fullDisk(t *testing.T, size int) (*store.Disk, []string) {
 }
 
 func TestEndlessBodiesDisplaceLittle(t *testing.T) {
-	skipBulkUnderDetector(t)
+	race.SkipCostly(t)
 
 	for name, sizes := range map[string][]int{"several files": {22, 22, 22, 22}, "one long file": {90}} {
 		t.Run(name, func(t *testing.T) {
@@ -99,7 +100,7 @@ func TestEndlessBodiesDisplaceLittle(t *testing.T) {
 }
 
 func TestLongerBodyGoesOnlyForAStoredOne(t *testing.T) {
-	skipBulkUnderDetector(t)
+	race.SkipCostly(t)
 
 	d, _ := fullDisk(t, 100)
 	storeDownload(t, d, "old", 45, true)
@@ -120,7 +121,7 @@ func TestLongerBodyGoesOnlyForAStoredOne(t *testing.T) {
 }
 
 func TestOneClientLeavesRoomForOtherDownloads(t *testing.T) {
-	skipBulkUnderDetector(t)
+	race.SkipCostly(t)
 
 	for name, stated := range map[string]bool{"stated lengths": true, "unknown lengths": false} {
 		t.Run(name, func(t *testing.T) {

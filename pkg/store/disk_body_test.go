@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
 )
@@ -110,7 +111,7 @@ func TestLongBodyLivesAndDiesWithItsRecord(t *testing.T) {
 }
 
 func TestLongBodiesLeaveHalfOfTheTier(t *testing.T) {
-	skipBulkUnderDetector(t)
+	race.SkipCostly(t)
 
 	const limit = 32 << 20
 	dir, content := t.TempDir(), noise(2, 6<<20)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/bradfitz/gomemcache/memcache"
 
+	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
 )
@@ -178,7 +179,7 @@ func TestEvictedChunk(t *testing.T) {
 
 // Under memory pressure, a record is either complete or missing.
 func TestEvictionUnderPressure(t *testing.T) {
-	skipBulkUnderDetector(t)
+	race.SkipCostly(t)
 
 	d := storetest.Memcached(t, "-m", "24")
 	m := memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}}, false)
@@ -211,7 +212,7 @@ func TestEvictionUnderPressure(t *testing.T) {
 
 // Sequences of 10 MB and incompressible bodies are stored in chunks below memcached's item limit.
 func TestTenMegabytes(t *testing.T) {
-	skipBulkUnderDetector(t)
+	race.SkipCostly(t)
 
 	p := plant(t)
 	for _, tc := range []struct {

@@ -74,9 +74,7 @@ func TestBatchThatIsStoredWholeIsNotSentAgain(t *testing.T) {
 }
 
 func TestLongBatchIsJoinedFromTheStore(t *testing.T) {
-	if testing.Short() && race.Enabled {
-		t.Skip("size: four long batches with the race detector")
-	}
+	race.SkipCostly(t)
 
 	result := `{"found":"` + strings.Repeat("x", elements.MaxBytes/3) + `"}`
 	long := func(r standin.Request) *standin.Fault {

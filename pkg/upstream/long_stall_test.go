@@ -85,9 +85,7 @@ func (m *mirrored) download(want string) (state func() string) {
 }
 
 func TestSilentLongAnswerIsReplaced(t *testing.T) {
-	if testing.Short() && race.Enabled {
-		t.Skip("size: five long bodies with the race detector")
-	}
+	race.SkipCostly(t)
 
 	text := `{"seq":"` + strings.Repeat("x", store.MaxBody+1<<20) + `"}`
 

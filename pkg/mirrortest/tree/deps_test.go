@@ -1,5 +1,4 @@
-// Package tree_test checks the source tree: its imports, its style, its documents, the map of the code, and the tests
-// that a change adds to "make test".
+// Package tree_test checks the source tree: its imports, its style, its documents and the map of the code.
 package tree_test
 
 import (
@@ -67,8 +66,6 @@ advice: internal/shellquote
 internal/signature:
 internal/sqlwatch:
 internal/testkit/testconn:
-internal/testlength:
-internal/teststall:
 internal/testkit/testproc: internal/testkit/logtest golang.org/x/sys
 internal/tried: apispec
 internal/docpages: apispec

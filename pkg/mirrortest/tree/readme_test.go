@@ -12,17 +12,19 @@ import (
 func TestEachFolderHasOneLineInTheMap(t *testing.T) {
 	readme := readPage(t, "pkg/README.md")
 
-	entries, err := os.ReadDir(filepath.Join(repository, "pkg"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	for _, parent := range []string{"", "internal/", "internal/cache/", "internal/testkit/"} {
+		entries, err := os.ReadDir(filepath.Join(repository, "pkg", parent))
+		if err != nil {
+			t.Fatal(err)
+		}
 
-	for _, entry := range entries {
-		start := "| `" + entry.Name() + "` |"
-		lines := strings.Count(readme, "\n"+start)
+		for _, entry := range entries {
+			start := "| `" + parent + entry.Name() + "` |"
+			lines := strings.Count(readme, "\n"+start)
 
-		if entry.IsDir() && lines != 1 {
-			t.Errorf("pkg/README.md has %d lines that begin with %q, want 1", lines, start)
+			if entry.IsDir() && lines != 1 {
+				t.Errorf("pkg/README.md has %d lines that begin with %q, want 1", lines, start)
+			}
 		}
 	}
 }

@@ -37,9 +37,9 @@ const (
 func TestMain(m *testing.M) {
 	flag.Parse()
 
-	// Each case of a property runs a mirror with a real folder.
-	if testing.Short() && os.Getenv("RAPID_CHECKS") == "" {
-		flag.Set("rapid.checks", "25")
+	// Each case of a property runs a mirror with a real folder. With -short, rapid draws a fifth of this number.
+	if testing.Short() {
+		flag.Set("rapid.checks", "125")
 	}
 
 	// A full disk also fails the writes to the file in which go test notes what a test has opened.

@@ -128,9 +128,7 @@ func someIDs(from, to int) (ids []string) {
 }
 
 func TestLongBatchUsesTheStore(t *testing.T) {
-	if testing.Short() && race.Enabled {
-		t.Skip("size: batches of 16 MiB with the race detector")
-	}
+	race.SkipCostly(t)
 
 	synctest.Test(t, func(t *testing.T) {
 		disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true, Timeout: time.Minute})
