@@ -138,6 +138,7 @@ func TestLengthsOfStructuralAlleles(t *testing.T) {
 		"A <DEL> SVLEN=-1;END=150":               "1 deletion 101-150",
 		"A <DEL> SVLEN=-2;END=150":               "1 deletion 101-102",
 		"A <DEL>,<DUP> SVLEN=20":                 "1 deletion 101-120, 2 duplication 101-120",
+		"A <DEL>,<DUP> SVLEN=-20":                "1 deletion 101-120, 2 duplication 101-120",
 		"ACGT <DEL> END=-5":                      "1 deletion 101-103",
 		"ACGT <DUP> .":                           "1 duplication 101-103",
 		"A <DUP> .":                              "1 duplication 101-101",
