@@ -115,3 +115,30 @@ func TestOnlyTemporaryRedirectsExpire(t *testing.T) {
 		})
 	}
 }
+
+func TestPermanentRedirectAfterATemporaryOneExpires(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var l location
+		request := httptest.NewRequest("GET", "http://old.test/a", nil)
+		newJob := func() *job { return &job{request: request, endpoint: "/a"} }
+
+		redirected := newJob()
+		for _, hop := range []struct {
+			status int
+			host   string
+		}{{302, "between.test"}, {301, "new.test"}} {
+			sent, from := l.outgoing(t.Context(), redirected)
+			resp := &http.Response{StatusCode: hop.status, Header: http.Header{"Location": {"http://" + hop.host + "/a"}}}
+
+			followed, err := l.follow(redirected, from, sent, resp)
+			if host := l.siteOf(newJob()).host; !followed || host != hop.host {
+				t.Fatalf("%d: the next request goes to %s, want %s: %v", hop.status, host, hop.host, err)
+			}
+		}
+
+		time.Sleep(temporaryFor + time.Second)
+		if host := l.siteOf(newJob()).host; host != "old.test" {
+			t.Errorf("302 and then 301: a later request goes to %s, want old.test", host)
+		}
+	})
+}
