@@ -30,7 +30,7 @@ type MemoryConfig struct {
 // Memory is the memory tier, a W-TinyLFU cache limited by bytes. It maps the digest of a key to an encoded record,
 // which holds no pointers for the garbage collector to follow.
 type Memory struct {
-	cache   *otter.Cache[Key, string]
+	cache   recordCache
 	limit   atomic.Int64 // maximum size of one record
 	now     func() time.Time
 	set     func() time.Duration // MemoryConfig.ClockSet
@@ -44,6 +44,21 @@ type Memory struct {
 	backlogBytes int64
 
 	hits, misses, stores, refused, evictions atomic.Uint64
+}
+
+// recordCache is an [otter.Cache]. With that generic type in [Memory], Go would compile all of otter again for each
+// package that uses the tier.
+type recordCache interface {
+	GetIfPresent(Key) (string, bool)
+	GetEntryQuietly(Key) (otter.Entry[Key, string], bool)
+	Set(Key, string) (string, bool)
+	ComputeIfPresent(Key, func(old string) (string, otter.ComputeOp)) (string, bool)
+	Invalidate(Key) (string, bool)
+
+	SetMaximum(uint64)
+	GetMaximum() uint64
+	EstimatedSize() int
+	WeightedSize() uint64
 }
 
 // MemoryStats holds the memory tier's cumulative counters and its current size.
