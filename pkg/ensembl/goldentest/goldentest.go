@@ -130,7 +130,11 @@ func InFolder(t *testing.T, modules []ensembl.Module, filter func(Record) bool) 
 	return run(t, modules, GenomeInFolder(t), filter)
 }
 
-// CheckSameAnswers fails t unless two runs got the same status and the same bytes for every record.
+// catalogueFingerprints cover the stored tables, which differ between a folder and a single file.
+var catalogueFingerprints = regexp.MustCompile(`"fingerprints":\{[^}]*\}`)
+
+// CheckSameAnswers fails t unless two runs got the same status and the same bytes for every record, apart from the
+// catalogue's fingerprints.
 func CheckSameAnswers(t *testing.T, a, b Report) {
 	t.Helper()
 	if len(a.answers) != len(b.answers) {
@@ -139,6 +143,8 @@ func CheckSameAnswers(t *testing.T, a, b Report) {
 
 	for i, first := range a.answers {
 		second := b.answers[i]
+		first.text = catalogueFingerprints.ReplaceAllString(first.text, "")
+		second.text = catalogueFingerprints.ReplaceAllString(second.text, "")
 		if first == second {
 			continue
 		}
