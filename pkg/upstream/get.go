@@ -7,6 +7,7 @@ import (
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/flights"
+	"mirrornet/pkg/internal/cache/gather"
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/upstream/internal/queue"
 )
@@ -58,10 +59,16 @@ func (c *call) get(ctx context.Context) (httpcache.Result, error) {
 
 	plan := httpcache.Decide(stored.Stock(), c.sources)
 	useStored, err := plan.Follow(ctx, work)
-	failed := err != nil || (!useStored && httpcache.Unusable(res.FwdStatus))
+
+	outcome := httpcache.Answered
+	if err != nil {
+		outcome = httpcache.Failed
+	} else if !useStored {
+		outcome = gather.OutcomeOf(res.FwdStatus, res.Entry.Header)
+	}
 
 	switch {
-	case failed && stored.StaleIfError():
+	case stored.Spare().Replaces(outcome):
 		res.Close()
 		stale := c.Stale(stored, "stale-if-error")
 		stale.Err = err

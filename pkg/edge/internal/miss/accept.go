@@ -56,95 +56,71 @@ func copyPreferred(err error) *refusal {
 	return nil
 }
 
-// accept decides whether the client gets a source's response. An error refuses it. reserve means that it only serves if
-// no later step does better. cached is nil if the request bypasses the cache.
+// accept applies the [rules] to a source's response. An error refuses it. reserve means that it only serves if no later
+// step does better. cached is nil if the request bypasses the cache.
 func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (reserve bool, err error) {
-	resp, status := a.Response, a.Response.StatusCode
-	originStep := at.validates && !at.caches
 	at.stored = m.AfterPurges(at.stored, m.now)
+	v := decide(m.factsOf(at, a, cached))
 
-	// Has a partial replica declined? Its 421 would tell a client to use another connection (RFC 9110 §15.5.20). Other
-	// servers send that status for a wrong hostname.
+	switch {
+	case v.action == confirm:
+		return false, m.confirm(at, a, cached.Response)
+	case v.action == nextSource:
+		return false, refuse(a, v.reason)
+	case v.action == useSpare && v.reason == ErrOtherData:
+		return false, preferCopy(a, v.reason, "the standby has other data")
+	case v.action == useSpare:
+		return false, preferCopy(a, v.reason, staleIfError)
+	}
+	return v.action == holdBack, v.reason
+}
+
+func (m *miss) factsOf(at attempt, a *fetch.Answer, cached *httpcache.Fetched) facts {
+	status, header := a.Response.StatusCode, a.Response.Header
+
+	f := facts{
+		step: at.kind, unsafe: !m.Safe, passed: cached == nil,
+		originsDown: m.Snapshot.Down, originsLag: m.Snapshot.Down || m.Snapshot.Slow || m.fromMirror,
+		spare: at.spare(), stored: at.stored.Found(), guarded: m.Endpoint != nil && at.stored.Status() == http.StatusOK,
+		outcome: gather.OutcomeOf(status, header), timedOut: a.TimedOut, denial: isDenial(status),
+		fromCache: a.Source.Kind == fetch.Sibling || a.Source.Kind == fetch.Parent,
+	}
+
+	// A 421 would tell a client to use another connection (RFC 9110 §15.5.20). Other servers than replicas send that
+	// status for a wrong hostname.
 	mayBeReplica := !m.Strict && (m.Catalogue.Current() == nil || m.Catalogue.Replicated())
-	if status == http.StatusMisdirectedRequest && mayBeReplica {
-		return false, ErrNotHeld
+	f.declined = status == http.StatusMisdirectedRequest && mayBeReplica
+	f.invalid = !f.passed && cached.Response == nil
+	f.missedPurge = f.passed && a.Source.Kind.Edge() && m.isPurged(m.Request.Request, header)
+
+	if isValid(f).action != nextRule || f.outcome == httpcache.Failed { // judging the data may wait for a poll
+		return f
 	}
 
-	// Is the response valid, and does its source know this node's purges?
-	switch {
-	case cached != nil && cached.Response == nil:
-		return false, refuse(a, errInvalid)
-	case cached == nil && a.Source.Kind.Edge() && m.isPurged(m.Request.Request, resp.Header):
-		return false, errPurged
+	f.data = m.judgeAnswer(a)
+	if !f.passed {
+		m.addFreshness(&f, cached.Response)
+	}
+	return f
+}
+
+func (m *miss) addFreshness(f *facts, fetched *httpcache.Response) {
+	isCopy := f.step.caches && len(fetched.Entry.Header["Age"]) > 0 // one without an age was fetched for this request
+	isStale := fetched.Reuse.TTL < 0 && fetched.Reuse.Verdict != rfc9111.StaleWhileRevalidate
+
+	f.private = isCopy && !fetched.Storable() && !m.CanReuse(fetched, m.now())
+	f.expired = isCopy && fetched.Storable() && isStale
+	f.mayBeStale = fetched.Reuse.StaleIfError
+	f.softPurged = fetched.Purged()
+}
+
+func (m *miss) judgeAnswer(a *fetch.Answer) leader.Verdict {
+	if assemble.IsJoined(a.Response) { // its elements have been judged one by one
+		return m.View.Compare(a.Source, a.Response.Header)
 	}
 
-	// Is the source failing? Its error then says nothing about the data.
-	if httpcache.Unusable(status) {
-		switch {
-		case at.stored.StaleIfError() || (originStep && at.otherCopy.exists()):
-			return false, preferCopy(a, errFailing, staleIfError)
-		case a.TimedOut: // another source would only start the slow server's work again
-			return false, nil
-		case at.decides, at.remote && cached == nil:
-			return true, nil
-		}
-		return false, errFailing
-	}
-
-	// Does it lack what a stale copy has?
-	hasAnswer := (at.stored.StaleIfError() && at.stored.Status() == http.StatusOK) || (originStep && at.otherCopy.exists())
-	if gather.IsProvisional(resp.Header) && hasAnswer {
-		return false, preferCopy(a, errFailing, staleIfError)
-	}
-
-	// Does it have the right data? The elements of a joined batch have been judged one by one.
-	var data leader.Verdict
-	if assemble.IsJoined(resp) {
-		data = m.View.Compare(a.Source, resp.Header)
-	} else {
-		m.Catalogue.CatchUp(a.Source, resp.Header)
-		data = m.judge(a.Source, resp.Header, m.reportsAbsence(resp))
-	}
-
-	fromCache := a.Source.Kind == fetch.Sibling || a.Source.Kind == fetch.Parent
-	switch {
-	case !m.Safe: // the source may have carried out the request, so the client must learn the result
-	case data == leader.Refused, data != leader.Expected && fromCache:
-		return false, refuse(a, ErrOtherData)
-	case data == leader.Standby && at.hasCopy() && !at.fromStore:
-		return false, preferCopy(a, ErrOtherData, "the standby has other data")
-	}
-	if cached == nil || at.fromStore {
-		return false, nil
-	}
-
-	// Is another node's copy fresh enough? One without an age was fetched for this request.
-	fetched := cached.Response
-	isCopy := at.caches && len(fetched.Entry.Header["Age"]) > 0
-	expired := isCopy && fetched.Storable() && fetched.Reuse.TTL < 0 &&
-		fetched.Reuse.Verdict != rfc9111.StaleWhileRevalidate
-
-	switch {
-	case isCopy && !fetched.Storable() && !m.CanReuse(fetched, m.now()):
-		// An older version of the edge stored it for another client.
-		return false, errTooStale
-	case expired && (!fetched.Reuse.StaleIfError || at.stored.Found()):
-		return false, errTooStale
-	case fetched.Purged():
-		return !at.caches || !m.Snapshot.Down, nil
-	case expired:
-		originsWouldNotHelp := m.Snapshot.Down || m.Snapshot.Slow || m.fromMirror
-		return !originsWouldNotHelp, nil
-	}
-
-	// May it replace a stored 200?
-	if m.Endpoint == nil || at.stored.Status() != http.StatusOK || !at.validates || data == leader.Standby {
-		return false, nil
-	}
-	if at.caches && isDenial(status) { // it only repeats one origin's response
-		return false, errUnconfirmed
-	}
-	return false, m.confirm(at, a, fetched)
+	m.Catalogue.CatchUp(a.Source, a.Response.Header)
+	return m.judge(a.Source, a.Response.Header, m.reportsAbsence(a.Response))
 }
 
 // judge is [leader.Keeper.Judge] for this request. It has the catalogue polled if the source may be ahead of it.

@@ -6,7 +6,7 @@
 //	walk.go     tries each step until a response is accepted
 //	try.go      makes one attempt, which identical requests share; batch.go asks only for a batch's missing elements
 //	send.go     sends the request to the sources of a step; package fetch hedges them and returns the first response
-//	accept.go   accepts the response, keeps it in reserve or refuses it
+//	accept.go   collects the facts of the response; rules.go accepts it, keeps it in reserve or refuses it
 //
 // parts.go takes the same steps for the missing parts of a file.
 //
@@ -28,4 +28,7 @@
 //
 // A request that bypasses the cache takes the same steps. It skips the sibling and the parent, unless it is for a
 // range.
+//
+// This package sets the deadline of a step, and package fetch shares it among the step's sources. Fetch needs that code
+// in any case, for uploads, resumed downloads and its other callers.
 package miss

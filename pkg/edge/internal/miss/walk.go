@@ -70,8 +70,13 @@ type progress struct {
 	err       error // why the origins gave no response
 }
 
-// hasCopy reports whether a stale copy can replace an error.
-func (p *progress) hasCopy() bool { return p.stored.StaleIfError() || p.otherCopy.exists() }
+// spare returns the best stale copy at hand: this node's, or another's.
+func (p *progress) spare() httpcache.Spare {
+	if p.otherCopy.exists() {
+		return httpcache.SpareAnswer
+	}
+	return p.stored.Spare()
+}
 
 // walk tries the steps in order, and returns the first response that is accepted. Without one, it returns a stale copy,
 // an error response or an error, in this order.
@@ -86,7 +91,7 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup,
 
 		if at.servesCopy {
 			soFar.stored = m.AfterPurges(soFar.stored, m.now)
-			if soFar.hasCopy() {
+			if soFar.spare().Replaces(httpcache.Failed) {
 				defer soFar.failure.drop()
 				return m.bestCopy(soFar), nil
 			}
@@ -106,12 +111,10 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup,
 		}
 
 		// After a refusal, the step goes on with its other sources.
-		if refused, ok := errors.AsType[*refusal](err); ok && refused.othersMayHelp && m.Resendable {
-			if rest := m.after(refused, at.step); len(rest.sources) > 0 {
-				steps = slices.Insert(steps, 0, rest)
-				soFar.record(at, got, rest.refused)
-				continue
-			}
+		if rest := m.after(err, at.step); len(rest.sources) > 0 {
+			steps = slices.Insert(steps, 0, rest)
+			soFar.record(at, got, rest.refused)
+			continue
 		}
 
 		if err != nil && at.refused != nil { // it tells more than the failure of the remaining sources
@@ -122,7 +125,10 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup,
 		}
 		soFar.record(at, got, err)
 	}
+	return m.giveUp(soFar)
+}
 
+func (m *miss) giveUp(soFar progress) (Reply, error) {
 	switch {
 	case soFar.otherCopy.exists():
 		soFar.failure.drop()
@@ -199,8 +205,13 @@ func (m *miss) begin(st step, soFar progress) step {
 	return st
 }
 
-// after returns what a refusal leaves of a step. It may have no sources.
-func (m *miss) after(refused *refusal, st step) step {
+// after returns what an error leaves of a step. It may have no sources.
+func (m *miss) after(err error, st step) step {
+	refused, ok := errors.AsType[*refusal](err)
+	if !ok || !refused.othersMayHelp || !m.Resendable {
+		return step{}
+	}
+
 	st.sources = without(st.sources, fetch.Source{Name: refused.source})
 	st.route += " without " + refused.source
 	st.refused = cmp.Or(st.refused, refused)

@@ -65,8 +65,8 @@ func TestErrorOfTheOriginsIsKept(t *testing.T) {
 		got := Reply{Answer: &fetch.Answer{Response: &http.Response{StatusCode: c.status, Body: http.NoBody}}}
 
 		p.record(attempt{step: step{kind: c.kind}}, got, nil)
-		if p.failure.status() != c.want || p.hasCopy() != (c.status == 200) {
-			t.Errorf("%+v: the error is %d, and a copy exists: %t", c, p.failure.status(), p.hasCopy())
+		if p.failure.status() != c.want || p.otherCopy.exists() != (c.status == 200) {
+			t.Errorf("%+v: the error is %d, and a copy exists: %t", c, p.failure.status(), p.otherCopy.exists())
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/cache/httpcache"
 )
 
 // SourceField says who has answered at an origin with local data and an upstream server.
@@ -25,6 +26,17 @@ const MissingField = "Ensembl-Missing"
 // request lets caches store its partial response.
 func IsProvisional(h http.Header) bool {
 	return h.Get(MissingField) != "" && strings.Contains(h.Get("Cache-Control"), "no-store")
+}
+
+// OutcomeOf returns the outcome of a fetch that has got a response.
+func OutcomeOf(status int, h http.Header) httpcache.Outcome {
+	switch {
+	case httpcache.Unusable(status):
+		return httpcache.Failed
+	case IsProvisional(h):
+		return httpcache.Provisional
+	}
+	return httpcache.Answered
 }
 
 // length returns about the length of the joined response.

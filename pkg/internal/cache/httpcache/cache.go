@@ -73,7 +73,7 @@ type Cache struct {
 	Config
 	storage   storage
 	loader    loader
-	flights   flights.Group[string, *Response]
+	flights   flights.Group[flightKey, *Response]
 	unshared  ttlmap.Map[struct{}] // keys whose last response could not be shared
 	long      ttlmap.Map[struct{}] // keys whose last body was too long for memory
 	lengths   ttlmap.Map[int64]    // of the last long body of a key, if its source did not state it

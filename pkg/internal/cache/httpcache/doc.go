@@ -18,6 +18,18 @@
 // partial.go and recorder.go store responses to other requests that the caller forwards itself.
 // elements.go reads and stores the elements of a batch.
 //
+// # Running fetches
+//
+// Six places record that a fetch is running. Each needs a rule for a fetch that is lost, so add no seventh.
+//
+//	place                  who waits                 what ends the wait
+//	Cache.flights          identical requests        the answer to a retry (package flights), or Flight.Deadline
+//	Cache.downloads        clients of a long body    a silence of BodyTimeout (stall.go)
+//	Cache.renewing         the next renewal          flights.Overdue, which doubles each time
+//	parts.Downloads        readers of the same part  the header's timeout, or BodyTimeout; each then fetches itself
+//	gather.claims          overlapping batches       flights.Overdue, or their deadline if the source is slow
+//	miss.Fetcher.fetching  nobody; it saves a turn   the end of the request that holds the turn
+//
 // # Decisions
 //
 // A body of up to 1 MiB is read completely before clients get it, so a failed source can be replaced unnoticed.

@@ -21,7 +21,6 @@ const maxResumes = 8
 // download is a source's response whose body is still being read. The flight's goroutine owns it.
 type download struct {
 	*fetch.Answer
-	sources   []fetch.Source // candidates for resuming
 	req       fetch.Request
 	resumes   int
 	triedFile bool
@@ -29,6 +28,12 @@ type download struct {
 	gzip      *gzipDownload   // nil unless the body is gzip
 	parts     *partKeeper     // may be nil
 	watchdog  *watchdog       // nil for a stream
+
+	// These do not change once the response is published, so its clients may read them.
+	request *Request
+	sent    http.Header    // without conditions
+	sources []fetch.Source // that can send the body again
+	wait    time.Duration  // for the header of such a source
 
 	// These limit the reads before the response is published: each one, and all of them.
 	startLimit    time.Duration
@@ -132,12 +137,9 @@ func (c *Cache) prepareDownload(ctx context.Context, req *Request, resp *Respons
 	}
 	resp.Stored = resp.storable && b.Content >= 0 && !b.Windowed() && c.storage.mayStore(req, resp)
 
-	resp.request = req
-	resp.sources = resp.in.sources
-	resp.sent = resp.in.req.Header.Clone()
-
+	resp.in.sent = resp.in.req.Header.Clone()
 	for _, name := range ConditionalHeaders {
-		resp.sent.Del(name)
+		resp.in.sent.Del(name)
 	}
 }
 

@@ -3,7 +3,6 @@ package httpcache
 import (
 	"context"
 	"math/bits"
-	"strconv"
 	"time"
 
 	"mirrornet/pkg/fetch"
@@ -28,6 +27,8 @@ type Flight struct {
 	Stored  Lookup
 	// Route names the sources. Only flights with the same route are shared.
 	Route string
+	// NoSpare keeps the request apart from those that prefer their stale copy to the response.
+	NoSpare bool
 	// Fetch gets the response with [Cache.Ask] and [Cache.Read]. It runs on another goroutine, and may outlast the
 	// request. Its arguments are Request and Stored, unless a purge has outdated them. All waiters get its error.
 	Fetch func(context.Context, *Request, Lookup) (*Response, error)
@@ -89,16 +90,16 @@ func (c *Cache) Join(ctx context.Context, flight Flight) (Result, error) {
 
 		// An edge sends NoFallback after a purge, and trusts the result. An earlier fetch may predate that purge.
 		if collapsed && resp.Entry.RequestTime.Before(arrived) {
-			key += "\nafter the fetch of " + strconv.FormatInt(resp.Entry.RequestTime.UnixNano(), 10)
+			key.afterFetch = resp.Entry.RequestTime.UnixNano()
 			continue
 		}
 		if resp.since != flight.Request.Since.Stamp() && req.purged(resp.since, resp.Entry) != purge.Valid {
 			flight.Request, flight.Stored = req.atCurrentPosition(), req.AfterPurges(flight.Stored, cfg.Now)
-			key += "\nafter " + string(flight.Request.Since.Stamp())
+			key.afterPurge = flight.Request.Since.Stamp()
 			continue
 		}
 		if req.ByVary && collapsed && rfc9111.VaryKey(resp.vary, req.ClientHeader) != resp.variant {
-			key += "\n" + rfc9111.VaryKey(resp.vary, req.ClientHeader) // each variant gets its own flight
+			key.variant = rfc9111.VaryKey(resp.vary, req.ClientHeader) // each variant gets its own flight
 			continue
 		}
 
@@ -133,8 +134,8 @@ func (c *Cache) Join(ctx context.Context, flight Flight) (Result, error) {
 		return Result{}, ErrPass
 	}
 	cfg.Metrics.Unshared()
-	var own flights.Group[string, *Response]
-	if resp, _, err = own.Do(ctx, "", c.work(flight)); err != nil {
+	var own flights.Group[flightKey, *Response]
+	if resp, _, err = own.Do(ctx, key, c.work(flight)); err != nil {
 		return Result{}, err
 	}
 	if resp.Stream != nil {
@@ -148,21 +149,32 @@ func (c *Cache) Join(ctx context.Context, flight Flight) (Result, error) {
 }
 
 // flightKey is equal for interchangeable fetches.
-func (c *Cache) flightKey(flight Flight) string {
-	req, lookup := flight.Request, flight.Stored
-
-	var data, variant string
-	if req.Data != nil {
-		data = req.Data.Fingerprint()
-	}
-	if lookup.variants {
-		variant = rfc9111.VaryKey(lookup.response.Vary, req.ClientHeader)
-	}
+type flightKey struct {
+	request, route, variant string
+	noSpare                 bool
 
 	// A request never joins a flight from before an invalidation or a change of data. Join checks for purges.
-	invalidations := strconv.FormatUint(c.storage.invalidations.of(req.fetchKey()), 10)
-	return req.collapseKey() + "\n" + invalidations + " " + req.Since.Group() + " " + data + "\n" +
-		flight.Route + "\n" + variant
+	invalidations    uint64
+	purgeGroup, data string
+
+	// The requests that a flight cannot serve share the next one.
+	afterFetch  int64 // when that flight's request was sent, in Unix nanoseconds
+	afterPurge  purge.Stamp
+	afterStalls int
+}
+
+func (c *Cache) flightKey(flight Flight) flightKey {
+	req, lookup := flight.Request, flight.Stored
+	key := flightKey{request: req.collapseKey(), route: flight.Route, noSpare: flight.NoSpare,
+		invalidations: c.storage.invalidations.of(req.fetchKey()), purgeGroup: req.Since.Group()}
+
+	if req.Data != nil {
+		key.data = req.Data.Fingerprint()
+	}
+	if lookup.variants {
+		key.variant = rfc9111.VaryKey(lookup.response.Vary, req.ClientHeader)
+	}
+	return key
 }
 
 // Await is Join for a renewal, which no client waits for. The caller must not read the body of the response.

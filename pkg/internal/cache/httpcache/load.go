@@ -97,8 +97,8 @@ func (c *Cache) Read(ctx context.Context, got Fetched, spares []fetch.Source, wa
 		return resp, nil
 	}
 
-	resp.wait = cmp.Or(wait, c.Settings().Timeout)
-	d := &download{Answer: got.Answer, sources: spares, req: got.sent}
+	d := &download{Answer: got.Answer, req: got.sent, request: got.request, sources: spares,
+		wait: cmp.Or(wait, c.Settings().Timeout)}
 	err := c.loader.readStart(got.request, resp, d, got.deadline)
 	switch {
 	case err == nil:
@@ -131,7 +131,7 @@ func validates(h http.Header, stored *store.Response) bool {
 
 // readStart leaves the open download in resp if the body is long.
 func (l *loader) readStart(req *Request, resp *Response, d *download, deadline time.Time) error {
-	d.startLimit, d.startDeadline = l.startLimit(resp, d), deadline
+	d.startLimit, d.startDeadline = l.startLimit(d), deadline
 	d.Within(max(1, time.Until(deadline)))
 	resp.Stream.Admit(l.Budget, IsEventStream(d.Response.Header))
 	if resp.Gzip {

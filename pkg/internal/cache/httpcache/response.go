@@ -49,18 +49,14 @@ type Response struct {
 	shared   bool // requests that are waiting for the same key may use it
 	common   bool // it may be shared even though it is not storable
 	vary     []string
-	variant  string         // rfc9111.VaryKey of the request that was sent
-	outdated string         // the key of a stored long body or list of parts that this response replaces
-	parts    *parts.Reader  // reads the body of Entry for the only client of this Response, or is nil
-	hasParts bool           // the file of Stream can also be fetched in parts
-	inParts  bool           // it describes a file that is stored in parts
-	in       *download      // feeds Stream; owned by the flight
-	request  *Request       // that fetched Stream
-	sent     http.Header    // of that request, without conditions
-	sources  []fetch.Source // that can send Stream again
-	wait     time.Duration  // for the header of such a source
-	since    purge.Stamp    // of the request that started the flight
-	leader   *tracing.Span  // of the request that started the flight; may be nil
+	variant  string        // rfc9111.VaryKey of the request that was sent
+	outdated string        // the key of a stored long body or list of parts that this response replaces
+	parts    *parts.Reader // reads the body of Entry for the only client of this Response, or is nil
+	hasParts bool          // the file of Stream can also be fetched in parts
+	inParts  bool          // it describes a file that is stored in parts
+	in       *download     // feeds Stream; owned by the flight
+	since    purge.Stamp   // of the request that started the flight
+	leader   *tracing.Span // of the request that started the flight; may be nil
 }
 
 // Result is one request's view of a Response.

@@ -38,7 +38,7 @@ func (c *Cache) FetchRest(ctx context.Context, resp *Response, have *Progress) (
 
 	etag := resp.Entry.Header.Get("ETag")
 	if isStrong(etag) && !resp.Gzip && resp.Entry.Header.Get("Content-Encoding") == "" {
-		a, err = c.Resumer.Resume(ctx, resp.sources, resp.repetition(), have.length, etag, resp.Stream.Length)
+		a, err = c.Resumer.Resume(ctx, resp.in.sources, resp.repetition(), have.length, etag, resp.Stream.Length)
 	} else {
 		a, err = c.repeat(ctx, resp, have)
 	}
@@ -54,19 +54,19 @@ func isStrong(etag string) bool { return etag != "" && !strings.HasPrefix(etag, 
 
 // repetition returns the request that fetches resp.Stream again.
 func (resp *Response) repetition() fetch.Request {
-	req := resp.request.outgoing(resp.sent, time.Now().Add(resp.wait))
+	req := resp.in.request.outgoing(resp.in.sent, time.Now().Add(resp.in.wait))
 	req.Interim = nil
 	return req
 }
 
 // repeat fetches resp.Stream again, and skips the bytes that have been received.
 func (c *Cache) repeat(ctx context.Context, resp *Response, have *Progress) (*fetch.Answer, error) {
-	a, err := c.Resumer.Do(ctx, resp.sources, resp.repetition())
+	a, err := c.Resumer.Do(ctx, resp.in.sources, resp.repetition())
 	if err != nil {
 		return nil, err
 	}
 
-	isGzip := describeContent(resp.sent, a)
+	isGzip := describeContent(resp.in.sent, a)
 	if isGzip != resp.Gzip {
 		a.Response.Body.Close()
 		return nil, errChanged

@@ -80,6 +80,29 @@ func Decide(stock Stock, sources Sources) Plan {
 	return Plan{Action: WaitBriefly, Wait: sources.Patience, Detail: originIsSlow}
 }
 
+// Outcome is how a fetch has ended.
+type Outcome uint8
+
+const (
+	Answered    Outcome = iota
+	Provisional         // the answer lacks what a failing server would have added
+	Failed              // without a response, or with an [Unusable] one
+)
+
+// Spare is a stored response that may be served although it is stale.
+type Spare uint8
+
+const (
+	NoSpare     Spare = iota
+	SpareOther        // such as a 404
+	SpareAnswer       // a 200
+)
+
+// Replaces is the one rule for "does the stale copy replace what the fetch has brought?", at edges and at mirrors.
+func (s Spare) Replaces(o Outcome) bool {
+	return (o == Failed && s != NoSpare) || (o == Provisional && s == SpareAnswer)
+}
+
 // Work is how a caller gets what it lacks.
 type Work struct {
 	Fetch func(context.Context) error

@@ -1,6 +1,7 @@
 package httpcache
 
 import (
+	"slices"
 	"testing"
 	"time"
 )
@@ -24,6 +25,16 @@ func TestDecide(t *testing.T) {
 			waits := plan.Wait == sources.Patience
 			if plan.Action != want || waits != (want == WaitBriefly) {
 				t.Errorf("stock %d, %+v: got %+v, want action %d", stock, sources, plan, want)
+			}
+		}
+	}
+}
+
+func TestWhatASpareReplaces(t *testing.T) {
+	for spare, replaced := range map[Spare][]Outcome{NoSpare: nil, SpareOther: {Failed}, SpareAnswer: {Provisional, Failed}} {
+		for _, outcome := range []Outcome{Answered, Provisional, Failed} {
+			if got, want := spare.Replaces(outcome), slices.Contains(replaced, outcome); got != want {
+				t.Errorf("spare %d replaces outcome %d: got %t, want %t", spare, outcome, got, want)
 			}
 		}
 	}

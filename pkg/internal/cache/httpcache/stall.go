@@ -210,13 +210,13 @@ func (s *stalls) noteComplete(req *Request, resp *Response) {
 }
 
 // share joins or starts the flight of a key. The requests that find its body silent share another flight.
-func (c *Cache) share(ctx context.Context, key string, flight Flight) (resp *Response, collapsed bool, err error) {
+func (c *Cache) share(ctx context.Context, key flightKey, flight Flight) (resp *Response, collapsed bool, err error) {
 	for {
 		resp, collapsed, err = c.flights.Do(ctx, key, c.work(flight))
 		if err != nil || !collapsed || resp.Stream == nil || !resp.Stream.Silent() {
 			return resp, collapsed, err
 		}
-		key += "\nafter a stall"
+		key.afterStalls++
 	}
 }
 
@@ -247,12 +247,12 @@ func (resp *Response) open(ctx context.Context, collapsed bool) (_ *fanout.Reade
 
 // startLimit returns how long a source may pause before any client has got a part of its body. It leaves time for
 // another source, if there is one.
-func (l *loader) startLimit(resp *Response, d *download) time.Duration {
+func (l *loader) startLimit(d *download) time.Duration {
 	limit := l.Settings().BodyTimeout
 
 	isOther := func(s fetch.Source) bool { return s.Name != d.Source.Name }
 	if slices.ContainsFunc(d.sources, isOther) {
-		return min(limit, resp.wait/2)
+		return min(limit, d.wait/2)
 	}
 	return limit
 }

@@ -74,7 +74,18 @@ func (lookup Lookup) Stock() Stock {
 }
 
 // StaleIfError reports whether the stored response may be served in place of an error.
-func (lookup Lookup) StaleIfError() bool { return lookup.Found() && lookup.reuse.StaleIfError }
+func (lookup Lookup) StaleIfError() bool { return lookup.Spare().Replaces(Failed) }
+
+// Spare returns what the lookup has found, for [Spare.Replaces].
+func (lookup Lookup) Spare() Spare {
+	switch {
+	case !lookup.Found() || !lookup.reuse.StaleIfError:
+		return NoSpare
+	case lookup.response.Status == http.StatusOK:
+		return SpareAnswer
+	}
+	return SpareOther
+}
 
 // Status returns the status of the stored response, or 0.
 func (lookup Lookup) Status() int {

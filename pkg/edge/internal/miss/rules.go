@@ -1,0 +1,131 @@
+package miss
+
+import (
+	"mirrornet/pkg/edge/internal/leader"
+	"mirrornet/pkg/internal/cache/httpcache"
+)
+
+// facts holds all that decides whether a client gets a source's response.
+type facts struct {
+	step        kind
+	unsafe      bool            // the source may have carried out the request
+	passed      bool            // the request bypasses the cache
+	originsLag  bool            // the origins are down or slow, or wait for another server
+	originsDown bool            // health checks have given them up
+	spare       httpcache.Spare // the best stale copy at hand
+	stored      bool            // this node has a copy, however old
+	guarded     bool            // that copy is a 200 of a catalogue endpoint
+
+	declined    bool // a partial replica lacks the data
+	invalid     bool // the cache can make no use of the response
+	missedPurge bool // the source is a node that has not applied a purge
+	outcome     httpcache.Outcome
+	timedOut    bool // a mirror has waited for its server in vain
+	denial      bool // see isDenial
+	fromCache   bool // the source is a sibling or a parent
+	data        leader.Verdict
+
+	private    bool // an older version of the edge has stored it for another client
+	expired    bool // it is another node's stale copy
+	mayBeStale bool // its directives let it replace an error
+	softPurged bool
+}
+
+// action is what a rule does with a response.
+type action uint8
+
+const (
+	nextRule   action = iota
+	deliver           // the client gets it
+	holdBack          // it only serves if no later step does better
+	confirm           // see [miss.confirm]
+	nextSource        // of the same step
+	nextStep
+	useSpare // a stale copy is better
+)
+
+// verdict is the result of a rule.
+type verdict struct {
+	action action
+	reason error // of a refusal
+}
+
+// rules are applied in this order, until one decides.
+var rules = [...]func(facts) verdict{isValid, beatsSpare, isNoFailure, hasRightData, isFreshEnough, keepsStoredAnswer}
+
+func decide(f facts) verdict {
+	for _, rule := range rules {
+		if v := rule(f); v.action != nextRule {
+			return v
+		}
+	}
+	return verdict{action: deliver}
+}
+
+func isValid(f facts) verdict {
+	switch {
+	case f.declined:
+		return verdict{nextStep, ErrNotHeld}
+	case f.invalid:
+		return verdict{nextSource, errInvalid}
+	case f.missedPurge:
+		return verdict{nextStep, errPurged}
+	}
+	return verdict{}
+}
+
+func beatsSpare(f facts) verdict {
+	if f.spare.Replaces(f.outcome) {
+		return verdict{useSpare, errFailing}
+	}
+	return verdict{}
+}
+
+// isNoFailure decides on every error of a failing source, because that says nothing about the data.
+func isNoFailure(f facts) verdict {
+	switch {
+	case f.outcome != httpcache.Failed:
+		return verdict{}
+	case f.timedOut: // another source would only start the slow server's work again
+		return verdict{action: deliver}
+	case f.step.decides, f.step.remote && f.passed:
+		return verdict{action: holdBack}
+	}
+	return verdict{nextStep, errFailing}
+}
+
+func hasRightData(f facts) verdict {
+	switch {
+	case f.unsafe: // the client must learn the result
+		return verdict{}
+	case f.data == leader.Refused, f.data != leader.Expected && f.fromCache:
+		return verdict{nextSource, ErrOtherData}
+	case f.data == leader.Standby && f.spare.Replaces(httpcache.Failed) && !f.step.fromStore:
+		return verdict{useSpare, ErrOtherData}
+	}
+	return verdict{}
+}
+
+func isFreshEnough(f facts) verdict {
+	originsCannotHelp := (f.softPurged && f.step.caches && f.originsDown) || (!f.softPurged && f.originsLag)
+
+	switch {
+	case f.private, f.expired && (!f.mayBeStale || f.stored):
+		return verdict{nextStep, errTooStale}
+	case f.step.fromStore, !f.expired && !f.softPurged:
+		return verdict{}
+	case originsCannotHelp:
+		return verdict{action: deliver}
+	}
+	return verdict{action: holdBack}
+}
+
+func keepsStoredAnswer(f facts) verdict {
+	switch {
+	case !f.guarded, f.passed, !f.step.validates, f.data == leader.Standby:
+		return verdict{}
+	case f.step.caches && f.denial: // it only repeats one origin's response
+		return verdict{nextStep, errUnconfirmed}
+	}
+	return verdict{action: confirm}
+}
