@@ -168,7 +168,7 @@ func TestSlowBatchOutlastsItsRetries(t *testing.T) {
 
 	for _, r := range requestsForG {
 		// Prompt answers to requests of the same size make a slow one look lost.
-		for otherRequests, limit := range map[bool]time.Duration{false: needs, true: 2 * needs} {
+		for _, otherRequests := range []bool{false, true} {
 			server := &picky{delay: func(int) time.Duration { return needs }}
 
 			withMirror(t, standin.Config{}, server.install, func(m *mirrored) {
@@ -183,9 +183,9 @@ func TestSlowBatchOutlastsItsRetries(t *testing.T) {
 				server.mu.Lock()
 				defer server.mu.Unlock()
 
-				if took > limit+3*time.Second || server.most > 2 || server.asked > 6 {
+				if took > needs+3*time.Second || server.most > 2 || server.asked > 5 {
 					m.Errorf("%v, with other requests: %t: took %s, want %s; %d requests, %d at once", r, otherRequests, took,
-						limit, server.asked, server.most)
+						needs, server.asked, server.most)
 				}
 			})
 		}

@@ -106,11 +106,11 @@ func TestSecondAttempt(t *testing.T) {
 			responds, "a@9 a(shared)@9 | b@9 "},
 		"a failure goes only to its caller": {
 			[]caller{{name: "a", takes: 9 * time.Second}, {name: "b", at: 6, fails: true}}, responds, "a@9 refused@6 | "},
-		"prompt work of the same kind shows that the older is lost": {
+		"prompt work of the same kind allows a retry, and the oldest stays": {
 			[]caller{lost, {name: "q", at: 1, quick: true}, {name: "b", at: 6, takes: never}, {name: "r", at: 7, quick: true},
 				{name: "c", at: 16, takes: time.Second}}, silent,
-			"c(shared)@17 q@1 c(shared)@17 r@7 c@17 | a@16 b@17 "},
-		"otherwise the newer gives way": {
+			"c(shared)@17 q@1 c(shared)@17 r@7 c@17 | b@16 a@17 "},
+		"the newer gives way": {
 			[]caller{lost, {name: "b", at: 6, takes: never}, {name: "c", at: 16, takes: time.Second}}, responds,
 			"c(shared)@17 c(shared)@17 c@17 | b@16 a@17 "},
 		"a second attempt gets twice the time": {

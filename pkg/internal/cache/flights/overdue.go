@@ -9,8 +9,7 @@ import (
 // A lost request and a slow one look alike. An attempt is therefore overdue only if it has an age, and its source has
 // meanwhile shown that it answers. That age doubles with each retry, so some attempt lasts as long as the source needs.
 //
-// At most two attempts run. A further one replaces the older, if later work of the same kind has been answered promptly
-// and so shows it to be lost. Otherwise the older may be slow work that is nearly done, and the newer one gives way.
+// At most two attempts run. The oldest may be slow work that is nearly done, so a further one replaces the newer.
 
 // Overdue is the age from which a first attempt may be lost.
 const Overdue = 5 * time.Second
@@ -32,11 +31,7 @@ func (g *Group[K, V]) makeRoomForRetry(f *flight[V], work Work[V]) bool {
 		return false
 	}
 
-	switch {
-	case oldest == newest:
-	case answered.After(oldest.sent):
-		f.drop(oldest, ErrOvertaken)
-	default:
+	if newest != oldest {
 		f.drop(newest, ErrOvertaken)
 	}
 
