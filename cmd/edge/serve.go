@@ -38,7 +38,8 @@ var serveGroups = []flaggroup.Group{
 	{Title: "Secure and tune the network",
 		Flags: "gossip-advertise gossip-allow gossip-label gossip-leave-at-stop invite-listen advertise-ca-file " +
 			"operator-key-file operator-public-key-file"},
-	{Title: "Tune the cache", Flags: "cache-max-object cache-ignore-query cache-purge-from cache-spill cache-shield"},
+	{Title: "Tune the cache", Flags: "cache-max-object cache-ignore-query cache-purge-from cache-spill cache-shield " +
+		"cache-refuse-incomplete-files"},
 	{Title: "Set timeouts",
 		Flags: "timeouts-connect timeouts-answer timeouts-unsafe-answer timeouts-body timeouts-send timeouts-takeover"},
 	{Title: "Send traces", Flags: "tracing-endpoint tracing-sample-ratio tracing-headers-file tracing-trusted"},

@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/cache/parts"
 	"mirrornet/pkg/internal/turns"
 )
 
@@ -31,6 +32,7 @@ type heldMemory struct {
 	request *http.Request // as it was sent
 	claim   *budget.Claim // for the request itself, from its upload or its miss on
 	buffers *budget.Claim // of a body that is passed on, if it could wait for them
+	part    *budget.Claim // of a file that is read in parts
 	body    *budget.Body  // nil unless the body was read in full
 	start   *budget.Body  // of a body that has turned out to be too long for that, or nil
 
@@ -71,6 +73,7 @@ func (h *heldMemory) dropBody() {
 }
 
 func (h *heldMemory) release() {
+	h.part.Release()
 	h.buffers.Release()
 	h.claim.Release()
 }
@@ -191,6 +194,26 @@ func (ad *admission) claimMiss(ex *exchange) error {
 	cost := budget.RequestBytes + 2*budget.HeaderBytes(ex.held.request) // the header is sent on
 	ex.held.claim = ad.intake.Budget.Try(turns.ClientOf(ex.client), budget.Miss, cost)
 	if ex.held.claim == nil {
+		return ad.refuseForMemory()
+	}
+	return nil
+}
+
+// claimPart claims the memory of a reader of a file in parts.
+//
+// bcftools takes a refused seek for the end of the data. So a range waits for its memory, and a request without one
+// must leave room for the seeks of the earlier readers. Another edge's request must not wait in a circle.
+func (ad *admission) claimPart(r *http.Request, ex *exchange) error {
+	memory, client := ad.intake.Budget, turns.ClientOf(ex.client)
+
+	if r.Header["Range"] != nil && !ex.fromEdge() {
+		ex.held.part, _ = memory.Await(r.Context(), client, budget.Download, parts.Size) // nil after an error
+	} else if room := memory.Try(client, budget.Download, budget.Short); room != nil {
+		room.Shrink(parts.Size)
+		ex.held.part = room
+	}
+
+	if ex.held.part == nil {
 		return ad.refuseForMemory()
 	}
 	return nil

@@ -75,6 +75,8 @@ type Config struct {
 	// MaxObject is the size of the largest body that is stored. By default only the tiers limit it: the disk
 	// tier of Store to half of its size, and the others to [store.MaxBody].
 	MaxObject int64
+	// RefuseIncompleteFiles makes a GET without a range fail in an outage if only parts of its file are stored.
+	RefuseIncompleteFiles bool
 	// SpillBytes limits the temporary files that hold responses for slow clients. They are in State, or else in the
 	// system's temporary folder. The default is 16 GiB, and a negative value allows none.
 	SpillBytes int64
@@ -216,5 +218,5 @@ func (c *Config) catalogueSettings() leader.Settings {
 func (c *Config) cacheSettings() httpcache.Settings {
 	s := c.settings()
 	return httpcache.Settings{Store: c.Store, Now: c.Now, Logger: c.Logger, Metrics: c.Metrics,
-		Timeout: s.Timeout, BodyTimeout: s.BodyTimeout, MaxObject: s.MaxObject}
+		Timeout: s.Timeout, BodyTimeout: s.BodyTimeout, MaxObject: s.MaxObject, RefuseIncomplete: s.RefuseIncompleteFiles}
 }

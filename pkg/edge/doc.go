@@ -21,7 +21,7 @@
 //	a stale copy
 //	other regions; they come second if the origins are known to fail
 //
-// Identical requests share each attempt. One function accepts or refuses each response (accept.go): by its status, by
+// Identical requests share each attempt. A list of rules accepts or refuses each response (rules.go): by its status, by
 // the purges that its source knows, by its data and by its age. An accepted response is stored and delivered. After a
 // refusal, the loop goes on.
 //
@@ -50,6 +50,7 @@
 //	a turn at an edge   10s     -      -     the request goes ahead
 //	a turn at a mirror  20s     -      -     429
 //	memory              20s     -      -     429
+//	htslib's next seek  3s      3s     -     its earlier request reads on
 //	missed purges       2s      -      -     the request goes ahead
 //	a sibling's switch  2s      -      -     the request goes ahead
 //	a mirror's release  20s     -      -     429
@@ -57,7 +58,7 @@
 // [httpcache.Decide] says whether a request waits at all. A body's limit is timeouts.body. After it, the body takes no
 // new readers. If its length is unknown, its readers wait until its source is down or a new fetch has overtaken it, but
 // at most for 10 minutes. Origins that are known to be down get 900ms, and so do the other regions after them.
-// Streams and the bodies of passed responses have no limit, because no other client waits for them.
+// Streams and passed bodies without a length have no limit, because no other client waits for them.
 //
 // # Datasets
 //

@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/rfc9111"
 )
 
@@ -87,6 +88,9 @@ func classify(r *http.Request, err error) (f *failure, fwd string) {
 	case errors.Is(err, miss.ErrLostResults):
 		return &failure{status: http.StatusServiceUnavailable, retryAfter: 5, message: "the upstream server has left " +
 			"out results that it gave before, so its database may be failing; try again"}, ""
+	case errors.Is(err, httpcache.ErrIncomplete):
+		f = &failure{status: http.StatusServiceUnavailable, retryAfter: 5,
+			message: "the site does not answer, and this mirror has only parts of the file; try again"}
 	case errors.Is(err, miss.ErrNotHeld):
 		f = &failure{status: http.StatusServiceUnavailable, retryAfter: 5,
 			message: "the replica lacks this data, and no origin that has it is reachable; try again"}

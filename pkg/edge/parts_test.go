@@ -229,16 +229,24 @@ func TestPartsOfTwoVersionsAreNeverJoined(t *testing.T) {
 				t.Errorf("%s: a download got %d bytes that are not the new version, %v", name, len(got.Body), got.Err)
 			}
 
-			// A range without an end has begun by then.
+			// A range without an end is validated.
 			s = newDownloadSite(t, n, 64<<20)
 			s.wantRange(old, 0, 10)
 			s.awaitStores(2)
 			s.publish(shorter, "Etag", tag)
 
 			got := s.Get(longFile, "Range", "bytes=0-")
-			if got.Err == nil || !bytes.HasPrefix(old, []byte(got.Body)) {
-				t.Errorf("%s: an open range got %d bytes, %v; want an error after bytes of one version",
-					name, len(got.Body), got.Err)
+			if got.Err != nil || got.Body != string(shorter) {
+				t.Errorf("%s: an open range got %d bytes that are not the new version, %v", name, len(got.Body), got.Err)
+			}
+
+			// A file that changes within a response cuts it.
+			s = newDownloadSite(t, n, 64<<20)
+			resp := s.Open(s.NewRequest("GET", longFile, nil, "User-Agent", htslibAgent))
+			s.publish(shorter, "Etag", tag)
+
+			if body, err := io.ReadAll(resp.Body); err == nil || !bytes.HasPrefix(old, body) {
+				t.Errorf("%s: got %d bytes, %v; want an error after bytes of one version", name, len(body), err)
 			}
 			s.wantRange(shorter, 0, len(shorter)-1)
 		})
@@ -328,12 +336,13 @@ func TestPrivateRangeIsNotStoredAsAPart(t *testing.T) {
 	})
 }
 
-func TestRangesOfAHugeFileLeaveHalfOfTheTier(t *testing.T) {
+func TestRangesOfHugeFilesLeaveHalfOfTheTier(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		s, file := newDownloadSite(t, n, 8<<20), versions()[0]
 
 		for first := 0; first < store.MaxBody; first += 1 << 20 {
 			s.wantRange(file, first, first+1<<20-1)
+			s.Get(fmt.Sprint("/another/", first), "Range", partsFrom(0, 4))
 		}
 
 		s.disk.Flush(t.Context())
@@ -355,17 +364,87 @@ func TestOtherVersionInIfRangeCostsOneFurtherRequest(t *testing.T) {
 	})
 }
 
-func TestStoredStartOfAFileCostsHtslibNoRequest(t *testing.T) {
+func TestOpenRangeIsValidatedUnlessTheFileIsWhole(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		s := newDownloadSite(t, n, 64<<20)
-		s.wantRange(versions()[0], 0, store.MaxBody-1)
-		s.awaitStores(store.MaxBody/parts.Size + 1)
+		s, file := newDownloadSite(t, n, 64<<20), versions()[0][:3*parts.Size]
+		s.publish(file, "Etag", `"1"`)
+		rest := fmt.Sprintf("bytes=%d-", parts.Size)
 
-		resp := s.Open(s.NewRequest("GET", longFile, nil, "User-Agent", "htslib/1.16 libcurl/7.88.1"))
-		resp.Body.Close()
+		s.Get(longFile, "Range", rest)
+		s.awaitStores(3)
+		s.Get(longFile, "Range", rest)
+		s.wantAsked(rest, rest+" if changed")
 
-		if got := resp.Header.Get("Cache-Status"); !strings.Contains(got, "; hit") {
-			t.Errorf("%s, want a hit", got)
+		s.wantRange(file, 0, 10)
+		time.Sleep(time.Second)
+		s.Get(longFile, "Range", rest)
+		s.wantAsked(partsFrom(0, 1))
+	})
+}
+
+func TestSeveralRangesArePassedOnUnlessTheFileIsWhole(t *testing.T) {
+	field := "bytes=0-9"
+	for i := 1; i < 20; i++ {
+		field += fmt.Sprintf(",%d-%d", i*10_000, i*10_000+9)
+	}
+
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s, file := newDownloadSite(t, n, 64<<20), versions()[0][:2*parts.Size]
+		s.publish(file, "Etag", `"1"`)
+
+		for part, want := range [][]string{{partsFrom(0, 1), field}, {partsFrom(1, 2)}} {
+			s.wantRange(file, part*parts.Size, part*parts.Size+9)
+			time.Sleep(time.Second)
+
+			if got := s.Get(longFile, "Range", field); strings.Count(got.Body, "Content-Range") != 20 {
+				t.Errorf("with %d stored parts: got %v, want 20 ranges", part+1, got)
+			}
+			s.wantAsked(want...)
+		}
+	})
+}
+
+func TestDownloadOfAHugeFileKeepsAtMostItsEnds(t *testing.T) {
+	race.SkipCostly(t)
+
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := newDownloadSite(t, n, 16<<20)
+
+		for _, c := range []struct {
+			agent string
+			most  int64
+		}{{"curl/8", 0}, {htslibAgent, 2 << 20}, {"curl/8", 2 << 20}} {
+			got := s.Get(longFile, "User-Agent", c.agent)
+			s.disk.Flush(t.Context())
+
+			if stored := s.disk.Stats().Bytes; got.Body != string(versions()[0]) || stored > c.most {
+				t.Errorf("%s: got %d bytes and stored %d; want the file and at most %d", c.agent, len(got.Body), stored, c.most)
+			}
+		}
+	})
+}
+
+func TestReadersOfPartsShareTheMemory(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := newDownloadSite(t, n, 64<<20, func(c *edge.Config) { c.BudgetBytes = 4 << 20 })
+
+		open := func(client string, fields ...string) int {
+			c := s.From(client)
+			return c.Open(c.NewRequest("GET", longFile, nil, append(fields, "User-Agent", htslibAgent)...)).StatusCode
+		}
+		untilRefused := func(fields ...string) (admitted int) {
+			for admitted < 32 && open("192.0.2.1", fields...) != http.StatusTooManyRequests {
+				admitted++
+			}
+			return admitted
+		}
+
+		files, seeks := untilRefused(), untilRefused("Range", "bytes=0-")
+		if files == 0 || seeks == 0 || files+seeks >= 32 {
+			t.Errorf("a client holds %d opened files and %d seeks; want some of each, and under 4 MiB", files, seeks)
+		}
+		if got := open("192.0.2.2", "Range", "bytes=0-"); got != http.StatusPartialContent {
+			t.Errorf("another client got %d, want 206", got)
 		}
 	})
 }
@@ -381,7 +460,6 @@ func TestDownloadThatIsLeftKeepsItsParts(t *testing.T) {
 		fields    []string
 	}{
 		"it would fit":            {64 << 20, nil},
-		"too long for the tier":   {16 << 20, nil},
 		"the site ignores ranges": {64 << 20, []string{"Accept-Ranges", "none"}},
 	} {
 		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {

@@ -18,16 +18,14 @@ func (srv *apiServer) pass(w http.ResponseWriter, r *http.Request, ex *exchange,
 	fwd := passReason(r, p)
 
 	got, err := miss.Reply{}, httpcache.ErrPass
-	if srv.cache.UsesParts(&p.Request, stored) {
-		got, err = ex.dataset.misses.ReadParts(r.Context(), srv.planner.toSources(r, ex, p), stored)
-		if got.Answer != nil {
-			adaptHeader(got.Answer, srv.now())
-		}
+	if !p.asItIs && srv.cache.UsesParts(r.Context(), &p.Request, stored) {
+		got, err = srv.readParts(r, ex, p, stored)
 	}
 	if errors.Is(err, httpcache.ErrPass) {
 		got, err = srv.forward(r, ex, p, stored)
 	}
 	interim.end()
+	p.Htslib.Answered()
 
 	switch {
 	case err != nil:
@@ -41,6 +39,22 @@ func (srv *apiServer) pass(w http.ResponseWriter, r *http.Request, ex *exchange,
 		}
 		srv.responder.relay(w, r, ex, got.Answer, fwd, srv.record(r, p, got.Answer))
 	}
+}
+
+// readParts serves a request from the parts of a file.
+func (srv *apiServer) readParts(r *http.Request, ex *exchange, p *plan, stored httpcache.Lookup) (miss.Reply, error) {
+	if err := srv.planner.admission.claimPart(r, ex); err != nil {
+		return miss.Reply{}, err
+	}
+
+	got, err := ex.dataset.misses.ReadParts(r.Context(), srv.planner.toSources(r, ex, p), stored)
+	if got.Response == nil {
+		ex.held.part.Release()
+	}
+	if got.Answer != nil {
+		adaptHeader(got.Answer, srv.now())
+	}
+	return got, err
 }
 
 // passReason returns the fwd parameter of Cache-Status (RFC 9211 §2.2).

@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/store"
 )
 
 // maxPost is the largest POST body that becomes part of a cache key. Larger ones bypass the cache.
@@ -42,6 +43,7 @@ type plan struct {
 	stream     io.Reader // the body of a request that bypasses the cache
 	callback   string    // for JSONP
 	repeatable bool      // safe to send twice
+	asItIs     bool      // neither a stored response nor its parts can serve the request
 }
 
 // noCatalogue is the view of a request that no catalogue applies to.
@@ -96,6 +98,26 @@ func (pl *planner) toSources(r *http.Request, ex *exchange, p *plan) miss.Reques
 }
 
 func (p *plan) isCanonical() bool { return p.canonical.Endpoint != nil }
+
+// canUse reports whether a cached response gives the client what its source would.
+func (p *plan) canUse(resp *store.Response) bool {
+	if !p.Strict {
+		return p.callback == "" || resp.Body.Len() <= httpcache.MaxBody // JSONP is wrapped in memory
+	}
+
+	// nginx weakens the tag of a file that it compresses, and still honours the strong one.
+	strong, isWeak := strings.CutPrefix(first(resp.Header["Etag"]), "W/")
+	if !isWeak {
+		return true
+	}
+
+	for tag := range strings.SplitSeq(first(p.ClientHeader["If-Match"]), ",") {
+		if strings.TrimSpace(tag) == strong {
+			return false
+		}
+	}
+	return p.Range == "" || first(p.ClientHeader["If-Range"]) != strong
+}
 
 func isRead(r *http.Request) bool { return r.Method == http.MethodGet || r.Method == http.MethodHead }
 

@@ -25,6 +25,8 @@ type Settings struct {
 
 	TakeoverTimeout time.Duration
 
+	RefuseIncompleteFiles bool
+
 	unset unsetTimeouts
 }
 
@@ -70,7 +72,7 @@ func (c *Config) settings() Settings {
 	}
 	return Settings{Origins: c.Origins, OriginOptions: c.OriginOptions, TrustedProxies: c.TrustedProxies,
 		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject, PurgeFrom: c.PurgeFrom, Limits: c.Limits,
-		DatasetOrigins: c.DatasetOrigins, TakeoverTimeout: c.TakeoverTimeout,
+		DatasetOrigins: c.DatasetOrigins, TakeoverTimeout: c.TakeoverTimeout, RefuseIncompleteFiles: c.RefuseIncompleteFiles,
 		Timeout: c.Timeout, UnsafeTimeout: c.UnsafeTimeout, BodyTimeout: c.BodyTimeout, unset: c.unset}
 }
 

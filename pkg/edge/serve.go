@@ -8,6 +8,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/internal/htslib"
 	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
@@ -26,6 +27,7 @@ type apiServer struct {
 	responder *responder
 	aliases   *aliases
 	hosts     seenHosts
+	seeks     htslib.Requests
 }
 
 // serve handles an API request in this region: plan it, look it up, fetch it if need be, and write it.
@@ -60,6 +62,16 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
+	if p.Strict && r.Method == http.MethodGet && htslib.IsAgent(first(r.Header["User-Agent"])) {
+		request, end := srv.seeks.Begin(ex.client, p.Target)
+		defer end()
+		p.Htslib = request
+	}
+	srv.serveByKey(w, r, ex, p, interim)
+}
+
+// serveByKey handles a request that has a cache key.
+func (srv *apiServer) serveByKey(w http.ResponseWriter, r *http.Request, ex *exchange, p *plan, interim *interim) {
 	ex.reusable = true // until toSources hands the request to a fetch
 	if p.batch.WantsElements() && srv.serveElements(w, r, ex, p, interim) {
 		return
@@ -74,6 +86,7 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	stored := srv.cache.LookUp(reading, &p.Request)
 	hit, ok := srv.cache.Hit(&p.Request, stored)
 	ex.hit = hit
+	defer func() { ex.hit = httpcache.Response{} }() // a slow client holds the exchange, and needs no body then
 
 	var err error
 	res := httpcache.Result{Response: &ex.hit}
@@ -85,8 +98,9 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	ex.fetched = srv.now().Sub(began)
 
-	if err == nil && p.callback != "" && res.Entry.Body.Len() > httpcache.MaxBody { // JSONP is wrapped in memory
+	if err == nil && !p.canUse(res.Entry) {
 		res.Close()
+		p.asItIs = true
 		stored, err = httpcache.Lookup{}, httpcache.ErrPass
 	}
 	if errors.Is(err, httpcache.ErrPass) {

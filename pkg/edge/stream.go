@@ -233,13 +233,19 @@ func (rs *responder) relayBody(w http.ResponseWriter, r *http.Request, a *fetch.
 	}
 	if rec != nil {
 		defer rec.Close()
-		out = rec.Tee(out)
+		out = io.MultiWriter(rec, out)
 	}
 	events := httpcache.IsEventStream(resp.Header)
 	if events {
 		defer context.AfterFunc(rs.stopping, func() { a.Within(1) })()
 	}
-	err := copyBody(out, resp.Body)
+
+	body := resp.Body
+	if resp.ContentLength > 0 && !events { // any other may be silent for ever
+		body = rs.cache.BodyOf(a)
+	}
+
+	err := copyBody(out, body)
 	if err != nil && events && rs.stopping.Err() != nil {
 		return
 	}

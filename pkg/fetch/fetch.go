@@ -188,7 +188,7 @@ type Client struct {
 	hedge         func(won bool)
 	sending       func(kind Kind, target string)
 	silent        originTracker
-	stalled       ttlmap.Map[struct{}] // by origin and target; see [Answer.NoteStall]
+	stalled       ttlmap.Set // by origin and target; see [Answer.NoteStall]
 }
 
 // New makes a Client.

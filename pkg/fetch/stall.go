@@ -17,16 +17,12 @@ func (a *Answer) NoteStall() {
 }
 
 func (c *call) noteStall() {
-	now := time.Now()
-	c.stalled.Put(c.try.source.Name+" "+c.req.Target, struct{}{}, now.Add(stallLasts), now)
+	c.stalled.Add(c.try.source.Name+" "+c.req.Target, stallLasts, time.Now())
 }
 
 // stalledLast moves the origins that have stalled a body of target to the end.
 func (c *Client) stalledLast(sources []Source, target string, now time.Time) []Source {
-	hasStalled := func(s Source) bool {
-		_, found := c.stalled.Get(s.Name+" "+target, now)
-		return found
-	}
+	hasStalled := func(s Source) bool { return c.stalled.Has(s.Name+" "+target, now) }
 	if len(sources) < 2 || !slices.ContainsFunc(sources, hasStalled) {
 		return sources
 	}

@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+
+	"mirrornet/pkg/internal/htslib"
 )
 
 // transport is part of the key, because links, Alt-Svc and Via depend on the scheme and the protocol.
@@ -117,7 +119,7 @@ func appendKey(b []byte, r *http.Request, target string, rule keyRule) ([]byte, 
 		trusted: rule.trusted}
 	for name, values := range r.Header {
 		switch f := fieldOf(name); {
-		case f == harmless:
+		case f == harmless && !slices.ContainsFunc(values, htslib.IsAgent[string]):
 		case f == unknown, f == forwardedFor, f == via, f == proxyDetail:
 			q.skipped |= skippedBy(f)
 		case f == traceParent && !slices.ContainsFunc(values, maySample):

@@ -3,6 +3,7 @@ package lane
 import (
 	"bytes"
 
+	"mirrornet/pkg/internal/htslib"
 	"mirrornet/pkg/lane/internal/http1"
 )
 
@@ -66,7 +67,7 @@ func parse(h *head[[]byte], b []byte) (n int, v verdict) {
 		value = trim(value)
 
 		switch f := fieldOf(line[:colon]); {
-		case f == harmless:
+		case f == harmless && !htslib.IsAgent(value): // the handler validates its requests
 		case f == unknown:
 			h.skipped |= skippedUnknown
 		case f == forwardedFor:

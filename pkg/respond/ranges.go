@@ -13,7 +13,7 @@ import (
 
 // Limits on a Range header.
 const (
-	maxRanges   = 16
+	maxRanges   = 200 // as in Apache; zsync sends 20
 	maxOverlaps = 2
 )
 

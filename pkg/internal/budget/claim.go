@@ -116,8 +116,8 @@ func (c *Claim) Release() {
 	}
 }
 
-// shrink gives back all but n bytes of a granted claim.
-func (c *Claim) shrink(n int64) {
+// Shrink gives back all but n bytes of a granted claim.
+func (c *Claim) Shrink(n int64) {
 	b := c.budget
 	b.mu.Lock()
 	defer b.mu.Unlock()

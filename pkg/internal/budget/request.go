@@ -169,7 +169,7 @@ func (in Intake) receiveLong(
 	}
 
 	body.Bytes, err = io.ReadAll(io.MultiReader(arrived, source))
-	body.claim.shrink(in.cost(int64(len(body.Bytes)), commas(body.Bytes)))
+	body.claim.Shrink(in.cost(int64(len(body.Bytes)), commas(body.Bytes)))
 	return err
 }
 

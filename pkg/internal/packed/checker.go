@@ -67,8 +67,8 @@ func (c *Checker) Add(p []byte) (released []byte, err error) {
 	return c.held[:c.taken], nil
 }
 
-// End returns an error unless the gzip is complete, and then all of it has been released. After
-// [io.ErrUnexpectedEOF], it can be resumed.
+// End returns an error unless the gzip is complete, and then all of it but any padding has been released.
+// After [io.ErrUnexpectedEOF], it can be resumed.
 func (c *Checker) End() error { return c.writer.Close() }
 
 // Length returns the length of the content so far.

@@ -226,6 +226,10 @@ func FuzzGzip(f *testing.F) {
 		if (checkErr == nil) != (writeErr == nil) || (wantErr == nil && checkErr != nil && coded[3]>>5 == 0) {
 			t.Fatalf("the checker says %v, the writer %v, and the standard library %v", checkErr, writeErr, wantErr)
 		}
+		if padding := coded[len(released):]; checkErr == nil && len(padding) > 0 && len(bytes.Trim(padding, "\x00\r\n")) == 0 {
+			coded = coded[:len(released)]
+			want, wantErr = decompress(coded)
+		}
 		if checkErr == nil && (wantErr != nil || !bytes.Equal(released, coded) || !bytes.Equal(content.Bytes(), want)) {
 			t.Fatalf("%d bytes of content, want %d and %v", content.Len(), len(want), wantErr)
 		}

@@ -53,7 +53,7 @@ func newReader(source io.Reader, from boundary, passed func(boundary)) *reader {
 func (r *reader) Read(p []byte) (n int, err error) {
 	for n == 0 && err == nil && len(p) > 0 {
 		if r.inflater == nil {
-			if err := r.header.Reset(r.in); err != nil {
+			if err := r.beginMember(); err != nil {
 				return 0, err // io.EOF after the last member
 			}
 			r.inflateFrom(r.passByte(true))
@@ -69,6 +69,26 @@ func (r *reader) Read(p []byte) (n int, err error) {
 		}
 	}
 	return n, err
+}
+
+// maxPadding is more than the block that tar fills up.
+const maxPadding = 64 << 10
+
+// beginMember reads a member's header. It returns io.EOF at the end, which some sites pad with zeros or a newline.
+func (r *reader) beginMember() error {
+	for padding := 0; ; padding++ {
+		next, err := r.in.Peek(1)
+
+		switch {
+		case err != nil:
+			return err
+		case padding == 0 && next[0] == gzipHeader[0]:
+			return r.header.Reset(r.in)
+		case r.offset == 0, padding == maxPadding, !bytes.ContainsAny(next, "\x00\r\n"):
+			return gzip.ErrHeader
+		}
+		_, _ = r.in.Discard(1) // it is buffered
+	}
 }
 
 func (r *reader) inflateFrom(from boundary) {

@@ -72,3 +72,17 @@ func (m *Map[V]) Delete(key string) {
 	delete(m.by, key)
 	m.n.Store(int64(len(m.by)))
 }
+
+// Set is a [Map] without values.
+type Set struct{ Map[struct{}] }
+
+// Add keeps a key for some time.
+func (s *Set) Add(key string, lifetime time.Duration, now time.Time) {
+	s.Put(key, struct{}{}, now.Add(lifetime), now)
+}
+
+// Has reports whether a key is there and has not expired.
+func (s *Set) Has(key string, now time.Time) bool {
+	_, found := s.Get(key, now)
+	return found
+}

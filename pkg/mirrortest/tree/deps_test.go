@@ -52,6 +52,7 @@ internal/martquery: apispec github.com/klauspost/compress
 internal/noproxy: apispec
 internal/packed: github.com/klauspost/compress
 internal/cache/parts: internal/wake
+internal/htslib: internal/wake
 internal/rawio:
 internal/refseq:
 internal/spill: internal/wake
@@ -123,12 +124,12 @@ store/...: rendezvous writefile internal/budget internal/packed internal/rawio g
 store/storetest: store internal/testkit/testproc
 respond: rfc9111 store apispec internal/packed github.com/klauspost/compress
 fetch: internal/rawio tracing vouch internal/signature internal/ttlmap
-lane: internal/budget internal/rawio internal/spill internal/turns lane/internal/http1 rfc9111
+lane: internal/budget internal/htslib internal/rawio internal/spill internal/turns lane/internal/http1 rfc9111
 lane/internal/http1: golang.org/x/net/http/httpguts
 lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
 internal/cache/fanout: internal/budget store
 internal/cache/httpcache: purge tracing apispec fetch internal/cache/fanout internal/cache/flights internal/ttlmap respond rfc9111 store
-	internal/budget internal/packed internal/cache/parts internal/spill internal/turns
+	internal/budget internal/packed internal/cache/parts internal/htslib internal/spill internal/turns
 internal/cache/gather: internal/cache/flights fetch apispec cachekey internal/budget internal/cache/elements internal/cache/httpcache rfc9111 store
 upstream: advice tracing apispec cachekey fetch internal/cache/httpcache internal/turns rfc9111 store respond
 	internal/budget internal/cache/elements internal/cache/fanout internal/cache/flights internal/cache/gather internal/packed internal/urlpath
@@ -154,7 +155,7 @@ edge/internal/warm: internal/signature store golang.org/x/time
 edge: edge/internal/... apispec cachekey fetch geo health internal/cache/fanout internal/cache/httpcache internal/ttlmap lane
 	internal/budget internal/martquery internal/packed internal/spill internal/turns internal/urlpath ratelimit
 	purge internal/cache/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
-	internal/cache/gather internal/noproxy internal/wake
+	internal/cache/gather internal/cache/parts internal/htslib internal/noproxy internal/wake
 
 genome:
 cigar:

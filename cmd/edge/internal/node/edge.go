@@ -49,7 +49,8 @@ func newEdge(c settings.Config, version string, logs *observe.Logs, parts edgePa
 	cfg := edge.Config{
 		Node: c.Node, Region: c.Region, Version: version, Addresses: c.Addresses, State: c.State,
 		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject, PurgeFrom: c.PurgeFrom,
-		ShieldDetour: c.ShieldDetour, WarmStart: warmStart(c, cache, parts.keys),
+		RefuseIncompleteFiles: c.RefuseIncompleteFiles,
+		ShieldDetour:          c.ShieldDetour, WarmStart: warmStart(c, cache, parts.keys),
 		Origins: c.Origins, OriginOptions: c.OriginOptions, Catalogue: c.Catalogue, Transport: parts.transport,
 		Timeout: answer, UnsafeTimeout: unsafeAnswer, BodyTimeout: c.Timeouts.Body,
 		SpillBytes: c.Spill, BudgetBytes: budgetBytes(c.Memory), DatasetOrigins: c.DatasetOrigins,

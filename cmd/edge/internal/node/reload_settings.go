@@ -69,7 +69,8 @@ func (r *reloader) reloadEdge(next settings.Config) (change, error) {
 		_ = r.edge.Reconfigure(edge.Settings{ // cannot fail: valid settings have an origin
 			Origins: next.Origins, OriginOptions: next.OriginOptions, TrustedProxies: next.TrustedProxies,
 			IgnoreQuery: next.IgnoreQuery, MaxObject: next.MaxObject, PurgeFrom: next.PurgeFrom, Limits: next.Limits,
-			Timeout: answer, UnsafeTimeout: unsafeAnswer, BodyTimeout: next.Timeouts.Body,
+			RefuseIncompleteFiles: next.RefuseIncompleteFiles,
+			Timeout:               answer, UnsafeTimeout: unsafeAnswer, BodyTimeout: next.Timeouts.Body,
 			TakeoverTimeout: next.Timeouts.Takeover, DatasetOrigins: next.DatasetOrigins,
 		})
 	}}, nil

@@ -9,7 +9,7 @@ import (
 	"mirrornet/pkg/store"
 )
 
-// cacheRules parses cache.max_object, cache.spill, cache.ignore_query and cache.purge_from into c.
+// cacheRules parses the settings that say what is stored, served and purged into c.
 func (doc *document) cacheRules(c *Config, report reportFunc) {
 	if text := doc.Cache.MaxObject; text != "" {
 		var err error
@@ -33,6 +33,8 @@ func (doc *document) cacheRules(c *Config, report reportFunc) {
 	if len(c.PurgeFrom) > 0 && c.Catalogue != edge.None {
 		report("cache.purge_from", "requires catalogue: none; remove it and use edge purge, or POST /purge on admin.listen")
 	}
+
+	c.RefuseIncompleteFiles = doc.Cache.RefuseIncompleteFiles
 	c.IgnoreQuery = doc.Cache.IgnoreQuery
 	for i, pattern := range c.IgnoreQuery {
 		if pattern == "" || strings.ContainsAny(strings.TrimSuffix(pattern, "*"), "*?&;=,^| ") {

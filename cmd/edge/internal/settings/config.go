@@ -88,6 +88,8 @@ type Config struct {
 	reread    func() (Config, error)
 
 	answerSet, unsafeAnswerSet bool // these Timeouts are not defaults
+
+	RefuseIncompleteFiles bool
 }
 
 // Read merges the defaults, the file, the environment and the flags, in rising order of precedence. The file name may

@@ -52,6 +52,8 @@ type document struct {
 		IgnoreQuery []string `yaml:"ignore_query"`
 		PurgeFrom   []string `yaml:"purge_from"`
 
+		RefuseIncompleteFiles bool `yaml:"refuse_incomplete_files"`
+
 		Shield        bool   `yaml:"shield"`
 		ShieldDetour  string `yaml:"shield_detour"`
 		WarmTime      string `yaml:"warm_time"`
@@ -189,6 +191,8 @@ func (doc *document) all() []setting {
 			"query parameters to remove from requests, like fbclid,utm_*"},
 		{"cache.purge_from", &doc.Cache.PurgeFrom, someNetworks,
 			"networks that may send PURGE requests, with catalogue none"},
+		{"cache.refuse_incomplete_files", &doc.Cache.RefuseIncompleteFiles, aSwitch,
+			"in an outage, refuse to open a file of which only parts are stored"},
 		{"cache.shield", &doc.Cache.Shield, aSwitch, "send misses through the region nearest to the origin"},
 		{"cache.shield_detour", &doc.Cache.ShieldDetour, aDuration,
 			"delay that the shield may add to a miss; default 400ms"},

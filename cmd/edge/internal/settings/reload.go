@@ -13,7 +13,7 @@ import (
 var reloadable = []string{
 	"access_log", "access_log_file", "access_log_format",
 	"origins", "datasets", "timeouts", "trusted_proxies", "limits", "listen.dns.limit", "operator",
-	"cache.memory", "cache.max_object", "cache.ignore_query", "cache.purge_from",
+	"cache.memory", "cache.max_object", "cache.ignore_query", "cache.purge_from", "cache.refuse_incomplete_files",
 }
 
 // Reloadable reports whether a running node can apply a change of the setting.

@@ -192,7 +192,7 @@ func (m *miss) health() httpcache.Sources {
 		health.State = httpcache.Slow
 	case lenient && m.overloaded():
 		health.State = httpcache.Barred
-	case m.fromMirror, m.Snapshot.Slow:
+	case m.fromMirror, m.Snapshot.Slow && !m.NeedsSite():
 		health.State = httpcache.MayBeSlow
 	}
 	return health

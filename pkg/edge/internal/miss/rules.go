@@ -51,7 +51,7 @@ type verdict struct {
 }
 
 // rules are applied in this order, until one decides.
-var rules = [...]func(facts) verdict{isValid, beatsSpare, isNoFailure, hasRightData, isFreshEnough, keepsStoredAnswer}
+var rules = [...]func(facts) verdict{isValid, isNoFailure, hasRightData, isFreshEnough, keepsStoredAnswer}
 
 func decide(f facts) verdict {
 	for _, rule := range rules {
@@ -74,16 +74,11 @@ func isValid(f facts) verdict {
 	return verdict{}
 }
 
-func beatsSpare(f facts) verdict {
-	if f.spare.Replaces(f.outcome) {
-		return verdict{useSpare, errFailing}
-	}
-	return verdict{}
-}
-
 // isNoFailure decides on every error of a failing source, because that says nothing about the data.
 func isNoFailure(f facts) verdict {
 	switch {
+	case f.spare.Replaces(f.outcome):
+		return verdict{useSpare, errFailing}
 	case f.outcome != httpcache.Failed:
 		return verdict{}
 	case f.timedOut: // another source would only start the slow server's work again

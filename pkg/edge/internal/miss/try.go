@@ -86,6 +86,12 @@ func (m *miss) load(ctx context.Context, at attempt, req *httpcache.Request,
 	}
 
 	resp, err := m.Cache.Read(ctx, got, slices.Concat(at.sources, at.origins), m.timeout())
+	if err == httpcache.ErrCorrupt {
+		plain := *req
+		plain.Header = req.Header.Clone()
+		plain.Header.Del("Accept-Encoding")
+		return m.load(ctx, at, &plain, at.stored)
+	}
 	if errors.Is(err, httpcache.ErrTruncated) {
 		return nil, refuse(got.Answer, errInvalid)
 	}

@@ -3,6 +3,7 @@ package httpcache
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net/http"
 	"sync"
@@ -27,6 +28,10 @@ var (
 	ErrPass = errors.New("httpcache: the request must bypass the cache")
 	// ErrTruncated means that a body broke off before any client had got a part of it.
 	ErrTruncated = errors.New("httpcache: the body broke off")
+	// ErrCorrupt is ErrTruncated for gzip that cannot be unpacked. The source may do better without Accept-Encoding.
+	ErrCorrupt = fmt.Errorf("%w: the source's gzip is corrupt", ErrTruncated)
+	// ErrIncomplete is the refusal of [Settings.RefuseIncomplete].
+	ErrIncomplete = errors.New("httpcache: the site has failed, and only parts of the file are stored")
 )
 
 // Settings are the values that the owner of a [Cache] may replace after New.
@@ -41,6 +46,8 @@ type Settings struct {
 	BodyTimeout time.Duration
 	// MaxObject, if positive, limits the bodies that are stored.
 	MaxObject int64
+	// RefuseIncomplete makes a request without a range fail in an outage, unless all parts of the file are stored.
+	RefuseIncomplete bool
 }
 
 // Config configures a [Cache].
@@ -74,15 +81,16 @@ type Cache struct {
 	storage   storage
 	loader    loader
 	flights   flights.Group[flightKey, *Response]
-	unshared  ttlmap.Map[struct{}] // keys whose last response could not be shared
-	long      ttlmap.Map[struct{}] // keys whose last body was too long for memory
-	lengths   ttlmap.Map[int64]    // of the last long body of a key, if its source did not state it
-	downloads sync.Map             // the *Response that is being written to a file, by the key of a flight without a route
-	renewing  sync.Map             // the latest running *renewal of each key
+	unshared  ttlmap.Set        // keys whose last response could not be shared
+	long      ttlmap.Set        // keys whose last body was too long for memory
+	lengths   ttlmap.Map[int64] // of the last long body of a key, if its source did not state it
+	downloads sync.Map          // the *Response that is being written to a file, by the key of a flight without a route
+	renewing  sync.Map          // the latest running *renewal of each key
 
-	stalls     stalls
-	parts      parts.Downloads
-	savedParts ttlmap.Map[*atomic.Int64] // the bytes that huge files have recently stored
+	stalls       stalls
+	parts        parts.Downloads
+	savedParts   ttlmap.Map[*atomic.Int64] // one entry: the bytes that all huge files have recently stored
+	withoutParts ttlmap.Set                // keys whose ranges are passed on
 }
 
 // New returns a Cache.
@@ -150,15 +158,10 @@ func (c *Cache) LookUpAgain(ctx context.Context, req *Request, missed Lookup) *R
 // MustPass reports whether a request that has missed must be forwarded by the caller. Its response would be incomplete,
 // or too long for the caller to wait for.
 func (c *Cache) MustPass(ctx context.Context, req *Request, lookup Lookup) bool {
-	if req.Method == http.MethodHead || req.needsPartial(lookup) || c.continuesParts(ctx, req, lookup) {
+	if req.Method == http.MethodHead || req.needsPartial(lookup) || c.prefersParts(ctx, req, lookup) {
 		return true
 	}
-	if !req.NeedsFullBody || lookup.Found() {
-		return false
-	}
-
-	_, long := c.long.Get(req.collapseKey(), c.Settings().Now())
-	return long
+	return req.NeedsFullBody && !lookup.Found() && c.long.Has(req.collapseKey(), c.Settings().Now())
 }
 
 // renewal is a fetch in the background.

@@ -26,11 +26,11 @@ type download struct {
 	triedFile bool
 	late      chan readResult // the pending read after readWithin timed out, or nil
 	gzip      *gzipDownload   // nil unless the body is gzip
-	parts     *partKeeper     // may be nil
 	watchdog  *watchdog       // nil for a stream
 
 	// These do not change once the response is published, so its clients may read them.
 	request *Request
+	head    *Response      // see headOfParts
 	sent    http.Header    // without conditions
 	sources []fetch.Source // that can send the body again
 	wait    time.Duration  // for the header of such a source
@@ -87,7 +87,7 @@ func (d *download) readWithin(p []byte, wait time.Duration) (_ readResult, ok bo
 	}
 }
 
-// publish adds the result of a read to b. It returns the read's error, which is io.EOF at the end, or errCorrupt.
+// publish adds the result of a read to b. It returns the read's error, which is io.EOF at the end, or ErrCorrupt.
 func (d *download) publish(b *fanout.Body, got readResult) error {
 	if d.gzip != nil {
 		return d.gzip.publish(b, got)
@@ -127,8 +127,7 @@ func (c *Cache) prepareDownload(ctx context.Context, req *Request, resp *Respons
 	c.noteLength(req, b)
 
 	if !stored.Found() { // a renewal that fails leaves the old copy
-		resp.in.parts = c.newPartKeeper(req, resp, stored)
-		resp.hasParts = resp.in.parts != nil
+		resp.in.head = headOfParts(req, resp, stored)
 	}
 	if resp.storable && b.Exclusive() && !IsEventStream(resp.Entry.Header) {
 		resp.storable = false
@@ -151,12 +150,10 @@ func (c *Cache) downloadRest(ctx context.Context, req *Request, resp *Response) 
 	d := resp.in
 	why := fanout.ErrTruncated
 
-	d.parts.begin(ctx)
-
 	defer b.Release()
 	defer func() {
 		if why != io.EOF {
-			d.parts.rescue(ctx, b)
+			c.rescueParts(ctx, d, b)
 		}
 	}()
 	defer func() {
@@ -181,7 +178,6 @@ func (c *Cache) downloadRest(ctx context.Context, req *Request, resp *Response) 
 		err := d.publish(b, got)
 		d.watchdog.passRivals()
 		c.moveToFile(ctx, req, resp)
-		d.parts.add(got.bytes)
 
 		if err == io.EOF {
 			break
@@ -241,8 +237,12 @@ func (c *Cache) resume(ctx context.Context, resp *Response, why error) bool {
 	b.SetTimeout(nil, 0)
 	d.close()
 	c.Report(fetch.Attempt{Source: d.Source, Err: why})
+	if why == ErrCorrupt {
+		c.loader.withoutGzip.Add(d.request.fetchKey(), verbatimFor, cfg.Now())
+	}
+
 	etag := resp.Entry.Header.Get("ETag")
-	if c.Resumer == nil || !isStrong(etag) || why == errCorrupt || d.resumes == maxResumes {
+	if c.Resumer == nil || !isStrong(etag) || why == ErrCorrupt || d.resumes == maxResumes {
 		cfg.Metrics.Broken("cut")
 		return false
 	}
@@ -252,7 +252,8 @@ func (c *Cache) resume(ctx context.Context, resp *Response, why error) bool {
 	}
 	d.req.Total = cfg.Timeout
 	// Try the later sources first.
-	next := append(slices.Clone(sourcesAfter(d.sources, d.Source)), d.sources...)
+	failed := slices.IndexFunc(d.sources, func(s fetch.Source) bool { return s.Name == d.Source.Name })
+	next := slices.Concat(d.sources[failed+1:], d.sources)
 
 	var a *fetch.Answer
 	var err error

@@ -6,7 +6,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"mirrornet/pkg/fetch"
@@ -21,18 +20,16 @@ import (
 // would have sent such a client the content. Where the response leaves that open, the cache asks again as such a
 // client, and keeps the bytes that it gets as they are.
 
-// verbatimFor is how long compression stays off after a source sends a compressed response with no-transform. Such a
-// response may not be decoded (RFC 9110 §7.7), and not every client can read it.
+// verbatimFor is how long compression stays off for a key whose gzip was corrupt. It stays off for all after a
+// compressed response with no-transform, which may not be decoded (RFC 9110 §7.7).
 const verbatimFor = 10 * time.Minute
 
-// verbatim holds the end of that period in Unix nanoseconds.
-type verbatim struct{ until atomic.Int64 }
-
-func (v *verbatim) holds(now time.Time) bool { return now.UnixNano() < v.until.Load() }
+const allKeys = "*"
 
 // AcceptEncoding returns the Accept-Encoding to send for req, or "".
 func (c *Cache) AcceptEncoding(req *Request) string {
-	if c.loader.verbatim.holds(c.Settings().Now()) || (req.Endpoint == nil && NamesArchive(req.Target)) {
+	off, now := &c.loader.withoutGzip, c.Settings().Now()
+	if off.Has(allKeys, now) || off.Has(req.fetchKey(), now) || (req.Endpoint == nil && NamesArchive(req.Target)) {
 		return ""
 	}
 	return "gzip, zstd;q=0.5" // gzip is stored as it arrives
@@ -85,7 +82,7 @@ func (l *loader) mustAskPlain(req *Request, sent http.Header, a *fetch.Answer) b
 	}
 
 	if rfc9111.NoTransform(a.Response.Header) {
-		l.verbatim.until.Store(l.Settings().Now().Add(verbatimFor).UnixNano())
+		l.withoutGzip.Add(allKeys, verbatimFor, l.Settings().Now())
 		return true
 	}
 

@@ -57,8 +57,7 @@ func (resp *Response) hidesFailure() bool {
 
 // Collapses reports whether a request may share its response with others. If not, other caches cannot help it either.
 func (c *Cache) Collapses(req *Request) bool {
-	_, alone := c.unshared.Get(req.collapseKey(), c.Settings().Now())
-	return !alone && !req.rules().NoStore()
+	return !c.unshared.Has(req.collapseKey(), c.Settings().Now()) && !req.rules().NoStore()
 }
 
 // Join runs a flight or joins a running one, which stores its response. If the response cannot be shared, Join starts a
@@ -138,14 +137,13 @@ func (c *Cache) Join(ctx context.Context, flight Flight) (Result, error) {
 	if resp, _, err = own.Do(ctx, key, c.work(flight)); err != nil {
 		return Result{}, err
 	}
-	if resp.Stream != nil {
-		r, ok := resp.Stream.Open(true)
-		if !ok { // already truncated
-			return Result{}, &fetch.Error{Unusable: true}
-		}
+	if resp.Stream == nil {
+		return Result{Response: resp}, nil
+	}
+	if r, ok := resp.Stream.Open(true); ok {
 		return Result{resp, false, r}, nil
 	}
-	return Result{Response: resp}, nil
+	return Result{}, &fetch.Error{Unusable: true} // it has broken off already
 }
 
 // flightKey is equal for interchangeable fetches.
@@ -215,6 +213,7 @@ func (c *Cache) run(flight Flight) func(context.Context, func(*Response) bool) (
 		resp.leader = tracing.FromContext(ctx)
 		resp.since = req.Since.Stamp()
 		resp.outdated = lookup.longKey()
+		c.noteFetched(ctx, req, kept, resp)
 
 		if resp.in != nil {
 			c.prepareDownload(ctx, req, resp, lookup)
@@ -223,8 +222,7 @@ func (c *Cache) run(flight Flight) func(context.Context, func(*Response) bool) (
 		// A file is shared in any case, if need be after a validation.
 		shared := resp.shared || resp.FromStore || resp.common || resp.hasFile()
 		if !c.AlwaysCollapse && !shared && !c.ClientLimited(resp.FwdStatus) {
-			now := cfg.Now()
-			c.unshared.Put(req.collapseKey(), struct{}{}, now.Add(unsharedFor), now)
+			c.unshared.Add(req.collapseKey(), unsharedFor, cfg.Now())
 		}
 
 		if resp.in == nil {

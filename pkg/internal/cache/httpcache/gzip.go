@@ -2,7 +2,6 @@ package httpcache
 
 import (
 	"context"
-	"errors"
 	"io"
 	"math"
 	"strings"
@@ -12,8 +11,6 @@ import (
 	"mirrornet/pkg/internal/packed"
 	"mirrornet/pkg/store"
 )
-
-var errCorrupt = errors.New("httpcache: the source's gzip is corrupt")
 
 // gzipDownload is the state of a download of gzip. The source's bytes pass through a checker before they are published.
 type gzipDownload struct {
@@ -30,7 +27,7 @@ func (g *gzipDownload) publish(b *fanout.Body, got readResult) error {
 	released, err := g.Add(got.bytes)
 	length := g.Length()
 	if err != nil || (b.Content >= 0 && length > b.Content) {
-		return errCorrupt
+		return ErrCorrupt
 	}
 	b.SetUnpacked(length)
 
@@ -47,7 +44,7 @@ func (g *gzipDownload) publish(b *fanout.Body, got readResult) error {
 		return err
 	}
 	if length < b.Content {
-		return errCorrupt
+		return ErrCorrupt
 	}
 	return io.EOF
 }
@@ -56,7 +53,7 @@ func (g *gzipDownload) publish(b *fanout.Body, got readResult) error {
 func (c *Cache) resumeGzip(ctx context.Context, resp *Response, sources []fetch.Source) (*fetch.Answer, error) {
 	offset, ok := resp.in.gzip.ResumesAt()
 	if !ok {
-		return nil, errCorrupt
+		return nil, ErrCorrupt
 	}
 
 	// A range must have a byte, even if only the trailer is missing.

@@ -12,6 +12,7 @@ import (
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/fanout"
+	"mirrornet/pkg/internal/ttlmap"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )
@@ -27,7 +28,7 @@ const (
 // loader turns a source's response into a Response. It does not use the store.
 type loader struct {
 	*Config
-	verbatim verbatim
+	withoutGzip ttlmap.Set // the keys that are asked for without Accept-Encoding, or allKeys
 }
 
 // Sender sends a request and returns a source's response, like [fetch.Client.Do].
@@ -107,6 +108,8 @@ func (c *Cache) Read(ctx context.Context, got Fetched, spares []fetch.Source, wa
 		return nil, context.Cause(ctx)
 	case time.Until(got.deadline) <= 0:
 		return nil, fetch.ErrTime
+	case err == ErrCorrupt:
+		return nil, err
 	}
 
 	c.Report(fetch.Attempt{Source: got.Answer.Source, Err: err})
@@ -191,13 +194,4 @@ func (resp *Response) collect(d *download, catalogued bool) (complete bool, err 
 func IsEventStream(h http.Header) bool {
 	t, _, _ := strings.Cut(h.Get("Content-Type"), ";")
 	return strings.EqualFold(strings.TrimSpace(t), "text/event-stream")
-}
-
-func sourcesAfter(sources []fetch.Source, s fetch.Source) []fetch.Source {
-	for i := range sources {
-		if sources[i].Name == s.Name {
-			return sources[i+1:]
-		}
-	}
-	return nil
 }

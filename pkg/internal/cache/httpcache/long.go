@@ -91,9 +91,9 @@ func (c *Cache) noteLength(req *Request, b *fanout.Body) (noted bool) {
 	}
 
 	now := c.Settings().Now()
-	c.long.Put(req.collapseKey(), struct{}{}, now.Add(unsharedFor), now)
+	c.long.Add(req.collapseKey(), unsharedFor, now)
 	if b.Windowed() && !c.AlwaysCollapse {
-		c.unshared.Put(req.collapseKey(), struct{}{}, now.Add(unsharedFor), now)
+		c.unshared.Add(req.collapseKey(), unsharedFor, now)
 	}
 	return true
 }
@@ -123,7 +123,7 @@ func (c *Cache) offerDownload(key flightKey, resp *Response) {
 // sources have changed since it began. Unless FromDownload returns false, the caller closes the Result.
 func (c *Cache) FromDownload(ctx context.Context, req *Request) (Result, bool) {
 	wholeInMemory := req.NeedsFullBody && req.Range == ""
-	if c.Disk == nil || wholeInMemory || !req.AcceptsCaches() {
+	if c.Disk == nil || wholeInMemory || !req.AcceptsCaches() || req.Htslib != nil { // it may have opened a newer version
 		return Result{}, false
 	}
 
@@ -178,7 +178,7 @@ func (resp *Response) offsetFor(field string) (offset int64, waits bool) {
 
 	span := resolve(wanted, b.Content)
 	missing := span.Start - b.Progress()
-	if resp.hasParts {
+	if resp.in.head != nil {
 		return span.Start, missing <= parts.Size
 	}
 	return span.Start, missing <= max(span.End-span.Start, MaxBody)

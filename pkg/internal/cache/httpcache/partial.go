@@ -37,9 +37,10 @@ func (req *Request) needsPartial(lookup Lookup) bool {
 	return req.parts != nil
 }
 
-// FromParts serves a range from a fresh incomplete response. It returns nil if the range is not stored.
+// FromParts serves a range from a fresh incomplete response. It returns nil if the range is not stored. htslib
+// gets none, because its opening has not validated that response.
 func (req *Request) FromParts(lookup Lookup) *Response {
-	if lookup.parts == nil || lookup.reuse.Verdict != rfc9111.Fresh || req.Method != http.MethodGet {
+	if lookup.parts == nil || lookup.reuse.Verdict != rfc9111.Fresh || req.Method != http.MethodGet || req.Htslib != nil {
 		return nil
 	}
 
@@ -142,7 +143,7 @@ func (c *Cache) Complete(ctx context.Context, req *Request, a *fetch.Answer) *Re
 
 	got := rfc9111.Response{Status: http.StatusPartialContent, Header: a.Response.Header, RequestTime: a.RequestTime,
 		ResponseTime: c.Settings().Now()}
-	body, err := io.ReadAll(io.LimitReader(a.Response.Body, MaxBody+1))
+	body, err := io.ReadAll(io.LimitReader(c.BodyOf(a), MaxBody+1))
 	if err != nil || !rfc9111.OnePart(got) {
 		return nil
 	}

@@ -6,9 +6,11 @@ import (
 	"maps"
 	"net/http"
 	"strconv"
+	"strings"
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/parts"
+	"mirrornet/pkg/internal/htslib"
 	"mirrornet/pkg/internal/packed"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"
@@ -42,20 +44,26 @@ func (lookup Lookup) fileHead() Lookup {
 }
 
 // UsesParts reports whether [Cache.ReadParts] serves a request that has got [ErrPass].
-func (c *Cache) UsesParts(req *Request, lookup Lookup) bool {
-	if !req.Strict || c.Disk == nil || req.Key == "" || req.rules().NoStore() {
-		return false
-	}
-
+func (c *Cache) UsesParts(ctx context.Context, req *Request, lookup Lookup) bool {
 	_, _, valid := req.wantedRange()
-	return valid && (req.Range != "" || lookup.InParts())
+
+	switch {
+	case !valid, !req.Strict, c.Disk == nil, req.Key == "", req.rules().NoStore(), c.passesRanges(req):
+		return false
+	case strings.Contains(req.Range, ","):
+		return lookup.InParts() && c.newFile(req, lookup.file.response).Complete(ctx)
+	}
+	return req.Range != "" || lookup.InParts() || req.opensInParts()
 }
 
-// continuesParts reports whether a request for a whole file is better served by its parts than by a new download. That
-// is not so for a short file, which becomes one record, or for text that the source may send compressed.
-func (c *Cache) continuesParts(ctx context.Context, req *Request, lookup Lookup) bool {
-	if !lookup.InParts() || !c.UsesParts(req, lookup) {
+// prefersParts reports whether a request for a whole file is better served in parts than by a download. That is so if
+// the client will seek. It is not so for a short file, which becomes one record, or for text that may come compressed.
+func (c *Cache) prefersParts(ctx context.Context, req *Request, lookup Lookup) bool {
+	if lookup.Found() || !c.UsesParts(ctx, req, lookup) {
 		return false
+	}
+	if !lookup.InParts() || req.opensInParts() {
+		return true
 	}
 
 	head := lookup.file.response
@@ -72,9 +80,13 @@ func (c *Cache) continuesParts(ctx context.Context, req *Request, lookup Lookup)
 // If it is no such answer, the error is [ErrPass].
 func (c *Cache) ReadParts(ctx context.Context, req *Request, lookup Lookup,
 	from RangeSource) (Result, *fetch.Answer, error) {
-	r := &partsRequest{Cache: c, request: req, source: from, head: lookup.fileHead()}
+	r := &partsRequest{Cache: c, request: req, source: from, head: lookup.fileHead(), atSite: req.opensFile()}
 	if lookup.Found() {
 		r.outdated = lookup.response.Key
+	}
+
+	if r.mayBreakOff(ctx) {
+		r.head, r.atSite = r.head.unconfirmed(), true
 	}
 
 	if r.head.Fresh() {
@@ -99,20 +111,31 @@ type partsRequest struct {
 	source   RangeSource
 	head     Lookup // the file's stored header, if any
 	outdated string // the key of a whole copy that the source has replaced
+	atSite   bool   // other nodes must not answer from their stores alone
+	begun    bool   // it is too late for another version
+}
+
+// mayBreakOff reports whether a response from the stored parts needs a validation. htslib's opening has validated its
+// ranges. Most other readers ask for their first missing part instead.
+func (r *partsRequest) mayBreakOff(ctx context.Context) bool {
+	req := r.request
+	_, reading, _ := req.wantedRange()
+
+	atRisk := req.Htslib == nil && (reading == parts.Open || r.refusesIncomplete())
+	return atRisk && r.head.Found() && !r.head.reuse.OnlyIfCached && !r.newFile(req, r.head.response).Complete(ctx)
+}
+
+func (r *partsRequest) refusesIncomplete() bool {
+	req := r.request
+	return r.Settings().RefuseIncomplete && req.Method == http.MethodGet && (req.Range == "" || req.validatesForNode())
 }
 
 // ask gets the file's current header, along with the first parts that the client wants unless these are stored.
 func (r *partsRequest) ask(ctx context.Context) (Result, *fetch.Answer, error) {
 	req := r.request
-	wanted, _, _ := req.wantedRange()
+	asked := req.firstRange(r.head.Found())
 
-	// Where the last part begins depends on the length. A short suffix only asks for that, and stays as it is.
-	asked := aligned(wanted)
-	if isShortSuffix := wanted.First < 0 && wanted.Last < parts.Size; isShortSuffix && !r.head.Found() {
-		asked = wanted
-	}
-
-	header := req.rangeHeader(asked)
+	header := req.rangeHeader(asked, r.atSite)
 	validating := r.head.Found() && r.hasFirstPart(ctx)
 	if validating {
 		maps.Copy(header, rfc9111.ConditionalHeader(ForRules(r.head.response)))
@@ -126,6 +149,9 @@ func (r *partsRequest) ask(ctx context.Context) (Result, *fetch.Answer, error) {
 	if err != nil {
 		return Result{}, nil, err
 	}
+	if stale != nil && r.refusesIncomplete() && !r.newFile(req, stale.Entry).Complete(ctx) {
+		return Result{}, nil, ErrIncomplete
+	}
 	if stale != nil {
 		res, err := r.open(ctx, stale, nil)
 		return res, nil, err
@@ -134,7 +160,7 @@ func (r *partsRequest) ask(ctx context.Context) (Result, *fetch.Answer, error) {
 	var resp *Response
 	var arriving *arrivingParts
 	if a.Response.StatusCode != http.StatusNotModified {
-		resp, arriving = r.headOf(a, asked)
+		resp, arriving = r.headOf(ctx, a, asked)
 	} else if validating && validates(a.Response.Header, r.head.response) {
 		resp = r.loader.admitted(req, r.head, a, false)
 	}
@@ -142,6 +168,9 @@ func (r *partsRequest) ask(ctx context.Context) (Result, *fetch.Answer, error) {
 	if resp == nil {
 		if r.head.Found() && !Unusable(a.Response.StatusCode) {
 			r.Disk.Delete(ctx, r.head.response.Key)
+		}
+		if req.opensFile() && a.Response.StatusCode < http.StatusMultipleChoices { // each seek would be sent twice
+			r.withoutParts.Add(req.collapseKey(), passRangesFor, r.Settings().Now())
 		}
 		a, err = req.asAnswer(a, asked)
 		return Result{}, a, err
@@ -168,7 +197,8 @@ type arrivingParts struct {
 
 // headOf returns the header of the whole file that a range comes from, and the whole parts in that range, if any. The
 // header is nil if the file cannot be stored in parts.
-func (r *partsRequest) headOf(a *fetch.Answer, asked rfc9111.ByteRange) (*Response, *arrivingParts) {
+func (r *partsRequest) headOf(ctx context.Context, a *fetch.Answer,
+	asked rfc9111.ByteRange) (*Response, *arrivingParts) {
 	got, length, ok := rangeIn(a.Response)
 	if !ok || length <= 0 || length > r.maxObject() || got.Start != resolve(asked, length).Start {
 		return nil, nil
@@ -185,7 +215,10 @@ func (r *partsRequest) headOf(a *fetch.Answer, asked rfc9111.ByteRange) (*Respon
 	}
 
 	resp := r.describeFile(a, length)
-	if resp == nil {
+	if resp != nil && r.head.Found() && !isSameVersion(r.head.response, resp.Entry) {
+		r.noteChange(ctx, r.request, versionsConflict(r.head.response, resp.Entry))
+	}
+	if resp == nil || r.passesRanges(r.request) {
 		return nil, nil
 	}
 
@@ -196,7 +229,7 @@ func (r *partsRequest) headOf(a *fetch.Answer, asked rfc9111.ByteRange) (*Respon
 		a.Response.Body.Close()
 		return resp, nil
 	}
-	return resp, &arrivingParts{r.bodyAfter(a, whole.Start-got.Start), whole}
+	return resp, &arrivingParts{&skipping{r.BodyOf(a), whole.Start - got.Start}, whole}
 }
 
 // describeFile returns the response, without a body, for the whole file that an answer has bytes of. It returns nil if
@@ -223,12 +256,9 @@ func (r *partsRequest) open(ctx context.Context, resp *Response, arriving *arriv
 
 	file := r.newFile(req, head)
 	file.Hops = r.source.Hops()
-	file.Fetch = func(ctx context.Context, span parts.Span) (io.ReadCloser, error) {
-		body, err := r.fetch(ctx, head, span)
-		if err == parts.ErrOtherVersion {
-			r.forgetHead(ctx, head)
-		}
-		return body, err
+	file.Fetch = func(ctx context.Context, s parts.Span) (io.ReadCloser, error) { return r.fetch(ctx, head, s, false) }
+	if req.Htslib != nil {
+		file.Pause = req.Htslib.Pause
 	}
 
 	span, reading := req.wantedSpan(file.Length)
@@ -250,6 +280,12 @@ func (r *partsRequest) open(ctx context.Context, resp *Response, arriving *arriv
 		resp.Hit, resp.Fwd = false, "partial"
 	}
 
+	r.begun = true
+	if req.opensInParts() && !resp.FromStore { // without it, bcftools could not read in an outage what tabix has stored
+		end := parts.Span{Start: max(0, file.Length-htslib.EndMarker), End: file.Length}
+		r.Background(func(ctx context.Context) { r.parts.Prefetch(ctx, file, end) })
+	}
+
 	entry := *head
 	entry.Body = store.LongBody(opened{reader}, file.Length)
 	resp.Entry, resp.parts = &entry, reader
@@ -262,8 +298,9 @@ type opened struct{ reader store.Blocks }
 func (o opened) Open() (store.Blocks, error) { return o.reader, nil }
 
 // fetch returns a span of the file that head describes.
-func (r *partsRequest) fetch(ctx context.Context, head *store.Response, span parts.Span) (io.ReadCloser, error) {
-	header := r.request.rangeHeader(rfc9111.ByteRange{First: span.Start, Last: span.End - 1})
+func (r *partsRequest) fetch(ctx context.Context, head *store.Response, span parts.Span,
+	atSite bool) (io.ReadCloser, error) {
+	header := r.request.rangeHeader(rfc9111.ByteRange{First: span.Start, Last: span.End - 1}, atSite)
 
 	a, err := detached(ctx, func(ctx context.Context) (*fetch.Answer, error) { return r.source.Further(ctx, header) })
 	if err != nil {
@@ -278,16 +315,25 @@ func (r *partsRequest) fetch(ctx context.Context, head *store.Response, span par
 		ok = true
 	}
 
+	var file *Response
 	if ok && got.Start <= span.Start {
-		if file := r.describeFile(a, length); file != nil && versionOf(file.Entry) == versionOf(head) {
-			return r.bodyAfter(a, span.Start-got.Start), nil
-		}
+		file = r.describeFile(a, length)
+	}
+	if file != nil && isSameVersion(file.Entry, head) {
+		return &skipping{r.BodyOf(a), span.Start - got.Start}, nil
+	}
+	resp.Body.Close()
+
+	switch {
+	case Unusable(resp.StatusCode):
+		return nil, &fetch.Error{}
+	case a.Source.Kind.Edge() && !atSite: // that node may be the one that is behind
+		return r.fetch(ctx, head, span, true)
+	case file != nil:
+		r.noteChange(ctx, r.request, r.begun || versionsConflict(head, file.Entry))
 	}
 
-	resp.Body.Close()
-	if Unusable(resp.StatusCode) {
-		return nil, &fetch.Error{}
-	}
+	r.forgetHead(ctx, head)
 	return nil, parts.ErrOtherVersion
 }
 
@@ -308,9 +354,4 @@ func detached(ctx context.Context, send func(context.Context) (*fetch.Answer, er
 	defer context.AfterFunc(ctx, func() { cancel(context.Cause(ctx)) })()
 
 	return send(own)
-}
-
-// bodyAfter returns the body of an answer without its first bytes. Each read has the timeout of a body.
-func (c *Cache) bodyAfter(a *fetch.Answer, skip int64) io.ReadCloser {
-	return &skipping{timedBody{answer: a, timeout: c.Settings().BodyTimeout}, skip}
 }

@@ -9,11 +9,16 @@ import (
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/parts"
+	"mirrornet/pkg/internal/htslib"
 	"mirrornet/pkg/rfc9111"
 )
 
-// maxOffset is beyond the end of any file, and leaves room for rounding up.
-const maxOffset = math.MaxInt64 / 2
+const (
+	// maxOffset is beyond the end of any file, and leaves room for rounding up.
+	maxOffset = math.MaxInt64 / 2
+	// fileStart is what htslib's opening fetches: the file's header, and what a short seek from there passes.
+	fileStart = parts.Size + htslib.ShortSeek
+)
 
 // wantedRange returns the first range that the client wants. A request without one wants the whole file. valid is false
 // if the client's Range cannot be parsed.
@@ -22,8 +27,7 @@ func (req *Request) wantedRange() (_ rfc9111.ByteRange, _ parts.Reading, valid b
 		return rfc9111.ByteRange{}, parts.Bounded, true
 	}
 
-	// htslib opens a file with a request for all of it, and then seeks.
-	if req.Range == "" && strings.HasPrefix(req.ClientHeader.Get("User-Agent"), "htslib/") {
+	if req.opensInParts() {
 		return rfc9111.ByteRange{Last: -1}, parts.Open, true
 	}
 	if req.Range == "" {
@@ -67,10 +71,19 @@ func resolve(r rfc9111.ByteRange, length int64) parts.Span {
 	return parts.Span{Start: r.First, End: min(r.Last, length-1) + 1}
 }
 
-// aligned returns a range that holds all parts that r touches, whatever the length of the file.
-func aligned(r rfc9111.ByteRange) rfc9111.ByteRange {
-	if r.First < 0 {
+// firstRange returns the range to ask a source for. It holds whole parts, whatever the length of the file.
+func (req *Request) firstRange(lengthKnown bool) rfc9111.ByteRange {
+	r, _, _ := req.wantedRange()
+
+	switch {
+	case r.First < 0 && r.Last < parts.Size && !lengthKnown: // a short suffix only asks where the last part begins
+		return r
+	case r.First < 0:
 		return rfc9111.ByteRange{First: -1, Last: r.Last + parts.Size - 1}
+	case req.opensInParts():
+		r.Last = fileStart - 1
+	case req.Htslib != nil && req.Range != "" && r.Last < 0:
+		r.Last = r.First + parts.Size
 	}
 
 	span := parts.Span{Start: r.First, End: r.Last + 1}.Aligned()
@@ -78,7 +91,7 @@ func aligned(r rfc9111.ByteRange) rfc9111.ByteRange {
 }
 
 // rangeHeader returns the header that asks a source for a range of the content.
-func (req *Request) rangeHeader(r rfc9111.ByteRange) http.Header {
+func (req *Request) rangeHeader(r rfc9111.ByteRange, atSite bool) http.Header {
 	first, last := "", ""
 	if r.First >= 0 {
 		first = strconv.FormatInt(r.First, 10)
@@ -90,6 +103,9 @@ func (req *Request) rangeHeader(r rfc9111.ByteRange) http.Header {
 	h := req.Header.Clone()
 	h.Del("Accept-Encoding")
 	h.Set("Range", "bytes="+first+"-"+last)
+	if atSite && !req.validatesForNode() {
+		h.Add("Cache-Control", validateAtSite)
+	}
 	return h
 }
 
@@ -138,16 +154,17 @@ func (req *Request) asAnswer(a *fetch.Answer, asked rfc9111.ByteRange) (*fetch.A
 	wanted, _ := req.wantedSpan(length)
 	asAsked := isRange && got == resolve(asked, length)
 
-	switch {
-	case Unusable(resp.StatusCode):
+	switch status := resp.StatusCode; {
+	case Unusable(status):
 		return a, nil
-	case conditional || !oneRange || resp.StatusCode == http.StatusNotModified:
-	case resp.StatusCode != http.StatusPartialContent:
+	case conditional, req.Method == http.MethodHead, status == http.StatusNotModified:
+	case status == http.StatusRequestedRangeNotSatisfiable: // some sites refuse a range that ends beyond the file
+	case status != http.StatusPartialContent:
 		return a, nil
-	case asAsked && wanted.Start < wanted.End:
+	case oneRange && asAsked && wanted.Start < wanted.End && wanted.End <= got.End:
 		narrow(a, got, wanted, length)
 		return a, nil
-	case isRange && !asAsked && length <= parts.Size: // this source chooses its own ranges, and would do so again
+	case oneRange && isRange && !asAsked && length <= parts.Size: // this source would choose its own range again
 		return a, nil
 	}
 

@@ -65,7 +65,7 @@ func (c *Cache) newFile(req *Request, head *store.Response) *parts.File {
 	name := partPrefix + strings.Join([]string{req.fetchKey(), variant, versionOf(head), string(generation), ""}, "\n")
 
 	length := lengthIn(head)
-	return &parts.File{ID: name, Length: length, Store: storedParts{c, name, length}}
+	return &parts.File{ID: name, Length: length, Store: storedParts{c, name, length, req.Range == ""}}
 }
 
 // storedParts is the [parts.Store] of one version of a file.
@@ -73,6 +73,7 @@ type storedParts struct {
 	cache  *Cache
 	name   string // the key of a part without its number
 	length int64
+	whole  bool // the client has asked for no range
 }
 
 func (s storedParts) key(number int64) string { return s.name + strconv.FormatInt(number, 10) }
@@ -95,45 +96,39 @@ func (s storedParts) Load(ctx context.Context, number int64) []byte {
 var asItIs = http.Header{"Content-Encoding": {"identity"}}
 
 func (s storedParts) Save(number int64, content []byte) {
-	if s.hasRoom(len(content)) {
+	if s.hasRoom(number*parts.Size, len(content)) {
 		part := &store.Response{Key: s.key(number), Status: http.StatusOK, Body: store.NewBody(content).Packed(asItIs)}
 		s.cache.Disk.PutAndWait(part, keepLasting)
 	}
 }
 
-// sharePeriod is the time in which one file may fill half of the disk tier.
+// sharePeriod is the time in which the files that are too long to be stored whole may fill half of the disk tier.
 const sharePeriod = time.Hour
 
-// hasRoom keeps the download of a huge file from displacing all others, however many ranges it has.
-func (s storedParts) hasRoom(bytes int) bool {
+// hasRoom keeps those files from displacing all others. Of a download it keeps only the ends, which htslib needs.
+func (s storedParts) hasRoom(offset int64, bytes int) bool {
 	c, share := s.cache, s.cache.Disk.Stats().Limit/2
 	if s.length <= share {
 		return true
 	}
+	if s.whole && offset >= fileStart && offset+2*parts.Size < s.length {
+		return false
+	}
 
 	now := c.Settings().Now()
-	saved, known := c.savedParts.Get(s.name, now)
+	saved, known := c.savedParts.Get("", now)
 	if !known {
 		saved = new(atomic.Int64)
-		c.savedParts.Put(s.name, saved, now.Add(sharePeriod), now)
+		c.savedParts.Put("", saved, now.Add(sharePeriod), now)
 	}
 	return saved.Add(int64(bytes)) <= share
 }
 
-// partKeeper keeps the finished parts of a download that is not stored whole. A nil partKeeper keeps nothing.
-type partKeeper struct {
-	cache    *Cache
-	request  *Request
-	head     *Response
-	splitter parts.Splitter
-	filed    bool // the download has a file, which becomes the stored body if it is completed
-}
-
-// newPartKeeper returns nil unless the download of resp is a long file with a strong validator. It is called before any
-// of that has been read.
-func (c *Cache) newPartKeeper(req *Request, resp *Response, stored Lookup) *partKeeper {
+// headOfParts returns the header under which the download of resp leaves its parts if it ends early. It is nil unless
+// that is a long file with a strong validator, which the disk tier has room for.
+func headOfParts(req *Request, resp *Response, stored Lookup) *Response {
 	isLongFile := resp.Entry.Status == http.StatusOK && resp.Stream.Length > MaxBody && !resp.Gzip
-	if !req.Strict || c.Disk == nil || !resp.storable || !isLongFile || validatorOf(resp.Entry.Header) == "" {
+	if !req.Strict || !resp.Stream.Filed() || !isLongFile || validatorOf(resp.Entry.Header) == "" {
 		return nil
 	}
 
@@ -141,35 +136,19 @@ func (c *Cache) newPartKeeper(req *Request, resp *Response, stored Lookup) *part
 	entry.Header = entry.Header.Clone()
 	entry.Header.Set("Content-Length", strconv.FormatInt(resp.Stream.Length, 10))
 	entry.Body = generationFor(req, &entry, stored.fileHead())
-	head := &Response{Entry: &entry, Reuse: resp.Reuse, storable: true, vary: resp.vary, variant: resp.variant}
 
 	resp.Stream.EndAtMultiplesOf(parts.Size)
-	return &partKeeper{cache: c, request: req, head: head, filed: resp.Stream.Filed(),
-		splitter: parts.Splitter{File: c.newFile(req, &entry)}}
+	return &Response{Entry: &entry, Reuse: resp.Reuse, storable: true, vary: resp.vary, variant: resp.variant}
 }
 
-// begin stores the file's header if its parts are stored as they arrive.
-func (k *partKeeper) begin(ctx context.Context) {
-	if k != nil && !k.filed {
-		k.cache.keepHead(ctx, k.request, k.head)
-	}
-}
-
-// add takes the next bytes of the download.
-func (k *partKeeper) add(bytes []byte) {
-	if k != nil && !k.filed {
-		k.splitter.Write(bytes)
-	}
-}
-
-// rescue copies the parts out of the file of a download that has ended early.
-func (k *partKeeper) rescue(ctx context.Context, b *fanout.Body) {
-	if k == nil || b.File() == nil || b.Size() < parts.Size {
+// rescueParts copies the parts out of the file of a download that has ended early.
+func (c *Cache) rescueParts(ctx context.Context, d *download, b *fanout.Body) {
+	if d.head == nil || b.File() == nil || b.Size() < parts.Size {
 		return
 	}
-	k.cache.keepHead(ctx, k.request, k.head)
+	c.keepHead(ctx, d.request, d.head)
 
-	blocks, _ := b.File().Open() // it never fails
-	defer blocks.Close()
-	_, _ = store.CopyBlocks(&k.splitter, blocks, 0, b.Size()) // the tier counts a damaged file
+	start := &Buffered{Body: store.LongBody(b.File(), b.Size())}
+	defer start.Close()
+	c.newFile(d.request, d.head.Entry).SaveFrom(start) // the tier counts a damaged file
 }

@@ -2,7 +2,6 @@ package httpcache
 
 import (
 	"context"
-	"io"
 	"net/http"
 
 	"mirrornet/pkg/fetch"
@@ -48,17 +47,10 @@ func (c *Cache) Record(ctx context.Context, req *Request, a *fetch.Answer) *Reco
 	return &Recorder{cache: c, request: req, got: got, length: a.Response.ContentLength}
 }
 
-// Tee returns a writer that writes to w and records the bytes.
-func (rec *Recorder) Tee(w io.Writer) io.Writer { return teeWriter{w, rec} }
-
-type teeWriter struct {
-	io.Writer
-	recorder *Recorder
-}
-
-func (w teeWriter) Write(b []byte) (int, error) {
-	w.recorder.record(b)
-	return w.Writer.Write(b)
+// Write records the next bytes. It never fails.
+func (rec *Recorder) Write(b []byte) (int, error) {
+	rec.record(b)
+	return len(b), nil
 }
 
 func (rec *Recorder) record(b []byte) {

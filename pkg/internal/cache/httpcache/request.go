@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/htslib"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
@@ -41,6 +42,7 @@ type Request struct {
 	ClientHeader http.Header // supplies request directives and the values for Vary
 	Client       netip.Addr
 	Interim      func(status int, h http.Header) // receives 1xx responses; may be nil
+	Htslib       *htslib.Request                 // nil unless the request is a strict GET of that library
 
 	Endpoint      *apispec.Endpoint // the catalogue entry, or nil
 	Data          Data              // nil accepts any
@@ -98,7 +100,7 @@ func (req *Request) OwnerKey() string {
 // directives or Authorization, and this node must not have invalidated its key.
 func (req *Request) AcceptsCaches() bool {
 	for _, name := range [...]string{"Cache-Control", "Pragma", "Authorization"} {
-		if len(req.ClientHeader[name]) > 0 {
+		if len(req.ClientHeader[name]) > 0 && (name != "Cache-Control" || !req.validatesForNode()) {
 			return false
 		}
 	}
@@ -141,6 +143,8 @@ func (req *Request) canShare(resp *Response, now time.Time) bool {
 		return true
 	case !req.ByVary:
 		return resp.storable || resp.FromStore
+	case resp.Stream != nil && resp.Stream.Filed() && req.NeedsSite(): // the download may have begun long ago
+		return false
 	case resp.FromStore:
 		return req.CanReuse(resp, now)
 	}

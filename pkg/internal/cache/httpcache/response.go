@@ -52,7 +52,6 @@ type Response struct {
 	variant  string        // rfc9111.VaryKey of the request that was sent
 	outdated string        // the key of a stored long body or list of parts that this response replaces
 	parts    *parts.Reader // reads the body of Entry for the only client of this Response, or is nil
-	hasParts bool          // the file of Stream can also be fetched in parts
 	inParts  bool          // it describes a file that is stored in parts
 	in       *download     // feeds Stream; owned by the flight
 	since    purge.Stamp   // of the request that started the flight

@@ -47,7 +47,7 @@ func (c *Cache) FetchRest(ctx context.Context, resp *Response, have *Progress) (
 		cfg.Metrics.Broken("cut")
 		return nil, err
 	}
-	return timedBody{answer: a, timeout: cfg.BodyTimeout}, nil
+	return c.BodyOf(a), nil
 }
 
 func isStrong(etag string) bool { return etag != "" && !strings.HasPrefix(etag, "W/") }
@@ -74,7 +74,7 @@ func (c *Cache) repeat(ctx context.Context, resp *Response, have *Progress) (*fe
 
 	var again maphash.Hash
 	again.SetSeed(have.hash.Seed())
-	_, err = io.CopyN(&again, timedBody{answer: a, timeout: c.Settings().BodyTimeout}, have.length)
+	_, err = io.CopyN(&again, c.BodyOf(a), have.length)
 
 	sameLength := resp.Stream.Length < 0 || a.Response.ContentLength == resp.Stream.Length
 	if err == nil && (a.Response.StatusCode != resp.Entry.Status || !sameLength || again.Sum64() != have.hash.Sum64()) {
@@ -92,6 +92,11 @@ type timedBody struct {
 	answer   *fetch.Answer
 	timeout  time.Duration
 	deadline time.Time // of all reads, or zero
+}
+
+// BodyOf returns the body of a response. Each read has [Settings.BodyTimeout].
+func (c *Cache) BodyOf(a *fetch.Answer) io.ReadCloser {
+	return timedBody{answer: a, timeout: c.Settings().BodyTimeout}
 }
 
 // Timed returns the body of a response that the caller reads at once, and that no client has got a part of. It fails

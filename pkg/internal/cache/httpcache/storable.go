@@ -125,10 +125,13 @@ func DefaultFreshness(endpoint *apispec.Endpoint, resp *http.Response) bool {
 // keepAbsentIndex gives a lifetime to the 404 for an index in the format CSI, if its site has given none. htslib asks
 // for two of these, which most files lack, before each read of a file.
 func (req *Request) keepAbsentIndex(resp *http.Response) {
-	isAbsentIndex := req.Strict && resp.StatusCode == http.StatusNotFound && strings.HasSuffix(req.Target, ".csi")
-	if isAbsentIndex && resp.Header.Get("Cache-Control") == "" && resp.Header.Get("Expires") == "" {
+	if req.isAbsentIndex(resp.StatusCode) && resp.Header.Get("Cache-Control") == "" && resp.Header.Get("Expires") == "" {
 		resp.Header.Set("Cache-Control", "max-age=300")
 	}
+}
+
+func (req *Request) isAbsentIndex(status int) bool {
+	return req.Strict && status == http.StatusNotFound && strings.HasSuffix(req.Target, ".csi")
 }
 
 // checkStorable sets resp.storable, or puts the reason against storing into resp.Detail.

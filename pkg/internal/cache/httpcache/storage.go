@@ -173,6 +173,9 @@ func (req *Request) lookUpIn(ctx context.Context, from store.Store, key string, 
 	if lookup.reuse.Verdict == rfc9111.Miss {
 		return Lookup{reuse: lookup.reuse}
 	}
+	if req.opensFile() && !req.isAbsentIndex(resp.Status) {
+		lookup = lookup.unconfirmed()
+	}
 	if req.NoFallback {
 		lookup.reuse.StaleIfError = false
 	} else if req.Lasting && !lookup.reuse.StaleIfError {

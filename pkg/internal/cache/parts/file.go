@@ -34,6 +34,8 @@ type File struct {
 	Store Store
 	// Fetch returns the bytes of a span, or [ErrOtherVersion].
 	Fetch func(context.Context, Span) (io.ReadCloser, error)
+	// Pause, if not nil, gives the client of an open range the time to leave before a further run is fetched.
+	Pause func(context.Context)
 }
 
 // Store holds the parts of one version of a file, by their numbers. It is safe for concurrent use.
@@ -71,29 +73,13 @@ func (f *File) Complete(ctx context.Context) bool {
 	return true
 }
 
-// Splitter saves the bytes that are written to it as the parts of a file, from the first one on.
-type Splitter struct {
-	File *File
-
-	number int64
-	part   []byte
-}
-
-// Write never fails. It ignores bytes beyond the end of the file.
-func (s *Splitter) Write(p []byte) (int, error) {
-	for rest := p; len(rest) > 0 && s.number < count(s.File.Length); {
-		if s.part == nil {
-			s.part = make([]byte, 0, s.File.lengthOf(s.number))
+// SaveFrom saves the whole parts in the start of the file.
+func (f *File) SaveFrom(start io.Reader) {
+	for number := range count(f.Length) {
+		content := make([]byte, f.lengthOf(number))
+		if _, err := io.ReadFull(start, content); err != nil {
+			return
 		}
-
-		n := min(len(rest), cap(s.part)-len(s.part))
-		s.part, rest = append(s.part, rest[:n]...), rest[n:]
-
-		if len(s.part) == cap(s.part) {
-			s.File.Store.Save(s.number, s.part)
-			s.part = nil
-			s.number++
-		}
+		f.Store.Save(number, content)
 	}
-	return len(p), nil
 }

@@ -326,13 +326,10 @@ func TestAnyClientsGetTheirBytes(t *testing.T) {
 	})
 }
 
-func TestSplitterSavesOnlyFinishedParts(t *testing.T) {
+func TestOnlyFinishedPartsAreSaved(t *testing.T) {
 	for written, want := range map[int]int{parts.Size - 1: 0, parts.Size: 1, 3*parts.Size + 9: 3, len(content): 41} {
 		s := newSite()
-		splitter := parts.Splitter{File: s.file()}
-		for piece := range slices.Chunk(content[:written], 50_000) {
-			splitter.Write(piece)
-		}
+		s.file().SaveFrom(bytes.NewReader(content[:written]))
 
 		if len(s.stored) != want || s.file().Complete(t.Context()) != (want == 41) {
 			t.Errorf("%d bytes: %d parts, want %d", written, len(s.stored), want)

@@ -60,6 +60,14 @@ func (r *Reader) Adopt(source io.ReadCloser, span Span) {
 	}
 
 	r.ahead = p
+	r.fetched += count(span.End) - p.number
+}
+
+// Prefetch has the missing parts of a short span stored.
+func (ds *Downloads) Prefetch(ctx context.Context, f *File, span Span) {
+	r := ds.NewReader(ctx, f, span, Bounded)
+	_, _ = r.Prepare() // a client that needs them asks again
+	r.Close()
 }
 
 // Prepare gets the first part of the wanted span. Unless the reading is Open, it also asks for the first missing one.
@@ -116,7 +124,7 @@ func (r *Reader) confirmsVersion(p *part) bool {
 }
 
 // From returns at least one byte, beginning at offset, or an error. At the end it returns io.EOF. The client's response
-// has begun, so a source that refuses a request is asked again.
+// has begun, so the source is asked again after any failure. Another of its machines may have this version.
 func (r *Reader) From(offset int64) ([]byte, error) {
 	if offset >= r.file.Length {
 		return nil, io.EOF
@@ -124,7 +132,7 @@ func (r *Reader) From(offset int64) ([]byte, error) {
 
 	for attempt := 1; ; attempt++ {
 		bytes, err := r.read(offset)
-		if err == nil || err == ErrOtherVersion || attempt == maxAttempts {
+		if err == nil || attempt == maxAttempts {
 			return bytes, err
 		}
 
@@ -170,22 +178,35 @@ func (r *Reader) turnTo(number int64) (err error) {
 		return nil
 	}
 
-	r.part = r.downloads.find(r.file, number)
-	if r.part != nil {
-		return nil
-	}
+	r.part = r.find(number)
 
-	if content := r.file.Store.Load(r.ctx, number); len(content) == r.file.lengthOf(number) {
-		r.part = &part{number: number, content: content}
-		return nil
+	isFurtherRun := r.reading == Open && number >= r.wanted.Start/Size+firstRun
+	if r.part == nil && isFurtherRun && r.file.Pause != nil {
+		r.file.Pause(r.ctx)
+		r.part = r.find(number)
 	}
-
-	r.part, err = r.fetch(number)
+	if r.part == nil {
+		r.part, err = r.fetch(number)
+	}
 	return err
+}
+
+// find returns a part that is on its way or stored, or nil.
+func (r *Reader) find(number int64) *part {
+	if p := r.downloads.find(r.file, number); p != nil {
+		return p
+	}
+	if content := r.file.Store.Load(r.ctx, number); len(content) == r.file.lengthOf(number) {
+		return &part{number: number, content: content}
+	}
+	return nil
 }
 
 // fetch returns a missing part, once a source has begun to send it or another reader has asked for it.
 func (r *Reader) fetch(number int64) (*part, error) {
+	if r.ctx.Err() != nil {
+		return nil, context.Cause(r.ctx)
+	}
 	end := r.runEnd(number)
 
 	p, isNew := r.downloads.begin(r.file, number, end)

@@ -37,6 +37,7 @@ cache:
   max_object: 24MiB
   ignore_query: ["utm_*"]
   purge_from: [127.0.0.0/8]
+  refuse_incomplete_files: true
   shield: true
   shield_detour: 300ms
   warm_time: 5s

@@ -1,0 +1,312 @@
+package edge_test
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/cache/parts"
+	"mirrornet/pkg/internal/testkit/race"
+	"mirrornet/pkg/internal/testkit/rig"
+	"mirrornet/pkg/region"
+	"mirrornet/pkg/store"
+)
+
+const (
+	htslibAgent = "htslib/1.16 libcurl/7.88.1"
+	vcfFile     = "/pub/calls.vcf.gz"
+	vcfLength   = 32*parts.Size + 9 // its end marker lies in two parts
+)
+
+// vcfSite is a download site, 150 ms away, with a file and its index. The index holds the number of the version.
+type vcfSite struct {
+	*rig.Server
+	t *testing.T
+	n *rig.Network
+
+	mu                sync.Mutex // guards the fields below
+	version, machines int
+	answered          int
+}
+
+func newVCFSite(t *testing.T, n *rig.Network) *vcfSite {
+	n.RoundTrip = func(a, b string) time.Duration {
+		return map[bool]time.Duration{true: 150 * time.Millisecond}[a == "origin" || b == "origin"]
+	}
+
+	s := &vcfSite{t: t, n: n, machines: 1}
+	s.Server = n.Origin("origin", s.serve)
+	return s
+}
+
+func (s *vcfSite) serve(w http.ResponseWriter, r *http.Request) {
+	s.mu.Lock()
+	s.answered++
+	version, machine := s.version, s.answered%s.machines
+	s.mu.Unlock()
+
+	body := versions()[version][:vcfLength]
+	if r.URL.Path == vcfFile+".tbi" {
+		body = fmt.Append(nil, version)
+	} else if r.URL.Path != vcfFile {
+		http.NotFound(w, r)
+		return
+	}
+
+	w.Header().Set("Content-Type", "application/x-gzip")
+	w.Header().Set("Etag", fmt.Sprintf(`"%d-%d"`, version, machine))
+	http.ServeContent(w, r, "", time.Date(1998, 1, 1+version, 0, 0, 0, 0, time.UTC), bytes.NewReader(body))
+}
+
+func (s *vcfSite) set(version, machines int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.version, s.machines = version, machines
+}
+
+// edge starts a node with a disk tier.
+func (s *vcfSite) edge(name string, options ...rig.Option) *rig.Edge {
+	disk := openDisk(s.t, store.DiskConfig{Dir: s.t.TempDir(), Bytes: 64 << 20})
+	withDisk := func(c *edge.Config) { c.Store = store.NewTiered(c.Store, disk) }
+	return s.n.Edge(name, append(options, rig.NoCatalogue, withDisk)...)
+}
+
+func refusingIncompleteFiles(c *edge.Config) { c.RefuseIncompleteFiles = true }
+
+// htsRun is a run of a program that reads with htslib.
+type htsRun struct {
+	checksEnd, usesIndex bool
+	spans                []parts.Span
+}
+
+func tabix(starts ...int64) htsRun {
+	run := htsRun{usesIndex: true}
+	for _, part := range starts {
+		run.spans = append(run.spans, parts.Span{Start: part*parts.Size + 70_000, End: part*parts.Size + 170_000})
+	}
+	return run
+}
+
+func bcftools(starts ...int64) htsRun {
+	run := tabix(starts...)
+	run.checksEnd = true
+	return run
+}
+
+var wholeFile = htsRun{checksEnd: true, spans: []parts.Span{{Start: 1000, End: vcfLength}}}
+
+// at returns "version 0", "version 1", "an error" that the program reports, or "wrong records". As with HTTP/2, a
+// request that the program has left behind takes all that it is sent until the next one has answered.
+func (run htsRun) at(e *rig.Edge) string {
+	defer time.Sleep(5 * time.Second)
+
+	resp := e.Open(e.NewRequest("GET", vcfFile, nil, "User-Agent", htslibAgent))
+	defer func() { resp.Body.Close() }()
+	if resp.StatusCode != http.StatusOK {
+		return "an error"
+	}
+
+	read := func(length int64) []byte {
+		got, _ := io.ReadAll(io.LimitReader(resp.Body, length))
+		go io.Copy(io.Discard, resp.Body)
+		return got
+	}
+
+	version := 0
+	if !bytes.HasPrefix(versions()[0], read(1000)) {
+		version = 1
+	}
+
+	seek := func(span parts.Span) (isRight bool) {
+		time.Sleep(20 * time.Millisecond)
+		next := e.Open(e.NewRequest("GET", vcfFile, nil, "User-Agent", htslibAgent,
+			"Range", fmt.Sprintf("bytes=%d-", span.Start)))
+
+		resp.Body.Close()
+		resp = next
+		return bytes.Equal(read(span.End-span.Start), versions()[version][span.Start:span.End])
+	}
+
+	right := !run.checksEnd || seek(parts.Span{Start: vcfLength - 28, End: vcfLength})
+	if run.usesIndex {
+		e.Get(vcfFile+".csi", "User-Agent", htslibAgent)
+
+		index := e.Get(vcfFile+".tbi", "User-Agent", htslibAgent)
+		if index.Status != http.StatusOK {
+			return "an error"
+		}
+		right = right && index.Body == fmt.Sprint(version)
+	}
+
+	for _, span := range run.spans {
+		right = right && seek(span)
+	}
+	if !right {
+		return "wrong records"
+	}
+	return fmt.Sprint("version ", version)
+}
+
+func (s *vcfSite) want(when string, run htsRun, e *rig.Edge, want string) {
+	s.t.Helper()
+	if got := run.at(e); got != want {
+		s.t.Errorf("%s: %+v at %s gave %s, want %s", when, run, e.Name, got, want)
+	}
+}
+
+func TestHtslibGetsOneVersionOrAnError(t *testing.T) {
+	race.SkipCostly(t)
+
+	for layout, nodes := range map[string][]string{
+		"one edge": {"europe-1"}, "siblings": {"europe-1", "europe-2"}, "a parent": {"asia-1", "asia-2", "europe-1"},
+	} {
+		for _, downloaded := range []bool{false, true} {
+			rig.RunCase(t, fmt.Sprint(layout, ", downloaded first: ", downloaded), func(t *testing.T, n *rig.Network) {
+				s := newVCFSite(t, n)
+				n.ChangeRegion("asia", func(r *region.Region) { r.Parent = "europe" })
+				for _, name := range nodes {
+					s.edge(name, refusingIncompleteFiles)
+				}
+
+				everywhere := func(when string, run htsRun, want string) {
+					for _, e := range n.Nodes() {
+						s.want(when, run, e, want)
+					}
+				}
+
+				if downloaded {
+					n.Nodes()[0].Get(vcfFile)
+				}
+				everywhere("at first", bcftools(12, 20), "version 0")
+
+				s.set(1, 1)
+				everywhere("after a replacement", bcftools(20, 26), "version 1")
+
+				s.Kill()
+				for _, e := range n.Nodes() {
+					if got := bcftools(15).at(e); got != "an error" && (got != "version 1" || !downloaded) {
+						t.Errorf("in an outage, a new region at %s gave %s", e.Name, got)
+					}
+				}
+
+				s.Handle(s.serve)
+				everywhere("after the outage", wholeFile, "version 1")
+
+				s.Kill()
+				everywhere("in an outage, with the whole file", bcftools(15), "version 1")
+			})
+		}
+	}
+}
+
+func TestOutagePairsNoOldIndexWithANewFile(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := newVCFSite(t, n)
+		e := s.edge("europe-1", refusingIncompleteFiles)
+		s.want("at first", tabix(12), e, "version 0")
+
+		s.set(1, 1)
+		s.want("without the index", wholeFile, e, "version 1")
+
+		s.Kill()
+		s.want("in an outage", tabix(12), e, "an error")
+	})
+}
+
+func TestIncompleteFileInAnOutage(t *testing.T) {
+	for name, c := range map[string]struct {
+		option   rig.Option
+		want     string
+		download int
+	}{
+		"by default": {nil, "version 0", http.StatusOK},
+		"refused":    {refusingIncompleteFiles, "an error", http.StatusServiceUnavailable},
+	} {
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			s := newVCFSite(t, n)
+			e := s.edge("europe-1", c.option)
+			s.want("at first", tabix(12), e, "version 0")
+
+			s.Kill()
+			s.want("in an outage", tabix(12), e, c.want)
+			s.want("in an outage", bcftools(12), e, c.want)
+		})
+
+		rig.RunCase(t, name+", another client", func(t *testing.T, n *rig.Network) {
+			s := newDownloadSite(t, n, 64<<20, c.option)
+			s.wantRange(versions()[0], 0, 10)
+			s.awaitStores(2)
+
+			s.setDown(true)
+			s.wantRange(versions()[0], 0, 20)
+			if got := s.Get(longFile); got.Status != c.download {
+				t.Errorf("a download got status %d, want %d", got.Status, c.download)
+			}
+		})
+	}
+}
+
+func TestSiteWhoseMachinesHaveDifferentETags(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := newVCFSite(t, n)
+		e := s.edge("europe-1")
+		s.want("with one machine", tabix(12), e, "version 0")
+
+		s.set(0, 2)
+		for _, run := range []htsRun{bcftools(15, 25), wholeFile, tabix(12, 20)} {
+			s.want("with two machines", run, e, "version 0")
+		}
+		if got := strings.Count(e.Log.String(), vcfFile); got != 1 {
+			t.Errorf("the log names the file %d times, want once:\n%s", got, e.Log.String())
+		}
+	})
+}
+
+func TestRequestThatHtslibHasLeftBehindFetchesNothing(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := newVCFSite(t, n)
+		e := s.edge("europe-1")
+
+		ranges := func() (list []string) {
+			for _, r := range s.Requests() {
+				if r.Target == vcfFile && r.Header.Get("If-None-Match") == "" {
+					list = append(list, r.Header.Get("Range"))
+				}
+			}
+			return list
+		}
+
+		s.want("at first", tabix(12, 20, 26), e, "version 0")
+		end := fmt.Sprintf("bytes=%d-%d", 31*parts.Size, vcfLength-1)
+		want := []string{partsFrom(0, 9), end, partsFrom(12, 14), partsFrom(20, 22), partsFrom(26, 28)}
+		if got := ranges(); fmt.Sprint(got) != fmt.Sprint(want) {
+			t.Errorf("the site was asked for %q, want %q", got, want)
+		}
+
+		before := s.Count()
+		s.want("again", tabix(12, 20, 26), e, "version 0")
+		if requests, got := s.Count()-before, ranges(); requests != 2 || len(got) > 0 {
+			t.Errorf("the second run took %d requests, with the ranges %q; want two validations", requests, got)
+		}
+	})
+}
+
+func TestLaneLeavesHtslibToTheHandler(t *testing.T) {
+	n := rig.New(t)
+	e := n.Edge("europe-1", rig.NoCatalogue, rig.Lane)
+	e.Origin.Handle(rig.Respond(200, "old", "Cache-Control", "max-age=60"))
+
+	conn := e.DialLane("127.0.0.1")
+	conn.Warm("GET", vcfFile+".tbi", "User-Agent: curl/8")
+
+	e.Origin.Handle(rig.Respond(200, "new", "Cache-Control", "max-age=60"))
+	if got := conn.Do("GET", vcfFile+".tbi", "User-Agent: "+htslibAgent); got.Body != "new" {
+		t.Errorf("got %v, want the site's new index", got)
+	}
+}
