@@ -50,7 +50,7 @@
 //	a turn at an edge   10s     -      -     the request goes ahead
 //	a turn at a mirror  20s     -      -     429
 //	memory              20s     -      -     429
-//	htslib's next seek  3s      3s     -     its earlier request reads on
+//	htslib's next seek  10s     10s    10s   its earlier request reads on
 //	missed purges       2s      -      -     the request goes ahead
 //	a sibling's switch  2s      -      -     the request goes ahead
 //	a mirror's release  20s     -      -     429

@@ -219,6 +219,74 @@ func TestOutagePairsNoOldIndexWithANewFile(t *testing.T) {
 	})
 }
 
+func TestOneFailureSplitsNoFileFromItsIndex(t *testing.T) {
+	for _, failing := range []string{vcfFile, vcfFile + ".tbi"} {
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			s := newVCFSite(t, n)
+			e := s.edge("europe-1")
+			e.Get(vcfFile)
+			s.want("at first", tabix(12), e, "version 0")
+
+			s.set(1, 1)
+			s.Handle(func(w http.ResponseWriter, r *http.Request) {
+				if r.URL.Path == failing {
+					w.WriteHeader(http.StatusServiceUnavailable)
+					return
+				}
+				s.serve(w, r)
+			})
+			s.want("while "+failing+" fails", tabix(12), e, "an error")
+
+			s.Handle(s.serve)
+			s.want("afterwards", tabix(12), e, "version 1")
+		})
+	}
+}
+
+func TestParentThatHasLostTheSiteValidatesNothing(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := newVCFSite(t, n)
+		n.ChangeRegion("asia", func(r *region.Region) { r.Parent = "europe" })
+		parent, child := s.edge("europe-1"), s.edge("asia-1")
+		s.want("at first", tabix(12), parent, "version 0")
+
+		s.set(1, 1)
+		s.Handle(func(w http.ResponseWriter, r *http.Request) {
+			if n.Sender(r) == parent.Name {
+				rig.Abort(w, r)
+			}
+			s.serve(w, r)
+		})
+		s.want("after a replacement", tabix(12), child, "version 1")
+	})
+}
+
+func TestOldDownloadDoesNotReplaceAnOpenedVersion(t *testing.T) {
+	race.SkipCostly(t)
+
+	for _, finishes := range []bool{true, false} {
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			s, rest := newDownloadSite(t, n, 64<<20), make(chan struct{})
+			newer := s.Origin.Handler()
+
+			s.offer("max-age=60", true, s.sendMost(rest))
+			download, finish := s.begin(longFile, 1<<20)
+			time.Sleep(time.Second)
+
+			s.Origin.Handle(newer)
+			s.Open(s.NewRequest("GET", longFile, nil, "User-Agent", htslibAgent)).Body.Close()
+			if finishes {
+				close(rest)
+				finish()
+			}
+			download.Body.Close()
+
+			time.Sleep(45 * time.Second)
+			s.wantRange(versions()[0], 0, 99, "User-Agent", htslibAgent)
+		})
+	}
+}
+
 func TestIncompleteFileInAnOutage(t *testing.T) {
 	for name, c := range map[string]struct {
 		option   rig.Option

@@ -134,7 +134,7 @@ func TestDamagedGzipIsNeverStoredOrServedAsComplete(t *testing.T) {
 			s.offerGzip("text/plain", c.content, c.coded)
 
 			for _, accepted := range []string{"gzip", "identity"} {
-				got := s.Get("/table.txt", "Accept-Encoding", accepted)
+				got := s.Get("/"+accepted+".txt", "Accept-Encoding", accepted)
 				if got.Err == nil && got.Status == http.StatusOK {
 					t.Errorf("%s, %s: %d bytes look complete: %v", name, accepted, len(got.Body), got.Header)
 				}
@@ -143,6 +143,10 @@ func TestDamagedGzipIsNeverStoredOrServedAsComplete(t *testing.T) {
 			n.Await(func() bool { return s.files() == 0 })
 			if stores := s.disk.Stats().Stores; stores > 0 {
 				t.Errorf("%s: %d records were stored", name, stores)
+			}
+
+			if got := s.Get("/gzip.txt"); got.Body != c.content {
+				t.Errorf("%s: the next request got %v, want the content, fetched without gzip", name, got)
 			}
 		})
 	}

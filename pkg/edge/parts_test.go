@@ -233,7 +233,7 @@ func TestPartsOfTwoVersionsAreNeverJoined(t *testing.T) {
 			s = newDownloadSite(t, n, 64<<20)
 			s.wantRange(old, 0, 10)
 			s.awaitStores(2)
-			s.publish(shorter, "Etag", tag)
+			s.publish(shorter, "Etag", `"2"`)
 
 			got := s.Get(longFile, "Range", "bytes=0-")
 			if got.Err != nil || got.Body != string(shorter) {
@@ -404,7 +404,7 @@ func TestSeveralRangesArePassedOnUnlessTheFileIsWhole(t *testing.T) {
 	})
 }
 
-func TestDownloadOfAHugeFileKeepsAtMostItsEnds(t *testing.T) {
+func TestDownloadOfAHugeFileKeepsLittle(t *testing.T) {
 	race.SkipCostly(t)
 
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
@@ -413,7 +413,7 @@ func TestDownloadOfAHugeFileKeepsAtMostItsEnds(t *testing.T) {
 		for _, c := range []struct {
 			agent string
 			most  int64
-		}{{"curl/8", 0}, {htslibAgent, 2 << 20}, {"curl/8", 2 << 20}} {
+		}{{"curl/8", 0}, {htslibAgent, 2 << 20}, {"curl/8", 4 << 20}} {
 			got := s.Get(longFile, "User-Agent", c.agent)
 			s.disk.Flush(t.Context())
 

@@ -48,6 +48,11 @@ func (rs *responder) write(w http.ResponseWriter, r *http.Request, ex *exchange,
 	if rs.showPage(w, r, ex, resp.Entry.Status) {
 		return
 	}
+	if err := checkIndex(ex, p, resp); err != nil {
+		rs.fail(w, r, err)
+		return
+	}
+
 	now := rs.now()
 	extra := extraHeaders.Get().(http.Header)
 	defer extraHeaders.Put(extra)

@@ -70,7 +70,7 @@ func (c *call) get(ctx context.Context) (httpcache.Result, error) {
 	switch {
 	case stored.Spare().Replaces(outcome):
 		res.Close()
-		stale := c.Stale(stored, "stale-if-error")
+		stale := c.Stale(stored, httpcache.InsteadOfError)
 		stale.Err = err
 		return httpcache.Result{Response: stale}, nil
 	case useStored:

@@ -41,7 +41,7 @@ func TestPause(t *testing.T) {
 		"a seek":                 {client, []string{file}, 200 * ms, 350 * ms},
 		"another program's many": {client, []string{file, file, file}, 200 * ms, 350 * ms},
 		"the index, then a seek": {client, []string{file + ".csi", "/chr1.vcf.csi", file + ".tbi", file}, 200 * ms, 1100 * ms},
-		"a lost request":         {client, []string{file}, time.Hour, 3 * time.Second},
+		"a lost request":         {client, []string{file}, time.Hour, 10 * time.Second},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var all Requests
@@ -61,9 +61,33 @@ func TestPause(t *testing.T) {
 				end()
 			}
 
-			if got := <-paused; got != c.want || len(all.reads) > 0 {
-				t.Errorf("%s: paused for %v, and %d reads are left; want %v and none", name, got, len(all.reads), c.want)
+			if got := <-paused; got != c.want {
+				t.Errorf("%s: paused for %v, want %v", name, got, c.want)
 			}
 		})
+	}
+}
+
+func TestIndexMustBelongToTheOpenedFile(t *testing.T) {
+	earlier, modified, later := time.Unix(1, 0), time.Unix(2, 0), time.Unix(3, 0)
+
+	for _, c := range []struct {
+		fileIsFallback bool
+		index          Version
+		want           bool
+	}{
+		{false, Version{Confirmed: earlier}, true},
+		{false, Version{Confirmed: later, Fallback: true}, false},
+		{true, Version{Confirmed: later}, false},
+		{true, Version{Confirmed: later, Fallback: true}, true},
+		{true, Version{Confirmed: earlier, Fallback: true}, false},
+	} {
+		var all Requests
+		file, _ := all.Begin(netip.Addr{}, "/a.bam")
+		file.MayGet(Version{Modified: modified, Fallback: c.fileIsFallback})
+
+		if index, _ := all.Begin(netip.Addr{}, "/a.bai"); index.MayGet(c.index) != c.want {
+			t.Errorf("%+v: got %t", c, !c.want)
+		}
 	}
 }

@@ -4,39 +4,33 @@ import (
 	"context"
 	"net/netip"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/internal/ttlmap"
 	"mirrornet/pkg/internal/wake"
 )
 
-// A request that htslib has left behind still takes megabytes into its buffers, so a server cannot tell it from one that
-// is being read. The only sign is the client's next request for the same file or its index. That may also come from
-// another program at the same address, so it delays the earlier request and never ends it.
+// A request that htslib has left behind still takes megabytes into its buffers, so a server cannot tell it from one
+// that is being read. The only sign is the client's next request for the same file or its index. That may also come
+// from another program at the same address, so it delays the earlier request and never ends it.
 
 const (
 	// reaction is the time that a near client needs after a response to send its next request, or to close the last.
 	reaction = 100 * time.Millisecond
 	// maxPause limits the delay by another program's requests.
-	maxPause = 3 * time.Second
+	maxPause = 10 * time.Second
+	// readLasts is how long a read is remembered after the start of its latest request.
+	readLasts = time.Minute
 )
 
-// Requests holds htslib's running requests. The zero value is ready, and safe for concurrent use.
-type Requests struct {
-	mu    sync.Mutex // also guards read.running
-	reads map[readKey]*read
-}
-
-type readKey struct {
-	client netip.Addr
-	stem   string
-}
+// Requests holds htslib's recent requests. The zero value is ready, and safe for concurrent use.
+type Requests struct{ reads ttlmap.Map[*read] }
 
 // read is one client's reading of a file and its index.
 type read struct {
-	running int
-	latest  atomic.Pointer[Request]
+	latest atomic.Pointer[Request]
+	opened atomic.Pointer[Version]
 }
 
 // Request is a running request. One goroutine uses it.
@@ -50,36 +44,48 @@ type Request struct {
 // Begin adds a request. The caller calls end after the response.
 func (all *Requests) Begin(client netip.Addr, target string) (_ *Request, end func()) {
 	file, _, _ := strings.Cut(target, "?")
-	key := readKey{client, stemOf(file)}
+	key, now := client.String()+" "+stemOf(file), time.Now()
 
-	r := &Request{read: all.count(key, 1), forIndex: isIndex(file)}
-	r.answered, r.answer = context.WithCancel(context.Background())
-	r.read.latest.Store(r)
-
-	return r, func() {
-		r.answer()
-		all.count(key, -1)
+	current, found := all.reads.Get(key, now)
+	if !found {
+		current = new(read)
 	}
+	all.reads.Put(key, current, now.Add(readLasts), now)
+
+	r := &Request{read: current, forIndex: isIndex(file)}
+	r.answered, r.answer = context.WithCancel(context.Background())
+	current.latest.Store(r)
+	return r, r.answer
 }
 
-// count changes the number of a read's running requests, and returns the read.
-func (all *Requests) count(key readKey, change int) *read {
-	all.mu.Lock()
-	defer all.mu.Unlock()
+// Version describes the response to a request without a range.
+type Version struct {
+	Modified, Confirmed time.Time // by the site's clock; either may be zero
+	Fallback            bool      // a cache has served it because the site has failed
+}
 
-	if all.reads == nil {
-		all.reads = map[readKey]*read{}
-	}
-	if all.reads[key] == nil {
-		all.reads[key] = new(read)
+// MayGet reports whether r may get a version. That is not so for an index which may belong to another version than
+// the file that the client has just opened.
+func (r *Request) MayGet(v Version) bool {
+	if !r.forIndex {
+		r.read.opened.Store(&v)
+		return true
 	}
 
-	found := all.reads[key]
-	found.running += change
-	if found.running == 0 {
-		delete(all.reads, key)
+	file := r.read.opened.Load()
+	if file == nil {
+		return true
 	}
-	return found
+
+	predatesFile := v.Fallback && v.Confirmed.Before(file.Modified)
+	if v.Fallback == file.Fallback && !predatesFile {
+		return true
+	}
+
+	if !v.Fallback { // the site is back, and some programs ask for the index first
+		r.read.opened.Store(nil)
+	}
+	return false
 }
 
 // Answered notes that the response begins. r may be nil.

@@ -52,7 +52,7 @@ internal/martquery: apispec github.com/klauspost/compress
 internal/noproxy: apispec
 internal/packed: github.com/klauspost/compress
 internal/cache/parts: internal/wake
-internal/htslib: internal/wake
+internal/htslib: internal/ttlmap internal/wake
 internal/rawio:
 internal/refseq:
 internal/spill: internal/wake

@@ -13,9 +13,6 @@ import (
 	"mirrornet/pkg/rfc9111"
 )
 
-// staleIfError is the detail in Cache-Status of a stale copy that replaces an error.
-const staleIfError = "stale-if-error"
-
 // Reasons for which a response is refused, in addition to the exported errors.
 var (
 	errInvalid     = &fetch.Error{Unusable: true}
@@ -70,7 +67,7 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 	case v.action == useSpare && v.reason == ErrOtherData:
 		return false, preferCopy(a, v.reason, "the standby has other data")
 	case v.action == useSpare:
-		return false, preferCopy(a, v.reason, staleIfError)
+		return false, preferCopy(a, v.reason, httpcache.InsteadOfError)
 	}
 	return v.action == holdBack, v.reason
 }
@@ -100,6 +97,9 @@ func (m *miss) factsOf(at attempt, a *fetch.Answer, cached *httpcache.Fetched) f
 	f.data = m.judgeAnswer(a)
 	if !f.passed {
 		m.addFreshness(&f, cached.Response)
+	}
+	if f.fromCache && m.Htslib != nil && httpcache.HasDetail(header, httpcache.InsteadOfError) { // however fresh it is
+		f.expired, f.mayBeStale = true, true
 	}
 	return f
 }

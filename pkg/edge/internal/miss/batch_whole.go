@@ -126,11 +126,5 @@ func countResults(body []byte) int {
 		list = slices.AppendSeq(list, maps.Values(object))
 	}
 
-	n := 0
-	for _, member := range list {
-		if string(member) != "null" {
-			n++
-		}
-	}
-	return n
+	return len(slices.DeleteFunc(list, func(member json.RawMessage) bool { return string(member) == "null" }))
 }

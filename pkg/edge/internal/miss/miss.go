@@ -109,10 +109,10 @@ func (m *miss) now() time.Time { return m.Cache.Settings().Now() }
 // timeout returns the response header timeout for all steps together.
 func (m *miss) timeout() time.Duration { return cmp.Or(m.patience, m.Cache.Settings().Timeout) }
 
-// overloaded reports whether only the store and the siblings may be used.
+// overloaded reports whether only the store and the siblings may be used. A file can still be validated.
 func (m *miss) overloaded() bool {
 	_, hasBegun := m.Caller.(admitted)
-	return m.Snapshot.Status[m.Snapshot.Self].Overloaded && !hasBegun
+	return m.Snapshot.Status[m.Snapshot.Self].Overloaded && !hasBegun && !m.NeedsSite()
 }
 
 // Get returns the response to a request with a key, for which nothing fresh is stored. Unless it fails, the caller
@@ -263,7 +263,7 @@ func (m *miss) staleInsteadOf(err error, stored httpcache.Lookup) (httpcache.Res
 	if !stored.StaleIfError() {
 		return httpcache.Result{}, err
 	}
-	return httpcache.Result{Response: m.Stale(stored, staleIfError)}, nil
+	return httpcache.Result{Response: m.Stale(stored, httpcache.InsteadOfError)}, nil
 }
 
 // renew fetches a stale response again in the background, unless that is under way.

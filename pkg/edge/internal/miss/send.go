@@ -13,11 +13,6 @@ import (
 // outagePoll is how often a request that waits for other regions checks whether they can still help.
 const outagePoll = 50 * time.Millisecond
 
-func (m *miss) sendToRegions(ctx context.Context, at attempt, out fetch.Request) (*fetch.Answer, error) {
-	out.RegionFailed = at.shieldFailed
-	return m.search(ctx, at.sources, out)
-}
-
 // sendUnchecked asks one origin, whose health checks may be behind.
 func (m *miss) sendUnchecked(ctx context.Context, at attempt, out fetch.Request) (*fetch.Answer, error) {
 	origin := at.sources[0]
@@ -64,15 +59,16 @@ func (m *miss) orderByData(sources, reachable []fetch.Source) []fetch.Source {
 	return slices.Concat(sources[:near], view.Order(sources[near:], reachable))
 }
 
-// search asks other regions, in one of the slots of searches.go.
-func (m *miss) search(ctx context.Context, nodes []fetch.Source, out fetch.Request) (*fetch.Answer, error) {
+// sendToRegions asks other regions, in one of the slots of searches.go.
+func (m *miss) sendToRegions(ctx context.Context, at attempt, out fetch.Request) (*fetch.Answer, error) {
 	leave, ok := m.searches.enter(ctx, func() outlook { return outlookOf(m.Topology.Snapshot(), m.class) })
 	if !ok {
 		return nil, cmp.Or[error](context.Cause(ctx), &fetch.Error{Unsent: true})
 	}
 	defer leave()
 
-	nodes = m.withPatience(nodes, out)
+	nodes := m.withPatience(at.sources, out)
+	out.RegionFailed = at.shieldFailed
 	if m.Snapshot.Down {
 		return m.Network.Do(ctx, nodes, out)
 	}

@@ -40,7 +40,7 @@ type step struct {
 func (m *miss) sources(shared bool) []step {
 	snapshot := m.Snapshot
 	originsStep := m.originsStep()
-	useCaches := shared && m.AcceptsCaches()
+	useCaches := (shared || m.NeedsSite()) && m.AcceptsCaches()
 	steps := make([]step, 0, 4)
 
 	// One node of the region fetches each key. A request from another edge has passed it already.

@@ -107,6 +107,7 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup,
 		callerForwards := errors.Is(err, httpcache.ErrPass) || errors.Is(err, gather.ErrWhole)
 		if accepted || callerForwards || (err != nil && ctx.Err() != nil) {
 			soFar.failure.drop()
+			soFar.otherCopy.drop()
 			return got, err
 		}
 
@@ -156,6 +157,7 @@ func (p *progress) record(at attempt, got Reply, err error) {
 
 	switch {
 	case !httpcache.Unusable(got.status()):
+		p.otherCopy.drop()
 		p.otherCopy = got
 	case at.decides || !p.failure.exists():
 		p.failure.drop()
@@ -293,7 +295,7 @@ func (m *miss) bestCopy(soFar progress) Reply {
 		return soFar.otherCopy
 	}
 
-	stale := m.Stale(soFar.stored, staleIfError)
+	stale := m.Stale(soFar.stored, httpcache.InsteadOfError)
 	if refused := copyPreferred(soFar.err); refused != nil {
 		stale.Source = refused.source
 		stale.FwdStatus = refused.status

@@ -215,7 +215,9 @@ func (c *Cache) downloadRest(ctx context.Context, req *Request, resp *Response) 
 	c.stalls.noteComplete(req, resp)
 	c.learnLength(req, resp)
 
+	overtaken := req.Strict && c.Disk != nil && !resp.Gzip && c.isOvertaken(ctx, req, resp.Entry)
 	switch {
+	case overtaken:
 	case b.Filed():
 		if body, err := d.bodyIn(b.File()); err == nil {
 			c.keep(ctx, req, resp, body)

@@ -41,16 +41,10 @@ func NamesArchive(target string) bool {
 	file, _, _ := strings.Cut(target, "?")
 	extensions := strings.Split(strings.ToLower(path.Base(file)), ".")[1:]
 
-	return slices.ContainsFunc(extensions, func(extension string) bool {
-		switch extension {
-		case "gz", "tgz", "bgz", "svgz", "zst", "br", "bz2", "xz", "zip", "7z":
-			return true
-		case "bam", "bcf", "tbi", "csi", "crai":
-			return true
-		}
-		return false
-	})
+	return slices.ContainsFunc(extensions, func(extension string) bool { return slices.Contains(archives, extension) })
 }
+
+var archives = strings.Fields("gz tgz bgz svgz zst br bz2 xz zip 7z bam bcf tbi csi crai")
 
 // IsNegotiated reports whether a response shows that its coding depends on the request. Otherwise that may be the
 // file's own compression.

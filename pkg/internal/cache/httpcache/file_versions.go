@@ -20,8 +20,8 @@ const (
 	// validateAtSite is the Cache-Control with which a node asks for that. Unlike a client's directives, it takes the
 	// usual way through other nodes, so that they learn of a new version too.
 	validateAtSite = "max-age=0, mirror-file"
-	// passRangesFor is how long the ranges of a file are passed on if its parts are of no use.
-	passRangesFor = time.Hour
+	// passRangesFor is how long the ranges of a file are passed on after a conflict of its versions.
+	passRangesFor = 24 * time.Hour
 )
 
 // NeedsSite reports whether a stored response serves the request only if the site confirms it, or fails.
@@ -47,25 +47,35 @@ func (lookup Lookup) unconfirmed() Lookup {
 // its ranges must not come from the old one then.
 func (c *Cache) noteFetched(ctx context.Context, req *Request, stored Lookup, resp *Response) {
 	old := cmp.Or(stored.fileHead().response, stored.response)
-	if !req.Strict || old == nil || resp.FwdStatus != http.StatusOK || resp.Reserve || isSameVersion(old, resp.Entry) {
+	isNew := resp.FwdStatus != http.StatusNotModified && !Unusable(resp.FwdStatus) && !resp.Reserve
+	if !req.Strict || old == nil || !isNew || isSameVersion(old, resp.Entry) {
 		return
 	}
 
-	c.noteChange(ctx, req, req.opensInParts() && versionsConflict(old, resp.Entry))
+	c.noteChange(ctx, req, req.opensInParts() && versionsConflict(old, resp.Entry, false))
 	if req.NeedsSite() {
 		c.Settings().Store.Delete(ctx, old.Key)
 	}
+}
+
+// isOvertaken reports whether a later request has stored parts of another version than a download's.
+func (c *Cache) isOvertaken(ctx context.Context, req *Request, download *store.Response) bool {
+	head := c.storage.lookUp(context.WithoutCancel(ctx), req).fileHead().response
+	return head != nil && head.RequestTime.After(download.RequestTime) && !isSameVersion(head, download)
 }
 
 func isSameVersion(a, b *store.Response) bool {
 	return validatorOf(a.Header) != "" && versionOf(a) == versionOf(b)
 }
 
-// versionsConflict reports whether a new version looks like another machine's copy of the old one.
-func versionsConflict(old, next *store.Response) bool {
+// versionsConflict reports whether a version looks like another machine's copy. A replacement has a later date and
+// another length. If a response is being cut, it must show both.
+func versionsConflict(old, next *store.Response, cuts bool) bool {
 	oldDate, _ := rfc9111.ParseDate(old.Header.Get("Last-Modified"))
 	nextDate, _ := rfc9111.ParseDate(next.Header.Get("Last-Modified"))
-	return lengthIn(old) == lengthIn(next) && !nextDate.After(oldDate)
+
+	notLater, sameLength := !nextDate.After(oldDate), lengthIn(old) == lengthIn(next)
+	return validatorOf(next.Header) != "" && ((notLater && sameLength) || (cuts && (notLater || sameLength)))
 }
 
 // noteChange removes the indexes of a file that has another version, so that no outage pairs them with that.

@@ -13,7 +13,7 @@ import (
 // needsPartial reports whether the request must be forwarded with a Range header (RFC 9111 §3.3, §3.4). Either
 // the client wants a range of an uncached response, or only a part of the wanted response is stored.
 func (req *Request) needsPartial(lookup Lookup) bool {
-	if (!req.Strict && !req.ByVary) || lookup.Found() {
+	if (!req.Strict && !req.ByVary) || lookup.Found() || req.opensFile() {
 		return false
 	}
 	if len(req.ClientHeader["Range"]) > 0 {

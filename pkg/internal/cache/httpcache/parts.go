@@ -170,7 +170,7 @@ func (r *partsRequest) ask(ctx context.Context) (Result, *fetch.Answer, error) {
 			r.Disk.Delete(ctx, r.head.response.Key)
 		}
 		if req.opensFile() && a.Response.StatusCode < http.StatusMultipleChoices { // each seek would be sent twice
-			r.withoutParts.Add(req.collapseKey(), passRangesFor, r.Settings().Now())
+			r.withoutParts.Add(req.collapseKey(), verbatimFor, r.Settings().Now())
 		}
 		a, err = req.asAnswer(a, asked)
 		return Result{}, a, err
@@ -216,7 +216,7 @@ func (r *partsRequest) headOf(ctx context.Context, a *fetch.Answer,
 
 	resp := r.describeFile(a, length)
 	if resp != nil && r.head.Found() && !isSameVersion(r.head.response, resp.Entry) {
-		r.noteChange(ctx, r.request, versionsConflict(r.head.response, resp.Entry))
+		r.noteChange(ctx, r.request, versionsConflict(r.head.response, resp.Entry, false))
 	}
 	if resp == nil || r.passesRanges(r.request) {
 		return nil, nil
@@ -281,9 +281,8 @@ func (r *partsRequest) open(ctx context.Context, resp *Response, arriving *arriv
 	}
 
 	r.begun = true
-	if req.opensInParts() && !resp.FromStore { // without it, bcftools could not read in an outage what tabix has stored
-		end := parts.Span{Start: max(0, file.Length-htslib.EndMarker), End: file.Length}
-		r.Background(func(ctx context.Context) { r.parts.Prefetch(ctx, file, end) })
+	if req.opensInParts() && !resp.FromStore && file.Length > fileStart { // bcftools needs the end, also in an outage
+		r.Background(func(ctx context.Context) { r.parts.FetchEnd(ctx, file, htslib.EndMarker) })
 	}
 
 	entry := *head
@@ -330,7 +329,7 @@ func (r *partsRequest) fetch(ctx context.Context, head *store.Response, span par
 	case a.Source.Kind.Edge() && !atSite: // that node may be the one that is behind
 		return r.fetch(ctx, head, span, true)
 	case file != nil:
-		r.noteChange(ctx, r.request, r.begun || versionsConflict(head, file.Entry))
+		r.noteChange(ctx, r.request, versionsConflict(head, file.Entry, r.begun))
 	}
 
 	r.forgetHead(ctx, head)

@@ -65,7 +65,7 @@ func (c *Cache) newFile(req *Request, head *store.Response) *parts.File {
 	name := partPrefix + strings.Join([]string{req.fetchKey(), variant, versionOf(head), string(generation), ""}, "\n")
 
 	length := lengthIn(head)
-	return &parts.File{ID: name, Length: length, Store: storedParts{c, name, length, req.Range == ""}}
+	return &parts.File{ID: name, Length: length, Store: storedParts{c, name, length, new(atomic.Int64)}}
 }
 
 // storedParts is the [parts.Store] of one version of a file.
@@ -73,7 +73,7 @@ type storedParts struct {
 	cache  *Cache
 	name   string // the key of a part without its number
 	length int64
-	whole  bool // the client has asked for no range
+	saved  *atomic.Int64 // bytes, by one request
 }
 
 func (s storedParts) key(number int64) string { return s.name + strconv.FormatInt(number, 10) }
@@ -96,7 +96,7 @@ func (s storedParts) Load(ctx context.Context, number int64) []byte {
 var asItIs = http.Header{"Content-Encoding": {"identity"}}
 
 func (s storedParts) Save(number int64, content []byte) {
-	if s.hasRoom(number*parts.Size, len(content)) {
+	if s.hasRoom(len(content)) {
 		part := &store.Response{Key: s.key(number), Status: http.StatusOK, Body: store.NewBody(content).Packed(asItIs)}
 		s.cache.Disk.PutAndWait(part, keepLasting)
 	}
@@ -105,13 +105,13 @@ func (s storedParts) Save(number int64, content []byte) {
 // sharePeriod is the time in which the files that are too long to be stored whole may fill half of the disk tier.
 const sharePeriod = time.Hour
 
-// hasRoom keeps those files from displacing all others. Of a download it keeps only the ends, which htslib needs.
-func (s storedParts) hasRoom(offset int64, bytes int) bool {
+// hasRoom keeps those files from displacing all others. One request, which may be a download, gets an eighth of that.
+func (s storedParts) hasRoom(bytes int) bool {
 	c, share := s.cache, s.cache.Disk.Stats().Limit/2
 	if s.length <= share {
 		return true
 	}
-	if s.whole && offset >= fileStart && offset+2*parts.Size < s.length {
+	if s.saved.Add(int64(bytes)) > max(share/8, fileStart+2*parts.Size) {
 		return false
 	}
 
@@ -143,7 +143,7 @@ func headOfParts(req *Request, resp *Response, stored Lookup) *Response {
 
 // rescueParts copies the parts out of the file of a download that has ended early.
 func (c *Cache) rescueParts(ctx context.Context, d *download, b *fanout.Body) {
-	if d.head == nil || b.File() == nil || b.Size() < parts.Size {
+	if d.head == nil || b.File() == nil || b.Size() < parts.Size || c.isOvertaken(ctx, d.request, d.head.Entry) {
 		return
 	}
 	c.keepHead(ctx, d.request, d.head)

@@ -49,29 +49,23 @@ func (c *Cache) Record(ctx context.Context, req *Request, a *fetch.Answer) *Reco
 
 // Write records the next bytes. It never fails.
 func (rec *Recorder) Write(b []byte) (int, error) {
-	rec.record(b)
+	if !rec.dropped && rec.makeRoom(int64(len(rec.body)+len(b))) {
+		rec.body = append(rec.body, b...)
+	} else {
+		rec.Close()
+	}
 	return len(b), nil
 }
 
-func (rec *Recorder) record(b []byte) {
-	if rec.dropped {
-		return
-	}
-	need := len(rec.body) + len(b)
-	if int64(need) > rec.cache.maxInMemory() {
-		rec.Close()
-		return
-	}
-	if before := int64(cap(rec.body)); int64(need) > before {
-		room := max(int64(need), 2*before, min(rec.length, MaxBody))
-		if !rec.cache.Budget.Reserve(room, int64(need)) {
-			rec.Close()
-			return
-		}
+func (rec *Recorder) makeRoom(need int64) bool {
+	before := int64(cap(rec.body))
+	room := max(need, 2*before, min(rec.length, MaxBody))
+
+	if need > before && rec.cache.Budget.Reserve(room, need) {
 		rec.body = append(make([]byte, 0, room), rec.body...)
 		rec.cache.Budget.Release(before)
 	}
-	rec.body = append(rec.body, b...)
+	return need <= min(int64(cap(rec.body)), rec.cache.maxInMemory())
 }
 
 // Close releases the recorded bytes.

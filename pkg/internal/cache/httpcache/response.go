@@ -152,9 +152,12 @@ const CombinedDetail = "combined"
 
 // Combined reports whether the source of a fetched response sent [CombinedDetail]. resp may be nil.
 func (resp *Response) Combined() bool {
-	return resp != nil && slices.ContainsFunc(resp.EarlierHops["Cache-Status"], func(member string) bool {
-		return strings.Contains(member, "; detail="+CombinedDetail)
-	})
+	return resp != nil && HasDetail(resp.EarlierHops, CombinedDetail)
+}
+
+// HasDetail reports whether any cache has put a detail into the Cache-Status of h.
+func HasDetail(h http.Header, detail string) bool {
+	return slices.ContainsFunc(h["Cache-Status"], func(s string) bool { return strings.Contains(s, "; detail="+detail) })
 }
 
 // Stale returns the stored response in place of a source's. detail goes into Cache-Status.

@@ -120,7 +120,7 @@ func (r *rig) flight(p *httpcache.Request, script ...*http.Response) httpcache.F
 func (r *rig) forward(p *httpcache.Request, resp *http.Response) {
 	if k := r.Record(r.t.Context(), p, r.answer(resp)); k != nil {
 		for range 100 {
-			io.CopyN(k.Tee(io.Discard), resp.Body, 1)
+			io.CopyN(k, resp.Body, 1)
 		}
 		k.Commit(r.t.Context())
 	}

@@ -56,6 +56,7 @@ type Plan struct {
 // Details in Cache-Status of a stale response.
 const (
 	WhileRevalidating = "stale-while-revalidate"
+	InsteadOfError    = "stale-if-error"
 	noOriginAnswers   = "no origin answers"
 	originIsSlow      = "origin is slow"
 )

@@ -63,9 +63,9 @@ func (r *Reader) Adopt(source io.ReadCloser, span Span) {
 	r.fetched += count(span.End) - p.number
 }
 
-// Prefetch has the missing parts of a short span stored.
-func (ds *Downloads) Prefetch(ctx context.Context, f *File, span Span) {
-	r := ds.NewReader(ctx, f, span, Bounded)
+// FetchEnd has the last few bytes of a longer file stored.
+func (ds *Downloads) FetchEnd(ctx context.Context, f *File, bytes int64) {
+	r := ds.NewReader(ctx, f, Span{f.Length - bytes, f.Length}, Bounded)
 	_, _ = r.Prepare() // a client that needs them asks again
 	r.Close()
 }
