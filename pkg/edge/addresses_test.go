@@ -15,7 +15,7 @@ import (
 func TestAddresses(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Peer("asia-1", nil)
-		e := n.Edge("europe-1", func(c *edge.Config) {
+		e := n.Edge("europe-1", rig.NoCatalogue, func(c *edge.Config) {
 			c.Addresses = []netip.Addr{netip.MustParseAddr("198.51.100.1"), netip.MustParseAddr("2001:db8::1")}
 			c.Keys = func() []string { return []string{"0011aabb"} }
 		})

@@ -54,7 +54,7 @@ func (e *Edge) newDefaultDataset() *dataset {
 	e.topology = topology.New(topology.Config{
 		Settings: e.topologySettings, OriginWorks: e.fetcher.Works, WarmToken: e.warmer.token,
 		Canaries: view.Canaries, Excluded: view.Excluded, Metered: view.Metered, Published: view.Published,
-		Updated: view.Updated,
+		Updated: view.Updated, Testimony: view.Testimony,
 	})
 	ds.topology = e.topology.Default()
 	return ds
@@ -100,6 +100,8 @@ func (e *Edge) newKeeper(ds *dataset, settings func() leader.Settings) *leader.K
 		Fetcher:      e.fetcher,
 		Origins:      func() []fetch.Source { return ds.topology.Sources() },
 		Reachable:    func() []fetch.Source { return ds.topology.Snapshot().ReachableOrigins("") },
+		InReplicas:   func(origin string) bool { return ds.topology.InReplicas(origin) },
+		Unheard:      func() []fetch.Source { return ds.topology.Snapshot().Unheard() },
 		Peers:        func() []fetch.Source { return ds.topology.Snapshot().Peers() },
 		Siblings:     func() []fetch.Source { return ds.topology.Siblings() },
 		Relatives:    func() (string, []fetch.Source) { return e.relatives(ds) },
@@ -112,9 +114,10 @@ func (e *Edge) newKeeper(ds *dataset, settings func() leader.Settings) *leader.K
 // viewConfig connects a dataset's view of the network to its catalogue. It leaves Origins to the caller.
 func (e *Edge) viewConfig(ds *dataset) topology.ViewConfig {
 	return topology.ViewConfig{
-		Canaries: ds.keeper.Canaries,
-		Excluded: func(origin string) bool { return ds.keeper.View().Excludes(origin) },
-		Metered:  func(origin string) bool { return ds.keeper.View().Metered(origin) },
+		Canaries:  ds.keeper.Canaries,
+		Testimony: ds.keeper.Testimony,
+		Excluded:  func(origin string) bool { return ds.keeper.View().Excludes(origin) },
+		Metered:   func(origin string) bool { return ds.keeper.View().Metered(origin) },
 		Published: func(origin string) (*apispec.Published, []apispec.Canary) {
 			return ds.keeper.View().Published(origin)
 		},
@@ -122,6 +125,7 @@ func (e *Edge) viewConfig(ds *dataset) topology.ViewConfig {
 			if rerouted {
 				e.aliases.invalidate()
 			}
+			ds.keeper.Hear(snapshot.Testimonies())
 			ds.keeper.Notice(snapshot.CatalogueTag())
 			e.datasets.notice(snapshot.Map)
 		},

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 
+	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/route"
 )
@@ -48,6 +49,11 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, ex *exchange
 	a, err := ex.dataset.misses.Proxy(r.Context(), ex.dataset.namespace, sources, req, buffered)
 	turn.Leave(err == nil)
 	interim.end()
+
+	if err == nil && ex.dataset.keeper.View().RefusesSample(a.Source, a.Response.Header) {
+		a.Response.Body.Close()
+		err = miss.ErrOtherData
+	}
 
 	clientWaits := r.Context().Err() == nil
 	fetchErr, fetchFailed := errors.AsType[*fetch.Error](err)

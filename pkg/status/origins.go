@@ -16,7 +16,7 @@ const (
 	Leading   Role = "leading"    // the node follows this origin's data
 	SameData  Role = "same data"  // a standby that can replace the leading origin fully
 	OtherData Role = "other data" // a standby that serves misses, but replaces no stored response
-	Excluded  Role = "excluded"   // a standby that gets no requests, because its release is older or was rolled back
+	Excluded  Role = "excluded"   // it gets no requests: its release is older or rolled back, or it is a barred sample
 )
 
 // Differs reports whether an origin in this role has other data than the node serves.
@@ -53,4 +53,6 @@ type Promotion struct {
 	StandIn bool `json:"stand_in"`
 	// Serial is that of From, or zero. A node that serves a later publication ignores the order.
 	Serial int64 `json:"serial,omitempty"`
+	// Sample means that To is the made-up sample, which the node would not serve without the order.
+	Sample bool `json:"sample,omitempty"`
 }

@@ -205,6 +205,10 @@ type Origin struct {
 	Replica bool `json:"replica,omitempty"`
 	// Unused tells why the node does not ask such a replica first. It is empty if it does, or has not probed it yet.
 	Unused Disuse `json:"unused,omitempty"`
+	// BarredSample is set if the origin is Excluded because its made-up sample must not stand in for real data.
+	BarredSample bool `json:"barred_sample,omitempty"`
+	// OtherKey is set if the origin does not take the lead because it was published with another key.
+	OtherKey bool `json:"other_key,omitempty"`
 
 	Published *Published    `json:"published,omitempty"` // nil unless it serves a published folder
 	Pull      *apispec.Pull `json:"pull,omitempty"`      // nil unless a pull runs or fails

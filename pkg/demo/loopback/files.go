@@ -37,7 +37,7 @@ func (d *demo) writeRegions() error {
 	if err := d.setAside(dir); err != nil {
 		return err
 	}
-	if err := d.forgetMembers(); err != nil {
+	if err := d.forgetEarlierRun(); err != nil {
 		return err
 	}
 
@@ -56,13 +56,16 @@ func (d *demo) writeRegions() error {
 	return replace(filepath.Join(dir, "network.yaml"), []byte(network))
 }
 
-// forgetMembers keeps the edges that were added during an earlier run out of receipts.
-func (d *demo) forgetMembers() error {
+// forgetEarlierRun keeps the edges that were added during an earlier run out of receipts. The edges also forget that
+// run's data, because they would refuse the sample until all of them have seen that the real data is gone.
+func (d *demo) forgetEarlierRun() error {
 	states, _ := os.ReadDir(filepath.Join(d.Dir, "state")) // missing at the first run
 	for _, state := range states {
-		err := os.Remove(filepath.Join(d.Dir, "state", state.Name(), "members.json"))
-		if err != nil && state.IsDir() && !os.IsNotExist(err) {
-			return err
+		for _, name := range []string{"members.json", "catalogue.json", "origins.json", "datasets"} {
+			err := os.RemoveAll(filepath.Join(d.Dir, "state", state.Name(), name))
+			if err != nil && state.IsDir() {
+				return err
+			}
 		}
 	}
 	return nil

@@ -1,6 +1,7 @@
 package ctl
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -34,6 +35,9 @@ out if only one origin has other data.
 
 If the leading origin is away, its data returns when it does. If it is running,
 its present data stays out of use until you promote it again.
+
+The command also accepts an origin with the made-up sample, which otherwise
+never stands in for real data.
 
 With --dataset, the command applies to that dataset and its origins alone.`,
 		Example: `  edge promote
@@ -82,8 +86,11 @@ With --dataset, the command applies to that dataset and its origins alone.`,
 
 		return cl.print(c.OutOrStdout(), p, func(t *tabwriter.Writer) {
 			fmt.Fprintf(t, "Origin %d leads with release %s, in place of release %s.\n",
-				p.Origin, p.To.Release, p.From.Release)
+				p.Origin, p.To.Release, cmp.Or(p.From.Release, "none"))
 			fmt.Fprintln(t, "Other nodes with the same origins follow within seconds; /network shows their releases.")
+			if p.Sample {
+				fmt.Fprintln(t, "Clients now get the made-up sample in place of real data.")
+			}
 			if p.StandIn {
 				fmt.Fprintln(t, "The previous data returns when its origin does.")
 			}

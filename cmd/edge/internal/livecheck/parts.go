@@ -217,6 +217,8 @@ func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (re
 				continue
 			case fault.Kind == originfault.Unused && sameCause: // the judgement has the details
 				judged.Detail = "the replica is unused, because " + judged.Detail
+			case fault.Kind == originfault.Sample: // it is the cause of all that the judgement says
+				judged = warning("%s", fault.Detail).advise("%s", fault.Advice).of("origin", subject)
 			default:
 				found = append(found, warning("%s", fault.Detail).advise("%s", fault.Advice).of("origin", subject))
 			}
@@ -234,11 +236,6 @@ func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (re
 }
 
 func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) Result {
-	promote := fmt.Sprint("edge promote ", o.Order)
-	if group.dataset != "" {
-		promote += " --dataset " + string(group.dataset)
-	}
-
 	switch {
 	case o.Role.Differs() && o.Replica: // a promotion would give the replica's data to this region alone
 		return warning("it has other data than the node serves").
@@ -246,7 +243,7 @@ func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) R
 
 	case o.Role.Differs():
 		return warning("it has other data than the node serves").
-			advise("Load the same data on all origins, or run %s.", promote)
+			advise("Load the same data on all origins, or run %s.", originfault.Promotion(group.dataset, o))
 
 	case o.State == string(health.Unknown):
 		return skipped("the node has not probed it yet")

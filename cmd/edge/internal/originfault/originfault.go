@@ -21,6 +21,8 @@ const (
 	OtherLimits             // than the leading origin
 	DiskFails               // a mirror cannot use its cache folder
 	Unused                  // the node does not ask a replica of its region first
+	Sample                  // it has the sample in place of real data
+	OtherKey                // than the leading origin
 )
 
 // A Fault is one fault of one origin.
@@ -46,7 +48,7 @@ func InReport(report status.Report) []Fault {
 func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) {
 	var highest int64
 	for _, o := range origins {
-		if o.Published != nil {
+		if o.Published != nil && !o.OtherKey && !o.BarredSample {
 			highest = max(highest, o.Published.Serial)
 		}
 	}
@@ -66,6 +68,16 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 			continue
 		}
 
+		if o.BarredSample {
+			add(Sample, "it serves the made-up sample, which must not stand in for real data",
+				"Start it with --db, --follow or --upstream. To serve the sample, run "+Promotion(dataset, o)+".")
+			continue
+		}
+
+		if o.OtherKey {
+			add(OtherKey, "it cannot take the lead, because it was published with another key than the leading origin",
+				"Let it pull the publication that the leading origin serves.")
+		}
 		if o.Pull != nil && o.Pull.Failing {
 			add(PullFails, "the replica fails to pull or to serve its publication",
 				"Remove the cause that its log names. It keeps trying.")
@@ -83,6 +95,15 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 		}
 	}
 	return faults
+}
+
+// Promotion returns the command that promotes an origin. dataset is empty for the default one.
+func Promotion(dataset region.DatasetName, o status.Origin) string {
+	command := fmt.Sprint("edge promote ", o.Order)
+	if dataset != "" {
+		command += " --dataset " + string(dataset)
+	}
+	return command
 }
 
 // explainDisuse says why a replica is unused, and what to do.

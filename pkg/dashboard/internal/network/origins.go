@@ -9,10 +9,14 @@ import (
 
 // Role describes how an origin's data relates to the data that the node serves.
 func (*View) Role(o status.Origin) string {
-	switch o.Role {
-	case status.Excluded:
+	switch {
+	case o.BarredSample:
+		return "made-up sample"
+	case o.OtherKey && o.Role.Differs():
+		return "published with another key"
+	case o.Role == status.Excluded:
 		return "older or rolled back"
-	case status.OtherData:
+	case o.Role == status.OtherData:
 		var details []string
 		if o.LackingSpecies > 0 {
 			details = append(details, "lacks "+counted(o.LackingSpecies, "species", "species"))
@@ -36,7 +40,7 @@ func (p *problems) checkOrigins(r *status.Report) {
 		}
 	}
 
-	var differing, stranded []string
+	var differing, stranded, withSample []string
 	for _, n := range r.Nodes {
 		var origins []status.Origin
 		switch {
@@ -46,11 +50,15 @@ func (p *problems) checkOrigins(r *status.Report) {
 			origins = n.Figures.Origins
 		}
 
+		if slices.ContainsFunc(origins, func(o status.Origin) bool { return o.BarredSample }) {
+			withSample = append(withSample, n.Name)
+		}
+
 		hasData := func(o status.Origin) bool {
 			return (o.Role == status.Leading || o.Role == status.SameData) && o.State != "unreachable"
 		}
-		anyDiffers := slices.ContainsFunc(origins, func(o status.Origin) bool { return o.Role.Differs() })
-		if !anyDiffers {
+		differs := func(o status.Origin) bool { return o.Role.Differs() && !o.BarredSample }
+		if !slices.ContainsFunc(origins, differs) {
 			continue
 		}
 
@@ -64,6 +72,10 @@ func (p *problems) checkOrigins(r *status.Report) {
 	if len(stranded) > 0 {
 		p.add(ofOrigins, 4, "The leading origin of %s is away, and the standby has other data. Some cache misses fail.",
 			listed(stranded)).heading = "Partly working"
+	}
+	if len(withSample) > 0 {
+		p.add(ofOrigins, 2, "An origin of %s is unused, because it has the made-up sample in place of real data.",
+			listed(withSample))
 	}
 	if len(differing) > 0 {
 		p.add(ofOrigins, 2, "The origins of %s have different data.", listed(differing))

@@ -29,6 +29,10 @@ type Config struct {
 	Fetcher  *fetch.Client
 	// Origins returns the origins in the configured order. Reachable returns those that pass their health checks.
 	Origins, Reachable func() []fetch.Source
+	// InReplicas reports whether only the region's replicas list an origin. It may be nil.
+	InReplicas func(origin string) bool
+	// Unheard returns the other nodes that give no testimony, as no version before 0.6.0 does. It may be nil.
+	Unheard func() []fetch.Source
 	// Peers returns the other nodes. Only a node that starts without a saved catalogue polls them.
 	Peers func() []fetch.Source
 	// Siblings returns the other nodes of this region, reachable or not. It may be nil.
@@ -38,7 +42,7 @@ type Config struct {
 	// Promotion returns the operators' latest promotion as JSON, or nil.
 	Promotion func() []byte
 
-	Changed      func() // called after a different catalogue was installed
+	Changed      func() // called after a different catalogue was installed, or a sample's was dropped
 	RolesChanged func() // called after the role of an origin has changed
 }
 
@@ -49,6 +53,7 @@ type Keeper struct {
 	wake    chan struct{}          // holds one pending PollNow
 	noticed atomic.Pointer[string] // the last argument of Notice
 	round   atomic.Int64           // counts the rounds of polls
+	heard   atomic.Pointer[hearing]
 
 	poller atomic.Pointer[poller]        // nil unless Run is active
 	pause  atomic.Pointer[chan struct{}] // closed when the siblings have followed a switch; nil if none is pending
@@ -64,6 +69,7 @@ type Keeper struct {
 func New(c Config) *Keeper {
 	k := &Keeper{Config: c, wake: make(chan struct{}, 1)}
 	k.view.Store(&View{outdated: make(chan struct{})})
+	k.heard.Store(&hearing{})
 	return k
 }
 
@@ -130,8 +136,11 @@ func (k *Keeper) publish(e event, from string) {
 	old, next := k.View(), k.state.current
 
 	current := old.Current
-	changed := next != nil && (current == nil || current.Hash != next.Hash)
-	if changed {
+	switch {
+	case next == nil && current != nil:
+		current = nil
+		k.Settings().Logger.Warn("the sample is no longer served, because another origin has real data")
+	case next != nil && (current == nil || current.Hash != next.Hash):
 		current = new(*next)
 		current.since = e.now
 		k.Settings().Logger.Info("catalogue in use", "hash", next.Hash, "release", next.data.Release,
@@ -142,7 +151,7 @@ func (k *Keeper) publish(e event, from string) {
 	k.view.Store(view)
 	close(old.outdated)
 
-	if changed {
+	if current != old.Current {
 		k.Changed()
 	}
 	if !view.routesAs(old) {

@@ -37,6 +37,9 @@
 //	an earlier release                     it gets no requests
 //
 // A standby with other data cannot tell what does not exist. Its 400 or 404 therefore becomes a 503, unless the URL
-// names a species for which it has the same data. Serials order publications whatever their key or release, so all
-// published origins of a dataset must get their data from one folder.
+// names a species for which it has the same data. Serials order publications whatever their release, so a standby
+// needs the leading origin's key to succeed it (key.go).
+//
+// An origin with the sample counts as away while any origin was last seen with real data, and a node that serves the
+// sample then becomes empty (sample.go). Nodes save such sightings, and tell each other of them (sightings.go).
 package leader

@@ -20,6 +20,9 @@ type data struct {
 
 func dataOf(c *apispec.Catalogue) data {
 	d := data{edition: edition{c.Release, c.Fingerprints[apispec.AllData]}}
+	if d.Fingerprint == "" { // the mirror of a sample differs from the mirror of the same release
+		d.Fingerprint = c.Data
+	}
 	if c.Published != nil {
 		d.Serial = max(c.Published.Serial, 0)
 	}

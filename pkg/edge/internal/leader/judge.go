@@ -11,15 +11,19 @@ import (
 )
 
 // label is what a response says about its data.
-type label struct{ release, fingerprint string }
+type label struct {
+	release, fingerprint string
+	sample               bool
+}
 
 func labelOf(h http.Header) label {
-	return label{h.Get(apispec.ReleaseField), h.Get(apispec.FingerprintField)}
+	return label{release: h.Get(apispec.ReleaseField), fingerprint: h.Get(apispec.FingerprintField),
+		sample: h.Get(apispec.DataField) == apispec.SampleData}
 }
 
 // mayHaveProduced reports whether a response may come from the data of v. It reports false if v is nil.
 func (v *Version) mayHaveProduced(l label) bool {
-	if v == nil {
+	if v == nil || (l.sample && v.isReal()) {
 		return false
 	}
 
@@ -52,7 +56,7 @@ func (k *Keeper) CatchUp(source fetch.Source, h http.Header) {
 	got := labelOf(h)
 	p := k.poller.Load()
 
-	if current == nil || p == nil || current.mayHaveProduced(got) {
+	if p == nil || current.mayHaveProduced(got) {
 		return
 	}
 
@@ -60,6 +64,9 @@ func (k *Keeper) CatchUp(source fetch.Source, h http.Header) {
 	case source.Kind == fetch.Region && k.Replicated():
 		p.catchUpWithRegion(source, got)
 	case source.Kind != fetch.Origin:
+	case got.sample && !current.isSample():
+		p.catchUpWithOrigin(source.Name, got)
+	case current == nil:
 	case k.Replicated() || !newer(current.data.Release, got.release) || current.hasRelease(got.release):
 		p.catchUpWithOrigin(source.Name, got) // a higher serial may have an older release
 	}
@@ -73,6 +80,9 @@ func (k *Keeper) Judge(asked *View, source fetch.Source, h http.Header, absence 
 
 // judge is [Keeper.Judge] under the latest view.
 func (v *View) judge(asked *View, source fetch.Source, h http.Header, absence bool) Verdict {
+	if v.RefusesSample(source, h) {
+		return Refused
+	}
 	if v.Current == nil {
 		return Expected
 	}
@@ -104,15 +114,19 @@ func (v *View) Compare(source fetch.Source, h http.Header) Verdict {
 }
 
 // Matches reports whether a response with the header h has the release and the content of v. One that names no release
-// does.
+// does, unless it has a sample's data in place of real data.
 func (v *Version) Matches(h http.Header) bool {
 	spec, got := v.Index.Catalogue(), labelOf(h)
+	if got.sample && v.isReal() {
+		return false
+	}
+
 	unnamed := got.release == "" || spec.Release == ""
 	return unnamed || (v.hasRelease(got.release) && spec.Fingerprints.Match(got.fingerprint))
 }
 
 // Fingerprint returns the fingerprint of all the data.
-func (v *Version) Fingerprint() string { return v.data.Fingerprint }
+func (v *Version) Fingerprint() string { return v.Index.Catalogue().Fingerprints[apispec.AllData] }
 
 // MustNotMix reports whether a source's results with other data must stay out of a batch. That includes the leading
 // origin, which may have been a standby when the batch began.

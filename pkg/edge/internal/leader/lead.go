@@ -32,6 +32,8 @@ type event struct {
 	takeover time.Duration
 	order    *status.Promotion // the operators' latest; may be nil
 
+	testimonies map[string]testimony // by node
+
 	needed string // the origin that has answered a miss with other data
 	peer   *peer  // what another node serves
 }
@@ -43,6 +45,10 @@ type observation struct {
 	polled    time.Time // when its last poll ended
 	silent    bool      // its last poll has failed, or the next is overdue
 	reachable bool      // by its health checks
+
+	id         originID
+	inReplicas bool     // only the region's replicas list it
+	keys       []string // of the publications with which this process has seen it
 }
 
 // effects are what a node must do after a step.
@@ -56,19 +62,23 @@ type effects struct {
 func step(before state, e event) (state, effects) {
 	s, do := before, effects{pollAfter: pollInterval}
 
-	s.keepListed(e)
+	s.review(e)
+	nominee := e.nominee() // may be a sample
+	e = s.withoutSamples(e)
+
 	if e.peer != nil {
 		do.reason = s.followPeer(e, e.peer)
 	}
 	if s.current == nil {
-		s.start(e)
+		s.start(e, nominee)
 	}
 	if s.current == nil {
 		return s, effects{pollAfter: retryInterval}
 	}
 
-	do.reason = cmp.Or(s.choose(e), do.reason)
+	do.reason = cmp.Or(s.choose(e, nominee), do.reason)
 	s.ByStandby = e.position(s.Leader) > 0
+	s.SampleChosen = s.SampleChosen && s.current.isSample()
 
 	differs := func(o observation) bool { return o.version != nil && !s.hasContent(o) }
 	switch {
@@ -82,6 +92,13 @@ func step(before state, e event) (state, effects) {
 	return s, do
 }
 
+// review gives up a leading origin or a catalogue that the node may no longer use.
+func (s *state) review(e event) {
+	s.keepListed(e)
+	s.noteSightings(e)
+	s.dropSample()
+}
+
 // keepListed gives the lead to the first origin if the leading one is no longer listed. An operator who removes the
 // first origin asks for the next one's data, even if that is older. A standby that had the lead merely leaves.
 func (s *state) keepListed(e event) {
@@ -91,19 +108,22 @@ func (s *state) keepListed(e event) {
 	}
 }
 
-// start takes the catalogue of the first origin that is not silent.
-func (s *state) start(e event) {
-	i := slices.IndexFunc(e.origins, func(o observation) bool { return !o.silent })
-	if i >= 0 && e.origins[i].answers() {
-		o := e.origins[i]
-		s.Leader = o.name
-		s.current = o.version
-		s.Data = o.version.data
+// start takes the catalogue of the first origin that is not silent. One of the region's replicas needs a promotion,
+// because the node knows no key yet.
+func (s *state) start(e event, nominee *observation) {
+	i := slices.IndexFunc(e.origins, func(o observation) bool { return !o.silent && !o.inReplicas })
+
+	switch {
+	case i >= 0 && e.origins[i].answers():
+		s.use(e.origins[i].name, e.origins[i].version, e.origins[i].version.data)
+	case i < 0 && nominee != nil && s.isBoundBy(e.order):
+		s.obey(e.order, *nominee)
+		s.use(nominee.name, nominee.version, nominee.version.data)
 	}
 }
 
 // choose decides among the node's own origins. If another origin leads with other data, it returns the reason.
-func (s *state) choose(e event) (reason string) {
+func (s *state) choose(e event, nominee *observation) (reason string) {
 	leader := s.leader(e)
 	away := s.isAway(leader)
 	s.awaySince = since(s.awaySince, away, e.now)
@@ -119,9 +139,9 @@ func (s *state) choose(e event) (reason string) {
 	}
 	s.earlierSince = time.Time{}
 
-	if o := s.promoted(e); o != nil {
-		s.Promotion = e.order.ID
-		s.handOver(e, *o, returnRuleOf(e.order.StandIn, true))
+	if nominee != nil && s.isBoundBy(e.order) {
+		s.obey(e.order, *nominee)
+		s.handOver(e, *nominee, returnRuleOf(e.order.StandIn, true))
 		return "an operator promoted it"
 	}
 	if o := e.first(func(o observation) bool { return s.returns(e, o) }); o != nil {
@@ -141,7 +161,8 @@ func (s *state) choose(e event) (reason string) {
 	}
 
 	overdue := unserved && e.takeover > 0 && s.awayFor(e.takeover, e.now)
-	if o := e.latest(func(o observation) bool { return overdue && !s.hasContent(o) }); o != nil {
+	takesOver := func(o observation) bool { return overdue && !s.hasContent(o) && !s.isForeignReplica(o) }
+	if o := e.latest(takesOver); o != nil {
 		s.handOver(e, *o, awaited)
 		return "the leading origin has been away for longer than timeouts.takeover"
 	}
@@ -152,14 +173,7 @@ func (s *state) choose(e event) (reason string) {
 
 // stay keeps the data. The first origin that has it supplies the catalogue, whose endpoints may have changed.
 func (s *state) stay(e event) {
-	// A leading origin that serves a publication's content from MariaDB has no serial. Its replicas supply the latest.
-	leader := s.leader(e)
-	unpublished := leader.has(s.Data) && leader.version.data.Serial == 0
-	for _, o := range e.origins {
-		if (unpublished || s.Data.Serial == 0) && o.answers() && s.hasContent(o) {
-			s.Data.Serial = max(s.Data.Serial, o.version.data.Serial)
-		}
-	}
+	s.notePublication(e)
 
 	holder := e.first(func(o observation) bool { return o.has(s.Data) })
 	if holder == nil {
@@ -167,7 +181,7 @@ func (s *state) stay(e event) {
 	}
 
 	s.current = holder.version
-	if s.prefers(e, *holder) {
+	if s.prefers(e, *holder) && !s.isForeignReplica(*holder) {
 		s.lead(holder.name)
 	}
 	if holder.name == s.Leader {
@@ -193,38 +207,51 @@ func (s *state) follow(e event, leader observation) {
 	}
 }
 
-// promoted returns the origin that has the data of an operator's promotion, if the promotion applies to this node.
-func (s *state) promoted(e event) *observation {
-	order := e.order
-	if order == nil || order.ID == s.Promotion || edition(order.From) != s.Data.edition || order.From == order.To {
-		return nil
+// nominee returns the origin that has the data of the operators' promotion, or nil.
+func (e event) nominee() *observation {
+	return e.first(func(o observation) bool { return e.order != nil && o.version.data.edition == edition(e.order.To) })
+}
+
+// isBoundBy reports whether a promotion applies to this node.
+func (s *state) isBoundBy(order *status.Promotion) bool {
+	if order.ID == s.Promotion || edition(order.From) != s.Data.edition || order.From == order.To {
+		return false
 	}
 
 	republished := s.Data.follows(data{s.Data.edition, order.Serial})
 	leaderIsBack := order.StandIn && s.awaySince.IsZero() // or only the operator's node had lost it
-	if republished || leaderIsBack {
-		return nil
-	}
-	return e.first(func(o observation) bool { return o.version.data.edition == edition(order.To) })
+	return !republished && !leaderIsBack
+}
+
+// obey records a promotion, before its nominee takes the lead.
+func (s *state) obey(order *status.Promotion, nominee observation) {
+	s.Promotion = order.ID
+	s.SampleChosen = s.SampleChosen || s.hasBarredSample(nominee)
 }
 
 // returns reports whether a standby takes the lead even from an origin that responds. It has the awaited data, or it is
 // preferred and has data that the node has not had.
 func (s *state) returns(e event, o observation) bool {
 	d := o.version.data
-	if s.awaits(d) {
+
+	switch {
+	case s.awaits(d):
 		return o.reachable
+	case s.isForeignReplica(o):
+		return false
+	case s.SampleChosen && o.version.isReal(): // a sample's release is made up too
+		return s.prefers(e, o) && !s.hasLeft(d)
 	}
 
 	isNew := !d.is(s.Data) && !d.precedes(s.Data) && !s.hasLeft(d)
 	return isNew && s.prefers(e, o) && (o.reachable || o.name == e.needed)
 }
 
-// succeeds reports whether a standby may replace a leading origin that is away. A publication needs only a higher
-// serial. Other data needs every species, in a newer release that the node has never left.
+// succeeds reports whether a standby may replace a leading origin that is away. A publication needs the same key
+// and a higher serial. Other data needs every species, in a newer release that the node has never left.
 func (s *state) succeeds(o observation) bool {
 	d := o.version.data
-	if !d.follows(s.Data) || s.isBarred(d) {
+	if !d.follows(s.Data) || s.isBarred(d) || s.isForeign(o) {
 		return false
 	}
 	if bothPublished(d, s.Data) {
@@ -242,7 +269,7 @@ func (s *state) handOver(e event, o observation, old returnRule) {
 
 // switchTo puts other data in use. old is the fate of the data in use until now.
 func (s *state) switchTo(e event, leader string, version *Version, next data, old returnRule) {
-	forward := next.follows(s.Data)
+	forward := next.follows(s.Data) && !(version.isSample() && s.current.isReal())
 	if forward {
 		old = replaced
 	}
@@ -266,12 +293,18 @@ func (s *state) switchTo(e event, leader string, version *Version, next data, ol
 		s.leave(formerData{data: d, Barred: old == barred})
 	}
 
-	s.lead(leader)
-	s.current = version
-	s.Data = next
+	s.use(leader, version, next)
 	s.Borrowed = false
 	s.Switches++
 	s.prune(next)
+}
+
+// use puts a catalogue in use.
+func (s *state) use(leader string, version *Version, d data) {
+	s.lead(leader)
+	s.current = version
+	s.Data = d
+	s.Key = cmp.Or(version.key(), s.Key)
 }
 
 func (s *state) lead(origin string) {

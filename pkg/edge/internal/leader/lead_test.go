@@ -22,15 +22,18 @@ import (
 )
 
 // spec returns the catalogue of data such as "115", "115x" (corrected) or "115-" (without chicken). "115#3"
-// is published with serial 3, and "115#3k" under another key.
+// is published with serial 3, and "115#3k" under another key. "115s" is a sample.
 func spec(data string) apispec.Catalogue {
 	data, publication, published := strings.Cut(data, "#")
-	c := apispec.Catalogue{Title: "test", Version: "1", Release: strings.TrimRight(data, "xy-"),
+	c := apispec.Catalogue{Title: "test", Version: "1", Release: strings.TrimRight(data, "sxy-"),
 		Endpoints: []apispec.Endpoint{{ID: "ping", Group: "G", Method: "GET", Path: "/ping",
 			Formats: []string{apispec.JSON}}},
 		Fingerprints: apispec.Fingerprints{"all": data, "human": strings.TrimSuffix(data, "-")}}
 	if !strings.HasSuffix(data, "-") {
 		c.Fingerprints["chicken"] = c.Release
+	}
+	if strings.HasSuffix(data, "s") {
+		c.Data = apispec.SampleData
 	}
 	if published {
 		digits, otherKey := strings.CutSuffix(publication, "k")
@@ -111,9 +114,11 @@ func (s *story) start() {
 		Reachable: func() []fetch.Source {
 			return sources(strings.ReplaceAll(s.get("origins"), s.get("failing"), ""), fetch.Origin)
 		},
-		Peers:     func() []fetch.Source { return sources("p", fetch.Region) },
-		Promotion: func() []byte { return []byte(s.get("promotion")) },
-		Changed:   func() {}, RolesChanged: func() {},
+		InReplicas: func(origin string) bool { return strings.Contains(s.get("replicas"), origin) },
+		Unheard:    func() []fetch.Source { return sources(s.get("unheard"), fetch.Region) },
+		Peers:      func() []fetch.Source { return sources("p", fetch.Region) },
+		Promotion:  func() []byte { return []byte(s.get("promotion")) },
+		Changed:    func() {}, RolesChanged: func() {},
 	})
 	s.Restore()
 
@@ -162,6 +167,10 @@ func (s *story) play(word string) {
 		s.View().Describe(origins)
 		if got := strings.ReplaceAll(string(origins[0].Role+","+origins[1].Role), " data", ""); got != argument {
 			s.t.Fatalf("the roles are %s, want %s", got, argument)
+		}
+	case word == "empty", s.Current() == nil:
+		if word != "empty" || s.Current() != nil {
+			s.t.Fatalf("got the catalogue %+v, want %s", s.Current().Summary(), word)
 		}
 	default:
 		if got := "?" + s.Current().Index.Catalogue().Fingerprints["all"]; got != word {
@@ -238,6 +247,40 @@ func TestLeadingOrigin(t *testing.T) {
 		"undone in MariaDB": "origins=abc a=115 b=115#1 c=115x#2 start 1s b=115#3 1s " +
 			"b=down 1s a=down 1m miss:c ?115",
 		"first origin removed": "a=116#2 b=115#1 start 1s origins=b 3s ?115",
+
+		"sample as standby":         "takeover=1m a=111 b=115s start 1s roles:leading,excluded a=down 2m ?111 start 2m ?111",
+		"sample comes first":        "a=115s b=111 start 1s ?111 roles:excluded,leading b=down start 1m ?111",
+		"sample with a serial":      "a=111#1 b=115s#9 start 1s a=down miss:b 1m ?111",
+		"sample at the leader":      "a=111 b=111 start 1s a=115s 1m ?111 roles:excluded,same a=112 1s ?112",
+		"sample after a restart":    "a=111 b=111 start 1s b=down a=115s start 1m ?111 origins=a 3s ?115s",
+		"sample until data comes":   "a=down b=115s start 1m ?115s a=111 1s ?111 a=down 1m ?111",
+		"sample at the only origin": "origins=a a=111 start 1s a=115s start 1s ?115s a=111 1s ?111",
+		"samples at all origins":    "a=111 b=111 start 1s a=115s b=115s 1s ?115s roles:leading,same",
+		"samples alone":             "a=115s b=116s start 1s ?115s a=down 5s ?116s",
+		"sample in replicas":        "replicas=b a=down b=115s start 1m empty a=115s 1s roles:leading,same",
+		"sample at an adviser":      "a=111 b=115s p=115s start 1m ?111",
+		"sample beside an old node": "origins=a unheard=p p=111 a=115s start 1s ?111 p=down start 1m ?111 " +
+			"p=115s 6s ?115s",
+		"sample stands in": "a=111 b=115s start 1s a=down 1s promote ?115s start 1m ?115s a=111 1s ?111 " +
+			"a=down 1m ?111",
+		"sample until new data":    "a=111 b=115s start 1s a=down 1s promote a=112 1s ?112",
+		"sample promoted":          "replicas=b a=111 b=115s start 1s promote 1m ?115s start 1m ?115s promote:1 ?111",
+		"leader's sample promoted": "a=111 b=111 start 1s a=115s 1s promote 1m ?115s",
+		"sample of an empty node": "origins=a unheard=q a=115s start 1s q=111 1s empty q=down start 1m empty " +
+			"promote ?115s start 1m ?115s",
+		"promotion among samples": "a=116s b=115s start 1s promote ?115s origins=abc c=111 1s ?111",
+
+		"replica with the key":  "replicas=b a=115#1 b=116#2 start 1s a=down start 5s ?116",
+		"replica with another":  "takeover=1m replicas=b a=115#1 b=116#2k start 1s a=down miss:b 2m ?115 promote ?116",
+		"replica without a key": "takeover=1m replicas=b a=115#1 b=116 start 1s a=down 2m ?115",
+		"replica turns foreign": "replicas=b a=115#1 b=115#1 start 1s b=116#2k a=down 1m ?115",
+		"replica at a new node": "replicas=b a=down b=116#9k start 1m empty a=115#1 1s ?115",
+		"leader without a key":  "replicas=b a=115 b=116#2 start 1s a=down 1m ?115",
+		"key outlasts a load":   "replicas=b a=115#1 b=115#1 start 1s a=115x 1s a=down b=116#3 start 5s ?116",
+		"standby with another":  "a=115#1 b=114#9k start 1s a=down miss:b 1m ?115",
+		"key changed":           "replicas=b a=115#1 b=115#1 start 1s a=115x#2k 1s ?115x b=116#3k a=down 5s ?116",
+		"only the key changed":  "replicas=b a=115#1 b=115#1 start 1s a=115#1k 1s a=down 1s start b=116#2k 5s ?116",
+		"key changed meanwhile": "replicas=b a=115#1 b=116#2 start 1s a=down 5s ?116 a=117#3k start 1s ?117",
 	} {
 		t.Run(name, func(t *testing.T) {
 			simnet.Run(t, func(t *testing.T, n *simnet.Network) {

@@ -21,6 +21,14 @@ const (
 
 var originNames = [2]string{"leading", "replica"}
 
+// publisherKeys are all keys of a history. The model takes it that a node has seen its origins with each earlier one.
+var publisherKeys = func() (keys []string) {
+	for key := range 100 {
+		keys = append(keys, strconv.Itoa(key))
+	}
+	return keys
+}()
+
 // publication is one state of the published folder. Two contents share a release.
 type publication struct{ serial, content, key int }
 
@@ -93,6 +101,7 @@ func (w *network) event(node int) event {
 
 	for i := range e.origins {
 		o := observation{name: originNames[i], polled: n.polled[i], silent: n.failed[i], reachable: !n.failed[i]}
+		o.id, o.keys = originID(o.name), publisherKeys
 		if n.seen[i] != nil {
 			o.version = n.seen[i].version
 			o.reachable = o.reachable && (n.current == nil || n.role(o) != status.Excluded)

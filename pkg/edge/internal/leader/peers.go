@@ -4,10 +4,11 @@ import "cmp"
 
 // report tells another node how this one came to its data. It is public, so it names no origin's address.
 type report struct {
-	Version int   `json:"version"`
-	Leader  int   `json:"leader"`           // the leading origin's number, from 1
-	Serial  int64 `json:"serial,omitempty"` // of the data in use
-	Away    bool  `json:"away,omitempty"`   // the leading origin does not respond with that data
+	Version int    `json:"version"`
+	Leader  int    `json:"leader"`           // the leading origin's number, from 1
+	Serial  int64  `json:"serial,omitempty"` // of the data in use
+	Away    bool   `json:"away,omitempty"`   // the leading origin does not respond with that data
+	Key     string `json:"key,omitempty"`    // see [record]
 	switchHistory
 }
 
@@ -17,7 +18,7 @@ type peer struct {
 	name    string
 	version *Version
 	sibling bool // it is of this region
-	adviser bool // a new node has asked it which data to serve; report is empty
+	adviser bool // a new node has asked it which data to serve; report is empty but for a chosen sample
 }
 
 func (p *peer) data() data {
@@ -65,6 +66,12 @@ func (s *state) followPeer(e event, p *peer) (reason string) {
 	case holder != nil:
 		leader = *holder
 	case own.answers() && !higherSerial:
+		return ""
+	}
+
+	// A node that names no key may be of a version that compares none.
+	leader.version = p.version
+	if p.Key == "" && !p.SampleChosen && s.isForeign(leader) {
 		return ""
 	}
 
@@ -121,7 +128,8 @@ func (s *state) followAdviser(e event, p *peer, holder *observation) {
 	}
 
 	switch {
-	case holder != nil && p.data().follows(s.Data):
+	case p.version.isSample() && s.current.isReal():
+	case holder != nil && p.data().follows(s.Data) && !s.isForeignReplica(*holder):
 		s.handOver(e, *holder, replaced)
 	case holder == nil && s.ByStandby && !p.data().precedes(s.Data):
 		s.borrow(e.origins[0].name, p)
@@ -130,9 +138,9 @@ func (s *state) followAdviser(e event, p *peer, holder *observation) {
 
 // borrow puts another node's catalogue in use.
 func (s *state) borrow(leader string, p *peer) {
-	s.lead(leader)
-	s.current = p.version
-	s.Data = p.data()
+	s.use(leader, p.version, p.data())
+	s.Key = cmp.Or(p.Key, s.Key)
+	s.SampleChosen = p.SampleChosen
 	s.Borrowed = p.data().Serial > 0
 }
 

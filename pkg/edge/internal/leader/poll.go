@@ -3,6 +3,7 @@ package leader
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -57,6 +58,8 @@ type message struct {
 	order  *status.Promotion // replaces the one that other nodes have sent
 	note   func()            // records a result; Run calls it before the step
 	done   chan struct{}
+
+	testimonies map[string]testimony // of nodes that give none themselves; may be nil
 }
 
 // poller is the state of one call of Run.
@@ -168,6 +171,10 @@ func (p *poller) handle(m message) time.Duration {
 	e.needed = m.needed
 	e.peer = m.peer
 	e.order = cmp.Or(m.order, shared)
+	if m.testimonies != nil {
+		maps.Copy(m.testimonies, e.testimonies)
+		e.testimonies = m.testimonies
+	}
 
 	next, do := step(p.state, e)
 	if do.reason != "" && p.state.current != nil && next.Leader != p.state.Leader {
@@ -195,7 +202,7 @@ func (p *poller) handle(m message) time.Duration {
 // observe updates the list of origins, and returns it as an event.
 func (k *Keeper) observe(reachable []fetch.Source) event {
 	cfg, known := k.Settings(), k.origins
-	e := event{now: cfg.Now(), takeover: cfg.Takeover}
+	e := event{now: cfg.Now(), takeover: cfg.Takeover, testimonies: k.heard.Load().testimonies}
 
 	k.origins = nil
 	for _, source := range k.Origins() {
@@ -205,6 +212,8 @@ func (k *Keeper) observe(reachable []fetch.Source) event {
 		}
 
 		o.name, o.source = source.Name, source
+		o.id = idOf(source.Name)
+		o.inReplicas = k.InReplicas != nil && k.InReplicas(source.Name)
 		o.source.Up = nil // a poll must also reach an origin that fails its health checks
 
 		probed := slices.IndexFunc(reachable, func(s fetch.Source) bool { return s.Name == source.Name })
@@ -234,7 +243,12 @@ func (p *poller) startRound() {
 		last := *o
 		p.running.Go(func() {
 			got, err := p.download(p.ctx, last, pollTimeout+2*last.source.Latency, nil)
-			p.send(message{note: func() { p.recordPoll(o, round, got, err) }})
+
+			result := message{note: func() { p.recordPoll(o, round, got, err) }}
+			if got.version.isSample() {
+				result.testimonies = p.askUnheard()
+			}
+			p.send(result)
 		})
 	}
 
@@ -259,6 +273,9 @@ func (p *poller) recordPoll(o *origin, round int64, got downloaded, err error) {
 	if err == nil && got.version != o.version {
 		o.version = cmp.Or(p.View().known(got.version.Text), got.version) // another poll may have parsed it too
 		o.replica = newReplica(o.version)
+		if key := o.version.key(); !slices.Contains(o.keys, key) {
+			o.keys = append(slices.Clip(o.keys), key)
+		}
 
 		if o.version.Hash == p.savedHash {
 			p.savedHash = "" // memcached may have lost its copy
@@ -324,6 +341,10 @@ func (p *poller) startPeers(now time.Time) {
 			got, err := p.download(p.ctx, origin{source: node}, silentAfter, nil)
 			if err == nil {
 				adviser := &peer{name: node.Name, version: got.version, adviser: true}
+				if r, ok := parseReport(got.header.Get(LeadField)); ok && r.SampleChosen {
+					adviser.switchHistory = r.switchHistory
+				}
+
 				p.send(message{peer: adviser, note: func() { p.peersBusy, p.adviceUntil = false, time.Time{} }})
 				return
 			}

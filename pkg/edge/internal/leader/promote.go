@@ -29,7 +29,7 @@ func (k *Keeper) promotion() *status.Promotion {
 // data. The caller passes the result to the other nodes.
 func (k *Keeper) Promote(_ context.Context, number int) (status.Promotion, error) {
 	p := k.poller.Load()
-	if p == nil || k.Current() == nil {
+	if p == nil {
 		return status.Promotion{}, errNoData
 	}
 
@@ -48,14 +48,14 @@ func (k *Keeper) Promote(_ context.Context, number int) (status.Promotion, error
 // PreviewPromotion returns the origin that [Keeper.Promote] would follow, and the sorted species that it lacks.
 func (k *Keeper) PreviewPromotion(number int) (origin int, vanishing []string, err error) {
 	p := k.poller.Load()
-	if p == nil || k.Current() == nil {
+	if p == nil {
 		return 0, nil, errNoData
 	}
 
 	view := p.send(message{})
 	order, err := view.promotion(number, "")
-	if err != nil {
-		return 0, nil, err
+	if err != nil || view.Current == nil {
+		return order.Origin, nil, err
 	}
 
 	vanishing, _ = view.origins[order.Origin-1].version.compareSpecies(view.Current)
@@ -73,6 +73,8 @@ func (v *View) promotion(number int, id string) (order status.Promotion, err err
 	}
 
 	switch {
+	case v.Current == nil && len(differing) == 0:
+		return order, errNoData
 	case number == 0 && len(differing) == 0:
 		return order, errors.New("no origin responds with other data than this node serves")
 	case number == 0 && len(differing) > 1:
@@ -87,8 +89,16 @@ func (v *View) promotion(number int, id string) (order status.Promotion, err err
 		return order, fmt.Errorf("origin %d has the data that this node serves already", number)
 	}
 
-	from, to := v.state.Data, v.origins[number-1].version.data
+	nominee := v.event.origins[number-1]
+	from, to := v.state.Data, nominee.version.data
+
+	sample := v.state.hasBarredSample(nominee)
+	temporary := !to.follows(from)
+	if sample { // an origin with the data in use would end a stand-in at once
+		temporary = v.event.first(v.state.hasContent) == nil
+	}
+
 	return status.Promotion{Version: promotionVersion, ID: id, Origin: number, Serial: from.Serial,
 		From: status.Edition(from.edition), To: status.Edition(to.edition),
-		StandIn: !v.state.awaySince.IsZero() && !to.follows(from)}, nil
+		StandIn: !v.state.awaySince.IsZero() && temporary, Sample: sample}, nil
 }

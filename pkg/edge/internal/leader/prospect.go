@@ -65,7 +65,7 @@ func (v *View) Published(origin string) (*apispec.Published, []apispec.Canary) {
 // through an edge never gets its own files. So is a request that is not read-only.
 func (v *View) Prospect(origin, method, target string, header http.Header) Prospect {
 	from := v.originStatus(origin)
-	if from.replica == nil {
+	if from.replica == nil || v.Current == nil {
 		return Unlikely
 	}
 

@@ -16,6 +16,9 @@ type record struct {
 	ByStandby bool `json:"by_standby,omitempty"`
 	// Promotion is the ID of the last promotion that was carried out.
 	Promotion string `json:"promotion,omitempty"`
+	// Key is the ID of the leading origin's key. It outlasts changes that are not published yet.
+	Key       string     `json:"key,omitempty"`
+	Sightings []sighting `json:"sightings,omitempty"`
 	switchHistory
 }
 
@@ -24,6 +27,8 @@ type switchHistory struct {
 	Left     []formerData `json:"replaced,omitempty"` // oldest first
 	Awaited  data         `json:"awaited,omitzero"`
 	Switches int          `json:"switches"` // counts the region's changes of data
+	// SampleChosen means that the data in use is a sample which an operator has promoted in place of real data.
+	SampleChosen bool `json:"sample_chosen,omitempty"`
 }
 
 // formerData is data that a node has left.

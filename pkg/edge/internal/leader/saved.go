@@ -2,6 +2,7 @@ package leader
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -33,23 +34,28 @@ func (k *Keeper) Restore() {
 		version, err = parse(text)
 		return err
 	})
-	if from == "" {
-		return
-	}
 
 	var saved record
 	k.load(recordFile, saved.read)
+	if version == nil && len(saved.Sightings) == 0 {
+		return
+	}
 
 	k.state = restored(saved, version)
 	e := k.observe(nil) // health checks have not begun
 	if len(e.origins) > 0 {
-		k.state.keepListed(e)
+		k.state.review(e)
 	}
 	k.publish(e, from)
 }
 
-// restored returns the state of a node that has saved a record and a catalogue.
+// restored returns the state of a node that has saved a record and a catalogue. version may be nil.
 func restored(r record, version *Version) state {
+	if version == nil {
+		return state{record: record{Sightings: r.Sightings}}
+	}
+
+	r.Key = cmp.Or(r.Key, version.key())
 	if r.Data.edition != version.data.edition { // 0.3.0 or older wrote it, or a crash came between the two files
 		r.Data = version.data
 	}
@@ -108,7 +114,7 @@ func (k *Keeper) load(name string, use func([]byte) error) (from string) {
 // follows the new leader.
 func (k *Keeper) saveState(ctx context.Context) {
 	current, r := k.Current(), k.state.record
-	if current == nil {
+	if current == nil && len(r.Sightings) == 0 && k.savedRecord == nil {
 		return
 	}
 
@@ -119,7 +125,7 @@ func (k *Keeper) saveState(ctx context.Context) {
 		k.save(ctx, recordFile, text)
 	}
 
-	if current.Hash != k.savedHash {
+	if current != nil && current.Hash != k.savedHash {
 		k.savedHash = current.Hash
 		k.save(ctx, catalogueFile, current.Text)
 	}

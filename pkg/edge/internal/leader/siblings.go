@@ -48,7 +48,7 @@ func (k *Keeper) Report() (current *Version, field string) {
 
 func (v *View) report() report {
 	return report{Version: reportVersion, Leader: 1 + max(0, v.event.position(v.Leader)), Serial: v.state.Data.Serial,
-		Away: !v.originStatus(v.Leader).has(v.state.Data), switchHistory: v.state.switchHistory}
+		Away: !v.originStatus(v.Leader).has(v.state.Data), Key: v.state.Key, switchHistory: v.state.switchHistory}
 }
 
 // Settled is like View, but first waits until the siblings have followed a switch to other data. It calls waiting
@@ -194,15 +194,22 @@ func (p *poller) agreeWith(ctx context.Context, sibling fetch.Source, wait time.
 	p.told[sibling.Name] = mine
 }
 
-// ask returns the state of another node. It is nil if that node has no catalogue or does not report its lead.
-func (k *Keeper) ask(ctx context.Context, node fetch.Source, wait time.Duration, h http.Header) (*peer, error) {
+// downloadFromNode is download for another node, which is likely to have the catalogue in use.
+func (k *Keeper) downloadFromNode(
+	ctx context.Context, node fetch.Source, wait time.Duration, h http.Header,
+) (downloaded, error) {
 	node.Life = 0 // the node sends nothing while it follows
 	known := origin{source: node, observation: observation{version: k.Current()}}
 	if known.version != nil {
 		known.etag = `"` + known.version.Hash + `"`
 	}
 
-	got, err := k.download(ctx, known, wait, h)
+	return k.download(ctx, known, wait, h)
+}
+
+// ask returns the state of another node. It is nil if that node has no catalogue or does not report its lead.
+func (k *Keeper) ask(ctx context.Context, node fetch.Source, wait time.Duration, h http.Header) (*peer, error) {
+	got, err := k.downloadFromNode(ctx, node, wait, h)
 	if got.header == nil {
 		return nil, err
 	}

@@ -40,14 +40,14 @@ func newView(current *Version, s state, e event, origins []*origin) *View {
 	for i, o := range origins {
 		from := &v.origins[i]
 		from.origin = *o
+		from.role = s.role(o.observation)
+		v.differ = v.differ || from.role.Differs()
 		if current == nil { // a mirror that waits for the release of a slow server already takes requests
 			continue
 		}
 
 		v.Leader = s.Leader
-		from.role = s.role(o.observation)
 		from.upstream = nil
-		v.differ = v.differ || from.role.Differs()
 		if o.version == nil {
 			continue
 		}
@@ -56,7 +56,7 @@ func newView(current *Version, s state, e event, origins []*origin) *View {
 		lacking, differing := o.version.compareSpecies(current)
 		from.lacking, from.differing = len(lacking), differing
 
-		comparable := o.version.data.Fingerprint != "" && len(current.Index.Catalogue().Fingerprints) > 1
+		comparable := o.version.Fingerprint() != "" && len(current.Index.Catalogue().Fingerprints) > 1
 		from.covers = comparable && !s.hasContent(o.observation) && from.lacking+from.differing == 0
 		v.tags[o.tag()] = o.version.Hash == current.Hash
 	}
@@ -66,6 +66,10 @@ func newView(current *Version, s state, e event, origins []*origin) *View {
 // role treats a leading origin that lags as a standby.
 func (s *state) role(o observation) status.Role {
 	switch {
+	case s.hasBarredSample(o):
+		return status.Excluded
+	case s.current == nil:
+		return ""
 	case o.name == s.Leader && (!s.lags(o) || s.hasContent(o)):
 		return status.Leading
 	case o.version == nil:
@@ -95,7 +99,8 @@ func (v *View) originStatus(name string) *originStatus {
 	return &unlisted
 }
 
-// Excludes reports whether an origin must get no requests, because its release is older or was rolled back.
+// Excludes reports whether an origin must get no requests. Its release is older or was rolled back, or it has a sample
+// in place of real data.
 func (v *View) Excludes(origin string) bool { return v.originStatus(origin).role == status.Excluded }
 
 // routesAs reports whether both views exclude and meter the same origins.
@@ -180,13 +185,15 @@ func (v *View) Describe(origins []status.Origin) {
 		if s.mirror != nil && o.State != "unreachable" {
 			o.Upstream = &status.Upstream{UpstreamStatus: *s.mirror}
 		}
-		if v.Current == nil || (!s.answers() && s.role != status.Leading) { // it may come back with any data
+		if s.role == "" || (!s.answers() && s.role != status.Leading) { // it may come back with any data
 			continue
 		}
 
 		o.Role, o.Published = s.role, s.replica.summary()
 		if s.version != nil {
 			o.Release, o.Pull = cmp.Or(s.version.data.Release, o.Release), s.pull
+			o.BarredSample = v.state.hasBarredSample(s.observation)
+			o.OtherKey = s.name != v.Leader && s.replica != nil && v.state.Key != "" && v.state.isForeign(s.observation)
 		}
 		o.OtherLimits = v.otherLimits(s)
 		if o.Replica {

@@ -30,6 +30,8 @@ type nodeFacts struct {
 	// Datasets is set while the node's DatasetTopic statements hold. After a downgrade, the older version replaces this
 	// statement and leaves those in place.
 	Datasets bool `json:"datasets,omitempty"`
+	// Testimony is the result of [Config.Testimony].
+	Testimony json.RawMessage `json:"testimony,omitempty"`
 }
 
 // readFacts returns the facts of each node.
@@ -65,7 +67,8 @@ func (tr *Tracker) publishNode() {
 		return
 	}
 
-	facts := nodeFacts{Addresses: cfg.Addresses, OriginRTT: tr.Snapshot().shield.originRTT}
+	facts := nodeFacts{Addresses: cfg.Addresses, OriginRTT: tr.Snapshot().shield.originRTT,
+		Testimony: tr.Default().testimony()}
 	if further := tr.nonDefaultViews(); len(further) > 0 {
 		tr.publishDatasets(further)
 		facts.Datasets = true

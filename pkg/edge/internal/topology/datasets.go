@@ -25,6 +25,8 @@ type datasetFacts struct {
 	OriginRTT time.Duration `json:"origin_rtt,omitempty"`
 	// Without lists the lost endpoint classes, for the nodes that do not probe this one.
 	Without []string `json:"without,omitempty"`
+	// Testimony is the result of [Config.Testimony].
+	Testimony json.RawMessage `json:"testimony,omitempty"`
 }
 
 // announcements holds the facts of the nodes that serve one dataset, by node.
@@ -74,7 +76,7 @@ func (tr *Tracker) publishDatasets(views []*View) {
 	for _, v := range views {
 		snap := v.Snapshot()
 		wanted[cfg.Node+"/"+string(v.name)] = datasetFacts{Served: true, OriginRTT: snap.shield.originRTT,
-			Without: snap.dampedLosses[:min(len(snap.dampedLosses), maxAnnouncedClasses)]}
+			Without: snap.dampedLosses[:min(len(snap.dampedLosses), maxAnnouncedClasses)], Testimony: v.testimony()}
 	}
 
 	published := map[string][]byte{}

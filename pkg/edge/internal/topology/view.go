@@ -19,6 +19,7 @@ type ViewConfig struct {
 	Excluded  func(origin string) bool
 	Metered   func(origin string) bool
 	Published func(origin string) (*apispec.Published, []apispec.Canary)
+	Testimony func() []byte
 	Updated   func(w *Snapshot, rerouted bool)
 }
 
@@ -77,6 +78,12 @@ func (v *View) Snapshot() *Snapshot { return v.current.Load() }
 
 // Sources returns the origins in the configured order, whatever their health.
 func (v *View) Sources() []fetch.Source { return sourcesOf(v.origins()) }
+
+// InReplicas reports whether the region's replicas list an origin, and the node's own origins do not.
+func (v *View) InReplicas(name string) bool {
+	position := slices.IndexFunc(v.Sources(), func(s fetch.Source) bool { return s.Name == name })
+	return v.name == "" && position >= len(v.tracker.Settings().Origins)
+}
 
 // replace puts a new snapshot in place. The caller holds Tracker.observing.
 func (v *View) replace(snap *Snapshot) {

@@ -1,0 +1,69 @@
+package leader
+
+import (
+	"net/http"
+	"slices"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/fetch"
+)
+
+// isSample reports whether v describes made-up data. v may be nil.
+func (v *Version) isSample() bool { return v != nil && v.Index.Catalogue().Data == apispec.SampleData }
+
+// isReal reports whether v describes real data. v may be nil. A mirror without a release has yet to see its server.
+func (v *Version) isReal() bool { return v != nil && !v.isSample() && v.data.Release != "" }
+
+// barsSamples reports whether the dataset has real data, and no operator has chosen a sample in its place.
+func (s *state) barsSamples() bool { return len(s.Sightings) > 0 && !s.SampleChosen }
+
+// barsSampleAt reports whether a sample at an origin may neither answer nor lead.
+func (s *state) barsSampleAt(o observation) bool {
+	return s.barsSamples() || (o.inReplicas && !s.current.isSample())
+}
+
+func (s *state) hasBarredSample(o observation) bool { return o.version.isSample() && s.barsSampleAt(o) }
+
+// dropSample empties a node that serves a barred sample. Its stored responses go out of use with the catalogue.
+func (s *state) dropSample() {
+	if !s.current.isSample() || !s.barsSamples() {
+		return
+	}
+
+	*s = state{record: record{Leader: s.Leader, Promotion: s.Promotion, Sightings: s.Sightings,
+		switchHistory: switchHistory{Switches: s.Switches}}}
+}
+
+// withoutSamples returns an event in which each origin with a barred sample is away. It omits a peer that serves one.
+func (s *state) withoutSamples(e event) event {
+	if e.peer != nil && e.peer.version.isSample() && !e.peer.SampleChosen && s.barsSamples() {
+		e.peer = nil
+	}
+
+	for i, o := range e.origins {
+		if s.hasBarredSample(o) {
+			e.origins = slices.Clone(e.origins)
+			e.origins[i].silent = true
+		}
+	}
+	return e
+}
+
+// RefusesSample reports whether a source's response has made-up data in place of real data. No client may get it,
+// whatever the request. Call [Keeper.CatchUp] first for an origin's response.
+func (v *View) RefusesSample(source fetch.Source, h http.Header) bool {
+	if !labelOf(h).sample {
+		return false
+	}
+
+	s, from := v.state, v.originStatus(source.Name)
+	if source.Name != v.Leader && v.Current.isReal() {
+		return true
+	}
+
+	// The response is later than what this node has seen of the same origin.
+	s.Sightings = slices.DeleteFunc(slices.Clone(s.Sightings), func(seen sighting) bool {
+		return seen == sighting{Origin: from.id}
+	})
+	return s.barsSampleAt(from.observation)
+}
