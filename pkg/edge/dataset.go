@@ -54,7 +54,7 @@ func (e *Edge) newDefaultDataset() *dataset {
 	e.topology = topology.New(topology.Config{
 		Settings: e.topologySettings, OriginWorks: e.fetcher.Works, WarmToken: e.warmer.token,
 		Canaries: view.Canaries, Excluded: view.Excluded, Metered: view.Metered, Published: view.Published,
-		Updated: view.Updated, Testimony: view.Testimony,
+		Updated: view.Updated, Testimony: view.Testimony, IsSite: view.IsSite,
 	})
 	ds.topology = e.topology.Default()
 	return ds
@@ -118,6 +118,7 @@ func (e *Edge) viewConfig(ds *dataset) topology.ViewConfig {
 		Testimony: ds.keeper.Testimony,
 		Excluded:  func(origin string) bool { return ds.keeper.View().Excludes(origin) },
 		Metered:   func(origin string) bool { return ds.keeper.View().Metered(origin) },
+		IsSite:    func(origin string) bool { return e.Catalogue == None || ds.keeper.View().LacksCatalogue(origin) },
 		Published: func(origin string) (*apispec.Published, []apispec.Canary) {
 			return ds.keeper.View().Published(origin)
 		},

@@ -48,6 +48,10 @@ type Target struct {
 	// ConnectOnly makes the probe a TCP connect, for targets without a known health endpoint. After a failed or
 	// late client request, probes send HEAD to the URL instead and accept any response.
 	ConnectOnly bool
+	// OnDemand limits the probes to the time from a failed or late client request until the target serves again.
+	OnDemand bool
+	// FirstProbes is the number of probes that an OnDemand target gets in any case, so that it has an RTT.
+	FirstProbes int
 	// Every is the time between probes. The default is Config.Interval.
 	Every time.Duration
 	// AlwaysTry tells readers of the View to use this target in any state, because it has no alternative. It
@@ -164,6 +168,7 @@ type target struct {
 
 	// Guarded by Health.mu.
 	machine                 machine
+	probes                  int // finished so far
 	rtt, lastRTT            time.Duration
 	lastGoodStart           time.Time // start of the last successful probe
 	answered                time.Time // arrival of the last successful response
@@ -280,6 +285,7 @@ func (h *Health) reconcile(ctx context.Context, wg *sync.WaitGroup, want []Targe
 			changed = true
 			if have.sameProbe(w) {
 				have.Target = w
+				have.wakeWatcher()
 				continue
 			}
 			have.stop()

@@ -36,7 +36,7 @@ func (h *Health) profileDue(t *target, now time.Time) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	recent := !t.profile.measured.IsZero() && now.Sub(t.profile.measured) < profileEvery
-	if t.profile.took > 0 || t.suspect || recent {
+	if t.profile.took > 0 || t.suspect || recent || t.OnDemand {
 		return false
 	}
 	t.profile.measured = now

@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptrace"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -151,5 +152,49 @@ func TestClientRequestsToConnectOnlyTarget(t *testing.T) {
 		f.until("o", Serving, 2*time.Minute)
 		cancel()
 		<-done
+	})
+}
+
+func TestProbesOnDemand(t *testing.T) {
+	run(t, Config{}, func(f *fixture) {
+		var connects atomic.Int64
+		host := simnet.New(f.t).Host("o")
+		host.Listen(80)
+		f.dial = func(ctx context.Context, network, address string) (net.Conn, error) {
+			connects.Add(1)
+			return host.Dial(ctx, network, address)
+		}
+
+		wantProbes := func(when string, want int) {
+			before := int(connects.Load()) + f.net.count("o")
+			f.pass(10 * time.Minute)
+			if got := int(connects.Load()) + f.net.count("o") - before; got != want {
+				f.t.Errorf("%s: got %d probes, want %d", when, got, want)
+			}
+		}
+
+		site := Target{ID: "o", Kind: Origin, URL: "http://o", ConnectOnly: true, OnDemand: true}
+		f.setTargets(site)
+		wantProbes("at the start", 0)
+
+		f.ReportSuccess("o")
+		f.until("o", Serving, 0)
+		wantProbes("after a response", 0)
+
+		site.FirstProbes = 2
+		f.pass(time.Millisecond) // between two readings of the targets
+		f.setTargets(site)
+		wantProbes("for the round-trip time", 2)
+
+		for _, failure := range []error{&net.OpError{Op: "dial", Err: errors.New("refused")}, ErrLate} {
+			f.net.set("o", nil)
+			f.ReportFailure("o", failure)
+			f.until("o", Unreachable, time.Second)
+
+			f.net.set("o", respond(404, ""))
+			f.until("o", Serving, 5*time.Minute)
+			f.pass(time.Second)
+			wantProbes(fmt.Sprint("after the recovery from ", failure), 0)
+		}
 	})
 }

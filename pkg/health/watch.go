@@ -93,12 +93,18 @@ func (h *Health) watch(ctx context.Context, t *target, spec Target) {
 	var inFlight []time.Time // start times of unfinished probes, oldest first
 	var last time.Time
 	waiting := false // a patient probe is in flight
+	begun := false   // the time for the first probe has come
 	gap := interval
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-timer.C:
+			begun = true
+			if h.rests(t) {
+				break
+			}
+
 			current := h.paceOf(t, interval)
 			if len(inFlight) > 0 && time.Now().Before(current.busyUntil) {
 				break // the server has become busy since the timer was set
@@ -111,7 +117,7 @@ func (h *Health) watch(ctx context.Context, t *target, spec Target) {
 			inFlight = append(inFlight, plan.began)
 			probes.Go(func() { h.send(ctx, client, plan, results) })
 		case <-t.wake:
-			if last.IsZero() {
+			if !begun {
 				continue // the first probe is already scheduled
 			}
 		case got := <-results:
@@ -131,7 +137,7 @@ func (h *Health) watch(ctx context.Context, t *target, spec Target) {
 		}
 		state, pending := h.verdict(t)
 		pending = pending || (spec.ConnectOnly && state == Serving && h.isSuspect(t))
-		if at, ok := h.paceOf(t, interval).next(state, pending, last, oldest, len(inFlight), gap); ok {
+		if at, ok := h.paceOf(t, interval).next(state, pending, last, oldest, len(inFlight), gap); ok && !h.rests(t) {
 			timer.Reset(max(0, time.Until(at)))
 		} else {
 			timer.Stop()
@@ -166,6 +172,16 @@ func (h *Health) send(ctx context.Context, c client, p probePlan, results chan<-
 	}
 }
 
+// rests reports whether a target needs no probe until a client request fails.
+func (h *Health) rests(t *target) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+
+	inUse := t.machine.state == Serving || t.machine.state == Unknown
+	inDoubt := t.suspect || t.machine.pending() || t.slowness.slow()
+	return t.OnDemand && t.probes >= t.FirstProbes && inUse && !inDoubt
+}
+
 func (h *Health) isSuspect(t *target) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -198,6 +214,7 @@ func (h *Health) probed(t *target, got result, now time.Time) {
 		return
 	}
 
+	t.probes++
 	t.hurried = false
 	h.noteBusy(t, got, now)
 	h.noteSilence(t, got)

@@ -246,7 +246,7 @@ func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) R
 			advise("Load the same data on all origins, or run %s.", originfault.Promotion(group.dataset, o))
 
 	case o.State == string(health.Unknown):
-		return skipped("the node has not probed it yet")
+		return skipped("the node has not probed it yet; a site without health_path shows its state after a request")
 
 	case o.State != string(health.Serving):
 		r := failed("the node does not reach it: %s", c.probeError(base)).

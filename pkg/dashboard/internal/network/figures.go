@@ -174,7 +174,7 @@ func cacheSize(c *status.CacheSize) cell {
 
 func origins(f *status.Figures) cell { return worstOrigin([]*status.Figures{f}) }
 
-// worstOrigin describes the first serving origin. If any node has no serving origin, the state is "unreachable".
+// worstOrigin describes the first serving origin. If any node reaches no origin, the state is "unreachable".
 func worstOrigin(list []*status.Figures) (c cell) {
 	seen := false
 	for _, f := range list {
@@ -182,11 +182,11 @@ func worstOrigin(list []*status.Figures) (c cell) {
 			continue
 		}
 
-		text, state := "unreachable", "unreachable"
+		state := bestState(f.Origins)
+		text := state
 		var more string
 		for i, o := range f.Origins {
 			if o.State == "serving" {
-				text, state = "serving", "serving"
 				if i > 0 {
 					text = "serving (" + ordinal(o.Order) + " origin)"
 				}

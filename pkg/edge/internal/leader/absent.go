@@ -105,3 +105,6 @@ func (v *View) Warnings() (warnings []string) {
 
 // Metered reports whether an origin has no catalogue and a rate limit. Probes of its endpoints would use up the limit.
 func (v *View) Metered(origin string) bool { return v.originStatus(origin).absence.metered }
+
+// LacksCatalogue reports whether an origin has responded, but is not one of this project.
+func (v *View) LacksCatalogue(origin string) bool { return v.originStatus(origin).absence.interval > 0 }

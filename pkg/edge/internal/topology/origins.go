@@ -22,6 +22,9 @@ const (
 	classEvery  = 2 * time.Second
 )
 
+// distanceProbes is the number of connections that measure the distance to a site. The first includes a DNS lookup.
+const distanceProbes = 2
+
 // originState is the health of one origin.
 type originState struct {
 	source fetch.Source
@@ -49,12 +52,19 @@ func classID(originID, class string) string { return originID + " " + class }
 // originTargets returns the probes of the origins. Results of real requests count for each origin's first target.
 func (v *View) originTargets() (targets []health.Target) {
 	cfg, origins := v.tracker.Settings(), v.probedOrigins()
+	choosesShield := cfg.ShieldDetour > 0 && len(cfg.Maps.Map().Regions()) > 1
+
 	for _, o := range origins {
 		canaries := o.canaries(v.config.Canaries())
 		t := health.Target{ID: OriginID(o.name()), Kind: health.Origin, AlwaysTry: len(origins) == 1,
 			Every: originEvery, URL: o.base.String(), Host: o.Host, Patience: min(cfg.Timeout, cmp.Or(o.Timeout, cfg.Timeout))}
 		if len(canaries) == 0 {
 			t.ConnectOnly = true
+			t.OnDemand = v.config.IsSite != nil && v.config.IsSite(o.name().String())
+			if t.OnDemand && choosesShield {
+				t.FirstProbes = distanceProbes
+			}
+
 			targets = append(targets, t)
 			continue
 		}
@@ -83,7 +93,8 @@ func (v *View) observeOrigins(snap *Snapshot, view *health.View) (unreached bool
 	losers, reached := map[string]int{}, false
 	for n, o := range origins {
 		t := view.Status[OriginID(o.name())]
-		working := t.TimedOut && (t.OneByOne || v.tracker.OriginWorks(o.name().String()))
+		mayBeOneByOne := t.OneByOne || (t.Target.OnDemand && t.Silent) // no probe has tested such a site
+		working := t.TimedOut && (mayBeOneByOne || v.tracker.OriginWorks(o.name().String()))
 		s := originState{source: o.source(), state: fetchState(t), busy: working || recovering(t)}
 
 		classes := byOrigin[n]

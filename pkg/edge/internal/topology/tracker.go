@@ -100,6 +100,8 @@ type Config struct {
 	Excluded func(origin string) bool
 	// Metered reports whether an origin has no catalogue and a rate limit. It may be nil.
 	Metered func(origin string) bool
+	// IsSite reports whether an origin has no catalogue, and so may be another party's. It may be nil.
+	IsSite func(origin string) bool
 	// Published describes the published folder that an origin serves, and returns the origin's own canaries. Both are
 	// nil for any other origin. Published may be nil.
 	Published func(origin string) (*apispec.Published, []apispec.Canary)
@@ -135,7 +137,7 @@ func New(c Config) *Tracker {
 
 	tr.defaultView.tracker = tr
 	tr.defaultView.config = ViewConfig{Canaries: c.Canaries, Excluded: c.Excluded, Metered: c.Metered,
-		Published: c.Published, Updated: c.Updated, Testimony: c.Testimony,
+		Published: c.Published, Updated: c.Updated, Testimony: c.Testimony, IsSite: c.IsSite,
 		Origins: func() []region.Origin { return tr.Settings().origins() }}
 	return tr
 }

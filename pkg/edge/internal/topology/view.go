@@ -18,6 +18,7 @@ type ViewConfig struct {
 	Canaries  func() []apispec.Canary
 	Excluded  func(origin string) bool
 	Metered   func(origin string) bool
+	IsSite    func(origin string) bool
 	Published func(origin string) (*apispec.Published, []apispec.Canary)
 	Testimony func() []byte
 	Updated   func(w *Snapshot, rerouted bool)
