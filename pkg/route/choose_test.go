@@ -177,7 +177,10 @@ func TestClientGetsOnlyRegionsOfItsFamily(t *testing.T) {
 		{"2001:db8::1", "a", brokenV6, both, both, "serve c"},
 		{"2001:db8::1", "", onlyV4, both, down, "redirect b"},
 		{"2001:db8::1", "", onlyV4, onlyV4, full, "serve c"},
-		{"2001:db8::1", "", onlyV4, onlyV4, onlyV4, "serve c"},
+		{"2001:db8::1", "", onlyV4, onlyV4, onlyV4, "redirect a"},
+		{"2001:db8::1", "", onlyV4, down, onlyV4, "redirect a"},
+		{"2001:db8::1", "", onlyV4, both, onlyV4, "redirect b"},
+		{"192.0.2.1", "", onlyV6, onlyV6, onlyV6, "redirect a"},
 		{"2001:db8::1", "", onlyV4, onlyV4, down, "proxy a"},
 		{"2001:db8::1", "", down, down, down, "serve c"},
 	} {

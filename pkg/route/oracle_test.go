@@ -39,6 +39,24 @@ func percentile(name region.Name, purpose int, client netip.Addr) (int, bool) {
 	return int(float64(x>>11) / (1 << 53) * 100), true
 }
 
+func hasObstacle(st Status, client netip.Addr) bool {
+	if client.Unmap().Is4() || strings.HasPrefix(client.String(), "64:ff9b:") {
+		return st.ObstacleV4 != ""
+	}
+	return client.IsValid() && st.ObstacleV6 != ""
+}
+
+// obstaclesCount reports whether a region without an obstacle serves, or this region does not serve.
+func obstaclesCount(w World, client netip.Addr) bool {
+	return slices.ContainsFunc(w.Map.Regions(), func(r region.Region) bool {
+		st := w.status(r.Name)
+		if !st.Serving || st.Draining != "" || r.State == region.Draining || r.State == region.Retired {
+			return r.Name == w.Self
+		}
+		return !hasObstacle(st, client)
+	})
+}
+
 // oracle is a naive reference implementation of the choice of region. It uses no index and no cache.
 func oracle(w World, regions []region.Region, home region.Name, q Query) region.Name {
 	client := q.Client.Unmap().WithZone("")
@@ -89,7 +107,7 @@ func oracle(w World, regions []region.Region, home region.Name, q Query) region.
 			w.Isolated && r.Name != w.Self, specific(r.Avoid) > 0, slices.Contains(q.Avoid, r.Name),
 			q.Class != "" && slices.Contains(st.Without, q.Class),
 			overV4 && st.NoV4, overV6 && st.NoV6,
-			wish < 0 && overV4 && st.ObstacleV4 != "", wish < 0 && overV6 && st.ObstacleV6 != "",
+			wish < 0 && hasObstacle(st, client) && obstaclesCount(w, client),
 			r.State == region.Canary && wish < 0 && (!drawable || share >= r.Share):
 			continue
 		}

@@ -173,8 +173,8 @@ func TestProperties(t *testing.T) {
 				t.Fatalf("redirect to %s, which the client avoids", d.Region)
 			}
 			st := w.Status[d.Region]
-			if st.ObstacleV4 != "" && st.ObstacleV6 != "" && q.Client.IsValid() && !slices.Contains(q.Prefer, d.Region) {
-				t.Fatalf("%s was redirected to %s, which no family reaches", q.Client, d.Region)
+			if hasObstacle(st, q.Client) && obstaclesCount(w, q.Client) && !slices.Contains(q.Prefer, d.Region) {
+				t.Fatalf("%s was redirected to %s, which its family does not reach", q.Client, d.Region)
 			}
 			// The target serves the redirected request, so redirects cannot loop.
 			there, again := w, q

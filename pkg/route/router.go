@@ -32,7 +32,27 @@ func (r *Router) Recompile(w World) *Router {
 		s.able = s.Serving && s.Draining == "" && g.State != region.Draining && g.State != region.Retired
 		s.family = s.NoV4 || s.NoV6 || s.ObstacleV4 != "" || s.ObstacleV6 != ""
 	}
+
+	n.dropCommonObstacle(func(s *state) *string { return &s.ObstacleV4 })
+	n.dropCommonObstacle(func(s *state) *string { return &s.ObstacleV6 })
 	return n
+}
+
+// dropCommonObstacle ignores a family's obstacles if they leave out all regions. A client of that family has reached
+// this region all the same, as through a proxy. A region that cannot serve proxies such a client instead.
+func (r *Router) dropCommonObstacle(obstacle func(*state) *string) {
+	for i := range r.states {
+		s := &r.states[i]
+		takesClient := s.able && *obstacle(s) == ""
+		proxiesClient := !s.able && i == r.plan.self
+		if takesClient || proxiesClient {
+			return
+		}
+	}
+
+	for i := range r.states {
+		*obstacle(&r.states[i]) = ""
+	}
 }
 
 // AllServing returns a Router that decides as if no region were down, draining or overloaded. Retired regions stay
