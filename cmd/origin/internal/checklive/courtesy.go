@@ -84,6 +84,12 @@ func (c *courtesy) RoundTrip(req *http.Request) (*http.Response, error) {
 	return listingResponse(req, page), nil
 }
 
+// disconnect makes the next request open a new connection.
+func (c *courtesy) disconnect() {
+	client := http.Client{Transport: c.next}
+	client.CloseIdleConnections()
+}
+
 func listingResponse(req *http.Request, page []byte) *http.Response {
 	return &http.Response{StatusCode: http.StatusOK, Header: http.Header{}, ContentLength: int64(len(page)),
 		Body: io.NopCloser(bytes.NewReader(page)), Request: req}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"io"
 	"net/http"
 	"strings"
@@ -30,6 +31,16 @@ func overwriting(name, text string) func(*standIns) {
 
 func removing(prefix string) func(*standIns) {
 	return func(s *standIns) { s.remove(prefix) }
+}
+
+// taggingByConnection gives each connection its own ETag, as the machines behind one name may.
+func taggingByConnection(format string) func(*standIns) {
+	return func(s *standIns) {
+		s.replaced["plants"] = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("ETag", fmt.Sprintf(format, r.RemoteAddr))
+			s.usual("plants").ServeHTTP(w, r)
+		})
+	}
 }
 
 func restFaults() []fault {
@@ -128,6 +139,8 @@ var downloadFaults = []fault{
 			s.usual("plants").ServeHTTP(w, r)
 		})
 	}, "plants: an interrupted download can resume: …got 200"},
+	{"differing ETags", taggingByConnection("%q"), "plants: an interrupted download can resume: …If-Range…got 200"},
+	{"differing weak ETags", taggingByConnection("W/%q"), "plants: an interrupted download can resume: …and then W/"},
 	{"no validator", func(s *standIns) {
 		s.replaced["GET /"+humanXrefs] = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.WriteHeader(http.StatusPartialContent)

@@ -81,7 +81,7 @@ func checkHealthy(t *testing.T, s *standIns) {
 		request := r.Method + " " + r.URL.Path
 		hasRows := strings.HasSuffix(request, "gz") && !strings.HasSuffix(request, ".sql.gz")
 		isWholeDownload := r.Method == http.MethodGet && hasRows && r.Header.Get("Range") == ""
-		isRepeated := seen[request] && r.Method != http.MethodPost
+		isRepeated := seen[request] && r.Method != http.MethodPost && r.Header.Get("If-Range") == ""
 
 		if isWholeDownload || isRepeated || r.UserAgent() != userAgent {
 			t.Errorf("%s by %q: whole download %t, repeated %t; want neither, by %q", request, r.UserAgent(),

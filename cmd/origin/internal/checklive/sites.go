@@ -63,14 +63,15 @@ type visit struct {
 	report  reporter
 }
 
-func (s knownSite) visit(ctx context.Context, at *url.URL, release int, sender http.RoundTripper, report reporter) {
+func (s knownSite) visit(ctx context.Context, at *url.URL, release int, sender *courtesy, report reporter) {
 	ranges := &rangeWatcher{next: sender}
 	client := &site.Client{HTTP: &http.Client{Transport: ranges}, Attempts: 1}
 
 	s.check(ctx, visit{at, release, client, report})
 
-	if ranges.seen {
-		report("an interrupted download can resume", "", ranges.fault)
+	if ranges.last != nil {
+		seen, err := ranges.resume(ctx)
+		report("an interrupted download can resume", seen, err)
 	}
 }
 
@@ -116,9 +117,10 @@ func (v visit) findFile(ctx context.Context, folder, suffix string) (*url.URL, e
 
 // rangeWatcher notes whether a site's responses to ranges would let a download resume.
 type rangeWatcher struct {
-	next  http.RoundTripper
-	seen  bool
-	fault error // the first
+	next   *courtesy
+	last   *http.Request // for a range
+	header http.Header   // of its response
+	fault  error         // the first
 }
 
 func (w *rangeWatcher) RoundTrip(req *http.Request) (*http.Response, error) {
@@ -126,7 +128,7 @@ func (w *rangeWatcher) RoundTrip(req *http.Request) (*http.Response, error) {
 	if err != nil || req.Header.Get("Range") == "" || resp.StatusCode/100 != 2 || w.fault != nil {
 		return resp, err
 	}
-	w.seen = true
+	w.last, w.header = req, resp.Header
 
 	hasValidator := resp.Header.Get("Last-Modified") != "" || strings.HasPrefix(resp.Header.Get("ETag"), `"`)
 	switch {
@@ -136,4 +138,37 @@ func (w *rangeWatcher) RoundTrip(req *http.Request) (*http.Response, error) {
 		w.fault = fmt.Errorf("%s has neither Last-Modified nor a strong ETag", req.URL.Redacted())
 	}
 	return resp, nil
+}
+
+// resume asks for the last range again, with the If-Range that the loader would send. It uses a new connection, which
+// may lead to another of the site's machines.
+func (w *rangeWatcher) resume(ctx context.Context) (seen string, err error) {
+	if w.fault != nil {
+		return "", w.fault
+	}
+
+	etag := w.header.Get("ETag")
+	validator, seen := etag, "by its ETag"
+	if !strings.HasPrefix(etag, `"`) {
+		validator, seen = w.header.Get("Last-Modified"), "only by its date, without a strong ETag"
+	}
+
+	req := w.last.Clone(ctx)
+	req.Header.Set("If-Range", validator)
+	w.next.disconnect()
+
+	resp, err := w.next.RoundTrip(req)
+	if err != nil {
+		return "", err
+	}
+	resp.Body.Close()
+
+	switch again := resp.Header.Get("ETag"); {
+	case resp.StatusCode != http.StatusPartialContent:
+		return "", fmt.Errorf("%s: expected status 206 for a range with If-Range: %s, got %d", req.URL.Redacted(),
+			validator, resp.StatusCode)
+	case again != etag:
+		return "", fmt.Errorf("%s had the ETag %s, and then %s", req.URL.Redacted(), etag, again)
+	}
+	return seen, nil
 }
