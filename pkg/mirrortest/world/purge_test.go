@@ -195,6 +195,9 @@ func purgeWithLoss(r *round) {
 	a.finish()
 }
 
+// manyTagsLimit covers the range in docs/performance.md. All nodes apply the tags at once, on the same cores.
+const manyTagsLimit = 2 * time.Second
+
 // purgeSpeed times 100 purges of one tag and 10 purges of 10,000 tags. The clients and an audit supply the load.
 func purgeSpeed(r *round) {
 	var longest time.Duration
@@ -216,7 +219,7 @@ func purgeSpeed(r *round) {
 			if series < 10 {
 				r.timePurge("one tag", limit, issuer, keys[i], 1)
 			} else {
-				r.timePurge("10,000 tags", time.Second, issuer, keys[i], 10_000)
+				r.timePurge("10,000 tags", manyTagsLimit, issuer, keys[i], 10_000)
 			}
 		}
 	}
