@@ -95,6 +95,7 @@ func (m *miss) factsOf(at attempt, a *fetch.Answer, cached *httpcache.Fetched) f
 	}
 
 	f.data = m.judgeAnswer(a)
+	f.madeUp = m.Catalogue.View().RefusesSample(a.Source, header)
 	if !f.passed {
 		m.addFreshness(&f, cached.Response)
 	}

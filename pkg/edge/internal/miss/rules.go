@@ -24,6 +24,7 @@ type facts struct {
 	denial      bool // see isDenial
 	fromCache   bool // the source is a sibling or a parent
 	data        leader.Verdict
+	madeUp      bool // it has the sample in place of real data
 
 	private    bool // an older version of the edge has stored it for another client
 	expired    bool // it is another node's stale copy
@@ -91,9 +92,9 @@ func isNoFailure(f facts) verdict {
 
 func hasRightData(f facts) verdict {
 	switch {
-	case f.unsafe: // the client must learn the result
+	case f.unsafe && !f.madeUp: // the client must learn the result
 		return verdict{}
-	case f.data == leader.Refused, f.data != leader.Expected && f.fromCache:
+	case f.madeUp, f.data == leader.Refused, f.data != leader.Expected && f.fromCache:
 		return verdict{nextSource, ErrOtherData}
 	case f.data == leader.Standby && f.spare.Replaces(httpcache.Failed) && !f.step.fromStore:
 		return verdict{useSpare, ErrOtherData}

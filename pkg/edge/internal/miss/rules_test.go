@@ -38,6 +38,7 @@ func TestRules(t *testing.T) {
 
 		{"refused data", facts{step: origins, data: leader.Refused}, nextSource, ErrOtherData},
 		{"the result of a change", facts{step: origins, data: leader.Refused, unsafe: true, passed: true}, deliver, nil},
+		{"a sample's result", facts{step: origins, madeUp: true, unsafe: true}, nextSource, ErrOtherData},
 		{"the leader's new data", facts{step: origins, data: leader.Changed, spare: answer}, deliver, nil},
 		{"a sibling's other data", facts{step: sibling, data: leader.Changed, fromCache: true}, nextSource, ErrOtherData},
 		{"a standby's data", facts{step: origins, data: leader.Standby, guarded: true}, deliver, nil},
