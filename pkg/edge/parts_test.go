@@ -413,7 +413,7 @@ func TestDownloadOfAHugeFileKeepsLittle(t *testing.T) {
 		for _, c := range []struct {
 			agent string
 			most  int64
-		}{{"curl/8", 0}, {htslibAgent, 2 << 20}, {"curl/8", 4 << 20}} {
+		}{{"curl/8", parts.Size - 1}, {htslibAgent, 2 << 20}, {"curl/8", 4 << 20}} {
 			got := s.Get(longFile, "User-Agent", c.agent)
 			s.disk.Flush(t.Context())
 

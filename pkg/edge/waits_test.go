@@ -229,6 +229,7 @@ var otherWaits = map[string]string{
 	"a turn at an edge":  "internal/turns TestGate",
 	"a turn at a mirror": "upstream TestQueueKeepsTheLimits",
 	"memory":             "internal/budget TestWaitEndsWithRoomOrContext",
+	"htslib's next seek": "internal/htslib TestPause",
 	"missed purges":      "purge TestDeadNodeDoesNotProlongAPause",
 	"a sibling's switch": "edge TestHungRelativeDoesNotHoldBackSiblings",
 	"a mirror's release": "upstream TestMissWaitsTwentySecondsForTheMachinesToAgree",

@@ -54,7 +54,8 @@ func (c *Cache) noteFetched(ctx context.Context, req *Request, stored Lookup, re
 
 	c.noteChange(ctx, req, req.opensInParts() && versionsConflict(old, resp.Entry, false))
 	if req.NeedsSite() {
-		c.Settings().Store.Delete(ctx, old.Key)
+		c.storage.delete(ctx, req.Key)
+		c.storage.delete(ctx, req.fetchKey()) // parts may lie beneath a whole copy
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/fanout"
