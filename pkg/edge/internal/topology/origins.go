@@ -60,7 +60,7 @@ func (v *View) originTargets() (targets []health.Target) {
 			Every: originEvery, URL: o.base.String(), Host: o.Host, Patience: min(cfg.Timeout, cmp.Or(o.Timeout, cfg.Timeout))}
 		if len(canaries) == 0 {
 			t.ConnectOnly = true
-			t.OnDemand = v.config.IsSite != nil && v.config.IsSite(o.name().String())
+			t.OnDemand = !o.replica && v.config.IsSite != nil && v.config.IsSite(o.name().String())
 			if t.OnDemand && choosesShield {
 				t.FirstProbes = distanceProbes
 			}
