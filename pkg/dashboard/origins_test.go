@@ -23,7 +23,8 @@ func TestOriginsWithDifferentData(t *testing.T) {
 		{"serving", status.Origin{State: "serving", Role: status.OtherData, LackingSpecies: 2, DifferingSpecies: 1},
 			"other data: lacks 2 species, differs in 1 species", differ},
 		{"unreachable", status.Origin{State: "unused", Role: status.Excluded}, "older or rolled back", away},
-		{"serving", status.Origin{State: "unused", Role: status.Excluded, BarredSample: true}, "made-up sample<", sample},
+		{"serving", status.Origin{State: "unused", Role: status.Excluded, BarredSample: true}, "made-up sample<",
+			sample},
 		{"serving", status.Origin{State: "serving", Role: status.OtherData, OtherKey: true}, "another key", differ},
 	} {
 		v := full()

@@ -82,7 +82,7 @@ func wantNoSample(t *testing.T, when string, e *rig.Edge) {
 		"unsafe":       e.Do(http.MethodPut, "/other", "text"),
 		"batch":        e.Post("/thing", `{"ids":["x","y"]}`),
 		"partly known": e.Post("/thing", `{"ids":["stored","z"]}`),
-		"stream":       e.Do(http.MethodPost, "/thing", "1\n", "Content-Type", apispec.NDJSON, "Accept", apispec.NDJSON),
+		"stream":       e.Do("POST", "/thing", "1\n", "Content-Type", apispec.NDJSON, "Accept", apispec.NDJSON),
 		"stored":       e.Get("/thing/stored"),
 		"miss":         e.Get("/thing/new"),
 		"range":        e.Get("/thing/long", "Range", "bytes=0-20"),

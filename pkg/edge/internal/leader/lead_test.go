@@ -248,7 +248,7 @@ func TestLeadingOrigin(t *testing.T) {
 			"b=down 1s a=down 1m miss:c ?115",
 		"first origin removed": "a=116#2 b=115#1 start 1s origins=b 3s ?115",
 
-		"sample as standby":         "takeover=1m a=111 b=115s start 1s roles:leading,excluded a=down 2m ?111 start 2m ?111",
+		"sample as standby":         "takeover=1m a=111 b=115s start 1s roles:leading,excluded a=down 2m start 2m ?111",
 		"sample comes first":        "a=115s b=111 start 1s ?111 roles:excluded,leading b=down start 1m ?111",
 		"sample with a serial":      "a=111#1 b=115s#9 start 1s a=down miss:b 1m ?111",
 		"sample at the leader":      "a=111 b=111 start 1s a=115s 1m ?111 roles:excluded,same a=112 1s ?112",
