@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/leader"
+	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/testkit/simnet"
@@ -82,7 +83,7 @@ func TestStaleCopyIsBetterThanAStandbysData(t *testing.T) {
 		hasCopy bool
 		want    error
 	}{{"standby", true, ErrOtherData}, {"standby", false, nil}, {"leading", true, nil}} {
-		m := missWith(nil)
+		m := missWith(new(topology.Snapshot))
 		m.Catalogue, m.Safe = newKeeper(), true
 		m.View = m.Catalogue.View()
 

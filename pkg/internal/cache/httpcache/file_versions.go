@@ -84,7 +84,7 @@ func (c *Cache) noteChange(ctx context.Context, req *Request, conflict bool) {
 	if conflict && !c.passesRanges(req) {
 		c.withoutParts.Add(req.collapseKey(), passRangesFor, c.Settings().Now())
 		c.Settings().Logger.Warn("passing on the ranges of a file whose versions conflict; "+
-			"the site's machines may have different ETags", "target", req.Target, "for", passRangesFor)
+			"the site's machines may have different ETags", "target", req.Target, "for", passRangesFor.String())
 	}
 
 	file, _, _ := strings.Cut(req.Target, "?")

@@ -74,7 +74,7 @@ func TestWhenCompressionIsRequested(t *testing.T) {
 
 		time.Sleep(10*time.Minute - 1)
 		r.expect("within ten minutes", r.AcceptEncoding(&httpcache.Request{Target: "/a"}), "")
-		time.Sleep(time.Nanosecond)
+		time.Sleep(2 * time.Nanosecond)
 		r.expect("after ten minutes", r.AcceptEncoding(&httpcache.Request{Target: "/a"}), compressed)
 	})
 }

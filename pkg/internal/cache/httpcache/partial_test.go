@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/purge"
 )
 
@@ -71,7 +72,10 @@ func TestCompletingAStoredPart(t *testing.T) {
 			p := r.request(`If-None-Match: "0"`)
 			r.expect("passes", r.MustPass(t.Context(), p, r.LookUp(r.t.Context(), p)), true)
 			r.expect("sent", p.PassHeader(), header(`Range: bytes=4-|If-Range: "1"`))
-			r.expect(name, summary(r.Complete(r.t.Context(), p, r.answer(c.rest))), c.want)
+
+			r.script = append(r.script, c.rest)
+			rest, _ := r.Resumer.Do(r.t.Context(), []fetch.Source{r.source}, fetch.Request{Method: "GET", Target: "/a"})
+			r.expect(name, summary(r.Complete(r.t.Context(), p, rest)), c.want)
 			r.expect(name+", stored", r.stored(""), c.stored)
 			r.expect("reserved", r.Budget.Used(), 0)
 
