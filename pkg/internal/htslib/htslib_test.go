@@ -40,8 +40,9 @@ func TestPause(t *testing.T) {
 		"another file":           {client, []string{"/chr2.vcf.gz"}, 200 * ms, 100 * ms},
 		"a seek":                 {client, []string{file}, 200 * ms, 350 * ms},
 		"another program's many": {client, []string{file, file, file}, 200 * ms, 350 * ms},
-		"the index, then a seek": {client, []string{file + ".csi", "/chr1.vcf.csi", file + ".tbi", file}, 200 * ms, 1100 * ms},
-		"a lost request":         {client, []string{file}, time.Hour, 10 * time.Second},
+		"the index, then a seek": {client, []string{file + ".csi", "/chr1.vcf.csi", file + ".tbi", file},
+			200 * ms, 1100 * ms},
+		"a lost request": {client, []string{file}, time.Hour, 10 * time.Second},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var all Requests

@@ -226,7 +226,9 @@ func FuzzGzip(f *testing.F) {
 		if (checkErr == nil) != (writeErr == nil) || (wantErr == nil && checkErr != nil && coded[3]>>5 == 0) {
 			t.Fatalf("the checker says %v, the writer %v, and the standard library %v", checkErr, writeErr, wantErr)
 		}
-		if padding := coded[len(released):]; checkErr == nil && len(padding) > 0 && len(bytes.Trim(padding, "\x00\r\n")) == 0 {
+
+		padding := coded[len(released):]
+		if checkErr == nil && len(padding) > 0 && len(bytes.Trim(padding, "\x00\r\n")) == 0 {
 			coded = coded[:len(released)]
 			want, wantErr = decompress(coded)
 		}

@@ -51,9 +51,8 @@ func (m *miss) keepStoredResults(ctx context.Context, r fetch.Request, a *fetch.
 		}
 	}
 
-	whole := *m.Request.Request
-	if kept := m.Cache.Peek(ctx, &whole); kept != nil && kept.Entry.Status == http.StatusOK && kept.Reuse.StaleIfError {
-		body, _ := kept.Entry.Body.Identity() // a damaged copy counts as none
+	if kept := m.Cache.LookUp(ctx, m.Request.Request); kept.Spare().Replaces(httpcache.Provisional) {
+		body, _ := kept.Hit("").Entry.Body.Identity() // a damaged copy counts as none
 		stored = max(stored, countResults(body))
 	}
 

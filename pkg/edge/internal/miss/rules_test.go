@@ -26,7 +26,7 @@ func TestRules(t *testing.T) {
 		{"a node that has missed a purge", facts{step: regions, passed: true, missedPurge: true}, nextStep, errPurged},
 
 		{"an error beside a stale 404", facts{step: origins, outcome: failed, spare: other}, useSpare, errFailing},
-		{"a timeout beside a copy", facts{step: origins, outcome: failed, timedOut: true, spare: answer}, useSpare, errFailing},
+		{"a timeout and a copy", facts{step: origins, outcome: failed, timedOut: true, spare: answer}, useSpare, errFailing},
 		{"a part beside a stale 200", facts{step: parent, outcome: provisional, spare: answer}, useSpare, errFailing},
 		{"a part beside a stale 404", facts{step: origins, outcome: provisional, spare: other}, deliver, nil},
 

@@ -31,7 +31,9 @@ func TestDecide(t *testing.T) {
 }
 
 func TestWhatASpareReplaces(t *testing.T) {
-	for spare, replaced := range map[Spare][]Outcome{NoSpare: nil, SpareOther: {Failed}, SpareAnswer: {Provisional, Failed}} {
+	for spare, replaced := range map[Spare][]Outcome{
+		NoSpare: nil, SpareOther: {Failed}, SpareAnswer: {Provisional, Failed},
+	} {
 		for _, outcome := range []Outcome{Answered, Provisional, Failed} {
 			if got, want := spare.Replaces(outcome), slices.Contains(replaced, outcome); got != want {
 				t.Errorf("spare %d replaces outcome %d: got %t, want %t", spare, outcome, got, want)
