@@ -58,12 +58,17 @@ func TestRegionSwitchesAsOne(t *testing.T) {
 // A node starts with the old data in its state folder, and the leading origin cannot tell it of the new.
 func TestNodeStartsWhileTheLeaderHangs(t *testing.T) {
 	missedSwitch := []event{dies("asia-2"), serves("europe-a", 2), wait(10 * time.Second), gives("asia-1", 2, "x")}
+	busySibling := func(r *rollout) {
+		sibling := r.Server("asia-1")
+		sibling.Handle(rig.After(600*time.Millisecond, sibling.Handler()))
+	}
 
 	for name, script := range map[string][]event{
 		"replica has the new data": {serves("asia-b", 2), hangs("europe-a"), wait(5 * time.Second), starts("asia-2"),
 			gives("asia-2", 2, "x"), gives("asia-2", 2, "y")},
 		"hang begins at the start": {serves("asia-b", 2), hangs("europe-a"), starts("asia-2"), gives("asia-2", 2, "x"),
 			gives("asia-2", 2, "y")},
+		"sibling is busy":   {hangs("europe-a"), busySibling, starts("asia-2"), gives("asia-2", 2, "x")},
 		"replica is behind": {hangs("europe-a"), wait(5 * time.Second), starts("asia-2"), refuses("asia-2", "y")},
 		"replica hangs too": {hangs("europe-a"), hangs("asia-b"), wait(5 * time.Second), starts("asia-2"),
 			refuses("asia-2", "y")},

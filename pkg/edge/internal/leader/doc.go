@@ -24,8 +24,8 @@
 //   - Siblings, and the processes of a handover, use HTTP for that, because gossip gives no answers (siblings.go).
 //   - A response with other data waits for the decision. A replica's is refused unless the node switches (judge.go).
 //
-// A node waits at most 2 s for its siblings. The limit is 0.5 s until probes show a sibling as reachable, and 0.3 s
-// between the processes of a handover.
+// A node waits at most 2 s for its siblings. After its start, the limit is 0.5 s until probes show a sibling as
+// reachable. It is 0.3 s between the processes of a handover.
 //
 // While the leading origin is away, a standby's data decides what it may do:
 //

@@ -66,6 +66,7 @@ type message struct {
 type poller struct {
 	*Keeper
 	ctx         context.Context // of Run
+	started     time.Time
 	messages    chan message
 	running     sync.WaitGroup
 	consulting  collapse.Group[string, struct{}] // calls to other regions' nodes
@@ -86,7 +87,7 @@ type poller struct {
 
 // Run polls for the catalogues until ctx ends, and makes every step. A silent origin delays no other.
 func (k *Keeper) Run(ctx context.Context) {
-	p := &poller{Keeper: k, ctx: ctx, messages: make(chan message), told: map[string]data{}}
+	p := &poller{Keeper: k, ctx: ctx, started: time.Now(), messages: make(chan message), told: map[string]data{}}
 	if k.Current() == nil && len(k.Origins()) > 1 {
 		p.adviceUntil = time.Now().Add(adviceWithin)
 	}

@@ -169,7 +169,8 @@ func forEach(nodes []fetch.Source, do func(fetch.Source)) {
 // agreeWith follows a sibling that is ahead of this node. Otherwise it asks the sibling to follow. wait limits the
 // time until the sibling's first response.
 func (p *poller) agreeWith(ctx context.Context, sibling fetch.Source, wait time.Duration) {
-	if !p.reaches(sibling) {
+	starting := time.Since(p.started) < maxPause // its probes have had no time to find the sibling
+	if !starting && !p.reaches(sibling) {
 		wait = min(wait, unprobedWait)
 	}
 
