@@ -1,11 +1,14 @@
 package livecheck
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
+	"net"
 	"net/netip"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -176,23 +179,55 @@ func nodeWarning(text string) Result {
 }
 
 // checkOrigins reports the origins as the node's probes find them, because an origin may admit only the edges.
-func (c *checker) checkOrigins(context.Context) []Result {
-	results := c.judgeOrigins(originGroup{states: c.Node.Origins}, c.setup.Origins)
+func (c *checker) checkOrigins(ctx context.Context) []Result {
+	judge := func(group originGroup, origins []adminapi.Origin) []Result {
+		return c.judgeOrigins(c.connectToSites(ctx, group, origins), origins)
+	}
+	results := judge(originGroup{states: c.Node.Origins}, c.setup.Origins)
 
 	for _, declared := range c.setup.Datasets {
 		for _, d := range c.Node.Datasets {
 			if d.Name == declared.Name {
-				results = append(results, c.judgeOrigins(originGroup{d.Name, d.Origins}, declared.Origins)...)
+				results = append(results, judge(originGroup{dataset: d.Name, states: d.Origins}, declared.Origins)...)
 			}
 		}
 	}
 	return results
 }
 
+// connectToSites renews the states of the origins that the node probes only after a failure. On another machine than
+// the node's, they are unknown.
+func (c *checker) connectToSites(ctx context.Context, group originGroup, origins []adminapi.Origin) originGroup {
+	group.states, group.causes = slices.Clone(group.states), map[string]string{}
+
+	for i := range min(len(group.states), len(origins)) {
+		o, base := &group.states[i], origins[i].URL
+		rests := slices.ContainsFunc(c.Node.Health, func(t health.TargetStatus) bool {
+			return t.Target.OnDemand && t.Target.URL == base && t.State != health.Unreachable
+		})
+		if !rests {
+			continue
+		}
+
+		u, err := url.Parse(base)
+		if err != nil || !c.Local {
+			o.State = string(health.Unknown)
+			continue
+		}
+
+		o.State = string(health.Serving)
+		if _, err := c.connect(ctx, net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), u.Scheme))); err != nil {
+			o.State, group.causes[base] = string(health.Unreachable), c.cause(err)
+		}
+	}
+	return group
+}
+
 // An originGroup holds the states of one dataset's origins.
 type originGroup struct {
 	dataset region.DatasetName // empty for the default dataset
 	states  []status.Origin
+	causes  map[string]string // of the check's own failed connections, by URL
 }
 
 func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (results []Result) {
@@ -246,10 +281,10 @@ func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) R
 			advise("Load the same data on all origins, or run %s.", originfault.Promotion(group.dataset, o))
 
 	case o.State == string(health.Unknown):
-		return skipped("the node has not probed it yet; a site without health_path shows its state after a request")
+		return skipped("the node has not probed it; for a site without health_path, check on the node's machine")
 
 	case o.State != string(health.Serving):
-		r := failed("the node does not reach it: %s", c.probeError(base)).
+		r := failed("the node does not reach it: %s", cmp.Or(group.causes[base], c.probeError(base))).
 			advise("Start the origin, let this node through its firewall, or correct origins or the region's replicas.")
 		if slices.ContainsFunc(group.states, func(o status.Origin) bool { return o.State == string(health.Serving) }) {
 			r.State = Warning
