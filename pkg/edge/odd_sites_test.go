@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/internal/cache/parts"
@@ -54,6 +55,7 @@ func TestSiteThatAddsBytesAfterItsGzip(t *testing.T) {
 
 				got := s.Get("/a.txt", "Accept-Encoding", coding)
 				if (got.Err != nil || got.Status == http.StatusBadGateway) && c.mayBeCutOnce {
+					synctest.Wait() // the failed flight ends
 					got = s.Get("/a.txt", "Accept-Encoding", coding)
 				}
 
