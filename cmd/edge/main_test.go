@@ -22,6 +22,7 @@ import (
 
 	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/cmd/edge/internal/gossipkeys"
+	"mirrornet/cmd/edge/internal/node"
 	"mirrornet/pkg/admin"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/drain"
@@ -32,6 +33,11 @@ import (
 
 func TestMain(m *testing.M) {
 	gossipkeys.MemberTimeout = 25 * time.Second // a command waits 30 seconds for a step
+
+	// Nodes that share one thread can miss probes for seconds. They would then distrust each other for minutes.
+	if raced {
+		node.ProbeFailures, node.ProbeSuccesses = 50, 4
+	}
 
 	testscript.Main(m, map[string]func(){
 		"edge": func() { os.Exit(runPatiently(os.Args[1:], os.Stdout, os.Stderr)) },

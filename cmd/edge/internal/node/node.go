@@ -23,6 +23,9 @@ import (
 	"mirrornet/pkg/vouch"
 )
 
+// ProbeFailures and ProbeSuccesses replace the defaults of [health.Config]. Only tests set them.
+var ProbeFailures, ProbeSuccesses int
+
 // node holds the parts of a running edge.
 type node struct {
 	config  settings.Config
@@ -127,7 +130,8 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (_ *node, er
 	if err != nil {
 		return nil, err
 	}
-	health := health.New(health.Config{Targets: n.targets, Roots: c.Roots, Logger: logger, OnChange: changes.notice})
+	health := health.New(health.Config{Targets: n.targets, Roots: c.Roots, Logger: logger, OnChange: changes.notice,
+		Failures: ProbeFailures, Successes: ProbeSuccesses})
 
 	cluster, err := openCluster(c, logger, sockets, restarts, keys, maps, n)
 	if err != nil {
