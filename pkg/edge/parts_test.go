@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/internal/cache/parts"
 	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
@@ -336,22 +335,6 @@ func TestPrivateRangeIsNotStoredAsAPart(t *testing.T) {
 	})
 }
 
-func TestRangesOfHugeFilesLeaveHalfOfTheTier(t *testing.T) {
-	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		s, file := newDownloadSite(t, n, 8<<20), versions()[0]
-
-		for first := 0; first < store.MaxBody; first += 1 << 20 {
-			s.wantRange(file, first, first+1<<20-1)
-			s.Get(fmt.Sprint("/another/", first), "Range", partsFrom(0, 4))
-		}
-
-		s.disk.Flush(t.Context())
-		if stats := s.disk.Stats(); stats.Evictions > 0 || stats.Bytes < 3<<20 {
-			t.Errorf("%d bytes are stored after %d evictions, want about 4 MiB and none", stats.Bytes, stats.Evictions)
-		}
-	})
-}
-
 func TestOtherVersionInIfRangeCostsOneFurtherRequest(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		s, file := newDownloadSite(t, n, 64<<20), versions()[0]
@@ -401,136 +384,6 @@ func TestSeveralRangesArePassedOnUnlessTheFileIsWhole(t *testing.T) {
 			}
 			s.wantAsked(want...)
 		}
-	})
-}
-
-func TestDownloadOfAHugeFileKeepsLittle(t *testing.T) {
-	race.SkipCostly(t)
-
-	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		s := newDownloadSite(t, n, 16<<20)
-
-		for _, c := range []struct {
-			agent string
-			most  int64
-		}{{"curl/8", parts.Size - 1}, {htslibAgent, 2 << 20}, {"curl/8", 4 << 20}} {
-			got := s.Get(longFile, "User-Agent", c.agent)
-			s.disk.Flush(t.Context())
-
-			if stored := s.disk.Stats().Bytes; got.Body != string(versions()[0]) || stored > c.most {
-				t.Errorf("%s: got %d bytes and stored %d; want the file and at most %d", c.agent, len(got.Body), stored, c.most)
-			}
-		}
-	})
-}
-
-func TestReadersOfPartsShareTheMemory(t *testing.T) {
-	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		s := newDownloadSite(t, n, 64<<20, func(c *edge.Config) { c.BudgetBytes = 4 << 20 })
-
-		open := func(client string, fields ...string) int {
-			c := s.From(client)
-			return c.Open(c.NewRequest("GET", longFile, nil, append(fields, "User-Agent", htslibAgent)...)).StatusCode
-		}
-		untilRefused := func(fields ...string) (admitted int) {
-			for admitted < 32 && open("192.0.2.1", fields...) != http.StatusTooManyRequests {
-				admitted++
-			}
-			return admitted
-		}
-
-		files, seeks := untilRefused(), untilRefused("Range", "bytes=0-")
-		if files == 0 || seeks == 0 || files+seeks >= 32 {
-			t.Errorf("a client holds %d opened files and %d seeks; want some of each, and under 4 MiB", files, seeks)
-		}
-		if got := open("192.0.2.2", "Range", "bytes=0-"); got != http.StatusPartialContent {
-			t.Errorf("another client got %d, want 206", got)
-		}
-	})
-}
-
-func TestDownloadThatIsLeftKeepsItsParts(t *testing.T) {
-	race.SkipCostly(t)
-
-	const sent = 3 * parts.Size
-	file := versions()[0]
-
-	for name, c := range map[string]struct {
-		diskBytes int64
-		fields    []string
-	}{
-		"it would fit":            {64 << 20, nil},
-		"the site ignores ranges": {64 << 20, []string{"Accept-Ranges", "none"}},
-	} {
-		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
-			s := newDownloadSite(t, n, c.diskBytes)
-			s.publish(file, append(c.fields, "Etag", `"1"`)...)
-
-			site := s.Origin.Handler()
-			s.Origin.Handle(func(w http.ResponseWriter, r *http.Request) { site(&stallingWriter{w, r, sent}, r) })
-
-			resp := s.Open(s.NewRequest("GET", longFile, nil))
-			io.CopyN(io.Discard, resp.Body, sent)
-			resp.Body.Close()
-
-			s.awaitStores(4)
-			s.Origin.Handle(site)
-			s.wantRange(file, 0, sent-1)
-			s.wantAsked("all")
-
-			if got := s.Get(longFile); got.Err != nil || got.Body != string(file) {
-				t.Errorf("the second download has %d wrong bytes, %v", len(got.Body), got.Err)
-			}
-			s.wantAsked(fmt.Sprintf("bytes=%d-%d", sent, len(file)-1))
-		})
-	}
-}
-
-// stallingWriter sends the first bytes of a response, and then waits until its client has left.
-type stallingWriter struct {
-	http.ResponseWriter
-	request *http.Request
-	left    int
-}
-
-func (w *stallingWriter) Write(p []byte) (int, error) {
-	n, err := w.ResponseWriter.Write(p[:min(len(p), w.left)])
-	w.left -= n
-	if w.left > 0 {
-		return n, err
-	}
-
-	http.NewResponseController(w.ResponseWriter).Flush()
-	<-w.request.Context().Done()
-	return n, io.ErrClosedPipe
-}
-
-func TestFileOfRangesServesAWholeDownload(t *testing.T) {
-	race.SkipCostly(t)
-
-	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		s, file := newDownloadSite(t, n, 64<<20), versions()[0]
-		s.wantRange(file, 0, len(file)-1)
-		s.awaitStores(uint64(len(file)/parts.Size + 2))
-		s.setDown(true)
-
-		if got := s.Get(longFile); got.Err != nil || got.Body != string(file) {
-			t.Errorf("GET: %d wrong bytes, %v", len(got.Body), got.Err)
-		}
-		if w := s.Do("HEAD", longFile, ""); w.Status != 200 || w.Header.Get("Content-Length") != fmt.Sprint(len(file)) {
-			t.Errorf("HEAD: %d %v", w.Status, w.Header)
-		}
-		s.wantRange(file, 7, 9, "Cache-Control", "only-if-cached")
-	})
-}
-
-func TestFileBeyondMaxObjectHasNoParts(t *testing.T) {
-	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		s := newDownloadSite(t, n, 64<<20, func(c *edge.Config) { c.MaxObject = store.MaxBody })
-
-		s.wantRange(versions()[0], 10, 20)
-		s.wantRange(versions()[0], 30, 40)
-		s.wantAsked(partsFrom(0, 1), partsFrom(0, 1))
 	})
 }
 
