@@ -1,6 +1,7 @@
 package edge_test
 
 import (
+	"net/http"
 	"testing"
 	"time"
 
@@ -40,17 +41,25 @@ func TestSiteIsProbedOnDemand(t *testing.T) {
 	}
 }
 
-// A site that serves one request at a time answers no probe during a long request.
-func TestLongRequestOutlastsASilentSite(t *testing.T) {
-	rig.Run(t, func(t *testing.T, n *rig.Network) {
-		n.Origin("site", rig.After(20*time.Second, rig.Echo))
-		e := n.Edge("europe-1", rig.NoCatalogue)
+// A site that serves one request at a time answers no probe during a long request. Any other silent site hangs.
+func TestLongRequestAtASilentSite(t *testing.T) {
+	for connection, want := range map[string]int{"close": 200, "keep-alive": 503} {
+		rig.RunCase(t, connection, func(t *testing.T, n *rig.Network) {
+			n.Origin("site", func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set("Connection", connection)
+				if r.URL.Path == "/long" {
+					rig.After(20*time.Second, rig.Echo)(w, r)
+				}
+			})
+			e := n.Edge("europe-1", rig.NoCatalogue)
+			e.Get("/short")
 
-		silent := health.TargetStatus{Target: e.Targets()[0], State: health.Unreachable, Silent: true, TimedOut: true}
-		time.AfterFunc(6*time.Second, func() { e.SeeStatus("site", silent) })
+			silent := health.TargetStatus{Target: e.Targets()[0], State: health.Unreachable, Silent: true, TimedOut: true}
+			time.AfterFunc(6*time.Second, func() { e.SeeStatus("site", silent) })
 
-		if got := e.Get("/file"); got.Status != 200 {
-			t.Errorf("got %v, want 200", got)
-		}
-	})
+			if got := e.Get("/long"); got.Status != want {
+				t.Errorf("got %v, want %d", got, want)
+			}
+		})
+	}
 }

@@ -335,6 +335,7 @@ func (w *walk) evaluate(r result) (*Answer, error) {
 	a := Attempt{Source: r.source, Err: r.err, Duration: r.took}
 	if r.resp != nil {
 		a.Status = r.resp.StatusCode
+		a.KeptOpen = !r.resp.Close
 	}
 	switch {
 	case errors.Is(r.err, errUnreachable): // health checks know already

@@ -110,6 +110,7 @@ type Attempt struct {
 	Err      error // nil if the source responded
 	Status   int
 	Duration time.Duration // until the response header
+	KeptOpen bool          // the source leaves the connection open for a further request
 }
 
 // Answer is the response of one source. The caller closes Response.Body.

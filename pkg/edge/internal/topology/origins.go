@@ -93,8 +93,7 @@ func (v *View) observeOrigins(snap *Snapshot, view *health.View) (unreached bool
 	losers, reached := map[string]int{}, false
 	for n, o := range origins {
 		t := view.Status[OriginID(o.name())]
-		mayBeOneByOne := t.OneByOne || (t.Target.OnDemand && t.Silent) // no probe has tested such a site
-		working := t.TimedOut && (mayBeOneByOne || v.tracker.OriginWorks(o.name().String()))
+		working := t.TimedOut && (v.tracker.mayBeOneByOne(t) || v.tracker.OriginWorks(o.name().String()))
 		s := originState{source: o.source(), state: fetchState(t), busy: working || recovering(t)}
 
 		classes := byOrigin[n]
