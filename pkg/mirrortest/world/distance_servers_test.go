@@ -153,7 +153,7 @@ func (r *rig) edgeIsReady(w way, forFiles bool) error {
 
 	knowsReplica := false
 	for _, o := range report.Origins {
-		if o.State != "serving" {
+		if o.State != "serving" && !forFiles { // a site's state is unknown before the first request
 			return fmt.Errorf("origin %d is %s", o.Order, o.State)
 		}
 		if o.Near && o.Role != "" {
