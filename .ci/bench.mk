@@ -5,7 +5,7 @@ BENCHMARKS = $(addprefix bench-,file genome isolation mirror pull release vep wa
 
 .PHONY: bench-distance bench bench-origin bench-batch bench-purge bench-gene-page bench-run $(BENCHMARKS)
 
-bench-distance: ## what a distant client waits for: directly, through nginx and through an edge; 8 minutes, as root
+bench-distance: ## what a distant client waits for: directly, through nginx and through an edge, without and with loss; 25 minutes, as root
 	@go test ./pkg/mirrortest/world -run '^TestDistance$$' -count=1 -timeout 1h -v -distance $(patsubst -h,-args -h,$(BENCH))
 
 bench: build ## the cache on real traffic, beside nginx, HAProxy and Varnish

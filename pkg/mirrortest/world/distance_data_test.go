@@ -23,14 +23,16 @@ const yeastAnnotation = "yeast/ensembl115.gtf.gz"
 
 func (r *rig) genomeFile(name string) string { return sharedtest.Path(r.t, "genomes/"+name) }
 
+func (r *rig) loadYeast() {
+	r.originCommand("load", "--db", r.at(r.origin, dataFolder)+"/", "--species", "saccharomyces_cerevisiae",
+		"--assembly", "R64-1-1", "--annotation", r.genomeFile(yeastAnnotation), "--fasta", r.genomeFile("yeast/genome.fa.gz"))
+}
+
 // loadGenomes gives the origin yeast and a part of human chromosome 22, and copies them to the replica.
 func (r *rig) loadGenomes() {
 	data := r.at(r.origin, dataFolder) + "/"
-	r.remove(r.origin, dataFolder)
-	r.remove(r.replica, dataFolder)
 
-	r.originCommand("load", "--db", data, "--species", "saccharomyces_cerevisiae", "--assembly", "R64-1-1",
-		"--annotation", r.genomeFile(yeastAnnotation), "--fasta", r.genomeFile("yeast/genome.fa.gz"))
+	r.loadYeast()
 	r.originCommand("load", "--db", data, "--species", "homo_sapiens", "--assembly", "GRCh38",
 		"--annotation", r.genomeFile("human-chr22/ensembl111.gtf.gz"),
 		"--fasta", r.genomeFile("human-chr22/genome.fa.gz"))
@@ -101,7 +103,6 @@ const (
 
 // publishCohort puts a bgzipped VCF file and its index on the origin's host.
 func (r *rig) publishCohort() {
-	r.put(r.origin, firstFile, "A cohort with made-up genotypes.\n")
 	path := r.at(r.origin, cohortFile)
 
 	text, err := os.Create(strings.TrimSuffix(path, ".gz"))

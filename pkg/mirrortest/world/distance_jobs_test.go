@@ -28,14 +28,26 @@ type job struct {
 	tools []tool
 
 	// repeats is 1 for a job whose time is already the sum of many like steps.
-	repeats   int
-	joined    bool // of IDs, whose stored answers an edge joins
-	readsFile bool
-	seeks     bool // in that file
+	repeats     int
+	joined      bool // of IDs, whose stored answers an edge joins
+	readsFile   bool
+	seeks       bool // in that file
+	fromOwnPort bool // the edge asks the origin itself, and not the nginx that adds HTTPS
+
+	// Only the jobs of the second table list their ways and goals.
+	ways  []way
+	goals map[way][]goal
 }
 
 // takes reports whether the job can go that way. A replica has no files.
-func (j *job) takes(w way) bool { return !j.readsFile || !w.hasReplica() }
+func (j *job) takes(w way) bool {
+	if j.hasLoss() {
+		return slices.Contains(j.ways, w)
+	}
+	return slices.Contains(cleanWays, w) && !(j.readsFile && w.hasReplica())
+}
+
+func (j *job) hasLoss() bool { return j.ways != nil }
 
 var jobs = []*job{
 	{name: "connections", turns: (*rig).lookupsOnNewConnections, repeats: 1},
@@ -103,8 +115,15 @@ func (r *rig) batches(target, field string, items []string) task {
 	return r.requests(calls, false)
 }
 
-func (r *rig) cdnaExport() []*turn {
-	const query = `<Query formatter="FASTA" completionStamp="1"><Dataset name="scerevisiae_gene_ensembl">` +
+func (r *rig) cdnaExport() []*turn { return r.export("") }
+
+// flankedExport has about 20 MB as gzip.
+func (r *rig) flankedExport() []*turn {
+	return r.export(`<Filter name="upstream_flank" value="7000"/>`)
+}
+
+func (r *rig) export(filter string) []*turn {
+	query := `<Query formatter="FASTA" completionStamp="1"><Dataset name="scerevisiae_gene_ensembl">` + filter +
 		`<Attribute name="ensembl_transcript_id"/><Attribute name="cdna"/></Dataset></Query>`
 
 	export := r.requests([]call{{target: "/biomart/martservice?query=" + url.QueryEscape(query)}}, false)

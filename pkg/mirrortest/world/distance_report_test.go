@@ -51,6 +51,8 @@ func goalsOf(r *row) []goal {
 	nginx := []way{viaNginx}
 
 	switch {
+	case r.job.hasLoss():
+		return r.job.goals[r.way]
 	case r.way == viaEdgeReplica && r.state == emptyCache:
 		return []goal{{peers: []way{replicaItself}, factor: 1.25, orPerRequest: allowance}}
 	case r.way != viaEdge:

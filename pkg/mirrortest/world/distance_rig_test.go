@@ -52,11 +52,30 @@ type rig struct {
 	roots       *x509.CertPool
 }
 
-// newRig creates the hosts, and starts the origin and its replica.
-func newRig(t *testing.T) *rig {
-	r := &rig{World: &World{t: t, dir: t.TempDir(), bin: programFolder(t)}}
+// newRig creates the hosts of the first table, and starts the origin and its replica.
+func newRig(t *testing.T, bin string) *rig {
+	r := newHosts(t, bin, "clean", bbr)
+	r.loadGenomes()
+	raisePriority(t, usualSlack)
+
+	r.startSource(r.origin)
+	r.startSource(r.replica)
+	return r
+}
+
+// A congestion is a congestion control of TCP.
+type congestion string
+
+const (
+	bbr   congestion = "bbr"
+	cubic congestion = "cubic"
+)
+
+// newHosts creates the hosts and their links. name is that of their folder below -dir.
+func newHosts(t *testing.T, bin, name string, usual congestion) *rig {
+	r := &rig{World: &World{t: t, dir: t.TempDir(), bin: bin}}
 	if *dir != "" {
-		r.dir = fromRoot(t, *dir)
+		r.dir = filepath.Join(fromRoot(t, *dir), name)
 	}
 
 	r.client = newMeasuredHost(t, "client", "133.39.1.1")
@@ -71,13 +90,27 @@ func newRig(t *testing.T) *rig {
 	r.shapeLinks()
 	r.local = r.localClient(2 * time.Second)
 
-	r.writeCertificate()
-	r.loadGenomes()
-	raisePriority(t, usualSlack)
+	for _, h := range []*host{r.client, r.cache, r.replica, r.origin} {
+		r.setCongestion(h, usual)
+		r.remove(h, dataFolder)
+	}
 
-	r.startSource(r.origin)
-	r.startSource(r.replica)
+	r.writeCertificate()
 	return r
+}
+
+// setCongestion sets a host's default. It uses a route, because the machine may not allow the value as a sysctl.
+func (r *rig) setCongestion(h *host, c congestion) {
+	route := exec.Command("ip", "route", "replace", "128.0.0.0/1", "dev", "world", "congctl", string(c))
+
+	var out []byte
+	err := h.ns.do(func() (err error) {
+		out, err = route.CombinedOutput()
+		return err
+	})
+	if err != nil {
+		r.t.Fatalf("%s cannot use %s: %v: %s", h.name, c, err, out)
+	}
 }
 
 func programFolder(t *testing.T) string {
@@ -159,7 +192,7 @@ func (r *rig) awaitQuiet() {
 }
 
 // describe prints what the figures depend on, with the round trips as TCP finds them.
-func (r *rig) describe(out io.Writer) {
+func (r *rig) describe(out io.Writer, tcp string) {
 	version := func(program string, args ...string) string {
 		text, err := exec.Command(program, args...).CombinedOutput()
 		if err != nil {
@@ -169,17 +202,8 @@ func (r *rig) describe(out io.Writer) {
 		return first
 	}
 
-	var congestion []byte
-	err := r.origin.ns.do(func() (err error) {
-		congestion, err = os.ReadFile("/proc/sys/net/ipv4/tcp_congestion_control")
-		return err
-	})
-	if err != nil {
-		r.t.Fatal(err)
-	}
-
 	fmt.Fprintf(out, "%s; %s\n", version(filepath.Join(r.bin, "edge"), "--version"), version("nginx", "-v"))
-	fmt.Fprintf(out, "%d Mbit/s, TCP with %s", linkRate/1_000_000, congestion)
+	fmt.Fprintf(out, "%d Mbit/s, TCP with %s\n", linkRate/1_000_000, tcp)
 	fmt.Fprintf(out, "round trips: %s to the region, %s from there to the origin, %s directly\n\n",
 		r.roundTrip(r.client, r.replica), r.roundTrip(r.cache, r.origin), r.roundTrip(r.client, r.origin))
 }
@@ -190,12 +214,13 @@ func (r *rig) roundTrip(from, to *host) time.Duration {
 	for range 5 {
 		begin := time.Now()
 		c, err := from.ns.dial(r.t.Context(), "tcp", to.addr.String()+":443")
-		if err != nil {
+		times = append(times, time.Since(begin))
+
+		if err == nil {
+			c.Close()
+		} else if !errors.Is(err, unix.ECONNREFUSED) { // a refusal takes a round trip too
 			r.t.Fatal(err)
 		}
-
-		times = append(times, time.Since(begin))
-		c.Close()
 	}
 	return percentile(times, 0.5).Round(100 * time.Microsecond)
 }
@@ -206,6 +231,8 @@ func (r *rig) urlOf(w way) string {
 	switch w {
 	case direct:
 		return r.origin.secureURL()
+	case oneConnection:
+		return r.origin.secureURL() + ":444"
 	case replicaItself:
 		return r.replica.secureURL()
 	default:

@@ -16,16 +16,16 @@ import (
 
 // startSource starts an origin on the host's data folder. An origin speaks no HTTPS, so nginx adds it.
 func (r *rig) startSource(h *host) {
-	const address = "127.0.0.1" + originPort
+	r.put(h, firstFile, "A short file.\n")
 
-	r.run(h, "origin", filepath.Join(r.bin, "origin"), "serve", "--listen", address, "--db", r.at(h, dataFolder))
-	r.startNginx(h, address, false)
+	r.run(h, "origin", filepath.Join(r.bin, "origin"), "serve", "--listen", originPort, "--db", r.at(h, dataFolder))
+	r.startNginx(h, nginxSettings{Source: "127.0.0.1" + originPort})
 	r.awaitAnswer(h, firstRequest)
 }
 
 // firstRequest and firstFile are short, and belong to no job.
 const (
-	firstRequest = "/info/assembly/homo_sapiens/22"
+	firstRequest = "/info/assembly/saccharomyces_cerevisiae/I"
 	firstFile    = "/files/README"
 )
 
@@ -51,14 +51,21 @@ func (r *rig) logsOf(h *host) (all []byte) {
 	return all
 }
 
-func (r *rig) startNginx(h *host, source string, cache bool) {
+// nginxSettings are the values of testdata/nginx.conf.
+type nginxSettings struct {
+	Source            string
+	Cache, Slices     bool
+	Certificate, Name string
+}
+
+func (r *rig) startNginx(h *host, values nginxSettings) {
 	settings, err := template.ParseFiles(filepath.Join("testdata", "nginx.conf"))
 	if err != nil {
 		r.t.Fatal(err)
 	}
 
 	var text strings.Builder
-	values := map[string]any{"Source": source, "Cache": cache, "Certificate": r.certificate, "Name": certifiedName}
+	values.Certificate, values.Name = r.certificate, certifiedName
 	if err := settings.Execute(&text, values); err != nil {
 		r.t.Fatal(err)
 	}
@@ -83,26 +90,37 @@ func (r *rig) stopCache() {
 	r.remove(r.cache, "")
 }
 
-// replaceCache starts the way's cache, if it has one. The cache is empty but for one short answer, so nginx and the
-// edge both have an open connection to their source.
-func (r *rig) replaceCache(w way, forFiles bool) {
+// replaceCache starts the way's cache, if it has one. The cache is empty but for short answers, so nginx and the
+// edge both have open connections to their source. An edge has one for long responses, and one for others.
+func (r *rig) replaceCache(w way, j *job) {
 	r.stopCache()
 	if !w.hasCache() {
 		return
 	}
 
-	if w == viaNginx {
-		r.startNginx(r.cache, r.origin.addr.String()+":443", true)
+	if w == viaNginx || w == viaNginxBBR {
+		r.startNginx(r.cache, nginxSettings{Source: r.origin.addr.String() + ":443", Cache: true, Slices: j.seeks})
 	} else {
-		r.startRegionalEdge(w, forFiles)
+		r.startRegionalEdge(w, j)
 	}
 
-	if forFiles {
+	if !j.fromOwnPort {
 		r.awaitAnswer(r.cache, firstFile)
-	} else {
+	}
+	if j.seeks {
+		r.openAsHtslib(firstFile)
+	}
+	if !j.readsFile {
 		r.awaitAnswer(r.cache, firstRequest)
 	}
 	r.awaitQuiet()
+}
+
+func (r *rig) openAsHtslib(target string) {
+	cmd := r.clientCommand(r.t.Context(), "htsfile", r.cache.secureURL()+target)
+	if err := errors.Join(r.client.ns.start(cmd), cmd.Wait()); err != nil {
+		r.t.Fatal(err)
+	}
 }
 
 // regionalEdgeFile has the cache settings of the package.
@@ -120,9 +138,14 @@ catalogue: %[3]s
 cache: {memory: 256MiB, disk: ./cache, disk_size: 10GiB}
 `
 
-func (r *rig) startRegionalEdge(w way, forFiles bool) {
+func (r *rig) startRegionalEdge(w way, j *job) {
+	origin := r.origin.secureURL()
+	if j.fromOwnPort {
+		origin = "http://" + r.origin.addr.String() + originPort
+	}
+
 	catalogue := "auto"
-	if forFiles {
+	if j.readsFile {
 		catalogue = "none"
 	}
 
@@ -133,10 +156,10 @@ func (r *rig) startRegionalEdge(w way, forFiles bool) {
 
 	r.put(r.cache, "regions/network.yaml", "canonical: [https://"+canonical+"]\nhome: asia\n")
 	r.put(r.cache, "regions/asia.yaml", region)
-	r.put(r.cache, "edge.yaml", fmt.Sprintf(regionalEdgeFile, r.certificate, r.origin.secureURL(), catalogue))
+	r.put(r.cache, "edge.yaml", fmt.Sprintf(regionalEdgeFile, r.certificate, origin, catalogue))
 	r.run(r.cache, "edge", filepath.Join(r.bin, "edge"), "serve", "--config", "edge.yaml")
 
-	if _, err := until(time.Minute, func() error { return r.edgeIsReady(w, forFiles) }); err != nil {
+	if _, err := until(time.Minute, func() error { return r.edgeIsReady(w, j.readsFile) }); err != nil {
 		r.t.Fatalf("the edge is not ready: %v\n%s", err, r.logsOf(r.cache))
 	}
 }

@@ -19,9 +19,10 @@ var (
 	measureDistance = flag.Bool("distance", false, "run TestDistance, the benchmark of a distant client")
 
 	jobPattern = flag.String("jobs", ".*", "with -distance: regular expression of whole names of jobs: "+
-		"connections, lookups, vep, genes, page, biomart, cdna, tabix, download")
+		"connections, lookups, vep, genes, page, biomart, cdna, tabix, download, "+
+		"loss-cdna, loss-export, loss-download, loss-eight, loss-misses, loss-load")
 	wayPattern = flag.String("ways", ".*", "with -distance: regular expression of whole names of ways: "+
-		"direct, nginx, edge, edge-replica, replica")
+		"direct, nginx, edge, edge-replica, replica, nginx-bbr, one-connection")
 	repeats  = flag.Int("repeats", 0, "with -distance: runs of each job, for a median; 0: the job's own number")
 	programs = flag.String("programs", "", "with -distance: folder with the edge and origin to measure; default: build")
 )
@@ -35,11 +36,16 @@ const (
 	viaEdge        way = "edge"
 	viaEdgeReplica way = "edge-replica"
 	replicaItself  way = "replica"
+	viaNginxBBR    way = "nginx-bbr"      // the origin's host has BBR as its default
+	oneConnection  way = "one-connection" // directly, to a port that serves no ranges
 )
 
-var ways = []way{direct, viaNginx, viaEdge, viaEdgeReplica, replicaItself}
+var (
+	cleanWays = []way{direct, viaNginx, viaEdge, viaEdgeReplica, replicaItself}
+	ways      = slices.Concat(cleanWays, []way{viaNginxBBR, oneConnection})
+)
 
-func (w way) hasCache() bool   { return w != direct && w != replicaItself }
+func (w way) hasCache() bool   { return w != direct && w != replicaItself && w != oneConnection }
 func (w way) hasReplica() bool { return w == viaEdgeReplica || w == replicaItself }
 
 // A cacheState says what a cache was asked before a task.
@@ -91,24 +97,42 @@ func TestDistance(t *testing.T) {
 		t.Fatal(why)
 	}
 
-	chosenJobs := matching(t, *jobPattern, jobs, func(j *job) string { return j.name })
+	chosenJobs := matching(t, *jobPattern, slices.Concat(jobs, jobsWithLoss), func(j *job) string { return j.name })
 	chosenWays := matching(t, *wayPattern, ways, func(w way) string { return string(w) })
 	requireTools(t, chosenJobs)
 
-	begin := time.Now()
-	r := newRig(t)
-	r.describe(os.Stdout)
+	bin := programFolder(t)
+	table := func(name string, hasLoss bool, measure func(*testing.T, string, []*job, []way) []*row) {
+		own := slices.DeleteFunc(slices.Clone(chosenJobs), func(j *job) bool { return j.hasLoss() != hasLoss })
+		if len(own) == 0 {
+			return
+		}
 
-	var rows []*row
+		t.Run(name, func(t *testing.T) {
+			rows := measure(t, bin, own, chosenWays)
+			printCosts(os.Stdout, rows)
+			printGoals(os.Stdout, rows)
+		})
+	}
+
+	table("without loss", false, measureWithoutLoss)
+	table("with loss", true, measureWithLoss)
+}
+
+// measureWithoutLoss makes the first table.
+func measureWithoutLoss(t *testing.T, bin string, chosenJobs []*job, chosenWays []way) (rows []*row) {
+	begin := time.Now()
+	r := newRig(t, bin)
+	r.describe(os.Stdout, "BBR")
+
 	for _, j := range chosenJobs {
 		rows = append(rows, r.measure(j, chosenWays)...)
 		fmt.Printf("%s: done after %.0f s\n", j.name, time.Since(begin).Seconds())
 	}
 
-	printCosts(os.Stdout, rows)
-	printGoals(os.Stdout, rows)
 	fmt.Printf("\n%d packets carried, %d dropped; the latest was %s late\n",
 		r.fw.carried.Load(), r.fw.dropped.Load(), short(time.Duration(r.fw.lateness.Load())))
+	return rows
 }
 
 // matching returns the items whose whole name matches a pattern.
@@ -140,10 +164,13 @@ type tool struct {
 	check         []string // a command that succeeds if it is installed
 }
 
-var nginxTool = tool{"nginx", []string{"nginx", "-v"}}
+var (
+	nginxTool = tool{"nginx", []string{"nginx", "-v"}}
+	ipTool    = tool{"iproute2", []string{"ip", "-V"}}
+)
 
 func requireTools(t *testing.T, chosen []*job) {
-	tools := []tool{nginxTool}
+	tools := []tool{nginxTool, ipTool}
 	for _, j := range chosen {
 		tools = append(tools, j.tools...)
 	}
@@ -208,7 +235,7 @@ func (r *rig) learnAnswers(j *job, turns []*turn) {
 // play measures one turn, and checks its content.
 func (r *rig) play(j *job, w way, turn *turn) cost {
 	if turn.state == emptyCache || turn.before != nil {
-		r.replaceCache(w, j.readsFile)
+		r.replaceCache(w, j)
 	}
 	if turn.before != nil {
 		r.do(j, w, turn.before)

@@ -3,6 +3,7 @@
 package world
 
 import (
+	"math/rand/v2"
 	"net/netip"
 	"slices"
 	"testing"
@@ -15,6 +16,9 @@ type shape struct {
 	delay time.Duration
 	rate  int64         // bits a second; 0 is unlimited
 	queue time.Duration // a packet that would wait longer for its turn is dropped
+
+	loss   float64 // the share of packets that random drops
+	random *rand.Rand
 }
 
 type direction struct {
@@ -28,8 +32,12 @@ type link struct {
 	bytes     int64 // of the packets that it has accepted, with their IP headers
 }
 
-// carry returns the time at which a packet arrives. It reports false if the queue is full.
+// carry returns the time at which a packet arrives. It reports false if the packet is lost or the queue is full.
 func (l *link) carry(size int, now time.Time) (arrival time.Time, fits bool) {
+	if l.loss > 0 && l.random.Float64() < l.loss {
+		return time.Time{}, false
+	}
+
 	sent := now
 	if l.rate > 0 {
 		waiting := max(0, l.busyUntil.Sub(now))
@@ -63,6 +71,16 @@ func (f *forwarder) shape(a, b *endpoint, s shape) {
 
 	f.linkOf(a, b).shape = s
 	f.linkOf(b, a).shape = s
+}
+
+// lose drops a share of the packets in both directions, until the next call of shape. The seed decides which.
+func (f *forwarder) lose(a, b *endpoint, share float64, seed uint64) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+
+	for i, l := range []*link{f.linkOf(a, b), f.linkOf(b, a)} {
+		l.loss, l.random = share, rand.New(rand.NewPCG(seed, uint64(i)))
+	}
 }
 
 // bytesBetween returns the bytes that two endpoints have sent each other.
