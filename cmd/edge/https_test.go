@@ -113,13 +113,16 @@ func TestHopsOverHTTPS(t *testing.T) {
 	}
 
 	europe := f.nodes[1]
-	europe.await("<asia, for 192.0.2.77 by http> via <2.0 asia-1, 1.1 europe-1>", func() string {
-		r, _ := http.NewRequest("POST", "http://"+europe.config.HTTP+"/a", strings.NewReader("x"))
-		r.Host = "asia.example.test"
-		r.Header.Set("X-Forwarded-For", "192.0.2.77")
-		r.Header.Set("Authorization", "Basic c2VjcmV0")
+	for accept, version := range map[string]string{"application/json": "2.0", "*/*": "1.1"} {
+		europe.await("<asia, for 192.0.2.77 by http> via <"+version+" asia-1, 1.1 europe-1>", func() string {
+			r, _ := http.NewRequest("POST", "http://"+europe.config.HTTP+"/a", strings.NewReader("x"))
+			r.Host = "asia.example.test"
+			r.Header.Set("X-Forwarded-For", "192.0.2.77")
+			r.Header.Set("Authorization", "Basic c2VjcmV0")
+			r.Header.Set("Accept", accept)
 
-		resp, body := sendVia(t, oneShot.Transport, r)
-		return fmt.Sprintf("<%s> via <%s>", body, strings.Join(resp.Header.Values("Via"), ", "))
-	})
+			resp, body := sendVia(t, oneShot.Transport, r)
+			return fmt.Sprintf("<%s> via <%s>", body, strings.Join(resp.Header.Values("Via"), ", "))
+		})
+	}
 }

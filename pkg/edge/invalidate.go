@@ -34,12 +34,8 @@ func (pl *planner) invalidate(ctx context.Context, ds *dataset, r *http.Request,
 // isSafePost reports whether the catalogue declares the endpoint's POST read-only. Such a request never
 // invalidates, even if its body yields no key.
 func (pl *planner) isSafePost(ds *dataset, r *http.Request) bool {
-	s := ds.keeper.Current()
-	if pl.mode() == None || s == nil {
-		return false
-	}
-	q, _, ok := s.Index.Resolve(r.Method, r.URL.EscapedPath(), r.URL.RawQuery, r.Header)
-	return ok && q.Endpoint.Body != nil && q.Endpoint.Body.Safe
+	e := pl.resolve(ds, r).Endpoint
+	return e != nil && e.Body != nil && e.Body.Safe
 }
 
 // plainKeys returns all keys of a target that has no catalogue entry.

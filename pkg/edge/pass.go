@@ -73,7 +73,7 @@ func passReason(r *http.Request, p *plan) string {
 func (srv *apiServer) passRequest(r *http.Request, p *plan) fetch.Request {
 	req := fetch.Request{Method: p.Method, Target: p.Target, Header: withTrailers(r, p.PassHeader()),
 		ContentLength: r.ContentLength, Repeatable: p.repeatable, Interim: p.Interim,
-		Client: p.Client, Proto: exchangeOf(r).scheme}
+		Client: p.Client, Proto: exchangeOf(r).scheme, Long: p.Long}
 	if !isRead(r) {
 		req.Header = respond.SourceTags(req.Header)
 	}

@@ -6,11 +6,13 @@ import (
 	"net/http"
 	"strings"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/internal/martquery"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/rfc9111"
@@ -57,6 +59,7 @@ func (pl *planner) plan(r *http.Request, ex *exchange) *plan {
 		Method:  r.Method, Target: pl.target(r, ex.query), Client: ex.client, ClientHeader: selectingHeader(r.Header),
 		Policy: rfc9111.Policy{StaleIfError: httpcache.DefaultStaleIfError}, Strict: pl.mode() != Auto,
 		Since: pl.purges().Log().Position(),
+		Long:  mayBeDownload(r), // unless the catalogue knows better
 	}
 
 	if p.Strict {
@@ -121,6 +124,34 @@ func (p *plan) canUse(resp *store.Response) bool {
 
 func isRead(r *http.Request) bool { return r.Method == http.MethodGet || r.Method == http.MethodHead }
 
+// isLong reports whether r is for a download, an export or a stream. resolved is r as the catalogue reads it.
+func isLong(r *http.Request, resolved apispec.Request) bool {
+	e := resolved.Endpoint
+	if e == nil {
+		return mayBeDownload(r)
+	}
+	return e.IsTable() || e.Path == martquery.QueryPath || resolved.Streams()
+}
+
+// mayBeDownload judges a request that has no endpoint. One that asks for JSON is taken for a call of an API.
+func mayBeDownload(r *http.Request) bool {
+	return !strings.HasPrefix(first(r.Header["Accept"]), apispec.JSON)
+}
+
+// resolve looks r up in the catalogue. The result has no Endpoint if none matches.
+func (pl *planner) resolve(ds *dataset, r *http.Request) apispec.Request {
+	current := ds.keeper.Current()
+	if pl.mode() == None || current == nil {
+		return apispec.Request{}
+	}
+
+	req, _, ok := current.Index.Resolve(r.Method, r.URL.EscapedPath(), r.URL.RawQuery, r.Header)
+	if !ok {
+		return apispec.Request{}
+	}
+	return req
+}
+
 // keyByCatalogue sets the canonical key and request. Sources receive only the values in the key, so nothing else
 // can influence a stored response.
 func (pl *planner) keyByCatalogue(p *plan, r *http.Request, ex *exchange) {
@@ -141,6 +172,7 @@ func (pl *planner) keyByCatalogue(p *plan, r *http.Request, ex *exchange) {
 		return
 	}
 	p.Endpoint = c.Request.Endpoint
+	p.Long = isLong(r, c.Request)
 	if ex.query != r.URL.RawQuery && declaresSteering(p.Endpoint) {
 		ex.query = r.URL.RawQuery
 		p.Target = pl.target(r, ex.query)

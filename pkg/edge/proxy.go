@@ -27,7 +27,8 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, ex *exchange
 	defer interim.end()
 	req := fetch.Request{Method: r.Method, Target: srv.planner.target(r, ex.query),
 		Header: withTrailers(r, fetch.WithoutCredentials(header, sources)), ContentLength: r.ContentLength,
-		Client: ex.client, Proto: ex.scheme, Repeatable: isRead(r) || srv.planner.isSafePost(ex.dataset, r)}
+		Client: ex.client, Proto: ex.scheme, Repeatable: isRead(r) || srv.planner.isSafePost(ex.dataset, r),
+		Long: isLong(r, srv.planner.resolve(ex.dataset, r))}
 	if r.ProtoAtLeast(1, 1) {
 		req.Interim = interim.send
 	}

@@ -66,6 +66,7 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 		request, end := srv.seeks.Begin(ex.client, p.Target)
 		defer end()
 		p.Htslib = request
+		p.Long = htslib.IsText(p.Target) // each seek abandons a response, which would cost HTTP/1.1 its connection
 	}
 	srv.serveByKey(w, r, ex, p, interim)
 }

@@ -61,7 +61,7 @@ func (c *Client) prepare(ctx context.Context, t *try, req Request, body *body) *
 			}
 		})
 	}
-	prepared.ctx = httptrace.WithClientTrace(withServerName(ctx, t.source), prepared.trace())
+	prepared.ctx = httptrace.WithClientTrace(withRoute(ctx, t.source, req.Long), prepared.trace())
 
 	src := t.source
 	target := strings.ReplaceAll(req.Target, "#", "%23") // a request target has no fragment, so # is data

@@ -91,6 +91,9 @@ type Request struct {
 	// Repeatable marks a request that is safe to send twice: a safe method, or a POST that the catalogue
 	// declares safe. Other requests go to the next source only if no byte was sent.
 	Repeatable bool
+	// Long marks a download, an export or a stream. A [Pool] sends it by HTTP/1.1, so it has a connection to itself.
+	// On an HTTP/2 connection, each of its lost packets would delay all other requests.
+	Long bool
 	// Wait is one source's response header timeout, counted from its last read of the request body. Zero means
 	// [Config.HeaderTimeout]. Wait is ignored unless the request is Repeatable, because the source may still act
 	// on the request.

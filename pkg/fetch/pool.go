@@ -39,11 +39,11 @@ func (p *Pool) SetConnectTimeout(connect time.Duration) {
 
 // RoundTrip implements [http.RoundTripper].
 func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
-	name, _ := r.Context().Value(serverNameKey{}).(string)
-	if r.URL.Scheme == "https" {
-		return p.roundTripTLS(name, r)
+	via, _ := r.Context().Value(routeKey{}).(route)
+	if r.URL.Scheme == "https" && !via.http1 {
+		return p.roundTripTLS(via.serverName, r)
 	}
-	return p.transport(route{serverName: name}).RoundTrip(r)
+	return p.transport(via).RoundTrip(r)
 }
 
 func (p *Pool) transport(via route) *http.Transport {
@@ -51,19 +51,24 @@ func (p *Pool) transport(via route) *http.Transport {
 	defer p.mu.Unlock()
 	t := p.transports[via]
 	if t == nil {
-		t = NewTransportWithin(p.roots, p.connect)
+		t = newTransport(p.roots, via.dialer(p.connect), p.connect)
 		via.configure(t)
 		p.transports[via] = t
 	}
 	return t
 }
 
-type serverNameKey struct{}
+type routeKey struct{}
 
-// withServerName passes the source's TLS server name to a Pool.
-func withServerName(ctx context.Context, s Source) context.Context {
-	if !s.HostIsServerName || s.Host == "" || s.URL.Scheme != "https" {
+// withRoute tells a Pool which of its transports a request needs.
+func withRoute(ctx context.Context, s Source, long bool) context.Context {
+	if s.URL.Scheme != "https" {
 		return ctx
 	}
-	return context.WithValue(ctx, serverNameKey{}, (&url.URL{Host: s.Host}).Hostname())
+
+	via := route{http1: long}
+	if s.HostIsServerName {
+		via.serverName = (&url.URL{Host: s.Host}).Hostname()
+	}
+	return context.WithValue(ctx, routeKey{}, via)
 }

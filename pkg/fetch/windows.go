@@ -2,8 +2,10 @@ package fetch
 
 import (
 	"io"
+	"net"
 	"net/http"
 	"sync"
+	"time"
 )
 
 // An HTTP/2 stream receives one window per round trip, and holds up to one window in memory while nobody reads it. The
@@ -23,6 +25,17 @@ const (
 type route struct {
 	serverName string // "" uses the URL's host
 	http1      bool   // HTTP/2 is not offered
+}
+
+// dialer returns a dialer for the route. In place of HTTP/2's pings, TCP's keep-alive finds a connection that a
+// firewall has dropped.
+func (r route) dialer(timeout time.Duration) *dialer {
+	d := newDialer(timeout)
+	if r.http1 {
+		probes := net.KeepAliveConfig{Enable: true, Idle: 3 * time.Second, Interval: time.Second, Count: 3}
+		d.dial = (&net.Dialer{KeepAliveConfig: probes}).DialContext
+	}
+	return d
 }
 
 // configure adapts a new transport to the route.

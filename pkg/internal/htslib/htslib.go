@@ -42,8 +42,13 @@ func Indexes(file string) (paths []string) {
 // SeeksIn reports whether htslib may read only a part of a request's target. It reads all of an index or of plain text.
 func SeeksIn(target string) bool {
 	file, _, _ := strings.Cut(target, "?")
-	isText := slices.Contains([]string{".vcf", ".sam", ".bed", ".txt", ".tsv", ".fastq", ".fq"}, path.Ext(file))
-	return !isText && !isIndex(file)
+	return !IsText(file) && !isIndex(file)
+}
+
+// IsText reports whether a request's target names a file of plain text.
+func IsText(target string) bool {
+	file, _, _ := strings.Cut(target, "?")
+	return slices.Contains([]string{".vcf", ".sam", ".bed", ".txt", ".tsv", ".fastq", ".fq"}, path.Ext(file))
 }
 
 func isIndex(file string) bool {

@@ -7,6 +7,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/rfc9111"
 )
 
 // ReadParts is [httpcache.Cache.ReadParts] with the sources of a miss. The caller closes the reply's Result or Answer.
@@ -47,8 +48,16 @@ func (s *rangeSource) send(ctx context.Context, r Request, h http.Header, stale 
 	}
 
 	out := fetch.Request{Method: http.MethodGet, Target: r.Target, Header: h, Repeatable: true, Client: r.Client,
-		Proto: h.Get("X-Forwarded-Proto")}
+		Proto: h.Get("X-Forwarded-Proto"), Long: r.Long || hasLongRange(h)}
 	return s.fetcher.Pass(ctx, r, stale, out)
+}
+
+// hasLongRange reports whether a request asks for more than a seek needs. Its reader then reads the file through.
+func hasLongRange(h http.Header) bool {
+	const longestSeek = 2 << 20
+
+	wanted, hasRange := rfc9111.ParseRange(h)
+	return hasRange && wanted.Last-wanted.First > longestSeek
 }
 
 // admitted is the [Caller] whose response has begun.

@@ -96,7 +96,8 @@ func (tr *Tracker) Report(a fetch.Attempt) {
 }
 
 // mayBeOneByOne reports whether an origin may serve one connection at a time, and so miss its probes during a long
-// request. No probe tests that at a site. But such a server would block all others with a connection that it keeps open.
+// request. No probe tests that at a site. But such a server would block all others with a connection that it keeps
+// open.
 func (tr *Tracker) mayBeOneByOne(t health.TargetStatus) bool {
 	if !t.Target.OnDemand {
 		return t.OneByOne
