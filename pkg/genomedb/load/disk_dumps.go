@@ -89,10 +89,10 @@ func (l *loader) estimate(c Config) (disk Disk) {
 }
 
 func (l *loader) estimateDatabase(disk *Disk, planned plannedDump) {
-	var downloads []float64 // the sizes of the files that are not loaded yet
+	var downloads []file // those that are not loaded yet
 	for _, t := range planned.tables {
 		if t.file.from != nil {
-			downloads = append(downloads, float64(max(t.file.size, 0)))
+			downloads = append(downloads, t.file)
 		}
 	}
 
@@ -110,10 +110,8 @@ func (l *loader) estimateDatabase(disk *Disk, planned plannedDump) {
 		}
 
 		if t.file.from != nil {
-			for _, waiting := range downloads[:min(1+ahead, len(downloads))] {
-				size.temporary += waiting
-			}
-			disk.Download += wholeBytes(downloads[0])
+			size.temporary += float64(bytesAtOnce(downloads))
+			disk.Download += wholeBytes(float64(max(t.file.size, 0)))
 			downloads = downloads[1:]
 		}
 		disk.add(size.stored, size.temporary)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/load/site"
@@ -213,5 +214,34 @@ func TestOddRecordsOfDownloadedFiles(t *testing.T) {
 	wantNote(t, report.Notes, "skipped 3 odd records; the first is line 3")
 	if report.Published.Equal != 1 || report.Variants.Short != 2 {
 		t.Errorf("got %+v and %+v, want 1 equal protein and 2 variants", report.Published, report.Variants)
+	}
+}
+
+func TestShortFilesOfADumpArriveSideBySide(t *testing.T) {
+	files := map[string]string{"ape/core/table.sql": tinySchema, "ape/core/meta.txt": tinyMeta,
+		"ape/core/gene.txt": tinyGenes}
+	for i := range 38 {
+		files["ape/core/table.sql"] += fmt.Sprintf("\nCREATE TABLE `t%d` (`id` int NOT NULL);\n", i)
+		files[fmt.Sprintf("ape/core/t%d.txt", i)] = "1\n"
+	}
+	folder := http.FileServer(http.Dir(tree(t, files)))
+
+	for connections, want := range map[int]time.Duration{1: 40 * time.Minute, 8: 5 * time.Minute} {
+		simnet.Run(t, func(t *testing.T, network *simnet.Network) {
+			server := network.Host("site").Serve(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if r.Method == http.MethodGet && strings.HasSuffix(r.URL.Path, ".txt") {
+					time.Sleep(time.Minute)
+				}
+				folder.ServeHTTP(w, r)
+			}))
+			client := &site.Client{HTTP: network.Host("loader").Client(), Idle: time.Hour,
+				Connections: site.NewConnections(connections)}
+
+			began := time.Now()
+			mustLoad(t, load.Config{From: server.URL, DB: newFolder(t), Site: client})
+			if took := time.Since(began).Round(time.Minute); took != want {
+				t.Errorf("40 files on %d connections took %v, want %v", connections, took, want)
+			}
+		})
 	}
 }

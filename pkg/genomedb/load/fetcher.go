@@ -10,10 +10,15 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
+
+	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
 
 	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/site"
+	"mirrornet/pkg/internal/ranges"
 )
 
 // fetchJob is a file to download.
@@ -105,35 +110,26 @@ type downloadMeter struct {
 	mu      sync.Mutex
 	earlier int64 // bytes that an earlier run left on disk
 	arrived int64
-	doing   string // the step of the latest download
 }
 
 // track counts a download to f.path, and returns the function that takes its reports. A file counts once, even if it
 // is fetched twice.
-func (m *downloadMeter) track(f file) func(doing string, onDisk int64) {
+func (m *downloadMeter) track(f file) func(onDisk int64) {
 	size := max(f.size, 0)
 	counted := min(bytesBelow(f.path)+bytesBelow(f.path+".part"), size)
 
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.earlier += counted
-	m.doing = f.name + "  fetching"
 
-	return func(doing string, onDisk int64) {
+	return func(onDisk int64) {
 		m.mu.Lock()
 		defer m.mu.Unlock()
 
 		more := max(min(onDisk, size)-counted, 0)
 		counted += more
 		m.arrived += more
-		m.doing = f.name + "  " + doing
 	}
-}
-
-func (m *downloadMeter) step() string {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.doing
 }
 
 // addTo returns a callback that adds the downloads to the progress. Each byte then counts twice, when it arrives and
@@ -152,63 +148,118 @@ func (m *downloadMeter) addTo(notify func(Progress)) func(Progress) {
 	}
 }
 
-// ahead limits the number of prefetched files.
-const ahead = 3
+// The files that wait for the loader share its room. That holds three long files, or 24 short ones.
+const (
+	longFileRoom = 8
+	roomAhead    = 3 * longFileRoom
+)
 
-// fetcher downloads files in order, ahead of the loader.
-type fetcher struct {
-	ready chan fetchResult // is closed after the last result
-	ended chan struct{}
+// room returns how much of roomAhead a file takes.
+func (f file) room() int64 {
+	if f.size < 0 || f.size >= ranges.LongFile {
+		return longFileRoom
+	}
+	return 1
 }
 
-type fetchResult struct {
+// bytesAtOnce returns the size of the first file, and of those that are fetched while it is loaded.
+func bytesAtOnce(files []file) int64 {
+	bytes, room := max(files[0].size, 0), int64(roomAhead)
+
+	for _, f := range files[1:] {
+		room -= f.room()
+		if room < 0 {
+			break
+		}
+		bytes += max(f.size, 0)
+	}
+	return bytes
+}
+
+// fetcher downloads files ahead of the loader. Short files arrive side by side, and long ones one after the other.
+type fetcher struct {
+	begun   chan *transfer // in the order of the jobs; is closed after the last one
+	room    *semaphore.Weighted
+	running sync.WaitGroup
+}
+
+// transfer is the download of one job.
+type transfer struct {
+	doing atomic.Pointer[string]
+
+	done chan struct{} // file and err are valid once it is closed
 	file file
 	err  error
 }
 
 // startFetcher starts a fetcher that runs until ctx is done.
 func (l *loader) startFetcher(ctx context.Context, jobs []fetchJob) *fetcher {
-	f := &fetcher{ready: make(chan fetchResult, ahead-1), ended: make(chan struct{})}
+	f := &fetcher{begun: make(chan *transfer, roomAhead), room: semaphore.NewWeighted(roomAhead)}
 
-	go func() {
-		defer close(f.ended)
-		defer close(f.ready)
+	f.running.Go(func() {
+		defer close(f.begun)
 
+		// A failure ends only the start of further files, so the loader still gets the earlier ones.
+		transfers, starting := errgroup.WithContext(ctx)
+		transfers.SetLimit(l.site.Connections.Limit())
+		defer transfers.Wait()
+
+		var lastLong *transfer
 		for _, job := range jobs {
-			job.file.path = l.downloadPath(job.database, job.file)
-			fetched, err := l.fetch(ctx, job.file, l.downloads.track(job.file))
+			t := &transfer{done: make(chan struct{})}
 
-			select {
-			case f.ready <- fetchResult{fetched, err}:
-			case <-ctx.Done():
+			if job.file.room() == longFileRoom {
+				if lastLong != nil {
+					<-lastLong.done
+				}
+				lastLong = t
+			}
+			if err := f.room.Acquire(starting, job.file.room()); err != nil {
 				return
 			}
-			if err != nil {
-				return
-			}
+
+			t.doing.Store(new(job.file.name + "  fetching"))
+			f.begun <- t
+			transfers.Go(func() error { return l.runTransfer(ctx, job, t) })
 		}
-	}()
+	})
 	return f
 }
 
-func (f *fetcher) wait() { <-f.ended }
+func (l *loader) runTransfer(ctx context.Context, job fetchJob, t *transfer) error {
+	defer close(t.done)
 
-// awaitFile returns the fetcher's next file, and reports the download meanwhile. The caller removes the file after
+	job.file.path = l.downloadPath(job.database, job.file)
+	count := l.downloads.track(job.file)
+
+	t.file, t.err = l.fetch(ctx, job.file, func(doing string, onDisk int64) {
+		count(onDisk)
+		t.doing.Store(new(job.file.name + "  " + doing))
+	})
+	return t.err
+}
+
+func (f *fetcher) wait() { f.running.Wait() }
+
+// awaitFile returns the fetcher's next file, and reports its download meanwhile. The caller removes the file after
 // loading it.
 func (l *loader) awaitFile(ctx context.Context) (file, error) {
+	t, isOpen := <-l.fetcher.begun
+	if !isOpen {
+		return file{}, cmp.Or(context.Cause(ctx), errors.New("the download queue is empty"))
+	}
+
 	defer func() { l.progress.Doing = "" }()
 	ticks := time.Tick(time.Second / 10)
 
 	for {
-		l.progress.Doing = cmp.Or(l.downloads.step(), "fetching")
+		l.progress.Doing = *t.doing.Load()
 		l.notify(l.progress)
 
 		select {
-		case result, isOpen := <-l.fetcher.ready:
-			if !isOpen {
-				return file{}, cmp.Or(context.Cause(ctx), errors.New("the download queue is empty"))
-			}
-			return result.file, result.err
+		case <-t.done:
+			l.fetcher.room.Release(t.file.room())
+			return t.file, t.err
 		case <-ticks:
 		}
 	}

@@ -277,7 +277,7 @@ func (l *loader) fetchHomologies(ctx context.Context, h homologySource) (Homolog
 
 	count := l.downloads.track(h.file)
 	fetched, err := l.fetch(ctx, h.file, func(doing string, onDisk int64) {
-		count(doing, onDisk)
+		count(onDisk)
 		l.announce(homologystore.Name, h.species+"  "+doing)
 	})
 	l.noteStale(fetched)

@@ -1,17 +1,16 @@
 package geoupdate
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"os"
 	"time"
 
+	"mirrornet/pkg/genomedb/load/site"
 	"mirrornet/pkg/words"
 )
 
@@ -35,7 +34,7 @@ func (u *Updater) fetchNewest(ctx context.Context, now time.Time) error {
 	}
 
 	// Some servers refuse a missing file with another status. A node without a database takes what it can get.
-	unpublished := notFound(err)
+	unpublished := site.IsNotFound(err)
 	if !unpublished && u.cfg.Locator.Info().Path != "" {
 		return err
 	}
@@ -47,7 +46,7 @@ func (u *Updater) fetchNewest(ctx context.Context, now time.Time) error {
 		return nil
 	case !unpublished:
 		return err
-	case notFound(earlier):
+	case site.IsNotFound(earlier):
 		return fmt.Errorf("there is no file for %s or %s; check the URL and this machine's clock",
 			now.Format("2006-01"), lastMonth.Format("2006-01"))
 	}
@@ -101,34 +100,26 @@ func (u *Updater) lastDownload() downloaded {
 
 // download writes the unpacked database at address to path. It returns errNotModified if the server still has current.
 func (u *Updater) download(ctx context.Context, address string, current downloaded, path string) (downloaded, error) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
+	defer u.client.CloseIdleConnections()
 
-	stalled := fmt.Errorf("the server sent nothing for %v", words.Duration(u.limits.stall))
-	stall := time.AfterFunc(u.limits.stall, func() { cancel(stalled) })
-	defer stall.Stop()
-
-	response, err := u.get(ctx, address, current)
+	body, err := u.get(ctx, address, current)
 	if err != nil {
-		return downloaded{}, cmp.Or(context.Cause(ctx), err)
+		return downloaded{}, err
 	}
-	defer response.Body.Close()
+	defer body.Close()
 
-	if response.ContentLength > u.limits.size {
+	version := body.Version
+	if version.Size > u.limits.size {
 		return downloaded{}, tooLarge(u.limits.size)
 	}
 
 	u.cfg.Logger.Info("downloading the GeoIP database", "source", u.cfg.Source.String())
-	body := watchedBody{response.Body, func() { stall.Reset(u.limits.stall) }}
 	sum, err := writeUnpacked(path, body, u.limits.size)
 	if err != nil {
-		return downloaded{}, cmp.Or(context.Cause(ctx), err)
+		return downloaded{}, err
 	}
 
-	return downloaded{
-		URL: hashURL(address), SHA256: sum,
-		ETag: response.Header.Get("ETag"), LastModified: response.Header.Get("Last-Modified"),
-	}, nil
+	return downloaded{URL: hashURL(address), SHA256: sum, ETag: version.ETag, LastModified: version.LastModified}, nil
 }
 
 // writeUnpacked writes the database in body to disk and returns its SHA-256.
@@ -148,9 +139,4 @@ func writeUnpacked(path string, body io.Reader, limit int64) (string, error) {
 		return "", err
 	}
 	return hex.EncodeToString(hash.Sum(nil)), nil
-}
-
-func notFound(err error) bool {
-	refusal, refused := errors.AsType[statusError](err)
-	return refused && refusal.code == http.StatusNotFound
 }

@@ -23,7 +23,7 @@ const (
 // Neither the body nor any unpacked form of it may exceed limit.
 func unpack(w io.Writer, body io.Reader, limit int64) error {
 	err := copyDatabase(w, body, limit)
-	if errors.Is(err, io.ErrUnexpectedEOF) {
+	if err == io.ErrUnexpectedEOF { // a wrapped one is the transfer's
 		return errors.New("the archive is cut off")
 	}
 	return err

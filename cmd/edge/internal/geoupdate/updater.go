@@ -21,6 +21,7 @@ import (
 	"syscall"
 	"time"
 
+	"mirrornet/pkg/genomedb/load/site"
 	"mirrornet/pkg/geoip"
 )
 
@@ -174,9 +175,9 @@ func (u *Updater) fail(err error, now time.Time) {
 	}
 	delay := jitter(min(firstRetry<<min(p.Failures-1, 16), longest))
 
-	refusal, refused := errors.AsType[statusError](err)
+	refusal, refused := errors.AsType[*site.StatusError](err)
 	if refused {
-		delay = max(delay, min(refusal.retryAfter, checkEvery))
+		delay = max(delay, min(refusal.RetryAfter, checkEvery))
 	}
 
 	p.Next = now.Add(delay)

@@ -16,7 +16,8 @@ import (
 
 // flagGroups orders the help by what the user wants to do, the usual things first.
 var flagGroups = []flaggroup.Group{
-	{Title: "For every load", Flags: "db species release replace dry-run skip-disk-check accept-stale-checksums output"},
+	{Title: "For every load", Flags: "db species release replace dry-run skip-disk-check accept-stale-checksums " +
+		"connections output"},
 	{Title: "Load your own files",
 		Flags: "annotation fasta assembly proteins genetic-code allow-missing-sequences allow-faulty-transcripts"},
 	downloadGroup,
@@ -73,6 +74,7 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 	c.Flags().StringVar(&output, "output", "table", "format of the summary: table or json")
 	c.Flags().Bool("accept-stale-checksums", false,
 		"load a download that differs from the site's checksum, if it is a whole gzip file and two downloads are alike")
+	new(flagvalue.Connections).Add(c.Flags())
 	addDumpFlags(c, &cfg)
 	genome.add(c.Flags())
 	disk.add(c.Flags())

@@ -3,6 +3,7 @@ package loadcmd
 import (
 	"cmp"
 	"context"
+	"net/http"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -66,6 +67,9 @@ func (s *siteFlags) check(flags *pflag.FlagSet) error {
 		return cli.Usagef("--%s compares two downloads, so it needs --genome or --from URL; in a local copy, remove the "+
 			"file's line from the stale list", staleFlag)
 	}
+	if flags.Changed("connections") && !downloads {
+		return cli.Usagef("--connections is for downloads, so it needs --genome or --from URL")
+	}
 	return nil
 }
 
@@ -74,7 +78,10 @@ const staleFlag = "accept-stale-checksums"
 // newSiteClient returns the client for the downloads of origin load.
 func newSiteClient(c *cobra.Command, p *display.Progress) *site.Client {
 	acceptStale, _ := c.Flags().GetBool(staleFlag)
-	return &site.Client{Retrying: p.Retrying, AcceptStale: acceptStale}
+	connections, _ := c.Flags().GetInt("connections")
+
+	return &site.Client{HTTP: &http.Client{Transport: site.NewTransport(nil)}, Retrying: p.Retrying,
+		AcceptStale: acceptStale, Connections: site.NewConnections(connections)}
 }
 
 // siteGenome is a genome on a site, with the files to download.

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"mirrornet/pkg/genomedb/load/site"
 )
 
 const (
@@ -182,7 +184,7 @@ func (d *download) transfer(ctx context.Context, s Source) error {
 		return err
 	}
 
-	body, err = d.meter.open(ctx, s, d.part.Path, d.part.length, 0)
+	body, err = s.open(ctx, d.meter, d.part.Path, d.part.length, 0)
 	if err != nil {
 		return err
 	}
@@ -199,7 +201,7 @@ func (d *download) openFrames(ctx context.Context, s Source, first int64) (io.Re
 	if first > 0 {
 		length = tableSize(d.part.Size)
 	}
-	body, err := d.meter.open(ctx, s, path, 0, length)
+	body, err := s.open(ctx, d.meter, path, 0, length)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -214,7 +216,7 @@ func (d *download) openFrames(ctx context.Context, s Source, first int64) (io.Re
 		return nil, nil, err
 	}
 
-	body, err = d.meter.open(ctx, s, path, table.offset(first), 0)
+	body, err = s.open(ctx, d.meter, path, table.offset(first), 0)
 	return body, table, err
 }
 
@@ -222,8 +224,8 @@ func (d *download) openFrames(ctx context.Context, s Source, first int64) (io.Re
 func (d *download) pause(idleRounds int) time.Duration {
 	pause := firstPause << idleRounds / 2
 	for _, err := range d.lastErrors {
-		if status, ok := errors.AsType[*statusError](err); ok {
-			pause = max(pause, status.retryAfter)
+		if status, ok := errors.AsType[*site.StatusError](err); ok {
+			pause = max(pause, status.RetryAfter)
 		}
 	}
 	return min(pause, maxPause)

@@ -56,7 +56,7 @@ func TestPartsOfAFileOnAWebServer(t *testing.T) {
 			http.ServeContent(w, r, "", time.Time{}, strings.NewReader("0123456789"))
 		})
 
-		body, err := source.open(t.Context(), "file", c.offset, c.length)
+		body, err := source.open(t.Context(), newMeter(0), "file", c.offset, c.length)
 		got := []byte(fmt.Sprint(err))
 		if err == nil {
 			got, _ = io.ReadAll(body)
@@ -101,7 +101,7 @@ func TestRetriesOfAFile(t *testing.T) {
 			if got != c.want || !errors.As(err, new(unavailableError)) {
 				t.Errorf("%+v: %s%v", c, got, err)
 			}
-			wantError(t, err, fmt.Sprint("the server answered ", c.status))
+			wantError(t, err, fmt.Sprint("the server returned ", c.status))
 		})
 	}
 }
@@ -179,7 +179,7 @@ func TestRedirectsEnd(t *testing.T) {
 		requests++
 		http.Redirect(w, r, "/again", http.StatusFound)
 	})
-	if _, err := source.open(t.Context(), "a", 0, 0); err == nil || requests != 10 {
+	if _, err := source.open(t.Context(), newMeter(0), "a", 0, 0); err == nil || requests != 10 {
 		t.Errorf("%v after %d requests", err, requests)
 	}
 }

@@ -16,6 +16,7 @@ import (
 type Flags struct {
 	keys, species, kinds []string
 	bandwidth            bandwidth
+	connections          flagvalue.Connections
 }
 
 func (flags *Flags) Add(f *pflag.FlagSet) {
@@ -26,11 +27,13 @@ func (flags *Flags) Add(f *pflag.FlagSet) {
 	f.Func("kinds", "pull only these `kinds` of database beside core: variation, funcgen … (default: all)",
 		flagvalue.SplitInto(&flags.kinds))
 	f.Var(&flags.bandwidth, "bandwidth", "limit of a pull in bytes a second, such as 50MB (default: none)")
+	flags.connections.Add(f)
 }
 
 // Config checks the flags, and combines them with the folder and the sources.
 func (flags Flags) Config(dir string, sources []string) (Config, error) {
-	c := Config{Dir: dir, Species: flags.species, Kinds: flags.kinds, Bandwidth: int64(flags.bandwidth)}
+	c := Config{Dir: dir, Species: flags.species, Kinds: flags.kinds, Bandwidth: int64(flags.bandwidth),
+		Connections: int(flags.connections)}
 
 	if len(flags.keys) == 0 {
 		return c, cli.Usagef("a pull requires --public-key KEY, the last line that origin publish prints")

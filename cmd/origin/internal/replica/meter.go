@@ -7,12 +7,15 @@ import (
 	"sync/atomic"
 
 	"golang.org/x/time/rate"
+
+	"mirrornet/pkg/genomedb/load/site"
 )
 
-// meter counts the bytes of all transfers of a pull, and limits their speed.
+// meter counts the bytes of all transfers of a pull, and limits their speed and their connections.
 type meter struct {
-	limiter *rate.Limiter // nil without a limit
-	bytes   atomic.Int64
+	limiter     *rate.Limiter     // nil without a limit
+	connections *site.Connections // if nil, each file has one
+	bytes       atomic.Int64
 }
 
 func newMeter(bytesPerSecond int64) *meter {
@@ -24,13 +27,19 @@ func newMeter(bytesPerSecond int64) *meter {
 	return &meter{limiter: rate.NewLimiter(rate.Limit(bytesPerSecond), int(burst))}
 }
 
-// open is like [Source.open].
-func (m *meter) open(ctx context.Context, s Source, path string, offset, length int64) (io.ReadCloser, error) {
-	body, err := s.open(ctx, path, offset, length)
-	if err != nil {
-		return nil, err
+// connectionsFor returns as many connections as can fill a bandwidth on a poor path. More would only hold bytes in
+// memory that an interruption loses.
+func connectionsFor(bytesPerSecond int64) int {
+	const slowConnection = 250_000
+
+	if bytesPerSecond == 0 {
+		return site.DefaultConnections
 	}
-	return &meteredBody{ReadCloser: body, ctx: ctx, meter: m}, nil
+	return int(min(1+bytesPerSecond/slowConnection, site.DefaultConnections))
+}
+
+func (m *meter) wrap(ctx context.Context, body io.ReadCloser) io.ReadCloser {
+	return &meteredBody{ReadCloser: body, ctx: ctx, meter: m}
 }
 
 type meteredBody struct {

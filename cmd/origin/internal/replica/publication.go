@@ -85,7 +85,7 @@ func readSignature(ctx context.Context, source Source) (*signature, error) {
 
 // readSmall returns the start of a file. It reads one byte more than limit, so that a longer file does not verify.
 func readSmall(ctx context.Context, m *meter, source Source, path string, limit int64) ([]byte, error) {
-	body, err := m.open(ctx, source, path, 0, 0)
+	body, err := source.open(ctx, m, path, 0, 0)
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/genomedb/load/site"
 )
 
 // Config configures [Pull] and a [Follower].
@@ -20,6 +22,7 @@ type Config struct {
 
 	Species, Kinds []string // select databases as in origin load; the default is all
 	Bandwidth      int64    // in bytes a second; 0 is no limit
+	Connections    int      // to each source; 0 is the default
 	AllowOlder     bool     // accepts a publication whose serial is not above the folder's
 	Replace        bool     // allows to delete databases that were loaded into the folder
 
@@ -70,6 +73,7 @@ func pullOffers(ctx context.Context, c Config, offers []offer, known stamps) (Re
 		c.Note = func(string, ...any) {}
 	}
 	p := &puller{Config: c, meter: newMeter(c.Bandwidth), stamps: known}
+	p.meter.connections = site.NewConnections(cmp.Or(c.Connections, connectionsFor(c.Bandwidth)))
 
 	for pullNewest := 1; ; pullNewest++ {
 		report, err := p.pullNewest(ctx, slices.Clone(offers))

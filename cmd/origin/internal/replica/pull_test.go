@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/genomedb/load/site"
 	"mirrornet/pkg/genomedb/tabix/tabixtest"
 )
 
@@ -362,12 +363,12 @@ func TestRetriesEnd(t *testing.T) {
 			if asked != path {
 				return nil
 			}
-			return &statusError{code: http.StatusTooManyRequests, retryAfter: 20 * time.Second}
+			return &site.StatusError{Code: http.StatusTooManyRequests, RetryAfter: 20 * time.Second}
 		}}
 		c.Sources = []Source{busy}
 
 		start := time.Now()
-		wantRefused(t, c, "cannot fetch mus_musculus_core: "+p.dir+": the server answered 429")
+		wantRefused(t, c, "cannot fetch mus_musculus_core: "+p.dir+": the server returned 429")
 		if busy.count(path) != maxRounds || time.Since(start) != (maxRounds-1)*20*time.Second {
 			t.Errorf("%d requests in %v", busy.count(path), time.Since(start))
 		}

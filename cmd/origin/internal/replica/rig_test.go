@@ -235,7 +235,7 @@ type unreliable struct {
 	asked []string
 }
 
-func (s *unreliable) open(ctx context.Context, path string, offset, length int64) (io.ReadCloser, error) {
+func (s *unreliable) open(ctx context.Context, m *meter, path string, offset, length int64) (io.ReadCloser, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -246,7 +246,7 @@ func (s *unreliable) open(ctx context.Context, path string, offset, length int64
 		}
 	}
 
-	body, err := s.diskSource.open(ctx, path, offset, length)
+	body, err := s.diskSource.open(ctx, m, path, offset, length)
 	if err != nil || s.cutAt == 0 || sizeOf(filepath.Join(s.String(), path))-offset <= s.cutAt {
 		return body, err
 	}

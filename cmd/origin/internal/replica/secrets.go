@@ -1,11 +1,8 @@
 package replica
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
-	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -18,7 +15,6 @@ func withholdSecrets(req *http.Request, via []*http.Request) error {
 	if len(via) >= maxRedirects {
 		return fmt.Errorf("stopped after %d redirects", maxRedirects)
 	}
-	req.Header.Del("Referer")
 
 	from, to := via[0].URL, req.URL
 	sameServer := from.Scheme == to.Scheme && strings.EqualFold(from.Host, to.Host)
@@ -41,21 +37,4 @@ func withoutRepeatedQuery(query, own string) string {
 
 	fields = slices.DeleteFunc(fields, func(field string) bool { return slices.Contains(ownFields, field) })
 	return strings.Join(fields, "&")
-}
-
-var quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
-
-// withoutSecrets removes the URL from an error of net/http, and all that it quotes. A server may repeat the query in a
-// malformed line or header.
-func withoutSecrets(err error) error {
-	withURL, ok := errors.AsType[*url.Error](err)
-	if !ok {
-		return err
-	}
-
-	text := withURL.Err.Error()
-	if !quoted.MatchString(text) {
-		return withURL.Err
-	}
-	return errors.New(quoted.ReplaceAllString(text, `"…"`))
 }

@@ -2,7 +2,6 @@ package replica
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -99,17 +98,17 @@ func TestStalledSources(t *testing.T) {
 		for name, test := range map[string]struct {
 			server    pacedServer
 			bandwidth int64
-			want      error
+			stalls    bool
 		}{
-			"silent":      {pacedServer{stallBytes, time.Hour}, 0, errStalled},
-			"drips":       {pacedServer{1, time.Second}, 0, errStalled},
-			"slow":        {pacedServer{1000, time.Second}, 0, nil},
-			"slow reader": {pacedServer{100, 0}, 10, nil},
+			"silent":      {pacedServer{stallBytes, time.Hour}, 0, true},
+			"drips":       {pacedServer{1, time.Second}, 0, true},
+			"slow":        {pacedServer{1000, time.Second}, 0, false},
+			"slow reader": {pacedServer{100, 0}, 10, false},
 		} {
 			source := pacedSource(t, test.server)
 			_, err := readSmall(context.Background(), newMeter(test.bandwidth), source, "file", 1<<20)
-			if !errors.Is(err, test.want) {
-				t.Errorf("%s: error %v, want %v", name, err, test.want)
+			if (err != nil) != test.stalls || (test.stalls && !strings.Contains(err.Error(), "sent less than")) {
+				t.Errorf("%s: error %v, want a stall: %t", name, err, test.stalls)
 			}
 		}
 

@@ -11,7 +11,6 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"strconv"
 	"strings"
 	"time"
 
@@ -26,6 +25,8 @@ type Client struct {
 	HTTP *http.Client
 	// Idle aborts an attempt that receives no data for this long. The default is one minute.
 	Idle time.Duration
+	// IdleBytes, if not 0, is the least data that counts against Idle.
+	IdleBytes int
 	// Attempts limits consecutive attempts without progress. The default is 8.
 	Attempts int
 	// Backoff is the first delay between attempts. The default is 500 ms. The delay doubles up to 60 times this value,
@@ -36,6 +37,11 @@ type Client struct {
 	// AcceptStale lets [Client.FetchVerified] accept a file that differs from its checksum, if it is a whole gzip file
 	// and two downloads are alike.
 	AcceptStale bool
+	// Connections lets a long file arrive in several ranges at once; see [NewTransport]. If it is nil, each download has
+	// one connection.
+	Connections *Connections
+	// Meter, if not nil, wraps the body of each response, to count its bytes or to limit its speed.
+	Meter func(context.Context, io.ReadCloser) io.ReadCloser
 }
 
 // Validator holds the response headers that identify a file's version.
@@ -53,82 +59,61 @@ func (v Validator) strong() string {
 	return v.LastModified
 }
 
-// statusError is an unexpected response.
-type statusError struct {
-	url    string
-	status string
-	code   int
-	after  time.Duration // Retry-After
+// contradicts reports whether a partial response has another size than v, or should have failed v's If-Range.
+func (v Validator) contradicts(partial Validator) bool {
+	theirs := partial.LastModified
+	if v.strong() == v.ETag {
+		theirs = partial.ETag
+	}
+
+	otherSize := v.Size >= 0 && partial.Size >= 0 && v.Size != partial.Size
+	return otherSize || (theirs != "" && theirs != v.strong())
 }
 
-func (e *statusError) Error() string { return fmt.Sprintf("%s: %s", e.url, e.status) }
-
-// IsNotFound reports whether err means that the site has no such file.
-func IsNotFound(err error) bool {
-	var e *statusError
-	return errors.As(err, &e) && (e.code == http.StatusNotFound || e.code == http.StatusGone)
-}
+var (
+	errLocal   = errors.New("cannot save the download")
+	errTooLong = errors.New("the file is too long")
+)
 
 // permanent reports whether a retry cannot help.
 func permanent(err error) bool {
-	if _, isMismatch := errors.AsType[*ChecksumError](err); isMismatch {
-		return true
+	if refusal, isRefused := errors.AsType[*StatusError](err); isRefused {
+		return !refusal.Temporary() && refusal.Code != http.StatusRequestedRangeNotSatisfiable
 	}
-
-	var e *statusError
-	if !errors.As(err, &e) {
-		var u *url.Error
-		return errors.Is(err, errLocal) || (errors.As(err, &u) && strings.Contains(u.Err.Error(), "unsupported protocol"))
-	}
-	return e.code < 500 && e.code != http.StatusTooManyRequests && e.code != http.StatusRequestTimeout &&
-		e.code != http.StatusPartialContent && e.code != http.StatusRequestedRangeNotSatisfiable
+	return errors.Is(err, errLocal) || errors.Is(err, errTooLong) || strings.Contains(err.Error(), "unsupported protocol")
 }
 
-// errLocal marks local disk errors.
-var errLocal = errors.New("cannot save the download")
-
 // Head returns a file's validator.
-func (c *Client) Head(ctx context.Context, at *url.URL) (Validator, error) {
-	var v Validator
-	err := c.retry(ctx, at.String(), func(ctx context.Context, _ func()) (bool, error) {
-		res, err := c.do(ctx, http.MethodHead, at, nil)
+func (c *Client) Head(ctx context.Context, at *url.URL) (v Validator, err error) {
+	err = c.retry(ctx, at, func() (bool, error) {
+		body, err := c.open(ctx, http.MethodHead, Request{URL: at})
 		if err != nil {
 			return false, err
 		}
-		defer res.Body.Close()
-		if res.StatusCode != http.StatusOK {
-			return false, newStatusError(at, res)
-		}
-		v = validator(res)
-		return true, nil
+
+		v = body.Version
+		return false, body.Close()
 	})
 	return v, err
 }
 
-func validator(res *http.Response) Validator {
-	return Validator{res.Header.Get("ETag"), res.Header.Get("Last-Modified"), res.ContentLength}
-}
-
 // Get returns a file of at most limit bytes and its URL after redirects.
-func (c *Client) Get(ctx context.Context, at *url.URL, limit int64) (body []byte, final *url.URL, err error) {
-	err = c.retry(ctx, at.String(), func(ctx context.Context, alive func()) (bool, error) {
-		res, err := c.do(ctx, http.MethodGet, at, nil)
+func (c *Client) Get(ctx context.Context, at *url.URL, limit int64) (content []byte, final *url.URL, err error) {
+	err = c.retry(ctx, at, func() (bool, error) {
+		body, err := c.Open(ctx, Request{URL: at})
 		if err != nil {
 			return false, err
 		}
-		defer res.Body.Close()
-		if res.StatusCode != http.StatusOK {
-			return false, newStatusError(at, res)
+		defer body.Close()
+		final = body.URL
+
+		content, err = io.ReadAll(io.LimitReader(body, limit+1))
+		if err == nil && int64(len(content)) > limit {
+			err = fmt.Errorf("%w: more than %s", errTooLong, words.Count(limit, "byte"))
 		}
-		body, err = io.ReadAll(io.LimitReader(&activityReader{res.Body, alive}, limit+1))
-		if err == nil && int64(len(body)) > limit {
-			err = &statusError{url: at.String(), status: fmt.Sprintf("more than %s", words.Count(limit, "byte")),
-				code: http.StatusForbidden}
-		}
-		final = res.Request.URL
 		return false, err
 	})
-	return body, final, err
+	return content, final, err
 }
 
 // Fetch downloads a file to path. After an error, the partial data stays in path.part, and the next attempt or call
@@ -147,11 +132,10 @@ type beginFunc func(size, onDisk int64) error
 func (c *Client) fetch(ctx context.Context, at *url.URL, path string, begin beginFunc,
 	progress func(n int64)) (Validator, error) {
 	var v Validator
-	err := c.retry(ctx, at.String(), func(ctx context.Context, alive func()) (bool, error) {
+	err := c.retry(ctx, at, func() (bool, error) {
 		var n int64
 		var err error
 		v, err = c.transfer(ctx, at, path, begin, func(k int64) {
-			alive()
 			n += k
 			progress(k)
 		})
@@ -178,38 +162,32 @@ func (c *Client) transfer(ctx context.Context, at *url.URL, path string, begin b
 		return v, fmt.Errorf("%w: %w", errLocal, err)
 	}
 
-	head := http.Header{}
+	wanted := Request{URL: at}
 	if text, err := os.ReadFile(note); have > 0 && err == nil && json.Unmarshal(text, &v) == nil && v.strong() != "" {
-		head.Set("Range", fmt.Sprintf("bytes=%d-", have))
-		head.Set("If-Range", v.strong())
+		wanted.Offset, wanted.Version = have, v
 	}
 
-	res, err := c.do(ctx, http.MethodGet, at, head)
-	if err != nil {
-		return v, err
-	}
-	defer res.Body.Close()
-
-	resumes := res.StatusCode == http.StatusPartialContent && head.Get("Range") != "" && rangeStart(res) == have
+	body, err := c.Open(ctx, wanted)
+	isPastEnd := StatusOf(err) == http.StatusRequestedRangeNotSatisfiable
 
 	switch {
-	case resumes:
-		// The body continues the partial file.
-	case res.StatusCode == http.StatusRequestedRangeNotSatisfiable && have == v.Size:
-		// The partial file is already complete.
+	case isPastEnd && wanted.Offset > 0 && have == v.Size: // the partial file is already complete
 		f, err = nil, errors.Join(f.Close(), os.Rename(part, path), os.Remove(note))
 		return v, err
-	case res.StatusCode == http.StatusOK:
-		v, have = validator(res), 0
+	case isPastEnd, errors.Is(err, errOtherRange), errors.Is(err, errOtherVersion):
+		os.Remove(note) // the next attempt requests the whole file
+		return v, err
+	case err != nil:
+		return v, err
+	}
+	defer body.Close()
+
+	v, have = body.Version, body.Offset
+	if have == 0 {
 		text, err := json.Marshal(v)
 		if err := errors.Join(err, f.Truncate(0), os.WriteFile(note, text, 0o644)); err != nil {
 			return v, fmt.Errorf("%w: %w", errLocal, err)
 		}
-	default:
-		if res.StatusCode == http.StatusPartialContent || res.StatusCode == http.StatusRequestedRangeNotSatisfiable {
-			os.Remove(note) // the next attempt requests the whole file
-		}
-		return v, newStatusError(at, res)
 	}
 
 	if err := begin(v.Size, have); err != nil {
@@ -218,12 +196,12 @@ func (c *Client) transfer(ctx context.Context, at *url.URL, path string, begin b
 	if _, err := f.Seek(have, io.SeekStart); err != nil {
 		return v, fmt.Errorf("%w: %w", errLocal, err)
 	}
-	n, err := copyTo(f, res.Body, received)
+	n, err := copyTo(f, body, received)
 	if err != nil {
 		return v, err
 	}
 	if v.Size >= 0 && have+n != v.Size {
-		return v, fmt.Errorf("%s: received %s, expected %d", at, words.Count(have+n, "byte"), v.Size)
+		return v, fmt.Errorf("received %s, expected %d", words.Count(have+n, "byte"), v.Size)
 	}
 
 	err = errors.Join(f.Close(), os.Rename(part, path), os.Remove(note))
@@ -255,93 +233,27 @@ func copyTo(f *os.File, r io.Reader, received func(int64)) (n int64, err error) 
 	}
 }
 
-// rangeStart returns the first byte position of Content-Range, or -1.
-func rangeStart(res *http.Response) int64 {
-	first, _, _ := strings.Cut(strings.TrimPrefix(res.Header.Get("Content-Range"), "bytes "), "-")
-	n, err := strconv.ParseInt(first, 10, 64)
-	if err != nil {
-		return -1
-	}
-	return n
-}
-
-func (c *Client) do(ctx context.Context, method string, at *url.URL, head http.Header) (*http.Response, error) {
-	req, err := http.NewRequestWithContext(ctx, method, at.String(), nil)
-	if err != nil {
-		return nil, err
-	}
-	for k, v := range head {
-		req.Header[k] = v
-	}
-	req.Header.Set("Accept-Encoding", "identity") // dump files are already compressed
-	req.Header.Set("User-Agent", "mirrornet-origin-load")
-
-	client := *cmp.Or(c.HTTP, http.DefaultClient)
-	client.Transport = withoutReferer{cmp.Or(client.Transport, http.DefaultTransport)}
-	return client.Do(req)
-}
-
-// withoutReferer keeps a redirect from passing a key in the URL to the next server.
-type withoutReferer struct{ next http.RoundTripper }
-
-func (w withoutReferer) RoundTrip(r *http.Request) (*http.Response, error) {
-	r = r.Clone(r.Context())
-	r.Header.Del("Referer")
-	return w.next.RoundTrip(r)
-}
-
-func newStatusError(at *url.URL, res *http.Response) error {
-	e := &statusError{url: at.String(), status: "the server returned " + res.Status, code: res.StatusCode}
-	if s, err := strconv.Atoi(res.Header.Get("Retry-After")); err == nil && s >= 0 {
-		e.after = min(time.Duration(s)*time.Second, 5*time.Minute)
-	}
-	return e
-}
-
-// activityReader calls alive whenever data arrives.
-type activityReader struct {
-	r     io.Reader
-	alive func()
-}
-
-func (r *activityReader) Read(p []byte) (int, error) {
-	n, err := r.r.Read(p)
-	if n > 0 {
-		r.alive()
-	}
-	return n, err
-}
-
-// retry calls attempt until it succeeds, and cancels stalled attempts. An attempt that makes progress resets the
+// retry calls attempt until it succeeds, and adds the URL to its errors. An attempt that makes progress resets the
 // failure count.
-func (c *Client) retry(ctx context.Context, what string,
-	attempt func(ctx context.Context, alive func()) (progressed bool, err error)) error {
-	idle := cmp.Or(c.Idle, time.Minute)
+func (c *Client) retry(ctx context.Context, at *url.URL, attempt func() (progressed bool, err error)) error {
 	attempts := cmp.Or(c.Attempts, 8)
 	firstWait := cmp.Or(c.Backoff, time.Second/2)
 
 	wait := firstWait
 	failed := 0
 	for {
-		progressed, err := func() (bool, error) {
-			ctx, cancel := context.WithCancelCause(ctx)
-			defer cancel(nil)
-			timer := time.AfterFunc(idle,
-				func() { cancel(fmt.Errorf("%s: no data received for %v", what, words.Duration(idle))) })
-			defer timer.Stop()
-			progressed, err := attempt(ctx, func() { timer.Reset(idle) })
-			if cause := context.Cause(ctx); err != nil && cause != nil {
-				err = cause
-			}
-			return progressed, redact.Error(err)
-		}()
-
+		progressed, err := attempt()
 		if err == nil {
 			return nil
 		}
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
+
+		if _, isMismatch := errors.AsType[*ChecksumError](err); isMismatch {
+			return err
+		}
+		err = redact.Error(fmt.Errorf("%s: %w", at, err))
 
 		failed++
 		if progressed {
@@ -356,12 +268,11 @@ func (c *Client) retry(ctx context.Context, what string,
 		}
 
 		pause := wait/2 + rand.N(wait/2+1)
-		var refusal *statusError
-		if errors.As(err, &refusal) {
-			pause = max(pause, refusal.after)
+		if refusal, isRefused := errors.AsType[*StatusError](err); isRefused {
+			pause = max(pause, min(refusal.RetryAfter, 5*time.Minute))
 		}
 		if c.Retrying != nil {
-			c.Retrying(redact.URL(what), err, pause)
+			c.Retrying(redact.URL(at.String()), err, pause)
 		}
 
 		select {

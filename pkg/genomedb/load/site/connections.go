@@ -1,0 +1,65 @@
+package site
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+
+	"mirrornet/pkg/internal/ranges"
+)
+
+// The usual and the highest number of connections to one site.
+const (
+	DefaultConnections = 8
+	MaxConnections     = ranges.MaxConnections
+)
+
+// Connections limits the requests that each site gets at once. It remembers the sites that refuse ranges, and gives one
+// that has answered 429 or 503 a single connection. It is safe for concurrent use.
+type Connections struct {
+	limit   int
+	servers sync.Map // *ranges.Server by host
+}
+
+// NewConnections allows each site from 1 to [MaxConnections] requests at once.
+func NewConnections(limit int) *Connections {
+	return &Connections{limit: min(max(limit, 1), MaxConnections)}
+}
+
+// Limit returns the number of requests that a site may get at once. It is 1 if c is nil.
+func (c *Connections) Limit() int {
+	if c == nil {
+		return 1
+	}
+	return c.limit
+}
+
+func (c *Connections) to(host string) *ranges.Server {
+	if c == nil {
+		return ranges.NewServer(1)
+	}
+
+	server, _ := c.servers.LoadOrStore(host, ranges.NewServer(c.limit))
+	return server.(*ranges.Server)
+}
+
+// NewTransport returns a transport for [Client.HTTP]. It speaks only HTTP/1.1, because HTTP/2 would put all ranges on
+// one connection. roots are the trusted CAs; nil means the system's.
+func NewTransport(roots *x509.CertPool) *http.Transport {
+	var protocols http.Protocols
+	protocols.SetHTTP1(true)
+
+	return &http.Transport{
+		Protocols:              &protocols,
+		Proxy:                  http.ProxyFromEnvironment,
+		DialContext:            (&net.Dialer{Timeout: 30 * time.Second}).DialContext,
+		TLSClientConfig:        &tls.Config{RootCAs: roots},
+		TLSHandshakeTimeout:    30 * time.Second,
+		MaxIdleConnsPerHost:    MaxConnections,
+		IdleConnTimeout:        time.Minute,
+		MaxResponseHeaderBytes: 64 << 10,
+	}
+}

@@ -1,0 +1,165 @@
+package site
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"regexp"
+	"time"
+
+	"mirrornet/pkg/internal/ranges"
+	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/words"
+)
+
+// StatusError is a response without the file.
+type StatusError struct {
+	Code       int
+	RetryAfter time.Duration
+}
+
+func (e *StatusError) Error() string {
+	return fmt.Sprintf("the server returned %d %s", e.Code, http.StatusText(e.Code))
+}
+
+// Temporary reports whether the same request may succeed later.
+func (e *StatusError) Temporary() bool {
+	return e.Code >= 500 || e.Code == http.StatusTooManyRequests || e.Code == http.StatusRequestTimeout
+}
+
+// StatusOf returns the status of the response that caused err, or 0.
+func StatusOf(err error) int {
+	if refusal, isRefused := errors.AsType[*StatusError](err); isRefused {
+		return refusal.Code
+	}
+	return 0
+}
+
+// IsNotFound reports whether err means that the site has no such file.
+func IsNotFound(err error) bool {
+	return StatusOf(err) == http.StatusNotFound || StatusOf(err) == http.StatusGone
+}
+
+// send returns a response with the status 200 or 206. It calls ended when the request fails or the body is closed.
+func (c *Client) send(ctx context.Context, to *ranges.Server, req *http.Request, ended func()) (*http.Response, error) {
+	client := *cmp.Or(c.HTTP, http.DefaultClient)
+	client.Transport = withoutReferer{cmp.Or(client.Transport, http.DefaultTransport)}
+
+	watched := c.watch(ctx, ended)
+	res, err := client.Do(req.WithContext(watched.ctx))
+	watched.timer.Stop()
+
+	if err != nil {
+		defer watched.Close()
+		return nil, cmp.Or(context.Cause(watched.ctx), withoutURL(err))
+	}
+	watched.body, res.Body = res.Body, watched
+	res.Request = cmp.Or(res.Request, req)
+
+	switch res.StatusCode {
+	case http.StatusOK, http.StatusPartialContent:
+		if c.Meter != nil {
+			res.Body = c.Meter(ctx, res.Body)
+		}
+		return res, nil
+	case http.StatusTooManyRequests, http.StatusServiceUnavailable:
+		to.NoteBusy()
+	}
+
+	// Reading the error page keeps the connection, which is worth a second.
+	watched.timer.Reset(time.Second)
+	io.CopyN(io.Discard, watched.body, 4<<10)
+	watched.Close()
+
+	delay, _ := rfc9111.RetryAfter(res.Header, time.Now())
+	return nil, &StatusError{Code: res.StatusCode, RetryAfter: delay}
+}
+
+// withoutReferer keeps a redirect from passing a key in the URL to the next server.
+type withoutReferer struct{ next http.RoundTripper }
+
+func (w withoutReferer) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.Header.Del("Referer")
+	return w.next.RoundTrip(r)
+}
+
+var quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
+
+// withoutURL hides the URL in an error of net/http, and all that the error quotes. A server may repeat the URL in a
+// malformed line or header.
+func withoutURL(err error) error { return requestError{err} }
+
+type requestError struct{ cause error }
+
+func (e requestError) Unwrap() error { return e.cause }
+
+func (e requestError) Error() string {
+	cause := e.cause
+	if outer, hasURL := errors.AsType[*url.Error](cause); hasURL {
+		cause = outer.Err
+	}
+
+	if errors.Is(cause, io.EOF) {
+		return "the server closed the connection without a response"
+	}
+	return quoted.ReplaceAllString(cause.Error(), `"…"`)
+}
+
+// watchedBody cancels a request that stalls. The time between two reads does not count, so a bandwidth limit or a slow
+// disk is no stall.
+type watchedBody struct {
+	ctx    context.Context
+	cancel context.CancelCauseFunc
+	timer  *time.Timer
+	body   io.ReadCloser
+	ended  func()
+
+	limit, waited    time.Duration
+	wanted, received int
+}
+
+// watch starts the wait for a response's header.
+func (c *Client) watch(ctx context.Context, ended func()) *watchedBody {
+	b := &watchedBody{body: http.NoBody, ended: ended, limit: cmp.Or(c.Idle, time.Minute), wanted: max(c.IdleBytes, 1)}
+	b.ctx, b.cancel = context.WithCancelCause(ctx)
+	b.timer = time.AfterFunc(b.limit, func() { b.cancel(b.stalled()) })
+	return b
+}
+
+func (b *watchedBody) stalled() error {
+	if b.wanted == 1 {
+		return fmt.Errorf("the server sent nothing for %v", words.Duration(b.limit))
+	}
+	return fmt.Errorf("the server sent less than %s in %v", words.Count(b.wanted, "byte"), words.Duration(b.limit))
+}
+
+func (b *watchedBody) Read(p []byte) (int, error) {
+	start := time.Now()
+	b.timer.Reset(b.limit - b.waited)
+	n, err := b.body.Read(p)
+	b.timer.Stop()
+
+	b.waited += time.Since(start)
+	b.received += n
+	if b.received >= b.wanted {
+		b.waited, b.received = 0, 0
+	}
+
+	if err != nil && err != io.EOF {
+		err = cmp.Or(context.Cause(b.ctx), fmt.Errorf("the transfer was cut off: %w", withoutURL(err)))
+	}
+	return n, err
+}
+
+func (b *watchedBody) Close() error {
+	defer b.ended()
+	defer b.cancel(nil)
+
+	b.timer.Stop()
+	return b.body.Close()
+}

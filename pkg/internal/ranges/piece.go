@@ -1,0 +1,72 @@
+package ranges
+
+import (
+	"io"
+	"sync"
+	"sync/atomic"
+
+	"mirrornet/pkg/internal/wake"
+)
+
+const (
+	minPiece = 512 << 10
+	maxPiece = 2 << 20
+)
+
+var buffers = sync.Pool{New: func() any { return new([maxPiece]byte) }}
+
+// piece is the range of one request. One goroutine fills it while another reads it.
+type piece struct {
+	start, length int64
+
+	buffer  *[maxPiece]byte
+	filled  atomic.Int64
+	changed chan struct{} // is closed when the request has ended
+	err     error         // is valid from then on
+}
+
+func newPiece(start, length int64) *piece {
+	buffer := buffers.Get().(*[maxPiece]byte)
+	return &piece{start: start, length: length, buffer: buffer, changed: make(chan struct{}, 1)}
+}
+
+func (p *piece) fill(body io.Reader) error {
+	for {
+		n, err := body.Read(p.buffer[p.filled.Load():p.length])
+		filled := p.filled.Add(int64(n))
+		wake.Signal(p.changed)
+
+		switch {
+		case filled == p.length:
+			_, _ = body.Read(make([]byte, 1)) // the end of a chunked response frees its connection
+			return nil
+		case err == io.EOF:
+			return io.ErrUnexpectedEOF
+		case err != nil:
+			return err
+		}
+	}
+}
+
+func (p *piece) finish(err error) {
+	p.err = err
+	close(p.changed)
+}
+
+// readAt waits for the bytes at an offset within the piece.
+func (p *piece) readAt(to []byte, offset int64) (int, error) {
+	for arriving := true; p.filled.Load() <= offset; {
+		if !arriving {
+			return 0, p.err
+		}
+		_, arriving = <-p.changed
+	}
+	return copy(to, p.buffer[offset:p.filled.Load()]), nil
+}
+
+// recycle frees the buffer of a piece that is no longer read, unless its request may still write to it. p may be nil.
+func (p *piece) recycle() {
+	if p != nil && p.filled.Load() == p.length {
+		buffers.Put(p.buffer)
+	}
+}
