@@ -37,7 +37,7 @@ var serveGroups = []flaggroup.Group{
 			"listen-https-acme-eab-key-file listen-https-acme-profile"},
 	{Title: "Secure and tune the network",
 		Flags: "gossip-advertise gossip-allow gossip-label gossip-leave-at-stop invite-listen advertise-ca-file " +
-			"operator-key-file operator-public-key-file"},
+			"operator-key-file operator-public-key-file listen-bbr"},
 	{Title: "Tune the cache", Flags: "cache-max-object cache-ignore-query cache-purge-from cache-spill cache-shield " +
 		"cache-refuse-incomplete-files"},
 	{Title: "Set timeouts",

@@ -50,6 +50,7 @@ install_files() {
   echo "Installed edge and origin in $target/bin. The settings are in $destdir$settings/mirrornet."
   if live; then
     systemd-sysusers "$prefix/lib/sysusers.d/mirrornet.conf"
+    modprobe -b tcp_bbr 2>/dev/null || true # edge check tells if it is missing
     systemctl daemon-reload
     echo "Start them with: systemctl enable --now origin edge"
   fi

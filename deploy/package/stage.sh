@@ -9,7 +9,7 @@ programs=$(cd "$1" && pwd)
 mkdir -p "$2"
 cd "$2"
 
-mkdir -p bin lib/systemd/system lib/sysusers.d share/mirrornet/examples share/doc/mirrornet \
+mkdir -p bin lib/systemd/system lib/sysusers.d lib/modules-load.d share/mirrornet/examples share/doc/mirrornet \
   share/bash-completion/completions share/zsh/site-functions share/fish/vendor_completions.d
 for program in edge origin; do
   cp "$programs/$program" bin
@@ -23,6 +23,7 @@ gzip -9n share/man/man1/*.1
 cp -R "$here/etc" "$here/install.sh" .
 cp "$here"/systemd/*.service "$here"/systemd/*.socket lib/systemd/system
 cp "$here/systemd/sysusers.conf" lib/sysusers.d/mirrornet.conf
+cp "$here/systemd/modules-load.conf" lib/modules-load.d/mirrornet.conf
 cp -R "$root/regions" share/mirrornet/examples
 cp -R "$root/deploy/monitoring" share/mirrornet
 find share/mirrornet -name '*test*' -prune -exec rm -r {} +

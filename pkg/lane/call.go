@@ -63,6 +63,7 @@ func (c *conn) newHTTP1() *http1.Conn {
 		RemoteAddr: c.RemoteAddr().String(),
 		Socket:     c.TCPConn,
 		Stream:     c.cleartext,
+		Tuning:     &c.tuning,
 		Closing:    func() bool { return c.l.draining.Load() || c.phase.is(lastResponse) },
 	}
 	if c.tls != nil {

@@ -10,6 +10,8 @@ import (
 	"os"
 	"sync/atomic"
 	"time"
+
+	"mirrornet/pkg/internal/tcptune"
 )
 
 // minBuffer is the smallest Read buffer that the lane accepts as net/http's request buffer.
@@ -26,7 +28,7 @@ const peeked = 4
 
 // conn is the connection that the Listener hands to net/http.
 type conn struct {
-	*net.TCPConn // embedded so that net/http finds ReadFrom (sendfile) and CloseWrite
+	*net.TCPConn // embedded so that net/http finds CloseWrite
 	l            *Listener
 	client       netip.AddrPort
 	proxied      proxiedConn // nil for a direct connection
@@ -36,6 +38,7 @@ type conn struct {
 	tls          *tls.Conn     // nil for cleartext
 	socket       *socket       // below tls
 	cleartext    io.ReadWriter // nil for TLS
+	tuning       tcptune.Conn
 
 	// The fields below are used only in Read and the ConnState hook, which net/http serializes.
 
@@ -82,6 +85,7 @@ func (c *conn) stateChanged(s http.ConnState) {
 		c.between = false // a body read can use a buffer of the same size
 		c.arriving.end()
 		c.restartReadTimeout()
+		c.tuning.NextRequest()
 	case http.StateHijacked, http.StateClosed: // net/http's background read may still run, so no field may change
 		c.arriving.claim.Release()
 		c.l.forget(c)
@@ -158,6 +162,12 @@ func (c *conn) read(p []byte) (int, error) {
 // Write sends net/http's bytes on a cleartext connection.
 func (c *conn) Write(p []byte) (int, error) { return c.cleartext.Write(p) }
 
+// ReadFrom lets the kernel send a file.
+func (c *conn) ReadFrom(source io.Reader) (int64, error) {
+	c.tuning.SendingFrom(source)
+	return c.TCPConn.ReadFrom(source)
+}
+
 // run serves requests until other bytes arrive, and returns those bytes in p.
 func (c *conn) run(p []byte) (int, error) {
 	timeout := c.l.head
@@ -166,6 +176,7 @@ func (c *conn) run(p []byte) (int, error) {
 	}
 	c.due = deadlineAfter(time.Now(), timeout) // the deadline that net/http has just set
 	c.set = c.due
+	c.tuning.Waiting() // nothing answers the last message of a TLS handshake
 
 	c.p = p
 	c.n = 0
@@ -206,6 +217,7 @@ func (c *conn) received(fd uintptr, m int) (done bool) {
 		return true
 	}
 
+	c.tuning.NextRequest()
 	now := time.Now()
 	used, rest, err := c.serveHits(fd, c.p[:c.n], now)
 	if err != nil {
@@ -222,6 +234,9 @@ func (c *conn) received(fd uintptr, m int) (done bool) {
 
 	if rest == leave && c.takeRequest() {
 		return true
+	}
+	if c.n > 0 {
+		c.tuning.Received()
 	}
 
 	switch {
@@ -247,6 +262,8 @@ func (c *conn) received(fd uintptr, m int) (done bool) {
 		c.n = 0 // the connection is closing
 		return true
 	}
+
+	c.tuning.Waiting()
 	return false
 }
 

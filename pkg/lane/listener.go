@@ -25,6 +25,8 @@ type Config struct {
 	CallHandler bool
 	// Disabled passes all requests to net/http without parsing them.
 	Disabled bool
+	// BBR switches a connection to that congestion control during its first long response, if the host offers it.
+	BBR bool
 	// Generation is read for each request. Aliases of other generations are ignored. If it is nil, the generation is
 	// always 0.
 	Generation *atomic.Uint64
@@ -150,13 +152,15 @@ func (l *Listener) Accept() (net.Conn, error) {
 		return nc, nil
 	}
 	c := &conn{TCPConn: tcp, l: l, proxied: proxied}
+	c.tuning.Follow(tcp, l.BBR)
+
 	l.mu.Lock()
 	l.conns[c] = struct{}{}
 	l.mu.Unlock()
 	if l.https != nil {
 		return newSecureConn(c), nil
 	}
-	c.cleartext = rawio.New(tcp)
+	c.cleartext = c.tuning.Stream(rawio.New(tcp))
 	return c, nil
 }
 

@@ -4,6 +4,8 @@ import (
 	"io"
 	"net"
 	"sync"
+
+	"mirrornet/pkg/internal/tcptune"
 )
 
 // socket is the connection below crypto/tls, which serializes its reads and, separately, its writes.
@@ -22,6 +24,9 @@ type socket struct {
 
 func (s *socket) RemoteAddr() net.Addr { return s.c.RemoteAddr() }
 func (s *socket) Close() error         { return s.c.closeSocket() }
+
+// Tuning lets package h2 tell where a request begins.
+func (s *socket) Tuning() *tcptune.Conn { return &s.c.tuning }
 
 func (s *socket) Write(p []byte) (int, error) {
 	switch {

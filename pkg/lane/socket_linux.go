@@ -25,6 +25,9 @@ func (s *socket) Read(p []byte) (n int, err error) {
 		return 0, errDrained
 	case s.polling:
 		n, s.drained, err = s.c.readNow(s.fd, p)
+		if n > 0 {
+			s.c.tuning.Received()
+		}
 		return n, err
 	}
 	return s.raw.Read(p)
@@ -44,6 +47,7 @@ func (c *conn) readableTLS(fd uintptr) bool {
 				return true
 			}
 		case err == errDrained:
+			c.tuning.Waiting() // a part of a record may have arrived
 			return false
 		default:
 			c.err = err

@@ -35,7 +35,8 @@ type secureConn struct {
 }
 
 func newSecureConn(c *conn) *secureConn {
-	c.transport, c.socket = overTLS, &socket{Conn: c.TCPConn, c: c, raw: rawio.NewBelowTLS(c.TCPConn)}
+	c.transport = overTLS
+	c.socket = &socket{Conn: c.TCPConn, c: c, raw: c.tuning.Stream(rawio.NewBelowTLS(c.TCPConn))}
 	c.tls = tls.Server(c.socket, c.l.https.TLSConfig)
 	return &secureConn{c.tls, c}
 }

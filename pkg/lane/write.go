@@ -151,6 +151,8 @@ func (c *conn) send(fd uintptr, batch *responseBatch, body []byte) error {
 		return nil
 	}
 
+	c.tuning.Sending(int64(len(batch.out) + len(body)))
+
 	var n int
 	var err error
 	batch.backlog.allowed = c.l.Spill != nil && len(body) > spill.ShortBody

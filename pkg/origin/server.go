@@ -31,6 +31,8 @@ type ServeConfig struct {
 	Systemd bool
 	// NoFastPath leaves all requests to net/http. By default, package lane calls Handler for a plain GET or HEAD.
 	NoFastPath bool
+	// NoBBR sends long responses with the host's congestion control. By default they use BBR, if the host offers it.
+	NoBBR bool
 }
 
 // Server is an HTTP server with open listeners. It allows 10 s and 64 KiB for a request header, 30 s for a request, 60
@@ -72,6 +74,8 @@ func Listen(cfg ServeConfig) (*Server, error) {
 			s.public.Close()
 			return nil, fmt.Errorf("origin: listening on %q for operators: %w", cfg.Admin, err)
 		}
+		s.admin = sockets.QuickACK(s.admin)
+
 		host, _, _ := net.SplitHostPort(cfg.Admin)
 		s.adminServer = s.server(cfg.Handler.Admin(host))
 	}
@@ -82,7 +86,7 @@ func Listen(cfg ServeConfig) (*Server, error) {
 	s.public = s.connections.Pausable(s.public)
 
 	s.lane, err = lane.Wrap(s.public, s.publicServer, lane.Config{CallHandler: true, Disabled: cfg.NoFastPath,
-		Budget: &cfg.Handler.cfg.Budget.memory})
+		BBR: !cfg.NoBBR, Budget: &cfg.Handler.cfg.Budget.memory})
 	if err != nil {
 		s.public.Close()
 		if s.admin != nil {

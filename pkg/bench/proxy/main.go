@@ -7,10 +7,12 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"mirrornet/pkg/bench/internal/generated"
@@ -23,9 +25,22 @@ const lookup = "/lookup/id/ENSG00000000001?content-type=application/json"
 var (
 	program  = flag.String("origin", "bin/origin", "path of the origin binary")
 	requests = flag.Int("requests", 3000, "requests of each row")
-	ask      = flag.String("ask", "", "only send the requests to this URL, and print one row's cells")
+	ask      = flag.String("ask", "", "only send the requests to this server, and print one row's cells")
 	reuse    = flag.Bool("reuse", true, "with -ask, keep the connection open")
+	nagle    = flag.Bool("nagle", false, "with -ask, leave Nagle's algorithm on, as Python's requests does behind a proxy")
+	post     = flag.Bool("post", false, "with -ask, send a POST whose body follows its header in a second write")
 )
+
+var clients = []struct {
+	name  string
+	flags []string
+}{
+	{"kept connection", nil},
+	{"new connections", []string{"-reuse=false"}},
+	{"new connections, Nagle", []string{"-reuse=false", "-nagle"}},
+	{"POST", []string{"-post"}},
+	{"POST, Nagle", []string{"-post", "-nagle"}},
+}
 
 func main() {
 	flag.Parse()
@@ -52,17 +67,16 @@ func run(ctx context.Context) error {
 	}
 	under := []string{*program, "run", "--strict", "--server", server, "--"}
 
-	fmt.Println("| a lookup | connection kept | ms of CPU in run | in the client | ms waited |\n|---|---|---|---|---|")
-	for _, reuse := range []bool{true, false} {
+	fmt.Println("| a lookup | the client | ms of CPU in run | in the client | ms waited |\n|---|---|---|---|---|")
+	for _, client := range clients {
 		for _, base := range []string{server, "http://rest.ensembl.org", "https://rest.ensembl.org"} {
 			name := "direct"
-			args := []string{os.Args[0], "-ask", base + lookup, fmt.Sprint("-reuse=", reuse),
-				fmt.Sprint("-requests=", *requests)}
+			args := append([]string{os.Args[0], "-ask", base, fmt.Sprint("-requests=", *requests)}, client.flags...)
 			if base != server {
 				name, args = base+" under run", slices.Concat(under, args)
 			}
 
-			fmt.Printf("| %s | %t | ", name, reuse)
+			fmt.Printf("| %s | %s | ", name, client.name)
 			if _, _, err := testproc.Run(ctx, testproc.Command{Args: args, Stdout: os.Stdout}); err != nil {
 				return err
 			}
@@ -110,14 +124,15 @@ func serve(ctx context.Context, group *testproc.Group, dir string) (string, erro
 
 // send prints the cost of one request. Under "origin run", the parent process is the proxy. Otherwise it is idle.
 func send(context.Context) error {
-	client := http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: !*reuse}}
+	client := http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: !*reuse,
+		DialContext: dial}}
 
 	parentBefore, _ := testproc.CPU(os.Getppid()) // the second reading reports a failure
 	ownBefore, _ := testproc.CPU(os.Getpid())
 	start := time.Now()
 
 	for range *requests {
-		response, err := client.Get(*ask)
+		response, err := lookUp(&client)
 		if err != nil {
 			return err
 		}
@@ -138,4 +153,22 @@ func send(context.Context) error {
 	each := func(total time.Duration) float64 { return 1000 * total.Seconds() / float64(*requests) }
 	fmt.Printf("%.3f | %.3f | %.3f |\n", each(parent-parentBefore), each(own-ownBefore), each(time.Since(start)))
 	return err
+}
+
+func dial(ctx context.Context, network, address string) (net.Conn, error) {
+	c, err := new(net.Dialer).DialContext(ctx, network, address)
+	if err != nil {
+		return nil, err
+	}
+	return c, c.(*net.TCPConn).SetNoDelay(!*nagle)
+}
+
+func lookUp(client *http.Client) (*http.Response, error) {
+	if !*post {
+		return client.Get(*ask + lookup)
+	}
+
+	// net/http sends the header first if it does not know the body's type.
+	body := struct{ io.Reader }{strings.NewReader(`{"ids": ["ENSG00000000001"]}`)}
+	return client.Post(*ask+"/lookup/id", "application/json", body)
 }

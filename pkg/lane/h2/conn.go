@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/net/http2"
 
+	"mirrornet/pkg/internal/tcptune"
 	"mirrornet/pkg/lane"
 )
 
@@ -23,6 +24,7 @@ type conn struct {
 	tlsConn
 	layer  *Layer
 	client *lane.Client
+	tuning *tcptune.Conn
 	out    output
 
 	closed  chan struct{}
@@ -174,6 +176,9 @@ func (c *conn) inspects(f frame) bool {
 func (c *conn) consume(f frame, payload []byte) bool {
 	switch f.kind {
 	case http2.FrameHeaders:
+		if len(c.out.writing) == 0 { // otherwise an earlier response is still on its way, and may be long
+			c.tuning.NextRequest()
+		}
 		return c.headers(f, payload)
 	case http2.FrameContinuation:
 		if c.fields.exceeded() {

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/net/http2"
 
+	"mirrornet/pkg/internal/tcptune"
 	"mirrornet/pkg/lane"
 )
 
@@ -58,10 +59,21 @@ func (l *Layer) Wrap(nc net.Conn) net.Conn {
 		return nc
 	}
 	c := &conn{tlsConn: secure, layer: l, client: l.lane.Client(nc.RemoteAddr()), announced: time.Now(),
-		verbatim: len(http2.ClientPreface), closed: make(chan struct{})}
+		verbatim: len(http2.ClientPreface), closed: make(chan struct{}), tuning: tuningOf(nc)}
 	c.fields.init(l.requestTable, l.maxFields)
 	c.out.conn, c.out.writing = nc, make(chan struct{}, 1)
 	c.out.window.granted = initialWindow
 	c.out.settings = settings{window: initialWindow, nextWindow: initialWindow}
 	return c
+}
+
+// tuningOf finds the lane's socket below a connection. The result for any other connection changes nothing.
+func tuningOf(nc net.Conn) *tcptune.Conn {
+	switch nc := nc.(type) {
+	case interface{ Tuning() *tcptune.Conn }:
+		return nc.Tuning()
+	case interface{ NetConn() net.Conn }:
+		return tuningOf(nc.NetConn())
+	}
+	return new(tcptune.Conn)
 }

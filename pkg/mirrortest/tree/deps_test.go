@@ -53,6 +53,7 @@ internal/noproxy: apispec
 internal/packed: github.com/klauspost/compress
 internal/cache/parts: internal/wake
 internal/htslib: internal/ttlmap internal/wake
+internal/ranges: internal/wake golang.org/x/sync
 internal/rawio:
 internal/refseq:
 internal/spill: internal/wake
@@ -72,6 +73,7 @@ internal/tried: apispec
 internal/docpages: apispec
 internal/ttlmap:
 internal/turns:
+internal/tcptune:
 internal/typedcase:
 internal/urlpath:
 internal/vcffreq:
@@ -80,7 +82,7 @@ internal/wake:
 ratelimit:
 redact:
 spool:
-sockets: internal/turns github.com/coreos/go-systemd/v22 golang.org/x/net/http2 golang.org/x/sys
+sockets: internal/tcptune internal/turns github.com/coreos/go-systemd/v22 golang.org/x/net/http2 golang.org/x/sys
 writefile:
 textfile: golang.org/x/text
 keyfile: textfile
@@ -125,8 +127,9 @@ store/storetest: store internal/testkit/testproc
 respond: rfc9111 store apispec internal/packed github.com/klauspost/compress
 fetch: internal/rawio tracing vouch internal/signature internal/ttlmap
 lane: internal/budget internal/htslib internal/rawio internal/spill internal/turns lane/internal/http1 rfc9111
-lane/internal/http1: golang.org/x/net/http/httpguts
-lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
+	internal/tcptune
+lane/internal/http1: internal/tcptune golang.org/x/net/http/httpguts
+lane/h2: lane internal/tcptune golang.org/x/net/http2 golang.org/x/net/http/httpguts
 internal/cache/fanout: internal/budget store
 internal/cache/httpcache: purge tracing apispec fetch internal/cache/fanout internal/cache/flights internal/ttlmap respond rfc9111 store
 	internal/budget internal/packed internal/cache/parts internal/htslib internal/spill internal/turns
@@ -174,7 +177,7 @@ READERS: READERS FORMATS advice genomedb genomedb/memory cigar effect genome lin
 	internal/boolean internal/edit internal/iditem internal/lists internal/refseq internal/typedcase internal/vcffreq
 	github.com/go-json-experiment/json github.com/klauspost/compress go.yaml.in/yaml/v4
 LOADER: LOADER READERS DATABASE FORMATS advice genome redact textfile github.com/biogo/hts github.com/klauspost/compress
-	internal/lists internal/refseq internal/vcffreq modernc.org/sqlite
+	internal/lists internal/refseq internal/vcffreq internal/ranges rfc9111 modernc.org/sqlite golang.org/x/sync
 HELPERS: HELPERS READERS genomedb apispec hgvs phylo spdi textfile internal/docpages
 VEP: VEP HELPERS READERS genomedb effect genome spdi internal/refseq internal/vcffreq
 MODULES: VEP HELPERS READERS advice genomedb genomedb/memory ensembl/vep

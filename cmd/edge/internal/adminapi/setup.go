@@ -14,6 +14,7 @@ type Setup struct {
 	HTTPS      string       `json:"https,omitempty"`
 	HTTP3      bool         `json:"http3,omitempty"`
 	ACME       bool         `json:"acme,omitempty"`
+	BBR        BBR          `json:"bbr,omitempty"`
 	DNS        string       `json:"dns,omitempty"`
 	Admin      string       `json:"admin"`
 	GuardReads bool         `json:"guard_reads,omitempty"`

@@ -85,9 +85,14 @@ func (cl *client) checkNodeFiles(w io.Writer) error {
 		warnings += warningLines(revision.KeyWarnings(cfg.State, cfg.Label, cfg.OperatorPublicKeyFile))
 	}
 
+	notes := savedRegionsNote(cfg, m)
+	if fault, advice := cfg.BBRState().Fault(); fault != "" {
+		notes += "\nnote: " + fault + ". " + advice
+	}
+
 	_, err = fmt.Fprintf(w, "good: node %s in region %s, %s\nlisten: %s%s%s\n",
 		cfg.Node, cfg.Region, regions, cfg.Listeners(), settings.UnreadFiles(m),
-		cl.withNodeFlags(savedRegionsNote(cfg, m)+warnings)+cfg.FailoverAdvice(m))
+		cl.withNodeFlags(notes+warnings)+cfg.FailoverAdvice(m))
 	return err
 }
 

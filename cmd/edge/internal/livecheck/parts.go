@@ -43,6 +43,19 @@ func (c *checker) checkState(context.Context) []Result {
 	return []Result{r.of("node", n.Node)}
 }
 
+// checkBBR reports whether the node's host offers BBR, if the node has a use for it.
+func (c *checker) checkBBR(context.Context) []Result {
+	if c.setup.BBR == "" {
+		return nil
+	}
+
+	r := ok("long responses are sent with BBR")
+	if fault, advice := c.setup.BBR.Fault(); fault != "" {
+		r = warning("%s", fault).advise("%s", advice)
+	}
+	return []Result{r.of("bbr", "")}
+}
+
 // checkMemcached checks that each server responds, to the node too, and not to strangers.
 func (c *checker) checkMemcached(ctx context.Context) []Result {
 	if len(c.setup.Memcached) == 0 {

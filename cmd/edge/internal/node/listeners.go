@@ -70,7 +70,7 @@ func (l *listeners) open(n *node) (err error) {
 		if err != nil {
 			return fmt.Errorf("admin.listen: %w", err)
 		}
-		l.admin = l.track(socket, adminServer(n))
+		l.admin = l.track(sockets.QuickACK(socket), adminServer(n))
 	}
 
 	return nil
@@ -79,6 +79,7 @@ func (l *listeners) open(n *node) (err error) {
 func laneConfig(n *node) lane.Config {
 	c := n.edge.Lane()
 	c.CallHandler = true
+	c.BBR = !n.config.NoBBR
 	return c
 }
 

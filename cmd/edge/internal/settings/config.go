@@ -69,6 +69,7 @@ type Config struct {
 	Limits          edge.Limits
 	TrustedProxies  []netip.Prefix
 	NoFastPath      bool
+	NoBBR           bool
 	AccessLog       bool
 	AccessLogFile   string // empty means standard output
 	AccessLogFormat observe.Format

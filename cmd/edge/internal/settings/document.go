@@ -29,6 +29,7 @@ type document struct {
 		HTTP3         string   `yaml:"http3"`
 		HTTP3Port     string   `yaml:"http3_port"`
 		ProxyProtocol []string `yaml:"proxy_protocol"`
+		BBR           bool     `yaml:"bbr"`
 	} `yaml:"listen"`
 	Admin struct {
 		Listen     string `yaml:"listen"`
@@ -123,6 +124,7 @@ func (k kind) isPath() bool { return k == aFile || k == aFolder }
 // defaults returns the document of an empty edge.yaml.
 func defaults() document {
 	doc := document{Catalogue: string(edge.Auto), FastPath: true}
+	doc.Listen.BBR = true
 	doc.Cache.Memory = "256MiB"
 	doc.Cache.Shield = true
 	doc.Gossip.Label = "mirrornet"
@@ -158,6 +160,7 @@ func (doc *document) all() []setting {
 			"public UDP port of HTTP/3; default the public HTTPS port"},
 		{"listen.proxy_protocol", &doc.Listen.ProxyProtocol, someNetworks,
 			"networks whose PROXY protocol header is trusted"},
+		{"listen.bbr", &doc.Listen.BBR, aSwitch, "send long responses with BBR, if the host has that congestion control"},
 		{"admin.listen", &doc.Admin.Listen, anAddress,
 			"address of the admin listener, which takes commands and serves Prometheus metrics at /metrics; default " +
 				DefaultAdmin + " for a single edge without --config and --listen-http, otherwise off"},

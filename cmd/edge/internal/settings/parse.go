@@ -33,6 +33,7 @@ func (doc *document) parse() (Config, cli.Problems) {
 		GossipKeyFile: doc.Gossip.KeyFile,
 		OriginKeyFile: doc.OriginKeyFile,
 		NoFastPath:    !doc.FastPath,
+		NoBBR:         !doc.Listen.BBR,
 		AccessLog:     doc.AccessLog,
 		Catalogue:     edge.Mode(doc.Catalogue),
 

@@ -16,6 +16,7 @@ func (c Config) Setup() adminapi.Setup {
 		HTTPS:      c.HTTPS,
 		HTTP3:      c.HTTPS != "" && !c.HTTP3.Off,
 		ACME:       c.ACME.Enabled(),
+		BBR:        c.BBRState(),
 		DNS:        c.DNS.Listen,
 		Admin:      c.Admin,
 		GuardReads: c.GuardReads,

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"mirrornet/pkg/sockets"
 )
 
 // A Router answers the requests for some hosts. A host may carry a port.
@@ -76,7 +78,7 @@ func Start(router Router, outside *Outside) (*Proxy, error) {
 
 	p.stopInner = serve(&http.Server{ConnContext: withSite}, p.intercepted, http.HandlerFunc(p.serveIntercepted))
 	front := &http.Server{ReadHeaderTimeout: headerTimeout, DisableGeneralOptionsHandler: true}
-	p.stopFront = serve(front, listener, http.HandlerFunc(p.serveFront))
+	p.stopFront = serve(front, sockets.QuickACK(listener), http.HandlerFunc(p.serveFront))
 	return p, nil
 }
 

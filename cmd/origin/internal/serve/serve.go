@@ -39,6 +39,7 @@ type config struct {
 	notice, drain  time.Duration
 	access, debug  bool
 	fastPath       bool
+	bbr            bool
 	stdout, stderr io.Writer
 }
 
@@ -48,7 +49,8 @@ var flagGroups = []flaggroup.Group{
 	{Title: "Mirror another server", Flags: "upstream cache-dir cache-size offline release no-forward"},
 	{Title: "Read a MySQL or MariaDB server", Flags: "dsn dsn-password-file dsn-connections"},
 	{Title: "Add data files", Flags: "vep-cache fasta scores variant-files ga4gh-references"},
-	{Title: "Keep or offer a replica", Flags: "follow public-key species kinds bandwidth follow-interval offer"},
+	{Title: "Keep or offer a replica",
+		Flags: "follow public-key species kinds bandwidth connections follow-interval offer"},
 	{Title: "Monitor", Flags: "admin access-log debug"},
 	{Title: "Limit the rate of clients",
 		Flags: "limit-per-hour limit-per-second limit-exempt memcached edges edge-key-file"},
@@ -57,7 +59,7 @@ var flagGroups = []flaggroup.Group{
 	{Title: "Pace the requests to the upstream server",
 		Flags: "upstream-per-second upstream-concurrent upstream-timeout upstream-wait upstream-combine"},
 	{Title: "Send traces", Flags: "tracing-endpoint tracing-sample-ratio tracing-headers-file tracing-trusted"},
-	{Title: "Tune the server", Flags: "notice drain fast-path gff3-source"},
+	{Title: "Tune the server", Flags: "notice drain bbr fast-path gff3-source"},
 }
 
 func Command() *cobra.Command {
@@ -130,6 +132,7 @@ func (cfg *config) addFlags(f *pflag.FlagSet) {
 	cfg.tracing.add(f)
 	duration.Var(f, &cfg.notice, "notice", 0, "at shutdown, how long to report not ready before refusing connections")
 	duration.Var(f, &cfg.drain, "drain", 10*time.Second, "at shutdown, how long to wait for requests in flight")
+	f.BoolVar(&cfg.bbr, "bbr", true, "send long responses with BBR, if the host has that congestion control")
 	f.BoolVar(&cfg.fastPath, "fast-path", true, "serve plain GET and HEAD requests with less work than Go's HTTP server")
 	cli.MarkForDevelopers(f.Lookup("fast-path"))
 	f.BoolVar(&cfg.access, "access-log", false, "log each request")
@@ -234,7 +237,7 @@ func (cfg config) common(governor *memlimit.Governor, logger *slog.Logger) origi
 func (cfg config) listenAndServe(ctx context.Context, sources []*source.Source, logger *slog.Logger) error {
 	h := sources[0].Handler
 	s, err := origin.Listen(origin.ServeConfig{Listen: cfg.listen, Admin: cfg.admin, Handler: h, Logger: logger,
-		Notice: cfg.notice, Drain: cfg.drain, Systemd: true, NoFastPath: !cfg.fastPath})
+		Notice: cfg.notice, Drain: cfg.drain, Systemd: true, NoFastPath: !cfg.fastPath, NoBBR: !cfg.bbr})
 	if err != nil {
 		return fmt.Errorf("%w; choose another address or stop the process that uses it", err)
 	}

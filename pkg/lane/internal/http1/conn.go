@@ -10,6 +10,8 @@ import (
 	"net"
 	"net/http"
 	"time"
+
+	"mirrornet/pkg/internal/tcptune"
 )
 
 // Conn serves the requests of one connection, one at a time. Its exported fields do not change after the first call.
@@ -20,6 +22,7 @@ type Conn struct {
 	TLS        *tls.ConnectionState // nil for cleartext
 	Socket     *net.TCPConn
 	Stream     io.ReadWriter // the cleartext on Socket
+	Tuning     *tcptune.Conn // must hear of the writes that bypass Stream
 	Closing    func() bool   // reports whether the current response is the last
 
 	host    string // of the last request

@@ -107,9 +107,10 @@ func (o *output) send(p []byte) error {
 	case len(pending) == 0:
 		_, o.err = o.conn.Stream.Write(p)
 	default:
-		var to io.Writer = o.conn.Socket // takes both pieces in one system call
-		if o.conn.TLS != nil {
-			to = o.conn.Stream
+		var to io.Writer = o.conn.Stream
+		if o.conn.TLS == nil {
+			to = o.conn.Socket // takes both pieces in one system call
+			o.conn.Tuning.Sending(int64(len(pending) + len(p)))
 		}
 
 		o.pieces = [2][]byte{pending, p}

@@ -117,6 +117,7 @@ func (w *response) ReadFrom(src io.Reader) (n int64, err error) {
 	if o.chunked || o.isHead || !allowsBody(o.status) {
 		rest, err = io.Copy(plain, src)
 	} else {
+		o.conn.Tuning.SendingFrom(src)
 		rest, err = o.conn.Socket.ReadFrom(src)
 		w.written += rest
 	}

@@ -4,6 +4,7 @@ region: asia
 regions: ./regions
 state: ./state
 listen:
+  bbr: false
   http: 127.0.0.1:18080
   https:
     listen: 127.0.0.1:18443

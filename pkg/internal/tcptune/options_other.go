@@ -1,0 +1,7 @@
+//go:build !linux
+
+package tcptune
+
+func useBBR(uintptr) {}
+
+func sendACK(uintptr) {}
