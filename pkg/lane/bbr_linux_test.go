@@ -26,7 +26,7 @@ func (s *server) onSocket(f func(fd int)) {
 func TestOnlyALongResponseSwitchesToBBR(t *testing.T) {
 	allowed, _ := os.ReadFile("/proc/sys/net/ipv4/tcp_allowed_congestion_control")
 	if !strings.Contains(string(allowed), "bbr") {
-		t.Skip("the module tcp_bbr is not loaded")
+		t.Skip("BBR is not available: run sudo modprobe tcp_bbr")
 	}
 
 	for _, mode := range []string{"Plain", "OverTLS", "Calling", "CallingOverTLS"} {
