@@ -118,7 +118,7 @@ func TestPolling(t *testing.T) {
 			{"no source", func() { go n.Run(t.Context()) }, 0, "origin 404, peer 404"},
 			{"peer", func() { n.served.Store("peer", one) }, 5 * moment, "origin 404, peer 200, release 1"},
 			{"peer is not needed", func() {}, interval, "origin 404"},
-			{"same catalogue", func() { n.served.Store("origin", one) }, interval, "origin 200"},
+			{"once on each connection", func() { n.served.Store("origin", one) }, interval, "origin 200, origin 200"},
 			{"conditional request", func() {}, interval, "origin 304"},
 			{"known tag", func() { n.Notice(tag(one)); n.Notice("") }, moment, ""},
 			{"new tag", func() { n.served.Store("origin", two); n.Notice(tag(two)) }, 0, "origin 200, release 2"},

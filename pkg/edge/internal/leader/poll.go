@@ -250,11 +250,22 @@ func (p *poller) startRound() {
 				result.testimonies = p.askUnheard()
 			}
 			p.send(result)
+
+			if isFirst := last.version == nil && err == nil; isFirst {
+				p.openOtherConnection(last)
+			}
 		})
 	}
 
 	p.startAgreeing()
 	p.peersDue = true
+}
+
+// openOtherConnection repeats an origin's first download on the connection that the next poll will take. The download
+// widens TCP's window, which saves the first export a round trip.
+func (p *poller) openOtherConnection(o origin) {
+	o.round++
+	_, _ = p.download(p.ctx, o, pollTimeout+2*o.source.Latency, nil) // the next poll would report a failure
 }
 
 func (p *poller) recordPoll(o *origin, round int64, got downloaded, err error) {
