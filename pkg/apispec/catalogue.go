@@ -97,6 +97,9 @@ type Species struct {
 	Division    string   `json:"division,omitempty"`
 	Aliases     []string `json:"aliases,omitempty"`
 	Groups      []string `json:"groups,omitempty"` // kinds of databases, such as core and variation
+	// Unloaded lists the kinds of data that the origin lacks for the species, such as variation or domains. It refuses
+	// a request that names one, unless it can forward that.
+	Unloaded []string `json:"unloaded,omitempty"`
 }
 
 // ReleaseField is the response header that names [Catalogue.Release] or one of [Catalogue.OtherReleases].
