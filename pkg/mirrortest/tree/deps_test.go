@@ -45,6 +45,7 @@ collapse: internal/cache/flights
 internal/cache/flights:
 internal/boolean:
 internal/budget: internal/spill internal/turns
+internal/knownspecies:
 internal/lists:
 internal/testkit/logtest:
 internal/madeup:
