@@ -33,7 +33,10 @@ type Database struct {
 	position   int                 // in the order of first loads; 0 if unknown
 	dumpFiles  string              // a JSON list of SourceFile; empty if unknown
 	skipped    []string            // the tables that the load left out, although some requests need them
+	missing    []string            // the tables that are empty because the dump had no file for them
 	vcfs       []linked.Source
+
+	ensemblLacks []string // the kinds that Ensembl lacks for a core database's species, unless their dumps are loaded
 }
 
 // OnServer reports whether the database is on a database server. Otherwise it is in an SQLite file.

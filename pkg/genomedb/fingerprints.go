@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/genomedb/fingerprint"
+	"mirrornet/pkg/genomedb/internal/loadlog"
 	"mirrornet/pkg/genomedb/internal/sqlitepool"
 )
 
@@ -24,8 +25,8 @@ func (d *Database) Fingerprint() string {
 }
 
 // Fingerprints returns a fingerprint of all databases, and one for each species by production name. That of a species
-// covers its databases, its names and the multi-species databases. For a genome from annotation files, it also covers
-// which species precede it in the search order, because they may take its IDs.
+// covers its databases, the kinds that Ensembl lacks, its names and the multi-species databases. For a genome from
+// annotation files, it also covers which species precede it in the search order, because they may take its IDs.
 func (r *Registry) Fingerprints() (all string, species map[string]string) {
 	var every, shared []string
 	parts := map[string][]string{}
@@ -39,6 +40,16 @@ func (r *Registry) Fingerprints() (all string, species map[string]string) {
 			parts[d.Owner] = append(parts[d.Owner], value)
 		} else {
 			shared = append(shared, value)
+		}
+	}
+
+	for _, s := range r.species {
+		for _, kind := range loadlog.OptionalKinds {
+			if s.EnsemblLacks(kind) {
+				lack := fingerprint.Of(s.Name, "lacks", kind)
+				parts[s.Name] = append(parts[s.Name], lack)
+				every = append(every, lack)
+			}
 		}
 	}
 

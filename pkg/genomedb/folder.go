@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/linked"
+	"mirrornet/pkg/genomedb/internal/loadlog"
 	"mirrornet/pkg/genomedb/internal/sqlitepool"
 )
 
@@ -59,7 +60,8 @@ func (f *dataFolder) list(_ context.Context, logger *slog.Logger) ([]*Database, 
 // database returns a Database that has not been opened. It needs no closing before its first query.
 func (f *dataFolder) database(s folder.Database, logger *slog.Logger) (*Database, error) {
 	d := &Database{Name: s.Name, Kind: s.Kind, Owner: s.Owner, SchemaVersion: s.SchemaVersion,
-		meta: s.Meta, content: s.Fingerprint, assembly: s.Assembly, position: s.Position, skipped: s.Skipped}
+		meta: s.Meta, content: s.Fingerprint, assembly: s.Assembly, position: s.Position, skipped: s.Skipped,
+		missing: s.Meta[missingKey], ensemblLacks: s.Meta[loadlog.LacksKey]}
 	for _, vcf := range s.VariantFiles() {
 		d.vcfs = append(d.vcfs, linked.Source{Name: vcf.Name})
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/genomedb/dbserver"
+	"mirrornet/pkg/genomedb/internal/loadlog"
 	"mirrornet/pkg/words"
 )
 
@@ -28,6 +29,8 @@ type server struct {
 	db      *sql.DB
 	release int // the requested release, or 0 for the highest
 	opened  time.Time
+
+	isEnsembl bool
 }
 
 func openServer(c Config) (*server, error) {
@@ -35,7 +38,7 @@ func openServer(c Config) (*server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("genomedb: %w", err)
 	}
-	return &server{db, c.Release, time.Now()}, nil
+	return &server{db, c.Release, time.Now(), isEnsemblServer(dbserver.Address(c.DSN))}, nil
 }
 
 // list returns the server's databases of one release.
@@ -64,6 +67,9 @@ func (s *server) list(ctx context.Context, logger *slog.Logger) ([]*Database, er
 	for i, e := range entries {
 		d := &Database{Name: e.Name, Kind: e.Kind, Owner: e.Owner, SchemaVersion: release, engine: s}
 		d.schema.read = func(ctx context.Context) (*details, error) { return s.readDetails(ctx, e.Name) }
+		if s.isEnsembl {
+			d.ensemblLacks = loadlog.OptionalKinds
+		}
 		list[i] = d
 	}
 	return list, forEachDatabase(ctx, metaReaders, list, (*Database).readMeta)

@@ -164,6 +164,9 @@ func (f *singleFile) readDatabases(ctx context.Context, logger *slog.Logger) ([]
 		if err := d.readMeta(ctx); err != nil {
 			return nil, err
 		}
+		if err := f.readLacks(ctx, d, names); err != nil {
+			return nil, err
+		}
 		list = append(list, d)
 	}
 	return list, f.identify(ctx, list, logger)

@@ -65,6 +65,10 @@ func (d *Database) summarize(ctx context.Context) (s folder.Database, err error)
 		s.Meta[siteKey] = []string{site}
 	}
 
+	if len(d.missing) > 0 {
+		s.Meta[missingKey] = d.missing
+	}
+
 	s.Totals, err = d.readTotals(ctx)
 	if err != nil {
 		return s, err

@@ -38,7 +38,8 @@ type change struct {
 	writer *folder.Writer
 	next   *folder.Manifest
 	staged []stagedFile
-	empty  []byte // an SQLite file without databases; see emptyFile
+	lacks  ensemblLacks // outlasts the replacement of a core database by one of its name
+	empty  []byte       // an SQLite file without databases; see emptyFile
 	note   func(format string, args ...any)
 
 	discards bool // the change drops all earlier databases
@@ -70,6 +71,7 @@ func beginChange(ctx context.Context, dir string, replace bool, note func(string
 	if replace {
 		c.next.Databases = nil
 	}
+	c.lacks = lacksIn(c.next)
 
 	// An earlier change may have left files that take the room for this one.
 	_, err = writer.Clean(ctx, 0)
@@ -142,6 +144,7 @@ func (c *change) publish(ctx context.Context, progress func(doing string)) error
 	if err := c.put(ctx, added); err != nil {
 		return err
 	}
+	c.lacks.recordIn(c.next)
 
 	progress("the index of stable IDs")
 	if err := c.updateIndex(ctx); err != nil {

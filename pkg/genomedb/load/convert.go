@@ -143,6 +143,10 @@ func (l *loader) planConversion(ctx context.Context, f *singleFile) error {
 		return err
 	}
 
+	for _, s := range f.registry.Species() {
+		l.lacks[s.Core().Name] = optionalKinds(s.EnsemblLacks)
+	}
+
 	for _, d := range f.databases() {
 		converted, err := f.carriedOver(d, fingerprints[d.Name])
 		if err != nil {

@@ -51,7 +51,7 @@ func TestTablesThatNeedAFile(t *testing.T) {
 			planned := plannedDump{dumpFolder: dumpFolder{entry: genomedb.Entry{Kind: kind}},
 				tables: []plannedTable{{Table: &dump.Table{Name: table}}}}
 
-			if err := newLoader(Config{}).missing(planned); (err == nil) != (table == "other") {
+			if err := newLoader(Config{}).missing(&planned); (err == nil) != (table == "other") {
 				t.Errorf("%s without %s: got %v", kind, table, err)
 			}
 		}

@@ -120,6 +120,16 @@ func (l *loader) selectDumps(ctx context.Context, from string, want selection) (
 		want.species = nil // they need no dumps
 	}
 
+	settled, err := l.noteLacks(ctx, want)
+	if err != nil {
+		return nil, err
+	}
+
+	want.species = slices.DeleteFunc(want.species, func(name string) bool { return slices.Contains(settled, name) })
+	if len(settled) > 0 && len(want.species) == 0 {
+		return nil, nil
+	}
+
 	if err := l.refuseCollections(ctx, found, from, want); err != nil {
 		return nil, err
 	}
@@ -148,13 +158,13 @@ func (l *loader) checkOntology(found []dumpFolder, from string, want selection) 
 
 func (l *loader) find(ctx context.Context, from string, want selection) ([]dumpFolder, error) {
 	if isSite(from) {
-		return findSite(ctx, from, l.site, want)
+		return findSite(ctx, from, l.site, want, l.lacks)
 	}
-	return findLocal(from, want)
+	return findLocal(from, want, l.lacks)
 }
 
-// findLocal returns the selected dumps in and below root, sorted by path.
-func findLocal(root string, want selection) ([]dumpFolder, error) {
+// findLocal returns the selected dumps in and below root, sorted by path. It adds to lacks.
+func findLocal(root string, want selection, lacks ensemblLacks) ([]dumpFolder, error) {
 	if st, err := os.Stat(root); err != nil {
 		return nil, err
 	} else if !st.IsDir() {
@@ -169,7 +179,7 @@ func findLocal(root string, want selection) ([]dumpFolder, error) {
 			return nil, err
 		}
 	}
-	w := walker{want: want, seen: map[string]bool{}}
+	w := walker{want: want, lacks: lacks, seen: map[string]bool{}}
 	if err := w.folder(root); err != nil {
 		return nil, err
 	}
@@ -183,6 +193,7 @@ func findLocal(root string, want selection) ([]dumpFolder, error) {
 // walker finds dumps in local folders. It follows symbolic links.
 type walker struct {
 	want    selection
+	lacks   ensemblLacks
 	seen    map[string]bool // visited folders, by resolved path
 	found   []dumpFolder
 	archive string // an archive that may hold a dump
@@ -208,8 +219,9 @@ func (w *walker) folder(dir string) error {
 		return err
 	}
 
-	var links []string
+	var names, links []string
 	for _, e := range entries {
+		names = append(names, e.Name())
 		path := filepath.Join(dir, e.Name())
 		switch {
 		case e.IsDir():
@@ -224,6 +236,8 @@ func (w *walker) folder(dir string) error {
 			w.archive = path
 		}
 	}
+
+	w.lacks.addListing(dir, names, w.want)
 
 	for _, path := range links { // links come last, so a folder's real name wins
 		if err := w.folder(path); err != nil {

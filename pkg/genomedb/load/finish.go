@@ -86,6 +86,9 @@ func (p *partial) registerTables(ctx context.Context, loaded []Loaded, note func
 			}
 		}
 
+		if err := db.recordLacks(ctx, p.lacks); err != nil {
+			return err
+		}
 		if err := db.exec(ctx, fingerprint.DropSQL); err != nil {
 			return err
 		}

@@ -217,6 +217,7 @@ func (l *loader) intoFile(ctx context.Context, replace bool, want selection) ([]
 	}
 	all = append(all, homologies...)
 
+	l.partial.lacks = l.lacks
 	l.announce("", "the schema and statistics")
 	return all, l.partial.finish(ctx, all, l.note)
 }

@@ -45,7 +45,9 @@ type loader struct {
 	homologySources []homologySource
 	downloads       downloadMeter
 
-	omitted omissions
+	omitted  omissions
+	lacks    ensemblLacks // as the source shows them
+	replaces bool         // Config.Replace
 }
 
 // plannedDump is a source with its schema.
@@ -67,7 +69,8 @@ type plannedTable struct {
 
 func newLoader(c Config) *loader {
 	l := &loader{memory: c.Memory, maxRow: c.MaxRow, site: c.Site, notify: c.Progress, logger: c.Logger,
-		target: c.DB, lenient: c.AllowMissing, compact: folder.Is(c.DB), omitted: omissionsOf(c)}
+		target: c.DB, lenient: c.AllowMissing, compact: folder.Is(c.DB), omitted: omissionsOf(c),
+		lacks: ensemblLacks{}, replaces: c.Replace}
 	l.memory = cmp.Or(l.memory, 96<<20)
 	if l.site == nil {
 		l.site = &site.Client{}
@@ -123,7 +126,7 @@ func (l *loader) plan(ctx context.Context, sources []dumpFolder) error {
 			t.published = published.MatchString(s.entry.Name)
 			p.tables = append(p.tables, t)
 		}
-		if err := l.missing(p); err != nil {
+		if err := l.missing(&p); err != nil {
 			return err
 		}
 		p.tables = append(p.tables, l.marksOfSkipped(s, schema.Tables)...)

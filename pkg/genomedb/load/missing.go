@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/genomedb/internal/loadlog"
 	"mirrornet/pkg/words"
 )
 
@@ -27,8 +28,9 @@ var lostWithout = map[[2]string]string{
 }
 
 // missing rejects a dump with missing table files. The tables would be empty, and the API would report that existing
-// genes do not exist. An official dump usually has a file for every table.
-func (l *loader) missing(planned plannedDump) error {
+// genes do not exist. An official dump usually has a file for every table. If the load allows such tables, missing
+// plans a mark for each.
+func (l *loader) missing(planned *plannedDump) error {
 	var absent, refused []string
 	lost := ""
 
@@ -54,6 +56,10 @@ func (l *loader) missing(planned plannedDump) error {
 		}
 		return fmt.Errorf("%s has no file for %s: %s%s; --allow-missing-tables loads the rest, with such tables empty",
 			planned.dir, shortList(refused), cause, lost)
+	}
+
+	for _, table := range refused {
+		planned.tables = append(planned.tables, markOf(planned.dumpFolder, loadlog.MissingPrefix, table))
 	}
 
 	if len(absent) > 0 {

@@ -48,6 +48,8 @@ type partial struct {
 	kind      string
 	empty     []byte            // the first pages, before any table is adopted; nil for a single file
 	converted convertedDatabase // zero unless it comes from a single file
+
+	lacks ensemblLacks // to record in a single file
 }
 
 // fileName is the name of the file that a partial builds.

@@ -36,17 +36,20 @@ type crawler struct {
 	ctx     context.Context
 	client  *site.Client
 	want    selection
+	lacks   ensemblLacks
 	found   []dumpFolder
 	visited int
 }
 
 // findSite returns the selected dumps at and below a URL. It follows folders named release-N, mysql or like a database.
-func findSite(ctx context.Context, from string, client *site.Client, want selection) ([]dumpFolder, error) {
+// It adds to lacks.
+func findSite(ctx context.Context, from string, client *site.Client, want selection,
+	lacks ensemblLacks) ([]dumpFolder, error) {
 	base, err := folderURL(from)
 	if err != nil {
 		return nil, err
 	}
-	c := &crawler{ctx: ctx, client: client, want: want}
+	c := &crawler{ctx: ctx, client: client, want: want, lacks: lacks}
 	if err := c.folder(base, 0); err != nil {
 		return nil, err
 	}
@@ -99,6 +102,8 @@ func (c *crawler) folder(at *url.URL, depth int) error {
 	}) {
 		return c.dump(final, l)
 	}
+
+	c.lacks.addListing(at.String(), l.Folders, c.want)
 
 	if depth == maxSiteDepth {
 		return nil

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"time"
 
@@ -42,6 +43,7 @@ func (l *loader) intoFolder(ctx context.Context, dir string, want selection) ([]
 	}
 
 	l.noteDroppedTables(ctx, all)
+	maps.Copy(l.change.lacks, l.lacks)
 
 	homologies, err := l.loadHomologies(ctx)
 	if err != nil {

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"mirrornet/pkg/genomedb/internal/loadlog"
 )
 
 // productionNames maps the owner in a folder's name to the production name in its core database's meta table.
@@ -23,7 +21,7 @@ func (l *loader) summarize(planned plannedDump, want selection, owners productio
 
 	var meta map[string][]string
 	for _, t := range l.partial.state.Tables {
-		if t.Database != d.Name || strings.HasPrefix(t.Table, loadlog.SkippedPrefix) {
+		if t.Database != d.Name || isMark(t.Table) {
 			continue
 		}
 

@@ -97,18 +97,25 @@ func (l *loader) leavesOut(kind, table string) bool {
 // reader would take the species for one that has no such features.
 func (l *loader) marksOfSkipped(d dumpFolder, schema []dump.Table) (marks []plannedTable) {
 	for _, t := range schema {
-		if !l.omitted.hasTrack(d.entry.Kind, t.Name) {
-			continue
+		if l.omitted.hasTrack(d.entry.Kind, t.Name) {
+			marks = append(marks, markOf(d, loadlog.SkippedPrefix, t.Name))
 		}
-
-		mark := plannedTable{Table: &dump.Table{
-			Name:    loadlog.SkippedPrefix + strings.ToLower(t.Name),
-			Columns: []dump.Column{{Name: "unused", Type: "int"}},
-		}}
-		mark.fingerprint = tableHash(d, mark)
-		marks = append(marks, mark)
 	}
 	return marks
+}
+
+// markOf returns the empty table whose name tells why the rows of another are not loaded.
+func markOf(d dumpFolder, prefix, table string) plannedTable {
+	mark := plannedTable{Table: &dump.Table{
+		Name:    prefix + strings.ToLower(table),
+		Columns: []dump.Column{{Name: "unused", Type: "int"}},
+	}}
+	mark.fingerprint = tableHash(d, mark)
+	return mark
+}
+
+func isMark(table string) bool {
+	return strings.HasPrefix(table, loadlog.SkippedPrefix) || strings.HasPrefix(table, loadlog.MissingPrefix)
 }
 
 // noteDroppedTables names what the folder's dumps have, and what a flag leaves out of the dumps that replace them.
