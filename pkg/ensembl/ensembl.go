@@ -70,6 +70,10 @@ type Endpoint struct {
 	// them all. Without Reads, the response may depend on any species, and such an origin forwards every request.
 	// A handler that omits an unknown ID from a successful response must report it to [genomedb.Trace.Miss].
 	Reads func(Call) Reads
+	// Uses, if set, returns the kinds of data that a request needs beside genes. The origin refuses a request that names
+	// one which is not loaded, so the handler need not check. A need that shows only while the handler runs goes to
+	// [genomedb.Trace.Need].
+	Uses func(Call) Uses
 	// Substitute, if set, answers in place of an upstream server that lacks the endpoint. It may ask that server's other
 	// endpoints. The Call has no Body, and its Genome may be nil.
 	Substitute func(context.Context, Call, Upstream) (Answer, error)

@@ -28,6 +28,11 @@ func (d *Database) CheckLoaded(table string) error {
 		"They were left out with --skip-tracks. %s", d.Owner, d.Advice().AddDumps(d.Owner, d.Kind))}
 }
 
+// RefuseWithoutDNA returns the [ErrSkipped] for a request that reads bases of a database which has none.
+func (d *Database) RefuseWithoutDNA() error {
+	return skippedError{Refuse("This server has no DNA of %s, so it has no sequences. %s", d.Owner, d.Advice().AddDNA())}
+}
+
 func (d *Database) skips(table string) bool {
 	return slices.ContainsFunc(d.skipped, func(name string) bool { return strings.EqualFold(name, table) })
 }

@@ -14,6 +14,8 @@ type Trace struct {
 	found  map[string]string
 	missed []string
 	wanted []string
+	needed []string
+	own    []string
 }
 
 type traceKey struct{}
@@ -77,4 +79,55 @@ func (t *Trace) Recorded() (speciesByID map[string]string, missed, wanted []stri
 	defer t.mu.Unlock()
 
 	return maps.Clone(t.found), slices.Clone(t.missed), slices.Clone(t.wanted)
+}
+
+// Need records that the request asks for a kind of data which its parameters do not reveal.
+func (t *Trace) Need(kind string) {
+	if t == nil {
+		return
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	if !slices.Contains(t.needed, kind) {
+		t.needed = append(t.needed, kind)
+	}
+}
+
+// Needed returns the arguments of the calls to Need so far.
+func (t *Trace) Needed() []string {
+	if t == nil {
+		return nil
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	return slices.Clone(t.needed)
+}
+
+// FindOwn records that a name was found in a file which a lab has added to the species.
+func (t *Trace) FindOwn(name string) {
+	if t == nil {
+		return
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	t.own = append(t.own, name)
+}
+
+// OwnNames returns the arguments of the calls to FindOwn so far.
+func (t *Trace) OwnNames() []string {
+	if t == nil {
+		return nil
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	return slices.Clone(t.own)
+}
+
+// WithoutTrace returns a context whose lookups are not recorded.
+func WithoutTrace(ctx context.Context) context.Context {
+	return context.WithValue(ctx, traceKey{}, (*Trace)(nil))
 }

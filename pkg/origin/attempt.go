@@ -1,6 +1,7 @@
 package origin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -9,20 +10,22 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/datakind"
 	"mirrornet/pkg/internal/lists"
 	"mirrornet/pkg/origin/internal/coverage"
 )
 
-// An attempt is one request's try at partial data. The dispatcher consults it before it sends anything. A nil attempt
-// accepts every response.
+// An attempt is one request's try at the local data. The dispatcher consults it before it sends anything. A nil
+// attempt accepts every response.
 type attempt struct {
 	coverage *coverage.Coverage
 	endpoint *ensembl.Endpoint
 	trace    *genomedb.Trace
 	header   http.Header // of the response
 
-	kept      bool // Config.NoForward names the endpoint, or forbidden is set
+	kept      bool // there is no upstream server, Config.NoForward names the endpoint, or forbidden is set
 	forbidden bool // the client has sent Ensembl-Forward: never
+	preferred bool // the upstream server's response is empty
 	// failure, if not 0, is the status with which the upstream server has failed the request. The attempt stands in.
 	failure int
 	// lacked is what an earlier attempt has lacked. Some of that shows only while the handler runs.
@@ -64,18 +67,30 @@ func (a *attempt) read(call ensembl.Call) {
 }
 
 // before returns an error if the handler need not run. Otherwise it tells the call what its response will lack.
-func (a *attempt) before(call *ensembl.Call) error {
+func (a *attempt) before(ctx context.Context, call *ensembl.Call) (err error) {
 	if a == nil {
 		return nil
 	}
 
-	a.gap = a.coverage.Before(a.endpoint, a.call)
-	call.Missing = lists.SortedSet(slices.Concat(a.gap.Lacking, a.lacked))
+	a.gap, err = a.coverage.Before(ctx, a.endpoint, a.call)
+	if err != nil || a.gap.Final {
+		return err
+	}
+
+	// strict=1 refuses a result with a warning. That helps only if a later request may get a better one.
+	if a.failure != 0 || !coverage.IsStrict(a.call) {
+		call.Missing = lists.SortedSet(slices.Concat(a.gap.Lacking, a.lacked))
+	}
+
+	mayNameOwn := len(a.gap.Own.Read) > 0 && !a.isLast() // only the handler can tell
+	if mayNameOwn || a.gap.Whole() {
+		return nil
+	}
 	return a.verdict(nil)
 }
 
 // after returns the error to respond with, given the handler's. It is nil if the local response may be sent.
-func (a *attempt) after(err error) error {
+func (a *attempt) after(ctx context.Context, err error) error {
 	absent, isAbsent := errors.AsType[*genomedb.AbsentError](err)
 	if a != nil && isAbsent {
 		return a.afterAbsence(absent)
@@ -89,9 +104,22 @@ func (a *attempt) after(err error) error {
 		return err
 	}
 
-	a.gap = a.coverage.After(a.endpoint, a.call, a.trace, failed)
+	gap, failure := a.coverage.After(ctx, a.endpoint, a.call, a.trace, failed)
+	if failure != nil {
+		return a.afterFailedCheck(failure, err)
+	}
+
+	a.gap = gap
 	a.refused = failed && refusal.Status >= http.StatusBadRequest
 	return a.verdict(err)
+}
+
+// afterFailedCheck returns the error of a request whose data could not be examined. err is the handler's.
+func (a *attempt) afterFailedCheck(failure, err error) error {
+	if absent, isAbsent := errors.AsType[*genomedb.AbsentError](failure); isAbsent {
+		return a.afterAbsence(absent)
+	}
+	return cmp.Or(err, failure)
 }
 
 // afterAbsence is like after, for a request that needs a database which a replica lacks. If the request cannot be
@@ -105,22 +133,62 @@ func (a *attempt) afterAbsence(absent *genomedb.AbsentError) error {
 	return a.decline()
 }
 
-// afterElements is like after, for the separate results of a batch. They cannot tell a gap, so a partial response is
-// always that of the whole batch.
-func (a *attempt) afterElements() error {
+// beforeElements returns what each separate result of a batch lacks.
+func (a *attempt) beforeElements(ctx context.Context) ([]string, error) {
+	if a == nil || !a.gap.Final {
+		return nil, nil
+	}
+
+	gap, err := a.coverage.After(ctx, a.endpoint, a.call, nil, false)
+	return gap.Unloaded.Missing(), err
+}
+
+// missingFor lists what may explain that an ID of a batch has no result.
+func (a *attempt) missingFor(id string) []string {
+	if a == nil {
+		return nil
+	}
+	return a.coverage.MissingFor(a.call, id)
+}
+
+// afterElements is like after, for the separate results of a batch. told is what their headers say that they lack. If
+// there is more to say, the response must be that of the whole batch.
+func (a *attempt) afterElements(ctx context.Context, told []string) (err error) {
 	if a == nil {
 		return nil
 	}
 
-	a.gap = a.coverage.After(a.endpoint, a.call, a.trace, false)
-	if a.isLast() && !a.gap.Whole() {
+	a.gap, err = a.coverage.After(ctx, a.endpoint, a.call, a.trace, false)
+	if err != nil {
+		return err
+	}
+
+	unloaded := a.gap.Unloaded
+	isUntold := func(l datakind.Lack) bool { return !slices.Contains(told, l.Label()) }
+	saysMore := unloaded.Refusal(a.call, nil) != nil ||
+		slices.ContainsFunc(slices.Concat(unloaded.Named, unloaded.Added), isUntold)
+
+	switch {
+	case a.gap.Final && saysMore:
+		return errWhole
+	case a.gap.Whole():
+		return nil
+	case a.isLast():
 		return errWhole
 	}
-	return a.verdict(nil)
+	return a.decline()
 }
 
 // isLast reports whether the upstream server will not be asked after this attempt.
-func (a *attempt) isLast() bool { return a.kept || a.call.Streams() || a.failure != 0 }
+func (a *attempt) isLast() bool {
+	return a.kept || a.call.Streams() || a.failure != 0 || a.preferred || a.namesOwn()
+}
+
+// namesOwn reports whether the request stays here because it names a lab's own score, variant or cross-reference. A
+// batch that also needs the upstream server for other IDs is split, if it can be.
+func (a *attempt) namesOwn() bool {
+	return a.gap.Own.Table || (len(a.gap.Own.Names) > 0 && !a.findsSome())
+}
 
 // mayStandIn reports whether the local data might answer a declined request, should the upstream server fail.
 func (a *attempt) mayStandIn() bool {
@@ -141,6 +209,9 @@ func (a *attempt) findsSome() bool {
 // verdict returns err if the local response may be sent despite a.gap. Otherwise it returns errDeclined, or the
 // refusal of a request that cannot be forwarded.
 func (a *attempt) verdict(err error) error {
+	if a.gap.Final {
+		return a.finalVerdict(err)
+	}
 	if a.gap.Whole() {
 		return err
 	}
@@ -152,31 +223,58 @@ func (a *attempt) verdict(err error) error {
 	if a.failure != 0 && a.gap.FromFiles { // the server was to be asked, because files may lack any ID
 		a.gap.Certain = false
 	}
-	reason := a.whyMisleading()
+	reason, unloaded := a.whyMisleading(), a.gap.Unloaded.Refusal(a.call, a.errorOf(err))
 
 	// The upstream server's failure is truer than a local error. But in an outage, strict=1 refuses the partial result.
 	refusesPartial := !a.gap.Failed && isOutage(a.failure)
-	yields := reason != "" || (a.refused && !refusesPartial)
+	yields := reason != "" || unloaded != nil || (a.refused && !refusesPartial)
 
 	switch {
 	case a.failure != 0 && yields:
 		return a.decline()
 	case reason != "":
 		return a.refusal(reason)
+	case unloaded != nil:
+		return unloaded
 	}
 
 	a.markPartial()
 	return err
 }
 
-// markPartial tells what the response omits. With Config.NoForward there is never a better one, so caches may keep it.
+// finalVerdict is verdict for a response to which no upstream server can add. Caches may keep it.
+func (a *attempt) finalVerdict(err error) error {
+	a.header.Del(MissingField)
+
+	own := a.errorOf(err)
+	if refusal := a.gap.Unloaded.Refusal(a.call, own); refusal != nil {
+		return refusal
+	}
+
+	if own == nil || own.Status == http.StatusNotFound { // that is the status of a batch without any sequence
+		addMissing(a.header, a.gap.Unloaded.Missing())
+	}
+	return err
+}
+
+// errorOf returns the handler's error if that has an error status, or else nil.
+func (a *attempt) errorOf(err error) *ensembl.Error {
+	if !a.refused {
+		return nil
+	}
+
+	own, _ := errors.AsType[*ensembl.Error](err)
+	return own
+}
+
+// markPartial tells what the response omits. Caches may keep it, unless the same request can get a better one.
 func (a *attempt) markPartial() {
 	missing := strings.Join(a.gap.Missing(), ", ")
 	if missing == "" {
 		return
 	}
 
-	if a.kept && !a.forbidden {
+	if a.failure == 0 && !a.forbidden {
 		a.header.Set(MissingField, missing)
 	} else {
 		markProvisional(a.header, missing)
@@ -224,6 +322,9 @@ func (a *attempt) refusal(reason string) *ensembl.Error {
 		advice = "The request has Ensembl-Forward: never."
 	case a.kept:
 		advice = keptAdvice
+	case !a.call.Streams():
+		return ensembl.BadRequest("This server cannot answer: %s. A request that names the server's own scores or "+
+			"variants is not forwarded to the upstream server.", reason)
 	}
 	return unavailable("This server cannot answer: " + reason + ". " + advice)
 }
@@ -234,7 +335,7 @@ func unavailable(message string) *ensembl.Error {
 
 // explainFailedLines makes a failed line of a stream blame the local data, if the complete data might answer it.
 func (a *attempt) explainFailedLines(lines ensembl.Lines) ensembl.Lines {
-	if a == nil {
+	if a == nil || a.gap.Final {
 		return lines
 	}
 
@@ -243,27 +344,30 @@ func (a *attempt) explainFailedLines(lines ensembl.Lines) ensembl.Lines {
 		ctx, groupTrace := genomedb.WithTrace(ctx)
 		appendLine, err := prepare(ctx, group)
 		if err != nil {
-			return nil, a.lineGapError(groupTrace, told, err)
+			return nil, a.lineGapError(ctx, groupTrace, told, err)
 		}
 
 		return func(ctx context.Context, dst []byte, i int) ([]byte, error) {
 			ctx, trace := genomedb.WithTrace(ctx)
 			out, err := appendLine(ctx, dst, i)
-			return out, a.lineGapError(trace, told, err)
+			return out, a.lineGapError(ctx, trace, told, err)
 		}, nil
 	}
 	return lines
 }
 
 // lineGapError returns the error of a line with this trace, given the handler's.
-func (a *attempt) lineGapError(trace *genomedb.Trace, told []string, err error) error {
+func (a *attempt) lineGapError(ctx context.Context, trace *genomedb.Trace, told []string, err error) error {
 	_, missed, wanted := trace.Recorded()
 	dataMatters := len(missed) > 0 || len(wanted) > 0
 	if !dataMatters || !errors.As(err, new(*ensembl.Error)) {
 		return err
 	}
 
-	gap := a.coverage.After(a.endpoint, a.call, trace, false)
+	gap, failure := a.coverage.After(ctx, a.endpoint, a.call, trace, false)
+	if failure != nil {
+		return failure
+	}
 	if len(gap.Lacking) > len(told) {
 		return a.refusal(lacks(gap.Lacking))
 	}

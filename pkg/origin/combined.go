@@ -26,8 +26,8 @@ var errNotCompared = unavailable("The local data cannot answer this request, and
 
 // combined is one request to an origin that has local data and a fallback. It gets the first of these:
 //
-//  1. the local answer, if that is complete, or if the request cannot be forwarded
-//  2. the fallback's answer, which may be a stored one
+//  1. the local answer, if that is complete, or if the request names a lab's own data or cannot be forwarded
+//  2. the fallback's answer, which may be a stored one, unless it is empty and the local one is not
 //  3. the local answer, with [MissingField]
 //  4. the fallback's error
 type combined struct {
@@ -39,9 +39,10 @@ type combined struct {
 	read   bytes.Buffer // what the attempts have read of it
 
 	// These are passed on to each attempt.
-	failure int
-	lacked  []string
-	located map[string]string
+	failure   int
+	lacked    []string
+	located   map[string]string
+	preferred bool
 }
 
 // responseCounter is a [Config.Fallback] that keeps the figures of its outages.
@@ -92,7 +93,7 @@ func (c *combined) tryMatch(w http.ResponseWriter, r *http.Request, m match) *at
 
 	forbidden := forbidsForwarding(r) && !m.Streams() // a stream stays here anyway
 	a := &attempt{coverage: s.coverage, header: w.Header(), kept: forbidden || h.keeps(r, m), forbidden: forbidden,
-		failure: c.failure, lacked: c.lacked, located: c.located}
+		failure: c.failure, lacked: c.lacked, located: c.located, preferred: c.preferred}
 
 	ordinary := r.Method == http.MethodGet || r.Method == http.MethodHead || r.Method == http.MethodPost
 	if !m.ok && !a.kept && ordinary {
@@ -178,20 +179,25 @@ func (c *combined) askServer(w http.ResponseWriter, r *http.Request, a *attempt)
 	if a.gap.FromFiles && lacksOnlyIDs && a.findsSome() { // the server may lack a gene of the files, such as a transgene
 		mixed, isLocal = true, a.gap.IsKnown
 	}
+	if !mixed && len(a.gap.Own.Names) > 0 {
+		mixed, isLocal = true, a.gap.Own.HasName
+	}
 
 	switch {
 	case mixed && mode == elements.Part:
 		setCommonHeaders(w, s)
 		elements.Decline(w)
 	case mixed && canSplit(a.call):
-		c.serveSplit(w, r, a.call, isLocal)
+		c.serveSplit(w, r, a, isLocal)
 	case mixed:
 		writeError(w, r, s, a.call.ErrorFormat, ensembl.BadRequest("Only this server has the species of '%s', and "+
 			"other IDs of the batch need the upstream server. Request JSON, or send them separately", a.gap.OnlyLocal[0]))
 	case mode == elements.Whole || mode == elements.Part:
-		h.forwardElements(&forwarded{ResponseWriter: w, request: r, state: s}, r, s)
+		h.forwardElements(&forwarded{ResponseWriter: w, request: r, state: s}, r, s, a.gap.Own.Read)
 	case m.ok && m.Endpoint.Path == speciesListPath && len(s.coverage.Conflicts()) > 0:
 		h.serveSpeciesList(w, r, s, m)
+	case a.gap.FromFiles || len(a.gap.Own.Read) > 0:
+		c.forwardUnlessEmpty(w, r, m, a)
 	default:
 		h.forward(w, r, s, m, h.cfg.Fallback)
 	}
@@ -293,7 +299,7 @@ func (c *combined) joinStored(w http.ResponseWriter, r *http.Request, first *att
 	}
 
 	isLocal := func(id string) bool { return !isRemote(id) }
-	split := func(w http.ResponseWriter, r *http.Request) { c.serveSplit(w, r, call, isLocal) }
+	split := func(w http.ResponseWriter, r *http.Request) { c.serveSplit(w, r, first, isLocal) }
 	return c.handler.unlessFailing(w, r, split) == nil
 }
 

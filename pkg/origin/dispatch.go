@@ -7,11 +7,11 @@ import (
 	"log/slog"
 	"net/http"
 
-	"mirrornet/pkg/genomedb"
-
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/origin/internal/coverage"
 	"mirrornet/pkg/origin/internal/render"
 	"mirrornet/pkg/spool"
 )
@@ -62,6 +62,12 @@ func (d *dispatcher) serve(
 		r = r.WithContext(genomedb.WatchAbsence(r.Context()))
 	}
 
+	if attemptOf(r.Context()) == nil && s.genome != nil { // no upstream server will be asked
+		a := &attempt{coverage: coverage.Alone(s.genome), endpoint: d.endpoints[req.Endpoint.ID], header: w.Header(),
+			kept: true}
+		r = r.WithContext(withAttempt(r.Context(), a))
+	}
+
 	if req.Format == apispec.HTML {
 		req.Root = linkRoot(r)
 	}
@@ -76,7 +82,7 @@ func (d *dispatcher) serve(
 		err = preferAbsence(r.Context(), err)
 	}
 	if err != nil && !res.begun {
-		err = attemptOf(r.Context()).after(err)
+		err = attemptOf(r.Context()).after(r.Context(), err)
 	}
 
 	switch {
@@ -126,7 +132,7 @@ func (d *dispatcher) execute(
 		err = d.serveLines(w, r, s, call, &res)
 		return res, err
 	}
-	if err := partial.before(&call); err != nil {
+	if err := partial.before(r.Context(), &call); err != nil {
 		return res, err
 	}
 
@@ -152,7 +158,7 @@ func (d *dispatcher) execute(
 	if err := genomedb.AbsenceIn(ctx); err != nil {
 		return res, err
 	}
-	if err := partial.after(nil); err != nil {
+	if err := partial.after(ctx, nil); err != nil {
 		return res, err
 	}
 	res.Elements = nil // it would keep the data in memory while the body is sent

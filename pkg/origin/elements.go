@@ -102,11 +102,17 @@ func (d *dispatcher) encodeElements(
 	out := &elementEncoder{Encoder: elements.NewEncoder(request), state: s, batch: batch, added: map[string]bool{},
 		mayCut: request[elements.MoreField] != nil}
 
+	partial := attemptOf(ctx)
+	out.missing, err = partial.beforeElements(ctx)
+	if err != nil {
+		return nil, err
+	}
+
 	err = a.Elements(ctx, func(e ensembl.Element) error { return out.add(ctx, e) })
 	if err != nil && !out.Cut {
 		return nil, err
 	}
-	if err := attemptOf(ctx).afterElements(); err != nil {
+	if err := partial.afterElements(ctx, out.missing); err != nil {
 		return nil, err
 	}
 
@@ -119,6 +125,7 @@ func (d *dispatcher) encodeElements(
 		if !out.added[id] && !out.Cut {
 			h := out.header(batch.GetRequest(i), ensembl.Answer{}, nil)
 			h.Set("Cache-Control", batch.Get.Freshness.CacheControl(http.StatusNotFound))
+			addMissing(h, partial.missingFor(id))
 			out.Add(elements.Result{ID: id, BatchOnly: true, Header: h})
 		}
 	}
@@ -133,7 +140,8 @@ type elementEncoder struct {
 	added map[string]bool
 	body  bytes.Buffer // of the current element
 
-	mayCut bool // the edge asks again for the elements that have no room
+	missing []string // what each element lacks
+	mayCut  bool     // the edge asks again for the elements that have no room
 }
 
 // Write appends to the current element's body.
@@ -182,6 +190,7 @@ func (enc *elementEncoder) render(ctx context.Context, req apispec.Request, a en
 
 func (enc *elementEncoder) header(req apispec.Request, a ensembl.Answer, body []byte) http.Header {
 	w := &capture{header: make(http.Header, 12)}
+	addMissing(w.header, enc.missing)
 	setSuccessHeaders(w, enc.state, req, a, etag(req.Format, body))
 	return w.header
 }

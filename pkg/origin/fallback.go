@@ -35,6 +35,7 @@ type fallback struct {
 	complete coverage.Complete
 	data     string   // its Ensembl-Data
 	logged   []string // conflicts
+	hiding   []string // the endpoints that were logged to omit a lab's own data
 }
 
 // SetFallbackRelease tells the release of [Config.Fallback], like [Handler.SetReleases]. From then on, a species with
@@ -186,6 +187,7 @@ func (h *Handler) stateWithFallback(local *state) *state {
 	local.users.Add(1)
 
 	h.logConflicts(cov)
+	h.logHidden(cov)
 	return s
 }
 
@@ -201,6 +203,23 @@ func (h *Handler) logConflicts(cov *coverage.Coverage) {
 		h.cfg.Logger.Warn("a species is answered only from the local data; to let the upstream server add to it, "+
 			"load it with that server's --release and --assembly", "reason", conflict)
 	}
+}
+
+// logHidden reports the endpoints whose forwarded answers lack a lab's own data, whenever they change.
+func (h *Handler) logHidden(cov *coverage.Coverage) {
+	isKept := func(name string) bool { return slices.Contains(h.cfg.NoForward, name) }
+	hiding := slices.DeleteFunc(cov.HidingEndpoints(), isKept)
+
+	isNew := len(hiding) > 0 && !slices.Equal(hiding, h.fallback.hiding)
+	h.fallback.hiding = hiding
+	if !isNew {
+		return
+	}
+
+	all := lists.SortedSet(slices.Concat(h.cfg.NoForward, hiding))
+	h.cfg.Logger.Warn("the upstream server's answers to some endpoints lack the variants or cross-references that "+
+		"were loaded from your files; to answer these endpoints from the local data alone, for all species, start with "+
+		"--no-forward "+strings.Join(all, ","), "endpoints", "/"+strings.Join(hiding, " /"))
 }
 
 // joinCatalogues returns the catalogue of the local data and the fallback together. The fallback's release is the main
@@ -246,7 +265,7 @@ func (h *Handler) joinCatalogues(local *state, cov *coverage.Coverage) *apispec.
 		e := &c.Endpoints[i]
 		e.NoData, e.Unavailable = false, ""
 		e.Canaries = slices.DeleteFunc(slices.Clone(e.Canaries), func(target string) bool {
-			a := &attempt{coverage: cov, endpoint: h.dispatcher.endpoints[e.ID]}
+			a := &attempt{coverage: cov, endpoint: h.dispatcher.endpoints[e.ID], header: http.Header{}}
 			h.dispatcher.canary(withAttempt(context.Background(), a), local, target)
 			return a.declined
 		})

@@ -11,11 +11,11 @@ import (
 	"mirrornet/pkg/origin/internal/render"
 )
 
-// Response headers of an origin that has an upstream server.
+// Response headers. Only an origin with an upstream server sends the first.
 const (
 	// SourceField says who has answered: "local", "upstream", or "local, upstream" for a batch.
 	SourceField = "Ensembl-Source"
-	// MissingField lists what a local response omits because the upstream server could not add it.
+	// MissingField lists the data that a response lacks.
 	MissingField = "Ensembl-Missing"
 )
 
@@ -140,7 +140,7 @@ func (s *state) labelForwarded(head http.Header) {
 	case exposed == "":
 		head.Set(expose, exposedWithUpstream)
 	case !strings.Contains(exposed, SourceField):
-		head.Set(expose, exposed+", "+SourceField)
+		head.Set(expose, exposed+", "+SourceField+", "+MissingField)
 	}
 
 	if s.coverage == nil {
@@ -155,4 +155,4 @@ func (s *state) labelForwarded(head http.Header) {
 }
 
 // exposedWithUpstream is exposedHeaders for an origin that has an upstream server.
-const exposedWithUpstream = exposedHeaders + ", " + SourceField + ", " + MissingField
+const exposedWithUpstream = exposedHeaders + ", " + SourceField

@@ -16,9 +16,13 @@ import (
 )
 
 // forwardElements forwards an edge's request for the separate results of a batch, and labels each of them.
-func (h *Handler) forwardElements(w http.ResponseWriter, r *http.Request, s *state) {
+// missing is what they lack of a lab's own data.
+func (h *Handler) forwardElements(w http.ResponseWriter, r *http.Request, s *state, missing []string) {
 	response := record(h.cfg.Fallback, r)
 	if response.header.Get("Content-Type") != elements.MediaType {
+		if response.status == http.StatusOK {
+			addMissing(response.header, missing)
+		}
 		response.replay(w)
 		return
 	}
@@ -46,6 +50,7 @@ func (h *Handler) forwardElements(w http.ResponseWriter, r *http.Request, s *sta
 
 		result.Header = result.Header.Clone()
 		s.labelForwarded(result.Header)
+		addMissing(result.Header, missing)
 		out.Add(result)
 	}
 
@@ -61,7 +66,8 @@ func canSplit(call ensembl.Call) bool {
 
 // serveSplit serves a batch in two parts. The local data answers the IDs that isLocal selects, and the upstream server
 // the others.
-func (c *combined) serveSplit(w http.ResponseWriter, r *http.Request, call ensembl.Call, isLocal func(string) bool) {
+func (c *combined) serveSplit(w http.ResponseWriter, r *http.Request, whole *attempt, isLocal func(string) bool) {
+	call := whole.call
 	s, ids := c.state, coverage.Elements(call)
 
 	var local, remote []string
@@ -111,6 +117,7 @@ func (c *combined) serveSplit(w http.ResponseWriter, r *http.Request, call ensem
 
 	if missing := near.header.Get(MissingField); missing != "" {
 		markProvisional(w.Header(), missing)
+		addMissing(w.Header(), whole.gap.Own.Read)
 	}
 	setSuccessHeaders(w, s, call.Request, ensembl.Answer{}, etag(call.Format, joined))
 

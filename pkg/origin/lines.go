@@ -96,7 +96,7 @@ func (d *dispatcher) serveLines(
 
 	partial := attemptOf(ctx)
 	partial.read(call)
-	if err := partial.before(&call); err != nil {
+	if err := partial.before(ctx, &call); err != nil {
 		return err
 	}
 
@@ -111,7 +111,12 @@ func (d *dispatcher) serveLines(
 	if err != nil {
 		return err
 	}
+	if err := partial.after(ctx, nil); err != nil {
+		return err
+	}
+
 	answers = partial.explainFailedLines(answers)
+	ctx = genomedb.WithoutTrace(ctx) // it would grow with each line
 
 	if lines.object != nil {
 		lines = &lineReader{given: answers.Given}

@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // Switch atomically replaces the genome and the catalogue. Each request sees either the old release or the new one.
@@ -131,7 +132,7 @@ func (h *Handler) buildState(
 		c.Data = genome.Data()
 		c.OtherReleases = otherReleases(c, genome)
 		c.SpeciesReleases = speciesReleases(c, genome)
-		c.Species = describeSpecies(genome)
+		c.Species = describeSpecies(ctx, genome)
 		whole, scopes := genome.Fingerprints()
 		scopes[apispec.AllData] = whole
 		c.Fingerprints = scopes
@@ -153,7 +154,7 @@ func (h *Handler) buildState(
 const maxListedSpecies = 1000
 
 // describeSpecies returns the value of [apispec.Catalogue.Species].
-func describeSpecies(genome *genomedb.Registry) (list []apispec.Species) {
+func describeSpecies(ctx context.Context, genome *genomedb.Registry) (list []apispec.Species) {
 	all := genome.Species()
 	if len(all) > maxListedSpecies {
 		return nil
@@ -161,7 +162,8 @@ func describeSpecies(genome *genomedb.Registry) (list []apispec.Species) {
 
 	for _, s := range all {
 		list = append(list, apispec.Species{Name: s.Name, DisplayName: s.DisplayName, TaxonID: s.TaxonID,
-			Assembly: s.Assembly, Division: s.Division, Aliases: s.Aliases, Groups: s.Groups})
+			Assembly: s.Assembly, Division: s.Division, Aliases: s.Aliases, Groups: s.Groups,
+			Unloaded: datakind.Refused(ctx, s)})
 	}
 	return list
 }

@@ -127,7 +127,7 @@ func writeLabelledError(
 
 // exposedHeaders lists the headers that cross-origin scripts may read.
 const exposedHeaders = "ETag, Ensembl-Data, Ensembl-Release, Retry-After, X-RateLimit-Limit, X-RateLimit-Period, " +
-	"X-RateLimit-Remaining, X-RateLimit-Reset"
+	"X-RateLimit-Remaining, X-RateLimit-Reset, " + MissingField
 
 // setCommonHeaders sets the headers that every API response carries.
 func setCommonHeaders(w http.ResponseWriter, s *state) {

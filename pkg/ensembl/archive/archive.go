@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/archive"
 	"mirrornet/pkg/genomedb/feature"
+	"mirrornet/pkg/internal/datakind"
 )
 
 const group = "Archive"
@@ -225,7 +226,14 @@ func find(
 	}
 
 	for id := range failed {
-		genomedb.TraceOf(ctx).Miss(id)
+		trace := genomedb.TraceOf(ctx)
+		trace.Miss(id)
+
+		if c.Body == nil {
+			trace.Need(string(datakind.IDHistory))
+		} else { // an unknown ID fails no batch
+			trace.Want(string(datakind.IDHistory))
+		}
 	}
 	return records, failed, tags, nil
 }

@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/ensembl/vep"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/scores"
+	"mirrornet/pkg/internal/datakind"
 )
 
 const (
@@ -75,8 +76,10 @@ func Module(sources ...*scores.Source) ensembl.Module {
 	}
 	return ensembl.Module{Name: "beacon", Endpoints: []ensembl.Endpoint{
 		{Spec: info, Handle: describe, Available: available, Answer: beaconInfo{}},
-		{Spec: get, Handle: m.query, Available: available, Answer: beaconResponse{}},
-		{Spec: post, Handle: m.query, Available: available, Answer: beaconResponse{}},
+		{Spec: get, Handle: m.query, Available: available, Answer: beaconResponse{},
+			Uses: ensembl.Naming(datakind.Variation)},
+		{Spec: post, Handle: m.query, Available: available, Answer: beaconResponse{},
+			Uses: ensembl.Naming(datakind.Variation)},
 	}}
 }
 

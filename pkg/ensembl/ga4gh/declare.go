@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/ensembl/internal/fields"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/vcf"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // Module returns the module's endpoints.
@@ -34,6 +35,7 @@ type declaration struct {
 	example, elsewhere string
 	// need returns the error for the client if the origin lacks the endpoint's data.
 	need     func(ensembl.Call) error
+	data     []ensembl.Data // see [ensembl.Uses.Named]
 	handle   func(context.Context, *request) (any, error)
 	response any
 }
@@ -51,6 +53,7 @@ func (m *module) endpoint(d declaration) ensembl.Endpoint {
 		s.Body = &apispec.Body{Safe: true, Fields: append(slices.Clone(d.params), size, token)}
 	}
 	return ensembl.Endpoint{Spec: s, Answer: d.response, Elsewhere: d.examples(d.elsewhere),
+		Uses:      ensembl.Naming(d.data...),
 		Available: func(c ensembl.Call) bool { return d.need(c) == nil },
 		Handle: func(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 			if err := d.need(c); err != nil {
@@ -88,6 +91,8 @@ func needCore(c ensembl.Call) error {
 	_, err := humanDatabase(c, "core")
 	return err
 }
+
+var knownVariants = []ensembl.Data{datakind.Variation}
 
 func needVariation(c ensembl.Call) error {
 	_, err := humanDatabase(c, "variation")

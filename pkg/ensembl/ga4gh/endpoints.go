@@ -59,7 +59,7 @@ var databaseEndpoints = []declaration{
 		id: "gavariant_id", path: "variants/{id}", summary: "Get a variant and its genotype calls",
 		params:  pathID("Variant ID as variantSetId:name, or an HGVS notation"),
 		example: "1:rs56116432", elsewhere: "1:rs2299222",
-		need: needVariation, handle: getVariant, response: ensembl.Either{gaVariant{}, gaUncalledVariant{}},
+		need: needVariation, data: knownVariants, handle: getVariant, response: ensembl.Either{gaVariant{}, gaUncalledVariant{}},
 	}, {
 		id: "gavariantannotations", path: "variantannotations/search",
 		summary: "List the transcript effects of known variants in a region",
@@ -69,15 +69,15 @@ var databaseEndpoints = []declaration{
 			textList("effects", `Consequence terms that a variant must all have, as names or as {"term": name}`)},
 		example:   `{"variantAnnotationSetId": "Ensembl", "referenceName": "7", "start": 0, "end": 60000, "pageSize": 2}`,
 		elsewhere: `{"variantAnnotationSetId": "Ensembl", "referenceName": "X", "start": 215790, "end": 215820}`,
-		pageSize:  50, need: needVariation, handle: searchAnnotations, response: gaAnnotationPage{},
+		pageSize:  50, need: needVariation, data: knownVariants, handle: searchAnnotations, response: gaAnnotationPage{},
 	}, {
 		id: "VariantAnnotationSet", path: "variantannotationsets/search", summary: "List variant annotation sets",
 		params: []apispec.Param{variantSetParam}, example: `{"variantSetId": "Ensembl"}`,
-		pageSize: 10, need: needVariation, handle: searchAnnotationSets, response: gaAnnotationSetPage{},
+		pageSize: 10, need: needVariation, data: knownVariants, handle: searchAnnotationSets, response: gaAnnotationSetPage{},
 	}, {
 		id: "VariantAnnotationSet_id", path: "variantannotationsets/{id}", summary: "Get a variant annotation set",
 		params: pathID("Annotation set ID, or Ensembl"), example: databaseID,
-		need: needVariation, handle: getAnnotationSet, response: ensembl.Either{gaAnnotationSet{}, gaAnnotationSets{}},
+		need: needVariation, data: knownVariants, handle: getAnnotationSet, response: ensembl.Either{gaAnnotationSet{}, gaAnnotationSets{}},
 	}, {
 		id: "gafeatureset", path: "featuresets/search", summary: "List the feature sets of a dataset",
 		params: []apispec.Param{required(text("datasetId", "Dataset ID"))}, example: `{"datasetId": "Ensembl"}`,

@@ -19,6 +19,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
+	"mirrornet/pkg/internal/datakind"
 )
 
 const (
@@ -36,6 +37,7 @@ func Module() ensembl.Module {
 		Spec:         declaration,
 		Handle:       m.serveLocal,
 		Answer:       table{},
+		Uses:         ensembl.Naming(datakind.Variation),
 		Needs:        "variation",
 		Reads:        ensembl.Reads{Species: []string{"variation"}, FromFiles: true}.Always,
 		Substitute:   serveFromUpstream,

@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/genomedb/memory"
 	"mirrornet/pkg/genomedb/variation"
 	"mirrornet/pkg/genomedb/vcf"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // dedicatedPrefix starts the IDs of collections that are meant for this endpoint. If a species has any, its other
@@ -48,7 +49,7 @@ func Module() ensembl.Module {
 			Formats:   []string{apispec.JSON, apispec.XML, apispec.JSONP, apispec.HTML},
 			Freshness: spec.PerRelease, Tags: []string{"haplotypes", "species:{species}"},
 			Examples: ensembl.Examples(apispec.JSON, "/transcript_haplotypes/homo_sapiens/ENST00000288602")},
-		Handle: m.get, Reads: ensembl.ReadsVariation,
+		Handle: m.get, Reads: ensembl.ReadsVariation, Uses: ensembl.Naming(datakind.Variation, datakind.DNA),
 		Answer: transcriptHaplotypes{}, Needs: "variation", Available: ensembl.HasVariantFiles,
 		Elsewhere: ensembl.Examples(apispec.JSON, "/transcript_haplotypes/homo_sapiens/ENST00000314040"),
 	}}}

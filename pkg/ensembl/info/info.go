@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // For /info, text/plain means YAML, as in the Perl server.
@@ -46,7 +47,23 @@ func get(id, path, summary string, h handle, answer any, change func(*apispec.En
 	if change != nil {
 		change(&e)
 	}
-	return ensembl.Endpoint{Spec: e, Handle: h, Answer: answer}
+	return ensembl.Endpoint{Spec: e, Handle: h, Answer: answer, Uses: usesByID[id]}
+}
+
+// usesByID has the endpoints that read more than a core database always has.
+var usesByID = map[string]func(ensembl.Call) ensembl.Uses{
+	"info_assembly":        usesBands,
+	"info_assembly_region": usesBands,
+	"info_external_dbs":    ensembl.Naming(datakind.Xrefs),
+
+	"info_variation":                 ensembl.Naming(datakind.Variation),
+	"info_variation_populations":     ensembl.Naming(datakind.Variation),
+	"info_variation_population_name": ensembl.Naming(datakind.Variation),
+}
+
+func usesBands(c ensembl.Call) (u ensembl.Uses) {
+	u.NameIf(c.Query.Bool("bands"), datakind.Bands)
+	return u
 }
 
 // ofSpecies adds the species to the path and the tags.

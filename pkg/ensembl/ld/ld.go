@@ -6,6 +6,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/memory"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // The populations of the examples.
@@ -38,6 +39,7 @@ func Module() ensembl.Module {
 	for i := range endpoints {
 		e := &endpoints[i]
 		e.Needs, e.Available = "variation", ensembl.HasVariantFiles
+		e.Uses = ensembl.Naming(datakind.Variation)
 		e.Spec.Group = "Linkage Disequilibrium"
 		e.Spec.Method = "GET"
 		e.Spec.Freshness = spec.PerRelease

@@ -3,7 +3,6 @@ package lookup
 import (
 	"context"
 
-	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/variation"
@@ -43,17 +42,4 @@ func addPhenotypes(
 	}
 
 	return nil
-}
-
-// reads returns the databases of a lookup.
-func reads(c ensembl.Call) ensembl.Reads {
-	r := ensembl.ReadsGenes(c)
-	if read(c).phenotypes {
-		r = ensembl.ReadsVariation(c)
-	}
-
-	if c.Query.Has("object_type") { // without the stable_ids database, the response repeats the client's spelling
-		r.Shared = []string{"stable_ids"}
-	}
-	return r
 }

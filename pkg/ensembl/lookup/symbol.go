@@ -2,7 +2,6 @@ package lookup
 
 import (
 	"context"
-	"errors"
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/unloaded"
@@ -97,9 +96,6 @@ func servePostSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error
 		return ensembl.Answer{}, ensembl.BadRequest("POST body must contain 'symbols' key with array of values")
 	}
 	found, err := findSymbols(ctx, c, labels)
-	if errors.As(err, new(*ensembl.Error)) { // an unknown species has no symbols
-		return ensembl.Answer{Value: map[string]*entry{}}, nil
-	}
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

@@ -5,21 +5,8 @@ import (
 	"strings"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/datakind"
 )
-
-// databaseOf maps each value of the "feature" parameter to the kind of database that holds such features.
-var databaseOf = map[string]string{
-	"gene": "core", "transcript": "core", "cds": "core", "exon": "core", "mane": "core",
-	"repeat": "core", "simple": "core", "band": "core", "misc": "core",
-	"protein_feature": "core", "residue_overlap": "core", "translation_exon": "core",
-
-	"variation": "variation", "somatic_variation": "variation",
-	"structural_variation": "variation", "somatic_structural_variation": "variation",
-	"transcript_variation": "variation", "somatic_transcript_variation": "variation",
-
-	"regulatory": "funcgen", "motif": "funcgen",
-	"constrained": "compara",
-}
 
 // geneModels lists the features that a GFF3 file holds.
 var geneModels = []string{"gene", "transcript", "cds", "exon", "residue_overlap", "translation_exon"}
@@ -33,7 +20,7 @@ func reads(c ensembl.Call) ensembl.Reads {
 		name = strings.ToLower(name)
 		r.FromFiles = r.FromFiles && slices.Contains(geneModels, name)
 
-		switch kind := databaseOf[name]; kind {
+		switch kind := datakind.DatabaseOf(dataOf[name]); kind {
 		case "variation", "funcgen":
 			r.Species = append(r.Species, kind)
 		case "compara":
@@ -45,4 +32,31 @@ func reads(c ensembl.Call) ensembl.Reads {
 		r.Shared = append(r.Shared, "ontology")
 	}
 	return r
+}
+
+// dataOf maps the values of the "feature" parameter, except geneModels, to their data.
+var dataOf = map[string]ensembl.Data{
+	"mane": datakind.MANE, "repeat": datakind.Repeats, "simple": datakind.SimpleFeatures, "band": datakind.Bands,
+	"misc": datakind.MiscFeatures, "protein_feature": datakind.Domains,
+
+	"variation": datakind.Variation, "somatic_variation": datakind.SomaticVariants,
+	"structural_variation": datakind.StructuralVariants, "somatic_structural_variation": datakind.SomaticVariants,
+	"transcript_variation": datakind.Variation, "somatic_transcript_variation": datakind.SomaticVariants,
+
+	"regulatory": datakind.Regulation, "motif": datakind.Motifs,
+	"constrained": datakind.Compara,
+}
+
+// uses returns the data of the requested features.
+func uses(c ensembl.Call) (u ensembl.Uses) {
+	features := c.Query.All("feature")
+	u.NameIf(len(features) == 0 && c.Endpoint.ID == getTranslation.ID, datakind.Domains)
+
+	for _, name := range features {
+		data := dataOf[strings.ToLower(name)]
+		u.NameIf(data != "" && !slices.Contains(u.Named, data), data)
+	}
+
+	u.NameIf(c.Query.Bool("variant_set") && slices.Contains(u.Named, datakind.Variation), datakind.VariantSets)
+	return u
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/ontology"
 	"mirrornet/pkg/genomedb/phenotype"
 )
@@ -77,18 +76,15 @@ func serveTerm(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	return annotated(ctx, c, accessions)
 }
 
-// annotated returns the annotations for the given terms. If only other species have phenotype data, the result is null,
+// annotated returns the annotations for the given terms. If Ensembl has no phenotypes of the species, the result is null,
 // as in the Perl server.
 func annotated(ctx context.Context, c ensembl.Call, accessions []string) (ensembl.Answer, error) {
 	s, ok := c.Genome.Resolve(c.Path["species"])
-	if !ok {
-		return ensembl.Answer{}, checkAnyPhenotypes(ctx, c)
+	if !ok || s.EnsemblLacks("variation") { // the origin refuses a species that is not loaded
+		return ensembl.Answer{}, nil
 	}
 
 	db, err := variationOf(ctx, s)
-	if errors.As(err, new(*ensembl.Error)) {
-		return ensembl.Answer{}, checkAnyPhenotypes(ctx, c)
-	}
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -135,33 +131,4 @@ func accessionReads(c ensembl.Call) ensembl.Reads {
 		return termReads(c)
 	}
 	return ensembl.ReadsVariation(c)
-}
-
-// checkAnyPhenotypes fails unless some species has phenotype data.
-func checkAnyPhenotypes(ctx context.Context, c ensembl.Call) error {
-	var absent *genomedb.Database
-
-	for _, s := range c.Genome.Species() {
-		db, ok := s.Database("variation")
-		if !ok {
-			continue
-		}
-
-		switch {
-		case !db.Held():
-			absent = db
-		case hasPhenotypes(db):
-			return nil
-		}
-	}
-
-	if absent != nil {
-		return absent.CheckHeld(ctx)
-	}
-
-	name := c.Path["species"]
-	if s, ok := c.Genome.Resolve(name); ok {
-		name = s.Name
-	}
-	return refuseWithoutPhenotypes(c.Genome.Advice(name), name)
 }

@@ -10,12 +10,14 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/regulation"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // Module returns the module's endpoint.
 func Module() ensembl.Module {
 	return ensembl.Module{Name: "regulation", Endpoints: []ensembl.Endpoint{{
 		Spec: getMatrix, Handle: matrix, Reads: ensembl.Reads{Species: []string{"funcgen"}}.Always,
+		Uses:  ensembl.Naming(datakind.Regulation),
 		Needs: "funcgen", Answer: profile{}, Elsewhere: slices.Concat(
 			ensembl.Examples(apispec.JSON, "/species/homo_sapiens/binding_matrix/ENSPFM0001",
 				"/species/homo_sapiens/binding_matrix/ENSPFM0001?unit=bits"),

@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/feature"
+	"mirrornet/pkg/internal/datakind"
 	"mirrornet/pkg/internal/lists"
 )
 
@@ -55,20 +56,20 @@ var (
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
 	return ensembl.Module{Name: "sequence", Endpoints: []ensembl.Endpoint{
-		{Spec: getID, Handle: serveGetID, Reads: reads,
+		{Spec: getID, Handle: serveGetID, Reads: reads, Uses: usesDNA,
 			Answer: ensembl.Either{idValue{}, []idValue{}}, Elsewhere: slices.Concat(
 				ensembl.Examples(apispec.Plain, "/sequence/id/ENSE00001271861"),
 				ensembl.Examples(apispec.FASTA, "/sequence/id/ENST00000314040?type=cdna", "/sequence/id/ENST00000314040?type=cds"),
 				ensembl.Examples(apispec.JSON, "/sequence/id/ENSP00000320396"),
 				ensembl.Examples(SeqXML, "/sequence/id/ENSG00000112699?multiple_sequences=1;type=protein"))},
-		{Spec: postID, Handle: servePostID, Reads: reads, MaxElements: maxElements, Answer: []idValue{},
+		{Spec: postID, Handle: servePostID, Reads: reads, Uses: usesDNA, MaxElements: maxElements, Answer: []idValue{},
 			Elsewhere: ensembl.Batch("/sequence/id", `{"ids": ["ENSE00001271861", "ENSG00000238438"]}`)},
-		{Spec: getRegion, Handle: serveGetRegion, Reads: reads, Answer: regionValue{}, Elsewhere: slices.Concat(
+		{Spec: getRegion, Handle: serveGetRegion, Reads: reads, Uses: usesDNA, Answer: regionValue{}, Elsewhere: slices.Concat(
 			ensembl.Examples(apispec.Plain, "/sequence/region/human/6:1000000..1000100:1"),
 			ensembl.Examples(apispec.FASTA, "/sequence/region/human/6:1000000..1000100:1?expand_3prime=60;expand_5prime=60",
 				"/sequence/region/human/6:1080164..1080464:-1?mask=soft"),
 			ensembl.Examples(apispec.JSON, "/sequence/region/human/6:1000000..1000100:1"))},
-		{Spec: postRegion, Handle: servePostRegion, Reads: reads, MaxElements: maxElements, Answer: []regionValue{},
+		{Spec: postRegion, Handle: servePostRegion, Reads: reads, Uses: usesDNA, MaxElements: maxElements, Answer: []regionValue{},
 			Elsewhere: ensembl.Batch("/sequence/region/human", `{"regions": ["6:1000000..1000100:1", "6:1507557..1507851:1"]}`)},
 	}}
 }
@@ -226,19 +227,12 @@ func servePostRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error
 	}
 
 	r, err := finderOf(c).Reader(ctx, c.Path["species"], "core")
-	var refused *ensembl.Error
-	if err != nil && !errors.As(err, &refused) {
+	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	var tags []string
-	if r != nil {
-		tags = []string{"species:" + r.DB.Owner}
-	}
+	tags := []string{"species:" + r.DB.Owner}
 
 	one := func(region string) ([]piece, error) {
-		if refused != nil {
-			return nil, refused
-		}
 		p, err := w.region(ctx, r, region)
 		if err != nil {
 			genomedb.TraceOf(ctx).Miss(region)
@@ -304,3 +298,6 @@ func collect(
 func reads(c ensembl.Call) ensembl.Reads {
 	return ensembl.Reads{FromFiles: !batch.Flag(c, "mask") && !c.Query.Has("coord_system")}
 }
+
+// usesDNA leaves out the repeats, because only a genomic sequence is masked.
+var usesDNA = ensembl.Naming(datakind.DNA)

@@ -9,8 +9,10 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // worker builds sequences with the options of one request.
@@ -223,6 +225,7 @@ func (w *worker) newMaskedBases(ctx context.Context, a *assembly.Assembly, s ass
 	if w.mask == "" {
 		return out, nil
 	}
+	genomedb.TraceOf(ctx).Need(string(datakind.Repeats))
 	repeats, err := a.Overlapping(ctx, s, "repeat_feature")
 	if w.mask == "soft" {
 		out.lower = repeats

@@ -73,10 +73,7 @@ func (m *module) postIDs(ctx context.Context, c ensembl.Call) (ensembl.Answer, e
 	if !ok {
 		return ensembl.Answer{}, ensembl.BadRequest("You POST data does not contain a list keyed by 'ids'")
 	}
-	nothing := ensembl.Answer{Value: map[string]*variant{}}
-	if _, ok := c.Genome.Resolve(c.Path["species"]); !ok { // as in the Perl server
-		return nothing, nil
-	}
+
 	r, err := m.open(ctx, c)
 	if err != nil {
 		return ensembl.Answer{}, err
@@ -108,7 +105,7 @@ func (m *module) postIDs(ctx context.Context, c ensembl.Call) (ensembl.Answer, e
 		all = append(all, entry{k.Name, nil, k, k.Unmapped})
 	}
 	if slices.ContainsFunc(all, func(e entry) bool { return e.unmapped }) {
-		return nothing, nil
+		return ensembl.Answer{Value: map[string]*variant{}}, nil
 	}
 	slices.SortFunc(all, func(a, b entry) int { return strings.Compare(a.name, b.name) })
 	all = slices.CompactFunc(all, func(a, b entry) bool { return a.name == b.name })

@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/memory"
 	model "mirrornet/pkg/genomedb/variation"
+	"mirrornet/pkg/internal/datakind"
 )
 
 const group = "Variation"
@@ -31,19 +32,23 @@ var (
 func Module() ensembl.Module {
 	m := &module{cohorts: new(memory.LRU[any])}
 	return ensembl.Module{Name: "variation", Endpoints: []ensembl.Endpoint{
-		{Spec: getID, Handle: m.getID, Reads: idReads, Available: withOrWithoutFiles,
-			Needs: "variation", Answer: ensembl.Either{variant{}, structural{}},
+		{Spec: getID, Handle: m.getID, Reads: idReads, Uses: idUses,
+			Available: withOrWithoutFiles,
+			Needs:     "variation", Answer: ensembl.Either{variant{}, structural{}},
 			Elsewhere: ensembl.Examples(apispec.JSON,
 				"/variation/human/rs2299222", "/variation/human/rs2299222?genotypes=1",
 				"/variation/human/rs2299222?genotyping_chips=1",
 				"/variation/human/rs2299222?phenotypes=1", "/variation/human/rs2299222?pops=1",
 				"/variation/human/rs7698608?population_genotypes=1")},
-		{Spec: postIDs, Handle: m.postIDs, Reads: idReads, Needs: "variation", Answer: map[string]summary{},
+		{Spec: postIDs, Handle: m.postIDs, Reads: idReads, Uses: idUses,
+			Needs: "variation", Answer: map[string]summary{},
 			Available: withOrWithoutFiles,
 			Elsewhere: ensembl.Batch("/variation/homo_sapiens", `{"ids": ["rs142276873", "COSM946275", "esv93078"]}`)},
-		{Spec: getPMID, Handle: m.getPMID, Reads: ensembl.ReadsVariation, Needs: "variation", Answer: []variant{},
+		{Spec: getPMID, Handle: m.getPMID, Reads: ensembl.ReadsVariation, Uses: ensembl.Naming(datakind.Citations),
+			Needs: "variation", Answer: []variant{},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/variation/human/pmid/22779046")},
-		{Spec: getPMCID, Handle: m.getPMCID, Reads: ensembl.ReadsVariation, Needs: "variation", Answer: []variant{},
+		{Spec: getPMCID, Handle: m.getPMCID, Reads: ensembl.ReadsVariation, Uses: ensembl.Naming(datakind.Citations),
+			Needs: "variation", Answer: []variant{},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/variation/human/pmcid/PMC3392070")},
 	}}
 }
@@ -124,4 +129,15 @@ func tags(r *model.Reader) []string { return []string{"species:" + r.DB.Owner} }
 // idReads returns the databases of a request by ID. A VCF file that has the ID is its source.
 func idReads(ensembl.Call) ensembl.Reads {
 	return ensembl.Reads{Species: []string{"variation"}, FromFiles: true}
+}
+
+func idUses(c ensembl.Call) ensembl.Uses {
+	u := ensembl.Uses{Named: []ensembl.Data{datakind.VariantIDs}}
+	u.NameIf(c.Query.Bool("phenotypes"), datakind.Phenotypes)
+	u.NameIf(c.Query.Bool("genotyping_chips"), datakind.VariantSets)
+
+	species, loaded := c.Genome.Resolve(c.Path["species"])
+	wantsGenotypes := c.Query.Bool("genotypes") || c.Query.Bool("population_genotypes")
+	u.NameIf(wantsGenotypes && loaded && len(c.VariantFiles.Of(species)) == 0, datakind.Genotypes)
+	return u
 }

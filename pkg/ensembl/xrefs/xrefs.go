@@ -46,16 +46,19 @@ func repeated(p apispec.Param) apispec.Param {
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
 	return ensembl.Module{Name: "xrefs", Endpoints: []ensembl.Endpoint{
-		{Spec: getID, Handle: serveGetID, Reads: ensembl.ReadsCore, Answer: []entry{}, Elsewhere: slices.Concat(
-			ensembl.Examples(apispec.JSON, "/xrefs/id/ENSG00000176515",
-				"/xrefs/id/ENSG00000176515?all_levels=1;external_db=UniProt%25"),
-			ensembl.Examples(apispec.XML, "/xrefs/id/ENSG00000176515"))},
-		{Spec: getName, Handle: getNamed, Reads: ensembl.ReadsCore, Answer: []entry{},
+		{Spec: getID, Handle: serveGetID, Reads: ensembl.ReadsCore, Uses: idUses,
+			Answer: []entry{}, Elsewhere: slices.Concat(
+				ensembl.Examples(apispec.JSON, "/xrefs/id/ENSG00000176515",
+					"/xrefs/id/ENSG00000176515?all_levels=1;external_db=UniProt%25"),
+				ensembl.Examples(apispec.XML, "/xrefs/id/ENSG00000176515"))},
+		{Spec: getName, Handle: getNamed, Reads: ensembl.ReadsCore, Uses: nameUses,
+			Answer:    []entry{},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/xrefs/name/human/FOXC1")},
-		{Spec: getSymbol, Handle: serveGetSymbol, Reads: ensembl.ReadsCore, Answer: []hit{}, Elsewhere: slices.Concat(
-			ensembl.Examples(apispec.JSON, "/xrefs/symbol/homo_sapiens/FOXC1",
-				"/xrefs/symbol/homo_sapiens/FOXC1?external_db=HGNC"),
-			ensembl.Examples(apispec.XML, "/xrefs/symbol/homo_sapiens/FOXC1"))},
+		{Spec: getSymbol, Handle: serveGetSymbol, Reads: ensembl.ReadsCore, Uses: nameUses,
+			Answer: []hit{}, Elsewhere: slices.Concat(
+				ensembl.Examples(apispec.JSON, "/xrefs/symbol/homo_sapiens/FOXC1",
+					"/xrefs/symbol/homo_sapiens/FOXC1?external_db=HGNC"),
+				ensembl.Examples(apispec.XML, "/xrefs/symbol/homo_sapiens/FOXC1"))},
 	}}
 }
 
@@ -127,7 +130,11 @@ func serveGetID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if !ok {
 		return ensembl.Answer{}, ensembl.BadRequest("No object found for ID %s", id)
 	}
+
 	entries, err := entriesOf(ctx, r, object, c)
+	if len(entries) > 0 && option(c, "external_db") != "" && db.HasAddedXrefs() {
+		genomedb.TraceOf(ctx).FindOwn(id)
+	}
 	return ensembl.Answer{Value: encode(entries), Tags: []string{"species:" + db.Owner}}, err
 }
 
@@ -240,8 +247,8 @@ func getNamed(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	if len(entries) == 0 {
-		genomedb.TraceOf(ctx).Miss(c.Path["name"])
+	if err := traceName(ctx, c, db, c.Path["name"], len(entries) > 0); err != nil {
+		return ensembl.Answer{}, err
 	}
 
 	out := encode(entries)
@@ -291,8 +298,8 @@ func serveGetSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	if len(found) == 0 {
-		genomedb.TraceOf(ctx).Miss(symbol)
+	if err := traceName(ctx, c, r.DB, symbol, len(found) > 0); err != nil {
+		return ensembl.Answer{}, err
 	}
 
 	hits := func(_ context.Context, add func(string, any) error) error {

@@ -34,6 +34,7 @@ type Assembly struct {
 	circular   map[int64]bool
 
 	fromAnnotation bool
+	hasDNA         bool
 }
 
 // Of returns the assembly of a core-like database. It is read once, and stays with the database.
@@ -66,7 +67,7 @@ func New(ctx context.Context, db *genomedb.Database) (*Assembly, error) {
 	}
 	a.index = newSequenceIndex(db, systems, a.circular)
 
-	for _, read := range []func(context.Context) error{systems.read, a.readExceptions, a.readAttributes} {
+	for _, read := range []func(context.Context) error{systems.read, a.readExceptions, a.readAttributes, a.findDNA} {
 		if err := read(ctx); err != nil {
 			return nil, fmt.Errorf("assembly of %s: %w", db.Name, err)
 		}

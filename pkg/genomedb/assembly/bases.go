@@ -42,6 +42,10 @@ func (l *Layout) appendBases(ctx context.Context, to []byte, s Slice, letters le
 	if s.Length() <= 0 {
 		return to, nil
 	}
+	if !l.a.hasDNA {
+		return nil, l.a.db.RefuseWithoutDNA()
+	}
+
 	if s.Wraps() {
 		parts := s.Parts()
 		to, err := l.appendBases(ctx, to, parts[0], letters)

@@ -38,6 +38,16 @@ func dnaFormatOf(db *genomedb.Database) dnaFormat {
 	return textPieces
 }
 
+// HasDNA reports whether the database has any bases. If not, reading some is an error.
+func (a *Assembly) HasDNA() bool { return a.hasDNA }
+
+func (a *Assembly) findDNA(ctx context.Context) error {
+	if !a.db.HasTable("dna") {
+		return nil
+	}
+	return a.db.QueryRow(ctx, "SELECT EXISTS (SELECT 1 FROM {dna})").Scan(&a.hasDNA)
+}
+
 // readDNA fills to with the bases of a sequence-level slice of the same length, in reading direction. Bases beyond the
 // end of the stored sequence are N.
 func (a *Assembly) readDNA(ctx context.Context, to []byte, s Slice, letters letterCase) error {

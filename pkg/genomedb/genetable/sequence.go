@@ -40,13 +40,11 @@ func NewSequences(db *genomedb.Database, a *assembly.Assembly) *Sequences {
 
 // CheckDNA returns a [genomedb.Refusal] if a database has no bases. All its sequences would consist of N.
 func CheckDNA(ctx context.Context, db *genomedb.Database) error {
-	summary, err := SummaryOf(ctx, db)
-	if err != nil || summary.DNA {
+	sequences, err := assembly.Of(ctx, db)
+	if err != nil || sequences.HasDNA() {
 		return err
 	}
-
-	return genomedb.Refuse("This server has no DNA of %s, so it has no sequences. %s", db.Owner,
-		db.Advice().AddDNA())
+	return db.RefuseWithoutDNA()
 }
 
 func (s *Sequences) model(ctx context.Context, t *Transcript) (_ *feature.Transcript, err error) {

@@ -179,9 +179,10 @@ READERS: READERS FORMATS advice genomedb genomedb/memory cigar effect genome lin
 	github.com/go-json-experiment/json github.com/klauspost/compress go.yaml.in/yaml/v4
 LOADER: LOADER READERS DATABASE FORMATS advice genome redact textfile github.com/biogo/hts github.com/klauspost/compress
 	internal/lists internal/refseq internal/vcffreq internal/ranges rfc9111 modernc.org/sqlite golang.org/x/sync
-HELPERS: HELPERS READERS genomedb apispec hgvs phylo spdi textfile internal/docpages
-VEP: VEP HELPERS READERS genomedb effect genome spdi internal/refseq internal/vcffreq
-MODULES: VEP HELPERS READERS advice genomedb genomedb/memory ensembl/vep
+internal/datakind: ensembl genomedb genomedb/assembly genomedb/genetable internal/knownspecies
+HELPERS: internal/datakind HELPERS READERS genomedb apispec hgvs phylo spdi textfile internal/docpages
+VEP: VEP HELPERS READERS internal/datakind genomedb effect genome spdi internal/refseq internal/vcffreq
+MODULES: VEP HELPERS READERS internal/datakind advice genomedb genomedb/memory ensembl/vep
 	apispec effect genome hgvs linkage phylo spdi textfile internal/boolean internal/edit
 	internal/iditem internal/idlist internal/lists internal/martquery internal/refseq internal/typedcase internal/vcffreq
 ensembl/all: MODULES ensembl genomedb/scores
@@ -189,11 +190,12 @@ genomedb/sample: LOADER READERS FORMATS genomedb cigar effect genome phylo inter
 
 origin/internal/render: advice apispec ensembl github.com/go-json-experiment/json
 origin/internal/examples: apispec genomedb genomedb/assembly genomedb/variation
-origin/internal/coverage: apispec ensembl ensembl/batch genomedb internal/lists
+origin/internal/coverage: advice apispec ensembl ensembl/batch genomedb internal/datakind internal/knownspecies
+	internal/lists
 origin/internal/describe: apispec ensembl internal/tried origin/internal/render snippet go.yaml.in/yaml/v4
 	internal/docpages
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
-	advice internal/idlist internal/lists
+	advice internal/datakind internal/idlist internal/lists
 	internal/budget internal/cache/elements internal/spill internal/turns internal/urlpath ensembl/batch internal/docpages
 	genomedb/fingerprint internal/martquery internal/noproxy fetch lane
 	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync

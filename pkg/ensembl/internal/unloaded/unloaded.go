@@ -12,8 +12,10 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/genetable"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // A kind is a sort of names that a genome may lack.
@@ -74,6 +76,16 @@ func Name(ctx context.Context, core *genomedb.Database, name string) (*Lack, err
 		}
 	}
 	return Symbol(ctx, core, name)
+}
+
+// DataOf returns the cross-references that a name would be among.
+func DataOf(name string) ensembl.Data {
+	for _, k := range accessions {
+		if k != ensemblIDs && k.form.MatchString(name) {
+			return datakind.External(strings.TrimSuffix(k.database, "_") + "%")
+		}
+	}
+	return datakind.Xrefs
 }
 
 // Symbol is like [Name] for a name that can only be a gene's symbol.

@@ -19,7 +19,7 @@ import (
 // SourceField says who has answered at an origin with local data and an upstream server.
 const SourceField = "Ensembl-Source"
 
-// MissingField marks a response of such an origin that lacks what its upstream server could add.
+// MissingField lists the data that an origin's response lacks.
 const MissingField = "Ensembl-Missing"
 
 // IsProvisional reports whether a response lacks what an earlier or later one may have. An origin that never forwards a
@@ -88,7 +88,7 @@ func (r *Results) HasAnswer() bool {
 // themselves, which a purge finds in the request.
 func (r *Results) Header() (h http.Header, idTags []string) {
 	var age time.Duration
-	var release, data, source, missing string
+	var release, data, source string
 	var tags []string
 	var unstored bool
 
@@ -100,7 +100,6 @@ func (r *Results) Header() (h http.Header, idTags []string) {
 		age = max(age, e.Reuse.Age)
 		unstored = unstored || strings.Contains(own.Get("Cache-Control"), "no-store")
 		source = shared(source, own.Get(SourceField), "local, upstream")
-		missing = cmp.Or(missing, own.Get(MissingField))
 
 		if e.Length > 0 { // as at the origin, an absence has no release
 			release = shared(release, own.Get(apispec.ReleaseField), r.Release)
@@ -130,7 +129,7 @@ func (r *Results) Header() (h http.Header, idTags []string) {
 	}
 
 	for name, value := range map[string]string{apispec.ReleaseField: release, apispec.DataField: data,
-		SourceField: source, MissingField: missing, "Cache-Tag": strings.Join(tags, ", ")} {
+		SourceField: source, MissingField: r.lacking(), "Cache-Tag": strings.Join(tags, ", ")} {
 		if value != "" {
 			h.Set(name, value)
 		}
@@ -142,6 +141,22 @@ func (r *Results) Header() (h http.Header, idTags []string) {
 		h.Set("Age", Seconds(age))
 	}
 	return h, idTags
+}
+
+// lacking returns the value of [MissingField] for all results together.
+func (r *Results) lacking() string {
+	var all []string
+
+	for i := range r.Elements {
+		for value := range strings.SplitSeq(r.Elements[i].Entry.Header.Get(MissingField), ", ") {
+			if value != "" {
+				all = append(all, value)
+			}
+		}
+	}
+
+	slices.Sort(all)
+	return strings.Join(slices.Compact(all), ", ")
 }
 
 // shared returns the label of two results. That is mixed if they have different ones.

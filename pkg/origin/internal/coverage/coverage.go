@@ -1,5 +1,5 @@
-// Package coverage tells whether partial data gives the same response to a request as the complete data would. It does
-// not decide what happens to the other requests.
+// Package coverage tells what a request reads, and what of that is not loaded. Beside an upstream server, it also tells
+// whether the local data gives the same response as that server's complete data would.
 //
 // # Decisions
 //
@@ -51,7 +51,11 @@ type Coverage struct {
 	genome       *genomedb.Registry
 	conflicts    map[string]string // by production name
 	anyOnlyLocal bool
+	alone        bool
 }
+
+// Alone returns the coverage of an origin that asks no upstream server.
+func Alone(genome *genomedb.Registry) *Coverage { return &Coverage{genome: genome, alone: true} }
 
 // New returns the coverage of genome.
 func New(genome *genomedb.Registry, complete Complete) *Coverage {

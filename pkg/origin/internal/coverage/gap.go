@@ -2,6 +2,7 @@ package coverage
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"math"
 	"net/url"
@@ -17,6 +18,11 @@ import (
 
 // Gap tells what the local data lacks for one request. The zero value means that the response is complete.
 type Gap struct {
+	Unloaded Unloaded
+	// Final means that no upstream server can add to the response. The fields below are then empty.
+	Final bool
+
+	Own Own
 	// Unusable, if not empty, says why the local data cannot answer at all.
 	Unusable string
 	// Lacking lists what the response omits: kinds of databases, options as "option:NAME", [OtherSpecies] and "release".
@@ -101,31 +107,47 @@ func (c *Coverage) MayHideDiffering(call ensembl.Call, gap Gap) bool {
 	return len(c.conflicts) > 0 && len(gap.Unknown) > 0 && speciesName(call) == ""
 }
 
-// Before returns the gap that is known before the handler runs.
-func (c *Coverage) Before(e *ensembl.Endpoint, call ensembl.Call) Gap {
+// Before returns the gap to the complete data that is known before the handler runs.
+func (c *Coverage) Before(ctx context.Context, e *ensembl.Endpoint, call ensembl.Call) (Gap, error) {
 	mayStayLocal := e.Reads != nil || len(c.conflicts) > 0
-	if mayStayLocal && speciesName(call) == "" { // the IDs will tell the species
-		return Gap{}
+	if c.alone || (mayStayLocal && speciesName(call) == "") { // the IDs will tell the species
+		return Gap{Final: c.alone}, nil
 	}
-	return c.After(e, call, nil, false)
+	return c.After(ctx, e, call, nil, false)
 }
 
 // After returns the gap of a request whose handler has left a trace. failed means that the handler has refused it.
-func (c *Coverage) After(e *ensembl.Endpoint, call ensembl.Call, trace *genomedb.Trace, failed bool) Gap {
-	found, missed, wanted := trace.Recorded()
-	gap := Gap{Failed: failed && !isStrict(call)}
+func (c *Coverage) After(
+	ctx context.Context, e *ensembl.Endpoint, call ensembl.Call, trace *genomedb.Trace, failed bool,
+) (Gap, error) {
+	r := c.describe(e, call, trace, failed)
+
+	unloaded, err := c.unloaded(ctx, r)
+	if err != nil || c.alone {
+		return Gap{Unloaded: unloaded, Final: true}, err
+	}
+
+	gap := c.compare(r, unloaded)
+	gap.Unloaded = unloaded
+	return gap, nil
+}
+
+// compare returns what the complete data could add to a response.
+func (c *Coverage) compare(r *request, unloaded Unloaded) Gap {
+	e, call := r.endpoint, r.call
+	gap := Gap{Failed: r.failed && !IsStrict(call), Own: ownOf(r)}
 	shared := map[string]bool{} // names of the request's species that the complete data has too
 
 	named := speciesName(call)
 	if c.namesOnlyLocal(cmp.Or(named, fixedSpecies(e))) {
-		return Gap{}
+		return Gap{Final: true}
 	}
 	if named != "" {
 		shared[named] = true
 	}
 
 	onlyLocal := map[string]bool{}
-	for id, species := range found {
+	for id, species := range r.found {
 		if c.namesOnlyLocal(species) {
 			onlyLocal[id] = true
 		} else {
@@ -133,10 +155,10 @@ func (c *Coverage) After(e *ensembl.Endpoint, call ensembl.Call, trace *genomedb
 		}
 	}
 	gap.OnlyLocal = slices.Sorted(maps.Keys(onlyLocal))
-	gap.Unknown = slices.DeleteFunc(lists.SortedSet(missed), func(id string) bool { return onlyLocal[id] })
+	gap.Unknown = slices.DeleteFunc(lists.SortedSet(r.missed), func(id string) bool { return onlyLocal[id] })
 
 	if len(onlyLocal) > 0 && len(shared) == 0 && len(gap.Unknown) == 0 {
-		return Gap{}
+		return Gap{Final: true}
 	}
 
 	reads := ensembl.Reads{}
@@ -145,13 +167,13 @@ func (c *Coverage) After(e *ensembl.Endpoint, call ensembl.Call, trace *genomedb
 	} else {
 		reads = e.Reads(call)
 	}
-	reads.Species = slices.Concat(reads.Species, wanted, []string{e.Needs, batch.Option(call, "db_type")})
+	reads.Species = slices.Concat(reads.Species, r.wanted, []string{e.Needs, batch.Option(call, "db_type")})
 
 	for name := range shared {
 		c.addSpecies(&gap, name, reads)
 	}
 	if e.Spec.IsTable() { // it lists the loaded annotation, and its errors are about the request
-		return Gap{Unusable: gap.Unusable}
+		return Gap{Unusable: gap.Unusable, Final: gap.Unusable == ""}
 	}
 
 	c.addShared(&gap, reads)
@@ -161,13 +183,16 @@ func (c *Coverage) After(e *ensembl.Endpoint, call ensembl.Call, trace *genomedb
 	for _, name := range reads.LackingOptions {
 		gap.Lacking = append(gap.Lacking, "option:"+name)
 	}
+	for _, lack := range unloaded.Named {
+		gap.Lacking = append(gap.Lacking, lack.Label())
+	}
 	gap.Lacking = lists.SortedSet(gap.Lacking)
 	return gap
 }
 
-// isStrict reports whether a request asks for errors in place of warnings. Such an error is the answer, because
+// IsStrict reports whether a request asks for errors in place of warnings. Such an error is the answer, because
 // rest.ensembl.org would ignore the option and send the doubtful result.
-func isStrict(call ensembl.Call) bool {
+func IsStrict(call ensembl.Call) bool {
 	return declares(call.Endpoint, "strict") && batch.Flag(call, "strict")
 }
 

@@ -8,10 +8,12 @@ import (
 
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/spelling"
 	"mirrornet/pkg/ensembl/vep/internal/source"
 	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/variation"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // IDLookup holds the variants found for a list of IDs.
@@ -30,6 +32,11 @@ func (w *WantedIDs) LookUp(ctx context.Context, data *source.Data) (found IDLook
 	if len(names)+len(clinGenIDs) == 0 {
 		return found, nil
 	}
+
+	trace := genomedb.TraceOf(ctx)
+	if len(clinGenIDs) > 0 || slices.ContainsFunc(names, spelling.IsKnownID) {
+		trace.Need(string(datakind.VariantIDs))
+	}
 	if _, ok := data.Species.Database("variation"); !ok {
 		return found, nil
 	}
@@ -47,8 +54,15 @@ func (w *WantedIDs) LookUp(ctx context.Context, data *source.Data) (found IDLook
 		return found, err
 	}
 
-	rest := slices.DeleteFunc(names, found.has)
+	rest := slices.DeleteFunc(slices.Clone(names), found.has)
 	found.structural, err = known.NamedStructural(ctx, rest)
+
+	// An rsID is not a lab's own, even if its file has it. All rsIDs of a list should get the same fields.
+	for _, name := range names {
+		if trace != nil && len(known.DB.VariantFiles()) > 0 && found.has(name) && !spelling.IsKnownID(name) {
+			trace.FindOwn(name)
+		}
+	}
 	return found, err
 }
 

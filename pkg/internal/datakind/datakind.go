@@ -1,0 +1,182 @@
+// Package datakind tells whether a kind of data is loaded for a species, and words the refusal if it is not. REST, the
+// tables and the mart all ask here.
+//
+// Data that is loaded and empty is not lacking. Nor is data that Ensembl is known not to have for the species.
+package datakind
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/genetable"
+	"mirrornet/pkg/internal/knownspecies"
+)
+
+// Lack is a kind of data that is not loaded for a species.
+type Lack struct {
+	Data    ensembl.Data
+	Species *genomedb.Species
+}
+
+// IsOwn reports whether a genome is a lab's own: Ensembl does not have its species and assembly.
+func IsOwn(s *genomedb.Species) bool {
+	return s.Core().FromAnnotation() && !knownspecies.HasAssembly(s.Name, s.Assembly)
+}
+
+// Lacks reports whether a kind of data is not loaded for a species.
+func Lacks(ctx context.Context, genome *genomedb.Registry, s *genomedb.Species, data ensembl.Data) (bool, error) {
+	switch {
+	case strings.HasPrefix(string(data), optionPrefix):
+		return true, nil
+
+	case data == Compara:
+		_, loaded := genome.Database(string(Compara))
+		return !loaded, nil
+
+	case data == DNA: // a database server and an earlier load have no record of an empty table
+		sequences, err := assembly.Of(ctx, s.Core())
+		return err == nil && !sequences.HasDNA(), err
+	}
+	return lacksKind(ctx, s, data)
+}
+
+func lacksKind(ctx context.Context, s *genomedb.Species, data ensembl.Data) (bool, error) {
+	k := kindOf(data)
+	db, loaded := s.Database(k.database)
+
+	var has bool
+	switch {
+	case !loaded:
+	case len(db.VariantFiles()) > 0:
+		has = IsInVCF(data)
+	case !db.FromAnnotation():
+		has = !slices.ContainsFunc(strings.Fields(k.tables), db.LacksTable)
+
+	case k.inAnnotation != nil:
+		summary, err := genetable.SummaryOf(ctx, db)
+		if err != nil {
+			return false, err
+		}
+		has = k.inAnnotation(summary)
+	}
+	return !has && (IsOwn(s) || ensemblMayHave(s, data, k)), nil
+}
+
+func ensemblMayHave(s *genomedb.Species, data ensembl.Data, k kind) bool {
+	if name, isExternal := strings.CutPrefix(string(data), externalPrefix); isExternal {
+		return knownspecies.HasExternalDB(s.Name, strings.TrimSuffix(name, "%"))
+	}
+	if k.database == core {
+		return knownspecies.Has(s.Name, string(data))
+	}
+	return !s.EnsemblLacks(k.database)
+}
+
+// likeAsGlob turns a pattern of LIKE into one of [path.Match], in which no wildcard matches a slash.
+var likeAsGlob = strings.NewReplacer("%", "*", "_", "?", "/", " ", "*", `\*`, "?", `\?`, "[", `\[`)
+
+func kindOf(data ensembl.Data) kind {
+	pattern, isExternal := strings.CutPrefix(string(data), externalPrefix)
+	if !isExternal {
+		k, known := kinds[data]
+		if !known { // a module of another program may name any database
+			k = kind{title: string(data) + " database", database: string(data)}
+		}
+		return k
+	}
+
+	glob := likeAsGlob.Replace(strings.ToLower(pattern))
+	matches := func(d genetable.ExternalDatabase) bool {
+		matched, _ := path.Match(glob, strings.ReplaceAll(strings.ToLower(d.Name), "/", " ")) // a bad pattern matches nothing
+		return matched
+	}
+
+	k := kinds[Xrefs]
+	k.title = fmt.Sprintf("'%.60s' cross-references", strings.TrimSuffix(pattern, "%"))
+	k.inAnnotation = func(s *genetable.Summary) bool { return slices.ContainsFunc(s.Databases, matches) }
+	return k
+}
+
+// Refused lists the kinds of data for which requests of a species are refused. It opens no dump.
+func Refused(ctx context.Context, s *genomedb.Species) (list []string) {
+	if IsOwn(s) {
+		return nil
+	}
+
+	all := []ensembl.Data{CCDS, UniProt, RefSeq}
+	for data := range kinds {
+		all = append(all, data)
+	}
+
+	for _, data := range all {
+		lacks, _ := lacksKind(ctx, s, data) // a request would report the error
+		if lacks {
+			list = append(list, Lack{Data: data}.Label())
+		}
+	}
+	slices.Sort(list)
+	return list
+}
+
+// IsRefused reports whether a request that names the data is refused. Nobody else has more of a lab's own genome, so its
+// empty answer is not wrong. Sequences without DNA always are.
+func (l Lack) IsRefused() bool { return l.Data == DNA || !IsOwn(l.Species) }
+
+// Label returns the lack as a value of the header Ensembl-Missing.
+func (l Lack) Label() string {
+	const longest = 40
+
+	prefix, name, hasName := strings.Cut(string(l.Data), ":")
+	if !hasName {
+		return prefix
+	}
+
+	name = strings.TrimSuffix(name, "%")
+	return prefix + ":" + url.QueryEscape(name[:min(len(name), longest)])
+}
+
+// Refusal says what is not loaded, and how to load it.
+func (l Lack) Refusal(genome *genomedb.Registry) *ensembl.Error {
+	name, k := l.Species.Name, kindOf(l.Data)
+	advise := genome.Advice(name)
+	option, isOption := strings.CutPrefix(string(l.Data), optionPrefix)
+
+	var remedy string
+	switch {
+	case l.Data == Compara:
+		return genome.RefuseWithout(string(Compara))
+	case isOption:
+		k.title, remedy = option+" scores", advise.AddScores()
+	case l.Data == DNA:
+		remedy = advise.AddDNA()
+	case l.Data == Genotypes:
+		remedy = advise.AddGenotypes()
+	case IsInVCF(l.Data):
+		remedy = advise.AddVariants(name)
+	case !advise.Annotated:
+		remedy = advise.AddDumps(name, k.database)
+	case IsXrefs(l.Data):
+		remedy = advise.AddExternalIDs()
+	case k.database == core:
+		remedy = advise.AddCoreTables()
+	default:
+		remedy = advise.AddDumps(name, k.database)
+	}
+	return ensembl.BadRequest("This server has no %s of %s. %s", k.title, name, remedy)
+}
+
+// SpeciesAdvice says that one of Ensembl's species is not loaded, and how to load it.
+func SpeciesAdvice(genome *genomedb.Registry, productionName string) string {
+	advise := genome.Advice(productionName)
+	advise.Division = knownspecies.Division(productionName)
+	advise.Assembly = "" // it is another species'
+
+	return "This server has no genes of " + productionName + ". " + advise.AddDumps(productionName, core)
+}

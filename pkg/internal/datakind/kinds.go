@@ -1,0 +1,143 @@
+package datakind
+
+import (
+	"strings"
+
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/genomedb/genetable"
+)
+
+// The kinds of data in a core database.
+const (
+	DNA            ensembl.Data = "dna"
+	Symbols        ensembl.Data = "symbols"
+	Xrefs          ensembl.Data = "xrefs"
+	Domains        ensembl.Data = "domains"
+	Repeats        ensembl.Data = "repeats"
+	Bands          ensembl.Data = "bands"
+	SimpleFeatures ensembl.Data = "simple-features"
+	MiscFeatures   ensembl.Data = "misc-features"
+	IDHistory      ensembl.Data = "id-history"
+	RNAStructures  ensembl.Data = "rna-structures"
+	MANE           ensembl.Data = "mane"
+	APPRIS         ensembl.Data = "appris"
+	SupportLevels  ensembl.Data = "tsl"
+	GencodeBasic   ensembl.Data = "gencode-basic"
+	GencodePrimary ensembl.Data = "gencode-primary"
+)
+
+// The kinds of data in a variation database. A VCF file has the first three.
+const (
+	Variation          ensembl.Data = "variation"
+	VariantIDs         ensembl.Data = "variant-ids"
+	StructuralVariants ensembl.Data = "structural-variants"
+	SomaticVariants    ensembl.Data = "somatic-variants"
+	VariantSets        ensembl.Data = "variant-sets"
+	Phenotypes         ensembl.Data = "phenotypes"
+	Citations          ensembl.Data = "citations"
+	Genotypes          ensembl.Data = "genotypes"
+)
+
+// The kinds of data in other databases.
+const (
+	Regulation    ensembl.Data = "funcgen"
+	Motifs        ensembl.Data = "motifs"
+	OtherFeatures ensembl.Data = "otherfeatures"
+	CDNA          ensembl.Data = "cdna"
+	RNASeq        ensembl.Data = "rnaseq"
+	Compara       ensembl.Data = "compara"
+)
+
+const externalPrefix, optionPrefix = "xrefs:", "option:"
+
+// The cross-references that options of /vep name.
+const (
+	CCDS    ensembl.Data = externalPrefix + "CCDS"
+	UniProt ensembl.Data = externalPrefix + "UniProt%"
+	RefSeq  ensembl.Data = externalPrefix + "RefSeq%"
+)
+
+// External returns the cross-references to the external databases that match a pattern of SQL's LIKE.
+func External(pattern string) ensembl.Data { return ensembl.Data(externalPrefix + pattern) }
+
+// Option returns the data of an option of /vep for which the server has no table.
+func Option(name string) ensembl.Data { return ensembl.Data(optionPrefix + name) }
+
+// IsXrefs reports whether data is [Xrefs] or a result of [External].
+func IsXrefs(data ensembl.Data) bool { return strings.HasPrefix(string(data), string(Xrefs)) }
+
+// IsInVCF reports whether a VCF file has a kind of data.
+func IsInVCF(data ensembl.Data) bool {
+	return data == Variation || data == VariantIDs || data == StructuralVariants
+}
+
+// OfDatabase returns the data that a value of db_type names, or "" for the core database and for an invalid value.
+func OfDatabase(dbType string) ensembl.Data {
+	dbType = strings.ToLower(dbType)
+	if kinds[ensembl.Data(dbType)].database != dbType {
+		return ""
+	}
+	return ensembl.Data(dbType)
+}
+
+// DatabaseOf returns the kind of database that holds a kind of data.
+func DatabaseOf(data ensembl.Data) string { return kindOf(data).database }
+
+// kind tells where a kind of data is.
+type kind struct {
+	title    string
+	database string
+	tables   string // of a dump, separated by spaces
+
+	// inAnnotation reports whether an annotation file has given the data. It is nil if no such file can.
+	inAnnotation func(*genetable.Summary) bool
+}
+
+const core, variation = "core", "variation"
+
+var kinds = map[ensembl.Data]kind{
+	DNA:            {"DNA", core, "dna", func(s *genetable.Summary) bool { return s.DNA }},
+	Symbols:        {"gene symbols", core, "xref", func(s *genetable.Summary) bool { return s.Names }},
+	Xrefs:          {"cross-references", core, "xref object_xref external_db", hasXrefs},
+	Domains:        {"protein domains", core, "protein_feature", nil},
+	Repeats:        {"repeats", core, "repeat_feature repeat_consensus", nil},
+	Bands:          {"karyotype bands", core, "karyotype", nil},
+	SimpleFeatures: {"simple features", core, "simple_feature", nil},
+	MiscFeatures:   {"miscellaneous features", core, "misc_feature", nil},
+	IDHistory:      {"retired IDs", core, "stable_id_event mapping_session", nil},
+	RNAStructures:  {"structures of miRNAs", core, "transcript_attrib", nil},
+	MANE:           attribute("MANE transcripts", genetable.MANESelect),
+	APPRIS:         attribute("APPRIS grades", genetable.APPRIS),
+	SupportLevels:  attribute("transcript support levels", genetable.SupportLevel),
+	GencodeBasic:   attribute("GENCODE basic tags", genetable.GencodeBasic),
+	GencodePrimary: attribute("GENCODE primary tags", genetable.GencodePrimary),
+
+	Variation:          {"known variants", variation, "variation_feature", nil},
+	VariantIDs:         {"variant IDs", variation, "variation variation_feature", nil},
+	StructuralVariants: {"structural variants", variation, "structural_variation_feature", nil},
+	SomaticVariants:    {"somatic variants", variation, "variation_feature", nil},
+	VariantSets:        {"variant sets or genotyping chips", variation, "variation_set", nil},
+	Phenotypes:         {"phenotypes", variation, "phenotype phenotype_feature", nil},
+	Citations:          {"citations of variants", variation, "publication variation_citation", nil},
+	Genotypes:          {"genotypes", variation, "compressed_genotype_var population_genotype", nil},
+
+	Regulation:    {"regulatory features", "funcgen", "regulatory_feature", nil},
+	Motifs:        {"binding motifs", "funcgen", "motif_feature", nil},
+	OtherFeatures: {"otherfeatures database", "otherfeatures", "", nil},
+	CDNA:          {"cdna database", "cdna", "", nil},
+	RNASeq:        {"rnaseq database", "rnaseq", "", nil},
+}
+
+// attribute returns a kind of attribute of transcripts.
+func attribute(title, code string) kind {
+	return kind{title, core, "transcript_attrib", func(s *genetable.Summary) bool {
+		_, found := s.Attributes[code]
+		return found
+	}}
+}
+
+// hasXrefs reports whether a genome refers to more than CCDS, which is all that Ensembl's GTF and GFF3 files do.
+func hasXrefs(s *genetable.Summary) bool {
+	_, hasCCDS := s.Database("CCDS")
+	return len(s.Databases) > 1 || (len(s.Databases) == 1 && !hasCCDS)
+}

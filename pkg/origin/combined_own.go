@@ -1,0 +1,129 @@
+package origin
+
+import (
+	"bytes"
+	"io"
+	"maps"
+	"mime"
+	"net/http"
+	"strings"
+
+	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/respond"
+)
+
+// forwardUnlessEmpty forwards a request that reads a lab's own files. The response names what it lacks of them. If it is
+// empty and the local one is not, the client gets the local one.
+func (c *combined) forwardUnlessEmpty(w http.ResponseWriter, r *http.Request, m match, a *attempt) {
+	far := holdEmpty(w, a.gap.Own.Read)
+	c.handler.forward(far, c.rewound(r), c.state, m, c.handler.cfg.Fallback)
+
+	if far.isEmpty() && a.mayStandIn() && r.Method != http.MethodHead {
+		c.preferred = true
+
+		near := holdEmpty(w, nil)
+		c.tryLocal(near, c.rewound(r))
+
+		answered := near.status == http.StatusOK || near.status == http.StatusNotModified
+		if near.released || (answered && !near.isEmpty()) {
+			near.release()
+			return
+		}
+	}
+	far.release()
+}
+
+// addMissing adds values to the header [MissingField].
+func addMissing(head http.Header, values []string) {
+	if len(values) == 0 {
+		return
+	}
+
+	all := append(strings.Fields(strings.ReplaceAll(head.Get(MissingField), ",", " ")), values...)
+	head.Set(MissingField, strings.Join(lists.SortedSet(all), ", "))
+}
+
+// emptyHolder holds a response back until it is too long to be an empty list, or is released.
+type emptyHolder struct {
+	client  http.ResponseWriter
+	missing []string // is added to a successful response
+
+	status   int
+	header   http.Header
+	held     []byte
+	released bool
+}
+
+// longestEmpty is more than the bytes of an empty list in any format for programs.
+const longestEmpty = 4 << 10
+
+func holdEmpty(client http.ResponseWriter, missing []string) *emptyHolder {
+	return &emptyHolder{client: client, missing: missing, header: client.Header().Clone()}
+}
+
+func (h *emptyHolder) Header() http.Header { return h.header }
+
+func (h *emptyHolder) WriteHeader(status int) {
+	if h.status == 0 && status >= http.StatusOK {
+		h.status = status
+	}
+}
+
+func (h *emptyHolder) Write(b []byte) (int, error) {
+	h.WriteHeader(http.StatusOK)
+
+	if !h.released && len(h.held)+len(b) <= longestEmpty {
+		h.held = append(h.held, b...)
+		return len(b), nil
+	}
+
+	h.release()
+	return h.client.Write(b)
+}
+
+// FlushError flushes the response, unless it is held back.
+func (h *emptyHolder) FlushError() error {
+	if !h.released {
+		return nil
+	}
+	return http.NewResponseController(h.client).Flush()
+}
+
+// Unwrap lets http.ResponseController set the connection's deadlines.
+func (h *emptyHolder) Unwrap() http.ResponseWriter { return h.client }
+
+// release sends the client what is held.
+func (h *emptyHolder) release() {
+	if h.released || h.status == 0 {
+		return
+	}
+	h.released = true
+
+	if h.status < http.StatusBadRequest {
+		addMissing(h.header, h.missing)
+	}
+
+	clear(h.client.Header())
+	maps.Copy(h.client.Header(), h.header)
+	h.client.WriteHeader(h.status)
+	h.client.Write(h.held)
+}
+
+// isEmpty reports whether the finished response is a success without any value.
+func (h *emptyHolder) isEmpty() bool {
+	if h.released || h.status != http.StatusOK {
+		return false
+	}
+
+	content := io.NopCloser(bytes.NewReader(h.held))
+	if decoded, compressed := respond.Decode(h.header.Get("Content-Encoding"), content); compressed {
+		content = decoded
+	}
+	defer content.Close()
+
+	body := &capture{header: h.header}
+	_, failure := io.Copy(body, content)
+	contentType, _, err := mime.ParseMediaType(h.header.Get("Content-Type"))
+
+	return failure == nil && err == nil && !body.hasContent(contentType)
+}
