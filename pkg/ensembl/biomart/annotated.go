@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/holdings"
+	"mirrornet/pkg/internal/knownspecies"
 )
 
 // This file holds one rule for genomes from annotation files. If Ensembl has the species and the assembly, a column
@@ -79,12 +80,12 @@ func readGeneSet(ctx context.Context, core *genomedb.Database) (set geneSet, err
 
 // isAtEnsembl reports whether Ensembl has the species and assembly of a genome from annotation files.
 func isAtEnsembl(s *genomedb.Species, set geneSet) (bool, error) {
-	if hasListedAssembly(s) {
+	if knownspecies.HasAssembly(s.Name, s.Assembly) {
 		return true, nil
 	}
 
 	// Labs lift the genes of popular species onto their own assemblies, with their IDs.
-	_, isListed := ensemblAssemblies[s.Name]
+	_, isListed := renamedSpecies[s.Name]
 	isOfRareSpecies := set.idPrefix != "" && set.idPrefix != "ENS" && set.idPrefix != "ENSMUS"
 	if isOfRareSpecies && !isListed {
 		return true, nil

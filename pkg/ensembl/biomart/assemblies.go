@@ -11,41 +11,36 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/holdings"
+	"mirrornet/pkg/internal/knownspecies"
 )
 
-// ensemblSpecies is a species of which Ensembl's mart has or had some assemblies.
-type ensemblSpecies struct {
-	assemblies    string
-	mitochondrion string // Ensembl's name of that sequence, unless it is MT
+// renamedSpecies has the species whose files often come from GENCODE, NCBI or UCSC, which name sequences otherwise than
+// Ensembl. In other species, Ensembl itself may write chr1. The value is Ensembl's name of the mitochondrial genome.
+var renamedSpecies = map[string]string{
+	human:                      "MT",
+	mouse:                      "MT",
+	"rattus_norvegicus":        "MT",
+	"danio_rerio":              "MT",
+	"gallus_gallus":            "MT",
+	"sus_scrofa":               "MT",
+	"bos_taurus":               "MT",
+	"ovis_aries":               "MT",
+	"canis_lupus_familiaris":   "MT",
+	"equus_caballus":           "MT",
+	"macaca_mulatta":           "MT",
+	"pan_troglodytes":          "MT",
+	"xenopus_tropicalis":       "MT",
+	"drosophila_melanogaster":  "mitochondrion_genome",
+	"caenorhabditis_elegans":   "MtDNA",
+	"saccharomyces_cerevisiae": "Mito",
+	"arabidopsis_thaliana":     "Mt",
+	"oryza_sativa":             "Mt",
+	"zea_mays":                 "Mt",
 }
 
-// ensemblAssemblies has the species whose files often come from GENCODE, NCBI or UCSC, which name sequences otherwise.
-var ensemblAssemblies = map[string]ensemblSpecies{
-	human:                      {"GRCh38 GRCh37 NCBI36", ""},
-	mouse:                      {"GRCm39 GRCm38 NCBIM37", ""},
-	"rattus_norvegicus":        {"GRCr8 mRatBN7.2 Rnor_6.0 Rnor_5.0", ""},
-	"danio_rerio":              {"GRCz11 GRCz10 Zv9", ""},
-	"gallus_gallus":            {"bGalGal1.mat.broiler.GRCg7b GRCg7b GRCg6a galGal6 Gallus_gallus-5.0", ""},
-	"sus_scrofa":               {"Sscrofa11.1 susScr11 Sscrofa10.2", ""},
-	"bos_taurus":               {"ARS-UCD2.0 ARS-UCD1.3 ARS-UCD1.2 bosTau9 UMD3.1", ""},
-	"ovis_aries":               {"ARS-UI_Ramb_v3.0 ARS-UI_Ramb_v2.0 Oar_v3.1", ""},
-	"canis_lupus_familiaris":   {"ROS_Cfam_1.0 CanFam3.1 canFam3", ""},
-	"equus_caballus":           {"EquCab3.0 equCab3", ""},
-	"macaca_mulatta":           {"Mmul_10 rheMac10", ""},
-	"pan_troglodytes":          {"Pan_tro_3.0 panTro5", ""},
-	"xenopus_tropicalis":       {"UCB_Xtro_10.0 xenTro10", ""},
-	"drosophila_melanogaster":  {"BDGP6 BDGP6.22 BDGP6.28 BDGP6.32 BDGP6.46 BDGP6.54 dm6", "mitochondrion_genome"},
-	"caenorhabditis_elegans":   {"WBcel235", "MtDNA"},
-	"saccharomyces_cerevisiae": {"R64-1-1 R64", "Mito"},
-	"arabidopsis_thaliana":     {"TAIR10 TAIR10.1", "Mt"},
-	"oryza_sativa":             {"IRGSP-1.0", "Mt"},
-	"zea_mays":                 {"Zm-B73-REFERENCE-NAM-5.0", "Mt"},
-}
-
-// hasListedAssembly reports whether [ensemblAssemblies] has a genome.
-func hasListedAssembly(s *genomedb.Species) bool {
-	isIt := func(name string) bool { return assembly.Same(name, s.Assembly) }
-	return slices.ContainsFunc(strings.Fields(ensemblAssemblies[s.Name].assemblies), isIt)
+// isRenamed reports whether a genome is of such a species, and in one of Ensembl's assemblies.
+func isRenamed(s *genomedb.Species) bool {
+	return renamedSpecies[s.Name] != "" && knownspecies.HasAssembly(s.Name, s.Assembly)
 }
 
 // sequenceNaming translates the names of the sequences that Ensembl calls otherwise. The zero value changes none.
@@ -61,7 +56,7 @@ func (n sequenceNaming) toLoaded(name string) string {
 
 // namingOf returns the cached naming of a genome's sequences.
 func namingOf(ctx context.Context, s *genomedb.Species) (sequenceNaming, error) {
-	if !s.Core().FromAnnotation() || !hasListedAssembly(s) {
+	if !s.Core().FromAnnotation() || !isRenamed(s) {
 		return sequenceNaming{}, nil
 	}
 
@@ -121,7 +116,7 @@ func ensemblName(species string, sequence holdings.Sequence, synonyms []holdings
 		case species == human && sequence.Length == hg19Mitochondrion:
 			return ""
 		case assembly.IsMitochondrion(name):
-			return cmp.Or(ensemblAssemblies[species].mitochondrion, "MT")
+			return cmp.Or(renamedSpecies[species], "MT")
 		case strings.EqualFold(name, "chrC"), strings.EqualFold(name, "chrPt"):
 			return "Pt"
 		case chromosome != nil:

@@ -164,7 +164,7 @@ func (s *schema) declarePartner(prefix string, other partner) {
 		loaded, isLoaded := d.genome.Resolve(other.name)
 		if err == nil && isLoaded && wanted&homology.WithGene != 0 {
 			h.naming, err = namingOf(ctx, loaded)
-			h.hasListedAssembly = hasListedAssembly(loaded)
+			h.isRenamed = isRenamed(loaded)
 		}
 		return h, err
 	}}
@@ -242,13 +242,13 @@ type homologReader struct {
 	page   map[string][]homology.Homologue
 
 	// These describe the other species, whose genes get the names that its own dataset shows.
-	naming            sequenceNaming
-	hasListedAssembly bool
+	naming    sequenceNaming
+	isRenamed bool
 }
 
 func (h *homologReader) load(ctx context.Context, genes []*genetable.Gene) (err error) {
 	h.page, err = h.reader.Of(ctx, geneIDs(genes))
-	if !h.hasListedAssembly {
+	if !h.isRenamed {
 		return err
 	}
 

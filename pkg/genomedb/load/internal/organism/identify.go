@@ -113,7 +113,7 @@ func Identify(c Clues) (Identity, error) {
 
 // addUsualNames adds the names of the genome's species. written is the name as the user or the files gave it.
 func (id *Identity) addUsualNames(c Clues, known species, written string) {
-	former := FormerName(known.common)
+	former := FormerName(commonName(known.name))
 	strainOf := speciesName(c.StrainOf)
 	id.Aliases = []string{strainOf, c.CommonName}
 
@@ -122,7 +122,7 @@ func (id *Identity) addUsualNames(c Clues, known species, written string) {
 	switch {
 	case isStrain && slices.Contains(known.taxa, id.TaxonID): // the reference strain
 		id.Name, id.LongName = known.name, id.Name
-	case id.Name == known.name && strings.EqualFold(written, known.common):
+	case id.Name == known.name && strings.EqualFold(written, commonName(known.name)):
 		id.LongName = former
 	case written == "" && strings.HasPrefix(id.Assembly, "Oar_rambouillet"):
 		id.LongName = former
@@ -130,7 +130,7 @@ func (id *Identity) addUsualNames(c Clues, known species, written string) {
 
 	// A second genome under a name of the user's must not take the first one's aliases.
 	if id.Name == known.name || id.Name == former || isStrain {
-		id.CommonName = cmp.Or(known.common, id.CommonName)
+		id.CommonName = cmp.Or(commonName(known.name), id.CommonName)
 		id.TaxonID = cmp.Or(id.TaxonID, cmp.Or(known.taxa...))
 	}
 
