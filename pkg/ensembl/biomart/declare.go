@@ -4,10 +4,10 @@ import (
 	"context"
 	"strings"
 
-	"mirrornet/pkg/advice"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/genetable"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // dataset is the gene dataset of one species.
@@ -21,7 +21,8 @@ type dataset struct {
 // schema holds the attributes and filters of a dataset. Metadata and queries both read it.
 //
 // It also lists what Ensembl offers but this server has not loaded. biomaRt refuses a name that the metadata lacks
-// before it sends the query, so its user would never see the error that says what to load.
+// before it sends the query, so its user would never see the error that says what to load. What Ensembl lacks for
+// the species is declared too, but [unlisted].
 type schema struct {
 	*dataset
 	summary    *genetable.Summary
@@ -44,6 +45,7 @@ var declarers = []func(context.Context, *schema) error{
 	declareExternalIDs,
 	declareHomologues,
 	declareSequences,
+	declareNeedOfExons,
 	declareUnsupported,
 	declareEnsemblValues,
 	declareOldNames,
@@ -55,7 +57,7 @@ func (d *dataset) schema(ctx context.Context) (_ *schema, err error) {
 	if err := core.CheckHeld(ctx); err != nil {
 		return nil, err
 	}
-	if !core.HasTable("gene") || !core.HasTable("transcript") {
+	if !datakind.HasGenes(core) {
 		return nil, ensembl.BadRequest("No genes are loaded for %s. %s", d.species.Name, core.Advice().AddCoreTables())
 	}
 
@@ -97,20 +99,6 @@ func (s *schema) filter(name string) *filter {
 		}
 	}
 	return nil
-}
-
-// check returns an [*ensembl.Error] that says what to load if a dataset lacks some data.
-type check = func(context.Context, *dataset) error
-
-// needs returns the check for data that the core database may lack. remedy is a method of [advice.Data].
-func needs(isLoaded bool, what string, remedy func(advice.Data) string) check {
-	if isLoaded {
-		return nil
-	}
-
-	return func(_ context.Context, d *dataset) error {
-		return ensembl.BadRequest("This server has no %s of %s. %s", what, d.species.Name, remedy(d.species.Core().Advice()))
-	}
 }
 
 // level is the subject of a row. The deepest level that a query touches gives its rows. A transcript has at most one

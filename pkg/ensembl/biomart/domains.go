@@ -5,7 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/genomedb/genetable"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // analysis is a source of protein features.
@@ -42,7 +44,7 @@ var knownAnalyses = []analysis{
 
 // declareDomains declares the features of proteins.
 func declareDomains(_ context.Context, s *schema) error {
-	interPro := ofTranscript(genetable.ProteinInterPro, needsDump(s.summary.InterPro, "InterPro domains"))
+	interPro := ofTranscript(genetable.ProteinInterPro, s.needs(datakind.InterPro))
 	interPro.table = coreTable(nil, func(r *row) []genetable.Domain { return r.transcript.InterPro })
 
 	s.declareFeatures(analysis{"interpro", "Interpro", true}, interPro, genetable.ByInterPro)
@@ -74,7 +76,8 @@ func (s *schema) declareAnalysis(a analysis) {
 		return strings.EqualFold(loaded.Name, a.name)
 	})
 
-	features := ofTranscript(0, needsDump(isLoaded, "protein features from "+a.title+" for the genes"))
+	what := "protein features from " + a.title + " for the genes"
+	features := ofTranscript(0, s.needsPart(datakind.Domains, isLoaded, what, advice.Data.AddCoreTables))
 	features.table = coreTable(func(r *genetable.Reader) { r.Analyses = append(r.Analyses, a.name) },
 		func(r *row) []genetable.Domain { return r.transcript.DomainsOf(a.name) })
 

@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/genomedb/genetable"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // externalDatabase says how the mart names an external database and its attributes.
@@ -260,11 +261,11 @@ func (s *schema) recordsOf(database string) provider {
 }
 
 func (s *schema) lacksDatabase(database string) check {
-	remedy := advice.Data.AddExternalIDs
+	add := advice.Data.AddExternalIDs
 	if slices.Contains(nomenclatures, database) {
-		remedy = func(d advice.Data) string { return "For symbols, ask for external_gene_name. " + d.AddExternalIDs() }
+		add = func(d advice.Data) string { return "For symbols, ask for external_gene_name. " + d.AddExternalIDs() }
 	}
-	return needs(false, "cross-references to "+database+" for the genes", remedy)
+	return s.needsPart(datakind.External(database), false, "cross-references to "+database+" for the genes", add)
 }
 
 // withPart returns the source of a part of a database's records. Some tables of cross-references have only accessions.
@@ -285,7 +286,9 @@ func (s *schema) withPart(records provider, database string, part xrefPart) prov
 		if found || err != nil {
 			return err
 		}
-		return needs(false, what+" for the "+database+" records", advice.Data.AddExternalIDs)(ctx, d)
+
+		lacking := what + " for the " + database + " records"
+		return s.needsPart(datakind.External(database), false, lacking, advice.Data.AddExternalIDs)(ctx, d)
 	}
 	return records
 }

@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb/compara/homology"
 	"mirrornet/pkg/genomedb/genetable"
+	"mirrornet/pkg/internal/knownspecies"
 )
 
 // homologColumn is an attribute that each other species has. In the display names, "@" stands for that species.
@@ -172,6 +173,9 @@ func (s *schema) declarePartner(prefix string, other partner) {
 		return provider{level: geneLevel, table: table, check: func(ctx context.Context, d *dataset) error {
 			wanted |= needs
 			_, err := table.open(ctx, d)
+			if isUsageError(err) && !knownspecies.Compares(d.species.Name, other.name) {
+				return unlisted{err}
+			}
 			return err
 		}}
 	}

@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/holdings"
+	"mirrornet/pkg/internal/datakind"
 	"mirrornet/pkg/internal/lists"
 )
 
@@ -24,7 +25,7 @@ func declareLocations(_ context.Context, s *schema) error {
 	s.addBound("end", "End", "Keeps the genes that start at or before this position", atMost, provider{},
 		func(r *row) int64 { return r.gene.Start })
 
-	bands := ofGene(0, s.needsBands())
+	bands := ofGene(0, s.needs(datakind.Bands))
 	s.filters = append(s.filters,
 		&filter{name: "band_start", display: "Band Start", kind: textFilter, provider: bands,
 			description: "Keeps the genes that end in or after this band",

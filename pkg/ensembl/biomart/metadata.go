@@ -3,6 +3,7 @@ package biomart
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"html"
 	"slices"
@@ -107,14 +108,17 @@ func (s *schema) tableName(source *provider) string {
 	return s.name + "__" + subject + "__main"
 }
 
-// describe returns a description, with a remark if the data is not loaded.
+// describe returns a description, with a remark if the data is not loaded. It is "" for what is [unlisted].
 func (s *schema) describe(ctx context.Context, description string, source *provider) (string, error) {
 	if source.check == nil {
 		return description, nil
 	}
 
 	err := source.check(ctx, s.dataset)
-	if isUsageError(err) {
+	switch {
+	case errors.As(err, new(unlisted)):
+		return "", nil
+	case isUsageError(err):
 		return description + " (not loaded on this server)", nil
 	}
 	return description, err
@@ -131,6 +135,10 @@ func (s *schema) appendAttributes(ctx context.Context, b []byte) ([]byte, error)
 			if err != nil {
 				return nil, err
 			}
+			if description == "" {
+				continue
+			}
+
 			b = appendFields(b, a.name, a.display, description, p.name, p.formats, s.tableName(&a.provider), a.name)
 		}
 	}
@@ -152,6 +160,10 @@ func (s *schema) appendFilters(ctx context.Context, b []byte) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
+		if description == "" {
+			continue
+		}
+
 		options, err := s.optionsOf(ctx, f)
 		if err != nil {
 			return nil, err
@@ -204,6 +216,9 @@ func (s *schema) appendFilterPage(ctx context.Context, b []byte) ([]byte, error)
 		if err != nil {
 			return nil, err
 		}
+		if description == "" {
+			continue
+		}
 
 		kind := f.kind
 		if f.isBoolean() { // pybiomart sends "excluded" only for this type
@@ -230,6 +245,10 @@ func (s *schema) appendAttributePage(ctx context.Context, b []byte, p page) ([]b
 		if err != nil {
 			return nil, err
 		}
+		if description == "" {
+			continue
+		}
+
 		pairs := []string{"internalName", a.name, "displayName", a.display, "description", description}
 
 		// pybiomart keeps the last description of a name, and reads defaults only on the first page.

@@ -5,9 +5,11 @@ import (
 	"slices"
 
 	"mirrornet/pkg/advice"
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/holdings"
+	"mirrornet/pkg/internal/datakind"
 )
 
 const allPages = featurePage | structurePage | homologPage | sequencePage
@@ -63,11 +65,6 @@ func ofTranscript(details genetable.Details, lacking check) provider {
 	return provider{level: transcriptLevel, details: details, check: lacking}
 }
 
-// needsDump is [needs] for what a better annotation file or Ensembl's dump would have.
-func needsDump(isLoaded bool, what string) check {
-	return needs(isLoaded, what, advice.Data.AddCoreTables)
-}
-
 // declareModels declares the fields of genes, transcripts, proteins and exons.
 func declareModels(_ context.Context, s *schema) error {
 	s.declareStableIDs()
@@ -79,7 +76,7 @@ func declareModels(_ context.Context, s *schema) error {
 }
 
 func (s *schema) declareStableIDs() {
-	proteins := ofTranscript(genetable.TranscriptProtein, needsDump(s.summary.Proteins, "proteins"))
+	proteins := ofTranscript(genetable.TranscriptProtein, s.needs(datakind.Proteins))
 
 	for _, kind := range []struct {
 		name, title   string
@@ -118,9 +115,9 @@ func (s *schema) declareStableIDs() {
 	s.addIDFilter(exon, "Exon ID(s)", genetable.ByExonID, "")
 
 	// RefSeq, for one, has versions of transcripts and proteins, but none of genes.
-	ofGenes := needsDump(s.summary.GeneVersions, "versions for the genes")
-	ofTranscripts := needsDump(s.summary.TranscriptVersions, "versions for the transcripts")
-	ofProteins := needsDump(s.summary.ProteinVersions, "versions for the proteins")
+	ofGenes := s.needs(datakind.GeneVersions)
+	ofTranscripts := s.needs(datakind.TranscriptVersions)
+	ofProteins := s.needs(datakind.ProteinVersions)
 
 	s.add("version", "Version (gene)", "Version of the gene's ID", allPages, ofGene(0, ofGenes),
 		positiveCell(func(r *row) int64 { return r.gene.Version }))
@@ -133,20 +130,21 @@ func (s *schema) declareStableIDs() {
 }
 
 func (s *schema) declareGenes() {
-	names := needs(s.summary.Names, "gene names", advice.Data.AddCoreTables)
+	names := s.needsAs(datakind.Symbols, "gene names")
 	name := s.add("external_gene_name", "Gene name", "Gene's symbol; empty if it has none", allPages, ofGene(0, names),
 		textCell(func(r *row) string { return r.gene.Name }))
 	s.addIDFilter(name, "Gene Name(s)", genetable.ByGeneName, "")
 	s.add("external_gene_source", "Source of gene name", "Database that gave the gene its symbol", allPages,
-		ofGene(genetable.GeneNameSource, names), textCell(func(r *row) string { return r.gene.NameSource }))
+		ofGene(genetable.GeneNameSource, names).withCheck(s.needs(datakind.NameSources)),
+		textCell(func(r *row) string { return r.gene.NameSource }))
 
-	synonyms := ofGene(genetable.GeneXrefSynonyms, needs(s.summary.Synonyms, "synonyms", advice.Data.AddCoreTables))
+	synonyms := ofGene(genetable.GeneXrefSynonyms, s.needs(datakind.Synonyms))
 	synonyms.table = coreTable(nil, func(r *row) []string { return r.gene.Synonyms })
 	synonym := s.add("external_synonym", "Gene Synonym", "Another name of the gene", featurePage, synonyms,
 		textCell(func(r *row) string { return *r.record.(*string) }))
 	s.addIDFilter(synonym, "Gene Synonym(s)", genetable.BySynonym, "")
 
-	descriptions := needsDump(s.summary.Descriptions, "gene descriptions (GFF3 files have them, unlike most GTF files)")
+	descriptions := s.needsAs(datakind.Descriptions, "gene descriptions (GFF3 files have them, unlike most GTF files)")
 	s.add("description", "Gene description", "Gene's full name, followed by its source", allPages,
 		ofGene(genetable.GeneDescription, descriptions), textCell(func(r *row) string { return r.gene.Description }))
 
@@ -159,10 +157,14 @@ func (s *schema) declareGenes() {
 	s.add("strand", "Strand", "Gene's strand: 1 or -1", allPages, ofGene(0, nil),
 		numberCell(func(r *row) int64 { return r.gene.Strand }))
 	s.add("band", "Karyotype band", "Band of the gene's 5' end", featurePage|homologPage,
-		ofGene(genetable.GeneBand, s.needsBands()), textCell(func(r *row) string { return r.gene.Band }))
+		ofGene(genetable.GeneBand, s.needs(datakind.Bands)), textCell(func(r *row) string { return r.gene.Band }))
 
+	var bases check
+	if !s.summary.GC {
+		bases = func(_ context.Context, d *dataset) error { return d.lacks("DNA", advice.Data.AddDNA) }
+	}
 	s.add("percentage_gene_gc_content", "Gene % GC content", "Percentage of G and C in the gene, introns included",
-		featurePage|homologPage, ofGene(genetable.GeneGC, needs(s.summary.GC, "DNA", advice.Data.AddDNA)),
+		featurePage|homologPage, ofGene(genetable.GeneGC, bases),
 		textCell(func(r *row) string { return r.gene.GC }))
 
 	transcripts := func(r *row) int64 { return r.gene.TranscriptCount }
@@ -181,8 +183,6 @@ func (s *schema) declareGenes() {
 		textCell(func(r *row) string { return r.gene.Source }))
 	s.addListFilter("source", "Source (gene)", annotator).options = optionsOf(holdings.Sources, "gene")
 }
-
-func (s *schema) needsBands() check { return needsDump(s.summary.Bands, "karyotype bands") }
 
 // addListFilter adds a filter for an attribute with few values.
 func (s *schema) addListFilter(name, display string, a *attribute) *filter {
@@ -207,12 +207,12 @@ func (s *schema) declareTranscripts() {
 	const pages = allPages &^ homologPage
 	plain := ofTranscript(0, nil)
 
-	names := needsDump(s.summary.TranscriptNames, "transcript names")
+	names := s.needs(datakind.TranscriptNames)
 	name := s.add("external_transcript_name", "Transcript name", "Transcript's name, such as BRAF-201", featurePage,
 		ofTranscript(genetable.TranscriptName, names), textCell(func(r *row) string { return r.transcript.Name }))
 	s.addIDFilter(name, "Transcript Name(s)", genetable.ByTranscriptName, "")
 	s.add("external_transcript_source_name", "Source of transcript name", "Database that gave the transcript its name",
-		featurePage, ofTranscript(genetable.TranscriptNameSource, names),
+		featurePage, ofTranscript(genetable.TranscriptNameSource, names).withCheck(s.needs(datakind.NameSources)),
 		textCell(func(r *row) string { return r.transcript.NameSource }))
 
 	s.add("transcript_start", "Transcript start (bp)", "Transcript's lowest position", pages, plain,
@@ -249,18 +249,23 @@ func splicedLength(r *row) (bases int64) {
 }
 
 // transcriptFlags are the attributes of transcripts that are stored under a code. Each also has a boolean filter.
-var transcriptFlags = []struct{ code, name, display, filter, filterDisplay, what string }{
-	{genetable.SupportLevel, "transcript_tsl", "Transcript support level (TSL)",
+var transcriptFlags = []struct {
+	data ensembl.Data
+
+	code, name, display, filter, filterDisplay, what string
+}{
+	{datakind.SupportLevels, genetable.SupportLevel, "transcript_tsl", "Transcript support level (TSL)",
 		"transcript_tsl", "Transcript Support Level (TSL)", "support levels"},
-	{genetable.GencodeBasic, "transcript_gencode_basic", "GENCODE basic annotation",
+	{datakind.GencodeBasic, genetable.GencodeBasic, "transcript_gencode_basic", "GENCODE basic annotation",
 		"transcript_gencode_basic", "GENCODE basic annotation", "GENCODE basic tags"},
-	{genetable.GencodePrimary, "transcript_gencode_primary", "GENCODE primary annotation",
+	{datakind.GencodePrimary, genetable.GencodePrimary, "transcript_gencode_primary", "GENCODE primary annotation",
 		"transcript_gencode_primary", "GENCODE primary annotation", "GENCODE primary tags"},
-	{genetable.APPRIS, "transcript_appris", "APPRIS annotation",
+	{datakind.APPRIS, genetable.APPRIS, "transcript_appris", "APPRIS annotation",
 		"transcript_appris", "APPRIS annotation", "APPRIS grades"},
-	{genetable.MANESelect, "transcript_mane_select", "RefSeq match transcript (MANE Select)",
+	{datakind.MANE, genetable.MANESelect, "transcript_mane_select", "RefSeq match transcript (MANE Select)",
 		"mane_select", "MANE Select", "MANE Select matches"},
-	{genetable.MANEPlusClinical, "transcript_mane_plus_clinical", "RefSeq match transcript (MANE Plus Clinical)",
+	{datakind.MANE, genetable.MANEPlusClinical, "transcript_mane_plus_clinical",
+		"RefSeq match transcript (MANE Plus Clinical)",
 		"mane_plus_clinical", "MANE Plus clinical", "MANE Plus Clinical matches"},
 }
 
@@ -283,8 +288,10 @@ func (s *schema) declareTranscriptFlags() {
 
 		// An annotation file may tag a transcript without naming its match.
 		hasValues, hasTags := s.summary.Attributes[flag.code]
-		values := provider{level: transcriptLevel, table: table, check: needsDump(hasValues, flag.what)}
-		tags := provider{level: transcriptLevel, table: table, check: needsDump(hasTags, flag.what)}
+		values := provider{level: transcriptLevel, table: table,
+			check: s.needsPart(flag.data, hasValues, flag.what, advice.Data.AddCoreTables)}
+		tags := provider{level: transcriptLevel, table: table,
+			check: s.needsPart(flag.data, hasTags, flag.what, advice.Data.AddCoreTables)}
 
 		s.add(flag.name, flag.display, "Transcript's entry among the "+flag.what, featurePage, values,
 			textCell(func(r *row) string { return r.record.(*genetable.Attribute).Value }))
@@ -314,7 +321,7 @@ func (s *schema) declareExons() {
 	const pages = structurePage | sequencePage
 	plain := provider{level: exonLevel}
 	coding := provider{level: exonLevel, details: genetable.TranscriptCoding,
-		check: needsDump(s.summary.Proteins, "proteins")}
+		check: s.needs(datakind.Proteins)}
 
 	s.add("exon_chrom_start", "Exon region start (bp)", "Exon's lowest position", pages, plain,
 		numberCell(func(r *row) int64 { return r.exon.Start }))

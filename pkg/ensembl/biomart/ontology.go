@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/holdings"
 	"mirrornet/pkg/genomedb/ontology"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // The external databases of GO terms.
@@ -133,8 +134,8 @@ func (s *schema) declareTerms() {
 	s.add("namespace_1003", "GO domain", "biological_process, cellular_component or molecular_function", featurePage,
 		described, textCell(func(r *row) string { return terms.of(r).Namespace }))
 
-	codes := annotations.withCheck(
-		needs(s.summary.Evidence, "evidence codes for the GO terms", advice.Data.AddEvidenceCodes))
+	codes := annotations.withCheck(s.needsPart(datakind.EvidenceCodes, s.summary.Evidence,
+		"evidence codes for the GO terms", advice.Data.AddEvidenceCodes))
 	evidence := s.add("go_linkage_type", "GO term evidence code", "Kind of evidence for the term, such as IEA",
 		featurePage, codes, textCell(func(r *row) string { return annotationOf(r).evidence }))
 

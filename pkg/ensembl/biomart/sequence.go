@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/genetable"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // The filters that set the length of a sequence's flanks.
@@ -72,7 +73,7 @@ func declareSequences(_ context.Context, s *schema) error {
 			a.details = genetable.GeneTranscripts
 		}
 		if kind.product != 0 && kind.product != genetable.CDNA {
-			a.provider = a.withCheck(needsDump(s.summary.Proteins, "proteins"))
+			a.provider = a.withCheck(s.needs(datakind.Proteins))
 		}
 		s.attributes = append(s.attributes, a)
 	}

@@ -62,7 +62,13 @@ var retiredOfHomologues = regexp.MustCompile(`_(homolog|paralog)_(dn|ds|paralogy
 // declareUnsupported declares what the mart never has, so that a query for it learns why.
 func declareUnsupported(_ context.Context, s *schema) error {
 	refused := func(message string) provider {
-		return provider{check: func(context.Context, *dataset) error { return ensembl.BadRequest("%s", message) }}
+		return provider{check: func(context.Context, *dataset) error {
+			err := ensembl.BadRequest("%s", message)
+			if s.species.Name != human && s.species.Name != mouse { // only these are known to have all of it at Ensembl
+				return unlisted{err}
+			}
+			return err
+		}}
 	}
 	addFilter := func(name, display, description string, kind filterType, message string) {
 		s.filters = append(s.filters, &filter{name: name, display: display, description: description, kind: kind,

@@ -3,8 +3,10 @@ package table
 import (
 	"slices"
 
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/internal/boolean"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // column is one column of a table. It sets one of text, number, list and product.
@@ -14,7 +16,8 @@ type column struct {
 	// has a value.
 	of       func(*genetable.Row) *genetable.Feature
 	details  genetable.Details
-	database string // the external database that the column reads
+	data     ensembl.Data // what it needs beside genes, or ""
+	database string       // the external database that the column reads
 
 	text    func(*genetable.Row) string
 	number  func(*genetable.Row) int64
@@ -77,14 +80,18 @@ var geneColumns = about(geneOf, []column{
 	{name: "gene_id", description: "Stable ID of the gene",
 		text: func(r *genetable.Row) string { return r.Gene.ID }},
 	{name: "gene_version", description: "Version of the gene's stable ID",
+		data:   datakind.GeneVersions,
 		number: func(r *genetable.Row) int64 { return r.Gene.Version }},
 	{name: "gene_name", description: "Symbol of the gene",
+		data: datakind.Symbols,
 		text: func(r *genetable.Row) string { return r.Gene.Name }},
 	{name: "synonyms", description: "Former and other symbols of the gene", details: genetable.GeneSynonyms,
+		data: datakind.Synonyms,
 		list: func(r *genetable.Row) []string { return r.Gene.Synonyms }},
 	{name: "gene_biotype", description: "Class of the gene, such as protein_coding or lncRNA",
 		text: func(r *genetable.Row) string { return r.Gene.Biotype }},
 	{name: "gene_description", description: "Full name of the gene", details: genetable.GeneDescription,
+		data: datakind.Descriptions,
 		text: func(r *genetable.Row) string { return r.Gene.Description }},
 	{name: "gene_source", description: "Who annotated the gene",
 		text: func(r *genetable.Row) string { return r.Gene.Source }},
@@ -99,38 +106,50 @@ var transcriptColumns = about(transcriptOf, []column{
 	{name: "transcript_id", description: "Stable ID of the transcript",
 		text: func(r *genetable.Row) string { return r.Transcript.ID }},
 	{name: "transcript_version", description: "Version of the transcript's stable ID", details: genetable.TranscriptSource,
+		data:   datakind.TranscriptVersions,
 		number: func(r *genetable.Row) int64 { return r.Transcript.Version }},
 	{name: "transcript_name", description: "Name of the transcript, such as BRAF-201", details: genetable.TranscriptName,
+		data: datakind.TranscriptNames,
 		text: func(r *genetable.Row) string { return r.Transcript.Name }},
 	{name: "transcript_biotype", description: "Class of the transcript, such as protein_coding or retained_intron",
 		text: func(r *genetable.Row) string { return r.Transcript.Biotype }},
 	{name: "transcript_source", description: "Who annotated the transcript", details: genetable.TranscriptSource,
 		text: func(r *genetable.Row) string { return r.Transcript.Source }},
 	{name: "transcript_length", description: "Bases in the transcript's exons", details: genetable.TranscriptExons,
+		data:   datakind.Exons,
 		number: splicedLength},
 	{name: "exon_count", description: "Number of the transcript's exons", details: genetable.TranscriptExons,
+		data:   datakind.Exons,
 		number: func(r *genetable.Row) int64 { return int64(len(r.Transcript.Exons)) }},
 	{name: "tss", description: "Position of the transcription start site", number: startSite},
 	{name: "protein_id", description: "Stable ID of the transcript's protein", details: genetable.TranscriptProtein,
+		data: datakind.Proteins,
 		text: func(r *genetable.Row) string { return r.Transcript.Protein }},
 	{name: "protein_version", description: "Version of the protein's stable ID", details: genetable.TranscriptProtein,
+		data:   datakind.ProteinVersions,
 		number: func(r *genetable.Row) int64 { return r.Transcript.ProteinVersion }},
 	{name: "canonical", description: "1 if the transcript represents its gene, otherwise 0",
 		number: func(r *genetable.Row) int64 { return boolean.Int64(r.Transcript.Canonical) }},
 	{name: "mane", description: "MANE_Select or MANE_Plus_Clinical, if the transcript is in that set",
+		data:    datakind.MANE,
 		details: genetable.TranscriptMANE,
 		text:    func(r *genetable.Row) string { return r.Transcript.MANE }},
 	{name: "mane_match", description: "ID of a MANE transcript in the other gene set, usually RefSeq",
+		data:    datakind.MANEMatches,
 		details: genetable.TranscriptMANE,
 		text:    func(r *genetable.Row) string { return r.Transcript.MANEMatch }},
 	{name: "tsl", description: "Transcript support level, from 1 (best) to 5, or NA", details: genetable.TranscriptFlags,
+		data: datakind.SupportLevels,
 		text: func(r *genetable.Row) string { return r.Transcript.SupportLevel }},
 	{name: "appris", description: "APPRIS grade, such as principal1", details: genetable.TranscriptFlags,
+		data: datakind.APPRIS,
 		text: func(r *genetable.Row) string { return r.Transcript.APPRIS }},
 	{name: "gencode_basic", description: "1 if the transcript is in GENCODE Basic, otherwise 0",
+		data:    datakind.GencodeBasic,
 		details: genetable.TranscriptFlags,
 		number:  func(r *genetable.Row) int64 { return boolean.Int64(r.Transcript.GencodeBasic) }},
 	{name: "gencode_primary", description: "1 if the transcript is in GENCODE Primary, otherwise 0",
+		data:    datakind.GencodePrimary,
 		details: genetable.TranscriptFlags,
 		number:  func(r *genetable.Row) int64 { return boolean.Int64(r.Transcript.GencodePrimary) }},
 })
@@ -153,6 +172,7 @@ var exonColumns = about(exonOf, []column{
 	{name: "exon_id", description: "Stable ID of the exon",
 		text: func(r *genetable.Row) string { return r.Exon.ID }},
 	{name: "exon_version", description: "Version of the exon's stable ID",
+		data:   datakind.GeneVersions, // files have both or neither
 		number: func(r *genetable.Row) int64 { return r.Exon.Version }},
 	{name: "exon_rank", description: "Number of the exon in its transcript, counted from the 5' end",
 		number: func(r *genetable.Row) int64 { return r.Exon.Rank }},
@@ -205,5 +225,6 @@ func accessionColumn(name, description, database string, details genetable.Detai
 		}
 		return accessions
 	}
-	return column{name: name, description: description, details: details, database: database, list: list}
+	return column{name: name, description: description, details: details, database: database,
+		data: datakind.External(database), list: list}
 }

@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/holdings"
+	"mirrornet/pkg/internal/datakind"
 	"mirrornet/pkg/internal/iditem"
 	"mirrornet/pkg/internal/idlist"
 	"mirrornet/pkg/internal/lists"
@@ -52,8 +53,9 @@ func (t *table) parse(ctx context.Context, c ensembl.Call) (*request, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !reader.DB.HasTable("gene") || !reader.DB.HasTable("transcript") {
-		return nil, ensembl.BadRequest("No genes are loaded for the species '%s'", reader.DB.Owner)
+	if !datakind.HasGenes(reader.DB) {
+		return nil, ensembl.BadRequest("No genes are loaded for the species '%s'. %s", reader.DB.Owner,
+			reader.DB.Advice().AddCoreTables())
 	}
 
 	r := &request{format: c.Format, export: genetable.Export{DB: reader.DB, Assembly: reader.Assembly, Level: t.level}}
@@ -76,11 +78,7 @@ func (t *table) parse(ctx context.Context, c ensembl.Call) (*request, error) {
 			return nil, err
 		}
 	}
-
-	if len(r.sequences) == 0 {
-		return r, nil
-	}
-	return r, genetable.CheckDNA(ctx, reader.DB)
+	return r, nil
 }
 
 // checkNames refuses unknown parameters. A misspelt filter would otherwise yield a table that looks right.
@@ -244,7 +242,7 @@ func (r *request) readFilters(ctx context.Context, c ensembl.Call, t *table) err
 	if err := r.checkMANE(ctx); err != nil {
 		return err
 	}
-	if err := r.checkDatabases(ctx, "external_db", x.Databases); err != nil {
+	if err := r.checkDatabases(ctx, c, "external_db", x.Databases); err != nil {
 		return err
 	}
 
@@ -289,7 +287,7 @@ func (r *request) checkBiotypes(ctx context.Context, object string) error {
 		sortedList(loaded))
 }
 
-// checkMANE refuses the filter mane for a gene set without such transcripts.
+// checkMANE refuses the filter mane for a gene set without such transcripts, even if Ensembl has none.
 func (r *request) checkMANE(ctx context.Context) error {
 	if !r.export.MANE {
 		return nil
@@ -303,32 +301,41 @@ func (r *request) checkMANE(ctx context.Context) error {
 		"of each gene", r.export.DB.Owner)
 }
 
-// checkDatabases refuses an external database that has no records.
-func (r *request) checkDatabases(ctx context.Context, parameter string, wanted []string) error {
+// checkDatabases refuses an external database that has no records. Its name may be misspelt, so the error lists the
+// loaded ones, for any genome.
+func (r *request) checkDatabases(ctx context.Context, c ensembl.Call, parameter string, wanted []string) error {
 	if len(wanted) == 0 {
 		return nil
 	}
 
 	db := r.export.DB
-	if !db.HasTable("external_db") || !db.HasTable("object_xref") {
-		return ensembl.BadRequest("%s: no cross-references are loaded for %s", parameter, db.Owner)
-	}
-	databases, err := holdings.ExternalDBs(ctx, db, "%", "xref")
-	if err != nil {
-		return err
-	}
-
 	var loaded []string
-	for _, d := range databases {
-		loaded = append(loaded, d.Name)
+
+	if db.HasTable("external_db") && db.HasTable("object_xref") && !db.LacksTable("object_xref") {
+		databases, err := holdings.ExternalDBs(ctx, db, "%", "xref")
+		if err != nil {
+			return err
+		}
+		for _, d := range databases {
+			loaded = append(loaded, d.Name)
+		}
 	}
 
 	unknown := firstUnknown(wanted, loaded)
 	if unknown == "" {
 		return nil
 	}
-	return ensembl.BadRequest("%s: no records of '%.100s' are loaded for %s. Choose from: %s", parameter, unknown,
-		db.Owner, sortedList(loaded))
+
+	var help string
+	if len(loaded) > 0 {
+		help = ". Choose from: " + sortedList(loaded)
+	}
+
+	species, isSpecies := c.Genome.Resolve(db.Owner)
+	if isSpecies && datakind.StateOf(species, datakind.External(unknown), false) == datakind.NotLoaded {
+		help += ". " + db.Advice().AddExternalIDs()
+	}
+	return ensembl.BadRequest("%s: no records of '%.100s' are loaded for %s%s", parameter, unknown, db.Owner, help)
 }
 
 // firstUnknown returns the first wanted name that is not known in any case, or "".
@@ -376,5 +383,5 @@ func (r *request) readInputs(ctx context.Context, c ensembl.Call) error {
 	if r.inputDatabase == "" {
 		return nil
 	}
-	return r.checkDatabases(ctx, "input_db", []string{r.inputDatabase})
+	return r.checkDatabases(ctx, c, "input_db", []string{r.inputDatabase})
 }

@@ -161,7 +161,7 @@ func (t *table) endpoint(fixed []column) ensembl.Endpoint {
 			Formats:   formats,
 			Freshness: spec.PerRelease, Tags: []string{"table", "species:{species}"},
 		},
-		Handle: t.handle, Reads: ensembl.ReadsGenes, Substitute: explainAbsence,
+		Handle: t.handle, Reads: ensembl.ReadsGenes, Uses: t.uses, Substitute: explainAbsence,
 	}
 }
 

@@ -59,12 +59,12 @@ func lacksKind(ctx context.Context, s *genomedb.Species, data ensembl.Data) (boo
 	case !db.FromAnnotation():
 		has = !slices.ContainsFunc(strings.Fields(k.tables), db.LacksTable)
 
-	case k.inAnnotation != nil:
+	case k.isIn != nil:
 		summary, err := genetable.SummaryOf(ctx, db)
 		if err != nil {
 			return false, err
 		}
-		has = k.inAnnotation(summary)
+		has = k.isIn(summary)
 	}
 	return !has && (IsOwn(s) || ensemblMayHave(s, data, k)), nil
 }
@@ -72,6 +72,9 @@ func lacksKind(ctx context.Context, s *genomedb.Species, data ensembl.Data) (boo
 func ensemblMayHave(s *genomedb.Species, data ensembl.Data, k kind) bool {
 	if name, isExternal := strings.CutPrefix(string(data), externalPrefix); isExternal {
 		return knownspecies.HasExternalDB(s.Name, strings.TrimSuffix(name, "%"))
+	}
+	if data == MANE || data == MANEMatches {
+		return knownspecies.Has(s.Name, string(MANE)) && !assembly.Same(s.Assembly, "GRCh37")
 	}
 	if k.database == core {
 		return knownspecies.Has(s.Name, string(data))
@@ -100,7 +103,7 @@ func kindOf(data ensembl.Data) kind {
 
 	k := kinds[Xrefs]
 	k.title = fmt.Sprintf("'%.60s' cross-references", strings.TrimSuffix(pattern, "%"))
-	k.inAnnotation = func(s *genetable.Summary) bool { return slices.ContainsFunc(s.Databases, matches) }
+	k.isIn = func(s *genetable.Summary) bool { return slices.ContainsFunc(s.Databases, matches) }
 	return k
 }
 
@@ -110,7 +113,7 @@ func Refused(ctx context.Context, s *genomedb.Species) (list []string) {
 		return nil
 	}
 
-	all := []ensembl.Data{CCDS, UniProt, RefSeq}
+	all := []ensembl.Data{CCDS, UniProt, RefSeq, HGNC, EntrezGene, RefSeqMRNA, SwissProt}
 	for data := range kinds {
 		all = append(all, data)
 	}

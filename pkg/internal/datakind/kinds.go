@@ -1,6 +1,7 @@
 package datakind
 
 import (
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/ensembl"
@@ -24,6 +25,22 @@ const (
 	SupportLevels  ensembl.Data = "tsl"
 	GencodeBasic   ensembl.Data = "gencode-basic"
 	GencodePrimary ensembl.Data = "gencode-primary"
+)
+
+// The kinds of data in a core database that only columns of the tables and the mart name.
+const (
+	Exons              ensembl.Data = "exons"
+	Proteins           ensembl.Data = "proteins"
+	Synonyms           ensembl.Data = "synonyms"
+	Descriptions       ensembl.Data = "descriptions"
+	TranscriptNames    ensembl.Data = "transcript-names"
+	NameSources        ensembl.Data = "name-sources"
+	GeneVersions       ensembl.Data = "gene-versions"
+	TranscriptVersions ensembl.Data = "transcript-versions"
+	ProteinVersions    ensembl.Data = "protein-versions"
+	MANEMatches        ensembl.Data = "mane-matches"
+	InterPro           ensembl.Data = "interpro"
+	EvidenceCodes      ensembl.Data = "evidence-codes"
 )
 
 // The kinds of data in a variation database. A VCF file has the first three.
@@ -57,6 +74,14 @@ const (
 	RefSeq  ensembl.Data = externalPrefix + "RefSeq%"
 )
 
+// The cross-references that columns of the tables name, beside CCDS.
+const (
+	HGNC       ensembl.Data = externalPrefix + "HGNC"
+	EntrezGene ensembl.Data = externalPrefix + "EntrezGene"
+	RefSeqMRNA ensembl.Data = externalPrefix + "RefSeq_mRNA"
+	SwissProt  ensembl.Data = externalPrefix + "Uniprot/SWISSPROT"
+)
+
 // External returns the cross-references to the external databases that match a pattern of SQL's LIKE.
 func External(pattern string) ensembl.Data { return ensembl.Data(externalPrefix + pattern) }
 
@@ -83,25 +108,27 @@ func OfDatabase(dbType string) ensembl.Data {
 // DatabaseOf returns the kind of database that holds a kind of data.
 func DatabaseOf(data ensembl.Data) string { return kindOf(data).database }
 
+type summary = genetable.Summary
+
 // kind tells where a kind of data is.
 type kind struct {
 	title    string
 	database string
 	tables   string // of a dump, separated by spaces
 
-	// inAnnotation reports whether an annotation file has given the data. It is nil if no such file can.
-	inAnnotation func(*genetable.Summary) bool
+	// isIn reports whether a core database has any of the data. If it is nil, no annotation file has.
+	isIn func(*summary) bool
 }
 
 const core, variation = "core", "variation"
 
 var kinds = map[ensembl.Data]kind{
-	DNA:            {"DNA", core, "dna", func(s *genetable.Summary) bool { return s.DNA }},
-	Symbols:        {"gene symbols", core, "xref", func(s *genetable.Summary) bool { return s.Names }},
+	DNA:            {"DNA", core, "dna", func(s *summary) bool { return s.DNA }},
+	Symbols:        {"gene symbols", core, "xref", func(s *summary) bool { return s.Names }},
 	Xrefs:          {"cross-references", core, "xref object_xref external_db", hasXrefs},
 	Domains:        {"protein domains", core, "protein_feature", nil},
 	Repeats:        {"repeats", core, "repeat_feature repeat_consensus", nil},
-	Bands:          {"karyotype bands", core, "karyotype", nil},
+	Bands:          {"karyotype bands", core, "karyotype", func(s *summary) bool { return s.Bands }},
 	SimpleFeatures: {"simple features", core, "simple_feature", nil},
 	MiscFeatures:   {"miscellaneous features", core, "misc_feature", nil},
 	IDHistory:      {"retired IDs", core, "stable_id_event mapping_session", nil},
@@ -111,6 +138,20 @@ var kinds = map[ensembl.Data]kind{
 	SupportLevels:  attribute("transcript support levels", genetable.SupportLevel),
 	GencodeBasic:   attribute("GENCODE basic tags", genetable.GencodeBasic),
 	GencodePrimary: attribute("GENCODE primary tags", genetable.GencodePrimary),
+
+	Exons:           {"exons", core, "exon exon_transcript", always},
+	Proteins:        {"proteins", core, "translation", func(s *summary) bool { return s.Proteins }},
+	Synonyms:        {"synonyms", core, "external_synonym", func(s *summary) bool { return s.Synonyms }},
+	Descriptions:    {"gene descriptions", core, "", func(s *summary) bool { return s.Descriptions }},
+	TranscriptNames: {"transcript names", core, "xref", func(s *summary) bool { return s.TranscriptNames }},
+	NameSources:     {"sources for the names", core, "external_db", always},
+	MANEMatches:     {"MANE matches", core, attributeTables, hasMANEMatches},
+	InterPro:        {"InterPro domains", core, "interpro protein_feature analysis xref", hasInterPro},
+	EvidenceCodes:   {"GO evidence codes", core, "ontology_xref", func(s *summary) bool { return s.Evidence }},
+
+	GeneVersions:       versions("genes", "gene", func(s *summary) bool { return s.GeneVersions }),
+	TranscriptVersions: versions("transcripts", "transcript", func(s *summary) bool { return s.TranscriptVersions }),
+	ProteinVersions:    versions("proteins", "translation", func(s *summary) bool { return s.ProteinVersions }),
 
 	Variation:          {"known variants", variation, "variation_feature", nil},
 	VariantIDs:         {"variant IDs", variation, "variation variation_feature", nil},
@@ -128,16 +169,28 @@ var kinds = map[ensembl.Data]kind{
 	RNASeq:        {"rnaseq database", "rnaseq", "", nil},
 }
 
+func always(*summary) bool           { return true }
+func hasInterPro(s *summary) bool    { return s.InterPro }
+func hasMANEMatches(s *summary) bool { return s.Attributes[genetable.MANESelect] }
+
+func versions(features, table string, isIn func(*summary) bool) kind {
+	return kind{"versions for the " + features, core, table, isIn}
+}
+
+const attributeTables = "transcript_attrib attrib_type"
+
 // attribute returns a kind of attribute of transcripts.
 func attribute(title, code string) kind {
-	return kind{title, core, "transcript_attrib", func(s *genetable.Summary) bool {
+	return kind{title, core, attributeTables, func(s *summary) bool {
 		_, found := s.Attributes[code]
 		return found
 	}}
 }
 
-// hasXrefs reports whether a genome refers to more than CCDS, which is all that Ensembl's GTF and GFF3 files do.
-func hasXrefs(s *genetable.Summary) bool {
-	_, hasCCDS := s.Database("CCDS")
-	return len(s.Databases) > 1 || (len(s.Databases) == 1 && !hasCCDS)
+// inPlainGTF lists the external databases of a genome from Ensembl's GTF file. The last two hold the file's own names.
+var inPlainGTF = []string{"CCDS", "gene_name", "transcript_name"}
+
+func hasXrefs(s *summary) bool {
+	isFurther := func(d genetable.ExternalDatabase) bool { return !slices.Contains(inPlainGTF, d.Name) }
+	return slices.ContainsFunc(s.Databases, isFurther)
 }

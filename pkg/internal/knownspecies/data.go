@@ -21,17 +21,28 @@ func isOf(productionName, species string) bool {
 }
 
 // Has reports whether Ensembl may have some data for a species. It can deny mane, tsl, gencode-basic, gencode-primary,
-// ccds and appris. Which species have other data, such as bands or variation, changes with the release.
+// ccds, appris and the versions of IDs. Which species have bands or variation changes with the release.
 func Has(productionName, data string) bool {
 	switch strings.ToLower(data) {
 	case "mane":
 		return isOf(productionName, human)
 	case "tsl", "gencode-basic", "gencode-primary", "ccds":
 		return isOf(productionName, human) || isOf(productionName, mouse)
+	case "gene-versions", "transcript-versions", "protein-versions":
+		return !isOf(productionName, yeast)
 	case "appris": // it covers a growing number of the main site's animals
 		return Division(productionName) == "" && !isOf(productionName, yeast)
 	}
 	return true
+}
+
+// outgroups are the species of the main site that a division may compare with its own.
+var outgroups = []string{human, fly, worm, yeast, "ciona_savignyi"}
+
+// Compares reports whether Ensembl's marts may have homologies between two species.
+func Compares(a, b string) bool {
+	mayBeAnywhere := func(name string) bool { return Named(name) == "" || slices.Contains(outgroups, Named(name)) }
+	return mayBeAnywhere(a) || mayBeAnywhere(b) || Division(a) == Division(b)
 }
 
 // authority names the genes of one species.
