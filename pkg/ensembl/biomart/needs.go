@@ -36,14 +36,13 @@ func (s *schema) needsAs(data ensembl.Data, what string) check {
 
 // needsPart is like needs for a part of a kind of data, such as the domains of one analysis.
 func (s *schema) needsPart(data ensembl.Data, isFound bool, what string, add remedy) check {
-	state := datakind.StateOf(s.species, data, isFound)
-	if state == datakind.Present {
+	if isFound && datakind.StateOf(s.species, data, true) == datakind.Present {
 		return nil
 	}
 
 	return func(_ context.Context, d *dataset) error {
 		switch {
-		case state == datakind.NotLoaded:
+		case datakind.StateOf(d.species, data, isFound) == datakind.NotLoaded:
 			return d.lacks(what, add)
 		case d.species.Core().FromAnnotation() && !datakind.IsXrefs(data): // the dump would replace the genome in vain
 			return unlisted{d.lacks(what, leaveOut)}

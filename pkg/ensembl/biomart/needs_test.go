@@ -1,12 +1,17 @@
 package biomart
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 func TestListsOmitWhatEnsemblLacks(t *testing.T) {
@@ -53,6 +58,56 @@ func TestMANEIsListedOnlyForGRCh38(t *testing.T) {
 
 		if got := strings.Contains(text, "mane_"); got != (assembly == "GRCh38") {
 			t.Errorf("%s lists MANE: %t", assembly, got)
+		}
+	}
+}
+
+// withoutTable loads the awkward core database from a dump that lacks the file of a table.
+func withoutTable(t *testing.T, absent string) *genomedb.Registry {
+	const core = "homo_sapiens_core_115_1"
+	c := load.Config{From: t.TempDir(), DB: t.TempDir() + "/data/", AllowMissing: true}
+
+	texts := map[string]string{}
+	for table := range strings.SplitSeq(strings.TrimSpace(awkwardDatabases(t)[core]), "\n\n") {
+		definition, rows, _ := strings.Cut(table+"\n", "\n")
+		texts["table.sql"] += "CREATE TABLE " + definition + ";\n"
+		texts[strings.Fields(definition)[0]+".txt"] = strings.ReplaceAll(rows, "|", "\t")
+	}
+	delete(texts, absent+".txt")
+
+	if err := os.Mkdir(filepath.Join(c.From, core), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	for name, text := range texts {
+		if err := os.WriteFile(filepath.Join(c.From, core, name), []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	if _, err := load.Run(t.Context(), c); err != nil {
+		t.Fatal(err)
+	}
+	return fixture.Open(t, c.DB)
+}
+
+func TestDataOfAMissingTableIsListedAndRefused(t *testing.T) {
+	for table, names := range map[string]string{
+		"xref":            "external_gene_name external_transcript_name interpro_description hgnc_id",
+		"external_db":     "external_gene_source",
+		"exon_transcript": "ensembl_exon_id transcript_length",
+		"protein_feature": "pfam",
+	} {
+		genome := withoutTable(t, table)
+		listed := humanList(t, genome, "attributes")
+
+		for name := range strings.FieldsSeq(names) {
+			rows, err := sortedRows(t, genome, name)
+			if err == nil || !advice.EndsInCommand(err.Error()) {
+				t.Errorf("without %s, %s gives %q and the error %v, want advice", table, name, rows, err)
+			}
+			if !strings.Contains(listed, "\n"+name+"\t") {
+				t.Errorf("without %s, %s is not listed", table, name)
+			}
 		}
 	}
 }
