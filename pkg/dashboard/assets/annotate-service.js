@@ -8,10 +8,10 @@
 // as JSON.
 import {assemblyLines, mostVariants} from './annotate-input.js';
 import {fields, resultOf} from './annotate-json.js';
-import {ApiError, prefix, request, send} from './api.js';
+import {ApiError, prefix, request, send, withMANE} from './api.js';
 import {unescapeCell} from './spreadsheet.js';
 
-export const options = {canonical: 1, hgvs: 1, mane: 1, numbers: 1};
+const options = {canonical: 1, hgvs: 1, numbers: 1};
 
 const tsv = 'text/tab-separated-values';
 const cellsBefore = 7; // LINE to ALT
@@ -19,16 +19,16 @@ const cellsAfter = 3; // WARNING_CODES to ERROR
 const patienceMinutes = 3;
 
 // exchange returns the text of a response and what its headers say about the data.
-async function exchange(call, signal, headers) {
+async function exchange(call, signal) {
   const timeout = AbortSignal.timeout(patienceMinutes * 60_000);
 
   try {
-    const response = await send(call, {signal: AbortSignal.any([signal, timeout]), headers});
+    const response = await send(call, {signal: AbortSignal.any([signal, timeout])});
     return {
       text: await response.text(),
       release: response.headers.get('Ensembl-Release') ?? '',
       sample: response.headers.get('Ensembl-Data') === 'sample',
-      lacksKnown: (response.headers.get('Ensembl-Missing') ?? '').includes('variation'),
+      lacksKnown: (response.headers.get('Ensembl-Missing') ?? '').split(/,\s*/).includes('variation'),
     };
   } catch (error) {
     signal.throwIfAborted();
@@ -84,13 +84,16 @@ function readTable(text, firstLine, count) {
 
 const fileFormat = '##fileformat=VCFv4.2';
 
-function stream(species, accept, lines, signal) {
+/** streamCall returns the call with which this server annotates some lines itself. */
+export function streamCall(species, accept, lines = []) {
   const body = [...lines, ''].join('\n');
   const call = {endpoint: 'vep_region_post', params: {species, ...options}, accept, contentType: 'text/plain', body};
 
   // The edge may turn to a standby origin, which may have an upstream server that the user has not heard of.
-  return exchange(call, signal, {'Ensembl-Forward': 'never'});
+  return withMANE({...call, headers: {'Ensembl-Forward': 'never'}});
 }
+
+const stream = (species, accept, lines, signal) => exchange(streamCall(species, accept, lines), signal);
 
 // streams returns the service of this server. emptyVCF is its response to a file without variants.
 function streams(species, emptyVCF) {
@@ -164,7 +167,7 @@ function batches(species, upstream, batchSize) {
 
   // annotateKind returns the results of some texts in one notation, by text.
   async function annotateKind({endpoint, list}, texts, data, signal) {
-    const call = {endpoint, params: {species, ...options, vcf_string: 1}, body: {[list]: texts}};
+    const call = withMANE({endpoint, params: {species, ...options, vcf_string: 1}, body: {[list]: texts}});
 
     try {
       const {text, release, sample} = await exchange(call, signal);

@@ -35,6 +35,7 @@ function describeSource({species, release, fields}, upstream) {
   if (!fields.includes('MAX_AF')) {
     sentences.push('Known variants of this species are not loaded, so there are no rsIDs or frequencies.');
   }
+  if (!fields.includes('MANE')) sentences.push('The marks of MANE transcripts are not loaded.');
   return sentences.join(' ');
 }
 

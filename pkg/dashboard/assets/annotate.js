@@ -3,7 +3,7 @@ import {TooLarge} from './annotate-file.js';
 import {annotateBatch, readInput} from './annotate-input.js';
 import {errorCode, Results} from './annotate-results.js';
 import {stemOf} from './annotate-save.js';
-import {findService, options} from './annotate-service.js';
+import {findService, streamCall} from './annotate-service.js';
 import {ResultsView} from './annotate-view.js';
 import {url} from './api.js';
 import {count, shellWord} from './base.js';
@@ -54,8 +54,11 @@ function showCommands() {
   const fileName = fileField.files[0]?.name ?? 'in.vcf.gz';
   const input = shellWord(fileName);
   const output = (extension) => shellWord(`${stemOf(fileName)}.annotated.${extension}`);
-  const flags = Object.keys(options).map((name) => `--${name}`);
-  const target = new URL(url({endpoint: 'vep_region_post', params: {species: species.name, ...options}}), location);
+
+  const call = streamCall(species.name);
+  const options = Object.keys(call.params).filter((name) => name !== 'species');
+  const flags = options.sort().map((name) => `--${name}`);
+  const target = new URL(url(call), location);
 
   byID('local-command').textContent =
     `origin annotate --db data/ --species ${shellWord(species.name)} ${flags.join(' ')} ` +

@@ -3,8 +3,9 @@
 // A call is {endpoint, params, accept, body, contentType}. endpoint is an ID of the catalogue. params fill the path,
 // and the rest of them form the query. body is a string, or an object to send as JSON. A call without params may give
 // rawQuery instead, which can hold an empty value. A call may have read(response), which replaces the usual parsing,
-// and more request headers.
+// and more request headers. Its instead(error) may return another call to send after a failure.
 import {lacksData, plainly} from './causes.js';
+import {kindsNamed} from './kinds.js';
 import {responseLink, target} from './request.js';
 
 const JSON_TYPE = 'application/json';
@@ -65,6 +66,34 @@ export const offline = data.offline ?? false;
 
 /** endpoint returns an entry of the catalogue, if the page embeds it. */
 export const endpoint = (id) => data.endpoints?.[id];
+
+/** isUnloaded reports whether the server's own data is known to lack a kind of data for a species' name. */
+export const isUnloaded = (name, kind) =>
+  (data.unloaded ?? []).some(({kinds, species}) => kinds.includes(kind) && species.includes(name));
+
+function mayBeForwarded({endpoint, params, headers}) {
+  const group = data.routes[endpoint]?.split('/')[1];
+  const isKept = group === 'table' || data.no_forward?.includes(group) || headers?.['Ensembl-Forward'] === 'never';
+  const hasOtherRelease = Object.hasOwn(data.species_releases ?? {}, params.species);
+
+  return localSpecies.length > 0 && !isKept && !hasOtherRelease;
+}
+
+/** refuses reports whether the server is known to refuse a call if that names a kind of data. */
+export const refuses = (call, kind) => isUnloaded(call.params?.species, kind) && !mayBeForwarded(call);
+
+/** withMANE returns a call that also asks for the marks of MANE transcripts, and does without them if it must. */
+export function withMANE(call) {
+  if (refuses(call, 'mane')) return call;
+
+  // The catalogue does not tell what a mirrored server lacks. In an outage, the local data answers.
+  function instead(error) {
+    const isRefused = error.notLoaded && error.message.includes('MANE');
+    const needsUpstream = error.status >= 502 && isUnloaded(call.params.species, 'mane');
+    return (isRefused || needsUpstream) && call;
+  }
+  return {...call, params: {...call.params, mane: 1}, instead};
+}
 
 /** ApiError is a failed call. Its message is a sentence for the visitor. */
 export class ApiError extends Error {
@@ -261,9 +290,15 @@ function takePreloaded(call) {
 }
 
 /** send resolves to the successful Response of a call, or throws an ApiError. It waits out a short rate limit. */
-export async function send(call, {signal, headers: extra} = {}) {
+export async function send(call, {signal} = {}) {
+  const lacking = kindsNamed(call).find(({kind}) => refuses(call, kind));
+  if (lacking) {
+    const message = `${lacking.title} of this species are not loaded on this server.`;
+    throw new ApiError(message, {status: 400, notLoaded: true});
+  }
+
   const {method, target, accept, body, contentType} = resolve(call);
-  const headers = {Accept: accept, ...call.headers, ...extra};
+  const headers = {Accept: accept, ...call.headers};
   if (method === 'POST') headers['Content-Type'] = contentType;
 
   try {
@@ -273,6 +308,9 @@ export async function send(call, {signal, headers: extra} = {}) {
 
       const error = await errorOf(response);
       if (method === 'GET') error.target = accept === JSON_TYPE ? target : responseLink(target, accept);
+
+      const other = call.instead?.(error);
+      if (other) return send(other, {signal});
 
       const isBrief = error.status === 429 && error.retryAfter <= MAX_RETRY_WAIT_S;
       if (!isBrief || retries === MAX_RETRIES) throw error;

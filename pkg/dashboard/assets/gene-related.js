@@ -14,12 +14,23 @@ const savesCalls = isMirror || offline;
 const distinct = (rows, keyOf) => [...new Map(rows.map((row) => [keyOf(row), row])).values()];
 const byText = (textOf) => (a, b) => textOf(a).localeCompare(textOf(b), 'en', {numeric: true});
 
+let comparas; // the promise of /info/comparas
+
+// lacksCompara reports whether the server has no comparative database. A withheld endpoint may only lack an example.
+async function lacksCompara() {
+  if (savesCalls || !withholds('homology_species_gene_id')) return false;
+
+  comparas ??= request({endpoint: 'info_comparas'}).catch(() => ({}));
+  return (await comparas).comparas?.length === 0;
+}
+
 /** relatedPanels returns the lazy panels of a gene, and starts to find out which of them have no data. */
 export function relatedPanels(gene) {
   const {species} = gene;
 
   const ask = (question) => savesCalls || question().catch(() => false);
-  const isCompared = ask(async () => objects((await request(homologyCall(gene))).data).length > 0);
+  const hasEntry = async () => objects((await request(homologyCall(gene))).data).length > 0;
+  const isCompared = ask(async () => !(await lacksCompara()) && hasEntry());
   const hasTree = !withholds('genetree_species_member_id') && isCompared;
   const hasTraits = !lacks(species, 'variation') && ask(() => hasPhenotypes(species));
 
@@ -83,6 +94,8 @@ async function symbolsOf(p, ids) {
 }
 
 async function listHomologues(p, gene) {
+  if (await lacksCompara()) throw notLoaded('Homologues', gene.species);
+
   const [entry] = objects((await requestLoaded(p, homologyCall(gene), 'Homologues', gene.species)).data);
   if (!entry) throw new NotLoaded(`The comparative data on this server does not include ${gene.name}.`);
 
@@ -114,6 +127,8 @@ const homologyName = (type) =>
     .replace(/log\b/, 'logue');
 
 async function showTree(p, gene) {
+  if (await lacksCompara()) throw notLoaded('Gene trees', gene.species);
+
   const params = {species: gene.species.name, id: gene.id, sequence: 'none'};
   const none = notice(`No gene tree on this server includes ${gene.name}.`);
 

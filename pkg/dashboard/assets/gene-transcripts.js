@@ -1,4 +1,5 @@
 // The transcripts of a gene, and their sequences.
+import {withMANE} from './api.js';
 import {el} from './base.js';
 import {panel} from './panel.js';
 import {choice} from './picture-controls.js';
@@ -10,7 +11,7 @@ import {fastaLink, notice, sequenceView} from './result.js';
 const kinds = {protein: 'Protein', cds: 'CDS', cdna: 'cDNA', genomic: 'Genomic'};
 
 /** lookupCall returns the call for a gene with its transcripts. */
-export const lookupCall = (id, species) => ({endpoint: 'lookup_id', params: {id, species, expand: 1, mane: 1}});
+export const lookupCall = (id, species) => withMANE({endpoint: 'lookup_id', params: {id, species, expand: 1}});
 
 const byName = new Intl.Collator('en', {numeric: true}).compare;
 
@@ -94,7 +95,9 @@ export function transcriptsPanel(gene, selected) {
   ];
 
   async function load(p) {
-    p.showCalls(lookupCall(gene.id, gene.species.name));
+    const call = lookupCall(gene.id, gene.species.name);
+    p.showCalls(call);
+    if (!call.params.mane) p.note('The marks of MANE transcripts are not loaded on this server.');
     if (gene.transcripts.length === 0) return notice(`${gene.name} has no transcripts.`);
 
     const others = gene.transcripts.filter((t) => t !== selected);

@@ -154,7 +154,7 @@ export async function sequenceView(p, call, fileName) {
   return [tools, picture ?? notice('The sequence is empty.')];
 }
 
-/** hasVariants reports whether the server has known variants of a species. /overlap does not tell. */
+/** hasVariants reports whether the server has known variants of a species. Ensembl's /overlap does not tell. */
 export async function hasVariants(species) {
   if (species.groups) return species.groups.includes('variation');
 

@@ -1,7 +1,8 @@
 // The form of the tables page. The catalogue says which columns and filters each table has.
-import {endpoint, request} from './api.js';
+import {endpoint, isUnloaded, request} from './api.js';
 import {count, el} from './base.js';
 import {headingLines, skippedNote} from './heading.js';
+import {columnKinds} from './kinds.js';
 import {pasted} from './list.js';
 import {likelyIDs, readIDs} from './tables-ids.js';
 
@@ -125,7 +126,7 @@ function keepLongList(text) {
 /**
  * readForm returns the visitor's choice, and shows the controls that apply to it. In the result, call is the request
  * for the whole table, and filters are its parameters without the species and the columns. problem tells why the
- * pasted text cannot be read, or is ''.
+ * pasted text cannot be read, or is ''. unloaded names the usual columns of a conversion that the server lacks.
  */
 export function readForm(species) {
   const table = tableName();
@@ -136,20 +137,26 @@ export function readForm(species) {
   const spec = endpoint(ids.length > 0 ? `table_${table}_post` : `table_${table}`);
 
   const filters = readFilters(spec);
-  const columns = chosenColumns ?? usualColumns(spec, ids.length > 0 && conversionColumns[table], species);
+  const preferred = !chosenColumns && ids.length > 0 && conversionColumns[table];
+  const usual = usualColumns(spec, preferred, species);
+  const unloaded = preferred ? usual.filter((name) => isUnloaded(species.name, columnKinds[name])) : [];
+
+  const columns = chosenColumns ?? usual.filter((name) => !unloaded.includes(name));
   for (const box of $('columns').querySelectorAll('input')) box.checked = columns.includes(box.value);
   $('column-count').textContent = `(${columns.length} of ${$('columns').children.length})`;
 
   $('fasta-help').hidden = !isFASTA();
   $('raw-help').hidden = isFASTA();
 
+  // The server refuses a column that it lacks only if the request names it.
+  const named = chosenColumns || preferred ? columns : [];
   const call = {
     endpoint: spec.id,
-    params: {species: species.name, ...(isFASTA() && {type: format}), ...filters, columns: columns.join(',')},
+    params: {species: species.name, ...(isFASTA() && {type: format}), ...filters, columns: named.join(',')},
     accept: mediaTypes[format] ?? 'text/x-fasta',
     body: ids.length > 0 ? {ids} : undefined,
   };
-  return {table, format, ids, problem, spec, filters, columns, hasOwnColumns: chosenColumns !== null, call};
+  return {table, format, ids, problem, spec, filters, columns, unloaded, hasOwnColumns: chosenColumns !== null, call};
 }
 
 // An origin older than 0.5.0 looks items up only whole.

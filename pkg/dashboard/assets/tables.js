@@ -107,7 +107,7 @@ function offerDownload(choice, isPossible) {
 
 // load returns the content of the panel.
 async function load(choice, p, signal) {
-  const {call, ids, spec} = choice;
+  const {call, ids, spec, unloaded} = choice;
   const hasManyIDs = ids.length > mostIDsInCode;
   p.showCalls(hasManyIDs ? {...call, body: {ids: ids.slice(0, mostIDsInCode)}} : call);
   check(choice);
@@ -130,6 +130,7 @@ async function load(choice, p, signal) {
 
   return [
     ...(summary ? conversionReport(summary) : []),
+    unloaded.length > 0 && el('p', {class: 'notice'}, `Not loaded on this server: ${unloaded.join(', ')}.`),
     el('p', {id: 'extent', class: 'soft'}, extent),
     ...(isFASTA ? [fastaPreview(shown)] : tablePreview(shown, spec)),
     hasManyIDs && el('p', {class: 'soft'}, `The API call shows only the first ${count(mostIDsInCode, 'ID')}.`),

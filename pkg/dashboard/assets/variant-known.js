@@ -17,15 +17,17 @@ const frequencyColumns = [
 ];
 
 /** knownPanels returns the panels about the known variants in a prediction of /vep. */
-export function knownPanels(species, {call, results, omitsKnown}, alleles) {
+export function knownPanels(species, {call, results, omitsKnown, omitsLocal}, alleles) {
   const colocated = results.flatMap((result) => objects(result.colocated_variants));
   const known = [...new Map(colocated.map((v) => [text(v.id), v])).values()];
 
   async function listKnown(p) {
     p.showCalls(call);
+    if (omitsLocal) p.note('This list is the upstream server’s. It leaves out the variants of this server’s files.');
+
     if (known.length > 0) return [knownTable(species, known), ...cachedFrequencies(alleles)];
     if (omitsKnown || !(await hasVariants(species))) throw notLoaded('Known variants and their frequencies', species);
-    return notice('No known variant on this server has these alleles.');
+    return notice(`No known variant on ${omitsLocal ? 'the upstream' : 'this'} server has these alleles.`);
   }
 
   const list = panel({id: 'known', title: 'Known variants', load: listKnown});

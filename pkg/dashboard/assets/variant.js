@@ -1,5 +1,5 @@
 // The page of a variant.
-import {isMirror, releaseIn, request} from './api.js';
+import {isMirror, refuses, releaseIn, request, withMANE} from './api.js';
 import {rolesOf} from './consequence-terms.js';
 import {ownConsequences} from './consequences.js';
 import {panel} from './panel.js';
@@ -12,7 +12,7 @@ import {knownPanels, notationsPanel} from './variant-known.js';
 import {isOwn, ownPrediction, question, subject} from './variant-subject.js';
 import {featureLink, headOf, intervalOf, mainFirst, nameOf, summary} from './variant-summary.js';
 
-const options = {canonical: 1, hgvs: 1, mane: 1, variant_class: 1, vcf_string: 1};
+const options = {canonical: 1, hgvs: 1, variant_class: 1, vcf_string: 1};
 
 const ownNote = 'Your variant enters no URL that a server logs, so this page has no tracks.';
 
@@ -93,11 +93,13 @@ function asVCF(notation) {
   return {endpoint: 'vep_region_post', params: {...options, species: species.name}, body: {variants}};
 }
 
-// predict resolves to {call, results, omitsKnown, release}.
+// predict resolves to {call, results, omitsKnown, omitsLocal, release}.
 async function predict(p) {
   if (isOwn) return run(p, ownPrediction({...options, species: species.name}));
 
   const call = callOf(subject);
+  if (/^rs\d+$/i.test(subject) && refuses(call, 'variant-ids')) throw lacksIDs();
+
   try {
     return await run(p, call);
   } catch (error) {
@@ -111,11 +113,15 @@ async function predict(p) {
   }
 }
 
-async function run(p, call) {
+async function run(p, plainCall) {
+  const call = withMANE(plainCall);
+
   let omitsKnown = false;
+  let omitsLocal = false;
   let release;
   const onResponse = (response) => {
     omitsKnown = omits(response, 'variation');
+    omitsLocal = omits(response, 'local-variants');
     release = releaseIn(response);
   };
 
@@ -123,7 +129,7 @@ async function run(p, call) {
   const response = await request(call, {signal: p.signal, onResponse});
   const results = objects(response).filter((result) => text(result.seq_region_name));
   const hasKnown = results.some((result) => objects(result.colocated_variants).length > 0);
-  return {call, results, omitsKnown: omitsKnown && !hasKnown, release};
+  return {call, results, omitsKnown: omitsKnown && !hasKnown, omitsLocal, release};
 }
 
 function lacksIDs() {

@@ -114,7 +114,7 @@ func testCrossReferences(t *testing.T, c *chromium) {
 	p.click("#external_db")
 	p.until("databases are suggested", `document.querySelector('#databases [value="HGNC"]')`)
 	p.click("#preview .api-call summary")
-	p.shows("#preview .api-call", sampleData+"/table/homo_sapiens/xrefs?columns=")
+	p.shows("#preview .api-call", sampleData+"/table/homo_sapiens/xrefs")
 
 	p.choose("#table", "exons")
 	p.paste("#ids", "BRAF")

@@ -113,6 +113,12 @@ func (f *fetcher) fetchPage(ctx context.Context, gene feature) error {
 		return err
 	}
 
+	if gene.Transcripts == nil { // a server without MANE transcripts rejects that request, and the page sends this one
+		if err := f.read(ctx, "/lookup/id/"+id+"?expand=1&"+ofSpecies, &gene); err != nil {
+			return err
+		}
+	}
+
 	var sequence struct{ Length int }
 	if err := f.read(ctx, "/info/assembly/"+species+"/"+url.PathEscape(gene.Sequence), &sequence); err != nil {
 		return err

@@ -108,6 +108,28 @@ func TestPageDependsOnGeneAndServer(t *testing.T) {
 	}
 }
 
+func TestPageOfAServerWithoutMANE(t *testing.T) {
+	const gene = `{"id":"G","object_type":"Gene","species":"s","seq_region_name":"1"`
+
+	result, asked := run(t, Options{Pages: true}, "N", func(r *http.Request, _ []string) (int, string) {
+		switch {
+		case r.URL.Query().Has("mane"):
+			return 400, `{"error":"This server has no MANE transcripts of s."}`
+		case r.URL.Query().Has("expand"):
+			return 200, gene + `,"Transcript":[{"id":"T"}]}`
+		case strings.HasPrefix(r.URL.Path, "/lookup/"):
+			return 200, gene + "}"
+		}
+		return 200, "null"
+	})
+
+	for _, want := range []string{"/lookup/id/G?expand=1&species=s", "/sequence/id/T?"} {
+		if result.Pages != 1 || !strings.Contains(fmt.Sprint(asked), want) {
+			t.Errorf("%+v after %q, want a page with %s", result, asked, want)
+		}
+	}
+}
+
 func TestFirstViewAndItsTiles(t *testing.T) {
 	for _, c := range []struct {
 		start, end int

@@ -24,9 +24,13 @@ type ScriptData struct {
 	Species []apispec.Species `json:"species,omitempty"`
 	// LocalSpecies lists the species that a mirror has in its own data.
 	LocalSpecies []apispec.Species `json:"local_species,omitempty"`
+	// Unloaded tells what the origin's own data lacks, for all its species.
+	Unloaded []Unloaded `json:"unloaded,omitempty"`
 
 	Offline  bool   `json:"offline,omitempty"`
 	Upstream string `json:"upstream,omitempty"` // the hostname of the mirrored server
+	// NoForward repeats [apispec.Upstream.NoForward].
+	NoForward []string `json:"no_forward,omitempty"`
 	// Withheld lists the pages, by name, and the endpoints, by ID, that are not known to work on this server.
 	Withheld []string `json:"withheld,omitempty"`
 
@@ -34,6 +38,28 @@ type ScriptData struct {
 	Endpoints map[string]apispec.Endpoint `json:"endpoints,omitempty"`
 	Suffixes  []string                    `json:"suffixes"`
 	Languages []snippet.Language          `json:"languages,omitempty"`
+}
+
+// Unloaded names the species that lack the same kinds of data. Most do, which keeps a page small.
+type Unloaded struct {
+	Kinds   []string `json:"kinds"`
+	Species []string `json:"species"`
+}
+
+func groupUnloaded(all []apispec.Species) (groups []Unloaded) {
+	for _, species := range all {
+		if len(species.Unloaded) == 0 {
+			continue
+		}
+
+		i := slices.IndexFunc(groups, func(g Unloaded) bool { return slices.Equal(g.Kinds, species.Unloaded) })
+		if i < 0 {
+			i = len(groups)
+			groups = append(groups, Unloaded{Kinds: species.Unloaded})
+		}
+		groups[i].Species = append(groups[i].Species, species.Name)
+	}
+	return groups
 }
 
 // likelySpecies returns the species that a name or an alias selects. The default is human, or else the only species.
@@ -74,6 +100,7 @@ func (v *View) ScriptData() ScriptData {
 		SpeciesReleases: catalogue.SpeciesReleases,
 		Species:         likelySpecies(catalogue.Species, v.Species),
 		LocalSpecies:    catalogue.LocalSpecies,
+		Unloaded:        append(groupUnloaded(catalogue.Species), groupUnloaded(catalogue.LocalSpecies)...),
 		Routes:          make(map[string]string, len(catalogue.Endpoints)),
 		Endpoints:       map[string]apispec.Endpoint{},
 		Suffixes:        apispec.Extensions(),
@@ -83,6 +110,7 @@ func (v *View) ScriptData() ScriptData {
 	data.Offline = catalogue.Offline
 	if catalogue.Upstream != nil {
 		data.Upstream = catalogue.Upstream.Host
+		data.NoForward = catalogue.Upstream.NoForward
 	}
 
 	if !v.Annotates() {
