@@ -144,6 +144,8 @@ var adviceCases = []adviceCase{
 		fails: "origin annotate --db 'my data' --refseq $FILES/known.vcf -o out.vcf", gives: "Read "},
 	{name: "damaged file", covers: "Verify", before: loadGTF, then: "true", finds: true, gives: "load homo_sapiens_core",
 		fails: "printf X | dd of=$(ls data/databases/*) conv=notrunc && origin publish --db data/ --key-file secret"},
+	{name: "VCF file beside a dump", covers: "RemoveVariants", before: loadHuman + "core,variation", gives: "Added to",
+		fails: `tr G N <$FILES/known.vcf >n.vcf && origin load --variants n.vcf --db data/`},
 	{name: "single file", covers: "Convert", before: loadGTF + " --db 'one file'",
 		fails: "origin data list --db 'one file'", then: "origin data list --db new/", gives: "homo_sapiens"},
 	{name: "single file with a slash", before: loadGTF + " --db one", fails: loadGTF + " --db one/",

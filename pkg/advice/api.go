@@ -117,14 +117,28 @@ func (d Data) dumpSource() command {
 
 // AddVariants tells how to load the known variants of a species.
 func (d Data) AddVariants(species string) string {
-	if !d.Annotated || species != d.Species {
-		return d.AddDumps(species, "variation")
-	}
+	isLoaded := species == d.Species
 
-	return d.addFile("known variants", "--variants", "VCF")
+	switch {
+	case isLoaded && d.Annotated:
+		return d.addFile("known variants", "--variants", "VCF")
+	case isLoaded && !d.Sample && !d.OnServer:
+		return recommend("Its operator can add VCF files with --variants, or load the dump"+atSource,
+			d.loadDumps("variation", species))
+	}
+	return d.AddDumps(species, "variation")
 }
 
-// addFile recommends to add a file to an annotated genome.
+// RemoveVariants tells how to remove the variants of a species from the data folder db, which is empty if it is private.
+func RemoveVariants(species, db string) string {
+	remove := command{"data", "remove", species, "--kinds", "variation", "--db", db}
+	if db == "" {
+		remove[len(remove)-1] = placeholder(dataFolder)
+	}
+	return recommend("remove all variants of the species", remove)
+}
+
+// addFile recommends to add a file to a loaded species.
 func (d Data) addFile(what, flag string, file placeholder) string {
 	return recommend("Its operator can add "+what+atSource,
 		command{"load", flag, file, "--species", d.Species, "--db", placeholder(dataFolder)})

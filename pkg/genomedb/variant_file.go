@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/linked"
 )
@@ -23,6 +24,16 @@ func (d *Database) VariantFile() (name string, inPlace *linked.File) {
 
 // VariantFiles is like VariantFile for all files, in the order of the load. The caller must not modify the slice.
 func (d *Database) VariantFiles() []linked.Source { return d.vcfs }
+
+// AdviceForLostVariantFile ends a message of the API about a VCF file that is missing or changed.
+func (d *Database) AdviceForLostVariantFile() string {
+	const restore = "The operator of this server can restore the file"
+
+	if d.inFolder == nil {
+		return restore + " or load the species again"
+	}
+	return restore + ". Or, before loading the wanted files again, the operator can " + advice.RemoveVariants(d.Owner, "")
+}
 
 // readVariantFiles returns the VCF files of a database.
 func (d *Database) readVariantFiles(ctx context.Context) (files []folder.VCF, err error) {

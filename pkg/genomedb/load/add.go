@@ -19,10 +19,10 @@ type AddConfig struct {
 	// Species is any of its names. It may be empty if DB has only one, or if all files are of homologies.
 	Species string
 
-	// Variants are VCF files. Each replaces the loaded file with its content or its name, unless that one is read in
-	// place and still intact. The others stay. The species must be from an annotation.
+	// Variants are VCF files. Each replaces the loaded file with its content, or its own earlier version. The others
+	// stay. The species must not have a variation dump.
 	Variants []string
-	// Xrefs are tables as in [GenomeConfig]. All loaded cross-references stay. The species must be from an annotation.
+	// Xrefs are tables as in [GenomeConfig]. All loaded cross-references stay.
 	Xrefs []string
 	// Chains are as in [ChainsConfig].
 	Chains []ChainFile
@@ -56,11 +56,7 @@ func Add(ctx context.Context, c AddConfig) (report AddReport, err error) {
 		return report, fmt.Errorf("%w: %w", errNothingLoaded, err)
 	}
 
-	a := &addition{genomeLoader: &genomeLoader{
-		loader: newLoader(Config{DB: c.DB, Progress: c.Progress}),
-		config: GenomeConfig{DB: c.DB, Species: c.Species, MoreVariants: c.Variants, MoreXrefs: c.Xrefs,
-			Chains: c.Chains, Homologies: c.Homologies},
-	}}
+	a := newAddition(c)
 	if err := a.measureInputs(); err != nil {
 		return report, err
 	}
@@ -83,7 +79,18 @@ func Add(ctx context.Context, c AddConfig) (report AddReport, err error) {
 	return a.summary(), nil
 }
 
-var errNothingLoaded = errors.New("there is no loaded genome to add to, so load one with --annotation or --genome")
+// CheckFiles fails if one of the files does not exist. It needs no loaded data.
+func (c AddConfig) CheckFiles() error { return newAddition(c).measureInputs() }
+
+func newAddition(c AddConfig) *addition {
+	return &addition{genomeLoader: &genomeLoader{
+		loader: newLoader(Config{DB: c.DB, Progress: c.Progress}),
+		config: GenomeConfig{DB: c.DB, Species: c.Species, MoreVariants: c.Variants, MoreXrefs: c.Xrefs,
+			Chains: c.Chains, Homologies: c.Homologies},
+	}}
+}
+
+var errNothingLoaded = errors.New("there is no loaded genome to add to, so load one with --from, --annotation or --genome")
 
 // addition is the load of a genome whose sequences and genes are those of the target.
 type addition struct {
@@ -105,7 +112,7 @@ func (a *addition) writeAll(ctx context.Context, checkDisk func(Disk) error) (al
 	if err := a.findSpecies(); err != nil {
 		return nil, err
 	}
-	if checkDisk != nil && a.needsAnnotation() {
+	if checkDisk != nil && a.hasVariantsOrXrefs() {
 		if err := a.checkSpace(ctx, checkDisk); err != nil {
 			return nil, err
 		}
@@ -141,13 +148,12 @@ func (a *addition) publish(ctx context.Context, loaded []Loaded) error {
 	return a.partial.finish(ctx, loaded, a.note)
 }
 
-// needsAnnotation reports whether some files fit only a genome from an annotation.
-func (a *addition) needsAnnotation() bool {
+func (a *addition) hasVariantsOrXrefs() bool {
 	return len(a.config.variantFiles()) > 0 || len(a.config.xrefFiles()) > 0
 }
 
 func (a *addition) findSpecies() (err error) {
-	onlyHomologies := !a.needsAnnotation() && len(a.chains) == 0 // their files name the species
+	onlyHomologies := !a.hasVariantsOrXrefs() && len(a.chains) == 0 // their files name the species
 	if onlyHomologies && a.config.Species == "" {
 		return nil
 	}
@@ -156,13 +162,7 @@ func (a *addition) findSpecies() (err error) {
 	if err != nil {
 		return err
 	}
-
-	if a.needsAnnotation() && !a.species.Core().FromAnnotation() {
-		return fmt.Errorf("%s is loaded from Ensembl's dumps, and --variants and --xrefs add only to a genome from an "+
-			"annotation file: load the dump of the kind variation, or load the annotation under another --species",
-			a.species.Name)
-	}
-	return nil
+	return a.checkNoVariationDump()
 }
 
 // chooseSpecies returns the species of a name, or the only one if name is empty.

@@ -119,8 +119,9 @@ func TestAddedVariantsKeepTheOtherFiles(t *testing.T) {
 		c.MoreVariants = []string{tabFile(t, "a.vcf", vcfHeader+"1|5|rs2|A|G|.|.|.\n")}
 		mustLoadGenome(t, c)
 
+		must(t, os.Rename(tabFile(t, "a.vcf", vcfHeader+"1|7|rs4|T|G|.|.|.\n"), c.MoreVariants[0]))
 		report := mustAdd(t, load.AddConfig{DB: c.DB, Variants: []string{
-			tabFile(t, "b.vcf", vcfHeader+"chr1|6|rs3|A|G|.|.|.\n"), tabFile(t, "a.vcf", vcfHeader+"1|7|rs4|T|G|.|.|.\n"),
+			tabFile(t, "b.vcf", vcfHeader+"chr1|6|rs3|A|G|.|.|.\n"), c.MoreVariants[0],
 		}})
 		wantNotes(t, report.Notes, "replaces the earlier variants of a.vcf")
 		if report.Variants.Short != 2 || !slices.Equal(report.KeptVariants, []string{"known.vcf.gz"}) {
@@ -166,8 +167,15 @@ func TestAddedVariantsOfOneName(t *testing.T) {
 		}
 	}
 
-	_, err := load.Add(t.Context(), load.AddConfig{DB: c.DB, Variants: []string{tabFile(t, "a.vcf", record(5))}})
-	wantError(t, err, "has the name of 2 loaded files")
+	// A copy gives way only to a file in its own folder.
+	must(t, os.Rename(tabFile(t, "a.vcf", record(4)), c.MoreVariants[1]))
+	report := mustAdd(t, load.AddConfig{DB: c.DB, Variants: []string{tabFile(t, "a.vcf", record(5)), c.MoreVariants[1]}})
+	wantNotes(t, report.Notes, "from another folder")
+
+	const want = "[[known.vcf.gz 4] [a.vcf 1] [a.vcf 4] [known.vcf.gz 6] [a.vcf 5]]"
+	if got := queried(t, c.DB, "variation", query); got != want {
+		t.Errorf("the files are %s, want %s", got, want)
+	}
 }
 
 func TestEstimateOfAnAdditionCountsTheLoadedVariants(t *testing.T) {
@@ -209,7 +217,8 @@ func TestRefusedAdditionsChangeNothing(t *testing.T) {
 
 	for want, add := range map[string]load.AddConfig{
 		"several species are loaded":      {Xrefs: table},
-		"loaded from Ensembl's dumps":     {Species: "ape", Variants: good},
+		"which --xrefs needs":             {Species: "ape", Xrefs: table},
+		"origin data remove my_species":   {Species: "my_species", Variants: good},
 		"read from known.vcf.gz, and":     {Species: "my_species", Variants: good},
 		"REF differs from the genome":     {Species: "my_species", Xrefs: table, Variants: wrongRef},
 		"expected a header":               {Species: "my_species", Xrefs: good},
@@ -246,5 +255,36 @@ func TestReplacingAGenomeNamesWhatDiffers(t *testing.T) {
 
 		dump := load.Config{DB: first.DB, From: tinyDumps(t, tinyGenes, "my_species_core_115_1"), Replace: true}
 		wantNotes(t, mustLoad(t, dump).Notes, "discarded the earlier databases: my_species_core", "replaced all genes")
+	}
+}
+
+func TestNotesOnTheHeadersOfAddedVariants(t *testing.T) {
+	skipWithDetector(t)
+
+	c := genomeWithVariants(t, newFolder(t))
+	mustLoadGenome(t, c)
+
+	for i, step := range []struct {
+		header, note string
+		isNoted      bool
+	}{
+		{`##INFO=<ID=CSQ,Description="VEP. Format: Allele|Gene">`, "not served", false},
+		{`##INFO=<ID=CSQ,Description="VEP. Format: Allele|gnomAD_AF_afr|CLIN_SIG">`, "gnomAD_AF_afr, CLIN_SIG", true},
+		{"##source=ensembl;version=90;url=x", "one base", true},
+		{"##source=ensembl;version=91;url=x", "one base", false},
+		{"##source=ensembl;version=98;url=x", "one base", false},
+		{"##source=ensembl;version=99;url=x", "one base", true},
+		{"##fileDate=2024-01-07\n##source=ClinVar", "warning", false},
+		{"##source=ClinVar\n##fileDate=2024-01-07", "warning", false},
+		{"##fileDate=2025-01-06\n##source=ClinVar", "origin data remove my_species", true},
+	} {
+		name := fmt.Sprintf("%d.vcf", i)
+		text := step.header + "\n" + strings.ReplaceAll(vcfHeader+"1|5|rs2|A|G|.|.|.\n", "|", "\t")
+		path := filepath.Join(tree(t, map[string]string{name: text}), name)
+
+		notes := mustAdd(t, load.AddConfig{DB: c.DB, Variants: []string{path}}).Notes
+		if strings.Contains(strings.Join(notes, "\n"), step.note) != step.isNoted {
+			t.Errorf("%q has the notes %q, want %q among them: %v", step.header, notes, step.note, step.isNoted)
+		}
 	}
 }

@@ -36,6 +36,9 @@ func (a *addition) addVariants(ctx context.Context) (loaded []Loaded, err error)
 	}
 
 	database := vcfscan.Database{Release: a.species.Core().ReleaseName(), Sources: sources}
+	if a.species.Core().Release() == 0 {
+		database.Release = genomedb.NoRelease
+	}
 	return a.writeVariantTables(ctx, a.species.Name, database, index, sources)
 }
 
@@ -64,7 +67,8 @@ func (a *addition) scanVariants(ctx context.Context) (*vcfscan.Index, error) {
 	}
 
 	replaced := func(name, path string) { a.note("%s replaces the earlier variants of %s", path, name) }
-	return vcfscan.Extend(ctx, config, vcfscan.Loaded{DB: variation, Sources: sources, Replaced: replaced})
+	return vcfscan.Extend(ctx, config, vcfscan.Loaded{DB: variation, Sources: sources, Replaced: replaced,
+		HowToDrop: a.howToDropVariants(a.species.Name)})
 }
 
 // tempDir returns a directory that the end of the load removes.
@@ -77,25 +81,32 @@ func (a *addition) tempDir() (string, error) {
 	return dir, os.MkdirAll(dir, 0o755)
 }
 
-// readLoadedGenome returns the sequences of a core database that was loaded from an annotation.
+// readLoadedGenome returns the sequences on which variants can lie. A dump also has the contigs that they are made of,
+// and the chromosomes of earlier assemblies.
 func readLoadedGenome(ctx context.Context, core *genomedb.Database) (*variantGenome, error) {
 	const query = `SELECT r.seq_region_id, r.name, r.length, COALESCE(s.synonym, '')
-		FROM {seq_region} r LEFT JOIN {seq_region_synonym} s USING (seq_region_id) ORDER BY r.seq_region_id`
+		FROM {seq_region} r JOIN {coord_system} c USING (coord_system_id)
+		LEFT JOIN {seq_region_synonym} s USING (seq_region_id)
+		WHERE ? OR r.seq_region_id IN (SELECT a.seq_region_id FROM {seq_region_attrib} a
+			JOIN {attrib_type} t USING (attrib_type_id) WHERE t.code = 'toplevel')
+		ORDER BY c.rank, r.seq_region_id`
 
 	var sequences []*geneset.Sequence
-	err := core.Each(ctx, query, nil, func(scan func(...any) error) error {
+	byName := map[string]*geneset.Sequence{} // as in a request, a name stands for the sequence of the highest rank
+
+	err := core.Each(ctx, query, []any{core.FromAnnotation()}, func(scan func(...any) error) error {
 		var s geneset.Sequence
 		var synonym string
 		if err := scan(&s.ID, &s.Name, &s.Length, &synonym); err != nil {
 			return err
 		}
 
-		if len(sequences) == 0 || sequences[len(sequences)-1].ID != s.ID {
+		if byName[s.Name] == nil {
+			byName[s.Name] = &s
 			sequences = append(sequences, &s)
 		}
-		if synonym != "" {
-			last := sequences[len(sequences)-1]
-			last.Synonyms = append(last.Synonyms, synonym)
+		if named := byName[s.Name]; named.ID == s.ID && synonym != "" {
+			named.Synonyms = append(named.Synonyms, synonym)
 		}
 		return nil
 	})

@@ -31,10 +31,6 @@ func (a *addition) addXrefs(ctx context.Context) (loaded []Loaded, err error) {
 	if err != nil {
 		return nil, err
 	}
-	tables, meta, err := a.core.Extend(ctx, core, stored)
-	if err != nil {
-		return nil, err
-	}
 
 	earlierSources, err := core.Sources()
 	if err != nil {
@@ -44,14 +40,14 @@ func (a *addition) addXrefs(ctx context.Context) (loaded []Loaded, err error) {
 
 	entry := genomedb.Entry{Name: core.Name, Owner: core.Owner, Kind: core.Kind, SchemaVersion: core.SchemaVersion}
 	loaded, err = a.buildDatabase(ctx, entry, nil, func() error {
-		if a.compact { // in a single file, the table stays where it is
+		if a.compact && core.HasTable("dna") { // in a single file, the table stays where it is
 			if err := a.copyDNA(ctx, file, core.Name); err != nil {
 				return err
 			}
 		}
 
 		a.step("")
-		return a.writeCoreTables(ctx, core.Name, tables, meta)
+		return a.writeExtended(ctx, core, stored)
 	})
 	if err != nil {
 		return nil, err
@@ -59,6 +55,26 @@ func (a *addition) addXrefs(ctx context.Context) (loaded []Loaded, err error) {
 
 	a.noteChangedTables(earlierSources)
 	return loaded, nil
+}
+
+// writeExtended writes the stored tables with the further cross-references.
+func (a *addition) writeExtended(ctx context.Context, core *genomedb.Database, stored []coredb.StoredTable) error {
+	if core.FromAnnotation() {
+		tables, meta, err := a.core.Extend(ctx, core, stored)
+		if err != nil {
+			return err
+		}
+		return a.writeCoreTables(ctx, core.Name, tables, meta)
+	}
+
+	// Through the earlier fingerprint, the DNA enters the new one.
+	a.partial.contentOf(core.Name).Write([]byte(core.Fingerprint()))
+
+	tables := a.core.ExtendDump(ctx, core, stored)
+	err := a.withXrefTables(ctx, func() error { return a.generateAll(ctx, core.Name, tables) })
+
+	a.partial.extendedDumps = map[string][]genomedb.SourceFile{core.Name: a.core.Sources}
+	return err
 }
 
 // storedTables returns the tables of a core database, without its DNA and the gene models that are derived from them.

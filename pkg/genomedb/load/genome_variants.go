@@ -98,6 +98,8 @@ func (g *genomeLoader) describeVariants(ctx context.Context, index *vcfscan.Inde
 // writeVariantTables writes the variation database of a species. sources describes the files of the index.
 func (g *genomeLoader) writeVariantTables(ctx context.Context, species string, database vcfscan.Database,
 	index *vcfscan.Index, sources []genomedb.SourceFile) ([]Loaded, error) {
+	g.warnOfVersions(species, index.Files)
+
 	database.SchemaVersion = coredb.SchemaVersion
 	if !g.compact {
 		database.GenomeFile = g.config.DB
@@ -182,6 +184,14 @@ func (g *genomeLoader) reportVariants(file vcfscan.File) {
 	if s.HasAF {
 		g.note("%s: AF is served as the frequency in %s", path, s.Project.Describe())
 	}
+	if len(s.Unread) > 0 {
+		g.note("%s: the frequencies and clinical significance inside VEP's annotation (CSQ) are not served: %s", path,
+			firstOf(s.Unread))
+	}
+	if s.Traits.EarlyInsertions {
+		g.note("%s: Ensembl's file anchors insertions one base too early, so they are served one base later", path)
+	}
+
 	if s.OtherSequences > 0 {
 		g.note("%s: skipped %s on sequences that the genome lacks, such as %s", path,
 			words.Count(s.OtherSequences, "record"), strings.Join(s.OtherNames, ", "))

@@ -52,6 +52,8 @@ type Config struct {
 	Site *site.Client
 	// CheckDisk, if not nil, gets the estimate before any table is fetched or written. Its error ends the load.
 	CheckDisk func(Disk) error
+	// CheckDatabases, if not nil, gets the selected dumps before their tables are read. Its error ends the load.
+	CheckDatabases func([]genomedb.Entry) error
 	// Progress, if not nil, is called periodically from Run's goroutine.
 	Progress func(Progress)
 	// Logger, if not nil, logs the Report's notes as they occur.
@@ -120,6 +122,9 @@ func run(ctx context.Context, c Config) (report Report, err error) {
 	defer func() { err = errors.Join(err, l.unlockTarget()) }()
 
 	if err := l.plan(ctx, sources); err != nil {
+		return report, err
+	}
+	if err := l.checkPlannedDumps(ctx, c); err != nil {
 		return report, err
 	}
 	if err := l.checkDisk(c); err != nil {

@@ -43,6 +43,8 @@ type partial struct {
 	onlyAdds bool
 	// generated hashes the rows of generated databases, by name, while they are written.
 	generated map[string]hash.Hash
+	// extendedDumps has the files of each dump that is written again with further cross-references, by name.
+	extendedDumps map[string][]genomedb.SourceFile
 
 	// The other fields belong to a database of a folder.
 	kind      string

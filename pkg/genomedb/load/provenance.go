@@ -47,16 +47,20 @@ func describeTableFile(ctx context.Context, database string, f file) (*genomedb.
 	return source, nil
 }
 
-// sourcesOf returns the files of a database's tables, sorted by name.
+// sourcesOf returns the files of a database's tables, sorted by name. Added cross-references follow them.
 func (p *partial) sourcesOf(database string) []genomedb.SourceFile {
 	sources := append([]genomedb.SourceFile{}, p.converted.sources...)
+	sources = append(sources, p.extendedDumps[database]...)
+
 	for _, t := range p.state.Tables {
 		if t.Database == database && t.Source != nil {
 			sources = append(sources, *t.Source)
 		}
 	}
 
-	slices.SortFunc(sources, func(a, b genomedb.SourceFile) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(sources, func(a, b genomedb.SourceFile) int {
+		return cmp.Or(strings.Compare(a.Role, b.Role), strings.Compare(a.Name, b.Name))
+	})
 	return sources
 }
 

@@ -43,33 +43,41 @@ func (r replacement) report(ctx context.Context) {
 		r.note("--replace discarded the earlier databases: %s", strings.Join(names, ", "))
 	}
 
-	cores := slices.DeleteFunc(slices.Clone(r.added), func(d newDatabase) bool {
-		return d.Kind != "core" || !hadCore[d.Owner]
+	successors := slices.DeleteFunc(slices.Clone(r.added), func(d newDatabase) bool {
+		isVariationDump := d.Kind == "variation" && !d.fromAnnotation
+		return !hadCore[d.Owner] || (d.Kind != "core" && !isVariationDump)
 	})
-	if len(cores) == 0 {
+	if len(successors) == 0 {
 		return
 	}
 
 	// The load may be the repair of data that cannot be read, so that is no reason to fail.
-	err := r.compareCores(ctx, cores)
-	if err != nil && slices.ContainsFunc(cores, func(d newDatabase) bool { return d.fromAnnotation }) {
+	err := r.compareAll(ctx, successors)
+	if err != nil && slices.ContainsFunc(successors, func(d newDatabase) bool { return d.fromAnnotation }) {
 		r.note("the genome has only what this load names; the earlier one cannot be read to tell what differs: %v", err)
 	}
 }
 
-func (r replacement) compareCores(ctx context.Context, cores []newDatabase) error {
+func (r replacement) compareAll(ctx context.Context, successors []newDatabase) error {
 	earlier, err := genomedb.Open(ctx, genomedb.Config{SQLite: r.target})
 	if err != nil {
 		return err
 	}
 	defer earlier.Close()
 
-	for _, core := range cores {
-		old, found := earlier.Resolve(core.Owner)
+	for _, d := range successors {
+		old, found := earlier.Resolve(d.Owner)
+		if !found {
+			continue
+		}
 
-		// Of two dumps, the names tell all.
-		if found && (core.fromAnnotation || old.Core().FromAnnotation()) {
-			if err := r.compare(ctx, old, core); err != nil {
+		if vcfs := loadedVCFs(earlier, d.Owner); d.Kind == "variation" && len(vcfs) > 0 {
+			r.note(outdatedVariantsNote, d.Owner, strings.Join(vcfs, ", "))
+		}
+
+		// Of two dumps without additions, the names tell all.
+		if d.Kind == "core" && (d.fromAnnotation || old.Core().FromAnnotation() || old.Core().HasAddedXrefs()) {
+			if err := r.compare(ctx, old, d); err != nil {
 				return err
 			}
 		}
@@ -99,6 +107,10 @@ func (r replacement) compare(ctx context.Context, old *genomedb.Species, core ne
 			"genome of %s, because a dump and an annotation file share nothing", now.Name)
 		return nil
 	}
+	if !now.Core().FromAnnotation() {
+		return nil
+	}
+
 	if err := r.compareCounts(ctx, old, now); err != nil {
 		return err
 	}

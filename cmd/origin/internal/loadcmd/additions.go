@@ -43,17 +43,21 @@ func (g *genomeFlags) hasLargeAdditions() bool {
 // additionFlags are the flags of origin load that apply when it adds to a loaded species.
 var additionFlags = strings.Fields("variants xrefs chain homologies species db output dry-run skip-disk-check")
 
-// addition returns the configuration for files that a loaded species gets.
-func (g *genomeFlags) addition(c *cobra.Command, shared load.Config, disk diskFlags) (load.AddConfig, error) {
-	config := load.AddConfig{
-		DB:         shared.DB,
-		Species:    strings.Join(shared.Species, ","),
-		Xrefs:      g.config.MoreXrefs,
-		Homologies: homologyFiles(g.homologies),
-	}
+// addedFiles returns the configuration for the files that the command adds to db, without their species.
+func (g *genomeFlags) addedFiles(db string) (config load.AddConfig, err error) {
+	config = load.AddConfig{DB: db, Xrefs: g.config.MoreXrefs, Homologies: homologyFiles(g.homologies)}
 	if g.config.Variants != "" {
 		config.Variants = append([]string{g.config.Variants}, g.config.MoreVariants...)
 	}
+
+	config.Chains, err = parseChains(g.chains)
+	return config, err
+}
+
+// addition returns the configuration for files that a loaded species gets.
+func (g *genomeFlags) addition(c *cobra.Command, shared load.Config, disk diskFlags) (load.AddConfig, error) {
+	config, err := g.addedFiles(shared.DB)
+	config.Species = strings.Join(shared.Species, ",")
 
 	other := flagOutside(c, additionFlags)
 	switch {
@@ -65,9 +69,6 @@ func (g *genomeFlags) addition(c *cobra.Command, shared load.Config, disk diskFl
 	case disk.dryRun && !g.hasLargeAdditions():
 		return config, cli.Usagef("--dry-run does not apply to --chain and --homologies, whose space is not estimated")
 	}
-
-	var err error
-	config.Chains, err = parseChains(g.chains)
 	return config, err
 }
 
@@ -90,13 +91,7 @@ func (g *genomeFlags) addToLoaded(c *cobra.Command, shared load.Config, disk dis
 		return disk.check(c.ErrOrStderr(), config.DB, d)
 	}
 
-	memlimit.TuneGenomeLoad()
-	p := display.NewProgress(c.ErrOrStderr())
-	config.Progress = p.Show
-
-	report, err := load.Add(c.Context(), config)
-	p.End()
-
+	report, err := runAddition(c, config)
 	switch {
 	case errors.Is(err, errDryRun):
 		return printEstimate(c.OutOrStdout(), output, estimate)
@@ -104,8 +99,20 @@ func (g *genomeFlags) addToLoaded(c *cobra.Command, shared load.Config, disk dis
 		return fmt.Errorf("nothing was loaded, %s is unchanged: %w", config.DB, err)
 	}
 
-	display.Notes(c.ErrOrStderr(), report.Notes)
 	return display.Result(c.OutOrStdout(), output, report, describeAddition(config.DB, report))
+}
+
+// runAddition adds the files, and prints the progress and the notes.
+func runAddition(c *cobra.Command, config load.AddConfig) (load.AddReport, error) {
+	memlimit.TuneGenomeLoad()
+	p := display.NewProgress(c.ErrOrStderr())
+	config.Progress = p.Show
+
+	report, err := load.Add(c.Context(), config)
+	p.End()
+
+	display.Notes(c.ErrOrStderr(), report.Notes)
+	return report, err
 }
 
 func describeAddition(db string, r load.AddReport) string {

@@ -67,7 +67,7 @@ func (g *genomeFlags) checkNotMixed(all *pflag.FlagSet) error {
 	var forGenome, forDumps string
 	all.Visit(func(f *pflag.Flag) {
 		switch {
-		case g.genomeOnly.Lookup(f.Name) != nil && forGenome == "":
+		case g.genomeOnly.Lookup(f.Name) != nil && forGenome == "" && !slices.Contains(additionFlags, f.Name):
 			forGenome = f.Name
 		case slices.Contains(dumpFlags, f.Name):
 			forDumps = f.Name

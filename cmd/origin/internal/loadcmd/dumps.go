@@ -119,6 +119,7 @@ type summary struct {
 	Resumed   int              `json:"tables_of_an_earlier_run"`
 	TextBytes int64            `json:"text_bytes"`
 	Seconds   float64          `json:"seconds"`
+	Added     *load.AddReport  `json:"added,omitempty"`
 }
 
 type loadedDatabase struct {
@@ -131,15 +132,19 @@ type loadedDatabase struct {
 	Ignored       int64  `json:"rows_ignored"`
 }
 
+func summarize(report load.Report, took time.Duration) summary {
+	s := summary{Databases: []loadedDatabase{}, Notes: append([]string{}, report.Notes...), Resumed: report.Resumed,
+		TextBytes: report.TextBytes, Seconds: took.Seconds()}
+	for _, d := range report.Databases {
+		s.Databases = append(s.Databases, loadedDatabase{d.Name, d.Kind, d.Owner, d.SchemaVersion, d.Tables, d.Rows,
+			d.Ignored})
+	}
+	return s
+}
+
 func printReport(w io.Writer, output string, report load.Report, took time.Duration) error {
 	if output == "json" {
-		s := summary{Databases: []loadedDatabase{}, Notes: append([]string{}, report.Notes...), Resumed: report.Resumed,
-			TextBytes: report.TextBytes, Seconds: took.Seconds()}
-		for _, d := range report.Databases {
-			s.Databases = append(s.Databases, loadedDatabase{d.Name, d.Kind, d.Owner, d.SchemaVersion, d.Tables, d.Rows,
-				d.Ignored})
-		}
-		return json.NewEncoder(w).Encode(s)
+		return json.NewEncoder(w).Encode(summarize(report, took))
 	}
 
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)

@@ -43,8 +43,8 @@ them. The report lists what was inferred or skipped.
 
 ` + dumpsHelp + `
 
---variants, --xrefs, --chain and --homologies go with --annotation or --genome.
-Without those, they add to a loaded species and change nothing else. --chain
+--variants, --xrefs, --chain and --homologies go with any load of one species.
+On their own, they add to a loaded species and change nothing else. --chain
 takes a UCSC or Ensembl chain file, for liftover. --homologies takes Ensembl's
 TSV files, for BioMart; a pair of species needs the files of both.
 
@@ -97,6 +97,9 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 
 		if genome.given() {
 			return genome.load(c, cfg, disk, output)
+		}
+		if genome.adds() && cfg.From != "" {
+			return genome.loadDumpsAndAdd(c, cfg, disk, output)
 		}
 		if genome.adds() {
 			return genome.addToLoaded(c, cfg, disk, output)

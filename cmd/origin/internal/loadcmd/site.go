@@ -113,6 +113,12 @@ func (s *siteFlags) find(c *cobra.Command, target string) (*siteGenome, error) {
 		Dir: downloadFolder(target)}
 	p.PrintLine("%s, %s (%s), gene set %s; its files are kept in %s",
 		genome.ScientificName, genome.Assembly, genome.Accession, set, request.Dir)
+
+	if s.withVariants {
+		p.PrintLine("note: --with-variants serves the IDs, places and alleles in the site's VCF file, but not the " +
+			"frequencies and clinical significance inside its field CSQ. For those, give --variants the files of ClinVar, " +
+			"gnomAD or dbSNP instead")
+	}
 	return &siteGenome{source, request, p}, nil
 }
 

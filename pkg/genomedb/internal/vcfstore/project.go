@@ -37,6 +37,10 @@ type Clues struct {
 	gnomAD          bool
 	hasAmish        bool // only gnomAD's genomes have that group
 	hasSamples      bool
+
+	earlyInsertions bool
+	clinVar         bool
+	date            string
 }
 
 // Add reads a line of the header.
@@ -46,6 +50,12 @@ func (c *Clues) Add(line string) {
 	switch {
 	case strings.HasPrefix(line, "##source=1000genomes"), strings.HasPrefix(line, "##source=igsrpipeline"):
 		c.thousandGenomes = true
+	case hasEarlyInsertions(line):
+		c.earlyInsertions = true
+	case strings.HasPrefix(line, "##source=clinvar"):
+		c.clinVar = true
+	case strings.HasPrefix(line, "##filedate="):
+		c.date = strings.TrimPrefix(line, "##filedate=")
 	case strings.HasPrefix(line, "##contig=") && strings.Contains(line, "assembly=gnomad"):
 		c.gnomAD = true
 	case strings.HasPrefix(line, "##info=<id=af_ami,"):

@@ -29,6 +29,7 @@ type Store struct {
 type File struct {
 	linked.Source
 	lastChunk int64
+	traits    Traits
 	project   Project // empty in the data of 0.3.0 and older, whose index lacks the names in RS
 }
 
@@ -53,6 +54,11 @@ func readFiles(ctx context.Context, db *genomedb.Database) (files []File, err er
 		return []File{{Source: sources[0], lastChunk: MaxChunk}}, nil
 	}
 
+	traits, err := ReadTraits(db)
+	if err != nil {
+		return nil, err
+	}
+
 	err = db.Each(ctx, `SELECT last_chunk, project FROM {vcf_file}`, nil, func(scan func(...any) error) error {
 		var f File
 		err := scan(&f.lastChunk, &f.project)
@@ -67,7 +73,7 @@ func readFiles(ctx context.Context, db *genomedb.Database) (files []File, err er
 	}
 
 	for i := range files {
-		files[i].Source = sources[i]
+		files[i].Source, files[i].traits = sources[i], traits[i]
 	}
 	return files, nil
 }
@@ -113,9 +119,11 @@ func (s *Store) unusable(source linked.Source, err error) error {
 		reason = err.Error()
 	}
 
-	message := fmt.Sprintf("The variants of %s are read from %s, and %s. The operator of this server can restore "+
-		"the file or load the species again", s.db.Owner, source.Name, reason)
-	return fmt.Errorf("%w (%w)", &genomedb.Refusal{Status: http.StatusServiceUnavailable, Message: message}, err)
+	message := fmt.Sprintf("The variants of %s are read from %s, and %s. %s", s.db.Owner, source.Name, reason,
+		s.db.AdviceForLostVariantFile())
+	refusal := &genomedb.Refusal{Status: http.StatusServiceUnavailable, Message: message}
+
+	return fmt.Errorf("%s: %w: %w", source.Name, err, refusal) // the message may end with a command
 }
 
 // place is the interval of a chunk.
@@ -306,6 +314,9 @@ func (s *Store) read(ctx context.Context, chunk int64) ([]Variant, error) {
 	}
 	if file.project != "" {
 		NameByRS(all)
+	}
+	if file.traits.EarlyInsertions {
+		MoveInsertions(all)
 	}
 	return all, nil
 }

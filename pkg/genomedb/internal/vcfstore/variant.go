@@ -78,8 +78,9 @@ func Append(dst []Variant, r *vcf.Record, on *assembly.Sequence) ([]Variant, err
 
 func passes(filter string) bool { return filter == "." || strings.EqualFold(filter, "PASS") }
 
-// placeholders are the values of ALT that describe no change at the record's position.
-var placeholders = []string{".", "*", "<*>", "<NON_REF>", "<X>"}
+// placeholders are the values of ALT that describe no change at the record's position. Ensembl writes <.> for
+// alleles that it may not publish.
+var placeholders = []string{".", "*", "<*>", "<NON_REF>", "<X>", "<.>"}
 
 func isBases(s string) bool {
 	for i := range len(s) {

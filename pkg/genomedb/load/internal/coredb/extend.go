@@ -19,6 +19,13 @@ type StoredTable struct {
 	Each func(func([]dump.Value) error) error
 }
 
+func (t StoredTable) columns() (names []string) {
+	for _, c := range t.Definition.Columns {
+		names = append(names, c.Name)
+	}
+	return names
+}
+
 // Extend is like [Database.Tables] for a core database that was loaded from an annotation, and that gets the rows of
 // d.XrefTables. Its cross-references take the place of the annotation's. stored are its tables, without its DNA.
 //
@@ -57,11 +64,7 @@ func (d *Database) Extend(ctx context.Context, core *genomedb.Database,
 
 // copyOf returns a stored table with the new row numbers of xref and external_db.
 func (d *Database) copyOf(t StoredTable) generate.Table {
-	var columns []string
-	for _, c := range t.Definition.Columns {
-		columns = append(columns, c.Name)
-	}
-
+	columns := t.columns()
 	display := slices.Index(columns, "display_xref_id")
 	database := slices.Index(columns, "external_db_id")
 

@@ -38,6 +38,10 @@ func (d *Database) indexFeatures() featureIndex {
 			index[translationKind][t.CDS.ID.Name] = t.translation
 		}
 	}
+
+	for _, ids := range index {
+		delete(ids, "") // a dump may have features without a stable ID
+	}
 	return index
 }
 
@@ -82,7 +86,7 @@ func (d *Database) readXrefTable(table *XrefTable, features featureIndex) (err e
 		for _, code := range row.Evidence {
 			d.addTableRow(row, database.name, target, int8(d.references.codes.id(code)))
 		}
-		return d.references.rows.Err()
+		return nil
 	})
 	if err != nil {
 		return err

@@ -47,7 +47,7 @@ type evidence struct {
 
 // references collects what the xref table's rows are linked to while it is written.
 type references struct {
-	rows       *generate.Rows
+	writeNew   func(reference) int32 // adds a row, and returns its number
 	databases  numbering
 	written    map[referenceKey]int32
 	links      []link
@@ -73,9 +73,9 @@ func (r *references) write(x reference) int32 {
 	return id
 }
 
-func (r *references) writeNew(x reference) int32 {
-	return int32(r.rows.Add(number(r.databases.id(x.database)), text(x.accession), text(x.label),
-		generate.TextOrNull(x.description), text(cmp.Or(x.infoType, "DIRECT"))))
+func (r *references) start(writeNew func(reference) int32) {
+	r.writeNew, r.written = writeNew, map[referenceKey]int32{}
+	r.unlabelled.numbers = map[referenceKey]int32{}
 }
 
 func (r *references) link(to object, xref int32) {
@@ -94,8 +94,10 @@ func (d *Database) xrefTables() []content {
 
 func (d *Database) fillXrefs(rows *generate.Rows) error {
 	r := &d.references
-	r.rows, r.written = rows, map[referenceKey]int32{}
-	r.unlabelled.numbers = map[referenceKey]int32{}
+	r.start(func(x reference) int32 {
+		return int32(rows.Add(number(r.databases.id(x.database)), text(x.accession), text(x.label),
+			generate.TextOrNull(x.description), text(cmp.Or(x.infoType, "DIRECT"))))
+	})
 	defer func() { r.written, r.unlabelled = nil, unlabelled{} }()
 
 	if err := d.readXrefTables(); err != nil { // first, because their entries have descriptions

@@ -22,6 +22,8 @@ type Loaded struct {
 	Sources []genomedb.SourceFile // in the order of its files
 	// Replaced is called for each of its files that gives way to a new one with other content.
 	Replaced func(name, path string)
+	// HowToDrop ends a message with the way to remove all its files.
+	HowToDrop string
 }
 
 // loadedFile is a file of a [Loaded] database.
@@ -64,7 +66,7 @@ func (idx *Index) extend(ctx context.Context, c Config, earlier Loaded) error {
 		if f.successor != "" {
 			err = idx.addFile(ctx, c, f.successor)
 		} else {
-			err = idx.keepFile(ctx, earlier.DB, f)
+			err = idx.keepFile(ctx, earlier, f)
 			keptBytes += f.identity.Bytes
 		}
 		if err != nil {
@@ -111,12 +113,18 @@ func (l Loaded) readFiles(ctx context.Context) (files []*loadedFile, err error) 
 		return nil, fmt.Errorf("the list of VCF files in %s is damaged: load the genome again", l.DB.Name)
 	}
 
+	traits, err := vcfstore.ReadTraits(l.DB)
+	if err != nil {
+		return nil, err
+	}
+
 	for i, f := range files {
+		f.Traits = traits[i]
 		f.Kept = &l.Sources[i]
 		f.inPlace = links[i].File
 		f.HasAF = l.DB.MetaFirst(vcffreq.CohortKey) != ""
 	}
-	return files, nil
+	return files, l.readPlaces(ctx, files)
 }
 
 // findSuccessors gives files the paths that replace them, and returns the other paths.
@@ -137,7 +145,7 @@ func (l Loaded) findSuccessors(ctx context.Context, files []*loadedFile, paths [
 	}
 
 	for _, path := range withNewContent {
-		earlier, err := earlierVersion(ctx, files, path)
+		earlier, err := l.earlierVersion(ctx, files, path)
 		switch {
 		case err != nil:
 			return nil, err
@@ -152,19 +160,28 @@ func (l Loaded) findSuccessors(ctx context.Context, files []*loadedFile, paths [
 }
 
 // earlierVersion returns the loaded file of which path is a new version, or nil. Files in different folders may share
-// a name. So one that is read in place and still intact is another file. Of a copy, only the name is known.
-func earlierVersion(ctx context.Context, files []*loadedFile, path string) (*loadedFile, error) {
-	var copies []*loadedFile
+// a name. So one that is read in place and still intact is another file. So is a copy from another folder.
+func (l Loaded) earlierVersion(ctx context.Context, files []*loadedFile, path string) (*loadedFile, error) {
+	place, err := placeOf(path)
+	if err != nil {
+		return nil, err
+	}
 
+	var copies []*loadedFile // from unknown folders
 	for _, f := range files {
 		if f.successor != "" || f.Kept.Name != filepath.Base(path) {
 			continue
 		}
 
-		if f.inPlace == nil {
+		switch {
+		case f.inPlace != nil:
+			if f.inPlace.Check(ctx) != nil {
+				return f, ctx.Err()
+			}
+		case f.place == place:
+			return f, nil
+		case f.place == "":
 			copies = append(copies, f)
-		} else if f.inPlace.Check(ctx) != nil {
-			return f, ctx.Err()
 		}
 	}
 
@@ -175,17 +192,17 @@ func earlierVersion(ctx context.Context, files []*loadedFile, path string) (*loa
 		return copies[0], nil
 	}
 	return nil, fmt.Errorf("%s has the name of %d loaded files, and could replace any of them: rename it to add it, or "+
-		"load the genome again with all its VCF files", path, len(copies))
+		"load the wanted files again after you %s", path, len(copies), l.HowToDrop)
 }
 
 // keepFile adds the chunks of a loaded file.
-func (idx *Index) keepFile(ctx context.Context, db *genomedb.Database, f *loadedFile) error {
+func (idx *Index) keepFile(ctx context.Context, earlier Loaded, f *loadedFile) error {
 	if f.inPlace == nil {
 		f.Copied = "an earlier load copied it"
 	} else {
 		if err := f.inPlace.Check(ctx); err != nil {
 			return fmt.Errorf("the loaded variants are read from %s, and %w: put that file back, or give it to "+
-				"--variants too", f.Path, err)
+				"--variants too. If it is outdated, load the wanted files again after you %s", f.Path, err, earlier.HowToDrop)
 		}
 		f.Path = f.inPlace.Path()
 	}
@@ -203,7 +220,7 @@ func (idx *Index) keepFile(ctx context.Context, db *genomedb.Database, f *loaded
 	const query = `SELECT chunk_id, seq_region_id, first_base, last_base, file_offset, bytes, crc, deflated
 		FROM {vcf_chunk} WHERE chunk_id BETWEEN ? AND ?`
 
-	return db.Each(ctx, query, []any{f.firstChunk, f.lastChunk}, func(scan func(...any) error) error {
+	return earlier.DB.Each(ctx, query, []any{f.firstChunk, f.lastChunk}, func(scan func(...any) error) error {
 		var c chunkRow
 		var deflated []byte
 		if err := scan(&c.ID, &c.Sequence, &c.First, &c.Last, &c.Offset, &c.Bytes, &c.CRC, &deflated); err != nil {

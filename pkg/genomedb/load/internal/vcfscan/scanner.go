@@ -177,6 +177,11 @@ var errNoHeader = errors.New("the header line #CHROM POS ID … is missing: give
 
 func (s *scanner) readHeader(line string) {
 	s.clues.Add(line)
+	if !s.hasHeader { // the traits apply to all records alike
+		s.Traits = s.clues.Traits()
+		s.Unread = append(s.Unread, unreadFields(line)...)
+	}
+
 	s.hasHeader = s.hasHeader || strings.HasPrefix(strings.ToUpper(line), "#CHROM")
 	if !strings.HasPrefix(line, "##contig=") {
 		return
@@ -187,6 +192,24 @@ func (s *scanner) readHeader(line string) {
 	if length, err := strconv.ParseInt(contig["length"], 10, 64); err == nil {
 		s.lengths[contig["ID"]] = length
 	}
+}
+
+// unreadFields returns the frequencies and the clinical significance that a line of the header declares inside VEP's
+// annotation.
+func unreadFields(line string) (fields []string) {
+	_, format, found := strings.Cut(line, "Format: ")
+	if !found || !strings.HasPrefix(line, "##INFO=") {
+		return nil
+	}
+
+	format, _, _ = strings.Cut(format, `"`)
+	for field := range strings.SplitSeq(format, "|") {
+		isFrequency := slices.Contains(strings.Split(field, "_"), "AF")
+		if isFrequency || field == "CLIN_SIG" || strings.HasSuffix(field, "CLNSIG") {
+			fields = append(fields, field)
+		}
+	}
+	return fields
 }
 
 // parse sets the record, its sequence and its variants.
@@ -211,6 +234,10 @@ func (s *scanner) parse(line []byte) (err error) {
 	if s.on != nil {
 		s.variants, err = vcfstore.Append(s.variants[:0], &s.record, s.on)
 		vcfstore.NameByRS(s.variants)
+
+		if s.Traits.EarlyInsertions {
+			vcfstore.MoveInsertions(s.variants)
+		}
 	}
 	if err != nil {
 		return oddRecord{err}

@@ -26,18 +26,24 @@ type Database struct {
 
 // Tables returns all tables of a variation database. Those of Ensembl's schema are empty, except meta and source.
 func (idx *Index) Tables(d Database) (tables []generate.Table, err error) {
-	schema, err := dump.ParseSchema("variation.sql", strings.NewReader(variationschema.SQL+vcfstore.Schema))
+	definitions := variationschema.SQL + vcfstore.Schema
+	if slices.ContainsFunc(idx.Files, func(f File) bool { return f.Copied != "" }) {
+		definitions += placeSchema
+	}
+
+	schema, err := dump.ParseSchema("variation.sql", strings.NewReader(definitions))
 	if err != nil {
 		return nil, err
 	}
 
 	filled := map[string]generate.Table{
-		"meta":      idx.metaTable(d),
-		"source":    idx.sourceTable(),
-		"vcf_file":  idx.fileTable(),
-		"vcf_path":  idx.pathTable(d.GenomeFile),
-		"vcf_chunk": idx.chunkTable(),
-		"vcf_name":  idx.nameTable(),
+		"meta":        idx.metaTable(d),
+		"source":      idx.sourceTable(),
+		"vcf_file":    idx.fileTable(),
+		"vcf_path":    idx.pathTable(d.GenomeFile),
+		"vcf_chunk":   idx.chunkTable(),
+		"vcf_name":    idx.nameTable(),
+		"vcf_place_1": idx.placeTable(),
 	}
 	for i, definition := range schema.Tables {
 		t := filled[definition.Name]
@@ -68,8 +74,23 @@ func (idx *Index) metaTable(d Database) generate.Table {
 			}
 			rows.Add(generate.Text(genomedb.SourceKey), generate.Text(string(encoded)))
 		}
-		return nil
+		return idx.addTraits(rows)
 	})
+}
+
+func (idx *Index) addTraits(meta *generate.Rows) error {
+	if !slices.ContainsFunc(idx.Files, func(f File) bool { return f.Traits != vcfstore.Traits{} }) {
+		return nil
+	}
+
+	var traits []vcfstore.Traits
+	for _, f := range idx.Files {
+		traits = append(traits, f.Traits)
+	}
+
+	encoded, err := json.Marshal(traits)
+	meta.Add(generate.Text(vcfstore.TraitsKey), generate.Text(string(encoded)))
+	return err
 }
 
 func (idx *Index) sourceTable() generate.Table {
@@ -88,7 +109,7 @@ func (idx *Index) sourceTable() generate.Table {
 				kinds = append(kinds, "structural_variation")
 			}
 
-			name := f.name()
+			name := f.Name()
 			if len(kinds) == 0 || listed[strings.ToLower(name)] {
 				continue
 			}
@@ -103,7 +124,7 @@ func (idx *Index) sourceTable() generate.Table {
 func (idx *Index) fileTable() generate.Table {
 	return table("format name in_place bytes digest last_chunk project", func(rows *generate.Rows) error {
 		for _, f := range idx.Files {
-			rows.Add(generate.Int(vcfstore.Format(len(idx.Files))), generate.Text(f.name()),
+			rows.Add(generate.Int(vcfstore.Format(len(idx.Files))), generate.Text(f.Name()),
 				generate.Bool(f.Copied == ""), generate.Int(f.identity.Bytes), generate.Text(f.identity.Digest),
 				generate.Int(f.lastChunk), generate.Text(string(f.Project)))
 		}

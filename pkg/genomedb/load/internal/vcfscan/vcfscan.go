@@ -58,6 +58,8 @@ type Summary struct {
 	Copied            string // why the file is not read in place, or ""
 	HasAF             bool   // a record has the INFO field AF
 	Project           vcfstore.Project
+	Traits            vcfstore.Traits
+	Unread            []string // fields inside VEP's annotation that users may expect to be served
 }
 
 // File is a file that was scanned.
@@ -67,11 +69,12 @@ type File struct {
 	Kept      *genomedb.SourceFile // set if an earlier load read the file; its Summary then counts nothing
 	identity  linked.Identity
 	lastChunk int64
+	place     string // see placeOf; empty if its load did not record it
 	dataTypes string // of a kept file, as in the table source
 }
 
-// name returns the name that the API shows. A kept file may be found under another, as a replica's copy is.
-func (f File) name() string {
+// Name returns the name that the API shows. A kept file may be found under another, as a replica's copy is.
+func (f File) Name() string {
 	if f.Kept != nil {
 		return f.Kept.Name
 	}
@@ -143,8 +146,10 @@ func (idx *Index) addFile(ctx context.Context, c Config, path string) error {
 		c.Note("%s: skipped %s; the first is %s", path, words.Count(summary.Odd, "odd record"), summary.FirstOdd)
 	}
 
-	idx.Files = append(idx.Files, File{Summary: summary, Path: path, identity: identity, lastChunk: idx.open.ID})
-	return nil
+	file := File{Summary: summary, Path: path, identity: identity, lastChunk: idx.open.ID}
+	file.place, err = placeOf(path)
+	idx.Files = append(idx.Files, file)
+	return err
 }
 
 func (idx *Index) scan(ctx context.Context, c Config, path string, inPlace bool) (Summary, error) {
