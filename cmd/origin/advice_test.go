@@ -57,6 +57,8 @@ var adviceCases = []adviceCase{
 	{name: "variation", covers: "AddDumps", before: loadHuman + "core", get: knownVariant, gives: "mappings",
 		says: "--from https://ftp.ensembl.org/pub/ --release 115 "},
 	{name: "phenotypes", before: loadHuman + "core", get: "/phenotype/gene/human/BRAF", gives: "description"},
+	{name: "phenotypes beside a VCF file", get: "/phenotype/gene/human/BRAF", says: "replace", gives: "description",
+		before: "tr G N <$FILES/known.vcf >n.vcf && " + loadHuman + "core --variants n.vcf"},
 	{name: "funcgen", before: loadHuman + "core", get: "/species/human/binding_matrix/ENSPFM0001", gives: "elements"},
 	{name: "compara", before: loadHuman + "core", get: "/homology/symbol/human/BRCA2?format=condensed",
 		gives: "mus_musculus"},

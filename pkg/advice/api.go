@@ -30,7 +30,8 @@ type Data struct {
 
 	Species  string // the production name, if the data is that of a loaded species
 	Assembly string
-	Release  int // 0 if it has no number
+	Release  int  // 0 if it has no number
+	FromVCF  bool // the species has its variants from VCF files
 
 	Annotated bool     // from annotation files, and not from dumps
 	Files     []string // the roles of those files, such as fasta
@@ -92,6 +93,12 @@ func (d Data) AddDumps(owner, kind string) string {
 			command{"serve", "--db", placeholder(dataFolder)})
 	case d.Annotated && kind == "compara":
 		return recommend("Its operator can load Ensembl's, which knows only Ensembl's genes"+atSource, load)
+	case owner == d.Species && kind == "core":
+		return recommend("Its operator can load the dump again"+atSource+
+			", which drops any added variants and cross-references", load)
+	case owner == d.Species && kind == "variation" && d.FromVCF:
+		return recommend("Its operator can replace the variants of its VCF files with the dump"+atSource,
+			removeVariants(owner, ""), load)
 	}
 	return recommend("Its operator can load the dump"+atSource, load)
 }
@@ -131,11 +138,15 @@ func (d Data) AddVariants(species string) string {
 
 // RemoveVariants tells how to remove the variants of a species from the data folder db, which is empty if it is private.
 func RemoveVariants(species, db string) string {
+	return recommend("remove all variants of the species", removeVariants(species, db))
+}
+
+func removeVariants(species, db string) command {
 	remove := command{"data", "remove", species, "--kinds", "variation", "--db", db}
 	if db == "" {
 		remove[len(remove)-1] = placeholder(dataFolder)
 	}
-	return recommend("remove all variants of the species", remove)
+	return remove
 }
 
 // addFile recommends to add a file to a loaded species.
@@ -164,8 +175,8 @@ func (d Data) reloadWith(what string, flags ...any) string {
 	}
 	load = slices.Concat(load, flags, command{"--db", placeholder(dataFolder)})
 
-	return recommend("Its operator can repeat the genome's load with "+what+" and any other flags that it had"+atSource,
-		load)
+	return recommend("Its operator can repeat the genome's load with "+what+" and any other flags that it had"+atSource+
+		", which replaces the genome and drops the variants and cross-references that the command does not name", load)
 }
 
 // AddRefSeq tells how to give /vep the RefSeq transcripts of the species.

@@ -19,6 +19,9 @@ func (r *Registry) Advice(owner string) advice.Data {
 	data := r.modelFor(owner).Advice()
 	data.Sample = r.Data() == sampleData
 
+	variation, hasVariants := r.Owned(owner, "variation")
+	data.FromVCF = hasVariants && len(variation.vcfs) > 0
+
 	_, isLoaded := r.Resolve(owner)
 	if !isLoaded && owner == "homo_sapiens" {
 		data.Division = ""

@@ -136,7 +136,9 @@ func hasPhenotypes(db *genomedb.Database) bool {
 func variationOf(ctx context.Context, s *genomedb.Species) (*genomedb.Database, error) {
 	db, ok := s.Database("variation")
 	if !ok || !hasPhenotypes(db) {
-		return nil, refuseWithoutPhenotypes(s.Core().Advice(), s.Name)
+		data := s.Core().Advice()
+		data.FromVCF = ok && len(db.VariantFiles()) > 0
+		return nil, refuseWithoutPhenotypes(data, s.Name)
 	}
 	return db, db.CheckHeld(ctx)
 }

@@ -90,7 +90,7 @@ func newAddition(c AddConfig) *addition {
 	}}
 }
 
-var errNothingLoaded = errors.New("there is no loaded genome to add to, so load one with --from, --annotation or --genome")
+var errNothingLoaded = errors.New("there is no loaded genome to add to: load one with --from, --annotation or --genome")
 
 // addition is the load of a genome whose sequences and genes are those of the target.
 type addition struct {

@@ -114,16 +114,16 @@ func (s *Store) Check(ctx context.Context) error {
 
 // unusable explains an error of the file to API users, who are not shown its path.
 func (s *Store) unusable(source linked.Source, err error) error {
-	reason := "it is damaged or unreadable"
-	if errors.Is(err, linked.ErrMissing) || errors.Is(err, linked.ErrChanged) {
-		reason = err.Error()
+	refuse := func(reason string) error {
+		message := fmt.Sprintf("The variants of %s are read from %s, and %s. %s", s.db.Owner, source.Name, reason,
+			s.db.AdviceForLostVariantFile())
+		return &genomedb.Refusal{Status: http.StatusServiceUnavailable, Message: message}
 	}
 
-	message := fmt.Sprintf("The variants of %s are read from %s, and %s. %s", s.db.Owner, source.Name, reason,
-		s.db.AdviceForLostVariantFile())
-	refusal := &genomedb.Refusal{Status: http.StatusServiceUnavailable, Message: message}
-
-	return fmt.Errorf("%s: %w: %w", source.Name, err, refusal) // the message may end with a command
+	if errors.Is(err, linked.ErrMissing) || errors.Is(err, linked.ErrChanged) {
+		return refuse(err.Error())
+	}
+	return fmt.Errorf("%w: %w", err, refuse("it is damaged or unreadable")) // the message may end with a command
 }
 
 // place is the interval of a chunk.
