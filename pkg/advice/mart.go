@@ -8,10 +8,14 @@ import (
 // martKinds are the values of --kinds that give most queries of BioMart their data.
 const martKinds = "core,ontology,homologies"
 
+// dropsAdded is part of the advice to load a genome over the present one.
+const dropsAdded = ", which drops any added variants and cross-references"
+
 // AddExternalIDs tells how to give the species IDs of other databases, and GO accessions. The names of GO terms come
 // from AddDumps("multi", "ontology").
 func (d Data) AddExternalIDs() string {
-	if !d.hasOwnFiles() { // a download has taken all that its site had
+	isDownload := d.Download.Accession != "" // it has taken all that its site had
+	if d.OnServer || d.Sample || isDownload {
 		return d.AddCoreTables()
 	}
 
@@ -36,12 +40,12 @@ func (d Data) AddCoreTables() string {
 	}
 
 	lead := "Ensembl has none for this species, unless the load of its dump left a table empty. " +
-		"Its operator can then load it again"
+		"Its operator can then replace the genome with the whole dump"
 	if d.Annotated {
-		lead = "The genome's files have none. If Ensembl has the species, its operator can replace the genome with " +
-			"the dump"
+		lead = "The genome's files have none. If Ensembl has the species, its operator can replace the genome and all " +
+			"its genes with Ensembl's dump"
 	}
-	return recommend(lead+atSource, d.loadDumps("core", d.Species))
+	return recommend(lead+atSource+dropsAdded, d.loadDumps("core", d.Species))
 }
 
 // AddDNA tells how to give the species its sequences.

@@ -48,6 +48,7 @@ func (s *server) list(ctx context.Context, logger *slog.Logger) ([]*Database, er
 		return nil, err
 	}
 	defer rows.Close()
+
 	var names []string
 	for rows.Next() {
 		var name string
@@ -59,10 +60,12 @@ func (s *server) list(ctx context.Context, logger *slog.Logger) ([]*Database, er
 	if err := rows.Err(); err != nil {
 		return nil, err
 	}
+
 	entries, release, err := chooseRelease(names, s.release, logger)
 	if err != nil {
 		return nil, err
 	}
+
 	list := make([]*Database, len(entries))
 	for i, e := range entries {
 		d := &Database{Name: e.Name, Kind: e.Kind, Owner: e.Owner, SchemaVersion: release, engine: s}

@@ -34,13 +34,13 @@ func writeBED(ctx context.Context, w io.Writer, q *query, all []featureGroup) er
 				name = ucsc
 			}
 
-			b = append(b, name...)
+			b = appendColumn(b, name)
 			b = append(b, '\t')
 			b = strconv.AppendInt(b, p.Start-1, 10)
 			b = append(b, '\t')
 			b = strconv.AppendInt(b, p.unrolled(p.End), 10)
 			b = append(b, '\t')
-			b = append(b, f.Label()...)
+			b = appendColumn(b, f.Label())
 			b = append(b, "\t1000\t"...)
 			if p.OnSequence() == -1 {
 				b = append(b, '-')
@@ -62,6 +62,19 @@ func writeBED(ctx context.Context, w io.Writer, q *query, all []featureGroup) er
 
 	return nil
 }
+
+// appendColumn appends the text of a BED or GFF3 column, with spaces for its control characters.
+func appendColumn(b []byte, text string) []byte {
+	for _, c := range []byte(text) {
+		if isControl(c) {
+			c = ' '
+		}
+		b = append(b, c)
+	}
+	return b
+}
+
+func isControl(c byte) bool { return c < ' ' || c == 0x7f }
 
 // unrolled counts a position of the feature past the end of a circular sequence, if it lies after the origin.
 func (p *Place) unrolled(position int64) int64 {

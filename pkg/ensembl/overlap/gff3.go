@@ -20,7 +20,7 @@ var columns = []string{"seq_region_start", "seq_region_name", "start", "end", "s
 // writeGFF3 writes features as GFF3, as the Perl server does.
 func writeGFF3(ctx context.Context, w io.Writer, q *query, all []featureGroup) error {
 	b := []byte("##gff-version 3\n##sequence-region   ")
-	b = append(b, q.Slice.On.Name...)
+	b = appendColumn(b, q.Slice.On.Name)
 	b = append(b, ' ')
 	b = strconv.AppendInt(b, q.Slice.Start, 10)
 	b = append(b, ' ')
@@ -51,7 +51,7 @@ func appendLine(b []byte, f Feature, fields []gff3Field, source string) []byte {
 		if i := slices.IndexFunc(fields, func(k gff3Field) bool { return k.key == key }); i >= 0 {
 			value = fields[i].text
 		}
-		b = append(b, value...)
+		b = appendColumn(b, value)
 		b = append(b, '\t')
 	}
 
@@ -60,7 +60,7 @@ func appendLine(b []byte, f Feature, fields []gff3Field, source string) []byte {
 		source = ""
 	}
 	column("source", cmp.Or(term.Source, source))
-	b = append(b, term.Name...)
+	b = appendColumn(b, term.Name)
 	b = append(b, '\t')
 
 	start, end := p.Start, p.End
@@ -167,8 +167,8 @@ func appendAttribute(b []byte, key string, k gff3Field) []byte {
 func appendEscaped(b []byte, s string) []byte {
 	const upper = "0123456789ABCDEF"
 	for i := 0; i < len(s); i++ {
-		switch c := s[i]; c {
-		case '\t', '\n', '\r', ';', '=', '%', '&', ',':
+		switch c := s[i]; {
+		case isControl(c), c == ';', c == '=', c == '%', c == '&', c == ',':
 			b = append(b, '%', upper[c>>4], upper[c&15])
 		default:
 			b = append(b, c)

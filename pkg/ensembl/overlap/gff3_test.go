@@ -8,10 +8,16 @@ import (
 
 // The characters are those that the specification of GFF3 reserves in column 9.
 func TestGFF3EscapesReservedCharacters(t *testing.T) {
-	const want = "%09%0A%0D%3B%3D%25%26%2C a:b/'é'"
+	const want = "%1B%7F%09%0A%0D%3B%3D%25%26%2C a:b/'é'"
 
-	if got := string(appendEscaped(nil, "\t\n\r;=%&, a:b/'é'")); got != want {
+	if got := string(appendEscaped(nil, "\x1b\x7f\t\n\r;=%&, a:b/'é'")); got != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestColumnsHaveNoControlCharacters(t *testing.T) {
+	if got := string(appendColumn(nil, "a\tb\nc\x1bé")); got != "a b c é" {
+		t.Errorf("got %q", got)
 	}
 }
 

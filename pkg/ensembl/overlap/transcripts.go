@@ -141,7 +141,7 @@ func (t *transcript) appendColumns(b []byte) []byte {
 		frames = append(strconv.AppendInt(frames, phase, 10), ',')
 	}
 	number := func(n int64) { b = strconv.AppendInt(append(b, '\t'), n, 10) }
-	text := func(s string) { b = append(append(b, '\t'), s...) }
+	text := func(s string) { b = appendColumn(append(b, '\t'), s) }
 	number(from)
 	number(to)
 	text("0,0,0")

@@ -48,6 +48,8 @@ func estimate(ctx context.Context, c Config) (Disk, error) {
 	if err := l.plan(ctx, sources); err != nil {
 		return Disk{}, err
 	}
+	l.reportPlan(c)
+
 	if err := l.checkListedSizes(ctx); err != nil {
 		return Disk{}, err
 	}

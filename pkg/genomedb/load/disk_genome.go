@@ -16,6 +16,9 @@ func EstimateGenome(c GenomeConfig, toFetch map[string]int64) (Disk, error) {
 	if err := checkLocalInputs(c, toFetch); err != nil {
 		return Disk{}, err
 	}
+	if err := c.checkSequences(); err != nil {
+		return Disk{}, err
+	}
 
 	e := genomeEstimate{toFetch: toFetch, compact: folder.Is(c.DB)}
 	for _, path := range c.fastaFiles() {

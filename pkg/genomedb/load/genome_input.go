@@ -118,7 +118,7 @@ func (g *genomeLoader) readAnnotationAndDNA(ctx context.Context) error {
 	}
 	for _, f := range g.annotation.Files {
 		if f.FASTALine == 0 {
-			return fmt.Errorf("%s has no ##FASTA section: name the genome's sequences with --fasta FILE", f.Name)
+			return noSequencesError(f.Name)
 		}
 	}
 	return g.storeDNA(ctx, g.annotation.Files)

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/genomedb"
@@ -50,6 +51,8 @@ type Config struct {
 	MaxRow int
 	// Site is the client for downloads. If nil, a default client is used.
 	Site *site.Client
+	// Planned, if not nil, gets the first of the Report's notes before any table is fetched. [Estimate] calls it too.
+	Planned func(notes []string)
 	// CheckDisk, if not nil, gets the estimate before any table is fetched or written. Its error ends the load.
 	CheckDisk func(Disk) error
 	// CheckDatabases, if not nil, gets the selected dumps before their tables are read. Its error ends the load.
@@ -127,6 +130,8 @@ func run(ctx context.Context, c Config) (report Report, err error) {
 	if err := l.checkPlannedDumps(ctx, c); err != nil {
 		return report, err
 	}
+	l.reportPlan(c)
+
 	if err := l.checkDisk(c); err != nil {
 		return report, err
 	}
@@ -140,6 +145,12 @@ func run(ctx context.Context, c Config) (report Report, err error) {
 		return report, err
 	}
 	return l.finalReport(report.Databases), nil
+}
+
+func (l *loader) reportPlan(c Config) {
+	if c.Planned != nil {
+		c.Planned(slices.Clone(l.notes))
+	}
 }
 
 // checkTarget fails unless a load can create or extend target.

@@ -21,8 +21,13 @@ var requiredTables = map[string][]string{
 	"ontology":  {"ontology", "term", "relation", "closure"},
 }
 
-// lostWithout tells what cannot work without a table that Ensembl is known to leave out, by kind and table.
+// lostWithout tells what cannot work without a table, by kind and table.
 var lostWithout = map[[2]string]string{
+	{"core", "dna"}:             "without dna, no sequences are served, and /vep does not work",
+	{"core", "karyotype"}:       "without karyotype, no bands are served",
+	{"core", "protein_feature"}: "without protein_feature, no protein domains are served",
+	{"core", "repeat_feature"}:  "without repeat_feature, no repeats are served",
+
 	{"variation", "variation"}: "without the table variation, no variant is found by its ID, so /variation, " +
 		"/vep/SPECIES/id and the recoder report every rs number as unknown, but /overlap still lists variants",
 }

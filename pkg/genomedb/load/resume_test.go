@@ -76,6 +76,9 @@ func contents(t *testing.T, db string) string {
 		if name == "mirrornet.fingerprints" { // its version counts transactions, and a resumed load may have more
 			columns = "name, fingerprint"
 		}
+		if name == "mirrornet.ensembl_lacks_1" { // a site tells more than a copy of a few dumps
+			columns = "core"
+		}
 
 		all := rowsOf(t, raw, `SELECT `+columns+` FROM "`+name+`"`)
 		if strings.HasPrefix(name, "sqlite_") {

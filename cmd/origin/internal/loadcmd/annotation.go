@@ -143,6 +143,8 @@ func (g *genomeFlags) load(c *cobra.Command, shared load.Config, disk diskFlags,
 	if err != nil {
 		return fmt.Errorf("nothing was loaded, %s is unchanged: %w", config.DB, err)
 	}
+	display.Notes(c.ErrOrStderr(), []string{leftOutOfAnnotations})
+
 	if disk.dryRun {
 		return printEstimate(c.OutOrStdout(), output, estimate)
 	}

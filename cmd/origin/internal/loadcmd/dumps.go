@@ -65,12 +65,18 @@ func addDumpFlags(c *cobra.Command, cfg *load.Config) {
 }
 
 func loadDumps(c *cobra.Command, cfg load.Config, disk diskFlags, output string) error {
+	var shown int
+	cfg.Planned = func(notes []string) {
+		display.Notes(c.ErrOrStderr(), append(leftOutOfDumps(cfg), notes...))
+		shown = len(notes)
+	}
+
 	if disk.dryRun {
 		return estimateDumps(c, cfg, output)
 	}
 
 	cfg.CheckDisk = func(estimate load.Disk) error { return disk.check(c.ErrOrStderr(), cfg.DB, estimate) }
-	return RunTables(c, cfg.DB, output, func(p *display.Progress) (load.Report, error) {
+	return runTables(c, cfg.DB, output, &shown, func(p *display.Progress) (load.Report, error) {
 		cfg.Progress, cfg.Site = p.Show, newSiteClient(c, p)
 		return load.Run(c.Context(), cfg)
 	})
@@ -78,6 +84,12 @@ func loadDumps(c *cobra.Command, cfg load.Config, disk diskFlags, output string)
 
 // RunTables runs a load of dumps or a conversion into db, and prints its progress and a summary.
 func RunTables(c *cobra.Command, db, output string, run func(*display.Progress) (load.Report, error)) error {
+	return runTables(c, db, output, new(int), run)
+}
+
+// runTables is RunTables for a run that prints its first notes itself, and counts them in shown.
+func runTables(c *cobra.Command, db, output string, shown *int,
+	run func(*display.Progress) (load.Report, error)) error {
 	memlimit.TuneTableLoad()
 
 	p := display.NewProgress(c.ErrOrStderr())
@@ -87,7 +99,7 @@ func RunTables(c *cobra.Command, db, output string, run func(*display.Progress) 
 		return explainFailedLoad(db, err)
 	}
 
-	display.Notes(c.ErrOrStderr(), report.Notes)
+	display.Notes(c.ErrOrStderr(), report.Notes[*shown:])
 	return printReport(c.OutOrStdout(), output, report, time.Since(p.Start))
 }
 

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -133,12 +134,22 @@ func (t *reportText) findings(title string, findings []load.Finding) {
 	}
 	for _, f := range findings {
 		what := fmt.Sprintf("%s (first in line %d)", f.What, f.FirstLine)
-		if f.Count == 1 { // What is a plural
-			what = fmt.Sprintf("case of %s (line %d)", f.What, f.FirstLine)
+		if f.Count == 1 {
+			what = fmt.Sprintf("%s (line %d)", singular(f.What), f.FirstLine)
 		}
 		t.count(f.Count, what)
 	}
 }
+
+// countedNoun matches a finding up to the plural that it counts, which is its first or second word.
+var countedNoun = regexp.MustCompile(`^((?:\S+ )??\w+)s\b`)
+
+// agreeing adapts the words that depend on that plural.
+var agreeing = strings.NewReplacer("sequence that have", "sequence that has", "entries that are", "entry that is",
+	"of their", "of its", "by their", "by its")
+
+// singular words a finding for a count of one.
+func singular(what string) string { return agreeing.Replace(countedNoun.ReplaceAllString(what, "$1")) }
 
 func (t *reportText) variants(v load.VariantReport) {
 	switch {

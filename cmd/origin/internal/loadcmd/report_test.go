@@ -3,8 +3,10 @@ package loadcmd
 import (
 	"fmt"
 	"io"
+	"os"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"mirrornet/pkg/genomedb"
@@ -63,7 +65,7 @@ func TestGenomeReportShowsEachCount(t *testing.T) {
 		9 proteins with inner stops: a, b, c, d, e, f, g, h …
 		7 cross-references
 		2 c 1 a 1 b
-		Inferred 2 exons (first in line 9) Skipped 1 case of rows (line 8)
+		Inferred 2 exons (first in line 9) Skipped 1 row (line 8)
 		11 equal 1 equal after edits of single residues: e 1 different,
 		them: d 8 only in the annotation: a, b, c, d, e, f, g, h 12 only in the publisher's
 		read in place: keep the VCF files 2 files 21 short variants 22 structural variants 23 without an ID,
@@ -71,6 +73,50 @@ func TestGenomeReportShowsEachCount(t *testing.T) {
 		26 records skipped: no alternative allele 27 records skipped: on sequences
 		old 31 chains of 32 aligned bases 33 chains skipped,
 		Homologies of ape, protein_default 41 pairs of genes 42 other species`)
+}
+
+func TestSingleFindings(t *testing.T) {
+	for plural, want := range map[string]string{
+		"rows of type repeats":      "row of type repeats",
+		"canonical transcripts, by": "canonical transcript, by",
+		"CDS of pseudogenes":        "CDS of pseudogenes",
+		"sequences that have":       "sequence that has",
+	} {
+		if got := singular(plural); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestDryRunSaysWhatIsLeftOut(t *testing.T) {
+	t.Chdir(t.TempDir())
+
+	err := os.CopyFS(".", fstest.MapFS{
+		"ape/core/table.sql": {Data: []byte("CREATE TABLE dna (seq_region_id int, sequence text);")},
+		"a.gff3":             {Data: []byte("1 s CDS 1 3 . + 0 ID=p\n>1\nATG\n")},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for arguments, want := range map[string]string{
+		"--from ape":               "no sequences",
+		"--from ape --kinds core":  "no known variants",
+		"--from ape --skip-tracks": "repeats,",
+		"--annotation a.gff3":      "no protein domains,",
+	} {
+		var notes strings.Builder
+
+		c := Command()
+		c.SetArgs(strings.Fields(arguments + " --dry-run --db data/"))
+		c.SetOut(io.Discard)
+		c.SetErr(&notes)
+
+		if err := c.ExecuteContext(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		wantLines(t, notes.String(), want)
+	}
 }
 
 func TestReportOfDumps(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"iter"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 )
 
@@ -303,13 +304,14 @@ func cutByte(text []byte, separator byte) (before, after []byte) {
 }
 
 // unescape decodes percent escapes, and keeps a percent sign that begins none. What is not UTF-8 is read as Latin-1.
+// Control characters become spaces.
 func unescape(value []byte) string {
 	if bytes.IndexByte(value, '%') >= 0 {
 		value = decodePercent(value)
 	}
 
 	if utf8.Valid(value) {
-		return string(value)
+		return withoutControls(string(value))
 	}
 
 	letters := make([]rune, len(value))
@@ -317,7 +319,17 @@ func unescape(value []byte) string {
 		letters[i] = rune(c)
 	}
 
-	return string(letters)
+	return withoutControls(string(letters))
+}
+
+// withoutControls replaces the characters that would break a line of output, or command a terminal.
+func withoutControls(text string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) {
+			return ' '
+		}
+		return r
+	}, text)
 }
 
 func decodePercent(value []byte) []byte {

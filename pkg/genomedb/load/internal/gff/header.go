@@ -20,7 +20,7 @@ var (
 
 // readComment reads what a directive or comment says about the genome.
 func (r *reader) readComment(line []byte) error {
-	words := strings.Fields(string(bytes.Trim(line, "#!\" \t")))
+	words := strings.Fields(withoutControls(string(bytes.Trim(line, "#!\" \t"))))
 	if len(words) == 0 {
 		return nil
 	}

@@ -28,6 +28,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"mirrornet/pkg/words"
 )
@@ -269,7 +270,7 @@ func (r *reader) noGenes() error {
 	case len(r.result.Skipped) > 0:
 		commonest := slices.MaxFunc(r.result.Skipped, func(a, b Finding) int { return a.Count - b.Count })
 		return fmt.Errorf("%s has no genes, but %s: %s", r.name,
-			words.Count(commonest.Count, "case of "+commonest.What, commonest.What), advice)
+			words.Count(commonest.Count, strings.Replace(commonest.What, "s of ", " of ", 1), commonest.What), advice)
 	case r.result.FASTALine > 0:
 		return r.errorAt(r.result.FASTALine, errors.New("FASTA sequences begin before any gene: "+advice))
 	default:
