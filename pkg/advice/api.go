@@ -94,8 +94,7 @@ func (d Data) AddDumps(owner, kind string) string {
 	case d.Annotated && kind == "compara":
 		return recommend("Its operator can load Ensembl's, which knows only Ensembl's genes"+atSource, load)
 	case owner == d.Species && kind == "core":
-		return recommend("Its operator can load the dump again"+atSource+
-			", which drops any added variants and cross-references", load)
+		return recommend("Its operator can load the dump again"+atSource+dropsAdded, load)
 	case owner == d.Species && kind == "variation" && d.FromVCF:
 		return recommend("Its operator can replace the variants of its VCF files with the dump"+atSource,
 			removeVariants(owner, ""), load)
