@@ -35,8 +35,9 @@ type attempt struct {
 
 	call     ensembl.Call
 	gap      coverage.Gap
-	refused  bool // the handler has responded with an error status
-	declined bool // nothing was sent, and the request needs the complete data
+	refused  bool  // the handler has responded with an error status
+	ruling   error // its own refusal of unloaded data, which is not judged again
+	declined bool  // nothing was sent, and the request needs the complete data
 }
 
 // errDeclined ends an attempt without a response.
@@ -100,7 +101,7 @@ func (a *attempt) after(ctx context.Context, err error) error {
 	failed := errors.As(err, &refusal)
 
 	dataMatters := err == nil || (failed && refusal != errTooLong && refusal.Status < http.StatusInternalServerError)
-	if a == nil || !dataMatters {
+	if a == nil || !dataMatters || (failed && err == a.ruling) {
 		return err
 	}
 
@@ -235,6 +236,7 @@ func (a *attempt) verdict(err error) error {
 	case reason != "":
 		return a.refusal(reason)
 	case unloaded != nil:
+		a.ruling = unloaded
 		return unloaded
 	}
 
@@ -248,6 +250,7 @@ func (a *attempt) finalVerdict(err error) error {
 
 	own := a.errorOf(err)
 	if refusal := a.gap.Unloaded.Refusal(a.call, own); refusal != nil {
+		a.ruling = refusal
 		return refusal
 	}
 

@@ -13,7 +13,7 @@ import (
 )
 
 const exposedToScripts = "ETag, Ensembl-Data, Ensembl-Release, Retry-After, X-RateLimit-Limit, X-RateLimit-Period, " +
-	"X-RateLimit-Remaining, X-RateLimit-Reset"
+	"X-RateLimit-Remaining, X-RateLimit-Reset, Ensembl-Missing"
 
 func TestHeadersOfErrorsAndDocuments(t *testing.T) {
 	h := ownAnswers(t,
@@ -60,8 +60,8 @@ func TestHeadersOfErrorsAndDocuments(t *testing.T) {
 
 func TestScriptsMayReadTheSourceOfAForwardedResponse(t *testing.T) {
 	for sent, want := range map[string]string{
-		"":                     exposedToScripts + ", Ensembl-Source, Ensembl-Missing",
-		"ETag":                 "ETag, Ensembl-Source",
+		"":                     exposedToScripts + ", Ensembl-Source",
+		"ETag":                 "ETag, Ensembl-Source, Ensembl-Missing",
 		"Ensembl-Source, ETag": "Ensembl-Source, ETag",
 	} {
 		head := http.Header{"Access-Control-Expose-Headers": {sent}}

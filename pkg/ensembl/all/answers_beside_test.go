@@ -180,7 +180,8 @@ func checkBesideLaterRelease(t *testing.T, x exchange, got, want *httptest.Respo
 
 	source, tags := got.Header().Get(origin.SourceField), want.Header().Get("Cache-Tag")
 	ofLoadedSpecies := strings.Contains(tags, "species:homo_sapiens") || strings.Contains(tags, "species:avis_ficta")
-	sameAnswer := pinnedBody(got) == pinnedBody(want) && got.Header().Get(origin.MissingField) == ""
+	sameAnswer := pinnedBody(got) == pinnedBody(want) &&
+		got.Header().Get(origin.MissingField) == want.Header().Get(origin.MissingField)
 	sameRelease := got.Header().Get(apispec.ReleaseField) == want.Header().Get(apispec.ReleaseField)
 
 	switch {

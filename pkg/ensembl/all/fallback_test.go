@@ -127,7 +127,8 @@ func (c canned) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func testOutageAndRelease(t *testing.T, s *site) {
 	// The upstream server has never answered.
 	s.expect(t, getJSON(geneTarget), 200, "local")
-	for _, target := range []string{"/lookup/id/ENSG0", "/lookup/symbol/yeti/A"} {
+	for _, target := range []string{"/lookup/id/ENSG0", "/lookup/symbol/yeti/A",
+		"/overlap/region/human/7:100000-100100?feature=gene&feature=variation"} {
 		s.expect(t, getJSON(target), 503, "local")
 	}
 	s.expectPartial(t, getJSON(vepTarget), 200)
@@ -263,10 +264,13 @@ func testNoForward(t *testing.T, s *site) {
 	incomplete := []question{getJSON(vepTarget), getJSON("/variant_recoder/human/7:g.43810C%3EA"),
 		postJSON("/vep/human/region", `{"variants":["7 43810 . C A . . ."]}`),
 		postLines("/vep/human/region", "7 43810 . C A . . .\n"),
-		postJSON("/variant_recoder/human", `{"ids":["7:g.43810C>A","rs699"]}`)}
+		postJSON("/variant_recoder/human", `{"ids":["7:g.43810C>A"]}`)}
 	for _, q := range incomplete {
 		s.expectPartial(t, q, 200)
 	}
+
+	s.expect(t, getJSON(vepTarget+"?strict=1"), 200, "local")
+	s.expect(t, postJSON("/variant_recoder/human", `{"ids":["7:g.43810C>A","rs699"]}`), 400, "local")
 
 	refused := []question{getJSON("/vep/human/id/rs699"), getJSON("/vep/yeti/region/1:1-1/A"),
 		getJSON("/variant_recoder/human/rs699"), postLines("/vep/human/id", "rs699\n")}

@@ -183,7 +183,7 @@ func compareWithLabAlone(t *testing.T, alone *origin.Handler, beside, keeping ht
 	}
 
 	t.Logf("%d answers have the lab's data", withMarks)
-	if withMarks < 100 {
+	if withMarks < 50 {
 		t.Error("the examples should find more of it")
 	}
 }

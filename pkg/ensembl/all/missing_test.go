@@ -90,14 +90,17 @@ type lack struct {
 var lacks = []lack{
 	{"variation", "kind = 'variation'",
 		`variation|/phenotype/|phenotypes=1|/ld/|/transcript_haplotypes/|/ga4gh/(beacon|variant)|rs\d|COS[MV]\d|` +
-			`var_synonyms|fields=id`, `/vep/|/variant_recoder/|/search/`},
+			`/vep/\w+/id|var_synonyms|fields=id`, `/vep/|/variant_recoder/|/search/`},
 	{"funcgen", "kind = 'funcgen'", `feature=(regulatory|motif)|binding_matrix`, `/vep/`},
 	{"otherfeatures", "kind = 'otherfeatures'", `db_type=otherfeatures|[?&](refseq|merged)=1`, ""},
 	{"compara", "kind = 'compara'", `/(homology|genetree|alignment|taxonomy|compara)/|feature=constrained`, ""},
-	{"ontology", "kind = 'ontology'", `/ontology/|so_term=|/phenotype/term/|include_children=1`, ""},
+	{"ontology", "kind = 'ontology'", `/ontology/|so_term=|/phenotype/term/|include_children=1`, `/ga4gh/features/`},
 	{"stable_ids", "kind = 'stable_ids'", "", ""},
 	{"human", "owner = 'homo_sapiens'", `human|homo_sapiens|hsapiens|^GET .*ENS[GTPE]\d|/ga4gh/`, `^POST .*ENS[GTPE]\d`},
-	{"dna", "", `/sequence|/vep/|/variant_recoder/|/transcript_haplotypes/|/alignment/|/bases`, ""},
+
+	// The length of a protein depends on whether its last codon is a stop. SIFT's scores are stored by its sequence.
+	{"dna", "", `/sequence|/vep/|/variant_recoder/|/transcript_haplotypes/|/alignment/|/bases|/variation/\w+/gene/|` +
+		`/lookup/.*(expand=1|ENSP)|feature=(residue_overlap|transcript_variation)`, ""},
 }
 
 // inventories match the requests that ask what a server holds.
@@ -119,9 +122,6 @@ func TestMissingDataIsNeverEmpty(t *testing.T) {
 	})
 
 	t.Run("test databases", func(t *testing.T) {
-		if testing.Short() && false {
-			t.Skip("database: Ensembl's test databases")
-		}
 		compareLackingServers(t, fixture.Databases(t, filepath.Join(t.TempDir(), "full.sqlite")))
 	})
 }

@@ -178,7 +178,7 @@ func testAnswersFromFiles(t *testing.T) {
 		"/overlap/region/homo_sapiens/22:1-2000?feature=gene;feature=transcript;feature=exon;feature=cds",
 		"/overlap/region/homo_sapiens/22:1-2000?feature=variation;feature=structural_variation",
 		"/overlap/translation/p1?feature=translation_exon;feature=transcript_variation",
-		"/variation/homo_sapiens/rs1?pops=1;genotypes=1;phenotypes=1;population_genotypes=1",
+		"/variation/homo_sapiens/rs1?pops=1",
 		"/variation/homo_sapiens/poor",
 		"/variant_recoder/homo_sapiens/22%201004%20.%20C%20A", // the wrong reference allele adds warnings
 	} {

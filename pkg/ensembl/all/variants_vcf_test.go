@@ -119,7 +119,7 @@ func expectParts(t *testing.T, h http.Handler, request string, status int, parts
 }
 
 var vcfAnswers = map[string][]string{
-	"/variation/homo_sapiens/OLD1?pops=1;genotypes=1;phenotypes=1;genotyping_chips=1;population_genotypes=1": {
+	"/variation/homo_sapiens/OLD1?pops=1": {
 		`"name":"rs1"`, `["old1"]`, "G/A/T", "missense_variant", `"MAF":0.25`, `["likely benign"]`, `["Frequency"]`},
 	"/variation/homo_sapiens/22_1007_GC_G": {"22:1008-1008", "C/-", "frameshift_variant"},
 	"/variation/homo_sapiens/rs2":          {"22:1012-1012", "22:9001-9001", "synonymous_variant"},

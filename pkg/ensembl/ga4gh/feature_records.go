@@ -110,6 +110,7 @@ func findTerm(ctx context.Context, genome *genomedb.Registry, name string) (gaOn
 	term := gaOntologyTerm{Term: name}
 	r, err := ontology.Open(genome)
 	if err != nil {
+		genomedb.TraceOf(ctx).Want("ontology")
 		return term, nil
 	}
 	term.ID, term.SourceVersion, err = r.Accession(ctx, "SO", name)

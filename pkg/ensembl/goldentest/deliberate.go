@@ -55,7 +55,20 @@ var replacements = []replacement{
 	{"a region as people type it", func(x exchange) bool {
 		return x.rec.Status == http.StatusBadRequest && typedRegion.MatchString(x.req.URL.Path)
 	}, exchange.isAnswer},
+	{"the error says how to load what is missing", func(x exchange) bool {
+		return x.rec.Status == http.StatusBadRequest && x.refusesUnloaded()
+	}, exchange.isBadRequest},
+	{"data that is not loaded is refused", func(x exchange) bool {
+		unknownSpecies := strings.HasPrefix(errorText(x.got), "Can not find internal name for species")
+		return x.rec.Status != http.StatusBadRequest && (x.refusesUnloaded() || unknownSpecies)
+	}, exchange.isBadRequest},
 }
+
+// notInTestDatabases matches our refusals of what the test databases lack.
+var notInTestDatabases = regexp.MustCompile(`This server has no (genes of |\w+ scores|(otherfeatures|cdna|rnaseq) database|` +
+	`[\w ]+ of (species ')?(gallus_gallus|meleagris_gallopavo|taeniopygia_guttata|ancestral_sequences))`)
+
+func (ex exchange) refusesUnloaded() bool { return notInTestDatabases.MatchString(errorText(ex.got)) }
 
 // compareReplaced checks the first replacement that applies. ok is false if there is none.
 func compareReplaced(ex exchange) (res result, ok bool) {

@@ -48,6 +48,9 @@ func comparaOf(c ensembl.Call) (*genomedb.Database, error) {
 	if db, ok := c.Genome.Owned(owner, "compara"); ok {
 		return db, nil
 	}
+	if owner == "multi" {
+		return nil, c.Genome.RefuseWithout("compara")
+	}
 	return nil, ensembl.BadRequest("Can not find internal name for species '%s'", name)
 }
 

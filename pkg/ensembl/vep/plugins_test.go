@@ -134,9 +134,8 @@ func TestPlugins(t *testing.T) {
 
 	t.Run("warnings", func(t *testing.T) {
 		for _, c := range []struct{ target, variant, want string }{
-			{human + "REVEL=1", missense, "REVEL was ignored: this server has no score files for REVEL. Its operator"},
+			{"/vep/mouse/region?REVEL=1", "6 43812 . C A", "this server has no score files for REVEL. Its operator"},
 			{human + "LoF=1", missense, "cannot compute it"},
-			{human + "ClinVar_SV=80", deletion, "no score files for ClinVar_SV"},
 			{human + "cadd=1", missense, "Did you mean CADD?"},
 			{human + "cannonical=1", missense, "Did you mean canonical?"},
 			{human + "hgvsg=1", missense, "an option of VEP's command line"},

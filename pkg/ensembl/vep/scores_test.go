@@ -103,7 +103,7 @@ func TestScores(t *testing.T) {
 		{"POST", "/vep/human/region?CADD=1&AlphaMissense=1&content-type=application/x-ndjson",
 			`{"variants":["7 43812 . G C . . ."]}`, both, ""},
 		{"GET", "/vep/human/region/7:43812-43812:1/C?REVEL=1", "",
-			"this server has no score files for REVEL. Its operator can add a table", ""},
+			"no REVEL scores of homo_sapiens. Its operator can add a table", "transcript_consequences"},
 		{"GET", "/vep/mouse/region/6:43812-43812:1/A?CADD=1", "",
 			"CADD was ignored: this server's scores are for homo_sapiens GRCh38, not mus_musculus GRCm39", "cadd_"},
 	} {

@@ -102,7 +102,11 @@ func searchRegistry(ctx context.Context, reg *genomedb.Registry, ids []string, f
 	if err := searchSpecies(ctx, reg, ids, f, species, out); err != nil {
 		return nil, err
 	}
-	return out, nil
+
+	if _, hasList := reg.Database("stable_ids"); hasList {
+		return out, nil
+	}
+	return out, completeUnlisted(ctx, reg, ids, f, species, out)
 }
 
 // searchListed locates IDs in the stable_ids database, if there is one.

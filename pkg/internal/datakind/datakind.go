@@ -36,8 +36,8 @@ func Lacks(ctx context.Context, genome *genomedb.Registry, s *genomedb.Species, 
 	case strings.HasPrefix(string(data), optionPrefix):
 		return true, nil
 
-	case data == Compara:
-		_, loaded := genome.Database(string(Compara))
+	case data == Compara, data == Ontology:
+		_, loaded := genome.Database(string(data))
 		return !loaded, nil
 
 	case data == DNA: // a database server and an earlier load have no record of an empty table
@@ -153,8 +153,8 @@ func (l Lack) Refusal(genome *genomedb.Registry) *ensembl.Error {
 
 	var remedy string
 	switch {
-	case l.Data == Compara:
-		return genome.RefuseWithout(string(Compara))
+	case l.Data == Compara, l.Data == Ontology:
+		return genome.RefuseWithout(string(l.Data))
 	case isOption:
 		k.title, remedy = option+" scores", advise.AddScores()
 	case l.Data == DNA:

@@ -63,6 +63,7 @@ const (
 	CDNA          ensembl.Data = "cdna"
 	RNASeq        ensembl.Data = "rnaseq"
 	Compara       ensembl.Data = "compara"
+	Ontology      ensembl.Data = "ontology"
 )
 
 const externalPrefix, optionPrefix = "xrefs:", "option:"

@@ -175,14 +175,14 @@ FORMATS: FORMATS advice effect writefile github.com/biogo/hts modernc.org/sqlite
 DATABASE: DATABASE FORMATS advice genomedb/memory internal/sqlwatch writefile modernc.org/sqlite
 	github.com/go-sql-driver/mysql github.com/go-json-experiment/json
 READERS: READERS FORMATS advice genomedb genomedb/memory cigar effect genome linkage phylo textfile
-	internal/boolean internal/edit internal/iditem internal/lists internal/refseq internal/typedcase internal/vcffreq
+	internal/boolean internal/edit internal/iditem internal/knownspecies internal/lists internal/refseq internal/typedcase internal/vcffreq
 	github.com/go-json-experiment/json github.com/klauspost/compress go.yaml.in/yaml/v4
 LOADER: LOADER READERS DATABASE FORMATS advice genome redact textfile github.com/biogo/hts github.com/klauspost/compress
 	internal/lists internal/refseq internal/vcffreq internal/ranges rfc9111 modernc.org/sqlite golang.org/x/sync
 	internal/knownspecies
 internal/datakind: ensembl genomedb genomedb/assembly genomedb/genetable internal/knownspecies
 HELPERS: internal/datakind HELPERS READERS genomedb apispec hgvs phylo spdi textfile internal/docpages
-VEP: VEP HELPERS READERS internal/datakind genomedb effect genome spdi internal/refseq internal/vcffreq
+VEP: VEP HELPERS READERS genomedb effect genome spdi internal/refseq internal/vcffreq
 MODULES: VEP HELPERS READERS internal/datakind advice genomedb genomedb/memory ensembl/vep
 	apispec effect genome hgvs linkage phylo spdi textfile internal/boolean internal/edit
 	internal/iditem internal/idlist internal/lists internal/martquery internal/refseq internal/typedcase internal/vcffreq

@@ -114,6 +114,14 @@ func (c *Coverage) unloaded(ctx context.Context, r *request) (u Unloaded, err er
 				u.speciesOfID = lists.AppendNew(u.speciesOfID, species)
 			}
 		}
+
+		for _, species := range r.found { // the stable_ids database lists all of Ensembl's species
+			if !c.isOwner(species) && knownspecies.Named(species) != "" {
+				u.speciesOfID = lists.AppendNew(u.speciesOfID, knownspecies.Named(species))
+			}
+		}
+	case r.endpoint.Needs == "compara" && r.call.Path["id"] != "" && knownspecies.Named(named) == named:
+		// A compara database knows the IDs and production names of its species by itself.
 	case !c.isOwner(named):
 		u.species = named
 	}
