@@ -38,7 +38,7 @@ func TestBatch(t *testing.T) {
 		"neighbours": batchUsesNeighbours, "upstream": batchOfUpstream, "release": batchDuringRelease,
 		"long": batchOfLongResults, "purge": batchPurged, "purge with a sibling": batchPurgedBesideASibling,
 		"overlap": batchesOverlap, "failed overlap": batchAfterFailedOverlap,
-		"unrelated purge": batchAfterUnrelatedPurge, "compression": batchIsCompressed,
+		"unrelated purge": batchAfterUnrelatedPurge, "compression": batchIsCompressed, "missing": batchNamesMissingSpecies,
 	} {
 		t.Run(name, func(t *testing.T) {
 			rig.Run(t, func(t *testing.T, n *rig.Network) {
@@ -66,6 +66,25 @@ func batchMostlyKnown(t *testing.T, n *rig.Network, ids []string) {
 			t.Errorf("the metrics lack %s", want)
 		}
 	}
+}
+
+func batchNamesMissingSpecies(t *testing.T, n *rig.Network, ids []string) {
+	const pig, cow = "ENSSSCG00000000001", "ENSBTAG00000000005"
+	e := n.Edge("europe-1")
+
+	for _, c := range []struct{ body, want string }{
+		{idList(ids[0], pig), "species:sus_scrofa"},
+		{idList(pig, ids[1], cow), "species:bos_taurus, species:sus_scrofa"},
+		{idList(cow, ids[0]), "species:bos_taurus"},
+		{idList(ids[0], ids[1]), ""},
+	} {
+		for range 2 {
+			if got := call(e.Caller, lookupID, c.body).Header.Get(origin.MissingField); got != c.want {
+				t.Errorf("%s lacks %q, want %q", c.body, got, c.want)
+			}
+		}
+	}
+	wantFetches(t, e.Origin, "batches of four IDs", 2)
 }
 
 func batchIsCompressed(t *testing.T, n *rig.Network, ids []string) {
