@@ -23,13 +23,31 @@ const named = [
 export const kindsNamed = ({endpoint, params = {}}) =>
   named.filter(({endpoints, isIn}) => endpoints?.test(endpoint) || isIn?.(params, endpoint));
 
-/** columnKinds holds the kinds of data of the columns that the tables page chooses by itself. */
+/** columnKinds holds the kind of data that a column of a table needs beside genes. */
 export const columnKinds = {
+  gene_version: 'gene-versions',
   gene_name: 'symbols',
+  synonyms: 'synonyms',
   gene_description: 'descriptions',
+  transcript_version: 'transcript-versions',
+  transcript_name: 'transcript-names',
+  transcript_length: 'exons',
+  exon_count: 'exons',
+  exon_version: 'gene-versions',
   protein_id: 'proteins',
-  entrez_id: 'xrefs:EntrezGene',
+  protein_version: 'protein-versions',
+  mane: 'mane',
+  mane_match: 'mane-matches',
+  tsl: 'tsl',
+  appris: 'appris',
+  gencode_basic: 'gencode-basic',
+  gencode_primary: 'gencode-primary',
   hgnc_id: 'xrefs:HGNC',
+  entrez_id: 'xrefs:EntrezGene',
   refseq_mrna: 'xrefs:RefSeq_mRNA',
+  ccds_id: 'xrefs:CCDS',
   uniprot_id: 'xrefs:Uniprot%2FSWISSPROT',
+  protein_sequence: 'dna',
+  cdna_sequence: 'dna',
+  cds_sequence: 'dna',
 };

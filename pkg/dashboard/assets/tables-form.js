@@ -63,6 +63,7 @@ function listColumns() {
         {class: 'choice'},
         el('input', {type: 'checkbox', value: name, 'aria-describedby': `about-${name}`}),
         el('code', {}, name),
+        el('span', {class: 'soft', hidden: true}, ' not loaded'),
       ),
       el('p', {class: 'help', id: `about-${name}`}, description),
     );
@@ -126,7 +127,7 @@ function keepLongList(text) {
 /**
  * readForm returns the visitor's choice, and shows the controls that apply to it. In the result, call is the request
  * for the whole table, and filters are its parameters without the species and the columns. problem tells why the
- * pasted text cannot be read, or is ''. unloaded names the usual columns of a conversion that the server lacks.
+ * pasted text cannot be read, or is ''. unloaded names the wanted columns that the server lacks.
  */
 export function readForm(species) {
   const table = tableName();
@@ -137,19 +138,23 @@ export function readForm(species) {
   const spec = endpoint(ids.length > 0 ? `table_${table}_post` : `table_${table}`);
 
   const filters = readFilters(spec);
-  const preferred = !chosenColumns && ids.length > 0 && conversionColumns[table];
-  const usual = usualColumns(spec, preferred, species);
-  const unloaded = preferred ? usual.filter((name) => isUnloaded(species.name, columnKinds[name])) : [];
+  const preferred = ids.length > 0 && conversionColumns[table];
+  const wanted = chosenColumns ?? usualColumns(spec, preferred, species);
+  const unloaded = wanted.filter((name) => isUnloaded(species.name, columnKinds[name]));
 
-  const columns = chosenColumns ?? usual.filter((name) => !unloaded.includes(name));
-  for (const box of $('columns').querySelectorAll('input')) box.checked = columns.includes(box.value);
+  const columns = wanted.filter((name) => !unloaded.includes(name));
+  for (const box of $('columns').querySelectorAll('input')) {
+    box.checked = columns.includes(box.value);
+    box.disabled = isUnloaded(species.name, columnKinds[box.value]);
+    box.parentElement.lastChild.hidden = !box.disabled;
+  }
   $('column-count').textContent = `(${columns.length} of ${$('columns').children.length})`;
 
   $('fasta-help').hidden = !isFASTA();
   $('raw-help').hidden = isFASTA();
 
   // The server refuses a column that it lacks only if the request names it.
-  const named = chosenColumns || preferred ? columns : [];
+  const named = chosenColumns || preferred || unloaded.length > 0 ? columns : [];
   const call = {
     endpoint: spec.id,
     params: {species: species.name, ...(isFASTA() && {type: format}), ...filters, columns: named.join(',')},

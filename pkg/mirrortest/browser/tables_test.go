@@ -75,14 +75,14 @@ func testTablesByKeyboard(t *testing.T, c *chromium) {
 	p.keys(" ")
 	p.tabTo("#column-choice summary")
 	p.keys(kb.Enter)
-	p.tabTo(`#columns [value="gene_description"]`)
+	p.tabTo(`#columns [value="gene_source"]`)
 	p.keys(" ")
 	p.tabTo("#format")
 	p.keys(kb.ArrowDown)
 	p.tabTo("#download-table")
 
 	file := p.downloadFocused("saccharomyces_cerevisiae.transcripts.csv")
-	if len(file) != 2 || !strings.Contains(file[0], "gene_description") || !strings.Contains(file[1], "ACT1") {
+	if len(file) != 2 || !strings.Contains(file[0], "gene_source") || !strings.Contains(file[1], "ACT1") {
 		t.Errorf("the table is %q", file)
 	}
 
@@ -165,7 +165,7 @@ func testWholeTable(t *testing.T, c *chromium) {
 	p.fill("#region", "chr22:50,600,000-50,800,000"+kb.Enter)
 	p.click("#canonical")
 	p.click("#column-choice summary")
-	p.click(`#columns [value="gene_description"]`)
+	p.click(`#columns [value="gene_source"]`)
 	p.choose("#format", "csv")
 	p.shows("#extent", "The table has")
 	p.review("tables")
@@ -180,7 +180,7 @@ func testWholeTable(t *testing.T, c *chromium) {
 	file := p.downloadTable("#download-table", "homo_sapiens.transcripts.csv")
 	head := eval[string](p, `[...document.querySelectorAll('#preview th')].map((th) => th.textContent).join()`)
 	rows := eval[int](p, `document.querySelectorAll('#preview tbody tr').length`)
-	if file[0] != head || len(file) != rows+1 || !strings.Contains(head, "gene_description") {
+	if file[0] != head || len(file) != rows+1 || !strings.Contains(head, "gene_source") {
 		t.Errorf("the preview has %d rows of %s, and the file is %q", rows, head, file)
 	}
 }

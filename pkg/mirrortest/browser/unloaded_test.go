@@ -108,4 +108,7 @@ func (p mirrorPage) followOneGene() {
 		p.focusOn("#input_db") // it suggests databases
 	}
 	p.shows("#preview", "Not loaded on this server:")
+
+	eval[bool](p.page, `(document.querySelectorAll('#columns input:not(:checked)').forEach((box) => box.click()), true)`)
+	p.shows("#preview table", "cds_sequence")
 }
