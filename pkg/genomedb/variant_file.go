@@ -11,7 +11,7 @@ import (
 )
 
 // variantFileFormat is the latest version of the tables that package vcfstore describes.
-const variantFileFormat = 2
+const variantFileFormat = 3
 
 // VariantFile returns the base name of the first VCF file from which a variation database was loaded, or "". If that
 // file is read in place, inPlace is not nil.

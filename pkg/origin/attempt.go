@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -181,8 +182,10 @@ func (a *attempt) afterElements(ctx context.Context, told []string) (err error) 
 }
 
 // isLast reports whether the upstream server will not be asked after this attempt.
-func (a *attempt) isLast() bool {
-	return a.kept || a.call.Streams() || a.failure != 0 || a.preferred || a.namesOwn()
+func (a *attempt) isLast() bool { return !a.mayForward() || a.namesOwn() }
+
+func (a *attempt) mayForward() bool {
+	return !a.kept && !a.call.Streams() && a.failure == 0 && !a.preferred
 }
 
 // namesOwn reports whether the request stays here because it names a lab's own score, variant or cross-reference. A
@@ -289,8 +292,15 @@ func (a *attempt) decline() error {
 	return errDeclined
 }
 
+var rsID = regexp.MustCompile(`^rs\d+$`)
+
 // whyMisleading says why the local response could be wrong, and not only incomplete. Otherwise it returns "".
 func (a *attempt) whyMisleading() string {
+	dropped := slices.IndexFunc(a.gap.Unknown, rsID.MatchString)
+	if a.mayForward() && dropped >= 0 && a.gap.MayLackIDs() {
+		return "only the upstream server may have '" + a.gap.Unknown[dropped] + "', so ask for it separately"
+	}
+
 	answered := !a.refused && a.gap.Unusable == "" && !a.gap.FindsNothing(a.call)
 	if answered {
 		return ""

@@ -39,8 +39,12 @@ func addMissing(head http.Header, values []string) {
 		return
 	}
 
-	all := append(strings.Fields(strings.ReplaceAll(head.Get(MissingField), ",", " ")), values...)
+	all := append(missingIn(head), values...)
 	head.Set(MissingField, strings.Join(lists.SortedSet(all), ", "))
+}
+
+func missingIn(head http.Header) []string {
+	return strings.Fields(strings.ReplaceAll(head.Get(MissingField), ",", " "))
 }
 
 // emptyHolder holds a response back until it is too long to be an empty list, or is released.

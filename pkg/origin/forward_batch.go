@@ -119,6 +119,7 @@ func (c *combined) serveSplit(w http.ResponseWriter, r *http.Request, whole *att
 		markProvisional(w.Header(), missing)
 		addMissing(w.Header(), whole.gap.Own.Read)
 	}
+	addMissing(w.Header(), missingIn(far.header))
 	setSuccessHeaders(w, s, call.Request, ensembl.Answer{}, etag(call.Format, joined))
 
 	s.mainLabel().set(w.Header())

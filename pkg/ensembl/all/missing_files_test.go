@@ -98,7 +98,7 @@ func TestServerWithOnlyGTF(t *testing.T) {
 
 	for _, request := range []string{`/lookup/symbol/mus_musculus {"symbols":["Braf"]}`, `/variation/mouse {"ids":["rs1"]}`,
 		`/sequence/region/mouse {"regions":["1:1..9"]}`, `/lookup/id {"ids":["G1"],"species":"mouse"}`,
-		"/lookup/id/ENSMUSG00000002413", "/overlap/id/G1?feature=gene&feature=VARIATION",
+		`/archive/id {"id":["G1"]}`, "/lookup/id/ENSMUSG00000002413", "/overlap/id/G1?feature=gene&feature=VARIATION",
 		`/vep/human/region {"variants":["1 131 . A C","rs699"]}`} {
 		for _, mode := range []string{"", elements.Whole} {
 			q := questionOf(request)
@@ -200,6 +200,7 @@ func checkWhoAnswersALab(t *testing.T, s *site) {
 		{"/overlap/region/human/1:170-170?feature=variation", "local", "lab2", "variation"},
 		{"/overlap/region/human/1:170-170?feature=variation&content-type=text/x-gff3", "local", "lab2", "variation"},
 		{"/overlap/region/human/1:10-10?feature=variation", "upstream", `^\[\]`, ""},
+		{"/xrefs/id/G1?external_db=%25", "upstream", "673", "local-xrefs"},
 		{"/xrefs/id/G1", "upstream", "673", "local-xrefs"},
 		{"/xrefs/id/G1?external_db=EntrezGene", "local", "424242", "core"},
 		{"/xrefs/symbol/human/424242", "local", "G1", "core"},
@@ -218,6 +219,11 @@ func checkWhoAnswersALab(t *testing.T, s *site) {
 		if q.body == "" && w.Header().Get("Cache-Control") == "no-store" {
 			t.Errorf("%s: no cache may keep the answer", tt.request)
 		}
+	}
+
+	for _, request := range []string{`/variation/human?phenotypes=1 {"ids":["lab1"]}`,
+		`/variant_recoder/human {"ids":["lab1","rs6"]}`} {
+		s.expect(t, questionOf(request), http.StatusBadRequest, "local")
 	}
 
 	q := questionOf(`/vep/human/id {"ids":["rs3"]}`)

@@ -229,7 +229,7 @@ func find(
 		trace := genomedb.TraceOf(ctx)
 		trace.Miss(id)
 
-		if c.Body == nil {
+		if _, isKnown := located[id]; isKnown || c.Body == nil {
 			trace.Need(string(datakind.IDHistory))
 		} else { // an unknown ID fails no batch
 			trace.Want(string(datakind.IDHistory))

@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/database"
 	model "mirrornet/pkg/genomedb/variation"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // variation returns the /info/variation endpoints.
@@ -197,6 +198,10 @@ func populations(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+	if len(found) == 0 {
+		genomedb.TraceOf(ctx).Need(string(datakind.Populations))
+	}
+
 	list := []peoples{}
 	for _, p := range found {
 		list = append(list, peoples{Name: p.Name, Description: p.Description, Size: p.Size})

@@ -7,6 +7,7 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
+	"mirrornet/pkg/ensembl/internal/spelling"
 	"mirrornet/pkg/genomedb"
 	model "mirrornet/pkg/genomedb/variation"
 )
@@ -28,6 +29,7 @@ func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 	}
 
 	if k := found[name]; k != nil {
+		traceOwn(ctx, r, name)
 		if k.Unmapped {
 			return ensembl.Answer{}, unmapped(k.Name)
 		}
@@ -50,11 +52,20 @@ func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 		return ensembl.Answer{}, unmapped(k.Name)
 	}
 
+	traceOwn(ctx, r, name)
+
 	list, err := describeAllStructural(ctx, r, []*model.KnownStructural{k}, m.options(c, r))
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
 	return ensembl.Answer{Value: list[0], Tags: tags(r)}, nil
+}
+
+// traceOwn records a name that was found, if only a lab's own VCF file can have it.
+func traceOwn(ctx context.Context, r *model.Reader, name string) {
+	if len(r.DB.VariantFiles()) > 0 && !spelling.IsKnownID(name) {
+		genomedb.TraceOf(ctx).FindOwn(name)
+	}
 }
 
 func unmapped(name string) error {
@@ -91,6 +102,8 @@ func (m *module) postIDs(ctx context.Context, c ensembl.Call) (ensembl.Answer, e
 	for _, name := range names {
 		if found[name] == nil && wide[name] == nil {
 			genomedb.TraceOf(ctx).Miss(name)
+		} else {
+			traceOwn(ctx, r, name)
 		}
 	}
 

@@ -132,7 +132,8 @@ func serveGetID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	}
 
 	entries, err := entriesOf(ctx, r, object, c)
-	if len(entries) > 0 && option(c, "external_db") != "" && db.HasAddedXrefs() {
+	namesOneDatabase := option(c, "external_db") != "" && !strings.Contains(option(c, "external_db"), "%")
+	if len(entries) > 0 && namesOneDatabase && db.HasAddedXrefs() {
 		genomedb.TraceOf(ctx).FindOwn(id)
 	}
 	return ensembl.Answer{Value: encode(entries), Tags: []string{"species:" + db.Owner}}, err

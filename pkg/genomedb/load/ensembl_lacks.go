@@ -21,15 +21,13 @@ var releaseDumps = regexp.MustCompile(`/(release-\d+|current)(/[a-z]+)?[/_]mysql
 
 // addListing adds what the names in a folder tell about the selected species. place is its URL or absolute path.
 //
-// Download programs give a few dumps the site's layout too. So a local folder tells nothing about a kind that it has
-// for no species at all.
+// Download programs give a few chosen dumps the site's layout too, so a local folder tells nothing.
 func (e ensemblLacks) addListing(place string, names []string, want selection) {
-	if !releaseDumps.MatchString(place) {
+	if !isSite(place) || !releaseDumps.MatchString(place) {
 		return
 	}
 
 	var cores []genomedb.Entry
-	hasKind := map[string]bool{}
 	kindsOf := map[string][]string{}
 	want.kinds = []string{"core"}
 
@@ -39,7 +37,6 @@ func (e ensemblLacks) addListing(place string, names []string, want selection) {
 			continue
 		}
 
-		hasKind[entry.Kind] = true
 		kindsOf[entry.Owner] = append(kindsOf[entry.Owner], entry.Kind)
 		if want.matches(dumpFolder{entry: entry, release: release, genomes: genomes}) {
 			cores = append(cores, entry)
@@ -48,7 +45,7 @@ func (e ensemblLacks) addListing(place string, names []string, want selection) {
 
 	for _, core := range cores {
 		e[core.Name] = optionalKinds(func(kind string) bool {
-			return (isSite(place) || hasKind[kind]) && !slices.Contains(kindsOf[core.Owner], kind)
+			return !slices.Contains(kindsOf[core.Owner], kind)
 		})
 	}
 }

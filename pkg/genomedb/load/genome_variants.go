@@ -191,6 +191,10 @@ func (g *genomeLoader) reportVariants(file vcfscan.File) {
 	if s.Traits.EarlyInsertions {
 		g.note("%s: Ensembl's file anchors insertions one base too early, so they are served one base later", path)
 	}
+	if s.Traits.Realigned {
+		g.note("warning: %s: bcftools norm has left-aligned these insertions from their wrong places, so some are other "+
+			"alleles now. Load Ensembl's original file in its place", path)
+	}
 
 	if s.OtherSequences > 0 {
 		g.note("%s: skipped %s on sequences that the genome lacks, such as %s", path,

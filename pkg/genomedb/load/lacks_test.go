@@ -38,7 +38,7 @@ func TestEvidenceOfWhatEnsemblLacks(t *testing.T) {
 
 	for from, want := range map[string]string{
 		site: "variation funcgen otherfeatures rnaseq",
-		root: "variation",
+		root: "",
 
 		site + "/release-116/mysql/ape_core_116_1": "",
 		releaseWith(t, "ape_core_116_1"):           "",

@@ -36,8 +36,8 @@ func (a *addition) checkNoVariationDump() error {
 	return fmt.Errorf("the dump %s is loaded, and %s. To use --variants, first %s", variation.Name, dumpOrFiles, remedy)
 }
 
-// checkPlannedDumps refuses a variation dump for a species whose VCF files the load would otherwise keep. It also asks
-// c.CheckDatabases.
+// checkPlannedDumps refuses a variation dump for a species whose VCF files the load would otherwise keep. It warns
+// of added files that the load will remove, and asks c.CheckDatabases.
 func (l *loader) checkPlannedDumps(ctx context.Context, c Config) error {
 	var entries []genomedb.Entry
 	getsCore := map[string]bool{}
@@ -53,7 +53,7 @@ func (l *loader) checkPlannedDumps(ctx context.Context, c Config) error {
 	}
 
 	dumps := slices.DeleteFunc(entries, func(e genomedb.Entry) bool { return e.Kind != "variation" || getsCore[e.Owner] })
-	if c.Replace || len(dumps) == 0 {
+	if c.Replace {
 		return nil
 	}
 
@@ -62,6 +62,15 @@ func (l *loader) checkPlannedDumps(ctx context.Context, c Config) error {
 		return nil // the target is new, or this load may repair it
 	}
 	defer earlier.Close()
+
+	for _, s := range earlier.Species() {
+		isReplacedDump := getsCore[s.Name] && !s.Core().FromAnnotation()
+
+		if isReplacedDump && (len(loadedVCFs(earlier, s.Name)) > 0 || s.Core().HasAddedXrefs()) {
+			l.note("warning: this load replaces the genes of %s, and so removes the files that --variants and --xrefs "+
+				"have added to them", s.Name)
+		}
+	}
 
 	for _, e := range dumps {
 		species, found := earlier.Resolve(e.Owner)

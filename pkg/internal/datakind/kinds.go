@@ -52,6 +52,7 @@ const (
 	VariantSets        ensembl.Data = "variant-sets"
 	Phenotypes         ensembl.Data = "phenotypes"
 	Citations          ensembl.Data = "citations"
+	Populations        ensembl.Data = "populations"
 	Genotypes          ensembl.Data = "genotypes"
 )
 
@@ -160,6 +161,7 @@ var kinds = map[ensembl.Data]kind{
 	SomaticVariants:    {"somatic variants", variation, "variation_feature", nil},
 	VariantSets:        {"variant sets or genotyping chips", variation, "variation_set", nil},
 	Phenotypes:         {"phenotypes", variation, "phenotype phenotype_feature", nil},
+	Populations:        {"populations", variation, "population", nil},
 	Citations:          {"citations of variants", variation, "publication variation_citation", nil},
 	Genotypes:          {"genotypes", variation, "compressed_genotype_var population_genotype", nil},
 

@@ -25,6 +25,18 @@ func (g *genomeFlags) loadDumpsAndAdd(c *cobra.Command, cfg load.Config, disk di
 	if err := files.CheckFiles(); err != nil {
 		return err
 	}
+
+	var shown int
+	cfg.Planned = func(notes []string) {
+		served := cfg
+		if g.config.Variants != "" && len(cfg.Kinds) > 0 {
+			served.Kinds = append(slices.Clip(cfg.Kinds), "variation")
+		}
+
+		display.Notes(c.ErrOrStderr(), append(leftOutOfDumps(served), notes...))
+		shown = len(notes)
+	}
+
 	if disk.dryRun {
 		display.Notes(c.ErrOrStderr(), []string{"the estimate covers the dumps, and not the added files"})
 		return estimateDumps(c, cfg, output)
@@ -41,7 +53,7 @@ func (g *genomeFlags) loadDumpsAndAdd(c *cobra.Command, cfg load.Config, disk di
 	if err != nil {
 		return explainFailedLoad(cfg.DB, err)
 	}
-	display.Notes(c.ErrOrStderr(), dumps.Notes)
+	display.Notes(c.ErrOrStderr(), dumps.Notes[shown:])
 
 	for _, d := range dumps.Databases {
 		if d.Kind == "core" {

@@ -29,6 +29,9 @@ import (
 // Format returns the version of the layout for a number of files. Version 1 has one file; 0.3.0 reads no other.
 func Format(files int) int { return min(files, 2) }
 
+// FormatWithMovedInsertions is the version of the layout if any file needs [MoveInsertions].
+const FormatWithMovedInsertions = 3
+
 // Schema defines the tables.
 //
 //go:embed tables.sql

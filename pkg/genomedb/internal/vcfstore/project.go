@@ -39,6 +39,7 @@ type Clues struct {
 	hasSamples      bool
 
 	earlyInsertions bool
+	realigned       bool
 	clinVar         bool
 	date            string
 }
@@ -52,6 +53,8 @@ func (c *Clues) Add(line string) {
 		c.thousandGenomes = true
 	case hasEarlyInsertions(line):
 		c.earlyInsertions = true
+	case strings.HasPrefix(line, "##bcftools_normcommand="):
+		c.realigned = c.realigned || strings.Contains(line, " -f") || strings.Contains(line, " --fasta")
 	case strings.HasPrefix(line, "##source=clinvar"):
 		c.clinVar = true
 	case strings.HasPrefix(line, "##filedate="):

@@ -15,6 +15,7 @@ const TraitsKey = "mirrornet.vcf_traits.v1"
 // Traits is what a load keeps of a file's header.
 type Traits struct {
 	EarlyInsertions bool   `json:"early_insertions,omitempty"` // see [MoveInsertions]
+	Realigned       bool   `json:"-"`                          // bcftools norm has moved such insertions further
 	ClinVar         bool   `json:"clinvar,omitempty"`
 	Date            string `json:"date,omitempty"` // only of ClinVar
 }
@@ -36,7 +37,7 @@ func ReadTraits(db *genomedb.Database) ([]Traits, error) {
 
 // Traits returns those of the lines so far.
 func (c *Clues) Traits() Traits {
-	traits := Traits{EarlyInsertions: c.earlyInsertions, ClinVar: c.clinVar}
+	traits := Traits{EarlyInsertions: c.earlyInsertions, Realigned: c.earlyInsertions && c.realigned, ClinVar: c.clinVar}
 	if c.clinVar {
 		traits.Date = c.date
 	}

@@ -61,7 +61,7 @@ func (c *Coverage) HidingEndpoints() (list []string) {
 		}
 
 		if hasOwnVariants(s) {
-			list = append(list, "vep", "variant_recoder", "overlap", "info")
+			list = append(list, "vep", "variant_recoder", "variation", "overlap", "info")
 		}
 		if hasOwnVariants(s) && s.Name == "homo_sapiens" {
 			list = append(list, "ga4gh")

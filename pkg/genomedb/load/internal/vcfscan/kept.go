@@ -160,7 +160,8 @@ func (l Loaded) findSuccessors(ctx context.Context, files []*loadedFile, paths [
 }
 
 // earlierVersion returns the loaded file of which path is a new version, or nil. Files in different folders may share
-// a name. So one that is read in place and still intact is another file. So is a copy from another folder.
+// a name. So one that is read in place and still intact is another file. So is a copy from another folder,
+// unless it is ClinVar's.
 func (l Loaded) earlierVersion(ctx context.Context, files []*loadedFile, path string) (*loadedFile, error) {
 	place, err := placeOf(path)
 	if err != nil {
@@ -178,7 +179,7 @@ func (l Loaded) earlierVersion(ctx context.Context, files []*loadedFile, path st
 			if f.inPlace.Check(ctx) != nil {
 				return f, ctx.Err()
 			}
-		case f.place == place:
+		case f.place == place, f.Traits.ClinVar:
 			return f, nil
 		case f.place == "":
 			copies = append(copies, f)

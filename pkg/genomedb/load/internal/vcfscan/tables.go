@@ -122,9 +122,14 @@ func (idx *Index) sourceTable() generate.Table {
 }
 
 func (idx *Index) fileTable() generate.Table {
+	format := vcfstore.Format(len(idx.Files))
+	if slices.ContainsFunc(idx.Files, func(f File) bool { return f.Traits.EarlyInsertions }) {
+		format = vcfstore.FormatWithMovedInsertions
+	}
+
 	return table("format name in_place bytes digest last_chunk project", func(rows *generate.Rows) error {
 		for _, f := range idx.Files {
-			rows.Add(generate.Int(vcfstore.Format(len(idx.Files))), generate.Text(f.Name()),
+			rows.Add(generate.Int(format), generate.Text(f.Name()),
 				generate.Bool(f.Copied == ""), generate.Int(f.identity.Bytes), generate.Text(f.identity.Digest),
 				generate.Int(f.lastChunk), generate.Text(string(f.Project)))
 		}
