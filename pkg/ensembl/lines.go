@@ -22,10 +22,22 @@ type Lines struct {
 	Verbatim bool
 	// Inspect, if set, sees each group of lines before Prepare does. It is called sequentially, in input order.
 	Inspect func(ctx context.Context, lines []Line) error
+	// Survey, if set, sees the first lines before Inspect does. It is called sequentially, in input order. Lines that
+	// wait for it stay in memory, so it must end once they have [MaxLine] bytes.
+	Survey func(ctx context.Context, lines []Line) (SurveyState, error)
 	// Prepare loads the data for a group of lines. It is called concurrently. Each returned function is called
 	// sequentially, and lines is valid until the last of those calls.
 	Prepare func(ctx context.Context, lines []Line) (AppendLine, error)
 }
+
+// SurveyState tells what [Lines.Survey] needs after some lines.
+type SurveyState int
+
+const (
+	SurveyEnded     SurveyState = iota // it needs no more lines
+	SurveyContinues                    // it needs more, but the lines so far can be answered
+	SurveyWaits                        // the lines so far must wait for more, or for the end of the input
+)
 
 // LineFormat writes the errors of a batch. Its methods may be called concurrently.
 type LineFormat interface {

@@ -51,6 +51,8 @@ type queue struct {
 	lastWide  bool          // the most recent group has a line beyond [ensembl.MaxLine]
 	lastHuge  bool          // that line is beyond [lineReader.hugeLine]
 	unstarted int           // how many more workers may start
+
+	surveyEnded bool // see [ensembl.SurveyEnded]
 }
 
 // group is a run of lines that one worker processes in order.
@@ -85,9 +87,10 @@ func (q *queue) lengthenGroups(scale int) {
 	q.buffers = &sync.Pool{New: func() any { return newLineBuffer(scale) }}
 }
 
-// next replaces g with the next group and reports whether there was one. If memory is available, it starts another
-// worker.
-func (q *queue) next(g *group) bool {
+// next takes the next group and reports whether there was one. If memory is available, it starts another worker.
+func (w *worker) next() bool {
+	q, g := w.queue, &w.group
+
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.lines == nil {
@@ -105,6 +108,10 @@ func (q *queue) next(g *group) bool {
 	q.lastDone, q.lastSeen = g.done, g.inspected
 
 	g.lines, g.err = q.lines.next(g.lines, int(q.groupSize.Load()))
+	if g.err == nil && q.answers.Survey != nil && !q.surveyEnded {
+		g.err = w.surveyGroup()
+	}
+
 	q.lastWide = len(g.lines) > 0 && g.lines[len(g.lines)-1].Whole != ""
 	q.lastHuge = q.lastWide && q.lines.hugeLine > 0 && len(g.lines[len(g.lines)-1].Whole) > q.lines.hugeLine
 
@@ -154,7 +161,7 @@ func (q *queue) begin() {
 
 // work processes groups until the batch ends or fails.
 func (w *worker) work() {
-	for w.next(&w.group) {
+	for w.next() {
 		err := w.group.err
 		switch {
 		case err == nil:

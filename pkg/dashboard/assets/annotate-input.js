@@ -89,13 +89,18 @@ function fromRecord(cells) {
   };
 }
 
-const isWholeVariant = (cell) => knownID.test(cell) || notation.test(cell);
+const severalAlleles = /^[^\s,;]+[-_:]\d+[-_:][ACGTN]+[-_:>][ACGTN]+(?:,(?:[ACGT]+|\*))+$/;
+
+const isWholeVariant = (cell) => knownID.test(cell) || notation.test(cell) || severalAlleles.test(cell);
 
 // variantOf returns the part of a line that states a variant, if the line is no VCF record.
 function variantOf(line) {
   const trimmed = line.trim();
   const hasQuotedCells = trimmed.slice(1, -1).replaceAll('""', '').includes('"');
   const text = (hasQuotedCells ? trimmed : unquote(trimmed)).replace(genotypes, '');
+
+  const [cell] = text.split(/[\t;]/, 1);
+  if (severalAlleles.test(cell)) return cell;
 
   // A second variant is sent too, so that the server warns of it.
   const separator = /^"?rs\d/i.test(text) ? /[\s,;]+/ : /[\t;]|,(?!\d{3})/;

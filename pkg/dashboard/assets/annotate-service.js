@@ -6,6 +6,7 @@
 // escaped cells of a consequence. Both are joined by tabs. The service of this server adds source, the lines of a VCF
 // header that name its version, data and options. callFor(text) returns the endpoint and body that annotate one variant
 // as JSON.
+import {majorityLines, withoutColons} from './annotate-colons.js';
 import {assemblyLines, mostVariants} from './annotate-input.js';
 import {fields, resultOf} from './annotate-json.js';
 import {ApiError, prefix, request, send, withMANE} from './api.js';
@@ -100,7 +101,7 @@ function streams(species, emptyVCF) {
   const source = emptyVCF.split('\n').filter((line) => line.startsWith('##VEP'));
 
   async function annotate(variants, header, signal) {
-    const comments = [fileFormat, ...assemblyLines(header, variants)];
+    const comments = [fileFormat, ...assemblyLines(header, variants), ...majorityLines(header, variants)];
     const {text, ...data} = await stream(species, tsv, [...comments, ...variants.map(({sent}) => sent)], signal);
     return {...data, source, ...readTable(text, comments.length + 1, variants.length)};
   }
@@ -152,12 +153,17 @@ async function referencesDiffer(species, variants, signal) {
   return differing.length >= 3 && 2 * differing.length > checked.length && 3 * foreign.length >= differing.length;
 }
 
+const withWarning = (result, code, sentence) => ({
+  ...result,
+  codes: [result.codes, code].filter(Boolean).join(','),
+  warnings: [result.warnings, sentence].filter(Boolean).join(' | '),
+});
+
 function warnOfAssembly(result) {
   if (result.error || result.codes.includes('other_assembly')) return;
 
   const sentence = 'Most reference alleles of this input differ from the genome, so it is probably of another assembly';
-  result.codes = [result.codes, 'other_assembly'].filter(Boolean).join(',');
-  result.warnings = [result.warnings, sentence].filter(Boolean).join(' | ');
+  Object.assign(result, withWarning(result, 'other_assembly', sentence));
 }
 
 const mostSent = 20_000; // variants of one job that may go to an upstream server
@@ -182,7 +188,8 @@ function batches(species, upstream, batchSize) {
   async function annotate(variants, header, signal) {
     ofOtherAssembly ??= await referencesDiffer(species, variants, signal);
 
-    const texts = variants.map(({sent}) => spelling(sent));
+    const settled = await withoutColons(species, variants, header, signal);
+    const texts = settled.map(({sent}) => spelling(sent));
     const found = new Map(texts.map((text) => [text, []]));
     const data = {};
 
@@ -197,7 +204,11 @@ function batches(species, upstream, batchSize) {
       if (results.length === 0) results.push(resultOf({error: `${upstream} returned no result for this line`}));
       if (ofOtherAssembly) results.forEach(warnOfAssembly);
     }
-    return {...data, fields, answers: texts.map((text) => found.get(text))};
+
+    const answers = settled.map(({doubt}, i) =>
+      found.get(texts[i]).map((result) => (doubt ? withWarning(result, 'ambiguous_input', doubt) : result)),
+    );
+    return {...data, fields, answers};
   }
 
   function callFor(text) {

@@ -1,4 +1,5 @@
 // Shows the rows of an annotated file in the table of consequences.js.
+import {standalone} from './annotate-colons.js';
 import {ownVariantLink} from './annotate-link.js';
 import {rolesIn} from './annotate-results.js';
 import {inputOf} from './annotate-save.js';
@@ -70,8 +71,8 @@ function variantColumn(species) {
 
   function cell(line, page) {
     const [name, ...details] = columns[0].cell(line, page);
-    const {variant, error} = line.result;
-    const link = !error && el('a', {href: ownVariantLink(species, variant.sent), target: '_blank'}, name);
+    const {variant, site, error} = line.result;
+    const link = !error && el('a', {href: ownVariantLink(species, standalone(variant, site)), target: '_blank'}, name);
 
     return [link || name, ...details, note(line.result)];
   }

@@ -1,4 +1,5 @@
 // The page that annotates a file or a pasted list. This module runs the job; annotate-view.js shows its results.
+import {findMajority} from './annotate-colons.js';
 import {TooLarge} from './annotate-file.js';
 import {annotateBatch, readInput} from './annotate-input.js';
 import {errorCode, Results} from './annotate-results.js';
@@ -106,6 +107,7 @@ function summary({annotated, skipped, problems, input}) {
   const failed = problems.get(errorCode)?.count;
   const without = skipped + input.referenceRecords;
 
+  if (input.header.majority.sentence) sentences.push(input.header.majority.sentence);
   if (failed) sentences.push(`${count(failed, 'line')} could not be annotated.`);
   if (without) sentences.push(`Skipped ${count(without, 'line')} without an alternative allele.`);
   if (input.headings.length > 0) sentences.push(skippedNote(input.headings));
@@ -197,6 +199,7 @@ class Job {
   async sendBatches(signal) {
     const {input, results, service} = this;
     show('running', `Annotating ${this.name}…`, 'Cancel', () => this.controller.abort());
+    input.header.majority ??= await findMajority(results.species.name, input.variants, service, signal);
     let rowsShown = 0;
 
     while (!results.isComplete) {

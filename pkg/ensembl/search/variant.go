@@ -33,8 +33,8 @@ func (f *findings) addNotation(sequence string) {
 			text = "X" + text[len(sequence):]
 		}
 
-		if _, err := spdi.Parse(text); err == nil {
-			description = "SPDI notation"
+		if n, err := spdi.Parse(text); err == nil {
+			description = describeColons(n)
 		}
 	case spelling.HGVS:
 		_, err := hgvs.Read(e.Text)
@@ -53,6 +53,14 @@ func (f *findings) addNotation(sequence string) {
 	if e.Ignored != "" {
 		f.note("Only '%s' was read. Search for one variant at a time.", e.Text)
 	}
+}
+
+// describeColons calls a name SPDI only if its form says so. /vep may find that another counts from 1.
+func describeColons(n spdi.Name) string {
+	if n.Deleted == "" || n.Inserted == "" || spelling.IsAccession(n.Sequence, "") {
+		return "SPDI notation"
+	}
+	return "Position and alleles"
 }
 
 // hasAlleles reports whether a row has a position and alleles.

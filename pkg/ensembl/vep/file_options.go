@@ -34,6 +34,8 @@ type FileOptions struct {
 	NoIntergenic bool // keep no consequence of an intergenic allele
 	FilterCommon bool // leave out the alleles with a frequency of 1% or more; see GlobalFrequency
 
+	// Remark, if set, is told a sentence about how the whole input was read. It is no warning.
+	Remark func(sentence string)
 	// EmptyField, if set, is told each of Fields that the data and the options do not provide.
 	EmptyField func(name string)
 	// CommonLines, if set, counts the lines that FilterCommon leaves out.

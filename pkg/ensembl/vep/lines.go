@@ -36,6 +36,7 @@ func (m *module) lines(list string) func(context.Context, ensembl.Call) (ensembl
 		file := output.NewFile(c, &req.data, req.outputOptions())
 		s := &stream{request: req, list: list, file: file, notify: c.Notify}
 		l := ensembl.Lines{Given: given, Header: s.readHeader, Prepare: s.prepareLines}
+		req.followMajority(&l, list)
 		if list == "variants" {
 			s.checker = input.NewAssemblyChecker(req.data, req.filter, req.input)
 			l.Inspect = s.checker.Inspect

@@ -167,6 +167,10 @@ func (m *module) recodeLines(ctx context.Context, c ensembl.Call) (l ensembl.Lin
 
 		return group.prepareLines(ctx, lines)
 	}
+
+	if err == nil {
+		r.request.followMajority(&l, "ids")
+	}
 	return l, err
 }
 

@@ -93,7 +93,9 @@ func (r *recoder) alleles(ctx context.Context, v *variant.Variant, to recoding) 
 		}
 		onGenome[i] = v.OnGenome(a, title, genome)
 		r.add("hgvsg", &names[i].HGVSg, onGenome[i])
-		r.addSPDIName(names[i], a, title)
+		if err := r.addSPDIName(ctx, names[i], a, title); err != nil {
+			return err
+		}
 	}
 	if r.vcf {
 		v.EachInVCF(genome, func(i int, text string) { r.add("vcf_string", &names[i].VCF, text) })
@@ -111,18 +113,25 @@ func (r *recoder) alleles(ctx context.Context, v *variant.Variant, to recoding) 
 const maxSPDIDeleted = 20
 
 // addSPDIName adds an allele's SPDI name and the GA4GH VRS allele derived from it.
-func (r *recoder) addSPDIName(to *recoded, a *variant.Allele, title string) {
+func (r *recoder) addSPDIName(ctx context.Context, to *recoded, a *variant.Allele, title string) error {
 	if a.Start < 1 || a.End < 1 || strings.Trim(a.Ref+a.Alt, "ACGTN") != "" {
-		return
+		return nil
 	}
+
 	n := spdi.Name{Sequence: title, Position: a.Start - 1, Deleted: a.Ref, Length: len(a.Ref), Inserted: a.Alt}
 	if n.Inserted == "" && n.Length > maxSPDIDeleted {
 		n.Deleted = ""
 	}
-	r.add("spdi", &to.SPDI, n.String())
-	if !r.ga4gh {
-		return
+
+	text, err := r.reader.WriteSPDI(ctx, n)
+	if err != nil {
+		return err
 	}
+	r.add("spdi", &to.SPDI, text)
+	if !r.ga4gh {
+		return nil
+	}
+
 	if to.GA4GH == nil {
 		to.GA4GH = []result.VRSAllele{}
 	}
@@ -131,6 +140,7 @@ func (r *recoder) addSPDIName(to *recoded, a *variant.Allele, title string) {
 			to.GA4GH = append(to.GA4GH, x)
 		}
 	}
+	return nil
 }
 
 // namesPerConsequence tells how much shorter an allele's names on a transcript are than its consequence.

@@ -36,6 +36,7 @@ func testAnnotate(t *testing.T, c *chromium) {
 		{"other species", testAnnotateOtherSpecies},
 		{"samples", testAnnotateSamples},
 		{"list", testAnnotateList},
+		{"colons", testAnnotateColons},
 		{"commands", testAnnotateCommands},
 		{"failures", testAnnotateFailures},
 		{"large", testAnnotateLarge},
@@ -387,6 +388,12 @@ func testAnnotateUpstream(t *testing.T, c *chromium) {
 	got := p.saved("some.consequences.tsv")
 	shared := slices.DeleteFunc(titlesOf(got), func(title string) bool { return !slices.Contains(titlesOf(want), title) })
 	sameLines(t, "the table", onlyColumns(got, shared), onlyColumns(want, shared))
+
+	list := withColons(vcf, 200) + fitsTwice
+	p.upload("colons.txt", []byte(list))
+	p.shows("#job-action", "Send to")
+	p.click("#job-action")
+	p.checkColons(c, list)
 
 	p.upload("shifted.vcf", []byte(shifted(vcf)))
 	p.shows("#job-action", "Send to")

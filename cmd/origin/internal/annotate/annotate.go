@@ -227,6 +227,7 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 
 	report := newSummary(cfg.stderr, in, cfg.quiet)
 	report.reword = cfg.adaptAdvice
+	cfg.fileOptions.Remark = report.remark
 	batch := origin.Batch{Target: "/vep/" + url.PathEscape(species.Name) + "/region?" + query.Encode(),
 		Format: format.mediaType, Local: cfg.fileOptions, Memory: cfg.memory.Bytes(), Notify: report.note,
 		Progress: report.count}

@@ -39,6 +39,8 @@ type summary struct {
 	mu    sync.Mutex
 	lines int
 	codes map[string]*codeCount
+
+	remarks []string // about how the input was read
 }
 
 // codeCount counts the lines with one code.
@@ -76,6 +78,13 @@ func (s *summary) progressLine(lines int, took time.Duration) string {
 	return fmt.Sprintf("%3.0f %%  %s  %v left", 100*share, text, words.Duration(left.Round(time.Second)))
 }
 
+// remark keeps a sentence that is no warning.
+func (s *summary) remark(sentence string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.remarks = append(s.remarks, sentence)
+}
+
 // note counts a warning or an error.
 func (s *summary) note(n ensembl.Notice) {
 	s.mu.Lock()
@@ -110,6 +119,9 @@ func (s *summary) print(species *genomedb.Species, data string, unmet []string) 
 		time.Since(s.progress.Start).Seconds(), species.Name, assembly)
 	if data == apispec.SampleData {
 		fmt.Fprintln(s.w, "This is the sample genome. Its sequences and positions are invented.")
+	}
+	for _, sentence := range s.remarks {
+		fmt.Fprintln(s.w, sentence)
 	}
 	if isClean {
 		fmt.Fprintln(s.w, "No warnings or errors.")

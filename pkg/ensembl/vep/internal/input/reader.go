@@ -206,6 +206,7 @@ type Options struct {
 	NamesOnly     bool // the request is the recoder's, which predicts no consequences
 	Minimal       bool
 	AmbiguousHGVS bool
+	Majority      *Majority // nil unless the inputs are the lines of a stream
 }
 
 // rejectUncovered rejects a variant on a sequence that the source does not cover. If a complete cache has that

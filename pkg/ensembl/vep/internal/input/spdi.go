@@ -8,47 +8,125 @@ import (
 	"strings"
 
 	"mirrornet/pkg/effect"
+	"mirrornet/pkg/ensembl/internal/spelling"
 	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/hgvs"
 	"mirrornet/pkg/spdi"
 )
 
-// addSPDI adds a variant given in SPDI notation. SPDI counts from 0, but people write chromosome:position:REF:ALT with
-// the positions of VCF, which count from 1. That reading is taken if it alone fits the genome.
+// readings holds the readings of NAME:POSITION:REF:ALT that fit the genome. SPDI counts from 0, but people write the
+// same form with the positions of VCF, which count from 1.
+type readings struct {
+	name spdi.Name
+	on   *assembly.Sequence
+
+	asSPDI *variant.Variant
+	wrong  string   // why asSPDI is nil
+	asVCF  []string // columns
+}
+
+func (fit readings) both() bool { return fit.asSPDI != nil && fit.asVCF != nil }
+
+func (fit readings) hasAccession() bool {
+	return fit.on != nil && spelling.IsAccession(fit.name.Sequence, fit.on.Name)
+}
+
+// dashed writes the name as gnomAD does, which always counts from 1.
+func (fit readings) dashed(position int) string {
+	return fmt.Sprintf("%s-%d-%s-%s", fit.name.Sequence, position, fit.name.Deleted, fit.name.Inserted)
+}
+
+// addSPDI adds a variant given as NAME:POSITION:REF:ALT.
 func (r *Reader) addSPDI(ctx context.Context, text string) error {
-	name, err := r.Data.Assembly.LeadingName(ctx, text)
+	fit, err := r.readingsOf(ctx, text)
 	if err != nil {
 		return err
 	}
 
-	v, wrong, err := r.resolveSPDI(ctx, name, text)
-	if err != nil {
-		return err
-	}
-	other, err := r.asOneBased(ctx, name, text)
-	if err != nil {
-		return err
-	}
-
+	v := fit.asSPDI
 	switch {
-	case v != nil && other != nil:
-		v.Warn(variant.AmbiguousInput,
-			"'%s' was read as SPDI, which counts from 0. Its bases also fit one position earlier. "+
-				"If it counts from 1, as VCF does, write %s", text, name+strings.ReplaceAll(text[len(name):], ":", "-"))
-	case other != nil:
-		v = r.readRecord(text, other)
+	case fit.both():
+		v = r.chooseReading(text, fit)
+	case fit.asVCF != nil:
+		v = r.readRecord(text, fit.asVCF)
 		if v != nil && refSeqGenomic.MatchString(text) {
 			v.Warn(variant.AmbiguousInput, "'%s' does not fit the genome as SPDI, which counts from 0. It was read as "+
 				"counting from 1", text)
 		}
 	case v == nil:
 		genomedb.TraceOf(ctx).Miss(text)
-		r.Skipped = append(r.Skipped, "Unable to parse SPDI notation '"+text+"': "+wrong)
+		r.Skipped = append(r.Skipped, "Unable to parse SPDI notation '"+text+"': "+fit.wrong)
 	}
 
 	r.Add(v)
 	return nil
+}
+
+// chooseReading returns the variant of a name that fits both readings.
+func (r *Reader) chooseReading(text string, fit readings) *variant.Variant {
+	if fit.hasAccession() {
+		return fit.asSPDI
+	}
+
+	switch r.Options.Majority.follow() {
+	case fromZero:
+		return fit.asSPDI
+	case fromOne:
+		return r.readRecord(text, fit.asVCF)
+	}
+
+	if !beginsWithChr(text) {
+		fit.asSPDI.Warn(variant.AmbiguousInput, "'%s' was read as SPDI, which counts from 0. Its bases also fit one "+
+			"position earlier. If it counts from 1, as VCF does, write %s", text, fit.dashed(fit.name.Position))
+		return fit.asSPDI
+	}
+
+	v := r.readRecord(text, fit.asVCF)
+	if v != nil {
+		v.Warn(variant.AmbiguousInput, "'%s' was read as counting from 1, as VCF does. Its bases also fit one "+
+			"position later. If it is SPDI, which counts from 0, write %s", text, fit.dashed(fit.name.Position+1))
+	}
+	return v
+}
+
+func beginsWithChr(name string) bool { return len(name) >= 3 && strings.EqualFold(name[:3], "chr") }
+
+// WriteSPDI returns the text of a name. If that would be read as counting from 1, it has the number of the deleted
+// bases in their place, which only SPDI allows.
+func (r *Reader) WriteSPDI(ctx context.Context, n spdi.Name) (string, error) {
+	if !beginsWithChr(n.Sequence) {
+		return n.String(), nil
+	}
+
+	fit, err := r.readingsOf(ctx, n.String())
+	if fit.asVCF != nil {
+		n.Deleted = ""
+	}
+	return n.String(), err
+}
+
+// readingsOf compares both readings of a name with the genome.
+func (r *Reader) readingsOf(ctx context.Context, text string) (fit readings, err error) {
+	sequence, err := r.Data.Assembly.LeadingName(ctx, text)
+	if err != nil {
+		return fit, err
+	}
+	if fit.name, err = parseSPDI(sequence, text); err != nil {
+		return readings{wrong: err.Error()}, nil
+	}
+
+	fit.on, err = r.Data.Assembly.Find(ctx, storedName(fit.name.Sequence), nil)
+	if fit.on == nil || err != nil {
+		return readings{wrong: fmt.Sprintf("Sequence name %s not valid", fit.name.Sequence)}, err
+	}
+
+	if fit.asSPDI, fit.wrong, err = r.resolveSPDI(ctx, fit.on, fit.name, text); err != nil {
+		return fit, err
+	}
+	fit.asVCF, err = r.asOneBased(ctx, fit.on, fit.name, text)
+	return fit, err
 }
 
 // parseSPDI parses a name that begins with sequence, which may have colons. If sequence is empty, it has none.
@@ -67,24 +145,17 @@ var refSeqGenomic = regexp.MustCompile(`^N[CGTW]_`)
 
 // asOneBased returns the VCF columns of a name whose deleted bases are the genome's if its position counts from 1. It
 // returns nil for any other name.
-func (r *Reader) asOneBased(ctx context.Context, sequence, text string) ([]string, error) {
-	n, err := parseSPDI(sequence, text)
-	hasAlleles := err == nil && variant.IsACGT(n.Deleted) && n.Inserted != "" && n.Inserted != n.Deleted
+func (r *Reader) asOneBased(ctx context.Context, on *assembly.Sequence, n spdi.Name, text string) ([]string, error) {
+	hasAlleles := variant.IsACGT(n.Deleted) && n.Inserted != "" && n.Inserted != n.Deleted
 	if !hasAlleles || n.Position < 1 || n.Length > hgvs.MaxBases {
 		return nil, nil
-	}
-
-	name := storedName(n.Sequence)
-	on, err := r.Data.Assembly.Find(ctx, name, nil)
-	if on == nil || err != nil {
-		return nil, err
 	}
 
 	there, err := r.Data.Reference(ctx, on, variant.RangeOf(n.Position, n.Position+n.Length-1), 1)
 	if there != n.Deleted || err != nil {
 		return nil, err
 	}
-	return []string{name, strconv.Itoa(n.Position), text, n.Deleted, n.Inserted}, nil
+	return []string{storedName(n.Sequence), strconv.Itoa(n.Position), text, n.Deleted, n.Inserted}, nil
 }
 
 // storedName removes the version from the names that the databases store without one.
@@ -96,26 +167,17 @@ func storedName(sequence string) string {
 }
 
 // resolveSPDI returns the variant for an SPDI name, or the reason why the name is invalid.
-func (r *Reader) resolveSPDI(ctx context.Context, sequence, text string) (v *variant.Variant, wrong string, err error) {
-	n, err := parseSPDI(sequence, text)
-	if err != nil {
-		return nil, err.Error(), nil
-	}
-
-	name := storedName(n.Sequence)
-	on, err := r.Data.Assembly.Find(ctx, name, nil)
+func (r *Reader) resolveSPDI(ctx context.Context, on *assembly.Sequence, n spdi.Name, text string) (
+	v *variant.Variant, wrong string, err error) {
 	at := effect.Range{Start: n.Position + 1, End: n.Position + n.Length}
 	switch {
-	case err != nil:
-		return nil, "", err
-	case on == nil:
-		return nil, fmt.Sprintf("Sequence name %s not valid", n.Sequence), nil
 	case int64(at.End) > on.Length:
 		return nil, fmt.Sprintf("%s has %d bases: write a position before its end", n.Sequence, on.Length), nil
 	case n.Length > hgvs.MaxBases:
 		return nil, fmt.Sprintf("it deletes %d bases, but the limit is %d: write a region with DEL, as in %s:%d-%d:1/DEL",
 			n.Length, hgvs.MaxBases, n.Sequence, at.Start, at.End), nil
 	}
+
 	there, err := r.Data.Reference(ctx, on, at, 1)
 	if err != nil {
 		return nil, "", err
@@ -123,7 +185,7 @@ func (r *Reader) resolveSPDI(ctx context.Context, sequence, text string) (v *var
 	if n.Deleted != "" && n.Deleted != there {
 		return nil, fmt.Sprintf("Reference allele extracted from %s:%d-%d (%s) does not match reference allele given "+
 			"by SPDI notation %s (%s)",
-			name, at.Start, at.End, there, text, n.Deleted), nil
+			storedName(n.Sequence), at.Start, at.End, there, text, n.Deleted), nil
 	}
 	if there == n.Inserted {
 		return nil, fmt.Sprintf("Reference allele given by SPDI notation %[1]s (%[2]s) matches alt allele given by "+

@@ -1,0 +1,92 @@
+// Gives a list one reading of NAME:POSITION:REF:ALT, although it is sent in several requests.
+//
+// The position counts from 0 in SPDI, and from 1 in VCF. The server's input.Majority has the same rule.
+import {request} from './api.js';
+import {count} from './base.js';
+
+const votingLines = 1000;
+const mostRegions = 50;
+
+const withColons = /^(\S+?)\s*:\s*(\d{1,10})\s*:\s*([ACGT]+)\s*:\s*([ACGTN]*)(?:$|\s)/i;
+const accession = /^(?:(?:N[CGTWZ]|AC)_[A-Z]*|LRG_|CM(?=\d{6}))\d+(?:\.\d+)?$/i;
+
+// colonName returns the parts of a variant whose reading may depend on its list, and otherwise null.
+function colonName({sent, isWithheld}) {
+  const match = !isWithheld && withColons.exec(sent.normalize('NFKC'));
+  if (!match || accession.test(match[1])) return null;
+
+  const [sequence, position] = [match[1], Number(match[2])];
+  const [ref, alt] = match.slice(3).map((bases) => bases.toUpperCase());
+  if (position === 0 || ref === alt) return null;
+
+  return {sequence, position, ref, alt, region: `${sequence}:${position}..${position + ref.length}`};
+}
+
+/** standalone returns a text that names a variant outside its list too. site is that of its result. */
+export function standalone(variant, site) {
+  const [sequence, position, , ref, alt] = site.split('\t');
+  return colonName(variant)?.alt ? [sequence, position, ref, alt].join('-') : variant.sent;
+}
+
+// fittingReadings returns for each name the numbers from which its position can count. A name may be null.
+async function fittingReadings(species, names, headers, signal) {
+  const regions = [...new Set(names.filter(Boolean).map(({region}) => region))];
+  const basesOf = new Map();
+
+  for (let from = 0; from < regions.length; from += mostRegions) {
+    const body = {regions: regions.slice(from, from + mostRegions)};
+    const call = {endpoint: 'sequence_region_post', params: {species}, headers, body};
+
+    const found = await request(call, {signal}).catch((error) => {
+      if (error.status !== 400) throw error;
+      return []; // the annotation tells what is wrong with the positions
+    });
+    for (const {query, seq} of found) basesOf.set(query, seq);
+  }
+
+  return names.map((name) => {
+    const readings = name?.alt ? [0, 1] : [0];
+    return readings.filter((from) => basesOf.get(name?.region)?.startsWith(name.ref, 1 - from));
+  });
+}
+
+/** findMajority resolves to {from, sentence}. from is 0, 1, or undefined if the list has no majority. */
+export async function findMajority(species, variants, {upstream}, signal) {
+  const names = variants.slice(0, votingLines).map(colonName);
+  const readings = await fittingReadings(species, names, upstream ? {} : {'Ensembl-Forward': 'never'}, signal);
+
+  const votes = [0, 0];
+  for (const fitting of readings) if (fitting.length === 1) votes[fitting[0]]++;
+  if (votes[0] === votes[1]) return {};
+
+  const from = votes[1] > votes[0] ? 1 : 0;
+  const reading = from === 1 ? 'counting from 1, as VCF does' : 'SPDI, which counts from 0';
+  const sentence =
+    `Where NAME:POSITION:REF:ALT fits two positions, it was read as ${reading}. ` +
+    `That follows ${votes[from]} of ${count(votes[0] + votes[1], 'unambiguous line')}.`;
+  return {from, sentence};
+}
+
+/** majorityLines returns the header lines that tell a stream of some variants the majority of their whole list. */
+export const majorityLines = ({majority}, variants) =>
+  variants.some(colonName) ? [`##counts-from=${majority?.from ?? 'unknown'}`] : [];
+
+/** withoutColons returns {sent, doubt} for each variant of a JSON batch, whose elements cannot follow a majority. */
+export async function withoutColons(species, variants, {majority}, signal) {
+  const names = variants.map(colonName);
+  const readings = await fittingReadings(species, names, {}, signal);
+
+  return variants.map(({sent}, i) => {
+    if (readings[i].length === 0 || !names[i].alt) return {sent};
+
+    const {sequence, position, ref, alt} = names[i];
+    const dashed = (from) => `${sequence}-${position + 1 - from}-${ref}-${alt}`;
+
+    const decided = readings[i].length === 1 ? readings[i][0] : majority?.from;
+    if (decided !== undefined) return {sent: dashed(decided)};
+
+    const from = /^chr/i.test(sequence) ? 1 : 0;
+    const doubt = `'${sent}' was counted from ${from}. If it counts from ${1 - from}, write ${dashed(1 - from)}`;
+    return {sent: dashed(from), doubt};
+  });
+}

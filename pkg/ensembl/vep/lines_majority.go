@@ -1,0 +1,30 @@
+package vep
+
+import (
+	"context"
+
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/vep/internal/input"
+	"mirrornet/pkg/ensembl/vep/internal/source"
+)
+
+// followMajority gives the lines of a stream one reading of NAME:POSITION:REF:ALT. It must precede the readers of those
+// lines. The elements of a JSON batch stay independent.
+func (req *request) followMajority(l *ensembl.Lines, list string) {
+	if l.Given != nil {
+		return
+	}
+
+	majority := input.NewMajority(req.newReader(new(source.Window)), list, req.local.Remark)
+	req.input.Majority = majority
+	l.Survey = majority.Survey
+
+	header := l.Header
+	l.Header = func(ctx context.Context, comments []string, first ensembl.Line) ([]byte, error) {
+		majority.ReadHeader(comments)
+		if header == nil {
+			return nil, nil
+		}
+		return header(ctx, comments, first)
+	}
+}
