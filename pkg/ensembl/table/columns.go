@@ -58,8 +58,8 @@ var inputColumns = []column{
 	{name: "input", description: "The ID from the request's list",
 		text: func(r *genetable.Row) string { return r.Input }},
 	{name: "match", description: "How the ID was found: stable_id, symbol, external_id, synonym, or other_version if " +
-		"its version differs. not_found marks an unknown ID, too_many one with over 5,000 features, no_rows one " +
-		"without rows that pass the filters, and heading a title or heading at the top of the list",
+		"its version differs. not_found marks an unknown ID, too_many one with over 5,000 features, and no_rows one " +
+		"without rows that pass the filters",
 		text: func(r *genetable.Row) string { return string(r.Match) }},
 }
 

@@ -142,12 +142,12 @@ func checkSplitting(t *testing.T, h http.Handler) {
 		"heat shock; a;b":                     "G11 G13",
 		"FLC" + strings.Repeat(",", 900):      "G3",
 		"['FLC', 'FT']":                       "G3 G4",
-		"Genes, FLC, FT":                      "heading(Genes) G3 G4",
-		"Targets of FLC\nsymbol\nFT":          "heading(Targets of FLC) heading(symbol) G4",
+		"Genes, FLC, FT":                      "G3 G4",
+		"Targets of FLC\nsymbol\nFT":          "G4",
 		"no such thing\n'NOSUCH1":             "not_found(no such thing) not_found(NOSUCH1)",
 		"CYCB1;9\nCYCB1":                      "not_found(CYCB1;9) G0",
 		"FLC;2\nFT;2":                         "G3 not_found(2) G4 not_found(2)",
-		"\"x\"\n\"FLC\"\nNA\nNaN\nna":         "heading(x) G3 not_found(NA) not_found(NaN) G6",
+		"\"x\"\n\"FLC\"\nNA\nNaN\nna":         "G3 not_found(NA) not_found(NaN) G6",
 		strings.Repeat("FLC, CDKA;1, ", 300):  strings.TrimSpace(strings.Repeat("G3 G2 ", 300)),
 	} {
 		if got := outcomes(t, postText(h, "", body)); got != want {
@@ -161,11 +161,23 @@ func checkSplitting(t *testing.T, h http.Handler) {
 	}
 }
 
+func checkTitles(t *testing.T, h http.Handler) {
+	w := postText(h, "", "symbol\nFLC\n")
+	if got, note := outcomes(t, w), w.Header().Get(apispec.InputField); got != "G3" || note != `title="symbol"` {
+		t.Errorf("a list with a title gives %s (%s), want G3 and the title in the header", got, note)
+	}
+	if w := postText(h, "", "symbol\n"); w.Code != http.StatusBadRequest {
+		t.Errorf("a title alone gives %d %s, want a refusal", w.Code, w.Body)
+	}
+}
+
 func checkColumnOfTable(t *testing.T, h http.Handler) {
+	checkTitles(t, h)
+
 	const table = "symbol\tpartner\n1\tFLC\tFT\n2\tCDKA;1\t\n"
 
 	for _, c := range []struct{ query, want, note string }{
-		{"", "heading(symbol) G3 G2", `column=2, title="symbol"`},
+		{"", "G3 G2", `column=2, title="symbol"`},
 		{"&input_column=partner", "G4", `column=3, title="partner", empty-cells=1`},
 	} {
 		w := postText(h, c.query, table)

@@ -262,6 +262,13 @@ func (r *request) readFilters(ctx context.Context, c ensembl.Call, t *table) err
 			return err
 		}
 
+		// Ensembl's endpoints read 7:100 as all from that position on.
+		l, err := x.Assembly.Location(ctx, text)
+		isOpen := strings.TrimRight(strings.TrimSpace(text), "-.") != strings.TrimSpace(text)
+		if err == nil && l.Start.Given() && !l.End.Given() && !isOpen {
+			interval.End = interval.Start
+		}
+
 		interval.Strand = 1
 		x.Intervals = append(x.Intervals, interval)
 	}

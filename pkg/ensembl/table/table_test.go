@@ -109,14 +109,29 @@ func TestSampleGenome(t *testing.T) {
 	})
 	t.Run("a list of all IDs gives the whole table", func(t *testing.T) { checkListsOfAll(t, h) })
 	t.Run("headings", func(t *testing.T) { checkHeadings(t, h) })
+	t.Run("one position", func(t *testing.T) { checkOnePosition(t, h) })
 	t.Run("limits", func(t *testing.T) { checkLimits(t, h) })
+}
+
+func checkOnePosition(t *testing.T, h http.Handler) {
+	genesIn := func(interval string) string {
+		w := httptest.NewRecorder()
+		h.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/table/human/genes?columns=gene_name&region="+interval, nil))
+		return w.Body.String()
+	}
+
+	for position, want := range map[string]string{"7:1": "gene_name\n", "chr7:43,810": "gene_name\nBRAF\n"} {
+		if got := genesIn(position); got != want {
+			t.Errorf("region=%s gives %q, want %q", position, got, want)
+		}
+	}
 }
 
 func checkHeadings(t *testing.T, h http.Handler) {
 	for body, want := range map[string]string{
-		"\ufeff\"Gene name\"\r\nBRAF\r\n":            "heading symbol",
-		"Hits of May\n\nensembl_gene_id,n\nBRAF,1\n": "heading heading symbol",
-		"Targets of TP53\nsymbol\nBRAF\nsymbol":      "heading heading symbol not_found",
+		"\ufeff\"Gene name\"\r\nBRAF\r\n":            "symbol",
+		"Hits of May\n\nensembl_gene_id,n\nBRAF,1\n": "symbol",
+		"Targets of TP53\nsymbol\nBRAF\nsymbol":      "symbol not_found",
 		"BRAF\nNOSUCH1":                              "symbol not_found",
 		"NOSUCH1\nBRAF":                              "not_found symbol",
 	} {

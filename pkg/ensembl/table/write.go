@@ -82,6 +82,9 @@ func (r *request) write(ctx context.Context, w io.Writer) (err error) {
 	if err != nil && !errors.Is(err, errLimit) {
 		return err
 	}
+	if count == 0 && r.limit != 0 && r.inputs != nil {
+		return ensembl.BadRequest("The list has only the title '%.100s'. Send an ID on each line below it", r.inputs[0])
+	}
 	return flush()
 }
 

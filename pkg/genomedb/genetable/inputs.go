@@ -11,6 +11,7 @@ import (
 // not empty, the inputs are read as accessions and labels of that external database.
 //
 // An input that names nothing is split at its separators. If one of its parts names something, each part gets rows.
+// A title at the top of the list gets no row.
 func (ex *Export) ForInputs(ctx context.Context, inputs []string, inputDatabase string, emit Emit) error {
 	pages, err := newLoader(ctx, ex)
 	if err != nil {

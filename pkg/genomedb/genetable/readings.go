@@ -123,7 +123,7 @@ func (g *readingGroup) chosen() (chosen []*reading) {
 func (r *reading) chosen() (chosen []*reading) {
 	switch {
 	case r.mayBeHeading && !r.isName(): // a genome may have a gene of any name, but a synonym is still a heading
-		return []*reading{{text: iditem.Clean(r.text), result: result{match: heading}}}
+		return nil
 	case r.isFound():
 		return []*reading{r}
 	case r.isNumbered && r.parts[0].isName(): // the number is no ID, and may have been a count
@@ -136,8 +136,7 @@ func (r *reading) chosen() (chosen []*reading) {
 		chosen = append(chosen, part.chosen()...)
 	}
 
-	isKnown := func(part *reading) bool { return part.isFound() && part.match != heading }
-	if len(r.parts) == 1 || slices.ContainsFunc(chosen, isKnown) {
+	if len(r.parts) == 1 || slices.ContainsFunc(chosen, (*reading).isFound) {
 		return chosen
 	}
 	return []*reading{r}

@@ -192,6 +192,5 @@ const (
 	otherVersion Match = "other_version"
 	tooMany      Match = "too_many"
 	notFound     Match = "not_found"
-	heading      Match = "heading"
 	noRows       Match = "no_rows"
 )

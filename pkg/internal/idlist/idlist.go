@@ -90,6 +90,10 @@ func AsJSON(req apispec.Request, contentType string, body []byte) (Batch, error)
 		return Batch{}, err
 	}
 
+	if n := iditem.Headings(r.ids); n > 0 && r.column == 0 { // the endpoint gives these no rows
+		r.title = r.ids[n-1]
+	}
+
 	var batch bytes.Buffer
 	encoder := json.NewEncoder(&batch)
 	encoder.SetEscapeHTML(false)

@@ -3,6 +3,7 @@ package idlist
 import (
 	"encoding/json"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -65,10 +66,14 @@ func savedForms(text string) map[string]string {
 	}
 }
 
+// titleOfList matches the part of a note that the dashboard words by itself.
+var titleOfList = regexp.MustCompile(`^title=".*"(?:, )?`)
+
 func TestSharedCases(t *testing.T) {
 	for _, c := range sharedCases(t) {
 		for form, text := range savedForms(c.Text) {
 			batch, err := AsJSON(request(c.Column), formType, []byte(text))
+			batch.Note = titleOfList.ReplaceAllString(batch.Note, "")
 
 			switch {
 			case c.Refused != "" && (err == nil || !strings.Contains(err.Error(), c.Refused)):
