@@ -12,6 +12,9 @@ import (
 type Lines struct {
 	// Given holds the elements if the body is an ordinary JSON batch. It is nil if they arrive as lines.
 	Given []string
+	// Rewrite, if set, wraps the source of the lines, which also yields comments and blank lines. All other functions
+	// see only what it passes on. It drops a line by emptying it. It does not apply to Given.
+	Rewrite func(source NextLine) NextLine
 	// Header, if set, gets the comments before the first element and that element, whose Text is empty if there is
 	// none. It returns the start of the response. It is called once, before Inspect and Prepare.
 	Header func(ctx context.Context, comments []string, first Line) ([]byte, error)
@@ -38,6 +41,9 @@ const (
 	SurveyContinues                    // it needs more, but the lines so far can be answered
 	SurveyWaits                        // the lines so far must wait for more, or for the end of the input
 )
+
+// NextLine returns the next line of a batch, or io.EOF. Any other error ends the batch too.
+type NextLine func() (Line, error)
 
 // LineFormat writes the errors of a batch. Its methods may be called concurrently.
 type LineFormat interface {
@@ -99,6 +105,8 @@ type Line struct {
 	Number int
 	// Whole is the text before it was truncated. It is set only if both Cut and [Lines.Verbatim] are.
 	Whole string
+	// Fault tells why the line has no result, if [Lines.Rewrite] has found that.
+	Fault string
 }
 
 // MaxLine is the maximum length of [Line.Text].

@@ -69,6 +69,9 @@ type group struct {
 // newQueue returns a queue for lines. The caller starts begin in q.running.
 func newQueue(ctx context.Context, d *dispatcher, endpoint string, answers ensembl.Lines, lines *lineReader) *queue {
 	lines.verbatim = answers.Verbatim
+	if answers.Rewrite != nil {
+		lines.rewritten = answers.Rewrite(lines.rawLine)
+	}
 	workers := cmp.Or(d.lineWorkers, min(2*runtime.GOMAXPROCS(0), maxLineWorkers))
 
 	q := &queue{cfg: d.cfg, admission: d.admission, ctx: ctx, endpoint: endpoint, answers: answers, lines: lines,

@@ -40,6 +40,8 @@ type lineReader struct {
 	lines    int                        // lines read, including blank lines and comments
 	some     bool                       // at least one element was read
 
+	rewritten ensembl.NextLine // if set, replaces rawLine
+
 	// scale multiplies groupBytes. If it is above 1, the reader also waits for the lines that fill a group.
 	scale int
 
@@ -260,23 +262,22 @@ func (l *lineReader) element() (line ensembl.Line, ok bool) {
 		return ensembl.Line{Text: l.given[l.lines-1], Number: l.lines}, true
 	}
 
-	text, cut, err := l.line()
-	if err != nil && (err != io.EOF || len(text) == 0) {
+	read := l.rewritten
+	if read == nil {
+		read = l.rawLine
+	}
+
+	line, err := read()
+	if err != nil {
 		l.err = l.end(err)
 		return line, false
 	}
-	l.lines++
 
-	text = bytes.TrimRight(text, "\r\n")
-	if len(text) > ensembl.MaxLine && fieldsIn(text) > l.limit/fieldBytes {
-		l.err = l.tooLarge(fmt.Sprintf("a line of more than %d fields", l.limit/fieldBytes), l.lines)
-		return line, false
-	}
-
-	isComment := len(text) > 0 && text[0] == '#' && textfile.IsComment(string(text[:min(len(text), firstCellBytes)]))
+	text := line.Text
+	isComment := len(text) > 0 && text[0] == '#' && textfile.IsComment(text[:min(len(text), firstCellBytes)])
 
 	switch {
-	case len(bytes.TrimSpace(text)) == 0:
+	case strings.TrimSpace(text) == "":
 		return line, false
 	case isComment && !l.some:
 		l.err = l.keepComment(text)
@@ -286,13 +287,27 @@ func (l *lineReader) element() (line ensembl.Line, ok bool) {
 	}
 
 	l.some = true
-	line = ensembl.Line{Text: string(text), Cut: cut, Number: l.lines}
 	if len(text) > ensembl.MaxLine {
 		line.Whole = line.Text
 		line.Text = line.Text[:ensembl.MaxLine]
 		line.Cut = true
 	}
 	return line, true
+}
+
+// rawLine reads a line of any kind.
+func (l *lineReader) rawLine() (ensembl.Line, error) {
+	text, cut, err := l.line()
+	if err != nil && (err != io.EOF || len(text) == 0) {
+		return ensembl.Line{}, err
+	}
+	l.lines++
+
+	text = bytes.TrimRight(text, "\r\n")
+	if len(text) > ensembl.MaxLine && fieldsIn(text) > l.limit/fieldBytes {
+		return ensembl.Line{}, l.tooLarge(fmt.Sprintf("a line of more than %d fields", l.limit/fieldBytes), l.lines)
+	}
+	return ensembl.Line{Text: string(text), Cut: cut, Number: l.lines}, nil
 }
 
 // Parsing takes memory for each field of a line and for each line of a header, however short they are.
@@ -304,7 +319,7 @@ func fieldsIn(line []byte) int {
 }
 
 // keepComment adds a line to the header. Unless that is verbatim, only its first [ensembl.MaxLine] bytes are kept.
-func (l *lineReader) keepComment(text []byte) error {
+func (l *lineReader) keepComment(text string) error {
 	l.commentBytes += max(len(text)+1, minCommentBytes)
 	if l.commentBytes > ensembl.MaxLine {
 		if !l.verbatim {
@@ -315,7 +330,7 @@ func (l *lineReader) keepComment(text []byte) error {
 		}
 	}
 
-	l.comments = append(l.comments, string(text))
+	l.comments = append(l.comments, text)
 	return nil
 }
 
@@ -383,6 +398,9 @@ func (l *lineReader) end(err error) error {
 		return readError(err)
 	case !l.some && l.lines == 1 && len(l.comments) > 0 && strings.Contains(l.comments[0], "\r"):
 		return bodyError{fault: "has only carriage returns between its lines; save it with Unix or Windows line ends"}
+	case !l.some && l.lines == 1 && l.commentBytes == 0:
+		return bodyError{"has only one line, without a variant",
+			"If you sent a file with curl -d, its line breaks were removed. Use --data-binary @FILE"}
 	case !l.some && l.lines == 1:
 		return bodyError{"is one comment",
 			"If you sent a file with curl -d, its line breaks were removed. Use --data-binary @FILE"}

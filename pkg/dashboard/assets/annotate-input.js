@@ -3,6 +3,7 @@
 // Of a VCF record, only the position, the alleles and the extent of a structural variant are sent. Comments and titles
 // of columns hold the names of samples, so they are never sent.
 import {lineGroups, mostBytes, NotUnicode, TooLarge} from './annotate-file.js';
+import {isBlank, TableReader} from './annotate-rows.js';
 import {headingLines} from './heading.js';
 import {isComment} from './list.js';
 
@@ -134,7 +135,7 @@ function resemblesVariant(sent) {
     .replaceAll('→', '>');
   const [first, second = '', , fourth = ''] = text.split(/\s+/);
 
-  const hasAlleles = bases.test(fourth) || allelesOrType.test(fourth);
+  const hasAlleles = bases.test(fourth.replaceAll(',', '')) || allelesOrType.test(fourth);
   if (position.test(second) && hasAlleles) return true;
   return isWholeVariant(first) || isWholeVariant(text) || variantPatterns.some((pattern) => pattern.test(text));
 }
@@ -154,7 +155,7 @@ const locusAfterName =
 function checkColumnOrder(line, number) {
   const chromosomeIsLater = laterChromosomeTitle.test(line) || locusAfterName.test(line);
   if (chromosomeIsLater) {
-    throw new Error(`Line ${number} has a column before the chromosome. Start with chromosome, position, REF and ALT.`);
+    throw new Error(`Line ${number} has a column before the chromosome. Add titles, among them chr, pos, ref and alt.`);
   }
 }
 
@@ -176,7 +177,6 @@ function columnsOf(line) {
   return isVCF ? [...fixedColumns, ...cells.slice(fixedColumns.length)] : null;
 }
 
-const isBlank = (line) => /^[\s,;"]*$|^sep=.$/.test(line);
 const isTitle = (line) => title.test(line.replace(/^\s*"/, '')) && !/^\S+?[\s,;"]+\d+\b/.test(line);
 
 // isHeading tells a title or heading from a variant, and from a mistyped one, which must get its error.
@@ -194,6 +194,7 @@ class Input {
   variants = []; // each has its line's number, the text that is sent, and for a record its columns CHROM to ALT
   headings = []; // lines above the variants that are skipped, other than the usual titles of columns
   referenceRecords = 0; // records without an alternative allele
+  isTable = false; // titles name the columns, so no line is a record of VCF
 
   constructor(bytes, encoding) {
     this.bytes = bytes;
@@ -201,11 +202,33 @@ class Input {
   }
 
   async read(signal) {
+    const reader = new TableReader(this);
     let number = 0;
     for await (const lines of lineGroups(this, signal)) {
-      for (const line of lines) this.readLine(line, ++number);
+      for (const line of lines) reader.push(line, ++number);
     }
+    reader.end();
     return this;
+  }
+
+  readTitles(line, number) {
+    if (this.variants.length + this.referenceRecords > 0) return;
+
+    this.header.lines = number;
+    this.header.columns = columnsOf(line);
+  }
+
+  addRow(text, number, id) {
+    this.isTable = true;
+    this.header.columns = null;
+    this.addVariant(text, number);
+
+    const [, place, alleles] = /^(\S+\t\d+)\t([ACGTN]+\t[ACGTN,]+)$/.exec(text) ?? [];
+    if (id && place) this.variants.at(-1).site = [place, id.replaceAll(' ', '_'), alleles].join('\t');
+  }
+
+  addFault(text, number, fault) {
+    this.add({line: number, sent: text.replaceAll('\n', ' '), isWithheld: true, fault});
   }
 
   readLine(line, number) {
@@ -241,10 +264,14 @@ class Input {
       return;
     }
 
+    this.add({line: number, ...(cells ? fromRecord(cells) : fromList(line))});
+  }
+
+  add(variant) {
     if (this.variants.length === mostVariants) {
       throw new TooLarge(`This input has more than ${mostVariants.toLocaleString('en')} variants.`);
     }
-    this.variants.push({line: number, ...(cells ? fromRecord(cells) : fromList(line))});
+    this.variants.push(variant);
   }
 }
 
@@ -267,8 +294,11 @@ export async function readInput(blob, signal) {
   }
 
   if (input.variants.every(({isWithheld}) => isWithheld)) {
+    const [{line, fault}] = input.variants;
+    if (fault) throw new Error(`Line ${line}: ${fault}.`);
+
     throw new Error(
-      `This input is neither VCF nor a list of variants: line ${input.variants[0].line} is no variant. ` +
+      `This input is neither VCF nor a list of variants: line ${line} is no variant. ` +
         'Write one on each line, as chromosome-position-REF-ALT, an rsID or an HGVS name.',
     );
   }
@@ -282,10 +312,13 @@ export async function annotateBatch(service, variants, header, signal) {
 
   const error = 'This line is no variant, so it was not sent. Write VCF, 7-43810-C-A, an rsID or an HGVS name';
   const emptyRow = '\t'.repeat(response.fields.length - 1);
-  const refusal = {site: '\t\t\t\t', rows: [emptyRow], codes: '', warnings: '', error};
+  const refusal = {site: '\t\t\t\t', rows: [emptyRow], codes: '', warnings: ''};
 
   let next = 0;
-  return {...response, answers: variants.map(({isWithheld}) => (isWithheld ? [refusal] : response.answers[next++]))};
+  const answers = variants.map(({isWithheld, fault = error}) =>
+    isWithheld ? [{...refusal, error: fault}] : response.answers[next++],
+  );
+  return {...response, answers};
 }
 
 /** assemblyLines returns what the header says about the assembly of some variants. The server checks it. */

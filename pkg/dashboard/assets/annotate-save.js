@@ -152,7 +152,7 @@ async function countSamples(input) {
   if (input.header.columns) return samplesIn(input.header.columns);
 
   const first = input.variants.find(({site}) => site);
-  if (!first) return 0;
+  if (!first || input.isTable) return 0;
 
   let before = first.line - 1;
   for await (const lines of lineGroups(input)) {
@@ -176,7 +176,7 @@ export async function vcfFile(results) {
     const own = [];
     while (list[next]?.variant.line === number) own.push(list[next++]);
 
-    const cells = recordCells(line, input.header);
+    const cells = !input.isTable && recordCells(line, input.header);
     if (cells) return [annotatedRecord(cells, own.length > 0 ? annotation(results, own[0]) : [])];
     return own.map((result) => annotatedRecord(generatedCells(result, samples), annotation(results, result)));
   }

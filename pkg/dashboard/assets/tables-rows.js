@@ -20,6 +20,7 @@ export class Row {
   text = '';
   cells = [];
   quoted = false;
+  open = false; // a cell begins with a quote that the text does not close
 
   constructor(line) {
     this.line = line;
@@ -61,12 +62,14 @@ export function* textRows(text, separator, counts = {skipped: 0}) {
   }
 }
 
-function cutRow(text, separator, line) {
+/** cutRow returns the row with which a text begins. */
+export function cutRow(text, separator, line) {
   const row = new Row(line);
 
   for (let at = 0; ; at++) {
     while (text[at] === ' ') at++;
     const {cell, length, quoted} = firstCell(text.slice(at), separator);
+    row.open ||= !quoted && text[at] === '"' && isUnclosed(text.slice(at));
     at += length;
 
     const isPadding = separator === ' ' && length === 0;
@@ -97,6 +100,8 @@ function firstCell(text, separator) {
   while (!isEnd(length)) length++;
   return {cell: text.slice(0, length), length, quoted: false};
 }
+
+const isUnclosed = (text) => quotedLength(text, '""') === 0 || quotedLength(text, '\\"') === 0;
 
 function quotedLength(text, escapedQuote) {
   if (text[0] !== '"') return 0;

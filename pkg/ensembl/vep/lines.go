@@ -35,7 +35,7 @@ func (m *module) lines(list string) func(context.Context, ensembl.Call) (ensembl
 
 		file := output.NewFile(c, &req.data, req.outputOptions())
 		s := &stream{request: req, list: list, file: file, notify: c.Notify}
-		l := ensembl.Lines{Given: given, Header: s.readHeader, Prepare: s.prepareLines}
+		l := ensembl.Lines{Given: given, Rewrite: input.ReadTables, Header: s.readHeader, Prepare: s.prepareLines}
 		req.followMajority(&l, list)
 		if list == "variants" {
 			s.checker = input.NewAssemblyChecker(req.data, req.filter, req.input)
@@ -233,7 +233,7 @@ func (s *stream) parse(line ensembl.Line) inputLine {
 	if s.local.KeepInput {
 		in.verbatim = cmp.Or(line.Whole, in.Text)
 	}
-	if s.file == nil {
+	if s.file == nil || line.Fault != "" {
 		return in
 	}
 

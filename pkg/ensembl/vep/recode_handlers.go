@@ -160,6 +160,7 @@ func (m *module) recodeLines(ctx context.Context, c ensembl.Call) (l ensembl.Lin
 	if err == nil && c.Body != nil {
 		l.Given, err = postedLines(c)
 	}
+	l.Rewrite = input.ReadTables
 	l.Prepare = func(ctx context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
 		// Groups of lines run concurrently, so each needs its own buffers.
 		group := *r

@@ -59,6 +59,10 @@ func TestTablesWithAnEnd(t *testing.T) {
 
 		for row, want := range rows {
 			for _, title := range []string{"", "Chr\tStart\tEnd\tRef\tAlt\n"} {
+				if strings.Contains(want, "4711") { // it is no end
+					title = strings.Replace(title, "End", "ID", 1)
+				}
+
 				records := readVCF(postFile(t, server, "/vep/human/region?strict=1", apispec.VCF, title+row)).records
 				if len(records) != 1 || strings.Join(records[0][:5], " ") != want || infoValue(records[0], "CSQ") == "" {
 					t.Errorf("%q became %q, want %s", title+row, records, want)

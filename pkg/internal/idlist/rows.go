@@ -21,6 +21,7 @@ type row struct {
 	text   string
 	cells  []string
 	quoted bool // a cell has quotes
+	open   bool // a cell begins with a quote that the text does not close
 }
 
 func (r row) cell(column int) string {
@@ -83,6 +84,7 @@ func (r *row) cut(text string, separator byte) (rest string) {
 	for {
 		rest = strings.TrimLeft(rest, " ")
 		cell, length, quoted := firstCell(rest, separator)
+		r.open = r.open || (!quoted && strings.HasPrefix(rest, `"`) && isUnclosed(rest))
 		rest = rest[length:]
 
 		isPadding := separator == ' ' && length == 0
@@ -121,6 +123,10 @@ func firstCell(text string, separator byte) (cell string, length int, quoted boo
 		length++
 	}
 	return text[:length], length, false
+}
+
+func isUnclosed(text string) bool {
+	return quotedLength(text, `""`) == 0 || quotedLength(text, `\"`) == 0
 }
 
 // quotedLength returns the length of the quoted string with which a text begins, or 0.

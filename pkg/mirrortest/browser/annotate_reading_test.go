@@ -65,7 +65,7 @@ func testAnnotateReading(t *testing.T, c *chromium) {
 		"quoted cells":    {[]byte(`"rs1",3,"Ann"` + "\n" + `"7","100","A","C","0/1"`), "rs1|7 100 A C"},
 		"VEP's heading":   {[]byte("Uploaded_variation\nrs1\n"), "rs1"},
 
-		"sample first":      {[]byte("Sample\tChr\tPos\tRef\tAlt\nAnn\t7\t100\tA\tG\n"), "a column before the chromosome"},
+		"sample first":      {[]byte("Sample\tChr\tPos\tRef\tAlt\nAnn\t7\t100\tA\tG\n"), "7 100 A G"},
 		"no titles":         {[]byte("NA12878\t7\t100\tA\tG\n"), "a column before the chromosome"},
 		"cut gzip":          {gzipped(vcf, nil)[:60], "damaged or incomplete"},
 		"bgzip without end": {blocks[:len(blocks)-28], "damaged or incomplete"},

@@ -264,6 +264,10 @@ const columns = 8
 // Element extracts the variant from a line. A line is plain text, a JSON string, or a JSON object with the key "input"
 // or the singular of list. If list is "variants", the object may instead have VCF columns as keys.
 func Element(line ensembl.Line, list string) (string, error) {
+	if line.Fault != "" {
+		return "", ensembl.BadRequest("%s", line.Fault)
+	}
+
 	text := strings.TrimSpace(line.Text)
 	if line.Cut {
 		if f := strings.SplitN(line.Text, "\t", columns+1); len(f) > columns {

@@ -1,0 +1,262 @@
+// Reads a table of variants by its titles, as table_titles.go and table_rows.go of pkg/ensembl/vep/internal/input do.
+import {clean, cutRow} from './tables-rows.js';
+
+const separators = '\t;,| ';
+
+const titlesOfRoles = Object.entries({
+  chr: 'chr chrom chromosome xchr xchrom chrname chromosomename contig seqname seqnames seqregionname',
+  pos: 'pos position bp basepairlocation pos1based start startpos startposition',
+  end: 'end stop endpos endposition',
+  ref: 'ref reference refallele referenceallele refbase',
+  alt: `alt alts alternate alternative altallele alternateallele alternativeallele altbase variantallele
+    tumorseqallele2`,
+  alleles: 'allele alleles allelestring refalt',
+  locus: 'locus location chrpos',
+  firstAlt: 'tumorseqallele1',
+  unordered: 'a0 a1 a2 allele0 allele1 allele2 ea nea effectallele otherallele majorallele minorallele',
+  strand: 'strand',
+  info: 'info',
+  id: 'id name identifier',
+  variant: 'variant variants variantid uploadedvariation rsid snp snpid dbsnp spdi hgvs hgvsc hgvsg hgvsp',
+});
+const roleOfTitle = new Map(titlesOfRoles.flatMap(([role, all]) => all.split(/\s+/).map((title) => [title, role])));
+
+const parts = ['chr', 'pos', 'ref', 'alt'];
+const titleNoise = /\[\d+\]|(?:hg|grch)\d\d|\.+\d+$|[._][xy]$|[^\p{L}\d!?]/gu;
+const defaultTitles = /^(?:(?:""[\t;,])?(?:"x"$|"V1")|V1\WV2|[\t;,]0(?:$|\W1\W2))/;
+const wholeVariant =
+  /^(?:rs|CA|COS[MV]|[en]sv)\d+$|:[cgmnpr]\.|[-_: ]\d+[-_: ]?[ACGTN]*[-_:>/][ACGTN]+$|:\d+:\w+:$/i;
+const missing = /^(?:NA|#?N\/A|n\/a|<NA>|NaN|nan|None|NULL|null)$/;
+
+const isNumber = (cell) => /^\d+$/.test(cell);
+const isBases = (cell) => /^[ACGTN-]+$/i.test(cell) && !missing.test(cell);
+
+// R reads a column that has only T as logical values.
+const allele = (cell) => (cell === 'TRUE' ? 'T' : cell);
+
+// wholeNumber returns the digits of a position, or else the cell. R's 1e+05 is exact, and a spreadsheet's is rounded.
+function wholeNumber(cell) {
+  if (/^\d{1,3}\.000$/.test(cell)) return cell;
+  if (/^[1-9]\d{0,2}(?:[,.' ]\d{3})+$/.test(cell)) return cell.replace(/\D/g, '');
+
+  const [, decimals = '', letter, exponent] = /^[1-9](?:[.,](\d+))?(e)\+?0?(\d)$/i.exec(cell) ?? [];
+  const isExact = decimals.length >= Number(exponent) || (letter === 'e' && cell.length <= Number(exponent));
+  return isExact ? String(Number(cell.replace(',', '.'))) : cell.replace(/^(\d+)[.,]0+$/, '$1');
+}
+
+/** RowFault is the reason why one row has no variant. */
+export class RowFault extends Error {}
+
+/** findTable returns the table whose titles a line has, or null. */
+export function findTable(text, line) {
+  let best = null;
+  for (const separator of separators) {
+    const table = new Table(text, separator, line);
+    if (!table.hasTitles() && !defaultTitles.test(text)) continue;
+
+    const gain = best ? table.roles.size - best.roles.size : 1;
+    if (gain > 0 || (gain === 0 && best.titles.cells.length === 1)) best = table;
+  }
+  return best;
+}
+
+class Table {
+  roles = new Map(); // the columns of each
+  at = {}; // the chosen column of each role; `whole` holds whole variants
+  shift = 0; // 1 if each row begins with a name that has no title
+  isAligned = false; // a row has proved shift
+
+  constructor(text, separator, line) {
+    this.separator = separator;
+    this.titles = cutRow(text, separator, line);
+
+    this.titles.cells.forEach((title, column) => {
+      const role = title.length <= 50 && roleOfTitle.get(title.toLowerCase().replace(titleNoise, ''));
+      if (!role) return;
+      this.roles.set(role, [...(this.roles.get(role) ?? []), column]);
+      this.at[role] ??= column;
+    });
+    this.siteRoles = [...parts, 'unordered'].filter((role) => this.roles.has(role)).length;
+  }
+
+  // hasTitles tells titles from a sentence, and from a row with a value such as SNP.
+  hasTitles() {
+    const {cells, quoted} = this.titles;
+    const hasValues = /\d/.test(cells.slice(0, 2).join()) || cells.some((c) => isNumber(c) || wholeVariant.test(c));
+    const isSentence = this.separator === ' ' && !quoted && this.siteRoles < 2 && this.at.variant !== 0;
+    return this.siteRoles > 2 || (this.roles.size > 0 && !hasValues && !isSentence);
+  }
+
+  // hasFixedOrder reports whether the titles agree with a format that needs none.
+  hasFixedOrder() {
+    const {at, titles} = this;
+    const ref = [at.end, at.id, at.variant].includes(2) ? 3 : 2;
+    const agrees = [0, 1, ref, ref + 1].every((column, i) => (at[parts[i]] ?? column) === column);
+    return agrees && titles.cell(0) !== '' && !('unordered' in at) && (ref === 3 || titles.width <= 4);
+  }
+
+  refuse(reason) {
+    throw new Error(`The titles in line ${this.titles.line} leave a doubt: ${reason}.`);
+  }
+
+  checkSingle(...roles) {
+    for (const role of roles) {
+      const [first, second] = (this.roles.get(role) ?? []).map((column) => this.titles.cell(column));
+      if (second) this.refuse(`both '${first}' and '${second}' may be the column ${role}. Rename or remove one`);
+    }
+  }
+
+  /** begin chooses the columns by the first row. It returns false if the rows are to be read as they are. */
+  begin(first) {
+    const {at} = this;
+    const locus = Math.max(at.pos ?? -1, at.locus ?? -1);
+    const hasLocus = !('chr' in at) && locus >= 0 && (first.cell(locus) + first.cell(locus + 1)).includes(':');
+    const hasPlace = hasLocus || ('chr' in at && 'pos' in at);
+    const hasPair = 'alleles' in at && !('ref' in at) && !('alt' in at) && at.variant !== 0;
+    if (!hasPlace || !(hasPair || ('ref' in at && 'alt' in at))) return this.chooseWhole(first);
+
+    this.checkSingle(...parts, 'end', ...(hasPair ? ['alleles', 'strand'] : []));
+    const isFixed = this.hasFixedOrder();
+    const isForward = isFixed || /^Tumor_Seq_Allele2$/i.test(this.titles.cell(at.alt));
+
+    if (hasLocus) at.pos = locus;
+    if (at.variant === 2 && at.ref === 3) at.id ??= 2;
+    if (!hasPair) delete at.alleles;
+    if (!hasPair && isForward) delete at.strand;
+
+    const own = [...parts, 'end', 'alleles'].flatMap((role) => at[role] ?? []);
+    this.last = Math.max(...own);
+    this.isLeading = this.last < own.length || isFixed;
+    this.align(first);
+    return true;
+  }
+
+  chooseWhole(first) {
+    const {at, roles, titles} = this;
+    at.whole = titles.cells.findIndex((title) => title !== '');
+    this.align(first);
+    if (this.isAligned || at.whole === at.variant) return true;
+
+    const hasRowNames = at.whole > 0 || (first.quoted && this.mayHaveName(first));
+    const hasParts = this.siteRoles > 1 || (roles.size === 0 && titles.width > 3);
+    if (hasParts && this.hasFixedOrder() && !this.mayHaveName(first)) return false;
+
+    if (hasParts && (roles.size > 0 || hasRowNames)) {
+      const lacking = parts.filter((role) => !roles.has(role)).join(' or ');
+      this.refuse(`no column is named ${lacking}. Name the columns chr, pos (counted from 1), ref and alt`);
+    }
+
+    this.checkSingle('variant');
+    at.whole = at.variant ?? at.id ?? at.whole;
+    return true;
+  }
+
+  /** cut splits a row. One that was typed may have another separator than the titles. */
+  cut(text) {
+    let row = cutRow(text, this.separator);
+    for (const other of separators) {
+      if (row.cells.length === 1 && !row.open) row = cutRow(text, other);
+    }
+    return row;
+  }
+
+  mayHaveName(row) {
+    return this.titles.cell(0) !== '' && row.cells.length > this.titles.width;
+  }
+
+  /** fits reports whether a row has a variant in the table's columns. */
+  fits(row, shift = this.shift) {
+    const {whole, pos, end, id, ref, alleles} = this.at;
+    if (whole !== undefined) return wholeVariant.test(row.cell(whole + shift));
+
+    const position = row.cell(pos + shift).replace(/^.*:/, '');
+    const bases = allele(row.cell((ref ?? alleles) + shift).split('/')[0]);
+    const others = shift > 0 && id === pos + 1 ? [end, id] : [end];
+    return isNumber(wholeNumber(position)) && isBases(bases) && !others.some((c) => isBases(row.cell(c + shift)));
+  }
+
+  align(row) {
+    if (this.isAligned) return;
+
+    const isLonger = row.width > this.titles.width;
+    if ((isLonger || !this.fits(row, 0)) && this.mayHaveName(row) && this.fits(row, 1)) this.shift = 1;
+    this.isAligned = this.fits(row);
+  }
+
+  /** cell returns a value, or '' if that or the column is missing. */
+  cell(row, column) {
+    if (column === undefined) return '';
+
+    const value = clean(row.cell(column + this.shift));
+    return missing.test(value) ? '' : value.replace(/\s+/g, ' ');
+  }
+
+  /** rewrite returns the variant of a row in a format that needs no titles, or throws a RowFault. */
+  rewrite(row) {
+    this.align(row);
+    if ('whole' in this.at) return this.wholeVariant(row);
+    if (this.isOfOtherFormat(row)) return row.text;
+
+    const [width, titled] = [row.width - this.shift, this.titles.cells.length];
+    const isUneven = (this.separator !== '\t' && width > titled) || (this.separator === ' ' && width < titled);
+    if (isUneven && (!this.isLeading || /^[ACGTN]+$/i.test(this.cell(row, this.last + 1)))) {
+      throw new RowFault(`it has ${width} cells below ${titled} titles. Save the table with tabs`);
+    }
+    return this.fields(row).join('\t');
+  }
+
+  wholeVariant(row) {
+    const {whole} = this.at;
+    const cell = this.cell(row, whole);
+    const isEven = row.width <= this.titles.cells.length + this.shift;
+
+    if (whole + this.shift === 0) {
+      return isEven && this.fits(row) && row.text.includes(this.separator) ? cell : row.text;
+    }
+    if (row.cells.length === 1) return row.text;
+    if (!cell || (!isEven && !this.fits(row))) throw new RowFault('its column of variants is empty or shifted');
+
+    const needsGene = !this.fits(row) && /gene|symbol|transcript/i.test(this.titles.cell(whole - 1));
+    return needsGene ? `${this.cell(row, whole - 1)} ${cell}` : cell;
+  }
+
+  // isOfOtherFormat reports whether a line is no row of the table, but may be an ID, a name or a record of VCF.
+  isOfOtherFormat(row) {
+    const {chr, pos, ref} = this.at;
+    if (chr !== 0 || pos !== 1 || this.shift > 0) return row.cells.length === 1;
+
+    const hasID = ref === 2 && row.width > this.titles.cells.length && /^(?:\.|rs\d+)$/.test(row.cell(2));
+    return row.width < 4 || hasID;
+  }
+
+  // fields returns the columns of VCF, of ANNOVAR or of VEP's default format.
+  fields(row) {
+    const value = (role) => this.cell(row, this.at[role]);
+    const [chr, place = ''] = 'chr' in this.at ? [value('chr'), value('pos')] : value('pos').split(/:(.*)/);
+    const [pos, end] = [place, value('end').replace(/^\.$/, '')].map(wholeNumber);
+
+    let [ref, alt] = 'alleles' in this.at ? value('alleles').split(/[/>](.*)/) : ['ref', 'alt'].map(value).map(allele);
+    if ('firstAlt' in this.at && (!alt || alt === ref)) alt = allele(value('firstAlt'));
+
+    if (/^$|^#| /.test(chr)) throw new RowFault('it names no chromosome');
+    if (!isNumber(pos)) throw new RowFault(`its position is '${pos}'. Write a whole number with all its digits`);
+    if (value('alleles') && end) return [chr, pos, end, value('alleles'), value('strand') || '+'];
+    if (!ref || !alt) throw new RowFault('an allele is missing. Write its bases, or - for none');
+    if (value('strand').startsWith('-')) {
+      throw new RowFault(
+        'its strand may be that of the alleles or of a gene. ' +
+          'Write the alleles of the forward strand, and rename or remove that column',
+      );
+    }
+
+    if (end && alt[0] !== '<') {
+      const fits = isNumber(end) && (ref === '-' || end - pos === ref.length - 1);
+      if (!fits) throw new RowFault(`its end ${end} does not fit its alleles. Write the last position of ref`);
+      return [chr, pos, end, ref, alt];
+    }
+
+    const info = [end && `END=${end}`, value('info')].filter((field) => field.includes('=')).join(';');
+    const isPlain = !info && /^[ACGTN,/-]+$/i.test(alt);
+    return isPlain ? [chr, pos, ref, alt] : [chr, pos, '.', ref, alt, '.', '.', info || '.'];
+  }
+}

@@ -1,0 +1,291 @@
+package input
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/spelling"
+	"mirrornet/pkg/hgvs"
+	"mirrornet/pkg/internal/idlist"
+	"mirrornet/pkg/textfile"
+)
+
+// This file finds a table with titles in a stream. The dashboard's annotate-titles.js follows the same rules, because
+// the page sends only a variant's own columns. Both pass testdata/tables.json.
+
+const (
+	// mostLinesAbove limits the lines above the titles.
+	mostLinesAbove = 10
+	// mostLinesOfRow limits the line breaks in the quoted cells of a row.
+	mostLinesOfRow = 100
+)
+
+// tableReader passes on the lines of a stream, with the variant in place of each row of a table.
+type tableReader struct {
+	source ensembl.NextLine
+	ahead  []ensembl.Line // read, but not yet passed on
+	err    error          // of source
+
+	listed    int     // lines that belong to no table
+	titles    *titles // until their first row
+	inComment bool    // the titles may be a mere remark
+	table     *table
+}
+
+// ReadTables implements [ensembl.Lines.Rewrite].
+func ReadTables(source ensembl.NextLine) ensembl.NextLine { return (&tableReader{source: source}).next }
+
+// peek returns the text of the i-th line that is not yet passed on.
+func (r *tableReader) peek(i int) (text string, ok bool) {
+	for len(r.ahead) <= i && r.err == nil {
+		var line ensembl.Line
+		line, r.err = r.source()
+		if r.err == nil {
+			r.ahead = append(r.ahead, line)
+		}
+	}
+
+	if len(r.ahead) <= i {
+		return "", false
+	}
+	return r.ahead[i].Text, true
+}
+
+func (r *tableReader) take() (line ensembl.Line, err error) {
+	switch {
+	case len(r.ahead) > 0:
+		line, r.ahead[0] = r.ahead[0], line
+		r.ahead = r.ahead[1:]
+		return line, nil
+	case r.err != nil:
+		return line, r.err
+	}
+	return r.source()
+}
+
+func isBlank(text string) bool { return strings.Trim(text, " \t,;\"") == "" }
+
+func (r *tableReader) next() (ensembl.Line, error) {
+	line, err := r.take()
+	if err != nil || r.listed > mostLinesAbove {
+		return line, err
+	}
+	if isBlank(line.Text) {
+		return line, nil
+	}
+	if r.table != nil {
+		return r.readRow(line), nil
+	}
+
+	r.splitAtReturns(&line)
+	if textfile.IsComment(line.Text) && !r.titles.isNumberedRow(line.Text) {
+		r.readComment(line)
+		return line, nil
+	}
+	if r.readTitles(line) || r.isCaption(line.Text) {
+		return ensembl.Line{}, nil
+	}
+
+	if err := r.beginTable(&line); err != nil {
+		return line, err
+	}
+	if r.table != nil {
+		return r.readRow(line), nil
+	}
+	r.listed++
+	return line, nil
+}
+
+// splitAtReturns splits a table that has only carriage returns between its lines.
+func (r *tableReader) splitAtReturns(line *ensembl.Line) {
+	first, rest, found := strings.Cut(line.Text, "\r")
+	if !found || line.Number > 1 || line.Cut || findTitles(first) == nil {
+		return
+	}
+
+	source, number := r.source, line.Number
+	line.Text = first
+	r.source = func() (ensembl.Line, error) {
+		if rest == "" {
+			return source()
+		}
+
+		number++
+		first, rest = CutLine(rest)
+		return ensembl.Line{Text: first, Number: number}, nil
+	}
+}
+
+func (r *tableReader) readComment(line ensembl.Line) {
+	if vcfTitles.MatchString(line.Text) {
+		r.listed = mostLinesAbove + 1
+		return
+	}
+	if strings.HasPrefix(line.Text, "##") || (r.titles != nil && !r.inComment) {
+		return
+	}
+
+	if t := findTitles(strings.TrimLeft(line.Text, "# ")); t != nil {
+		t.line = line.Number
+		r.titles, r.inComment = t, true
+	}
+}
+
+// readTitles reports whether a line has titles, and if so ends the table above it.
+func (r *tableReader) readTitles(line ensembl.Line) bool {
+	t := findTitles(line.Text)
+	if t == nil {
+		return false
+	}
+
+	// A stray word must not replace the titles that name a variant's parts.
+	isInTable := r.table != nil && t.siteRoles() < 3 && !slices.Equal(t.Cells(), r.table.Cells())
+	if isInTable || (r.titles != nil && !r.inComment && t.siteRoles() < r.titles.siteRoles()) {
+		return false
+	}
+
+	r.table = nil
+	if t.IsOpen() {
+		t = titlesAt(r.complete(line.Text, t.separator), t.separator)
+	}
+	t.line = line.Number
+	r.titles, r.inComment = t, false
+	return true
+}
+
+// phrase matches the start of "Table S1" and "My variants".
+var phrase = regexp.MustCompile(`^"?(?:\pL\p{Ll}+:? |\pL+:? \pL\p{Ll}+\b)`)
+
+// isCaption reports whether a line is a phrase above the titles of a table.
+func (r *tableReader) isCaption(text string) bool {
+	const longest = 2000
+
+	isPhrase := func(text string) bool {
+		if len(text) > longest || !phrase.MatchString(text) || hgvs.Resembles(text) {
+			return false
+		}
+		e := spelling.Recognise(text, spelling.Unknown)
+		return e.Fields == nil && !spelling.IsKnownID(e.Text)
+	}
+	if r.listed > 0 || (r.titles != nil && r.titles.siteRoles() > 1) || !isPhrase(text) {
+		return false
+	}
+
+	for i := range mostLinesAbove {
+		below, ok := r.peek(i)
+		if findTitles(below) != nil {
+			return true
+		}
+		if !ok || len(below) > longest || (!isBlank(below) && !isPhrase(below)) {
+			break
+		}
+	}
+	return false
+}
+
+// beginTable sets r.table if a line is the first row below some titles.
+func (r *tableReader) beginTable(line *ensembl.Line) (err error) {
+	t := r.titles
+	if t == nil {
+		return nil
+	}
+	r.titles = nil
+
+	first := r.cut(t, line)
+	if r.inComment && t.separator == ' ' && first.Len() != t.Len() {
+		return nil
+	}
+	if r.table, err = newTable(t, first); err != nil {
+		return ensembl.BadRequest("The titles in line %d leave a doubt: %s", t.line, err)
+	}
+	return nil
+}
+
+// cut returns the row that begins in a line, and extends the line to that row.
+func (r *tableReader) cut(t *titles, line *ensembl.Line) idlist.Row {
+	row := t.cut(line.Text)
+	if !row.IsOpen() {
+		return row
+	}
+
+	if r.table == nil {
+		r.table, _ = newTable(t, row) // it tells where the next row begins; beginTable reports the error
+		defer func() { r.table = nil }()
+	}
+	line.Text = r.complete(line.Text, t.separator)
+	return t.cut(line.Text)
+}
+
+// complete adds the lines up to the end of a quoted cell. A quote that is still open at the next row is text.
+func (r *tableReader) complete(first string, separator byte) string {
+	text := []byte(first)
+	for i := 0; i < mostLinesOfRow && len(text) < ensembl.MaxLine; i++ {
+		more, ok := r.peek(i)
+		if !ok || r.isRow(first, more) {
+			break
+		}
+
+		text = append(append(text, '\n'), more...)
+		if !strings.Contains(more, `"`) {
+			continue
+		}
+
+		row, rest := idlist.CutRow(string(text), separator)
+		if row.IsOpen() {
+			continue
+		}
+		if rest != "" {
+			break
+		}
+		r.ahead = slices.Delete(r.ahead, 0, i+1)
+		return string(text)
+	}
+	return first
+}
+
+// isRow reports whether a line has a variant, although the open row above it has one too.
+func (r *tableReader) isRow(above, text string) bool {
+	t := r.table
+	return t != nil && t.fits(t.cut(text), t.shift) && t.fits(t.cut(above), t.shift)
+}
+
+func (r *tableReader) readRow(line ensembl.Line) ensembl.Line {
+	t := r.table
+	if textfile.IsComment(strings.TrimPrefix(line.Text, `"`)) && !t.isNumberedRow(line.Text) {
+		return line
+	}
+
+	row := r.cut(t.titles, &line)
+	text, err := t.rewrite(line.Text, row)
+
+	if err != nil || !t.fits(row, t.shift) {
+		if hasTitles := r.readTitles(line); hasTitles {
+			return ensembl.Line{}
+		}
+	}
+
+	switch {
+	case err != nil:
+		if t.isNumberedRow(line.Text) { // it must not pass for a comment
+			line.Text = strings.TrimPrefix(line.Text, "#")
+		}
+		line.Fault = "The row cannot be read: " + err.Error()
+	case !line.Cut || text == line.Text:
+		line.Text = text
+	default:
+		line.Fault = "The row is too long. Remove columns"
+	}
+	return line
+}
+
+// isNumberedRow tells a row that begins with a name such as #12 from a comment. t may be nil.
+func (t *titles) isNumberedRow(text string) bool {
+	if t == nil || t.column(chromRole) < 1 {
+		return false
+	}
+
+	row := t.cut(text)
+	return row.Len() >= len(t.Cells()) && isNumber(strings.TrimPrefix(row.Cell(0), "#"))
+}

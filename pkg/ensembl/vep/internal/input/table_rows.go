@@ -1,0 +1,299 @@
+package input
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"mirrornet/pkg/ensembl/internal/spelling"
+	"mirrornet/pkg/internal/iditem"
+	"mirrornet/pkg/internal/idlist"
+)
+
+// table rewrites the rows below some titles in a format that needs no titles.
+type table struct {
+	*titles
+	// These are columns, or -1. The table has either whole or pos.
+	whole, chrom, pos, end, ref, alt, firstAlt, alleles, strand, id, info int
+
+	last      int  // column of the position and the alleles
+	isLeading bool // no other column stands before last
+	shift     int  // 1 if each row begins with a name that has no title
+	isAligned bool // a row has proved shift
+}
+
+// newTable chooses the columns. It returns nil if the rows are to be read as they are.
+func newTable(h *titles, first idlist.Row) (*table, error) {
+	t := &table{titles: h, whole: -1, alleles: -1, chrom: h.column(chromRole), pos: h.column(posRole),
+		end: h.column(endRole), ref: h.column(refRole), alt: h.column(altRole), firstAlt: h.column(firstAltRole),
+		strand: h.column(strandRole), id: h.column(idRole), info: h.column(infoRole)}
+
+	hasPlace := t.chrom >= 0 && t.pos >= 0
+	if t.chrom < 0 {
+		t.pos = max(t.pos, h.column(locusRole))
+		hasPlace = t.pos >= 0 && strings.Contains(first.Cell(t.pos)+first.Cell(t.pos+1), ":")
+	}
+	if t.id < 0 && h.column(wholeRole) == 2 && t.ref == 3 { // where VCF has its ID
+		t.id = 2
+	}
+
+	isMAF := strings.EqualFold(t.cell(h.Row, t.alt), "Tumor_Seq_Allele2")
+	isWholeMAF := isMAF && t.chrom == 4 && t.pos == 5 && t.ref == 10 && t.alt == 12 && t.separator == '\t'
+	alleles := []role{refRole, altRole}
+
+	switch {
+	case isWholeMAF && !first.MayHaveName(h.Row):
+		return nil, nil
+	case hasPlace && t.ref < 0 && t.alt < 0 && h.has(allelesRole) && h.column(wholeRole) != 0:
+		t.alleles, alleles = h.column(allelesRole), []role{allelesRole, strandRole}
+	case !hasPlace || t.ref < 0 || t.alt < 0:
+		return t.chooseWhole(first)
+	case isMAF || h.haveFixedOrder(): // MAF, ANNOVAR and VCF have the alleles of the forward strand
+		t.strand = -1
+	}
+
+	own := slices.DeleteFunc([]int{t.chrom, t.pos, t.end, t.ref, t.alt, t.alleles}, func(c int) bool { return c < 0 })
+	t.last = slices.Max(own)
+	t.isLeading = t.last < len(own) || h.haveFixedOrder()
+	return t, h.doubt(append(alleles, chromRole, posRole, endRole)...)
+}
+
+// chooseWhole looks for a column that holds whole variants.
+func (t *table) chooseWhole(first idlist.Row) (*table, error) {
+	t.whole = slices.IndexFunc(t.Cells(), func(title string) bool { return title != "" })
+	t.align(first)
+	hasRowNames := t.whole > 0 || (first.IsQuoted() && first.MayHaveName(t.Row))
+	hasParts := t.siteRoles() > 1 || (len(t.columns) == 0 && len(t.Cells()) > 3)
+
+	switch {
+	case t.isAligned || t.whole == t.column(wholeRole):
+		return t, nil
+	case hasParts && t.haveFixedOrder() && !first.MayHaveName(t.Row):
+		return nil, nil
+	case hasParts && (len(t.columns) > 0 || hasRowNames):
+		return nil, t.lack()
+	case t.has(wholeRole):
+		t.whole = t.column(wholeRole)
+		return t, t.doubt(wholeRole)
+	}
+
+	t.whole = max(t.whole, t.column(idRole))
+	return t, nil
+}
+
+// cut splits a row. One that was typed may have another separator than the titles.
+func (t *titles) cut(text string) idlist.Row {
+	row, _ := idlist.CutRow(text, t.separator)
+	for i := 0; row.Len() == 1 && !row.IsOpen() && i < len(idlist.Separators); i++ {
+		row, _ = idlist.CutRow(text, idlist.Separators[i])
+	}
+	return row
+}
+
+// fits reports whether a row has a variant in the table's columns, if these are shifted.
+func (t *table) fits(row idlist.Row, shift int) bool {
+	if t.whole >= 0 {
+		return wholeVariant.MatchString(row.Cell(t.whole + shift))
+	}
+
+	pos := row.Cell(t.pos + shift)
+	_, isPosition := spelling.Position(wholeNumber(pos[strings.LastIndexByte(pos, ':')+1:]))
+	ref, _, _ := strings.Cut(row.Cell(max(t.ref, t.alleles)+shift), "/")
+	isBases := func(cell string) bool { return cell != "." && spelling.IsBases(allele(cell)) }
+	hasEnd := t.end < 0 || !isBases(row.Cell(t.end+shift))
+	hasID := t.id != t.pos+1 || !isBases(row.Cell(t.id+shift))
+	return isPosition && isBases(ref) && hasEnd && (hasID || shift == 0)
+}
+
+// align learns from the first row with a variant whether the rows have names, as those of R's write.table.
+func (t *table) align(row idlist.Row) {
+	if t.isAligned {
+		return
+	}
+
+	asTitled, shifted := t.fits(row, 0), row.MayHaveName(t.Row) && t.fits(row, 1)
+	t.isAligned = asTitled || shifted
+	if shifted && (!asTitled || len(row.Cells()) > len(t.Cells())) {
+		t.shift = 1
+	}
+}
+
+func (t *table) cell(row idlist.Row, column int) string {
+	if column < 0 {
+		return ""
+	}
+
+	cell := row.Cell(column + t.shift)
+	if isNumber(cell) || (len(cell) == 1 && spelling.IsBases(cell)) {
+		return cell
+	}
+
+	cell = iditem.Clean(cell)
+	if isMissing(cell) {
+		return ""
+	}
+	return strings.Join(strings.Fields(cell), " ")
+}
+
+// rewrite returns the variant of a row. text is the whole row.
+func (t *table) rewrite(text string, row idlist.Row) (string, error) {
+	t.align(row)
+	width := len(row.Cells()) - t.shift
+
+	if t.whole >= 0 {
+		return t.wholeVariant(text, row)
+	}
+	if t.isOfOtherFormat(row) || t.isRecord(text, row) {
+		return text, nil
+	}
+
+	isUneven := (t.separator != '\t' && width > t.Len()) || (t.separator == ' ' && width < t.Len())
+	if isUneven && (!t.isLeading || spelling.IsBases(strings.Trim(t.cell(row, t.last+1), ".-"))) {
+		return "", fmt.Errorf("it has %d cells below %d titles. Save the table with tabs", width, t.Len())
+	}
+
+	fields, err := t.fields(row)
+	return strings.Join(fields, "\t"), err
+}
+
+// isRecord reports whether a row has the columns of VCF, and no value that R has changed. It then keeps its samples.
+func (t *table) isRecord(text string, row idlist.Row) bool {
+	hasSite := t.chrom == 0 && t.pos == 1 && t.id == 2 && t.ref == 3 && t.alt == 4
+	hasNoOthers := t.Len() == 5 || (t.info == columns-1 && t.end < 0)
+	if !hasSite || !hasNoOthers || t.shift > 0 || t.separator == '|' || strings.Contains(text, "\n") {
+		return false
+	}
+
+	isChanged := func(cell string) bool { return allele(cell) != cell }
+	return !strings.ContainsAny(row.Cell(t.pos), "eE") && !isChanged(row.Cell(t.ref)) && !isChanged(row.Cell(t.alt))
+}
+
+var geneTitle = regexp.MustCompile(`(?i)gene|symbol|transcript`)
+
+// wholeVariant returns a row's cell. A list with a title may also have variants of several cells.
+func (t *table) wholeVariant(text string, row idlist.Row) (string, error) {
+	cell, fits := t.cell(row, t.whole), t.fits(row, t.shift)
+	isEven := len(row.Cells()) <= t.Len()+t.shift
+	isRow := isEven && fits && strings.IndexByte(text, t.separator) >= 0
+
+	switch {
+	case row.Len() == 1 || (t.whole+t.shift == 0 && !isRow):
+		return text, nil
+	case cell == "" || cell[0] == '#' || (!isEven && !fits):
+		return "", errors.New("its column of variants is empty or shifted")
+	case !fits && t.whole > 0 && geneTitle.MatchString(t.Cell(t.whole-1)): // as in BRAF V600E
+		return t.cell(row, t.whole-1) + " " + cell, nil
+	}
+	return cell, nil
+}
+
+// isOfOtherFormat reports whether a line is no row of the table, but may be an ID, a name or a record of VCF.
+func (t *table) isOfOtherFormat(row idlist.Row) bool {
+	width := len(row.Cells())
+	if t.chrom != 0 || t.pos != 1 || t.shift > 0 {
+		return row.Len() == 1
+	}
+
+	hasID := t.ref == 2 && width > t.Len() && (row.Cell(2) == "." || spelling.IsKnownID(row.Cell(2)))
+	return width < 4 || hasID
+}
+
+// fields returns the columns of VCF, of ANNOVAR or of VEP's default format.
+func (t *table) fields(row idlist.Row) ([]string, error) {
+	chrom, pos := t.cell(row, t.chrom), t.cell(row, t.pos)
+	if t.chrom < 0 {
+		chrom, pos, _ = strings.Cut(pos, ":")
+	}
+	pos, end := wholeNumber(pos), wholeNumber(strings.Trim(t.cell(row, t.end), "."))
+	id, strand := strings.ReplaceAll(t.cell(row, t.id), " ", "_"), t.cell(row, t.strand)
+
+	ref, alt := allele(t.cell(row, t.ref)), allele(t.cell(row, t.alt))
+	if t.firstAlt >= 0 && (alt == "" || alt == ref) {
+		alt = allele(t.cell(row, t.firstAlt))
+	}
+	if t.alleles >= 0 {
+		ref, alt, _ = strings.Cut(strings.Replace(t.cell(row, t.alleles), ">", "/", 1), "/")
+	}
+
+	switch {
+	case chrom == "" || chrom[0] == '#' || strings.Contains(chrom, " "):
+		return nil, errors.New("it names no chromosome")
+	case !isNumber(pos):
+		return nil, fmt.Errorf("its position is '%.40s'. Write a whole number with all its digits", pos)
+	case t.alleles >= 0 && end != "" && ref != "":
+		return []string{chrom, pos, end, t.cell(row, t.alleles), cmp.Or(strand, "+"), id}[:5+min(len(id), 1)], nil
+	case ref == "" || alt == "":
+		return nil, errors.New("an allele is missing. Write its bases, or - for none")
+	case strings.HasPrefix(strand, "-"):
+		return nil, errors.New("its strand may be that of the alleles or of a gene. Write the alleles of the forward " +
+			"strand, and rename or remove that column")
+	}
+	return siteFields([]string{chrom, pos, cmp.Or(id, "."), ref, alt}, end, t.cell(row, t.info))
+}
+
+// siteFields completes the columns CHROM to ALT of a row, which may also have an end and an INFO.
+func siteFields(site []string, end, info string) ([]string, error) {
+	pos, id := site[1], site[2]
+	ref, alt := site[3], site[4]
+
+	switch {
+	case end != "" && alt[0] == '<':
+		return append(site, ".", ".", strings.TrimSuffix("END="+end+";"+strings.Trim(info, "."), ";")), nil
+	case end != "":
+		site[2] = end
+		if !spelling.HasEnd(site) {
+			return nil, fmt.Errorf("its end %.40s does not fit its alleles. Write the last position of ref", end)
+		}
+		return site, nil
+	case spelling.MayBeEnd(pos, id, ref) && (ref == "-" || alt == "-"):
+		site[2] = "."
+	case strings.Contains(info, "=") || info == "." || spelling.MayBeEnd(pos, id, ref):
+		return append(site, ".", ".", cmp.Or(info, ".")), nil
+	case id == "." && ref != "." && spelling.IsBases(ref) && info == "":
+		return slices.Delete(site, 2, 3), nil
+	}
+	return site, nil
+}
+
+// isMissing spares the dash and the dot, which are alleles.
+func isMissing(cell string) bool { return len(cell) > 1 && iditem.IsMissing(cell) }
+
+// allele undoes R's reading of a column that has only T. Its NA is no pair of bases.
+func allele(cell string) string {
+	if cell == "TRUE" {
+		return "T"
+	}
+	if isMissing(cell) {
+		return ""
+	}
+	return cell
+}
+
+var scientific = regexp.MustCompile(`^([1-9])(?:[.,](\d+))?([eE])\+?0?(\d)$`)
+
+// wholeNumber returns the digits of a position, or else the cell. R writes 1e+05 only if that is exact and shorter,
+// whereas a spreadsheet's 5.06E+07 has lost digits.
+func wholeNumber(cell string) string {
+	if cell == "" || isNumber(cell) {
+		return cell
+	}
+	if n, ok := spelling.Position(cell); ok {
+		return strconv.Itoa(n)
+	}
+
+	m := scientific.FindStringSubmatch(cell)
+	if m == nil {
+		return cell
+	}
+
+	decimals, exponent := strings.TrimRight(m[2], "0"), int(m[4][0]-'0')
+	isExact := len(m[2]) >= exponent || (m[3] == "e" && len(cell) <= exponent)
+	if !isExact || len(decimals) > exponent {
+		return cell
+	}
+	return m[1] + decimals + strings.Repeat("0", exponent-len(decimals))
+}
