@@ -40,6 +40,8 @@ type FileOptions struct {
 	EmptyField func(name string)
 	// CommonLines, if set, counts the lines that FilterCommon leaves out.
 	CommonLines *atomic.Int64
+	// Tables, if set, is told what the score tables give.
+	Tables *TableReport
 }
 
 // Table is a layout of TSV.

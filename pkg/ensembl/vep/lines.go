@@ -157,6 +157,7 @@ func (s *stream) appendResults(ctx context.Context, w *worker, dst []byte, in *i
 	} else {
 		out, err = w.writer.AppendLines(ctx, dst, in.verbatim, variants)
 	}
+	s.local.Tables.count(&w.annotator, len(variants), err)
 	if err != nil && errors.Is(err, ensembl.ErrLongResult) { // the line comes again
 		return nil, err
 	}

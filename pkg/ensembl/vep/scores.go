@@ -234,7 +234,7 @@ func (req *request) readScoreOption(s *scores.Source, value string) annotate.Req
 }
 
 // setScoreColumns names the columns of the requested sources. Values of the same name share a column. A chosen column
-// that is named like a column of something else gets its source's name first, as in dbNSFP_TSL. One of --custom
+// that has the exact name of another column gets its source's name first, as in dbNSFP_TSL. One of --custom
 // replaces the other column.
 func (req *request) setScoreColumns() {
 	if len(req.plugins.Scores) == 0 {
@@ -242,26 +242,30 @@ func (req *request) setScoreColumns() {
 	}
 
 	p := &req.plugins
+	req.local.Tables.start(p.Scores)
+
 	owners := map[string]string{}
 	for _, name := range req.outputOptions().ColumnNames(&req.data) {
-		owners[strings.ToLower(name)] = "the response"
+		owners[name] = "the response"
 	}
 	for _, s := range p.Scores {
 		for n := range s.Outputs {
-			owners[strings.ToLower(s.Column(n))] = s.Name
+			owners[s.Column(n)] = s.Name
 		}
 	}
 
 	indexes := map[string]int{}
-	add := func(s *annotate.RequestedScores, name, value string) {
+	add := func(s *annotate.RequestedScores, own, name, value string) {
 		name = notInColumns.ReplaceAllString(name, "_")
 
 		if s.Custom() && varfile.IsOwnColumn(name) {
 			name = "custom_" + name
 		}
 
-		key := strings.ToLower(name)
-		if s.Custom() { // the keys of INFO can differ by case alone
+		req.local.Tables.nameColumn(s, own, name)
+
+		key := name
+		if s.Custom() {
 			key = "custom:" + name
 			req.replacedColumns = append(req.replacedColumns, name)
 		}
@@ -278,18 +282,18 @@ func (req *request) setScoreColumns() {
 		s := &p.Scores[i]
 		for n, o := range s.Outputs {
 			if name := s.Column(n); name != "" {
-				add(s, name, o.Name)
+				add(s, name, name, o.Name)
 			}
 		}
 
-		for _, name := range s.Chosen {
-			value := strings.ToLower(name)
-			if cmp.Or(owners[value], s.Name) == s.Name && !varfile.IsOwnColumn(name) {
-				owners[value] = s.Name
+		for _, own := range lists.DistinctBy(slices.Clone(s.Chosen), strings.ToLower) { // values are named in lower case
+			name := own
+			if cmp.Or(owners[name], s.Name) == s.Name && !varfile.IsOwnColumn(name) {
+				owners[name] = s.Name
 			} else {
 				name = s.Name + "_" + name
 			}
-			add(s, name, value)
+			add(s, own, name, strings.ToLower(own))
 		}
 	}
 }

@@ -115,7 +115,7 @@ func TestScores(t *testing.T) {
 	for format, separator := range map[string]string{"text/x-vcf": "|", "text/tab-separated-values": "\t"} {
 		got := request("POST", "/vep/human/region?dbNSFP=SIFT_score,TSL,CADD_phred&CADD=1&tsl=1&content-type="+format,
 			`{"variants":["7 43812 . G C"]}`)
-		for _, want := range []string{"|SIFT_score|dbNSFP_TSL|dbNSFP_CADD_phred", "|0.123|5|99", "|25.30|"} {
+		for _, want := range []string{"|SIFT_score|dbNSFP_TSL|CADD_phred", "|0.123|5|99", "|25.30|"} {
 			if !strings.Contains(got, strings.ReplaceAll(want, "|", separator)) {
 				t.Errorf("%s lacks %s:\n%s", format, want, got)
 			}

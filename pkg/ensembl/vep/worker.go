@@ -46,7 +46,7 @@ func (w *worker) serve(req *request) {
 	an.Data, an.Genome = &req.data, &w.genome
 	an.Filter = req.filter
 	an.Options = req.annotate
-	an.Plugins = req.plugins
+	an.SetPlugins(req.plugins)
 
 	out := &w.writer
 	out.Forget()

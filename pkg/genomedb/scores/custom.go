@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -202,8 +201,7 @@ func (tr *track) open() (*Source, error) {
 	}
 
 	for _, t := range s.tables {
-		isVCF := t.Columns().VCF || slices.Contains(t.names, "INFO")
-		if isVCF != (tr.format == "vcf") {
+		if t.isVCF() != (tr.format == "vcf") {
 			Close([]*Source{s})
 			return nil, fmt.Errorf("%s is not of the format %s. Name its own format", t.name, tr.format)
 		}
@@ -263,22 +261,17 @@ const inspected = 1000
 // errEnough ends the reading of a table.
 var errEnough = errors.New("enough rows")
 
-var declaredField = regexp.MustCompile(`^##INFO=<ID=([^,>]+)`)
-
 // inspect reads the header and the first records of a table. It returns what the table cannot give.
 func (tr *track) inspect(ctx context.Context, t *table, hasGenesOf func(file string) bool) (problems []error) {
 	lacking := slices.Clone(tr.fields)
 	found := func(has func(field string) bool) { lacking = slices.DeleteFunc(lacking, has) }
 	found(func(field string) bool { return field == overlapField || tr.promoters })
+	found(func(field string) bool {
+		_, isDeclared := t.numbers[field]
+		return isDeclared
+	})
 
-	header, err := t.Header()
-	for _, line := range header {
-		tr.wholeLists = tr.wholeLists || line == "##source=ClinVar"
-		if m := declaredField.FindStringSubmatch(line); m != nil {
-			found(func(field string) bool { return field == m[1] })
-		}
-	}
-
+	var err error
 	var records int
 	var hasGenes bool
 	look := func(line []byte) error {

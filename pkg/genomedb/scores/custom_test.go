@@ -15,11 +15,12 @@ const vcfTitles = "#CHROM POS ID REF ALT QUAL FILTER INFO\n"
 
 // tracks holds files for --custom and --plugin. A space stands for a tab, and ~ for a space.
 var tracks = map[string]string{
-	"small.vcf": "##INFO=<ID=RARE,Number=1>\n" + vcfTitles +
+	"small.vcf": "##INFO=<ID=RARE,Number=1>\n##INFO=<ID=AF,Number=A>\n##INFO=<Number=R,ID=AD>\n" + vcfTitles +
 		"chr7 100 rs1;rs9 A C,G . PASS AF=0.1,0.2;AD=7,8,9;DB;LIST=a,b,c,d;XAF=5\n" +
 		"chr7 110 . CTT C . A;B AF=0.3\n" +
 		"chr7 120 COSV1 A T . . AF=1\nchr7 120 COSV1 A T . . AF=2;DB\n",
-	"clinvar.vcf": "##source=ClinVar\n" + vcfTitles + "7 100 1 A C . . SIG=Pathogenic,_low_penetrance\n",
+	"clinvar.vcf": "##INFO=<ID=SIG,Number=.>\n##INFO=<ID=CI,Number=2>\n" + vcfTitles +
+		"7 100 1 A C . . SIG=Pathogenic,_low_penetrance\n7 110 2 A C,G . . SIG=a,b;CI=1,2;NEW=x,y,z\n",
 	"sv.vcf": vcfTitles + "7 100 del N <DEL> . . END=200\n7 100 dup N <DUP> . . END=400\n" +
 		"7 150 ins N <INS> . . SVLEN=900\n",
 	"eve.vcf":     vcfTitles + "7 100 . A C . . EVE=0.3;Class60=Benign;Class75=Uncertain;popEVE=-2\n",
@@ -76,6 +77,7 @@ func TestCustomRecords(t *testing.T) {
 		{"small.vcf,S,vcf", smallAt(110, "", "A"), ""},
 		{"small.vcf,S,vcf,exact,0,AF,DB", smallAt(120, "A", "T"), "COSV1 AF=1 FILTER=. DB=1"},
 		{"clinvar.vcf,C,vcf,exact,0,SIG", smallAt(100, "A", "C"), "1 SIG=Pathogenic,_low_penetrance FILTER=."},
+		{"clinvar.vcf,C,vcf,exact,0,SIG,CI,NEW", smallAt(110, "A", "G"), "2 SIG=a,b CI=1,2 NEW=x,y,z FILTER=."},
 
 		{"sv.vcf,S,vcf", deletion, "del / dup / ins"},
 		{"sv.vcf,S,vcf,exact", deletion, "del"},

@@ -73,7 +73,7 @@ func (s *Source) FindAll(ctx context.Context, q Query) (rows []Row, err error) {
 	}
 
 	for _, t := range s.tables {
-		sequence, ok := t.sequences[plainChromosome(q.Chromosome)]
+		sequence, ok := t.sequence(q.Chromosome)
 		if !ok {
 			continue
 		}

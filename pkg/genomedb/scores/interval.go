@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"strings"
 
 	"mirrornet/pkg/effect"
 )
@@ -18,14 +17,19 @@ func (s *Source) inInterval(ctx context.Context, t *table, sequence string, q Qu
 		wanted.End = wanted.Start
 	}
 
-	err = t.Each(ctx, sequence, wanted.Start, wanted.End, func(line []byte) error {
+	first := wanted.Start
+	if s.match == byCover { // the index may have a symbolic allele only at the base before it
+		first--
+	}
+
+	err = t.Each(ctx, sequence, first, wanted.End, func(line []byte) error {
 		r := t.row(line)
 		start, end, err := t.Interval(line)
 		if err != nil || !r.passes() {
 			return err
 		}
 
-		if s.match == byCover && !covers(wanted, r.structural(start, end), q.Cover) {
+		if s.match == byCover && !r.isCovered(effect.Range{Start: start, End: end}, q) {
 			return nil
 		}
 		if len(rows) == MaxRows {
@@ -42,18 +46,13 @@ func (s *Source) inInterval(ctx context.Context, t *table, sequence string, q Qu
 // vcfALT is the number of VCF's column ALT.
 const vcfALT = 5
 
-// structural returns the bases that the row's structural variant affects, given the interval of its line. The position
-// of a symbolic allele is that of the base before it.
-func (r *Row) structural(start, end int) effect.Range {
-	alt := at(r.cells, vcfALT)
-	if !r.table.Columns().VCF || !strings.HasPrefix(alt, "<") {
-		return effect.Range{Start: start, End: end}
+// isCovered reports whether a query's variant covers that of the row. record is the interval of the row's line.
+func (r *Row) isCovered(record effect.Range, q Query) bool {
+	v := q.Variant.Range
+	if r.table.Columns().VCF && r.isSymbolic() {
+		record, v = r.comparedWith(q.Variant)
 	}
-
-	if strings.HasPrefix(alt, "<INS") {
-		end = start
-	}
-	return effect.Range{Start: start + 1, End: max(end, start+1)}
+	return covers(effect.Range{Start: min(v.Start, v.End), End: max(v.Start, v.End)}, record, q.Cover)
 }
 
 // covers reports whether a variant covers a percentage of another. With 0, their intervals must be equal.
@@ -78,7 +77,7 @@ func (s *Source) FindFor(ctx context.Context, chromosome string, target Target) 
 			continue
 		}
 
-		sequence, ok := t.sequences[plainChromosome(chromosome)]
+		sequence, ok := t.sequence(chromosome)
 		if !ok {
 			continue
 		}

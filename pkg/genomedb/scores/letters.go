@@ -28,14 +28,13 @@ func (t *table) openFASTA(s *settings, line int) (err error) {
 	names := t.fasta.Names()
 	t.detected = assemblyIn(append(slices.Clip(names), filepath.Base(t.name)))
 
-	t.sequences = map[string]string{}
 	for _, name := range names {
 		short := name
 		parts := strings.Split(name, ":") // as in ANCESTOR_for_chromosome:GRCh38:10:1:133797422:1
 		if len(parts) > 2 {
 			short = parts[2]
 		}
-		t.sequences[plainChromosome(short)] = name
+		t.addSequence(spelling{short, name})
 	}
 	return t.placeAll(s)
 }
@@ -62,7 +61,7 @@ func (s *Source) letters(q Query) ([]Row, error) {
 	}
 
 	for _, t := range s.tables {
-		name, ok := t.sequences[plainChromosome(q.Chromosome)]
+		name, ok := t.sequence(q.Chromosome)
 		if !ok {
 			continue
 		}

@@ -126,6 +126,12 @@ func (s *Source) open(folder string) error {
 			return err
 		}
 
+		if s.any && t.cells["transcript"].at != 0 {
+			if err := t.findTranscriptColumns(); err != nil {
+				return lineError(f.line, "%w", err)
+			}
+		}
+
 		s.Assembly = cmp.Or(s.Assembly, t.detected)
 		if t.detected != "" && !strings.EqualFold(t.detected, s.Assembly) {
 			return lineError(f.line,

@@ -41,7 +41,7 @@ var tables = map[string]string{
 	"revel.gz": "#chr\thg19_pos\tgrch38_pos\tref\talt\taaref\taaalt\tREVEL\tEnsembl_transcriptid\n" +
 		"7\t100\t100\tA\tC\tK\tR\t0.3\tENST1;ENST3\n7\t100\t100\tA\tC\tV\tA\t0.4\tENST2\n",
 	"dbnsfp.gz": "#chr\tpos(1-based)\tref\talt\taaref\taaalt\tEnsembl_transcriptid\tREVEL_score\tLRT_pred\tSIFT_score\thg19_pos(1-based)\n7\t100\tA\tC\tK\tR\tENST1;ENST2\t0.1;.\tD\t.\t90\n",
-	"splice.vcf.gz": "##fileformat=VCFv4.2\n#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n" +
+	"splice.vcf.gz": "##INFO=<ID=AF,Number=A>\n#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n" +
 		"7\t100\t.\tA\tC,G\t.\t.\tAF=0.1,0.2;SpliceAI=C|ABC|0.91|0.00|0|0|1|2|3|-4,C|DEF|0.2|0|0|0|1|2|3|4,G|ABC|0.5|0|0|0|1|2|3|4\n",
 	"clinpred.gz":     "#chr\tStart\tRef\tAlt\tClinPred_Score\n7\t100\tA\tC\t0.75\n",
 	"conservation.gz": "M\t100\t7.5;3\nM\t101\t-1\n",

@@ -23,6 +23,14 @@ type table struct {
 	detected      string            // the assembly, if the file tells it
 	sequences     map[string]string // the table's sequence names by normalized name
 	names         []string          // column names
+	header        []string
+
+	spellings []spelling            // of all sequences, in the file's order
+	similar   map[string][]spelling // by roughName
+	pinned    string                // if set, every query reads this sequence; see Source.On
+
+	numbers       map[string]string // see declaredFields
+	ofTranscripts map[string]bool   // whether a column has an item for each transcript, where that is known
 
 	cells      map[string]placed
 	values     []placed // in the order of Outputs
@@ -35,6 +43,13 @@ type placed struct {
 	cell
 	at, withAt int
 	regexp     *regexp.Regexp
+
+	number     string // as in the header of a VCF file
+	staysWhole bool   // its lists are not of the row's transcripts
+}
+
+func (t *table) isVCF() bool {
+	return t.File != nil && (t.Columns().VCF || slices.Contains(t.names, "INFO"))
 }
 
 func (t *table) close() {
@@ -70,10 +85,10 @@ func (t *table) openIndexed(s *settings, line int) (err error) {
 
 	t.version = t.Version()
 	t.detected = t.assembly(header)
-	t.sequences = map[string]string{}
+	t.header, t.numbers = header, declaredFields(header)
 
-	for _, name := range slices.Backward(t.Sequences()) {
-		t.sequences[plainChromosome(name)] = name
+	for _, name := range t.Sequences() {
+		t.addSequence(spelling{name, name})
 	}
 
 	if err := t.checkSorted(s.chromosome, t.Columns().Sequence); err != nil {
@@ -128,7 +143,11 @@ func (t *table) placeAll(s *settings) (err error) {
 	}
 
 	for _, v := range s.values {
-		t.values = append(t.values, place(v.cell))
+		p := place(v.cell)
+		if v.Type == Number && p.number != eachAllele { // the settings say that an allele has one number
+			p.number = eachAlt
+		}
+		t.values = append(t.values, p)
 	}
 	if len(s.values) > 0 && !slices.ContainsFunc(t.values, func(p placed) bool { return p.at != 0 }) {
 		place(cell{column: s.values[0].column}) // at least one of the optional columns is needed
@@ -165,6 +184,12 @@ func (t *table) place(c cell) (p placed, err error) {
 	}
 	if p.at == 0 && !c.optional {
 		return p, err
+	}
+
+	p.staysWhole = staysWhole(at(t.names, p.at))
+	p.number = eachAlt // a plain table that lists alleles has no other way to give each a value
+	if t.isVCF() {
+		p.number = t.numbers[c.key]
 	}
 
 	if c.pattern != "" {

@@ -115,8 +115,13 @@ func mergeCOSMIC(rows []Row, a *Annotation) bool {
 
 // overlap reports whether a record lies as the options demand, and returns the percentage of the overlap.
 func (tr *track) overlap(r *Row, v effect.Variant) (percentage string, fits bool) {
-	record := tr.interval(r)
+	var record effect.Range
 	isVCF := tr.format == "vcf"
+	if isVCF {
+		record, v.Range = r.comparedWith(v)
+	} else {
+		record = tr.interval(r)
+	}
 
 	needsType := tr.sameType || (tr.kind == "exact" && v.Kind == effect.Breakpoint)
 	switch {
@@ -158,7 +163,7 @@ func (tr *track) overlap(r *Row, v effect.Variant) (percentage string, fits bool
 	return strconv.FormatFloat(covered, 'f', 3, 64), true
 }
 
-// interval returns the bases of a record. Those of a VCF record do not include the base before an indel.
+// interval returns the bases of a record.
 func (tr *track) interval(r *Row) effect.Range {
 	switch {
 	case tr.format == "bed":
@@ -166,7 +171,24 @@ func (tr *track) interval(r *Row) effect.Range {
 	case tr.isGFF():
 		return effect.Range{Start: r.number(gffStart), End: r.number(gffEnd)}
 	}
+	return r.vcfInterval()
+}
 
+// comparedWith returns the intervals by which a VCF record and a variant are compared. Two structural insertions each
+// count as the base after POS, however their callers write END.
+func (r *Row) comparedWith(v effect.Variant) (record, variant effect.Range) {
+	record, variant = r.vcfInterval(), v.Range
+	isGap := v.Kind != effect.Small && v.End < v.Start
+	isAtRecord := v.Kind == effect.Insertion && v.Start == record.Start
+
+	if (isGap || isAtRecord) && r.kind() == v.Kind {
+		record.End, variant.End = max(record.Start, record.End), v.Start
+	}
+	return record, variant
+}
+
+// vcfInterval returns the bases of a VCF record. They do not include the base before an indel.
+func (r *Row) vcfInterval() effect.Range {
 	start, ref := r.number(vcfPOS), at(r.cells, vcfREF)
 	end := start + len(ref) - 1
 	if !r.isSymbolic() {
@@ -183,7 +205,7 @@ func (tr *track) interval(r *Row) effect.Range {
 	switch kind := r.kind(); {
 	case kind == effect.Insertion || kind == effect.Breakpoint:
 		end = start
-	case lengthErr == nil:
+	case lengthErr == nil && (length > 1 || endErr != nil): // beside END, callers write 0 or -1 for no length
 		end = start + length
 	case endErr == nil:
 		end = stated
@@ -305,11 +327,11 @@ func (tr *track) field(r *Row, name string, ofAllele bool) string {
 		return text
 	}
 
-	list, alts := strings.Split(text, ","), 1+strings.Count(at(r.cells, vcfALT), ",")
-	if len(list) == alts+1 { // the first item is that of the reference allele
-		list = list[1:]
-	}
-	if ofAllele && len(list) == alts {
+	list := itemsByAlt(text, r.table.numbers[name], 1+strings.Count(at(r.cells, vcfALT), ","))
+	switch {
+	case list == nil:
+		return text
+	case ofAllele:
 		return list[r.alt]
 	}
 	return strings.Join(list, ",")

@@ -135,7 +135,7 @@ func (r *Row) pick(p placed, entry int) string {
 
 	text := p.text(r.cells)
 	if p.part == 0 {
-		if list := strings.Split(text, ","); r.alts > 1 && len(list) == r.alts {
+		if list := itemsByAlt(text, p.number, r.alts); list != nil {
 			return list[r.alt]
 		}
 		return text
@@ -234,7 +234,7 @@ var versionedGene = regexp.MustCompile(`^ENS[A-Z]*G\d+\.\d+$`)
 func (r *Row) values(outputs []Output, entry int, which position) (all []Value) {
 	for i, c := range r.table.values {
 		text := r.pick(c, entry)
-		if list := strings.Split(text, ";"); which.of > 1 && len(list) == which.of && which.at >= 0 {
+		if list := strings.Split(text, ";"); which.of > 1 && len(list) == which.of && which.at >= 0 && !c.staysWhole {
 			text = list[which.at]
 		}
 		if c.regexp == nil || text != "-" { // a pattern may ask for a strand
@@ -326,11 +326,8 @@ func (r *Row) named(param string, which position) (all []Value) {
 		text := "invalid_field" // as on the Perl server
 		if n := slices.Index(r.table.names, name) + 1; n > 0 {
 			text = at(r.cells, n)
-			if list := strings.Split(text, ";"); match && which.of > 1 && len(list) == which.of {
-				text = ""
-				if which.at >= 0 {
-					text = list[which.at]
-				}
+			if match {
+				text = r.table.forTranscript(name, text, which)
 			}
 		}
 		if !absent(text) {

@@ -213,6 +213,11 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 		return err
 	}
 
+	from := vep.Sources{Genome: data.Genome, Species: species.Name, Caches: data.VEPCache,
+		Scores: slices.Concat(listed, tables)}
+	if err := cfg.checkTables(ctx, from, query); err != nil {
+		return err
+	}
 	if err := cfg.checkStrict(); err != nil {
 		return err
 	}
@@ -228,11 +233,13 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 	report := newSummary(cfg.stderr, in, cfg.quiet)
 	report.reword = cfg.adaptAdvice
 	cfg.fileOptions.Remark = report.remark
+	cfg.fileOptions.Tables = &report.tables
 	batch := origin.Batch{Target: "/vep/" + url.PathEscape(species.Name) + "/region?" + query.Encode(),
 		Format: format.mediaType, Local: cfg.fileOptions, Memory: cfg.memory.Bytes(), Notify: report.note,
 		Progress: report.count}
 	err = batch.Run(ctx, data, in, out)
 	report.progress.End()
+	cfg.noteRenamed(&report.tables, format)
 	if err := cfg.checkStrict(); err != nil { // an empty field has ended the batch at its header
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"mirrornet/cmd/origin/internal/display"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/vep"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/words"
 )
@@ -35,6 +36,7 @@ type summary struct {
 	in       *input
 	quiet    bool
 	progress *display.Progress
+	tables   vep.TableReport
 
 	mu    sync.Mutex
 	lines int
@@ -123,6 +125,7 @@ func (s *summary) print(species *genomedb.Species, data string, unmet []string) 
 	for _, sentence := range s.remarks {
 		fmt.Fprintln(s.w, sentence)
 	}
+	s.printTables()
 	if isClean {
 		fmt.Fprintln(s.w, "No warnings or errors.")
 	}

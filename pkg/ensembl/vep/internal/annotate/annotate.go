@@ -21,7 +21,7 @@ type Annotator struct {
 	Data    *source.Data
 	Filter  source.Filter
 	Options Options
-	Plugins Plugins
+	Plugins Plugins // see SetPlugins
 	Genome  *source.Window
 
 	Result    result.Result
@@ -31,6 +31,8 @@ type Annotator struct {
 	annotated int // counts the variants
 	termSets  map[effect.Terms]*result.TermSet
 	accession string // see findAccession
+
+	scoreStates []scoreState // one for each of Plugins.Scores
 
 	neighbours neighbours
 	nearby     []*annotation.Transcript // the neighbours of the current variant

@@ -26,7 +26,12 @@ func (an *Annotator) loadRows(ctx context.Context, v *variant.Variant, a *varian
 			continue
 		}
 
-		rows, err := s.FindAll(ctx, scores.Query{Chromosome: v.On.Name, Variant: a.Variant, Genome: an.Genome,
+		on, err := an.scoresOn(ctx, i, v.On.Name)
+		if err != nil {
+			return err
+		}
+
+		rows, err := on.FindAll(ctx, scores.Query{Chromosome: v.On.Name, Variant: a.Variant, Genome: an.Genome,
 			Reverse: v.Strand < 0, Cover: s.Cover})
 		switch {
 		case errors.Is(err, scores.ErrTooManyRows):
@@ -35,7 +40,11 @@ func (an *Annotator) loadRows(ctx context.Context, v *variant.Variant, a *varian
 		case err != nil:
 			return unreadable(ctx, s.Name, err)
 		}
+
 		a.Rows[i] = rows
+		if s.PerVariant() && len(rows) > 0 {
+			an.noteMatch(i)
+		}
 	}
 	return nil
 }
@@ -54,9 +63,27 @@ func unreadable(ctx context.Context, name string, err error) error {
 // records returns the values of the i-th source for a consequence.
 func (an *Annotator) records(ctx context.Context, i int, v *variant.Variant, c *result.Consequence, t scores.Target) (
 	[][]scores.Value, error) {
+	rows, err := an.rowsFor(ctx, i, v, c, t)
+	if err != nil {
+		return nil, err
+	}
+
 	s := &an.Plugins.Scores[i]
-	if !s.PerTranscript() {
-		return s.Records(c.Allele.Rows[i], t, s.Value), nil
+	records := s.Records(rows, t, s.Value)
+	if len(records) > 0 && slices.ContainsFunc(records[0], isFromTable) {
+		an.noteMatch(i)
+	}
+	return records, nil
+}
+
+// isFromTable is false for the mark of a sequence that a FASTA file lacks.
+func isFromTable(v scores.Value) bool { return v.Text != "?" }
+
+// rowsFor returns the rows of the i-th source that may describe a consequence.
+func (an *Annotator) rowsFor(ctx context.Context, i int, v *variant.Variant, c *result.Consequence, t scores.Target) (
+	[]scores.Row, error) {
+	if !an.Plugins.Scores[i].PerTranscript() {
+		return c.Allele.Rows[i], nil
 	}
 
 	sequence := v.On.Name
@@ -64,11 +91,16 @@ func (an *Annotator) records(ctx context.Context, i int, v *variant.Variant, c *
 		sequence = c.Allele.MateOn
 	}
 
+	s, err := an.scoresOn(ctx, i, sequence)
+	if err != nil {
+		return nil, err
+	}
+
 	rows, err := s.FindFor(ctx, sequence, t)
 	if err != nil {
 		return nil, unreadable(ctx, s.Name, err)
 	}
-	return s.Records(rows, t, s.Value), nil
+	return rows, nil
 }
 
 // FirstScores returns the values of each source's first record for a consequence.
