@@ -124,3 +124,14 @@ func TestRecodedSPDILeadsBack(t *testing.T) {
 		t.Errorf("a stream that counts from 1 gives %s, want the bases 50 and 101", got)
 	}
 }
+
+// Lines that wait for the vote stay in memory, so long ones end it.
+func TestLongLinesEndTheVote(t *testing.T) {
+	wide := "1\t101\t.\tA\tG\t.\t.\t.\t" + strings.Repeat("x", 600_000) + "\n"
+	got := serveCassette(t).stream(vep+"/region", strings.NewReader("1:50:C:T\n"+wide+wide+fitsFromOne))
+
+	first, _, _ := strings.Cut(got, "\n")
+	if !strings.Contains(first, "ambiguous_input") || strings.Count(got, `"start":101`) != 3 {
+		t.Errorf("got %.1000s, want a warning and three more results", got)
+	}
+}

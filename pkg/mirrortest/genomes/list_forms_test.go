@@ -28,6 +28,15 @@ var listForms = []listForm{
 	{name: "VCF", titles: "#CHROM\tPOS\tID\tREF\tALT\n", row: "%[1]s\t%[2]s\t.\t%[3]s\t%[4]s\n"},
 	{name: "colons", row: "%[1]s:%[2]s:%[3]s:%[4]s\n"},
 	{name: "dashes", row: "%[1]s-%[2]s-%[3]s-%[4]s\n"},
+	{name: "write.csv", titles: `"","chr","pos","ref","alt","gene"` + "\n",
+		row: `"%[5]d","%[1]s",%[2]s,"%[3]s","%[4]s",NA` + "\n"},
+	{name: "write.table", titles: `"chr" "pos" "ref" "alt" "genotype"` + "\n",
+		row: `"%[5]d" "%[1]s" %[2]s "%[3]s" "%[4]s" "TC"` + "\n"},
+	{name: "to_csv", titles: ",CHROM,POS,REF,ALT,vaf\n", row: "%[5]d,%[1]s,%[2]s.0,%[3]s,%[4]s,0.5\n", quotesCommas: true},
+	{name: "spreadsheet with semicolons", titles: "\ufeffGene;Chromosome;Position;Alt;Ref;VAF\r\n",
+		row: "ARSA;%[1]s;%[2]s;%[4]s;%[3]s;0,5\r\n"},
+	{name: "spreadsheet with tabs", titles: "Sample\tPos\tChr\tRef\tAlt\tNote\r\n",
+		row: "HG 002\t%[2]s\t%[1]s\t%[3]s\t%[4]s\t\r\n", quotesCommas: true},
 }
 
 func (f listForm) write(sequence string, sites []site) string {
