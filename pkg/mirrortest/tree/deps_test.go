@@ -183,7 +183,6 @@ LOADER: LOADER READERS DATABASE FORMATS advice genome redact textfile github.com
 internal/datakind: ensembl genomedb genomedb/assembly genomedb/genetable internal/knownspecies
 HELPERS: internal/datakind HELPERS READERS genomedb apispec hgvs phylo spdi textfile internal/docpages
 VEP: VEP HELPERS READERS genomedb effect genome spdi internal/refseq internal/vcffreq
-	hgvs textfile internal/iditem internal/idlist
 MODULES: VEP HELPERS READERS internal/datakind advice genomedb genomedb/memory ensembl/vep
 	apispec effect genome hgvs linkage phylo spdi textfile internal/boolean internal/edit
 	internal/iditem internal/idlist internal/lists internal/martquery internal/refseq internal/typedcase internal/vcffreq

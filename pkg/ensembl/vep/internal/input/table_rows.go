@@ -128,15 +128,14 @@ func (t *table) cell(row idlist.Row, column int) string {
 	}
 
 	cell := row.Cell(column + t.shift)
-	if isNumber(cell) || (len(cell) == 1 && spelling.IsBases(cell)) {
-		return cell
+	if strings.ContainsFunc(cell, func(r rune) bool { return r < '0' || r > 'z' }) { // most cells need no cleaning
+		cell = strings.Join(strings.Fields(iditem.Clean(cell)), " ")
 	}
 
-	cell = iditem.Clean(cell)
 	if isMissing(cell) {
 		return ""
 	}
-	return strings.Join(strings.Fields(cell), " ")
+	return cell
 }
 
 // rewrite returns the variant of a row. text is the whole row.

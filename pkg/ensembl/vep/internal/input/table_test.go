@@ -61,7 +61,8 @@ func TestTitledTables(t *testing.T) {
 			Want: strings.ReplaceAll(record, "\t", " ")},
 	) {
 		got, err := variantsOfTable(c.Text)
-		if strings.Join(got, "|") != c.Want || (c.Refused != "" && (err == nil || !strings.Contains(err.Error(), c.Refused))) {
+		isRefused := err != nil && strings.Contains(err.Error(), c.Refused)
+		if strings.Join(got, "|") != c.Want || isRefused != (c.Refused != "") {
 			t.Errorf("%s: got %q, %v; want %q", c.Name, got, err, c.Want+c.Refused)
 		}
 	}
