@@ -60,7 +60,7 @@ func testReplica(t *testing.T, dir string) {
 		{"/core/human", "200  () 1"},
 		{"/core/mus_musculus", absent},
 		{"/stream/human?reads=funcgen h1" + lines, "200 …h1"},
-		{"/stream/rat?reads=compara h1" + lines, "400 …rattus_norvegicus…"},
+		{"/stream/rat?reads=compara h1" + lines, "400 …rattus_norvegicus"},
 		{"/stream/human?reads=compara h1" + lines, "200 …h1"},
 		{"/stream/human?reads=variation h1" + lines, absent},
 		{"/stream/human?db_type=variation h1" + lines, absent},

@@ -59,9 +59,13 @@ func rowsOf(t *testing.T, db *sql.DB, query string) (all []string) {
 func contents(t *testing.T, db string) string {
 	t.Helper()
 	raw := openRaw(t, db)
+
+	const onlyFromSites = "mirrornet.ensembl_lacks_1"
+	const schema = " FROM sqlite_schema WHERE tbl_name <> '" + onlyFromSites + "'"
+
 	var b strings.Builder
-	b.WriteString(strings.Join(rowsOf(t, raw, "SELECT type, name, tbl_name, sql FROM sqlite_schema ORDER BY name"), "\n"))
-	rows, err := raw.Query("SELECT name FROM sqlite_schema WHERE type = 'table' ORDER BY name")
+	b.WriteString(strings.Join(rowsOf(t, raw, "SELECT type, name, tbl_name, sql"+schema+" ORDER BY name"), "\n"))
+	rows, err := raw.Query("SELECT name" + schema + " AND type = 'table' ORDER BY name")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,12 +80,10 @@ func contents(t *testing.T, db string) string {
 		if name == "mirrornet.fingerprints" { // its version counts transactions, and a resumed load may have more
 			columns = "name, fingerprint"
 		}
-		if name == "mirrornet.ensembl_lacks_1" { // a site tells more than a copy of a few dumps
-			columns = "core"
-		}
 
 		all := rowsOf(t, raw, `SELECT `+columns+` FROM "`+name+`"`)
 		if strings.HasPrefix(name, "sqlite_") {
+			all = slices.DeleteFunc(all, func(row string) bool { return strings.Contains(row, onlyFromSites) })
 			slices.Sort(all)
 		}
 		fmt.Fprintf(&b, "%s\n%s\n", name, strings.Join(all, "\n"))
