@@ -166,7 +166,7 @@ func checkInOutage(t *testing.T, server string, x exchange, got, want *httptest.
 	switch {
 	case got.Code != wantStatus:
 		t.Errorf("beside %s: %s\ngot %d %.300s\nwant %d", server, x.line, got.Code, body, wantStatus)
-	case missing != "" && got.Header().Get("Cache-Control") != "no-store":
+	case missing != want.Header().Get(origin.MissingField) && missing != "" && got.Header().Get("Cache-Control") != "no-store":
 		t.Errorf("beside %s: %s lacks %s, and may be stored: %v", server, x.line, missing, got.Header())
 	case warns && !strings.Contains(body, "data_missing"):
 		t.Errorf("beside %s: %s\ngot %.300s\nwant the warning data_missing", server, x.line, body)

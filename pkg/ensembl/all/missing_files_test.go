@@ -98,7 +98,7 @@ func TestServerWithOnlyGTF(t *testing.T) {
 
 	for _, request := range []string{`/lookup/symbol/mus_musculus {"symbols":["Braf"]}`, `/variation/mouse {"ids":["rs1"]}`,
 		`/sequence/region/mouse {"regions":["1:1..9"]}`, `/lookup/id {"ids":["G1"],"species":"mouse"}`,
-		`/archive/id {"id":["G1"]}`, "/lookup/id/ENSMUSG00000002413", "/overlap/id/G1?feature=gene&feature=VARIATION",
+		`/archive/id {"id":["G1.1"]}`, "/lookup/id/ENSMUSG00000002413", "/overlap/id/G1?feature=gene&feature=VARIATION",
 		`/vep/human/region {"variants":["1 131 . A C","rs699"]}`} {
 		for _, mode := range []string{"", elements.Whole} {
 			q := questionOf(request)

@@ -100,7 +100,7 @@ var lacks = []lack{
 
 	// The length of a protein depends on whether its last codon is a stop. SIFT's scores are stored by its sequence.
 	{"dna", "", `/sequence|/vep/|/variant_recoder/|/transcript_haplotypes/|/alignment/|/bases|/variation/\w+/gene/|` +
-		`/lookup/.*(expand=1|ENSP)|feature=(residue_overlap|transcript_variation)`, ""},
+		`/lookup/.*(expand=1|ENSP)|feature=(residue_overlap|\w*transcript_variation)`, ""},
 }
 
 // inventories match the requests that ask what a server holds.
