@@ -51,6 +51,11 @@ func (s *site) conventional(t Terms, c *comparison, e *splicedEdit) Terms {
 		t &^= SetOf(Synonymous)
 	}
 
+	// A codon beside a lost splice site may not be read at all.
+	if e.breaksSite {
+		t &^= SetOf(Missense, Synonymous)
+	}
+
 	if s.v.Rules >= Rules116 {
 		// An indel in the stop codon is only a lost stop.
 		if c.from == "*" && t.Has(StopLost) {

@@ -5,7 +5,7 @@ package effect
 
 // Judge corrects the result c of [Prepared.Predict], so that all spellings of an allele have one impact, and terms that
 // agree with its protein name. An insertion or deletion counts at the most 3' place of its repeat that keeps the splice
-// sites. c becomes the prediction for that place, unless it differs only in detail.
+// sites and the start codon. c becomes the prediction for that place, unless it differs only in detail.
 func (p *Prepared) Judge(c *Consequence, v *Variant, genome Bases) {
 	if !isSNV(v) {
 		p.judge(c, v, genome)
@@ -66,13 +66,17 @@ func (p *Prepared) ownSpelling(v *Variant, genome Bases) (own Variant, ok bool) 
 		return own, false
 	}
 
-	copiesTranscript := own.Ref == "" && len(own.Alt) > p.End-p.Start && repeat.Start <= p.Start && repeat.End >= p.End
-	if copiesTranscript {
+	if p.isCopiedBy(&own, repeat) {
 		return Variant{Range: p.Range, Kind: TandemDuplication}, true
 	}
 
 	own = p.placed(&own, genome)
 	return p.Align(&own, genome), true
+}
+
+// isCopiedBy reports whether a variant without padding duplicates the whole transcript.
+func (p *Prepared) isCopiedBy(v *Variant, repeat Range) bool {
+	return v.Ref == "" && len(v.Alt) > p.End-p.Start && inside(p.Range, repeat)
 }
 
 // SpellingMatters reports whether [Prepared.Judge] may change the result of a small variant. reach covers the variant
@@ -162,6 +166,7 @@ type fit int
 const (
 	keepsOrTakesAll fit = iota // a deletion leaves the whole transcript, or none of it
 	keepsSites
+	hitsStart    // a place before the start codon is better, because it shows that only the UTR changes
 	weakensDonor // a splice site stays, but not the bases by which a donor is recognised
 	breaksSite
 )
@@ -180,6 +185,17 @@ func (p *Prepared) fitOf(r Range) fit {
 		return breaksSite
 	case p.hitsIntronEnds(r, donorLength, 2):
 		return weakensDonor
+	case p.hitsStartCodon(r):
+		return hitsStart
 	}
 	return keepsSites
+}
+
+// hitsStartCodon reports whether an interval overlaps the first three bases from the start of translation.
+func (p *Prepared) hitsStartCodon(r Range) bool {
+	codon := Range{p.coding.Start, p.coding.Start + 2}
+	if p.Strand < 0 {
+		codon = Range{p.coding.End - 2, p.coding.End}
+	}
+	return p.CodingStart > 0 && p.hasStart() && overlaps(r, codon)
 }

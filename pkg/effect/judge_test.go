@@ -26,6 +26,10 @@ func TestJudge(t *testing.T) {
 	}{
 		{"the acceptor and five bases twice", gene(), at(199, 198, "AGCATCA"), "frameshift_variant"},
 		{"the start codon twice", gene(), at(107, 106, bases[106:120]), "frameshift_variant"},
+		{"an A before the start codon", gene(), at(111, 110, "A"), "5_prime_UTR_variant"},
+		{"the same, written in the start codon", gene(), at(112, 111, "A"), "5_prime_UTR_variant"},
+		{"ATCG before the start codon, written in it", gene(), at(113, 112, "CGAT"), "5_prime_UTR_variant"},
+		{"a deletion that fits before the start codon", gene(), at(109, 111, ""), "5_prime_UTR_variant"},
 		{"the donor's first base twice", gene(), at(142, 141, "G"), "frameshift_variant,splice_region_variant"},
 		{"the donor's second base twice", gene(), at(142, 141, "T"), "splice_region_variant,intron_variant"},
 		{"the donor twice", gene(), at(143, 142, "GT"), "frameshift_variant,splice_region_variant"},

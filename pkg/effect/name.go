@@ -79,6 +79,9 @@ func (p *Prepared) appendNormalised(dst []byte, v *Variant, genome Bases) (b []b
 	b = name.Append(dst)
 	offset = moved.Moved
 	if p.CodingStart > 0 && p.exonNear(Range{moved.Start - donorLength, moved.End + donorLength}) {
+		if _, inDoubt := p.DoubledDonor(&moved, genome); inDoubt {
+			return b, len(b), offset
+		}
 		moved = p.placed(&moved, genome) // the protein name and the terms describe the same place
 	}
 	return p.appendProteinName(b, &moved), len(b), offset

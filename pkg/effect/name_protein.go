@@ -49,13 +49,13 @@ func (c *comparison) name() hgvs.Name {
 
 	// Translation continues in other codons than the reference's.
 	first, stop := letter(c.residueAt(c.differs)), c.nextStop()
-	endsHere := 3*c.differs > len(c.p.frame)+c.growth()
+	needsUTR := 3*c.differs > len(c.p.cds)+c.growth()
 
 	switch {
 	case first == "*":
 		return c.nameOf(hgvs.Substitution, at, first)
 
-	case first == "X" && c.p.hasStop() && (c.extends() || endsHere): // no new residue is known: p.Ter286delextTer?
+	case first == "X" && c.p.hasStop() && (c.extends() || needsUTR): // no new residue is known: p.Ter286delextTer?
 		return c.nameOf(hgvs.Extension, Range{c.differs, len(c.p.cds) / 3}, "")
 
 	case c.extends():

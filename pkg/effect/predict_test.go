@@ -56,7 +56,7 @@ var cases = []struct {
 	// Insertions.
 	{101, 100, "A", "upstream_gene_variant"},
 	{111, 110, "GGA", "5_prime_UTR_variant cdna 11-10 c.-1_1insGGA"},
-	{112, 111, "A", "start_retained_variant cdna 12-11 cds 2-1 protein 1-1 atg/aAtg M/NX c.1dup p.Met1="},
+	{112, 111, "A", "start_retained_variant cdna 12-11 cds 2-1 protein 1-1 atg/aAtg M/NX c.1dup"},
 	{118, 117, "A", "stop_gained,frameshift_variant cdna 18-17 cds 8-7 protein 3-3 tgg/tAgg W/* c.7_8insA p.Trp3Ter"},
 	{120, 119, "GAT", "inframe_insertion cdna 20-19 cds 10-9 protein 4-3 -/GAT -/D c.9_10insGAT p.Trp3_Gln4insAsp"},
 	{121, 120, "GAT", "stop_gained,protein_altering_variant cdna 21-20 cds 11-10 protein 4-4 caa/cGATaa Q/R* " +

@@ -17,6 +17,7 @@ const problemTitles = {
   inner_stop: "A transcript's protein has an inner stop",
   cds_missing: 'A coding transcript has no CDS',
   refseq_mismatch: 'A RefSeq record differs from the genome',
+  two_donors: 'Two splice donors, so the impact is uncertain',
   cache_incomplete: "The server's data has a gap",
   data_missing: 'From local data alone',
 };

@@ -92,8 +92,8 @@ func TestEngine(t *testing.T) {
 	if raised != 58 {
 		t.Errorf("%d consequences have corrected terms, want 58", raised)
 	}
-	if translated != 697 {
-		t.Errorf("%d consequences have terms or protein names that translation corrects, want 697", translated)
+	if translated != 651 {
+		t.Errorf("%d consequences have terms or protein names that translation corrects, want 651", translated)
 	}
 	if respliced != 29 {
 		t.Errorf("%d replacements have corrected splice terms, want 29", respliced)

@@ -77,7 +77,7 @@ func TestHGVSSpellings(t *testing.T) {
 		{"GRCh38:7:g.43810C>A", onChromosome},
 		{"NC_000007.14(BRAF):g.43810C>A", onChromosome},
 		{"13:g.40000_47000del", "40000-47000 7003 letters"},
-		{"13:g.40000\u201347000dup", "40000-39999 7003 letters ambiguous_input"}, // it repeats exons
+		{"13:g.40000\u201347000dup", "40000-39999 7003 letters ambiguous_input two_donors"}, // it repeats exons
 		{"X:g.1001_1040000del", "1001-1040000 deletion"},
 	})
 }

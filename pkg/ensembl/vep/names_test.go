@@ -68,12 +68,18 @@ func (n namer) predicted(options string, lines ...string) (names []string) {
 
 // recoded returns the sorted names that the recoder gives to the alleles of one input.
 func (n namer) recoded(input string) (names []string) {
-	var results []map[string]struct{ HGVSg, HGVSc, HGVSp []string }
+	var results []map[string]json.RawMessage
 	body, _ := json.Marshal(map[string]any{"ids": []string{input}})
 	status, response := recode(n.h, "human", string(body))
 	n.decode(status, response, &results)
 
-	for _, allele := range results[0] {
+	for key, text := range results[0] {
+		if strings.HasPrefix(key, "warning") {
+			continue
+		}
+
+		var allele struct{ HGVSg, HGVSc, HGVSp []string }
+		n.decode(status, string(text), &allele)
 		names = slices.Concat(names, allele.HGVSg, allele.HGVSc, allele.HGVSp)
 	}
 	slices.Sort(names)

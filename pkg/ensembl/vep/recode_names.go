@@ -182,6 +182,8 @@ func (r *recoder) transcriptNames(ctx context.Context, v *variant.Variant, genom
 				return context.Cause(ctx)
 			}
 
+			v.WarnOfDonors(t, a, genome)
+
 			n := t.Name(&a.Variant, genome)
 			if onGenome[i] == "" && strings.HasSuffix(n.HGVSTranscript, "=") {
 				n.HGVSTranscript = "" // the allele equals the genome, so it has no g. name either

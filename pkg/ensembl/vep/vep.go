@@ -199,7 +199,7 @@ var (
 			`{"ids": ["sample_stop_gained", "sample_frameshift_variant", "sample_stop_lost", "sample_start_lost", `+
 				`"sample_inframe_insertion", "sample_inframe_deletion", "sample_missense_variant", `+
 				`"sample_protein_altering_variant", "sample_incomplete_terminal_codon_variant", `+
-				`"sample_start_retained_variant", "sample_stop_retained_variant", "sample_synonymous_variant", `+
+				`"sample_stop_retained_variant", "sample_synonymous_variant", `+
 				`"sample_coding_sequence_variant"]}`)...)
 		return e
 	}()

@@ -99,6 +99,36 @@ func TestWarningsAndStrict(t *testing.T) {
 	})
 }
 
+func TestTwoDonors(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const region = "/vep/homo_sapiens/region?hgvs=1"
+
+		for _, strand := range []int{1, -1} {
+			l := serveLoci(t, strand, locus{name: "a", bases: map[int]string{351: "GTAAGT"}})
+			twice := func(start, end int) string { return l.change("a", start, start-1, l.bases["a"][start-1:end]) }
+
+			for _, line := range []string{twice(330, 360), twice(345, 380), twice(351, 352)} {
+				for _, path := range []string{region, region + "&pick=1", "/variant_recoder/homo_sapiens?fields=hgvsp"} {
+					_, results := postList(t, l.testServer, path, line, twice(330, 340))
+					if len(results) != 2 || !slices.Equal(results[0].Codes, []string{"two_donors"}) || results[1].Codes != nil {
+						t.Errorf("%s, %s: %+v, want two_donors and then no warning", path, line, results)
+					}
+					if got := postStream(t, l.testServer, path+"&strict=1", line); !strings.Contains(got[0].Error, "two_donors") {
+						t.Errorf("%s, %s: strict=1 gives %+v", path, line, got)
+					}
+				}
+
+				for _, format := range []string{apispec.NDJSON, "text/x-vcf", "text/tab-separated-values"} {
+					_, text := post(t, l.testServer, region, format, line)
+					if !strings.Contains(text, "two_donors") || strings.Contains(text, ":p.") {
+						t.Errorf("%s as %s: want the warning and no protein name in %s", line, format, text)
+					}
+				}
+			}
+		}
+	})
+}
+
 func TestOtherAssembly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server := fileServer(t)

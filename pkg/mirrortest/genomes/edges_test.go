@@ -24,18 +24,18 @@ func TestEdges(t *testing.T) {
 		want      map[string]int
 	}{
 		{115, effect.Rules115, "edges.vep115.vcf.gz", map[string]int{
-			equal: 15244, flagsOnly: 2926, ignoredTags: 1, ignoredSec: 6, mirrored: 318,
+			equal: 15279, flagsOnly: 2936, ignoredTags: 1, ignoredSec: 6, mirrored: 318,
 			hiddenShift: 16, untranslated: 1, deletedStop: 2, deletedStart: 4,
-			otherSpelling: 53, otherPlace: 218, vepfault.StopShifted: 16,
-			vepfault.AcrossBorder: 20, vepfault.StopStays: 5, vepfault.StartStays: 23, vepfault.NoStart: 1,
+			otherSpelling: 39, otherPlace: 213, vepfault.StopShifted: 16,
+			vepfault.AcrossBorder: 11, vepfault.StopStays: 5, vepfault.StartStays: 6, vepfault.NoStart: 1,
 			vepfault.StartName: 103, vepfault.NonsenseName: 37, vepfault.ExtensionName: 74, vepfault.UnknownName: 2,
 			vepfault.MissingName: 44, vepfault.UnshiftedName: 3, vepfault.UncountedName: 2,
 		}},
 		{116, effect.Rules116, "edges.vep116pre.vcf.gz", map[string]int{
-			equal: 15238, unexplained: 3, flagsOnly: 2925, ignoredTags: 1, ignoredSec: 4, mirrored: 289,
+			equal: 15273, unexplained: 3, flagsOnly: 2935, ignoredTags: 1, ignoredSec: 4, mirrored: 289,
 			hiddenShift: 4, untranslated: 1, deletedStop: 1, deletedStart: 4,
-			otherSpelling: 57, otherPlace: 218, vepfault.StopShifted: 23, unnamedExtension: 93,
-			vepfault.AcrossBorder: 21, vepfault.StopStays: 3, vepfault.StartStays: 23, vepfault.NoStart: 1,
+			otherSpelling: 43, otherPlace: 213, vepfault.StopShifted: 23, unnamedExtension: 93,
+			vepfault.AcrossBorder: 12, vepfault.StopStays: 3, vepfault.StartStays: 6, vepfault.NoStart: 1,
 			vepfault.StartName: 103, vepfault.NonsenseName: 37, vepfault.ExtensionName: 19, vepfault.UnknownName: 2,
 			vepfault.MissingName: 44, vepfault.UnshiftedName: 3, vepfault.UncountedName: 2,
 		}},

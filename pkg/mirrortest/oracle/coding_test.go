@@ -128,6 +128,9 @@ func (c *checker) checkSites(s *spelling, tr *transcript, row consequence) {
 		})
 	}
 
+	if hasAny(row.Terms, siteTerms...) && s.growth() == 0 && hasAny(row.Terms, missense, synonymous) {
+		c.fail("terms: a residue beside a lost splice site", s, "%s %s %v", tr.id, row.HGVSc, row.Terms)
+	}
 	if hasAny(row.Terms, siteTerms...) && slices.ContainsFunc(s.placements, sparesSites) {
 		c.fail("terms: the splice sites stay", s, "%s %s %v", tr.id, row.HGVSc, row.Terms)
 	}
@@ -167,6 +170,13 @@ func (c *checker) checkIntronTerms(s *spelling, tr *transcript, stated span, row
 
 // checkProteinName requires a name for each changed protein. A name must be valid and describe the edited protein.
 func (c *checker) checkProteinName(s *spelling, tr *transcript, row consequence) {
+	if s.leavesTwoDonors(tr) {
+		if row.HGVSp != "" {
+			c.fail("two donors: a protein name", s, "%s %s", row.HGVSc, row.HGVSp)
+		}
+		return
+	}
+
 	var readings []reading
 	for i := range s.placements {
 		readings = append(readings, s.readingsAt(tr, i)...)

@@ -10,6 +10,7 @@
 //   - one impact: all spellings of an allele have it, also on the reverse complement of a genome with a GTF file.
 //   - name and terms: a row's protein name says what its terms say.
 //   - protein names: each changed protein has a name. A name is valid HGVS and describes the edited protein.
+//   - two donors: an allele that leaves two has a warning and no protein name. No other allele has that warning.
 //   - names: every c., n. and g. name reads back to the same edited sequence, for the oracle and for the origin.
 //   - spellings: all spellings of an allele have the same known variants, frequencies, scores and HGVS names.
 //

@@ -160,6 +160,8 @@ func (c *checker) checkRecoder(spellings []*spelling) {
 			continue
 		}
 
+		c.checkDonors(s, s.transcripts, result.WarningCodes)
+
 		got := s.ownNames(result)
 		if len(got.HGVSg) != 1 {
 			c.fail("names: the recoder has no single g. name", s, "%v", result.Alleles)

@@ -87,6 +87,7 @@ func (c *checker) checkPredictions(spellings []*spelling, standards map[*allele]
 		}
 
 		c.checkCoding(s, rows)
+		c.checkDonors(s, s.listedIn(rows), p.WarningCodes)
 		c.checkKnown("a VCF file", s, p.Known)
 		c.checkScore(s, rows)
 
@@ -106,6 +107,7 @@ func (c *checker) checkRecords(records []*spelling) {
 	for i, p := range stream[prediction](c.t, c.database, regionTarget+"&hgvs=1", texts(records)) {
 		if c.accepted(records[i], p.Error, p.WarningCodes) {
 			c.checkCoding(records[i], p.Transcripts)
+			c.checkDonors(records[i], records[i].listedIn(p.Transcripts), p.WarningCodes)
 			rows[records[i].allele] = p.Transcripts
 		}
 	}
@@ -121,6 +123,7 @@ func (c *checker) accepted(s *spelling, message string, codes []string, expected
 
 	for _, code := range codes {
 		deserved := code == "ambiguous_input" && (s.isAmbiguous() || c.genome.fitsBothWays(s.text))
+		deserved = deserved || (code == twoDonors && c.genome.hasTwoDonors(s))
 		if !deserved && !slices.Contains(expected, code) {
 			c.fail("input: a needless warning, "+code, s, "%v", codes)
 		}

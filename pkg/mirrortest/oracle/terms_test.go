@@ -393,7 +393,7 @@ func (c *comparison) allowUnknownProtein() {
 		switch {
 		case c.overhangs && !isLoss:
 			c.allow(openEnd, term)
-		case c.siteLost && slices.Contains(lowTerms, term):
+		case c.siteLost && (term == missense || slices.Contains(lowTerms, term)):
 			c.allow(lostSite, term)
 		case c.siteLost && c.realigned && !isLoss:
 			c.allow(lostSite, term)

@@ -95,6 +95,9 @@ func (an *Annotator) consequences(ctx context.Context, v *variant.Variant, genom
 			if wanted && a.Mate == "" && an.Filter.Near(t, a.Range) {
 				touched[i] = true
 				an.OnTranscript(&free[0], t, a, genome)
+				if !isSubstitution(a) {
+					v.WarnOfDonors(t, a, genome) // before pick and coding_only, which rely on the terms in doubt
+				}
 				all = append(all, &free[0])
 				free = free[1:]
 			}
@@ -124,6 +127,10 @@ func (an *Annotator) consequences(ctx context.Context, v *variant.Variant, genom
 		}
 	}
 	return all, nil
+}
+
+func isSubstitution(a *variant.Allele) bool {
+	return a.Kind == effect.Small && len(a.Ref) == len(a.Alt)
 }
 
 // candidates returns the transcripts near the interval from low to high.

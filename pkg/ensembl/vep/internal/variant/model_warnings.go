@@ -88,3 +88,18 @@ func (v *Variant) WarnOfGap(t *annotation.Transcript, allele *effect.Variant, ge
 			"its names on that transcript are uncertain", t.ID)
 	}
 }
+
+// WarnOfDonors warns, once for a variant, if an allele leaves two copies of one of a transcript's splice donors.
+func (v *Variant) WarnOfDonors(t *annotation.Transcript, a *Allele, genome effect.Bases) {
+	isIndel := a.Kind == effect.Small && len(a.Ref) != len(a.Alt)
+	mayCopy := a.Kind == effect.TandemDuplication || (isIndel && t.SpellingMatters(a.Reach(genome)))
+	if !mayCopy || v.Warnings.Has(twoDonors) {
+		return
+	}
+
+	if place, ok := t.DoubledDonor(&a.Variant, genome); ok {
+		v.Warn(twoDonors, "The variant leaves two copies of the splice donor at %s:%d, and the sequence does not tell "+
+			"which is used. On transcripts with that donor, such as %s, the impact may be higher or lower, and no protein "+
+			"change is named", v.Sequence, place, t.ID)
+	}
+}

@@ -23,6 +23,7 @@ const (
 	InnerStop         WarningCode = "inner_stop"
 	CDSMissing        WarningCode = "cds_missing"
 	refSeqMismatch    WarningCode = "refseq_mismatch"
+	twoDonors         WarningCode = "two_donors"
 	CacheIncomplete   WarningCode = "cache_incomplete"
 	DataMissing       WarningCode = "data_missing"
 	NotAnnotated      WarningCode = "not_annotated"

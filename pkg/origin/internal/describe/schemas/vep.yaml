@@ -11,7 +11,7 @@ shared:
     warning_codes:
       type: array
       items: {type: string}
-      description: A stable code for each of the warnings, such as ref_mismatch, other_assembly or not_annotated.
+      description: A stable code for each warning, such as ref_mismatch, other_assembly, two_donors or not_annotated.
 
   consequence: &consequence
     variant_allele: The alternative allele to which the consequence applies. A dash stands for no bases.
