@@ -17,6 +17,8 @@ func TestPromiseOf(t *testing.T) {
 		"grch37.ensembl.org":              {GRCh37: true},
 		"GRCh37.rest.ensembl.org.":        {REST: true, GRCh37: true},
 		"dec2021.archive.ensembl.org":     {Release: 105},
+		"sep2015.archive.ensembl.org":     {Release: 82},
+		"may2009.archive.ensembl.org":     {Release: 54},
 		"Feb2014.rest.ensembl.org":        {REST: true, Release: 75},
 		"e98.ensembl.org":                 {Release: 98},
 		"e110.rest.ensembl.org":           {REST: true, Release: 110},
@@ -32,7 +34,7 @@ func TestPromiseOf(t *testing.T) {
 
 	for _, host := range []string{
 		"", "ftp.ensembl.org", ".ensembl.org", "notensembl.org", "rest.ensembl.org.example", "rest.ensembl.org:8000",
-		"dec2021.ensembl.org", "may2012.archive.ensembl.org", "e0.ensembl.org", "x.rest.ensembl.org",
+		"dec2021.ensembl.org", "apr2012.archive.ensembl.org", "e0.ensembl.org", "x.rest.ensembl.org",
 	} {
 		if got, ok := apispec.PromiseOf(host); ok {
 			t.Errorf("PromiseOf(%q) = %+v; want no promise", host, got)
@@ -40,13 +42,13 @@ func TestPromiseOf(t *testing.T) {
 	}
 }
 
-func TestArchivesAreNewestFirst(t *testing.T) {
-	laterRelease, laterMonth := 1000, time.Date(3000, 1, 1, 0, 0, 0, 0, time.UTC)
+func TestArchivesAreNewestFirstWithoutGaps(t *testing.T) {
+	laterRelease, laterMonth := apispec.Archives()[0].Release+1, time.Date(3000, 1, 1, 0, 0, 0, 0, time.UTC)
 
 	for _, a := range apispec.Archives() {
 		month, err := time.Parse("Jan2006", a.Name)
-		if err != nil || !month.Before(laterMonth) || a.Release >= laterRelease {
-			t.Errorf("%+v (error %v) follows release %d of %s; want an older one", a, err, laterRelease, laterMonth)
+		if err != nil || !month.Before(laterMonth) || a.Release != laterRelease-1 {
+			t.Errorf("%+v (error %v) follows release %d of %s; want the one before", a, err, laterRelease, laterMonth)
 		}
 		laterRelease, laterMonth = a.Release, month
 	}

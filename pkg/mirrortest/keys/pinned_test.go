@@ -122,7 +122,7 @@ func TestServersAreNoProxies(t *testing.T) {
 		ordinary = "rest.ensembl.org"
 	)
 	names := []string{grch37, dec2021, jun2026, ordinary, "GRCH37.ensembl.org.:8000", "sep2025.rest.ensembl.org",
-		"may2012.archive.ensembl.org", "grch37.example.org"}
+		"apr2012.archive.ensembl.org", "grch37.example.org"}
 
 	current := loadGenes(t, oneGene{"homo_sapiens", "GRCh38", 116})
 	old := originOf(t, origin.Config{Genome: loadGenes(t, oneGene{"homo_sapiens", "GRCh37", 105})})
