@@ -50,6 +50,7 @@ type Proxy struct {
 	end  context.CancelFunc
 
 	failedHandshakes atomic.Int64
+	withoutPassword  atomic.Int64
 }
 
 // Start makes a password and a certificate authority, and serves until Close.
@@ -91,6 +92,9 @@ func (p *Proxy) Authority() []byte { return p.authority }
 // FailedHandshakes counts the intercepted connections that ended during the TLS handshake.
 func (p *Proxy) FailedHandshakes() int64 { return p.failedHandshakes.Load() }
 
+// WithoutPassword counts the requests that got status 407.
+func (p *Proxy) WithoutPassword() int64 { return p.withoutPassword.Load() }
+
 // Close ends all connections. The Router has counted every request when it returns.
 func (p *Proxy) Close() {
 	p.end()
@@ -100,6 +104,7 @@ func (p *Proxy) Close() {
 
 func (p *Proxy) serveFront(w http.ResponseWriter, r *http.Request) {
 	if !p.hasPassword(r) {
+		p.withoutPassword.Add(1)
 		w.Header().Set("Proxy-Authenticate", `Basic realm="mirrornet"`)
 		w.Header().Set("Connection", "close")
 		http.Error(w, "This proxy serves one command. Send the user and the password of its variable http_proxy.",

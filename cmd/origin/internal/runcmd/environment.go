@@ -21,6 +21,8 @@ type settings struct {
 	getenv func(string) string
 	trust  trust
 	wgetrc string // the text of the user's file
+
+	waitsForLoads bool // a response may take as long as a download
 }
 
 var wgetAuthority = regexp.MustCompile(`(?im)^[ \t]*ca[_-]?certificate[ \t]*=[ \t]*(.*\S)`)
