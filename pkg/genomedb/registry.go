@@ -50,7 +50,7 @@ type Registry struct {
 
 	searchOrder []*Species
 	ids         idSearch
-	main        *Database // has the main release; nil without databases
+	main        *Database // has the main release; may be nil without databases
 }
 
 // ownerAndKind is in lower case.
@@ -166,6 +166,9 @@ func (r *Registry) Serial() int64 {
 
 // Species returns all species with a core database, sorted by production name.
 func (r *Registry) Species() []*Species { return slices.Clone(r.species) }
+
+// HasSpecies reports whether any species has a core database.
+func (r *Registry) HasSpecies() bool { return len(r.species) > 0 }
 
 // Resolve finds a species by production name, alias, scientific name or taxonomy ID. As on the Perl server, the match
 // is exact except for case.

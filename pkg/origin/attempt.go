@@ -167,7 +167,7 @@ func (a *attempt) afterElements(ctx context.Context, told []string) (err error) 
 
 	unloaded := a.gap.Unloaded
 	isUntold := func(l datakind.Lack) bool { return !slices.Contains(told, l.Label()) }
-	saysMore := unloaded.Refusal(a.call, nil) != nil ||
+	saysMore := unloaded.Refusal(a.call, nil) != nil || slices.Contains(unloaded.Missing(), coverage.OtherSpecies) ||
 		slices.ContainsFunc(slices.Concat(unloaded.Named, unloaded.Added), isUntold)
 
 	switch {

@@ -31,6 +31,10 @@ type Config struct {
 	// Genome is the data to serve until [Handler.Switch] replaces it. It is required unless Upstream is set. The caller
 	// closes it after the last request.
 	Genome *genomedb.Registry
+	// Loadable, if set, returns the production names of the species that could be added to Genome. division is plants,
+	// fungi, metazoa, protists, or "" for Ensembl's main site. The mart and /info/species list these species, and a
+	// request for one is refused with the command that loads it. Only requests call it, many at once, so it should cache.
+	Loadable func(ctx context.Context, division string) ([]string, error)
 	// Upstream, if set, handles every path except the origin's own routes.
 	Upstream http.Handler
 	// Fallback, if set, is a server with the complete data, of which Genome is a part. It gets each request that Genome

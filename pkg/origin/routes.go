@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/admin"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/datakind"
 	"mirrornet/pkg/internal/martquery"
 	"mirrornet/pkg/internal/noproxy"
 	"mirrornet/pkg/internal/turns"
@@ -157,6 +158,10 @@ func (m match) id() string {
 
 // serveMatch passes a request to the modules or the upstream.
 func (h *Handler) serveMatch(w http.ResponseWriter, r *http.Request, s *state, m match) {
+	if h.cfg.Loadable != nil {
+		r = r.WithContext(datakind.WithLoadable(r.Context(), h.cfg.Loadable))
+	}
+
 	if h.forwards() && urlpath.HasParentSegment(r.URL.Path) {
 		writeError(w, r, s, apispec.JSON, errParentSegment)
 		return

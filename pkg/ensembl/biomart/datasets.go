@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/knownspecies"
 )
 
 // mart is a list of datasets.
@@ -47,8 +48,8 @@ var knownDivisions = map[string][]string{
 	"caenorhabditis_elegans":   {vertebrates, "EnsemblMetazoa"},
 }
 
-// has reports whether a mart lists a species. Annotation files do not tell the division, so their genome is in every
-// mart in which a script may look for it. The main mart takes the divisions that have no mart, such as bacteria.
+// has reports whether a mart lists a species. Annotation files do not tell the division, so their genome is in the main
+// mart and in each that Ensembl may have it in. The main mart takes the divisions that have no mart, such as bacteria.
 func (m *mart) has(s *genomedb.Species) bool {
 	known, isKnown := knownDivisions[s.Name]
 	hasOwnMart := slices.ContainsFunc(marts, func(other mart) bool { return other.division == s.Division })
@@ -57,7 +58,8 @@ func (m *mart) has(s *genomedb.Species) bool {
 	case isKnown:
 		return slices.Contains(known, m.division)
 	case s.Division == unassigned:
-		return true
+		name := knownspecies.Named(s.Name)
+		return m.division == vertebrates || name == "" || knownspecies.Division(name) == m.site()
 	case hasOwnMart:
 		return s.Division == m.division
 	}

@@ -98,7 +98,7 @@ type partner struct {
 	display string
 }
 
-// partners returns the loaded species, the usual ones and those that the homologies name, by prefix.
+// partners returns the loaded species, the usual and the loadable ones, and those that the homologies name, by prefix.
 func (d *dataset) partners(ctx context.Context) (map[string]partner, error) {
 	compared, err := homology.Partners(ctx, d.genome)
 	if err != nil {
@@ -109,6 +109,20 @@ func (d *dataset) partners(ctx context.Context) (map[string]partner, error) {
 	for prefix, s := range speciesByPrefix(d.genome) {
 		byPrefix[prefix] = partner{s.Name, cmp.Or(usualPartners[s.Name], s.DisplayName, s.ScientificName, s.Name)}
 		listed[s.Name] = true
+	}
+
+	for _, m := range marts {
+		if !strings.HasSuffix(d.name, m.suffix) || !m.has(d.species) {
+			continue
+		}
+
+		loadable, _ := m.loadable(ctx, d.genome) // a query for a partner that is not listed is refused
+		for prefix, name := range loadable {
+			if _, isTaken := byPrefix[prefix]; !isTaken {
+				byPrefix[prefix] = partner{name, cmp.Or(usualPartners[name], knownspecies.DisplayName(name))}
+				listed[name] = true
+			}
+		}
 	}
 
 	usual := slices.Sorted(maps.Keys(usualPartners))
@@ -169,14 +183,22 @@ func (s *schema) declarePartner(prefix string, other partner) {
 		}
 		return h, err
 	}}
+
+	// More details cannot undo a refusal. So a list of attributes asks only once about most of its hundreds of partners.
+	var failure error
+
 	sourceOf := func(needs homology.Details) provider {
 		return provider{level: geneLevel, table: table, check: func(ctx context.Context, d *dataset) error {
-			wanted |= needs
-			_, err := table.open(ctx, d)
-			if isUsageError(err) && !knownspecies.Compares(d.species.Name, other.name) {
-				return unlisted{err}
+			if failure != nil {
+				return failure
 			}
-			return err
+
+			wanted |= needs
+			_, failure = table.open(ctx, d)
+			if isUsageError(failure) && !knownspecies.Compares(d.species.Name, other.name) {
+				failure = unlisted{failure}
+			}
+			return failure
 		}}
 	}
 
@@ -222,7 +244,7 @@ func (s *schema) declarePartner(prefix string, other partner) {
 	}
 }
 
-// explainHomolog explains a name that asks for the orthologues in a species of which the server knows nothing.
+// explainHomolog explains a name that asks for the orthologues in a species that is no listed partner.
 func (s *schema) explainHomolog(ctx context.Context, name string) error {
 	prefix, _, isHomolog := strings.Cut(strings.TrimPrefix(name, "with_"), "_homolog")
 	prefix = strings.TrimSuffix(prefix, genomesMark)
@@ -230,6 +252,15 @@ func (s *schema) explainHomolog(ctx context.Context, name string) error {
 
 	if !isHomolog || isListed || prefix == s.prefix {
 		return nil
+	}
+
+	suffix := mainSuffix
+	if strings.HasSuffix(s.name, genomesSuffix) {
+		suffix = genomesSuffix
+	}
+	if other, isKnown := speciesOfDataset(ctx, s.genome, prefix+suffix); isKnown {
+		_, err := homology.Open(ctx, s.genome, s.species, other.Name, 0)
+		return err
 	}
 
 	addFiles, err := homology.AdviseFiles(ctx, s.genome, s.species)

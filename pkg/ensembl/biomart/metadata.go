@@ -6,11 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"html"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/knownspecies"
 	"mirrornet/pkg/internal/martquery"
 )
 
@@ -36,23 +38,18 @@ var pages = []page{
 var defaultAttributes = []string{"ensembl_gene_id", "ensembl_gene_id_version", "ensembl_transcript_id",
 	"ensembl_transcript_id_version"}
 
-// appendRegistry lists the marts that have a dataset. Clients compare its first bytes, so it has no XML declaration.
-func appendRegistry(b []byte, genome *genomedb.Registry, r martquery.Metadata) []byte {
+// appendRegistry lists the marts. Clients compare its first bytes, so it has no XML declaration.
+func appendRegistry(ctx context.Context, b []byte, genome *genomedb.Registry, r martquery.Metadata) []byte {
 	var release, databaseSuffix string
 	if genome.ReleaseName() != genomedb.NoRelease {
 		release = " " + genome.ReleaseName()
 		databaseSuffix = "_" + genome.ReleaseName()
 	}
 
-	species := genome.Species()
 	isDefault := "1"
 
 	b = append(b, "\n<MartRegistry>\n"...)
-	for _, m := range marts {
-		if !slices.ContainsFunc(species, m.has) {
-			continue
-		}
-
+	for _, m := range listedMarts(ctx, genome) {
 		b = append(b, "  "...)
 		b = appendTag(b, "MartURLLocation", " />\n", "database", m.database+databaseSuffix, "default", isDefault,
 			"displayName", m.title+release, "host", r.Host, "includeDatasets", "", "martUser", "", "name", m.name,
@@ -82,10 +79,22 @@ func appendFields(b []byte, fields ...string) []byte {
 	return append(b, '\n')
 }
 
-func appendDatasets(b []byte, datasets []*dataset) []byte {
-	for _, d := range datasets {
+// listedDataset is a line of the list of datasets.
+type listedDataset struct{ title, assembly, modified string }
+
+// loadableDataset describes the dataset of a species of which only the name is known.
+func loadableDataset(species string) listedDataset {
+	const assembly = "not loaded yet"
+
+	title := cmp.Or(usualPartners[species], knownspecies.DisplayName(species)) + " genes (" + assembly + ")"
+	return listedDataset{title, assembly, time.Unix(0, 0).UTC().Format(time.DateTime)}
+}
+
+func appendDatasets(b []byte, byName map[string]listedDataset) []byte {
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		d := byName[name]
 		b = append(b, " \n"...)
-		b = appendFields(b, "TableSet", d.name, d.title(), "1", d.assembly(), "200", "50000", "default", d.modified())
+		b = appendFields(b, "TableSet", name, d.title, "1", d.assembly, "200", "50000", "default", d.modified)
 	}
 	return b
 }

@@ -155,6 +155,8 @@ func TestMartsOfASpecies(t *testing.T) {
 		{"saccharomyces_cerevisiae", unassigned, usual + " fungi_mart"},
 		{"drosophila_melanogaster", unassigned, usual + " metazoa_mart"},
 		{"caenorhabditis_elegans", unassigned, usual + " metazoa_mart"},
+		{"gallus_gallus", unassigned, usual},
+		{"zea_mays", unassigned, usual + " plants_mart"},
 		{"zea_mays", "EnsemblPlants", "plants_mart"},
 		{"neurospora_crassa", "EnsemblFungi", "fungi_mart"},
 		{"apis_mellifera", "EnsemblMetazoa", "metazoa_mart"},

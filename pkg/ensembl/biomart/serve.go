@@ -1,6 +1,7 @@
 package biomart
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -10,6 +11,7 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/datakind"
 	"mirrornet/pkg/internal/lists"
 	"mirrornet/pkg/internal/martquery"
 )
@@ -29,11 +31,11 @@ func metadata(ctx context.Context, c ensembl.Call, r martquery.Metadata) (ensemb
 
 	switch r.Type {
 	case "registry":
-		return ensembl.Answer{Text: appendRegistry(nil, c.Genome, r)}, nil
+		return ensembl.Answer{Text: appendRegistry(ctx, nil, c.Genome, r)}, nil
 	case "version":
 		return ensembl.Answer{Text: []byte(version + "\n")}, nil
 	case "datasets":
-		return listDatasets(pinned, r.Mart)
+		return listDatasets(ctx, pinned, r.Mart)
 	}
 
 	describe, isKnown := map[string]func(*schema, context.Context, []byte) ([]byte, error){
@@ -49,7 +51,7 @@ func metadata(ctx context.Context, c ensembl.Call, r martquery.Metadata) (ensemb
 	d := findDataset(c.Genome, r.Dataset)
 	if d == nil {
 		return ensembl.Answer{}, ensembl.BadRequest("Problem retrieving %s for dataset '%.100s'. %s", r.Type, r.Dataset,
-			offerDatasets(c.Genome, r.Dataset))
+			offerDatasets(ctx, c.Genome, r.Dataset))
 	}
 	if reason := pinned.refusalOf(d.species); reason != "" {
 		return refuseMetadata(ctx, c, r, reason)
@@ -79,28 +81,62 @@ func (p *plan) tags() []string {
 	return tags
 }
 
-func listDatasets(pinned pin, name string) (ensembl.Answer, error) {
-	isRefused := func(d *dataset) bool { return pinned.refusalOf(d.species) != "" }
+// listing returns the loaded and the loadable datasets by name. With an error, it has only the loaded ones.
+func (m *mart) listing(ctx context.Context, pinned pin) (map[string]listedDataset, error) {
+	byName := map[string]listedDataset{}
 
-	var loaded []string
-	for _, m := range marts {
-		datasets := slices.DeleteFunc(m.datasets(pinned.genome), isRefused)
-		if len(datasets) == 0 {
-			continue
-		}
-
-		if m.name == name {
-			return ensembl.Answer{Text: appendDatasets(nil, datasets)}, nil
-		}
-		loaded = append(loaded, m.name)
+	loadable, err := m.loadable(ctx, pinned.genome)
+	for prefix, species := range loadable {
+		byName[prefix+m.suffix] = loadableDataset(species)
 	}
 
-	return ensembl.Answer{}, ensembl.BadRequest("Problem retrieving datasets for mart '%.100s'. This server has only "+
-		"marts of genes. Choose from: %s", name, strings.Join(loaded, ", "))
+	for _, d := range m.datasets(pinned.genome) {
+		byName[d.name] = listedDataset{d.title(), d.assembly(), d.modified()}
+		if pinned.refusalOf(d.species) != "" {
+			delete(byName, d.name)
+		}
+	}
+	return byName, err
+}
+
+func listDatasets(ctx context.Context, pinned pin, name string) (ensembl.Answer, error) {
+	const problem = "Problem retrieving datasets for mart '%.100s'. "
+
+	var others []string
+	for _, m := range listedMarts(ctx, pinned.genome) {
+		datasets, err := m.listing(ctx, pinned)
+		awaitsSpecies := err != nil || !pinned.genome.HasSpecies()
+
+		switch {
+		case len(datasets) == 0 && !awaitsSpecies:
+		case m.name != name:
+			others = append(others, m.name)
+		case len(datasets) == 0:
+			return ensembl.Answer{}, ensembl.BadRequest(problem+"This server has none of its species, and no list of "+
+				"them. %s", name, addAnySpecies(pinned.genome, m.site()))
+		default:
+			if err != nil {
+				datakind.WantAllSpecies(ctx, pinned.genome)
+			}
+			return ensembl.Answer{Text: appendDatasets(nil, datasets)}, nil
+		}
+	}
+
+	return ensembl.Answer{}, ensembl.BadRequest(problem+"This server has only marts of genes. Choose from: %s", name,
+		strings.Join(others, ", "))
+}
+
+// addAnySpecies tells how to load a species that only the reader knows.
+func addAnySpecies(genome *genomedb.Registry, division string) string {
+	const species = "SPECIES"
+
+	data := genome.Advice(species)
+	data.Division = division
+	return species + " below stands for a name like gallus_gallus. " + data.AddDumps(species, "core")
 }
 
 // offerDatasets returns the end of the error for an unknown dataset.
-func offerDatasets(genome *genomedb.Registry, unknown string) string {
+func offerDatasets(ctx context.Context, genome *genomedb.Registry, unknown string) string {
 	const mostNamed = 20
 
 	var names []string
@@ -115,23 +151,16 @@ func offerDatasets(genome *genomedb.Registry, unknown string) string {
 	}
 
 	offer := "This server has a dataset of genes for each loaded species, and none of variants or regulation: " +
-		strings.Join(names, ", ")
+		cmp.Or(strings.Join(names, ", "), "no species is loaded")
 
-	addSpecies := func(species string) string {
-		data := genome.Advice(species)
-		data.Division = "" // the main mart has the species of the main site
-		return data.AddDumps(species, "core")
-	}
+	species, isKnown := speciesOfDataset(ctx, genome, unknown)
+	_, isLoaded := genome.Resolve(species.Name) // under another name
 
-	for species := range knownDivisions {
-		if unknown == abbreviate(species)+mainSuffix {
-			return offer + ". It lacks " + species + ". " + addSpecies(species)
-		}
-	}
-
-	if strings.HasSuffix(unknown, mainSuffix) { // its abbreviation does not tell the species
-		const species = "SPECIES"
-		return offer + ". " + species + " below stands for a name like gallus_gallus. " + addSpecies(species)
+	switch {
+	case isKnown && !isLoaded:
+		return offer + ". " + species.Advice(genome, "core")
+	case strings.HasSuffix(unknown, mainSuffix):
+		return offer + ". " + addAnySpecies(genome, "")
 	}
 	return offer
 }
@@ -150,7 +179,7 @@ func answer(ctx context.Context, c ensembl.Call, q *martquery.Query) (ensembl.An
 		d := findDataset(c.Genome, asked.Name)
 		if d == nil {
 			return ensembl.Answer{}, ensembl.BadRequest("WITHIN Virtual Schema : default, Dataset %.100s NOT FOUND. %s",
-				asked.Name, offerDatasets(c.Genome, asked.Name))
+				asked.Name, offerDatasets(ctx, c.Genome, asked.Name))
 		}
 
 		p, err := newPlan(ctx, d, q, asked)

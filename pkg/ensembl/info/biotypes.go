@@ -8,6 +8,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/holdings"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // biotypes returns the /info/biotypes endpoints. Names match in any case, but are not declared CaseBlind, because
@@ -114,6 +115,10 @@ func biotypeDB(r *genomedb.Registry) (*genomedb.Database, bool) {
 
 // findBiotypes returns the biotypes with a name or in a group. See [holdings.BiotypesWhere].
 func findBiotypes(ctx context.Context, c ensembl.Call, name, group string) ([]biotype, error) {
+	if !c.Genome.HasSpecies() {
+		return nil, ensembl.BadRequest("%s", datakind.Known("homo_sapiens").Advice(c.Genome, "core"))
+	}
+
 	list := []biotype{}
 	db, ok := biotypeDB(c.Genome)
 	if !ok {

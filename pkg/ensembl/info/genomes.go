@@ -7,6 +7,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb/metadata"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // genomes returns the endpoints of genome metadata.
@@ -29,6 +30,8 @@ type genomesVersion struct {
 func aboutRelease[T any](id, path, summary string, read func(*metadata.Reader) T) ensembl.Endpoint {
 	var response T
 	return get(id, path, summary, func(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+		datakind.WantAllSpecies(ctx, c.Genome)
+
 		r, err := metadata.Open(ctx, c.Genome)
 		if err != nil {
 			return ensembl.Answer{}, err
@@ -92,17 +95,37 @@ func (s genomeSearch) endpoint() ensembl.Endpoint {
 	return e
 }
 
+// refusal returns the error of a search for one genome that finds none.
+func (s genomeSearch) refusal(ctx context.Context, c ensembl.Call) error {
+	refusal := ensembl.BadRequest(s.notFound, c.Path[s.param])
+
+	name := c.Path["genome_name"]
+	if name == "" || !datakind.AwaitsSpecies(ctx, c.Genome) {
+		return refusal
+	}
+
+	species := datakind.FindSpecies(ctx, name)
+	if _, isLoaded := c.Genome.Resolve(species.Name); species.Name != "" && !isLoaded {
+		refusal.Message += ". " + species.Advice(c.Genome, "core")
+	}
+	return refusal
+}
+
 func (s genomeSearch) handle(ctx context.Context, c ensembl.Call) (a ensembl.Answer, err error) {
 	r, err := metadata.Open(ctx, c.Genome)
 	if err != nil {
 		return a, err
 	}
 	found, err := s.find(r, ctx, c.Path[s.param])
+	if s.notFound == "" || len(found) == 0 {
+		datakind.WantAllSpecies(ctx, c.Genome)
+	}
+
 	expand := c.Value("expand") == "1"
 	switch {
 	case err != nil:
 	case s.notFound != "" && len(found) == 0:
-		err = ensembl.BadRequest(s.notFound, c.Path[s.param])
+		err = s.refusal(ctx, c)
 	case s.notFound != "":
 		a.Value, err = r.Describe(ctx, found[0], expand)
 	default:

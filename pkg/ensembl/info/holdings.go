@@ -11,7 +11,10 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/ensembl/internal/spec"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/holdings"
+	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/knownspecies"
 	"mirrornet/pkg/internal/lists"
 )
 
@@ -68,7 +71,7 @@ type held struct {
 	StrainCollection **string `json:"strain_collection,omitempty"`
 }
 
-func listSpecies(_ context.Context, c ensembl.Call) (ensembl.Answer, error) {
+func listSpecies(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	division, collection := "EnsemblVertebrates", c.Query.Get("strain_collection")
 	if c.Query.Has("division") {
 		division = c.Query.Get("division")
@@ -98,7 +101,42 @@ func listSpecies(_ context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		}
 		list = append(list, one)
 	}
+
+	datakind.WantAllSpecies(ctx, c.Genome)
+	if collection == "" {
+		list = append(list, loadableSpecies(ctx, c.Genome, division, hide)...)
+		slices.SortStableFunc(list, func(a, b held) int { return cmp.Compare(a.Name, b.Name) })
+	}
 	return ensembl.Answer{Value: map[string][]held{"species": list}}, nil
+}
+
+// loadableSpecies describes the species that are offered and not loaded, as far as their names tell.
+func loadableSpecies(ctx context.Context, genome *genomedb.Registry, division string, hideStrain bool) (list []held) {
+	for _, site := range datakind.Divisions {
+		title := datakind.DivisionTitle(site)
+		if division != "" && !strings.EqualFold(division, title) {
+			continue
+		}
+
+		names, _ := datakind.Loadable(ctx, site) // the response is marked as incomplete either way
+		for _, name := range names {
+			if _, isLoaded := genome.Resolve(name); isLoaded {
+				continue
+			}
+
+			display := knownspecies.DisplayName(name)
+			one := held{Name: name, DisplayName: &display, Division: title, Release: genome.Release(),
+				Aliases: lists.OrEmpty(knownspecies.CommonNames(name)), Groups: []string{"core"}}
+			if len(one.Aliases) > 0 {
+				one.CommonName = optional.NonZero(strings.ToLower(display))
+			}
+			if !hideStrain {
+				one.Strain, one.StrainCollection = new(*string), new(*string)
+			}
+			list = append(list, one)
+		}
+	}
+	return list
 }
 
 // analysisKinds are the kinds of database whose analyses are listed.
@@ -114,6 +152,12 @@ func analyses(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 					"See /info/species", c.Path["species"], db.Name)
 			}
 		}
+
+		if datakind.FindSpecies(ctx, c.Path["species"]).Name != "" {
+			_, _, err := resolve(c)
+			return ensembl.Answer{}, err
+		}
+
 		// The Perl server returns an empty object for an unknown species.
 		return ensembl.Answer{Value: names}, nil
 	}
@@ -177,7 +221,7 @@ type compara struct {
 	Release int    `json:"release"`
 }
 
-func comparas(_ context.Context, c ensembl.Call) (ensembl.Answer, error) {
+func comparas(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	list := []compara{}
 	for _, db := range c.Genome.Databases() {
 		if db.Kind != "compara" {
@@ -188,6 +232,10 @@ func comparas(_ context.Context, c ensembl.Call) (ensembl.Answer, error) {
 			continue
 		}
 		list = append(list, compara{db.Owner, db.SchemaVersion})
+	}
+
+	if len(list) == 0 && datakind.AwaitsSpecies(ctx, c.Genome) {
+		return ensembl.Answer{}, c.Genome.RefuseWithout("compara")
 	}
 	return ensembl.Answer{Value: map[string][]compara{"comparas": list}}, nil
 }

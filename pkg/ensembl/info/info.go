@@ -121,6 +121,10 @@ func releases(_ context.Context, c ensembl.Call) (ensembl.Answer, error) {
 			list = append(list, s.Release)
 		}
 	}
+
+	if len(list) == 0 && c.Genome.Release() != 0 {
+		list = append(list, c.Genome.Release())
+	}
 	return ensembl.Answer{Value: map[string][]int{"releases": list}}, nil
 }
 

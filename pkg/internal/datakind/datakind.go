@@ -174,12 +174,3 @@ func (l Lack) Refusal(genome *genomedb.Registry) *ensembl.Error {
 	}
 	return ensembl.BadRequest("This server has no %s of %s. %s", k.title, name, remedy)
 }
-
-// SpeciesAdvice says that one of Ensembl's species is not loaded, and how to load it.
-func SpeciesAdvice(genome *genomedb.Registry, productionName string) string {
-	advise := genome.Advice(productionName)
-	advise.Division = knownspecies.Division(productionName)
-	advise.Assembly = "" // it is another species'
-
-	return "This server has no genes of " + productionName + ". " + advise.AddDumps(productionName, core)
-}

@@ -71,6 +71,24 @@ func CommonNames(productionName string) []string {
 // main site, which also has yeast, the fruit fly and the worm.
 func Division(productionName string) string { return find(productionName).division }
 
+// InDivision returns the production names for which [Division] gives a value, in any order.
+func InDivision(division string) (names []string) {
+	for name, s := range table().species {
+		if s.division == division {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// DisplayName returns a name for people, such as Zebra finch or Accipiter nisus.
+func DisplayName(productionName string) string {
+	name := append(CommonNames(productionName), productionName)[0]
+	first := min(len(name), 1)
+
+	return strings.ToUpper(name[:first]) + strings.ReplaceAll(name[first:], "_", " ")
+}
+
 // HasAssembly reports whether Ensembl has or had a species in an assembly. Patch levels and UCSC's names count.
 func HasAssembly(productionName, assembly string) bool {
 	return slices.Contains(find(productionName).assemblies, assemblyKey(assembly))

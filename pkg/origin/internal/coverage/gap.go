@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/datakind"
 	"mirrornet/pkg/internal/lists"
 )
 
@@ -40,7 +41,7 @@ type Gap struct {
 }
 
 // OtherSpecies is a value of [Gap.Lacking] for a response that may depend on any species.
-const OtherSpecies = "other-species"
+const OtherSpecies = datakind.OtherSpecies
 
 // rightRelease is a value of [Gap.Lacking] for a response that reads a file or database of another release.
 const rightRelease = "release"

@@ -26,6 +26,10 @@ type Unloaded struct {
 	species     string   // as the request names it, if it is not loaded
 	needsGenes  bool     // the endpoint has no answer without that species
 	speciesOfID []string // the production names of the species that are not loaded, and that its unknown IDs belong to
+
+	meant        datakind.Species // by species
+	database     string           // the kind to load of a species that is not loaded
+	otherSpecies bool             // a species that the request does not tell may have the answer
 }
 
 // request is what is known about one request.
@@ -55,7 +59,8 @@ func (c *Coverage) describe(e *ensembl.Endpoint, call ensembl.Call, trace *genom
 		r.uses.Named = append(r.uses.Named, ensembl.Data(data))
 	}
 	for _, data := range r.wanted {
-		if data != string(datakind.OtherFeatures) { // a RefSeq accession then leads to Ensembl's transcript, with a warning
+		// Without otherfeatures, a RefSeq accession leads to Ensembl's transcript, with a warning.
+		if data != string(datakind.OtherFeatures) && data != OtherSpecies {
 			r.uses.Added = append(r.uses.Added, ensembl.Data(data))
 		}
 	}
@@ -104,9 +109,15 @@ func (c *Coverage) speciesOf(r *request, database ensembl.Data) (list []*genomed
 }
 
 func (c *Coverage) unloaded(ctx context.Context, r *request) (u Unloaded, err error) {
-	u = Unloaded{genome: c.genome, needsGenes: r.endpoint.Reads != nil}
+	u = Unloaded{genome: c.genome, needsGenes: r.endpoint.Reads != nil, database: "core"}
 
 	named := speciesName(r.call)
+	awaitsSpecies := datakind.AwaitsSpecies(ctx, c.genome)
+	if awaitsSpecies {
+		named = cmp.Or(named, fixedSpecies(r.endpoint))
+		u.database = r.database()
+	}
+
 	switch {
 	case named == "":
 		for _, id := range r.missed {
@@ -123,7 +134,13 @@ func (c *Coverage) unloaded(ctx context.Context, r *request) (u Unloaded, err er
 	case r.endpoint.Needs == "compara" && r.call.Path["id"] != "" && knownspecies.Named(named) == named:
 		// A compara database knows the IDs and production names of its species by itself.
 	case !c.isOwner(named):
-		u.species = named
+		u.species, u.meant = named, datakind.FindSpecies(ctx, named)
+	}
+
+	if awaitsSpecies {
+		missesID := named == "" && r.endpoint.Needs == "" && slices.ContainsFunc(r.missed, hidesSpecies)
+		isUnknownAlias := u.species != "" && u.meant.Name == ""
+		u.otherSpecies = missesID || isUnknownAlias || slices.Contains(r.wanted, OtherSpecies)
 	}
 
 	u.Named, err = c.lacks(ctx, r.species, r.uses.Named)
@@ -134,6 +151,18 @@ func (c *Coverage) unloaded(ctx context.Context, r *request) (u Unloaded, err er
 	u.Added, err = c.lacks(ctx, r.species, r.uses.Added)
 	u.Added = slices.DeleteFunc(u.Added, func(l datakind.Lack) bool { return datakind.IsOwn(l.Species) })
 	return u, err
+}
+
+func hidesSpecies(id string) bool { return knownspecies.OfID(id) == "" }
+
+// database returns the kind of a species' database without which its genes would be loaded in vain, or else core.
+func (r *request) database() string {
+	for _, data := range append(slices.Clip(r.uses.Named), ensembl.Data(r.endpoint.Needs)) {
+		if kind := datakind.DatabaseOf(data); kind != "core" && slices.Contains(speciesKinds, kind) {
+			return kind
+		}
+	}
+	return "core"
 }
 
 func (c *Coverage) lacks(ctx context.Context, species []*genomedb.Species, kinds []ensembl.Data) ([]datakind.Lack, error) {
@@ -191,6 +220,9 @@ func (u Unloaded) Missing() (list []string) {
 	for _, species := range u.speciesOfID {
 		list = append(list, speciesLabel+species)
 	}
+	if u.otherSpecies {
+		list = append(list, OtherSpecies)
+	}
 	return lists.SortedSet(list)
 }
 
@@ -207,21 +239,30 @@ func (u Unloaded) Refusal(call ensembl.Call, own *ensembl.Error) *ensembl.Error 
 		return u.Named[refused].Refusal(u.genome)
 
 	case u.species != "" && isBadRequest:
-		return u.withAdvice(own, knownspecies.Named(u.species))
+		return u.withAdvice(own, u.meant)
 	case u.species != "" && u.needsGenes:
 		unknown := ensembl.BadRequest("Can not find internal name for species '%s'", u.species)
-		return u.withAdvice(unknown, knownspecies.Named(u.species))
+		return u.withAdvice(unknown, u.meant)
 
 	case len(u.speciesOfID) > 0 && isBadRequest && call.Endpoint.Body == nil:
-		return u.withAdvice(own, u.speciesOfID[0])
+		return u.withAdvice(own, datakind.Known(u.speciesOfID[0]))
+	case u.otherSpecies && isBadRequest:
+		return u.withAdvice(own, datakind.Species{})
 	}
 	return nil
 }
 
 // withAdvice keeps the words of an error, which scripts may look for, and adds how to load a species.
-func (u Unloaded) withAdvice(e *ensembl.Error, species string) *ensembl.Error {
-	if _, loaded := u.genome.Resolve(species); loaded || species == "" {
-		return e
+func (u Unloaded) withAdvice(e *ensembl.Error, species datakind.Species) *ensembl.Error {
+	words := strings.TrimRight(e.Message, ". \n")
+	_, loaded := u.genome.Resolve(species.Name)
+
+	switch {
+	case species.Name != "" && !loaded:
+		return ensembl.BadRequest("%s. %s", words, species.Advice(u.genome, u.database))
+	case u.otherSpecies:
+		return ensembl.BadRequest("%s. This server may lack the species, and cannot tell which one is meant. "+
+			"Its operator can load one that a request names like gallus_gallus", words)
 	}
-	return ensembl.BadRequest("%s. %s", strings.TrimRight(e.Message, ". \n"), datakind.SpeciesAdvice(u.genome, species))
+	return e
 }

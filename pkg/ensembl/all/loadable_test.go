@@ -1,0 +1,143 @@
+package all_test
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/ensembl/all"
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/knownspecies"
+	"mirrornet/pkg/internal/testkit/fixture"
+	"mirrornet/pkg/origin"
+)
+
+// listSite lists the main site's species, one that only the site knows, and two with the same abbreviation.
+func listSite(_ context.Context, division string) ([]string, error) {
+	switch division {
+	case "":
+		return append(knownspecies.InDivision(""), "yeti_nivalis", "draco_rex", "dodo_rex"), nil
+	case "plants":
+		return []string{"triffidus_celer"}, nil
+	}
+	return nil, nil
+}
+
+func failToList(context.Context, string) ([]string, error) { return nil, errors.New("no network") }
+
+func TestOriginWithoutDatabases(t *testing.T) {
+	const needsNoData = `/info/(ping|rest|software|data|variation/consequence_types)|martservice/metadata`
+
+	cfg := origin.Config{Modules: all.Modules(), Genome: genomedb.Empty(105, "")}
+	declared, err := origin.Catalogue(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	plain := newOrigin(t, cfg)
+	cfg.Loadable = listSite
+
+	for _, server := range []*origin.Handler{plain, newOrigin(t, cfg)} {
+		for _, q := range everyQuestion(declared) {
+			got := q.ask(server)
+			isMarked := got.Header().Get(origin.MissingField) != ""
+
+			isHonest := isRefusal(got) || isMarked || q.matches(needsNoData)
+			if !isHonest || got.Code >= http.StatusInternalServerError {
+				t.Errorf("%.120s gives %d %.160q, want advice or a header", q, got.Code, got.Body)
+			}
+		}
+	}
+}
+
+func TestLoadableSpecies(t *testing.T) {
+	sample := fixture.Open(t, fixture.Sample(t, filepath.Join(t.TempDir(), "sample.sqlite")))
+	empty := genomedb.Empty(105, "")
+
+	servers := map[string]*origin.Handler{}
+	for name, cfg := range map[string]origin.Config{
+		"empty":           {Genome: empty},
+		"grch37":          {Genome: genomedb.Empty(116, "GRCh37")},
+		"empty, list":     {Genome: empty, Loadable: listSite},
+		"empty, failure":  {Genome: empty, Loadable: failToList},
+		"sample":          {Genome: sample},
+		"sample, list":    {Genome: sample, Loadable: listSite},
+		"sample, failure": {Genome: sample, Loadable: failToList},
+	} {
+		cfg.Modules = quickModules()
+		servers[name] = newOrigin(t, cfg)
+	}
+
+	const (
+		mart       = "/biomart/martservice?type="
+		datasets   = mart + "datasets&mart=ensembl"
+		attributes = mart + "attributes&dataset="
+		others     = "other-species"
+		horseQuery = `/biomart/martservice/query {"query": "<Query><Dataset name='hsapiens_gene_ensembl'>` +
+			`<Attribute name='ecaballus_homolog_ensembl_gene'/></Dataset></Query>"}`
+	)
+
+	for _, c := range []struct{ server, request, pattern, missing string }{
+		{"empty", "/info/ping", `"ping":1`, ""},
+		{"empty", "/info/data", `\[105\]`, ""},
+		{"empty", "/lookup/id/ENSMUSG00000017167", "--release 105 --species mus_musculus --kinds core ", ""},
+		{"empty", "/lookup/id/Solyc01g005000", "not found.*operator", ""},
+		{"empty", `/lookup/id {"ids": ["Solyc01g005000"]}`, "null", others},
+		{"empty", "/lookup/symbol/hsap/BRAF", "operator", ""},
+		{"empty", "/variation/human/rs699", "--kinds core,variation ", ""},
+		{"empty", "/homology/symbol/human/BRAF", "--kinds compara ", ""},
+		{"empty", mart + "registry", "Ensembl Genes 105", ""},
+		{"empty", datasets, "origin load", ""},
+		{"empty", attributes + "ecaballus_gene_ensembl", "--species equus_caballus ", ""},
+		{"empty", attributes + "athaliana_eg_gene", "/plants/ .*--species arabidopsis_thaliana ", ""},
+		{"grch37", "/lookup/symbol/human/BRAF", "/grch37/ ", ""},
+		{"grch37", attributes + "hsapiens_gene_ensembl", "/grch37/ ", ""},
+
+		{"empty, list", mart + "registry", `"plants_mart".*\n</`, ""},
+		{"empty, list", datasets, `(?s)dodo_rex_gene.*draco_rex_gene.*\tmmusculus_gene_ensembl\tMouse.*ynivalis_gene`, ""},
+		{"empty, list", attributes + "ynivalis_gene_ensembl", "--species yeti_nivalis ", ""},
+		{"empty, list", attributes + "dodo_rex_gene_ensembl", "--species dodo_rex ", ""},
+		{"empty, list", attributes + "drex_gene_ensembl", "--species SPECIES ", ""},
+		{"empty, list", attributes + "tceler_eg_gene", "/plants/ .*--species triffidus_celer ", ""},
+		{"empty, list", "/lookup/symbol/Yeti_nivalis/A", "--species yeti_nivalis ", ""},
+		{"empty, list", "/info/genomes/yeti_nivalis", "--species yeti_nivalis ", ""},
+		{"empty, list", "/info/species?division=EnsemblPlants", `\[{"name":"triffidus_celer"[^{]*$`, others},
+		{"empty, failure", datasets, "origin load", ""},
+		{"empty, failure", attributes + "mmusculus_gene_ensembl", "--species mus_musculus ", ""},
+
+		{"sample", `/lookup/id {"ids": ["Solyc01g005000"]}`, "null", ""},
+		{"sample", "/info/analysis/horse", "--species equus_caballus ", ""},
+		{"sample", horseQuery, "--species homo_sapiens,equus_caballus ", ""},
+		{"sample, list", horseQuery, "--species homo_sapiens,equus_caballus ", ""},
+		{"sample, list", datasets, `(?s)Human genes \(GRCh38.*ynivalis`, ""},
+		{"sample, list", attributes + "hsapiens_gene_ensembl", "ecaballus_homolog_ensembl_gene\tHorse gene", ""},
+		{"sample, list", `/lookup/id {"ids": ["ENSG00000157764", "ENSG00000000000"]}`, "BRAF", ""},
+		{"sample, list", `/lookup/id {"ids": ["ENSG00000157764", "Solyc01g005000"]}`, "BRAF", others},
+		{"sample, failure", datasets, "hsapiens_gene_ensembl", others},
+	} {
+		target, body, isPost := strings.Cut(c.request, " ")
+		q := question{http.MethodGet, target, body, map[string]string{"Content-Type": apispec.JSON}}
+		if isPost {
+			q.method = http.MethodPost
+		}
+
+		got := q.ask(servers[c.server])
+		missing := got.Header().Get(origin.MissingField)
+		if missing != c.missing || !regexp.MustCompile(c.pattern).Match(got.Body.Bytes()) {
+			t.Errorf("%s: %s gives %.500q and lacks %q, want %q and %q", c.server, q, got.Body, missing, c.pattern, c.missing)
+		}
+	}
+}
+
+func TestOnlyRequestsListSpecies(t *testing.T) {
+	list := func(context.Context, string) ([]string, error) {
+		t.Error("the start of an origin asks for the list of species")
+		return nil, nil
+	}
+	newOrigin(t, origin.Config{Modules: all.Modules(), Genome: genomedb.Empty(116, ""), Loadable: list})
+}
