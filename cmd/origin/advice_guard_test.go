@@ -55,7 +55,8 @@ func TestOnlyAdviceRecommends(t *testing.T) {
 }
 
 func TestEachAdviceHasCase(t *testing.T) {
-	var covered []string
+	// These read or reword a command. TestAdviceForRun and TestCommandWithDownload check them.
+	covered := []string{"NeedOf", "IsDownloadable", "ForRun", "WithDownload"}
 	for _, c := range adviceCases {
 		covered = append(covered, strings.Fields(c.covers)...)
 	}

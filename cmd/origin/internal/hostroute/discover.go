@@ -138,6 +138,9 @@ func (s *server) learnElsewhere(ctx context.Context, err error) error {
 
 var martName = regexp.MustCompile(`<MartURLLocation\b[^>]*\sname="(\w+)"`)
 
+// martDatabase matches the name of a mart's database, which ends in the release if there is one.
+var martDatabase = regexp.MustCompile(`\sdatabase="\w+_mart(?:_([^"]+))?"`)
+
 // learn sets the server's holdings from the answers of one address.
 func (s *server) learn(ctx context.Context, base *url.URL) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, inquiryTime, errSilent)
@@ -161,6 +164,12 @@ func (s *server) learn(ctx context.Context, base *url.URL) error {
 
 	for _, match := range martName.FindAllSubmatch(registry.body, -1) {
 		s.marts = append(s.marts, string(match[1]))
+	}
+
+	if match := martDatabase.FindSubmatch(registry.body); match != nil && s.mirrored {
+		if release := cmp.Or(printable(string(match[1])), apispec.NoRelease); release != s.release {
+			s.martRelease = release
+		}
 	}
 
 	// Only local data, which always has a mart, can mix releases. A plain mirror's list may have to come from Ensembl.

@@ -2,6 +2,7 @@ package hostroute
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -59,16 +60,11 @@ func (rt *Router) forward(w http.ResponseWriter, r *http.Request, s *server, p a
 	ex.adapt(a)
 
 	// The count comes first, because the command may end as soon as it has the response.
-	name := hostname(r.URL.Host)
-	if isOutage(a.StatusCode) {
-		rt.tally.add(name, failed, fmt.Sprintf("the server %s answered with status %d", s.name, a.StatusCode))
-	} else {
-		rt.tally.add(name, answered, s.name)
-	}
+	rt.count(ex, a)
 
 	if err := relay(w, r, a); err != nil {
 		if r.Context().Err() == nil {
-			rt.tally.add(name, brokenOff, plainError(err))
+			rt.tally.add(hostname(r.URL.Host), brokenOff, plainError(err))
 		}
 		abort(w, r)
 	}
@@ -186,6 +182,19 @@ func (ex *exchange) target(base *url.URL) *url.URL {
 	return &u
 }
 
+// rateLimits has the fields that Ensembl's REST API sends with each response, and that scripts read without a check.
+var rateLimits = map[string]string{"X-RateLimit-Limit": "55000", "X-RateLimit-Period": "3600",
+	"X-RateLimit-Remaining": "54999", "X-RateLimit-Reset": "3600"}
+
+// addRateLimits adds the fields that a header lacks. All get Ensembl's spelling, because some scripts depend on it.
+func addRateLimits(header http.Header) {
+	for name, constant := range rateLimits {
+		value := cmp.Or(header.Get(name), constant)
+		header.Del(name)
+		header[name] = []string{value}
+	}
+}
+
 // adapt makes a server's response one of the host that the client used.
 func (ex *exchange) adapt(a *answer) {
 	// A client would remember these for Ensembl's name, also after the run.
@@ -193,6 +202,10 @@ func (ex *exchange) adapt(a *answer) {
 		a.Header.Del(name)
 	}
 	a.Header.Set("Cache-Control", "no-store")
+
+	if ex.promise.REST {
+		addRateLimits(a.Header)
+	}
 
 	for _, name := range []string{"Location", "Content-Location"} {
 		if location := a.Header.Get(name); location != "" {

@@ -197,6 +197,7 @@ func (rt *Router) refuse(w http.ResponseWriter, r *http.Request, result outcome,
 		return
 	}
 
+	addRateLimits(w.Header())
 	w.Header().Set("Content-Type", apispec.JSON)
 	w.WriteHeader(status)
 	json.NewEncoder(w).Encode(map[string]string{"error": message})

@@ -32,6 +32,8 @@ type holdings struct {
 	marts    []string
 	species  []string
 	mirrored bool // it gets data from another server
+	// martRelease is set if the local data, which alone is in the mart, has another release than the upstream.
+	martRelease string
 	// otherReleases holds, by their cache tags, the species that are not of the main release.
 	otherReleases map[string]int
 }
@@ -59,11 +61,23 @@ func (s *server) fits(p apispec.Promise) bool {
 	return s.keeps(p) && (p.REST || slices.Contains(s.marts, mart))
 }
 
+func (s *server) keeps(p apispec.Promise) bool { return s.identityFor(p, s.identity).keeps(p) }
+
+// identityFor returns the server's identity as the names of a promise see it.
+func (s *server) identityFor(p apispec.Promise, id identity) identity {
+	if !p.REST {
+		id.release = cmp.Or(s.martRelease, id.release)
+	}
+	return id
+}
+
 // promises lists the promises that the server fits.
 func (s *server) promises() []apispec.Promise {
 	releases := []int{0}
-	if number, err := strconv.Atoi(s.release); err == nil && number > 0 {
-		releases = append(releases, number)
+	for _, release := range []string{s.release, s.martRelease} {
+		if number, err := strconv.Atoi(release); err == nil && number > 0 {
+			releases = append(releases, number)
+		}
 	}
 
 	all := []apispec.Promise{{REST: true, GRCh37: true}, {GRCh37: true}}
@@ -140,12 +154,16 @@ func (l label) contradicts(other label) bool {
 func (rt *Router) check(ctx context.Context, s *server, from *region, p apispec.Promise, h http.Header) error {
 	l := labelOf(h)
 
+	// A response of the mart that belongs to no species is labelled with the upstream's release.
+	hasUpstreamsLabel := !p.REST && s.martRelease != "" && l.release == s.release &&
+		!strings.Contains(h.Get("Cache-Tag"), speciesLabel)
+
 	switch {
 	case h.Get(apispec.DataField) == apispec.SampleData:
 		return errors.New("answered from the sample genome, which no name of Ensembl gets")
 	case l == label{}: // pages and some errors come from no data
 		return nil
-	case l.release != "" && !hasRelease(p, l.release):
+	case l.release != "" && !hasRelease(p, l.release) && !hasUpstreamsLabel:
 		return fmt.Errorf("answered from release %.20s, but the name promises release %d", printable(l.release), p.Release)
 	}
 
@@ -157,7 +175,7 @@ func (rt *Router) check(ctx context.Context, s *server, from *region, p apispec.
 	if err != nil {
 		return err
 	}
-	if !id.keeps(p) {
+	if !s.identityFor(p, id).keeps(p) {
 		return fmt.Errorf("has switched to other data (%s), but the name promises %s", id, describePromise(p))
 	}
 
@@ -175,7 +193,7 @@ func (s *server) checkSpecies(p apispec.Promise, h http.Header) error {
 	}
 
 	for tag := range strings.SplitSeq(h.Get("Cache-Tag"), ", ") {
-		if release, isOther := s.otherReleases[tag]; isOther {
+		if release, isOther := s.otherReleases[tag]; isOther && release != p.Release {
 			return fmt.Errorf("answered in part from release %d (%s), but the name promises release %d", release, tag,
 				p.Release)
 		}

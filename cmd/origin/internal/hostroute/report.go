@@ -23,7 +23,7 @@ func (rt *Router) WritePlan(w io.Writer) {
 			continue
 		}
 
-		fmt.Fprintf(&text, "origin run: %s has %s\n", s.name, s.identity)
+		fmt.Fprintf(&text, "origin run: %s has %s\n", s.name, s.describeData())
 		for _, line := range rt.describe(s) {
 			fmt.Fprintf(&text, "  %s\n", line)
 		}
@@ -55,24 +55,16 @@ func (rt *Router) describe(s *server) (lines []string) {
 		return []string{"It answers no name, because " + whyUnused(s) + "."}
 	}
 
-	add := func(title string, items []string, most int) {
-		if len(items) > 0 {
-			lines = append(lines, fmt.Sprintf("%-8s %s", title, shortList(items, most)))
+	var parts []string
+	add := func(title string, names []string) {
+		if len(names) > 0 {
+			parts = append(parts, title+" at "+strings.Join(names, ", "))
 		}
 	}
 
-	add("REST", rest, len(rest))
-	add("BioMart", sites, len(sites))
-
-	if s.mirrored {
-		add("species", []string{"those of the server that it mirrors, and its own"}, 1)
-	} else {
-		add("species", s.species, 5)
-	}
-
-	if len(sites) > 0 {
-		add("marts", s.marts, 6)
-	}
+	add("REST", rest)
+	add("BioMart", sites)
+	lines = []string{"Below " + domain + ", it answers " + strings.ReplaceAll(strings.Join(parts, "; "), "."+domain, "")}
 
 	var regions []string
 	for _, r := range s.regions.all {
@@ -80,8 +72,37 @@ func (rt *Router) describe(s *server) (lines []string) {
 			regions = append(regions, r.url.Host)
 		}
 	}
-	add("regions", regions, 4)
+	if len(regions) > 0 {
+		lines = append(lines, "Its regions are "+shortList(regions, 4))
+	}
 	return lines
+}
+
+// describeData names what a server has, and nothing that it lacks.
+func (h holdings) describeData() string {
+	ofRelease := func(release string) string {
+		if release == "" || release == apispec.NoRelease {
+			return ""
+		}
+		return " of release " + release
+	}
+
+	data := ofRelease(h.release)
+	if h.human != "" {
+		data += ", with human " + h.human
+	}
+
+	switch {
+	case h.sample:
+		return h.identity.String()
+	case h.martRelease != "":
+		return "its own data" + ofRelease(h.martRelease) + ", and its upstream's" + data
+	case h.mirrored:
+		return "its upstream's species" + data
+	case len(h.species) == 0:
+		return "no species"
+	}
+	return shortList(h.species, 5) + data
 }
 
 func whyUnused(s *server) string {
@@ -141,7 +162,10 @@ type outcome int
 
 const (
 	answered  outcome = iota
-	paged             // one of the two pages
+	paged             // one of the two pages, or biomaRt's test query
+	partial           // with Ensembl-Missing, or with failed lines
+	lacking           // refused with advice
+	rejected          // any other error of a server
 	brokenOff         // also counted as answered
 	failed
 	refused
@@ -155,6 +179,7 @@ type tally struct {
 	mutex   sync.Mutex
 	counts  map[tallyKey]int
 	details map[tallyKey]string // the server, or the latest reason
+	gaps    []*gaps
 }
 
 type tallyKey struct {
@@ -179,8 +204,19 @@ func (t *tally) add(name string, result outcome, detail string) {
 	t.details[key] = detail
 }
 
-// WriteSummary tells what was answered, refused and passed on.
-func (rt *Router) WriteSummary(w io.Writer) {
+// recount changes the outcome of a request that has been counted.
+func (t *tally) recount(name string, from, to outcome, detail string) {
+	t.add(name, to, detail)
+
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+
+	t.counts[tallyKey{name, from}]--
+}
+
+// WriteSummary tells what was answered, refused and passed on, and how to get what was missing. withDownload is the
+// user's command line with --download, or "" if it has that flag.
+func (rt *Router) WriteSummary(w io.Writer, withDownload string) {
 	t := &rt.tally
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
@@ -188,11 +224,13 @@ func (rt *Router) WriteSummary(w io.Writer) {
 	keys := slices.SortedFunc(maps.Keys(t.counts), func(a, b tallyKey) int {
 		return cmp.Or(cmp.Compare(a.result, b.result), cmp.Compare(a.name, b.name))
 	})
-	keys = slices.DeleteFunc(keys, func(k tallyKey) bool { return k.name == "" })
+	keys = slices.DeleteFunc(keys, func(k tallyKey) bool { return k.name == "" || t.counts[k] == 0 })
+
+	downloadHelps := withDownload != "" && slices.ContainsFunc(keys, rt.lacksSource)
 
 	var text strings.Builder
 	if len(keys) == 0 {
-		text.WriteString("origin run: the command sent no request for Ensembl's names through the proxy. " +
+		text.WriteString("origin run: no request for Ensembl's names came through the proxy. " +
 			"A program that ignores proxies reaches Ensembl unseen.\n")
 	}
 
@@ -217,7 +255,23 @@ func (rt *Router) WriteSummary(w io.Writer) {
 	if n := t.counts[tallyKey{"", tunnelled}]; n > 0 {
 		fmt.Fprintf(&text, "origin run: %s to other hosts passed unread\n", words.Count(n, "connection"))
 	}
+
+	for _, g := range t.gaps {
+		isFolder := g.server.dataFolder() != ""
+		g.write(&text, isFolder && withDownload == "")
+		downloadHelps = downloadHelps || (isFolder && g.downloadHelps)
+	}
+
+	if downloadHelps && withDownload != "" {
+		fmt.Fprintf(&text, "origin run: to download what the command needs: %s\n", withDownload)
+	}
 	io.WriteString(w, text.String())
+}
+
+// lacksSource reports whether requests were for a name of Ensembl's data that no server fits.
+func (rt *Router) lacksSource(k tallyKey) bool {
+	promise, isKnown := apispec.PromiseOf(k.name)
+	return isKnown && k.result != paged && rt.serverFor(promise) == nil
 }
 
 func (o outcome) describe(n int, names, detail string) string {
@@ -228,6 +282,12 @@ func (o outcome) describe(n int, names, detail string) string {
 		return requests + " answered by " + detail
 	case paged:
 		return requests + " answered with a page that biomaRt needs"
+	case partial:
+		return requests + " answered only in part by " + detail
+	case lacking:
+		return requests + " refused, because " + detail + " lacks data"
+	case rejected:
+		return requests + " got an error from " + detail
 	case brokenOff:
 		return words.Count(n, "response") + " for " + names + " broke off: " + detail
 	case failed:

@@ -54,7 +54,7 @@ func (rt *Router) releaseOfSite() string {
 	}
 
 	// With species of several releases, www promises none. A pinned program then uses the archive's name.
-	if len(s.otherReleases) > 0 {
+	if len(s.otherReleases) > 0 || s.martRelease != "" {
 		return apispec.NoRelease
 	}
 

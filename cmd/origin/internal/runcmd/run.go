@@ -123,7 +123,7 @@ func (cfg *config) run(ctx context.Context, servers []*url.URL, command *exec.Cm
 		return err
 	}
 
-	s.summarize()
+	s.summarize(withDownload(os.Args, len(command.Args)))
 	if !hadCache {
 		warnOfCache(s.stderr)
 	}
@@ -181,10 +181,10 @@ func (s *session) open(ctx context.Context, cfg *config, servers []*url.URL) (er
 	return nil
 }
 
-func (s *session) summarize() {
+func (s *session) summarize(withDownload string) {
 	s.proxy.Close()
 	s.log.release()
-	s.router.WriteSummary(s.stderr)
+	s.router.WriteSummary(s.stderr, withDownload)
 
 	if n := s.proxy.FailedHandshakes(); n > 0 {
 		warn(s.stderr, "TLS failed on %d of the command's connections to Ensembl's names; "+
