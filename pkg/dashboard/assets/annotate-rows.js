@@ -1,5 +1,5 @@
 // Finds a table with titles among the lines of an input, and passes on the variant of each row.
-import {findTable, RowFault} from './annotate-titles.js';
+import {findTable, needsRowBelow, RowFault, tableAbove} from './annotate-titles.js';
 import {isComment} from './list.js';
 
 const mostLinesAbove = 10;
@@ -14,12 +14,14 @@ export class TableReader {
   inComment = false; // its titles may be a mere remark
   listed = 0; // lines that belong to no table
   open = []; // the lines of a row whose quote is not yet closed
+  held = null; // a line that waits for the one below it
 
   constructor(input) {
     this.input = input;
   }
 
   push(text, number) {
+    this.release(text);
     if (this.listed > mostLinesAbove) {
       this.input.readLine(text, number);
       return;
@@ -49,6 +51,15 @@ export class TableReader {
 
   end() {
     while (this.open.length > 0) this.takeQuoteAsText();
+    this.release('');
+  }
+
+  release(below) {
+    if (!this.held) return;
+
+    const {text, number} = this.held;
+    this.held = null;
+    if (!this.readTitles(text, number, tableAbove(text, number, below))) this.readData(text, number);
   }
 
   takeQuoteAsText() {
@@ -66,8 +77,17 @@ export class TableReader {
       return;
     }
 
+    const isFirst = this.listed === 0 && !this.hasBegun && (!this.table || this.inComment);
+    if (isFirst && needsRowBelow(text)) {
+      this.held = {text, number};
+      return;
+    }
+
     const fits = this.hasBegun && this.table.fits(this.table.cut(text));
-    if (!fits && this.readTitles(text, number)) return;
+    if (fits || !this.readTitles(text, number)) this.readData(text, number);
+  }
+
+  readData(text, number) {
     if (this.table && !this.hasBegun) this.begin(this.table.cut(text));
 
     if (this.table) {
@@ -90,8 +110,8 @@ export class TableReader {
     }
   }
 
-  readTitles(text, number) {
-    const table = findTable(text, number);
+  readTitles(text, number, proved) {
+    const table = proved ?? findTable(text, number);
     if (!table) return false;
 
     // A stray word must not replace the titles that name a variant's parts.
@@ -107,9 +127,13 @@ export class TableReader {
 
   begin(first) {
     const {table} = this;
-    const isRemark = this.inComment && table.separator === ' ' && first.cells.length !== table.titles.cells.length;
+    const isRemark = this.inComment && table.isRemark(first.text);
     const isTable = !isRemark && table.begin(first);
-    const isVCF = this.input.header.columns && table.at.info === 7 && table.shift === 0; // it keeps its samples
+
+    // A record keeps its QUAL, FILTER and samples.
+    const hasQual = /^QUAL(?:$|,FILTER$)/i.test(table.titles.cells.slice(5, 7).join()) && !('end' in table.at);
+    const hasOthers = table.roles.get('info')?.[0] === 7 || (hasQual && !first.cells.slice(3, 5).includes('TRUE'));
+    const isVCF = this.input.header.columns && hasOthers && table.shift === 0;
 
     this.hasBegun = isTable && !isVCF;
     if (!this.hasBegun) this.table = null;

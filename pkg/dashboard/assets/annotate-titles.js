@@ -1,4 +1,4 @@
-// Reads a table of variants by its titles, as table_titles.go and table_rows.go of pkg/ensembl/vep/internal/input do.
+// Reads a table of variants by its titles, as the files table_*.go of pkg/ensembl/vep/internal/input do.
 import {clean, cutRow} from './tables-rows.js';
 
 const separators = '\t;,| ';
@@ -17,16 +17,33 @@ const titlesOfRoles = Object.entries({
   strand: 'strand',
   info: 'info',
   id: 'id name identifier',
-  variant: 'variant variants variantid uploadedvariation rsid snp snpid dbsnp spdi hgvs hgvsc hgvsg hgvsp',
+  variant: `variant variants variantid uploadedvariation rsid snp snpid dbsnp spdi hgvs hgvsc hgvsg hgvsp
+    cdna mutation`,
 });
 const roleOfTitle = new Map(titlesOfRoles.flatMap(([role, all]) => all.split(/\s+/).map((title) => [title, role])));
 
 const parts = ['chr', 'pos', 'ref', 'alt'];
 const titleNoise = /\[\d+\]|(?:hg|grch)\d\d|\.+\d+$|[._][xy]$|[^\p{L}\d!?]/gu;
-const defaultTitles = /^(?:(?:""[\t;,])?(?:"x"$|"V1")|V1\WV2|[\t;,]0(?:$|\W1\W2))/;
+const defaultTitles = /^(?:(?:""[\t;,])?(?:"?x"?$|"V1")|V1$|V1\WV2|[\t;,]0(?:$|\W1\W2))/;
 const wholeVariant =
-  /^(?:rs|CA|COS[MV]|[en]sv)\d+$|:[cgmnpr]\.|[-_: ]\d+[-_: ]?[ACGTN]*[-_:>/][ACGTN]+$|:\d+:\w+:$/i;
+  /^(?:rs|CA|COS[MV]|[en]sv)\d+$|:[cgmnpr]\.|[-_: ]\d+[-_: ]?[ACGTN]*[-_:>/][ACGTN]+$|:\d+:[\w-]+:\S*$/i;
+const standardTitles = /^(?:chr start end|chrom pos id) ref alt /i;
+const geneTitle = /(?:^|[^a-z])gene(?:s|name|id)?(?:$|[^a-z])|symbol/i;
+const transcriptTitle = /(?:transcript|refseq|^feature)(?:.?(?:stable|id|name|accession|version|mrna))*$/i;
+const transcriptCell = /^(?:ENS[A-Z]*T|[NX][MR]_)\d+(?:\.\d+)?$/;
 const missing = /^(?:NA|#?N\/A|n\/a|<NA>|NaN|nan|None|NULL|null)$/;
+
+// ranks orders the names of a variant by how exactly they state it. A bare change lacks its transcript or gene.
+const ranks = {none: 0, id: 1, bareProtein: 2, protein: 3, bareCoding: 4, transcript: 5, genome: 6};
+const rankPatterns = [
+  [ranks.id, /^(?:[Rr][Ss]|CA|COS[MV]|[en]sv)\d+$/],
+  [ranks.transcript, /:[cnr]\./],
+  [ranks.bareCoding, /(?:^| )[cmnr]\./],
+  [ranks.protein, /:p\./],
+  [ranks.bareProtein, /(?:^| )(?:p\.|[A-Z](?:[a-z]{2})?\d+[A-Za-z*=]+$)/],
+  [ranks.genome, wholeVariant],
+];
+const rankOf = (cell) => rankPatterns.find(([, pattern]) => pattern.test(cell))?.[0] ?? ranks.none;
 
 const isNumber = (cell) => /^\d+$/.test(cell);
 const isBases = (cell) => /^[ACGTN-]+$/i.test(cell) && !missing.test(cell);
@@ -60,11 +77,36 @@ export function findTable(text, line) {
   return best;
 }
 
+/** needsRowBelow reports whether only the next line can tell if a line has titles, and what separates them. */
+export const needsRowBelow = (text) => !new Table(text, ' ').hasValues() && !(findTable(text)?.titles.cells.length > 1);
+
+/** tableAbove returns null unless the row below proves that some words are titles, as R writes them without quotes. */
+export function tableAbove(text, line, below) {
+  for (const separator of separators) {
+    const table = new Table(text, separator, line);
+    const {variant} = table.at;
+    const {cells} = cutRow(below, separator);
+    const surplus = cells.length - table.titles.cells.length;
+
+    const isSite = cells.length > 4 && isNumber(cells[1]);
+    const isNumbered = surplus === 1 && isNumber(cells[0]) && (cells.some(rankOf) || variant >= 0);
+    const isTitled = surplus === 0 && variant > 0 && cells.findIndex((cell) => wholeVariant.test(cell)) === variant;
+    if ((isNumbered || isTitled) && !isSite) return table;
+  }
+  return null;
+}
+
 class Table {
   roles = new Map(); // the columns of each
   at = {}; // the chosen column of each role; `whole` holds whole variants
   shift = 0; // 1 if each row begins with a name that has no title
   isAligned = false; // a row has proved shift
+
+  // A row's whole variant is picked from these columns.
+  genes = [];
+  transcripts = [];
+  variants = [];
+  spares = []; // their titles promise no variant
 
   constructor(text, separator, line) {
     this.separator = separator;
@@ -81,10 +123,27 @@ class Table {
 
   // hasTitles tells titles from a sentence, and from a row with a value such as SNP.
   hasTitles() {
-    const {cells, quoted} = this.titles;
-    const hasValues = /\d/.test(cells.slice(0, 2).join()) || cells.some((c) => isNumber(c) || wholeVariant.test(c));
+    const {quoted} = this.titles;
     const isSentence = this.separator === ' ' && !quoted && this.siteRoles < 2 && this.at.variant !== 0;
-    return this.siteRoles > 2 || (this.roles.size > 0 && !hasValues && !isSentence);
+    return this.siteRoles > 2 || (this.roles.size > 0 && !this.hasValues() && !isSentence);
+  }
+
+  hasValues() {
+    const {cells} = this.titles;
+    return /\d/.test(cells.slice(0, 2).join()) || cells.some((cell) => isNumber(cell) || wholeVariant.test(cell));
+  }
+
+  /** isRemark reports whether the words of a comment fail to describe the first row. */
+  isRemark(below) {
+    const {titles, separator} = this;
+    const row = cutRow(below, separator);
+    if (row.cells.length === 1 || row.cells.length < titles.width || row.width > titles.cells.length) return true;
+    if (separator !== ' ' || this.roles.size === titles.cells.length) return false;
+
+    // A sentence may have the row's width by chance.
+    const trial = new Table(titles.text, separator);
+    trial.refuse = () => {};
+    return !trial.begin(row) || !trial.fits(row, 0) || titles.cell(0).endsWith(':');
   }
 
   // hasFixedOrder reports whether the titles agree with a format that needs none.
@@ -115,12 +174,14 @@ class Table {
     const hasPair = 'alleles' in at && !('ref' in at) && !('alt' in at) && at.variant !== 0;
     if (!hasPlace || !(hasPair || ('ref' in at && 'alt' in at))) return this.chooseWhole(first);
 
-    this.checkSingle(...parts, 'end', ...(hasPair ? ['alleles', 'strand'] : []));
+    const isStandard = standardTitles.test(this.titles.cells.join(' '));
+    if (!isStandard) this.checkSingle(...parts, 'end', ...(hasPair ? ['alleles', 'strand'] : []));
     const isFixed = this.hasFixedOrder();
     const isForward = isFixed || /^Tumor_Seq_Allele2$/i.test(this.titles.cell(at.alt));
 
     if (hasLocus) at.pos = locus;
     if (at.variant === 2 && at.ref === 3) at.id ??= 2;
+    if (at.id === at.chr + 2 && at.alt === at.chr + 4) at.info ??= at.chr + 7;
     if (!hasPair) delete at.alleles;
     if (!hasPair && isForward) delete at.strand;
 
@@ -134,8 +195,11 @@ class Table {
   chooseWhole(first) {
     const {at, roles, titles} = this;
     at.whole = titles.cells.findIndex((title) => title !== '');
-    this.align(first);
-    if (this.isAligned || at.whole === at.variant) return true;
+    if (!geneTitle.test(titles.cell(at.whole))) this.variants = [at.whole]; // CA2 is a gene, too
+    if (this.variants.length > 0) this.align(first);
+
+    if (this.isAligned && [ranks.id, ranks.genome].includes(rankOf(this.cell(first, at.whole)))) return true;
+    if (this.isAligned || at.whole === at.variant) return this.sortColumns(first);
 
     const hasRowNames = at.whole > 0 || (first.quoted && this.mayHaveName(first));
     const hasParts = this.siteRoles > 1 || (roles.size === 0 && titles.width > 3);
@@ -146,9 +210,61 @@ class Table {
       this.refuse(`no column is named ${lacking}. Name the columns chr, pos (counted from 1), ref and alt`);
     }
 
-    this.checkSingle('variant');
     at.whole = at.variant ?? at.id ?? at.whole;
+    return this.sortColumns(first);
+  }
+
+  sortColumns(first) {
+    const {at, titles} = this;
+    const titled = new Set(this.roles.get('variant'));
+    this.variants = [];
+
+    titles.cells.forEach((title, column) => {
+      const followsReference = [geneTitle, transcriptTitle].some((pattern) => pattern.test(titles.cell(column - 1)));
+
+      if (titled.has(column) || (this.isAligned && column === at.whole)) this.variants.push(column);
+      else if (transcriptTitle.test(title)) this.transcripts.push(column);
+      else if (geneTitle.test(title)) this.genes.push(column);
+      else if (followsReference || titled.size === 0) this.spares.push(column);
+    });
+
+    this.align(first);
+    const {doubt} = this.pick(first);
+    if (doubt) this.refuse(doubt);
     return true;
+  }
+
+  // pick returns the most exact name in a row, and whether that is a variant. Two equally exact names are a doubt.
+  pick(row, shift = this.shift) {
+    const value = (column) => this.cell(row, column, shift);
+    let [chosen, best, doubt] = [this.at.whole, ranks.none, ''];
+
+    for (const column of this.variants) {
+      const rank = rankOf(value(column));
+      if (rank > best) [chosen, best, doubt] = [column, rank, ''];
+      if (!rank || rank < best || value(column) === value(chosen)) continue;
+
+      const [one, other] = [chosen, column].map((c) => this.titles.cell(c));
+      doubt = `both '${one}' and '${other}' may be the column variant. Rename or remove one`;
+    }
+    for (const column of this.spares) {
+      const rank = rankOf(value(column));
+      if (rank > best && (!best || rank === ranks.bareCoding)) [chosen, best, doubt] = [column, rank, ''];
+    }
+
+    let name = value(chosen);
+    if (!name || best === ranks.id || best === ranks.genome) return {name, fits: best > ranks.none, doubt};
+    if (best >= ranks.bareCoding && value(chosen + 1).startsWith('p.')) name += ` ${value(chosen + 1)}`;
+
+    const first = (columns) => columns.map(value).find((cell) => /[^.-]/.test(cell));
+    const gene = first(this.genes);
+    if (gene && [':', ' '].some((gap) => name.startsWith(gene + gap))) name = name.slice(gene.length + 1);
+
+    const accession = row.cells.slice(shift).find((cell) => transcriptCell.test(cell));
+    const reference = first(this.transcripts) ?? accession ?? gene;
+    const isWhole = wholeVariant.test(name);
+    if (isWhole || !reference) return {name, fits: isWhole, doubt};
+    return {name: `${reference} ${name}`, fits: best > ranks.none, doubt};
   }
 
   /** cut splits a row. One that was typed may have another separator than the titles. */
@@ -167,9 +283,9 @@ class Table {
   /** fits reports whether a row has a variant in the table's columns. */
   fits(row, shift = this.shift) {
     const {whole, pos, end, id, ref, alleles} = this.at;
-    if (whole !== undefined) return wholeVariant.test(row.cell(whole + shift));
+    if (whole !== undefined) return this.pick(row, shift).fits;
 
-    const position = row.cell(pos + shift).replace(/^.*:/, '');
+    const position = row.cell(pos + shift).replace(/^.*:|-.*/g, '');
     const bases = allele(row.cell((ref ?? alleles) + shift).split('/')[0]);
     const others = shift > 0 && id === pos + 1 ? [end, id] : [end];
     return isNumber(wholeNumber(position)) && isBases(bases) && !others.some((c) => isBases(row.cell(c + shift)));
@@ -184,10 +300,10 @@ class Table {
   }
 
   /** cell returns a value, or '' if that or the column is missing. */
-  cell(row, column) {
+  cell(row, column, shift = this.shift) {
     if (column === undefined) return '';
 
-    const value = clean(row.cell(column + this.shift));
+    const value = clean(row.cell(column + shift));
     return missing.test(value) ? '' : value.replace(/\s+/g, ' ');
   }
 
@@ -207,17 +323,14 @@ class Table {
 
   wholeVariant(row) {
     const {whole} = this.at;
-    const cell = this.cell(row, whole);
+    const {name, fits, doubt} = this.pick(row);
     const isEven = row.width <= this.titles.cells.length + this.shift;
+    const isRow = isEven && fits && row.text.includes(this.separator);
 
-    if (whole + this.shift === 0) {
-      return isEven && this.fits(row) && row.text.includes(this.separator) ? cell : row.text;
-    }
-    if (row.cells.length === 1) return row.text;
-    if (!cell || (!isEven && !this.fits(row))) throw new RowFault('its column of variants is empty or shifted');
-
-    const needsGene = !this.fits(row) && /gene|symbol|transcript/i.test(this.titles.cell(whole - 1));
-    return needsGene ? `${this.cell(row, whole - 1)} ${cell}` : cell;
+    if (row.cells.length === 1 || (whole + this.shift === 0 && !isRow)) return row.text;
+    if (!name || (!isEven && !fits)) throw new RowFault('its column of variants is empty or shifted');
+    if (doubt) throw new RowFault(doubt);
+    return name;
   }
 
   // isOfOtherFormat reports whether a line is no row of the table, but may be an ID, a name or a record of VCF.
@@ -233,7 +346,8 @@ class Table {
   fields(row) {
     const value = (role) => this.cell(row, this.at[role]);
     const [chr, place = ''] = 'chr' in this.at ? [value('chr'), value('pos')] : value('pos').split(/:(.*)/);
-    const [pos, end] = [place, value('end').replace(/^\.$/, '')].map(wholeNumber);
+    const last = value('end').replace(/^\.$/, '');
+    const [pos, end = ''] = (last ? [place, last] : place.split(/(?<=.)-(.*)/)).map(wholeNumber);
 
     let [ref, alt] = 'alleles' in this.at ? value('alleles').split(/[/>](.*)/) : ['ref', 'alt'].map(value).map(allele);
     if ('firstAlt' in this.at && (!alt || alt === ref)) alt = allele(value('firstAlt'));
@@ -252,7 +366,9 @@ class Table {
     if (end && alt[0] !== '<') {
       const fits = isNumber(end) && (ref === '-' || end - pos === ref.length - 1);
       if (!fits) throw new RowFault(`its end ${end} does not fit its alleles. Write the last position of ref`);
-      return [chr, pos, end, ref, alt];
+
+      const keepsID = value('id') && /^[ACGTN]+$/.test(ref + alt); // the page shows an ID beside VCF's alleles
+      return keepsID ? [chr, pos, ref, alt] : [chr, pos, end, ref, alt];
     }
 
     const info = [end && `END=${end}`, value('info')].filter((field) => field.includes('=')).join(';');

@@ -110,8 +110,14 @@ func TestEverySequenceNameCanBeAskedFor(t *testing.T) {
 			t.Errorf("POST of %s: %v", region, sequences)
 		}
 
+		// Both 103 and 104 are G, so a name with chr counts from 1 unless it has the number of the deleted bases.
+		spdi := ":103:G:A"
+		if strings.HasPrefix(name, "chr") {
+			spdi = ":103:1:A"
+		}
+
 		for _, change := range []string{
-			"\t104\t.\tG\tA", " 104 . G A . . A=1;B=2;C=3;D=4", " 104 104 G/A +", ":104-104:1/A", "-104-G-A", ":103:G:A",
+			"\t104\t.\tG\tA", " 104 . G A . . A=1;B=2;C=3;D=4", " 104 104 G/A +", ":104-104:1/A", "-104-G-A", spdi,
 			":g.104G>A",
 		} {
 			variant := name + change
@@ -121,9 +127,9 @@ func TestEverySequenceNameCanBeAskedFor(t *testing.T) {
 			}
 		}
 
-		for _, variant := range []string{name + ":g.104G>A", name + ":103:G:A", transcript + ":c.4G>A"} {
+		for _, variant := range []string{name + ":g.104G>A", name + spdi, transcript + ":c.4G>A"} {
 			ok("/vep/test_species/hgvs/"+inPath(variant), transcript, "missense_variant")
-			ok("/variant_recoder/test_species/"+inPath(variant), name+":103:G:A", transcript+":c.4G")
+			ok("/variant_recoder/test_species/"+inPath(variant), name+spdi, transcript+":c.4G")
 		}
 	}
 }

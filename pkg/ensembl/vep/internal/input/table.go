@@ -1,6 +1,7 @@
 package input
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -84,7 +85,12 @@ func (r *tableReader) next() (ensembl.Line, error) {
 		r.readComment(line)
 		return line, nil
 	}
-	if r.readTitles(line) || r.isCaption(line.Text) {
+	hasTitles := r.readTitles(line)
+	if hasTitles && r.titles.haveSamples() {
+		line.Text = "#" + strings.TrimPrefix(strings.Join(r.titles.Cells(), "\t"), "#")
+		return line, nil
+	}
+	if hasTitles || r.isCaption(line.Text) {
 		return ensembl.Line{}, nil
 	}
 
@@ -136,6 +142,11 @@ func (r *tableReader) readComment(line ensembl.Line) {
 // readTitles reports whether a line has titles, and if so ends the table above it.
 func (r *tableReader) readTitles(line ensembl.Line) bool {
 	t := findTitles(line.Text)
+	isFirst := r.listed == 0 && r.table == nil && (r.titles == nil || r.inComment)
+	if isFirst && (t == nil || t.Len() == 1) && !titlesAt(line.Text, ' ').haveValues() {
+		below, _ := r.peek(0)
+		t = cmp.Or(titlesAbove(line.Text, below), t)
+	}
 	if t == nil {
 		return false
 	}
@@ -194,13 +205,28 @@ func (r *tableReader) beginTable(line *ensembl.Line) (err error) {
 	r.titles = nil
 
 	first := r.cut(t, line)
-	if r.inComment && t.separator == ' ' && first.Len() != t.Len() {
+	if r.inComment && t.areRemark(line.Text) {
 		return nil
 	}
 	if r.table, err = newTable(t, first); err != nil {
 		return ensembl.BadRequest("The titles in line %d leave a doubt: %s", t.line, err)
 	}
 	return nil
+}
+
+// areRemark reports whether the words of a comment fail to describe the first row.
+func (t *titles) areRemark(below string) bool {
+	row, _ := idlist.CutRow(below, t.separator)
+	if row.Len() == 1 || row.Len() < len(t.Cells()) || len(row.Cells()) > t.Len() {
+		return true
+	}
+	if t.separator != ' ' || len(t.columns) == t.Len() {
+		return false
+	}
+
+	// A sentence may have the row's width by chance.
+	table, _ := newTable(t, row)
+	return table == nil || !table.fits(row, 0) || strings.HasSuffix(t.Cell(0), ":")
 }
 
 // cut returns the row that begins in a line, and extends the line to that row.

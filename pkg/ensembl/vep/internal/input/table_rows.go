@@ -18,19 +18,22 @@ import (
 type table struct {
 	*titles
 	// These are columns, or -1. The table has either whole or pos.
-	whole, chrom, pos, end, ref, alt, firstAlt, alleles, strand, id, info int
+	whole, chrom, pos, end, ref, alt, firstAlt, alleles, strand, id, qual, filter, info int
+	wholeColumns
 
 	last      int  // column of the position and the alleles
 	isLeading bool // no other column stands before last
 	shift     int  // 1 if each row begins with a name that has no title
 	isAligned bool // a row has proved shift
+
+	hasSamples bool
 }
 
 // newTable chooses the columns. It returns nil if the rows are to be read as they are.
 func newTable(h *titles, first idlist.Row) (*table, error) {
 	t := &table{titles: h, whole: -1, alleles: -1, chrom: h.column(chromRole), pos: h.column(posRole),
 		end: h.column(endRole), ref: h.column(refRole), alt: h.column(altRole), firstAlt: h.column(firstAltRole),
-		strand: h.column(strandRole), id: h.column(idRole), info: h.column(infoRole)}
+		strand: h.column(strandRole), id: h.column(idRole), qual: -1, filter: -1, info: h.column(infoRole)}
 
 	hasPlace := t.chrom >= 0 && t.pos >= 0
 	if t.chrom < 0 {
@@ -39,6 +42,12 @@ func newTable(h *titles, first idlist.Row) (*table, error) {
 	}
 	if t.id < 0 && h.column(wholeRole) == 2 && t.ref == 3 { // where VCF has its ID
 		t.id = 2
+	}
+	if t.id >= 0 {
+		t.qual, t.filter = h.named("QUAL"), h.named("FILTER")
+	}
+	if t.info < 0 && t.id == t.chrom+2 && t.alt == t.chrom+4 { // where VCF has its INFO
+		t.info = t.chrom + columns - 1
 	}
 
 	isMAF := strings.EqualFold(t.cell(h.Row, t.alt), "Tumor_Seq_Allele2")
@@ -57,32 +66,12 @@ func newTable(h *titles, first idlist.Row) (*table, error) {
 	}
 
 	own := slices.DeleteFunc([]int{t.chrom, t.pos, t.end, t.ref, t.alt, t.alleles}, func(c int) bool { return c < 0 })
-	t.last = slices.Max(own)
+	t.last, t.hasSamples = slices.Max(own), h.haveSamples()
 	t.isLeading = t.last < len(own) || h.haveFixedOrder()
-	return t, h.doubt(append(alleles, chromRole, posRole, endRole)...)
-}
-
-// chooseWhole looks for a column that holds whole variants.
-func (t *table) chooseWhole(first idlist.Row) (*table, error) {
-	t.whole = slices.IndexFunc(t.Cells(), func(title string) bool { return title != "" })
-	t.align(first)
-	hasRowNames := t.whole > 0 || (first.IsQuoted() && first.MayHaveName(t.Row))
-	hasParts := t.siteRoles() > 1 || (len(t.columns) == 0 && len(t.Cells()) > 3)
-
-	switch {
-	case t.isAligned || t.whole == t.column(wholeRole):
+	if standardTitles.MatchString(strings.Join(h.Cells(), " ")) {
 		return t, nil
-	case hasParts && t.haveFixedOrder() && !first.MayHaveName(t.Row):
-		return nil, nil
-	case hasParts && (len(t.columns) > 0 || hasRowNames):
-		return nil, t.lack()
-	case t.has(wholeRole):
-		t.whole = t.column(wholeRole)
-		return t, t.doubt(wholeRole)
 	}
-
-	t.whole = max(t.whole, t.column(idRole))
-	return t, nil
+	return t, h.doubt(append(alleles, chromRole, posRole, endRole)...)
 }
 
 // cut splits a row. One that was typed may have another separator than the titles.
@@ -97,11 +86,13 @@ func (t *titles) cut(text string) idlist.Row {
 // fits reports whether a row has a variant in the table's columns, if these are shifted.
 func (t *table) fits(row idlist.Row, shift int) bool {
 	if t.whole >= 0 {
-		return wholeVariant.MatchString(row.Cell(t.whole + shift))
+		_, fits, _ := t.pick(row, shift)
+		return fits
 	}
 
 	pos := row.Cell(t.pos + shift)
-	_, isPosition := spelling.Position(wholeNumber(pos[strings.LastIndexByte(pos, ':')+1:]))
+	pos, _, _ = strings.Cut(pos[strings.LastIndexByte(pos, ':')+1:], "-")
+	_, isPosition := spelling.Position(wholeNumber(pos))
 	ref, _, _ := strings.Cut(row.Cell(max(t.ref, t.alleles)+shift), "/")
 	isBases := func(cell string) bool { return cell != "." && spelling.IsBases(allele(cell)) }
 	hasEnd := t.end < 0 || !isBases(row.Cell(t.end+shift))
@@ -126,8 +117,11 @@ func (t *table) cell(row idlist.Row, column int) string {
 	if column < 0 {
 		return ""
 	}
+	return cleanCell(row.Cell(column + t.shift))
+}
 
-	cell := row.Cell(column + t.shift)
+// cleanCell returns "" for a missing value.
+func cleanCell(cell string) string {
 	if strings.ContainsFunc(cell, func(r rune) bool { return r < '0' || r > 'z' }) { // most cells need no cleaning
 		cell = strings.Join(strings.Fields(iditem.Clean(cell)), " ")
 	}
@@ -156,38 +150,27 @@ func (t *table) rewrite(text string, row idlist.Row) (string, error) {
 	}
 
 	fields, err := t.fields(row)
+	if len(fields) == columns && t.hasSamples {
+		for column := columns; column < len(t.Cells()); column++ {
+			fields = append(fields, cmp.Or(t.cell(row, column), "."))
+		}
+	}
 	return strings.Join(fields, "\t"), err
 }
 
 // isRecord reports whether a row has the columns of VCF, and no value that R has changed. It then keeps its samples.
 func (t *table) isRecord(text string, row idlist.Row) bool {
 	hasSite := t.chrom == 0 && t.pos == 1 && t.id == 2 && t.ref == 3 && t.alt == 4
-	hasNoOthers := t.Len() == 5 || (t.info == columns-1 && t.end < 0)
+	hasNoOthers := t.Len() == 5 || (t.column(infoRole) == columns-1 && t.end < 0)
 	if !hasSite || !hasNoOthers || t.shift > 0 || t.separator == '|' || strings.Contains(text, "\n") {
+		return false
+	}
+	if t.hasSamples && (t.separator != '\t' || row.IsQuoted()) {
 		return false
 	}
 
 	isChanged := func(cell string) bool { return allele(cell) != cell }
 	return !strings.ContainsAny(row.Cell(t.pos), "eE") && !isChanged(row.Cell(t.ref)) && !isChanged(row.Cell(t.alt))
-}
-
-var geneTitle = regexp.MustCompile(`(?i)gene|symbol|transcript`)
-
-// wholeVariant returns a row's cell. A list with a title may also have variants of several cells.
-func (t *table) wholeVariant(text string, row idlist.Row) (string, error) {
-	cell, fits := t.cell(row, t.whole), t.fits(row, t.shift)
-	isEven := len(row.Cells()) <= t.Len()+t.shift
-	isRow := isEven && fits && strings.IndexByte(text, t.separator) >= 0
-
-	switch {
-	case row.Len() == 1 || (t.whole+t.shift == 0 && !isRow):
-		return text, nil
-	case cell == "" || cell[0] == '#' || (!isEven && !fits):
-		return "", errors.New("its column of variants is empty or shifted")
-	case !fits && t.whole > 0 && geneTitle.MatchString(t.Cell(t.whole-1)): // as in BRAF V600E
-		return t.cell(row, t.whole-1) + " " + cell, nil
-	}
-	return cell, nil
 }
 
 // isOfOtherFormat reports whether a line is no row of the table, but may be an ID, a name or a record of VCF.
@@ -204,10 +187,15 @@ func (t *table) isOfOtherFormat(row idlist.Row) bool {
 // fields returns the columns of VCF, of ANNOVAR or of VEP's default format.
 func (t *table) fields(row idlist.Row) ([]string, error) {
 	chrom, pos := t.cell(row, t.chrom), t.cell(row, t.pos)
+	end := strings.Trim(t.cell(row, t.end), ".")
 	if t.chrom < 0 {
 		chrom, pos, _ = strings.Cut(pos, ":")
 	}
-	pos, end := wholeNumber(pos), wholeNumber(strings.Trim(t.cell(row, t.end), "."))
+	if first, last, isRange := strings.Cut(pos, "-"); isRange && first != "" && end == "" {
+		pos, end = first, last
+	}
+
+	pos, end = wholeNumber(pos), wholeNumber(end)
 	id, strand := strings.ReplaceAll(t.cell(row, t.id), " ", "_"), t.cell(row, t.strand)
 
 	ref, alt := allele(t.cell(row, t.ref)), allele(t.cell(row, t.alt))
@@ -231,31 +219,50 @@ func (t *table) fields(row idlist.Row) ([]string, error) {
 		return nil, errors.New("its strand may be that of the alleles or of a gene. Write the alleles of the forward " +
 			"strand, and rename or remove that column")
 	}
-	return siteFields([]string{chrom, pos, cmp.Or(id, "."), ref, alt}, end, t.cell(row, t.info))
+
+	info := t.cell(row, t.info)
+	if !t.has(infoRole) && !strings.Contains(info, "=") {
+		info = ""
+	}
+	return t.siteFields(row, []string{chrom, pos, cmp.Or(id, "."), ref, alt}, end, info)
 }
 
 // siteFields completes the columns CHROM to ALT of a row, which may also have an end and an INFO.
-func siteFields(site []string, end, info string) ([]string, error) {
+func (t *table) siteFields(row idlist.Row, site []string, end, info string) ([]string, error) {
 	pos, id := site[1], site[2]
 	ref, alt := site[3], site[4]
+	qual := cmp.Or(strings.Replace(t.cell(row, t.qual), ",", ".", 1), ".")
+	filter := cmp.Or(strings.ReplaceAll(t.cell(row, t.filter), " ", "_"), ".")
+	isRecord := t.qual >= 0 || t.filter >= 0 || strings.Contains(info, "=") || info == "."
 
 	switch {
 	case end != "" && alt[0] == '<':
-		return append(site, ".", ".", strings.TrimSuffix("END="+end+";"+strings.Trim(info, "."), ";")), nil
+		return append(site, qual, filter, strings.TrimSuffix("END="+end+";"+strings.Trim(info, "."), ";")), nil
 	case end != "":
 		site[2] = end
 		if !spelling.HasEnd(site) {
 			return nil, fmt.Errorf("its end %.40s does not fit its alleles. Write the last position of ref", end)
 		}
-		return site, nil
+		return rangeWithID(site, id), nil
 	case spelling.MayBeEnd(pos, id, ref) && (ref == "-" || alt == "-"):
 		site[2] = "."
-	case strings.Contains(info, "=") || info == "." || spelling.MayBeEnd(pos, id, ref):
-		return append(site, ".", ".", cmp.Or(info, ".")), nil
+	case isRecord || spelling.MayBeEnd(pos, id, ref):
+		return append(site, qual, filter, cmp.Or(info, ".")), nil
 	case id == "." && ref != "." && spelling.IsBases(ref) && info == "":
 		return slices.Delete(site, 2, 3), nil
 	}
 	return site, nil
+}
+
+// rangeWithID turns ANNOVAR's columns, which have no place for an ID, into those of VEP's default format.
+func rangeWithID(site []string, id string) []string {
+	if id == "." {
+		return site
+	}
+	if e := spelling.Recognise(strings.Join(site, "\t"), spelling.Unknown); e.Format == spelling.Default {
+		return append(e.Fields, "+", id)
+	}
+	return site
 }
 
 // isMissing spares the dash and the dot, which are alleles.

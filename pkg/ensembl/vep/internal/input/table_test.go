@@ -43,7 +43,7 @@ func variantsOfTable(text string) (variants []string, err error) {
 			return nil, err
 		case line.Fault != "":
 			variants = append(variants, "!")
-		case !isBlank(line.Text) && line.Text[0] != '#':
+		case !isBlank(line.Text) && (line.Text[0] != '#' || vcfTitles.MatchString(line.Text)):
 			variants = append(variants, strings.ReplaceAll(line.Text, "\t", " "))
 		}
 	}
@@ -55,10 +55,14 @@ func TestTitledTables(t *testing.T) {
 	for _, c := range append(tableCases(t),
 		tableCase{Name: "ID", Text: "id,chr,pos,ref,alt\nv1,7,100,T,C", Want: "7 100 v1 T C"},
 		tableCase{Name: "ID like an end", Text: "id,chr,pos,ref,alt\n102,7,100,T,C", Want: "7 100 102 T C . . ."},
+		tableCase{Name: "ID and end", Text: "chr,start,end,ref,alt,id\n7,100,100,-,C,v1", Want: "7 101 100 -/C + v1"},
+		tableCase{Name: "QUAL and FILTER", Text: "CHROM POS ID REF ALT QUAL FILTER\n7 100 . T C 9 q10",
+			Want: "7 100 . T C 9 q10 ."},
+		tableCase{Name: "remark above VCF", Text: "# format: chr pos ref alt\n7 100 . T C", Want: "7 100 . T C"},
 		tableCase{Name: "carriage returns", Text: "chr,pos,alt,ref\r7,100,C,T", Want: "7 100 T C"},
 		tableCase{Name: "phrase without titles", Text: "not a variant\nrs1", Want: "not a variant|rs1"},
 		tableCase{Name: "VCF without #", Text: "CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\tFORMAT\tAnn\n" + record,
-			Want: strings.ReplaceAll(record, "\t", " ")},
+			Want: "#CHROM POS ID REF ALT QUAL FILTER INFO FORMAT Ann|" + strings.ReplaceAll(record, "\t", " ")},
 	) {
 		got, err := variantsOfTable(c.Text)
 		isRefused := err != nil && strings.Contains(err.Error(), c.Refused)

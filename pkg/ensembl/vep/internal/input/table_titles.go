@@ -42,7 +42,8 @@ var titlesOfRoles = map[role]string{
 	strandRole:    "strand",
 	infoRole:      "info",
 	idRole:        "id name identifier",
-	wholeRole:     "variant variants variantid uploadedvariation rsid snp snpid dbsnp spdi hgvs hgvsc hgvsg hgvsp",
+	wholeRole: "variant variants variantid uploadedvariation rsid snp snpid dbsnp spdi hgvs hgvsc hgvsg hgvsp " +
+		"cdna mutation",
 }
 
 var roleOfTitle = func() map[string]role {
@@ -60,11 +61,13 @@ var (
 	// the marks that end the error values #REF! and #NAME?.
 	titleNoise = regexp.MustCompile(`\[\d+\]|(?:hg|grch)\d\d|\.+\d+$|[._][xy]$|[^\pL\d!?]`)
 	// defaultTitles matches what R and pandas write above columns without names.
-	defaultTitles = regexp.MustCompile(`^(?:(?:""[\t;,])?(?:"x"$|"V1")|V1\WV2|[\t;,]0(?:$|\W1\W2))`)
+	defaultTitles = regexp.MustCompile(`^(?:(?:""[\t;,])?(?:"?x"?$|"V1")|V1$|V1\WV2|[\t;,]0(?:$|\W1\W2))`)
 	vcfTitles     = regexp.MustCompile(`(?i)^#?CHROM\s+POS\s+ID\s+REF\s+ALT(?:\s|$)`)
 	// wholeVariant matches an ID, an HGVS name, and a position with its alleles.
 	wholeVariant = regexp.MustCompile(`(?i)^(?:rs|CA|COS[MV]|[en]sv)\d+$|:[cgmnpr]\.|` +
-		`[-_: ]\d+[-_: ]?[ACGTN]*[-_:>/][ACGTN]+$|:\d+:\w+:$`)
+		`[-_: ]\d+[-_: ]?[ACGTN]*[-_:>/][ACGTN]+$|:\d+:[\w-]+:\S*$`)
+	// standardTitles matches the first columns of ANNOVAR and VCF, whose later ones only describe the variant.
+	standardTitles = regexp.MustCompile(`(?i)^(?:chr start end|chrom pos id) ref alt `)
 )
 
 // titles is the row of a table that names its columns.
@@ -117,10 +120,42 @@ func (t *titles) areTitles() bool {
 		return true
 	}
 
-	hasValues := strings.ContainsAny(t.Cell(0)+t.Cell(1), "0123456789") ||
-		slices.ContainsFunc(t.Cells(), func(cell string) bool { return isNumber(cell) || wholeVariant.MatchString(cell) })
 	isSentence := t.separator == ' ' && !t.IsQuoted() && t.siteRoles() < 2 && t.column(wholeRole) != 0
-	return len(t.columns) > 0 && !hasValues && !isSentence
+	return len(t.columns) > 0 && !t.haveValues() && !isSentence
+}
+
+func (t *titles) haveValues() bool {
+	return strings.ContainsAny(t.Cell(0)+t.Cell(1), "0123456789") ||
+		slices.ContainsFunc(t.Cells(), func(cell string) bool { return isNumber(cell) || wholeVariant.MatchString(cell) })
+}
+
+// titlesAbove returns nil unless the row below proves that some words are titles, as R writes them without quotes.
+func titlesAbove(text, below string) *titles {
+	for _, separator := range []byte(idlist.Separators) {
+		t := titlesAt(text, separator)
+		row, _ := idlist.CutRow(below, separator)
+
+		isSite := row.Len() > 4 && isNumber(row.Cell(1))
+		hasVariant := slices.ContainsFunc(row.Cells(), func(cell string) bool { return rankOf(cell) > unranked })
+		isNumbered := row.Len() == t.Len()+1 && isNumber(row.Cell(0)) && (hasVariant || t.has(wholeRole))
+		isTitled := row.Len() == t.Len() && t.column(wholeRole) > 0 &&
+			slices.IndexFunc(row.Cells(), wholeVariant.MatchString) == t.column(wholeRole)
+
+		if (isNumbered || isTitled) && !isSite {
+			return t
+		}
+	}
+	return nil
+}
+
+// named returns the column with a title, or -1.
+func (t *titles) named(title string) int {
+	return slices.IndexFunc(t.Cells(), func(cell string) bool { return strings.EqualFold(cell, title) })
+}
+
+// haveSamples reports whether the titles are those of a VCF file with genotypes.
+func (t *titles) haveSamples() bool {
+	return strings.EqualFold(t.Cell(columns), "FORMAT") && vcfTitles.MatchString(strings.Join(t.Cells(), " "))
 }
 
 // column returns the first column of a role, or -1.
