@@ -44,6 +44,8 @@ func TestRun(t *testing.T) {
 
 	t.Run("recipes", l.testRecipes)
 	t.Run("biomaRt", l.testBiomaRt)
+	t.Run("own variables", l.testOwnVariables)
+	t.Run("no password", l.testNoPassword)
 	t.Run("names without their data", l.testNamesWithoutData)
 	t.Run("third host", l.testThirdHost)
 	t.Run("killed region", l.testKilledRegion) // last, because the region stays down
@@ -138,6 +140,38 @@ func (l *lab) testRecipes(t *testing.T) {
 			l.wantAtMock(t)
 		})
 	}
+}
+
+// testOwnVariables runs the clients that ignore the usual variables. Each must still reach a third host.
+func (l *lab) testOwnVariables(t *testing.T) {
+	for name, command := range map[string][]string{
+		"LWP": {"perl", "-MLWP", "-MLWP::Protocol::https", "-e", `print LWP::UserAgent->new->get($_)->content for @ARGV`},
+		"httplib2": {"/usr/bin/python3", "-c", // only this Python has Debian's packages
+			"import httplib2, sys\nfor url in sys.argv[1:]: print(httplib2.Http().request(url)[1])"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			need(t, command...)
+
+			urls := []string{"http://" + published + braf, "https://" + published + braf, "https://" + thirdHost + "/"}
+			got := run(t, l.under(t, []string{"--server", l.url}, append(command, urls...)...))
+			if strings.Count(got, editedsample.Description("116")) != 2 {
+				t.Errorf("%q gave:\n%s\nwant a gene of release 116 twice", urls, got)
+			}
+			l.wantAtMock(t, thirdHost+"/")
+		})
+	}
+}
+
+// testNoPassword takes only the proxy's host and port from the variable, as Ruby's biomart does.
+func (l *lab) testNoPassword(t *testing.T) {
+	need(t, "curl", "--version")
+
+	const script = `curl -s -o /dev/null --proxy "${http_proxy#*@}" http://` + published
+	said, err := l.under(t, []string{"--server", l.url}, "sh", "-c", script).CombinedOutput()
+	if err != nil || !strings.Contains(string(said), "status 407") {
+		t.Errorf("the run ended with %v, and said:\n%s\nwant a count of the responses with status 407", err, said)
+	}
+	l.wantAtMock(t)
 }
 
 // testBiomaRt opens a mart in each usual way. GRCh37 is the first server, so the order alone cannot give the results.

@@ -16,6 +16,12 @@ import (
 //go:embed profile.R
 var rProfile string
 
+//go:embed wait.R
+var rWait string
+
+// rTimeout is a day, in seconds. It limits R's own connections, and the requests of recent versions of biomaRt.
+const rTimeout = "R_DEFAULT_INTERNET_TIMEOUT=86400"
+
 // settings are what the user has told the clients. The command's variables extend them.
 type settings struct {
 	getenv func(string) string
@@ -68,7 +74,7 @@ func (s settings) variables(folder, proxyURL string, authority []byte) ([]string
 		return nil, err
 	}
 
-	all := []string{"BIOMART_CACHE=" + cache, "NODE_USE_ENV_PROXY=1"}
+	all := []string{"BIOMART_CACHE=" + cache, "NODE_USE_ENV_PROXY=1", "PERL_LWP_ENV_PROXY=1"}
 	for _, name := range []string{"http_proxy", "https_proxy", "HTTP_PROXY", "HTTPS_PROXY"} {
 		all = append(all, name+"="+proxyURL)
 	}
@@ -80,6 +86,10 @@ func (s settings) variables(folder, proxyURL string, authority []byte) ([]string
 
 	profile := strings.NewReplacer("USERS_PROFILE", strconv.Quote(s.getenv("R_PROFILE_USER")),
 		"RUNS_CACHE", strconv.Quote(cache)).Replace(rProfile)
+	if s.waitsForLoads {
+		profile += "\n" + rWait
+		all = append(all, rTimeout)
+	}
 
 	const wgetBundle = "wget.pem"
 	withOurs := func(b bundle) string { return b.text() + string(authority) }
@@ -90,6 +100,8 @@ func (s settings) variables(folder, proxyURL string, authority []byte) ([]string
 		{"CURL_CA_BUNDLE", "curl.pem", withOurs(s.trust.curl)},
 		{"REQUESTS_CA_BUNDLE", "requests.pem", withOurs(s.trust.requests)},
 		{"NODE_EXTRA_CA_CERTS", "node.pem", withOurs(s.trust.node)},
+		{"HTTPLIB2_CA_CERTS", "httplib2.pem", withOurs(s.trust.httplib2)},
+		{"PERL_LWP_SSL_CA_FILE", "lwp.pem", withOurs(s.trust.lwp)},
 		{"", wgetBundle, withOurs(s.trust.wget)},
 		{"WGETRC", "wgetrc", s.wgetrc + "\nca_certificate = " + filepath.Join(folder, wgetBundle) + "\n"},
 		{"R_PROFILE_USER", "profile.R", profile},

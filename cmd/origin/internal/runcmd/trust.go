@@ -21,7 +21,7 @@ var systemBundles = []string{
 }
 
 // rarerVariables outrank SSL_CERT_FILE for some clients, so each is extended if the user has set it.
-var rarerVariables = []string{"NIX_SSL_CERT_FILE", "HTTPLIB2_CA_CERTS", "PERL_LWP_SSL_CA_FILE", "HTTPS_CA_FILE"}
+var rarerVariables = []string{"NIX_SSL_CERT_FILE", "HTTPS_CA_FILE"}
 
 // A bundle is a list of certificates, each as PEM.
 type bundle []string
@@ -29,9 +29,10 @@ type bundle []string
 // trust holds the authorities that each kind of client trusts without us. Our variables replace a client's list, so
 // they must repeat it.
 type trust struct {
-	openSSL, curl, requests, node, wget bundle
-	rarer                               map[string]bundle // by variable
-	isCustom                            bool              // the user has named authorities of their own
+	openSSL, curl, requests, node, wget, httplib2, lwp bundle
+
+	rarer    map[string]bundle // by variable
+	isCustom bool              // the user has named authorities of their own
 }
 
 // readTrust reads the user's variables. wgetFile is the ca_certificate of their wgetrc, or "".
@@ -82,6 +83,9 @@ func readTrust(getenv func(string) string, wgetFile string, warnings io.Writer) 
 			t.rarer[name] = found
 		}
 	}
+
+	t.httplib2 = variable("HTTPLIB2_CA_CERTS").or(general)
+	t.lwp = variable("PERL_LWP_SSL_CA_FILE").or(t.rarer["HTTPS_CA_FILE"]).or(general)
 	return t
 }
 
@@ -157,7 +161,7 @@ func (t trust) pool() *x509.CertPool {
 		return nil
 	}
 
-	all := slices.Concat(t.openSSL, t.curl, t.requests, t.node, t.wget)
+	all := slices.Concat(t.openSSL, t.curl, t.requests, t.node, t.wget, t.httplib2, t.lwp)
 	for _, found := range t.rarer {
 		all = append(all, found...)
 	}
