@@ -30,7 +30,7 @@ func listSite(_ context.Context, division string) ([]string, error) {
 
 func failToList(context.Context, string) ([]string, error) { return nil, errors.New("no network") }
 
-func TestOriginWithoutDatabases(t *testing.T) {
+func TestOriginWithoutSpecies(t *testing.T) {
 	const needsNoData = `/info/(ping|rest|software|data|variation/consequence_types)|martservice/metadata`
 
 	cfg := origin.Config{Modules: all.Modules(), Genome: genomedb.Empty(105, "")}
@@ -39,17 +39,32 @@ func TestOriginWithoutDatabases(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	plain := newOrigin(t, cfg)
-	cfg.Loadable = listSite
+	questions := everyQuestion(declared)
+	for _, e := range declared.Endpoints {
+		if e.Streams(apispec.NDJSON) && len(e.Examples) > 0 {
+			header := map[string]string{"Accept": apispec.NDJSON, "Content-Type": apispec.JSON}
+			questions = append(questions, question{e.Method, e.Examples[0].Target, e.Examples[0].Body, header})
+		}
+	}
 
-	for _, server := range []*origin.Handler{plain, newOrigin(t, cfg)} {
-		for _, q := range everyQuestion(declared) {
+	servers := map[string]*origin.Handler{"empty": newOrigin(t, cfg)}
+	cfg.Loadable = listSite
+	servers["with a list"] = newOrigin(t, cfg)
+	cfg.Genome = openWithout(t, fixture.Sample(t, filepath.Join(t.TempDir(), "sample.sqlite")), "kind <> 'ontology'")
+	servers["ontology"] = newOrigin(t, cfg)
+
+	for name, server := range servers {
+		for _, q := range questions {
+			if name == "ontology" && q.matches("/ontology/") {
+				continue
+			}
+
 			got := q.ask(server)
 			isMarked := got.Header().Get(origin.MissingField) != ""
 
 			isHonest := isRefusal(got) || isMarked || q.matches(needsNoData)
 			if !isHonest || got.Code >= http.StatusInternalServerError {
-				t.Errorf("%.120s gives %d %.160q, want advice or a header", q, got.Code, got.Body)
+				t.Errorf("%s: %.120s gives %d %.160q, want advice or a header", name, q, got.Code, got.Body)
 			}
 		}
 	}
