@@ -106,6 +106,8 @@ var (
 	region  = regexp.MustCompile(`(?i)^([^:]+):([\d,]+)-([\d,]+)(:[-+]?1)?[/:]([a-z0-9:]{3,}|[ACGTN-]+)$`)
 	clinGen = regexp.MustCompile(`(?i)^CA\d+$`)
 	dbSNP   = regexp.MustCompile(`^[rs]s\d+$`)
+
+	twoNumbers = regexp.MustCompile(`^\d+\s+\d`)
 	// knownID matches the IDs of the large variant databases. People write some of them with a space.
 	knownID = regexp.MustCompile(`(?i)^(?:rs|ss|CA|COS[MV]|[en]s+v) *\d+$`)
 )
@@ -119,6 +121,10 @@ func readWithoutColumns(line, text string) (Entry, bool) {
 		return named(withoutSpaces(text)), true
 	}
 	if _, err := spdi.Parse(text); err == nil {
+		if twoNumbers.MatchString(text) { // without the space, 1 and 2 would be chromosome 12
+			return Entry{Format: Faulty, Text: singleSpaced(text),
+				Fault: "a number stands before the chromosome. Remove it, or give the columns titles"}, true
+		}
 		return Entry{Format: SPDI, Text: withoutSpaces(text)}, true
 	}
 

@@ -173,3 +173,11 @@ func TestTitlesOfAFirstColumn(t *testing.T) {
 		}
 	}
 }
+
+func TestRowNumberDoesNotJoinTheChromosome(t *testing.T) {
+	for _, line := range []string{"1 2:100:T:C", "1\t2:100:T:C"} {
+		if got := Recognise(line, Unknown); got.Format != Faulty {
+			t.Errorf("%q is read as %+v, want a fault", line, got)
+		}
+	}
+}

@@ -76,6 +76,11 @@ var (
 // Position parses a coordinate. It accepts grouped digits, and the zero decimals that tables add to a number.
 // 123.000 can be either, so it is refused.
 func Position(text string) (int, bool) {
+	endsWithDigit := text != "" && text[len(text)-1] >= '0' && text[len(text)-1] <= '9'
+	if !endsWithDigit && !strings.HasSuffix(text, ".") {
+		return 0, false
+	}
+
 	n, err := strconv.Atoi(text)
 	if err == nil {
 		return n, true
