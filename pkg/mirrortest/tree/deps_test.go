@@ -240,7 +240,7 @@ cmd/origin/internal/source: cmd/internal/duration cmd/origin/internal/flagvalue 
 	cmd/origin/internal/mirror cmd/origin/internal/replica github.com/spf13 golang.org/x/sync
 cmd/origin/internal/serve: cmd/internal/duration cmd/origin/internal/memlimit cmd/origin/internal/source
 	cmd/internal/flaggroup github.com/spf13 golang.org/x/sync
-cmd/origin/internal/hostroute:
+cmd/origin/internal/hostroute: github.com/klauspost/compress
 cmd/origin/internal/proxy: golang.org/x/net/proxy
 cmd/origin/internal/runcmd: cmd/internal/flaggroup cmd/origin/internal/hostroute cmd/origin/internal/proxy
 	cmd/origin/internal/serve github.com/spf13

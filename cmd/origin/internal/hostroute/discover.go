@@ -194,6 +194,11 @@ func (h *holdings) addSpecies(d document) {
 
 	h.otherReleases = map[string]int{}
 	for _, species := range list.Species {
+		isOnlyOffered := species.Assembly == "" && strings.Contains(d.header.Get("Ensembl-Missing"), "other-species")
+		if isOnlyOffered {
+			continue
+		}
+
 		name := printable(species.Name)
 
 		if species.Release > 0 && strconv.Itoa(species.Release) != h.release {

@@ -12,9 +12,8 @@ import (
 // maxLineEnd is how much of the end of a line is searched for its error.
 const maxLineEnd = 4 << 10
 
-// lineWatcher finds the failed lines of a stream as they pass. It delays none.
+// lineWatcher finds the failed lines of a stream.
 type lineWatcher struct {
-	io.ReadCloser
 	format string
 	report func(message string)
 
@@ -22,25 +21,60 @@ type lineWatcher struct {
 	hasErrorColumn bool
 }
 
-// watchLines reports the error of each failed line before the client gets that line's end.
+// watchLines reports the error of each failed line before the response ends. It holds no line back.
 func watchLines(a *answer, report func(message string)) {
 	format, _, _ := strings.Cut(a.Header.Get("Content-Type"), ";")
 	if format != apispec.NDJSON && format != apispec.VCF && format != apispec.TSV {
 		return
 	}
 
-	w := &lineWatcher{ReadCloser: a.Body, format: format, report: report}
-	w.scan(a.start)
-	a.Body = w
+	lines := &lineWatcher{format: format, report: report}
+	coding := a.Header.Get("Content-Encoding")
+	copied, copier := io.Pipe()
+	body := watchedBody{a.Body, copier, make(chan struct{})}
+
+	go func() {
+		defer close(body.done)
+		defer copied.Close()
+
+		if text, err := unpack(io.MultiReader(bytes.NewReader(a.start), copied), coding); err == nil {
+			io.Copy(lines, text) // the relay tells of a broken stream
+		}
+	}()
+
+	a.Body = body
+	if a.isWhole {
+		body.finish()
+	}
 }
 
-func (w *lineWatcher) Read(p []byte) (int, error) {
-	n, err := w.ReadCloser.Read(p)
-	w.scan(p[:n])
+// watchedBody copies what is read to the goroutine that unpacks and searches it.
+type watchedBody struct {
+	body   io.ReadCloser
+	copier *io.PipeWriter
+	done   chan struct{}
+}
+
+func (b watchedBody) Read(p []byte) (int, error) {
+	n, err := b.body.Read(p)
+	b.copier.Write(p[:n]) // it fails only if the search has ended
+	if err != nil {
+		b.finish()
+	}
 	return n, err
 }
 
-func (w *lineWatcher) scan(chunk []byte) {
+func (b watchedBody) Close() error {
+	b.finish()
+	return b.body.Close()
+}
+
+func (b watchedBody) finish() {
+	b.copier.Close()
+	<-b.done
+}
+
+func (w *lineWatcher) Write(chunk []byte) (int, error) {
 	for line := range bytes.Lines(chunk) {
 		if len(w.unfinished) > 0 {
 			line = append(w.unfinished, line...)
@@ -49,7 +83,7 @@ func (w *lineWatcher) scan(chunk []byte) {
 		line, isFinished := bytes.CutSuffix(line, []byte("\n"))
 		if !isFinished {
 			w.unfinished = append(w.unfinished[:0], line[max(len(line)-maxLineEnd, 0):]...)
-			return
+			break
 		}
 
 		if message := w.errorOf(line); message != "" {
@@ -57,6 +91,7 @@ func (w *lineWatcher) scan(chunk []byte) {
 		}
 		w.unfinished = w.unfinished[:0]
 	}
+	return len(chunk), nil
 }
 
 func (w *lineWatcher) errorOf(line []byte) string {
@@ -69,7 +104,7 @@ func (w *lineWatcher) errorOf(line []byte) string {
 	case w.format == apispec.VCF:
 		_, rest, _ := bytes.Cut(line, []byte("VEP_ERROR="))
 		escaped, _, _ := strings.Cut(string(rest), "\t")
-		if message, err := url.PathUnescape(escaped); err == nil {
+		if message, err := url.PathUnescape(strings.ReplaceAll(escaped, "_", " ")); err == nil {
 			return message
 		}
 		return escaped

@@ -77,7 +77,7 @@ func (rt *Router) count(ex *exchange, a *answer) {
 
 	rt.tally.add(name, result, detail)
 	rt.tally.withGaps(s, func(g *gaps) {
-		if result == rejected || (v.isError && v.message != a.Status) {
+		if result == rejected || advice.Sentence(v.message) != "" {
 			g.addError(v.message, ex.upstream())
 		}
 		g.addMissing(v, ex.upstream())

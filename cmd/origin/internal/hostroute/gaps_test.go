@@ -88,9 +88,9 @@ func TestSummaryTellsWhatWasMissing(t *testing.T) {
 		{[]string{query("drerio", "pfam")}, "refused", "replace the genome", false},
 		{[]string{restSite + "/nothing"}, "an error", "1 request", false},
 		{[]string{restSite + "/info/species"}, "answered by", "only the loaded", true},
-		{[]string{stream + apispec.NDJSON + " nonsense"}, "in part", "format", false},
-		{[]string{stream + apispec.VCF + " nonsense"}, "in part", "format", false},
-		{[]string{stream + apispec.TSV + " nonsense"}, "in part", "format", false},
+		{[]string{stream + apispec.NDJSON + " nonsense"}, "in part", "variation database", false},
+		{[]string{stream + apispec.VCF + " nonsense"}, "in part", "variation database", false},
+		{[]string{stream + apispec.TSV + " nonsense"}, "in part", "variation database", false},
 		{[]string{martSite + "type=datasets&mart=ENSEMBL_MART_SNP"}, "an error", "MART_SNP", false},
 		{[]string{genes, marts}, "answered by", "variation", false},
 		{[]string{marts, datasets}, "answered by", "opened none", true},
@@ -100,7 +100,6 @@ func TestSummaryTellsWhatWasMissing(t *testing.T) {
 		{[]string{martSite + test}, "refused", "--species homo_sapiens", true},
 	} {
 		got := summaryOf(t, handler, c.requests...)
-		t.Log(got)
 
 		isRight := strings.Contains(got, c.count) && strings.Count(got, c.once) == 1 &&
 			strings.Contains(got, "answered by") == (c.count == "answered by")
@@ -129,6 +128,23 @@ func TestSummaryOfManyPackedRefusalsIsShort(t *testing.T) {
 	isBounded := strings.Count(got, "--species") == mostRemedies && strings.Count(got, "No ") == mostRemedies*mostCauses
 	if !isBounded || !strings.Contains(got, "200 requests") || !strings.Contains(got, "lacks more") {
 		t.Errorf("got the summary\n%swant all counted, and %d remedies", got, mostRemedies)
+	}
+}
+
+func TestFailedLineOfPackedStream(t *testing.T) {
+	stream := func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", apispec.NDJSON)
+		w.Header().Set("Content-Encoding", "gzip")
+		http.NewResponseController(w).Flush()
+
+		packer := gzip.NewWriter(w)
+		fmt.Fprintln(packer, strings.Repeat("{}\n", 50000)+`{"input":"a","error":"no such line"}`)
+		packer.Close()
+	}
+
+	got := summaryOf(t, humanMock("lab", "116", "GRCh38").with(stream), restSite+"/x")
+	if !strings.Contains(got, "in part") || !strings.Contains(got, "no such line") || strings.Count(got, "request") != 1 {
+		t.Errorf("got the summary\n%swant one partial answer, and its error", got)
 	}
 }
 
@@ -177,7 +193,7 @@ func FuzzFailedLines(f *testing.F) {
 			errorsIn := func(size int) (found []string) {
 				w := lineWatcher{format: format, report: func(message string) { found = append(found, message) }}
 				for chunk := range slices.Chunk([]byte(body), size) {
-					w.scan(chunk)
+					w.Write(chunk)
 				}
 				return found
 			}

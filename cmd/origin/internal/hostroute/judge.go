@@ -78,21 +78,23 @@ func (a *answer) peek(limit int64) string {
 		}
 	}
 
-	var body io.Reader = bytes.NewReader(a.start)
-	var err error
-
-	switch a.Header.Get("Content-Encoding") {
-	case "gzip":
-		body, err = gzip.NewReader(body)
-	case "zstd": // a single decoder starts no goroutines, so it need not be closed
-		body, err = zstd.NewReader(body, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(8<<20))
-	}
+	body, err := unpack(bytes.NewReader(a.start), a.Header.Get("Content-Encoding"))
 	if err != nil {
 		return ""
 	}
 
 	text, _ := io.ReadAll(io.LimitReader(body, maxError)) // a start ends unexpectedly
 	return string(text)
+}
+
+func unpack(body io.Reader, coding string) (io.Reader, error) {
+	switch coding {
+	case "gzip":
+		return gzip.NewReader(body)
+	case "zstd": // a single decoder starts no goroutines, so it need not be closed
+		return zstd.NewReader(body, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(8<<20))
+	}
+	return body, nil
 }
 
 // brokenBody keeps an error for the next reader.

@@ -39,10 +39,16 @@ func (rt *Router) WritePlan(w io.Writer) {
 
 // describe returns the lines of the plan about one server.
 func (rt *Router) describe(s *server) (lines []string) {
+	// A genome of no known division is in the marts of all. Their names would suggest data of plants or fungi.
+	isInAll := !slices.ContainsFunc(divisions, func(d string) bool {
+		p := apispec.Promise{Division: d}
+		return !s.fits(p) || rt.serverFor(p) != s
+	})
+
 	var rest, sites []string
 	for _, p := range s.promises() {
 		switch {
-		case rt.serverFor(p) != s:
+		case rt.serverFor(p) != s, isInAll && p.Division != "":
 			continue
 		case p.REST:
 			rest = append(rest, namesOf(p)...)
@@ -51,6 +57,9 @@ func (rt *Router) describe(s *server) (lines []string) {
 		}
 	}
 
+	if isInAll {
+		sites = append(sites, "the divisions' sites")
+	}
 	if len(rest)+len(sites) == 0 {
 		return []string{"It answers no name, because " + whyUnused(s) + "."}
 	}
