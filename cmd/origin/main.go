@@ -65,6 +65,6 @@ server, load a genome, or pull a data folder that someone has published.`
 		root.AddCommand(c)
 	}
 
-	root.AddCommand(serve.EndpointsCommand(), serve.OpenAPICommand(), serve.HealthcheckCommand())
+	root.AddCommand(serve.EndpointsCommand(), serve.OpenAPICommand(), serve.HealthcheckCommand(), runcmd.LoaderCommand())
 	return root
 }

@@ -243,13 +243,15 @@ cmd/origin/internal/serve: cmd/internal/duration cmd/origin/internal/memlimit cm
 cmd/origin/internal/hostroute: github.com/klauspost/compress
 cmd/origin/internal/proxy: golang.org/x/net/proxy
 cmd/origin/internal/runcmd: cmd/internal/flaggroup cmd/origin/internal/hostroute cmd/origin/internal/proxy
-	cmd/origin/internal/serve github.com/spf13
+	cmd/origin/internal/serve github.com/spf13 cmd/origin/internal/display cmd/origin/internal/download
+	cmd/origin/internal/flagvalue cmd/origin/internal/source
+cmd/origin/internal/download: cmd/origin/internal/display cmd/origin/internal/memlimit
 cmd/origin/internal/annotate: cmd/origin/internal/bgzf cmd/origin/internal/display cmd/origin/internal/flagvalue
 	cmd/origin/internal/memlimit cmd/origin/internal/source cmd/origin/internal/vepflags github.com/spf13
 cmd/origin/internal/loadcmd: cmd/origin/internal/display cmd/origin/internal/flagvalue cmd/origin/internal/memlimit
 	cmd/origin/internal/organisms cmd/internal/flaggroup github.com/spf13
 cmd/origin/internal/data: cmd/origin/internal/display cmd/origin/internal/flagvalue cmd/origin/internal/loadcmd
-	cmd/origin/internal/replica github.com/spf13
+	cmd/origin/internal/download cmd/origin/internal/replica github.com/spf13
 cmd/origin/internal/prefetchcmd: cmd/origin/internal/display cmd/origin/internal/mirror cmd/origin/internal/prefetch
 	cmd/origin/internal/source github.com/spf13
 cmd/origin/internal/checklive: cmd/origin/internal/organisms

@@ -45,16 +45,32 @@ type listedDatabase struct {
 func listCommand() *cobra.Command {
 	var flags folderFlags
 	c := &cobra.Command{
-		Use:   "list --db DIR",
-		Short: "List the databases of a data folder",
+		Use:   "list [--db DIR]",
+		Short: "List the databases of a data folder, or the folders of the cache",
 		Args:  cli.NoArgs,
 		Long: `List the databases of a data folder, the files that it reads in place, and its
 unfinished loads. --output json adds each file's path and SHA-256, and the
-databases that a replica lacks.`,
+databases that a replica lacks.
+
+Without --db, list the folders that "origin run --download" has made, with their
+sizes. They are in $MIRRORNET_CACHE, or else in your cache folder.`,
 	}
 	flags.add(c)
+	c.Flag("db").Usage = "the data folder (default: list the cache's folders)"
+
+	checkFolderFlags := c.PreRunE
+	c.PreRunE = func(c *cobra.Command, args []string) error {
+		if c.Flag("db").Changed {
+			return checkFolderFlags(c, args)
+		}
+		return cli.CheckOutput(flags.output)
+	}
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
+		if flags.dir == "" {
+			return listCache(c.OutOrStdout(), flags.output)
+		}
+
 		list := listing{Databases: []listedDatabase{}, Unfinished: append([]string{}, load.Unfinished(flags.dir)...)}
 
 		snapshot, err := flags.open()

@@ -33,7 +33,12 @@ func (rt *Router) forward(w http.ResponseWriter, r *http.Request, s *server, p a
 		return
 	}
 
-	body, err := readUpload(w, r)
+	supply, held := rt.supplyOf(s, p), int64(maxBuffer)
+	if supply != nil {
+		held = maxRepeatable
+	}
+
+	body, err := readUpload(w, r, held)
 	if err != nil {
 		rt.refuse(w, r, failed, http.StatusBadRequest, "the request's body is incomplete")
 		return
@@ -50,9 +55,9 @@ func (rt *Router) forward(w http.ResponseWriter, r *http.Request, s *server, p a
 		ex.header.Del("Range")
 	}
 
-	a, err := rt.askRegions(ex)
+	a, err := rt.askAndSupply(ex, supply)
 	if err != nil {
-		rt.refuse(w, r, failed, http.StatusBadGateway, fmt.Sprintf("the server %s %s", s.name, err))
+		rt.answerInstead(w, ex, err)
 		return
 	}
 	defer a.close()

@@ -2,7 +2,7 @@
 //
 // A name gets only the data that it promises ([apispec.PromiseOf]). The first server that fits a name at the start
 // answers it for the whole run. If that server fails or its data changes, the request fails: Ensembl never takes its
-// place. A name that no server fits goes to Ensembl.
+// place. A name that no server fits gets a cache if downloads are allowed, and otherwise goes to Ensembl.
 package hostroute
 
 import (
@@ -15,6 +15,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"mirrornet/pkg/apispec"
@@ -43,6 +44,9 @@ type Router struct {
 	strict  bool
 	ensembl http.RoundTripper
 	tally   tally
+
+	downloads Downloads
+	caches    sync.Map // the *server of each *Cache
 
 	// servesMart is set if a server answers a name of the main website or of an archive.
 	servesMart bool
@@ -129,7 +133,7 @@ func (rt *Router) serverFor(p apispec.Promise) *server {
 			return s
 		}
 	}
-	return nil
+	return rt.cacheFor(p)
 }
 
 // passOn sends a request to Ensembl, or refuses it if the run is strict. why tells why no server answers it.
@@ -186,9 +190,12 @@ func (rt *Router) refuse(w http.ResponseWriter, r *http.Request, result outcome,
 		abort(w, r)
 	}
 
-	name := hostname(r.URL.Host)
-	rt.tally.add(name, result, reason)
+	rt.tally.add(hostname(r.URL.Host), result, reason)
+	writeRefusal(w, r, status, reason)
+}
 
+func writeRefusal(w http.ResponseWriter, r *http.Request, status int, reason string) {
+	name := hostname(r.URL.Host)
 	message := fmt.Sprintf("origin run cannot answer this request for %s: %s", name, reason)
 	w.Header().Set("Cache-Control", "no-store")
 

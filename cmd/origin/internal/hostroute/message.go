@@ -17,15 +17,15 @@ import (
 // maxBuffer is the length up to which a body is held, so that the request can go to another region.
 const maxBuffer = 1 << 20
 
-// readStart reads a body to its end, or to the first byte after maxBuffer. length is -1 if it is unknown.
-func readStart(body io.Reader, length int64) (start []byte, isWhole bool, err error) {
-	if length == 0 || length > maxBuffer {
+// readStart reads a body to its end, or to the first byte after limit. length is -1 if it is unknown.
+func readStart(body io.Reader, length, limit int64) (start []byte, isWhole bool, err error) {
+	if length == 0 || length > limit {
 		return nil, length == 0, nil
 	}
 
 	buffer := bytes.NewBuffer(make([]byte, 0, max(length, 0)+bytes.MinRead))
-	_, err = buffer.ReadFrom(io.LimitReader(body, maxBuffer+1))
-	return buffer.Bytes(), buffer.Len() <= maxBuffer, err
+	_, err = buffer.ReadFrom(io.LimitReader(body, limit+1))
+	return buffer.Bytes(), int64(buffer.Len()) <= limit, err
 }
 
 // upload is the body of a request.
@@ -37,8 +37,8 @@ type upload struct {
 	attempt atomic.Int64
 }
 
-func readUpload(w http.ResponseWriter, r *http.Request) (*upload, error) {
-	start, isWhole, err := readStart(r.Body, r.ContentLength)
+func readUpload(w http.ResponseWriter, r *http.Request, limit int64) (*upload, error) {
+	start, isWhole, err := readStart(r.Body, r.ContentLength, limit)
 	if isWhole {
 		return &upload{start: start, length: int64(len(start))}, err
 	}
@@ -88,7 +88,7 @@ type answer struct {
 }
 
 func (a *answer) buffer() (err error) {
-	a.start, a.isWhole, err = readStart(a.Body, a.ContentLength)
+	a.start, a.isWhole, err = readStart(a.Body, a.ContentLength, maxBuffer)
 	if err != nil {
 		return errors.New("broke off its response: " + plainError(err))
 	}

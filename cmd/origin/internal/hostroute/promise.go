@@ -44,6 +44,7 @@ type server struct {
 	name    string // its URL without credentials
 	client  client
 	regions *regions
+	cache   *Cache // nil for a server that the user has named
 	// silence is set for a dataset that its network lists, but that has not answered. Only its release may be known.
 	silence error
 
@@ -201,8 +202,13 @@ func (s *server) checkSpecies(p apispec.Promise, h http.Header) error {
 	return nil
 }
 
+var errSwitching = errors.New("is switching its data; try again")
+
 // identityBehind returns the data that a label stands for. It asks the region if the label is new.
 func (s *server) identityBehind(ctx context.Context, from *region, l label) (identity, error) {
+	if s.cache != nil { // it checks its own data, and may have none yet
+		return s.identity, nil
+	}
 	if id, isKnown := s.verified.Load(l); isKnown {
 		return id.(identity), nil
 	}
@@ -221,7 +227,7 @@ func (s *server) identityBehind(ctx context.Context, from *region, l label) (ide
 
 	s.remember(found)
 	if slices.ContainsFunc(found.labels, l.contradicts) {
-		return identity{}, errors.New("is switching its data; try again")
+		return identity{}, errSwitching
 	}
 
 	s.verified.Store(l, found.identity)

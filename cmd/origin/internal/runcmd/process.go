@@ -62,6 +62,8 @@ type catcher struct {
 	late os.Signal
 	// interrupted is set if SIGINT has ended the start or the command.
 	interrupted bool
+	// toldToEnd is set if SIGTERM or SIGHUP has arrived while the command ran.
+	toldToEnd bool
 }
 
 // catchSignals calls cancel if a signal arrives before endStart.
@@ -137,6 +139,8 @@ func (c *catcher) supervise(command *exec.Cmd) (code int, err error) {
 	for {
 		select {
 		case s := <-c.signals:
+			ends := (s == syscall.SIGTERM || s == syscall.SIGHUP) && !slices.Contains(ignoredAtStart, s)
+			c.toldToEnd = c.toldToEnd || ends
 			w = c.passOn(s, command.Process, w)
 		case err := <-ended:
 			c.interrupted = endedByInterrupt(command.ProcessState)

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirrornet/cmd/internal/flaggroup"
+	"mirrornet/cmd/origin/internal/download"
 	"mirrornet/cmd/origin/internal/hostroute"
 	"mirrornet/cmd/origin/internal/proxy"
 	"mirrornet/cmd/origin/internal/serve"
@@ -22,9 +23,10 @@ import (
 
 // config holds the flags of origin run.
 type config struct {
-	servers []string
-	strict  bool
-	data    serve.Local
+	servers  []string
+	strict   bool
+	data     serve.Local
+	download downloadFlags
 }
 
 func Command() *cobra.Command {
@@ -39,11 +41,17 @@ The first source that fits answers: your own data, then each --server in order.
 A name that none fits goes to Ensembl, unless you give --strict. Traffic to other
 hosts passes unread. A program that ignores proxy variables still reaches Ensembl.
 
+With --download, a request waits while its species, orthologues or GO terms are
+loaded from Ensembl's dumps. A --db folder gains only what it lacks. A name that no
+source fits gets a folder in your cache, which $MIRRORNET_CACHE moves. A second
+run needs no network. Variation and compara are never downloaded.
+
 To open several data folders, write --host with any name before each further one.
 
 The plan and a summary go to standard error. The exit code is the program's own,
 128 plus the signal that ended it, 126 if it cannot start, or 127 if it is missing.`,
-		Example: `  origin run --db data/ -- Rscript analysis.R
+		Example: `  origin run --download -- Rscript analysis.R
+  origin run --db data/ -- Rscript analysis.R
   origin run --server https://rest.example.org -- python3 script.py
   origin run --strict --db grch38/ --host grch37 --db grch37/ -- snakemake`}
 
@@ -51,10 +59,17 @@ The plan and a summary go to standard error. The exit code is the program's own,
 	f.SetInterspersed(false) // the flags after the command's name are its own
 	f.StringArrayVar(&cfg.servers, "server", nil, "`URL` of a mirrornet server or network; repeatable")
 	f.BoolVar(&cfg.strict, "strict", false, "refuse a name of Ensembl that no source fits, instead of passing it on")
-	groups := cfg.data.Add(f)
-	flaggroup.Set(c, append([]flaggroup.Group{{Title: "Choose who answers", Flags: "server strict"}}, groups...))
+	groups := []flaggroup.Group{{Title: "Choose who answers", Flags: "server strict"}, cfg.download.add(f)}
+	flaggroup.Set(c, append(groups, cfg.data.Add(f)...))
 
 	c.RunE = func(c *cobra.Command, args []string) error {
+		if err := cfg.download.check(f); err != nil {
+			return err
+		}
+		if cfg.download.on {
+			cfg.data.AllowDownloads()
+		}
+
 		servers, err := cfg.check(args)
 		if err != nil {
 			return err
@@ -77,14 +92,13 @@ func (cfg *config) check(args []string) (servers []*url.URL, err error) {
 	if len(args) == 0 {
 		return nil, cli.Usagef("the command is missing; write it after the flags, like -- Rscript analysis.R")
 	}
-	if len(cfg.servers) == 0 && !cfg.data.Given() {
-		return nil, cli.Usagef("nothing could answer; give --server URL, or data with --db, --dsn or --upstream")
+	if len(cfg.servers) == 0 && !cfg.data.Given() && !cfg.download.on {
+		return nil, cli.Usagef("nothing could answer; give --download or --server URL, " +
+			"or data with --db, --dsn or --upstream")
 	}
 
 	for _, text := range cfg.servers {
-		u, err := url.Parse(text)
-		isBaseURL := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Hostname() != "" &&
-			u.RawQuery == "" && u.Fragment == ""
+		u, isBaseURL := parseBaseURL(text)
 		if !isBaseURL {
 			return nil, cli.Usagef("--server %q is not a base URL; write one like https://rest.example.org",
 				redact.URL(text))
@@ -92,6 +106,12 @@ func (cfg *config) check(args []string) (servers []*url.URL, err error) {
 		servers = append(servers, u)
 	}
 	return servers, cfg.data.Check()
+}
+
+func parseBaseURL(text string) (u *url.URL, ok bool) {
+	u, err := url.Parse(text)
+	return u, err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Hostname() != "" &&
+		u.RawQuery == "" && u.Fragment == ""
 }
 
 func (cfg *config) run(ctx context.Context, servers []*url.URL, command *exec.Cmd) error {
@@ -138,11 +158,14 @@ func (cfg *config) run(ctx context.Context, servers []*url.URL, command *exec.Cm
 type session struct {
 	stderr    io.Writer
 	log       *heldLog
-	data      *serve.LocalData // nil without data flags
+	data      *serve.LocalData // nil without data flags and --download
 	router    *hostroute.Router
 	proxy     *proxy.Proxy
 	closers   []func()
 	variables []string // for the command alone, so that this process never uses its own proxy
+
+	downloads    *download.Run // nil without --download
+	fixedSources []string      // why downloads cannot add to some sources
 }
 
 func (s *session) open(ctx context.Context, cfg *config, servers []*url.URL) (err error) {
@@ -151,9 +174,10 @@ func (s *session) open(ctx context.Context, cfg *config, servers []*url.URL) (er
 		return cli.Configf("%w", err)
 	}
 	user := readSettings(os.Getenv, s.stderr)
+	user.waitsForLoads = cfg.download.on
 	outside.Roots = user.trust.pool()
 
-	if cfg.data.Given() {
+	if cfg.data.Given() || cfg.download.on {
 		if s.data, err = cfg.data.Open(ctx, s.log.logger()); err != nil {
 			return err
 		}
@@ -165,6 +189,10 @@ func (s *session) open(ctx context.Context, cfg *config, servers []*url.URL) (er
 	if s.router, err = hostroute.New(ctx, routes); err != nil {
 		return err
 	}
+	if cfg.download.on {
+		s.allowDownloads(ctx, cfg.download.config, outside)
+	}
+
 	if s.proxy, err = proxy.Start(s.router, outside); err != nil {
 		return err
 	}

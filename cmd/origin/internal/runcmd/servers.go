@@ -29,7 +29,7 @@ func (s *session) reachServers(outside *proxy.Outside, servers []*url.URL) hostr
 	inMemory := map[string]func() net.Conn{}
 	if s.data != nil {
 		for i, source := range s.data.Sources {
-			host := fmt.Sprintf("local-data-%d.invalid", i+1)
+			host := localHost(i)
 			dial, stop := proxy.ServeInMemory(source.Handler)
 			s.closers = append(s.closers, stop)
 
@@ -53,14 +53,18 @@ func (s *session) reachServers(outside *proxy.Outside, servers []*url.URL) hostr
 	usersProxy := transport.Proxy
 	transport.Proxy = func(r *http.Request) (*url.URL, error) {
 		name := r.URL.Hostname()
-		isOnThisMachine := inMemory[name] != nil || name == "localhost" || net.ParseIP(name).IsLoopback()
-		if isOnThisMachine {
+		if inMemory[name] != nil || isLoopback(name) {
 			return nil, nil
 		}
 		return usersProxy(r)
 	}
 	return routes
 }
+
+// localHost returns the name under which the router reaches a source of the user's own data.
+func localHost(index int) string { return fmt.Sprintf("local-data-%d.invalid", index+1) }
+
+func isLoopback(name string) bool { return name == "localhost" || net.ParseIP(name).IsLoopback() }
 
 // mostHeldLines limits the log that is shown after the command.
 const mostHeldLines = 20

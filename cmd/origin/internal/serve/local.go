@@ -1,10 +1,12 @@
 package serve
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/spf13/pflag"
 	"golang.org/x/sync/errgroup"
@@ -12,6 +14,8 @@ import (
 	"mirrornet/cmd/internal/flaggroup"
 	"mirrornet/cmd/origin/internal/source"
 	"mirrornet/pkg/cli"
+	"mirrornet/pkg/observe"
+	"mirrornet/pkg/origin"
 )
 
 // Local holds the data flags of origin serve, for a command that answers requests without listening.
@@ -48,7 +52,18 @@ func (l *Local) Add(f *pflag.FlagSet) (groups []flaggroup.Group) {
 // Given reports whether the flags name any data. The sample genome never stands in for it.
 func (l *Local) Given() bool { return l.cfg.sources.Given() }
 
+// AllowDownloads prepares for data that arrives later.
+func (l *Local) AllowDownloads() { l.cfg.sources.Grows = true }
+
 func (l *Local) Check() error {
+	if sources := &l.cfg.sources; sources.Grows {
+		if !sources.Given() && !sources.IsEmpty() {
+			return cli.Usagef("flags of a source, such as --release or --scores, have no effect on the cache, where " +
+				"the hostname selects the data; add --db, --dsn or --upstream, or remove them")
+		}
+		return l.cfg.checkData()
+	}
+
 	for _, flag := range l.flags {
 		if flag.Changed && !l.Given() {
 			return cli.Usagef("--%[1]s has no effect on a server; add --db, --dsn or --upstream, or remove --%[1]s",
@@ -62,7 +77,14 @@ func (l *Local) Check() error {
 type LocalData struct {
 	Sources []*source.Source
 
-	following     errgroup.Group
+	cfg    *config
+	common origin.Config
+	ctx    context.Context // ends with Close
+
+	mu   sync.Mutex
+	open []*source.Source // with those of OpenFolder
+
+	following     sync.WaitGroup
 	stopFollowing context.CancelFunc
 	stopGovernor  func()
 }
@@ -72,30 +94,67 @@ func (l *Local) Open(ctx context.Context, logger *slog.Logger) (_ *LocalData, er
 	slog.SetDefault(logger) // for packages that use the default logger
 
 	governor, stopGovernor := l.cfg.memory.Govern()
-	d := &LocalData{stopGovernor: stopGovernor}
-	ctx, d.stopFollowing = context.WithCancel(ctx)
+	d := &LocalData{cfg: &l.cfg, common: l.cfg.common(governor, logger), stopGovernor: stopGovernor}
+	d.ctx, d.stopFollowing = context.WithCancel(ctx)
+	if !l.Given() {
+		return d, nil
+	}
 
-	if d.Sources, err = l.cfg.sources.Open(ctx, l.cfg.common(governor, logger), l.cfg.memory.Bytes()); err != nil {
+	d.Sources, err = l.cfg.sources.Open(d.ctx, d.common, l.cfg.memory.Bytes())
+	d.open = slices.Clone(d.Sources)
+	if err != nil {
 		d.Close()
 		return nil, err
 	}
 
 	for _, s := range d.Sources {
-		s.Follow(ctx, &d.following)
+		d.follow(s)
 	}
-	go func() {
-		if err := d.following.Wait(); err != nil && ctx.Err() == nil {
-			logger.Error("changes of the data are no longer followed", "err", err)
-		}
-	}()
 	return d, nil
+}
+
+func (d *LocalData) follow(s *source.Source) {
+	var tasks errgroup.Group
+	s.Follow(d.ctx, &tasks)
+
+	d.following.Go(func() {
+		if err := tasks.Wait(); err != nil && d.ctx.Err() == nil {
+			d.common.Logger.Error("changes of the data are no longer followed", "err", err)
+		}
+	})
+}
+
+// Config returns the settings for a further origin, which shares the limits and the memory of the others.
+func (d *LocalData) Config(loadable source.Loadable) origin.Config {
+	c := d.common
+	c.Loadable, c.Metrics = loadable, observe.NewMetrics("origin", "")
+	return c
+}
+
+// OpenFolder opens a data folder that no flag names, and follows its changes until Close.
+func (d *LocalData) OpenFolder(dir string, loadable source.Loadable) (*source.Source, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	s, err := d.cfg.sources.OpenFolder(d.ctx, dir, d.Config(loadable), d.cfg.memory.Bytes())
+	if err := cmp.Or(err, d.ctx.Err()); err != nil {
+		s.Close()
+		return nil, err
+	}
+
+	d.open = append(d.open, s)
+	d.follow(s)
+	return s, nil
 }
 
 func (d *LocalData) Close() {
 	d.stopFollowing()
-	_ = d.following.Wait() // Open has logged a failure
 
-	for _, s := range d.Sources {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	d.following.Wait()
+	for _, s := range d.open {
 		s.Close()
 	}
 	d.stopGovernor()

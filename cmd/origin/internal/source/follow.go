@@ -74,7 +74,7 @@ func (s *Source) openReplica(ctx context.Context, cfg Flags) error {
 	s.puller = follower
 	s.Config.Pull = func() (apispec.Pull, bool) {
 		now := follower.Status()
-		failing := now.Failing || s.switchFails.Load()
+		failing := now.Failing || s.switches.failing()
 		pull := apispec.Pull{Serial: now.Serial, Done: now.Done, Total: now.Total, Failing: failing}
 		return pull, now.Pulling || failing
 	}

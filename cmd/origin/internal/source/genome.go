@@ -79,13 +79,13 @@ type genome struct {
 	*genomedb.Follower
 	tempDir string // temporary folder to remove on Close
 	hangup  chan os.Signal
+	reload  chan struct{}
 }
 
 // openGenome opens the data folder, the genome file or the database server. If none is given, it writes the sample
 // genome to a temporary folder.
 func (cfg Flags) openGenome(ctx context.Context, logger *slog.Logger) (_ *genome, err error) {
-	reload := make(chan struct{}, 1)
-	g := &genome{hangup: make(chan os.Signal, 1)}
+	g := &genome{hangup: make(chan os.Signal, 1), reload: make(chan struct{}, 1)}
 
 	release := 0 // beside --db, the flag belongs to the upstream server alone
 	if cfg.Server.DSN != "" {
@@ -94,7 +94,7 @@ func (cfg Flags) openGenome(ctx context.Context, logger *slog.Logger) (_ *genome
 
 	c := genomedb.FollowConfig{
 		Config: genomedb.Config{SQLite: cfg.DB, DSN: cfg.Server.DSN, Release: release,
-			Connections: cfg.Server.connections, Logger: logger}, Reload: reload,
+			Connections: cfg.Server.connections, Logger: logger}, Reload: g.reload,
 	}
 	defer func() {
 		if err != nil && g.tempDir != "" {
@@ -132,13 +132,17 @@ func (cfg Flags) openGenome(ctx context.Context, logger *slog.Logger) (_ *genome
 	signal.Notify(g.hangup, syscall.SIGHUP)
 	go func() {
 		for range g.hangup {
-			select {
-			case reload <- struct{}{}:
-			default: // a reload is already pending
-			}
+			g.askToReload()
 		}
 	}()
 	return g, nil
+}
+
+func (g *genome) askToReload() {
+	select {
+	case g.reload <- struct{}{}:
+	default: // a reload is already pending
+	}
 }
 
 // explainOpen adds the command that makes the data. An error in a loaded folder has its own advice.

@@ -16,6 +16,9 @@ import (
 
 // List collects the sources of a command line. Each --host starts a new one.
 type List struct {
+	// Grows lets the sources use [Source.SetLoadable].
+	Grows bool
+
 	complete []Flags
 	current  Flags // the flags write here
 	defaults Flags
@@ -63,6 +66,11 @@ func (l *List) all() []Flags { return append(slices.Clone(l.complete), l.current
 // Given reports whether the flags name any data.
 func (l *List) Given() bool { return slices.ContainsFunc(l.all(), Flags.given) }
 
+// IsEmpty reports whether no flag of a source is set.
+func (l *List) IsEmpty() bool {
+	return len(l.complete) == 0 && reflect.DeepEqual(l.current, l.defaults)
+}
+
 func (l *List) Check() error {
 	for _, s := range l.all() {
 		switch {
@@ -101,6 +109,9 @@ func (l *List) Open(ctx context.Context, common origin.Config, memory int64) ([]
 		}
 		if len(flags.hosts) > 0 {
 			s.Config.Logger = common.Logger.With("host", flags.hosts[0])
+		}
+		if l.Grows {
+			s.Config.Loadable = s.listLoadable
 		}
 		if i == 0 {
 			s.Config.Hosts = byHost

@@ -125,6 +125,7 @@ func (cfg Flags) check() error {
 // A Source is an open genome or upstream server with its handler.
 type Source struct {
 	Name    string // for messages, such as "--db data/"
+	DB      string // the path of --db
 	Config  origin.Config
 	memory  int64             // --memory of a server, in bytes
 	labels  map[string]string // tell its metrics from those of other sources
@@ -136,10 +137,12 @@ type Source struct {
 	follow  func(ctx context.Context, h *origin.Handler) error
 	closers []func()
 
-	switchFails atomic.Bool // the latest data is not served
+	switches switches
+	loadable atomic.Pointer[Loadable]
 }
 
 func (s *Source) open(ctx context.Context, cfg Flags) (err error) {
+	s.DB = cfg.DB
 	s.Config.Modules, s.Config.Site = all.Modules(), cfg.site
 	s.Config.NoForward, s.Config.Offline = cfg.noForward, cfg.Upstream.Offline
 	if cfg.follow.given() {
@@ -151,7 +154,7 @@ func (s *Source) open(ctx context.Context, cfg Flags) (err error) {
 	s.Config.Metrics.Gauge("mirrornet_pull_failing", "1 while the latest pull of --follow has failed.", s.labels,
 		func() float64 { return oneIf(s.puller != nil && s.puller.Status().Failing) })
 	s.Config.Metrics.Gauge("mirrornet_switch_failing", "1 while the origin fails to switch to its new data.", s.labels,
-		func() float64 { return oneIf(s.switchFails.Load()) })
+		func() float64 { return oneIf(s.switches.failing()) })
 
 	if !cfg.onlyMirrors() {
 		if err := s.OpenData(ctx, cfg); err != nil {
@@ -232,7 +235,8 @@ func (s *Source) OpenData(ctx context.Context, cfg Flags) error {
 	}
 
 	s.genome = genome
-	genome.Looked = func(err error) { s.switchFails.Store(err != nil) }
+	genome.Looked = func(err error) { s.switches.record(genome.Current().Serial(), err) }
+	genome.Looked(nil)
 	s.follow = func(ctx context.Context, h *origin.Handler) error {
 		genome.Switch = h.Switch
 		return genome.Run(ctx)

@@ -1,0 +1,158 @@
+package download
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"mirrornet/pkg/genomedb/load/site"
+	"mirrornet/pkg/redact"
+	"mirrornet/pkg/writefile"
+)
+
+// DefaultSite has Ensembl's dumps.
+const DefaultSite = "https://ftp.ensembl.org/pub/"
+
+var divisionsSite = &url.URL{Scheme: "https", Host: "ftp.ebi.ac.uk", Path: "/ensemblgenomes/pub/"}
+
+var divisions = []string{"plants", "metazoa", "fungi", "protists"}
+
+const (
+	genomesLag     = 53 // of the divisions' release numbers
+	listingVersion = 1
+	maxListing     = 16 << 20
+)
+
+// address returns the folder of an edition on its site. Another site than the default stands for all of Ensembl's.
+func (e Edition) address(from *url.URL) *url.URL {
+	part, release := "", e.Release
+
+	switch {
+	case e.Division != "":
+		part, release = e.Division, release-genomesLag
+		if from.String() == DefaultSite {
+			from = divisionsSite
+		}
+	case e.GRCh37:
+		part = "grch37"
+	}
+	return from.JoinPath(part, fmt.Sprintf("release-%d/", release))
+}
+
+// listing is the stored list of an edition's species. A release does not change, so the list never expires.
+type listing struct {
+	Version int      `json:"version"`
+	Site    string   `json:"site"`
+	Species []string `json:"species"`
+}
+
+// Species returns the production names of an edition's genomes. The summary tells of a failure.
+func (r *Run) Species(e Edition) ([]string, error) {
+	species, err := r.listOnce(e)
+	if err != nil {
+		r.note(err.Error())
+	}
+	return species, err
+}
+
+func (r *Run) listOnce(e Edition) ([]string, error) {
+	r.mu.Lock()
+	if r.listings[e] == nil {
+		r.listings[e] = sync.OnceValues(func() ([]string, error) { return r.list(e) })
+	}
+	list := r.listings[e]
+	r.mu.Unlock()
+
+	return list()
+}
+
+func (r *Run) list(e Edition) ([]string, error) {
+	at := e.address(r.From).JoinPath("mysql/")
+	path := filepath.Join(r.Cache, ".species", e.Name()+".json")
+
+	var stored listing
+	text, _ := os.ReadFile(path) // a list that cannot be read is fetched again
+	isStored := json.Unmarshal(text, &stored) == nil && stored.Version == listingVersion && len(stored.Species) > 0
+	if isStored && stored.Site == redact.URL(at.String()) {
+		return stored.Species, nil
+	}
+
+	client := &site.Client{HTTP: &http.Client{Transport: r.Transport}, Attempts: 3} // no line explains this wait
+	species, err := ListSpecies(r.ctx, client, at)
+	if err != nil && isStored {
+		return stored.Species, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("the species of %s cannot be listed: %w. %s", e, err, siteRemedy)
+	}
+
+	text, _ = json.Marshal(listing{listingVersion, redact.URL(at.String()), species})
+	err = os.MkdirAll(filepath.Dir(path), 0o777)
+	if err == nil {
+		err = writefile.Replace(path, text, 0o644)
+	}
+	if err != nil {
+		r.note(fmt.Sprintf("the list of species is not stored, so the next run needs the site: %v. %s", err, cacheRemedy))
+	}
+	return species, nil
+}
+
+var coreDatabase = regexp.MustCompile(`^([a-z0-9_]+)_core(_\d+){1,2}_\w+$`)
+
+// ListSpecies returns the production names of the loadable genomes in a release's folder mysql/.
+func ListSpecies(ctx context.Context, client *site.Client, at *url.URL) (species []string, err error) {
+	page, final, err := client.Get(ctx, at, maxListing)
+	if err != nil {
+		return nil, err
+	}
+	names, err := site.ParseListing(final, page)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", at, err)
+	}
+
+	for _, name := range names.Folders {
+		parts := coreDatabase.FindStringSubmatch(name)
+		if parts != nil && !strings.HasSuffix(parts[1], "_collection") {
+			species = append(species, parts[1])
+		}
+	}
+
+	if len(species) == 0 {
+		return nil, fmt.Errorf("%s has no core database", at)
+	}
+	return slices.Compact(species), nil
+}
+
+// editionWith finds the site of a species. The REST API has the divisions' species too, and a division's orthologues
+// include species of other sites.
+func (r *Run) editionWith(species string, first Edition) (found Edition, isListed bool, err error) {
+	editions := []Edition{first}
+	if !first.GRCh37 {
+		for _, division := range slices.Concat([]string{""}, divisions) {
+			editions = append(editions, Edition{Release: first.Release, Division: division})
+		}
+	}
+
+	for _, e := range editions {
+		list, err := r.listOnce(e)
+		status, isStatus := errors.AsType[*site.StatusError](err)
+		isUnpublished := e != first && isStatus && status.Code == http.StatusNotFound
+
+		if err != nil && !isUnpublished {
+			return e, false, err
+		}
+		if slices.Contains(list, species) {
+			return e, true, nil
+		}
+	}
+	return first, false, nil
+}

@@ -1,0 +1,257 @@
+package download
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"mirrornet/cmd/origin/internal/display"
+	"mirrornet/cmd/origin/internal/memlimit"
+	"mirrornet/pkg/cli"
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/genomedb/load/site"
+)
+
+// An order is what a run asks of a loader. It travels by pipe, because From may hold a password.
+type order struct {
+	From, Dir string
+	Release   int
+	Kind      string
+	Owners    []string
+	Limit     int64
+}
+
+// A state is what a loader tells its run.
+type state struct {
+	Stage    stage
+	Disk     load.Disk
+	Received int64   // bytes of tables
+	Done     float64 // the share of the work
+	Retrying string  // the error of an attempt, until data arrives again
+	Error    string
+}
+
+type stage int
+
+const (
+	planning stage = iota
+	queued
+	loading
+	finished
+	overLimit
+	diskFailed
+	failed
+)
+
+// pollInterval is the time between two states, and between two attempts at a lock.
+const pollInterval = 200 * time.Millisecond
+
+var (
+	errOverLimit = errors.New("the download is over the limit")
+	errNoSpace   = errors.New("the disk is full")
+)
+
+// loader is the process that carries out one order.
+type loader struct {
+	order
+	transport http.RoundTripper
+	cancel    context.CancelCauseFunc
+
+	mu    sync.Mutex
+	state state
+	sent  time.Time
+	out   *json.Encoder
+}
+
+// Load reads an order from a run, and writes its states. It stops at the end of in, so it never outlives the run.
+func Load(ctx context.Context, in io.Reader, out io.Writer, transport http.RoundTripper) error {
+	l := &loader{transport: transport, out: json.NewEncoder(out)}
+	if err := json.NewDecoder(in).Decode(&l.order); err != nil {
+		return fmt.Errorf("this command serves only the flag --download: %w", err)
+	}
+
+	signal.Ignore(syscall.SIGPIPE) // it saves its work even if the run is killed
+	memlimit.TuneTableLoad()
+
+	ctx, l.cancel = context.WithCancelCause(ctx)
+	go func() {
+		io.Copy(io.Discard, in)
+		l.cancel(nil)
+	}()
+
+	err := l.loadInTurn(ctx)
+	switch {
+	case err == nil:
+		l.update(func(s *state) { s.Stage = finished })
+	case errors.Is(err, errOverLimit) || context.Cause(ctx) == errOverLimit:
+		l.update(func(s *state) { s.Stage = overLimit })
+	case ctx.Err() != nil:
+		return cli.WithExitCode(1, nil)
+	default:
+		first, _, _ := strings.Cut(strings.TrimPrefix(err.Error(), "load: "), "\n")
+		l.update(func(s *state) { s.Stage, s.Error = stageAfter(err), first })
+	}
+	return nil
+}
+
+// stageAfter tells a failure of the disk from one of the site.
+func stageAfter(err error) stage {
+	_, isOfFile := errors.AsType[*fs.PathError](err)
+	says := func(text string) bool { return strings.Contains(err.Error(), text) } // SQLite's errors wrap none
+
+	if isOfFile || says("disk is full") || says("disk I/O error") || says(syscall.ENOSPC.Error()) {
+		return diskFailed
+	}
+	return failed
+}
+
+// update changes the state, and sends it if that is due.
+func (l *loader) update(change func(*state)) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	before := l.state
+	change(&l.state)
+
+	if l.state.Stage != before.Stage || l.state.Retrying != before.Retrying || time.Since(l.sent) >= pollInterval {
+		l.sent = time.Now()
+		_ = l.out.Encode(l.state) // the end of the input tells that the run is gone
+	}
+}
+
+func (l *loader) loadInTurn(ctx context.Context) error {
+	if err := os.MkdirAll(l.Dir, 0o777); err != nil {
+		return err
+	}
+
+	// A load takes the folder's own lock only after it has searched the site. This one spares the site those requests.
+	turn, err := os.OpenFile(filepath.Join(l.Dir, ".download-lock"), os.O_RDWR|os.O_CREATE, 0o666)
+	if err != nil {
+		return err
+	}
+	defer turn.Close()
+
+	for {
+		err := l.tryLoad(ctx, turn)
+		if !errors.Is(err, folder.ErrBusy) {
+			return err
+		}
+		l.update(func(s *state) { s.Stage = queued })
+
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(pollInterval):
+		}
+	}
+}
+
+// tryLoad loads what the folder still lacks. It returns [folder.ErrBusy] if another process is in the way.
+func (l *loader) tryLoad(ctx context.Context, turn *os.File) error {
+	err := syscall.Flock(int(turn.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+	if errors.Is(err, syscall.EWOULDBLOCK) {
+		return folder.ErrBusy
+	}
+	if err != nil {
+		return &fs.PathError{Op: "lock", Path: turn.Name(), Err: err}
+	}
+
+	writer, err := folder.Lock(l.Dir) // the user's own load holds only this lock
+	if err != nil {
+		return err
+	}
+	writer.Close()
+
+	l.Owners, err = load.Lacking(ctx, l.Dir, l.Kind, l.Owners)
+	if err != nil || len(l.Owners) == 0 {
+		return err
+	}
+
+	client := &site.Client{HTTP: &http.Client{Transport: l.transport}, Meter: l.meter, Retrying: l.retrying,
+		Connections: site.NewConnections(site.DefaultConnections)}
+
+	_, err = load.Run(ctx, load.Config{From: l.From, DB: l.Dir, Release: l.Release, Species: l.Owners,
+		Kinds: []string{l.Kind}, SkipTracks: true, Site: client, CheckDisk: l.checkSize, Progress: l.progress,
+		CheckDatabases: func(planned []genomedb.Entry) error { return l.checkOnlyAdds(ctx, planned) }})
+	return err
+}
+
+// checkOnlyAdds runs while the load holds the folder's lock.
+func (l *loader) checkOnlyAdds(ctx context.Context, planned []genomedb.Entry) error {
+	for _, e := range planned {
+		if !slices.Contains(l.Owners, e.Owner) {
+			return fmt.Errorf("the site offers %s in its place", e.Name)
+		}
+	}
+
+	lacking, err := load.Lacking(ctx, l.Dir, l.Kind, l.Owners)
+	if err == nil && len(lacking) < len(l.Owners) {
+		return folder.ErrBusy
+	}
+	return err
+}
+
+func (l *loader) checkSize(disk load.Disk) error {
+	l.update(func(s *state) { s.Disk = disk })
+
+	switch {
+	case disk.Download > l.Limit:
+		return errOverLimit
+	case !disk.Fits():
+		return fmt.Errorf("%w: about %s are needed and %s are free", errNoSpace, display.Bytes(disk.Needed),
+			display.Bytes(disk.Free))
+	}
+
+	l.update(func(s *state) { s.Stage = loading })
+	return nil
+}
+
+func (l *loader) progress(p load.Progress) {
+	done := float64(p.BytesDone-p.BytesResumed) / float64(max(p.BytesTotal-p.BytesResumed, 1))
+	l.update(func(s *state) { s.Done = done })
+}
+
+func (l *loader) retrying(_ string, err error, _ time.Duration) {
+	l.update(func(s *state) { s.Retrying = err.Error() })
+}
+
+func (l *loader) meter(_ context.Context, body io.ReadCloser) io.ReadCloser {
+	return meteredBody{body, l}
+}
+
+// A meteredBody keeps the limit even if the site has stated no size, or a wrong one.
+type meteredBody struct {
+	io.ReadCloser
+	loader *loader
+}
+
+func (b meteredBody) Read(p []byte) (int, error) {
+	n, err := b.ReadCloser.Read(p)
+
+	b.loader.update(func(s *state) {
+		s.Retrying = ""
+		if s.Stage != loading {
+			return
+		}
+
+		s.Received += int64(n)
+		if s.Received > b.loader.Limit {
+			b.loader.cancel(errOverLimit)
+		}
+	})
+	return n, err
+}

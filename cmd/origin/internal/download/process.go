@@ -1,0 +1,141 @@
+package download
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"syscall"
+	"time"
+
+	"mirrornet/cmd/origin/internal/display"
+	"mirrornet/pkg/words"
+)
+
+// LoaderCommand is the hidden command of origin that calls [Load].
+const LoaderCommand = "load-for-run"
+
+const (
+	siteRemedy   = "Run the command again when the site works, or name another with --from"
+	cacheRemedy  = "Free some space, or set " + CacheVariable + " to another folder, and run the command again"
+	folderRemedy = "Free some space, or leave out --db to use the cache, and run the command again"
+	resumeRemedy = "Run the command again, and the load resumes"
+)
+
+// load carries out an order. Its error says what to do.
+func (r *Run) load(f *Folder, e Edition, o order) error {
+	subject := fmt.Sprintf("%s (%s)", o.subject(), e)
+
+	last, err := r.runLoader(o, &progress{run: r, subject: subject})
+	r.downloaded.Add(last.Received)
+
+	reason, remedy := last.Error, siteRemedy
+	switch {
+	case last.Stage == finished:
+		return nil
+	case r.ctx.Err() != nil:
+		reason, remedy = "it was interrupted", resumeRemedy
+	case last.Stage == overLimit:
+		size := max(last.Disk.Download, last.Received)
+		r.overLimit.Add(size)
+		return fmt.Errorf("the download of %s has %s, and --download-limit leaves %s", subject, display.Bytes(size),
+			display.Bytes(max(o.Limit, 0)))
+	case last.Stage == diskFailed && f.InCache:
+		remedy = cacheRemedy
+	case last.Stage == diskFailed:
+		remedy = folderRemedy
+	case last.Stage != failed:
+		reason, remedy = fmt.Sprintf("its process ended early (%v)", err), resumeRemedy
+	}
+	return fmt.Errorf("the load of %s into %s failed: %s. %s", subject, f.Dir, reason, remedy)
+}
+
+func (o order) subject() string {
+	switch o.Kind {
+	case ontology:
+		return "the ontology"
+	case homologies:
+		return "the homologies of " + strings.Join(o.Owners, " and ")
+	}
+	return o.Owners[0]
+}
+
+// runLoader returns the last state of a loader. That has its own process, because it tunes its memory, and its own
+// process group, because Ctrl-C in an interactive command must not end it.
+func (r *Run) runLoader(o order, p *progress) (last state, err error) {
+	program, err := os.Executable()
+	if err != nil {
+		return last, err
+	}
+
+	loader := exec.CommandContext(r.ctx, program, LoaderCommand)
+	loader.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	loader.Stderr = r.Stderr
+
+	in, inErr := loader.StdinPipe()
+	out, outErr := loader.StdoutPipe()
+	if err := cmp.Or(inErr, outErr); err != nil {
+		return last, err
+	}
+
+	loader.Cancel = in.Close
+	if err := loader.Start(); err != nil {
+		return last, err
+	}
+	_ = json.NewEncoder(in).Encode(o) // Wait tells why the loader does not read
+
+	for states := json.NewDecoder(out); states.Decode(&last) == nil; {
+		p.show(last, time.Now())
+	}
+	return last, loader.Wait()
+}
+
+// leastPause is the time until the first line of progress. The pauses grow, so that a long load takes few lines.
+const leastPause = 5 * time.Second
+
+// progress prints the states of one load.
+type progress struct {
+	run     *Run
+	subject string
+
+	last         state
+	began, shown time.Time
+}
+
+func (p *progress) show(s state, now time.Time) {
+	before := p.last
+	p.last = s
+
+	took := now.Sub(p.began)
+	isDue := now.Sub(p.shown) >= max(leastPause, took/4)
+
+	switch {
+	case s.Stage == queued && before.Stage != queued:
+		p.run.say("the command waits for %s: another load is writing the folder", p.subject)
+	case s.Stage == loading && before.Stage != loading:
+		p.began = now
+		p.run.say("the command waits for %s: %s to download, %s of disk", p.subject, display.Bytes(s.Disk.Download),
+			display.Bytes(s.Disk.Needed))
+	case s.Retrying != "" && isDue:
+		p.run.say("%s; trying again", s.Retrying)
+	case s.Stage == loading && isDue:
+		p.run.say("%s of %s%s", display.Bytes(s.Received), display.Bytes(s.Disk.Download), timeLeft(s.Done, took))
+	default:
+		return
+	}
+	p.shown = now
+}
+
+func timeLeft(done float64, took time.Duration) string {
+	switch {
+	case done < 0.01:
+		return ""
+	case done >= 1:
+		return ", finishing"
+	}
+
+	left := time.Duration(float64(took) * (1 - done) / done)
+	return ", about " + words.Duration(left.Truncate(time.Second)+time.Second) + " left"
+}

@@ -1,0 +1,224 @@
+package runcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"mirrornet/cmd/internal/flaggroup"
+	"mirrornet/cmd/origin/internal/display"
+	"mirrornet/cmd/origin/internal/download"
+	"mirrornet/cmd/origin/internal/flagvalue"
+	"mirrornet/cmd/origin/internal/hostroute"
+	"mirrornet/cmd/origin/internal/proxy"
+	"mirrornet/cmd/origin/internal/source"
+	"mirrornet/pkg/advice"
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/cli"
+	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/genomedb/load/site"
+	"mirrornet/pkg/redact"
+)
+
+// downloadFlags are --download and the flags that belong to it.
+type downloadFlags struct {
+	on          bool
+	limit, from string
+	config      download.Config // set by check
+}
+
+func (d *downloadFlags) add(f *pflag.FlagSet) flaggroup.Group {
+	f.BoolVar(&d.on, "download", false, "download the genes, orthologues and GO terms that the program asks for")
+	f.StringVar(&d.limit, "download-limit", "5GB", "greatest `size` that one run downloads")
+	f.StringVar(&d.from, "from", download.DefaultSite, "`URL` of Ensembl's download site, or of a copy")
+
+	return flaggroup.Group{Title: "Download missing data", Flags: "download download-limit from"}
+}
+
+func (d *downloadFlags) check(f *pflag.FlagSet) error {
+	for _, name := range []string{"download-limit", "from"} {
+		if f.Changed(name) && !d.on {
+			return cli.Usagef("--%[1]s requires --download; add --download or remove --%[1]s", name)
+		}
+	}
+	if !d.on {
+		return nil
+	}
+
+	limit, isSize := flagvalue.ParseSize(d.limit)
+	if !isSize {
+		return cli.Usagef("--download-limit %q is not a size; write a whole number and a unit, like 500MB or 20GB", d.limit)
+	}
+
+	from, isURL := parseBaseURL(strings.TrimRight(d.from, "/") + "/")
+	if !isURL || strings.HasPrefix(path.Base(from.Path), "release-") {
+		return cli.Usagef("--from %q is not the URL of a folder of releases; write one like %s", redact.URL(d.from),
+			download.DefaultSite)
+	}
+
+	cache, err := download.CacheDir()
+	if err != nil {
+		return cli.Configf("%w", err)
+	}
+
+	d.config = download.Config{From: from, Cache: cache, Limit: limit}
+	return nil
+}
+
+// LoaderCommand returns the command that --download starts for each load.
+func LoaderCommand() *cobra.Command {
+	c := &cobra.Command{Use: download.LoaderCommand, Short: "Load data for a waiting program", Hidden: true,
+		Args: cli.NoArgs}
+
+	c.RunE = func(c *cobra.Command, _ []string) error {
+		outside, err := proxy.NewOutside(os.Getenv)
+		if err != nil {
+			return err
+		}
+
+		outside.Roots = readSettings(os.Getenv, io.Discard).trust.pool()
+		return download.Load(c.Context(), c.InOrStdin(), c.OutOrStdout(), siteTransport(outside))
+	}
+	return c
+}
+
+// siteTransport reaches the download site with the user's proxy and authorities.
+func siteTransport(outside *proxy.Outside) *http.Transport {
+	transport, usersProxy := site.NewTransport(outside.Roots), outside.Transport().Proxy
+
+	transport.Proxy = func(r *http.Request) (*url.URL, error) {
+		if isLoopback(r.URL.Hostname()) {
+			return nil, nil
+		}
+		return usersProxy(r)
+	}
+	return transport
+}
+
+// allowDownloads lets the router add to the user's folders and to the cache, and says so. The router has already asked
+// the sources what they hold, so its plan names nothing that is merely loadable.
+func (s *session) allowDownloads(ctx context.Context, cfg download.Config, outside *proxy.Outside) {
+	cfg.Transport, cfg.Stderr = siteTransport(outside), s.stderr
+	s.downloads = download.New(cfg)
+
+	cached := &caches{ctx: ctx, downloads: s.downloads, data: s.data, known: map[download.Edition]*hostroute.Cache{}}
+	s.closers = append(s.closers, cached.close)
+	routes := hostroute.Downloads{CacheFor: cached.cacheFor, Supplies: map[string]hostroute.Supply{}}
+
+	var places []string
+	for i, own := range s.data.Sources {
+		routes.OnlyMart = routes.OnlyMart || own.Config.Upstream != nil || own.Config.Fallback != nil
+		if own.Config.Genome == nil {
+			continue
+		}
+
+		f, divisions, err := folderOf(own)
+		if err != nil {
+			s.fixedSources = append(s.fixedSources, fmt.Sprintf("nothing is added to %s, because %v", own.Name, err))
+			continue
+		}
+
+		own.SetLoadable(loadable(s.downloads, f.Edition, divisions))
+		routes.Supplies[localHost(i)] = supply(s.downloads, f)
+		places = append(places, f.Dir)
+	}
+	s.router.Allow(routes)
+
+	subject := "missing data"
+	if routes.OnlyMart {
+		subject = "BioMart's missing data"
+	}
+	fmt.Fprintf(s.stderr, "origin run: %s is downloaded from %s into %s/, up to %s\n", subject,
+		redact.URL(cfg.From.String()), strings.Join(append(places, cfg.Cache), " or "), display.Bytes(cfg.Limit))
+}
+
+// folderOf returns the folder of a source and the divisions of its species, or why nothing can be added to it.
+func folderOf(own *source.Source) (f *download.Folder, divisions []string, err error) {
+	if own.DB == "" || !folder.Is(own.DB) {
+		return nil, nil, errors.New("it is not a data folder")
+	}
+	snapshot, err := folder.Open(own.DB)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer snapshot.Close()
+
+	genome := own.Config.Genome
+	release, _ := strconv.Atoi(genome.ReleaseName()) // 0 if it has no number
+
+	switch {
+	case snapshot.IsReplica():
+		return nil, nil, errors.New("it is a replica")
+	case release == 0 || release > download.LastRelease():
+		return nil, nil, errors.New("it has no release of Ensembl's dumps")
+	}
+
+	f = &download.Folder{Edition: download.Edition{Release: release}, Dir: own.DB, Refresh: own.Refresh}
+	for _, species := range genome.SearchOrder() {
+		data := genome.Advice(species.Name)
+		divisions = append(divisions, data.Division)
+
+		isGRCh37 := apispec.Promise{GRCh37: true}.FitsHuman(data.Assembly)
+		if isGRCh37 && f.HumanAssembly() != "GRCh37" {
+			f.GRCh37 = true
+		}
+	}
+	return f, divisions, nil
+}
+
+// loadable lists the species of an edition, and those of further divisions in its release.
+func loadable(downloads *download.Run, e download.Edition, further []string) source.Loadable {
+	return func(_ context.Context, division string) ([]string, error) {
+		switch {
+		case division == e.Division:
+			return downloads.Species(e)
+		case slices.Contains(further, division):
+			return downloads.Species(download.Edition{Release: e.Release, Division: division})
+		}
+		return nil, nil
+	}
+}
+
+func supply(downloads *download.Run, f *download.Folder) hostroute.Supply {
+	return func(ctx context.Context, p apispec.Promise, needs []advice.Need) error {
+		return downloads.Supply(ctx, f, p, needs)
+	}
+}
+
+// finishDownloads waits for the loads that the command has left behind, unless a signal has ended the run or does now.
+func (s *session) finishDownloads(signals *catcher, code int) {
+	ctx, stop := context.WithCancel(context.Background())
+	defer stop()
+	if signals.toldToEnd || code == signalBase+int(syscall.SIGINT) {
+		stop()
+	}
+
+	finished := make(chan struct{})
+	go func() {
+		s.downloads.Finish(ctx)
+		close(finished)
+	}()
+
+	for {
+		select {
+		case <-finished:
+			return
+		case received := <-signals.signals:
+			if !slices.Contains(ignoredAtStart, received) {
+				stop()
+			}
+		}
+	}
+}
