@@ -162,24 +162,24 @@ func (l *loader) loadInTurn(ctx context.Context) error {
 
 // tryLoad loads what the folder still lacks. It returns [folder.ErrBusy] if another process is in the way.
 func (l *loader) tryLoad(ctx context.Context, turn *os.File) error {
-	err := syscall.Flock(int(turn.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
-	if errors.Is(err, syscall.EWOULDBLOCK) {
+	lockErr := syscall.Flock(int(turn.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+	lacking, err := load.Lacking(ctx, l.Dir, l.Kind, l.Owners)
+
+	switch {
+	case err != nil || len(lacking) == 0: // the lock's holder may have gone on to other data
+		return err
+	case errors.Is(lockErr, syscall.EWOULDBLOCK):
 		return folder.ErrBusy
+	case lockErr != nil:
+		return &fs.PathError{Op: "lock", Path: turn.Name(), Err: lockErr}
 	}
-	if err != nil {
-		return &fs.PathError{Op: "lock", Path: turn.Name(), Err: err}
-	}
+	l.Owners = lacking
 
 	writer, err := folder.Lock(l.Dir) // the user's own load holds only this lock
 	if err != nil {
 		return err
 	}
 	writer.Close()
-
-	l.Owners, err = load.Lacking(ctx, l.Dir, l.Kind, l.Owners)
-	if err != nil || len(l.Owners) == 0 {
-		return err
-	}
 
 	client := &site.Client{HTTP: &http.Client{Transport: l.transport}, Meter: l.meter, Retrying: l.retrying,
 		Connections: site.NewConnections(site.DefaultConnections)}

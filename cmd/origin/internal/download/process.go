@@ -117,7 +117,7 @@ func (p *progress) show(s state, now time.Time) {
 	case s.Stage == loading && before.Stage != loading:
 		p.began = now
 		p.run.say("the command waits for %s: %s to download, %s of disk", p.subject, display.Bytes(s.Disk.Download),
-			display.Bytes(s.Disk.Needed))
+			display.Bytes(max(s.Disk.Needed, s.Disk.Stored)))
 	case s.Retrying != "" && isDue:
 		p.run.say("%s; trying again", s.Retrying)
 	case s.Stage == loading && isDue:

@@ -58,7 +58,8 @@ func (d *downloadFlags) check(f *pflag.FlagSet) error {
 	}
 
 	limit, isSize := flagvalue.ParseSize(d.limit)
-	if !isSize {
+	hasUnit := strings.HasSuffix(d.limit, "B") || limit == 0
+	if !isSize || !hasUnit {
 		return cli.Usagef("--download-limit %q is not a size; write a whole number and a unit, like 500MB or 20GB", d.limit)
 	}
 
@@ -217,8 +218,38 @@ func (s *session) finishDownloads(signals *catcher, code int) {
 			return
 		case received := <-signals.signals:
 			if !slices.Contains(ignoredAtStart, received) {
+				signals.interrupted = signals.interrupted || received == syscall.SIGINT
 				stop()
 			}
 		}
 	}
+}
+
+// summarizeDownloads ends the summary. The last commandLength words of line are the command that has run.
+func (s *session) summarizeDownloads(line []string, commandLength int) {
+	for _, reason := range s.fixedSources {
+		fmt.Fprintf(s.stderr, "origin run: %s; without that flag, the cache answers its names\n", reason)
+	}
+
+	s.downloads.WriteSummary(func(size string) string {
+		return withDownload(withLimit(line, commandLength, size), commandLength)
+	})
+}
+
+// withLimit returns a command line with another limit, and without --download.
+func withLimit(line []string, commandLength int, size string) []string {
+	const flag = "--download-limit"
+
+	start, end := slices.Index(line, "run")+1, len(line)-commandLength
+	if start == 0 || end < start {
+		return line
+	}
+
+	flags := []string{flag, size}
+	for i := start; i < end; i++ {
+		if !strings.HasPrefix(line[i], "--download") && line[i-1] != flag {
+			flags = append(flags, line[i])
+		}
+	}
+	return slices.Concat(line[:start], flags, line[end:])
 }
