@@ -243,6 +243,7 @@ func someDataIsNeverLoaded(d *downloadRig) {
 	j.ask("POST "+mart115+"?redirect=no query="+url.QueryEscape(testQuery), "200 OK")
 	j.ask("GET "+rest115+"/lookup/symbol/chicken/BRCA2", "400 ")
 	j.ask("GET "+rest115+"/genetree/id/ENSGT00390000003602", "400 ")
+	j.ask(strings.Replace(askMouse, "e115", "e67", 1), "403 ", "GTF")
 	d.wantFetched("", 0)
 
 	j.ask("GET "+rest115+"/variation/human/rs699", "400 ")

@@ -31,6 +31,9 @@ const (
 	ontology   = "ontology"
 )
 
+// firstRelease is the oldest one whose dumps have all the columns that requests read.
+const firstRelease = 75
+
 // Config configures a [Run].
 type Config struct {
 	From      *url.URL // ends in a slash
@@ -141,6 +144,11 @@ func (r *Run) add(f *Folder, p apispec.Promise, kind string, owners []string) er
 	lacking, err := load.Lacking(r.ctx, f.Dir, kind, owners)
 	if err != nil || len(lacking) == 0 {
 		return err
+	}
+
+	if f.Release < firstRelease {
+		return fmt.Errorf("release %d is not downloaded, because dumps before release %d cannot be served; load its GTF "+
+			"file with --release %[1]d, and name that folder with --db", f.Release, firstRelease)
 	}
 
 	edition, isListed := f.Edition, true

@@ -29,9 +29,15 @@ func (rt *Router) WritePlan(w io.Writer) {
 		}
 	}
 
-	if rt.strict {
+	switch {
+	case rt.downloads.cover(apispec.Promise{REST: true}): // the cache answers the other names
+	case rt.downloads.OnlyMart && !rt.strict:
+		text.WriteString("origin run: all other names of the REST API go to Ensembl.\n")
+	case rt.downloads.OnlyMart:
+		text.WriteString("origin run: all other names of the REST API are refused.\n")
+	case rt.strict:
 		fmt.Fprintf(&text, "origin run: all other names of %s are refused.\n", domain)
-	} else {
+	default:
 		fmt.Fprintf(&text, "origin run: all other names of %s go to Ensembl.\n", domain)
 	}
 	io.WriteString(w, text.String())

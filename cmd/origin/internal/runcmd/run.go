@@ -143,7 +143,15 @@ func (cfg *config) run(ctx context.Context, servers []*url.URL, command *exec.Cm
 		return err
 	}
 
-	s.summarize(withDownload(os.Args, len(command.Args)))
+	s.proxy.Close()
+	if s.downloads == nil {
+		s.summarize(withDownload(os.Args, len(command.Args)))
+	} else {
+		s.finishDownloads(signals, code)
+		s.summarize("")
+		s.summarizeDownloads(os.Args, len(command.Args))
+	}
+
 	if !hadCache {
 		warnOfCache(s.stderr)
 	}
@@ -210,7 +218,6 @@ func (s *session) open(ctx context.Context, cfg *config, servers []*url.URL) (er
 }
 
 func (s *session) summarize(withDownload string) {
-	s.proxy.Close()
 	s.log.release()
 	s.router.WriteSummary(s.stderr, withDownload)
 
