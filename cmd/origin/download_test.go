@@ -4,9 +4,11 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -14,7 +16,10 @@ import (
 	"syscall"
 	"testing"
 
+	"mirrornet/pkg/ensembl/all"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/origin"
 )
 
 const (
@@ -38,13 +43,14 @@ func TestDownload(t *testing.T) {
 	must(t, os.Symlink("../ensemblgenomes/pub/plants", filepath.Join(root, "pub/plants")))
 
 	for name, test := range map[string]func(*downloadRig){
-		"six jobs":     sixJobsShareOneDownload,
-		"second run":   secondRunNeedsNoSite,
-		"failures":     failuresLeaveUsableFolder,
-		"client left":  loadOutlivesItsClient,
-		"own folder":   ownFolderIsOnlyAddedTo,
-		"never loaded": someDataIsNeverLoaded,
-		"divisions":    divisionsComeThroughUsersProxy,
+		"six jobs":      sixJobsShareOneDownload,
+		"second run":    secondRunNeedsNoSite,
+		"failures":      failuresLeaveUsableFolder,
+		"client left":   loadOutlivesItsClient,
+		"own folder":    ownFolderIsOnlyAddedTo,
+		"never loaded":  someDataIsNeverLoaded,
+		"other sources": serversAndUpstreamsGetNoDownloads,
+		"divisions":     divisionsComeThroughUsersProxy,
 	} {
 		t.Run(name, func(t *testing.T) { test(newDownloadRig(t, root)) })
 	}
@@ -152,6 +158,10 @@ func loaderOf(j *job) (pid int) {
 }
 
 func loadOutlivesItsClient(d *downloadRig) {
+	caught := make(chan os.Signal, 1)
+	signal.Notify(caught, os.Interrupt) // a test in the background would pass on that SIGINT is ignored
+	defer signal.Stop(caught)
+
 	release := d.hold()
 	pressCtrlC := func(j *job) { must(d.T, syscall.Kill(-j.process.Process.Pid, syscall.SIGINT)) }
 
@@ -233,6 +243,14 @@ func ownFolderIsOnlyAddedTo(d *downloadRig) {
 	j = d.start("--db", "data")
 	j.ask(strings.Replace(askMouse, "e115.", "", 1), "400 ")
 	j.end(0, "nothing is added to --db data")
+
+	for range 2 {
+		j = d.start("--db", "new/")
+		j.ask("GET http://rest.ensembl.org/ontology/id/GO:0008150", "200 OK")
+		j.end(0)
+	}
+	d.wantFetched("ontology", 1)
+	wantParts(d.T, "data list --db", d.origin("data", "list", "--db", "new"), "ensembl_ontology_116")
 }
 
 func someDataIsNeverLoaded(d *downloadRig) {
@@ -249,6 +267,31 @@ func someDataIsNeverLoaded(d *downloadRig) {
 	j.ask("GET "+rest115+"/variation/human/rs699", "400 ")
 	j.end(0, "gallus_gallus cannot be downloaded", "--upstream")
 	d.wantFetched("variation", 0)
+}
+
+func serversAndUpstreamsGetNoDownloads(d *downloadRig) {
+	loadOwnHuman(d, "--release 115")
+	genome, err := genomedb.Open(d.Context(), genomedb.Config{SQLite: "data"})
+	must(d.T, err)
+	defer genome.Close()
+
+	handler, err := origin.New(origin.Config{Modules: all.Modules(), Genome: genome})
+	must(d.T, err)
+	server := httptest.NewServer(handler)
+	defer server.Close()
+
+	askMouseMart := askMart("mmusculus", "external_gene_name")
+
+	j := d.start("--server", server.URL)
+	j.ask(askMouse, "400 ")
+	j.ask(askMouseMart, "Query ERROR")
+	j.end(0)
+
+	j = d.start("--db", "data", "--upstream", server.URL)
+	j.ask(askMouse, "400 ")
+	d.wantFetched("", 0)
+	j.ask(askMouseMart, mouseGene)
+	j.end(0)
 }
 
 func divisionsComeThroughUsersProxy(d *downloadRig) {

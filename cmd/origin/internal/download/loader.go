@@ -139,7 +139,11 @@ func (l *loader) loadInTurn(ctx context.Context) error {
 	}
 
 	// A load takes the folder's own lock only after it has searched the site. This one spares the site those requests.
-	turn, err := os.OpenFile(filepath.Join(l.Dir, ".download-lock"), os.O_RDWR|os.O_CREATE, 0o666)
+	path := filepath.Join(l.Dir, ".download-lock")
+	turn, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o666)
+	if errors.Is(err, fs.ErrPermission) { // it belongs to another user
+		turn, err = os.OpenFile(path, os.O_RDONLY|os.O_CREATE, 0o666)
+	}
 	if err != nil {
 		return err
 	}

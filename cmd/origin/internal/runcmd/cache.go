@@ -14,7 +14,6 @@ import (
 	"mirrornet/cmd/origin/internal/serve"
 	"mirrornet/cmd/origin/internal/source"
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/origin"
 )
 
 // caches serves the folders of the user's cache, each from its first request on.
@@ -22,6 +21,7 @@ type caches struct {
 	ctx       context.Context
 	downloads *download.Run
 	data      *serve.LocalData
+	newFolder string // takes the place of the last release's folder, if it is set
 
 	mu      sync.Mutex
 	known   map[download.Edition]*hostroute.Cache
@@ -47,6 +47,9 @@ func (c *caches) serve(e download.Edition) *hostroute.Cache {
 	f := &cachedFolder{data: c.data, loadable: loadable(c.downloads, e, nil)}
 	f.Folder = download.Folder{Edition: e, Dir: filepath.Join(c.downloads.Cache, e.Name()) + "/", InCache: true,
 		Refresh: f.refresh}
+	if c.newFolder != "" && e == (download.Edition{Release: download.LastRelease()}) {
+		f.Dir, f.InCache = c.newFolder, false
+	}
 
 	dial, stop := proxy.ServeInMemory(f)
 	c.closers = append(c.closers, stop)
@@ -71,14 +74,14 @@ type cachedFolder struct {
 	download.Folder
 	data     *serve.LocalData
 	loadable source.Loadable
-	handler  atomic.Pointer[origin.Handler]
+	handler  atomic.Pointer[http.Handler]
 
 	mu     sync.Mutex
 	source *source.Source // nil until the folder has data
 }
 
 func (f *cachedFolder) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	f.handler.Load().ServeHTTP(w, r)
+	(*f.handler.Load()).ServeHTTP(w, r)
 }
 
 func (f *cachedFolder) refresh(ctx context.Context) error {
@@ -96,11 +99,11 @@ func (f *cachedFolder) refresh(ctx context.Context) error {
 		if f.source, err = f.data.OpenFolder(f.Dir, f.loadable); err != nil {
 			return err
 		}
-		f.handler.Store(f.source.Handler)
+		f.handler.Store(new(http.Handler(f.source.Handler)))
 
 	case f.handler.Load() == nil:
 		empty, err := source.Empty(f.data.Config(f.loadable), f.Release, f.HumanAssembly())
-		f.handler.Store(empty)
+		f.handler.Store(new(http.Handler(empty)))
 		return err
 	}
 	return nil

@@ -37,6 +37,7 @@ type downloadFlags struct {
 	on          bool
 	limit, from string
 	config      download.Config // set by check
+	newFolder   string          // --db, if it has no data yet
 }
 
 func (d *downloadFlags) add(f *pflag.FlagSet) flaggroup.Group {
@@ -110,15 +111,21 @@ func siteTransport(outside *proxy.Outside) *http.Transport {
 
 // allowDownloads lets the router add to the user's folders and to the cache, and says so. The router has already asked
 // the sources what they hold, so its plan names nothing that is merely loadable.
-func (s *session) allowDownloads(ctx context.Context, cfg download.Config, outside *proxy.Outside) {
+func (s *session) allowDownloads(ctx context.Context, flags downloadFlags, outside *proxy.Outside) {
+	cfg := flags.config
 	cfg.Transport, cfg.Stderr = siteTransport(outside), s.stderr
 	s.downloads = download.New(cfg)
 
-	cached := &caches{ctx: ctx, downloads: s.downloads, data: s.data, known: map[download.Edition]*hostroute.Cache{}}
+	cached := &caches{ctx: ctx, downloads: s.downloads, data: s.data, newFolder: flags.newFolder,
+		known: map[download.Edition]*hostroute.Cache{}}
 	s.closers = append(s.closers, cached.close)
 	routes := hostroute.Downloads{CacheFor: cached.cacheFor, Supplies: map[string]hostroute.Supply{}}
 
 	var places []string
+	if flags.newFolder != "" {
+		places = append(places, flags.newFolder)
+	}
+
 	for i, own := range s.data.Sources {
 		routes.OnlyMart = routes.OnlyMart || own.Config.Upstream != nil || own.Config.Fallback != nil
 		if own.Config.Genome == nil {

@@ -67,7 +67,7 @@ The plan and a summary go to standard error. The exit code is the program's own,
 			return err
 		}
 		if cfg.download.on {
-			cfg.data.AllowDownloads()
+			cfg.download.newFolder = cfg.data.AllowDownloads()
 		}
 
 		servers, err := cfg.check(args)
@@ -198,7 +198,7 @@ func (s *session) open(ctx context.Context, cfg *config, servers []*url.URL) (er
 		return err
 	}
 	if cfg.download.on {
-		s.allowDownloads(ctx, cfg.download.config, outside)
+		s.allowDownloads(ctx, cfg.download, outside)
 	}
 
 	if s.proxy, err = proxy.Start(s.router, outside); err != nil {

@@ -52,8 +52,11 @@ func (l *Local) Add(f *pflag.FlagSet) (groups []flaggroup.Group) {
 // Given reports whether the flags name any data. The sample genome never stands in for it.
 func (l *Local) Given() bool { return l.cfg.sources.Given() }
 
-// AllowDownloads prepares for data that arrives later.
-func (l *Local) AllowDownloads() { l.cfg.sources.Grows = true }
+// AllowDownloads prepares for data that arrives later. If --db has no data yet, it leaves that folder to the caller.
+func (l *Local) AllowDownloads() (newFolder string) {
+	l.cfg.sources.Grows = true
+	return l.cfg.sources.TakeNewFolder()
+}
 
 func (l *Local) Check() error {
 	if sources := &l.cfg.sources; sources.Grows {

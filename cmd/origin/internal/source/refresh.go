@@ -2,6 +2,8 @@ package source
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 	"sync"
 
 	"mirrornet/pkg/ensembl/all"
@@ -21,6 +23,29 @@ func (s *Source) listLoadable(ctx context.Context, division string) ([]string, e
 		return (*list)(ctx, division)
 	}
 	return nil, nil
+}
+
+// TakeNewFolder removes --db and returns it, if it is the only flag and names a data folder without databases.
+func (l *List) TakeNewFolder() (dir string) {
+	dir = l.current.DB
+	without := *l
+	without.current.DB = ""
+	if dir == "" || !folder.Is(dir) || !without.IsEmpty() {
+		return ""
+	}
+
+	snapshot, err := folder.Open(dir)
+	isNew := errors.Is(err, fs.ErrNotExist) || errors.Is(err, folder.ErrNoManifest)
+	if err == nil {
+		isNew = len(snapshot.Manifest.Databases) == 0
+		snapshot.Close()
+	}
+	if !isNew {
+		return ""
+	}
+
+	l.current.DB = ""
+	return dir
 }
 
 // OpenFolder opens a data folder that no flag names. The caller closes the source, even after an error.
