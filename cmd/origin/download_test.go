@@ -255,7 +255,8 @@ func ownFolderIsOnlyAddedTo(d *downloadRig) {
 
 func someDataIsNeverLoaded(d *downloadRig) {
 	const testQuery = `<Query><Dataset name = "hsapiens_gene_ensembl" interface = "default" >` +
-		`<Filter name = "ensembl_gene_id" value = "ENSG00000000003"/><Attribute name = "ensembl_gene_id" /></Dataset></Query>`
+		`<Filter name = "ensembl_gene_id" value = "ENSG00000000003"/>` +
+		`<Attribute name = "ensembl_gene_id" /></Dataset></Query>`
 
 	j := d.start()
 	j.ask("POST "+mart115+"?redirect=no query="+url.QueryEscape(testQuery), "200 OK")
@@ -265,7 +266,8 @@ func someDataIsNeverLoaded(d *downloadRig) {
 	d.wantFetched("", 0)
 
 	j.ask("GET "+rest115+"/variation/human/rs699", "400 ")
-	j.end(0, "gallus_gallus cannot be downloaded", "--upstream")
+	j.ask(askMart("mmusculus", "rnorvegicus_homolog_ensembl_gene"), "403 ")
+	j.end(0, "gallus_gallus cannot be downloaded", "--upstream", "no homologies of that species")
 	d.wantFetched("variation", 0)
 }
 

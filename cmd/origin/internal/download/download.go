@@ -147,8 +147,8 @@ func (r *Run) add(f *Folder, p apispec.Promise, kind string, owners []string) er
 	}
 
 	if f.Release < firstRelease {
-		return fmt.Errorf("release %d is not downloaded, because dumps before release %d cannot be served; load its GTF "+
-			"file with --release %[1]d, and name that folder with --db", f.Release, firstRelease)
+		return fmt.Errorf("release %d is not downloaded, because dumps before release %d cannot be served; "+
+			"load its GTF file with --release %[1]d, and name that folder with --db", f.Release, firstRelease)
 	}
 
 	edition, isListed := f.Edition, true

@@ -101,7 +101,8 @@ func (r *Run) list(e Edition) ([]string, error) {
 		err = writefile.Replace(path, text, 0o644)
 	}
 	if err != nil {
-		r.note(fmt.Sprintf("the list of species is not stored, so the next run needs the site: %v. %s", err, cacheRemedy))
+		r.note(fmt.Sprintf("the list of species is not stored, so the next run needs the site: %v. %s", err,
+			cacheRemedy))
 	}
 	return species, nil
 }

@@ -31,7 +31,10 @@ func (r *Run) load(f *Folder, e Edition, o order) error {
 	last, err := r.runLoader(o, &progress{run: r, subject: subject})
 	r.downloaded.Add(last.Received)
 
-	reason, remedy := last.Error, siteRemedy
+	// The load's own advice is about flags that the user has not written.
+	reason, _, isUncompared := strings.Cut(last.Error, ": use the species' production name")
+	remedy := siteRemedy
+
 	switch {
 	case last.Stage == finished:
 		return nil
@@ -46,6 +49,8 @@ func (r *Run) load(f *Folder, e Edition, o order) error {
 		remedy = cacheRemedy
 	case last.Stage == diskFailed:
 		remedy = folderRemedy
+	case isUncompared:
+		remedy = "The site has no homologies of that species, so ask for another species or release"
 	case last.Stage != failed:
 		reason, remedy = fmt.Sprintf("its process ended early (%v)", err), resumeRemedy
 	}

@@ -61,7 +61,8 @@ func (d *downloadFlags) check(f *pflag.FlagSet) error {
 	limit, isSize := flagvalue.ParseSize(d.limit)
 	hasUnit := strings.HasSuffix(d.limit, "B") || limit == 0
 	if !isSize || !hasUnit {
-		return cli.Usagef("--download-limit %q is not a size; write a whole number and a unit, like 500MB or 20GB", d.limit)
+		return cli.Usagef("--download-limit %q is not a size; write a whole number and a unit, like 500MB or 20GB",
+			d.limit)
 	}
 
 	from, isURL := parseBaseURL(strings.TrimRight(d.from, "/") + "/")

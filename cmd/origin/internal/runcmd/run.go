@@ -93,7 +93,7 @@ func (cfg *config) check(args []string) (servers []*url.URL, err error) {
 		return nil, cli.Usagef("the command is missing; write it after the flags, like -- Rscript analysis.R")
 	}
 	if len(cfg.servers) == 0 && !cfg.data.Given() && !cfg.download.on {
-		return nil, cli.Usagef("nothing could answer; give --download or --server URL, " +
+		return nil, cli.Usagef("nothing could answer; give --server URL, --download, " +
 			"or data with --db, --dsn or --upstream")
 	}
 
