@@ -50,7 +50,7 @@ type Proxy struct {
 	end  context.CancelFunc
 
 	failedHandshakes atomic.Int64
-	withoutPassword  atomic.Int64
+	challenges       challenges
 }
 
 // Start makes a password and a certificate authority, and serves until Close.
@@ -92,8 +92,8 @@ func (p *Proxy) Authority() []byte { return p.authority }
 // FailedHandshakes counts the intercepted connections that ended during the TLS handshake.
 func (p *Proxy) FailedHandshakes() int64 { return p.failedHandshakes.Load() }
 
-// WithoutPassword counts the requests that got status 407.
-func (p *Proxy) WithoutPassword() int64 { return p.withoutPassword.Load() }
+// WithoutPassword counts the requests that got status 407, and were not repeated with the password.
+func (p *Proxy) WithoutPassword() int64 { return p.challenges.unanswered() }
 
 // Close ends all connections. The Router has counted every request when it returns.
 func (p *Proxy) Close() {
@@ -103,8 +103,10 @@ func (p *Proxy) Close() {
 }
 
 func (p *Proxy) serveFront(w http.ResponseWriter, r *http.Request) {
-	if !p.hasPassword(r) {
-		p.withoutPassword.Add(1)
+	hasPassword := p.hasPassword(r)
+	p.challenges.note(r, hasPassword)
+
+	if !hasPassword {
 		w.Header().Set("Proxy-Authenticate", `Basic realm="mirrornet"`)
 		w.Header().Set("Connection", "close")
 		http.Error(w, "This proxy serves one command. Send the user and the password of its variable http_proxy.",

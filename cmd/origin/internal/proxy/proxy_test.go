@@ -148,6 +148,25 @@ func TestRouterGetsTheClientsURL(t *testing.T) {
 	}
 }
 
+func TestOnlyUnansweredChallengesCount(t *testing.T) {
+	r := newRig(t, nil, nil)
+
+	for _, step := range []struct {
+		request string
+		want    int64
+	}{
+		{r.head("CONNECT example.com:443"), 0},
+		{"CONNECT example.com:443 HTTP/1.1\r\n\r\n", 1},
+		{r.head("CONNECT example.org:443"), 1},
+		{r.head("CONNECT example.com:443"), 0},
+	} {
+		readAll(r.send(step.request))
+		if got := r.WithoutPassword(); got != step.want {
+			t.Errorf("after %q, the count is %d, want %d", step.request, got, step.want)
+		}
+	}
+}
+
 func TestOddRequests(t *testing.T) {
 	r := newRig(t, nil, nil)
 	other := newRig(t, nil, nil)
