@@ -254,7 +254,7 @@ cmd/origin/internal/data: cmd/origin/internal/display cmd/origin/internal/flagva
 	cmd/origin/internal/download cmd/origin/internal/replica github.com/spf13
 cmd/origin/internal/prefetchcmd: cmd/origin/internal/display cmd/origin/internal/mirror cmd/origin/internal/prefetch
 	cmd/origin/internal/source github.com/spf13
-cmd/origin/internal/checklive: cmd/origin/internal/organisms
+cmd/origin/internal/checklive: cmd/origin/internal/organisms cmd/origin/internal/download
 cmd/origin: cmd/origin/internal/... github.com/spf13
 
 genomedb/load/loadbench: LOADER genomedb/mariadbtest

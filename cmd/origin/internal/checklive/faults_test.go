@@ -92,6 +92,12 @@ var downloadFaults = []fault{
 		"dumps: the listings lead to core and ontology of human and mouse in release 116: …ontology"},
 	{"no listing", replying("GET /grch37/", 200, "<html>Welcome"),
 		"grch37: the listings lead to core of human in release 116: …not a folder listing"},
+	{"no archive", removing("dumps/release-75/"), "dumps: release-75/mysql/ gives each species…404"},
+	{"archive without human", replying("GET /dumps/release-105/mysql/", 200, `<a href="mus_musculus_core_105_39/">`),
+		"dumps: release-105/mysql/ gives each species…no core database of homo_sapiens"},
+	{"one dataset for two species", overwriting("dumps/release-116/mysql/mya_musculus_core_116_1/CHECKSUMS", ""),
+		"dumps: release-116/mysql/ gives each species its own dataset: mus_musculus and mya_musculus"},
+	{"no homologies of GRCh37", removing("grch37/release-116/tsv/"), "grch37: release 116 has the homologies…404"},
 	{"no checksums", removing(humanCore + "CHECKSUMS"),
 		"dumps: homo_sapiens_core_116_38 has a checksum for each file: http://…has none for gene.txt.gz"},
 	{"unreadable checksums", overwriting(humanCore+"CHECKSUMS", "no sums\n"),
@@ -116,7 +122,7 @@ var downloadFaults = []fault{
 		"dumps: mus_musculus_core_116_39/gene.txt.gz begins as the loader expects: …404"},
 
 	{"no homologies", removing(humanHomologies),
-		"dumps: the listings lead to homologies of human and mouse in release 116: …homo_sapiens"},
+		"dumps: the listings lead to homologies of human in release 116: …homo_sapiens"},
 	{"no HEAD", replying("HEAD /"+humanHomologies+ncRNAPairs, 405, ""),
 		"dumps: the listings lead to homologies…405"},
 	{"homologies without a checksum", func(s *standIns) {

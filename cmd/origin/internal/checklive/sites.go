@@ -38,20 +38,36 @@ var sites = []knownSite{
 	}},
 
 	{"dumps", "the folder with the main site's releases", func(ctx context.Context, v visit) {
-		v.load(ctx, "human,mouse", "core,ontology")
-		v.load(ctx, "human,mouse", "homologies")
+		isFound := v.load(ctx, "human,mouse", "core,ontology")
+		v.load(ctx, "human", "homologies")
 		v.load(ctx, "yeast", "core")
 		v.load(ctx, "human", "variation")
 		v.xrefTable(ctx)
+
+		if isFound {
+			v.speciesList(ctx, v.release, "homo_sapiens")
+			v.speciesList(ctx, oldestArchive, "homo_sapiens")
+			v.speciesList(ctx, linkedArchive, "homo_sapiens")
+			v.homologyList(ctx, linkedArchive)
+		}
 	}},
 
 	{"plants", "the folder with the releases of plants", func(ctx context.Context, v visit) {
-		v.load(ctx, "arabidopsis_thaliana", "core")
+		isFound := v.load(ctx, "arabidopsis_thaliana", "core")
 		v.load(ctx, "arabidopsis_thaliana", "homologies")
+
+		if isFound {
+			v.speciesList(ctx, v.release-genomesLag, "arabidopsis_thaliana")
+		}
 	}},
 
 	{"grch37", "the folder with the releases for GRCh37", func(ctx context.Context, v visit) {
-		v.load(ctx, "human", "core")
+		isFound := v.load(ctx, "human", "core")
+
+		if isFound {
+			v.speciesList(ctx, v.release, "homo_sapiens")
+			v.homologyList(ctx, v.release)
+		}
 	}},
 }
 
@@ -75,8 +91,14 @@ func (s knownSite) visit(ctx context.Context, at *url.URL, release int, sender *
 	}
 }
 
-// load checks the command origin load --from with these --species and --kinds, into a data folder.
-func (v visit) load(ctx context.Context, species, kinds string) {
+// load checks the command origin load --from with these --species and --kinds, into a data folder. It reports whether
+// the listings lead to that data.
+func (v visit) load(ctx context.Context, species, kinds string) (isFound bool) {
+	report := func(claim, seen string, err error) {
+		isFound = isFound || err == nil // all other assumptions build on that one
+		v.report(claim, seen, err)
+	}
+
 	load.Probe(ctx, load.Config{
 		From:    v.at.String(),
 		DB:      "data/",
@@ -84,7 +106,8 @@ func (v visit) load(ctx context.Context, species, kinds string) {
 		Species: strings.Split(species, ","),
 		Kinds:   strings.Split(kinds, ","),
 		Site:    v.client,
-	}, v.report)
+	}, report)
+	return isFound
 }
 
 // xrefTable checks a table that users download for origin load --xrefs.

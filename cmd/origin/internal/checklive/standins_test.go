@@ -127,7 +127,14 @@ func (f files) addDatabase(dir, table string) {
 
 func healthyFiles(t *testing.T) files {
 	f := files{}
-	f.put("dumps/release-115/README", "an earlier release")
+	for _, onlyListed := range []string{
+		"dumps/release-75/mysql/homo_sapiens_core_75_37/CHECKSUMS",
+		"dumps/release-105/mysql/homo_sapiens_core_105_38/CHECKSUMS",
+		strings.ReplaceAll(humanHomologies+proteinPairs, "116", "105"),
+		strings.ReplaceAll(humanHomologies+proteinPairs, "dumps", "grch37"),
+	} {
+		f.put(onlyListed, "")
+	}
 
 	f.addDatabase(humanCore, "gene")
 	f.publish(humanCore+"gene.txt.gz", longText("%d\t%s\\\nand a second line\n"))

@@ -1,0 +1,64 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"mirrornet/cmd/origin/internal/download"
+	"mirrornet/pkg/words"
+)
+
+const (
+	// linkedArchive is the release that scripts name for getLDS.
+	linkedArchive = 105
+	// oldestArchive is the oldest release whose dumps the manual promises.
+	oldestArchive = 75
+	// genomesLag is how far the release numbers of plants are behind Ensembl's.
+	genomesLag = 53
+)
+
+// speciesList checks the list from which origin run --download makes a mart's datasets. The release is in the site's
+// own numbering. After a load of that release, it needs no request.
+func (v visit) speciesList(ctx context.Context, release int, wanted string) {
+	folder := fmt.Sprintf("release-%d/mysql/", release)
+	at := v.at.JoinPath(folder)
+
+	species, err := download.ListSpecies(ctx, v.client, at)
+	if err == nil && !slices.Contains(species, wanted) {
+		err = fmt.Errorf("%s lists no core database of %s", at, wanted)
+	}
+	if err == nil {
+		err = checkDatasetNames(species)
+	}
+
+	v.report(folder+" gives each species its own dataset", words.Count(len(species), "dataset"), err)
+}
+
+// checkDatasetNames fails if two species have the same initials and last word, from which a dataset has its name.
+func checkDatasetNames(species []string) error {
+	owners := map[string]string{}
+
+	for _, name := range species {
+		parts := strings.Split(name, "_")
+		for i, part := range parts[:len(parts)-1] {
+			parts[i] = part[:min(1, len(part))]
+		}
+
+		short := strings.Join(parts, "")
+		if other, isTaken := owners[short]; isTaken {
+			return fmt.Errorf("%s and %s are both %s", other, name, short)
+		}
+		owners[short] = name
+	}
+	return nil
+}
+
+// homologyList checks with one request that origin run --download finds the human homologies of a release.
+func (v visit) homologyList(ctx context.Context, release int) {
+	folder := fmt.Sprintf("release-%d/tsv/ensembl-compara/homologies/homo_sapiens/", release)
+	_, err := v.findFile(ctx, folder, fmt.Sprintf("Compara.%d.protein_default.homologies.tsv.gz", release))
+
+	v.report(fmt.Sprintf("release %d has the homologies of human", release), "", err)
+}
