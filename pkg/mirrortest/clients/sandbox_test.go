@@ -72,7 +72,7 @@ func isolate(t *testing.T) (inside bool) {
 	}
 
 	inner := isolated(os.Args[0], "-test.run="+selection, "-test.v", "-test.timeout=15m",
-		fmt.Sprint("-test.short=", testing.Short()))
+		fmt.Sprint("-test.short=", testing.Short()), "-test.parallel=8", fmt.Sprint("-load-time=", *loadTime))
 	inner.Env = append(slices.DeleteFunc(os.Environ(), isNetworkSetting), insideVariable+"=1", "TMPDIR="+folder)
 
 	out, err := inner.CombinedOutput()
@@ -87,7 +87,8 @@ func isolate(t *testing.T) (inside bool) {
 func isNetworkSetting(variable string) bool {
 	name, _, _ := strings.Cut(strings.ToUpper(variable), "=")
 	return strings.HasSuffix(name, "_PROXY") || strings.HasSuffix(name, "_CA_BUNDLE") ||
-		strings.HasPrefix(name, "SSL_CERT_") || name == "NODE_EXTRA_CA_CERTS" || name == "WGETRC"
+		strings.HasPrefix(name, "SSL_CERT_") || strings.HasSuffix(name, "_CA_CERTS") ||
+		strings.HasSuffix(name, "_CA_FILE") || name == "WGETRC"
 }
 
 func writeFile(t *testing.T, name, text string) {
