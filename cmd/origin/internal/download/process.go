@@ -105,7 +105,7 @@ type progress struct {
 	run     *Run
 	subject string
 
-	last         state
+	last, told   state
 	began, shown time.Time
 }
 
@@ -125,12 +125,12 @@ func (p *progress) show(s state, now time.Time) {
 			display.Bytes(max(s.Disk.Needed, s.Disk.Stored)))
 	case s.Retrying != "" && isDue:
 		p.run.say("%s; trying again", s.Retrying)
-	case s.Stage == loading && isDue:
+	case s.Stage == loading && isDue && s != p.told:
 		p.run.say("%s of %s%s", display.Bytes(s.Received), display.Bytes(s.Disk.Download), timeLeft(s.Done, took))
 	default:
 		return
 	}
-	p.shown = now
+	p.told, p.shown = s, now
 }
 
 func timeLeft(done float64, took time.Duration) string {

@@ -1,0 +1,45 @@
+package download
+
+import (
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/genomedb/load"
+)
+
+func TestHostnameSelectsSiteAndFolder(t *testing.T) {
+	for _, c := range []struct{ from, name, folder, site string }{
+		{DefaultSite, "rest", "116", DefaultSite + "release-116/"},
+		{DefaultSite, "feb2014.archive", "75", DefaultSite + "release-75/"},
+		{DefaultSite, "grch37", "grch37", DefaultSite + "grch37/release-116/"},
+		{DefaultSite, "plants", "116-plants", "https://ftp.ebi.ac.uk/ensemblgenomes/pub/plants/release-63/"},
+		{"http://copy/", "eg52-fungi", "105-fungi", "http://copy/fungi/release-52/"},
+	} {
+		from, _ := url.Parse(c.from)
+		promise, _ := apispec.PromiseOf(c.name + ".ensembl.org")
+
+		if e, _ := EditionOf(promise); e.Name() != c.folder || e.address(from).String() != c.site {
+			t.Errorf("%s: got %s from %s, want %s from %s", c.name, e.Name(), e.address(from), c.folder, c.site)
+		}
+	}
+}
+
+func TestProgressTakesFewLines(t *testing.T) {
+	var out strings.Builder
+	p := &progress{run: &Run{Config: Config{Stderr: &out}}}
+
+	// The site sends half of the data in 10 minutes, and then stalls.
+	for second := range int64(3600) {
+		sent := min(second, 600)
+		p.show(state{Stage: loading, Disk: load.Disk{Download: 1200e6}, Received: sent * 1e6,
+			Done: float64(sent) / 1200}, time.Unix(second, 0))
+	}
+
+	got := out.String()
+	if lines := strings.Count(got, "\n"); lines < 10 || lines > 20 || strings.Count(got, "600 MB of 1.2 GB") != 1 {
+		t.Errorf("got these lines, want 10 to 20, and one for the stall:\n%s", got)
+	}
+}
