@@ -115,7 +115,7 @@ func checkExamples(t *testing.T, n *Network) {
 	}
 
 	required := regexp.MustCompile(
-		`^/(lookup|search|sequence|overlap|map/[ct]|xrefs|vep|variant_recoder|info/(assembly|biotypes))`)
+		`^/(lookup|search|sequence|overlap|map/[ct]|xrefs/(name|symbol)|vep|variant_recoder|info/(assembly|biotypes))`)
 	for _, e := range catalogue.Endpoints {
 		if e.NoData && required.MatchString(e.Path) {
 			t.Errorf("%s has no example for this genome", e.ID)

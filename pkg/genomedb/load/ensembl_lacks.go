@@ -19,6 +19,9 @@ type ensemblLacks map[string][]string
 // releaseDumps matches the path of the folder that has all dumps of a release, or of one of its divisions.
 var releaseDumps = regexp.MustCompile(`/(release-\d+|current)(/[a-z]+)?[/_]mysql/?$`)
 
+// alwaysWithVariants lists species that have a variation database in every release.
+var alwaysWithVariants = []string{"homo_sapiens", "mus_musculus"}
+
 // addListing adds what the names in a folder tell about the selected species. place is its URL or absolute path.
 //
 // Download programs give a few chosen dumps the site's layout too, so a local folder tells nothing.
@@ -40,6 +43,13 @@ func (e ensemblLacks) addListing(place string, names []string, want selection) {
 		kindsOf[entry.Owner] = append(kindsOf[entry.Owner], entry.Kind)
 		if want.matches(dumpFolder{entry: entry, release: release, genomes: genomes}) {
 			cores = append(cores, entry)
+		}
+	}
+
+	for _, species := range alwaysWithVariants {
+		isPartialCopy := kindsOf[species] != nil && !slices.Contains(kindsOf[species], "variation")
+		if isPartialCopy {
+			return
 		}
 	}
 

@@ -35,10 +35,12 @@ func TestEvidenceOfWhatEnsemblLacks(t *testing.T) {
 	names := []string{"ape_core_116_1", "ape_cdna_116_1", "bat_variation_116_1"}
 	root := releaseWith(t, names...)
 	site, _ := recordingSite(t, root)
+	partial, _ := recordingSite(t, releaseWith(t, "ape_core_116_1", "homo_sapiens_core_116_38"))
 
 	for from, want := range map[string]string{
-		site: "variation funcgen otherfeatures rnaseq",
-		root: "",
+		site:    "variation funcgen otherfeatures rnaseq",
+		root:    "",
+		partial: "",
 
 		site + "/release-116/mysql/ape_core_116_1": "",
 		releaseWith(t, "ape_core_116_1"):           "",

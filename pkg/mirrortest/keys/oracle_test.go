@@ -55,6 +55,25 @@ func newOracle(t testing.TB) *oracle {
 type handlerResult struct {
 	response ensembl.Answer
 	err      error
+	trace    *genomedb.Trace
+}
+
+// replay repeats what the handler has recorded, because the origin judges a response by that too.
+func (h handlerResult) replay(to *genomedb.Trace) {
+	found, missed, wanted := h.trace.Recorded()
+
+	for id, species := range found {
+		to.Find(id, species)
+	}
+	for _, name := range missed {
+		to.Miss(name)
+	}
+	for _, kind := range wanted {
+		to.Want(kind)
+	}
+	for _, kind := range h.trace.Needed() {
+		to.Need(kind)
+	}
 }
 
 // memoized caches the handlers' results, because database work would take 90% of the time. The key covers
@@ -69,9 +88,12 @@ func (w *oracle) memoized(modules []ensembl.Module) []ensembl.Module {
 				name := fmt.Sprintf("%s %q %q %s %v %s %q %q", c.Endpoint.ID, c.Path, c.Query, c.Format, c.Unsupported,
 					c.ErrorFormat, c.Callback, c.Body)
 				v := w.handlerResult.get(name, func() (handlerResult, int) {
-					a, err := e.Handle(context.WithoutCancel(ctx), c)
-					return handlerResult{a, err}, 1<<14 + len(a.Text)
+					ctx, trace := genomedb.WithTrace(context.WithoutCancel(ctx))
+					a, err := e.Handle(ctx, c)
+					return handlerResult{a, err, trace}, 1<<14 + len(a.Text)
 				})
+
+				v.replay(genomedb.TraceOf(ctx))
 				return v.response, v.err
 			}
 		}

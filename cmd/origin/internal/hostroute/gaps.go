@@ -71,6 +71,7 @@ func (rt *Router) count(ex *exchange, a *answer) {
 		result = lacking
 	case v.isError:
 		result = rejected
+		v.message = ex.withEndpoint(v.message)
 	case len(v.missing) > 0:
 		result = partial
 	}
@@ -91,6 +92,22 @@ func (rt *Router) count(ex *exchange, a *answer) {
 		}
 		rt.tally.withGaps(s, func(g *gaps) { g.addError(message, ex.upstream()) })
 	})
+}
+
+// withEndpoint adds to an error of the REST API which request it is about.
+func (ex *exchange) withEndpoint(message string) string {
+	method, target := ex.request.Method, path.Clean("/"+ex.request.URL.Path)
+
+	switch {
+	case !ex.promise.REST:
+		return message
+	case strings.HasPrefix(message, "page not found"):
+		return fmt.Sprintf("The API has no endpoint for %s %.100s. Older scripts may lack the species in the path.",
+			method, target)
+	}
+
+	segments := strings.SplitN(target, "/", 4)
+	return fmt.Sprintf("%s %.60s: %s", method, strings.Join(segments[:min(len(segments), 3)], "/"), message)
 }
 
 // upstream returns the value of --upstream that could add to the answer, or "".
