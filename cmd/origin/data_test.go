@@ -76,7 +76,7 @@ func TestCommandsOfADataFolder(t *testing.T) {
 		return output
 	}
 
-	run("data list", 2, "…data list requires --db…")
+	run("data verify", 2, "…data verify requires --db…")
 	run("data list --db $SOURCE/none", 1, "…there is no folder…")
 	run("data verify --db $SOURCE/"+folder.ManifestName, 1, "…is not a folder…")
 	run("data list --db $SOURCE", 0, "DATABASE KIND OWNER RELEASE ASSEMBLY SIZE $HUMAN core homo_sapiens 115 - … "+
