@@ -77,6 +77,16 @@ groups:
         annotations:
           summary: "Cache hits on {{ $labels.instance }} are slow."
 
+      - alert: MirrornetSlowMisses
+        expr: |
+          histogram_quantile(0.5,
+            sum by (instance, le) (rate(mirrornet_request_duration_seconds_bucket{cache=~".*miss|stale"}[5m]))) > 2
+          and sum by (instance) (rate(mirrornet_request_duration_seconds_count{cache=~".*miss|stale"}[5m])) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Cache misses on {{ $labels.instance }} are slow. Run edge top to see who sends them."
+
       - alert: MirrornetOriginFailing
         expr: |
           sum by (region, source) (rate(mirrornet_fetches_total{kind="origin", result=~"error|5xx"}[5m]))
@@ -156,7 +166,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "The region of {{ $labels.instance }} is above hard_rps."
+          summary: "The region of {{ $labels.instance }} is above hard_rps. Run edge top to look for a heavy client."
 
       - alert: MirrornetMemcachedFailing
         expr: sum by (instance) (rate(mirrornet_store_errors_total{tier="memcached"}[5m])) > 0.02

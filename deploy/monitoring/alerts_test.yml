@@ -196,7 +196,7 @@ tests:
         eval_time: 5m
         exp_alerts:
           - exp_labels: {severity: critical, instance: a}
-            exp_annotations: {summary: "The region of a is above hard_rps."}
+            exp_annotations: {summary: "The region of a is above hard_rps. Run edge top to look for a heavy client."}
 
   - interval: 1m
     input_series:
@@ -600,3 +600,37 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: a}
             exp_annotations: {summary: "The server that a mirrors allows only 900 more requests."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_request_duration_seconds_bucket{instance="a", cache="uri-miss", le="2"}
+        values: 0+100x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="a", cache="uri-miss", le="5"}
+        values: 0+600x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="a", cache="uri-miss", le="+Inf"}
+        values: 0+600x20
+      - series: mirrornet_request_duration_seconds_count{instance="a", cache="uri-miss"}
+        values: 0+600x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="fast", cache="uri-miss", le="2"}
+        values: 0+500x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="fast", cache="uri-miss", le="5"}
+        values: 0+600x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="fast", cache="uri-miss", le="+Inf"}
+        values: 0+600x20
+      - series: mirrornet_request_duration_seconds_count{instance="fast", cache="uri-miss"}
+        values: 0+600x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="quiet", cache="uri-miss", le="2"}
+        values: 0+0x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="quiet", cache="uri-miss", le="5"}
+        values: 0+6x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="quiet", cache="uri-miss", le="+Inf"}
+        values: 0+6x20
+      - series: mirrornet_request_duration_seconds_count{instance="quiet", cache="uri-miss"}
+        values: 0+6x20
+    alert_rule_test:
+      - {alertname: MirrornetSlowMisses, eval_time: 4m}
+      - alertname: MirrornetSlowMisses
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "Cache misses on a are slow. Run edge top to see who sends them."}

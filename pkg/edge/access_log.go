@@ -30,8 +30,8 @@ func (dp *dispatcher) logRequest(r *http.Request, ex *exchange) {
 	}
 	o := ex.outcome
 	o.Protocol = r.Proto
-	o.Referer = r.Referer()
-	o.UserAgent = r.UserAgent()
+	o.Referer = cutForLog(r.Referer())
+	o.UserAgent = cutForLog(r.UserAgent())
 	o.Forwarded = ex.hops > 0
 
 	if !o.Client.IsValid() {
@@ -80,5 +80,10 @@ func loggedFields(head []byte) (target, protocol, referer, userAgent string) {
 			userAgent = text(line[len("user-agent:"):])
 		}
 	}
-	return target, protocol, referer, userAgent
+	return target, protocol, cutForLog(referer), cutForLog(userAgent)
 }
+
+// maxLogged is the number of bytes that are logged of a header field, so that a client cannot fill the disk with it.
+const maxLogged = 512
+
+func cutForLog(value string) string { return value[:min(len(value), maxLogged)] }

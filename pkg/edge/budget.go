@@ -187,6 +187,7 @@ func (ad *admission) uploadError(err error) error {
 
 // claimMiss claims the memory of a request that is about to wait for another server, unless its upload has done so.
 func (ad *admission) claimMiss(ex *exchange) error {
+	ad.beginCost(ex, ex.outcome.Endpoint)
 	if ex.held.claim != nil {
 		return nil
 	}

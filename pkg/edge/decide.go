@@ -30,7 +30,7 @@ func (dp *dispatcher) decide(next http.Handler) http.Handler {
 				&failure{status: http.StatusLoopDetected, message: "this request is looping between mirrors"})
 			return
 		}
-		if err := dp.admission.admitRequest(r.Context(), ex); err != nil {
+		if err := dp.admission.admitRequest(r, ex); err != nil {
 			ex.outcome.Action = "refuse"
 			dp.responder.fail(w, r, err)
 			return

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/edge/internal/costs"
 	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/observe"
@@ -34,6 +35,7 @@ type admission struct {
 	metrics func() *observe.Metrics
 	now     func() time.Time
 	intake  budget.Intake
+	costs   costs.Meter
 
 	rules atomic.Pointer[admissionRules]
 }
@@ -73,14 +75,14 @@ func (ad *admission) countsHits(client netip.Addr) bool {
 	return !rules.MissesOnly && rules.counts(client)
 }
 
-// admitRequest counts a request that may be a hit.
-func (ad *admission) admitRequest(ctx context.Context, ex *exchange) error {
+// admitRequest counts a request that may be a hit. A client over its limit still gets the pages.
+func (ad *admission) admitRequest(r *http.Request, ex *exchange) error {
 	rules := ad.rules.Load()
-	if rules.MissesOnly {
+	if rules.MissesOnly || (isRead(r) && isPage(r.URL.Path)) {
 		return nil
 	}
 
-	return ad.count(ctx, rules, ex)
+	return ad.count(r.Context(), rules, ex)
 }
 
 // awaitTurn counts a request that needs another server, and waits for its client's turn.

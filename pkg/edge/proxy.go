@@ -25,10 +25,16 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, ex *exchange
 	}
 	interim := &interim{w: w}
 	defer interim.end()
+
+	resolved := srv.planner.resolve(ex.dataset, r)
+	if resolved.Endpoint != nil {
+		srv.planner.admission.beginCost(ex, resolved.Endpoint.ID)
+	}
+
 	req := fetch.Request{Method: r.Method, Target: srv.planner.target(r, ex.query),
 		Header: withTrailers(r, fetch.WithoutCredentials(header, sources)), ContentLength: r.ContentLength,
 		Client: ex.client, Proto: ex.scheme, Repeatable: isRead(r) || srv.planner.isSafePost(ex.dataset, r),
-		Long: isLong(r, srv.planner.resolve(ex.dataset, r))}
+		Long: isLong(r, resolved)}
 	if r.ProtoAtLeast(1, 1) {
 		req.Interim = interim.send
 	}

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"mirrornet/pkg/edge/internal/costs"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/geo"
@@ -94,6 +95,7 @@ type exchange struct {
 	interim    interim
 	reusable   bool // no fetch has seen the request, so no other goroutine can hold the exchange
 	held       heldMemory
+	cost       *costs.Miss    // nil unless the request has needed another server
 	sender     *spill.Writer  // holds the rest of the body for a slow client; may be nil
 	unpacker   *packed.Writer // between sender and a client that does not accept gzip, or nil
 }
@@ -215,6 +217,9 @@ func (dp *dispatcher) end(r *http.Request, ex *exchange) {
 	o.Status = ex.meter.status
 	o.Bytes = ex.meter.bytes
 
+	if ex.cost != nil {
+		dp.admission.costs.End(ex.start.Add(o.Duration), ex.cost)
+	}
 	if ex.series == nil {
 		ex.series = dp.metrics().Series(*o)
 	}

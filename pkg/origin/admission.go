@@ -35,19 +35,20 @@ type pool struct {
 
 func newPool(requests, workers int) pool {
 	return pool{
-		slots:   &slots{limit: max(requests, 1), byClient: map[turns.Client]int{}},
+		slots:   &slots{limit: max(requests, 1), byClient: map[turns.Client]int{}, inShares: map[turns.Network]int{}},
 		workers: turns.NewSemaphore(max(workers, 1)),
 	}
 }
 
 // slots counts the requests in progress. A client with few of them may exceed the limit by a quarter, so that one
-// client cannot shut out the others.
+// client or network cannot shut out the others.
 type slots struct {
 	limit int
 
 	mu       sync.Mutex
 	used     int
 	byClient map[turns.Client]int
+	inShares map[turns.Network]int // the requests that are within their clients' shares
 }
 
 func (s *slots) tryTake(client turns.Client) bool {
@@ -55,7 +56,8 @@ func (s *slots) tryTake(client turns.Client) bool {
 	defer s.mu.Unlock()
 
 	limit := s.limit
-	if s.byClient[client] < turns.Share {
+	inShare := s.byClient[client] < turns.Share
+	if inShare && s.inShares[client.Network()] < turns.NetworkShare {
 		limit += limit / 4
 	}
 	if s.used >= limit {
@@ -64,6 +66,9 @@ func (s *slots) tryTake(client turns.Client) bool {
 
 	s.used++
 	s.byClient[client]++
+	if inShare {
+		s.inShares[client.Network()]++
+	}
 	return true
 }
 
@@ -75,6 +80,14 @@ func (s *slots) release(client turns.Client) {
 	s.byClient[client]--
 	if s.byClient[client] == 0 {
 		delete(s.byClient, client)
+	}
+
+	network := client.Network()
+	if s.byClient[client] < turns.Share {
+		s.inShares[network]--
+	}
+	if s.inShares[network] == 0 {
+		delete(s.inShares, network)
 	}
 }
 

@@ -40,14 +40,23 @@ func TestStatusTellsOfLocalData(t *testing.T) {
 	}
 }
 
-func TestNewClientsMayExceedTheLimitByAQuarter(t *testing.T) {
-	s, admitted := newPool(16, 1).slots, 0
-	for i := range byte(40) {
-		if s.tryTake(turns.ClientOf(netip.AddrFrom4([4]byte{192, 0, 2, i}))) {
-			admitted++
+func TestNewNetworksMayExceedTheLimitByAQuarter(t *testing.T) {
+	for networks, want := range map[byte]int{1: 16, 40: 20} {
+		s := newPool(16, 1).slots
+
+		var admitted []turns.Client
+		for i := range byte(40) {
+			client := turns.ClientOf(netip.AddrFrom4([4]byte{10, 0, i % networks, i}))
+			if s.tryTake(client) {
+				admitted = append(admitted, client)
+			}
 		}
-	}
-	if admitted != 20 {
-		t.Errorf("%d requests were admitted, want 20", admitted)
+		for _, client := range admitted {
+			s.release(client)
+		}
+
+		if len(admitted) != want || len(s.inShares) != 0 {
+			t.Errorf("%d networks: %d requests were admitted, want %d; %v remain", networks, len(admitted), want, s.inShares)
+		}
 	}
 }

@@ -6,7 +6,7 @@
 // response shows when the window ends.
 //
 // A client is an IPv4 address or an IPv6 /64, the usual allocation of one customer. Ensembl's Perl server also keys on
-// User-Agent, which lets a client multiply its allowance.
+// User-Agent, which lets a client multiply its allowance. A client behind NAT64 counts by its IPv4 address.
 //
 // Counters store a keyed hash of the address instead of the address.
 //
@@ -24,6 +24,7 @@ import (
 	"strconv"
 	"time"
 
+	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/words"
 )
 
@@ -160,20 +161,13 @@ func (l *Limiter) count(ctx context.Context, name string, w Window) int {
 
 // name returns the client's hashed identifier.
 func (l *Limiter) name(client netip.Addr) string {
-	client = client.Unmap().WithZone("")
-	if client.Is6() {
-		if p, err := client.Prefix(64); err == nil {
-			client = p.Addr()
-		}
-	}
-
 	secret := l.Secret
 	if l.CurrentSecret != nil {
 		secret = l.CurrentSecret()
 	}
 
 	m := hmac.New(sha256.New, secret)
-	raw := client.As16()
+	raw := turns.ClientOf(client).Prefix().Addr().As16()
 	m.Write(raw[:])
 	return base64.RawURLEncoding.EncodeToString(m.Sum(nil)[:12])
 }

@@ -7,7 +7,8 @@
 // # Decisions
 //
 // A client may hold twice as much as it leaves free, like a port of a switch with a shared buffer. One client thus gets
-// two thirds, two get two fifths each, and there is room for the next.
+// two thirds, two get two fifths each, and there is room for the next. Only eight clients of a network count
+// separately, and its further ones count as one.
 //
 // Each [Kind] has its own accounts, and so have long and short claims. Many users may share one address, and the long
 // uploads of one must not stop the short requests of another.
@@ -41,6 +42,7 @@ type Budget struct {
 	classes  [2 * kinds]class
 	short    int64 // bytes of all short claims
 	accounts map[accountKey]*account
+	networks map[accountKey]int // the number of accounts, by their key without the client
 }
 
 // class holds the long or the short claims of one Kind.

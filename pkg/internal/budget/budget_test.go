@@ -19,7 +19,7 @@ import (
 
 const mib = 1 << 20
 
-func client(n int) turns.Client { return turns.ClientOf(netip.AddrFrom4([4]byte{192, 0, 2, byte(n)})) }
+func client(n int) turns.Client { return turns.ClientOf(netip.AddrFrom4([4]byte{10, 0, byte(n), 1})) }
 
 // takeAll claims pieces until the client has no room, and returns their sum.
 func takeAll(b *Budget, c turns.Client, kind Kind, piece int64) (sum int64) {
@@ -110,7 +110,7 @@ func TestWaitingClientsTakeTurns(t *testing.T) {
 		if at := slices.Index(order, 2); at > 8 {
 			t.Errorf("the other client is served after %d requests", at)
 		}
-		if b.Used() != 0 || len(b.accounts) != 0 {
+		if b.Used() != 0 || len(b.accounts) != 0 || len(b.networks) != 0 {
 			t.Errorf("%d bytes and %d accounts are left", b.Used(), len(b.accounts))
 		}
 	})
@@ -258,5 +258,17 @@ func TestWithoutFilesBodiesCountTheirOwnLength(t *testing.T) {
 				t.Errorf("announced as %d, a closed body counts %d bytes", announced, used)
 			}
 		})
+	}
+}
+
+func TestOneNetworkLeavesRoom(t *testing.T) {
+	var b Budget
+	for i := range 5000 {
+		address := netip.AddrFrom16([16]byte{0x20, 1, 0xd, 0xb8, 0, 0, byte(i >> 8), byte(i)})
+		b.Try(turns.ClientOf(address), Miss, RequestBytes)
+	}
+
+	if got := takeAll(&b, client(1), Miss, RequestBytes) / RequestBytes; got < 100 {
+		t.Errorf("beside 5,000 clients of one /48, another has room for %d requests, want 100 or more", got)
 	}
 }

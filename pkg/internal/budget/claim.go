@@ -40,10 +40,19 @@ type Claim struct {
 	granted chan struct{}
 }
 
+// separateClients is the number of a network's clients that get their own accounts in a class.
+const separateClients = 8
+
 type accountKey struct {
-	client turns.Client
-	kind   Kind
-	long   bool
+	network turns.Network
+	client  turns.Client // zero in the account that a network's further clients share
+	kind    Kind
+	long    bool
+}
+
+func (k accountKey) shared() accountKey {
+	k.client = turns.Client{}
+	return k
 }
 
 // account exists while a client holds or awaits memory of one class.
@@ -131,7 +140,10 @@ func (c *Claim) Shrink(n int64) {
 // The caller of the methods below holds b.mu.
 
 func (b *Budget) newClaim(client turns.Client, kind Kind, n int64) *Claim {
-	key := accountKey{client, kind, n > Short}
+	key := accountKey{client.Network(), client, kind, n > Short}
+	if b.accounts[key] == nil && b.networks[key.shared()] >= separateClients {
+		key = key.shared()
+	}
 
 	a := b.accounts[key]
 	if a == nil {
@@ -141,9 +153,10 @@ func (b *Budget) newClaim(client turns.Client, kind Kind, n int64) *Claim {
 		}
 
 		if b.accounts == nil {
-			b.accounts = map[accountKey]*account{}
+			b.accounts, b.networks = map[accountKey]*account{}, map[accountKey]int{}
 		}
 		b.accounts[key] = a
+		b.networks[key.shared()]++
 	}
 
 	return &Claim{budget: b, account: a, bytes: max(n, 1)}
@@ -237,7 +250,13 @@ func (b *Budget) dequeue(c *Claim) {
 }
 
 func (b *Budget) dropIfIdle(a *account) {
-	if a.held == 0 && a.turn == nil {
-		delete(b.accounts, a.accountKey)
+	if a.held != 0 || a.turn != nil {
+		return
+	}
+
+	delete(b.accounts, a.accountKey)
+	b.networks[a.shared()]--
+	if b.networks[a.shared()] == 0 {
+		delete(b.networks, a.shared())
 	}
 }

@@ -8,8 +8,10 @@ import (
 )
 
 const (
-	// Share is the number of requests that each client may always have in progress.
+	// Share is the number of requests that each client may have in progress without waiting.
 	Share = 4
+	// NetworkShare limits the sum of the shares in one network. It leaves room for the neighbours of a heavy client.
+	NetworkShare = Share + 2
 	// MaxWaiting is the length of one client's queue.
 	MaxWaiting = 1024
 	// MaxWait is the time after which a request goes ahead out of turn.
@@ -50,7 +52,7 @@ func (g *Gate) Enter(ctx context.Context, client Client) (Turn, error) {
 	a := g.table.account(client)
 
 	limit := 0
-	if a.held >= Share {
+	if !g.table.ownIsFree(a) {
 		now := time.Now()
 		g.capacity.demand(now)
 		limit = g.capacity.places(now)
@@ -77,8 +79,8 @@ func (g *Gate) HasUsedShare(client Client) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 
-	a := g.table.accounts[client]
-	return a != nil && a.held >= Share
+	a, n := g.table.accounts[client], g.table.networks[client.Network()]
+	return (a != nil && a.held >= Share) || (n != nil && n.inShares >= NetworkShare)
 }
 
 // wait returns when w holds a place, or ctx ends. The caller holds g.mu, which wait releases while it blocks.
@@ -91,7 +93,7 @@ func (g *Gate) wait(ctx context.Context, w *waiter) error {
 	}
 
 	for w.place != nil {
-		released := a.released
+		released, releasedInNetwork := a.released, a.network.released
 		timer := time.NewTimer(min(max(stallTime, 2*g.capacity.baseline), time.Until(deadline)))
 
 		g.mu.Unlock()
@@ -111,10 +113,12 @@ func (g *Gate) wait(ctx context.Context, w *waiter) error {
 			g.table.cancel(w, g.capacity.places(now))
 			return context.Cause(ctx)
 		case w.place == nil:
-		case a.released == released: // long polls or a hung server: waiting would help nobody
+		case a.network.released == releasedInNetwork: // long polls or a hung server: waiting would help nobody
+			g.table.closeNetwork(a.network)
+		case a.released == released && a.held >= Share: // likewise, beside neighbours that get responses
 			g.table.closeAccount(a)
 		case !now.Before(deadline):
-			g.table.take(a)
+			g.table.count(a, 1)
 			g.table.dequeue(w)
 		}
 	}
@@ -125,14 +129,14 @@ func (g *Gate) wait(ctx context.Context, w *waiter) error {
 // turn describes a place that a has just taken. The caller holds g.mu.
 func (g *Gate) turn(a *account) Turn {
 	turn := Turn{gate: g, account: a, extra: g.table.extra}
-	if a.held >= Share && !a.closed {
+	if !g.table.ownIsFree(a) && !a.closed {
 		turn.began = time.Now()
 	}
 
 	return turn
 }
 
-// ReleaseWaiters starts all requests that the turn's client has waiting. It is for a server that combines requests:
+// ReleaseWaiters starts all requests that the turn's network has waiting. It is for a server that combines requests:
 // that server gets faster with more of them, although each takes longer.
 func (t Turn) ReleaseWaiters() {
 	g := t.gate
@@ -143,9 +147,9 @@ func (t Turn) ReleaseWaiters() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 
-	current := g.table.accounts[t.account.client]
-	if current != nil && current.waiters.Len() > 0 {
-		g.table.closeAccount(current)
+	current := g.table.networks[t.account.client.Network()]
+	if current != nil && current.turn != nil {
+		g.table.closeNetwork(current)
 	}
 }
 

@@ -5,7 +5,7 @@ import (
 	"sync"
 )
 
-// Semaphore has a fixed number of places. Waiting clients get them in rotation, however many requests each has sent.
+// Semaphore has a fixed number of places. Waiting networks get them in rotation, however many requests each has sent.
 // It is safe for concurrent use.
 type Semaphore struct {
 	places int

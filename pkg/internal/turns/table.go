@@ -1,28 +1,15 @@
 // Package turns lets clients take turns at something scarce. [Semaphore] shares a known number of places. [Gate]
 // shares a server whose capacity it has to measure.
 //
-// At a Gate, each client may always have four requests in progress. Further ones start until their response time has
+// At a Gate, each client may have four requests in progress. Further ones start until their response time has
 // grown by 30%, and the rest wait. The queue thus forms here and not at the server, and a client with few requests
 // passes it. Long polls and a slow server hold nobody back, and a request starts out of turn after 10 s.
+//
+// Networks take turns first, and their clients within them. The shares of a network's clients add up to six at most,
+// so a network gains little by using many addresses.
 package turns
 
-import (
-	"container/list"
-	"net/netip"
-)
-
-// Client identifies a client. The zero Client stands for all clients whose address is unknown.
-type Client struct{ network netip.Addr }
-
-// ClientOf returns the client with an address. All addresses of an IPv6 /64 are one client, as in package ratelimit.
-func ClientOf(address netip.Addr) Client {
-	address = address.Unmap().WithZone("")
-	if address.Is6() {
-		address = netip.PrefixFrom(address, 64).Masked().Addr()
-	}
-
-	return Client{address}
-}
+import "container/list"
 
 // table counts the places that each client holds, and hands out free ones in rotation. Its owner locks it.
 type table struct {
@@ -30,16 +17,32 @@ type table struct {
 	extra int // places in use beyond the shares
 
 	accounts map[Client]*account
-	rotation list.List // of the accounts that have waiters
+	networks map[Network]*network
+	rotation list.List // of the networks that have waiters
 }
+
+// network exists while one of its clients has an open account.
+type network struct {
+	held     int
+	inShares int           // the part of held that is within the clients' shares
+	released uint64        // counts the places given back
+	accounts list.List     // of the open ones
+	rotation list.List     // of the accounts that have waiters
+	turn     *list.Element // in table.rotation; nil without waiters
+}
+
+// extra returns the number of places that the network holds beyond its share.
+func (n *network) extra() int { return n.held - min(n.inShares, NetworkShare) }
 
 // account exists while a client holds a place or waits for one.
 type account struct {
 	client   Client
+	network  *network
+	member   *list.Element // in network.accounts
 	held     int
 	released uint64        // counts the places given back
 	waiters  list.List     // of *waiter, oldest first
-	turn     *list.Element // in table.rotation; nil without waiters
+	turn     *list.Element // in network.rotation; nil without waiters
 	closed   bool          // its places do not count
 }
 
@@ -57,54 +60,84 @@ func (t *table) account(client Client) *account {
 	}
 
 	if t.accounts == nil {
-		t.accounts = map[Client]*account{}
+		t.accounts, t.networks = map[Client]*account{}, map[Network]*network{}
 	}
-	a = &account{client: client}
+
+	n := t.networks[client.Network()]
+	if n == nil {
+		n = new(network)
+		t.networks[client.Network()] = n
+	}
+
+	a = &account{client: client, network: n}
+	a.member = n.accounts.PushBack(a)
 	t.accounts[client] = a
 
 	return a
 }
 
+// ownIsFree reports whether a further place is within the shares of a client and its network.
+func (t *table) ownIsFree(a *account) bool {
+	return a.held < t.share && a.network.inShares < NetworkShare
+}
+
 // tryTake takes a place if one is free and nobody waits for it. limit is the number of places beyond the shares.
 func (t *table) tryTake(a *account, limit int) bool {
-	ownIsFree := a.held < t.share
 	extraIsFree := t.extra < limit && t.rotation.Len() == 0
-	if !ownIsFree && !extraIsFree {
+	if !t.ownIsFree(a) && !extraIsFree {
 		return false
 	}
 
-	t.take(a)
+	t.count(a, 1)
 	return true
 }
 
-func (t *table) take(a *account) {
-	a.held++
-	if a.held > t.share && !a.closed {
-		t.extra++
+// count changes the number of places that a client holds.
+func (t *table) count(a *account, change int) {
+	if a.closed {
+		return
 	}
+
+	n := a.network
+	t.extra -= n.extra()
+	n.inShares += min(a.held+change, t.share) - min(a.held, t.share)
+	n.held += change
+	a.held += change
+	t.extra += n.extra()
 }
 
 // release gives back a place and serves the waiters that then fit.
 func (t *table) release(a *account, limit int) {
-	if a.held > t.share && !a.closed {
-		t.extra--
-	}
-	a.held--
+	t.count(a, -1)
 	a.released++
-
-	if a.held < t.share && a.turn != nil {
-		t.serve(a)
+	if !a.closed {
+		a.network.released++
 	}
+
+	t.fillShare(a.network)
 	t.fill(limit)
 	t.dropIfIdle(a)
 }
 
-// fill hands the free places to the waiting clients, one each in rotation.
+// fillShare hands the free places of a network's share to its waiting clients.
+func (t *table) fillShare(n *network) {
+	for next := n.rotation.Front(); next != nil && t.share > 0 && n.inShares < NetworkShare; {
+		a := next.Value.(*account)
+		next = next.Next()
+
+		if t.ownIsFree(a) {
+			t.serve(a)
+			next = n.rotation.Front()
+		}
+	}
+}
+
+// fill hands the free places to the waiting networks, one each in rotation.
 func (t *table) fill(limit int) {
 	for t.extra < limit && t.rotation.Len() > 0 {
-		next := t.rotation.Front()
-		t.rotation.MoveToBack(next)
-		t.serve(next.Value.(*account))
+		n := t.rotation.Front().Value.(*network)
+		t.rotation.MoveToBack(n.turn)
+		t.serve(n.rotation.Front().Value.(*account))
 	}
 }
 
@@ -112,7 +145,8 @@ func (t *table) fill(limit int) {
 func (t *table) serve(a *account) {
 	w := a.waiters.Front().Value.(*waiter)
 
-	t.take(a)
+	a.network.rotation.MoveToBack(a.turn)
+	t.count(a, 1)
 	t.dequeue(w)
 	close(w.served)
 }
@@ -121,21 +155,29 @@ func (t *table) enqueue(a *account) *waiter {
 	w := &waiter{account: a, served: make(chan struct{})}
 	w.place = a.waiters.PushBack(w)
 
+	n := a.network
 	if a.turn == nil {
-		a.turn = t.rotation.PushBack(a)
+		a.turn = n.rotation.PushBack(a)
+	}
+	if n.turn == nil {
+		n.turn = t.rotation.PushBack(n)
 	}
 
 	return w
 }
 
 func (t *table) dequeue(w *waiter) {
-	a := w.account
+	a, n := w.account, w.account.network
 	a.waiters.Remove(w.place)
 	w.place = nil
 
 	if a.waiters.Len() == 0 {
-		t.rotation.Remove(a.turn)
+		n.rotation.Remove(a.turn)
 		a.turn = nil
+	}
+	if n.rotation.Len() == 0 {
+		t.rotation.Remove(n.turn)
+		n.turn = nil
 	}
 }
 
@@ -152,17 +194,35 @@ func (t *table) cancel(w *waiter, limit int) {
 
 // closeAccount serves all waiters of a client and stops counting its places. The client starts anew.
 func (t *table) closeAccount(a *account) {
-	t.extra -= max(0, a.held-t.share)
+	t.count(a, -a.held)
 	a.closed = true
-	delete(t.accounts, a.client)
 
 	for a.turn != nil {
 		t.serve(a)
+	}
+
+	t.drop(a)
+	t.fillShare(a.network)
+}
+
+// closeNetwork closes the accounts of all clients of a network.
+func (t *table) closeNetwork(n *network) {
+	for n.accounts.Len() > 0 {
+		t.closeAccount(n.accounts.Front().Value.(*account))
 	}
 }
 
 func (t *table) dropIfIdle(a *account) {
 	if a.held == 0 && a.turn == nil && !a.closed {
-		delete(t.accounts, a.client)
+		t.drop(a)
+	}
+}
+
+func (t *table) drop(a *account) {
+	delete(t.accounts, a.client)
+
+	a.network.accounts.Remove(a.member)
+	if a.network.accounts.Len() == 0 {
+		delete(t.networks, a.client.Network())
 	}
 }

@@ -3,6 +3,7 @@ package turns
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"net/netip"
 	"slices"
@@ -13,7 +14,7 @@ import (
 	"time"
 )
 
-func client(n int) Client { return ClientOf(netip.AddrFrom4([4]byte{192, 0, 2, byte(n)})) }
+func client(n int) Client { return ClientOf(netip.AddrFrom4([4]byte{10, 0, byte(n), 1})) }
 
 func TestClientOf(t *testing.T) {
 	tests := []struct {
@@ -21,6 +22,9 @@ func TestClientOf(t *testing.T) {
 		same bool
 	}{
 		{"192.0.2.1", "::ffff:192.0.2.1", true},
+		{"192.0.2.1", "64:ff9b::192.0.2.1", true},
+		{"192.0.2.1", "64:ff9b:1::192.0.2.1", true},
+		{"64:ff9b::192.0.2.1", "64:ff9b::192.0.2.2", false},
 		{"192.0.2.1", "192.0.2.2", false},
 		{"2001:db8::1", "2001:db8::ffff:1", true},
 		{"2001:db8::1", "2001:db8:0:1::1", false},
@@ -111,7 +115,11 @@ type outcome struct {
 }
 
 // simulate runs heavy clients with 300 connections each, and a modest one. gate may be nil.
-func simulate(gate *Gate, s *server, heavy int, length time.Duration) (o outcome) {
+func simulate(gate *Gate, s *server, heavy int, length time.Duration) outcome {
+	return simulateFlood(gate, s, 300*heavy, func(i int) Client { return client(1 + i%heavy) }, length)
+}
+
+func simulateFlood(gate *Gate, s *server, n int, sender func(int) Client, length time.Duration) (o outcome) {
 	s.started = time.Now()
 
 	var mu sync.Mutex
@@ -137,10 +145,10 @@ func simulate(gate *Gate, s *server, heavy int, length time.Duration) (o outcome
 	}
 
 	var connections sync.WaitGroup
-	for i := range 300 * heavy {
+	for i := range n {
 		connections.Go(func() {
 			for time.Since(s.started) < length {
-				request(client(1 + i%heavy))
+				request(sender(i))
 			}
 		})
 	}
@@ -299,4 +307,50 @@ func TestGateQueuesNobodyForAVerySlowServer(t *testing.T) {
 			jobs.Wait()
 		}
 	})
+}
+
+func TestNetworksTakeTurns(t *testing.T) {
+	for _, tt := range []struct{ name, flood, other string }{
+		{"IPv4", "203.0.113.%d", "203.0.112.1"},
+		{"mapped IPv4", "::ffff:203.0.113.%d", "::ffff:203.0.112.1"},
+		{"IPv6", "2001:db8:0:%x00::1", "2001:db8:1::1"},
+		{"NAT64", "64:ff9b::203.0.113.%d", "64:ff9b::203.0.112.1"},
+	} {
+		flooder := func(i int) Client { return ClientOf(netip.MustParseAddr(fmt.Sprintf(tt.flood, i))) }
+
+		synctest.Test(t, func(t *testing.T) {
+			s, other := NewSemaphore(1), ClientOf(netip.MustParseAddr(tt.other))
+			s.Acquire(t.Context(), client(9))
+
+			var order []Client
+			for _, who := range []Client{flooder(1), flooder(1), flooder(2), flooder(3), other} {
+				go func() {
+					s.Acquire(t.Context(), who)
+					order = append(order, who)
+					s.Release(who)
+				}()
+				synctest.Wait()
+			}
+			s.Release(client(9))
+			synctest.Wait()
+
+			if want := []Client{flooder(1), other, flooder(2), flooder(3), flooder(1)}; !slices.Equal(order, want) {
+				t.Errorf("%s: served %v, want %v", tt.name, order, want)
+			}
+		})
+
+		synctest.Test(t, func(t *testing.T) {
+			const service = 100 * time.Millisecond
+			s := &server{workers: make(chan struct{}, 8), service: func(time.Duration) time.Duration { return service }}
+			gate := new(Gate)
+
+			// Without turns, a request takes 32 times the service. The server can answer 1,600.
+			if got := simulateFlood(gate, s, 256, flooder, 20*time.Second); got.modest > 3*service || got.served < 1450 {
+				t.Errorf("%s: beside 256 addresses %+v, want a short wait and a busy server", tt.name, got)
+			}
+			if gate.table.extra != 0 || len(gate.table.networks) != 0 {
+				t.Errorf("%d places and %d networks remain", gate.table.extra, len(gate.table.networks))
+			}
+		})
+	}
 }

@@ -80,7 +80,7 @@ internal/urlpath:
 internal/vcffreq:
 internal/testkit/vepfault:
 internal/wake:
-ratelimit:
+ratelimit: internal/turns
 redact:
 spool:
 sockets: internal/tcptune internal/turns github.com/coreos/go-systemd/v22 golang.org/x/net/http2 golang.org/x/sys
@@ -148,6 +148,7 @@ admin: drain purge redact status textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history internal/madeup internal/tried region snippet status textfile internal/docpages
 edge/internal/assemble: edge/internal/leader apispec fetch internal/cache/elements internal/cache/gather internal/cache/httpcache
 	internal/packed store
+edge/internal/costs: internal/turns
 edge/internal/leader: apispec cachekey collapse internal/ttlmap fetch status writefile internal/wake
 	internal/packed respond
 edge/internal/miss: edge/internal/assemble edge/internal/leader edge/internal/topology apispec fetch internal/cache/elements

@@ -33,6 +33,7 @@ func (n *node) adminRoutes(c admin.Config) http.Handler {
 	add("DELETE /members/{name}", jsonRoute(func(r *http.Request) (adminapi.Forgotten, error) {
 		return n.cluster.forgetNode(r, n.inviter.joining())
 	}))
+	add("POST /top", jsonRoute(n.top))
 	add("POST /leave", jsonRoute(n.cluster.leaveNetwork))
 	add("POST /keys/gossip/rotate", jsonRoute(n.rotation.advance))
 	add("GET /promote/preview", jsonRoute(n.previewPromotion))

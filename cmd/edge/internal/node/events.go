@@ -98,6 +98,8 @@ func (n *node) onQuery(topic string) []byte {
 // onExchange responds to a request from another node.
 func (n *node) onExchange(from, topic string, request []byte) []byte {
 	switch topic {
+	case topicCosts:
+		return n.respondWithCosts(request)
 	case roster.Topic:
 		return n.cluster.roster.Respond(from, request)
 	case gossipkeys.Topic:

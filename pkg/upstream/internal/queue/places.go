@@ -1,6 +1,10 @@
 package queue
 
-import "mirrornet/pkg/internal/turns"
+import (
+	"time"
+
+	"mirrornet/pkg/internal/turns"
+)
 
 // urgentPlaces is how far urgent requests may exceed the limit on concurrency.
 const urgentPlaces = 4
@@ -14,7 +18,39 @@ func (q *Queue[T]) share() int {
 // holdsShare reports whether a client may take no further place. Its renewals count, and so do the turns that it has
 // left, because the server still works on them.
 func (q *Queue[T]) holdsShare(client turns.Client) bool {
-	return client != turns.Client{} && q.held[client] >= q.share()
+	if client == (turns.Client{}) {
+		return false
+	}
+
+	// A network that is alone may hold all places. So may the neighbours of a client that holds the share by itself.
+	network := client.Network()
+	if q.heldIn[network] >= q.share() && time.Now().Before(q.company.until) && !q.hasHeavyClient(network) {
+		return true
+	}
+
+	return q.held[client] >= q.share()
+}
+
+func (q *Queue[T]) hasHeavyClient(network turns.Network) bool {
+	return q.heaviest.Network() == network && q.held[q.heaviest] >= q.share()
+}
+
+// company tells whether more than one network has used the queue within a minute.
+type company struct {
+	last  turns.Network
+	until time.Time
+}
+
+func (c *company) note(network turns.Network) {
+	var none turns.Network
+	if network == none || network == c.last {
+		return
+	}
+
+	if c.last != none {
+		c.until = time.Now().Add(time.Minute)
+	}
+	c.last = network
 }
 
 // holder returns the client to whose share the request's turn counts.
@@ -30,6 +66,11 @@ func (q *Queue[T]) occupy(turn *Turn[T], holder turns.Client) {
 	turn.holder = holder
 	q.running[turn] = true
 	q.held[holder]++
+	q.heldIn[holder.Network()]++
+
+	if q.held[holder] >= q.share() {
+		q.heaviest = holder
+	}
 }
 
 func (q *Queue[T]) vacate(turn *Turn[T]) {
@@ -38,6 +79,12 @@ func (q *Queue[T]) vacate(turn *Turn[T]) {
 	q.held[turn.holder]--
 	if q.held[turn.holder] == 0 {
 		delete(q.held, turn.holder)
+	}
+
+	network := turn.holder.Network()
+	q.heldIn[network]--
+	if q.heldIn[network] == 0 {
+		delete(q.heldIn, network)
 	}
 }
 
@@ -59,10 +106,12 @@ func (q *Queue[T]) nextInRotation() *waiter[T] {
 		return nil
 	}
 
-	for e := q.rotation.Front(); e != nil; e = e.Next() {
-		w := q.nextIn(e.Value.(*line))
-		if w != nil {
-			return w
+	for n := q.rotation.Front(); n != nil; n = n.Next() {
+		for e := n.Value.(*network).rotation.Front(); e != nil; e = e.Next() {
+			w := q.nextIn(e.Value.(*line))
+			if w != nil {
+				return w
+			}
 		}
 	}
 

@@ -117,3 +117,30 @@ func TestRequestsOfTheProgramHaveNoShare(t *testing.T) {
 		}
 	})
 }
+
+func TestNetworksTakeTurns(t *testing.T) {
+	withPlaces(t, 8, func(r rig) {
+		for i := range byte(100) {
+			r.ask(1, request{Client: turns.ClientOf(netip.AddrFrom4([4]byte{203, 0, 113, i}))})
+		}
+		if got := r.queue.Running(); got != 8 {
+			t.Errorf("a network that is alone gets %d of 8 places, want all", got)
+		}
+
+		r.ask(1, request{Client: modest, Value: "modest"})
+		var order []string
+		for range 20 {
+			turn := <-r.turns
+			order = append(order, turn.Values[0])
+			r.queue.Leave(turn)
+			synctest.Wait()
+		}
+
+		if order[8] != "modest" {
+			t.Errorf("the turns went to %q, want the first free place for the other network", order)
+		}
+		if r.ask(1, request{Client: modest}) != 1 {
+			t.Error("the other network's next request has to wait")
+		}
+	})
+}

@@ -1,7 +1,7 @@
 // Package queue lets clients take turns at a server with rate limits.
 //
-// Each client has a line, and the lines are served in rotation. A request whose turn has come takes the other waiting
-// requests of its group with it, from all lines. No request ever waits for a group to fill.
+// Each client has a line. Networks are served in rotation, and so are the lines of each. A request whose turn has come
+// takes the other waiting requests of its group with it, from all lines. No request ever waits for a group to fill.
 //
 // One client may hold all but an eighth of the places (places.go). A turn goes on if its clients leave, but such turns
 // get only a quarter of the places (unattended.go).
@@ -73,14 +73,18 @@ type Queue[T any] struct {
 
 	mu         sync.Mutex // guards the fields below, and the waiters
 	lines      map[owner]*line
-	rotation   list.List // of *line
+	networks   map[networkKey]*network
+	rotation   list.List // of *network
+	company    company
 	urgent     line
 	urgentLast bool                  // the last turn went to an urgent request
 	groups     map[string]*list.List // of *waiter
 	waiting    int
-	running    map[*Turn[T]]bool    // false if the turn is revoked
-	held       map[turns.Client]int // the number of running turns, by holder
-	usual      time.Duration        // moving average of the length of a turn
+	running    map[*Turn[T]]bool     // false if the turn is revoked
+	held       map[turns.Client]int  // the number of running turns, by holder
+	heldIn     map[turns.Network]int // likewise, by the holder's network
+	heaviest   turns.Client          // the last one that has held its whole share
+	usual      time.Duration         // moving average of the length of a turn
 	timer      *time.Timer
 }
 
@@ -98,10 +102,32 @@ func (r Request[T]) owner() owner {
 	return owner{client: r.Client}
 }
 
+type networkKey struct {
+	network    turns.Network
+	background bool
+}
+
+func (o owner) network() networkKey { return networkKey{o.client.Network(), o.background} }
+
+// network exists while one of its clients has a line.
+type network struct {
+	rotation list.List     // of *line
+	place    *list.Element // in Queue.rotation
+}
+
+// turnsUpTo returns the number of turns that the lines need, counting at most limit for each.
+func (n *network) turnsUpTo(limit int) (sum int) {
+	for e := n.rotation.Front(); e != nil; e = e.Next() {
+		sum += min(e.Value.(*line).turns, limit)
+	}
+	return sum
+}
+
 type line struct {
 	waiters list.List // of *waiter, by arrival
 	turns   int       // that they need
-	place   *list.Element
+	network *network
+	place   *list.Element // in network.rotation
 }
 
 type waiter[T any] struct {
@@ -118,7 +144,8 @@ type waiter[T any] struct {
 // New returns a Queue that lets at most places turns run at a time.
 func New[T any](pacer *pace.Pacer, places int) *Queue[T] {
 	return &Queue[T]{pacer: pacer, places: places, lines: map[owner]*line{}, groups: map[string]*list.List{},
-		running: map[*Turn[T]]bool{}, held: map[turns.Client]int{}}
+		running: map[*Turn[T]]bool{}, held: map[turns.Client]int{}, heldIn: map[turns.Network]int{},
+		networks: map[networkKey]*network{}}
 }
 
 // Wait waits for the request's turn. It returns nil, nil if the request shares another's turn. It returns a [*Full]
@@ -190,6 +217,7 @@ func (q *Queue[T]) enter(w *waiter[T]) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
+	q.company.note(w.holder().Network())
 	q.add(w)
 	if w.Interest.isAbandoned() && !w.Background {
 		q.finish(w, ErrAbandoned)
@@ -224,8 +252,9 @@ func (q *Queue[T]) turnsBefore(w *waiter[T]) (n int) {
 		return 0
 	}
 
-	for _, other := range q.lines {
-		n += min(other.turns, w.line.turns)
+	rounds := w.line.network.turnsUpTo(w.line.turns)
+	for _, other := range q.networks {
+		n += min(other.turnsUpTo(rounds), rounds)
 	}
 	return n
 }
@@ -265,7 +294,8 @@ func (q *Queue[T]) dispatch() {
 
 		q.urgentLast = next.Urgent
 		if !next.Urgent {
-			q.rotation.MoveToBack(next.line.place)
+			q.rotation.MoveToBack(next.line.network.place)
+			next.line.network.rotation.MoveToBack(next.line.place)
 		}
 		q.grant(next, &Turn[T]{Permit: permit, began: now})
 	}
@@ -356,10 +386,17 @@ func (q *Queue[T]) lineOf(w *waiter[T]) *line {
 		return &q.urgent
 	}
 
+	n := q.networks[w.owner().network()]
+	if n == nil {
+		n = &network{}
+		n.place = q.rotation.PushBack(n)
+		q.networks[w.owner().network()] = n
+	}
+
 	l := q.lines[w.owner()]
 	if l == nil {
-		l = &line{}
-		l.place = q.rotation.PushBack(l)
+		l = &line{network: n}
+		l.place = n.rotation.PushBack(l)
 		q.lines[w.owner()] = l
 	}
 
@@ -379,8 +416,13 @@ func (q *Queue[T]) remove(w *waiter[T]) {
 		l.turns--
 	}
 	if l.waiters.Len() == 0 && !w.Urgent {
-		q.rotation.Remove(l.place)
+		l.network.rotation.Remove(l.place)
 		delete(q.lines, w.owner())
+
+		if l.network.rotation.Len() == 0 {
+			q.rotation.Remove(l.network.place)
+			delete(q.networks, w.owner().network())
+		}
 	}
 
 	if w.Group != "" {

@@ -1,0 +1,47 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+)
+
+func TestTop(t *testing.T) {
+	parallel(t)
+	f := newFleet(t)
+	europe, asia := f.start(t, "europe", twoRegionFiles), f.prepare(t, "asia", twoRegionFiles)
+	asia.config.Token = "the token of asia"
+	asia.run()
+	awaitRegions("asia serving, europe serving", europe, asia)
+
+	for i, n := range []*testNode{europe, asia} {
+		r, err := http.NewRequest("GET", fmt.Sprintf("http://%s/private%d?redirect=no", n.config.HTTP, i), nil)
+		must(t, err)
+		r.Header.Set("X-Forwarded-For", fmt.Sprint("203.0.113.", 1+200*i))
+		r.Header.Set("User-Agent", "Bob's harvest")
+
+		for range 3 { // a miss and two hits
+			resp, err := oneShot.Do(r)
+			must(t, err)
+			resp.Body.Close()
+		}
+	}
+
+	europe.expectOutput("on 2 of 2 nodes", "top")
+	europe.eventually("the network's row", func() error {
+		cells := strings.Join(strings.Fields(europe.command("top")), " ")
+		return contains(cells, `203.0.113.0/24 2 2 0 100% - 'Bob'\''s harvest'`)
+	})
+	europe.expectOutput(`"name": "203.0.113.0/24"`, "top", "--output", "json")
+
+	asia.expectOutput("requires a token", "top")
+	for _, path := range []string{"/top", "/metrics", "/status.json"} {
+		if strings.Contains(asia.get(asia.config.Admin, path), "203.0.113") {
+			t.Errorf("%s names a client without the token", path)
+		}
+	}
+
+	stopTogether(asia)
+	europe.expectOutput("exit 1: Cache misses of the last minute, on 1 of 2 nodes\nasia-1 is not counted", "top")
+}
