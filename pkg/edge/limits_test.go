@@ -94,7 +94,7 @@ func TestRateLimit(t *testing.T) {
 		{"misses only", edge.Limits{PerSecond: 1, MissesOnly: true}, []string{hit, "/thing/a", hit, "/thing/b"},
 			[]int{200, 200, 200, 429}},
 		{"exempt", edge.Limits{PerSecond: 1, Exempt: exempt}, []string{hit, hit}, []int{200, 200}},
-		{"pages", edge.Limits{PerSecond: 1}, []string{"/", "/", hit}, []int{200, 200, 429}},
+		{"pages", edge.Limits{PerSecond: 1}, []string{hit, "/", hit}, []int{200, 200, 429}},
 		{"health checks", edge.Limits{PerSecond: 1}, []string{"/-/status.json", "/-/status.json"}, []int{200, 200}},
 	}
 	for _, tt := range tests {
