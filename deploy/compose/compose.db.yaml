@@ -8,6 +8,7 @@ x-origin-db: &origin-db
   command:
     - serve
     - --db=${ORIGIN_DB:-/data/ensembl.sqlite}
+    - --offer=${ORIGIN_OFFER:-false}
     - --listen=0.0.0.0:8000
     - --site=${MIRROR_SITE:-http://127.0.0.1:8081}
     - --edges=${MIRROR_SUBNET:-172.31.84.0/24}

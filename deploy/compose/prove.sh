@@ -5,7 +5,7 @@
 #   sudo ./prove.sh                  lists the Debian packages that it lacks; it also needs Go and the git history
 #   PROVE_BASES=DIR                  keeps the base system and Go's build cache there between runs (use sudo -E)
 #   PROVE_SECONDS=1500               time limit of the run
-#   PROVE_PARTS='faults upgrade features'   the parts to run
+#   PROVE_PARTS='replica faults upgrade features'   the parts to run
 #   PROVE_RELEASE=COMMIT             the version to upgrade from; default: the latest release
 #   PROVE_LOGS=DIR                   keeps what the services logged there
 #   PROVE_DUMPS=DIR                  Ensembl dumps for compose.db.yaml; default: those in shared/ beside the repository
@@ -20,6 +20,7 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/../.." && pwd)
 suite=trixie
 release=${PROVE_RELEASE:-$(awk '/^[0-9]/ && NF == 2 { commit = $2 } END { print commit }' "$root/pkg/cli/releases.txt")}
+parts=${PROVE_PARTS:-replica faults upgrade features}
 go_image=golang:1.26-trixie
 memcached_image=memcached:1.6-trixie
 
@@ -69,10 +70,13 @@ prepare() {
   (cd "$work" && npm pack --silent "@ip-location-db/$name@$version" >/dev/null) || die "npm pack failed"
   mv "$work/ip-location-db-$name-$version.tgz" "$work/npm/@ip-location-db/$name/-/$name-$version.tgz"
 
-  say "programs: the released version ${release:0:7}, and a build cache for the images"
-  mkdir "$work/released"
-  git -C "$root" archive "$release" | tar -x -C "$work/released"
-  compile "$work/released" released
+  if [[ $parts == *upgrade* ]]; then
+    say "programs: the released version ${release:0:7}"
+    mkdir "$work/released"
+    git -C "$root" archive "$release" | tar -x -C "$work/released"
+    compile "$work/released" released
+  fi
+  say "programs: a build cache for the images"
   compile "$work/src" dev
 
   if [ ! -e "$bases/$suite-curl.tar" ]; then
@@ -223,12 +227,13 @@ inside() {
   make_bases
   build
   local part
-  for part in ${PROVE_PARTS:-faults upgrade features}; do
+  for part in $parts; do
     case $part in
+      replica) replica ;;
       faults) faults ;;
       upgrade) rolling_upgrade ;;
       features) features ;;
-      *) die "PROVE_PARTS: $part is no part; write faults, upgrade or features" ;;
+      *) die "PROVE_PARTS: $part is no part; write replica, faults, upgrade or features" ;;
     esac
   done
 }
@@ -266,7 +271,7 @@ report() {
 }
 
 case ${1:-} in
-  --inside) for file in checks upgrade features; do . "$here/prove.$file.sh"; done; inside ;;
+  --inside) for file in checks replica upgrade features; do . "$here/prove.$file.sh"; done; inside ;;
   '') outside ;;
   *) sed -n '2,15s/^# \{0,1\}//p' "$0"; exit 2 ;;
 esac

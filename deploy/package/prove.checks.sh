@@ -15,7 +15,7 @@ check() {
 }
 
 eventually() {
-  local end=$((SECONDS + 30))
+  local end=$((SECONDS + ${patience:-30}))
   until "$@"; do [ $SECONDS -lt $end ] || return 1; sleep 0.3; done
 }
 
@@ -143,6 +143,43 @@ first_node() {
   step 'dpkg --purge mirrornet; test ! -e /etc/systemd/system/edge.socket.d; rm -r /etc/mirrornet; dpkg -i dist/*.deb'
 }
 
+# other_region starts region europe and its publisher beside the installed services.
+other_region() {
+  mkdir "$system/srv/europe"
+  { echo '>7'; openssl rand -hex 400000 | tr 0-9a-f ACGTACGTACGTACGT; } >"$system/srv/europe/genome.fa"
+  printf '7\tx\texon\t1\t90\t.\t+\t.\tgene_id "g1"; transcript_id "t1";\n' >"$system/srv/europe/genes.gtf"
+  run 'cd europe
+    origin load --annotation genes.gtf --fasta genome.fa --species human --assembly v1 --db data/
+    origin publish --db data/ --key-file publish.key | tail -n 1 >publish.pub
+    edge init --dir . --origins http://127.0.0.1:8001 --node europe-1 --region europe --country GB \
+      --url http://europe.localhost:8081 --listen-http 127.0.0.1:8081 --admin-listen 127.0.0.1:9081 \
+      --gossip-listen 127.0.0.1:7948
+    systemd-run --same-dir --unit publisher -p Type=notify origin serve --db data/ --offer --listen 127.0.0.1:8001
+    systemd-run --same-dir --unit europe -p Type=notify edge serve --config edge.yaml' &&
+    port=8081 eventually miss
+}
+
+miss() { get -i "http://127.0.0.1:$port/sequence/region/human/7:$((1 + RANDOM))..33000" | grep fwd=uri-miss; }
+replica_answers() { miss && get http://127.0.0.1:8000/-/status.json | grep '"sequence_region"'; }
+shows_pull() { get "http://127.0.0.1:$port/network" | grep -o 'serial 1: [0-9]*% of'; }
+
+# region_with_replica takes three commands from the invitation to a replica, and then restores the package's state.
+region_with_replica() {
+  check "another region serves a published genome" other_region
+  run "sed -i '/^ORIGIN/s/--listen/--bandwidth 10KB &/' /etc/mirrornet/origin.env" # the pull must last to be seen
+
+  step 'edge invite --config europe/edge.yaml --region asia --replica human --public-key europe/publish.pub'
+  check "the printed edge join" run "$(sed -n 's|URL --country CODE|http://asia.localhost:8080 --country SG|p' "$work/output")"
+  step "$(sed -n 's/^Start the node and its replica: //p' "$work/output")"
+
+  check "/network shows the first pull" eventually shows_pull
+  step 'edge check --live | grep "^ok .*8000: pulling serial 1"'
+  check "meanwhile a miss goes the long way" miss
+  patience=90 check "then the replica answers a miss, while the publisher runs" eventually replica_answers
+  step 'test "$(systemctl show --property=NRestarts --value origin)" = 0'
+  step 'systemctl stop europe publisher; dpkg --purge mirrornet; rm -r /etc/mirrornet /var/lib/mirrornet; dpkg -i dist/*.deb'
+}
+
 secure_lookup() {
   get --cacert "$system/srv/pebble.pem" https://127.0.0.1:15000/roots/0 >"$work/root.pem" &&
     get -i --cacert "$work/root.pem" --resolve europe.example.test:443:127.0.0.1 \
@@ -255,13 +292,16 @@ ip link set lo up
 without_systemd
 boot
 first_installation
-first_node
-reloads
-all_listeners
-restarts
-upgrade
-removal
-archive
+region_with_replica
+if [ -z "${PROVE_PART:-}" ]; then
+  first_node
+  reloads
+  all_listeners
+  restarts
+  upgrade
+  removal
+  archive
+fi
 [ $failed = 0 ] || run 'journalctl --no-pager --lines 300 -u edge -u origin'
 echo "$passed passed, $failed failed"
 [ $failed = 0 ]

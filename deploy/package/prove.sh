@@ -4,6 +4,7 @@
 #   make prove-package    as root; needs debootstrap, systemd-container, iproute2, curl, openssl, pebble and Go
 #   PROVE_BASES=DIR       keeps the base system there between runs
 #   PROVE_PACKAGES=DIR    uses the packages in DIR/dist and the later version in DIR/new, and builds nothing
+#   PROVE_PART=replica    only installs the package, and joins a network with a replica
 #   PROVE_SECONDS=600     time limit of the checks
 #
 # The system has its own mounts, processes, cgroup and network, with only a loopback interface.
@@ -31,7 +32,8 @@ prepare() {
     cp -R "$PROVE_PACKAGES"/{dist,new} "$system/srv"
   else
     make package DIST="$system/srv/dist"
-    make package DIST="$system/srv/new" FORMATS=deb PACKAGE_VERSION="$("$here/version.sh")+next"
+    [ -n "${PROVE_PART:-}" ] ||
+      make package DIST="$system/srv/new" FORMATS=deb PACKAGE_VERSION="$("$here/version.sh")+next"
   fi
   cp -R pkg/origin/testdata/dump "$system/srv/dumps"
   chmod -R a+rX "$system/srv"
@@ -46,6 +48,7 @@ cleanup() {
   rm -rf --one-file-system "$work"
 }
 
+[ "${PROVE_PART:-replica}" = replica ] || die "PROVE_PART=$PROVE_PART: write replica, or leave it out"
 [ "$(id -u)" = 0 ] || die "must run as root"
 for tool in debootstrap systemd-nspawn ip curl openssl pebble; do
   command -v $tool >/dev/null ||

@@ -22,6 +22,7 @@ import (
 type speciesOrigin struct {
 	release   string
 	fish      string // the fingerprint of fish
+	human     string // is added to the fingerprint of human
 	published bool
 	partial   bool     // it holds only human
 	reformed  bool     // all its endpoints have another description
@@ -42,7 +43,7 @@ func (o speciesOrigin) catalogue() *apispec.Catalogue {
 	ids := []apispec.Param{{Name: "ids", In: apispec.InQuery, Type: apispec.String, Repeated: true}}
 
 	c := &apispec.Catalogue{Title: "test", Version: "1", Release: o.release,
-		Fingerprints: apispec.Fingerprints{apispec.AllData: "h" + o.fish, "human": "h", "fish": o.fish}}
+		Fingerprints: apispec.Fingerprints{apispec.AllData: "h" + o.human + o.fish, "human": "h" + o.human, "fish": o.fish}}
 	if o.published {
 		c.Published = &apispec.Published{Serial: 1, Databases: 4}
 	}

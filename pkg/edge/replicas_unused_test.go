@@ -1,10 +1,12 @@
 package edge_test
 
 import (
+	"net/http"
 	"strings"
 	"testing"
 	"time"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
@@ -40,6 +42,8 @@ func TestReportTellsWhyAReplicaIsUnused(t *testing.T) {
 		"slow":             {near, leadingOrigin, slowDown, status.ReplicaSlow},
 		"an older release": {near, speciesOrigin{release: "0", fish: "f1", published: true}, nil, status.ReplicaOtherData},
 		"a newer release":  {near, speciesOrigin{release: "2", fish: "f1", published: true}, nil, status.ReplicaOtherData},
+		"its only species differs": {near, speciesOrigin{release: "1", fish: "f1", human: "0", published: true,
+			partial: true}, nil, status.ReplicaOtherData},
 		"other endpoints": {near, speciesOrigin{release: "1", fish: "f1", published: true, reformed: true}, nil,
 			status.ReplicaOtherEndpoints},
 	} {
@@ -64,4 +68,34 @@ func TestReportTellsWhyAReplicaIsUnused(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestFirstPullOfAReplica(t *testing.T) {
+	const host = "asia-replica"
+	pull := apispec.Pull{Serial: 7, Done: 41, Total: 100}
+
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := startReplicas(t, n, partialReplica, withReplica(host))
+		s.Server(host).Handle(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set(apispec.PullField, pull.Field())
+			w.WriteHeader(http.StatusServiceUnavailable)
+		})
+		time.Sleep(30 * time.Second)
+
+		if o := s.Node("asia-1").Status().Origins[1]; !o.FirstPull || *o.Pull != pull || o.Unused != "" {
+			t.Errorf("the replica is %+v, want the first pull %+v and no fault", o, pull)
+		}
+
+		s.asked()
+		s.miss("asia-1", humanGene)
+		if asked := s.asked(); !strings.Contains(asked, "europe-origin") {
+			t.Errorf("a miss went %q, want the long way", asked)
+		}
+
+		s.setOrigin(host, partialReplica)
+		time.Sleep(30 * time.Second)
+		if o := s.Node("asia-1").Status().Origins[1]; o.FirstPull || o.Pull != nil || o.State != "serving" {
+			t.Errorf("after its pull the replica is %+v, want it to serve", o)
+		}
+	})
 }

@@ -64,9 +64,7 @@ func (h *Handler) routes() http.Handler {
 func (h *Handler) Admin(hosts ...string) http.Handler {
 	r := chi.NewRouter()
 	r.Use(admin.Config{Hosts: hosts}.Guard)
-	r.Get("/livez", func(w http.ResponseWriter, r *http.Request) {
-		writeJSON(w, r, http.StatusOK, map[string]string{"state": "alive"})
-	})
+	r.Get("/livez", serveAlive)
 	r.Get("/readyz", h.serveReady)
 	r.Get("/status.json", h.serveAdminStatus)
 	r.HandleFunc("/debug/pprof/profile", pprof.Profile)
@@ -75,6 +73,10 @@ func (h *Handler) Admin(hosts ...string) http.Handler {
 		r.Method(http.MethodGet, "/metrics", h.cfg.Metrics.Handler())
 	}
 	return r
+}
+
+func serveAlive(w http.ResponseWriter, r *http.Request) {
+	writeJSON(w, r, http.StatusOK, map[string]string{"state": "alive"})
 }
 
 // serveAPI counts an API request, applies the limits, and passes it to the modules or the upstream.

@@ -54,6 +54,16 @@ func Listen(cfg ServeConfig) (*Server, error) {
 	if cfg.Handler == nil {
 		return nil, errors.New("origin: ServeConfig.Handler is nil")
 	}
+
+	s, err := bind(cfg)
+	if err != nil {
+		return nil, err
+	}
+	return s.attach(cfg.Handler)
+}
+
+// bind opens the sockets of a server that has no handler yet.
+func bind(cfg ServeConfig) (*Server, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -64,22 +74,34 @@ func Listen(cfg ServeConfig) (*Server, error) {
 			return nil, fmt.Errorf("origin: %w", err)
 		}
 	}
+
 	var err error
 	if s.public, err = s.sockets.Listen(cfg.Listen); err != nil {
 		return nil, fmt.Errorf("origin: listening on %q: %w", cfg.Listen, err)
 	}
-	s.publicServer = s.server(cfg.Handler)
 	if cfg.Admin != "" {
 		if s.admin, err = s.sockets.Listen(cfg.Admin); err != nil {
 			s.public.Close()
 			return nil, fmt.Errorf("origin: listening on %q for operators: %w", cfg.Admin, err)
 		}
+	}
+
+	s.sockets.CloseUnused(cfg.Logger)
+	return s, nil
+}
+
+// attach gives the sockets their handler, and returns s. After an error, it has closed them.
+func (s *Server) attach(h *Handler) (_ *Server, err error) {
+	s.cfg.Handler = h
+	cfg := s.cfg
+
+	s.publicServer = s.server(cfg.Handler)
+	if s.admin != nil {
 		s.admin = sockets.QuickACK(s.admin)
 
 		host, _, _ := net.SplitHostPort(cfg.Admin)
 		s.adminServer = s.server(cfg.Handler.Admin(host))
 	}
-	s.sockets.CloseUnused(cfg.Logger)
 
 	s.connections.Limit(sockets.Limits{Logger: cfg.Logger})
 	s.connections.Track(s.publicServer)
@@ -88,13 +110,26 @@ func Listen(cfg ServeConfig) (*Server, error) {
 	s.lane, err = lane.Wrap(s.public, s.publicServer, lane.Config{CallHandler: true, Disabled: cfg.NoFastPath,
 		BBR: !cfg.NoBBR, Budget: &cfg.Handler.cfg.Budget.memory})
 	if err != nil {
-		s.public.Close()
-		if s.admin != nil {
-			s.admin.Close()
-		}
+		s.closeListeners()
 		return nil, fmt.Errorf("origin: %w", err)
 	}
 	return s, nil
+}
+
+func (s *Server) closeListeners() {
+	s.public.Close()
+	if s.admin != nil {
+		s.admin.Close()
+	}
+}
+
+func (s *Server) reportReady() {
+	if !s.cfg.Systemd {
+		return
+	}
+	if err := s.sockets.Ready(); err != nil {
+		s.cfg.Logger.Error("cannot report readiness", "error", err)
+	}
 }
 
 const writeTimeout = 60 * time.Second
@@ -142,11 +177,7 @@ func (s *Server) Run(ctx context.Context) error {
 		go func() { failed <- s.adminServer.Serve(s.admin) }()
 	}
 	s.cfg.Logger.Info("serving", "addr", s.Addr().String(), "release", s.cfg.Handler.Catalogue().Release)
-	if s.cfg.Systemd {
-		if err := s.sockets.Ready(); err != nil {
-			s.cfg.Logger.Error("cannot report readiness", "error", err)
-		}
-	}
+	s.reportReady()
 
 	var first error
 	select {

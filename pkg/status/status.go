@@ -204,7 +204,10 @@ type Origin struct {
 	// Replica is set if the file of the node's region names the origin in replicas.
 	Replica bool `json:"replica,omitempty"`
 	// Unused tells why the node does not ask such a replica first. It is empty if it does, or has not probed it yet.
+	// A near replica among the later origins of the node has only the reasons that its catalogue gives.
 	Unused Disuse `json:"unused,omitempty"`
+	// FirstPull is set while a replica has no data yet. It takes no requests, and Pull has its progress.
+	FirstPull bool `json:"first_pull,omitempty"`
 	// BarredSample is set if the origin is Excluded because its made-up sample must not stand in for real data.
 	BarredSample bool `json:"barred_sample,omitempty"`
 	// OtherKey is set if the origin does not take the lead because it was published with another key.

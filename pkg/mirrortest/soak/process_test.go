@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -94,6 +95,11 @@ func (s *soak) reap(name string, l *life) {
 func (s *soak) probe(p *process) error {
 	if p.role == edge {
 		_, err := s.get("http://" + p.admin() + "/livez")
+		return err
+	}
+
+	if slices.Contains(p.command, "--follow") { // it listens before it has data
+		_, err := s.get("http://" + p.admin() + "/readyz")
 		return err
 	}
 

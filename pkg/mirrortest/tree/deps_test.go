@@ -204,13 +204,15 @@ origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/c
 	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
 
 cmd/internal/duration: github.com/spf13
+cmd/internal/bytesize:
+cmd/internal/published: aead.dev/minisign
 cmd/edge/internal/adminapi:
 cmd/edge/internal/edgetest: golang.org/x/sys
 cmd/edge/internal/geoupdate:
 cmd/edge/internal/gossipkeys:
 cmd/edge/internal/invite: cmd/edge/internal/pemkey golang.org/x/net/netutil
 cmd/edge/internal/livecheck: cmd/edge/internal/adminapi github.com/miekg/dns github.com/quic-go/quic-go
-	cmd/edge/internal/originfault
+	cmd/edge/internal/originfault cmd/internal/bytesize
 cmd/edge/internal/originfault:
 cmd/edge/internal/settings: cmd/edge/internal/adminapi cmd/edge/internal/geoupdate cmd/edge/internal/revision
 	cmd/internal/duration github.com/spf13 go.yaml.in/yaml/v4
@@ -224,6 +226,7 @@ cmd/edge/internal/node: cmd/edge/internal/adminapi cmd/edge/internal/geoupdate c
 cmd/edge/internal/ctl: cmd/edge/internal/adminapi cmd/edge/internal/invite cmd/edge/internal/livecheck
 	cmd/edge/internal/revision cmd/edge/internal/settings github.com/aymanbagabas/go-udiff github.com/spf13
 	cmd/edge/internal/gossipkeys cmd/internal/flaggroup golang.org/x/net/publicsuffix
+	aead.dev/minisign cmd/internal/bytesize cmd/internal/published
 cmd/edge: cmd/edge/internal/... cmd/internal/flaggroup github.com/spf13
 cmd/origin/internal/bgzf: github.com/klauspost/compress
 cmd/internal/flaggroup: github.com/spf13
@@ -234,8 +237,8 @@ cmd/origin/internal/organisms:
 cmd/origin/internal/prefetch:
 cmd/origin/internal/vepflags: github.com/spf13
 cmd/origin/internal/replica: aead.dev/minisign github.com/klauspost/compress golang.org/x/sync golang.org/x/sys
-	golang.org/x/time cmd/origin/internal/flagvalue github.com/spf13
-cmd/origin/internal/display:
+	golang.org/x/time cmd/internal/published cmd/origin/internal/flagvalue github.com/spf13
+cmd/origin/internal/display: cmd/internal/bytesize
 cmd/origin/internal/flagvalue: github.com/spf13
 cmd/origin/internal/source: cmd/internal/duration cmd/origin/internal/flagvalue cmd/origin/internal/memlimit
 	cmd/origin/internal/mirror cmd/origin/internal/replica github.com/spf13 golang.org/x/sync
@@ -293,7 +296,7 @@ mirrortest/mysql8: vitess.io/vitess
 
 // sharedLibraries may appear in several rows. Every other library belongs to one row.
 var sharedLibraries = []string{"github.com/go-chi/chi/v5", "go.yaml.in/yaml/v4", "github.com/klauspost/compress",
-	"golang.org/x/time",
+	"golang.org/x/time", "aead.dev/minisign",
 	"github.com/maxmind/mmdbwriter", "github.com/quic-go/quic-go", // the benchmark's database and HTTP/3 client
 	"golang.org/x/net/http2", "golang.org/x/net/http/httpguts",
 	"golang.org/x/sys", "github.com/miekg/dns",

@@ -32,7 +32,7 @@ var (
 	// shellBlock matches a block of commands, and the expected output if it follows.
 	shellBlock  = regexp.MustCompile("(?ms)^```sh(.*?)\n(.*?)^```\n(?:```text\n(.*?)^```\n)?")
 	blockMark   = regexp.MustCompile(`^( eventually)? on (.+)$`)
-	joinCommand = regexp.MustCompile(`edge join (mnjoin1-\w+)`)
+	joinCommand = regexp.MustCompile(`edge join (mnjoin1-\w+)(?:.* --public-key (\S+))?`)
 )
 
 // settleTime limits each wait. It is long because a node needs a minute to trust a link that has failed once.
@@ -41,9 +41,10 @@ const settleTime = 3 * time.Minute
 // A tutorial is a run of docs/tutorial.md.
 type tutorial struct {
 	*testing.T
-	machines map[string]*machine
-	tokens   []string // as edge invite printed them; nothing else passes between the machines
-	secrets  []string // the lines of europe-1's private keys, before and after their rotation
+	machines  map[string]*machine
+	tokens    []string // as edge invite printed them
+	publicKey string   // of the last invitation; nothing else passes between the machines
+	secrets   []string // the lines of europe-1's private keys, before and after their rotation
 }
 
 // TestTutorial runs the blocks of docs/tutorial.md as written, on machines that share no folder. Each machine boots a
@@ -93,7 +94,7 @@ func (u *tutorial) runBlock(mark, commands, want string) {
 	}
 	typed := commands
 	if len(u.tokens) > 0 {
-		typed = strings.ReplaceAll(commands, "TOKEN", u.tokens[len(u.tokens)-1])
+		typed = strings.NewReplacer("TOKEN", u.tokens[len(u.tokens)-1], "KEY", u.publicKey).Replace(commands)
 	}
 
 	names, begin := strings.Fields(parts[2]), time.Now()
@@ -124,6 +125,7 @@ func (u *tutorial) runBlock(mark, commands, want string) {
 	printed := joinCommand.FindStringSubmatch(outputs[0])
 	if printed != nil {
 		u.tokens = append(u.tokens, printed[1])
+		u.publicKey = printed[2]
 	}
 }
 

@@ -30,8 +30,9 @@ type setup struct {
 	written bool // an earlier run of the same command was killed after its last file
 
 	installation installation
-	invitation   *invitation // nil for edge init
-	memcached    string      // the server that was found on this machine, if any
+	invitation   *invitation   // nil for edge init
+	replica      *replicaFlags // nil without --replica
+	memcached    string        // the server that was found on this machine, if any
 }
 
 func initCommand() *cobra.Command {

@@ -31,6 +31,8 @@ const (
 	packagedDiskSize = "10GiB"
 	serviceUser      = "mirrornet-edge"
 
+	packagedOriginState = "/var/lib/mirrornet/origin"
+
 	socketDropIn = "/etc/systemd/system/edge.socket.d/listen.conf"
 	dropInStart  = "# Written by edge init or edge join. The address must equal listen.http in edge.yaml.\n" +
 		"[Socket]\nListenStream=\nListenStream="
@@ -122,6 +124,9 @@ func (s *setup) chooseFolder(c *cobra.Command, invitationID string) (err error) 
 	}
 
 	command := digest(fmt.Appendf(nil, "%q %q", invitationID, s.given))
+	if r := s.replica; r != nil {
+		command = digest(fmt.Appendf(nil, "%s %q %s %q", command, r.species, r.key, r.listen))
+	}
 	repeated := s.journal.Command == command
 	s.journal.Command = command
 
@@ -239,13 +244,20 @@ func dropInText(listen string) []byte {
 	return []byte(dropInStart + listen + "\n")
 }
 
-// prepareStart returns the command that starts the node.
+// hasOrigin reports whether this process can set up origin.service too.
+func (i installation) hasOrigin() bool { return i.group != nil && i.originUser != nil }
+
+func (i installation) usesSystemd() bool {
+	_, err := os.Stat("/run/systemd/system")
+	return err == nil && i.hasSocket
+}
+
+// prepareStart returns the command that starts some services, among them the edge.
 //
 // systemd cannot move the socket of a running service. So the socket is stopped here, while the running edge keeps its
 // own copy. The restart then ends that edge, and starts the socket at the new address.
-func (i installation) prepareStart(ctx context.Context, cfg settings.Config) string {
-	_, err := os.Stat("/run/systemd/system")
-	if err != nil || !i.hasSocket {
+func (i installation) prepareStart(ctx context.Context, cfg settings.Config, services ...string) string {
+	if !i.usesSystemd() {
 		return textIf(i.group != nil, "runuser -u "+serviceUser+" -- ") + "edge serve --config " + shellWord(cfg.File)
 	}
 
@@ -253,11 +265,14 @@ func (i installation) prepareStart(ctx context.Context, cfg settings.Config) str
 	defer cancel()
 	systemctl := func(args ...string) bool { return exec.CommandContext(ctx, "systemctl", args...).Run() == nil }
 
+	names := strings.Join(services, " ")
+	disabled := func(service string) bool { return !systemctl("--quiet", "is-enabled", service) }
+
 	if !systemctl("stop", "edge.socket") || !systemctl("daemon-reload") {
-		return "systemctl daemon-reload && systemctl stop edge.socket edge && systemctl start edge"
+		return "systemctl daemon-reload && systemctl stop edge.socket " + names + " && systemctl start " + names
 	}
-	if !systemctl("--quiet", "is-enabled", "edge") {
-		return "systemctl enable edge && systemctl restart edge"
+	if slices.ContainsFunc(services, disabled) {
+		return "systemctl enable " + names + " && systemctl restart " + names
 	}
-	return "systemctl restart edge"
+	return "systemctl restart " + names
 }

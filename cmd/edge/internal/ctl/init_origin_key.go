@@ -31,7 +31,7 @@ const (
 
 const originFlagsText = `# Written by edge init or edge join. origin.service adds these flags to those of origin.env.
 # Add the address of each further edge to --edges, with commas. Apply changes with: systemctl restart origin
-` + originFlagsVariable + `="--edges %s --edge-key-file %s"
+` + originFlagsVariable + `="%s"
 `
 
 func originKeyQuestion() question {
@@ -74,21 +74,29 @@ func (s *setup) originKey() ([]byte, error) {
 }
 
 // originFiles returns origin.key, and the flags for the installed origin if this node uses that.
-func (s *setup) originFiles(key []byte) ([]newFile, error) {
-	if key == nil {
-		return nil, nil
+func (s *setup) originFiles(key []byte) (files []newFile, err error) {
+	var flags []string
+	if key != nil {
+		path, err := filepath.Abs(filepath.Join(s.dir, originKeyFile))
+		if err != nil {
+			return nil, err
+		}
+
+		files = append(files, newFile{name: originKeyFile, data: key, mode: serviceMode})
+		flags = append(flags, "--edges", s.edgeAddresses(), "--edge-key-file", path)
 	}
 
-	files := []newFile{{name: originKeyFile, data: key, mode: serviceMode}}
-
-	canShare := s.installation.group != nil && s.installation.originUser != nil
-	if !canShare || !s.hasLocalOrigin() || s.existingFile(originFlagsFile) != "" {
+	needed := key != nil && s.hasLocalOrigin() && s.existingFile(originFlagsFile) == ""
+	if s.replica != nil {
+		needed = true
+		flags = append(flags, s.replica.followFlags(s.values["listen-http"], replicaFolder))
+	}
+	if !needed || !s.installation.hasOrigin() {
 		return files, nil
 	}
 
-	path, err := filepath.Abs(filepath.Join(s.dir, originKeyFile))
-	text := fmt.Appendf(nil, originFlagsText, s.edgeAddresses(), path)
-	return append(files, newFile{name: originFlagsFile, data: text, mode: publicMode}), err
+	text := fmt.Appendf(nil, originFlagsText, strings.Join(flags, " "))
+	return append(files, newFile{name: originFlagsFile, data: text, mode: publicMode}), nil
 }
 
 // originHosts returns the hosts of --origins.
@@ -150,7 +158,7 @@ func (s *setup) printOriginFlags(out io.Writer, cfg settings.Config) {
 	}
 
 	flags := s.existingFile(originFlagsFile)
-	if flags != "" {
+	if flags != "" && s.replica == nil {
 		fmt.Fprintf(out, "This machine's origin reads its flags for edges from %s. Run: systemctl try-restart origin\n", flags)
 	}
 }

@@ -108,7 +108,7 @@ func (s *setup) write(c *cobra.Command, finish func(*writer) error) (err error) 
 
 	fmt.Fprintf(out, "wrote %s\n", strings.Join(w.written, "\nwrote "))
 	s.printWarnings(out, cfg, m)
-	s.printNextSteps(out, cfg, m, s.installation.prepareStart(c.Context(), cfg))
+	s.printNextSteps(c, cfg, m)
 	os.Remove(s.journal.path()) // beside edge.yaml, a journal does no harm
 	return nil
 }
@@ -129,8 +129,8 @@ func (s *setup) finishEarlierRun(c *cobra.Command) error {
 		return err
 	}
 
-	fmt.Fprintf(c.OutOrStdout(), "An earlier run has written all files of node %s.\nStart the node: %s\n",
-		cfg.Node, s.installation.prepareStart(c.Context(), cfg))
+	fmt.Fprintf(c.OutOrStdout(), "An earlier run has written all files of node %s.\n", cfg.Node)
+	s.printStart(c, cfg)
 	return os.Remove(s.journal.path())
 }
 
@@ -283,13 +283,18 @@ func (s *setup) printWarnings(out io.Writer, cfg settings.Config, m *region.Map)
 	}
 }
 
-// printNextSteps tells the operator what to do. start is the command that starts the node.
-func (s *setup) printNextSteps(out io.Writer, cfg settings.Config, m *region.Map, start string) {
+// printNextSteps tells the operator what to do.
+func (s *setup) printNextSteps(c *cobra.Command, cfg settings.Config, m *region.Map) {
+	out := c.OutOrStdout()
 	fmt.Fprintln(out)
 	if s.invitation != nil {
 		fmt.Fprintf(out, "Joined the network as node %s of region %s.\n", cfg.Node, cfg.Region)
 	}
-	fmt.Fprintf(out, "Start the node: %s\n", start)
+	if s.replica != nil {
+		fmt.Fprintf(out, "It gets a replica of %s. Until that has pulled, misses go the long way.\n",
+			strings.Join(s.replica.species, ", "))
+	}
+	s.printStart(c, cfg)
 
 	r, _ := m.Region(cfg.Region)
 	fmt.Fprintf(out, "Links and redirects use %s and %s, so clients must reach these URLs.\n", r.URL, m.CanonicalURL())

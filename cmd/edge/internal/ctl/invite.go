@@ -33,10 +33,15 @@ and only at the node that issued it.
 With the operator's key, the invitation lets a new region choose any URL. Without
 it, the URL must match announced.urls in network.yaml.
 
+With --replica, the new node gets a copy of some species, which follows each
+publication. The leading origin must serve a published data folder with --offer.
+
 The token is worth the gossip key, so the command needs the admin token or that
 key. The new machine connects to this node's TCP port 7947 (invite.listen).`,
-		Example: "  edge invite --region africa\n  edge invite --region africa --for 7d",
-		Args:    noInviteArgs}
+		Example: `  edge invite --region africa
+  edge invite --region africa --for 7d
+  edge invite --region africa --replica human,mouse --public-key publish.pub`,
+		Args: noInviteArgs}
 
 	// Every setting has a flag, so --region exists already.
 	cl := newClient(c, "region", "operator-key-file")
@@ -44,6 +49,7 @@ key. The new machine connects to this node's TCP port 7947 (invite.listen).`,
 	lifetime := settings.DurationFlag(c.Flags(), "for", 24*time.Hour, "how long the token is valid, at most 30d")
 	address := c.Flags().String("address", "",
 		"`address`, with or without a port, at which the new machine reaches this node (default: its gossip address)")
+	addReplicaFlags(c)
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		name := region.Name(c.Flags().Lookup("region").Value.String())
@@ -56,7 +62,11 @@ key. The new machine connects to this node's TCP port 7947 (invite.listen).`,
 			return cli.Usagef("%w", err)
 		}
 
-		var err error
+		replica, err := inviteReplica(cl)
+		if err != nil {
+			return err
+		}
+
 		request.Grant, err = signGrant(cl, name)
 		if err != nil {
 			return err
@@ -66,8 +76,8 @@ key. The new machine connects to this node's TCP port 7947 (invite.listen).`,
 			return err
 		}
 
-		var issued invite.Issued
-		if err := changeInvitations(cl, http.MethodPost, "/invitations", request, &issued); err != nil {
+		issued := printedInvitation{Replica: replica}
+		if err := changeInvitations(cl, http.MethodPost, "/invitations", request, &issued.Issued); err != nil {
 			return err
 		}
 		return cl.print(c.OutOrStdout(), issued, func(t *tabwriter.Writer) { printIssued(t, issued, sameNodeFlags(c)) })
@@ -155,8 +165,14 @@ func signGrant(cl *client, name region.Name) ([]byte, error) {
 	return json.Marshal(grant)
 }
 
-func printIssued(t *tabwriter.Writer, i invite.Issued, sameNode string) {
-	fmt.Fprintf(t, "Run this on the new machine:\n\n  edge join %s%s\n\n", i.Token,
+// printedInvitation is the output of edge invite. The node knows nothing of the replica.
+type printedInvitation struct {
+	invite.Issued
+	Replica *invitedReplica `json:"replica,omitempty"`
+}
+
+func printIssued(t *tabwriter.Writer, i printedInvitation, sameNode string) {
+	fmt.Fprintf(t, "Run this on the new machine:\n\n  edge join %s%s%s\n\n", i.Token, i.Replica.joinFlags(),
 		textIf(!i.RegionExists, " --url URL --country CODE"))
 
 	switch {
@@ -167,6 +183,10 @@ func printIssued(t *tabwriter.Writer, i invite.Issued, sameNode string) {
 	default:
 		fmt.Fprintf(t, "It adds region %s. CODE is its country, like ZA. The invitation lacks the operator's signature,\n"+
 			"so URL must match announced.urls in network.yaml.\n", i.Region)
+	}
+
+	if i.Replica != nil {
+		i.Replica.describe(t)
 	}
 
 	host, port, _ := net.SplitHostPort(i.Address)

@@ -28,7 +28,10 @@ nothing is written and the token stays valid. If the command is killed, run it
 again within an hour.
 
 The flags are those of edge init, and override what the command finds. A new
-region needs --url and --country. A further node of a region needs no flag.`,
+region needs --url and --country. A further node of a region needs no flag.
+
+With --replica, an origin on this machine follows the network's published data.
+The command sets up the installed origin, or else prints how to start one.`,
 		Example: `  edge join mnjoin1-… --url https://africa.example.org --country ZA
   edge join --token-file token.txt --node africa-2`,
 		Args: cobra.ArbitraryArgs}
@@ -36,6 +39,9 @@ region needs --url and --country. A further node of a region needs no flag.`,
 	s := newSetup(c, "the installed settings folder, else the working directory")
 	file := c.Flags().String("token-file", "", "`file` that holds the token")
 	skipPorts := c.Flags().Bool("skip-port-check", false, "join although the inviting node cannot reach this machine yet")
+	addReplicaFlags(c)
+	c.Flags().String("replica-listen", "",
+		"with --replica: `address` of its origin (default: the installed one's, else "+defaultOriginListen+")")
 
 	c.RunE = func(c *cobra.Command, args []string) error {
 		token, err := readToken(c, args, *file)
@@ -43,9 +49,17 @@ region needs --url and --country. A further node of a region needs no flag.`,
 			return err
 		}
 
+		s.replica, err = readReplicaFlags(c)
+		if err != nil {
+			return err
+		}
+
 		s.readFlags(c)
 		if err := s.chooseFolder(c, token.ID); err != nil {
 			return err
+		}
+		if err := s.placeReplica(); err != nil {
+			return cli.Usagef("%w; nothing was written", err)
 		}
 		if s.written {
 			return s.finishEarlierRun(c)
@@ -61,6 +75,9 @@ region needs --url and --country. A further node of a region needs no flag.`,
 		s.findMemcached(c)
 		if err := s.ask(c, cli.IsTerminal(c.InOrStdin())); err != nil {
 			return err
+		}
+		if err := s.appendReplica(); err != nil {
+			return cli.Usagef("%w; nothing was written", err)
 		}
 
 		if err := s.checkApplication(c, client, *skipPorts); err != nil {

@@ -145,7 +145,7 @@ func (s *setup) invitationWarnings(cfg settings.Config) []string {
 	sameMachine := i.local.IsLoopback() || slices.ContainsFunc(i.Members[:min(1, len(i.Members))],
 		func(inviter netip.AddrPort) bool { return inviter.Addr() == i.Seen })
 	for _, origin := range cfg.Origins {
-		if !ownOrigins && !sameMachine && isLoopbackHost(origin.Hostname()) {
+		if !ownOrigins && !sameMachine && isLoopbackHost(origin.Hostname()) && !s.replica.isAt(origin) {
 			list = append(list, fmt.Sprintf("origins: %s is on the loopback of %s, which this machine cannot reach; "+
 				"run an origin here too, or write a reachable one in %s", origin, i.Inviter, cfg.File))
 		}

@@ -122,7 +122,7 @@ func TestWordsOnInvitationsAndPorts(t *testing.T) {
 	for _, issued := range []invite.Issued{{Address: "127.0.0.1:7947", RegionExists: true},
 		{Address: "192.0.2.1:7947", Signed: true}, {Address: "[2001:db8::1]:443"}} {
 		issued.Token, issued.ID, issued.Region, issued.Expires = "TOKEN", "0123abcd", "africa", time.Unix(2e9, 0)
-		printIssued(table, issued, "")
+		printIssued(table, printedInvitation{Issued: issued}, "")
 		fmt.Fprintln(table)
 	}
 	table.Flush()

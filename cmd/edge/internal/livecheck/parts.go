@@ -15,6 +15,7 @@ import (
 
 	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/cmd/edge/internal/originfault"
+	"mirrornet/cmd/internal/bytesize"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/region"
@@ -284,7 +285,19 @@ func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (re
 }
 
 func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) Result {
+	leaderAdvice := originfault.LeaderAdvice(o, group.states)
+
 	switch {
+	case o.FirstPull && o.Pull != nil:
+		return judgeFirstPull(*o.Pull, group)
+
+	case o.Role.Differs() && (o.Replica || o.Near) && leaderAdvice != "":
+		return warning("it has other data than the node serves").advise("%s", leaderAdvice)
+
+	case o.Role.Differs() && !o.Replica && o.Unused != "":
+		return warning("it has other data than the node serves").
+			advise("Let the replica pull the publication that the leading origin serves.")
+
 	case o.Role.Differs() && o.Replica: // a promotion would give the replica's data to this region alone
 		return warning("it has other data than the node serves").
 			advise("Correct replicas in the region's file, or let the replica pull the leading origin's data again.")
@@ -299,7 +312,7 @@ func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) R
 	case o.State != string(health.Serving):
 		r := failed("the node does not reach it: %s", cmp.Or(group.causes[base], c.probeError(base))).
 			advise("Start the origin, let this node through its firewall, or correct origins or the region's replicas.")
-		if slices.ContainsFunc(group.states, func(o status.Origin) bool { return o.State == string(health.Serving) }) {
+		if group.serves() {
 			r.State = Warning
 		}
 		return r
@@ -318,6 +331,25 @@ func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) R
 		return ok("serving release %s", o.Release)
 	}
 	return ok("serving")
+}
+
+// serves reports whether the node reaches any of the origins.
+func (g originGroup) serves() bool {
+	return slices.ContainsFunc(g.states, func(o status.Origin) bool { return o.State == string(health.Serving) })
+}
+
+func judgeFirstPull(pull apispec.Pull, group originGroup) Result {
+	progress := "starting its first pull"
+	if pull.Total > 0 {
+		percent := int(100 * float64(min(pull.Done, pull.Total)) / float64(pull.Total))
+		progress = fmt.Sprintf("pulling serial %d, %d%% of %s", pull.Serial, percent, bytesize.Text(pull.Total))
+	}
+
+	if !group.serves() {
+		return failed("%s, and the node reaches no other origin", progress).
+			advise("Wait for the pull, or start another origin.")
+	}
+	return ok("%s; until then misses go the long way", progress)
 }
 
 // probeError returns the last error of the node's probes of an origin.

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"mirrornet/cmd/edge/internal/adminapi"
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/status"
 )
 
@@ -32,5 +33,31 @@ func TestOriginThatMustNotLead(t *testing.T) {
 			t.Fatalf("%+v: got %+v, want one line for each origin, and no fault of the first", standby, results)
 		}
 		expect(t, results[1], Warning, want)
+	}
+}
+
+func TestReplicaThatTakesNoMisses(t *testing.T) {
+	pulling := status.Origin{State: "unreachable", FirstPull: true, Pull: &apispec.Pull{Serial: 7, Done: 5e8, Total: 2e9}}
+	failing := status.Origin{State: "unreachable", FirstPull: true, Pull: &apispec.Pull{Failing: true}}
+	differing := status.Origin{State: "serving", Role: status.OtherData, Near: true, Unused: status.ReplicaOtherData,
+		Published: &status.Published{Serial: 2}}
+
+	for _, c := range []struct {
+		leading *status.Published
+		replica status.Origin
+		state   State
+		want    string
+	}{
+		{nil, pulling, OK, "serial 7, 25% of 2.0 GB"},
+		{nil, failing, Warning, "fails to pull"},
+		{nil, differing, Warning, "run origin publish"},
+		{&status.Published{Serial: 1}, differing, Warning, "wait for the leading origin's pull"},
+		{&status.Published{Serial: 3}, differing, Warning, "Let the replica pull"},
+	} {
+		c.replica.Order = 2
+		states := []status.Origin{{Order: 1, State: "serving", Role: status.Leading, Published: c.leading}, c.replica}
+
+		results := newChecker().judgeOrigins(originGroup{states: states}, make([]adminapi.Origin, 2))
+		expect(t, results[len(results)-1], c.state, c.want)
 	}
 }

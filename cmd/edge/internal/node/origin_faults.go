@@ -30,7 +30,7 @@ func registerOriginMetrics(m *observe.Metrics, report func() status.Report) {
 		originfault.Behind)
 	gauge("mirrornet_replicas_failing", "Responding replicas that fail to pull or to serve a publication.",
 		originfault.PullFails)
-	gauge("mirrornet_replicas_unused", "Replicas in the region's file that this node does not ask first.",
+	gauge("mirrornet_replicas_unused", "Replicas of the region that this node does not ask first.",
 		originfault.Unused)
 	gauge("mirrornet_origins_other_limits", "Responding origins with other limits than the leading origin.",
 		originfault.OtherLimits)

@@ -3,8 +3,10 @@
 package originfault
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/health"
@@ -60,10 +62,13 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 
 		if o.Unused != "" {
 			why, advice := explainDisuse(o.Unused)
+			if o.Unused == status.ReplicaOtherData {
+				advice = cmp.Or(LeaderAdvice(o, origins), advice)
+			}
 			add(Unused, "the replica is unused, because "+why, advice)
 		}
 
-		responds := o.State == string(health.Serving) || o.Role == status.Excluded
+		responds := o.State == string(health.Serving) || o.Role == status.Excluded || o.FirstPull
 		if !responds {
 			continue
 		}
@@ -95,6 +100,22 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 		}
 	}
 	return faults
+}
+
+// LeaderAdvice returns the advice for a replica whose data differs because of the leading origin, or "".
+func LeaderAdvice(replica status.Origin, origins []status.Origin) string {
+	i := slices.IndexFunc(origins, func(o status.Origin) bool { return o.Role == status.Leading })
+	if i < 0 || replica.Published == nil || replica.OtherKey {
+		return ""
+	}
+
+	switch leading := origins[i].Published; {
+	case leading == nil:
+		return "The leading origin has unpublished changes: run origin publish again."
+	case leading.Serial < replica.Published.Serial:
+		return "The replica is ahead: wait for the leading origin's pull."
+	}
+	return ""
 }
 
 // Promotion returns the command that promotes an origin. dataset is empty for the default one.

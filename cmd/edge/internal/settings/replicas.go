@@ -2,6 +2,7 @@ package settings
 
 import (
 	"fmt"
+	"net"
 	"slices"
 
 	"mirrornet/cmd/edge/internal/adminapi"
@@ -46,6 +47,11 @@ func (c Config) ForNewcomer(name region.Name, m *region.Map, states []status.Ori
 
 	c.Origins, c.OriginOptions = nil, nil
 	for i, o := range origins {
+		if len(c.Origins) > 0 && owners[i] == "" && isOwnReplica(origins, states, i) {
+			omitted = append(omitted, fmt.Sprintf("%s in origins (on that machine's loopback)", o.URL))
+			continue
+		}
+
 		switch owners[i] {
 		case "":
 			c.addOrigin(o)
@@ -55,6 +61,17 @@ func (c Config) ForNewcomer(name region.Name, m *region.Map, states []status.Ori
 		}
 	}
 	return c, omitted
+}
+
+// isOwnReplica reports whether a later origin serves only this machine. On another one, the package runs the sample at
+// that address. If the first origin is on loopback too, the nodes share a machine, and may share a plain standby.
+func isOwnReplica(origins []region.Origin, states []status.Origin, i int) bool {
+	onLoopback := func(o region.Origin) bool {
+		return o.URL.Hostname() == "localhost" || net.ParseIP(o.URL.Hostname()).IsLoopback()
+	}
+
+	pulls := i < len(states) && (states[i].Published != nil || states[i].FirstPull)
+	return onLoopback(origins[i]) && (pulls || !onLoopback(origins[0]))
 }
 
 // ownerOf returns a region whose file names o as a replica, or "". Among several, it prefers the given one.

@@ -20,10 +20,11 @@ func TestOriginsForNewcomer(t *testing.T) {
 	}
 
 	states := map[string]status.Origin{
-		"leader":  {Near: true, Published: &status.Published{}},
-		"near":    {Near: true, Published: &status.Published{}},
-		"far":     {Published: &status.Published{}},
-		"standby": {Near: true},
+		"leader":    {Near: true, Published: &status.Published{}},
+		"near":      {Near: true, Published: &status.Published{}},
+		"far":       {Published: &status.Published{}},
+		"127.0.0.2": {FirstPull: true},
+		"standby":   {Near: true},
 	}
 
 	for _, tt := range []struct {
@@ -37,6 +38,10 @@ func TestOriginsForNewcomer(t *testing.T) {
 		{"named leader", "europe", "leader", 1},
 		{"named", "europe", "named", 0},
 		{"leader near far standby", "europe", "leader far standby", 1},
+		{"leader 127.0.0.1:8000", "asia", "leader", 1},
+		{"leader localhost standby", "europe", "leader standby", 1},
+		{"localhost 127.0.0.1:8000", "asia", "localhost 127.0.0.1:8000", 0},
+		{"localhost 127.0.0.2", "asia", "localhost", 1},
 		{"leader near", "asia", "leader near", 0},
 	} {
 		c := Config{Region: "asia"}

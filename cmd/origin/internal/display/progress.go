@@ -12,6 +12,7 @@ import (
 	"time"
 	"unsafe"
 
+	"mirrornet/cmd/internal/bytesize"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/redact"
@@ -145,17 +146,7 @@ func Notes(stderr io.Writer, notes []string) {
 }
 
 // Bytes writes a size in decimal units, such as 1.2 GB or 340 MB.
-func Bytes(n int64) string {
-	size, units := float64(n)/1000, []string{"kB", "MB", "GB", "TB", "PB"}
-	for size >= 999.5 && len(units) > 1 {
-		size, units = size/1000, units[1:]
-	}
-
-	if size < 9.95 {
-		return fmt.Sprintf("%.1f %s", size, units[0])
-	}
-	return fmt.Sprintf("%.0f %s", size, units[0])
-}
+func Bytes(n int64) string { return bytesize.Text(n) }
 
 // Result prints a command's report as JSON if --output asks for that, and otherwise its text.
 func Result(w io.Writer, output string, report any, text string) error {

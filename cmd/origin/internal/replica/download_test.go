@@ -17,6 +17,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"mirrornet/cmd/internal/published"
 	"mirrornet/pkg/genomedb/folder"
 )
 
@@ -243,7 +244,7 @@ func TestNotesOfAPublication(t *testing.T) {
 		{1, 2, "", "--serial 1 has no effect, because the folder has the serial 2"},
 		{2, 2, "", ""},
 		{9, 9, "", ""},
-		{0, 9, "2", "had the key " + keyID(p.key.ID())},
+		{0, 9, "2", "had the key " + published.KeyID(p.key.ID())},
 	} {
 		notes, c := "", p.config()
 		c.Serial, c.KeyFile = step.serial, p.keyFile+step.key

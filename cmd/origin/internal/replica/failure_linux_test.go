@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/cmd/internal/published"
 	"mirrornet/pkg/genomedb/folder"
 )
 
@@ -22,7 +23,7 @@ type killPlan struct {
 }
 
 func (plan killPlan) run(t *testing.T) {
-	key, err := ParsePublicKey(plan.Key)
+	key, err := published.ParseKey(plan.Key)
 	must(t, err)
 
 	kill := sync.OnceFunc(func() { time.AfterFunc(plan.Delay, func() { syscall.Kill(os.Getpid(), syscall.SIGKILL) }) })

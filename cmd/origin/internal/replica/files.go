@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/cmd/internal/published"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
 )
@@ -62,9 +63,6 @@ func namesOf(files []file) []string {
 	return names
 }
 
-// sharedKinds are the kinds of database that requests about any species read.
-var sharedKinds = []string{"stable_ids", "ontology", "metadata", "homologies"}
-
 // lacking returns the databases that a replica of some species and kinds does not hold. It holds the shared kinds, and
 // the core database and the chains of each selected one.
 func lacking(m *folder.Manifest, species, kinds []string) (map[string]bool, error) {
@@ -86,7 +84,7 @@ func lacking(m *folder.Manifest, species, kinds []string) (map[string]bool, erro
 	lacks := map[string]bool{}
 	for _, d := range m.Databases {
 		neededCore := (d.Kind == "core" || d.Kind == "chain") && owners[d.Owner]
-		if !selected[d.Name] && !neededCore && !slices.Contains(sharedKinds, d.Kind) {
+		if !selected[d.Name] && !neededCore && !slices.Contains(published.SharedKinds, d.Kind) {
 			lacks[d.Name] = true
 		}
 	}

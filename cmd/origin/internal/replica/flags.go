@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"mirrornet/cmd/internal/published"
 	"mirrornet/cmd/origin/internal/flagvalue"
 	"mirrornet/pkg/cli"
 )
@@ -39,7 +40,7 @@ func (flags Flags) Config(dir string, sources []string) (Config, error) {
 		return c, cli.Usagef("a pull requires --public-key KEY, the last line that origin publish prints")
 	}
 	for _, text := range flags.keys {
-		key, err := ParsePublicKey(text)
+		key, err := published.ParseKey(text)
 		if err != nil {
 			return c, cli.Usagef("--public-key: %w", err)
 		}

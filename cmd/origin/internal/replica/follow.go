@@ -64,6 +64,9 @@ func (f *Follower) Status() Status {
 	return f.status
 }
 
+// HasData reports whether the folder can be served, so that Prepare returns at once.
+func (f *Follower) HasData() bool { return isServable(f.config.Dir) }
+
 // Prepare pulls if the folder cannot be served. It waits for sources that are down or have nothing published.
 func (f *Follower) Prepare(ctx context.Context) error {
 	if isServable(f.config.Dir) {

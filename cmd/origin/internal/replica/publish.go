@@ -14,6 +14,7 @@ import (
 
 	"aead.dev/minisign"
 
+	"mirrornet/cmd/internal/published"
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/genomedb/folder"
 )
@@ -241,7 +242,7 @@ func signManifest(ctx context.Context, w *folder.Writer, key minisign.PrivateKey
 	}
 	if err == nil && previous.parsed.KeyID != key.ID() {
 		c.Note("the previous publication had the key %s; give each replica the new public key",
-			keyID(previous.parsed.KeyID))
+			published.KeyID(previous.parsed.KeyID))
 	}
 	return w.Publish(text, sign(key, text, serial, at))
 }

@@ -15,6 +15,7 @@ import (
 
 	"aead.dev/minisign"
 
+	"mirrornet/cmd/internal/published"
 	"mirrornet/pkg/genomedb/folder"
 )
 
@@ -92,7 +93,7 @@ func TestOnlyPublishedFilesAreOffered(t *testing.T) {
 	}
 
 	// The signature, the manifest's copy with its signature, and three files in both forms.
-	if paths, key := offered(p.dir); len(paths) != 9 || key != keyID(p.key.ID()) {
+	if paths, key := offered(p.dir); len(paths) != 9 || key != published.KeyID(p.key.ID()) {
 		t.Errorf("the key is %q, and the files are %q", key, paths)
 	}
 
@@ -129,7 +130,7 @@ func TestOtherTools(t *testing.T) {
 	run("minisign", "-G", "-W", "-s", p.keyFile, "-p", p.keyFile+".pub")
 	p.publish()
 
-	key, err := ParsePublicKey(p.keyFile + ".pub")
+	key, err := published.ParseKey(p.keyFile + ".pub")
 	must(t, err)
 	if !key.Equal(p.key) {
 		t.Errorf("the public keys differ: %v and %v", key, p.key)
@@ -207,7 +208,7 @@ func FuzzKeyFile(f *testing.F) {
 	load := func(t *testing.T, text string) (ids [2]uint64) {
 		must(t, os.WriteFile(path, []byte(text), 0o600))
 
-		public, publicErr := ParsePublicKey(path)
+		public, publicErr := published.ParseKey(path)
 		if publicErr == nil {
 			ids[0] = public.ID()
 		}

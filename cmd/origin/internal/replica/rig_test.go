@@ -16,6 +16,7 @@ import (
 	"testing"
 	"testing/iotest"
 
+	"mirrornet/cmd/internal/published"
 	"mirrornet/pkg/genomedb/folder"
 )
 
@@ -118,7 +119,7 @@ func (p *publisher) publish() PublishReport {
 	report, err := Publish(p.t.Context(), p.config())
 	must(p.t, err)
 
-	p.key, err = ParsePublicKey(report.PublicKey)
+	p.key, err = published.ParseKey(report.PublicKey)
 	must(p.t, err)
 	return report
 }

@@ -16,6 +16,7 @@ import (
 
 	"aead.dev/minisign"
 
+	"mirrornet/cmd/internal/published"
 	"mirrornet/pkg/genomedb/folder"
 )
 
@@ -90,7 +91,7 @@ func (s *signature) highestSerial() int64 { return cmp.Or(s.serial, math.MaxInt6
 func (s *signature) signer(keys []PublicKey) (PublicKey, error) {
 	i := slices.IndexFunc(keys, func(key PublicKey) bool { return key.ID() == s.parsed.KeyID })
 	if i < 0 {
-		return PublicKey{}, fmt.Errorf("it is signed by the key %s, which is not a --public-key", keyID(s.parsed.KeyID))
+		return PublicKey{}, fmt.Errorf("it is signed by the key %s, which is not a --public-key", published.KeyID(s.parsed.KeyID))
 	}
 
 	// The library verifies a comment only together with its file.

@@ -213,6 +213,11 @@ func serve(ctx context.Context, cfg config) (err error) {
 	}
 	defer stopTracing()
 
+	sockets := &listeners{config: origin.ServeConfig{Listen: cfg.listen, Admin: cfg.admin, Logger: logger,
+		Notice: cfg.notice, Drain: cfg.drain, Systemd: true, NoFastPath: !cfg.fastPath, NoBBR: !cfg.bbr}}
+	defer sockets.close()
+	cfg.sources.OnFirstPull = sockets.reportFirstPull
+
 	sources, err := cfg.sources.Open(ctx, common, cfg.memory.Bytes())
 	for _, s := range sources {
 		defer s.Close()
@@ -223,7 +228,7 @@ func serve(ctx context.Context, cfg config) (err error) {
 	if err != nil {
 		return err
 	}
-	return cfg.listenAndServe(ctx, sources, logger)
+	return cfg.listenAndServe(ctx, sources, sockets)
 }
 
 // common returns the settings that all sources share.
@@ -234,12 +239,10 @@ func (cfg config) common(governor *memlimit.Governor, logger *slog.Logger) origi
 }
 
 // listenAndServe serves requests until ctx ends or a source fails.
-func (cfg config) listenAndServe(ctx context.Context, sources []*source.Source, logger *slog.Logger) error {
-	h := sources[0].Handler
-	s, err := origin.Listen(origin.ServeConfig{Listen: cfg.listen, Admin: cfg.admin, Handler: h, Logger: logger,
-		Notice: cfg.notice, Drain: cfg.drain, Systemd: true, NoFastPath: !cfg.fastPath, NoBBR: !cfg.bbr})
+func (cfg config) listenAndServe(ctx context.Context, sources []*source.Source, sockets *listeners) error {
+	s, err := sockets.serverOf(sources[0].Handler)
 	if err != nil {
-		return fmt.Errorf("%w; choose another address or stop the process that uses it", err)
+		return err
 	}
 	fmt.Fprintf(cfg.stdout, "serving http://%s\n", reachable(s.Addr()))
 

@@ -55,6 +55,9 @@ func (cfg followFlags) check(db string) error {
 	return err
 }
 
+// A FirstPullFunc is called before a replica without data begins to pull. Its error ends the start.
+type FirstPullFunc func(progress func() apispec.Pull) error
+
 // openReplica makes the source follow a published folder. If --db cannot be served yet, it waits for the first pull.
 func (s *Source) openReplica(ctx context.Context, cfg Flags) error {
 	config, err := cfg.follow.pull.Config(cfg.DB, cfg.follow.sources)
@@ -63,6 +66,17 @@ func (s *Source) openReplica(ctx context.Context, cfg Flags) error {
 	}
 
 	follower := replica.NewFollower(config, cfg.follow.every, s.Config.Logger)
+	if s.onFirstPull != nil && !follower.HasData() {
+		err := s.onFirstPull(func() apispec.Pull {
+			now := follower.Status()
+			failing := now.Failing && !now.Pulling // a source that started a moment later must not mark the whole pull
+			return apispec.Pull{Serial: now.Serial, Done: now.Done, Total: now.Total, Failing: failing}
+		})
+		if err != nil {
+			return err
+		}
+	}
+
 	err = follower.Prepare(ctx)
 	if ctx.Err() != nil {
 		return ctx.Err()

@@ -18,6 +18,8 @@ import (
 type List struct {
 	// Grows lets the sources use [Source.SetLoadable].
 	Grows bool
+	// OnFirstPull may be nil.
+	OnFirstPull FirstPullFunc
 
 	complete []Flags
 	current  Flags // the flags write here
@@ -101,7 +103,7 @@ func (l *List) Open(ctx context.Context, common origin.Config, memory int64) ([]
 	byHost := map[string]*origin.Handler{}
 	for i, flags := range slices.Backward(l.all()) {
 		flags.Upstream.memory = memory / 4 / max(mirrors, 1)
-		s := &Source{Name: flags.name(), Config: common, memory: memory}
+		s := &Source{Name: flags.name(), Config: common, memory: memory, onFirstPull: l.OnFirstPull}
 		opened = slices.Insert(opened, 0, s)
 
 		if len(l.complete) > 0 {

@@ -137,6 +137,8 @@ type Source struct {
 	follow  func(ctx context.Context, h *origin.Handler) error
 	closers []func()
 
+	onFirstPull FirstPullFunc // may be nil
+
 	switches switches
 	loadable atomic.Pointer[Loadable]
 }

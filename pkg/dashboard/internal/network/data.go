@@ -113,7 +113,7 @@ func holdings(r *status.Report) (rows []holdingRow) {
 		before := len(rows)
 		for _, d := range datasets {
 			for _, o := range d.Origins {
-				if o.Near {
+				if o.Near || o.FirstPull { // the distance is measured only once it serves
 					key := fmt.Sprint(g.Name, " ", d.Name, " ", o.Order)
 					rows = append(rows, holdingRow{Origin: o, Key: key, Region: g.Name, Dataset: d.Name})
 				}
@@ -155,6 +155,8 @@ func datasetsOf(r *status.Report, nodes []*status.Node) (datasets []status.Datas
 func (row holdingRow) Holds() string {
 	p := row.Published
 	switch {
+	case row.FirstPull:
+		return "nothing yet; misses go the long way"
 	case p == nil && row.Role == "": // its catalogue is unknown
 		return ""
 	case p == nil:

@@ -33,6 +33,7 @@ func (*View) Role(o status.Origin) string {
 func (p *problems) checkOrigins(r *status.Report) {
 	for _, o := range r.Origins {
 		switch {
+		case o.FirstPull && bestState(r.Origins) == "serving": // the table of holdings shows its progress
 		case o.State == "unreachable":
 			p.add(ofOrigins, 4, "Origin %d is down.", o.Order)
 		case o.Slow:

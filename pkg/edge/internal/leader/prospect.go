@@ -94,7 +94,7 @@ func (v *View) disuse(from *originStatus) status.Disuse {
 	current := v.Current.Index
 	own, want := from.replica.version.Index.Catalogue(), current.Catalogue()
 	otherRelease := own.Release != want.Release || own.Data != want.Data
-	if otherRelease || v.compareData(from, "", false) == Unlikely {
+	if otherRelease || v.differsInAllItHolds(from) {
 		return status.ReplicaOtherData
 	}
 
@@ -105,6 +105,26 @@ func (v *View) disuse(from *originStatus) status.Disuse {
 		}
 	}
 	return status.ReplicaOtherEndpoints
+}
+
+// differsInAllItHolds reports whether a replica has other data in each of its species. The fingerprints of a partial
+// replica also cover the species that it lacks.
+func (v *View) differsInAllItHolds(from *originStatus) bool {
+	want := v.Current.Index.Catalogue().Fingerprints
+
+	var held, differing int
+	for _, owner := range from.replica.version.published().Owners {
+		if owner.Group {
+			continue
+		}
+
+		held++
+		removed := len(want) > 1 && want[owner.Name] == ""
+		if removed || v.compareData(from, owner.Name, false) == Unlikely {
+			differing++
+		}
+	}
+	return (held > 0 && differing == held) || v.compareData(from, "", false) == Unlikely
 }
 
 func isReadOnly(e *apispec.Endpoint) bool {

@@ -185,6 +185,10 @@ func (v *View) Describe(origins []status.Origin) {
 		if s.mirror != nil && o.State != "unreachable" {
 			o.Upstream = &status.Upstream{UpstreamStatus: *s.mirror}
 		}
+		if s.failed && s.pull != nil { // it has sent its progress in place of a catalogue
+			o.FirstPull, o.Pull = true, s.pull
+			o.Unused = ""
+		}
 		if s.role == "" || (!s.answers() && s.role != status.Leading) { // it may come back with any data
 			continue
 		}
@@ -196,7 +200,9 @@ func (v *View) Describe(origins []status.Origin) {
 			o.OtherKey = s.name != v.Leader && s.replica != nil && v.state.Key != "" && v.state.isForeign(s.observation)
 		}
 		o.OtherLimits = v.otherLimits(s)
-		if o.Replica {
+
+		actsAsReplica := i > 0 && o.Near && s.replica != nil && s.name != v.Leader
+		if o.Replica || actsAsReplica {
 			o.Unused = cmp.Or(v.disuse(&s), o.Unused)
 		}
 		if s.role.Differs() {
