@@ -1,5 +1,5 @@
 // Package drain takes a region or node out of service for a limited time. A drain is a gossip statement that expires by
-// itself.
+// itself. A [Block] of clients is carried and stored in the same way.
 //
 // # Decisions
 //
@@ -12,20 +12,13 @@
 package drain
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
-	"slices"
 	"strings"
-	"sync"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
-	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/words"
 )
 
@@ -71,21 +64,7 @@ func (d Drain) String() string {
 	return s
 }
 
-// A Statement is an entry on a [Board].
-type Statement struct {
-	Subject, Writer string
-	Value           []byte
-	Left            time.Duration
-}
-
-// A Board replicates statements between nodes. The latest statement about a subject wins.
-type Board interface {
-	Share(topic, subject string, value []byte, ttl time.Duration) error
-	Withdraw(topic, subject string)
-	Statements(topic string) []Statement
-}
-
-// Config configures [New].
+// Config configures [New] and [NewBlocks].
 type Config struct {
 	Node     string           // this node's name
 	Board    Board            // nil for a standalone node
@@ -96,204 +75,75 @@ type Config struct {
 }
 
 // Drains manages the network's drains. Its methods are safe for concurrent use.
-type Drains struct {
-	cfg Config
-
-	mu    sync.Mutex // serialises changes
-	saved []record   // the content of the state file
-}
+type Drains struct{ ledger ledger }
 
 // New restores the drains in the state folder and shares them again. If the state file is invalid, New returns an error
 // and leaves the file unchanged.
 func New(c Config) (*Drains, error) {
-	if c.Now == nil {
-		c.Now = time.Now
-	}
-	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
-	if c.OnChange == nil {
-		c.OnChange = func() {}
-	}
-	if c.Board == nil {
-		c.Board = &localBoard{node: c.Node, now: c.Now, entries: map[string]localEntry{}}
-	}
-	d := &Drains{cfg: c}
-	if err := d.restore(); err != nil {
+	d := &Drains{ledger{topic: Topic, state: "drained", fileName: fileName, checkSubject: checkDrained}}
+	if err := d.ledger.open(c); err != nil {
 		return nil, err
 	}
 	return d, nil
 }
 
-type value struct {
-	Why string `json:"why"`
-}
-
-func (d *Drains) share(k Drain, left time.Duration) error {
-	v, err := json.Marshal(value{k.Why})
-	if err != nil {
-		return err
-	}
-	return d.cfg.Board.Share(Topic, k.Subject(), v, left)
-}
-
-func (d Drain) check() error {
-	knownKind := d.Kind == Region || d.Kind == Node
-	printable := !strings.ContainsFunc(d.Name, func(r rune) bool { return r <= ' ' || r > '~' })
-	if !knownKind || !printable || d.Name == "" || len(d.Name) > 64 {
-		return fmt.Errorf("%q is neither a region nor a node", d.Subject())
-	}
-	if len(d.Why) > maxWhy || !utf8.ValidString(d.Why) || strings.ContainsFunc(d.Why, unicode.IsControl) {
-		return fmt.Errorf("why has %d bytes; write one line of at most %d", len(d.Why), maxWhy)
+func checkDrained(o order) error {
+	knownKind := o.Kind == Region || o.Kind == Node
+	printable := !strings.ContainsFunc(o.Name, func(r rune) bool { return r <= ' ' || r > '~' })
+	if !knownKind || !printable || o.Name == "" || len(o.Name) > 64 {
+		return fmt.Errorf("%q is neither a region nor a node", o.subject())
 	}
 	return nil
+}
+
+func (d Drain) order() order {
+	return order{Kind: d.Kind, Name: d.Name, Until: d.Until, Why: d.Why, By: d.By}
 }
 
 // Drain takes a region or node out of service on all nodes for the given duration. It replaces any earlier drain of the
 // same subject.
 func (d *Drains) Drain(kind Kind, name string, duration time.Duration, why string) (Drain, error) {
-	k := Drain{Kind: kind, Name: name, Until: d.cfg.Now().Add(duration), Why: why, By: d.cfg.Node}
-	if err := k.check(); err != nil {
+	l := &d.ledger
+	k := Drain{Kind: kind, Name: name, Until: l.cfg.Now().Add(duration), Why: why, By: l.cfg.Node}
+	if err := l.check(k.order()); err != nil {
 		return k, err
 	}
 	if duration < shortest || duration > longest {
 		return k, fmt.Errorf("for %s; give between %s and %s (for longer, write state: draining into the region's file)",
 			words.Setting(duration), "1m", "168h")
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if err := d.share(k, duration); err != nil {
-		return k, err
-	}
-	d.cfg.Logger.Warn("drained", "subject", k.Subject(), "until", k.Until.UTC(), "why", why)
-	err := d.saveRecord(record{Drain: k})
-	d.cfg.OnChange()
-	if err != nil {
-		err = fmt.Errorf("%s is drained, but a restart of this node forgets it: %w", k.Subject(), err)
-	}
-	return k, err
+
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return k, l.start(k.order(), duration)
 }
 
 // ErrNone means that the region or node has no active drain.
 var ErrNone = errors.New("is not drained")
 
 // Resume ends a drain, no matter which node started it.
-func (d *Drains) Resume(kind Kind, name string) error {
-	k := Drain{Kind: kind, Name: name}
-	if err := k.check(); err != nil {
-		return err
-	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	active := func() bool {
-		return slices.ContainsFunc(d.List(), func(o Drain) bool { return o.Subject() == k.Subject() })
-	}
-	if !active() {
-		return fmt.Errorf("%s %w", k.Subject(), ErrNone)
-	}
-	d.cfg.Board.Withdraw(Topic, k.Subject())
-	if active() {
-		return fmt.Errorf("%s is still drained: this node has shared too many statements recently; use another node",
-			k.Subject())
-	}
-	d.cfg.Logger.Warn("drain ended", "subject", k.Subject())
-	k.Until, k.By = d.cfg.Now(), d.cfg.Node
-	err := d.saveRecord(record{Drain: k, Resumed: true})
-	d.cfg.OnChange()
-	if err != nil {
-		err = fmt.Errorf("%s takes clients again, but a restart of this node may restore the drain: %w", k.Subject(), err)
-	}
-	return err
-}
+func (d *Drains) Resume(kind Kind, name string) error { return d.ledger.end(kind, name, ErrNone) }
 
 // List returns the active drains, regions first.
 func (d *Drains) List() []Drain {
-	now := d.cfg.Now()
 	var list []Drain
-	for _, s := range d.cfg.Board.Statements(Topic) {
-		kind, name, _ := strings.Cut(s.Subject, " ")
-		var v value
-		k := Drain{Kind: Kind(kind), Name: name, Until: now.Add(s.Left), By: s.Writer}
-		if s.Left <= 0 || json.Unmarshal(s.Value, &v) != nil {
-			continue // expired or malformed
-		}
-		k.Why = v.Why
-		if k.check() == nil {
-			list = append(list, k)
-		}
+	for _, o := range d.ledger.list() {
+		list = append(list, Drain{Kind: o.Kind, Name: o.Name, Until: o.Until, Why: o.Why, By: o.By})
 	}
-	slices.SortFunc(list, func(a, b Drain) int {
-		return cmp.Or(-cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
-	})
 	return list
+}
+
+// Adopt shares the drains of an earlier process, unless they have expired or their subject is drained already.
+func (d *Drains) Adopt(earlier []Drain) {
+	for _, k := range earlier {
+		d.ledger.adopt(k.order())
+	}
+	d.ledger.cfg.OnChange()
 }
 
 // Changed must be called when drain statements arrive from other nodes. It deletes the stored records that they ended
 // or replaced, so that a restart does not restore them.
-func (d *Drains) Changed() {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	list := d.List()
-	mine := slices.DeleteFunc(slices.Clone(d.saved), func(r record) bool {
-		i := slices.IndexFunc(list, func(o Drain) bool { return o.Subject() == r.Subject() })
-		if r.Resumed {
-			return i >= 0 || !d.current(r) // i >= 0 means drained again
-		}
-		return i < 0 || list[i].By != d.cfg.Node
-	})
-	if len(mine) != len(d.saved) {
-		if err := d.save(mine); err != nil {
-			d.cfg.Logger.Error("cannot save drains", "error", err)
-		}
-	}
-	d.cfg.OnChange()
-}
+func (d *Drains) Changed() { d.ledger.changed() }
 
 // Run deletes expired records until ctx is done. It returns nil.
-func (d *Drains) Run(ctx context.Context) error {
-	wake.Every(ctx, time.Second, func() {
-		d.mu.Lock()
-		over := slices.ContainsFunc(d.saved, func(r record) bool { return !d.current(r) })
-		d.mu.Unlock()
-		if over {
-			d.Changed()
-		}
-	})
-	return nil
-}
-
-// localBoard is the Board of a standalone node.
-type localBoard struct {
-	node string
-	now  func() time.Time
-
-	mu      sync.Mutex
-	entries map[string]localEntry // by subject
-}
-
-type localEntry struct {
-	value []byte
-	end   time.Time
-}
-
-func (b *localBoard) Share(_, subject string, value []byte, ttl time.Duration) error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.entries[subject] = localEntry{value, b.now().Add(ttl)}
-	return nil
-}
-
-func (b *localBoard) Withdraw(_, subject string) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	delete(b.entries, subject)
-}
-
-func (b *localBoard) Statements(string) (list []Statement) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	for subject, e := range b.entries {
-		if left := e.end.Sub(b.now()); left > 0 {
-			list = append(list, Statement{Subject: subject, Writer: b.node, Value: e.value, Left: left})
-		}
-	}
-	return list
-}
+func (d *Drains) Run(ctx context.Context) error { return d.ledger.run(ctx) }

@@ -20,7 +20,7 @@ const resumeTime = 24 * time.Hour
 // A record is one of this node's statements in the state file. For a resume, Until is the time of the resume, so older
 // programs read the record as an expired drain.
 type record struct {
-	Drain
+	order
 	Resumed bool   `json:"resumed,omitempty"`
 	Version uint64 `json:"version,omitempty"` // from the board's clock; 0 if unknown
 }
@@ -32,79 +32,107 @@ type versionedBoard interface {
 	Witness(version uint64) // makes later statements newer than version
 }
 
-func (d *Drains) file() string { return filepath.Join(d.cfg.State, fileName) }
+func (l *ledger) file() string { return filepath.Join(l.cfg.State, l.fileName) }
 
 // restore shares the statements in the state file again.
-func (d *Drains) restore() error {
-	if d.cfg.State == "" {
+func (l *ledger) restore() error {
+	if l.cfg.State == "" {
 		return nil
 	}
 
-	data, err := os.ReadFile(d.file())
+	data, err := os.ReadFile(l.file())
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	var stored []record
 	if err == nil {
-		err = json.Unmarshal(data, &stored)
+		stored, err = l.decode(data)
 	}
 	if err != nil {
-		return fmt.Errorf("drains: %s: %w; fix or remove it", d.file(), err)
+		return fmt.Errorf("%ss: %s: %w; fix or remove it", l.topic, l.file(), err)
 	}
 
 	slices.SortStableFunc(stored, func(a, b record) int { return cmp.Compare(a.Version, b.Version) })
 	for _, r := range stored {
-		left := min(r.Until.Sub(d.cfg.Now()), longest)
-		if !d.current(r) || r.check() != nil {
+		left := min(r.Until.Sub(l.cfg.Now()), longest)
+		if !l.current(r) || l.check(r.order) != nil {
 			continue
 		}
 
-		if b, ok := d.cfg.Board.(versionedBoard); ok && r.Version > 0 {
+		if b, ok := l.cfg.Board.(versionedBoard); ok && r.Version > 0 {
 			b.Witness(r.Version - 1)
 		}
 		if r.Resumed {
-			d.cfg.Board.Withdraw(Topic, r.Subject())
+			l.cfg.Board.Withdraw(l.topic, r.subject())
 		} else {
-			if err := d.share(r.Drain, left); err != nil {
-				return fmt.Errorf("drains: %s: %w", d.file(), err)
+			if err := l.share(r.order, left); err != nil {
+				return fmt.Errorf("%ss: %s: %w", l.topic, l.file(), err)
 			}
-			d.cfg.Logger.Info("restored a drain", "subject", r.Subject(), "left", left.Round(time.Second).String(), "why", r.Why)
+			l.cfg.Logger.Info("restored a "+l.topic, "subject", r.subject(),
+				"left", left.Round(time.Second).String(), "why", r.Why)
 		}
-		d.saved = append(d.saved, r)
+		l.saved = append(l.saved, r)
 	}
 
 	return nil
 }
 
 // current reports whether r has not expired.
-func (d *Drains) current(r record) bool {
+func (l *ledger) current(r record) bool {
 	end := r.Until
 	if r.Resumed {
 		end = end.Add(resumeTime)
 	}
-	return end.After(d.cfg.Now())
+	return end.After(l.cfg.Now())
 }
 
 // saveRecord stores a statement that was just shared. It replaces any record with the same subject.
-func (d *Drains) saveRecord(r record) error {
-	if b, ok := d.cfg.Board.(versionedBoard); ok {
+func (l *ledger) saveRecord(r record) error {
+	if b, ok := l.cfg.Board.(versionedBoard); ok {
 		r.Version = b.Clock()
 	}
-	list := slices.DeleteFunc(slices.Clone(d.saved), func(o record) bool {
-		return o.Subject() == r.Subject() || !d.current(o)
+	list := slices.DeleteFunc(slices.Clone(l.saved), func(o record) bool {
+		return o.subject() == r.subject() || !l.current(o)
 	})
-	return d.save(append(list, r))
+	return l.save(append(list, r))
 }
 
 // save writes list to the state file. If it returns nil, the list survives a crash.
-func (d *Drains) save(list []record) error {
-	d.saved = list
-	if d.cfg.State == "" {
+func (l *ledger) save(list []record) error {
+	l.saved = list
+	if l.cfg.State == "" {
 		return nil
 	}
-	text, err := json.MarshalIndent(append([]record{}, list...), "", "  ")
+	text, err := l.encode(append([]record{}, list...))
 	if err != nil {
 		return err
 	}
-	return writefile.Replace(d.file(), append(text, '\n'), 0o600)
+	return writefile.Replace(l.file(), append(text, '\n'), 0o600)
+}
+
+// stateFile is the content of a state file whose format is not 0.
+type stateFile struct {
+	Format  int      `json:"format"`
+	Records []record `json:"records"`
+}
+
+func (l *ledger) encode(list []record) ([]byte, error) {
+	if l.format == 0 {
+		return json.MarshalIndent(list, "", "  ")
+	}
+	return json.MarshalIndent(stateFile{l.format, list}, "", "  ")
+}
+
+func (l *ledger) decode(data []byte) ([]record, error) {
+	var file stateFile
+	if l.format == 0 {
+		err := json.Unmarshal(data, &file.Records)
+		return file.Records, err
+	}
+
+	err := json.Unmarshal(data, &file)
+	if err == nil && file.Format != l.format {
+		err = fmt.Errorf("the file has format %d, and this version reads format %d", file.Format, l.format)
+	}
+	return file.Records, err
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/drain"
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
@@ -90,6 +91,7 @@ type Config struct {
 	// PurgeFrom lists the networks that may send PURGE if Catalogue is None. If it is empty, PURGE goes to the origin.
 	PurgeFrom []netip.Prefix
 	Limits    Limits
+	Blocks    *drain.Blocks // may be nil
 	// TrustedProxies may name the client in X-Forwarded-For.
 	TrustedProxies []netip.Prefix
 	// Addresses are this node's public addresses. Keys, if not nil, returns the fingerprints of its gossip keys,

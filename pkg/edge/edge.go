@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/ratelimit"
 	"mirrornet/pkg/store"
 )
 
@@ -151,6 +152,7 @@ func (e *Edge) buildRequestPath() {
 	e.planner = &planner{
 		node: node, region: region, mode: mode, ignoreQuery: e.ignoreQuery, purges: purges,
 		admission: e.admission, cache: e.cache, fetcher: e.fetcher,
+		blocker: &blocker{blocks: live(&e.Blocks), metrics: metrics, now: now, counters: ratelimit.NewLocal(now)},
 	}
 
 	e.api = &apiServer{

@@ -14,6 +14,12 @@ import (
 // proxy forwards the request to the chosen region, nearest node first. If that fails and the request can be sent
 // again, this region serves it and names itself in Mirror-Region.
 func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, ex *exchange) {
+	if block := srv.planner.blocker.of(ex); block != nil && block() != nil {
+		ex.outcome.Reason = ""     // the other region is not at fault
+		srv.serveLocally(w, r, ex) // a hit, or the refusal
+		return
+	}
+
 	r = srv.planner.withoutIgnored(r, ex)
 	sources := ex.snapshot.NodeSources(ex.decision.Region)
 	header := srv.planner.forwardedHeader(r, ex)

@@ -96,6 +96,7 @@ type exchange struct {
 	reusable   bool // no fetch has seen the request, so no other goroutine can hold the exchange
 	held       heldMemory
 	cost       *costs.Miss    // nil unless the request has needed another server
+	block      func() error   // see blocker.of
 	sender     *spill.Writer  // holds the rest of the body for a slow client; may be nil
 	unpacker   *packed.Writer // between sender and a client that does not accept gzip, or nil
 }

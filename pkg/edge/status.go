@@ -29,7 +29,8 @@ func (e *Edge) Status() status.Report {
 // reportOn describes the network as it serves one dataset.
 func (e *Edge) reportOn(ds *dataset) status.Report {
 	s := status.Report{Node: e.Node, Region: e.Region, Version: e.Version, Time: e.Now().UTC(),
-		Started: e.started.UTC(), State: "serving", Catalogue: ds.keeper.Current().Summary()}
+		Started: e.started.UTC(), State: "serving", Catalogue: ds.keeper.Current().Summary(),
+		Blocks: len(e.Blocks.List())}
 	if e.topology.Draining(e.topology.Snapshot()) || e.Warming() { // as /-/healthz tells the other nodes
 		s.State = string(health.Draining)
 	}

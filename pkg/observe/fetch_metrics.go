@@ -38,7 +38,7 @@ func newFetching(reg prometheus.Registerer) fetching {
 		Help: "Distinct elements of assembled POST batches, by source: store, peer (another edge), origin or stale."},
 		[]string{"source"})
 	f.limited = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "mirrornet_limited_requests_total",
-		Help: "Requests of heavy clients, by reason: queued (waited for their turn), queue_full, memory or rate " +
+		Help: "Requests of heavy clients, by reason: queued (waited for their turn), queue_full, blocked, memory or rate " +
 			"(got 429)."},
 		[]string{"reason"})
 

@@ -34,6 +34,8 @@ type Report struct {
 	Events []Event                `json:"events,omitempty"` // the newest first
 	// Alone is set if the node should have peers and has none.
 	Alone bool `json:"alone,omitempty"`
+	// Blocks counts the networks and user agents whose cache misses are refused or slowed.
+	Blocks int `json:"blocks,omitempty"`
 	// Dataset names the dataset that Catalogue, Regions and Origins describe. It is empty for the default one.
 	Dataset region.DatasetName `json:"dataset,omitempty"`
 	// Datasets lists all datasets, the default one first. It is empty if the network declares none.

@@ -31,6 +31,7 @@ var documents = []string{"/", "/documentation", "/openapi.json"}
 
 // commandRoutes are further routes of an edge's admin listener. They get invalid requests.
 var commandRoutes = []string{"POST /reload", "POST /purge", "POST /promote", "GET /promote/preview", "POST /drains",
+	"POST /blocks", "POST /blocks/list", "DELETE /blocks",
 	"DELETE /drains/region/x", "POST /revisions", "GET /revisions/x", "POST /invitations", "DELETE /invitations/x",
 	"GET /invitations/requirements", "POST /keys/operator", "POST /keys/gossip/rotate", "DELETE /members/x",
 	"POST /leave", "POST /top"}

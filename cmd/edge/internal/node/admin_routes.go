@@ -25,6 +25,10 @@ func (n *node) adminRoutes(c admin.Config) http.Handler {
 	add("POST /revisions", jsonRoute(revisions.apply))
 	add("POST /keys/operator", jsonRoute(revisions.handOverOperatorKey))
 
+	add("POST /blocks/list", jsonRoute(n.listBlocks)) // the list has addresses, and a GET needs no token
+	add("POST /blocks", jsonRoute(n.block))
+	add("DELETE /blocks", jsonRoute(n.unblock))
+
 	add("GET /invitations", jsonRoute(n.inviter.list))
 	add("GET /invitations/requirements", jsonRoute(n.inviter.requirements))
 	add("POST /invitations", jsonRoute(n.inviter.issue))

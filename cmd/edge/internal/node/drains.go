@@ -21,14 +21,13 @@ func (b board) Statements(topic string) []drain.Statement {
 	return out
 }
 
-func openDrains(c settings.Config, logger *slog.Logger, cl *cluster, onChange func()) (*drain.Drains, error) {
+// drainConfig configures both drains and blocks.
+func drainConfig(c settings.Config, logger *slog.Logger, cl *cluster, onChange func()) drain.Config {
 	config := drain.Config{Node: c.Node, State: c.State, Logger: logger, OnChange: onChange, Now: time.Now}
 	if cl.gossip != nil {
 		config.Board = board{cl.gossip}
 	}
-
-	drains, err := drain.New(config)
-	return drains, settingError("state", err)
+	return config
 }
 
 // drainEnds returns the end of each active drain, by subject. The result is public, so it omits the author and the

@@ -34,6 +34,7 @@ type edgeParts struct {
 	health  *health.Health
 	cluster *cluster
 	drains  *drain.Drains
+	blocks  *drain.Blocks
 
 	keys       *keyring
 	originKeys *vouch.File // nil without origin_key_file
@@ -55,7 +56,7 @@ func newEdge(c settings.Config, version string, logs *observe.Logs, parts edgePa
 		Timeout: answer, UnsafeTimeout: unsafeAnswer, BodyTimeout: c.Timeouts.Body,
 		SpillBytes: c.Spill, BudgetBytes: budgetBytes(c.Memory), DatasetOrigins: c.DatasetOrigins,
 		TrustedProxies: c.TrustedProxies, PrivateClients: privateNetwork(c.Advertise), Locator: parts.locator,
-		Maps: parts.maps, Members: parts.cluster, Health: parts.health, Limits: c.Limits,
+		Maps: parts.maps, Members: parts.cluster, Health: parts.health, Limits: c.Limits, Blocks: parts.blocks,
 		Drains:    func() map[string]string { return drainEnds(parts.drains) },
 		Announced: func() map[region.Name]bool { return announcedRegions(parts.maps) },
 		Store:     cache.store, Aliases: cache.laneTable(), AliasHeads: cache.memory == nil,

@@ -71,6 +71,8 @@ func (n *node) onStatement(topic string) {
 	case "load", "rtt", roster.Topic:
 	case drain.Topic:
 		n.drains.Changed()
+	case drain.BlockTopic:
+		n.blocks.Changed()
 	case topicRevisions:
 		n.revisions.Notice()
 		n.maps.Notice()
@@ -102,6 +104,8 @@ func (n *node) onExchange(from, topic string, request []byte) []byte {
 		return n.respondWithCosts(request)
 	case roster.Topic:
 		return n.cluster.roster.Respond(from, request)
+	case drain.BlockTopic:
+		return n.enforcedBlock(string(request))
 	case gossipkeys.Topic:
 		return n.rotation.respond(request)
 	case topicRevisions:

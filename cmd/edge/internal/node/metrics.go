@@ -49,6 +49,9 @@ func (r *reporter) registerMetrics(m *observe.Metrics) {
 			func() float64 { return float64(n.cluster.gossip.Refused()) })
 	}
 
+	m.Gauge("mirrornet_blocks", "Active blocks of networks and user agents.", nil, func() float64 {
+		return float64(len(n.blocks.List()))
+	})
 	m.Gauge("mirrornet_drains", "Active drains of regions and nodes.", nil, func() float64 {
 		return float64(len(n.drains.List()))
 	})

@@ -53,6 +53,7 @@ type node struct {
 
 	cluster  *cluster
 	drains   *drain.Drains
+	blocks   *drain.Blocks
 	purgeLog *purgeLog
 	inviter  *inviter
 	rotation *keyRotation
@@ -138,9 +139,13 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (_ *node, er
 		return nil, err
 	}
 	cluster.announce(revisions)
-	drains, err := openDrains(c, logger, cluster, n.refresh)
+	drains, err := drain.New(drainConfig(c, logger, cluster, n.refresh))
 	if err != nil {
-		return nil, err
+		return nil, settingError("state", err)
+	}
+	blocks, err := drain.NewBlocks(drainConfig(c, logger, cluster, n.refresh))
+	if err != nil {
+		return nil, settingError("state", err)
 	}
 
 	live := newHub(logger, transport, report)
@@ -157,7 +162,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (_ *node, er
 	}
 	edge, err := newEdge(c, version, logs, edgeParts{
 		metrics: metrics, tracer: tracer, transport: transport, cache: cache, purgeLog: purgeLog,
-		maps: maps, locator: geo.locator, health: health, cluster: cluster, drains: drains,
+		maps: maps, locator: geo.locator, health: health, cluster: cluster, drains: drains, blocks: blocks,
 		keys: keys, originKeys: originKeys, pages: pages, live: live, history: history,
 	})
 	if err != nil {
@@ -181,7 +186,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (_ *node, er
 		regions: regions, revisions: revisions, maps: maps,
 		geo: geo, keys: keys, originKeys: originKeys, cache: cache,
 		nameServer: nameServer, orders: orders, cert: cert, health: health,
-		cluster: cluster, drains: drains, purgeLog: purgeLog, inviter: inviter, rotation: rotation,
+		cluster: cluster, drains: drains, blocks: blocks, purgeLog: purgeLog, inviter: inviter, rotation: rotation,
 		edge: edge, pages: pages, live: live, history: history,
 		report: report, reloader: reloader, stopTracing: stopTracing,
 	}

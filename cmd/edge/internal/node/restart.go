@@ -33,6 +33,7 @@ const (
 type handoverState struct {
 	Peers    []netip.AddrPort // the first node of a network may have no join address
 	Drains   []drain.Drain
+	Blocks   []drain.Block
 	Revision string // of the region map, with announced regions
 	Purges   *purge.Invitation
 	Cache    *edge.Predecessor
@@ -123,6 +124,7 @@ func warmUp(n *node) {
 		limit = handoverWarmUp
 		if len(livePeers(n.cluster.gossip)) == 0 { // otherwise gossip has supplied the drains
 			n.drains.Adopt(old.Drains)
+			n.blocks.Adopt(old.Blocks)
 		}
 	} else if !n.sockets.Activated() {
 		return
@@ -203,7 +205,7 @@ func startSuccessor(ctx context.Context, n *node) error {
 	}
 
 	passed := handoverState{Peers: livePeers(n.cluster.gossip), Drains: n.drains.List(), Revision: n.maps.Map().Revision(),
-		Purges: purges, Cache: cache}
+		Purges: purges, Cache: cache, Blocks: n.blocks.List()}
 	if n.cert != nil {
 		passed.TicketKeys = n.cert.tickets.list()
 	}

@@ -68,6 +68,7 @@ func (n *node) start(ctx context.Context, t *tasks, l *listeners) (leave func())
 	t.startExclusive("announcements", n.maps.Run)
 	t.startExclusive("revisions", n.revisions.Run)
 	t.startExclusive("drains", n.drains.Run)
+	t.startExclusive("blocks", n.blocks.Run)
 	n.geo.start(t)
 	if n.cache.memcached != nil {
 		t.start("memcached", n.cache.memcached.Run)

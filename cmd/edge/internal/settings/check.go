@@ -105,7 +105,7 @@ func gossipField(text string) string {
 	return "gossip: " + text
 }
 
-// checkState validates the state folder and the drains stored in it. The folder need not exist yet.
+// checkState validates the state folder and the drains and blocks stored in it. The folder need not exist yet.
 func checkState(node, dir string) error {
 	if dir == "" {
 		return nil
@@ -114,7 +114,11 @@ func checkState(node, dir string) error {
 		return err
 	}
 
-	_, err := drain.New(drain.Config{Node: node, State: dir})
+	stored := drain.Config{Node: node, State: dir}
+	if _, err := drain.New(stored); err != nil {
+		return err
+	}
+	_, err := drain.NewBlocks(stored)
 	return err
 }
 

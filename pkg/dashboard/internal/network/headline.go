@@ -134,3 +134,6 @@ func (v *View) Data() string {
 	}
 	return "release " + known.Release
 }
+
+// Blocks returns the number of active blocks of clients.
+func (v *View) Blocks() int { return v.visit.Report.Blocks }

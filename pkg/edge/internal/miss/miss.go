@@ -74,6 +74,9 @@ type Request struct {
 	Safe       bool // the request changes nothing at its source
 	Repeatable bool // see [fetch.Request.Repeatable]
 	Resendable bool // it is repeatable, and its body can be read again
+
+	// Block is nil unless an operator has blocked or slowed the client. It counts the request once, and may refuse it.
+	Block func() error
 }
 
 // Caller is the client that waits for a response. Only the request's own goroutine uses it.
@@ -220,6 +223,9 @@ func (m *miss) get(ctx context.Context, stored httpcache.Lookup) (httpcache.Resu
 
 // fetch waits for the client's turn, and then walks through the sources.
 func (m *miss) fetch(ctx context.Context, stored httpcache.Lookup) (httpcache.Result, error) {
+	if err := m.refusal(func() bool { return m.hasFreshElements(ctx) }); err != nil {
+		return m.staleInsteadOf(err, stored)
+	}
 	if err := m.Caller.ClaimMemory(); err != nil {
 		return m.staleInsteadOf(err, stored)
 	}
@@ -285,6 +291,9 @@ func (m *miss) walkInBackground(ctx context.Context, steps []step, stored httpca
 // Pass forwards a request that bypasses the cache. The reply has an Answer, or else the stale response of stored.
 func (f *Fetcher) Pass(ctx context.Context, r Request, stored httpcache.Lookup, out fetch.Request) (Reply, error) {
 	m := f.newMiss(ctx, r)
+	if err := m.refusal(nil); err != nil {
+		return Reply{}, err
+	}
 	if m.overloaded() {
 		return Reply{}, ErrOverloaded
 	}

@@ -12,6 +12,10 @@ import (
 
 // ReadParts is [httpcache.Cache.ReadParts] with the sources of a miss. The caller closes the reply's Result or Answer.
 func (f *Fetcher) ReadParts(ctx context.Context, r Request, stored httpcache.Lookup) (Reply, error) {
+	if err := r.refusal(func() bool { return f.Cache.HasWantedParts(ctx, r.Request, stored) }); err != nil {
+		return Reply{}, err
+	}
+
 	res, answer, err := f.Cache.ReadParts(ctx, r.Request, stored, &rangeSource{fetcher: f, request: r})
 	return Reply{Result: res, Answer: answer}, err
 }
@@ -34,7 +38,7 @@ func (s *rangeSource) First(ctx context.Context, h http.Header, stale httpcache.
 // request, so it chooses the sources anew.
 func (s *rangeSource) Further(ctx context.Context, h http.Header) (*fetch.Answer, error) {
 	r := s.request
-	r.Caller = admitted{}
+	r.Caller, r.Block = admitted{}, nil
 	r.Snapshot = s.fetcher.Topology.Snapshot()
 	r.Arrived = s.fetcher.Cache.Settings().Now()
 

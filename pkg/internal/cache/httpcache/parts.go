@@ -56,6 +56,26 @@ func (c *Cache) UsesParts(ctx context.Context, req *Request, lookup Lookup) bool
 	return req.Range != "" || lookup.InParts() || req.opensInParts()
 }
 
+// HasWantedParts reports whether all parts that a request would read are stored.
+func (c *Cache) HasWantedParts(ctx context.Context, req *Request, lookup Lookup) bool {
+	if !lookup.InParts() {
+		return false
+	}
+
+	file := c.newFile(req, lookup.file.response)
+	if req.wantsOtherVersion(lookup.file.response.Header) {
+		return file.Complete(ctx)
+	}
+
+	span, _ := req.wantedSpan(file.Length)
+	for part := span.Start / parts.Size; part*parts.Size < span.End; part++ {
+		if !file.Store.Has(ctx, part) {
+			return false
+		}
+	}
+	return true
+}
+
 // prefersParts reports whether a request for a whole file is better served in parts than by a download. That is so if
 // the client will seek. It is not so for a short file, which becomes one record, or for text that may come compressed.
 func (c *Cache) prefersParts(ctx context.Context, req *Request, lookup Lookup) bool {
