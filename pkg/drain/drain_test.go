@@ -165,7 +165,7 @@ func TestSaveFails(t *testing.T) {
 		t.Errorf("%v, %v", err, d.List())
 	}
 	if err := d.Resume(Region, "asia"); err == nil ||
-		!strings.Contains(err.Error(), "region asia takes clients again, but a restart") || len(d.List()) != 0 {
+		!strings.Contains(err.Error(), "region asia is no longer drained, but a restart") || len(d.List()) != 0 {
 		t.Errorf("%v, %v", err, d.List())
 	}
 }
@@ -201,7 +201,7 @@ func TestForeignStatements(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, k := range d.List() {
-			if k.check() != nil || k.Subject() != subject || strings.ContainsAny(k.String(), "\n\r\x1b") {
+			if d.ledger.check(k.order()) != nil || k.Subject() != subject || strings.ContainsAny(k.String(), "\n\r\x1b") {
 				t.Fatalf("%+v of %q %q", k, subject, value)
 			}
 		}

@@ -64,6 +64,6 @@ func (bl *blocker) refusal(b drain.Block) *failure {
 	if b.Why != "" {
 		message += ": " + b.Why
 	}
-	return &failure{status: http.StatusTooManyRequests, message: message,
+	return &failure{status: http.StatusTooManyRequests, message: message, blocked: true,
 		retryAfter: max(1, int(math.Ceil(wait.Seconds())))}
 }

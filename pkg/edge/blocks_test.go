@@ -68,6 +68,20 @@ func TestBlockRefusesOnlyItsClientsMisses(t *testing.T) {
 	})
 }
 
+func TestBlockedRequestsAreNeitherLoadNorFailures(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Origin("a.test", rig.Echo)
+		e := n.Edge("europe-1", withBlocks(t, 0))
+		e.Metrics.Sample(n.Now())
+
+		wantBlocked(t, "a miss", e.Get("/thing/x", "X-Forwarded-For", flooder), true)
+
+		if w := e.Metrics.Sample(n.Now()); w.Requests != 1 || w.Failed != 0 || w.API != 0 || e.Metrics.Served() != 0 {
+			t.Errorf("a load of %d, and the figures %+v", e.Metrics.Served(), w)
+		}
+	})
+}
+
 func TestBlockLeavesASharedFetchAlone(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Origin("a.test", tagged(func(*http.Request) (int, string) {

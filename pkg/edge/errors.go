@@ -21,7 +21,8 @@ import (
 type failure struct {
 	status     int
 	message    string
-	retryAfter int // seconds; zero omits the header
+	retryAfter int  // seconds; zero omits the header
+	blocked    bool // by an operator
 }
 
 func (f *failure) Error() string { return f.message }
@@ -55,6 +56,10 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	}
 
 	ex.outcome.Cache = "uri-miss"
+	if f.blocked {
+		ex.outcome.Action, ex.outcome.Cache = "block", ""
+	}
+
 	body, _ := json.Marshal(map[string]string{"error": f.message})
 	h.Set("Content-Length", strconv.Itoa(len(body)+1))
 	w.WriteHeader(f.status)

@@ -39,7 +39,7 @@ type Outcome struct {
 	Target   string // path and query as sent
 	Dataset  string // "" for the default dataset
 	Endpoint string // catalogue ID; "" if no endpoint matched
-	Action   string // serve, redirect, proxy or refuse; page or self for the edge's own routes
+	Action   string // serve, redirect, proxy, refuse or block; page or self for the edge's own routes
 	Region   string // region chosen to serve the request
 	Nearest  string
 	Reason   string // explanation of the routing decision
@@ -120,7 +120,7 @@ type Series struct {
 	count           atomic.Uint64
 	requests, bytes prometheus.Counter
 	endpoint        prometheus.Counter  // nil if no endpoint matched
-	duration        prometheus.Observer // nil for action self
+	duration        prometheus.Observer // nil for the actions self and block
 }
 
 // Series returns the counters for the labels of o.
@@ -135,7 +135,7 @@ func (m *Metrics) Series(o Outcome) *Series {
 		requests: m.requests.WithLabelValues(l.action, l.cache, l.tier, strconv.Itoa(l.class)+"xx"),
 		bytes:    m.bytes.WithLabelValues(l.cache),
 	}
-	if l.action != "self" {
+	if l.action != "self" && l.action != "block" {
 		s.duration = m.duration.WithLabelValues(l.cache)
 	}
 	if l.endpoint != "" {
@@ -147,10 +147,11 @@ func (m *Metrics) Series(o Outcome) *Series {
 	return s
 }
 
-// Served returns the number of client requests served, excluding redirects and requests about this node.
+// Served returns the number of client requests served, excluding redirects and requests about this node. It also
+// excludes blocked requests, which must not overload a region for the other clients.
 func (m *Metrics) Served() (n uint64) {
 	m.series.Range(func(_, v any) bool {
-		if s := v.(*Series); s.of.action != "self" && s.of.action != "redirect" {
+		if s := v.(*Series); s.of.action != "self" && s.of.action != "redirect" && s.of.action != "block" {
 			n += s.count.Load()
 		}
 		return true

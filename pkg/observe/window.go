@@ -22,7 +22,8 @@ type Window struct {
 	Reasons  map[string]uint64 // Requests by [Outcome].Why
 	P50, P99 time.Duration     // time to the end of the response; 0 without requests
 
-	// Answered and Failed divide the Requests that were neither pages nor redirects. Status 5xx and 429 count as failed.
+	// Answered and Failed divide the Requests that were not pages, redirects or blocked. Status 5xx and 429
+	// count as failed.
 	Answered, Failed uint64
 	// Failing is set if most of these failed between the latest two samples that have any between them.
 	Failing bool
@@ -87,7 +88,7 @@ func (m *Metrics) sample(now time.Time) sample {
 		}
 
 		switch {
-		case c.of.action == "page", c.of.action == "redirect":
+		case c.of.action == "page", c.of.action == "redirect", c.of.action == "block":
 		case c.of.failed:
 			s.Failed += n
 		default:

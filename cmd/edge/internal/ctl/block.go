@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -129,7 +130,7 @@ func (cl *client) changeBlock(c *cobra.Command, method string, request adminapi.
 
 	var receipt adminapi.BlockReceipt
 	if err := cl.change(c, method, "/blocks", request, &receipt); err != nil {
-		return err
+		return explainNoBlocks(err)
 	}
 
 	err := cl.print(c.OutOrStdout(), receipt, func(t *tabwriter.Writer) {
@@ -153,7 +154,7 @@ func (cl *client) changeBlock(c *cobra.Command, method string, request adminapi.
 func (cl *client) listBlocks(c *cobra.Command) error {
 	var list []drain.Block
 	if err := cl.change(c, http.MethodPost, "/blocks/list", nil, &list); err != nil {
-		return err
+		return explainNoBlocks(err)
 	}
 
 	return cl.print(c.OutOrStdout(), list, func(t *tabwriter.Writer) {
@@ -168,4 +169,11 @@ func (cl *client) listBlocks(c *cobra.Command) error {
 				b.Until.UTC().Format(time.RFC3339), b.By, b.Why)
 		}
 	})
+}
+
+func explainNoBlocks(err error) error {
+	if strings.Contains(err.Error(), "404 Not Found") {
+		return errors.New("this node's version cannot block; select a node of 0.6.0 or later with --admin")
+	}
+	return err
 }

@@ -151,7 +151,7 @@ func (n *node) awaitBlock(ctx context.Context, peer, subject string, want []byte
 		case bytes.Equal(got, want), isOld && string(want) == noBlock:
 			return nil
 		case isOld:
-			return errors.New("its version cannot block; upgrade it to 0.6.0 or later, or drain it")
+			return errors.New("its version cannot block; upgrade it to 0.6.0 or later")
 		case errors.Is(err, gossip.ErrNotMember):
 			return errors.New("it is absent, and learns of the change when it returns")
 		}
