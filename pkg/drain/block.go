@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/words"
 )
 
@@ -124,7 +125,7 @@ func (bs *Blocks) Matching(client netip.Addr, agent string) []Block {
 		return nil
 	}
 
-	client, agent = plainAddress(client), strings.ToLower(agent)
+	client, agent = turns.Plain(client), strings.ToLower(agent)
 	return bs.active(func(r rule) bool {
 		return r.network.Contains(client) || (r.Kind == Agent && strings.Contains(agent, r.Name))
 	})

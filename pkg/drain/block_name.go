@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"mirrornet/pkg/internal/turns"
 )
 
 // nat64 holds the IPv6 addresses that stand for IPv4 clients (RFC 6052).
@@ -31,7 +33,7 @@ func networkName(text string) (string, error) {
 		return "", fmt.Errorf("%q is no address or network; write one like 203.0.113.0/24, or use --agent", text)
 	}
 
-	address := plainAddress(network.Addr())
+	address := turns.Plain(network.Addr())
 	bits := network.Bits() - (network.Addr().BitLen() - address.BitLen())
 	network = netip.PrefixFrom(address, bits).Masked()
 
@@ -52,15 +54,6 @@ func agentName(text string) (string, error) {
 		return "", fmt.Errorf("agent %q also matches mirrornet's own probes; write more of it, or block a network", text)
 	}
 	return name, nil
-}
-
-// plainAddress returns the IPv4 address that a stands for, or else a.
-func plainAddress(a netip.Addr) netip.Addr {
-	if nat64.Contains(a) {
-		bytes := a.As16()
-		return netip.AddrFrom4([4]byte(bytes[12:]))
-	}
-	return a.Unmap()
 }
 
 func checkBlocked(o order) error {

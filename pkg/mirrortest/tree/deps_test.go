@@ -101,7 +101,7 @@ geo:
 geoip: geo github.com/oschwald/geoip2-golang/v2 github.com/oschwald/maxminddb-golang/v2
 region: redact geo textfile writefile go.yaml.in/yaml/v4 github.com/fsnotify/fsnotify
 announce: region internal/wake
-drain: writefile internal/wake
+drain: writefile internal/turns internal/wake
 gossip/internal/statements:
 gossip: gossip/internal/statements region keyfile sockets github.com/hashicorp/memberlist github.com/hashicorp/serf
 	internal/wake
