@@ -1,6 +1,7 @@
 package drain
 
 import (
+	"slices"
 	"fmt"
 	"net/netip"
 	"strings"
@@ -50,8 +51,10 @@ func agentName(text string) (string, error) {
 	if len(name) < 3 || len(name) > 100 || !utf8.ValidString(text) || strings.ContainsFunc(name, unicode.IsControl) {
 		return "", fmt.Errorf("agent %q; write 3 to 100 bytes of the user agent, without control characters", text)
 	}
-	if strings.Contains("mirrornet-health", name) || strings.Contains("mirrornet-check", name) {
-		return "", fmt.Errorf("agent %q also matches mirrornet's own probes; write more of it, or block a network", text)
+
+	matches := func(own string) bool { return strings.Contains(own, name) }
+	if slices.ContainsFunc([]string{"mirrornet-health", "mirrornet-check", "mirrornet-origin-pull"}, matches) {
+		return "", fmt.Errorf("agent %q also matches mirrornet's own probes or pulls; write more of it, or block a network", text)
 	}
 	return name, nil
 }

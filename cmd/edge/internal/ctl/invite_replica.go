@@ -146,6 +146,7 @@ func fetchPublic(ctx context.Context, url string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	request.Header.Set("User-Agent", "mirrornet-check") // no block matches it
 
 	response, err := (&http.Client{Transport: &http.Transport{DisableKeepAlives: true}}).Do(request)
 	if err != nil {

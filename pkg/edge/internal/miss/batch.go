@@ -222,7 +222,7 @@ var ErrDeclined = errors.New("miss: the batch has no separate results")
 func (f *Fetcher) Elements(ctx context.Context, r Request) (Reply, error) {
 	m := f.newMiss(ctx, r)
 	storedOnly := m.Batch.mode == elements.Stored
-	if m.overloaded() && !storedOnly {
+	if (m.overloaded() || r.Block != nil) && !storedOnly { // any client can ask as an edge does
 		return Reply{}, gather.ErrWhole
 	}
 

@@ -14,7 +14,7 @@ func (r Request) refusal(allStored func() bool) error {
 	}
 
 	// bcftools takes a refused seek for the end of the data, so only the opening of a file is refused.
-	isSeek := r.Htslib != nil && r.Range != ""
+	isSeek := r.Htslib != nil && r.Range != "" && r.Endpoint == nil
 	if isSeek || (allStored != nil && allStored()) {
 		return nil
 	}
