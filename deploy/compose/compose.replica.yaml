@@ -34,7 +34,8 @@ services:
   # The edge must not wait for the replica's health, because the first pull passes through it.
   edge-asia:
     environment:
-      EDGE_ORIGINS: http://origin-1:8000,http://origin-2:8000,http://replica-asia:8000
+      # On one machine, origin-2 is as near as the replica, and would take its misses. The other regions still use it.
+      EDGE_ORIGINS: http://origin-1:8000,http://replica-asia:8000
 
 volumes:
   replica-asia: {}

@@ -20,6 +20,7 @@ replica() {
   check "it is hardened like the other services" hardened replica-asia
   fresh=0
   check "it answers a miss in asia while both origins run" within 90 replica_answers
+  edge asia check --live 2>&1 | grep " origin " || true # it tells why a replica is unused
   check "compose down removes it" quiet "${overlay[@]}" --profile load down -v
 }
 
