@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/edge"
@@ -70,7 +71,10 @@ func TestProxyLong(t *testing.T) {
 		n.Edges("europe-1", "asia-1")
 
 		var peak atomic.Int64
-		sample := func() { peak.Store(max(peak.Load(), liveHeap())) }
+		sample := func() {
+			synctest.Wait() // how much is still on its way would depend on the scheduler
+			peak.Store(max(peak.Load(), liveHeap()))
+		}
 		_, want := sumOf(t, &pattern{n: size})
 		origin.Handle(func(w http.ResponseWriter, r *http.Request) {
 			if r.Method == "POST" {

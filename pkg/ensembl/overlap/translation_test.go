@@ -77,8 +77,7 @@ func TestBadRequests(t *testing.T) {
 		"/overlap/translation/ENSP00000288602?feature=":                               "The feature type  is not understood",
 		"/overlap/translation/ENSP00000288602?feature=transcript_variation;type=(mis": "not a regular expression",
 		"/overlap/region/human/7:1-420000?feature=variation;variant_set=none":         "No VariationSet found with short name: none",
-		"/overlap/region/mouse/5:1-1000?feature=motif": "No adaptor found for species " +
-			"mouse, object MotifFeature and DB funcgen",
+		"/overlap/region/mouse/5:1-1000?feature=motif":                                "This server has no binding motifs of mus_musculus",
 	} {
 		if w := get(h, target, apispec.JSON); w.Code != 400 || !strings.Contains(w.Body.String(), says) {
 			t.Errorf("%s: %d %s, want 400 and %q", target, w.Code, w.Body, says)
