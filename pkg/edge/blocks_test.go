@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/drain"
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/internal/cache/parts"
 	"mirrornet/pkg/internal/testkit/rig"
 )
@@ -61,6 +62,10 @@ func TestBlockRefusesOnlyItsClientsMisses(t *testing.T) {
 
 		wantBlocked(t, "stored elements", e.Post("/thing", `{"ids":["x"]}`, "X-Forwarded-For", flooder), false)
 		wantBlocked(t, "a missing element", e.Post("/thing", `{"ids":["x","y"]}`, "X-Forwarded-For", flooder), true)
+		wantBlocked(t, "a client that asks as an edge", e.Post("/thing", `{"ids":["z"]}`, "X-Forwarded-For", flooder,
+			"CDN-Loop", "mirrornet", elements.Field, elements.Whole), true)
+		wantBlocked(t, "a seek in the API", e.Get("/thing/z", "X-Forwarded-For", flooder, "User-Agent", htslibAgent,
+			"Range", "bytes=0-"), true)
 		wantBlocked(t, "NAT64", e.Get("/thing/y", "X-Forwarded-For", "64:ff9b::"+flooder), true)
 		wantBlocked(t, "an agent", e.Get("/thing/y", "User-Agent", "My Harvest/1.0"), true)
 		wantBlocked(t, "an unknown address", e.Get("/thing/y", "X-Forwarded-For", "unknown"), false)

@@ -129,10 +129,11 @@ func TestLongFileInRanges(t *testing.T) {
 		"one client at a time": {8, onRequests(2, all, 0, silent), 0.99, 1.01, 8},
 		"503 before the file":  {8, onRequests(1, 1, 503, nil), 0.99, 1.1, 2},
 
+		// Ranges begin at the same instant, so the twelfth request may be for any of them. The limits allow for that.
 		"late first ranges":     {8, onRequests(2, 8, 0, late), 0.5, 0.7, 25},
 		"429 later":             {8, onRequests(12, 12, 429, nil), 0.4, 0.9, 25},
-		"an expired link":       {8, onRequests(12, 12, 403, nil), 0.125, 0.4, 50},
-		"a stalled range":       {8, onRequests(12, 12, 0, silent), 5, 5.4, 50},
+		"an expired link":       {8, onRequests(12, 12, 403, nil), 0.125, 0.6, 50},
+		"a stalled range":       {8, onRequests(12, 12, 0, silent), 5, 5.6, 50},
 		"a new file":            {8, onRequests(12, 12, 0, replaced), 1, 1.3, 30},
 		"and no If-Range there": {8, onRequests(12, all, 0, unconditional), 1, 1.4, 30},
 	} {
