@@ -1,9 +1,9 @@
 package drain
 
 import (
-	"slices"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
