@@ -178,7 +178,9 @@ func (c chain) checkNames(q monitoringQuery) {
 		}
 		for _, list := range promLabels.FindAllStringSubmatch(q.expr+q.template, -1) {
 			for label := range strings.SplitSeq(list[1], ", ") {
-				matchers = append(matchers, label+`!=""`)
+				if label != "le" || strings.HasSuffix(selector[1], "_bucket") { // a histogram's count has no bounds
+					matchers = append(matchers, label+`!=""`)
+				}
 			}
 		}
 		expr := selector[1] + "{" + strings.Join(matchers, ",") + "}"
