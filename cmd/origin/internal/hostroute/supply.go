@@ -13,7 +13,7 @@ import (
 	"mirrornet/pkg/apispec"
 )
 
-// maxRepeatable is the length up to which a body is held while its data is loaded. The mart takes no longer query.
+// maxRepeatable is the length up to which a body is held while its data is loaded. The mart has the same limit.
 const maxRepeatable = 4 << 20
 
 // A Supply returns when a server has all that can be loaded of some needs.
