@@ -2,14 +2,13 @@ package display
 
 import (
 	"cmp"
-	"slices"
 
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
 )
 
-// RegionLabels returns the labels of all regions. Colours follow the sorted names, so an outage changes none. Regions
-// that share a name are told apart by their places, or else by the names of their files.
+// RegionLabels returns the labels of all regions. Regions that share a name are told apart by their places, or else
+// by the names of their files.
 func RegionLabels(regions []status.Region) map[region.Name]Label {
 	names, titles := map[string]int{}, map[string]int{}
 	for _, r := range regions {
@@ -19,8 +18,8 @@ func RegionLabels(regions []status.Region) map[region.Name]Label {
 	}
 
 	labels := make(map[region.Name]Label, len(regions))
-	byName := func(a, b status.Region) int { return cmp.Compare(a.Name, b.Name) }
-	for i, r := range slices.SortedFunc(slices.Values(regions), byName) {
+	colours := regionColours(regions)
+	for _, r := range regions {
 		name, place := splitTitle(r.Title)
 		if name != "" && titles[r.Title] > 1 {
 			place = string(r.Name)
@@ -29,7 +28,7 @@ func RegionLabels(regions []status.Region) map[region.Name]Label {
 			name += " (" + place + ")"
 			place = ""
 		}
-		labels[r.Name] = Label{Name: cmp.Or(name, string(r.Name)), Place: place, Colour: i%colours + 1}
+		labels[r.Name] = Label{Name: cmp.Or(name, string(r.Name)), Place: place, Colour: colours[r.Name]}
 	}
 	return labels
 }

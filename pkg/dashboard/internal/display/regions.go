@@ -17,9 +17,6 @@ type Label struct {
 	Colour int    // N of the class region-N
 }
 
-// colours is the number of region colours in base.css.
-const colours = 12
-
 // RegionLabel returns one of [RegionLabels]. A region that is not listed keeps its name.
 func RegionLabel(regions []status.Region, name region.Name) Label {
 	return cmp.Or(RegionLabels(regions)[name], Label{Name: string(name), Colour: 1})

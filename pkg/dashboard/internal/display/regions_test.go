@@ -16,8 +16,8 @@ func TestRegionLabel(t *testing.T) {
 	}
 
 	for name, want := range map[region.Name]Label{
-		"a": {"Asia Pacific", "Singapore", 1}, "b": {"Europe", "", 2}, "c": {"c", "", 3}, "d": {"US (Oregon)", "", 4},
-		"e": {"US (Ohio)", "", 5}, "f": {"Lab (old) east", "", 6}, "g": {"Lab (g)", "", 7}, "h": {"Lab (h)", "", 8},
+		"a": {"Asia Pacific", "Singapore", 11}, "b": {"Europe", "", 5}, "c": {"c", "", 9}, "d": {"US (Oregon)", "", 3},
+		"e": {"US (Ohio)", "", 4}, "f": {"Lab (old) east", "", 7}, "g": {"Lab (g)", "", 2}, "h": {"Lab (h)", "", 10},
 	} {
 		if got := RegionLabel(regions, name); got != want {
 			t.Errorf("%s: got %+v, want %+v", name, got, want)

@@ -72,6 +72,12 @@ func (v *View) readEvents() {
 	c := chronicle{latest: map[subject]*story{}}
 	lostOrigins := map[int]bool{}
 
+	// A node has no event for its own arrival.
+	hasAllEvents := len(r.Events) == 0 || r.Events[len(r.Events)-1].Seq == 1
+	if hasAllEvents && !v.Single {
+		c.stories = []*story{{Time: r.Started, Text: "This server came online in " + v.Label(r.Region).Name + "."}}
+	}
+
 	for _, e := range slices.Backward(r.Events) {
 		switch {
 		case e.Kind == status.UpstreamState:

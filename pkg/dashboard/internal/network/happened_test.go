@@ -70,3 +70,13 @@ func TestOneStoryForOneCause(t *testing.T) {
 		}
 	}
 }
+
+func TestNewRegionTellsOfItself(t *testing.T) {
+	visit := visitOf("brazil -23.55 -46.63 Brazil", "europe 52 0 Europe")
+	visit.Report.Started = noon
+
+	stories := NewView(nil, visit, nil).Happened()
+	if len(stories) != 1 || !stories[0].Time.Equal(noon) || !strings.Contains(stories[0].Text, "Brazil") {
+		t.Errorf("the stories are %v, want one that names Brazil at %v", stories, noon)
+	}
+}

@@ -61,7 +61,6 @@ type spot struct {
 	name      string
 	trouble   string // the state of a region that does not work, such as "Down"
 	swatch    bool   // the label shows the region's colour
-	fixed     bool   // the mark must not be moved
 	important bool   // label it even on a crowded map
 	Labels    []label
 }
@@ -160,7 +159,7 @@ func separate(spots []*spot) (compared int) {
 			for j, b := range spots[:i] {
 				dx, dy := a.x-b.x, a.y-b.y
 				d := math.Hypot(dx, dy)
-				if d >= least || (a.fixed && b.fixed) {
+				if d >= least {
 					continue
 				}
 
@@ -169,15 +168,8 @@ func separate(spots []*spot) (compared int) {
 					d = 1
 				}
 				push := (least - min(d, least) + 0.1) / 2
-				if a.fixed || b.fixed {
-					push *= 2
-				}
-				if !a.fixed {
-					a.x, a.y = a.x+dx/d*push, a.y+dy/d*push
-				}
-				if !b.fixed {
-					b.x, b.y = b.x-dx/d*push, b.y-dy/d*push
-				}
+				a.x, a.y = a.x+dx/d*push, a.y+dy/d*push
+				b.x, b.y = b.x-dx/d*push, b.y-dy/d*push
 				moved = true
 			}
 		}

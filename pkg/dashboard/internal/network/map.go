@@ -160,7 +160,7 @@ func (m *mapView) addPin(class, name string, at geo.Point, to region.Name) {
 		return
 	}
 
-	p := &pin{spot: spot{name: name, fixed: true, important: true}, Class: class, Title: name, to: to}
+	p := &pin{spot: spot{name: name, important: true}, Class: class, Title: name, to: to}
 	p.x, p.y = worldmap.Project(at)
 	m.Pins = append(m.Pins, p)
 }
@@ -179,7 +179,7 @@ func (m *mapView) arrange() {
 	if len(spots) > maxLabelled {
 		labelled = slices.DeleteFunc(slices.Clone(spots), func(s *spot) bool { return !s.important })
 	} else {
-		m.Compared = separate(spots)
+		m.Compared = separate(spots[len(m.Pins):]) // a client in a region's city lies below its mark
 	}
 
 	details := slices.Clone(landPoints())

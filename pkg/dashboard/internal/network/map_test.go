@@ -28,7 +28,7 @@ func TestLabels(t *testing.T) {
 			}
 			s := &spot{name: rapid.StringMatching(`[a-zW ]{1,30}`).Draw(t, "name"),
 				trouble: rapid.SampledFrom([]string{"", "Down", "Paused"}).Draw(t, "trouble"),
-				swatch:  rapid.Bool().Draw(t, "swatch"), fixed: rapid.IntRange(0, 9).Draw(t, "fixed") == 0}
+				swatch:  rapid.Bool().Draw(t, "swatch")}
 			s.x, s.y = worldmap.Project(p)
 			spots = append(spots, s)
 		}
@@ -114,6 +114,14 @@ func TestMapOfAnOutage(t *testing.T) {
 		if got := labels[0].Text + ", " + labels[len(labels)-1].Text; got != want {
 			t.Errorf("the wide and the narrow label are %q, want %q", got, want)
 		}
+	}
+}
+
+func TestVisitorMovesNoRegion(t *testing.T) {
+	m := NewView(nil, visitOf("japan 35.7 139.7 Japan", "europe 52 0 Europe"), nil).Map
+
+	if japan, you := m.Marks[0], m.Pins[0]; japan.position != you.position {
+		t.Errorf("the region in Tokyo is at %v, and the visitor from Tokyo at %v", japan.position, you.position)
 	}
 }
 
