@@ -223,8 +223,12 @@ class Input {
     this.header.columns = null;
     this.addVariant(text, number);
 
-    const [, place, alleles] = /^(\S+\t\d+)\t([ACGTN]+\t[ACGTN,]+)$/.exec(text) ?? [];
-    if (id && place) this.variants.at(-1).site = [place, id.replaceAll(' ', '_'), alleles].join('\t');
+    const variant = this.variants.at(-1);
+    const [, place, rest] = /^(\S+\t\d+)\t(.*)/.exec(text) ?? [];
+    if (!id || !place || variant?.line !== number) return;
+
+    variant.id = id.replaceAll(' ', '_');
+    if (/^[ACGTN]+\t[ACGTN,]+$/.test(rest)) variant.site = [place, variant.id, rest].join('\t');
   }
 
   addFault(text, number, fault) {

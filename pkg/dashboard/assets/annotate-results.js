@@ -1,9 +1,9 @@
-// Holds the results of an input, and selects rows from them.
+// Holds the results of an input.
 //
 // There can be millions of rows, so a row is only an index. Its cells stay one string until it is shown or saved. The
 // filters read objects that many rows share: the row's result, its effect and its feature.
 import {plainly} from './causes.js';
-import {orderOf, ordinary, preferenceOf, rankOf, terms} from './consequence-terms.js';
+import {impactRank, orderOf, ordinary, preferenceOf, rankOf, terms} from './consequence-terms.js';
 import {unescapeCell} from './spreadsheet.js';
 
 /** errorCode stands for the lines that were not annotated, beside the codes of warnings. */
@@ -23,13 +23,15 @@ export class Results {
   done = 0; // variants of the input that were answered
   annotated = 0; // those of them with consequences
   skipped = 0; // those in which the server saw no variant
-  list = []; // results in input order: {variant, site, codes, warnings, error, firstRow, endRow, worstRow}
+  list = []; // results in input order: {variant, site, codes, warnings, error, firstRow, endRow}
+  entries = []; // one for all results of a variant: {firstRow, endRow, worstRow, worst, terms, problems}
+  serious = 0; // entries with a high or moderate impact
   problems = new Map(); // by code: {count, examples}
 
   // These lists have an element for each row.
   rows = [];
   resultOf = [];
-  effectOf = []; // {terms, rank, impact}
+  effectOf = []; // {terms, level, rank, isSerious}, where level is the place of the impact
   featureOf = []; // {id, gene, names, preference, isMain}
 
   #effects = new Map();
@@ -53,22 +55,59 @@ export class Results {
 
     const sameRelease = release === undefined || release === this.release;
     if (!sameRelease || fields.join() !== this.fields.join()) {
-      throw new Error("The server's data has changed since the first variants. Press Annotate to start again.");
+      throw new Error("The server's data has changed since the first variants. Start again with New input.");
     }
 
     for (const results of answers) {
       const variant = this.input.variants[this.done++];
-      for (const result of results) this.#addResult(variant, result);
 
       if (results.length === 0) this.skipped++;
+      else this.#addEntry(variant, results);
+
       if (results.some(({error}) => !error)) this.annotated++;
     }
+  }
+
+  #addEntry(variant, results) {
+    const firstRow = this.rows.length;
+    for (const result of results) this.#addResult(variant, result);
+
+    const endRow = this.rows.length;
+    const worstRow = this.worstOf({firstRow, endRow});
+    const worst = this.effectOf[worstRow];
+    const terms = this.termsOf({firstRow, endRow});
+
+    this.entries.push({firstRow, endRow, worstRow, worst, terms, problems: results.flatMap(problemsOf)});
+    if (worst.isSerious) this.serious++;
+  }
+
+  /** worstOf returns the most severe row of an entry that passes a test, or undefined. */
+  worstOf({firstRow, endRow}, passes) {
+    let worst;
+    for (let row = firstRow; row < endRow; row++) {
+      if (passes && !passes(row)) continue;
+      if (worst === undefined || this.severityOf(row) < this.severityOf(worst)) worst = row;
+    }
+    return worst;
+  }
+
+  /** termsOf returns the terms in those rows of an entry that pass a test, or undefined if none passes. */
+  termsOf({firstRow, endRow}, passes) {
+    let found;
+    for (let row = firstRow; row < endRow; row++) {
+      if (passes && !passes(row)) continue;
+
+      found ??= this.effectOf[row].terms;
+      for (const term of this.effectOf[row].terms) if (!found.includes(term)) found = [...found, term];
+    }
+    return found;
   }
 
   #addResult(variant, {site, rows, codes, warnings, error}) {
     const firstRow = this.rows.length;
     const endRow = firstRow + rows.length;
-    const result = {variant, site: variant.site ?? site, codes, warnings, error, firstRow, endRow, worstRow: firstRow};
+    const result = {variant, site: variant.site ?? site, codes, warnings, error, firstRow, endRow};
+    if (variant.id) result.site = result.site.split('\t').with(2, variant.id).join('\t');
     this.list.push(result);
 
     for (const text of rows) {
@@ -78,7 +117,6 @@ export class Results {
       this.resultOf.push(result);
       this.effectOf.push(this.#effect(consequence, impact));
       this.featureOf.push(this.#features.get(feature) ?? this.#newFeature(feature, row));
-      if (this.severityOf(row) < this.severityOf(result.worstRow)) result.worstRow = row;
     }
 
     const sentences = warnings.split(' | ');
@@ -90,7 +128,9 @@ export class Results {
     const key = consequence + impact;
     if (!this.#effects.has(key)) {
       const found = consequence ? consequence.split(',') : [];
-      this.#effects.set(key, {terms: found, rank: Math.min(terms.length, ...found.map(rankOf)), impact});
+      const level = impactRank(impact);
+      const rank = level * terms.length + Math.min(terms.length, ...found.map(rankOf));
+      this.#effects.set(key, {terms: found, level, rank, isSerious: level <= impactRank('MODERATE')});
     }
     return this.#effects.get(key);
   }
@@ -148,77 +188,34 @@ export class Results {
     };
   }
 
-  // search returns the features and the results that any word of a text names. A feature needs its whole name, so TP53
-  // does not find TP53BP1.
-  #search(text) {
+  /** search returns a test for the rows that any word names. A gene needs its whole name: TP53 is not TP53BP1. */
+  search(text) {
     const words = new Set(text.toLowerCase().match(/[^\s,;]+/g));
     const all = [...this.#features.values()];
     const names = new Set(all.flatMap((feature) => feature.names));
 
-    const parts = [...words].filter((word) => !names.has(word)).map((word) => word.replace(/\W/g, '\\$&'));
+    const parts = [...words].filter((word) => !names.has(word)).map(patternOf);
     const pattern = parts.length > 0 ? RegExp(parts.join('|'), 'i') : null;
-    const isNamed = (name) => words.has(name);
+    const unversioned = new Set([...words].map((word) => (names.has(word) ? word : word.replace(/\.\d+$/, ''))));
 
     const knownAs = this.column('Existing_variation');
     const describe = ({site, variant, firstRow, endRow}) =>
       `${site.replace('\t', ':')} ${variant.sent} ${knownAs(firstRow)} ${knownAs(endRow - 1)}`;
 
-    return {
-      features: new Set(all.filter((feature) => feature.names.some(isNamed))),
-      results: new Set(pattern ? this.list.filter((result) => pattern.test(describe(result))) : []),
-    };
+    const features = new Set(all.filter((feature) => feature.names.some((name) => unversioned.has(name))));
+    const results = new Set(pattern ? this.list.filter((result) => pattern.test(describe(result))) : []);
+    return (row) => features.has(this.featureOf[row]) || (results.size > 0 && results.has(this.resultOf[row]));
   }
+}
 
-  /**
-   * select returns the rows that pass a filter, in input order, and the number of their variants. byTerm counts the
-   * variants of each term, whichever terms are chosen. transcripts is all, main or worst.
-   */
-  select({chosenTerms = new Set(), impacts = [], text = '', transcripts = 'all', problem = ''}) {
-    const named = text.trim() ? this.#search(text) : null;
-    const isChosen = ({terms}) => chosenTerms.size === 0 || terms.some((term) => chosenTerms.has(term));
-    const chosenEffects = new Set([...this.#effects.values()].filter(isChosen));
-
-    const passes = (row, result) => {
-      if (transcripts === 'worst' && row !== result.worstRow) return false;
-      if (transcripts === 'main' && !this.featureOf[row].isMain) return false;
-      if (impacts.length > 0 && !impacts.includes(this.effectOf[row].impact)) return false;
-      return !named || named.features.has(this.featureOf[row]) || named.results.has(result);
-    };
-
-    const rows = [];
-    const variants = new Tally();
-    const byTerm = new Map([...this.#effects.values()].flatMap(({terms}) => terms.map((term) => [term, new Tally()])));
-
-    for (const result of this.list) {
-      if (problem && !problemsOf(result).includes(problem)) continue;
-
-      for (let row = result.firstRow; row < result.endRow; row++) {
-        if (!passes(row, result)) continue;
-
-        const effect = this.effectOf[row];
-        for (const term of effect.terms) byTerm.get(term).add(result.variant);
-        if (!chosenEffects.has(effect)) continue;
-
-        rows.push(row);
-        variants.add(result.variant);
-      }
-    }
-    return {rows, variants: variants.count, byTerm};
-  }
+// patternOf finds a word as it stands, and a name of the table, such as 7-43810-C-A, in a site.
+function patternOf(word) {
+  const literal = word.replace(/\W/g, '\\$&');
+  const [, sequence, start, ref = '', alt] = /^(\w+)-(\d+)(?:-(\w+)(?:-(\w+))?)?-?$/.exec(word) ?? [];
+  return start ? `${literal}|^${sequence}:${start}\t.*\t${ref}${alt ? `\t(?:\\S+,)?${alt}\\b` : ''}` : literal;
 }
 
 function problemsOf({error, codes}) {
   if (error) return [errorCode];
   return codes ? codes.split(',') : [];
-}
-
-// Tally counts variants that arrive in order, each perhaps several times.
-class Tally {
-  count = 0;
-  last = null;
-
-  add(variant) {
-    if (variant !== this.last) this.count++;
-    this.last = variant;
-  }
 }

@@ -5,7 +5,7 @@ import {commentOf, fixedColumns, recordCells} from './annotate-input.js';
 import {count} from './base.js';
 import {escapeCell, unescapeCell} from './spreadsheet.js';
 
-const rowsPerPart = 2000;
+const entriesPerPart = 500;
 const infoColumn = fixedColumns.length - 1;
 
 const ownField = /^(?:CSQ|VEP_WARNINGS|VEP_WARNING_CODES|VEP_ERROR)(?:=|$)/;
@@ -24,8 +24,9 @@ export const stemOf = (fileName) => fileName.replace(/(?:\.(?:vcf|txt|tsv|csv))?
 /** inputOf returns the text that a result belongs to. */
 export const inputOf = ({variant}) => (variant.site ?? variant.sent).replaceAll('\t', ' ');
 
-/** tableFile returns some rows as TSV. If results are missing, its last line says so. */
-export async function tableFile(results, rows) {
+/** tableFile returns the shown rows of some entries as TSV. If results are missing, its last line says so. */
+export async function tableFile(selection, entries) {
+  const {results} = selection;
   const titles = ['LINE', 'INPUT', 'CHROM', 'POS', 'ID', 'REF', 'ALT', ...results.fields];
   const parts = [part([[...titles, 'WARNING_CODES', 'WARNINGS', 'ERROR'].join('\t')])];
   const pace = pacer();
@@ -45,8 +46,9 @@ export async function tableFile(results, rows) {
 
   // More results may arrive while the rows are written.
   const {done, isComplete, input} = results;
-  for (let at = 0; at < rows.length; at += rowsPerPart) {
-    parts.push(part(rows.slice(at, at + rowsPerPart).map(line)));
+  for (let at = 0; at < entries.length; at += entriesPerPart) {
+    const rows = entries.slice(at, at + entriesPerPart).flatMap((entry) => selection.rowsOf(entry).shown);
+    parts.push(part(rows.map(line)));
     await pace();
   }
 
@@ -93,7 +95,9 @@ function generatedCells(result, samples) {
 
   // The record of a structural variant starts one base before the interval of the input.
   const interval = RegExp(`(?<!\\d)${Number(start) + 1}\\D+(\\d+)`).exec(inputOf(result).replaceAll(',', ''));
-  if (alt.startsWith('<') && interval) info.unshift(`END=${interval[1]}`);
+  const extent = result.variant.sent.split('\t')[infoColumn];
+  if (result.variant.site && extent?.includes('=')) info.unshift(extent);
+  else if (alt.startsWith('<') && interval) info.unshift(`END=${interval[1]}`);
 
   const site = [sequence || '.', start || '0', id.replace(/[\s;]/g, '_') || '.', ref || 'N', alt || '.'];
   const genotypes = samples > 0 ? ['GT', ...Array(samples).fill('.')] : [];

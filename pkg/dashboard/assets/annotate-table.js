@@ -3,12 +3,12 @@ import {standalone} from './annotate-colons.js';
 import {ownVariantLink} from './annotate-link.js';
 import {rolesIn} from './annotate-results.js';
 import {inputOf} from './annotate-save.js';
-import {el} from './base.js';
+import {pageLink} from './api.js';
+import {count, el} from './base.js';
 import {plainly} from './causes.js';
-import {impactRank} from './consequence-terms.js';
-import {columns, consequenceTable, sortedBy} from './consequences.js';
+import {columns, consequenceTable, shorten, sortedBy} from './consequences.js';
 
-const shorten = (allele) => (allele.length > 20 ? `${allele.slice(0, 12)}… (${allele.length})` : allele);
+const mostLines = 30; // of a closed variant, because a long deletion can remove hundreds of genes
 
 const inWords = (codes) => codes.replaceAll(',', ', ').replaceAll('_', ' ');
 
@@ -17,32 +17,35 @@ function prediction(cell = '') {
   return {verdict, score};
 }
 
+// nameOf returns CHROM-POS-REF-ALT for one allele of a result. That allele lacks a first base that all alleles share.
+function nameOf(result, allele) {
+  const [sequence, start, , ref, alt] = result.site.split('\t');
+  if (result.error || !alt) return inputOf(result);
+
+  const alts = alt.split(',');
+  const isTrimmed = alts.every((other) => other === '*' || other[0] === ref[0]);
+  const whole = isTrimmed && alts.find((other) => (other.slice(1).toUpperCase() || '-') === allele && other !== '*');
+  return [sequence, start, ref, alts.length === 1 ? alt : whole || allele].join('-');
+}
+
 // lineOf returns a row with the field names of /vep's JSON, which the columns read.
 function lineOf(results, row) {
   const result = results.resultOf[row];
   const cells = results.cells(row);
-  const [sequence, start, id, ref, alt] = result.site.split('\t');
   const sift = prediction(cells.SIFT);
   const polyPhen = prediction(cells.PolyPhen);
 
-  const variant = {
-    input: inputOf(result),
-    id,
-    seq_region_name: sequence,
-    start,
-    allele_string: ref && [ref, ...alt.split(',')].map(shorten).join('/'),
-    colocated_variants: cells.Existing_variation.split(',').map((known) => ({id: known})),
-    ...(result.error && {error: plainly(result.error)}),
-  };
+  const name = nameOf(result, cells.Allele);
+  const geneLink = cells.Gene && pageLink({gene: cells.Gene, species: results.species.name});
+  const variant = result.error ? {error: plainly(result.error)} : {};
   const consequence = {
-    variant_allele: shorten(cells.Allele),
-    gene_symbol: cells.SYMBOL || undefined,
+    gene_symbol: cells.SYMBOL,
     gene_id: cells.Gene,
     transcript_id: cells.Feature,
     biotype: cells.BIOTYPE,
     ...rolesIn(cells),
     impact: cells.IMPACT,
-    distance: cells.DISTANCE || undefined,
+    distance: cells.DISTANCE,
     amino_acids: cells.Amino_acids,
     protein_start: cells.Protein_position,
     codons: cells.Codons,
@@ -53,30 +56,62 @@ function lineOf(results, row) {
     polyphen_prediction: polyPhen.verdict,
     polyphen_score: polyPhen.score,
   };
-  return {v: variant, c: consequence, found: results.effectOf[row].terms, result, cells};
+  return {v: variant, c: consequence, found: results.effectOf[row].terms, result, cells, name, geneLink};
 }
 
 const frequencyColumn = {
   name: 'Highest frequency',
-  cell: ({cells}) => [
-    cells.MAX_AF,
-    cells.CLIN_SIG && el('span', {class: 'type'}, inWords(cells.CLIN_SIG)),
-  ],
+  cell: ({cells}) => [cells.MAX_AF, cells.CLIN_SIG && el('span', {class: 'type'}, inWords(cells.CLIN_SIG))],
 };
 
-// variantColumn links the name of a row's variant to its page, and adds its warnings. A new tab keeps the results.
-function variantColumn(species) {
-  const note = ({codes, warnings}) =>
-    codes && el('span', {class: 'warned', title: warnings}, `Warning: ${inWords(codes)}`);
+// variantCell names a variant, with its IDs and warnings. A further line of the same allele does not repeat them.
+function variantCell({result, cells, name, isRepeat, mark}, species) {
+  const {variant, site, error, codes, warnings} = result;
+  const note = mark && el('b', {class: 'branch'}, mark);
+  if (isRepeat) return [note || el('span', {class: 'hide'}, name)];
 
-  function cell(line, page) {
-    const [name, ...details] = columns[0].cell(line, page);
-    const {variant, site, error} = line.result;
-    const link = !error && el('a', {href: ownVariantLink(species, standalone(variant, site)), target: '_blank'}, name);
+  const ids = new Set([...site.split('\t')[2].split(';'), ...cells.Existing_variation.split(',')]);
+  const known = [...ids].filter((id) => !['', '.', name].includes(id));
+  const href = !error && ownVariantLink(species, standalone(variant, site));
 
-    return [link || name, ...details, note(line.result)];
+  return [
+    note,
+    el(href ? 'a' : 'span', {href, title: `Line ${variant.line}: ${inputOf(result)}`}, shorten(name)),
+    known.length > 0 && el('span', {class: 'type'}, known.join(', ')),
+    codes && el('span', {class: 'type warned', title: warnings}, `Warning: ${inWords(codes)}`),
+  ];
+}
+
+// variantBody returns the rows of a variant. Its other rows are built when it is opened.
+function variantBody(entry, selection, drawRow) {
+  const {results} = selection;
+  const {shown, others} = selection.rowsOf(entry);
+  const folded = shown.splice(mostLines).concat(others);
+  const toggle = el('button', {type: 'button', id: `more-${entry.firstRow}`}, count(folded.length, 'more', 'more'));
+  const lead = lineOf(results, shown[0]);
+  const body = el('tbody', {}, drawRow({...lead, toggle: folded.length > 0 && toggle}));
+
+  function fill() {
+    while (body.rows.length > 1) body.lastChild.remove();
+    let above = lead;
+
+    for (const row of shown.slice(1).concat(entry.isOpen ? folded : [])) {
+      const line = lineOf(results, row);
+      const mark = results.effectOf[row].level < results.effectOf[shown[0]].level && 'More severe';
+      body.append(drawRow({...line, mark, isRepeat: line.name === above.name}));
+      above = line;
+    }
+
+    toggle.ariaExpanded = Boolean(entry.isOpen);
+    for (const link of body.querySelectorAll('a')) link.target = '_blank'; // leaving would discard the results
   }
-  return {...columns[0], cell};
+
+  toggle.addEventListener('click', () => {
+    entry.isOpen = !entry.isOpen;
+    fill();
+  });
+  fill();
+  return body;
 }
 
 // positionKey orders rows by sequence and position.
@@ -100,53 +135,44 @@ const sortKeys = {
   Variant: positionKey,
   Gene: (results) => (row) => results.featureOf[row].gene,
   Transcript: (results) => (row) => results.featureOf[row].id,
-  Consequence: (results) => (row) => results.severityOf(row),
-  Impact: (results) => (row) => impactRank(results.effectOf[row].impact),
   'SIFT, PolyPhen': (results) => numberKey(results.column('SIFT')),
   [frequencyColumn.name]: (results) => numberKey(results.column('MAX_AF')),
 };
 
-// hideEmptyColumns hides the columns that are empty in every row shown. The sort column stays, and so does one whose
-// button has the focus.
-function hideEmptyColumns(element) {
-  const heads = [...element.querySelectorAll('thead th')];
-  const rows = [...element.querySelectorAll('tbody tr')];
-
-  for (const [i, head] of heads.entries()) {
-    const cells = rows.map((row) => row.cells[i]);
-    const isEmpty = cells.length > 0 && cells.every((cell) => cell.textContent === '');
-    const isInUse = head.hasAttribute('aria-sort') || head.contains(document.activeElement);
-
-    for (const cell of [head, ...cells]) cell.hidden = isEmpty && !isInUse;
-  }
-}
-
-/** resultTable returns {element, refresh, rows}. selection() returns the rows to show, and a sentence about them. */
-export function resultTable(results, selection) {
-  const hasData = ({name}) => name !== 'SIFT, PolyPhen' || results.fields.includes('SIFT');
-  const shown = [variantColumn(results.species), ...columns.slice(1).filter(hasData)];
-  if (results.fields.includes('MAX_AF')) shown.push(frequencyColumn);
+/** resultTable returns {element, refresh, entries}. selected() returns the Selection to show. */
+export function resultTable(results, selected) {
+  const shown = [
+    {name: 'Variant', cell: (line) => variantCell(line, results.species)},
+    ...columns.slice(1).filter(({name}) => name !== 'SIFT, PolyPhen' || results.fields.includes('SIFT')),
+    ...(results.fields.includes('MAX_AF') ? [frequencyColumn] : []),
+    {name: 'More', untitled: true, cell: ({toggle}) => [toggle]},
+  ];
 
   let sorted;
   function arrange(column, descending) {
-    const {rows, about} = selection();
-    const bySeverity = column.name === 'Consequence' ? rows : sortedBy(rows, sortKeys.Consequence(results));
+    const keyOf = sortKeys[column.name]?.(results);
+    sorted = sortedBy(selected().entries, ({worst}) => worst.rank, descending && !keyOf);
+    if (keyOf) sorted = sortedBy(sorted, (entry) => keyOf(selected().leadOf(entry)), descending);
 
-    sorted = sortedBy(bySeverity, sortKeys[column.name](results), descending);
-    return {about, length: sorted.length, line: (i) => lineOf(results, sorted[i])};
+    return {about: count(sorted.length, 'variant'), length: sorted.length, line: (i) => sorted[i]};
+  }
+
+  function extent(drawn) {
+    const soFar = results.isComplete ? '' : ' so far';
+    if (drawn === 0) return `No variant passes the filters${soFar}.`;
+
+    const part = drawn < sorted.length ? `${drawn.toLocaleString('en')} of the ` : '';
+    const passing = count(sorted.length, 'variant that passes the filters', 'variants that pass the filters');
+    const whole = sorted.length < results.entries.length ? passing : count(sorted.length, 'variant');
+    return `${part}${whole}${soFar}. Links open in a new tab.`;
   }
 
   const table = consequenceTable({
-    shown: shown.map((column) => ({...column, unsorted: !sortKeys[column.name]})),
+    shown: shown.map((column) => ({...column, unsorted: !column.severe && !sortKeys[column.name]})),
     arrange,
-    page: () => '',
+    extent,
+    draw: (entry, drawRow) => variantBody(entry, selected(), drawRow),
     piece: 50,
   });
-
-  // Filters, sorting and the button for more rows all change the rows.
-  const hideEmpty = () => hideEmptyColumns(table.element);
-  new MutationObserver(hideEmpty).observe(table.element.querySelector('tbody'), {childList: true});
-  hideEmpty();
-
-  return {...table, rows: () => sorted};
+  return {...table, entries: () => sorted};
 }

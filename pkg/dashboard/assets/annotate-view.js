@@ -1,9 +1,10 @@
-// Shows the results of a file: its warnings, a chart of consequences, the filters, the table and the downloads.
+// Shows the results of a file: its warnings, a tile for each impact, the filters, the table and the downloads.
 import {errorCode} from './annotate-results.js';
 import {stemOf, tableFile, vcfFile} from './annotate-save.js';
+import {Selection} from './annotate-selection.js';
 import {resultTable} from './annotate-table.js';
 import {count, el, save} from './base.js';
-import {impactOf, rankOf} from './consequence-terms.js';
+import {impactOf, impacts, rankOf, termInWords} from './consequence-terms.js';
 
 const problemTitles = {
   [errorCode]: 'Not annotated',
@@ -22,20 +23,15 @@ const problemTitles = {
   data_missing: 'From local data alone',
 };
 
-// Coding variants are few beside the others, so each group of the chart has its own scale.
-const chartGroupOf = (term) => (rankOf(term) <= rankOf('coding_sequence_variant') ? 'chart-coding' : 'chart-other');
-
 const typingPause = 200; // milliseconds
 
-function describeSource({species, release, fields}, upstream) {
-  const hasRelease = release && release !== 'none';
-  const data = [species.display_name, species.assembly, hasRelease && `release ${release}`].filter(Boolean);
-  const sentences = [`${data.join(', ')}.`];
+/** describeSource names the data behind some results, and what it lacks. */
+export function describeSource({species, release, fields}, upstream) {
+  const genome = [species.display_name, species.assembly].filter(Boolean).join(' ');
+  const sentences = [release && release !== 'none' ? `${genome}, release ${release}.` : `${genome}.`];
 
   if (upstream) sentences.push(`Annotated by ${upstream}.`);
-  if (!fields.includes('MAX_AF')) {
-    sentences.push('Known variants of this species are not loaded, so there are no rsIDs or frequencies.');
-  }
+  if (!fields.includes('MAX_AF')) sentences.push('This server has no rsIDs or frequencies.');
   if (!fields.includes('MANE')) sentences.push('The marks of MANE transcripts are not loaded.');
   return sentences.join(' ');
 }
@@ -43,30 +39,27 @@ function describeSource({species, release, fields}, upstream) {
 /** ResultsView fills a copy of the template results-template. The buttons keep their focus while results arrive. */
 export class ResultsView {
   element = document.getElementById('results-template').content.firstElementChild.cloneNode(true);
-  chosenTerms = new Set();
   problem = '';
-  bars = new Map();
+  termItems = new Map();
   problemItems = new Map();
 
-  constructor(results, {fileName, upstream}) {
+  constructor(results, fileName) {
     this.results = results;
     this.stem = stemOf(fileName);
-    this.part('source').textContent = describeSource(results, upstream);
-
-    this.select();
-    this.table = resultTable(results, () => this.selection);
-    this.part('table').append(this.table.element);
 
     let typing;
     this.part('filter-text').addEventListener('input', () => {
       clearTimeout(typing);
       typing = setTimeout(() => this.update(), typingPause);
     });
-    for (const id of ['filter-impact', 'filter-transcripts']) {
+    for (const id of ['tiles', 'terms', 'filter-transcripts']) {
       this.part(id).addEventListener('change', () => this.update());
     }
 
-    this.part('clear-filters').addEventListener('click', () => this.clearFilters());
+    this.part('clear-filters').addEventListener('click', () => {
+      this.part('terms-title').focus();
+      this.clearFilters();
+    });
     this.onSave('save-tsv', () => this.saveTable());
     this.onSave('save-vcf', async () => save(await vcfFile(results), `${this.stem}.annotated.vcf`));
   }
@@ -75,38 +68,36 @@ export class ResultsView {
     return this.element.querySelector(`#${id}`);
   }
 
-  select() {
-    const {rows, variants, byTerm} = this.results.select({
-      chosenTerms: this.chosenTerms,
-      problem: this.problem,
-      text: this.part('filter-text').value,
-      impacts: this.part('filter-impact').value.match(/\w+/g) ?? [],
-      transcripts: this.part('filter-transcripts').value,
-    });
+  /** update shows the results as they stand. The table keeps its length only if the filters are the same. */
+  update(hasSameFilters = false) {
+    const ticked = (id) => new Set([...this.part(id).querySelectorAll(':checked')].map((box) => box.value));
+    const [chosenTerms, chosenImpacts] = ['terms', 'tiles'].map(ticked);
+    const text = this.part('filter-text').value.trim();
+    const transcripts = this.part('filter-transcripts').value;
+    const {results, problem} = this;
 
-    const soFar = this.results.isComplete ? '' : ' so far';
-    const about = `${count(rows.length, 'row')} of ${count(variants, 'variant')}${soFar}`;
-    this.selection = {rows, byTerm, about: rows.length > 0 ? about : `No row passes the filters${soFar}`};
-  }
-
-  /** update shows the results as they stand. */
-  update() {
-    this.select();
+    this.selection = new Selection(results, {chosenTerms, chosenImpacts, text, problem, transcripts});
     this.showProblems();
-    this.showChart();
-    this.table.refresh();
+    this.showTiles();
+    this.showTerms(chosenTerms);
 
-    const {isComplete} = this.results;
-    this.part('save-tsv').textContent = isComplete ? 'Save table as TSV' : 'Save incomplete table as TSV';
-    this.part('save-vcf').disabled = !isComplete;
+    const focused = document.activeElement;
+    this.table?.refresh(hasSameFilters);
+    if (!focused.isConnected) document.getElementById(focused.id)?.focus({preventScroll: true});
+    if (!this.table) {
+      this.table = resultTable(results, () => this.selection);
+      this.part('table').append(this.table.element);
+    }
+
+    this.part('clear-filters').hidden = !text && !problem && chosenTerms.size + chosenImpacts.size === 0;
+    this.part('save-tsv').textContent = results.isComplete ? 'Save table as TSV' : 'Save incomplete TSV';
+    this.part('save-vcf').disabled = !results.isComplete;
   }
 
-  clearFilters() {
-    this.chosenTerms.clear();
-    this.problem = '';
+  clearFilters(problem = '') {
+    for (const box of this.element.querySelectorAll('input:checked')) box.checked = false;
+    this.problem = problem;
     this.part('filter-text').value = '';
-    this.part('filter-impact').value = '';
-    this.part('filter-transcripts').value = 'all';
     this.update();
   }
 
@@ -114,7 +105,7 @@ export class ResultsView {
     for (const [code, {count: variants, examples}] of this.results.problems) {
       const item = this.problemItems.get(code) ?? this.addProblem(code);
 
-      item.querySelector('strong').textContent = `${problemTitles[code] ?? code}: ${count(variants, 'variant')}`;
+      item.querySelector('summary').textContent = `${problemTitles[code] ?? code}: ${count(variants, 'variant')}`;
       item.querySelector('button').setAttribute('aria-pressed', this.problem === code);
       item.querySelector('ul').replaceChildren(...examples.map((e) => el('li', {}, `Line ${e.line}: ${e.sentence}`)));
     }
@@ -122,60 +113,46 @@ export class ResultsView {
 
   addProblem(code) {
     const button = el('button', {type: 'button', 'aria-describedby': `problem-${code}`}, 'Show only these');
-    button.addEventListener('click', () => {
-      this.problem = this.problem === code ? '' : code;
-      this.chosenTerms.clear();
-      this.update();
-    });
+    button.addEventListener('click', () => this.clearFilters(this.problem === code ? '' : code));
 
     const isGrave = code === errorCode || code === 'other_assembly';
-    const title = el('strong', {id: `problem-${code}`});
-    const item = el('div', {class: isGrave ? 'problem' : 'warning', 'data-code': code}, title, button, el('ul'));
+    const item = el('details', {class: `fold ${isGrave ? 'problem' : 'warning'}`, open: isGrave, 'data-code': code});
+    item.append(el('summary', {id: `problem-${code}`}), el('ul'), button);
 
     this.part('warnings').append(item);
     this.problemItems.set(code, item);
     return item;
   }
 
-  showChart() {
-    const {byTerm} = this.selection;
-    const longest = new Map();
-    for (const [term, tally] of byTerm) {
-      const group = chartGroupOf(term);
-      longest.set(group, Math.max(longest.get(group) ?? 1, tally.count));
-    }
+  showTiles() {
+    const commonFirst = [...this.selection.byWorst].sort(([, a], [, b]) => b - a);
 
-    for (const [term, tally] of byTerm) {
-      const button = this.bars.get(term) ?? this.addBar(term);
-      const most = longest.get(chartGroupOf(term));
+    for (const tile of this.part('tiles').children) {
+      const own = commonFirst.filter(([{level}]) => impacts[level] === tile.control.value);
+      const names = [...new Set(own.map(([{terms}]) => termInWords(terms[0])))];
 
-      button.setAttribute('aria-pressed', this.chosenTerms.has(term));
-      button.querySelector('.num').textContent = tally.count.toLocaleString('en');
-      button.querySelector('.bar').style.width = tally.count > 0 ? `max(2px, ${(100 * tally.count) / most}%)` : '0';
+      tile.querySelector('b').textContent = own.reduce((sum, [, variants]) => sum + variants, 0).toLocaleString('en');
+      tile.querySelector('small').textContent = names.slice(0, 2).join(', ') + (names.length > 2 ? ', …' : '');
     }
-    this.part('chart-section').hidden = byTerm.size === 0;
+    this.part('tiles').hidden = this.results.annotated === 0;
   }
 
-  addBar(term) {
-    const button = el(
-      'button',
-      {type: 'button', 'data-term': term},
-      el('span', {}, term.replaceAll('_', ' ')),
-      el('span', {class: 'num'}),
-      el('span', {}, el('span', {class: `bar ${impactOf(term)}`})),
-    );
-    button.addEventListener('click', () => {
-      if (!this.chosenTerms.delete(term)) this.chosenTerms.add(term);
-      this.update();
-    });
+  showTerms(chosen) {
+    const {byTerm} = this.selection;
+    for (const term of byTerm.keys()) if (!this.termItems.has(term)) this.addTerm(term);
+    for (const [term, item] of this.termItems) item.lastChild.textContent = byTerm.get(term)?.toLocaleString('en') ?? 0;
 
-    const group = this.part(chartGroupOf(term));
-    const milder = [...group.querySelectorAll('button')].find((other) => rankOf(other.dataset.term) > rankOf(term));
-    group.insertBefore(button, milder ?? null);
-    group.hidden = false;
+    this.part('terms-title').textContent = chosen.size > 0 ? count(chosen.size, 'consequence') : 'All consequences';
+  }
 
-    this.bars.set(term, button);
-    return button;
+  addTerm(term) {
+    const box = el('input', {type: 'checkbox', value: term});
+    const name = el('span', {class: `impact push ${impactOf(term)}`}, termInWords(term));
+    const item = el('label', {}, box, name, el('span', {class: 'num soft'}));
+
+    const milder = [...this.part('terms').children].find((other) => rankOf(other.control.value) > rankOf(term));
+    this.part('terms').insertBefore(item, milder ?? null);
+    this.termItems.set(term, item);
   }
 
   onSave(id, write) {
@@ -197,9 +174,9 @@ export class ResultsView {
   }
 
   async saveTable() {
-    this.update(); // results or typed text may be newer than the table
+    this.update(true); // results or typed text may be newer than the table
 
     const name = `${this.stem}.${this.results.isComplete ? 'consequences' : 'incomplete'}.tsv`;
-    save(await tableFile(this.results, this.table.rows()), name);
+    save(await tableFile(this.selection, this.table.entries()), name);
   }
 }

@@ -2,12 +2,12 @@
 import {findMajority} from './annotate-colons.js';
 import {TooLarge} from './annotate-file.js';
 import {annotateBatch, readInput} from './annotate-input.js';
-import {errorCode, Results} from './annotate-results.js';
+import {Results} from './annotate-results.js';
 import {stemOf} from './annotate-save.js';
 import {findService, streamCall} from './annotate-service.js';
-import {ResultsView} from './annotate-view.js';
+import {describeSource, ResultsView} from './annotate-view.js';
 import {url} from './api.js';
-import {count, shellWord} from './base.js';
+import {count, el, shellWord} from './base.js';
 import {skippedNote} from './heading.js';
 import {chooseSpecies} from './species.js';
 
@@ -20,6 +20,8 @@ const byID = (id) => document.getElementById(id);
 const fileField = byID('file');
 const textField = byID('variants');
 const action = byID('job-action');
+const heading = byID('heading');
+const emptyHeading = heading.textContent;
 
 let species;
 let job;
@@ -28,27 +30,42 @@ let annotatesItself = false; // the server is known to annotate the species with
 
 // show sets the state of the job: reading, asking, running, stopped, failed, doubtful or done. Its button does a step.
 function show(state, message, label, step) {
-  const hadFocus = document.activeElement === action;
+  const hadFocus = byID('job').contains(document.activeElement);
 
-  byID('job').hidden = false;
+  byID('job').hidden = !message;
   byID('job').dataset.state = state;
   byID('job-message').textContent = message;
 
   action.hidden = !label;
   action.textContent = label ?? '';
   action.onclick = step;
-  if (hadFocus && !label) byID('job').focus();
+  if (hadFocus && !label) heading.focus();
+}
+
+function headline({isComplete, done, input, annotated, serious, problems}, isRunning) {
+  const progress = `${done.toLocaleString('en')} of ${count(input.variants.length, 'variant')}`;
+  if (!isComplete) return `${isRunning ? 'Annotating' : 'Stopped after'} ${progress}`;
+  if (annotated === 0) return 'No variant could be annotated';
+  if (problems.has('other_assembly')) return 'These results are probably wrong';
+  if (input.variants.length === 1) return `This variant has ${serious ? 'a' : 'no'} high or moderate impact`;
+
+  const share = `${serious ? serious.toLocaleString('en') : 'None'} of ${count(annotated, 'variant')}`;
+  return `${share} ${serious > 1 ? 'have' : 'has'} a high or moderate impact`;
 }
 
 function showProgress(results) {
+  const isRunning = Boolean(results) && byID('job').dataset.state === 'running';
+  heading.textContent = results ? headline(results, isRunning) : emptyHeading;
+  heading.ariaBusy = isRunning;
+
   const progress = byID('job-progress');
   progress.hidden = !results || results.isComplete;
-  byID('job-count').textContent = '';
-  if (progress.hidden) return;
+  progress.value = results ? results.done / results.input.variants.length : 0;
+}
 
-  progress.max = results.input.variants.length;
-  progress.value = results.done;
-  byID('job-count').textContent = `${results.done.toLocaleString('en')} of ${count(progress.max, 'variant')}`;
+function showForm(isShown) {
+  byID('input').hidden = !isShown;
+  byID('new-input').ariaExpanded = isShown;
 }
 
 function showCommands() {
@@ -102,13 +119,12 @@ async function checkDestination() {
   }
 }
 
-function summary({annotated, skipped, problems, input}) {
-  const sentences = [`Annotated ${count(annotated, 'variant')}.`];
-  const failed = problems.get(errorCode)?.count;
+// notesOn says how an input was read, if that is not evident.
+function notesOn({skipped, input}) {
+  const sentences = [];
   const without = skipped + input.referenceRecords;
 
   if (input.header.majority.sentence) sentences.push(input.header.majority.sentence);
-  if (failed) sentences.push(`${count(failed, 'line')} could not be annotated.`);
   if (without) sentences.push(`Skipped ${count(without, 'line')} without an alternative allele.`);
   if (input.headings.length > 0) sentences.push(skippedNote(input.headings));
   return sentences.join(' ');
@@ -124,7 +140,7 @@ function doubtAbout({species, problems, annotated}) {
       'Choose the species or dataset of their assembly, or lift them over first.'
     );
   }
-  if (annotated === 0) return `There are no results. Check that these are variants of ${genome}.`;
+  if (annotated === 0) return `Check that these are variants of ${genome}.`;
   return '';
 }
 
@@ -155,6 +171,7 @@ class Job {
     if (error instanceof TooLarge) {
       show('failed', `${error.message} That is too much for this page. Use a command from below.`);
       byID('commands').open = true;
+      showForm(true);
       return;
     }
     if (error && !this.input) {
@@ -198,7 +215,7 @@ class Job {
 
   async sendBatches(signal) {
     const {input, results, service} = this;
-    show('running', `Annotating ${this.name}…`, 'Cancel', () => this.controller.abort());
+    show('running', 'The rows appear as they arrive.', 'Cancel', () => this.controller.abort());
     input.header.majority ??= await findMajority(results.species.name, input.variants, service, signal);
     let rowsShown = 0;
 
@@ -225,7 +242,7 @@ class Job {
     }
 
     const doubt = doubtAbout(results);
-    show(doubt ? 'doubtful' : 'done', `${summary(results)} ${doubt}`.trim());
+    show(doubt ? 'doubtful' : 'done', `${notesOn(results)} ${doubt}`.trim());
   }
 
   waiveDoubts() {
@@ -239,11 +256,15 @@ class Job {
     if (!hasResults) return;
 
     if (!this.view) {
-      const fileName = this.blob.name ?? 'variants';
-      this.view = new ResultsView(this.results, {fileName, upstream: this.service.upstream});
+      this.view = new ResultsView(this.results, this.blob.name ?? 'variants');
       byID('results').replaceChildren(this.view.element);
+
+      const source = describeSource(this.results, this.service.upstream);
+      byID('source').replaceChildren(el('strong', {}, this.blob.name ?? 'Your list'), ` on ${source}`);
+      showForm(this.results.annotated === 0);
+      if (!document.activeElement.matches('#find, #job-action')) heading.focus();
     }
-    this.view.update();
+    this.view.update(true);
   }
 }
 
@@ -252,7 +273,9 @@ function reset() {
   job = null;
 
   byID('results').replaceChildren();
+  byID('source').replaceChildren();
   showProgress(null);
+  showForm(true);
 }
 
 function start() {
@@ -261,6 +284,7 @@ function start() {
   const blob = fileField.files[0] ?? new Blob([textField.value]);
   if (!fileField.files[0] && !textField.value.trim()) {
     show('failed', 'Choose a file, or paste some variants.');
+    byID('job').scrollIntoView({block: 'nearest'});
     return;
   }
 
@@ -269,7 +293,7 @@ function start() {
   started.attempt((signal) => started.prepare(signal));
 
   if (species) showCommands();
-  byID('job').scrollIntoView({block: 'nearest'});
+  heading.focus();
 }
 
 function acceptDrops() {
@@ -316,4 +340,5 @@ textField.addEventListener('input', () => {
   fileField.value = '';
 });
 byID('annotate').addEventListener('click', start);
+byID('new-input').addEventListener('click', () => showForm(byID('input').hidden));
 acceptDrops();

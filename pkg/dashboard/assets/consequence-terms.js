@@ -32,6 +32,13 @@ export function impactOf(term) {
   return rank <= rankOf('synonymous_variant') ? 'LOW' : 'MODIFIER';
 }
 
+/** termInWords returns the short name of a term, such as "missense". */
+export const termInWords = (term) =>
+  term
+    .replace(/(?:_gene)?_variant$/, '')
+    .replace('_prime', '′')
+    .replaceAll('_', ' ');
+
 /** consequenceLists names the fields of a result of /vep that list consequences. */
 export const consequenceLists = [
   'transcript_consequences',

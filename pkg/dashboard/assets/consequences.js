@@ -3,12 +3,13 @@
 import {count, el} from './base.js';
 import {
   consequenceLists,
-  impactRank,
+  impactOf,
   impacts,
   orderOf,
   preferenceOf,
   rankOf,
   rolesOf,
+  termInWords,
   terms,
 } from './consequence-terms.js';
 
@@ -37,12 +38,7 @@ function linesOf(value) {
   const lines = [];
   const add = (v, c) => {
     const found = list(c.consequence_terms).map(text);
-    lines.push({
-      v,
-      c,
-      found,
-      rank: Math.min(...found.map(rankOf), terms.length),
-    });
+    lines.push({v, c, found, rank: Math.min(...found.map(rankOf), terms.length)});
   };
   for (const v of value) {
     const before = lines.length;
@@ -114,60 +110,75 @@ const prediction = (name, word, score) =>
   el('span', {}, el('span', {class: 'type'}, `${name} `), joined(text(word).replaceAll('_', ' '), score));
 
 // linked returns a name as a link if it has a URL.
-const linked = (name, href) => (name && href ? el('a', {href}, name) : name);
+const linked = (name, href, attributes) => name && el(href ? 'a' : 'span', {href: href || null, ...attributes}, name);
+
+const geneOf = (c) => text(c.gene_symbol || c.gene_id);
+
+/** shorten abbreviates the long alleles in a name. */
+export const shorten = (name) => name.replace(/[A-Z]{17,}/g, (bases) => `${bases.slice(0, 8)}…(${bases.length})`);
+
+// change returns an HGVS name without its reference, or else a substitute.
+function change(hgvs, substitute, detail) {
+  const name = text(hgvs).replaceAll('%3D', '=');
+  const short = shorten(name.replace(/^.*:/, '') || substitute);
+  return [short && el('span', {title: joined(name, detail), class: !name && 'soft'}, short)];
+}
+
+function consequence({v, c, found}) {
+  if ('error' in v) return [el('span', {class: 'bad'}, text(v.message ?? v.error))];
+
+  const impact = impacts.includes(c.impact) ? c.impact : impactOf(found[0]);
+  const telling = found.filter((term, i) => i === 0 || impactOf(term) !== 'MODIFIER');
+  const title = `${found.join(', ')} (${impact.toLowerCase()} impact)`;
+  return [el('span', {class: `impact ${impact}`, title}, telling.map(termInWords).join(', '))];
+}
+
+const shortBiotypes = new Map([
+  ['protein_coding', ''],
+  ['protein_coding_CDS_not_defined', 'no CDS'],
+  ['nonsense_mediated_decay', 'NMD'],
+]);
+
+function transcript({c, transcriptLink}) {
+  const [reference] = text(c.hgvsc).split(':');
+  const id = reference.startsWith(`${feature(c)}.`) ? reference : feature(c);
+  const roles = rolesOf(c);
+  const biotype = shortBiotypes.get(c.biotype) ?? text(c.biotype);
+  const factors = list(c.transcription_factors).map(text).join(', ');
+
+  return [
+    linked(id, transcriptLink),
+    roles.length > 0 && el('span', {class: 'badge', title: roles.join(', ')}, roles[0].replace(' Select', '')),
+    small(biotype.replaceAll('_', ' '), c.motif_name, factors, c.pick && 'picked'),
+  ];
+}
 
 /**
- * columns have a cell renderer and a sort key. A line has the variant v, its consequence c and the terms found. On a
- * variant's page, it also has the URLs geneLink and transcriptLink.
+ * columns have a cell renderer and a sort key. A line has the variant v, its consequence c and the terms found. It may
+ * have the URLs geneLink and transcriptLink.
  */
 export const columns = [
   {name: 'Variant', cell: variant, key: ({v, c}) => joined(v.seq_region_name, v.start, c.variant_allele) || named(v)},
   {
     name: 'Gene',
-    cell: ({c, geneLink}) => [linked(text(c.gene_symbol ?? c.gene_id), geneLink), c.gene_symbol && small(c.gene_id)],
-    key: ({c}) => text(c.gene_symbol ?? c.gene_id),
+    cell: ({c, geneLink}) => [linked(geneOf(c), geneLink, {class: c.gene_symbol && 'symbol', title: text(c.gene_id)})],
+    key: ({c}) => geneOf(c),
   },
+  {name: 'Consequence', cell: consequence, severe: true, key: ({rank, c}) => orderOf(rank, preferenceOf(c))},
   {
-    name: 'Transcript',
-    cell: ({c, transcriptLink}) => [
-      linked(feature(c), transcriptLink),
-      rolesOf(c).length > 0 && el('b', {class: 'role'}, rolesOf(c).join(', ')),
-      small(
-        text(c.biotype).replaceAll('_', ' '),
-        c.motif_name,
-        list(c.transcription_factors).map(text).join(', '),
-        c.pick && 'picked',
-      ),
-    ],
-    key: ({c}) => feature(c),
-  },
-  {
-    name: 'Consequence',
-    cell: ({v, c, found}) =>
-      'error' in v
-        ? [el('span', {class: 'bad'}, text(v.message ?? v.error))]
-        : [
-            el('span', {}, found.join(', ').replaceAll('_', ' ')),
-            c.distance !== undefined && small(text(c.distance), 'bases away'),
-            small(c.amino_acids, c.amino_acids && c.protein_start ? `at ${text(c.protein_start)}` : '', c.codons),
-          ],
-    severe: true,
-    key: ({rank, c}) => orderOf(rank, preferenceOf(c)),
-  },
-  {
-    name: 'Impact',
-    cell: ({c}) => [
-      text(c.impact) && el('span', {class: `impact ${impacts.includes(c.impact) ? c.impact : ''}`}, text(c.impact)),
-    ],
-    severe: true,
-    key: ({c}) => impactRank(c.impact),
-  },
-  {
-    name: 'HGVS',
+    name: 'Protein change',
     spare: true,
-    cell: ({c}) => [c.hgvsc, c.hgvsp].map((name) => text(name) && breakable(text(name).replaceAll('%3D', '='))),
+    cell: ({c}) =>
+      change(c.hgvsp, text(c.amino_acids) && joined(c.amino_acids, 'at', c.protein_start ?? '?'), c.codons),
+    key: ({c}) => text(c.protein_start),
+  },
+  {
+    name: 'Transcript change',
+    spare: true,
+    cell: ({c}) => change(c.hgvsc, text(c.distance) && `${count(Number(text(c.distance)), 'base')} away`),
     key: ({c}) => text(c.hgvsc),
   },
+  {name: 'Transcript', cell: transcript, key: ({c}) => feature(c)},
   {
     name: 'SIFT, PolyPhen',
     spare: true,
@@ -207,12 +218,14 @@ export function sortedBy(items, keyOf, descending = false) {
 /**
  * consequenceTable returns {element, refresh} for a table of some columns. It renders piece rows at a time.
  * arrange(column, descending) returns the sorted lines as {length, line(index), about}. refresh calls it again.
- * With ownOrder, which describes it, the table opens without a sort column.
+ * With ownOrder, which describes it, the table opens without a sort column. draw(line, row) may make a tbody of several
+ * rows for a line, and extent(drawn) a sentence below the table.
  */
-export function consequenceTable({shown, arrange, page, piece, ownOrder}) {
+export function consequenceTable({shown, arrange, page, piece, ownOrder, draw, extent}) {
   const caption = el('caption', {'aria-live': 'polite'});
-  const body = el('tbody');
+  const table = el('table', {class: 'consequences'}, caption);
   const rest = el('button', {type: 'button', class: 'rest'});
+  const status = el('span', {class: 'soft'});
   const heads = new Map(shown.map((column) => [column, head(column)]));
 
   let sortColumn = ownOrder ? undefined : shown.find((column) => column.severe);
@@ -221,7 +234,7 @@ export function consequenceTable({shown, arrange, page, piece, ownOrder}) {
 
   // The first click sorts in ascending order, or most severe first. The next click reverses the order.
   function head(column) {
-    if (column.unsorted) return el('th', {scope: 'col'}, column.name);
+    if (column.unsorted) return el('th', {scope: 'col'}, el('span', {class: column.untitled && 'hide'}, column.name));
 
     const button = el('button', {type: 'button'}, column.name);
     button.addEventListener('click', () => {
@@ -234,28 +247,26 @@ export function consequenceTable({shown, arrange, page, piece, ownOrder}) {
 
   function row(line) {
     const cells = shown.map((column, i) => {
-      const parts = column
-        .cell(line, page)
-        .filter(Boolean)
-        .map((part) => el('div', {}, part));
+      const parts = column.cell(line, page).flatMap((part) => (part ? [part, ' '] : []));
       return el(i ? 'td' : 'th', {'data-name': column.name, scope: i ? null : 'row'}, ...parts);
     });
     return el('tr', {}, ...cells);
   }
 
-  // more appends a piece, and returns its first row.
-  function more() {
-    const from = body.rows.length;
-    const to = Math.min(from + piece, lines.length);
-    for (let i = from; i < to; i++) body.append(row(lines.line(i)));
+  // drawUpTo appends lines, and returns the first new row.
+  function drawUpTo(most) {
+    const from = table.tBodies.length;
+    const to = Math.min(most, lines.length);
+    for (let i = from; i < to; i++) table.append(draw?.(lines.line(i), row) ?? el('tbody', {}, row(lines.line(i))));
 
     const left = lines.length - to;
     rest.hidden = left === 0;
-    rest.textContent = `Show ${Math.min(piece, left).toLocaleString('en')} more of ${left.toLocaleString('en')}`;
-    return body.rows[from];
+    rest.textContent = `Show ${Math.min(piece, left)} more${extent ? '' : ` of ${left.toLocaleString('en')}`}`;
+    status.textContent = extent?.(to) ?? '';
+    return table.tBodies[from]?.rows[0];
   }
 
-  function refresh() {
+  function refresh(keepsLength = false) {
     for (const th of heads.values()) th.removeAttribute('aria-sort');
     heads.get(sortColumn)?.setAttribute('aria-sort', descending ? 'descending' : 'ascending');
 
@@ -264,25 +275,21 @@ export function consequenceTable({shown, arrange, page, piece, ownOrder}) {
     const sorting = sortColumn ? bySeverity && 'most severe first' : ownOrder;
     caption.textContent = sorting ? `${lines.about}, ${sorting}.` : `${lines.about}.`;
 
-    body.replaceChildren();
-    more();
+    const drawn = [...table.tBodies];
+    for (const body of drawn) body.remove();
+    drawUpTo(Math.max(piece, keepsLength ? drawn.length : 0));
   }
 
   rest.addEventListener('click', () => {
-    const first = more();
+    const first = drawUpTo(table.tBodies.length + piece);
     first.tabIndex = -1;
     first.focus({preventScroll: true});
   });
+  table.append(el('thead', {}, el('tr', {}, ...heads.values())));
   refresh();
 
-  const titles = el('thead', {}, el('tr', {}, ...heads.values()));
-  const table = el('table', {class: 'consequences'}, caption, titles, body);
-  const frame = el(
-    'div',
-    {class: 'scroll', tabindex: '0', role: 'region', 'aria-label': 'Table of consequences'},
-    table,
-  );
-  return {element: el('div', {}, frame, rest), refresh};
+  const frame = el('div', {class: 'scroll', tabindex: 0, role: 'region', 'aria-label': 'Table of consequences'}, table);
+  return {element: el('div', {class: 'consequence-table'}, frame, el('div', {class: 'head'}, rest, status)), refresh};
 }
 
 const severity = columns.find((column) => column.severe).key;

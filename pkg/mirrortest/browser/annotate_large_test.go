@@ -35,16 +35,16 @@ func testAnnotateLarge(t *testing.T, c *chromium) {
 	for request := range variants / perRequest {
 		p.until("the next batch is sent", fmt.Sprintf("bodies.length > %d", request+1))
 	}
-	p.shows("#job", fmt.Sprintf("Annotated %d,000 variants", variants/1000))
+	p.annotated(fmt.Sprintf("of %d,000 variants", variants/1000))
 	t.Logf("%s Annotating took %.2f s of CPU", p.text("caption"), p.cpuSeconds())
 
-	for _, control := range []string{"th:nth-child(1) button", "th:nth-child(2) button", "[data-term=missense_variant]"} {
+	for _, control := range []string{"th:nth-child(1) button", "th:nth-child(2) button", "[value=missense_variant]"} {
 		before := p.cpuSeconds()
 		eval[bool](p.page, fmt.Sprintf(`document.querySelector(%s).click() ?? true`, quote(control)))
 		t.Logf("a click on %s took %.2f s of CPU", control, p.cpuSeconds()-before)
 
-		if rows := eval[int](p.page, `document.querySelectorAll('tbody tr').length`); rows != 50 {
-			t.Errorf("after a click on %s, the table has %d rows, want 50", control, rows)
+		if rows := eval[int](p.page, `document.querySelectorAll('tbody').length`); rows != 50 {
+			t.Errorf("after a click on %s, the table has %d variants, want 50", control, rows)
 		}
 	}
 }

@@ -33,6 +33,7 @@ func testAnnotate(t *testing.T, c *chromium) {
 	}{
 		{"reading", testAnnotateReading},
 		{"missense", testAnnotateMissense},
+		{"impacts", testAnnotateImpacts},
 		{"other species", testAnnotateOtherSpecies},
 		{"samples", testAnnotateSamples},
 		{"list", testAnnotateList},
@@ -127,6 +128,19 @@ func (p annotatePage) saved(name string) string {
 	return string(content)
 }
 
+// annotated waits until the heading counts some variants, such as "12 variants".
+func (p annotatePage) annotated(variants string) {
+	p.Helper()
+	p.shows("h1", variants+" ha")
+}
+
+// saveAllRows saves the table with all transcripts.
+func (p annotatePage) saveAllRows() {
+	p.Helper()
+	p.choose("#filter-transcripts", "all")
+	p.click("#save-tsv")
+}
+
 func (p annotatePage) bodies() string { return eval[string](p.page, `bodies.join('\n')`) }
 
 // streamed returns what the API makes of a whole file.
@@ -161,38 +175,23 @@ func sameLines(t *testing.T, what string, got, want []string) {
 func isMissense(line string) bool { return strings.Contains(line, "missense_variant") }
 func isRecord(line string) bool   { return !strings.HasPrefix(line, "#") }
 
-// Three actions lead from a file to the table of its missense variants. The downloads equal the API's own files.
+// A few actions lead from a file to the table of its missense variants. The downloads equal the API's own files.
 func testAnnotateMissense(t *testing.T, c *chromium) {
 	vcf := hg002(t)
 	p := openAnnotate(t, c, "", "human")
 
 	p.upload("hg002.vcf.gz", bgzipped(vcf))
-	p.shows("#job", "Annotated ")
-	p.until("the longest coding bar fills its scale, and a single variant is far shorter", `(() => {
-		const bars = [...document.querySelectorAll('#chart-coding .bar')];
-		const shares = bars.map((bar) => bar.offsetWidth / bar.parentElement.offsetWidth);
-		return Math.max(...shares) > 0.95 && Math.min(...shares) < 0.2;
-	})()`)
-	p.until("no column is empty in all rows", `[...document.querySelectorAll('#table thead th')].every((head, i) =>
-		!head.checkVisibility() || [...document.querySelectorAll('#table tbody tr')].some((r) => r.cells[i].textContent))`)
-	p.until("no word of an ID is broken", `[...document.querySelectorAll('#table tbody span')].every((span) =>
-		[...span.childNodes].filter((node) => /^[\w.]+:?$/.test(node.data ?? '')).every((word) => {
-			const range = new Range();
-			range.selectNode(word);
-			return new Set([...range.getClientRects()].map((box) => box.top)).size <= 1;
-		}))`)
-	p.until("no word wraps in a variant's name", `[...document.querySelectorAll('#table tbody th :is(b, span) > span')]
-		.every((name) => new Set([...name.getClientRects()].map((box) => box.top)).size === 1)`)
-
-	p.click(`[data-term=missense_variant]`)
-	p.click("#save-tsv")
+	p.annotated("variants")
+	p.click("#terms-title")
+	p.click("[value=missense_variant]")
+	p.saveAllRows()
 
 	want := streamed(t, c, "/vep/human/region", apispec.TSV, vcf)
 	got := p.saved("hg002.consequences.tsv")
 	sameLines(t, "the table", sortedLines(got, func(line string) bool { return !strings.HasPrefix(line, "LINE") }),
 		sortedLines(want, isMissense))
 
-	p.shows("#source", "GRCh38, release 111. Known variants of this species are not loaded")
+	p.shows("#source", "GRCh38, release 111. This server has no rsIDs")
 	p.review("annotate")
 
 	p.click("#save-vcf")
@@ -205,9 +204,6 @@ func testAnnotateMissense(t *testing.T, c *chromium) {
 	p.keys(kb.Enter)
 	p.until("the table starts with the last of the two genes",
 		`document.querySelector('td[data-name=Gene]').textContent.startsWith('SHANK3')`)
-
-	p.choose("#filter-transcripts", "worst")
-	p.until("each variant has one row", `/^([\d,]+) rows of \1 /.test(document.querySelector('caption').textContent)`)
 }
 
 func testAnnotateOtherSpecies(t *testing.T, c *chromium) {
@@ -234,7 +230,7 @@ func testAnnotateSamples(t *testing.T, c *chromium) {
 
 	p := openAnnotate(t, c, "", "saccharomyces_cerevisiae")
 	p.drop("SECRET.vcf", vcf)
-	p.shows("#job", "Annotated 101 variants. Skipped 1 line")
+	p.shows("#job", "Skipped 1 line")
 	p.shows("#table", id)
 
 	const target = "/vep/saccharomyces_cerevisiae/region"
@@ -242,7 +238,7 @@ func testAnnotateSamples(t *testing.T, c *chromium) {
 	sameLines(t, "the VCF", strings.Split(p.saved("SECRET.annotated.vcf"), "\n"),
 		strings.Split(streamed(t, c, target, apispec.VCF, vcf), "\n"))
 
-	p.click("#save-tsv")
+	p.saveAllRows()
 	sameLines(t, "the table", sortedLines(p.saved("SECRET.consequences.tsv"), isRecord),
 		sortedLines(streamed(t, c, target, apispec.TSV, vcf), isRecord))
 
@@ -258,15 +254,17 @@ func testAnnotateSamples(t *testing.T, c *chromium) {
 	p = openAnnotate(t, c, "", "saccharomyces_cerevisiae")
 	p.tabTo("input[type=file]")
 	p.upload("yeast.vcf", []byte(vcf))
-	p.shows("#job", "Annotated 101 variants")
+	p.annotated("of 101 variants")
 
-	for _, control := range []string{"[data-term=missense_variant]", "#save-tsv"} {
-		p.tabTo(control)
-		p.keys(kb.Enter)
+	for _, step := range [][2]string{
+		{"#terms-title", kb.Enter}, {"[value=missense_variant]", " "},
+		{"#filter-transcripts", kb.ArrowDown}, {"#save-tsv", kb.Enter},
+	} {
+		p.tabTo(step[0])
+		p.keys(step[1])
 	}
 
-	isRow := func(line string) bool { return !strings.HasPrefix(line, "LINE") }
-	sameLines(t, "the missense variants", sortedLines(p.saved("yeast.consequences.tsv"), isRow),
+	sameLines(t, "the missense variants", sortedLines(p.saved("yeast.consequences.tsv"), isMissense),
 		sortedLines(streamed(t, c, target, apispec.TSV, vcf), isMissense))
 }
 
@@ -278,7 +276,9 @@ func testAnnotateList(t *testing.T, c *chromium) {
 	p.fill("#variants", strings.ReplaceAll(list, "\n", kb.Enter))
 	p.keys(kb.Tab + kb.Enter)
 
-	p.shows("#job", "Annotated 4 variants. 1 line could not be annotated")
+	p.annotated("of 4 variants")
+	p.shows("[data-code=error]", "Not annotated: 1 variant")
+	p.click("[data-code=ref_mismatch] summary")
 	p.shows("[data-code=ref_mismatch]", "Line 2:")
 	p.shows("[data-code=error]", "Line 4:")
 	p.review("annotate-list")
@@ -288,13 +288,23 @@ func testAnnotateList(t *testing.T, c *chromium) {
 		sortedLines(streamed(t, c, sampleData+"/vep/human/region", apispec.VCF, list), isRecord))
 
 	p.click("[data-code=error] button")
-	p.shows("caption", "1 row of 1 variant")
+	p.shows("#table .head", "1 variant that passes")
 
 	p.drop("markers.csv", "Marker,SECRET\nrs699,AG\nTotal,SECRET\n")
-	p.shows("#job", "Annotated 1 variant. 1 line could not be annotated. Skipped the heading “Marker”.")
+	p.shows("#job", "Skipped the heading “Marker”.")
 	p.shows("[data-code=error]", "Line 3: This line is no variant")
 	if strings.Contains(p.bodies(), "SECRET") {
 		t.Error("the name of a sample was sent")
+	}
+
+	p.drop("named.csv", "chr,start,end,ref,alt,id\n7,43810,43810,C,-,SECRET1\n7,43810,43900,C,<DEL>,SECRET2\n")
+	p.annotated("of 2 variants")
+	p.shows("#table", "SECRET1")
+	p.click("#save-vcf")
+
+	saved := p.saved("named.annotated.vcf")
+	if !strings.Contains(saved, "SECRET2\tC\t<DEL>\t.\t.\tEND=43900;") || strings.Contains(p.bodies(), "SECRET") {
+		t.Errorf("an ID was sent, or the VCF lacks an ID or an end:\n%s", saved)
 	}
 }
 
@@ -317,7 +327,9 @@ func testAnnotateFailures(t *testing.T, c *chromium) {
 	// The first request asks where the variants would go.
 	eval[bool](p.page, `(window.breakAt = 3, window.holdAt = 5, true)`)
 	p.upload("lost.vcf", []byte(vcf))
-	p.shows("#job", "The connection to the server was lost. The results below are incomplete. 2,000 of 4,500")
+	p.shows("#job", "The connection to the server was lost. The results below are incomplete.")
+	p.shows("h1", "Stopped after 2,000 of 4,500")
+	p.click("#table td button")
 	p.until("the VCF cannot be saved", `document.querySelector('#save-vcf').disabled`)
 
 	p.click("#save-tsv")
@@ -326,11 +338,12 @@ func testAnnotateFailures(t *testing.T, c *chromium) {
 	}
 
 	p.click("#job-action")
-	p.shows("#job", "4,000 of 4,500")
+	p.shows("h1", "Annotating 4,000 of 4,500")
 	p.click("#job-action")
 	p.shows("#job", "Cancelled")
 	p.click("#job-action")
-	p.shows("#job", "Annotated 4,500 variants")
+	p.annotated("of 4,500 variants")
+	p.shows("#table [aria-expanded=true]", "more")
 
 	p.click("#save-vcf")
 	sameLines(t, "the VCF", sortedLines(p.saved("lost.annotated.vcf"), isRecord),
@@ -342,7 +355,7 @@ func testAnnotateFailures(t *testing.T, c *chromium) {
 	} {
 		p.upload(name, []byte(other))
 		p.shows("#job", "probably of another assembly than")
-		p.shows("#job", "2,000 of 4,500")
+		p.shows("h1", "2,000 of 4,500")
 
 		p.upload("empty.vcf", nil)
 		p.shows("#job", "has no variants")
@@ -382,8 +395,8 @@ func testAnnotateUpstream(t *testing.T, c *chromium) {
 	}
 
 	p.click("#job-action")
-	p.shows("#job", "Annotated 700 variants")
-	p.click("#save-tsv")
+	p.annotated("of 700 variants")
+	p.saveAllRows()
 
 	got := p.saved("some.consequences.tsv")
 	shared := slices.DeleteFunc(titlesOf(got), func(title string) bool { return !slices.Contains(titlesOf(want), title) })
@@ -403,7 +416,7 @@ func testAnnotateUpstream(t *testing.T, c *chromium) {
 	p.upload("swapped.vcf", []byte(swapped(vcf)))
 	p.shows("#job-action", "Send to")
 	p.click("#job-action")
-	p.shows("#job", "Annotated")
+	p.annotated("variants")
 	if eval[bool](p.page, `document.body.innerText.includes('another assembly')`) {
 		t.Error("swapped alleles are taken for another assembly")
 	}

@@ -15,25 +15,26 @@ func testConsequences(t *testing.T, c *chromium, v view) {
 	p.shows("#answer-body caption", "of 13 variants, most severe first")
 	column := func(name string) []string {
 		return eval[[]string](p, `[...document.querySelectorAll('.consequences [data-name="`+name+
-			`"]')].map((e) => e.firstChild?.textContent ?? '')`)
+			`"]')].map((e) => e.firstChild?.textContent.split('.')[0] ?? '')`)
 	}
 	impacts := []string{"HIGH", "MODERATE", "LOW", "MODIFIER"}
 	severe := func(a, b string) int { return slices.Index(impacts, a) - slices.Index(impacts, b) }
-	if list := column("Impact"); len(list) < 13 || list[0] != "HIGH" || !slices.IsSortedFunc(list, severe) {
+	list := eval[[]string](p, `[...document.querySelectorAll('.consequences .impact')].map((e) => e.classList[1])`)
+	if len(list) < 13 || list[0] != "HIGH" || !slices.IsSortedFunc(list, severe) {
 		t.Errorf("impacts are not sorted: %q", list)
 	}
-	if name := column("HGVS")[0]; name == "" {
+	if name := column("Transcript change")[0]; name == "" {
 		t.Error("no name in HGVS")
 	}
 
-	p.click(".consequences th:nth-child(3) button")
-	p.until("it is sorted", `document.querySelector('.consequences th:nth-child(3)').ariaSort === 'ascending'`)
+	p.click(".consequences th:nth-child(6) button")
+	p.until("it is sorted", `document.querySelector('.consequences th:nth-child(6)').ariaSort === 'ascending'`)
 	if list := column("Transcript"); !slices.IsSorted(list) {
 		t.Errorf("transcripts are not sorted: %q", list)
 	}
 	p.keys(kb.Enter)
 	p.until("the order is reversed",
-		`document.querySelector('.consequences th:nth-child(3)').ariaSort === 'descending' &&
+		`document.querySelector('.consequences th:nth-child(6)').ariaSort === 'descending' &&
 			document.querySelectorAll('.consequences [aria-sort]').length === 1`)
 	if list := column("Transcript"); !slices.IsSortedFunc(list, func(a, b string) int {
 		return slices.Compare([]byte(b), []byte(a))

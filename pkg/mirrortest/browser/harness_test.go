@@ -29,6 +29,8 @@ type chromium struct {
 	n   *mirrortest.Network
 	// hosts lists the hosts that pages may contact.
 	hosts map[string]bool
+	// genomes is the origin's data folder, if it has one.
+	genomes string
 }
 
 // unusedFeatures begins with the two that chromedp disables. The next loads a renderer in advance, which a new profile

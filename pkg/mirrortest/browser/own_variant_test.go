@@ -69,7 +69,7 @@ func testOwnVariant(t *testing.T, c *chromium) {
 	list := openAnnotate(t, c, sampleData, "human")
 	list.drop("own.vcf", vcfColumns+"\tFORMAT\tSECRET\n7\t43810\tSECRET\tC\tA\t9\tPASS\t.\tGT\t0/1\n"+
 		"7\t43811\t.\tN\t<DEL>\t.\t.\tEND=43819\tGT\t0/1\n")
-	list.shows("#job", "Annotated 2 variants")
+	list.annotated("of 2 variants")
 	list.keepsOwnVariant()
 
 	const page = sampleData + "/?page=variant&species=homo_sapiens"

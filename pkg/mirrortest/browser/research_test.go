@@ -59,6 +59,7 @@ func TestResearch(t *testing.T) {
 		folder = loadGenomes(t)
 	}
 	c := launch(t, mirrortest.Start(t, "-db", folder+"/", "-pinned", editedsample.File(t)))
+	c.genomes = folder
 
 	mirrortest.Within(t, timeout, "the edge has the sample's catalogue", func() error {
 		reply := c.n.Get(europe, sampleData+apispec.WellKnown)

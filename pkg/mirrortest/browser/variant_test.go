@@ -154,10 +154,10 @@ func testVariantSummary(t *testing.T, network *chromium) {
 		`[...document.querySelectorAll('[data-evidence]')].at(-1).getBoundingClientRect().bottom < 660`)
 
 	p.shows("#consequences caption", "9 consequences of 1 variant")
-	p.shows("#consequences tbody tr", "ENST00000216124 MANE Select")
+	p.shows("#consequences tbody tr", "ENST00000216124.10 MANE")
 	p.until("no row repeats the variant", `!document.querySelector('#consequences [data-name=Variant]')`)
 	p.shows("#about", "Missense variant in ARSA")
-	p.shows("#consequences [data-name=Consequence]", "missense variant")
+	p.shows("#consequences [data-name=Consequence]", "missense")
 	p.review("variant-answer")
 
 	links := eval[[]string](p, `[...document.querySelectorAll('#links a')].map((link) => link.href)`)
@@ -225,8 +225,8 @@ func testVariantSummary(t *testing.T, network *chromium) {
 	p.visit(base + "/?page=annotate" + ofHuman)
 	p.paste("#variants", "Table S1\nMutation\n22 50524353 . C G")
 	p.click("#annotate")
-	p.shows("#job-message", "Annotated 1 variant. Skipped the heading “Table S1” and “Mutation”.")
-	p.shows(".consequences tbody tr", "MANE Select")
+	p.shows("#job-message", "Skipped the heading “Table S1” and “Mutation”.")
+	p.shows(".consequences tbody tr", "MANE")
 }
 
 // testReverseStrandAlleles checks the bases that the summary shows, with each IUPAC code.
