@@ -77,13 +77,18 @@ func TestEveryEndpoint(t *testing.T) {
 		d := parsed(t, body)
 		d.checkValid(t, e.ID)
 		words := strings.Join(strings.Fields(d.text()), " ")
-		contains := []string{e.Summary, strings.Join(strings.Fields(e.Description), " "),
+		heading, _, _ := strings.Cut(e.Summary, " (")
+		contains := []string{heading, strings.Join(strings.Fields(e.Description), " "),
 			e.Method + " " + explorer.DisplayPath(e.Path)}
 		contains = append(contains, e.Formats...)
 		form := d.with(t, "id", "request")
 		expect := func(key string, q apispec.Param) {
 			field := form.with(t, "name", key)
 			row := form.with(t, "data-field", key).text()
+			for _, input := range form.with(t, "data-field", key).all("input", "value") {
+				value, _ := input.get("value")
+				row += " " + value
+			}
 			contains = append(contains, q.Description)
 			for _, s := range slices.Concat([]string{q.Name, string(q.Type), q.Default}, q.Allowed, q.Aliases, q.Examples) {
 				if !strings.Contains(row, s) {
@@ -126,8 +131,7 @@ func TestEveryEndpoint(t *testing.T) {
 			t.Errorf("%s: %d examples can be tried, of %d", e.ID, got, len(e.Examples))
 		}
 		for _, l := range d.with(t, "id", "code").all("", "data-language") {
-			if pre := l.all("pre", ""); len(pre) != 1 || !strings.Contains(pre[0].text(), "http://europe.example.org/") ||
-				len(l.all("button", "data-copy")) != 1 {
+			if pre := l.all("pre", ""); len(pre) != 1 || !strings.Contains(pre[0].text(), "http://europe.example.org/") {
 				t.Errorf("%s: %s", e.ID, l.text())
 			}
 		}
@@ -170,9 +174,6 @@ func TestPermalink(t *testing.T) {
 		}
 	}
 	const at = "/overlap/region/human/7:1-100?feature=gene&feature=exon&trim_upstream=1"
-	if got := d.with(t, "id", "url").text(); got != "http://europe.example.org"+at {
-		t.Error(got)
-	}
 	if href, _ := d.with(t, "id", "open").get("href"); href != at+"&content-type=text/x-gff3" {
 		t.Error(href)
 	}
@@ -200,6 +201,26 @@ func TestPermalink(t *testing.T) {
 	}
 	if _, ok := d.with(t, "id", "open").get("href"); ok {
 		t.Error("a POST has a link")
+	}
+}
+
+// A page sends only its own example, and only if that is a cheap GET of local data.
+func TestOpeningRequest(t *testing.T) {
+	v := full()
+	v.Catalogue = catalogue(t)
+	sends := func(query string) bool {
+		return new(explorer.Page).View(&v, apispec.ParseQuery("endpoint="+query)).Endpoint.Data.Opening != ""
+	}
+	if sends("lookup_id") {
+		t.Error("the example is sent without local data")
+	}
+
+	v.Catalogue.Species = make([]apispec.Species, 1)
+	for query, want := range map[string]bool{"lookup_id": true, "lookup_id&id=A": false, "lookup_id_post": false,
+		"table_genes": false, "biomart_metadata": false} {
+		if got := sends(query); got != want {
+			t.Errorf("%s is sent: %v, want %v", query, got, want)
+		}
 	}
 }
 
@@ -261,8 +282,8 @@ func TestWildcardPath(t *testing.T) {
 		Formats: []string{apispec.JSON},
 		Params:  []apispec.Param{{Name: "rest", In: apispec.InPath, Type: apispec.String, Required: true}}}}}
 	body, w := renderExplorer(t, pages(t), v, "endpoint=x&rest=a/b")
-	if got := parsed(t, body).with(t, "id", "url").text(); w.Code != http.StatusOK ||
-		!strings.HasSuffix(got, "/x/a%252Fb") {
+	if got := parsed(t, body).with(t, "id", "code-curl").text(); w.Code != http.StatusOK ||
+		!strings.Contains(got, "/x/a%252Fb'") {
 		t.Error(w.Code, got)
 	}
 }

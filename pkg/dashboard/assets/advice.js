@@ -67,10 +67,8 @@ export function advise(data, r, got, message, say) {
       el(
         'li',
         {},
-        `The service is temporarily unavailable.` +
-          `${wait > 0 ? ` Try again in ${wait} s` : ' Try again later'}, or use another region: `,
+        `The service is temporarily unavailable. Try again ${wait > 0 ? `in ${wait} s` : 'later'}.`,
         ...otherRegions(data, r),
-        '.',
       ),
     );
   else if (got.status === 404)
@@ -80,14 +78,14 @@ export function advise(data, r, got, message, say) {
     list.push(
       el('li', {}, 'The API had an internal error. Other regions use the same API, so switching will not help.'),
     );
-  else if (list.length === 0) list.push(el('li', {}, 'Compare your values with one of the examples above.'));
+  else if (list.length === 0) list.push(el('li', {}, 'Compare your values with one of the examples.'));
   return [el('ul', {}, ...list)];
 }
 
-// otherRegions returns links to this request's page in the other serving regions.
+// otherRegions returns a sentence with links to this request's page in the other serving regions.
 export function otherRegions(data, r) {
   const links = data.regions
     .filter((region) => region.name !== data.here && region.state === 'serving' && region.url)
     .map((region) => el('a', {href: region.url + r.page, title: region.title}, region.name));
-  return links.length === 0 ? ['none is available'] : links.flatMap((a, i) => (i ? [', ', a] : [a]));
+  return links.length === 0 ? [] : [...links.flatMap((a, i) => [i ? ', ' : ' Or use another region: ', a]), '.'];
 }

@@ -44,7 +44,7 @@ function keepPage(event) {
   link.search = kept;
 
   // The explorer gives the menus a request's body that the address bar may lack.
-  const carriesBody = link.closest('.picker') && link.hash.startsWith('#body.');
+  const carriesBody = link.closest('.explorer .picker') && link.hash.includes('=');
   if (!carriesBody) link.hash = location.hash;
 }
 for (const type of ['click', 'auxclick', 'contextmenu']) document.addEventListener(type, keepPage);

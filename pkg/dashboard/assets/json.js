@@ -24,10 +24,7 @@ export function parse(text) {
 
 /** tree returns an element that displays value. */
 export function tree(value) {
-  const budget = {lines: open};
-  const root = el('div', {class: 'json'});
-  root.append(node(null, value, true, budget));
-  return root;
+  return el('div', {class: 'json'}, node(null, value, true, {lines: open}, true));
 }
 
 const span = (kind, text) => el('span', {class: kind}, text);
@@ -35,7 +32,8 @@ const span = (kind, text) => el('span', {class: kind}, text);
 const isBranch = (value) =>
   value !== null && typeof value === 'object' && !(value instanceof Exact) && Object.keys(value).length > 0;
 
-function node(key, value, last, budget) {
+// node renders one member. A list starts closed, unless it is alone and so hides nothing else.
+function node(key, value, last, budget, isAlone) {
   const label = key === null ? [] : [span('k', JSON.stringify(key)), ': '];
   const comma = last ? '' : ',';
   budget.lines--;
@@ -62,7 +60,7 @@ function node(key, value, last, budget) {
     el('div', {class: 'end'}, to + comma),
   );
   // Siblings reserve their lines first, so one deep branch cannot use up the budget.
-  if (budget.lines - Math.min(count, piece) >= 0) {
+  if ((isAlone || !list) && budget.lines - Math.min(count, piece) >= 0) {
     branch.open = true;
     more(kids, value, 0, budget);
   } else {
@@ -79,7 +77,7 @@ function more(kids, value, from, budget) {
   budget.lines -= end - from;
   for (let i = from; i < end; i++) {
     budget.lines++;
-    kids.append(node(keys ? keys[i] : null, value[keys ? keys[i] : i], i === count - 1, budget));
+    kids.append(node(keys ? keys[i] : null, value[keys ? keys[i] : i], i === count - 1, budget, count === 1));
   }
   if (end === count) return;
   const button = el(

@@ -141,13 +141,13 @@ function jsonBody(endpoint, values) {
   return `{${members.join(', ')}}`;
 }
 
-/** permalink returns the link to the page of this request. The fields of a body stand in its fragment. */
+/** permalink returns the link to the page of this request. Private fields stand in its fragment. */
 export function permalink(endpoint, values, format) {
   const query = [`endpoint=${escapeQuery(endpoint.id)}`];
   const body = [];
 
   for (const f of endpoint.fields) {
-    const pairs = f.in === 'body' ? body : query;
+    const pairs = f.private ? body : query;
     for (const v of values[f.key] ?? []) if (v !== '') pairs.push(`${escapeQuery(f.key)}=${escapeQuery(v)}`);
   }
 

@@ -1,8 +1,9 @@
 // Sends a request and displays the response.
-import {bytes, copy, el, flash, ms} from './base.js';
+import {bytes, el, ms} from './base.js';
 import {consequences, isConsequences} from './consequences.js';
 import {parse, tree} from './json.js';
 import {message, sentence} from './sentence.js';
+import {copyOnClick} from './tabs.js';
 
 const most = 64e6; // most bytes read from one response
 const shown = 1e6; // most bytes displayed as text
@@ -78,23 +79,20 @@ function say(name, value, text) {
   fact(name).textContent = text;
 }
 
-/** waiting shows that a request is in progress. */
-export function waiting() {
-  answer.setAttribute('aria-busy', 'true');
-  answer.classList.add('busy');
-  $('stop').hidden = false;
-  answer.querySelector('.tools').hidden = false;
-  $('said').textContent = 'Sending…';
+/** setBusy shows whether a request is in progress, and announces news. Stop takes the place and the focus of Send. */
+export function setBusy(isBusy, news) {
+  const [from, to] = (isBusy ? ['send', 'stop'] : ['stop', 'send']).map($);
+  to.hidden = false;
+  if (document.activeElement === from) to.focus({preventScroll: true});
+  from.hidden = true;
+
+  answer.ariaBusy = isBusy || null;
+  answer.querySelector('.hint')?.replaceChildren(news);
+  $('said').textContent = news;
 }
 
-export function done() {
-  answer.removeAttribute('aria-busy');
-  answer.classList.remove('busy');
-  $('stop').hidden = true;
-}
-
-let text = null; // response text for the Copy button
-let link = null; // object URL for the Download button
+let displayed; // the body that the Copy button copies
+let chosenView; // the reader's choice lasts for later responses
 
 const words = {
   200: 'OK',
@@ -127,23 +125,24 @@ async function read(got, type, beginning) {
   return undefined;
 }
 
-/** showViews displays the first of several views of a response and connects the buttons that toggle the others. */
-function showViews(body, made) {
-  const names = Object.keys(made);
+// showViews offers the views that have a function to build them, and displays the first one of preferred.
+function showViews(views, preferred) {
   const built = {};
-  const turn = (way) => {
-    built[way] ??= made[way]();
-    for (const name of names) built[name]?.remove();
-    body.append(built[way]);
-    for (const name of ['tree', 'text'])
-      $(name === 'text' ? 'raw' : name).setAttribute('aria-pressed', String(name === way));
-    now = way;
-  };
-  let now;
-  $('tree').hidden = names[0] === 'tree';
-  $('tree').onclick = () => turn(now === 'tree' ? names[0] : 'tree');
-  $('raw').onclick = () => turn(now === 'text' ? names[0] : 'text');
-  turn(names[0]);
+  const place = $('answer-body').appendChild(el('div'));
+  const names = Object.keys(views).filter((name) => views[name]);
+  const buttons = names.map((name) => el('button', {id: name.toLowerCase()}, name));
+
+  function turn(name) {
+    built[name] ??= views[name]();
+    place.replaceChildren(built[name]);
+    $('pane').scrollTo(0, 0);
+    for (const button of buttons) button.ariaPressed = button.textContent === name;
+  }
+
+  for (const button of buttons) button.onclick = () => turn((chosenView = button.textContent));
+  $('views').replaceChildren(...buttons);
+  $('views').hidden = names.length < 2;
+  turn(preferred.find((name) => views[name]));
 }
 
 // The request paths for each kind of picture.
@@ -155,25 +154,42 @@ const pictures = {
   sequence: /^\/sequence\//,
 };
 
-/** pictureOf returns a picture of a response, or null. It loads the drawing code on first use. */
+/** pictureOf returns {element, leads} for a picture of a response, or null. It loads the drawing code when needed. */
 export async function pictureOf(got, request, signal) {
   const kind = Object.keys(pictures).find((name) => pictures[name].test(request.target));
   const expanded = ['expand', 'body.expand'].some((key) => request.values[key]?.some((v) => v !== '0'));
   if (!kind || got.status !== 200 || (request.target.startsWith('/lookup/') && !expanded)) return null;
   try {
     const {picture} = await import('./picture.js');
-    return await picture(kind, got, request, $('answer-body'), signal);
+    const element = await picture(kind, got, request, $('answer-body'), signal);
+    return element && {element, leads: element.matches('figure') && ['tree', 'ld', 'alignment'].includes(kind)};
   } catch (error) {
-    return el('p', {class: 'soft'}, `The picture could not be drawn: ${error.message}.`);
+    return {element: el('p', {class: 'soft'}, `The picture could not be drawn: ${error.message}.`)};
   }
 }
 
+// raw returns the view of a response as text. Long lines, such as sequences, are wrapped.
+function raw(got, beginning) {
+  const pre = el('pre', {class: /[^\n]{200}/.test(beginning) && 'wrap'}, beginning);
+  if (got.size <= shown) return pre;
+
+  const rest = got.whole ? `${bytes(got.size)}. Press Download` : `more than ${bytes(most)}. Run the request’s code`;
+  const note = `Showing the first ${bytes(shown)} of ${rest} for the full response.`;
+  return el('div', {}, el('p', {class: 'soft'}, note), pre);
+}
+
+const failure = (heading, advice) => el('div', {class: 'failure'}, el('h3', {}, heading), ...advice);
+
 /**
- * show displays a response below an optional note and picture. advise returns the advice for an error. page returns the
+ * show displays a response below an optional note. advise returns the advice for an error. page returns the
  * URL of a variant's page.
  */
 export async function show(got, here, {name, advise, note, picture, page}) {
   const type = (got.headers.get('Content-Type') ?? '').split(';')[0].trim().toLowerCase();
+  const readable = /^text\/|json|xml|yaml|javascript/.test(type);
+  const beginning = readable ? await got.body.slice(0, shown).text() : '';
+  const value = await read(got, type, beginning);
+
   const good = got.status >= 200 && got.status < 300;
   say('status', got.status, `${got.status} ${got.statusText || words[got.status] || ''}`.trim());
   fact('status').className = good ? 'good' : 'bad';
@@ -182,92 +198,39 @@ export async function show(got, here, {name, advise, note, picture, page}) {
   say('size', got.size, bytes(got.size));
   const from = sentence(got.headers, here);
   say('sentence', from, from);
-  const body = $('answer-body');
-  body.replaceChildren();
-  if (link) URL.revokeObjectURL(link);
-  link = URL.createObjectURL(new Blob([got.body], {type: type || 'application/octet-stream'}));
+
   const save = $('save');
-  save.href = link;
+  URL.revokeObjectURL(save.href);
+  save.href = URL.createObjectURL(new Blob([got.body], {type: type || 'application/octet-stream'}));
   save.download = name;
   save.hidden = got.size === 0;
-  const readable = /^text\/|json|xml|yaml|javascript/.test(type);
-  const beginning = readable ? await got.body.slice(0, shown).text() : '';
-  text = !readable ? null : got.size <= shown ? beginning : got.body;
-  $('copy-answer').hidden = text === null || !got.whole;
-  const plain = () => {
-    // long lines, such as sequences, are wrapped
-    const pre = el(
-      'pre',
-      {
-        class: /[^\n]{200}/.test(beginning) ? 'wrap' : '',
-        tabindex: '0',
-        role: 'region',
-        'aria-label': 'Response as text',
-      },
-      beginning,
-    );
-    if (got.size <= shown) return pre;
-    return el(
-      'div',
-      {},
-      el(
-        'p',
-        {class: 'soft'},
-        `Showing the first ${bytes(shown)} of ${got.whole ? bytes(got.size) : `more than ${bytes(most)}`}. `,
-        got.whole ? 'Press Download for the full response.' : 'Use a code example below for the full response.',
-      ),
-      pre,
-    );
+  displayed = got.body;
+  $('copy-answer').hidden = !readable || !got.whole;
+
+  const said = good ? '' : message(type, beginning);
+  $('answer-body').replaceChildren(
+    good ? (note ?? '') : failure(said || fact('status').textContent, advise(got, said)),
+  );
+
+  const binary = `This response (${type || 'unknown type'}) cannot be shown as text. Press Download to save it.`;
+  const views = {
+    Tree: value !== undefined && (() => tree(value)),
+    Picture: picture && (() => picture.element),
+    Table: value && isConsequences(value) && (() => consequences(value, page)),
+    Raw: () => (beginning ? raw(got, beginning) : el('p', {}, got.size ? binary : 'The response is empty.')),
   };
-  const value = await read(got, type, beginning);
-  const isJSON = value !== undefined;
-  if (!good) {
-    const said = readable ? message(type, beginning) : '';
-    body.append(
-      el(
-        'div',
-        {class: 'failure'},
-        el('h3', {}, said || `${got.status} ${got.statusText || words[got.status] || ''}`),
-        ...advise(got, said),
-      ),
-    );
-  }
-  if (got.size === 0) body.append(el('p', {class: 'soft'}, 'The response is empty.'));
-  else if (!readable)
-    body.append(
-      el('p', {}, `This response (${type || 'unknown type'}) cannot be shown as text. Press Download to save it.`),
-    );
-  else if (isJSON)
-    showViews(body, {
-      ...(isConsequences(value) && {table: () => consequences(value, page)}),
-      tree: () => tree(value),
-      text: plain,
-    });
-  else body.append(plain());
-  if (picture) body.prepend(picture);
-  if (note) body.prepend(note);
-  $('raw').hidden = !isJSON;
-  if (!isJSON) $('tree').hidden = true;
-  answer.querySelector('.tools').hidden = false;
-  $('said').textContent = `${fact('status').textContent}, ${bytes(got.size)} after ${ms(got.ttfb)}. ${from}`;
-  done();
+  showViews(views, [chosenView, picture?.leads && 'Picture', 'Table', 'Tree', 'Raw']);
+  setBusy(false, `${fact('status').textContent}, ${bytes(got.size)} after ${ms(got.ttfb)}. ${from}`);
 }
 
 /** failed shows that no response arrived. */
 export function failed(heading, ...advice) {
-  for (const name of ['status', 'ttfb', 'size']) say(name, '', '');
+  for (const name of ['sentence', 'ttfb', 'size']) say(name, '', '');
   say('status', 'none', 'no response');
   fact('status').className = 'bad';
-  say('sentence', '', '');
-  text = null;
-  for (const id of ['tree', 'raw', 'copy-answer', 'save']) $(id).hidden = true;
-  $('answer-body').replaceChildren(el('div', {class: 'failure'}, el('h3', {}, heading), ...advice));
-  $('said').textContent = heading;
-  done();
+  for (const id of ['views', 'copy-answer', 'save']) $(id).hidden = true;
+  $('answer-body').replaceChildren(failure(heading, advice));
+  setBusy(false, heading);
 }
 
-$('copy-answer')?.addEventListener('click', async () => {
-  const done = await copy(typeof text === 'string' ? text : await text.text());
-  $('said').textContent = done ? 'Copied' : 'The browser does not allow copying';
-  flash($('copy-answer'), done);
-});
+copyOnClick($('copy-answer'), () => displayed.text(), $('said'));

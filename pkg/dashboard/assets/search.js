@@ -31,22 +31,23 @@ function filter() {
   const words = input.value.toLowerCase().split(/\s+/).filter(Boolean);
   let found = 0;
   let total = 0;
-  for (const section of list.querySelectorAll(':scope > section')) {
-    let some = false;
+  for (const section of list.children) {
+    const before = found;
     for (const link of section.querySelectorAll('a[data-endpoint]')) {
       const entry = link.closest('tr, li');
       const text = `${entry.textContent} ${link.title} ${keywords.get(link.dataset.endpoint) ?? ''}`.toLowerCase();
       entry.hidden = !words.every((w) => text.includes(w));
       total++;
-      if (!entry.hidden) {
-        found++;
-        some = true;
-      }
+      if (!entry.hidden) found++;
     }
-    section.hidden = !some;
-    const id = section.querySelector('h2').id;
-    const topic = id && document.querySelector(`.topics a[href="#${CSS.escape(id)}"]`);
-    if (topic) topic.hidden = !some;
+    section.hidden = found === before;
+
+    if (section.matches('details')) {
+      section.open = words.length > 0 || section.querySelector('[aria-current]') !== null;
+      section.querySelector('small').textContent = found - before;
+    } else {
+      document.querySelector(`.topics a[href="#${CSS.escape(section.firstChild.id)}"]`).hidden = section.hidden;
+    }
   }
   document.getElementById('found').textContent = `${found} of ${total} ${total === 1 ? 'endpoint' : 'endpoints'}`;
   const nothing = document.getElementById('nothing');

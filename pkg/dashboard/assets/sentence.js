@@ -56,9 +56,7 @@ const staleReason = (detail, doubted) => {
 
 const why = {
   __proto__: null,
-  'uri-miss': 'had no cached copy',
   'vary-miss': 'had no cached copy of this variant',
-  miss: 'had no cached copy',
   stale: 'had a stale copy',
   request: 'was told to refresh its copy',
   bypass: 'does not cache this request',
@@ -66,17 +64,18 @@ const why = {
   partial: 'had a partial copy',
 };
 
-/** sentence explains where a response came from. here is the region that received the request. */
-export function sentence(headers, here) {
+/** sentence explains where a response came from. asked is the region that got the request, if it needs a name. */
+export function sentence(headers, asked) {
   const list = members(headers.get('Cache-Status'));
   const near = list.at(-1);
-  const region = headers.get('Mirror-Region') || here;
+  const here = asked || 'This server';
+  const region = asked ? headers.get('Mirror-Region') || asked : 'this server';
   if (!near) return `From ${region}. The cache status is unknown.`;
   const dur = took(headers.get('Server-Timing'), 'cache');
   const time = dur === undefined ? '' : dur < 0.1 ? 'in less than 0.1 ms' : `in ${ms(dur)}`;
   const seconds = headers.get('Age') === null ? NaN : Number(headers.get('Age'));
   const old = Number.isNaN(seconds) ? '' : seconds < 2 ? 'cached just now' : `${age(seconds)} old`;
-  const other = region !== here ? ` ${here} forwarded the request to ${region}.` : '';
+  const other = asked && region !== asked ? ` ${here} forwarded the request to ${region}.` : '';
   const stale = Number(near.ttl) < 0;
   const put = (...parts) => parts.filter(Boolean).join(', ');
   const doubted = (/^(\d+) not confirmed$/.exec(near.detail ?? '') ?? [])[1];
@@ -102,7 +101,9 @@ export function sentence(headers, here) {
       `its stale copy${old ? `, ${old}` : ''}.${other}`
     );
   if (near.fwd) {
-    const kept = near.stored ? ' The response is now cached.' : '';
+    const kept = near.stored ? ' It is now cached.' : '';
+    if (near.fwd === 'uri-miss') return `${put(`From ${upstream}`, time)}.${kept}${other}`;
+
     const again = near.fwd === 'stale' && near['fwd-status'] === '304' ? ' The copy was still valid.' : '';
     return (
       `${here} ${why[near.fwd] ?? 'had no cached copy'} and contacted ${upstream}` +

@@ -39,7 +39,7 @@ export function connectTabs(tabs, panelOf) {
 }
 
 /** setUpTabs connects the language tabs and Copy buttons in root. The chosen language is remembered. */
-export function setUpTabs(root = document.getElementById('code')) {
+export function setUpTabs(root) {
   const tabs = [...root.querySelectorAll('[data-tab]')];
   const panelOf = (tab) => root.querySelector(`[data-language="${tab.dataset.tab}"]`);
   const mark = connectTabs(tabs, panelOf);
@@ -60,13 +60,29 @@ export function setUpTabs(root = document.getElementById('code')) {
   choose(tabs.find((tab) => tab.dataset.tab === last) ?? tabs[0]);
 
   for (const button of root.querySelectorAll('[data-copy]')) {
-    button.addEventListener('click', () => copyProgram(button, root.querySelector('[role=status]')));
+    copyOnClick(button, () => button.previousSibling.textContent, root.querySelector('[role=status]'));
   }
 }
 
-async function copyProgram(button, status) {
-  const done = await copy(button.parentElement.querySelector('pre').textContent);
+/** setUpLanguages makes a select choose among the programs in root. It shares its memory with the tabs. */
+export function setUpLanguages(menu, root) {
+  function choose() {
+    for (const p of root.querySelectorAll('.program')) p.classList.toggle('shown', p.dataset.language === menu.value);
+    remember(REMEMBERED, menu.value);
+  }
 
+  menu.addEventListener('change', choose);
+  menu.value = recall(REMEMBERED);
+  menu.value ||= menu.options[0].value;
+  choose();
+}
+
+/** copyOnClick makes a button copy what textOf resolves to, and announce that in status. */
+export function copyOnClick(button, textOf, status) {
+  button.addEventListener('click', async () => tellCopied(await copy(await textOf()), button, status));
+}
+
+function tellCopied(done, button, status) {
   // A screen reader repeats a message only if the text has changed.
   status.textContent = '';
   requestAnimationFrame(() => {

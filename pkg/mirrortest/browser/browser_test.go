@@ -69,5 +69,5 @@ type step struct {
 
 // parallelSteps change nothing in the network.
 var parallelSteps = []step{{"requests", testRequests}, {"consequences", testConsequences}, {"graphs", testGraphs},
-	{"search", testSearch}, {"no script", testNoScript}, {"example", testExample},
+	{"search", testSearch}, {"no script", testNoScript}, {"example", testExample}, {"variant", testVariantInPath},
 	{"stable buttons", testStableButtons}, {"compare", testCompare}, {"permalink", testPermalink}}

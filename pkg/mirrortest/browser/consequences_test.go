@@ -11,6 +11,7 @@ import (
 func testConsequences(t *testing.T, c *chromium, v view) {
 	p := c.open(t, v, "")
 	p.visit(c.url(europe, "/?endpoint=vep_id_post"))
+	p.click("#examples summary")
 	p.click("li:nth-child(2) > [data-example]") // a variant for each consequence
 	p.shows("#answer-body caption", "of 13 variants, most severe first")
 	column := func(name string) []string {
@@ -45,7 +46,7 @@ func testConsequences(t *testing.T, c *chromium, v view) {
 	p.click("#tree")
 	p.until("the JSON is there",
 		`document.querySelector('#answer-body .json') && !document.querySelector('.consequences')`)
-	p.click("#tree")
+	p.click("#table")
 	p.until("the table is back",
 		`document.querySelector('.consequences') && !document.querySelector('#answer-body .json')`)
 	p.click(".consequences tbody a")

@@ -29,7 +29,7 @@ func testRequests(t *testing.T, c *chromium, v view) {
 			}
 			body := p.send()
 			if body != want.Text {
-				t.Errorf("the page %s was sent\n%.300s\nand an HTTP client\n%.300s", p.text("#url"), body, want.Text)
+				t.Errorf("the page %s was sent\n%.300s\nand an HTTP client\n%.300s", p.text("#code"), body, want.Text)
 			}
 			if got := eval[string](p,
 				`document.querySelector('#answer [data-status]').dataset.status`); got != fmt.Sprint(f.status) ||
@@ -43,6 +43,9 @@ func testRequests(t *testing.T, c *chromium, v view) {
 			}
 			if p.text("#answer [data-ttfb]") == "" || p.text("#answer [data-sentence]") == "" {
 				t.Errorf("time %q, sentence %q", p.text("#answer [data-ttfb]"), p.text("#answer [data-sentence]"))
+			}
+			if strings.Contains(f.target, "expand=1") {
+				p.click(".json details:not([open]) > summary") // the list of transcripts
 			}
 			p.shows("#answer-body", f.shows)
 			if f.status == 200 && f.format == "application/json" {
@@ -83,11 +86,13 @@ func leaves(t *testing.T, text string) (list []string) {
 	return list
 }
 
-// testExample: one click runs an example.
+// testExample: the first example runs by itself, and another from the menu.
 func testExample(t *testing.T, c *chromium, v view) {
 	p := c.open(t, v, "")
 	p.visit(c.url(useast, "/?endpoint=lookup_symbol"))
-	p.click("[data-example]:not(:first-of-type), li:nth-child(2) > [data-example]")
+	p.shows("#answer [data-status]", "200")
+	p.click("#examples summary")
+	p.click("li:nth-child(2) > [data-example]")
 	p.waitForResponse()
 	p.shows("#answer-body", "ENSG00000157764")
 	p.until("the address is that of the example", `location.search.includes('format=condensed')`)
@@ -127,9 +132,9 @@ func testCopied(t *testing.T, c *chromium, v view) {
 		p.visit(c.url(asia, "/?endpoint="+f.endpoint))
 		f.write(p)
 		want := p.send()
-		p.click(`#code [data-tab="curl"]`)
-		p.click(`#code [data-language="curl"] [data-copy]`)
-		p.shows(`#code [data-language="curl"] [data-copy]`, "Copied")
+		p.choose("#language", "curl")
+		p.click("#copy-code")
+		p.shows("#copy-code", "Copied")
 		line := eval[string](p, `(window.clipboard ?? navigator.clipboard).readText()`)
 		if shown := eval[string](p, `document.querySelector('#code [data-language="curl"] pre').textContent`); line != shown {
 			t.Errorf("on the clipboard is %q, the page shows %q", line, shown)
@@ -204,7 +209,7 @@ func testSearch(t *testing.T, c *chromium, v view) {
 	p.fill("#search", "taxonomy classification")
 	p.keys(kb.Enter)
 	p.until("Enter opens the first", `location.search.includes('endpoint=taxonomy_classification')`)
-	p.shows("h1", "taxonomy/classification")
+	p.shows(".path", "taxonomy/classification")
 	if v == desk {
 		p.settle()
 		p.fill("#search", "expand_5prime"+kb.Enter)
@@ -237,11 +242,30 @@ func testPermalink(t *testing.T, c *chromium, v view) {
 			t.Errorf("%s is %q, want %q", field[0], got, field[1])
 		}
 	}
-	if got := eval[string](other, `document.querySelector('#request [name="content-type"]').value`); got != f.format {
+	if got := eval[string](other, `document.querySelector('#f-content-type').value`); got != f.format {
 		t.Errorf("the format is %s", got)
 	}
 	if got := other.send(); got != want {
 		t.Errorf("the other region returned %.300s", got)
+	}
+}
+
+// testVariantInPath checks that a variant reaches no server before Send, and that old and new links restore it.
+func testVariantInPath(t *testing.T, c *chromium, v view) {
+	const variant = "rs424242"
+	p := c.open(t, v, "")
+	p.visit(c.url(europe, "/?endpoint=vep_id_get"))
+	p.waitForResponse()
+	p.fill("#f-id", variant)
+	p.shows(`#logged a[href$="vep_id_post"]`, "POST")
+
+	link := eval[string](p, `document.querySelector('#permalink').href`)
+	for _, address := range []string{link, strings.Replace(link, "#", "&", 1)} {
+		p.checkNoURLHas(variant)
+		p.visit("about:blank")
+		p.visit(address)
+		p.shows("#code", variant)
+		p.until("the variant has left the address", `!location.href.includes(`+quote(variant)+`)`)
 	}
 }
 
@@ -287,25 +311,30 @@ func testKeyboard(t *testing.T, c *chromium, v view) {
 	before := p.count()
 	p.keys(kb.Enter)
 	want := p.responseBody(before)
-	tab("the response's tree", "#answer-body summary")
-	p.until("it is unfolded", `document.activeElement.parentElement.open`)
-	p.keys(kb.Enter)
-	p.until("it is folded", `!document.activeElement.parentElement.open`)
-	tab("the languages", `#code [role="tab"][aria-selected="true"]`)
-	p.keys(kb.ArrowRight)
-	p.until("another language is shown",
-		`document.activeElement.matches('[role="tab"][aria-selected="true"]:not([data-tab="curl"])')`)
+	p.until("the focus stays", `document.activeElement.name === 'id'`)
+	tab("the languages", "#language")
+	p.keys(kb.ArrowDown)
+	p.until("another language is shown", `document.querySelector('.program.shown:not(#code-curl)')`)
 	p.keys(kb.Home)
-	p.until("curl is shown again", `document.activeElement.matches('[data-tab="curl"][aria-selected="true"]')`)
-	tab("its copy button", `#code [data-language="curl"] [data-copy]`)
+	p.shows("#code-curl.shown", "curl")
+	tab("its copy button", "#copy-code")
 	p.keys(kb.Enter)
-	p.shows(`#code [data-language="curl"] [data-copy]`, "Copied")
+	p.shows("#copy-code", "Copied")
 	if line := eval[string](p, `navigator.clipboard.readText()`); !strings.Contains(line, "/lookup/id/ENSG00000157764") {
 		t.Errorf("copied: %s", line)
 	}
 	if !strings.Contains(want, `"ENSG00000157764"`) {
 		t.Errorf("the response was %.300s", want)
 	}
+	tab("Send", "#send")
+	before = p.count()
+	p.keys(kb.Enter)
+	p.sent(before)
+	p.until("Send has the focus again", `document.activeElement.id === 'send'`)
+	tab("the response's tree", "#answer-body summary")
+	p.until("it is unfolded", `document.activeElement.parentElement.open`)
+	p.keys(kb.Enter)
+	p.until("it is folded", `!document.activeElement.parentElement.open`)
 	// Tab can leave the page. The first tab stop is the skip link.
 	tab("the end of the page", "body")
 	p.visit(c.url(europe, "/network"))

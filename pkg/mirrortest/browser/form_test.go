@@ -53,7 +53,7 @@ func (f form) write(p *page) {
 			p.fill(at, field[1])
 		}
 	}
-	p.choose(`#request [name="content-type"]`, f.format)
+	p.choose("#f-content-type", f.format)
 }
 
 // client sends the same request without a browser.
@@ -73,17 +73,22 @@ func (f form) client(p *page, port int) *mirrortest.Reply {
 // send presses Send and returns the response body.
 func (p *page) send() string {
 	p.Helper()
-	before := p.count()
-	p.click("#send")
-	return p.responseBody(before)
+	return p.responseBody(p.pressSend())
 }
 
 // submit presses Send and waits for the result.
 func (p *page) submit() {
 	p.Helper()
+	p.sent(p.pressSend())
+}
+
+// pressSend returns the number of earlier requests. Send is hidden while the page sends its first example.
+func (p *page) pressSend() int {
+	p.Helper()
+	at := p.middle("#send")
 	before := p.count()
-	p.click("#send")
-	p.sent(before)
+	p.press(at[0], at[1])
+	return before
 }
 
 func (p *page) count() int {

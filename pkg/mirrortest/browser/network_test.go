@@ -142,9 +142,8 @@ func testNoScript(t *testing.T, c *chromium, v view) {
 	p.click(`a[data-endpoint="lookup_id"]`)
 	p.until("the endpoint's page is there", `location.search.includes('endpoint=lookup_id')`)
 	p.fill(`#request [name="id"]`, "ENSG00000157764")
-	p.click("#request .no-js.main")
+	p.click("#code .no-js.main")
 	p.until("the request is shown", `location.search.includes('id=ENSG00000157764')`)
-	p.shows("#url", "/lookup/id/ENSG00000157764")
 	for _, language := range []string{"curl", "python", "r"} {
 		p.shows(fmt.Sprintf(`#code [data-language="%s"]`, language), "/lookup/id/ENSG00000157764")
 	}

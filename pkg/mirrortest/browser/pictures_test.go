@@ -43,7 +43,9 @@ func testPictures(t *testing.T, c *chromium) {
 	for i, picture := range pictures {
 		p.emulate(looks[i%len(looks)])
 		p.visit(c.url(europe, "/?endpoint="+picture.query))
-		if eval[bool](p, `performance.getEntriesByType('resource').some((r) => r.name.includes('/picture'))`) {
+		if !strings.Contains(picture.query, "&") {
+			p.until("the example starts with its picture", `document.querySelector('#answer .picture')`)
+		} else if eval[bool](p, `performance.getEntriesByType('resource').some((r) => r.name.includes('/picture'))`) {
 			t.Errorf("%s: the drawing code is loaded before a response needs it", picture.name)
 		}
 		eval[bool](p, hostileNames)
@@ -73,7 +75,8 @@ func (p *page) sendForPicture() {
 	p.Helper()
 	p.choose("#f-content-type", "application/json")
 	p.submit()
-	p.until("the picture is above the JSON", `document.querySelector('.picture + .json')`)
+	p.click("#picture")
+	p.until("the picture is shown", `document.querySelector('#answer .picture')`)
 }
 
 // saveSVG presses Enter on Save as SVG and returns the text in the downloaded file.

@@ -73,7 +73,7 @@ var states = []state{
 			p.until("all are compared", `document.querySelectorAll('#compare-table td[data-same="same"]').length === 2`)
 		})},
 	{name: "explorer-code", reach: at(on(europe, "/?endpoint=lookup_id_post&body.ids=ENSG00000157764%0AENST00000288602"),
-		press(`#code [data-tab="python"]`))},
+		func(p *page) { p.choose("#language", "python") })},
 	{name: "explorer-canonical", reach: at(func(c *chromium) string { return c.canonical(europe, "/?redirect=no") })},
 	{name: "network", reach: at(on(europe, "/network"), live)},
 	{name: "network-region", reach: at(on(europe, "/network?region=asia"), live, press(".graph .reader"))},

@@ -3,6 +3,7 @@ package explorer
 import (
 	"cmp"
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,7 +19,9 @@ import (
 // endpointView is the page of one endpoint.
 type endpointView struct {
 	E        *apispec.Endpoint
-	Works    bool // the examples work on this server
+	Heading  string
+	Remark   string // the summary's last part in brackets, as a sentence
+	Works    bool   // the examples work on this server
 	Path     []segment
 	Others   []string // alias paths
 	MaxAge   string
@@ -26,20 +29,21 @@ type endpointView struct {
 	Required []field
 	Filled   []field // optional fields that have a value
 	Optional []field
-	Open     bool // there are few optional fields, so they are shown expanded
+	Open     bool // the optional fields are shown, however many they are
 	Formats  []format
 	Offered  []format // formats that the form offers
 	Format   string
 	Examples []example
 	Unknown  []string // query parameters that match no field
-	Complete bool     // all path parameters have a value
-	URL      string   // URL of the API request
 	Link     string   // link to the response on this node; "" if a link cannot send the request
 	Page     string   // the permalink
 	Anywhere string   // canonical base URL, which sends each reader of the permalink to the nearest region
 	Programs []program
 	Local    [2]string // see localhostAlias
 	Data     scriptData
+
+	NamesVariant bool // see postForms
+	PostForm     string
 }
 
 type format struct {
@@ -79,6 +83,8 @@ func newEndpointView(v *status.Visit, e *apispec.Endpoint, query apispec.Values)
 		}
 	}
 	view.Anywhere = cmp.Or(display.CanonicalURL(v), v.Prefix)
+	view.Heading, view.Remark = splitSummary(cmp.Or(e.Summary, e.ID))
+	view.PostForm, view.NamesVariant = postForms[e.ID]
 
 	given, wanted, unknown := fill(e, query)
 	view.Unknown = unknown
@@ -106,10 +112,32 @@ func newEndpointView(v *status.Visit, e *apispec.Endpoint, query apispec.Values)
 
 	view.Format = view.chooseFormat(wanted)
 	view.addFields(given, submitted)
-	view.Open = len(view.Optional) < 3
 	view.addRequest(v, given)
+
+	showsExample := !submitted && len(view.Examples) > 0 && view.Examples[0].Page != ""
+	isLocal := v.Catalogue != nil && len(v.Catalogue.Species) > 0
+	isBulk := e.IsTable() || slices.Contains(e.Tags, "biomart")
+	if showsExample && isLocal && e.Method == "GET" && !isBulk {
+		view.Data.Opening = view.Page
+	}
 	return view
 }
+
+// remark matches a summary that ends with several words in brackets. A single word is a synonym, and no sentence.
+var remark = regexp.MustCompile(`^(.+) \((.)([^()]* [^()]*)\)$`)
+
+func splitSummary(summary string) (heading, sentence string) {
+	if m := remark.FindStringSubmatch(summary); m != nil {
+		return m[1], strings.ToUpper(m[2]) + m[3] + "."
+	}
+	return summary, ""
+}
+
+// HasFew reports whether a wide screen shows the optional fields without their fold.
+func (view *endpointView) HasFew() bool { return len(view.Optional) <= 4 }
+
+// NeedsScript reports whether the form has values that must not be submitted in a query.
+func (view *endpointView) NeedsScript() bool { return view.E.Method == "POST" || view.NamesVariant }
 
 // BodyFields returns the names of the fields of the request's body, which must exist.
 func (view *endpointView) BodyFields() (names []string) {
@@ -157,14 +185,13 @@ func (view *endpointView) chooseFormat(wanted string) string {
 func (view *endpointView) addRequest(v *status.Visit, given values) {
 	e := view.E
 	at, complete := target(e, given)
-	view.Complete, view.Page = complete, permalink(e, given, view.Format)
+	view.Page = permalink(e, given, view.Format)
 	base, canonical := display.RequestURLs(v)
-	view.URL = base + at
 	view.Local = localhostAlias(base)
 	if complete && e.Method != "POST" && !strings.HasPrefix(at, "//") {
 		view.Link = responseLink(at, view.Format)
 	}
-	r := snippet.Request{Method: e.Method, URL: view.URL, Accept: view.Format}
+	r := snippet.Request{Method: e.Method, URL: base + at, Accept: view.Format}
 	r.Body, r.ContentType = bodyOf(e, given, view.Format)
 	if canonical != "" {
 		r.Again = canonical + at
@@ -173,9 +200,6 @@ func (view *endpointView) addRequest(v *status.Visit, given values) {
 		Languages: snippet.Languages(), Prefix: v.Prefix, Regions: []regionData{}}
 	for _, l := range view.Data.Languages {
 		view.Programs = append(view.Programs, program{l, l.Program(r)})
-	}
-	if v.Catalogue != nil {
-		view.Data.API = v.Catalogue.Title
 	}
 	for _, r := range v.Report.Regions {
 		view.Data.Regions = append(view.Data.Regions,
@@ -190,7 +214,7 @@ func (view *endpointView) endpointData() endpointData {
 	d := endpointData{ID: e.ID, Method: e.Method, Paths: shownPaths(e), Suffixes: apispec.Extensions(),
 		Fields:   []fieldData{},
 		Versions: slices.Contains(e.Tags, "archive") || e.IsTable(),
-		Variants: slices.Contains(e.Tags, "vep")}
+		Variants: view.NamesVariant || slices.Contains(e.Tags, "vep")}
 	if e.Body != nil {
 		d.ListOf, d.MaxItems = e.Body.ListOf, e.Body.MaxItems
 	}
@@ -210,7 +234,7 @@ func (view *endpointView) endpointData() endpointData {
 					in = "body"
 				}
 				d.Fields = append(d.Fields, fieldData{f.Key, f.Name, in, f.Type, f.Required, f.List ||
-					f.Repeated, f.Lenient, f.Examples, f.Allowed, f.CaseBlind})
+					f.Repeated, f.Lenient, f.Examples, f.Allowed, f.CaseBlind, isPrivate(e, key)})
 				break
 			}
 		}

@@ -8,7 +8,7 @@
 // The body of a POST may hold genotypes, so the page keeps it out of the query; see assets/address.js. A query that
 // has body fields still fills in the form.
 //
-// If the URL has no values, the form shows the first example, so one key press gets a response.
+// If the URL has no values, the form shows the first example. The page sends it if that is cheap and local.
 package explorer
 
 import (

@@ -31,6 +31,11 @@ type option struct {
 // ID returns the HTML id of the field's input.
 func (f field) ID() string { return "f-" + f.Key }
 
+// OtherExamples returns the examples that the field does not hold.
+func (f field) OtherExamples() []string {
+	return slices.DeleteFunc(slices.Clone(f.Examples), func(x string) bool { return slices.Contains(f.Values, x) })
+}
+
 func (view *endpointView) addFields(given values, submitted bool) {
 	working := tried.Values(view.E)
 
@@ -95,9 +100,9 @@ func (view *endpointView) addFields(given values, submitted bool) {
 func options(p apispec.Param, chosen string) (list []option) {
 	switch {
 	case p.Type == apispec.Boolean:
-		def := "no (0, default)"
+		def := "no (default)"
 		if p.Default != "" && p.Default != "0" {
-			def = "yes (1, default)"
+			def = "yes (default)"
 		}
 		list = []option{{"", def, false}, {"1", "yes (1)", false}, {"0", "no (0)", false}}
 		if chosen != "" && chosen != "0" {

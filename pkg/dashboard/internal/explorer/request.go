@@ -163,8 +163,21 @@ func jsonBody(e *apispec.Endpoint, v values) string {
 	return "{" + strings.Join(members, ", ") + "}"
 }
 
+// postForms maps each endpoint that has a variant in its address to the one that takes it in a body, if any.
+var postForms = map[string]string{
+	"vep_region_get": "vep_region_post", "vep_id_get": "vep_id_post", "vep_hgvs_get": "vep_hgvs_post",
+	"variant_recoder": "variant_recoder_post", "variation_id": "variation_post",
+	"beacon_query_get": "beacon_query_post", "gavariant_id": "", "ld_id_get": "", "ld_pairwise_get": "",
+}
+
+// isPrivate reports whether a field may hold a user's variant, and so stays out of the page's query.
+func isPrivate(e *apispec.Endpoint, key string) bool {
+	_, namesVariant := postForms[e.ID]
+	return strings.HasPrefix(key, inBody) || namesVariant && key != "species"
+}
+
 // permalink returns the link to the page of this request. The link always names the format, which distinguishes a form
-// left empty from a first visit. The fields of a body stand in the fragment, which browsers do not send to a server.
+// left empty from a first visit. Private fields stand in the fragment, which browsers do not send to a server.
 func permalink(e *apispec.Endpoint, v values, format string) string {
 	query := []string{"endpoint=" + escapeQuery(e.ID)}
 	var body []string
@@ -176,7 +189,7 @@ func permalink(e *apispec.Endpoint, v values, format string) string {
 			}
 
 			pair := escapeQuery(key) + "=" + escapeQuery(one)
-			if strings.HasPrefix(key, inBody) {
+			if isPrivate(e, key) {
 				body = append(body, pair)
 			} else {
 				query = append(query, pair)

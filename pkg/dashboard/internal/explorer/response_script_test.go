@@ -27,10 +27,10 @@ func TestSentence(t *testing.T) {
 			"From asia’s cache, 24 hours old, in 1.0 ms. The copy is stale and is being refreshed.", "hit, 24 hours old"},
 		{fields{"Cache-Status": "asia-1; fwd=uri-miss; fwd-status=200; ttl=86399; stored", "Mirror-Region": "asia",
 			"Server-Timing": `route;dur=0.01, cache;desc="uri-miss";dur=12.30`},
-			"asia had no cached copy and contacted the origin, which took 12 ms. The response is now cached.", "fwd=uri-miss"},
+			"From the origin, in 12 ms. It is now cached.", "fwd=uri-miss"},
 		{fields{"Cache-Status": "asia-1; fwd=stale; fwd-status=304; ttl=86399; stored", "Age": "0",
 			"Mirror-Region": "asia", "Server-Timing": `route;dur=0.01, cache;desc="stale";dur=3.00`},
-			"asia had a stale copy and contacted the origin, which took 3.0 ms. The copy was still valid. The response " +
+			"asia had a stale copy and contacted the origin, which took 3.0 ms. The copy was still valid. It " +
 				"is now cached.", "fwd=stale"},
 		{fields{"Cache-Status": "asia-1; fwd=stale; ttl=-100; detail=stale-if-error", "Age": "90000",
 			"Mirror-Region": "asia"}, "asia contacted the origin, which failed. It served its stale copy, 25 hours old.",
@@ -51,8 +51,7 @@ func TestSentence(t *testing.T) {
 			"asia had no cached copy and shared the response of an identical request, in 5.0 ms.", "collapsed"},
 		{fields{"Cache-Status": "europe-1; hit; ttl=50, asia-1; fwd=uri-miss; fwd-status=200; ttl=50; stored", "Age": "9",
 			"Mirror-Region": "asia", "Server-Timing": `cache;dur=160.00`},
-			"asia had no cached copy and contacted europe-1, which had it cached; that took 160 ms. The response is " +
-				"now cached.", "fwd=uri-miss"},
+			"From europe-1, which had it cached, in 160 ms. It is now cached.", "fwd=uri-miss"},
 		{fields{"Cache-Status": "useast-1; hit; ttl=50", "Age": "9", "Mirror-Region": "useast",
 			"Server-Timing": `cache;dur=1.00`},
 			"From useast’s cache, 9 s old, in 1.0 ms. asia forwarded the request to useast.", "hit, 9 s old"},

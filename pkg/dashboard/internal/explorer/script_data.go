@@ -7,7 +7,7 @@ import (
 
 // scriptData is the JSON that the page embeds for explorer.js.
 type scriptData struct {
-	API       string             `json:"api"`
+	Opening   string             `json:"opening"`   // permalink of the example that the page sends by itself, or ""
 	Here      string             `json:"here"`      // name of this region
 	Base      string             `json:"base"`      // URL of this region
 	Canonical string             `json:"canonical"` // canonical URL; "" if it is used as Base
@@ -49,4 +49,5 @@ type fieldData struct {
 	Examples  []string     `json:"examples,omitempty"`
 	Allowed   []string     `json:"allowed,omitempty"`
 	CaseBlind bool         `json:"case_blind,omitempty"`
+	Private   bool         `json:"private,omitempty"` // see isPrivate
 }

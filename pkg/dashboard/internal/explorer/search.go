@@ -30,6 +30,7 @@ type entry struct {
 type segment struct {
 	Text  string
 	Param bool
+	Slash bool // follows it
 }
 
 func groups(c *apispec.Catalogue) (list []group) {
@@ -129,20 +130,7 @@ func DisplayPath(path string) string {
 func segmentsOf(path string) (list []segment) {
 	for s := range strings.SplitAfterSeq(DisplayPath(path), "/") {
 		name, slash := strings.CutSuffix(s, "/")
-		if strings.HasPrefix(name, ":") {
-			list = append(list, segment{name, true})
-			name = ""
-			if slash {
-				name = "/"
-			}
-		} else if slash {
-			name += "/"
-		}
-		if n := len(list); n > 0 && !list[n-1].Param {
-			list[n-1].Text += name
-		} else if name != "" {
-			list = append(list, segment{Text: name})
-		}
+		list = append(list, segment{name, strings.HasPrefix(name, ":"), slash})
 	}
 	return list
 }
