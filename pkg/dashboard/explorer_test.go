@@ -90,6 +90,9 @@ func TestEveryEndpoint(t *testing.T) {
 				row += " " + value
 			}
 			contains = append(contains, q.Description)
+			if q.Name == "id" || q.Name == "symbol" {
+				q.Examples = nil // the page names those that work
+			}
 			for _, s := range slices.Concat([]string{q.Name, string(q.Type), q.Default}, q.Allowed, q.Aliases, q.Examples) {
 				if !strings.Contains(row, s) {
 					t.Errorf("%s: %q is missing from the field %s", e.ID, s, key)

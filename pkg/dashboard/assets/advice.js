@@ -28,13 +28,14 @@ export function advise(data, r, got, message, say) {
           such,
         ),
       );
-      if (f.in !== 'body') say(f.key, `The API rejected this value.${such}`);
+      if (f.in !== 'body') say(f.key, 'The API rejected this value.');
     }
   }
   const narrowed = endpoint.fields.filter(
     (f) =>
       f.in === 'query' &&
       !f.required &&
+      f.type !== 'boolean' &&
       r.values[f.key]?.length &&
       !list.some((li) => li.querySelector('code')?.textContent === f.name),
   );

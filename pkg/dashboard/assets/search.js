@@ -58,7 +58,7 @@ function filter() {
 // top scrolls the results to just below the search field.
 function top() {
   const side = list.closest('.side');
-  if (side) side.scrollTop = 0;
+  list.scrollTop = 0;
   const start = input.form.parentElement.getBoundingClientRect().top;
   if (!side && start < 0) scrollBy({top: start, behavior: 'instant'});
 }
@@ -113,6 +113,5 @@ if (input && list) {
   if (location.hash === '#search') input.focus();
   // Scroll the sidebar to the current endpoint.
   const current = list.querySelector('[aria-current]');
-  const side = current?.closest('.side');
-  if (side) side.scrollTop = current.offsetTop - side.clientHeight / 2;
+  if (current?.offsetTop > list.clientHeight - 64) list.scrollTop = current.offsetTop - list.clientHeight / 2;
 }

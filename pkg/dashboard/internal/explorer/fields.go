@@ -20,7 +20,6 @@ type field struct {
 	Options []option
 	Fault   string
 	Tried   []string // values that work on the served data, which the input suggests
-	Either  bool     // the API accepts the field in the query or in the body
 }
 
 type option struct {
@@ -47,6 +46,9 @@ func (view *endpointView) addFields(given values, submitted bool) {
 			f.Tried = working[f.Key]
 		}
 		f.Examples = tried.First(f.Tried, f.Examples)
+		if (f.Name == "id" || f.Name == "symbol") && len(f.Tried) > 0 {
+			f.Examples = f.Tried // the server may lack the others
+		}
 
 		if submitted {
 			f.Fault = f.validate()
@@ -64,7 +66,7 @@ func (view *endpointView) addFields(given values, submitted bool) {
 		if p.In != apispec.InQuery && !inPattern(view.E, p.Name) {
 			continue
 		}
-		f := field{Param: p, Key: p.Name, Values: given[p.Name], Either: inBoth(view.E, p.Name)}
+		f := field{Param: p, Key: p.Name, Values: given[p.Name]}
 		if len(f.Values) == 0 || (p.Repeated && f.Values[len(f.Values)-1] != "") {
 			f.Values = append(slices.Clip(f.Values), "")
 		}
