@@ -304,13 +304,13 @@ for (const example of document.querySelectorAll('[data-example]')) {
   });
 }
 
-$('compare').addEventListener('click', async () => {
+$('compare').addEventListener('click', () => {
   const r = follow();
   if (!ready(r)) return;
   const section = $('comparison');
   section.hidden = false;
+  compare(data, r);
   reveal(section);
-  await compare(data, r);
 });
 
 setUpLanguages($('language'), $('code'));
