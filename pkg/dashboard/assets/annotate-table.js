@@ -6,16 +6,11 @@ import {inputOf} from './annotate-save.js';
 import {pageLink} from './api.js';
 import {count, el} from './base.js';
 import {plainly} from './causes.js';
-import {columns, consequenceTable, shorten, sortedBy} from './consequences.js';
+import {breakable, columns, consequenceTable, shorten, sortedBy} from './consequences.js';
 
 const mostLines = 30; // of a closed variant, because a long deletion can remove hundreds of genes
 
 const inWords = (codes) => codes.replaceAll(',', ', ').replaceAll('_', ' ');
-
-function prediction(cell = '') {
-  const [verdict, score] = cell.split(/[()]/);
-  return {verdict, score};
-}
 
 // nameOf returns CHROM-POS-REF-ALT for one allele of a result. That allele lacks a first base that all alleles share.
 function nameOf(result, allele) {
@@ -32,9 +27,6 @@ function nameOf(result, allele) {
 function lineOf(results, row) {
   const result = results.resultOf[row];
   const cells = results.cells(row);
-  const sift = prediction(cells.SIFT);
-  const polyPhen = prediction(cells.PolyPhen);
-
   const name = nameOf(result, cells.Allele);
   const geneLink = cells.Gene && pageLink({gene: cells.Gene, species: results.species.name});
   const variant = result.error ? {error: plainly(result.error)} : {};
@@ -51,17 +43,18 @@ function lineOf(results, row) {
     codons: cells.Codons,
     hgvsc: cells.HGVSc,
     hgvsp: cells.HGVSp,
-    sift_prediction: sift.verdict,
-    sift_score: sift.score,
-    polyphen_prediction: polyPhen.verdict,
-    polyphen_score: polyPhen.score,
+    sift_prediction: cells.SIFT?.replace('(', ' ('),
+    polyphen_prediction: cells.PolyPhen?.replace('(', ' ('),
   };
   return {v: variant, c: consequence, found: results.effectOf[row].terms, result, cells, name, geneLink};
 }
 
 const frequencyColumn = {
   name: 'Highest frequency',
-  cell: ({cells}) => [cells.MAX_AF, cells.CLIN_SIG && el('span', {class: 'type'}, inWords(cells.CLIN_SIG))],
+  cell: ({cells}) => [
+    cells.MAX_AF && el('data', {value: cells.MAX_AF}, cells.MAX_AF),
+    cells.CLIN_SIG && el('span', {class: 'type'}, inWords(cells.CLIN_SIG)),
+  ],
 };
 
 // variantCell names a variant, with its IDs and warnings. A further line of the same allele does not repeat them.
@@ -77,7 +70,7 @@ function variantCell({result, cells, name, isRepeat, mark}, species) {
   return [
     note,
     el(href ? 'a' : 'span', {href, title: `Line ${variant.line}: ${inputOf(result)}`}, shorten(name)),
-    known.length > 0 && el('span', {class: 'type'}, known.join(', ')),
+    known.length > 0 && breakable(known.join(', '), {class: 'type'}),
     codes && el('span', {class: 'type warned', title: warnings}, `Warning: ${inWords(codes)}`),
   ];
 }
@@ -152,9 +145,13 @@ export function resultTable(results, selected) {
   function arrange(column, descending) {
     const keyOf = sortKeys[column.name]?.(results);
     sorted = sortedBy(selected().entries, ({worst}) => worst.rank, descending && !keyOf);
-    if (keyOf) sorted = sortedBy(sorted, (entry) => keyOf(selected().leadOf(entry)), descending);
 
-    return {about: count(sorted.length, 'variant'), length: sorted.length, line: (i) => sorted[i]};
+    // A score may stand only in the line of a more severe transcript.
+    const firstKey = (row, {worstRow}) => keyOf(keyOf(row) === '' ? worstRow : row);
+    if (keyOf) sorted = sortedBy(sorted, (entry) => firstKey(selected().leadOf(entry), entry), descending);
+
+    const piece = selected().transcripts === 'all' ? 10 : 50;
+    return {piece, about: count(sorted.length, 'variant'), length: sorted.length, line: (i) => sorted[i]};
   }
 
   function extent(drawn) {
@@ -172,7 +169,6 @@ export function resultTable(results, selected) {
     arrange,
     extent,
     draw: (entry, drawRow) => variantBody(entry, selected(), drawRow),
-    piece: 50,
   });
   return {...table, entries: () => sorted};
 }

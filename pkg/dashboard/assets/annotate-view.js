@@ -119,7 +119,7 @@ export class ResultsView {
     const item = el('details', {class: `fold ${isGrave ? 'problem' : 'warning'}`, open: isGrave, 'data-code': code});
     item.append(el('summary', {id: `problem-${code}`}), el('ul'), button);
 
-    this.part('warnings').append(item);
+    this.part('warnings').insertAdjacentElement(isGrave ? 'afterbegin' : 'beforeend', item);
     this.problemItems.set(code, item);
     return item;
   }

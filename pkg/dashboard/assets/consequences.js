@@ -62,8 +62,10 @@ const isName = (v) =>
   !['', '.', `${text(v.seq_region_name)}_${text(v.start)}_${text(v.allele_string)}`].includes(text(v.id));
 const named = (v) => (isName(v) ? text(v.id) : place(v) || text(v.input));
 const feature = (c) => text(c.transcript_id ?? c.regulatory_feature_id ?? c.motif_feature_id);
-// breakable allows line breaks after "_" and ":" in IDs and HGVS names.
-const breakable = (s) => el('span', {}, ...s.split(/(?<=[_:])/).flatMap((part, i) => (i ? [el('wbr'), part] : [part])));
+
+/** breakable allows line breaks between the parts of an ID or an HGVS name. */
+export const breakable = (name, attributes) =>
+  el('span', attributes, ...name.split(/(?<=[_:])|(?=fs|ins)/).flatMap((part, i) => (i ? [el('wbr'), part] : part)));
 const small = (...parts) => {
   const said = joined(...parts);
   return said && el('span', {class: 'type'}, said);
@@ -72,36 +74,19 @@ const small = (...parts) => {
 // variant returns the cell with a variant's name, its position and links to co-located variants.
 function variant({v, c}, page) {
   const name = named(v);
-  const ids = [
-    ...new Set(
-      list(v.colocated_variants)
-        .filter(isObject)
-        .map((k) => text(k.id))
-        .filter(Boolean),
-    ),
-  ];
-  const link = (id) => {
-    const href = ids.includes(id) && page(id);
-    return href ? el('a', {href}, breakable(id)) : breakable(id);
-  };
+  const known = list(v.colocated_variants).map((other) => text(other?.id));
+  const link = (id) => linked(breakable(id), known.includes(id) && page(id));
+
   const alleles = text(v.allele_string);
-  const others = ids.filter((id) => id !== name);
-  const most = 3;
+  const allele = alleles.split('/').length > 2 ? `allele ${text(c.variant_allele)}` : '';
+  const others = [...new Set(known)].filter((id) => id && id !== name);
+  const links = others.slice(0, 3).flatMap((id, i) => [i ? ', ' : 'known as ', link(id)]);
+  if (others.length > 3) links.push(` and ${others.length - 3} more`);
+
   return [
-    el('b', {title: text(v.input)}, link(name)),
-    small(
-      name === place(v) ? '' : place(v),
-      alleles,
-      alleles.split('/').length > 2 ? `allele ${text(c.variant_allele)}` : '',
-    ),
-    others.length > 0 &&
-      el(
-        'span',
-        {class: 'type', title: others.length > most && others.join(', ')},
-        'known as ',
-        ...others.slice(0, most).flatMap((id, i) => [i ? ', ' : '', link(id)]),
-        others.length > most ? ` and ${others.length - most} more` : '',
-      ),
+    el('span', {title: text(v.input)}, link(name)),
+    small(name === place(v) ? '' : place(v), alleles, allele),
+    others.length > 0 && el('span', {class: 'type', title: others.join(', ')}, ...links),
   ];
 }
 
@@ -121,7 +106,7 @@ export const shorten = (name) => name.replace(/[A-Z]{17,}/g, (bases) => `${bases
 function change(hgvs, substitute, detail) {
   const name = text(hgvs).replaceAll('%3D', '=');
   const short = shorten(name.replace(/^.*:/, '') || substitute);
-  return [short && el('span', {title: joined(name, detail), class: !name && 'soft'}, short)];
+  return [short && breakable(short, {title: joined(name, detail), class: !name && 'soft'})];
 }
 
 function consequence({v, c, found}) {
@@ -217,7 +202,7 @@ export function sortedBy(items, keyOf, descending = false) {
 
 /**
  * consequenceTable returns {element, refresh} for a table of some columns. It renders piece rows at a time.
- * arrange(column, descending) returns the sorted lines as {length, line(index), about}. refresh calls it again.
+ * arrange(column, descending) returns the sorted lines as {length, line(index), about, piece?}. refresh calls it again.
  * With ownOrder, which describes it, the table opens without a sort column. draw(line, row) may make a tbody of several
  * rows for a line, and extent(drawn) a sentence below the table.
  */
@@ -271,6 +256,7 @@ export function consequenceTable({shown, arrange, page, piece, ownOrder, draw, e
     heads.get(sortColumn)?.setAttribute('aria-sort', descending ? 'descending' : 'ascending');
 
     lines = arrange(sortColumn, descending);
+    piece = lines.piece ?? piece;
     const bySeverity = sortColumn?.severe && !descending && lines.length > 0;
     const sorting = sortColumn ? bySeverity && 'most severe first' : ownOrder;
     caption.textContent = sorting ? `${lines.about}, ${sorting}.` : `${lines.about}.`;
