@@ -4,19 +4,22 @@ import {count, el} from './base.js';
 import {headingLines, skippedNote} from './heading.js';
 import {columnKinds} from './kinds.js';
 import {pasted} from './list.js';
+import {textOf} from './tables-file.js';
 import {likelyIDs, readIDs} from './tables-ids.js';
 
 const $ = (id) => document.getElementById(id);
 
 const mediaTypes = {tsv: 'text/tab-separated-values', csv: 'text/csv', ndjson: 'application/x-ndjson'};
 
+const formatName = () => $('format').value.replace('-raw', '');
+
 // The other formats are FASTA, and are named after their type of sequence. They have their own table.
-const isFASTA = () => !mediaTypes[$('format').value];
+const isFASTA = () => !mediaTypes[formatName()];
 const tableName = () => (isFASTA() ? 'sequences' : $('table').value);
 
 // The columns that a list of IDs gets, unless the visitor has chosen others.
 const conversionColumns = {
-  genes: ['gene_id', 'gene_name', 'entrez_id', 'hgnc_id', 'gene_description'],
+  genes: ['gene_id', 'gene_name', 'gene_biotype', 'chromosome', 'entrez_id', 'hgnc_id', 'gene_description'],
   transcripts: ['gene_id', 'gene_name', 'transcript_id', 'protein_id', 'canonical', 'refseq_mrna', 'uniprot_id'],
 };
 
@@ -25,6 +28,7 @@ let chosenColumns = null; // names; null until the visitor chooses
 
 // A browser takes seconds to lay out a long list in a text area, so such a list is kept here instead.
 const longestShownList = 100_000; // characters
+const invitation = $('ids')?.placeholder;
 let longList = '';
 let lastRead = {}; // {text, wanted, list}
 
@@ -35,10 +39,13 @@ export function fillForm(query) {
     if (select.selectedIndex < 0) select.selectedIndex = 0;
   }
   if (isFASTA()) $('table').value = 'transcripts';
+  if (query.get('raw') === '1' && ['tsv', 'csv'].includes(formatName())) $('format').value += '-raw';
 
   for (const {name, input} of parameterControls()) {
     if (input.type === 'checkbox') input.checked = query.get(name) === '1';
     else input.value = query.getAll(name).join(', ');
+
+    if (query.get(name)) $('filters').open = true;
   }
 
   chosenColumns = query.get('columns') ? pasted(query.get('columns').toLowerCase()) : null;
@@ -54,19 +61,11 @@ function parameterControls() {
 }
 
 function listColumns() {
-  const choice = ({name, description}) =>
-    el(
-      'div',
-      {},
-      el(
-        'label',
-        {class: 'choice'},
-        el('input', {type: 'checkbox', value: name, 'aria-describedby': `about-${name}`}),
-        el('code', {}, name),
-        el('span', {class: 'soft', hidden: true}, ' not loaded'),
-      ),
-      el('p', {class: 'help', id: `about-${name}`}, description),
-    );
+  function choice({name, description}) {
+    const box = el('input', {type: 'checkbox', value: name, 'aria-describedby': `about-${name}`});
+    const label = el('label', {class: 'choice'}, box, el('code', {}, name), el('span', {class: 'soft'}, ' not loaded'));
+    return el('div', {}, label, el('p', {class: 'help', id: `about-${name}`}, description));
+  }
 
   listedTable = tableName();
   $('columns').replaceChildren(...endpoint(`table_${listedTable}`).columns.map(choice));
@@ -103,24 +102,35 @@ $('ids')?.addEventListener('paste', (event) => {
   if (text.length <= longestShownList) return;
 
   event.preventDefault();
-  keepLongList(text);
-  $('clear-ids').focus();
+  setList(text);
 });
 
-$('clear-ids')?.addEventListener('click', () => {
-  keepLongList('');
-  $('ids').focus();
+$('clear-ids')?.addEventListener('click', () => setList(''));
+$('open-file')?.addEventListener('click', () => $('file').click());
+
+$('file')?.addEventListener('change', async ({target}) => {
+  const [file] = target.files;
+  target.value = ''; // the same file may be chosen again
+
+  try {
+    if (file) setList(await textOf(file));
+  } catch (error) {
+    $('file-problem').textContent = `${file.name} was not read. ${error.message}`;
+    $('file-problem').hidden = false;
+  }
 });
 
-function keepLongList(text) {
-  longList = text;
-  $('clear-ids').hidden = !text;
+function setList(text) {
+  const isLong = text.length > longestShownList;
+  longList = isLong ? text : '';
   $('input_column').value = '';
 
   const box = $('ids');
-  box.value = '';
-  box.readOnly = Boolean(text);
-  box.placeholder = text ? `${text.slice(0, 200).split('\n', 3).join('\n')}\n… (too long to show)` : '';
+  box.value = isLong ? '' : text;
+  box.readOnly = isLong;
+  box.placeholder = isLong ? `${text.slice(0, 200).split('\n', 3).join('\n')}\n… (too long to show)` : invitation;
+  box.setSelectionRange(0, 0);
+  box.focus();
   box.dispatchEvent(new Event('change', {bubbles: true}));
 }
 
@@ -131,13 +141,14 @@ function keepLongList(text) {
  */
 export function readForm(species) {
   const table = tableName();
-  const format = $('format').value;
+  const format = formatName();
+  const raw = $('format').value.endsWith('-raw') ? 1 : null;
   const list = readList();
-  const {problem} = list;
-  const ids = splitsItems(table) ? list.ids : list.likely;
+  const {problem, likely} = list;
+  const ids = splitsItems(table) ? list.ids : likely;
   const spec = endpoint(ids.length > 0 ? `table_${table}_post` : `table_${table}`);
 
-  const filters = readFilters(spec);
+  const filters = readFilters(spec, species);
   const preferred = ids.length > 0 && conversionColumns[table];
   const wanted = chosenColumns ?? usualColumns(spec, preferred, species);
   const unloaded = wanted.filter((name) => isUnloaded(species.name, columnKinds[name]));
@@ -148,20 +159,18 @@ export function readForm(species) {
     box.disabled = isUnloaded(species.name, columnKinds[box.value]);
     box.parentElement.lastChild.hidden = !box.disabled;
   }
-  $('column-count').textContent = `(${columns.length} of ${$('columns').children.length})`;
-
-  $('fasta-help').hidden = !isFASTA();
-  $('raw-help').hidden = isFASTA();
+  $('column-count').textContent = `${columns.length} of ${$('columns').children.length}`;
 
   // The server refuses a column that it lacks only if the request names it.
   const named = chosenColumns || preferred || unloaded.length > 0 ? columns : [];
   const call = {
     endpoint: spec.id,
-    params: {species: species.name, ...(isFASTA() && {type: format}), ...filters, columns: named.join(',')},
+    params: {species: species.name, ...(isFASTA() && {type: format}), ...filters, raw, columns: named.join(',')},
     accept: mediaTypes[format] ?? 'text/x-fasta',
     body: ids.length > 0 ? {ids} : undefined,
   };
-  return {table, format, ids, problem, spec, filters, columns, unloaded, hasOwnColumns: chosenColumns !== null, call};
+  const hasOwnColumns = chosenColumns !== null;
+  return {table, format, ids, likely, problem, spec, filters, columns, unloaded, hasOwnColumns, call};
 }
 
 // An origin older than 0.5.0 looks items up only whole.
@@ -182,12 +191,17 @@ function readList() {
   if ($('ids-count').textContent !== sentence) $('ids-count').textContent = sentence;
   offerColumns(list.choices, wanted);
 
+  $('open-file').hidden = text !== '';
+  $('clear-ids').hidden = text === '';
+  $('file-problem').hidden = true;
+
   lastRead = {text, wanted, list};
   return list;
 }
 
 function amountNote({ids, likely, column, title, empty, skipped}) {
-  if (likely.length === 0) return '';
+  const isAsShown = column === 0 && skipped === 0 && !longList;
+  if (isAsShown) return '';
 
   const place = column === 1 ? 'the first column' : `column ${column}`;
   const source = title ? `${place} (“${title.slice(0, 60)}”)` : place;
@@ -211,18 +225,22 @@ function offerColumns(choices, wanted) {
   select.parentElement.hidden = choices.length === 0;
 }
 
-function readFilters(spec) {
+function readFilters(spec, species) {
   const filters = {};
 
   for (const {name, box, input} of parameterControls()) {
-    box.hidden = !spec.params.some((param) => param.name === name);
     const isSet = input.type === 'checkbox' ? input.checked : input.value.trim() !== '';
+    const lacksData = name === 'mane' && !isSet && isUnloaded(species.name, 'mane');
+    box.hidden = lacksData || !spec.params.some((param) => param.name === name);
     if (box.hidden || !isSet) continue;
 
     if (input.type === 'checkbox') filters[name] = 1;
     else if (name === 'region') filters[name] = pasted(input.value);
     else filters[name] = input.value.trim().replace(/\s*[,;]\s*/g, ',');
   }
+
+  const values = Object.keys(filters).map((name) => $(name).value);
+  $('filters-set').textContent = values.join(', ') || 'none';
   return filters;
 }
 

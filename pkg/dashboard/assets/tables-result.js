@@ -1,7 +1,8 @@
 // Shows the first rows of a table, and what became of a list of IDs.
 import {pageLink} from './api.js';
-import {copy, count, el, flash, save} from './base.js';
+import {copy, el, flash, save} from './base.js';
 import {looksLikeDate} from './tables-ids.js';
+import {connectTabs} from './tabs.js';
 
 const mostListed = 1000;
 const mostFASTALines = 5; // of a record
@@ -10,26 +11,77 @@ const longSequence = /^([A-Z*]{200})[A-Z*]+$/i; // a cell shows less, and a tool
 
 const cellText = (value) => (Array.isArray(value) ? value.join(', ') : String(value ?? ''));
 
-/** preview returns a table of rows. columns are entries of the catalogue. */
-export function preview(columns, rows, species) {
-  const alignment = (column) => (column.type === 'integer' ? 'num' : null);
-  const head = (column) => el('th', {scope: 'col', class: alignment(column), title: column.description}, column.name);
+// The title and the sentence of each doubt about an input. All but ambiguous are values of the column match.
+const doubts = {
+  not_found: ['Not found', 'Check the species and the dataset. IDs of other databases need loaded cross-references.'],
+  no_rows: ['Without rows', 'These were found, but the filters or this table have no rows for them.'],
+  heading: ['Headings', 'These are no IDs, and were skipped.'],
+  too_many: ['Too broad', 'These name too many features, so they have no rows.'],
+  ambiguous: ['Several genes', 'Each of these names several genes, and the table has rows for all.'],
+  synonym: ['Synonyms', 'These genes now have another symbol.'],
+  other_version: ['Other version', 'This release has another version of these IDs, and the rows describe that one.'],
+};
 
-  function cell(column, row) {
+// Why a row has no values.
+const causes = {
+  not_found: 'This server’s data has no such symbol or ID.',
+  no_rows: 'The filters or this table have no rows for it.',
+  heading: 'This is a heading.',
+  too_many: 'This names too many features.',
+};
+const dateCause = 'looks like a symbol that a spreadsheet turned into a date.';
+
+const stateOf = (doubt) => (doubt === 'not_found' ? 'dead' : 'suspect');
+const marked = (doubt, text) => el('span', {class: `state ${stateOf(doubt)}`}, text);
+const scrolling = (label) => ({class: 'preview', tabindex: '0', role: 'region', 'aria-label': label});
+
+/** emptyColumns names the columns that have no value in any row. Rows with only an input tell nothing about them. */
+export function emptyColumns(rows) {
+  const names = Object.keys(rows[0]);
+  const empty = names.filter((name) => rows.every((row) => cellText(row[name]) === ''));
+
+  return empty.length === names.length || rows.every((row) => causes[row.match]) ? [] : empty;
+}
+
+/** sheet returns a table of rows. columns are entries of the catalogue, and ambiguous inputs have several genes. */
+export function sheet(columns, rows, species, ambiguous = []) {
+  const classOf = ({name, type}) => (type === 'integer' ? 'num' : {input: 'input', match: 'soft'}[name]);
+  const head = (column) => el('th', {scope: 'col', class: classOf(column), title: column.description}, column.name);
+
+  function cell(column, row, doubt) {
     const text = cellText(row[column.name]).replace(longSequence, '$1…');
+    if (column.name === 'match' && doubt) return el('td', {title: doubts[doubt][0]}, marked(doubt, text));
+
     const isGene = column.name === 'gene_id' && text !== '';
     const content = isGene ? el('a', {href: pageLink({gene: text, species})}, text) : text;
-
-    return el('td', {class: alignment(column), title: text.length > 40 && text}, content);
+    return el('td', {class: classOf(column), title: text.length > 20 && text}, content);
   }
 
-  const table = el(
-    'table',
-    {},
-    el('thead', {}, el('tr', {}, ...columns.map(head))),
-    el('tbody', {}, ...rows.map((row) => el('tr', {}, ...columns.map((column) => cell(column, row))))),
-  );
-  return el('div', {class: 'scroll preview', tabindex: '0', role: 'region', 'aria-label': 'Rows of the table'}, table);
+  function line(row, index) {
+    const doubt = doubts[row.match] ? row.match : ambiguous.includes(row.input) && 'ambiguous';
+    const cause = doubt === 'not_found' && looksLikeDate(row.input) ? `This ${dateCause}` : causes[row.match];
+
+    const cells = columns.map((column) => cell(column, row, doubt));
+    const colspan = cells.length - 2; // after input and match
+    if (cause && colspan > 0) cells.splice(2, colspan, el('td', {class: 'soft', colspan}, cause));
+
+    return el('tr', {class: doubt && stateOf(doubt)}, el('td', {class: 'num'}, index + 1), ...cells);
+  }
+
+  const titles = columns.map(head);
+  const table = el('table', {}, el('thead', {}, el('tr', {}, el('td'), ...titles)), el('tbody', {}, ...rows.map(line)));
+  const view = el('div', scrolling('Rows of the table'), table);
+  const frame = el('div', {id: 'rows', class: 'frame'}, view);
+
+  function countCutColumns() {
+    const edge = frame.getBoundingClientRect().right;
+    frame.dataset.more = titles.filter((title) => title.getBoundingClientRect().right > edge).length;
+    if (frame.dataset.more === '0') delete frame.dataset.more;
+  }
+  view.addEventListener('scroll', countCutColumns);
+  new ResizeObserver(countCutColumns).observe(view);
+
+  return frame;
 }
 
 /** fastaPreview returns the first lines of some FASTA records. */
@@ -39,52 +91,46 @@ export function fastaPreview(records) {
     return (lines.length > mostFASTALines ? [...lines.slice(0, mostFASTALines - 1), '…'] : lines).join('\n');
   };
 
-  const attributes = {class: 'preview', tabindex: '0', role: 'region', 'aria-label': 'Records of the FASTA file'};
-  return el('pre', attributes, records.map(shortened).join('\n'));
+  const text = records.map(shortened).join('\n');
+  return el('div', {id: 'rows', class: 'frame'}, el('pre', scrolling('Records of the FASTA file'), text));
 }
 
-/** emptyColumnsNote returns a note about the columns that have no value in any row, or null. */
-export function emptyColumnsNote(columns, rows) {
-  const empty = columns.filter((column) => rows.every((row) => cellText(row[column.name]) === ''));
-  const onlyInputs = rows.every((row) => ['not_found', 'heading', 'no_rows', 'too_many'].includes(row.match));
-  if (empty.length === 0 || onlyInputs) return null;
+/** conversionReport returns tabs and their panes: the frame of all rows, and each doubt in a result of sumUp. */
+export function conversionReport({rowCount, byMatch, ambiguous}, frame) {
+  const panes = new Map();
 
-  const names = empty.map((column) => column.name).join(', ');
-  return el('p', {class: 'soft'}, `These rows have no ${names}. This server may not have loaded such data.`);
+  function add(title, amount, pane) {
+    const badge = el('span', {class: 'badge'}, amount.toLocaleString('en'));
+    const tab = el('button', {type: 'button', id: `tab-${pane.id}`}, title, ' ', badge);
+    tab.addEventListener('click', () => choose(tab));
+    panes.set(tab, pane);
+  }
+
+  function choose(chosen) {
+    mark(chosen);
+    for (const [tab, pane] of panes) pane.hidden = tab !== chosen;
+  }
+
+  add('All rows', rowCount, frame);
+  for (const [doubt, [title]] of Object.entries(doubts)) {
+    const inputs = doubt === 'ambiguous' ? ambiguous : byMatch.get(doubt);
+    if (inputs?.length > 0) add(marked(doubt, title), inputs.length, inputList(doubt, inputs));
+  }
+
+  const tabs = [...panes.keys()];
+  const bar = el('div', {class: 'tabs doubts', 'aria-label': 'Results of the list'}, ...tabs);
+  const mark = connectTabs(tabs, (tab) => panes.get(tab));
+  choose(tabs[0]);
+
+  return [bar, ...panes.values()];
 }
 
-/** conversionReport returns the elements that describe a result of sumUp. */
-export function conversionReport({inputCount, byMatch, ambiguous}) {
-  const matching = (match) => byMatch.get(match) ?? [];
-  const notFound = matching('not_found');
-  const headings = matching('heading');
-  const idCount = inputCount - headings.length;
-  const found = (idCount - notFound.length).toLocaleString('en');
-
-  const date = notFound.find(looksLikeDate);
-  const advice = 'Check the species and the dataset. IDs of other databases need loaded cross-references.';
-  const dateAdvice = date ? ` “${date}” looks like a symbol that a spreadsheet has turned into a date.` : '';
-
-  return [
-    el('p', {id: 'found', role: 'status'}, `Found ${found} of ${count(idCount, 'distinct ID')}.`),
-    inputList('not-found', 'Not found', notFound, advice + dateAdvice),
-    inputList(
-      'no-rows',
-      'Found, but without rows',
-      matching('no_rows'),
-      'The filters or this table have none for them.',
-    ),
-    inputList('headings', 'Skipped as a heading', headings, 'These are no IDs.'),
-    inputList('too-many', 'Too broad', matching('too_many'), 'These name too many features, so they have no rows.'),
-    inputList('ambiguous', 'With several genes', ambiguous, 'The table has rows for each of these genes.'),
-    inputList('synonyms', 'Found as a synonym', matching('synonym'), 'These genes now have another symbol.'),
-    inputList('other-version', 'With another version', matching('other_version'), 'This release has another version.'),
-  ];
-}
-
-// inputList returns a list of inputs that can be copied and saved, or null if it is empty.
-function inputList(id, title, inputs, explanation) {
-  if (inputs.length === 0) return null;
+// inputList returns a list of inputs that can be copied and saved.
+function inputList(doubt, inputs) {
+  const id = doubt.replace('_', '-');
+  const [title, advice] = doubts[doubt];
+  const date = doubt === 'not_found' && inputs.find(looksLikeDate);
+  const sentence = el('p', {}, advice, date ? ` “${date}” ${dateCause}` : '');
 
   const text = `${inputs.join('\n')}\n`;
   const copyButton = el('button', {type: 'button'}, 'Copy');
@@ -94,14 +140,7 @@ function inputList(id, title, inputs, explanation) {
 
   const listed = inputs.slice(0, mostListed);
   const rest = inputs.length > mostListed ? ` and ${(inputs.length - mostListed).toLocaleString('en')} more` : '';
-  const isWarning = id === 'not-found';
 
-  return el(
-    'details',
-    {id, class: isWarning ? 'inputs fold warning' : 'inputs fold', open: isWarning},
-    el('summary', {}, `${title}: ${inputs.length.toLocaleString('en')}`),
-    el('p', {}, explanation),
-    el('pre', {tabindex: '0', role: 'region', 'aria-label': title}, listed.join(', ') + rest),
-    el('div', {class: 'tools'}, copyButton, saveButton),
-  );
+  const head = el('div', {class: 'head'}, sentence, el('div', {class: 'tools'}, copyButton, saveButton));
+  return el('div', {id, class: 'frame inputs'}, head, el('pre', scrolling(title), listed.join(', ') + rest));
 }

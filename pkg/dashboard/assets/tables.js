@@ -3,11 +3,11 @@
 // The address holds everything except the list of IDs, which is sent only in the body of a POST.
 import {ApiError, link, pageLink, query, send} from './api.js';
 import {count, el, save} from './base.js';
-import {NotLoaded, panel} from './panel.js';
+import {NotLoaded, panel, sourceOf} from './panel.js';
 import {chooseSpecies} from './species.js';
 import {fillForm, readForm, suggest} from './tables-form.js';
 import {rowsOf, sumUp} from './tables-ids.js';
-import {conversionReport, emptyColumnsNote, fastaPreview, preview} from './tables-result.js';
+import {conversionReport, emptyColumns, fastaPreview, sheet} from './tables-result.js';
 
 const $ = (id) => document.getElementById(id);
 
@@ -17,7 +17,7 @@ const mostIDsInCode = 1000; // a shell limits the length of an argument
 const typingPause = 400; // milliseconds
 const connectionLost = 'The connection was lost before the table was complete.';
 
-const result = panel({id: 'preview', title: 'Preview'});
+const result = panel({id: 'preview', title: 'Result', bare: true});
 
 let species;
 let shownCall; // the request that the panel shows, as JSON
@@ -38,11 +38,9 @@ async function start() {
     typing = setTimeout(update, event.inputType === 'insertFromPaste' ? 0 : typingPause);
   });
 
-  for (const part of [$('table-form'), $('download')]) {
-    part.addEventListener('change', (event) => {
-      if (event.target !== $('species')) update();
-    });
-  }
+  document.querySelector('.builder').addEventListener('change', (event) => {
+    if (event.target !== $('species')) update();
+  });
 
   $('table-form').addEventListener('focusin', (event) => {
     if (event.target.list) suggest(event.target.list, species);
@@ -52,7 +50,6 @@ async function start() {
 
 function showSpecies(entry) {
   species = entry;
-  result.species = entry;
   update();
 }
 
@@ -65,23 +62,44 @@ function update() {
 
   history.replaceState(null, '', addressOf(choice));
   $('download-status').textContent = '';
-  offerDownload(choice, true);
 
   result.run(async (p) => {
-    const {signal} = p;
+    offerDownload(choice, true);
+    announce(choice.ids.length > 0 ? `Looking up ${count(choice.likely.length, 'ID')}` : `Export ${subjectOf(choice)}`);
+
     try {
-      const content = await load(choice, p, signal);
-      if (!signal.aborted) offerDownload(choice, true);
-      return content;
+      return await load(choice, p);
     } catch (error) {
-      if (!signal.aborted) offerDownload(choice, false);
+      p.signal.throwIfAborted();
+      p.note();
+      offerDownload(choice, false);
+      announce('No table');
       throw error instanceof TypeError ? new Error(connectionLost, {cause: error}) : error;
     }
   });
 }
 
-function addressOf({table, format, filters, columns, hasOwnColumns}) {
-  const parameters = {page: 'tables', species: species.name, table, ...filters};
+const subjects = {xrefs: 'cross-references', protein: 'proteins', cdna: 'cDNA sequences', cds: 'coding sequences'};
+const subjectOf = ({table, format}) => subjects[format] ?? subjects[table] ?? table;
+
+function announce(heading, sentence = '') {
+  const source = `${species.display_name} ${sourceOf(species)}`.trim();
+  $('answer').textContent = heading;
+  $('lead').textContent = `${source}. ${sentence}`;
+}
+
+function announceFound({inputCount, byMatch}, {likely}) {
+  const asked = inputCount - (byMatch.get('heading')?.length ?? 0);
+  const found = asked - (byMatch.get('not_found')?.length ?? 0);
+  const all = count(asked, new Set(likely).size < likely.length ? 'distinct ID' : 'ID');
+  const marks = found < asked ? ', and marks each ID that was not found' : '';
+
+  if (found === 0) announce(`Found none of ${all}`, 'Check that this is the species of your list.');
+  else announce(`Found ${found.toLocaleString('en')} of ${all}`, `The download keeps your order${marks}.`);
+}
+
+function addressOf({table, format, filters, columns, hasOwnColumns, call}) {
+  const parameters = {page: 'tables', species: species.name, table, ...filters, raw: call.params.raw};
   if (filters.region) parameters.region = filters.region.join('; ');
   if (hasOwnColumns) parameters.columns = columns.join(',');
   if (format !== 'tsv') parameters.format = format;
@@ -106,7 +124,8 @@ function offerDownload(choice, isPossible) {
 }
 
 // load returns the content of the panel.
-async function load(choice, p, signal) {
+async function load(choice, p) {
+  const {signal} = p;
   const {call, ids, spec, unloaded} = choice;
   const hasManyIDs = ids.length > mostIDsInCode;
   p.showCalls(hasManyIDs ? {...call, body: {ids: ids.slice(0, mostIDsInCode)}} : call);
@@ -118,47 +137,59 @@ async function load(choice, p, signal) {
     ids.length > 0 && summaryOf(choice, signal),
   ]);
   signal.throwIfAborted();
-  if (rows.length === 0) return noRows(choice);
+  if (rows.length === 0) return noRows(choice, p);
 
   const [most, unit, whole] = isFASTA ? [previewRecords, 'record', 'file'] : [previewRows, 'row', 'table'];
   const shown = rows.slice(0, most);
-  const total = summary ? ` of ${summary.rowCount.toLocaleString('en')}` : '';
-  const extent =
-    rows.length > most
-      ? `The first ${most} ${unit}s${total}. The download has all.`
-      : `The ${whole} has ${count(rows.length, unit)}.`;
+  const isCut = rows.length > most;
+  const extent = isCut
+    ? `These are the first ${most} ${unit}s, and the download has all.`
+    : `The ${whole} has ${count(rows.length, unit)}.`;
 
-  return [
-    ...(summary ? conversionReport(summary) : []),
-    unloaded.length > 0 && el('p', {class: 'notice'}, `Not loaded on this server: ${unloaded.join(', ')}.`),
-    el('p', {id: 'extent', class: 'soft'}, extent),
-    ...(isFASTA ? [fastaPreview(shown)] : tablePreview(shown, spec)),
-    hasManyIDs && el('p', {class: 'soft'}, `The API call shows only the first ${count(mostIDsInCode, 'ID')}.`),
-  ].filter(Boolean);
+  if (summary) announceFound(summary, choice);
+  else announce(`Export ${subjectOf(choice)}`, extent);
+
+  const empty = isFASTA ? [] : emptyColumns(shown);
+  const notes = [
+    summary && isCut && el('span', {}, extent),
+    columnsNote('Empty in these rows, and so not shown', empty),
+    columnsNote('Not loaded on this server', unloaded),
+    hasManyIDs && el('small', {}, `The API call shows only the first ${count(mostIDsInCode, 'ID')}.`),
+  ];
+  p.note(...notes.filter(Boolean));
+
+  const names = isFASTA ? [] : Object.keys(rows[0]).filter((name) => !empty.includes(name));
+  const columns = names.map((name) => spec.columns.find((column) => column.name === name) ?? {name});
+  const frame = isFASTA ? fastaPreview(shown) : sheet(columns, shown, species.name, summary.ambiguous);
+
+  const hadFocus = p.body.contains(document.activeElement);
+  if (hadFocus) setTimeout(() => p.body.querySelector('[tabindex="0"]')?.focus());
+  return summary ? conversionReport(summary, frame) : frame;
 }
 
-function tablePreview(rows, spec) {
-  const columns = Object.keys(rows[0]).map((name) => spec.columns.find((column) => column.name === name) ?? {name});
-  return [preview(columns, rows, species.name), emptyColumnsNote(columns, rows)];
-}
+const columnsNote = (label, names) =>
+  names.length > 0 && el('span', {}, `${label}: `, el('code', {}, names.join(', ')));
 
 function check({columns, ids, problem, spec}) {
-  if (problem) throw new Error(`${problem} Choose under “Column of the IDs”, or paste only that column.`);
-  if (columns.length === 0) throw new Error('Choose at least one column.');
+  const refusal = (message) => new ApiError(message, {status: 400});
+  if (problem) throw refusal(`${problem} Choose under “Column of the IDs”, or paste only that column.`);
+  if (columns.length === 0) throw refusal('Choose at least one column.');
 
   const most = spec.body?.max_items;
   if (most && ids.length > most) {
     const limit = `The list has ${count(ids.length, 'ID')}, and the limit is ${most.toLocaleString('en')}.`;
-    throw new Error(`${limit} Split the list, or download the whole table.`);
+    throw refusal(`${limit} Split the list, or download the whole table.`);
   }
 }
 
-function noRows({table, filters}) {
-  const isFiltered = Object.keys(filters).some((name) => name !== 'raw');
-  if (isFiltered) return el('p', {id: 'extent'}, 'No row matches these filters.');
+function noRows(choice, p) {
+  const subject = subjectOf(choice);
+  const isFiltered = Object.keys(choice.filters).length > 0;
+  if (!isFiltered) throw new NotLoaded(`The ${subject} of ${species.display_name} are not loaded on this server.`);
 
-  const subject = table === 'xrefs' ? 'cross references' : table;
-  throw new NotLoaded(`The ${subject} of ${species.display_name} are not loaded on this server.`);
+  announce(`No ${subject} match these filters`);
+  p.note();
+  return el('p', {class: 'notice'}, 'Change or remove a filter to get rows.');
 }
 
 const asRows = (call, params) => ({...call, accept: 'application/x-ndjson', params: {...call.params, ...params}});

@@ -187,9 +187,9 @@ func testFindForgives(p *page) {
 
 func testPastedHeading(p *page) {
 	p.visit(p.c.url(europe, "/?page=tables&species=human"))
-	p.shows("#extent", "rows")
+	p.shows("#lead", "rows")
 	p.paste("#ids", "Gene name\r\nSHANK3\r\nARSA\r\n")
-	p.shows("#found", "Found 2 of 2")
+	p.shows("#answer", "Found 2 of 2")
 	p.shows("#ids-count", "Gene name")
 	p.review("tables-heading")
 

@@ -66,7 +66,7 @@ func convertSymbol(p *page) {
 	p.shows("main tbody", "ENSG")
 	p.focusOn("#ids")
 	p.keys("BRAF")
-	p.shows("#found", "Found 1 of 1")
+	p.shows("#answer", "Found 1 of 1")
 
 	rows := p.downloadTable("#download-list", "homo_sapiens.genes.tsv")
 	if len(rows) != 2 || !strings.Contains(rows[1], "ENSG00000157764") {

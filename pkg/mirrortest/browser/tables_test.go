@@ -1,8 +1,11 @@
 package browser
 
 import (
+	"bytes"
+	"compress/gzip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -44,6 +47,7 @@ func testTables(t *testing.T, c *chromium) {
 	t.Run("convert", func(t *testing.T) { testConvertIDs(t, c) })
 	t.Run("cross references", func(t *testing.T) { testCrossReferences(t, c) })
 	t.Run("sequences", func(t *testing.T) { testTableOfSequences(t, c) })
+	t.Run("files", func(t *testing.T) { testFilesOfIDs(t, c) })
 	t.Run("keyboard", func(t *testing.T) { testTablesByKeyboard(t, c) })
 }
 
@@ -65,10 +69,12 @@ func (p *page) tabTo(selector string) {
 func testTablesByKeyboard(t *testing.T, c *chromium) {
 	p := c.open(t, desk, "")
 	p.visit(c.url(europe, "/?page=tables&species=saccharomyces_cerevisiae"))
-	p.shows("#extent", "The first 50 rows")
+	p.shows("#lead", "The first 50 rows")
 
 	p.tabTo("#table")
 	p.keys(kb.ArrowDown)
+	p.tabTo("#filters summary")
+	p.keys(kb.Enter)
 	p.tabTo("#region")
 	p.keys("chrVI:53,300-54,000")
 	p.tabTo("#canonical")
@@ -78,7 +84,7 @@ func testTablesByKeyboard(t *testing.T, c *chromium) {
 	p.tabTo(`#columns [value="gene_source"]`)
 	p.keys(" ")
 	p.tabTo("#format")
-	p.keys(kb.ArrowDown)
+	p.keys(kb.ArrowDown + kb.ArrowDown)
 	p.tabTo("#download-table")
 
 	file := p.downloadFocused("saccharomyces_cerevisiae.transcripts.csv")
@@ -87,7 +93,7 @@ func testTablesByKeyboard(t *testing.T, c *chromium) {
 	}
 
 	p.visit(c.url(europe, "/?page=tables&species=saccharomyces_cerevisiae"))
-	p.shows("#extent", "The first 50 rows")
+	p.shows("#lead", "The first 50 rows")
 
 	p.tabTo("#ids")
 	p.keys("act1" + kb.Enter + "nosuch1")
@@ -98,9 +104,11 @@ func testTablesByKeyboard(t *testing.T, c *chromium) {
 		t.Errorf("the conversion is %q", file)
 	}
 
-	p.shows("#found", "Found 1 of 2")
+	p.shows("#answer", "Found 1 of 2")
 	p.until("the button keeps the focus", `document.activeElement.id === 'download-list'`)
 
+	p.tabTo("#tab-rows")
+	p.keys(kb.ArrowRight)
 	p.tabTo("#not-found button")
 	p.keys(kb.Enter)
 	p.until("the missing ID is copied", `navigator.clipboard.readText().then((text) => text === 'nosuch1\n')`)
@@ -111,6 +119,7 @@ func testCrossReferences(t *testing.T, c *chromium) {
 	p := c.open(t, desk, "")
 	p.visit(c.url(europe, sampleData+"/?page=tables&species=human&table=xrefs"))
 	p.shows("#preview table", "HGNC")
+	p.click("#filters summary")
 	p.click("#external_db")
 	p.until("databases are suggested", `document.querySelector('#databases [value="HGNC"]')`)
 	p.click("#preview .api-call summary")
@@ -118,7 +127,7 @@ func testCrossReferences(t *testing.T, c *chromium) {
 
 	p.choose("#table", "exons")
 	p.paste("#ids", "BRAF")
-	p.shows("#found", "Found 1 of 1")
+	p.shows("#answer", "Found 1 of 1")
 	p.shows("#preview table", "ENSE")
 }
 
@@ -128,12 +137,12 @@ func testTableOfSequences(t *testing.T, c *chromium) {
 
 	p := c.open(t, desk, "")
 	p.visit(c.url(europe, "/?page=tables&species=saccharomyces_cerevisiae&format=cdna"))
-	p.shows("#extent", "The first 10 records")
+	p.shows("#lead", "The first 10 records")
 
 	p.choose("#format", "protein")
 	p.paste("#ids", "act1\nCDC28\nsnR19\nnosuch1")
-	p.shows("#found", "Found 3 of 4")
-	p.shows("#no-rows summary", "1")
+	p.shows("#answer", "Found 3 of 4")
+	p.shows("#tab-no-rows", "1")
 	p.shows("#preview pre.preview", actin)
 	p.review("tables-fasta")
 
@@ -153,13 +162,15 @@ func testWholeTable(t *testing.T, c *chromium) {
 	p := c.open(t, desk, "")
 	p.expect(`status of 400`)
 	p.visit(c.url(europe, "/?page=tables&species=human"))
-	p.shows("#extent", "The first 50 rows")
+	p.shows("#lead", "The first 50 rows")
 
 	p.choose("#table", "transcripts")
+	p.click("#filters summary")
 	p.fill("#biotype", "protein_codin"+kb.Tab)
 	p.until("the filter is refused", `document.querySelector('#preview').dataset.state === 'failed' &&
 		!document.querySelector('#download-table').hasAttribute('href')`)
 	p.shows("#preview", "protein_codin")
+	p.shows("#answer", "No table")
 
 	p.fill("#biotype", "protein_coding"+kb.Tab)
 	p.fill("#region", "chr22:50,600,000-50,800,000"+kb.Enter)
@@ -167,7 +178,9 @@ func testWholeTable(t *testing.T, c *chromium) {
 	p.click("#column-choice summary")
 	p.click(`#columns [value="gene_source"]`)
 	p.choose("#format", "csv")
-	p.shows("#extent", "The table has")
+	p.shows("#lead", "The table has")
+	p.shows("#filters-set", "protein_coding, chr22:50,600,000-50,800,000, canonical")
+	p.until("the sheet tells that it scrolls", `document.querySelector('#rows').dataset.more > 0`)
 	p.review("tables")
 
 	shown := p.text("#preview table")
@@ -180,7 +193,11 @@ func testWholeTable(t *testing.T, c *chromium) {
 	file := p.downloadTable("#download-table", "homo_sapiens.transcripts.csv")
 	head := eval[string](p, `[...document.querySelectorAll('#preview th')].map((th) => th.textContent).join()`)
 	rows := eval[int](p, `document.querySelectorAll('#preview tbody tr').length`)
-	if file[0] != head || len(file) != rows+1 || !strings.Contains(head, "gene_source") {
+
+	note := p.text("#preview .remark")
+	isEmpty := func(name string) bool { return strings.Contains(note, name) }
+	filled := slices.DeleteFunc(strings.Split(file[0], ","), isEmpty)
+	if strings.Join(filled, ",") != head || len(file) != rows+1 || !strings.Contains(head, "gene_source") {
 		t.Errorf("the preview has %d rows of %s, and the file is %q", rows, head, file)
 	}
 }
@@ -191,13 +208,16 @@ func testConvertIDs(t *testing.T, c *chromium) {
 
 	p := c.open(t, desk, "")
 	p.visit(c.url(europe, "/?page=tables&species=saccharomyces_cerevisiae"))
-	p.shows("#extent", "The first 50 rows")
+	p.shows("#lead", "The first 50 rows")
 
 	p.paste("#ids", "act1\t12\r\nYBR160W\t7\r\n1-Oct\t3\r\nARG5,6\t1\r\n"+hostile+"\t0\r\n")
-	p.shows("#found", "Found 3 of 5")
+	p.shows("#answer", "Found 3 of 5")
 	p.shows("#ids-count", "5 IDs, from the first column")
+	p.click("#tab-not-found")
 	p.shows("#not-found pre", "1-Oct, "+hostile)
 	p.shows("#not-found", "turned into a date")
+	p.click("#tab-rows")
+	p.shows("#rows tr.dead", "turned into a date")
 	p.shows("#preview table", "YFL039C")
 	p.review("tables-convert")
 
@@ -211,17 +231,17 @@ func testConvertIDs(t *testing.T, c *chromium) {
 	p.paste("#ids", "act1,CDC42\nnosuch1,CDC28\n")
 	p.shows("#preview", "may be a table, or a list")
 	p.choose("#input_column", "all")
-	p.shows("#found", "Found 3 of 4")
+	p.shows("#answer", "Found 3 of 4")
 	p.choose("#input_column", "2")
-	p.shows("#found", "Found 2 of 2")
+	p.shows("#answer", "Found 2 of 2")
 
 	p.paste("#ids", "gene\tlfc\n1\tact1\t1.5\n2\t\t0.5\n3\tnosuch1\t2\n")
 	p.shows("#ids-count", "2 IDs, from column 2 (“gene”). Left out 1 empty cell.")
-	p.shows("#found", "Found 1 of 2")
+	p.shows("#answer", "Found 1 of 2")
 
 	// The list stays when the species changes.
 	p.choose("#species", "homo_sapiens")
-	p.shows("#found", "Found 0 of 2")
+	p.shows("#answer", "Found none of 2")
 
 	p.expect(blocked...)
 	send(p, network.SetBlockedURLs, network.SetBlockedURLsParams{
@@ -234,4 +254,44 @@ func testConvertIDs(t *testing.T, c *chromium) {
 	p.click("#clear-ids")
 	p.until("the list is gone", `!document.querySelector('#ids').readOnly &&
 		!document.querySelector('#ids-count').textContent`)
+}
+
+// testFilesOfIDs opens lists as people save them, on a link that asks for raw cells.
+func testFilesOfIDs(t *testing.T, c *chromium) {
+	p := c.open(t, desk, "")
+	p.visit(c.url(europe, "/?page=tables&species=saccharomyces_cerevisiae&format=csv&raw=1"))
+	p.shows("#lead", "The first 50 rows")
+	open := annotatePage{page: p}.upload
+
+	open("genes.xlsx", []byte("PK\x03\x04"))
+	p.shows("#file-problem", "Excel workbook or a ZIP archive. Save the IDs")
+	open("empty.txt", []byte("\r\n"))
+	p.shows("#file-problem", "is empty")
+
+	// The miss lies beyond the rows that the sheet shows.
+	list := strings.Repeat("OCT1\r\n", 60) + "nosuch1\r\n"
+
+	var packed bytes.Buffer
+	zipper := gzip.NewWriter(&packed)
+	zipper.Write([]byte(list))
+	zipper.Close()
+
+	for name, content := range map[string]string{
+		"bom.csv":     "\ufeff" + list,
+		"utf16.txt":   "\xff\xfe" + strings.Join(strings.Split(list, ""), "\x00") + "\x00",
+		"windows.txt": "# caf\xe9\r\n" + list,
+		"list.gz":     packed.String(),
+	} {
+		open(name, []byte(content))
+		p.shows("#answer", "Found 1 of 2 distinct IDs")
+		p.shows("#tab-not-found", "1")
+
+		file := p.downloadTable("#download-list", "saccharomyces_cerevisiae.genes.csv")
+		if len(file) != 62 || !strings.HasPrefix(file[1], "OCT1,") {
+			t.Errorf("%s gives %q", name, file)
+		}
+
+		p.click("#clear-ids")
+		p.shows("#answer", "Export genes")
+	}
 }

@@ -104,7 +104,8 @@ func (p mirrorPage) followOneGene() {
 		p.follow("/?page=tables&table=" + table)
 		p.focusOn("#ids")
 		p.keys("ABC1")
-		p.shows("#found", "Found 1 of 1")
+		p.shows("#answer", "Found 1 of 1")
+		p.click("#filters summary")
 		p.focusOn("#input_db") // it suggests databases
 	}
 	p.shows("#preview", "Not loaded on this server:")

@@ -66,7 +66,7 @@ func testOnlyUpstream(t *testing.T, c *chromium) {
 	p.until("there is no download", `!document.querySelector('#download-table').hasAttribute('href')`)
 
 	p.paste("#ids", "BRAF")
-	p.shows("#ids-count", "1 ID")
+	p.shows("#table-form", "Clear")
 	p.shows("#preview[data-state=not-loaded]", "Tables need local data")
 	p.until("the list has no download", `document.querySelector('#download-list').disabled`)
 }
