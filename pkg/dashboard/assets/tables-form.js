@@ -240,7 +240,7 @@ function readFilters(spec, species) {
   }
 
   const values = Object.keys(filters).map((name) => $(name).value);
-  $('filters-set').textContent = values.join(', ') || 'none';
+  $('filters-set').title = $('filters-set').textContent = values.join(', ') || 'none';
   return filters;
 }
 

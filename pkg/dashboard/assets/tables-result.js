@@ -54,7 +54,7 @@ export function sheet(columns, rows, species, ambiguous = []) {
 
     const isGene = column.name === 'gene_id' && text !== '';
     const content = isGene ? el('a', {href: pageLink({gene: text, species})}, text) : text;
-    return el('td', {class: classOf(column), title: text.length > 20 && text}, content);
+    return el('td', {class: classOf(column), title: text.length > 15 && text}, content);
   }
 
   function line(row, index) {
