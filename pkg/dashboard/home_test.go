@@ -33,7 +33,7 @@ func TestHomeOffers(t *testing.T) {
 		want, not []string
 		path      string // the start of the path that the lines call
 	}{
-		{"whole", without(), []string{annotate, convert, export, "and BioMart", "p.Val600Glu"}, nil, "/lookup/symbol/"},
+		{"whole", without(), []string{annotate, convert, export, "and BioMart", "Example gene"}, nil, "/lookup/symbol/"},
 		{"mirror", without("table", "biomart"), []string{annotate}, []string{convert, export, "BioMart"}, "/lookup/"},
 		{"no VEP", without("vep"), []string{convert, export}, []string{annotate}, "/lookup/symbol/"},
 		{"no symbols", without("lookup_symbol"), nil, nil, "/lookup/id/ENS"},

@@ -61,6 +61,10 @@ func TestLinksToOtherSites(t *testing.T) {
 		{`geneLinks(cress, {id: 'ENSB:x1'})`, []string{"https://plants.ensembl.org/id/ENSB%3Ax1"}},
 		{`geneLinks(cress, {id: '../a?b#c'})`, nil},
 		{`geneLinks({...cress, division: 'Ensemblexample.org/'}, {id: 'AT1G01010'})`, nil},
+		{`geneLinks({assembly: 'R64-1-1'}, {id: 'YFL039C'})`,
+			[]string{"https://www.ensembl.org/id/YFL039C", "https://www.yeastgenome.org/locus/YFL039C"}},
+		{`geneLinks({assembly: 'R64-1-1'}, {id: 'g1'})`, nil},
+		{`geneLinks(own, {id: 'YFL039C'})`, nil},
 		{`geneLinks(own, {id: 'g1', display_name: 'TP53', biotype: 'protein_coding'})`, nil},
 		{`geneLinks(own, {id: 'ENSDARG00000035559'})`, []string{"https://www.ensembl.org/id/ENSDARG00000035559"}},
 

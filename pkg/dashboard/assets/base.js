@@ -18,7 +18,8 @@ for (const type of ['click', 'keyup']) document.addEventListener(type, closeMenu
 document.addEventListener('keydown', (event) => {
   const box = document.getElementById('find');
   const isTyping = event.target.closest?.('textarea, select, input:not([type=checkbox], [type=radio], [type=file])');
-  if (event.key !== '/' || !box || isTyping || event.ctrlKey || event.metaKey || event.altKey) return;
+  const isText = isTyping && !(event.target === box && box.selectionStart === 0); // no name begins with /
+  if (event.key !== '/' || !box || isText || event.ctrlKey || event.metaKey || event.altKey) return;
 
   event.preventDefault();
   box.focus();

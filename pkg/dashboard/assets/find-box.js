@@ -1,8 +1,9 @@
 // The search box: a combobox that suggests while the visitor types. Enter without a chosen suggestion submits the form,
 // and the results page opens the exact match. Enter therefore never depends on which suggestions have arrived.
-import {has, request} from './api.js';
+import {has, pageLink, request} from './api.js';
 import {count, el} from './base.js';
-import {certain, cleaned, endpointMatches, ordered, searchGenome, taskMatches} from './matches.js';
+import {certain, cleaned, endpointMatches, ordered, searchGenome, searchUnlogged, taskMatches} from './matches.js';
+import {mayBeLogged, unloggedLink} from './own-text.js';
 import {chooseSpecies, showSpecies, shownSpecies} from './species.js';
 
 const MAX_SUGGESTIONS = 8;
@@ -89,7 +90,8 @@ async function suggest() {
 
   try {
     if (has('search') && !exactOnlySpecies.has(species.name)) {
-      const found = await searchGenome(text, species, MAX_SUGGESTIONS, (call) => request(call, {signal}));
+      const search = mayBeLogged(text) ? searchGenome : searchUnlogged;
+      const found = await search(text, species, MAX_SUGGESTIONS, (call) => request(call, {signal}));
       features = found.matches;
       guesses = found.suggestions;
       if (found.exactOnly) exactOnlySpecies.add(species.name);
@@ -149,8 +151,11 @@ form.addEventListener('submit', (event) => {
   const text = cleaned(input.value);
   const chosen = matches[active] ?? (answered === text ? certain(matches) : undefined);
 
-  if (chosen || text === '') event.preventDefault();
-  if (chosen) open(chosen);
+  const species = form.elements.species.value;
+  const href = mayBeLogged(text) ? pageLink({find: text, species}) : unloggedLink('find', text, species);
+
+  event.preventDefault();
+  if (text !== '') open(chosen ?? {href});
 });
 
 list.addEventListener('mousedown', (event) => event.preventDefault()); // the input keeps the focus
@@ -171,5 +176,7 @@ if (chooser) {
   shownSpecies().then(showSpecies);
 }
 
+// Without this script the form sends nothing, as its method is dialog. Enter only makes the field :user-valid.
 const typedEarly = input.value !== input.defaultValue && document.activeElement === input;
-if (typedEarly) suggest();
+if (typedEarly && input.matches(':is(:user-valid)')) form.requestSubmit();
+else if (typedEarly) suggest();

@@ -2,7 +2,17 @@
 import {query} from './api.js';
 import {count, el} from './base.js';
 import {listOf, section} from './match-list.js';
-import {certain, cleaned, endpointMatches, isByName, searchGenome, taskMatches, withheldTasks} from './matches.js';
+import {
+  certain,
+  cleaned,
+  endpointMatches,
+  isByName,
+  searchGenome,
+  searchUnlogged,
+  taskMatches,
+  withheldTasks,
+} from './matches.js';
+import {fragmentSubject, loggedButton} from './own-text.js';
 import {panel, sampleAdvice} from './panel.js';
 import {allSpecies, currentSpecies} from './species.js';
 
@@ -12,7 +22,9 @@ const MAX_RESULTS = 50;
 const MAX_SPECIES = 6;
 const MAX_RESULTS_ELSEWHERE = 5;
 
-const text = cleaned(query.get('find'));
+const isOwn = !query.get('find');
+const text = cleaned(isOwn ? fragmentSubject('find') : query.get('find'));
+document.getElementById('find').defaultValue = text;
 
 async function otherSpecies(species) {
   const all = await allSpecies();
@@ -51,16 +63,24 @@ async function search(run, species, opensMatch) {
   const tasks = taskMatches(text, species);
 
   // A task needs no data, so it is found even if the search fails.
-  const found = await searchGenome(text, species, MAX_RESULTS, run.request).catch((error) => {
-    if (!certain(tasks)) throw error;
-    return {matches: [], suggestions: [], notes: []};
-  });
+  const found = await (isOwn ? searchUnlogged : searchGenome)(text, species, MAX_RESULTS, run.request).catch(
+    (error) => {
+      if (!certain(tasks)) throw error;
+      return {matches: [], suggestions: [], notes: []};
+    },
+  );
   const features = found.matches;
 
   const match = opensMatch && certain([...features, ...tasks]);
   if (match) {
     location.replace(match.href); // Back skips this page
     return el('p', {}, 'Opening ', el('a', {href: match.href}, match.name), '…');
+  }
+
+  if (isOwn) {
+    const button = loggedButton('Search as a name or position', {find: text, species: species.name});
+    const reason = 'This may be part of a variant, so it has entered no log. A full search enters the server’s log.';
+    return [el('p', {role: 'status'}, reason), el('p', {}, button), listOf(features)];
   }
 
   const [elsewhere, endpoints] = await Promise.all([
@@ -96,4 +116,4 @@ function searchIn(species, opensMatch) {
 // The arrow keys change the species at each press, so a change must not leave the page.
 document.getElementById('find-form').addEventListener('specieschange', (event) => searchIn(event.detail, false));
 
-searchIn(await currentSpecies(), true);
+if (text !== '') searchIn(await currentSpecies(), true);

@@ -111,7 +111,8 @@ export class ShortIntrons {
 
   #drawLane(sheet, view, lane) {
     const columns = columnsOf(view, lane.variants ?? []);
-    const tallest = largest(columns, (column) => column.variants.length);
+    const dots = dotsOf(view, columns);
+    const tallest = largest(dots, ({row}) => row + 1);
     const hasDots = !view.isNarrow && tallest <= mostStacked;
 
     const key = `${sheet.width} ${lane.id}`;
@@ -125,17 +126,15 @@ export class ShortIntrons {
     const total = lane.variants ? grouped(lane.variants.length) : '…';
     drawLabel(sheet, view, lane.name, total, view.isNarrow ? top + 20 : sheet.y - 15);
 
-    if (hasDots) this.#drawDots(sheet, lane, columns);
+    if (hasDots) this.#drawDots(sheet, lane, dots);
     else this.#drawBars(sheet, view, lane, columns, view.isNarrow ? 19 : sheet.y - top - 16);
   }
 
-  #drawDots(sheet, lane, columns) {
-    for (const {x, variants} of columns) {
-      variants.forEach((variant, row) => {
-        const y = sheet.y - 8 - pitch * row;
-        sheet.pill(lane.colour, x - 3, y - 3, 6, 6, 3);
-        sheet.mark(x - 3.5, y - 3.5, pitch, pitch, () => describe(variant), {...this.#optionsOf(variant), isDot: true});
-      });
+  #drawDots(sheet, lane, dots) {
+    for (const {variant, x, row} of dots) {
+      const y = sheet.y - 8 - pitch * row;
+      sheet.pill(lane.colour, x - 3, y - 3, 6, 6, 3);
+      sheet.mark(x - 3.5, y - 3.5, pitch, pitch, () => describe(variant), {...this.#optionsOf(variant), isDot: true});
     }
   }
 
@@ -256,6 +255,23 @@ function columnsOf(view, variants) {
     },
   );
   return columns.sort((a, b) => a.at - b.at);
+}
+
+// dotsOf puts each variant at its own place, in the lowest row that has room. It stops when the lane needs bars.
+function dotsOf(view, columns) {
+  const lastInRow = [];
+  const dots = [];
+
+  for (const {variants} of columns) {
+    for (const variant of variants.toSorted((a, b) => a.at - b.at)) {
+      const x = view.x(variant.at);
+      const row = [...lastInRow, -Infinity].findIndex((last) => x - last >= pitch);
+      lastInRow[row] = x;
+      dots.push({variant, x, row});
+      if (row === mostStacked) return dots;
+    }
+  }
+  return dots;
 }
 
 function describe(v) {

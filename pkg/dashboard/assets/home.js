@@ -1,10 +1,9 @@
 // Entry point of the home page. It lists the species, and writes the lines for curl, R and Python.
 import {localSpecies, offline, prefix, release, releaseOf, request} from './api.js';
 import {el} from './base.js';
-import {allSpecies, currentSpecies} from './species.js';
+import {allSpecies, currentSpecies, mostUsed} from './species.js';
 
 const SHOWN_SPECIES = 4;
-const MOST_USED = ['homo_sapiens', 'mus_musculus', 'rattus_norvegicus', 'danio_rerio'];
 const CONTENTS = {core: 'genes', variation: 'variants', funcgen: 'regulation'};
 const MARTS = ['ensembl', 'plants_mart', 'fungi_mart', 'metazoa_mart', 'protists_mart'];
 
@@ -21,9 +20,9 @@ function speciesRow({name, display_name, assembly, groups}) {
 }
 
 async function showData() {
-  const rank = ({name}) => (localEntry(name) ? -1 : [...MOST_USED, name].indexOf(name));
+  const rank = ({name}) => (localEntry(name) ? -1 : [...mostUsed.keys(), name].indexOf(name));
   const sorted = (await allSpecies()).toSorted((a, b) => rank(a) - rank(b));
-  const rows = sorted.map((species) => speciesRow({...species, ...localEntry(species.name)}));
+  const rows = sorted.map((s) => speciesRow({...s, ...localEntry(s.name), display_name: s.display_name}));
   const rest = rows.splice(SHOWN_SPECIES);
 
   const held = document.getElementById('held');
@@ -84,5 +83,24 @@ async function showLines() {
   lines.removeAttribute('aria-busy');
 }
 
+const exampleCells = {
+  annotation([v]) {
+    const [c] = v.transcript_consequences;
+    const variant = `${v.seq_region_name}:${v.start} ${v.allele_string.replace('/', '>')}`;
+    return [variant, c.gene_symbol ?? c.gene_id, (c.hgvsp ?? c.hgvsc).split(':').at(-1).replace('%3D', '=')];
+  },
+  conversion: (gene) => [gene.display_name, gene.id],
+  export: (gene) => [gene.display_name, gene.seq_region_name, gene.biotype.replaceAll('_', ' ')],
+};
+
+// A card's example is the server's own answer.
+async function showExample(table) {
+  const response = await fetch(prefix + table.dataset.path, {headers: {Accept: 'application/json'}});
+  const cells = exampleCells[table.dataset.job](await response.json());
+  if (!response.ok) table.remove();
+  table.rows[1].replaceChildren(...cells.map((cell) => el('td', {}, cell)));
+}
+
+for (const table of document.querySelectorAll('[data-job]')) showExample(table).catch(() => table.remove());
 showData();
 showLines();

@@ -51,7 +51,8 @@ function uniProtPage(id) {
 export function geneLinks(species, {id, display_name: name, description, biotype}) {
   const stable = part(/^(ENS[A-Z]*G\d{11})(?:[._]\w+)?$/, id);
   const ofHuman = isHuman(species) && part(/^(ENSG\d{11})$/, stable);
-  const site = ensemblOf(species, stable);
+  const ofYeast = /^(R64|sacCer3)\b/i.test(species.assembly) && part(/^(Y[A-P][LR]\d{3}[CW](?:-[A-Z])?|Q0\d{3})$/, id);
+  const site = ensemblOf(species, stable || ofYeast);
   const inEnsembl = stable || (!isHuman(species) && site && part(/^([\w.:-]+)$/, id));
 
   // The name of a clone, such as AC000036.1, is no symbol. Nor is that of an RNA family, such as Y_RNA.
@@ -63,6 +64,7 @@ export function geneLinks(species, {id, display_name: name, description, biotype
     gnomAD: gnomADPage(species, 'gene', ofHuman),
     ClinVar: symbol && `${ncbi}/clinvar/?term=${symbol}%5Bgene%5D`,
     HGNC: hgnc || (symbol && `${hgncReport}/symbol/${symbol}`),
+    SGD: ofYeast && `https://www.yeastgenome.org/locus/${ofYeast}`,
     UniProt: biotype === 'protein_coding' && inEnsembl && `${uniProt}?query=${inEnsembl}`,
   });
 }

@@ -2,8 +2,9 @@
 //
 // A match is {name, kind, detail, href, exact, certain, byWords, isGuess}. A certain match is exact, and no other is as
 // good. byWords marks a gene that was found by its description, and isGuess one that has a similar name.
-import {firstStored, has, orStored, pageLink, prefix, request, withholds} from './api.js';
+import {firstStored, has, isMirror, localSpecies, orStored, pageLink, prefix, request, withholds} from './api.js';
 import {pasted, tidy} from './list.js';
+import {unloggedLink, variantID} from './own-text.js';
 
 /** cleaned returns a search text without typographic characters, surrounding quotes and extra spaces. */
 export const cleaned = (text) =>
@@ -168,6 +169,26 @@ export async function searchGenome(text, species, limit, ask = request) {
 
   const suggestions = (found.suggestions ?? []).map((result) => ({...matchOf(result, species), isGuess: true}));
   return {matches, suggestions, notes: found.notes, exactOnly: found.exact_only};
+}
+
+// These only choose the page that Enter opens. A variant that they miss is offered in a list.
+const change = /\b[cgmnpr]\.|\d.*[>/]|\d([\W_]+[ACGTN]+){2}\b|:\d+:\w*:|[ :]([a-z]|[a-z]{3})\d+[a-z*=]/i;
+const twoPositions = /^[\w.-]+[: ]+(\d[\d,.]*[kmb]*)(?:[ _–-]+|\.\.)(?!\1\b)\d[\d,.]*[kmb]*(:[-+]?1?)?$/i;
+
+/** searchUnlogged is searchGenome for a text that must enter no URL, and reach no upstream server. */
+export async function searchUnlogged(text, species, limit, ask) {
+  const only = (match, certain) => ({matches: [{...match, exact: true, certain}], suggestions: [], notes: []});
+  if (twoPositions.test(text)) return only(matchOf({type: 'interval', id: text}, species), true);
+
+  // NKX2-1 and RS1 are genes.
+  if (!change.test(text) && (!isMirror || localSpecies.some(({name}) => name === species.name))) {
+    const call = {endpoint: 'lookup_symbol_post', params: {species: species.name}, body: {symbols: [text]}};
+    const [gene] = Object.values(await ask({...call, headers: {'Ensembl-Forward': 'never'}}).catch(() => ({})));
+    if (gene) return only(matchOf(geneResult(gene), species), true);
+  }
+
+  const href = unloggedLink('variant', text, species.name);
+  return only({name: text, kind: 'look up as a variant', href}, change.test(text) || variantID.test(text));
 }
 
 /** plainLookups returns the calls under which origin prefetch stores a symbol or an ID, the likeliest first. */

@@ -3,6 +3,16 @@ import {localSpecies, pageSpecies, promptly, query, request} from './api.js';
 import {el, recall, remember} from './base.js';
 
 const REMEMBERED = 'mirror_species';
+const LONGEST_IN_BOX = 7; // letters of a name that fit into the header's search box
+
+/** mostUsed names the best known species, whatever their data calls them. */
+export const mostUsed = new Map([
+  ['homo_sapiens', 'Human'],
+  ['mus_musculus', 'Mouse'],
+  ['rattus_norvegicus', 'Rat'],
+  ['danio_rerio', 'Zebrafish'],
+  ['saccharomyces_cerevisiae', 'Yeast'],
+]);
 
 let loading;
 
@@ -27,7 +37,7 @@ async function loadSpecies() {
 // spelledOut turns homo_sapiens into Homo sapiens.
 const spelledOut = (name) => name.charAt(0).toUpperCase() + name.slice(1).replaceAll('_', ' ');
 
-const withDisplayName = (entry) => ({...entry, display_name: entry.display_name || spelledOut(entry.name)});
+const withDisplayName = (s) => ({...s, display_name: mostUsed.get(s.name) ?? (s.display_name || spelledOut(s.name))});
 
 const folded = (name) =>
   String(name ?? '')
@@ -54,7 +64,7 @@ function named(list, name) {
   return undefined;
 }
 
-const unlisted = (name) => ({name, display_name: spelledOut(name)});
+const unlisted = (name) => withDisplayName({name});
 
 /** currentSpecies resolves to the entry for a name. The default is the last choice, human, or the first species. */
 export async function currentSpecies(name = query.get('species')) {
@@ -106,8 +116,8 @@ export function showSpecies(species) {
   const field = document.getElementById('find-species');
   if (field) {
     field.value = species.name;
-    document.getElementById('find').placeholder =
-      species.name === 'homo_sapiens' ? 'Gene, variant or position' : `${species.display_name}: gene or position`;
+    const isNamed = species.name !== 'homo_sapiens' && species.display_name.length <= LONGEST_IN_BOX;
+    field.form.elements.find.placeholder = `${isNamed ? `${species.display_name}: gene` : 'Gene, variant'} or position`;
   }
 
   for (const link of document.querySelectorAll('a[data-keeps-species]')) {

@@ -5,26 +5,15 @@
 import {ownVariantLink} from './annotate-link.js';
 import {pageLink} from './api.js';
 import {el} from './base.js';
+import {fragmentSubject} from './own-text.js';
 import {subjectOf} from './result.js';
 
-const inFragment = () => (new URLSearchParams(location.hash.slice(1)).get('variant') ?? '').trim();
-
 export const isOwn = subjectOf('variant') === '';
-export const subject = isOwn ? inFragment() : subjectOf('variant');
+export const subject = isOwn ? fragmentSubject('variant') : subjectOf('variant');
 
 /** variantLink returns the link to another name or allele of the page's variant. */
 export const variantLink = (species, variant) =>
   isOwn ? ownVariantLink(species, variant) : pageLink({variant, species: species.name});
-
-if (isOwn) {
-  const fragment = location.hash;
-
-  // A link within the page, such as "Skip to content", must not take the variant from the address.
-  addEventListener('hashchange', () => {
-    if (inFragment() === '') history.replaceState(null, '', fragment);
-    else if (inFragment() !== subject) location.reload();
-  });
-}
 
 let service; // of annotate-service.js
 let hasAgreed = false;

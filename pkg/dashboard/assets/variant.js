@@ -2,6 +2,7 @@
 import {isMirror, refuses, releaseIn, request, withMANE} from './api.js';
 import {rolesOf} from './consequence-terms.js';
 import {ownConsequences} from './consequences.js';
+import {loggedButton} from './own-text.js';
 import {panel} from './panel.js';
 import {objects, text} from './picture-data.js';
 import {addPanels, dataFact, hasVariants, notLoaded, omits, setHeading, showFacts, startPage} from './result.js';
@@ -22,6 +23,11 @@ const title = subject.replace(/\s+\.(?=\s|$)/g, '') || 'Variant';
 const species = await startPage();
 setHeading(title, species);
 addPanels(panel({id: 'summary', title: 'Summary', bare: true, load}));
+
+if (isOwn && subject) {
+  const button = loggedButton('Open with tracks (logged)', {variant: subject, species: species.name});
+  document.getElementById('actions').prepend(button);
+}
 
 async function load(p) {
   if (subject === '') throw new Error('The address names no variant. Enter an ID or an HGVS name in the search box.');
@@ -95,10 +101,9 @@ function asVCF(notation) {
 
 // predict resolves to {call, results, omitsKnown, omitsLocal, release}.
 async function predict(p) {
-  if (isOwn) return run(p, ownPrediction({...options, species: species.name}));
-
   const call = callOf(subject);
   if (/^rs\d+$/i.test(subject) && refuses(call, 'variant-ids')) throw lacksIDs();
+  if (isOwn) return run(p, ownPrediction({...options, species: species.name, ambiguous_hgvs: isProtein(subject)}));
 
   try {
     return await run(p, call);

@@ -51,7 +51,7 @@ const shank3 = "ENSG00000251322"
 
 func testFindByEnter(p *page) {
 	p.openHome("")
-	p.keys("shank3" + kb.Enter)
+	p.keys("/shank3" + kb.Enter)
 	p.arrives("gene=" + shank3 + "&species=homo_sapiens")
 
 	// The results page leaves no entry in the history.
@@ -65,7 +65,8 @@ func testFindByEnter(p *page) {
 	// The header's box searches the species of its page.
 	p.keys("/")
 	p.keys("chrVI:53,000-55,000" + kb.Enter)
-	p.arrives("interval=VI:53000-55000&species=saccharomyces_cerevisiae")
+	p.shows("h1", "VI:53,000")
+	p.shows("#facts", "Yeast")
 
 	for query, want := range map[string]string{
 		"find=fasta":   "endpoint=sequence_region",

@@ -19,6 +19,9 @@ func testHome(t *testing.T, c *chromium) {
 		p.shows("#holdings", "held locally")
 		p.shows("#held li:first-child", "GRCh38")
 		p.shows("#held li:last-child", "R64-1-1")
+		p.shows("#held li:first-child", "Human")
+		p.shows("[data-job=annotation]", "22:")
+		p.shows("[data-job=conversion]", "ENSG")
 		p.shows("#serving", "serves you")
 		p.shows("#serving a", "All 3 regions are working")
 

@@ -7,13 +7,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chromedp/chromedp/kb"
+
 	"mirrornet/pkg/mirrortest/standin"
 )
 
 // ownVariant is rs699 of the sample. tellsOwnVariant matches what would give it, or its neighbourhood, away.
 const ownVariant = "7-43810-C-A"
 
-var tellsOwnVariant = regexp.MustCompile(`4381\d|rs699|/overlap/|/sequence/`)
+var tellsOwnVariant = regexp.MustCompile(`(\b|_|%3a|%20)438|rs6|c\.17|p\.arg|r60|/overlap/|/sequence/`)
 
 // reportsForwardable fails the test for a POST that an origin could pass to an upstream server.
 const reportsForwardable = `{
@@ -119,12 +121,61 @@ func testOwnVariant(t *testing.T, c *chromium) {
 	p.keepsOwnVariant()
 }
 
+// typeAndEnter types into the search box, and waits for the suggestions after each key.
+func (p *page) typeAndEnter(text string) {
+	p.Helper()
+	p.focusOn("#find")
+	eval[bool](p, `(document.querySelector('#find').select(), true)`)
+
+	for _, key := range text {
+		eval[string](p, `document.querySelector('#find-status').textContent = ''`)
+		p.keys(string(key))
+		p.until("the box has answered", `document.querySelector('#find-status').textContent !== ''`)
+	}
+	p.keys(kb.Enter)
+}
+
+// A variant enters no URL from the boxes of the home page, the header and the search page.
+func testTypedVariant(t *testing.T, c *chromium) {
+	p := c.open(t, desk, "")
+	p.expect("status of 400")
+	p.beforeScripts(reportsForwardable)
+	p.openHome(sampleData)
+
+	for _, step := range []struct{ text, selector, want string }{
+		{ownVariant, "#known", "rs699"},
+		{"chr7:43810", "#matches", "no log"},
+		{"BRAF R600H", "#consequences", "missense"},
+		{"BRAF p.Arg", "#summary[data-state=failed]", "BRAF p.Arg"},
+		{"rs699", "#known", "rs699"},
+		{"BRAF:c.1799del", "#consequences", "frameshift"},
+	} {
+		p.typeAndEnter(step.text)
+		p.shows(step.selector, step.want)
+		p.keepsOwnVariant()
+	}
+
+	// The network page loads the box's script at the first focus. Here Enter comes before that.
+	p.visit(c.url(europe, sampleData+"/network"))
+	eval[bool](p, `(addEventListener('focus', (event) => event.stopPropagation(), true), true)`)
+	p.focusOn("#find")
+	p.keys("7:43810" + kb.Enter)
+	eval[bool](p, `(import(new URL('find-box.js', document.querySelector('script[src]').src)), true)`)
+	p.shows("#matches", "no log")
+	p.review("find-unlogged")
+	p.keepsOwnVariant()
+
+	p.click("#logged")
+	p.arrives("interval=7:43810-43810")
+}
+
 // asksBeforeForwarding checks the page of a user's variant on a mirror of the sample.
 func asksBeforeForwarding(t *testing.T, mirror *chromium, upstream *standin.Server) {
 	before := len(upstream.Log().Under("/vep"))
 
 	p := mirror.open(t, desk, "")
-	p.visit(mirror.url(europe, "/?page=variant&species=homo_sapiens#variant="+ownVariant))
+	p.openHome("")
+	p.typeAndEnter(ownVariant)
 	p.shows("#agree", "Send to 127.0.0.1")
 
 	p.mu.Lock()

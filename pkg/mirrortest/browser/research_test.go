@@ -34,6 +34,7 @@ var researchSteps = []struct {
 	{"variant", testVariant},
 	{"variant summary", testVariantSummary},
 	{"own variant", testOwnVariant},
+	{"typed variant", testTypedVariant},
 	{"reverse strand alleles", testReverseStrandAlleles},
 	{"interval", testInterval},
 	{"tracks", testTracks},

@@ -42,8 +42,7 @@ func (v *View) Examples() (list []Example) {
 // ExamplePath returns a path of the API that works on this server. It looks up a gene, if there is one.
 func (v *View) ExamplePath() string {
 	for _, id := range []string{"lookup_symbol", "lookup_id"} {
-		if e := v.Endpoint(id); display.Works(e) && len(e.Examples) > 0 {
-			path, _, _ := strings.Cut(e.Examples[0].Target, "?")
+		if path := v.examplePath(id); path != "" {
 			return path
 		}
 	}
@@ -53,9 +52,19 @@ func (v *View) ExamplePath() string {
 // ExampleSpecies returns the species of the examples, or "".
 func (v *View) ExampleSpecies() string { return v.exampleValue("overlap_region", "species") }
 
-// ExamplesAreHuman reports whether human genes suit this server as illustrations.
-func (v *View) ExamplesAreHuman() bool {
-	return v.ExampleSpecies() == "human" || v.ExampleSpecies() == "homo_sapiens"
+// CardExample returns the path whose response a card of the home page shows, or "". A mirror spares its upstream.
+func (v *View) CardExample(endpoint string) string {
+	if v.Offline() || v.visit.Catalogue.Upstream != nil {
+		return ""
+	}
+	return v.examplePath(endpoint)
+}
+
+func (v *View) examplePath(endpoint string) (path string) {
+	if e := v.Endpoint(endpoint); display.Works(e) && len(e.Examples) > 0 {
+		path, _, _ = strings.Cut(e.Examples[0].Target, "?")
+	}
+	return path
 }
 
 // HasMart reports whether BioMart's clients can work.

@@ -43,7 +43,7 @@ type Page struct {
 var Pages = []Page{
 	{Name: "annotate", Title: "Annotate variants", embeds: "vep_region"},
 	{Name: "tables", Title: "Tables", embeds: "table"},
-	{Name: "find", Title: "Search", hasSubject: true},
+	{Name: "find", Title: "Search", hasSubject: true, readsFragment: true},
 	{Name: "gene", Title: "Gene", hasSubject: true},
 	{Name: "variant", Title: "Variant", hasSubject: true, readsFragment: true},
 	{Name: "interval", Title: "Interval", hasSubject: true},
