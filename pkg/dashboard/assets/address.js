@@ -21,7 +21,7 @@ export function keepInHistory(how, prefix, link, endpoint) {
 
 /** keptValues returns the form's values from the fragment or from the history entry, or null if neither has any. */
 export function keptValues() {
-  const link = location.hash.startsWith('#body.') ? location.search + location.hash : history.state?.page;
+  const link = location.hash.includes('=') ? location.search + location.hash : history.state?.page;
   if (!link) return null;
 
   return new URLSearchParams(link.slice(link.indexOf('?')).replace('#', '&'));

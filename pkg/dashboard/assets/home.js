@@ -86,8 +86,12 @@ async function showLines() {
 const exampleCells = {
   annotation([v]) {
     const [c] = v.transcript_consequences;
-    const variant = `${v.seq_region_name}:${v.start} ${v.allele_string.replace('/', '>')}`;
-    return [variant, c.gene_symbol ?? c.gene_id, (c.hgvsp ?? c.hgvsc).split(':').at(-1).replace('%3D', '=')];
+    const variant = `${v.seq_region_name}:${v.start} ${v.allele_string.replace('-/', 'ins').replace('/', '>')}`;
+    return [
+      variant,
+      c.gene_symbol ?? c.gene_id,
+      decodeURIComponent(c.hgvsp ?? c.hgvsc).replace(/^.*:|[A-Z]..(fs).*/g, '$1'),
+    ];
   },
   conversion: (gene) => [gene.display_name, gene.id],
   export: (gene) => [gene.display_name, gene.seq_region_name, gene.biotype.replaceAll('_', ' ')],

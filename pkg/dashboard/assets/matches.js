@@ -29,7 +29,7 @@ const tasks = [
   {
     name: 'Convert IDs',
     page: 'tables',
-    phrases: ['convert', 'convert these ids', 'id conversion', 'id mapping', 'map ids'],
+    phrases: ['convert', 'ids to convert', 'id conversion', 'id mapping', 'map ids'],
   },
   {
     name: 'Lift coordinates over to another assembly',
@@ -184,11 +184,14 @@ export async function searchUnlogged(text, species, limit, ask) {
   if (!change.test(text) && (!isMirror || localSpecies.some(({name}) => name === species.name))) {
     const call = {endpoint: 'lookup_symbol_post', params: {species: species.name}, body: {symbols: [text]}};
     const [gene] = Object.values(await ask({...call, headers: {'Ensembl-Forward': 'never'}}).catch(() => ({})));
-    if (gene) return only(matchOf(geneResult(gene), species), true);
+    if (gene) return searchGenome(text, species, limit, ask);
   }
 
   const href = unloggedLink('variant', text, species.name);
-  return only({name: text, kind: 'look up as a variant', href}, change.test(text) || variantID.test(text));
+  return only(
+    {name: text, kind: 'look up as a variant', href, isUnlogged: true},
+    change.test(text) || variantID.test(text),
+  );
 }
 
 /** plainLookups returns the calls under which origin prefetch stores a symbol or an ID, the likeliest first. */

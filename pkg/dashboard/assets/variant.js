@@ -6,7 +6,6 @@ import {loggedButton} from './own-text.js';
 import {panel} from './panel.js';
 import {objects, text} from './picture-data.js';
 import {addPanels, dataFact, hasVariants, notLoaded, omits, setHeading, showFacts, startPage} from './result.js';
-import {flanked, openSequence, tracksPanel} from './tracks.js';
 import {allelesOf} from './variant-alleles.js';
 import {evidenceReader} from './variant-evidence.js';
 import {knownPanels, notationsPanel} from './variant-known.js';
@@ -20,6 +19,7 @@ const ownNote = 'Your variant enters no URL that a server logs, so this page has
 // The empty columns of a line of VCF say nothing.
 const title = subject.replace(/\s+\.(?=\s|$)/g, '') || 'Variant';
 
+const tracks = !isOwn && import('./tracks.js'); // the URL of a tile tells the position
 const species = await startPage();
 setHeading(title, species);
 addPanels(panel({id: 'summary', title: 'Summary', bare: true, load}));
@@ -50,14 +50,14 @@ async function load(p) {
   addPanels(
     consequencesPanel(prediction.call, alleles),
     ...knownPanels(species, prediction, alleles),
-    ...(isOwn ? [] : [tracksAround(alleles[0].result)]), // the URL of a tile tells the position
+    ...(tracks ? [tracksAround(alleles[0].result, await tracks)] : []),
     notationsPanel(species, subject),
   );
 
   return summary({species, residue, alleles, evidenceOf: evidenceReader(p, species, prediction)});
 }
 
-function tracksAround(result) {
+function tracksAround(result, {flanked, openSequence, tracksPanel}) {
   return tracksPanel({
     species,
     open: () => openSequence(species, text(result.seq_region_name)),

@@ -31,7 +31,7 @@ const reportsForwardable = `{
 // keepsOwnVariant checks the URL of every request so far, and of every link that leads to a server of the network.
 func (p *page) keepsOwnVariant() {
 	p.Helper()
-	addresses := eval[[]string](p, `[...document.links].map((link) => link.href)`)
+	addresses := eval[[]string](p, `[...document.querySelectorAll('a[href]:not([data-example])')].map((link) => link.href)`)
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -141,6 +141,12 @@ func testTypedVariant(t *testing.T, c *chromium) {
 	p.expect("status of 400")
 	p.beforeScripts(reportsForwardable)
 	p.openHome(sampleData)
+
+	// The home page's own example lies beside the variant.
+	p.shows("[data-job=annotation]", "BRAF")
+	p.mu.Lock()
+	p.requests = nil
+	p.mu.Unlock()
 
 	for _, step := range []struct{ text, selector, want string }{
 		{ownVariant, "#known", "rs699"},
