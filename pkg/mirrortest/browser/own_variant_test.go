@@ -173,6 +173,10 @@ func testTypedVariant(t *testing.T, c *chromium) {
 
 	p.click("#logged")
 	p.arrives("interval=7:43810-43810")
+
+	// This gene's name could be the start of a variant.
+	p.visit(c.url(europe, "/?page=find&species=yeast#find=YRF1-1"))
+	p.arrives("gene=YDR545W")
 }
 
 // asksBeforeForwarding checks the page of a user's variant on a mirror of the sample.

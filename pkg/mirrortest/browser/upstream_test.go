@@ -3,6 +3,7 @@ package browser
 import (
 	"fmt"
 	"maps"
+	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp/kb"
@@ -32,6 +33,10 @@ func testOnlyUpstream(t *testing.T, c *chromium) {
 		t.Helper()
 		p.openHome("")
 		p.keys(text + kb.Enter)
+		if strings.HasPrefix(query, "variant=") {
+			p.shows("#agree", "Send to")
+			p.click("#logged")
+		}
 		p.arrives(query)
 		p.tiles()
 
@@ -57,7 +62,7 @@ func testOnlyUpstream(t *testing.T, c *chromium) {
 	p.hasEvidence("value absent")
 	asksBeforeForwarding(t, mirror, server)
 
-	find("chr7:40,000-60,000", "interval=7:40000-60000")
+	find("chr7:40,000-60,000", "interval=chr7:40,000-60,000")
 	p.shows("#genes", "BRAF")
 
 	p.expect("status of 404")
