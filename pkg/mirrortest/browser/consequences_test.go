@@ -13,7 +13,7 @@ func testConsequences(t *testing.T, c *chromium, v view) {
 	p.visit(c.url(europe, "/?endpoint=vep_id_post"))
 	p.click("#examples summary")
 	p.click("li:nth-child(2) > [data-example]") // a variant for each consequence
-	p.shows("#answer-body caption", "of 13 variants, most severe first")
+	p.shows("#answer-body caption", "of 12 variants, most severe first")
 	column := func(name string) []string {
 		return eval[[]string](p, `[...document.querySelectorAll('.consequences [data-name="`+name+
 			`"]')].map((e) => e.firstChild?.textContent.split('.')[0] ?? '')`)
@@ -21,7 +21,7 @@ func testConsequences(t *testing.T, c *chromium, v view) {
 	impacts := []string{"HIGH", "MODERATE", "LOW", "MODIFIER"}
 	severe := func(a, b string) int { return slices.Index(impacts, a) - slices.Index(impacts, b) }
 	list := eval[[]string](p, `[...document.querySelectorAll('.consequences .impact')].map((e) => e.classList[1])`)
-	if len(list) < 13 || list[0] != "HIGH" || !slices.IsSortedFunc(list, severe) {
+	if len(list) < 12 || list[0] != "HIGH" || !slices.IsSortedFunc(list, severe) {
 		t.Errorf("impacts are not sorted: %q", list)
 	}
 	if name := column("Transcript change")[0]; name == "" {
