@@ -37,6 +37,7 @@ import (
 	"mirrornet/pkg/dashboard/internal/network"
 	"mirrornet/pkg/dashboard/internal/research"
 	"mirrornet/pkg/history"
+	"mirrornet/pkg/internal/frame"
 	"mirrornet/pkg/status"
 )
 
@@ -140,6 +141,9 @@ type layout struct {
 	Research   *research.View       // nil unless the API is Ensembl's
 	ScriptData *research.ScriptData // nil if no script needs it
 }
+
+// Version returns the version for the footer.
+func (l layout) Version() string { return frame.ShortVersion(l.Report.Version) }
 
 // isSample reports whether the API serves the made-up sample data.
 func isSample(v *status.Visit) bool {

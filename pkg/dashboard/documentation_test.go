@@ -147,6 +147,21 @@ func TestEveryPageNameOfEnsembl(t *testing.T) {
 	}
 }
 
+func TestTabAndFooterNameTheProduct(t *testing.T) {
+	p, v := pages(t), full()
+	v.Catalogue, v.Report.Version = catalogue(t), "1.2.3~dev.4"
+
+	for _, target := range []string{"/", "/?page=api", "/?endpoint=lookup_id", "/?page=tables", "/?gene=BRAF"} {
+		page := openPage(p, v, target).Body.String()
+
+		for _, want := range []string{" – mirrornet</title>", "mirrornet 1.2.3 ·"} {
+			if !strings.Contains(page, want) {
+				t.Errorf("%s lacks %q", target, want)
+			}
+		}
+	}
+}
+
 func TestHomePageHasNoList(t *testing.T) {
 	v := full()
 	v.Catalogue = catalogue(t)

@@ -6,16 +6,18 @@ import (
 
 	"mirrornet/pkg/dashboard/internal/display"
 	"mirrornet/pkg/dashboard/internal/research"
+	"mirrornet/pkg/internal/offer"
 	"mirrornet/pkg/status"
 )
 
 // homeView is the data of home.tmpl.
 type homeView struct {
 	*research.View
-	Data      string // the release, and where it is held
-	Address   string // of the API for scripts; "" if only the browser knows it
-	Endpoints int
-	Rows      int // empty rows that keep the place of the species, so that the page does not move
+	Data        string // the release, and where it is held
+	Address     string // of the API for scripts; "" if only the browser knows it
+	ExamplePath string
+	Endpoints   int
+	Rows        int // empty rows that keep the place of the species, so that the page does not move
 
 	Region, Reason   string // "" on a single edge
 	Working, Regions int
@@ -29,11 +31,13 @@ var belowLocalhost = regexp.MustCompile(`//[^/]+\.localhost:`)
 
 // serveHome serves the home page of Ensembl's API.
 func (p *Pages) serveHome(w http.ResponseWriter, r *http.Request, v *status.Visit, l layout) {
+	upstream, localData := display.Mirrored(v)
 	view := homeView{
-		View:      l.Research,
-		Data:      display.Data(v),
-		Address:   belowLocalhost.ReplaceAllString(display.CanonicalURL(v), "//localhost:"),
-		Endpoints: p.explorerPage.View(v, nil).Total,
+		View:        l.Research,
+		Data:        offer.Data(v.Catalogue, upstream, localData),
+		Address:     belowLocalhost.ReplaceAllString(display.CanonicalURL(v), "//localhost:"),
+		ExamplePath: offer.ExamplePath(v.Catalogue),
+		Endpoints:   offer.Count(v.Catalogue),
 	}
 
 	view.Rows = min(len(v.Catalogue.Species), speciesRows)
@@ -47,7 +51,7 @@ func (p *Pages) serveHome(w http.ResponseWriter, r *http.Request, v *status.Visi
 		view.Working, view.Regions = display.RegionCounts(v.Report.Regions)
 	}
 
-	l.Title = v.Catalogue.Title
+	l.Title = "Genes, variants and sequences"
 	l.Page = "home"
 	l.Class = "home"
 	l.View = view

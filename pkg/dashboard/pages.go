@@ -48,15 +48,15 @@ func (p *Pages) serveAPI(w http.ResponseWriter, r *http.Request, v *status.Visit
 	id := ""
 	switch {
 	case x.Endpoint != nil:
-		id, l.Title = x.Endpoint.E.ID, x.Endpoint.E.Method+" "+explorer.DisplayPath(x.Endpoint.E.Path)+" – "+x.API
+		id, l.Title = x.Endpoint.E.ID, x.Endpoint.E.Method+" "+explorer.DisplayPath(x.Endpoint.E.Path)
 		l.Styles = append(l.Styles, "consequences.css")
 		l.Scripts = []string{"explorer.js"}
 	case x.Unserved != nil:
-		l.Title = x.Unserved.Method + " " + explorer.DisplayPath(x.Unserved.Path) + " – " + x.API
+		l.Title = x.Unserved.Method + " " + explorer.DisplayPath(x.Unserved.Path)
 	case x.Missing:
-		l.Title, l.Status = "Endpoint not found – "+x.API, http.StatusNotFound
+		l.Title, l.Status = "Endpoint not found", http.StatusNotFound
 	case x.IsEnsembl:
-		l.Title = "Endpoints – " + x.API
+		l.Title = "API endpoints"
 	}
 
 	selector := explorerQuery(id, x.Search)

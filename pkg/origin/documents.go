@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/internal/docpages"
+	"mirrornet/pkg/internal/frame"
 	"mirrornet/pkg/origin/internal/describe"
 	"mirrornet/pkg/origin/internal/render"
 )
@@ -21,7 +22,14 @@ func (h *Handler) serveHome(w http.ResponseWriter, r *http.Request) {
 		serveDocument(w, r, s, apispec.JSON, etag(apispec.JSON, s.json), s.json)
 		return
 	}
-	servePage(w, r, s, describe.HomePage(linkRoot(r), s.catalogue), render.PagePolicy)
+
+	page, policy := h.described(r, s).HomePage()
+	servePage(w, r, s, page, policy)
+}
+
+func (h *Handler) described(r *http.Request, s *state) describe.Server {
+	return describe.Server{Catalogue: s.catalogue, Site: h.cfg.Site, Root: linkRoot(r), Version: h.cfg.ProgramVersion,
+		Forwards: h.cfg.Upstream != nil}
 }
 
 // serveEndpointPage serves an endpoint's documentation, by its ID or by its page name at rest.ensembl.org. If the
@@ -32,11 +40,11 @@ func (h *Handler) serveEndpointPage(w http.ResponseWriter, r *http.Request) {
 
 	switch {
 	case served != nil:
-		page, policy := describe.EndpointPage(h.cfg.Site, linkRoot(r), s.catalogue.Data, served)
+		page, policy := h.described(r, s).EndpointPage(served)
 		servePage(w, r, s, page, policy)
 	case unserved != nil:
-		page := describe.UnservedPage(*unserved, linkRoot(r), s.catalogue.Data, h.cfg.Upstream != nil)
-		servePage(w, r, s, page, render.PagePolicy)
+		page := h.described(r, s).UnservedPage(*unserved)
+		servePage(w, r, s, page, frame.Policy)
 	default:
 		w.Header().Set("Cache-Control", "public, max-age=60")
 		writeError(w, r, s, apispec.HTML,
@@ -50,13 +58,10 @@ func servePage(w http.ResponseWriter, r *http.Request, s *state, body []byte, po
 	serveDocument(w, r, s, apispec.HTML, etag(apispec.HTML, body), body)
 }
 
-// icon is the favicon.
-const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16"><circle cx="8" cy="8" r="7" fill="#0b5c63"/><path d="M5 4c0 4 6 4 6 8M11 4c0 4-6 4-6 8" stroke="#fff" fill="none" stroke-width="1.6"/></svg>`
-
 func serveIcon(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "image/svg+xml")
 	w.Header().Set("Cache-Control", "public, max-age=86400")
-	write(w, r, http.StatusOK, []byte(icon))
+	write(w, r, http.StatusOK, []byte(frame.Logo))
 }
 
 // serveCatalogue serves the catalogue. Its ETag is the hash that health probes see, so edges can revalidate cheaply.

@@ -9,8 +9,8 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/frame"
 	"mirrornet/pkg/internal/testkit/fixture"
-	"mirrornet/pkg/origin/internal/render"
 )
 
 // The home page links to each endpoint's page, which shows its declaration.
@@ -55,13 +55,13 @@ func TestDocs(t *testing.T) {
 		w := httptest.NewRecorder()
 		h.ServeHTTP(w, r)
 		if !strings.HasPrefix(w.Header().Get("Content-Type"), "text/html") ||
-			w.Header().Get("Content-Security-Policy") != render.PagePolicy {
+			w.Header().Get("Content-Security-Policy") != frame.Policy {
 			t.Errorf("%s: %v", path, w.Header())
 		}
 		return w.Code, w.Body.String()
 	}
 	for path, want := range map[string][]string{
-		"/": {`<a href="/documentation/info/lookup"><code>GET&nbsp;lookup/id/:id</code></a>`,
+		"/": {`<a href="/documentation/info/lookup">`, "lookup/id/:id",
 			`/documentation/info/our_own`, "Finds &lt;things&gt;"},
 		"/documentation": {`/documentation/info/lookup`},
 		"/documentation/info/lookup": {"Finds &lt;things&gt;",

@@ -8,6 +8,9 @@ import (
 	"net/netip"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/frame"
+	"mirrornet/pkg/origin/internal/describe"
+	"mirrornet/pkg/origin/internal/render"
 )
 
 var errFirstPull = unavailable("This replica is making its first pull, and has no data yet. Ask another server.")
@@ -30,7 +33,15 @@ func ListenDuringFirstPull(cfg ServeConfig, progress func() apispec.Pull) (*Firs
 		w.Header().Set(apispec.PullField, progress().Field())
 		w.Header().Set("Cache-Control", "no-store")
 		w.Header().Set("Retry-After", "5")
-		writeOwnError(w, r, errFirstPull)
+
+		if r.URL.Path != "/" || errorFormat(r) != apispec.HTML {
+			writeOwnError(w, r, errFirstPull)
+			return
+		}
+
+		w.Header().Set("Content-Type", render.ContentType(apispec.HTML))
+		w.Header().Set("Content-Security-Policy", frame.Policy)
+		write(w, r, errFirstPull.Status, describe.FirstPullPage(progress()))
 	})
 
 	admin := http.NewServeMux()

@@ -75,7 +75,7 @@ type Config struct {
 	Rate LimitConfig
 	// GFF3Source fills GFF3's source column for features without a source. The default is ".".
 	GFF3Source string
-	// ProgramVersion is the version of mirrornet, which the header of an annotated file names. It may be empty.
+	// ProgramVersion is the version of mirrornet, which pages and annotated files name. It may be empty.
 	ProgramVersion string
 	// VEPCache holds optional cache folders of Ensembl's Variant Effect Predictor. For a species with a folder, /vep
 	// reads the folder instead of the databases.

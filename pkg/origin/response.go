@@ -14,6 +14,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/frame"
 	"mirrornet/pkg/internal/lists"
 	"mirrornet/pkg/origin/internal/render"
 	"mirrornet/pkg/respond"
@@ -69,7 +70,7 @@ func setSuccessHeaders(w http.ResponseWriter, s *state, req apispec.Request, a e
 	head.Set("Content-Type", render.ContentType(req.Format))
 	if req.Format == apispec.HTML {
 		varyByRoot(head, req.Root)
-		head.Set("Content-Security-Policy", render.PagePolicy)
+		head.Set("Content-Security-Policy", frame.Policy)
 	}
 }
 
@@ -119,7 +120,7 @@ func writeLabelledError(
 	body, format := render.Error(format, l.data, root, e)
 	if format == apispec.HTML {
 		varyByRoot(head, root)
-		head.Set("Content-Security-Policy", render.PagePolicy)
+		head.Set("Content-Security-Policy", frame.Policy)
 	}
 	head.Set("Content-Type", render.ContentType(format))
 	write(w, r, e.Status, body)

@@ -34,7 +34,7 @@ export function setParameter(name, value) {
 export function setHeading(subject, species, description) {
   $('subject').textContent = subject;
   if (description) $('about').textContent = description;
-  document.title = `${subject} – ${species.display_name}`;
+  document.title = `${subject} – ${species.display_name} – mirrornet`;
 }
 
 /** addPanels appends panels to the page. */

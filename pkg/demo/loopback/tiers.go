@@ -2,10 +2,8 @@ package loopback
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"os"
 	"os/exec"
@@ -13,6 +11,9 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/frame"
 )
 
 const tiersPath = "/cache"
@@ -28,7 +29,7 @@ func hasMemcached() bool {
 	return err == nil
 }
 
-// serveTiers reports, as plain text, how one answer comes from each tier in turn.
+// serveTiers reports how one answer comes from each tier in turn: as a page to a browser, and otherwise as text.
 func (d *demo) serveTiers(w http.ResponseWriter, r *http.Request) {
 	d.showingTiers.Lock()
 	defer d.showingTiers.Unlock()
@@ -37,31 +38,38 @@ func (d *demo) serveTiers(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), time.Minute)
 	defer cancel()
 
-	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-	w.Header().Set("Cache-Control", "no-store")
+	var report tiersReport
+	report.Failure = d.showTiers(ctx, &report)
 
-	var report strings.Builder
-	if err := d.showTiers(ctx, &report); err != nil {
-		w.WriteHeader(http.StatusBadGateway)
-		fmt.Fprintf(&report, "\nThis step failed: %v\n", err)
+	mediaType, write := apispec.Plain, report.writeText
+	if strings.Contains(r.Header.Get("Accept"), apispec.HTML) {
+		mediaType, write = apispec.HTML, report.writePage
 	}
-	io.WriteString(w, report.String())
+
+	w.Header().Set("Content-Type", mediaType+"; charset=utf-8")
+	w.Header().Set("Content-Security-Policy", frame.Policy)
+	w.Header().Set("Cache-Control", "no-store")
+	if report.Failure != nil {
+		w.WriteHeader(http.StatusBadGateway)
+	}
+	write(w)
 }
 
-func (d *demo) showTiers(ctx context.Context, out io.Writer) error {
+func (d *demo) showTiers(ctx context.Context, report *tiersReport) error {
 	regions := d.builtinRegions()
 	running := slices.IndexFunc(regions, func(p place) bool { return checkFree(p.http()) != nil })
+	p := regions[max(running, 0)]
+	report.Root = p.url()
+
 	if running < 0 {
-		return errors.New("no region runs; start one with " + d.edgeCommand(regions[0].region))
+		return errors.New("no region runs; start one with " + d.edgeCommand(p.region))
 	}
-	p := regions[running]
 
 	target, err := d.firstRequest(ctx)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "The demo has just sent this request to %s. Reload the page to repeat it all.\n", p.region)
-	fmt.Fprintf(out, "GET %s%s\n", p.url(), target)
+	report.Region, report.URL = p.region, p.url()+target
 
 	// A stopped node cannot confirm the purge, so only the next response tells whether it worked.
 	purgeErr := d.control(ctx, p, "purge", "--url", target)
@@ -74,23 +82,23 @@ func (d *demo) showTiers(ctx context.Context, out io.Writer) error {
 		return errors.Join(purgeErr, fmt.Errorf("the origin did not answer: %s, Cache-Status %q; its log is %s",
 			miss.Status, cacheStatus(miss), d.log("origin")))
 	}
-	describe(out, "1. From the origin, after a purge of that URL", miss)
+	report.add("1. From the origin", "after a purge of that URL", miss)
 
 	hit, err := d.waitForHit(ctx, p, target, "memory")
 	if err != nil {
 		return err
 	}
-	describe(out, "2. From the memory of the edge", hit)
+	report.add("2. From the memory of the edge", "which has just stored the answer", hit)
 
 	if !hasMemcached() {
-		fmt.Fprintf(out, "\n%s\nThen start the demo again.\n", installMemcached)
+		report.Advice = installMemcached + "\nThen start the demo again."
 		return nil
 	}
 
 	return d.withoutMemory(ctx, p, func() error {
 		hit, err := d.waitForHit(ctx, p, target, "memcached")
 		if err == nil {
-			describe(out, "3. From the region's memcached, after the edge's memory was emptied", hit)
+			report.add("3. From the region's memcached", "after the edge's memory was emptied", hit)
 		}
 		return err
 	})
@@ -128,17 +136,6 @@ func (d *demo) control(ctx context.Context, p place, args ...string) error {
 		return fmt.Errorf("%s: %w\n%s", shellLine(d.Edge, args...), err, out)
 	}
 	return nil
-}
-
-// describe prints the headers that tell where a response came from, and a checksum of its body.
-func describe(out io.Writer, title string, resp *http.Response) {
-	body, _ := io.ReadAll(resp.Body) // it is in memory
-	sum := sha256.Sum256(body)
-
-	fmt.Fprintf(out, "\n%s\n", title)
-	fmt.Fprintf(out, "   Cache-Status:  %s\n", cacheStatus(resp))
-	fmt.Fprintf(out, "   Server-Timing: %s\n", serverTiming(resp))
-	fmt.Fprintf(out, "   Body:          %d bytes, SHA-256 %x…\n", len(body), sum[:8])
 }
 
 func cacheStatus(r *http.Response) string { return strings.Join(r.Header.Values("Cache-Status"), ", ") }

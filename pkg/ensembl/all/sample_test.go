@@ -54,7 +54,7 @@ func TestSampleIsMarked(t *testing.T) {
 		w := httptest.NewRecorder()
 		h.ServeHTTP(w, r)
 		if tc.accept == apispec.HTML &&
-			!strings.Contains(w.Body.String(), "<strong>Sample data.</strong> Genes have real names") {
+			!strings.Contains(w.Body.String(), "Sample data, not for research.") {
 			t.Errorf("%s has no banner", tc.target)
 		}
 		if got := w.Header().Get("Ensembl-Data"); w.Code != tc.status || got != "sample" {

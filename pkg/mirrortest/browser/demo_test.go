@@ -154,11 +154,14 @@ func (u tour) seeTiers() {
 	}
 
 	u.expect(`favicon\.ico`)
-	tiers := regexp.MustCompile(`(?s)From the origin.*fwd=.*SHA-256 (\w+).*` +
-		`; hit.*, memory\n.*SHA-256 (\w+).*; hit.*, memcached\n.*SHA-256 (\w+)`)
+	tiers := regexp.MustCompile(`(?s)From the origin.*\d ms.*SHA-256 (\w+).*fwd=.*` +
+		`SHA-256 (\w+).*; hit.*, memory\n.*SHA-256 (\w+).*; hit.*, memcached\n`)
 
 	for visit := range 3 {
 		u.visit(u.printed(`memcached:\s+(http\S+)`))
+		for range 3 {
+			u.click("details:not([open]) summary")
+		}
 		text := u.text("body")
 
 		sums := tiers.FindStringSubmatch(text)
@@ -166,6 +169,10 @@ func (u tour) seeTiers() {
 			u.Fatalf("visit %d shows:\n%s\nwant one body from the origin, memory and memcached", visit+1, text)
 		}
 	}
+
+	u.review("demo-cache")
+	u.click("#back")
+	u.shows("h1", "Look up genes")
 }
 
 // seeTheRest follows the lines that change nothing.

@@ -72,6 +72,8 @@ internal/testkit/testconn:
 internal/testkit/testproc: internal/testkit/logtest golang.org/x/sys
 internal/tried: apispec
 internal/docpages: apispec
+internal/offer: apispec
+internal/frame:
 internal/ttlmap:
 internal/turns:
 internal/tcptune:
@@ -146,10 +148,11 @@ live: apispec region status internal/wake
 history: observe region writefile internal/wake
 admin: drain purge redact status textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history internal/madeup internal/tried region snippet status textfile internal/docpages
+	internal/frame internal/offer
 edge/internal/assemble: edge/internal/leader apispec fetch internal/cache/elements internal/cache/gather internal/cache/httpcache
 	internal/packed store
 edge/internal/costs: internal/turns
-edge/internal/leader: apispec cachekey collapse internal/ttlmap fetch status writefile internal/wake
+edge/internal/leader: internal/offer apispec cachekey collapse internal/ttlmap fetch status writefile internal/wake
 	internal/packed respond
 edge/internal/miss: edge/internal/assemble edge/internal/leader edge/internal/topology apispec fetch internal/cache/elements
 	internal/cache/gather internal/cache/httpcache internal/ttlmap internal/turns observe purge internal/budget rfc9111 tracing internal/wake
@@ -191,14 +194,14 @@ MODULES: VEP HELPERS READERS internal/datakind advice genomedb genomedb/memory e
 ensembl/all: MODULES ensembl genomedb/scores
 genomedb/sample: LOADER READERS FORMATS genomedb cigar effect genome phylo internal/boolean
 
-origin/internal/render: advice apispec ensembl github.com/go-json-experiment/json
+origin/internal/render: internal/frame advice apispec ensembl github.com/go-json-experiment/json
 origin/internal/examples: apispec genomedb genomedb/assembly genomedb/variation
 origin/internal/coverage: advice apispec ensembl ensembl/batch genomedb internal/datakind internal/knownspecies
 	internal/lists
 origin/internal/describe: apispec ensembl internal/tried origin/internal/render snippet go.yaml.in/yaml/v4
-	internal/docpages
+	internal/docpages internal/frame internal/offer internal/shellquote
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
-	advice internal/datakind internal/idlist internal/lists
+	advice internal/datakind internal/frame internal/idlist internal/lists
 	internal/budget internal/cache/elements internal/spill internal/turns internal/urlpath ensembl/batch internal/docpages
 	genomedb/fingerprint internal/martquery internal/noproxy fetch lane
 	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
@@ -268,6 +271,7 @@ ensembl/goldentest: apispec ensembl genomedb/... internal/testkit/sharedtest int
 	internal/testkit/fixture
 internal/testkit/fixture: genomedb genomedb/folder genomedb/load genomedb/sample internal/testkit/sharedtest
 demo/...: apispec region status internal/madeup internal/wake internal/shellquote github.com/maxmind/mmdbwriter
+	internal/frame
 bench: genomedb/mariadbtest genomedb/load/loadbench bench/selfsigned github.com/klauspost/compress
 	github.com/maxmind/mmdbwriter github.com/quic-go/quic-go bench/internal/harness internal/testkit/testproc
 bench/selfsigned:

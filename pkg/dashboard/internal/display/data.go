@@ -7,29 +7,6 @@ import (
 	"mirrornet/pkg/status"
 )
 
-// Data says which release the server has and where it comes from, as in "Release 115, held locally".
-func Data(v *status.Visit) string {
-	host, localData := Mirrored(v)
-
-	rest := "mirrored from " + host
-	if v.Catalogue != nil && v.Catalogue.Offline {
-		rest = "served from stored answers"
-	}
-
-	source := rest
-	switch {
-	case host == "":
-		source = "held locally"
-	case localData:
-		source = "held locally; the rest is " + rest
-	}
-
-	if v.Catalogue == nil || v.Catalogue.Release == "" || v.Catalogue.Release == apispec.NoRelease {
-		return Capital(source)
-	}
-	return "Release " + v.Catalogue.Release + ", " + source
-}
-
 // UnnamedUpstream stands for a mirrored server whose hostname is unknown.
 const UnnamedUpstream = "the mirrored server"
 

@@ -39,16 +39,6 @@ func (v *View) Examples() (list []Example) {
 	return list
 }
 
-// ExamplePath returns a path of the API that works on this server. It looks up a gene, if there is one.
-func (v *View) ExamplePath() string {
-	for _, id := range []string{"lookup_symbol", "lookup_id"} {
-		if path := v.examplePath(id); path != "" {
-			return path
-		}
-	}
-	return "/info/ping"
-}
-
 // ExampleSpecies returns the species of the examples, or "".
 func (v *View) ExampleSpecies() string { return v.exampleValue("overlap_region", "species") }
 

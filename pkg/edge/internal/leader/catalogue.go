@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/offer"
 	"mirrornet/pkg/status"
 )
 
@@ -127,7 +128,7 @@ func (v *Version) Summary() *status.Catalogue {
 		return nil
 	}
 	c := v.Index.Catalogue()
-	return &status.Catalogue{Title: c.Title, Hash: v.Hash, Release: c.Release, Endpoints: len(c.Endpoints),
+	return &status.Catalogue{Title: c.Title, Hash: v.Hash, Release: c.Release, Endpoints: offer.Count(c),
 		Since: v.since}
 }
 
@@ -144,7 +145,7 @@ func (k *Keeper) publish(e event, from string) {
 		current = new(*next)
 		current.since = e.now
 		k.Settings().Logger.Info("catalogue in use", "hash", next.Hash, "release", next.data.Release,
-			"endpoints", len(next.Index.Catalogue().Endpoints), "fingerprint", next.data.Fingerprint, "from", from)
+			"endpoints", offer.Count(next.Index.Catalogue()), "fingerprint", next.data.Fingerprint, "from", from)
 	}
 
 	view := newView(current, k.state, e, k.origins)

@@ -20,8 +20,9 @@ func TestDocumentsOfferOnlyWhatWorks(t *testing.T) {
 		e := apispec.Endpoint{ID: "x", Method: "GET", Path: "/x", Formats: []string{apispec.JSON, apispec.XML},
 			NoData: c.noData, Unavailable: c.unavailable, Examples: []apispec.Example{{Target: "/x", ContentType: apispec.XML}}}
 		catalogue := &apispec.Catalogue{Release: c.release, Endpoints: []apispec.Endpoint{e}}
-		page, _ := EndpointPage("", "", "", &e)
-		home, document := HomePage("", catalogue), OpenAPI(catalogue, nil)
+		page, _ := Server{Catalogue: catalogue}.EndpointPage(&e)
+		home, _ := Server{Catalogue: catalogue}.HomePage()
+		document := OpenAPI(catalogue, nil)
 
 		var got []string
 		note := func(name string, text []byte, part string) {
@@ -30,7 +31,7 @@ func TestDocumentsOfferOnlyWhatWorks(t *testing.T) {
 			}
 		}
 		note("listed", home, "/documentation/info/x")
-		note("release", home, ", release ")
+		note("release", home, "Release ")
 		note("link", page, `href="/x?`)
 		note("summary", document, "Ensembl release")
 		note("no-data", document, "x-no-data")
@@ -55,7 +56,8 @@ func TestExamplesOfAParameterAreOneList(t *testing.T) {
 		Examples: []apispec.Example{{Target: "/x?species=yeast", ContentType: apispec.JSON}}}
 
 	const want = "<small>for example <code>yeast</code>, <code>human</code></small>"
-	if page, _ := EndpointPage("", "", "", &e); !strings.Contains(string(page), want) {
+	page, _ := Server{Catalogue: &apispec.Catalogue{}}.EndpointPage(&e)
+	if !strings.Contains(string(page), want) {
 		t.Errorf("the page is %s, want %s in it", page, want)
 	}
 }

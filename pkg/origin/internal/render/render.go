@@ -172,7 +172,7 @@ func Write(ctx context.Context, w io.Writer, req apispec.Request, a ensembl.Answ
 		return s.put(&long)
 	}
 	if req.Format == apispec.HTML {
-		head, foot := frame(req)
+		head, foot := pageEnds(req)
 		return s.within(head, foot, func() error { return a.Stream.Write(ctx, escaped{w}) })
 	}
 	return a.Stream.Write(ctx, w)

@@ -82,7 +82,7 @@ func (s *seriesWriter) write(m members) error {
 	case apispec.YAML, apispec.Plain:
 		return s.yaml(m)
 	case apispec.HTML:
-		head, foot := frame(s.req)
+		head, foot := pageEnds(s.req)
 		return s.within(head, foot, func() error { return s.html(m) })
 	case apispec.JSONP:
 		if s.req.Callback != "" {
@@ -316,8 +316,8 @@ func (e escaped) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// frame returns the parts of a response page before and after its content.
-func frame(req apispec.Request) (head, foot []byte) {
+// pageEnds returns the parts of a response page before and after its content.
+func pageEnds(req apispec.Request) (head, foot []byte) {
 	const mark = "\x00" // templates never emit this character
 	head, foot, _ = bytes.Cut(responsePage(req, mark), []byte(mark))
 	return head, foot

@@ -42,8 +42,8 @@ func TestPageLinksToTheOtherFormats(t *testing.T) {
 			got = append(got, html.UnescapeString(string(link[1])))
 		}
 
-		want := []string{"/documentation", "/documentation/info/tree", start + "content-type=application/json",
-			start + "content-type=text/x-phyloxml%2Bxml"}
+		want := []string{"/", "/openapi.json", apispec.WellKnown, "/documentation", "/documentation/info/tree",
+			start + "content-type=application/json", start + "content-type=text/x-phyloxml%2Bxml"}
 		if !slices.Equal(got, want) {
 			t.Errorf("%q, want %q", got, want)
 		}
