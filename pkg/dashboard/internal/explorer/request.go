@@ -173,7 +173,7 @@ var postForms = map[string]string{
 // isPrivate reports whether a field may hold a user's variant, and so stays out of the page's query.
 func isPrivate(e *apispec.Endpoint, key string) bool {
 	_, namesVariant := postForms[e.ID]
-	return strings.HasPrefix(key, inBody) || namesVariant && key != "species"
+	return strings.HasPrefix(key, inBody) || (namesVariant && key != "species")
 }
 
 // permalink returns the link to the page of this request. The link always names the format, which distinguishes a form
