@@ -147,7 +147,7 @@ export class ResultsView {
 
   addTerm(term) {
     const box = el('input', {type: 'checkbox', value: term});
-    const name = el('span', {class: `impact push ${impactOf(term)}`}, termInWords(term));
+    const name = el('span', {class: `impact ${impactOf(term)}`}, termInWords(term));
     const item = el('label', {}, box, name, el('span', {class: 'num soft'}));
 
     const milder = [...this.part('terms').children].find((other) => rankOf(other.control.value) > rankOf(term));
