@@ -1,5 +1,7 @@
 // Behaviour and helpers that all pages share.
 
+export const $ = (id) => document.getElementById(id);
+
 // A menu closes on Escape, and when a click or the focus goes elsewhere.
 function closeMenus(event) {
   const isEscape = event.key === 'Escape';
@@ -16,7 +18,7 @@ for (const type of ['click', 'keyup']) document.addEventListener(type, closeMenu
 
 // The key / goes to the search box.
 document.addEventListener('keydown', (event) => {
-  const box = document.getElementById('find');
+  const box = $('find');
   const isTyping = event.target.closest?.('textarea, select, input:not([type=checkbox], [type=radio], [type=file])');
   const isText = isTyping && !(event.target === box && box.selectionStart === 0); // no name begins with /
   if (event.key !== '/' || !box || isText || event.ctrlKey || event.metaKey || event.altKey) return;
@@ -75,9 +77,7 @@ export async function copy(text) {
     return true;
   } catch {
     // the Clipboard API needs a secure context and permission
-    const box = document.createElement('textarea');
-    box.value = text;
-    box.className = 'visually-hidden';
+    const box = el('textarea', {class: 'visually-hidden'}, text);
     document.body.append(box);
     box.select();
     const done = document.execCommand('copy');
@@ -118,6 +118,23 @@ export function el(name, attributes = {}, ...children) {
   }
   e.append(...children.filter((c) => c !== null && c !== undefined));
   return e;
+}
+
+/** button returns a button that calls act, unless it is aria-disabled. */
+export function button(label, act, attributes) {
+  const b = el('button', {type: 'button', ...attributes}, label);
+  b.addEventListener('click', () => b.ariaDisabled === 'true' || act());
+  return b;
+}
+
+export function copyButton(label, text) {
+  const b = button(label, async () => flash(b, await copy(text)));
+  return b;
+}
+
+// setText leaves an unchanged text alone, so that a screen reader does not repeat it.
+export function setText(element, content) {
+  if (element.textContent !== content) element.textContent = content;
 }
 
 /** bytes formats a size. */

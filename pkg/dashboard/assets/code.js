@@ -1,8 +1,8 @@
 // Shows an API call as code in each language.
 import {base, canonical, explorerLink, languages, resolve} from './api.js';
-import {el} from './base.js';
+import {button, el, recall, remember} from './base.js';
 import {program} from './request.js';
-import {setUpTabs} from './tabs.js';
+import {connectTabs, copyOnClick, LANGUAGE} from './tabs.js';
 
 let made = 0; // makes element IDs unique
 
@@ -12,26 +12,30 @@ export function codeExamples(call) {
   const {target, body, ...sent} = resolve(call);
   const request = {...sent, url: base + target, again: canonical && canonical + target, body: body ?? ''};
 
-  const tab = (language) =>
-    el('button', {type: 'button', id: `${id}-tab-${language.id}`, 'data-tab': language.id}, language.name);
+  const status = el('p', {role: 'status', class: 'visually-hidden'});
+  const sources = new Map(); // by tab
 
-  const source = (language) =>
-    el(
-      'div',
-      {class: 'program', id: `${id}-${language.id}`, 'data-language': language.id},
-      el('pre', {tabindex: 0}, program(language, request)),
-      el('button', {type: 'button', 'data-copy': true}, 'Copy'),
-    );
+  for (const language of languages) {
+    const code = program(language, request);
+    const copy = el('button', {type: 'button', 'data-copy': true}, 'Copy');
+    copyOnClick(copy, () => code, status);
 
-  const examples = el(
-    'div',
-    {class: 'code-examples'},
-    el('div', {class: 'tabs', 'aria-label': 'Languages'}, ...languages.map(tab)),
-    ...languages.map(source),
-    el('p', {role: 'status', class: 'visually-hidden'}),
-    el('p', {}, el('a', {href: explorerLink(call)}, 'Open in the API explorer')),
-  );
+    const attributes = {class: 'program', id: `${id}-${language.id}`, 'data-language': language.id};
+    const tab = button(language.name, () => choose(tab), {id: `${id}-tab-${language.id}`, 'data-tab': language.id});
+    tab.addEventListener('click', () => remember(LANGUAGE, language.id));
+    sources.set(tab, el('div', attributes, el('pre', {tabindex: 0}, code), copy));
+  }
 
-  setUpTabs(examples);
-  return examples;
+  const tabs = [...sources.keys()];
+  const bar = el('div', {class: 'tabs', 'aria-label': 'Languages'}, ...tabs);
+  const select = connectTabs(tabs, (tab) => sources.get(tab));
+
+  function choose(chosen) {
+    select(chosen);
+    for (const [tab, source] of sources) source.classList.toggle('shown', tab === chosen);
+  }
+  choose(tabs.find((tab) => tab.dataset.tab === recall(LANGUAGE)) ?? tabs[0]);
+
+  const link = el('a', {href: explorerLink(call)}, 'Open in the API explorer');
+  return el('div', {class: 'code-examples'}, bar, ...sources.values(), status, el('p', {}, link));
 }

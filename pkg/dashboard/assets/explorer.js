@@ -1,17 +1,16 @@
 // Entry point of the explorer. It connects the request form to the other modules.
-import {bytes, count, el} from './base.js';
-import './search.js';
 import {absent, absentVariants} from './absent.js';
 import {keepInHistory, keptValues, updateMenus} from './address.js';
+import {advise, otherRegions} from './advice.js';
+import {$, bytes, count, el} from './base.js';
+import {compare} from './compare.js';
 import {cutHeading, rowsIn, skippedNote} from './heading.js';
 import {entries, lines, pasted} from './list.js';
-import {responseLink, bodyOf, limitOf, validate, permalink, program, target} from './request.js';
+import {bodyOf, limitOf, permalink, program, responseLink, target, validate} from './request.js';
 import {failed, pictureOf, send, setBusy, show} from './response.js';
-import {advise, otherRegions} from './advice.js';
-import {compare} from './compare.js';
 import {copyOnClick, setUpLanguages} from './tabs.js';
+import './search.js';
 
-const $ = (id) => document.getElementById(id);
 const form = $('request');
 const phone = matchMedia('(max-width: 37.5rem)');
 
@@ -41,12 +40,10 @@ function values() {
 
 function current() {
   const v = values();
-  const t = target(endpoint, v);
   return {
     values: v,
     method: endpoint.method,
-    target: t.target,
-    missing: t.missing,
+    ...target(endpoint, v),
     accept: format.value,
     ...bodyOf(endpoint, v, format.value),
     page: permalink(endpoint, v, format.value),
@@ -62,15 +59,9 @@ function follow() {
   $('permalink').href = $('permalink').dataset.anywhere + r.page;
   updateMenus(r.page);
   $('outdated').hidden = !lastSent || lastSent.page === r.page;
+  const request = {...r, url: data.base + r.target, again: data.canonical && data.canonical + r.target};
   for (const l of data.languages) {
-    document.querySelector(`#code [data-language="${l.id}"] pre`).textContent = program(l, {
-      method: r.method,
-      url: data.base + r.target,
-      again: data.canonical && data.canonical + r.target,
-      accept: r.accept,
-      body: r.body,
-      contentType: r.contentType,
-    });
+    document.querySelector(`#code [data-language="${l.id}"] pre`).textContent = program(l, request);
   }
   for (const f of endpoint.fields) {
     if (f.in !== 'body' || !f.repeated) continue;

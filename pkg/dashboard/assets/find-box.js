@@ -1,19 +1,28 @@
 // The search box: a combobox that suggests while the visitor types. Enter without a chosen suggestion submits the form,
 // and the results page opens the exact match. Enter therefore never depends on which suggestions have arrived.
 import {has, pageLink, request} from './api.js';
-import {count, el} from './base.js';
-import {certain, cleaned, endpointMatches, ordered, searchGenome, searchUnlogged, taskMatches} from './matches.js';
+import {$, count, el} from './base.js';
+import {
+  certain,
+  cleaned,
+  detailsOf,
+  endpointMatches,
+  ordered,
+  searchGenome,
+  searchUnlogged,
+  taskMatches,
+} from './matches.js';
 import {mayBeLogged, unloggedLink} from './own-text.js';
-import {chooseSpecies, showSpecies, shownSpecies} from './species.js';
+import {chooseSpecies, shownSpecies, showSpecies} from './species.js';
 
 const MAX_SUGGESTIONS = 8;
 const MAX_ENDPOINTS = 3;
 const TYPING_PAUSE_MS = 100;
 
-const form = document.getElementById('find-form');
-const input = document.getElementById('find');
-const list = document.getElementById('find-list');
-const status = document.getElementById('find-status');
+const form = $('find-form');
+const input = $('find');
+const list = $('find-list');
+const status = $('find-status');
 
 let matches = []; // the suggestions in the list
 let active = -1; // index of the highlighted suggestion
@@ -40,13 +49,8 @@ function highlight(index) {
 function optionFor(match, index) {
   const name = el('strong', {}, match.name);
 
-  return el(
-    'li',
-    {id: `find-option-${index}`, role: 'option'},
-    match.isGuess ? el('span', {}, 'Did you mean ', name, '?') : name,
-    el('span', {class: 'type'}, match.kind),
-    match.detail ? el('small', {}, match.detail) : null,
-  );
+  const title = match.isGuess ? el('span', {}, 'Did you mean ', name, '?') : name;
+  return el('li', {id: `find-option-${index}`, role: 'option'}, title, ...detailsOf(match));
 }
 
 // show replaces the suggestions. If there are none, the message is visible in their place.

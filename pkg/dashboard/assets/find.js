@@ -1,14 +1,15 @@
 // Entry point of the results page. It opens an exact match, and otherwise lists what the text may mean.
 import {query} from './api.js';
-import {count, el} from './base.js';
-import {listOf, section} from './match-list.js';
+import {$, count, el} from './base.js';
 import {
   certain,
   cleaned,
   endpointMatches,
   isByName,
+  listOf,
   searchGenome,
   searchUnlogged,
+  section,
   taskMatches,
   withheldTasks,
 } from './matches.js';
@@ -24,7 +25,7 @@ const MAX_RESULTS_ELSEWHERE = 5;
 
 const isOwn = !query.get('find');
 const text = cleaned(isOwn ? fragmentSubject('find') : query.get('find'));
-document.getElementById('find').defaultValue = text;
+$('find').defaultValue = text;
 
 async function otherSpecies(species) {
   const all = await allSpecies();
@@ -106,7 +107,7 @@ async function search(run, species, opensMatch) {
 }
 
 const results = panel({id: 'matches', title: 'Results'});
-document.getElementById('results').append(results.element);
+$('results').append(results.element);
 
 function searchIn(species, opensMatch) {
   results.species = species;
@@ -114,6 +115,6 @@ function searchIn(species, opensMatch) {
 }
 
 // The arrow keys change the species at each press, so a change must not leave the page.
-document.getElementById('find-form').addEventListener('specieschange', (event) => searchIn(event.detail, false));
+$('find-form').addEventListener('specieschange', (event) => searchIn(event.detail, false));
 
 if (text !== '') searchIn(await currentSpecies(), true);

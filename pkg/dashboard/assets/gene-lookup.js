@@ -2,16 +2,13 @@
 import {firstStored, has, orStored, preload, query, request} from './api.js';
 import {firstCalls} from './gene-overview.js';
 import {lookupCall} from './gene-transcripts.js';
-import {section} from './match-list.js';
-import {isByName, plainLookups, searchGenome} from './matches.js';
+import {isByName, plainLookups, searchGenome, section, symbolCall} from './matches.js';
 import {text} from './picture-data.js';
 import {search, searchCall} from './result.js';
 import {currentSpecies, likelySpecies} from './species.js';
 
 const ensemblGeneID = /^(ENS[A-Z]*G\d+)(?:\.(\d+))?$/i;
 const geneID = (result) => text(result.type === 'gene' ? result.id : result.gene_id);
-
-const symbolCall = (symbol, species) => ({endpoint: 'lookup_symbol', params: {species, symbol}});
 
 /** preloadSearch starts the first call of findGene, so that it need not wait for the list of species. */
 export function preloadSearch(subject) {
@@ -84,7 +81,13 @@ async function lookUp(p, call) {
 // lookUpGene also starts the calls of the gene's picture, which saves a round trip. transcript is the ID of one that
 // the subject names.
 function lookUpGene(p, species, id, transcript) {
-  const wanted = query.get('transcript')?.trim().replace(/^(ENS\w+)\.\d+$/, '$1') || transcript || undefined;
+  const wanted =
+    query
+      .get('transcript')
+      ?.trim()
+      .replace(/^(ENS\w+)\.\d+$/, '$1') ||
+    transcript ||
+    undefined;
   const isName = /-\d{3}$/.test(wanted); // such as BRAF-201, whose ID only the lookup tells
 
   const gene = lookUp(p, lookupCall(id, species.name));

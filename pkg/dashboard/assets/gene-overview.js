@@ -1,12 +1,11 @@
 // The tabs Overview and Variants of a gene's page. They share one list of variants.
 import {has, isMirror, localSpecies, offline} from './api.js';
-import {el} from './base.js';
+import {button, el} from './base.js';
 import {lookupCall} from './gene-transcripts.js';
 import {ShortIntrons} from './gene-variants-picture.js';
 import {fetchListing, hasListing, listingCall, showVariants, variantLink} from './gene-variants.js';
 import {isSample} from './links.js';
 import {panel} from './panel.js';
-import {button} from './picture-controls.js';
 import {count, grouped, words} from './picture-data.js';
 import {fromLookup} from './picture-features.js';
 import {Figure, styled} from './picture.js';

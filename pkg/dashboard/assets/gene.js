@@ -1,6 +1,6 @@
 // The page of a gene.
 import {pageLink, query} from './api.js';
-import {el, shellWord} from './base.js';
+import {$, el, shellWord} from './base.js';
 import {findGene, preloadSearch, similarGenes} from './gene-lookup.js';
 import {genePanels} from './gene-overview.js';
 import {relatedPanels} from './gene-related.js';
@@ -64,7 +64,7 @@ async function load(p) {
 
 function showTabs(gene, chosen) {
   const selected = chosen ?? gene.transcripts[0];
-  if (selected?.protein) document.getElementById('actions').append(proteinLink(gene, selected));
+  if (selected?.protein) $('actions').append(proteinLink(gene, selected));
 
   const [overview, variants] = genePanels(gene, chosen);
   const ofTranscripts = gene.summaryOnly

@@ -1,6 +1,6 @@
 // Entry point of the home page. It lists the species, and writes the lines for curl, R and Python.
 import {localSpecies, offline, prefix, release, releaseOf, request} from './api.js';
-import {el} from './base.js';
+import {$, el} from './base.js';
 import {allSpecies, currentSpecies, mostUsed} from './species.js';
 
 const SHOWN_SPECIES = 4;
@@ -25,7 +25,7 @@ async function showData() {
   const rows = sorted.map((s) => speciesRow({...s, ...localEntry(s.name), display_name: s.display_name}));
   const rest = rows.splice(SHOWN_SPECIES);
 
-  const held = document.getElementById('held');
+  const held = $('held');
   held.replaceChildren(el('ul', {}, ...rows));
   if (rest.length === 0) return;
 
@@ -33,7 +33,7 @@ async function showData() {
   held.append(el('details', {}, summary, el('ul', {tabindex: 0, 'aria-label': 'More species'}, ...rest)));
 }
 
-const lines = document.getElementById('lines');
+const lines = $('lines');
 const address = lines.dataset.address || location.origin + prefix;
 
 function codeRow(language, ...code) {

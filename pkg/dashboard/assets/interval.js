@@ -1,6 +1,6 @@
 // The page of an interval. Its address, heading and lists follow the view of the tracks.
 import {pageLink} from './api.js';
-import {el} from './base.js';
+import {$, el} from './base.js';
 import {panel} from './panel.js';
 import {count, grouped, number, strandName, text, words} from './picture-data.js';
 import {table} from './result-table.js';
@@ -29,7 +29,7 @@ const longestSaved = 10_000_000; // the default limit of /sequence
 const longestListed = 5_000_000; // the default limit of /overlap
 const longestMarked = 19; // a shorter interval is shown with flanks
 
-const form = document.getElementById('go-to');
+const form = $('go-to');
 const species = await startPage();
 form.elements.species.value = species.name;
 

@@ -1,6 +1,6 @@
 // Displays JSON as a collapsible tree. Collapsed branches and the tails of long lists are rendered on demand, so large
 // responses stay fast.
-import {el} from './base.js';
+import {button, count, el} from './base.js';
 
 const piece = 100; // members rendered at a time
 const open = 300; // lines rendered initially
@@ -39,28 +39,14 @@ function node(key, value, last, budget, isAlone) {
   budget.lines--;
   if (!isBranch(value)) return el('div', {class: 'leaf'}, ...label, ...leaf(value), comma);
   const list = Array.isArray(value);
-  const count = list ? value.length : Object.keys(value).length;
+  const size = list ? value.length : Object.keys(value).length;
   const [from, to] = list ? '[]' : '{}';
   const kids = el('div', {class: 'kids'});
-  const branch = el(
-    'details',
-    {},
-    el(
-      'summary',
-      {},
-      ...label,
-      from,
-      el(
-        'span',
-        {class: 'folded'},
-        ` ${count.toLocaleString('en')} ${count === 1 ? 'entry' : 'entries'} ${to}${comma}`,
-      ),
-    ),
-    kids,
-    el('div', {class: 'end'}, to + comma),
-  );
+  const folded = span('folded', ` ${count(size, 'entry', 'entries')} ${to}${comma}`);
+  const summary = el('summary', {}, ...label, from, folded);
+  const branch = el('details', {}, summary, kids, el('div', {class: 'end'}, to + comma));
   // Siblings reserve their lines first, so one deep branch cannot use up the budget.
-  if ((isAlone || !list) && budget.lines - Math.min(count, piece) >= 0) {
+  if ((isAlone || !list) && budget.lines - Math.min(size, piece) >= 0) {
     branch.open = true;
     more(kids, value, 0, budget);
   } else {
@@ -72,28 +58,34 @@ function node(key, value, last, budget, isAlone) {
 // more renders the next members of a branch.
 function more(kids, value, from, budget) {
   const keys = Array.isArray(value) ? null : Object.keys(value);
-  const count = keys ? keys.length : value.length;
-  const end = Math.min(count, from + piece);
+  const size = keys ? keys.length : value.length;
+  const end = Math.min(size, from + piece);
   budget.lines -= end - from;
   for (let i = from; i < end; i++) {
     budget.lines++;
-    kids.append(node(keys ? keys[i] : null, value[keys ? keys[i] : i], i === count - 1, budget, count === 1));
+    kids.append(node(keys ? keys[i] : null, value[keys ? keys[i] : i], i === size - 1, budget, size === 1));
   }
-  if (end === count) return;
-  const button = el(
-    'button',
-    {type: 'button', class: 'rest'},
-    `Show ${Math.min(piece, count - end).toLocaleString('en')} more of ${(count - end).toLocaleString('en')}`,
-  );
-  button.addEventListener('click', () => {
+  if (end === size) return;
+
+  const left = size - end;
+  const rest = restButton(`Show ${Math.min(piece, left)} more of ${left.toLocaleString('en')}`, () => {
     more(kids, value, end, {lines: piece});
-    const next = button.nextElementSibling;
-    button.remove();
-    const target = next.querySelector('summary') ?? next;
-    if (target === next) next.tabIndex = -1;
-    target.focus({preventScroll: true});
+    return rest.nextElementSibling.querySelector('summary') ?? rest.nextElementSibling;
   });
-  kids.append(button);
+  kids.append(rest);
+}
+
+// restButton returns a button that gives its place and its focus to the element that reveal returns.
+function restButton(label, reveal) {
+  const rest = button(label, replace, {class: 'rest'});
+
+  function replace() {
+    const target = reveal();
+    rest.remove();
+    if (!target.matches('summary')) target.tabIndex = -1;
+    target.focus({preventScroll: true});
+  }
+  return rest;
 }
 
 function leaf(value) {
@@ -103,16 +95,9 @@ function leaf(value) {
   const text = JSON.stringify(value);
   if (text.length <= long) return [span('s', text)];
   const shown = span('s', `${text.slice(0, long)}…`);
-  const button = el(
-    'button',
-    {type: 'button', class: 'rest'},
-    `Show all ${value.length.toLocaleString('en')} characters`,
-  );
-  button.addEventListener('click', () => {
+  const rest = restButton(`Show all ${count(value.length, 'character')}`, () => {
     shown.textContent = text;
-    shown.tabIndex = -1;
-    button.remove();
-    shown.focus({preventScroll: true});
+    return shown;
   });
-  return [shown, ' ', button];
+  return [shown, ' ', rest];
 }

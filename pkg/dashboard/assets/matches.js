@@ -1,8 +1,9 @@
-// Finds what a search text may mean: features of the genome, tasks and endpoints.
+// Finds and lists what a search text may mean: features of the genome, tasks and endpoints.
 //
 // A match is {name, kind, detail, href, exact, certain, byWords, isGuess}. A certain match is exact, and no other is as
 // good. byWords marks a gene that was found by its description, and isGuess one that has a similar name.
 import {firstStored, has, isMirror, localSpecies, orStored, pageLink, prefix, request, withholds} from './api.js';
+import {el} from './base.js';
 import {pasted, tidy} from './list.js';
 import {unloggedLink, variantID} from './own-text.js';
 
@@ -78,9 +79,10 @@ export function taskMatches(text, species) {
       kind: 'task',
       href: task.page ? pageLink({page: task.page, species: species.name}) : pageLink({endpoint: task.endpoint}),
       exact: phrases.includes(typed),
+      certain: phrases.includes(typed),
     });
   }
-  return matches.map((match) => ({...match, certain: match.exact}));
+  return matches;
 }
 
 let endpointRows;
@@ -194,15 +196,16 @@ export async function searchUnlogged(text, species, limit, ask) {
   );
 }
 
+export const symbolCall = (symbol, species) => ({endpoint: 'lookup_symbol', params: {species, symbol}});
+
 /** plainLookups returns the calls under which origin prefetch stores a symbol or an ID, the likeliest first. */
 export function plainLookups(name, species) {
   const byID = (id) => ({endpoint: 'lookup_id', params: {id}});
-  const bySymbol = (symbol) => ({endpoint: 'lookup_symbol', params: {species: species.name, symbol}});
 
   const upper = name.toUpperCase();
   if (/^ENS[A-Z]*\d{6,}(\.\d+)?$/.test(upper)) return [byID(upper.replace(/\.\d+$/, ''))];
 
-  return [...new Set([name, upper])].flatMap((spelling) => [bySymbol(spelling), byID(spelling)]);
+  return [...new Set([name, upper])].flatMap((spelling) => [symbolCall(spelling, species.name), byID(spelling)]);
 }
 
 // geneResult turns a response of /lookup into a result of /search. The page of a gene takes any stable ID.
@@ -223,7 +226,7 @@ async function exactResults(text, species, ask) {
   if (isVariant) return [{type: 'variant', id: text, exact: true}];
 
   const calls = [
-    {endpoint: 'lookup_symbol', params: {species: species.name, symbol: text}},
+    symbolCall(text, species.name),
     {endpoint: 'lookup_id', params: {id: entries.length === 1 ? entries[0] : text}},
   ];
 
@@ -254,3 +257,16 @@ export function ordered(matches) {
   const rank = (match) => (match.exact ? 0 : match.byWords ? 2 : 1);
   return matches.toSorted((a, b) => rank(a) - rank(b));
 }
+
+/** detailsOf returns the elements that follow the name of a match. */
+export const detailsOf = ({kind, detail}) => [el('span', {class: 'type'}, kind), detail ? el('small', {}, detail) : ''];
+
+/** listOf returns a list of links to matches. */
+export function listOf(matches) {
+  const item = (match) => el('li', {}, el('a', {href: match.href}, match.name), ' ', ...detailsOf(match));
+
+  return el('ul', {class: 'matches'}, ...matches.map(item));
+}
+
+/** section returns a title and a list, or no elements if there are no matches. */
+export const section = (title, matches) => (matches.length > 0 ? [el('h3', {}, title), listOf(matches)] : []);

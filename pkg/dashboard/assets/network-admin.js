@@ -1,11 +1,12 @@
 // Requests to the admin listener that may need its token.
+import {$} from './base.js';
 
 const tokenKey = 'mirrornet-token'; // key in sessionStorage
 
 // change sends a dialog's request and returns the JSON response. After a failure it shows the error in the dialog and
 // returns null. If the token is missing or wrong, it also shows the token field.
 export async function change(dialog, method, path, body) {
-  const part = (name) => document.getElementById(`${dialog.id}-${name}`);
+  const part = (name) => $(`${dialog.id}-${name}`);
   const token = part('token').value || sessionStorage.getItem(tokenKey);
   const headers = {'Content-Type': 'application/json', ...(token && {Authorization: `Bearer ${token}`})};
   let response, result;

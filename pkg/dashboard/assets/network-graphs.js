@@ -1,5 +1,5 @@
 // Shows the values of the traffic graph at one time, chosen by pointer or keyboard. The server draws the graph.
-import {el} from './base.js';
+import {$, el} from './base.js';
 import {pointAt} from './network-focus.js';
 
 const reach = 8; // the pointer is on a line within this many pixels
@@ -14,7 +14,7 @@ const moves = {
   End: Infinity,
 };
 
-const graph = document.getElementById('graph');
+const graph = $('graph');
 const reader = document.querySelector('.graph .reader');
 let time; // Unix time of the chosen step, if any; it stays chosen while the graph advances
 
@@ -104,7 +104,7 @@ if (reader) {
   addEventListener('refreshed', draw);
 
   // A period is shown without a reload, which would have closed its menu.
-  const periods = document.getElementById('periods');
+  const periods = $('periods');
   periods.addEventListener('click', (event) => {
     if (!event.target.closest('[data-show]')) return;
     periods.open = false;

@@ -1,5 +1,6 @@
 // Keeps the network page up to date from this node's event stream. If the stream fails, the page polls this node's
 // status. If that fails too, it polls the other regions.
+import {$, el, setText} from './base.js';
 import {say} from './network-page.js';
 
 const every = 2000; // polling interval; all times are in milliseconds
@@ -121,9 +122,9 @@ async function pollOtherRegions() {
 }
 
 function onReport(kind, text, found) {
-  const was = document.getElementById('connection').dataset.connection;
+  const was = $('connection').dataset.connection;
   if (kind !== was) connection(kind, gone && kind === 'live' ? 'Live again' : text, found.time);
-  else connection(kind, document.getElementById('connection-text').textContent, found.time);
+  else connection(kind, $('connection-text').textContent, found.time);
   if (kind === 'live') gone = false;
   changes(report, found);
   report = found;
@@ -171,13 +172,11 @@ function scheduleRefresh(now) {
 }
 
 function connection(kind, text, time) {
-  const line = document.getElementById('connection');
-  line.dataset.connection = kind;
-  document.getElementById('main').dataset.view = kind;
-  const said = document.getElementById('connection-text');
-  if (said.textContent !== text) said.textContent = text; // screen readers announce every write
+  $('connection').dataset.connection = kind;
+  $('main').dataset.view = kind;
+  setText($('connection-text'), text);
   if (time) {
-    const clock = document.getElementById('connection-time');
+    const clock = $('connection-time');
     clock.dateTime = time;
     clock.textContent = `, ${time.slice(11, 19)} UTC`;
   }
@@ -228,8 +227,6 @@ function outline(found) {
   const heading = `Working, with ${all.length - out.length} of ${all.length} regions`;
   put('#summary h1', 'draining', out.length ? heading : 'This region does not respond');
 
-  const line = Object.assign(document.createElement('p'), {className: 'lead'});
-  line.append(Object.assign(document.createElement('strong'), {textContent: causes}));
-  line.append(` This is the status from ${titleOf(found.region)}.`);
-  document.getElementById('summary').replaceChildren(document.querySelector('#summary h1'), line);
+  const line = el('p', {class: 'lead'}, el('strong', {}, causes), ` This is the status from ${titleOf(found.region)}.`);
+  $('summary').replaceChildren(document.querySelector('#summary h1'), line);
 }

@@ -1,4 +1,5 @@
 // Fetches the network page again and merges it into the document. Also sorts the tables.
+import {$, button} from './base.js';
 
 const sorted = new Map(); // table's id → {column, down}
 let shown = location.href; // URL of the displayed content
@@ -28,14 +29,14 @@ export async function show(url, {push = false, focus} = {}) {
 
 /** reveal opens the fold of the element with an ID, and returns that element. */
 export function reveal(id) {
-  const target = document.getElementById(id);
+  const target = $(id);
   target?.closest('details')?.setAttribute('open', '');
   return target;
 }
 
 /** say announces text to screen readers. If seen is true, it also displays the text briefly. */
 export function say(text, seen = false) {
-  const news = document.getElementById('news');
+  const news = $('news');
   news.textContent = text;
   news.classList.toggle('shown', seen);
   if (seen) setTimeout(() => news.classList.remove('shown'), 8000);
@@ -68,10 +69,10 @@ async function load(url) {
 
 function merge(page) {
   // The page of a single region has other parts.
-  if (!page.getElementById('map') !== !document.getElementById('map')) return location.reload();
+  if (!page.getElementById('map') !== !$('map')) return location.reload();
 
   for (const to of page.querySelectorAll('[data-live]')) {
-    const from = document.getElementById(to.id);
+    const from = $(to.id);
     if (!from) continue;
     const order = sorted.get(to.closest('table')?.id);
     if (order && to.localName === 'tbody') sort(to, order);
@@ -134,11 +135,7 @@ for (const table of document.querySelectorAll('table.sortable')) {
   const heads = [...table.tHead.rows[0].cells];
   heads.forEach((head, column) => {
     if (!head.dataset.sort) return;
-    const button = document.createElement('button');
-    button.type = 'button';
-    button.append(...head.childNodes);
-    head.append(button);
-    button.addEventListener('click', () => {
+    const sorter = button('', () => {
       const down = head.getAttribute('aria-sort') === 'ascending';
       for (const other of heads) other.removeAttribute('aria-sort');
       head.setAttribute('aria-sort', down ? 'descending' : 'ascending');
@@ -146,5 +143,7 @@ for (const table of document.querySelectorAll('table.sortable')) {
       sorted.set(table.id, order);
       sort(table.tBodies[0], order);
     });
+    sorter.replaceChildren(...head.childNodes);
+    head.append(sorter);
   });
 }

@@ -1,8 +1,9 @@
 // The purge dialog on the admin listener.
+import {$, count} from './base.js';
 import {change} from './network-admin.js';
 
-const dialog = document.getElementById('purge');
-const part = (name) => document.getElementById(`purge-${name}`);
+const dialog = $('purge');
+const part = (name) => $(`purge-${name}`);
 const signs = {confirmed: 'serving', unconfirmed: 'unreachable', unsupported: 'suspect'}; // classes of .state
 
 part('open').disabled = false;
@@ -48,8 +49,7 @@ function showReceipt({id, nodes, warnings = []}, items) {
   const confirmed = nodes.filter(({state}) => state === 'confirmed');
   const advice = missing.length ? ' The others may still serve the old responses.' : '';
   const notes = warnings.map((text) => ` ${withLine(text, items)}.`).join('');
-  const all = nodes.length === 1 ? '1 node' : `${nodes.length} nodes`;
-  part('summary').textContent = `Confirmed by ${confirmed.length} of ${all}.${advice}${notes}`;
+  part('summary').textContent = `Confirmed by ${confirmed.length} of ${count(nodes.length, 'node')}.${advice}${notes}`;
   part('summary').classList.toggle('warn', missing.length > 0 || warnings.length > 0);
   part('id').textContent = `Purge ${id}`;
   part('nodes').replaceChildren(...[...missing, ...confirmed].map(row));

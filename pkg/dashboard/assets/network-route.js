@@ -1,11 +1,12 @@
 // The "Test an address" form: shows how an address, a country or a point on the map would be routed.
+import {$, setText} from './base.js';
 import {reveal, show} from './network-page.js';
 import {place} from './network-projection.js';
 
 /** offerRouting makes the form and the map work. The page of a single region has neither. */
 export function offerRouting() {
-  const form = document.getElementById('ask');
-  const map = document.getElementById('map');
+  const form = $('ask');
+  const map = $('map');
 
   form.addEventListener('submit', (event) => {
     event.preventDefault();
@@ -40,12 +41,11 @@ export function offerRouting() {
     const error = reveal('ask-error').textContent;
     addr.toggleAttribute('aria-invalid', false);
     if (error) fail(error);
-    else document.getElementById('answer-title')?.focus({preventScroll: false});
+    else $('answer-title')?.focus();
   }
 
   function fail(text) {
-    const error = document.getElementById('ask-error');
-    if (error.textContent !== text) error.textContent = text;
+    setText($('ask-error'), text);
     addr.setAttribute('aria-invalid', 'true');
     addr.focus();
   }

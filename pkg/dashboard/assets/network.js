@@ -1,16 +1,16 @@
 // Entry point of the network page. The server renders the HTML; updates fetch the same page again.
-import './base.js';
 import './network-graphs.js';
+import {$} from './base.js';
 import {follow} from './network-live.js';
 import {refresh, reveal, show} from './network-page.js';
 import {offerRouting} from './network-route.js';
 
-if (document.getElementById('ask')) offerRouting();
-if (document.getElementById('drain')) import('./network-operate.js');
-if (document.getElementById('purge')) import('./network-purge.js');
+if ($('ask')) offerRouting();
+if ($('drain')) import('./network-operate.js');
+if ($('purge')) import('./network-purge.js');
 
 // The header's search box gets its script only when it is used.
-document.getElementById('find')?.addEventListener('focus', () => import('./find-box.js'));
+$('find')?.addEventListener('focus', () => import('./find-box.js'));
 
 follow(refresh);
 

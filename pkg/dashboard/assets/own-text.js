@@ -3,7 +3,7 @@
 // Every notation has a number or a sign after its first word, or is an ID. So typed text enters a URL only if it is one
 // name and plain words. All other text stays after "#" and in the bodies of POSTs.
 import {pageLink} from './api.js';
-import {el} from './base.js';
+import {button} from './base.js';
 
 const nameAndWords = /^[a-z][a-z\d]*(-[a-z]{2,}\d[a-z]?|(?<=\d)\.\d{0,2}|[\p{L} ,'_-]*)$/iu;
 const accession = /^([NX][MRP]_|LRG_|HGNC:|MGI:)\d*(\.\d{0,2})?$/i;
@@ -18,10 +18,7 @@ export const unloggedLink = (page, text, species) =>
   `${pageLink({page, species})}#${new URLSearchParams({[page]: text})}`;
 
 /** loggedButton opens a page whose URL has the user's text. It is no link, because browsers may prefetch those. */
-export const loggedButton = (label, params) =>
-  Object.assign(el('button', {type: 'button', id: 'logged'}, label), {
-    onclick: () => location.assign(pageLink(params)),
-  });
+export const loggedButton = (label, params) => button(label, () => location.assign(pageLink(params)), {id: 'logged'});
 
 /** fragmentSubject returns the subject after "#", and reloads the page when that changes. */
 export function fragmentSubject(page) {

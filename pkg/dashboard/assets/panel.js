@@ -1,7 +1,7 @@
 // A section of a page that loads its content from the API. It shows progress and failures, and offers its calls as
 // code.
 import {has, offline, prefix, releaseIn, releaseOf, request} from './api.js';
-import {el, shellWord} from './base.js';
+import {$, button, el, shellWord} from './base.js';
 import {codeExamples} from './code.js';
 
 const MAX_CALLS = 8; // most calls that one panel shows as code
@@ -12,9 +12,7 @@ export class NotLoaded extends Error {
 }
 
 /** sampleAdvice returns the nodes that tell what works on the sample genome. There are none for real data. */
-export const sampleAdvice = () => [
-  ...(document.getElementById('sample-advice')?.content.cloneNode(true).children ?? []),
-];
+export const sampleAdvice = () => [...($('sample-advice')?.content.cloneNode(true).children ?? [])];
 
 /** sourceOf names the assembly and the release of a species, as in "GRCh38, release 115". */
 export function sourceOf(species, release = releaseOf(species.name)) {
@@ -225,8 +223,7 @@ class Panel {
     const isBug = error instanceof TypeError || error instanceof ReferenceError;
     if (isBug) reportError(error);
 
-    const again = el('button', {type: 'button'}, 'Try again');
-    again.addEventListener('click', () => {
+    const again = button('Try again', () => {
       (this.#fold?.firstChild ?? this.#heading).focus();
       this.run();
     });

@@ -1,12 +1,6 @@
 // The controls above a picture. Each control calls redraw after a change.
-import {el} from './base.js';
+import {button, el} from './base.js';
 import {clamp, grouped, range} from './picture-data.js';
-
-export function button(label, act, attributes) {
-  const b = el('button', {type: 'button', ...attributes}, label);
-  b.addEventListener('click', () => b.getAttribute('aria-disabled') === 'true' || act());
-  return b;
-}
 
 /** enable switches a button on or off. Unlike the disabled attribute, it keeps the keyboard focus. */
 export const enable = (b, on) => b.setAttribute('aria-disabled', String(!on));

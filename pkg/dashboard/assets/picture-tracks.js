@@ -1,5 +1,6 @@
 // Shows features along the genome, with one track for each feature type. The reader can move the view and zoom.
-import {button, enable, steps} from './picture-controls.js';
+import {button} from './base.js';
+import {enable, steps} from './picture-controls.js';
 import {capital, clamp, count, facts, groupBy, isObject, objects, range} from './picture-data.js';
 import {extent, fromLookup, fromOverlap} from './picture-features.js';
 import {margin} from './picture-sheet.js';

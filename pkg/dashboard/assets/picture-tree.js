@@ -1,5 +1,6 @@
 // Draws a gene tree, or a CAFE tree of gene gains and losses.
-import {button, choice, field} from './picture-controls.js';
+import {button} from './base.js';
+import {choice, field} from './picture-controls.js';
 import {
   count,
   facts,

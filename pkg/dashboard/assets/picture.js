@@ -4,8 +4,8 @@
 // figure) returns {controls, draw, action}. draw(sheet) draws and returns the caption. action describes Enter.
 // A view that moves also has help, press, grab and zoomAt, as in picture-tracks.js. A view with isPlain has no frame,
 // title or caption on the screen, and labels the mark that the pointer or the keys have reached.
-import {el} from './base.js';
-import {button, choice} from './picture-controls.js';
+import {button, el, save, setText} from './base.js';
+import {choice} from './picture-controls.js';
 import {clamp, grouped, text} from './picture-data.js';
 import {followGestures} from './picture-gestures.js';
 import {Sheet, svg} from './picture-sheet.js';
@@ -62,11 +62,6 @@ export async function picture(kind, response, request, container, signal) {
   return figure(kind, value, parameters, container, response.headers.get('Ensembl-Data') === 'sample');
 }
 
-// setText leaves an unchanged text alone, so that a screen reader does not repeat it.
-function setText(element, content) {
-  if (element.textContent !== content) element.textContent = content;
-}
-
 // neighbour returns the nearest mark in a direction. Left and Right stay in the row, or follow a tree's branches.
 function neighbour(marks, from, [dx, dy]) {
   if (dx && from.sides) return marks.find((m) => m.key === from.sides[dx < 0 ? 0 : 1]) ?? from;
@@ -100,8 +95,8 @@ export class Figure {
     const list = choice(`${label} ${grouped(subjects.length)}`, titles, () =>
       this.open(subjects[list.control.selectedIndex]),
     );
-    const save = button('Save as SVG', () => this.save(), {'data-save': true});
-    const tools = el('div', {class: 'tools'}, titles.length > 1 ? list : null, this.controls, save);
+    const saveButton = button('Save as SVG', () => this.save(), {'data-save': true});
+    const tools = el('div', {class: 'tools'}, titles.length > 1 ? list : null, this.controls, saveButton);
     this.element = el('figure', {class: 'picture'}, tools, this.frame, this.detail, this.caption);
     figures.set(this.element, this);
 
@@ -261,8 +256,7 @@ export class Figure {
     if (this.sample) sheet.paragraph('Sample data, not for research.', {bold: true});
     const root = sheet.finish(this.title);
     root.prepend(svg('title', {}, this.title));
-    const href = URL.createObjectURL(new Blob([new XMLSerializer().serializeToString(root)], {type: 'image/svg+xml'}));
-    el('a', {href, download: `${this.title.replaceAll(',', '').replace(/\W+/g, '-').slice(0, 80)}.svg`}).click();
-    setTimeout(() => URL.revokeObjectURL(href), 60_000);
+    const file = new Blob([new XMLSerializer().serializeToString(root)], {type: 'image/svg+xml'});
+    save(file, `${this.title.replaceAll(',', '').replace(/\W+/g, '-').slice(0, 80)}.svg`);
   }
 }

@@ -1,5 +1,5 @@
 // Sends a request and displays the response.
-import {bytes, el, ms} from './base.js';
+import {$, bytes, el, ms} from './base.js';
 import {consequences, isConsequences} from './consequences.js';
 import {parse, tree} from './json.js';
 import {message, sentence} from './sentence.js';
@@ -16,13 +16,11 @@ export async function send(base, region, request, signal, progress) {
   // A unique mirror-prefer value bypasses the browser's cache. The edge does not treat it as part of the request.
   const mark = `mirror-prefer=${encodeURIComponent(region)},again-${Date.now().toString(36)}${sent++}`;
   const url = `${base}${request.target}${request.target.includes('?') ? '&' : '?'}${mark}`;
-  const options = {signal, credentials: 'omit', headers: {Accept: request.accept}};
-  if (request.method === 'POST')
-    Object.assign(options, {
-      method: 'POST',
-      body: request.body,
-      headers: {...options.headers, 'Content-Type': request.contentType},
-    });
+  const options = {method: request.method, signal, credentials: 'omit', headers: {Accept: request.accept}};
+  if (request.method === 'POST') {
+    options.body = request.body;
+    options.headers['Content-Type'] = request.contentType;
+  }
   if (performance.getEntriesByType('resource').length > 200) performance.clearResourceTimings();
   const start = performance.now();
   const response = await fetch(url, options);
@@ -30,19 +28,17 @@ export async function send(base, region, request, signal, progress) {
   const parts = [];
   let size = 0;
   let whole = true;
-  if (response.body) {
-    const reader = response.body.getReader();
-    for (;;) {
-      const {done, value} = await reader.read();
-      if (done) break;
-      parts.push(value);
-      size += value.length;
-      progress?.(size);
-      if (size > most) {
-        whole = false;
-        await reader.cancel();
-        break;
-      }
+  const reader = response.body?.getReader();
+  while (reader) {
+    const {done, value} = await reader.read();
+    if (done) break;
+    parts.push(value);
+    size += value.length;
+    progress?.(size);
+    if (size > most) {
+      whole = false;
+      await reader.cancel();
+      break;
     }
   }
   // If the browser has timings, exclude the DNS lookup and the connection setup.
@@ -51,28 +47,13 @@ export async function send(base, region, request, signal, progress) {
   });
   const timing = performance.getEntriesByName(new URL(url, location.href).href, 'resource').at(-1);
   if (timing?.responseStart > 0 && timing.requestStart > 0) ttfb = timing.responseStart - timing.requestStart;
-  return {
-    status: response.status,
-    statusText: response.statusText,
-    headers: response.headers,
-    ttfb,
-    body: new Blob(parts),
-    size,
-    whole,
-  };
+
+  const {status, statusText, headers} = response;
+  return {status, statusText, headers, ttfb, body: new Blob(parts), size, whole};
 }
 
-const $ = (id) => document.getElementById(id);
 const answer = $('answer');
 const fact = (name) => answer.querySelector(`[data-${name}]`);
-
-/** same compares two bodies byte by byte. */
-export async function same(a, b) {
-  if (a.size !== b.size) return false;
-  const [x, y] = await Promise.all([a.arrayBuffer(), b.arrayBuffer()]);
-  const [p, q] = [new Uint8Array(x), new Uint8Array(y)];
-  return p.every((byte, i) => byte === q[i]);
-}
 
 function say(name, value, text) {
   fact(name).setAttribute(`data-${name}`, value);
@@ -113,12 +94,11 @@ async function read(got, type, beginning) {
   const large = got.size > shown;
   if (large && !(got.whole && got.size <= tabled && beginning.includes('"most_severe_consequence"'))) return undefined;
   try {
-    if (type === 'application/json') return parse(large ? await got.body.text() : beginning);
-    if (type === 'application/x-ndjson')
-      return (large ? await got.body.text() : beginning)
-        .split('\n')
-        .filter((line) => line.trim())
-        .map(parse);
+    const text = large ? await got.body.text() : beginning;
+    if (type === 'application/json') return parse(text);
+
+    const lines = text.split('\n').filter((line) => line.trim());
+    if (type === 'application/x-ndjson') return lines.map(parse);
   } catch {
     /* invalid JSON is shown as text */
   }

@@ -1,6 +1,5 @@
 // The tables of the pages of a gene, a variant and an interval. They can be filtered, sorted and saved.
-import {el, save} from './base.js';
-import {button} from './picture-controls.js';
+import {$, button, el, save} from './base.js';
 import {count, grouped} from './picture-data.js';
 import {mapInSlices, sortInSlices} from './slices.js';
 import {escapeCell} from './spreadsheet.js';
@@ -95,7 +94,7 @@ export function table(noun, rows, allColumns, {filter, saved} = {}) {
   async function saveShown() {
     await updating;
 
-    const subject = document.getElementById('subject')?.textContent ?? '';
+    const subject = $('subject')?.textContent ?? '';
     const name = `${subject.slice(0, 80)} ${noun}s`.trim().replace(/[^\w.-]+/g, '_');
     save(await fileOf(shown, saved ?? textColumns), `${name}.tsv`);
   }

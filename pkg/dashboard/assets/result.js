@@ -1,6 +1,6 @@
 // What the pages of a gene, a variant and an interval share. Responses are untrusted, so values are shown as text.
 import {has, link, pageLink, query, request, shareLink} from './api.js';
-import {copy, el, flash} from './base.js';
+import {$, copy, copyButton, el, flash} from './base.js';
 import {anchor, isSample} from './links.js';
 import {NotLoaded, sourceOf} from './panel.js';
 import {objects, range, text} from './picture-data.js';
@@ -8,8 +8,6 @@ import {figure} from './picture.js';
 import {currentSpecies} from './species.js';
 import {connectTabs} from './tabs.js';
 import {locationOf} from './tiles.js';
-
-const $ = (id) => document.getElementById(id);
 
 /** startPage connects the heading's button and resolves to the page's species. */
 export async function startPage() {
@@ -79,7 +77,6 @@ export function addTabs(panels, missing = []) {
 
   function select(chosen) {
     mark(chosen);
-    for (const [tab, p] of tabs) p.element.hidden = tab !== chosen;
 
     tabs.get(chosen).open();
     showMissing();
@@ -145,9 +142,8 @@ export function fastaLink(call, fileName, label, attributes) {
 export async function sequenceView(p, call, fileName) {
   const fasta = await p.request({...call, accept: 'text/x-fasta'});
 
-  const copyButton = el('button', {type: 'button'}, 'Copy FASTA');
-  copyButton.addEventListener('click', async () => flash(copyButton, await copy(fasta)));
-  const tools = el('p', {class: 'tools'}, fastaLink(call, fileName, 'Save FASTA', {class: 'button'}), copyButton);
+  const saveLink = fastaLink(call, fileName, 'Save FASTA', {class: 'button'});
+  const tools = el('p', {class: 'tools'}, saveLink, copyButton('Copy FASTA', fasta));
 
   const {parsers} = await import('./picture-sequence.js');
   const picture = await figure('sequence', parsers['text/x-fasta'](fasta), call.params, p.body, isSample());

@@ -1,11 +1,11 @@
 // Search and keyboard navigation for the endpoint list.
-import './base.js';
+import {$, count} from './base.js';
 
 // The header's search box gets its script only when it is used.
-document.getElementById('find')?.addEventListener('focus', () => import('./find-box.js'));
+$('find')?.addEventListener('focus', () => import('./find-box.js'));
 
-const input = document.getElementById('search');
-const list = document.getElementById('list');
+const input = $('search');
+const list = $('list');
 const home = input?.form.getAttribute('action'); // of this dataset
 
 const keywordsIn = (page) =>
@@ -49,8 +49,8 @@ function filter() {
       document.querySelector(`.topics a[href="#${CSS.escape(section.firstChild.id)}"]`).hidden = section.hidden;
     }
   }
-  document.getElementById('found').textContent = `${found} of ${total} ${total === 1 ? 'endpoint' : 'endpoints'}`;
-  const nothing = document.getElementById('nothing');
+  $('found').textContent = `${found} of ${count(total, 'endpoint')}`;
+  const nothing = $('nothing');
   nothing.hidden = found > 0;
   nothing.querySelector('span').textContent = input.value.trim();
 }

@@ -24,7 +24,7 @@ const unquote = (s) => {
 };
 
 /** took returns the duration of a Server-Timing metric in milliseconds, or undefined. */
-export function took(field, metric) {
+function took(field, metric) {
   for (const part of (field ?? '').split(',')) {
     const [name, ...parameters] = part.split(';').map((p) => p.trim());
     const dur = parameters.find((p) => p.startsWith('dur='));

@@ -1,6 +1,6 @@
 // The dataset's species, and the visitor's choice among them.
 import {localSpecies, pageSpecies, promptly, query, request} from './api.js';
-import {el, recall, remember} from './base.js';
+import {$, el, recall, remember} from './base.js';
 
 const REMEMBERED = 'mirror_species';
 const LONGEST_IN_BOX = 7; // letters of a name that fit into the header's search box
@@ -113,7 +113,7 @@ export async function shownSpecies() {
 export function showSpecies(species) {
   shown = species;
 
-  const field = document.getElementById('find-species');
+  const field = $('find-species');
   if (field) {
     field.value = species.name;
     const isNamed = species.name !== 'homo_sapiens' && species.display_name.length <= LONGEST_IN_BOX;

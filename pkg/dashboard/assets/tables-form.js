@@ -1,13 +1,11 @@
 // The form of the tables page. The catalogue says which columns and filters each table has.
 import {endpoint, isUnloaded, request} from './api.js';
-import {count, el} from './base.js';
+import {$, count, el, setText} from './base.js';
 import {headingLines, skippedNote} from './heading.js';
 import {columnKinds} from './kinds.js';
 import {pasted} from './list.js';
 import {textOf} from './tables-file.js';
 import {likelyIDs, readIDs} from './tables-ids.js';
-
-const $ = (id) => document.getElementById(id);
 
 const mediaTypes = {tsv: 'text/tab-separated-values', csv: 'text/csv', ndjson: 'application/x-ndjson'};
 
@@ -188,7 +186,7 @@ function readList() {
   list.likely = list.ids.slice(titleLines).flatMap(likelyIDs);
 
   const sentence = list.problem ? '' : `${amountNote(list)} ${skippedNote(headings)}`.trim();
-  if ($('ids-count').textContent !== sentence) $('ids-count').textContent = sentence;
+  setText($('ids-count'), sentence);
   offerColumns(list.choices, wanted);
 
   $('open-file').hidden = text !== '';

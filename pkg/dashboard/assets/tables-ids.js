@@ -95,11 +95,8 @@ export async function* rowsOf(response) {
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
 
-  for (;;) {
-    const {done, value} = await reader.read();
-    if (done) break;
-
-    const lines = (rest + value).split('\n');
+  for (let read = await reader.read(); !read.done; read = await reader.read()) {
+    const lines = (rest + read.value).split('\n');
     rest = lines.pop();
     for (const line of lines) yield JSON.parse(line);
   }

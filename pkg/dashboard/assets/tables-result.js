@@ -1,6 +1,6 @@
 // Shows the first rows of a table, and what became of a list of IDs.
 import {pageLink} from './api.js';
-import {copy, el, flash, save} from './base.js';
+import {button, copyButton, el, save} from './base.js';
 import {looksLikeDate} from './tables-ids.js';
 import {connectTabs} from './tabs.js';
 
@@ -106,11 +106,6 @@ export function conversionReport({rowCount, byMatch, ambiguous}, frame) {
     panes.set(tab, pane);
   }
 
-  function choose(chosen) {
-    mark(chosen);
-    for (const [tab, pane] of panes) pane.hidden = tab !== chosen;
-  }
-
   add('All rows', rowCount, frame);
   for (const [doubt, [title]] of Object.entries(doubts)) {
     const inputs = doubt === 'ambiguous' ? ambiguous : byMatch.get(doubt);
@@ -119,7 +114,7 @@ export function conversionReport({rowCount, byMatch, ambiguous}, frame) {
 
   const tabs = [...panes.keys()];
   const bar = el('div', {class: 'tabs doubts', 'aria-label': 'Results of the list'}, ...tabs);
-  const mark = connectTabs(tabs, (tab) => panes.get(tab));
+  const choose = connectTabs(tabs, (tab) => panes.get(tab));
   choose(tabs[0]);
 
   return [bar, ...panes.values()];
@@ -133,14 +128,11 @@ function inputList(doubt, inputs) {
   const sentence = el('p', {}, advice, date ? ` “${date}” ${dateCause}` : '');
 
   const text = `${inputs.join('\n')}\n`;
-  const copyButton = el('button', {type: 'button'}, 'Copy');
-  copyButton.addEventListener('click', async () => flash(copyButton, await copy(text)));
-  const saveButton = el('button', {type: 'button'}, 'Save as text');
-  saveButton.addEventListener('click', () => save(text, `${id}.txt`));
+  const saveButton = button('Save as text', () => save(text, `${id}.txt`));
 
   const listed = inputs.slice(0, mostListed);
   const rest = inputs.length > mostListed ? ` and ${(inputs.length - mostListed).toLocaleString('en')} more` : '';
 
-  const head = el('div', {class: 'head'}, sentence, el('div', {class: 'tools'}, copyButton, saveButton));
+  const head = el('div', {class: 'head'}, sentence, el('div', {class: 'tools'}, copyButton('Copy', text), saveButton));
   return el('div', {id, class: 'frame inputs'}, head, el('pre', scrolling(title), listed.join(', ') + rest));
 }

@@ -2,14 +2,12 @@
 //
 // The address holds everything except the list of IDs, which is sent only in the body of a POST.
 import {ApiError, link, pageLink, query, send} from './api.js';
-import {count, el, save} from './base.js';
+import {$, count, el, save} from './base.js';
 import {NotLoaded, panel, sourceOf} from './panel.js';
 import {chooseSpecies} from './species.js';
 import {fillForm, readForm, suggest} from './tables-form.js';
 import {rowsOf, sumUp} from './tables-ids.js';
 import {conversionReport, emptyColumns, fastaPreview, sheet} from './tables-result.js';
-
-const $ = (id) => document.getElementById(id);
 
 const previewRows = 50;
 const previewRecords = 10;

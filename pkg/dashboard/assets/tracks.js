@@ -1,8 +1,9 @@
 // The panel with the tracks of a sequence, which loads tiles as the reader moves.
 import {offline, pageLink, request} from './api.js';
+import {$, button} from './base.js';
 import {isSample} from './links.js';
 import {panel} from './panel.js';
-import {button, choice} from './picture-controls.js';
+import {choice} from './picture-controls.js';
 import {count, facts, number} from './picture-data.js';
 import {fromOverlap} from './picture-features.js';
 import {letterWidth} from './picture-track-shapes.js';
@@ -10,7 +11,7 @@ import {browse} from './picture-tracks.js';
 import {Figure} from './picture.js';
 import {Proteins} from './proteins.js';
 import {hasVariants, requestLoaded} from './result.js';
-import {Tiles, lengthOf, locationOf, overlaps} from './tiles.js';
+import {lengthOf, locationOf, overlaps, Tiles} from './tiles.js';
 
 const settleTime = 200; // milliseconds without a movement before tiles are fetched
 const mostBases = 200; // a longer view has no track of bases
@@ -290,7 +291,7 @@ export function tracksPanel(options) {
 
 /** flanked returns an interval with some room around it. For a few bases, their letters fit on the screen. */
 export function flanked({start, end}) {
-  const letters = Math.min(100, document.getElementById('main').clientWidth / (1.5 * letterWidth));
+  const letters = Math.min(100, $('main').clientWidth / (1.5 * letterWidth));
   const length = lengthOf({start, end});
   const flank = Math.floor(Math.max(length / 20, (letters - length) / 2));
   return {start: start - flank, end: end + flank};

@@ -4,7 +4,7 @@
 // position or known ID may enter one. It reaches an upstream server only after the user has agreed.
 import {ownVariantLink} from './annotate-link.js';
 import {pageLink} from './api.js';
-import {el} from './base.js';
+import {$, el} from './base.js';
 import {fragmentSubject} from './own-text.js';
 import {subjectOf} from './result.js';
 
@@ -29,7 +29,7 @@ export async function question(p, species) {
   const button = el('button', {type: 'button', id: 'agree', class: 'main'}, `Send to ${service.upstream}`);
   button.addEventListener('click', () => {
     hasAgreed = true;
-    document.getElementById('main').focus();
+    $('main').focus();
     p.run();
   });
 

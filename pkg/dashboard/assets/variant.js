@@ -1,5 +1,6 @@
 // The page of a variant.
 import {isMirror, refuses, releaseIn, request, withMANE} from './api.js';
+import {$} from './base.js';
 import {rolesOf} from './consequence-terms.js';
 import {ownConsequences} from './consequences.js';
 import {loggedButton} from './own-text.js';
@@ -26,7 +27,7 @@ addPanels(panel({id: 'summary', title: 'Summary', bare: true, load}));
 
 if (isOwn && subject) {
   const button = loggedButton('Open with tracks (logged)', {variant: subject, species: species.name});
-  document.getElementById('actions').prepend(button);
+  $('actions').prepend(button);
 }
 
 async function load(p) {
