@@ -73,13 +73,9 @@ export function sheet(columns, rows, species, ambiguous = []) {
   const view = el('div', scrolling('Rows of the table'), table);
   const frame = el('div', {id: 'rows', class: 'frame'}, view);
 
-  function countCutColumns() {
-    const edge = frame.getBoundingClientRect().right;
-    frame.dataset.more = titles.filter((title) => title.getBoundingClientRect().right > edge).length;
-    if (frame.dataset.more === '0') delete frame.dataset.more;
-  }
-  view.addEventListener('scroll', countCutColumns);
-  new ResizeObserver(countCutColumns).observe(view);
+  const markCut = () => frame.toggleAttribute('data-more', view.scrollLeft + view.clientWidth < view.scrollWidth - 1);
+  view.addEventListener('scroll', markCut);
+  new ResizeObserver(markCut).observe(view);
 
   return frame;
 }

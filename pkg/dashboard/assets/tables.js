@@ -87,13 +87,16 @@ function announce(heading, sentence = '') {
 }
 
 function announceFound({inputCount, byMatch}, {likely}) {
-  const asked = inputCount - (byMatch.get('heading')?.length ?? 0);
-  const found = asked - (byMatch.get('not_found')?.length ?? 0);
+  const amount = (match) => byMatch.get(match)?.length ?? 0;
+  const asked = inputCount - amount('heading');
+  const found = asked - amount('not_found');
   const all = count(asked, new Set(likely).size < likely.length ? 'distinct ID' : 'ID');
   const marks = found < asked ? ', and marks each ID that was not found' : '';
+  const rowless = amount('no_rows') + amount('too_many');
+  const lack = rowless > 0 ? `The table has no values for ${count(rowless, 'found ID')}. ` : '';
 
   if (found === 0) announce(`Found none of ${all}`, 'Check that this is the species of your list.');
-  else announce(`Found ${found.toLocaleString('en')} of ${all}`, `The download keeps your order${marks}.`);
+  else announce(`Found ${found.toLocaleString('en')} of ${all}`, `${lack}The download keeps your order${marks}.`);
 }
 
 function addressOf({table, format, filters, columns, hasOwnColumns, call}) {

@@ -180,7 +180,7 @@ func testWholeTable(t *testing.T, c *chromium) {
 	p.choose("#format", "csv")
 	p.shows("#lead", "The table has")
 	p.shows("#filters-set", "protein_coding, chr22:50,600,000-50,800,000, canonical")
-	p.until("the sheet tells that it scrolls", `document.querySelector('#rows').dataset.more > 0`)
+	p.until("the sheet tells that it scrolls", `document.querySelector('#rows').hasAttribute('data-more')`)
 	p.review("tables")
 
 	shown := p.text("#preview table")

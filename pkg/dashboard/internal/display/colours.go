@@ -13,6 +13,9 @@ var bandColours = [...]int{11, 5, 9, 3, 4, 7, 2, 10, 8, 1, 6, 12}
 
 const bands = len(bandColours)
 
+// spareBands lend their colours in this order. The first, in the Pacific, is least likely to get a region of its own.
+var spareBands = []int{0, 7, 2, 11, 8, 10, 1, 4, 5, 9, 3, 6}
+
 // regionColours gives the first name in each band that band's colour, so a region in another band never changes it.
 // The other regions take free colours.
 func regionColours(regions []status.Region) map[region.Name]int {
@@ -33,19 +36,10 @@ func regionColours(regions []status.Region) map[region.Name]int {
 		}
 	}
 
-	// Each search begins on the other side of the world, so regions of different bands rarely want the same colour.
 	for _, r := range others {
-		band := (bandOf(r) + bands/2) % bands
-		for uses[band] > slices.Min(uses[:]) {
-			band = (band + 1) % bands
-		}
-		take(r.Name, band)
+		take(r.Name, slices.MinFunc(spareBands, func(a, b int) int { return uses[a] - uses[b] }))
 	}
 	return colours
 }
 
-// bandOf returns an index of bandColours. A region without a location counts as one at longitude 0.
-func bandOf(r status.Region) int {
-	longitude := cmp.Or(r.Location, &status.Location{}).Lon
-	return max(int(longitude+180), 0) / 30 % bands
-}
+func bandOf(r status.Region) int { return max(int(r.Location.Lon+180), 0) / 30 % bands }

@@ -24,8 +24,8 @@ func TestNewRegionRecoloursNoOther(t *testing.T) {
 		colour int
 	}{
 		{regionAt("useast", -77.5), 3}, {regionAt("europe", 0.2), 2}, {regionAt("asia", 103.8), 1},
-		{regionAt("brazil", -46.6), 4}, {regionAt("africa", 36.8), 10}, {regionAt("frankfurt", 8.7), 11},
-		{regionAt("uswest", -122.7), 5}, {regionAt("china", 116.4), 7}, {status.Region{Name: "lab"}, 9},
+		{regionAt("seoul", 127), 6}, {regionAt("tokyo", 139.7), 11}, {regionAt("brazil", -46.6), 4},
+		{regionAt("africa", 36.8), 10}, {regionAt("uswest", -122.7), 5}, {status.Region{Name: "unplaced"}, 9},
 	} {
 		regions = append(regions, added.Region)
 		want[added.Name] = added.colour

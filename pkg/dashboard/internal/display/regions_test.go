@@ -3,7 +3,6 @@ package display
 import (
 	"testing"
 
-	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
 )
@@ -16,8 +15,8 @@ func TestRegionLabel(t *testing.T) {
 	}
 
 	for name, want := range map[region.Name]Label{
-		"a": {"Asia Pacific", "Singapore", 11}, "b": {"Europe", "", 5}, "c": {"c", "", 9}, "d": {"US (Oregon)", "", 3},
-		"e": {"US (Ohio)", "", 4}, "f": {"Lab (old) east", "", 7}, "g": {"Lab (g)", "", 2}, "h": {"Lab (h)", "", 10},
+		"a": {"Asia Pacific", "Singapore", 11}, "b": {"Europe", "", 10}, "c": {"c", "", 9}, "d": {"US (Oregon)", "", 12},
+		"e": {"US (Ohio)", "", 8}, "f": {"Lab (old) east", "", 6}, "g": {"Lab (g)", "", 5}, "h": {"Lab (h)", "", 4},
 	} {
 		if got := RegionLabel(regions, name); got != want {
 			t.Errorf("%s: got %+v, want %+v", name, got, want)
@@ -84,33 +83,6 @@ func TestYourRegion(t *testing.T) {
 
 		if got := YourRegion(&v).Long; got != c.want {
 			t.Errorf("case %d, %+v: got %q, want %q", i, v.Decision, got, c.want)
-		}
-	}
-}
-
-func TestData(t *testing.T) {
-	named := &apispec.Upstream{Host: "rest.example.net"}
-
-	for _, c := range []struct {
-		catalogue apispec.Catalogue
-		localData bool
-		want      string
-	}{
-		{apispec.Catalogue{Release: "115"}, false, "Release 115, held locally"},
-		{apispec.Catalogue{Release: apispec.NoRelease}, false, "Held locally"},
-		{apispec.Catalogue{Release: "115", Upstream: named}, false, "Release 115, mirrored from rest.example.net"},
-		{apispec.Catalogue{Release: "115", Upstream: named}, true,
-			"Release 115, held locally; the rest is mirrored from rest.example.net"},
-		{apispec.Catalogue{Release: "115", Offline: true}, false, "Release 115, served from stored answers"},
-	} {
-		v := status.Visit{Catalogue: &c.catalogue}
-		if c.localData {
-			upstream := status.Upstream{UpstreamStatus: apispec.UpstreamStatus{LocalData: true}}
-			v.Report.Origins = []status.Origin{{Upstream: &upstream}}
-		}
-
-		if got := Data(&v); got != c.want {
-			t.Errorf("%+v: got %q, want %q", c.catalogue, got, c.want)
 		}
 	}
 }

@@ -22,9 +22,7 @@ var home = frame.Parse(homeTemplate)
 
 // These follow home.js and species.js of the dashboard.
 var (
-	mostUsed    = []string{"homo_sapiens", "mus_musculus", "rattus_norvegicus", "danio_rerio", "saccharomyces_cerevisiae"}
-	commonNames = []string{"Human", "Mouse", "Rat", "Zebrafish", "Yeast"}
-
+	mostUsed = []string{"homo_sapiens", "mus_musculus", "rattus_norvegicus", "danio_rerio", "saccharomyces_cerevisiae"}
 	contents = []struct{ group, word string }{{"core", "genes"}, {"variation", "variants"}, {"funcgen", "regulation"}}
 )
 
@@ -86,9 +84,9 @@ func (p homePage) Activity() string {
 	case len(rows) == 0:
 		return "running"
 	case len(rows) == 1:
-		return "serving " + rows[0].FullName
-	case len(rows) == 2 && rows[0].FullName != rows[1].FullName:
-		return "serving " + rows[0].FullName + " and " + rows[1].FullName
+		return "serving " + rows[0].Name
+	case len(rows) == 2 && rows[0].Name != rows[1].Name:
+		return "serving " + rows[0].Name + " and " + rows[1].Name
 	}
 	return "serving " + words.Count(len(p.local), "species", "species")
 }
@@ -101,17 +99,15 @@ func (p homePage) Example() string {
 	return offer.ExamplePath(p.catalogue)
 }
 
-type speciesRow struct{ Name, FullName, Version, Contents string }
+type speciesRow struct{ Name, Version, Contents string }
 
 func (p homePage) Species() (rows []speciesRow) {
 	for _, s := range p.local[:min(len(p.local), shownSpecies)] {
-		name := cmp.Or(s.DisplayName, s.Name)
 		held := nameContents(func(group string) bool { return slices.Contains(s.Groups, group) })
-		row := speciesRow{Name: name, FullName: name, Version: s.Assembly, Contents: held}
+		row := speciesRow{Name: cmp.Or(s.DisplayName, s.Name), Version: s.Assembly, Contents: held}
 
-		if i := slices.Index(mostUsed, s.Name); i >= 0 {
-			row.Name = commonNames[i]
-			row.FullName = strings.ToUpper(s.Name[:1]) + strings.ReplaceAll(s.Name[1:], "_", " ")
+		if slices.Contains(mostUsed, s.Name) {
+			row.Name = strings.ToUpper(s.Name[:1]) + strings.ReplaceAll(s.Name[1:], "_", " ")
 		}
 		if own := p.catalogue.SpeciesReleases[s.Name]; own != "" && own != apispec.NoRelease {
 			row.Version += ", release " + own

@@ -35,7 +35,7 @@ func TestHomePage(t *testing.T) {
 		"two species": {catalogue: catalogue{Species: two, SpeciesReleases: map[string]string{"yeast": "110"}},
 			has: "serving Homo sapiens and &lt;Yeast&gt;<|R64, release 110|genes, variants|Not loaded: regulation", lacks: " more<"},
 		"many species": {catalogue: catalogue{Species: append(many, one...)},
-			has: "serving 316 species|Human|and 312 more", lacks: "species_3"},
+			has: "serving 316 species|Homo sapiens|and 312 more", lacks: "species_3"},
 		"sample": {catalogue: catalogue{Species: two, Data: apispec.SampleData},
 			has: "serving a sample genome|not for research|origin load", lacks: "your data"},
 		"mirror of the sample": {catalogue: catalogue{Upstream: upstream, Data: apispec.SampleData},
