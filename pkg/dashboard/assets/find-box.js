@@ -12,7 +12,7 @@ import {
   searchUnlogged,
   taskMatches,
 } from './matches.js';
-import {mayBeLogged, unloggedLink} from './own-text.js';
+import {mayBeLogged, mayBeVariant, unloggedLink} from './own-text.js';
 import {chooseSpecies, shownSpecies, showSpecies} from './species.js';
 
 const MAX_SUGGESTIONS = 8;
@@ -156,7 +156,7 @@ form.addEventListener('submit', (event) => {
   const chosen = matches[active] ?? (answered === text ? certain(matches) : undefined);
 
   const species = form.elements.species.value;
-  const href = mayBeLogged(text) ? pageLink({find: text, species}) : unloggedLink('find', text, species);
+  const href = mayBeVariant(text) ? unloggedLink('find', text, species) : pageLink({find: text, species});
 
   event.preventDefault();
   if (text !== '') open(chosen ?? {href});

@@ -79,8 +79,8 @@ async function search(run, species, opensMatch) {
   }
 
   if (features[0]?.isUnlogged) {
-    const button = loggedButton('Search as a name or position', {find: text, species: species.name});
-    const reason = 'This may be part of a variant, so it has entered no log. A full search enters the server’s log.';
+    const button = loggedButton('Search as a name', {find: text, species: species.name});
+    const reason = 'This may be a variant, so it has entered no log. A full search enters the server’s log.';
     return [el('p', {role: 'status'}, reason), el('p', {}, button), listOf(features)];
   }
 

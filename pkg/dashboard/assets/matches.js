@@ -5,7 +5,7 @@
 import {firstStored, has, isMirror, localSpecies, orStored, pageLink, prefix, request, withholds} from './api.js';
 import {el} from './base.js';
 import {pasted, tidy} from './list.js';
-import {unloggedLink, variantID} from './own-text.js';
+import {isVariant, mayBeVariant, unloggedLink} from './own-text.js';
 
 /** cleaned returns a search text without typographic characters, surrounding quotes and extra spaces. */
 export const cleaned = (text) =>
@@ -167,33 +167,31 @@ export async function searchGenome(text, species, limit, ask = request) {
   const matches = found.results.map((result) => matchOf(result, species));
 
   // A note, such as one about another version of the ID, must be read before the page is opened.
-  if (matches.length > 0) matches[0].certain = found.unambiguous && found.notes.length === 0;
+  const mayBeName = matches[0]?.kind === 'variant' && text.includes(' ') && !mayBeVariant(text); // histone H2A
+  if (matches.length > 0) matches[0].certain = found.unambiguous && found.notes.length === 0 && !mayBeName;
 
   const suggestions = (found.suggestions ?? []).map((result) => ({...matchOf(result, species), isGuess: true}));
   return {matches, suggestions, notes: found.notes, exactOnly: found.exact_only};
 }
 
-// These only choose the page that Enter opens. A variant that they miss is offered in a list.
-const change = /\b[cgmnpr]\.|\d.*[>/]|\d([\W_]+[ACGTN]+){2}\b|:\d+:\w*:|[ :]([a-z]|[a-z]{3})\d+[a-z*=]/i;
 const twoPositions = /^[\w.-]+[: ]+(\d[\d,.]*[kmb]*)(?:[ _–-]+|\.\.)(?!\1\b)\d[\d,.]*[kmb]*(:[-+]?1?)?$/i;
 
 /** searchUnlogged is searchGenome for a text that must enter no URL, and reach no upstream server. */
 export async function searchUnlogged(text, species, limit, ask) {
   const only = (match, certain) => ({matches: [{...match, exact: true, certain}], suggestions: [], notes: []});
-  if (twoPositions.test(text)) return only(matchOf({type: 'interval', id: text}, species), true);
+  if (twoPositions.test(text)) return only(matchOf({type: 'interval', id: text}, species), false);
 
-  // NKX2-1 and RS1 are genes.
-  if (!change.test(text) && (!isMirror || localSpecies.some(({name}) => name === species.name))) {
+  // NKX2-1 and S100P are genes.
+  if (!isVariant(text) && (!isMirror || localSpecies.some(({name}) => name === species.name))) {
     const call = {endpoint: 'lookup_symbol_post', params: {species: species.name}, body: {symbols: [text]}};
     const [gene] = Object.values(await ask({...call, headers: {'Ensembl-Forward': 'never'}}).catch(() => ({})));
     if (gene) return searchGenome(text, species, limit, ask);
   }
 
+  if (!mayBeVariant(text)) return {matches: [], suggestions: [], notes: ['Press Enter to search.']};
+
   const href = unloggedLink('variant', text, species.name);
-  return only(
-    {name: text, kind: 'look up as a variant', href, isUnlogged: true},
-    change.test(text) || variantID.test(text),
-  );
+  return only({name: text, kind: 'look up as a variant', href, isUnlogged: true}, isVariant(text));
 }
 
 export const symbolCall = (symbol, species) => ({endpoint: 'lookup_symbol', params: {species, symbol}});
@@ -222,8 +220,7 @@ async function exactResults(text, species, ask) {
     return [{type: 'interval', id: `${sequence}:${start}-${end}`, exact: true}];
   }
 
-  const isVariant = /^rs\d+$|:[cgmnpr]\.|:\d+:[ACGT]*:[ACGT]*$/i.test(text);
-  if (isVariant) return [{type: 'variant', id: text, exact: true}];
+  if (isVariant(text)) return [{type: 'variant', id: text, exact: true}];
 
   const calls = [
     symbolCall(text, species.name),

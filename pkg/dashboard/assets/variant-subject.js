@@ -3,7 +3,7 @@
 // A variant in the query is public. One after "#" is the user's own. Servers log URLs, so neither that variant nor its
 // position or known ID may enter one. It reaches an upstream server only after the user has agreed.
 import {ownVariantLink} from './annotate-link.js';
-import {pageLink} from './api.js';
+import {isMirror, pageLink} from './api.js';
 import {$, el} from './base.js';
 import {fragmentSubject} from './own-text.js';
 import {subjectOf} from './result.js';
@@ -20,6 +20,7 @@ let hasAgreed = false;
 
 /** question resolves to the nodes that ask for consent, or to null if the page may send. Their button reruns p. */
 export async function question(p, species) {
+  if (isOwn && isMirror) p.note('“Open with tracks (logged)” also finds an answer that this mirror has stored.');
   if (!isOwn || hasAgreed) return null;
 
   const {findService} = await import('./annotate-service.js');

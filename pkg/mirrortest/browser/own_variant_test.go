@@ -150,7 +150,7 @@ func testTypedVariant(t *testing.T, c *chromium) {
 
 	for _, step := range []struct{ text, selector, want string }{
 		{ownVariant, "#known", "rs699"},
-		{"chr7:43810", "#matches", "no log"},
+		{"chr7:43810 C", "#matches", "no log"},
 		{"BRAF R600H", "#consequences", "missense"},
 		{"BRAF p.Arg", "#summary[data-state=failed]", "BRAF p.Arg"},
 		{"rs699", "#known", "rs699"},
@@ -165,13 +165,17 @@ func testTypedVariant(t *testing.T, c *chromium) {
 	p.visit(c.url(europe, sampleData+"/network"))
 	eval[bool](p, `(addEventListener('focus', (event) => event.stopPropagation(), true), true)`)
 	p.focusOn("#find")
-	p.keys("7:43810" + kb.Enter)
+	p.keys("7:43810 C" + kb.Enter)
 	eval[bool](p, `(import(new URL('find-box.js', document.querySelector('script[src]').src)), true)`)
 	p.shows("#matches", "no log")
 	p.review("find-unlogged")
 	p.keepsOwnVariant()
 
 	p.click("#logged")
+	p.until("the text is in the query", `location.search.includes('43810')`)
+
+	p.openHome(sampleData)
+	p.typeAndEnter("7:43810")
 	p.arrives("interval=7:43810-43810")
 
 	// This gene's name could be the start of a variant.
