@@ -19,12 +19,19 @@ export const rolesIn = (cells) => ({
   mane_plus_clinical: cells.MANE_PLUS_CLINICAL,
 });
 
+/** altOf returns the ALT that a row's allele stands for. That allele lacks a first base that all alleles share. */
+export function altOf(ref, alts, allele) {
+  const isTrimmed = alts.every((other) => other === '*' || other[0] === ref[0]);
+  const whole = isTrimmed && alts.find((other) => (other.slice(1).toUpperCase() || '-') === allele && other !== '*');
+  return alts.length === 1 ? alts[0] : whole || allele;
+}
+
 export class Results {
   done = 0; // variants of the input that were answered
   annotated = 0; // those of them with consequences
   skipped = 0; // those in which the server saw no variant
-  list = []; // results in input order: {variant, site, codes, warnings, error, firstRow, endRow}
-  entries = []; // one for all results of a variant: {firstRow, endRow, worstRow, worst, terms, problems}
+  list = []; // results in input order: {variant, site, sequence, start, codes, warnings, error, firstRow, endRow}
+  entries = []; // one for all results of a variant: {firstRow, endRow, mainRow, worstRow, worst, terms, problems}
   serious = 0; // entries with a high or moderate impact
   problems = new Map(); // by code: {count, examples}
 
@@ -74,10 +81,11 @@ export class Results {
 
     const endRow = this.rows.length;
     const worstRow = this.worstOf({firstRow, endRow});
+    const mainRow = this.worstOf({firstRow, endRow}, (row) => this.featureOf[row].isMain) ?? worstRow;
     const worst = this.effectOf[worstRow];
     const terms = this.termsOf({firstRow, endRow});
 
-    this.entries.push({firstRow, endRow, worstRow, worst, terms, problems: results.flatMap(problemsOf)});
+    this.entries.push({firstRow, endRow, mainRow, worstRow, worst, terms, problems: results.flatMap(problemsOf)});
     if (worst.isSerious) this.serious++;
   }
 
@@ -106,7 +114,8 @@ export class Results {
   #addResult(variant, {site, rows, codes, warnings, error}) {
     const firstRow = this.rows.length;
     const endRow = firstRow + rows.length;
-    const result = {variant, site: variant.site ?? site, codes, warnings, error, firstRow, endRow};
+    const [sequence, start] = (variant.site ?? site).split('\t', 2);
+    const result = {variant, site: variant.site ?? site, sequence, start, codes, warnings, error, firstRow, endRow};
     if (variant.id) result.site = result.site.split('\t').with(2, variant.id).join('\t');
     this.list.push(result);
 
@@ -203,8 +212,18 @@ export class Results {
       `${site.replace('\t', ':')} ${variant.sent} ${knownAs(firstRow)} ${knownAs(endRow - 1)}`;
 
     const features = new Set(all.filter((feature) => feature.names.some((name) => unversioned.has(name))));
-    const results = new Set(pattern ? this.list.filter((result) => pattern.test(describe(result))) : []);
-    return (row) => features.has(this.featureOf[row]) || (results.size > 0 && results.has(this.resultOf[row]));
+    const found = new Uint8Array(this.rows.length);
+    for (const result of pattern ? this.list.filter((result) => pattern.test(describe(result))) : []) {
+      found.fill(1, result.firstRow, result.endRow);
+      if (result.error || !result.site.includes(',')) continue;
+
+      const [, , , ref, alts] = result.site.split('\t');
+      for (let row = result.firstRow; row < result.endRow; row++) {
+        const own = altOf(ref, alts.split(','), unescapeCell(this.column('Allele')(row)));
+        found[row] = pattern.test(describe(result).replaceAll(alts, own));
+      }
+    }
+    return (row) => found[row] === 1 || features.has(this.featureOf[row]);
   }
 }
 
@@ -212,7 +231,7 @@ export class Results {
 function patternOf(word) {
   const literal = word.replace(/\W/g, '\\$&');
   const [, sequence, start, ref = '', alt] = /^(\w+)-(\d+)(?:-(\w+)(?:-(\w+))?)?-?$/.exec(word) ?? [];
-  return start ? `${literal}|^${sequence}:${start}\t.*\t${ref}${alt ? `\t(?:\\S+,)?${alt}\\b` : ''}` : literal;
+  return start ? `${literal}|^${sequence}:${start}\t[^\t]*\t${ref}${alt ? `\t(?:\\S+,)?${alt}\\b` : ''}` : literal;
 }
 
 function problemsOf({error, codes}) {

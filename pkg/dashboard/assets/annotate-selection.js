@@ -9,7 +9,7 @@ export class Selection {
 
   // Each of these counts the variants that pass all filters but its own.
   byTerm = new Map();
-  byWorst = new Map(); // by their most severe effect
+  byWorst = new Map(); // by their most severe effect in the rows that the text names
 
   /** transcripts is one, all, main or worst. It chooses among the rows of a variant, and never removes a variant. */
   constructor(results, {chosenTerms, chosenImpacts, text, problem, transcripts}) {
@@ -19,6 +19,9 @@ export class Selection {
 
     this.results = results;
     this.transcripts = transcripts;
+    this.isNamed = isNamed ?? (() => true);
+    this.keepsAllRows = !isNamed && chosenTerms.size === 0;
+    this.worstOf = (entry) => (isNamed ? results.effectOf[results.worstOf(entry, isNamed)] : entry.worst);
     this.competes = (row) => (!isNamed || isNamed(row)) && hasTerm(results.effectOf[row].terms);
     this.isMain = (row) => results.featureOf[row].isMain && this.competes(row);
 
@@ -28,8 +31,9 @@ export class Selection {
       const terms = isNamed ? results.termsOf(entry, isNamed) : entry.terms;
       if (!terms) continue;
 
-      if (hasTerm(terms)) increase(this.byWorst, entry.worst);
-      if (chosenImpacts.size > 0 && !chosenImpacts.has(impacts[entry.worst.level])) continue;
+      const worst = this.worstOf(entry);
+      if (hasTerm(terms)) increase(this.byWorst, worst);
+      if (chosenImpacts.size > 0 && !chosenImpacts.has(impacts[worst.level])) continue;
 
       for (const term of terms) increase(this.byTerm, term);
       if (hasTerm(terms)) this.entries.push(entry);
@@ -38,32 +42,36 @@ export class Selection {
 
   /** leadOf returns the first row of a variant. */
   leadOf(entry) {
+    if (this.keepsAllRows) return this.transcripts === 'worst' ? entry.worstRow : entry.mainRow;
     const main = this.transcripts === 'worst' ? undefined : this.results.worstOf(entry, this.isMain);
     return main ?? this.results.worstOf(entry, this.competes);
   }
 
   /**
-   * rowsOf returns the rows of a variant as {shown, others}. Its worst impact is shown whatever the filters are. So is
-   * the worst among the rows that pass them, and a high or moderate impact of each allele on each gene.
+   * rowsOf returns the rows of a variant as {shown, others}. The worst impact of the named alleles is always shown. So is
+   * the main row of each allele, and of each gene with a high or moderate impact, and a more severe row beside it.
    */
   rowsOf(entry) {
     const {results, transcripts} = this;
     const {effectOf, featureOf, resultOf} = results;
-    const alleleOf = results.column('Allele');
-    const subjectOf = (row) => `${resultOf[row].site} ${alleleOf(row)} ${featureOf[row].gene}`;
+    const basesOf = results.column('Allele');
+    const alleleOf = (row) => `${resultOf[row].site} ${basesOf(row)}`;
+    const geneOf = (row) => `${alleleOf(row)} ${featureOf[row].gene}`;
 
     const rows = Array.from({length: entry.endRow - entry.firstRow}, (_, i) => entry.firstRow + i);
     rows.sort((a, b) => results.severityOf(a) - results.severityOf(b));
 
-    const lead = this.leadOf(entry);
     const competing = rows.filter(this.competes);
-    const shown = new Set([lead]);
-    if (entry.worst.level < effectOf[competing[0]].level) shown.add(entry.worstRow);
-    if (effectOf[competing[0]].level < effectOf[lead].level) shown.add(competing[0]);
+    const shown = new Set([this.leadOf(entry)]);
+    const named = new Set(rows.filter(this.isNamed).map(alleleOf));
+    const worst = rows.find((row) => named.has(alleleOf(row)));
+    if (effectOf[worst].level < effectOf[competing[0]].level) shown.add(worst);
 
     const serious = competing.filter((row) => effectOf[row].isSerious);
-    for (const own of groupBy(serious, subjectOf).values()) {
-      if (!own.includes(lead) || effectOf[own[0]].level < effectOf[lead].level) shown.add(own[0]);
+    for (const own of [...groupBy(competing, alleleOf).values(), ...groupBy(serious, geneOf).values()]) {
+      const main = transcripts === 'worst' ? own[0] : (own.find(this.isMain) ?? own[0]);
+      shown.add(main);
+      if (effectOf[own[0]].level < effectOf[main].level) shown.add(own[0]);
     }
 
     for (const row of competing) {

@@ -1,7 +1,7 @@
 // Shows the rows of an annotated file in the table of consequences.js.
 import {standalone} from './annotate-colons.js';
 import {ownVariantLink} from './annotate-link.js';
-import {rolesIn} from './annotate-results.js';
+import {altOf, rolesIn} from './annotate-results.js';
 import {inputOf} from './annotate-save.js';
 import {pageLink} from './api.js';
 import {count, el} from './base.js';
@@ -12,15 +12,10 @@ const mostLines = 30; // of a closed variant, because a long deletion can remove
 
 const inWords = (codes) => codes.replaceAll(',', ', ').replaceAll('_', ' ');
 
-// nameOf returns CHROM-POS-REF-ALT for one allele of a result. That allele lacks a first base that all alleles share.
+// nameOf returns CHROM-POS-REF-ALT for one allele of a result.
 function nameOf(result, allele) {
   const [sequence, start, , ref, alt] = result.site.split('\t');
-  if (result.error || !alt) return inputOf(result);
-
-  const alts = alt.split(',');
-  const isTrimmed = alts.every((other) => other === '*' || other[0] === ref[0]);
-  const whole = isTrimmed && alts.find((other) => (other.slice(1).toUpperCase() || '-') === allele && other !== '*');
-  return [sequence, start, ref, alts.length === 1 ? alt : whole || allele].join('-');
+  return result.error || !alt ? inputOf(result) : [sequence, start, ref, altOf(ref, alt.split(','), allele)].join('-');
 }
 
 // lineOf returns a row with the field names of /vep's JSON, which the columns read.
@@ -108,12 +103,10 @@ function variantBody(entry, selection, drawRow) {
 }
 
 // positionKey orders rows by sequence and position.
-function positionKey(results) {
-  const place = new Map();
-  const byPosition = sortedBy(results.list, ({site}) => parseInt(site.split('\t', 2)[1]) || '');
-  for (const result of sortedBy(byPosition, ({site}) => site.split('\t', 1)[0])) place.set(result, place.size);
-
-  return (row) => place.get(results.resultOf[row]);
+function positionKey({list, resultOf}) {
+  const sequences = sortedBy(new Set(list.map(({sequence}) => sequence)), String);
+  const offsets = new Map(sequences.map((name, i) => [name, i * 2 ** 32]));
+  return (row) => offsets.get(resultOf[row].sequence) + (parseInt(resultOf[row].start) || 0);
 }
 
 function numberKey(cellOf) {
@@ -144,11 +137,11 @@ export function resultTable(results, selected) {
   let sorted;
   function arrange(column, descending) {
     const keyOf = sortKeys[column.name]?.(results);
-    sorted = sortedBy(selected().entries, ({worst}) => worst.rank, descending && !keyOf);
+    sorted = sortedBy(selected().entries, (entry) => selected().worstOf(entry).rank, descending && !keyOf);
 
     // A score may stand only in the line of a more severe transcript.
-    const firstKey = (row, {worstRow}) => keyOf(keyOf(row) === '' ? worstRow : row);
-    if (keyOf) sorted = sortedBy(sorted, (entry) => firstKey(selected().leadOf(entry), entry), descending);
+    const orWorst = (key, {worstRow}) => (key === '' ? keyOf(worstRow) : key);
+    if (keyOf) sorted = sortedBy(sorted, (entry) => orWorst(keyOf(selected().leadOf(entry)), entry), descending);
 
     const piece = selected().transcripts === 'all' ? 10 : 50;
     return {piece, about: count(sorted.length, 'variant'), length: sorted.length, line: (i) => sorted[i]};

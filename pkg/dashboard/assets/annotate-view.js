@@ -68,8 +68,8 @@ export class ResultsView {
     return this.element.querySelector(`#${id}`);
   }
 
-  /** update shows the results as they stand. The table keeps its length only if the filters are the same. */
-  update(hasSameFilters = false) {
+  /** update shows the results as they stand. It can keep the table's length, or the whole table for its reader. */
+  update({keepsLength, keepsTable} = {}) {
     const ticked = (id) => new Set([...this.part(id).querySelectorAll(':checked')].map((box) => box.value));
     const [chosenTerms, chosenImpacts] = ['terms', 'tiles'].map(ticked);
     const text = this.part('filter-text').value.trim();
@@ -82,7 +82,7 @@ export class ResultsView {
     this.showTerms(chosenTerms);
 
     const focused = document.activeElement;
-    this.table?.refresh(hasSameFilters);
+    if (!keepsTable) this.table?.refresh(keepsLength);
     if (!focused.isConnected) document.getElementById(focused.id)?.focus({preventScroll: true});
     if (!this.table) {
       this.table = resultTable(results, () => this.selection);
@@ -91,6 +91,7 @@ export class ResultsView {
 
     this.part('clear-filters').hidden = !text && !problem && chosenTerms.size + chosenImpacts.size === 0;
     this.part('save-tsv').textContent = results.isComplete ? 'Save table as TSV' : 'Save incomplete TSV';
+    this.part('save-tsv').classList.toggle('main', results.isComplete);
     this.part('save-vcf').disabled = !results.isComplete;
   }
 
@@ -129,10 +130,10 @@ export class ResultsView {
 
     for (const tile of this.part('tiles').children) {
       const own = commonFirst.filter(([{level}]) => impacts[level] === tile.control.value);
-      const names = [...new Set(own.map(([{terms}]) => termInWords(terms[0])))];
+      const names = [...new Set(own.map(([{terms}]) => termInWords(terms[0]).replaceAll(' ', '\u00a0')))];
 
       tile.querySelector('b').textContent = own.reduce((sum, [, variants]) => sum + variants, 0).toLocaleString('en');
-      tile.querySelector('small').textContent = names.slice(0, 2).join(', ') + (names.length > 2 ? ', …' : '');
+      tile.querySelector('small').textContent = this.results.isComplete ? names.join(', ') : 'so far';
     }
     this.part('tiles').hidden = this.results.annotated === 0;
   }
@@ -174,7 +175,7 @@ export class ResultsView {
   }
 
   async saveTable() {
-    this.update(true); // results or typed text may be newer than the table
+    this.update({keepsLength: true}); // results or typed text may be newer than the table
 
     const name = `${this.stem}.${this.results.isComplete ? 'consequences' : 'incomplete'}.tsv`;
     save(await tableFile(this.selection, this.table.entries()), name);

@@ -38,6 +38,7 @@ function show(state, message, label, step) {
 
   action.hidden = !label;
   action.textContent = label ?? '';
+  action.classList.toggle('main', label === 'Continue');
   action.onclick = step;
   if (hadFocus && !label) heading.focus();
 }
@@ -234,9 +235,8 @@ class Job {
         return;
       }
 
-      const isReadingTable = Boolean(document.activeElement?.closest('#table'));
-      if (results.rows.length > growthPerUpdate * rowsShown && !isReadingTable) {
-        this.showResults();
+      if (results.rows.length > growthPerUpdate * rowsShown) {
+        this.showResults({keepsTable: Boolean(document.activeElement?.closest('#table'))});
         rowsShown = results.rows.length;
       }
     }
@@ -250,7 +250,7 @@ class Job {
     this.run();
   }
 
-  showResults() {
+  showResults({keepsTable} = {}) {
     const hasResults = this.results?.done > 0;
     showProgress(hasResults ? this.results : null);
     if (!hasResults) return;
@@ -264,7 +264,7 @@ class Job {
       showForm(this.results.annotated === 0);
       if (!document.activeElement.matches('#find, #job-action')) heading.focus();
     }
-    this.view.update(true);
+    this.view.update({keepsLength: true, keepsTable});
   }
 }
 

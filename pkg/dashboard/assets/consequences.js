@@ -114,8 +114,10 @@ function consequence({v, c, found}) {
 
   const impact = impacts.includes(c.impact) ? c.impact : impactOf(found[0]);
   const telling = found.filter((term, i) => i === 0 || impactOf(term) !== 'MODIFIER');
-  const title = `${found.join(', ')} (${impact.toLowerCase()} impact)`;
-  return [el('span', {class: `impact ${impact}`, title}, telling.map(termInWords).join(', '))];
+  const word = `${impact.toLowerCase()} impact`;
+  const title = `${found.join(', ')} (${word})`;
+  const sign = el('span', {class: 'hide', role: 'img', 'aria-label': word});
+  return [el('span', {class: `impact ${impact}`, title}, sign, telling.map(termInWords).join(', '))];
 }
 
 const shortBiotypes = new Map([
@@ -128,12 +130,13 @@ function transcript({c, transcriptLink}) {
   const [reference] = text(c.hgvsc).split(':');
   const id = reference.startsWith(`${feature(c)}.`) ? reference : feature(c);
   const roles = rolesOf(c);
+  const badges = roles[0] === 'MANE Select' ? ['MANE'] : roles;
   const biotype = shortBiotypes.get(c.biotype) ?? text(c.biotype);
   const factors = list(c.transcription_factors).map(text).join(', ');
 
   return [
     linked(id, transcriptLink),
-    roles.length > 0 && el('span', {class: 'badge', title: roles.join(', ')}, roles[0].replace(' Select', '')),
+    ...badges.map((badge) => el('span', {class: 'badge', title: roles.join(', ')}, badge)),
     small(biotype.replaceAll('_', ' '), c.motif_name, factors, c.pick && 'picked'),
   ];
 }

@@ -87,7 +87,7 @@ func testAnnotateImpacts(t *testing.T, c *chromium) {
 
 	// This variant is upstream of the MANE transcript, and missense in another.
 	p.click("[value=MODERATE]")
-	for _, text := range []string{"22-45502250-A-T", "FBLN1", "ENST00000327858.11"} {
+	for _, text := range []string{"FBLN1", "22-45502250-A-T"} {
 		p.paste("#filter-text", text)
 		if !strings.Contains(p.takeTable(file), "p.Thr5Ser") {
 			t.Errorf("the table for %s lacks the more severe row", text)
