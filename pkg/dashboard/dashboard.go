@@ -76,19 +76,15 @@ func New() (*Pages, error) {
 
 	p.research = map[string]*template.Template{}
 	for _, page := range append([]research.Page{{Name: "home"}}, research.Pages...) {
-		if p.research[page.Name], err = p.parseResearch(page); err != nil {
+		text, err := research.Templates.ReadFile(page.Name + ".tmpl")
+		if err == nil {
+			p.research[page.Name], err = p.parse(string(text))
+		}
+		if err != nil {
 			return nil, fmt.Errorf("dashboard: %s page: %w", page.Name, err)
 		}
 	}
 	return p, nil
-}
-
-func (p *Pages) parseResearch(page research.Page) (*template.Template, error) {
-	text, err := research.Templates.ReadFile(page.Name + ".tmpl")
-	if err != nil {
-		return nil, err
-	}
-	return p.parse(string(text))
 }
 
 // parse combines the layout with the template of one page.

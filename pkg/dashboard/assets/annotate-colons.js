@@ -28,25 +28,26 @@ export function standalone(variant, site) {
   return colonName(variant)?.alt ? [sequence, position, ref, alt].join('-') : variant.sent;
 }
 
+/** basesOf resolves to {query, seq} for each region that exists. */
+export const basesOf = (species, regions, signal, headers) =>
+  request({endpoint: 'sequence_region_post', params: {species}, headers, body: {regions}}, {signal}).catch((error) => {
+    if (error.status !== 400) throw error;
+    return []; // the annotation tells what is wrong with the positions
+  });
+
 // fittingReadings returns for each name the numbers from which its position can count. A name may be null.
 async function fittingReadings(species, names, headers, signal) {
   const regions = [...new Set(names.filter(Boolean).map(({region}) => region))];
-  const basesOf = new Map();
+  const genome = new Map();
 
   for (let from = 0; from < regions.length; from += mostRegions) {
-    const body = {regions: regions.slice(from, from + mostRegions)};
-    const call = {endpoint: 'sequence_region_post', params: {species}, headers, body};
-
-    const found = await request(call, {signal}).catch((error) => {
-      if (error.status !== 400) throw error;
-      return []; // the annotation tells what is wrong with the positions
-    });
-    for (const {query, seq} of found) basesOf.set(query, seq);
+    const found = await basesOf(species, regions.slice(from, from + mostRegions), signal, headers);
+    for (const {query, seq} of found) genome.set(query, seq);
   }
 
   return names.map((name) => {
     const readings = name?.alt ? [0, 1] : [0];
-    return readings.filter((from) => basesOf.get(name?.region)?.startsWith(name.ref, 1 - from));
+    return readings.filter((from) => genome.get(name?.region)?.startsWith(name.ref, 1 - from));
   });
 }
 

@@ -6,10 +6,10 @@
 // escaped cells of a consequence. Both are joined by tabs. The service of this server adds source, the lines of a VCF
 // header that name its version, data and options. callFor(text) returns the endpoint and body that annotate one variant
 // as JSON.
-import {majorityLines, withoutColons} from './annotate-colons.js';
+import {basesOf, majorityLines, withoutColons} from './annotate-colons.js';
 import {assemblyLines, mostVariants} from './annotate-input.js';
 import {fields, resultOf} from './annotate-json.js';
-import {ApiError, prefix, request, send, withMANE} from './api.js';
+import {ApiError, prefix, send, withMANE} from './api.js';
 import {unescapeCell} from './spreadsheet.js';
 
 const options = {canonical: 1, hgvs: 1, numbers: 1};
@@ -139,11 +139,7 @@ async function referencesDiffer(species, variants, signal) {
   );
   if (stated.size === 0) return false;
 
-  const call = {endpoint: 'sequence_region_post', params: {species}, body: {regions: [...stated.keys()]}};
-  const found = await request(call, {signal}).catch((error) => {
-    if (error.status !== 400) throw error;
-    return []; // the annotation tells what is wrong with the positions
-  });
+  const found = await basesOf(species, [...stated.keys()], signal);
 
   const checked = found.filter(({query, seq}) => /^[ACGT]{2}$/.test(seq + stated.get(query)?.ref));
   const differing = checked.filter(({query, seq}) => seq !== stated.get(query).ref);

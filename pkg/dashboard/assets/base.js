@@ -28,11 +28,6 @@ document.addEventListener('keydown', (event) => {
   box.select();
 });
 
-document.addEventListener('click', async (event) => {
-  const button = event.target.closest?.('[data-copy-row]');
-  if (button) flash(button, await copy(button.closest('.code-row').querySelector('pre').textContent));
-});
-
 // A link to another region or dataset keeps the current query and fragment, which scripts may have changed.
 function keepPage(event) {
   const link = event.target.closest?.('[data-keeps-page] a');
@@ -87,13 +82,11 @@ export async function copy(text) {
 }
 
 /** flash briefly shows on a Copy button whether copying worked. */
-export function flash(button, done) {
-  button.dataset.label ??= button.textContent;
-  button.textContent = done ? 'Copied' : 'Not allowed';
-  clearTimeout(button.timer);
-  button.timer = setTimeout(() => {
-    button.textContent = button.dataset.label;
-  }, 2000);
+export function flash(control, done) {
+  control.dataset.label ??= control.textContent;
+  control.textContent = done ? 'Copied' : 'Not allowed';
+  clearTimeout(control.timer);
+  control.timer = setTimeout(() => setText(control, control.dataset.label), 2000);
 }
 
 /** save offers a Blob or a text as a download. */

@@ -17,7 +17,7 @@ export function codeExamples(call) {
 
   for (const language of languages) {
     const code = program(language, request);
-    const copy = el('button', {type: 'button', 'data-copy': true}, 'Copy');
+    const copy = el('button', {type: 'button'}, 'Copy');
     copyOnClick(copy, () => code, status);
 
     const attributes = {class: 'program', id: `${id}-${language.id}`, 'data-language': language.id};

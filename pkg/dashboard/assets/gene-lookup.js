@@ -39,10 +39,8 @@ export async function similarGenes(species, subject, signal) {
 
   const genes = found.matches.filter((match) => match.kind === 'gene');
   const candidates = [...found.suggestions, ...genes];
-  return section(
-    candidates.some(isByName) ? 'Did you mean' : 'Genes with these words in their description',
-    candidates,
-  );
+  const title = candidates.some(isByName) ? 'Did you mean' : 'Genes with these words in their description';
+  return section(title, candidates);
 }
 
 // findStored finds a gene at a mirror that cannot ask its upstream server.

@@ -2,10 +2,10 @@
 import {has, isMirror, offline, pageLink, request, withholds} from './api.js';
 import {isSample, referenceLink} from './links.js';
 import {NotLoaded, panel} from './panel.js';
-import {capital, number, objects, text, words} from './picture-data.js';
+import {capital, number, objects, sentence, strings, text, words} from './picture-data.js';
 import {figure} from './picture.js';
 import {table} from './result-table.js';
-import {hasPhenotypes, hasVariants, notLoaded, notice, sentence, strings} from './result.js';
+import {hasPhenotypes, hasVariants, notice, notLoaded} from './result.js';
 import {allSpecies, lacks} from './species.js';
 
 // A mirror pays for each call with its quota, and an offline one has stored only what a reader would ask for.

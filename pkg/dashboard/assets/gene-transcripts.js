@@ -112,6 +112,7 @@ export function transcriptsPanel(gene, selected) {
 /** sequencesPanel shows one sequence of one transcript at a time. */
 export function sequencesPanel(gene, selected) {
   const describe = (t) => `${t.name} (${t.protein ? count(t.protein.length, 'amino acid') : t.biotype})`;
+  const change = () => sequences.run();
   const transcripts = choice('Transcript', gene.transcripts.map(describe), change, gene.transcripts.indexOf(selected));
   const types = choice('Sequence', Object.values(kinds), change);
 
@@ -128,10 +129,6 @@ export function sequencesPanel(gene, selected) {
 
     const type = allTypes[types.control.selectedIndex];
     return sequenceView(p, sequenceCall(gene, transcript, type), `${transcript.name}.${type}`);
-  }
-
-  function change() {
-    sequences.run();
   }
 
   const sequences = panel({id: 'sequences', title: 'Sequences', lazy: true, load});

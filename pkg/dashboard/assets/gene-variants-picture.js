@@ -247,13 +247,11 @@ function columnsOf(view, variants) {
   const length = (view.step * view.span) / view.width;
   const inView = variants.filter((v) => v.at >= view.start && v.at <= view.start + view.span);
 
-  const columns = Array.from(
-    groupBy(inView, (v) => Math.floor(v.at / length)),
-    ([i, list]) => {
-      const at = (i + 0.5) * length;
-      return {at, x: view.x(at), variants: list, uncrowded: list.reduce((n, v) => n + !v.isCrowded, 0)};
-    },
-  );
+  const byColumn = groupBy(inView, (v) => Math.floor(v.at / length));
+  const columns = Array.from(byColumn, ([i, list]) => {
+    const at = (i + 0.5) * length;
+    return {at, x: view.x(at), variants: list, uncrowded: list.reduce((n, v) => n + !v.isCrowded, 0)};
+  });
   return columns.sort((a, b) => a.at - b.at);
 }
 

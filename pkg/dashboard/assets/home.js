@@ -1,6 +1,6 @@
 // Entry point of the home page. It lists the species, and writes the lines for curl, R and Python.
 import {localSpecies, offline, prefix, release, releaseOf, request} from './api.js';
-import {$, el} from './base.js';
+import {$, copyButton, el} from './base.js';
 import {allSpecies, currentSpecies, mostUsed} from './species.js';
 
 const SHOWN_SPECIES = 4;
@@ -44,7 +44,7 @@ function codeRow(language, ...code) {
     {class: 'code-row', 'data-language': language},
     el('h3', {}, language),
     el('pre', {tabindex: 0}, before, el('b', {}, address), after),
-    el('button', {type: 'button', 'data-copy-row': true}, 'Copy'),
+    copyButton('Copy', code.join('\n')),
   );
 }
 

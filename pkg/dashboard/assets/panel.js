@@ -35,15 +35,9 @@ function notStoredNotice(error) {
     advice = [' The ', el('a', {href: `${prefix}/network`}, 'network page'), ' shows when that server is back.'];
   } else if (what) {
     const prefetch = ['origin prefetch --upstream UPSTREAM --cache-dir mirror/', ...flags].join(' ');
-    advice = [
-      el(
-        'details',
-        {},
-        el('summary', {}, 'For its operator'),
-        'Add it, where UPSTREAM is the upstream server’s URL and mirror/ is the cache folder: ',
-        el('code', {}, `echo ${shellWord(what)} | ${prefetch}`),
-      ),
-    ];
+    const how = 'Add it, where UPSTREAM is the upstream server’s URL and mirror/ is the cache folder: ';
+    const command = el('code', {}, `echo ${shellWord(what)} | ${prefetch}`);
+    advice = [el('details', {}, el('summary', {}, 'For its operator'), how, command)];
   }
   return el('div', {class: 'notice'}, error.message, ...advice);
 }
@@ -62,7 +56,6 @@ class Panel {
 
   #heading;
   #fold; // the details element of a lazy panel
-  #tab; // the button of a panel that is a tab
   #count = el('span', {class: 'badge', hidden: true});
   #note = el('p', {class: 'remark'});
   #progress = el('p', {class: 'soft loading', hidden: true}, 'Loading…');
@@ -90,12 +83,12 @@ class Panel {
 
     if (lazy) {
       this.#fold = el('details', {}, el('summary', {}, this.#heading), ...parts);
-      this.#fold.addEventListener('toggle', () => this.#start());
+      this.#fold.addEventListener('toggle', () => this.start());
       this.element.append(this.#fold);
     } else {
       this.element.append(this.#heading, ...parts);
     }
-    this.#start();
+    this.start();
   }
 
   /** signal is aborted when the next run begins. */
@@ -108,11 +101,9 @@ class Panel {
     return this.#fold ? this.#fold.open : !this.element.hidden;
   }
 
-  /** open unfolds a lazy panel, or selects its tab. */
-  open() {
-    if (this.#fold) this.#fold.open = true;
-    if (!this.isShown) this.#tab.click();
-    this.#start();
+  /** start loads a panel when it is first shown. */
+  start() {
+    if (this.#load && !this.#running && this.isShown) this.run();
   }
 
   /** asTab turns a lazy panel into a hidden tab panel, and returns its tab. */
@@ -124,8 +115,7 @@ class Panel {
 
     this.element.replaceChildren(this.#heading, ...parts);
     this.element.hidden = true;
-    this.#tab = el('button', {type: 'button', id: `tab-${this.element.id}`}, this.title, ' ', this.#count);
-    return this.#tab;
+    return el('button', {type: 'button', id: `tab-${this.element.id}`}, this.title, ' ', this.#count);
   }
 
   /** setCount writes a number on the panel's tab. undefined removes it. */
@@ -187,20 +177,14 @@ class Panel {
   #during(signal) {
     return {
       signal,
-      element: this.element,
       body: this.body,
       request: (call) => this.request(call, signal),
       showCalls: (...calls) => signal.aborted || this.showCalls(...calls),
       run: (load) => this.run(load),
-      open: () => this.open(),
       setCount: (n) => signal.aborted || this.setCount(n),
       note: (...content) => signal.aborted || this.note(...content),
       release: () => this.#release,
     };
-  }
-
-  #start() {
-    if (this.#load && !this.#running && this.isShown) this.run();
   }
 
   #setState(state) {

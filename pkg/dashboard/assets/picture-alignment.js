@@ -15,8 +15,7 @@ import {
   text,
   words,
 } from './picture-data.js';
-import {isProtein, residuePainter} from './picture-residues.js';
-import {margin, measure, shorten} from './picture-sheet.js';
+import {isProtein, margin, measure, residuePainter, shorten} from './picture-sheet.js';
 
 const step = 10; // width of a column
 const mostRows = 250;

@@ -1,4 +1,4 @@
-// The controls above a picture. Each control calls redraw after a change.
+// The controls of a picture: those above it, and gestures. Each control calls redraw after a change.
 import {button, el} from './base.js';
 import {clamp, grouped, range} from './picture-data.js';
 
@@ -57,4 +57,57 @@ export function pager(total, size, redraw, {step = size, first, direction = 1} =
   place(0);
   if (total > size) page.controls.push(steps(previous, next), ...(first === undefined ? [] : [position]));
   return page;
+}
+
+const leastDrag = 5; // pixels; a shorter movement is a click
+
+/**
+ * followGestures connects a Figure's frame to its current view, if that view can move. See browse
+ * in picture-tracks.js for grab and zoomAt. hold(true) runs when a drag begins, and hold(false) when it ends.
+ */
+export function followGestures(figure) {
+  const {frame} = figure;
+  let drag = null;
+  let dragged = false;
+
+  frame.addEventListener('pointerdown', (event) => {
+    dragged = false;
+    const onScrollBar = event.target === frame;
+    if (!figure.view.grab || !event.isPrimary || event.button !== 0 || onScrollBar) return;
+
+    drag = {pointer: event.pointerId, from: event.clientX, moveBy: figure.view.grab()};
+    frame.setPointerCapture(event.pointerId);
+  });
+
+  // Browsers send at most one pointermove for each frame.
+  frame.addEventListener('pointermove', (event) => {
+    if (drag?.pointer !== event.pointerId) return;
+
+    const distance = event.clientX - drag.from;
+    const begins = !dragged && Math.abs(distance) >= leastDrag;
+    if (begins) figure.hold(true);
+
+    dragged ||= begins;
+    if (dragged) drag.moveBy(distance);
+  });
+
+  frame.addEventListener('lostpointercapture', (event) => {
+    if (event.target !== frame) return;
+
+    drag = null;
+    if (dragged) figure.hold(false);
+  });
+
+  // The click at the end of a drag selects nothing.
+  frame.addEventListener('click', (event) => dragged && event.stopImmediatePropagation());
+
+  // A touchpad reports a pinch as the wheel with Ctrl. The wheel alone scrolls as usual.
+  const zoom = (event) => {
+    if (!event.ctrlKey || !figure.view.zoomAt) return;
+
+    event.preventDefault();
+    const factor = event.deltaY > 0 ? 1.15 : 1 / 1.15;
+    figure.view.zoomAt(event.clientX - frame.getBoundingClientRect().x, factor);
+  };
+  frame.addEventListener('wheel', zoom, {passive: false});
 }

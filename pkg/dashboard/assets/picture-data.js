@@ -11,6 +11,12 @@ export const printable = (s) => s.replace(/[\p{Cc}\p{Cs}\p{Bidi_Control}\ufffe\u
 /** text returns a string or number as a name of at most 200 characters, and '' for other types. */
 export const text = (v) => (typeof v === 'string' || typeof v === 'number' ? printable(String(v).slice(0, 200)) : '');
 
+/** sentence is like text, but keeps a long description or allele whole. */
+export const sentence = (v) => (typeof v === 'string' ? v : text(v));
+
+/** strings returns the texts in a list. A single value counts as a list of one. */
+export const strings = (v) => [v].flat().map(sentence).filter(Boolean);
+
 /** number returns a number, which the API may send as a string. Other values and huge numbers give NaN. */
 export function number(v) {
   const n = typeof v === 'number' ? v : typeof v === 'string' && v !== '' ? Number(v) : NaN;

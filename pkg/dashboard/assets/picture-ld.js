@@ -27,13 +27,11 @@ export function subjects(value, parameters) {
     return [
       {title: title(`${id1} and ${id2}`), open: (redraw) => rows(pairs, 'population', (p) => p.population, redraw)},
     ];
-  return Array.from(
-    groupBy(pairs, (p) => p.population),
-    ([population, list]) => ({
-      title: title(id || region, population),
-      open: (redraw) => (id ? rows(list, 'variant', (p) => (p.b === id ? p.a : p.b), redraw) : matrix(list, redraw)),
-    }),
-  );
+  const byPopulation = groupBy(pairs, (p) => p.population);
+  return Array.from(byPopulation, ([population, list]) => ({
+    title: title(id || region, population),
+    open: (redraw) => (id ? rows(list, 'variant', (p) => (p.b === id ? p.a : p.b), redraw) : matrix(list, redraw)),
+  }));
 }
 
 // A value of 0 keeps some colour, to differ from a missing pair.

@@ -1,8 +1,6 @@
-// Draws the ruler and the tracks of picture-tracks.js.
-import {capital, clamp, count, facts, grouped, range, roundStep, strandName} from './picture-data.js';
-import {residuePainter} from './picture-residues.js';
-import {margin, measure, shorten} from './picture-sheet.js';
-import {Legend} from './picture-track-legend.js';
+// Draws the ruler, the tracks and the legend of picture-tracks.js.
+import {capital, clamp, count, facts, groupBy, grouped, range, roundStep, strandName} from './picture-data.js';
+import {margin, measure, residuePainter, shorten} from './picture-sheet.js';
 import {drawFeature, isGenic, letterWidth, nounOf, styleOf} from './picture-track-shapes.js';
 
 const mostFeatures = 500; // a track with more features in view shows their density
@@ -228,4 +226,52 @@ function drawDensity(sheet, view, features) {
     sheet.mark(x, sheet.y, width, room, describe, {act: () => view.zoomTo(bin)});
   });
   sheet.y += room + 4;
+}
+
+const byName = new Intl.Collator('en').compare;
+
+/** Legend gives each shape its colour, so it names what is drawn and nothing else. */
+class Legend {
+  #entries = new Map();
+
+  /** use lists a symbol below the name of its group, and returns its colour. See Sheet.symbol for the forms. */
+  use({group = '', colour}, label, form = 'swatch') {
+    this.#entries.set(`${group}\n${label}`, {group, colour, label, form});
+    return colour;
+  }
+
+  /** draw writes the legend in the unused space. Its order does not depend on the order of the drawing. */
+  draw(sheet) {
+    if (this.#entries.size === 0) return;
+
+    const entries = [...this.#entries.values()].sort((a, b) => byName(b.group, a.group) || byName(a.label, b.label));
+    const widthOf = (entry) => measure(entry.label) + 28;
+    let x = margin;
+
+    function makeRoom(width) {
+      if (x === margin || x + width <= sheet.width) return;
+      x = margin;
+      sheet.y += 18;
+    }
+
+    sheet.y += 8;
+    sheet.line('grid', 'M', margin, sheet.y - 0.5, 'H', sheet.width - margin);
+    sheet.y += 6;
+
+    for (const [group, members] of groupBy(entries, (entry) => entry.group)) {
+      const heading = group ? measure(`${group}:`) + 8 : 0;
+      makeRoom(members.reduce((sum, entry) => sum + widthOf(entry), heading));
+      if (group) sheet.text(`${group}:`, x, sheet.y + 8);
+      x += heading;
+
+      for (const entry of members) {
+        makeRoom(widthOf(entry));
+        sheet.symbol(entry.colour, entry.form, x + 6, sheet.y + 8);
+        sheet.text(entry.label, x + 16, sheet.y + 8, {colour: 'soft'});
+        x += widthOf(entry);
+      }
+      x += 16;
+    }
+    sheet.y += 14;
+  }
 }

@@ -23,14 +23,12 @@ export function subjects(value, parameters) {
   const [, name, from, to] =
     /^(.+?):(\d{1,12})(?:-|\.\.|:|_)(\d{1,12})/.exec(parameters.region?.replaceAll(',', '') ?? '') ?? [];
   const requested = {start: Number(from), end: Number(to)};
-  return Array.from(
-    groupBy(fromOverlap(value), (f) => f.region),
-    ([region, list]) => {
-      const fits = [region, `chr${region}`].includes(name) && requested.start <= requested.end;
-      const whole = fits ? requested : extent(list);
-      return subject(`Features in ${region}:${range(whole.start, whole.end)}`, list, whole);
-    },
-  );
+  const byRegion = groupBy(fromOverlap(value), (f) => f.region);
+  return Array.from(byRegion, ([region, list]) => {
+    const fits = [region, `chr${region}`].includes(name) && requested.start <= requested.end;
+    const whole = fits ? requested : extent(list);
+    return subject(`Features in ${region}:${range(whole.start, whole.end)}`, list, whole);
+  });
 }
 
 // sourceOf returns the source for the features of one response.

@@ -5,9 +5,8 @@
 // A view that moves also has help, press, grab and zoomAt, as in picture-tracks.js. A view with isPlain has no frame,
 // title or caption on the screen, and labels the mark that the pointer or the keys have reached.
 import {button, el, save, setText} from './base.js';
-import {choice} from './picture-controls.js';
+import {choice, followGestures} from './picture-controls.js';
 import {clamp, grouped, text} from './picture-data.js';
-import {followGestures} from './picture-gestures.js';
 import {Sheet, svg} from './picture-sheet.js';
 
 const mostSubjects = 1000;
@@ -32,9 +31,8 @@ function eachFigure(act) {
   for (const element of document.querySelectorAll('.picture')) act(figures.get(element));
 }
 
-const fitAll = () => eachFigure((f) => f.fit());
 dark.addEventListener('change', () => eachFigure((f) => f.draw()));
-addEventListener('resize', fitAll);
+addEventListener('resize', () => eachFigure((f) => f.fit()));
 
 /** figure returns an element that shows a parsed response and fits into container, or null if it is empty. */
 export async function figure(kind, value, parameters, container, sample) {
@@ -100,11 +98,7 @@ export class Figure {
     this.element = el('figure', {class: 'picture'}, tools, this.frame, this.detail, this.caption);
     figures.set(this.element, this);
 
-    followGestures(
-      this.frame,
-      () => this.view,
-      (isHeld) => this.hold(isHeld),
-    );
+    followGestures(this);
     new ResizeObserver(() => requestAnimationFrame(() => this.fit())).observe(this.element);
     this.frame.addEventListener('keydown', (event) => this.press(event));
     this.frame.addEventListener('click', (event) => this.click(event));

@@ -24,11 +24,8 @@ const quotes = {
 export function program(language, request) {
   const contentType = request.contentType || 'application/json';
   const values = {
-    url: request.url,
-    again: request.again,
-    accept: request.accept,
+    ...request,
     field: `Accept: ${request.accept}`,
-    body: request.body,
     contentType,
     contentField: `Content-Type: ${contentType}`,
   };
@@ -72,16 +69,12 @@ export function target(endpoint, values) {
       return names.length === given.length && names.every((n) => n in path);
     }) ?? endpoint.paths[0];
   const missing = namesIn(pattern).filter((n) => !path[n]);
-  let written = pattern
-    .split('/')
-    .slice(1)
-    .map((s) => {
-      const [name] = namesIn(s);
-      if (!name) return escape(s);
-      return path[name] ? escapePath(path[name]) : `{${name}}`;
-    })
-    .join('/');
-  written = `/${written}`;
+  function fill(segment) {
+    const [name] = namesIn(segment);
+    if (!name) return escape(segment);
+    return path[name] ? escapePath(path[name]) : `{${name}}`;
+  }
+  let written = pattern.split('/').map(fill).join('/');
   // Escape the dot of an ID that ends like a format suffix, such as ".json".
   const dot = written.lastIndexOf('.');
   if (dot > written.lastIndexOf('/') && endpoint.suffixes.includes(written.slice(dot + 1)))

@@ -3,9 +3,9 @@ import {pageLink} from './api.js';
 import {button, el} from './base.js';
 import {rankOf} from './consequence-terms.js';
 import {enable} from './picture-controls.js';
-import {grouped, number, objects, text, words} from './picture-data.js';
+import {grouped, number, objects, strings, text, words} from './picture-data.js';
 import {table} from './result-table.js';
-import {hasVariants, notice, notLoaded, placeName, requestLoaded, strings} from './result.js';
+import {hasVariants, notice, notLoaded, placeName, requestLoaded} from './result.js';
 import {lengthOf, locationOf} from './tiles.js';
 
 const partLength = 100_000; // bases in one request; human has some 35,000 known variants in them

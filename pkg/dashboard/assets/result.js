@@ -3,7 +3,7 @@ import {has, link, pageLink, query, request, shareLink} from './api.js';
 import {$, copy, copyButton, el, flash} from './base.js';
 import {anchor, isSample} from './links.js';
 import {NotLoaded, sourceOf} from './panel.js';
-import {objects, range, text} from './picture-data.js';
+import {objects, range, sentence, strings} from './picture-data.js';
 import {figure} from './picture.js';
 import {currentSpecies} from './species.js';
 import {connectTabs} from './tabs.js';
@@ -46,11 +46,7 @@ export function showFacts(facts, links = []) {
   $('links').replaceChildren(...(links.length > 0 ? [factRow([['Open in', ...anchors]])] : []));
 }
 
-function factRow(facts) {
-  const parts = [...factList(facts).children];
-  const pairs = parts.filter((part) => part.localName === 'dt').map((term) => [term, term.nextSibling]);
-  return el('dl', {class: 'facts-row'}, ...pairs.map((pair) => el('div', {}, ...pair)));
-}
+const factRow = (facts) => el('dl', {class: 'facts-row'}, ...pairsOf(facts).map((pair) => el('div', {}, ...pair)));
 
 /** dataFact names the species, assembly and release of the page. release may be one that a response has named. */
 export function dataFact(species, release) {
@@ -78,7 +74,7 @@ export function addTabs(panels, missing = []) {
   function select(chosen) {
     mark(chosen);
 
-    tabs.get(chosen).open();
+    tabs.get(chosen).start();
     showMissing();
     list.scrollLeft = chosen.offsetLeft - (list.clientWidth - chosen.offsetWidth) / 2;
   }
@@ -105,19 +101,14 @@ export function addTabs(panels, missing = []) {
   });
 }
 
-/** sentence is like text, but keeps a long description whole. */
-export const sentence = (v) => (typeof v === 'string' ? v : text(v));
-
-/** strings returns the texts in a list. A single value counts as a list of one. */
-export const strings = (v) => [v].flat().map(sentence).filter(Boolean);
-
 export const notice = (...content) => el('p', {class: 'notice'}, ...content);
 
 /** factList returns a definition list of [term, ...content] rows. It omits rows without content. */
-export function factList(rows) {
+export const factList = (rows) => el('dl', {}, ...pairsOf(rows).flat());
+
+function pairsOf(rows) {
   const filled = rows.filter(([, ...content]) => content.some(Boolean));
-  const entry = ([term, ...content]) => [el('dt', {}, term), el('dd', {}, ...content.filter(Boolean))];
-  return el('dl', {}, ...filled.flatMap(entry));
+  return filled.map(([term, ...content]) => [el('dt', {}, term), el('dd', {}, ...content.filter(Boolean))]);
 }
 
 /** placeName writes an interval for people. */

@@ -26,9 +26,11 @@ async function loadKeywords() {
   }
 }
 
+const typedWords = () => input.value.toLowerCase().match(/\S+/g) ?? [];
+
 function filter() {
   if (keywords.size === 0) loading ??= loadKeywords();
-  const words = input.value.toLowerCase().split(/\s+/).filter(Boolean);
+  const words = typedWords();
   let found = 0;
   let total = 0;
   for (const section of list.children) {
@@ -74,12 +76,11 @@ if (input && list) {
   input.form.addEventListener('submit', async (event) => {
     event.preventDefault();
     await loading;
-    const words = input.value.toLowerCase().split(/\s+/).filter(Boolean);
+    const words = typedWords();
     if (words.length === 0) return;
     const all = links(); // prefer a match in the path to a match in the description
-    (
-      all.find((a) => words.every((w) => `/${a.textContent} ${a.dataset.endpoint}`.toLowerCase().includes(w))) ?? all[0]
-    )?.click();
+    const inPath = (a) => words.every((w) => `/${a.textContent} ${a.dataset.endpoint}`.toLowerCase().includes(w));
+    (all.find(inPath) ?? all[0])?.click();
   });
   document.addEventListener('keydown', (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;

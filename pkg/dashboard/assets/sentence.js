@@ -42,17 +42,12 @@ const tier = (field) => {
 };
 
 // staleReason explains why a stale response was served.
-const staleReason = (detail, doubted) => {
+function staleReason(detail, doubted) {
   if (doubted) return `; the origin returned ${doubted}, which is not confirmed yet`;
-  return (
-    {
-      __proto__: null,
-      'stale-while-revalidate': ' and is being refreshed',
-      'no origin answers': '; no origin is reachable',
-      overloaded: '; the region is overloaded',
-    }[detail] ?? ''
-  );
-};
+  if (detail === 'stale-while-revalidate') return ' and is being refreshed';
+  if (detail === 'no origin answers') return '; no origin is reachable';
+  return detail === 'overloaded' ? '; the region is overloaded' : '';
+}
 
 const why = {
   __proto__: null,

@@ -4,8 +4,7 @@ import {$, count, el, setText} from './base.js';
 import {headingLines, skippedNote} from './heading.js';
 import {columnKinds} from './kinds.js';
 import {pasted} from './list.js';
-import {textOf} from './tables-file.js';
-import {likelyIDs, readIDs} from './tables-ids.js';
+import {likelyIDs, readIDs, textOf} from './tables-ids.js';
 
 const mediaTypes = {tsv: 'text/tab-separated-values', csv: 'text/csv', ndjson: 'application/x-ndjson'};
 

@@ -1,4 +1,5 @@
-// Reads a pasted list of IDs, and sums up what /table found for them. This module does not use the DOM.
+// Reads a list of IDs or its file, and sums up what /table found for them. This module does not use the DOM.
+import {lineGroups, mostBytes, NotUnicode} from './annotate-file.js';
 import {headingLines} from './heading.js';
 import {findTable, numberedName, Unreadable} from './tables-layout.js';
 import {clean, quotedCells, textRows, WHOLE_LINES} from './tables-rows.js';
@@ -126,4 +127,28 @@ export async function sumUp(rows) {
     byMatch.get(match).push(input);
   }
   return {rowCount, inputCount: firstGene.size, byMatch, ambiguous: [...ambiguous]};
+}
+
+const advice = 'Save the IDs as CSV or plain text, or paste them.';
+
+async function decode(bytes, encoding) {
+  const groups = [];
+  for await (const lines of lineGroups({bytes, encoding})) groups.push(lines);
+  return groups.flat().join('\n');
+}
+
+/** textOf resolves to the text of a file. It rejects with a message for the visitor. */
+export async function textOf(file) {
+  if (file.size > mostBytes) throw new Error(`This file is larger than ${mostBytes / 1e6} MB.`);
+
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  const text = await decode(bytes, 'utf-8').catch((error) => {
+    if (error instanceof NotUnicode) return decode(bytes, 'windows-1252');
+
+    // The reader's advice on other types of files is about variants.
+    throw new Error(error.message.replace(/^(This file is .+?\.) .*/, `$1 ${advice}`));
+  });
+
+  if (text.trim() === '') throw new Error('This file is empty.');
+  return text;
 }

@@ -139,14 +139,10 @@ export class TileSource {
   /** open returns the view, and starts to load its tiles after the first drawing. */
   open(redraw, figure) {
     this.figure = figure;
-    for (const tiles of Object.values(this.opened.tiles)) tiles.onChange = () => this.redraw();
+    for (const tiles of Object.values(this.opened.tiles)) tiles.onChange = () => this.figure.draw();
 
     queueMicrotask(() => this.load());
     return browse(this, redraw);
-  }
-
-  redraw() {
-    this.figure.draw();
   }
 
   types() {
@@ -251,7 +247,7 @@ export class TileSource {
     if (translated.length > 0) {
       this.panel.showCalls(...calls, this.proteins.call(translated[0]));
       await Promise.all(translated.map((f) => this.proteins.load(f)));
-      this.redraw();
+      this.figure.draw();
     }
 
     await Promise.all(Object.values(loading));
@@ -260,7 +256,7 @@ export class TileSource {
 
   refresh() {
     this.load();
-    this.redraw();
+    this.figure.draw();
   }
 
   loadAgain() {

@@ -1,11 +1,8 @@
 // Splits a response of /vep into its distinct alleles, and tells what the response says about each. The response is
 // untrusted. This module does not use the DOM.
 import {consequenceLists, preferenceOf, rankOf, terms} from './consequence-terms.js';
-import {groupBy, isObject, number, objects, text} from './picture-data.js';
+import {groupBy, isObject, number, objects, sentence, strings, text} from './picture-data.js';
 
-// whole is like text, but does not shorten a long allele.
-const whole = (v) => (typeof v === 'string' ? v : text(v));
-const listOf = (v) => [v].flat().map(whole).filter(Boolean);
 const distinct = (list) => [...new Set(list)];
 
 // The IUPAC codes and their complements.
@@ -23,7 +20,7 @@ function forward(allele, strand) {
 
 // editOf returns an alternative allele of a result or a known variant on the forward strand, without padding.
 function editOf(record, alternative) {
-  const ref = forward(whole(record.allele_string).split('/')[0], record.strand);
+  const ref = forward(sentence(record.allele_string).split('/')[0], record.strand);
   const alt = forward(alternative, record.strand);
   const shortest = Math.min(ref.length, alt.length);
 
@@ -52,7 +49,7 @@ function isSameEdit(a, b) {
 }
 
 /** termsOf returns the terms of a consequence, the most severe first. */
-export const termsOf = (c) => listOf(c.consequence_terms).sort((a, b) => rankOf(a) - rankOf(b));
+export const termsOf = (c) => strings(c.consequence_terms).sort((a, b) => rankOf(a) - rankOf(b));
 
 /** severityOf returns the rank of a consequence's most severe term. */
 export const severityOf = (c) => Math.min(terms.length, ...termsOf(c).map(rankOf));
@@ -88,10 +85,10 @@ function genesOf(result) {
 
 // split returns a result for each alternative allele of a result.
 function split(result) {
-  const [ref, ...alts] = whole(result.allele_string).split('/');
+  const [ref, ...alts] = sentence(result.allele_string).split('/');
   if (alts.length < 2) return [result];
 
-  const inVCF = listOf(result.vcf_string);
+  const inVCF = strings(result.vcf_string);
   const parts = alts.map((alt, i) => {
     const part = {...result, allele_string: `${ref}/${alt}`, vcf_string: inVCF.length === alts.length && inVCF[i]};
     for (const list of consequenceLists) part[list] = objects(result[list]).filter((c) => c.variant_allele === alt);
@@ -105,8 +102,8 @@ function split(result) {
 // significanceOf returns the terms that a known variant states for one of its alleles, and those that it states
 // without saying for which.
 function significanceOf(known, theirs) {
-  const alleles = whole(known.allele_string).split('/');
-  const stated = whole(known.clin_sig_allele)
+  const alleles = sentence(known.allele_string).split('/');
+  const stated = sentence(known.clin_sig_allele)
     .split(';')
     .map((entry) => entry.split(/:(.*)/))
     .filter(([allele, term]) => term && alleles.includes(allele));
@@ -115,14 +112,14 @@ function significanceOf(known, theirs) {
     return {own: stated.filter(([allele]) => allele === theirs).map(([, term]) => term), unassigned: []};
   }
 
-  const all = listOf(known.clin_sig);
+  const all = strings(known.clin_sig);
   return theirs && alleles.length === 2 ? {own: all, unassigned: []} : {own: [], unassigned: all};
 }
 
 // knownAs returns the known variants that have an allele, or whose alleles are not public. theirs is their spelling.
 function knownAs(result, alt, edit) {
   return objects(result.colocated_variants).flatMap((record) => {
-    const alts = whole(record.allele_string).split('/').slice(1);
+    const alts = sentence(record.allele_string).split('/').slice(1);
     const theirs = edit && alts.find((other) => isSameEdit(edit, editOf(record, other)));
     if (alts.length > 0 && !theirs) return [];
 
@@ -137,7 +134,7 @@ function knownAs(result, alt, edit) {
 }
 
 function alleleOf(result) {
-  const [ref, alt, ...others] = whole(result.allele_string).split('/');
+  const [ref, alt, ...others] = sentence(result.allele_string).split('/');
   const hasBases = alt !== undefined && others.length === 0; // a structural variant has only a type
   const edit = hasBases && editOf(result, alt);
   const {genes, neighbours} = genesOf(result);
@@ -159,7 +156,7 @@ export function allelesOf(results) {
   const groups = groupBy(results.flatMap(split).map(alleleOf), ({key}) => key);
 
   // The doubts about one transcript do not matter if a sound one gives the same allele.
-  const warningsOf = ({result}) => distinct(listOf(result.warnings));
+  const warningsOf = ({result}) => distinct(strings(result.warnings));
   return Array.from(groups.values(), (equal) => {
     const allele = first(equal, (a, b) => warningsOf(a).length - warningsOf(b).length);
     return {...allele, warnings: warningsOf(allele)};

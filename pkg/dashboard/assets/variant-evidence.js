@@ -1,8 +1,8 @@
 // The frequency and the clinical significance of an allele, as its summary states them.
 import {promptly, request} from './api.js';
 import {el} from './base.js';
-import {groupBy, number, objects, text, words} from './picture-data.js';
-import {hasVariants, strings} from './result.js';
+import {groupBy, number, objects, strings, text, words} from './picture-data.js';
+import {hasVariants} from './result.js';
 import {requestAbout} from './variant-subject.js';
 
 const significant = new Intl.NumberFormat('en', {maximumSignificantDigits: 4}).format;
@@ -27,16 +27,14 @@ export function populationName(key) {
   return projects.has(project) ? `${projects.get(project)} (${text(group).toUpperCase()})` : text(key);
 }
 
-const soft = (...content) => el('span', {class: 'soft'}, ...content);
+export const soft = (...content) => el('span', {class: 'soft'}, ...content);
 const highest = (list) => list.reduce((most, f) => (f.frequency > most.frequency ? f : most));
 
 // fromPrediction returns the frequencies that /vep has sent.
 function fromPrediction({known}) {
   const order = [...projects.keys()];
-  const byPopulation = groupBy(
-    known.flatMap(({frequencies}) => frequencies),
-    (f) => f.population,
-  );
+  const stated = known.flatMap(({frequencies}) => frequencies);
+  const byPopulation = groupBy(stated, (f) => f.population);
 
   return Array.from(byPopulation, ([key, [{frequency}]]) => ({
     name: populationName(key),
@@ -83,14 +81,10 @@ function frequencyLines(list) {
 function minorAlleleLines({known}) {
   const stated = known.filter(({record}) => text(record.minor_allele) && number(record.minor_allele_freq) >= 0);
 
-  return stated.map(({id, record}) =>
-    el(
-      'div',
-      {},
-      soft(`Not stated for this allele. The minor allele of ${id}, ${text(record.minor_allele)}, has `),
-      frequencyOf(record.minor_allele_freq),
-    ),
-  );
+  return stated.map(({id, record}) => {
+    const intro = `Not stated for this allele. The minor allele of ${id}, ${text(record.minor_allele)}, has `;
+    return el('div', {}, soft(intro), frequencyOf(record.minor_allele_freq));
+  });
 }
 
 function significanceLines({known}) {

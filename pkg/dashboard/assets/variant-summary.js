@@ -3,15 +3,15 @@ import {pageLink} from './api.js';
 import {el} from './base.js';
 import {impactOf, rolesOf} from './consequence-terms.js';
 import {anchor, variantLinks} from './links.js';
-import {capital, count, grouped, number, objects, text, words} from './picture-data.js';
-import {factList, intervalLink, placeName, sentence, strings} from './result.js';
+import {capital, count, grouped, number, objects, sentence, strings, text, words} from './picture-data.js';
+import {factList, intervalLink, placeName} from './result.js';
 import {severityOf, termsOf} from './variant-alleles.js';
+import {soft} from './variant-evidence.js';
 import {isOwn, subject as asked, variantLink} from './variant-subject.js';
 
 const mostAlleles = 12; // summaries on one page
 const mostGenes = 5; // in one row; a structural variant may have hundreds
 
-const soft = (...content) => el('span', {class: 'soft'}, ...content);
 const line = (...parts) => el('div', {}, ...separated(parts, ' '));
 const separated = (parts, separator) => parts.filter(Boolean).flatMap((part, i) => (i > 0 ? [separator, part] : part));
 const shorten = (s, most) => (s.length > most ? `${text(s.slice(0, most))}…` : text(s));

@@ -122,20 +122,14 @@ async function predict(p) {
 async function run(p, plainCall) {
   const call = withMANE(plainCall);
 
-  let omitsKnown = false;
-  let omitsLocal = false;
-  let release;
-  const onResponse = (response) => {
-    omitsKnown = omits(response, 'variation');
-    omitsLocal = omits(response, 'local-variants');
-    release = releaseIn(response);
-  };
+  let received;
 
   p.showCalls(call);
-  const response = await request(call, {signal: p.signal, onResponse});
+  const response = await request(call, {signal: p.signal, onResponse: (r) => (received = r)});
   const results = objects(response).filter((result) => text(result.seq_region_name));
   const hasKnown = results.some((result) => objects(result.colocated_variants).length > 0);
-  return {call, results, omitsKnown: omitsKnown && !hasKnown, omitsLocal, release};
+  const omitsKnown = omits(received, 'variation') && !hasKnown;
+  return {call, results, omitsKnown, omitsLocal: omits(received, 'local-variants'), release: releaseIn(received)};
 }
 
 function lacksIDs() {

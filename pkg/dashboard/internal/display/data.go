@@ -58,3 +58,7 @@ func Capital(phrase string) string {
 	}
 	return string(phrase[0]-'a'+'A') + phrase[1:]
 }
+
+// Works reports whether the catalogue has an endpoint whose examples work on this server. Pages suggest only such
+// endpoints, and take all their examples from them. e may be nil.
+func Works(e *apispec.Endpoint) bool { return e != nil && e.Unavailable == "" && !e.NoData }

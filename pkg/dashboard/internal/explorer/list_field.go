@@ -71,14 +71,7 @@ func cleanRegion(m []string) string {
 	if written := strings.TrimRight(m[0], " \t\r\n,;"); plain(written) {
 		return written
 	}
-	number := func(s string) string {
-		return strings.Map(func(r rune) rune {
-			if r < '0' || r > '9' {
-				return -1
-			}
-			return r
-		}, s)
-	}
+	number := strings.NewReplacer(" ", "", ",", "", ".", "", "'", "").Replace
 	clean := m[1] + ":" + number(m[2])
 	if m[4] != "" {
 		separator := "-"

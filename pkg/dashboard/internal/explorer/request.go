@@ -273,12 +273,8 @@ func fieldValue(e *apispec.Endpoint, key, s string) string {
 	if e.Body != nil && strings.HasPrefix(key, inBody) {
 		for _, p := range e.Body.Fields {
 			if inBody+p.Name == key && (p.Repeated || p.Name == e.Body.ListOf) {
-				return strings.Join(lines(strings.Map(func(r rune) rune {
-					if r == 0 {
-						return -1
-					}
-					return r
-				}, strings.ToValidUTF8(s, "\uFFFD"))), "\n")
+				text := strings.ReplaceAll(strings.ToValidUTF8(s, "\uFFFD"), "\x00", "")
+				return strings.Join(lines(text), "\n")
 			}
 		}
 	}

@@ -111,13 +111,7 @@ func (d *detail) facts(r *status.Report) {
 		return
 	}
 
-	serves := 0
-	for _, n := range r.Nearest {
-		if n == d.Name {
-			serves++
-		}
-	}
-	add("Nearest for", counted(serves, "country", "countries"))
+	add("Nearest for", counted(newCoverage(r).Serves[d.Name], "country", "countries"))
 }
 
 // Span returns the number of columns in the table.
@@ -195,7 +189,7 @@ func (d *detail) addRequestRows(sum totals) {
 
 func (d *detail) addBackendRows(r *status.Report, sum totals) {
 	d.begin("Origin, caches and GeoIP")
-	d.figure("Origin", worstOrigin(sum.list), func(f *status.Figures) cell { return origins(f) })
+	d.figure("Origin", worstOrigin(sum.list), origins)
 	d.figure("Memory", sum.size(func(f *status.Figures) *status.CacheSize { return f.Memory }),
 		func(f *status.Figures) cell { return cacheSize(f.Memory) })
 	d.figure("memcached", cell{Text: "–"}, func(f *status.Figures) cell { return cacheSize(f.Memcached) })
@@ -222,8 +216,8 @@ func (d *detail) addDecisionRows(sum totals) {
 	if reasons := sum.reasons(); len(reasons) > 0 {
 		d.begin("Routing decisions" + sum.window())
 		for _, reason := range reasons {
-			d.figure(reason, cell{Text: display.Thousands(int(sum.count(reason)))}, func(f *status.Figures) cell {
-				return cell{Text: display.Thousands(int(one(f).count(reason)))}
+			d.figure(reason, cell{Text: thousands(sum.decisions()[reason])}, func(f *status.Figures) cell {
+				return cell{Text: thousands(one(f).decisions()[reason])}
 			})
 		}
 	}

@@ -125,27 +125,22 @@ func (t totals) size(of func(*status.Figures) *status.CacheSize) cell {
 	return cacheSize(&sum)
 }
 
-func (t totals) reasons() []string {
+// decisions counts the routing decisions by reason.
+func (t totals) decisions() map[string]uint64 {
 	counts := map[string]uint64{}
 	for _, f := range t.list {
 		for _, c := range f.Decisions {
 			counts[c.Reason] += c.N
 		}
 	}
+	return counts
+}
+
+func (t totals) reasons() []string {
+	counts := t.decisions()
 	return slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
 		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b))
 	})
-}
-
-func (t totals) count(reason string) (n uint64) {
-	for _, f := range t.list {
-		for _, c := range f.Decisions {
-			if c.Reason == reason {
-				n += c.N
-			}
-		}
-	}
-	return n
 }
 
 // window returns the measuring period as a suffix for a heading, such as ", last 60 s".
@@ -176,7 +171,6 @@ func origins(f *status.Figures) cell { return worstOrigin([]*status.Figures{f}) 
 
 // worstOrigin describes the first serving origin. If any node reaches no origin, the state is "unreachable".
 func worstOrigin(list []*status.Figures) (c cell) {
-	seen := false
 	for _, f := range list {
 		if len(f.Origins) == 0 {
 			continue
@@ -201,10 +195,9 @@ func worstOrigin(list []*status.Figures) (c cell) {
 			}
 		}
 
-		if !seen || state == "unreachable" {
+		if !c.State || state == "unreachable" {
 			c = cell{Text: text, More: more, Sign: state, State: true}
 		}
-		seen = true
 	}
 	return c
 }

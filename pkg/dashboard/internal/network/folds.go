@@ -153,7 +153,7 @@ func (v *View) Tiers() (names []string) {
 // Decisions counts the routing decisions of all nodes, the most frequent first.
 func (v *View) Decisions() (facts []fact) {
 	for _, reason := range v.sum.reasons() {
-		facts = append(facts, fact{thousands(v.sum.count(reason)), reason})
+		facts = append(facts, fact{thousands(v.sum.decisions()[reason]), reason})
 	}
 	return facts
 }

@@ -100,17 +100,13 @@ func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
 
 	n.Asked = n.newRouteQuery(v.Asked)
 	if a := v.Asked; a != nil && a.Error == "" {
-		set := func(name, value string) {
-			if value != "" {
-				n.query.Set(name, value)
-			}
-		}
-		set("addr", a.Addr)
-		set("country", a.Country)
+		n.query.Set("addr", a.Addr)
+		n.query.Set("country", a.Country)
 		if a.Point != nil {
-			set("lat", degrees(a.Point.Lat))
-			set("lon", degrees(a.Point.Lon))
+			n.query.Set("lat", degrees(a.Point.Lat))
+			n.query.Set("lon", degrees(a.Point.Lon))
 		}
+		maps.DeleteFunc(n.query, func(_ string, values []string) bool { return values[0] == "" })
 	}
 
 	n.Events = v.Report.Events[:min(len(v.Report.Events), 40)]

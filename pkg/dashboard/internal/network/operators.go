@@ -48,8 +48,7 @@ func newOperators(o *status.Operators, v *status.Visit) *operators {
 	}
 	for _, d := range o.Drains {
 		if !known[d.Kind+" "+d.Name] {
-			ops.Rows = append(ops.Rows, drainRow{Kind: d.Kind, Name: d.Name, InForce: true, By: d.By, Why: d.Why,
-				Until: d.Until})
+			ops.Rows = append(ops.Rows, *ops.drain(d.Kind, d.Name))
 		}
 	}
 	return ops

@@ -44,16 +44,13 @@ func (v *View) ExampleSpecies() string { return v.exampleValue("overlap_region",
 
 // CardExample returns the path whose response a card of the home page shows, or "". A mirror spares its upstream.
 func (v *View) CardExample(endpoint string) string {
-	if v.Offline() || v.visit.Catalogue.Upstream != nil {
+	e := v.Endpoint(endpoint)
+	isMirror := v.Offline() || v.visit.Catalogue.Upstream != nil
+	if isMirror || !display.Works(e) || len(e.Examples) == 0 {
 		return ""
 	}
-	return v.examplePath(endpoint)
-}
 
-func (v *View) examplePath(endpoint string) (path string) {
-	if e := v.Endpoint(endpoint); display.Works(e) && len(e.Examples) > 0 {
-		path, _, _ = strings.Cut(e.Examples[0].Target, "?")
-	}
+	path, _, _ := strings.Cut(e.Examples[0].Target, "?")
 	return path
 }
 
