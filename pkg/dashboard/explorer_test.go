@@ -89,6 +89,10 @@ func TestEveryEndpoint(t *testing.T) {
 				value, _ := input.get("value")
 				row += " " + value
 			}
+			for _, example := range form.with(t, "data-field", key).all("code", "title") {
+				others, _ := example.get("title")
+				row += " " + others
+			}
 			contains = append(contains, q.Description)
 			if q.Name == "id" || q.Name == "symbol" {
 				q.Examples = nil // the page names those that work

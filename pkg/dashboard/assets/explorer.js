@@ -1,4 +1,4 @@
-// Entry point of the explorer. It connects the request form to the other modules.
+// Entry point of the explorer.
 import {absent, absentVariants} from './absent.js';
 import {keepInHistory, keptValues, updateMenus} from './address.js';
 import {advise, otherRegions} from './advice.js';
@@ -13,6 +13,7 @@ import './search.js';
 
 const form = $('request');
 const phone = matchMedia('(max-width: 37.5rem)');
+const urlBreak = /(?<=:\/\/\S{1,500}[/?&])/;
 
 const data = JSON.parse($('data').textContent);
 data.base ||= location.origin + data.prefix; // an edge without region files has no URL of its own
@@ -22,12 +23,11 @@ const fields = new Map(endpoint.fields.map((f) => [f.key, f]));
 const batch = endpoint.fields.find((f) => f.in === 'body' && f.name === endpoint.list_of);
 // Look elements up by ID, because a field named "elements" would shadow the form's property.
 const format = $('f-content-type');
-const row = (key) => document.querySelector(`#request [data-field="${CSS.escape(key)}"]`);
+const row = (key) => document.querySelector(`[data-field="${CSS.escape(key)}"]`);
 const inputs = (key) => [...row(key).querySelectorAll('input, select, textarea')];
 let lastSent; // the request whose response is displayed
 form.noValidate = true;
 
-// values returns the form's values by field name.
 function values() {
   const held = Object.create(null);
   for (const f of endpoint.fields) {
@@ -50,7 +50,7 @@ function current() {
   };
 }
 
-// follow updates the links, code examples and counters from the form.
+// follow updates the links, code and counters from the form.
 function follow() {
   const r = current();
   const link = $('open');
@@ -61,7 +61,8 @@ function follow() {
   $('outdated').hidden = !lastSent || lastSent.page === r.page;
   const request = {...r, url: data.base + r.target, again: data.canonical && data.canonical + r.target};
   for (const l of data.languages) {
-    document.querySelector(`#code [data-language="${l.id}"] pre`).textContent = program(l, request);
+    const parts = program(l, request).split(urlBreak);
+    $(`code-${l.id}`).lastChild.replaceChildren(...parts.flatMap((part) => [part, el('wbr')]));
   }
   for (const f of endpoint.fields) {
     if (f.in !== 'body' || !f.repeated) continue;
@@ -140,9 +141,7 @@ function read(query, wanted = endpoint.fields) {
     const given = query.getAll(f.key);
     const list = inputs(f.key);
     while (f.repeated && f.in !== 'body' && list.length <= given.length) list.push(another(f.key));
-    list.forEach((i, n) => {
-      i.value = given[n] ?? '';
-    });
+    list.forEach((i, n) => (i.value = given[n] ?? ''));
     say(f.key, '');
   }
   if (query.has('content-type')) format.value = query.get('content-type');
@@ -233,7 +232,6 @@ async function run(r) {
   setBusy(true, 'Sending…');
   try {
     const got = await send(data.prefix, data.here, r, stop.signal, (n) => {
-      $('said').textContent = '';
       $('answer').querySelector('[data-size]').textContent = bytes(n);
     });
     const missing = await missingNote(got, r);
@@ -298,10 +296,9 @@ for (const example of document.querySelectorAll('[data-example]')) {
 $('compare').addEventListener('click', () => {
   const r = follow();
   if (!ready(r)) return;
-  const section = $('comparison');
-  section.hidden = false;
+  $('comparison').hidden = false;
   compare(data, r);
-  reveal(section);
+  reveal($('comparison'));
 });
 
 setUpLanguages($('language'), $('code'));
@@ -352,6 +349,4 @@ const inAddress = new URLSearchParams(`${location.search}&${location.hash.slice(
 if (privateFields.some((f) => inAddress.has(f.key))) keep('replaceState', opened);
 else if (!history.state?.page) history.replaceState({page: opened.page}, '');
 
-addEventListener('pageshow', (event) => {
-  if (event.persisted) follow();
-});
+addEventListener('pageshow', follow);

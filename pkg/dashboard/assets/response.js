@@ -42,10 +42,8 @@ export async function send(base, region, request, signal, progress) {
     }
   }
   // If the browser has timings, exclude the DNS lookup and the connection setup.
-  await new Promise((resolve) => {
-    setTimeout(resolve);
-  });
-  const timing = performance.getEntriesByName(new URL(url, location.href).href, 'resource').at(-1);
+  await new Promise((resolve) => setTimeout(resolve));
+  const timing = performance.getEntriesByName(new URL(url, location).href).at(-1);
   if (timing?.responseStart > 0 && timing.requestStart > 0) ttfb = timing.responseStart - timing.requestStart;
 
   const {status, statusText, headers} = response;
@@ -60,6 +58,12 @@ function say(name, value, text) {
   fact(name).textContent = text;
 }
 
+function sayOnly(status, text, tone) {
+  for (const name of ['sentence', 'ttfb', 'size']) say(name, '', '');
+  say('status', status, text);
+  fact('status').className = tone;
+}
+
 /** setBusy shows whether a request is in progress, and announces news. Stop takes the place and the focus of Send. */
 export function setBusy(isBusy, news) {
   const [from, to] = (isBusy ? ['send', 'stop'] : ['stop', 'send']).map($);
@@ -68,7 +72,7 @@ export function setBusy(isBusy, news) {
   from.hidden = true;
 
   answer.ariaBusy = isBusy || null;
-  answer.querySelector('.hint')?.replaceChildren(news);
+  if (isBusy) sayOnly('', news, '');
   $('said').textContent = news;
 }
 
@@ -158,7 +162,7 @@ function raw(got, beginning) {
   return el('div', {}, el('p', {class: 'soft'}, note), pre);
 }
 
-const failure = (heading, advice) => el('div', {class: 'failure'}, el('h3', {}, heading), ...advice);
+const failure = (...content) => el('div', {class: 'failure'}, ...content);
 
 /**
  * show displays a response below an optional note. advise returns the advice for an error. page returns the
@@ -171,10 +175,8 @@ export async function show(got, here, {name, advise, note, picture, page}) {
   const value = await read(got, type, beginning);
 
   const good = got.status >= 200 && got.status < 300;
-  say('status', got.status, `${got.status} ${got.statusText || words[got.status] || ''}`.trim());
-  fact('status').className = good ? 'good' : 'bad';
+  sayOnly(got.status, `${got.status} ${got.statusText || words[got.status] || ''}`.trim(), good ? 'good' : 'bad');
   say('ttfb', got.ttfb.toFixed(2), ms(got.ttfb));
-  fact('ttfb').title = 'Time to first byte';
   say('size', got.size, bytes(got.size));
   const from = sentence(got.headers, here);
   say('sentence', from, from);
@@ -187,10 +189,7 @@ export async function show(got, here, {name, advise, note, picture, page}) {
   displayed = got.body;
   $('copy-answer').hidden = !readable || !got.whole;
 
-  const said = good ? '' : message(type, beginning);
-  $('answer-body').replaceChildren(
-    good ? (note ?? '') : failure(said || fact('status').textContent, advise(got, said)),
-  );
+  $('answer-body').replaceChildren(good ? (note ?? '') : failure(...advise(got, message(type, beginning))));
 
   const binary = `This response (${type || 'unknown type'}) cannot be shown as text. Press Download to save it.`;
   const views = {
@@ -205,11 +204,9 @@ export async function show(got, here, {name, advise, note, picture, page}) {
 
 /** failed shows that no response arrived. */
 export function failed(heading, ...advice) {
-  for (const name of ['sentence', 'ttfb', 'size']) say(name, '', '');
-  say('status', 'none', 'no response');
-  fact('status').className = 'bad';
+  sayOnly('none', 'no response', 'bad');
   for (const id of ['views', 'copy-answer', 'save']) $(id).hidden = true;
-  $('answer-body').replaceChildren(failure(heading, advice));
+  $('answer-body').replaceChildren(failure(el('h3', {}, heading), ...advice));
   setBusy(false, heading);
 }
 

@@ -64,7 +64,7 @@ func testRequests(t *testing.T, c *chromium, v view) {
 				p.send() // a cache hit
 				p.shows("#answer [data-sentence]", "From europe’s ")
 			} else {
-				p.shows("#answer-body", "id") // the advice names the field
+				p.shows("#answer-body .failure", "Check id") // the advice names the field
 			}
 		})
 	}

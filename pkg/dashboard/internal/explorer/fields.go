@@ -1,6 +1,7 @@
 package explorer
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -30,9 +31,22 @@ type option struct {
 // ID returns the HTML id of the field's input.
 func (f field) ID() string { return "f-" + f.Key }
 
-// OtherExamples returns the examples that the field does not hold.
-func (f field) OtherExamples() []string {
-	return slices.DeleteFunc(slices.Clone(f.Examples), func(x string) bool { return slices.Contains(f.Values, x) })
+// Example returns the first example that the field does not hold, or "".
+func (f field) Example() string {
+	isHeld := func(x string) bool { return slices.Contains(f.Values, x) }
+	return cmp.Or(slices.DeleteFunc(slices.Clone(f.Examples), isHeld)...)
+}
+
+// Hint returns the description, and the words that lead to the example.
+func (f field) Hint() string {
+	text := cmp.Or(strings.TrimSuffix(f.Description, "."), "A value")
+	switch {
+	case f.Example() == "":
+		return text
+	case strings.ContainsAny(text, ".,;:"): // "such as" would refer to the last clause
+		return text + ". Example: "
+	}
+	return text + ", such as "
 }
 
 func (view *endpointView) addFields(given values, submitted bool) {

@@ -27,14 +27,8 @@ func (v values) first(key string) string {
 }
 
 // shownPaths returns an endpoint's paths, the main one first. It omits aliases that ignore trailing segments.
-func shownPaths(e *apispec.Endpoint) (list []string) {
-	list = []string{e.Path}
-	for _, p := range e.Aliases {
-		if !apispec.PassesOver(p) {
-			list = append(list, p)
-		}
-	}
-	return list
+func shownPaths(e *apispec.Endpoint) []string {
+	return append([]string{e.Path}, slices.DeleteFunc(slices.Clone(e.Aliases), apispec.PassesOver)...)
 }
 
 func inPattern(e *apispec.Endpoint, name string) bool {
@@ -170,10 +164,14 @@ var postForms = map[string]string{
 	"beacon_query_get": "beacon_query_post", "gavariant_id": "", "ld_id_get": "", "ld_pairwise_get": "",
 }
 
+// besideVariant lists fields that name no variant.
+var besideVariant = []string{"species", "population_name", "assemblyId", "datasetIds", "includeResultsetResponses"}
+
 // isPrivate reports whether a field may hold a user's variant, and so stays out of the page's query.
 func isPrivate(e *apispec.Endpoint, key string) bool {
 	_, namesVariant := postForms[e.ID]
-	return strings.HasPrefix(key, inBody) || (namesVariant && key != "species")
+	isPart := (inPattern(e, key) || e.ID == "beacon_query_get") && !slices.Contains(besideVariant, key)
+	return strings.HasPrefix(key, inBody) || (namesVariant && isPart)
 }
 
 // permalink returns the link to the page of this request. The link always names the format, which distinguishes a form

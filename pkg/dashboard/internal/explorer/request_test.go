@@ -39,6 +39,21 @@ func TestExamplesRoundTrip(t *testing.T) {
 	}
 }
 
+func TestPermalinkKeepsOptionsInQuery(t *testing.T) {
+	c := catalogue(t)
+	given := values{"id": {"rs1"}, "hgvs": {"1"}, "start": {"5"}, "assemblyId": {"GRCh38"}, "population_name": {"CEU"}}
+
+	for id, want := range map[string]string{
+		"vep_id_get":       "&hgvs=1&content-type=#id=rs1",
+		"ld_id_get":        "&population_name=CEU&content-type=#id=rs1",
+		"beacon_query_get": "&assemblyId=GRCh38&content-type=#start=5",
+	} {
+		if got := permalink(endpointNamed(t, c, id), given, ""); got != "/?endpoint="+id+want {
+			t.Errorf("got %s, want it to end in %s", got, want)
+		}
+	}
+}
+
 func TestLocalhostAlias(t *testing.T) {
 	for base, want := range map[string][2]string{
 		"http://asia.localhost:8082": {"asia.localhost:8082", "127.0.0.1:8082"},
