@@ -42,6 +42,9 @@ type asset struct {
 var mediaTypes = map[string]string{".css": "text/css; charset=utf-8", ".js": "text/javascript; charset=utf-8",
 	".svg": "image/svg+xml"}
 
+// commentLine is a top-level comment. Browsers get an empty line instead, so that errors keep their line numbers.
+var commentLine = regexp.MustCompile(`\n// .*`)
+
 // sharedAssets reads the files once in a process. They never change.
 var sharedAssets = sync.OnceValues(newAssets)
 
@@ -61,6 +64,7 @@ func newAssets() (*assets, error) {
 			return fmt.Errorf("%s: unknown media type", name)
 		}
 		name = path.Base(name)
+		text = commentLine.ReplaceAll(text, []byte("\n"))
 		fmt.Fprintf(sum, "%s %d\n%s", name, len(text), text)
 
 		zipped := sync.OnceValue(func() []byte { return zipAsset(text) })

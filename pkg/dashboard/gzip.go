@@ -3,6 +3,7 @@ package dashboard
 import (
 	"bytes"
 	"compress/gzip"
+	"errors"
 	"net/http"
 	"strconv"
 	"strings"
@@ -41,10 +42,7 @@ func newZipper(level int) *gzip.Writer {
 // writeAndClose writes b to z and closes it. z must write to a bytes.Buffer, which cannot fail.
 func writeAndClose(z *gzip.Writer, b []byte) {
 	_, err := z.Write(b)
-	if err == nil {
-		err = z.Close()
-	}
-	if err != nil {
+	if err := errors.Join(err, z.Close()); err != nil {
 		panic(err)
 	}
 }

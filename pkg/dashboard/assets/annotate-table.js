@@ -1,12 +1,12 @@
 // Shows the rows of an annotated file in the table of consequences.js.
 import {standalone} from './annotate-colons.js';
-import {ownVariantLink} from './annotate-link.js';
 import {altOf, rolesIn} from './annotate-results.js';
 import {inputOf} from './annotate-save.js';
 import {pageLink} from './api.js';
 import {count, el} from './base.js';
 import {plainly} from './causes.js';
 import {breakable, columns, consequenceTable, shorten, sortedBy} from './consequences.js';
+import {ownVariantLink} from './own-text.js';
 
 const mostLines = 30; // of a closed variant, because a long deletion can remove hundreds of genes
 

@@ -3,7 +3,7 @@ import {errorCode} from './annotate-results.js';
 import {stemOf, tableFile, vcfFile} from './annotate-save.js';
 import {Selection} from './annotate-selection.js';
 import {resultTable} from './annotate-table.js';
-import {count, el, save} from './base.js';
+import {button, count, el, save} from './base.js';
 import {impactOf, impacts, rankOf, termInWords} from './consequence-terms.js';
 
 const problemTitles = {
@@ -113,12 +113,12 @@ export class ResultsView {
   }
 
   addProblem(code) {
-    const button = el('button', {type: 'button', 'aria-describedby': `problem-${code}`}, 'Show only these');
-    button.addEventListener('click', () => this.clearFilters(this.problem === code ? '' : code));
+    const toggle = () => this.clearFilters(this.problem === code ? '' : code);
+    const only = button('Show only these', toggle, {'aria-describedby': `problem-${code}`});
 
     const isGrave = code === errorCode || code === 'other_assembly';
     const item = el('details', {class: `fold ${isGrave ? 'problem' : 'warning'}`, open: isGrave, 'data-code': code});
-    item.append(el('summary', {id: `problem-${code}`}), el('ul'), button);
+    item.append(el('summary', {id: `problem-${code}`}), el('ul'), only);
 
     this.part('warnings').insertAdjacentElement(isGrave ? 'afterbegin' : 'beforeend', item);
     this.problemItems.set(code, item);

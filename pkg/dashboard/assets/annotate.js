@@ -7,7 +7,7 @@ import {stemOf} from './annotate-save.js';
 import {findService, streamCall} from './annotate-service.js';
 import {describeSource, ResultsView} from './annotate-view.js';
 import {url} from './api.js';
-import {count, el, shellWord} from './base.js';
+import {$, count, el, shellWord} from './base.js';
 import {skippedNote} from './heading.js';
 import {chooseSpecies} from './species.js';
 
@@ -16,11 +16,10 @@ const mostRows = 4_000_000;
 // An update of the table reads all rows. It waits until they have grown by this factor, so the total work is linear.
 const growthPerUpdate = 1.5;
 
-const byID = (id) => document.getElementById(id);
-const fileField = byID('file');
-const textField = byID('variants');
-const action = byID('job-action');
-const heading = byID('heading');
+const fileField = $('file');
+const textField = $('variants');
+const action = $('job-action');
+const heading = $('heading');
 const emptyHeading = heading.textContent;
 
 let species;
@@ -30,11 +29,11 @@ let annotatesItself = false; // the server is known to annotate the species with
 
 // show sets the state of the job: reading, asking, running, stopped, failed, doubtful or done. Its button does a step.
 function show(state, message, label, step) {
-  const hadFocus = byID('job').contains(document.activeElement);
+  const hadFocus = $('job').contains(document.activeElement);
 
-  byID('job').hidden = !message;
-  byID('job').dataset.state = state;
-  byID('job-message').textContent = message;
+  $('job').hidden = !message;
+  $('job').dataset.state = state;
+  $('job-message').textContent = message;
 
   action.hidden = !label;
   action.textContent = label ?? '';
@@ -55,18 +54,18 @@ function headline({isComplete, done, input, annotated, serious, problems}, isRun
 }
 
 function showProgress(results) {
-  const isRunning = Boolean(results) && byID('job').dataset.state === 'running';
+  const isRunning = Boolean(results) && $('job').dataset.state === 'running';
   heading.textContent = results ? headline(results, isRunning) : emptyHeading;
   heading.ariaBusy = isRunning;
 
-  const progress = byID('job-progress');
+  const progress = $('job-progress');
   progress.hidden = !results || results.isComplete;
   progress.value = results ? results.done / results.input.variants.length : 0;
 }
 
 function showForm(isShown) {
-  byID('input').hidden = !isShown;
-  byID('new-input').ariaExpanded = isShown;
+  $('input').hidden = !isShown;
+  $('new-input').ariaExpanded = isShown;
 }
 
 function showCommands() {
@@ -79,18 +78,18 @@ function showCommands() {
   const flags = options.sort().map((name) => `--${name}`);
   const target = new URL(url(call), location);
 
-  byID('local-command').textContent =
+  $('local-command').textContent =
     `origin annotate --db data/ --species ${shellWord(species.name)} ${flags.join(' ')} ` +
     `${input} -o ${output('vcf.gz')}`;
-  byID('remote-command').textContent =
+  $('remote-command').textContent =
     `gzip -dcf ${input} | awk '!/^##/ || /^##(fileformat|contig|INFO|FILTER)=/' | cut -f 1-8 |\n` +
     `  curl --fail -X POST -T - -H 'Accept: text/x-vcf' -H 'Ensembl-Forward: never' \\\n` +
     `  ${shellWord(target.href)} -o ${output('vcf')}`;
-  byID('remote').hidden = !annotatesItself;
+  $('remote').hidden = !annotatesItself;
 }
 
 function showDestination(service) {
-  const destination = byID('destination');
+  const destination = $('destination');
 
   destination.className = service.upstream ? 'warning' : 'soft';
   destination.textContent = service.upstream
@@ -115,8 +114,8 @@ async function checkDestination() {
   } catch (error) {
     if (signal.aborted) return;
 
-    byID('destination').className = 'warning';
-    byID('destination').textContent = error.message;
+    $('destination').className = 'warning';
+    $('destination').textContent = error.message;
   }
 }
 
@@ -171,7 +170,7 @@ class Job {
   showFailure(error, again) {
     if (error instanceof TooLarge) {
       show('failed', `${error.message} That is too much for this page. Use a command from below.`);
-      byID('commands').open = true;
+      $('commands').open = true;
       showForm(true);
       return;
     }
@@ -257,10 +256,10 @@ class Job {
 
     if (!this.view) {
       this.view = new ResultsView(this.results, this.blob.name ?? 'variants');
-      byID('results').replaceChildren(this.view.element);
+      $('results').replaceChildren(this.view.element);
 
       const source = describeSource(this.results, this.service.upstream);
-      byID('source').replaceChildren(el('strong', {}, this.blob.name ?? 'Your list'), ` on ${source}`);
+      $('source').replaceChildren(el('strong', {}, this.blob.name ?? 'Your list'), ` on ${source}`);
       showForm(this.results.annotated === 0);
       if (!document.activeElement.matches('#find, #job-action')) heading.focus();
     }
@@ -272,8 +271,8 @@ function reset() {
   job?.controller.abort();
   job = null;
 
-  byID('results').replaceChildren();
-  byID('source').replaceChildren();
+  $('results').replaceChildren();
+  $('source').replaceChildren();
   showProgress(null);
   showForm(true);
 }
@@ -284,7 +283,7 @@ function start() {
   const blob = fileField.files[0] ?? new Blob([textField.value]);
   if (!fileField.files[0] && !textField.value.trim()) {
     show('failed', 'Choose a file, or paste some variants.');
-    byID('job').scrollIntoView({block: 'nearest'});
+    $('job').scrollIntoView({block: 'nearest'});
     return;
   }
 
@@ -298,7 +297,7 @@ function start() {
 
 function acceptDrops() {
   const hasFiles = (event) => event.dataTransfer.types.includes('Files');
-  const highlight = (on) => byID('drop').classList.toggle('over', on);
+  const highlight = (on) => $('drop').classList.toggle('over', on);
 
   addEventListener('dragover', (event) => {
     if (!hasFiles(event)) return;
@@ -322,12 +321,12 @@ function acceptDrops() {
   });
 }
 
-const speciesChosen = chooseSpecies(byID('species'), (chosen) => {
+const speciesChosen = chooseSpecies($('species'), (chosen) => {
   species = chosen;
   checkDestination();
 
   // A question about the former species must not be answered for this one.
-  if (byID('job').dataset.state === 'asking') start();
+  if ($('job').dataset.state === 'asking') start();
 }).then((first) => {
   species = first;
   checkDestination();
@@ -339,6 +338,6 @@ fileField.addEventListener('change', () => {
 textField.addEventListener('input', () => {
   fileField.value = '';
 });
-byID('annotate').addEventListener('click', start);
-byID('new-input').addEventListener('click', () => showForm(byID('input').hidden));
+$('annotate').addEventListener('click', start);
+$('new-input').addEventListener('click', () => showForm($('input').hidden));
 acceptDrops();

@@ -17,9 +17,9 @@ const variants = [
   /^([A-Z][A-Z\d-]+|\S*\d\w*|\w{2,5})[ :]([A-Za-z]{3}\d+[A-Za-z*=]|[A-Z]\d+[A-Z*=]|[a-z]\d\d+[a-z*=])/, // APP V717I
 ];
 const variantsOrNames = [
-  /^(chr\w+|[\w.]*\d|[23][LR]|[IVXYZW]+|MT?|Mito)[-_:,;| ]+\d[\d,_ -]*\W*([ACGTN]+(?![a-z\d])|[a-z]\W+[a-z])/i,
+  /^(chr\w+|[\w.]*\d|[23][LR]|[IVXYZW]+|MT?|Mito)[-_:,;| ]+\d[\d,_ -]*\W*([ACGTN]+(?![a-z\d])|[a-z]\W+[a-z])/i, // 7:43810 C
   /\d[\W_]*(del|ins|dup|inv|fs)([ACGTNX]*|ins.*|Ter)(?![a-z])|\d[*=]|\d[ACGT]+\/|:[cgmnp]\d|\d \.( |$)/i, // F508del
-  /(Ala|Arg|As[np]|Cys|Gl[nuy]|His|Ile|Leu|Lys|Met|Phe|Pro|Ser|Thr|Trp|Tyr|Val)(\d+[a-z]{3}|\d\d+[a-z]|\d{3})/i,
+  /(Ala|Arg|As[np]|Cys|Gl[nuy]|His|Ile|Leu|Lys|Met|Phe|Pro|Ser|Thr|Trp|Tyr|Val)(\d+[a-z]{3}|\d\d+[a-z]|\d{3})/i, // Val600
   /(^|[\W_]|\w{3})[AC-IK-NP-TVWY][1-9]\d{1,4}[AC-IK-NP-TV-Y](?![\w.])/i, // V600E, KRASG12D
   /^(\w{2,5}|[A-Z\d-]+)[ :][A-Za-z]{1,3}\d\d/, // BRAF V600
 ];
@@ -38,6 +38,11 @@ export const mayBeLogged = (text) =>
 /** unloggedLink returns the link to a page that reads its subject with fragmentSubject. */
 export const unloggedLink = (page, text, species) =>
   `${pageLink({page, species})}#${new URLSearchParams({[page]: text})}`;
+
+const plainRecord = /^([A-Za-z\d.]+)\t(\d+)\t\.\t([ACGTN]+)\t([ACGTN]+)\t\.\t\.\t\.$/;
+
+/** ownVariantLink returns the link for a variant as Annotate sends it, which is without samples, IDs and comments. */
+export const ownVariantLink = ({name}, sent) => unloggedLink('variant', sent.replace(plainRecord, '$1-$2-$3-$4'), name);
 
 /** loggedButton opens a page whose URL has the user's text. It is no link, because browsers may prefetch those. */
 export const loggedButton = (label, params) => button(label, () => location.assign(pageLink(params)), {id: 'logged'});

@@ -2,10 +2,9 @@
 //
 // A variant in the query is public. One after "#" is the user's own. Servers log URLs, so neither that variant nor its
 // position or known ID may enter one. It reaches an upstream server only after the user has agreed.
-import {ownVariantLink} from './annotate-link.js';
 import {isMirror, pageLink} from './api.js';
 import {$, el} from './base.js';
-import {fragmentSubject} from './own-text.js';
+import {fragmentSubject, ownVariantLink} from './own-text.js';
 import {subjectOf} from './result.js';
 
 export const isOwn = subjectOf('variant') === '';

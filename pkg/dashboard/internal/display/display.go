@@ -2,10 +2,14 @@
 package display
 
 import (
+	"cmp"
+	"fmt"
 	"strconv"
 	"strings"
 	"time"
 	"unicode"
+
+	"github.com/dustin/go-humanize"
 
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/region"
@@ -33,13 +37,7 @@ func FindRegion(regions []status.Region, name region.Name) status.Region {
 }
 
 // Thousands formats n with commas, as in "1,234".
-func Thousands(n int) string {
-	s := strconv.Itoa(n)
-	for i := len(s) - 3; i > 0 && s[i-1] != '-'; i -= 3 {
-		s = s[:i] + "," + s[i:]
-	}
-	return s
-}
+func Thousands(n int) string { return humanize.Comma(int64(n)) }
 
 // Ago formats the time from t to now, as in "5 min". It returns "" if t is zero.
 func Ago(now, t time.Time) string {
@@ -102,13 +100,10 @@ func BasePath(v *status.Visit) string {
 // Place formats a location, as in "Tokyo, Japan".
 func Place(p status.Place) string {
 	country := geo.CountryName(p.Country)
-	switch {
-	case p.City != "" && country != "":
+	if p.City != "" && country != "" {
 		return p.City + ", " + country
-	case country != "":
-		return country
 	}
-	return p.Country
+	return cmp.Or(country, p.Country)
 }
 
 // StateClass returns the CSS class that gives a state its colour and shape.
@@ -132,16 +127,7 @@ func Truncate(s string) string {
 const maxLength = 80
 
 // Prefix returns at most the first 80 characters of s.
-func Prefix(s string) string {
-	n := 0
-	for i := range s {
-		n++
-		if n > maxLength {
-			return s[:i]
-		}
-	}
-	return s
-}
+func Prefix(s string) string { return fmt.Sprintf("%.*s", maxLength, s) }
 
 // Clean removes control characters and replaces invalid UTF-8, so that s fits a single-line input.
 func Clean(s string) string {

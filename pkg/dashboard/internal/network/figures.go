@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dustin/go-humanize"
+
 	"mirrornet/pkg/status"
 )
 
@@ -182,7 +184,7 @@ func worstOrigin(list []*status.Figures) (c cell) {
 		for i, o := range f.Origins {
 			if o.State == "serving" {
 				if i > 0 {
-					text = "serving (" + ordinal(o.Order) + " origin)"
+					text = "serving (" + humanize.Ordinal(o.Order) + " origin)"
 				}
 				if o.Slow {
 					text += ", slow"

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"mirrornet/pkg/dashboard/internal/display"
 	"mirrornet/pkg/words"
 )
@@ -57,18 +59,6 @@ func counted(n int, one, many string) string {
 	return display.Thousands(n) + " " + words.Noun(n, one, many)
 }
 
-func ordinal(n int) string {
-	switch n {
-	case 1:
-		return "1st"
-	case 2:
-		return "2nd"
-	case 3:
-		return "3rd"
-	}
-	return strconv.Itoa(n) + "th"
-}
-
 func milliseconds(f float64) string {
 	switch {
 	case f < 0.1:
@@ -86,16 +76,4 @@ func rate(f float64) string {
 	return display.Thousands(int(f + 0.5))
 }
 
-func size(n int64) string {
-	f, unit := float64(n), "B"
-	for _, u := range []string{"kB", "MB", "GB", "TB"} {
-		if f < 999.5 {
-			break
-		}
-		f, unit = f/1000, u
-	}
-	if unit != "B" && f < 10 {
-		return strconv.FormatFloat(f, 'f', 1, 64) + " " + unit
-	}
-	return strconv.FormatFloat(f, 'f', 0, 64) + " " + unit
-}
+func size(n int64) string { return humanize.Bytes(uint64(max(n, 0))) }
