@@ -31,7 +31,7 @@ export class Results {
   annotated = 0; // those of them with consequences
   skipped = 0; // those in which the server saw no variant
   list = []; // results in input order: {variant, site, sequence, start, codes, warnings, error, firstRow, endRow}
-  entries = []; // one for all results of a variant: {firstRow, endRow, mainRow, worstRow, worst, terms, problems}
+  entries = []; // one for all results of a variant: {firstRow, endRow, mainRow, worstRow, outcome, problems}
   serious = 0; // entries with a high or moderate impact
   problems = new Map(); // by code: {count, examples}
 
@@ -39,10 +39,11 @@ export class Results {
   rows = [];
   resultOf = [];
   effectOf = []; // {terms, level, rank, isSerious}, where level is the place of the impact
-  featureOf = []; // {id, gene, names, preference, isMain}
+  featureOf = []; // {index, id, gene, names, preference, isMain}
 
   #effects = new Map();
   #features = new Map();
+  #outcomes = new Map();
 
   constructor(input, species) {
     this.input = input;
@@ -82,11 +83,10 @@ export class Results {
     const endRow = this.rows.length;
     const worstRow = this.worstOf({firstRow, endRow});
     const mainRow = this.worstOf({firstRow, endRow}, (row) => this.featureOf[row].isMain) ?? worstRow;
-    const worst = this.effectOf[worstRow];
-    const terms = this.termsOf({firstRow, endRow});
+    const outcome = this.outcomeOf({firstRow, endRow});
 
-    this.entries.push({firstRow, endRow, mainRow, worstRow, worst, terms, problems: results.flatMap(problemsOf)});
-    if (worst.isSerious) this.serious++;
+    this.entries.push({firstRow, endRow, mainRow, worstRow, outcome, problems: results.flatMap(problemsOf)});
+    if (outcome.worst.isSerious) this.serious++;
   }
 
   /** worstOf returns the most severe row of an entry that passes a test, or undefined. */
@@ -99,16 +99,20 @@ export class Results {
     return worst;
   }
 
-  /** termsOf returns the terms in those rows of an entry that pass a test, or undefined if none passes. */
-  termsOf({firstRow, endRow}, passes) {
-    let found;
-    for (let row = firstRow; row < endRow; row++) {
-      if (passes && !passes(row)) continue;
+  /** outcomeOf returns {index, worst, terms} for an entry's rows that pass a test, if any do. Many entries share it. */
+  outcomeOf(entry, passes) {
+    const worstRow = this.worstOf(entry, passes);
+    if (worstRow === undefined) return undefined;
 
-      found ??= this.effectOf[row].terms;
-      for (const term of this.effectOf[row].terms) if (!found.includes(term)) found = [...found, term];
+    const worst = this.effectOf[worstRow];
+    const found = new Set(worst.terms);
+    for (let row = entry.firstRow; row < entry.endRow; row++) {
+      if (!passes || passes(row)) for (const term of this.effectOf[row].terms) found.add(term);
     }
-    return found;
+
+    const key = `${worst.rank} ${[...found]}`;
+    if (!this.#outcomes.has(key)) this.#outcomes.set(key, {index: this.#outcomes.size, worst, terms: [...found]});
+    return this.#outcomes.get(key);
   }
 
   #addResult(variant, {site, rows, codes, warnings, error}) {
@@ -148,6 +152,7 @@ export class Results {
     const cells = this.cells(row);
     const preference = preferenceOf(rolesIn(cells));
     const feature = {
+      index: this.#features.size,
       id: cells.Feature,
       gene: cells.SYMBOL || cells.Gene,
       names: [cells.SYMBOL, cells.Gene, cells.Feature].filter(Boolean).map((name) => name.toLowerCase()),
@@ -211,7 +216,7 @@ export class Results {
     const describe = ({site, variant, firstRow, endRow}) =>
       `${site.replace('\t', ':')} ${variant.sent} ${knownAs(firstRow)} ${knownAs(endRow - 1)}`;
 
-    const features = new Set(all.filter((feature) => feature.names.some((name) => unversioned.has(name))));
+    const isNamed = all.map((feature) => feature.names.some((name) => unversioned.has(name)));
     const found = new Uint8Array(this.rows.length);
     for (const result of pattern ? this.list.filter((result) => pattern.test(describe(result))) : []) {
       found.fill(1, result.firstRow, result.endRow);
@@ -223,7 +228,7 @@ export class Results {
         found[row] = pattern.test(describe(result).replaceAll(alts, own));
       }
     }
-    return (row) => found[row] === 1 || features.has(this.featureOf[row]);
+    return (row) => found[row] === 1 || isNamed[this.featureOf[row].index];
   }
 }
 

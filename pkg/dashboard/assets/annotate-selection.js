@@ -2,7 +2,7 @@
 import {impacts} from './consequence-terms.js';
 import {groupBy} from './picture-data.js';
 
-const increase = (counts, key) => counts.set(key, (counts.get(key) ?? 0) + 1);
+const increase = (counts, key, amount) => counts.set(key, (counts.get(key) ?? 0) + amount);
 
 export class Selection {
   entries = [];
@@ -16,27 +16,31 @@ export class Selection {
     const isNamed = text ? results.search(text) : null;
     const isChosen = (term) => chosenTerms.has(term);
     const hasTerm = (terms) => chosenTerms.size === 0 || terms.some(isChosen);
+    const hasImpact = ({level}) => chosenImpacts.size === 0 || chosenImpacts.has(impacts[level]);
 
     this.results = results;
     this.transcripts = transcripts;
     this.isNamed = isNamed ?? (() => true);
     this.keepsAllRows = !isNamed && chosenTerms.size === 0;
-    this.worstOf = (entry) => (isNamed ? results.effectOf[results.worstOf(entry, isNamed)] : entry.worst);
+    this.worstOf = (entry) => (isNamed ? results.effectOf[results.worstOf(entry, isNamed)] : entry.outcome.worst);
     this.competes = (row) => (!isNamed || isNamed(row)) && hasTerm(results.effectOf[row].terms);
     this.isMain = (row) => results.featureOf[row].isMain && this.competes(row);
 
+    const tallies = []; // by outcome, so that a variant costs no lookup in a Map
     for (const entry of results.entries) {
       if (problem && !entry.problems.includes(problem)) continue;
 
-      const terms = isNamed ? results.termsOf(entry, isNamed) : entry.terms;
-      if (!terms) continue;
+      const outcome = isNamed ? results.outcomeOf(entry, isNamed) : entry.outcome;
+      if (!outcome) continue;
 
-      const worst = this.worstOf(entry);
-      if (hasTerm(terms)) increase(this.byWorst, worst);
-      if (chosenImpacts.size > 0 && !chosenImpacts.has(impacts[worst.level])) continue;
+      tallies[outcome.index] ??= {outcome, variants: 0, passes: hasTerm(outcome.terms) && hasImpact(outcome.worst)};
+      tallies[outcome.index].variants++;
+      if (tallies[outcome.index].passes) this.entries.push(entry);
+    }
 
-      for (const term of terms) increase(this.byTerm, term);
-      if (hasTerm(terms)) this.entries.push(entry);
+    for (const {outcome, variants} of Object.values(tallies)) {
+      if (hasTerm(outcome.terms)) increase(this.byWorst, outcome.worst, variants);
+      if (hasImpact(outcome.worst)) for (const term of outcome.terms) increase(this.byTerm, term, variants);
     }
   }
 

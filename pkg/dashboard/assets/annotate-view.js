@@ -130,7 +130,7 @@ export class ResultsView {
 
     for (const tile of this.part('tiles').children) {
       const own = commonFirst.filter(([{level}]) => impacts[level] === tile.control.value);
-      const names = [...new Set(own.map(([{terms}]) => termInWords(terms[0]).replaceAll(' ', '\u00a0')))];
+      const names = [...new Set(own.map(([{terms}]) => termInWords(terms[0])))];
 
       tile.querySelector('b').textContent = own.reduce((sum, [, variants]) => sum + variants, 0).toLocaleString('en');
       tile.querySelector('small').textContent = this.results.isComplete ? names.join(', ') : 'so far';

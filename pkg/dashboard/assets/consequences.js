@@ -12,8 +12,8 @@ import {
   termInWords,
   terms,
 } from './consequence-terms.js';
+import {groupBy, isObject} from './picture-data.js';
 
-const isObject = (v) => v !== null && typeof v === 'object' && !Array.isArray(v);
 const list = (v) => (Array.isArray(v) ? v : []);
 // json.js represents a number that would lose its exact form as an object with a source field.
 const text = (v) => {
@@ -183,14 +183,7 @@ const order = new Intl.Collator('en', {numeric: true});
 /** sortedBy returns items in the order of their keys. Equal keys keep their order, and empty keys come last. */
 export function sortedBy(items, keyOf, descending = false) {
   // Many items share a key, so only distinct keys are compared.
-  const groups = new Map();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-
-    if (group) group.push(item);
-    else groups.set(key, [item]);
-  }
+  const groups = groupBy(items, keyOf);
 
   const keys = [...groups.keys()].filter((key) => key !== '');
   keys.sort((a, b) => (typeof a === 'number' ? a - b : order.compare(a, b)));

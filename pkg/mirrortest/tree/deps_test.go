@@ -148,7 +148,7 @@ live: apispec region status internal/wake
 history: observe region writefile internal/wake
 admin: drain purge redact status textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history internal/madeup internal/tried region snippet status textfile internal/docpages
-	internal/frame internal/offer
+	internal/frame internal/offer github.com/dustin/go-humanize
 edge/internal/assemble: edge/internal/leader apispec fetch internal/cache/elements internal/cache/gather internal/cache/httpcache
 	internal/packed store
 edge/internal/costs: internal/turns
