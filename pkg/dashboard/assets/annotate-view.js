@@ -129,7 +129,7 @@ export class ResultsView {
     const commonFirst = [...this.selection.byWorst].sort(([, a], [, b]) => b - a);
 
     for (const tile of this.part('tiles').children) {
-      const own = commonFirst.filter(([{level}]) => impacts[level] === tile.control.value);
+      const own = commonFirst.filter(([{level}]) => impacts[level] === tile.querySelector('input').value);
       const names = [...new Set(own.map(([{terms}]) => termInWords(terms[0])))];
 
       tile.querySelector('b').textContent = own.reduce((sum, [, variants]) => sum + variants, 0).toLocaleString('en');

@@ -62,7 +62,7 @@ func testOnlyUpstream(t *testing.T, c *chromium) {
 	p.hasEvidence("value absent")
 	asksBeforeForwarding(t, mirror, server)
 
-	find("chr7:40,000-60,000", "interval=chr7:40,000-60,000")
+	find("chr7:40,000-60,000", "interval=7:40000-60000")
 	p.shows("#genes", "BRAF")
 
 	p.expect("status of 404")
