@@ -6,6 +6,8 @@
 //
 // The programs take turns on one core. The benchmark measures CPU time, so other load has little effect. Each program
 // runs once with all variants and once with every hundredth. The difference excludes startup and loading the genes.
+//
+// The real variants are those of the sample HG002 at the end of chromosome 22.
 package main
 
 import (

@@ -89,6 +89,25 @@ type cost struct {
 }
 
 // TestDistance measures what a client far from the origin waits for. A missed goal is printed, and is no failure.
+//
+// The hosts are network namespaces, so TCP (with BBR) and TLS are real. Each link carries 100 Mbit/s, and its bytes
+// include IP headers and the edge's health checks. Batches have 200 items, and clients accept gzip. Each cache already
+// has connections to the origin, but each job must open its own. The edge has a disk tier. The rows of 20 lookups, of
+// all yeast genes, of 2,000 genes and of the download are single runs. The other figures are medians of three or five.
+//
+// nginx 1.22 keeps its connections open, stores a POST by its body, keeps a 404 for ten minutes, and fetches slices of
+// 256 kB for tabix, which is its best size. A download has no slices, because each would cost a round trip. The genomes
+// and variants are real. The file for tabix repeats those variants on 20 chromosomes, with made-up genotypes.
+//
+// On the path that loses packets, the exports come from our origin. The edge asks the origin's own port without TLS,
+// and the other columns ask an nginx on the origin's host. That nginx also serves the files, as a foreign site would.
+// Each figure is the median of three runs with seeded loss. The columns run side by side, each on its own hosts and
+// links, on two Intel Xeon cores. The downloads are random bytes. The loaded genome is yeast, padded to 20 MB, and its
+// single connection leads to a port without ranges.
+//
+// An edge splits each new batch of genes and writes a file for each gene. Only a replica makes that delay noticeable.
+//
+// With CUBIC, a short transfer depends on when its first packet is lost.
 func TestDistance(t *testing.T) {
 	if !*measureDistance {
 		t.Skip("a benchmark: make bench-distance")
