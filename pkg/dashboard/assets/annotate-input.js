@@ -30,7 +30,7 @@ const genotypes = /[\s,;]["']?(?:GT:[A-Z]|GT["']?[\s,;]+["']?[\d.]+[/|]|[\d.]+[/
 const title =
   /^(?:chr|chrom|chromosome|contig|seqnames?|(?:rs|snp|variant)?[_ ]?id|snp|variants?|hgvs\w*)(?:$|[\s,;"])/i;
 
-const unquote = (cell) => (/^".*"$/.test(cell) ? cell.slice(1, -1).replaceAll('""', '"') : cell);
+const unquote = (cell) => (cell[0] === '"' && /."$/.test(cell) ? cell.slice(1, -1).replaceAll('""', '"') : cell);
 
 // split returns up to limit cells. Quotes protect any separator but a tab.
 function split(line, separator, limit) {
@@ -79,15 +79,14 @@ export function recordCells(line, header, limit) {
 }
 
 function fromRecord(cells) {
-  const [sequence, start, , ref, alt] = cells.map((cell) => cell.replace(/\s.*/, ''));
-  const info = (cells[7] ?? '').replace(/\s.*/, '').split(';');
+  const site = cells.slice(0, 5).join('\t');
+  const hasSpace = /[^\S\t]|^(?:[^\t]*\t){5}/.test(site); // within a cell
+  const [sequence, start, , ref, alt] = hasSpace ? cells.map((cell) => cell.replace(/\s.*/, '')) : cells;
+  const info = cells[7]?.includes('=') ? cells[7].replace(/\s.*/, '').split(';') : [];
   const isRepeat = repeatAllele.test(alt);
   const extent = info.filter((field) => structuralKey.test(field) || (isRepeat && repeatKey.test(field))).join(';');
 
-  return {
-    sent: [sequence, start, '.', ref, alt, '.', '.', extent || '.'].join('\t'),
-    site: cells.slice(0, 5).join('\t'),
-  };
+  return {sent: [sequence, start, '.', ref, alt, '.', '.', extent || '.'].join('\t'), site};
 }
 
 const severalAlleles = /^[^\s,;]+[-_:]\d+[-_:][ACGTN]+[-_:>][ACGTN]+(?:,(?:[ACGT]+|\*))+$/;
