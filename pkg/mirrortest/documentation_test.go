@@ -86,7 +86,8 @@ func hasLines(output, want string) error {
 var shellMarks = []struct{ mark, pages *regexp.Regexp }{
 	{regexp.MustCompile(`^sh( empty-folder)?$`), regexp.MustCompile(``)},
 	{regexp.MustCompile(`^sh tutorial( server| outage)?$`),
-		regexp.MustCompile(`^(README|docs/(tutorial-mirror|tutorial-genome|recipes))\.md$`)},
+		regexp.MustCompile(`^docs/(tutorial-mirror|tutorial-genome|recipes)\.md$`)},
+	{regexp.MustCompile(`^sh download$`), regexp.MustCompile(`^README\.md$`)},
 	{regexp.MustCompile(`^sh (eventually )?on `), regexp.MustCompile(`^docs/tutorial\.md$`)},
 	{regexp.MustCompile(`^sh backup$`), regexp.MustCompile(`^docs/operate\.md$`)},
 	{regexp.MustCompile(`^sh kubernetes$`), regexp.MustCompile(`^docs/deploy\.md$`)},

@@ -37,18 +37,11 @@ func TestTutorialsOnOneMachine(t *testing.T) {
 	texts := pages(t, root)
 	public := startPublicServers(folder{t, t.TempDir(), bin}, root)
 
-	t.Run("README", func(t *testing.T) {
+	// The tutorials only link to replicas, and no other page pulls one over HTTPS.
+	t.Run("replica", func(t *testing.T) {
 		f := folder{t, t.TempDir(), bin}
-		f.run(`ln -s "$1" bin; cp "$2"/cmd/origin/testdata/genome/* "$3" .`, bin, root, public.keyFile)
+		f.run(`cp "$1" .`, public.keyFile)
 
-		servers := f.follow("README.md", texts, public)
-		f.expect("curl -s http://127.0.0.1:8000/lookup/id/ENSG00000157764", `"display_name":"BRAF"`)
-		servers["origin"].interrupt()
-
-		f.serve("origin serve --db data/")
-		f.expect("curl -s http://127.0.0.1:8000/info/species", "my_species")
-
-		// The page only links to replicas, and no other page pulls one over HTTPS.
 		f.run("origin pull https://" + publisherHost + "/ensembl/ --public-key publisher.pub --db replica/")
 		f.serve("origin serve --db replica/ --listen 127.0.0.1:8001")
 		f.expect("curl -s http://127.0.0.1:8001/info/species", "homo_sapiens")

@@ -32,13 +32,14 @@ const insideVariable = "MIRRORNET_CLIENTS_INSIDE"
 const (
 	mockAddress = "127.0.0.2"
 	thirdHost   = "third.example.org"
+	filesHost   = "ftp.ensembl.org"
 )
 
 // mockedHosts are the only names that resolve inside the namespaces, beside localhost.
 var mockedHosts = []string{
 	thirdHost, "ensembl.org", "www.ensembl.org", "asia.ensembl.org", "useast.ensembl.org", "uswest.ensembl.org",
 	"rest.ensembl.org", "grch37.ensembl.org", "grch37.rest.ensembl.org", "dec2021.archive.ensembl.org",
-	"dec2021.rest.ensembl.org", "e105.ensembl.org", "e105.rest.ensembl.org",
+	"dec2021.rest.ensembl.org", "e105.ensembl.org", "e105.rest.ensembl.org", filesHost,
 }
 
 // isolate runs the calling test again in namespaces that have only loopback. It returns true in that inner run.
@@ -105,6 +106,7 @@ type mock struct {
 
 	mu       sync.Mutex
 	requests []string
+	files    http.Handler // if set, it answers for filesHost
 }
 
 func startMock(t *testing.T) *mock {
@@ -137,8 +139,13 @@ func startMock(t *testing.T) *mock {
 func (m *mock) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	m.mu.Lock()
 	m.requests = append(m.requests, r.Host+r.URL.Path)
+	files := m.files
 	m.mu.Unlock()
 
+	if files != nil && r.Host == filesHost {
+		files.ServeHTTP(w, r)
+		return
+	}
 	fmt.Fprint(w, "mock of ", r.Host)
 }
 

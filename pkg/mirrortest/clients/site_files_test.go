@@ -37,8 +37,8 @@ type publisher struct {
 	files  fstest.MapFS
 }
 
-// siteFiles returns human, mouse, their homologies and the ontology for each release, and human GRCh37 for the first.
-// Each gene's description names its release, or GRCh37.
+// siteFiles returns human, mouse, their homologies and the ontology for each release, and human GRCh37 and yeast for the
+// first. Each gene's description names its release, or GRCh37.
 func siteFiles(t *testing.T, releases ...int) fstest.MapFS {
 	p := publisher{t: t, packer: gzip.NewWriter(nil), files: fstest.MapFS{}}
 
@@ -64,7 +64,21 @@ func siteFiles(t *testing.T, releases ...int) fstest.MapFS {
 
 	p.database("pub/grch37", "homo_sapiens_core_%d_37", newest, grch37)
 	p.database("pub/grch37", ontology, newest, p.dump(ontology, newest, string(ontologySchema)))
+
+	p.database("pub", "saccharomyces_cerevisiae_core_63_%d_4", newest, p.yeast(newest))
 	return p.files
+}
+
+// yeast returns the mouse with yeast's names. Its gene Braf becomes CDC28.
+func (p publisher) yeast(release int) databaseDump {
+	names := strings.NewReplacer("mus_musculus", "saccharomyces_cerevisiae", "Mus musculus", "Saccharomyces cerevisiae",
+		"GRCm39", "R64-1-1", "Braf", "CDC28", "ENSMUSG00000002413", "YBR160W")
+
+	core := p.core(mouseCore, release, fmt.Sprint(release))
+	for _, name := range []string{"meta.txt", "coord_system.txt", "gene.txt", "xref.txt"} {
+		core.tables[name] = names.Replace(core.tables[name])
+	}
+	return core
 }
 
 func (p publisher) must(err error) {

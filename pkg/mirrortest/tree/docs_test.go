@@ -51,6 +51,8 @@ func TestDocs(t *testing.T) {
 	})
 	t.Run("the index lists every page", func(t *testing.T) { checkIndex(t, files) })
 	t.Run("pages describe the present", func(t *testing.T) { checkWording(t, files) })
+	t.Run("pages are short", func(t *testing.T) { checkWords(t, files) })
+	t.Run("lines are short", func(t *testing.T) { checkLines(t, files) })
 }
 
 func TestDocsLinkCheckFindsFaults(t *testing.T) {
@@ -103,6 +105,40 @@ func checkWording(t *testing.T, files tree) {
 			}
 			if words := versionRemark.FindString(line); words != "" && page != "docs/upgrade.md" {
 				t.Errorf("%s:%d: %q: move the remark to docs/upgrade.md", page, i+1, words)
+			}
+		}
+	}
+}
+
+func checkWords(t *testing.T, files tree) {
+	for pages, most := range map[string]int{
+		`README`: 1_200,
+		`docs/(tutorial.*|run|recipes|regions|operate)`: 12_000, // the guide
+		`docs/.*`: 34_000,
+	} {
+		counted := regexp.MustCompile(`^` + pages + `\.md$`)
+
+		words := 0
+		for _, page := range files.pages() {
+			if counted.MatchString(page) {
+				words += len(strings.Fields(files.texts[page]))
+			}
+		}
+		if words > most {
+			t.Errorf("%s: %d words, want at most %d; move a rare case to the code that owns it", pages, words, most)
+		}
+	}
+}
+
+func checkLines(t *testing.T, files tree) {
+	const most = 120
+
+	for _, page := range files.pages() {
+		isManual := page == "README.md" || path.Dir(page) == "docs"
+
+		for i, line := range proseLines(files.texts[page]) {
+			if length := len([]rune(line)); isManual && length > most && !strings.HasPrefix(line, "|") {
+				t.Errorf("%s:%d: %d characters, want at most %d", page, i+1, length, most)
 			}
 		}
 	}

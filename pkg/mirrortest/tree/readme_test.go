@@ -70,16 +70,17 @@ func TestREADMEQuotesMeasuredTimes(t *testing.T) {
 	}
 
 	for _, times := range quoted {
-		beginsAlike := func(row string) bool { return strings.HasPrefix(row, times) }
-		if !slices.ContainsFunc(measured, beginsAlike) {
-			t.Errorf("README.md has a row with the times %s, but no row of docs/performance.md begins with them", times)
+		// The README may leave out a column.
+		sameTimes := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(times), " ", " (.* )?") + `\b`)
+		if !slices.ContainsFunc(measured, sameTimes.MatchString) {
+			t.Errorf("README.md has a row with the times %s, but no row of docs/performance.md has them", times)
 		}
 	}
 }
 
 // timesByRow returns the times in each row of a page's tables, such as "2.51 2.20 2.27". It skips rows without any.
 func timesByRow(page string) []string {
-	timeCell := regexp.MustCompile(`\| \**(\d+\.\d\d)\b`)
+	timeCell := regexp.MustCompile(`\| \**(\d+\.\d\d?)\b`)
 
 	var rows []string
 	for line := range strings.Lines(page) {
