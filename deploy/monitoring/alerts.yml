@@ -24,6 +24,7 @@ groups:
           summary: "Region {{ $labels.of }} takes no clients."
 
       - alert: MirrornetRegionFlapping
+        # A region changed state over 5 times in 30 min.
         expr: max by (of) (increase(mirrornet_region_changes_total[30m])) > 5
         for: 5m
         labels: {severity: warning}
@@ -31,6 +32,7 @@ groups:
           summary: "Region {{ $labels.of }} keeps failing and recovering."
 
       - alert: MirrornetNodeIsolated
+        # A node reaches no origin and no other region, so it serves only stored responses.
         expr: mirrornet_isolated == 1
         for: 2m
         labels: {severity: critical}
@@ -69,6 +71,7 @@ groups:
           summary: "Over 5% of the requests to region {{ $labels.region }} fail."
 
       - alert: MirrornetSlowHits
+        # One hit in ten takes over 0.5 s.
         expr: |
           histogram_quantile(0.9,
             sum by (instance, le) (rate(mirrornet_request_duration_seconds_bucket{cache="hit"}[5m]))) > 0.5
@@ -78,6 +81,7 @@ groups:
           summary: "Cache hits on {{ $labels.instance }} are slow."
 
       - alert: MirrornetSlowMisses
+        # A node has more than one miss a second, and half of them take over 2 s.
         expr: |
           histogram_quantile(0.5,
             sum by (instance, le) (rate(mirrornet_request_duration_seconds_bucket{cache=~".*miss|stale"}[5m]))) > 2
@@ -88,6 +92,7 @@ groups:
           summary: "Cache misses on {{ $labels.instance }} are slow. Run edge top to see who sends them."
 
       - alert: MirrornetOriginFailing
+        # Over 10% of the fetches from an origin fail.
         expr: |
           sum by (region, source) (rate(mirrornet_fetches_total{kind="origin", result=~"error|5xx"}[5m]))
             / sum by (region, source) (rate(mirrornet_fetches_total{kind="origin"}[5m])) > 0.1
@@ -133,6 +138,7 @@ groups:
           summary: "An origin of {{ $labels.instance }} lacks the newest publication."
 
       - alert: MirrornetReplicaFailing
+        # A replica's pulls fail, or it cannot serve what it has pulled.
         # Edges report the first metric, and replicas the second.
         expr: mirrornet_replicas_failing > 0 or mirrornet_pull_failing == 1
         for: 10m
@@ -176,6 +182,7 @@ groups:
           summary: "Memcached operations fail on {{ $labels.instance }}."
 
       - alert: MirrornetDiskFailing
+        # A disk tier is full, slow or broken.
         expr: >-
           sum by (instance) (rate(mirrornet_store_errors_total{tier="disk"}[5m])) > 0.02
           or max by (instance) (mirrornet_disk_unusable) == 1
@@ -186,6 +193,7 @@ groups:
           summary: "The disk tier fails on {{ $labels.instance }}."
 
       - alert: MirrornetCertificateExpiring
+        # A certificate has less than 7 days left, and less than a sixth of its lifetime.
         # The second part is for nodes of a version that lacks the first metric.
         expr: >-
           mirrornet_certificates_expiring > 0
@@ -203,6 +211,7 @@ groups:
           summary: "{{ $labels.instance }} lacks a certificate."
 
       - alert: MirrornetRegionFilesRejected
+        # A node has rejected a change of the region files in the last hour.
         expr: increase(mirrornet_region_sets_refused_total[1h]) > 0
         for: 1m
         labels: {severity: warning}
@@ -210,6 +219,7 @@ groups:
           summary: "{{ $labels.instance }} rejected a change of the region files."
 
       - alert: MirrornetClockSkew
+        # Two nodes' clocks differ so much that one rejects the other's signatures.
         expr: sum by (instance) (rate(mirrornet_hops_total{result="clock"}[5m])) > 0
         for: 10m
         labels: {severity: warning}
@@ -231,6 +241,8 @@ groups:
           summary: "{{ $labels.instance }} cannot update its GeoIP database."
 
       - alert: MirrornetClientsUnlocated
+        # A node cannot locate over 90% of at least 200 requests within an hour, so clients may not get their nearest
+        # region.
         expr: mirrornet_clients_unlocated == 1
         for: 10m
         labels: {severity: warning}
@@ -253,6 +265,7 @@ groups:
           summary: "The server that {{ $labels.instance }} mirrors has been slow since {{ $value | humanizeTimestamp }}."
 
       - alert: MirrornetUpstreamQuotaLow
+        # Less than a tenth of the upstream's quota is left.
         expr: mirrornet_upstream_quota_left < mirrornet_upstream_quota_limit / 10
         for: 1m
         labels: {severity: warning}
@@ -260,6 +273,8 @@ groups:
           summary: "The server that {{ $labels.instance }} mirrors allows only {{ $value }} more requests."
 
       - alert: MirrornetUpstreamPaused
+        # The upstream has refused requests with 429, 403 or 503, so the mirror pauses. It tries again by itself, after
+        # the upstream's Retry-After, or within 15 minutes without one.
         expr: mirrornet_upstream_paused_until_seconds > time()
         for: 5m
         labels: {severity: warning}
@@ -281,6 +296,7 @@ groups:
           summary: "{{ $labels.instance }} drops log lines."
 
       - alert: MirrornetSpansDropped
+        # A server cannot send its traces, or the collector rejects them.
         expr: sum by (instance) (rate(mirrornet_trace_spans_total{result="failed"}[5m])) > 0
         for: 15m
         labels: {severity: warning}

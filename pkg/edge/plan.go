@@ -126,6 +126,9 @@ func (p *plan) canUse(resp *store.Response) bool {
 func isRead(r *http.Request) bool { return r.Method == http.MethodGet || r.Method == http.MethodHead }
 
 // isLong reports whether r is for a download, an export or a stream. resolved is r as the catalogue reads it.
+// An edge fetches each download, table, BioMart query and stream on an HTTP/1.1 connection of its own, so its lost
+// packets delay no other request. Other API requests, and the seeks of tabix, share an HTTP/2 connection if the source
+// has HTTPS.
 func isLong(r *http.Request, resolved apispec.Request) bool {
 	e := resolved.Endpoint
 	if e == nil {

@@ -1,4 +1,6 @@
-# Two origins. They serve the sample genome until an overlay adds a source; see docs/deploy.md#kubernetes.
+# Two origins. They serve the sample genome until an overlay adds a source.
+# For real data, run "origin load ... --db /data/ensembl/" in each pod, and add --db=/data/ensembl/ to the args. For a
+# mirror, add --upstream=URL and --cache-dir=/data/cache instead.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 
