@@ -120,7 +120,7 @@ export function navigation(bounds, home, moved) {
   // press handles a key and reports whether it did. Left and Right belong to the selection, if there is one.
   function press(event, selected) {
     const direction = {ArrowLeft: -1, ArrowRight: 1}[event.key];
-    const arrowsPan = event.shiftKey || (!selected && viewport.span < viewport.longest);
+    const arrowsPan = event.shiftKey || (!selected && viewport.span < viewport.longest); // Shift with ← or → pans
 
     if (direction && arrowsPan) pan(direction / 4);
     else if (event.key === '+' || event.key === '=') zoom(1 / zoomStep);
