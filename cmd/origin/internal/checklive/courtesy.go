@@ -33,6 +33,7 @@ func (n notSent) Error() string { return string(n) }
 
 // courtesy carries every request of the check, also those that follow a redirect. It sends at most maxRequests, with an
 // interval between them. It fetches each listing once, and leaves a host alone that has refused or missed a request.
+// Requests go one at a time, and none is retried.
 type courtesy struct {
 	next     http.RoundTripper
 	interval time.Duration

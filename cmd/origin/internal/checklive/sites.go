@@ -93,6 +93,8 @@ func (s knownSite) visit(ctx context.Context, at *url.URL, release int, sender *
 
 // load checks the command origin load --from with these --species and --kinds, into a data folder. It reports whether
 // the listings lead to that data.
+// It reads the start of one table of each database, and of a species' homologies. Of a longer file it compares only
+// the size, if the checksum states one.
 func (v visit) load(ctx context.Context, species, kinds string) (isFound bool) {
 	report := func(claim, seen string, err error) {
 		isFound = isFound || err == nil // all other assumptions build on that one
@@ -165,6 +167,7 @@ func (w *rangeWatcher) RoundTrip(req *http.Request) (*http.Response, error) {
 
 // resume asks for the last range again, with the If-Range that the loader would send. It uses a new connection, which
 // may lead to another of the site's machines.
+// The check fails if the site sends the whole file or another ETag.
 func (w *rangeWatcher) resume(ctx context.Context) (seen string, err error) {
 	if w.fault != nil {
 		return "", w.fault

@@ -20,6 +20,7 @@ const loadAdvice = " (1 attempt; run the same command again to resume)"
 type reporter = func(claim, seen string, err error)
 
 // tally prints and counts the assumptions.
+// An assumption that builds on a failed one gets no line.
 type tally struct {
 	out                   io.Writer
 	held, failed, skipped int

@@ -52,6 +52,7 @@ func EditionOf(p apispec.Promise) (Edition, bool) {
 
 // Name returns the name of the edition's folder in the cache. A division has its own, because the sites publish
 // different homologies of one species under one name.
+// Examples are 105, grch37 and 116-plants.
 func (e Edition) Name() string {
 	release := strconv.Itoa(e.Release)
 

@@ -49,6 +49,7 @@ func (e Edition) address(from *url.URL) *url.URL {
 }
 
 // listing is the stored list of an edition's species. A release does not change, so the list never expires.
+// The cache keeps the lists in .species/. Delete that folder if a copy of the site has grown.
 type listing struct {
 	Version int      `json:"version"`
 	Site    string   `json:"site"`

@@ -82,6 +82,7 @@ func isOutage(status int) bool {
 
 // askRegions tries each region once, until one has the answer. If all fail, it returns the last response that tells of
 // an outage, or else the first error.
+// A failure is a failed connection, or status 502, 503 or 504.
 func (rt *Router) askRegions(ex *exchange) (*answer, error) {
 	var outage *answer
 	var firstErr error
@@ -192,6 +193,7 @@ var rateLimits = map[string]string{"X-RateLimit-Limit": "55000", "X-RateLimit-Pe
 	"X-RateLimit-Remaining": "54999", "X-RateLimit-Reset": "3600"}
 
 // addRateLimits adds the fields that a header lacks. All get Ensembl's spelling, because some scripts depend on it.
+// The values of these X-RateLimit fields are constant.
 func addRateLimits(header http.Header) {
 	for name, constant := range rateLimits {
 		value := cmp.Or(header.Get(name), constant)

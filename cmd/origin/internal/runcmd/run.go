@@ -88,6 +88,7 @@ The plan and a summary go to standard error. The exit code is the program's own,
 }
 
 // check validates the command line, and returns the URLs of --server.
+// Each URL is that of an origin, a network or a dataset.
 func (cfg *config) check(args []string) (servers []*url.URL, err error) {
 	if len(args) == 0 {
 		return nil, cli.Usagef("the command is missing; write it after the flags, like -- Rscript analysis.R")
