@@ -18,6 +18,10 @@ import (
 	"mirrornet/pkg/origin/internal/coverage"
 )
 
+// A local answer that stands in for the upstream's is never cached. Each result of /vep then has the warning
+// data_missing, which strict=1 turns into an error. A request that names data which is not loaded gets the upstream's
+// error.
+
 // outagePoll is how often a request that waits for the upstream server looks whether that server counts as down.
 const outagePoll = time.Second
 

@@ -15,6 +15,8 @@ import (
 	"mirrornet/pkg/internal/lists"
 )
 
+// With --upstream, a partial replica forwards most requests for missing databases itself.
+
 // describePublished returns the catalogue's description of a signed folder or replica. For other data it returns nil.
 func describePublished(genome *genomedb.Registry) *apispec.Published {
 	key, published := genome.Published()

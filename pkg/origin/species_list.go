@@ -10,6 +10,9 @@ import (
 	"mirrornet/pkg/ensembl"
 )
 
+// The log names a species that differs from the upstream's, and /info/species shows its local release and assembly. A
+// genome that the upstream lacks is answered locally, but is not listed.
+
 const speciesListPath = "/info/species"
 
 // speciesList is the body of speciesListPath.

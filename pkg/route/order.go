@@ -15,6 +15,8 @@ import (
 	"mirrornet/pkg/region"
 )
 
+// mirrors.json also lists the regions that lack the client's address family.
+
 const (
 	// vagueKm is the accuracy radius from which only a location's country is used.
 	vagueKm = 500

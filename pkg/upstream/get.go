@@ -12,6 +12,9 @@ import (
 	"mirrornet/pkg/upstream/internal/queue"
 )
 
+// In an outage, a hard purge gives the edges' clients an error. A mirror's direct clients get a purged answer until an
+// edge has asked for it.
+
 // apiSource stands for the only source. Its address is in the request.
 var apiSource = fetch.Source{Kind: fetch.Origin, Name: "upstream"}
 

@@ -24,6 +24,9 @@ import (
 	"mirrornet/pkg/upstream/internal/verdict"
 )
 
+// A mirror tries a request up to five times, and never stores a temporary error. It waits 10 minutes, or
+// --upstream-timeout. It stores the answer even if the client has left.
+
 const (
 	// DefaultTimeout is a mirror's default of [Config.Timeout]. A batch of variants can take the server minutes.
 	DefaultTimeout = 10 * time.Minute

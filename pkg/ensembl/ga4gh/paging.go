@@ -6,6 +6,8 @@ import (
 	"mirrornet/pkg/ensembl/internal/fields"
 )
 
+// A page has up to 1,000 items or 50,000 calls.
+
 const maxPageSize = 1000
 
 // pager cuts a page from items that are sorted by position. A position is a coordinate or an index in a list. The page

@@ -14,6 +14,8 @@ import (
 	"mirrornet/pkg/genomedb/feature"
 )
 
+// A genome from Ensembl's GTF has no descriptions.
+
 // localSearch is one search in the databases of a species.
 type localSearch struct {
 	findings

@@ -24,6 +24,11 @@ import (
 	"mirrornet/pkg/textfile"
 )
 
+// edge invite checks the key and the species, and prints the size with any variation. edge join adds the replica to the
+// node's origins, and lets it follow its own edge, whose disk tier stores the files too. edge check --live shows the
+// progress. The package's flags go into origin-edges.env. origin.env may add --kinds or --bandwidth, but no other data.
+// Without the package, --replica-listen sets the address.
+
 const (
 	defaultOriginListen = "127.0.0.1:8000"
 	originSettingsFile  = "origin.env"

@@ -19,6 +19,13 @@ import (
 	"mirrornet/pkg/genomedb/load"
 )
 
+// Removing a species also removes its unfinished load. Deleting DIR/.partial while no load runs drops only the
+// unfinished loads.
+// An origin may serve a file during convert, and needs a restart with the folder. Edges keep their responses, unless
+// --skip-transcript-variation changes the fingerprints.
+// Each load rewrites a single file whole. A folder starts faster with many species, and answers a first /vep request
+// sooner.
+
 func Command() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "data",

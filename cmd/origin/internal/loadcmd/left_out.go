@@ -7,6 +7,9 @@ import (
 	"mirrornet/pkg/genomedb/load"
 )
 
+// A load says what it will not serve before it fetches a table, and so does --dry-run.
+// A load from a local folder does not record which kinds Ensembl lacks.
+
 // leftOutOfAnnotations is the note before each load of a GFF3 or GTF file.
 const leftOutOfAnnotations = "a genome from GFF3 or GTF serves no protein domains, repeats, bands, regulation or " +
 	"phenotypes; only Ensembl's dumps have them"

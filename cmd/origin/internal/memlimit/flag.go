@@ -15,6 +15,10 @@ import (
 	"mirrornet/pkg/observe"
 )
 
+// The kernel uses memory beyond the limit as its page cache, which saves disk reads.
+// Raise --memory if mirrornet_origin_memory_short is often 1, or with thousands of connections. A request that has
+// started is never refused. Rate limits keep one client from using all of an origin.
+
 // collectorPercent is the default for GOGC. An origin keeps little between requests, so Go's default would collect its
 // small heap constantly.
 const collectorPercent = 400

@@ -17,6 +17,9 @@ import (
 	"mirrornet/pkg/writefile"
 )
 
+// An offline mirror answers as in an outage, also from --db. A miss gets 504, which names what is missing. Answers that
+// are added to the folder are served at once, but a new release needs a restart.
+
 const (
 	folderMode = 0o700 // the entries show what users have asked for
 	// saveWithin limits how long a switch of the release waits for the disk.

@@ -17,6 +17,9 @@ import (
 	"mirrornet/pkg/upstream"
 )
 
+// Without --cache-dir, a mirror keeps only answers of up to 16 MiB, in memory. A folder keeps its last --cache-size.
+// Long answers get only a share of it. To empty a mirror, stop it and delete the folder.
+
 // Config describes a mirror. It needs URL or Offline.
 type Config struct {
 	URL     string // --upstream

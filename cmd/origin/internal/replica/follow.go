@@ -11,6 +11,9 @@ import (
 	"mirrornet/pkg/genomedb/folder"
 )
 
+// A follower with data serves at once, even while the publisher is down. The page /network shows a pull's progress, and
+// alerts report its failure.
+
 const (
 	// maxRetryWait limits the wait before a failed pull of the same publication is repeated.
 	maxRetryWait = 5 * time.Minute

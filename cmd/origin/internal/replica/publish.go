@@ -19,6 +19,10 @@ import (
 	"mirrornet/pkg/genomedb/folder"
 )
 
+// A cache may keep all published files for ever, except *.minisig. A replica can pass its folder on as a publisher
+// does.
+// Replicas get the previous publication until the new one is complete.
+
 // PublishConfig configures [Publish].
 type PublishConfig struct {
 	Dir     string // a data folder

@@ -20,6 +20,8 @@ import (
 	"mirrornet/pkg/genomedb/folder"
 )
 
+// If minisign signs the manifest, replicas fetch uncompressed files, and cannot pull between a load and its signature.
+
 const (
 	// format is the version of the published layout. A signature without one has this version.
 	format = 1

@@ -21,6 +21,9 @@ import (
 	"mirrornet/pkg/genomedb/sample"
 )
 
+// Serving writes nothing, and an unused species costs almost no memory.
+// A database server is searched for a stable ID species by species, so clients should pass species= if it has many.
+
 // ServerFlags are the flags that select a database server.
 type ServerFlags struct {
 	DSN, passwordFile string

@@ -14,6 +14,9 @@ import (
 	"mirrornet/pkg/origin"
 )
 
+// All hostnames share the origin's memory and rate limits. Each has its own /-/healthz, but /readyz checks only the
+// first data.
+
 // List collects the sources of a command line. Each --host starts a new one.
 type List struct {
 	// Grows lets the sources use [Source.SetLoadable].

@@ -2,6 +2,9 @@ package leader
 
 import "slices"
 
+// A published standby needs the leading origin's key, unless the running node has seen it change from that key. A new
+// node that reaches only its region's replicas knows no key, and uses them without caching.
+
 // key returns the ID of the key with which the data was published, or "". v may be nil.
 func (v *Version) key() string {
 	if p := v.published(); p != nil {

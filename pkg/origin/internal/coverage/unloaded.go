@@ -16,6 +16,12 @@ import (
 	"mirrornet/pkg/internal/lists"
 )
 
+// A request for data that is not loaded is refused even if it names loaded data too. Data that is empty, or that
+// Ensembl lacks, gives the empty answer. IDs of an unloaded species keep their nulls, with species:NAME in
+// Ensembl-Missing. An origin that has no species, or downloads them, says other-species for a list of species or an ID
+// whose prefix tells none. A lab's own genome gets the header in place of a refusal, except for missing DNA.
+// A mirror forwards the requests for what --skip-tracks has left out.
+
 // Unloaded tells what a request uses that is not loaded. It does not depend on an upstream server.
 type Unloaded struct {
 	Named []datakind.Lack // what the request asks for
