@@ -14,6 +14,9 @@ import (
 	"mirrornet/pkg/internal/typedcase"
 )
 
+// A gene's ID selects all its transcripts, and any other ID only its own feature. A line is looked up whole before it
+// is split, because some symbols have punctuation.
+
 // result is what one input names.
 type result struct {
 	match      Match

@@ -12,6 +12,9 @@ import (
 	"mirrornet/pkg/internal/boolean"
 )
 
+// By default, the first of these that differs decides: mane_select, mane_plus_clinical, canonical, appris, tsl,
+// biotype, ccds, rank, length, ensembl, refseq.
+
 // Choice selects which consequences of a variant are returned or flagged.
 type Choice int
 

@@ -16,6 +16,9 @@ import (
 	"mirrornet/pkg/spdi"
 )
 
+// If both readings fit, a name with an accession is SPDI. Without a majority, a name that begins with chr counts from
+// 1, and any other is SPDI.
+
 // readings holds the readings of NAME:POSITION:REF:ALT that fit the genome. SPDI counts from 0, but people write the
 // same form with the positions of VCF, which count from 1.
 type readings struct {

@@ -14,6 +14,10 @@ import (
 	"mirrornet/pkg/internal/idlist"
 )
 
+// A table is refused if its titles leave a doubt. A row fails if its position is rounded, or if its strand is "-"
+// outside the layouts of VCF, ANNOVAR, MAF and VEP. A bare c. change counts on the column transcript, refseq or
+// feature, or else on gene.
+
 // table rewrites the rows below some titles in a format that needs no titles.
 type table struct {
 	*titles

@@ -6,6 +6,9 @@ import (
 	"mirrornet/pkg/genomedb/load/internal/gff"
 )
 
+// A gene's canonical transcript has the tag Ensembl_canonical, else MANE_Select, else RefSeq Select. Without tags,
+// the longest complete CDS wins, or else the longest transcript.
+
 // canonicalTags mark a gene's canonical transcript. An earlier one wins.
 var canonicalTags = []string{"Ensembl_canonical", "MANE_Select", "RefSeq_Select"}
 
