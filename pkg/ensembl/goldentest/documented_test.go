@@ -2,7 +2,6 @@ package goldentest
 
 import (
 	"net/url"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -15,11 +14,11 @@ import (
 // TestDocumentedRows checks the rows of docs/ensembl-differences.md whose input is of the test databases. Some record
 // with that input must have VEP's values, and our answer to it ours. Package mirrortest/genomes checks the other rows.
 func TestDocumentedRows(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/ensembl-differences.md")
+	examples, err := vepfault.Documented("../../..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	rows := slices.DeleteFunc(vepfault.Examples(string(page)), vepfault.Example.OnChromosome22)
+	rows := slices.DeleteFunc(examples, vepfault.Example.OnChromosome22)
 	if len(rows) == 0 {
 		t.Fatal("the page has no rows")
 	}

@@ -2,7 +2,6 @@ package genomes
 
 import (
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -12,11 +11,11 @@ import (
 
 // documentedRows returns the rows of docs/ensembl-differences.md whose input is on chromosome 22.
 func documentedRows(t *testing.T) []vepfault.Example {
-	page, err := os.ReadFile("../../../docs/ensembl-differences.md")
+	examples, err := vepfault.Documented("../../..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	return slices.DeleteFunc(vepfault.Examples(string(page)), func(e vepfault.Example) bool { return !e.OnChromosome22() })
+	return slices.DeleteFunc(examples, func(e vepfault.Example) bool { return !e.OnChromosome22() })
 }
 
 // checkDocumentedRows requires that some transcript has the values that each row states for the origin. If VEP's

@@ -1,6 +1,9 @@
 package vepfault
 
 import (
+	"errors"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 )
@@ -33,4 +36,16 @@ func Examples(page string) (all []Example) {
 		}
 	}
 	return all
+}
+
+// rareExample matches an example in the comment of package vep.
+var rareExample = regexp.MustCompile(`(?m)^//   - (.*) \(VEP: (.*); here: (.*)\)$`)
+
+// Documented returns the examples of the manual, and the rare ones of package vep. root is the repository's folder.
+func Documented(root string) ([]Example, error) {
+	page, pageErr := os.ReadFile(filepath.Join(root, "docs/ensembl-differences.md"))
+	source, sourceErr := os.ReadFile(filepath.Join(root, "pkg/ensembl/vep/vep.go"))
+
+	rare := rareExample.ReplaceAllString(string(source), "| $1 | $2 | $3 | rare |")
+	return Examples(string(page) + rare), errors.Join(pageErr, sourceErr)
 }
