@@ -78,4 +78,7 @@
 //
 // If-None-Match and Range are deciding headers. A 304 or 206 has its own alias, so the lane never compares entity tags
 // or cuts a body.
+//
+// The header Server-Timing of a replayed response has the word lane. Requests over HTTP/3, and requests with
+// credentials or Cache-Control, always take the normal path. So do the requests of htslib.
 package lane

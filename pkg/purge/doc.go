@@ -21,4 +21,9 @@
 // A node that is cut off keeps serving, because it cannot tell a partition from the death of the others.
 //
 // Messages are signed without a time. A replayed purge has no effect, and a nonce ties each reply to its request.
+//
+// The lists of --tags-from and --urls-from may come from standard input. A node that is absent or silent for 3 s is
+// unconfirmed. The asked node is unconfirmed if it may not know all members, and the field unlisted says why. The log
+// holds about 45,000 purges of one item. The disk tier, memcached and the state folder each keep a copy across
+// restarts.
 package purge

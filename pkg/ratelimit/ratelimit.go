@@ -11,6 +11,10 @@
 // Counters store a keyed hash of the address instead of the address.
 //
 // If the shared counter is unavailable, each process counts locally until it recovers.
+//
+// An edge's 429 has detail=failed in Cache-Status, like all its own errors. With limits.count: misses, hits do not
+// count, which saves CPU time. Redirects, / and /network never count. A new origin key resets the counters in
+// memcached.
 package ratelimit
 
 import (

@@ -20,4 +20,7 @@
 //
 // http.Server.Shutdown alone loses requests. It closes a busy client's connection between two requests, and it drops
 // requests that it reads after the shutdown began.
+//
+// With the default settings, an edge has room for about 4,400 idle connections, and for fewer with TLS. A connection
+// with a request in progress is never closed to make room.
 package sockets

@@ -2,6 +2,8 @@
 // mislead it. Neither server forwards by hostname, so the client would get this server's data under Ensembl's name.
 //
 // Only the request's target counts. A Host is the operator's choice, and HTTP/2 and HTTP/3 send nothing else.
+//
+// CONNECT gets 405. A proxy request for GRCh37 or an archive gets 421 unless the server has that data.
 package noproxy
 
 import (

@@ -2,6 +2,10 @@
 //
 // A response is produced at full speed, whatever the client's speed. It then releases its fetch buffer, its stored
 // body, its encoder and its source. A slow client costs only a file and one small buffer.
+//
+// The files lie in the state folder, or else in /tmp, and du does not show them. They take at most cache.spill and half
+// of the free space. A client that reads nothing for timeouts.send is dropped. One with a receive buffer of many
+// megabytes looks idle for long, and needs a higher value.
 package spill
 
 import (

@@ -27,4 +27,7 @@
 // accident with a key file costs no revision.
 //
 // Revisions stay in the state folder. An installed node cannot write to its settings folder.
+//
+// A rotation needs the old key, and a thief could start one too. The operator's key can rotate itself. Alone, it cannot
+// read gossip, join, purge or change a node's settings.
 package revision

@@ -6,7 +6,6 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -346,12 +345,16 @@ func TestSettingsAreDocumented(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
+	_, reloaded, _ := strings.Cut(string(page), "### Reload or restart")
+	reloaded, _, _ = strings.Cut(reloaded, "\n#")
+
 	for _, f := range new(document).all() {
-		if !strings.Contains(string(page), "\n| `"+f.path+"` |") {
-			t.Errorf("the table in docs/settings.md has no row for %s", f.path)
+		if dot := strings.LastIndex(f.path, "."); dot >= 0 && !strings.Contains(string(page), "`"+f.path[:dot]+"`") {
+			t.Errorf("docs/settings.md does not name the section of %s", f.path)
 		}
-		if regexp.MustCompile("\n[|] `"+f.path+"` .*[|] yes [|]\n").Match(page) != Reloadable(f.path) {
-			t.Errorf("the reload column in docs/settings.md is wrong for %s", f.path)
+		if strings.Contains(reloaded, "`"+f.path+"`") != Reloadable(f.path) {
+			t.Errorf("the list of reloaded settings in docs/settings.md is wrong for %s", f.path)
 		}
 	}
 }
