@@ -31,4 +31,8 @@
 //
 // Nodes vote on nodes, and a region serves while one of its nodes does. Votes on regions would not add up in a
 // large network, where each observer probes only some nodes.
+//
+// A site without a catalogue or health_path is probed only after a failed or overdue request, until it recovers. Its
+// state is unknown before the first request. With several regions, a node also connects twice at its start, because the
+// choice of the shield needs the distance.
 package health

@@ -1,7 +1,7 @@
 // Package region reads the folder that describes the network: one file per region, plus network.yaml.
 //
 // [Load] validates the files together and returns an immutable [Map]. A [Watcher] reloads the folder and keeps
-// the last valid Map. [Overlay] adds the regions that other nodes announce. docs/regions.md describes the files,
+// the last valid Map. [Overlay] adds the regions that other nodes announce. docs/network.md describes the files,
 // and docs/settings.md describes network.yaml.
 //
 // # Decisions
@@ -18,4 +18,6 @@
 //
 // Overlay is a pure function, so nodes with the same announcements have the same Map regardless of arrival
 // order. If two announced regions claim one hostname, the region with more nodes wins, then the lower name.
+//
+// A retired region keeps its name reserved. The state draining serves maintenance that outlasts a drain.
 package region

@@ -1,5 +1,5 @@
 // Package route decides which region serves a client. Its inputs are the client's location, the region map,
-// health and load. It does no I/O and reads no clock. docs/regions.md#routing has the main rules.
+// health and load. It does no I/O and reads no clock. docs/network.md#routing has the main rules.
 //
 // A [Router] is a compiled [World]. It makes a [Decision] in three steps:
 //   - order.go sorts the regions for the client's location, by rules and then by expected round trip.

@@ -30,7 +30,7 @@
 // the checker does not know of, and it may report a late switch or a lost request. The progress line shows the cores
 // that the soak uses, and the requests that it had to hold back. It needs most of one core.
 //
-// Releases only go forward, because docs/operate.md promises nothing about the order of answers in a rollback.
+// Releases only go forward, because docs/network.md promises nothing about the order of answers in a rollback.
 package soak
 
 import (

@@ -11,6 +11,8 @@
 //
 // Gossip carries only a digest of each roster, and a node fetches those that it has not seen. Records as statements
 // would expire after 30 days, and one node could write only 256 of them.
+//
+// A node without a state folder leaves at each graceful stop. Receipts count an absent node as unconfirmed.
 package roster
 
 import (

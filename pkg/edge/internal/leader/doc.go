@@ -17,7 +17,7 @@
 // It can only lag behind a publication that the node has borrowed from another node. Unless the leading origin is going
 // back, a promotion or a preferred origin with new data takes the lead too. record.go says when old data may return.
 //
-// Once a node has delivered new data, no request that begins later in its region gets the old data. docs/operate.md
+// Once a node has delivered new data, no request that begins later in its region gets the old data. docs/network.md
 // has the exceptions. Cache keys and stored responses follow the catalogue, so a node leaves its old data in one step.
 //
 //   - A node that switches, starts or recovers from a freeze holds its requests until its siblings agree (peers.go).

@@ -187,7 +187,7 @@ type sighting struct {
 	at           time.Time
 }
 
-// checkOrder applies "A region switches as one" of docs/operate.md. It only excuses two nodes that could not reach
+// checkOrder applies "A region switches as one" of docs/network.md. It only excuses two nodes that could not reach
 // each other in time. A slow origin is no excuse. A node that returns to an older release itself is never excused.
 func (c *Checker) checkOrder(a Answer, verdict *Verdict) {
 	release := number(a.Header.Get("Ensembl-Release"))
