@@ -32,7 +32,7 @@ groups:
           summary: "Region {{ $labels.of }} keeps failing and recovering."
 
       - alert: MirrornetNodeIsolated
-        # A node reaches no origin and no other region, so it serves only stored responses.
+        # Such a node serves only stored responses.
         expr: mirrornet_isolated == 1
         for: 2m
         labels: {severity: critical}
@@ -154,6 +154,7 @@ groups:
           summary: "{{ $labels.instance }} does not use a replica of its region."
 
       - alert: MirrornetSwitchFailing
+        # The origin serves its old data meanwhile.
         expr: mirrornet_switch_failing == 1
         for: 10m
         labels: {severity: warning}
@@ -211,7 +212,7 @@ groups:
           summary: "{{ $labels.instance }} lacks a certificate."
 
       - alert: MirrornetRegionFilesRejected
-        # A node has rejected a change of the region files in the last hour.
+        # The alert lasts for an hour after the rejection.
         expr: increase(mirrornet_region_sets_refused_total[1h]) > 0
         for: 1m
         labels: {severity: warning}
@@ -241,8 +242,7 @@ groups:
           summary: "{{ $labels.instance }} cannot update its GeoIP database."
 
       - alert: MirrornetClientsUnlocated
-        # A node cannot locate over 90% of at least 200 requests within an hour, so clients may not get their nearest
-        # region.
+        # This takes at least 200 requests within an hour. Such clients may not get their nearest region.
         expr: mirrornet_clients_unlocated == 1
         for: 10m
         labels: {severity: warning}
@@ -296,7 +296,7 @@ groups:
           summary: "{{ $labels.instance }} drops log lines."
 
       - alert: MirrornetSpansDropped
-        # A server cannot send its traces, or the collector rejects them.
+        # Spans that the collector rejects count too.
         expr: sum by (instance) (rate(mirrornet_trace_spans_total{result="failed"}[5m])) > 0
         for: 15m
         labels: {severity: warning}

@@ -9,7 +9,6 @@
 // The kernel delays an ACK by 40 ms, in the hope that a response will carry it. A client with Nagle's algorithm
 // meanwhile holds back the rest of its request. So a server that reads again without having written sends the ACK
 // first. A hit that arrives in one piece costs no further system call.
-// A response counts as long above 128 KiB. listen.bbr: false and origin serve --bbr=false turn BBR off.
 package tcptune
 
 import (
