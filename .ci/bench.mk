@@ -5,24 +5,38 @@ BENCHMARKS = $(addprefix bench-,file genome isolation mirror pull release vep wa
 
 .PHONY: bench-distance bench bench-origin bench-batch bench-purge bench-gene-page bench-run $(BENCHMARKS)
 
+# This needs BBR, iproute2, nginx-light, tabix, r-bioc-biomart and the real genomes. It also counts the bytes on each
+# link.
 bench-distance: ## what a distant client waits for: directly, through nginx and through an edge, without and with loss; 25 minutes, as root
 	@go test ./pkg/mirrortest/world -run '^TestDistance$$' -count=1 -timeout 1h -v -distance $(patsubst -h,-args -h,$(BENCH))
 
+# This needs nginx-light, haproxy, varnish and memcached. Without -genomes DIR, it uses the sample. It also measures a
+# mirror's stored answers. BENCH='-rows all' adds HTTPS, HTTP/2, HTTP/3, cookies and ranges, and needs wrk, caddy,
+# hitch and nghttp2-client. BENCH='-rows disk-full -entries 100000' measures a restart with a full disk tier.
+# BENCH='-baseline DIR' compares with the programs of another version.
 bench: build ## the cache on real traffic, beside nginx, HAProxy and Varnish
 	@go build -o bin/bench ./pkg/bench
 	@exec bin/bench $(BENCH)
 
+# This needs wrk and mariadb-server-core. PEER must serve Ensembl's test databases.
 bench-origin: build ## the origin over SQLite and MariaDB, and its loads (PEER=URL: beside another server)
 	@go build -o bin/bench ./pkg/bench
 	@bin/bench api $(if $(PEER),-peer '$(PEER)') $(BENCH)
 	@echo; $(if $(BENCH)$(PEER),true,bin/bench load) # beside mariadb-import
 	@echo; $(if $(BENCH)$(PEER),true,go run ./pkg/bench/genome) # beside gffread
 
+# This needs bcftools, sqlite3, mariadb-server-core and the test databases. It measures 61 kinds of request, memory,
+# search and BioMart.
 bench-release: ## the origin on generated data of a release's size; needs 25 GB
+# This needs wrk, bcftools and snpeff. -real DIR names the real files.
 bench-vep: ## consequences of variants, beside bcftools csq and SnpEff
+# This needs gffread and 10 GB of disk. It also loads VCF files.
 bench-genome: ## loading GFF3 and GTF, beside gffread
+# This needs memcached, for the mirror behind an edge.
 bench-mirror: ## 200 jobs through a mirror, beside asking its server directly
+# This needs curl, zstd and 7 GB of disk. It also measures publishing.
 bench-pull: ## origin pull, beside curl, zstd and sha256sum
+# This needs nginx-light and 2 GB of disk.
 bench-file: ## a stored file of 1 GiB, beside nginx
 bench-warm: ## a node's first minute, with and without a warm start
 bench-isolation: ## an ordinary client beside slow ones and a flood of misses
@@ -41,32 +55,11 @@ bench-batch: ## a batch that the edge mostly has, beside its missing part alone
 bench-purge: ## a hit after 10,000 unrelated purges, beside a hit without purges
 	@go test ./pkg/mirrortest/keys -run '^$$' -bench HitAfterPurges -benchtime 3s
 
+# This needs Chromium.
 bench-gene-page: ## the browser's longest task on a gene's page (PAGE=URL)
 	@go test ./pkg/mirrortest/browser -run GenePageSpeed -count=1 -v -gene-page '$(PAGE)'
 
-# What the measurements cover beyond docs/performance.md, and what they need beside Go:
-# - make bench-distance measures the bytes on the other links. Needs: root, BBR, iproute2, nginx-light, tabix,
-#   r-bioc-biomart, the real genomes.
-# - make bench measures a mirror's stored answers. Needs: nginx-light, haproxy, varnish, memcached; -genomes DIR, or it
-#   uses the sample.
-# - make bench BENCH='-rows all' measures HTTPS, HTTP/2, HTTP/3, cookies, ranges. Needs: also wrk, caddy, hitch,
-#   nghttp2-client.
-# - make bench-origin measures loading dumps, beside mariadb-import. Needs: wrk, mariadb-server-core; for PEER, a server
-#   with the test databases.
-# - make bench-release measures 61 kinds of request, memory, search, BioMart. Needs: bcftools, sqlite3,
-#   mariadb-server-core, the test databases, 25 GB of disk.
-# - make bench-vep measures SnpEff. Needs: wrk, bcftools, snpeff; -real DIR with the real files.
-# - make bench-genome measures loading VCF files. Needs: gffread, 10 GB of disk.
-# - make bench-mirror measures a mirror behind an edge. Needs: memcached.
-# - make bench-pull measures publishing and pulling a folder. Needs: curl, zstd, 7 GB of disk.
-# - make bench-file measures a stored file of 1 GiB. Needs: nginx-light, 2 GB of disk.
-# - make bench BENCH='-rows disk-full -entries 100000' measures a restart with a full disk tier. Needs: nginx-light.
-# - make bench-isolation, make bench-warm measures an ordinary client beside slow and heavy ones; a new node's hit
-#   ratio.
-# - make bench-batch, make bench-purge measures a partly cached batch; a hit after many purges.
-# - make bench-gene-page PAGE=URL measures a gene's page in the browser. Needs: Chromium.
-# - make e2e-world measures key rotations, revisions, partitions. Needs: root, an idle machine, about an hour.
-# - go test -v -run Simulation ./pkg/gossip -nodes 300 measures gossip in a large network, in simulated time.
-# - make bench BENCH='-baseline DIR' compares with the programs of another version.
-# - make conformance needs Node.js, npm and memcached. Its results are the same with memory, memcached and the disk, and
-#   over HTTP/2. The failing tests conflict with the RFCs or with other tests.
+# Three tests give figures too. make e2e-world also times key rotations, revisions and partitions, and needs root, an
+# idle machine and about an hour. go test -v -run Simulation ./pkg/gossip -nodes 300 measures gossip in simulated time.
+# make conformance needs Node.js, npm and memcached. Its results are the same with memory, memcached and the disk, and
+# over HTTP/2. Its failing tests conflict with the RFCs or with other tests.

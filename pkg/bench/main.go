@@ -20,17 +20,11 @@
 // All servers use loopback and a temporary directory in memory. They are stopped at exit, on Ctrl-C and after
 // -limit.
 //
-// In "bench api", MariaDB shares a core with the load generator, and the Perl peer runs under Starman. A row repeats 1
-// to 12 requests. A request counts only if both servers give the same answer.
+// In "bench api", MariaDB shares a core with the load generator, and a row repeats 1 to 12 requests. For the figures
+// in the manual, the Perl peer ran under Starman.
 //
-// The real traffic is for yeast and human chromosome 22. Of the requests, 65% are lookups, 15% sequences, 10% overlaps
-// and 10% /vep, over 16 cleartext HTTP/1.1 connections. The caches' files are in memory, so no figure includes a wait
-// for a real disk. Each ratio is the median of five rounds.
-//
-// The median response has 0.3 kB, and the client accepts gzip. nginx cannot write to memcached, so the benchmark fills
-// memcached for it. A first hit is the second request for a URL. The replay sends 12,000 requests to an empty cache,
-// with a Zipf distribution: a few URLs are frequent, and most are rare. Batches are 2% of the requests, and 30% of the
-// others use another spelling of the same request. On an edge, all spellings and the elements of batches share entries.
+// The manual's real traffic is for yeast and human chromosome 22. Of the requests, 65% are lookups, 15% sequences, 10%
+// overlaps and 10% /vep, all over HTTP/1.1. The median response has 0.3 kB, and the client accepts gzip.
 package main
 
 import (

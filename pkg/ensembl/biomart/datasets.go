@@ -28,7 +28,6 @@ const (
 )
 
 // marts has the main one twice, because biomaRt translates the name "ensembl" only for Ensembl's own hosts.
-// Its other name is ENSEMBL_MART_ENSEMBL.
 var marts = []mart{
 	{"ENSEMBL_MART_ENSEMBL", "Ensembl Genes", "ensembl_mart", vertebrates, mainSuffix},
 	{"ensembl", "Ensembl Genes", "ensembl_mart", vertebrates, mainSuffix},

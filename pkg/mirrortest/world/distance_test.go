@@ -99,15 +99,8 @@ type cost struct {
 // 256 kB for tabix, which is its best size. A download has no slices, because each would cost a round trip. The genomes
 // and variants are real. The file for tabix repeats those variants on 20 chromosomes, with made-up genotypes.
 //
-// On the path that loses packets, the exports come from our origin. The edge asks the origin's own port without TLS,
-// and the other columns ask an nginx on the origin's host. That nginx also serves the files, as a foreign site would.
-// Each figure is the median of three runs with seeded loss. The columns run side by side, each on its own hosts and
-// links, on two Intel Xeon cores. The downloads are random bytes. The loaded genome is yeast, padded to 20 MB, and its
-// single connection leads to a port without ranges.
-//
-// An edge splits each new batch of genes and writes a file for each gene. Only a replica makes that delay noticeable.
-//
-// With CUBIC, a short transfer depends on when its first packet is lost.
+// An edge splits each new batch of genes and writes a file for each gene. That work is noticeable only with a replica,
+// where no long round trip hides it.
 func TestDistance(t *testing.T) {
 	if !*measureDistance {
 		t.Skip("a benchmark: make bench-distance")

@@ -21,7 +21,6 @@ const (
 
 // speciesList checks the list from which origin run --download makes a mart's datasets. The release is in the site's
 // own numbering. After a load of that release, it needs no request.
-// Releases 75 and 105 are checked too. With dumps before release 75, many requests would fail with status 500.
 func (v visit) speciesList(ctx context.Context, release int, wanted string) {
 	folder := fmt.Sprintf("release-%d/mysql/", release)
 	at := v.at.JoinPath(folder)
@@ -57,7 +56,6 @@ func checkDatasetNames(species []string) error {
 }
 
 // homologyList checks with one request that origin run --download finds the human homologies of a release.
-// Release 105 and GRCh37 must list them.
 func (v visit) homologyList(ctx context.Context, release int) {
 	folder := fmt.Sprintf("release-%d/tsv/ensembl-compara/homologies/homo_sapiens/", release)
 	_, err := v.findFile(ctx, folder, fmt.Sprintf("Compara.%d.protein_default.homologies.tsv.gz", release))

@@ -93,8 +93,7 @@ func (s knownSite) visit(ctx context.Context, at *url.URL, release int, sender *
 
 // load checks the command origin load --from with these --species and --kinds, into a data folder. It reports whether
 // the listings lead to that data.
-// It reads the start of one table of each database, and of a species' homologies. Of a longer file it compares only
-// the size, if the checksum states one.
+// Of a file over 64 KiB, only the size is verified, and only if its checksum states one.
 func (v visit) load(ctx context.Context, species, kinds string) (isFound bool) {
 	report := func(claim, seen string, err error) {
 		isFound = isFound || err == nil // all other assumptions build on that one

@@ -32,6 +32,7 @@ const (
 )
 
 // firstRelease is the oldest one whose dumps have all the columns that requests read.
+// With older dumps, many requests fail with status 500.
 const firstRelease = 75
 
 // Config configures a [Run].

@@ -75,6 +75,7 @@ func (rt *Router) forward(w http.ResponseWriter, r *http.Request, s *server, p a
 	}
 }
 
+// isOutage reports whether a status sends the request on to the next region, as a failed connection does.
 func isOutage(status int) bool {
 	return status == http.StatusBadGateway || status == http.StatusServiceUnavailable ||
 		status == http.StatusGatewayTimeout
@@ -82,7 +83,6 @@ func isOutage(status int) bool {
 
 // askRegions tries each region once, until one has the answer. If all fail, it returns the last response that tells of
 // an outage, or else the first error.
-// A failure is a failed connection, or status 502, 503 or 504.
 func (rt *Router) askRegions(ex *exchange) (*answer, error) {
 	var outage *answer
 	var firstErr error
@@ -189,11 +189,11 @@ func (ex *exchange) target(base *url.URL) *url.URL {
 }
 
 // rateLimits has the fields that Ensembl's REST API sends with each response, and that scripts read without a check.
+// These constant values stand in if the source sends none.
 var rateLimits = map[string]string{"X-RateLimit-Limit": "55000", "X-RateLimit-Period": "3600",
 	"X-RateLimit-Remaining": "54999", "X-RateLimit-Reset": "3600"}
 
 // addRateLimits adds the fields that a header lacks. All get Ensembl's spelling, because some scripts depend on it.
-// The values of these X-RateLimit fields are constant.
 func addRateLimits(header http.Header) {
 	for name, constant := range rateLimits {
 		value := cmp.Or(header.Get(name), constant)

@@ -112,8 +112,8 @@ func siteTransport(outside *proxy.Outside) *http.Transport {
 
 // allowDownloads lets the router add to the user's folders and to the cache, and says so. The router has already asked
 // the sources what they hold, so its plan names nothing that is merely loadable.
-// A request also tells whether it needs orthologues or GO terms. A load asks nothing, and shows its size and progress
-// on standard error. If it fails, the folder keeps its data, and its requests get 403 for the rest of the run.
+//
+// A load needs no confirmation, and shows its size and progress on standard error.
 func (s *session) allowDownloads(ctx context.Context, flags downloadFlags, outside *proxy.Outside) {
 	cfg := flags.config
 	cfg.Transport, cfg.Stderr = siteTransport(outside), s.stderr
@@ -156,7 +156,7 @@ func (s *session) allowDownloads(ctx context.Context, flags downloadFlags, outsi
 }
 
 // folderOf returns the folder of a source and the divisions of its species, or why nothing can be added to it.
-// Nothing is added to a --server, a --dsn, a single file, a replica or a folder without a release.
+// That is so for a --dsn, a single file, a replica and a folder without a release.
 func folderOf(own *source.Source) (f *download.Folder, divisions []string, err error) {
 	if own.DB == "" || !folder.Is(own.DB) {
 		return nil, nil, errors.New("it is not a data folder")
@@ -237,7 +237,7 @@ func (s *session) finishDownloads(signals *catcher, code int) {
 }
 
 // summarizeDownloads ends the summary. The last commandLength words of line are the command that has run.
-// The summary has each piece of advice once, and then the command with --download if that could help.
+// Its advice repeats the command line, with --download and a limit that is high enough.
 func (s *session) summarizeDownloads(line []string, commandLength int) {
 	for _, reason := range s.fixedSources {
 		fmt.Fprintf(s.stderr, "origin run: %s; without that flag, the cache answers its names\n", reason)

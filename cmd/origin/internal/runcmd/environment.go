@@ -16,12 +16,13 @@ import (
 //go:embed profile.R
 var rProfile string
 
+// rWait makes R wait for a load. Rscript --vanilla skips it, so biomaRt 2.54 then gives up after 10 seconds. Other
+// clients keep their limits, such as the 5 seconds of Python's httpx.
+//
 //go:embed wait.R
 var rWait string
 
 // rTimeout is a day, in seconds. It limits R's own connections, and the requests of recent versions of biomaRt.
-// wait.R lifts the limits of the package curl for Ensembl's names. Under Rscript --vanilla, biomaRt 2.54 gives up
-// after 10 seconds. Python's httpx does so after 5.
 const rTimeout = "R_DEFAULT_INTERNET_TIMEOUT=86400"
 
 // settings are what the user has told the clients. The command's variables extend them.
