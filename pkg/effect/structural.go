@@ -65,7 +65,8 @@ func (p *Prepared) covered(v *Variant) (t Terms) {
 	return t
 }
 
-// structuralTerms returns the terms that depend on the variant's kind.
+// structuralTerms returns the terms that depend on the variant's kind. An inversion truncates a transcript if it takes
+// a coding base or an exon, but not the whole transcript.
 func (s *site) structuralTerms(coding bool) (t Terms) {
 	p, v := s.p, s.v
 	inExon := s.cdna.any || s.splice.short

@@ -16,9 +16,6 @@ import (
 	"mirrornet/pkg/genomedb/genetable"
 )
 
-// An Accept that asks for JSON gets TSV. A row is always one line. NDJSON has arrays for lists, and null for empty
-// cells.
-
 // writeFrom is the number of bytes that are collected before they are written.
 const writeFrom = 32 << 10
 

@@ -14,9 +14,6 @@ import (
 	"mirrornet/pkg/internal/typedcase"
 )
 
-// A gene's ID selects all its transcripts, and any other ID only its own feature. A line is looked up whole before it
-// is split, because some symbols have punctuation.
-
 // result is what one input names.
 type result struct {
 	match      Match
@@ -183,7 +180,7 @@ func (s step) read(input string) (name string, version int64) {
 }
 
 // selectionsOf returns the distinct parts of genes that hits select at the export's level. Genes on the reference
-// assembly come first.
+// assembly come first. A gene's ID selects all its transcripts, and any other ID only its own feature.
 func (r *resolver) selectionsOf(ctx context.Context, hits []hit) ([]selection, error) {
 	alternative := map[int64]int{} // by gene: 1 if it is not on the reference assembly
 	list := make([]selection, len(hits))

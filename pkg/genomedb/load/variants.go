@@ -13,9 +13,6 @@ import (
 	"mirrornet/pkg/genomedb/load/dump"
 )
 
-// A file is refused if over 1% of its REF alleles differ from the genome. A variant's name is its first ID or
-// ClinVar's RS, or else like 22_45000167_A_G. Records that share a name are served as one variant.
-
 // variantBuilder returns the builder of a table that a folder stores in blocks, or nil for any other table. A table
 // whose columns or unique keys are not Ensembl's stays a plain table, which the readers accept too.
 func (l *loader) variantBuilder(t *dump.Table, state *tableState, sort bool) tableBuilder {

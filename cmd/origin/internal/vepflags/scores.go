@@ -12,9 +12,6 @@ import (
 	"mirrornet/pkg/genomedb/scores"
 )
 
-// A table of --scores wins over a --plugin of the same name. --custom splits a list in INFO among the alleles only
-// with Number=A or Number=R, whereas VEP guesses from its length.
-
 // plugins returns the names of the plugins, without their arguments.
 func (l *Line) plugins() (names []string) {
 	for _, value := range l.byName["plugin"].values {

@@ -12,9 +12,6 @@ import (
 	"mirrornet/pkg/internal/boolean"
 )
 
-// By default, the first of these that differs decides: mane_select, mane_plus_clinical, canonical, appris, tsl,
-// biotype, ccds, rank, length, ensembl, refseq.
-
 // Choice selects which consequences of a variant are returned or flagged.
 type Choice int
 
@@ -36,7 +33,7 @@ var Choices = []string{"pick", "pick_allele", "per_gene", "pick_allele_gene", "f
 // criterion is an index into criteria.
 type criterion int
 
-// criteria lists the values of pick_order in their default order.
+// criteria lists the values of pick_order in their default order. The first that differs decides.
 var criteria = []string{"mane_select", "mane_plus_clinical", "canonical", "appris", "tsl", "biotype", "ccds", "rank",
 	"length", "ensembl", "refseq"}
 

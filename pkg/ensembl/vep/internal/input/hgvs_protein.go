@@ -12,9 +12,8 @@ import (
 	"mirrornet/pkg/hgvs"
 )
 
-// A p. name may replace one residue, or delete residues within one exon.
-
-// locateProtein resolves a p. name on one of the transcripts of ref.
+// locateProtein resolves a p. name on one of the transcripts of ref. The name may replace one residue, or delete
+// residues within one exon.
 func (r *Reader) locateProtein(in hgvs.Input, ref *hgvsReference, t annotation.Placed,
 	bases *source.Window) (list []effect.Located, err error) {
 	found, err := t.LocateProtein(in.Name, bases, r.Options.AmbiguousHGVS)

@@ -14,8 +14,6 @@ import (
 	"mirrornet/pkg/hgvs"
 )
 
-// A gene stands for its MANE Select transcript, or else for the best by APPRIS and support level.
-
 // hgvsReference holds the transcripts on which a c., n. or p. name can be counted, the preferred one first.
 type hgvsReference struct {
 	name        string // as written

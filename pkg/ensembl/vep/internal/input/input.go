@@ -13,9 +13,6 @@ import (
 	"mirrornet/pkg/hgvs"
 )
 
-// Tabs, spaces, commas or semicolons separate columns. ANNOVAR's insertion follows its start. An interval with the
-// strand -1 has the allele of the reverse strand.
-
 // Every route accepts every format, and each line may have its own. A route's usual format only decides how a doubtful
 // line is read.
 

@@ -16,9 +16,6 @@ import (
 	"mirrornet/pkg/spdi"
 )
 
-// If both readings fit, a name with an accession is SPDI. Without a majority, a name that begins with chr counts from
-// 1, and any other is SPDI.
-
 // readings holds the readings of NAME:POSITION:REF:ALT that fit the genome. SPDI counts from 0, but people write the
 // same form with the positions of VCF, which count from 1.
 type readings struct {
@@ -67,7 +64,8 @@ func (r *Reader) addSPDI(ctx context.Context, text string) error {
 	return nil
 }
 
-// chooseReading returns the variant of a name that fits both readings.
+// chooseReading returns the variant of a name that fits both readings. A name with an accession is SPDI, and others
+// follow the file's majority. Without a majority, only a name that begins with chr counts from 1.
 func (r *Reader) chooseReading(text string, fit readings) *variant.Variant {
 	if fit.hasAccession() {
 		return fit.asSPDI

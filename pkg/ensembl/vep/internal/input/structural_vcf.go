@@ -13,10 +13,6 @@ import (
 	"mirrornet/pkg/ensembl/vep/internal/variant"
 )
 
-// DEL, RPL and CN0 are deletions. DUP, INVDUP and CN2 or more are gains. INS and DUP/INS are insertions. BND, TRA and
-// CTX are breakends, which truncate their transcripts. INV truncates one if it includes a coding base or an exon, but
-// not the whole. CNV, CN1, CPX, DEL/INV, LOH and UNK are of unknown kind. SVLEN wins over END.
-
 // This file reads the VCF lines of structural variants. Each ALT allele is read on its own, and INFO only adds what
 // the allele does not say. The dashboard sends only the keys of INFO that its annotate-input.js lists.
 
@@ -199,7 +195,7 @@ func (l *structuralLine) allele(i int) (*variant.Allele, error) {
 	return a, nil
 }
 
-// end returns the last reference base that the i-th allele affects. The first follows POS.
+// end returns the last reference base that the i-th allele affects. The first follows POS. SVLEN wins over END.
 func (l *structuralLine) end(i int, kind effect.Kind) int {
 	end, hasEnd := number(l.info["END"])
 	endOfRef := l.position + max(len(l.ref)-1, 0)

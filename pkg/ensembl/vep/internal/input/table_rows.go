@@ -14,10 +14,6 @@ import (
 	"mirrornet/pkg/internal/idlist"
 )
 
-// A table is refused if its titles leave a doubt. A row fails if its position is rounded, or if its strand is "-"
-// outside the layouts of VCF, ANNOVAR, MAF and VEP. A bare c. change counts on the column transcript, refseq or
-// feature, or else on gene.
-
 // table rewrites the rows below some titles in a format that needs no titles.
 type table struct {
 	*titles
@@ -33,7 +29,8 @@ type table struct {
 	hasSamples bool
 }
 
-// newTable chooses the columns. It returns nil if the rows are to be read as they are.
+// newTable chooses the columns. It returns nil if the rows are to be read as they are. It refuses titles that leave a
+// doubt.
 func newTable(h *titles, first idlist.Row) (*table, error) {
 	t := &table{titles: h, whole: -1, alleles: -1, chrom: h.column(chromRole), pos: h.column(posRole),
 		end: h.column(endRole), ref: h.column(refRole), alt: h.column(altRole), firstAlt: h.column(firstAltRole),

@@ -159,7 +159,8 @@ func (t *table) pick(row idlist.Row, shift int) (name string, fits bool, err err
 	return reference + " " + name, best > unranked, err
 }
 
-// references returns a row's gene and transcript. An accession is a transcript under any title.
+// references returns a row's gene and transcript. An accession is a transcript under any title. A bare change such as
+// c.100del counts on the transcript, or else on the gene.
 func (t *table) references(row idlist.Row, shift int) (gene, transcript string) {
 	first := func(columns []int) (value string) {
 		for _, column := range columns {

@@ -6,9 +6,6 @@ import (
 	"mirrornet/pkg/genomedb/load/internal/gff"
 )
 
-// A gene's canonical transcript has the tag Ensembl_canonical, else MANE_Select, else RefSeq Select. Without tags,
-// the longest complete CDS wins, or else the longest transcript.
-
 // canonicalTags mark a gene's canonical transcript. An earlier one wins.
 var canonicalTags = []string{"Ensembl_canonical", "MANE_Select", "RefSeq_Select"}
 
@@ -41,7 +38,8 @@ func (s *Set) hasCanonicalTags() (found bool) {
 	return found
 }
 
-// chooseCanonical tags a transcript of each gene that has several and no tag.
+// chooseCanonical tags a transcript of each gene that has several and no tag. It prefers the longest complete CDS, then
+// the longest CDS, and then the longest transcript.
 func (s *Set) chooseCanonical() {
 	for _, gene := range s.Genes {
 		if len(gene.Transcripts) == 1 || taggedCanonical(gene) >= 0 {
