@@ -103,6 +103,8 @@ func (st *site) history(w http.ResponseWriter, r *http.Request) {
 }
 
 // directory lists the regions for programs that pick one themselves. The best one for the client comes first.
+//
+// The list includes the regions that lack the client's address family.
 func (st *site) directory(w http.ResponseWriter, r *http.Request) {
 	ds := exchangeOf(r).dataset
 	s, x := st.edge.fullStatus(ds), st.edge.routeFor(ds, exchangeOf(r).client, false)

@@ -18,10 +18,6 @@ import (
 	"mirrornet/pkg/origin/internal/coverage"
 )
 
-// A local answer that stands in for the upstream's is never cached. Each result of /vep then has the warning
-// data_missing, which strict=1 turns into an error. A request that names data which is not loaded gets the upstream's
-// error.
-
 // outagePoll is how often a request that waits for the upstream server looks whether that server counts as down.
 const outagePoll = time.Second
 
@@ -34,6 +30,9 @@ var errNotCompared = unavailable("The local data cannot answer this request, and
 //  2. the fallback's answer, which may be a stored one, unless it is empty and the local one is not
 //  3. the local answer, with [MissingField]
 //  4. the fallback's error
+//
+// A lab's own data is its scores, variant IDs and cross-references, but an rsID counts as Ensembl's in /vep. A
+// request for what --skip-tracks has left out goes to the fallback.
 type combined struct {
 	handler *Handler
 	state   *state
@@ -262,6 +261,8 @@ func (c *combined) lookUp(client *http.Request, ids []string) (found map[string]
 
 // standIn responds from the local data after the fallback has failed with a status. It returns false if the local data
 // has no answer either.
+//
+// No cache keeps this answer. Each result of /vep has the warning data_missing, which strict=1 turns into an error.
 func (c *combined) standIn(w http.ResponseWriter, r *http.Request, first *attempt, status int) bool {
 	if r.Context().Err() != nil { // the client has left
 		return true

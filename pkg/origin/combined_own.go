@@ -12,9 +12,6 @@ import (
 	"mirrornet/pkg/respond"
 )
 
-// A request stays local if it names one of a lab's scores, variant IDs or cross-references. An rsID counts as Ensembl's
-// in /vep. A local answer replaces an empty one of the upstream.
-
 // forwardUnlessEmpty forwards a request that reads a lab's own files. The response names what it lacks of them. If it is
 // empty and the local one is not, the client gets the local one.
 func (c *combined) forwardUnlessEmpty(w http.ResponseWriter, r *http.Request, m match, a *attempt) {

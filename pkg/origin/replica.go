@@ -15,8 +15,6 @@ import (
 	"mirrornet/pkg/internal/lists"
 )
 
-// With --upstream, a partial replica forwards most requests for missing databases itself.
-
 // describePublished returns the catalogue's description of a signed folder or replica. For other data it returns nil.
 func describePublished(genome *genomedb.Registry) *apispec.Published {
 	key, published := genome.Published()
@@ -88,6 +86,8 @@ func preferAbsence(ctx context.Context, err error) error {
 }
 
 // misdirected returns the response to a request that needs an absent database (RFC 9110 §15.5.20).
+//
+// With --upstream, a replica forwards most such requests instead.
 func misdirected(absent *genomedb.AbsentError) *ensembl.Error {
 	return &ensembl.Error{Status: http.StatusMisdirectedRequest, Message: "This server is a partial replica and does " +
 		"not hold the database " + absent.Database + ". Ask a server that holds it."}

@@ -21,9 +21,6 @@ import (
 	"mirrornet/pkg/store"
 )
 
-// An error has the field "message" when the server lacks data. "error" then adds the command that loads it. A failed
-// line of a stream has the same fields, or only the sentence in VCF and TSV.
-
 // writeBatchError writes a batch's error as JSONP. The Perl server sends such errors with status 200, so an edge wraps
 // them in the callback like any other response. The origin must do the same.
 func writeBatchError(w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, e *ensembl.Error) {

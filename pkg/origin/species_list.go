@@ -10,9 +10,6 @@ import (
 	"mirrornet/pkg/ensembl"
 )
 
-// The log names a species that differs from the upstream's, and /info/species shows its local release and assembly. A
-// genome that the upstream lacks is answered locally, but is not listed.
-
 const speciesListPath = "/info/species"
 
 // speciesList is the body of speciesListPath.
@@ -22,6 +19,8 @@ type speciesList struct {
 
 // serveSpeciesList sends the fallback's list of species. A species that differs from the fallback's gets its local
 // entry, because that is the release and assembly of its answers.
+//
+// A genome that the fallback lacks is answered locally, but is not listed.
 func (h *Handler) serveSpeciesList(w http.ResponseWriter, r *http.Request, s *state, m match) {
 	local := h.dispatcher.endpoints[m.id()]
 

@@ -2,8 +2,6 @@ package route
 
 import "net/http"
 
-// X-Forwarded-For sets a client's address only if it comes from trusted_proxies, where the demo lists its own machine.
-
 // regional handles a regional hostname. The user chose that region, so it serves whenever it can. named is -1 if
 // it stands for this node's region and that region has no file.
 func (c *chooser) regional(named int) (Action, int, why) {

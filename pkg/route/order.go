@@ -15,8 +15,6 @@ import (
 	"mirrornet/pkg/region"
 )
 
-// mirrors.json also lists the regions that lack the client's address family.
-
 const (
 	// vagueKm is the accuracy radius from which only a location's country is used.
 	vagueKm = 500

@@ -19,12 +19,6 @@ import (
 	"mirrornet/pkg/upstream/internal/monitor"
 )
 
-// A mirror checks the release every 5 seconds while requests arrive, and otherwise every minute. After a switch,
-// neither it nor its edges serve the old answers.
-// While the upstream's machines disagree about the release, a request that is not stored may get 429.
-// The checks take up to 720 requests an hour.
-// With --release, a mirror checks the release before it stores each answer, which costs up to one further request.
-
 const (
 	releasePath = "/info/data"
 	// The release is checked every busyInterval while requests arrive or it is unsettled, and otherwise every
@@ -41,6 +35,8 @@ const (
 var errNoReleases = errors.New(releasePath + " lists no release")
 
 // follower keeps a mirror's release in step with the server.
+//
+// While the server's machines disagree about the release, a request that is not stored may get 429.
 type follower struct {
 	MirrorConfig
 	transport    *Transport

@@ -12,13 +12,12 @@ import (
 	"mirrornet/pkg/upstream/internal/queue"
 )
 
-// In an outage, a hard purge gives the edges' clients an error. A mirror's direct clients get a purged answer until an
-// edge has asked for it.
-
 // apiSource stands for the only source. Its address is in the request.
 var apiSource = fetch.Source{Kind: fetch.Origin, Name: "upstream"}
 
 // get returns the stored response to c, or fetches and stores one.
+//
+// After a purge at the edges, a mirror's direct clients get the old response until an edge has asked for it.
 func (c *call) get(ctx context.Context) (httpcache.Result, error) {
 	cache := c.transport.cache
 

@@ -52,6 +52,7 @@ type MirrorConfig struct {
 	// Offline serves only what is stored, and contacts nothing. A miss gets 504.
 	Offline bool
 	// Pinned, if not empty, is the only release that the mirror serves. A server with another one counts as down.
+	// The release is checked before each response is stored, which costs up to one further request.
 	Pinned string
 	// OwnerCounts means that the owner has another source of answers, and calls [Transport.CountResponse] itself.
 	OwnerCounts bool

@@ -24,9 +24,6 @@ import (
 	"mirrornet/pkg/upstream/internal/verdict"
 )
 
-// A mirror tries a request up to five times, and never stores a temporary error. It waits 10 minutes, or
-// --upstream-timeout. It stores the answer even if the client has left.
-
 const (
 	// DefaultTimeout is a mirror's default of [Config.Timeout]. A batch of variants can take the server minutes.
 	DefaultTimeout = 10 * time.Minute
@@ -37,6 +34,7 @@ const (
 	// DefaultMaxConcurrent is a mirror's default of [Config.MaxConcurrent].
 	DefaultMaxConcurrent = 64
 
+	// maxAttempts limits the tries of one request. A temporary error is never stored.
 	maxAttempts = 5
 	// firstBackOff is the longest wait before the first retry. It doubles for each further one.
 	firstBackOff = 200 * time.Millisecond

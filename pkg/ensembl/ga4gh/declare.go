@@ -94,6 +94,7 @@ func needCore(c ensembl.Call) error {
 
 var knownVariants = []ensembl.Data{datakind.Variation}
 
+// needVariation guards the beacon and the annotations. Features need only the core database.
 func needVariation(c ensembl.Call) error {
 	_, err := humanDatabase(c, "variation")
 	return cmp.Or(err, needCore(c))

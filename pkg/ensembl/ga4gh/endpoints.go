@@ -5,9 +5,6 @@ import (
 	"mirrornet/pkg/ensembl"
 )
 
-// The operator decides which endpoints have data. Features need the core database. The beacon and annotations also need
-// the variation database.
-
 var (
 	startParam      = integer("start", "Start of the region, 0-based and inclusive")
 	endParam        = integer("end", "End of the region, 0-based and exclusive")

@@ -6,8 +6,7 @@ import (
 	"mirrornet/pkg/ensembl/internal/fields"
 )
 
-// A page has up to 1,000 items or 50,000 calls.
-
+// maxPageSize is the most items on a page. maxPageCalls may end a page sooner.
 const maxPageSize = 1000
 
 // pager cuts a page from items that are sorted by position. A position is a coordinate or an index in a list. The page

@@ -12,9 +12,6 @@ import (
 	"mirrornet/pkg/genomedb/refset"
 )
 
-// The file of --ga4gh-references has the form of Ensembl's ga_references.json. samtools dict prints its lengths and
-// checksums. Bases are served only for the set whose id or name is the loaded assembly.
-
 const (
 	humanTaxon   = 9606
 	basesPerPage = 1001

@@ -14,9 +14,9 @@ import (
 	"mirrornet/pkg/genomedb/feature"
 )
 
-// A genome from Ensembl's GTF has no descriptions.
-
 // localSearch is one search in the databases of a species.
+//
+// It finds no gene by its description in a genome from Ensembl's GTF, which has none.
 type localSearch struct {
 	findings
 	genome   *genomedb.Species

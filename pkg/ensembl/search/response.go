@@ -11,9 +11,8 @@ import (
 	"mirrornet/pkg/internal/boolean"
 )
 
-// Exact matches come first, then names that begin with the text, then descriptions.
-// A text without a match gets status 200 and an empty list, with suggestions if it looks misspelt.
-
+// searchResponse lists exact matches first, then names that begin with the text, then descriptions. A text without a
+// match gets status 200 and no results, with suggestions if it looks misspelt.
 type searchResponse struct {
 	Species     string         `json:"species"`
 	Query       string         `json:"query"`

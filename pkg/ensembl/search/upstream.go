@@ -14,10 +14,9 @@ import (
 	"mirrornet/pkg/ensembl/search/internal/geneindex"
 )
 
-// A mirror without local data finds only whole names ("exact_only": true), and an unknown name costs three requests to
-// the upstream.
-
 // upstreamSearch is one search through the lookups of a server without /search. It finds only whole names.
+//
+// Its response says exact_only. An unknown name costs three requests to the server.
 type upstreamSearch struct {
 	findings
 	upstream ensembl.Upstream

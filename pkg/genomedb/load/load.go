@@ -37,6 +37,7 @@ type Config struct {
 	// Release selects an Ensembl release. The default is any.
 	Release int
 	// AllowMissing loads tables without a file as empty tables.
+	// A user can thus leave out a large table, such as genomic_align.
 	AllowMissing bool
 	// SkipTranscriptVariation leaves out the stored consequences of variants, which are most of a variation database.
 	// Requests that need them are then refused. DB must be a folder.

@@ -24,11 +24,6 @@ import (
 	"mirrornet/pkg/textfile"
 )
 
-// edge invite checks the key and the species, and prints the size with any variation. edge join adds the replica to the
-// node's origins, and lets it follow its own edge, whose disk tier stores the files too. edge check --live shows the
-// progress. The package's flags go into origin-edges.env. origin.env may add --kinds or --bandwidth, but no other data.
-// Without the package, --replica-listen sets the address.
-
 const (
 	defaultOriginListen = "127.0.0.1:8000"
 	originSettingsFile  = "origin.env"
@@ -46,6 +41,8 @@ var (
 )
 
 // replicaFlags describe the replica that edge invite and edge join give a new node.
+//
+// edge invite checks the key and the species, and prints the size, which includes any variation.
 type replicaFlags struct {
 	species []string
 	key     minisign.PublicKey
@@ -156,6 +153,9 @@ func (s *setup) appendReplica() error {
 }
 
 // followFlags returns the flags with which an origin follows the publication through this machine's edge.
+//
+// The edge's disk tier therefore stores the files too. With the package, the flags go into origin-edges.env, and
+// origin.env may add --kinds or --bandwidth.
 func (r *replicaFlags) followFlags(edgeAddress, db string) string {
 	return fmt.Sprintf("--follow %s --db %s --species %s --public-key %s",
 		shellWord("http://"+livecheck.LocalAddress(edgeAddress)+offerPath), shellWord(db+"/"),

@@ -19,13 +19,6 @@ import (
 	"mirrornet/pkg/genomedb/load"
 )
 
-// Removing a species also removes its unfinished load. Deleting DIR/.partial while no load runs drops only the
-// unfinished loads.
-// An origin may serve a file during convert, and needs a restart with the folder. Edges keep their responses, unless
-// --skip-transcript-variation changes the fingerprints.
-// Each load rewrites a single file whole. A folder starts faster with many species, and answers a first /vep request
-// sooner.
-
 func Command() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "data",
@@ -79,6 +72,7 @@ func (f *folderFlags) open() (*folder.Snapshot, error) {
 	return folder.Open(f.dir)
 }
 
+// removeCommand returns origin data remove. To drop only unfinished loads, delete DIR/.partial while no load runs.
 func removeCommand() *cobra.Command {
 	var flags folderFlags
 	var kinds []string
@@ -128,6 +122,8 @@ func printRemoved(w io.Writer, output string, report load.RemoveReport) error {
 	return display.Result(w, output, report, text)
 }
 
+// convertCommand returns origin data convert. Each load rewrites a single file whole, and a folder starts faster
+// with many species and answers a first /vep request sooner.
 func convertCommand() *cobra.Command {
 	var flags folderFlags
 	var config load.ConvertConfig

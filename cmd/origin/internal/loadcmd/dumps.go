@@ -21,9 +21,6 @@ import (
 	"mirrornet/pkg/words"
 )
 
-// --allow-missing-tables can leave out large tables such as genomic_align. --accept-stale-checksums needs a whole gzip
-// file and two equal downloads. It also works with --genome, but never in a pull.
-
 var dumpsGroup = flaggroup.Group{
 	Title: "Load database dumps",
 	Flags: "from kinds skip-tracks skip-transcript-variation allow-missing-tables",

@@ -7,14 +7,13 @@ import (
 	"mirrornet/pkg/genomedb/load"
 )
 
-// A load says what it will not serve before it fetches a table, and so does --dry-run.
-// A load from a local folder does not record which kinds Ensembl lacks.
-
 // leftOutOfAnnotations is the note before each load of a GFF3 or GTF file.
 const leftOutOfAnnotations = "a genome from GFF3 or GTF serves no protein domains, repeats, bands, regulation or " +
 	"phenotypes; only Ensembl's dumps have them"
 
 // leftOutOfDumps returns notes on what the flags keep a load of dumps from serving.
+//
+// A load prints them before it fetches a table, and so does --dry-run.
 func leftOutOfDumps(c load.Config) (notes []string) {
 	selects := func(kind string) bool {
 		return slices.ContainsFunc(c.Kinds, func(name string) bool { return strings.EqualFold(name, kind) })

@@ -73,6 +73,7 @@ func (s *siteFlags) check(flags *pflag.FlagSet) error {
 	return nil
 }
 
+// staleFlag applies to dumps and to --genome. A pull never accepts a wrong checksum.
 const staleFlag = "accept-stale-checksums"
 
 // newSiteClient returns the client for the downloads of origin load.

@@ -15,10 +15,6 @@ import (
 	"mirrornet/pkg/observe"
 )
 
-// The kernel uses memory beyond the limit as its page cache, which saves disk reads.
-// Raise --memory if mirrornet_origin_memory_short is often 1, or with thousands of connections. A request that has
-// started is never refused. Rate limits keep one client from using all of an origin.
-
 // collectorPercent is the default for GOGC. An origin keeps little between requests, so Go's default would collect its
 // small heap constantly.
 const collectorPercent = 400
@@ -36,6 +32,9 @@ const (
 func MaxWorkers(limit int64) int { return int(max(limit, minMemory) / workerMemory) }
 
 // Flag is --memory.
+//
+// A request that has started is never refused, so it can exceed the limit. Thousands of open connections need a
+// higher limit. The kernel uses the machine's other memory as its page cache, which saves disk reads.
 type Flag struct {
 	size flagvalue.Size // zero if it is not given
 }

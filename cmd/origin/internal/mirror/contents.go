@@ -14,10 +14,9 @@ import (
 	"mirrornet/pkg/upstream"
 )
 
-// --release also works after a switch, and with --offline, because a folder keeps earlier releases until it needs the
-// space.
-
 // contents is what a folder holds before it is opened.
+//
+// A folder keeps earlier releases until it needs the space, so --release also works after a switch, and offline.
 type contents struct {
 	server   *url.URL // nil for a new folder without --upstream
 	releases releases

@@ -17,9 +17,6 @@ import (
 	"mirrornet/pkg/writefile"
 )
 
-// An offline mirror answers as in an outage, also from --db. A miss gets 504, which names what is missing. Answers that
-// are added to the folder are served at once, but a new release needs a restart.
-
 const (
 	folderMode = 0o700 // the entries show what users have asked for
 	// saveWithin limits how long a switch of the release waits for the disk.
@@ -28,6 +25,8 @@ const (
 
 // A cacheFolder is the open folder of --cache-dir. It has one rule: before each write of responses, and every second,
 // it writes whatever its index lacks. Releases are only added, so several processes may share the folder.
+//
+// An offline mirror serves the responses that another process adds at once, but a new release only after a restart.
 type cacheFolder struct {
 	dir     string
 	server  *url.URL

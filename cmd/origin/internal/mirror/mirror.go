@@ -17,10 +17,10 @@ import (
 	"mirrornet/pkg/upstream"
 )
 
-// Without --cache-dir, a mirror keeps only answers of up to 16 MiB, in memory. A folder keeps its last --cache-size.
-// Long answers get only a share of it. To empty a mirror, stop it and delete the folder.
-
 // Config describes a mirror. It needs URL or Offline.
+//
+// Without Dir, it keeps only responses of up to 16 MiB. Longer ones get only a share of a folder. To empty a mirror,
+// stop it and delete the folder.
 type Config struct {
 	URL     string // --upstream
 	Dir     string // --cache-dir; empty keeps the responses in memory only

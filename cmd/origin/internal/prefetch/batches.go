@@ -16,8 +16,6 @@ import (
 	"mirrornet/pkg/apispec"
 )
 
-// Prefetched IDs serve batches in any grouping.
-
 const (
 	// batchShare keeps a batch well below its endpoint's limit, near which the public server often times out.
 	batchShare = 4

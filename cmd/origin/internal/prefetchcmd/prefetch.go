@@ -20,9 +20,6 @@ import (
 	"mirrornet/pkg/origin"
 )
 
-// --species sets the species' name. Sequences need stable IDs, so symbols must be looked up first. A gene's sequences
-// as FASTA also need multiple_sequences=1&content-type=text/x-fasta in --endpoint.
-
 const (
 	exitUnknownIDs  = 3
 	exitInterrupted = 130

@@ -12,9 +12,6 @@ import (
 	"mirrornet/pkg/genomedb/folder"
 )
 
-// The next pull fetches a lost or overwritten file again. A damaged compressed copy must be deleted at the publisher,
-// and published again.
-
 // stamps describes the files of a replica as they were when a pull last found them intact. Its keys are paths in the
 // folder. A file that still has its stamp need not be read.
 type stamps map[string]os.FileInfo

@@ -14,10 +14,6 @@ import (
 	"mirrornet/pkg/genomedb/load/site"
 )
 
-// A pull fetches a long file in up to eight ranges at once, as a load does. --connections changes that number, and a
-// low --bandwidth lowers it. A file that an edge has not stored yet arrives on one connection, so that the edge keeps
-// it.
-
 const (
 	// A download fails when all sources have failed this many times in a row without sending a block.
 	maxRounds = 5
@@ -27,6 +23,9 @@ const (
 )
 
 // downloader fetches files from several sources. It is safe for concurrent use.
+//
+// A long file arrives in several ranges at once. One that an edge has not stored yet arrives on one connection, so
+// that the edge keeps it.
 type downloader struct {
 	meter    *meter
 	progress *tracker

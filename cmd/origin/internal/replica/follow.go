@@ -11,9 +11,6 @@ import (
 	"mirrornet/pkg/genomedb/folder"
 )
 
-// A follower with data serves at once, even while the publisher is down. The page /network shows a pull's progress, and
-// alerts report its failure.
-
 const (
 	// maxRetryWait limits the wait before a failed pull of the same publication is repeated.
 	maxRetryWait = 5 * time.Minute
@@ -23,6 +20,8 @@ const (
 
 // Follower keeps a replica up to date. Between publications, it fetches only the signatures, and files that
 // were lost or changed.
+//
+// An origin whose folder has data serves at once, even while the publisher is down.
 type Follower struct {
 	config Config
 	every  time.Duration

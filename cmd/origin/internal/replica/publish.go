@@ -19,10 +19,6 @@ import (
 	"mirrornet/pkg/genomedb/folder"
 )
 
-// A cache may keep all published files for ever, except *.minisig. A replica can pass its folder on as a publisher
-// does.
-// Replicas get the previous publication until the new one is complete.
-
 // PublishConfig configures [Publish].
 type PublishConfig struct {
 	Dir     string // a data folder
@@ -45,6 +41,8 @@ type PublishReport struct {
 
 // Publish compresses the files of a folder that have no compressed copy, and signs its manifest. Until it succeeds,
 // the previous publication stays whole.
+//
+// A cache may keep all published files for ever, except *.minisig.
 func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) {
 	if isInside(c.KeyFile, c.Dir) {
 		return PublishReport{}, fmt.Errorf("a web server would publish the secret key %s with %s; keep it elsewhere",
@@ -149,6 +147,7 @@ func completeManifest(ctx context.Context, w *folder.Writer, serial int64) error
 	return w.Commit(m)
 }
 
+// compressAll writes the missing compressed copies. To replace a damaged one, delete it and publish again.
 func compressAll(ctx context.Context, w *folder.Writer, show func(Progress)) (PublishReport, error) {
 	m := w.Manifest()
 	files, err := filesOf(m, nil)

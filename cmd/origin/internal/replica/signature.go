@@ -20,8 +20,6 @@ import (
 	"mirrornet/pkg/genomedb/folder"
 )
 
-// If minisign signs the manifest, replicas fetch uncompressed files, and cannot pull between a load and its signature.
-
 const (
 	// format is the version of the published layout. A signature without one has this version.
 	format = 1
@@ -31,6 +29,9 @@ const (
 
 // signature is a minisign signature of a manifest. The fields after parsed are from its trusted comment. The minisign
 // tool writes only the time and the file.
+//
+// If that tool signs in place of [Publish], replicas fetch uncompressed files, and cannot pull between a load and
+// its signature.
 type signature struct {
 	text   []byte
 	parsed minisign.Signature

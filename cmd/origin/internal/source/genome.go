@@ -21,10 +21,9 @@ import (
 	"mirrornet/pkg/genomedb/sample"
 )
 
-// Serving writes nothing, and an unused species costs almost no memory.
-// A database server is searched for a stable ID species by species, so clients should pass species= if it has many.
-
 // ServerFlags are the flags that select a database server.
+//
+// A server is searched for a stable ID species by species, so clients should pass species= if it has many.
 type ServerFlags struct {
 	DSN, passwordFile string
 	connections       int
@@ -78,6 +77,8 @@ func (s *ServerFlags) password() (string, error) {
 }
 
 // genome holds the databases being served and follows new releases.
+//
+// Serving writes nothing to a data folder, and an unused species costs almost no memory.
 type genome struct {
 	*genomedb.Follower
 	tempDir string // temporary folder to remove on Close

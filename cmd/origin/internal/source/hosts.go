@@ -14,10 +14,10 @@ import (
 	"mirrornet/pkg/origin"
 )
 
-// All hostnames share the origin's memory and rate limits. Each has its own /-/healthz, but /readyz checks only the
-// first data.
-
 // List collects the sources of a command line. Each --host starts a new one.
+//
+// All sources share the origin's memory and rate limits. Each has its own /-/healthz, but /readyz checks only the
+// first.
 type List struct {
 	// Grows lets the sources use [Source.SetLoadable].
 	Grows bool

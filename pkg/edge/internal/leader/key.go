@@ -2,9 +2,6 @@ package leader
 
 import "slices"
 
-// A published standby needs the leading origin's key, unless the running node has seen it change from that key. A new
-// node that reaches only its region's replicas knows no key, and uses them without caching.
-
 // key returns the ID of the key with which the data was published, or "". v may be nil.
 func (v *Version) key() string {
 	if p := v.published(); p != nil {
@@ -26,6 +23,8 @@ func (s *state) isForeign(o observation) bool {
 }
 
 // isForeignReplica reports whether only a promotion can make an origin lead.
+//
+// A new node that reaches only its region's replicas knows no key, and passes requests to them without caching.
 func (s *state) isForeignReplica(o observation) bool { return o.inReplicas && s.isForeign(o) }
 
 // notePublication takes the key and the serial of the data in use from the origins that have its content.

@@ -16,12 +16,6 @@ import (
 	"mirrornet/pkg/internal/lists"
 )
 
-// A request for data that is not loaded is refused even if it names loaded data too. Data that is empty, or that
-// Ensembl lacks, gives the empty answer. IDs of an unloaded species keep their nulls, with species:NAME in
-// Ensembl-Missing. An origin that has no species, or downloads them, says other-species for a list of species or an ID
-// whose prefix tells none. A lab's own genome gets the header in place of a refusal, except for missing DNA.
-// A mirror forwards the requests for what --skip-tracks has left out.
-
 // Unloaded tells what a request uses that is not loaded. It does not depend on an upstream server.
 type Unloaded struct {
 	Named []datakind.Lack // what the request asks for
@@ -219,6 +213,9 @@ func (c *Coverage) MissingFor(call ensembl.Call, id string) []string {
 }
 
 // Missing returns the values of Ensembl-Missing for a response that is sent all the same.
+//
+// IDs of a species that is not loaded give species:NAME. An origin that has no species, or downloads them, says
+// other-species for a list of species, or for an ID whose prefix tells none.
 func (u Unloaded) Missing() (list []string) {
 	for _, lack := range slices.Concat(u.Named, u.Added) {
 		list = append(list, lack.Label())
@@ -234,6 +231,9 @@ func (u Unloaded) Missing() (list []string) {
 
 // Refusal returns the error of a request that names data which is not loaded, and nil for any other request. own is the
 // handler's error, or nil if it has answered.
+//
+// It refuses a request that names loaded data too. Data that is empty, or that Ensembl lacks, gives the empty
+// answer. A lab's own genome gets Ensembl-Missing in place of a refusal, except for missing DNA.
 func (u Unloaded) Refusal(call ensembl.Call, own *ensembl.Error) *ensembl.Error {
 	isBadRequest := own != nil && own.Status == http.StatusBadRequest
 	refused := slices.IndexFunc(u.Named, datakind.Lack.IsRefused)

@@ -128,6 +128,9 @@ type ErrorBody struct {
 }
 
 // MarshalJSON adds the field message to an error that has advice for the operator. No error of the Perl server has.
+//
+// The field error has the same sentence, followed by the advice. A failed line of a stream has both fields too, or
+// only the sentence in VCF and TSV.
 func (e ErrorBody) MarshalJSON() ([]byte, error) {
 	return encodeJSON(struct {
 		Error   string `json:"error"`

@@ -16,10 +16,6 @@ import (
 	"mirrornet/pkg/apispec"
 )
 
-// A batch is stored by element without options, or with one of these: expand=1, format=condensed or utr=1 for
-// /lookup/id, expand=1 for /lookup/symbol, genotyping_chips=1 for /variation, type=cds for /sequence/id, mask=hard for
-// /sequence/region, and hgvs=1 for /vep/:species/id. Any other batch is stored whole, and so is an answer over 16 MiB.
-
 // Rule describes one POST endpoint. Its GET has the same path, followed by an element.
 type Rule struct {
 	// NoResults is the body of the server's 404 for a batch without any result. It is empty if that batch gets 200.
@@ -48,6 +44,9 @@ type Rule struct {
 const noSequences = `{"error":"No results found"}`
 
 // rules are indexed by the path of the POST.
+//
+// inBody and inQuery list the options with which a batch is stored by element. Any other batch is stored whole, and
+// so is a response over 16 MiB.
 var rules = map[string]*Rule{
 	"/lookup/id": {list: "ids", nulls: true,
 		inBody: []string{"expand=1", "utr=1", "format=condensed"}, combines: plainID, limit: 200},

@@ -21,16 +21,13 @@ import (
 	"mirrornet/pkg/words"
 )
 
-// Networks and their clients take turns. A wait over --upstream-wait gets 429 with Retry-After; if
-// mirrornet_upstream_queue_full_total grows, prefetch or load the species. A mirror pauses when its quota is used up or
-// it is refused. It runs at most 64 requests at a time, or --upstream-concurrent.
-// Without the origin key, each edge counts as one client, so one script can fill the queue for all.
-
 // smallBatch is the size up to which a group goes out whole. A larger one goes in parts, which the server can work
 // on in parallel.
 const smallBatch = 50
 
 // Full is the error for a request whose turn would come after its deadline.
+//
+// If mirrornet_upstream_queue_full_total grows, the operator should prefetch the IDs or load the species.
 type Full struct{ RetryAfter time.Duration }
 
 func (f *Full) Error() string {
