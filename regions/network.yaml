@@ -1,4 +1,4 @@
-# Network-wide settings.
+# Network-wide settings. Ensembl's hostnames are an example. Write your own.
 
 # URLs that every region serves. Links use the first.
 canonical:

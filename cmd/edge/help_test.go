@@ -35,7 +35,7 @@ func listedCommands(c *cobra.Command) []*cobra.Command {
 
 func helpOf(t *testing.T, c *cobra.Command) string {
 	t.Helper()
-	return printed(t, append(strings.Fields(c.CommandPath())[1:], "--help")...)
+	return printed(t, append(strings.Fields(c.CommandPath())[1:], "--help-all")...)
 }
 
 var (
@@ -111,11 +111,11 @@ func TestEachCommandIsInGroup(t *testing.T) {
 
 func TestServeListsEachFlagInOneGroup(t *testing.T) {
 	parallelWithoutDetector(t)
-	grouped, _, _ := strings.Cut(printed(t, "serve", "--help"), "\nOther flags:")
+	grouped, _, _ := strings.Cut(printed(t, "serve", "--help-all"), "\nOther flags:")
 
 	serveCommand().Flags().VisitAll(func(flag *pflag.Flag) {
 		want := 1
-		if slices.Contains(developersFlags, flag.Name) {
+		if slices.Contains(developersFlags, flag.Name) || flag.Name == "help-all" {
 			want = 0
 		}
 
@@ -153,4 +153,17 @@ func TestOnlyManPageHasDevelopersFlags(t *testing.T) {
 			t.Errorf("the shell completes --%s: got %t, want %t", flag.Name, got, want)
 		}
 	})
+}
+
+func TestHelpIsShort(t *testing.T) {
+	parallelWithoutDetector(t)
+	for _, c := range listedCommands(rootCommand()) {
+		short := printed(t, append(strings.Fields(c.CommandPath())[1:], "--help")...)
+		if got := strings.Count(short, "\n"); got > 60 {
+			t.Errorf("%s --help has %d lines, want at most 60", c.CommandPath(), got)
+		}
+		if short != helpOf(t, c) && !strings.HasSuffix(short, " --help-all.\n") {
+			t.Errorf("%s --help is shortened, and does not end with --help-all", c.CommandPath())
+		}
+	}
 }

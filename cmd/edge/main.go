@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirrornet/cmd/edge/internal/ctl"
+	"mirrornet/cmd/internal/flaggroup"
 	"mirrornet/pkg/cli"
 )
 
@@ -23,7 +24,7 @@ func run(args []string, stdout, stderr io.Writer) int {
 }
 
 func rootCommand() *cobra.Command {
-	const summary = "Run and operate a node of a mirror network for a read-mostly HTTP API"
+	const summary = "Run and operate a node of a network that mirrors the Ensembl REST API in regions"
 
 	root := cli.NewRoot("edge", summary, cli.Version(version))
 	root.Long = summary + "."
@@ -32,5 +33,6 @@ func rootCommand() *cobra.Command {
   edge init                                    # a network's first node`
 
 	ctl.AddCommands(root, serveCommand())
+	flaggroup.AcceptHelpAll(root)
 	return root
 }

@@ -83,6 +83,8 @@ SIGUSR2 hands the sockets to a new process; see edge restart.`,
 		cli.MarkForDevelopers(c.Flag(name))
 	}
 	flaggroup.Set(c, serveGroups)
+	flaggroup.Shorten(c, flaggroup.Usual{Paragraphs: 2,
+		Flags: "config origins listen-http cache-memory cache-disk cache-memcached admin-listen access-log"})
 
 	c.RunE = func(c *cobra.Command, _ []string) (err error) {
 		defer func() { sockets.ReportFailure(err) }()

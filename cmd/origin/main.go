@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirrornet/cmd/internal/flaggroup"
 	"mirrornet/cmd/origin/internal/annotate"
 	"mirrornet/cmd/origin/internal/data"
 	"mirrornet/cmd/origin/internal/loadcmd"
@@ -66,5 +67,6 @@ server, load a genome, or pull a data folder that someone has published.`
 	}
 
 	root.AddCommand(serve.EndpointsCommand(), serve.OpenAPICommand(), serve.HealthcheckCommand(), runcmd.LoaderCommand())
+	flaggroup.AcceptHelpAll(root)
 	return root
 }

@@ -1,4 +1,4 @@
-// Package flaggroup prints the flags of a command under headings.
+// Package flaggroup prints the flags of a command under headings, and keeps a long help for --help-all.
 package flaggroup
 
 import (
@@ -23,10 +23,23 @@ func Set(c *cobra.Command, groups []Group) {
 	c.SetHelpFunc(func(c *cobra.Command, _ []string) {
 		out := c.OutOrStdout()
 
-		fmt.Fprintf(out, "%s.\n\nExamples:\n%s\n\n", c.Short, c.Example)
-		fmt.Fprintf(out, "%s\n\nUsage:\n  %s\n", c.Long, c.UseLine())
+		printIntroduction(out, c, c.Long)
 		printFlags(out, c, groups)
 	})
+}
+
+func printIntroduction(out io.Writer, c *cobra.Command, description string) {
+	fmt.Fprintf(out, "%s.\n\nExamples:\n%s\n\n", c.Short, c.Example)
+	fmt.Fprintf(out, "%s\n\nUsage:\n  %s\n", description, c.UseLine())
+}
+
+// named returns flags of c in the order of the names.
+func named(c *cobra.Command, names string) *pflag.FlagSet {
+	flags := &pflag.FlagSet{} // unlike those of NewFlagSet, it does not sort
+	for name := range strings.FieldsSeq(names) {
+		flags.AddFlag(c.Flag(name))
+	}
+	return flags
 }
 
 func printFlags(out io.Writer, c *cobra.Command, groups []Group) {
@@ -34,12 +47,8 @@ func printFlags(out io.Writer, c *cobra.Command, groups []Group) {
 
 	listed := map[*pflag.Flag]bool{}
 	for _, group := range groups {
-		flags := &pflag.FlagSet{} // unlike those of NewFlagSet, it does not sort
-		for name := range strings.FieldsSeq(group.Flags) {
-			flag := c.Flag(name)
-			flags.AddFlag(flag)
-			listed[flag] = true
-		}
+		flags := named(c, group.Flags)
+		flags.VisitAll(func(flag *pflag.Flag) { listed[flag] = true })
 		fmt.Fprintf(out, "\n%s:\n%s", group.Title, flags.FlagUsagesWrapped(width))
 	}
 

@@ -52,15 +52,21 @@ func shownFlags(help string) map[string]shownFlag {
 	}
 
 	delete(flags, "--help")
+	delete(flags, "--help-all")
 	return flags
 }
 
-// help returns the help of a command such as "edge drain". No command runs, but the flags are parsed.
+// help returns the full help of a command such as "edge drain". No command runs, but the flags are parsed.
 func (v version) help(t *testing.T, command string, flags ...string) (string, error) {
 	words := append(strings.Fields(command), flags...)
 	program := map[string]string{"edge": v.edge, "origin": v.origin}[words[0]]
 
-	return (&machine{t: t}).output(program, append(words[1:], "--help")...)
+	m := &machine{t: t}
+	help, err := m.output(program, append(words[1:], "--help")...)
+	if isShort := err == nil && strings.Contains(help, "--help-all"); isShort {
+		return m.output(program, append(words[1:], "--help-all")...)
+	}
+	return help, err
 }
 
 // addFlags lists the flags of a command, each with a valid value.

@@ -128,7 +128,7 @@ func TestSettingsHaveExamples(t *testing.T) {
 	inHelp := listSettings(t, current(t))
 	for name, value := range settingExamples {
 		if got, want := inHelp[name+"="+value], !slices.Contains(hiddenSettings, name); got != want {
-			t.Errorf("edge serve --help names %s: got %t, want %t", name, got, want)
+			t.Errorf("edge serve --help-all names %s: got %t, want %t", name, got, want)
 		}
 		if !inFile[name] {
 			t.Errorf("testdata/edge.yaml lacks the setting of %s; add it", name)

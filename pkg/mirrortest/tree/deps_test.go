@@ -253,7 +253,8 @@ cmd/origin/internal/runcmd: cmd/internal/flaggroup cmd/origin/internal/hostroute
 	cmd/origin/internal/serve github.com/spf13 cmd/origin/internal/display cmd/origin/internal/download
 	cmd/origin/internal/flagvalue cmd/origin/internal/source
 cmd/origin/internal/download: cmd/origin/internal/display cmd/origin/internal/memlimit
-cmd/origin/internal/annotate: cmd/origin/internal/bgzf cmd/origin/internal/display cmd/origin/internal/flagvalue
+cmd/origin/internal/annotate: cmd/internal/flaggroup
+	cmd/origin/internal/bgzf cmd/origin/internal/display cmd/origin/internal/flagvalue
 	cmd/origin/internal/memlimit cmd/origin/internal/source cmd/origin/internal/vepflags github.com/spf13
 cmd/origin/internal/loadcmd: cmd/origin/internal/display cmd/origin/internal/flagvalue cmd/origin/internal/memlimit
 	cmd/origin/internal/organisms cmd/internal/flaggroup github.com/spf13
@@ -262,7 +263,7 @@ cmd/origin/internal/data: cmd/origin/internal/display cmd/origin/internal/flagva
 cmd/origin/internal/prefetchcmd: cmd/origin/internal/display cmd/origin/internal/mirror cmd/origin/internal/prefetch
 	cmd/origin/internal/source github.com/spf13
 cmd/origin/internal/checklive: cmd/origin/internal/organisms cmd/origin/internal/download
-cmd/origin: cmd/origin/internal/... github.com/spf13
+cmd/origin: cmd/internal/flaggroup cmd/origin/internal/... github.com/spf13
 
 genomedb/load/loadbench: LOADER genomedb/mariadbtest
 genomedb/mariadbtest: internal/testkit/testproc genomedb/load/dump github.com/go-sql-driver/mysql

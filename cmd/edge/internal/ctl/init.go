@@ -53,6 +53,9 @@ To add nodes, run edge invite on this node and edge join on the new machine.`,
     --url http://europe.example.org:8080 --gossip-listen 198.51.100.7:7946`}
 
 	s := newSetup(c, "the working directory")
+	flaggroup.Shorten(c, flaggroup.Usual{Paragraphs: 4,
+		Flags: "origins region url country canonical gossip-listen dir node listen-http cache-memcached geo-update"})
+
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		s.readFlags(c)
 		if err := s.chooseFolder(c, ""); err != nil {

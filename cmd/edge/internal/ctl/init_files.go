@@ -211,7 +211,7 @@ func (s *setup) settingsText(key, originKey, token bool) string {
 		disk, diskSize = kept["disk"], kept["disk_size"]
 	}
 
-	return "# edge serve --help lists the settings. Paths are relative to this file.\n" +
+	return "# edge serve --help-all lists the settings. Paths are relative to this file.\n" +
 		line("node", v["node"]) + line("region", v["region"]) + line("regions", "regions") +
 		line("state", state) +
 		list("origins", v["origins"]) + line("catalogue", v["catalogue"]) +

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirrornet/cmd/edge/internal/invite"
+	"mirrornet/cmd/internal/flaggroup"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/textfile"
 )
@@ -37,6 +38,9 @@ The command sets up the installed origin, or else prints how to start one.`,
 		Args: cobra.ArbitraryArgs}
 
 	s := newSetup(c, "the installed settings folder, else the working directory")
+	flaggroup.Shorten(c, flaggroup.Usual{Paragraphs: 4,
+		Flags: "token-file url country dir node listen-http gossip-listen replica public-key"})
+
 	file := c.Flags().String("token-file", "", "`file` that holds the token")
 	skipPorts := c.Flags().Bool("skip-port-check", false, "join although the inviting node cannot reach this machine yet")
 	addReplicaFlags(c)

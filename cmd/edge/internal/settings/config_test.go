@@ -358,3 +358,14 @@ func TestSettingsAreDocumented(t *testing.T) {
 		}
 	}
 }
+
+func TestMemcachedNone(t *testing.T) {
+	c, err := Read("", fromMap(map[string]string{"EDGE_ORIGINS": "http://127.0.0.1:8000",
+		"EDGE_CACHE_MEMCACHED": "127.0.0.1:11211"}), map[string]string{"cache-memcached": "none"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(c.Memcached) != 0 {
+		t.Errorf("got the servers %q, want no server", c.Memcached)
+	}
+}

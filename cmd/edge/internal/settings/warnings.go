@@ -68,7 +68,7 @@ func unknownVariables(environ []string) (list []string) {
 	for _, variable := range environ {
 		name, _, _ := strings.Cut(variable, "=")
 		if strings.HasPrefix(name, "EDGE_") && !known[name] && !kubernetesVariable.MatchString(name) {
-			list = append(list, name+": no setting has this variable, so it is ignored; see edge serve --help")
+			list = append(list, name+": no setting has this variable, so it is ignored; see edge serve --help-all")
 		}
 	}
 	return list

@@ -30,6 +30,7 @@ func (doc *document) load(data []byte) error {
 }
 
 // clean trims spaces and typographic quotes from all values, and schemes from memcached addresses.
+// The memcached server "none" becomes an empty list.
 func (doc *document) clean() {
 	for _, s := range doc.all() {
 		switch v := s.value.(type) {
@@ -43,6 +44,10 @@ func (doc *document) clean() {
 	}
 	for i, server := range doc.Cache.Memcached {
 		doc.Cache.Memcached[i] = memcachedServer(server)
+	}
+
+	if servers := doc.Cache.Memcached; len(servers) == 1 && strings.EqualFold(servers[0], "none") {
+		doc.Cache.Memcached = nil
 	}
 }
 

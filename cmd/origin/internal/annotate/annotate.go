@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirrornet/cmd/internal/flaggroup"
 	"mirrornet/cmd/origin/internal/flagvalue"
 	"mirrornet/cmd/origin/internal/memlimit"
 	"mirrornet/cmd/origin/internal/source"
@@ -113,6 +114,9 @@ Its rows with the IMPACT HIGH or MODERATE are the variants that change a protein
 	cfg.memory.Add(f)
 	cfg.options.add(f)
 	cfg.vepLine = vepflags.Declare(f)
+
+	flaggroup.Shorten(c, flaggroup.Usual{Paragraphs: 5,
+		Flags: "db species output format vep-cache scores hgvs canonical pick-allele-gene pick-order strict"})
 
 	c.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return cli.Usagef("%w", vepflags.Explain(err)) })
 	c.RunE = func(c *cobra.Command, args []string) error {

@@ -79,6 +79,8 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 	genome.add(c.Flags())
 	disk.add(c.Flags())
 	flaggroup.Set(c, flagGroups)
+	flaggroup.Shorten(c, flaggroup.Usual{Paragraphs: 3,
+		Flags: "db species annotation fasta assembly variants genome from release kinds dry-run"})
 
 	c.PostRun = func(c *cobra.Command, _ []string) { NoteUnpublished(c.ErrOrStderr(), cfg.DB) }
 	c.RunE = func(c *cobra.Command, _ []string) error {

@@ -97,6 +97,8 @@ SIGINT or SIGTERM starts a graceful shutdown. A second signal exits immediately.
 
 	cfg.addFlags(c.Flags())
 	flaggroup.Set(c, flagGroups)
+	flaggroup.Shorten(c, flaggroup.Usual{Paragraphs: 3,
+		Flags: "db listen memory upstream cache-dir offline release dsn follow public-key access-log"})
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		cfg.stdout, cfg.stderr = c.OutOrStdout(), c.ErrOrStderr()
