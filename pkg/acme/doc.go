@@ -24,7 +24,4 @@
 // certificate that an order replaces, change a contact or report Retry-After.
 //
 // Memory holds the current records and the disk holds a copy, so a full disk never causes a repeated order.
-//
-// One node orders each certificate, and the others copy it with its private key. A new region gets its certificate at
-// once. The nodes renew a certificate after two thirds of its lifetime, or earlier if the authority asks.
 package acme

@@ -201,6 +201,7 @@ func certificateRecord(name string, chain, key []byte) (record, error) {
 	if time.Until(end) <= 0 {
 		return record{}, refusal{fmt.Errorf("the new certificate expired at %s; check this node's clock", end)}
 	}
+	// Renewal is due after two thirds of the lifetime.
 	r.Due = end.Add(-time.Until(end) / 3)
 	return r, nil
 }

@@ -26,7 +26,4 @@
 //
 // To limit reflection attacks, responses are small (see TestAmplification) and UDP is rate-limited per network.
 // Clients that prove their address with a cookie or TCP are exempt.
-//
-// The edges answer _acme-challenge.HOSTNAME with an alias below the first of listen.dns.names. A client is located by
-// the subnet that its resolver sends, or else by the resolver's address.
 package dns

@@ -13,6 +13,7 @@ import (
 )
 
 // DefaultBudgetBytes is the default of Config.BudgetBytes.
+// Uploads and readers of parts share it, and edge serve adds an eighth of cache.memory.
 const DefaultBudgetBytes = 40 << 20
 
 const (

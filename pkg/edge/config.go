@@ -161,6 +161,7 @@ type Config struct {
 	UnsafeTimeout time.Duration
 	// BodyTimeout limits each read of a buffered request body. A shared response body that is silent for so long takes no
 	// new readers. The default is Timeout.
+	// Later clients get another fetch, which asks the stalled origin last. An event stream may be silent for any time.
 	BodyTimeout time.Duration
 	// TakeoverTimeout is how long the leading origin may be away before a standby with older or other data replaces it.
 	// Zero means that only [Edge.Promote] does so.

@@ -79,8 +79,4 @@
 //
 // Mode [None] follows plain RFC 9111. Set-Cookie is stored, credentials follow §3.5, and a stale response replaces an
 // error only after the request has tried an origin.
-//
-// After timeouts.body without a byte, new clients get another fetch, which asks the stalled origin last. A stalled body
-// of stated length is given up then. Any other may still be computed, so its readers wait for up to 10 minutes. A
-// steady download is never cut. An event stream may be silent for any time.
 package edge

@@ -18,6 +18,7 @@ import (
 )
 
 // failure is an error response that the edge generates itself.
+// Its Cache-Status says detail=failed.
 type failure struct {
 	status     int
 	message    string

@@ -22,8 +22,7 @@
 // Broadcasts carry at most 28 kB/s: a 1,400-byte packet to four nodes, five times a second. Callers must share
 // periodic statements less often as the network grows.
 //
-// A member can act as any node or client, announce a region within announced.urls, make nodes forget a member, and pass
-// on or change the gossip key. A member cannot change network.yaml, or another region's URL, location, rules or
-// replicas. It cannot bring back an older revision or add an origin. Nor can it read a node's admin token, or change
-// the node's settings or trusted operator's keys.
+// Members trust each other; see docs/security.md. Any member can announce a region within announced.urls, make nodes
+// forget a member, and pass on or change the gossip key. None can bring back an older revision, add an origin, read a
+// node's admin token, or change which operator's keys a node trusts.
 package gossip

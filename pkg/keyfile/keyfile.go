@@ -1,6 +1,4 @@
 // Package keyfile reads files of secret keys: gossip keys, and the keys with which edges vouch for clients to origins.
-//
-// A missing or invalid file is logged. A subPath mount never changes, and LoadCredential copies a file only at a start.
 package keyfile
 
 import (

@@ -79,6 +79,5 @@
 // If-None-Match and Range are deciding headers. A 304 or 206 has its own alias, so the lane never compares entity tags
 // or cuts a body.
 //
-// The header Server-Timing of a replayed response has the word lane. Requests over HTTP/3, and requests with
-// credentials or Cache-Control, always take the normal path. So do the requests of htslib.
+// An edge marks a replayed response with "lane" in Server-Timing. It replays nothing over HTTP/3 or to htslib.
 package lane

@@ -16,14 +16,11 @@
 // A stored response carries a stamp, which is a hash of that vector. A stamp is short and means the same on all nodes.
 // A stamp that a node does not know counts as older than all purges. That can cost a fetch, but never correctness.
 //
-// The log is bounded. A response from before a forgotten purge counts as purged.
+// The log holds about 45,000 purges of one item. A response from before a forgotten purge counts as purged.
 //
 // A node that is cut off keeps serving, because it cannot tell a partition from the death of the others.
 //
 // Messages are signed without a time. A replayed purge has no effect, and a nonce ties each reply to its request.
 //
-// The lists of --tags-from and --urls-from may come from standard input. A node that is absent or silent for 3 s is
-// unconfirmed. The asked node is unconfirmed if it may not know all members, and the field unlisted says why. The log
-// holds about 45,000 purges of one item. The disk tier, memcached and the state folder each keep a copy across
-// restarts.
+// The disk tier, memcached and the state folder each keep a copy of the log across restarts.
 package purge

@@ -8,13 +8,9 @@
 // A client is an IPv4 address or an IPv6 /64, the usual allocation of one customer. Ensembl's Perl server also keys on
 // User-Agent, which lets a client multiply its allowance. A client behind NAT64 counts by its IPv4 address.
 //
-// Counters store a keyed hash of the address instead of the address.
+// Counters store a keyed hash of the address instead of the address. A new origin key therefore resets them.
 //
 // If the shared counter is unavailable, each process counts locally until it recovers.
-//
-// An edge's 429 has detail=failed in Cache-Status, like all its own errors. With limits.count: misses, hits do not
-// count, which saves CPU time. Redirects, / and /network never count. A new origin key resets the counters in
-// memcached.
 package ratelimit
 
 import (

@@ -10,6 +10,7 @@ import (
 // A client's only body of a stated length is exempt, so that the longest legal file can be stored.
 //
 // A body of unknown length may turn out to be too long. So it takes any free space, but displaces little.
+// On a full tier, it may therefore be stored only at its second download.
 
 // unfinishedBody is the writer's account of a body that this process is writing.
 type unfinishedBody struct {

@@ -8,9 +8,7 @@
 //
 // A header without a client marks the edge's own request: a probe, the catalogue or a background refresh.
 //
-// edge init makes no key with --catalogue none. An installed origin on the edge's machine reads its flags from
-// /etc/mirrornet/origin-edges.env. The key is never sent: a signature of the address and the time holds for a minute,
-// only from --edges. A mirror passes on neither the address nor the signature.
+// The key is never sent, and an origin accepts the header only from --edges. A mirror does not pass the header on.
 package vouch
 
 import (

@@ -2,8 +2,6 @@
 // mislead it. Neither server forwards by hostname, so the client would get this server's data under Ensembl's name.
 //
 // Only the request's target counts. A Host is the operator's choice, and HTTP/2 and HTTP/3 send nothing else.
-//
-// CONNECT gets 405. A proxy request for GRCh37 or an archive gets 421 unless the server has that data.
 package noproxy
 
 import (
@@ -46,6 +44,7 @@ type Refusal struct {
 }
 
 // Check takes a request for which [Applies] holds. It returns nil if the server may answer.
+// CONNECT gets 405. A request for GRCh37 or an archive gets 421 unless the server has that data.
 func (s Server) Check(r *http.Request) *Refusal {
 	if r.Method == http.MethodConnect {
 		return &Refusal{http.StatusMethodNotAllowed, "CONNECT is not supported. " + instead}

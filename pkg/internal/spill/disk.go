@@ -2,10 +2,6 @@
 //
 // A response is produced at full speed, whatever the client's speed. It then releases its fetch buffer, its stored
 // body, its encoder and its source. A slow client costs only a file and one small buffer.
-//
-// The files lie in the state folder, or else in /tmp, and du does not show them. They take at most cache.spill and half
-// of the free space. A client that reads nothing for timeouts.send is dropped. One with a receive buffer of many
-// megabytes looks idle for long, and needs a higher value.
 package spill
 
 import (
@@ -31,6 +27,7 @@ var ErrFull = errors.New("spill: no room on disk")
 
 // Disk is the space for all files. It is safe for concurrent use. The files never take more than half of the space
 // that the file system would have free without them.
+// The command du does not show them.
 type Disk struct {
 	Folder string      // the default, and the fallback, is the system's temporary folder
 	Limit  int64       // bytes; zero means DefaultLimit, and a negative value allows no file

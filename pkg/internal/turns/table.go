@@ -7,10 +7,6 @@
 //
 // Networks take turns first, and their clients within them. The shares of a network's clients add up to six at most,
 // so a network gains little by using many addresses.
-//
-// Hits never wait. An edge answers 429 to a client with 1,024 waiting misses, and when an upload or a reader of parts
-// finds no room in the shared 40 MiB plus an eighth of cache.memory. An origin answers 503 only to the client that
-// fills its queue.
 package turns
 
 import "container/list"

@@ -19,7 +19,5 @@
 // a new copy at each start. A file that starts with a retired key and brings no new one is a late copy, and does not
 // count either.
 //
-// A member that cannot take part in a rotation must be started, upgraded or forgotten. edge keys list shows each node's
-// keys, with a delay of some seconds. A node keeps the new key in its state folder, where it overrides gossip.key until
-// that file changes.
+// The list of the members' keys lags by some seconds.
 package gossipkeys

@@ -11,9 +11,8 @@
 //
 // To replace the TLS key, revoke the open invitations, delete invitations/tls.key and restart the node.
 //
-// A token works once, for one region, and for a day unless --for says otherwise. Join only through a node that you
-// trust, because the inviting node chooses the new node's first keys and origins. The token proves the inviting node's
-// identity. A node with neither a gossip key nor an admin token does not pass on its origin key.
+// A token works for one region, and by default for a day. A node with neither a gossip key nor an admin token does not
+// pass on its origin key.
 package invite
 
 import (

@@ -38,7 +38,4 @@
 //
 // A response that is not storable goes only to the client that caused the fetch. The other waiters then fetch in
 // parallel. Errors of catalogue endpoints are an exception, because those requests contain no client data.
-//
-// On a full tier, a response that states no length may be stored only at its second download. One download serves all
-// waiting clients, and curl -C - resumes as usual.
 package httpcache

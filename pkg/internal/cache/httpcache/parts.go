@@ -20,6 +20,10 @@ import (
 // A file with a strong validator is fetched and stored in aligned parts if clients read it by range. Its header is
 // stored like a response of its own, so it expires, is validated and is purged like one. parts_store.go names the
 // parts after the validator.
+//
+// A file that changes during a response cuts that response. If a site's machines send different validators for one
+// file, its ranges are passed on for a day. Several ranges in one request are passed on unless the file is stored
+// whole. If cache.max_object is set, the parts of longer files are not stored.
 
 // RangeSource sends the requests for a file's parts, with the given header.
 type RangeSource interface {

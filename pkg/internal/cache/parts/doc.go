@@ -14,13 +14,4 @@
 // Readers get a part's bytes as they arrive, and share them. A download goes on to its next part only when a reader
 // wants that. A reader that falls behind finds the parts in the store, so nobody waits for a slow one. A part that has
 // begun is completed even if its readers leave.
-//
-// A part has 128 KiB. Files that are longer than half of the tier may together store that half in an hour, and one
-// request an eighth of it. With cache.max_object, the parts of longer files are not stored. The file and its index are
-// validated whenever htslib opens them. Unless the file is stored whole, another client's download or open range is
-// validated too, and several ranges in one request are passed on. An index gets 503 if an outage leaves it unclear
-// whether it belongs to the opened file. The edge never joins parts of two versions, so a file that changes during a
-// response cuts that response. To tell versions apart, the edge needs a strong ETag, or no ETag and a Last-Modified
-// that is at least a minute old. If the machines of a site send different values for one file, the edge logs a warning,
-// and passes on that file's ranges for a day.
 package parts
