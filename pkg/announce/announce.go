@@ -11,8 +11,6 @@
 //
 // When all nodes of a region are gone, their announcements stay for five minutes. That outlasts a rolling restart of a
 // small region. While any node of the region is present, absent nodes have no vote.
-//
-// edge regions lists each rejected announcement with the reason.
 package announce
 
 import (

@@ -28,7 +28,9 @@ const (
 	maxBlockRecords = 128
 )
 
-// A Block refuses or slows the cache misses of some clients.
+// A Block refuses or slows the cache misses of some clients. Its network must hold no node or trusted proxy. Health
+// checks, other nodes and the admin listener are never blocked. A refused request has the action "block" in logs and
+// metrics, and counts neither as a failure nor as load. Logs name blocks, but /network only counts them.
 type Block struct {
 	Kind  Kind      `json:"kind"`
 	Name  string    `json:"name"`
@@ -46,6 +48,9 @@ func (b Block) Subject() string { return string(b.Kind) + " " + b.Name }
 func (b Block) End() string { return Drain{Until: b.Until}.End() }
 
 // Blocks manages the network's blocks. Its methods are safe for concurrent use.
+//
+// A block also reaches nodes that join later. Only the node that got the command saves it. If all others restart while
+// that node is down, they lack the block until it is back.
 type Blocks struct {
 	ledger ledger
 	rules  atomic.Pointer[[]rule] // a copy of the board, so that requests need no lock

@@ -9,12 +9,6 @@
 // A node stores only its own drains and resumes, and does so before it reports success. After a restart it shares them
 // with their original versions before it joins. They therefore override older statements from other nodes, but not
 // newer ones.
-//
-// A block reaches nodes that join later, and its network must hold no node or trusted proxy. The node that got the
-// command saves it. If all others restart while that node is down, they lack the block until it is back.
-//
-// Blocked requests have the action "block" in logs and metrics, and count neither as failures nor as load. Health
-// checks, other nodes and the admin listener are never blocked. Logs name blocks, but /network only counts them.
 package drain
 
 import (

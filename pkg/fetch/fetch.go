@@ -13,9 +13,6 @@
 // A signature only names the client and grants nothing, so a replay merely repeats that client's request.
 //
 // Without gossip keys, hops are unsigned. The receiver decides whether to trust them.
-//
-// An edge waits about 0.25 to 2 s for a slow origin before it asks the next, and longer for a mirror. If the only
-// origin is slow, a client gets an expired response, or else waits for up to timeouts.answer.
 package fetch
 
 import (

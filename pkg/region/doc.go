@@ -18,6 +18,4 @@
 //
 // Overlay is a pure function, so nodes with the same announcements have the same Map regardless of arrival
 // order. If two announced regions claim one hostname, the region with more nodes wins, then the lower name.
-//
-// A retired region keeps its name reserved. The state draining serves maintenance that outlasts a drain.
 package region

@@ -1,7 +1,7 @@
 // Package costs counts which networks, endpoints and user agents spend the most time on cache misses. It keeps no URL,
 // and its memory does not grow with the number of clients.
 //
-// The counts stay in memory, without URLs. edge top shows the narrowest network that covers a client's addresses.
+// The counts stay in memory. edge top shows the narrowest network that covers a client's addresses.
 package costs
 
 import (

@@ -14,7 +14,4 @@
 // Spill integrates the excess load over time. Clients that were sent away no longer appear in the load, so
 // following the momentary excess would oscillate. TestSpillSettles simulates this, also for clients that follow
 // 30 s late.
-//
-// A node asks a replica first only while it is near and healthy, serves a published folder, and has the leading
-// origin's data for the species.
 package topology

@@ -35,6 +35,8 @@ func (snap *Snapshot) mainOrigin() (fetch.Source, bool) {
 }
 
 // observeReplicas finds the replicas to ask first. The snapshot already has its origins and its shield.
+// Such a replica is near and healthy, and serves a published folder. A request goes to it only if it also has the
+// leading origin's data for the species.
 func (v *View) observeReplicas(snap *Snapshot) {
 	main, hasMain := snap.mainOrigin()
 	snap.OnlyPartial = !hasMain && len(snap.ReachableOrigins("")) > 0
