@@ -90,6 +90,7 @@ function fromRecord(cells) {
 }
 
 const severalAlleles = /^[^\s,;]+[-_:]\d+[-_:][ACGTN]+[-_:>][ACGTN]+(?:,(?:[ACGT]+|\*))+$/;
+const lacksSequence = /^[\d,]+\W+[ACGTN]/;
 
 const isWholeVariant = (cell) => knownID.test(cell) || notation.test(cell) || severalAlleles.test(cell);
 
@@ -104,10 +105,12 @@ function variantOf(line) {
 
   // A second variant is sent too, so that the server warns of it.
   const separator = /^"?rs\d/i.test(text) ? /[\s,;]+/ : /[\t;]|,(?!\d{3})/;
-  const [first, second = ''] = text.split(separator, 2).map((cell) => unquote(cell.trim()));
-  if (isWholeVariant(first)) return isWholeVariant(second) ? `${first} ${second}` : first;
+  const [first, ...later] = text.split(separator, 20).map((cell) => unquote(cell.trim()));
+  if (isWholeVariant(first)) return isWholeVariant(later[0] ?? '') ? `${first} ${later[0]}` : first;
 
   const cells = findCells(text, position, 6);
+  const standalone = later.filter((cell) => isWholeVariant(cell) && !lacksSequence.test(cell));
+  if (!cells && standalone.length > 0) return standalone.join(' '); // the other cells may name a patient
   if (!cells) return text.split('\t', 5).join('\t').trim();
 
   if (hasEnd(cells)) return cells.slice(0, bases.test(cells[5] ?? '') ? 6 : 5).join('\t');

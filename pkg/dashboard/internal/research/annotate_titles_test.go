@@ -30,3 +30,26 @@ func TestTitledTablesAgree(t *testing.T) {
 		}
 	}
 }
+
+func TestNameBeforeAVariantIsNotSent(t *testing.T) {
+	cases := [][2]string{
+		{"Smith\tNM_004333.6:c.1799T>A", "NM_004333.6:c.1799T>A"},
+		{"Smith,7-43810-C-A,tumour", "7-43810-C-A"},
+		{"Smith;BRAF;rs699", "rs699"},
+		{"BRAF\tc.1799T>A", "BRAF\tc.1799T>A"},
+		{"7\t43810:C>A", "7\t43810:C>A"},
+	}
+
+	var lines []string
+	for _, c := range cases {
+		lines = append(lines, c[0])
+	}
+	got := runTablesScript[[]string](t, `import('../../assets/annotate-input.js').then(({readInput}) =>
+		Promise.all(input.map(async (line) => (await readInput(new Blob([line]))).variants[0].sent)))`, lines)
+
+	for i, c := range cases {
+		if got[i] != c[1] {
+			t.Errorf("%q: the page sends %q, want %q", c[0], got[i], c[1])
+		}
+	}
+}
