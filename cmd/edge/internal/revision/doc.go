@@ -30,6 +30,4 @@
 //
 // A rotation needs the old key, and a thief could start one too. The operator's key can rotate itself. Alone, it cannot
 // read gossip, join, purge or change a node's settings.
-//
-// The operator's key alone cannot read gossip, join, purge or change a node's settings.
 package revision
