@@ -91,7 +91,8 @@ func (l *limiter) warn(edge netip.Addr, why string) {
 		return
 	}
 	l.logger.Warn("edge sent no valid "+vouch.Field+
-		" header; set its origin_key_file to a copy of --edge-key-file and check its clock", "edge", edge, "why", why)
+		" header; set its origin_key_file to a copy of --edge-key-file and check its clock,"+
+		" unless another client on its machine sent the request", "edge", edge, "why", why)
 }
 
 // ownPath reports whether path is one of the origin's own routes.

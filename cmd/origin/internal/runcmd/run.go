@@ -62,7 +62,7 @@ The plan and a summary go to standard error. The exit code is the program's own,
 	groups := []flaggroup.Group{{Title: "Choose who answers", Flags: "server strict"}, cfg.download.add(f)}
 	flaggroup.Set(c, append(groups, cfg.data.Add(f)...))
 	flaggroup.Shorten(c, flaggroup.Usual{Paragraphs: 3,
-		Flags: "download download-limit db host server strict upstream cache-dir offline"})
+		Flags: "download download-limit from db host server strict upstream cache-dir offline"})
 
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if err := cfg.download.check(f); err != nil {
