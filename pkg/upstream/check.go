@@ -120,7 +120,7 @@ func (s *sender) check(server *url.URL) {
 
 	down := o.failure()
 	if down == nil || down.retryAfter > 0 {
-		down = temporary(http.StatusServiceUnavailable, 
+		down = temporary(http.StatusServiceUnavailable,
 			"the upstream API is down, so only its stored answers are served: "+o.reason())
 	}
 
