@@ -92,7 +92,8 @@ func TestPrograms(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-		requested <- received{r.Method, r.RequestURI, r.Header.Get("Accept"), r.Header.Get("Content-Type"), string(b)}
+		target := strings.ReplaceAll(r.RequestURI, "'", "%27") // outside a UTF-8 locale, wget sends this equal form
+		requested <- received{r.Method, target, r.Header.Get("Accept"), r.Header.Get("Content-Type"), string(b)}
 		w.Header().Set("Content-Type", r.Header.Get("Accept"))
 		io.WriteString(w, `{"answer": "BRAF"}`)
 	}))

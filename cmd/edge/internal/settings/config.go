@@ -1,7 +1,7 @@
 // Package settings reads an edge's configuration from edge.yaml, the environment and flags.
 //
 // [Read] parses the values, [Check] also validates the files that they name, and [Config.Warnings] finds likely
-// mistakes. To add a setting, extend document.go, Config, parse.go, the table in docs/settings.md, and serveGroups in
+// mistakes. To add a setting, extend document.go, Config, parse.go, and serveGroups in
 // cmd/edge/serve.go.
 package settings
 
@@ -21,7 +21,7 @@ import (
 	"mirrornet/pkg/tracing"
 )
 
-// Config is the parsed configuration of a node. docs/settings.md describes each setting.
+// Config is the parsed configuration of a node. edge serve --help-all describes each setting.
 type Config struct {
 	Node            string
 	Region          region.Name
