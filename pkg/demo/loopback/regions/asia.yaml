@@ -1,4 +1,5 @@
 title: Asia Pacific (Singapore)
+# Ensembl's hostname is an example. Write your own.
 url: https://asia.ensembl.org
 location: {lat: 1.3521, lon: 103.8198, country: SG}
 

@@ -5,6 +5,7 @@
 title: Europe (Hinxton)
 
 # The region's public URL, used in redirects. The hostname must be unique.
+# Ensembl's hostname is an example. Write your own.
 url: https://europe.ensembl.org
 
 # The servers' location. Each client gets the region with the shortest expected

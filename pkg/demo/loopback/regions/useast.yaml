@@ -1,4 +1,5 @@
 title: US East (Ashburn)
+# Ensembl's hostname is an example. Write your own.
 url: https://useast.ensembl.org
 location: {lat: 39.0438, lon: -77.4874, country: US}
 
