@@ -81,7 +81,7 @@ func (d *dispatcher) serve(
 	if !res.begun {
 		err = preferAbsence(r.Context(), err)
 	}
-	if err != nil && !res.begun {
+	if err != nil && !res.begun && !errors.Is(err, errCallback) {
 		err = attemptOf(r.Context()).after(r.Context(), err)
 	}
 
@@ -225,7 +225,7 @@ var errUnsupported = &ensembl.Error{
 	Status: http.StatusUnsupportedMediaType, Message: "Cannot find a Content-Type supported by your client.",
 }
 
-// errCallback is always sent as JSON, as the edges send it.
+// errCallback is always sent as JSON, and before any refusal for missing data, as the edges send it.
 var errCallback = ensembl.BadRequest(apispec.BadCallback)
 
 // fail maps err to a status and writes the error response.
