@@ -56,6 +56,7 @@ func checkDatasetNames(species []string) error {
 }
 
 // homologyList checks with one request that origin run --download finds the human homologies of a release.
+// linkedArchive and GRCh37 must have them.
 func (v visit) homologyList(ctx context.Context, release int) {
 	folder := fmt.Sprintf("release-%d/tsv/ensembl-compara/homologies/homo_sapiens/", release)
 	_, err := v.findFile(ctx, folder, fmt.Sprintf("Compara.%d.protein_default.homologies.tsv.gz", release))

@@ -45,8 +45,8 @@ const noSequences = `{"error":"No results found"}`
 
 // rules are indexed by the path of the POST.
 //
-// inBody and inQuery list the options with which a batch is stored by element. Any other batch is stored whole, and
-// so is a response over 16 MiB.
+// inBody and inQuery list the options with which a batch and a GET share their results. With other options, the results
+// serve only batches. A batch that cannot be split is stored whole, and so is a response over 16 MiB.
 var rules = map[string]*Rule{
 	"/lookup/id": {list: "ids", nulls: true,
 		inBody: []string{"expand=1", "utr=1", "format=condensed"}, combines: plainID, limit: 200},
