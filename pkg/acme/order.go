@@ -64,6 +64,7 @@ func (o *orderer) step(ctx context.Context) {
 }
 
 // due returns the hostname that has waited longest for an order, or "". A failed name therefore goes last.
+// A hostname without a certificate, such as a new region's, is due at once.
 func (o *orderer) due(now time.Time) (first string) {
 	if o.unavailable(now) { // a peer's records may have reported the outage
 		return ""
