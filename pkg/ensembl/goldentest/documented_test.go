@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/internal/testkit/vepfault"
 )
 
-// TestDocumentedRows checks the rows of docs/ensembl-differences.md whose input is of the test databases. Some record
+// TestDocumentedRows checks the rows of [vepfault.Documented] whose input is of the test databases. Some record
 // with that input must have VEP's values, and our answer to it ours. Package mirrortest/genomes checks the other rows.
 func TestDocumentedRows(t *testing.T) {
 	examples, err := vepfault.Documented("../../..")

@@ -35,6 +35,7 @@ func declaredFields(header []string) map[string]string {
 }
 
 // itemsByAlt returns an item for each of alts alternative alleles, or nil if text is no such list.
+// The header's Number decides, whereas VEP guesses from the length of the list.
 func itemsByAlt(text, number string, alts int) []string {
 	switch items := 1 + strings.Count(text, ","); {
 	case number == eachAlt && items == alts:

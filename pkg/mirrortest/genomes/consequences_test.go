@@ -212,7 +212,7 @@ func compareWithVEP(t *testing.T, s server, vcf, options string, columns ...stri
 	return all
 }
 
-// correction is a deliberate difference from VEP. Each has a line in docs/ensembl-differences.md.
+// correction is a deliberate difference from VEP. Each has a line in [vepfault.Documented].
 type correction struct {
 	name    string
 	matches func(comparison) bool

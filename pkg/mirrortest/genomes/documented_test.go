@@ -9,7 +9,7 @@ import (
 	"mirrornet/pkg/internal/testkit/vepfault"
 )
 
-// documentedRows returns the rows of docs/ensembl-differences.md whose input is on chromosome 22.
+// documentedRows returns the rows of [vepfault.Documented] whose input is on chromosome 22.
 func documentedRows(t *testing.T) []vepfault.Example {
 	examples, err := vepfault.Documented("../../..")
 	if err != nil {

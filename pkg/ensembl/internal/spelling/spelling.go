@@ -42,6 +42,7 @@ type Entry struct {
 }
 
 // Recognise returns the format of a line. If usual is ID or HGVS, a line that has no other format is taken for that.
+// Short spellings of VCF include 7-43810-C-A, chr7_43810_C_A and 7 43810 C A.
 func Recognise(line string, usual Format) Entry {
 	text := Plain(line)
 	if isRemark(text) {

@@ -69,6 +69,7 @@ func (c *Clues) Add(line string) {
 }
 
 // Project returns the project of the file, which has a base name.
+// 1000 Genomes is known by ##source or Ensembl's file name. gnomAD's has no samples, and a name like gnomad.exomes.
 func (c *Clues) Project(name string) Project {
 	name = strings.ToLower(name)
 	isGnomAD := (c.gnomAD || strings.HasPrefix(name, "gnomad")) && !c.hasSamples

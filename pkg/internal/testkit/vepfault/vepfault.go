@@ -1,5 +1,5 @@
 // Package vepfault recognises the coding terms and protein names in which VEP contradicts the edited protein. Tests use
-// it to tell these deliberate differences from others. Each fault has a line in docs/ensembl-differences.md.
+// it to tell these deliberate differences from others. Each fault has a line among the [Documented] examples.
 // VEP's own trackers have two of them: the early stop (ensembl-vep 1710) and the late frameshift (ensembl-variation
 // 1184).
 //

@@ -47,6 +47,7 @@ func rankOf(cell string) rank {
 	return unranked
 }
 
+// A gene's column has a title such as gene or symbol, and a transcript's one such as transcript, refseq or feature.
 var (
 	geneTitle       = regexp.MustCompile(`(?i)(?:^|[^a-z])gene(?:s|name|id)?(?:$|[^a-z])|symbol`)
 	transcriptTitle = regexp.MustCompile(

@@ -22,6 +22,7 @@ func MayFollowRecord(t *annotation.Transcript) bool {
 }
 
 // AddModelWarnings adds the warnings about a transcript that concern a result.
+// A request avoids them by choosing another transcript with transcript_id.
 func (list *Warnings) AddModelWarnings(t *annotation.Transcript, uses ModelUse) {
 	if uses.Protein {
 		list.addInnerStop(t)

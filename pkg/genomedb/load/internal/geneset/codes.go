@@ -20,6 +20,7 @@ const (
 )
 
 // chooseCodes gives each sequence its genetic code.
+// It takes the code from the files, and otherwise recognises organelles and bacteria.
 func (s *Set) chooseCodes(c Config, names nameIndex) error {
 	forced := map[*Sequence]int{}
 	for _, name := range slices.Sorted(maps.Keys(c.GeneticCodes)) {
