@@ -29,7 +29,7 @@ func (r *Result) ratioTo(name string) (ratio float64, ok bool) {
 	return change.Ratio.Mid, true
 }
 
-// trafficTable returns the rows of real traffic in the format of docs/performance.md.
+// trafficTable returns the rows of real traffic as Markdown. docs/performance.md quotes some of them.
 func (r Report) trafficTable(rows []Result) string {
 	names := []string{edgeName}
 	head := []string{"Request", edgeName}

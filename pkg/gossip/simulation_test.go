@@ -53,7 +53,7 @@ func quantiles(all []time.Duration) string {
 }
 
 // TestSimulation runs a worldwide network with production settings on simulated time. It measures traffic and how fast
-// statements, joins and deaths spread. docs/performance.md has the figures.
+// statements, joins and deaths spread. With -v, it prints the figures.
 func TestSimulation(t *testing.T) {
 	n := *simNodes
 	if testing.Short() {

@@ -27,7 +27,7 @@ func (t *table) rate(name string) float64 {
 	return 1 / max(harness.Median(t.variants[name]), 1).Seconds()
 }
 
-// print writes the table in the format of docs/performance.md.
+// print writes the table as Markdown.
 func (r *rig) print(t *table) {
 	load, _ := os.ReadFile("/proc/loadavg")
 	fmt.Fprintf(r.out, "`make bench-vep`, %s, one core each, medians of %d rounds, SnpEff once; load average %.5s\n\n",

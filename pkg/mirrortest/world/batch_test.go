@@ -22,7 +22,7 @@ const (
 )
 
 // batchMostlyCached looks up 1,000 IDs of which 950 are cached, and the other 50 alone. It enforces the goal inside
-// the regions that are away from the origin. The other figures are only reported; see docs/performance.md.
+// the regions that are away from the origin. The other figures are only reported.
 func batchMostlyCached(r *round) {
 	t := r.World.t
 	g, err := samplegenome.Open(t.Context(), t.TempDir())

@@ -15,6 +15,8 @@ func (v *Version) isSample() bool { return v != nil && v.Index.Catalogue().Data 
 func (v *Version) isReal() bool { return v != nil && !v.isSample() && v.data.Release != "" }
 
 // barsSamples reports whether the dataset has real data, and no operator has chosen a sample in its place.
+// The bar ends once each origin that had real data serves a sample or is no longer listed. If only a node that is gone
+// could tell so, the others need a promotion.
 func (s *state) barsSamples() bool { return len(s.Sightings) > 0 && !s.SampleChosen }
 
 // barsSampleAt reports whether a sample at an origin may neither answer nor lead.
