@@ -1,6 +1,6 @@
 // Selects the variants that pass the filters, and the rows that the table and its file have of each.
 import {impacts} from './consequence-terms.js';
-import {groupBy} from './picture-data.js';
+import {groupBy} from './values.js';
 
 const increase = (counts, key, amount) => counts.set(key, (counts.get(key) ?? 0) + amount);
 

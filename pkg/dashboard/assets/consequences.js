@@ -12,7 +12,7 @@ import {
   termInWords,
   terms,
 } from './consequence-terms.js';
-import {groupBy, isObject} from './picture-data.js';
+import {groupBy, isObject} from './values.js';
 
 const list = (v) => (Array.isArray(v) ? v : []);
 // json.js represents a number that would lose its exact form as an object with a source field.

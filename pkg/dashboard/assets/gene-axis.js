@@ -1,5 +1,5 @@
 // The scale of a gene's picture, which runs from 5′ to 3′ and has short introns.
-import {clamp} from './picture-data.js';
+import {clamp} from './values.js';
 
 const flank = 75; // bases beside an exon whose variants are listed
 

@@ -3,7 +3,7 @@ import {firstStored, has, orStored, preload, query, request} from './api.js';
 import {firstCalls} from './gene-overview.js';
 import {lookupCall} from './gene-transcripts.js';
 import {isByName, plainLookups, searchGenome, section, symbolCall} from './matches.js';
-import {text} from './picture-data.js';
+import {text} from './values.js';
 import {search, searchCall} from './result.js';
 import {currentSpecies, likelySpecies} from './species.js';
 

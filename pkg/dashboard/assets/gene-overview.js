@@ -6,7 +6,7 @@ import {ShortIntrons} from './gene-variants-picture.js';
 import {fetchListing, hasListing, listingCall, showVariants, variantLink} from './gene-variants.js';
 import {isSample} from './links.js';
 import {panel} from './panel.js';
-import {count, grouped, words} from './picture-data.js';
+import {count, grouped, words} from './values.js';
 import {fromLookup} from './picture-features.js';
 import {Figure, styled} from './picture.js';
 import {pause} from './slices.js';

@@ -2,7 +2,7 @@
 import {has, isMirror, offline, pageLink, request, withholds} from './api.js';
 import {isSample, referenceLink} from './links.js';
 import {NotLoaded, panel} from './panel.js';
-import {capital, number, objects, sentence, strings, text, words} from './picture-data.js';
+import {capital, number, objects, sentence, strings, text, words} from './values.js';
 import {figure} from './picture.js';
 import {table} from './result-table.js';
 import {hasPhenotypes, hasVariants, notice, notLoaded} from './result.js';

@@ -3,7 +3,7 @@ import {withMANE} from './api.js';
 import {el} from './base.js';
 import {panel} from './panel.js';
 import {choice} from './picture-controls.js';
-import {count, grouped, number, objects, text, words} from './picture-data.js';
+import {count, grouped, number, objects, text, words} from './values.js';
 import {table} from './result-table.js';
 import {fastaLink, notice, sequenceView} from './result.js';
 

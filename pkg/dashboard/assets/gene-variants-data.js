@@ -1,5 +1,5 @@
 // Reads the response of /variation/:species/gene/:gene, and puts each variant in a class of consequences.
-import {number, objects, strings, text} from './picture-data.js';
+import {number, objects, strings, text} from './values.js';
 import {mapInSlices} from './slices.js';
 
 /** classes are those of gnomAD, most severe first. The last one has all other terms. */

@@ -1,7 +1,7 @@
 // Draws a gene with short introns: a lane for each class of variants, and the transcripts below them.
 import {Axis} from './gene-axis.js';
 import {allelesText, classes, frequencyText, significanceText} from './gene-variants-data.js';
-import {clamp, count, facts, groupBy, grouped, largest, range, strandName, words} from './picture-data.js';
+import {clamp, count, facts, groupBy, grouped, largest, range, strandName, words} from './values.js';
 import {margin, measure, shorten} from './picture-sheet.js';
 import {navigation} from './picture-tracks.js';
 import {mapInSlices} from './slices.js';

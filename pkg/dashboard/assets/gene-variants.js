@@ -3,7 +3,7 @@ import {has, pageLink, request} from './api.js';
 import {el} from './base.js';
 import {rankOf} from './consequence-terms.js';
 import {allelesText, classes, frequencyText, readListing, significanceText} from './gene-variants-data.js';
-import {capital, count, groupBy, grouped, words} from './picture-data.js';
+import {capital, count, groupBy, grouped, words} from './values.js';
 import {table} from './result-table.js';
 import {listVariants} from './result-variants.js';
 import {hasVariants, intervalLink, notLoaded, notice} from './result.js';

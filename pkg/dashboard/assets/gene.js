@@ -7,7 +7,7 @@ import {relatedPanels} from './gene-related.js';
 import {lookupCall, proteinLink, sequencesPanel, transcriptsOf, transcriptsPanel} from './gene-transcripts.js';
 import {geneLinks} from './links.js';
 import {adviseStoring, panel, sampleAdvice} from './panel.js';
-import {capital, facts, number, strandName, text, words} from './picture-data.js';
+import {capital, facts, number, strandName, text, words} from './values.js';
 import {
   addPanels,
   addTabs,

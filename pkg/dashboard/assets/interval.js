@@ -2,7 +2,7 @@
 import {pageLink} from './api.js';
 import {$, el} from './base.js';
 import {panel} from './panel.js';
-import {count, grouped, number, strandName, text, words} from './picture-data.js';
+import {count, grouped, number, strandName, text, words} from './values.js';
 import {table} from './result-table.js';
 import {listVariants} from './result-variants.js';
 import {

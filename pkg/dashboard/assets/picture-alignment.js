@@ -14,7 +14,7 @@ import {
   strandName,
   text,
   words,
-} from './picture-data.js';
+} from './values.js';
 import {isProtein, margin, measure, residuePainter, shorten} from './picture-sheet.js';
 
 const step = 10; // width of a column

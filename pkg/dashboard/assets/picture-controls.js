@@ -1,6 +1,6 @@
 // The controls of a picture: those above it, and gestures. Each control calls redraw after a change.
 import {button, el} from './base.js';
-import {clamp, grouped, range} from './picture-data.js';
+import {clamp, grouped, range} from './values.js';
 
 /** enable switches a button on or off. Unlike the disabled attribute, it keeps the keyboard focus. */
 export const enable = (b, on) => b.setAttribute('aria-disabled', String(!on));

@@ -1,5 +1,5 @@
 // Converts overlap and lookup responses to the features of a track picture.
-import {groupBy, number, objects, text, words} from './picture-data.js';
+import {groupBy, number, objects, text, words} from './values.js';
 
 function featureOf(v) {
   const [start, end] = [number(v.start), number(v.end)];

@@ -1,6 +1,6 @@
 // Draws linkage disequilibrium as a heat map: a matrix for a region, and rows for one variant or one pair.
 import {pager} from './picture-controls.js';
-import {clamp, count, facts, groupBy, largest, number, objects, text} from './picture-data.js';
+import {clamp, count, facts, groupBy, largest, number, objects, text} from './values.js';
 import {margin, measure, shorten, textOn} from './picture-sheet.js';
 
 const matrixSize = 60; // variants at a time

@@ -1,6 +1,6 @@
 // Draws a sequence with positions, and DNA with its codons and their translation.
 import {choice, pager} from './picture-controls.js';
-import {count, facts, grouped, largest, number, objects, strandName, text} from './picture-data.js';
+import {count, facts, grouped, largest, number, objects, strandName, text} from './values.js';
 import {isProtein, margin, measure, residuePainter} from './picture-sheet.js';
 
 const pageSize = 1800;

@@ -1,5 +1,5 @@
 // The drawing surface of the pictures. It uses only SVG attributes, so a saved file needs no style sheet.
-import {printable} from './picture-data.js';
+import {printable} from './values.js';
 
 // Each colour has a light and a dark value. All but the last two are tokens of base.css.
 const palette = {

@@ -1,5 +1,5 @@
 // Draws the ruler, the tracks and the legend of picture-tracks.js.
-import {capital, clamp, count, facts, groupBy, grouped, range, roundStep, strandName} from './picture-data.js';
+import {capital, clamp, count, facts, groupBy, grouped, range, roundStep, strandName} from './values.js';
 import {margin, measure, residuePainter, shorten} from './picture-sheet.js';
 import {drawFeature, isGenic, letterWidth, nounOf, styleOf} from './picture-track-shapes.js';
 

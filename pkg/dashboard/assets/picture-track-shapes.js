@@ -1,6 +1,6 @@
 // Draws one feature of a track: a block, or a transcript with its exons and amino acids.
 import {codonsIn} from './codons.js';
-import {facts, range, roundStep} from './picture-data.js';
+import {facts, range, roundStep} from './values.js';
 import {measure} from './picture-sheet.js';
 
 /** letterWidth is the number of pixels that a letter needs. */

@@ -1,7 +1,7 @@
 // Shows features along the genome, with one track for each feature type. The reader can move the view and zoom.
 import {button} from './base.js';
 import {enable, steps} from './picture-controls.js';
-import {capital, clamp, count, facts, groupBy, isObject, objects, range} from './picture-data.js';
+import {capital, clamp, count, facts, groupBy, isObject, objects, range} from './values.js';
 import {extent, fromLookup, fromOverlap} from './picture-features.js';
 import {margin} from './picture-sheet.js';
 import {drawTracks} from './picture-track-drawing.js';

@@ -13,7 +13,7 @@ import {
   roundStep,
   text,
   words,
-} from './picture-data.js';
+} from './values.js';
 import {margin, measure, shorten} from './picture-sheet.js';
 
 const rowHeight = 17;

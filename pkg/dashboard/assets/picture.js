@@ -6,7 +6,7 @@
 // title or caption on the screen, and labels the mark that the pointer or the keys have reached.
 import {button, el, save, setText} from './base.js';
 import {choice, followGestures} from './picture-controls.js';
-import {clamp, grouped, text} from './picture-data.js';
+import {clamp, grouped, text} from './values.js';
 import {Sheet, svg} from './picture-sheet.js';
 
 const mostSubjects = 1000;

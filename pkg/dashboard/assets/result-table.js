@@ -1,6 +1,6 @@
 // The tables of the pages of a gene, a variant and an interval. They can be filtered, sorted and saved.
 import {$, button, el, save} from './base.js';
-import {count, grouped} from './picture-data.js';
+import {count, grouped} from './values.js';
 import {mapInSlices, sortInSlices} from './slices.js';
 import {escapeCell} from './spreadsheet.js';
 

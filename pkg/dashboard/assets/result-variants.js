@@ -3,7 +3,7 @@ import {pageLink} from './api.js';
 import {button, el} from './base.js';
 import {rankOf} from './consequence-terms.js';
 import {enable} from './picture-controls.js';
-import {grouped, number, objects, strings, text, words} from './picture-data.js';
+import {grouped, number, objects, strings, text, words} from './values.js';
 import {table} from './result-table.js';
 import {hasVariants, notice, notLoaded, placeName, requestLoaded} from './result.js';
 import {lengthOf, locationOf} from './tiles.js';

@@ -3,7 +3,7 @@ import {has, link, pageLink, query, request, shareLink} from './api.js';
 import {$, copy, copyButton, el, flash} from './base.js';
 import {anchor, isSample} from './links.js';
 import {NotLoaded, sourceOf} from './panel.js';
-import {objects, range, sentence, strings} from './picture-data.js';
+import {objects, range, sentence, strings} from './values.js';
 import {figure} from './picture.js';
 import {currentSpecies} from './species.js';
 import {connectTabs} from './tabs.js';

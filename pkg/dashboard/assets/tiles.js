@@ -1,6 +1,6 @@
 // Loads features in tiles. A tile's size is a power of two, and its position a multiple of that size. All visitors
 // therefore send the same requests, and share cache entries. This module does not use the DOM.
-import {number, objects} from './picture-data.js';
+import {number, objects} from './values.js';
 
 const mostKept = 32; // tiles in memory, for each layer
 

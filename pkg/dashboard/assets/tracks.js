@@ -4,7 +4,7 @@ import {$, button} from './base.js';
 import {isSample} from './links.js';
 import {panel} from './panel.js';
 import {choice} from './picture-controls.js';
-import {count, facts, number} from './picture-data.js';
+import {count, facts, number} from './values.js';
 import {fromOverlap} from './picture-features.js';
 import {letterWidth} from './picture-track-shapes.js';
 import {browse} from './picture-tracks.js';

@@ -1,7 +1,7 @@
 // Splits a response of /vep into its distinct alleles, and tells what the response says about each. The response is
 // untrusted. This module does not use the DOM.
 import {consequenceLists, preferenceOf, rankOf, terms} from './consequence-terms.js';
-import {groupBy, isObject, number, objects, sentence, strings, text} from './picture-data.js';
+import {groupBy, isObject, number, objects, sentence, strings, text} from './values.js';
 
 const distinct = (list) => [...new Set(list)];
 

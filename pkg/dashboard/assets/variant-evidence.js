@@ -1,7 +1,7 @@
 // The frequency and the clinical significance of an allele, as its summary states them.
 import {promptly, request} from './api.js';
 import {el} from './base.js';
-import {groupBy, number, objects, strings, text, words} from './picture-data.js';
+import {groupBy, number, objects, strings, text, words} from './values.js';
 import {hasVariants} from './result.js';
 import {requestAbout} from './variant-subject.js';
 

@@ -1,7 +1,7 @@
 // What is known of a variant: its IDs, frequencies, phenotypes and other notations.
 import {el} from './base.js';
 import {panel} from './panel.js';
-import {grouped, isObject, number, objects, sentence, strings, text, words} from './picture-data.js';
+import {grouped, isObject, number, objects, sentence, strings, text, words} from './values.js';
 import {table} from './result-table.js';
 import {factList, hasPhenotypes, hasVariants, notice, notLoaded} from './result.js';
 import {frequencyOf, loadedKinds, populationName} from './variant-evidence.js';

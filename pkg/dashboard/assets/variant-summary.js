@@ -3,7 +3,7 @@ import {pageLink} from './api.js';
 import {el} from './base.js';
 import {impactOf, rolesOf} from './consequence-terms.js';
 import {anchor, variantLinks} from './links.js';
-import {capital, count, grouped, number, objects, sentence, strings, text, words} from './picture-data.js';
+import {capital, count, grouped, number, objects, sentence, strings, text, words} from './values.js';
 import {factList, intervalLink, placeName} from './result.js';
 import {severityOf, termsOf} from './variant-alleles.js';
 import {soft} from './variant-evidence.js';

@@ -5,7 +5,7 @@ import {rolesOf} from './consequence-terms.js';
 import {ownConsequences} from './consequences.js';
 import {loggedButton} from './own-text.js';
 import {panel} from './panel.js';
-import {objects, text} from './picture-data.js';
+import {objects, text} from './values.js';
 import {addPanels, dataFact, hasVariants, notLoaded, omits, setHeading, showFacts, startPage} from './result.js';
 import {allelesOf} from './variant-alleles.js';
 import {evidenceReader} from './variant-evidence.js';

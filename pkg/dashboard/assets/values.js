@@ -1,4 +1,4 @@
-// Reads values for the pictures. A response is untrusted: any field may have any type.
+// Reads and formats the values of a response. It is untrusted: any field may have any type.
 
 export const isObject = (v) => v !== null && typeof v === 'object' && !Array.isArray(v);
 
