@@ -22,6 +22,9 @@ const (
 	denseBases    = 1000    // length of the interval that holds them
 )
 
+// The race detector more than doubles the memory of a process.
+var hasRaceDetector bool
+
 // TestMemoryOfLongResponse requests a long list of variants in each format. The origin's memory must not grow with the
 // length of the response.
 func TestMemoryOfLongResponse(t *testing.T) {
@@ -52,7 +55,7 @@ func TestMemoryOfLongResponse(t *testing.T) {
 			}
 			peak := peakMemory(t, c.Process.Pid)
 			t.Logf("response of %d MiB, peak memory %d MiB", n>>20, peak>>20)
-			if peak > 300<<20 {
+			if peak > 300<<20 && !hasRaceDetector {
 				t.Errorf("the origin took %d MiB, want at most 300", peak>>20)
 			}
 		})
