@@ -142,7 +142,7 @@ func (f *Fetcher) Get(ctx context.Context, r Request, stored httpcache.Lookup) (
 	}
 
 	if err == nil && res.Stream != nil && m.NeedsFullBody {
-		return res.Buffer(ctx)
+		return m.Cache.Buffer(ctx, m.Request.Request, res)
 	}
 	return res, err
 }

@@ -88,7 +88,7 @@ func (s *site) get(ctx context.Context, r httpcache.Request) (httpcache.Result, 
 
 	res, err := s.cache.Join(ctx, httpcache.Flight{Request: &r, Stored: stored, Fetch: load})
 	if res.Reader != nil && r.NeedsFullBody {
-		return res.Buffer(ctx)
+		return s.cache.Buffer(ctx, &r, res)
 	}
 	return res, err
 }

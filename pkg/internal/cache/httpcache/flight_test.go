@@ -219,7 +219,7 @@ func TestNextSourceResumesWithTheRequestsBody(t *testing.T) {
 		}
 
 		res, _ := r.Join(r.t.Context(), f)
-		res, _ = res.Buffer(r.t.Context())
+		res, _ = r.Buffer(r.t.Context(), f.Request, res)
 		defer res.Close()
 		synctest.Wait()
 		r.expect("asked", asked, "[source.test {} spare.test {}]")

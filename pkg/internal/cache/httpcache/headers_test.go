@@ -124,7 +124,7 @@ func TestBufferedStreamKeepsWhatItsSourceSent(t *testing.T) {
 			p.Data, resp.Trailer = release("1"), header("A: 1")
 
 			res, _ := r.fetch(p, resp)
-			res, _ = res.Buffer(r.t.Context())
+			res, _ = r.Buffer(r.t.Context(), p, res)
 			defer res.Close()
 			synctest.Wait()
 

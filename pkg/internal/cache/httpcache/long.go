@@ -83,19 +83,24 @@ func (c *Cache) learnLength(req *Request, resp *Response) {
 	}
 }
 
-// noteLength remembers for a while that a key's body is too long for memory. Ranges then do not wait for it. If it has
-// no file either, requests do not wait for each other.
-func (c *Cache) noteLength(req *Request, b *fanout.Body) (noted bool) {
+// noteLong remembers for a while that a key's body is too long for memory, if it is. Ranges then do not wait for it.
+func (c *Cache) noteLong(req *Request, b *fanout.Body) (noted bool) {
 	if b.Weight() <= c.maxInMemory() {
 		return false
 	}
 
-	now := c.Settings().Now()
-	c.long.Add(req.collapseKey(), unsharedFor, now)
-	if b.Windowed() && !c.AlwaysCollapse {
-		c.unshared.Add(req.collapseKey(), unsharedFor, now)
-	}
+	c.long.Add(req.collapseKey(), unsharedFor, c.Settings().Now())
 	return true
+}
+
+// noteLength is noteLong for the flight, which alone knows whether the body gets a file. If a long body has none,
+// requests do not wait for each other either.
+func (c *Cache) noteLength(req *Request, b *fanout.Body) (noted bool) {
+	noted = c.noteLong(req, b)
+	if noted && b.Windowed() && !c.AlwaysCollapse {
+		c.unshared.Add(req.collapseKey(), unsharedFor, c.Settings().Now())
+	}
+	return noted
 }
 
 // stillValid asks the source whether a download may serve another request, as for a stored response that is stale.

@@ -7,10 +7,12 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/iotest"
 	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/cache/fanout"
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/store"
 )
@@ -213,10 +215,11 @@ func TestLongestBodyInAFile(t *testing.T) {
 
 func TestInvalidationDuringADownload(t *testing.T) {
 	withRig(t, func(r *rig) {
-		res, _ := r.fetch(r.request(""), streamed(minute, "old", io.EOF))
+		p := r.request("")
+		res, _ := r.fetch(p, streamed(minute, "old", io.EOF))
 		r.Invalidate(r.t.Context(), "key")
 
-		res, _ = res.Buffer(r.t.Context())
+		res, _ = r.Buffer(r.t.Context(), p, res)
 		defer res.Close()
 		synctest.Wait()
 		r.expect("response", summary(res.Response), "200 old")
@@ -258,6 +261,33 @@ func TestRangesDoNotWaitForABodyThatWasTooLong(t *testing.T) {
 		time.Sleep(11 * time.Second)
 		r.expect("later", passes(true), false)
 	})
+}
+
+// The next range may arrive before the download has taken another step.
+func TestOnlyOneRangeWaitsForALongBodyOfUnknownLength(t *testing.T) {
+	const limit = 2 * fanout.SmallBody
+
+	for name, wrap := range map[string]func(io.Reader) io.Reader{
+		"the end follows the last bytes":    func(body io.Reader) io.Reader { return body },
+		"the end comes with the last bytes": iotest.DataErrReader,
+	} {
+		withRig(t, func(r *rig) {
+			r.settings.MaxObject = limit
+
+			resp := reply(200, minute, strings.Repeat("A", limit+1))
+			resp.Body, resp.ContentLength = io.NopCloser(wrap(resp.Body)), -1
+
+			p := r.request("")
+			p.NeedsFullBody = true
+
+			res, _ := r.Join(r.t.Context(), r.flight(p, resp))
+			_, err := r.Buffer(r.t.Context(), p, res)
+
+			r.expect(name+": the first range", err, httpcache.ErrPass)
+			r.expect(name+": the next range passes", r.MustPass(r.t.Context(), p, r.LookUp(r.t.Context(), p)), true)
+			time.Sleep(time.Minute) // the download ends
+		})
+	}
 }
 
 // The offsets of a range would not count the coded bytes, so the whole body is fetched again.

@@ -74,15 +74,16 @@ func (r Result) Close() {
 	}
 }
 
-// Buffer waits for the complete body. If that is too long or falls silent, it returns ErrPass, so that a source serves
-// the range.
-func (r Result) Buffer(ctx context.Context) (Result, error) {
+// Buffer waits for the complete body of a request's result. If that is too long or falls silent, it returns ErrPass, so
+// that a source serves the range.
+func (c *Cache) Buffer(ctx context.Context, req *Request, r Result) (Result, error) {
 	body, err := r.Reader.ReadAll(ctx)
 	if err != nil {
 		r.Close()
 	}
 	switch {
 	case err == fanout.ErrTooLong, err == fanout.ErrSilent:
+		c.noteLong(req, r.Stream) // the client's next range may be quicker than the download's own note
 		return Result{}, ErrPass
 	case err != nil && ctx.Err() != nil:
 		return Result{}, err

@@ -228,7 +228,7 @@ func TestResumingABrokenDownload(t *testing.T) {
 			p := r.request("")
 			p.Body = []byte("{}")
 			res, _ := r.fetch(p, append(script, rangeOf(tagged, 4, 9))...)
-			res, err := res.Buffer(r.t.Context())
+			res, err := r.Buffer(r.t.Context(), p, res)
 			r.expect("failed", err != nil, c.want == "none")
 			defer res.Close()
 
