@@ -45,6 +45,12 @@ func TestBlocks(t *testing.T) {
 		}
 	}
 
+	// A change of a narrower block does not free its clients, and names the block that holds them.
+	must(t, contains(europe.command("unblock", "203.0.113.7"), network))
+	must(t, contains(europe.command("block", "203.0.113.7", "--for", "1h", "--per-second", "5"), network))
+	must(t, contains(europe.command("unblock", "203.0.113.7"), network))
+	must(t, contains(statusAt(europe), "429"))
+
 	// Any node ends it.
 	must(t, contains(asia.command("unblock", network), "of 2 nodes"))
 	europe.await("200 OK", func() string { return statusAt(europe) })

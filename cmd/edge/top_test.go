@@ -35,6 +35,11 @@ func TestTop(t *testing.T) {
 	})
 	europe.expectOutput(`"name": "203.0.113.0/24"`, "top", "--output", "json")
 
+	europe.command("block", "203.0.0.0/16", "--for", "1h")
+	europe.command("block", "--agent", "HARVEST", "--for", "1h", "--per-second", "5")
+	europe.expectOutput("harvest'  (blocked)", "top")
+	europe.expectOutput("100%  (limited)", "top")
+
 	asia.expectOutput("requires a token", "top")
 	for _, path := range []string{"/top", "/metrics", "/status.json"} {
 		if strings.Contains(asia.get(asia.config.Admin, path), "203.0.113") {

@@ -33,7 +33,8 @@ func wantBlocked(t *testing.T, what string, got *rig.Response, want bool) {
 	t.Helper()
 
 	blocked := got.Status == 429 && got.Header.Get("Retry-After") != "" &&
-		got.Header.Get("Cache-Control") == "no-store" && strings.Contains(got.Body, "use /table")
+		got.Header.Get("Cache-Control") == "no-store" && strings.Contains(got.Body, "use /table") &&
+		strings.Contains(got.Header.Get("Cache-Status"), "detail=blocked")
 	if blocked != want || (!want && got.Status/100 != 2) {
 		t.Errorf("%s: %d %.200q; want blocked: %v", what, got.Status, got.Body, want)
 	}

@@ -18,7 +18,6 @@ import (
 )
 
 // failure is an error response that the edge generates itself.
-// Its Cache-Status says detail=failed.
 type failure struct {
 	status     int
 	message    string
@@ -27,6 +26,14 @@ type failure struct {
 }
 
 func (f *failure) Error() string { return f.message }
+
+// detail returns the parameter of that name in Cache-Status.
+func (f *failure) detail() string {
+	if f.blocked {
+		return "blocked"
+	}
+	return "failed"
+}
 
 // fail writes err as a JSON error response.
 func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
@@ -43,7 +50,7 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	h.Set("Cache-Control", "no-store")
 	h.Set("Content-Type", apispec.JSON)
 	h.Set("X-Content-Type-Options", "nosniff")
-	h.Set("Cache-Status", rfc9111.CacheStatus{Cache: rs.node(), Fwd: fwd, Detail: "failed"}.String())
+	h.Set("Cache-Status", rfc9111.CacheStatus{Cache: rs.node(), Fwd: fwd, Detail: f.detail()}.String())
 	if f.status == http.StatusMethodNotAllowed { // RFC 9110 §15.5.6
 		h.Set("Allow", "GET, HEAD, POST, OPTIONS")
 	}

@@ -1,6 +1,9 @@
 package adminapi
 
-import "mirrornet/pkg/edge"
+import (
+	"mirrornet/pkg/drain"
+	"mirrornet/pkg/edge"
+)
 
 // Top is the response to POST /top: the costliest misses of the last minute.
 type Top struct {
@@ -12,6 +15,8 @@ type Top struct {
 	Networks  []edge.Cost `json:"networks"`
 	Endpoints []edge.Cost `json:"endpoints"`
 	Agents    []edge.Cost `json:"agents"`
+
+	Blocks []drain.Block `json:"blocks,omitempty"` // that are active
 }
 
 // MissingNode is a node whose misses are not counted.

@@ -139,6 +139,10 @@ func (cl *client) changeBlock(c *cobra.Command, method string, request adminapi.
 		for _, name := range slices.Sorted(maps.Keys(receipt.Unconfirmed)) {
 			fmt.Fprintf(t, "  %s: %s\n", name, receipt.Unconfirmed[name])
 		}
+
+		for _, b := range receipt.Overlapping {
+			fmt.Fprintf(t, "The cache misses of %s are still %s %s.\n", b.Subject(), blockEffect(b), b.End())
+		}
 	})
 
 	switch {

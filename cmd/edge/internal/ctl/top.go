@@ -15,6 +15,7 @@ import (
 
 	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/pkg/cli"
+	"mirrornet/pkg/drain"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/words"
 )
@@ -106,8 +107,8 @@ func topTables(w io.Writer, top adminapi.Top) {
 
 	fmt.Fprintln(w, "\nNETWORK\tADDRESSES\tMISSES\tWAITING\tTIME\tENDPOINT\tAGENT")
 	for _, row := range top.Networks[:min(topNetworks, len(top.Networks))] {
-		fmt.Fprintf(w, "%s\t%d\t%s\t%s\t%s\n", cmp.Or(row.Name, "unknown"), row.Addresses, costCells(row),
-			cmp.Or(row.Endpoint, "-"), agentCell(row.Agent))
+		fmt.Fprintf(w, "%s\t%d\t%s\t%s\t%s%s\n", cmp.Or(row.Name, "unknown"), row.Addresses, costCells(row),
+			cmp.Or(row.Endpoint, "-"), agentCell(row.Agent), blockMark(top.Blocks, drain.Network, row.Name))
 	}
 
 	fmt.Fprintln(w, "\nENDPOINT\tMISSES\tWAITING\tTIME")
@@ -117,8 +118,22 @@ func topTables(w io.Writer, top adminapi.Top) {
 
 	fmt.Fprintln(w, "\nAGENT\tMISSES\tWAITING\tTIME")
 	for _, row := range top.Agents[:min(topOthers, len(top.Agents))] {
-		fmt.Fprintf(w, "%s\t%s\n", agentCell(row.Name), costCells(row))
+		fmt.Fprintf(w, "%s\t%s%s\n", agentCell(row.Name), costCells(row), blockMark(top.Blocks, drain.Agent, row.Name))
 	}
+}
+
+// blockMark returns the end of a row if a block covers all its clients. The row's earlier misses count for a minute.
+func blockMark(blocks []drain.Block, kind drain.Kind, name string) (mark string) {
+	for _, b := range blocks {
+		if !adminapi.Covers(b, kind, name) {
+			continue
+		}
+		if b.PerSecond == 0 {
+			return "  (blocked)"
+		}
+		mark = "  (limited)"
+	}
+	return mark
 }
 
 func costCells(row edge.Cost) string {

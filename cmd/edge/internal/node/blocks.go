@@ -54,12 +54,26 @@ func (n *node) unblock(r *http.Request) (*adminapi.BlockReceipt, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := n.blocks.Unblock(request.Kind, request.Name); err != nil {
-		return nil, err
-	}
 
 	ended := drain.Block{Kind: request.Kind, Name: request.Name, Until: time.Now(), By: n.config.Node}
+	if err := n.blocks.Unblock(ended.Kind, ended.Name); err != nil {
+		if others := n.overlappingBlocks(ended); len(others) > 0 {
+			err = fmt.Errorf("%w; the block of %s overlaps it", err, others[0].Subject())
+		}
+		return nil, err
+	}
 	return n.blockReceipt(r.Context(), ended), nil
+}
+
+// overlappingBlocks returns the active blocks that are wider or narrower than b.
+func (n *node) overlappingBlocks(b drain.Block) (list []drain.Block) {
+	for _, other := range n.blocks.List() {
+		overlaps := adminapi.Covers(other, b.Kind, b.Name) || adminapi.Covers(b, other.Kind, other.Name)
+		if overlaps && other.Name != b.Name {
+			list = append(list, other)
+		}
+	}
+	return list
 }
 
 // readBlockRequest returns a request with a valid name, if the node can take a change now.
@@ -113,7 +127,8 @@ func (n *node) enforcedBlock(subject string) []byte {
 
 // blockReceipt waits until the other nodes treat the subject of b as this node does.
 func (n *node) blockReceipt(ctx context.Context, b drain.Block) *adminapi.BlockReceipt {
-	receipt := &adminapi.BlockReceipt{Block: b, Confirmed: []string{n.config.Node}, Unconfirmed: map[string]string{}}
+	receipt := &adminapi.BlockReceipt{Block: b, Confirmed: []string{n.config.Node}, Unconfirmed: map[string]string{},
+		Overlapping: n.overlappingBlocks(b)}
 	if n.cluster.gossip == nil {
 		return receipt
 	}

@@ -50,6 +50,7 @@ func (n *node) top(r *http.Request) (adminapi.Top, error) {
 	}
 
 	top.Networks, top.Endpoints, top.Agents = sum.Top(topRows)
+	top.Blocks = n.blocks.List()
 	return top, nil
 }
 
