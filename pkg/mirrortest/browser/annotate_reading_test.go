@@ -61,6 +61,8 @@ func testAnnotateReading(t *testing.T, c *chromium) {
 		"spellings": {[]byte("APP V717I\nm.3243del\nNC_1.2:9:C:\n7:5-9:1/DUP\n"),
 			"APP V717I|m.3243del|NC_1.2:9:C:|7:5-9:1/DUP"},
 
+		"name before HGVS": {[]byte("Ann Lee,NM_1.2:c.5A>G\nBob\t7:g.1,000A>C\n"), "NM_1.2:c.5A>G|7:g.1,000A>C"},
+
 		"title above VCF": {[]byte("Table S1\n" + vcf), sent},
 		"quoted cells":    {[]byte(`"rs1",3,"Ann"` + "\n" + `"7","100","A","C","0/1"`), "rs1|7 100 A C"},
 		"VEP's heading":   {[]byte("Uploaded_variation\nrs1\n"), "rs1"},
