@@ -89,10 +89,22 @@ func (c *checker) tryOfflineMirror(ctx context.Context, q request) Result {
 	case r.StatusCode == http.StatusGatewayTimeout: // a mirror of several releases needs the stored answer
 		return skipped("the offline mirror lacks this request; name a prefetched one with --path")
 	case r.StatusCode != http.StatusOK:
-		return failed("the response is %s", r.Status).advise("Read the logs of the node and the origin.")
+		return failedResponse(r)
 	}
 	return ok("200 in %s from the offline mirror; to try a stored answer, name it with --path",
 		words.Duration(r.took()))
+}
+
+// failedResponse quotes the error of a response. That may name a cause which the node's status does not show yet.
+func failedResponse(r response) Result {
+	var body struct{ Error string }
+	json.Unmarshal(r.body, &body) // another body has no error to quote
+
+	result := failed("the response is %s", r.Status)
+	if body.Error != "" {
+		result = failed("the response is %s: %.300s", r.Status, body.Error)
+	}
+	return result.advise("Read the logs of the node and the origin.")
 }
 
 // apiBase returns the way to the API: the regional URL if it works, else the node's own listener.
@@ -150,7 +162,7 @@ func (c *checker) judgeAPI(ctx context.Context, q request, target string) Result
 		case err != nil:
 			return failed("%s", c.cause(err)).advise("Check the origins' load, or give a longer --timeout.")
 		case r.StatusCode != http.StatusOK:
-			return failed("the response is %s", r.Status).advise("Read the logs of the node and the origin.")
+			return failedResponse(r)
 		}
 		replies[i] = r
 	}

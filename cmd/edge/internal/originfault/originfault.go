@@ -84,8 +84,8 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 				"Let it pull the publication that the leading origin serves.")
 		}
 		if o.Pull != nil && o.Pull.Failing {
-			add(PullFails, "the replica fails to pull or to serve its publication",
-				"Remove the cause that its log names. It keeps trying.")
+			add(PullFails, "the replica fails to pull or to open the latest publication",
+				"Remove the cause that its log names. It keeps trying, and meanwhile serves any data that it has.")
 		}
 		if o.Published != nil && o.Published.Serial < highest {
 			add(Behind, fmt.Sprintf("it is behind, with serial %d instead of %d", o.Published.Serial, highest),
