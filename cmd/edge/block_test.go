@@ -51,6 +51,11 @@ func TestBlocks(t *testing.T) {
 	must(t, contains(europe.command("unblock", "203.0.113.7"), network))
 	must(t, contains(statusAt(europe), "429"))
 
+	must(t, contains(europe.command("block", "--agent", "harvest", "--for", "1h"), network))
+	if got := europe.command("block", "198.51.100.0/24", "--for", "1h"); strings.Contains(got, network) {
+		t.Errorf("the block of a separate network names %s: %s", network, got)
+	}
+
 	// Any node ends it.
 	must(t, contains(asia.command("unblock", network), "of 2 nodes"))
 	europe.await("200 OK", func() string { return statusAt(europe) })

@@ -1,11 +1,6 @@
 package adminapi
 
-import (
-	"net/netip"
-	"strings"
-
-	"mirrornet/pkg/drain"
-)
+import "mirrornet/pkg/drain"
 
 // BlockRequest is the body of POST /blocks. DELETE /blocks needs only Kind and Name.
 type BlockRequest struct {
@@ -22,20 +17,5 @@ type BlockReceipt struct {
 	Confirmed   []string          `json:"confirmed"`
 	Unconfirmed map[string]string `json:"unconfirmed,omitempty"` // the cause, by node
 	Unlisted    string            `json:"unlisted,omitempty"`    // why there may be further nodes
-	Overlapping []drain.Block     `json:"overlapping,omitempty"` // the wider and narrower blocks, which still apply
-}
-
-// Covers reports whether a block applies to all clients of a network or an agent.
-func Covers(b drain.Block, kind drain.Kind, name string) bool {
-	if b.Kind != kind {
-		return false
-	}
-	if kind == drain.Agent {
-		return strings.Contains(strings.ToLower(name), b.Name)
-	}
-
-	// An invalid prefix overlaps nothing.
-	blocked, _ := netip.ParsePrefix(b.Name)
-	network, _ := netip.ParsePrefix(name)
-	return blocked.Overlaps(network) && blocked.Bits() <= network.Bits()
+	Overlapping []drain.Block     `json:"overlapping,omitempty"` // the other blocks that may apply to the same clients
 }

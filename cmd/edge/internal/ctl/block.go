@@ -140,8 +140,9 @@ func (cl *client) changeBlock(c *cobra.Command, method string, request adminapi.
 			fmt.Fprintf(t, "  %s: %s\n", name, receipt.Unconfirmed[name])
 		}
 
-		for _, b := range receipt.Overlapping {
-			fmt.Fprintf(t, "The cache misses of %s are still %s %s.\n", b.Subject(), blockEffect(b), b.End())
+		if len(receipt.Overlapping) > 0 {
+			fmt.Fprintln(t, "\nOther blocks may apply to the same clients. The strictest one decides.")
+			blockTable(t, receipt.Overlapping)
 		}
 	})
 
@@ -166,13 +167,16 @@ func (cl *client) listBlocks(c *cobra.Command) error {
 			fmt.Fprintln(t, "No block is active.")
 			return
 		}
-
-		fmt.Fprintln(t, "BLOCKED\tMISSES\tUNTIL\tBY\tWHY")
-		for _, b := range list {
-			fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\n", b.Subject(), blockEffect(b),
-				b.Until.UTC().Format(time.RFC3339), b.By, b.Why)
-		}
+		blockTable(t, list)
 	})
+}
+
+func blockTable(t *tabwriter.Writer, list []drain.Block) {
+	fmt.Fprintln(t, "BLOCKED\tMISSES\tUNTIL\tBY\tWHY")
+	for _, b := range list {
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\n", b.Subject(), blockEffect(b),
+			b.Until.UTC().Format(time.RFC3339), b.By, b.Why)
+	}
 }
 
 func explainNoBlocks(err error) error {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/netip"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -125,7 +126,7 @@ func topTables(w io.Writer, top adminapi.Top) {
 // blockMark returns the end of a row if a block covers all its clients. The row's earlier misses count for a minute.
 func blockMark(blocks []drain.Block, kind drain.Kind, name string) (mark string) {
 	for _, b := range blocks {
-		if !adminapi.Covers(b, kind, name) {
+		if b.Kind != kind || !covers(b, name) {
 			continue
 		}
 		if b.PerSecond == 0 {
@@ -134,6 +135,20 @@ func blockMark(blocks []drain.Block, kind drain.Kind, name string) (mark string)
 		mark = "  (limited)"
 	}
 	return mark
+}
+
+// covers reports whether a block applies to all clients of a row of its kind.
+func covers(b drain.Block, name string) bool {
+	if b.Kind == drain.Agent {
+		return strings.Contains(strings.ToLower(name), b.Name)
+	}
+
+	// The name may be a single address. An unknown one gives an invalid prefix, which overlaps nothing.
+	name, _ = drain.BlockName(drain.Network, name)
+	network, _ := netip.ParsePrefix(name)
+	blocked, _ := netip.ParsePrefix(b.Name)
+
+	return blocked.Overlaps(network) && blocked.Bits() <= network.Bits()
 }
 
 func costCells(row edge.Cost) string {

@@ -58,18 +58,20 @@ func (n *node) unblock(r *http.Request) (*adminapi.BlockReceipt, error) {
 	ended := drain.Block{Kind: request.Kind, Name: request.Name, Until: time.Now(), By: n.config.Node}
 	if err := n.blocks.Unblock(ended.Kind, ended.Name); err != nil {
 		if others := n.overlappingBlocks(ended); len(others) > 0 {
-			err = fmt.Errorf("%w; the block of %s overlaps it", err, others[0].Subject())
+			err = fmt.Errorf("%w; that of %s may apply to the same clients", err, others[0].Subject())
 		}
 		return nil, err
 	}
 	return n.blockReceipt(r.Context(), ended), nil
 }
 
-// overlappingBlocks returns the active blocks that are wider or narrower than b.
+// overlappingBlocks returns the other active blocks that may apply to a client of b. An agent can be in any network.
 func (n *node) overlappingBlocks(b drain.Block) (list []drain.Block) {
 	for _, other := range n.blocks.List() {
-		overlaps := adminapi.Covers(other, b.Kind, b.Name) || adminapi.Covers(b, other.Kind, other.Name)
-		if overlaps && other.Name != b.Name {
+		areNetworks := b.Kind == drain.Network && other.Kind == drain.Network
+		areApart := areNetworks && !netip.MustParsePrefix(b.Name).Overlaps(netip.MustParsePrefix(other.Name))
+
+		if !areApart && other.Subject() != b.Subject() {
 			list = append(list, other)
 		}
 	}
