@@ -8,6 +8,9 @@ type Data string
 type Uses struct {
 	// Named is what the request asks for. It is refused if any of that is not loaded.
 	Named []Data
+	// Optional is what an option asks for that only adds a field. If it is not loaded, a header says so, and only a
+	// request with strict=1 is refused.
+	Optional []Data
 	// Added is what the response has without being asked. If it is not loaded, only a header says so.
 	Added []Data
 	// OwnTable means that the request asks for a table of this server, which an upstream server may lack.

@@ -184,7 +184,7 @@ func (c *Coverage) compare(r *request, unloaded Unloaded) Gap {
 	for _, name := range reads.LackingOptions {
 		gap.Lacking = append(gap.Lacking, "option:"+name)
 	}
-	for _, lack := range unloaded.Named {
+	for _, lack := range slices.Concat(unloaded.Named, unloaded.Optional) {
 		gap.Lacking = append(gap.Lacking, lack.Label())
 	}
 	gap.Lacking = lists.SortedSet(gap.Lacking)

@@ -3,11 +3,8 @@ package coverage
 import (
 	"cmp"
 	"context"
-	"net/http"
 	"slices"
-	"strings"
 
-	"mirrornet/pkg/advice"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/genomedb"
@@ -18,8 +15,9 @@ import (
 
 // Unloaded tells what a request uses that is not loaded. It does not depend on an upstream server.
 type Unloaded struct {
-	Named []datakind.Lack // what the request asks for
-	Added []datakind.Lack // what the response would have without being asked
+	Named    []datakind.Lack // what the request asks for
+	Optional []datakind.Lack // what its options ask for that only add a field
+	Added    []datakind.Lack // what the response would have without being asked
 
 	genome *genomedb.Registry
 
@@ -71,7 +69,7 @@ func (c *Coverage) describe(e *ensembl.Endpoint, call ensembl.Call, trace *genom
 		r.uses.NameIf(database != "", database)
 	}
 
-	if len(r.uses.Named) > 0 || len(r.uses.Added) > 0 {
+	if len(r.uses.Named) > 0 || len(r.uses.Optional) > 0 || len(r.uses.Added) > 0 {
 		r.species = c.speciesOf(r, database)
 	}
 	return r
@@ -148,6 +146,11 @@ func (c *Coverage) unloaded(ctx context.Context, r *request) (u Unloaded, err er
 		return u, err
 	}
 
+	u.Optional, err = c.lacks(ctx, r.species, r.uses.Optional)
+	if err != nil {
+		return u, err
+	}
+
 	u.Added, err = c.lacks(ctx, r.species, r.uses.Added)
 	u.Added = slices.DeleteFunc(u.Added, func(l datakind.Lack) bool { return datakind.IsOwn(l.Species) })
 	return u, err
@@ -217,7 +220,7 @@ func (c *Coverage) MissingFor(call ensembl.Call, id string) []string {
 // IDs of a species that is not loaded give species:NAME. An origin that has no species, or downloads them, says
 // other-species for a list of species, or for an ID whose prefix tells none.
 func (u Unloaded) Missing() (list []string) {
-	for _, lack := range slices.Concat(u.Named, u.Added) {
+	for _, lack := range slices.Concat(u.Named, u.Optional, u.Added) {
 		list = append(list, lack.Label())
 	}
 	for _, species := range u.speciesOfID {
@@ -227,48 +230,4 @@ func (u Unloaded) Missing() (list []string) {
 		list = append(list, OtherSpecies)
 	}
 	return lists.SortedSet(list)
-}
-
-// Refusal returns the error of a request that names data which is not loaded, and nil for any other request. own is the
-// handler's error, or nil if it has answered.
-//
-// It refuses a request that names loaded data too. Data that is empty, or that Ensembl lacks, gives the empty
-// answer. A lab's own genome gets Ensembl-Missing in place of a refusal, except for missing DNA.
-func (u Unloaded) Refusal(call ensembl.Call, own *ensembl.Error) *ensembl.Error {
-	isBadRequest := own != nil && own.Status == http.StatusBadRequest
-	refused := slices.IndexFunc(u.Named, datakind.Lack.IsRefused)
-
-	switch {
-	case isBadRequest && advice.Sentence(own.Message) != "":
-		return own
-	case refused >= 0:
-		return u.Named[refused].Refusal(u.genome)
-
-	case u.species != "" && isBadRequest:
-		return u.withAdvice(own, u.meant)
-	case u.species != "" && u.needsGenes:
-		unknown := ensembl.BadRequest("Can not find internal name for species '%s'", u.species)
-		return u.withAdvice(unknown, u.meant)
-
-	case len(u.speciesOfID) > 0 && isBadRequest && call.Endpoint.Body == nil:
-		return u.withAdvice(own, datakind.Known(u.speciesOfID[0]))
-	case u.otherSpecies && isBadRequest:
-		return u.withAdvice(own, datakind.Species{})
-	}
-	return nil
-}
-
-// withAdvice keeps the words of an error, which scripts may look for, and adds how to load a species.
-func (u Unloaded) withAdvice(e *ensembl.Error, species datakind.Species) *ensembl.Error {
-	words := strings.TrimRight(e.Message, ". \n")
-	_, loaded := u.genome.Resolve(species.Name)
-
-	switch {
-	case species.Name != "" && !loaded:
-		return ensembl.BadRequest("%s. %s", words, species.Advice(u.genome, u.database))
-	case u.otherSpecies:
-		return ensembl.BadRequest("%s. This server may lack the species, and cannot tell which one is meant. "+
-			"Its operator can load one that a request names like gallus_gallus", words)
-	}
-	return e
 }
