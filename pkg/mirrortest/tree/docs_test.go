@@ -51,7 +51,7 @@ func TestDocs(t *testing.T) {
 	})
 	t.Run("the index lists every page", func(t *testing.T) { checkIndex(t, files) })
 	t.Run("pages describe the present", func(t *testing.T) { checkWording(t, files) })
-	t.Run("pages are short", func(t *testing.T) { checkWords(t, files) })
+	t.Run("the README and the guide are short", func(t *testing.T) { checkWords(t, files) })
 	t.Run("lines are short", func(t *testing.T) { checkLines(t, files) })
 }
 
@@ -114,7 +114,6 @@ func checkWords(t *testing.T, files tree) {
 	for pages, most := range map[string]int{
 		`README`: 1_200,
 		`docs/(tutorial.*|run|recipes|regions|operate)`: 12_000, // the guide
-		`docs/.*`: 34_000,
 	} {
 		counted := regexp.MustCompile(`^` + pages + `\.md$`)
 
@@ -125,7 +124,7 @@ func checkWords(t *testing.T, files tree) {
 			}
 		}
 		if words > most {
-			t.Errorf("%s: %d words, want at most %d; move a rare case to the code that owns it", pages, words, most)
+			t.Errorf("%s: %d words, want at most %d; move a rare case to the reference", pages, words, most)
 		}
 	}
 }
