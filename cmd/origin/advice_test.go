@@ -99,7 +99,7 @@ var adviceCases = []adviceCase{
 
 	{name: "VEP cache", covers: "AddVEPCache", before: loadGTF, get: inCache + "?refseq=1",
 		serve: "--db data/ --vep-cache $CACHES/homo_sapiens", gives: "most_severe_consequence"},
-	{name: "scores", covers: "AddScores", before: loadHuman + "core", get: missense + "?CADD=1", gives: "cadd_phred"},
+	{name: "scores", covers: "AddScores", before: loadHuman + "core", get: missense + "?CADD=1&strict=1", gives: "cadd_phred"},
 	{name: "genotypes", covers: "AddGenotypes", before: loadHuman + "core,variation",
 		get: "/ld/human/pairwise/rs900000001/rs900000002", gives: "d_prime"},
 	{name: "reference sets", covers: "AddReferenceSets", before: loadHuman + "core",

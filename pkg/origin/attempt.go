@@ -168,7 +168,7 @@ func (a *attempt) afterElements(ctx context.Context, told []string) (err error) 
 	unloaded := a.gap.Unloaded
 	isUntold := func(l datakind.Lack) bool { return !slices.Contains(told, l.Label()) }
 	saysMore := unloaded.Refusal(a.call, nil) != nil || slices.Contains(unloaded.Missing(), coverage.OtherSpecies) ||
-		slices.ContainsFunc(slices.Concat(unloaded.Named, unloaded.Added), isUntold)
+		slices.ContainsFunc(slices.Concat(unloaded.Named, unloaded.Optional, unloaded.Added), isUntold)
 
 	switch {
 	case a.gap.Final && saysMore:

@@ -54,6 +54,10 @@ const notInGTF = `feature=(band|repeat|simple|misc|mane|\w*variation|constrained
 	`/xrefs/id/|/info/external_dbs|db_type=otherfeatures|/info/assembly.*bands=1|/lookup/id.*phenotypes=1|` +
 	`/sequence/region.*mask=|/vep/.*[?&](refseq|merged|mane|appris|ccds|uniprot|xref_refseq|domains|mirna)=1`
 
+// addsField matches the requests with an option that only adds a field.
+const addsField = `/(vep|lookup|variant_recoder)/.*[?&]` +
+	`((mane|appris|tsl|ccds|uniprot|xref_refseq|domains|mirna|CADD|var_synonyms)=1|fields=mane_select)`
+
 // Ensembl's genome is refused what a lab's own genome gets with a header.
 func TestServerWithOnlyGTF(t *testing.T) {
 	ensembls := newOrigin(t, origin.Config{Modules: all.Modules(), Genome: fromGTF(t, "GRCh38", "", "")})
@@ -72,6 +76,10 @@ func TestServerWithOnlyGTF(t *testing.T) {
 		case ofOwn.Code != http.StatusOK, q.matches(`GRCh38|ENS[A-Z]+\d`): // the example is for other data
 		case q.matches(notInGTF) && !isMarked:
 			t.Errorf("%s: a lab's own genome gives no header", q)
+		case q.matches(addsField):
+			if got.Code != http.StatusOK {
+				t.Errorf("%s gives %d %.200s, want the answer without that field", q, got.Code, got.Body)
+			}
 		case isMarked != isRefusal(got):
 			t.Errorf("%s gives %d %.200s, but a lab's own genome lacks %q", q, got.Code, got.Body,
 				ofOwn.Header().Get(origin.MissingField))

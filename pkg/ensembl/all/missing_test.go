@@ -90,7 +90,7 @@ type lack struct {
 var lacks = []lack{
 	{"variation", "kind = 'variation'",
 		`variation|/phenotype/|phenotypes=1|/ld/|/transcript_haplotypes/|/ga4gh/(beacon|variant)|rs\d|COS[MV]\d|` +
-			`/vep/\w+/id|var_synonyms|fields=id`, `/vep/|/variant_recoder/|/search/`},
+			`/vep/\w+/id|fields=id`, `/vep/|/variant_recoder/|/search/`},
 	{"funcgen", "kind = 'funcgen'", `feature=(regulatory|motif)|binding_matrix`, `/vep/`},
 	{"otherfeatures", "kind = 'otherfeatures'", `db_type=otherfeatures|[?&](refseq|merged)=1`, ""},
 	{"compara", "kind = 'compara'", `/(homology|genetree|alignment|taxonomy|compara)/|feature=constrained`, ""},

@@ -21,13 +21,17 @@ func reads(c ensembl.Call) ensembl.Reads {
 func idUses(c ensembl.Call) (u ensembl.Uses) {
 	o := read(c)
 	u.NameIf(o.phenotypes, datakind.Phenotypes)
-	u.NameIf(o.mane && o.expand, datakind.MANE)
+	if o.mane && o.expand {
+		u.Optional = []ensembl.Data{datakind.MANE}
+	}
 	return u
 }
 
 func symbolUses(c ensembl.Call) ensembl.Uses {
 	o := read(c)
 	u := ensembl.Uses{Named: []ensembl.Data{datakind.Symbols}}
-	u.NameIf(o.mane && o.expand, datakind.MANE)
+	if o.mane && o.expand {
+		u.Optional = []ensembl.Data{datakind.MANE}
+	}
 	return u
 }

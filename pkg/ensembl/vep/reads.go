@@ -12,11 +12,6 @@ func (m *module) reads(c ensembl.Call) (r ensembl.Reads) {
 	cache := cacheFor(c, o.collection)
 	r.OtherRelease = cache.otherRelease
 
-	species, loaded := c.Genome.Resolve(c.Path["species"])
-	if loaded {
-		r.LackingOptions = m.scoresForOthers(c, species.Name, species.Core().MetaFirst("assembly.default"))
-	}
-
 	if !cache.variants {
 		r.Species = append(r.Species, "variation")
 	}

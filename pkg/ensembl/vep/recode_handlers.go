@@ -227,14 +227,19 @@ func (m *module) recoder(ctx context.Context, c ensembl.Call) (*recoder, error) 
 
 	r := &recoder{request: req, data: &req.data, reader: req.newReader(new(source.Window)),
 		vcf: on("vcf_string"), synonyms: on("var_synonyms"), ga4gh: on("ga4gh_vrs")}
+	r.fields = append(notations(c), "vcf_string")
+	return r, req.warnOfEmptyFields(ctx, askedNotations(c))
+}
+
+// notations returns the values of the parameter fields, in lower case.
+func notations(c ensembl.Call) (list []string) {
 	fields := batch.Option(c, "fields")
 	if several, _, err := batch.List(c, "fields", 100); err == nil && len(several) > 0 {
 		fields = strings.Join(several, ",")
 	}
-	fields = cmp.Or(fields, defaultFields)
-	for field := range strings.SplitSeq(fields, ",") {
-		r.fields = append(r.fields, strings.ToLower(strings.TrimSpace(field)))
+
+	for field := range strings.SplitSeq(cmp.Or(fields, defaultFields), ",") {
+		list = append(list, strings.ToLower(strings.TrimSpace(field)))
 	}
-	r.fields = append(r.fields, "vcf_string")
-	return r, nil
+	return list
 }

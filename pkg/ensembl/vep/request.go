@@ -60,7 +60,12 @@ func (m *module) readRequest(ctx context.Context, c ensembl.Call, s source.Speci
 		return nil, err
 	}
 	req.setScoreColumns()
-	return req, nil
+
+	isToldOnce := o.local.Unmet != nil // by a command, which knows whether the user has named an option
+	if isToldOnce || req.data.Cache != nil {
+		return req, nil
+	}
+	return req, req.warnOfEmptyFields(ctx, askedFields(c))
 }
 
 // withSources returns req with the annotation source that its options select.

@@ -2,7 +2,6 @@ package vep
 
 import (
 	"slices"
-	"strings"
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
@@ -12,18 +11,6 @@ import (
 	"mirrornet/pkg/genomedb/scores"
 	"mirrornet/pkg/internal/datakind"
 )
-
-// transcriptOptions lists the options that ask for more of a transcript than its model. A VEP cache has all of that.
-var transcriptOptions = []struct {
-	name string
-	data ensembl.Data
-}{
-	{"gencode_basic", datakind.GencodeBasic}, {"gencode_primary", datakind.GencodePrimary},
-	{"refseq", datakind.OtherFeatures}, {"merged", datakind.OtherFeatures},
-	{"mane", datakind.MANE}, {"appris", datakind.APPRIS}, {"tsl", datakind.SupportLevels},
-	{"ccds", datakind.CCDS}, {"uniprot", datakind.UniProt}, {"xref_refseq", datakind.RefSeq},
-	{"domains", datakind.Domains}, {"mirna", datakind.RNAStructures},
-}
 
 // uses returns the data of a prediction.
 func (m *module) uses(c ensembl.Call) (u ensembl.Uses) {
@@ -40,8 +27,11 @@ func (m *module) uses(c ensembl.Call) (u ensembl.Uses) {
 	}
 
 	u.Added = append(u.Added, datakind.Variation, datakind.Regulation)
-	for _, option := range transcriptOptions {
-		u.NameIf(batch.Flag(c, option.name), option.data)
+	u.NameIf(o.filter.Basic, datakind.GencodeBasic)
+	u.NameIf(o.filter.Primary, datakind.GencodePrimary)
+	u.NameIf(o.collection != annotation.Ensembl, datakind.OtherFeatures)
+	for _, option := range askedFields(c) {
+		u.Optional = append(u.Optional, option.data)
 	}
 	return u
 }
@@ -51,7 +41,7 @@ func isCached(c ensembl.Call, species *genomedb.Species, of annotation.Collectio
 	return source != nil
 }
 
-// addScoreUses adds the scores that a request asks for. Ensembl has its plugins for human alone, with few exceptions.
+// addScoreUses adds the scores that a request asks for.
 func (m *module) addScoreUses(u *ensembl.Uses, c ensembl.Call, species *genomedb.Species) {
 	assembly := species.Core().MetaFirst("assembly.default")
 
@@ -59,32 +49,28 @@ func (m *module) addScoreUses(u *ensembl.Uses, c ensembl.Call, species *genomedb
 		return batch.Flag(c, s.Name) && s.Fits(species.Name, assembly)
 	})
 
-	for _, name := range slices.Concat(unknownOptions(c), m.scoresForOthers(c, species.Name, assembly)) {
-		isServed := slices.ContainsFunc(m.scores, func(s *scores.Source) bool {
-			return s.Name == name && s.Fits(species.Name, assembly)
-		})
+	for _, name := range m.scoresForOthers(c, species.Name, assembly) {
+		u.Optional = append(u.Optional, datakind.Option(name))
+	}
 
-		switch {
-		case isServed:
-		case slices.Contains(scores.Known(), name) && species.Name == "homo_sapiens":
-			u.Named = append(u.Named, datakind.Option(name))
-		case slices.Contains(plugin.Names, name): // no load would end a refusal, so the results have a warning
-			u.Added = append(u.Added, datakind.Option(name))
+	for _, name := range unknownOptions(c) {
+		isPlugin := slices.Contains(scores.Known(), name) || slices.Contains(plugin.Names, name)
+		if isPlugin && !slices.Contains(m.scoreNames(), name) {
+			u.Optional = append(u.Optional, datakind.Option(name))
 		}
 	}
 }
 
-// recoderUses returns the data of the recoder.
+// recoderUses returns the data of the recoder. No VEP cache stands in for it.
 func recoderUses(c ensembl.Call) ensembl.Uses {
 	u := ensembl.Uses{Named: []ensembl.Data{datakind.DNA}}
 
-	species, loaded := c.Genome.Resolve(c.Path["species"])
-	if !loaded || isCached(c, species, annotation.Ensembl) {
-		return u
+	for _, option := range askedNotations(c) {
+		u.Optional = append(u.Optional, option.data)
 	}
 
-	fields := strings.Split(strings.ReplaceAll(batch.Option(c, "fields"), " ", ""), ",")
-	u.NameIf(slices.Contains(fields, "id") || batch.Flag(c, "var_synonyms"), datakind.Variation)
+	onlyIDs := slices.Equal(notations(c), []string{"id"}) && !batch.Flag(c, "vcf_string") // no answer would be left
+	u.NameIf(onlyIDs, datakind.Variation)
 	u.NameIf(batch.Flag(c, "gencode_basic"), datakind.GencodeBasic)
 	u.NameIf(batch.Flag(c, "gencode_primary"), datakind.GencodePrimary)
 

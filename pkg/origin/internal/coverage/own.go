@@ -32,7 +32,7 @@ func ownOf(r *request) Own {
 	nameIsUnknown := r.call.Endpoint.Body == nil && (r.failed || len(r.missed) > 0)
 
 	for _, s := range r.species {
-		for _, data := range slices.Concat(r.uses.Named, r.uses.Added) {
+		for _, data := range slices.Concat(r.uses.Named, r.uses.Optional, r.uses.Added) {
 			switch {
 			case data == datakind.VariantIDs && nameIsUnknown:
 			case datakind.IsInVCF(data) && hasOwnVariants(s):
