@@ -74,7 +74,7 @@ clean: ## remove what make run, make build and make package wrote
 
 ## Release
 
-release-data: go-version ## write the listings and stored files of a version in pkg/cli/releases.txt (VERSION=0.6.0)
+release-data: go-version tools ## write the listings and stored files of a version in pkg/cli/releases.txt (VERSION=0.6.0)
 	go test -count=1 -timeout 40m ./pkg/mirrortest/compat -run TestWriteRelease -release '$(VERSION)'
 
 module-copy: go-version ## the commit that a release tags for go install: HEAD under a real module path (MODULE=example.org/mirrornet)

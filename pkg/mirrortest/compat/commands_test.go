@@ -22,8 +22,8 @@ var examples = map[string]string{"string": "x", "strings": "x", "stringArray": "
 	"address": "x", "addresses": "x", "choice": "x", "code": "x", "continents": "x", "countries": "x", "dataset": "x",
 	"degrees": "1", "format": "x", "hostname": "x", "ID": "x", "kind": "x", "mode": "x", "names": "x", "numbers": "1",
 	"percentage": "1", "reason": "x", "region": "x", "requests": "1", "servers": "x", "source": "x", "state": "x",
-	"URLs": "x",
-	"key":  "RWWuCKi2Rn/9hJLEmtB5yTNr9DqFWkJRCf2qShWzPeAMRnOgCrq0sg/K"}
+	"URLs": "x", "text": "x",
+	"key": "RWWuCKi2Rn/9hJLEmtB5yTNr9DqFWkJRCf2qShWzPeAMRnOgCrq0sg/K"}
 
 // A shownFlag is a flag in a help text.
 type shownFlag struct {

@@ -33,8 +33,17 @@ func TestWriteRelease(t *testing.T) {
 		{"files", firstWithFolders, storeFiles},
 	} {
 		if !v.predates(step.first) {
-			t.Run(step.name, func(t *testing.T) { step.write(t, v) })
+			t.Run(step.name, func(t *testing.T) {
+				defer failIfSkipped(t)
+				step.write(t, v)
+			})
 		}
+	}
+}
+
+func failIfSkipped(t *testing.T) {
+	if t.Skipped() {
+		t.Error("the release's data is incomplete; install what is missing, and run make release-data again")
 	}
 }
 
