@@ -52,24 +52,8 @@ type Endpoint struct {
 	// Elsewhere lists fallback examples for the Perl server's test databases. They replace examples of Spec that find
 	// nothing in the served data.
 	Elsewhere []apispec.Example
-	// Unserved marks an endpoint whose data cannot be loaded. Without an upstream, the origin omits it from the
-	// catalogue, and Handle returns the Perl server's error.
-	Unserved bool
-	// Needs is the kind of database that the endpoint requires, if any, such as "variation". If that kind is missing,
-	// the origin omits the endpoint from the catalogue, and Handle explains how to load it.
-	Needs string
-	// CheckTables, if set, returns an [*Error] if tables that the endpoint requires are missing or empty. The origin
-	// then omits the endpoint from the catalogue, and Handle returns the same error.
-	CheckTables func(context.Context, *genomedb.Registry) error
-	// Available, if set, reports whether the origin has the files that the endpoint requires. The Call has no request.
-	// If files are missing, the origin omits the endpoint from the catalogue, and Handle names the flag that adds them.
-	Available func(Call) bool
 	// MaxElements selects the limit of a batch that declares [apispec.Elements]. The default is [Limits.Post].
 	MaxElements func(Limits) int
-	// Reads returns the databases that a request reads. An origin with partial data forwards the request unless it has
-	// them all. Without Reads, the response may depend on any species, and such an origin forwards every request.
-	// A handler that omits an unknown ID from a successful response must report it to [genomedb.Trace.Miss].
-	Reads func(Call) Reads
 	// Uses, if set, returns the kinds of data that a request needs beside genes. The origin refuses a request that names
 	// one which is not loaded, so the handler need not check. A need that shows only while the handler runs goes to
 	// [genomedb.Trace.Need].
@@ -89,20 +73,44 @@ type Endpoint struct {
 	// ExampleProbe, if set, maps the target of an example to another one, which has data if the example has. The origin
 	// then tries that target at start-up.
 	ExampleProbe func(target string) string
+
+	// Deprecated: Use [Uses.Check]. Unserved omits the endpoint from the catalogue of an origin without an upstream.
+	Unserved bool
+	// Deprecated: Use [Uses.Essential]. Needs is the kind of database without which the catalogue omits the endpoint.
+	Needs string
+	// Deprecated: Use [Uses.Check]. If CheckTables returns an [*Error], the catalogue omits the endpoint.
+	CheckTables func(context.Context, *genomedb.Registry) error
+	// Deprecated: Use [Uses.Check] and [Uses.ServerFiles]. If Available returns false, the catalogue omits the endpoint.
+	Available func(Call) bool
+	// Deprecated: Use [Uses.From]. Reads returns the databases of a request, and nil stands for [AllSpecies].
+	Reads func(Call) Reads
+
+	alwaysNamed []Data // the data that each request names, if the catalogue lists the endpoint without it
 }
 
 // Upstream requests a path and query from the upstream server, and decodes its JSON into value. If the status is not
 // 200, it returns an [*Error] with the server's status and message. It is safe for concurrent use.
 type Upstream func(ctx context.Context, target string, value any) error
 
-// Lacks reports whether genome lacks the kind of database that e needs.
-func (e *Endpoint) Lacks(genome *genomedb.Registry) bool {
-	return e.Needs != "" && !slices.ContainsFunc(genome.Databases(), func(d *genomedb.Database) bool {
-		return strings.EqualFold(d.Kind, e.Needs)
-	})
+// Lacks reports whether genome lacks the kind of database that is essential to e.
+func (e *Endpoint) Lacks(genome *genomedb.Registry) bool { return lacksDatabase(genome, e.Needs) }
+
+// Awaits returns a kind of database that genome lacks and e needs although the catalogue lists it, or "".
+func (e *Endpoint) Awaits(genome *genomedb.Registry) string {
+	for _, data := range e.alwaysNamed {
+		if lacksDatabase(genome, data.database()) {
+			return data.database()
+		}
+	}
+	return ""
 }
 
-// HasVariantFiles reports whether the origin has a VCF collection. It suits [Endpoint.Available].
+func lacksDatabase(genome *genomedb.Registry, kind string) bool {
+	isOfKind := func(d *genomedb.Database) bool { return strings.EqualFold(d.Kind, kind) }
+	return kind != "" && !slices.ContainsFunc(genome.Databases(), isOfKind)
+}
+
+// HasVariantFiles reports whether the origin has a VCF collection.
 func HasVariantFiles(c Call) bool { return len(c.VariantFiles) > 0 }
 
 // Examples returns a GET example for each target.

@@ -78,7 +78,7 @@ func module(t *testing.T, root, text string) {
 	}
 	defer resp.Body.Close()
 	if b, err := io.ReadAll(resp.Body); err != nil || string(b) != `{"hello":"world"}` ||
-		resp.Header.Get("Cache-Control") != "public, max-age=3600" {
+		!strings.HasPrefix(resp.Header.Get("Cache-Control"), "public, max-age=86400,") {
 		t.Errorf("pkg/ensembl/README.md: the module returned %s %s, %v, %v", resp.Status, b, resp.Header, err)
 	}
 }

@@ -315,8 +315,8 @@ func (a *attempt) whyDoubtful(gap coverage.Gap) string {
 	switch {
 	case gap.Unusable != "":
 		return gap.Unusable
-	case slices.Contains(gap.Lacking, a.endpoint.Needs):
-		return lacks([]string{a.endpoint.Needs})
+	case slices.Contains(gap.Lacking, coverage.Essential(a.endpoint)):
+		return lacks([]string{coverage.Essential(a.endpoint)})
 	case gap.MayLackIDs():
 		return "'" + gap.Unknown[0] + "' has no result in the local data, which is incomplete"
 	case gap.Failed && anySpecies:

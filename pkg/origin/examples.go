@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/origin/internal/coverage"
 	"mirrornet/pkg/origin/internal/describe"
 	"mirrornet/pkg/origin/internal/examples"
 )
@@ -48,14 +48,11 @@ func (d *dispatcher) tryExamples(
 	s := &state{catalogue: declared, index: index, genome: genome, canaries: map[string]bool{}}
 	ctx, cancel := context.WithTimeout(ctx, examplesTimeout)
 	defer cancel()
-	elsewhere, unserved := map[string][]apispec.Example{}, map[string]bool{}
-	for _, m := range d.cfg.Modules {
-		for _, e := range m.Endpoints {
-			elsewhere[e.Spec.ID] = e.Elsewhere
-			unserved[e.Spec.ID] = d.lacksData(ctx, &e, genome)
-			for _, target := range e.Spec.Canaries {
-				s.canaries[target] = true
-			}
+	unserved := map[string]bool{}
+	for id, e := range d.endpoints {
+		unserved[id] = coverage.IsUnserved(ctx, e, d.cfg.call(genome))
+		for _, target := range e.Spec.Canaries {
+			s.canaries[target] = true
 		}
 	}
 
@@ -68,13 +65,12 @@ func (d *dispatcher) tryExamples(
 		wg.Go(func() {
 			defer func() { <-running }()
 			e := &c.Endpoints[i]
-			fallbacks := fallbacksOf(e.ID, elsewhere[e.ID], values)
+			fallbacks := fallbacksOf(e.ID, d.endpoints[e.ID].Elsewhere, values)
 			d.selectExamples(ctx, s, e, fallbacks)
 			e.Canaries = d.tryCanaries(ctx, s, e, fallbacks)
 
-			needed := ensembl.Endpoint{Needs: describe.Needs(e.ID)}
-			if e.NoData && needed.Lacks(genome) {
-				e.Unavailable = "This endpoint needs the " + needed.Needs + " database, which is not loaded on this server."
+			if kind := d.endpoints[e.ID].Awaits(genome); e.NoData && kind != "" {
+				e.Unavailable = "This endpoint needs the " + kind + " database, which is not loaded on this server."
 			}
 		})
 	}
@@ -114,12 +110,6 @@ func fallbacksOf(id string, declared []apispec.Example, values func() []examples
 			}
 		}
 	}
-}
-
-// lacksData reports whether a database, table or file that e requires is missing. A failed query does not count.
-func (d *dispatcher) lacksData(ctx context.Context, e *ensembl.Endpoint, genome *genomedb.Registry) bool {
-	return e.Unserved || e.Lacks(genome) || (e.Available != nil && !e.Available(d.cfg.call(genome))) ||
-		(e.CheckTables != nil && errors.As(e.CheckTables(ctx, genome), new(*ensembl.Error)))
 }
 
 // selectExamples replaces the examples of e that find no data with fallbacks that do. A 5xx or a replica's 421 says

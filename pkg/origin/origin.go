@@ -20,6 +20,7 @@ import (
 	"mirrornet/pkg/genomedb/refset"
 	"mirrornet/pkg/genomedb/vcf"
 	"mirrornet/pkg/observe"
+	"mirrornet/pkg/origin/internal/coverage"
 	"mirrornet/pkg/origin/internal/describe"
 	"mirrornet/pkg/tracing"
 )
@@ -205,10 +206,11 @@ func Catalogue(cfg Config) (*apispec.Catalogue, error) {
 			if cfg.Upstream != nil { // the upstream may not support streams
 				spec.Formats = slices.DeleteFunc(slices.Clone(spec.Formats), e.Spec.Streams)
 			}
-			if e.Available != nil && len(cfg.VariantFiles) > 0 { // a changed tag invalidates the edges' cached responses
+			readsFiles := coverage.ReadsServerFiles(&e) // a changed tag invalidates the edges' cached responses
+			if readsFiles && len(cfg.VariantFiles) > 0 {
 				spec.Tags = append(slices.Clone(spec.Tags), "files:"+cfg.VariantFiles.Version())
 			}
-			if e.Available != nil && len(cfg.ReferenceSets) > 0 {
+			if readsFiles && len(cfg.ReferenceSets) > 0 {
 				spec.Tags = append(slices.Clone(spec.Tags), "references:"+cfg.ReferenceSets.Version())
 			}
 			if cfg.Upstream != nil {

@@ -10,9 +10,9 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/origin/internal/coverage"
 )
 
 // describePublished returns the catalogue's description of a signed folder or replica. For other data it returns nil.
@@ -97,12 +97,12 @@ func misdirected(absent *genomedb.AbsentError) *ensembl.Error {
 // request. sure is false if the request may read other databases too, because it names no species.
 func checkDeclaredReads(e *ensembl.Endpoint, call ensembl.Call) (sure bool, err error) {
 	species, named := call.Genome.Resolve(call.Path["species"])
-	if e.Reads == nil || !named {
+	if coverage.ReadsAllSpecies(e) || !named {
 		return false, nil
 	}
-	reads := e.Reads(call)
+	reads := coverage.ReadsOf(e, call)
 
-	for _, kind := range slices.Concat([]string{"core", e.Needs, batch.Option(call, "db_type")}, reads.Species) {
+	for _, kind := range slices.Concat([]string{"core"}, reads.Species) {
 		db, exists := species.Database(kind)
 		if exists && !db.Held() {
 			return true, &genomedb.AbsentError{Database: db.Name}

@@ -1,4 +1,4 @@
-// Package all lists the API modules. A new module needs one line in [Modules].
+// Package all lists the API modules. pkg/ensembl/README.md tells how to add one.
 package all
 
 import (

@@ -32,13 +32,13 @@ var (
 
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
-	return ensembl.Module{Name: "archive", Endpoints: []ensembl.Endpoint{
-		{Spec: getID, Handle: handleGet, Reads: ensembl.ReadsCore, Answer: record{},
+	return ensembl.NewModule("archive", []ensembl.Endpoint{
+		{Spec: getID, Handle: handleGet, Uses: ensembl.Uses{From: ensembl.Dumps}.Always, Answer: record{},
 			Elsewhere: slices.Concat(ensembl.Examples(apispec.JSON, "/archive/id/ENSG00000054598",
 				"/archive/id/ENSG00000054598.4"), ensembl.Examples(apispec.XML, "/archive/id/ENSP00000370275"))},
-		{Spec: postID, Handle: handlePost, Reads: ensembl.ReadsCore, Answer: new([]record),
+		{Spec: postID, Handle: handlePost, Uses: ensembl.Uses{From: ensembl.Dumps}.Always, Answer: new([]record),
 			Elsewhere: ensembl.Batch("/archive/id", `{"id": ["ENSG00000176515", "ENSG00000137273"]}`)},
-	}}
+	})
 }
 
 var (

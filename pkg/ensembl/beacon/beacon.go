@@ -5,6 +5,7 @@
 package beacon
 
 import (
+	"context"
 	"slices"
 
 	"mirrornet/pkg/apispec"
@@ -70,17 +71,18 @@ func Module(sources ...*scores.Source) ensembl.Module {
 		get.Tags, post.Tags = append(get.Tags, version), append(post.Tags, version)
 	}
 
-	available := func(c ensembl.Call) bool {
+	check := func(_ context.Context, c ensembl.Call) error {
 		_, _, err := databases(c)
-		return err == nil
+		return err
 	}
-	return ensembl.Module{Name: "beacon", Endpoints: []ensembl.Endpoint{
-		{Spec: info, Handle: describe, Available: available, Answer: beaconInfo{}},
-		{Spec: get, Handle: m.query, Available: available, Answer: beaconResponse{},
-			Uses: ensembl.Naming(datakind.Variation)},
-		{Spec: post, Handle: m.query, Available: available, Answer: beaconResponse{},
-			Uses: ensembl.Naming(datakind.Variation)},
-	}}
+	uses := func(data ...ensembl.Data) func(ensembl.Call) ensembl.Uses {
+		return ensembl.Uses{Named: data, Check: check, ServerFiles: true}.Always
+	}
+	return ensembl.NewModule("beacon", []ensembl.Endpoint{
+		{Spec: info, Handle: describe, Uses: uses(), Answer: beaconInfo{}},
+		{Spec: get, Handle: m.query, Uses: uses(datakind.Variation), Answer: beaconResponse{}},
+		{Spec: post, Handle: m.query, Uses: uses(datakind.Variation), Answer: beaconResponse{}},
+	})
 }
 
 func declare(id, method, path, summary string) apispec.Endpoint {

@@ -18,11 +18,11 @@ import (
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
 	m := new(module)
-	out := ensembl.Module{Name: "ga4gh"}
+	var endpoints []ensembl.Endpoint
 	for _, d := range slices.Concat(collectionEndpoints, databaseEndpoints, referenceEndpoints) {
-		out.Endpoints = append(out.Endpoints, m.endpoint(d))
+		endpoints = append(endpoints, m.endpoint(d))
 	}
-	return out
+	return ensembl.NewModule("ga4gh", endpoints)
 }
 
 // declaration describes an endpoint. A path with {id} is a GET, and any other path is a POST search.
@@ -52,9 +52,10 @@ func (m *module) endpoint(d declaration) ensembl.Endpoint {
 		s.Method, s.Params = "POST", nil
 		s.Body = &apispec.Body{Safe: true, Fields: append(slices.Clone(d.params), size, token)}
 	}
+
+	check := func(_ context.Context, c ensembl.Call) error { return d.need(c) }
 	return ensembl.Endpoint{Spec: s, Answer: d.response, Elsewhere: d.examples(d.elsewhere),
-		Uses:      ensembl.Naming(d.data...),
-		Available: func(c ensembl.Call) bool { return d.need(c) == nil },
+		Uses: ensembl.Uses{Named: d.data, Check: check, ServerFiles: true}.Always,
 		Handle: func(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 			if err := d.need(c); err != nil {
 				return ensembl.Answer{}, err

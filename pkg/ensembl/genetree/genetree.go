@@ -32,17 +32,17 @@ type view struct {
 
 // Module returns the gene tree and CAFE endpoints.
 func Module() ensembl.Module {
-	m, searches := ensembl.Module{Name: "genetree"}, allSearches()
+	var endpoints []ensembl.Endpoint
 	for _, v := range []view{treeView(), cafeView()} {
-		for _, s := range searches {
-			m.Endpoints = append(m.Endpoints, endpoint(v, s))
+		for _, s := range allSearches() {
+			endpoints = append(endpoints, endpoint(v, s))
 		}
 	}
-	return m
+	return ensembl.NewModule("genetree", endpoints)
 }
 
 func endpoint(v view, s search) ensembl.Endpoint {
-	e := ensembl.Endpoint{Answer: v.answer, Needs: "compara", Spec: apispec.Endpoint{
+	e := ensembl.Endpoint{Answer: v.answer, Spec: apispec.Endpoint{
 		ID: v.spec.ID + s.id, Group: member.Group, Method: "GET", Path: v.spec.Path + s.path,
 		Summary: v.spec.Summary + s.summary, Description: v.spec.Description,
 		Params:  slices.Concat(s.params, v.spec.Params, []apispec.Param{member.Compara}),

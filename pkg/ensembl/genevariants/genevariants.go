@@ -33,18 +33,16 @@ const (
 func Module() ensembl.Module {
 	m := &module{}
 
-	return ensembl.Module{Name: "genevariants", Endpoints: []ensembl.Endpoint{{
+	return ensembl.NewModule("genevariants", []ensembl.Endpoint{{
 		Spec:         declaration,
 		Handle:       m.serveLocal,
 		Answer:       table{},
-		Uses:         ensembl.Naming(datakind.Variation),
-		Needs:        "variation",
-		Reads:        ensembl.Reads{Species: []string{"variation"}, FromFiles: true}.Always,
+		Uses:         ensembl.Requiring(datakind.Variation, ensembl.Files).Always,
 		Substitute:   serveFromUpstream,
 		Mistaken:     "gene not found for ", // by /variation/:species/:id
 		TakesInputOf: []string{"lookup", "overlap"},
 		Elsewhere:    ensembl.Examples(apispec.JSON, "/variation/human/gene/ENSG00000176515"),
-	}}}
+	}})
 }
 
 var declaration = apispec.Endpoint{

@@ -37,7 +37,7 @@ func Module() ensembl.Module {
 		return apispec.Param{Name: name, In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
 			Description: "Include " + what}
 	}
-	return ensembl.Module{Name: "haplotypes", Endpoints: []ensembl.Endpoint{{
+	return ensembl.NewModule("haplotypes", []ensembl.Endpoint{{
 		Spec: apispec.Endpoint{ID: "transcript_haplotypes_get", Group: "Transcript Haplotypes", Method: "GET",
 			Path: "/transcript_haplotypes/{species}/{id}", Aliases: []string{"/transcript_haplotypes/{species}/{id}/{rest}"},
 			Summary: "List a transcript's coding and protein haplotypes in phased genotypes",
@@ -49,10 +49,9 @@ func Module() ensembl.Module {
 			Formats:   []string{apispec.JSON, apispec.XML, apispec.JSONP, apispec.HTML},
 			Freshness: spec.PerRelease, Tags: []string{"haplotypes", "species:{species}"},
 			Examples: ensembl.Examples(apispec.JSON, "/transcript_haplotypes/homo_sapiens/ENST00000288602")},
-		Handle: m.get, Reads: ensembl.ReadsVariation, Uses: ensembl.Naming(datakind.Variation, datakind.DNA),
-		Answer: transcriptHaplotypes{}, Needs: "variation", Available: ensembl.HasVariantFiles,
+		Handle: m.get, Uses: spec.UsesCollections(datakind.Variation, datakind.DNA), Answer: transcriptHaplotypes{},
 		Elsewhere: ensembl.Examples(apispec.JSON, "/transcript_haplotypes/homo_sapiens/ENST00000314040"),
-	}}}
+	}})
 }
 
 func (m *module) get(ctx context.Context, c ensembl.Call) (a ensembl.Answer, err error) {

@@ -28,8 +28,8 @@ func Module() ensembl.Module {
 	bySymbol := endpoint("homology_symbol", "symbol", "BRCA2", "AL033381.1", member.Symbol, member.ExternalDB)
 	bySymbol.Spec.Summary = "List the homologues of a gene by symbol"
 	bySymbol.Handle = serveSymbol
-	return ensembl.Module{Name: "homology", Endpoints: []ensembl.Endpoint{
-		member.Requiring(compara.Homologies, byID), member.Requiring(compara.Homologies, bySymbol)}}
+	return ensembl.NewModule("homology", []ensembl.Endpoint{
+		member.Requiring(compara.Homologies, byID), member.Requiring(compara.Homologies, bySymbol)})
 }
 
 // endpoint declares the search by key. example is a human gene, and fallback is one in the Perl server's test data.
@@ -59,7 +59,6 @@ func endpoint(id, key, example, fallback string, params ...apispec.Param) ensemb
 		},
 		Elsewhere: fallbacks,
 		Answer:    ensembl.Either{homologyList{}, condensedHomologyList{}},
-		Needs:     "compara",
 	}
 }
 

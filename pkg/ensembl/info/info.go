@@ -3,6 +3,7 @@ package info
 
 import (
 	"context"
+	"slices"
 	"strconv"
 
 	"mirrornet/pkg/apispec"
@@ -27,15 +28,8 @@ var species = spec.Path("species", "Species name or alias", "homo_sapiens", "hum
 
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
-	m := ensembl.Module{Name: "info"}
-	m.Endpoints = append(m.Endpoints, service()...)
-	m.Endpoints = append(m.Endpoints, contentEndpoints()...)
-	m.Endpoints = append(m.Endpoints, assembly()...)
-	m.Endpoints = append(m.Endpoints, biotypes()...)
-	m.Endpoints = append(m.Endpoints, comparaEndpoints()...)
-	m.Endpoints = append(m.Endpoints, genomes()...)
-	m.Endpoints = append(m.Endpoints, variation()...)
-	return m
+	return ensembl.NewModule("info", slices.Concat(
+		service(), contentEndpoints(), assembly(), biotypes(), comparaEndpoints(), genomes(), variation()))
 }
 
 type handle = func(context.Context, ensembl.Call) (ensembl.Answer, error)
@@ -56,6 +50,8 @@ var usesByID = map[string]func(ensembl.Call) ensembl.Uses{
 	"info_assembly_region": usesBands,
 	"info_external_dbs":    ensembl.Naming(datakind.Xrefs),
 
+	"info_compara_methods":           ensembl.Naming(datakind.Compara),
+	"info_compara_species_sets":      ensembl.Naming(datakind.Compara),
 	"info_variation":                 ensembl.Naming(datakind.Variation),
 	"info_variation_populations":     ensembl.Naming(datakind.Variation),
 	"info_variation_population_name": ensembl.Naming(datakind.Variation),

@@ -25,28 +25,24 @@ type module struct {
 func Module() ensembl.Module {
 	m := &module{genotypes: new(memory.LRU[any])}
 	endpoints := []ensembl.Endpoint{
-		{Spec: getWindow, Handle: m.window, Reads: ensembl.ReadsVariation,
-			Answer: ensembl.Either{[]linkedPair{}, []linkedVariant{}},
+		{Spec: getWindow, Handle: m.window, Answer: ensembl.Either{[]linkedPair{}, []linkedVariant{}},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/ld/human/rs1042779/"+humanPopulation+"?window_size=50",
 				"/ld/human/rs1333047/"+testPopulation, "/ld/human/rs1333047/"+testPopulation+"?attribs=1")},
-		{Spec: getPairwise, Handle: m.pairwise, Reads: ensembl.ReadsVariation,
-			Answer: []linkedPair{}, Elsewhere: ensembl.Examples(apispec.JSON,
-				"/ld/human/pairwise/rs6792369/rs1042779", "/ld/human/pairwise/rs1333047/rs1333049")},
-		{Spec: getRegion, Handle: m.region, Reads: ensembl.ReadsVariation,
-			Answer: []linkedPair{}, Elsewhere: ensembl.Examples(apispec.JSON,
-				"/ld/human/region/6:25837556..25843455/"+humanPopulation, "/ld/human/region/6:31066000..31070000/"+testPopulation)},
+		{Spec: getPairwise, Handle: m.pairwise, Answer: []linkedPair{}, Elsewhere: ensembl.Examples(apispec.JSON,
+			"/ld/human/pairwise/rs6792369/rs1042779", "/ld/human/pairwise/rs1333047/rs1333049")},
+		{Spec: getRegion, Handle: m.region, Answer: []linkedPair{}, Elsewhere: ensembl.Examples(apispec.JSON,
+			"/ld/human/region/6:25837556..25843455/"+humanPopulation, "/ld/human/region/6:31066000..31070000/"+testPopulation)},
 	}
 	for i := range endpoints {
 		e := &endpoints[i]
-		e.Needs, e.Available = "variation", ensembl.HasVariantFiles
-		e.Uses = ensembl.Naming(datakind.Variation)
+		e.Uses = spec.UsesCollections(datakind.Variation)
 		e.Spec.Group = "Linkage Disequilibrium"
 		e.Spec.Method = "GET"
 		e.Spec.Freshness = spec.PerRelease
 		e.Spec.Formats = []string{apispec.JSON, apispec.XML, apispec.JSONP, apispec.HTML}
 		e.Spec.Tags = []string{"ld", "species:{species}"}
 	}
-	return ensembl.Module{Name: "ld", Endpoints: endpoints}
+	return ensembl.NewModule("ld", endpoints)
 }
 
 func segment(name, description, example string) apispec.Param {

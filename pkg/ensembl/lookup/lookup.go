@@ -41,19 +41,19 @@ var (
 
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
-	return ensembl.Module{Name: "lookup", Endpoints: []ensembl.Endpoint{
-		{Spec: getID, Handle: serveGetID, Reads: reads, Uses: idUses, Answer: entry{}, Elsewhere: slices.Concat(
+	return ensembl.NewModule("lookup", []ensembl.Endpoint{
+		{Spec: getID, Handle: serveGetID, Uses: idUses, Answer: entry{}, Elsewhere: slices.Concat(
 			ensembl.Examples(apispec.JSON, "/lookup/id/ENSG00000176515?expand=1", "/lookup/id/ENST00000314040",
 				"/lookup/id/ENSP00000320396"),
 			ensembl.Examples(apispec.XML, "/lookup/id/ENSG00000176515?db_type=core;format=condensed"))},
-		{Spec: postID, Handle: servePostID, Reads: reads, Uses: idUses, Answer: map[string]*entry{},
+		{Spec: postID, Handle: servePostID, Uses: idUses, Answer: map[string]*entry{},
 			Elsewhere: ensembl.Batch("/lookup/id", `{"ids": ["ENSG00000176515", "ENST00000314040"]}`)},
-		{Spec: getSymbol, Handle: serveGetSymbol, Reads: reads, Uses: symbolUses, Answer: entry{}, Elsewhere: slices.Concat(
+		{Spec: getSymbol, Handle: serveGetSymbol, Uses: symbolUses, Answer: entry{}, Elsewhere: slices.Concat(
 			ensembl.Examples(apispec.JSON, "/lookup/symbol/homo_sapiens/FOXC1?expand=1"),
 			ensembl.Examples(apispec.XML, "/lookup/symbol/homo_sapiens/FOXC1?format=condensed"))},
-		{Spec: postSymbol, Handle: servePostSymbol, Reads: reads, Uses: symbolUses, Answer: map[string]*entry{},
+		{Spec: postSymbol, Handle: servePostSymbol, Uses: symbolUses, Answer: map[string]*entry{},
 			Elsewhere: ensembl.Batch("/lookup/symbol/homo_sapiens", `{"symbols": ["FOXC1", "FOXF2"]}`)},
-	}}
+	})
 }
 
 var (

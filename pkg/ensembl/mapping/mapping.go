@@ -37,18 +37,18 @@ var (
 
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
-	return ensembl.Module{Name: "mapping", Endpoints: []ensembl.Endpoint{
-		{Spec: regions, Handle: mapRegion, Reads: regionReads,
-			Answer: mappings[conversion]{}},
-		{Spec: cds, Handle: mapCDS, Reads: ensembl.ReadsGenes,
+	usesGenes := ensembl.Uses{From: ensembl.Files}.Always
+	return ensembl.NewModule("mapping", []ensembl.Endpoint{
+		{Spec: regions, Handle: mapRegion, Uses: regionUses, Answer: mappings[conversion]{}},
+		{Spec: cds, Handle: mapCDS, Uses: usesGenes,
 			Answer:    ensembl.Either{mappings[*place]{}, mappings[pair]{}},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/map/cds/ENST00000314040/1..1000")},
-		{Spec: cdna, Handle: mapCDNA, Reads: ensembl.ReadsGenes,
+		{Spec: cdna, Handle: mapCDNA, Uses: usesGenes,
 			Answer:    ensembl.Either{mappings[*place]{}, mappings[pair]{}},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/map/cdna/ENST00000314040/100..300")},
-		{Spec: translation, Handle: mapTranslation, Reads: ensembl.ReadsGenes, Answer: mappings[*place]{},
+		{Spec: translation, Handle: mapTranslation, Uses: usesGenes, Answer: mappings[*place]{},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/map/translation/ENSP00000320396/1..20")},
-	}}
+	})
 }
 
 var (

@@ -54,19 +54,22 @@ func systemsOf(c ensembl.Call) (source, destination assembly.System) {
 	return source, destination
 }
 
-// regionReads is [ensembl.Endpoint.Reads]. A request that the chain files answer needs no dump.
-func regionReads(c ensembl.Call) ensembl.Reads {
+// regionUses is [ensembl.Endpoint.Uses]. A request that the chain files answer needs no dump.
+func regionUses(c ensembl.Call) ensembl.Uses {
 	owner, loaded := c.Genome.Resolve(c.Path["species"])
 	if !loaded {
-		return ensembl.Reads{}
+		return ensembl.Uses{From: ensembl.Dumps}
 	}
 	if _, hasChains := owner.Chains(); !hasChains {
-		return ensembl.Reads{}
+		return ensembl.Uses{From: ensembl.Dumps}
 	}
 
 	// The assemblies are read once, and stay with their databases.
 	liftover, err := assembly.LiftoverOf(context.Background(), owner)
-	return ensembl.Reads{FromFiles: err == nil && liftover.UsesChains(systemsOf(c))}
+	if err == nil && liftover.UsesChains(systemsOf(c)) {
+		return ensembl.Uses{From: ensembl.Files}
+	}
+	return ensembl.Uses{From: ensembl.Dumps}
 }
 
 // originalOf returns the bases of s that a converted part comes from.

@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/ontology"
+	"mirrornet/pkg/internal/datakind"
 )
 
 const group = "Ontologies and Taxonomy"
@@ -44,9 +45,9 @@ func Module() ensembl.Module {
 			e.Examples = append(e.Examples, apispec.Example{Target: x, ContentType: apispec.JSON})
 		}
 		return ensembl.Endpoint{Spec: e, Handle: h, Answer: answer,
-			Reads: ensembl.Reads{Shared: []string{"ontology"}}.Always}
+			Uses: ensembl.Uses{Named: []ensembl.Data{datakind.Ontology}, From: ensembl.Dumps}.Always}
 	}
-	return ensembl.Module{Name: "ontology", Endpoints: []ensembl.Endpoint{
+	return ensembl.NewModule("ontology", []ensembl.Endpoint{
 		get("ontology_id", "/ontology/id/{id}", "Look up an ontology term by accession", byID, entry{},
 			[]string{"/ontology/id/SO:0000704?content-type=application/json"},
 			[]string{"/ontology/id/SO:0000704", "/ontology/id/SO:0000704?relation=is_a"}, pathID, relation, simple),
@@ -62,7 +63,7 @@ func Module() ensembl.Module {
 			"List the terms above a term (despite the path, as in Ensembl's own server)", descendants, []entry{}, nil,
 			[]string{"/ontology/descendants/SO:0001217", "/ontology/descendants/SO:0001217?closest_terms=1"}, pathID,
 			closest, only, subset, zero),
-	}}
+	})
 }
 
 type handle = func(context.Context, ensembl.Call) (ensembl.Answer, error)

@@ -37,25 +37,22 @@ var (
 
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
-	return ensembl.Module{Name: "phenotype", Endpoints: []ensembl.Endpoint{
-		{Spec: getAccession, Handle: serveAccession, Reads: accessionReads, Uses: uses, Needs: "variation",
-			Answer: new([]association),
+	return ensembl.NewModule("phenotype", []ensembl.Endpoint{
+		{Spec: getAccession, Handle: serveAccession, Uses: uses, Answer: new([]association),
 			Elsewhere: ensembl.Examples(apispec.JSON,
 				"/phenotype/accession/homo_sapiens/Orphanet:15",
 				"/phenotype/accession/homo_sapiens/Orphanet:101934?include_children=1")},
-		{Spec: getGene, Handle: serveGene, Reads: ensembl.ReadsVariation, Uses: uses,
-			Needs: "variation", Answer: []association{}, Elsewhere: slices.Concat(
-				ensembl.Examples(apispec.JSON, "/phenotype/gene/homo_sapiens/FOXF2?include_associated=1",
-					"/phenotype/gene/homo_sapiens/ENSG00000137273?include_overlap=1"),
-				ensembl.Examples(apispec.XML, "/phenotype/gene/homo_sapiens/FOXF2"))},
-		{Spec: getRegion, Handle: serveRegion, Reads: ensembl.ReadsVariation, Uses: uses,
-			Needs: "variation", Answer: []object{}, Elsewhere: ensembl.Examples(apispec.JSON,
-				"/phenotype/region/homo_sapiens/13:86442400-86442410?feature_type=Variation",
-				"/phenotype/region/homo_sapiens/6:1312000-1315000?only_phenotypes=1")},
-		{Spec: getTerm, Handle: serveTerm, Reads: termReads, Uses: uses, Needs: "variation", Answer: new([]association),
+		{Spec: getGene, Handle: serveGene, Uses: uses, Answer: []association{}, Elsewhere: slices.Concat(
+			ensembl.Examples(apispec.JSON, "/phenotype/gene/homo_sapiens/FOXF2?include_associated=1",
+				"/phenotype/gene/homo_sapiens/ENSG00000137273?include_overlap=1"),
+			ensembl.Examples(apispec.XML, "/phenotype/gene/homo_sapiens/FOXF2"))},
+		{Spec: getRegion, Handle: serveRegion, Uses: uses, Answer: []object{}, Elsewhere: ensembl.Examples(apispec.JSON,
+			"/phenotype/region/homo_sapiens/13:86442400-86442410?feature_type=Variation",
+			"/phenotype/region/homo_sapiens/6:1312000-1315000?only_phenotypes=1")},
+		{Spec: getTerm, Handle: serveTerm, Uses: uses, Answer: new([]association),
 			Elsewhere: ensembl.Examples(apispec.JSON,
 				"/phenotype/term/homo_sapiens/Brugada%20syndrome", "/phenotype/term/homo_sapiens/Brugada%20syndrome?source=DGVa")},
-	}}
+	})
 }
 
 var (
@@ -113,7 +110,13 @@ var (
 var types = []string{"Gene", "QTL", "RegulatoryFeature", "StructuralVariation", "SupportingStructuralVariation",
 	"Variation"}
 
-var uses = ensembl.Naming(datakind.Phenotypes)
+// uses returns the data of a request. The ontology gives the accession of a term's name, and a term's children.
+func uses(c ensembl.Call) ensembl.Uses {
+	u := ensembl.Requiring(datakind.Phenotypes, ensembl.Dumps)
+	wantsChildren := c.Endpoint.ID == getAccession.ID && c.Query.Bool("include_children")
+	u.NameIf(c.Endpoint.ID == getTerm.ID || wantsChildren, datakind.Ontology)
+	return u
+}
 
 func finderOf(c ensembl.Call) *feature.Finder {
 	return &feature.Finder{Genome: c.Genome}

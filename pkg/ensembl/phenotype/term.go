@@ -119,16 +119,3 @@ func annotated(ctx context.Context, c ensembl.Call, accessions []string) (ensemb
 		})
 	}), nil
 }
-
-// termReads returns the databases of a search in the ontology.
-func termReads(ensembl.Call) ensembl.Reads {
-	return ensembl.Reads{Species: []string{"variation"}, Shared: []string{"ontology"}}
-}
-
-// accessionReads returns the databases of a request by accession. Only the term's children come from the ontology.
-func accessionReads(c ensembl.Call) ensembl.Reads {
-	if c.Query.Bool("include_children") {
-		return termReads(c)
-	}
-	return ensembl.ReadsVariation(c)
-}

@@ -15,14 +15,13 @@ import (
 
 // Module returns the module's endpoint.
 func Module() ensembl.Module {
-	return ensembl.Module{Name: "regulation", Endpoints: []ensembl.Endpoint{{
-		Spec: getMatrix, Handle: matrix, Reads: ensembl.Reads{Species: []string{"funcgen"}}.Always,
-		Uses:  ensembl.Naming(datakind.Regulation),
-		Needs: "funcgen", Answer: profile{}, Elsewhere: slices.Concat(
+	return ensembl.NewModule("regulation", []ensembl.Endpoint{{
+		Spec: getMatrix, Handle: matrix, Uses: ensembl.Requiring(datakind.Regulation, ensembl.Dumps).Always,
+		Answer: profile{}, Elsewhere: slices.Concat(
 			ensembl.Examples(apispec.JSON, "/species/homo_sapiens/binding_matrix/ENSPFM0001",
 				"/species/homo_sapiens/binding_matrix/ENSPFM0001?unit=bits"),
 			ensembl.Examples(apispec.XML, "/species/homo_sapiens/binding_matrix/ENSPFM0001")),
-	}}}
+	}})
 }
 
 var getMatrix = apispec.Endpoint{

@@ -33,15 +33,15 @@ const (
 
 // Module returns the module's endpoint.
 func Module() ensembl.Module {
-	return ensembl.Module{Name: "search", Endpoints: []ensembl.Endpoint{{
+	return ensembl.NewModule("search", []ensembl.Endpoint{{
 		Spec:         declaration,
 		Handle:       serveLocal,
 		Answer:       searchResponse{},
-		Reads:        ensembl.ReadsGenes,
+		Uses:         ensembl.Uses{From: ensembl.Files}.Always,
 		Substitute:   serveFromUpstream,
 		TakesInputOf: []string{"lookup", "variant_recoder", "variation", "vep", "xrefs"},
 		ExampleProbe: exampleProbe,
-	}}}
+	}})
 }
 
 var declaration = apispec.Endpoint{

@@ -55,23 +55,23 @@ var (
 
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
-	return ensembl.Module{Name: "sequence", Endpoints: []ensembl.Endpoint{
-		{Spec: getID, Handle: serveGetID, Reads: reads, Uses: usesDNA,
+	return ensembl.NewModule("sequence", []ensembl.Endpoint{
+		{Spec: getID, Handle: serveGetID, Uses: uses,
 			Answer: ensembl.Either{idValue{}, []idValue{}}, Elsewhere: slices.Concat(
 				ensembl.Examples(apispec.Plain, "/sequence/id/ENSE00001271861"),
 				ensembl.Examples(apispec.FASTA, "/sequence/id/ENST00000314040?type=cdna", "/sequence/id/ENST00000314040?type=cds"),
 				ensembl.Examples(apispec.JSON, "/sequence/id/ENSP00000320396"),
 				ensembl.Examples(SeqXML, "/sequence/id/ENSG00000112699?multiple_sequences=1;type=protein"))},
-		{Spec: postID, Handle: servePostID, Reads: reads, Uses: usesDNA, MaxElements: maxElements, Answer: []idValue{},
+		{Spec: postID, Handle: servePostID, Uses: uses, MaxElements: maxElements, Answer: []idValue{},
 			Elsewhere: ensembl.Batch("/sequence/id", `{"ids": ["ENSE00001271861", "ENSG00000238438"]}`)},
-		{Spec: getRegion, Handle: serveGetRegion, Reads: reads, Uses: usesDNA, Answer: regionValue{}, Elsewhere: slices.Concat(
+		{Spec: getRegion, Handle: serveGetRegion, Uses: uses, Answer: regionValue{}, Elsewhere: slices.Concat(
 			ensembl.Examples(apispec.Plain, "/sequence/region/human/6:1000000..1000100:1"),
 			ensembl.Examples(apispec.FASTA, "/sequence/region/human/6:1000000..1000100:1?expand_3prime=60;expand_5prime=60",
 				"/sequence/region/human/6:1080164..1080464:-1?mask=soft"),
 			ensembl.Examples(apispec.JSON, "/sequence/region/human/6:1000000..1000100:1"))},
-		{Spec: postRegion, Handle: servePostRegion, Reads: reads, Uses: usesDNA, MaxElements: maxElements, Answer: []regionValue{},
+		{Spec: postRegion, Handle: servePostRegion, Uses: uses, MaxElements: maxElements, Answer: []regionValue{},
 			Elsewhere: ensembl.Batch("/sequence/region/human", `{"regions": ["6:1000000..1000100:1", "6:1507557..1507851:1"]}`)},
-	}}
+	})
 }
 
 var (
@@ -294,10 +294,11 @@ func collect(
 	return answer(ctx, c, all, true, tags...)
 }
 
-// reads returns the databases of a request. Annotation files have no repeats to mask, and only one coordinate system.
-func reads(c ensembl.Call) ensembl.Reads {
-	return ensembl.Reads{FromFiles: !batch.Flag(c, "mask") && !c.Query.Has("coord_system")}
+// uses leaves out the repeats, because only a genomic sequence is masked.
+func uses(c ensembl.Call) ensembl.Uses {
+	u := ensembl.Uses{Named: []ensembl.Data{datakind.DNA}, From: ensembl.Files}
+	if batch.Flag(c, "mask") || c.Query.Has("coord_system") { // files have no repeats, and one coordinate system
+		u.From = ensembl.Dumps
+	}
+	return u
 }
-
-// usesDNA leaves out the repeats, because only a genomic sequence is masked.
-var usesDNA = ensembl.Naming(datakind.DNA)

@@ -79,11 +79,11 @@ var tables = []*table{
 
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
-	m := ensembl.Module{Name: "table"}
+	var endpoints []ensembl.Endpoint
 	for _, t := range tables {
-		m.Endpoints = append(m.Endpoints, t.get(), t.post())
+		endpoints = append(endpoints, t.get(), t.post())
 	}
-	return m
+	return ensembl.NewModule("table", endpoints)
 }
 
 var (
@@ -161,7 +161,7 @@ func (t *table) endpoint(fixed []column) ensembl.Endpoint {
 			Formats:   formats,
 			Freshness: spec.PerRelease, Tags: []string{"table", "species:{species}"},
 		},
-		Handle: t.handle, Reads: ensembl.ReadsGenes, Uses: t.uses, Substitute: explainAbsence,
+		Handle: t.handle, Uses: t.uses, Substitute: explainAbsence,
 	}
 }
 

@@ -8,7 +8,8 @@ import (
 )
 
 // uses returns the data that a request's table, filters and columns need. A default column is no reason to refuse.
-func (t *table) uses(c ensembl.Call) (u ensembl.Uses) {
+func (t *table) uses(c ensembl.Call) ensembl.Uses {
+	u := ensembl.Uses{From: ensembl.Files}
 	var r request
 	if r.readOptions(c) != nil { // the handler reports it
 		return u

@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/taxonomy"
+	"mirrornet/pkg/internal/datakind"
 )
 
 const group = "Ontologies and Taxonomy"
@@ -35,9 +36,9 @@ func Module() ensembl.Module {
 		for _, x := range examples {
 			e.Examples = append(e.Examples, apispec.Example{Target: x, ContentType: apispec.JSON})
 		}
-		return ensembl.Endpoint{Spec: e, Handle: h, Answer: answer}
+		return ensembl.Endpoint{Spec: e, Handle: h, Answer: answer, Uses: ensembl.Naming(datakind.Compara)}
 	}
-	return ensembl.Module{Name: "taxonomy", Endpoints: []ensembl.Endpoint{
+	return ensembl.NewModule("taxonomy", []ensembl.Endpoint{
 		get("taxonomy_id", "/taxonomy/id/{id}", "Look up a taxon by ID or name", byID, entry{},
 			[]apispec.Param{pathID, simple},
 			[]string{"/taxonomy/id/9606?content-type=application/json"}, "/taxonomy/id/9606",
@@ -48,7 +49,7 @@ func Module() ensembl.Module {
 		get("taxonomy_classification", "/taxonomy/classification/{id}", "Get the lineage of a taxon", classification,
 			[]entry{}, []apispec.Param{pathID}, nil,
 			"/taxonomy/classification/9606", "/taxonomy/classification/Homo%20sapiens"),
-	}}
+	})
 }
 
 type handle = func(context.Context, ensembl.Call) (ensembl.Answer, error)

@@ -9,10 +9,6 @@ import (
 	model "mirrornet/pkg/genomedb/variation"
 )
 
-// withOrWithoutFiles is the Available of an endpoint that reads VCF collections if there are any. Because it is set,
-// the edges fetch new responses when the files change.
-func withOrWithoutFiles(ensembl.Call) bool { return true }
-
 // collections returns a reader for the VCF collections of r's species, or nil if there are none.
 func (m *module) collections(c ensembl.Call, r *model.Reader) *cohort.Reader {
 	species, ok := c.Genome.Resolve(c.Path["species"])

@@ -31,26 +31,21 @@ var (
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
 	m := &module{cohorts: new(memory.LRU[any])}
-	return ensembl.Module{Name: "variation", Endpoints: []ensembl.Endpoint{
-		{Spec: getID, Handle: m.getID, Reads: idReads, Uses: idUses,
-			Available: withOrWithoutFiles,
-			Needs:     "variation", Answer: ensembl.Either{variant{}, structural{}},
+	usesCitations := ensembl.Requiring(datakind.Citations, ensembl.Dumps).Always
+	return ensembl.NewModule("variation", []ensembl.Endpoint{
+		{Spec: getID, Handle: m.getID, Uses: idUses, Answer: ensembl.Either{variant{}, structural{}},
 			Elsewhere: ensembl.Examples(apispec.JSON,
 				"/variation/human/rs2299222", "/variation/human/rs2299222?genotypes=1",
 				"/variation/human/rs2299222?genotyping_chips=1",
 				"/variation/human/rs2299222?phenotypes=1", "/variation/human/rs2299222?pops=1",
 				"/variation/human/rs7698608?population_genotypes=1")},
-		{Spec: postIDs, Handle: m.postIDs, Reads: idReads, Uses: idUses,
-			Needs: "variation", Answer: map[string]summary{},
-			Available: withOrWithoutFiles,
+		{Spec: postIDs, Handle: m.postIDs, Uses: idUses, Answer: map[string]summary{},
 			Elsewhere: ensembl.Batch("/variation/homo_sapiens", `{"ids": ["rs142276873", "COSM946275", "esv93078"]}`)},
-		{Spec: getPMID, Handle: m.getPMID, Reads: ensembl.ReadsVariation, Uses: ensembl.Naming(datakind.Citations),
-			Needs: "variation", Answer: []variant{},
+		{Spec: getPMID, Handle: m.getPMID, Uses: usesCitations, Answer: []variant{},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/variation/human/pmid/22779046")},
-		{Spec: getPMCID, Handle: m.getPMCID, Reads: ensembl.ReadsVariation, Uses: ensembl.Naming(datakind.Citations),
-			Needs: "variation", Answer: []variant{},
+		{Spec: getPMCID, Handle: m.getPMCID, Uses: usesCitations, Answer: []variant{},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/variation/human/pmcid/PMC3392070")},
-	}}
+	})
 }
 
 var (
@@ -126,13 +121,9 @@ func (m *module) open(ctx context.Context, c ensembl.Call) (*model.Reader, error
 
 func tags(r *model.Reader) []string { return []string{"species:" + r.DB.Owner} }
 
-// idReads returns the databases of a request by ID. A VCF file that has the ID is its source.
-func idReads(ensembl.Call) ensembl.Reads {
-	return ensembl.Reads{Species: []string{"variation"}, FromFiles: true}
-}
-
 func idUses(c ensembl.Call) ensembl.Uses {
-	u := ensembl.Uses{Named: []ensembl.Data{datakind.VariantIDs}}
+	u := ensembl.Requiring(datakind.VariantIDs, ensembl.Files) // a VCF file that has the ID is its source
+	u.ServerFiles = true
 	u.NameIf(c.Query.Bool("phenotypes"), datakind.Phenotypes)
 	u.NameIf(c.Query.Bool("genotyping_chips"), datakind.VariantSets)
 

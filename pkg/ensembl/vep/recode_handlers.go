@@ -67,11 +67,11 @@ var (
 func (m *module) recoderEndpoints() []ensembl.Endpoint {
 	var schema []map[string]recoded
 	return []ensembl.Endpoint{
-		{Spec: getRecoded, Handle: m.getRecoded, Reads: recoderReads, Uses: recoderUses,
+		{Spec: getRecoded, Handle: m.getRecoded, Uses: recoderUses,
 			Answer: schema,
 			Elsewhere: ensembl.Examples(apispec.JSON, "/variant_recoder/human/rs2299222",
 				"/variant_recoder/human/X:g.200920C%3EG")},
-		{Spec: postRecoded, Handle: m.postRecoded, Reads: recoderReads, Uses: recoderUses,
+		{Spec: postRecoded, Handle: m.postRecoded, Uses: recoderUses,
 			Lines: m.recodeLines, Answer: schema,
 			Elsewhere: ensembl.Batch("/variant_recoder/homo_sapiens", `{"ids": ["rs2299222", "X:g.200920C>G"]}`)},
 	}

@@ -13,16 +13,17 @@ import (
 )
 
 // uses returns the data of a prediction.
-func (m *module) uses(c ensembl.Call) (u ensembl.Uses) {
+func (m *module) uses(c ensembl.Call) ensembl.Uses {
 	species, loaded := c.Genome.Resolve(c.Path["species"])
 	o, err := readOptions(c)
+	u, isCached := besideCache(c, species, o.collection)
 	if !loaded || err != nil { // the handler reports both
 		return u
 	}
 
 	u.Named = []ensembl.Data{datakind.DNA}
 	m.addScoreUses(&u, c, species)
-	if isCached(c, species, o.collection) {
+	if isCached {
 		return u
 	}
 
@@ -36,9 +37,36 @@ func (m *module) uses(c ensembl.Call) (u ensembl.Uses) {
 	return u
 }
 
-func isCached(c ensembl.Call, species *genomedb.Species, of annotation.Collection) bool {
+// idUses returns the data of a prediction for the IDs of variants.
+func (m *module) idUses(c ensembl.Call) ensembl.Uses {
+	u := m.uses(c)
+	u.Essential = datakind.VariantIDs
+	return u
+}
+
+// besideCache returns the data that a prediction reads from databases. A VEP cache of the species' release stands in
+// for what it holds. isCached means that a cache of any release serves the request.
+func besideCache(c ensembl.Call, species *genomedb.Species, of annotation.Collection) (u ensembl.Uses, isCached bool) {
+	u = ensembl.Uses{From: ensembl.Dumps, Consulted: []ensembl.Data{datakind.Variation, datakind.Regulation}}
+	if of != annotation.Ensembl {
+		u.Consulted = append(u.Consulted, datakind.OtherFeatures)
+	}
+	if species == nil {
+		return u, false
+	}
+
 	source, _, _ := c.VEPCache.Source(species.Name, species.Core().MetaFirst("assembly.default"), of, nil)
-	return source != nil
+	if source == nil {
+		return u, false
+	}
+
+	info := source.Info()
+	isHeld := map[ensembl.Data]bool{
+		datakind.Variation: info.Variants, datakind.Regulation: info.Regulation, datakind.OtherFeatures: true}
+
+	u.OtherRelease = info.Release != species.Core().ReleaseName()
+	u.Consulted = slices.DeleteFunc(u.Consulted, func(d ensembl.Data) bool { return isHeld[d] && !u.OtherRelease })
+	return u, true
 }
 
 // addScoreUses adds the scores that a request asks for.
@@ -63,7 +91,8 @@ func (m *module) addScoreUses(u *ensembl.Uses, c ensembl.Call, species *genomedb
 
 // recoderUses returns the data of the recoder. No VEP cache stands in for it.
 func recoderUses(c ensembl.Call) ensembl.Uses {
-	u := ensembl.Uses{Named: []ensembl.Data{datakind.DNA}}
+	u := ensembl.Uses{Named: []ensembl.Data{datakind.DNA}, From: ensembl.Dumps}
+	u.Consulted = []ensembl.Data{datakind.Variation, datakind.OtherFeatures} // it names RefSeq's transcripts too
 
 	for _, option := range askedNotations(c) {
 		u.Optional = append(u.Optional, option.data)

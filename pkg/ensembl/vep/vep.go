@@ -166,29 +166,29 @@ var (
 // Module returns the endpoints. Use [WithScores] to also declare the parameters of score sources.
 func Module(sources ...*scores.Source) ensembl.Module {
 	m := &module{scores: sources}
-	return ensembl.Module{Name: "vep", Endpoints: append([]ensembl.Endpoint{
-		{Spec: getRegion, Handle: m.getRegion, Reads: m.reads, Uses: m.uses, Answer: []result.Result{},
+	return ensembl.NewModule("vep", append([]ensembl.Endpoint{
+		{Spec: getRegion, Handle: m.getRegion, Uses: m.uses, Answer: []result.Result{},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/vep/human/region/6:1102327-1102327:1/C",
 				"/vep/human/region/6:1102327-1102427:1/DUP")},
-		{Spec: postRegions, Handle: m.post("variants"), Reads: m.reads, Uses: m.uses,
+		{Spec: postRegions, Handle: m.post("variants"), Uses: m.uses,
 			Lines: m.lines("variants"), Answer: []result.Result{},
 			Elsewhere: ensembl.Batch("/vep/homo_sapiens/region",
 				`{"variants": ["6 1102327 . G C . . .", "6 1102406 . G A . . ."]}`)},
-		{Spec: getID, Handle: m.getID, Reads: m.reads, Uses: m.uses, Needs: "variation", Answer: []result.Result{},
+		{Spec: getID, Handle: m.getID, Uses: m.idUses, Answer: []result.Result{},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/vep/human/id/rs2299222", "/vep/human/id/COSM946275")},
-		{Spec: postIDs, Handle: m.post("ids"), Reads: m.reads, Uses: m.uses,
-			Lines: m.lines("ids"), Needs: "variation", Answer: []result.Result{},
+		{Spec: postIDs, Handle: m.post("ids"), Uses: m.idUses,
+			Lines: m.lines("ids"), Answer: []result.Result{},
 			MaxElements: maxElements,
 			Elsewhere: slices.Concat(ensembl.Batch("/vep/homo_sapiens/id", `{"ids": ["rs2299222", "COSM946275"]}`),
 				ensembl.Batch("/vep/homo_sapiens/id?hgvs=1", `{"ids": ["rs142276873"]}`))},
-		{Spec: getHGVS, Handle: m.getHGVS, Reads: m.reads, Uses: m.uses, Answer: []result.Result{},
+		{Spec: getHGVS, Handle: m.getHGVS, Uses: m.uses, Answer: []result.Result{},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/vep/human/hgvs/ENST00000314040:c.311G%3ET",
 				"/vep/human/hgvs/6:g.1102327del")},
-		{Spec: postHGVS, Handle: m.post("hgvs_notations"), Reads: m.reads, Uses: m.uses,
+		{Spec: postHGVS, Handle: m.post("hgvs_notations"), Uses: m.uses,
 			Lines: m.lines("hgvs_notations"), Answer: []result.Result{},
 			Elsewhere: ensembl.Batch("/vep/homo_sapiens/hgvs",
 				`{"hgvs_notations": ["ENST00000314040:c.311G>T", "6:g.1102327del"]}`)},
-	}, m.recoderEndpoints()...)}
+	}, m.recoderEndpoints()...))
 }
 
 func get(kind, path, summary string, own []apispec.Param, examples ...string) apispec.Endpoint {

@@ -14,11 +14,11 @@ func idUses(c ensembl.Call) ensembl.Uses {
 	if pattern := option(c, "external_db"); pattern != "" {
 		data = datakind.External(pattern)
 	}
-	return ensembl.Uses{Named: []ensembl.Data{data}}
+	return ensembl.Uses{Named: []ensembl.Data{data}, From: ensembl.Dumps}
 }
 
 // nameUses names nothing, because a gene is found by its symbol without any cross-references.
-func nameUses(ensembl.Call) ensembl.Uses { return ensembl.Uses{Added: []ensembl.Data{datakind.Xrefs}} }
+var nameUses = ensembl.Uses{Added: []ensembl.Data{datakind.Xrefs}, From: ensembl.Dumps}.Always
 
 // traceName records which data an unknown name would be in, or that a name was found in a lab's own table.
 func traceName(ctx context.Context, c ensembl.Call, db *genomedb.Database, name string, found bool) error {

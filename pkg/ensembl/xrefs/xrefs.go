@@ -45,21 +45,18 @@ func repeated(p apispec.Param) apispec.Param {
 
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
-	return ensembl.Module{Name: "xrefs", Endpoints: []ensembl.Endpoint{
-		{Spec: getID, Handle: serveGetID, Reads: ensembl.ReadsCore, Uses: idUses,
-			Answer: []entry{}, Elsewhere: slices.Concat(
-				ensembl.Examples(apispec.JSON, "/xrefs/id/ENSG00000176515",
-					"/xrefs/id/ENSG00000176515?all_levels=1;external_db=UniProt%25"),
-				ensembl.Examples(apispec.XML, "/xrefs/id/ENSG00000176515"))},
-		{Spec: getName, Handle: getNamed, Reads: ensembl.ReadsCore, Uses: nameUses,
-			Answer:    []entry{},
+	return ensembl.NewModule("xrefs", []ensembl.Endpoint{
+		{Spec: getID, Handle: serveGetID, Uses: idUses, Answer: []entry{}, Elsewhere: slices.Concat(
+			ensembl.Examples(apispec.JSON, "/xrefs/id/ENSG00000176515",
+				"/xrefs/id/ENSG00000176515?all_levels=1;external_db=UniProt%25"),
+			ensembl.Examples(apispec.XML, "/xrefs/id/ENSG00000176515"))},
+		{Spec: getName, Handle: getNamed, Uses: nameUses, Answer: []entry{},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/xrefs/name/human/FOXC1")},
-		{Spec: getSymbol, Handle: serveGetSymbol, Reads: ensembl.ReadsCore, Uses: nameUses,
-			Answer: []hit{}, Elsewhere: slices.Concat(
-				ensembl.Examples(apispec.JSON, "/xrefs/symbol/homo_sapiens/FOXC1",
-					"/xrefs/symbol/homo_sapiens/FOXC1?external_db=HGNC"),
-				ensembl.Examples(apispec.XML, "/xrefs/symbol/homo_sapiens/FOXC1"))},
-	}}
+		{Spec: getSymbol, Handle: serveGetSymbol, Uses: nameUses, Answer: []hit{}, Elsewhere: slices.Concat(
+			ensembl.Examples(apispec.JSON, "/xrefs/symbol/homo_sapiens/FOXC1",
+				"/xrefs/symbol/homo_sapiens/FOXC1?external_db=HGNC"),
+			ensembl.Examples(apispec.XML, "/xrefs/symbol/homo_sapiens/FOXC1"))},
+	})
 }
 
 var (

@@ -185,7 +185,7 @@ LOADER: LOADER READERS DATABASE FORMATS advice genome redact textfile github.com
 	internal/lists internal/refseq internal/vcffreq internal/ranges rfc9111 modernc.org/sqlite golang.org/x/sync
 	internal/knownspecies
 internal/datakind: ensembl genomedb genomedb/assembly genomedb/genetable internal/knownspecies
-HELPERS: internal/datakind HELPERS READERS genomedb apispec hgvs phylo spdi textfile internal/docpages
+HELPERS: internal/datakind internal/lists HELPERS READERS genomedb apispec hgvs phylo spdi textfile internal/docpages
 VEP: VEP HELPERS READERS genomedb effect genome spdi internal/refseq internal/vcffreq
 MODULES: VEP HELPERS READERS internal/datakind advice genomedb genomedb/memory ensembl/vep
 	apispec effect genome hgvs linkage phylo spdi textfile internal/boolean internal/edit
@@ -202,7 +202,7 @@ origin/internal/describe: apispec ensembl internal/tried origin/internal/render 
 	internal/docpages internal/frame internal/offer internal/shellquote
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
 	advice internal/datakind internal/frame internal/idlist internal/lists
-	internal/budget internal/cache/elements internal/spill internal/turns internal/urlpath ensembl/batch internal/docpages
+	internal/budget internal/cache/elements internal/spill internal/turns internal/urlpath internal/docpages
 	genomedb/fingerprint internal/martquery internal/noproxy fetch lane
 	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
 

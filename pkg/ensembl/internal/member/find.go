@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/genomedb/compara"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/xref"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // MaxMatches is the largest number of objects that a symbol may match.
@@ -18,8 +19,11 @@ const MaxMatches = 2000
 
 // Requiring returns e with a check that the origin has some content.
 func Requiring(content *compara.Content, e ensembl.Endpoint) ensembl.Endpoint {
+	uses := ensembl.Requiring(datakind.Compara, ensembl.AllSpecies)
+	uses.Check = func(ctx context.Context, c ensembl.Call) error { return content.Check(ctx, c.Genome) }
+	e.Uses = uses.Always
+
 	handle := e.Handle
-	e.CheckTables = content.Check
 	e.Handle = func(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		if err := content.Check(ctx, c.Genome); err != nil {
 			return ensembl.Answer{}, err

@@ -110,7 +110,7 @@ func (c *Coverage) MayHideDiffering(call ensembl.Call, gap Gap) bool {
 
 // Before returns the gap to the complete data that is known before the handler runs.
 func (c *Coverage) Before(ctx context.Context, e *ensembl.Endpoint, call ensembl.Call) (Gap, error) {
-	mayStayLocal := e.Reads != nil || len(c.conflicts) > 0
+	mayStayLocal := !ReadsAllSpecies(e) || len(c.conflicts) > 0
 	if c.alone || (mayStayLocal && speciesName(call) == "") { // the IDs will tell the species
 		return Gap{Final: c.alone}, nil
 	}
@@ -162,13 +162,11 @@ func (c *Coverage) compare(r *request, unloaded Unloaded) Gap {
 		return Gap{Final: true}
 	}
 
-	reads := ensembl.Reads{}
-	if e.Reads == nil {
+	if ReadsAllSpecies(e) {
 		gap.Lacking = []string{OtherSpecies}
-	} else {
-		reads = e.Reads(call)
 	}
-	reads.Species = slices.Concat(reads.Species, r.wanted, []string{e.Needs, batch.Option(call, "db_type")})
+	reads := ReadsOf(e, call)
+	reads.Species = append(reads.Species, r.wanted...)
 
 	for name := range shared {
 		c.addSpecies(&gap, name, reads)

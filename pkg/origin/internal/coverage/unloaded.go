@@ -96,8 +96,9 @@ func (c *Coverage) speciesOf(r *request, database ensembl.Data) (list []*genomed
 	}
 
 	// The IDs of such a database do not tell their species.
-	nowhere := len(list) == 0 && len(r.missed) > 0 && (&ensembl.Endpoint{Needs: string(database)}).Lacks(c.genome)
-	if nowhere {
+	isSelected := func(d *genomedb.Database) bool { return d.Kind == string(database) }
+	findsNothing := database != "" && len(list) == 0 && len(r.missed) > 0
+	if findsNothing && !slices.ContainsFunc(c.genome.Databases(), isSelected) {
 		all := c.genome.SearchOrder()
 		return all[:min(len(all), 1)]
 	}
@@ -107,7 +108,7 @@ func (c *Coverage) speciesOf(r *request, database ensembl.Data) (list []*genomed
 }
 
 func (c *Coverage) unloaded(ctx context.Context, r *request) (u Unloaded, err error) {
-	u = Unloaded{genome: c.genome, needsGenes: r.endpoint.Reads != nil, database: "core"}
+	u = Unloaded{genome: c.genome, needsGenes: !ReadsAllSpecies(r.endpoint), database: "core"}
 
 	named := speciesName(r.call)
 	awaitsSpecies := datakind.AwaitsSpecies(ctx, c.genome)
@@ -129,14 +130,14 @@ func (c *Coverage) unloaded(ctx context.Context, r *request) (u Unloaded, err er
 				u.speciesOfID = lists.AppendNew(u.speciesOfID, knownspecies.Named(species))
 			}
 		}
-	case r.endpoint.Needs == "compara" && r.call.Path["id"] != "" && knownspecies.Named(named) == named:
+	case Essential(r.endpoint) == "compara" && r.call.Path["id"] != "" && knownspecies.Named(named) == named:
 		// A compara database knows the IDs and production names of its species by itself.
 	case !c.isOwner(named):
 		u.species, u.meant = named, datakind.FindSpecies(ctx, named)
 	}
 
 	if awaitsSpecies {
-		missesID := named == "" && r.endpoint.Needs == "" && slices.ContainsFunc(r.missed, hidesSpecies)
+		missesID := named == "" && Essential(r.endpoint) == "" && slices.ContainsFunc(r.missed, hidesSpecies)
 		isUnknownAlias := u.species != "" && u.meant.Name == ""
 		u.otherSpecies = missesID || isUnknownAlias || slices.Contains(r.wanted, OtherSpecies)
 	}
@@ -160,7 +161,7 @@ func hidesSpecies(id string) bool { return knownspecies.OfID(id) == "" }
 
 // database returns the kind of a species' database without which its genes would be loaded in vain, or else core.
 func (r *request) database() string {
-	for _, data := range append(slices.Clip(r.uses.Named), ensembl.Data(r.endpoint.Needs)) {
+	for _, data := range append(slices.Clip(r.uses.Named), ensembl.Data(Essential(r.endpoint))) {
 		if kind := datakind.DatabaseOf(data); kind != "core" && slices.Contains(speciesKinds, kind) {
 			return kind
 		}

@@ -31,7 +31,6 @@ type definitions struct {
 	Schemas   map[string]definition       `yaml:"schemas"`   // by public name
 	Responses map[string]obj              `yaml:"responses"` // by endpoint ID; replaces the derived schema
 	Inputs    map[string]map[string]input `yaml:"inputs"`    // by endpoint ID and name
-	Needs     map[string]string           `yaml:"needs"`     // kinds of database, by endpoint ID
 
 	publicNames map[string]string // by Go type
 }
@@ -61,7 +60,6 @@ func readDefinitions(files fs.FS) (*definitions, error) {
 		Schemas:     map[string]definition{},
 		Responses:   map[string]obj{},
 		Inputs:      map[string]map[string]input{},
-		Needs:       map[string]string{},
 		publicNames: map[string]string{},
 	}
 	for _, name := range names {
@@ -97,9 +95,6 @@ func (d *definitions) addFile(files fs.FS, name string) error {
 	}
 	for id, inputs := range file.Inputs {
 		faults = append(faults, addOnce(d.Inputs, id, inputs))
-	}
-	for id, kind := range file.Needs {
-		faults = append(faults, addOnce(d.Needs, id, kind))
 	}
 	return errors.Join(faults...)
 }

@@ -28,9 +28,6 @@ func usableRoutes(e *apispec.Endpoint) []route {
 	return slices.DeleteFunc(routes, func(r route) bool { return apispec.PassesOver(r.path) || r.isCutOff() })
 }
 
-// Needs returns the kind of database without which an endpoint fails although the catalogue lists it, or "".
-func Needs(endpointID string) string { return embeddedDefinitions().Needs[endpointID] }
-
 func hasParameter(path, name string) bool { return strings.Contains(path, "{"+name+"}") }
 
 // correction returns what the definitions add to the declaration of p.

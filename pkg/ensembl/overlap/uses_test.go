@@ -1,5 +1,7 @@
 package overlap
 
+//lint:file-ignore SA1019 Other programs may set and read the released fields of an endpoint.
+
 import (
 	"maps"
 	"reflect"
@@ -37,7 +39,7 @@ func TestReadsOfEachFeature(t *testing.T) {
 	} {
 		for name := range strings.FieldsSeq(features) {
 			call := ensembl.Call{Request: apispec.Request{Query: apispec.ParseQuery("feature=" + name)}}
-			if got := reads(call); !reflect.DeepEqual(got, want) {
+			if got := Module().Endpoints[0].Reads(call); !reflect.DeepEqual(got, want) {
 				t.Errorf("%s reads %+v, want %+v", name, got, want)
 			}
 		}

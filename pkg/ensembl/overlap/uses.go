@@ -11,29 +11,6 @@ import (
 // geneModels lists the features that a GFF3 file holds.
 var geneModels = []string{"gene", "transcript", "cds", "exon", "residue_overlap", "translation_exon"}
 
-// reads returns the databases of the requested features.
-func reads(c ensembl.Call) ensembl.Reads {
-	features := c.Query.All("feature")
-	r := ensembl.Reads{FromFiles: len(features) > 0}
-
-	for _, name := range features {
-		name = strings.ToLower(name)
-		r.FromFiles = r.FromFiles && slices.Contains(geneModels, name)
-
-		switch kind := datakind.DatabaseOf(dataOf[name]); kind {
-		case "variation", "funcgen":
-			r.Species = append(r.Species, kind)
-		case "compara":
-			r.Shared = append(r.Shared, kind)
-		}
-	}
-
-	if c.Query.Has("so_term") {
-		r.Shared = append(r.Shared, "ontology")
-	}
-	return r
-}
-
 // dataOf maps the values of the "feature" parameter, except geneModels, to their data.
 var dataOf = map[string]ensembl.Data{
 	"mane": datakind.MANE, "repeat": datakind.Repeats, "simple": datakind.SimpleFeatures, "band": datakind.Bands,
@@ -48,15 +25,23 @@ var dataOf = map[string]ensembl.Data{
 }
 
 // uses returns the data of the requested features.
-func uses(c ensembl.Call) (u ensembl.Uses) {
+func uses(c ensembl.Call) ensembl.Uses {
 	features := c.Query.All("feature")
+	u := ensembl.Uses{From: ensembl.Files}
 	u.NameIf(len(features) == 0 && c.Endpoint.ID == getTranslation.ID, datakind.Domains)
 
 	for _, name := range features {
 		data := dataOf[strings.ToLower(name)]
 		u.NameIf(data != "" && !slices.Contains(u.Named, data), data)
 	}
-
 	u.NameIf(c.Query.Bool("variant_set") && slices.Contains(u.Named, datakind.Variation), datakind.VariantSets)
+
+	needsDump := func(name string) bool { return !slices.Contains(geneModels, strings.ToLower(name)) }
+	if len(features) == 0 || slices.ContainsFunc(features, needsDump) {
+		u.From = ensembl.Dumps
+	}
+	if c.Query.Has("so_term") {
+		u.Consulted = []ensembl.Data{datakind.Ontology}
+	}
 	return u
 }

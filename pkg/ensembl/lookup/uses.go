@@ -1,0 +1,29 @@
+package lookup
+
+import (
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/datakind"
+)
+
+func symbolUses(c ensembl.Call) ensembl.Uses {
+	u := idUses(c)
+	u.Consulted = append(u.Consulted, u.Named...) // phenotypes=1 is no reason to refuse a symbol
+	u.Named = []ensembl.Data{datakind.Symbols}
+	return u
+}
+
+func idUses(c ensembl.Call) ensembl.Uses {
+	o := read(c)
+	u := ensembl.Uses{From: ensembl.Files}
+
+	if o.phenotypes {
+		u.From, u.Named = ensembl.Dumps, []ensembl.Data{datakind.Phenotypes}
+	}
+	if o.mane && o.expand {
+		u.Optional = []ensembl.Data{datakind.MANE}
+	}
+	if c.Query.Has("object_type") { // without this database, the response repeats the client's spelling
+		u.Consulted = append(u.Consulted, "stable_ids")
+	}
+	return u
+}
