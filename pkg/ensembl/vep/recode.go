@@ -95,7 +95,7 @@ func (r *recoder) recodeAll(ctx context.Context, all []spelling.Entry, found inp
 	}
 
 	if len(r.reader.Skipped) > 0 && (len(list) == 0 || r.reader.Options.Strict) {
-		return nil, ensembl.BadRequest("%s", r.reader.Skipped[0])
+		return nil, r.reader.SkipError(ctx)
 	}
 	if len(variants) > 0 {
 		last := variants[len(variants)-1]

@@ -57,8 +57,9 @@ func (c *Coverage) describe(e *ensembl.Endpoint, call ensembl.Call, trace *genom
 		r.uses.Named = append(r.uses.Named, ensembl.Data(data))
 	}
 	for _, data := range r.wanted {
-		// Without otherfeatures, a RefSeq accession leads to Ensembl's transcript, with a warning.
-		if data != string(datakind.OtherFeatures) && data != OtherSpecies {
+		// Without otherfeatures, a RefSeq accession may lead to Ensembl's transcript, with a warning.
+		hasStandIn := data == string(datakind.OtherFeatures) && len(r.missed) == 0
+		if !hasStandIn && data != OtherSpecies {
 			r.uses.Added = append(r.uses.Added, ensembl.Data(data))
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"strings"
 
-	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/vep/internal/result"
 	"mirrornet/pkg/ensembl/vep/internal/source"
 	"mirrornet/pkg/ensembl/vep/internal/variant"
@@ -36,13 +35,15 @@ type Reader struct {
 	fields  []string   // the fields of one line
 	storage biallelic  // for the first variant after reset
 	spare   *biallelic // storage, while it is unused
+
+	needsRefSeq bool // a skipped name may be in the database otherfeatures, which is not loaded
 }
 
 // Reset forgets the inputs that were read. Their variants must no longer be used.
 func (r *Reader) Reset() {
 	r.All = r.All[:0]
 	r.Letters = 0
-	r.Skipped = nil
+	r.Skipped, r.needsRefSeq = nil, false
 	r.NoVariant = false
 	r.spare = &r.storage
 }
@@ -128,7 +129,7 @@ func (r *Reader) Validate(ctx context.Context) error {
 	}
 
 	if len(r.Skipped) > 0 && (valid == 0 || r.Options.Strict) {
-		return ensembl.BadRequest("%s", r.Skipped[0])
+		return r.SkipError(ctx)
 	}
 	return nil
 }

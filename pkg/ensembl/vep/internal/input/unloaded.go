@@ -1,13 +1,17 @@
 package input
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"regexp"
 	"strings"
 
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/unloaded"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/hgvs"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // unloadedName is the error of an HGVS name that can be parsed, but whose reference is not in the data.
@@ -21,6 +25,11 @@ func (r *Reader) unknownReference(ctx context.Context, in hgvs.Input) error {
 	why := &hgvs.Error{Contradiction: !strings.HasPrefix(in.Head, in.Reference)} // the gene before it is no substitute
 	core, name := r.Data.Species.Core(), in.Reference
 
+	isRefSeq := refSeqAccession.MatchString(name)
+	if isRefSeq {
+		genomedb.TraceOf(ctx).Want(string(datakind.OtherFeatures))
+	}
+
 	lack, err := unloaded.Name(ctx, core, name)
 	switch {
 	case err != nil:
@@ -28,7 +37,7 @@ func (r *Reader) unknownReference(ctx context.Context, in hgvs.Input) error {
 	case lack != nil:
 		why.Sentence = lack.Message()
 		return unloadedName{why}
-	case core.FromAnnotation() && refSeqAccession.MatchString(name):
+	case core.FromAnnotation() && isRefSeq:
 		why.Sentence = fmt.Sprintf("This server cannot find '%.100s' among its RefSeq IDs of %s; write the gene's symbol "+
 			"or ID in its place", name, r.Data.Species.Name)
 		return unloadedName{why}
@@ -38,7 +47,25 @@ func (r *Reader) unknownReference(ctx context.Context, in hgvs.Input) error {
 		name, _, _ = strings.Cut(name, ".")
 	}
 	why.Sentence = "Could not get a Transcript object for '" + name + "'"
-	return why
+
+	refSeq := datakind.Lack{Data: datakind.OtherFeatures, Species: r.Data.Species}
+	isLacking, err := datakind.Lacks(ctx, r.Data.Registry, refSeq.Species, refSeq.Data)
+	if !isRefSeq || !isLacking {
+		return cmp.Or(err, error(why))
+	}
+
+	r.needsRefSeq = true
+	genomedb.TraceOf(ctx).Miss(name)
+	why.Sentence += ". " + refSeq.Refusal(r.Data.Registry).Message
+	return unloadedName{why}
+}
+
+// SkipError returns the error of a request that fails because of its skipped inputs.
+func (r *Reader) SkipError(ctx context.Context) error {
+	if r.needsRefSeq {
+		genomedb.TraceOf(ctx).Need(string(datakind.OtherFeatures))
+	}
+	return ensembl.BadRequest("%s", r.Skipped[0])
 }
 
 var sequenceAccession = regexp.MustCompile(`(?i)^(?:N[CGTW]|LRG)_\d+(?:\.\d+)?$`)
