@@ -11,6 +11,9 @@ export const errorCode = 'error';
 
 const mostExamples = 3;
 
+// A server lists these fields beside any known variants, also if its data cannot fill them.
+const sparseFields = ['SIFT', 'PolyPhen', 'MAX_AF', 'CLIN_SIG'];
+
 /** rolesIn returns the cells that mark a MANE or canonical transcript, with the field names of /vep's JSON. */
 export const rolesIn = (cells) => ({
   canonical: cells.CANONICAL,
@@ -34,6 +37,7 @@ export class Results {
   entries = []; // one for all results of a variant: {firstRow, endRow, mainRow, worstRow, outcome, problems}
   serious = 0; // entries with a high or moderate impact
   problems = new Map(); // by code: {count, examples}
+  filled = new Set(); // those of sparseFields that have a value in some row
 
   // These lists have an element for each row.
   rows = [];
@@ -66,6 +70,7 @@ export class Results {
       throw new Error("The server's data has changed since the first variants. Start again with New input.");
     }
 
+    const firstRow = this.rows.length;
     for (const results of answers) {
       const variant = this.input.variants[this.done++];
 
@@ -73,6 +78,13 @@ export class Results {
       else this.#addEntry(variant, results);
 
       if (results.some(({error}) => !error)) this.annotated++;
+    }
+
+    for (const name of sparseFields) {
+      const cellOf = this.column(name);
+      for (let row = firstRow; row < this.rows.length && !this.filled.has(name); row++) {
+        if (cellOf(row)) this.filled.add(name);
+      }
     }
   }
 

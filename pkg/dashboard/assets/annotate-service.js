@@ -29,7 +29,7 @@ async function exchange(call, signal) {
       text: await response.text(),
       release: response.headers.get('Ensembl-Release') ?? '',
       sample: response.headers.get('Ensembl-Data') === 'sample',
-      lacksKnown: (response.headers.get('Ensembl-Missing') ?? '').split(/,\s*/).includes('variation'),
+      missing: (response.headers.get('Ensembl-Missing') ?? '').split(/,\s*/),
     };
   } catch (error) {
     signal.throwIfAborted();
@@ -86,23 +86,23 @@ function readTable(text, firstLine, count) {
 const fileFormat = '##fileformat=VCFv4.2';
 
 /** streamCall returns the call with which this server annotates some lines itself. */
-export function streamCall(species, accept, lines = []) {
+export function streamCall(species, accept, lines = [], missing = []) {
   const body = [...lines, ''].join('\n');
   const call = {endpoint: 'vep_region_post', params: {species, ...options}, accept, contentType: 'text/plain', body};
 
   // The edge may turn to a standby origin, which may have an upstream server that the user has not heard of.
-  return withMANE({...call, headers: {'Ensembl-Forward': 'never'}});
+  call.headers = {'Ensembl-Forward': 'never'};
+  return missing.includes('mane') ? call : withMANE(call); // or every variant would get a warning
 }
 
-const stream = (species, accept, lines, signal) => exchange(streamCall(species, accept, lines), signal);
-
-// streams returns the service of this server. emptyVCF is its response to a file without variants.
-function streams(species, emptyVCF) {
+// streams returns the service of this server, given its response to a file without variants.
+function streams(species, {text: emptyVCF, missing}) {
   const source = emptyVCF.split('\n').filter((line) => line.startsWith('##VEP'));
 
   async function annotate(variants, header, signal) {
     const comments = [fileFormat, ...assemblyLines(header, variants), ...majorityLines(header, variants)];
-    const {text, ...data} = await stream(species, tsv, [...comments, ...variants.map(({sent}) => sent)], signal);
+    const call = streamCall(species, tsv, [...comments, ...variants.map(({sent}) => sent)], missing);
+    const {text, ...data} = await exchange(call, signal);
     return {...data, source, ...readTable(text, comments.length + 1, variants.length)};
   }
 
@@ -234,11 +234,14 @@ export async function findService(species, signal, variants = []) {
   const forbidden = upstream?.no_forward?.includes('vep');
   if (endpoint.formats.includes(tsv)) {
     try {
-      const {text, lacksKnown} = await stream(species, 'text/x-vcf', [fileFormat, '#CHROM\tPOS\tID\tREF\tALT'], signal);
+      const empty = await exchange(
+        streamCall(species, 'text/x-vcf', [fileFormat, '#CHROM\tPOS\tID\tREF\tALT']),
+        signal,
+      );
 
       // A stream stays on this server, which may not know the IDs.
       const maySend = upstream && !forbidden && variants.length <= mostSent;
-      if (!(lacksKnown && maySend && variants.some(isID))) return streams(species, text);
+      if (!(empty.missing.includes('variation') && maySend && variants.some(isID))) return streams(species, empty);
     } catch (error) {
       const needsUpstream = error.status === 503 && upstream && !forbidden;
       if (!needsUpstream) throw error;

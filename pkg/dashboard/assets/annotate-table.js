@@ -127,10 +127,12 @@ const sortKeys = {
 
 /** resultTable returns {element, refresh, entries}. selected() returns the Selection to show. */
 export function resultTable(results, selected) {
+  const {filled} = results;
+  const evidenceColumn = filled.has('MAX_AF') ? frequencyColumn : {...frequencyColumn, name: 'Clinical significance'};
   const shown = [
     {name: 'Variant', cell: (line) => variantCell(line, results.species)},
-    ...columns.slice(1).filter(({name}) => name !== 'SIFT, PolyPhen' || results.fields.includes('SIFT')),
-    ...(results.fields.includes('MAX_AF') ? [frequencyColumn] : []),
+    ...columns.slice(1).filter(({name}) => name !== 'SIFT, PolyPhen' || filled.has('SIFT') || filled.has('PolyPhen')),
+    ...(filled.has('MAX_AF') || filled.has('CLIN_SIG') ? [evidenceColumn] : []),
     {name: 'More', untitled: true, cell: ({toggle}) => [toggle]},
   ];
 

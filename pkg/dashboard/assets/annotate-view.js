@@ -14,6 +14,7 @@ const problemTitles = {
   other_transcript: 'Read on another transcript',
   other_version: 'Read on another version',
   ambiguous_input: 'Ambiguous input',
+  option_ignored: 'A field stays empty',
   transcript_omitted: 'A nearby transcript is left out',
   inner_stop: "A transcript's protein has an inner stop",
   cds_missing: 'A coding transcript has no CDS',
@@ -26,13 +27,16 @@ const problemTitles = {
 const typingPause = 200; // milliseconds
 
 /** describeSource names the data behind some results, and what it lacks. */
-export function describeSource({species, release, fields}, upstream) {
+export function describeSource({species, release, fields, filled, isComplete}, upstream) {
   const genome = [species.display_name, species.assembly].filter(Boolean).join(' ');
   const sentences = [release && release !== 'none' ? `${genome}, release ${release}.` : `${genome}.`];
 
   if (upstream) sentences.push(`Annotated by ${upstream}.`);
   if (!fields.includes('MAX_AF')) sentences.push('This server has no rsIDs or frequencies.');
-  if (!fields.includes('MANE')) sentences.push('The marks of MANE transcripts are not loaded.');
+  else if (isComplete && !filled.has('MAX_AF')) sentences.push('No population frequencies are loaded for your input.');
+
+  const lacksMANE = species.name === 'homo_sapiens' && !fields.includes('MANE');
+  if (lacksMANE) sentences.push('The marks of MANE transcripts are not loaded.');
   return sentences.join(' ');
 }
 
@@ -84,7 +88,11 @@ export class ResultsView {
     const focused = document.activeElement;
     if (!keepsTable) this.table?.refresh(keepsLength);
     if (!focused.isConnected) document.getElementById(focused.id)?.focus({preventScroll: true});
-    if (!this.table) {
+
+    const lacksColumn = !keepsTable && this.fieldsShown !== results.filled.size;
+    if (!this.table || lacksColumn) {
+      this.table?.element.remove();
+      this.fieldsShown = results.filled.size;
       this.table = resultTable(results, () => this.selection);
       this.part('table').append(this.table.element);
     }

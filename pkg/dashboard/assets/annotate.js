@@ -257,12 +257,12 @@ class Job {
     if (!this.view) {
       this.view = new ResultsView(this.results, this.blob.name ?? 'variants');
       $('results').replaceChildren(this.view.element);
-
-      const source = describeSource(this.results, this.service.upstream);
-      $('source').replaceChildren(el('strong', {}, this.blob.name ?? 'Your list'), ` on ${source}`);
       showForm(this.results.annotated === 0);
       if (!document.activeElement.matches('#find, #job-action')) heading.focus();
     }
+
+    const source = describeSource(this.results, this.service.upstream);
+    $('source').replaceChildren(el('strong', {}, this.blob.name ?? 'Your list'), ` on ${source}`);
     this.view.update({keepsLength: true, keepsTable});
   }
 }

@@ -119,13 +119,13 @@ async function predict(p) {
   }
 }
 
-async function run(p, plainCall) {
-  const call = withMANE(plainCall);
-
+async function run(p, plainCall, call = withMANE(plainCall)) {
   let received;
 
   p.showCalls(call);
   const response = await request(call, {signal: p.signal, onResponse: (r) => (received = r)});
+  if (call !== plainCall && omits(received, 'mane')) return run(p, plainCall, plainCall); // without its warning
+
   const results = objects(response).filter((result) => text(result.seq_region_name));
   const hasKnown = results.some((result) => objects(result.colocated_variants).length > 0);
   const omitsKnown = omits(received, 'variation') && !hasKnown;

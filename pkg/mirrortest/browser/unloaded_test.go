@@ -35,6 +35,23 @@ func TestUnloadedData(t *testing.T) {
 		p.shows("#known", "rs1")
 	})
 
+	t.Run("own genome", func(t *testing.T) {
+		own := c.loadOneGene(t, folder, "own/", "--assembly", "Lab1", "--variants", "gnomad.exomes.vcf")
+		p := c.startMirror(t, 8004, 8088, "--db", own).open(t)
+		const isQuiet = `!document.querySelector('main').textContent.includes('ignored')`
+
+		p.follow("/?page=variant#variant=1-105-C-A")
+		p.shows("#consequences", "missense")
+		p.until("the variant has no warning about MANE", isQuiet)
+
+		// Only the second batch has a frequency.
+		p.follow("/?page=annotate")
+		annotatePage{page: p.page}.drop("many.vcf",
+			vcfColumns+strings.Repeat("\n1\t1\t.\tA\tC\t.\t.\t.", 2000)+"\n1\t105\t.\tC\tA\t.\t.\t.\n")
+		p.shows("#table", "0.25")
+		p.until("the file has no warning about MANE", isQuiet)
+	})
+
 	// Its catalogue does not tell what the mirrored server lacks.
 	t.Run("mirror", func(t *testing.T) {
 		p := c.startMirror(t, 8001, 8084, "--upstream", server.base, "--cache-dir", folder+"/cache").open(t)
@@ -54,6 +71,8 @@ func (c *chromium) loadOneGene(t *testing.T, folder, name string, flags ...strin
 		"genome.fa": ">1\n" + flank + "ATG" + strings.Repeat("GCT", 28) + "TAA" + flank + "\n",
 		"genes.gtf": "1\tlab\texon\t91\t200\t.\t+\t.\t" + attributes + "1\tlab\tCDS\t101\t190\t.\t+\t0\t" + attributes,
 		"known.vcf": "##fileformat=VCFv4.2\n" + vcfColumns + "\n1\t105\trs1\tC\tA\t.\t.\t.\n",
+
+		"gnomad.exomes.vcf": "##fileformat=VCFv4.2\n" + vcfColumns + "\n1\t105\trs1\tC\tA\t.\t.\tAF_afr=0.25\n",
 	} {
 		if err := os.WriteFile(filepath.Join(folder, file), []byte(content), 0o644); err != nil {
 			t.Fatal(err)
@@ -99,6 +118,8 @@ func (p mirrorPage) followOneGene() {
 	annotatePage{page: p.page}.drop("one.vcf", vcfColumns+"\n1\t105\t.\tC\tA\t.\t.\t.\n")
 	p.shows("#table", "missense")
 	p.shows("#source", "MANE transcripts are not loaded")
+	p.shows("#source", "frequencies")
+	p.until("no column is empty", `!/frequency|SIFT/.test(document.querySelector('#table').textContent)`)
 
 	for _, table := range []string{"genes", "transcripts"} {
 		p.follow("/?page=tables&table=" + table)
