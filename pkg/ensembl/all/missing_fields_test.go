@@ -2,11 +2,13 @@ package all_test
 
 import (
 	"net/http"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
 
@@ -94,6 +96,57 @@ func TestFieldsWithoutDataAreForwarded(t *testing.T) {
 			if isStream := strings.HasSuffix(q.body, "\n"); !isStream {
 				beside.expect(t, q, http.StatusOK, "upstream")
 			}
+		}
+	}
+}
+
+func TestARefSeqNameTellsThatItNeedsOtherFeatures(t *testing.T) {
+	file := fixture.Sample(t, filepath.Join(t.TempDir(), "full.sqlite"))
+	lacking := newOrigin(t, origin.Config{Modules: quickModules(), Genome: openWithout(t, file, "kind = 'otherfeatures'")})
+
+	for _, name := range []string{"NM_999999.1:c.2del", "NR_999999:n.2del", "NP_999999.1:p.Ala2Ser",
+		"BRAF(NM_999999.1):c.2del"} {
+		both := `["7:g.43810del","` + name + `"]}`
+
+		for _, tt := range []struct {
+			question
+			status   int
+			inHeader bool
+		}{
+			{questionOf("/vep/human/hgvs/" + name), 400, false},
+			{questionOf("/variant_recoder/human/" + name), 400, false},
+			{questionOf(`/vep/human/hgvs?strict=1 {"hgvs_notations":` + both), 400, false},
+			{questionOf(`/vep/human/hgvs {"hgvs_notations":` + both), 200, true},
+			{questionOf(`/variant_recoder/human {"ids":` + both), 200, true},
+			{postLines("/vep/human/hgvs", name+"\n7:g.43810del\n"), 200, false},
+			{postLines("/variant_recoder/human", name+"\n7:g.43810del\n"), 200, false},
+		} {
+			w := tt.ask(lacking)
+			told := w.Body.String()
+			if tt.inHeader {
+				told = w.Header().Get(origin.MissingField)
+			}
+
+			if w.Code != tt.status || !strings.Contains(told, "otherfeatures") {
+				t.Errorf("%s gives %d %.300q, want %d and otherfeatures", tt.question, w.Code, told, tt.status)
+			}
+		}
+	}
+
+	other := questionOf(`/vep/human/hgvs {"hgvs_notations":["7:g.43810del","NOGENE:c.2del"]}`)
+	if missing := other.ask(lacking).Header().Get(origin.MissingField); missing != "" {
+		t.Errorf("%s lacks %q, want nothing", other, missing)
+	}
+}
+
+func TestKnownVariantsWithoutFrequenciesAreMarked(t *testing.T) {
+	for info, want := range map[string]string{".": "frequencies, funcgen", "AF=0.5": "funcgen"} {
+		genome := fromGTF(t, "GRCh38", vcfHeader+"1\t131\trs3\tA\tC\t.\t.\t"+info+"\n", "")
+		server := newOrigin(t, origin.Config{Modules: quickModules(), Genome: genome})
+
+		w := questionOf("/vep/human/region/1:131/C?strict=1").ask(server)
+		if got := w.Header().Get(origin.MissingField); w.Code != http.StatusOK || got != want {
+			t.Errorf("INFO %s gives %d and lacks %q, want 200 and %q", info, w.Code, got, want)
 		}
 	}
 }

@@ -19,7 +19,8 @@ var notServing = []string{
 	"genomedb/internal/genestore/prepare.go",
 	"genomedb/mariadbtest", "ensembl/goldentest",
 	"genomedb/entries.go", "genomedb/sqlite.go", "genomedb/server.go", "genomedb/internal/loadlog", // lists of databases
-	"ensembl/vep/scores_check.go", // at the start
+	"ensembl/vep/scores_check.go",                 // at the start
+	"genomedb/annotation/database/populations.go", // once by origin annotate, with limits
 }
 
 // neverPlanned lists parts of SQL texts that no request runs on data from this version's loader.

@@ -4,56 +4,62 @@ import (
 	"context"
 	"slices"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/ensembl/vep/internal/variant"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/internal/datakind"
 )
 
-// fieldOption is an option that only adds a field. Without its data, the rest of a result is still right.
-type fieldOption struct {
-	name string
-	data ensembl.Data
+// dataOfField has the data of the options that only add a field. Without it, the rest of a result is still right.
+var dataOfField = map[string]ensembl.Data{
+	"mane": datakind.MANE, "appris": datakind.APPRIS, "tsl": datakind.SupportLevels,
+	"ccds": datakind.CCDS, "uniprot": datakind.UniProt, "xref_refseq": datakind.RefSeq,
+	"domains": datakind.Domains, "mirna": datakind.RNAStructures,
+
+	"var_synonyms": datakind.Variation, "id": datakind.Variation, "mane_select": datakind.MANE, // the recoder's
 }
 
-// transcriptFields lists the options that ask for more of a transcript than its model. A VEP cache has all of that.
-var transcriptFields = []fieldOption{
-	{"mane", datakind.MANE}, {"appris", datakind.APPRIS}, {"tsl", datakind.SupportLevels},
-	{"ccds", datakind.CCDS}, {"uniprot", datakind.UniProt}, {"xref_refseq", datakind.RefSeq},
-	{"domains", datakind.Domains}, {"mirna", datakind.RNAStructures},
-}
-
-// askedFields returns the transcriptFields that a call to /vep turns on.
-func askedFields(c ensembl.Call) []fieldOption {
-	return slices.DeleteFunc(slices.Clone(transcriptFields), func(o fieldOption) bool { return !batch.Flag(c, o.name) })
-}
-
-// askedNotations is askedFields for the recoder.
-func askedNotations(c ensembl.Call) (list []fieldOption) {
-	if slices.Contains(notations(c), "mane_select") {
-		list = append(list, fieldOption{"fields=mane_select", datakind.MANE})
+// askedFields returns the keys of dataOfField that a call turns on, or lists in the recoder's parameter fields.
+func askedFields(c ensembl.Call) (names []string) {
+	for _, p := range c.Endpoint.Params {
+		switch {
+		case p.Name == "fields" && batch.Flag(c, p.Name):
+			isOther := func(name string) bool { return name != "id" && name != "mane_select" }
+			names = append(names, slices.DeleteFunc(notations(c), isOther)...)
+		case p.In == apispec.InQuery && dataOfField[p.Name] != "" && batch.Flag(c, p.Name):
+			names = append(names, p.Name)
+		}
 	}
-	if batch.Flag(c, "fields") && slices.Contains(notations(c), "id") {
-		list = append(list, fieldOption{"fields=id", datakind.Variation})
-	}
-	if batch.Flag(c, "var_synonyms") {
-		list = append(list, fieldOption{"var_synonyms", datakind.Variation})
-	}
-	return list
+	return names
 }
 
 // warnOfEmptyFields names the options whose data is not loaded.
-func (req *request) warnOfEmptyFields(ctx context.Context, asked []fieldOption) error {
-	for _, option := range asked {
-		lacks, err := datakind.Lacks(ctx, req.data.Registry, req.data.Species, option.data)
+func (req *request) warnOfEmptyFields(ctx context.Context, c ensembl.Call) error {
+	for _, name := range askedFields(c) {
+		why, err := WhyEmpty(ctx, c.Genome, req.data.Species, name)
 		if err != nil {
 			return err
 		}
 
-		if lacks {
-			req.warn(variant.OptionIgnored, "%s was ignored: this server has no %s of %s", option.name,
-				datakind.Title(option.data), req.data.Species.Name)
+		if why != "" {
+			req.warn(variant.OptionIgnored, "%s was ignored: %s", name, why)
 		}
 	}
 	return nil
+}
+
+// WhyEmpty tells why the databases of a species cannot fill the fields of an option, such as mane, or returns "".
+func WhyEmpty(ctx context.Context, genome *genomedb.Registry, s *genomedb.Species, option string) (string, error) {
+	data, addsField := dataOfField[option]
+	if !addsField {
+		return "", nil
+	}
+
+	lacks, err := datakind.Lacks(ctx, genome, s, data)
+	if !lacks {
+		return "", err
+	}
+	return "no " + datakind.Title(data) + " of " + s.Name + " are loaded", nil
 }

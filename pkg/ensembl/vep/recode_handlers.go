@@ -228,7 +228,7 @@ func (m *module) recoder(ctx context.Context, c ensembl.Call) (*recoder, error) 
 	r := &recoder{request: req, data: &req.data, reader: req.newReader(new(source.Window)),
 		vcf: on("vcf_string"), synonyms: on("var_synonyms"), ga4gh: on("ga4gh_vrs")}
 	r.fields = append(notations(c), "vcf_string")
-	return r, req.warnOfEmptyFields(ctx, askedNotations(c))
+	return r, req.warnOfEmptyFields(ctx, c)
 }
 
 // notations returns the values of the parameter fields, in lower case.

@@ -65,7 +65,7 @@ func (m *module) readRequest(ctx context.Context, c ensembl.Call, s source.Speci
 	if isToldOnce || req.data.Cache != nil {
 		return req, nil
 	}
-	return req, req.warnOfEmptyFields(ctx, askedFields(c))
+	return req, req.warnOfEmptyFields(ctx, c)
 }
 
 // withSources returns req with the annotation source that its options select.

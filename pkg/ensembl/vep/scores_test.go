@@ -104,7 +104,7 @@ func TestScores(t *testing.T) {
 			`{"variants":["7 43812 . G C . . ."]}`, both, ""},
 		{"GET", "/vep/human/region/7:43812-43812:1/C?REVEL=1", "", "REVEL was ignored", `"error"`},
 		{"GET", "/vep/human/region/7:43812-43812:1/C?REVEL=1&strict=1", "",
-			"no REVEL scores of homo_sapiens. Its operator can add a table", "transcript_consequences"},
+			"Its operator can add a table", "transcript_consequences"},
 		{"GET", "/vep/mouse/region/6:43812-43812:1/A?CADD=1", "",
 			"CADD was ignored: this server's scores are for homo_sapiens GRCh38, not mus_musculus GRCm39", "cadd_"},
 	} {

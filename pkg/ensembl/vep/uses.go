@@ -27,12 +27,12 @@ func (m *module) uses(c ensembl.Call) ensembl.Uses {
 		return u
 	}
 
-	u.Added = append(u.Added, datakind.Variation, datakind.Regulation)
+	u.Added = append(u.Added, datakind.Variation, datakind.Frequencies, datakind.Regulation)
 	u.NameIf(o.filter.Basic, datakind.GencodeBasic)
 	u.NameIf(o.filter.Primary, datakind.GencodePrimary)
 	u.NameIf(o.collection != annotation.Ensembl, datakind.OtherFeatures)
 	for _, option := range askedFields(c) {
-		u.Optional = append(u.Optional, option.data)
+		u.Optional = append(u.Optional, dataOfField[option])
 	}
 	return u
 }
@@ -94,8 +94,8 @@ func recoderUses(c ensembl.Call) ensembl.Uses {
 	u := ensembl.Uses{Named: []ensembl.Data{datakind.DNA}, From: ensembl.Dumps}
 	u.Consulted = []ensembl.Data{datakind.Variation, datakind.OtherFeatures} // it names RefSeq's transcripts too
 
-	for _, option := range askedNotations(c) {
-		u.Optional = append(u.Optional, option.data)
+	for _, option := range askedFields(c) {
+		u.Optional = append(u.Optional, dataOfField[option])
 	}
 
 	onlyIDs := slices.Equal(notations(c), []string{"id"}) && !batch.Flag(c, "vcf_string") // no answer would be left

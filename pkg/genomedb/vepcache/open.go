@@ -54,6 +54,8 @@ type Info struct {
 	SIFT, PolyPhen bool
 	// Corrected reports whether the RefSeq transcripts have their own sequences, from their alignments to the genome.
 	Corrected bool
+	// Columns holds the names of the known variants' columns, among them the populations.
+	Columns []string
 }
 
 // Cache is an open cache folder. It is safe for concurrent use.
@@ -228,7 +230,7 @@ func (c *Cache) read(text string) error {
 			if c.columns, err = readColumns(strings.Split(value, ",")); err != nil {
 				return fmt.Errorf("line %d: %w", number, err)
 			}
-			c.info.Variants = true
+			c.info.Variants, c.info.Columns = true, c.columns.names
 		case name == "bam":
 			c.info.Corrected = value != "" && value != "0"
 		case name == "var_type":

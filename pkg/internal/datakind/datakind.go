@@ -14,6 +14,8 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/annotation"
+	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/internal/knownspecies"
@@ -43,8 +45,30 @@ func Lacks(ctx context.Context, genome *genomedb.Registry, s *genomedb.Species, 
 	case data == DNA: // a database server and an earlier load have no record of an empty table
 		sequences, err := assembly.Of(ctx, s.Core())
 		return err == nil && !sequences.HasDNA(), err
+
+	case data == Frequencies:
+		return lacksFrequencies(ctx, genome, s)
 	}
 	return lacksKind(ctx, s, data)
+}
+
+func lacksFrequencies(ctx context.Context, genome *genomedb.Registry, s *genomedb.Species) (bool, error) {
+	db, loaded := s.Database(variation)
+	if !loaded || len(db.VariantFiles()) == 0 {
+		return false, nil
+	}
+
+	type lacking bool
+	lacks, err := genomedb.Derived(ctx, db, func(ctx context.Context, _ *genomedb.Database) (lacking, error) {
+		known, err := new(database.Cache).Source(ctx, genome, s, annotation.Ensembl)
+		if err != nil {
+			return false, err
+		}
+
+		has, _, err := known.HasEvidence(ctx)
+		return lacking(!has), err
+	})
+	return bool(lacks), err
 }
 
 func lacksKind(ctx context.Context, s *genomedb.Species, data ensembl.Data) (bool, error) {

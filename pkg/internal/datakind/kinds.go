@@ -54,6 +54,7 @@ const (
 	Citations          ensembl.Data = "citations"
 	Populations        ensembl.Data = "populations"
 	Genotypes          ensembl.Data = "genotypes"
+	Frequencies        ensembl.Data = "frequencies" // lacked only by VCF files without any
 )
 
 // The kinds of data in other databases.

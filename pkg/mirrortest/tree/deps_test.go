@@ -185,6 +185,7 @@ LOADER: LOADER READERS DATABASE FORMATS advice genome redact textfile github.com
 	internal/lists internal/refseq internal/vcffreq internal/ranges rfc9111 modernc.org/sqlite golang.org/x/sync
 	internal/knownspecies
 internal/datakind: ensembl genomedb genomedb/assembly genomedb/genetable internal/knownspecies
+	genomedb/annotation genomedb/annotation/database
 HELPERS: internal/datakind internal/lists HELPERS READERS genomedb apispec hgvs phylo spdi textfile internal/docpages
 VEP: VEP HELPERS READERS genomedb effect genome spdi internal/refseq internal/vcffreq
 MODULES: VEP HELPERS READERS internal/datakind advice genomedb genomedb/memory ensembl/vep

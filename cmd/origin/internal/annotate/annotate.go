@@ -213,7 +213,7 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 		return err
 	}
 
-	if err := cfg.checkVEPFlags(&data, species); err != nil {
+	if err := cfg.checkVEPFlags(ctx, &data, species, tables); err != nil {
 		return err
 	}
 

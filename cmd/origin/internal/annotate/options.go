@@ -1,6 +1,8 @@
 package annotate
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"net/url"
 	"slices"
@@ -15,7 +17,7 @@ import (
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
-	"mirrornet/pkg/genomedb/vepcache"
+	"mirrornet/pkg/genomedb/scores"
 	"mirrornet/pkg/origin"
 )
 
@@ -151,7 +153,8 @@ func (cfg *config) readVEPFlags() (outputFormat, error) {
 
 // checkVEPFlags compares VEP's flags with the data, opens the cache that they name, prints the notes, and keeps the
 // warnings.
-func (cfg *config) checkVEPFlags(data *origin.Config, species *genomedb.Species) (err error) {
+func (cfg *config) checkVEPFlags(ctx context.Context, data *origin.Config, species *genomedb.Species,
+	tables []*scores.Source) (err error) {
 	assembly := species.Core().MetaFirst("assembly.default")
 	if err := cfg.vepLine.CheckAssembly(assembly); err != nil {
 		return err
@@ -165,20 +168,43 @@ func (cfg *config) checkVEPFlags(data *origin.Config, species *genomedb.Species)
 		}
 	}
 
-	var info *vepcache.Info
+	loaded := vepflags.Data{Genome: data.Genome, Species: species}
 	for _, of := range []annotation.Collection{annotation.RefSeq, annotation.Ensembl} {
 		cached, ok, err := data.VEPCache.Source(species.Name, assembly, of, nil)
 		if ok && err == nil {
-			info = new(cached.Info())
+			loaded.Cache = new(cached.Info())
 		}
 	}
 
-	for _, n := range cfg.vepLine.Notes(vepflags.Missing(species, info)) {
+	if err := cmp.Or(cfg.vepLine.CheckData(ctx, loaded.WhyUnmet), cfg.checkNames(ctx, loaded, tables)); err != nil {
+		return err
+	}
+
+	for _, n := range cfg.vepLine.Notes() {
 		switch {
 		case n.Unmet:
 			cfg.unmet = append(cfg.unmet, n.Text)
 		case !n.Idle || !cfg.quiet:
 			cfg.note("%s", n.Text)
+		}
+	}
+	return nil
+}
+
+// checkNames warns of the values of --fields and --option whose data is not loaded.
+func (cfg *config) checkNames(ctx context.Context, loaded vepflags.Data, tables []*scores.Source) error {
+	for _, name := range slices.Concat(cfg.fileOptions.Fields, cfg.options.named) {
+		fills := func(table *scores.Source) bool { return strings.HasPrefix(name+"_", table.Object+"_") }
+		if slices.ContainsFunc(tables, fills) {
+			continue
+		}
+
+		why, err := loaded.WhyUnmet(ctx, strings.TrimSuffix(name, "=1"))
+		if err != nil {
+			return err
+		}
+		if why != "" {
+			cfg.unmet = append(cfg.unmet, name+" stays empty: "+why)
 		}
 	}
 	return nil

@@ -1,32 +1,91 @@
 package vepflags
 
 import (
+	"cmp"
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/ensembl/vep"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/annotation"
+	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/genomedb/vepcache"
 )
 
-// Missing returns the kinds of data that a species lacks. cache describes the VEP cache that serves it, or is nil.
-func Missing(species *genomedb.Species, cache *vepcache.Info) (missing []Data) {
-	variants, variation := species.Database("variation")
-	fromDump := variation && !variants.FromAnnotation()
-	_, funcgen := species.Database("funcgen")
-	_, otherFeatures := species.Database("otherfeatures")
-	fromEnsembl := !species.Core().FromAnnotation()
+// Data is what a species is annotated with.
+type Data struct {
+	Genome  *genomedb.Registry
+	Species *genomedb.Species
+	Cache   *vepcache.Info // of the VEP cache that replaces the databases, or nil
+}
 
-	has := map[Data]bool{KnownVariants: variation, Predictions: fromDump, Phenotypes: fromDump, Regulation: funcgen,
-		ProteinFeatures: fromEnsembl, CrossReferences: fromEnsembl, RefSeq: otherFeatures}
-	if cache != nil {
-		has = map[Data]bool{KnownVariants: cache.Variants, Predictions: cache.SIFT || cache.PolyPhen, Phenotypes: true,
-			Regulation: cache.Regulation, ProteinFeatures: true, CrossReferences: true, RefSeq: true}
+// WhyUnmet tells why the data cannot meet a flag, or fill a field of frequencies. Otherwise it returns "".
+func (d Data) WhyUnmet(ctx context.Context, name string) (string, error) {
+	variants, hasVariants := d.Species.Database("variation")
+	_, hasRegulation := d.Species.Database("funcgen")
+	_, hasRefSeq := d.Species.Database("otherfeatures")
+	fromDump := hasVariants && !variants.FromAnnotation()
+
+	has := vepcache.Info{Variants: hasVariants, Regulation: hasRegulation, SIFT: fromDump, PolyPhen: fromDump}
+	if d.Cache != nil {
+		has = *d.Cache
 	}
 
-	for data := KnownVariants; data <= RefSeq; data++ {
-		if !has[data] {
-			missing = append(missing, data)
-		}
+	pattern := cmp.Or(populationsOf[name], strings.TrimSuffix(frequencyField.FindString(name), "_AF"))
+	switch {
+	case pattern != "":
+		return d.whyNoFrequencies(ctx, pattern)
+	case (name == "check_existing" || name == "pubmed") && !has.Variants:
+		return "no known variants are loaded. A VEP cache or a variation database has them", nil
+	case (name == "sift" || name == "polyphen") && !has.SIFT && !has.PolyPhen:
+		return "no SIFT or PolyPhen scores are loaded. A VEP cache has them", nil
+	case name == "polyphen" && !has.PolyPhen:
+		return "the VEP cache has no PolyPhen scores", nil
+	case name == "regulatory" && !has.Regulation:
+		return "no regulatory features are loaded. A VEP cache or a funcgen database has them", nil
+
+	case d.Cache != nil:
+		return "", nil
+	case name == "gene_phenotype" && !fromDump:
+		return "no phenotypes are loaded. A VEP cache or a variation database has them", nil
+	case name == "merged" && !hasRefSeq:
+		return "only one set of transcripts is loaded. A merged VEP cache or an otherfeatures database adds more", nil
 	}
-	if cache != nil && cache.SIFT && !cache.PolyPhen {
-		missing = append(missing, polyPhenScores)
+	return vep.WhyEmpty(ctx, d.Genome, d.Species, name)
+}
+
+const continents = "AFR|AMR|ASN|EAS|EUR|SAS"
+const subpopulations = continents + "|gnomAD[eg]_[A-Z]+"
+
+// populationsOf has a pattern for the populations that a flag or a field reads.
+var populationsOf = map[string]string{
+	"af": "AF", "AF": "AF", "af_1kg": continents, "filter_common": "AF|overall|minor_allele_freq",
+	"af_gnomad": "gnomADe.*", "af_gnomade": "gnomADe.*", "af_gnomadg": "gnomADg.*",
+	"max_af": subpopulations, "MAX_AF": subpopulations, "MAX_AF_POPS": subpopulations,
+}
+
+var frequencyField = regexp.MustCompile(`^(gnomAD[eg]|` + subpopulations + `)_AF$`)
+
+// whyNoFrequencies returns "" if a population that matches a pattern has frequencies.
+func (d Data) whyNoFrequencies(ctx context.Context, pattern string) (string, error) {
+	loaded, err := d.populations(ctx)
+	if err != nil || slices.ContainsFunc(loaded, regexp.MustCompile("^("+pattern+")$").MatchString) {
+		return "", err
 	}
-	return missing
+	return "no such frequencies are loaded, so every variant looks rare. Ensembl's VEP cache for human has them, " +
+		"as do the VCF files of gnomAD and 1000 Genomes", nil
+}
+
+func (d Data) populations(ctx context.Context) ([]string, error) {
+	if d.Cache != nil {
+		return d.Cache.Columns, nil
+	}
+
+	known, err := new(database.Cache).Source(ctx, d.Genome, d.Species, annotation.Ensembl)
+	if err != nil {
+		return nil, err
+	}
+	return known.Populations(ctx)
 }

@@ -2,7 +2,9 @@ package vepflags
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -24,8 +26,8 @@ func (l *Line) note(t treatment, format string, args ...any) {
 // warn tells that a flag's fields are missing, or that its file cannot be read. The text starts with the flag.
 func (l *Line) warn(format string, args ...any) { l.note(unmet, format, args...) }
 
-// Notes returns the notes about the command line. missing lists the data that is not loaded.
-func (l *Line) Notes(missing []Data) []Note {
+// Notes returns the notes about the command line.
+func (l *Line) Notes() []Note {
 	for i := range groups {
 		g := &groups[i]
 		var labels []string
@@ -40,10 +42,6 @@ func (l *Line) Notes(missing []Data) []Note {
 		}
 	}
 
-	for _, data := range missing {
-		l.noteMissing(data)
-	}
-
 	slices.SortStableFunc(l.notes, func(a, b Note) int { return cmp.Compare(a.rank(), b.rank()) })
 	return l.notes
 }
@@ -56,32 +54,32 @@ func (n Note) rank() int {
 	return 0
 }
 
-// noteMissing names the flags that need a kind of data.
-func (l *Line) noteMissing(data Data) {
-	var given, implied []string
+// CheckData notes the flags whose data is not loaded. whyUnmet is [Data.WhyUnmet].
+func (l *Line) CheckData(ctx context.Context, whyUnmet func(context.Context, string) (string, error)) error {
+	given, implied := map[string][]string{}, map[string][]string{} // flags by reason
+
 	for _, f := range l.flags {
-		needsIt := f.group.needs == data || (data == polyPhenScores && f.name == "polyphen")
-		if !needsIt {
+		if !f.group.needsData || !l.has(f.name) {
 			continue
 		}
 
+		why, err := whyUnmet(ctx, f.name)
 		switch {
-		case f.implied && l.has("everything"):
-			implied = append(implied, "--"+f.name)
-		case l.given(f) && !f.implied:
-			given = append(given, "--"+f.name)
+		case err != nil:
+			return err
+		case why == "":
+		case !f.implied:
+			given[why] = append(given[why], "--"+f.name)
+		case l.has("everything"):
+			implied[why] = append(implied[why], "--"+f.name)
 		}
 	}
 
-	switch {
-	case given == nil:
-	case data != CrossReferences:
-		l.warn("%s: %s", strings.Join(given, ", "), lacking[data])
-	case l.Pasted(): // the annotation file may well state them
-		l.note(differs, "%s: %s", strings.Join(given, ", "), lacking[data])
+	for _, why := range slices.Sorted(maps.Keys(given)) {
+		l.warn("%s: %s", strings.Join(given[why], ", "), why)
 	}
-
-	if implied != nil {
-		l.note(differs, "--everything (%s): %s", strings.Join(implied, ", "), lacking[data])
+	for _, why := range slices.Sorted(maps.Keys(implied)) {
+		l.note(differs, "--everything (%s): %s", strings.Join(implied[why], ", "), why)
 	}
+	return nil
 }

@@ -11,33 +11,6 @@ const (
 	refused                   // the results would pass for something else
 )
 
-// Data is a kind of data that a genome may lack.
-type Data int
-
-const (
-	KnownVariants Data = iota + 1
-	Predictions
-	Phenotypes
-	Regulation
-	ProteinFeatures
-	CrossReferences
-	RefSeq
-	polyPhenScores // the part of Predictions that only human caches have
-)
-
-// lacking says what follows if a kind of data is not loaded.
-var lacking = map[Data]string{
-	KnownVariants: "no known variants are loaded, so no variant has IDs or frequencies, or is left out as common. " +
-		"A VEP cache or a variation database has them",
-	Predictions:     "no SIFT or PolyPhen scores are loaded. A VEP cache has them",
-	polyPhenScores:  "the VEP cache has no PolyPhen scores",
-	Phenotypes:      "no phenotypes are loaded. A VEP cache or a variation database has them",
-	Regulation:      "no regulatory features are loaded. A VEP cache or a funcgen database has them",
-	ProteinFeatures: "a genome from an annotation file has no protein domains or miRNA structures. A VEP cache has them",
-	CrossReferences: "these fields have only what the genome's annotation file states, and may be empty",
-	RefSeq:          "only one set of transcripts is loaded. A merged VEP cache or an otherfeatures database adds more",
-}
-
 // group is some flags with one treatment.
 type group struct {
 	// flags lists VEP's names. A name may be followed by |ALIAS, and by = if it takes a value. With =A,B, only these
@@ -45,8 +18,8 @@ type group struct {
 	flags     string
 	treatment treatment
 	why       string // the note or the error, after the names of the flags
-	needs     Data
-	own       bool // origin annotate declares the flags itself
+	needsData bool   // see [Data.WhyUnmet]
+	own       bool   // origin annotate declares the flags itself
 }
 
 // everything lists the flags that --everything stands for.
@@ -63,16 +36,12 @@ var groups = []group{
 		no_check_variants_order check_allele`},
 	{flags: "plugin= custom= custom_multi_allelic custom_suppress_filter"}, // scores.go follows them, or warns
 
-	{needs: KnownVariants, flags: `check_existing af|gmaf af_1kg|maf_1kg af_gnomad af_gnomade af_gnomadg max_af pubmed
+	{needsData: true, flags: `check_existing af|gmaf af_1kg|maf_1kg af_gnomad af_gnomade af_gnomadg max_af pubmed
 		filter_common`},
-	{needs: Predictions, flags: "sift=b polyphen=b", treatment: differs,
+	{needsData: true, flags: "sift=b polyphen=b", treatment: differs,
 		why: "the field has the prediction and the score, as with the value b"},
-	{needs: Phenotypes, flags: "gene_phenotype"},
-	{needs: Regulation, flags: "regulatory"},
-	{needs: CrossReferences, flags: "mane_select"},
-	{needs: CrossReferences, own: true, flags: "ccds uniprot xref_refseq mane tsl appris"},
-	{needs: RefSeq, own: true, flags: "merged"},
-	{needs: ProteinFeatures, own: true, flags: "domains mirna"},
+	{needsData: true, flags: "gene_phenotype regulatory mane_select"},
+	{needsData: true, own: true, flags: "ccds uniprot xref_refseq mane tsl appris merged domains mirna"},
 
 	{treatment: idle, flags: "cache offline", why: "the data is that of --db, and no server is asked"},
 	{treatment: idle, flags: "fork= buffer_size=", why: "the work is spread over all cores; GOMAXPROCS=N limits them"},

@@ -1,11 +1,10 @@
 package vepflags
 
 import (
-	"maps"
+	"context"
 	"os"
 	"path/filepath"
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
 
@@ -113,7 +112,7 @@ func TestFiles(t *testing.T) {
 func TestNoFlagIsIgnoredSilently(t *testing.T) {
 	_, all := command()
 	for _, f := range all.flags {
-		if f.group.treatment == followed && f.group.needs == 0 {
+		if f.group.treatment == followed && !f.group.needsData {
 			continue
 		}
 
@@ -127,7 +126,11 @@ func TestNoFlagIsIgnoredSilently(t *testing.T) {
 		if err := l.Apply(); err != nil {
 			told = err.Error()
 		}
-		for _, n := range l.Notes(slices.Collect(maps.Keys(lacking))) {
+		nothingLoaded := func(context.Context, string) (string, error) { return "nothing is loaded", nil }
+		if err := l.CheckData(t.Context(), nothingLoaded); err != nil {
+			t.Fatal(err)
+		}
+		for _, n := range l.Notes() {
 			told += n.Text
 		}
 

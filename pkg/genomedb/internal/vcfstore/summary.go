@@ -68,8 +68,8 @@ func countPassedShort(text []byte) (count int) {
 	return count
 }
 
-// EachFirst calls each for the variants in the first chunk of each file.
-func (s *Store) EachFirst(ctx context.Context, each func(*Variant)) error {
+// Sample calls each for the variants in about count chunks, which are evenly spread. They include each file's first.
+func (s *Store) Sample(ctx context.Context, count int64, each func(*Variant)) error {
 	files, err := genomedb.Derived(ctx, s.db, readFiles)
 	if err != nil {
 		return err
@@ -77,15 +77,16 @@ func (s *Store) EachFirst(ctx context.Context, each func(*Variant)) error {
 
 	before := int64(0)
 	for _, f := range files {
-		first, err := s.chunks(ctx, `SELECT chunk_id FROM {vcf_chunk} WHERE chunk_id > ? AND chunk_id <= ?
-			ORDER BY chunk_id LIMIT 1`, before, f.lastChunk)
-		if err != nil {
-			return err
-		}
-		before = f.lastChunk
+		step := files[len(files)-1].lastChunk/count + 1
 
-		for _, chunk := range first {
-			all, err := s.read(ctx, chunk)
+		for ; before < f.lastChunk; before += step {
+			next, err := s.chunks(ctx, `SELECT chunk_id FROM {vcf_chunk} WHERE chunk_id > ? AND chunk_id <= ?
+				ORDER BY chunk_id LIMIT 1`, before, f.lastChunk)
+			if err != nil || len(next) == 0 { // early versions did not record the last chunk
+				return err
+			}
+
+			all, err := s.read(ctx, next[0])
 			if err != nil {
 				return err
 			}
@@ -93,6 +94,7 @@ func (s *Store) EachFirst(ctx context.Context, each func(*Variant)) error {
 				each(&all[i])
 			}
 		}
+		before = f.lastChunk
 	}
 	return nil
 }
