@@ -71,13 +71,13 @@ func module(t *testing.T, root, text string) {
 		return
 	}
 	client := http.Client{Timeout: time.Minute}
-	resp, err := client.Get(url + "/hello/world")
+	resp, err := client.Get(url + "/hello/human")
 	if err != nil {
 		t.Error(err)
 		return
 	}
 	defer resp.Body.Close()
-	if b, err := io.ReadAll(resp.Body); err != nil || string(b) != `{"hello":"world"}` ||
+	if b, err := io.ReadAll(resp.Body); err != nil || string(b) != `{"hello":"human"}` ||
 		!strings.HasPrefix(resp.Header.Get("Cache-Control"), "public, max-age=86400,") {
 		t.Errorf("pkg/ensembl/README.md: the module returned %s %s, %v, %v", resp.Status, b, resp.Header, err)
 	}

@@ -17,6 +17,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
@@ -144,7 +145,7 @@ func comparePartialOrigins(t *testing.T, file string, questions []question, inSh
 		for i, q := range questions {
 			known = want[i]
 			got := q.ask(partial)
-			neverForwarded := strings.HasPrefix(q.target, "/biomart/")
+			neverForwarded := neverForwards(cfg.Modules, q.target)
 			if got.Header().Get(origin.SourceField) != "local" || !isAPI(q.target) || neverForwarded {
 				continue
 			}
@@ -166,6 +167,15 @@ func comparePartialOrigins(t *testing.T, file string, questions []question, inSh
 			t.Errorf("without %s: only %d of %d requests are answered locally", name, local, len(questions))
 		}
 	}
+}
+
+// neverForwards reports whether a target has the first segment of an endpoint that sets NeverForward.
+func neverForwards(modules []ensembl.Module, target string) bool {
+	return slices.ContainsFunc(modules, func(m ensembl.Module) bool {
+		return slices.ContainsFunc(m.Endpoints, func(e ensembl.Endpoint) bool {
+			return e.NeverForward && strings.HasPrefix(target, "/"+strings.Split(e.Spec.Path, "/")[1]+"/")
+		})
+	})
 }
 
 // isAPI reports whether a target is outside the origin's own pages.
