@@ -27,6 +27,7 @@ const (
 	firstWithGzip     = "0.4.0" // gzip records, and stored bodies over 16 MiB
 	firstWithRotation = "0.4.0" // rotated keys in the state folder
 	firstWithParts    = "0.5.0" // stored ranges of files
+	firstCompared     = "0.5.0" // answers and pages that make compat compares
 )
 
 // releaseLine matches a version and its commit in releases.txt.
