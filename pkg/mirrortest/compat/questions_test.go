@@ -83,7 +83,8 @@ func pinnedQuestions(t *testing.T) (all []question) {
 // withoutRSIDs has requests for the endpoints whose examples need known variants. That refusal would hide an option's.
 var withoutRSIDs = map[string]question{
 	"GET /variant_recoder/{species}/{id}": {"GET", "/variant_recoder/human/7:g.43810del", apispec.JSON, ""},
-	"POST /variant_recoder/{species}":     {"POST", "/variant_recoder/human", apispec.JSON, `{"ids": ["7:g.43810del"]}`},
+
+	"POST /variant_recoder/{species}": {"POST", "/variant_recoder/human", apispec.JSON, `{"ids": ["7:g.43810del"]}`},
 }
 
 // catalogueQuestions returns the examples of the origin's endpoints, and the first of each with one option at a time.
