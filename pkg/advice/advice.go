@@ -7,8 +7,9 @@
 // operator. It names the one of Ensembl's public sites that the data came from, directly or through a copy. Advice for
 // the command line has the real paths.
 //
-// A message of the API begins with one sentence that its reader can use alone. [Sentence] finds it, and pages show
-// nothing else.
+// A message of the API begins with one sentence that its reader can use alone. Pages show nothing else.
+//
+// An error about missing data is a [Refusal]. Programs read that value, and never its wording.
 //
 // TestAdvice in cmd/origin runs the command of each function.
 package advice

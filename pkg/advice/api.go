@@ -61,14 +61,18 @@ func (d Download) command() command {
 
 // AddDumps tells how to load a database from its dump. owner is a species, or multi or a division for a database of
 // several species.
-func (d Data) AddDumps(owner, kind string) string {
+func (d Data) AddDumps(owner, kind string) string { return d.NoDumps(owner, kind).Remedy }
+
+// NoDumps returns the lack whose remedy is [Data.AddDumps].
+func (d Data) NoDumps(owner, kind string) Lack {
 	isShared := kind == "compara" || kind == "ontology"
 
 	switch {
 	case d.OnServer:
-		return "Its operator can import the dump into the database server, and restart the origin"
+		return No(kind, owner, "Its operator can import the dump into the database server, and restart the origin")
 	case d.Annotated && !isShared && owner == d.Species:
-		return cannotAdd + ": it comes from Ensembl's dumps, which do not fit a genome from an annotation file"
+		return Lack{Kind: kind, Need: Need{Species: []string{owner}}, Unloadable: true,
+			Remedy: cannotAdd + ": it comes from Ensembl's dumps, which do not fit a genome from an annotation file"}
 	}
 
 	// The other databases of a species need its core database.
@@ -86,20 +90,29 @@ func (d Data) AddDumps(owner, kind string) string {
 	}
 
 	load := d.loadDumps(kinds, owner)
+	lack := Lack{Kind: kind, Need: Need{Species: []string{owner}, Kinds: strings.Split(kinds, ",")}}
 
 	switch {
 	case d.Sample:
-		return recommend("It serves a made-up sample. Its operator can load and serve real data", load,
-			command{"serve", "--db", placeholder(dataFolder)})
+		return No(kind, owner, replaceSample(load))
 	case d.Annotated && kind == "compara":
-		return recommend("Its operator can load Ensembl's, which knows only Ensembl's genes"+atSource, load)
+		lack.Remedy = recommend("Its operator can load Ensembl's, which knows only Ensembl's genes"+atSource, load)
 	case owner == d.Species && kind == "core":
-		return recommend("Its operator can load the dump again"+atSource+dropsAdded, load)
+		lack.Replaces = true
+		lack.Remedy = recommend("Its operator can load the dump again"+atSource+dropsAdded, load)
 	case owner == d.Species && kind == "variation" && d.FromVCF:
-		return recommend("Its operator can replace the variants of its VCF files with the dump"+atSource,
+		lack.Replaces = true
+		lack.Remedy = recommend("Its operator can replace the variants of its VCF files with the dump"+atSource,
 			removeVariants(owner, ""), load)
+	default:
+		lack.Remedy = recommend("Its operator can load the dump"+atSource, load)
 	}
-	return recommend("Its operator can load the dump"+atSource, load)
+	return lack
+}
+
+func replaceSample(load command) string {
+	return recommend("It serves a made-up sample. Its operator can load and serve real data", load,
+		command{"serve", "--db", placeholder(dataFolder)})
 }
 
 // dumpSource returns the flags that select the dumps which fit the data.
@@ -122,17 +135,23 @@ func (d Data) dumpSource() command {
 }
 
 // AddVariants tells how to load the known variants of a species.
-func (d Data) AddVariants(species string) string {
+func (d Data) AddVariants(species string) string { return d.NoVariants(species).Remedy }
+
+// NoVariants returns the lack whose remedy is [Data.AddVariants].
+func (d Data) NoVariants(species string) Lack {
+	lack := d.NoDumps(species, "variation")
 	isLoaded := species == d.Species
 
 	switch {
 	case isLoaded && d.Annotated:
-		return d.addFile("known variants", "--variants", "VCF")
+		lack = No("variation", species, d.addFile("known variants", "--variants", "VCF"))
+		lack.TakesVCF = true
 	case isLoaded && !d.Sample && !d.OnServer:
-		return recommend("Its operator can add VCF files with --variants, or load the dump"+atSource,
+		lack.TakesVCF = true
+		lack.Remedy = recommend("Its operator can add VCF files with --variants, or load the dump"+atSource,
 			d.loadDumps("variation", species))
 	}
-	return d.AddDumps(species, "variation")
+	return lack
 }
 
 // RemoveVariants tells how to remove the variants of a species from the data folder db, which is empty if it is private.
@@ -150,12 +169,15 @@ func removeVariants(species, db string) command {
 
 // addFile recommends to add a file to a loaded species.
 func (d Data) addFile(what, flag string, file placeholder) string {
-	return recommend("Its operator can add "+what+atSource,
-		command{"load", flag, file, "--species", d.Species, "--db", placeholder(dataFolder)})
+	return recommend("Its operator can add "+what+atSource, loadFile(flag, file, d.Species))
+}
+
+func loadFile(flag string, file placeholder, species string) command {
+	return command{"load", flag, file, "--species", species, "--db", placeholder(dataFolder)}
 }
 
 // reloadWith recommends to repeat the load of an annotated genome with further flags.
-func (d Data) reloadWith(what string, flags ...any) string {
+func (d Data) reloadWith(what string, flags ...any) Lack {
 	load := d.Download.command()
 
 	if d.Download.Accession == "" {
@@ -174,8 +196,9 @@ func (d Data) reloadWith(what string, flags ...any) string {
 	}
 	load = slices.Concat(load, flags, command{"--db", placeholder(dataFolder)})
 
-	return recommend("Its operator can repeat the genome's load with "+what+" and any other flags that it had"+atSource+
-		", which replaces the genome and drops the variants and cross-references that the command does not name", load)
+	lead := "Its operator can repeat the genome's load with " + what + " and any other flags that it had" + atSource +
+		", which replaces the genome and drops the variants and cross-references that the command does not name"
+	return Lack{Kind: "core", Need: Need{Species: []string{d.Species}, Replaces: true}, Remedy: recommend(lead, load)}
 }
 
 // AddRefSeq tells how to give /vep the RefSeq transcripts of the species.

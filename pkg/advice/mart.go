@@ -13,30 +13,39 @@ const dropsAdded = ", which drops any added variants and cross-references"
 
 // AddExternalIDs tells how to give the species IDs of other databases, and GO accessions. The names of GO terms come
 // from AddDumps("multi", "ontology").
-func (d Data) AddExternalIDs() string {
+func (d Data) AddExternalIDs() string { return d.NoExternalIDs().Remedy }
+
+// NoExternalIDs returns the lack whose remedy is [Data.AddExternalIDs].
+func (d Data) NoExternalIDs() Lack {
 	isDownload := d.Download.Accession != "" // it has taken all that its site had
 	if d.OnServer || d.Sample || isDownload {
-		return d.AddCoreTables()
+		return d.NoCoreTables().Of("xrefs")
 	}
 
-	return d.addFile("cross-references", "--xrefs", "TABLE")
+	return No("xrefs", d.Species, d.addFile("cross-references", "--xrefs", "TABLE"))
 }
 
 // AddEvidenceCodes tells how to give evidence codes to the species' GO accessions.
-func (d Data) AddEvidenceCodes() string {
+func (d Data) AddEvidenceCodes() string { return d.NoEvidenceCodes().Remedy }
+
+// NoEvidenceCodes returns the lack whose remedy is [Data.AddEvidenceCodes].
+func (d Data) NoEvidenceCodes() Lack {
 	switch {
 	case d.hasOwnFiles():
-		return d.addFile("a table whose column source has the codes", "--xrefs", "TABLE")
+		return No("xrefs", d.Species, d.addFile("a table whose column source has the codes", "--xrefs", "TABLE"))
 	case d.Annotated: // Ensembl's table has them, but not every version loads them
 		return d.reloadWith("this version")
 	}
-	return d.AddCoreTables()
+	return d.NoCoreTables()
 }
 
 // AddCoreTables tells how to give the species what no annotation file has, such as protein domains and bands.
-func (d Data) AddCoreTables() string {
+func (d Data) AddCoreTables() string { return d.NoCoreTables().Remedy }
+
+// NoCoreTables returns the lack whose remedy is [Data.AddCoreTables].
+func (d Data) NoCoreTables() Lack {
 	if d.OnServer || d.Sample {
-		return d.AddDumps(d.Species, "core")
+		return d.NoDumps(d.Species, "core")
 	}
 
 	lead := "Ensembl has none for this species, unless the load of its dump left a table empty. " +
@@ -45,13 +54,17 @@ func (d Data) AddCoreTables() string {
 		lead = "The genome's files have none. If Ensembl has the species, its operator can replace the genome and all " +
 			"its genes with Ensembl's dump"
 	}
-	return recommend(lead+atSource+dropsAdded, d.loadDumps("core", d.Species))
+	return Lack{Kind: "core", Need: Need{Species: []string{d.Species}, Kinds: []string{"core"}, Replaces: true},
+		Remedy: recommend(lead+atSource+dropsAdded, d.loadDumps("core", d.Species))}
 }
 
 // AddDNA tells how to give the species its sequences.
-func (d Data) AddDNA() string {
+func (d Data) AddDNA() string { return d.NoDNA().Remedy }
+
+// NoDNA returns the lack whose remedy is [Data.AddDNA].
+func (d Data) NoDNA() Lack {
 	if !d.hasOwnFiles() {
-		return d.AddCoreTables()
+		return d.NoCoreTables()
 	}
 
 	d.Files = slices.DeleteFunc(slices.Clone(d.Files), func(role string) bool { return role == "fasta" })
@@ -60,28 +73,39 @@ func (d Data) AddDNA() string {
 
 // AddHomologies tells how to load the orthologues between the species and another, which has its production name. For
 // paralogues, other is the species itself.
-func (d Data) AddHomologies(other string) string {
+func (d Data) AddHomologies(other string) string { return d.NoHomologies(other).Remedy }
+
+// NoHomologies returns the lack whose remedy is [Data.AddHomologies].
+func (d Data) NoHomologies(other string) Lack {
 	species := slices.Compact([]string{d.Species, other})
-	db := placeholder(dataFolder)
+	lack := Lack{Kind: "homologies", Need: Need{Species: species}}
 
 	switch {
 	case d.OnServer:
-		return d.AddDumps("multi", "compara")
+		return d.NoDumps("multi", "compara")
 	case d.Sample:
-		return recommend("It serves a made-up sample. Its operator can load and serve real data",
-			d.loadDumps(martKinds, species...), command{"serve", "--db", db})
+		lack.Remedy = replaceSample(d.loadDumps(martKinds, species...))
 	case d.hasOwnFiles():
-		return recommend("Its operator can load Ensembl's files, or a table with their columns"+atSource,
-			command{"load", "--homologies", placeholder("HOMOLOGIES"), "--db", db})
+		lack.Remedy = recommend("Its operator can load Ensembl's files, or a table with their columns"+atSource,
+			command{"load", "--homologies", placeholder("HOMOLOGIES"), "--db", placeholder(dataFolder)})
+	default:
+		lack.Kinds = []string{"homologies"}
+		lack.Remedy = recommend("Its operator can load Ensembl's homologies"+atSource,
+			d.loadDumps("homologies", species...))
 	}
-	return recommend("Its operator can load Ensembl's homologies"+atSource, d.loadDumps("homologies", species...))
+	return lack
 }
 
 // AddHomologiesApart is like AddHomologies for files that would replace loaded ones of another site. It recommends a
 // second folder. division is the site of the new files, as in [Data].
 func (d Data) AddHomologiesApart(other, division string) string {
+	return d.NoHomologiesApart(other, division).Remedy
+}
+
+// NoHomologiesApart returns the lack whose remedy is [Data.AddHomologiesApart].
+func (d Data) NoHomologiesApart(other, division string) Lack {
 	if d.OnServer || d.Sample || d.Unpublished || d.hasOwnFiles() {
-		return d.AddHomologies(other)
+		return d.NoHomologies(other)
 	}
 
 	db := command{"--db", placeholder("DIR/")}
@@ -95,9 +119,10 @@ func (d Data) AddHomologiesApart(other, division string) string {
 	homologies := slices.Concat(command{"load"}, d.dumpSource(),
 		command{"--species", d.Species + "," + other, "--kinds", "homologies"})
 
-	return recommend("These files are on another of Ensembl's sites than the loaded ones, and would replace them. "+
+	remedy := recommend("These files are on another of Ensembl's sites than the loaded ones, and would replace them. "+
 		"Its operator can serve them from a second data folder",
 		slices.Concat(genes, db), slices.Concat(homologies, db), slices.Concat(command{"serve"}, db))
+	return Lack{Kind: "homologies", Need: Need{Species: []string{d.Species, other}, Replaces: true}, Remedy: remedy}
 }
 
 // AddMartToMirror tells how to give a mirror the local data that BioMart needs.

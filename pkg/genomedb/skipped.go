@@ -24,13 +24,14 @@ func (d *Database) CheckLoaded(table string) error {
 		return nil
 	}
 
-	return skippedError{Refuse("This server lacks the repeats, alignments and predicted transcripts of species '%s'. "+
-		"They were left out with --skip-tracks. %s", d.Owner, d.Advice().AddDumps(d.Owner, d.Kind))}
+	return skippedError{RefuseFor(d.Advice().NoDumps(d.Owner, d.Kind).Of("tracks"), "This server lacks the repeats, "+
+		"alignments and predicted transcripts of species '%s'. They were left out with --skip-tracks.", d.Owner)}
 }
 
 // RefuseWithoutDNA returns the [ErrSkipped] for a request that reads bases of a database which has none.
 func (d *Database) RefuseWithoutDNA() error {
-	return skippedError{Refuse("This server has no DNA of %s, so it has no sequences. %s", d.Owner, d.Advice().AddDNA())}
+	return skippedError{RefuseFor(d.Advice().NoDNA().Of("dna"),
+		"This server has no DNA of %s, so it has no sequences.", d.Owner)}
 }
 
 func (d *Database) skips(table string) bool {

@@ -75,8 +75,14 @@ func (a *attempt) before(ctx context.Context, call *ensembl.Call) (err error) {
 	}
 
 	a.gap, err = a.coverage.Before(ctx, a.endpoint, a.call)
-	if err != nil || a.gap.Final {
+	if err != nil {
 		return err
+	}
+	if a.gap.Final {
+		if refusal := a.coverage.RefuseEarly(ctx, a.endpoint, a.call); refusal != nil {
+			a.ruling = refusal
+		}
+		return a.ruling
 	}
 
 	// strict=1 refuses a result with a warning. That helps only if a later request may get a better one.

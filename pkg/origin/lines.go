@@ -254,7 +254,7 @@ func lastLine(format ensembl.LineFormat, err error) []byte {
 	if format != nil {
 		return format.AppendAbort(nil, message)
 	}
-	b, _ := json.Marshal(render.ErrorBody{Error: message}) // encoding a string cannot fail
+	b, _ := json.Marshal(render.BodyOf(&ensembl.Error{Message: message})) // encoding a string cannot fail
 	return append(b, '\n')
 }
 

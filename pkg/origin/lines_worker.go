@@ -12,9 +12,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/advice"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/origin/internal/render"
 )
 
 // lineBuffers holds output buffers for all batches.
@@ -199,7 +199,7 @@ func (w *worker) send(chunk []byte) error {
 type lineError struct {
 	Input   string `json:"input"`
 	Error   string `json:"error"`
-	Message string `json:"message,omitempty"` // see [advice.Sentence]
+	Message string `json:"message,omitempty"` // see [render.ErrorBody]
 }
 
 // appendError appends an error that concerns only one line as that line's result. It returns any other error.
@@ -215,7 +215,7 @@ func (w *worker) appendError(chunk []byte, line ensembl.Line, err error) ([]byte
 		result.Error = "This line took too long. Request less data at a time."
 	case isRefusal:
 		result.Error = strings.TrimSpace(refused.Message)
-		result.Message = advice.Sentence(result.Error)
+		result.Message = render.BodyOf(refused).Message
 	default:
 		return nil, err
 	}

@@ -93,5 +93,5 @@ func (h *Handler) sendPublishedFile(w http.ResponseWriter, r *http.Request, clie
 
 // writeOwnError writes an error that says nothing about the served release.
 func writeOwnError(w http.ResponseWriter, r *http.Request, e *ensembl.Error) {
-	writeJSON(w, r, e.Status, render.ErrorBody{Error: e.Message})
+	writeJSON(w, r, e.Status, render.BodyOf(e))
 }

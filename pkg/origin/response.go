@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/internal/frame"
@@ -24,7 +25,7 @@ import (
 // writeBatchError writes a batch's error as JSONP. The Perl server sends such errors with status 200, so an edge wraps
 // them in the callback like any other response. The origin must do the same.
 func writeBatchError(w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, e *ensembl.Error) {
-	body, _ := render.Body(req, ensembl.Answer{Value: render.ErrorBody{Error: e.Message}}) // encoding a string cannot fail
+	body, _ := render.Body(req, ensembl.Answer{Value: render.BodyOf(e)}) // encoding a string cannot fail
 	setCommonHeaders(w, s)
 	s.label(req, nil).set(w.Header())
 	w.Header().Set("Vary", "Accept, Content-Type")
@@ -116,6 +117,10 @@ func writeLabelledError(
 	if head.Get("Cache-Control") == "" {
 		head.Set("Cache-Control", "no-store")
 	}
+	if e.Unloaded != nil {
+		head.Set(advice.RefusalField, e.Unloaded.Field())
+	}
+
 	root := linkRoot(r)
 	body, format := render.Error(format, l.data, root, e)
 	if format == apispec.HTML {
@@ -128,7 +133,7 @@ func writeLabelledError(
 
 // exposedHeaders lists the headers that cross-origin scripts may read.
 const exposedHeaders = "ETag, Ensembl-Data, Ensembl-Release, Retry-After, X-RateLimit-Limit, X-RateLimit-Period, " +
-	"X-RateLimit-Remaining, X-RateLimit-Reset, " + MissingField
+	"X-RateLimit-Remaining, X-RateLimit-Reset, " + MissingField + ", " + advice.RefusalField
 
 // setCommonHeaders sets the headers that every API response carries.
 func setCommonHeaders(w http.ResponseWriter, s *state) {

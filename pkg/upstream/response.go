@@ -106,7 +106,7 @@ func failed(r *http.Request, err error) (*http.Response, error) {
 // errorResponse builds a JSON error response.
 func errorResponse(r *http.Request, status int, message string, retryAfter int) *http.Response {
 	fields := map[string]string{"error": message}
-	if sentence := advice.Sentence(message); sentence != "" {
+	if sentence := advice.ForVisitor(message, nil); sentence != "" {
 		fields["message"] = sentence
 	}
 	text, _ := json.Marshal(fields)

@@ -1,6 +1,6 @@
 // Suggests what to do after an error response.
 import {el} from './base.js';
-import {lacksData, plainly} from './causes.js';
+import {kindsRefused, plainly} from './causes.js';
 import {validate} from './request.js';
 
 const hint = (...content) => el('p', {}, ...content);
@@ -8,7 +8,7 @@ const names = (list) => list.flatMap((name, i) => [i ? ', ' : '', el('code', {},
 
 // advise returns sentences for an error response to the request r. say shows an error at a field.
 export function advise(data, r, got, message, say) {
-  if (got.status < 500 && lacksData(message)) return []; // the values may well be right
+  if (kindsRefused(got)) return []; // the values may well be right
 
   const mentions = (s) => new RegExp(`(^|\\W)${s.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}($|\\W)`, 'i').test(message);
   const isRejected = got.status < 500 && got.status !== 429;

@@ -4,7 +4,7 @@
 // and the rest of them form the query. body is a string, or an object to send as JSON. A call without params may give
 // rawQuery instead, which can hold an empty value. A call may have read(response), which replaces the usual parsing,
 // and more request headers. Its instead(error) may return another call to send after a failure.
-import {lacksData, plainly} from './causes.js';
+import {kindsRefused, plainly} from './causes.js';
 import {kindsNamed} from './kinds.js';
 import {responseLink, target} from './request.js';
 
@@ -88,7 +88,7 @@ export function withMANE(call) {
 
   // The catalogue does not tell what a mirrored server lacks. In an outage, the local data answers.
   function instead(error) {
-    const isRefused = error.notLoaded && error.message.includes('MANE');
+    const isRefused = error.kinds?.includes('mane') ?? error.notLoaded;
     const needsUpstream = error.status >= 502 && isUnloaded(call.params.species, 'mane');
     return (isRefused || needsUpstream) && call;
   }
@@ -97,11 +97,12 @@ export function withMANE(call) {
 
 /** ApiError is a failed call. Its message is a sentence for the visitor. */
 export class ApiError extends Error {
-  constructor(message, {status = 0, notLoaded = false, notStored = false, retryAfter = 0} = {}) {
+  constructor(message, {status = 0, notLoaded = false, notStored = false, retryAfter = 0, kinds} = {}) {
     super(message);
     this.name = 'ApiError';
     this.status = status; // 0 if no response arrived
     this.notLoaded = notLoaded; // the server lacks the database or the endpoint
+    this.kinds = kinds; // the kinds of data that it lacks, if it tells them
     this.notStored = notStored; // a mirror lacks the response, and cannot get it from its upstream server
     this.retryAfter = retryAfter; // seconds
     this.target = ''; // of a GET that got a response, with its format
@@ -247,8 +248,9 @@ async function errorOf(response) {
     message = `The API had an internal error (status ${status}). ${told}`.trim();
   }
 
-  const notLoaded = status < 500 && (sentence !== '' || lacksData(told));
-  return new ApiError(message, {status, notLoaded, retryAfter});
+  const kinds = kindsRefused(response);
+  const notLoaded = status < 500 && (kinds !== undefined || sentence !== '');
+  return new ApiError(message, {status, notLoaded, retryAfter, kinds});
 }
 
 // explained turns a network failure into an ApiError. A cancellation stays as it is.

@@ -7,9 +7,14 @@ const reversed = /^Cannot (?:request|map) a slice whose start is greater than it
 
 const grouped = (digits) => Number(digits).toLocaleString('en');
 
-/** lacksData reports whether an error of the API is about the server's data, and not about the request. */
-export const lacksData = (message) =>
-  /^(This server has no|There is no \w+ database|Tables need local data|Species \S+ does not have)/.test(message);
+/** kindsRefused returns the kinds of data for whose lack a response is an error. Older servers tell none. */
+export function kindsRefused({headers}) {
+  try {
+    return JSON.parse(headers.get('Ensembl-Refusal')).missing.map((lack) => lack.kind);
+  } catch {
+    return undefined;
+  }
+}
 
 /** plainly returns an error of the API in plain words. Any other message stays as it is. */
 export function plainly(message) {

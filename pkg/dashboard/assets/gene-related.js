@@ -69,7 +69,7 @@ async function listReferences(p, gene) {
 }
 
 // The API's messages for a species that no comparative database covers.
-const lacksSpecies = /suitable compara|does not include|lacks the tables/;
+const lacksSpecies = /suitable compara|does not include/;
 
 // requestLoaded is like the request of a panel, but names the data that the server lacks.
 async function requestLoaded(p, call, what, species) {

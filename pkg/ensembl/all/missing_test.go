@@ -77,7 +77,8 @@ func (q question) matches(pattern string) bool {
 
 // isRefusal reports whether a response refuses its request, and tells what to load.
 func isRefusal(w *httptest.ResponseRecorder) bool {
-	hasAdvice := advice.EndsInCommand(w.Body.String()) || advice.Sentence(w.Body.String()) != ""
+	refusal := advice.ParseRefusal(w.Header().Get(advice.RefusalField))
+	hasAdvice := refusal != nil && refusal.Remedy != ""
 	return w.Code == http.StatusBadRequest && hasAdvice
 }
 

@@ -163,7 +163,7 @@ func TestVariantsFromVCF(t *testing.T) {
 
 		// An empty list would say that there are none.
 		for _, subject := range []string{"gene/homo_sapiens/g1", "region/homo_sapiens/22:1-2000", "accession/human/EFO:1"} {
-			expectParts(t, h, "/phenotype/"+subject, 400, "with phenotypes")
+			expectParts(t, h, "/phenotype/"+subject, 400, "no phenotypes")
 		}
 
 		// An insertion counts if both of its flanking bases are in the interval.
@@ -272,5 +272,5 @@ func TestReloadWithoutVCF(t *testing.T) {
 	g.Variants = ""
 	g.load()
 
-	expectParts(t, g.serve(), "/variation/homo_sapiens/rs1", 400, "no variation database")
+	expectParts(t, g.serve(), "/variation/homo_sapiens/rs1", 400, "variation database")
 }

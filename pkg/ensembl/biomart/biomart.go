@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/internal/martquery"
 )
 
@@ -82,8 +83,8 @@ func handleQuery(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	if reason := whyNoMart(pinned); reason != "" {
-		return ensembl.Answer{}, ensembl.BadRequest("%s", reason)
+	if reason := whyNoMart(pinned); reason != nil {
+		return ensembl.Answer{}, reason
 	}
 
 	var document string
@@ -125,7 +126,7 @@ func handleMetadata(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 		return ensembl.Answer{}, err
 	}
 
-	if reason := whyNoMart(pinned); reason != "" {
+	if reason := whyNoMart(pinned); reason != nil {
 		return refuseMetadata(ctx, c, r, reason)
 	}
 	if r.Type == "" {
@@ -134,10 +135,11 @@ func handleMetadata(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 	return metadata(ctx, c, r)
 }
 
-// whyNoMart says why a request gets no mart at all, or returns "".
-func whyNoMart(p pin) string {
-	if reason := p.refusal(); reason != "" || p.genome != nil {
+// whyNoMart says why a request gets no mart at all, or returns nil.
+func whyNoMart(p pin) *ensembl.Error {
+	if reason := p.refusal(); reason != nil || p.genome != nil {
 		return reason
 	}
-	return "This server has no mart, because it has no local data. " + advice.AddMartToMirror()
+	return genomedb.RefuseFor(advice.No("core", "", advice.AddMartToMirror()),
+		"This server has no mart, because it has no local data.")
 }

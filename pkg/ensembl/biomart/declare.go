@@ -4,7 +4,6 @@ import (
 	"context"
 	"strings"
 
-	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/internal/datakind"
@@ -58,7 +57,7 @@ func (d *dataset) schema(ctx context.Context) (_ *schema, err error) {
 		return nil, err
 	}
 	if !datakind.HasGenes(core) {
-		return nil, ensembl.BadRequest("No genes are loaded for %s. %s", d.species.Name, core.Advice().AddCoreTables())
+		return nil, genomedb.RefuseFor(core.Advice().NoCoreTables(), "No genes are loaded for %s.", d.species.Name)
 	}
 
 	s := &schema{dataset: d}

@@ -77,7 +77,7 @@ func (s *schema) declareAnalysis(a analysis) {
 	})
 
 	what := "protein features from " + a.title + " for the genes"
-	features := ofTranscript(0, s.needsPart(datakind.Domains, isLoaded, what, advice.Data.AddCoreTables))
+	features := ofTranscript(0, s.needsPart(datakind.Domains, isLoaded, what, advice.Data.NoCoreTables))
 	features.table = coreTable(func(r *genetable.Reader) { r.Analyses = append(r.Analyses, a.name) },
 		func(r *row) []genetable.Domain { return r.transcript.DomainsOf(a.name) })
 

@@ -261,9 +261,13 @@ func (s *schema) recordsOf(database string) provider {
 }
 
 func (s *schema) lacksDatabase(database string) check {
-	add := advice.Data.AddExternalIDs
+	add := advice.Data.NoExternalIDs
 	if slices.Contains(nomenclatures, database) {
-		add = func(d advice.Data) string { return "For symbols, ask for external_gene_name. " + d.AddExternalIDs() }
+		add = func(d advice.Data) advice.Lack {
+			lack := d.NoExternalIDs()
+			lack.Remedy = "For symbols, ask for external_gene_name. " + lack.Remedy
+			return lack
+		}
 	}
 	return s.needsPart(datakind.External(database), false, "cross-references to "+database+" for the genes", add)
 }
@@ -288,7 +292,7 @@ func (s *schema) withPart(records provider, database string, part xrefPart) prov
 		}
 
 		lacking := what + " for the " + database + " records"
-		return s.needsPart(datakind.External(database), false, lacking, advice.Data.AddExternalIDs)(ctx, d)
+		return s.needsPart(datakind.External(database), false, lacking, advice.Data.NoExternalIDs)(ctx, d)
 	}
 	return records
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/compara/homology"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/internal/knownspecies"
@@ -263,12 +263,12 @@ func (s *schema) explainHomolog(ctx context.Context, name string) error {
 		return err
 	}
 
-	addFiles, err := homology.AdviseFiles(ctx, s.genome, s.species)
+	lack, err := homology.LackOfFiles(ctx, s.genome, s.species)
 	if err != nil {
 		return err
 	}
-	return ensembl.BadRequest("This server knows no species %.40s, and has no orthologues in it. They need the homology "+
-		"files of that species too. %s", prefix, addFiles)
+	return genomedb.RefuseFor(lack, "This server knows no species %.40s, and has no orthologues in it. They need the "+
+		"homology files of that species too.", prefix)
 }
 
 // homologReader holds the homologues of a page of genes.

@@ -161,7 +161,7 @@ func (s *schema) declareGenes() {
 
 	var bases check
 	if !s.summary.GC {
-		bases = func(_ context.Context, d *dataset) error { return d.lacks("DNA", advice.Data.AddDNA) }
+		bases = func(_ context.Context, d *dataset) error { return d.lacks(datakind.DNA, "DNA", advice.Data.NoDNA) }
 	}
 	s.add("percentage_gene_gc_content", "Gene % GC content", "Percentage of G and C in the gene, introns included",
 		featurePage|homologPage, ofGene(genetable.GeneGC, bases),
@@ -289,9 +289,9 @@ func (s *schema) declareTranscriptFlags() {
 		// An annotation file may tag a transcript without naming its match.
 		hasValues, hasTags := s.summary.Attributes[flag.code]
 		values := provider{level: transcriptLevel, table: table,
-			check: s.needsPart(flag.data, hasValues, flag.what, advice.Data.AddCoreTables)}
+			check: s.needsPart(flag.data, hasValues, flag.what, advice.Data.NoCoreTables)}
 		tags := provider{level: transcriptLevel, table: table,
-			check: s.needsPart(flag.data, hasTags, flag.what, advice.Data.AddCoreTables)}
+			check: s.needsPart(flag.data, hasTags, flag.what, advice.Data.NoCoreTables)}
 
 		s.add(flag.name, flag.display, "Transcript's entry among the "+flag.what, featurePage, values,
 			textCell(func(r *row) string { return r.record.(*genetable.Attribute).Value }))

@@ -2,11 +2,14 @@ package biomart
 
 import (
 	"context"
+	"errors"
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/martquery"
 )
 
 // check returns an [*ensembl.Error] that says what to load if a dataset lacks some data.
@@ -19,11 +22,12 @@ type unlisted struct{ error }
 func (u unlisted) Unwrap() error { return u.error }
 
 // remedy is a method of [advice.Data].
-type remedy = func(advice.Data) string
+type remedy = func(advice.Data) advice.Lack
 
 // lacks returns the refusal of a query for some data.
-func (d *dataset) lacks(what string, add remedy) error {
-	return ensembl.BadRequest("This server has no %s of %s. %s", what, d.species.Name, add(d.species.Core().Advice()))
+func (d *dataset) lacks(data ensembl.Data, what string, add remedy) error {
+	lack := add(d.species.Core().Advice()).Of(datakind.Lack{Data: data}.Label())
+	return genomedb.RefuseFor(lack, "This server has no %s of %s.", what, d.species.Name)
 }
 
 // needs returns the check for a kind of data, or nil if it is there.
@@ -31,7 +35,7 @@ func (s *schema) needs(data ensembl.Data) check { return s.needsAs(data, datakin
 
 // needsAs is like needs, with the mart's own words for the data.
 func (s *schema) needsAs(data ensembl.Data, what string) check {
-	return s.needsPart(data, datakind.IsIn(s.summary, data), what, advice.Data.AddCoreTables)
+	return s.needsPart(data, datakind.IsIn(s.summary, data), what, advice.Data.NoCoreTables)
 }
 
 // needsPart is like needs for a part of a kind of data, such as the domains of one analysis.
@@ -43,22 +47,24 @@ func (s *schema) needsPart(data ensembl.Data, isFound bool, what string, add rem
 	return func(_ context.Context, d *dataset) error {
 		switch {
 		case datakind.StateOf(d.species, data, isFound) == datakind.NotLoaded:
-			return d.lacks(what, add)
+			return d.lacks(data, what, add)
 		case d.species.Core().FromAnnotation() && !datakind.IsXrefs(data): // the dump would replace the genome in vain
-			return unlisted{d.lacks(what, leaveOut)}
+			return unlisted{d.lacks(data, what, leaveOut)}
 		}
-		return unlisted{d.lacks(what, add)}
+		return unlisted{d.lacks(data, what, add)}
 	}
 }
 
-func leaveOut(advice.Data) string { return "Ensembl has none for this genome either. Leave it out" }
+func leaveOut(d advice.Data) advice.Lack {
+	return advice.No("core", d.Species, "Ensembl has none for this genome either. Leave it out")
+}
 
 // needsDump returns the check for a value that an annotation file may have otherwise than Ensembl's dump.
 func needsDump(isAsInDump bool, what string) check {
 	if isAsInDump {
 		return nil
 	}
-	return func(_ context.Context, d *dataset) error { return d.lacks(what, advice.Data.AddCoreTables) }
+	return func(_ context.Context, d *dataset) error { return d.lacks("core", what, advice.Data.NoCoreTables) }
 }
 
 // declareNeedOfExons refuses all that reads exons, if a dump has left them out.
@@ -71,4 +77,28 @@ func declareNeedOfExons(_ context.Context, s *schema) error {
 		}
 	}
 	return nil
+}
+
+// withAllLacks adds to a refusal for missing data what the query's other attributes and filters lack.
+func (s *schema) withAllLacks(ctx context.Context, d *dataset, asked martquery.Dataset, err error) error {
+	refusal, _ := errors.AsType[*ensembl.Error](err)
+	if refusal == nil || refusal.Unloaded == nil {
+		return err
+	}
+
+	add := func(err error) {
+		if further, _ := errors.AsType[*ensembl.Error](err); further != nil && further.Unloaded != nil {
+			refusal = refusal.And(further)
+		}
+	}
+
+	for _, name := range asked.Attributes {
+		add((&plan{dataset: d}).addColumns(ctx, s, []string{name}, false))
+	}
+	for _, given := range asked.Filters {
+		if f := s.filter(given.Name); f != nil && f.check != nil {
+			add(f.check(ctx, d))
+		}
+	}
+	return refusal
 }

@@ -135,7 +135,7 @@ func (s *schema) declareTerms() {
 		described, textCell(func(r *row) string { return terms.of(r).Namespace }))
 
 	codes := annotations.withCheck(s.needsPart(datakind.EvidenceCodes, s.summary.Evidence,
-		"evidence codes for the GO terms", advice.Data.AddEvidenceCodes))
+		"evidence codes for the GO terms", advice.Data.NoEvidenceCodes))
 	evidence := s.add("go_linkage_type", "GO term evidence code", "Kind of evidence for the term, such as IEA",
 		featurePage, codes, textCell(func(r *row) string { return annotationOf(r).evidence }))
 

@@ -48,10 +48,10 @@ func pinOf(c ensembl.Call) (pin, error) {
 	return p, nil
 }
 
-// refusal says why no dataset may be served, or returns "".
-func (p pin) refusal() string {
+// refusal says why no dataset may be served, or returns nil.
+func (p pin) refusal() *ensembl.Error {
 	if !p.grch37 && p.release == 0 {
-		return ""
+		return nil
 	}
 	if p.genome == nil || len(p.genome.Species()) == 0 {
 		return p.explain("no local data", pinnedSpecies)
@@ -63,16 +63,16 @@ func (p pin) refusal() string {
 		return p.explain("no human genome", pinnedSpecies)
 	case p.grch37:
 		return p.refusalOf(human)
-	case slices.ContainsFunc(p.genome.Species(), func(s *genomedb.Species) bool { return p.refusalOf(s) == "" }):
-		return ""
+	case slices.ContainsFunc(p.genome.Species(), func(s *genomedb.Species) bool { return p.refusalOf(s) == nil }):
+		return nil
 	case hasHuman:
 		return p.refusalOf(human)
 	}
 	return p.refusalOf(p.genome.Species()[0])
 }
 
-// refusalOf says why a species may not be served, or returns "". The species of one server may differ in release.
-func (p pin) refusalOf(s *genomedb.Species) string {
+// refusalOf says why a species may not be served, or returns nil. The species of one server may differ in release.
+func (p pin) refusalOf(s *genomedb.Species) *ensembl.Error {
 	data := p.genome.Data()
 	if s.Core().FromAnnotation() {
 		data = s.Core().MetaFirst(genomedb.DataKey)
@@ -90,7 +90,7 @@ func (p pin) refusalOf(s *genomedb.Species) string {
 	case p.release != 0 && p.release == s.Release && isOtherHuman: // GRCh37 has the same release numbers as GRCh38
 		return p.explain(cmp.Or(s.Assembly, "an unnamed assembly")+" in place of "+promise.HumanAssembly(), s.Name)
 	case p.release == 0, p.release == s.Release:
-		return ""
+		return nil
 	case s.Release == 0:
 		return p.explain(s.Name+" without a release", s.Name)
 	}
@@ -98,7 +98,7 @@ func (p pin) refusalOf(s *genomedb.Species) string {
 }
 
 // refusalOfTags is refusalOf for all species that an answer reads, such as those of its homologues.
-func (p pin) refusalOfTags(tags []string) (reason string) {
+func (p pin) refusalOfTags(tags []string) (reason *ensembl.Error) {
 	for _, tag := range tags {
 		s, isLoaded := p.genome.Resolve(strings.TrimPrefix(tag, "species:"))
 		if isLoaded {
@@ -108,18 +108,21 @@ func (p pin) refusalOfTags(tags []string) (reason string) {
 	return reason
 }
 
-func (p pin) explain(loaded, species string) string {
+func (p pin) explain(loaded, species string) *ensembl.Error {
 	if p.grch37 {
-		return "This address is for GRCh37, but the server has " + loaded + ". " + advice.ServeGRCh37()
+		return genomedb.RefuseFor(advice.No("release", species, advice.ServeGRCh37()),
+			"This address is for GRCh37, but the server has %s.", loaded)
 	}
 
-	return fmt.Sprintf("This address is for release %d, but the server has %s. %s", p.release, loaded,
-		advice.ServeRelease(species, p.release))
+	return genomedb.RefuseFor(advice.No("release", species, advice.ServeRelease(species, p.release)),
+		"This address is for release %d, but the server has %s.", p.release, loaded)
 }
 
 // refuseMetadata answers a request for metadata with a reason, in the form in which clients show it.
-func refuseMetadata(ctx context.Context, c ensembl.Call, r martquery.Metadata, reason string) (ensembl.Answer, error) {
-	switch {
+func refuseMetadata(
+	ctx context.Context, c ensembl.Call, r martquery.Metadata, refusal *ensembl.Error,
+) (ensembl.Answer, error) {
+	switch reason := refusal.Message; {
 	case r.Type == "":
 		return ensembl.Answer{Text: []byte(reason + "\n")}, nil
 	case r.Type == "registry" && c.Query.Get(martquery.PinParam) == "": // a mirror's, which must name no mart of Ensembl
@@ -131,7 +134,7 @@ func refuseMetadata(ctx context.Context, c ensembl.Call, r martquery.Metadata, r
 			return refusingConfiguration(ctx, d, reason)
 		}
 	}
-	return ensembl.Answer{}, ensembl.BadRequest("%s%.40s: %s", martquery.MetadataError, r.Type, reason)
+	return ensembl.Answer{}, refusal.After("%s%.40s:", martquery.MetadataError, r.Type)
 }
 
 // refusingRegistry returns a registry without a usable mart. No client shows the error text of a registry, so the

@@ -73,11 +73,11 @@ func newPlan(ctx context.Context, d *dataset, q *martquery.Query, asked martquer
 		return nil, err
 	}
 	if err := p.addColumns(ctx, s, asked.Attributes, q.Count); err != nil {
-		return nil, err
+		return nil, s.withAllLacks(ctx, d, asked, err)
 	}
 	for _, f := range asked.Filters {
 		if err := p.addFilter(ctx, s, f); err != nil {
-			return nil, err
+			return nil, s.withAllLacks(ctx, d, asked, err)
 		}
 	}
 
@@ -146,7 +146,7 @@ func about(kind, name string, err error) error {
 	if !isRefusal || !isUsageError(err) {
 		return err
 	}
-	return ensembl.BadRequest("%s %.100s: %s", kind, name, refusal.Message)
+	return refusal.After("%s %.100s:", kind, name)
 }
 
 // use makes the plan read a source. It returns the index of its side table, or noTable.

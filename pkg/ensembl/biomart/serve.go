@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/internal/datakind"
@@ -50,10 +51,10 @@ func metadata(ctx context.Context, c ensembl.Call, r martquery.Metadata) (ensemb
 
 	d := findDataset(c.Genome, r.Dataset)
 	if d == nil {
-		return ensembl.Answer{}, ensembl.BadRequest("Problem retrieving %s for dataset '%.100s'. %s", r.Type, r.Dataset,
-			offerDatasets(ctx, c.Genome, r.Dataset))
+		return ensembl.Answer{}, offerDatasets(ctx, c.Genome, r.Dataset).
+			After("Problem retrieving %s for dataset '%.100s'.", r.Type, r.Dataset)
 	}
-	if reason := pinned.refusalOf(d.species); reason != "" {
+	if reason := pinned.refusalOf(d.species); reason != nil {
 		return refuseMetadata(ctx, c, r, reason)
 	}
 
@@ -92,7 +93,7 @@ func (m *mart) listing(ctx context.Context, pinned pin) (map[string]listedDatase
 
 	for _, d := range m.datasets(pinned.genome) {
 		byName[d.name] = listedDataset{d.title(), d.assembly(), d.modified()}
-		if pinned.refusalOf(d.species) != "" {
+		if pinned.refusalOf(d.species) != nil {
 			delete(byName, d.name)
 		}
 	}
@@ -112,8 +113,8 @@ func listDatasets(ctx context.Context, pinned pin, name string) (ensembl.Answer,
 		case m.name != name:
 			others = append(others, m.name)
 		case len(datasets) == 0:
-			return ensembl.Answer{}, ensembl.BadRequest(problem+"This server has none of its species, and no list of "+
-				"them. %s", name, addAnySpecies(pinned.genome, m.site()))
+			return ensembl.Answer{}, genomedb.RefuseFor(anySpecies(pinned.genome, m.site()),
+				problem+"This server has none of its species, and no list of them.", name)
 		default:
 			if err != nil {
 				datakind.WantAllSpecies(ctx, pinned.genome)
@@ -126,17 +127,21 @@ func listDatasets(ctx context.Context, pinned pin, name string) (ensembl.Answer,
 		strings.Join(others, ", "))
 }
 
-// addAnySpecies tells how to load a species that only the reader knows.
-func addAnySpecies(genome *genomedb.Registry, division string) string {
+// anySpecies returns the lack of a species that only the reader knows.
+func anySpecies(genome *genomedb.Registry, division string) advice.Lack {
 	const species = "SPECIES"
 
 	data := genome.Advice(species)
 	data.Division = division
-	return species + " below stands for a name like gallus_gallus. " + data.AddDumps(species, "core")
+
+	lack := data.NoDumps(species, "core")
+	lack.Species = nil
+	lack.Remedy = species + " below stands for a name like gallus_gallus. " + lack.Remedy
+	return lack
 }
 
 // offerDatasets returns the end of the error for an unknown dataset.
-func offerDatasets(ctx context.Context, genome *genomedb.Registry, unknown string) string {
+func offerDatasets(ctx context.Context, genome *genomedb.Registry, unknown string) *ensembl.Error {
 	const mostNamed = 20
 
 	var names []string
@@ -158,11 +163,12 @@ func offerDatasets(ctx context.Context, genome *genomedb.Registry, unknown strin
 
 	switch {
 	case isKnown && !isLoaded:
-		return offer + ". " + species.Advice(genome, "core")
+		return species.Refusal(genome, "core").After("%s.", offer)
 	case strings.HasSuffix(unknown, mainSuffix):
-		return offer + ". " + addAnySpecies(genome, "")
+		return genomedb.RefuseFor(anySpecies(genome, ""), "This server has no dataset %.100s.", unknown).
+			After("%s.", offer)
 	}
-	return offer
+	return ensembl.BadRequest("%s", offer)
 }
 
 // answer answers a query. It checks all of it first, because a response that has begun cannot become an error.
@@ -178,8 +184,8 @@ func answer(ctx context.Context, c ensembl.Call, q *martquery.Query) (ensembl.An
 	for _, asked := range q.Datasets {
 		d := findDataset(c.Genome, asked.Name)
 		if d == nil {
-			return ensembl.Answer{}, ensembl.BadRequest("WITHIN Virtual Schema : default, Dataset %.100s NOT FOUND. %s",
-				asked.Name, offerDatasets(ctx, c.Genome, asked.Name))
+			return ensembl.Answer{}, offerDatasets(ctx, c.Genome, asked.Name).
+				After("WITHIN Virtual Schema : default, Dataset %.100s NOT FOUND.", asked.Name)
 		}
 
 		p, err := newPlan(ctx, d, q, asked)
@@ -189,8 +195,8 @@ func answer(ctx context.Context, c ensembl.Call, q *martquery.Query) (ensembl.An
 		plans, tags = append(plans, p), append(tags, p.tags()...)
 	}
 
-	if reason := pinned.refusalOfTags(tags); reason != "" {
-		return ensembl.Answer{}, ensembl.BadRequest("%s", reason)
+	if reason := pinned.refusalOfTags(tags); reason != nil {
+		return ensembl.Answer{}, reason
 	}
 
 	var t *result

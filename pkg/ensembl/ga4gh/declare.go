@@ -7,10 +7,12 @@ import (
 	"strconv"
 	"strings"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/fields"
 	"mirrornet/pkg/ensembl/internal/spec"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/vcf"
 	"mirrornet/pkg/internal/datakind"
 )
@@ -103,7 +105,8 @@ func needVariation(c ensembl.Call) error {
 
 func needReferences(c ensembl.Call) error {
 	if len(c.ReferenceSets) == 0 {
-		return ensembl.BadRequest("This server has no reference sets. %s", c.Genome.Advice(human).AddReferenceSets())
+		return genomedb.RefuseFor(advice.No("reference-sets", human, c.Genome.Advice(human).AddReferenceSets()),
+			"This server has no reference sets.")
 	}
 	return needCore(c)
 }

@@ -116,7 +116,7 @@ func biotypeDB(r *genomedb.Registry) (*genomedb.Database, bool) {
 // findBiotypes returns the biotypes with a name or in a group. See [holdings.BiotypesWhere].
 func findBiotypes(ctx context.Context, c ensembl.Call, name, group string) ([]biotype, error) {
 	if !c.Genome.HasSpecies() {
-		return nil, ensembl.BadRequest("%s", datakind.Known("homo_sapiens").Advice(c.Genome, "core"))
+		return nil, datakind.Known("homo_sapiens").Refusal(c.Genome, "core")
 	}
 
 	list := []biotype{}

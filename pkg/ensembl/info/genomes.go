@@ -106,7 +106,7 @@ func (s genomeSearch) refusal(ctx context.Context, c ensembl.Call) error {
 
 	species := datakind.FindSpecies(ctx, name)
 	if _, isLoaded := c.Genome.Resolve(species.Name); species.Name != "" && !isLoaded {
-		refusal.Message += ". " + species.Advice(c.Genome, "core")
+		return species.Refusal(c.Genome, "core").After("%s.", refusal.Message)
 	}
 	return refusal
 }

@@ -79,7 +79,7 @@ func unknownSymbol(ctx context.Context, c ensembl.Call, symbol string) error {
 	case err != nil:
 		return err
 	case lack != nil:
-		return ensembl.BadRequest("%s", lack.Message())
+		return lack
 	}
 	return ensembl.BadRequest("No valid lookup found for symbol %s", symbol)
 }

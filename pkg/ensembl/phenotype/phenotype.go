@@ -125,8 +125,8 @@ func finderOf(c ensembl.Call) *feature.Finder {
 // refuseWithoutPhenotypes returns the error for a species without phenotypes. Only the dump of its variation database
 // has them.
 func refuseWithoutPhenotypes(data advice.Data, species string) error {
-	return ensembl.BadRequest("This server has no variation database of species '%s' with phenotypes. %s", species,
-		data.AddDumps(species, "variation"))
+	return genomedb.RefuseFor(data.NoDumps(species, "variation").Of(string(datakind.Phenotypes)),
+		"This server has no variation database of species '%s' with phenotypes.", species)
 }
 
 // hasPhenotypes reports whether a variation database can tell that something has no phenotype. One that was loaded from

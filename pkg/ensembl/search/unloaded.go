@@ -14,7 +14,7 @@ func (s *localSearch) noteUnloaded(ctx context.Context) error {
 
 	lack, err := unloaded.Name(ctx, s.core, s.text)
 	if lack != nil {
-		s.note("%s.", lack.Sentence)
+		s.note("%s", lack.Unloaded.Cause)
 	}
 	return err
 }

@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/genetable"
@@ -54,8 +55,8 @@ func (t *table) parse(ctx context.Context, c ensembl.Call) (*request, error) {
 		return nil, err
 	}
 	if !datakind.HasGenes(reader.DB) {
-		return nil, ensembl.BadRequest("No genes are loaded for the species '%s'. %s", reader.DB.Owner,
-			reader.DB.Advice().AddCoreTables())
+		return nil, genomedb.RefuseFor(reader.DB.Advice().NoCoreTables(), "No genes are loaded for the species '%s'.",
+			reader.DB.Owner)
 	}
 
 	r := &request{format: c.Format, export: genetable.Export{DB: reader.DB, Assembly: reader.Assembly, Level: t.level}}
@@ -333,16 +334,16 @@ func (r *request) checkDatabases(ctx context.Context, c ensembl.Call, parameter 
 		return nil
 	}
 
-	var help string
+	refusal := ensembl.BadRequest("%s: no records of '%.100s' are loaded for %s", parameter, unknown, db.Owner)
 	if len(loaded) > 0 {
-		help = ". Choose from: " + sortedList(loaded)
+		refusal.Message += ". Choose from: " + sortedList(loaded)
 	}
 
 	species, isSpecies := c.Genome.Resolve(db.Owner)
 	if isSpecies && datakind.StateOf(species, datakind.External(unknown), false) == datakind.NotLoaded {
-		help += ". " + db.Advice().AddExternalIDs()
+		return genomedb.RefuseFor(db.Advice().NoExternalIDs(), "%s.", refusal.Message)
 	}
-	return ensembl.BadRequest("%s: no records of '%.100s' are loaded for %s%s", parameter, unknown, db.Owner, help)
+	return refusal
 }
 
 // firstUnknown returns the first wanted name that is not known in any case, or "".

@@ -4,6 +4,7 @@ package table
 
 import (
 	"context"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -11,6 +12,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/internal/idlist"
 )
@@ -201,8 +203,10 @@ func (t *table) handle(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 // explainAbsence responds if the request needs an upstream server that has no tables, or that may not get the IDs.
 func explainAbsence(_ context.Context, c ensembl.Call, _ ensembl.Upstream) (ensembl.Answer, error) {
 	const message = "Tables need local data, and this server uses none for the species '%s'. It cannot get the " +
-		"table from its upstream server. POST /lookup/id and POST /lookup/symbol convert lists of IDs. %s"
+		"table from its upstream server. POST /lookup/id and POST /lookup/symbol convert lists of IDs."
 
 	species := c.Path["species"]
-	return ensembl.Answer{}, ensembl.NotFound(message, species, advice.AddToMirror(species))
+	refusal := genomedb.RefuseFor(advice.No("core", species, advice.AddToMirror(species)), message, species)
+	refusal.Status = http.StatusNotFound
+	return ensembl.Answer{}, refusal
 }

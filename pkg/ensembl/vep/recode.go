@@ -95,7 +95,7 @@ func (r *recoder) recodeAll(ctx context.Context, all []spelling.Entry, found inp
 	}
 
 	if len(r.reader.Skipped) > 0 && (len(list) == 0 || r.reader.Options.Strict) {
-		return nil, r.reader.SkipError(ctx)
+		return nil, r.reader.SkipError()
 	}
 	if len(variants) > 0 {
 		last := variants[len(variants)-1]
@@ -122,7 +122,7 @@ func (r *recoder) recodeVariant(ctx context.Context, v *variant.Variant, to reco
 // unreported returns a warning for each input that was skipped since the last call.
 func (r *recoder) unreported() (list variant.Warnings) {
 	for _, reason := range r.reader.Skipped[r.reported:] {
-		list = append(list, variant.Warning{Code: variant.InputSkipped, Sentence: reason})
+		list = append(list, variant.Warning{Code: variant.InputSkipped, Sentence: reason.Message})
 	}
 	r.reported = len(r.reader.Skipped)
 	return list

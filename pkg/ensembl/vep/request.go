@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strconv"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/vep/internal/annotate"
@@ -14,6 +15,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/database"
+	"mirrornet/pkg/internal/datakind"
 )
 
 // speciesOf opens the species in the path of a call.
@@ -88,7 +90,8 @@ func (m *module) withSources(ctx context.Context, req request) (*request, error)
 	cache, isCached, err := req.data.Caches.Source(req.data.Species.Name, req.data.Version, req.collection,
 		databases.Bases)
 	if refusal, lacksCache := errors.AsType[*genomedb.Refusal](err); lacksCache {
-		return nil, ensembl.BadRequest("%s. %s", refusal.Message, req.data.Species.Core().Advice().AddVEPCache())
+		lack := advice.No("vep-cache", req.data.Species.Name, req.data.Species.Core().Advice().AddVEPCache())
+		return nil, genomedb.RefuseFor(lack, "%s.", refusal.Message)
 	}
 	if isCached && err == nil {
 		release, _ := strconv.Atoi(cache.Info().Release)
@@ -100,8 +103,7 @@ func (m *module) withSources(ctx context.Context, req request) (*request, error)
 	// Without transcripts, every variant would be reported as intergenic.
 	_, isLoaded := req.data.Species.Database("otherfeatures")
 	if req.collection == annotation.RefSeq && !isCached && !isLoaded {
-		return nil, ensembl.BadRequest("This server has no RefSeq transcripts of %s. %s", req.data.Species.Name,
-			req.data.Species.Core().Advice().AddRefSeq())
+		return nil, datakind.Lack{Data: datakind.OtherFeatures, Species: req.data.Species}.Refusal(req.data.Registry)
 	}
 	return &req, err
 }

@@ -55,9 +55,9 @@ func besideCache(c ensembl.Call, species *genomedb.Species, of annotation.Collec
 		return u, false
 	}
 
-	source, _, _ := c.VEPCache.Source(species.Name, species.Core().MetaFirst("assembly.default"), of, nil)
-	if source == nil {
-		return u, false
+	source, isCached, _ := c.VEPCache.Source(species.Name, species.Core().MetaFirst("assembly.default"), of, nil)
+	if source == nil { // the handler refuses a request for transcripts that the species' caches lack
+		return u, isCached
 	}
 
 	info := source.Info()

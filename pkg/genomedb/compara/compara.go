@@ -71,8 +71,8 @@ func Cached[K comparable, V any](ctx context.Context, db *DB, key K,
 // Require returns a [genomedb.Refusal] that lists the missing tables, if there are any.
 func (db *DB) Require(tables ...string) error {
 	if missing := slices.DeleteFunc(slices.Clone(tables), db.HasTable); len(missing) > 0 {
-		return genomedb.Refuse("The database %s lacks the tables %s. %s", db.Name, strings.Join(missing, ", "),
-			db.registry.Advice(db.Owner).AddDumps(db.Owner, "compara"))
+		return genomedb.RefuseFor(db.registry.Advice(db.Owner).NoDumps(db.Owner, "compara"),
+			"The database %s lacks the tables %s.", db.Name, strings.Join(missing, ", "))
 	}
 	return nil
 }

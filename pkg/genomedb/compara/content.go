@@ -39,8 +39,8 @@ func (c *Content) Check(ctx context.Context, r *genomedb.Registry) error {
 	if err != nil || found {
 		return err
 	}
-	return genomedb.Refuse("This server has no %s. They need the compara tables %s. %s", c.name,
-		strings.Join(c.tables, ", "), r.Advice(first.Owner).AddDumps(first.Owner, "compara"))
+	return genomedb.RefuseFor(r.Advice(first.Owner).NoDumps(first.Owner, "compara"),
+		"This server has no %s. They need the compara tables %s.", c.name, strings.Join(c.tables, ", "))
 }
 
 // Has reports whether this database has some content.

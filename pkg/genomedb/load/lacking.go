@@ -25,7 +25,8 @@ func Lacking(ctx context.Context, dir, kind string, owners []string) ([]string, 
 
 	var present []string
 	for _, d := range snapshot.Manifest.Databases {
-		if d.Kind == kind {
+		takesNoDump := kind == "otherfeatures" && d.Meta[genomedb.ReleaseKey] != nil // it is from an annotation file
+		if d.Kind == kind || takesNoDump {
 			present = append(present, d.Owner)
 		}
 	}

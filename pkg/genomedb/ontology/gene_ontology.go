@@ -42,8 +42,8 @@ func OpenGO(ctx context.Context, r *genomedb.Registry) (*GO, error) {
 		return nil, err
 	}
 	if len(g.terms) == 0 {
-		return nil, genomedb.Refuse("This server's ontology database has no GO terms. %s",
-			r.Advice("multi").AddDumps("multi", "ontology"))
+		return nil, genomedb.RefuseFor(r.Advice("multi").NoDumps("multi", "ontology"),
+			"This server's ontology database has no GO terms.")
 	}
 	return g, nil
 }

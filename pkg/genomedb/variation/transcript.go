@@ -117,9 +117,9 @@ func (r *Reader) requireStoredEffects() error {
 		return nil
 	}
 
-	return genomedb.Refuse("The stored consequences (transcript_variation) of species '%s' are not loaded on this "+
-		"server, but /vep predicts consequences. A load with --skip-transcript-variation leaves them out. %s", r.DB.Owner,
-		r.DB.Advice().AddDumps(r.DB.Owner, "variation"))
+	return genomedb.RefuseFor(r.DB.Advice().NoDumps(r.DB.Owner, "variation"),
+		"The stored consequences (transcript_variation) of species '%s' are not loaded on this server, but /vep "+
+			"predicts consequences. A load with --skip-transcript-variation leaves them out.", r.DB.Owner)
 }
 
 // alleles splits "reference/alternative" strings. A synonymous variant has one peptide, which both alleles

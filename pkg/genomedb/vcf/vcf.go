@@ -39,8 +39,8 @@ type Collection struct {
 
 // RefuseFor returns the error for a request that needs variant files if the origin has none.
 func RefuseFor(data advice.Data) *genomedb.Refusal {
-	return genomedb.Refuse("This endpoint needs genotypes from VCF files, and this server has none for the request. %s",
-		data.AddGenotypes())
+	return genomedb.RefuseFor(advice.No("genotypes", data.Species, data.AddGenotypes()),
+		"This endpoint needs genotypes from VCF files, and this server has none for the request.")
 }
 
 // RefuseWithout is [RefuseFor] for a data folder.

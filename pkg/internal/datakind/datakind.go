@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
@@ -175,26 +176,32 @@ func (l Lack) Refusal(genome *genomedb.Registry) *ensembl.Error {
 	advise := genome.Advice(name)
 	option, isOption := strings.CutPrefix(string(l.Data), optionPrefix)
 
-	var remedy string
+	var lack advice.Lack
 	switch {
 	case l.Data == Compara, l.Data == Ontology:
 		return genome.RefuseWithout(string(l.Data))
+	case l.Data == VariantIDs: // the first words are those of the Perl server
+		return genomedb.RefuseFor(advise.NoVariants(name).Of(l.Label()), "Species %s does not have a variation "+
+			"database here, so no rsIDs are loaded; to annotate a variant, write its position and alleles, or its "+
+			"HGVS name.", name)
 	case isOption:
-		k.title, remedy = option+" scores", advise.AddScores()
+		k.title, lack = option+" scores", advice.No(option, name, advise.AddScores())
 	case l.Data == DNA:
-		remedy = advise.AddDNA()
+		lack = advise.NoDNA()
 	case l.Data == Genotypes:
-		remedy = advise.AddGenotypes()
+		lack = advice.No(string(l.Data), name, advise.AddGenotypes())
 	case IsInVCF(l.Data):
-		remedy = advise.AddVariants(name)
+		lack = advise.NoVariants(name)
+	case l.Data == OtherFeatures && advise.Annotated:
+		lack = advice.No(string(l.Data), name, advise.AddRefSeq())
 	case !advise.Annotated:
-		remedy = advise.AddDumps(name, k.database)
+		lack = advise.NoDumps(name, k.database)
 	case IsXrefs(l.Data):
-		remedy = advise.AddExternalIDs()
+		lack = advise.NoExternalIDs()
 	case k.database == core:
-		remedy = advise.AddCoreTables()
+		lack = advise.NoCoreTables()
 	default:
-		remedy = advise.AddDumps(name, k.database)
+		lack = advise.NoDumps(name, k.database)
 	}
-	return ensembl.BadRequest("This server has no %s of %s. %s", k.title, name, remedy)
+	return genomedb.RefuseFor(lack.Of(l.Label()), "This server has no %s of %s.", k.title, name)
 }

@@ -168,7 +168,7 @@ var kinds = map[ensembl.Data]kind{
 
 	Regulation:    {"regulatory features", "funcgen", "regulatory_feature", nil},
 	Motifs:        {"binding motifs", "funcgen", "motif_feature", nil},
-	OtherFeatures: {"otherfeatures database", "otherfeatures", "", nil},
+	OtherFeatures: {"RefSeq transcripts and no otherfeatures database", "otherfeatures", "", nil},
 	CDNA:          {"cdna database", "cdna", "", nil},
 	RNASeq:        {"rnaseq database", "rnaseq", "", nil},
 }

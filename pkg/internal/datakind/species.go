@@ -79,13 +79,13 @@ func FindSpecies(ctx context.Context, name string) Species {
 	return Species{}
 }
 
-// Advice says that the species is not loaded, and how to load it with a kind of database.
-func (s Species) Advice(genome *genomedb.Registry, kind string) string {
+// Refusal says that the species is not loaded, and how to load it with a kind of database.
+func (s Species) Refusal(genome *genomedb.Registry, kind string) *genomedb.Refusal {
 	advise := genome.Advice(s.Name)
 	advise.Division = s.Division
 	if s.Name != "homo_sapiens" { // only human has a site for each assembly
 		advise.Assembly = ""
 	}
 
-	return "This server has no genes of " + s.Name + ". " + advise.AddDumps(s.Name, kind)
+	return genomedb.RefuseFor(advise.NoDumps(s.Name, kind).Of(core), "This server has no genes of %s.", s.Name)
 }

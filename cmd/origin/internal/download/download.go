@@ -26,9 +26,10 @@ import (
 
 // The kinds that are downloaded.
 const (
-	core       = "core"
-	homologies = "homologies"
-	ontology   = "ontology"
+	core          = "core"
+	homologies    = "homologies"
+	ontology      = "ontology"
+	otherFeatures = "otherfeatures"
 )
 
 // firstRelease is the oldest one whose dumps have all the columns that requests read.
@@ -102,7 +103,7 @@ func (r *Run) Supply(ctx context.Context, f *Folder, p apispec.Promise, needs []
 // ownersByLoad divides a need into loads. It returns none for a kind that is never downloaded.
 func ownersByLoad(kind string, species []string) [][]string {
 	switch kind {
-	case core:
+	case core, otherFeatures:
 		return slices.Collect(slices.Chunk(species, 1))
 	case homologies:
 		return [][]string{species}

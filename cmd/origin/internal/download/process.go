@@ -59,6 +59,8 @@ func (r *Run) load(f *Folder, e Edition, o order) error {
 
 func (o order) subject() string {
 	switch o.Kind {
+	case otherFeatures:
+		return "the RefSeq transcripts of " + o.Owners[0]
 	case ontology:
 		return "the ontology"
 	case homologies:

@@ -67,7 +67,7 @@ func (rt *Router) count(ex *exchange, a *answer) {
 	case ex.isTestQuery():
 		rt.tally.add(name, paged, "")
 		return
-	case advice.Sentence(v.message) != "":
+	case v.refusal != nil:
 		result = lacking
 	case v.isError:
 		result = rejected
@@ -78,8 +78,10 @@ func (rt *Router) count(ex *exchange, a *answer) {
 
 	rt.tally.add(name, result, detail)
 	rt.tally.withGaps(s, func(g *gaps) {
-		if result == rejected || advice.Sentence(v.message) != "" {
-			g.addError(v.message, ex.upstream())
+		if v.refusal != nil {
+			g.addRefusal(v.refusal, ex.upstream())
+		} else if v.isError {
+			g.add(v.message, "")
 		}
 		g.addMissing(v, ex.upstream())
 		g.followLists(ex, v)
@@ -90,7 +92,7 @@ func (rt *Router) count(ex *exchange, a *answer) {
 			result = partial
 			rt.tally.recount(name, answered, partial, detail)
 		}
-		rt.tally.withGaps(s, func(g *gaps) { g.addError(message, ex.upstream()) })
+		rt.tally.withGaps(s, func(g *gaps) { g.add(advice.ForUser(message, s.dataFolder()), "") })
 	})
 }
 
@@ -127,13 +129,10 @@ func (s *server) dataFolder() string {
 	return folder
 }
 
-func (g *gaps) addError(message, upstream string) {
-	cause, remedy := advice.ForRun(message, g.server.dataFolder(), upstream)
-	g.add(cause, remedy)
-
-	if need, _ := advice.NeedOf(message); need.IsDownloadable() {
-		g.downloadHelps = true
-	}
+func (g *gaps) addRefusal(r *advice.Refusal, upstream string) {
+	cause := strings.Replace(r.Cause, "This server", g.server.name, 1)
+	g.add(cause, advice.ForUser(r.RemedyWith(upstream), g.server.dataFolder()))
+	g.downloadHelps = g.downloadHelps || r.Missing[0].IsDownloadable()
 }
 
 func (g *gaps) addMissing(v verdict, upstream string) {
@@ -220,13 +219,13 @@ func (g *gaps) askAboutSpecies() {
 	defer cancel()
 
 	for _, species := range g.species {
-		refusal := g.server.client.get(ctx, g.server.regions.named.url, "/info/assembly/"+url.PathEscape(species))
+		got := g.server.client.get(ctx, g.server.regions.named.url, "/info/assembly/"+url.PathEscape(species))
 
-		message := errorMessage(string(refusal.body))
-		if advice.Sentence(message) == "" {
-			message = "Answers lack the genes of " + species + "."
+		if refusal := advice.ParseRefusal(got.header.Get(advice.RefusalField)); refusal != nil {
+			g.addRefusal(refusal, "")
+		} else {
+			g.add("Answers lack the genes of "+species+".", errorMessage(string(got.body)))
 		}
-		g.addError(message, "")
 	}
 	g.species = nil
 }
@@ -237,8 +236,7 @@ func (g *gaps) write(w io.Writer, isDownloading bool) {
 
 	for _, n := range g.notes {
 		for _, cause := range n.causes {
-			cause = strings.Replace(cause, "This server", g.server.name, 1)
-			fmt.Fprintf(w, "origin run: %.400s\n", printable(cause))
+			fmt.Fprintf(w, "origin run: %.1000s\n", printable(cause))
 		}
 		if n.hasMoreCauses {
 			fmt.Fprintln(w, "  There were further errors.")

@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/genomedb"
 )
 
 const restSite, martSite = "https://rest.ensembl.org", "https://www.ensembl.org" + martPath + "?"
@@ -109,14 +110,11 @@ func TestSummaryTellsWhatWasMissing(t *testing.T) {
 	}
 }
 
-func TestSummaryOfManyPackedRefusalsIsShort(t *testing.T) {
+func TestSummaryOfManyRefusalsIsShort(t *testing.T) {
 	refuse := func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Content-Encoding", "gzip")
-		http.NewResponseController(w).Flush()
-
-		packer := gzip.NewWriter(w)
-		fmt.Fprintf(packer, "Query ERROR: No %s. %s", r.FormValue("id"), advice.Data{}.AddDumps(r.FormValue("of"), "core"))
-		packer.Close()
+		refusal := genomedb.RefuseFor(advice.Data{}.NoDumps(r.FormValue("of"), "core"), "No %s.", r.FormValue("id"))
+		w.Header().Set(advice.RefusalField, refusal.Unloaded.Field())
+		io.WriteString(w, "Words that no program reads")
 	}
 
 	var requests []string
@@ -128,6 +126,24 @@ func TestSummaryOfManyPackedRefusalsIsShort(t *testing.T) {
 	isBounded := strings.Count(got, "--species") == mostRemedies && strings.Count(got, "No ") == mostRemedies*mostCauses
 	if !isBounded || !strings.Contains(got, "200 requests") || !strings.Contains(got, "lacks more") {
 		t.Errorf("got the summary\n%swant all counted, and %d remedies", got, mostRemedies)
+	}
+}
+
+func TestOlderServersRefusalIsShownAsItIs(t *testing.T) {
+	message := "This server has no genes of elf. " + advice.Data{}.AddDumps("elf", "core")
+
+	refuse := func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Encoding", "gzip")
+		http.NewResponseController(w).Flush()
+
+		packer := gzip.NewWriter(w)
+		io.WriteString(packer, "Query ERROR: "+message)
+		packer.Close()
+	}
+
+	got := summaryOf(t, humanMock("lab", "116", "GRCh38").with(refuse), martSite+"query=x")
+	if !strings.Contains(got, message) {
+		t.Errorf("got the summary\n%swant %q in it", got, message)
 	}
 }
 

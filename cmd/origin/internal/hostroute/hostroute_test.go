@@ -316,6 +316,7 @@ origin run: 1 request for grch37.rest.ensembl.org failed: the server --db data/ 
 origin run: 1 request for www.ensembl.org passed on to Ensembl
 origin run: 1 connection for dec2021.archive.ensembl.org passed on to Ensembl
 origin run: 1 connection to other hosts passed unread
+origin run: local.invalid
 origin run: to download what the command needs: AGAIN
 `
 	if got.String() != want {

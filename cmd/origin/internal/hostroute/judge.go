@@ -26,20 +26,30 @@ const (
 
 // verdict tells what keeps a response from being a whole answer.
 type verdict struct {
-	isError bool
-	message string   // of the error
-	missing []string // the values of Ensembl-Missing
+	isError  bool
+	refusal  *advice.Refusal // set if the error is about missing data
+	message  string          // the text of any other error
+	firstTag string          // has the production name in an answer of /vep
+	missing  []string        // the values of Ensembl-Missing
 }
 
 // needs lists what a download could add.
 func (v verdict) needs() (list []advice.Need) {
-	if need, _ := advice.NeedOf(v.message); need.IsDownloadable() && len(need.Species) > 0 {
-		list = append(list, need)
+	if v.refusal != nil {
+		for _, lack := range v.refusal.Missing {
+			if !lack.IsDownloadable() || len(lack.Species) == 0 { // the request would be refused all the same
+				break
+			}
+			list = append(list, lack.Need)
+		}
 	}
 
 	for _, label := range v.missing {
 		if species, isSpecies := strings.CutPrefix(label, speciesLabel); isSpecies {
 			list = append(list, advice.Need{Species: []string{species}, Kinds: []string{"core"}})
+		}
+		if species, isSpecies := strings.CutPrefix(v.firstTag, speciesLabel); isSpecies && label == "otherfeatures" {
+			list = append(list, advice.Need{Species: []string{species}, Kinds: []string{label}})
 		}
 		if label == "ontology" {
 			list = append(list, advice.Need{Species: []string{"multi"}, Kinds: []string{label}})
@@ -53,8 +63,13 @@ var martError = regexp.MustCompile(`^(?:Query ERROR: (?:caught \S+ )?|(Problem r
 // judge may read the start of a response, which can still be relayed.
 func (ex *exchange) judge(a *answer) verdict {
 	v := verdict{missing: strings.Fields(strings.ReplaceAll(a.Header.Get("Ensembl-Missing"), ",", " "))}
+	v.refusal = advice.ParseRefusal(a.Header.Get(advice.RefusalField))
+	v.firstTag, _, _ = strings.Cut(a.Header.Get("Cache-Tag"), ",")
 
 	switch {
+	case v.refusal != nil:
+		v.isError = true
+
 	case a.StatusCode >= http.StatusBadRequest:
 		v.isError = true
 		v.message = cmp.Or(errorMessage(a.peek(maxError)), a.Status)

@@ -87,7 +87,7 @@ var (
 // A loadError is the failure of a [Supply].
 type loadError struct{ error }
 
-// askAndSupply repeats a request until its answer names no new need, because a refusal names only the first gap.
+// askAndSupply repeats a request until its answer names no new need, because loaded data can reveal a further gap.
 func (rt *Router) askAndSupply(ex *exchange, supply Supply) (*answer, error) {
 	if supply == nil {
 		return rt.askRegions(ex)
@@ -99,11 +99,6 @@ func (rt *Router) askAndSupply(ex *exchange, supply Supply) (*answer, error) {
 	}
 
 	ctx := ex.request.Context()
-	if ex.request.Method == http.MethodHead { // only a body names the need
-		ex.request = ex.request.Clone(ctx)
-		ex.request.Method = http.MethodGet
-	}
-
 	tried := map[string]bool{}
 	for {
 		a, err := rt.askRegions(ex)

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/genetable"
@@ -52,24 +53,8 @@ func form(pattern string) *regexp.Regexp {
 	return regexp.MustCompile(`(?i)^(?:` + pattern + `)(?:\.\d+)?$`)
 }
 
-// Lack tells that a genome has no names of some kind.
-type Lack struct {
-	// Sentence is for whoever wrote the name. It has no full stop, and ends with what to write instead.
-	Sentence string
-	// Advice is for the operator. It is empty if such names cannot be added.
-	Advice string
-}
-
-// Message returns the text of an error.
-func (l *Lack) Message() string {
-	if l.Advice == "" {
-		return l.Sentence
-	}
-	return l.Sentence + ". " + l.Advice
-}
-
 // Name explains a name that was not found in a core database. It returns nil if that has other names of its kind.
-func Name(ctx context.Context, core *genomedb.Database, name string) (*Lack, error) {
+func Name(ctx context.Context, core *genomedb.Database, name string) (*ensembl.Error, error) {
 	for _, k := range accessions {
 		if k.form.MatchString(name) {
 			return k.explain(ctx, core, name)
@@ -89,17 +74,17 @@ func DataOf(name string) ensembl.Data {
 }
 
 // Symbol is like [Name] for a name that can only be a gene's symbol.
-func Symbol(ctx context.Context, core *genomedb.Database, name string) (*Lack, error) {
+func Symbol(ctx context.Context, core *genomedb.Database, name string) (*ensembl.Error, error) {
 	return symbols.explain(ctx, core, name)
 }
 
 // presence tells whether a genome has a kind of names, and how to add them.
 type presence struct {
 	isLoaded bool
-	advice   string
+	lack     advice.Lack
 }
 
-func (k *kind) explain(ctx context.Context, core *genomedb.Database, name string) (*Lack, error) {
+func (k *kind) explain(ctx context.Context, core *genomedb.Database, name string) (*ensembl.Error, error) {
 	if !core.FromAnnotation() {
 		return nil, nil
 	}
@@ -107,10 +92,14 @@ func (k *kind) explain(ctx context.Context, core *genomedb.Database, name string
 	// Each line of a stream may ask.
 	found, err := genomedb.Cached(ctx, core, k, func(ctx context.Context) (p presence, _ int64, err error) {
 		p.isLoaded, err = k.isIn(ctx, core)
-		if k != symbols && k != ensemblIDs { // those come with the annotation
-			p.advice = core.Advice().AddExternalIDs()
+
+		switch k {
+		case symbols, ensemblIDs: // those come with the annotation
+			p.lack = advice.No("core", core.Owner, "")
+		default:
+			p.lack = core.Advice().NoExternalIDs()
 		}
-		return p, int64(len(p.advice)), err
+		return p, int64(len(p.lack.Remedy)), err
 	})
 	if found.isLoaded || err != nil {
 		return nil, err
@@ -120,7 +109,7 @@ func (k *kind) explain(ctx context.Context, core *genomedb.Database, name string
 	if k.instead != "" {
 		sentence += "; write " + k.instead + " in its place"
 	}
-	return &Lack{Sentence: sentence, Advice: found.advice}, nil
+	return genomedb.RefuseFor(found.lack, "%s.", sentence), nil
 }
 
 func (k *kind) isIn(ctx context.Context, core *genomedb.Database) (found bool, err error) {

@@ -13,8 +13,8 @@ import (
 
 // refuseWithout returns the error for a genome whose bases are not loaded. They are on the site of the alignment.
 func (q *Query) refuseWithout(species, alternative string) error {
-	return genomedb.Refuse("This server has no core database of species '%s'. %s%s", species, alternative,
-		q.Registry.Advice(q.DB.Owner).AddDumps(species, "core"))
+	return genomedb.RefuseFor(q.Registry.Advice(q.DB.Owner).NoDumps(species, "core"),
+		"This server has no core database of species '%s'.%s", species, alternative)
 }
 
 // coreOf returns the database with a genome's bases.
@@ -27,7 +27,7 @@ func (q *Query) coreOf(g *compara.Genome) (*genomedb.Database, error) {
 	}
 	species, ok := q.Registry.Resolve(g.Name)
 	if !ok {
-		return nil, q.refuseWithout(g.Name, "To leave this species out, list the others in display_species_set. ")
+		return nil, q.refuseWithout(g.Name, " To leave this species out, list the others in display_species_set.")
 	}
 	if g.Assembly != "" && species.Assembly != "" && !strings.EqualFold(g.Assembly, species.Assembly) {
 		return nil, genomedb.Refuse("The alignment uses assembly %s of species '%s', but this server has %s. "+

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/internal/homologystore"
 	"mirrornet/pkg/genomedb/internal/loadlog"
@@ -19,9 +20,15 @@ var onTwoSites = []string{"caenorhabditis_elegans", "drosophila_melanogaster", "
 
 // AdviseFiles tells how to load the homology files of a species, from the site of those that it has.
 func AdviseFiles(ctx context.Context, r *genomedb.Registry, s *genomedb.Species) (string, error) {
+	lack, err := LackOfFiles(ctx, r, s)
+	return lack.Remedy, err
+}
+
+// LackOfFiles returns the lack whose remedy is [AdviseFiles].
+func LackOfFiles(ctx context.Context, r *genomedb.Registry, s *genomedb.Species) (advice.Lack, error) {
 	f, err := loadedFiles(ctx, r)
 	if err != nil {
-		return "", err
+		return advice.Lack{}, err
 	}
 
 	own := f.nameOf(r, s.Name)
@@ -29,23 +36,23 @@ func AdviseFiles(ctx context.Context, r *genomedb.Registry, s *genomedb.Species)
 }
 
 // adviseFiles tells how to load the pairs of two species without losing any that are loaded. The files know s as own.
-func (f *files) adviseFiles(r *genomedb.Registry, s *genomedb.Species, own, other string) string {
+func (f *files) adviseFiles(r *genomedb.Registry, s *genomedb.Species, own, other string) advice.Lack {
 	data := r.Advice(s.Name)
 	site := f.siteOfPairs(r, own, other)
 
 	for _, part := range slices.Concat(f.parts[own], f.parts[other]) {
 		from, isKnown := siteOfPart(r, part)
 		if isKnown && from != site {
-			return data.AddHomologiesApart(other, site)
+			return data.NoHomologiesApart(other, site)
 		}
 	}
 
 	data.Division = site
-	return data.AddHomologies(other)
+	return data.NoHomologies(other)
 }
 
 // adviseGenes tells how to load a species in which own has orthologues.
-func (f *files) adviseGenes(r *genomedb.Registry, own, other string) string {
+func (f *files) adviseGenes(r *genomedb.Registry, own, other string) advice.Lack {
 	data := r.Advice(other)
 	data.Division = f.siteOfPairs(r, own, other)
 
@@ -53,7 +60,7 @@ func (f *files) adviseGenes(r *genomedb.Registry, own, other string) string {
 	if other == "homo_sapiens" || slices.Contains(onTwoSites, other) {
 		data.Division = mainSite
 	}
-	return data.AddDumps(other, "core")
+	return data.NoDumps(other, "core")
 }
 
 // siteOfPairs returns the site that compares two species.

@@ -137,20 +137,20 @@ func (f *files) check(r *genomedb.Registry, s *genomedb.Species, own, other stri
 		}
 	}
 
-	addFiles := f.adviseFiles(r, s, own, other)
+	lack := f.adviseFiles(r, s, own, other)
 
 	switch {
 	case len(loaded) == 0:
-		return genomedb.Refuse("This server lacks %s. %s", subject, addFiles)
+		return genomedb.RefuseFor(lack, "This server lacks %s.", subject)
 	case missing != nil:
-		return genomedb.Refuse("This server lacks homology files that may hold some of %s: %s. %s", subject,
-			strings.Join(missing, ", "), addFiles)
+		return genomedb.RefuseFor(lack, "This server lacks homology files that may hold some of %s: %s.", subject,
+			strings.Join(missing, ", "))
 	case !hasRows:
-		return genomedb.Refuse("The loaded homology files have none of %s. Ensembl compares species within a division, "+
-			"and strains in collections of their own. %s", subject, addFiles)
+		return genomedb.RefuseFor(lack, "The loaded homology files have none of %s. Ensembl compares species within "+
+			"a division, and strains in collections of their own.", subject)
 	case want&WithAncestor != 0:
-		return genomedb.Refuse("Ensembl's homology files do not name the last common ancestor, but its compara database "+
-			"does. %s", r.Advice(s.Name).AddDumps("multi", "compara"))
+		return genomedb.RefuseFor(r.Advice(s.Name).NoDumps("multi", "compara"),
+			"Ensembl's homology files do not name the last common ancestor, but its compara database does.")
 	}
 
 	columns := map[string]Details{
@@ -161,13 +161,13 @@ func (f *files) check(r *genomedb.Registry, s *genomedb.Species, own, other stri
 	for _, part := range loaded {
 		// Releases divide the pairs between the files in different ways.
 		if part.Release != 0 && part.Release != release {
-			return genomedb.Refuse("The homology files with %s are of the releases %d and %d, and must be of one. %s",
-				subject, release, part.Release, addFiles)
+			return genomedb.RefuseFor(lack, "The homology files with %s are of the releases %d and %d, and must be "+
+				"of one.", subject, release, part.Release)
 		}
 
 		for _, column := range part.Lacks {
 			if want&columns[column] != 0 {
-				return genomedb.Refuse("The homology file of %s lacks the column %s. %s", part.Species, column, addFiles)
+				return genomedb.RefuseFor(lack, "The homology file of %s lacks the column %s.", part.Species, column)
 			}
 		}
 	}

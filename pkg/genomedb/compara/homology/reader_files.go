@@ -51,8 +51,8 @@ func openFiles(ctx context.Context, r *genomedb.Registry, s *genomedb.Species, o
 
 	otherSpecies, isLoaded := r.Resolve(other)
 	if !isLoaded {
-		return nil, genomedb.Refuse("The names and places of the genes of %s need that species, which is not loaded. %s",
-			other, f.adviseGenes(r, own, other))
+		return nil, genomedb.RefuseFor(f.adviseGenes(r, own, other),
+			"The names and places of the genes of %s need that species, which is not loaded.", other)
 	}
 
 	reader.otherCore = otherSpecies.Core()

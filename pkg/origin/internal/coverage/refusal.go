@@ -1,14 +1,26 @@
 package coverage
 
 import (
+	"context"
 	"net/http"
-	"slices"
 	"strings"
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/internal/datakind"
 )
+
+// RefuseEarly returns the error of a request whose parameters name data that its species lacks, or else nil.
+func (c *Coverage) RefuseEarly(ctx context.Context, e *ensembl.Endpoint, call ensembl.Call) *ensembl.Error {
+	r := c.describe(e, call, nil, false)
+	u := Unloaded{genome: c.genome}
+
+	// The check after the handler reports a failure of these.
+	u.Named, _ = c.lacks(ctx, r.species, r.uses.Named)
+	u.Optional, _ = c.lacks(ctx, r.species, r.uses.Optional)
+	return u.refuse(call)
+}
 
 // Refusal returns the error of a request that names data which is not loaded, and nil for any other request. own is the
 // handler's error, or nil if it has answered.
@@ -17,13 +29,13 @@ import (
 // answer. A lab's own genome gets Ensembl-Missing in place of a refusal, except for missing DNA.
 func (u Unloaded) Refusal(call ensembl.Call, own *ensembl.Error) *ensembl.Error {
 	isBadRequest := own != nil && own.Status == http.StatusBadRequest
-	refused := u.refused(call)
+	refusal := u.refuse(call)
 
 	switch {
-	case isBadRequest && advice.Sentence(own.Message) != "":
+	case refusal != nil:
+		return refusal
+	case isBadRequest && own.Unloaded != nil:
 		return own
-	case len(refused) > 0:
-		return refused[0].Refusal(u.genome)
 
 	case u.species != "" && isBadRequest:
 		return u.withAdvice(own, u.meant)
@@ -46,24 +58,26 @@ func (u Unloaded) withAdvice(e *ensembl.Error, species datakind.Species) *ensemb
 
 	switch {
 	case species.Name != "" && !loaded:
-		return ensembl.BadRequest("%s. %s", words, species.Advice(u.genome, u.database))
+		return species.Refusal(u.genome, u.database).After("%s.", words)
 	case u.otherSpecies:
-		return ensembl.BadRequest("%s. This server may lack the species, and cannot tell which one is meant. "+
-			"Its operator can load one that a request names like gallus_gallus", words)
+		lack := advice.No(OtherSpecies, "", "Its operator can load one that a request names like gallus_gallus")
+		return genomedb.RefuseFor(lack, "%s. This server may lack the species, and cannot tell which one is meant.", words)
 	}
 	return e
 }
 
-// refused returns the data without which a request gets no answer.
-func (u Unloaded) refused(call ensembl.Call) (list []datakind.Lack) {
+// refuse names all the data without which a request gets no answer. It returns nil if there is none.
+func (u Unloaded) refuse(call ensembl.Call) (refusal *ensembl.Error) {
 	for _, lack := range u.Named {
 		if lack.IsRefused() {
-			list = append(list, lack)
+			refusal = refusal.And(lack.Refusal(u.genome))
 		}
 	}
 
-	if IsStrict(call) {
-		return slices.Concat(list, u.Optional)
+	for _, lack := range u.Optional {
+		if IsStrict(call) {
+			refusal = refusal.And(lack.Refusal(u.genome))
+		}
 	}
-	return list
+	return refusal
 }

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/internal/frame"
@@ -49,12 +48,12 @@ type page struct {
 	Body    template.HTML
 }
 
-func errorPage(data, root string, status int, message string) []byte {
-	p := page{Page: Frame(strconv.Itoa(status)+" "+http.StatusText(status), root, data), Summary: message}
+func errorPage(data, root string, status int, e ErrorBody) []byte {
+	p := page{Page: Frame(strconv.Itoa(status)+" "+http.StatusText(status), root, data), Summary: e.Error}
 
-	if sentence := advice.Sentence(message); sentence != "" {
-		p.Summary = sentence
-		p.Advice = strings.TrimPrefix(message, sentence+" ")
+	if e.Message != "" {
+		p.Summary = e.Message
+		p.Advice = strings.TrimPrefix(e.Error, e.Message+" ")
 	}
 	return frame.Render(pages, "error", p)
 }

@@ -125,17 +125,13 @@ func ContentType(format string) string {
 // ErrorBody is the JSON form of an error.
 type ErrorBody struct {
 	Error string `json:"error"`
+	// Message is the first sentence of Error, if the rest is advice for the operator. The Perl server gives none.
+	Message string `json:"message,omitempty"`
 }
 
-// MarshalJSON adds the field message to an error that has advice for the operator. No error of the Perl server has.
-//
-// The field error has the same sentence, followed by the advice. A failed line of a stream has both fields too, or
-// only the sentence in VCF and TSV.
-func (e ErrorBody) MarshalJSON() ([]byte, error) {
-	return encodeJSON(struct {
-		Error   string `json:"error"`
-		Message string `json:"message,omitempty"`
-	}{e.Error, advice.Sentence(e.Error)})
+// BodyOf returns the texts of an error.
+func BodyOf(e *ensembl.Error) ErrorBody {
+	return ErrorBody{e.Message, advice.ForVisitor(e.Message, e.Unloaded)}
 }
 
 // Error returns the body of an error response and its media type. Formats other than HTML, XML and YAML fall back to
@@ -143,13 +139,13 @@ func (e ErrorBody) MarshalJSON() ([]byte, error) {
 func Error(format, data, root string, e *ensembl.Error) (body []byte, mediaType string) {
 	switch format {
 	case apispec.HTML:
-		return errorPage(data, root, e.Status, e.Message), format
+		return errorPage(data, root, e.Status, BodyOf(e)), format
 	case apispec.XML:
 		return encodeXML(tree{kind: object, fields: []field{{"error", tree{kind: text, text: e.Message}}}}), format
 	case apispec.YAML:
 		return errorYAML(e.Message), format
 	}
-	body, _ = encodeJSON(ErrorBody{e.Message}) // encoding a string cannot fail
+	body, _ = encodeJSON(BodyOf(e)) // encoding a string cannot fail
 	return body, apispec.JSON
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/effect"
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/vep/internal/source"
 	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genome"
@@ -38,17 +39,17 @@ func (r *Reader) notations(ctx context.Context, names []string) error {
 
 		found, err := r.notation(ctx, text)
 		why, isWrongName := errors.AsType[*hgvs.Error](err)
-		_, isUnloaded := errors.AsType[unloadedName](err)
+		unloaded, isUnloaded := errors.AsType[unloadedName](err)
 
 		switch {
 		case isWrongName && why.Contradiction:
 			r.refuse(&variant.Variant{Input: text}, "%s", why.Sentence)
 		case isUnloaded:
 			genomedb.TraceOf(ctx).Miss(text)
-			r.Skipped = append(r.Skipped, why.Sentence)
+			r.Skipped = append(r.Skipped, cmp.Or(unloaded.lack, ensembl.BadRequest("%s", why.Sentence)))
 		case isWrongName:
 			genomedb.TraceOf(ctx).Miss(text)
-			r.Skipped = append(r.Skipped, "Unable to parse HGVS notation '"+text+"': "+why.Sentence)
+			r.skipText("Unable to parse HGVS notation '" + text + "': " + why.Sentence)
 		case err != nil:
 			return err
 		}

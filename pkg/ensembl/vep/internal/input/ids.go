@@ -70,11 +70,9 @@ func (w *WantedIDs) LookUp(ctx context.Context, data *source.Data) (found IDLook
 func (r *Reader) skipID(ctx context.Context, name, reason string) {
 	genomedb.TraceOf(ctx).Miss(name)
 
-	var missing *ensembl.Error
-	if _, err := r.Data.Variants(ctx, nil); errors.As(err, &missing) {
-		reason = missing.Message
-	}
-	r.Skipped = append(r.Skipped, reason)
+	_, err := r.Data.Variants(ctx, nil)
+	missing, _ := errors.AsType[*ensembl.Error](err)
+	r.Skipped = append(r.Skipped, cmp.Or(missing, ensembl.BadRequest("%s", reason)))
 }
 
 // addNamed adds one variant for each mapping of an ID.
@@ -99,7 +97,7 @@ func (r *Reader) addNamed(ctx context.Context, name string, in IDLookup) {
 	}
 
 	if len(places) == 0 {
-		r.Skipped = append(r.Skipped, "No mappings found for variant '"+name+"'")
+		r.skipText("No mappings found for variant '" + name + "'")
 	}
 	for _, p := range places {
 		v := placed(name, class, p)

@@ -127,7 +127,7 @@ func (r *Reader) AddPlain(line string, separator byte) { r.Add(r.readVCF(r.split
 func (r *Reader) ReadOne(ctx context.Context, item string, usual spelling.Format, found IDLookup) error {
 	err := r.Read(ctx, item, usual, found)
 	if len(r.All)+len(r.Skipped) == 0 && strings.TrimSpace(item) != "" {
-		r.Skipped = append(r.Skipped, "No variant found in '"+item+"'")
+		r.skipText("No variant found in '" + item + "'")
 	}
 	return err
 }
@@ -240,7 +240,7 @@ func (r *Reader) readAs(ctx context.Context, e spelling.Entry, usual spelling.Fo
 	case spelling.SPDI:
 		return r.addSPDI(ctx, e.Text)
 	default:
-		r.Skipped = append(r.Skipped, "ERROR: Can't detect input format of '"+e.Text+"'. Write a line of VCF, "+
+		r.skipText("ERROR: Can't detect input format of '" + e.Text + "'. Write a line of VCF, " +
 			"chromosome-position-REF-ALT, a variant ID, or HGVS or SPDI notation")
 	}
 

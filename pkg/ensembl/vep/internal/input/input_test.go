@@ -148,7 +148,7 @@ func TestCheck(t *testing.T) {
 		if v := readColumns(q, line); v != nil {
 			q.check(v)
 		}
-		if got := strings.Join(q.Skipped, ""); (want == "") != (got == "") || !strings.Contains(got, want) {
+		if got := fmt.Sprint(q.Skipped); (want == "") != (q.Skipped == nil) || !strings.Contains(got, want) {
 			t.Errorf("%s is skipped for %q, want %q", line, got, want)
 		}
 	}

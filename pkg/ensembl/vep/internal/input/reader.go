@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strings"
 
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/vep/internal/result"
 	"mirrornet/pkg/ensembl/vep/internal/source"
 	"mirrornet/pkg/ensembl/vep/internal/variant"
@@ -25,9 +26,9 @@ type Reader struct {
 	Genome  *source.Window
 
 	All       []*variant.Variant
-	Letters   int      // total length of the alleles in all
-	Skipped   []string // one reason for each skipped variant
-	NoVariant bool     // a line was a header or a reference block, which have no result
+	Letters   int              // total length of the alleles in all
+	Skipped   []*ensembl.Error // one reason for each skipped variant
+	NoVariant bool             // a line was a header or a reference block, which have no result
 
 	lastName     string // the most recently resolved sequence name
 	lastSequence *assembly.Sequence
@@ -35,15 +36,13 @@ type Reader struct {
 	fields  []string   // the fields of one line
 	storage biallelic  // for the first variant after reset
 	spare   *biallelic // storage, while it is unused
-
-	needsRefSeq bool // a skipped name may be in the database otherfeatures, which is not loaded
 }
 
 // Reset forgets the inputs that were read. Their variants must no longer be used.
 func (r *Reader) Reset() {
 	r.All = r.All[:0]
 	r.Letters = 0
-	r.Skipped, r.needsRefSeq = nil, false
+	r.Skipped = nil
 	r.NoVariant = false
 	r.spare = &r.storage
 }
@@ -66,13 +65,17 @@ func (r *Reader) Skip(v *variant.Variant, format string, args ...any) {
 	if len(input) > longestShown {
 		input = variant.Abridged(input)
 	}
-	r.Skipped = append(r.Skipped, fmt.Sprintf("variant skipped (%s): %s", input, fmt.Sprintf(format, args...)))
+	r.skipText(fmt.Sprintf("variant skipped (%s): %s", input, fmt.Sprintf(format, args...)))
+}
+
+func (r *Reader) skipText(reason string) {
+	r.Skipped = append(r.Skipped, ensembl.BadRequest("%s", reason))
 }
 
 // refuse is like skip, but in a JSON batch the input keeps its place, as a result with a warning.
 func (r *Reader) refuse(v *variant.Variant, format string, args ...any) {
 	r.Skip(v, format, args...)
-	r.All = append(r.All, &variant.Variant{Input: v.Input, Refusal: r.Skipped[len(r.Skipped)-1]})
+	r.All = append(r.All, &variant.Variant{Input: v.Input, Refusal: r.Skipped[len(r.Skipped)-1].Message})
 }
 
 // Add appends a variant to the request. It ignores nil.
@@ -129,7 +132,7 @@ func (r *Reader) Validate(ctx context.Context) error {
 	}
 
 	if len(r.Skipped) > 0 && (valid == 0 || r.Options.Strict) {
-		return r.SkipError(ctx)
+		return r.SkipError()
 	}
 	return nil
 }

@@ -57,7 +57,7 @@ func (r *Reader) addSPDI(ctx context.Context, text string) error {
 		}
 	case v == nil:
 		genomedb.TraceOf(ctx).Miss(text)
-		r.Skipped = append(r.Skipped, "Unable to parse SPDI notation '"+text+"': "+fit.wrong)
+		r.skipText("Unable to parse SPDI notation '" + text + "': " + fit.wrong)
 	}
 
 	r.Add(v)

@@ -16,7 +16,7 @@ func structuralReading(columns string) string {
 	r := new(Reader)
 	v := r.readVCF([]string{"7", "100", ".", f[0], f[1], ".", ".", f[2]})
 	if v == nil {
-		return "refused: " + r.Skipped[0]
+		return "refused: " + r.Skipped[0].Message
 	}
 	if v.Unsupported != "" {
 		return "refused: " + v.Unsupported

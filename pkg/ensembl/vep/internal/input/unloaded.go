@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/ensembl"
@@ -15,7 +16,10 @@ import (
 )
 
 // unloadedName is the error of an HGVS name that can be parsed, but whose reference is not in the data.
-type unloadedName struct{ why *hgvs.Error }
+type unloadedName struct {
+	why  *hgvs.Error
+	lack *ensembl.Error // set if a load can help
+}
 
 func (e unloadedName) Error() string { return e.why.Sentence }
 func (e unloadedName) Unwrap() error { return e.why }
@@ -35,12 +39,12 @@ func (r *Reader) unknownReference(ctx context.Context, in hgvs.Input) error {
 	case err != nil:
 		return err
 	case lack != nil:
-		why.Sentence = lack.Message()
-		return unloadedName{why}
+		why.Sentence = lack.Message
+		return unloadedName{why, lack}
 	case core.FromAnnotation() && isRefSeq:
 		why.Sentence = fmt.Sprintf("This server cannot find '%.100s' among its RefSeq IDs of %s; write the gene's symbol "+
 			"or ID in its place", name, r.Data.Species.Name)
-		return unloadedName{why}
+		return unloadedName{why: why}
 	}
 
 	if strings.HasPrefix(name, "ENS") {
@@ -54,18 +58,16 @@ func (r *Reader) unknownReference(ctx context.Context, in hgvs.Input) error {
 		return cmp.Or(err, error(why))
 	}
 
-	r.needsRefSeq = true
 	genomedb.TraceOf(ctx).Miss(name)
-	why.Sentence += ". " + refSeq.Refusal(r.Data.Registry).Message
-	return unloadedName{why}
+	lack = refSeq.Refusal(r.Data.Registry).After("%s.", why.Sentence)
+	why.Sentence = lack.Message
+	return unloadedName{why, lack}
 }
 
-// SkipError returns the error of a request that fails because of its skipped inputs.
-func (r *Reader) SkipError(ctx context.Context) error {
-	if r.needsRefSeq {
-		genomedb.TraceOf(ctx).Need(string(datakind.OtherFeatures))
-	}
-	return ensembl.BadRequest("%s", r.Skipped[0])
+// SkipError returns the error of a request that fails because of its skipped inputs. One that a download ends is best.
+func (r *Reader) SkipError() error {
+	canPass := func(e *ensembl.Error) bool { return e.Unloaded != nil && e.Unloaded.Missing[0].IsDownloadable() }
+	return r.Skipped[max(slices.IndexFunc(r.Skipped, canPass), 0)]
 }
 
 var sequenceAccession = regexp.MustCompile(`(?i)^(?:N[CGTW]|LRG)_\d+(?:\.\d+)?$`)
@@ -76,6 +78,6 @@ func (r *Reader) unknownSequence(name string) error {
 		return invalid("Could not find the sequence '%s'", name)
 	}
 
-	return unloadedName{&hgvs.Error{Sentence: fmt.Sprintf("This server cannot find the sequence '%.100s' in %s; write "+
-		"the change on a chromosome or a transcript", name, r.Data.Version)}}
+	return unloadedName{why: &hgvs.Error{Sentence: fmt.Sprintf("This server cannot find the sequence '%.100s' in %s; "+
+		"write the change on a chromosome or a transcript", name, r.Data.Version)}}
 }

@@ -2,6 +2,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 
 	"mirrornet/pkg/effect"
@@ -15,6 +16,7 @@ import (
 	"mirrornet/pkg/genomedb/holdings"
 	"mirrornet/pkg/genomedb/variation"
 	"mirrornet/pkg/genomedb/vepcache"
+	"mirrornet/pkg/internal/datakind"
 	"mirrornet/pkg/internal/refseq"
 )
 
@@ -147,20 +149,13 @@ func (d *Data) Reference(ctx context.Context, on *assembly.Sequence, at effect.R
 	return variant.Forward(found, strand), err
 }
 
-// LacksVariation returns the error for a variant's ID in a species without known variants. Its first words are those of
-// the Perl server.
+// LacksVariation returns the error for a variant's ID in a species without known variants.
 func (s *SpeciesData) LacksVariation(ctx context.Context) error {
-	type adviceKey struct{} // each line of a stream may ask
-	core := s.Species.Core()
+	type key struct{} // each line of a stream may ask
 
-	remedy, err := genomedb.Cached(ctx, core, adviceKey{}, func(context.Context) (string, int64, error) {
-		text := core.Advice().AddVariants(s.Species.Name)
-		return text, int64(len(text)), nil
+	refusal, err := genomedb.Cached(ctx, s.Species.Core(), key{}, func(context.Context) (error, int64, error) {
+		refusal := datakind.Lack{Data: datakind.VariantIDs, Species: s.Species}.Refusal(s.Registry)
+		return refusal, 2 * int64(len(refusal.Message)), nil
 	})
-	if err != nil {
-		return err
-	}
-
-	return ensembl.BadRequest("Species %s does not have a variation database here, so no rsIDs are loaded; write the "+
-		"variant's position and alleles, or its HGVS name. %s", s.Species.Name, remedy)
+	return cmp.Or(err, refusal)
 }
