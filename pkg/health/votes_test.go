@@ -84,8 +84,8 @@ func TestPartitions(t *testing.T) {
 		{"split in half", "ABCD", map[string]string{"A": "B", "B": "A", "C": "D", "D": "C"},
 			map[string]string{"A": "CD", "B": "CD", "C": "AB", "D": "AB"},
 			map[string]string{"A": "B1/1 - -", "B": "A1/1 - -", "C": "- - D1/1", "D": "- - C1/1"}},
-		{"an isolated node's vote is ignored", "ABC", map[string]string{"A": "BC", "B": "AC", "C": ""}, nil,
-			map[string]string{"A": "B1/1 C2/2", "B": "A1/1 C2/2", "C": "- -"}},
+		{"an isolated node has no vote and no clients", "ABC", map[string]string{"A": "BC", "B": "AC", "C": ""}, nil,
+			map[string]string{"A": "B1/1 -", "B": "A1/1 -", "C": "- -"}},
 	} {
 		p := partition{letters(tc.nodes), tc.sees, tc.stale}
 		for _, self := range slices.Sorted(maps.Keys(tc.want)) {
@@ -151,6 +151,8 @@ func TestVerdictsHold(t *testing.T) {
 				t.Fatalf("%s is not confirmed, but %+v", n.Name, v)
 			case e.Isolated && probed && v.State != own && n.Name != e.Self:
 				t.Fatalf("isolated, and %s is %+v, not %s", n.Name, v, own)
+			case v.State == Serving && e.Said[n.Name].Isolated && !e.Isolated:
+				t.Fatalf("%s serves although it is isolated", n.Name)
 			case v.State == Serving && own == Draining:
 				t.Fatalf("%s serves although it is draining", n.Name)
 			}
@@ -170,7 +172,9 @@ func TestVerdictsHold(t *testing.T) {
 			for _, other := range e.Said {
 				seen = seen || other.of(o) == Serving || other.of(o) == Draining
 			}
-			if s.Isolated || e.Own[o] == Unreachable && !seen {
+			if s.Isolated {
+				mute.Said[o] = Said{Isolated: true, Seen: []string{}}
+			} else if e.Own[o] == Unreachable && !seen {
 				delete(mute.Said, o)
 			}
 		}

@@ -108,6 +108,8 @@ func (tr *Tracker) observeNode(snap *Snapshot, n Member, now time.Time) (lost []
 	case v.State == health.Unreachable && t.State == health.Serving && own == health.Unreachable:
 		return nil, fmt.Sprintf("%s has not answered for %s", n.Node,
 			words.Duration(now.Sub(t.LastOK).Round(time.Second)))
+	case v.Isolated:
+		return nil, n.Node + " reaches no origin and no other region"
 	case v.Of > 1:
 		return nil, fmt.Sprintf("%s is %s, %s", n.Node, stateName(v.State), describeVotes(v))
 	}
