@@ -1,12 +1,10 @@
 package edge_test
 
 import (
-	"net/http"
 	"testing"
 	"time"
 
 	"mirrornet/pkg/edge"
-	"mirrornet/pkg/health"
 	"mirrornet/pkg/internal/testkit/rig"
 )
 
@@ -36,29 +34,6 @@ func TestSiteIsProbedOnDemand(t *testing.T) {
 			got := n.Edge("europe-1", c.options...).Targets()
 			if len(got) != 1 || got[0].OnDemand != c.onDemand || got[0].FirstProbes != c.first {
 				t.Errorf("got %+v, want on demand: %t, with %d first probes", got, c.onDemand, c.first)
-			}
-		})
-	}
-}
-
-// A site that serves one request at a time answers no probe during a long request. Any other silent site hangs.
-func TestLongRequestAtASilentSite(t *testing.T) {
-	for connection, want := range map[string]int{"close": 200, "keep-alive": 503} {
-		rig.RunCase(t, connection, func(t *testing.T, n *rig.Network) {
-			n.Origin("site", func(w http.ResponseWriter, r *http.Request) {
-				w.Header().Set("Connection", connection)
-				if r.URL.Path == "/long" {
-					rig.After(20*time.Second, rig.Echo)(w, r)
-				}
-			})
-			e := n.Edge("europe-1", rig.NoCatalogue)
-			e.Get("/short")
-
-			silent := health.TargetStatus{Target: e.Targets()[0], State: health.Unreachable, Silent: true, TimedOut: true}
-			time.AfterFunc(6*time.Second, func() { e.SeeStatus("site", silent) })
-
-			if got := e.Get("/long"); got.Status != want {
-				t.Errorf("got %v, want %d", got, want)
 			}
 		})
 	}

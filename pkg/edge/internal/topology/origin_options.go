@@ -28,6 +28,7 @@ type origin struct {
 	dataset region.DatasetName // empty for the default dataset
 	replica bool               // the region's file names it in replicas
 	metered bool               // each probe of an endpoint would count against its rate limit
+	site    bool               // it has no catalogue
 
 	published   *apispec.Published // nil unless it serves a published folder
 	ownCanaries []apispec.Canary   // of such an origin; the catalogue's may need a database that it lacks
@@ -114,6 +115,7 @@ func (v *View) probedOrigins() []origin {
 	list := v.origins()
 	for i, o := range list {
 		list[i].metered = v.config.Metered != nil && v.config.Metered(o.name().String())
+		list[i].site = v.config.IsSite != nil && v.config.IsSite(o.name().String())
 		if v.config.Published != nil {
 			list[i].published, list[i].ownCanaries = v.config.Published(o.name().String())
 		}
