@@ -34,6 +34,7 @@ type field struct {
 	key      string
 	form     form
 	required bool
+	later    bool     // a key of a region that some nodes do not know; see laterMark
 	help     string   // description in the schema
 	fallback string   // describes the default
 	choices  []string // for the form choice
@@ -56,7 +57,7 @@ func regionFields() []field {
 			help:    "canary takes a share of the clients, draining takes no new clients, and retired only keeps the name."},
 		{key: "share", form: percent, help: "Percentage of its clients that a canary region serves. Required for canary."},
 		{key: "http_url", form: baseURL, help: "URL for plain HTTP clients if url is https, with the same hostname.",
-			fallback: "all clients get url"},
+			fallback: "all clients get url", later: true},
 		{key: "replicas", form: origins, help: "Replicas that the region's nodes use after their own origins.",
 			fallback: "none", children: originFields()},
 	}

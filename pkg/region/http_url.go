@@ -1,16 +1,11 @@
 package region
 
 import (
-	"bytes"
 	"cmp"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
 )
-
-// httpURLComment begins the http_url line of a canonical text. Nodes that do not know the key would reject the whole
-// announcement, but they skip a comment.
-const httpURLComment = "#!http_url:"
 
 // URLFor returns the base URL for a client that uses scheme. Only a plain HTTP client gets HTTPURL.
 func (r Region) URLFor(scheme string) string {
@@ -18,11 +13,6 @@ func (r Region) URLFor(scheme string) string {
 		return r.HTTPURL
 	}
 	return r.URL
-}
-
-// uncommentHTTPURL turns the http_url line of a canonical text into an ordinary key.
-func uncommentHTTPURL(text []byte) []byte {
-	return bytes.ReplaceAll(text, []byte("\n"+httpURLComment), []byte("\nhttp_url:"))
 }
 
 // httpURL parses the optional http_url of the region with the given url.

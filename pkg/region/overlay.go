@@ -363,16 +363,17 @@ func (g group) restrict(r *Region) (changed bool) {
 func isLowerLimit(a, b float64) bool { return a > 0 && (b == 0 || a < b) }
 
 // differingFields returns the keys in which two versions of a region differ.
-func differingFields(a, b Region) (keys []string) {
-	if a.HTTPURL != b.HTTPURL {
-		keys = append(keys, "http_url")
-		a.HTTPURL = b.HTTPURL // both texts must have the same lines
+func differingFields(a, b Region) []string {
+	x, y := a.valuesByKey(), b.valuesByKey()
+	return slices.DeleteFunc(keys(regionFields()), func(key string) bool { return x[key] == y[key] })
+}
+
+// valuesByKey returns the values in r's canonical text.
+func (r Region) valuesByKey() map[string]string {
+	values := map[string]string{}
+	for line := range strings.Lines(r.Text()) {
+		key, value, _ := strings.Cut(strings.TrimPrefix(line, laterMark), ":")
+		values[key] = value
 	}
-	x, y := strings.Split(a.Text(), "\n"), strings.Split(b.Text(), "\n")
-	for i := range x {
-		if key, _, _ := strings.Cut(x[i], ":"); x[i] != y[i] {
-			keys = append(keys, key)
-		}
-	}
-	return keys
+	return values
 }

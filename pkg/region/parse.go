@@ -39,7 +39,7 @@ func ParseNetwork(file string, data []byte) (Network, error) {
 }
 
 func parseRegion(name Name, file string, data []byte) (parsed[Region], Problems) {
-	d := newDoc(file, uncommentHTTPURL(data))
+	d := newDoc(file, uncommentLaterKeys(data))
 	r := Region{Name: name, Title: string(name), State: Serving}
 	if !name.Valid() {
 		d.add(pos{}, fmt.Sprintf("%q cannot name a region", name),

@@ -117,7 +117,7 @@ func (r Region) Text() string {
 		fmt.Fprintf(&b, "replicas: %s\n", flow(r.Replicas, quoteOrigin))
 	}
 	if r.HTTPURL != "" {
-		fmt.Fprintf(&b, "%s %s\n", httpURLComment, quote(r.HTTPURL))
+		b.WriteString(laterLine("http_url", quote(r.HTTPURL)))
 	}
 	return b.String()
 }
