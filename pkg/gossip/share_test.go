@@ -36,6 +36,24 @@ func share(t testing.TB, p *peer, topic, subject, value string, ttl time.Duratio
 	}
 }
 
+func TestSuspectedNodeKeepsItsStatements(t *testing.T) {
+	simulate(t, func(t *testing.T, cl *cluster) {
+		a := cl.start("a", nil)
+		b := cl.start("b", nil, a)
+		share(t, b, "health", "b", "well", 0)
+		a.untilHolds("health", "b=well")
+
+		b.kill()
+		a.members.suspect("b")
+		if got := a.holds("health"); got != "b=well" {
+			t.Errorf("a holds %q of a suspected node, want b=well", got)
+		}
+
+		a.untilState("b", Dead)
+		a.untilHolds("health", "")
+	})
+}
+
 func TestShare(t *testing.T) {
 	simulate(t, func(t *testing.T, cl *cluster) {
 		a := cl.start("a", nil)
