@@ -50,3 +50,42 @@ func TestTop(t *testing.T) {
 	stopTogether(asia)
 	europe.expectOutput("exit 1: Cache misses of the last minute, on 1 of 2 nodes\nasia-1 is not counted", "top")
 }
+
+// A crawler's name follows a browser's text, and the operator copies its row.
+func TestBlockOfALongAgentSparesBrowsers(t *testing.T) {
+	parallel(t)
+	const (
+		chrome = "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) " +
+			"Chrome/131.0.0.0 Safari/537.36"
+		crawler = chrome + " (compatible; Harvest/1.0; +https://example.org/harvest)"
+	)
+
+	f := newFleet(t)
+	europe, asia := f.start(t, "europe", twoRegionFiles), f.start(t, "asia", twoRegionFiles)
+	awaitRegions("asia serving, europe serving", europe, asia)
+
+	misses := 0
+	statusOf := func(agent string) string {
+		misses++
+		r, err := http.NewRequest("GET", fmt.Sprintf("http://%s/thing%d?redirect=no", asia.config.HTTP, misses), nil)
+		must(t, err)
+		r.Header.Set("X-Forwarded-For", "203.0.113.7")
+		r.Header.Set("User-Agent", agent)
+
+		resp, err := oneShot.Do(r)
+		must(t, err)
+		resp.Body.Close()
+		return resp.Status
+	}
+
+	statusOf(crawler)
+	europe.expectOutput("'"+crawler+"'", "top")
+	must(t, contains(europe.command("block", "--agent", chrome+"…", "--for", "1h"), "has cut it"))
+
+	europe.expectOutput("2 of 2 nodes", "block", "--agent", crawler, "--for", "1h")
+	must(t, contains(statusOf(crawler), "429"))
+	must(t, contains(statusOf(chrome), "200"))
+
+	europe.command("unblock", "--agent", crawler)
+	asia.await("200 OK", func() string { return statusOf(crawler) })
+}

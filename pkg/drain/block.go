@@ -41,7 +41,7 @@ type Block struct {
 	PerSecond int `json:"per_second,omitempty"`
 }
 
-// Subject returns the subject of the block's statement, such as "network 192.0.2.0/24".
+// Subject returns what is blocked, such as "network 192.0.2.0/24".
 func (b Block) Subject() string { return string(b.Kind) + " " + b.Name }
 
 // End describes when the block ends.

@@ -1,6 +1,7 @@
 package drain
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -10,6 +11,20 @@ import (
 
 	"mirrornet/pkg/internal/turns"
 )
+
+const (
+	maxAgent = 256 // bytes; edge top shows as many
+	// maxPlainSubject is the length of the longest subject that 0.6.0 enforces. Gossip carries little more.
+	maxPlainSubject = len("agent ") + 100
+)
+
+// StatementSubject returns the subject under which gossip carries a [Block.Subject]. A long one becomes a hash.
+func StatementSubject(subject string) string {
+	if len(subject) <= maxPlainSubject {
+		return subject
+	}
+	return fmt.Sprintf("hash %x", sha256.Sum256([]byte(subject)))
+}
 
 // nat64 holds the IPv6 addresses that stand for IPv4 clients (RFC 6052).
 var nat64 = netip.MustParsePrefix("64:ff9b::/96")
@@ -48,8 +63,9 @@ func networkName(text string) (string, error) {
 func agentName(text string) (string, error) {
 	name := strings.ToLower(text)
 
-	if len(name) < 3 || len(name) > 100 || !utf8.ValidString(text) || strings.ContainsFunc(name, unicode.IsControl) {
-		return "", fmt.Errorf("agent %q; write 3 to 100 bytes of the user agent, without control characters", text)
+	if len(name) < 3 || len(name) > maxAgent || !utf8.ValidString(text) || strings.ContainsFunc(name, unicode.IsControl) {
+		return "", fmt.Errorf("agent %q; write 3 to %d bytes of the user agent, without control characters",
+			text, maxAgent)
 	}
 
 	matches := func(own string) bool { return strings.Contains(own, name) }

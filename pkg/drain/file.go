@@ -63,7 +63,7 @@ func (l *ledger) restore() error {
 			b.Witness(r.Version - 1)
 		}
 		if r.Resumed {
-			l.cfg.Board.Withdraw(l.topic, r.subject())
+			l.cfg.Board.Withdraw(l.topic, StatementSubject(r.subject()))
 		} else {
 			if err := l.share(r.order, left); err != nil {
 				return fmt.Errorf("%ss: %s: %w", l.topic, l.file(), err)

@@ -25,6 +25,7 @@ func (o order) subject() string { return Block(o).Subject() }
 type value struct {
 	Why       string `json:"why"`
 	PerSecond int    `json:"per_second,omitempty"`
+	Subject   string `json:"subject,omitempty"` // the order's subject, if the statement's is a hash
 }
 
 // A ledger shares the orders of one topic, and stores those that this node gave.
@@ -67,11 +68,16 @@ func (l *ledger) check(o order) error {
 }
 
 func (l *ledger) share(o order, left time.Duration) error {
-	v, err := json.Marshal(value{o.Why, o.PerSecond})
+	subject, v := StatementSubject(o.subject()), value{Why: o.Why, PerSecond: o.PerSecond}
+	if subject != o.subject() {
+		v.Subject = o.subject()
+	}
+
+	text, err := json.Marshal(v)
 	if err != nil {
 		return err
 	}
-	return l.cfg.Board.Share(l.topic, o.subject(), v, left)
+	return l.cfg.Board.Share(l.topic, subject, text, left)
 }
 
 func (l *ledger) has(subject string) bool {
@@ -105,7 +111,7 @@ func (l *ledger) end(kind Kind, name string, none error) error {
 		return fmt.Errorf("%s %w", o.subject(), none)
 	}
 
-	l.cfg.Board.Withdraw(l.topic, o.subject())
+	l.cfg.Board.Withdraw(l.topic, StatementSubject(o.subject()))
 	if l.has(o.subject()) {
 		return fmt.Errorf("%s is still %s: this node has shared too many statements recently; use another node",
 			o.subject(), l.state)
@@ -138,14 +144,14 @@ func (l *ledger) list() []order {
 	now := l.cfg.Now()
 	var list []order
 	for _, s := range l.cfg.Board.Statements(l.topic) {
-		kind, name, _ := strings.Cut(s.Subject, " ")
-		var v value
-		k := order{Kind: Kind(kind), Name: name, Until: now.Add(s.Left), By: s.Writer}
+		v := value{Subject: s.Subject}
 		if s.Left <= 0 || json.Unmarshal(s.Value, &v) != nil {
 			continue // expired or malformed
 		}
-		k.Why, k.PerSecond = v.Why, v.PerSecond
-		if l.check(k) == nil {
+
+		kind, name, _ := strings.Cut(v.Subject, " ")
+		k := order{Kind: Kind(kind), Name: name, Until: now.Add(s.Left), By: s.Writer, Why: v.Why, PerSecond: v.PerSecond}
+		if l.check(k) == nil && StatementSubject(v.Subject) == s.Subject {
 			list = append(list, k)
 		}
 	}

@@ -56,6 +56,9 @@ Without a network or an agent, the command lists the active blocks.`,
 
 		request, err := blockSubject(args, *agent)
 		switch {
+		case strings.HasSuffix(*agent, "…"):
+			return cli.Usagef("--agent ends with …, where edge top has cut it; browsers may begin alike, " +
+				"so give only the part that names the program, or block its network")
 		case err != nil:
 			return err
 		case *howLong <= 0:

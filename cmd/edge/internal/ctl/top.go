@@ -36,7 +36,7 @@ func topCommand() *cobra.Command {
 		Short: "Show the networks, endpoints and user agents that cost the most",
 		Long: `Show whose cache misses took the most time in the last minute, over all nodes.
 WAITING counts the misses in progress. TIME is the share of all misses' time.
-You can paste a network or an agent into edge block.
+You can paste a network or an agent into edge block, unless … marks it as cut.
 
 On a terminal, the tables refresh until you press Ctrl-C. Otherwise they are
 printed once, and the exit status is 1 if a node is not counted. JSON has up to

@@ -120,7 +120,7 @@ func (n *node) enforcedBlock(subject string) []byte {
 	defer n.blocks.Changed() // gossip may not have reported the statement yet
 
 	for _, s := range n.cluster.gossip.Statements(drain.BlockTopic) {
-		if s.Subject == subject {
+		if s.Subject == drain.StatementSubject(subject) {
 			return fmt.Appendf(nil, "%d %s", s.Version, s.Writer)
 		}
 	}
@@ -175,6 +175,9 @@ func (n *node) awaitBlock(ctx context.Context, peer, subject string, want []byte
 
 		select {
 		case <-ctx.Done():
+			if drain.StatementSubject(subject) != subject {
+				return errors.New("it has not confirmed in time; if it runs 0.6.0, block at most 100 bytes of the agent")
+			}
 			return errors.New("it has not confirmed in time, and learns of the change when gossip reaches it")
 		case <-time.After(blockPollInterval):
 		}

@@ -73,10 +73,21 @@ func TestTimeRanksAndExpires(t *testing.T) {
 	}
 }
 
+func TestReusedWindowStartsEmpty(t *testing.T) {
+	var m Meter
+	later := start.Add(time.Minute)
+	m.End(start, m.Begin(start, netip.MustParseAddr("203.0.113.1"), "", ""))
+	m.End(later, m.Begin(later, netip.MustParseAddr("192.0.2.1"), "", ""))
+
+	if got := networksAt(&m, later); len(got) != 1 || got[0].Name != "192.0.2.1" || got[0].Share != 1 {
+		t.Errorf("%+v, want only the later client", got)
+	}
+}
+
 func TestAgentsArePrintable(t *testing.T) {
-	long := strings.Repeat("a", maxAgent-1)
-	for agent, want := range map[string]string{"Zoë 1": "Zoë 1", "a\x1b[2J": "a", "a\tb": "a", "a\u202eb": "a",
-		"a\x9b": "a", long + "ë": long} {
+	long := strings.Repeat("a", 255)
+	for agent, want := range map[string]string{"Zoë 1": "Zoë 1", "a\x1b[2J": "a…", "a\tb": "a…", "a\u202eb": "a…",
+		"a\x9b": "a…", long + "ë": long + "…", long + "a": long + "a", long + "…": long + "…"} {
 		if got := printableStart(agent); got != want {
 			t.Errorf("%q gives %q, want %q", agent, got, want)
 		}

@@ -22,7 +22,7 @@ const (
 
 	// keptRows is the number of rows that remain when a table has grown to twice as many.
 	keptRows = 256
-	maxAgent = 80 // bytes
+	maxAgent = 256 // bytes
 )
 
 // Meter counts the misses of the last minute at one node. The zero Meter is ready and safe for concurrent use.
@@ -96,14 +96,18 @@ func (m *Meter) Counts(now time.Time) (sum Counts) {
 
 func (m *Miss) spent(now time.Time) time.Duration { return min(max(now.Sub(m.began), 1), time.Minute) }
 
-// printableStart returns a copy of as much of an agent as a terminal may show. It is a prefix, so it finds the agent.
+// printableStart returns a copy of as much of an agent as a terminal may show. "…" marks a cut, because the start of a
+// crawler's agent may be all of a browser's.
 func printableStart(agent string) string {
-	agent = agent[:min(len(agent), maxAgent)]
+	start := agent[:min(len(agent), maxAgent)]
 
-	end := strings.IndexFunc(agent, func(c rune) bool { return c == utf8.RuneError || !unicode.IsPrint(c) })
+	end := strings.IndexFunc(start, func(c rune) bool { return c == utf8.RuneError || !unicode.IsPrint(c) })
 	if end >= 0 {
-		agent = agent[:end]
+		start = start[:end]
 	}
 
+	if start != agent {
+		return start + "…"
+	}
 	return strings.Clone(agent)
 }
