@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/region"
 	"mirrornet/pkg/rfc9111"
 )
 
@@ -39,6 +40,11 @@ func (f *failure) detail() string {
 func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	ex := exchangeOf(r)
 	f, fwd := classify(r, err)
+	lacksOrigin := fwd != "" && f.status == http.StatusServiceUnavailable
+	if lacksOrigin && ex.dataset != nil && ex.dataset.keeper.View().LeaderHasBarredSample() {
+		f.message = barredSampleMessage(ex.dataset.name)
+	}
+
 	fetchErr, _ := errors.AsType[*fetch.Error](err)
 	if ex.outcome.Source == "" && fetchErr != nil && len(fetchErr.Attempts) > 0 {
 		ex.outcome.Source = fetchErr.Attempts[len(fetchErr.Attempts)-1].Source.Name
@@ -74,6 +80,16 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	if r.Method != http.MethodHead {
 		w.Write(append(body, '\n'))
 	}
+}
+
+func barredSampleMessage(dataset region.DatasetName) string {
+	const message = "the origin has the made-up sample in place of real data, so it counts as down; " +
+		"the operator can start it with its data, or accept the sample with edge promote"
+
+	if dataset == region.DefaultDataset {
+		return message
+	}
+	return message + " --dataset " + string(dataset)
 }
 
 // classify maps an error to its response and to the fwd parameter of Cache-Status.

@@ -224,7 +224,7 @@ func TestSampleOfAnotherNodeIsRefused(t *testing.T) {
 	}
 }
 
-// The nodes do not keep each other from following their only origin, and a sample answers for a sample.
+// The only origin restarts without its data. Each time, its sample needs a promotion. A sample then answers for it.
 func TestNetworkReturnsToTheSample(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		n.Publish(nil)
@@ -233,13 +233,42 @@ func TestNetworkReturnsToTheSample(t *testing.T) {
 		listAsReplica(n, "replica")
 		n.Edges("asia-1", "asia-2", "europe-1")
 
-		for _, data := range []labelledOrigin{realOrigin, sampleOrigin, realOrigin, sampleOrigin} {
-			n.Origin("origin", data.ServeHTTP)
+		wantEverywhere := func(content string) {
+			t.Helper()
 			time.Sleep(10 * time.Second)
 
 			for _, e := range n.Nodes() {
-				wantContent(t, e, "/thing/stored", data.content)
+				wantContent(t, e, "/thing/stored", content)
 			}
+		}
+
+		for range 2 {
+			n.Origin("origin", realOrigin.ServeHTTP)
+			wantEverywhere(genuine)
+
+			n.Origin("origin", sampleOrigin.ServeHTTP)
+			wantNoSample(t, "before a poll", n.Node("europe-1"))
+			wantEverywhere(genuine)
+			n.Node("europe-1").Restart()
+
+			for _, e := range n.Nodes() {
+				wantNoSample(t, "after a poll", e)
+
+				got := e.Get("/thing/new")
+				if got.Status != http.StatusServiceUnavailable || !strings.Contains(got.Body, `edge promote"`) {
+					t.Errorf("a miss at %s: got %v, want 503 that names edge promote", e.Name, got)
+				}
+			}
+
+			order, err := n.Node("europe-1").Promote(t.Context(), 0)
+			if err != nil {
+				t.Fatal(err)
+			}
+			shared, _ := json.Marshal(order)
+			for _, e := range n.Nodes() {
+				e.Hear("europe-1", edge.PromotionTopic, string(shared))
+			}
+			wantEverywhere(invented)
 		}
 
 		n.Server("origin").Kill()

@@ -37,7 +37,7 @@ If the leading origin is away, its data returns when it does. If it is running,
 its present data stays out of use until you promote it again.
 
 The command also accepts an origin with the made-up sample, which otherwise
-never stands in for real data.
+never replaces real data, even if it is the only origin.
 
 With --dataset, the command applies to that dataset and its origins alone.`,
 		Example: `  edge promote

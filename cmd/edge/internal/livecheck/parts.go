@@ -268,6 +268,9 @@ func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (re
 				judged.Detail = "the replica is unused, because " + judged.Detail
 			case fault.Kind == originfault.Sample: // it is the cause of all that the judgement says
 				judged = warning("%s", fault.Detail).advise("%s", fault.Advice).of("origin", subject)
+				if !group.serves() {
+					judged.State = Failed
+				}
 			default:
 				found = append(found, warning("%s", fault.Detail).advise("%s", fault.Advice).of("origin", subject))
 			}

@@ -36,6 +36,11 @@ func TestOriginThatMustNotLead(t *testing.T) {
 	}
 }
 
+func TestOnlyOriginHasTheSample(t *testing.T) {
+	group := originGroup{states: []status.Origin{{Order: 1, State: "unused", Role: status.Excluded, BarredSample: true}}}
+	expect(t, newChecker().judgeOrigins(group, make([]adminapi.Origin, 1))[0], Failed, "edge promote 1")
+}
+
 func TestReplicaThatTakesNoMisses(t *testing.T) {
 	pulling := status.Origin{State: "unreachable", FirstPull: true, Pull: &apispec.Pull{Serial: 7, Done: 5e8, Total: 2e9}}
 	failing := status.Origin{State: "unreachable", FirstPull: true, Pull: &apispec.Pull{Failing: true}}

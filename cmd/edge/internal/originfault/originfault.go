@@ -74,7 +74,7 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 		}
 
 		if o.BarredSample {
-			add(Sample, "it serves the made-up sample, which must not stand in for real data",
+			add(Sample, "it counts as down, because it serves the made-up sample in place of real data",
 				"Start it with --db, --follow or --upstream. To serve the sample, run "+Promotion(dataset, o)+".")
 			continue
 		}

@@ -40,6 +40,6 @@
 // names a species for which it has the same data. Serials order publications whatever their release, so a standby
 // needs the leading origin's key to succeed it (key.go).
 //
-// An origin with the sample counts as away while any origin was last seen with real data, and a node that serves the
+// An origin with the sample counts as away once it or another was seen with real data, and a node that serves the
 // sample then becomes empty (sample.go). Nodes save such sightings, and tell each other of them (sightings.go).
 package leader

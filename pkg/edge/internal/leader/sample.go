@@ -15,8 +15,8 @@ func (v *Version) isSample() bool { return v != nil && v.Index.Catalogue().Data 
 func (v *Version) isReal() bool { return v != nil && !v.isSample() && v.data.Release != "" }
 
 // barsSamples reports whether the dataset has real data, and no operator has chosen a sample in its place.
-// The bar ends once each origin that had real data serves a sample or is no longer listed. If only a node that is gone
-// could tell so, the others need a promotion.
+// The bar also ends once no origin that had real data is listed. If only a node that is gone could tell so, the others
+// need a promotion.
 func (s *state) barsSamples() bool { return len(s.Sightings) > 0 && !s.SampleChosen }
 
 // barsSampleAt reports whether a sample at an origin may neither answer nor lead.
@@ -51,6 +51,12 @@ func (s *state) withoutSamples(e event) event {
 	return e
 }
 
+// LeaderHasBarredSample reports whether the leading origin responds, but counts as down because of its sample.
+func (v *View) LeaderHasBarredSample() bool {
+	leader := v.originStatus(v.state.Leader)
+	return leader.answers() && v.state.hasBarredSample(leader.observation)
+}
+
 // RefusesSample reports whether a source's response has made-up data in place of real data. No client may get it,
 // whatever the request. Call [Keeper.CatchUp] first for an origin's response.
 func (v *View) RefusesSample(source fetch.Source, h http.Header) bool {
@@ -63,9 +69,9 @@ func (v *View) RefusesSample(source fetch.Source, h http.Header) bool {
 		return true
 	}
 
-	// The response is later than what this node has seen of the same origin.
+	// The response is later than what this node has presumed of the same origin.
 	s.Sightings = slices.DeleteFunc(slices.Clone(s.Sightings), func(seen sighting) bool {
-		return seen == sighting{Origin: from.id}
+		return seen == sighting{Origin: from.id, Presumed: true}
 	})
 	return s.barsSampleAt(from.observation)
 }

@@ -24,10 +24,13 @@ func idOf(name string) originID {
 }
 
 // sighting says that an origin was last seen with real data. It holds until its witness says otherwise, so it outlasts
-// a machine that fails with both its edge and its origin.
+// a machine that fails with both its edge and its origin. It also outlasts the origin's restart with the sample, until
+// an operator chooses the sample.
 type sighting struct {
 	Origin  originID `json:"origin"`
 	Witness string   `json:"witness,omitempty"` // a node; empty for this one
+	// Presumed means that the node has real data, but has yet to see this origin. A sample there ends the sighting.
+	Presumed bool `json:"presumed,omitempty"`
 }
 
 // testimony is what a node itself has seen of its origins. It passes on no other node's sightings, because two nodes
@@ -44,35 +47,41 @@ func (s *state) noteSightings(e event) {
 		switch {
 		case o.version.isReal():
 			own.Real = append(own.Real, o.id)
-		case !o.version.isSample():
+		case !o.version.isSample(), s.sawRealData(o) && !s.SampleChosen:
 			own.Unseen = append(own.Unseen, o.id)
 		}
 	}
 
 	s.Sightings = slices.DeleteFunc(slices.Clone(s.Sightings), func(seen sighting) bool {
 		if seen.Witness == "" {
-			return !own.upholds(seen)
+			return !own.upholds(seen) || (seen.Presumed && slices.Contains(own.Real, seen.Origin))
 		}
 
 		theirs, heard := e.testimonies[seen.Witness]
 		return slices.Contains(own.Real, seen.Origin) || (heard && !theirs.upholds(seen))
 	})
 
-	s.addSightings("", own.Real...)
+	s.addSightings(sighting{}, own.Real...)
 	for node, theirs := range e.testimonies {
-		s.addSightings(node, theirs.Real...)
+		s.addSightings(sighting{Witness: node}, theirs.Real...)
 	}
 
 	// A catalogue that an earlier version has saved, or that another node has lent, comes without a sighting.
 	if leader := s.leader(e); leader.version == nil && s.current.isReal() {
-		s.addSightings("", leader.id)
+		s.addSightings(sighting{Presumed: true}, leader.id)
 	}
 }
 
-func (s *state) addSightings(witness string, origins ...originID) {
+func (s *state) sawRealData(o observation) bool {
+	return slices.Contains(s.Sightings, sighting{Origin: o.id})
+}
+
+// addSightings gives a copy of a sighting to each of the origins that has none.
+func (s *state) addSightings(added sighting, origins ...originID) {
 	for _, id := range origins {
 		if !slices.ContainsFunc(s.Sightings, func(seen sighting) bool { return seen.Origin == id }) {
-			s.Sightings = append(s.Sightings, sighting{id, witness})
+			added.Origin = id
+			s.Sightings = append(s.Sightings, added)
 		}
 	}
 }
@@ -91,7 +100,7 @@ func (k *Keeper) Testimony() []byte {
 	var own testimony
 	for _, o := range view.event.origins {
 		switch {
-		case slices.Contains(view.state.Sightings, sighting{Origin: o.id}):
+		case view.state.sawRealData(o), slices.Contains(view.state.Sightings, sighting{Origin: o.id, Presumed: true}):
 			own.Real = append(own.Real, o.id)
 		case !o.version.isSample():
 			own.Unseen = append(own.Unseen, o.id)
