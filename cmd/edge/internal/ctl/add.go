@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/region"
@@ -195,6 +196,21 @@ func (d *regionDraft) locate() error {
 	return nil
 }
 
+// printLocation tells where a new region lies. If that is its country's centre, it also tells how to move it.
+func printLocation(w io.Writer, r region.Region, howToMove string) {
+	const roundingKm = 1
+
+	centre, _ := geo.CountryPoint(r.Country)
+	if r.Location.DistanceKm(centre) > roundingKm {
+		fmt.Fprintf(w, "Region %s lies at %s.\n", r.Name, r.Location)
+		return
+	}
+
+	fmt.Fprintf(w, "Region %s lies at %s, the centre of its country (%s). Clients are routed by that point.\n",
+		r.Name, r.Location, r.Country)
+	fmt.Fprintf(w, "--lat and --lon give a new region its servers' own point. To move this one, %s.\n", howToMove)
+}
+
 // add writes the region's file into dir and prints the next steps, whose commands end with the flags in sameNode.
 func (d *regionDraft) add(w io.Writer, dir string, name region.Name, sameNode string) error {
 	if err := d.locate(); err != nil {
@@ -220,9 +236,14 @@ func (d *regionDraft) add(w io.Writer, dir string, name region.Name, sameNode st
 
 	path := filepath.Join(dir, string(name)+".yaml")
 	fmt.Fprintf(w, "wrote %s: %s, revision %s\n%s\n", path, words.Count(len(m.Regions()), "region"), m.Revision(), text)
-	fmt.Fprintf(w, addSteps, shellWord(dir), name, sameNode)
 
 	r, _ := m.Region(name)
+	printLocation(w, r, "edit location in "+path)
+	for _, text := range settings.RegionWarnings(m) {
+		fmt.Fprintln(w, "warning:", text)
+	}
+
+	fmt.Fprintf(w, addSteps, shellWord(dir), name, sameNode)
 	if m.Network().Announced.AllowsURL(r.URL) {
 		_, err = fmt.Fprintln(w, "If you manage the files by hand, give the file to the region's nodes.\n"+
 			"Other nodes need no file, because the URL matches announced.urls in network.yaml.")

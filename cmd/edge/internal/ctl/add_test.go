@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
+
 	"mirrornet/pkg/region"
 )
 
@@ -98,5 +100,33 @@ share: 5
 `
 	if err := a.locate(); err != nil || a.text() != want {
 		t.Errorf("%v\n%s", err, a.text())
+	}
+}
+
+func TestCommandsTellTheLocation(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const add = " --regions regions --country US --url https://"
+
+	for _, step := range []struct {
+		command        *cobra.Command
+		args           string
+		advises, warns bool
+	}{
+		{initCommand(), "--dir . --origins http://127.0.0.1:8000 --region east --country US", true, false},
+		{addCommand(), "south" + add + "south.example.org --lat 29.76 --lon -95.37", false, false},
+		{addCommand(), "west" + add + "west.example.org", true, true},
+	} {
+		var out strings.Builder
+		step.command.SetOut(&out)
+		step.command.SetIn(strings.NewReader(""))
+		step.command.SetArgs(strings.Fields(step.args))
+		if err := step.command.Execute(); err != nil {
+			t.Fatalf("%s: %v", step.args, err)
+		}
+
+		says := func(text string) bool { return strings.Contains(out.String(), text) }
+		if !says("lies at") || says("--lat") != step.advises || says("warning: region west") != step.warns {
+			t.Errorf("%s: want the point, advice: %t, a warning: %t; got\n%s", step.args, step.advises, step.warns, &out)
+		}
 	}
 }

@@ -297,6 +297,15 @@ func (s *setup) printNextSteps(c *cobra.Command, cfg settings.Config, m *region.
 	s.printStart(c, cfg)
 
 	r, _ := m.Region(cfg.Region)
+	switch {
+	case s.knownRegion():
+	case s.invitation != nil:
+		printLocation(out, r, "edit location in its file:\n"+
+			"on the operator's machine, edge regions export writes the files, and edge regions apply sends them")
+	default:
+		printLocation(out, r, "edit location in "+filepath.Join(cfg.Regions, string(r.Name)+".yaml"))
+	}
+
 	fmt.Fprintf(out, "Links and redirects use %s and %s, so clients must reach these URLs.\n", r.URL, m.CanonicalURL())
 	if strings.HasPrefix(r.URL, "https:") {
 		fmt.Fprintln(out, "For HTTPS, add listen.https to edge.yaml, unless a proxy in front of the node handles TLS.")

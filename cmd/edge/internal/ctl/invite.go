@@ -185,6 +185,9 @@ func printIssued(t *tabwriter.Writer, i printedInvitation, sameNode string) {
 			"so URL must match announced.urls in network.yaml.\n", i.Region)
 	}
 
+	if !i.RegionExists {
+		fmt.Fprintln(t, "In a large country, add the servers' --lat and --lon, or the region lies at the country's centre.")
+	}
 	if i.Replica != nil {
 		i.Replica.describe(t)
 	}

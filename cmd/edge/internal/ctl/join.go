@@ -29,7 +29,8 @@ nothing is written and the token stays valid. If the command is killed, run it
 again within an hour.
 
 The flags are those of edge init, and override what the command finds. A new
-region needs --url and --country. A further node of a region needs no flag.
+region needs --url and --country. In a large country, add --lat and --lon.
+A further node of a region needs no flag.
 
 With --replica, an origin on this machine follows the network's published data.
 The command sets up the installed origin, or else prints how to start one.`,
@@ -39,7 +40,7 @@ The command sets up the installed origin, or else prints how to start one.`,
 
 	s := newSetup(c, "the installed settings folder, else the working directory")
 	flaggroup.Shorten(c, flaggroup.Usual{Paragraphs: 4,
-		Flags: "token-file url country dir node listen-http gossip-listen replica public-key"})
+		Flags: "token-file url country lat lon dir node listen-http gossip-listen replica public-key"})
 
 	file := c.Flags().String("token-file", "", "`file` that holds the token")
 	skipPorts := c.Flags().Bool("skip-port-check", false, "join although the inviting node cannot reach this machine yet")

@@ -15,7 +15,7 @@ func TestAdviceWithAutomaticCertificates(t *testing.T) {
 	const location = "\nlocation: {lat: 1, lon: 1}"
 	m, err := revision.Files{"network.yaml": "canonical: [https://rest.example.org, 'http://192.0.2.9']\nhome: asia",
 		"asia.yaml":  "url: https://asia.rest.example.org" + location,
-		"local.yaml": "url: http://192.0.2.8" + location,
+		"local.yaml": "url: http://192.0.2.8\nlocation: {lat: 2, lon: 2}",
 		"old.yaml":   "url: https://old.example.net\nstate: retired" + location}.Map()
 	if err != nil {
 		t.Fatal(err)

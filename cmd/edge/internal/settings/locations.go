@@ -3,6 +3,7 @@ package settings
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/region"
@@ -19,12 +20,31 @@ const (
 
 // RegionWarnings warns about region files that are valid but probably wrong.
 func RegionWarnings(m *region.Map) []string {
-	list := append(misplaced(m), detours(m)...)
+	list := slices.Concat(misplaced(m), atOnePoint(m), detours(m))
 	for _, d := range m.Datasets() {
 		list = append(list, publicServerWarnings(declaredOriginsField(d.Name), d.Origins)...)
 	}
 	for _, r := range m.Regions() {
 		list = append(list, publicServerWarnings(replicasField(r.Name), r.Replicas)...)
+	}
+	return list
+}
+
+// atOnePoint warns about regions with the same location. The usual cause is that both got their country's centre.
+func atOnePoint(m *region.Map) (list []string) {
+	firstAt := map[geo.Point]region.Name{}
+	for _, r := range m.Regions() {
+		if r.State == region.Retired {
+			continue
+		}
+
+		first, taken := firstAt[r.Location]
+		if !taken {
+			firstAt[r.Location] = r.Name
+			continue
+		}
+		list = append(list, fmt.Sprintf("region %s: location %s is also that of region %s, so distance cannot divide "+
+			"clients between them; write the servers' own lat and lon in both files", r.Name, r.Location, first))
 	}
 	return list
 }

@@ -45,3 +45,26 @@ func TestLocationFarFromCountry(t *testing.T) {
 		}
 	}
 }
+
+func TestRegionsAtOnePoint(t *testing.T) {
+	const kansas = "location: {lat: 39, lon: -98, country: US}\n"
+
+	for west, want := range map[string]int{
+		kansas:                    1,
+		kansas + "state: retired": 0,
+		"location: {lat: 37.4, lon: -122.2, country: US}": 0,
+	} {
+		dir := t.TempDir()
+		edgetest.WriteFile(t, dir+"/network.yaml", []byte("canonical: [https://rest.example.org]\nhome: east\n"))
+		edgetest.WriteFile(t, dir+"/east.yaml", []byte("url: https://east.example.org\n"+kansas))
+		edgetest.WriteFile(t, dir+"/west.yaml", []byte("url: https://west.example.org\n"+west))
+		m, err := region.Load(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if got := RegionWarnings(m); len(got) != want {
+			t.Errorf("%s: got %q, want %d warnings", west, got, want)
+		}
+	}
+}
