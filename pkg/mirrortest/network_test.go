@@ -117,6 +117,17 @@ func TestNetwork(t *testing.T) {
 		}
 	})
 
+	t.Run("a terminal at Tokyo's link is served by asia", func(t *testing.T) {
+		const links = 8079
+		curl := []string{"Host", fmt.Sprintf("tokyo.localhost:%d", n.Port(links)), "Accept", "*/*"}
+
+		for _, target := range []string{"/", "/info/ping", gene} {
+			if r := n.awaitHeader(t, "Mirror-Region", "asia", links, target, curl...); r.StatusCode != 200 {
+				t.Errorf("%s: %d, want 200", target, r.StatusCode)
+			}
+		}
+	})
+
 	t.Run("X-Forwarded-For is ignored without trusted_proxies", func(t *testing.T) {
 		startSecondNode(t, n, `trusted_proxies: [127.0.0.0/8, "::1/128"]`, "trusted_proxies: []")
 

@@ -22,7 +22,7 @@ var urlLine = regexp.MustCompile(`(?m)^url:.*$`)
 const networkFile = `# The demo rewrites this file at each start, and moves added region files to earlier-regions.
 canonical: [http://rest.localhost:%d]
 home: europe
-routing: {navigation: redirect, api: serve}
+routing: {navigation: redirect, api: proxy} # the default is api: serve
 `
 
 // writeRegions copies the region files, with addresses on loopback.

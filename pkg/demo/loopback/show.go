@@ -45,7 +45,7 @@ func (d *demo) show(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(d.Out, "Scripts use a region's own name. Send this twice, and its cache answers:")
+	fmt.Fprintln(d.Out, "Scripts can use a region's own name. Send this twice, and its cache answers:")
 	fmt.Fprintf(d.Out, "$ curl -si %s\n", shellquote.Word(asia.url()+target))
 	d.line(second, "Cache-Status", "from asia's cache")
 
