@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -164,4 +165,46 @@ func FuzzMerge(f *testing.F) {
 			}
 		})
 	})
+}
+
+// countingNetwork counts the fetches of recent samples.
+type countingNetwork struct {
+	network
+	fetches atomic.Int64
+}
+
+func (n *countingNetwork) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.URL.Query().Get("samples") != "all" {
+		n.fetches.Add(1)
+	}
+	return n.network.RoundTrip(r)
+}
+
+func TestOnlyAnIdleNetworkCopiesRarely(t *testing.T) {
+	for _, c := range []struct {
+		read, traffic bool
+		want          int64
+	}{{want: 2}, {read: true, want: 10}, {traffic: true, want: 10}} {
+		synctest.Test(t, func(t *testing.T) {
+			var n countingNetwork
+			n.nodes.Store("asia-1", idle())
+			if c.traffic {
+				n.start(t, "asia-1", "")
+			}
+
+			s := New(Config{Node: "europe-1", Region: "europe", Transport: &n, Totals: idle().cfg.Totals,
+				Peers: func() []string { return []string{"http://asia-1"} }})
+			go s.Run(t.Context())
+			time.Sleep(time.Minute)
+
+			if c.read {
+				s.Report("")
+			}
+			n.fetches.Store(0)
+			time.Sleep(10 * sampleEvery)
+			if got := n.fetches.Load(); got != c.want {
+				t.Errorf("%+v: %d fetches in ten steps", c, got)
+			}
+		})
+	}
 }

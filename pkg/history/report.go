@@ -76,6 +76,7 @@ func (s *Store) report(i int) *Report {
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.read = now
 
 	regions, newest := map[region.Name][]*run{}, map[string]int64{}
 	for id, r := range s.runs {

@@ -46,6 +46,7 @@ type Store struct {
 	runs    map[runID]*run
 	sampled int64          // end of this node's newest sample
 	totals  observe.Totals // the counters at that time
+	read    time.Time      // time of the last report
 }
 
 // New returns a Store with the history from the state folder. Call [Store.Run] to start it.

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"sync"
@@ -14,7 +15,7 @@ type peer struct {
 	since     time.Time // start of the node's membership; a new value may mean a restart
 	requested time.Time
 	figures   *status.Figures // nil if there is no recent response
-	at        time.Time       // time of the last response
+	awaited   time.Time       // time of the first request since the last response; zero without one
 }
 
 // fetchDue fetches the figures of all nodes that are due.
@@ -24,6 +25,7 @@ func (h *Hub) fetchDue(ctx context.Context) {
 		wait = watchedInterval
 	}
 
+	idle := wait == fetchInterval && h.cfg.Idle != nil && h.cfg.Idle()
 	now := time.Now()
 	var due []string
 	known := map[string]bool{}
@@ -46,10 +48,12 @@ func (h *Hub) fetchDue(ctx context.Context) {
 			h.peers[n.Name] = a
 		}
 
-		if a.figures != nil && now.Sub(a.at) >= forgetAfter {
+		if !a.awaited.IsZero() && now.Sub(a.awaited) >= forgetAfter {
 			a.figures = nil
 		}
-		if !a.since.Equal(n.Since) || a.requested.IsZero() || now.Sub(a.requested) > wait-watchedInterval/2 {
+		rests := idle && a.awaited.IsZero() && now.Sub(a.requested) < idleInterval
+		if !a.since.Equal(n.Since) || (!rests && now.Sub(a.requested) > wait-watchedInterval/2) {
+			a.awaited = cmp.Or(a.awaited, now)
 			a.requested, a.since = now, n.Since
 			due = append(due, n.Name)
 		}
@@ -85,6 +89,6 @@ func (h *Hub) fetch(ctx context.Context, name string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if a := h.peers[name]; a != nil {
-		a.figures, a.at = f, time.Now()
+		a.figures, a.awaited = f, time.Time{}
 	}
 }

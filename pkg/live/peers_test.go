@@ -108,3 +108,38 @@ func TestManyNodes(t *testing.T) {
 		<-c.done
 	})
 }
+
+func TestFiguresOfAnIdleNetwork(t *testing.T) {
+	for name, c := range map[string]struct {
+		idle, watched, silent bool
+		want                  int
+	}{
+		"in use":      {want: 6},
+		"idle":        {idle: true, want: 1},
+		"watched":     {idle: true, watched: true, want: 30},
+		"no response": {idle: true, silent: true, want: 6},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			n := newNetwork()
+			n.silent["asia-1"] = c.silent
+			config := n.config()
+			config.Idle = func() bool { return c.idle }
+			h := New(config)
+			go h.Run(t.Context())
+			pass(55 * time.Second)
+
+			n.set(func(*status.Report) { clear(n.requested) })
+			if c.watched {
+				defer watch(t, h.Events(), nil).stop()
+			}
+			pass(time.Minute)
+
+			r := h.Complete(config.Report())
+			n.mu.Lock()
+			defer n.mu.Unlock()
+			if got, f := len(n.requested["asia-1"]), byName(&r)["asia-1"].Figures; got != c.want || (f == nil) != c.silent {
+				t.Errorf("%s: %d fetches a minute, want %d; the figures are %v", name, got, c.want, f)
+			}
+		})
+	}
+}

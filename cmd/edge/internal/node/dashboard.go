@@ -29,6 +29,7 @@ func newHub(logger *slog.Logger, transport http.RoundTripper, r *reporter) *live
 		FiguresEvery: observe.SampleEvery,
 		Refused:      r.problems,
 		Ask:          r.figuresOf(transport),
+		Idle:         func() bool { return r.node.history.Idle() },
 		Detail:       r.eventDetail,
 		Logger:       logger,
 	})
