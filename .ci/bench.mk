@@ -1,7 +1,7 @@
 ## Measure; BENCH=-h lists a benchmark's flags
 
 # Each of these is a program in the folder of its name below pkg/bench.
-BENCHMARKS = $(addprefix bench-,file genome isolation mirror pull release vep warm)
+BENCHMARKS = $(addprefix bench-,file genome idle isolation mirror pull release vep warm)
 
 .PHONY: bench-distance bench bench-origin bench-batch bench-purge bench-gene-page bench-run $(BENCHMARKS)
 
@@ -39,6 +39,8 @@ bench-pull: ## origin pull, beside curl, zstd and sha256sum
 # This needs nginx-light and 2 GB of disk.
 bench-file: ## a stored file of 1 GiB, beside nginx
 bench-warm: ## a node's first minute, with and without a warm start
+# This needs iproute2, user namespaces, and the programs of 0.6.0 that make compat builds.
+bench-idle: ## a node's bytes, CPU and memory without clients, at 3, 10 and 30 nodes; 6 minutes
 bench-isolation: ## an ordinary client beside slow ones and a flood of misses
 
 $(BENCHMARKS): bench-%: build
