@@ -38,3 +38,13 @@ func (h *Health) noteBusy(t *target, got result, now time.Time) {
 		}
 	}
 }
+
+// noteTrouble ends the idle pace at t's server, whose classes are judged beside each other. The caller holds h.mu.
+func (h *Health) noteTrouble(t *target, now time.Time) {
+	for _, other := range h.targets {
+		if other.server == t.server && other.Idle > 0 {
+			other.troubled = now
+			other.wakeWatcher()
+		}
+	}
+}

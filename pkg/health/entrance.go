@@ -71,5 +71,8 @@ func (h *Health) backoff(t *target, last time.Time) time.Duration {
 	if m := &t.machine; t.Unproven && m.state == Unreachable && m.good == 0 {
 		return min(last.Sub(m.since), longestPause)
 	}
+	if t.machine.settled() && last.Sub(t.troubled) > t.Idle {
+		return jitter(t.Idle)
+	}
 	return 0
 }

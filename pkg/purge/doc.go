@@ -22,7 +22,5 @@
 //
 // Messages are signed without a time. A replayed purge has no effect, and a nonce ties each reply to its request.
 //
-// A health probe that finds the same stamp replaces a heartbeat. It is unsigned, so heartbeats still pass every 50 s.
-//
 // The disk tier, memcached and the state folder each keep a copy of the log across restarts.
 package purge

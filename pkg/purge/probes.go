@@ -14,7 +14,8 @@ type Probe struct {
 // Summary identifies this process and its purges, for the response to a health probe.
 func (n *Network) Summary() string { return n.process + "." + string(n.log.Position().stamp) }
 
-// useProbe counts a probe as a heartbeat if it found the same purges. Only a signed message revives a lost link.
+// useProbe counts a probe as a heartbeat if it found the same purges. A probe is unsigned, so it revives no lost
+// link, and does not replace the heartbeats that open spare connections.
 func (n *Network) useProbe(l *link, p Probe) {
 	process, stamp, ok := strings.Cut(p.Summary, ".")
 	if process != l.process { // a new process has no spare connections, and may not know this node
@@ -25,11 +26,9 @@ func (n *Network) useProbe(l *link, p Probe) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 
-	outdated := p.Arrived.Before(l.heard) || (l.version != nil && !own.version.covers(*l.version))
+	outdated := !p.Arrived.After(l.heard) || (l.version != nil && !own.version.covers(*l.version))
 	if ok && Stamp(stamp) == own.stamp && !outdated && !n.lostLocked(l) {
-		l.heard, l.version = p.Arrived, &own.version
-		if p.Sent.After(l.lastBeat) {
-			l.lastBeat = p.Sent
-		}
+		l.lastBeat, l.heard = p.Sent, p.Arrived
+		l.version = &own.version
 	}
 }

@@ -310,6 +310,9 @@ func TestOriginFaultStaysInItsDataset(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				n := startNetwork(t, nil, "europe-1", "asia-1")
 				n.set(host+c.path, c.fault)
+				if c.path != "" {
+					time.Sleep(30 * time.Second) // without clients, one class waits for its idle probe
+				}
 
 				node := n.nodes["europe-1"]
 				failing, other := node.Snapshot(), node.grch37.Snapshot()

@@ -70,18 +70,26 @@ type reports struct {
 	text string
 }
 
-func (r *reports) ReportFailure(id string, _ error) { r.text += id + " failed" }
-func (r *reports) ReportSuccess(id string)          { r.text += id + " responded" }
+func (r *reports) ReportFailure(id string, err error) {
+	if errors.Is(err, health.ErrLate) {
+		r.text += id + " is in doubt"
+	} else {
+		r.text += id + " failed"
+	}
+}
+
+func (r *reports) ReportSuccess(id string) { r.text += id + " responded" }
 
 func TestRequestsCountForTheHealthOfTheirSource(t *testing.T) {
 	origin, node := fetch.Source{Kind: fetch.Origin, Name: "a"}, fetch.Source{Kind: fetch.Parent, Name: "b"}
 
 	for want, attempt := range map[string]fetch.Attempt{
-		"origin a responded": {Source: origin, Status: 499},
-		"node b responded":   {Source: node, Status: 200},
-		"":                   {Source: origin, Status: 500},
-		"origin a failed":    {Source: origin, Err: errors.New("refused")},
-		"node b failed":      {Source: node, Err: errors.New("refused")},
+		"origin a responded":       {Source: origin, Status: 499},
+		"node b responded":         {Source: node, Status: 200},
+		"origin a vep is in doubt": {Source: origin, Status: 500},
+		"":                         {Source: node, Status: 500},
+		"origin a failed":          {Source: origin, Err: errors.New("refused")},
+		"node b failed":            {Source: node, Err: errors.New("refused")},
 	} {
 		got := &reports{scene: newScene(t)}
 		got.settings.Health = got
