@@ -251,6 +251,8 @@ func TestCheckLive(t *testing.T) {
 			{good, "port gossip", "asia-1"}, {good, "advertise", "reached by asia-1"}, {good, "port admin", ""},
 			{good, "clock", "asia-1"}, {good, "memcached", "MiB"}, {good, "origin", "serving"}, {good, "api", "cache hit"},
 			{warns, "geoip", "no GeoIP database"},
+			{warns, "warnings", "region asia: its URL fails: name does not resolve"},
+			{warns, "warnings", "europe-1 fails: certificate of an unknown authority"},
 		}},
 		{name: "no record", fault: func(t *testing.T) { r.point(t) },
 			lines: []liveLine{{fails, "dns", "Create an A or AAAA record"}, {skips, "url", "does not resolve"}}},

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -38,6 +39,11 @@ func TestMain(m *testing.M) {
 	if raced {
 		node.ProbeFailures, node.ProbeSuccesses = 50, 4
 	}
+
+	// Nodes probe the URLs of other regions. No query for those made-up names may leave the machine.
+	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
+		return nil, errors.New("the tests have no name server")
+	}}
 
 	testscript.Main(m, map[string]func(){
 		"edge": func() { os.Exit(runPatiently(os.Args[1:], os.Stdout, os.Stderr)) },

@@ -23,6 +23,13 @@ groups:
         annotations:
           summary: "Region {{ $labels.of }} takes no clients."
 
+      - alert: MirrornetEntranceClosed
+        expr: max by (of) (mirrornet_region_failing_entrances{state="closed"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A public URL or address of region {{ $labels.of }} fails, although its node works."
+
       - alert: MirrornetRegionFlapping
         # A region changed state over 5 times in 30 min.
         expr: max by (of) (increase(mirrornet_region_changes_total[30m])) > 5

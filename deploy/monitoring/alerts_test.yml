@@ -53,6 +53,22 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: mirrornet_region_failing_entrances{instance="a", of="asia", state="closed"}
+        values: 1+0x90
+      - series: mirrornet_region_failing_entrances{instance="a", of="europe", state="closed"}
+        values: 0+0x90
+      - series: mirrornet_region_failing_entrances{instance="a", of="europe", state="unproven"}
+        values: 1+0x90
+    alert_rule_test:
+      - {alertname: MirrornetEntranceClosed, eval_time: 1m}
+      - alertname: MirrornetEntranceClosed
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, of: asia}
+            exp_annotations: {summary: "A public URL or address of region asia fails, although its node works."}
+
+  - interval: 1m
+    input_series:
       - series: mirrornet_region_changes_total{of="asia"}
         values: 0+10x90
       - series: mirrornet_region_changes_total{of="europe"}

@@ -56,6 +56,8 @@ type Config struct {
 	ReloadReport func() (any, error)
 	// DrainsFrozen, if not nil, is called before a drain is changed. An error refuses the change with status 503.
 	DrainsFrozen func() error
+	// Reopen, if not nil, resumes a region that has no drain. It reports whether the region had closed entrances.
+	Reopen func(region string) (bool, error)
 	// Purge executes a valid request to POST /purge.
 	Purge func(*http.Request, purge.Request) (purge.Receipt, error)
 	// Promote executes a valid request to POST /promote.
@@ -157,7 +159,7 @@ func (c Config) addActions(r chi.Router) {
 		r.Post("/promote", c.servePromote)
 	}
 	if c.Drains != nil {
-		addDrainRoutes(r.With(c.refuseFrozenDrains), c.Drains)
+		addDrainRoutes(r.With(c.refuseFrozenDrains), c.Drains, c.Reopen)
 	}
 	for path, act := range c.Extra {
 		r.Post(path, func(w http.ResponseWriter, q *http.Request) { writeResult(w, act(q)) })

@@ -22,7 +22,7 @@ type DrainRequest struct {
 }
 
 // addDrainRoutes registers GET /drains, POST /drains and DELETE /drains/KIND/NAME.
-func addDrainRoutes(r chi.Router, d *drain.Drains) {
+func addDrainRoutes(r chi.Router, d *drain.Drains, reopen func(string) (bool, error)) {
 	r.Get("/drains", func(w http.ResponseWriter, _ *http.Request) {
 		writeJSON(w, http.StatusOK, append([]drain.Drain{}, d.List()...))
 	})
@@ -57,7 +57,17 @@ func addDrainRoutes(r chi.Router, d *drain.Drains) {
 			name, _ = url.PathUnescape(name) // net/http has already rejected invalid escapes
 		}
 
-		switch err := d.Resume(drain.Kind(chi.URLParam(q, "kind")), name); {
+		kind := drain.Kind(chi.URLParam(q, "kind"))
+		err := d.Resume(kind, name)
+
+		// The end of a drain overrules no probe, because the maintenance may have broken the entrance.
+		if errors.Is(err, drain.ErrNone) && kind == drain.Region && reopen != nil {
+			if found, failure := reopen(name); found {
+				err = failure
+			}
+		}
+
+		switch {
 		case errors.Is(err, drain.ErrNone):
 			writeError(w, http.StatusNotFound, err)
 		default:

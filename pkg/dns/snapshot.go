@@ -97,7 +97,7 @@ func compileFamily(w route.World, addresses map[region.Name][]Address, version r
 		}
 
 		assumed.Status[r.Name] = route.Status{Serving: all != nil, Nodes: st.Nodes, Draining: st.Draining}
-		if good == nil {
+		if good == nil || st.Closed {
 			st.Serving = false
 		} else if st.Serving {
 			f.good[r.Name] = good
@@ -167,7 +167,7 @@ func (p *pool) same(w route.World, addresses map[region.Name][]Address) bool {
 
 func equalStatus(a, b route.Status) bool {
 	return a.Serving == b.Serving && a.Overloaded == b.Overloaded && a.Spill == b.Spill && a.Draining == b.Draining &&
-		a.NoV4 == b.NoV4 && a.NoV6 == b.NoV6
+		a.NoV4 == b.NoV4 && a.NoV6 == b.NoV6 && a.Closed == b.Closed
 }
 
 // choose returns the addresses for a client, or nil if the family has no address.

@@ -14,6 +14,17 @@ import (
 	"mirrornet/pkg/internal/testkit/rig"
 )
 
+// seeAddress sets the result of the probes of an address of asia-1, and lets the edge read its own finding.
+func seeAddress(e *rig.Edge, a netip.Addr, result health.TargetStatus) {
+	for _, target := range e.Targets() {
+		if target.ID == topology.AddressID("asia-1", a) {
+			result.Target, result.Err = target, "refused"
+			e.SeeStatus(target.ID, result)
+		}
+	}
+	e.Refresh()
+}
+
 func TestFamilies(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		e := fiveRegions(n)
@@ -63,13 +74,20 @@ func TestFamilies(t *testing.T) {
 			if err := json.Unmarshal([]byte(tc.own), &e.Config.Addresses); err != nil {
 				t.Fatal(err)
 			}
+			seeAddress(e, v4, health.TargetStatus{})
+			seeAddress(e, v6, health.TargetStatus{})
+			for _, s := range e.Statements.Statements(topology.EntranceTopic) { // each case starts without proofs
+				s.Value = nil
+				e.HearStatement(s)
+			}
+
 			e.See("asia-1", tc.node)
 			for a, state := range map[netip.Addr]health.State{v4: tc.v4, v6: tc.v6} {
 				t := health.TargetStatus{State: state}
 				if state == health.Serving {
 					t.LastOK = time.Now()
 				}
-				e.SeeStatus(topology.AddressID("asia-1", a), t)
+				seeAddress(e, a, t)
 			}
 			if got := asia(); got != tc.want {
 				t.Errorf("%s: %s, want %s", tc.when, got, tc.want)
@@ -94,11 +112,14 @@ func TestAddressThatFailsBeforeItsNode(t *testing.T) {
 		e.Config.Addresses = []netip.Addr{netip.MustParseAddr("193.62.2.1")}
 		e.Hear("asia-1", topology.NodeTopic, `{"addresses":["193.62.2.7"]}`)
 		failed := time.Now().Add(time.Hour)
-		e.SeeStatus(topology.AddressID("asia-1", netip.MustParseAddr("193.62.2.7")),
-			health.TargetStatus{State: health.Unreachable, Since: failed, LastOK: time.Now()})
-		for offset, want := range map[time.Duration]bool{-time.Second: false, time.Second: true} {
+		address := netip.MustParseAddr("193.62.2.7")
+		e.SeeStatus("asia-1", health.TargetStatus{State: health.Serving, LastOK: time.Now()})
+		seeAddress(e, address, health.TargetStatus{State: health.Serving})
+		seeAddress(e, address, health.TargetStatus{State: health.Unreachable, Since: failed, LastOK: time.Now()})
+		for _, offset := range []time.Duration{-time.Second, time.Second} {
 			e.SeeStatus("asia-1", health.TargetStatus{State: health.Serving, LastOK: failed.Add(offset)})
-			if got := regionStatus(e, "asia").NoV4; got != want {
+			e.Refresh()
+			if got := regionStatus(e, "asia").NoV4; got != (offset > 0) {
 				t.Errorf("the node responded %s after its address failed: NoV4 is %t", offset, got)
 			}
 		}

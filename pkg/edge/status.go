@@ -71,7 +71,7 @@ func (e *Edge) summary(ds *dataset) status.Dataset {
 	for _, r := range snapshot.Map.Regions() {
 		state := snapshot.Status[r.Name]
 		closed := r.State == region.Draining || r.State == region.Retired || state.Draining != ""
-		if state.Serving && !closed {
+		if state.IsOpen() && !closed {
 			d.Regions = append(d.Regions, r.Name)
 		}
 	}

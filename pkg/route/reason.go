@@ -183,7 +183,7 @@ func (c *chooser) candidates(d Decision) []Candidate {
 	list := make([]Candidate, len(entries))
 	for i := range entries {
 		e := &entries[i]
-		list[i] = Candidate{Region: e.region.Name, Serving: e.Serving, Excluded: e.exclusion != eligible,
+		list[i] = Candidate{Region: e.region.Name, Serving: e.IsOpen(), Excluded: e.exclusion != eligible,
 			Rule:       c.r.plan.ruleText(c.order, e.ranked, true),
 			DistanceKm: e.km, RTT: e.state.rtt, ClientRTT: e.rtt, Chosen: e.index == d.nearest, Reason: c.reason(&d, entries, i)}
 		if math.IsInf(e.km, 1) {

@@ -30,7 +30,7 @@ func (r *Router) Recompile(w World) *Router {
 		g, s := &n.plan.regions[i], &n.states[i]
 		*s = state{status: w.status(g.Name), region: g, seeds: n.plan.seeds[i], rtt: w.RTT[g.Name]}
 		s.able = s.Serving && s.Draining == "" && g.State != region.Draining && g.State != region.Retired
-		s.family = s.NoV4 || s.NoV6 || s.ObstacleV4 != "" || s.ObstacleV6 != ""
+		s.family = s.Closed || s.NoV4 || s.NoV6 || s.ObstacleV4 != "" || s.ObstacleV6 != ""
 	}
 
 	n.dropCommonObstacle(func(s *state) *string { return &s.ObstacleV4 })

@@ -158,6 +158,9 @@ type Region struct {
 	Drained string `json:"drained,omitempty"`
 	// HTTPURL is the URL for plain HTTP clients, if the region has one beside an https URL.
 	HTTPURL string `json:"http_url,omitempty"`
+	// Closed is set if the region's nodes work, but all of its entrances are closed.
+	Closed         bool            `json:"closed,omitempty"`
+	EntranceFaults []EntranceFault `json:"entrance_faults,omitempty"`
 }
 
 // Location is a point in degrees, and its country.

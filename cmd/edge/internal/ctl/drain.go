@@ -93,8 +93,8 @@ Without a name, the command lists the active drains.`,
 }
 
 func resumeCommand() *cobra.Command {
-	c := &cobra.Command{Use: "resume REGION|NODE", Short: "End a drain early", Args: cli.Args(cobra.ExactArgs(1)),
-		Example: "  edge resume asia"}
+	c := &cobra.Command{Use: "resume REGION|NODE", Short: "End a drain early, or reopen a closed entrance",
+		Args: cli.Args(cobra.ExactArgs(1)), Example: "  edge resume asia"}
 	cl := newClient(c)
 	kind := kindFlag(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
@@ -111,9 +111,14 @@ func resumeCommand() *cobra.Command {
 			return err
 		}
 		warnIfAlone(c, r.Report)
-		return cl.print(c.OutOrStdout(), done, func(t *tabwriter.Writer) {
-			fmt.Fprintf(t, "%s %s takes clients again\n", k, name)
-		})
+
+		result := "takes clients again"
+		for _, g := range r.Regions {
+			if k == drain.Region && string(g.Name) == name && g.Drained != "" && g.Closed {
+				result = "is no longer drained, but its entrances are closed; edge regions tells why"
+			}
+		}
+		return cl.print(c.OutOrStdout(), done, func(t *tabwriter.Writer) { fmt.Fprintln(t, k, name, result) })
 	}
 	return c
 }

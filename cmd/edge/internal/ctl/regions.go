@@ -77,6 +77,9 @@ func regionsTable(t *tabwriter.Writer, r adminapi.Status) {
 		}
 		fmt.Fprintf(t, "%s\t%s\t%d\t%s\t%s\t%s\n", g.Name, g.State, g.Nodes, g.URL, from, why)
 	}
+	for _, text := range r.EntranceWarnings() {
+		fmt.Fprintln(t, "warning:", text)
+	}
 
 	revisionsTable(t, r)
 	if absent := absentNodes(r.Nodes); absent != nil {

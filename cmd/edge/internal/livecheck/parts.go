@@ -38,6 +38,9 @@ func (c *checker) checkState(context.Context) []Result {
 		r = warning("region %s is drained", n.Region).advise("To end the drain, run edge resume %s.", n.Region)
 	case n.State != string(health.Serving):
 		r = warning("it takes no new clients").advise("It is starting or stopping. Check again in a minute.")
+	case c.region.Closed:
+		r = failed("region %s gets no clients, because %s", n.Region, c.region.Why).
+			advise("Check the proxy, the certificate and the firewall at %s.", c.region.URL)
 	case c.failsOver():
 		r = warning("region %s is %s", n.Region, c.region.State).advise("edge regions tells why.")
 	}

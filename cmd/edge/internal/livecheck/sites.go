@@ -205,7 +205,7 @@ func (c *checker) familiesSeenByPeers(s site) (results []Result) {
 
 	for _, p := range c.peers() {
 		for _, r := range p.report.Regions {
-			if r.Name != c.Node.Region || (!r.NoIPv4 && !r.NoIPv6) {
+			if r.Name != c.Node.Region || r.Closed || (!r.NoIPv4 && !r.NoIPv6) {
 				continue
 			}
 

@@ -177,7 +177,7 @@ func adminServer(n *node) *http.Server {
 	handler := n.adminRoutes(admin.Config{
 		Hosts: []string{host}, CurrentToken: token.current, GuardReads: n.config.GuardReads,
 		Ready: n.report.ready, Warnings: n.report.warnings, Status: n.report.adminStatus, Metrics: n.metrics.Handler(),
-		Explain: n.edge.ServeExplanation, Map: n.report.shareMap, Drains: n.drains,
+		Explain: n.edge.ServeExplanation, Map: n.report.shareMap, Drains: n.drains, Reopen: n.edge.Reopen,
 		ReloadReport: func() (any, error) { return n.reloader.reload() },
 		Network:      n.report.operatorsPage, Assets: n.pages.Assets(), Events: n.live.OperatorEvents(),
 		Promote: n.promote, PromoteDataset: n.promoteDataset,

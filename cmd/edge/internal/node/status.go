@@ -86,7 +86,7 @@ func (r *reporter) warnings() []string {
 
 	return slices.Concat(n.geo.warnings(), n.reloader.warnings(), n.cert.warnings(), n.edge.Warnings(),
 		n.revisions.Warnings(), n.cache.warnings(), n.cluster.warnings(report), n.keys.warnings(), n.rotation.warnings(),
-		r.datasetWarnings(), originWarnings(report), r.unlocatedWarnings(),
+		r.datasetWarnings(), originWarnings(report), r.unlocatedWarnings(), report.EntranceWarnings(),
 		n.config.CityWarnings(n.geo.locator, n.maps.Map()))
 }
 

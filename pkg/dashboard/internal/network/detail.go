@@ -101,10 +101,10 @@ func (d *detail) facts(r *status.Report) {
 	if len(d.Without) > 0 {
 		add("Cannot serve", strings.Join(d.Without, ", ")+" (origins failing)")
 	}
-	if d.NoIPv4 {
+	if d.NoIPv4 && !d.Closed {
 		add("Unreachable", "over IPv4")
 	}
-	if d.NoIPv6 {
+	if d.NoIPv6 && !d.Closed {
 		add("Unreachable", "over IPv6")
 	}
 	if len(r.Regions) == 1 {

@@ -56,6 +56,11 @@ func (v *View) findProblems() (list problems) {
 		if g.State == "serving" && len(g.Without) > 0 {
 			list.add(ofRegions, 3, "%s cannot serve %s from its origins.", v.Label(g.Name).Name, strings.Join(g.Without, ", "))
 		}
+		for _, f := range g.EntranceFaults {
+			if f.Closed && !g.Closed {
+				list.add(ofRegions, 3, "In %s, %s.", v.Label(g.Name).Name, f)
+			}
+		}
 	}
 
 	list.checkNodes(r)

@@ -6,6 +6,8 @@
 // Redirects and DNS use the votes of all nodes, because the client must be able to reach the target. Proxying and
 // fetching use this node's own probes. An isolated node ignores votes and serves every request itself.
 //
+// Only an entrance that has once worked can close a region. To a probe, a mistyped URL looks like a campus firewall.
+//
 // Probes of nodes, votes and load describe a node, so all datasets share them. Everything that depends on an origin
 // belongs to one View. A node whose origins are down still passes its probes, so the votes never spread an outage.
 //

@@ -207,7 +207,7 @@ func (snap *Snapshot) leads(node string) bool {
 // spareCapacity returns the spare capacity of all regions except r, up to their soft limits.
 func (l loads) spareCapacity(snap *Snapshot, r region.Name) (sum float64) {
 	for _, other := range snap.Map.Regions() {
-		if other.Name == r || !snap.Status[other.Name].Serving || other.State != region.Serving {
+		if other.Name == r || !snap.Status[other.Name].IsOpen() || other.State != region.Serving {
 			continue
 		}
 		if other.SoftRPS <= 0 {

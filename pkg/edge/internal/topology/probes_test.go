@@ -25,7 +25,9 @@ func TestFailedProbeOfAnAddress(t *testing.T) {
 			s.probes[AddressID(node, netip.MustParseAddr(text))] = s.probes[NodeID(node)]
 		}
 	}
-	failed := func(p *health.TargetStatus) { p.State, p.Since = health.Unreachable, p.LastOK.Add(-time.Second) }
+	failed := func(p *health.TargetStatus) {
+		p.State, p.Since, p.Err = health.Unreachable, p.LastOK.Add(-time.Second), "refused"
+	}
 	start := func() *scene {
 		s := newScene(t, "europe-2", "europe-1")
 		s.settings.Addresses = []netip.Addr{netip.MustParseAddr("10.0.0.9"), netip.MustParseAddr("fd00::9")}
@@ -36,7 +38,7 @@ func TestFailedProbeOfAnAddress(t *testing.T) {
 	const reached = "[{10.0.0.1 true} {fd00::1 true}], no IPv4 false, no IPv6 false"
 	checkVariations(t, start, func(s *scene) string {
 		var report status.Report
-		w := s.snapshot()
+		w := s.witness().Snapshot()
 		w.Describe(&report, nil)
 		europe := report.Regions[2]
 		return fmt.Sprintf("%v, no IPv4 %v, no IPv6 %v", w.Addresses["europe"], europe.NoIPv4, europe.NoIPv6)
@@ -47,11 +49,10 @@ func TestFailedProbeOfAnAddress(t *testing.T) {
 		{"another node has IPv6", together(probing(failed, v6), func(s *scene) { serves(s, "europe-2", "fd00::2") }),
 			"[{fd00::2 true} {10.0.0.1 true} {fd00::1 false}], no IPv4 false, no IPv6 false"},
 		{"the node has not responded since",
-			probing(func(p *health.TargetStatus) { p.State, p.Since = health.Unreachable, p.LastOK }, v6), reached},
+			probing(func(p *health.TargetStatus) { failed(p); p.Since = p.LastOK }, v6), reached},
 		{"this node lacks IPv6",
 			together(probing(failed, v6), func(s *scene) { s.settings.Addresses = s.settings.Addresses[:1] }), reached},
-		{"neither ever responded",
-			probing(func(p *health.TargetStatus) { *p = health.TargetStatus{State: health.Unreachable} }, v4, v6), reached},
+		{"neither ever responded", probing(failed, v4, v6), reached},
 		{"the node drains", probing(draining, "node europe-1"),
 			"[{10.0.0.1 false} {fd00::1 false}], no IPv4 false, no IPv6 false"},
 	})

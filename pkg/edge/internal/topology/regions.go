@@ -20,6 +20,7 @@ func (tr *Tracker) observeRegions(snap *Snapshot, now time.Time) {
 		_, s.Spill, s.Overloaded = tr.Load(r.Name)
 		s.Draining = snap.drained["region "+string(r.Name)]
 		snap.Status[r.Name] = s
+		snap.observeEntrances(r.Name)
 
 		if nodes := snap.Nodes[r.Name]; len(nodes) > 0 {
 			slices.SortStableFunc(nodes, byRTT)
