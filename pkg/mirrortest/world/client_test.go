@@ -4,6 +4,7 @@ package world
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -89,7 +90,8 @@ func (w *World) startTraffic() *traffic {
 			c.http = &http.Client{Timeout: limit, CheckRedirect: func(*http.Request, []*http.Request) error {
 				return http.ErrUseLastResponse
 			},
-				Transport: &http.Transport{DialContext: c.dial, DisableKeepAlives: kind == navigate, MaxIdleConnsPerHost: 2}}
+				Transport: &http.Transport{DialContext: c.dial, DisableKeepAlives: kind == navigate, MaxIdleConnsPerHost: 2,
+					TLSClientConfig: &tls.Config{RootCAs: w.authority.roots}}}
 			t.wg.Go(func() { c.loop(ctx, time.Duration(3*i+j)*pause(pace)/18) })
 		}
 	}

@@ -34,7 +34,7 @@ type host struct {
 	ns     *namespace
 	region string // set for nodes only
 
-	memcached *process
+	memcached, front *process
 
 	mu   sync.Mutex // guards edge
 	edge *process   // the edge or the origin
@@ -57,6 +57,8 @@ type World struct {
 	setup   setup
 	stamper stamper
 
+	authority *authority
+
 	regional  map[string]*host // the hosts of regionalOrigins, by region
 	publicKey string           // of the published folder
 
@@ -67,6 +69,7 @@ type World struct {
 // A setup is a scenario's variation of the nodes.
 type setup struct {
 	stamped   bool // the nodes reach the origins through the stamper
+	fronts    bool // an nginx with HTTPS stands before each node
 	oneOrigin bool
 	oneSeed   bool                     // gossip.join names only the first node
 	sameOrder bool                     // all nodes prefer the first origin, and not their nearest
@@ -107,7 +110,7 @@ func newWorld(t testing.TB, s setup) *World {
 	if w.dir == "" {
 		w.dir = t.TempDir()
 	}
-	w.signer = newOperatorKey(t)
+	w.signer, w.authority = newOperatorKey(t), newAuthority(t)
 	mirrortest.Build(t, mirrortest.Root(t), w.bin)
 
 	var ends []*endpoint
@@ -362,8 +365,14 @@ func (w *World) write(h *host, known []site) {
 		from = append(from, w.regional[rep.region].originURL())
 	}
 
-	w.put(h, "edge.yaml", fmt.Sprintf(edgeFile, h.name, h.region, h.addr, strings.Join(from, ", "),
-		strings.Join(join, ", "), memory, w.setup.detour))
+	settings := fmt.Sprintf(edgeFile, h.name, h.region, h.addr, strings.Join(from, ", "),
+		strings.Join(join, ", "), memory, w.setup.detour)
+	h.stopFront()
+	if w.setup.fronts {
+		settings = w.putBehindFront(h, known, settings)
+	}
+
+	w.put(h, "edge.yaml", settings)
 	w.put(h, "gossip.keys", w.keys)
 	w.put(h, "token", w.token+"\n")
 	w.put(h, "operator.pub", w.signer.public)

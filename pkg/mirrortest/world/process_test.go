@@ -35,7 +35,7 @@ func (w *World) run(h *host, name, program string, args ...string) *process {
 		close(p.done)
 	}()
 	w.t.Cleanup(func() { p.kill(syscall.SIGKILL) })
-	if name != "memcached" {
+	if name != "memcached" && name != "front" {
 		h.mu.Lock()
 		h.edge = p
 		h.mu.Unlock()

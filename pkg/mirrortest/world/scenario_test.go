@@ -41,6 +41,8 @@ var allTiers = setup{stamped: true, noMemory: []string{"asia-2", "africa-2", "us
 var scenarios = []scenario{
 	{"node killed", 20, nodeKilled, setup{}},
 	{"region killed", 20, regionKilled, setup{}},
+	{"nginx stops", 3, frontStops, setup{fronts: true}},
+	{"certificate expires", 3, certificateExpires, setup{fronts: true}},
 	{"regional name", 2, regionalName, setup{}},
 	{"region isolated", 3, regionIsolated, setup{}},
 	{"half-partition", 3, halfPartition, setup{}},

@@ -139,6 +139,10 @@ func (w *World) verdicts(h *host) (all []change, latest map[string]change) {
 			continue
 		}
 
+		if l.Kind == "entrance" { // a node's address must be as steady as the node
+			l.Kind = "edge"
+		}
+
 		latest[l.Target] = change{l.Time, h.name, l.Target, l.Kind, l.Msg[len("health: "):], latest[l.Target].state}
 		all = append(all, latest[l.Target])
 	}
