@@ -86,6 +86,10 @@ func (tr *Tracker) readEntrances(snap *Snapshot) (list []entrance) {
 			// Siblings do not take the clients' path, so they judge only where no other region can.
 			isInside := func(n Member) bool { return e.leadsTo(n) || (n.Region == r.Name && len(live) > 1) }
 			e.hear(slices.DeleteFunc(slices.Clone(able), isInside), said)
+
+			// A node that is cut off would otherwise take its turn at every entrance.
+			isReached := func(n Member) bool { return e.leadsTo(n) && snap.verdicts[n.Node].State != health.Unreachable }
+			e.probed = e.probed && slices.ContainsFunc(live[r.Name], isReached)
 			list = append(list, e)
 		}
 	}
