@@ -32,11 +32,11 @@ func TestClosedEntrance(t *testing.T) {
 	const unproven = "region asia: its URL fails: status 502, not from an edge; it is unproven"
 	asia.expectOutput(unproven, "regions")
 	backend.Store(proxyTo(asia))
-	asia.await("proven", func() string {
+	asia.await("no such warning", func() string {
 		if out := asia.command("regions"); strings.Contains(out, unproven) {
 			return out
 		}
-		return "proven"
+		return "no such warning"
 	})
 
 	backend.Store(nil)
