@@ -40,6 +40,9 @@ type capacity struct {
 	changed   time.Time // earlier requests say nothing about limit
 	burstEnds time.Time
 	lastHeavy time.Time
+
+	opening []time.Duration // response times of the requests that were ahead of the burst, and so met no queue
+	recent  []time.Duration // latest response times of the burst
 }
 
 // sample describes a finished request of a client that had used its whole share.
@@ -52,6 +55,7 @@ type sample struct {
 func (c *capacity) demand(now time.Time) {
 	if now.Sub(c.lastHeavy) > quietTime {
 		c.burstEnds = now.Add(burstTime)
+		c.opening, c.recent = nil, nil
 	}
 	c.lastHeavy = now
 }
@@ -66,6 +70,30 @@ func (c *capacity) places(now time.Time) int {
 	}
 
 	return 0
+}
+
+// prolongBurst lets a burst go on while its requests take as long as those that were ahead of it. Measuring a baseline
+// would make a class of people queue at an idle server.
+func (c *capacity) prolongBurst(s sample, anyWaits bool) {
+	took := s.ended.Sub(s.began)
+	if s.extra == 0 || len(c.opening) == 0 {
+		c.opening = keepLast(c.opening, took)
+	}
+	c.recent = keepLast(c.recent, took)
+
+	usual := median(c.opening) + noise
+	ratio := float64(median(c.recent)+noise) / float64(usual)
+	keepsSpeed := max(ratio, 1/ratio) <= tolerance // much faster requests are of another kind, and may hide a queue
+
+	// The requests that began with this one have not met a queue unless they are overdue.
+	if overdue := s.began.Add(usual + usual/2); keepsSpeed && !anyWaits && overdue.After(c.burstEnds) {
+		c.burstEnds = overdue
+	}
+}
+
+// keepLast appends to a window of loadedSamples times.
+func keepLast(times []time.Duration, took time.Duration) []time.Duration {
+	return append(times[max(0, len(times)+1-loadedSamples):], took)
 }
 
 func (c *capacity) observe(s sample) {
@@ -124,6 +152,5 @@ func (c *capacity) adjust(now time.Time) {
 }
 
 func median(times []time.Duration) time.Duration {
-	slices.Sort(times)
-	return times[len(times)/2]
+	return slices.Sorted(slices.Values(times))[len(times)/2]
 }

@@ -39,7 +39,8 @@ type Turn struct {
 
 	gate    *Gate
 	account *account
-	began   time.Time // zero unless the client had used its whole share
+	began   time.Time
+	heavy   bool // the client had used its whole share
 	extra   int
 }
 
@@ -128,12 +129,8 @@ func (g *Gate) wait(ctx context.Context, w *waiter) error {
 
 // turn describes a place that a has just taken. The caller holds g.mu.
 func (g *Gate) turn(a *account) Turn {
-	turn := Turn{gate: g, account: a, extra: g.table.extra}
-	if !g.table.ownIsFree(a) && !a.closed {
-		turn.began = time.Now()
-	}
-
-	return turn
+	heavy := !g.table.ownIsFree(a) && !a.closed
+	return Turn{gate: g, account: a, began: time.Now(), heavy: heavy, extra: g.table.extra}
 }
 
 // ReleaseWaiters starts all requests that the turn's network has waiting. It is for a server that combines requests:
@@ -164,8 +161,12 @@ func (t Turn) Leave(answered bool) {
 	defer g.mu.Unlock()
 
 	now := time.Now()
-	if answered && !t.began.IsZero() {
-		g.capacity.observe(sample{began: t.began, ended: now, extra: t.extra})
+	s := sample{began: t.began, ended: now, extra: t.extra}
+	if answered && t.heavy {
+		g.capacity.observe(s)
+	}
+	if answered && t.account.network.extra() > 0 {
+		g.capacity.prolongBurst(s, g.table.rotation.Len() > 0)
 	}
 	g.table.release(t.account, g.capacity.places(now))
 }

@@ -6,7 +6,8 @@
 // passes it. Long polls and a slow server hold nobody back, and a request starts out of turn after 10 s.
 //
 // Networks take turns first, and their clients within them. The shares of a network's clients add up to six at most,
-// so a network gains little by using many addresses.
+// so a network gains little by using many addresses. Up to 128 further requests need not wait while the server keeps
+// its speed, so a class of people does not queue at an idle server.
 package turns
 
 import "container/list"
