@@ -24,7 +24,8 @@
 // timeout starts the probes of all its classes (hang.go).
 //
 // A slow origin and a hung one look alike until the slow one responds. Clients must not wait that long for a hung
-// origin, so one probe at a time does (slow.go). The origin is unreachable until that probe gets its response.
+// origin, so one probe at a time does (slow.go). The origin is unreachable until that probe gets its response. Its
+// requests may go on meanwhile; see TargetStatus.MayWork.
 //
 // Clients and other nodes use the damped State. This node's own requests use the undamped TargetStatus.Back,
 // because a wrong guess there costs one attempt and moves no client.

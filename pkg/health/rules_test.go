@@ -74,7 +74,8 @@ func TestProbeTimesFollowTheRoundTrip(t *testing.T) {
 	for rtt, want := range map[time.Duration]string{0: "2s 2s 3s", 10: "150ms 1s 1s", 400: "550ms 1.4s 1.4s",
 		2000: "2.55s 2s 3s"} {
 		p := pace{timeout: 2 * time.Second, rtt: rtt * time.Millisecond}
-		head := New(Config{}).headLimit(&target{slowestHead: p.rtt})
+		suspect := &target{slowestHead: p.rtt, suspect: true}
+		head := New(Config{}).planProbe(suspect, Target{ConnectOnly: true}, 0, false).limit
 		if got := fmt.Sprint(p.late(), p.limit(), head); got != want {
 			t.Errorf("%s: late, timeout and timeout of HEAD are %s, want %s", p.rtt, got, want)
 		}

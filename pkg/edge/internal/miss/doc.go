@@ -8,7 +8,7 @@
 //	send.go     sends the request to the sources of a step; package fetch hedges them and returns the first response
 //	accept.go   collects the facts of the response; rules.go accepts it, keeps it in reserve or refuses it
 //
-// parts.go takes the same steps for the missing parts of a file.
+// parts.go takes the same steps for the missing parts of a file. spares.go asks other steps while a site is silent.
 //
 // A replica comes first if it is over 10 ms nearer than the usual way, or within 10 ms while the miss would leave the
 // region. After its 421, the walk goes on. A body that cannot be sent twice goes only to a replica that is sure to have
@@ -27,7 +27,7 @@
 // other.
 //
 // A request that bypasses the cache takes the same steps. It skips the sibling and the parent, unless it is for a
-// range.
+// range, or only the sibling has an origin.
 //
 // This package sets the deadline of a step, and package fetch shares it among the step's sources. Fetch needs that code
 // in any case, for uploads, resumed downloads and its other callers.

@@ -44,11 +44,13 @@ func (m *miss) sources(shared bool) []step {
 	steps := make([]step, 0, 4)
 
 	// One node of the region fetches each key. A request from another edge has passed it already.
-	if useCaches && m.Hops == 0 && !slices.Contains(snapshot.LostClasses, m.class) {
-		owner, other := snapshot.Owner(m.OwnerKey())
-		if other && m.KeepsCredentials(owner) {
-			steps = append(steps, step{kind: sibling, sources: []fetch.Source{owner}, origins: originsStep.sources})
-		}
+	owner, other := snapshot.Deputy(m.class, m.OwnerKey())
+	other = other && m.Resendable
+	if !other && useCaches && !slices.Contains(snapshot.LostClasses, m.class) {
+		owner, other = snapshot.Owner(m.OwnerKey())
+	}
+	if other && m.Hops == 0 && m.KeepsCredentials(owner) {
+		steps = append(steps, step{kind: sibling, sources: []fetch.Source{owner}, origins: originsStep.sources})
 	}
 	if m.overloaded() && !m.renewal {
 		return steps

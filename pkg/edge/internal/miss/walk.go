@@ -55,6 +55,9 @@ type attempt struct {
 	progress
 }
 
+// tryFunc makes one attempt.
+type tryFunc func(context.Context, attempt) (Reply, error)
+
 // progress is what the earlier steps of a walk have brought.
 type progress struct {
 	began      time.Time
@@ -80,8 +83,7 @@ func (p *progress) spare() httpcache.Spare {
 
 // walk tries the steps in order, and returns the first response that is accepted. Without one, it returns a stale copy,
 // an error response or an error, in this order.
-func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup,
-	try func(context.Context, attempt) (Reply, error)) (Reply, error) {
+func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup, try tryFunc) (Reply, error) {
 	soFar := progress{began: time.Now(), stored: stored}
 	soFar.hasRegions = slices.ContainsFunc(steps, func(st step) bool { return st.remote })
 
@@ -113,7 +115,7 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup,
 
 		// After a refusal, the step goes on with its other sources.
 		if rest := m.after(err, at.step); len(rest.sources) > 0 {
-			steps = slices.Insert(steps, 0, rest)
+			steps = append([]step{rest}, steps...)
 			soFar.record(at, got, rest.refused)
 			continue
 		}
@@ -279,12 +281,7 @@ func isUp(s fetch.Source) bool { return s.Up == nil || s.Up.Err() == nil }
 // lostOrigins reports whether a client's origins were lost during its request. Its steps then come from an earlier
 // snapshot, so they lack the short timeouts.
 func (m *miss) lostOrigins() bool {
-	if m.Snapshot.Down || m.Hops > 0 {
-		return false
-	}
-
-	latest := m.Topology.Snapshot()
-	return latest.Down && !latest.Busy
+	return !m.Snapshot.Down && m.Hops == 0 && m.Topology.Snapshot().Down
 }
 
 func (m *miss) originsHung() bool { return m.lostOrigins() && m.now().Sub(m.Arrived) >= hungWait }

@@ -23,6 +23,8 @@ type datasetFacts struct {
 	Served bool `json:"served,omitempty"`
 	// OriginRTT is set if the node can be the dataset's shield.
 	OriginRTT time.Duration `json:"origin_rtt,omitempty"`
+	// Sites identifies the origins that are sites.
+	Sites uint32 `json:"sites,omitempty"`
 	// Without lists the lost endpoint classes, for the nodes that do not probe this one.
 	Without []string `json:"without,omitempty"`
 	// Testimony is the result of [Config.Testimony].
@@ -75,7 +77,7 @@ func (tr *Tracker) publishDatasets(views []*View) {
 	wanted := map[string]datasetFacts{}
 	for _, v := range views {
 		snap := v.Snapshot()
-		wanted[cfg.Node+"/"+string(v.name)] = datasetFacts{Served: true, OriginRTT: snap.shield.originRTT,
+		wanted[cfg.Node+"/"+string(v.name)] = datasetFacts{Served: true, OriginRTT: snap.shield.originRTT, Sites: snap.sites,
 			Without: snap.dampedLosses[:min(len(snap.dampedLosses), maxAnnouncedClasses)], Testimony: v.testimony()}
 	}
 

@@ -31,7 +31,7 @@ func (n *Network) Configure(options ...Option) { n.options = append(n.options, o
 func NoCatalogue(c *edge.Config) { c.Catalogue = edge.None }
 
 // Probing gives an edge real health checks. They need some seconds for their first verdicts. An origin is probed only
-// if it has a canary or a health path, because a probe that only connects would open a real socket.
+// if it has a canary or a health path, or is a site.
 func Probing(c *edge.Config) { c.Health = nil }
 
 // Origins replaces the origins of an edge with these servers.
@@ -127,7 +127,7 @@ func (e *Edge) build() (probes *health.Health) {
 
 	if c.Health == nil {
 		targets := func() []health.Target {
-			return slices.DeleteFunc(e.Targets(), func(t health.Target) bool { return t.ConnectOnly })
+			return slices.DeleteFunc(e.Targets(), func(t health.Target) bool { return t.ConnectOnly && !t.OnDemand })
 		}
 		probes = health.New(health.Config{Targets: targets, OnChange: func() { e.Refresh() },
 			Client: &http.Client{Transport: n.transport(e.alive, e.Host)}})
