@@ -48,6 +48,7 @@ func TestDownload(t *testing.T) {
 		"failures":      failuresLeaveUsableFolder,
 		"client left":   loadOutlivesItsClient,
 		"own folder":    ownFolderIsOnlyAddedTo,
+		"RefSeq":        refSeqIsAddedOnlyToDumps,
 		"never loaded":  someDataIsNeverLoaded,
 		"other sources": serversAndUpstreamsGetNoDownloads,
 		"divisions":     divisionsComeThroughUsersProxy,
@@ -251,6 +252,28 @@ func ownFolderIsOnlyAddedTo(d *downloadRig) {
 	}
 	d.wantFetched("ontology", 1)
 	wantParts(d.T, "data list --db", d.origin("data", "list", "--db", "new"), "ensembl_ontology_116")
+}
+
+func refSeqIsAddedOnlyToDumps(d *downloadRig) {
+	const askNames = "POST " + rest115 + `/vep/human/hgvs {"hgvs_notations":["%s","NM_999999.1:c.4del"]}`
+
+	loadOwnHuman(d, "--release 115")
+	j := d.start("--db", "data")
+	j.ask("GET "+rest115+"/vep/human/region/1:4/A?refseq=1", "400 ")
+	j.ask(fmt.Sprintf(askNames, "1:g.4del"), "200 OK")
+	j.end(0)
+	d.wantFetched("", 0)
+
+	j = d.start()
+	j.ask("GET "+rest115+"/vep/mouse/region/6:43812/A?refseq=1", "200 OK")
+	d.wantFetched("mus_musculus_otherfeatures", 1)
+
+	j.ask("GET "+rest115+"/vep/human/hgvs/7:g.43810del", "200 OK")
+	d.wantFetched("homo_sapiens_otherfeatures", 0)
+
+	j.ask(fmt.Sprintf(askNames, "7:g.43810del"), "200 OK")
+	d.wantFetched("homo_sapiens_otherfeatures", 1)
+	j.end(0)
 }
 
 func someDataIsNeverLoaded(d *downloadRig) {

@@ -77,7 +77,7 @@ func ForVisitor(message string, r *Refusal) string {
 
 var unprintable = regexp.MustCompile(`[^ -~]`)
 
-// Field returns the value of [RefusalField]. The cause may quote a user's text, so it is cut and reduced to ASCII.
+// Field returns the value of [RefusalField]. It may quote a user's text, so it is cut and reduced to ASCII.
 func (r Refusal) Field() string {
 	r.Cause = unprintable.ReplaceAllString(r.Cause[:min(len(r.Cause), mostInCause)], "?")
 
@@ -87,10 +87,14 @@ func (r Refusal) Field() string {
 		encoder.SetEscapeHTML(false)
 		_ = encoder.Encode(r) // encoding strings cannot fail
 
-		if field.Len() <= mostInField || len(r.Missing) <= 1 {
-			return strings.TrimSpace(field.String())
+		switch {
+		case field.Len() > mostInField && len(r.Missing) > 1:
+			r.Missing = r.Missing[:len(r.Missing)*3/4]
+		case field.Len() > mostInField && len(r.Missing) == 1 && r.Missing[0].Species != nil: // no real name is so long
+			r.Missing, r.Remedy = []Lack{{Kind: r.Missing[0].Kind}}, ""
+		default:
+			return unprintable.ReplaceAllString(strings.TrimSpace(field.String()), "?")
 		}
-		r.Missing = r.Missing[:len(r.Missing)*3/4]
 	}
 }
 

@@ -65,3 +65,13 @@ func FuzzRefusalField(f *testing.F) {
 		}
 	})
 }
+
+func TestFieldTakesAnyNameOfASpecies(t *testing.T) {
+	for _, name := range []string{"ye\x7fti", "y\u00e9ti", strings.Repeat("y", 5000)} {
+		field := Refusal{Missing: []Lack{No("core", name, "")}, Cause: name, Remedy: AddToMirror(name)}.Field()
+
+		if len(field) > mostInField || unprintable.MatchString(field) || ParseRefusal(field) == nil {
+			t.Errorf("%.20q gives %.200q (%d bytes), want a short refusal in ASCII", name, field, len(field))
+		}
+	}
+}

@@ -98,8 +98,8 @@ func (e *Endpoint) Lacks(genome *genomedb.Registry) bool { return lacksDatabase(
 // Awaits returns a kind of database that genome lacks and e needs although the catalogue lists it, or "".
 func (e *Endpoint) Awaits(genome *genomedb.Registry) string {
 	for _, data := range e.alwaysNamed {
-		if lacksDatabase(genome, data.database()) {
-			return data.database()
+		if lacksDatabase(genome, data.Database()) {
+			return data.Database()
 		}
 	}
 	return ""

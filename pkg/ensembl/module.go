@@ -39,9 +39,18 @@ func derive(e Endpoint) Endpoint {
 
 	switch {
 	case u.Essential != "":
-		e.Needs = u.Essential.database()
+		e.Needs = u.Essential.Database()
 	case u.Check == nil:
 		e.alwaysNamed = u.Named
+	}
+
+	if handle := e.Handle; u.Check != nil && handle != nil {
+		e.Handle = func(ctx context.Context, c Call) (Answer, error) {
+			if err := u.Check(ctx, c); err != nil {
+				return Answer{}, err
+			}
+			return handle(ctx, c)
+		}
 	}
 
 	switch {
@@ -62,7 +71,7 @@ func (u Uses) reads() Reads {
 	for _, data := range slices.Concat(u.Consulted, u.Named, u.Optional, u.Added) {
 		option, isOption := strings.CutPrefix(string(data), "option:")
 
-		switch kind := data.database(); {
+		switch kind := data.Database(); {
 		case isOption && slices.Contains(u.Optional, data):
 			r.LackingOptions = lists.AppendNew(r.LackingOptions, option)
 		case kind == "compara", kind == "ontology", kind == "stable_ids":
@@ -74,8 +83,8 @@ func (u Uses) reads() Reads {
 	return r
 }
 
-// database returns the kind of database that holds d, or "" if d needs none beside the core database.
-func (d Data) database() string {
+// Database returns the kind of database that holds d, or "" if d needs none beside the core database.
+func (d Data) Database() string {
 	switch d {
 	case "variation", "funcgen", "otherfeatures", "cdna", "rnaseq", "compara", "ontology", "stable_ids":
 		return string(d)

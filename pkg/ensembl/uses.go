@@ -27,7 +27,8 @@ type Uses struct {
 
 	// Essential is the data without whose database the catalogue omits the endpoint.
 	Essential Data
-	// Check, if set, returns an [*Error] if the origin lacks tables or files. The catalogue then omits the endpoint.
+	// Check, if set, returns an [*Error] if the origin lacks tables or files. The catalogue then omits the endpoint,
+	// and [Endpoint.Handle] returns that error.
 	Check func(context.Context, Call) error
 	// ServerFiles means that cached responses end when [Call.VariantFiles] or [Call.ReferenceSets] change.
 	ServerFiles bool

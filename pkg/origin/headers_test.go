@@ -13,7 +13,7 @@ import (
 )
 
 const exposedToScripts = "ETag, Ensembl-Data, Ensembl-Release, Retry-After, X-RateLimit-Limit, X-RateLimit-Period, " +
-	"X-RateLimit-Remaining, X-RateLimit-Reset, Ensembl-Missing"
+	"X-RateLimit-Remaining, X-RateLimit-Reset, Ensembl-Missing, Ensembl-Refusal"
 
 func TestHeadersOfErrorsAndDocuments(t *testing.T) {
 	h := ownAnswers(t,

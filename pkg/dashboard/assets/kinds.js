@@ -5,7 +5,7 @@ const named = [
   {
     kind: 'xrefs',
     title: 'Cross-references',
-    endpoints: /^(xref_id|info_external_dbs)$/,
+    endpoints: /^xref_id$/,
     isIn: (params, endpoint) => endpoint.startsWith('table_xrefs') && !params.external_db,
   },
   {kind: 'phenotypes', title: 'Phenotypes', endpoints: /^phenotype_/, isIn: ({phenotypes}) => phenotypes},

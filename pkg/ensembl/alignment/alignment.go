@@ -38,9 +38,9 @@ func Module() ensembl.Module {
 			examples(braf+"display_species_set=human;display_species_set=mouse", braf+toMouse),
 			examples(finch+"species_set_group=birds",
 				finch+"method=LASTZ_NET;species_set=taeniopygia_guttata;species_set=gallus_gallus")),
-		Handle: handle, Answer: []alignmentBlock{},
+		Handle: handle, Answer: []alignmentBlock{}, Uses: member.Requiring(compara.Alignments),
 	}
-	return ensembl.NewModule("alignment", []ensembl.Endpoint{member.Requiring(compara.Alignments, e)})
+	return ensembl.NewModule("alignment", []ensembl.Endpoint{e})
 }
 
 func params() []apispec.Param {

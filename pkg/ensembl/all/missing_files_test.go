@@ -76,7 +76,7 @@ func TestServerWithOnlyGTF(t *testing.T) {
 		case ofOwn.Code != http.StatusOK, q.matches(`GRCh38|ENS[A-Z]+\d`): // the example is for other data
 		case q.matches(notInGTF) && !isMarked:
 			t.Errorf("%s: a lab's own genome gives no header", q)
-		case q.matches(addsField):
+		case q.matches(addsField), q.matches(`/info/external_dbs`):
 			if got.Code != http.StatusOK {
 				t.Errorf("%s gives %d %.200s, want the answer without that field", q, got.Code, got.Body)
 			}
@@ -91,6 +91,7 @@ func TestServerWithOnlyGTF(t *testing.T) {
 		"/sequence/id/P1?mask=soft":                 "",
 		"/overlap/id/G1?feature=exon":               "",
 		`/lookup/id {"ids":["G1","ENSG0","other"]}`: "",
+		"/info/external_dbs/human":                  "xrefs",
 		"/xrefs/symbol/human/alpha":                 "xrefs",
 		"/vep/human/region/1:131/C?strict=1":        "funcgen, variation",
 		"/vep/human/region/1:131/C?LoF=1":           "funcgen, option:LoF, variation",

@@ -59,9 +59,6 @@ func (m *module) endpoint(d declaration) ensembl.Endpoint {
 	return ensembl.Endpoint{Spec: s, Answer: d.response, Elsewhere: d.examples(d.elsewhere),
 		Uses: ensembl.Uses{Named: d.data, Check: check, ServerFiles: true}.Always,
 		Handle: func(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
-			if err := d.need(c); err != nil {
-				return ensembl.Answer{}, err
-			}
 			value, err := d.handle(ctx, &request{c, m, c.Path["id"], fields.Reader{Object: c.Body}})
 			return ensembl.Answer{Value: value}, err
 		}}
@@ -84,8 +81,8 @@ func needCollections(c ensembl.Call) error {
 	case len(c.VariantFiles) == 0:
 		return vcf.RefuseFor(c.Genome.Advice(human))
 	case len(published(c)) == 0:
-		return ensembl.BadRequest(`This server has no variant sets. Its operator can add a "source_name" to a ` +
-			"collection of --variant-files")
+		const remedy = `Its operator can add a "source_name" to a collection of --variant-files`
+		return genomedb.RefuseFor(advice.No("genotypes", human, remedy), "This server has no variant sets.")
 	}
 	return nil
 }

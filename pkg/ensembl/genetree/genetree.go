@@ -42,7 +42,7 @@ func Module() ensembl.Module {
 }
 
 func endpoint(v view, s search) ensembl.Endpoint {
-	e := ensembl.Endpoint{Answer: v.answer, Spec: apispec.Endpoint{
+	e := ensembl.Endpoint{Answer: v.answer, Uses: member.Requiring(v.needs), Spec: apispec.Endpoint{
 		ID: v.spec.ID + s.id, Group: member.Group, Method: "GET", Path: v.spec.Path + s.path,
 		Summary: v.spec.Summary + s.summary, Description: v.spec.Description,
 		Params:  slices.Concat(s.params, v.spec.Params, []apispec.Param{member.Compara}),
@@ -56,5 +56,5 @@ func endpoint(v view, s search) ensembl.Endpoint {
 		}
 		return v.respond(ctx, c, db, entry)
 	}
-	return member.Requiring(v.needs, e)
+	return e
 }

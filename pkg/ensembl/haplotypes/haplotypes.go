@@ -55,10 +55,6 @@ func Module() ensembl.Module {
 }
 
 func (m *module) get(ctx context.Context, c ensembl.Call) (a ensembl.Answer, err error) {
-	if len(c.VariantFiles) == 0 {
-		return a, vcf.RefuseFor(c.Genome.Advice(c.Path["species"]))
-	}
-
 	core, err := (&feature.Finder{Genome: c.Genome}).Reader(ctx, c.Path["species"], "core")
 	if err != nil {
 		return a, err

@@ -28,8 +28,7 @@ func Module() ensembl.Module {
 	bySymbol := endpoint("homology_symbol", "symbol", "BRCA2", "AL033381.1", member.Symbol, member.ExternalDB)
 	bySymbol.Spec.Summary = "List the homologues of a gene by symbol"
 	bySymbol.Handle = serveSymbol
-	return ensembl.NewModule("homology", []ensembl.Endpoint{
-		member.Requiring(compara.Homologies, byID), member.Requiring(compara.Homologies, bySymbol)})
+	return ensembl.NewModule("homology", []ensembl.Endpoint{byID, bySymbol})
 }
 
 // endpoint declares the search by key. example is a human gene, and fallback is one in the Perl server's test data.
@@ -58,6 +57,7 @@ func endpoint(id, key, example, fallback string, params ...apispec.Param) ensemb
 			Examples:  examples,
 		},
 		Elsewhere: fallbacks,
+		Uses:      member.Requiring(compara.Homologies),
 		Answer:    ensembl.Either{homologyList{}, condensedHomologyList{}},
 	}
 }

@@ -48,7 +48,7 @@ func get(id, path, summary string, h handle, answer any, change func(*apispec.En
 var usesByID = map[string]func(ensembl.Call) ensembl.Uses{
 	"info_assembly":        usesBands,
 	"info_assembly_region": usesBands,
-	"info_external_dbs":    ensembl.Naming(datakind.Xrefs),
+	"info_external_dbs":    ensembl.Uses{Optional: []ensembl.Data{datakind.Xrefs}}.Always, // it lists what is loaded
 
 	"info_compara_methods":           ensembl.Naming(datakind.Compara),
 	"info_compara_species_sets":      ensembl.Naming(datakind.Compara),

@@ -40,9 +40,6 @@ type request struct {
 }
 
 func (m *module) newRequest(ctx context.Context, c ensembl.Call) (*request, error) {
-	if len(c.VariantFiles) == 0 {
-		return nil, vcf.RefuseFor(c.Genome.Advice(c.Path["species"]))
-	}
 	finder := feature.Finder{Genome: c.Genome}
 	core, err := finder.Reader(ctx, c.Path["species"], "core")
 	if err != nil {

@@ -36,7 +36,7 @@ func serveGene(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	db, err := variationOf(ctx, s)
+	db, err := variationOf(ctx, c, s)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

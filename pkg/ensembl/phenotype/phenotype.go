@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
@@ -122,13 +121,6 @@ func finderOf(c ensembl.Call) *feature.Finder {
 	return &feature.Finder{Genome: c.Genome}
 }
 
-// refuseWithoutPhenotypes returns the error for a species without phenotypes. Only the dump of its variation database
-// has them.
-func refuseWithoutPhenotypes(data advice.Data, species string) error {
-	return genomedb.RefuseFor(data.NoDumps(species, "variation").Of(string(datakind.Phenotypes)),
-		"This server has no variation database of species '%s' with phenotypes.", species)
-}
-
 // hasPhenotypes reports whether a variation database can tell that something has no phenotype. One that was loaded from
 // a VCF file has only empty tables of them.
 func hasPhenotypes(db *genomedb.Database) bool {
@@ -136,12 +128,10 @@ func hasPhenotypes(db *genomedb.Database) bool {
 }
 
 // variationOf finds the variation database of a species.
-func variationOf(ctx context.Context, s *genomedb.Species) (*genomedb.Database, error) {
+func variationOf(ctx context.Context, c ensembl.Call, s *genomedb.Species) (*genomedb.Database, error) {
 	db, ok := s.Database("variation")
 	if !ok || !hasPhenotypes(db) {
-		data := s.Core().Advice()
-		data.FromVCF = ok && len(db.VariantFiles()) > 0
-		return nil, refuseWithoutPhenotypes(data, s.Name)
+		return nil, datakind.Lack{Data: datakind.Phenotypes, Species: s}.Refusal(c.Genome)
 	}
 	return db, db.CheckHeld(ctx)
 }

@@ -36,7 +36,7 @@ func serveRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	}
 
 	s, _ := c.Genome.Resolve(c.Path["species"])
-	db, err := variationOf(ctx, s)
+	db, err := variationOf(ctx, c, s)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

@@ -84,7 +84,7 @@ func annotated(ctx context.Context, c ensembl.Call, accessions []string) (ensemb
 		return ensembl.Answer{}, nil
 	}
 
-	db, err := variationOf(ctx, s)
+	db, err := variationOf(ctx, c, s)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

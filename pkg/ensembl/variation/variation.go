@@ -3,9 +3,11 @@ package variation
 import (
 	"context"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/memory"
@@ -108,8 +110,8 @@ func (m *module) open(ctx context.Context, c ensembl.Call) (*model.Reader, error
 		return nil, c.Genome.RefuseWithoutVariants(s.Name)
 	}
 	if !db.HasTable("variation_synonym") { // the sample genome of earlier versions
-		return nil, ensembl.BadRequest("The variation database of %s lacks tables. "+
-			"The operator of this server can load it again", s.Name)
+		lack := advice.No("variation", s.Name, "The operator of this server can load it again")
+		return nil, genomedb.RefuseFor(lack, "The variation database of %s lacks tables.", s.Name)
 	}
 	core, _ := s.Database("core")
 	a, err := assembly.Of(ctx, core)

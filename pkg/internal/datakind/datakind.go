@@ -5,6 +5,7 @@
 package datakind
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/url"
@@ -74,7 +75,7 @@ func lacksFrequencies(ctx context.Context, genome *genomedb.Registry, s *genomed
 
 func lacksKind(ctx context.Context, s *genomedb.Species, data ensembl.Data) (bool, error) {
 	k := kindOf(data)
-	db, loaded := s.Database(k.database)
+	db, loaded := s.Database(DatabaseOf(data))
 
 	var has bool
 	switch {
@@ -91,20 +92,20 @@ func lacksKind(ctx context.Context, s *genomedb.Species, data ensembl.Data) (boo
 		}
 		has = k.isIn(summary)
 	}
-	return !has && (IsOwn(s) || ensemblMayHave(s, data, k)), nil
+	return !has && (IsOwn(s) || ensemblMayHave(s, data)), nil
 }
 
-func ensemblMayHave(s *genomedb.Species, data ensembl.Data, k kind) bool {
+func ensemblMayHave(s *genomedb.Species, data ensembl.Data) bool {
 	if name, isExternal := strings.CutPrefix(string(data), externalPrefix); isExternal {
 		return knownspecies.HasExternalDB(s.Name, strings.TrimSuffix(name, "%"))
 	}
 	if data == MANE || data == MANEMatches {
 		return knownspecies.Has(s.Name, string(MANE)) && !assembly.Same(s.Assembly, "GRCh37")
 	}
-	if k.database == core {
+	if DatabaseOf(data) == core {
 		return knownspecies.Has(s.Name, string(data))
 	}
-	return !s.EnsemblLacks(k.database)
+	return !s.EnsemblLacks(DatabaseOf(data))
 }
 
 // likeAsGlob turns a pattern of LIKE into one of [path.Match], in which no wildcard matches a slash.
@@ -113,10 +114,8 @@ var likeAsGlob = strings.NewReplacer("%", "*", "_", "?", "/", " ", "*", `\*`, "?
 func kindOf(data ensembl.Data) kind {
 	pattern, isExternal := strings.CutPrefix(string(data), externalPrefix)
 	if !isExternal {
-		k, known := kinds[data]
-		if !known { // a module of another program may name any database
-			k = kind{title: string(data) + " database", database: string(data)}
-		}
+		k := kinds[data]
+		k.title = cmp.Or(k.title, string(data)+" database")
 		return k
 	}
 
@@ -194,14 +193,12 @@ func (l Lack) Refusal(genome *genomedb.Registry) *ensembl.Error {
 		lack = advise.NoVariants(name)
 	case l.Data == OtherFeatures && advise.Annotated:
 		lack = advice.No(string(l.Data), name, advise.AddRefSeq())
-	case !advise.Annotated:
-		lack = advise.NoDumps(name, k.database)
-	case IsXrefs(l.Data):
+	case advise.Annotated && IsXrefs(l.Data):
 		lack = advise.NoExternalIDs()
-	case k.database == core:
+	case advise.Annotated && DatabaseOf(l.Data) == core:
 		lack = advise.NoCoreTables()
 	default:
-		lack = advise.NoDumps(name, k.database)
+		lack = advise.NoDumps(name, DatabaseOf(l.Data))
 	}
 	return genomedb.RefuseFor(lack.Of(l.Label()), "This server has no %s of %s.", k.title, name)
 }

@@ -1,6 +1,7 @@
 package datakind
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -101,23 +102,27 @@ func IsInVCF(data ensembl.Data) bool {
 
 // OfDatabase returns the data that a value of db_type names, or "" for the core database and for an invalid value.
 func OfDatabase(dbType string) ensembl.Data {
-	dbType = strings.ToLower(dbType)
-	if kinds[ensembl.Data(dbType)].database != dbType {
+	data := ensembl.Data(strings.ToLower(dbType))
+	if _, isKnown := kinds[data]; !isKnown || data.Database() != string(data) {
 		return ""
 	}
-	return ensembl.Data(dbType)
+	return data
 }
 
 // DatabaseOf returns the kind of database that holds a kind of data.
-func DatabaseOf(data ensembl.Data) string { return kindOf(data).database }
+func DatabaseOf(data ensembl.Data) string {
+	if _, isKnown := kinds[data]; isKnown || IsXrefs(data) {
+		return cmp.Or(data.Database(), core)
+	}
+	return string(data) // a module of another program may name any database
+}
 
 type summary = genetable.Summary
 
 // kind tells where a kind of data is.
 type kind struct {
-	title    string
-	database string
-	tables   string // of a dump, separated by spaces
+	title  string
+	tables string // of a dump, separated by spaces
 
 	// isIn reports whether a core database has any of the data. If it is nil, no annotation file has.
 	isIn func(*summary) bool
@@ -126,51 +131,51 @@ type kind struct {
 const core, variation = "core", "variation"
 
 var kinds = map[ensembl.Data]kind{
-	DNA:            {"DNA", core, "dna", func(s *summary) bool { return s.DNA }},
-	Symbols:        {"gene symbols", core, "xref", func(s *summary) bool { return s.Names }},
-	Xrefs:          {"cross-references", core, "xref object_xref external_db", hasXrefs},
-	Domains:        {"protein domains", core, "protein_feature", nil},
-	Repeats:        {"repeats", core, "repeat_feature repeat_consensus", nil},
-	Bands:          {"karyotype bands", core, "karyotype", func(s *summary) bool { return s.Bands }},
-	SimpleFeatures: {"simple features", core, "simple_feature", nil},
-	MiscFeatures:   {"miscellaneous features", core, "misc_feature", nil},
-	IDHistory:      {"retired IDs", core, "stable_id_event mapping_session", nil},
-	RNAStructures:  {"structures of miRNAs", core, "transcript_attrib", nil},
+	DNA:            {"DNA", "dna", func(s *summary) bool { return s.DNA }},
+	Symbols:        {"gene symbols", "xref", func(s *summary) bool { return s.Names }},
+	Xrefs:          {"cross-references", "xref object_xref external_db", hasXrefs},
+	Domains:        {"protein domains", "protein_feature", nil},
+	Repeats:        {"repeats", "repeat_feature repeat_consensus", nil},
+	Bands:          {"karyotype bands", "karyotype", func(s *summary) bool { return s.Bands }},
+	SimpleFeatures: {"simple features", "simple_feature", nil},
+	MiscFeatures:   {"miscellaneous features", "misc_feature", nil},
+	IDHistory:      {"retired IDs", "stable_id_event mapping_session", nil},
+	RNAStructures:  {"structures of miRNAs", "transcript_attrib", nil},
 	MANE:           attribute("MANE transcripts", genetable.MANESelect),
 	APPRIS:         attribute("APPRIS grades", genetable.APPRIS),
 	SupportLevels:  attribute("transcript support levels", genetable.SupportLevel),
 	GencodeBasic:   attribute("GENCODE basic tags", genetable.GencodeBasic),
 	GencodePrimary: attribute("GENCODE primary tags", genetable.GencodePrimary),
 
-	Exons:           {"exons", core, "exon exon_transcript", always},
-	Proteins:        {"proteins", core, "translation", func(s *summary) bool { return s.Proteins }},
-	Synonyms:        {"synonyms", core, "external_synonym", func(s *summary) bool { return s.Synonyms }},
-	Descriptions:    {"gene descriptions", core, "", func(s *summary) bool { return s.Descriptions }},
-	TranscriptNames: {"transcript names", core, "xref", func(s *summary) bool { return s.TranscriptNames }},
-	NameSources:     {"sources for the names", core, "external_db", always},
-	MANEMatches:     {"MANE matches", core, attributeTables, hasMANEMatches},
-	InterPro:        {"InterPro domains", core, "interpro protein_feature analysis xref", hasInterPro},
-	EvidenceCodes:   {"GO evidence codes", core, "ontology_xref", func(s *summary) bool { return s.Evidence }},
+	Exons:           {"exons", "exon exon_transcript", always},
+	Proteins:        {"proteins", "translation", func(s *summary) bool { return s.Proteins }},
+	Synonyms:        {"synonyms", "external_synonym", func(s *summary) bool { return s.Synonyms }},
+	Descriptions:    {"gene descriptions", "", func(s *summary) bool { return s.Descriptions }},
+	TranscriptNames: {"transcript names", "xref", func(s *summary) bool { return s.TranscriptNames }},
+	NameSources:     {"sources for the names", "external_db", always},
+	MANEMatches:     {"MANE matches", attributeTables, hasMANEMatches},
+	InterPro:        {"InterPro domains", "interpro protein_feature analysis xref", hasInterPro},
+	EvidenceCodes:   {"GO evidence codes", "ontology_xref", func(s *summary) bool { return s.Evidence }},
 
 	GeneVersions:       versions("genes", "gene", func(s *summary) bool { return s.GeneVersions }),
 	TranscriptVersions: versions("transcripts", "transcript", func(s *summary) bool { return s.TranscriptVersions }),
 	ProteinVersions:    versions("proteins", "translation", func(s *summary) bool { return s.ProteinVersions }),
 
-	Variation:          {"known variants", variation, "variation_feature", nil},
-	VariantIDs:         {"variant IDs", variation, "variation variation_feature", nil},
-	StructuralVariants: {"structural variants", variation, "structural_variation_feature", nil},
-	SomaticVariants:    {"somatic variants", variation, "variation_feature", nil},
-	VariantSets:        {"variant sets or genotyping chips", variation, "variation_set", nil},
-	Phenotypes:         {"phenotypes", variation, "phenotype phenotype_feature", nil},
-	Populations:        {"populations", variation, "population", nil},
-	Citations:          {"citations of variants", variation, "publication variation_citation", nil},
-	Genotypes:          {"genotypes", variation, "compressed_genotype_var population_genotype", nil},
+	Variation:          {"known variants", "variation_feature", nil},
+	VariantIDs:         {"variant IDs", "variation variation_feature", nil},
+	StructuralVariants: {"structural variants", "structural_variation_feature", nil},
+	SomaticVariants:    {"somatic variants", "variation_feature", nil},
+	VariantSets:        {"variant sets or genotyping chips", "variation_set", nil},
+	Phenotypes:         {"phenotypes", "phenotype phenotype_feature", nil},
+	Populations:        {"populations", "population", nil},
+	Citations:          {"citations of variants", "publication variation_citation", nil},
+	Genotypes:          {"genotypes", "compressed_genotype_var population_genotype", nil},
 
-	Regulation:    {"regulatory features", "funcgen", "regulatory_feature", nil},
-	Motifs:        {"binding motifs", "funcgen", "motif_feature", nil},
-	OtherFeatures: {"RefSeq transcripts and no otherfeatures database", "otherfeatures", "", nil},
-	CDNA:          {"cdna database", "cdna", "", nil},
-	RNASeq:        {"rnaseq database", "rnaseq", "", nil},
+	Regulation:    {"regulatory features", "regulatory_feature", nil},
+	Motifs:        {"binding motifs", "motif_feature", nil},
+	OtherFeatures: {"RefSeq transcripts and no otherfeatures database", "", nil},
+	CDNA:          {"cdna database", "", nil},
+	RNASeq:        {"rnaseq database", "", nil},
 }
 
 func always(*summary) bool           { return true }
@@ -178,14 +183,14 @@ func hasInterPro(s *summary) bool    { return s.InterPro }
 func hasMANEMatches(s *summary) bool { return s.Attributes[genetable.MANESelect] }
 
 func versions(features, table string, isIn func(*summary) bool) kind {
-	return kind{"versions for the " + features, core, table, isIn}
+	return kind{"versions for the " + features, table, isIn}
 }
 
 const attributeTables = "transcript_attrib attrib_type"
 
 // attribute returns a kind of attribute of transcripts.
 func attribute(title, code string) kind {
-	return kind{title, core, attributeTables, func(s *summary) bool {
+	return kind{title, attributeTables, func(s *summary) bool {
 		_, found := s.Attributes[code]
 		return found
 	}}

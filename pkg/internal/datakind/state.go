@@ -38,7 +38,7 @@ func StateOf(s *genomedb.Species, data ensembl.Data, isFound bool) State {
 	}
 
 	hasAllOfEnsembl := hasTables && !db.FromAnnotation() && !db.Advice().Sample
-	if hasAllOfEnsembl || !ensemblMayHave(s, data, k) {
+	if hasAllOfEnsembl || !ensemblMayHave(s, data) {
 		return NotAtEnsembl
 	}
 	return NotLoaded

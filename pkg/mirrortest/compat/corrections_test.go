@@ -51,7 +51,7 @@ var correctedKinds = []correction{
 		` /sequence/.*\bmask\W+(hard|soft)`,
 		"the repeats were not masked"},
 	{"cross-references", "0.6.0", onlyGTF,
-		` /xrefs/(id/|.*(external_db=|object_type=transcript|/nothing))| /info/external_dbs/| /table/\w+/xrefs`,
+		` /xrefs/(id/|.*(external_db=|object_type=transcript|/nothing))| /table/\w+/xrefs`,
 		"a gene seemed to have only its name, and an external name seemed to have no gene"},
 	{"retired IDs", "0.6.0", onlyGTF,
 		`^POST /archive/id.*ENSG00000248378`,

@@ -17,20 +17,11 @@ import (
 // MaxMatches is the largest number of objects that a symbol may match.
 const MaxMatches = 2000
 
-// Requiring returns e with a check that the origin has some content.
-func Requiring(content *compara.Content, e ensembl.Endpoint) ensembl.Endpoint {
+// Requiring returns [ensembl.Endpoint.Uses] for an endpoint that has no answer without some content.
+func Requiring(content *compara.Content) func(ensembl.Call) ensembl.Uses {
 	uses := ensembl.Requiring(datakind.Compara, ensembl.AllSpecies)
 	uses.Check = func(ctx context.Context, c ensembl.Call) error { return content.Check(ctx, c.Genome) }
-	e.Uses = uses.Always
-
-	handle := e.Handle
-	e.Handle = func(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
-		if err := content.Check(ctx, c.Genome); err != nil {
-			return ensembl.Answer{}, err
-		}
-		return handle(ctx, c)
-	}
-	return e
+	return uses.Always
 }
 
 // Open returns the request's compara database and the species' newest genome in it. The species needs a core database
