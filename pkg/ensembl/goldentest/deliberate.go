@@ -65,7 +65,8 @@ var replacements = []replacement{
 }
 
 // notInTestDatabases matches our refusals of what the test databases lack.
-var notInTestDatabases = regexp.MustCompile(`This server has no (genes of |(otherfeatures|cdna|rnaseq) database|` +
+var notInTestDatabases = regexp.MustCompile(`This server has no (genes of |` +
+	`(RefSeq transcripts and no otherfeatures|cdna|rnaseq) database|` +
 	`[\w ]+ of (species ')?(gallus_gallus|meleagris_gallopavo|taeniopygia_guttata|ancestral_sequences))`)
 
 func (ex exchange) refusesUnloaded() bool { return notInTestDatabases.MatchString(errorText(ex.got)) }

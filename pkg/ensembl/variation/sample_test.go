@@ -125,7 +125,7 @@ func TestBadRequests(t *testing.T) {
 	h := goldentest.Sample(t, variation.Module())
 	for target, want := range map[string]string{
 		"/variation/human/rs1":               "rs1 not found for human",
-		"/variation/mouse/rs699":             "no variation database of species 'mus_musculus'",
+		"/variation/mouse/rs699":             "mus_musculus does not have a variation database",
 		"/variation/nobody/rs699":            "species 'nobody'",
 		"/variation/human/pmid/x":            "PMID must be an integer [got: x]",
 		"/variation/human/pmid/999999999999": "PMID (999999999999) not found for human",

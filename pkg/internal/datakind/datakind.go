@@ -183,6 +183,9 @@ func (l Lack) Refusal(genome *genomedb.Registry) *ensembl.Error {
 		return genomedb.RefuseFor(advise.NoVariants(name).Of(l.Label()), "Species %s does not have a variation "+
 			"database here, so no rsIDs are loaded; to annotate a variant, write its position and alleles, or its "+
 			"HGVS name.", name)
+	case l.Data == Repeats && l.Species.Core().CheckLoaded("repeat_feature") != nil:
+		return genomedb.RefuseFor(advise.NoDumps(name, core).Of(l.Label()),
+			"This server has no repeats of %s. They were left out with --skip-tracks.", name)
 	case isOption:
 		k.title, lack = option+" scores", advice.No(option, name, advise.AddScores())
 	case l.Data == DNA:
