@@ -23,8 +23,8 @@ FORMATS: genomedb/bgzip genomedb/fasta genomedb/tabix genomedb/vepcache/storable
 DATABASE: genomedb genomedb/dbserver genomedb/fingerprint genomedb/folder genomedb/internal/sqlitepool
 READERS: genomedb/...
 LOADER: genomedb/load/...
-HELPERS: advice ensembl ensembl/batch ensembl/internal/...
-VEP: internal/datakind ensembl/vep/internal/variant ensembl/vep/internal/result ensembl/vep/internal/source
+HELPERS: ensembl ensembl/batch ensembl/internal/...
+VEP: ensembl/vep/internal/variant ensembl/vep/internal/result ensembl/vep/internal/source
 	ensembl/vep/internal/plugin ensembl/vep/internal/varfile
 MODULES: ensembl/...
 `
@@ -186,7 +186,8 @@ LOADER: LOADER READERS DATABASE FORMATS advice genome redact textfile github.com
 	internal/knownspecies
 internal/datakind: advice ensembl genomedb genomedb/assembly genomedb/genetable internal/knownspecies
 	genomedb/annotation genomedb/annotation/database
-HELPERS: advice internal/datakind internal/lists HELPERS READERS genomedb apispec hgvs phylo spdi textfile internal/docpages
+HELPERS: advice internal/datakind internal/lists HELPERS READERS genomedb apispec hgvs phylo spdi
+	textfile internal/docpages
 VEP: internal/datakind VEP HELPERS READERS genomedb effect genome spdi internal/refseq internal/vcffreq
 MODULES: VEP HELPERS READERS internal/datakind advice genomedb genomedb/memory ensembl/vep
 	apispec effect genome hgvs linkage phylo spdi textfile internal/boolean internal/edit
