@@ -67,7 +67,9 @@ var replacements = []replacement{
 // notInTestDatabases matches our refusals of what the test databases lack.
 var notInTestDatabases = regexp.MustCompile(`This server has no (genes of |` +
 	`(RefSeq transcripts and no otherfeatures|cdna|rnaseq) database|` +
-	`[\w ]+ of (species ')?(gallus_gallus|meleagris_gallopavo|taeniopygia_guttata|ancestral_sequences))`)
+	`[\w ]+ of (species ')?` + withFewData + `)|Species ` + withFewData + ` does not have a variation database here`)
+
+const withFewData = "(gallus_gallus|meleagris_gallopavo|taeniopygia_guttata|ancestral_sequences)"
 
 func (ex exchange) refusesUnloaded() bool { return notInTestDatabases.MatchString(errorText(ex.got)) }
 
