@@ -26,7 +26,7 @@ func TestProbeGetsABodyOnlyAfterAChange(t *testing.T) {
 			known := health.KnownQuery([]byte(e.Get(edge.HealthPath).Body))
 			step.change()
 
-			got := e.Get(edge.HealthPath + "?" + known)
+			got := e.Get(edge.HealthPath + "?" + known + "&at=1")
 			if got.Status != step.want || got.Header.Get("Cache-Control") != "no-store" {
 				t.Errorf("after %s: %v, want %d with no-store", step.name, got, step.want)
 			}

@@ -27,6 +27,7 @@ func judgeEntrance(c client, resp *http.Response, body []byte, took time.Duratio
 
 	r := result{sample: sample{outcome: succeeded}, took: took, body: Answer{Process: ReadAnswer(body).Process}}
 	if r.body.Process != "" {
+		r.text = string(body)
 		return r, nil
 	}
 

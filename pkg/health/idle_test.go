@@ -2,6 +2,8 @@ package health
 
 import (
 	"net/http"
+	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -79,4 +81,26 @@ func TestUnchangedAnswerIsSentOnce(t *testing.T) {
 			}
 		}
 	}, edge("a"))
+}
+
+func TestEntranceNamesItsKnownAnswerInEverNewQueries(t *testing.T) {
+	const body = `{"state":"serving","process":"run1"}`
+	entrance := edge("a")
+	entrance.Kind, entrance.Unproven = Entrance, true
+
+	run(t, Config{}, func(f *fixture) {
+		f.net.set("a", respond(200, body))
+		f.until("a", Serving, time.Second)
+
+		var seen sync.Map
+		f.net.set("a", func(r *http.Request) (*http.Response, error) {
+			_, repeated := seen.LoadOrStore(r.URL.RawQuery, true)
+			if repeated || !strings.HasPrefix(r.URL.RawQuery, KnownQuery([]byte(body))) {
+				t.Errorf("the query %q is repeated, or lacks the known answer", r.URL.RawQuery)
+			}
+			return respond(204, "")(r)
+		})
+		f.pass(10 * time.Second)
+		f.until("a", Serving, time.Second)
+	}, entrance)
 }
