@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"mirrornet/pkg/health"
 	"mirrornet/pkg/status"
 )
 
@@ -121,10 +122,10 @@ type change struct {
 	before             string // empty for a process's first verdict on the target
 }
 
-// verdicts returns the health verdicts in a node's log, and the latest one on each target.
-func (w *World) verdicts(h *host) (all []change, latest map[string]change) {
+// verdicts returns the health verdicts in a node's log.
+func (w *World) verdicts(h *host) (all []change) {
 	text, _ := os.ReadFile(w.at(h, "edge.log")) // a node that never ran has no verdicts
-	latest = map[string]change{}
+	latest := map[string]change{}
 
 	for line := range bytes.Lines(text) {
 		if bytes.Contains(line, []byte(`"msg":"serving"`)) {
@@ -146,15 +147,14 @@ func (w *World) verdicts(h *host) (all []change, latest map[string]change) {
 		latest[l.Target] = change{l.Time, h.name, l.Target, l.Kind, l.Msg[len("health: "):], latest[l.Target].state}
 		all = append(all, latest[l.Target])
 	}
-	return all, latest
+	return all
 }
 
 // changes returns the health state changes that the nodes logged after since. A verdict can repeat the previous one,
 // because an address is probed anew after gossip has taken its node for dead.
 func (w *World) changes(nodes []*host, since time.Time) (all []change) {
 	for _, h := range nodes {
-		verdicts, _ := w.verdicts(h)
-		for _, c := range verdicts {
+		for _, c := range w.verdicts(h) {
 			if c.before != "" && c.before != c.state && !c.at.Before(since) {
 				all = append(all, c)
 			}
@@ -168,10 +168,15 @@ func (w *World) awaitProbes() {
 	w.t.Helper()
 	w.within(heal, "all probes of nodes and addresses succeed", func() error {
 		for _, h := range w.nodes {
-			_, latest := w.verdicts(h)
-			for _, c := range latest {
-				if c.kind == "edge" && c.state != "serving" {
-					return fmt.Errorf("%s sees %s %s", h.name, c.target, c.state)
+			// The log would also name addresses that the node has left to other witnesses.
+			var current struct{ Health []health.TargetStatus }
+			if err := w.ask(h, "/status.json", &current); err != nil {
+				return err
+			}
+
+			for _, t := range current.Health {
+				if t.Target.Kind != health.Origin && t.State != health.Serving {
+					return fmt.Errorf("%s sees %s %s", h.name, t.Target.ID, t.State)
 				}
 			}
 		}
