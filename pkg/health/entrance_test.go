@@ -28,6 +28,7 @@ func TestCertificateOfAnEntrance(t *testing.T) {
 			"certificate of an unknown authority", "certificate of an unknown authority"},
 	} {
 		simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+			n.Everywhere().Delay(200 * time.Millisecond) // a handshake then takes most of a probe's time
 			first, second := certify(t, test.certified, 20*time.Second), certify(t, test.certified, time.Hour)
 			roots := x509.NewCertPool()
 			if test.trusted {
@@ -40,7 +41,7 @@ func TestCertificateOfAnEntrance(t *testing.T) {
 			server := &http.Server{ErrorLog: log.New(io.Discard, "", 0),
 				Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, `{"process":"a"}`) })}
 			defer server.Close()
-			go server.Serve(tls.NewListener(n.Host("front").Listen(443), &tls.Config{
+			go server.Serve(tls.NewListener(n.Host("front").Listen(443), &tls.Config{MaxVersion: tls.VersionTLS12,
 				GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return current.Load(), nil }}))
 
 			transport := defaultTransport("", roots)
@@ -51,7 +52,7 @@ func TestCertificateOfAnEntrance(t *testing.T) {
 			go h.Run(t.Context())
 
 			for _, want := range []string{test.before, test.after} {
-				time.Sleep(12 * time.Second)
+				time.Sleep(14 * time.Second)
 				if got := h.View().Status["front"]; got.Err != want || (got.State == Serving) != (want == "") {
 					t.Errorf("%s: %s with %q, want %q", test.name, got.State, got.Err, want)
 				}
