@@ -18,3 +18,10 @@ func FuzzReadAddresses(f *testing.F) {
 		}
 	})
 }
+
+func readAddresses(statement []byte) addressList {
+	if facts := parseNodeFacts(statement); facts != nil {
+		return facts.Addresses
+	}
+	return nil
+}

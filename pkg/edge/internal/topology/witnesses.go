@@ -57,8 +57,8 @@ func (tr *Tracker) findings() []Statement {
 }
 
 // readEntrances returns all entrances with their verdicts. snap belongs to the default dataset.
-func (tr *Tracker) readEntrances(snap *Snapshot) (list []entrance) {
-	addresses, said := tr.publishedAddresses(), map[string]finding{}
+func (tr *Tracker) readEntrances(snap *Snapshot, votes map[string]health.Verdict) (list []entrance) {
+	said := map[string]finding{}
 	for _, s := range tr.findings() {
 		state, cause, _ := strings.Cut(string(s.Value), " ")
 		said[s.Subject] = finding{findingState(state), cause, s.Left > 0 && s.Left < EntranceMemory/2}
@@ -67,12 +67,11 @@ func (tr *Tracker) readEntrances(snap *Snapshot) (list []entrance) {
 	var able []Member
 	live := map[region.Name][]Member{}
 	for _, n := range snap.members {
-		facts, known := snap.facts[n.Node]
-		addressesKnown := known || addresses[n.Node] != nil
-		if n.Self || (n.present() && addressesKnown) {
+		facts, known := snap.facts[n.Node] // until then, the node may have addresses
+		if n.Self || (n.present() && known) {
 			live[n.Region] = append(live[n.Region], n)
 		}
-		if n.Self || (n.present() && facts.Witness && snap.verdicts[n.Node].State != health.Unreachable) {
+		if n.Self || (n.present() && facts.Witness && votes[n.Node].State != health.Unreachable) {
 			able = append(able, n)
 		}
 	}
@@ -82,13 +81,13 @@ func (tr *Tracker) readEntrances(snap *Snapshot) (list []entrance) {
 			return cmp.Compare(rendezvous.Score(string(r.Name), a.Node), rendezvous.Score(string(r.Name), b.Node))
 		})
 
-		for _, e := range entrancesOf(r, live[r.Name], addresses) {
+		for _, e := range snap.entrancesOf(r, live[r.Name], tr.Settings().Addresses) {
 			// Siblings do not take the clients' path, so they judge only where no other region can.
 			isInside := func(n Member) bool { return e.leadsTo(n) || (n.Region == r.Name && len(live) > 1) }
 			e.hear(slices.DeleteFunc(slices.Clone(able), isInside), said)
 
 			// A node that is cut off would otherwise take its turn at every entrance.
-			isReached := func(n Member) bool { return e.leadsTo(n) && snap.verdicts[n.Node].State != health.Unreachable }
+			isReached := func(n Member) bool { return e.leadsTo(n) && votes[n.Node].State != health.Unreachable }
 			e.probed = e.probed && slices.ContainsFunc(live[r.Name], isReached)
 			list = append(list, e)
 		}
