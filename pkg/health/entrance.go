@@ -13,8 +13,9 @@ import (
 )
 
 const (
-	reconnectEvery = time.Minute // of an Entrance; a TLS handshake costs as many bytes as ten probes
-	longestPause   = time.Hour   // between the probes of an unproven Entrance
+	reconnectEvery = time.Minute     // of an Entrance; a TLS handshake costs as many bytes as ten probes
+	reconnectGrace = 5 * time.Second // for DNS, TCP and TLS; a resolver repeats a lost query after this time
+	longestPause   = time.Hour       // between the probes of an unproven Entrance
 )
 
 // judgeEntrance returns the result of a response at an Entrance.
@@ -69,7 +70,7 @@ func (h *Health) backoff(t *target, last time.Time) time.Duration {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
-	if m := &t.machine; t.Unproven && m.state == Unreachable && m.good == 0 {
+	if m := &t.machine; t.Unproven && !t.Steady && m.state == Unreachable && m.good == 0 {
 		return min(last.Sub(m.since), longestPause)
 	}
 	if t.machine.settled() && last.Sub(t.troubled) > t.Idle {

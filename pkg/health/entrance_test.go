@@ -1,13 +1,16 @@
 package health
 
 import (
+	"context"
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
 	"io"
 	"log"
+	"net"
 	"net/http"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -59,6 +62,41 @@ func TestCertificateOfAnEntrance(t *testing.T) {
 				if test.renewed {
 					current.Store(second)
 				}
+			}
+		})
+	}
+}
+
+func TestReconnectAtAnEntrance(t *testing.T) {
+	for stall, want := range map[time.Duration]State{
+		2 * time.Second: Serving, 5 * time.Second: Serving, time.Hour: Unreachable,
+	} {
+		simnet.Run(t, func(t *testing.T, n *simnet.Network) {
+			n.Host("front").Serve(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+			reconnect := time.Now().Add(reconnectEvery)
+			stallEnds := sync.OnceValue(func() time.Time { return time.Now().Add(stall) })
+
+			dial := func(ctx context.Context, network, address string) (net.Conn, error) {
+				if time.Now().After(reconnect) {
+					select {
+					case <-time.After(time.Until(stallEnds())):
+					case <-time.After(4 * time.Second): // the timeout of the default dialer
+						return nil, context.DeadlineExceeded
+					case <-t.Context().Done():
+						return nil, context.Canceled
+					}
+				}
+				return n.Host("witness").Dial(ctx, network, address)
+			}
+			transport := &http.Transport{DialContext: dial, DisableKeepAlives: true}
+			h := New(Config{Client: &http.Client{Transport: transport}, Targets: func() []Target {
+				return []Target{{ID: "front", Kind: Entrance, URL: "http://front/", Every: 2 * time.Second}}
+			}})
+			go h.Run(t.Context())
+
+			time.Sleep(reconnectEvery + 10*time.Second)
+			if got := h.View().Status["front"]; got.State != want {
+				t.Errorf("after a stall of %s: %s with %q, want %s", stall, got.State, got.Err, want)
 			}
 		})
 	}

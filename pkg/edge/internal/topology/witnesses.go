@@ -37,6 +37,7 @@ type findingState string
 const (
 	works    findingState = "works"
 	fails    findingState = "fails"    // it has worked before
+	abstains findingState = "abstains" // it has worked before, but the node cannot judge it now
 	unproven findingState = "unproven" // it has never worked
 	dropped  findingState = "dropped"  // like unproven, but another address of the same node works
 	resumed  findingState = "resumed"  // like unproven, because an operator has overruled the node
@@ -84,6 +85,7 @@ func (tr *Tracker) readEntrances(snap *Snapshot, votes map[string]health.Verdict
 		for _, e := range snap.entrancesOf(r, live[r.Name], tr.Settings().Addresses) {
 			// Siblings do not take the clients' path, so they judge only where no other region can.
 			isInside := func(n Member) bool { return e.leadsTo(n) || (n.Region == r.Name && len(live) > 1) }
+			e.own = said[e.key()+tr.Settings().Node]
 			e.hear(slices.DeleteFunc(slices.Clone(able), isInside), said)
 
 			// A node that is cut off would otherwise take its turn at every entrance.
@@ -91,6 +93,11 @@ func (tr *Tracker) readEntrances(snap *Snapshot, votes map[string]health.Verdict
 			e.probed = e.probed && slices.ContainsFunc(live[r.Name], isReached)
 			list = append(list, e)
 		}
+	}
+
+	for i, e := range list {
+		mayDrop := e.Unproven && snap.shouldReach(e, list, tr.Settings().Addresses, time.Now())
+		list[i].Steady = mayDrop || e.own.state == dropped
 	}
 	return list
 }
@@ -105,9 +112,10 @@ func (e *entrance) hear(ranked []Member, said map[string]finding) {
 		f := said[key+n.Node]
 		hasTurn := f.state != "" || (witnesses+trying < maxWitnesses && doubters < maxDoubters)
 		if n.Self && hasTurn {
-			e.own, e.probed = f, !isDocumentationAddr(e.addr)
-			e.Unproven = f.state != works && f.state != fails
+			e.probed = !isDocumentationAddr(e.addr)
+			e.Unproven = f.state != works && f.state != fails && f.state != abstains
 		}
+		e.resumed = e.resumed || f.state == resumed
 
 		if e.verdict.state == "" || f.state == works || (f.closes() && witnesses == 0) {
 			e.verdict = f
@@ -133,7 +141,9 @@ func (tr *Tracker) publishFindings(snap *Snapshot) {
 
 	for _, e := range snap.entrances {
 		t := snap.health.Status[e.ID]
-		if !e.probed || t.Target != e.Target {
+		t.Target.Steady = e.Steady // the pace does not change what a probe means
+		current, outdated := e.probed && t.Target == e.Target, !e.probed && e.own.state == works
+		if !current && !outdated {
 			continue
 		}
 
@@ -149,14 +159,21 @@ func (tr *Tracker) publishFindings(snap *Snapshot) {
 
 // findingAt returns this node's finding after the probes t. own holds this node's addresses.
 func (snap *Snapshot) findingAt(e entrance, t health.TargetStatus, own []netip.Addr) finding {
-	switch {
-	case t.State == health.Serving:
+	isLost := func(n Member) bool {
+		return e.leadsTo(n) && snap.health.Status[NodeID(n.Node)].State == health.Unreachable
+	}
+	cutOff := t.State == health.Unreachable && !t.Back && slices.ContainsFunc(snap.members, isLost)
+
+	switch alone := snap.failsAlone(e, t); {
+	case !e.probed, e.own.state == works && cutOff && !alone:
+		return finding{state: abstains}
+	case t.State == health.Serving, t.Back && e.own.state == abstains:
 		return finding{state: works}
-	case !snap.failsAlone(e, t):
+	case !alone:
 		return e.own
 	case !e.Unproven:
 		return finding{state: fails, cause: t.Err}
-	case e.own.state != resumed && snap.shouldReach(e, own):
+	case snap.shouldReach(e, snap.entrances, own, t.Failed):
 		return finding{state: dropped, cause: t.Err}
 	}
 	return finding{state: cmp.Or(e.own.state, unproven), cause: t.Err}
@@ -174,18 +191,19 @@ func (snap *Snapshot) failsAlone(e entrance, t health.TargetStatus) bool {
 	return t.State == health.Unreachable && t.Err != "" && !t.Back && slices.ContainsFunc(snap.members, responds)
 }
 
-// shouldReach reports whether this node has the family of an address, and reaches another address of the same node.
-func (snap *Snapshot) shouldReach(e entrance, own []netip.Addr) bool {
+// shouldReach reports whether this node has the family of an address, and has reached another address of the same node
+// since the given time. An operator can overrule that.
+func (snap *Snapshot) shouldReach(e entrance, all []entrance, own []netip.Addr, since time.Time) bool {
 	sameFamily := func(a netip.Addr) bool { return a.IsValid() && a.Is4() == e.addr.Is4() }
 	hasFamily, reachesNode := slices.ContainsFunc(own, sameFamily), false
 
-	for _, other := range snap.entrances {
-		if snap.health.Status[other.ID].State == health.Serving {
+	for _, other := range all {
+		if t := snap.health.Status[other.ID]; other.ID != e.ID && t.State == health.Serving && !t.Since.After(since) {
 			hasFamily = hasFamily || sameFamily(other.addr)
 			reachesNode = reachesNode || other.node == e.node
 		}
 	}
-	return e.node != "" && hasFamily && reachesNode
+	return e.node != "" && !e.resumed && hasFamily && reachesNode
 }
 
 // Reopen makes a region's closed entrances unproven on all nodes, and reports whether it had any.
