@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/internal/chainschema"
 	"mirrornet/pkg/genomedb/internal/sqltext"
@@ -114,10 +115,11 @@ func (l *Liftover) isAlias(name, version string) bool {
 	return isUCSCName || Same(name, version)
 }
 
-// availableAssemblies is the end of an error about an unknown assembly.
-func (l *Liftover) availableAssemblies() string {
-	return fmt.Sprintf("For %s, this server has only %s. Its operator can add an assembly from a chain file",
-		l.species.Name, strings.Join(l.Assemblies(), ", "))
+// refuseAssembly returns the end of an error about an unknown assembly.
+func (l *Liftover) refuseAssembly() *genomedb.Refusal {
+	lack := advice.No("assembly", l.species.Name, "Its operator can add an assembly from a chain file")
+	return genomedb.RefuseFor(lack, "For %s, this server has only %s.", l.species.Name,
+		strings.Join(l.Assemblies(), ", "))
 }
 
 // Location is like [Assembly.Location] for the sequences of any of the assemblies.
@@ -132,8 +134,7 @@ func (l *Liftover) Location(ctx context.Context, text string, on System) (Locati
 func (l *Liftover) Locate(ctx context.Context, at Location, want System) (s Slice, ok bool, err error) {
 	source := l.resolve(want)
 	if source.unknown {
-		return Slice{}, false, genomedb.Refuse("Cannot map from the unknown assembly %s. %s", want.Version,
-			l.availableAssemblies())
+		return Slice{}, false, l.refuseAssembly().After("Cannot map from the unknown assembly %s.", want.Version)
 	}
 
 	holder := l.core
@@ -156,8 +157,7 @@ func (l *Liftover) Convert(ctx context.Context, s Slice, to System) (parts []Con
 
 	switch {
 	case target.unknown:
-		err = genomedb.Refuse("Cannot project to unknown coordinate system [%s %s]. %s", to.Name, to.Version,
-			l.availableAssemblies())
+		err = l.refuseAssembly().After("Cannot project to unknown coordinate system [%s %s].", to.Name, to.Version)
 	case target.chain == s.On.System:
 		parts = l.chains.identity(s)
 	case fromChain || target.chain != nil:

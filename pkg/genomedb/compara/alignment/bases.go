@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/cigar"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
@@ -30,8 +31,9 @@ func (q *Query) coreOf(g *compara.Genome) (*genomedb.Database, error) {
 		return nil, q.refuseWithout(g.Name, " To leave this species out, list the others in display_species_set.")
 	}
 	if g.Assembly != "" && species.Assembly != "" && !strings.EqualFold(g.Assembly, species.Assembly) {
-		return nil, genomedb.Refuse("The alignment uses assembly %s of species '%s', but this server has %s. "+
-			"Its operator must load the core and compara databases of one release", g.Assembly, g.Name, species.Assembly)
+		lack := advice.No("assembly", g.Name, "Its operator must load the core and compara databases of one release")
+		return nil, genomedb.RefuseFor(lack, "The alignment uses assembly %s of species '%s', but this server has %s.",
+			g.Assembly, g.Name, species.Assembly)
 	}
 	core, _ := species.Database("core")
 	return core, nil
