@@ -160,7 +160,7 @@ func TestMissesFindTheOnlyNodeWithAnOrigin(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		leader := n.Origin("leader", rig.Echo)
 		n.Edges("europe-1", "asia-2", "asia-3")
-		n.Origin("replica", rig.Echo)
+		n.Origin("replica", rig.After(2*time.Second, rig.Echo)) // longer than a node waits for an origin that is down
 		n.Edge("asia-1")
 
 		leader.Kill()

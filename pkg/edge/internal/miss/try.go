@@ -122,12 +122,14 @@ func (m *miss) asOutage(ctx context.Context, err error) error {
 // tryPassing makes an attempt for a request that bypasses the cache. Package fetch limits its time, because that
 // depends on the method and on the progress of an upload.
 func (m *miss) tryPassing(ctx context.Context, at attempt, out fetch.Request) (Reply, error) {
+	asksDeputy := at.name == sibling.name && !m.Snapshot.Stalls(at.sources[0])
+
 	switch {
 	case at.remote:
 		out.Header = fetch.WithoutCredentials(out.Header, at.sources)
 	case at.lastResort:
 		out.Total = max(1, time.Until(at.deadline))
-	case m.Snapshot.Down:
+	case m.Snapshot.Down && !asksDeputy:
 		out.Wait = downTimeout
 	}
 
