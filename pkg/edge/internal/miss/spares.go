@@ -50,13 +50,15 @@ func (m *miss) withSpares(steps []step, stored httpcache.Lookup, shared bool, tr
 		defer timer.Stop()
 
 		got, err := try(atSite, at)
-		if !decided.Swap(true) {
-			leaveSpares()
-			return got, err
+		leaveLoser := leaveSpares
+		if decided.Swap(true) {
+			got.drop()
+			got, err = <-spare, nil
+			leaveLoser = leaveSite
 		}
 
-		got.drop()
-		return <-spare, nil
+		leaveLoser()
+		return got, err
 	}
 }
 
