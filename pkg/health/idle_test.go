@@ -31,7 +31,7 @@ func TestIdleClassesWakeAtAnyTrouble(t *testing.T) {
 		within   time.Duration
 	}{
 		"dead":                       {within: 2 * time.Second},
-		"hung":                       {origin: blackhole, within: 3600 * time.Millisecond},
+		"hung":                       {origin: blackhole, within: 3 * time.Second},
 		"lost class with a client":   {origin: failing("/class2"), reported: true, within: time.Second},
 		"lost class without clients": {origin: failing("/class2"), within: 34 * time.Second},
 	} {
