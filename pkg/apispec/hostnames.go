@@ -65,7 +65,7 @@ const genomesLag = 53
 
 var (
 	numberedArchive = regexp.MustCompile(`^e([1-9][0-9]{1,2})(\.rest)?$`)
-	divisionArchive = regexp.MustCompile(`^eg([1-9][0-9]?)-(plants|fungi|metazoa|protists)(\.archive)?$`)
+	divisionArchive = regexp.MustCompile(`^(?:eg([1-9][0-9]?)|(\w+))-(plants|fungi|metazoa|protists)(\.archive)?$`)
 )
 
 // PromiseOf returns what a hostname promises. It ignores case, a final dot, and the ports 80 and 443. It returns false
@@ -108,8 +108,12 @@ func promiseOfArchive(name string) (Promise, bool) {
 	}
 
 	if parts := divisionArchive.FindStringSubmatch(name); parts != nil {
-		release, _ := strconv.Atoi(parts[1])
-		return Promise{Release: release + genomesLag, Division: parts[2]}, true
+		if release, err := strconv.Atoi(parts[1]); err == nil {
+			return Promise{Release: release + genomesLag, Division: parts[3]}, true
+		}
+		if dated, isKnown := promiseOfArchive(parts[2] + ".archive"); isKnown {
+			return Promise{Release: dated.Release, Division: parts[3]}, true
+		}
 	}
 
 	month, service, _ := strings.Cut(name, ".")

@@ -22,7 +22,7 @@ import (
 const instead = "This server is no proxy. docs/run.md in the manual tells how to answer calls to Ensembl's hostnames."
 
 // pinnedName matches every name of GRCh37 or of an archive, also one whose release is not known.
-var pinnedName = regexp.MustCompile(`(^|\.)(grch37|archive|[a-z]{3}[0-9]{4}|e[0-9]+|eg[0-9]+-[a-z]+)` +
+var pinnedName = regexp.MustCompile(`(^|\.)(grch37|archive|[a-z]{3}[0-9]{4}(-[a-z]+)?|e[0-9]+|eg[0-9]+-[a-z]+)` +
 	`(\.[^.]+)?\.ensembl\.org$`)
 
 // Applies reports whether r has a form that clients send to a proxy: CONNECT, or a target that is no path.

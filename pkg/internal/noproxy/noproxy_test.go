@@ -44,6 +44,7 @@ func TestCheck(t *testing.T) {
 		"the archive's assembly": {e105, withHuman("GRCh38"), answered},
 		"another assembly":       {e105, withHuman("GRCh37"), http.StatusMisdirectedRequest},
 		"no catalogue":           {e105, Server{}, http.StatusMisdirectedRequest},
+		"a division's month":     {"http://feb2023-plants.ensembl.org/", releases("116"), http.StatusMisdirectedRequest},
 		"a division's archive":   {"http://eg52-plants.ensembl.org/", releases("116"), http.StatusMisdirectedRequest},
 		"no host":                {"*", Server{}, answered},
 

@@ -53,6 +53,8 @@ type Router struct {
 	// siteRelease is the release that the list of archives has given for www, or nil. biomaRt then sends the queries
 	// for that release to www.
 	siteRelease atomic.Pointer[string]
+	// diverted is the data of www that has answered for biomaRt's default host, or nil.
+	diverted atomic.Pointer[identity]
 }
 
 // New asks all servers what they hold. It fails if one of them does not answer.
@@ -96,7 +98,7 @@ func (rt *Router) Tunnelled(host string) { rt.tally.add(hostname(host), tunnelle
 // ServeHTTP answers a request whose URL has the scheme and host that the client used. It panics with
 // [http.ErrAbortHandler] if a response breaks off after it has begun.
 func (rt *Router) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	promise, isKnown := apispec.PromiseOf(r.URL.Host)
+	promise, isKnown := rt.promiseTo(r, r.URL.Host)
 	if !isKnown {
 		rt.passOn(w, r, "mirrornet does not answer this name")
 		return
@@ -121,6 +123,14 @@ func (rt *Router) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // serverFor returns the server that answers the names of a promise, or nil.
 func (rt *Router) serverFor(p apispec.Promise) *server {
+	if s := rt.givenServerFor(p); s != nil {
+		return s
+	}
+	return rt.cacheFor(p)
+}
+
+// givenServerFor is like serverFor, without the caches.
+func (rt *Router) givenServerFor(p apispec.Promise) *server {
 	for _, s := range rt.servers {
 		if s.silence == nil && s.fits(p) {
 			return s
@@ -133,7 +143,7 @@ func (rt *Router) serverFor(p apispec.Promise) *server {
 			return s
 		}
 	}
-	return rt.cacheFor(p)
+	return nil
 }
 
 // passOn sends a request to Ensembl, or refuses it if the run is strict. why tells why no server answers it.
@@ -148,6 +158,9 @@ func (rt *Router) passOn(w http.ResponseWriter, r *http.Request, why string) {
 	out.RequestURI = ""
 	out.Close = false
 	out.Header = forwardedHeader(r.Header)
+	if name == pinnedHost && rt.divertsDefault() { // Ensembl would redirect the client there, and so to our data
+		out.URL.Host, out.Host = defaultHost, defaultHost
+	}
 
 	resp, err := rt.ensembl.RoundTrip(out)
 	if err != nil {
@@ -156,7 +169,7 @@ func (rt *Router) passOn(w http.ResponseWriter, r *http.Request, why string) {
 	}
 	defer resp.Body.Close()
 
-	if target := rt.redirectToOtherData(name, resp); target != "" {
+	if target := rt.redirectToOtherData(r, resp); target != "" {
 		reason := fmt.Sprintf("%s, and Ensembl redirects it to %s, which has other data here", why, target)
 		rt.refuse(w, r, failed, http.StatusBadGateway, reason)
 		return
@@ -170,14 +183,14 @@ func (rt *Router) passOn(w http.ResponseWriter, r *http.Request, why string) {
 
 // redirectToOtherData returns the host to which Ensembl redirects a pinned name, if one of our servers answers that
 // host and lacks the name's data. Otherwise it returns "".
-func (rt *Router) redirectToOtherData(name string, resp *http.Response) string {
-	pinned, _ := apispec.PromiseOf(name)
+func (rt *Router) redirectToOtherData(r *http.Request, resp *http.Response) string {
+	pinned, _ := rt.promiseTo(r, hostname(r.URL.Host))
 	location, err := resp.Location()
 	if err != nil || !isPinned(pinned) {
 		return ""
 	}
 
-	promise, isKnown := apispec.PromiseOf(location.Host)
+	promise, isKnown := rt.promiseTo(r, location.Host)
 	if s := rt.serverFor(promise); !isKnown || s == nil || s.keeps(pinned) {
 		return ""
 	}

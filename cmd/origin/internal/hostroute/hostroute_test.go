@@ -37,6 +37,9 @@ func TestEachNameGetsItsData(t *testing.T) {
 		"sep2025.rest.ensembl.org":        "mirror",
 		"plants.ensembl.org":              "green",
 		"eg63-plants.archive.ensembl.org": "green",
+		"jun2026-plants.ensembl.org":      "green",
+		"feb2023-plants.ensembl.org":      "Ensembl",
+		"jun2099-plants.ensembl.org":      "Ensembl",
 		"eg62-plants.archive.ensembl.org": "Ensembl",
 		"sep2025.archive.ensembl.org":     "Ensembl", // a mirror has no mart
 		"dec2021.archive.ensembl.org":     "Ensembl", // its human is GRCh38

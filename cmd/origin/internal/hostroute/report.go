@@ -267,6 +267,10 @@ func (rt *Router) WriteSummary(w io.Writer, withDownload string) {
 		keys = slices.DeleteFunc(keys, isAlike)
 	}
 
+	if data := rt.diverted.Load(); data != nil {
+		fmt.Fprintf(&text, "origin run: %s is biomaRt's default host, so it got your data (%s). "+
+			"For release %d, write useEnsembl(..., version = %[3]d)\n", defaultHost, data, defaultRelease)
+	}
 	if n := t.counts[tallyKey{"", tunnelled}]; n > 0 {
 		fmt.Fprintf(&text, "origin run: %s to other hosts passed unread\n", words.Count(n, "connection"))
 	}
@@ -286,7 +290,8 @@ func (rt *Router) WriteSummary(w io.Writer, withDownload string) {
 // lacksSource reports whether requests were for a name of Ensembl's data that no server fits.
 func (rt *Router) lacksSource(k tallyKey) bool {
 	promise, isKnown := apispec.PromiseOf(k.name)
-	return isKnown && k.result != paged && rt.serverFor(promise) == nil
+	wasAnswered := k.result < failed
+	return isKnown && !wasAnswered && rt.serverFor(promise) == nil
 }
 
 func (o outcome) describe(n int, names, detail string) string {

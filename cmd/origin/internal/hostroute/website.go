@@ -37,6 +37,9 @@ func (rt *Router) servePage(w http.ResponseWriter, r *http.Request) {
 	content := "<p>mirrornet answers BioMart's requests for this name.</p>\n"
 	if r.URL.Path == archivesPath {
 		content = archiveList(rt.releaseOfSite(), time.Now())
+		if rt.divertsDefault() { // version = 116 must differ from no version
+			content = strings.Replace(content, defaultHost, pinnedHost, 1)
+		}
 	}
 
 	rt.tally.add(hostname(r.URL.Host), paged, "")
