@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl/all"
+	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/internal/knownspecies"
 	"mirrornet/pkg/internal/testkit/fixture"
@@ -74,12 +75,21 @@ func TestLoadableSpecies(t *testing.T) {
 	sample := fixture.Open(t, fixture.Sample(t, filepath.Join(t.TempDir(), "sample.sqlite")))
 	empty := genomedb.Empty(105, "")
 
+	const meta = "meta (meta_id int, species_id int, meta_key varchar(64), meta_value text)\n1|1|species.division|"
+	old := goldentest.FolderOf(t, map[string]string{
+		"homo_sapiens_core_93_38":            meta + "Ensembl",
+		"saccharomyces_cerevisiae_core_93_4": meta + "EnsemblFungi",
+	})
+
 	servers := map[string]*origin.Handler{}
 	for name, cfg := range map[string]origin.Config{
 		"empty":           {Genome: empty},
 		"grch37":          {Genome: genomedb.Empty(116, "GRCh37")},
 		"empty, list":     {Genome: empty, Loadable: listSite},
 		"empty, failure":  {Genome: empty, Loadable: failToList},
+		"grch37, list":    {Genome: genomedb.Empty(116, "GRCh37"), Loadable: listSite},
+		"old":             {Genome: old},
+		"old, list":       {Genome: old, Loadable: listSite},
 		"sample":          {Genome: sample},
 		"sample, list":    {Genome: sample, Loadable: listSite},
 		"sample, failure": {Genome: sample, Loadable: failToList},
@@ -103,7 +113,9 @@ func TestLoadableSpecies(t *testing.T) {
 		{"empty", "/lookup/id/ENSMUSG00000017167", "--release 105 --species mus_musculus --kinds core ", ""},
 		{"empty", "/lookup/id/Solyc01g005000", "not found.*operator", ""},
 		{"empty", `/lookup/id {"ids": ["Solyc01g005000"]}`, "null", others},
-		{"empty", "/lookup/symbol/hsap/BRAF", "operator", ""},
+		{"empty", "/lookup/symbol/unicorn/BRAF", "operator", ""},
+		{"empty", "/lookup/symbol/hsap/BRAF", "--species homo_sapiens ", ""},
+		{"empty", "/lookup/symbol/9606/BRAF", "--species homo_sapiens ", ""},
 		{"empty", "/variation/human/rs699", "--kinds core,variation ", ""},
 		{"empty", "/homology/symbol/human/BRAF", "--kinds compara ", ""},
 		{"empty", mart + "registry", "Ensembl Genes 105", ""},
@@ -122,8 +134,17 @@ func TestLoadableSpecies(t *testing.T) {
 		{"empty, list", "/lookup/symbol/Yeti_nivalis/A", "--species yeti_nivalis ", ""},
 		{"empty, list", "/info/genomes/yeti_nivalis", "--species yeti_nivalis ", ""},
 		{"empty, list", "/info/species?division=EnsemblPlants", `\[{"name":"triffidus_celer"[^{]*$`, others},
+		{"empty, list", "/info/species?division=EnsemblFungi", "schizosaccharomyces_pombe", others},
+		{"empty, list", "/info/species", `"Atlantic salmon","common_name":null,"taxon_id":"8030"`, others},
+		{"empty, list", "/info/divisions", "Fungi.*Metazoa.*Plants.*Protists.*Vertebrates", others},
+		{"empty, list", datasets, "ssalar_gene_ensembl\tAtlantic salmon genes", ""},
+		{"grch37, list", "/info/species?division=EnsemblFungi", `"species":\[\]`, others},
 		{"empty, failure", datasets, "origin load", ""},
 		{"empty, failure", attributes + "mmusculus_gene_ensembl", "--species mus_musculus ", ""},
+
+		{"old", "/info/species", `\[{"name":"homo_sapiens"[^{]*$`, ""},
+		{"old", "/info/species?division=Ensembl", "homo_sapiens", ""},
+		{"old, list", "/info/species", `"name":"saccharomyces_cerevisiae"[^{]*"yeast"`, others},
 
 		{"sample", `/lookup/id {"ids": ["Solyc01g005000"]}`, "null", ""},
 		{"sample", "/info/analysis/horse", "--species equus_caballus ", ""},

@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/compara/homology"
 	"mirrornet/pkg/genomedb/genetable"
+	"mirrornet/pkg/internal/datakind"
 	"mirrornet/pkg/internal/knownspecies"
 )
 
@@ -64,24 +65,12 @@ var homologColumns = []homologColumn{
 		func(h *homology.Homologue) string { return h.HighConfidence }},
 }
 
-// usualPartners has BioMart's names of the species that scripts ask about most. The metadata lists them even without
-// their homologies, so that a query gets the error that says what to load.
-var usualPartners = map[string]string{
-	"bos_taurus":               "Cow",
-	"caenorhabditis_elegans":   "Caenorhabditis elegans (Nematode, N2)",
-	"canis_lupus_familiaris":   "Dog",
-	"danio_rerio":              "Zebrafish",
-	"drosophila_melanogaster":  "Drosophila melanogaster (Fruit fly)",
-	"gallus_gallus":            "Chicken",
-	"homo_sapiens":             "Human",
-	"macaca_fascicularis":      "Crab-eating macaque",
-	"macaca_mulatta":           "Macaque",
-	"mus_musculus":             "Mouse",
-	"pan_troglodytes":          "Chimpanzee",
-	"rattus_norvegicus":        "Rat",
-	"saccharomyces_cerevisiae": "Saccharomyces cerevisiae",
-	"sus_scrofa":               "Pig",
-	"xenopus_tropicalis":       "Tropical clawed frog",
+// usualPartners are the species that scripts ask about most. The metadata lists them even without their homologies, so
+// that a query gets the error that says what to load.
+var usualPartners = []string{
+	"bos_taurus", "caenorhabditis_elegans", "canis_lupus_familiaris", "danio_rerio", "drosophila_melanogaster",
+	"gallus_gallus", "homo_sapiens", "macaca_fascicularis", "macaca_mulatta", "mus_musculus", "pan_troglodytes",
+	"rattus_norvegicus", "saccharomyces_cerevisiae", "sus_scrofa", "xenopus_tropicalis",
 }
 
 // divisionPartners adds those of the other marts.
@@ -98,6 +87,20 @@ type partner struct {
 	display string
 }
 
+// partner gives a species its title. A download must not change it, because biomaRt finds a result's columns by the
+// titles that it has listed before the query.
+func (d *dataset) partner(ctx context.Context, name string) partner {
+	if slices.Contains(usualPartners, name) { // scripts have these titles as the names of columns
+		return partner{name, knownspecies.DisplayName(name, knownspecies.MartRelease)}
+	}
+
+	s, isLoaded := d.genome.Resolve(name)
+	if isLoaded && s.Name == name && (s.Core().FromAnnotation() || !datakind.OffersSpecies(ctx)) {
+		return partner{name, cmp.Or(s.DisplayName, s.ScientificName, name)}
+	}
+	return partner{name, knownspecies.DisplayName(name, d.species.Release)}
+}
+
 // partners returns the loaded species, the usual and the loadable ones, and those that the homologies name, by prefix.
 func (d *dataset) partners(ctx context.Context) (map[string]partner, error) {
 	compared, err := homology.Partners(ctx, d.genome)
@@ -107,7 +110,7 @@ func (d *dataset) partners(ctx context.Context) (map[string]partner, error) {
 
 	byPrefix, listed := map[string]partner{}, map[string]bool{}
 	for prefix, s := range speciesByPrefix(d.genome) {
-		byPrefix[prefix] = partner{s.Name, cmp.Or(usualPartners[s.Name], s.DisplayName, s.ScientificName, s.Name)}
+		byPrefix[prefix] = d.partner(ctx, s.Name)
 		listed[s.Name] = true
 	}
 
@@ -119,14 +122,13 @@ func (d *dataset) partners(ctx context.Context) (map[string]partner, error) {
 		loadable, _ := m.loadable(ctx, d.genome) // a query for a partner that is not listed is refused
 		for prefix, name := range loadable {
 			if _, isTaken := byPrefix[prefix]; !isTaken {
-				byPrefix[prefix] = partner{name, cmp.Or(usualPartners[name], knownspecies.DisplayName(name))}
+				byPrefix[prefix] = d.partner(ctx, name)
 				listed[name] = true
 			}
 		}
 	}
 
-	usual := slices.Sorted(maps.Keys(usualPartners))
-	for _, name := range slices.Concat(usual, compared, divisionPartners[d.species.Division]) {
+	for _, name := range slices.Concat(usualPartners, compared, divisionPartners[d.species.Division]) {
 		if listed[name] || name == "" {
 			continue
 		}
@@ -136,9 +138,7 @@ func (d *dataset) partners(ctx context.Context) (map[string]partner, error) {
 		if _, isTaken := byPrefix[prefix]; isTaken {
 			prefix = name
 		}
-
-		scientific := strings.ToUpper(name[:1]) + strings.ReplaceAll(name[1:], "_", " ")
-		byPrefix[prefix] = partner{name, cmp.Or(usualPartners[name], scientific)}
+		byPrefix[prefix] = d.partner(ctx, name)
 	}
 	return byPrefix, nil
 }
@@ -237,7 +237,7 @@ func (s *schema) declarePartner(prefix string, other partner) {
 	}
 
 	// Earlier releases wrote with_homolog_mmus. Four letters tell only the usual partners apart.
-	if usualPartners[other.name] != "" {
+	if slices.Contains(usualPartners, other.name) {
 		lastWord := other.name[strings.LastIndexByte(other.name, '_')+1:]
 		old := "with" + kind + "_" + other.name[:1] + lastWord[:3]
 		s.addPresenceFilter(old, relation+other.display+" Genes (old name)", sourceOf(0))

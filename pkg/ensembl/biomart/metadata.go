@@ -83,10 +83,10 @@ func appendFields(b []byte, fields ...string) []byte {
 type listedDataset struct{ title, assembly, modified string }
 
 // loadableDataset describes the dataset of a species of which only the name is known.
-func loadableDataset(species string) listedDataset {
+func loadableDataset(species string, release int) listedDataset {
 	const assembly = "not loaded yet"
 
-	title := cmp.Or(usualPartners[species], knownspecies.DisplayName(species)) + " genes (" + assembly + ")"
+	title := knownspecies.DisplayName(species, release) + " genes (" + assembly + ")"
 	return listedDataset{title, assembly, time.Unix(0, 0).UTC().Format(time.DateTime)}
 }
 

@@ -88,7 +88,7 @@ func (m *mart) listing(ctx context.Context, pinned pin) (map[string]listedDatase
 
 	loadable, err := m.loadable(ctx, pinned.genome)
 	for prefix, species := range loadable {
-		byName[prefix+m.suffix] = loadableDataset(species)
+		byName[prefix+m.suffix] = loadableDataset(species, pinned.genome.Release())
 	}
 
 	for _, d := range m.datasets(pinned.genome) {

@@ -2,7 +2,9 @@ package info
 
 import (
 	"context"
+	"maps"
 	"net/url"
+	"slices"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
@@ -13,9 +15,8 @@ import (
 // genomes returns the endpoints of genome metadata.
 func genomes() []ensembl.Endpoint {
 	list := []ensembl.Endpoint{
-		aboutRelease("info_eg_version", "/info/eg_version", "Get the Ensembl Genomes version",
-			func(r *metadata.Reader) genomesVersion { return genomesVersion{r.GenomesVersion()} }),
-		aboutRelease("info_divisions", "/info/divisions", "List Ensembl divisions", (*metadata.Reader).Divisions),
+		aboutRelease("info_eg_version", "/info/eg_version", "Get the Ensembl Genomes version", versionOfGenomes),
+		aboutRelease("info_divisions", "/info/divisions", "List Ensembl divisions", divisions),
 	}
 	for _, s := range genomeSearches {
 		list = append(list, s.endpoint())
@@ -27,7 +28,20 @@ type genomesVersion struct {
 	Version *int `json:"version"`
 }
 
-func aboutRelease[T any](id, path, summary string, read func(*metadata.Reader) T) ensembl.Endpoint {
+func versionOfGenomes(_ context.Context, _ ensembl.Call, r *metadata.Reader) genomesVersion {
+	return genomesVersion{r.GenomesVersion()}
+}
+
+// divisions returns those of the loaded and the offered species.
+func divisions(ctx context.Context, c ensembl.Call, r *metadata.Reader) []string {
+	names := slices.AppendSeq(r.Divisions(), maps.Values(offeredSpecies(ctx, c.Genome, "")))
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func aboutRelease[T any](
+	id, path, summary string, read func(context.Context, ensembl.Call, *metadata.Reader) T,
+) ensembl.Endpoint {
 	var response T
 	return get(id, path, summary, func(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		datakind.WantAllSpecies(ctx, c.Genome)
@@ -36,7 +50,7 @@ func aboutRelease[T any](id, path, summary string, read func(*metadata.Reader) T
 		if err != nil {
 			return ensembl.Answer{}, err
 		}
-		return ensembl.Answer{Value: read(r)}, nil
+		return ensembl.Answer{Value: read(ctx, c, r)}, nil
 	}, response, func(e *apispec.Endpoint) { e.Examples = example(path) })
 }
 

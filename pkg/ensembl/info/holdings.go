@@ -79,14 +79,17 @@ func listSpecies(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	n, _ := strconv.ParseFloat(c.Query.Get("hide_strain_info"), 64)
 	hide := n > 0
 
+	offered := offeredSpecies(ctx, c.Genome, division)
 	species := c.Genome.Species()
 	list := make([]held, 0, len(species))
 	for _, s := range species {
 		// Annotation files name no division, and their users expect them in the plain list.
 		alwaysListed := s.Core().FromAnnotation() && !c.Query.Has("division")
+		hasOldName := s.Division == "Ensembl" && strings.EqualFold(division, "EnsemblVertebrates") // before release 95
+		isOffered := offered[s.Name] != ""
 
 		switch {
-		case division != "" && !alwaysListed && !strings.EqualFold(division, s.Division):
+		case division != "" && !alwaysListed && !isOffered && !hasOldName && !strings.EqualFold(division, s.Division):
 			continue
 		case collection != "" && (hide || !strings.EqualFold(collection, s.StrainCollection)):
 			continue // as in the Perl server, hidden strain fields never match
@@ -95,6 +98,9 @@ func listSpecies(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 			CommonName: optional.NonZero(s.CommonName), TaxonID: optional.NonZero(s.TaxonID),
 			Assembly: optional.NonZero(s.Assembly), Accession: optional.NonZero(s.Accession),
 			Division: s.Division, Release: s.Release, Aliases: lists.OrEmpty(s.Aliases), Groups: lists.OrEmpty(s.Groups)}
+		if isOffered && !s.Core().FromAnnotation() { // a script finds it by the same names as before its download
+			one.Aliases = lists.OrEmpty(knownspecies.Aliases(s.Name, s.Aliases...))
+		}
 		if !hide {
 			strain, collection := optional.NonZero(s.Strain), optional.NonZero(s.StrainCollection)
 			one.Strain, one.StrainCollection = &strain, &collection
@@ -104,14 +110,20 @@ func listSpecies(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 
 	datakind.WantAllSpecies(ctx, c.Genome)
 	if collection == "" {
-		list = append(list, loadableSpecies(ctx, c.Genome, division, hide)...)
+		list = append(list, unloadedSpecies(c.Genome, offered, hide)...)
 		slices.SortStableFunc(list, func(a, b held) int { return cmp.Compare(a.Name, b.Name) })
 	}
 	return ensembl.Answer{Value: map[string][]held{"species": list}}, nil
 }
 
-// loadableSpecies describes the species that are offered and not loaded, as far as their names tell.
-func loadableSpecies(ctx context.Context, genome *genomedb.Registry, division string, hideStrain bool) (list []held) {
+// offeredSpecies returns the division of each species that is loaded on demand. The division "" selects all.
+func offeredSpecies(ctx context.Context, genome *genomedb.Registry, division string) map[string]string {
+	if !datakind.OffersSpecies(ctx) {
+		return nil
+	}
+	hasDivisions := !apispec.Promise{GRCh37: true}.FitsHuman(genome.Advice("homo_sapiens").Assembly)
+
+	offered := map[string]string{}
 	for _, site := range datakind.Divisions {
 		title := datakind.DivisionTitle(site)
 		if division != "" && !strings.EqualFold(division, title) {
@@ -119,22 +131,33 @@ func loadableSpecies(ctx context.Context, genome *genomedb.Registry, division st
 		}
 
 		names, _ := datakind.Loadable(ctx, site) // the response is marked as incomplete either way
-		for _, name := range names {
-			if _, isLoaded := genome.Resolve(name); isLoaded {
-				continue
-			}
-
-			display := knownspecies.DisplayName(name)
-			one := held{Name: name, DisplayName: &display, Division: title, Release: genome.Release(),
-				Aliases: lists.OrEmpty(knownspecies.CommonNames(name)), Groups: []string{"core"}}
-			if len(one.Aliases) > 0 {
-				one.CommonName = optional.NonZero(strings.ToLower(display))
-			}
-			if !hideStrain {
-				one.Strain, one.StrainCollection = new(*string), new(*string)
-			}
-			list = append(list, one)
+		if len(names) == 0 && site != "" && hasDivisions {
+			names = knownspecies.InDivision(site) // a request can load these too
 		}
+		for _, name := range names {
+			offered[name] = cmp.Or(offered[name], title)
+		}
+	}
+	return offered
+}
+
+// unloadedSpecies describes the offered species that are not loaded, as far as their names tell.
+func unloadedSpecies(genome *genomedb.Registry, offered map[string]string, hideStrain bool) (list []held) {
+	release := genome.Release()
+	for name, division := range offered {
+		if _, isLoaded := genome.Resolve(name); isLoaded {
+			continue
+		}
+
+		display := knownspecies.DisplayName(name, release)
+		common := strings.ReplaceAll(cmp.Or(knownspecies.CommonNames(name)...), "_", " ")
+		one := held{Name: name, DisplayName: &display, CommonName: optional.NonZero(common),
+			TaxonID: optional.NonZero(knownspecies.Taxon(name)), Division: division, Release: release,
+			Aliases: lists.OrEmpty(knownspecies.Aliases(name)), Groups: []string{"core"}}
+		if !hideStrain {
+			one.Strain, one.StrainCollection = new(*string), new(*string)
+		}
+		list = append(list, one)
 	}
 	return list
 }

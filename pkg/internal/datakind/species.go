@@ -41,10 +41,13 @@ func Loadable(ctx context.Context, division string) ([]string, error) {
 	return list(ctx, division)
 }
 
+// OffersSpecies reports whether an origin loads species on demand.
+func OffersSpecies(ctx context.Context) bool { return ctx.Value(listerKey{}) != nil }
+
 // AwaitsSpecies reports whether an origin offers further species or has none. Its loaded species are then nobody's
 // choice, and clients take its answers to be about all of Ensembl's.
 func AwaitsSpecies(ctx context.Context, genome *genomedb.Registry) bool {
-	return ctx.Value(listerKey{}) != nil || !genome.HasSpecies()
+	return OffersSpecies(ctx) || !genome.HasSpecies()
 }
 
 // WantAllSpecies marks the response to a request about all species, if the origin awaits some.
@@ -76,7 +79,7 @@ func FindSpecies(ctx context.Context, name string) Species {
 			return Species{name, division}
 		}
 	}
-	return Species{}
+	return Known(knownspecies.Meant(name))
 }
 
 // Refusal says that the species is not loaded, and how to load it with a kind of database.

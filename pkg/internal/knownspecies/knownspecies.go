@@ -18,24 +18,30 @@ type species struct {
 	division    string
 	assemblies  []string
 	commonNames []string
+	taxon       string
+	display     string
+	martDisplay string // the display name in MartRelease, if it differs
+	aliases     []string
 }
 
 type index struct {
 	species  map[string]species // by production name
 	byName   map[string]string  // production names
+	byAlias  map[string]string  // likewise
 	byPrefix map[string]string  // likewise, by the prefix in upper case
 }
 
 var table = sync.OnceValue(func() index {
-	x := index{map[string]species{}, map[string]string{}, map[string]string{}}
+	x := index{map[string]species{}, map[string]string{}, map[string]string{}, map[string]string{}}
 
 	_, lines, _ := strings.Cut(speciesFile, "\n")
 	for line := range strings.Lines(lines) {
-		var cells [5]string
+		var cells [10]string
 		copy(cells[:], strings.Split(strings.TrimSpace(line), "\t"))
 
 		name := cells[0]
-		s := species{commonNames: strings.Fields(cells[4])}
+		s := species{commonNames: strings.Fields(cells[4]), taxon: cells[5], display: cells[6], martDisplay: cells[7]}
+		s.aliases = strings.FieldsFunc(cells[8], func(r rune) bool { return r == '|' })
 		if cells[1] != "main" {
 			s.division = cells[1]
 		}
@@ -48,6 +54,9 @@ var table = sync.OnceValue(func() index {
 		for _, common := range s.commonNames {
 			x.byName[common] = name
 		}
+		for _, alias := range append(strings.Fields(cells[9]), s.aliases...) {
+			x.byAlias[nameKey(alias)] = name
+		}
 		for prefix := range strings.FieldsSeq(cells[3]) {
 			x.byPrefix[strings.ToUpper(prefix)] = name
 		}
@@ -58,13 +67,22 @@ var table = sync.OnceValue(func() index {
 func find(productionName string) species { return table().species[strings.ToLower(productionName)] }
 
 // Named resolves a production name, a scientific name, or a popular common name such as mouse. It returns "" for others.
-func Named(name string) (productionName string) {
-	return table().byName[strings.ReplaceAll(strings.ToLower(name), " ", "_")]
-}
+func Named(name string) (productionName string) { return table().byName[nameKey(name)] }
+
+// Meant resolves an alias such as hsapiens or 9606. Only the species' own database can tell whether the API accepts it.
+func Meant(alias string) (productionName string) { return table().byAlias[nameKey(alias)] }
+
+func nameKey(name string) string { return strings.ReplaceAll(strings.ToLower(name), " ", "_") }
 
 // CommonNames returns the names of a popular species, such as zebra_finch. The usual one is the first.
 func CommonNames(productionName string) []string {
 	return slices.Clone(find(productionName).commonNames)
+}
+
+// Aliases returns a species' common names, its recorded aliases and further ones, sorted and each once.
+func Aliases(productionName string, further ...string) []string {
+	s := find(productionName)
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.commonNames, s.aliases, further))))
 }
 
 // Division returns plants, metazoa, fungi, protists or bacteria. It returns "" for an unknown species and for one of the
@@ -81,8 +99,22 @@ func InDivision(division string) (names []string) {
 	return names
 }
 
-// DisplayName returns a name for people, such as Zebra finch or Accipiter nisus.
-func DisplayName(productionName string) string {
+// Taxon returns a species' ID in NCBI's taxonomy, or "".
+func Taxon(productionName string) string { return find(productionName).taxon }
+
+// MartRelease is the release of the earlier display names. The others are those of release 115.
+const MartRelease = 111
+
+// DisplayName returns Ensembl's name for people, such as Atlantic salmon. It makes one for a species without a record.
+func DisplayName(productionName string, release int) string {
+	s := find(productionName)
+	switch {
+	case s.martDisplay != "" && release > 0 && release <= MartRelease:
+		return s.martDisplay
+	case s.display != "":
+		return s.display
+	}
+
 	name := append(CommonNames(productionName), productionName)[0]
 	first := min(len(name), 1)
 

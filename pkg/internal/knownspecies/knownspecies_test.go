@@ -10,6 +10,13 @@ func TestLookups(t *testing.T) {
 	}{
 		{"Named", Named, map[string]string{"Mouse": mouse, "Homo sapiens": human, "fruit fly": fly,
 			"vulpes_vulpes": "vulpes_vulpes", "unicorn": "", "": ""}},
+		{"Meant", Meant, map[string]string{"hsapiens": human, "9606": human, "Homo": human, "10090": mouse, "mmus": mouse,
+			"danrer": "danio_rerio", "8030": "salmo_salar", "Atlantic salmon": "salmo_salar",
+			"cfamiliaris": "canis_lupus_familiaris", "9615": "canis_lupus_familiaris", "10029": "", "unicorn": "", "": ""}},
+		{"DisplayName in 111", func(name string) string { return DisplayName(name, 111) },
+			map[string]string{"felis_catus": "Cat", "oryzias_latipes": "Japanese medaka HdrR"}},
+		{"DisplayName in 116", func(name string) string { return DisplayName(name, 116) },
+			map[string]string{"felis_catus": "Domestic cat", "yeti_nivalis": "Yeti nivalis", "": ""}},
 		{"Division", Division, map[string]string{human: "", yeast: "", "Zea_mays": "plants", "unicorn": "",
 			"schizosaccharomyces_pombe": "fungi", "plasmodium_falciparum": "protists"}},
 		{"OfID", OfID, map[string]string{"ENSG00000157764": human, "ensmust00000002487.15": mouse,
