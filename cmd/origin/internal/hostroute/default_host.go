@@ -30,7 +30,8 @@ func hasDefaultHost(agent string) bool {
 
 // divertsDefault reports whether biomaRt's default host stands for www, because it would go past the user's data.
 func (rt *Router) divertsDefault() bool {
-	return rt.givenServerFor(apispec.Promise{}) != nil && rt.givenServerFor(apispec.Promise{Release: defaultRelease}) == nil
+	hasSite := rt.givenServerFor(apispec.Promise{}) != nil
+	return hasSite && rt.givenServerFor(apispec.Promise{Release: defaultRelease}) == nil
 }
 
 // promiseTo returns what a host promises to the client of a request.
