@@ -167,7 +167,7 @@ func (a *addition) findSpecies() (err error) {
 
 // chooseSpecies returns the species of a name, or the only one if name is empty.
 func chooseSpecies(registry *genomedb.Registry, name string) (*genomedb.Species, error) {
-	for _, spelling := range []string{name, organism.ProductionName(databaseName(name))} {
+	for _, spelling := range []string{name, ProductionName(name)} {
 		species, found := registry.Resolve(spelling)
 		if found {
 			return species, nil
@@ -275,3 +275,6 @@ func (a *addition) summary() AddReport {
 	}
 	return r
 }
+
+// ProductionName resolves a common name of a species, as in [Config.Species].
+func ProductionName(name string) string { return organism.ProductionName(databaseName(name)) }

@@ -246,9 +246,9 @@ cmd/origin/internal/replica: aead.dev/minisign github.com/klauspost/compress gol
 cmd/origin/internal/display: cmd/internal/bytesize
 cmd/origin/internal/flagvalue: github.com/spf13
 cmd/origin/internal/source: cmd/internal/duration cmd/origin/internal/flagvalue cmd/origin/internal/memlimit
-	cmd/origin/internal/mirror cmd/origin/internal/replica github.com/spf13 golang.org/x/sync
+	cmd/origin/internal/download cmd/origin/internal/mirror cmd/origin/internal/replica github.com/spf13 golang.org/x/sync
 cmd/origin/internal/serve: cmd/internal/duration cmd/origin/internal/memlimit cmd/origin/internal/source
-	cmd/internal/flaggroup github.com/spf13 golang.org/x/sync
+	cmd/origin/internal/download cmd/internal/flaggroup github.com/spf13 golang.org/x/sync
 cmd/origin/internal/hostroute: github.com/klauspost/compress
 cmd/origin/internal/proxy: golang.org/x/net/proxy
 cmd/origin/internal/runcmd: cmd/internal/flaggroup cmd/origin/internal/hostroute cmd/origin/internal/proxy
@@ -259,7 +259,7 @@ cmd/origin/internal/annotate: cmd/internal/flaggroup
 	cmd/origin/internal/bgzf cmd/origin/internal/display cmd/origin/internal/flagvalue
 	cmd/origin/internal/memlimit cmd/origin/internal/source cmd/origin/internal/vepflags github.com/spf13
 cmd/origin/internal/loadcmd: cmd/origin/internal/display cmd/origin/internal/flagvalue cmd/origin/internal/memlimit
-	cmd/origin/internal/organisms cmd/internal/flaggroup github.com/spf13
+	cmd/origin/internal/download cmd/origin/internal/organisms cmd/internal/flaggroup github.com/spf13
 cmd/origin/internal/data: cmd/origin/internal/display cmd/origin/internal/flagvalue cmd/origin/internal/loadcmd
 	cmd/origin/internal/download cmd/origin/internal/replica github.com/spf13
 cmd/origin/internal/prefetchcmd: cmd/origin/internal/display cmd/origin/internal/mirror cmd/origin/internal/prefetch

@@ -12,6 +12,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -21,6 +22,7 @@ import (
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/genomedb/load/site"
 	"mirrornet/pkg/redact"
 )
 
@@ -178,6 +180,17 @@ func (r *Run) add(f *Folder, p apispec.Promise, kind string, owners []string) er
 
 	return r.load(f, edition, order{From: edition.address(r.From).String(), Release: edition.Release, Dir: f.Dir,
 		Kind: kind, Owners: lacking, Limit: r.Limit - r.downloaded.Load()})
+}
+
+// SiteOf returns the URL of the release on the one of Ensembl's sites that has a species, or else that of the edition.
+func SiteOf(ctx context.Context, species string, e Edition, stderr io.Writer) (string, error) {
+	from, _ := url.Parse(DefaultSite)
+	cache, _ := CacheDir() // it only keeps the lists of species
+	r := New(Config{From: from, Cache: cmp.Or(cache, os.DevNull), Transport: site.NewTransport(nil), Stderr: stderr})
+	defer context.AfterFunc(ctx, r.stop)()
+
+	e, _, err := r.editionWith(species, e)
+	return e.address(from).String(), err
 }
 
 // Finish waits for the loads that the command has left behind. It stops them when ctx ends.

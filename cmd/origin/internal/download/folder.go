@@ -50,6 +50,12 @@ func EditionOf(p apispec.Promise) (Edition, bool) {
 	return e, e.Release <= LastRelease()
 }
 
+// WithGRCh37 returns the release's edition with that assembly if it is wanted, and else e.
+func (e Edition) WithGRCh37(isWanted bool) Edition {
+	e.GRCh37 = e.GRCh37 || (isWanted && e.HumanAssembly() != "GRCh37")
+	return e
+}
+
 // Name returns the name of the edition's folder in the cache. A division has its own, because the sites publish
 // different homologies of one species under one name.
 // Examples are 105, grch37 and 116-plants.
@@ -93,6 +99,12 @@ type Folder struct {
 	InCache bool
 	// Refresh returns when requests get all that the folder holds.
 	Refresh func(context.Context) error
+}
+
+// IsNew reports whether a path is absent, or a data folder without databases.
+func IsNew(path string) bool {
+	hasData, err := (&Folder{Dir: path}).HasData()
+	return err == nil && !hasData
 }
 
 // HasData reports whether a folder of the cache holds a database. It fails for a genome of another edition.

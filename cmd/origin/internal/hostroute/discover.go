@@ -245,9 +245,10 @@ func (c client) identify(ctx context.Context, base *url.URL) (identification, er
 	}
 
 	// A mirror that is offline may lack these responses, but it always stores the list of species.
+	// Local data without human answers too, and the upstream's first answer has a new label.
 	if isOutage(human.status) {
-		if assembly := c.listedHuman(ctx, base); assembly != "" {
-			found.human = assembly
+		found.human = c.listedHuman(ctx, base)
+		if found.human != "" || data.header.Get("Ensembl-Source") == "local" {
 			return found, nil
 		}
 	}

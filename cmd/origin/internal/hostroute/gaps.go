@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/advice"
+	"mirrornet/pkg/apispec"
 )
 
 // These limits bound the summary, and the memory for it.
@@ -26,6 +27,7 @@ type gaps struct {
 	hasMoreNotes  bool
 	species       []string // that answers have lacked
 	downloadHelps bool
+	needsHost     bool // a further flag would go to the user's own source, and not to this cache
 
 	// A client checks a name against these lists by itself, so what it misses there is never refused.
 	listedSpecies bool
@@ -78,6 +80,7 @@ func (rt *Router) count(ex *exchange, a *answer) {
 
 	rt.tally.add(name, result, detail)
 	rt.tally.withGaps(s, func(g *gaps) {
+		g.needsHost = s.cache != nil && len(rt.servers) > 0 && rt.servers[0].isOwn()
 		if v.refusal != nil {
 			g.addRefusal(v.refusal, ex.upstream())
 		} else if v.isError {
@@ -85,6 +88,9 @@ func (rt *Router) count(ex *exchange, a *answer) {
 		}
 		g.addMissing(v, ex.upstream())
 		g.followLists(ex, v)
+
+		isDownloadable := len(v.needs()) > 0 || (v.refusal != nil && v.refusal.Missing[0].IsDownloadable())
+		g.downloadHelps = g.downloadHelps || (isDownloadable && rt.couldDownload(ex.promise))
 	})
 
 	watchLines(a, func(message string) {
@@ -94,6 +100,11 @@ func (rt *Router) count(ex *exchange, a *answer) {
 		}
 		rt.tally.withGaps(s, func(g *gaps) { g.add(advice.ForUser(message, s.dataFolder()), "") })
 	})
+}
+
+// couldDownload reports whether --download would serve a promise. Beside --upstream, the REST API downloads nothing.
+func (rt *Router) couldDownload(p apispec.Promise) bool {
+	return !p.REST || !slices.ContainsFunc(rt.servers, func(s *server) bool { return s.isOwn() && s.mirrored })
 }
 
 // withEndpoint adds to an error of the REST API which request it is about.
@@ -120,10 +131,13 @@ func (ex *exchange) upstream() string {
 	return "https://" + hostname(ex.request.URL.Host)
 }
 
+// isOwn reports whether the server is the user's --db, --dsn or --upstream.
+func (s *server) isOwn() bool { return strings.HasPrefix(s.name, "--") }
+
 // dataFolder returns the path of the server's data, or "" if that is not the user's own.
 func (s *server) dataFolder() string {
 	folder, isDB := strings.CutPrefix(s.name, "--db ")
-	if !isDB && (strings.HasPrefix(s.name, "--") || strings.Contains(s.name, "://")) {
+	if !isDB && (s.isOwn() || strings.Contains(s.name, "://")) {
 		return ""
 	}
 	return folder
@@ -131,13 +145,14 @@ func (s *server) dataFolder() string {
 
 func (g *gaps) addRefusal(r *advice.Refusal, upstream string) {
 	cause := strings.Replace(r.Cause, "This server", g.server.name, 1)
-	g.add(cause, advice.ForUser(r.RemedyWith(upstream), g.server.dataFolder()))
-	g.downloadHelps = g.downloadHelps || r.Missing[0].IsDownloadable()
+	remedy := advice.ForUser(r.RemedyWith(upstream), g.server.dataFolder())
+	if strings.HasPrefix(g.server.name, "--dsn ") { // its advice names flags, and never a folder
+		remedy = advice.ForAnnotate(remedy, "")
+	}
+	g.add(cause, remedy)
 }
 
 func (g *gaps) addMissing(v verdict, upstream string) {
-	g.downloadHelps = g.downloadHelps || len(v.needs()) > 0
-
 	var kinds []string
 	for _, label := range v.missing {
 		species, isSpecies := strings.CutPrefix(label, speciesLabel)
@@ -243,6 +258,9 @@ func (g *gaps) write(w io.Writer, isDownloading bool) {
 		}
 		if n.remedy != "" {
 			fmt.Fprintf(w, "  %s\n", printable(n.remedy))
+		}
+		if g.needsHost && strings.Contains(strings.ToLower(n.remedy), "add --") {
+			fmt.Fprintln(w, "  That flag is for the cache, so write it last, after --host cache.")
 		}
 	}
 	if g.hasMoreNotes {

@@ -139,10 +139,10 @@ func (id identity) String() string {
 }
 
 // label is what a response says of its data. It does not tell the assembly, but another assembly has another label.
-type label struct{ release, fingerprint string }
+type label struct{ release, fingerprint, source string }
 
 func labelOf(h http.Header) label {
-	return label{h.Get(apispec.ReleaseField), h.Get(apispec.FingerprintField)}
+	return label{h.Get(apispec.ReleaseField), h.Get(apispec.FingerprintField), h.Get("Ensembl-Source")}
 }
 
 // contradicts reports whether two labels give the same part of the data different contents.
@@ -162,7 +162,7 @@ func (rt *Router) check(ctx context.Context, s *server, from *region, p apispec.
 	switch {
 	case h.Get(apispec.DataField) == apispec.SampleData:
 		return errors.New("answered from the sample genome, which no name of Ensembl gets")
-	case l == label{}: // pages and some errors come from no data
+	case l.release == "" && l.fingerprint == "": // pages and some errors come from no data
 		return nil
 	case l.release != "" && !hasRelease(p, l.release) && !hasUpstreamsLabel:
 		return fmt.Errorf("answered from release %.20s, but the name promises release %d", printable(l.release), p.Release)

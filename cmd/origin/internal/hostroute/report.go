@@ -291,7 +291,7 @@ func (rt *Router) WriteSummary(w io.Writer, withDownload string) {
 func (rt *Router) lacksSource(k tallyKey) bool {
 	promise, isKnown := apispec.PromiseOf(k.name)
 	wasAnswered := k.result < failed
-	return isKnown && !wasAnswered && rt.serverFor(promise) == nil
+	return isKnown && !wasAnswered && rt.serverFor(promise) == nil && rt.couldDownload(promise)
 }
 
 func (o outcome) describe(n int, names, detail string) string {

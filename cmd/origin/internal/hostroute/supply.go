@@ -43,6 +43,9 @@ type Downloads struct {
 // Allow turns downloads on. It must precede the first request.
 func (rt *Router) Allow(d Downloads) { rt.downloads = d }
 
+// IgnoreMarts leaves only the names of the REST API to one of [Config.Servers]. It must precede the first request.
+func (rt *Router) IgnoreMarts(index int) { rt.servers[index].marts = nil }
+
 func (d Downloads) cover(p apispec.Promise) bool { return d.CacheFor != nil && !(d.OnlyMart && p.REST) }
 
 // cacheFor returns the server of a promise's cache, or nil.
@@ -109,7 +112,8 @@ func (rt *Router) askAndSupply(ex *exchange, supply Supply) (*answer, error) {
 			return nil, err
 		}
 
-		needs := slices.DeleteFunc(ex.judge(a).needs(), func(n advice.Need) bool { return tried[fmt.Sprint(n)] })
+		v := ex.judge(a)
+		needs := slices.DeleteFunc(v.needs(), func(n advice.Need) bool { return tried[fmt.Sprint(n)] })
 		if len(needs) == 0 {
 			return a, nil
 		}
@@ -118,7 +122,10 @@ func (rt *Router) askAndSupply(ex *exchange, supply Supply) (*answer, error) {
 		if ex.isTestQuery() {
 			return nil, errTestQuery
 		}
-		if err := supply(ctx, ex.promise, needs); err != nil {
+
+		// A batch of /vep warns of the RefSeq names that it cannot find, and answers the others.
+		isOptional := !v.isError && len(needs) == 1 && needs[0].Kinds[0] == "otherfeatures"
+		if err := supply(ctx, ex.promise, needs); err != nil && (!isOptional || ctx.Err() != nil) {
 			return nil, loadError{err}
 		}
 		if ex.upload.rest != nil {

@@ -1,12 +1,14 @@
 package loadcmd
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -14,7 +16,9 @@ import (
 
 	"mirrornet/cmd/internal/flaggroup"
 	"mirrornet/cmd/origin/internal/display"
+	"mirrornet/cmd/origin/internal/download"
 	"mirrornet/cmd/origin/internal/memlimit"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/load/dump"
@@ -36,13 +40,12 @@ Collection databases of bacteria, fungi and protists cannot be loaded; with
 GO terms, and the orthologues in the release's TSV files of each --species.
 --skip-tracks then leaves out large tables that BioMart never reads.
 
-Begin with a small species and the kind core. Without --kinds, all databases of
-a species are loaded. --dry-run prints the size of any load.`
+--species without --from adds the kind core from Ensembl, in the folder's release.
+--from without --kinds loads all kinds. --dry-run prints the size of any load.`
 
 // addDumpExamples appends to the examples of origin load.
 func addDumpExamples(c *cobra.Command) {
-	c.Example += `  origin load --from https://ftp.ensembl.org/pub/ --release 116 --species yeast \
-    --kinds core --db data/
+	c.Example += `  origin load --species yeast --db data/
   origin load --from dumps/ --db data/
   # For BioMart. The protein homologies are downloads of about 110 MB for each species.
   origin load --from https://ftp.ensembl.org/pub/release-116/ --species human,mouse \
@@ -62,6 +65,50 @@ func addDumpFlags(c *cobra.Command, cfg *load.Config) {
 		"leave repeats, alignments and predicted transcripts out of a data folder; BioMart needs none of them")
 	c.Flags().BoolVar(&cfg.SkipTranscriptVariation, "skip-transcript-variation", false,
 		"leave the stored consequences of variants out of a data folder; two endpoints need them, and /vep does not")
+}
+
+// byNameFlags are the flags of a load that names no source.
+var byNameFlags = strings.Fields("species kinds release db output dry-run skip-disk-check connections skip-tracks " +
+	"skip-transcript-variation allow-missing-tables " + staleFlag)
+
+// loadByName adds Ensembl's dumps of the release and assembly that the data has. It replaces no genome.
+func loadByName(c *cobra.Command, cfg load.Config, disk diskFlags, output string) (err error) {
+	loaded := genomedb.Empty(0, "")
+	if !download.IsNew(cfg.DB) {
+		if loaded, err = genomedb.Open(c.Context(), genomedb.Config{SQLite: cfg.DB}); err != nil {
+			return fmt.Errorf("the release of %s is unknown, so name the dumps with --from: %w", cfg.DB, err)
+		}
+		defer loaded.Close()
+	}
+
+	species := load.ProductionName(cfg.Species[0])
+	data := loaded.Advice(species)
+	cfg.Release = cmp.Or(cfg.Release, data.Release, download.LastRelease())
+	edition := download.Edition{Release: cfg.Release, Division: data.Division}.WithGRCh37(data.Assembly == "GRCh37")
+	if cfg.From, err = download.SiteOf(c.Context(), species, edition, c.ErrOrStderr()); err != nil {
+		return err
+	}
+
+	if len(cfg.Kinds) == 0 {
+		cfg.Kinds = []string{"core"}
+	}
+	fmt.Fprintf(c.ErrOrStderr(), "The load takes --from %s --release %d --kinds %s\n", cfg.From, cfg.Release,
+		strings.Join(cfg.Kinds, ","))
+
+	cfg.CheckDatabases = func(dumps []genomedb.Entry) error {
+		for _, d := range dumps {
+			_, wasLoaded := loaded.Resolve(d.Owner)
+			lacking, err := load.Lacking(c.Context(), cfg.DB, "core", []string{d.Owner}) // fails for a single file
+			isLoaded := wasLoaded || (err == nil && len(lacking) == 0)
+
+			if isLoaded && d.Kind == "core" {
+				return fmt.Errorf("%s is already loaded; name other --kinds than core, or replace the genome with "+
+					"--from %s --kinds %s", d.Owner, cfg.From, strings.Join(cfg.Kinds, ","))
+			}
+		}
+		return nil
+	}
+	return loadDumps(c, cfg, disk, output)
 }
 
 func loadDumps(c *cobra.Command, cfg load.Config, disk diskFlags, output string) error {

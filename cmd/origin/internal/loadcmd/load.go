@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirrornet/cmd/internal/flaggroup"
+	"mirrornet/cmd/origin/internal/download"
 	"mirrornet/cmd/origin/internal/flagvalue"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/genomedb/load"
@@ -32,7 +33,7 @@ func Command() *cobra.Command {
 	var output string
 
 	c := &cobra.Command{
-		Use:   "load (--annotation FILE --fasta FILE | --genome NAME | --from DIR|URL) --db DIR/",
+		Use:   "load (--species NAME | --annotation FILE --fasta FILE | --genome NAME | --from DIR|URL) --db DIR/",
 		Short: "Load a genome's annotation, or Ensembl database dumps, into a data folder",
 		Args:  cli.NoArgs,
 		Long: `--annotation loads one species from a GFF3 or GTF file and its FASTA file, each
@@ -84,10 +85,15 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 
 	c.PostRun = func(c *cobra.Command, _ []string) { NoteUnpublished(c.ErrOrStderr(), cfg.DB) }
 	c.RunE = func(c *cobra.Command, _ []string) error {
+		isByName := len(cfg.Species) > 0 && flagOutside(c, byNameFlags) == ""
+		if isByName {
+			cfg.From = download.DefaultSite
+		}
+
 		hasInput := cfg.From != "" || genome.given() || genome.adds()
 		if cfg.DB == "" || !hasInput {
-			return cli.Usagef("load requires --from DIR|URL and --db DIR/, " +
-				"or --annotation FILE and --db DIR/, or --genome NAME and --db DIR/; " +
+			return cli.Usagef("load requires --db DIR/ and one of --species NAME, --from DIR|URL, " +
+				"--annotation FILE or --genome NAME; --replace needs one of the last three; " +
 				"--variants, --xrefs, --chain or --homologies and --db DIR/ add to a loaded species")
 		}
 		if err := checkLoad(cfg, output); err != nil {
@@ -97,6 +103,9 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 			return err
 		}
 
+		if isByName {
+			return loadByName(c, cfg, disk, output)
+		}
 		if genome.given() {
 			return genome.load(c, cfg, disk, output)
 		}

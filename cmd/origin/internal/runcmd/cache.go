@@ -4,7 +4,6 @@ import (
 	"context"
 	"net"
 	"net/http"
-	"path/filepath"
 	"sync"
 	"sync/atomic"
 
@@ -21,7 +20,7 @@ type caches struct {
 	ctx       context.Context
 	downloads *download.Run
 	data      *serve.LocalData
-	newFolder string // takes the place of the last release's folder, if it is set
+	flags     downloadFlags
 
 	mu      sync.Mutex
 	known   map[download.Edition]*hostroute.Cache
@@ -44,12 +43,8 @@ func (c *caches) cacheFor(p apispec.Promise) *hostroute.Cache {
 }
 
 func (c *caches) serve(e download.Edition) *hostroute.Cache {
-	f := &cachedFolder{data: c.data, loadable: loadable(c.downloads, e, nil)}
-	f.Folder = download.Folder{Edition: e, Dir: filepath.Join(c.downloads.Cache, e.Name()) + "/", InCache: true,
-		Refresh: f.refresh}
-	if c.newFolder != "" && e == (download.Edition{Release: download.LastRelease()}) {
-		f.Dir, f.InCache = c.newFolder, false
-	}
+	f := &cachedFolder{Folder: c.flags.cacheFolder(e), run: c}
+	f.Refresh = f.refresh
 
 	dial, stop := proxy.ServeInMemory(f)
 	c.closers = append(c.closers, stop)
@@ -72,9 +67,8 @@ func (c *caches) close() {
 // A cachedFolder answers from a folder that may not exist yet.
 type cachedFolder struct {
 	download.Folder
-	data     *serve.LocalData
-	loadable source.Loadable
-	handler  atomic.Pointer[http.Handler]
+	run     *caches
+	handler atomic.Pointer[http.Handler]
 
 	mu     sync.Mutex
 	source *source.Source // nil until the folder has data
@@ -88,21 +82,22 @@ func (f *cachedFolder) refresh(ctx context.Context) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
+	offered := loadable(f.run.downloads, f.Edition, nil)
 	hasData, err := f.HasData()
 	switch {
 	case err != nil:
 		return err
-	case f.source != nil:
+	case f.source != nil && !f.run.flags.hasVEPCache: // which is matched only with the species at hand
 		return f.source.Refresh(ctx)
 
 	case hasData:
-		if f.source, err = f.data.OpenFolder(f.Dir, f.loadable); err != nil {
+		if f.source, err = f.run.data.OpenFolder(f.Dir, offered); err != nil {
 			return err
 		}
 		f.handler.Store(new(http.Handler(f.source.Handler)))
 
 	case f.handler.Load() == nil:
-		empty, err := source.Empty(f.data.Config(f.loadable), f.Release, f.HumanAssembly())
+		empty, err := source.Empty(f.run.data.Config(offered), f.Release, f.HumanAssembly())
 		f.handler.Store(new(http.Handler(empty)))
 		return err
 	}

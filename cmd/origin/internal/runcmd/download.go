@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -38,6 +39,7 @@ type downloadFlags struct {
 	limit, from string
 	config      download.Config // set by check
 	newFolder   string          // --db, if it has no data yet
+	hasVEPCache bool
 }
 
 func (d *downloadFlags) add(f *pflag.FlagSet) flaggroup.Group {
@@ -77,7 +79,16 @@ func (d *downloadFlags) check(f *pflag.FlagSet) error {
 	}
 
 	d.config = download.Config{From: from, Cache: cache, Limit: limit}
+	d.hasVEPCache = f.Changed("vep-cache")
 	return nil
+}
+
+// cacheFolder returns the folder of an edition. A new --db takes the place of the last release's.
+func (d *downloadFlags) cacheFolder(e download.Edition) download.Folder {
+	if d.newFolder != "" && e == (download.Edition{Release: download.LastRelease()}) {
+		return download.Folder{Edition: e, Dir: d.newFolder}
+	}
+	return download.Folder{Edition: e, Dir: filepath.Join(d.config.Cache, e.Name()) + "/", InCache: true}
 }
 
 // LoaderCommand returns the command that --download starts for each load.
@@ -119,7 +130,7 @@ func (s *session) allowDownloads(ctx context.Context, flags downloadFlags, outsi
 	cfg.Transport, cfg.Stderr = siteTransport(outside), s.stderr
 	s.downloads = download.New(cfg)
 
-	cached := &caches{ctx: ctx, downloads: s.downloads, data: s.data, newFolder: flags.newFolder,
+	cached := &caches{ctx: ctx, downloads: s.downloads, data: s.data, flags: flags,
 		known: map[download.Edition]*hostroute.Cache{}}
 	s.closers = append(s.closers, cached.close)
 	routes := hostroute.Downloads{CacheFor: cached.cacheFor, Supplies: map[string]hostroute.Supply{}}
@@ -131,7 +142,8 @@ func (s *session) allowDownloads(ctx context.Context, flags downloadFlags, outsi
 
 	for i, own := range s.data.Sources {
 		routes.OnlyMart = routes.OnlyMart || own.Config.Upstream != nil || own.Config.Fallback != nil
-		if own.Config.Genome == nil {
+		if own.OnlyREST {
+			s.router.IgnoreMarts(i)
 			continue
 		}
 
@@ -181,11 +193,7 @@ func folderOf(own *source.Source) (f *download.Folder, divisions []string, err e
 	for _, species := range genome.SearchOrder() {
 		data := genome.Advice(species.Name)
 		divisions = append(divisions, data.Division)
-
-		isGRCh37 := apispec.Promise{GRCh37: true}.FitsHuman(data.Assembly)
-		if isGRCh37 && f.HumanAssembly() != "GRCh37" {
-			f.GRCh37 = true
-		}
+		f.Edition = f.WithGRCh37(apispec.Promise{GRCh37: true}.FitsHuman(data.Assembly))
 	}
 	return f, divisions, nil
 }

@@ -69,7 +69,7 @@ The plan and a summary go to standard error. The exit code is the program's own,
 			return err
 		}
 		if cfg.download.on {
-			cfg.download.newFolder = cfg.data.AllowDownloads()
+			cfg.download.newFolder = cfg.data.AllowDownloads(cfg.download.cacheFolder)
 		}
 
 		servers, err := cfg.check(args)

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"mirrornet/cmd/internal/flaggroup"
+	"mirrornet/cmd/origin/internal/download"
 	"mirrornet/cmd/origin/internal/source"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/observe"
@@ -53,22 +54,14 @@ func (l *Local) Add(f *pflag.FlagSet) (groups []flaggroup.Group) {
 func (l *Local) Given() bool { return l.cfg.sources.Given() }
 
 // AllowDownloads prepares for data that arrives later. If --db has no data yet, it leaves that folder to the caller.
-func (l *Local) AllowDownloads() (newFolder string) {
-	l.cfg.sources.Grows = true
+func (l *Local) AllowDownloads(cacheFolder func(download.Edition) download.Folder) (newFolder string) {
+	l.cfg.sources.CacheFolder = cacheFolder
 	return l.cfg.sources.TakeNewFolder()
 }
 
 func (l *Local) Check() error {
-	if sources := &l.cfg.sources; sources.Grows {
-		if !sources.Given() && !sources.IsEmpty() {
-			return cli.Usagef("flags of a source, such as --release or --scores, have no effect on the cache, where " +
-				"the hostname selects the data; add --db, --dsn or --upstream, or remove them")
-		}
-		return l.cfg.checkData()
-	}
-
 	for _, flag := range l.flags {
-		if flag.Changed && !l.Given() {
+		if flag.Changed && !l.Given() && l.cfg.sources.CacheFolder == nil {
 			return cli.Usagef("--%[1]s has no effect on a server; add --db, --dsn or --upstream, or remove --%[1]s",
 				flag.Name)
 		}
@@ -99,9 +92,6 @@ func (l *Local) Open(ctx context.Context, logger *slog.Logger) (_ *LocalData, er
 	governor, stopGovernor := l.cfg.memory.Govern()
 	d := &LocalData{cfg: &l.cfg, common: l.cfg.common(governor, logger), stopGovernor: stopGovernor}
 	d.ctx, d.stopFollowing = context.WithCancel(ctx)
-	if !l.Given() {
-		return d, nil
-	}
 
 	d.Sources, err = l.cfg.sources.Open(d.ctx, d.common, l.cfg.memory.Bytes())
 	d.open = slices.Clone(d.Sources)
@@ -117,8 +107,8 @@ func (l *Local) Open(ctx context.Context, logger *slog.Logger) (_ *LocalData, er
 }
 
 func (d *LocalData) follow(s *source.Source) {
-	var tasks errgroup.Group
-	s.Follow(d.ctx, &tasks)
+	tasks, ctx := errgroup.WithContext(d.ctx)
+	s.Follow(ctx, tasks)
 
 	d.following.Go(func() {
 		if err := tasks.Wait(); err != nil && d.ctx.Err() == nil {

@@ -74,51 +74,40 @@ func (v *VEPFlags) Open(genome *genomedb.Registry, logger *slog.Logger) (*cached
 	return f, nil
 }
 
-// openScores opens the score tables of several settings files.
-func openScores(files []string, genome *genomedb.Registry) (all []*scores.Source, err error) {
-	for _, file := range files {
-		sources, err := openScoreFile(file, genome)
-		if err != nil {
-			scores.Close(all)
-			return nil, err
-		}
-		all = append(all, sources...)
-	}
-	return all, nil
-}
-
-// openScoreFile opens the tables that the --scores file lists. Each table must match a served species and assembly.
-func openScoreFile(file string, genome *genomedb.Registry) ([]*scores.Source, error) {
-	sources, err := scores.Open(file)
+// openScoreFile opens the tables that a --scores file lists. Outside the cache, each must match a served species and
+// assembly.
+func (s *Source) openScoreFile(file string, onCache bool) error {
+	tables, err := scores.Open(file)
 	if err != nil {
-		return nil, cli.Configf("--scores: %w", err)
+		return cli.Configf("--scores: %w", err)
 	}
+	s.Scores = append(s.Scores, tables...)
+	s.closers = append(s.closers, func() { scores.Close(tables) })
 
-	for _, s := range sources {
+	for _, table := range tables {
 		var served []string
-		fits := slices.ContainsFunc(genome.Species(), func(of *genomedb.Species) bool {
+		fits := onCache || slices.ContainsFunc(s.Config.Genome.Species(), func(of *genomedb.Species) bool {
 			core, ok := of.Database("core")
 			if !ok {
 				return false
 			}
 			assembly := core.MetaFirst("assembly.default")
 			served = append(served, fmt.Sprintf("%s %s", of.Name, assembly))
-			return s.Fits(of.Name, assembly)
+			return table.Fits(of.Name, assembly)
 		})
 
 		if !fits {
-			scores.Close(sources)
-			return nil, cli.Configf("--scores: %s: %s is for %s %s, and the genome served has %q: "+
-				"use a table for one of these assemblies", file, s.Name, s.Species, s.Assembly, served)
+			return cli.Configf("--scores: %s: %s is for %s %s, and the genome served has %q: "+
+				"use a table for one of these assemblies", file, table.Name, table.Species, table.Assembly, served)
 		}
 	}
-	return sources, nil
+	return nil
 }
 
 // openVariantFiles opens the collections of --variant-files. Each must match a served species and assembly. Without the
 // flag, the sample genome gets its own variant files.
-func (g *genome) openVariantFiles(ctx context.Context, settingsFiles []string) (vcf.Collections, error) {
-	if len(settingsFiles) == 0 && g.tempDir != "" {
+func (g *genome) openVariantFiles(ctx context.Context, cfg Flags) (vcf.Collections, error) {
+	if len(cfg.variantFiles) == 0 && g.tempDir != "" {
 		file, err := sample.WriteVariantFiles(ctx, g.Current(), g.tempDir)
 		if err != nil {
 			return nil, err
@@ -126,13 +115,13 @@ func (g *genome) openVariantFiles(ctx context.Context, settingsFiles []string) (
 		return vcf.Open(file)
 	}
 
-	collections, err := vcf.Open(settingsFiles...)
+	collections, err := vcf.Open(cfg.variantFiles...)
 	if err != nil {
 		return nil, cli.Configf("--variant-files: %w", err)
 	}
 
 	for _, c := range collections {
-		if slices.ContainsFunc(g.Current().Species(), c.Fits) {
+		if cfg.onCache || slices.ContainsFunc(g.Current().Species(), c.Fits) {
 			continue
 		}
 

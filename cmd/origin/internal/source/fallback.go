@@ -2,14 +2,18 @@ package source
 
 import (
 	"context"
+	"net/http"
+	"net/http/httptest"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
-	"golang.org/x/sync/errgroup"
 
+	"mirrornet/cmd/origin/internal/download"
 	"mirrornet/cmd/origin/internal/mirror"
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/genomedb"
@@ -48,9 +52,43 @@ func (n noForwardFlag) check(hasUpstream bool) error {
 	return nil
 }
 
+// openCache opens the cache's folder for the upstream server's release and assembly. In an outage, the server's name
+// tells them, and an empty genome lets a run start without that folder.
+func (s *Source) openCache(ctx context.Context, cfg Flags, m *mirror.Mirror) error {
+	asking, cancel := context.WithTimeout(ctx, compareTimeout)
+	defer cancel()
+	species := httptest.NewRecorder()
+	m.ServeHTTP(species, httptest.NewRequestWithContext(asking, "GET", "/info/species?content-type="+apispec.JSON, nil))
+
+	promise, _ := apispec.PromiseOf(m.Host())
+	isDown := species.Code != http.StatusOK || asking.Err() != nil
+	if name := m.Release().Name; name != "" {
+		promise.Release, _ = strconv.Atoi(name) // 0 if it has no number
+	}
+
+	edition, isPublished := download.EditionOf(promise)
+	if !isPublished || m.Release().Data == apispec.SampleData || (promise.Release == 0 && !isDown) {
+		return nil
+	}
+
+	f := s.cacheFolder(edition.WithGRCh37(strings.Contains(species.Body.String(), `"assembly":"GRCh37`)))
+	if hasData, _ := f.HasData(); hasData { // the server answers in place of a faulty folder
+		s.Name, cfg.DB = f.Dir, f.Dir
+		return s.OpenData(ctx, cfg)
+	}
+
+	if len(slices.Concat(cfg.Scores, cfg.variantFiles, cfg.referenceSets)) > 0 || cfg.VEP.Folder != "" {
+		s.Config.Logger.Warn("your files are not used, because the cache has no genome; run once without --upstream")
+	}
+	if isDown && !cfg.Upstream.Offline {
+		s.Config.Genome = genomedb.Empty(f.Release, f.HumanAssembly())
+	}
+	return nil
+}
+
 // openFallback puts the upstream server behind the local data, which is open.
 func (s *Source) openFallback(ctx context.Context, m *mirror.Mirror) error {
-	s.Config.Fallback = m.Handler()
+	s.Config.Fallback = m
 	h, err := origin.New(s.Config)
 	if err != nil {
 		return err
@@ -66,20 +104,16 @@ func (s *Source) openFallback(ctx context.Context, m *mirror.Mirror) error {
 	}
 
 	compareWithUpstream(ctx, m, h, s.Config.Genome)
-
-	s.genome.Switch = func(ctx context.Context, next *genomedb.Registry) (<-chan struct{}, error) {
-		compareWithUpstream(ctx, m, h, next)
-		return h.Switch(ctx, next)
-	}
-
-	s.follow = func(ctx context.Context, _ *origin.Handler) error {
-		g, ctx := errgroup.WithContext(ctx)
-		g.Go(func() error { return m.Follow(ctx) })
-		g.Go(func() error { return h.FollowFallback(ctx) })
-		g.Go(func() error { return s.genome.Run(ctx) })
-		return g.Wait()
-	}
+	s.tasks = append(s.tasks, m.Follow, h.FollowFallback)
 	return nil
+}
+
+// switchTo serves a new state of the local data.
+func (s *Source) switchTo(ctx context.Context, next *genomedb.Registry) (<-chan struct{}, error) {
+	if m, hasUpstream := s.Config.Fallback.(*mirror.Mirror); hasUpstream {
+		compareWithUpstream(ctx, m, s.Handler, next)
+	}
+	return s.Handler.Switch(ctx, next)
 }
 
 // compareWithUpstream tells the handler what the upstream server has of a genome's species. The handler logs those that

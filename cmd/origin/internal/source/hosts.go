@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"mirrornet/cmd/origin/internal/download"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/origin"
 )
@@ -19,8 +20,8 @@ import (
 // All sources share the origin's memory and rate limits. Each has its own /-/healthz, but /readyz checks only the
 // first.
 type List struct {
-	// Grows lets the sources use [Source.SetLoadable].
-	Grows bool
+	// CacheFolder is set under --download. The cache then takes the place of a missing --db.
+	CacheFolder func(download.Edition) download.Folder
 	// OnFirstPull may be nil.
 	OnFirstPull FirstPullFunc
 
@@ -71,14 +72,14 @@ func (l *List) all() []Flags { return append(slices.Clone(l.complete), l.current
 // Given reports whether the flags name any data.
 func (l *List) Given() bool { return slices.ContainsFunc(l.all(), Flags.given) }
 
-// IsEmpty reports whether no flag of a source is set.
-func (l *List) IsEmpty() bool {
-	return len(l.complete) == 0 && reflect.DeepEqual(l.current, l.defaults)
-}
-
 func (l *List) Check() error {
-	for _, s := range l.all() {
+	for i, s := range l.all() {
+		s.onCache = l.CacheFolder != nil && !s.HasLocal()
+
 		switch {
+		case s.onCache && !s.given() && s.Upstream.Release != 0:
+			return cli.Usagef("--release has no effect on the cache, where the hostname selects the data; remove it")
+		case s.onCache && i == len(l.complete): // its files are for all folders of the cache
 		case !s.given() && len(s.hosts) > 0:
 			return cli.Usagef("--host %s has no source; write --db, --dsn or --upstream after it", s.hosts[0])
 		case !s.given() && len(l.complete) > 0:
@@ -105,8 +106,22 @@ func (l *List) Open(ctx context.Context, common origin.Config, memory int64) ([]
 	var opened []*Source
 	byHost := map[string]*origin.Handler{}
 	for i, flags := range slices.Backward(l.all()) {
+		flags.onCache = l.CacheFolder != nil && !flags.HasLocal()
+		if flags.onCache { // its folders are opened late, and a faulty file must not cost a download
+			var trial Source
+			defer trial.Close()
+
+			if err := trial.openFiles(ctx, flags, new(genome)); err != nil {
+				return opened, err
+			}
+			if !flags.given() {
+				continue
+			}
+		}
+
 		flags.Upstream.memory = memory / 4 / max(mirrors, 1)
-		s := &Source{Name: flags.name(), Config: common, memory: memory, onFirstPull: l.OnFirstPull}
+		s := &Source{Name: flags.name(), Config: common, memory: memory, onFirstPull: l.OnFirstPull,
+			cacheFolder: l.CacheFolder}
 		opened = slices.Insert(opened, 0, s)
 
 		if len(l.complete) > 0 {
@@ -115,7 +130,7 @@ func (l *List) Open(ctx context.Context, common origin.Config, memory int64) ([]
 		if len(flags.hosts) > 0 {
 			s.Config.Logger = common.Logger.With("host", flags.hosts[0])
 		}
-		if l.Grows {
+		if l.CacheFolder != nil {
 			s.Config.Loadable = s.listLoadable
 		}
 		if i == 0 {

@@ -2,10 +2,9 @@ package source
 
 import (
 	"context"
-	"errors"
-	"io/fs"
 	"sync"
 
+	"mirrornet/cmd/origin/internal/download"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/folder"
@@ -25,22 +24,11 @@ func (s *Source) listLoadable(ctx context.Context, division string) ([]string, e
 	return nil, nil
 }
 
-// TakeNewFolder removes --db and returns it, if it is the only flag and names a data folder without databases.
+// TakeNewFolder removes --db and returns it, if it belongs to the only source and names a data folder without databases.
 func (l *List) TakeNewFolder() (dir string) {
 	dir = l.current.DB
-	without := *l
-	without.current.DB = ""
-	if dir == "" || !folder.Is(dir) || !without.IsEmpty() {
-		return ""
-	}
-
-	snapshot, err := folder.Open(dir)
-	isNew := errors.Is(err, fs.ErrNotExist) || errors.Is(err, folder.ErrNoManifest)
-	if err == nil {
-		isNew = len(snapshot.Manifest.Databases) == 0
-		snapshot.Close()
-	}
-	if !isNew {
+	isAlone := len(l.complete) == 0 && !l.current.follow.given() && l.current.Server.DSN == ""
+	if dir == "" || !isAlone || !folder.Is(dir) || !download.IsNew(dir) {
 		return ""
 	}
 
@@ -48,10 +36,14 @@ func (l *List) TakeNewFolder() (dir string) {
 	return dir
 }
 
-// OpenFolder opens a data folder that no flag names. The caller closes the source, even after an error.
+// OpenFolder opens a folder of the cache. The caller closes the source, even after an error.
 func (l *List) OpenFolder(ctx context.Context, dir string, common origin.Config, memory int64) (*Source, error) {
 	flags := l.defaults
-	flags.DB = dir
+	if !l.current.HasLocal() {
+		flags = l.current
+		flags.Upstream, flags.noForward = l.defaults.Upstream, nil
+	}
+	flags.DB, flags.onCache = dir, true
 
 	s := &Source{Name: dir, Config: common, memory: memory}
 	return s, s.open(ctx, flags)

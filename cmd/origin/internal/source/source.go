@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 	"golang.org/x/sync/errgroup"
 
+	"mirrornet/cmd/origin/internal/download"
 	"mirrornet/cmd/origin/internal/flagvalue"
 	"mirrornet/cmd/origin/internal/memlimit"
 	"mirrornet/cmd/origin/internal/replica"
@@ -40,6 +41,7 @@ type Flags struct {
 	Scores        []string
 	variantFiles  []string
 	referenceSets []string
+	onCache       bool // the data is in the cache, which may gain the species of the files later
 }
 
 func (cfg *Flags) add(f *pflag.FlagSet) {
@@ -84,7 +86,7 @@ func (cfg Flags) name() string {
 }
 
 // onlyMirrors reports whether the upstream server has all the data.
-func (cfg Flags) onlyMirrors() bool { return cfg.Upstream.given() && !cfg.HasLocal() }
+func (cfg Flags) onlyMirrors() bool { return cfg.Upstream.given() && !cfg.HasLocal() && !cfg.onCache }
 
 func (cfg Flags) check() error {
 	if cfg.DB != "" && cfg.Server.DSN != "" {
@@ -124,27 +126,28 @@ func (cfg Flags) check() error {
 
 // A Source is an open genome or upstream server with its handler.
 type Source struct {
-	Name    string // for messages, such as "--db data/"
-	DB      string // the path of --db
-	Config  origin.Config
-	memory  int64             // --memory of a server, in bytes
-	labels  map[string]string // tell its metrics from those of other sources
-	Handler *origin.Handler
-	Scores  []*scores.Source  // those of --scores
-	genome  *genome           // nil without local data
-	puller  *replica.Follower // nil without --follow
-	// follow switches the handler to each new release until ctx ends.
-	follow  func(ctx context.Context, h *origin.Handler) error
-	closers []func()
+	Name     string // for messages, such as "--db data/"
+	DB       string // the path of --db
+	OnlyREST bool   // set without --db and --dsn
+	Config   origin.Config
+	memory   int64             // --memory of a server, in bytes
+	labels   map[string]string // tell its metrics from those of other sources
+	Handler  *origin.Handler
+	Scores   []*scores.Source              // those of --scores
+	genome   *genome                       // nil without local data
+	puller   *replica.Follower             // nil without --follow
+	tasks    []func(context.Context) error // keep the data current
+	closers  []func()
 
 	onFirstPull FirstPullFunc // may be nil
+	cacheFolder func(download.Edition) download.Folder
 
 	switches switches
 	loadable atomic.Pointer[Loadable]
 }
 
 func (s *Source) open(ctx context.Context, cfg Flags) (err error) {
-	s.DB = cfg.DB
+	s.DB, s.OnlyREST = cfg.DB, !cfg.HasLocal()
 	s.Config.Modules, s.Config.Site = all.Modules(), cfg.site
 	s.Config.NoForward, s.Config.Offline = cfg.noForward, cfg.Upstream.Offline
 	if cfg.follow.given() {
@@ -158,7 +161,7 @@ func (s *Source) open(ctx context.Context, cfg Flags) (err error) {
 	s.Config.Metrics.Gauge("mirrornet_switch_failing", "1 while the origin fails to switch to its new data.", s.labels,
 		func() float64 { return oneIf(s.switches.failing()) })
 
-	if !cfg.onlyMirrors() {
+	if cfg.HasLocal() || !cfg.Upstream.given() {
 		if err := s.OpenData(ctx, cfg); err != nil {
 			return err
 		}
@@ -177,7 +180,12 @@ func (s *Source) open(ctx context.Context, cfg Flags) (err error) {
 	s.Config.UpstreamHost, s.Config.UpstreamStatus = m.Host(), m.Status
 	s.Config.UpstreamTimeout = m.Transport().Timeout()
 
-	if cfg.HasLocal() {
+	if cfg.onCache {
+		if err := s.openCache(ctx, cfg, m); err != nil {
+			return err
+		}
+	}
+	if s.Config.Genome != nil {
 		return s.openFallback(ctx, m)
 	}
 
@@ -186,12 +194,7 @@ func (s *Source) open(ctx context.Context, cfg Flags) (err error) {
 	if err != nil {
 		return err
 	}
-	s.follow = func(ctx context.Context, _ *origin.Handler) error {
-		g, ctx := errgroup.WithContext(ctx)
-		g.Go(func() error { return m.Follow(ctx) })
-		g.Go(func() error { return m.KeepSpecies(ctx) })
-		return g.Wait()
-	}
+	s.tasks = append(s.tasks, m.Follow, m.KeepSpecies)
 	return m.OnRelease(func(r upstream.Release) error { return s.Handler.SetReleases(r.Name, r.Data, r.Others) })
 }
 
@@ -205,27 +208,11 @@ func (s *Source) OpenData(ctx context.Context, cfg Flags) error {
 	s.closers = append(s.closers, func() { genome.Close() })
 	config.Genome, config.Offer = genome.Current(), cfg.offer
 
-	if config.VEPCache, err = cfg.VEP.Open(config.Genome, config.Logger); err != nil {
+	config.VEPCache, err = cfg.VEP.Open(config.Genome, config.Logger)
+	if err != nil && cfg.onCache {
+		config.Logger.Warn("a VEP cache is not used", "folder", cfg.DB, "why", err)
+	} else if err != nil {
 		return err
-	}
-	if config.VariantFiles, err = genome.openVariantFiles(ctx, cfg.variantFiles); err != nil {
-		return err
-	}
-	s.closers = append(s.closers, func() { config.VariantFiles.Close() })
-	if config.ReferenceSets, err = genome.readReferenceSets(ctx, cfg.referenceSets); err != nil {
-		return err
-	}
-
-	if len(cfg.Scores) > 0 {
-		sources, err := openScores(cfg.Scores, config.Genome)
-		if err != nil {
-			return err
-		}
-		s.Scores = sources
-		s.closers = append(s.closers, func() { scores.Close(sources) })
-		if config.Modules, err = all.WithScores(sources); err != nil {
-			return cli.Configf("--scores: %s: %w", strings.Join(cfg.Scores, ", "), err)
-		}
 	}
 
 	config.Workers = 4 * runtime.GOMAXPROCS(0)
@@ -239,18 +226,36 @@ func (s *Source) OpenData(ctx context.Context, cfg Flags) error {
 	s.genome = genome
 	genome.Looked = func(err error) { s.switches.record(genome.Current().Serial(), err) }
 	genome.Looked(nil)
-	s.follow = func(ctx context.Context, h *origin.Handler) error {
-		genome.Switch = h.Switch
-		return genome.Run(ctx)
+	genome.Switch = s.switchTo
+	s.tasks = append(s.tasks, genome.Run)
+	return s.openFiles(ctx, cfg, genome)
+}
+
+// openFiles opens the files that name their own species.
+func (s *Source) openFiles(ctx context.Context, cfg Flags, genome *genome) (err error) {
+	if s.Config.VariantFiles, err = genome.openVariantFiles(ctx, cfg); err != nil {
+		return err
+	}
+	s.closers = append(s.closers, func() { s.Config.VariantFiles.Close() })
+	if s.Config.ReferenceSets, err = genome.readReferenceSets(ctx, cfg.referenceSets); err != nil {
+		return err
+	}
+
+	for _, file := range cfg.Scores {
+		if err := s.openScoreFile(file, cfg.onCache); err != nil {
+			return err
+		}
+		if s.Config.Modules, err = all.WithScores(s.Scores); err != nil {
+			return cli.Configf("--scores: %s: %w", strings.Join(cfg.Scores, ", "), err)
+		}
 	}
 	return nil
 }
 
 // Follow starts the tasks that keep the source's data current until ctx ends.
 func (s *Source) Follow(ctx context.Context, g *errgroup.Group) {
-	g.Go(func() error { return s.follow(ctx, s.Handler) })
-	if s.puller != nil {
-		g.Go(func() error { return s.puller.Run(ctx) })
+	for _, task := range s.tasks {
+		g.Go(func() error { return task(ctx) })
 	}
 }
 
