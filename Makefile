@@ -51,10 +51,10 @@ ENSEMBL_SITES = -rest https://rest.ensembl.org -genomes https://ftp.ebi.ac.uk/pu
 	-dumps https://ftp.ensembl.org/pub/ -plants https://ftp.ebi.ac.uk/ensemblgenomes/pub/plants/ \
 	-grch37 https://ftp.ensembl.org/pub/grch37/
 GIVEN_SITES = $(strip $(call option,rest,REST) $(call option,genomes,GENOMES) $(call option,dumps,DUMPS) \
-	$(call option,plants,PLANTS) $(call option,grch37,GRCH37))
+	$(call option,plants,PLANTS) $(call option,grch37,GRCH37) $(call option,archives,ARCHIVES))
 CHECKED_SITES = $(if $(GIVEN_SITES)$(findstring ://,$(MAKEOVERRIDES)),$(GIVEN_SITES),$(ENSEMBL_SITES))
 
-check-live: go-version ## test our assumptions about Ensembl's sites, in at most 100 requests (only other sites: REST=URL GENOMES=URL DUMPS=URL PLANTS=URL GRCH37=URL; RELEASE=N)
+check-live: go-version ## test our assumptions about Ensembl's sites, in at most 100 requests (only other sites: REST=URL GENOMES=URL DUMPS=URL PLANTS=URL GRCH37=URL; RELEASE=N; releases 75 to 116: ARCHIVES=URL)
 	@go build -ldflags "-X main.version=$(VERSION)" -o bin/checklive ./cmd/origin/internal/checklive
 	@exec bin/checklive $(CHECKED_SITES) $(call option,release,RELEASE)
 

@@ -45,6 +45,10 @@ func writeSite(t *testing.T, root string) (variantFiles string) {
 	exportDump(t, file, human, filepath.Join(root, fmt.Sprintf(grch37, "core")), "GRCh37", "NCBI36", "GRCh38", "GRCh37")
 	exportDump(t, file, variation, filepath.Join(root, fmt.Sprintf(grch37, "variation")))
 
+	// As in release 112, the main site has GRCh37 too.
+	must(t, os.CopyFS(filepath.Join(root, main, "homo_sapiens_core_115_37"),
+		os.DirFS(filepath.Join(root, fmt.Sprintf(grch37, "core")))))
+
 	exportDump(t, file, "ensembl_ontology_115", filepath.Join(root, "pub/release-116/mysql/ensembl_ontology_116"),
 		"schema_version\t115", "schema_version\t116")
 

@@ -40,6 +40,7 @@ func askMart(species, attribute string) string {
 func TestDownload(t *testing.T) {
 	root := t.TempDir()
 	writeSite(t, root)
+	writeOldReleases(t, root)
 	must(t, os.Symlink("../ensemblgenomes/pub/plants", filepath.Join(root, "pub/plants")))
 
 	for name, test := range map[string]func(*downloadRig){
@@ -51,6 +52,8 @@ func TestDownload(t *testing.T) {
 		"RefSeq":        refSeqIsAddedOnlyToDumps,
 		"never loaded":  someDataIsNeverLoaded,
 		"other sources": serversAndUpstreamsGetNoDownloads,
+		"oddities":      odditiesAreLoadedOrNamed,
+		"refusal":       refusingSiteIsWaitedFor,
 		"divisions":     divisionsComeThroughUsersProxy,
 	} {
 		t.Run(name, func(t *testing.T) { test(newDownloadRig(t, root)) })
@@ -94,6 +97,7 @@ func secondRunNeedsNoSite(d *downloadRig) {
 	}
 
 	d.wantFetched("", 1)
+	d.wantFetched("_115_37", 0)
 	wantParts(d.T, "data list", d.origin("data", "list"), d.cache+"/115/", "mus_musculus_core_115_39", "B in all")
 }
 

@@ -23,6 +23,14 @@ func (d *Database) Each(ctx context.Context, query string, args []any, row func(
 	return rows.Err()
 }
 
+// ColumnOrNull returns the SQL that selects a column which earlier releases lack.
+func (d *Database) ColumnOrNull(table, column string) string {
+	if d.HasColumn(table, column) {
+		return column
+	}
+	return "NULL"
+}
+
 // maxListValues limits the length of one IN list.
 const maxListValues = 512
 

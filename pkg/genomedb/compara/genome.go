@@ -71,10 +71,7 @@ func (db *DB) readGenomes(ctx context.Context) (*genomes, error) {
 	}
 
 	optional := func(column, zero string) string { // older schemas lack these columns
-		if db.HasColumn("genome_db", column) {
-			return ", COALESCE(" + column + ", " + zero + ")"
-		}
-		return ", " + zero
+		return ", COALESCE(" + db.ColumnOrNull("genome_db", column) + ", " + zero + ")"
 	}
 	query := "SELECT genome_db_id, COALESCE(taxon_id, 0), name, assembly" + optional("genebuild", "''") +
 		optional("genome_component", "''") + optional("strain_name", "''") + optional("display_name", "''") +

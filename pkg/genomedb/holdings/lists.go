@@ -90,7 +90,8 @@ type Biotype struct {
 // matches only biotypes of core databases.
 func BiotypesWhere(ctx context.Context, db *genomedb.Database, name, group, object string) ([]Biotype, error) {
 	list := []Biotype{}
-	query, args := "SELECT name, biotype_group, object_type, so_acc, so_term FROM {biotype} WHERE 1 = 1", []any(nil)
+	term := db.ColumnOrNull("biotype", "so_term")
+	query, args := "SELECT name, biotype_group, object_type, so_acc, "+term+" FROM {biotype} WHERE 1 = 1", []any(nil)
 	if name != "" {
 		query, args = query+" AND name = ?", append(args, name)
 	}

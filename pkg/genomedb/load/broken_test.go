@@ -261,7 +261,7 @@ func TestBroken(t *testing.T) {
 			"pongo_abelii_core_115_3.sql.gz or table.sql is missing"},
 		"several species":    {map[string]string{"meta.txt": "1\t1\tspecies.production_name\ta\n2\t2\tspecies.production_name\tb\n"}, "holds 2 species"},
 		"folder of no name":  {map[string]string{"../wibble/table.sql": tinySchema}, "cannot tell which database this is"},
-		"duplicate database": {map[string]string{"../../x/ape/core/table.sql": tinySchema}, "are both dumps of ape_core"},
+		"duplicate database": {map[string]string{"../../x/ape/core/table.sql": tinySchema}, "are both the core database"},
 		"a damaged gzip head": {map[string]string{"gene.txt.gz:raw": "\x1f\x8b\x00damaged"},
 			"gene.txt.gz:1: gzip: invalid header"},
 		"truncated gzip": {map[string]string{"gene.txt.gz:raw": string(zipped[:len(zipped)/2])},

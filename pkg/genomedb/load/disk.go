@@ -147,7 +147,7 @@ func (s sample) wholeLines() []byte { return s.text[:bytes.LastIndexByte(s.text,
 // isCompressedName reports whether a file's name says that it is compressed.
 func isCompressedName(name string) bool {
 	name = strings.ToLower(name)
-	return strings.HasSuffix(name, ".gz") || strings.HasSuffix(name, ".bgz")
+	return strings.HasSuffix(name, ".gz") || strings.HasSuffix(name, ".bgz") || strings.HasSuffix(name, ".bz2")
 }
 
 // dnaExpansion is the number of bases in a byte of a gzip file.

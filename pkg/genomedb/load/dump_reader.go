@@ -2,6 +2,7 @@ package load
 
 import (
 	"bufio"
+	"compress/bzip2"
 	"errors"
 	"fmt"
 	"io"
@@ -35,7 +36,7 @@ func openFile(f file) (*dumpReader, error) {
 		r.digest = f.sum.NewDigest()
 		raw = io.TeeReader(raw, r.digest)
 	}
-	if r.Reader, err = decoded(raw); err == nil && r.consumed == 0 && strings.HasSuffix(strings.ToLower(f.name), ".gz") {
+	if r.Reader, err = decoded(raw); err == nil && r.consumed == 0 && isCompressedName(f.name) {
 		err = errors.New("the file is empty: fetch it again")
 	}
 	if err != nil {
@@ -57,6 +58,11 @@ func explainCut(err error) error {
 	return err
 }
 
+// unpackedName returns a file's name in lower case, without its compression. Many of release 89 end in .gz.bz2.
+func unpackedName(name string) string {
+	return strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(name), ".bz2"), ".gz")
+}
+
 // maxGzipLayers limits nested compression.
 const maxGzipLayers = 3
 
@@ -65,11 +71,15 @@ const maxGzipLayers = 3
 func decoded(r io.Reader) (io.Reader, error) {
 	for range maxGzipLayers {
 		b := bufio.NewReaderSize(r, 64<<10)
-		start, err := b.Peek(2)
+		start, err := b.Peek(10)
 		if err != nil && err != io.EOF {
 			return nil, err
 		}
-		switch string(start) {
+		if len(start) == 10 && string(start[:3])+string(start[4:]) == "BZh1AY&SY" { // around the block size
+			r = bzip2.NewReader(b)
+			continue
+		}
+		switch string(start[:min(len(start), 2)]) {
 		case "\x1f\x8b":
 			if r, err = gzip.NewReader(b); err != nil {
 				return nil, err

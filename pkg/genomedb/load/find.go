@@ -101,6 +101,12 @@ func (l *loader) sources(ctx context.Context, from string, want selection) (dump
 	}
 
 	l.homologySources, err = l.findHomologies(ctx, from, want, dumps)
+	isTooOld := want.release > lastRelease-genomesBehind && want.release < firstHomologies
+	if err != nil && isTooOld {
+		return nil, fmt.Errorf("the files of each species' homologies begin with release %d, so release %d has none: "+
+			"leave out the kind homologies, or select a later release", firstHomologies, want.release)
+	}
+
 	for _, h := range l.homologySources {
 		l.progress.BytesTotal += max(h.file.size, 0)
 	}
@@ -222,8 +228,11 @@ func (w *walker) folder(dir string) error {
 	var names, links []string
 	for _, e := range entries {
 		names = append(names, e.Name())
+	}
+	for _, e := range entries {
 		path := filepath.Join(dir, e.Name())
 		switch {
+		case w.want.passesOver(e.Name(), names):
 		case e.IsDir():
 			if err := w.folder(path); err != nil {
 				return err
@@ -256,12 +265,15 @@ func checkDumps(found []dumpFolder, root string, want selection) ([]dumpFolder, 
 		}
 		return nil, fmt.Errorf("no dump in or below %s: a dump is a folder with table.sql and a TABLE.txt per table", root)
 	}
-	names := map[string]string{}
+	byOwner := map[string][]dumpFolder{}
 	for _, s := range found {
-		if other, ok := names[s.entry.Name]; ok {
-			return nil, fmt.Errorf("%s and %s are both dumps of %s: load one of them", other, s.dir, s.entry.Name)
+		for _, other := range byOwner[s.entry.Owner] {
+			if other.entry.Conflicts(s.entry) && !s.multiSpecies {
+				return nil, fmt.Errorf("%s and %s are both the %s database of %s: load one of them", other.dir, s.dir,
+					s.entry.Kind, s.entry.Owner)
+			}
 		}
-		names[s.entry.Name] = s.dir
+		byOwner[s.entry.Owner] = append(byOwner[s.entry.Owner], s)
 	}
 	if missing := want.missing(found); missing != "" {
 		return nil, fmt.Errorf("no dump in or below %s matches the species %s: use its production name, such as "+
@@ -303,7 +315,12 @@ func assemble(dir, base, parent string, files []file, want selection,
 		byName[f.name] = f
 		d.files = append(d.files, f.name)
 		d.complete = d.complete || f.from != nil || strings.EqualFold(f.name, "CHECKSUMS")
-		plain := strings.TrimSuffix(strings.ToLower(f.name), ".gz")
+		plain := unpackedName(f.name)
+		isTwin := func(other file) bool { return unpackedName(other.name) == plain && filepath.Ext(other.name) != ".bz2" }
+		if filepath.Ext(f.name) == ".bz2" && slices.ContainsFunc(files, isTwin) {
+			continue
+		}
+
 		switch filepath.Ext(plain) {
 		case ".sql":
 			schemas = append(schemas, f.name)
@@ -352,7 +369,7 @@ func assemble(dir, base, parent string, files []file, want selection,
 	}
 
 	// A schema may bear another name of the species. The meta table tells the species and the release.
-	named := published.FindStringSubmatch(strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(schema), ".gz"), ".sql"))
+	named := published.FindStringSubmatch(strings.TrimSuffix(unpackedName(schema), ".sql"))
 	folder := published.FindStringSubmatch(base)
 	if named != nil && folder != nil && named[2] != folder[2] {
 		return d, false, fmt.Errorf("%s is named as a %s database, but holds the schema of %s: load a folder whose "+
@@ -371,7 +388,7 @@ func assemble(dir, base, parent string, files []file, want selection,
 func (d *dumpFolder) perTable(schemas []string) error {
 	defined := map[string]bool{}
 	for _, name := range schemas {
-		defined[strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(name), ".gz"), ".sql")] = true
+		defined[strings.TrimSuffix(unpackedName(name), ".sql")] = true
 	}
 	var without []string
 	for table := range d.tables {
@@ -412,7 +429,7 @@ func (d *dumpFolder) check(sums file, byName map[string]file, omitted func(table
 	for name, sum := range known {
 		table, _, _ := strings.Cut(name, ".")
 		needed := (strings.Contains(name, ".txt") && !omitted(table)) || strings.Contains(name, ".sql")
-		if needed && sums.from == nil && !there[strings.ToLower(name)] {
+		if needed && sums.from == nil && !there[strings.ToLower(name)] && !there[strings.ToLower(name)+".bz2"] {
 			return fmt.Errorf("%s names %s, which is missing from %s: %s", sums.place(), name, d.dir,
 				adviceOn(d.files, table))
 		}
@@ -434,7 +451,7 @@ func (d *dumpFolder) check(sums file, byName map[string]file, omitted func(table
 }
 
 func choose(schemas []string, base string) string {
-	for _, want := range []string{"table.sql", "table.sql.gz", base + ".sql", base + ".sql.gz"} {
+	for _, want := range []string{"table.sql", "table.sql.gz", base + ".sql", base + ".sql.gz", base + ".sql.gz.bz2"} {
 		if i := slices.IndexFunc(schemas, func(s string) bool { return strings.EqualFold(s, want) }); i >= 0 {
 			return schemas[i]
 		}

@@ -77,7 +77,7 @@ func (p *partial) withSQLite(ctx context.Context, use func(*sqlite) error) error
 	return errors.Join(use(db), db.close(), ctx.Err())
 }
 
-// registerTables makes the finished tables known to SQLite, and computes their statistics.
+// registerTables makes the finished tables known to SQLite, checks them, and computes their statistics.
 func (p *partial) registerTables(ctx context.Context, loaded []Loaded, note func(format string, args ...any)) error {
 	return p.withSQLite(ctx, func(db *sqlite) error {
 		if !p.adopted {
@@ -91,6 +91,11 @@ func (p *partial) registerTables(ctx context.Context, loaded []Loaded, note func
 		}
 		if err := db.exec(ctx, fingerprint.DropSQL); err != nil {
 			return err
+		}
+		for _, d := range p.dumps {
+			if err := db.checkReferences(ctx, d, note); err != nil {
+				return err
+			}
 		}
 		return db.analyze(ctx)
 	})

@@ -21,6 +21,9 @@ import (
 // homologiesFolder has a folder for each species, below that of a release.
 const homologiesFolder = "tsv/ensembl-compara/homologies"
 
+// firstHomologies is the first release with files of homologies for each species.
+const firstHomologies = 90
+
 // homologyName matches the name of a file of homologies, with its release and its kind of gene trees. The release is
 // Ensembl's also in Ensembl Genomes.
 var homologyName = regexp.MustCompile(`^Compara\.(\d+)\.(protein|ncrna)_[\w-]+\.homologies\.tsv(\.gz)?$`)

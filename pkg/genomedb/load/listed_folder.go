@@ -38,14 +38,9 @@ func (l *loader) list(ctx context.Context, at string) (listedFolder, error) {
 	if err != nil {
 		return listedFolder{}, err
 	}
-	page, final, err := l.site.Get(ctx, address, maxPage)
+	listing, final, err := l.site.List(ctx, address)
 	if err != nil {
 		return listedFolder{}, err
-	}
-
-	listing, err := site.ParseListing(final, page)
-	if err != nil {
-		return listedFolder{}, fmt.Errorf("%s: %w", at, err)
 	}
 	return listedFolder{final.String(), listing}, nil
 }

@@ -253,6 +253,7 @@ func (l *loader) noteResumed(why string) {
 
 // tables loads the unfinished tables of some sources into l.partial.
 func (l *loader) tables(ctx context.Context, planned []plannedDump) (err error) {
+	l.partial.dumps = planned
 	finished := map[[2]string]tableState{}
 	for _, t := range l.partial.state.Tables {
 		finished[[2]string{t.Database, t.Table}] = t

@@ -51,7 +51,8 @@ type partial struct {
 	empty     []byte            // the first pages, before any table is adopted; nil for a single file
 	converted convertedDatabase // zero unless it comes from a single file
 
-	lacks ensemblLacks // to record in a single file
+	lacks ensemblLacks  // to record in a single file
+	dumps []plannedDump // the sources of the new tables
 }
 
 // fileName is the name of the file that a partial builds.

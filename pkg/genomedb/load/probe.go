@@ -63,6 +63,17 @@ func Probe(ctx context.Context, c Config, report func(claim, seen string, err er
 	p.homologies(ctx, l.homologySources)
 }
 
+// ProbeListing returns the databases that a load of c selects in c.From, a release's folder mysql. It reads only that.
+func ProbeListing(ctx context.Context, c Config) ([]string, error) {
+	want, selectionErr := newSelection(c)
+	at, urlErr := folderURL(c.From)
+	listed, err := newLoader(c).list(ctx, c.From)
+	if err := cmp.Or(selectionErr, urlErr, err); err != nil {
+		return nil, err
+	}
+	return (&crawler{want: want}).follow(at, listed.Folders)
+}
+
 func (l *loader) describeSources(dumps []dumpFolder) string {
 	var names []string
 	for _, d := range dumps {

@@ -24,7 +24,6 @@ func isSite(from string) bool {
 const (
 	maxFolders   = 400     // folders listed per search
 	maxSums      = 4 << 20 // bytes of a CHECKSUMS file
-	maxPage      = 16 << 20
 	maxSiteDepth = 4
 )
 
@@ -88,18 +87,12 @@ func (c *crawler) folder(at *url.URL, depth int) error {
 			maxFolders)
 	}
 
-	page, final, err := c.client.Get(c.ctx, at, maxPage)
+	l, final, err := c.client.List(c.ctx, at)
 	if err != nil {
 		return err
 	}
-	l, err := site.ParseListing(final, page)
-	if err != nil {
-		return fmt.Errorf("%s: %w", at, err)
-	}
 
-	if slices.ContainsFunc(l.Files, func(n string) bool {
-		return strings.HasSuffix(strings.TrimSuffix(strings.ToLower(n), ".gz"), ".sql")
-	}) {
+	if slices.ContainsFunc(l.Files, func(n string) bool { return strings.HasSuffix(unpackedName(n), ".sql") }) {
 		return c.dump(final, l)
 	}
 
@@ -147,7 +140,7 @@ func (c *crawler) follow(at *url.URL, folders []string) (next []string, err erro
 		entry, release, genomes, err := identify(name, name, base)
 		known = known || err == nil || name == "mysql"
 		wanted := err == nil && c.want.matches(dumpFolder{entry: entry, release: release, genomes: genomes})
-		if wanted || name == "mysql" {
+		if (wanted && !c.want.passesOver(name, folders)) || name == "mysql" {
 			next = append(next, name)
 		}
 	}

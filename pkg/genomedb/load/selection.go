@@ -115,6 +115,14 @@ func (s selection) matches(d dumpFolder) bool {
 	return ofSpecies && ofKind && ofRelease
 }
 
+// passesOver reports whether a folder has human GRCh37 beside the release's own assembly, as in release 112. Only the
+// database's name selects it.
+func (s selection) passesOver(name string, siblings []string) bool {
+	stem, isOld := strings.CutSuffix(name, "_37")
+	return isOld && strings.HasPrefix(name, "homo_sapiens_") && slices.Contains(siblings, stem+"_38") &&
+		!slices.Contains(s.species, name)
+}
+
 // names reports whether a selected species is the database's owner, or its own name.
 func (s selection) names(d dumpFolder) bool {
 	return slices.ContainsFunc(s.species, func(name string) bool { return isOf(d, name) })

@@ -34,8 +34,9 @@ func (l *loader) summarize(planned plannedDump, want selection, owners productio
 
 		hasFile := func(p plannedTable) bool { return p.Name == t.Table && p.has }
 		emptyFile := t.Rows == 0 && slices.ContainsFunc(planned.tables, hasFile)
-		if needsRows && emptyFile && slices.Contains(requiredTables["core"], strings.ToLower(t.Table)) {
-			l.note("%s: table %s has no rows; if it should have some, fetch its file again", t.Database, t.Table)
+		mayBeEmpty := t.Table == "assembly" // a genome may store its chromosomes whole
+		if needsRows && emptyFile && !mayBeEmpty && slices.Contains(requiredTables["core"], strings.ToLower(t.Table)) {
+			l.note("%s: table %s has no rows; fetch its file again if it should have some", t.Database, t.Table)
 		}
 	}
 	if planned.converted != nil { // its first load has checked it

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/cmd/origin/internal/download"
+	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/words"
 )
 
@@ -18,6 +19,20 @@ const (
 	// genomesLag is how far the release numbers of plants are behind Ensembl's.
 	genomesLag = 53
 )
+
+// archives checks with one request for each release that a load selects one genome of human and one of mouse.
+func archives(ctx context.Context, v visit) {
+	for release := oldestArchive; release <= lastDumps; release++ {
+		names, err := load.ProbeListing(ctx, load.Config{From: fmt.Sprintf("%srelease-%d/mysql/", v.at, release),
+			Release: release, Species: []string{"human", "mouse"}, Kinds: []string{"core"}, Site: v.client})
+
+		isPair := len(names) == 2 && strings.HasPrefix(names[0], "homo_") && strings.HasPrefix(names[1], "mus_")
+		if err == nil && !isPair {
+			err = fmt.Errorf("a load selects %q", names)
+		}
+		v.report(fmt.Sprintf("release %d has one core each of human and mouse", release), strings.Join(names, ", "), err)
+	}
+}
 
 // speciesList checks the list from which origin run --download makes a mart's datasets. The release is in the site's
 // own numbering. After a load of that release, it needs no request.

@@ -132,6 +132,27 @@ func checkRefusal(t *testing.T, s *standIns) {
 	}
 }
 
+func TestArchives(t *testing.T) {
+	s := &standIns{files: files{}}
+	add := func(name string, release int) {
+		s.files.put(fmt.Sprintf("archives/release-%[1]d/mysql/"+name+"/CHECKSUMS", release), "")
+	}
+
+	for release := oldestArchive; release <= lastDumps; release++ {
+		add("homo_sapiens_core_%[1]d_38", release)
+		add("mus_musculus_core_%[1]d_39", release)
+		add("mus_musculus_aj_core_%[1]d_1", release)
+	}
+	add("homo_sapiens_core_%[1]d_37", 112)
+	add("mus_musculus_core_%[1]d_38", 103)
+
+	status, output := s.check(t, "archives")
+	failed := linesOf(output, "FAIL")
+	if status != 1 || len(s.log) != 42 || len(failed) != 1 || !strings.Contains(failed[0], "release 103") {
+		t.Errorf("got status %d after %d requests, want 1 after 42, for release 103:\n%s", status, len(s.log), output)
+	}
+}
+
 func TestWrongFlags(t *testing.T) {
 	for args, want := range map[string]string{
 		"":                                  "no site has an address",
@@ -165,9 +186,10 @@ func TestAddressesOfMake(t *testing.T) {
 	}
 
 	for variable, want := range map[string]string{
-		"DUMPS=http://127.0.0.1:1/": "-dumps http://127.0.0.1:1/",
-		"DUMP=http://127.0.0.1:1/":  "",
-		"REST=":                     "-rest",
+		"DUMPS=http://127.0.0.1:1/":    "-dumps http://127.0.0.1:1/",
+		"DUMP=http://127.0.0.1:1/":     "",
+		"ARCHIVES=http://127.0.0.1:1/": "-archives http://127.0.0.1:1/",
+		"REST=":                        "-rest",
 	} {
 		if got := addresses(variable); got != want {
 			t.Errorf("%s: got %q, want %q", variable, got, want)
@@ -176,7 +198,7 @@ func TestAddressesOfMake(t *testing.T) {
 
 	usual := addresses("RELEASE=115")
 	chosen, err := parseFlags(strings.Fields(usual), io.Discard)
-	if len(chosen.addresses) != len(sites) || chosen.addresses["genomes"].String() != organisms.DefaultURL {
-		t.Errorf("without an address: got %q (%v), want one for each site, and that of origin genomes", usual, err)
+	if len(chosen.addresses) != len(sites)-1 || chosen.addresses["genomes"].String() != organisms.DefaultURL {
+		t.Errorf("without an address: got %q (%v), want one for each but archives, and that of origin genomes", usual, err)
 	}
 }

@@ -69,6 +69,8 @@ var sites = []knownSite{
 			v.homologyList(ctx, v.release)
 		}
 	}},
+
+	{"archives", "the folder with releases 75 to 116, for a separate run", archives},
 }
 
 // visit is the check of one site.
@@ -122,14 +124,9 @@ func (v visit) xrefTable(ctx context.Context) {
 }
 
 func (v visit) findFile(ctx context.Context, folder, suffix string) (*url.URL, error) {
-	page, at, err := v.client.Get(ctx, v.at.JoinPath(folder), maxListing)
+	listing, at, err := v.client.List(ctx, v.at.JoinPath(folder))
 	if err != nil {
 		return nil, err
-	}
-
-	listing, err := site.ParseListing(at, page)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", at, err)
 	}
 
 	i := slices.IndexFunc(listing.Files, func(name string) bool { return strings.HasSuffix(name, suffix) })

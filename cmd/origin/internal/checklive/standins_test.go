@@ -236,7 +236,8 @@ func (s *standIns) handler(name string) http.HandlerFunc {
 func (s *standIns) check(t *testing.T, only ...string) (status int, output string) {
 	var args, replacements []string
 	for _, known := range sites {
-		if len(only) > 0 && !slices.Contains(only, known.name) {
+		isUsual := len(only) == 0 && known.name != "archives"
+		if !isUsual && !slices.Contains(only, known.name) {
 			continue
 		}
 

@@ -57,6 +57,7 @@ type Run struct {
 	downloaded atomic.Int64
 	overLimit  atomic.Int64 // the bytes of the loads that the limit has refused
 	abandoned  atomic.Bool  // a request has not waited for its load
+	sites      sync.Map     // *site.Patience by host
 
 	mu       sync.Mutex
 	tasks    map[taskKey]*task

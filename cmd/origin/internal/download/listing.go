@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"mirrornet/pkg/genomedb/load/site"
 	"mirrornet/pkg/redact"
@@ -29,7 +30,6 @@ var divisions = []string{"plants", "metazoa", "fungi", "protists"}
 const (
 	genomesLag     = 53 // of the divisions' release numbers
 	listingVersion = 1
-	maxListing     = 16 << 20
 )
 
 // address returns the folder of an edition on its site. Another site than the default stands for all of Ensembl's.
@@ -87,13 +87,22 @@ func (r *Run) list(e Edition) ([]string, error) {
 		return stored.Species, nil
 	}
 
-	client := &site.Client{HTTP: &http.Client{Transport: r.Transport}, Attempts: 3} // no line explains this wait
+	client := &site.Client{HTTP: &http.Client{Transport: r.Transport}, Attempts: 1}
+	if !isStored {
+		shown := &progress{run: r, patience: r.patienceWith(e)}
+		client.Attempts, client.Patience = 3, shown.patience
+		client.Retrying = func(_ string, err error, _ time.Duration) { shown.show(state{Retrying: err.Error()}, time.Now()) }
+	}
+
 	species, err := ListSpecies(r.ctx, client, at)
 	if err != nil && isStored {
 		return stored.Species, nil
 	}
+	if errors.Is(err, site.ErrMayPass) {
+		return nil, fmt.Errorf("the species of %s cannot be listed: %s. %s", e, withoutAdvice(err.Error()), siteRemedy)
+	}
 	if err != nil {
-		return nil, fmt.Errorf("the species of %s cannot be listed: %w. %s", e, err, siteRemedy)
+		return nil, fmt.Errorf("the species of %s cannot be listed: %w. %s", e, err, lastingRemedy)
 	}
 
 	text, _ = json.Marshal(listing{listingVersion, redact.URL(at.String()), species})
@@ -108,17 +117,19 @@ func (r *Run) list(e Edition) ([]string, error) {
 	return species, nil
 }
 
+// patienceWith returns the one count of the run's wait for an edition's site.
+func (r *Run) patienceWith(e Edition) *site.Patience {
+	patience, _ := r.sites.LoadOrStore(e.address(r.From).Host, new(site.Patience))
+	return patience.(*site.Patience)
+}
+
 var coreDatabase = regexp.MustCompile(`^([a-z0-9_]+)_core(_\d+){1,2}_\w+$`)
 
 // ListSpecies returns the production names of the loadable genomes in a release's folder mysql/.
 func ListSpecies(ctx context.Context, client *site.Client, at *url.URL) (species []string, err error) {
-	page, final, err := client.Get(ctx, at, maxListing)
+	names, _, err := client.List(ctx, at)
 	if err != nil {
 		return nil, err
-	}
-	names, err := site.ParseListing(final, page)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", at, err)
 	}
 
 	for _, name := range names.Folders {

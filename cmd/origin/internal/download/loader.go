@@ -33,15 +33,18 @@ type order struct {
 	Kind      string
 	Owners    []string
 	Limit     int64
+	Waited    time.Duration // the run's wait for this site so far
 }
 
 // A state is what a loader tells its run.
 type state struct {
 	Stage    stage
 	Disk     load.Disk
-	Received int64   // bytes of tables
-	Done     float64 // the share of the work
-	Retrying string  // the error of an attempt, until data arrives again
+	Received int64         // bytes of tables
+	Done     float64       // the share of the work
+	Retrying string        // the error of an attempt, until data arrives again
+	Waited   time.Duration // the order's wait, and that of this load
+	Notes    string        // the warnings, one in each line
 	Error    string
 }
 
@@ -54,6 +57,7 @@ const (
 	finished
 	overLimit
 	diskFailed
+	siteFailed // the error may pass
 	failed
 )
 
@@ -70,6 +74,7 @@ type loader struct {
 	order
 	transport http.RoundTripper
 	cancel    context.CancelCauseFunc
+	patience  site.Patience
 
 	mu    sync.Mutex
 	state state
@@ -86,6 +91,7 @@ func Load(ctx context.Context, in io.Reader, out io.Writer, transport http.Round
 
 	signal.Ignore(syscall.SIGPIPE) // it saves its work even if the run is killed
 	memlimit.TuneTableLoad()
+	l.patience.Raise(l.Waited)
 
 	ctx, l.cancel = context.WithCancelCause(ctx)
 	go func() {
@@ -116,6 +122,9 @@ func stageAfter(err error) stage {
 	if isOfFile || says("disk is full") || says("disk I/O error") || says(syscall.ENOSPC.Error()) {
 		return diskFailed
 	}
+	if errors.Is(err, site.ErrMayPass) {
+		return siteFailed
+	}
 	return failed
 }
 
@@ -126,6 +135,7 @@ func (l *loader) update(change func(*state)) {
 
 	before := l.state
 	change(&l.state)
+	l.state.Waited = l.patience.Waited()
 
 	if l.state.Stage != before.Stage || l.state.Retrying != before.Retrying || time.Since(l.sent) >= pollInterval {
 		l.sent = time.Now()
@@ -186,11 +196,15 @@ func (l *loader) tryLoad(ctx context.Context, turn *os.File) error {
 	writer.Close()
 
 	client := &site.Client{HTTP: &http.Client{Transport: l.transport}, Meter: l.meter, Retrying: l.retrying,
-		Connections: site.NewConnections(site.DefaultConnections)}
+		Connections: site.NewConnections(site.DefaultConnections), Patience: &l.patience, AcceptStale: true}
+	if l.patience.Waited() > 0 {
+		client.Connections = site.NewConnections(1)
+	}
 
-	_, err = load.Run(ctx, load.Config{From: l.From, DB: l.Dir, Release: l.Release, Species: l.Owners,
+	report, err := load.Run(ctx, load.Config{From: l.From, DB: l.Dir, Release: l.Release, Species: l.Owners,
 		Kinds: []string{l.Kind}, SkipTracks: true, Site: client, CheckDisk: l.checkSize, Progress: l.progress,
 		CheckDatabases: func(planned []genomedb.Entry) error { return l.checkOnlyAdds(ctx, planned) }})
+	l.update(func(s *state) { s.Notes = strings.Join(report.Notes, "\n") })
 	return err
 }
 

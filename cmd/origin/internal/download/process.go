@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"regexp"
 	"strings"
 	"syscall"
 	"time"
 
 	"mirrornet/cmd/origin/internal/display"
+	"mirrornet/pkg/genomedb/load/site"
 	"mirrornet/pkg/words"
 )
 
@@ -18,22 +20,34 @@ import (
 const LoaderCommand = "load-for-run"
 
 const (
-	siteRemedy   = "Run the command again when the site works, or name another with --from"
-	cacheRemedy  = "Free some space, or set " + CacheVariable + " to another folder, and run the command again"
-	folderRemedy = "Free some space, or leave out --db to use the cache, and run the command again"
-	resumeRemedy = "Run the command again, and the load resumes"
+	siteRemedy    = "Run the command again when the site works, or name another with --from"
+	lastingRemedy = "Ask for another release, or name another copy of the site with --from"
+	cacheRemedy   = "Free some space, or set " + CacheVariable + " to another folder, and run the command again"
+	folderRemedy  = "Free some space, or leave out --db to use the cache, and run the command again"
+	resumeRemedy  = "Run the command again, and the load resumes"
 )
+
+// loadAdvice matches the end of a load's message, which is about flags and files that the user of a run does not have.
+var loadAdvice = regexp.MustCompile(
+	`( \(\d+ attempts?;|[:;,] (so )?(--|(fetch|give|leave|load|remove|rename|run|select|use) )).*`)
+
+func withoutAdvice(message string) string { return loadAdvice.ReplaceAllString(message, "") }
 
 // load carries out an order. Its error says what to do.
 func (r *Run) load(f *Folder, e Edition, o order) error {
 	subject := fmt.Sprintf("%s (%s)", o.subject(), e)
 
-	last, err := r.runLoader(o, &progress{run: r, subject: subject})
-	r.downloaded.Add(last.Received)
+	patience := r.patienceWith(e)
+	o.Waited = patience.Waited()
 
-	// The load's own advice is about flags that the user has not written.
-	reason, _, isUncompared := strings.Cut(last.Error, ": use the species' production name")
-	remedy := siteRemedy
+	last, err := r.runLoader(o, &progress{run: r, subject: subject, patience: patience})
+	r.downloaded.Add(last.Received)
+	for note := range strings.Lines(last.Notes) {
+		r.note("warning: " + withoutAdvice(strings.TrimSpace(note)))
+	}
+
+	reason, remedy := withoutAdvice(last.Error), lastingRemedy
+	isUncompared := strings.Contains(last.Error, "the kind homologies")
 
 	switch {
 	case last.Stage == finished:
@@ -49,8 +63,10 @@ func (r *Run) load(f *Folder, e Edition, o order) error {
 		remedy = cacheRemedy
 	case last.Stage == diskFailed:
 		remedy = folderRemedy
+	case last.Stage == siteFailed:
+		remedy = siteRemedy
 	case isUncompared:
-		remedy = "The site has no homologies of that species, so ask for another species or release"
+		remedy = "The site has no homologies of that species, so ask for another release"
 	case last.Stage != failed:
 		reason, remedy = fmt.Sprintf("its process ended early (%v)", err), resumeRemedy
 	}
@@ -94,6 +110,7 @@ func (r *Run) runLoader(o order, p *progress) (last state, err error) {
 	_ = json.NewEncoder(in).Encode(o) // Wait tells why the loader does not read
 
 	for states := json.NewDecoder(out); states.Decode(&last) == nil; {
+		p.patience.Raise(last.Waited)
 		p.show(last, time.Now())
 	}
 	return last, loader.Wait()
@@ -104,8 +121,9 @@ const leastPause = 5 * time.Second
 
 // progress prints the states of one load.
 type progress struct {
-	run     *Run
-	subject string
+	run      *Run
+	subject  string
+	patience *site.Patience
 
 	last, told   state
 	began, shown time.Time
@@ -125,6 +143,8 @@ func (p *progress) show(s state, now time.Time) {
 		p.began = now
 		p.run.say("the command waits for %s: %s to download, %s of disk", p.subject, display.Bytes(s.Disk.Download),
 			display.Bytes(max(s.Disk.Needed, s.Disk.Stored)))
+	case s.Retrying != "" && isDue && p.patience.Waited() > 0:
+		p.run.say("%s; waiting for the site, up to %s in this run", s.Retrying, words.Duration(site.MaxWait))
 	case s.Retrying != "" && isDue:
 		p.run.say("%s; trying again", s.Retrying)
 	case s.Stage == loading && isDue && s != p.told:

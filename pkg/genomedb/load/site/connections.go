@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"mirrornet/pkg/internal/ranges"
@@ -44,6 +45,48 @@ func (c *Connections) to(host string) *ranges.Server {
 
 	server, _ := c.servers.LoadOrStore(host, ranges.NewServer(c.limit))
 	return server.(*ranges.Server)
+}
+
+// MaxWait is the time that a [Patience] gives its site in all.
+const MaxWait = 5 * time.Minute
+
+// Patience counts the time that clients have waited for one site which refuses them. Waits that overlap count once.
+// The zero value is ready, and safe for concurrent use.
+type Patience struct {
+	isReached atomic.Bool
+
+	mu     sync.Mutex
+	waited time.Duration
+	until  time.Time // the end of the last pause
+}
+
+// Waited returns the time that is used up.
+func (p *Patience) Waited() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.waited
+}
+
+// Raise takes over the count of another process, if that is higher.
+func (p *Patience) Raise(waited time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.waited = max(p.waited, waited)
+}
+
+// grant counts a refused attempt and the next pause. It returns the part of the pause that fits into MaxWait.
+func (p *Patience) grant(began time.Time, pause time.Duration) time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	if began.After(p.until) {
+		p.until = began
+	}
+
+	more := max(min(time.Since(p.until)+pause, MaxWait-p.waited), 0)
+	p.waited += more
+	p.until = p.until.Add(more)
+	return min(pause, time.Until(p.until))
 }
 
 // NewTransport returns a transport for [Client.HTTP]. It speaks only HTTP/1.1, because HTTP/2 would put all ranges on

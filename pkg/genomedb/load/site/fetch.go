@@ -3,11 +3,13 @@ package site
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -32,6 +34,9 @@ type Client struct {
 	// Backoff is the first delay between attempts. The default is 500 ms. The delay doubles up to 60 times this value,
 	// and Retry-After can extend it.
 	Backoff time.Duration
+	// Patience, if not nil, replaces Attempts while the site refuses requests. Such a site then gets one connection. A
+	// name that has never resolved gets one attempt.
+	Patience *Patience
 	// Retrying, if not nil, is called before each retry.
 	Retrying func(url string, err error, wait time.Duration)
 	// AcceptStale lets [Client.FetchVerified] accept a file that differs from its checksum, if it is a whole gzip file
@@ -70,6 +75,9 @@ func (v Validator) contradicts(partial Validator) bool {
 	return otherSize || (theirs != "" && theirs != v.strong())
 }
 
+// ErrMayPass is wrapped by the error of a request that was given up, but may succeed later.
+var ErrMayPass = errors.New("run the same command again to resume")
+
 var (
 	errLocal   = errors.New("cannot save the download")
 	errTooLong = errors.New("the file is too long")
@@ -80,7 +88,10 @@ func permanent(err error) bool {
 	if refusal, isRefused := errors.AsType[*StatusError](err); isRefused {
 		return !refusal.Temporary() && refusal.Code != http.StatusRequestedRangeNotSatisfiable
 	}
-	return errors.Is(err, errLocal) || errors.Is(err, errTooLong) || strings.Contains(err.Error(), "unsupported protocol")
+
+	_, isUntrusted := errors.AsType[*tls.CertificateVerificationError](err)
+	return isUntrusted || errors.Is(err, errLocal) || errors.Is(err, errTooLong) ||
+		strings.Contains(err.Error(), "unsupported protocol")
 }
 
 // Head returns a file's validator.
@@ -242,6 +253,7 @@ func (c *Client) retry(ctx context.Context, at *url.URL, attempt func() (progres
 	wait := firstWait
 	failed := 0
 	for {
+		began := time.Now()
 		progressed, err := attempt()
 		if err == nil {
 			return nil
@@ -259,18 +271,28 @@ func (c *Client) retry(ctx context.Context, at *url.URL, attempt func() (progres
 		if progressed {
 			failed = 1
 			wait = firstWait
+			began = time.Now()
 		}
 		if permanent(err) {
 			return err
-		}
-		if failed >= attempts {
-			return fmt.Errorf("%w (%s; run the same command again to resume)", err, words.Count(failed, "attempt"))
 		}
 
 		pause := wait/2 + rand.N(wait/2+1)
 		if refusal, isRefused := errors.AsType[*StatusError](err); isRefused {
 			pause = max(pause, min(refusal.RetryAfter, 5*time.Minute))
 		}
+
+		_, isUnresolved := errors.AsType[*net.DNSError](err)
+		isLast := failed >= attempts || (isUnresolved && c.Patience != nil && !c.Patience.isReached.Load())
+		if c.Patience != nil && !isUnresolved && isRefusal(err) {
+			c.Connections.to(at.Host).NoteBusy()
+			pause = c.Patience.grant(began, pause)
+			isLast = pause <= 0
+		}
+		if isLast {
+			return fmt.Errorf("%w (%s; %w)", err, words.Count(failed, "attempt"), ErrMayPass)
+		}
+
 		if c.Retrying != nil {
 			c.Retrying(redact.URL(at.String()), err, pause)
 		}

@@ -1,6 +1,7 @@
 package site
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"html"
@@ -24,6 +25,18 @@ type Listing struct {
 
 // link matches link targets, quoted or not.
 var link = regexp.MustCompile(`(?is)<a\b[^>]*?\bhref\s*=\s*("[^"]*"|'[^']*'|[^\s>"']+)`)
+
+// List returns the listing of a folder, and its URL after redirects.
+func (c *Client) List(ctx context.Context, at *url.URL) (l Listing, final *url.URL, err error) {
+	page, final, err := c.Get(ctx, at, maxListing)
+	if err != nil {
+		return l, nil, err
+	}
+	if l, err = ParseListing(final, page); err != nil {
+		return l, nil, fmt.Errorf("%s: %w", at, err)
+	}
+	return l, final, nil
+}
 
 // ParseListing parses the HTML index of the folder at base. It keeps only links to direct children, and so skips
 // parents, other sites and sort links.

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"regexp"
+	"syscall"
 	"time"
 
 	"mirrornet/pkg/internal/ranges"
@@ -44,6 +46,19 @@ func IsNotFound(err error) bool {
 	return StatusOf(err) == http.StatusNotFound || StatusOf(err) == http.StatusGone
 }
 
+// isRefusal reports whether a site has turned a request away, by its status or before any response.
+func isRefusal(err error) bool {
+	request, isUnanswered := errors.AsType[*url.Error](err)
+	if !isUnanswered {
+		return StatusOf(err) == http.StatusTooManyRequests || StatusOf(err) == http.StatusServiceUnavailable
+	}
+
+	isClosed := errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, io.EOF)
+	step, isOfNetwork := errors.AsType[*net.OpError](err)
+	isOfProxy := isOfNetwork && step.Op == "proxyconnect"
+	return (isClosed || request.Timeout()) && !isOfProxy
+}
+
 // send returns a response with the status 200 or 206. It calls ended when the request fails or the body is closed.
 func (c *Client) send(ctx context.Context, to *ranges.Server, req *http.Request, ended func()) (*http.Response, error) {
 	client := *cmp.Or(c.HTTP, http.DefaultClient)
@@ -59,6 +74,9 @@ func (c *Client) send(ctx context.Context, to *ranges.Server, req *http.Request,
 	}
 	watched.body, res.Body = res.Body, watched
 	res.Request = cmp.Or(res.Request, req)
+	if c.Patience != nil {
+		c.Patience.isReached.Store(true)
+	}
 
 	switch res.StatusCode {
 	case http.StatusOK, http.StatusPartialContent:

@@ -164,8 +164,8 @@ func (d *download) judge(ctx context.Context, first, second received) error {
 	}
 
 	if first.identity != second.identity {
-		return discard("two downloads differ, so the connection damages the file or the site is changing it; " +
-			"fetch it again")
+		return errors.Join(discard("two downloads differ, so the connection damages the file or the site is changing "+
+			"it; fetch it again"), ErrMayPass)
 	}
 
 	var fault error
