@@ -20,3 +20,8 @@ routing:
 # these ("*" is one label). Without this section, such regions are rejected.
 announced:
   urls: ["https://*.ensembl.org"]
+
+# Ensembl's download sites. Each region serves them below /datasets/NAME/.
+# datasets:
+#   ftp: {kind: files, origins: [https://ftp.ensembl.org], hostnames: [ftp.example.org]}
+#   organisms: {kind: files, origins: [https://ftp.ebi.ac.uk/pub/ensemblorganisms]}

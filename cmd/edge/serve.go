@@ -20,6 +20,7 @@ import (
 var serveGroups = []flaggroup.Group{
 	{Title: "Serve an API", Flags: "config origins listen-http catalogue state"},
 	{Title: "Size the cache", Flags: "cache-memory cache-disk cache-disk-size cache-memcached"},
+	{Title: "Mirror a download site", Flags: "files cache-files-size cache-files-connections"},
 	{Title: "Monitor and control",
 		Flags: "admin-listen admin-token-file admin-guard-reads access-log access-log-file access-log-format debug"},
 	{Title: "Serve HTTPS",
@@ -67,6 +68,8 @@ SIGUSR2 hands the sockets to a new process; see edge restart.`,
   edge serve --config /etc/mirrornet/edge.yaml
   edge serve --origins http://127.0.0.1:8000 --listen-http 127.0.0.1:8081 \
     --cache-memory 1GiB --access-log
+  # Mirror a download site.
+  edge serve --files https://ftp.ensembl.org --cache-disk cache
   # Cache any other HTTP API or site, on disk.
   edge serve --origins https://files.example.org --catalogue none \
     --cache-disk cache --cache-disk-size 50GiB

@@ -88,6 +88,7 @@ type Config struct {
 	// that this may add.
 	ShieldDetour time.Duration
 	WarmStart    WarmStart
+	Files        Files
 	// PurgeFrom lists the networks that may send PURGE if Catalogue is None. If it is empty, PURGE goes to the origin.
 	PurgeFrom []netip.Prefix
 	Limits    Limits

@@ -13,15 +13,17 @@ import (
 	"mirrornet/pkg/edge/internal/outage"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/region"
 )
 
 // dataset is the state that belongs to one body of data, such as a release or an assembly. All datasets share the
-// store, the fetcher, the rate limits, the purge log and gossip.
+// fetcher, the rate limits, the purge log and gossip. Those of one kind share a cache.
 type dataset struct {
-	name region.DatasetName
+	name       region.DatasetName
+	holdsFiles bool // its origins are a download site; see files.go
 
 	// These fields are zero for the default dataset, whose keys, hops and URLs name no dataset.
 	namespace string   // the name in keys, sources and outcomes
@@ -32,6 +34,7 @@ type dataset struct {
 	topology *topology.View
 	keeper   *leader.Keeper
 	gate     turns.Gate // a slow origin delays only the misses of its own dataset
+	cache    *httpcache.Cache
 	misses   *miss.Fetcher
 	outages  outage.Counter
 
@@ -47,7 +50,7 @@ func (ds *dataset) nameIn(h http.Header) {
 
 // newDefaultDataset returns the dataset of Config.Origins. It also creates e.topology.
 func (e *Edge) newDefaultDataset() *dataset {
-	ds := &dataset{name: region.DefaultDataset}
+	ds := &dataset{name: region.DefaultDataset, holdsFiles: e.Files.Default}
 	ds.keeper = e.newKeeper(ds, e.catalogueSettings)
 
 	view := e.viewConfig(ds)
@@ -64,6 +67,7 @@ func (e *Edge) newDefaultDataset() *dataset {
 func (e *Edge) newDataset(declared region.Dataset) *dataset {
 	name := declared.Name
 	ds := &dataset{name: name, namespace: string(name), prefix: name.Prefix(), field: []string{string(name)}}
+	ds.holdsFiles = declared.Files
 	ds.declared.Store(&declared)
 
 	settings := func() leader.Settings { return ds.withOwnFiles(e.catalogueSettings()) }
@@ -80,16 +84,22 @@ func (e *Edge) newDataset(declared region.Dataset) *dataset {
 		return ds.declared.Load().Origins
 	}
 	ds.topology = e.topology.Add(name, view)
-	ds.misses = e.newMisses(ds)
+	e.connectCache(ds)
 
-	if e.Catalogue != None {
+	if e.hasCatalogue(ds) {
 		ds.keeper.Restore()
 	}
 	return ds
 }
 
-func (e *Edge) newMisses(ds *dataset) *miss.Fetcher {
-	return miss.New(miss.Config{Cache: e.cache, Network: e.fetcher, Topology: ds.topology, Catalogue: ds.keeper,
+// connectCache gives a dataset the cache of its kind, and the fetcher of its misses.
+func (e *Edge) connectCache(ds *dataset) {
+	ds.cache = e.cache
+	if ds.holdsFiles {
+		ds.cache = e.files.cache()
+	}
+
+	ds.misses = miss.New(miss.Config{Cache: ds.cache, Network: e.fetcher, Topology: ds.topology, Catalogue: ds.keeper,
 		Purges: live(&e.Purges), Metrics: live(&e.Metrics), Patience: e.headerTimeoutFor})
 }
 
@@ -118,7 +128,7 @@ func (e *Edge) viewConfig(ds *dataset) topology.ViewConfig {
 		Testimony: ds.keeper.Testimony,
 		Excluded:  func(origin string) bool { return ds.keeper.View().Excludes(origin) },
 		Metered:   func(origin string) bool { return ds.keeper.View().Metered(origin) },
-		IsSite:    func(origin string) bool { return e.Catalogue == None || ds.keeper.View().LacksCatalogue(origin) },
+		IsSite:    func(origin string) bool { return !e.hasCatalogue(ds) || ds.keeper.View().LacksCatalogue(origin) },
 		Published: func(origin string) (*apispec.Published, []apispec.Canary) {
 			return ds.keeper.View().Published(origin)
 		},

@@ -29,7 +29,7 @@ func (dp *dispatcher) chooseDataset(r *http.Request, ex *exchange) (*http.Reques
 
 	host := hostname(r.Host)
 	chosen, byHost := table.byHost(host)
-	if !byHost && table.resemblesDataset(host) && !dp.belongsToNode(host, r.URL.Path) && !dp.answersRobots(r) {
+	if !byHost && table.resemblesDataset(host) && !dp.belongsToNode(host, r.URL.Path) && !dp.answersRobots(r, ex) {
 		return r, table.notFound(fmt.Sprintf("%.80q is not the hostname of a dataset", host))
 	}
 

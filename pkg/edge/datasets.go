@@ -85,7 +85,7 @@ func (e *Edge) followMap() {
 
 	for _, declared := range m.Datasets() {
 		ds, stays := old.byName(declared.Name)
-		if stays {
+		if stays && ds.holdsFiles == declared.Files {
 			ds.declared.Store(&declared)
 			ds.keeper.PollNow() // its origins may have changed
 		} else {
@@ -141,7 +141,7 @@ func (e *Edge) keepCatalogues(ctx context.Context) {
 		}
 
 		for _, ds := range current {
-			if running[ds] != nil || e.Catalogue == None {
+			if running[ds] != nil || !e.hasCatalogue(ds) {
 				continue
 			}
 			declared, stop := context.WithCancel(ctx)

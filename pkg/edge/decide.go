@@ -19,6 +19,11 @@ func (dp *dispatcher) decide(next http.Handler) http.Handler {
 			return
 		}
 		ex := exchangeOf(r)
+		if ex.dataset.holdsFiles && (!isRead(r) || r.ContentLength != 0) {
+			ex.outcome.Action = "refuse"
+			dp.responder.fail(w, r, errOnlyReads)
+			return
+		}
 		if r.Method == http.MethodTrace { // it would reveal internal headers (RFC 9110 §9.3.8)
 			ex.outcome.Action = "refuse"
 			dp.responder.fail(w, r, &failure{status: http.StatusMethodNotAllowed, message: "TRACE is not supported"})
@@ -53,7 +58,7 @@ func (dp *dispatcher) decide(next http.Handler) http.Handler {
 			r = received
 		}
 
-		if dp.translatesMart(r, ex) {
+		if !ex.dataset.holdsFiles && dp.translatesMart(r, ex) {
 			dp.serveMart(w, r, ex, next)
 			return
 		}
@@ -67,6 +72,9 @@ func (dp *dispatcher) act(w http.ResponseWriter, r *http.Request, ex *exchange, 
 	case route.Redirect:
 		dp.redirect(w, r, ex)
 	case route.Proxy:
+		if ex.wantsFile(r) {
+			r = ex.asFileRequest(r)
+		}
 		dp.api.proxy(w, r, ex)
 	case route.Refuse:
 		dp.responder.fail(w, r, &failure{status: http.StatusServiceUnavailable,
@@ -87,8 +95,9 @@ func (dp *dispatcher) route(r *http.Request, ex *exchange) {
 	stay, prefer := ex.steering.redirect == "no", ex.steering.prefer
 
 	// BioMart's clients and crawlers that ask for their rules must not be redirected, and a POST never is.
+	// curl -O would save the text of a redirect as the file.
 	method := r.Method
-	if martquery.IsServicePath(r.URL.Path) || dp.answersRobots(r) {
+	if martquery.IsServicePath(r.URL.Path) || dp.answersRobots(r, ex) || ex.wantsFile(r) {
 		method = http.MethodPost
 	}
 

@@ -29,7 +29,7 @@ type Edge struct {
 	datasets *datasets
 	cache    *httpcache.Cache
 	bodies   budget.Budget // memory for clients
-	disk     *store.Disk   // the tier of Store that takes long bodies, or nil
+	files    fileMirror
 	warmer   warmer
 
 	// The request path, in call order.
@@ -64,17 +64,17 @@ func New(c Config) (*Edge, error) {
 	e.clients = &clientResolver{trustedProxies: e.trustedProxies}
 	e.aliases = e.newAliases()
 	e.aliases.clock = c.Now // nil unless the caller has set it
-	e.disk = store.DiskOf(c.Store)
 	e.Store = countingStore{e.warmer.watchUse(e, c.Store), &e.aliases.writes}
 	e.Purges.Log().OnChange(e.aliases.invalidate)
 
 	e.fetcher = e.newFetcher()
 	e.datasets = newDatasets(e.newDefaultDataset())
-	e.cache = e.newCache()
-	e.datasets.standard.misses = e.newMisses(e.datasets.standard)
+	e.cache = e.newCache(store.DiskOf(c.Store), e.cacheSettings)
+	e.files = e.newFileMirror()
+	e.connectCache(e.datasets.standard)
 	e.buildRequestPath()
 
-	if e.Catalogue != None {
+	if e.hasCatalogue(e.datasets.standard) {
 		e.datasets.standard.keeper.Restore()
 	}
 	e.Refresh()
@@ -84,7 +84,7 @@ func New(c Config) (*Edge, error) {
 func (e *Edge) newFetcher() *fetch.Client {
 	return fetch.New(fetch.Config{
 		Node: e.Node, Transport: e.Transport, HeaderTimeout: e.Timeout, UnsafeTimeout: e.UnsafeTimeout,
-		HopKeys: e.HopKeys, ClientKeys: e.ClientKeys, Now: e.Now, Hedged: e.Metrics.Hedged,
+		HopKeys: e.HopKeys, ClientKeys: e.ClientKeys, Now: e.Now, Hedged: e.Metrics.Hedged, TransportFor: e.transportFor,
 		Report: func(a fetch.Attempt) { e.topology.Report(a) },
 		Sending: func(kind fetch.Kind, target string) {
 			if kind == fetch.Origin && target != apispec.WellKnown {
@@ -94,11 +94,12 @@ func (e *Edge) newFetcher() *fetch.Client {
 	})
 }
 
-func (e *Edge) newCache() *httpcache.Cache {
+// newCache returns a cache whose long bodies go to disk, which may be nil.
+func (e *Edge) newCache(disk *store.Disk, settings func() httpcache.Settings) *httpcache.Cache {
 	return httpcache.New(httpcache.Config{
-		Settings: e.cacheSettings, Purges: e.Purges.Log(),
+		Settings: settings, Purges: e.Purges.Log(),
 		Background: e.inBackground, LimitsClients: e.limitsClients,
-		Budget: &e.bodies, Disk: e.disk, Resumer: e.fetcher, Report: e.topology.Report, IsDown: e.topology.IsDown,
+		Budget: &e.bodies, Disk: disk, Resumer: e.fetcher, Report: e.topology.Report, IsDown: e.topology.IsDown,
 		OwnHeaders: []string{"Cache-Status", "Via", "Server-Timing", "Mirror-Region", "Mirror-Nearest", "Server",
 			httpcache.PurgesField, fetch.DatasetField},
 		Adapt: func(r *httpcache.Request, a *fetch.Answer, now time.Time) {
@@ -136,7 +137,7 @@ func (e *Edge) buildRequestPath() {
 	now := e.liveClock
 
 	e.responder = &responder{
-		node: node, region: region, mode: mode, store: live(&e.Store), logger: logger, now: now,
+		node: node, region: region, mode: mode, logger: logger, now: now,
 		limitsClients: e.limitsClients,
 		aliases:       e.aliases, bodies: &e.bodies, cache: e.cache,
 		fixed: newFixedHeaders(e.Node, e.Region, e.ClientKeys != nil),
@@ -157,7 +158,7 @@ func (e *Edge) buildRequestPath() {
 
 	e.api = &apiServer{
 		node: node, region: region, mode: mode, purges: purges, now: now,
-		planner: e.planner, cache: e.cache, responder: e.responder, aliases: e.aliases,
+		planner: e.planner, responder: e.responder, aliases: e.aliases,
 	}
 
 	e.dispatcher = &dispatcher{

@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -22,8 +23,9 @@ import (
 type failure struct {
 	status     int
 	message    string
-	retryAfter int  // seconds; zero omits the header
-	blocked    bool // by an operator
+	retryAfter int    // seconds; zero omits the header
+	blocked    bool   // by an operator
+	allow      string // the methods that a 405 names, if not those of the API
 }
 
 func (f *failure) Error() string { return f.message }
@@ -58,7 +60,7 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Cache-Status", rfc9111.CacheStatus{Cache: rs.node(), Fwd: fwd, Detail: f.detail()}.String())
 	if f.status == http.StatusMethodNotAllowed { // RFC 9110 §15.5.6
-		h.Set("Allow", "GET, HEAD, POST, OPTIONS")
+		h.Set("Allow", cmp.Or(f.allow, "GET, HEAD, POST, OPTIONS"))
 	}
 	if f.retryAfter > 0 {
 		h.Set("Retry-After", strconv.Itoa(f.retryAfter))

@@ -18,7 +18,7 @@ func (srv *apiServer) pass(w http.ResponseWriter, r *http.Request, ex *exchange,
 	fwd := passReason(r, p)
 
 	got, err := miss.Reply{}, httpcache.ErrPass
-	if !p.asItIs && srv.cache.UsesParts(r.Context(), &p.Request, stored) {
+	if !p.asItIs && ex.dataset.cache.UsesParts(r.Context(), &p.Request, stored) {
 		got, err = srv.readParts(r, ex, p, stored)
 	}
 	if errors.Is(err, httpcache.ErrPass) {
@@ -37,7 +37,7 @@ func (srv *apiServer) pass(w http.ResponseWriter, r *http.Request, ex *exchange,
 		if !isRead(r) && !srv.planner.isSafePost(ex.dataset, r) {
 			srv.planner.invalidate(r.Context(), ex.dataset, r, got.Answer.Response)
 		}
-		srv.responder.relay(w, r, ex, got.Answer, fwd, srv.record(r, p, got.Answer))
+		srv.responder.relay(w, r, ex, got.Answer, fwd, srv.record(r, ex, p, got.Answer))
 	}
 }
 
@@ -116,7 +116,7 @@ func (srv *apiServer) forward(r *http.Request, ex *exchange, p *plan, stored htt
 		return got, nil
 	}
 
-	if combined := srv.cache.Complete(r.Context(), &p.Request, got.Answer); combined != nil {
+	if combined := ex.dataset.cache.Complete(r.Context(), &p.Request, got.Answer); combined != nil {
 		return miss.Reply{Result: httpcache.Result{Response: combined}}, nil
 	}
 
@@ -127,7 +127,7 @@ func (srv *apiServer) forward(r *http.Request, ex *exchange, p *plan, stored htt
 
 // record returns a Recorder if the response can be stored, or nil. A POST response that represents its target
 // is stored as the response to GET.
-func (srv *apiServer) record(r *http.Request, p *plan, a *fetch.Answer) *httpcache.Recorder {
+func (srv *apiServer) record(r *http.Request, ex *exchange, p *plan, a *fetch.Answer) *httpcache.Recorder {
 	req := &p.Request
 	if p.Strict && r.Method == http.MethodPost && a.Response.StatusCode == http.StatusOK {
 		got := rfc9111.Response{Status: http.StatusOK, Header: a.Response.Header,
@@ -135,8 +135,8 @@ func (srv *apiServer) record(r *http.Request, p *plan, a *fetch.Answer) *httpcac
 		if rfc9111.AnswersGet(targetOf(r), got) {
 			req = &httpcache.Request{Method: http.MethodGet, Header: p.Header, ClientHeader: p.ClientHeader,
 				Policy: p.Policy, ByVary: true, Strict: true, Target: p.Target, Since: p.Since, Dataset: p.Dataset}
-			srv.cache.SetKey(req, srv.planner.plainKey(r, exchangeOf(r).query)) // after the POST's own invalidation
+			ex.dataset.cache.SetKey(req, srv.planner.plainKey(r, ex.query)) // after the POST's own invalidation
 		}
 	}
-	return srv.cache.Record(r.Context(), req, a)
+	return ex.dataset.cache.Record(r.Context(), req, a)
 }

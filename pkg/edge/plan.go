@@ -63,7 +63,9 @@ func (pl *planner) plan(r *http.Request, ex *exchange) *plan {
 		Long:  mayBeDownload(r), // unless the catalogue knows better
 	}
 
-	if p.Strict {
+	if ex.dataset.holdsFiles {
+		p.keyByPath(ex.dataset.cache)
+	} else if p.Strict {
 		p.Policy.AllowSetCookie = true
 		p.Policy.StoreParts = true
 		p.Policy.StoreCORS = true

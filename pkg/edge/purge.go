@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
+	"mirrornet/pkg/edge/internal/filesite"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/internal/cache/httpcache"
@@ -47,7 +48,7 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error
 	}
 
 	for ds := range parts.parts {
-		if e.Catalogue != None && ds.keeper.Current() == nil {
+		if e.hasCatalogue(ds) && ds.keeper.Current() == nil {
 			return purge.Receipt{}, errNoCatalogue(ds)
 		}
 	}
@@ -104,6 +105,10 @@ func (e *Edge) addPrefixes(parts *purgeParts, prefixes []string, warnings *purge
 
 // storedTargets returns the targets under which responses for u may be stored.
 func (pl *planner) storedTargets(ds *dataset, u *url.URL) []string {
+	if ds.holdsFiles {
+		return []string{filesite.Canonical(u).RequestURI()}
+	}
+
 	kept := *u
 	kept.RawQuery = cachekey.WithoutParams(u.RawQuery, pl.ignoreQuery(), pl.mode() != None)
 	targets := append(pl.canonicalTargets(ds, &kept), u.RequestURI())

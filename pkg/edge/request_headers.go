@@ -56,7 +56,7 @@ func (pl *planner) sourceHeader(r *http.Request, ex *exchange, p *plan) http.Hea
 				h[name] = values
 			}
 		}
-		return pl.withEncoding(h, p)
+		return ex.dataset.withEncoding(h, p)
 	}
 
 	h := pl.forwardedHeader(r, ex)
@@ -68,13 +68,13 @@ func (pl *planner) sourceHeader(r *http.Request, ex *exchange, p *plan) http.Hea
 		h.Del(name) // evaluated here, against the complete response
 	}
 	h.Del("X-Forwarded-For") // other clients share the response
-	return pl.withEncoding(h, p)
+	return ex.dataset.withEncoding(h, p)
 }
 
 // withEncoding gives h the cache's Accept-Encoding in place of the client's, and returns h.
-func (pl *planner) withEncoding(h http.Header, p *plan) http.Header {
+func (ds *dataset) withEncoding(h http.Header, p *plan) http.Header {
 	h.Del("Accept-Encoding")
-	if coding := pl.cache.AcceptEncoding(&p.Request); coding != "" {
+	if coding := ds.cache.AcceptEncoding(&p.Request); coding != "" {
 		h.Set("Accept-Encoding", coding)
 	}
 	return h

@@ -17,7 +17,6 @@ import (
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"
-	"mirrornet/pkg/store"
 )
 
 // responder writes responses to clients.
@@ -26,7 +25,6 @@ type responder struct {
 	region        func() region.Name
 	mode          func() Mode
 	limitsClients func() bool
-	store         func() store.Store
 	logger        func() *slog.Logger
 	now           func() time.Time
 
@@ -114,7 +112,7 @@ func (rs *responder) writeBody(w http.ResponseWriter, r *http.Request, ex *excha
 	status, _, err := respond.Write(w, r, src, extra, respond.Options{Callback: p.callback, Now: now})
 	switch {
 	case err != nil && status == 0: // the stored body cannot be decoded; nothing was written
-		rs.store().Delete(r.Context(), resp.Entry.Key)
+		ex.dataset.cache.Settings().Store.Delete(r.Context(), resp.Entry.Key)
 		rs.logger().Warn("a stored response is damaged", "target", r.URL.RequestURI(), "error", err)
 		rs.fail(w, r, &failure{status: http.StatusServiceUnavailable,
 			message: "the cached response was damaged and has been deleted; try again", retryAfter: 1})

@@ -59,12 +59,21 @@ func (e *Edge) routes() http.Handler {
 	r.MethodNotAllowed(api.ServeHTTP) // the origin decides about methods that chi does not know
 	documentation := e.dispatcher.decide(http.HandlerFunc(own.documentation))
 	all := http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
+		ex := exchangeOf(q)
 		if e.handlesPurge(q) {
 			e.servePurgeMethod(w, q)
 			return
 		}
-		if e.dispatcher.answersRobots(q) {
-			serveRobots(w, q)
+		if e.dispatcher.answersRobots(q, ex) {
+			e.dispatcher.serveRobots(w, q, ex)
+			return
+		}
+		if ex.lacksTopSlash() {
+			http.Redirect(w, q, ex.prefix+"/", http.StatusMovedPermanently)
+			return
+		}
+		if ex.wantsFile(q) {
+			api.ServeHTTP(w, q)
 			return
 		}
 		if ownPath(q.URL.Path) {

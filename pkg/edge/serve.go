@@ -23,7 +23,6 @@ type apiServer struct {
 	now    func() time.Time
 
 	planner   *planner
-	cache     *httpcache.Cache
 	responder *responder
 	aliases   *aliases
 	hosts     seenHosts
@@ -33,6 +32,9 @@ type apiServer struct {
 // serve handles an API request in this region: plan it, look it up, fetch it if need be, and write it.
 func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	ex := exchangeOf(r)
+	if ex.dataset.holdsFiles {
+		r = ex.asFileRequest(r)
+	}
 	r = srv.planner.withoutIgnored(r, ex)
 	srv.hosts.add(r.Host)
 
@@ -84,10 +86,16 @@ func (srv *apiServer) serveByKey(w http.ResponseWriter, r *http.Request, ex *exc
 	reading := &budget.Scope{Context: r.Context(), Budget: srv.responder.bodies, Client: turns.ClientOf(ex.client)}
 	defer reading.End()
 
-	stored := srv.cache.LookUp(reading, &p.Request)
-	hit, ok := srv.cache.Hit(&p.Request, stored)
+	stored := ex.dataset.cache.LookUp(reading, &p.Request)
+	hit, ok := ex.dataset.cache.Hit(&p.Request, stored)
 	ex.hit = hit
 	defer func() { ex.hit = httpcache.Response{} }() // a slow client holds the exchange, and needs no body then
+
+	if unchanged := srv.confirmCopy(r, ex, p, stored); unchanged != nil {
+		interim.end()
+		srv.responder.relay(w, r, ex, unchanged, "uri-miss", nil)
+		return
+	}
 
 	var err error
 	res := httpcache.Result{Response: &ex.hit}

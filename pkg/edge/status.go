@@ -16,12 +16,20 @@ func (e *Edge) Status() status.Report {
 	s := e.reportOn(e.datasets.standard)
 
 	all := e.datasets.all()
-	if len(all) == 1 {
+	if len(all) == 1 && !all[0].holdsFiles {
 		return s
 	}
 
 	for _, ds := range all {
-		s.Datasets = append(s.Datasets, e.summary(ds))
+		if ds.holdsFiles {
+			s.Sites = append(s.Sites, e.describeSite(ds))
+		} else {
+			s.Datasets = append(s.Datasets, e.summary(ds))
+		}
+	}
+
+	if len(s.Datasets) == 1 { // only the default one
+		s.Datasets = nil
 	}
 	return s
 }
@@ -92,6 +100,7 @@ func (e *Edge) fullStatus(ds *dataset) status.Report {
 	own.Dataset, own.Datasets = ds.name, s.Datasets
 
 	// These belong to the whole network.
+	own.Sites = s.Sites
 	own.Nodes = s.Nodes
 	own.Events = s.Events
 	own.Alone = s.Alone
@@ -139,7 +148,7 @@ func (ds *dataset) urlOn(base string) string {
 func (e *Edge) Visit(client netip.Addr) status.Visit { return e.visit(e.datasets.standard, client) }
 
 func (e *Edge) visit(ds *dataset, client netip.Addr) status.Visit {
-	v := status.Visit{Report: e.fullStatus(ds), Decision: e.routeFor(ds, client, true), Uncatalogued: e.Catalogue == None}
+	v := status.Visit{Report: e.fullStatus(ds), Decision: e.routeFor(ds, client, true), Uncatalogued: !e.hasCatalogue(ds)}
 
 	canonical := first(v.Report.Canonical)
 	if canonical != "" {

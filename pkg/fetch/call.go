@@ -199,7 +199,13 @@ func (c *call) send() (got outcome, err error) {
 	if up := c.try.source.Up; up != nil && (c.req.Repeatable || c.try.source.Patience > 0) {
 		stop = context.AfterFunc(up, func() { cancel(errUnreachable) })
 	}
-	resp, err := tracing.RoundTrip(c.transport, c.out, string(c.try.source.Kind), errorType)
+
+	transport := c.transportFor(c.try.source)
+	if transport == nil {
+		transport = c.transport
+	}
+
+	resp, err := tracing.RoundTrip(transport, c.out, string(c.try.source.Kind), errorType)
 	if stop := stop; c.try.source.Shield {
 		context.AfterFunc(c.ctx, func() { stop() })
 	} else {

@@ -177,11 +177,14 @@ type Config struct {
 	Hedged func(won bool)
 	// Sending, if not nil, is called at the start of each attempt. It must not block.
 	Sending func(kind Kind, target string)
+	// TransportFor, if not nil, returns the transport that replaces Transport for a source, or nil.
+	TransportFor func(Source) http.RoundTripper
 }
 
 // Client sends requests to sources. It is safe for concurrent use.
 type Client struct {
 	transport     http.RoundTripper
+	transportFor  func(Source) http.RoundTripper
 	node          string
 	loop          string
 	timeout       atomic.Int64 // a time.Duration
@@ -215,8 +218,13 @@ func New(c Config) *Client {
 	if c.ClientKeys == nil {
 		c.ClientKeys = func() *vouch.Keys { return nil }
 	}
+	if c.TransportFor == nil {
+		c.TransportFor = func(Source) http.RoundTripper { return nil }
+	}
+
 	client := &Client{transport: c.Transport, node: c.Node, loop: loopMember(c.Node), sending: c.Sending,
-		hopKeys: c.HopKeys, vouch: c.ClientKeys, now: c.Now, report: c.Report, hedge: c.Hedged}
+		hopKeys: c.HopKeys, vouch: c.ClientKeys, now: c.Now, report: c.Report, hedge: c.Hedged,
+		transportFor: c.TransportFor}
 	client.SetTimeouts(c.HeaderTimeout, c.UnsafeTimeout)
 	return client
 }

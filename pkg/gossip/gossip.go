@@ -177,8 +177,8 @@ func (g *Gossip) initTables() {
 func (g *Gossip) meta() []byte {
 	m := meta{
 		Region: g.conf.Region, Advertise: g.conf.Advertise, Revision: g.conf.Revision(), Digest: g.conf.Digest(),
-		ReadsReplicas: true,
-		Leaving:       g.leaving.Load(), Returning: g.returning.Load(),
+		ReadsReplicas: true, ReadsKinds: true,
+		Leaving: g.leaving.Load(), Returning: g.returning.Load(),
 	}
 	if !validDigest(m.Digest) {
 		m.Digest = ""

@@ -53,6 +53,8 @@ type Node struct {
 	Returning bool
 	// ReadsReplicas is set if the node's version accepts replicas in a region's file.
 	ReadsReplicas bool
+	// ReadsKinds is set if the node's version accepts the kind of a dataset in network.yaml.
+	ReadsKinds bool
 }
 
 // members is the table of nodes, maintained by memberlist's callbacks. The callbacks run under memberlist's lock, so
@@ -111,6 +113,7 @@ func (m *members) put(n *memberlist.Node) {
 		node.Addr, node.RTT = addr, 0
 	}
 	node.Returning, node.ReadsReplicas = metadata.Returning, metadata.ReadsReplicas
+	node.ReadsKinds = metadata.ReadsKinds
 	state := Alive
 	if metadata.Leaving {
 		state = Left

@@ -34,6 +34,7 @@ const (
 	flagLeaving   = 1 << 0
 	flagReturning = 1 << 1 // only together with flagLeaving
 	flagReplicas  = 1 << 2
+	flagKinds     = 1 << 3
 )
 
 // meta is a node's metadata. Its encoding is a version byte followed by fields: a tag byte, a uvarint length and the
@@ -47,6 +48,7 @@ type meta struct {
 	Digest    string // 12 hex digits or empty
 
 	ReadsReplicas bool
+	ReadsKinds    bool
 }
 
 var errVersion = errors.New("gossip: unknown metadata version")
@@ -64,6 +66,9 @@ func (m meta) encode() []byte {
 	}
 	if m.Leaving && m.Returning {
 		flags |= flagReturning
+	}
+	if m.ReadsKinds {
+		flags |= flagKinds
 	}
 	if m.ReadsReplicas {
 		flags |= flagReplicas
@@ -138,6 +143,7 @@ func decodeMeta(b []byte) (meta, error) {
 			m.Leaving = value != "" && value[0]&flagLeaving != 0
 			m.Returning = m.Leaving && value[0]&flagReturning != 0
 			m.ReadsReplicas = value != "" && value[0]&flagReplicas != 0
+			m.ReadsKinds = value != "" && value[0]&flagKinds != 0
 		}
 	}
 

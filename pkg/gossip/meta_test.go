@@ -41,7 +41,7 @@ func TestDecodeMeta(t *testing.T) {
 	}{
 		{"empty", nil, meta{}, "empty"},
 		{"newer field", append(good.encode(), 99, 3, 'x', 'y', 'z'), good, ""},
-		{"newer flags", append(good.encode(), tagFlags, 2, 0xfa, 0xff), good, ""},
+		{"newer flags", append(good.encode(), tagFlags, 2, 0xf2, 0xff), good, ""},
 		{"cut in a value", good.encode()[:4], meta{}, "field 1 is cut off"},
 		{"cut before a length", []byte{metaVersion, tagRegion}, meta{}, "field 1 is cut off"},
 		{"endless length", append([]byte{metaVersion, tagRegion}, bytes.Repeat([]byte{0xff}, 12)...), meta{}, "cut off"},

@@ -33,7 +33,8 @@ type Dataset struct {
 	Name      DatasetName
 	Title     string   // display name; defaults to Name
 	Hostnames []string // in lower case, without ports; links use the first
-	Origins   []Origin // in order of preference; not empty, and not public
+	Origins   []Origin // in order of preference; not empty, and public only with Files
+	Files     bool     // kind: files; the origins are a public download site
 }
 
 // datasetsText returns the canonical form of the section datasets. Without datasets it is empty, so such a map has the
@@ -46,6 +47,9 @@ func datasetsText(datasets []Dataset) string {
 	text := "datasets:\n"
 	for _, d := range datasets {
 		origins := flow(d.Origins, quoteOrigin)
+		if d.Files {
+			origins += ", kind: files"
+		}
 		text += fmt.Sprintf("  %s: {title: %s, hostnames: %s, origins: %s}\n",
 			quote(string(d.Name)), quote(cmp.Or(d.Title, string(d.Name))), flow(d.Hostnames, quote), origins)
 	}

@@ -77,6 +77,13 @@ func TestShippedHints(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		if before, sites, found := strings.Cut(string(data), "# datasets:"); found {
+			text := before + "datasets:" + strings.ReplaceAll(sites, "\n# ", "\n")
+			if network, problems := parseNetwork(file, []byte(text)); len(problems) > 0 || len(network.value.Datasets) != 2 {
+				t.Errorf("with its datasets: %+v, %v", network.value, problems)
+			}
+			data = []byte(before)
+		}
 		for line := range strings.Lines(string(data)) {
 			hint, ok := strings.CutPrefix(strings.TrimLeft(line, " "), "# ")
 			key, _, isSetting := strings.Cut(hint, ": ")

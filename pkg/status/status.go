@@ -38,8 +38,10 @@ type Report struct {
 	Blocks int `json:"blocks,omitempty"`
 	// Dataset names the dataset that Catalogue, Regions and Origins describe. It is empty for the default one.
 	Dataset region.DatasetName `json:"dataset,omitempty"`
-	// Datasets lists all datasets, the default one first. It is empty if the network declares none.
+	// Datasets lists the datasets of the API, the default one first. It is empty if the network declares none.
 	Datasets []Dataset `json:"datasets,omitempty"`
+	// Sites lists the datasets of files. Released clients take each entry of Datasets for an API.
+	Sites []Site `json:"sites,omitempty"`
 }
 
 // Event is one change in the network, as this node saw it.

@@ -33,6 +33,9 @@ type DiskConfig struct {
 	// which the folder was last used, or DefaultDiskBytes. A record larger than a quarter of Bytes is rejected.
 	// [Disk.CreateBody] has its own rule.
 	Bytes int64
+	// Headroom is further space that the tier keeps free on its file system. It evicts records when others take that
+	// space, so it gives way to a tier without Headroom.
+	Headroom int64
 	// Synchronous makes Put wait until the record is in its file, where it survives a kill of the process. Put then
 	// drops a record only if the disk fails or hangs.
 	Synchronous bool

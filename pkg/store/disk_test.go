@@ -288,3 +288,18 @@ func TestDiskIsClosedToOtherUsers(t *testing.T) {
 		t.Errorf("the tier's folder has mode %v", info.Mode())
 	}
 }
+
+func TestDiskWithHeadroomGivesWay(t *testing.T) {
+	dir := t.TempDir()
+	first := diskOn(t, store.DiskConfig{Dir: dir, Bytes: 64 << 20, Headroom: 1 << 20})
+	putMany(t, first, "old", 20, 1000)
+	must(t, first.Close())
+
+	// No file system has this much room. The tier shrinks without a write of its own.
+	second := diskOn(t, store.DiskConfig{Dir: dir, Bytes: 64 << 20, Headroom: 1 << 60})
+	must(t, second.Flush(t.Context()))
+
+	if before, after := first.Stats().Entries, second.Stats().Entries; before != 20 || after != 0 {
+		t.Errorf("got %d records with room and %d without, want 20 and 0", before, after)
+	}
+}

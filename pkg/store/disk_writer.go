@@ -297,7 +297,7 @@ func (w *diskWriter) limitOnDisk(limit int64) int64 {
 	if !known {
 		return limit
 	}
-	return min(limit, w.ledger.bytes()+spare)
+	return min(limit, max(0, w.ledger.bytes()+spare-w.config.Headroom))
 }
 
 // store writes one record, and keeps the tier within limit.

@@ -9,25 +9,42 @@ import (
 )
 
 const (
-	minPiece = 512 << 10
-	maxPiece = 2 << 20
+	minPiece  = 512 << 10
+	maxPiece  = 2 << 20
+	leanPiece = 1 << 20
+
+	// AdmittedBytes is the memory of a split with [File.Admit]: its window, the piece being read and the next one.
+	AdmittedBytes = (MaxConnections + 2) * leanPiece
 )
 
-var buffers = sync.Pool{New: func() any { return new([maxPiece]byte) }}
+// shape sets the memory of a split.
+type shape struct {
+	longest int64 // the length of the longest piece
+	window  int
+	buffers sync.Pool // of *[]byte with that length
+}
+
+var (
+	roomy = &shape{longest: maxPiece, window: window}
+	lean  = &shape{longest: leanPiece, window: MaxConnections}
+)
 
 // piece is the range of one request. One goroutine fills it while another reads it.
 type piece struct {
 	start, length int64
 
-	buffer  *[maxPiece]byte
+	buffer  []byte
 	filled  atomic.Int64
 	changed chan struct{} // is closed when the request has ended
 	err     error         // is valid from then on
 }
 
-func newPiece(start, length int64) *piece {
-	buffer := buffers.Get().(*[maxPiece]byte)
-	return &piece{start: start, length: length, buffer: buffer, changed: make(chan struct{}, 1)}
+func (s *shape) newPiece(start, length int64) *piece {
+	buffer, ok := s.buffers.Get().(*[]byte)
+	if !ok {
+		buffer = new(make([]byte, s.longest))
+	}
+	return &piece{start: start, length: length, buffer: *buffer, changed: make(chan struct{}, 1)}
 }
 
 func (p *piece) fill(body io.Reader) error {
@@ -65,8 +82,8 @@ func (p *piece) readAt(to []byte, offset int64) (int, error) {
 }
 
 // recycle frees the buffer of a piece that is no longer read, unless its request may still write to it. p may be nil.
-func (p *piece) recycle() {
+func (s *shape) recycle(p *piece) {
 	if p != nil && p.filled.Load() == p.length {
-		buffers.Put(p.buffer)
+		s.buffers.Put(&p.buffer)
 	}
 }

@@ -26,6 +26,10 @@ type File struct {
 
 	// Fetch requests the bytes from start up to end. It fails unless they belong to the version of the first response.
 	Fetch func(ctx context.Context, start, end int64) (io.ReadCloser, error)
+
+	// Admit, if not nil, is asked before each split, which then holds at most AdmittedBytes and calls leave at its end.
+	// After a refusal, the next read asks again.
+	Admit func() (leave func(), ok bool)
 }
 
 // NewReader returns a reader of f. first is a response with all of f. Closing the reader closes it.

@@ -12,6 +12,7 @@ const window = 24
 // split fetches the rest of a file in pieces.
 type split struct {
 	file  File
+	shape *shape
 	start int64 // of the first piece
 	next  int64 // the start of the next piece to request
 
@@ -35,13 +36,23 @@ func trySplit(ctx context.Context, f File, position func() int64) *split {
 		return nil
 	}
 
+	shape, leave := roomy, func() {}
+	if f.Admit != nil {
+		end, ok := f.Admit()
+		if !ok {
+			return nil
+		}
+		shape, leave = lean, end
+	}
+
 	releases := f.Server.beginSplit()
 	if len(releases) == 0 {
+		leave()
 		return nil
 	}
 
 	start := position() + minPiece
-	s := &split{file: f, start: start, next: start, pieces: make(chan *piece, window)}
+	s := &split{file: f, shape: shape, start: start, next: start, pieces: make(chan *piece, shape.window)}
 
 	ctx, cancel := context.WithCancel(ctx)
 	s.requesting, s.fail = context.WithCancelCause(ctx)
@@ -51,6 +62,7 @@ func trySplit(ctx context.Context, f File, position func() int64) *split {
 		cancel()
 		s.running.Wait()
 		f.Server.endSplit(failedEarly)
+		leave()
 	})
 
 	s.running.Go(func() {
@@ -78,7 +90,7 @@ func (s *split) requestFirst(ctx context.Context, releases []func()) {
 		}
 
 		p := s.nextPiece()
-		s.pieces <- p // window exceeds MaxConnections
+		s.pieces <- p // each window has room for MaxConnections
 
 		unanswered.Add(1)
 		s.running.Go(func() { s.fetch(ctx, p, unanswered.Done, release) })
@@ -112,7 +124,7 @@ func (s *split) nextPiece() *piece {
 	done, rest := s.next-s.start, s.file.End-s.next
 	share := min(done, rest) / s.file.Server.connections
 
-	p := newPiece(s.next, min(max(share, minPiece), maxPiece, rest))
+	p := s.shape.newPiece(s.next, min(max(share, minPiece), s.shape.longest, rest))
 	s.next += p.length
 	return p
 }
@@ -140,7 +152,7 @@ func (s *split) fetch(ctx context.Context, p *piece, answered, release func()) {
 // readAt reads the bytes at a position before the file's end. The positions of its calls do not decrease.
 func (s *split) readAt(p []byte, position int64) (int, error) {
 	for s.current == nil || s.current.start+s.current.length <= position {
-		s.current.recycle()
+		s.shape.recycle(s.current)
 
 		s.current = <-s.pieces
 		if s.current == nil {

@@ -135,7 +135,7 @@ lane/internal/http1: internal/tcptune golang.org/x/net/http/httpguts
 lane/h2: lane internal/tcptune golang.org/x/net/http2 golang.org/x/net/http/httpguts
 internal/cache/fanout: internal/budget store
 internal/cache/httpcache: purge tracing apispec fetch internal/cache/fanout internal/cache/flights internal/ttlmap respond rfc9111 store
-	internal/budget internal/packed internal/cache/parts internal/htslib internal/spill internal/turns
+	internal/budget internal/packed internal/cache/parts internal/htslib internal/spill internal/turns internal/wake
 internal/cache/gather: internal/cache/flights fetch apispec cachekey internal/budget internal/cache/elements internal/cache/httpcache rfc9111 store
 upstream: advice tracing apispec cachekey fetch internal/cache/httpcache internal/turns rfc9111 store respond
 	internal/budget internal/cache/elements internal/cache/fanout internal/cache/flights internal/cache/gather internal/packed internal/urlpath
@@ -152,6 +152,7 @@ dashboard/...: apispec geo history internal/madeup internal/tried region snippet
 edge/internal/assemble: edge/internal/leader apispec fetch internal/cache/elements internal/cache/gather internal/cache/httpcache
 	internal/packed store
 edge/internal/costs: internal/turns
+edge/internal/filesite: internal/budget internal/ranges internal/ttlmap internal/wake rfc9111
 edge/internal/leader: internal/offer apispec cachekey collapse internal/ttlmap fetch status writefile internal/wake
 	internal/packed respond
 edge/internal/miss: edge/internal/assemble edge/internal/leader edge/internal/topology apispec fetch internal/cache/elements

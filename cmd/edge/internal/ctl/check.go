@@ -85,7 +85,8 @@ func (cl *client) checkNodeFiles(w io.Writer) error {
 		warnings += warningLines(revision.KeyWarnings(cfg.State, cfg.Label, cfg.OperatorPublicKeyFile))
 	}
 
-	notes := savedRegionsNote(cfg, m)
+	running, notes := savedRegions(cfg, m)
+	notes = cfg.FilesNote(running) + notes
 	if fault, advice := cfg.BBRState().Fault(); fault != "" {
 		notes += "\nnote: " + fault + ". " + advice
 	}
@@ -96,23 +97,24 @@ func (cl *client) checkNodeFiles(w io.Writer) error {
 	return err
 }
 
-// savedRegionsNote tells if the node does not run its regions folder alone. A newline precedes the note.
-func savedRegionsNote(cfg settings.Config, folder *region.Map) string {
+// savedRegions returns the map that the node runs, and a note if that is not its regions folder alone. A newline
+// precedes the note.
+func savedRegions(cfg settings.Config, folder *region.Map) (_ *region.Map, note string) {
 	if cfg.Regions == "" {
-		return ""
+		return folder, ""
 	}
 
 	applied, m := revision.Saved(cfg.State, cfg.Label, cfg.OperatorPublicKeyFile, folder, cfg.Region)
 	regions := words.Count(len(m.Regions()), "region")
 	switch {
 	case applied != "":
-		return fmt.Sprintf("\nnote: revision %s overrides the folder %s, so the node runs %s; edge regions lists them",
+		note = fmt.Sprintf("\nnote: revision %s overrides the folder %s, so the node runs %s; edge regions lists them",
 			applied, cfg.Regions, regions)
 	case m.Revision() != folder.Revision():
-		return fmt.Sprintf("\nnote: regions have joined that the folder %s lacks, so the node runs %s; "+
+		note = fmt.Sprintf("\nnote: regions have joined that the folder %s lacks, so the node runs %s; "+
 			"edge regions lists them", cfg.Regions, regions)
 	}
-	return ""
+	return m, note
 }
 
 func describeMap(m *region.Map) string {

@@ -45,6 +45,9 @@ func newPlan(base *revision.Base, draft revision.Draft) (plan, error) {
 	if err != nil {
 		return plan{}, err
 	}
+	if err := checkKinds(before, after); err != nil {
+		return plan{}, err
+	}
 
 	p := plan{Moves: moves(before, after)}
 	for _, text := range settings.RegionWarnings(after) {
@@ -76,6 +79,17 @@ func newPlan(base *revision.Base, draft revision.Draft) (plan, error) {
 
 	p.Changes = fileChanges(old, draft.Files)
 	return p, nil
+}
+
+// checkKinds refuses a change of a dataset's kind, because nodes would ask each other under different rules.
+func checkKinds(before, after *region.Map) error {
+	for _, d := range before.Datasets() {
+		if next, kept := after.Dataset(d.Name); kept && next.Files != d.Files {
+			return fmt.Errorf("network.yaml: datasets.%s.kind cannot change, so nothing was applied; "+
+				"choose another name, or first apply a revision without this dataset", d.Name)
+		}
+	}
+	return nil
 }
 
 // datasetNotes describes the changes of datasets that clients or older nodes would notice.

@@ -148,15 +148,16 @@ func (r *reviser) revise(base *revision.Base, draft revision.Draft) error {
 	return r.report(receipt, p)
 }
 
-// oldNodes returns the members that may reject replicas. A node older than 0.4.0 tells only its own name.
+// oldNodes returns the members that may reject a key. An old node lists only those that are older than itself.
 func (r *reviser) oldNodes() []revision.OldNode {
-	if r.overview.ReadsReplicas {
-		return r.overview.OldNodes
+	if r.overview.ReadsKinds {
+		return r.overview.WithoutKinds
 	}
 
 	var asked status.Report
 	_ = r.fetch(r.command, "/status.json", &asked) // the refusal holds without the name
-	return []revision.OldNode{{Name: cmp.Or(asked.Node, "at the admin address")}}
+	self := revision.OldNode{Name: cmp.Or(asked.Node, "at the admin address"), ReadsReplicas: r.overview.ReadsReplicas}
+	return append(r.overview.OldNodes, self)
 }
 
 // firstLine lets a whole commit message serve as the reason.

@@ -5,12 +5,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
 	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/status"
 	"mirrornet/pkg/words"
 )
 
@@ -47,6 +49,10 @@ func (c *checker) tryAPI(ctx context.Context, prefix string, origins originGroup
 	}
 	base.url += prefix
 
+	if slices.ContainsFunc(c.Node.Sites, func(s status.Site) bool { return s.Path == prefix }) {
+		return c.trySite(ctx, base), "/"
+	}
+
 	upstream := origins.mirrorState()
 	if upstream == apispec.UpstreamOffline && c.Path == "" {
 		return c.tryOfflineMirror(ctx, base), releasePath
@@ -73,6 +79,19 @@ func (c *checker) tryAPI(ctx context.Context, prefix string, origins originGroup
 		result = result.advise("The mirrored server is %s. To try a stored answer, name it with --path.", upstream)
 	}
 	return result, path
+}
+
+// trySite asks for the top listing of a mirrored site.
+func (c *checker) trySite(ctx context.Context, base request) Result {
+	top := base
+	top.url += "/"
+
+	r, err := c.get(ctx, top)
+	if err == nil && (r.StatusCode == http.StatusForbidden || r.StatusCode == http.StatusNotFound) {
+		return warning("the site answers %s for its top folder", r.Status).
+			advise("Check the path of the dataset's origin. A site without listings still serves its files.")
+	}
+	return c.judgeAPI(ctx, base, "/")
 }
 
 // releasePath is the one request that a mirror answers without its server and its store.

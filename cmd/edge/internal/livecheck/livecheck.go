@@ -51,6 +51,7 @@ type Node struct {
 	Health   []health.TargetStatus `json:"health"`
 	Gossip   []gossip.Node         `json:"gossip"`
 	Disk     *store.DiskStats      `json:"disk"`
+	Files    *store.DiskStats      `json:"files"`
 	Warnings []string              `json:"warnings"`
 }
 

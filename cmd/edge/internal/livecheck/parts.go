@@ -131,6 +131,9 @@ func (c *checker) checkDisk(context.Context) []Result {
 	if disk := c.Node.Disk; disk != nil {
 		r = ok("%d of %d MiB in use", disk.Bytes>>20, disk.Limit>>20)
 	}
+	if files := c.Node.Files; files != nil {
+		r.Detail += fmt.Sprintf(", and %d of %d MiB for files", files.Bytes>>20, files.Limit>>20)
+	}
 
 	if i := slices.IndexFunc(c.Node.Warnings, isDiskWarning); i >= 0 {
 		r = nodeWarning(c.Node.Warnings[i])
@@ -203,7 +206,7 @@ func (c *checker) checkOrigins(ctx context.Context) []Result {
 	results := judge(originGroup{states: c.Node.Origins}, c.setup.Origins)
 
 	for _, declared := range c.setup.Datasets {
-		for _, d := range c.Node.Datasets {
+		for _, d := range c.Node.AllDatasets() {
 			if d.Name == declared.Name {
 				results = append(results, judge(originGroup{dataset: d.Name, states: d.Origins}, declared.Origins)...)
 			}

@@ -20,6 +20,7 @@ type tiers struct {
 	memcached *store.Memcached // nil if disabled
 	disk      *store.Disk      // nil if disabled or unusable
 	diskError error            // why it is unusable
+	files     *fileStore       // nil without disk
 	store     store.Store      // all tiers together
 }
 

@@ -2,7 +2,9 @@ package node
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 
 	"mirrornet/cmd/edge/internal/settings"
@@ -27,6 +29,7 @@ func (t *tiers) openDisk(c settings.Config, logger *slog.Logger) error {
 	}
 
 	t.disk = disk
+	t.files = newFileStore(c, logger)
 	t.store = store.NewTiered(t.memory, store.NewTiered(t.memcached, disk))
 	return nil
 }
@@ -37,7 +40,7 @@ func (t *tiers) close(logger *slog.Logger) {
 		return
 	}
 
-	if err := t.disk.Close(); err != nil {
+	if err := errors.Join(t.disk.Close(), t.files.close()); err != nil {
 		logger.Warn("cannot finish the writes to the disk tier", "error", err)
 	}
 }
@@ -50,10 +53,16 @@ func (t *tiers) warnings() []string {
 		return nil
 	}
 
-	if err := t.disk.Failure(); err != nil {
+	if err := t.diskFailure(); err != nil {
 		return []string{"cache.disk: " + err.Error() + "; free space, or repair the folder or its disk"}
 	}
 	return nil
+}
+
+// diskFailure returns the latest failure of the disk tier, which must exist, or else that of the files.
+func (t *tiers) diskFailure() error {
+	_, ofFiles := t.files.state()
+	return cmp.Or(t.disk.Failure(), ofFiles)
 }
 
 // diskCopies keeps the catalogue beside the responses, which cannot be found without it.
@@ -89,15 +98,20 @@ func (c diskCopies) PutBlob(ctx context.Context, name string, data []byte) {
 	}
 }
 
-func registerDiskMetrics(m *observe.Metrics, disk *store.Disk) {
+func (t *tiers) registerDiskMetrics(m *observe.Metrics) {
 	m.Gauge("mirrornet_disk_failing", "1 while the latest write or read of the disk tier has failed.", nil,
 		func() float64 {
-			return oneIf(disk.Failure() != nil)
+			return oneIf(t.diskFailure() != nil)
 		})
 
-	storeGauge(m, "disk", "bytes", func() float64 { return float64(disk.Stats().Bytes) })
-	storeGauge(m, "disk", "entries", func() float64 { return float64(disk.Stats().Entries) })
-	storeGauge(m, "disk", "queued", func() float64 { return float64(disk.Stats().Queued) })
+	registerDiskStore(m, "disk", t.disk.Stats)
+	registerDiskStore(m, "files", t.files.stats)
+}
+
+func registerDiskStore(m *observe.Metrics, tier string, stats func() store.DiskStats) {
+	storeGauge(m, tier, "bytes", func() float64 { return float64(stats().Bytes) })
+	storeGauge(m, tier, "entries", func() float64 { return float64(stats().Entries) })
+	storeGauge(m, tier, "queued", func() float64 { return float64(stats().Queued) })
 
 	for name, f := range map[string]func(store.DiskStats) uint64{
 		"hits":      func(s store.DiskStats) uint64 { return s.Hits },
@@ -110,6 +124,6 @@ func registerDiskMetrics(m *observe.Metrics, disk *store.Disk) {
 		"too_large": func(s store.DiskStats) uint64 { return s.TooLarge },
 		"dropped":   func(s store.DiskStats) uint64 { return s.Dropped },
 	} {
-		storeCounter(m, "disk", name, func() float64 { return float64(f(disk.Stats())) })
+		storeCounter(m, tier, name, func() float64 { return float64(f(stats())) })
 	}
 }

@@ -61,6 +61,7 @@ func newEdge(c settings.Config, version string, logs *observe.Logs, parts edgePa
 		Announced: func() map[region.Name]bool { return announcedRegions(parts.maps) },
 		Store:     cache.store, Aliases: cache.laneTable(), AliasHeads: cache.memory == nil,
 		Home: parts.pages.Explorer, Network: parts.pages.Network, Assets: parts.pages.Assets(),
+		Files:     edge.Files{Connections: c.Files.Connections, Default: c.Files.Default},
 		Documents: dashboard.Documents,
 		Events:    parts.live.Events(), History: parts.history, Tracer: parts.tracer,
 		Metrics: parts.metrics, Logger: logs.Events, Access: logs.Access, Purges: parts.purgeLog.network,
@@ -75,6 +76,7 @@ func newEdge(c settings.Config, version string, logs *observe.Logs, parts edgePa
 	if cache.disk != nil {
 		cfg.Copies = diskCopies{cache.disk, cache.memcached, logs.Events}
 		cfg.AliasUsed = cache.disk.NoteUse
+		cfg.Files.Open = cache.files.open
 	}
 	if g := parts.cluster.gossip; g != nil { // a standalone node trusts no other edge
 		cfg.HopKeys = parts.keys.hopKeys

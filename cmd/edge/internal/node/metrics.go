@@ -119,7 +119,7 @@ func (t *tiers) registerMetrics(m *observe.Metrics) {
 	}
 
 	if t.disk != nil {
-		registerDiskMetrics(m, t.disk)
+		t.registerDiskMetrics(m)
 	}
 	m.Gauge("mirrornet_disk_unusable", "1 if the node could not open cache.disk at its start.", nil, func() float64 {
 		return oneIf(t.diskError != nil)

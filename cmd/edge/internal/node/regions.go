@@ -20,7 +20,7 @@ const topicRegion = "region"
 // openRegions reads the regions folder. A single edge has only its own region.
 func openRegions(c settings.Config, logger *slog.Logger, onChange func()) (*region.Watcher, error) {
 	if c.Regions == "" {
-		return region.Fixed(region.Standalone(c.Region)), nil
+		return region.Fixed(region.StandaloneWith(c.Region, c.Files.Sites)), nil
 	}
 
 	folder, err := region.NewWatcher(region.Config{Dir: c.Regions, Logger: logger,

@@ -1,6 +1,8 @@
 package node
 
 import (
+	"errors"
+
 	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/edge"
 )
@@ -58,6 +60,9 @@ func (r *reloader) reloadDNS(next settings.Config) (change, error) {
 
 // reloadEdge is the last step, because it invalidates the lane's aliases.
 func (r *reloader) reloadEdge(next settings.Config) (change, error) {
+	if next.Files.Default != r.config.Files.Default {
+		return change{}, errors.New("files: a reload cannot exchange an API and a download site; restart the node")
+	}
 	if changed, _ := r.current().Changes(next); len(changed) == 0 {
 		return change{}, nil
 	}

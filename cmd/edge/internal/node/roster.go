@@ -67,11 +67,11 @@ func (cl *cluster) knownPeers() (peers []purge.Peer) {
 	return peers
 }
 
-// oldNodes returns the members that may reject replicas in a region's file.
+// oldNodes returns the members that may reject a key of the region files.
 func (cl *cluster) oldNodes() (list []revision.OldNode) {
 	for _, m := range cl.remembered() {
-		if !m.ReadsReplicas {
-			list = append(list, revision.OldNode{Name: m.Name, Absent: m.Absent})
+		if !m.ReadsKinds {
+			list = append(list, revision.OldNode{Name: m.Name, Absent: m.Absent, ReadsReplicas: m.ReadsReplicas})
 		}
 	}
 	return list

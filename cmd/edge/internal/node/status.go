@@ -41,6 +41,7 @@ type adminStatus struct {
 	Memory    *store.MemoryStats    `json:"memory,omitempty"`
 	Memcached *store.MemcachedStats `json:"memcached,omitempty"`
 	Disk      *store.DiskStats      `json:"disk,omitempty"`
+	Files     store.DiskStats       `json:"files,omitzero"`
 
 	Setup     adminapi.Setup   `json:"setup"`
 	GeoUpdate geoupdate.Status `json:"geo_update,omitzero"`
@@ -75,6 +76,7 @@ func (r *reporter) adminStatus() any {
 	if n.cache.disk != nil {
 		s := n.cache.disk.Stats()
 		d.Disk = &s
+		d.Files = n.cache.files.stats()
 	}
 	return d
 }

@@ -38,3 +38,15 @@ func TestJoinHasNoReplicas(t *testing.T) {
 	want(t, "replicas", len(j.region.Replicas), 0)
 	want(t, "the file to export", j.file, honest.join.file)
 }
+
+func TestOldNodesBlockKinds(t *testing.T) {
+	old := []OldNode{{Name: "asia-1", ReadsReplicas: true}}
+
+	for _, kind := range []string{"files", "api"} {
+		files := Files{"network.yaml": "datasets: {ftp: {kind: " + kind + ", origins: [http://site]}}"}
+		wantError(t, kind, checkReadable(Record{}, files, old), "asia-1")
+	}
+
+	readable := Files{"network.yaml": "datasets: {kind: {origins: [http://site]}}", "asia.yaml": replicaLine}
+	want(t, "without the key", checkReadable(Record{}, readable, old), nil)
+}

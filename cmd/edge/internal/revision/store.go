@@ -29,7 +29,7 @@ type Config struct {
 	Dir    string
 
 	Network Network // nil for a node without gossip
-	// OldNodes lists the members that may reject replicas in a region's file.
+	// OldNodes lists the members that may reject a key of the region files.
 	OldNodes func() []OldNode
 	// Frozen returns an error while the node cannot accept records.
 	Frozen func() error

@@ -61,6 +61,7 @@ type Member struct {
 	Since        time.Time      // when its absence was noticed
 
 	ReadsReplicas bool // see [gossip.Node]; for an absent member, as far as this node knows
+	ReadsKinds    bool // the same
 }
 
 // Roster is this node's list of members. It is safe for concurrent use.
@@ -181,13 +182,14 @@ func (r *Roster) members() []Member {
 	for _, n := range living {
 		if !n.Self {
 			members = append(members, Member{Name: n.Name, Region: string(n.Region), Addr: n.Addr, URL: n.Advertise,
-				ReadsReplicas: n.ReadsReplicas})
+				ReadsReplicas: n.ReadsReplicas, ReadsKinds: n.ReadsKinds})
 		}
 	}
 	for name, known := range r.records.byName {
 		if _, present := living[name]; !present && !known.removed() {
 			members = append(members, Member{Name: name, Region: known.Region, Addr: known.Addr, URL: known.URL,
-				Absent: true, Stopped: known.Stopped, Since: known.Since, ReadsReplicas: known.ReadsReplicas})
+				Absent: true, Stopped: known.Stopped, Since: known.Since, ReadsReplicas: known.ReadsReplicas,
+				ReadsKinds: known.ReadsKinds})
 		}
 	}
 

@@ -37,6 +37,7 @@ type record struct {
 	Stopped bool      `json:"stopped,omitempty"`
 	// ReadsReplicas is what gossip last said. Versions before 0.4.0 drop it, so a record from them denies it.
 	ReadsReplicas bool `json:"reads_replicas,omitempty"`
+	ReadsKinds    bool `json:"reads_kinds,omitempty"` // the same, for versions before 0.7.0
 
 	stored time.Time // when this process got the record
 }
@@ -50,7 +51,7 @@ type contact struct {
 
 func recordOf(n gossip.Node) record {
 	return record{Name: n.Name, contact: contact{Region: string(n.Region), Addr: n.Addr, URL: n.Advertise},
-		ReadsReplicas: n.ReadsReplicas}
+		ReadsReplicas: n.ReadsReplicas, ReadsKinds: n.ReadsKinds}
 }
 
 func (r *record) removed() bool { return r.Removed != 0 }
@@ -143,8 +144,8 @@ func (t *table) noteAbsence(r *record, since time.Time, stopped bool) {
 
 // noteVersion records what a live node's version can do.
 func (t *table) noteVersion(r *record, n gossip.Node) {
-	if r.ReadsReplicas != n.ReadsReplicas {
-		r.ReadsReplicas = n.ReadsReplicas
+	if r.ReadsReplicas != n.ReadsReplicas || r.ReadsKinds != n.ReadsKinds {
+		r.ReadsReplicas, r.ReadsKinds = n.ReadsReplicas, n.ReadsKinds
 		t.unsaved = true
 	}
 }

@@ -51,6 +51,7 @@ type Config struct {
 	Memcached       []string
 	Disk            string // folder; empty disables the disk tier
 	DiskSize        int64  // bytes
+	Files           Files
 	GeoDatabase     string // with GeoUpdate, the place of the download
 	GeoUpdate       geoupdate.Source
 	ASNDatabase     string

@@ -124,7 +124,7 @@ func (c Config) DatasetWarnings(m *region.Map) (list []string) {
 			users[serverOf(o)] = d.Name
 		}
 	}
-	return list
+	return append(list, c.fileWarnings(m)...)
 }
 
 // serverOf returns what decides an origin's data. Virtual hosts at one address are different origins.

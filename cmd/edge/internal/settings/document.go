@@ -41,6 +41,7 @@ type document struct {
 	Addresses       []string    `yaml:"addresses"`
 	Origins         originList  `yaml:"origins"`
 	Datasets        datasetList `yaml:"datasets"`
+	Files           []string    `yaml:"files"`
 	OriginKeyFile   string      `yaml:"origin_key_file"`
 	Catalogue       string      `yaml:"catalogue"`
 	Cache           struct {
@@ -53,7 +54,9 @@ type document struct {
 		IgnoreQuery []string `yaml:"ignore_query"`
 		PurgeFrom   []string `yaml:"purge_from"`
 
-		RefuseIncompleteFiles bool `yaml:"refuse_incomplete_files"`
+		RefuseIncompleteFiles bool   `yaml:"refuse_incomplete_files"`
+		FilesSize             string `yaml:"files_size"`
+		FilesConnections      string `yaml:"files_connections"`
 
 		Shield        bool   `yaml:"shield"`
 		ShieldDetour  string `yaml:"shield_detour"`
@@ -178,6 +181,8 @@ func (doc *document) all() []setting {
 				"#host=H, #path_prefix=/P, #health_path=/P and #timeout=5s"},
 		{"datasets", (*[]string)(&doc.Datasets), someURLs,
 			"this node's own origins for datasets of network.yaml, each as NAME=URL, with the options of origins"},
+		{"files", &doc.Files, someURLs,
+			"download site that a single edge mirrors: at /, or beside origins at /datasets/ftp/; NAME=URL adds others"},
 		{"origin_key_file", &doc.OriginKeyFile, aFile,
 			"file with the keys of origin serve --edge-key-file; lets origins limit each client instead of this node"},
 		{"catalogue", &doc.Catalogue, aChoice,
@@ -187,6 +192,10 @@ func (doc *document) all() []setting {
 			"memcached servers, each host:port or a Unix socket path"},
 		{"cache.disk", &doc.Cache.Disk, aFolder, "folder for a cache on disk, which survives restarts"},
 		{"cache.disk_size", &doc.Cache.DiskSize, aSize, "size of the cache on disk; default 10GiB"},
+		{"cache.files_size", &doc.Cache.FilesSize, aSize,
+			"further disk space for the files of mirrored sites; default the size of the cache on disk"},
+		{"cache.files_connections", &doc.Cache.FilesConnections, aNumber,
+			"connections to a mirrored site for one download; default 8"},
 		{"cache.max_object", &doc.Cache.MaxObject, aSize,
 			"largest body to store; default half of the disk tier, or 16MiB"},
 		{"cache.spill", &doc.Cache.Spill, aSize, "disk space for the responses of slow clients; default 16GiB"},

@@ -52,7 +52,8 @@ func FindFile(c *cobra.Command) Source {
 func hasSettings(c *cobra.Command) bool {
 	file := c.Flags().Lookup("config")
 	hasOrigins := c.Flags().Changed("origins") || os.Getenv("EDGE_ORIGINS") != ""
-	return file.Changed || file.Value.String() != "" || hasOrigins
+	hasSite := c.Flags().Changed("files") || os.Getenv("EDGE_FILES") != ""
+	return file.Changed || file.Value.String() != "" || hasOrigins || hasSite
 }
 
 // useFile stores path in the flag --config if the file exists.

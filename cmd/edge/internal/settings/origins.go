@@ -61,7 +61,7 @@ func (o *originItem) UnmarshalYAML(n *yaml.Node) error {
 
 // origins parses the origins into c, which must already have its timeouts.
 func (doc *document) origins(c *Config, report reportFunc) {
-	if len(doc.Origins) == 0 {
+	if len(doc.Origins) == 0 && !c.Files.Default {
 		report("origins", "is required; write at least one URL, like [http://127.0.0.1:8000]")
 	}
 

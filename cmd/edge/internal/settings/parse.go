@@ -65,10 +65,12 @@ func (doc *document) parse() (Config, cli.Problems) {
 	if doc.Region != "" && !c.Region.Valid() {
 		report("region", "%q cannot name a region; write a lower-case name like asia", doc.Region)
 	}
+	doc.files(&c, report)
 	doc.origins(&c, report)
 	doc.datasets(&c, report)
 	doc.geo(&c, report)
 	doc.cacheDisk(&c, report)
+	doc.cacheFiles(&c, report)
 	doc.cache(&c, report)
 	doc.cacheRules(&c, report)
 	doc.cacheNetwork(&c, report)

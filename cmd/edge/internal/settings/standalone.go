@@ -49,7 +49,7 @@ func (doc *document) setStandaloneDefaults(adminChosen bool) {
 		return
 	}
 	// An edge on another port may be the machine's second one, so it leaves the default admin port to the first.
-	if doc.Listen.HTTP == "" && len(doc.Origins) > 0 && !adminChosen {
+	if doc.Listen.HTTP == "" && len(doc.Origins)+len(doc.Files) > 0 && !adminChosen {
 		doc.Admin.Listen = DefaultAdmin
 	}
 	doc.Node = cmp.Or(doc.Node, DefaultNode())
@@ -60,7 +60,7 @@ func (doc *document) setStandaloneDefaults(adminChosen bool) {
 // LoadRegions reads the region files. Without a regions folder, it returns the map of a single edge.
 func (c Config) LoadRegions() (*region.Map, error) {
 	if c.Regions == "" {
-		return region.Standalone(c.Region), nil
+		return region.StandaloneWith(c.Region, c.Files.Sites), nil
 	}
 	return region.Load(c.Regions)
 }

@@ -13,6 +13,7 @@ cache:
   # The service may write only below its state folder. For another disk, mount it here.
   disk: /var/lib/mirrornet/edge/cache
   disk_size: 10GiB
+  # Mirrored download sites take as much again, unless you set files_size. On a nearly full disk, their files go first.
 
 # logrotate rotates /var/log/mirrornet/*.log.
 #access_log: true

@@ -17,19 +17,27 @@ type datasetRow struct {
 	Current bool   // the page belongs to this dataset
 	State   string // of its origins, as this node sees them
 	Served  string // by which regions
+	Mirrors string // the URL of its download site; empty for an API
 }
 
-// Datasets returns the table of datasets. It is empty if the network has only one.
+// Datasets returns the table of datasets. It is empty if the network has only one API.
 func (v *View) Datasets() (rows []datasetRow) {
 	r := &v.visit.Report
 
-	for _, d := range r.Datasets {
-		row := datasetRow{Dataset: d, State: bestState(d.Origins), Served: servedBy(d, r.Regions)}
+	add := func(d status.Dataset, mirrors string) {
+		row := datasetRow{Dataset: d, State: bestState(d.Origins), Served: servedBy(d, r.Regions), Mirrors: mirrors}
 		row.Current = d.Name == cmp.Or(r.Dataset, region.DefaultDataset)
 		if row.Title == string(d.Name) {
 			row.Title = ""
 		}
 		rows = append(rows, row)
+	}
+
+	for _, d := range r.Datasets {
+		add(d, "")
+	}
+	for _, site := range r.Sites {
+		add(site.Dataset, strings.Join(site.OriginURLs, ", "))
 	}
 	return rows
 }
@@ -63,7 +71,7 @@ func servedBy(d status.Dataset, regions []status.Region) string {
 // checkDatasets adds the problems of datasets and of replicas.
 func (p *problems) checkDatasets(r *status.Report) {
 	var down []string
-	for _, d := range r.Datasets {
+	for _, d := range r.AllDatasets() {
 		shown := d.Name == cmp.Or(r.Dataset, region.DefaultDataset) // its problems have their own messages
 		if !shown && bestState(d.Origins) == "unreachable" {
 			down = append(down, string(d.Name))

@@ -111,8 +111,11 @@ func (m *miss) addFreshness(f *facts, fetched *httpcache.Response) {
 
 	f.private = isCopy && !fetched.Storable() && !m.CanReuse(fetched, m.now())
 	f.expired = isCopy && fetched.Storable() && isStale
-	f.mayBeStale = fetched.Reuse.StaleIfError
+	f.mayBeStale = fetched.Reuse.StaleIfError || m.Public
 	f.softPurged = fetched.Purged()
+
+	// The site has just failed the other node, and a long file cannot be held back.
+	f.originsLag = f.originsLag || (m.Public && fetched.Stream != nil)
 }
 
 func (m *miss) judgeAnswer(a *fetch.Answer) leader.Verdict {

@@ -40,7 +40,7 @@ type step struct {
 func (m *miss) sources(shared bool) []step {
 	snapshot := m.Snapshot
 	originsStep := m.originsStep()
-	useCaches := (shared || m.NeedsSite()) && m.AcceptsCaches()
+	useCaches := (shared || m.NeedsSite() || m.Public) && m.AcceptsCaches()
 	steps := make([]step, 0, 4)
 
 	// One node of the region fetches each key. A request from another edge has passed it already.
@@ -180,7 +180,7 @@ func (m *miss) parentsOrShield(origins []fetch.Source) []fetch.Source {
 	}
 
 	// Outside the catalogue, any header or parameter can hold a secret that the link to the origins would protect.
-	mayBePrivate := m.ByVary && (len(m.Header["Cookie"]) > 0 || rfc9111.CredentialField(m.Header) != "" ||
+	mayBePrivate := m.ByVary && !m.Public && (len(m.Header["Cookie"]) > 0 || rfc9111.CredentialField(m.Header) != "" ||
 		slices.ContainsFunc(origins, fetch.Source.Confidential))
 	if mayBePrivate && !shield.Confidential() {
 		return nil

@@ -12,17 +12,27 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/fanout"
 	"mirrornet/pkg/internal/spill"
+	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/store"
 )
 
-// maxResumes is how often one download may be resumed.
-const maxResumes = 8
+const (
+	// maxResumes is how often a download may be resumed while it advances by less than resumeProgress.
+	maxResumes     = 8
+	resumeProgress = 1 << 20
+
+	// A download from a mirrored site outlasts a silence of sitePatience. It asks again after each sitePause.
+	sitePatience = time.Minute
+	sitePause    = 2 * time.Second
+)
 
 // download is a source's response whose body is still being read. The flight's goroutine owns it.
 type download struct {
 	*fetch.Answer
 	req       fetch.Request
 	resumes   int
+	countedAt int64     // the body's size when resumes was zero
+	heardAt   time.Time // the arrival of the latest bytes
 	triedFile bool
 	late      chan readResult // the pending read after readWithin timed out, or nil
 	gzip      *gzipDownload   // nil unless the body is gzip
@@ -174,6 +184,9 @@ func (c *Cache) downloadRest(ctx context.Context, req *Request, resp *Response) 
 		d.watchdog.beginRead(d.Answer)
 		got := d.read(b)
 		d.watchdog.endRead(got)
+		if len(got.bytes) > 0 {
+			d.heardAt = time.Now()
+		}
 
 		err := d.publish(b, got)
 		d.watchdog.passRivals()
@@ -243,6 +256,10 @@ func (c *Cache) resume(ctx context.Context, resp *Response, why error) bool {
 		c.loader.withoutGzip.Add(d.request.fetchKey(), verbatimFor, cfg.Now())
 	}
 
+	if b.Size() >= d.countedAt+resumeProgress {
+		d.resumes, d.countedAt = 0, b.Size()
+	}
+
 	etag := resp.Entry.Header.Get("ETag")
 	if c.Resumer == nil || !isStrong(etag) || why == ErrCorrupt || d.resumes == maxResumes {
 		cfg.Metrics.Broken("cut")
@@ -257,13 +274,7 @@ func (c *Cache) resume(ctx context.Context, resp *Response, why error) bool {
 	failed := slices.IndexFunc(d.sources, func(s fetch.Source) bool { return s.Name == d.Source.Name })
 	next := slices.Concat(d.sources[failed+1:], d.sources)
 
-	var a *fetch.Answer
-	var err error
-	if resp.Gzip {
-		a, err = c.resumeGzip(ctx, resp, next)
-	} else {
-		a, err = c.Resumer.Resume(ctx, next, d.req, b.Size(), etag, b.Length)
-	}
+	a, err := c.askForRest(ctx, resp, next)
 	if err != nil {
 		cfg.Metrics.Broken("cut")
 		return false
@@ -272,4 +283,24 @@ func (c *Cache) resume(ctx context.Context, resp *Response, why error) bool {
 	d.Answer = a
 	b.SetTimeout(d.Within, cfg.BodyTimeout)
 	return true
+}
+
+// askForRest returns the rest of a truncated body. A mirrored site that is away shows as a silence, and is asked again.
+// A download of a file that it has replaced fails sooner.
+func (c *Cache) askForRest(ctx context.Context, resp *Response, sources []fetch.Source) (a *fetch.Answer, err error) {
+	b, d := resp.Stream, resp.in
+	siteIsAway := d.request.Public && time.Since(d.heardAt) >= c.Settings().BodyTimeout
+
+	for {
+		if resp.Gzip {
+			a, err = c.resumeGzip(ctx, resp, sources)
+		} else {
+			a, err = c.Resumer.Resume(ctx, sources, d.req, b.Size(), resp.Entry.Header.Get("ETag"), b.Length)
+		}
+
+		mayReturn := siteIsAway && time.Since(d.heardAt) < sitePatience && !b.Abandoned()
+		if err == nil || !mayReturn || !wake.After(ctx, sitePause) {
+			return a, err
+		}
+	}
 }

@@ -55,6 +55,8 @@ type Request struct {
 	Range         string // that the client of a GET wants, or empty
 	// ByVary stores variants under the key, selected by Vary. Otherwise the key alone determines the response.
 	ByVary bool
+	// Public marks a request for a file of a mirrored site. It holds nothing of its client.
+	Public bool
 
 	// Lasting keeps a response until it is evicted, and serves it at any age if the sources fail.
 	Lasting bool
@@ -145,6 +147,8 @@ func (req *Request) canShare(resp *Response, now time.Time) bool {
 	case !req.ByVary:
 		return resp.storable || resp.FromStore
 	case resp.Stream != nil && resp.Stream.Filed() && req.NeedsSite(): // the download may have begun long ago
+		return false
+	case resp.Stream != nil && resp.Stream.Filed() && req.Public && now.Sub(resp.Entry.ResponseTime) > resp.Reuse.TTL:
 		return false
 	case resp.FromStore:
 		return req.CanReuse(resp, now)

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"mirrornet/pkg/rfc9111"
@@ -20,11 +21,21 @@ const keepLasting = 100 * 365 * 24 * time.Hour
 // keep returns how long a response is kept that stays fresh for the given time. A file with a validator costs only a
 // 304 to renew, however old it is.
 func (req *Request) keep(r *store.Response, fresh time.Duration) time.Duration {
-	isFile := req.Strict && req.Method == http.MethodGet && len(rfc9111.ConditionalHeader(ForRules(r))) > 0
-	if req.Lasting || isFile {
+	if req.Lasting || (req.Method == http.MethodGet && req.isFile(r)) {
 		return keepLasting
 	}
 	return fresh + keepStale
+}
+
+func (req *Request) isFile(r *store.Response) bool {
+	return req.Strict && len(rfc9111.ConditionalHeader(ForRules(r))) > 0
+}
+
+// servesAtAnyAge reports whether a stale response may replace an error for as long as it is kept. A file's site can set
+// its own limit.
+func (req *Request) servesAtAnyAge(r *store.Response) bool {
+	hasLimit := strings.Contains(strings.ToLower(strings.Join(r.Header["Cache-Control"], ",")), "stale-if-error")
+	return req.Lasting || (req.isFile(r) && !hasLimit)
 }
 
 // A response is stored under one of three keys, which are read in this order:
@@ -178,7 +189,7 @@ func (req *Request) lookUpIn(ctx context.Context, from store.Store, key string, 
 	}
 	if req.NoFallback {
 		lookup.reuse.StaleIfError = false
-	} else if req.Lasting && !lookup.reuse.StaleIfError {
+	} else if !lookup.reuse.StaleIfError && (req.Lasting || !lookup.Fresh()) && req.servesAtAnyAge(resp) {
 		lookup.reuse.StaleIfError = req.mayEverBeStale(resp)
 	}
 

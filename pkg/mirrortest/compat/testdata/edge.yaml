@@ -29,6 +29,7 @@ datasets:
   grch37: {origins: ["http://127.0.0.1:18001"]}
 origin_key_file: gossip.key
 catalogue: none
+files: []
 cache:
   memory: 64MiB
   memcached: ["127.0.0.1:11211"]
@@ -39,6 +40,8 @@ cache:
   ignore_query: ["utm_*"]
   purge_from: [127.0.0.0/8]
   refuse_incomplete_files: true
+  files_size: 64MiB
+  files_connections: 4
   shield: true
   shield_detour: 300ms
   warm_time: 5s

@@ -1,0 +1,146 @@
+package edge
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"strings"
+	"sync"
+
+	"mirrornet/pkg/edge/internal/filesite"
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/region"
+	"mirrornet/pkg/status"
+	"mirrornet/pkg/store"
+)
+
+// MaxFileConnections is the default and the limit of [Files.Connections].
+const MaxFileConnections = 8
+
+// Files configures the datasets that mirror download sites.
+type Files struct {
+	// Open returns their only store, so that they displace no response of an API. It is called once, for the first such
+	// dataset. If Open or its result is nil, files pass through.
+	Open func() *store.Disk
+	// Connections is the most connections that one download opens to its site.
+	Connections int
+	// Default makes Config.Origins such a site.
+	Default bool
+}
+
+// fileMirror is what all datasets of files share.
+type fileMirror struct {
+	cache     func() *httpcache.Cache
+	transport *filesite.Transport
+}
+
+var errOnlyReads = &failure{status: http.StatusMethodNotAllowed, allow: "GET, HEAD",
+	message: "this dataset holds files; send GET or HEAD, without a body"}
+
+func (e *Edge) newFileMirror() fileMirror {
+	connections := min(cmp.Or(e.Files.Connections, MaxFileConnections), MaxFileConnections)
+
+	return fileMirror{cache: sync.OnceValue(e.newFileCache),
+		transport: &filesite.Transport{Base: e.fetcher.Transport(), Budget: &e.bodies, Connections: connections}}
+}
+
+func (e *Edge) newFileCache() *httpcache.Cache {
+	var disk *store.Disk
+	if e.Files.Open != nil {
+		disk = e.Files.Open()
+	}
+
+	return e.newCache(disk, func() httpcache.Settings {
+		s := e.cacheSettings()
+		s.Store = store.NewTiered(nil, disk)
+		s.MaxObject = 0
+		s.RefuseIncomplete = true
+		return s
+	})
+}
+
+// transportFor returns nil unless a source is a download site.
+func (e *Edge) transportFor(s fetch.Source) http.RoundTripper {
+	ds, known := e.datasets.byName(cmp.Or(region.DatasetName(s.Dataset), region.DefaultDataset))
+	if known && ds.holdsFiles && s.Kind == fetch.Origin {
+		return e.files.transport
+	}
+	return nil
+}
+
+func (e *Edge) hasCatalogue(ds *dataset) bool { return e.Catalogue != None && !ds.holdsFiles }
+
+// wantsFile reports whether a request is for a file or a listing, and not for one of the node's own paths.
+func (ex *exchange) wantsFile(r *http.Request) bool {
+	return ex.dataset.holdsFiles && (r.URL.Path == "/" || !ownPath(r.URL.Path))
+}
+
+// lacksTopSlash reports whether a request names a site by its bare prefix. The listing's links would leave the dataset.
+func (ex *exchange) lacksTopSlash() bool {
+	sent := ex.held.request
+	return ex.dataset.holdsFiles && ex.prefix != "" && isRead(sent) && sent.URL.Path == ex.prefix
+}
+
+// asFileRequest returns the request that the caches and the site get in place of r.
+func (ex *exchange) asFileRequest(r *http.Request) *http.Request {
+	ex.query = ""
+	ex.ignored = true // the fast path would keep the file in the API's memory
+	return filesite.Anonymous(r, ex.fromEdge())
+}
+
+// keyByPath gives a file one key for all schemes and hostnames.
+func (p *plan) keyByPath(cache *httpcache.Cache) {
+	p.Strict = true
+	p.Public = true
+	p.Lasting = true
+	p.ByVary = true
+	p.stream = nil
+	cache.SetKey(&p.Request, "file "+p.Target)
+}
+
+// confirmCopy returns the 304 for a client that has the current version of a file which this node lacks, or nil.
+// A miss would begin a download that nobody reads.
+func (srv *apiServer) confirmCopy(r *http.Request, ex *exchange, p *plan, stored httpcache.Lookup) *fetch.Answer {
+	if !p.Public || r.Method != http.MethodGet || p.Range != "" || stored.Found() || stored.InParts() {
+		return nil
+	}
+	if r.Header["If-None-Match"] == nil && r.Header["If-Modified-Since"] == nil {
+		return nil
+	}
+
+	request := srv.planner.toSources(r, ex, p)
+	head := srv.passRequest(r, p)
+	head.Method = http.MethodHead
+
+	got, err := ex.dataset.misses.Pass(r.Context(), request, stored, head)
+	if err != nil || got.Answer == nil {
+		return nil
+	}
+	if got.Answer.Response.StatusCode != http.StatusNotModified {
+		got.Answer.Response.Body.Close()
+		return nil
+	}
+	return got.Answer
+}
+
+// describeSite returns the entry of a dataset of files in a report. A node's own origins for it stay private.
+func (e *Edge) describeSite(ds *dataset) status.Site {
+	site := status.Site{Dataset: e.summary(ds), Path: ds.prefix}
+	add := func(base *url.URL, host string) {
+		public := base.Scheme + "://" + cmp.Or(host, base.Host) + strings.TrimSuffix(base.EscapedPath(), "/")
+		site.OriginURLs = append(site.OriginURLs, public)
+	}
+
+	if declared := ds.declared.Load(); declared != nil {
+		for _, o := range declared.Origins {
+			add(o.URL, o.Host)
+		}
+		return site
+	}
+
+	for _, source := range ds.topology.Sources() {
+		add(source.URL, source.Host)
+	}
+	return site
+}

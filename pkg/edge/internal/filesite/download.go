@@ -1,0 +1,215 @@
+package filesite
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptrace"
+	"sync"
+	"time"
+
+	"mirrornet/pkg/internal/ranges"
+	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/rfc9111"
+)
+
+const (
+	// patience is how long a read tries to resume, unless its caller gives up sooner.
+	patience = time.Minute
+	// The pause before each further attempt grows by pauseStep.
+	pauseStep = 250 * time.Millisecond
+	// maxMismatches allows for a site whose machines have different validators.
+	maxMismatches = 3
+)
+
+var (
+	errMismatch = errors.New("filesite: the site has not sent this range of this version")
+	errRefused  = errors.New("filesite: the site refuses further requests")
+)
+
+// download is the body of one version of a file, or of a range of it. It reads a long one over several connections, and
+// resumes after a failure.
+type download struct {
+	transport *Transport
+	first     *http.Request
+	validator string
+	length    int64 // of the whole file
+
+	ctx    context.Context // of all further requests
+	cancel func()          // ends a pending read
+
+	mu     sync.Mutex  // guards the fields below, because a body may be closed during a read
+	rest   ranges.File // the bytes that are still to be read
+	source io.ReadCloser
+}
+
+// newDownload returns nil unless further requests could continue the response.
+func (t *Transport) newDownload(r *http.Request, resp *http.Response) *download {
+	at, servesRanges := rfc9111.ParseContentRange(resp.Header.Get("Content-Range"))
+	if resp.StatusCode != http.StatusPartialContent {
+		at = rfc9111.ContentRange{Last: resp.ContentLength - 1, Length: resp.ContentLength}
+		servesRanges = resp.StatusCode == http.StatusOK && resp.Header.Get("Accept-Ranges") == "bytes"
+	}
+
+	d := &download{transport: t, first: r, validator: validatorOf(resp), length: at.Length}
+	hasBytes := r.Method == http.MethodGet && at.Length > 0 && resp.ContentLength == at.Last+1-at.First
+	if !servesRanges || !hasBytes || d.validator == "" {
+		return nil
+	}
+
+	ctx, cancel := context.WithCancel(untraced{r.Context()})
+	body := resp.Body
+	d.ctx = ctx
+	d.cancel = func() {
+		cancel()
+		body.Close()
+	}
+
+	d.rest = ranges.File{Server: ranges.NewServer(t.Connections), Start: at.First, End: at.Last + 1, Fetch: d.piece,
+		Admit: func() (func(), bool) { return t.admit(r.URL.Host) }}
+	if resp.ProtoMajor != 1 { // all ranges would share one connection
+		d.rest.Server.StopRanges()
+	}
+
+	d.readFrom(body)
+	return d
+}
+
+// validatorOf returns the strong validator of a response without a content coding, or "".
+func validatorOf(resp *http.Response) (validator string) {
+	if resp.Header.Get("Content-Encoding") == "" {
+		_, validator = rfc9111.StrongValidator(rfc9111.Response{Header: resp.Header})
+	}
+	return validator
+}
+
+// untraced lets further requests take the route of the first one, without calling its hooks.
+type untraced struct{ context.Context }
+
+func (c untraced) Value(key any) any {
+	value := c.Context.Value(key)
+	if _, isTrace := value.(*httptrace.ClientTrace); isTrace {
+		return nil
+	}
+	return value
+}
+
+// readFrom continues with a response that has all of the rest. It counts as one of the connections.
+func (d *download) readFrom(body io.ReadCloser) {
+	release, _ := d.rest.Server.Connect(context.Background()) // all connections are free
+	d.source = ranges.NewReader(d.ctx, d.rest, countedBody{body, release})
+}
+
+type countedBody struct {
+	io.ReadCloser
+	release func()
+}
+
+func (b countedBody) Close() error {
+	defer b.release()
+	return b.ReadCloser.Close()
+}
+
+func (d *download) Read(p []byte) (int, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	n, err := d.readOnce(p)
+	began := time.Now()
+	mismatches := 0
+
+	for pause := time.Duration(0); err != nil && err != io.EOF; pause += pauseStep {
+		hopeless := mismatches == maxMismatches || time.Since(began) > patience || d.ctx.Err() != nil
+		if hopeless || !wake.After(d.ctx, pause) {
+			break
+		}
+
+		n, err = d.resume(p)
+		if err == errMismatch {
+			mismatches++
+		}
+	}
+	return n, err
+}
+
+// readOnce returns io.EOF only at the true end, and another error only without bytes. It drops a failed source.
+func (d *download) readOnce(p []byte) (int, error) {
+	if d.source == nil {
+		return 0, io.ErrUnexpectedEOF
+	}
+
+	n, err := d.source.Read(p)
+	d.rest.Start += int64(n)
+
+	switch {
+	case d.rest.Start == d.rest.End:
+		return n, io.EOF
+	case n > 0 || err == nil:
+		return n, nil
+	case err == io.EOF:
+		err = io.ErrUnexpectedEOF
+	}
+
+	d.dropSource()
+	return 0, err
+}
+
+func (d *download) resume(p []byte) (int, error) {
+	body, err := d.fetch(d.ctx, d.rest.Start, d.rest.End)
+	if err != nil {
+		return 0, err
+	}
+
+	d.readFrom(body)
+	return d.readOnce(p)
+}
+
+// piece is fetch for a split. A refusal of any download thus ends all splits at that site.
+func (d *download) piece(ctx context.Context, start, end int64) (io.ReadCloser, error) {
+	if d.transport.resting.Has(d.first.URL.Host, time.Now()) {
+		return nil, errRefused
+	}
+	return d.fetch(ctx, start, end)
+}
+
+// fetch returns the bytes from start up to end. It sends no If-Range, because the response could then omit its date.
+func (d *download) fetch(ctx context.Context, start, end int64) (io.ReadCloser, error) {
+	r := d.first.WithContext(ctx)
+	r.Header = only(r.Header, []string{"Cdn-Loop", "User-Agent", "Via"})
+	r.Header.Set("Range", fmt.Sprintf("bytes=%d-%d", start, end-1))
+
+	resp, err := d.transport.send(r)
+	if err != nil {
+		return nil, err
+	}
+
+	got, _ := rfc9111.ParseContentRange(resp.Header.Get("Content-Range"))
+	wanted := rfc9111.ContentRange{First: start, Last: end - 1, Length: d.length}
+	if resp.StatusCode == http.StatusPartialContent && got == wanted && validatorOf(resp) == d.validator {
+		return resp.Body, nil
+	}
+
+	resp.Body.Close()
+	if isRefusal(resp.StatusCode) {
+		return nil, errRefused
+	}
+	return nil, errMismatch
+}
+
+func (d *download) dropSource() {
+	if d.source != nil {
+		d.source.Close()
+		d.source = nil
+	}
+}
+
+func (d *download) Close() error {
+	d.cancel()
+
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.dropSource()
+	return nil
+}
