@@ -131,7 +131,7 @@ func offeredSpecies(ctx context.Context, genome *genomedb.Registry, division str
 		}
 
 		names, _ := datakind.Loadable(ctx, site) // the response is marked as incomplete either way
-		if len(names) == 0 && site != "" && hasDivisions {
+		if len(names) == 0 && site != "" && hasDivisions && canGrow(ctx) {
 			names = knownspecies.InDivision(site) // a request can load these too
 		}
 		for _, name := range names {
@@ -139,6 +139,14 @@ func offeredSpecies(ctx context.Context, genome *genomedb.Registry, division str
 		}
 	}
 	return offered
+}
+
+// canGrow reports whether species can be added to the origin's data. A database server or a single file lists none.
+func canGrow(ctx context.Context) bool {
+	return slices.ContainsFunc(datakind.Divisions, func(site string) bool {
+		names, err := datakind.Loadable(ctx, site)
+		return len(names) > 0 || err != nil
+	})
 }
 
 // unloadedSpecies describes the offered species that are not loaded, as far as their names tell.

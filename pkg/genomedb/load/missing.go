@@ -94,16 +94,20 @@ var references = []struct {
 		AND seq_region_id IN (` + topLevel + `) AND seq_region_id NOT IN (SELECT asm_seq_region_id FROM {assembly})
 		AND seq_region_id NOT IN (SELECT x.seq_region_id FROM {assembly_exception} x)`},
 
-	// Each sequence needs its last piece. The contigs of earlier assemblies need no DNA.
+	// Each sequence needs its last piece. The contigs of earlier assemblies and of clones need no DNA.
 	{"dna", "sequences that lack DNA", true, fmt.Sprintf(`{seq_region} JOIN {coord_system} USING (coord_system_id)
 		WHERE attrib LIKE '%%sequence_level%%' AND seq_region_id * %d + (length - 1) / %d NOT IN (SELECT place FROM {dna})
 		AND seq_region_id IN (%s
 			UNION SELECT cmp_seq_region_id FROM {assembly} JOIN {seq_region} ON seq_region_id = asm_seq_region_id
-			JOIN {coord_system} USING (coord_system_id) WHERE attrib LIKE '%%default_version%%')`,
+			JOIN {coord_system} USING (coord_system_id) WHERE attrib LIKE '%%default_version%%' AND version > '')`,
 		genomedb.DNAPlaceOf(1, 0), genomedb.DNAPiece, topLevel)},
 
 	{"transcript", "genes without transcripts", false,
 		`{gene} WHERE gene_id NOT IN (SELECT t.gene_id FROM {transcript} t WHERE t.gene_id > 0)`},
+	{"gene", "transcripts without their genes", false,
+		`{transcript} WHERE gene_id > 0 AND gene_id NOT IN (SELECT g.gene_id FROM {gene} g)`},
+	{"translation", "transcripts without their proteins", false, `{transcript} WHERE canonical_translation_id > 0
+		AND canonical_translation_id NOT IN (SELECT translation_id FROM {translation})`},
 	{"xref", "genes without their names", false,
 		`{gene} WHERE display_xref_id > 0 AND display_xref_id NOT IN (SELECT xref_id FROM {xref})`},
 }

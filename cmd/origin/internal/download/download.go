@@ -50,8 +50,9 @@ type Config struct {
 // A Run holds the downloads for one command. It is safe for concurrent use.
 type Run struct {
 	Config
-	ctx  context.Context
-	stop context.CancelFunc
+	command string // the name that begins each printed line
+	ctx     context.Context
+	stop    context.CancelFunc
 
 	turn       sync.Mutex // one load at a time knows what the limit has left
 	downloaded atomic.Int64
@@ -75,7 +76,8 @@ type taskKey struct{ dir, kind, owners string }
 
 // New contacts no site, and writes no file. The caller calls [Run.Finish].
 func New(cfg Config) *Run {
-	r := &Run{Config: cfg, tasks: map[taskKey]*task{}, listings: map[Edition]func() ([]string, error){}}
+	r := &Run{Config: cfg, command: "origin run", tasks: map[taskKey]*task{},
+		listings: map[Edition]func() ([]string, error){}}
 	r.ctx, r.stop = context.WithCancel(context.Background())
 	return r
 }
@@ -188,6 +190,7 @@ func SiteOf(ctx context.Context, species string, e Edition, stderr io.Writer) (s
 	from, _ := url.Parse(DefaultSite)
 	cache, _ := CacheDir() // it only keeps the lists of species
 	r := New(Config{From: from, Cache: cmp.Or(cache, os.DevNull), Transport: site.NewTransport(nil), Stderr: stderr})
+	r.command = "origin load"
 	defer context.AfterFunc(ctx, r.stop)()
 
 	e, _, err := r.editionWith(species, e)
@@ -257,5 +260,5 @@ func (r *Run) note(text string) {
 
 // say prints a whole line and never redraws it, because the command owns the terminal.
 func (r *Run) say(format string, args ...any) {
-	fmt.Fprintln(r.Stderr, "origin run:", redact.Text(fmt.Sprintf(format, args...)))
+	fmt.Fprintln(r.Stderr, r.command+":", redact.Text(fmt.Sprintf(format, args...)))
 }

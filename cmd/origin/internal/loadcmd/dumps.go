@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -71,6 +72,8 @@ func addDumpFlags(c *cobra.Command, cfg *load.Config) {
 var byNameFlags = strings.Fields("species kinds release db output dry-run skip-disk-check connections skip-tracks " +
 	"skip-transcript-variation allow-missing-tables " + staleFlag)
 
+func isHuman(species string) bool { return load.ProductionName(species) == "homo_sapiens" }
+
 // loadByName adds Ensembl's dumps of the release and assembly that the data has. It replaces no genome.
 func loadByName(c *cobra.Command, cfg load.Config, disk diskFlags, output string) (err error) {
 	loaded := genomedb.Empty(0, "")
@@ -84,7 +87,8 @@ func loadByName(c *cobra.Command, cfg load.Config, disk diskFlags, output string
 	species := load.ProductionName(cfg.Species[0])
 	data := loaded.Advice(species)
 	cfg.Release = cmp.Or(cfg.Release, data.Release, download.LastRelease())
-	edition := download.Edition{Release: cfg.Release, Division: data.Division}.WithGRCh37(data.Assembly == "GRCh37")
+	isGRCh37 := slices.ContainsFunc(cfg.Species, isHuman) && data.Assembly == "GRCh37" // that site has only human
+	edition := download.Edition{Release: cfg.Release, Division: data.Division}.WithGRCh37(isGRCh37)
 	if cfg.From, err = download.SiteOf(c.Context(), species, edition, c.ErrOrStderr()); err != nil {
 		return err
 	}

@@ -60,7 +60,7 @@ func (s *Source) openCache(ctx context.Context, cfg Flags, m *mirror.Mirror) err
 	species := httptest.NewRecorder()
 	m.ServeHTTP(species, httptest.NewRequestWithContext(asking, "GET", "/info/species?content-type="+apispec.JSON, nil))
 
-	promise, _ := apispec.PromiseOf(m.Host())
+	promise, isEnsembl := apispec.PromiseOf(m.Host())
 	isDown := species.Code != http.StatusOK || asking.Err() != nil
 	if name := m.Release().Name; name != "" {
 		promise.Release, _ = strconv.Atoi(name) // 0 if it has no number
@@ -72,13 +72,15 @@ func (s *Source) openCache(ctx context.Context, cfg Flags, m *mirror.Mirror) err
 	}
 
 	f := s.cacheFolder(edition.WithGRCh37(strings.Contains(species.Body.String(), `"assembly":"GRCh37`)))
-	if hasData, _ := f.HasData(); hasData { // the server answers in place of a faulty folder
+	knowsRelease := isEnsembl || promise.Release > 0
+	if hasData, _ := f.HasData(); hasData && knowsRelease { // the server answers in place of a faulty folder
 		s.Name, cfg.DB = f.Dir, f.Dir
 		return s.OpenData(ctx, cfg)
 	}
 
 	if len(slices.Concat(cfg.Scores, cfg.variantFiles, cfg.referenceSets)) > 0 || cfg.VEP.Folder != "" {
-		s.Config.Logger.Warn("your files are not used, because the cache has no genome; run once without --upstream")
+		s.Config.Logger.Warn("your files are not used, because the cache has no genome of the server's release; " +
+			"run once without --upstream")
 	}
 	if isDown && !cfg.Upstream.Offline {
 		s.Config.Genome = genomedb.Empty(f.Release, f.HumanAssembly())
