@@ -73,7 +73,7 @@ func (b *bench) backends(ctx context.Context) error {
 		if err := b.fillMariaDB(ctx, db, g); err != nil {
 			return err
 		}
-		all = append(all, backend{"MariaDB", target{[]string{"--dsn", db.DSN()}, db.Pid()}})
+		all = append(all, backend{"MariaDB", target{args: []string{"--dsn", db.DSN()}, database: db.Pid()}})
 		note += " MariaDB's CPU time is included, and its memory is not."
 	} else {
 		note += " MariaDB is left out: " + missing + "."

@@ -26,13 +26,14 @@ import (
 
 // options are the flags.
 type options struct {
-	origin, from     string
-	dir, profile     string
-	rows, matching   string
-	scale            float64
-	keys, starts     int
-	core, secondCore int
-	keepLoaded       bool
+	origin, from       string
+	baseline, requests string
+	dir, profile       string
+	rows, matching     string
+	scale              float64
+	keys, starts       int
+	core, secondCore   int
+	keepLoaded         bool
 }
 
 // row is a group of measurements that prints its own table.
@@ -50,6 +51,8 @@ var rows = []row{
 	{"tables", (*bench).tables},
 	{"long-gene", (*bench).longGene},
 	{"mart", (*bench).mart},
+	{"first-answer", (*bench).firstAnswer},
+	{"whole-genome", (*bench).wholeGenome},
 	{"species", (*bench).species},
 	{"many-species", (*bench).manySpecies},
 	{"memory", (*bench).memory},
@@ -81,9 +84,13 @@ func main() {
 	flag.StringVar(&o.origin, "origin", "bin/origin", "path of the origin binary")
 	flag.StringVar(&o.from, "from", "../shared/ensembl/test-genome-DBs",
 		"`folder` of Ensembl's test databases, which give the schemas and the reference times")
-	flag.Float64Var(&o.scale, "scale", 1, "size of the data, from 0.001 to 1; 1 is a human release and needs 25 GB")
+	flag.Float64Var(&o.scale, "scale", 1, "size of the data, from 0.001 to 1; 1 is a human release and needs about 45 GB")
 	flag.StringVar(&o.rows, "rows", rowNames(), "comma-separated rows to measure")
 	flag.StringVar(&o.matching, "endpoints", "", "in the row endpoints, measure only paths that match this `regexp`")
+	flag.StringVar(&o.requests, "requests", "",
+		"in the rows first-answer and whole-genome, measure only the requests whose names match this `regexp`")
+	flag.StringVar(&o.baseline, "baseline", "",
+		"in the rows first-answer and whole-genome, compare with the programs of 0.6.0 in this `folder`")
 	flag.StringVar(&o.dir, "dir", "", "keep the data in this `folder`, and reuse what is still valid")
 	flag.BoolVar(&o.keepLoaded, "keep-loaded", false, "also reuse the data that another origin binary loaded")
 	flag.StringVar(&o.profile, "profile", "", "record each measured process with perf, into this `folder`")
@@ -96,6 +103,8 @@ func main() {
 	harness.Main("bench-release", func(ctx context.Context) error { return run(ctx, o, os.Stdout, os.Stderr) })
 }
 
+func (o *options) baselineOrigin() string { return filepath.Join(o.baseline, "origin") }
+
 // check returns the selected rows.
 func (o *options) check() (selected []row, err error) {
 	if !(o.scale >= 0.001 && o.scale <= 1) {
@@ -107,6 +116,12 @@ func (o *options) check() (selected []row, err error) {
 
 	if _, err := regexp.Compile(o.matching); err != nil {
 		return nil, fmt.Errorf("-endpoints: %w", err)
+	}
+	if _, err := regexp.Compile(o.requests); err != nil {
+		return nil, fmt.Errorf("-requests: %w", err)
+	}
+	if _, err := os.Stat(o.baselineOrigin()); err != nil && o.baseline != "" {
+		return nil, fmt.Errorf("-baseline: name a folder with the program origin: %w", err)
 	}
 
 	for name := range strings.SplitSeq(o.rows, ",") {

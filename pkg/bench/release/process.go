@@ -38,6 +38,7 @@ type command struct {
 	label  string // names its profile; empty for a process that is not measured
 	cores  []int  // nil for all
 	args   []string
+	env    []string  // nil inherits the environment
 	stdout io.Writer // nil discards the output
 }
 
@@ -58,7 +59,7 @@ func (b *bench) start(ctx context.Context, c command) (*process, error) {
 		c.stdout = null
 	}
 
-	started, err := testproc.Start(ctx, testproc.Command{Args: c.args, Cores: c.cores, Stdout: c.stdout})
+	started, err := testproc.Start(ctx, testproc.Command{Args: c.args, Env: c.env, Cores: c.cores, Stdout: c.stdout})
 	if err != nil {
 		return nil, err
 	}

@@ -24,7 +24,7 @@ func TestTinyRun(t *testing.T) {
 	if testing.Short() {
 		t.Skip("benchmark: builds the origin, and loads and serves generated data")
 	}
-	for _, program := range []string{"bcftools", "sqlite3"} {
+	for _, program := range []string{"bcftools", "sqlite3", "curl"} {
 		if _, err := exec.LookPath(program); err != nil {
 			t.Skipf("%[1]s is missing; install it (Debian, Ubuntu: apt-get install %[1]s)", program)
 		}
@@ -36,7 +36,8 @@ func TestTinyRun(t *testing.T) {
 	selected := strings.Replace(rowNames(), "many-species,", "", 1)
 	wanted := []string{"scattered variants", "against bcftools", "HGVS and known", "two cores", "ready with 3 species",
 		"idle memory", "unknown ID", "memory under all", "a suggestion", "table of transcripts",
-		"IDs through the mart", "transcripts through the mart", "uniqueRows", "a long gene", "new keys", "disk for"}
+		"IDs through the mart", "transcripts through the mart", "uniqueRows", "a long gene", "new keys", "disk for",
+		"names of genes, memory"}
 
 	o := options{origin: filepath.Join(t.TempDir(), "origin"), dir: t.TempDir(), from: from,
 		scale: 0.001, rows: selected, keys: 2, starts: 1,
@@ -65,6 +66,8 @@ func TestBadFlags(t *testing.T) {
 		"-keys":          func(o *options) { o.keys = 1 },
 		`-rows "genome"`: func(o *options) { o.rows = "sizing,genome" },
 		"-endpoints":     func(o *options) { o.matching = "(" },
+		"-requests":      func(o *options) { o.requests = "(" },
+		"-baseline":      func(o *options) { o.baseline = o.from },
 		"-from":          func(*options) {},
 	} {
 		o := options{from: t.TempDir(), scale: 1, rows: rowNames(), keys: 2, starts: 1}

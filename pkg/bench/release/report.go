@@ -90,6 +90,8 @@ func figure(x float64) string {
 		return count(int(math.Round(x)))
 	case size >= 10:
 		return fmt.Sprintf("%.1f", x)
+	case size < 1:
+		return fmt.Sprintf("%.3f", x)
 	}
 	return fmt.Sprintf("%.2f", x)
 }

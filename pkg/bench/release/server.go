@@ -5,6 +5,7 @@ package main
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 
 // target says what an origin serves.
 type target struct {
+	program  string   // the origin binary, if it is not that of -origin
 	args     []string // of origin serve
 	database int      // the process ID of a database server, whose CPU time counts too; or 0
 }
@@ -44,7 +46,7 @@ func (b *bench) withServer(ctx context.Context, label string, t target, use func
 	}
 	defer announcements.Close()
 
-	args := append([]string{b.origin, "serve", "--listen", "127.0.0.1:0"}, t.args...)
+	args := append([]string{cmp.Or(t.program, b.origin), "serve", "--listen", "127.0.0.1:0"}, t.args...)
 	p, err := b.start(ctx, command{label: label, cores: []int{b.core}, args: args, stdout: stdout})
 	stdout.Close()
 	if err != nil {
@@ -67,7 +69,7 @@ func (b *bench) withServer(ctx context.Context, label string, t target, use func
 	s.Signal(syscall.SIGTERM)
 	u, ended := s.wait()
 
-	if !slices.Contains(t.args, "--memory") {
+	if t.program == "" && !slices.Contains(t.args, "--memory") {
 		b.peak = max(b.peak, u.Peak)
 	}
 	return u, errors.Join(err, ended)

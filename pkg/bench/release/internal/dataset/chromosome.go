@@ -69,7 +69,7 @@ type chromosome struct {
 
 // The percentages of transcripts, as in GENCODE's human gene set. The rest belongs to long non-coding genes.
 const (
-	codingPercent    = 56
+	codingPercent    = 66
 	unsplicedPercent = 4
 )
 
@@ -142,7 +142,7 @@ func (c *chromosome) addCodingGenes(r genemodel.Random, transcripts int) {
 		}
 
 		exons := float64(len(g.Transcripts[0].Exons))
-		r.AddIsoforms(&g, seq, min(r.LogNormal(1+1.25*exons, 0.6, 1, 200), transcripts))
+		addCodingIsoforms(r, &g, seq, min(r.LogNormal(15+exons/6, 0.6, 1, 200), transcripts))
 		d := draft{g, seq, drawGap()}
 		drafts = append(drafts, d)
 
@@ -157,6 +157,13 @@ func (c *chromosome) addCodingGenes(r genemodel.Random, transcripts int) {
 		c.place(&d.gene, d.seq, at)
 		at += len(d.seq)
 	}
+}
+
+// addCodingIsoforms gives a coding gene total transcripts, of which about seven in eight have a protein.
+func addCodingIsoforms(r genemodel.Random, g *genemodel.Gene, seq []byte, total int) {
+	r.AddIsoforms(g, seq, total)
+	g.Transcripts = slices.DeleteFunc(g.Transcripts, func(t genemodel.Transcript) bool { return !t.Codes() })
+	r.AddIsoforms(g, seq, total)
 }
 
 // place adds a gene at a position, and writes its sequence there.

@@ -26,36 +26,24 @@ const (
 	supportAttrib
 	maneAttrib
 	gcAttrib
+	nameAttrib
+	remarkAttrib
+	firstProteinAttrib
 )
 
 var attribCodes = []string{"toplevel", "karyotype_rank", "is_canonical", "gencode_basic", "TSL", "MANE_Select",
-	"GeneGC"}
+	"GeneGC", "name", "remark", "IsoPoint", "Charge", "MolecularWeight", "AvgResWeight", "NumResidues"}
 
 // The rows of analysis.
 const (
 	geneAnalysis = iota + 1
 	repeatAnalysis
-	pfamAnalysis
 	xrefAnalysis
+	firstDomainAnalysis
 )
 
-var analysisNames = []string{"ensembl", "repeatmask", "pfam", "xrefs"}
-
-// The rows of external_db.
-const (
-	hgncDB = iota + 1
-	transcriptNameDB
-	entrezDB
-	refseqDB
-	swissProtDB
-	uniParcDB
-	goDB
-	interProDB
-	ucscDB
-)
-
-var externalDBNames = []string{"HGNC", "HGNC_trans_name", "EntrezGene", "RefSeq_mRNA", "Uniprot/SWISSPROT", "UniParc",
-	"GO", "Interpro", "UCSC"}
+var analysisNames = []string{"ensembl", "repeatmask", "xrefs", "pfam", "smart", "cdd", "gene3d", "hmmpanther",
+	"pfscan", "superfamily", "prints", "seg", "mobidblite", "sifts_import", "alphafold"}
 
 var biotypes = []struct{ name, group, accession, term string }{
 	{genemodel.Coding, "coding", "SO:0000234", "mRNA"},
@@ -73,26 +61,29 @@ type core struct {
 	species species
 	random  genemodel.Random
 
-	// terms is the number of GO terms, which are the first rows of xref. There are as many protein families.
-	terms   int
-	contigs int
+	contigs      int
+	sources      map[string]int // external_db_id, by name
+	genes        []*locus
+	words, dates []string // the stock for texts
 }
 
 // firstContigID is above the seq_region_id of every chromosome.
 const firstContigID = 100
 
 func newCore(w *dumps.Writer, s species) *core {
-	db := &core{Writer: w, species: s, random: s.random(0, coreStream), terms: 10}
-	if s == human {
-		db.terms = 10_000
-	}
+	db := &core{Writer: w, species: s, random: s.random(0, coreStream), sources: map[string]int{}}
 
+	db.inventTexts()
 	db.addMeta()
 	db.addLookupTables()
 	return db
 }
 
 func (db *core) close() error {
+	db.addSources()
+	db.addDomains()
+	db.addHistory()
+
 	db.AddMetaCoord(chromosomeSystem)
 	return db.Close()
 }
@@ -125,10 +116,6 @@ func (db *core) addLookupTables() {
 		id := db.Add("analysis", "created logic_name db gff_source", date, name, name, name)
 		db.Add("analysis_description", "analysis_id display_label", id, name)
 	}
-	for i, name := range externalDBNames {
-		db.Add("external_db", "external_db_id db_name db_release status priority db_display_name type",
-			i+1, name, "1", "KNOWNXREF", 100, name, "MISC")
-	}
 	for _, b := range biotypes {
 		for _, object := range []string{"gene", "transcript"} {
 			db.Add("biotype", "name object_type biotype_group so_acc so_term", b.name, object, b.group, b.accession, b.term)
@@ -136,18 +123,6 @@ func (db *core) addLookupTables() {
 	}
 
 	db.Add("repeat_consensus", "repeat_name repeat_class repeat_type", "AluY", "SINE/Alu", "Type I Transposons/SINE")
-	db.Add("mapping_session", "old_db_name new_db_name old_release new_release old_assembly new_assembly created",
-		"previous", "current", release-1, release, db.species.assembly, db.species.assembly, date)
-
-	for i := range db.terms {
-		accession := fmt.Sprintf("GO:%07d", i)
-		db.addXref(goDB, accession, accession, "an invented biological process")
-	}
-	for i := range db.terms {
-		accession := fmt.Sprintf("IPR%06d", i)
-		db.addXref(interProDB, accession, fmt.Sprint("Domain", i), "an invented protein domain")
-		db.Add("interpro", "interpro_ac id", accession, fmt.Sprintf("PF%05d", i))
-	}
 }
 
 // addChromosome adds a chromosome with its features. It gives the genes their IDs and symbols.
@@ -155,7 +130,7 @@ func (db *core) addChromosome(c *chromosome) {
 	db.addSeqRegion(c.number, c.name, chromosomeSystem, len(c.bases))
 	db.Add("seq_region_attrib", "seq_region_id attrib_type_id value", c.number, toplevelAttrib, 1)
 	db.Add("seq_region_attrib", "seq_region_id attrib_type_id value", c.number, karyotypeAttrib, c.number)
-	db.Add("seq_region_synonym", "seq_region_id synonym external_db_id", c.number, "chr"+c.name, ucscDB)
+	db.Add("seq_region_synonym", "seq_region_id synonym external_db_id", c.number, "chr"+c.name, db.source("UCSC"))
 
 	const bandLength = 3_500_000
 	for from := 0; from < len(c.bases); from += bandLength {
@@ -167,6 +142,7 @@ func (db *core) addChromosome(c *chromosome) {
 	for _, g := range c.genes {
 		db.addGene(c, g)
 	}
+	db.addIslands(c)
 	if c.number == 1 {
 		db.addRepeats(c)
 	}
@@ -191,6 +167,14 @@ func (db *core) addContigs(c *chromosome) {
 		db.Add("assembly", "asm_seq_region_id cmp_seq_region_id asm_start asm_end cmp_start cmp_end ori",
 			c.number, id, from+1, to, 1, len(bases), orientation)
 		from = to
+	}
+}
+
+// addIslands adds a simple feature in each 15 kb.
+func (db *core) addIslands(c *chromosome) {
+	for from := c.usable.From; from < c.usable.To-1000; from += 1 + db.random.IntN(30_000) {
+		db.Add("simple_feature", "seq_region_id seq_region_start seq_region_end seq_region_strand display_label analysis_id",
+			c.number, from+1, from+1+db.random.IntN(900), 1, "rank = 1", geneAnalysis)
 	}
 }
 

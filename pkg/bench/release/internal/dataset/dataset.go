@@ -15,7 +15,7 @@ import (
 )
 
 // Version changes whenever this package writes other files for the same [Size].
-const Version = 2
+const Version = 3
 
 // The files and folders of a data set.
 const (
@@ -48,10 +48,10 @@ type Size struct {
 // Release returns the size of a human release, multiplied by a scale from 0.001 to 1.
 func Release(scale float64) Size {
 	scaled := func(full, least int) int { return max(int(float64(full)*scale), least) }
-	bases := scaled(3_000_000_000, 0)
+	bases := scaled(3_100_000_000, 0)
 
 	return Size{
-		Bases: bases, Chromosomes: min(bases/3_000_000+1, 24), Transcripts: scaled(500_000, 0),
+		Bases: bases, Chromosomes: min(bases/3_000_000+1, 24), Transcripts: scaled(670_670, 0),
 		DenseVariants: scaled(10_000_000, 25_000), PersonVariants: scaled(4_000_000, 0),
 		Phenotypes: scaled(50_000, 0),
 		Families:   scaled(3000, 4), Relatives: scaled(99, 3), Taxa: scaled(500_000, 10_000), Terms: scaled(100_000, 0),

@@ -9,7 +9,7 @@ import (
 	"mirrornet/pkg/bench/internal/genemodel"
 )
 
-const release = 115
+const release = 116
 
 // species names a genome. Human has the number 0.
 type species struct {
