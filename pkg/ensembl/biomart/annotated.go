@@ -238,10 +238,9 @@ func readCanonicalTagged(ctx context.Context, core *genomedb.Database) (canonica
 
 		// The loader also follows the tags of MANE and RefSeq.
 		hasOtherTag := all[i].MANE != "" || strings.HasPrefix(all[i].ID, "NR_") || strings.HasPrefix(all[i].ID, "NM_")
-		length := splicedLength(&row{transcript: all[i]})
 
 		return !hasOtherTag && slices.ContainsFunc(all, func(t *genetable.Transcript) bool {
-			return t.Protein != "" || splicedLength(&row{transcript: t}) > length
+			return t.Protein != "" || t.SplicedLength > all[i].SplicedLength
 		})
 	})
 	return canonicalTagged(found || !hadChoice), err

@@ -205,7 +205,7 @@ func optionsOf(list func(context.Context, *genomedb.Database, string) ([]string,
 
 func (s *schema) declareTranscripts() {
 	const pages = allPages &^ homologPage
-	plain := ofTranscript(0, nil)
+	plain := ofTranscript(genetable.TranscriptPlace, nil)
 
 	names := s.needs(datakind.TranscriptNames)
 	name := s.add("external_transcript_name", "Transcript name", "Transcript's name, such as BRAF-201", featurePage,
@@ -222,7 +222,7 @@ func (s *schema) declareTranscripts() {
 	s.add("transcription_start_site", "Transcription start site (TSS)", "Position of the transcript's first base", pages,
 		plain, numberCell(firstBase))
 	s.add("transcript_length", "Transcript length (including UTRs and CDS)", "Sum of the lengths of the exons", pages,
-		ofTranscript(genetable.TranscriptExons, nil), numberCell(splicedLength))
+		ofTranscript(genetable.TranscriptLength, nil), numberCell(func(r *row) int64 { return r.transcript.SplicedLength }))
 
 	biotype := s.add("transcript_biotype", "Transcript type", "Transcript's biotype, such as retained_intron",
 		featurePage|sequencePage, plain, textCell(func(r *row) string { return r.transcript.Biotype }))
@@ -239,13 +239,6 @@ func firstBase(r *row) int64 {
 		return r.transcript.End
 	}
 	return r.transcript.Start
-}
-
-func splicedLength(r *row) (bases int64) {
-	for i := range r.transcript.Exons {
-		bases += r.transcript.Exons[i].Length()
-	}
-	return bases
 }
 
 // transcriptFlags are the attributes of transcripts that are stored under a code. Each also has a boolean filter.

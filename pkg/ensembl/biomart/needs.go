@@ -69,11 +69,11 @@ func needsDump(isAsInDump bool, what string) check {
 
 // declareNeedOfExons refuses all that reads exons, if a dump has left them out.
 func declareNeedOfExons(_ context.Context, s *schema) error {
-	exons := s.needs(datakind.Exons)
+	const ofExons = genetable.TranscriptExons | genetable.TranscriptLength
 
 	for _, a := range s.attributes {
-		if a.level == exonLevel || a.details&genetable.TranscriptExons != 0 || a.sequence != nil {
-			s.refuse(exons, a.name)
+		if a.level == exonLevel || a.details&ofExons != 0 || a.sequence != nil {
+			s.refuse(s.needs(datakind.Exons), a.name)
 		}
 	}
 	return nil

@@ -106,7 +106,7 @@ func declareOntology(_ context.Context, s *schema) error {
 func (s *schema) declareTerms() {
 	loaded, _ := s.summary.Database(geneOntology)
 	annotations := s.recordsOf(geneOntology)
-	annotations.details |= genetable.XrefEvidence
+	annotations.details |= genetable.XrefNegation
 	annotations.table.open = func(context.Context, *dataset) (sideReader, error) {
 		return &annotationReader{database: loaded.Name}, nil
 	}
@@ -136,6 +136,7 @@ func (s *schema) declareTerms() {
 
 	codes := annotations.withCheck(s.needsPart(datakind.EvidenceCodes, s.summary.Evidence,
 		"evidence codes for the GO terms", advice.Data.NoEvidenceCodes))
+	codes.details |= genetable.XrefEvidence
 	evidence := s.add("go_linkage_type", "GO term evidence code", "Kind of evidence for the term, such as IEA",
 		featurePage, codes, textCell(func(r *row) string { return annotationOf(r).evidence }))
 

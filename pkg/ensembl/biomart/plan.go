@@ -81,6 +81,12 @@ func newPlan(ctx context.Context, d *dataset, q *martquery.Query, asked martquer
 		}
 	}
 
+	if !q.UniqueRows && p.reader.Details&genetable.XrefNegation != 0 { // each code repeats its term's row
+		p.reader.Details |= genetable.XrefEvidence
+	}
+	if !p.hasSequence() {
+		p.reader.Details |= genetable.BareTranscripts
+	}
 	if q.Count {
 		p.order = nil
 	}

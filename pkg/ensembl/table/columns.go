@@ -115,9 +115,9 @@ var transcriptColumns = about(transcriptOf, []column{
 		text: func(r *genetable.Row) string { return r.Transcript.Biotype }},
 	{name: "transcript_source", description: "Who annotated the transcript", details: genetable.TranscriptSource,
 		text: func(r *genetable.Row) string { return r.Transcript.Source }},
-	{name: "transcript_length", description: "Bases in the transcript's exons", details: genetable.TranscriptExons,
+	{name: "transcript_length", description: "Bases in the transcript's exons", details: genetable.TranscriptLength,
 		data:   datakind.Exons,
-		number: splicedLength},
+		number: func(r *genetable.Row) int64 { return r.Transcript.SplicedLength }},
 	{name: "exon_count", description: "Number of the transcript's exons", details: genetable.TranscriptExons,
 		data:   datakind.Exons,
 		number: func(r *genetable.Row) int64 { return int64(len(r.Transcript.Exons)) }},
@@ -153,13 +153,6 @@ var transcriptColumns = about(transcriptOf, []column{
 		details: genetable.TranscriptFlags,
 		number:  func(r *genetable.Row) int64 { return boolean.Int64(r.Transcript.GencodePrimary) }},
 })
-
-func splicedLength(r *genetable.Row) (bases int64) {
-	for i := range r.Transcript.Exons {
-		bases += r.Transcript.Exons[i].Length()
-	}
-	return bases
-}
 
 func startSite(r *genetable.Row) int64 {
 	if r.Transcript.Strand < 0 {

@@ -55,6 +55,7 @@ func (ex *Export) All(ctx context.Context, emit Emit, endOfPage func() error) er
 	if err != nil {
 		return err
 	}
+	pages.listedGenes = len(keys)
 
 	var row Row
 	for page := range slices.Chunk(keys, pages.size()) {

@@ -20,10 +20,14 @@ type loader struct {
 	attributeCodes map[int64]string // by attrib_type_id; only the needed ones
 	databaseNames  map[int64]string // by external_db_id; only the needed ones
 	analysisNames  map[int64]string // by analysis_id; only the needed ones
+
+	listedGenes          int // the genes of the genome or of Intervals; 0 for a list or a choice
+	seenGenes, keptGenes int // the genes so far, before and after the filters
+	built                map[linksKey]bool
 }
 
 func newLoader(ctx context.Context, ex *Export) (*loader, error) {
-	l := &loader{Export: ex, details: ex.Details}
+	l := &loader{Export: ex, details: ex.Details, built: map[linksKey]bool{}}
 
 	switch ex.Level {
 	case Exons:
@@ -33,6 +37,10 @@ func newLoader(ctx context.Context, ex *Export) (*loader, error) {
 	}
 	if ex.Coding {
 		l.details |= TranscriptProtein
+	}
+	// A sum would come before the filters, and a server with ONLY_FULL_GROUP_BY would refuse it.
+	if l.wants(TranscriptLength) && (ex.hasFilters() || ex.DB.OnServer()) {
+		l.details |= TranscriptExons
 	}
 	if ex.MANE {
 		l.details |= TranscriptMANE
@@ -87,6 +95,7 @@ const (
 // load returns the current ones of some genes, by key. If transcriptKeys is not nil, the genes get only those
 // transcripts.
 func (l *loader) load(ctx context.Context, geneKeys, transcriptKeys []int64) (map[int64]*Gene, error) {
+	l.seenGenes += len(geneKeys)
 	p := &page{loader: l, genes: make(map[int64]*Gene, len(geneKeys)), scope: transcriptsOfGenes, keys: geneKeys}
 	if transcriptKeys != nil {
 		p.scope, p.keys = listedTranscripts, transcriptKeys
@@ -205,7 +214,7 @@ func oneOf(column string, names map[int64]string) (condition string, args []any)
 
 // place sets a feature's sequence. It may run a query, so no other may be open.
 func (p *page) place(ctx context.Context, f, parent *Feature) (err error) {
-	if parent != nil && parent.sequence == f.sequence {
+	if parent != nil && (parent.sequence == f.sequence || f.sequence == None) {
 		f.On = parent.On
 		return nil
 	}

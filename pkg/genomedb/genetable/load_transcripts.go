@@ -15,10 +15,16 @@ const usualTranscripts = 8
 func (p *page) readTranscripts(ctx context.Context) error {
 	var t Transcript
 	s := statement{from: "{transcript} t"}
-	s.addFeature("t", "transcript_id", &t.Feature)
 	s.add("COALESCE(t.gene_id, 0)", &t.geneKey)
-	s.addText("t.biotype", &t.Biotype)
 
+	if p.wants(BareTranscripts) && !p.wants(TranscriptPlace|TranscriptExons) {
+		s.add("t.transcript_id", &t.key)
+		s.addText("t.stable_id", &t.ID)
+		t.sequence = None
+	} else {
+		s.addFeature("t", "transcript_id", &t.Feature)
+		s.addText("t.biotype", &t.Biotype)
+	}
 	if p.wants(TranscriptSource) {
 		s.addText("t.source", &t.Source)
 		s.addVersion("t", &t.Version)
@@ -29,6 +35,9 @@ func (p *page) readTranscripts(ctx context.Context) error {
 	}
 	if p.wants(TranscriptNameSource) {
 		s.addNameSource(&t.NameSource)
+	}
+	if p.wants(ProteinXrefs) {
+		s.add("COALESCE(t.canonical_translation_id, -1)", &t.proteinKey)
 	}
 	if p.wants(TranscriptProtein) {
 		s.from += " LEFT JOIN {translation} p ON p.translation_id = t.canonical_translation_id"
@@ -43,8 +52,15 @@ func (p *page) readTranscripts(ctx context.Context) error {
 		s.add("COALESCE(p.seq_end, 0)", &t.translation.End)
 	}
 
+	condition := "t.is_current = 1 AND " + p.scope
+	if p.wants(TranscriptLength) && !p.wants(TranscriptExons) {
+		s.from += " LEFT JOIN {exon_transcript} l ON l.transcript_id = t.transcript_id LEFT JOIN {exon} e USING (exon_id)"
+		s.add(sumOfExons, &t.SplicedLength)
+		condition += " GROUP BY " + strings.Fields(p.scope)[0] + ", t.transcript_id" // the order of the scope's index
+	}
+
 	all := make([]Transcript, 0, usualTranscripts*len(p.genes))
-	err := s.each(ctx, p.DB, "t.is_current = 1 AND "+p.scope, nil, p.keys, func() { all = append(all, t) })
+	err := s.each(ctx, p.DB, condition, nil, p.keys, func() { all = append(all, t) })
 	if err != nil {
 		return err
 	}
@@ -214,10 +230,16 @@ func (p *page) readExons(ctx context.Context) error {
 			if err := p.place(ctx, &t.Exons[i].Feature, &t.Feature); err != nil {
 				return err
 			}
+			t.SplicedLength += t.Exons[i].Length()
 		}
 	}
 	return nil
 }
+
+// sumOfExons adds up what [Feature.Length] would return. It subtracts last, because a server's columns are unsigned.
+const sumOfExons = `COALESCE(SUM(CASE WHEN e.seq_region_end < e.seq_region_start
+	THEN (SELECT r.length + 1 FROM {seq_region} r WHERE r.seq_region_id = e.seq_region_id)
+	ELSE 1 END + e.seq_region_end - e.seq_region_start), 0)`
 
 // Length returns the number of bases, also across the origin of a circular sequence.
 func (f *Feature) Length() int64 {

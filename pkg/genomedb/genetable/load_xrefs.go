@@ -3,6 +3,8 @@ package genetable
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -34,90 +36,105 @@ func hasXrefs(db *genomedb.Database) bool {
 	return db.HasTable("object_xref") && db.HasTable("external_db")
 }
 
-// xrefOwner says how to reach the cross-references of one type of object.
+// xrefOwner is a type of object with cross-references.
 type xrefOwner struct {
 	detail     Details
 	objectType string // as in object_xref
-	table      string
-	rowKey     string // of the gene or transcript that receives them
-	objectKey  string
 }
 
-var xrefOwners = []xrefOwner{
-	{GeneXrefs, "Gene", "{gene} g", "g.gene_id", "g.gene_id"},
-	{TranscriptXrefs, "Transcript", "{transcript} t", "t.transcript_id", "t.transcript_id"},
-	{ProteinXrefs, "Translation", "{transcript} t", "t.transcript_id", "t.canonical_translation_id"},
-}
+var xrefOwners = []xrefOwner{{GeneXrefs, "Gene"}, {TranscriptXrefs, "Transcript"}, {ProteinXrefs, "Translation"}}
 
 func (p *page) readXrefs(ctx context.Context) error {
+	p.keptGenes += len(p.genes)
+
+	// These lists receive the cross-references, by type of object and ensembl_id.
+	targets := map[Details]map[int64]*[]Xref{GeneXrefs: {}, TranscriptXrefs: {}, ProteinXrefs: {}}
+	for key, g := range p.genes {
+		targets[GeneXrefs][key] = &g.Xrefs
+	}
+	for key, t := range p.transcripts {
+		targets[TranscriptXrefs][key], targets[ProteinXrefs][t.proteinKey] = &t.Xrefs, &t.Xrefs
+	}
+
 	for _, owner := range xrefOwners {
 		if !p.wants(owner.detail) {
 			continue
 		}
-		if err := p.readXrefsOf(ctx, owner); err != nil {
+		if err := p.readXrefsOf(ctx, owner, targets[owner.detail]); err != nil {
 			return err
 		}
-	}
-
-	for _, g := range p.genes {
-		g.Xrefs = distinctXrefs(g.Xrefs)
-	}
-	for _, t := range p.transcripts {
-		t.Xrefs = distinctXrefs(t.Xrefs)
+		for _, list := range targets[owner.detail] {
+			*list = distinctXrefs(*list)
+		}
 	}
 	return nil
 }
 
-func (p *page) readXrefsOf(ctx context.Context, owner xrefOwner) error {
-	var key, database int64
-	x := Xref{ObjectType: strings.ToLower(owner.objectType)}
-
-	s := statement{from: owner.table + " CROSS JOIN {object_xref} o ON o.ensembl_object_type = ? AND o.ensembl_id = " +
-		owner.objectKey + " CROSS JOIN {xref} x ON x.xref_id = o.xref_id"}
-	s.add(owner.rowKey, &key)
-	s.add("x.external_db_id", &database)
+// addXref adds the fields of the record x, and the mark of the link o within an SQL format. A mark is the evidence
+// code, or a tab for a negated link.
+func (l *loader) addXref(s *statement, x *Xref, format string, mark *string) {
 	s.addText("x.dbprimary_acc", &x.Accession)
 	s.addText("x.display_label", &x.Label)
-	if p.wants(XrefDescription) {
+	if l.wants(XrefDescription) {
 		s.addText("x.description", &x.Description)
 	}
+	if !l.wants(XrefEvidence | XrefNegation) {
+		return
+	}
 
-	var evidence string
-	if p.wants(XrefEvidence) && p.DB.HasTable("ontology_xref") {
+	value := "''"
+	if l.wants(XrefEvidence) && l.DB.HasTable("ontology_xref") {
 		s.from += " LEFT JOIN {ontology_xref} v ON v.object_xref_id = o.object_xref_id"
-		s.addText("v.linkage_type", &evidence)
+		value = "COALESCE(v.linkage_type, '')"
 	}
-
-	var qualifier string
-	if p.wants(XrefEvidence) && p.DB.HasColumn("object_xref", "linkage_annotation") {
-		s.addText("o.linkage_annotation", &qualifier)
+	if l.DB.HasColumn("object_xref", "linkage_annotation") {
+		value = "CASE WHEN o.linkage_annotation = 'NOT' THEN '\t' ELSE " + value + " END"
 	}
+	s.addText(fmt.Sprintf(format, value), mark)
+}
 
-	ofGenes := owner.detail == GeneXrefs
-	condition, keys := p.scope, p.keys
-	if ofGenes {
-		condition, keys = "g.gene_id IN (%s)", p.geneKeys()
+// marked returns a record with the evidence of one link.
+func marked(x Xref, mark string) Xref {
+	x.Negated = mark == "\t"
+	if mark != "" && !x.Negated {
+		x.Evidence = []string{strings.Clone(mark)}
 	}
+	return x
+}
 
-	args := []any{owner.objectType}
-	if len(p.Databases) > 0 {
-		wanted, values := oneOf("x.external_db_id", p.databaseNames)
-		condition, args = wanted+" AND "+condition, append(args, values...)
-	}
-
-	return s.each(ctx, p.DB, condition, args, keys, func() {
-		x.Database, x.Evidence = p.databaseNames[database], nil
-		x.Negated = strings.EqualFold(qualifier, "NOT")
-		if evidence != "" && !x.Negated {
-			x.Evidence = []string{evidence}
+func (l *loader) readXrefsOf(ctx context.Context, owner xrefOwner, targets map[int64]*[]Xref) error {
+	rest := maps.Clone(l.databaseNames)
+	for database := range rest {
+		all, err := l.linksOf(ctx, database, owner)
+		if err != nil {
+			return err
 		}
-
-		switch {
-		case ofGenes:
-			p.genes[key].Xrefs = append(p.genes[key].Xrefs, x)
-		case p.transcripts[key] != nil:
-			p.transcripts[key].Xrefs = append(p.transcripts[key].Xrefs, x)
+		if all != nil {
+			all.appendTo(targets)
+			delete(rest, database)
 		}
+	}
+	if len(rest) == 0 {
+		return nil
+	}
+
+	var key, database int64
+	var mark string
+	x := Xref{ObjectType: strings.ToLower(owner.objectType)}
+	s := statement{from: "{object_xref} o CROSS JOIN {xref} x ON x.xref_id = o.xref_id"}
+	s.add("o.ensembl_id", &key)
+	s.add("x.external_db_id", &database)
+	l.addXref(&s, &x, "%s", &mark)
+
+	condition, args := "o.ensembl_object_type = ? AND o.ensembl_id IN (%s)", []any{owner.objectType}
+	if len(l.Databases) > 0 {
+		wanted, values := oneOf("x.external_db_id", rest)
+		condition, args = wanted+" AND "+condition, append(values, args...)
+	}
+
+	return s.each(ctx, l.DB, condition, args, slices.Sorted(maps.Keys(targets)), func() {
+		x.Database = l.databaseNames[database]
+		*targets[key] = append(*targets[key], marked(x, mark))
 	})
 }
 

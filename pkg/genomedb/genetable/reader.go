@@ -34,7 +34,7 @@ type Reader struct {
 // ofTranscripts are the details that need the transcripts of a gene.
 const ofTranscripts = GeneTranscripts | TranscriptName | TranscriptNameSource | TranscriptSource | TranscriptProtein |
 	TranscriptMANE | TranscriptFlags | TranscriptExons | TranscriptCoding | TranscriptXrefs | ProteinXrefs |
-	ProteinInterPro
+	ProteinInterPro | TranscriptLength | TranscriptPlace
 
 // Pages calls use with the chosen genes, some dozens at a time. A gene has only its chosen transcripts. A nil choice
 // stands for all genes. A page may be empty. use may retain it, and no query is open while use runs.
@@ -93,6 +93,7 @@ func (r Reader) list(ctx context.Context, chosen *Choice) (*loader, []int64, err
 	}
 
 	keys, err := pages.geneKeys(ctx)
+	pages.listedGenes = len(keys)
 	return pages, keys, err
 }
 

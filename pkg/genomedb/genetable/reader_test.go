@@ -83,6 +83,7 @@ func TestHandwrittenGenome(t *testing.T) {
 		t.Run("summary", func(t *testing.T) { testSummary(t, r) })
 		t.Run("fields", func(t *testing.T) { testFields(t, r) })
 		t.Run("xrefs", func(t *testing.T) { testXrefs(t, r) })
+		t.Run("lengths", func(t *testing.T) { testLengths(t, r) })
 		t.Run("names", func(t *testing.T) { testNames(t, r) })
 		t.Run("intervals", func(t *testing.T) { testIntervals(t, r) })
 		t.Run("several choices", func(t *testing.T) { testSeveralChoices(t, r) })
@@ -294,6 +295,28 @@ func testSeveralChoices(t *testing.T, r genetable.Reader) {
 	for _, chosen := range []*genetable.Choice{all, withTerm} {
 		if got := transcriptsOf(t, r, chosen); got != "T3" {
 			t.Errorf("Keep leaves %q", got)
+		}
+	}
+}
+
+// The database's sum equals that of the exons, also across the origin of a circular sequence.
+func testLengths(t *testing.T, r genetable.Reader) {
+	r.Details = genetable.TranscriptLength | genetable.BareTranscripts
+	summed := read(t, r, nil)
+
+	r.Details |= genetable.TranscriptExons
+	for i, g := range read(t, r, nil) {
+		for j, whole := range g.Transcripts() {
+			var want int64
+			for _, e := range whole.Exons {
+				want += e.Length()
+			}
+
+			got := summed[i].Transcripts()[j]
+			if got.SplicedLength != want || whole.SplicedLength != want || (got.Exons != nil && !r.DB.OnServer()) {
+				t.Errorf("%s: got %d bases from %d exons, and %d with exons; want %d from none",
+					whole.ID, got.SplicedLength, len(got.Exons), whole.SplicedLength, want)
+			}
 		}
 	}
 }

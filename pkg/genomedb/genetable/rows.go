@@ -52,6 +52,10 @@ const (
 	TranscriptNameSource // and name
 	TranscriptCoding     // Transcript.CDSLength, Exon.Parts and Exon.Constitutive; implies exons and protein
 	ProteinInterPro
+	TranscriptLength // Transcript.SplicedLength, which TranscriptExons sets too
+	BareTranscripts  // for a [Reader]: no position, strand or biotype, without exons or TranscriptPlace
+	TranscriptPlace
+	XrefNegation // Xref.Negated, which XrefEvidence sets too
 )
 
 // None stands for a number that is missing, such as the version of an unversioned feature.
@@ -130,12 +134,14 @@ type Transcript struct {
 	Exons []Exon // in reading direction
 	Xrefs []Xref // its own, and then those of its protein
 
-	NameSource string
-	CDSLength  int64       // with the stop codon; 0 without a protein
-	Attributes []Attribute // those of Reader.Attributes, sorted
-	Domains    []Domain    // those of Reader.Analyses, sorted by analysis and position
-	InterPro   []Domain    // the features of any analysis that InterPro lists, under its IDs
+	NameSource    string
+	SplicedLength int64       // the bases of all exons
+	CDSLength     int64       // with the stop codon; 0 without a protein
+	Attributes    []Attribute // those of Reader.Attributes, sorted
+	Domains       []Domain    // those of Reader.Analyses, sorted by analysis and position
+	InterPro      []Domain    // the features of any analysis that InterPro lists, under its IDs
 
+	proteinKey  int64 // read only with ProteinXrefs
 	geneKey     int64
 	page        map[int64]*Transcript // those that were loaded with it
 	hasProtein  bool

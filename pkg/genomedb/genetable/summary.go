@@ -261,17 +261,22 @@ const (
 			WHERE x.external_db_id = ?)`
 )
 
+// hasDatabaseIndex reports whether xref has an index by database. A server and the files of earlier versions lack it.
+func hasDatabaseIndex(ctx context.Context, db *genomedb.Database) (bool, error) {
+	indexes, err := db.Indexes(ctx, "xref")
+	leads := func(columns []string) bool { return columns[0] == "external_db_id" }
+	return slices.ContainsFunc(slices.Collect(maps.Values(indexes)), leads), err
+}
+
 func (d *ExternalDatabase) owners(ctx context.Context, db *genomedb.Database, query string) (Details, error) {
 	var owners Details
 
-	indexes, err := db.Indexes(ctx, "xref")
+	indexed, err := hasDatabaseIndex(ctx, db)
 	if err != nil {
 		return 0, err
 	}
 
-	// A database server and the files of earlier versions lack the index. One scan then serves all databases.
-	leads := func(columns []string) bool { return columns[0] == "external_db_id" }
-	if !slices.ContainsFunc(slices.Collect(maps.Values(indexes)), leads) {
+	if !indexed { // one scan then serves all databases
 		all, err := scanOwners(ctx, db)
 		for key := range d.keys {
 			owners |= all[key]
