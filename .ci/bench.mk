@@ -25,9 +25,10 @@ bench-origin: build ## the origin over SQLite and MariaDB, and its loads (PEER=U
 	@echo; $(if $(BENCH)$(PEER),true,bin/bench load) # beside mariadb-import
 	@echo; $(if $(BENCH)$(PEER),true,go run ./pkg/bench/genome) # beside gffread
 
-# This needs bcftools, sqlite3, mariadb-server-core and the test databases. It measures 61 kinds of request, memory,
-# search and BioMart.
-bench-release: ## the origin on generated data of a release's size; needs 25 GB
+# This needs bcftools, curl, sqlite3, mariadb-server-core and the test databases. It measures 61 kinds of request,
+# memory, search and BioMart. BENCH='-rows first-answer,whole-genome -baseline DIR' measures only origin run --download
+# and three whole-genome queries, beside the programs of 0.6.0 that make compat builds.
+bench-release: ## the origin on generated data of a release's size; needs about 45 GB
 # This needs wrk, bcftools and snpeff. -real DIR names the real files.
 bench-vep: ## consequences of variants, beside bcftools csq and SnpEff
 # This needs gffread and 10 GB of disk. It also loads VCF files.
