@@ -69,9 +69,10 @@ func (l *loader) readLinks(ctx context.Context, key linksKey) (_ *links, size in
 
 // add adds a record, and returns about the bytes that it takes. marks has a line for each of its objects.
 func (all *links) add(x Xref, objects, marks string) int64 {
-	const recordSize, objectSize, linkSize = 160, 64, 6
-	size, known := len(x.Accession)+len(x.Label)+len(x.Description), len(all.ofObject)
-	first, kinds := len(all.records), []string(nil) // its copies, one for each mark
+	const recordSize, objectSize = 160, 64
+	recordsBefore, objectsBefore := len(all.records), len(all.ofObject)
+	size := len(x.Accession) + len(x.Label) + len(x.Description) + len(objects) // a link takes about as much as its text
+	var kinds []string // the distinct marks, each with a copy of the record
 
 	for object := range strings.SplitSeq(objects, ",") {
 		var mark string
@@ -82,10 +83,9 @@ func (all *links) add(x Xref, objects, marks string) int64 {
 		}
 
 		key, _ := strconv.ParseInt(object, 10, 64) // the column holds integers
-		all.ofObject[key] = append(all.ofObject[key], int32(first+slices.Index(kinds, mark)))
-		size += linkSize
+		all.ofObject[key] = append(all.ofObject[key], int32(recordsBefore+slices.Index(kinds, mark)))
 	}
-	return int64(size + recordSize*len(kinds) + objectSize*(len(all.ofObject)-known))
+	return int64(size + recordSize*len(kinds) + objectSize*(len(all.ofObject)-objectsBefore))
 }
 
 func (all *links) appendTo(targets map[int64]*[]Xref) {
