@@ -174,14 +174,15 @@ func (b *bench) baselineDownload(ctx context.Context, s downloadSite, r request)
 		return load, err
 	}
 
+	const listings = 16 << 10 // a request may still ask the site what it has
 	d, err := b.download(ctx, s, b.baselineOrigin(), cache, r)
-	if err == nil && d.Bytes > 0 {
+	if err == nil && d.Bytes > listings {
 		os.RemoveAll(cache) // it is no longer what the load left
 		err = fmt.Errorf("-baseline downloaded more for %s: name a version that loads whole cores, such as 0.6.0", r.path)
 	}
 
 	d.CPU += load.CPU
-	d.Bytes = load.Bytes
+	d.Bytes += load.Bytes
 	d.Resident, d.Anonymous = max(d.Resident, load.Resident), max(d.Anonymous, load.Anonymous)
 	return d, err
 }

@@ -280,7 +280,7 @@ bench: genomedb/mariadbtest genomedb/load/loadbench bench/selfsigned github.com/
 	github.com/maxmind/mmdbwriter github.com/quic-go/quic-go bench/internal/harness internal/testkit/testproc
 bench/selfsigned:
 bench/genome: bench/internal/generated github.com/biogo/hts/bgzf bench/internal/harness internal/testkit/testproc
-bench/internal/dumps: genomedb/load/dump
+bench/internal/dumps: genomedb/load/dump genomedb/load/site github.com/klauspost/compress
 bench/internal/genemodel:
 bench/internal/generated: bench/internal/harness
 bench/internal/harness:
