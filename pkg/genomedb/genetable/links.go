@@ -72,7 +72,7 @@ func (all *links) add(x Xref, objects, marks string) int64 {
 	const recordSize, objectSize = 160, 64
 	recordsBefore, objectsBefore := len(all.records), len(all.ofObject)
 	size := len(x.Accession) + len(x.Label) + len(x.Description) + len(objects) // a link takes about as much as its text
-	var kinds []string // the distinct marks, each with a copy of the record
+	var kinds []string                                                          // the distinct marks, each with a copy of the record
 
 	for object := range strings.SplitSeq(objects, ",") {
 		var mark string
