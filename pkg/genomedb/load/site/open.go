@@ -86,7 +86,8 @@ func welcomesRanges(res *http.Response) bool {
 	caches := strings.Join(res.Header.Values("Cache-Status"), ",")
 	nearestCache := caches[strings.LastIndexByte(caches, ',')+1:]
 
-	isMiss := strings.Contains(nearestCache, "fwd=")
+	isRevalidated := strings.Contains(nearestCache, "fwd-status=304")
+	isMiss := strings.Contains(nearestCache, "fwd=") && !isRevalidated
 	countsRequests := res.Header.Get("X-RateLimit-Limit") != ""
 	servesRanges := res.StatusCode == http.StatusPartialContent || res.Header.Get("Accept-Ranges") == "bytes"
 

@@ -119,6 +119,8 @@ func TestLongFileInRanges(t *testing.T) {
 		"a rate limit":         {8, sends("X-RateLimit-Limit", "1000"), 0.99, 1.01, 1},
 		"a cache's miss":       {8, sends("Cache-Status", "a; hit, b; fwd=uri-miss"), 0.99, 1.01, 1},
 		"a cache's hit":        {8, sends("Cache-Status", "a; fwd=uri-miss, b; hit"), 0.125, 0.2, 25},
+		"a revalidated file":   {8, sends("Cache-Status", "b; fwd=stale; fwd-status=304"), 0.125, 0.2, 25},
+		"a miss before that":   {8, sends("Cache-Status", "a; fwd=stale; fwd-status=304, b; fwd=miss"), 0.99, 1.01, 1},
 		"no ranges":            {8, onRequests(1, all, 0, whole), 0.99, 1.01, 8},
 		"other ranges":         {8, onRequests(2, all, 0, shifted), 0.99, 1.01, 8},
 		"a second machine":     {8, onRequests(5, 5, 0, otherTag), 0.99, 1.01, 8},
