@@ -113,8 +113,12 @@ func (d *downloadRig) start(flags ...string) *job {
 	ctx, cancel := context.WithTimeout(d.Context(), 5*time.Minute)
 	d.Cleanup(cancel)
 
+	if d.from != "" {
+		flags = append([]string{"--from", d.from}, flags...)
+	}
+
 	const run = `exec origin run --strict --download "$@" -- sh -c 'trap "" INT; echo $http_proxy; exec cat'`
-	c := exec.CommandContext(ctx, "sh", append([]string{"-c", run, "sh", "--from", d.from}, flags...)...)
+	c := exec.CommandContext(ctx, "sh", append([]string{"-c", run, "sh"}, flags...)...)
 	c.Env, c.SysProcAttr = d.env, &syscall.SysProcAttr{Setpgid: true}
 
 	stdin, _ := c.StdinPipe()

@@ -55,6 +55,7 @@ func TestDownload(t *testing.T) {
 		"oddities":      odditiesAreLoadedOrNamed,
 		"refusal":       refusingSiteIsWaitedFor,
 		"divisions":     divisionsComeThroughUsersProxy,
+		"mirror":        downloadsComeFromTheMirror,
 	} {
 		t.Run(name, func(t *testing.T) { test(newDownloadRig(t, root)) })
 	}

@@ -45,6 +45,7 @@ type Config struct {
 	Limit     int64             // of the bytes of all loads
 	Transport http.RoundTripper // reaches the site
 	Stderr    io.Writer
+	Mirrors   []byte // the argument of each loader's [Connect]
 }
 
 // A Run holds the downloads for one command. It is safe for concurrent use.

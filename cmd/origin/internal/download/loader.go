@@ -34,6 +34,7 @@ type order struct {
 	Owners    []string
 	Limit     int64
 	Waited    time.Duration // the run's wait for this site so far
+	Mirrors   []byte
 }
 
 // A state is what a loader tells its run.
@@ -82,9 +83,12 @@ type loader struct {
 	out   *json.Encoder
 }
 
+// Connect returns a loader's way to the site. It gets [Config.Mirrors].
+type Connect func(mirrors []byte) http.RoundTripper
+
 // Load reads an order from a run, and writes its states. It stops at the end of in, so it never outlives the run.
-func Load(ctx context.Context, in io.Reader, out io.Writer, transport http.RoundTripper) error {
-	l := &loader{transport: transport, out: json.NewEncoder(out)}
+func Load(ctx context.Context, in io.Reader, out io.Writer, connect Connect) error {
+	l := &loader{out: json.NewEncoder(out)}
 	if err := json.NewDecoder(in).Decode(&l.order); err != nil {
 		return fmt.Errorf("this command serves only the flag --download: %w", err)
 	}
@@ -92,6 +96,7 @@ func Load(ctx context.Context, in io.Reader, out io.Writer, transport http.Round
 	signal.Ignore(syscall.SIGPIPE) // it saves its work even if the run is killed
 	memlimit.TuneTableLoad()
 	l.patience.Raise(l.Waited)
+	l.transport = connect(l.Mirrors)
 
 	ctx, l.cancel = context.WithCancelCause(ctx)
 	go func() {

@@ -39,6 +39,7 @@ func (r *Run) load(f *Folder, e Edition, o order) error {
 
 	patience := r.patienceWith(e)
 	o.Waited = patience.Waited()
+	o.Mirrors = r.Mirrors
 
 	last, err := r.runLoader(o, &progress{run: r, subject: subject, patience: patience})
 	r.downloaded.Add(last.Received)

@@ -24,46 +24,78 @@ const inquiryTime = 20 * time.Second
 
 var errSilent = fmt.Errorf("no response in %s", inquiryTime)
 
+// offer is what one of [Config.Servers] has.
+type offer struct {
+	api      *server // nil for a server that has only files
+	datasets []*server
+	mirrors  []mirrorSpec
+}
+
+// network is what a server says of its network. An origin has the zero value.
+type network struct {
+	regions  []*url.URL       // the best one first
+	datasets []status.Dataset // the further ones with an API
+	sites    []status.Site    // with paths below the server's URL
+}
+
 // discover asks all servers at once. The datasets of networks follow the servers that the user has named.
-func discover(ctx context.Context, cfg Config) ([]*server, error) {
-	named := make([]*server, len(cfg.Servers))
-	datasets := make([][]*server, len(cfg.Servers))
+func discover(ctx context.Context, cfg Config) (named []*server, mirrors []mirrorSpec, err error) {
+	offers := make([]offer, len(cfg.Servers))
 	errs := make([]error, len(cfg.Servers))
 
 	var group sync.WaitGroup
 	for i, u := range cfg.Servers {
 		c := client{transport: cmp.Or(cfg.Transport, http.DefaultTransport), named: u}
-		group.Go(func() { named[i], datasets[i], errs[i] = c.discover(ctx, cfg.Names[u.Host]) })
+		group.Go(func() { offers[i], errs[i] = c.discover(ctx, cfg.Names[u.Host]) })
 	}
 	group.Wait()
 
 	if err := cmp.Or(ctx.Err(), errors.Join(errs...)); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 
-	for _, dataset := range slices.Concat(datasets...) {
+	var datasets []*server
+	for _, o := range offers {
+		if o.api != nil {
+			named = append(named, o.api)
+		}
+		datasets = append(datasets, o.datasets...)
+		mirrors = append(mirrors, o.mirrors...)
+	}
+
+	for _, dataset := range datasets {
 		if !slices.ContainsFunc(named, func(s *server) bool { return s.name == dataset.name }) {
 			named = append(named, dataset)
 		}
 	}
-	return named, nil
+	return named, mirrors, nil
 }
 
 // discover takes one round trip, and a second one for the datasets of a network.
-func (c client) discover(ctx context.Context, name string) (*server, []*server, error) {
+func (c client) discover(ctx context.Context, name string) (offer, error) {
 	base := baseURL(c.named)
 	s := &server{name: cmp.Or(name, base.String()), client: c}
 
 	first := make(chan error, 1)
 	go func() { first <- s.learn(ctx, base) }()
 
-	regionURLs, listed, networkErr := c.readNetwork(ctx, base)
-	s.regions = newRegions(base, regionURLs, "")
+	listed, networkErr := c.readNetwork(ctx, base)
+	s.regions = newRegions(base, listed.regions, "")
+
+	mirrors := mirrorsOf(listed.sites, c.named, listed.regions)
+	hasOnlyFiles := slices.ContainsFunc(listed.sites, func(site status.Site) bool { return site.Path == "" })
+	switch {
+	case hasOnlyFiles && len(mirrors) == 0:
+		return offer{}, fmt.Errorf("the server %s has no API, and does not mirror %s; "+
+			"to download from another site, name it with --from", s.name, fileHost)
+	case hasOnlyFiles:
+		return offer{mirrors: mirrors}, nil
+	}
 
 	var datasets []*server
 	var group sync.WaitGroup
-	for _, d := range listed {
-		regions := newRegions(base, regionURLs, d.Name.Prefix())
+	for _, d := range listed.datasets {
+		regions := newRegions(base, listed.regions, d.Name.Prefix())
 		dataset := &server{name: regions.named.url.String(), client: c, regions: regions}
 		dataset.release = printable(d.Release)
 		datasets = append(datasets, dataset)
@@ -79,14 +111,13 @@ func (c client) discover(ctx context.Context, name string) (*server, []*server, 
 	group.Wait()
 
 	if err != nil {
-		return nil, nil, fmt.Errorf("the server %s %w", s.name, err)
+		return offer{}, fmt.Errorf("the server %s %w", s.name, err)
 	}
-	return s, datasets, nil
+	return offer{s, datasets, mirrors}, nil
 }
 
-// readNetwork returns the URLs of the regions, the best one first, and the further datasets. An origin has neither.
-// A list that fails is an error, because the names of an overlooked dataset would go to Ensembl.
-func (c client) readNetwork(ctx context.Context, base *url.URL) ([]*url.URL, []status.Dataset, error) {
+// readNetwork fails if a list does, because the names of an overlooked dataset would go to Ensembl.
+func (c client) readNetwork(ctx context.Context, base *url.URL) (network, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, inquiryTime, errSilent)
 	defer cancel()
 
@@ -97,29 +128,40 @@ func (c client) readNetwork(ctx context.Context, base *url.URL) ([]*url.URL, []s
 		Regions  []struct{}
 		Dataset  string
 		Datasets []status.Dataset
+		Sites    []status.Site
 	}
 	reported := c.get(ctx, base, "/-/status.json")
 	if reported.decode(&report) == nil && report.Regions == nil {
-		return nil, nil, nil
+		return network{}, nil
 	}
 
 	listed := awaitDirectory()
 	for _, d := range []document{reported, listed} {
 		if d.err != nil || isOutage(d.status) {
-			return nil, nil, d.failure()
+			return network{}, d.failure()
 		}
 	}
 
 	var directory struct{ Regions []status.Region }
 	if listed.decode(&directory) != nil {
-		return nil, nil, nil
+		return network{}, nil
 	}
 
-	var further []status.Dataset
-	if report.Dataset == "" && len(report.Datasets) > 0 && !strings.Contains(base.Path, "/datasets/") {
-		further = slices.DeleteFunc(report.Datasets[1:], func(d status.Dataset) bool { return !d.Name.Valid() })
+	found := network{regions: regionURLs(directory.Regions, base)}
+	isWhole := report.Dataset == "" && !strings.Contains(base.Path, "/datasets/")
+	if isWhole && len(report.Datasets) > 0 {
+		found.datasets = slices.DeleteFunc(report.Datasets[1:], func(d status.Dataset) bool { return !d.Name.Valid() })
 	}
-	return regionURLs(directory.Regions, base), further, nil
+
+	for _, site := range report.Sites {
+		if string(site.Name) == report.Dataset {
+			site.Path = ""
+		}
+		if isWhole || site.Path == "" {
+			found.sites = append(found.sites, site)
+		}
+	}
+	return found, nil
 }
 
 // learnElsewhere asks the regions in turn if the named address has failed with err.

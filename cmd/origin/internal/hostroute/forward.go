@@ -69,7 +69,11 @@ func (rt *Router) forward(w http.ResponseWriter, r *http.Request, s *server, p a
 	if hostname(r.URL.Host) == defaultHost && !isPinned(p) {
 		rt.diverted.Store(new(s.identityFor(p, *s.latest.Load())))
 	}
+	rt.deliver(w, r, a)
+}
 
+// deliver relays a server's answer. If that breaks off, it counts the break and aborts.
+func (rt *Router) deliver(w http.ResponseWriter, r *http.Request, a *answer) {
 	if err := relay(w, r, a); err != nil {
 		if r.Context().Err() == nil {
 			rt.tally.add(hostname(r.URL.Host), brokenOff, plainError(err))
@@ -117,11 +121,7 @@ func (rt *Router) askRegions(ex *exchange) (*answer, error) {
 			continue
 		}
 
-		// A failure that all regions share says nothing against any of them.
-		for _, before := range order[:i] {
-			before.setAside()
-		}
-		r.asideSince.Store(nil)
+		r.prefer(order[:i])
 		return a, nil
 	}
 
@@ -144,7 +144,7 @@ func (rt *Router) ask(ex *exchange, r *region, hasNext bool) (*answer, error) {
 		defer stop()
 	}
 
-	resp, err := ex.server.client.follow(r.url, ex.target(r.url), func(to *url.URL) *http.Request {
+	resp, err := ex.server.client.follow(r.url, moved(ex.request.URL, "", r.url), func(to *url.URL) *http.Request {
 		out := (&http.Request{Method: ex.request.Method, URL: to, Header: ex.header.Clone()}).WithContext(ctx)
 		if !ex.upload.attach(out) {
 			return nil
@@ -173,22 +173,6 @@ func (rt *Router) ask(ex *exchange, r *region, hasNext bool) (*answer, error) {
 		return nil, err
 	}
 	return a, nil
-}
-
-// target returns the request's URL at a server. Its path and query keep the client's bytes.
-func (ex *exchange) target(base *url.URL) *url.URL {
-	sent := ex.request.URL
-
-	u := *base
-	u.Path += sent.Path
-	u.RawPath = base.EscapedPath() + sent.EscapedPath()
-	u.RawQuery = sent.RawQuery
-	u.ForceQuery = sent.ForceQuery
-
-	if sent.Path == "" {
-		u.Path += "/"
-	}
-	return &u
 }
 
 // rateLimits has the fields that Ensembl's REST API sends with each response, and that scripts read without a check.

@@ -3,6 +3,8 @@
 // A name gets only the data that it promises ([apispec.PromiseOf]). The first server that fits a name at the start
 // answers it for the whole run. If that server fails or its data changes, the request fails: Ensembl never takes its
 // place. A name that no server fits gets a cache if downloads are allowed, and otherwise goes to Ensembl.
+//
+// The download site goes to the servers that mirror it, and to Ensembl if none of them answers.
 package hostroute
 
 import (
@@ -45,6 +47,9 @@ type Router struct {
 	ensembl http.RoundTripper
 	tally   tally
 
+	mirrors   mirrors
+	described []mirrorSpec // the same mirrors, for loaders
+
 	downloads Downloads
 	caches    sync.Map // the *server of each *Cache
 
@@ -59,7 +64,7 @@ type Router struct {
 
 // New asks all servers what they hold. It fails if one of them does not answer.
 func New(ctx context.Context, cfg Config) (*Router, error) {
-	servers, err := discover(ctx, cfg)
+	servers, described, err := discover(ctx, cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -70,6 +75,8 @@ func New(ctx context.Context, cfg Config) (*Router, error) {
 
 	return &Router{
 		servers:    servers,
+		mirrors:    openMirrors(described, cmp.Or(cfg.Transport, http.DefaultTransport)),
+		described:  described,
 		strict:     cfg.Strict,
 		ensembl:    cmp.Or(cfg.Ensembl, http.DefaultTransport),
 		servesMart: slices.ContainsFunc(servers, hasMart),
@@ -87,7 +94,7 @@ func (rt *Router) Intercepts(host string) bool {
 	if isPinned(promise) && rt.serverFor(apispec.Promise{REST: promise.REST, Division: promise.Division}) != nil {
 		return true
 	}
-	return rt.strict && isEnsembl(hostname(host))
+	return rt.mirrorsHost(host) || (rt.strict && isEnsembl(hostname(host)))
 }
 
 func isPinned(p apispec.Promise) bool { return p.Release != 0 || p.GRCh37 }
@@ -98,6 +105,11 @@ func (rt *Router) Tunnelled(host string) { rt.tally.add(hostname(host), tunnelle
 // ServeHTTP answers a request whose URL has the scheme and host that the client used. It panics with
 // [http.ErrAbortHandler] if a response breaks off after it has begun.
 func (rt *Router) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if rt.mirrorsHost(r.URL.Host) {
+		rt.serveFile(w, r)
+		return
+	}
+
 	promise, isKnown := rt.promiseTo(r, r.URL.Host)
 	if !isKnown {
 		rt.passOn(w, r, "mirrornet does not answer this name")
@@ -165,6 +177,10 @@ func (rt *Router) passOn(w http.ResponseWriter, r *http.Request, why string) {
 	resp, err := rt.ensembl.RoundTrip(out)
 	if err != nil {
 		rt.refuse(w, r, unreachable, http.StatusBadGateway, why+", and Ensembl does not answer: "+plainError(err))
+		if name == fileHost && r.URL.Scheme == "https" { // fail as a tunnel does, or curl -O exits with 0
+			http.NewResponseController(w).Flush()
+			abort(w, r)
+		}
 		return
 	}
 	defer resp.Body.Close()

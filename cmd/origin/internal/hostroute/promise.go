@@ -47,6 +47,8 @@ type server struct {
 	cache   *Cache // nil for a server that the user has named
 	// silence is set for a dataset that its network lists, but that has not answered. Only its release may be known.
 	silence error
+	// pingPath replaces /info/ping for a server without an API.
+	pingPath string
 
 	verified  sync.Map   // the identity behind each label that a response had
 	verifying sync.Mutex // lets the responses with a new label share one inquiry

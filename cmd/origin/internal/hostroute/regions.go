@@ -1,6 +1,7 @@
 package hostroute
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"net/http"
@@ -23,6 +24,8 @@ const (
 	// asideTime is the least time between two checks of a region that has failed.
 	asideTime = 10 * time.Second
 )
+
+const healthPath = "/-/healthz"
 
 // region is one address of a server.
 type region struct {
@@ -121,13 +124,19 @@ func (s *server) inOrder() []*region {
 	return append(inUse, aside...)
 }
 
-func (r *region) setAside() { r.asideSince.Store(new(time.Now())) }
+// prefer notes that a region has answered after others failed. A failure that all share says nothing against any.
+func (r *region) prefer(failed []*region) {
+	for _, other := range failed {
+		other.asideSince.Store(new(time.Now()))
+	}
+	r.asideSince.Store(nil)
+}
 
 func (s *server) checkRecovery(r *region) {
 	ctx, cancel := context.WithTimeout(context.Background(), signTime)
 	defer cancel()
 
-	if s.client.get(ctx, r.url, "/info/ping").status == http.StatusOK {
+	if s.client.get(ctx, r.url, cmp.Or(s.pingPath, "/info/ping")).status == http.StatusOK {
 		r.asideSince.Store(nil)
 	}
 }
@@ -174,5 +183,5 @@ func (s *server) showsLife(ctx context.Context, r *region) bool {
 	ctx, cancel := context.WithTimeout(ctx, signTime)
 	defer cancel()
 
-	return s.client.get(ctx, r.url, "/-/healthz").err == nil || ctx.Err() == nil
+	return s.client.get(ctx, r.url, healthPath).err == nil || ctx.Err() == nil
 }

@@ -29,6 +29,10 @@ func (rt *Router) WritePlan(w io.Writer) {
 		}
 	}
 
+	for _, m := range rt.mirrors {
+		fmt.Fprintf(&text, "origin run: %s mirrors %s%s/\n", m.name, fileHost, printable(m.folder))
+	}
+
 	switch {
 	case rt.downloads.cover(apispec.Promise{REST: true}): // the cache answers the other names
 	case rt.downloads.OnlyMart && !rt.strict:

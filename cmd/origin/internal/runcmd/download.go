@@ -40,6 +40,7 @@ type downloadFlags struct {
 	config      download.Config // set by check
 	newFolder   string          // --db, if it has no data yet
 	hasVEPCache bool
+	hasFrom     bool
 }
 
 func (d *downloadFlags) add(f *pflag.FlagSet) flaggroup.Group {
@@ -80,6 +81,7 @@ func (d *downloadFlags) check(f *pflag.FlagSet) error {
 
 	d.config = download.Config{From: from, Cache: cache, Limit: limit}
 	d.hasVEPCache = f.Changed("vep-cache")
+	d.hasFrom = f.Changed("from")
 	return nil
 }
 
@@ -103,7 +105,9 @@ func LoaderCommand() *cobra.Command {
 		}
 
 		outside.Roots = readSettings(os.Getenv, io.Discard).trust.pool()
-		return download.Load(c.Context(), c.InOrStdin(), c.OutOrStdout(), siteTransport(outside))
+		return download.Load(c.Context(), c.InOrStdin(), c.OutOrStdout(), func(mirrors []byte) http.RoundTripper {
+			return hostroute.ThroughMirrors(mirrors, siteTransport(outside), c.ErrOrStderr())
+		})
 	}
 	return c
 }
@@ -127,7 +131,14 @@ func siteTransport(outside *proxy.Outside) *http.Transport {
 // A load needs no confirmation, and shows its size and progress on standard error.
 func (s *session) allowDownloads(ctx context.Context, flags downloadFlags, outside *proxy.Outside) {
 	cfg := flags.config
-	cfg.Transport, cfg.Stderr = siteTransport(outside), s.stderr
+	from := redact.URL(cfg.From.String())
+	if mirrors := s.router.Mirrors(); len(mirrors) > 0 && !flags.hasFrom {
+		cfg.Mirrors = mirrors
+		from += ", through its mirror,"
+	}
+
+	cfg.Transport = hostroute.ThroughMirrors(cfg.Mirrors, siteTransport(outside), s.stderr)
+	cfg.Stderr = s.stderr
 	s.downloads = download.New(cfg)
 
 	cached := &caches{ctx: ctx, downloads: s.downloads, data: s.data, flags: flags,
@@ -164,7 +175,7 @@ func (s *session) allowDownloads(ctx context.Context, flags downloadFlags, outsi
 		subject = "BioMart's missing data"
 	}
 	fmt.Fprintf(s.stderr, "origin run: %s is downloaded from %s into %s/, up to %s\n", subject,
-		redact.URL(cfg.From.String()), strings.Join(append(places, cfg.Cache), " or "), display.Bytes(cfg.Limit))
+		from, strings.Join(append(places, cfg.Cache), " or "), display.Bytes(cfg.Limit))
 }
 
 // folderOf returns the folder of a source and the divisions of its species, or why nothing can be added to it.

@@ -46,6 +46,9 @@ loaded from Ensembl's dumps. A --db folder gains only what it lacks. A name that
 source fits gets a folder in your cache, which $MIRRORNET_CACHE moves. A second
 run needs no network. Variation and compara are never downloaded.
 
+A --server that mirrors ftp.ensembl.org gets the requests for its files, and
+those of --download unless you give --from.
+
 To open several data folders, write --host with any name before each further one.
 
 The plan and a summary go to standard error. The exit code is the program's own,
