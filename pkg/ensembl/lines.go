@@ -107,6 +107,8 @@ type Line struct {
 	Whole string
 	// Fault tells why the line has no result, if [Lines.Rewrite] has found that.
 	Fault string
+	// Unordered is set by [Lines.Rewrite] if either allele of Text may be the reference allele.
+	Unordered bool
 }
 
 // MaxLine is the maximum length of [Line.Text].

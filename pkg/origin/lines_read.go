@@ -104,6 +104,12 @@ func readLines(header http.Header, body io.Reader, e *apispec.Endpoint) (*lineRe
 		return nil, readError(err)
 	}
 
+	begin, _ = in.Peek(min(in.Buffered(), 4))
+	if string(begin) == "PK\x03\x04" || string(begin) == "\xd0\xcf\x11\xe0" {
+		return nil, bodyError{fault: "is not text, but an Excel workbook or an archive. Save the variants as CSV or as " +
+			"text with tabs, or unpack the archive"}
+	}
+
 	if mark, other := markOf(begin); other {
 		in = bufio.NewReaderSize(textfile.NewReader(io.MultiReader(strings.NewReader(mark), in)), groupBytes)
 		_, _ = in.Peek(1)

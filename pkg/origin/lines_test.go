@@ -195,6 +195,8 @@ func TestLines(t *testing.T) {
 			"only header lines": {"##x\n#CHROM\n", nil, 200, ""},
 			"lost line ends":    {"##x#CHROM1", nil, 400, "--data-binary @FILE"},
 			"nothing":           {"", nil, 400, "The body is empty"},
+			"workbook":          {"PK\x03\x04", nil, 400, "The body is not text, but an Excel workbook"},
+			"old workbook":      {"\xd0\xcf\x11\xe0", nil, 400, "The body is not text, but an Excel workbook"},
 			"no text":           {"BCF\x02\x02", nil, 400, "The body is not text: its byte 4 is 0x02"},
 			"a form": {"--x", []string{"Content-Type", "multipart/form-data; boundary=x"}, 400,
 				"The body is a form"},

@@ -35,7 +35,13 @@ func (m *module) lines(list string) func(context.Context, ensembl.Call) (ensembl
 
 		file := output.NewFile(c, &req.data, req.outputOptions())
 		s := &stream{request: req, list: list, file: file, notify: c.Notify}
-		l := ensembl.Lines{Given: given, Rewrite: input.ReadTables, Header: s.readHeader, Prepare: s.prepareLines}
+
+		tables := input.TableOptions{IsCommand: s.local.Remark != nil}
+		if err := tables.Choose(c.Query.Get(input.ColumnsParam)); err != nil {
+			return ensembl.Lines{}, err
+		}
+
+		l := ensembl.Lines{Given: given, Rewrite: tables.ReadTables, Header: s.readHeader, Prepare: s.prepareLines}
 		req.followMajority(&l, list)
 		if list == "variants" {
 			s.checker = input.NewAssemblyChecker(req.data, req.filter, req.input)
@@ -101,6 +107,14 @@ func (s *stream) prepareLines(ctx context.Context, lines []ensembl.Line) (ensemb
 			w.serve(s.request)
 		}
 
+		if lines[i].Unordered {
+			ordered, err := w.reader.Order(ctx, lines[i])
+			if err != nil {
+				return nil, err
+			}
+			*in = s.parse(ordered)
+		}
+
 		w.reader.Reset()
 		w.annotator.Size = result.Size{}
 		if in.separator != 0 {
@@ -142,6 +156,10 @@ func (s *stream) appendResults(ctx context.Context, w *worker, dst []byte, in *i
 		s.stated.Warn(v, alleles)
 		if alleles == input.OfOtherAssembly {
 			w.reader.WarnOfAssembly(v)
+		}
+		if alleles == input.LacksAlleles {
+			v.Warn(variant.OtherAssembly, "%s has neither allele of many rows, so this input is probably of another "+
+				"assembly or strand", s.data.Version)
 		}
 	}
 
@@ -234,7 +252,7 @@ func (s *stream) parse(line ensembl.Line) inputLine {
 	if s.local.KeepInput {
 		in.verbatim = cmp.Or(line.Whole, in.Text)
 	}
-	if s.file == nil || line.Fault != "" {
+	if s.file == nil || line.Fault != "" || line.Unordered {
 		return in
 	}
 

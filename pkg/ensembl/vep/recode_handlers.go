@@ -51,7 +51,7 @@ var (
 		ID: "variant_recoder_post", Group: "Variation", Method: "POST", Path: "/variant_recoder/{species}",
 		Summary: "Translate multiple variants to IDs, HGVS and SPDI",
 		Aliases: []string{"/variant_recoder/{species}/{rest...}"},
-		Params:  append([]apispec.Param{pathSpecies, pathRest}, recoderParams...),
+		Params:  append([]apispec.Param{pathSpecies, pathRest, columnsParam}, recoderParams...),
 		Body: &apispec.Body{ListOf: "ids", MaxItems: 1000, Safe: true, Fields: []apispec.Param{
 			{Name: "ids", Type: apispec.String, Required: true, Repeated: true,
 				Description: "Variant IDs, HGVS notations or SPDI notations"}}},
@@ -160,7 +160,10 @@ func (m *module) recodeLines(ctx context.Context, c ensembl.Call) (l ensembl.Lin
 	if err == nil && c.Body != nil {
 		l.Given, err = postedLines(c)
 	}
-	l.Rewrite = input.ReadTables
+
+	var tables input.TableOptions
+	err = cmp.Or(err, tables.Choose(c.Query.Get(input.ColumnsParam)))
+	l.Rewrite = tables.ReadTables
 	l.Prepare = func(ctx context.Context, lines []ensembl.Line) (ensembl.AppendLine, error) {
 		// Groups of lines run concurrently, so each needs its own buffers.
 		group := *r
@@ -180,7 +183,10 @@ func (r *recoder) prepareLines(ctx context.Context, lines []ensembl.Line) (ensem
 	each, errs := make([][]spelling.Entry, len(lines)), make([]error, len(lines))
 	for i, line := range lines {
 		var text string
-		text, errs[i] = input.Element(line, "ids")
+		line, errs[i] = r.reader.Order(ctx, line)
+		if errs[i] == nil {
+			text, errs[i] = input.Element(line, "ids")
+		}
 		if errs[i] == nil {
 			each[i], errs[i] = r.entries(ctx, []string{text})
 		}

@@ -79,6 +79,35 @@ func TestTablesWithAnEnd(t *testing.T) {
 	})
 }
 
+func TestGenomeOrdersAlleles(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server := fileServer(t)
+		const titles = "chr pos a1 a2\n"
+
+		for row, want := range map[string]string{
+			"7 43810 C A": "7 43810 C A", "7 43810 a c": "7 43810 C A", "7 43810 G C": "7 43810 C G",
+			"7 43810 CT C": "7 43810 C CT", "7 43810 CAG C": "Both", "7 43810 G T": "Neither",
+			"7 999999999 A C": "Neither", "nowhere 1 A C": "chromosome nowhere",
+		} {
+			for _, path := range []string{"/vep/human/region", "/variant_recoder/human"} {
+				proposed := postFile(t, server, path, apispec.NDJSON, titles+row)
+				chosen := postFile(t, server, path+"?input_columns=chr=1,pos=2,a1=3,a2=4", apispec.NDJSON, "\n"+row)
+				if !strings.Contains(proposed, want) || strings.Contains(proposed, "warning") || chosen != proposed {
+					t.Errorf("%q to %s: got %.300s and %.300s, want %s", row, path, proposed, chosen, want)
+				}
+			}
+		}
+
+		for fitting, warns := range map[int]bool{4: true, 20: false} {
+			body := titles + strings.Repeat("7 43810 A C\n", fitting) + strings.Repeat("7 43810 G T\n", 3) + "7 43810 A C"
+			text := postFile(t, server, "/vep/human/region", apispec.TSV, body)
+			if strings.Contains(text, "other_assembly") != warns {
+				t.Errorf("3 foreign rows after %d that fit: want a warning: %t", fitting, warns)
+			}
+		}
+	})
+}
+
 func TestWrongResidueIsNamed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server := fileServer(t)

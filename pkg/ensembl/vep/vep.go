@@ -101,6 +101,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
+	"mirrornet/pkg/ensembl/vep/internal/input"
 	"mirrornet/pkg/ensembl/vep/internal/result"
 	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/genomedb/scores"
@@ -114,7 +115,9 @@ var formats = []string{apispec.JSON, apispec.XML, apispec.JSONP, apispec.HTML}
 var fresh = apispec.Freshness{MaxAge: 86_400, StaleWhileRevalidate: 86_400, StaleIfError: 7 * 86_400, Negative: 300}
 
 var (
-	strictParam = spec.Flag("strict", "Refuse a variant that would get a warning or be left out")
+	strictParam  = spec.Flag("strict", "Refuse a variant that would get a warning or be left out")
+	columnsParam = spec.Query(input.ColumnsParam, "Columns of a streamed table as ROLE=COLUMN,…, by title or number: "+
+		"chr, pos, and ref and alt or the unordered a1 and a2; or variant", "variant=1")
 
 	params = []apispec.Param{
 		spec.Flag("Blosum62", "Include the BLOSUM62 score of an amino acid substitution"),
@@ -205,7 +208,7 @@ func post(kind, list, summary, description, example string) apispec.Endpoint {
 	return apispec.Endpoint{
 		ID: "vep_" + kind + "_post", Group: group, Method: "POST", Path: "/vep/{species}/" + kind, Summary: summary,
 		Aliases: []string{"/vep/{species}/" + kind + "/{rest...}"},
-		Params:  append([]apispec.Param{pathSpecies, pathRest}, params...),
+		Params:  append([]apispec.Param{pathSpecies, pathRest, columnsParam}, params...),
 		Body: &apispec.Body{ListOf: list, MaxItems: 200, Safe: true, Fields: []apispec.Param{
 			{Name: list, Type: apispec.String, Required: true, Repeated: true, Description: description}}},
 		Description: "With Accept: " + apispec.NDJSON +

@@ -1,5 +1,7 @@
 package idlist
 
+import "strings"
+
 // Separators lists the separators of a table's columns, in the order of preference.
 const Separators = separators
 
@@ -12,6 +14,18 @@ func CutRow(text string, separator byte) (r Row, rest string) {
 	rest = r.cut(text, separator)
 	return r, rest
 }
+
+// Layout returns the separator and the width of a table or list, and the index of the first line below its captions.
+func Layout(text string) (separator byte, top, width int) {
+	t := findTable(text, "2")
+	if t == nil {
+		return '\t', 0, 1
+	}
+	return t.separator, max(t.header.line-1, 0), max(t.width(), 1)
+}
+
+// Text returns the row as it was written.
+func (r Row) Text() string { return r.text }
 
 // Cell returns a cell without its quotes and padding, or "" if the row is shorter.
 func (r Row) Cell(column int) string { return r.cell(column) }
@@ -30,5 +44,6 @@ func (r Row) IsOpen() bool { return r.open }
 
 // MayHaveName reports whether the row may begin with a name or number for which the header has no cell.
 func (r Row) MayHaveName(header Row) bool {
-	return len(alignedTitles(header.row, []row{r.row})) > header.width()
+	endsInEmptyString := strings.HasSuffix(r.text, `""`) && r.Len() == header.Len()+1
+	return endsInEmptyString || len(alignedTitles(header.row, []row{r.row})) > header.width()
 }

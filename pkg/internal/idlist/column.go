@@ -146,11 +146,15 @@ func (t *table) guess() (int, error) {
 	titled := candidates[max(place, 0)]
 	values := valuesOf(t.body, first)
 
+	isRowNames := t.title(first) == ""
+	isSame := slices.Equal(values, valuesOf(t.body, titled))
+	isSystematic := count(values, systematicName.MatchString) == len(values)
+
 	switch {
-	case count(values, systematicName.MatchString) == len(values) || slices.Equal(values, valuesOf(t.body, titled)):
-		return first, nil
-	case t.title(first) == "" && t.kind(titled) == stableID: // the names of the rows may be anything
+	case isRowNames && (isSame || !isSystematic): // R makes the names of rows unique, so a second CCL2 becomes CCL21
 		return titled, nil
+	case isSame || isSystematic:
+		return first, nil
 	}
 	return 0, t.refuse(fmt.Sprintf("Column %d or column %d may hold the IDs", first+1, titled+1))
 }

@@ -253,7 +253,7 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 		return fmt.Errorf("interrupted%s", cfg.notWrittenNote())
 	case err != nil:
 		message := cfg.adaptAdvice(strings.TrimSpace(err.Error()))
-		if advice.EndsInCommand(message) {
+		if advice.EndsInCommand(message) || strings.Contains(message, "--input-columns") {
 			return fmt.Errorf("%s was refused%s. %s", in.name, cfg.notWrittenNote(), message)
 		}
 		return fmt.Errorf("%s: %s%s", in.name, message, cfg.notWrittenNote())

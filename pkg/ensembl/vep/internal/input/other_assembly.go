@@ -110,8 +110,10 @@ func (checker *AssemblyChecker) Inspect(ctx context.Context, lines []ensembl.Lin
 		if err != nil && !reportedLater {
 			return err
 		}
-		if v != nil && v.RefChecked {
-			checker.add(line.Number, v)
+		if errors.Is(err, errNeitherFits) {
+			checker.add(line, true, true)
+		} else if v != nil && v.RefChecked {
+			checker.add(line, v.ContradictsGenome(), v.ContradictsGenome() && !v.Swapped)
 		}
 	}
 	return nil
@@ -119,6 +121,11 @@ func (checker *AssemblyChecker) Inspect(ctx context.Context, lines []ensembl.Lin
 
 // read returns the first variant of a line, or nil.
 func (checker *AssemblyChecker) read(ctx context.Context, line ensembl.Line) (*variant.Variant, error) {
+	line, err := checker.sampler.Order(ctx, line)
+	if err != nil {
+		return nil, err
+	}
+
 	text, err := Element(line, "variants")
 	if err != nil || !startsWithPosition.MatchString(text) {
 		return nil, err
@@ -135,20 +142,22 @@ func (checker *AssemblyChecker) read(ctx context.Context, line ensembl.Line) (*v
 	return r.All[0], nil
 }
 
-func (checker *AssemblyChecker) add(line int, v *variant.Variant) {
+func (checker *AssemblyChecker) add(line ensembl.Line, isMismatch, isForeign bool) {
 	checker.samples++
 	checker.mismatches <<= 1
 	checker.foreign <<= 1
-	if v.ContradictsGenome() {
+	if isMismatch {
 		checker.mismatches |= 1
 	}
-	if v.ContradictsGenome() && !v.Swapped {
+	if isForeign {
 		checker.foreign |= 1
 	}
 
 	t := tally{min(checker.samples, 64), bits.OnesCount64(checker.mismatches), bits.OnesCount64(checker.foreign)}
 	now := undecided
 	switch {
+	case line.Unordered && !t.fits() && t.foreign >= minMismatches:
+		now = LacksAlleles
 	case t.otherAssembly():
 		now = OfOtherAssembly
 	case t.fits():
@@ -157,8 +166,8 @@ func (checker *AssemblyChecker) add(line int, v *variant.Variant) {
 
 	checker.mu.Lock()
 	defer checker.mu.Unlock()
-	if now != checker.changes.At(line) {
-		checker.changes = append(checker.changes, verdictChange{line, now})
+	if now != checker.changes.At(line.Number) {
+		checker.changes = append(checker.changes, verdictChange{line.Number, now})
 	}
 }
 
@@ -169,6 +178,7 @@ const (
 	undecided Verdict = iota
 	ofThisAssembly
 	OfOtherAssembly
+	LacksAlleles // like OfOtherAssembly, for unordered alleles
 )
 
 // assemblyVerdicts lists the lines at which the verdict changes.

@@ -21,10 +21,19 @@ const (
 	mostLinesAbove = 10
 	// mostLinesOfRow limits the line breaks in the quoted cells of a row.
 	mostLinesOfRow = 100
+	// sampleLines is the number of lines in which columns are sought.
+	sampleLines = 1000
 )
+
+// TableOptions tell how the table of a stream is read.
+type TableOptions struct {
+	choice    Choice
+	IsCommand bool // messages name the flag, and not the parameter
+}
 
 // tableReader passes on the lines of a stream, with the variant in place of each row of a table.
 type tableReader struct {
+	TableOptions
 	source ensembl.NextLine
 	ahead  []ensembl.Line // read, but not yet passed on
 	err    error          // of source
@@ -33,10 +42,38 @@ type tableReader struct {
 	titles    *titles // until their first row
 	inComment bool    // the titles may be a mere remark
 	table     *table
+
+	comment string  // the last comment above the rows, without its #
+	layout  *titles // the result of findLayout, if an option needs it
 }
 
 // ReadTables implements [ensembl.Lines.Rewrite].
-func ReadTables(source ensembl.NextLine) ensembl.NextLine { return (&tableReader{source: source}).next }
+func (o TableOptions) ReadTables(source ensembl.NextLine) ensembl.NextLine {
+	return (&tableReader{TableOptions: o, source: source}).next
+}
+
+// sample returns the next lines.
+func (r *tableReader) sample() (lines []string) {
+	for size := 0; len(lines) < sampleLines && size < ensembl.MaxLine; {
+		text, ok := r.peek(len(lines))
+		if !ok {
+			break
+		}
+		lines, size = append(lines, text), size+len(text)
+	}
+	return lines
+}
+
+// firstRows returns a table's first row, and those that are read ahead.
+func (r *tableReader) firstRows(t *titles, first idlist.Row) []idlist.Row {
+	rows := []idlist.Row{first}
+	for _, line := range r.ahead {
+		if row, _ := idlist.CutRow(line.Text, t.separator); !textfile.IsComment(line.Text) {
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
 
 // peek returns the text of the i-th line that is not yet passed on.
 func (r *tableReader) peek(i int) (text string, ok bool) {
@@ -82,15 +119,31 @@ func (r *tableReader) next() (ensembl.Line, error) {
 
 	r.splitAtReturns(&line)
 	if textfile.IsComment(line.Text) && !r.titles.isNumberedRow(line.Text) {
-		r.readComment(line)
+		r.comment = strings.TrimLeft(line.Text, "# ")
+		if r.choice == nil {
+			r.readComment(line)
+		} else if vcfTitles.MatchString(line.Text) { // the chosen cells have no samples
+			line.Text = ""
+		}
 		return line, nil
 	}
+
+	if r.layout == nil && r.choice != nil {
+		r.layout = r.findLayout(line)
+	}
+	if r.choice != nil {
+		r.titles = cmp.Or(r.titles, r.layout)
+		if line.Number <= r.layout.line {
+			return ensembl.Line{}, nil
+		}
+	}
+
 	hasTitles := r.readTitles(line)
-	if hasTitles && r.titles.haveSamples() {
+	if hasTitles && r.choice == nil && r.titles.haveSamples() {
 		line.Text = "#" + strings.TrimPrefix(strings.Join(r.titles.Cells(), "\t"), "#")
 		return line, nil
 	}
-	if hasTitles || r.isCaption(line.Text) {
+	if hasTitles || (r.choice == nil && r.isCaption(line.Text)) {
 		return ensembl.Line{}, nil
 	}
 
@@ -107,7 +160,7 @@ func (r *tableReader) next() (ensembl.Line, error) {
 // splitAtReturns splits a table that has only carriage returns between its lines.
 func (r *tableReader) splitAtReturns(line *ensembl.Line) {
 	first, rest, found := strings.Cut(line.Text, "\r")
-	if !found || line.Number > 1 || line.Cut || findTitles(first) == nil {
+	if !found || line.Number > 1 || line.Cut || (r.choice == nil && findTitles(first) == nil) {
 		return
 	}
 
@@ -134,13 +187,21 @@ func (r *tableReader) readComment(line ensembl.Line) {
 	}
 
 	if t := findTitles(strings.TrimLeft(line.Text, "# ")); t != nil {
-		t.line = line.Number
 		r.titles, r.inComment = t, true
 	}
 }
 
 // readTitles reports whether a line has titles, and if so ends the table above it.
 func (r *tableReader) readTitles(line ensembl.Line) bool {
+	if r.choice != nil {
+		t := titlesAt(line.Text, r.layout.separator)
+		if !r.choice.isTitledBy(t) && t.Text() != r.layout.Text() {
+			return false
+		}
+		r.titles, r.table = t, nil
+		return true
+	}
+
 	t := findTitles(line.Text)
 	isFirst := r.listed == 0 && r.table == nil && (r.titles == nil || r.inComment)
 	if isFirst && (t == nil || t.Len() == 1) && !titlesAt(line.Text, ' ').haveValues() {
@@ -161,7 +222,6 @@ func (r *tableReader) readTitles(line ensembl.Line) bool {
 	if t.IsOpen() {
 		t = titlesAt(r.complete(line.Text, t.separator), t.separator)
 	}
-	t.line = line.Number
 	r.titles, r.inComment = t, false
 	return true
 }
@@ -208,10 +268,34 @@ func (r *tableReader) beginTable(line *ensembl.Line) (err error) {
 	if r.inComment && t.areRemark(line.Text) {
 		return nil
 	}
-	if r.table, err = newTable(t, first); err != nil {
-		return ensembl.BadRequest("The titles in line %d leave a doubt: %s", t.line, err)
+
+	if r.choice != nil {
+		r.table, err = r.choice.table(t, r.firstRows(t, first))
+	} else {
+		r.table, err = r.propose(t, first)
 	}
+	if err != nil {
+		reason := err.Error()
+		return ensembl.BadRequest("%s. %s", strings.ToUpper(reason[:1])+reason[1:], r.offer(r.table, first))
+	}
+
 	return nil
+}
+
+// propose is like newTable, but also checks the first row.
+func (r *tableReader) propose(h *titles, first idlist.Row) (*table, error) {
+	t, err := newTable(h, first)
+	if err != nil && first.MayHaveName(h.Row) {
+		t.shift = 1
+	}
+	if t == nil || err != nil {
+		return t, err
+	}
+
+	if t.whole >= 0 {
+		_, _, err = t.pick(first, t.shift)
+	}
+	return t, err
 }
 
 // areRemark reports whether the words of a comment fail to describe the first row.
@@ -226,7 +310,8 @@ func (t *titles) areRemark(below string) bool {
 
 	// A sentence may have the row's width by chance.
 	table, _ := newTable(t, row)
-	return table == nil || !table.fits(row, 0) || strings.HasSuffix(t.Cell(0), ":")
+	return table == nil || table.alt == unknownColumn || table.chrom == unknownColumn ||
+		!table.fits(row, 0) || strings.HasSuffix(t.Cell(0), ":")
 }
 
 // cut returns the row that begins in a line, and extends the line to that row.
@@ -299,7 +384,7 @@ func (r *tableReader) readRow(line ensembl.Line) ensembl.Line {
 		}
 		line.Fault = "The row cannot be read: " + err.Error()
 	case !line.Cut || text == line.Text:
-		line.Text = text
+		line.Text, line.Unordered = text, t.isUnordered
 	default:
 		line.Fault = "The row is too long. Remove columns"
 	}
@@ -308,7 +393,7 @@ func (r *tableReader) readRow(line ensembl.Line) ensembl.Line {
 
 // isNumberedRow tells a row that begins with a name such as #12 from a comment. t may be nil.
 func (t *titles) isNumberedRow(text string) bool {
-	if t == nil || t.column(chromRole) < 1 {
+	if t == nil || (t.column(chromRole) < 1 && !(t.isChosen && t.column(wholeRole) > 0)) {
 		return false
 	}
 

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/ensembl/internal/spelling"
+	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/internal/iditem"
 	"mirrornet/pkg/internal/idlist"
 )
@@ -26,15 +27,50 @@ type table struct {
 	shift     int  // 1 if each row begins with a name that has no title
 	isAligned bool // a row has proved shift
 
-	hasSamples bool
+	hasSamples  bool
+	isUnordered bool // ref and alt are the columns a1 and a2
 }
 
-// newTable chooses the columns. It returns nil if the rows are to be read as they are. It refuses titles that leave a
-// doubt.
+// part is a role beside a position, with its field of a table.
+type part struct {
+	role   role
+	column *int
+}
+
+func (t *table) parts() []part {
+	ref, alt := refRole, altRole
+	if t.isUnordered {
+		ref, alt = a1Role, a2Role
+	}
+	return []part{{chromRole, &t.chrom}, {posRole, &t.pos}, {endRole, &t.end}, {ref, &t.ref}, {alt, &t.alt},
+		{firstAltRole, &t.firstAlt}, {allelesRole, &t.alleles}, {strandRole, &t.strand}, {idRole, &t.id}, {infoRole, &t.info}}
+}
+
+// tableOf gives each part the first column of its role.
+func tableOf(h *titles) *table {
+	t := &table{titles: h, whole: -1, qual: -1, filter: -1}
+	for _, p := range t.parts() {
+		*p.column = h.column(p.role)
+	}
+	return t
+}
+
+func (t *table) setUnordered(a1, a2 int) {
+	t.ref, t.alt = a1, a2
+	t.isUnordered, t.firstAlt = true, -1
+}
+
+func (t *table) findLast() {
+	own := slices.DeleteFunc([]int{t.chrom, t.pos, t.end, t.ref, t.alt, t.alleles}, func(c int) bool { return c < 0 })
+	t.last = slices.Max(append(own, 0))
+	t.isLeading = t.last < len(own) || t.haveFixedOrder()
+}
+
+// newTable proposes the columns. It returns nil if the rows are to be read as they are. If the titles leave a doubt, it
+// returns the incomplete table with an error.
 func newTable(h *titles, first idlist.Row) (*table, error) {
-	t := &table{titles: h, whole: -1, alleles: -1, chrom: h.column(chromRole), pos: h.column(posRole),
-		end: h.column(endRole), ref: h.column(refRole), alt: h.column(altRole), firstAlt: h.column(firstAltRole),
-		strand: h.column(strandRole), id: h.column(idRole), qual: -1, filter: -1, info: h.column(infoRole)}
+	t := tableOf(h)
+	t.alleles = -1
 
 	hasPlace := t.chrom >= 0 && t.pos >= 0
 	if t.chrom < 0 {
@@ -61,24 +97,33 @@ func newTable(h *titles, first idlist.Row) (*table, error) {
 	case hasPlace && t.ref < 0 && t.alt < 0 && h.has(allelesRole) && h.column(wholeRole) != 0:
 		t.alleles, alleles = h.column(allelesRole), []role{allelesRole, strandRole}
 	case !hasPlace || t.ref < 0 || t.alt < 0:
-		return t.chooseWhole(first)
+		if whole, ok := t.chooseWhole(first); ok {
+			return whole, nil
+		}
+
+		t.whole = -1
+		if pair := h.columns[unorderedRole]; len(pair) == 2 && t.ref < 0 && t.alt < 0 {
+			t.setUnordered(pair[0], pair[1])
+		}
+		if !hasPlace || !t.isUnordered {
+			return t, fmt.Errorf("no column is known to hold %s", strings.Join(t.markMissing(), " or "))
+		}
 	case isMAF || h.haveFixedOrder(): // MAF, ANNOVAR and VCF have the alleles of the forward strand
 		t.strand = -1
 	}
 
-	own := slices.DeleteFunc([]int{t.chrom, t.pos, t.end, t.ref, t.alt, t.alleles}, func(c int) bool { return c < 0 })
-	t.last, t.hasSamples = slices.Max(own), h.haveSamples()
-	t.isLeading = t.last < len(own) || h.haveFixedOrder()
+	t.findLast()
+	t.hasSamples = h.haveSamples()
 	if standardTitles.MatchString(strings.Join(h.Cells(), " ")) {
 		return t, nil
 	}
-	return t, h.doubt(append(alleles, chromRole, posRole, endRole)...)
+	return t, t.doubt(append(alleles, chromRole, posRole, endRole)...)
 }
 
 // cut splits a row. One that was typed may have another separator than the titles.
 func (t *titles) cut(text string) idlist.Row {
 	row, _ := idlist.CutRow(text, t.separator)
-	for i := 0; row.Len() == 1 && !row.IsOpen() && i < len(idlist.Separators); i++ {
+	for i := 0; row.Len() == 1 && !row.IsOpen() && !t.isChosen && i < len(idlist.Separators); i++ {
 		row, _ = idlist.CutRow(text, idlist.Separators[i])
 	}
 	return row
@@ -141,11 +186,11 @@ func (t *table) rewrite(text string, row idlist.Row) (string, error) {
 	if t.whole >= 0 {
 		return t.wholeVariant(text, row)
 	}
-	if t.isOfOtherFormat(row) || t.isRecord(text, row) {
+	if !t.isChosen && !t.isUnordered && (t.isOfOtherFormat(row) || t.isRecord(text, row)) {
 		return text, nil
 	}
 
-	isUneven := (t.separator != '\t' && width > t.Len()) || (t.separator == ' ' && width < t.Len())
+	isUneven := (t.separator != '\t' && width > t.Len()) || (t.separator == ' ' && row.Len()-t.shift < t.Len())
 	if isUneven && (!t.isLeading || spelling.IsBases(strings.Trim(t.cell(row, t.last+1), ".-"))) {
 		return "", fmt.Errorf("it has %d cells below %d titles. Save the table with tabs", width, t.Len())
 	}
@@ -218,7 +263,9 @@ func (t *table) fields(row idlist.Row) ([]string, error) {
 		return nil, errors.New("an allele is missing. Write its bases, or - for none")
 	case strings.HasPrefix(strand, "-"):
 		return nil, errors.New("its strand may be that of the alleles or of a gene. Write the alleles of the forward " +
-			"strand, and rename or remove that column")
+			"strand, and choose the columns without strand")
+	case t.isUnordered:
+		return unorderedFields([]string{chrom, pos, id, strings.ToUpper(ref), strings.ToUpper(alt)}, end)
 	}
 
 	info := t.cell(row, t.info)
@@ -226,6 +273,22 @@ func (t *table) fields(row idlist.Row) ([]string, error) {
 		info = ""
 	}
 	return t.siteFields(row, []string{chrom, pos, cmp.Or(id, "."), ref, alt}, end, info)
+}
+
+// unorderedFields checks the columns CHROM to ALT for [Reader.Order]. It drops an ID that is empty or like an end.
+func unorderedFields(site []string, end string) ([]string, error) {
+	start, _ := spelling.Position(site[1])
+	endsThere := func(allele string) bool { return end == strconv.Itoa(start+len(allele)-1) }
+
+	switch {
+	case !variant.IsACGT(site[3] + site[4]):
+		return nil, errors.New("the genome can order only alleles of A, C, G and T. Choose the columns as ref and alt")
+	case end != "" && !slices.ContainsFunc(site[3:], endsThere):
+		return nil, fmt.Errorf("its end %.40s fits neither allele. Count the position from 1", end)
+	case site[2] == "" || site[2] == "." || spelling.MayBeEnd(site[1], site[2], site[3]+site[4]):
+		return slices.Delete(site, 2, 3), nil
+	}
+	return site, nil
 }
 
 // siteFields completes the columns CHROM to ALT of a row, which may also have an end and an INFO.

@@ -20,12 +20,16 @@ const (
 	altRole       role = "alt"
 	allelesRole   role = "alleles" // such as A/C
 	locusRole     role = "locus"   // such as 7:100
-	firstAltRole  role = "Tumor_Seq_Allele1"
-	unorderedRole role = "A1" // may be REF or ALT
+	firstAltRole  role = "alt2"    // MAF's Tumor_Seq_Allele1
+	unorderedRole role = "A1"      // may be REF or ALT
 	strandRole    role = "strand"
 	infoRole      role = "info"
 	idRole        role = "id"
 	wholeRole     role = "variant"
+
+	// Only a [Choice] has these roles.
+	a1Role, a2Role           role = "a1", "a2"
+	geneRole, transcriptRole role = "gene", "transcript"
 )
 
 var titlesOfRoles = map[role]string{
@@ -37,7 +41,7 @@ var titlesOfRoles = map[role]string{
 		"tumorseqallele2",
 	allelesRole:   "allele alleles allelestring refalt",
 	locusRole:     "locus location chrpos",
-	firstAltRole:  "tumorseqallele1",
+	firstAltRole:  "alt2 tumorseqallele1",
 	unorderedRole: "a0 a1 a2 allele0 allele1 allele2 ea nea effectallele otherallele majorallele minorallele",
 	strandRole:    "strand",
 	infoRole:      "info",
@@ -73,9 +77,10 @@ var (
 // titles is the row of a table that names its columns.
 type titles struct {
 	idlist.Row
-	line      int
+	line      int // the last line of the titles; only findLayout sets it
 	separator byte
 	columns   map[role][]int
+	isChosen  bool // the user has given the roles
 }
 
 // titlesAt returns the roles that a line names between some separators.
@@ -104,7 +109,8 @@ func findTitles(text string) (best *titles) {
 
 	for _, separator := range []byte(idlist.Separators) {
 		t := titlesAt(text, separator)
-		if !t.areTitles() && !defaultTitles.MatchString(text) {
+		splitsTitle := separator == ' ' && best != nil && strings.IndexByte(t.Cell(0), best.separator) >= 0
+		if splitsTitle || (!t.areTitles() && !defaultTitles.MatchString(text)) {
 			continue
 		}
 		if best == nil || len(t.columns) > len(best.columns) || (best.Len() == 1 && len(t.columns) == len(best.columns)) {
@@ -153,6 +159,12 @@ func (t *titles) named(title string) int {
 	return slices.IndexFunc(t.Cells(), func(cell string) bool { return strings.EqualFold(cell, title) })
 }
 
+// isRepeated reports whether another column has the same title.
+func (t *titles) isRepeated(column int) bool {
+	isSame := func(cell string) bool { return strings.EqualFold(cell, t.Cell(column)) }
+	return t.named(t.Cell(column)) < column || slices.ContainsFunc(t.Cells()[column+1:], isSame)
+}
+
 // haveSamples reports whether the titles are those of a VCF file with genotypes.
 func (t *titles) haveSamples() bool {
 	return strings.EqualFold(t.Cell(columns), "FORMAT") && vcfTitles.MatchString(strings.Join(t.Cells(), " "))
@@ -194,23 +206,23 @@ func (t *titles) haveFixedOrder() bool {
 }
 
 // doubt returns an error if one of some roles has several columns.
-func (t *titles) doubt(roles ...role) error {
-	for _, r := range roles {
-		if c := t.columns[r]; len(c) > 1 {
-			return fmt.Errorf("both '%s' and '%s' may be the column %s. Rename or remove one", t.Cell(c[0]), t.Cell(c[1]), r)
+func (t *table) doubt(roles ...role) (err error) {
+	for _, p := range t.parts() {
+		if c := t.columns[p.role]; len(c) > 1 && slices.Contains(roles, p.role) {
+			*p.column = unknownColumn
+			err = fmt.Errorf("both '%s' and '%s' may hold %s", t.Cell(c[0]), t.Cell(c[1]), p.role)
 		}
 	}
-	return nil
+	return err
 }
 
-// lack returns the error for titles that name only parts of a variant.
-func (t *titles) lack() error {
-	var missing []string
-	for _, r := range []role{chromRole, posRole, refRole, altRole} {
-		if !t.has(r) {
-			missing = append(missing, string(r))
+// markMissing returns the roles that a position with two alleles still needs, and marks their columns as unknown.
+func (t *table) markMissing() (missing []string) {
+	for _, p := range t.parts() {
+		if *p.column < 0 && slices.Contains([]*int{&t.chrom, &t.pos, &t.ref, &t.alt}, p.column) {
+			*p.column = unknownColumn
+			missing = append(missing, string(p.role))
 		}
 	}
-	return fmt.Errorf("no column is named %s. Name the columns chr, pos (counted from 1), ref and alt",
-		strings.Join(missing, " or "))
+	return missing
 }

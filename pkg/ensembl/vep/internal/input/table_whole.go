@@ -62,11 +62,11 @@ type wholeColumns struct {
 	spares             []int // their titles promise no variant
 }
 
-// chooseWhole looks for the columns that hold whole variants.
-func (t *table) chooseWhole(first idlist.Row) (*table, error) {
+// chooseWhole looks for the columns that hold whole variants. It reports false if the titles name only parts.
+func (t *table) chooseWhole(first idlist.Row) (*table, bool) {
 	t.whole = slices.IndexFunc(t.Cells(), func(title string) bool { return title != "" })
 	if t.whole < 0 {
-		return nil, nil
+		return nil, true
 	}
 	if !geneTitle.MatchString(t.Cell(t.whole)) { // CA2 is a gene, too
 		t.variants = []int{t.whole}
@@ -79,12 +79,12 @@ func (t *table) chooseWhole(first idlist.Row) (*table, error) {
 
 	switch {
 	case t.isAligned && (leading == idRank || leading == genomeRank):
-		return t, nil
+		return t, true
 	case t.isAligned || t.whole == t.column(wholeRole):
 	case hasParts && t.haveFixedOrder() && !first.MayHaveName(t.Row):
-		return nil, nil
+		return nil, true
 	case hasParts && (len(t.columns) > 0 || hasRowNames):
-		return nil, t.lack()
+		return nil, false
 	case t.has(wholeRole):
 		t.whole = t.column(wholeRole)
 	default:
@@ -93,8 +93,7 @@ func (t *table) chooseWhole(first idlist.Row) (*table, error) {
 
 	t.sortColumns()
 	t.align(first)
-	_, _, err := t.pick(first, t.shift)
-	return t, err
+	return t, true
 }
 
 func (t *table) sortColumns() {
@@ -129,7 +128,7 @@ func (t *table) pick(row idlist.Row, shift int) (name string, fits bool, err err
 			chosen, best = column, r
 			err = nil
 		case r == best && r > unranked && value(column) != value(chosen):
-			err = fmt.Errorf("both '%s' and '%s' may be the column variant. Rename or remove one",
+			err = fmt.Errorf("both '%s' and '%s' may hold the variant",
 				t.Cell(chosen), t.Cell(column))
 		}
 	}
@@ -144,7 +143,8 @@ func (t *table) pick(row idlist.Row, shift int) (name string, fits bool, err err
 	if name == "" || best == idRank || best == genomeRank {
 		return name, best > unranked, err
 	}
-	if protein := value(chosen + 1); best >= bareCodingRank && strings.HasPrefix(protein, "p.") {
+	readsNext := !t.isChosen || slices.Contains(t.variants, chosen+1)
+	if protein := value(chosen + 1); readsNext && best >= bareCodingRank && strings.HasPrefix(protein, "p.") {
 		name += " " + protein // it is compared with the result
 	}
 
@@ -171,7 +171,7 @@ func (t *table) references(row idlist.Row, shift int) (gene, transcript string) 
 	}
 
 	gene, transcript = first(t.genes), first(t.transcripts)
-	if i := slices.IndexFunc(row.Cells(), transcriptCell.MatchString); i >= shift {
+	if i := slices.IndexFunc(row.Cells(), transcriptCell.MatchString); i >= shift && !t.isChosen {
 		transcript = cmp.Or(transcript, row.Cell(i))
 	}
 	return gene, transcript
@@ -184,7 +184,7 @@ func (t *table) wholeVariant(text string, row idlist.Row) (string, error) {
 	isRow := isEven && fits && strings.IndexByte(text, t.separator) >= 0
 
 	switch {
-	case row.Len() == 1 || (t.whole+t.shift == 0 && !isRow):
+	case !t.isChosen && (row.Len() == 1 || (t.whole+t.shift == 0 && !isRow)):
 		return text, nil
 	case name == "" || name[0] == '#' || (!isEven && !fits):
 		return "", errors.New("its column of variants is empty or shifted")
