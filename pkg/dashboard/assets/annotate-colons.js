@@ -25,7 +25,7 @@ function colonName({sent, isWithheld}) {
 /** standalone returns a text that names a variant outside its list too. site is that of its result. */
 export function standalone(variant, site) {
   const [sequence, position, , ref, alt] = site.split('\t');
-  return colonName(variant)?.alt ? [sequence, position, ref, alt].join('-') : variant.sent;
+  return variant.isUnordered || colonName(variant)?.alt ? [sequence, position, ref, alt].join('-') : variant.sent;
 }
 
 /** basesOf resolves to {query, seq} for each region that exists. */

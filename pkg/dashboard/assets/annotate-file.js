@@ -1,13 +1,14 @@
 // Turns the bytes of a file into lines of text. It undoes gzip and bgzip, and detects the character encoding.
 
 /** mostBytes limits a file, before and after decompression. */
-export const mostBytes = 500e6;
+const mostBytes = 500e6;
 
 const chunkBytes = 1 << 16;
 
 /** TooLarge means that an input is past a limit of the page. */
 export class TooLarge extends Error {}
 
+const damaged = 'The compressed file is damaged or incomplete. Copy or download it again.';
 const saveAsText = 'Save the variants as CSV or as text with tabs.';
 const callVariants = 'It holds reads. Call variants first, and choose the VCF file.';
 const unpack = 'Unpack it first. This page reads only gzip and bgzip.';
@@ -80,7 +81,6 @@ async function* inflateMember(member) {
 }
 
 async function* inflate(bytes) {
-  const damaged = 'The compressed file is damaged or incomplete. Copy or download it again.';
   const endBlockBytes = 28;
 
   for (let start = 0; start < bytes.length;) {
@@ -111,7 +111,7 @@ function encodingOf(bytes, usual) {
 }
 
 /** NotUnicode means that a file must be read with another usual encoding. */
-export class NotUnicode extends Error {}
+class NotUnicode extends Error {}
 
 async function* texts(bytes, usual) {
   let decoder;
@@ -148,4 +148,40 @@ export async function* lineGroups({bytes, encoding}, signal) {
   }
 
   if (rest) yield [rest];
+}
+
+/** readFile calls read with {bytes, encoding} of a Blob, and again if that is not Unicode. */
+export async function readFile(blob, read) {
+  if (blob.size > mostBytes) throw new TooLarge(`This file is larger than ${mostBytes / 1e6} MB.`);
+
+  const buffer = await blob.arrayBuffer().catch(() => {
+    throw new Error('The browser cannot read this file. It may be a folder, or have changed. Choose it again.');
+  });
+  const bytes = new Uint8Array(buffer);
+
+  return read({bytes, encoding: 'utf-8'}).catch((error) => {
+    if (!(error instanceof NotUnicode)) throw error;
+    return read({bytes, encoding: 'windows-1252'});
+  });
+}
+
+/** firstLines resolves to {lines, isWhole}. It reads only enough of a Blob for some rows below the comments. */
+export async function firstLines(blob, signal, size = 4 * chunkBytes) {
+  const [fewestRows, mostRows] = [20, 2000];
+  const isCut = size < blob.size;
+  let lines, rows;
+
+  await readFile(blob.slice(0, size), async (file) => {
+    [lines, rows] = [[], 0];
+    for await (const group of lineGroups(file, signal)) {
+      lines = lines.concat(group);
+      rows += group.filter((line) => /^[^#]/.test(line)).length;
+      if (rows > mostRows) return;
+    }
+  }).catch((error) => {
+    if (!isCut || error.message !== damaged) throw error;
+  });
+
+  if (isCut && rows < fewestRows) return firstLines(blob, signal, 4 * size);
+  return {lines: isCut ? lines.slice(0, -1) : lines, isWhole: !isCut && rows <= mostRows};
 }

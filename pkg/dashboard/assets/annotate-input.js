@@ -2,8 +2,9 @@
 //
 // Of a VCF record, only the position, the alleles and the extent of a structural variant are sent. Comments and titles
 // of columns hold the names of samples, so they are never sent.
-import {lineGroups, mostBytes, NotUnicode, TooLarge} from './annotate-file.js';
-import {isBlank, TableReader} from './annotate-rows.js';
+import {RowFault, valueOf} from './annotate-choice.js';
+import {lineGroups, readFile, TooLarge} from './annotate-file.js';
+import {isBlank, rowGroups} from './annotate-rows.js';
 import {headingLines} from './heading.js';
 import {isComment} from './list.js';
 
@@ -24,7 +25,7 @@ const structuralKey = /^(?:END|END2|POS2|CHR2|SVLEN|SVTYPE|SVINSLEN|NTLEN)=/;
 const repeatAllele = /<(?:STR\d|CNV:TR)/i;
 const repeatKey = /^(?:REF|RU|RN|RUS|RUL|RUC|RB)=/;
 
-const knownID = /^(?:rs|COS[MNV]|C[ADGIMNPRSX]|[en]sv|[RV]CV)\d+$/i;
+export const knownID = /^(?:rs|COS[MNV]|C[ADGIMNPRSX]|[en]sv|[RV]CV)\d+$/i;
 const notation = /:\s*[cgmnp]\.|\d[-_: ][ACGTN]*[-_:>][ACGTN]+$|\d\/[A-Z-]+$/i;
 const genotypes = /[\s,;]["']?(?:GT:[A-Z]|GT["']?[\s,;]+["']?[\d.]+[/|]|[\d.]+[/|][\d.]).*/;
 const title =
@@ -90,9 +91,10 @@ function fromRecord(cells) {
 }
 
 const severalAlleles = /^[^\s,;]+[-_:]\d+[-_:][ACGTN]+[-_:>][ACGTN]+(?:,(?:[ACGT]+|\*))+$/;
-const lacksSequence = /^[\d,]+\W+[ACGTN]/;
+const lacksSequence = /^[\d,]+\W+[ACGTN]/i;
 
 const isWholeVariant = (cell) => knownID.test(cell) || notation.test(cell) || severalAlleles.test(cell);
+const isStandalone = (cell) => isWholeVariant(cell) && !lacksSequence.test(cell);
 
 // variantOf returns the part of a line that states a variant, if the line is no VCF record.
 function variantOf(line) {
@@ -109,9 +111,7 @@ function variantOf(line) {
   if (isWholeVariant(first)) return isWholeVariant(later[0] ?? '') ? `${first} ${later[0]}` : first;
 
   const cells = findCells(text, position, 6);
-  const standalone = later.filter((cell) => isWholeVariant(cell) && !lacksSequence.test(cell));
-  if (!cells && standalone.length > 0) return standalone.join(' '); // the other cells may name a patient
-  if (!cells) return text.split('\t', 5).join('\t').trim();
+  if (!cells) return text.trim();
 
   if (hasEnd(cells)) return cells.slice(0, bases.test(cells[5] ?? '') ? 6 : 5).join('\t');
 
@@ -142,24 +142,86 @@ function resemblesVariant(sent) {
   return isWholeVariant(first) || isWholeVariant(text) || variantPatterns.some((pattern) => pattern.test(text));
 }
 
-function fromList(line) {
-  const sent = variantOf(line);
-  return {sent, isWithheld: !resemblesVariant(sent)};
+// One of laterWords matches each word of a variant but the first.
+const laterWords = [
+  /^\W*(?:[cgmnpr]\.|\d|[NX][CGMPRTW]_|ENS|LRG|rs\d|hg\d|GRC|chr[\dXYM])/i, // a change, a position or a sequence
+  /^\W*(?:del|ins|delins|t?dup|inv|cnv?|bnd|exon|fs)?(?:[ACGT\W\d]*|N+)$/i, // alleles or their type
+  /^[(<]|[[\]/>]|:[cgmnpr]\.|^[A-Z](?:[a-z]{2})?\d+[A-Za-z*=_?]/, // a label, a symbolic allele or a name
+];
+const isLaterWord = (word) => laterWords.some((pattern) => pattern.test(word));
+const wordsOf = (text) => text.normalize('NFKC').match(/[^\s,;"]+/g) ?? [];
+const cellsOf = (text) => text.split(/[\t;]|,(?!\d{3}|[ACGT*]+\b|\*)/);
+
+// hasOtherCells reports whether a text has more than a variant. The rest may name a patient.
+function hasOtherCells(text) {
+  const [first, ...later] = wordsOf(text.replace(/^((?:[NX][MRP]_|ENS)\S+) [\w-]+ /, '$1 ')); // a gene may follow
+  const [, second, ...others] = cellsOf(text);
+  if (isWholeVariant(first) && later.every(isWholeVariant)) return false;
+
+  const hasStandalone = second ? isStandalone(second) : isStandalone(later[0] ?? '') && !/:[cgmnp]\./.test(text);
+  return hasStandalone || (others.length > 0 && !position.test(second)) || !later.every(isLaterWord);
 }
 
-const laterChromosomeTitle = /[\s,;"](?:chr|chrom|chromosome)[\s,;"]/i;
+// fromLine returns what is sent of a line or of chosen cells, or null for a record without an alternative allele.
+function fromLine(line, header = {}, isChosen = false) {
+  const cells = recordCells(line, header, fixedColumns.length);
+  if (cells) return noAlternative.test(cells[4]) ? null : fromRecord(cells);
 
-// locusAfterName matches "NA12878 22 43810 C A", which is also VCF with a numeric ID at position 22.
-const locusAfterName =
-  /^(?!\s*"?(?:chr|rs\d))\s*"?[A-Z][^\s,;]{2,}[\s,;"]+(?:chr)?(?:\d\d?|[XY]|MT?)[\s,;"]+\d+[\s,;"]+[ACGTN]+[\s,;"]+[ACGTN]/i;
+  const sent = variantOf(line);
+  return {sent, isWithheld: !resemblesVariant(sent) || (!isChosen && hasOtherCells(sent))};
+}
 
-// checkColumnOrder refuses a table whose first column is not the chromosome. It may hold the names of samples.
-function checkColumnOrder(line, number) {
-  const chromosomeIsLater = laterChromosomeTitle.test(line) || locusAfterName.test(line);
-  if (chromosomeIsLater) {
-    throw new Error(`Line ${number} has a column before the chromosome. Add titles, among them chr, pos, ref and alt.`);
+/** fromRow is like fromLine for the row of a table. */
+export function fromRow(row, choice) {
+  if (choice.isOfOtherFormat(row)) return fromLine(row.text);
+
+  try {
+    const {isUnordered, at} = choice;
+    const text = choice.rewrite(row);
+    const [, place, alleles] = /^(\S+\t\d+)\t([ACGTN]+\t[ACGTN,]+)$/.exec(text) ?? [];
+    const variant = isUnordered || place ? {sent: text, isUnordered} : fromLine(text, {}, true);
+
+    const id = valueOf(row, at.id).replaceAll(' ', '_');
+    if (!id || !variant) return variant;
+    return {...variant, id, ...(place && !isUnordered && {site: [place, id, alleles].join('\t')})};
+  } catch (error) {
+    if (!(error instanceof RowFault)) throw error;
+    return {sent: row.text.replaceAll('\n', ' '), isWithheld: true, fault: `The row cannot be read: ${error.message}`};
   }
 }
+
+/** isTableRow reports whether a line has several cells, and is in none of the formats of a list. */
+export function isTableRow(line) {
+  if (recordCells(line, {}, fixedColumns.length)) return false;
+
+  const {sent, isWithheld} = fromLine(line);
+  const label = /\t[-+]?1?$/.test(sent) ? 1 : 0; // VEP's format may have one after the strand
+  const isPair = cellsOf(sent).length === 2; // of a gene or a patient, and a change
+  return isPair || wordsOf(line).length > (isWithheld ? 1 : wordsOf(sent).length + label);
+}
+
+/** rolesByValues proposes the columns of a row that a list's formats would read. */
+export function rolesByValues(cells) {
+  const text = cells.join('\t');
+  if (locusAfterName.test(text)) return [];
+  if (isWholeVariant(cells[0])) return ['variant'];
+  if (recordCells(text, {}, fixedColumns.length)) return ['chr', 'pos', 'id', 'ref', 'alt', '', '', 'info'];
+
+  if (position.test(cells[1])) {
+    const [, , third = '', fourth = '', fifth] = cells;
+    if (hasEnd(cells)) return ['chr', 'pos', 'end', 'ref', 'alt'];
+    if (bases.test(third) && alternatives.test(fourth)) return ['chr', 'pos', 'ref', 'alt'];
+    if (allelesOrType.test(third)) return ['chr', 'pos', 'alleles'];
+    if (allelesOrType.test(fourth)) return ['chr', 'pos', 'end', 'alleles', strand.test(fifth) ? 'strand' : ''];
+  }
+
+  if (cells.some(isStandalone)) return cells.map((cell) => (isStandalone(cell) ? 'variant' : ''));
+  return cells.length === 2 && resemblesVariant(text) ? ['gene', 'variant'] : [];
+}
+
+// locusAfterName matches "NA12878 22 43810 C A", which is also VCF with a numeric ID at position 22.
+export const locusAfterName =
+  /^(?!\s*"?(?:chr|rs\d))\s*"?[A-Z](?:\d|[^\s,;]{2,})[\s,;"]+(?:chr)?(?:\d\d?|[XY]|MT?)[\s,;"]+\d+[\s,;"]+[ACGTN]+[\s,;"]+[ACGTN]/i;
 
 /** commentOf returns a line without a spreadsheet's quotes and empty cells if it is a comment, and otherwise ''. */
 export function commentOf(line) {
@@ -187,70 +249,54 @@ function isHeading(line) {
   const hasOnlyWords = /\p{Ll}/u.test(line) && !/[\d>]/.test(line);
 
   // A heading such as variant_name looks like the name of a known variant.
-  if (!fromList(line).isWithheld) return /^\W*uploaded_variation|_(?:id|name)\W*$/i.test(cells[0]) && hasOnlyWords;
+  if (resemblesVariant(variantOf(line)))
+    return /^\W*uploaded_variation|_(?:id|name)\W*$/i.test(cells[0]) && hasOnlyWords;
   return hasOnlyWords || headingLines(cells) > 0;
 }
 
-class Input {
+export class Input {
   header = {comments: [], columns: null, lines: 0};
   variants = []; // each has its line's number, the text that is sent, and for a record its columns CHROM to ALT
   headings = []; // lines above the variants that are skipped, other than the usual titles of columns
   referenceRecords = 0; // records without an alternative allele
-  isTable = false; // titles name the columns, so no line is a record of VCF
 
-  constructor(bytes, encoding) {
-    this.bytes = bytes;
-    this.encoding = encoding;
+  constructor(file, choice) {
+    Object.assign(this, file, {choice});
   }
 
-  async read(signal) {
-    const reader = new TableReader(this);
+  async readList(titleLine, signal) {
     let number = 0;
     for await (const lines of lineGroups(this, signal)) {
-      for (const line of lines) reader.push(line, ++number);
+      for (const line of lines) this.readLine(line, ++number, line === titleLine);
     }
-    reader.end();
     return this;
   }
 
-  readTitles(line, number) {
-    if (this.variants.length + this.referenceRecords > 0) return;
+  async readTable({comments, headings, titles}, signal) {
+    this.width = titles.length; // of the widest row
+    this.header.comments = comments;
+    this.headings = headings;
 
-    this.header.lines = number;
-    this.header.columns = columnsOf(line);
+    for await (const rows of rowGroups(this, signal)) {
+      for (const row of rows) {
+        this.width = Math.max(this.width, row.width);
+        this.add(fromRow(row, this.choice), row.line);
+      }
+    }
+    return this;
   }
 
-  addRow(text, number, id) {
-    this.isTable = true;
-    this.header.columns = null;
-    this.addVariant(text, number);
-
-    const variant = this.variants.at(-1);
-    const [, place, rest] = /^(\S+\t\d+)\t(.*)/.exec(text) ?? [];
-    if (!id || !place || variant?.line !== number) return;
-
-    variant.id = id.replaceAll(' ', '_');
-    if (/^[ACGTN]+\t[ACGTN,]+$/.test(rest)) variant.site = [place, variant.id, rest].join('\t');
-  }
-
-  addFault(text, number, fault) {
-    this.add({line: number, sent: text.replaceAll('\n', ' '), isWithheld: true, fault});
-  }
-
-  readLine(line, number) {
+  readLine(line, number, hasTitles) {
     if (isBlank(line)) return;
 
     const comment = commentOf(line);
     const columns = columnsOf(line);
     const inHeader = this.variants.length + this.referenceRecords === 0;
 
-    if (!comment && !columns && !isTitle(line)) {
-      const mayBeTable = !this.header.columns && this.variants.length < mostTitleRows;
-      if (mayBeTable) checkColumnOrder(line, number);
-
+    if (!comment && !columns && !hasTitles && !isTitle(line)) {
       const mayBeHeading = inHeader && !this.header.columns && this.headings.length < mostTitleRows;
       if (!mayBeHeading || !isHeading(line)) {
-        this.addVariant(line, number);
+        this.add(fromLine(line, this.header), number);
         return;
       }
       this.headings.push(unquote(line.split(/[\t,;]/, 1)[0].trim()) || line.trim());
@@ -263,37 +309,21 @@ class Input {
     else if (comment) this.header.comments.push(comment);
   }
 
-  addVariant(line, number) {
-    const cells = recordCells(line, this.header, fixedColumns.length);
-    if (cells && noAlternative.test(cells[4])) {
-      this.referenceRecords++;
-      return;
-    }
-
-    this.add({line: number, ...(cells ? fromRecord(cells) : fromList(line))});
-  }
-
-  add(variant) {
-    if (this.variants.length === mostVariants) {
+  add(variant, line) {
+    if (variant && this.variants.length === mostVariants) {
       throw new TooLarge(`This input has more than ${mostVariants.toLocaleString('en')} variants.`);
     }
-    this.variants.push(variant);
+
+    if (variant) this.variants.push({line, ...variant});
+    else this.referenceRecords++;
   }
 }
 
-/** readInput reads a File, or a Blob of pasted text. Its errors are sentences for the user. */
-export async function readInput(blob, signal) {
-  if (blob.size > mostBytes) throw new TooLarge(`This file is larger than ${mostBytes / 1e6} MB.`);
-
-  const buffer = await blob.arrayBuffer().catch(() => {
-    throw new Error('The browser cannot read this file. It may be a folder, or have changed. Choose it again.');
-  });
-  const bytes = new Uint8Array(buffer);
-
-  const input = await new Input(bytes, 'utf-8').read(signal).catch((error) => {
-    if (!(error instanceof NotUnicode)) throw error;
-    return new Input(bytes, 'windows-1252').read(signal);
-  });
+/** readInput reads a Blob, given its preview and a table's choice. Its errors are sentences for the user. */
+export async function readInput(blob, preview, choice, signal) {
+  const input = await readFile(blob, (file) =>
+    choice ? new Input(file, choice).readTable(preview, signal) : new Input(file).readList(preview.titleLine, signal),
+  );
 
   if (input.variants.length === 0) {
     throw new Error('This input has no variants. It is empty, or has only a header or records without an ALT allele.');
@@ -302,6 +332,7 @@ export async function readInput(blob, signal) {
   if (input.variants.every(({isWithheld}) => isWithheld)) {
     const [{line, fault}] = input.variants;
     if (fault) throw new Error(`Line ${line}: ${fault}.`);
+    if (choice) throw new Error('The chosen columns hold no variant.');
 
     throw new Error(
       `This input is neither VCF nor a list of variants: line ${line} is no variant. ` +

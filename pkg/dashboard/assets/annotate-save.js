@@ -2,8 +2,9 @@
 // it has the columns that were never sent.
 import {lineGroups, pacer} from './annotate-file.js';
 import {commentOf, fixedColumns, recordCells} from './annotate-input.js';
+import {rowGroups} from './annotate-rows.js';
 import {count} from './base.js';
-import {escapeCell, unescapeCell} from './spreadsheet.js';
+import {escapeCell, escapeOwnCell, padded, unescapeCell} from './spreadsheet.js';
 
 const entriesPerPart = 500;
 const infoColumn = fixedColumns.length - 1;
@@ -24,31 +25,34 @@ export const stemOf = (fileName) => fileName.replace(/(?:\.(?:vcf|txt|tsv|csv))?
 /** inputOf returns the text that a result belongs to. */
 export const inputOf = ({variant}) => (variant.site ?? variant.sent).replaceAll('\t', ' ');
 
+const siteTitles = ['LINE', 'INPUT', 'CHROM', 'POS', 'ID', 'REF', 'ALT'];
+const titlesOf = ({fields}) => [...siteTitles, ...fields, 'WARNING_CODES', 'WARNINGS', 'ERROR'];
+
+// lineWriter returns a function that writes one row of some results.
+function lineWriter({resultOf, rows}) {
+  let result, before, after;
+
+  return (row) => {
+    if (resultOf[row] !== result) {
+      result = resultOf[row];
+      before = [String(result.variant.line), inputOf(result), ...result.site.split('\t')].map(escapeCell).join('\t');
+      after = [result.codes, result.warnings, result.error].map(escapeCell).join('\t');
+    }
+    return `${before}\t${rows[row]}\t${after}`;
+  };
+}
+
 /** tableFile returns the shown rows of some entries as TSV. If results are missing, its last line says so. */
 export async function tableFile(selection, entries) {
   const {results} = selection;
-  const titles = ['LINE', 'INPUT', 'CHROM', 'POS', 'ID', 'REF', 'ALT', ...results.fields];
-  const parts = [part([[...titles, 'WARNING_CODES', 'WARNINGS', 'ERROR'].join('\t')])];
+  const parts = [part([titlesOf(results).join('\t')])];
   const pace = pacer();
-  const around = new Map();
-
-  function line(row) {
-    const result = results.resultOf[row];
-    if (!around.has(result)) {
-      const before = [String(result.variant.line), inputOf(result), ...result.site.split('\t')];
-      const after = [result.codes, result.warnings, result.error];
-      around.set(result, [before.map(escapeCell).join('\t'), after.map(escapeCell).join('\t')]);
-    }
-
-    const [before, after] = around.get(result);
-    return `${before}\t${results.rows[row]}\t${after}`;
-  }
 
   // More results may arrive while the rows are written.
   const {done, isComplete, input} = results;
   for (let at = 0; at < entries.length; at += entriesPerPart) {
     const rows = entries.slice(at, at + entriesPerPart).flatMap((entry) => selection.rowsOf(entry).shown);
-    parts.push(part(rows.map(line)));
+    parts.push(part(rows.map(lineWriter(results))));
     await pace();
   }
 
@@ -56,6 +60,21 @@ export async function tableFile(selection, entries) {
     const total = count(input.variants.length, 'variant');
     parts.push(`ERROR\t\tThis file is incomplete: it covers ${done.toLocaleString('en')} of ${total}\n`);
   }
+  return new Blob(parts, {type: 'text/tab-separated-values'});
+}
+
+/** appendedFile returns each row of the user's table with its most severe result. The results must be complete. */
+export async function appendedFile(results) {
+  const {input, entries, resultOf} = results;
+  const ours = titlesOf(results).map((title) => `vep_${title}`);
+  const join = (own, added) => [...padded(own, input.width).map(escapeOwnCell), ...added].join('\t');
+
+  const write = lineWriter(results);
+  const worstRows = new Map(entries.map(({worstRow}) => [resultOf[worstRow].variant.line, worstRow]));
+  const resultCells = ({line}) => (worstRows.has(line) ? [write(worstRows.get(line))] : padded([line], ours.length));
+
+  const parts = [part([join(input.choice.table.titles, ours)])];
+  for await (const group of rowGroups(input)) parts.push(part(group.map((row) => join(row.cells, resultCells(row)))));
   return new Blob(parts, {type: 'text/tab-separated-values'});
 }
 
@@ -156,7 +175,7 @@ async function countSamples(input) {
   if (input.header.columns) return samplesIn(input.header.columns);
 
   const first = input.variants.find(({site}) => site);
-  if (!first || input.isTable) return 0;
+  if (!first || input.choice) return 0;
 
   let before = first.line - 1;
   for await (const lines of lineGroups(input)) {
@@ -174,13 +193,13 @@ export async function vcfFile(results) {
   function records(line, number) {
     if (number <= input.header.lines) return [];
 
-    const comment = commentOf(line);
+    const comment = !input.choice && commentOf(line);
     if (comment) return input.header.columns ? [comment] : [];
 
     const own = [];
     while (list[next]?.variant.line === number) own.push(list[next++]);
 
-    const cells = !input.isTable && recordCells(line, input.header);
+    const cells = !input.choice && recordCells(line, input.header);
     if (cells) return [annotatedRecord(cells, own.length > 0 ? annotation(results, own[0]) : [])];
     return own.map((result) => annotatedRecord(generatedCells(result, samples), annotation(results, result)));
   }

@@ -5,7 +5,7 @@
 // list of results for each variant: {site, rows, codes, warnings, error}. site holds CHROM to ALT, and a row the
 // escaped cells of a consequence. Both are joined by tabs. The service of this server adds source, the lines of a VCF
 // header that name its version, data and options. callFor(text) returns the endpoint and body that annotate one variant
-// as JSON.
+// as JSON. ordersAlleles tells that the service reads the roles a1 and a2.
 import {basesOf, majorityLines, withoutColons} from './annotate-colons.js';
 import {assemblyLines, mostVariants} from './annotate-input.js';
 import {fields, resultOf} from './annotate-json.js';
@@ -96,18 +96,21 @@ export function streamCall(species, accept, lines = [], missing = []) {
 }
 
 // streams returns the service of this server, given its response to a file without variants.
-function streams(species, {text: emptyVCF, missing}) {
+function streams(species, {text: emptyVCF, missing}, {params}) {
   const source = emptyVCF.split('\n').filter((line) => line.startsWith('##VEP'));
 
   async function annotate(variants, header, signal) {
     const comments = [fileFormat, ...assemblyLines(header, variants), ...majorityLines(header, variants)];
+    if (variants[0]?.isUnordered) comments.push('chr\tpos\ta1\ta2');
+
     const call = streamCall(species, tsv, [...comments, ...variants.map(({sent}) => sent)], missing);
     const {text, ...data} = await exchange(call, signal);
     return {...data, source, ...readTable(text, comments.length + 1, variants.length)};
   }
 
   const callFor = (text) => ({endpoint: 'vep_region_post', body: {variants: [text]}});
-  return {batchSize: 2000, mostVariants, upstream: '', annotate, callFor};
+  const ordersAlleles = params.some(({name}) => name === 'input_columns');
+  return {batchSize: 2000, mostVariants, upstream: '', ordersAlleles, annotate, callFor};
 }
 
 // The Perl server reads each kind of notation only at its own endpoint. The first pattern that fits decides.
@@ -241,7 +244,8 @@ export async function findService(species, signal, variants = []) {
 
       // A stream stays on this server, which may not know the IDs.
       const maySend = upstream && !forbidden && variants.length <= mostSent;
-      if (!(empty.missing.includes('variation') && maySend && variants.some(isID))) return streams(species, empty);
+      const forwardsIDs = empty.missing.includes('variation') && maySend && variants.some(isID);
+      if (!forwardsIDs) return streams(species, empty, endpoint);
     } catch (error) {
       const needsUpstream = error.status === 503 && upstream && !forbidden;
       if (!needsUpstream) throw error;

@@ -1,7 +1,7 @@
-// Reads a table of variants by its titles, as the files table_*.go of pkg/ensembl/vep/internal/input do.
-import {clean, cutRow} from './tables-rows.js';
-
-const separators = '\t;,| ';
+// Proposes the roles of a table's columns by their titles, as the files table_*.go of pkg/ensembl/vep/internal/input do.
+import {allele, Choice, cutTyped, isBases, isNumber, rankOf, ranks} from './annotate-choice.js';
+import {separators, valueOf, wholeNumber, wholeVariant} from './annotate-choice.js';
+import {cutRow} from './tables-rows.js';
 
 const titlesOfRoles = Object.entries({
   chr: 'chr chrom chromosome xchr xchrom chrname chromosomename contig seqname seqnames seqregionname',
@@ -12,7 +12,7 @@ const titlesOfRoles = Object.entries({
     tumorseqallele2`,
   alleles: 'allele alleles allelestring refalt',
   locus: 'locus location chrpos',
-  firstAlt: 'tumorseqallele1',
+  alt2: 'tumorseqallele1',
   unordered: 'a0 a1 a2 allele0 allele1 allele2 ea nea effectallele otherallele majorallele minorallele',
   strand: 'strand',
   info: 'info',
@@ -25,51 +25,21 @@ const roleOfTitle = new Map(titlesOfRoles.flatMap(([role, all]) => all.split(/\s
 const parts = ['chr', 'pos', 'ref', 'alt'];
 const titleNoise = /\[\d+\]|(?:hg|grch)\d\d|\.+\d+$|[._][xy]$|[^\p{L}\d!?]/gu;
 const defaultTitles = /^(?:(?:""[\t;,])?(?:"?x"?$|"V1")|V1$|V1\WV2|[\t;,]0(?:$|\W1\W2))/;
-const wholeVariant =
-  /^(?:rs|CA|COS[MV]|[en]sv)\d+$|:[cgmnpr]\.|[-_: ]\d+[-_: ]?[ACGTN]*[-_:>/][ACGTN]+$|:\d+:[\w-]+:\S*$/i;
 const standardTitles = /^(?:chr start end|chrom pos id) ref alt /i;
 const geneTitle = /(?:^|[^a-z])gene(?:s|name|id)?(?:$|[^a-z])|symbol/i;
 const transcriptTitle = /(?:transcript|refseq|^feature)(?:.?(?:stable|id|name|accession|version|mrna))*$/i;
 const transcriptCell = /^(?:ENS[A-Z]*T|[NX][MR]_)\d+(?:\.\d+)?$/;
-const missing = /^(?:NA|#?N\/A|n\/a|<NA>|NaN|nan|None|NULL|null)$/;
 
-// ranks orders the names of a variant by how exactly they state it. A bare change lacks its transcript or gene.
-const ranks = {none: 0, id: 1, bareProtein: 2, protein: 3, bareCoding: 4, transcript: 5, genome: 6};
-const rankPatterns = [
-  [ranks.id, /^(?:[Rr][Ss]|CA|COS[MV]|[en]sv)\d+$/],
-  [ranks.transcript, /:[cnr]\./],
-  [ranks.bareCoding, /(?:^| )[cmnr]\./],
-  [ranks.protein, /:p\./],
-  [ranks.bareProtein, /(?:^| )(?:p\.|[A-Z](?:[a-z]{2})?\d+[A-Za-z*=]+$)/],
-  [ranks.genome, wholeVariant],
-];
-const rankOf = (cell) => rankPatterns.find(([, pattern]) => pattern.test(cell))?.[0] ?? ranks.none;
-
-const isNumber = (cell) => /^\d+$/.test(cell);
-const isBases = (cell) => /^[ACGTN-]+$/i.test(cell) && !missing.test(cell);
-
-// R reads a column that has only T as logical values.
-const allele = (cell) => (cell === 'TRUE' ? 'T' : cell);
-
-// wholeNumber returns the digits of a position, or else the cell. R's 1e+05 is exact, and a spreadsheet's is rounded.
-function wholeNumber(cell) {
-  if (/^\d{1,3}\.000$/.test(cell)) return cell;
-  if (/^[1-9]\d{0,2}(?:[,.' ]\d{3})+$/.test(cell)) return cell.replace(/\D/g, '');
-
-  const [, decimals = '', letter, exponent] = /^[1-9](?:[.,](\d+))?(e)\+?0?(\d)$/i.exec(cell) ?? [];
-  const isExact = decimals.length >= Number(exponent) || (letter === 'e' && cell.length <= Number(exponent));
-  return isExact ? String(Number(cell.replace(',', '.'))) : cell.replace(/^(\d+)[.,]0+$/, '$1');
-}
-
-/** RowFault is the reason why one row has no variant. */
-export class RowFault extends Error {}
+/** roleOf returns the role that a title names, if any. */
+export const roleOf = (title) => title.length <= 50 && roleOfTitle.get(title.toLowerCase().replace(titleNoise, ''));
 
 /** findTable returns the table whose titles a line has, or null. */
 export function findTable(text, line) {
   let best = null;
   for (const separator of separators) {
     const table = new Table(text, separator, line);
-    if (!table.hasTitles() && !defaultTitles.test(text)) continue;
+    const splitsTitle = separator === ' ' && best && text.split(' ', 1)[0].includes(best.separator);
+    if (splitsTitle || (!table.hasTitles() && !defaultTitles.test(text))) continue;
 
     const gain = best ? table.roles.size - best.roles.size : 1;
     if (gain > 0 || (gain === 0 && best.titles.cells.length === 1)) best = table;
@@ -78,7 +48,7 @@ export function findTable(text, line) {
 }
 
 /** needsRowBelow reports whether only the next line can tell if a line has titles, and what separates them. */
-export const needsRowBelow = (text) => !new Table(text, ' ').hasValues() && !(findTable(text)?.titles.cells.length > 1);
+export const needsRowBelow = (text) => !new Table(text, ' ').hasValues() && !findTable(text)?.isDivided;
 
 /** tableAbove returns null unless the row below proves that some words are titles, as R writes them without quotes. */
 export function tableAbove(text, line, below) {
@@ -98,11 +68,11 @@ export function tableAbove(text, line, below) {
 
 class Table {
   roles = new Map(); // the columns of each
-  at = {}; // the chosen column of each role; `whole` holds whole variants
+  at = {}; // the proposed column of each role; `whole` holds whole variants
   shift = 0; // 1 if each row begins with a name that has no title
   isAligned = false; // a row has proved shift
 
-  // A row's whole variant is picked from these columns.
+  // Whole variants are proposed from these columns.
   genes = [];
   transcripts = [];
   variants = [];
@@ -110,15 +80,16 @@ class Table {
 
   constructor(text, separator, line) {
     this.separator = separator;
-    this.titles = cutRow(text, separator, line);
+    this.titles = cutRow(text, separator, line, Infinity);
 
     this.titles.cells.forEach((title, column) => {
-      const role = title.length <= 50 && roleOfTitle.get(title.toLowerCase().replace(titleNoise, ''));
+      const role = roleOf(title);
       if (!role) return;
       this.roles.set(role, [...(this.roles.get(role) ?? []), column]);
       this.at[role] ??= column;
     });
     this.siteRoles = [...parts, 'unordered'].filter((role) => this.roles.has(role)).length;
+    this.isDivided = this.titles.cells.length > (separator === ' ' ? 2 : 1); // Variant ID may be one title
   }
 
   // hasTitles tells titles from a sentence, and from a row with a value such as SNP.
@@ -142,7 +113,6 @@ class Table {
 
     // A sentence may have the row's width by chance.
     const trial = new Table(titles.text, separator);
-    trial.refuse = () => {};
     return !trial.begin(row) || !trial.fits(row, 0) || titles.cell(0).endsWith(':');
   }
 
@@ -154,41 +124,23 @@ class Table {
     return agrees && titles.cell(0) !== '' && !('unordered' in at) && (ref === 3 || titles.width <= 4);
   }
 
-  refuse(reason) {
-    throw new Error(`The titles in line ${this.titles.line} leave a doubt: ${reason}.`);
-  }
-
-  checkSingle(...roles) {
-    for (const role of roles) {
-      const [first, second] = (this.roles.get(role) ?? []).map((column) => this.titles.cell(column));
-      if (second) this.refuse(`both '${first}' and '${second}' may be the column ${role}. Rename or remove one`);
-    }
-  }
-
-  /** begin chooses the columns by the first row. It returns false if the rows are to be read as they are. */
+  /** begin finds the columns by the first row. It returns false if only the values can tell them. */
   begin(first) {
     const {at} = this;
     const locus = Math.max(at.pos ?? -1, at.locus ?? -1);
     const hasLocus = !('chr' in at) && locus >= 0 && (first.cell(locus) + first.cell(locus + 1)).includes(':');
     const hasPlace = hasLocus || ('chr' in at && 'pos' in at);
     const hasPair = 'alleles' in at && !('ref' in at) && !('alt' in at) && at.variant !== 0;
+    if (hasLocus) at.pos = locus;
     if (!hasPlace || !(hasPair || ('ref' in at && 'alt' in at))) return this.chooseWhole(first);
 
-    const isStandard = standardTitles.test(this.titles.cells.join(' '));
-    if (!isStandard) this.checkSingle(...parts, 'end', ...(hasPair ? ['alleles', 'strand'] : []));
-    const isFixed = this.hasFixedOrder();
-    const isForward = isFixed || /^Tumor_Seq_Allele2$/i.test(this.titles.cell(at.alt));
+    const isForward = this.hasFixedOrder() || /^Tumor_Seq_Allele2$/i.test(this.titles.cell(at.alt));
 
-    if (hasLocus) at.pos = locus;
     if (at.variant === 2 && at.ref === 3) at.id ??= 2;
     if (at.id === at.chr + 2 && at.alt === at.chr + 4) at.info ??= at.chr + 7;
     if (!hasPair) delete at.alleles;
     if (!hasPair && isForward) delete at.strand;
 
-    const own = [...parts, 'end', 'alleles'].flatMap((role) => at[role] ?? []);
-    this.last = Math.max(...own);
-    this.isLeading = this.last < own.length || isFixed;
-    this.align(first);
     return true;
   }
 
@@ -198,26 +150,29 @@ class Table {
     if (!geneTitle.test(titles.cell(at.whole))) this.variants = [at.whole]; // CA2 is a gene, too
     if (this.variants.length > 0) this.align(first);
 
-    if (this.isAligned && [ranks.id, ranks.genome].includes(rankOf(this.cell(first, at.whole)))) return true;
-    if (this.isAligned || at.whole === at.variant) return this.sortColumns(first);
+    if (this.isAligned && [ranks.id, ranks.genome].includes(rankOf(valueOf(first, at.whole + this.shift)))) return true;
+    if (this.isAligned || at.whole === at.variant) return this.sortColumns();
 
     const hasRowNames = at.whole > 0 || (first.quoted && this.mayHaveName(first));
     const hasParts = this.siteRoles > 1 || (roles.size === 0 && titles.width > 3);
     if (hasParts && this.hasFixedOrder() && !this.mayHaveName(first)) return false;
 
     if (hasParts && (roles.size > 0 || hasRowNames)) {
-      const lacking = parts.filter((role) => !roles.has(role)).join(' or ');
-      this.refuse(`no column is named ${lacking}. Name the columns chr, pos (counted from 1), ref and alt`);
+      const pair = roles.get('unordered');
+      if (pair?.length === 2 && !('ref' in at) && !('alt' in at)) [at.a1, at.a2] = pair;
+      if ('a1' in at || 'ref' in at || 'alt' in at) delete at.alleles;
+      delete at.whole;
+      return true;
     }
 
-    at.whole = at.variant ?? at.id ?? at.whole;
-    return this.sortColumns(first);
+    return this.sortColumns();
   }
 
-  sortColumns(first) {
+  sortColumns() {
     const {at, titles} = this;
     const titled = new Set(this.roles.get('variant'));
     this.variants = [];
+    this.isSorted = true;
 
     titles.cells.forEach((title, column) => {
       const followsReference = [geneTitle, transcriptTitle].some((pattern) => pattern.test(titles.cell(column - 1)));
@@ -228,53 +183,57 @@ class Table {
       else if (followsReference || titled.size === 0) this.spares.push(column);
     });
 
-    this.align(first);
-    const {doubt} = this.pick(first);
-    if (doubt) this.refuse(doubt);
     return true;
   }
 
-  // pick returns the most exact name in a row, and whether that is a variant. Two equally exact names are a doubt.
-  pick(row, shift = this.shift) {
-    const value = (column) => this.cell(row, column, shift);
-    let [chosen, best, doubt] = [this.at.whole, ranks.none, ''];
+  /** propose returns the role of each column, given the first rows. A role that is in doubt gets no column. */
+  propose(rows) {
+    for (const row of rows) this.align(row);
 
-    for (const column of this.variants) {
-      const rank = rankOf(value(column));
-      if (rank > best) [chosen, best, doubt] = [column, rank, ''];
-      if (!rank || rank < best || value(column) === value(chosen)) continue;
+    const isNamed = (row) => this.mayHaveName(row) && row.cells.length === this.titles.cells.length + 1;
+    if (!this.isAligned && rows.every(isNamed) && rows.some((row) => row.cells.at(-1))) this.shift = 1;
 
-      const [one, other] = [chosen, column].map((c) => this.titles.cell(c));
-      doubt = `both '${one}' and '${other}' may be the column variant. Rename or remove one`;
+    if ('whole' in this.at) return this.search(rows);
+
+    const roles = [];
+    const isStandard = standardTitles.test(this.titles.cells.join(' '));
+    for (const role of ['id', 'info', 'strand', 'alt2', 'end', 'alleles', 'a1', 'a2', ...parts]) {
+      const isInDoubt = !isStandard && this.roles.get(role)?.length > 1 && [...parts, 'end', 'alleles'].includes(role);
+      if (role in this.at && !isInDoubt) roles[this.at[role] + this.shift] = role;
     }
-    for (const column of this.spares) {
-      const rank = rankOf(value(column));
-      if (rank > best && (!best || rank === ranks.bareCoding)) [chosen, best, doubt] = [column, rank, ''];
-    }
-
-    let name = value(chosen);
-    if (!name || best === ranks.id || best === ranks.genome) return {name, fits: best > ranks.none, doubt};
-    if (best >= ranks.bareCoding && value(chosen + 1).startsWith('p.')) name += ` ${value(chosen + 1)}`;
-
-    const first = (columns) => columns.map(value).find((cell) => /[^.-]/.test(cell));
-    const gene = first(this.genes);
-    if (gene && [':', ' '].some((gap) => name.startsWith(gene + gap))) name = name.slice(gene.length + 1);
-
-    const accession = row.cells.slice(shift).find((cell) => transcriptCell.test(cell));
-    const reference = first(this.transcripts) ?? accession ?? gene;
-    const isWhole = wholeVariant.test(name);
-    if (isWhole || !reference) return {name, fits: isWhole, doubt};
-    return {name: `${reference} ${name}`, fits: best > ranks.none, doubt};
+    return roles;
   }
 
-  /** cut splits a row. One that was typed may have another separator than the titles. */
-  cut(text) {
-    let row = cutRow(text, this.separator);
-    for (const other of separators) {
-      if (row.cells.length === 1 && !row.open) row = cutRow(text, other);
+  // search adds the columns whose values are names or accessions, unless they displace a name with a better title.
+  search(rows) {
+    const {shift, variants, spares} = this;
+    const [roles, needed, displacing] = [[], new Set(), new Set()];
+    const assign = (role, columns) => columns.forEach((column) => (roles[column + shift] = role));
+    assign('gene', this.genes);
+    assign('transcript', this.transcripts);
+
+    for (const row of this.isSorted ? rows : []) {
+      const value = (column) => valueOf(row, column + shift);
+      let [chosen, best] = [-1, ranks.none];
+
+      for (const column of [...variants, ...spares]) {
+        const rank = rankOf(value(column));
+        const isCredible = !best || rank === ranks.bareCoding || variants.includes(column);
+        if (rank > best && isCredible) [chosen, best] = [column, rank];
+        else if (rank && rank >= best && value(column) !== value(chosen)) displacing.add(column);
+      }
+
+      if (best) needed.add(chosen);
+      if (best >= ranks.bareCoding && value(chosen + 1).startsWith('p.')) needed.add(chosen + 1);
+      const accession = row.cells.findIndex((cell) => transcriptCell.test(cell));
+      if (accession >= shift) roles[accession] = 'transcript';
     }
-    return row;
+
+    assign('variant', [...variants, ...[...needed].filter((column) => !displacing.has(column))]);
+    return new Choice(this, roles).pick(rows[0]).rival ? [] : roles;
   }
+
+  cut = (text, line) => cutTyped(text, this.separator, line);
 
   mayHaveName(row) {
     return this.titles.cell(0) !== '' && row.cells.length > this.titles.width;
@@ -282,11 +241,12 @@ class Table {
 
   /** fits reports whether a row has a variant in the table's columns. */
   fits(row, shift = this.shift) {
-    const {whole, pos, end, id, ref, alleles} = this.at;
-    if (whole !== undefined) return this.pick(row, shift).fits;
+    const {whole, pos, end, id, ref, alleles, a1} = this.at;
+    const isName = (cell) => wholeVariant.test(cell) || (this.isSorted && rankOf(cell) > ranks.none);
+    if (whole !== undefined) return [...this.variants, ...this.spares].some((c) => isName(valueOf(row, c + shift)));
 
     const position = row.cell(pos + shift).replace(/^.*:|-.*/g, '');
-    const bases = allele(row.cell((ref ?? alleles) + shift).split('/')[0]);
+    const bases = allele(row.cell((ref ?? alleles ?? a1) + shift).split('/')[0]);
     const others = shift > 0 && id === pos + 1 ? [end, id] : [end];
     return isNumber(wholeNumber(position)) && isBases(bases) && !others.some((c) => isBases(row.cell(c + shift)));
   }
@@ -294,85 +254,9 @@ class Table {
   align(row) {
     if (this.isAligned) return;
 
-    const isLonger = row.width > this.titles.width;
+    const isNumbered = isNumber(row.cell(0)) && row.cells.length > this.titles.cells.length; // it may end in ''
+    const isLonger = isNumbered || row.width > this.titles.width;
     if ((isLonger || !this.fits(row, 0)) && this.mayHaveName(row) && this.fits(row, 1)) this.shift = 1;
     this.isAligned = this.fits(row);
-  }
-
-  /** cell returns a value, or '' if that or the column is missing. */
-  cell(row, column, shift = this.shift) {
-    if (column === undefined) return '';
-
-    const value = clean(row.cell(column + shift));
-    return missing.test(value) ? '' : value.replace(/\s+/g, ' ');
-  }
-
-  /** rewrite returns the variant of a row in a format that needs no titles, or throws a RowFault. */
-  rewrite(row) {
-    this.align(row);
-    if ('whole' in this.at) return this.wholeVariant(row);
-    if (this.isOfOtherFormat(row)) return row.text;
-
-    const [width, titled] = [row.width - this.shift, this.titles.cells.length];
-    const isUneven = (this.separator !== '\t' && width > titled) || (this.separator === ' ' && width < titled);
-    if (isUneven && (!this.isLeading || /^[ACGTN]+$/i.test(this.cell(row, this.last + 1)))) {
-      throw new RowFault(`it has ${width} cells below ${titled} titles. Save the table with tabs`);
-    }
-    return this.fields(row).join('\t');
-  }
-
-  wholeVariant(row) {
-    const {whole} = this.at;
-    const {name, fits, doubt} = this.pick(row);
-    const isEven = row.width <= this.titles.cells.length + this.shift;
-    const isRow = isEven && fits && row.text.includes(this.separator);
-
-    if (row.cells.length === 1 || (whole + this.shift === 0 && !isRow)) return row.text;
-    if (!name || (!isEven && !fits)) throw new RowFault('its column of variants is empty or shifted');
-    if (doubt) throw new RowFault(doubt);
-    return name;
-  }
-
-  // isOfOtherFormat reports whether a line is no row of the table, but may be an ID, a name or a record of VCF.
-  isOfOtherFormat(row) {
-    const {chr, pos, ref} = this.at;
-    if (chr !== 0 || pos !== 1 || this.shift > 0) return row.cells.length === 1;
-
-    const hasID = ref === 2 && row.width > this.titles.cells.length && /^(?:\.|rs\d+)$/.test(row.cell(2));
-    return row.width < 4 || hasID;
-  }
-
-  // fields returns the columns of VCF, of ANNOVAR or of VEP's default format.
-  fields(row) {
-    const value = (role) => this.cell(row, this.at[role]);
-    const [chr, place = ''] = 'chr' in this.at ? [value('chr'), value('pos')] : value('pos').split(/:(.*)/);
-    const last = value('end').replace(/^\.$/, '');
-    const [pos, end = ''] = (last ? [place, last] : place.split(/(?<=.)-(.*)/)).map(wholeNumber);
-
-    let [ref, alt] = 'alleles' in this.at ? value('alleles').split(/[/>](.*)/) : ['ref', 'alt'].map(value).map(allele);
-    if ('firstAlt' in this.at && (!alt || alt === ref)) alt = allele(value('firstAlt'));
-
-    if (/^$|^#| /.test(chr)) throw new RowFault('it names no chromosome');
-    if (!isNumber(pos)) throw new RowFault(`its position is '${pos}'. Write a whole number with all its digits`);
-    if (value('alleles') && end) return [chr, pos, end, value('alleles'), value('strand') || '+'];
-    if (!ref || !alt) throw new RowFault('an allele is missing. Write its bases, or - for none');
-    if (value('strand').startsWith('-')) {
-      throw new RowFault(
-        'its strand may be that of the alleles or of a gene. ' +
-          'Write the alleles of the forward strand, and rename or remove that column',
-      );
-    }
-
-    if (end && alt[0] !== '<') {
-      const fits = isNumber(end) && (ref === '-' || end - pos === ref.length - 1);
-      if (!fits) throw new RowFault(`its end ${end} does not fit its alleles. Write the last position of ref`);
-
-      const keepsID = value('id') && /^[ACGTN]+$/.test(ref + alt); // the page shows an ID beside VCF's alleles
-      return keepsID ? [chr, pos, ref, alt] : [chr, pos, end, ref, alt];
-    }
-
-    const info = [end && `END=${end}`, value('info')].filter((field) => field.includes('=')).join(';');
-    const isPlain = !info && /^[ACGTN,/-]+$/i.test(alt);
-    return isPlain ? [chr, pos, ref, alt] : [chr, pos, '.', ref, alt, '.', '.', info || '.'];
   }
 }

@@ -1,6 +1,6 @@
 // Shows the results of a file: its warnings, a tile for each impact, the filters, the table and the downloads.
 import {errorCode} from './annotate-results.js';
-import {stemOf, tableFile, vcfFile} from './annotate-save.js';
+import {appendedFile, stemOf, tableFile, vcfFile} from './annotate-save.js';
 import {Selection} from './annotate-selection.js';
 import {resultTable} from './annotate-table.js';
 import {button, count, el, save} from './base.js';
@@ -26,9 +26,11 @@ const problemTitles = {
 
 const typingPause = 200; // milliseconds
 
+export const genomeOf = ({display_name: name, assembly}) => [name, assembly].filter(Boolean).join(' ');
+
 /** describeSource names the data behind some results, and what it lacks. */
 export function describeSource({species, release, fields, filled, isComplete}, upstream) {
-  const genome = [species.display_name, species.assembly].filter(Boolean).join(' ');
+  const genome = genomeOf(species);
   const sentences = [release && release !== 'none' ? `${genome}, release ${release}.` : `${genome}.`];
 
   if (upstream) sentences.push(`Annotated by ${upstream}.`);
@@ -65,6 +67,7 @@ export class ResultsView {
       this.clearFilters();
     });
     this.onSave('save-tsv', () => this.saveTable());
+    this.onSave('save-own', async () => save(await appendedFile(results), `${this.stem}.annotated.tsv`));
     this.onSave('save-vcf', async () => save(await vcfFile(results), `${this.stem}.annotated.vcf`));
   }
 
@@ -99,7 +102,9 @@ export class ResultsView {
 
     this.part('clear-filters').hidden = !text && !problem && chosenTerms.size + chosenImpacts.size === 0;
     this.part('save-tsv').textContent = results.isComplete ? 'Save table as TSV' : 'Save incomplete TSV';
-    this.part('save-tsv').classList.toggle('main', results.isComplete);
+    this.part('save-tsv').classList.toggle('main', results.isComplete && !results.input.choice);
+    this.part('save-own').hidden = !results.input.choice;
+    this.part('save-own').disabled = !results.isComplete;
     this.part('save-vcf').disabled = !results.isComplete;
   }
 

@@ -1,11 +1,13 @@
 // The page that annotates a file or a pasted list. This module runs the job; annotate-view.js shows its results.
+import {describeChoice, idNote, showChooser} from './annotate-chooser.js';
 import {findMajority} from './annotate-colons.js';
 import {TooLarge} from './annotate-file.js';
 import {annotateBatch, readInput} from './annotate-input.js';
+import {previewOf} from './annotate-preview.js';
 import {Results} from './annotate-results.js';
 import {stemOf} from './annotate-save.js';
 import {findService, streamCall} from './annotate-service.js';
-import {describeSource, ResultsView} from './annotate-view.js';
+import {describeSource, genomeOf, ResultsView} from './annotate-view.js';
 import {url} from './api.js';
 import {$, count, el, shellWord} from './base.js';
 import {skippedNote} from './heading.js';
@@ -121,7 +123,7 @@ async function checkDestination() {
 
 // notesOn says how an input was read, if that is not evident.
 function notesOn({skipped, input}) {
-  const sentences = [];
+  const sentences = input.choice ? [idNote(input.variants)] : [];
   const without = skipped + input.referenceRecords;
 
   if (input.header.majority.sentence) sentences.push(input.header.majority.sentence);
@@ -132,8 +134,7 @@ function notesOn({skipped, input}) {
 
 // doubtAbout says why the results so far look like those of another genome. Otherwise it returns ''.
 function doubtAbout({species, problems, annotated}) {
-  const genome = [species.display_name, species.assembly].filter(Boolean).join(' ');
-
+  const genome = genomeOf(species);
   if (problems.has('other_assembly')) {
     return (
       `These variants are probably of another assembly than ${genome}, so their consequences would be wrong. ` +
@@ -149,8 +150,8 @@ class Job {
   controller = new AbortController();
   doubtsWaived = false;
 
-  constructor(blob) {
-    this.blob = blob;
+  constructor(blob, preview, choice) {
+    Object.assign(this, {blob, preview, choice});
     this.name = blob.name ?? 'the pasted list';
   }
 
@@ -158,13 +159,41 @@ class Job {
   async attempt(step) {
     this.controller = new AbortController();
     const {signal} = this.controller;
+    $('chooser')?.remove();
 
     try {
       await step(signal);
     } catch (error) {
       if (job === this) this.showFailure(signal.aborted ? null : error, () => this.attempt(step));
     }
-    if (job === this) this.showResults();
+    if (job !== this || $('chooser')) return;
+
+    this.showResults();
+    if (this.choice && this.results?.done > 0 && this.results.annotated === 0) this.offerColumns();
+  }
+
+  // offerColumns shows the chooser in place of the results, but below the errors if there is nothing else.
+  offerColumns() {
+    $('results').replaceChildren(this.results?.annotated === 0 ? $('warnings') : '');
+    this.view = null;
+    this.describe(
+      el('span', {id: 'genome'}, genomeOf(species)),
+      this.preview.wasSent ? '.' : '. Nothing has been sent yet.',
+    );
+
+    showForm(false);
+    showChooser(this.preview, (this.choice ?? this.preview).roles, (choice) => begin(this.blob, this.preview, choice));
+  }
+
+  chooseColumns() {
+    reset();
+    show('reading', '');
+    this.results = null;
+    this.offerColumns();
+  }
+
+  describe(...source) {
+    $('source').replaceChildren(el('strong', {}, this.blob.name ?? 'Your list'), ' on ', ...source);
   }
 
   showFailure(error, again) {
@@ -176,6 +205,7 @@ class Job {
     }
     if (error && !this.input) {
       show('failed', `${this.blob.name ?? 'Pasted list'}: ${error.message} Nothing was sent.`);
+      if (this.choice) this.offerColumns();
       return;
     }
 
@@ -186,12 +216,25 @@ class Job {
 
   async prepare(signal) {
     show('reading', `Reading ${this.name}…`, 'Cancel', () => this.controller.abort());
-    this.input ??= await readInput(this.blob, signal);
-
+    this.preview ??= await previewOf(this.blob, signal);
     await speciesChosen;
+    signal.throwIfAborted();
+
+    if (this.preview.roles && !this.choice) {
+      this.chooseColumns();
+      return;
+    }
+
+    this.input ??= await readInput(this.blob, this.preview, this.choice, signal);
     const chosen = species;
     this.service = await findService(chosen.name, signal, this.input.variants);
     showDestination(this.service);
+
+    if (this.choice?.isUnordered && !this.service.ordersAlleles) {
+      show('failed', 'This server cannot tell which allele is REF. Choose REF and ALT, or a column of IDs.');
+      this.offerColumns();
+      return;
+    }
 
     const {upstream, mostVariants} = this.service;
     const variants = count(this.input.variants.length, 'variant');
@@ -216,6 +259,7 @@ class Job {
   async sendBatches(signal) {
     const {input, results, service} = this;
     show('running', 'The rows appear as they arrive.', 'Cancel', () => this.controller.abort());
+    this.preview.wasSent = true;
     input.header.majority ??= await findMajority(results.species.name, input.variants, service, signal);
     let rowsShown = 0;
 
@@ -261,8 +305,8 @@ class Job {
       if (!document.activeElement.matches('#find, #job-action')) heading.focus();
     }
 
-    const source = describeSource(this.results, this.service.upstream);
-    $('source').replaceChildren(el('strong', {}, this.blob.name ?? 'Your list'), ` on ${source}`);
+    const columns = this.choice ? describeChoice(this.choice, () => this.chooseColumns()) : [];
+    this.describe(describeSource(this.results, this.service.upstream), ...columns);
     this.view.update({keepsLength: true, keepsTable});
   }
 }
@@ -278,16 +322,21 @@ function reset() {
 }
 
 function start() {
-  reset();
-
   const blob = fileField.files[0] ?? new Blob([textField.value]);
   if (!fileField.files[0] && !textField.value.trim()) {
+    reset();
     show('failed', 'Choose a file, or paste some variants.');
     $('job').scrollIntoView({block: 'nearest'});
     return;
   }
 
-  const started = new Job(blob);
+  begin(blob);
+}
+
+function begin(blob, preview, choice) {
+  reset();
+
+  const started = new Job(blob, preview, choice);
   job = started;
   started.attempt((signal) => started.prepare(signal));
 
@@ -326,7 +375,8 @@ const speciesChosen = chooseSpecies($('species'), (chosen) => {
   checkDestination();
 
   // A question about the former species must not be answered for this one.
-  if ($('job').dataset.state === 'asking') start();
+  if ($('job').dataset.state === 'asking') begin(job.blob, job.preview, job.choice);
+  else if ($('chooser')) $('genome').textContent = genomeOf(species);
 }).then((first) => {
   species = first;
   checkDestination();

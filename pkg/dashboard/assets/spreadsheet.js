@@ -17,3 +17,11 @@ export function escapeCell(text) {
 
 /** unescapeCell removes the apostrophe of escapeCell. */
 export const unescapeCell = (cell) => (cell[0] === "'" && needsApostrophe(cell.slice(1)) ? cell.slice(1) : cell);
+
+const numberOrSigns = /^(?:[-+](?:[\d.,]+(?:e[-+]?\d+)?%?|inf(?:inity)?|nan)|[-+?./]+|0\/\d|\d\/0)$/i;
+
+/** escapeOwnCell is escapeCell for a cell of the user's table. It leaves a fold change, a strand or 0/1 as it is. */
+export const escapeOwnCell = (text) => (numberOrSigns.test(text) ? text : escapeCell(text));
+
+/** padded returns exactly length cells. */
+export const padded = (cells, length) => Array.from({length}, (_, i) => cells[i] ?? '');

@@ -1,10 +1,11 @@
 // The form of the tables page. The catalogue says which columns and filters each table has.
 import {endpoint, isUnloaded, request} from './api.js';
 import {$, count, el, setText} from './base.js';
+import {columnCells, revealChosen, titleOf} from './first-rows.js';
 import {headingLines, skippedNote} from './heading.js';
 import {columnKinds} from './kinds.js';
 import {pasted} from './list.js';
-import {likelyIDs, readIDs, textOf} from './tables-ids.js';
+import {likelyIDs, readIDs, textsOf} from './tables-ids.js';
 
 const mediaTypes = {tsv: 'text/tab-separated-values', csv: 'text/csv', ndjson: 'application/x-ndjson'};
 
@@ -25,9 +26,11 @@ let chosenColumns = null; // names; null until the visitor chooses
 
 // A browser takes seconds to lay out a long list in a text area, so such a list is kept here instead.
 const longestShownList = 100_000; // characters
-const invitation = $('ids')?.placeholder;
-let longList = '';
-let lastRead = {}; // {text, wanted, list}
+const mostShownColumns = 200;
+let held = null; // {name, text, isWhole} of a file or a long list
+let openedFile;
+let wanted = ''; // the visitor's choice in the menu of columns
+let lastRead = {}; // {source, wanted, list}
 
 /** fillForm sets the controls from the query of a link. */
 export function fillForm(query) {
@@ -47,6 +50,7 @@ export function fillForm(query) {
 
   chosenColumns = query.get('columns') ? pasted(query.get('columns').toLowerCase()) : null;
   listColumns();
+  new ResizeObserver(() => revealChosen($('own-rows'))).observe($('own-rows'));
 }
 
 function parameterControls() {
@@ -91,7 +95,14 @@ $('columns')?.addEventListener('change', () => {
 });
 
 // Another text may have other columns.
-$('ids')?.addEventListener('input', () => ($('input_column').value = ''));
+$('ids')?.addEventListener('input', () => (wanted = ''));
+$('input_column')?.addEventListener('change', ({target}) => (wanted = target.value));
+
+$('convert')?.addEventListener('click', () => {
+  lastRead.list.waits = false;
+  $('input_column').focus();
+  $('ids').dispatchEvent(new Event('change', {bubbles: true}));
+});
 
 $('ids')?.addEventListener('paste', (event) => {
   const {value, selectionStart, selectionEnd} = event.target;
@@ -99,42 +110,46 @@ $('ids')?.addEventListener('paste', (event) => {
   if (text.length <= longestShownList) return;
 
   event.preventDefault();
-  setList(text);
+  setList({name: 'Pasted text', text, isWhole: true});
 });
 
-$('clear-ids')?.addEventListener('click', () => setList(''));
+$('clear-ids')?.addEventListener('click', () => setList(null));
 $('open-file')?.addEventListener('click', () => $('file').click());
 
 $('file')?.addEventListener('change', async ({target}) => {
   const [file] = target.files;
   target.value = ''; // the same file may be chosen again
+  if (!file) return;
 
   try {
-    if (file) setList(await textOf(file));
+    openedFile = file;
+    for await (const part of textsOf(file)) {
+      if (openedFile === file) setList({name: file.name, ...part}, file);
+    }
   } catch (error) {
+    if (held?.isWhole === false) setList(null);
     $('file-problem').textContent = `${file.name} was not read. ${error.message}`;
     $('file-problem').hidden = false;
   }
 });
 
-function setList(text) {
-  const isLong = text.length > longestShownList;
-  longList = isLong ? text : '';
-  $('input_column').value = '';
+function setList(list, file) {
+  [held, openedFile] = [list, file];
+  wanted = '';
 
   const box = $('ids');
-  box.value = isLong ? '' : text;
-  box.readOnly = isLong;
-  box.placeholder = isLong ? `${text.slice(0, 200).split('\n', 3).join('\n')}\n… (too long to show)` : invitation;
-  box.setSelectionRange(0, 0);
-  box.focus();
+  box.value = '';
+  box.hidden = Boolean(held);
+  $('file-name').hidden = $('clear-ids').hidden = !held;
+  (held ? $('clear-ids') : box).focus();
   box.dispatchEvent(new Event('change', {bubbles: true}));
 }
 
 /**
  * readForm returns the visitor's choice, and shows the controls that apply to it. In the result, call is the request
  * for the whole table, and filters are its parameters without the species and the columns. problem tells why the
- * pasted text cannot be read, or is ''. unloaded names the wanted columns that the server lacks.
+ * pasted text cannot be read, or is ''. unloaded names the wanted columns that the server lacks. While list.waits,
+ * nothing may be sent. keeps tells that the download has the visitor's columns.
  */
 export function readForm(species) {
   const table = tableName();
@@ -142,15 +157,21 @@ export function readForm(species) {
   const raw = $('format').value.endsWith('-raw') ? 1 : null;
   const list = readList();
   const {problem, likely} = list;
-  const ids = splitsItems(table) ? list.ids : likely;
+  const items = splitsItems(table) ? list.ids : likely;
+  const isLongTable = list.column > 0 && likely.length > endpoint(`table_${table}_post`)?.body?.max_items;
+  const ids = isLongTable ? [...new Set(items)] : items;
   const spec = endpoint(ids.length > 0 ? `table_${table}_post` : `table_${table}`);
+
+  $('convert').hidden = !list.waits || list.isPartial;
+  $('keep').parentElement.hidden = list.column === 0 || !['tsv', 'csv'].includes(format);
+  const keeps = $('keep').checked && !$('keep').parentElement.hidden;
 
   const filters = readFilters(spec, species);
   const preferred = ids.length > 0 && conversionColumns[table];
-  const wanted = chosenColumns ?? usualColumns(spec, preferred, species);
-  const unloaded = wanted.filter((name) => isUnloaded(species.name, columnKinds[name]));
+  const asked = chosenColumns ?? usualColumns(spec, preferred, species);
+  const unloaded = asked.filter((name) => isUnloaded(species.name, columnKinds[name]));
 
-  const columns = wanted.filter((name) => !unloaded.includes(name));
+  const columns = asked.filter((name) => !unloaded.includes(name));
   for (const box of $('columns').querySelectorAll('input')) {
     box.checked = columns.includes(box.value);
     box.disabled = isUnloaded(species.name, columnKinds[box.value]);
@@ -167,7 +188,7 @@ export function readForm(species) {
     body: ids.length > 0 ? {ids} : undefined,
   };
   const hasOwnColumns = chosenColumns !== null;
-  return {table, format, ids, likely, problem, spec, filters, columns, unloaded, hasOwnColumns, call};
+  return {table, format, ids, likely, problem, spec, filters, columns, unloaded, hasOwnColumns, call, list, keeps};
 }
 
 // An origin older than 0.5.0 looks items up only whole.
@@ -175,51 +196,61 @@ const splitsItems = (table) => endpoint(`table_${table}_post`)?.params.some((par
 
 // readList reads the pasted text, and shows how. The result is that of readIDs, with the likely IDs of all items.
 function readList() {
-  const text = longList || $('ids').value;
-  const wanted = $('input_column').value;
-  if (text === lastRead.text && wanted === lastRead.wanted) return lastRead.list;
+  const source = held ?? $('ids').value;
+  if (source === lastRead.source && wanted === lastRead.wanted) return lastRead.list;
 
+  const text = held?.text ?? source;
   const list = readIDs(text, wanted);
+  list.isPartial = held?.isWhole === false;
+  const mayBePrivate = list.column > 0 ? list.table.mayBePrivate(list.column - 1) : Boolean(list.table?.titles);
+  list.waits = list.isPartial || (mayBePrivate && !list.problem);
+
   const titleLines = list.column > 0 ? 0 : headingLines(list.ids);
-  const headings = [...list.headings, ...list.ids.slice(0, titleLines)];
+  const headings = list.ids.slice(0, titleLines);
   list.likely = list.ids.slice(titleLines).flatMap(likelyIDs);
 
-  const sentence = list.problem ? '' : `${amountNote(list)} ${skippedNote(headings)}`.trim();
+  const sentence = list.problem ? '' : `${sendingNote(list)} ${skippedNote(headings)}`.trim();
   setText($('ids-count'), sentence);
-  offerColumns(list.choices, wanted);
+  showTable(list);
+
+  const rows = list.isPartial || list.problem ? '' : `, ${count(list.ids.length + list.empty - titleLines, 'row')}`;
+  $('file-name').replaceChildren(el('strong', {}, held?.name), rows);
 
   $('open-file').hidden = text !== '';
   $('clear-ids').hidden = text === '';
   $('file-problem').hidden = true;
 
-  lastRead = {text, wanted, list};
+  lastRead = {source, wanted, list};
   return list;
 }
 
-function amountNote({ids, likely, column, title, empty, skipped}) {
-  const isAsShown = column === 0 && skipped === 0 && !longList;
-  if (isAsShown) return '';
-
-  const place = column === 1 ? 'the first column' : `column ${column}`;
-  const source = title ? `${place} (“${title.slice(0, 60)}”)` : place;
-  const amount = column > 0 ? `${count(ids.length, 'ID')}, from ${source}.` : `${count(likely.length, 'ID')}.`;
-
+function sendingNote({column, empty, skipped}) {
+  const sent = column > 0 ? 'Only the column of the IDs is sent.' : '';
   const omissions = [empty > 0 && count(empty, 'empty cell'), skipped > 0 && count(skipped, 'other line')];
   const leftOut = omissions.filter(Boolean).join(' and ');
-  return leftOut ? `${amount} Left out ${leftOut}.` : amount;
+  return leftOut ? `${sent} Left out ${leftOut}.` : sent;
 }
 
-function offerColumns(choices, wanted) {
-  const select = $('input_column');
-  const options = choices.map((choice, i) => el('option', {value: String(i + 1)}, `${i + 1} (${choice.slice(0, 40)})`));
+// showTable shows the first rows of the visitor's table, and the menu of its columns.
+function showTable({table, column, isPartial}) {
+  $('own').hidden = !table;
+  if (!table) return;
 
-  select.replaceChildren(
-    el('option', {value: ''}, 'automatic'),
-    ...options,
+  const titles = table.titles ?? [];
+  const columns = [...Array(Math.min(table.width, mostShownColumns)).keys()];
+  const menu = $('input_column');
+  menu.replaceChildren(
+    column || wanted ? '' : el('option', {value: ''}, 'Choose…'),
+    ...columns.map((i) => el('option', {value: i + 1}, titleOf(titles, i).slice(0, 40))),
     el('option', {value: 'all'}, 'every cell is an ID'),
   );
-  select.value = wanted;
-  select.parentElement.hidden = choices.length === 0;
+  menu.value = column || wanted;
+  menu.disabled = isPartial;
+
+  const isRead = (i) => wanted === 'all' || i === column - 1;
+  const draw = (i) => el('div', {class: isRead(i) && 'read'}, ...columnCells(titles, table.body, i));
+  $('own-rows').replaceChildren(...columns.map(draw));
+  revealChosen($('own-rows'));
 }
 
 function readFilters(spec, species) {

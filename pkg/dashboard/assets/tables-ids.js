@@ -1,5 +1,5 @@
 // Reads a list of IDs or its file, and sums up what /table found for them. This module does not use the DOM.
-import {lineGroups, mostBytes, NotUnicode} from './annotate-file.js';
+import {firstLines, lineGroups, readFile} from './annotate-file.js';
 import {headingLines} from './heading.js';
 import {findTable, numberedName, Unreadable} from './tables-layout.js';
 import {clean, quotedCells, textRows, WHOLE_LINES} from './tables-rows.js';
@@ -15,17 +15,17 @@ const programList = /^\s*(?:\[([^[\]]*)\]|c\((\s*["'\d][^]*)\))\s*$/; // of Pyth
  *   column    its number from 1, or 0 for a list; title is its title
  *   empty     the number of its empty cells
  *   skipped   the number of comments and other lines that were left out
- *   choices   a description of each column
+ *   table     the layout of a table, or null; text has its lines, and width the cells of its widest row
  *   problem   why the text cannot be read, or ''
  */
 export function readIDs(pasted, wanted = '') {
   const text = pasted.replace(/^\uFEFF|\x1a/g, '').replace(/\r\n?/g, '\n');
-  const reading = {ids: [], headings: [], column: 0, title: '', empty: 0, skipped: 0, choices: [], problem: ''};
+  const reading = {ids: [], headings: [], column: 0, title: '', empty: 0, skipped: 0, text, width: 0, problem: ''};
 
   const inBrackets = programList.exec(text);
   const column = Number(wanted) || 0;
   const table = inBrackets ? null : findTable(text, column);
-  reading.choices = table?.choices() ?? [];
+  reading.table = table;
 
   try {
     if (column > Math.max(table?.width ?? 0, 1)) throw new Unreadable(`The text has no column ${column}.`);
@@ -46,27 +46,24 @@ function readList(reading, text) {
 }
 
 function readColumn(reading, text, table, column) {
-  if (table.mayBeID(column)) {
-    table.body.unshift(table.header);
-    table.titles = null;
-  }
-
+  const first = table.mayBeID(column) ? table.header : table.body[0];
   reading.column = column + 1;
-  reading.title = table.title(column);
+  reading.title = first === table.header ? '' : table.title(column);
 
   const areKnown = (titles) => headingLines(titles) === titles.length;
   const all = [...table.above.map((row) => row.cell(0)), reading.title];
   reading.headings = [all, [reading.title]].find(areKnown) ?? [];
   if (!areKnown(all)) reading.skipped += table.above.length;
 
-  for (const row of textRows(text, table.separator, reading)) {
-    if (row.line < table.body[0].line) continue;
+  for (const row of textRows(text, table.separator, reading, Infinity)) {
+    if (row.line < first.line) continue;
 
     if (table.separator === ' ' && column > 0 && row.cells.length !== table.width) {
       const amount = `Line ${row.line} has ${row.cells.length} cells between its spaces, and not ${table.width}`;
       throw new Unreadable(`${amount}, so its ID cannot be told. Save the table with tabs or commas.`);
     }
 
+    reading.width = Math.max(reading.width, row.width);
     if (row.cell(column) === '') reading.empty++;
     add(reading, row.cell(column), row.line);
   }
@@ -78,9 +75,12 @@ function add({ids}, item, line) {
 }
 
 /** likelyIDs splits an item without the data. It serves to count IDs, and for a server that splits nothing. */
-export function likelyIDs(item) {
+export const likelyIDs = (item) => splitItem(item, (text) => numberedName.test(text));
+
+/** splitItem splits an item at ever weaker separators, as the server does, until isID accepts a part. */
+export function splitItem(item, isID) {
   const split = (text, [separator, ...weaker]) => {
-    if (!separator || numberedName.test(text)) return [text];
+    if (!separator || isID(text)) return [text];
     return text.split(separator).flatMap((part) => split(clean(part), weaker));
   };
 
@@ -131,24 +131,22 @@ export async function sumUp(rows) {
 
 const advice = 'Save the IDs as CSV or plain text, or paste them.';
 
-async function decode(bytes, encoding) {
+async function decode(file) {
   const groups = [];
-  for await (const lines of lineGroups({bytes, encoding})) groups.push(lines);
+  for await (const lines of lineGroups(file)) groups.push(lines);
   return groups.flat().join('\n');
 }
 
-/** textOf resolves to the text of a file. It rejects with a message for the visitor. */
-export async function textOf(file) {
-  if (file.size > mostBytes) throw new Error(`This file is larger than ${mostBytes / 1e6} MB.`);
+/** textsOf yields {text, isWhole} for the start of a large file, and then for all. Its errors are for the visitor. */
+export async function* textsOf(file) {
+  try {
+    const {lines, isWhole} = await firstLines(file);
+    if (lines.join('').trim() === '') throw new Error('This file is empty.');
 
-  const bytes = new Uint8Array(await file.arrayBuffer());
-  const text = await decode(bytes, 'utf-8').catch((error) => {
-    if (error instanceof NotUnicode) return decode(bytes, 'windows-1252');
-
+    yield {text: lines.join('\n'), isWhole};
+    if (!isWhole) yield {text: await readFile(file, decode), isWhole: true};
+  } catch (error) {
     // The reader's advice on other types of files is about variants.
     throw new Error(error.message.replace(/^(This file is .+?\.) .*/, `$1 ${advice}`));
-  });
-
-  if (text.trim() === '') throw new Error('This file is empty.');
-  return text;
+  }
 }

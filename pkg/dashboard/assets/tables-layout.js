@@ -267,8 +267,8 @@ class Table {
     const areEqual = this.values(first).join('\n') === this.values(titled).join('\n');
     const areSystematic = this.values(first).every((value) => /\d{3}/.test(value) && !/\s/.test(value));
 
+    if (this.title(first) === '' && (areEqual || !areSystematic)) return titled;
     if (areEqual || areSystematic) return first;
-    if (this.title(first) === '' && this.kind(titled) === 'stableID') return titled;
     throw new Unreadable(`Column ${first + 1} or column ${titled + 1} may hold the IDs.`);
   }
 
@@ -294,9 +294,9 @@ class Table {
     return !isWords(title) || this.values(column).some(isWords);
   }
 
-  /** choices describes each column by its title and its first cell. */
-  choices() {
-    const describe = (column) => [this.title(column), this.body[0].cell(column)].filter(Boolean).join(': ');
-    return range(Math.min(this.width, SAMPLE_COLUMNS)).map(describe);
+  /** mayBePrivate reports whether the titles suggest that a column holds something else than IDs. */
+  mayBePrivate(column) {
+    if (this.title(column) !== '') return !this.hasIDTitle(column);
+    return this.kind(column) !== 'stableID' && this.candidates().some(this.hasIDTitle);
   }
 }

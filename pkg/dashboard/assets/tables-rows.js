@@ -43,7 +43,7 @@ export const separatorNote = /^"?sep=([\t;,| ]?)"?[\t;,]*(?:\n|$)/;
 const isRemark = (line) => isComment(line) && /^#$|^##|[ \t,;]/.test(line.trim());
 
 /** textRows yields the rows of a text, and counts its comments in counts.skipped. */
-export function* textRows(text, separator, counts = {skipped: 0}) {
+export function* textRows(text, separator, counts = {skipped: 0}, mostColumns = MOST_COLUMNS) {
   for (let line = 1, rest = text; rest !== ''; line++) {
     const end = rest.indexOf('\n');
     const firstLine = end < 0 ? rest : rest.slice(0, end);
@@ -55,7 +55,7 @@ export function* textRows(text, separator, counts = {skipped: 0}) {
       continue;
     }
 
-    const row = cutRow(rest, separator, line);
+    const row = cutRow(rest, separator, line, mostColumns);
     rest = rest.slice(row.text.length + 1);
     line += row.text.split('\n').length - 1;
     yield row;
@@ -63,7 +63,7 @@ export function* textRows(text, separator, counts = {skipped: 0}) {
 }
 
 /** cutRow returns the row with which a text begins. */
-export function cutRow(text, separator, line) {
+export function cutRow(text, separator, line, mostColumns = MOST_COLUMNS) {
   const row = new Row(line);
 
   for (let at = 0; ; at++) {
@@ -73,7 +73,7 @@ export function cutRow(text, separator, line) {
     at += length;
 
     const isPadding = separator === ' ' && length === 0;
-    if (row.cells.length < MOST_COLUMNS && !isPadding) row.cells.push(trim(cell));
+    if (row.cells.length < mostColumns && !isPadding) row.cells.push(trim(cell));
     row.quoted ||= quoted;
 
     if (at === text.length || text[at] === '\n') {

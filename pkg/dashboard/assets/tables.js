@@ -8,6 +8,7 @@ import {chooseSpecies} from './species.js';
 import {fillForm, readForm, suggest} from './tables-form.js';
 import {rowsOf, sumUp} from './tables-ids.js';
 import {conversionReport, emptyColumns, fastaPreview, sheet} from './tables-result.js';
+import {appendedFile} from './tables-save.js';
 
 const previewRows = 50;
 const previewRecords = 10;
@@ -54,15 +55,23 @@ function showSpecies(entry) {
 // update brings the address, the download and the preview into line with the form.
 function update() {
   const choice = readForm(species);
-  const call = JSON.stringify([choice.call, choice.problem]);
+  const call = JSON.stringify([choice.call, choice.problem, choice.keeps, choice.list.waits, choice.list.isPartial]);
   if (call === shownCall) return;
   shownCall = call;
 
   history.replaceState(null, '', addressOf(choice));
   $('download-status').textContent = '';
 
+  const {waits, isPartial} = choice.list;
+  result.element.hidden = waits;
+
   result.run(async (p) => {
-    offerDownload(choice, true);
+    offerDownload(choice, !waits);
+    if (waits) {
+      announce(isPartial ? 'Reading the file' : 'Is this the column of the IDs?', 'This column has not been sent yet.');
+      return [];
+    }
+
     announce(choice.ids.length > 0 ? `Looking up ${count(choice.likely.length, 'ID')}` : `Export ${subjectOf(choice)}`);
 
     try {
@@ -86,7 +95,7 @@ function announce(heading, sentence = '') {
   $('lead').textContent = `${source}. ${sentence}`;
 }
 
-function announceFound({inputCount, byMatch}, {likely}) {
+function announceFound({inputCount, byMatch}, {likely, list, keeps}) {
   const amount = (match) => byMatch.get(match)?.length ?? 0;
   const asked = inputCount - amount('heading');
   const found = asked - amount('not_found');
@@ -95,8 +104,14 @@ function announceFound({inputCount, byMatch}, {likely}) {
   const rowless = amount('no_rows') + amount('too_many');
   const lack = rowless > 0 ? `The table has no values for ${count(rowless, 'found ID')}. ` : '';
 
-  if (found === 0) announce(`Found none of ${all}`, 'Check that this is the species of your list.');
-  else announce(`Found ${found.toLocaleString('en')} of ${all}`, `${lack}The download keeps your order${marks}.`);
+  const column = list.title ? `“${list.title.slice(0, 60)}”` : `column ${list.column}`;
+  const doubt = list.column
+    ? `${column} is the column of your genes, and that this is their species`
+    : 'this is the species of your list';
+  const file = keeps ? 'is your table, row for row, with the results at its right' : `keeps your order${marks}`;
+
+  if (found === 0) announce(`Found none of ${all}`, `Check that ${doubt}.`);
+  else announce(`Found ${found.toLocaleString('en')} of ${all}`, `${lack}The download ${file}.`);
 }
 
 function addressOf({table, format, filters, columns, hasOwnColumns, call}) {
@@ -231,6 +246,8 @@ async function summaryOf(choice, signal) {
 // downloadList saves the table of a list of IDs, but only if all of it arrives.
 async function downloadList() {
   const choice = readForm(species);
+  if (choice.list.waits) return;
+
   const name = fileName(choice);
   const status = $('download-status');
 
@@ -240,8 +257,10 @@ async function downloadList() {
   status.textContent = 'Downloading…';
 
   try {
-    const response = await send(choice.call, {signal: download.signal});
-    save(await response.blob(), name);
+    const {call, list, keeps, format} = choice;
+    const options = {format, raw: call.params.raw, signal: download.signal};
+    const response = await send(keeps ? asRows(call) : call, {signal: download.signal});
+    save(await (keeps ? appendedFile(list, rowsOf(response), options) : response.blob()), name);
     status.textContent = `Downloaded ${name}.`;
   } catch (error) {
     const cause = error instanceof ApiError ? error.message : connectionLost;

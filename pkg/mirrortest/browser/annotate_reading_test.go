@@ -61,31 +61,38 @@ func testAnnotateReading(t *testing.T, c *chromium) {
 		"spellings": {[]byte("APP V717I\nm.3243del\nNC_1.2:9:C:\n7:5-9:1/DUP\n"),
 			"APP V717I|m.3243del|NC_1.2:9:C:|7:5-9:1/DUP"},
 
-		"name before HGVS": {[]byte("Ann Lee,NM_1.2:c.5A>G\nBob\t7:g.1,000A>C\n"), "NM_1.2:c.5A>G|7:g.1,000A>C"},
+		"name before HGVS": {[]byte("Ann Lee\tNM_1.2:c.5A>G\nBob\t7:g.1,000A>C\n"), "NM_1.2:c.5A>G|7:g.1,000A>C"},
 
 		"title above VCF": {[]byte("Table S1\n" + vcf), sent},
-		"quoted cells":    {[]byte(`"rs1",3,"Ann"` + "\n" + `"7","100","A","C","0/1"`), "rs1|7 100 A C"},
+		"quoted cells":    {[]byte(`"rs1",3,"Ann"`), "rs1"},
+		"quoted site":     {[]byte(`"7","100","A","C","0/1"`), "7 100 A C"},
 		"VEP's heading":   {[]byte("Uploaded_variation\nrs1\n"), "rs1"},
 
 		"sample first":      {[]byte("Sample\tChr\tPos\tRef\tAlt\nAnn\t7\t100\tA\tG\n"), "7 100 A G"},
-		"no titles":         {[]byte("NA12878\t7\t100\tA\tG\n"), "a column before the chromosome"},
+		"no titles":         {[]byte("NA12878\t7\t100\tA\tG\n"), "asks for columns"},
 		"cut gzip":          {gzipped(vcf, nil)[:60], "damaged or incomplete"},
 		"bgzip without end": {blocks[:len(blocks)-28], "damaged or incomplete"},
 		"BCF":               {bgzipped("BCF\x02\x02" + vcf), "a BCF file"},
 		"Excel":             {[]byte("PK\x03\x04\x14\x00"), "an Excel workbook"},
 		"binary":            {[]byte("\x89PNG\r\n\x1a\n"), "is not text"},
-		"BED":               {[]byte("7\t100\t200\tpeak\n"), "neither VCF nor a list"},
-		"patients":          {[]byte("name,born\nAnn,1970\n"), "neither VCF nor a list"},
+		"BED":               {[]byte("7\t100\t200\tpeak\n"), "asks for columns"},
+		"patients":          {[]byte("name,born\nAnn,1970\n"), "asks for columns"},
+		"words":             {[]byte("BRAF\nTP53\n"), "neither VCF nor a list"},
 		"header":            {[]byte(header), "has no variants"},
 	}
 
 	p := openAnnotate(t, c, "", "human")
 	for name, test := range cases {
 		got := eval[string](p.page, fmt.Sprintf(`(async () => {
-			const {readInput} = await import(new URL('annotate-input.js', document.querySelector('script[src]').src));
+			const load = (name) => import(new URL('annotate-' + name + '.js', document.querySelector('script[src]').src));
+			const [{readInput}, {previewOf}, {Choice}] = await Promise.all(['input', 'preview', 'choice'].map(load));
 			const file = new File([Uint8Array.from(atob(%q), (c) => c.charCodeAt(0))], 'file');
 
-			return readInput(file).then(
+			return previewOf(file).then((preview) => {
+				const choice = preview.roles && new Choice(preview, preview.roles);
+				if (choice?.lacking()) throw new Error('asks for columns');
+				return readInput(file, preview, choice);
+			}).then(
 				({variants}) => variants.filter((v) => !v.isWithheld).map((v) => v.sent.replaceAll('\t', ' ')).join('|'),
 				(error) => 'error: ' + error.message);
 		})()`, base64.StdEncoding.EncodeToString(test.file)))

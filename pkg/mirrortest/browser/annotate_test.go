@@ -67,7 +67,11 @@ func openAnnotate(t *testing.T, c *chromium, prefix, species string) annotatePag
 
 	p.visit(c.url(europe, prefix+"/?page=annotate&species="+species))
 	p.shows("#destination", "This server")
+	p.recordBodies()
+	return p
+}
 
+func (p annotatePage) recordBodies() {
 	eval[bool](p.page, `(() => {
 		const plain = fetch;
 		window.bodies = [];
@@ -85,7 +89,6 @@ func openAnnotate(t *testing.T, c *chromium, prefix, species string) annotatePag
 		};
 		return true;
 	})()`)
-	return p
 }
 
 // upload chooses a file with some content.
@@ -291,13 +294,15 @@ func testAnnotateList(t *testing.T, c *chromium) {
 	p.shows("#table .head", "1 variant that passes")
 
 	p.drop("markers.csv", "Marker,SECRET\nrs699,AG\nTotal,SECRET\n")
-	p.shows("#job", "Skipped the heading “Marker”.")
+	p.click("#annotate-rows")
+	p.shows("#source", "Read from the column Marker.")
 	p.shows("[data-code=error]", "Line 3: This line is no variant")
 	if strings.Contains(p.bodies(), "SECRET") {
 		t.Error("the name of a sample was sent")
 	}
 
 	p.drop("named.csv", "chr,start,end,ref,alt,id\n7,43810,43810,C,-,SECRET1\n7,43810,43900,C,<DEL>,SECRET2\n")
+	p.click("#annotate-rows")
 	p.annotated("of 2 variants")
 	p.shows("#table", "SECRET1")
 	p.click("#save-vcf")
@@ -412,6 +417,16 @@ func testAnnotateUpstream(t *testing.T, c *chromium) {
 	p.shows("#job-action", "Send to")
 	p.click("#job-action")
 	p.shows("#job", "probably of another assembly")
+
+	p.drop("gwas.csv", "chr,pos,A1,A2\n22,45287423,G,C\n")
+	p.click("#annotate-rows")
+	p.shows("#job", "cannot tell which allele is REF")
+	p.choose(roleMenu(2), "ref")
+	p.choose(roleMenu(3), "alt")
+	p.click("#annotate-rows")
+	p.shows("#job-action", "Send to")
+	p.click("#job-action")
+	p.shows("#table", "UPK3A")
 
 	p.upload("swapped.vcf", []byte(swapped(vcf)))
 	p.shows("#job-action", "Send to")

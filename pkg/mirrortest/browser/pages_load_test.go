@@ -60,6 +60,7 @@ func annotateFile(p *page) {
 	p.shows("#destination", "This server")
 	annotatePage{page: p}.drop("one.vcf", vcfColumns+"\n7\t43810\t.\tC\tA\t.\t.\t.\n")
 	p.shows("#table", "missense")
+	annotateOwnTable(p)
 }
 
 func convertSymbol(p *page) {
@@ -72,6 +73,7 @@ func convertSymbol(p *page) {
 	if len(rows) != 2 || !strings.Contains(rows[1], "ENSG00000157764") {
 		p.Errorf("BRAF is converted to %q, want a heading and ENSG00000157764", rows)
 	}
+	convertOwnTable(p)
 }
 
 func filterEndpoints(p *page) {

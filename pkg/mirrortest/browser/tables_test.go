@@ -212,7 +212,7 @@ func testConvertIDs(t *testing.T, c *chromium) {
 
 	p.paste("#ids", "act1\t12\r\nYBR160W\t7\r\n1-Oct\t3\r\nARG5,6\t1\r\n"+hostile+"\t0\r\n")
 	p.shows("#answer", "Found 3 of 5")
-	p.shows("#ids-count", "5 IDs, from the first column")
+	p.shows("#own .read", "(column 1)")
 	p.click("#tab-not-found")
 	p.shows("#not-found pre", "1-Oct, "+hostile)
 	p.shows("#not-found", "turned into a date")
@@ -236,7 +236,8 @@ func testConvertIDs(t *testing.T, c *chromium) {
 	p.shows("#answer", "Found 2 of 2")
 
 	p.paste("#ids", "gene\tlfc\n1\tact1\t1.5\n2\t\t0.5\n3\tnosuch1\t2\n")
-	p.shows("#ids-count", "2 IDs, from column 2 (“gene”). Left out 1 empty cell.")
+	p.shows("#ids-count", "Left out 1 empty cell.")
+	p.shows("#own .read", "gene")
 	p.shows("#answer", "Found 1 of 2")
 
 	// The list stays when the species changes.
@@ -252,7 +253,7 @@ func testConvertIDs(t *testing.T, c *chromium) {
 	p.paste("#ids", strings.Repeat("A\n", 100_001))
 	p.shows("#preview", "The list has 100,001 IDs, and the limit is 100,000")
 	p.click("#clear-ids")
-	p.until("the list is gone", `!document.querySelector('#ids').readOnly &&
+	p.until("the list is gone", `!document.querySelector('#ids').hidden &&
 		!document.querySelector('#ids-count').textContent`)
 }
 

@@ -204,7 +204,8 @@ func (r *tableReader) readTitles(line ensembl.Line) bool {
 
 	t := findTitles(line.Text)
 	isFirst := r.listed == 0 && r.table == nil && (r.titles == nil || r.inComment)
-	if isFirst && (t == nil || t.Len() == 1) && !titlesAt(line.Text, ' ').haveValues() {
+	mayBeSingle := t == nil || t.Len() == 1 || (t.separator == ' ' && t.Len() == 2) // as Variant ID is
+	if isFirst && mayBeSingle && !titlesAt(line.Text, ' ').haveValues() {
 		below, _ := r.peek(0)
 		t = cmp.Or(titlesAbove(line.Text, below), t)
 	}

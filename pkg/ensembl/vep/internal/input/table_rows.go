@@ -154,7 +154,8 @@ func (t *table) align(row idlist.Row) {
 
 	asTitled, shifted := t.fits(row, 0), row.MayHaveName(t.Row) && t.fits(row, 1)
 	t.isAligned = asTitled || shifted
-	if shifted && (!asTitled || len(row.Cells()) > len(t.Cells())) {
+	isNumbered := isNumber(row.Cell(0)) && row.Len() > t.Len() // its last cell may be empty
+	if shifted && (!asTitled || isNumbered || len(row.Cells()) > len(t.Cells())) {
 		t.shift = 1
 	}
 }

@@ -109,7 +109,8 @@ func findTitles(text string) (best *titles) {
 
 	for _, separator := range []byte(idlist.Separators) {
 		t := titlesAt(text, separator)
-		splitsTitle := separator == ' ' && best != nil && strings.IndexByte(t.Cell(0), best.separator) >= 0
+		firstWord, _, _ := strings.Cut(text, " ")
+		splitsTitle := separator == ' ' && best != nil && strings.IndexByte(firstWord, best.separator) >= 0
 		if splitsTitle || (!t.areTitles() && !defaultTitles.MatchString(text)) {
 			continue
 		}

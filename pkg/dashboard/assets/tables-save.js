@@ -1,0 +1,61 @@
+// Joins the rows of /table to the visitor's own table. This module does not use the DOM.
+import {pacer} from './annotate-file.js';
+import {escapeOwnCell, padded} from './spreadsheet.js';
+import {splitItem} from './tables-ids.js';
+import {cutRow, textRows} from './tables-rows.js';
+
+const withoutValues = ['not_found', 'heading', 'no_rows', 'too_many'];
+
+// matcher reads the rows of a response. It returns their columns, and a function that gives the values for a cell.
+async function matcher(response) {
+  const byInput = new Map(); // an ID has its rows again for each cell that names it
+  let names;
+
+  for await (const row of response) {
+    names ??= Object.keys(row);
+    if (!byInput.has(row.input)) byInput.set(row.input, new Map());
+    byInput.get(row.input).set(JSON.stringify(row), row);
+  }
+
+  function resultOf(cell) {
+    const ids = byInput.has(cell) ? [cell] : splitItem(cell, (part) => byInput.has(part));
+    const rows = [...new Set(ids)].flatMap((id) => [...(byInput.get(id)?.values() ?? [])]);
+    const found = rows.filter(({match}) => !withoutValues.includes(match));
+    if (found.length === 0) return {match: rows.find(({match}) => match !== 'not_found')?.match ?? 'not_found'};
+    if (found.length === 1) return found[0];
+
+    return {...Object.fromEntries(names.map((name) => [name, found.flatMap((row) => row[name])])), match: 'several'};
+  }
+  return {names, resultOf};
+}
+
+const cellText = (value) => [value].flat().join('|').replace(/^\|+$/, '');
+
+/** appendedFile returns each row of a table from readIDs, with the rows of a response at its right. */
+export async function appendedFile({text, table, column, width}, response, {format, raw, signal}) {
+  const {names, resultOf} = await matcher(response);
+  const pace = pacer(signal);
+
+  // A doubtful title was sent too. If it was found, it is none.
+  const isRow = table.mayBeID(column - 1) && !withoutValues.includes(resultOf(table.title(column - 1)).match);
+  const firstLine = isRow ? table.header.line : table.body[0].line;
+  const titles = isRow ? [] : cutRow(table.header.text, table.separator, 0, Infinity).cells;
+  if (table.titles?.length > table.header.width) titles.unshift('');
+
+  const [separator, special] = format === 'csv' ? [',', /[",\n]/] : ['\t', /["\t\n]/];
+  const quote = (cell) => (special.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell);
+  const write = (cell) => quote(raw ? cell : escapeOwnCell(cell));
+  const line = (own, added) => [...padded(own, Math.max(width, titles.length)), ...added].map(write).join(separator);
+
+  const prefixed = names.map((name) => `ensembl_${name}`);
+  const lines = [line(titles, prefixed)];
+  for (const row of textRows(text, table.separator, undefined, Infinity)) {
+    if (row.line < firstLine) continue;
+
+    const result = resultOf(row.cell(column - 1));
+    const added = names.map((name) => cellText(result[name]));
+    lines.push(line(row.cells, added));
+    await pace();
+  }
+  return new Blob([lines.join('\n'), '\n']);
+}
