@@ -161,6 +161,12 @@ var adviceCases = []adviceCase{
 		then: "origin data list --db 'my data/'", gives: "vibrio_b"},
 	{name: "earlier release of a mirror", covers: "ServeStored", setUp: storeTwoReleases,
 		fails: "echo /xrefs/id/C | " + prefetchTo + " --release 115", then: "true", get: "/xrefs/id/C"},
+	{name: "group of tables", covers: "NoGroups", setUp: loadOnlyGenes, get: missense, says: "dna, exons, xrefs",
+		gives: "missense"},
+	{name: "incomplete species", covers: "Complete", setUp: loadOnlyGenes, gives: "published",
+		fails: "origin publish --db data/ --key-file secret"},
+	{name: "VCF file beside an incomplete species", setUp: loadOnlyGenes, gives: "Added to",
+		fails: `tr G N <$FILES/known.vcf >n.vcf && origin load --variants n.vcf --db data/`},
 	{name: "unknown genome", covers: "SearchGenomes", fails: "origin load --genome unicorn --site $GENOMES --db data/",
 		then: "true", gives: "Saccharomyces"},
 }

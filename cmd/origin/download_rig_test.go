@@ -27,6 +27,7 @@ type downloadRig struct {
 
 	// onGenes sees the requests for a table of genes, and reports whether it has answered.
 	onGenes atomic.Pointer[func(http.ResponseWriter, *http.Request) bool]
+	watched atomic.Value // the name of that file, or of one in its place
 
 	mu      sync.Mutex
 	fetched map[string]int // by path
@@ -34,9 +35,10 @@ type downloadRig struct {
 
 func newDownloadRig(t *testing.T, root string) *downloadRig {
 	d := &downloadRig{T: t, cache: t.TempDir(), fetched: map[string]int{}}
+	d.watched.Store("gene.txt")
 
 	d.site = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if on := d.onGenes.Load(); on != nil && path.Base(r.URL.Path) == "gene.txt" && (*on)(w, r) {
+		if on := d.onGenes.Load(); on != nil && path.Base(r.URL.Path) == d.watched.Load() && (*on)(w, r) {
 			return
 		}
 		if r.Method == http.MethodGet {

@@ -17,6 +17,7 @@ const mostInCause, mostInField = 400, 2500
 type Need struct {
 	Species  []string `json:"species,omitempty"` // production names, multi or a division; empty if they are unknown
 	Kinds    []string `json:"load,omitempty"`    // the values of --kinds; empty if no dump fits the served folder
+	Groups   []string `json:"groups,omitempty"`  // of a core database's tables, beside those that it always has
 	Replaces bool     `json:"replaces"`          // the load would replace loaded data
 }
 

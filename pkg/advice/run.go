@@ -53,3 +53,19 @@ func WithDownload(program string, args []string) string {
 	}
 	return strings.Join(words, " ")
 }
+
+// NoGroups returns the lack of some groups of tables in the species' core database.
+func (d Data) NoGroups(groups []string) Lack {
+	return Lack{Kind: "groups", Need: Need{Species: []string{d.Species}, Kinds: []string{"core"}, Groups: groups},
+		Remedy: recommend("Its operator can complete the species", append(d.loadDumps("core", d.Species), "--skip-tracks"))}
+}
+
+// Complete tells how to add the remaining groups of a core database to the folder db. dump is the URL that the others
+// came from, and may be empty.
+func (d Data) Complete(dump, db string) string {
+	from := command{"--from", dump}
+	if dump == "" {
+		from = append(d.dumpSource(), "--species", d.Species, "--kinds", "core")
+	}
+	return recommend("complete it", slices.Concat(command{"load"}, from, command{"--skip-tracks", "--db", db}))
+}

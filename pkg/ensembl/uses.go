@@ -20,7 +20,8 @@ type Uses struct {
 
 	// From tells what must be loaded for a complete response. With less, an origin asks its upstream server.
 	From Source
-	// Consulted is further data that the handler may read. Its lack only makes an origin ask its upstream server.
+	// Consulted is further data that the handler may read. Its lack only makes an origin ask its upstream server,
+	// or name the groups of tables that an incomplete core database lacks for it.
 	Consulted []Data
 	// OtherRelease means that the handler would read a file of another release than the species', such as a VEP cache.
 	OtherRelease bool

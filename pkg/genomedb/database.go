@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"mirrornet/pkg/genomedb/internal/linked"
+	"mirrornet/pkg/internal/coregroup"
 	"mirrornet/pkg/internal/sqlwatch"
 )
 
@@ -33,6 +34,7 @@ type Database struct {
 	position   int                 // in the order of first loads; 0 if unknown
 	dumpFiles  string              // a JSON list of SourceFile; empty if unknown
 	skipped    []string            // the tables that the load left out, although some requests need them
+	deferred   []string            // the tables of the groups that are not loaded yet
 	missing    []string            // the tables that are empty because the dump had no file for them
 	vcfs       []linked.Source
 
@@ -59,7 +61,13 @@ func (d *Database) Query(ctx context.Context, query string, args ...any) (*sql.R
 
 	text, ok := schema.expansions.get(query)
 	if !ok {
+		var deferred []string
 		text, err = expand(query, func(name string) (string, error) {
+			if d.Defers(name) {
+				deferred = append(deferred, coregroup.Of(name)...)
+				return name, nil
+			}
+
 			t := schema.tables[strings.ToLower(name)]
 			if t == nil && d.skips(name) {
 				return "", d.CheckLoaded(name)
@@ -69,6 +77,9 @@ func (d *Database) Query(ctx context.Context, query string, args ...any) (*sql.R
 			}
 			return t.physical, nil
 		})
+		if err == nil {
+			err = d.CheckGroups(ctx, deferred...)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -132,13 +143,13 @@ func (r *Row) Scan(dest ...any) error {
 // the table out, it returns true, so that the next query fails and the client does not get an empty result.
 func (d *Database) HasTable(name string) bool {
 	schema, err := d.readDetails()
-	return err != nil || schema.tables[strings.ToLower(name)] != nil || d.skips(name)
+	return err != nil || schema.tables[strings.ToLower(name)] != nil || d.skips(name) || d.Defers(name)
 }
 
 // HasColumn is like HasTable for a column.
 func (d *Database) HasColumn(table, column string) bool {
 	schema, err := d.readDetails()
-	if err != nil || d.skips(table) {
+	if err != nil || d.skips(table) || d.Defers(table) {
 		return true
 	}
 	t := schema.tables[strings.ToLower(table)]

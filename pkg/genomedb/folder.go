@@ -61,7 +61,7 @@ func (f *dataFolder) list(_ context.Context, logger *slog.Logger) ([]*Database, 
 func (f *dataFolder) database(s folder.Database, logger *slog.Logger) (*Database, error) {
 	d := &Database{Name: s.Name, Kind: s.Kind, Owner: s.Owner, SchemaVersion: s.SchemaVersion,
 		meta: s.Meta, content: s.Fingerprint, assembly: s.Assembly, position: s.Position, skipped: s.Skipped,
-		missing: s.Meta[missingKey], ensemblLacks: s.Meta[loadlog.LacksKey]}
+		deferred: s.Deferred, missing: s.Meta[missingKey], ensemblLacks: s.Meta[loadlog.LacksKey]}
 	for _, vcf := range s.VariantFiles() {
 		d.vcfs = append(d.vcfs, linked.Source{Name: vcf.Name})
 	}

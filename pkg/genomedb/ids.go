@@ -47,7 +47,7 @@ func (r *Registry) openIDSearch() (err error) {
 }
 
 func (s *idSearch) place(db *Database) (int, bool) {
-	if s.index == nil {
+	if s.index == nil || db.Defers("exon") { // the index would deny its exons
 		return 0, false
 	}
 	return s.index.Place(db.inFolder.summary.File.Path)

@@ -29,13 +29,9 @@ func (d *Database) LacksTable(name string) bool {
 
 // readLacks sets what a database of the file lacks. tables holds the names of all tables by database.
 func (f file) readLacks(ctx context.Context, d *Database, tables map[string][]string) error {
-	for _, name := range tables[d.Name] {
-		table, isMark := strings.CutPrefix(name, loadlog.MissingPrefix)
-		if isMark {
-			d.missing = append(d.missing, table)
-		}
-	}
-	slices.Sort(d.missing)
+	d.skipped = markedAmong(tables[d.Name], loadlog.SkippedPrefix)
+	d.missing = markedAmong(tables[d.Name], loadlog.MissingPrefix)
+	d.deferred = markedAmong(tables[d.Name], loadlog.DeferredPrefix)
 
 	if !slices.Contains(tables[loadlog.Prefix], loadlog.LacksTable) || d.FromAnnotation() {
 		return nil

@@ -49,6 +49,7 @@ type Registry struct {
 	shared    []*Database // those whose owner is no species' name
 
 	searchOrder []*Species
+	incomplete  []*Database
 	ids         idSearch
 	main        *Database // has the main release; may be nil without databases
 }
@@ -260,6 +261,9 @@ func (r *Registry) read(ctx context.Context, previous *Registry, logger *slog.Lo
 	}
 
 	for _, d := range r.databases {
+		if len(d.deferred) > 0 {
+			r.incomplete = append(r.incomplete, d)
+		}
 		if r.byName[fold(d.Owner)] == nil {
 			r.shared = append(r.shared, d)
 		}

@@ -46,29 +46,33 @@ func (d *Database) readAbsent(ctx context.Context) (*details, error) {
 type absenceKey struct{}
 
 // WatchAbsence returns a context that remembers its first [*AbsentError], even if a reader ignores that error.
+// It does the same for a query on a table that is not loaded yet (see [Database.Defers]).
 func WatchAbsence(ctx context.Context) context.Context {
-	return context.WithValue(ctx, absenceKey{}, new(atomic.Pointer[AbsentError]))
+	return context.WithValue(ctx, absenceKey{}, new(atomic.Pointer[error]))
 }
 
 // AbsenceIn returns the error that a context of [WatchAbsence] remembers, or nil.
 func AbsenceIn(ctx context.Context) error {
-	first, watched := ctx.Value(absenceKey{}).(*atomic.Pointer[AbsentError])
+	first, watched := ctx.Value(absenceKey{}).(*atomic.Pointer[error])
 	if !watched || first.Load() == nil {
 		return nil
 	}
-	return first.Load()
+	return *first.Load()
 }
 
-// noteAbsence makes a watched context remember err, if that is an [*AbsentError].
+// noteAbsence makes a watched context remember err, if that is about an absent database or a deferred table.
 func noteAbsence(ctx context.Context, err error) {
-	absent, ok := errors.AsType[*AbsentError](err)
-	if !ok {
-		return
+	var cause error
+	if absent, ok := errors.AsType[*AbsentError](err); ok {
+		cause = absent
+	}
+	if deferred, ok := errors.AsType[deferredError](err); ok {
+		cause = deferred
 	}
 
-	first, watched := ctx.Value(absenceKey{}).(*atomic.Pointer[AbsentError])
-	if watched {
-		first.CompareAndSwap(nil, absent)
+	first, watched := ctx.Value(absenceKey{}).(*atomic.Pointer[error])
+	if watched && cause != nil {
+		first.CompareAndSwap(nil, &cause)
 	}
 }
 

@@ -155,7 +155,7 @@ func (f *singleFile) readDatabases(ctx context.Context, logger *slog.Logger) ([]
 	var list []*Database
 	for _, e := range entries {
 		d := &Database{Name: e.Name, Kind: e.Kind, Owner: e.Owner, SchemaVersion: e.SchemaVersion, engine: f.file,
-			position: loads[e.Name].position, dumpFiles: loads[e.Name].sources, skipped: skippedAmong(names[e.Name])}
+			position: loads[e.Name].position, dumpFiles: loads[e.Name].sources}
 		d.schema.read = func(ctx context.Context) (*details, error) {
 			tables, err := f.tables(ctx, e.Name, names[e.Name])
 			return &details{tables: tables}, err

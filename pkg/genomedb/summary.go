@@ -52,7 +52,8 @@ func Describe(ctx context.Context, path string) (_ folder.Database, err error) {
 func (d *Database) summarize(ctx context.Context) (s folder.Database, err error) {
 	d.applySchemaVersion()
 	s = folder.Database{Name: d.Name, Owner: d.Owner, Kind: d.Kind, SchemaVersion: d.SchemaVersion,
-		Fingerprint: d.Fingerprint(), Assembly: d.assembly, Meta: map[string][]string{}, Skipped: d.skipped}
+		Fingerprint: d.Fingerprint(), Assembly: d.assembly, Meta: map[string][]string{}, Skipped: d.skipped,
+		Deferred: d.deferred}
 
 	for key, values := range d.meta {
 		if summaryKeys[key] {

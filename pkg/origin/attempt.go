@@ -103,6 +103,9 @@ func (a *attempt) after(ctx context.Context, err error) error {
 	if a != nil && isAbsent {
 		return a.afterAbsence(absent)
 	}
+	if a != nil {
+		err = coverage.WithAllGroups(a.endpoint, a.call, err)
+	}
 
 	var refusal *ensembl.Error
 	failed := errors.As(err, &refusal)

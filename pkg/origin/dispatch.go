@@ -58,7 +58,7 @@ func (d *dispatcher) serve(
 		d.serveUnmatched(w, r, s, methods)
 		return
 	}
-	if s.lacksDatabases() {
+	if s.lacksDatabases() || (s.genome != nil && len(s.genome.Incomplete()) > 0) {
 		r = r.WithContext(genomedb.WatchAbsence(r.Context()))
 	}
 
@@ -133,6 +133,9 @@ func (d *dispatcher) execute(
 		return res, err
 	}
 	if err := partial.before(r.Context(), &call); err != nil {
+		return res, err
+	}
+	if err := coverage.CheckGroups(d.endpoints[req.Endpoint.ID], call); err != nil {
 		return res, err
 	}
 

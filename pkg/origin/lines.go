@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/origin/internal/coverage"
 	"mirrornet/pkg/origin/internal/render"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/spool"
@@ -101,6 +102,9 @@ func (d *dispatcher) serveLines(
 	}
 
 	endpoint := d.endpoints[call.Endpoint.ID]
+	if err := coverage.CheckGroups(endpoint, call); err != nil {
+		return err
+	}
 	if s.lacksDatabases() { // a later line could only abort the response
 		if _, err := checkDeclaredReads(endpoint, call); err != nil {
 			return err

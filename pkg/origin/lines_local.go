@@ -1,6 +1,7 @@
 package origin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/origin/internal/coverage"
 	"mirrornet/pkg/spool"
 )
 
@@ -128,7 +130,7 @@ func (b Batch) open(cfg Config) (d *dispatcher, call ensembl.Call, err error) {
 	call.Request = req
 	call.Notify = b.Notify
 	call.Local = b.Local
-	return d, call, checkParams(req)
+	return d, call, cmp.Or(checkParams(req), coverage.CheckGroups(d.endpoints[req.Endpoint.ID], call))
 }
 
 // counted returns answers that report their progress.

@@ -19,6 +19,8 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/origin/internal/coverage"
 	"mirrornet/pkg/origin/internal/render"
 	"mirrornet/pkg/respond"
 )
@@ -82,6 +84,9 @@ func (d *dispatcher) deliver(
 		out.mayLack = !sure || absent != nil
 	}
 
+	checksItsGroups := call.Endpoint.IsTable() || call.Endpoint.Path == martquery.QueryPath
+	out.mayLack = out.mayLack || (!checksItsGroups && len(coverage.Incomplete(call)) > 0)
+
 	err := out.render()
 	if err == nil && out.coded != nil {
 		err = out.end()
@@ -101,8 +106,8 @@ func (d *dispatcher) deliver(
 	return err
 }
 
-// render writes the body to d. If a long body may need an absent database, render first computes it without sending
-// it, because a response that has begun cannot become a 421.
+// render writes the body to d. If a long body may need an absent database or a deferred table, render first computes it
+// without sending it, because a response that has begun cannot become an error.
 func (d *delivery) render() error {
 	err := render.Write(d.ctx, d, d.call.Request, d.result.Answer)
 	if !errors.Is(err, errMayLack) {

@@ -21,6 +21,7 @@ var notServing = []string{
 	"genomedb/entries.go", "genomedb/sqlite.go", "genomedb/server.go", "genomedb/internal/loadlog", // lists of databases
 	"ensembl/vep/scores_check.go",                 // at the start
 	"genomedb/annotation/database/populations.go", // once by origin annotate, with limits
+	"genomedb/genetable/groups.go",                // once for an incomplete database
 }
 
 // neverPlanned lists parts of SQL texts that no request runs on data from this version's loader.

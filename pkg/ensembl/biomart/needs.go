@@ -3,11 +3,13 @@ package biomart
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/genetable"
+	"mirrornet/pkg/internal/coregroup"
 	"mirrornet/pkg/internal/datakind"
 	"mirrornet/pkg/internal/martquery"
 )
@@ -101,4 +103,43 @@ func (s *schema) withAllLacks(ctx context.Context, d *dataset, asked martquery.D
 		}
 	}
 	return refusal
+}
+
+// checkGroups refuses a query that reads groups of tables which are not loaded yet. It names them all.
+func (s *schema) checkGroups(ctx context.Context, asked martquery.Dataset, isCount bool) error {
+	reader := genetable.Reader{DB: s.species.Core()}
+	if !slices.Contains(s.genome.Incomplete(), reader.DB) {
+		return nil
+	}
+
+	read := func(source provider) {
+		reader.Details |= source.details | detailsOfLevel[source.level]
+		if source.table != nil && source.table.request != nil {
+			source.table.request(&reader)
+		}
+	}
+
+	var ofSequences []string
+	for _, name := range asked.Attributes {
+		a := s.attribute(name)
+		if a == nil || isCount {
+			continue
+		}
+
+		read(a.provider)
+		if a.sequence != nil {
+			ofSequences = []string{coregroup.DNA, coregroup.Exons}
+		}
+	}
+	for _, given := range asked.Filters {
+		if f := s.filter(given.Name); f != nil {
+			read(f.provider)
+		}
+	}
+
+	groups, err := reader.Groups(ctx)
+	if refusal := reader.DB.RefuseGroups(append(groups, ofSequences...)...); refusal != nil {
+		return refusal
+	}
+	return err
 }

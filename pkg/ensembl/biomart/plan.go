@@ -72,6 +72,9 @@ func newPlan(ctx context.Context, d *dataset, q *martquery.Query, asked martquer
 	if err := checkSequenceNames(p.settings); err != nil {
 		return nil, err
 	}
+	if err := s.checkGroups(ctx, asked, q.Count); err != nil {
+		return nil, s.withAllLacks(ctx, d, asked, err)
+	}
 	if err := p.addColumns(ctx, s, asked.Attributes, q.Count); err != nil {
 		return nil, s.withAllLacks(ctx, d, asked, err)
 	}

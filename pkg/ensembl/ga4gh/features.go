@@ -195,10 +195,13 @@ func (s *featureSearch) ofGene(ctx context.Context, id string) (found []*gaFeatu
 		return nil, err
 	}
 	transcripts, err := s.core.TranscriptsOf(ctx, []*feature.Gene{g})
+	if err != nil {
+		return nil, err
+	}
 	for _, t := range transcripts[g.ID] {
 		found = append(found, newTranscript(t))
 	}
-	return found, err
+	return found, nil
 }
 
 func (s *featureSearch) ofTranscript(ctx context.Context, id string) (found []*gaFeature, err error) {

@@ -2,9 +2,7 @@ package goldentest
 
 import (
 	"net/http"
-	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"mirrornet/pkg/ensembl"
@@ -32,7 +30,7 @@ func OnTables(t *testing.T, module ensembl.Module, databases map[string]string, 
 func OnGenomes(t *testing.T, databases map[string]string, test func(*testing.T, *genomedb.Registry)) {
 	dir := t.TempDir()
 	for name, tables := range databases {
-		writeDump(t, filepath.Join(dir, name), tables)
+		fixture.WriteDump(t, filepath.Join(dir, name), tables)
 	}
 	run := func(t *testing.T, c genomedb.Config) {
 		genome, err := genomedb.Open(t.Context(), c)
@@ -73,29 +71,11 @@ func OnGenomes(t *testing.T, databases map[string]string, test func(*testing.T, 
 func FolderOf(t *testing.T, databases map[string]string) *genomedb.Registry {
 	dumps, db := t.TempDir(), t.TempDir()+"/data/"
 	for name, tables := range databases {
-		writeDump(t, filepath.Join(dumps, name), tables)
+		fixture.WriteDump(t, filepath.Join(dumps, name), tables)
 	}
 	if _, err := load.Run(t.Context(), load.Config{From: dumps, DB: db}); err != nil {
 		t.Fatal(err)
 	}
 
 	return fixture.Open(t, db)
-}
-
-func writeDump(t *testing.T, dir, tables string) {
-	files := map[string]string{}
-	for table := range strings.SplitSeq(strings.TrimSpace(tables), "\n\n") {
-		definition, rows, _ := strings.Cut(table+"\n", "\n")
-		name, _, _ := strings.Cut(definition, " ")
-		files["table.sql"] += "CREATE TABLE " + definition + ";\n"
-		files[name+".txt"] = strings.ReplaceAll(rows, "|", "\t")
-	}
-	if err := os.Mkdir(dir, 0o755); err != nil {
-		t.Fatal(err)
-	}
-	for name, text := range files {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
 }

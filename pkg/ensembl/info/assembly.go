@@ -12,6 +12,7 @@ import (
 	model "mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/holdings"
 	"mirrornet/pkg/internal/boolean"
+	"mirrornet/pkg/internal/coregroup"
 )
 
 // assembly returns the /info/assembly endpoints.
@@ -154,6 +155,9 @@ func sourceFiles(s *genomedb.Species) ([]genomedb.SourceFile, error) {
 
 	all := []genomedb.SourceFile{}
 	for _, db := range databases {
+		if refusal := db.RefuseGroups(coregroup.All()...); refusal != nil {
+			return nil, refusal
+		}
 		files, err := db.Sources()
 		if err != nil {
 			return nil, err

@@ -1,6 +1,8 @@
 package lookup
 
 import (
+	"strings"
+
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/internal/datakind"
 )
@@ -18,6 +20,10 @@ func idUses(c ensembl.Call) ensembl.Uses {
 
 	if o.phenotypes {
 		u.From, u.Named = ensembl.Dumps, []ensembl.Data{datakind.Phenotypes}
+	}
+	namesProtein := strings.Contains(c.Path["id"], "P000")
+	if o.expand || namesProtein { // the length of a protein depends on its last codon
+		u.Consulted = []ensembl.Data{datakind.Exons, datakind.DNA}
 	}
 	if o.mane && o.expand {
 		u.Optional = []ensembl.Data{datakind.MANE}

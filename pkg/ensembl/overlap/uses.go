@@ -24,6 +24,14 @@ var dataOf = map[string]ensembl.Data{
 	"constrained": datakind.Compara,
 }
 
+// consultedFor has the further data that a feature is made from.
+var consultedFor = map[string][]ensembl.Data{
+	"exon": {datakind.Exons}, "mane": {datakind.CCDS},
+	"transcript": {datakind.Exons, datakind.CCDS}, "cds": {datakind.Exons, datakind.CCDS},
+	"residue_overlap": {datakind.DNA}, "transcript_variation": {datakind.DNA},
+	"somatic_transcript_variation": {datakind.DNA},
+}
+
 // uses returns the data of the requested features.
 func uses(c ensembl.Call) ensembl.Uses {
 	features := c.Query.All("feature")
@@ -33,6 +41,7 @@ func uses(c ensembl.Call) ensembl.Uses {
 	for _, name := range features {
 		data := dataOf[strings.ToLower(name)]
 		u.NameIf(data != "" && !slices.Contains(u.Named, data), data)
+		u.Consulted = append(u.Consulted, consultedFor[strings.ToLower(name)]...)
 	}
 	u.NameIf(c.Query.Bool("variant_set") && slices.Contains(u.Named, datakind.Variation), datakind.VariantSets)
 
@@ -41,7 +50,7 @@ func uses(c ensembl.Call) ensembl.Uses {
 		u.From = ensembl.Dumps
 	}
 	if c.Query.Has("so_term") {
-		u.Consulted = []ensembl.Data{datakind.Ontology}
+		u.Consulted = append(u.Consulted, datakind.Ontology)
 	}
 	return u
 }

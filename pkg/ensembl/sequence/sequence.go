@@ -300,5 +300,8 @@ func uses(c ensembl.Call) ensembl.Uses {
 	if batch.Flag(c, "mask") || c.Query.Has("coord_system") { // files have no repeats, and one coordinate system
 		u.From = ensembl.Dumps
 	}
+	if batch.Flag(c, "mask_feature") {
+		u.Consulted = []ensembl.Data{datakind.Exons}
+	}
 	return u
 }

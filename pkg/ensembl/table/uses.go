@@ -1,6 +1,8 @@
 package table
 
 import (
+	"slices"
+
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/internal/datakind"
@@ -28,6 +30,11 @@ func (t *table) uses(c ensembl.Call) ensembl.Uses {
 		u.Added = t.dataOfColumns(t.defaults)
 	}
 	u.Named = append(u.Named, t.dataOfColumns(chosen)...)
+
+	u.Consulted = slices.Clip(u.Added)
+	if c.Endpoint.Body != nil || t.level == genetable.Xrefs { // an input may name any feature
+		u.Consulted = append(u.Consulted, datakind.Exons, datakind.Xrefs)
+	}
 	return u
 }
 

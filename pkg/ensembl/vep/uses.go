@@ -27,6 +27,7 @@ func (m *module) uses(c ensembl.Call) ensembl.Uses {
 		return u
 	}
 
+	u.Consulted = append(u.Consulted, datakind.Exons, datakind.Xrefs)
 	u.Added = append(u.Added, datakind.Variation, datakind.Frequencies, datakind.Regulation)
 	u.NameIf(o.filter.Basic, datakind.GencodeBasic)
 	u.NameIf(o.filter.Primary, datakind.GencodePrimary)
@@ -93,6 +94,7 @@ func (m *module) addScoreUses(u *ensembl.Uses, c ensembl.Call, species *genomedb
 func recoderUses(c ensembl.Call) ensembl.Uses {
 	u := ensembl.Uses{Named: []ensembl.Data{datakind.DNA}, From: ensembl.Dumps}
 	u.Consulted = []ensembl.Data{datakind.Variation, datakind.OtherFeatures} // it names RefSeq's transcripts too
+	u.Consulted = append(u.Consulted, datakind.Exons, datakind.Xrefs)
 
 	for _, option := range askedFields(c) {
 		u.Optional = append(u.Optional, dataOfField[option])

@@ -42,7 +42,8 @@ func dnaFormatOf(db *genomedb.Database) dnaFormat {
 func (a *Assembly) HasDNA() bool { return a.hasDNA }
 
 func (a *Assembly) findDNA(ctx context.Context) error {
-	if !a.db.HasTable("dna") {
+	a.hasDNA = a.db.Defers("dna") // a query for bases is then refused
+	if a.hasDNA || !a.db.HasTable("dna") {
 		return nil
 	}
 	return a.db.QueryRow(ctx, "SELECT EXISTS (SELECT 1 FROM {dna})").Scan(&a.hasDNA)

@@ -14,11 +14,13 @@ import (
 )
 
 // version is the manifest's latest format. Readers refuse unknown fields, so a new field needs a new version.
-const version = 3
+const version = 4
 
 // version returns the earliest format that can hold m, so that older programs read all that they can serve.
 func (m *Manifest) version() int {
 	switch {
+	case slices.ContainsFunc(m.Databases, func(d Database) bool { return len(d.Deferred) > 0 }):
+		return 4
 	case slices.ContainsFunc(m.Databases, func(d Database) bool { return len(d.Skipped) > 0 }):
 		return 3 // an older program would take those tables for empty ones
 	case slices.ContainsFunc(m.Databases, func(d Database) bool { return len(d.VCFs) > 0 }):

@@ -44,6 +44,8 @@ type Database struct {
 	Genomes map[string][]string `json:"genomes,omitzero"`
 	// Skipped lists the tables that the load left out, although some requests need them.
 	Skipped []string `json:"skipped,omitempty"`
+	// Deferred lists the tables that an incomplete core database lacks. A later load can add them.
+	Deferred []string `json:"deferred,omitempty"`
 
 	VCF    string  `json:"vcf,omitempty"`    // base name of the VCF file from which it was loaded
 	Linked *Linked `json:"linked,omitempty"` // set if that file is read in place

@@ -50,7 +50,8 @@ func (l *loader) readLinks(ctx context.Context, key linksKey) (_ *links, size in
 
 	var objects, marks string
 	x := Xref{ObjectType: strings.ToLower(key.owner), Database: l.databaseNames[key.source]}
-	s := statement{from: "{xref} x CROSS JOIN {object_xref} o ON o.xref_id = x.xref_id AND o.ensembl_object_type = ?"}
+	s := statement{from: "{xref} x CROSS JOIN " + l.DB.LinksOf(key.owner) +
+		" o ON o.xref_id = x.xref_id AND o.ensembl_object_type = ?"}
 	s.addText("GROUP_CONCAT(o.ensembl_id)", &objects)   // a row for each link would cost several times as much
 	l.addXref(&s, &x, "GROUP_CONCAT(%s, '\n')", &marks) // only SQLite has the index
 

@@ -121,7 +121,7 @@ func (l *loader) readXrefsOf(ctx context.Context, owner xrefOwner, targets map[i
 	var key, database int64
 	var mark string
 	x := Xref{ObjectType: strings.ToLower(owner.objectType)}
-	s := statement{from: "{object_xref} o CROSS JOIN {xref} x ON x.xref_id = o.xref_id"}
+	s := statement{from: l.DB.LinksOf(owner.objectType) + " o CROSS JOIN {xref} x ON x.xref_id = o.xref_id"}
 	s.add("o.ensembl_id", &key)
 	s.add("x.external_db_id", &database)
 	l.addXref(&s, &x, "%s", &mark)

@@ -11,7 +11,8 @@ import (
 	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
-// Summary tells what a core database holds. A field that it denies would be empty for every gene.
+// Summary tells what a core database holds. A field that it denies would be empty for every gene. It denies
+// nothing that a deferred table may hold.
 type Summary struct {
 	Databases []ExternalDatabase // those that a gene, transcript or protein refers to, sorted by name
 	Analyses  []Analysis         // those that have protein features, sorted by name
@@ -38,6 +39,7 @@ type ExternalDatabase struct {
 
 	keys        map[int64]string // its releases, by external_db_id
 	firstOwners Details          // the kinds of features that its first records are attached to
+	awaits      []string         // the groups without which Level and firstOwners are guesses
 }
 
 // Analysis is a source of protein features.
@@ -98,7 +100,8 @@ func (s *Summary) readFields(ctx context.Context, db *genomedb.Database) error {
 		{&s.Evidence, "ontology_xref", ""},
 		{&s.DNA, "dna", ""},
 	} {
-		if !db.HasTable(field.table) {
+		*field.has = db.Defers(field.table)
+		if *field.has || !db.HasTable(field.table) {
 			continue
 		}
 
@@ -130,6 +133,13 @@ func (s *Summary) readAttributes(ctx context.Context, db *genomedb.Database) err
 		FROM {attrib_type} y WHERE y.code IN (%s)`
 	codes := []string{MANESelect, MANEPlusClinical, SupportLevel, APPRIS, GencodeBasic, GencodePrimary, IsCanonical}
 
+	if db.Defers("transcript_attrib") {
+		for _, code := range codes {
+			s.Attributes[code] = true
+		}
+		return nil
+	}
+
 	return genomedb.EachOf(ctx, db, query, nil, codes, func(scan scanFunc) error {
 		var code string
 		var first, firstWithValue *int64
@@ -144,10 +154,13 @@ func (s *Summary) readAttributes(ctx context.Context, db *genomedb.Database) err
 
 func (s *Summary) readAnalyses(ctx context.Context, db *genomedb.Database) error {
 	if db.HasTable("protein_feature") {
-		const query = `SELECT a.analysis_id, a.logic_name, COALESCE(NULLIF(a.db, ''), a.logic_name) FROM {analysis} a
-			WHERE (SELECT 1 FROM {protein_feature} f WHERE f.analysis_id = a.analysis_id LIMIT 1) IS NOT NULL`
+		const query = `SELECT a.analysis_id, a.logic_name, COALESCE(NULLIF(a.db, ''), a.logic_name) FROM {analysis} a`
+		condition := "(SELECT 1 FROM {protein_feature} f WHERE f.analysis_id = a.analysis_id LIMIT 1) IS NOT NULL"
+		if db.Defers("protein_feature") {
+			condition = mayHaveDomains
+		}
 
-		err := db.Each(ctx, query, nil, func(scan scanFunc) error {
+		err := db.Each(ctx, query+" WHERE "+condition, nil, func(scan scanFunc) error {
 			var a Analysis
 			err := scan(&a.key, &a.Name, &a.DisplayName)
 
@@ -213,7 +226,7 @@ func ownersOf(ctx context.Context, db *genomedb.Database, name string) (Details,
 	}
 	d, known := summary.Database(name)
 	if !known || !db.FromAnnotation() {
-		return d.firstOwners, nil
+		return d.firstOwners, db.CheckGroups(ctx, d.awaits...)
 	}
 
 	type ownersKey string
@@ -269,6 +282,9 @@ func hasDatabaseIndex(ctx context.Context, db *genomedb.Database) (bool, error) 
 }
 
 func (d *ExternalDatabase) owners(ctx context.Context, db *genomedb.Database, query string) (Details, error) {
+	if db.Defers("object_xref") {
+		return d.guessOwners(ctx, db)
+	}
 	var owners Details
 
 	indexed, err := hasDatabaseIndex(ctx, db)

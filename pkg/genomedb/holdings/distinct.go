@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"mirrornet/pkg/genomedb"
 )
@@ -21,6 +22,10 @@ func Sources(ctx context.Context, db *genomedb.Database, object string) ([]strin
 
 // EvidenceCodes returns the codes, such as IEA, with which features are linked to the terms of ontologies.
 func EvidenceCodes(ctx context.Context, db *genomedb.Database) ([]string, error) {
+	if db.Defers("ontology_xref") { // any code of the Gene Ontology may occur
+		const all = "EXP HDA HEP HGI HMP HTP IBA IBD IC IDA IEA IEP IGC IGI IKR IMP IPI IRD ISA ISM ISO ISS NAS ND RCA TAS"
+		return strings.Fields(all), nil
+	}
 	return valuesOf(ctx, db, column{table: "ontology_xref", name: "linkage_type"})
 }
 

@@ -162,6 +162,11 @@ func (a *addition) findSpecies() (err error) {
 	if err != nil {
 		return err
 	}
+
+	core := a.species.Core()
+	if a.hasVariantsOrXrefs() && slices.Contains(a.earlier.Incomplete(), core) { // a further group would drop them
+		return fmt.Errorf("files cannot be added while %s", describeIncomplete(core, a.config.DB))
+	}
 	return a.checkNoVariationDump()
 }
 

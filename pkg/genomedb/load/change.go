@@ -21,11 +21,13 @@ import (
 //
 //	load/DATABASE/   the partial of a database that a later run can resume
 //	fetch/DATABASE/  its downloaded dump files
+//	kept/DATABASE/   the download of object_xref, while only the links of genes are loaded
 //	scratch/         work that no later run needs
 const (
 	partialDir = ".partial"
 	loadDir    = "load"
 	fetchDir   = "fetch"
+	keptDir    = "kept"
 	scratchDir = "scratch"
 )
 
@@ -42,8 +44,9 @@ type change struct {
 	empty  []byte       // an SQLite file without databases; see emptyFile
 	note   func(format string, args ...any)
 
-	discards bool // the change drops all earlier databases
-	onlyAdds bool // each staged database extends the one of its name, so it outdates no other
+	discards      bool // the change drops all earlier databases
+	onlyAdds      bool // each staged database extends the one of its name, so it outdates no other
+	leavesReaders bool // readers keep the replaced files until the load has ended, so the caller deletes those
 }
 
 // stagedFile is the finished file of a database.
@@ -293,6 +296,10 @@ func (c *change) cleanUp(ctx context.Context, before *folder.Manifest) error {
 	for _, name := range Unfinished(c.dir) {
 		c.note("an unfinished load of %s is kept: run its command again, or delete %s to give up all unfinished loads",
 			name, c.path())
+	}
+
+	if err := c.dropKeptFiles(); err != nil || c.leavesReaders {
+		return err
 	}
 
 	kept, err := c.writer.Clean(ctx, readerWait)

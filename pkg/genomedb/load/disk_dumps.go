@@ -91,9 +91,14 @@ func (l *loader) estimate(c Config) (disk Disk) {
 }
 
 func (l *loader) estimateDatabase(disk *Disk, planned plannedDump) {
+	isFetched := func(t plannedTable) bool {
+		isKept := t.file.isKept && bytesBelow(l.downloadPath(planned.entry.Name, t.file)) > 0
+		return t.file.from != nil && !isKept && !planned.earlier.has(t.Name)
+	}
+
 	var downloads []file // those that are not loaded yet
 	for _, t := range planned.tables {
-		if t.file.from != nil {
+		if isFetched(t) {
 			downloads = append(downloads, t.file)
 		}
 	}
@@ -107,11 +112,11 @@ func (l *loader) estimateDatabase(disk *Disk, planned plannedDump) {
 		if isTranscriptVariation(t.Name) {
 			disk.TranscriptVariation += wholeBytes(size.stored)
 		}
-		if l.compact && planned.entry.Kind == "core" {
+		if l.compact && planned.entry.Kind == "core" && !planned.isIncomplete {
 			models += size.rows * modelBytesPerRow[strings.ToLower(t.Name)]
 		}
 
-		if t.file.from != nil {
+		if isFetched(t) {
 			size.temporary += float64(bytesAtOnce(downloads))
 			disk.Download += wholeBytes(float64(max(t.file.size, 0)))
 			downloads = downloads[1:]
@@ -158,6 +163,11 @@ func (l *loader) tableSize(database string, t plannedTable) tableSize {
 	}
 
 	rows := text / shape.text
+	if t.links != nil {
+		const shareOfGenes = 0.1
+		rows *= shareOfGenes
+	}
+
 	perRow, inBlocks := blockSizes[strings.ToLower(t.Name)]
 	if l.compact && inBlocks {
 		return tableSize{rows, rows*perRow.stored + 4*pageSize, rows * perRow.temporary}

@@ -30,7 +30,11 @@ type fetchJob struct {
 // downloadPath returns the place for a file in the work directory. Its name includes the version, so a file from an
 // earlier run can be reused.
 func (l *loader) downloadPath(database string, f file) string {
-	return filepath.Join(l.work, fetchDir, database, f.name+"."+versionName(f.stamp))
+	dir := fetchDir
+	if f.isKept {
+		dir = keptDir
+	}
+	return filepath.Join(l.work, dir, database, f.name+"."+versionName(f.stamp))
 }
 
 // download fetches and verifies a small file, which the progress does not count.
@@ -251,8 +255,10 @@ func (l *loader) awaitFile(ctx context.Context) (file, error) {
 
 	defer func() { l.progress.Doing = "" }()
 	ticks := time.Tick(time.Second / 10)
+	began := time.Now().Add(-l.progress.Stalled)
 
 	for {
+		l.progress.Stalled = time.Since(began)
 		l.progress.Doing = *t.doing.Load()
 		l.notify(l.progress)
 

@@ -43,7 +43,9 @@ type file struct {
 	from  *url.URL // nil for a local file
 	size  int64    // -1 if unknown
 	stamp string   // differs between versions of the file
-	sum   site.Checksum
+
+	isKept bool // its download serves two groups of tables
+	sum    site.Checksum
 
 	isStale bool // the download was accepted although it differs from sum
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/genomedb"
@@ -45,6 +46,10 @@ type Config struct {
 	// SkipTracks leaves out the repeats, alignments and predicted transcripts, which are large and which BioMart does
 	// not read. Requests that need them are then refused. DB must be a folder.
 	SkipTracks bool
+	// Groups, if any, are the groups of tables that a core database in a folder gets, beside those that it has. All
+	// include the group genes. A later load adds the others, unless the dump has changed. The replaced file
+	// stays until [folder.Writer.Clean] or the next load, so that its readers delay nothing.
+	Groups []string
 	// Memory limits the sort buffers, in bytes. The default is 96 MiB. The process uses a few times this amount, plus a
 	// few times the size of a row. Sequences are read in parts.
 	Memory int
@@ -73,6 +78,9 @@ type Progress struct {
 	BytesTotal   int64
 	BytesResumed int64  // the part of BytesDone from an earlier run
 	Doing        string // the current step, unless it is reading rows: "indexing", "gene.txt.gz  fetching …"
+
+	Work    float64       // the estimated share of the CPU time that is spent; 0 unless dumps go into a folder
+	Stalled time.Duration // the wait for the files of tables so far
 }
 
 // Report summarizes a finished load.

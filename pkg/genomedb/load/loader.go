@@ -48,6 +48,8 @@ type loader struct {
 	omitted  omissions
 	lacks    ensemblLacks // as the source shows them
 	replaces bool         // Config.Replace
+	groups   []string
+	effort   effort
 }
 
 // plannedDump is a source with its schema.
@@ -55,6 +57,10 @@ type plannedDump struct {
 	dumpFolder
 	tables    []plannedTable
 	converted *convertedDatabase // nil for a dump
+
+	isIncomplete bool              // some tables are deferred
+	versions     map[string]string // see [groupRecord]
+	earlier      *groupRecord      // nil unless the load adds to the folder's file
 }
 
 // plannedTable is a table with its file, if it has one.
@@ -65,12 +71,13 @@ type plannedTable struct {
 	published   bool // an official dump, in which every table should have a file that ends with a newline
 	fingerprint string
 	stored      *storedTable // set if the rows come from a single file
+	links       *linkFilter  // nil unless only the links of genes are loaded
 }
 
 func newLoader(c Config) *loader {
 	l := &loader{memory: c.Memory, maxRow: c.MaxRow, site: c.Site, notify: c.Progress, logger: c.Logger,
 		target: c.DB, lenient: c.AllowMissing, compact: folder.Is(c.DB), omitted: omissionsOf(c),
-		lacks: ensemblLacks{}, replaces: c.Replace}
+		lacks: ensemblLacks{}, replaces: c.Replace, groups: c.Groups}
 	l.memory = cmp.Or(l.memory, 96<<20)
 	if l.site == nil {
 		l.site = &site.Client{}
@@ -87,6 +94,9 @@ func newLoader(c Config) *loader {
 // reportProgress calls the progress callback. BytesDone never decreases, even if a table is read twice.
 func (l *loader) reportProgress(rows, done int64) {
 	l.progress.Rows, l.progress.BytesDone = rows, min(max(done, l.progress.BytesDone), l.progress.BytesTotal)
+	if e := l.effort; e.total > 0 {
+		l.progress.Work = max(l.progress.Work, min((e.done+e.step*e.share)/e.total, 1))
+	}
 	l.notify(l.progress)
 }
 
@@ -98,6 +108,11 @@ func (l *loader) note(format string, args ...any) {
 
 // plan reads the schemas of the sources.
 func (l *loader) plan(ctx context.Context, sources []dumpFolder) error {
+	present, err := folder.Open(l.target)
+	if err == nil { // the target may be new, or a single file
+		defer present.Close()
+	}
+
 	definitions := sharedDefinitions{}
 	for _, s := range sources {
 		if s.multiSpecies {
@@ -130,6 +145,7 @@ func (l *loader) plan(ctx context.Context, sources []dumpFolder) error {
 			return err
 		}
 		p.tables = append(p.tables, l.marksOfSkipped(s, schema.Tables)...)
+		l.planGroups(ctx, &p, present)
 
 		for _, table := range slices.Sorted(maps.Keys(s.tables)) {
 			f := s.tables[table]
@@ -265,6 +281,7 @@ func (l *loader) tables(ctx context.Context, planned []plannedDump) (err error) 
 		for _, t := range d.tables {
 			if f, ok := finished[[2]string{d.entry.Name, t.Name}]; ok {
 				l.done += max(t.file.size, 0)
+				l.effort.total -= t.effort()
 				l.notes = append(l.notes, f.Notes...)
 			} else if t.has && t.file.from != nil {
 				ahead = append(ahead, fetchJob{d.entry.Name, t.file})
@@ -289,6 +306,7 @@ func (l *loader) tables(ctx context.Context, planned []plannedDump) (err error) 
 				continue
 			}
 			l.progress.Table, l.progress.Rows = t.Name, 0
+			l.effort.begin(t.effort())
 			state, err := l.table(ctx, d.entry.Name, t)
 			if err != nil {
 				return err

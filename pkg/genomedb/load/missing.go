@@ -129,7 +129,8 @@ func (s *sqlite) checkReferences(ctx context.Context, d plannedDump, note func(s
 
 	for _, r := range references {
 		from := strings.NewReplacer(present...).Replace(r.unmet)
-		if strings.Contains(from, "{") {
+		isNew := func(t plannedTable) bool { return !d.earlier.has(t.Name) && strings.Contains(r.unmet, "{"+t.Name+"}") }
+		if strings.Contains(from, "{") || !slices.ContainsFunc(d.tables, isNew) {
 			continue
 		}
 

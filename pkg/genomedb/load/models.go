@@ -15,7 +15,7 @@ var modelTables = []string{genestore.IndexTable, genestore.GeneTable}
 
 // addGeneModels adds the gene models to the complete file of a core database. The file must not change while it is
 // read, so the models go to a scratch file first.
-func addGeneModels(ctx context.Context, path string, note func(string, ...any)) (err error) {
+func (l *loader) addGeneModels(ctx context.Context, path string) (err error) {
 	scratch := path + ".models"
 	removeScratch := func() error {
 		if err := os.Remove(scratch); !errors.Is(err, fs.ErrNotExist) {
@@ -38,7 +38,7 @@ func addGeneModels(ctx context.Context, path string, note func(string, ...any)) 
 	}
 
 	core := databases[0]
-	rows, err := writeGeneModels(ctx, core, scratch, note)
+	rows, err := l.writeGeneModels(ctx, core, scratch)
 	if err := errors.Join(err, registry.Close()); err != nil || rows == 0 {
 		return err
 	}
@@ -46,8 +46,7 @@ func addGeneModels(ctx context.Context, path string, note func(string, ...any)) 
 }
 
 // writeGeneModels writes the tables of the models into a new file, and returns the number of their rows.
-func writeGeneModels(ctx context.Context, core *genomedb.Database, path string,
-	note func(string, ...any)) (rows int, err error) {
+func (l *loader) writeGeneModels(ctx context.Context, core *genomedb.Database, path string) (rows int, err error) {
 	db, err := openSQLite(ctx, path, "journal_mode(OFF)", "synchronous(OFF)")
 	if err != nil {
 		return 0, err
@@ -63,10 +62,15 @@ func writeGeneModels(ctx context.Context, core *genomedb.Database, path string,
 		}
 	}
 
+	var genes float64
+	_ = core.QueryRow(ctx, "SELECT COUNT(*) FROM {gene}").Scan(&genes) // only the progress needs it
+
 	var faults []error
 	err = genestore.Prepare(ctx, core, genestore.Output{
 		Row: func(table string, id int64, record []byte) error {
 			rows++
+			l.effort.share = min(float64(rows)/genes, 1)
+			l.reportProgress(0, l.done)
 			return db.exec(ctx, "INSERT INTO "+table+" VALUES (?, ?)", id, record)
 		},
 		Skipped: func(err error) { faults = append(faults, err) },
@@ -76,7 +80,7 @@ func writeGeneModels(ctx context.Context, core *genomedb.Database, path string,
 	}
 
 	if len(faults) > 0 {
-		note("%s: some genes cannot be read, so /vep is slower on their sequences and fails near them: %v", core.Name,
+		l.note("%s: some genes cannot be read, so /vep is slower on their sequences and fails near them: %v", core.Name,
 			faults[0])
 	}
 	return rows, db.exec(ctx, "COMMIT")

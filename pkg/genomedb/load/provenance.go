@@ -53,7 +53,8 @@ func (p *partial) sourcesOf(database string) []genomedb.SourceFile {
 	sources = append(sources, p.extendedDumps[database]...)
 
 	for _, t := range p.state.Tables {
-		if t.Database == database && t.Source != nil {
+		isListed := func(f genomedb.SourceFile) bool { return f.Name == t.Source.Name } // object_xref may be read twice
+		if t.Database == database && t.Source != nil && !slices.ContainsFunc(sources, isListed) {
 			sources = append(sources, *t.Source)
 		}
 	}

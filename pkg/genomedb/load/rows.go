@@ -26,6 +26,7 @@ type rowReader struct {
 
 	count, short, surplus, most, firstShort, returns int
 	open                                             bool // the last row has no newline
+	isDropped                                        bool // the current row is not decoded
 }
 
 func newRowReader(t plannedTable, r *dumpReader, maxRow int) *rowReader {
@@ -46,7 +47,11 @@ func (r *rowReader) next() bool {
 		}
 		return false
 	}
-	r.err = r.decode()
+
+	r.isDropped = r.table.links.drops(r.rows)
+	if !r.isDropped {
+		r.err = r.decode()
+	}
 	return r.err == nil
 }
 
@@ -171,15 +176,19 @@ func (l *loader) rows(ctx context.Context, t plannedTable, do func([]dump.Value)
 	defer f.Close()
 	r := newRowReader(t, f, l.maxRow)
 	text := l.text
-	for r.next() {
-		if err := do(r.row()); err != nil {
+	for dropped := 0; r.next(); {
+		if r.isDropped {
+			dropped++
+		} else if err := do(r.row()); err != nil {
 			return err
 		}
-		if r.count%rowsPerCheck == 0 || r.rows.More() {
+
+		if (r.count+dropped)%rowsPerCheck == 0 || r.rows.More() {
 			if err := ctx.Err(); err != nil {
 				return err
 			}
 			l.text = text + r.rows.Bytes()
+			l.effort.share = readingShare * min(float64(f.consumed)/float64(max(t.file.size, 1)), 1)
 			l.reportProgress(int64(r.count), start+f.consumed)
 		}
 	}

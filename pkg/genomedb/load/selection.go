@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/genomedb/internal/chainschema"
 	"mirrornet/pkg/genomedb/internal/homologystore"
 	"mirrornet/pkg/genomedb/load/internal/organism"
+	"mirrornet/pkg/internal/coregroup"
 )
 
 // selection selects the databases to load.
@@ -34,6 +35,12 @@ func newSelection(c Config) (selection, error) {
 	}
 	if c.SkipTracks && !folder.Is(c.DB) {
 		return s, fmt.Errorf("--skip-tracks needs a data folder, and %s is a single file: end --db with /", c.DB)
+	}
+
+	for _, group := range c.Groups {
+		if !slices.Contains(coregroup.All(), group) {
+			return s, fmt.Errorf("there is no group %q: the groups are %s", group, strings.Join(coregroup.All(), ", "))
+		}
 	}
 
 	for _, name := range c.Species {

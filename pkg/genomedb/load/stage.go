@@ -20,6 +20,11 @@ func (l *loader) intoFolder(ctx context.Context, dir string, want selection) ([]
 		return nil, err
 	}
 
+	for _, d := range l.planned {
+		tables, fingerprint, models := d.efforts()
+		l.effort.total += tables*(1+hashEffort) + fingerprint + models
+	}
+
 	// A core database names the owner of its siblings, so it precedes them.
 	all := make([]Loaded, len(l.planned))
 	owners := productionNames{}
@@ -53,6 +58,8 @@ func (l *loader) intoFolder(ctx context.Context, dir string, want selection) ([]
 }
 
 func (l *loader) commit(ctx context.Context) error {
+	l.effort.begin(0)
+	l.change.leavesReaders = len(l.groups) > 0
 	return l.change.commit(ctx, func(doing string) { l.announce("", doing) })
 }
 
@@ -75,6 +82,10 @@ func (l *loader) stage(ctx context.Context, dir string, planned plannedDump, wan
 
 	if planned.converted != nil {
 		l.partial.converted = *planned.converted
+	}
+
+	if err := l.partial.startFrom(planned.earlier); err != nil {
+		return d, err
 	}
 
 	one := []plannedDump{planned}
@@ -240,6 +251,13 @@ func (l *loader) seal(ctx context.Context, p *partial, e genomedb.Entry, vcfs []
 
 // complete adds the schema, the statistics, the derived tables and the fingerprint.
 func (l *loader) complete(ctx context.Context, p *partial, e genomedb.Entry) error {
+	var planned plannedDump // none for a genome from annotation files
+	if len(p.dumps) > 0 {
+		planned = p.dumps[0]
+	}
+	_, ofFingerprint, ofModels := planned.efforts()
+
+	l.effort.begin(ofFingerprint)
 	l.announce(e.Name, "the schema and statistics")
 	if err := errors.Join(p.file.Count(), p.closeFile()); err != nil {
 		return err
@@ -249,17 +267,23 @@ func (l *loader) complete(ctx context.Context, p *partial, e genomedb.Entry) err
 	if err := p.registerTables(ctx, loaded, l.note); err != nil {
 		return err
 	}
+	if planned.isIncomplete {
+		if err := p.recordGroups(ctx, planned); err != nil {
+			return err
+		}
+	}
 
 	l.announce(e.Name, "the fingerprint")
 	if err := p.recordFingerprints(ctx, loaded); err != nil {
 		return err
 	}
-	if e.Kind != "core" {
+	if e.Kind != "core" || planned.isIncomplete { // /vep then builds its genes from the tables
 		return nil
 	}
 
+	l.effort.begin(ofModels)
 	l.announce(e.Name, "gene models")
-	return p.keepingFingerprints(ctx, func() error { return addGeneModels(ctx, p.path(fileName), l.note) })
+	return p.keepingFingerprints(ctx, func() error { return l.addGeneModels(ctx, p.path(fileName)) })
 }
 
 // keepingFingerprints records the fingerprints again after derive, whose writes invalidate the record.

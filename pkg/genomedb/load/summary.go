@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"mirrornet/pkg/internal/coregroup"
 )
 
 // productionNames maps the owner in a folder's name to the production name in its core database's meta table.
@@ -21,7 +23,7 @@ func (l *loader) summarize(planned plannedDump, want selection, owners productio
 
 	var meta map[string][]string
 	for _, t := range l.partial.state.Tables {
-		if t.Database != d.Name || isMark(t.Table) {
+		if t.Database != d.Name || isMark(t.Table) || t.Table == coregroup.GeneLinks {
 			continue
 		}
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/loadlog"
 	"mirrornet/pkg/genomedb/load/btree"
 	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/words"
@@ -31,6 +32,10 @@ func (l *loader) table(ctx context.Context, database string, t plannedTable) (ta
 			return state, err
 		}
 		state.Source = source
+	}
+
+	if t.links != nil {
+		state.Database = loadlog.Prefix // for the names of its objects
 	}
 
 	doneBefore := l.done
@@ -59,6 +64,10 @@ func (l *loader) table(ctx context.Context, database string, t plannedTable) (ta
 			err = l.deduplicate(ctx, &state, t)
 		}
 	}
+	if err == nil && t.links != nil {
+		state.Database = database
+		err = t.links.finish(l.partial.file, &state)
+	}
 	if err != nil {
 		return state, errors.Join(err, l.rewind(state))
 	}
@@ -68,7 +77,7 @@ func (l *loader) table(ctx context.Context, database string, t plannedTable) (ta
 	}
 	l.noteStale(t.file)
 	state.Notes = slices.Clone(l.notes[notesBefore:])
-	if t.has && t.file.from != nil {
+	if t.has && t.file.from != nil && t.links == nil {
 		l.partial.spent = append(l.partial.spent, t.file.path)
 	}
 	return state, nil
@@ -298,7 +307,7 @@ func (l *loader) explain(t plannedTable, d *duplicate) error {
 	reader := newRowReader(t, r, l.maxRow)
 	first := 0
 	for reader.next() {
-		if reader.rows.Offset() > 0 {
+		if reader.isDropped || reader.rows.Offset() > 0 {
 			continue
 		}
 		if key, _ := e.Key(reader.values); !bytes.Equal(key, d.bytes) {

@@ -115,7 +115,8 @@ func markOf(d dumpFolder, prefix, table string) plannedTable {
 }
 
 func isMark(table string) bool {
-	return strings.HasPrefix(table, loadlog.SkippedPrefix) || strings.HasPrefix(table, loadlog.MissingPrefix)
+	return strings.HasPrefix(table, loadlog.SkippedPrefix) || strings.HasPrefix(table, loadlog.MissingPrefix) ||
+		strings.HasPrefix(table, loadlog.DeferredPrefix)
 }
 
 // noteDroppedTables names what the folder's dumps have, and what a flag leaves out of the dumps that replace them.

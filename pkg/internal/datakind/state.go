@@ -7,6 +7,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/genetable"
+	"mirrornet/pkg/internal/coregroup"
 )
 
 // State tells whether a core database has some data, or why not.
@@ -48,4 +49,16 @@ func StateOf(s *genomedb.Species, data ensembl.Data, isFound bool) State {
 func HasGenes(db *genomedb.Database) bool {
 	has := func(table string) bool { return db.HasTable(table) && !db.LacksTable(table) }
 	return has("gene") && has("transcript")
+}
+
+// Groups returns the groups of a core database's tables that hold some kinds of data.
+func Groups(list []ensembl.Data) (groups []string) {
+	for _, data := range list {
+		if name, isExternal := strings.CutPrefix(string(data), externalPrefix); isExternal {
+			groups = append(groups, coregroup.OfExternal(name))
+		} else {
+			groups = append(groups, coregroup.Of(strings.Fields(kinds[data].tables)...)...)
+		}
+	}
+	return groups
 }

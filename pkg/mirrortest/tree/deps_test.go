@@ -45,6 +45,7 @@ collapse: internal/cache/flights
 internal/cache/flights:
 internal/boolean:
 internal/budget: internal/spill internal/turns
+internal/coregroup: internal/lists
 internal/knownspecies:
 internal/lists:
 internal/testkit/logtest:
@@ -177,20 +178,21 @@ internal/edit: effect genome
 
 genomedb/memory: collapse
 FORMATS: FORMATS advice effect writefile github.com/biogo/hts modernc.org/sqlite
-DATABASE: DATABASE FORMATS advice genomedb/memory internal/sqlwatch writefile modernc.org/sqlite
+DATABASE: DATABASE FORMATS internal/coregroup advice genomedb/memory internal/sqlwatch writefile modernc.org/sqlite
 	github.com/go-sql-driver/mysql github.com/go-json-experiment/json
-READERS: READERS FORMATS advice genomedb genomedb/memory cigar effect genome linkage phylo textfile
+READERS: READERS FORMATS internal/coregroup advice genomedb genomedb/memory cigar effect genome linkage phylo textfile
 	internal/boolean internal/edit internal/iditem internal/knownspecies internal/lists internal/refseq internal/typedcase internal/vcffreq
 	github.com/go-json-experiment/json github.com/klauspost/compress go.yaml.in/yaml/v4
-LOADER: LOADER READERS DATABASE FORMATS advice genome redact textfile github.com/biogo/hts github.com/klauspost/compress
+LOADER: LOADER READERS DATABASE FORMATS internal/coregroup
+	advice genome redact textfile github.com/biogo/hts github.com/klauspost/compress
 	internal/lists internal/refseq internal/vcffreq internal/ranges rfc9111 modernc.org/sqlite golang.org/x/sync
 	internal/knownspecies
-internal/datakind: advice ensembl genomedb genomedb/assembly genomedb/genetable internal/knownspecies
+internal/datakind: advice internal/coregroup ensembl genomedb genomedb/assembly genomedb/genetable internal/knownspecies
 	genomedb/annotation genomedb/annotation/database
 HELPERS: advice internal/datakind internal/lists HELPERS READERS genomedb apispec hgvs phylo spdi
 	textfile internal/docpages
 VEP: internal/datakind VEP HELPERS READERS genomedb effect genome spdi internal/refseq internal/vcffreq
-MODULES: VEP HELPERS READERS internal/datakind advice genomedb genomedb/memory ensembl/vep
+MODULES: VEP HELPERS READERS internal/coregroup internal/datakind advice genomedb genomedb/memory ensembl/vep
 	apispec effect genome hgvs linkage phylo spdi textfile internal/boolean internal/edit
 	internal/iditem internal/idlist internal/lists internal/martquery internal/refseq internal/typedcase internal/vcffreq
 	internal/knownspecies
@@ -199,7 +201,8 @@ genomedb/sample: LOADER READERS FORMATS genomedb cigar effect genome phylo inter
 
 origin/internal/render: internal/frame advice apispec ensembl github.com/go-json-experiment/json
 origin/internal/examples: apispec genomedb genomedb/assembly genomedb/variation
-origin/internal/coverage: advice apispec ensembl ensembl/batch genomedb internal/datakind internal/knownspecies
+origin/internal/coverage: advice apispec ensembl ensembl/batch genomedb
+	internal/coregroup internal/datakind internal/knownspecies
 	internal/lists
 origin/internal/describe: apispec ensembl internal/tried origin/internal/render snippet go.yaml.in/yaml/v4
 	internal/docpages internal/frame internal/offer internal/shellquote

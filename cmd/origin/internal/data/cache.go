@@ -2,6 +2,7 @@ package data
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -25,14 +26,15 @@ type cacheListing struct {
 }
 
 type cachedFolder struct {
-	Path       string   `json:"path"`
-	Bytes      int64    `json:"bytes"` // with those of unfinished loads
-	Databases  []string `json:"databases"`
-	Unfinished []string `json:"unfinished_loads"`
-	Error      string   `json:"error,omitempty"`
+	Path       string            `json:"path"`
+	Bytes      int64             `json:"bytes"` // with those of unfinished loads
+	Databases  []string          `json:"databases"`
+	Unfinished []string          `json:"unfinished_loads"`
+	Incomplete []load.Incomplete `json:"incomplete,omitempty"`
+	Error      string            `json:"error,omitempty"`
 }
 
-func listCache(w io.Writer, output string) error {
+func listCache(ctx context.Context, w io.Writer, output string) error {
 	dir, err := download.CacheDir()
 	if err != nil {
 		return err
@@ -46,6 +48,7 @@ func listCache(w io.Writer, output string) error {
 	for _, entry := range entries {
 		f, isData := describeCached(filepath.Join(dir, entry.Name()))
 		if isData {
+			f.Incomplete = load.IncompleteIn(ctx, f.Path)
 			list.Folders = append(list.Folders, f)
 			list.Bytes += f.Bytes
 		}
@@ -99,6 +102,11 @@ func (l cacheListing) text() string {
 	}
 
 	fmt.Fprintf(t, "%s in all\n", display.Bytes(l.Bytes))
+	for _, f := range l.Folders {
+		for _, core := range f.Incomplete {
+			fmt.Fprintln(t, core)
+		}
+	}
 	t.Flush()
 	return text.String()
 }

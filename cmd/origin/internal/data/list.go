@@ -22,12 +22,13 @@ import (
 
 // listing is the result of origin data list.
 type listing struct {
-	Serial     int64            `json:"serial"`
-	Bytes      int64            `json:"bytes"` // of the databases and the index
-	Databases  []listedDatabase `json:"databases"`
-	Unfinished []string         `json:"unfinished_loads"`
-	Replica    bool             `json:"replica,omitempty"`
-	Lacking    []string         `json:"lacking,omitempty"` // databases of the manifest that a replica does not hold
+	Serial     int64             `json:"serial"`
+	Bytes      int64             `json:"bytes"` // of the databases and the index
+	Databases  []listedDatabase  `json:"databases"`
+	Unfinished []string          `json:"unfinished_loads"`
+	Incomplete []load.Incomplete `json:"incomplete,omitempty"`
+	Replica    bool              `json:"replica,omitempty"`
+	Lacking    []string          `json:"lacking,omitempty"` // databases of the manifest that a replica does not hold
 }
 
 type listedDatabase struct {
@@ -68,7 +69,7 @@ sizes. They are in $MIRRORNET_CACHE, or else in your cache folder.`,
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		if flags.dir == "" {
-			return listCache(c.OutOrStdout(), flags.output)
+			return listCache(c.Context(), c.OutOrStdout(), flags.output)
 		}
 
 		list := listing{Databases: []listedDatabase{}, Unfinished: append([]string{}, load.Unfinished(flags.dir)...)}
@@ -79,6 +80,7 @@ sizes. They are in $MIRRORNET_CACHE, or else in your cache folder.`,
 		case err == nil:
 			defer snapshot.Close()
 			list.addDatabases(snapshot)
+			list.Incomplete = load.IncompleteIn(c.Context(), flags.dir)
 		case !firstLoad:
 			return err
 		}
@@ -153,6 +155,9 @@ func (l *listing) print(w io.Writer) error {
 	}
 	for _, name := range l.Unfinished {
 		fmt.Fprintf(t, "the load of %s is unfinished\n", name)
+	}
+	for _, core := range l.Incomplete {
+		fmt.Fprintln(t, core)
 	}
 	return t.Flush()
 }

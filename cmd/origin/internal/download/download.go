@@ -21,6 +21,7 @@ import (
 	"mirrornet/cmd/origin/internal/display"
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/load/site"
 	"mirrornet/pkg/redact"
@@ -60,6 +61,7 @@ type Run struct {
 	overLimit  atomic.Int64 // the bytes of the loads that the limit has refused
 	abandoned  atomic.Bool  // a request has not waited for its load
 	sites      sync.Map     // *site.Patience by host
+	folders    sync.Map     // has the paths of those that needed a load
 
 	mu       sync.Mutex
 	tasks    map[taskKey]*task
@@ -73,7 +75,7 @@ type task struct {
 	err  error
 }
 
-type taskKey struct{ dir, kind, owners string }
+type taskKey struct{ dir, kind, owners, groups string }
 
 // New contacts no site, and writes no file. The caller calls [Run.Finish].
 func New(cfg Config) *Run {
@@ -83,13 +85,20 @@ func New(cfg Config) *Run {
 	return r
 }
 
-// Supply returns when a folder serves what the site has of some needs. The loads go on if ctx ends.
+// Supply returns when a folder serves what the site has of some needs. The loads go on if ctx ends. A need
+// without species stands for the rest of all incomplete ones.
 func (r *Run) Supply(ctx context.Context, f *Folder, p apispec.Promise, needs []advice.Need) (err error) {
 	var tasks []*task
 	for _, need := range needs {
+		if len(need.Species) == 0 {
+			for _, c := range load.IncompleteIn(ctx, f.Dir) {
+				tasks = append(tasks, r.start(f, p, core, []string{c.Species}, c.Lacks))
+			}
+		}
+
 		for _, kind := range need.Kinds {
 			for _, owners := range ownersByLoad(kind, need.Species) {
-				tasks = append(tasks, r.start(f, p, kind, owners))
+				tasks = append(tasks, r.start(f, p, kind, owners, need.Groups))
 			}
 		}
 	}
@@ -120,11 +129,16 @@ func ownersByLoad(kind string, species []string) [][]string {
 }
 
 // start returns the task for some data, which it begins unless an earlier request has.
-func (r *Run) start(f *Folder, p apispec.Promise, kind string, owners []string) *task {
+func (r *Run) start(f *Folder, p apispec.Promise, kind string, owners, groups []string) *task {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	key := taskKey{f.Dir, kind, strings.Join(slices.Sorted(slices.Values(owners)), ",")}
+	o := order{Dir: f.Dir, Kind: kind, Owners: owners}
+	if kind == core && f.InCache {
+		o.Groups = append([]string{"genes"}, groups...)
+	}
+
+	key := taskKey{f.Dir, kind, strings.Join(slices.Sorted(slices.Values(owners)), ","), strings.Join(o.Groups, ",")}
 	if t := r.tasks[key]; t != nil {
 		return t
 	}
@@ -135,7 +149,7 @@ func (r *Run) start(f *Folder, p apispec.Promise, kind string, owners []string) 
 	go func() {
 		defer close(t.done)
 
-		err := r.add(f, p, kind, owners)
+		err := r.add(f, p, o)
 		if err == nil {
 			err = f.Refresh(r.ctx)
 		}
@@ -148,8 +162,9 @@ func (r *Run) start(f *Folder, p apispec.Promise, kind string, owners []string) 
 }
 
 // add loads what the folder lacks. Data that does not exist is no error, so the request gets the origin's own answer.
-func (r *Run) add(f *Folder, p apispec.Promise, kind string, owners []string) error {
-	lacking, err := load.Lacking(r.ctx, f.Dir, kind, owners)
+func (r *Run) add(f *Folder, p apispec.Promise, o order) error {
+	kind, owners := o.Kind, o.Owners
+	lacking, err := load.LackingGroups(r.ctx, f.Dir, kind, owners, o.Groups)
 	if err != nil || len(lacking) == 0 {
 		return err
 	}
@@ -182,8 +197,20 @@ func (r *Run) add(f *Folder, p apispec.Promise, kind string, owners []string) er
 	r.turn.Lock()
 	defer r.turn.Unlock()
 
-	return r.load(f, edition, order{From: edition.address(r.From).String(), Release: edition.Release, Dir: f.Dir,
-		Kind: kind, Owners: lacking, Limit: r.Limit - r.downloaded.Load()})
+	r.folders.Store(f.Dir, true)
+	o.From, o.Release = edition.address(r.From).String(), edition.Release
+	o.Owners, o.Limit = lacking, r.Limit-r.downloaded.Load()
+	return r.load(f, edition, o)
+}
+
+// Clean deletes the files that additions have replaced. The run must have closed its folders.
+func (r *Run) Clean() {
+	for dir := range r.folders.Range {
+		if writer, err := folder.Lock(dir.(string)); err == nil {
+			_, _ = writer.Clean(context.Background(), 0) // the next load tries again
+			writer.Close()
+		}
+	}
 }
 
 // SiteOf returns the URL of the release on the one of Ensembl's sites that has a species, or else that of the edition.
@@ -239,6 +266,11 @@ func (r *Run) WriteSummary(withLimit func(size string) string) {
 	}
 	for _, note := range r.notes {
 		r.say("%s", note)
+	}
+	for dir := range r.folders.Range {
+		for _, core := range load.IncompleteIn(context.Background(), dir.(string)) {
+			r.say("another request may need the site, because %s", core)
+		}
 	}
 
 	if r.abandoned.Load() {

@@ -32,6 +32,7 @@ type order struct {
 	Release   int
 	Kind      string
 	Owners    []string
+	Groups    []string // see [load.Config]
 	Limit     int64
 	Waited    time.Duration // the run's wait for this site so far
 	Mirrors   []byte
@@ -43,6 +44,7 @@ type state struct {
 	Disk     load.Disk
 	Received int64         // bytes of tables
 	Done     float64       // the share of the work
+	Stalled  time.Duration // the time in which the work has waited for files
 	Retrying string        // the error of an attempt, until data arrives again
 	Waited   time.Duration // the order's wait, and that of this load
 	Notes    string        // the warnings, one in each line
@@ -182,7 +184,7 @@ func (l *loader) loadInTurn(ctx context.Context) error {
 // tryLoad loads what the folder still lacks. It returns [folder.ErrBusy] if another process is in the way.
 func (l *loader) tryLoad(ctx context.Context, turn *os.File) error {
 	lockErr := syscall.Flock(int(turn.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
-	lacking, err := load.Lacking(ctx, l.Dir, l.Kind, l.Owners)
+	lacking, err := load.LackingGroups(ctx, l.Dir, l.Kind, l.Owners, l.Groups)
 
 	switch {
 	case err != nil || len(lacking) == 0: // the lock's holder may have gone on to other data
@@ -208,7 +210,7 @@ func (l *loader) tryLoad(ctx context.Context, turn *os.File) error {
 
 	report, err := load.Run(ctx, load.Config{From: l.From, DB: l.Dir, Release: l.Release, Species: l.Owners,
 		Kinds: []string{l.Kind}, SkipTracks: true, Site: client, CheckDisk: l.checkSize, Progress: l.progress,
-		CheckDatabases: func(planned []genomedb.Entry) error { return l.checkOnlyAdds(ctx, planned) }})
+		Groups: l.Groups, CheckDatabases: func(planned []genomedb.Entry) error { return l.checkOnlyAdds(ctx, planned) }})
 	l.update(func(s *state) { s.Notes = strings.Join(report.Notes, "\n") })
 	return err
 }
@@ -221,7 +223,7 @@ func (l *loader) checkOnlyAdds(ctx context.Context, planned []genomedb.Entry) er
 		}
 	}
 
-	lacking, err := load.Lacking(ctx, l.Dir, l.Kind, l.Owners)
+	lacking, err := load.LackingGroups(ctx, l.Dir, l.Kind, l.Owners, l.Groups)
 	if err == nil && len(lacking) < len(l.Owners) {
 		return folder.ErrBusy
 	}
@@ -245,7 +247,10 @@ func (l *loader) checkSize(disk load.Disk) error {
 
 func (l *loader) progress(p load.Progress) {
 	done := float64(p.BytesDone-p.BytesResumed) / float64(max(p.BytesTotal-p.BytesResumed, 1))
-	l.update(func(s *state) { s.Done = done })
+	if l.Kind != homologies {
+		done = p.Work
+	}
+	l.update(func(s *state) { s.Done, s.Stalled = done, p.Stalled })
 }
 
 func (l *loader) retrying(_ string, err error, _ time.Duration) {

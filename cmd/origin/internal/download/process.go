@@ -83,6 +83,10 @@ func (o order) subject() string {
 	case homologies:
 		return "the homologies of " + strings.Join(o.Owners, " and ")
 	}
+
+	if len(o.Groups) > 1 {
+		return "the " + strings.Join(o.Groups[1:], ", ") + " of " + o.Owners[0]
+	}
 	return o.Owners[0]
 }
 
@@ -148,22 +152,25 @@ func (p *progress) show(s state, now time.Time) {
 		p.run.say("%s; waiting for the site, up to %s in this run", s.Retrying, words.Duration(site.MaxWait))
 	case s.Retrying != "" && isDue:
 		p.run.say("%s; trying again", s.Retrying)
-	case s.Stage == loading && isDue && s != p.told:
-		p.run.say("%s of %s%s", display.Bytes(s.Received), display.Bytes(s.Disk.Download), timeLeft(s.Done, took))
+	case s.Stage == loading && isDue && (s.Received != p.told.Received || s.Done != p.told.Done):
+		p.run.say("%s of %s%s", display.Bytes(s.Received), display.Bytes(max(s.Disk.Download, s.Received)), s.timeLeft(took))
 	default:
 		return
 	}
 	p.told, p.shown = s, now
 }
 
-func timeLeft(done float64, took time.Duration) string {
+// timeLeft adds the rest of the work and the wait for the remaining files.
+func (s state) timeLeft(took time.Duration) string {
 	switch {
-	case done < 0.01:
+	case s.Done < 0.01:
 		return ""
-	case done >= 1:
+	case s.Done >= 1:
 		return ", finishing"
 	}
 
-	left := time.Duration(float64(took) * (1 - done) / done)
+	working := float64(max(took-s.Stalled, 0)) * (1 - s.Done) / s.Done
+	waiting := float64(s.Stalled) * float64(max(s.Disk.Download-s.Received, 0)) / float64(max(s.Received, 1))
+	left := time.Duration(working + waiting)
 	return ", about " + words.Duration(left.Truncate(time.Second)+time.Second) + " left"
 }

@@ -16,7 +16,8 @@ import (
 // maxRepeatable is the length up to which a body is held while its data is loaded. The mart has the same limit.
 const maxRepeatable = 4 << 20
 
-// A Supply returns when a server has all that can be loaded of some needs.
+// A Supply returns when a server has all that can be loaded of some needs. The zero Need stands for the groups of
+// tables that its species lack.
 type Supply func(context.Context, apispec.Promise, []advice.Need) error
 
 // A Cache is a server that is filled on demand with the data of one release.
@@ -88,7 +89,10 @@ var (
 )
 
 // A loadError is the failure of a [Supply].
-type loadError struct{ error }
+type loadError struct {
+	error
+	refusal *advice.Refusal // the server's; may be nil
+}
 
 // askAndSupply repeats a request until its answer names no new need, because loaded data can reveal a further gap.
 func (rt *Router) askAndSupply(ex *exchange, supply Supply) (*answer, error) {
@@ -102,6 +106,10 @@ func (rt *Router) askAndSupply(ex *exchange, supply Supply) (*answer, error) {
 	}
 
 	ctx := ex.request.Context()
+	if ex.upload.rest != nil { // the request cannot be repeated
+		_ = supply(ctx, ex.promise, []advice.Need{{}}) // the server refuses it if the failure matters
+	}
+
 	tried := map[string]bool{}
 	for {
 		a, err := rt.askRegions(ex)
@@ -126,7 +134,7 @@ func (rt *Router) askAndSupply(ex *exchange, supply Supply) (*answer, error) {
 		// A batch of /vep warns of the RefSeq names that it cannot find, and answers the others.
 		isOptional := !v.isError && len(needs) == 1 && needs[0].Kinds[0] == "otherfeatures"
 		if err := supply(ctx, ex.promise, needs); err != nil && (!isOptional || ctx.Err() != nil) {
-			return nil, loadError{err}
+			return nil, loadError{err, v.refusal}
 		}
 		if ex.upload.rest != nil {
 			return nil, errTooLong
@@ -141,7 +149,7 @@ func (rt *Router) askAndSupply(ex *exchange, supply Supply) (*answer, error) {
 // answerInstead answers a request for which askAndSupply has returned an error.
 func (rt *Router) answerInstead(w http.ResponseWriter, ex *exchange, err error) {
 	r := ex.request
-	_, isOfLoad := errors.AsType[loadError](err)
+	failure, isOfLoad := errors.AsType[loadError](err)
 
 	switch {
 	case errors.Is(err, errTestQuery): // biomaRt reads only the status, and may never ask for human
@@ -152,6 +160,9 @@ func (rt *Router) answerInstead(w http.ResponseWriter, ex *exchange, err error) 
 		abort(w, r)
 	case isOfLoad: // scripts repeat a request after 5xx, and take 400 and 404 for an unknown ID
 		rt.tally.add(hostname(r.URL.Host), refused, "the data was not downloaded")
+		if failure.refusal != nil {
+			w.Header().Set(advice.RefusalField, failure.refusal.Field())
+		}
 		writeRefusal(w, r, http.StatusForbidden, err.Error())
 	default:
 		rt.refuse(w, r, failed, http.StatusBadGateway, fmt.Sprintf("the server %s %s", ex.server.name, err))

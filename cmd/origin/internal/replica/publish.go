@@ -17,6 +17,7 @@ import (
 	"mirrornet/cmd/internal/published"
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/genomedb/load"
 )
 
 // PublishConfig configures [Publish].
@@ -54,6 +55,10 @@ func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) 
 		return PublishReport{}, err
 	}
 	defer func() { err = errors.Join(err, w.Close()) }()
+
+	if cores := load.IncompleteIn(ctx, c.Dir); len(cores) > 0 {
+		return PublishReport{}, fmt.Errorf("%s cannot be published while %s", c.Dir, cores[0])
+	}
 
 	key, created, err := loadKey(c.KeyFile)
 	if err != nil {

@@ -140,6 +140,7 @@ func (s *session) allowDownloads(ctx context.Context, flags downloadFlags, outsi
 	cfg.Transport = hostroute.ThroughMirrors(cfg.Mirrors, siteTransport(outside), s.stderr)
 	cfg.Stderr = s.stderr
 	s.downloads = download.New(cfg)
+	s.closers = slices.Insert(s.closers, 0, s.downloads.Clean) // it runs last
 
 	cached := &caches{ctx: ctx, downloads: s.downloads, data: s.data, flags: flags,
 		known: map[download.Edition]*hostroute.Cache{}}

@@ -58,7 +58,9 @@ func (u Unloaded) withAdvice(e *ensembl.Error, species datakind.Species) *ensemb
 
 	switch {
 	case species.Name != "" && !loaded:
-		return species.Refusal(u.genome, u.database).After("%s.", words)
+		refusal := species.Refusal(u.genome, u.database).After("%s.", words)
+		refusal.Unloaded.Missing[0].Groups = u.groups
+		return refusal
 	case u.otherSpecies:
 		lack := advice.No(OtherSpecies, "", "Its operator can load one that a request names like gallus_gallus")
 		return genomedb.RefuseFor(lack, "%s. This server may lack the species, and cannot tell which one is meant.", words)

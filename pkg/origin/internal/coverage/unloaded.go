@@ -27,6 +27,7 @@ type Unloaded struct {
 
 	meant        datakind.Species // by species
 	database     string           // the kind to load of a species that is not loaded
+	groups       []string         // of its core database
 	otherSpecies bool             // a species that the request does not tell may have the answer
 }
 
@@ -115,7 +116,7 @@ func (c *Coverage) unloaded(ctx context.Context, r *request) (u Unloaded, err er
 	awaitsSpecies := datakind.AwaitsSpecies(ctx, c.genome)
 	if awaitsSpecies {
 		named = cmp.Or(named, fixedSpecies(r.endpoint))
-		u.database = r.database()
+		u.database, u.groups = r.database(), groupsOf(r.endpoint, r.call)
 	}
 
 	switch {
