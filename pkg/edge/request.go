@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge/internal/costs"
+	"mirrornet/pkg/edge/internal/filesite"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/geo"
@@ -95,10 +96,11 @@ type exchange struct {
 	interim    interim
 	reusable   bool // no fetch has seen the request, so no other goroutine can hold the exchange
 	held       heldMemory
-	cost       *costs.Miss    // nil unless the request has needed another server
-	block      func() error   // see blocker.of
-	sender     *spill.Writer  // holds the rest of the body for a slow client; may be nil
-	unpacker   *packed.Writer // between sender and a client that does not accept gzip, or nil
+	cost       *costs.Miss        // nil unless the request has needed another server
+	block      func() error       // see blocker.of
+	delivery   *filesite.Delivery // the mirrored file that is being sent, or nil
+	sender     *spill.Writer      // holds the rest of the body for a slow client; may be nil
+	unpacker   *packed.Writer     // between sender and a client that does not accept gzip, or nil
 }
 
 type exchangeKey struct{}

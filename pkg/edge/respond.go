@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"mirrornet/pkg/edge/internal/filesite"
 	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/spill"
@@ -32,6 +33,7 @@ type responder struct {
 	bodies   *budget.Budget
 	cache    *httpcache.Cache
 	slow     *slowClients
+	clients  filesite.Clients
 	fixed    fixedHeaders
 	stopping context.Context // cancelled to end event streams
 	stop     context.CancelFunc
@@ -44,6 +46,10 @@ var extraHeaders = sync.Pool{New: func() any { return http.Header{} }}
 func (rs *responder) write(w http.ResponseWriter, r *http.Request, ex *exchange, p *plan, res httpcache.Result) {
 	resp := res.Response
 	if rs.showPage(w, r, ex, resp.Entry.Status) {
+		return
+	}
+	if err := rs.checkVersion(r, ex, resp.Entry.Status, resp.Entry.Header); err != nil {
+		rs.fail(w, r, err)
 		return
 	}
 	if err := checkIndex(ex, p, resp); err != nil {

@@ -58,6 +58,7 @@ func (e *Edge) routes() http.Handler {
 	r.Handle("/*", api)
 	r.MethodNotAllowed(api.ServeHTTP) // the origin decides about methods that chi does not know
 	documentation := e.dispatcher.decide(http.HandlerFunc(own.documentation))
+	files := e.responder.endingDelivery(api)
 	all := http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
 		ex := exchangeOf(q)
 		if e.handlesPurge(q) {
@@ -73,7 +74,7 @@ func (e *Edge) routes() http.Handler {
 			return
 		}
 		if ex.wantsFile(q) {
-			api.ServeHTTP(w, q)
+			files.ServeHTTP(w, q)
 			return
 		}
 		if ownPath(q.URL.Path) {

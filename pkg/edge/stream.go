@@ -175,9 +175,18 @@ func (rs *responder) relay(w http.ResponseWriter, r *http.Request, ex *exchange,
 	rec *httpcache.Recorder) {
 	resp := a.Response
 	defer resp.Body.Close()
+	if rec != nil {
+		defer rec.Close()
+	}
+
 	if rs.showPage(w, r, ex, resp.StatusCode) {
 		return
 	}
+	if err := rs.checkVersion(r, ex, resp.StatusCode, resp.Header); err != nil {
+		rs.fail(w, r, err)
+		return
+	}
+
 	rfc9111.RemoveHopByHop(resp.Header)
 	delete(resp.Header, httpcache.PurgesField)
 	h := w.Header()
@@ -232,7 +241,6 @@ func (rs *responder) relayBody(w http.ResponseWriter, r *http.Request, a *fetch.
 		out = flusher{w, http.NewResponseController(w)}
 	}
 	if rec != nil {
-		defer rec.Close()
 		out = io.MultiWriter(rec, out)
 	}
 	events := httpcache.IsEventStream(resp.Header)
