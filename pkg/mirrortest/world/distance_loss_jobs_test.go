@@ -12,6 +12,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"os"
+	"os/exec"
 	"path"
 	"path/filepath"
 	"strings"
@@ -26,13 +27,23 @@ var jobsWithLoss = []*job{
 	{name: "loss-cdna", turns: (*rig).cdnaExport, repeats: 3, ways: cachesWithLoss, fromOwnPort: true},
 	{name: "loss-export", turns: (*rig).flankedExport, repeats: 3, ways: cachesWithLoss, fromOwnPort: true,
 		goals: map[way][]goal{viaEdge: {{peers: []way{viaNginx}, factor: 0.4}, {peers: []way{viaNginxBBR}, factor: 1.2}}}},
-	{name: "loss-download", turns: (*rig).oneDownload, repeats: 3, ways: cachesWithLoss, readsFile: true},
+	{name: "loss-download", turns: (*rig).oneDownload, repeats: 3, readsFile: true, tools: []tool{aria2Tool},
+		ways: []way{direct, viaNginx, viaNginxBBR, viaEdge, withAria2, viaMirror, viaTwoRegions},
+		goals: map[way][]goal{
+			viaMirror:     {{peers: []way{viaNginx}, factor: 0.2}},
+			viaTwoRegions: {{peers: []way{viaNginx}, factor: 0.1}},
+		}},
 	{name: "loss-eight", turns: (*rig).eightDownloads, repeats: 3, ways: cachesWithLoss, readsFile: true,
 		goals: map[way][]goal{viaEdge: {{peers: []way{direct}, factor: 1.7}}}},
 	{name: "loss-misses", turns: (*rig).missesBesideDownload, repeats: 3, ways: cachesWithLoss, readsFile: true,
 		goals: map[way][]goal{viaEdge: {{peers: []way{viaNginx}, factor: 1.5}}}},
-	{name: "loss-load", turns: (*rig).genomeLoad, repeats: 3, ways: []way{oneConnection, direct}, readsFile: true,
-		goals: map[way][]goal{direct: {{peers: []way{oneConnection}, factor: 0.33}}}},
+	{name: "loss-load", turns: (*rig).genomeLoad, repeats: 3, readsFile: true,
+		ways: []way{oneConnection, direct, viaMirror, viaTwoRegions},
+		goals: map[way][]goal{
+			direct:        {{peers: []way{oneConnection}, factor: 0.33}},
+			viaMirror:     {{peers: []way{direct}, factor: 1.5}},
+			viaTwoRegions: {{peers: []way{direct}, factor: 1.5}},
+		}},
 }
 
 const longFileBytes = 20_000_000
@@ -61,7 +72,44 @@ func (r *rig) publishRandom(count, size int) (calls []call) {
 }
 
 func (r *rig) oneDownload() []*turn {
-	return []*turn{{task: r.requests(r.publishRandom(1, longFileBytes), false)}}
+	calls := r.publishRandom(1, longFileBytes)
+	if r.way == withAria2 {
+		return []*turn{{task: r.aria2(calls[0].target)}}
+	}
+	return []*turn{{task: r.requests(calls, false)}}
+}
+
+// aria2 downloads a file over eight connections, in the shortest ranges that it allows.
+func (r *rig) aria2(target string) task {
+	return func(server string) (time.Duration, []byte, error) {
+		ctx, cancel := context.WithTimeout(r.t.Context(), taskLimit)
+		defer cancel()
+
+		cmd := r.clientCommand(ctx, "aria2c", "--no-conf", "--max-connection-per-server=8", "--split=8",
+			"--min-split-size=1M", "--ca-certificate="+r.certificate, "--out=file", server+target)
+		took, err := r.timeCommand(cmd)
+		if err != nil {
+			return 0, nil, err
+		}
+
+		content, err := os.ReadFile(filepath.Join(cmd.Dir, "file"))
+		return took, content, err
+	}
+}
+
+// timeCommand runs a program on the client's host.
+func (r *rig) timeCommand(cmd *exec.Cmd) (time.Duration, error) {
+	var messages bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &messages, &messages
+
+	begin := time.Now()
+	if err := r.client.ns.start(cmd); err != nil {
+		return 0, err
+	}
+	if err := cmd.Wait(); err != nil {
+		return 0, fmt.Errorf("%s: %w: %s", cmd, err, &messages)
+	}
+	return time.Since(begin), nil
 }
 
 // eightDownloads takes until the last of eight users has a file.
@@ -114,20 +162,12 @@ func (r *rig) genomeLoad() []*turn {
 		ctx, cancel := context.WithTimeout(r.t.Context(), taskLimit)
 		defer cancel()
 
-		var messages bytes.Buffer
 		cmd := r.clientCommand(ctx, filepath.Join(r.bin, "origin"), "load", "--genome", yeastAccession,
 			"--site", server+"/files/", "--db", "data/")
 		cmd.Env = append(cmd.Env, "SSL_CERT_FILE="+r.certificate, "XDG_CACHE_HOME="+cmd.Dir)
-		cmd.Stderr = &messages
 
-		begin := time.Now()
-		if err := r.client.ns.start(cmd); err != nil {
-			return 0, nil, err
-		}
-		if err := cmd.Wait(); err != nil {
-			return 0, nil, fmt.Errorf("origin load: %w: %s", err, &messages)
-		}
-		return time.Since(begin), nil, nil
+		took, err := r.timeCommand(cmd)
+		return took, nil, err
 	}}}
 }
 

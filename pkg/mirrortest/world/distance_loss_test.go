@@ -59,6 +59,7 @@ func measureWithLoss(t *testing.T, bin string, chosenJobs []*job, chosenWays []w
 // newLossyRig starts an origin with the data of another rig. If that is nil, it loads the data.
 func newLossyRig(t *testing.T, bin string, w way, other *rig) *rig {
 	r := newHosts(t, bin, string(w), cubic)
+	r.way = w
 	if w == viaNginxBBR {
 		r.setCongestion(r.origin, bbr)
 	}
@@ -105,6 +106,7 @@ func (c column) play(seed uint64) {
 	r := c.rig
 	r.fw.lose(r.client.endpoint, r.origin.endpoint, longLinkLoss, seed)
 	r.fw.lose(r.cache.endpoint, r.origin.endpoint, longLinkLoss, seed)
+	r.fw.lose(r.cache.endpoint, r.shield.endpoint, longLinkLoss, seed)
 	defer r.shapeLinks()
 
 	before := r.carried()

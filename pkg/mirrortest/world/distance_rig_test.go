@@ -30,9 +30,10 @@ import (
 
 // The links of TestDistance.
 const (
-	clientToRegion = 20 * time.Millisecond // a round trip, like the next three
+	clientToRegion = 20 * time.Millisecond // a round trip, like the next four
 	regionToOrigin = 150 * time.Millisecond
 	clientToOrigin = clientToRegion + regionToOrigin
+	shieldToOrigin = 10 * time.Millisecond
 	withinRegion   = 500 * time.Microsecond
 
 	linkRate = 100_000_000
@@ -43,10 +44,12 @@ const (
 // usualSlack is the kernel's default timer slack. The world's own would add milliseconds to each request.
 const usualSlack = 50 * time.Microsecond
 
-// A rig has the four hosts of TestDistance. The cache and the replica are in the client's region.
+// A rig has the hosts of TestDistance. The cache and the replica are in the client's region.
 type rig struct {
 	*World
-	client, cache, replica, origin *host
+	client, cache, replica, shield, origin *host
+
+	way way // the only one that it measures; empty for the first table
 
 	certificate string // a PEM file with the certificate of all servers, and its key
 	roots       *x509.CertPool
@@ -81,16 +84,18 @@ func newHosts(t *testing.T, bin, name string, usual congestion) *rig {
 	r.client = newMeasuredHost(t, "client", "133.39.1.1")
 	r.cache = newMeasuredHost(t, "cache", "137.132.1.11")
 	r.replica = newMeasuredHost(t, "replica", "137.132.1.80")
+	r.shield = newMeasuredHost(t, "shield", "193.62.193.11")
 	r.origin = newMeasuredHost(t, "origin", "193.62.193.80")
 	r.origins = []*host{r.origin}
 	r.nodes = []*host{r.cache}
 
-	r.fw = newForwarder([]*endpoint{r.client.endpoint, r.cache.endpoint, r.replica.endpoint, r.origin.endpoint})
+	r.fw = newForwarder([]*endpoint{r.client.endpoint, r.cache.endpoint, r.replica.endpoint, r.shield.endpoint,
+		r.origin.endpoint})
 	t.Cleanup(r.fw.end)
 	r.shapeLinks()
 	r.local = r.localClient(2 * time.Second)
 
-	for _, h := range []*host{r.client, r.cache, r.replica, r.origin} {
+	for _, h := range []*host{r.client, r.cache, r.replica, r.shield, r.origin} {
 		r.setCongestion(h, usual)
 		r.remove(h, dataFolder)
 	}
@@ -155,6 +160,8 @@ func (r *rig) shapeLinks() {
 	join(r.client, r.replica, clientToRegion)
 	join(r.cache, r.origin, regionToOrigin)
 	join(r.cache, r.replica, withinRegion)
+	join(r.cache, r.shield, regionToOrigin)
+	join(r.shield, r.origin, shieldToOrigin)
 }
 
 // linkBytes counts both directions of each link. The direct way is both the client's link and the long one.
@@ -167,7 +174,7 @@ func (r *rig) carried() linkBytes {
 
 	return linkBytes{
 		client:  between(r.client, r.origin) + between(r.client, r.cache) + between(r.client, r.replica),
-		long:    between(r.client, r.origin) + between(r.cache, r.origin),
+		long:    between(r.client, r.origin) + between(r.cache, r.origin) + between(r.cache, r.shield),
 		replica: between(r.cache, r.replica),
 	}
 }
@@ -229,7 +236,9 @@ func (h *host) secureURL() string { return "https://" + h.addr.String() }
 
 func (r *rig) urlOf(w way) string {
 	switch w {
-	case direct:
+	case viaMirror, viaTwoRegions:
+		return r.cache.secureURL() + sitePrefix
+	case direct, withAria2:
 		return r.origin.secureURL()
 	case oneConnection:
 		return r.origin.secureURL() + ":444"
@@ -270,11 +279,12 @@ func (r *rig) writeCertificate() {
 	}
 
 	template := &x509.Certificate{
-		Subject:     pkix.Name{CommonName: certifiedName},
-		DNSNames:    []string{certifiedName},
-		IPAddresses: []net.IP{r.cache.addr.AsSlice(), r.replica.addr.AsSlice(), r.origin.addr.AsSlice()},
-		NotBefore:   time.Now().Add(-time.Hour),
-		NotAfter:    time.Now().AddDate(0, 3, 0),
+		Subject:  pkix.Name{CommonName: certifiedName},
+		DNSNames: []string{certifiedName},
+		IPAddresses: []net.IP{r.cache.addr.AsSlice(), r.replica.addr.AsSlice(), r.shield.addr.AsSlice(),
+			r.origin.addr.AsSlice()},
+		NotBefore: time.Now().Add(-time.Hour),
+		NotAfter:  time.Now().AddDate(0, 3, 0),
 	}
 	certificate, signErr := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	private, keyErr := x509.MarshalPKCS8PrivateKey(key)

@@ -84,10 +84,12 @@ func (r *rig) originRequests() int {
 }
 
 func (r *rig) stopCache() {
-	if p := r.cache.process(); p != nil {
-		p.kill(syscall.SIGKILL)
+	for _, h := range []*host{r.cache, r.shield} {
+		if p := h.process(); p != nil {
+			p.kill(syscall.SIGKILL)
+		}
+		r.remove(h, "")
 	}
-	r.remove(r.cache, "")
 }
 
 // replaceCache starts the way's cache, if it has one. The cache is empty but for short answers, so nginx and the
@@ -95,6 +97,10 @@ func (r *rig) stopCache() {
 func (r *rig) replaceCache(w way, j *job) {
 	r.stopCache()
 	if !w.hasCache() {
+		return
+	}
+	if w.mirrorsSite() {
+		r.startMirror(w)
 		return
 	}
 

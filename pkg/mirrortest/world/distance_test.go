@@ -22,7 +22,7 @@ var (
 		"connections, lookups, vep, genes, page, biomart, cdna, tabix, download, "+
 		"loss-cdna, loss-export, loss-download, loss-eight, loss-misses, loss-load")
 	wayPattern = flag.String("ways", ".*", "with -distance: regular expression of whole names of ways: "+
-		"direct, nginx, edge, edge-replica, replica, nginx-bbr, one-connection")
+		"direct, nginx, edge, edge-replica, replica, nginx-bbr, one-connection, aria2, mirror, two-regions")
 	repeats  = flag.Int("repeats", 0, "with -distance: runs of each job, for a median; 0: the job's own number")
 	programs = flag.String("programs", "", "with -distance: folder with the edge and origin to measure; default: build")
 )
@@ -38,15 +38,21 @@ const (
 	replicaItself  way = "replica"
 	viaNginxBBR    way = "nginx-bbr"      // the origin's host has BBR as its default
 	oneConnection  way = "one-connection" // directly, to a port that serves no ranges
+	withAria2      way = "aria2"          // directly, over eight connections
+	viaMirror      way = "mirror"         // a lone edge that has the site as a dataset of files
+	viaTwoRegions  way = "two-regions"    // the same, with a shield beside the site
 )
 
 var (
 	cleanWays = []way{direct, viaNginx, viaEdge, viaEdgeReplica, replicaItself}
-	ways      = slices.Concat(cleanWays, []way{viaNginxBBR, oneConnection})
+	ways      = slices.Concat(cleanWays, []way{viaNginxBBR, oneConnection, withAria2, viaMirror, viaTwoRegions})
 )
 
-func (w way) hasCache() bool   { return w != direct && w != replicaItself && w != oneConnection }
-func (w way) hasReplica() bool { return w == viaEdgeReplica || w == replicaItself }
+func (w way) hasCache() bool {
+	return w != direct && w != replicaItself && w != oneConnection && w != withAria2
+}
+func (w way) mirrorsSite() bool { return w == viaMirror || w == viaTwoRegions }
+func (w way) hasReplica() bool  { return w == viaEdgeReplica || w == replicaItself }
 
 // A cacheState says what a cache was asked before a task.
 type cacheState string
@@ -179,6 +185,7 @@ type tool struct {
 var (
 	nginxTool = tool{"nginx", []string{"nginx", "-v"}}
 	ipTool    = tool{"iproute2", []string{"ip", "-V"}}
+	aria2Tool = tool{"aria2", []string{"aria2c", "--version"}}
 )
 
 func requireTools(t *testing.T, chosen []*job) {
