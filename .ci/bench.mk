@@ -5,8 +5,8 @@ BENCHMARKS = $(addprefix bench-,file genome idle isolation mirror pull release v
 
 .PHONY: bench-distance bench bench-origin bench-batch bench-purge bench-gene-page bench-run $(BENCHMARKS)
 
-# This needs BBR, iproute2, nginx-light, tabix, r-bioc-biomart and the real genomes. It also counts the bytes on each
-# link.
+# This needs BBR, iproute2, nginx-light, aria2, tabix, r-bioc-biomart and the real genomes. It also counts the bytes on
+# each link.
 bench-distance: ## what a distant client waits for: directly, through nginx and through an edge, without and with loss; 25 minutes, as root
 	@go test ./pkg/mirrortest/world -run '^TestDistance$$' -count=1 -timeout 1h -v -distance $(patsubst -h,-args -h,$(BENCH))
 
