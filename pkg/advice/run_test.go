@@ -17,20 +17,20 @@ func TestAdviceForRun(t *testing.T) {
 		downloadable bool
 		end          string
 	}{
-		{dump.AddDumps("elf", "core"), "{[elf] [core] false}", true, "--species elf --kinds core --db 'my db'"},
-		{dump.AddDumps("SPECIES", "core"), "{[] [core] false}", true, "--db 'my db'"},
-		{own.AddDumps("multi", "ontology"), "{[multi] [ontology] false}", true, "--db 'my db'"},
-		{dump.AddHomologies("elf"), "{[yeti elf] [homologies] false}", true, "--db 'my db'"},
-		{dump.AddDumps("yeti", "core"), "{[yeti] [core] true}", false, "--db 'my db'"},
-		{own.AddCoreTables(), "{[yeti] [core] true}", false, "--db 'my db'"},
-		{dump.AddDumps("yeti", "funcgen"), "{[yeti] [funcgen] false}", false, "funcgen --db 'my db'"},
-		{dump.AddVariants("yeti"), "{[yeti] [variation] false}", false, "--variants VCF --species yeti --db 'my db'"},
-		{dump.AddVariants("elf"), "{[elf] [core variation] false}", false, upstream},
-		{fromVCF.AddDumps("yeti", "variation"), "{[yeti] [variation] true}", false, upstream},
-		{dump.AddDumps("multi", "compara"), "{[multi] [compara] false}", false, upstream},
-		{own.AddDumps("yeti", "funcgen"), "{[] [] false}", false, upstream},
-		{dump.AddHomologiesApart("elf", "plants"), "{[] [] false}", false, "homologies --db DIR/"},
-		{dump.AddScores(), "{[] [] false}", false, "tables of scores"},
+		{dump.AddDumps("elf", "core"), "{[elf] [core] [] false}", true, "--species elf --kinds core --db 'my db'"},
+		{dump.AddDumps("SPECIES", "core"), "{[] [core] [] false}", true, "--db 'my db'"},
+		{own.AddDumps("multi", "ontology"), "{[multi] [ontology] [] false}", true, "--db 'my db'"},
+		{dump.AddHomologies("elf"), "{[yeti elf] [homologies] [] false}", true, "--db 'my db'"},
+		{dump.AddDumps("yeti", "core"), "{[yeti] [core] [] true}", false, "--db 'my db'"},
+		{own.AddCoreTables(), "{[yeti] [core] [] true}", false, "--db 'my db'"},
+		{dump.AddDumps("yeti", "funcgen"), "{[yeti] [funcgen] [] false}", false, "funcgen --db 'my db'"},
+		{dump.AddVariants("yeti"), "{[yeti] [variation] [] false}", false, "--variants VCF --species yeti --db 'my db'"},
+		{dump.AddVariants("elf"), "{[elf] [core variation] [] false}", false, upstream},
+		{fromVCF.AddDumps("yeti", "variation"), "{[yeti] [variation] [] true}", false, upstream},
+		{dump.AddDumps("multi", "compara"), "{[multi] [compara] [] false}", false, upstream},
+		{own.AddDumps("yeti", "funcgen"), "{[] [] [] false}", false, upstream},
+		{dump.AddHomologiesApart("elf", "plants"), "{[] [] [] false}", false, "homologies --db DIR/"},
+		{dump.AddScores(), "{[] [] [] false}", false, "tables of scores"},
 	} {
 		message := "ID 'a. b' not found. " + cause + " " + c.advice
 
