@@ -21,15 +21,15 @@ func TestRefusalIsAValue(t *testing.T) {
 		<Attribute name="pfam"/><Attribute name="mmusculus_homolog_ensembl_gene"/></Dataset></Query>`)
 
 	cases := []struct{ target, want string }{
-		{"/lookup/symbol/chicken/TP53?" + asJSON, "core {[gallus_gallus] [core] false}"},
-		{"/lookup/id/ENSMUSG00000000001?content-type=text/xml", "core {[mus_musculus] [core] false}"},
+		{"/lookup/symbol/chicken/TP53?" + asJSON, "core {[gallus_gallus] [core] [] false}"},
+		{"/lookup/id/ENSMUSG00000000001?content-type=text/xml", "core {[mus_musculus] [core] [] false}"},
 		{"/lookup/id/nothing?" + asJSON, ""},
 		{"/overlap/region/human/7:1-20?feature=repeat&feature=variation&" + asJSON,
-			"repeats {[homo_sapiens] [core] true}, variation {[homo_sapiens] [] false}"},
-		{martService + "?type=attributes&dataset=ggallus_gene_ensembl", "core {[gallus_gallus] [core] false}"},
-		{martService + "?" + query, "domains {[homo_sapiens] [core] true}, " +
-			"homologies {[homo_sapiens mus_musculus] [] false}, xrefs:HGNC {[homo_sapiens] [] false}"},
-		{"/mart/105" + martService + "?" + query, "release {[homo_sapiens] [] false}"},
+			"repeats {[homo_sapiens] [core] [] true}, variation {[homo_sapiens] [] [] false}"},
+		{martService + "?type=attributes&dataset=ggallus_gene_ensembl", "core {[gallus_gallus] [core] [] false}"},
+		{martService + "?" + query, "domains {[homo_sapiens] [core] [] true}, " +
+			"homologies {[homo_sapiens mus_musculus] [] [] false}, xrefs:HGNC {[homo_sapiens] [] [] false}"},
+		{"/mart/105" + martService + "?" + query, "release {[homo_sapiens] [] [] false}"},
 	}
 
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
