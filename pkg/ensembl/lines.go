@@ -109,6 +109,8 @@ type Line struct {
 	Fault string
 	// Unordered is set by [Lines.Rewrite] if either allele of Text may be the reference allele.
 	Unordered bool
+	// Row holds the cells of the input that the result repeats, if [Lines.Rewrite] has kept them.
+	Row string
 }
 
 // MaxLine is the maximum length of [Line.Text].

@@ -246,7 +246,7 @@ func (l *lineReader) next(old []ensembl.Line, limit int) ([]ensembl.Line, error)
 
 		line, ok := l.element()
 		if ok {
-			size += len(line.Text)
+			size += len(line.Text) + len(line.Row)
 			list = append(list, line)
 		}
 	}

@@ -18,6 +18,11 @@ type FileOptions struct {
 	HGVSg         bool     // add the field HGVSg
 	InfoKey       string   // if set, it replaces the name CSQ
 
+	// Appended makes TSV the input's own table, with the first result after each row. It needs Remark and OfferColumns.
+	Appended bool
+	// OfferColumns, if set beside Remark, is told how the command line chooses other columns of the input's table.
+	OfferColumns func(advice string)
+
 	RefAllele bool // add the field REF_ALLELE, which is ref_allele in JSON
 	KeepInput bool // JSON repeats each line of the input as it is, with its tabs
 

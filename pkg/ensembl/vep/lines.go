@@ -1,6 +1,7 @@
 package vep
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -23,6 +24,7 @@ type stream struct {
 	checker *input.AssemblyChecker // nil unless the lines may state reference alleles
 	stated  *input.StatedAssembly  // nil unless the header differs from the genome
 	notify  func(ensembl.Notice)   // may be nil
+	titles  string                 // the user's titles, for [FileOptions.Appended]
 }
 
 // lines returns the handler of streams for a list field. Each line is treated like a JSON POST with one element.
@@ -36,7 +38,12 @@ func (m *module) lines(list string) func(context.Context, ensembl.Call) (ensembl
 		file := output.NewFile(c, &req.data, req.outputOptions())
 		s := &stream{request: req, list: list, file: file, notify: c.Notify}
 
-		tables := input.TableOptions{IsCommand: s.local.Remark != nil}
+		tables := input.TableOptions{Remark: s.local.Remark, Offer: s.local.OfferColumns}
+		s.local.Appended = s.local.Appended && file != nil && file.TSV
+		if s.local.Appended {
+			file.OnlyWorst = true
+			tables.Titles = func(cells string) { s.titles = cells }
+		}
 		if err := tables.Choose(c.Query.Get(input.ColumnsParam)); err != nil {
 			return ensembl.Lines{}, err
 		}
@@ -48,7 +55,7 @@ func (m *module) lines(list string) func(context.Context, ensembl.Call) (ensembl
 			l.Inspect = s.checker.Inspect
 		}
 		if s.file != nil {
-			l.Format, l.Verbatim = s, !s.file.TSV
+			l.Format, l.Verbatim = s, !s.file.TSV || s.local.Appended
 		} else {
 			l.Verbatim = s.local.KeepInput
 		}
@@ -123,7 +130,13 @@ func (s *stream) prepareLines(ctx context.Context, lines []ensembl.Line) (ensemb
 			return nil, err
 		}
 
+		dst = append(dst, lines[i].Row...)
 		out, err := s.appendResults(ctx, w, dst, in, verdicts.At(in.Number))
+		if s.local.Appended && err == nil { // one row remains, even of a line without a result
+			out = s.file.AppendEmptyRow(out, &in.Line, varfile.Remarks{})
+			out = out[:len(dst)+bytes.IndexByte(out[len(dst):], '\n')+1]
+		}
+
 		if i == len(lines)-1 && !w.oversized {
 			idleWorkers.Put(w)
 			w = nil
@@ -242,7 +255,12 @@ func (s *stream) readHeader(ctx context.Context, comments []string, first ensemb
 	if s.input.Strict && len(doubts) > 0 {
 		return nil, ensembl.BadRequest("strict=1 refuses the header: %s", doubts[0])
 	}
-	return s.file.Header(ctx, h, doubts)
+
+	header, err := s.file.Header(ctx, h, doubts)
+	if s.local.Appended {
+		header = append([]byte(s.titles+"vep_"), bytes.ReplaceAll(header, []byte("\t"), []byte("\tvep_"))...)
+	}
+	return header, err
 }
 
 // parse extracts the variant from a line. Of a VCF line, it keeps the record.
@@ -269,7 +287,7 @@ func (s *stream) parse(line ensembl.Line) inputLine {
 
 // AppendError implements [ensembl.LineFormat].
 func (s *stream) AppendError(dst []byte, line ensembl.Line, message string) []byte {
-	return s.file.AppendError(dst, line, s.parse(line).Line, message)
+	return s.file.AppendError(append(dst, line.Row...), line, s.parse(line).Line, message)
 }
 
 // AppendAbort implements [ensembl.LineFormat].

@@ -15,6 +15,13 @@ func CutRow(text string, separator byte) (r Row, rest string) {
 	return r, rest
 }
 
+// AllCells returns the cells of a row, however many they are.
+func AllCells(text string, separator byte) []string {
+	r := row{isWide: true}
+	r.cut(text, separator)
+	return r.cells
+}
+
 // Layout returns the separator and the width of a table or list, and the index of the first line below its captions.
 func Layout(text string) (separator byte, top, width int) {
 	t := findTable(text, "2")

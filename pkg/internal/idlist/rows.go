@@ -22,6 +22,7 @@ type row struct {
 	cells  []string
 	quoted bool // a cell has quotes
 	open   bool // a cell begins with a quote that the text does not close
+	isWide bool // mostColumns does not apply
 }
 
 func (r row) cell(column int) string {
@@ -88,7 +89,7 @@ func (r *row) cut(text string, separator byte) (rest string) {
 		rest = rest[length:]
 
 		isPadding := separator == ' ' && length == 0
-		if len(r.cells) < mostColumns && !isPadding {
+		if (r.isWide || len(r.cells) < mostColumns) && !isPadding {
 			r.cells = append(r.cells, iditem.Trim(cell))
 		}
 		r.quoted = r.quoted || quoted

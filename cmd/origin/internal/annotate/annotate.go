@@ -61,6 +61,8 @@ without a server.
 
 FILE is VCF, or has a variant on each line in any form that /vep reads. It may be
 compressed with gzip or bgzip. Without FILE, or with -, standard input is read.
+Of a table, the summary names the columns that were read. --input-columns chooses
+others, and --format appended returns the table with a result after each row.
 
 The name of the output selects its format:
 
@@ -92,6 +94,7 @@ hide a missense variant. The second example keeps each gene's most severe conseq
 Its rows with the IMPACT HIGH or MODERATE are the variants that change a protein.`,
 		Example: `  origin annotate --db data/ in.vcf.gz -o out.vcf.gz
   origin annotate --db data/ --hgvs --pick-allele-gene --pick-order rank in.vcf.gz -o out.tsv
+  origin annotate --db data/ --input-columns chr=1,pos=4,a1=5,a2=6 --format appended in.bim
   origin annotate --db data/ --species mouse --vep-cache /data/vep in.vcf -o out.ndjson
   origin annotate --db data/ --scores scores.yaml --option CADD=1 in.vcf -o out.vcf
   origin annotate --db data/ -i in.vcf -o out.vcf --vcf --everything --offline
@@ -102,7 +105,8 @@ Its rows with the IMPACT HIGH or MODERATE are the variants that change a protein
 	f.StringVar(&cfg.source.DB, "db", "", "data folder or genome file written by origin load")
 	f.StringVar(&cfg.species, "species", "", "species of the variants (default: the only one)")
 	f.StringVarP(&cfg.output, "output", "o", "-", "output `file`; - is standard output")
-	f.StringVar(&cfg.format, "format", "", "vcf, tsv or ndjson, optionally with .gz (default: by the name of the output)")
+	f.StringVar(&cfg.format, "format", "",
+		"vcf, tsv, ndjson or appended, optionally with .gz (default: by the name of the output)")
 	f.BoolVarP(&cfg.quiet, "quiet", "q", false, "print no progress, and a summary only if there are warnings or errors")
 	cfg.source.VEP.Add(f)
 	flagvalue.Files(f, &cfg.source.Scores, "scores",
@@ -116,7 +120,7 @@ Its rows with the IMPACT HIGH or MODERATE are the variants that change a protein
 	cfg.vepLine = vepflags.Declare(f)
 
 	flaggroup.Shorten(c, flaggroup.Usual{Paragraphs: 5,
-		Flags: "db species output format vep-cache scores hgvs canonical pick-allele-gene pick-order strict"})
+		Flags: "db species output format input-columns vep-cache scores hgvs canonical pick-allele-gene pick-order strict"})
 
 	c.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return cli.Usagef("%w", vepflags.Explain(err)) })
 	c.RunE = func(c *cobra.Command, args []string) error {
@@ -203,6 +207,9 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 		return err
 	}
 	query, err := cfg.options.query(data.Modules)
+	if err == nil && cfg.fileOptions.Appended {
+		err = pickWorst(query)
+	}
 	if err != nil {
 		return err
 	}
@@ -237,6 +244,7 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 	report := newSummary(cfg.stderr, in, cfg.quiet)
 	report.reword = cfg.adaptAdvice
 	cfg.fileOptions.Remark = report.remark
+	cfg.fileOptions.OfferColumns = func(advice string) { report.offer = ". " + advice }
 	cfg.fileOptions.Tables = &report.tables
 	batch := origin.Batch{Target: "/vep/" + url.PathEscape(species.Name) + "/region?" + query.Encode(),
 		Format: format.mediaType, Local: cfg.fileOptions, Memory: cfg.memory.Bytes(), Notify: report.note,
@@ -263,8 +271,8 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 		cfg.note("--filter_common left out %s", words.Count(common.Load(), "line"))
 	}
 	report.print(species, data.Genome.Data(), cfg.unmet)
-	if err := report.checkSuccess(cfg.options.strict()); err != nil {
-		return fmt.Errorf("%s: %w%s", in.name, err, cfg.notWrittenNote())
+	if err := report.checkSuccess(cfg.options.strict(), cfg.notWrittenNote()); err != nil {
+		return fmt.Errorf("%s: %w", in.name, err)
 	}
 	return nil
 }

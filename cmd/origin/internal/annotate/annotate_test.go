@@ -133,7 +133,7 @@ func TestSummaryShowsTheFirstExamples(t *testing.T) {
 	if text.String() != want {
 		t.Errorf("got %s\nwant %s", &text, want)
 	}
-	if err := newSummary(&text, &input{}, true).checkSuccess(true); err != nil {
+	if err := newSummary(&text, &input{}, true).checkSuccess(true, ""); err != nil {
 		t.Errorf("an empty input fails: %v", err)
 	}
 }

@@ -119,6 +119,19 @@ func (o *requestOptions) query(modules []ensembl.Module) (url.Values, error) {
 	return query, nil
 }
 
+// pickWorst makes a query ask for one consequence, by default the most severe.
+func pickWorst(query url.Values) error {
+	for name := range query {
+		if name == "per_gene" || strings.HasPrefix(name, "pick_allele") || strings.HasPrefix(name, "flag_pick") {
+			return cli.Usagef("--format appended has one consequence for each row; remove --%s, or write --format tsv", name)
+		}
+	}
+
+	query.Set("pick", "1")
+	query.Set("pick_order", cmp.Or(query.Get("pick_order"), "rank,mane_select,canonical"))
+	return nil
+}
+
 // readVEPFlags adds what VEP's flags say about the input and the output. It returns the format of the output.
 func (cfg *config) readVEPFlags() (outputFormat, error) {
 	if err := cfg.vepLine.Apply(); err != nil {
@@ -138,6 +151,7 @@ func (cfg *config) readVEPFlags() (outputFormat, error) {
 	cfg.input = files.Input
 	cfg.output = files.Output
 	cfg.fileOptions = files.Options
+	cfg.fileOptions.Appended = strings.HasPrefix(files.Format, appendedFormat)
 
 	if cfg.input == "" {
 		cfg.input = "-"

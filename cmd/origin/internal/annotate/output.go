@@ -23,6 +23,9 @@ type outputFormat struct {
 	compressed bool
 }
 
+// appendedFormat is the input's own table, with the columns of TSV after each row.
+const appendedFormat = "appended"
+
 var mediaTypes = map[string]string{
 	".vcf": apispec.VCF, ".gvcf": apispec.VCF, ".tsv": apispec.TSV, ".ndjson": apispec.NDJSON, ".jsonl": apispec.NDJSON,
 }
@@ -45,9 +48,9 @@ func formatOf(output, flag string) (outputFormat, error) {
 	}
 
 	if flag != "" {
-		chosen := formatOfName("." + flag)
+		chosen := formatOfName("." + strings.Replace(flag, appendedFormat, "tsv", 1))
 		if chosen.mediaType == "" {
-			return chosen, cli.Usagef("--format %s is not known; write vcf, tsv or ndjson, optionally with .gz", flag)
+			return chosen, cli.Usagef("--format %s is not known; write vcf, tsv, ndjson or appended, optionally with .gz", flag)
 		}
 		return outputFormat{chosen.mediaType, chosen.compressed || named.compressed}, nil
 	}

@@ -43,6 +43,7 @@ type summary struct {
 	codes map[string]*codeCount
 
 	remarks []string // about how the input was read
+	offer   string   // the advice to choose other columns, if the input is a table
 }
 
 // codeCount counts the lines with one code.
@@ -179,14 +180,14 @@ func shortened(message string) string {
 }
 
 // checkSuccess returns an error if the output must not pass for a success.
-func (s *summary) checkSuccess(strict bool) error {
+func (s *summary) checkSuccess(strict bool, notWritten string) error {
 	failed := cmp.Or(s.codes[failedCode], &codeCount{}).lines
 
 	switch {
-	case strict && failed > 0:
-		return fmt.Errorf("--strict refuses %s", words.Count(failed, "line"))
+	case strict && failed > 0 && (failed < s.lines || s.offer == ""):
+		return fmt.Errorf("--strict refuses %s%s", words.Count(failed, "line"), notWritten)
 	case failed > 0 && failed == s.lines:
-		return errors.New("no line could be annotated")
+		return errors.New("no line could be annotated" + notWritten + s.offer)
 	}
 	return nil
 }

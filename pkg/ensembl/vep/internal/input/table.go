@@ -25,10 +25,13 @@ const (
 	sampleLines = 1000
 )
 
-// TableOptions tell how the table of a stream is read.
+// TableOptions tell how the table of a stream is read. Only a command sets the functions.
 type TableOptions struct {
-	choice    Choice
-	IsCommand bool // messages name the flag, and not the parameter
+	choice Choice
+
+	Remark func(sentence string) // is told which columns are read
+	Offer  func(advice string)   // is told how to choose others
+	Titles func(cells string)    // is told the user's titles, and asks for [ensembl.Line.Row]
 }
 
 // tableReader passes on the lines of a stream, with the variant in place of each row of a table.
@@ -45,16 +48,25 @@ type tableReader struct {
 
 	comment string  // the last comment above the rows, without its #
 	layout  *titles // the result of findLayout, if an option needs it
+	row     string  // the text of the latest row
+	latest  *table  // the table of that row, if it has one
+	first   *titles // the titles of the first row
+	width   int     // the number of cells that are repeated
+	hasIDs  bool    // a row was read by its ID
 }
 
 // ReadTables implements [ensembl.Lines.Rewrite].
 func (o TableOptions) ReadTables(source ensembl.NextLine) ensembl.NextLine {
-	return (&tableReader{TableOptions: o, source: source}).next
+	r := &tableReader{TableOptions: o, source: source}
+	if o.Offer != nil && o.Remark != nil {
+		return r.nextReported
+	}
+	return r.next
 }
 
 // sample returns the next lines.
 func (r *tableReader) sample() (lines []string) {
-	for size := 0; len(lines) < sampleLines && size < ensembl.MaxLine; {
+	for size := len(r.row); len(lines) < sampleLines && size < ensembl.MaxLine; {
 		text, ok := r.peek(len(lines))
 		if !ok {
 			break
@@ -107,6 +119,7 @@ func isBlank(text string) bool { return strings.Trim(text, " \t,;\"") == "" }
 
 func (r *tableReader) next() (ensembl.Line, error) {
 	line, err := r.take()
+	r.row = line.Text
 	if err != nil || r.listed > mostLinesAbove {
 		return line, err
 	}
@@ -128,7 +141,7 @@ func (r *tableReader) next() (ensembl.Line, error) {
 		return line, nil
 	}
 
-	if r.layout == nil && r.choice != nil {
+	if r.layout == nil && (r.choice != nil || r.Offer != nil) {
 		r.layout = r.findLayout(line)
 	}
 	if r.choice != nil {
@@ -180,6 +193,9 @@ func (r *tableReader) splitAtReturns(line *ensembl.Line) {
 func (r *tableReader) readComment(line ensembl.Line) {
 	if vcfTitles.MatchString(line.Text) {
 		r.listed = mostLinesAbove + 1
+		if r.Titles != nil {
+			r.layout = findTitles(r.comment)
+		}
 		return
 	}
 	if strings.HasPrefix(line.Text, "##") || (r.titles != nil && !r.inComment) {
@@ -271,19 +287,22 @@ func (r *tableReader) beginTable(line *ensembl.Line) (err error) {
 	}
 
 	if r.choice != nil {
-		r.table, err = r.choice.table(t, r.firstRows(t, first))
+		r.latest, err = r.choice.table(t, r.firstRows(t, first))
 	} else {
-		r.table, err = r.propose(t, first)
+		r.latest, err = r.propose(t, first)
 	}
 	if err != nil {
 		reason := err.Error()
-		return ensembl.BadRequest("%s. %s", strings.ToUpper(reason[:1])+reason[1:], r.offer(r.table, first))
+		return ensembl.BadRequest("%s. %s", strings.ToUpper(reason[:1])+reason[1:], r.offer(r.latest, first))
 	}
 
+	if r.latest != nil && !r.latest.isWholeMAF {
+		r.table = r.latest
+	}
 	return nil
 }
 
-// propose is like newTable, but also checks the first row.
+// propose is like newTable, but also judges by the rows below the first.
 func (r *tableReader) propose(h *titles, first idlist.Row) (*table, error) {
 	t, err := newTable(h, first)
 	if err != nil && first.MayHaveName(h.Row) {
@@ -293,7 +312,16 @@ func (r *tableReader) propose(h *titles, first idlist.Row) (*table, error) {
 		return t, err
 	}
 
-	if t.whole >= 0 {
+	if t.needsSearch {
+		r.sample()
+	}
+	rows := r.firstRows(h, first)
+	for _, row := range rows {
+		t.align(row)
+	}
+
+	if t.needsSearch {
+		t.search(rows)
 		_, _, err = t.pick(first, t.shift)
 	}
 	return t, err
@@ -327,6 +355,7 @@ func (r *tableReader) cut(t *titles, line *ensembl.Line) idlist.Row {
 		defer func() { r.table = nil }()
 	}
 	line.Text = r.complete(line.Text, t.separator)
+	r.row = line.Text
 	return t.cut(line.Text)
 }
 

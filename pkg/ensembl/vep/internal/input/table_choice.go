@@ -171,7 +171,7 @@ func (r *tableReader) offer(t *table, first idlist.Row) string {
 
 // spell returns a choice as the user writes it.
 func (o *TableOptions) spell(choice string) string {
-	if o.IsCommand {
+	if o.Remark != nil {
 		return "--input-columns '" + choice + "'"
 	}
 	return ColumnsParam + "=" + choice

@@ -29,6 +29,7 @@ type table struct {
 
 	hasSamples  bool
 	isUnordered bool // ref and alt are the columns a1 and a2
+	isWholeMAF  bool // the rows need no rewriting
 }
 
 // part is a role beside a position, with its field of a table.
@@ -93,7 +94,8 @@ func newTable(h *titles, first idlist.Row) (*table, error) {
 
 	switch {
 	case isWholeMAF && !first.MayHaveName(h.Row):
-		return nil, nil
+		t.isWholeMAF, t.strand = true, -1
+		return t, nil
 	case hasPlace && t.ref < 0 && t.alt < 0 && h.has(allelesRole) && h.column(wholeRole) != 0:
 		t.alleles, alleles = h.column(allelesRole), []role{allelesRole, strandRole}
 	case !hasPlace || t.ref < 0 || t.alt < 0:

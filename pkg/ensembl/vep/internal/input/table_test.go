@@ -67,7 +67,8 @@ var choiceCases = []tableCase{
 	{Name: "second table", Text: "c,p,r,v\n7,100,T,C\nc,p,v,r\n7,100,C,T", Choice: byTitles, Want: "7 100 T C|7 100 T C"},
 	{Name: "against the titles", Text: "#CHROM\tPOS\tID\tREF\tALT\n7\t100\t.\tC\tT",
 		Choice: "chr=CHROM,pos=2,ref=ALT,alt=REF", Want: "7 100 T C"},
-	{Name: "only chosen cells", Text: "g,tx,c,p\nARSA,NM_1.2,c.4G>A,p.V2I", Choice: "gene=g,variant=c", Want: "ARSA c.4G>A"},
+	{Name: "only chosen cells", Text: "g,tx,c,p\nARSA,NM_1.2,c.4G>A,p.V2I", Choice: "gene=g,variant=c",
+		Want: "ARSA c.4G>A"},
 	{Name: "vector", Text: "x\n1 rs1", Choice: "variant=x", Want: "rs1"},
 	{Name: "two names", Text: "a,b\nrs1,NA\nNA,rs2", Choice: "variant=a,variant=b", Want: "rs1|rs2"},
 	{Name: "no bases", Text: "7:100 t c\n7:100 I D", Choice: "pos=1,a1=2,a2=3", Want: "7 100 T C|!"},
@@ -81,8 +82,10 @@ var choiceCases = []tableCase{
 	{Name: "title for a shell", Text: "chr,pos',ref,x,y\n7,100,T,C,1", Refused: "chr=chr,pos=2,ref=ref,alt=?"},
 
 	{Name: "title of two words", Text: "\"\",\"Variant ID\"\n\"1\",\"rs1\"", Want: "rs1"},
-	{Name: "empty last string", Text: `"n" "chr" "pos" "ref" "alt" "note"` + "\n" + `"a" 1 7 100 "T" "C" ""`, Want: "7 100 T C"},
+	{Name: "empty last string", Text: `"n" "chr" "pos" "ref" "alt" "note"` + "\n" + `"a" 1 7 100 "T" "C" ""`,
+		Want: "7 100 T C"},
 	{Name: "later accession", Text: "gene,tx,hgvsc\nA,NA,c.1del\nA,NM_1.2,c.1del", Want: "A c.1del|NM_1.2 c.1del"},
+	{Name: "sample beside no ID", Text: "gene,sample,rsid\nA,P1A,NA\nA,P2A,rs1", Want: "!|rs1"},
 }
 
 func TestTitledTables(t *testing.T) {

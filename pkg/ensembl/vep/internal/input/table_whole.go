@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/internal/idlist"
+	"mirrornet/pkg/internal/lists"
 )
 
 // This file reads tables that name a variant in one cell, or by a transcript or gene and its change.
@@ -59,7 +60,8 @@ var (
 type wholeColumns struct {
 	genes, transcripts []int
 	variants           []int
-	spares             []int // their titles promise no variant
+	spares             []int // those of variants whose titles promise none, until search has judged them
+	needsSearch        bool  // a transcript or a name may stand under any title
 }
 
 // chooseWhole looks for the columns that hold whole variants. It reports false if the titles name only parts.
@@ -92,6 +94,7 @@ func (t *table) chooseWhole(first idlist.Row) (*table, bool) {
 	}
 
 	t.sortColumns()
+	t.needsSearch = t.Len() > 1
 	t.align(first)
 	return t, true
 }
@@ -112,8 +115,45 @@ func (t *table) sortColumns() {
 		case isTitled || isProved:
 			t.variants = append(t.variants, column)
 		case followsReference || !t.has(wholeRole):
-			t.spares = append(t.spares, column)
+			t.variants, t.spares = append(t.variants, column), append(t.spares, column)
 		}
+	}
+}
+
+// search completes the proposal with the columns whose values, in the first rows, are names or accessions. It leaves
+// out a column that would displace a name with a better title.
+func (t *table) search(rows []idlist.Row) {
+	titled := slices.DeleteFunc(t.variants, func(column int) bool { return slices.Contains(t.spares, column) })
+	isNeeded, displaces := map[int]bool{}, map[int]bool{}
+
+	for _, row := range rows {
+		chosen, best := -1, unranked
+		for i, column := range slices.Concat(titled, t.spares) {
+			r := rankOf(t.cell(row, column))
+			if r > best && (i < len(titled) || best == unranked || r == bareCodingRank) {
+				chosen, best = column, r
+			} else if r >= max(best, idRank) && t.cell(row, column) != t.cell(row, chosen) {
+				displaces[column] = true
+			}
+		}
+
+		isNeeded[chosen] = true
+		if best >= bareCodingRank && strings.HasPrefix(t.cell(row, chosen+1), "p.") {
+			isNeeded[chosen+1] = true
+		}
+		if i := slices.IndexFunc(row.Cells(), transcriptCell.MatchString); i >= t.shift {
+			t.transcripts = lists.AppendNew(t.transcripts, i-t.shift)
+		}
+	}
+
+	t.variants, t.needsSearch = titled, false
+	for column := range t.Len() {
+		if isNeeded[column] && !displaces[column] {
+			t.variants = lists.AppendNew(t.variants, column)
+		}
+	}
+	if len(t.variants) == 0 {
+		t.variants = []int{t.whole}
 	}
 }
 
@@ -128,14 +168,8 @@ func (t *table) pick(row idlist.Row, shift int) (name string, fits bool, err err
 			chosen, best = column, r
 			err = nil
 		case r == best && r > unranked && value(column) != value(chosen):
-			err = fmt.Errorf("both '%s' and '%s' may hold the variant",
-				t.Cell(chosen), t.Cell(column))
-		}
-	}
-	for _, column := range t.spares {
-		if r := rankOf(value(column)); r > best && (best == unranked || r == bareCodingRank) {
-			chosen, best = column, r
-			err = nil
+			err = fmt.Errorf("the columns '%s' and '%s' hold different variants, and only one can be read",
+				t.nameOf(chosen), t.nameOf(column))
 		}
 	}
 
@@ -143,8 +177,8 @@ func (t *table) pick(row idlist.Row, shift int) (name string, fits bool, err err
 	if name == "" || best == idRank || best == genomeRank {
 		return name, best > unranked, err
 	}
-	readsNext := !t.isChosen || slices.Contains(t.variants, chosen+1)
-	if protein := value(chosen + 1); readsNext && best >= bareCodingRank && strings.HasPrefix(protein, "p.") {
+	protein := value(chosen + 1)
+	if best >= bareCodingRank && strings.HasPrefix(protein, "p.") && slices.Contains(t.variants, chosen+1) {
 		name += " " + protein // it is compared with the result
 	}
 
@@ -155,13 +189,12 @@ func (t *table) pick(row idlist.Row, shift int) (name string, fits bool, err err
 
 	reference, isWhole := cmp.Or(transcript, gene), wholeVariant.MatchString(name)
 	if isWhole || reference == "" {
-		return name, isWhole, err
+		return name, isWhole || (t.needsSearch && best == bareCodingRank), err
 	}
 	return reference + " " + name, best > unranked, err
 }
 
-// references returns a row's gene and transcript. An accession is a transcript under any title. A bare change such as
-// c.100del counts on the transcript, or else on the gene.
+// references returns a row's gene and transcript. A bare change counts on the transcript, or else on the gene.
 func (t *table) references(row idlist.Row, shift int) (gene, transcript string) {
 	first := func(columns []int) (value string) {
 		for _, column := range columns {
@@ -170,11 +203,7 @@ func (t *table) references(row idlist.Row, shift int) (gene, transcript string) 
 		return value
 	}
 
-	gene, transcript = first(t.genes), first(t.transcripts)
-	if i := slices.IndexFunc(row.Cells(), transcriptCell.MatchString); i >= shift && !t.isChosen {
-		transcript = cmp.Or(transcript, row.Cell(i))
-	}
-	return gene, transcript
+	return first(t.genes), first(t.transcripts)
 }
 
 // wholeVariant returns a row's variant. A list with a title may also have variants of several cells.

@@ -28,6 +28,8 @@ type File struct {
 	plugins       bool   // some columns are those of plugins
 	namesVariants bool   // nameColumn is among the columns
 
+	OnlyWorst bool // a variant replaces the less severe ones before it in its line
+
 	source, command string // for the header
 }
 
@@ -116,13 +118,17 @@ func (f *File) AppendError(dst []byte, line ensembl.Line, in Line, message strin
 	}
 
 	if f.TSV {
-		dst = append(in.appendRowStart(dst, in.Record), f.emptyCells()...)
-		return varfile.AppendRowEnd(dst, remarks)
+		return f.AppendEmptyRow(dst, &in, remarks)
 	}
 	if !in.IsVCF {
 		in.Record = f.Generate(varfile.Site{}, in.Text)
 	}
 	return in.Record.AppendEnd(in.Record.AppendStart(dst), remarks)
+}
+
+// AppendEmptyRow appends a row of TSV without a consequence.
+func (f *File) AppendEmptyRow(dst []byte, in *Line, remarks varfile.Remarks) []byte {
+	return varfile.AppendRowEnd(append(in.appendRowStart(dst, in.Record), f.emptyCells()...), remarks)
 }
 
 // AppendAbort ends a file that is incomplete.

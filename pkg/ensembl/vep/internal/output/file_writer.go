@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/effect"
 	"mirrornet/pkg/ensembl/internal/spelling"
 	"mirrornet/pkg/ensembl/vep/internal/result"
 	"mirrornet/pkg/ensembl/vep/internal/source"
@@ -24,7 +25,9 @@ func (w *Writer) AppendLine(ctx context.Context, dst []byte, f *File, line *Line
 		return w.appendRecord(ctx, dst, line.Record, variants)
 	}
 
+	start, worst := len(dst), effect.Terms(0)
 	for i, v := range variants {
+		earlier := len(dst)
 		record := line.Record
 		if !line.IsVCF {
 			if err := w.Size.Add(ctx, v, len(line.Text)); err != nil {
@@ -45,6 +48,10 @@ func (w *Writer) AppendLine(ctx context.Context, dst []byte, f *File, line *Line
 		}
 		if err != nil {
 			return nil, err
+		}
+
+		if rows := w.row.chosen; f.OnlyWorst && len(rows) > 0 && rows[0].Terms.Worst() < worst.Worst() {
+			dst, worst = slices.Delete(dst, start, earlier), rows[0].Terms
 		}
 	}
 	return dst, nil

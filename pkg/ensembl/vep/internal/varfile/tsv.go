@@ -1,6 +1,7 @@
 package varfile
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,6 +21,25 @@ func IsOwnColumn(name string) bool {
 // AppendTSVHeader appends the row that names the columns. fields names those of a consequence.
 func AppendTSVHeader(b []byte, fields []string) []byte {
 	return append(appendCells(b, slices.Concat(firstColumns, fields, lastColumns)...), '\n')
+}
+
+// numberOrSigns matches a fold change and a strand, which need no apostrophe.
+var numberOrSigns = regexp.MustCompile(`(?i)^(?:[-+](?:[\d.,]+(?:e[-+]?\d+)?%?|inf|infinity|nan)|[-+?./]+)$`)
+
+// UserCells returns width cells of the user's table, each with a tab after it. Further cells join the last.
+func UserCells(cells []string, width int) string {
+	cells = append(cells, make([]string, max(width-len(cells), 0))...)
+	cells[width-1] = strings.TrimSpace(strings.Join(cells[width-1:], " "))
+
+	var b []byte
+	for _, cell := range cells[:width] {
+		b = append(b, cell...)
+		if !numberOrSigns.MatchString(cell) {
+			b = EscapeCell(b, len(b)-len(cell))
+		}
+		b = append(b, '\t')
+	}
+	return string(b)
 }
 
 // AppendRowStart appends the cells before the consequence, and a tab. site holds the columns CHROM to ALT.
