@@ -70,7 +70,7 @@ export class TableFinder extends LineJoiner {
     if (isBlank(text)) return;
 
     const isNumbered = hasNumberSign(text) && this.table?.at.chr > 0 && this.table.fits(this.table.cut(text));
-    const isFirst = this.listed === 0 && !this.hasBegun && (!this.table || this.inComment);
+    const isFirst = this.input.variants.length === 0 && !this.hasBegun && (!this.table || this.inComment);
     const proved = isFirst && needsRowBelow(text) ? tableAbove(text, number, this.lines[number] ?? '') : null;
 
     if (this.listed > mostLinesAbove) this.input.readLine(text, number);

@@ -73,8 +73,7 @@ class Table {
   isAligned = false; // a row has proved shift
 
   // Whole variants are proposed from these columns.
-  genes = [];
-  transcripts = [];
+  references = []; // by column: 'gene' or 'transcript'
   variants = [];
   spares = []; // their titles promise no variant
 
@@ -96,7 +95,8 @@ class Table {
   hasTitles() {
     const {quoted} = this.titles;
     const isSentence = this.separator === ' ' && !quoted && this.siteRoles < 2 && this.at.variant !== 0;
-    return this.siteRoles > 2 || (this.roles.size > 0 && !this.hasValues() && !isSentence);
+    const hasSite = this.siteRoles > 2 || ['chr', 'pos', 'alleles'].every((role) => role in this.at);
+    return hasSite || (this.roles.size > 0 && !this.hasValues() && !isSentence);
   }
 
   hasValues() {
@@ -178,8 +178,8 @@ class Table {
       const followsReference = [geneTitle, transcriptTitle].some((pattern) => pattern.test(titles.cell(column - 1)));
 
       if (titled.has(column) || (this.isAligned && column === at.whole)) this.variants.push(column);
-      else if (transcriptTitle.test(title)) this.transcripts.push(column);
-      else if (geneTitle.test(title)) this.genes.push(column);
+      else if (transcriptTitle.test(title)) this.references[column] = 'transcript';
+      else if (geneTitle.test(title)) this.references[column] = 'gene';
       else if (followsReference || titled.size === 0) this.spares.push(column);
     });
 
@@ -207,10 +207,8 @@ class Table {
   // search adds the columns whose values are names or accessions, unless they displace a name with a better title.
   search(rows) {
     const {shift, variants, spares} = this;
-    const [roles, needed, displacing] = [[], new Set(), new Set()];
-    const assign = (role, columns) => columns.forEach((column) => (roles[column + shift] = role));
-    assign('gene', this.genes);
-    assign('transcript', this.transcripts);
+    const roles = [...Array(shift), ...this.references];
+    const [needed, displacing] = [new Set(), new Set()];
 
     for (const row of this.isSorted ? rows : []) {
       const value = (column) => valueOf(row, column + shift);
@@ -229,7 +227,8 @@ class Table {
       if (accession >= shift) roles[accession] = 'transcript';
     }
 
-    assign('variant', [...variants, ...[...needed].filter((column) => !displacing.has(column))]);
+    const found = [...needed].filter((column) => !displacing.has(column));
+    for (const column of [...variants, ...found]) roles[column + shift] = 'variant';
     return new Choice(this, roles).pick(rows[0]).rival ? [] : roles;
   }
 
@@ -246,7 +245,7 @@ class Table {
     if (whole !== undefined) return [...this.variants, ...this.spares].some((c) => isName(valueOf(row, c + shift)));
 
     const position = row.cell(pos + shift).replace(/^.*:|-.*/g, '');
-    const bases = allele(row.cell((ref ?? alleles ?? a1) + shift).split('/')[0]);
+    const bases = allele(row.cell((ref ?? alleles ?? a1) + shift).split(/[/>]/)[0]);
     const others = shift > 0 && id === pos + 1 ? [end, id] : [end];
     return isNumber(wholeNumber(position)) && isBases(bases) && !others.some((c) => isBases(row.cell(c + shift)));
   }

@@ -100,11 +100,15 @@ func (req *request) warnOfMisspelling(name string, options []string) {
 
 var versionedTranscript = regexp.MustCompile(`^(ENS[A-Z]*T\d+)\.\d+$`)
 
-// warnOfUnusedOptions names the options that their value or another option makes useless.
-func (req *request) warnOfUnusedOptions(c ensembl.Call) {
+func (req *request) warnOfUnusedColumns(c ensembl.Call) {
 	if c.Body != nil && batch.Flag(c, columnsParam.Name) {
 		req.warn(variant.OptionIgnored, "input_columns was ignored: a JSON batch is no table. Send the table as a stream")
 	}
+}
+
+// warnOfUnusedOptions names the options that their value or another option makes useless.
+func (req *request) warnOfUnusedOptions(c ensembl.Call) {
+	req.warnOfUnusedColumns(c)
 	if batch.Flag(c, "transcript_id") && req.filter.Transcript == "" {
 		req.warn(variant.OptionIgnored,
 			"transcript_id was ignored: %s is not a transcript ID, so all transcripts are reported. "+

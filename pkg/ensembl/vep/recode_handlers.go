@@ -224,6 +224,7 @@ func (m *module) recoder(ctx context.Context, c ensembl.Call) (*recoder, error) 
 		annotate:   annotate.Options{Failed: on("failed") || (!inBody && !c.Query.Has("failed"))},
 	}}
 	wanted.warnOfMisspellings(c)
+	wanted.warnOfUnusedColumns(c)
 	wanted.warnOfMissingData(c)
 
 	req, err := m.withSources(ctx, wanted)

@@ -108,6 +108,19 @@ func TestGenomeOrdersAlleles(t *testing.T) {
 	})
 }
 
+func TestBatchWarnsOfChosenColumns(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server := fileServer(t)
+
+		for _, path := range []string{"/vep/human/region", "/variant_recoder/human"} {
+			text := postFile(t, server, path+"?input_columns=variant=1", apispec.JSON, batchOf("7 43810 . C A"))
+			if !strings.Contains(text, "input_columns") {
+				t.Errorf("%s: %.2000s", path, text)
+			}
+		}
+	})
+}
+
 func TestWrongResidueIsNamed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server := fileServer(t)

@@ -21,8 +21,6 @@ const (
 	mostLinesAbove = 10
 	// mostLinesOfRow limits the line breaks in the quoted cells of a row.
 	mostLinesOfRow = 100
-	// sampleLines is the number of lines in which columns are sought.
-	sampleLines = 1000
 )
 
 // TableOptions tell how the table of a stream is read. Only a command sets the functions.
@@ -62,18 +60,6 @@ func (o TableOptions) ReadTables(source ensembl.NextLine) ensembl.NextLine {
 		return r.nextReported
 	}
 	return r.next
-}
-
-// sample returns the next lines.
-func (r *tableReader) sample() (lines []string) {
-	for size := len(r.row); len(lines) < sampleLines && size < ensembl.MaxLine; {
-		text, ok := r.peek(len(lines))
-		if !ok {
-			break
-		}
-		lines, size = append(lines, text), size+len(text)
-	}
-	return lines
 }
 
 // firstRows returns a table's first row, and those that are read ahead.
@@ -178,7 +164,7 @@ func (r *tableReader) splitAtReturns(line *ensembl.Line) {
 	}
 
 	source, number := r.source, line.Number
-	line.Text = first
+	line.Text, r.row = first, first
 	r.source = func() (ensembl.Line, error) {
 		if rest == "" {
 			return source()
@@ -289,9 +275,12 @@ func (r *tableReader) beginTable(line *ensembl.Line) (err error) {
 	if r.choice != nil {
 		r.latest, err = r.choice.table(t, r.firstRows(t, first))
 	} else {
-		r.latest, err = r.propose(t, first)
+		r.latest, err = newTable(t, first)
 	}
 	if err != nil {
+		if !r.latest.isAligned && first.MayHaveName(t.Row) {
+			r.latest.shift = 1
+		}
 		reason := err.Error()
 		return ensembl.BadRequest("%s. %s", strings.ToUpper(reason[:1])+reason[1:], r.offer(r.latest, first))
 	}
@@ -300,31 +289,6 @@ func (r *tableReader) beginTable(line *ensembl.Line) (err error) {
 		r.table = r.latest
 	}
 	return nil
-}
-
-// propose is like newTable, but also judges by the rows below the first.
-func (r *tableReader) propose(h *titles, first idlist.Row) (*table, error) {
-	t, err := newTable(h, first)
-	if err != nil && first.MayHaveName(h.Row) {
-		t.shift = 1
-	}
-	if t == nil || err != nil {
-		return t, err
-	}
-
-	if t.needsSearch {
-		r.sample()
-	}
-	rows := r.firstRows(h, first)
-	for _, row := range rows {
-		t.align(row)
-	}
-
-	if t.needsSearch {
-		t.search(rows)
-		_, _, err = t.pick(first, t.shift)
-	}
-	return t, err
 }
 
 // areRemark reports whether the words of a comment fail to describe the first row.

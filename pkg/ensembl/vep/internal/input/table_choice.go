@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/internal/idlist"
+	"mirrornet/pkg/internal/lists"
 )
 
 // ColumnsParam is the parameter that holds a [Choice].
@@ -118,15 +119,20 @@ func (t *table) choice() string {
 	add := func(r role, columns ...int) {
 		for _, column := range columns {
 			if column != -1 && column < t.Len() {
-				pairs = append(pairs, string(r)+"="+t.nameOf(column))
+				pairs = lists.AppendNew(pairs, string(r)+"="+t.nameOf(column))
 			}
 		}
 	}
 
 	if t.whole != -1 {
+		names := slices.Concat(t.variants, t.readNames)
+		if len(names) == 0 {
+			names = []int{t.whole}
+		}
+
 		add(geneRole, t.genes...)
-		add(transcriptRole, t.transcripts...)
-		add(wholeRole, t.variants...)
+		add(transcriptRole, slices.Concat(t.transcripts, t.readAccessions)...)
+		add(wholeRole, names...)
 		return strings.Join(pairs, ",")
 	}
 

@@ -16,7 +16,17 @@ import (
 
 // findLayout returns the titles of the table that begins with a line. They are empty if it has none.
 func (r *tableReader) findLayout(first ensembl.Line) *titles {
-	lines := append([]string{first.Text}, r.sample()...)
+	const sampleLines = 1000
+
+	lines := []string{first.Text}
+	for size := len(first.Text); len(lines) <= sampleLines && size < ensembl.MaxLine; {
+		text, ok := r.peek(len(lines) - 1)
+		if !ok {
+			break
+		}
+		lines, size = append(lines, text), size+len(text)
+	}
+
 	titlesIn := func(i int, separator byte) *titles {
 		t := titlesAt(strings.Join(lines[i:min(i+mostLinesAbove, len(lines))], "\n"), separator)
 		t.line = first.Number + i + strings.Count(t.Text(), "\n")
@@ -54,6 +64,10 @@ func (r *tableReader) findLayout(first ensembl.Line) *titles {
 // nextReported is like next, but tells a command how the rows are read.
 func (r *tableReader) nextReported() (ensembl.Line, error) {
 	line, err := r.next()
+	if err != nil && r.latest != nil { // the last row may have been the first to fill a column
+		r.Remark("The table was read as " + r.spell(r.latest.choice()))
+		r.latest = nil
+	}
 	if err != nil || r.layout == nil {
 		return line, err
 	}
@@ -91,9 +105,7 @@ func (r *tableReader) reportColumns() {
 	row := t.cut(r.row)
 	r.first = t.titles
 
-	if r.latest != nil {
-		r.Remark("The table was read as " + r.spell(t.choice()))
-	} else {
+	if r.latest == nil {
 		t.markMissing()
 	}
 	if row.Len() > 1 && !vcfTitles.MatchString(r.comment) {
@@ -104,10 +116,14 @@ func (r *tableReader) reportColumns() {
 		return
 	}
 
-	names := append(make([]string, t.shift), idlist.AllCells(t.Text(), t.separator)...)
-	r.width = len(names)
 	for _, row := range r.firstRows(t.titles, row) {
 		r.width = max(r.width, len(row.Cells()))
+		if t == r.table {
+			t.align(row)
+		}
 	}
+
+	names := append(make([]string, t.shift), idlist.AllCells(t.Text(), t.separator)...)
+	r.width = max(r.width, len(names))
 	r.Titles(varfile.UserCells(names, r.width))
 }

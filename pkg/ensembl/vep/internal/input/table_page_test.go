@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -116,6 +117,9 @@ func madeTable(r *rand.Rand, columns []madeColumn) string {
 	return text
 }
 
+// listedPair matches 7 100 A/C, which the server leaves as it is. It means 7 100 A C.
+var listedPair = regexp.MustCompile(`((?:^|\|)\w+ \d+ [ACGT])[/>]([ACGT]) *`)
+
 func TestPageReadsMadeVariantTables(t *testing.T) {
 	var (
 		chr    = madeColumn{"chr|CHROM|Chromosome", "7|chr22|X"}
@@ -128,6 +132,7 @@ func TestPageReadsMadeVariantTables(t *testing.T) {
 	texts := madeTables([][]madeColumn{
 		{chr, pos, ref, alt},
 		{chr, pos, {"A1|effect_allele", "A|T"}, {"A2|other_allele", "C|GA"}},
+		{chr, pos, {"alleles", "A/C|T>G"}},
 		{chr, {"start", "100"}, {"end", "100"}, {"alleles", "A/C|T/G"}},
 		{chr, {"Start", "100"}, {"End", "100"}, {"Ref", "A|-"}, {"Alt", "C|G"}},
 		{{"locus|Location", "7:100|X:5000"}, ref, alt},
@@ -139,6 +144,7 @@ func TestPageReadsMadeVariantTables(t *testing.T) {
 	for i, got := range readByPage(t, "sentOf", texts) {
 		variants, err := variantsOfTable(texts[i])
 		want := strings.ReplaceAll(strings.Join(variants, "|"), `"`, "") // a list's lines lose their quotes later
+		want = listedPair.ReplaceAllString(want, "$1 $2")
 
 		if got != want || strings.Contains(got, "SECRET") || strings.Contains(got, "!") {
 			t.Errorf("%q: the page reads %q, and the server %q, %v", texts[i], got, variants, err)

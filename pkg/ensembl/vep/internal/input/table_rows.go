@@ -99,8 +99,8 @@ func newTable(h *titles, first idlist.Row) (*table, error) {
 	case hasPlace && t.ref < 0 && t.alt < 0 && h.has(allelesRole) && h.column(wholeRole) != 0:
 		t.alleles, alleles = h.column(allelesRole), []role{allelesRole, strandRole}
 	case !hasPlace || t.ref < 0 || t.alt < 0:
-		if whole, ok := t.chooseWhole(first); ok {
-			return whole, nil
+		if whole, err := t.chooseWhole(first); err != errOnlyParts {
+			return whole, err
 		}
 
 		t.whole = -1
@@ -141,7 +141,7 @@ func (t *table) fits(row idlist.Row, shift int) bool {
 	pos := row.Cell(t.pos + shift)
 	pos, _, _ = strings.Cut(pos[strings.LastIndexByte(pos, ':')+1:], "-")
 	_, isPosition := spelling.Position(wholeNumber(pos))
-	ref, _, _ := strings.Cut(row.Cell(max(t.ref, t.alleles)+shift), "/")
+	ref, _ := cutAlleles(row.Cell(max(t.ref, t.alleles) + shift))
 	isBases := func(cell string) bool { return cell != "." && spelling.IsBases(allele(cell)) }
 	hasEnd := t.end < 0 || !isBases(row.Cell(t.end+shift))
 	hasID := t.id != t.pos+1 || !isBases(row.Cell(t.id+shift))
@@ -229,6 +229,11 @@ func (t *table) isOfOtherFormat(row idlist.Row) bool {
 		return row.Len() == 1
 	}
 
+	if width == 3 && t.fits(row, 0) && t.alleles == 2 { // a list may have 7 100 A/C, but only so plainly
+		_, isPosition := spelling.Position(row.Cell(1))
+		return isPosition && slices.Equal(strings.Fields(row.Text()), row.Cells())
+	}
+
 	hasID := t.ref == 2 && width > t.Len() && (row.Cell(2) == "." || spelling.IsKnownID(row.Cell(2)))
 	return width < 4 || hasID
 }
@@ -252,7 +257,7 @@ func (t *table) fields(row idlist.Row) ([]string, error) {
 		alt = allele(t.cell(row, t.firstAlt))
 	}
 	if t.alleles >= 0 {
-		ref, alt, _ = strings.Cut(strings.Replace(t.cell(row, t.alleles), ">", "/", 1), "/")
+		ref, alt = cutAlleles(t.cell(row, t.alleles))
 	}
 
 	switch {
@@ -330,6 +335,11 @@ func rangeWithID(site []string, id string) []string {
 		return append(e.Fields, "+", id)
 	}
 	return site
+}
+
+func cutAlleles(cell string) (ref, alt string) {
+	ref, alt, _ = strings.Cut(strings.Replace(cell, ">", "/", 1), "/")
+	return ref, alt
 }
 
 // isMissing spares the dash and the dot, which are alleles.

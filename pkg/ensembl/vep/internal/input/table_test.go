@@ -26,12 +26,15 @@ func tableCases(t testing.TB) (cases []tableCase) {
 
 func variantsOfTable(text string) ([]string, error) { return chosenVariants(text, "") }
 
-func chosenVariants(text, choice string) (variants []string, err error) {
+func chosenVariants(text, choice string) ([]string, error) {
 	var options TableOptions
 	if err := options.Choose(choice); err != nil {
 		return nil, err
 	}
+	return variantsWith(options, text)
+}
 
+func variantsWith(options TableOptions, text string) (variants []string, err error) {
 	lines, number := strings.Split(text, "\n"), 0
 	next := options.ReadTables(func() (ensembl.Line, error) {
 		if number == len(lines) {
@@ -85,7 +88,10 @@ var choiceCases = []tableCase{
 	{Name: "empty last string", Text: `"n" "chr" "pos" "ref" "alt" "note"` + "\n" + `"a" 1 7 100 "T" "C" ""`,
 		Want: "7 100 T C"},
 	{Name: "later accession", Text: "gene,tx,hgvsc\nA,NA,c.1del\nA,NM_1.2,c.1del", Want: "A c.1del|NM_1.2 c.1del"},
-	{Name: "sample beside no ID", Text: "gene,sample,rsid\nA,P1A,NA\nA,P2A,rs1", Want: "!|rs1"},
+	{Name: "change beside no ID", Text: "gene,change,rsid\nA,V2I,NA\nA,V3I,rs1", Want: "A V2I|rs1"},
+	{Name: "pair of alleles", Text: "chr,pos,alleles\n7,100,T/C\n7,100,T>C\n7 100 T/C",
+		Want: "7 100 T C|7 100 T C|7 100 T/C"},
+	{Name: "alt2 is no title", Text: "chr,pos,ref,alt,alt2\n7,100,T,,C", Want: "!"},
 }
 
 func TestTitledTables(t *testing.T) {
@@ -108,6 +114,22 @@ func TestTitledTables(t *testing.T) {
 		if strings.Join(got, "|") != c.Want || isRefused != (c.Refused != "") {
 			t.Errorf("%s: got %q, %v; want %q", c.Name, got, err, c.Want+c.Refused)
 		}
+	}
+}
+
+func TestColumnsFilledLateAreReadAndNamed(t *testing.T) {
+	var remarks string
+	options := TableOptions{Remark: func(s string) { remarks += s }, Offer: func(string) {}}
+	text := "tx,gene,change,hgvsp\n" + strings.Repeat(",A,,p.V2I\n", 1100) + "NM_1.2,A,c.4G>A,p.V2I"
+
+	got, err := variantsWith(options, text)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	const choice = "'gene=gene,transcript=tx,variant=hgvsp,variant=change'"
+	if last := got[len(got)-1]; last != "NM_1.2 c.4G>A p.V2I" || !strings.Contains(remarks, choice) {
+		t.Errorf("the last row is %q, with the remarks %q", last, remarks)
 	}
 }
 

@@ -41,7 +41,7 @@ var titlesOfRoles = map[role]string{
 		"tumorseqallele2",
 	allelesRole:   "allele alleles allelestring refalt",
 	locusRole:     "locus location chrpos",
-	firstAltRole:  "alt2 tumorseqallele1",
+	firstAltRole:  "tumorseqallele1",
 	unorderedRole: "a0 a1 a2 allele0 allele1 allele2 ea nea effectallele otherallele majorallele minorallele",
 	strandRole:    "strand",
 	infoRole:      "info",
@@ -123,7 +123,7 @@ func findTitles(text string) (best *titles) {
 
 // areTitles tells titles from a sentence, and from a row with a value such as SNP.
 func (t *titles) areTitles() bool {
-	if t.siteRoles() > 2 {
+	if t.siteRoles() > 2 || (t.has(chromRole) && t.has(posRole) && t.has(allelesRole)) {
 		return true
 	}
 

@@ -60,15 +60,19 @@ var (
 type wholeColumns struct {
 	genes, transcripts []int
 	variants           []int
-	spares             []int // those of variants whose titles promise none, until search has judged them
-	needsSearch        bool  // a transcript or a name may stand under any title
+	spares             []int // their titles promise no variant
+
+	// The rows have had their names and accessions in these columns, whatever the titles are.
+	readNames, readAccessions []int
 }
 
-// chooseWhole looks for the columns that hold whole variants. It reports false if the titles name only parts.
-func (t *table) chooseWhole(first idlist.Row) (*table, bool) {
+var errOnlyParts = errors.New("the titles name only parts of a variant")
+
+// chooseWhole looks for the columns that hold whole variants.
+func (t *table) chooseWhole(first idlist.Row) (*table, error) {
 	t.whole = slices.IndexFunc(t.Cells(), func(title string) bool { return title != "" })
 	if t.whole < 0 {
-		return nil, true
+		return nil, nil
 	}
 	if !geneTitle.MatchString(t.Cell(t.whole)) { // CA2 is a gene, too
 		t.variants = []int{t.whole}
@@ -81,12 +85,12 @@ func (t *table) chooseWhole(first idlist.Row) (*table, bool) {
 
 	switch {
 	case t.isAligned && (leading == idRank || leading == genomeRank):
-		return t, true
+		return t, nil
 	case t.isAligned || t.whole == t.column(wholeRole):
 	case hasParts && t.haveFixedOrder() && !first.MayHaveName(t.Row):
-		return nil, true
+		return nil, nil
 	case hasParts && (len(t.columns) > 0 || hasRowNames):
-		return nil, false
+		return nil, errOnlyParts
 	case t.has(wholeRole):
 		t.whole = t.column(wholeRole)
 	default:
@@ -94,9 +98,9 @@ func (t *table) chooseWhole(first idlist.Row) (*table, bool) {
 	}
 
 	t.sortColumns()
-	t.needsSearch = t.Len() > 1
 	t.align(first)
-	return t, true
+	_, _, err := t.pick(first, t.shift)
+	return t, err
 }
 
 func (t *table) sortColumns() {
@@ -115,45 +119,8 @@ func (t *table) sortColumns() {
 		case isTitled || isProved:
 			t.variants = append(t.variants, column)
 		case followsReference || !t.has(wholeRole):
-			t.variants, t.spares = append(t.variants, column), append(t.spares, column)
+			t.spares = append(t.spares, column)
 		}
-	}
-}
-
-// search completes the proposal with the columns whose values, in the first rows, are names or accessions. It leaves
-// out a column that would displace a name with a better title.
-func (t *table) search(rows []idlist.Row) {
-	titled := slices.DeleteFunc(t.variants, func(column int) bool { return slices.Contains(t.spares, column) })
-	isNeeded, displaces := map[int]bool{}, map[int]bool{}
-
-	for _, row := range rows {
-		chosen, best := -1, unranked
-		for i, column := range slices.Concat(titled, t.spares) {
-			r := rankOf(t.cell(row, column))
-			if r > best && (i < len(titled) || best == unranked || r == bareCodingRank) {
-				chosen, best = column, r
-			} else if r >= max(best, idRank) && t.cell(row, column) != t.cell(row, chosen) {
-				displaces[column] = true
-			}
-		}
-
-		isNeeded[chosen] = true
-		if best >= bareCodingRank && strings.HasPrefix(t.cell(row, chosen+1), "p.") {
-			isNeeded[chosen+1] = true
-		}
-		if i := slices.IndexFunc(row.Cells(), transcriptCell.MatchString); i >= t.shift {
-			t.transcripts = lists.AppendNew(t.transcripts, i-t.shift)
-		}
-	}
-
-	t.variants, t.needsSearch = titled, false
-	for column := range t.Len() {
-		if isNeeded[column] && !displaces[column] {
-			t.variants = lists.AppendNew(t.variants, column)
-		}
-	}
-	if len(t.variants) == 0 {
-		t.variants = []int{t.whole}
 	}
 }
 
@@ -172,14 +139,25 @@ func (t *table) pick(row idlist.Row, shift int) (name string, fits bool, err err
 				t.nameOf(chosen), t.nameOf(column))
 		}
 	}
+	for _, column := range t.spares {
+		if r := rankOf(value(column)); r > best && (best == unranked || r == bareCodingRank) {
+			chosen, best = column, r
+			err = nil
+		}
+	}
+	if t.isAligned && best > unranked {
+		t.readNames = lists.AppendNew(t.readNames, chosen)
+	}
 
 	name = value(chosen)
 	if name == "" || best == idRank || best == genomeRank {
 		return name, best > unranked, err
 	}
-	protein := value(chosen + 1)
-	if best >= bareCodingRank && strings.HasPrefix(protein, "p.") && slices.Contains(t.variants, chosen+1) {
+
+	mayReadNext := t.isAligned && (!t.isChosen || slices.Contains(t.variants, chosen+1))
+	if protein := value(chosen + 1); mayReadNext && best >= bareCodingRank && strings.HasPrefix(protein, "p.") {
 		name += " " + protein // it is compared with the result
+		t.readNames = lists.AppendNew(t.readNames, chosen+1)
 	}
 
 	gene, transcript := t.references(row, shift)
@@ -189,12 +167,13 @@ func (t *table) pick(row idlist.Row, shift int) (name string, fits bool, err err
 
 	reference, isWhole := cmp.Or(transcript, gene), wholeVariant.MatchString(name)
 	if isWhole || reference == "" {
-		return name, isWhole || (t.needsSearch && best == bareCodingRank), err
+		return name, isWhole, err
 	}
 	return reference + " " + name, best > unranked, err
 }
 
-// references returns a row's gene and transcript. A bare change counts on the transcript, or else on the gene.
+// references returns a row's gene and transcript. A bare change counts on the transcript, or else on the gene. Unless
+// the user has chosen the columns, an accession is a transcript under any title.
 func (t *table) references(row idlist.Row, shift int) (gene, transcript string) {
 	first := func(columns []int) (value string) {
 		for _, column := range columns {
@@ -203,7 +182,14 @@ func (t *table) references(row idlist.Row, shift int) (gene, transcript string) 
 		return value
 	}
 
-	return first(t.genes), first(t.transcripts)
+	gene, transcript = first(t.genes), first(t.transcripts)
+	if i := slices.IndexFunc(row.Cells(), transcriptCell.MatchString); i >= shift && transcript == "" && !t.isChosen {
+		transcript = row.Cell(i)
+		if t.isAligned {
+			t.readAccessions = lists.AppendNew(t.readAccessions, i-shift)
+		}
+	}
+	return gene, transcript
 }
 
 // wholeVariant returns a row's variant. A list with a title may also have variants of several cells.

@@ -23,8 +23,8 @@ func AppendTSVHeader(b []byte, fields []string) []byte {
 	return append(appendCells(b, slices.Concat(firstColumns, fields, lastColumns)...), '\n')
 }
 
-// numberOrSigns matches a fold change and a strand, which need no apostrophe.
-var numberOrSigns = regexp.MustCompile(`(?i)^(?:[-+](?:[\d.,]+(?:e[-+]?\d+)?%?|inf|infinity|nan)|[-+?./]+)$`)
+// numberOrSigns matches a fold change, a strand and 0/1, which need no apostrophe.
+var numberOrSigns = regexp.MustCompile(`(?i)^(?:[-+](?:[\d.,]+(?:e[-+]?\d+)?%?|inf|infinity|nan)|[-+?./]+|0/\d|\d/0)$`)
 
 // UserCells returns width cells of the user's table, each with a tab after it. Further cells join the last.
 func UserCells(cells []string, width int) string {
