@@ -65,7 +65,7 @@ type Run struct {
 
 	mu       sync.Mutex
 	tasks    map[taskKey]*task
-	listings map[Edition]func() ([]string, error)
+	listings map[listingKey]func() ([]string, error)
 	notes    []string // for the summary
 }
 
@@ -80,7 +80,7 @@ type taskKey struct{ dir, kind, owners, groups string }
 // New contacts no site, and writes no file. The caller calls [Run.Finish].
 func New(cfg Config) *Run {
 	r := &Run{Config: cfg, command: "origin run", tasks: map[taskKey]*task{},
-		listings: map[Edition]func() ([]string, error){}}
+		listings: map[listingKey]func() ([]string, error){}}
 	r.ctx, r.stop = context.WithCancel(context.Background())
 	return r
 }

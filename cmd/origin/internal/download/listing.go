@@ -56,27 +56,33 @@ type listing struct {
 	Species []string `json:"species"`
 }
 
-// Species returns the production names of an edition's genomes. The summary tells of a failure.
-func (r *Run) Species(e Edition) ([]string, error) {
-	species, err := r.listOnce(e)
+type listingKey struct {
+	Edition
+	waits bool // a site that refuses is waited for
+}
+
+// Species returns the production names of an edition's genomes. The summary tells of a failure. A folder that has data
+// can answer without the list, so it does not wait for the site.
+func (r *Run) Species(e Edition, hasData bool) ([]string, error) {
+	species, err := r.listOnce(listingKey{Edition: e, waits: !hasData})
 	if err != nil {
 		r.note(err.Error())
 	}
 	return species, err
 }
 
-func (r *Run) listOnce(e Edition) ([]string, error) {
+func (r *Run) listOnce(key listingKey) ([]string, error) {
 	r.mu.Lock()
-	if r.listings[e] == nil {
-		r.listings[e] = sync.OnceValues(func() ([]string, error) { return r.list(e) })
+	if r.listings[key] == nil {
+		r.listings[key] = sync.OnceValues(func() ([]string, error) { return r.list(key.Edition, key.waits) })
 	}
-	list := r.listings[e]
+	list := r.listings[key]
 	r.mu.Unlock()
 
 	return list()
 }
 
-func (r *Run) list(e Edition) ([]string, error) {
+func (r *Run) list(e Edition, waits bool) ([]string, error) {
 	at := e.address(r.From).JoinPath("mysql/")
 	path := filepath.Join(r.Cache, ".species", e.Name()+".json")
 
@@ -89,8 +95,11 @@ func (r *Run) list(e Edition) ([]string, error) {
 
 	client := &site.Client{HTTP: &http.Client{Transport: r.Transport}, Attempts: 1}
 	if !isStored {
+		client.Attempts = 3
+	}
+	if !isStored && waits {
 		shown := &progress{run: r, patience: r.patienceWith(e)}
-		client.Attempts, client.Patience = 3, shown.patience
+		client.Patience = shown.patience
 		client.Retrying = func(_ string, err error, _ time.Duration) { shown.show(state{Retrying: err.Error()}, time.Now()) }
 	}
 
@@ -156,7 +165,7 @@ func (r *Run) editionWith(species string, first Edition) (found Edition, isListe
 	}
 
 	for _, e := range editions {
-		list, err := r.listOnce(e)
+		list, err := r.listOnce(listingKey{Edition: e, waits: true})
 		status, isStatus := errors.AsType[*site.StatusError](err)
 		isUnpublished := e != first && isStatus && status.Code == http.StatusNotFound
 

@@ -82,8 +82,8 @@ func (f *cachedFolder) refresh(ctx context.Context) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	offered := loadable(f.run.downloads, f.Edition, nil)
 	hasData, err := f.HasData()
+	offered := loadable(f.run.downloads, f.Edition, nil, hasData)
 	switch {
 	case err != nil:
 		return err

@@ -165,7 +165,7 @@ func (s *session) allowDownloads(ctx context.Context, flags downloadFlags, outsi
 			continue
 		}
 
-		own.SetLoadable(loadable(s.downloads, f.Edition, divisions))
+		own.SetLoadable(loadable(s.downloads, f.Edition, divisions, true))
 		routes.Supplies[localHost(i)] = supply(s.downloads, f)
 		places = append(places, f.Dir)
 	}
@@ -211,13 +211,13 @@ func folderOf(own *source.Source) (f *download.Folder, divisions []string, err e
 }
 
 // loadable lists the species of an edition, and those of further divisions in its release.
-func loadable(downloads *download.Run, e download.Edition, further []string) source.Loadable {
+func loadable(downloads *download.Run, e download.Edition, further []string, hasData bool) source.Loadable {
 	return func(_ context.Context, division string) ([]string, error) {
 		switch {
 		case division == e.Division:
-			return downloads.Species(e)
+			return downloads.Species(e, hasData)
 		case slices.Contains(further, division):
-			return downloads.Species(download.Edition{Release: e.Release, Division: division})
+			return downloads.Species(download.Edition{Release: e.Release, Division: division}, hasData)
 		}
 		return nil, nil
 	}
