@@ -182,4 +182,10 @@ func loadNeedsOnlyASpecies(d *downloadRig) {
 	load("--species human --kinds core --db old.sqlite --from " + d.from + "/grch37/release-115/")
 	load("--species human --kinds variation --db old.sqlite", "homo_sapiens_variation_115_37")
 	d.wantFailure("load --species human --db old.sqlite", "already loaded")
+
+	j := d.start()
+	j.ask(askHuman, humanGene)
+	j.end(0)
+	load("--species human --db "+d.cache+"/115/", "homo_sapiens_core_115_38")
+	d.wantFailure("load --species human --db "+d.cache+"/115/", "already loaded")
 }

@@ -264,8 +264,9 @@ var ensemblID = regexp.MustCompile(`^(ENS[A-Z]*)([GTPE])\d{11}`)
 // mayBeExon spares the load of a species' exons for an ID of another type or species.
 func mayBeExon(db *genomedb.Database, id string) bool {
 	parts := ensemblID.FindStringSubmatch(strings.ToUpper(id))
-	if parts == nil {
-		return true
+	if parts == nil { // a strain may share the imported IDs of its species
+		hasEnsemblIDs := strings.HasPrefix(db.MetaFirst("species.stable_id_prefix"), "ENS")
+		return !hasEnsemblIDs || slices.Contains([]string{"", db.Owner}, knownspecies.OfID(id))
 	}
 
 	prefix := cmp.Or(db.MetaFirst("species.stable_id_prefix"), parts[1])

@@ -94,6 +94,22 @@ func (l *loader) findEarlier(ctx context.Context, p *plannedDump, present *folde
 	return coregroup.Of(d.Deferred...)
 }
 
+// errOtherDump ends an addition. Stale checksums cannot tell whether the site has replaced the loaded tables too.
+var errOtherDump = errors.New("a table differs from the site's checksums")
+
+// forgetEarlier turns an addition into a new load. It removes the downloads, and the work below dir.
+func (l *loader) forgetEarlier(p *plannedDump, dir string) error {
+	l.note("%s is loaded anew: %v", p.entry.Name, errOtherDump)
+
+	p.earlier = nil
+	if p.indexOf("object_xref") >= 0 { // the whole table includes the links of genes
+		p.tables = slices.DeleteFunc(p.tables, func(t plannedTable) bool { return t.links != nil })
+	}
+
+	remove := func(in string) error { return os.RemoveAll(l.change.path(in, p.entry.Name)) }
+	return errors.Join(remove(dir), remove(keptDir), remove(fetchDir))
+}
+
 // read fails unless the file comes from a dump with these versions.
 func (r *groupRecord) read(ctx context.Context, versions map[string]string) error {
 	db, err := openReadOnly(ctx, r.path)
@@ -121,8 +137,9 @@ func (r *groupRecord) has(table string) bool {
 	return r != nil && slices.ContainsFunc(r.State.Tables, func(t tableState) bool { return t.Table == table })
 }
 
-// startFrom copies an earlier file, unless an interrupted load has done so. earlier may be nil.
-func (p *partial) startFrom(earlier *groupRecord) error {
+// startFrom copies an earlier file, unless an interrupted load has done so.
+func (p *partial) startFrom(planned plannedDump) error {
+	earlier := planned.earlier
 	if earlier == nil {
 		return nil
 	}
@@ -130,7 +147,11 @@ func (p *partial) startFrom(earlier *groupRecord) error {
 	found, _ := p.readState(earlier.State.Format, earlier.State.Base) // unreadable work is replaced
 	first := p.state.Tables[:min(len(p.state.Tables), len(earlier.State.Tables))]
 	isSame := func(a, b tableState) bool { return a.Fingerprint == b.Fingerprint }
-	if found && p.state.Sealed == 0 && slices.EqualFunc(first, earlier.State.Tables, isSame) {
+
+	isPlanned := unchangedIn([]plannedDump{planned})
+	isFinished := len(p.state.Tables) == len(planned.tables) &&
+		!slices.ContainsFunc(p.state.Tables, func(t tableState) bool { return !isPlanned(t) })
+	if found && (p.state.Sealed == 0 || isFinished) && slices.EqualFunc(first, earlier.State.Tables, isSame) {
 		return nil
 	}
 

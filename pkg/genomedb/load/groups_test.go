@@ -3,6 +3,7 @@ package load_test
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/genomedb/load/site"
 	"mirrornet/pkg/internal/testkit/fixture"
 )
 
@@ -77,5 +79,36 @@ func TestAdditionOfGroups(t *testing.T) {
 				t.Error("the earlier group is lost")
 			}
 		})
+	}
+}
+
+func TestStaleChecksumsJoinNoDumps(t *testing.T) {
+	const dir = "ape_core_115_1/"
+	files := map[string]string{
+		dir + "ape_core_115_1.sql.gz":  "CREATE TABLE gene (gene_id int);\nCREATE TABLE protein_feature (id int);\n",
+		dir + "gene.txt.gz":            "1\n",
+		dir + "protein_feature.txt.gz": "1\n",
+	}
+	var checksums string
+	for name, text := range files {
+		checksums += sums(filepath.Base(name), string(compress(t, text)))
+	}
+	files[dir+"CHECKSUMS"] = checksums
+
+	local := tree(t, files)
+	remote, _ := recordingSite(t, local)
+	config := load.Config{From: remote, DB: newFolder(t), Groups: []string{"genes"},
+		Site: &site.Client{HTTP: http.DefaultClient, AcceptStale: true}}
+	mustLoad(t, config)
+
+	for _, name := range []string{"gene.txt.gz", "protein_feature.txt.gz"} {
+		if err := os.WriteFile(filepath.Join(local, dir, name), compress(t, "2\n3\n"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	config.Groups = []string{"domains"}
+	if report := mustLoad(t, config); report.Databases[0].Rows != 4 {
+		t.Errorf("got %d rows, want the 4 of the new dump; notes: %q", report.Databases[0].Rows, report.Notes)
 	}
 }

@@ -36,6 +36,11 @@ func (l *loader) intoFolder(ctx context.Context, dir string, want selection) ([]
 
 			var err error
 			all[i], err = l.stage(ctx, l.change.path(dir, d.entry.Name), d, want, owners)
+			if errors.Is(err, errOtherDump) {
+				if err = l.forgetEarlier(&d, dir); err == nil {
+					all[i], err = l.stage(ctx, l.change.path(dir, d.entry.Name), d, want, owners)
+				}
+			}
 			if err != nil {
 				return nil, err
 			}
@@ -84,7 +89,7 @@ func (l *loader) stage(ctx context.Context, dir string, planned plannedDump, wan
 		l.partial.converted = *planned.converted
 	}
 
-	if err := l.partial.startFrom(planned.earlier); err != nil {
+	if err := l.partial.startFrom(planned); err != nil {
 		return d, err
 	}
 

@@ -24,6 +24,9 @@ func (l *loader) table(ctx context.Context, database string, t plannedTable) (ta
 		if t.file, err = l.awaitFile(ctx); err != nil {
 			return state, err
 		}
+		if t.file.isStale && l.partial.dumps[0].earlier != nil {
+			return state, errOtherDump
+		}
 	}
 
 	if t.has && t.stored == nil {

@@ -101,9 +101,10 @@ func loadByName(c *cobra.Command, cfg load.Config, disk diskFlags, output string
 
 	cfg.CheckDatabases = func(dumps []genomedb.Entry) error {
 		for _, d := range dumps {
-			_, wasLoaded := loaded.Resolve(d.Owner)
+			present, wasLoaded := loaded.Resolve(d.Owner)
+			completes := wasLoaded && present.Core().Name == d.Name && slices.Contains(loaded.Incomplete(), present.Core())
 			lacking, err := load.Lacking(c.Context(), cfg.DB, "core", []string{d.Owner}) // fails for a single file
-			isLoaded := wasLoaded || (err == nil && len(lacking) == 0)
+			isLoaded := (wasLoaded && !completes) || (err == nil && len(lacking) == 0)
 
 			if isLoaded && d.Kind == "core" {
 				return fmt.Errorf("%s is already loaded; name other --kinds than core, or replace the genome with "+

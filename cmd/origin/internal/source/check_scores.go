@@ -5,25 +5,26 @@ import (
 	"net/url"
 
 	"mirrornet/pkg/ensembl/vep"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/scores"
 )
 
 // warnOfScores logs the tables of --scores that can match no request.
-func (s *Source) warnOfScores(ctx context.Context) {
+func (s *Source) warnOfScores(ctx context.Context, genome *genomedb.Registry) {
 	for _, table := range s.Scores {
-		for _, why := range s.whyUnmatched(ctx, table) {
+		for _, why := range s.whyUnmatched(ctx, genome, table) {
 			s.Config.Logger.Warn("a table of --scores does not fit the genome", "why", why)
 		}
 	}
 }
 
 // whyUnmatched returns the warnings for a table's first species, or nil if any species and set of transcripts has none.
-func (s *Source) whyUnmatched(ctx context.Context, table *scores.Source) (first []string) {
-	from := vep.Sources{Genome: s.Config.Genome, Caches: s.Config.VEPCache, Scores: []*scores.Source{table}}
+func (s *Source) whyUnmatched(ctx context.Context, genome *genomedb.Registry, table *scores.Source) (first []string) {
+	from := vep.Sources{Genome: genome, Caches: s.Config.VEPCache, Scores: []*scores.Source{table}}
 
 	for _, species := range from.Genome.Species() {
 		core, ok := species.Database("core")
-		if !ok || !table.Fits(species.Name, core.MetaFirst("assembly.default")) {
+		if !ok || core.Defers("dna") || !table.Fits(species.Name, core.MetaFirst("assembly.default")) {
 			continue
 		}
 

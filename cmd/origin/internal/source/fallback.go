@@ -115,6 +115,7 @@ func (s *Source) switchTo(ctx context.Context, next *genomedb.Registry) (<-chan 
 	if m, hasUpstream := s.Config.Fallback.(*mirror.Mirror); hasUpstream {
 		compareWithUpstream(ctx, m, s.Handler, next)
 	}
+	s.warnOfScores(ctx, next)
 	return s.Handler.Switch(ctx, next)
 }
 

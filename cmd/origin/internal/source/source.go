@@ -165,7 +165,7 @@ func (s *Source) open(ctx context.Context, cfg Flags) (err error) {
 		if err := s.OpenData(ctx, cfg); err != nil {
 			return err
 		}
-		s.warnOfScores(ctx)
+		s.warnOfScores(ctx, s.Config.Genome)
 	}
 	if !cfg.Upstream.given() {
 		s.Handler, err = origin.New(s.Config)
