@@ -98,7 +98,7 @@ func TestFilesSuitPrograms(t *testing.T) {
 			}
 		}
 
-		s.Handle(http.RedirectHandler("https://site/base/pub/", 301).ServeHTTP)
+		s.Handle(http.RedirectHandler("https://site/base/pub/", http.StatusMovedPermanently).ServeHTTP)
 		for _, folder := range []string{"/datasets/ftp", "/datasets/ftp/pub"} {
 			if got := n.Node("asia-1").Get(folder).Header.Get("Location"); got != folder+"/" {
 				t.Errorf("%s leads to %q", folder, got)

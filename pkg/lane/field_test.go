@@ -39,9 +39,9 @@ var reviewedUses = map[string][]string{
 	// Its presence, Alias.Cookie and requests to sources.
 	"Cookie": {"pkg/edge", "pkg/edge/internal/miss", "pkg/internal/cache/httpcache", "pkg/lane"},
 
-	// For logs, traces and the node's own requests, and for htslib, which leaves the lane.
+	// For logs, traces and the node's own requests, and for htslib and mirrored files, which leave the lane.
 	"Referer": {"pkg/edge"},
-	"User-Agent": {"pkg/edge", "pkg/edge/internal/warm", "pkg/fetch", "pkg/health",
+	"User-Agent": {"pkg/edge", "pkg/edge/internal/filesite", "pkg/edge/internal/warm", "pkg/fetch", "pkg/health",
 		"pkg/rfc9111", "pkg/tracing", unlocated},
 
 	// Read for purges, which never use the lane.
