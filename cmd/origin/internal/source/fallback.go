@@ -72,8 +72,11 @@ func (s *Source) openCache(ctx context.Context, cfg Flags, m *mirror.Mirror) err
 	}
 
 	f := s.cacheFolder(edition.WithGRCh37(strings.Contains(species.Body.String(), `"assembly":"GRCh37`)))
-	knowsRelease := isEnsembl || promise.Release > 0
-	if hasData, _ := f.HasData(); hasData && knowsRelease { // the server answers in place of a faulty folder
+	if hasData, _ := f.HasData(); hasData { // the server answers in place of a faulty folder
+		if !isEnsembl && promise.Release == 0 {
+			s.Config.Logger.Warn("--upstream is down, so its release is assumed; set --release", "release", f.Release)
+		}
+
 		s.Name, cfg.DB = f.Dir, f.Dir
 		return s.OpenData(ctx, cfg)
 	}
