@@ -287,6 +287,9 @@ func TestRowsNeedNoAllocation(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	// AllocsPerRun counts for the whole process, and rounds its mean down. Many runs leave other goroutines out.
+	const runs = 1000
+
 	lines := 0
 	add := func([]byte) error {
 		lines++
@@ -295,9 +298,9 @@ func TestRowsNeedNoAllocation(t *testing.T) {
 
 	err = p.eachGene(t.Context(), func() error { return nil }, func(r *run, g *genetable.Gene) (err error) {
 		lines = 0
-		allocations := testing.AllocsPerRun(1, func() { err = r.allLines(t.Context(), g, add) })
+		allocations := testing.AllocsPerRun(runs, func() { err = r.allLines(t.Context(), g, add) })
 		if allocations > 0 {
-			t.Errorf("%s: %v allocations for %d lines", g.ID, allocations, lines/2)
+			t.Errorf("%s: %v allocations for %d lines", g.ID, allocations, lines/(runs+1))
 		}
 		return err
 	})
