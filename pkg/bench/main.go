@@ -19,12 +19,6 @@
 //
 // All servers use loopback and a temporary directory in memory. They are stopped at exit, on Ctrl-C and after
 // -limit.
-//
-// In "bench api", MariaDB shares a core with the load generator, and a row repeats 1 to 12 requests. For the figures
-// in the manual, the Perl peer ran under Starman.
-//
-// The manual's real traffic is for yeast and human chromosome 22. Of the requests, 65% are lookups, 15% sequences, 10%
-// overlaps and 10% /vep, all over HTTP/1.1. The median response has 0.3 kB, and the client accepts gzip.
 package main
 
 import (

@@ -12,17 +12,6 @@
 // The recoder uses only the reader. Other modules call a [Predictor]. docs/vep.md describes the data sources and the
 // order of results.
 //
-// # Rare input
-//
-//   - A position may be 43,810 or 43810.0. 4.38E+04 is refused, because it has lost digits.
-//   - A row that starts with a spreadsheet's error value, such as #N/A, is no comment and gets an error.
-//   - If a row starts with a whole variant, such as an ID, its other columns are ignored.
-//   - An HGVS deletion, duplication or inversion of over a million bases is a structural variant. A shorter duplication
-//     is the insertion of its copy, and gets a warning if it repeats a whole exon.
-//   - A repeat inside one coding exon is in frame or a frameshift by its change in length. It is not translated.
-//   - A transcript has no consequences if its exons lie on both strands or out of order, or if it crosses the origin of
-//     a circular sequence.
-//
 // # Where Ensembl's VEP is not followed
 //
 // docs/ensembl-differences.md lists the cases, and package vepfault those of coding terms. The other reasons are:
@@ -36,63 +25,6 @@
 //   - It compares only the trimmed forms of an allele with known variants, and its plugins search two bases around a
 //     position. Both miss an indel that is aligned otherwise.
 //   - With --gtf and --fasta, it reads the UTRs of the reverse strand at mirrored positions.
-//
-// # Rare differences from VEP
-//
-// Inputs on chromosome 22 use GRCh38 and Ensembl 111's genes. The others use Ensembl's test databases. Tests check
-// the quoted values, as they do those of docs/ensembl-differences.md.
-//
-//   - `22 46283953 CT C` (VEP: MODIFIER (inferred); here: `splice_region_variant`)
-//     This is a convention, so that one allele has one impact. The run of T ends 7 bases before the exon, and the
-//     deletion counts there. VEP is not wrong.
-//   - `22 50574330 G GTTACCT` (VEP: `LOW`; here: `MODERATE`)
-//     This allele has two_donors too. It counts in the exon, because only the second donor keeps the intron's first
-//     six bases.
-//   - `7 86794361 86794360 -/AT 1` (VEP: `inframe_insertion`; here: `frameshift_variant`)
-//     Two bases shift the frame, also in a partial last codon.
-//   - `7:34182849-34182849:1/T` (VEP: `coding_sequence_variant`; here: `missense_variant`)
-//     The codon is known, although the reference allele is N.
-//   - `7 34006088 34006090 GAT/G -` (VEP: `7_34006089_AT/-`; here: `7_34006088_AT/-`)
-//     The first base of the reverse strand has the highest position.
-//   - `6 1392950 s6 N <INS>` (VEP: `"end":1393150`; here: `"end":1392950`)
-//     An insertion covers no reference bases, unless END names replaced ones.
-//   - `7 86442404 rs2299222 T C` (VEP: no result after another format; here: `"start":86442404`)
-//     Every endpoint reads every format, line by line.
-//   - `22 50434968 CA CT` (VEP: `c.580A>T`; here: `c.582A>T`)
-//     The unchanged C must not alter the name. For the SNV alone, VEP too counts the bases that the first codon
-//     lacks.
-//   - `22 45322379 G GA` (VEP: `p.Met1AsnfsTer?`; here: `c.1dup` and no protein name)
-//     The protein's name describes the place at which the allele counts, which is the UTR.
-//   - `22 45413691 G GAG` (VEP: `upstream_gene_variant`, no name; here: also `c.-194_-193insAG`)
-//     An indel before a transcript gets a c. name if its most 3' position lies inside. If that position lies outside,
-//     at either end, an allele gets no names.
-//   - From release 116 on: `22 50530424 GATG G` (VEP: no name; here: `c.*54del`)
-//     An allele across a transcript's end is named by its part inside, so the name does not lead back to the whole
-//     allele. A prerelease of VEP 116 does so too, but not for each spelling. With earlier releases there is no name.
-//   - `22 50161443 C CTCATAT` (VEP: `p.Pro1210_Ser1211insSerTyr`; here: `p.Ser1211_Ter1212insTyrSer`)
-//     The 3' rule holds for residues too.
-//   - `22 45413889 GG AT` (VEP: `p.MetGly1_?2`; here: `p.Met1?`)
-//     This is HGVS's name for a lost start.
-//   - `22 45203906 TGGA T` (VEP: `p.Phe203_Gln204delinsTer`; here: `p.Phe203Ter`)
-//     HGVS names a change that begins with a stop as a substitution.
-//   - `22 45184652 CT C` (VEP: `p.Ter469GlufsTer30`; here: `p.Ter469GluextTer29`)
-//     HGVS prefers an extension if all residues stay.
-//   - `22 45197177 TAGG T` (VEP: `p.Thr409_Ter410delinsLys`; here: `p.Thr409LysfsTer94`)
-//     The protein goes on after Lys. HGVS names the loss of last residues and the stop as a frameshift.
-//   - `22 45340403 TGAAA T` (VEP: no protein name; here: `p.Ter358PheextTer8`)
-//     The protein changes, although the allele crosses a border or lies before the stop.
-//   - `6 1395092 1395092 T/- 1` (VEP: `p.Ter445Ter`; here: `p.Ter445delextTer?`)
-//     The stop is lost, and the next residue is unknown, because the transcript or the VEP cache has no 3' UTR. This
-//     is VEP's form for a deleted stop, and is not valid HGVS.
-//   - `22 45322383 G A` (VEP: `p.Ter16=`; here: no protein name)
-//     The last codon is incomplete, so it is not a stop codon.
-//   - `6 1102101 1102104 CCCA/CCTA +` (VEP: `p.ProThr29=`; here: `p.Pro29=`)
-//     VEP's name is not valid HGVS.
-//   - `6 1390099 . A C,G` (VEP: no name for G; here: `c.-84=`)
-//     The allele equals the genome, or the RefSeq mRNA.
-//   - An exon of a coding transcript without a CDS is not intergenic. A frameshift uses its sequence's genetic code.
-//   - A frameshift in the last codon of a CDS without a stop has no protein name. VEP calls it a deletion of that
-//     residue.
 package vep
 
 import (

@@ -72,7 +72,6 @@ func (f *folderFlags) open() (*folder.Snapshot, error) {
 	return folder.Open(f.dir)
 }
 
-// removeCommand returns origin data remove. To drop only unfinished loads, delete DIR/.partial while no load runs.
 func removeCommand() *cobra.Command {
 	var flags folderFlags
 	var kinds []string
@@ -122,8 +121,6 @@ func printRemoved(w io.Writer, output string, report load.RemoveReport) error {
 	return display.Result(w, output, report, text)
 }
 
-// convertCommand returns origin data convert. Each load rewrites a single file whole, and a folder starts faster
-// with many species and answers a first /vep request sooner.
 func convertCommand() *cobra.Command {
 	var flags folderFlags
 	var config load.ConvertConfig

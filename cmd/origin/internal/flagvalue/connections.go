@@ -11,9 +11,6 @@ import (
 )
 
 // Connections is the flag --connections of the commands that download. The zero value is the default.
-//
-// Short files arrive side by side. A file of 4 MiB or more arrives in ranges, which take up to 50 MiB of memory. It
-// stays on one connection if the site serves no ranges, changes its validators or states a rate limit.
 type Connections int
 
 // Add declares the flag.

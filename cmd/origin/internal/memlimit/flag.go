@@ -32,9 +32,6 @@ const (
 func MaxWorkers(limit int64) int { return int(max(limit, minMemory) / workerMemory) }
 
 // Flag is --memory.
-//
-// A request that has started is never refused, so it can exceed the limit. Thousands of open connections need a
-// higher limit. The kernel uses the machine's other memory as its page cache, which saves disk reads.
 type Flag struct {
 	size flagvalue.Size // zero if it is not given
 }

@@ -22,8 +22,6 @@ import (
 )
 
 // ServerFlags are the flags that select a database server.
-//
-// A server is searched for a stable ID species by species, so clients should pass species= if it has many.
 type ServerFlags struct {
 	DSN, passwordFile string
 	connections       int
@@ -77,8 +75,6 @@ func (s *ServerFlags) password() (string, error) {
 }
 
 // genome holds the databases being served and follows new releases.
-//
-// Serving writes nothing to a data folder, and an unused species costs almost no memory.
 type genome struct {
 	*genomedb.Follower
 	tempDir string // temporary folder to remove on Close

@@ -16,9 +16,6 @@ import (
 )
 
 // List collects the sources of a command line. Each --host starts a new one.
-//
-// All sources share the origin's memory and rate limits. Each has its own /-/healthz, but /readyz checks only the
-// first.
 type List struct {
 	// CacheFolder is set under --download. The cache then takes the place of a missing --db.
 	CacheFolder func(download.Edition) download.Folder

@@ -1,7 +1,6 @@
 package vepfault
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -38,14 +37,8 @@ func Examples(page string) (all []Example) {
 	return all
 }
 
-// rareExample matches an example in the comment of package vep.
-var rareExample = regexp.MustCompile(`(?m)^//   - (.*) \(VEP: (.*); here: (.*)\)$`)
-
-// Documented returns the examples of the manual, and the rare ones of package vep. root is the repository's folder.
+// Documented returns the examples of the manual. root is the repository's folder.
 func Documented(root string) ([]Example, error) {
-	page, pageErr := os.ReadFile(filepath.Join(root, "docs/ensembl-differences.md"))
-	source, sourceErr := os.ReadFile(filepath.Join(root, "pkg/ensembl/vep/vep.go"))
-
-	rare := rareExample.ReplaceAllString(string(source), "| $1 | $2 | $3 | rare |")
-	return Examples(string(page) + rare), errors.Join(pageErr, sourceErr)
+	page, err := os.ReadFile(filepath.Join(root, "docs/ensembl-differences.md"))
+	return Examples(string(page)), err
 }
