@@ -85,8 +85,8 @@ func hasLines(output, want string) error {
 // shellMarks tells which marks a block of commands may have, and on which pages a test looks for each.
 var shellMarks = []struct{ mark, pages *regexp.Regexp }{
 	{regexp.MustCompile(`^sh( empty-folder)?$`), regexp.MustCompile(``)},
-	{regexp.MustCompile(`^sh tutorial( server| outage)?$`),
-		regexp.MustCompile(`^docs/(tutorial-mirror|tutorial-genome|recipes)\.md$`)},
+	{regexp.MustCompile(`^sh tutorial( server| outage| eventually)?$`),
+		regexp.MustCompile(`^docs/(tutorial-local|tutorial-mirror|tutorial-genome|recipes)\.md$`)},
 	{regexp.MustCompile(`^sh download$`), regexp.MustCompile(`^README\.md$`)},
 	{regexp.MustCompile(`^sh (eventually )?on `), regexp.MustCompile(`^docs/tutorial\.md$`)},
 	{regexp.MustCompile(`^sh backup$`), regexp.MustCompile(`^docs/operate\.md$`)},
@@ -171,6 +171,13 @@ func TestDocumentation(t *testing.T) {
 		switch {
 		case b.language == "yaml":
 			name, _, _ := strings.Cut(strings.TrimPrefix(b.text, "# "), "\n")
+			if strings.HasPrefix(name, "regions/") {
+				_, quoted, _ := strings.Cut(b.text, "\n")
+				if err := hasLines(shell(where, "cat "+name), quoted); err != nil {
+					t.Errorf("%s: %v", where, err)
+				}
+				continue
+			}
 			if name == "edge.yaml" {
 				dir := t.TempDir()
 				file := filepath.Join(dir, name)
@@ -191,6 +198,7 @@ func TestDocumentation(t *testing.T) {
 		case b.language == "sh" && strings.HasPrefix(b.text, "dig ") && !digs:
 			t.Logf("%s is skipped: dig is not installed; on Debian and Ubuntu: sudo apt-get install dnsutils", where)
 		case b.language == "sh":
+			hasKilled := false
 			run := func() (out string) {
 				for command := range strings.Lines(joinContinued.Replace(b.text)) {
 					switch command, _, _ = strings.Cut(strings.TrimSpace(command), "    #"); {
@@ -201,6 +209,12 @@ func TestDocumentation(t *testing.T) {
 						shell(where, "make --no-print-directory --dry-run "+strings.TrimPrefix(command, "make "))
 					case strings.HasPrefix(command, "make edge REGION="):
 						n.Edge(strings.TrimPrefix(command, "make edge REGION="))
+					case strings.HasPrefix(command, "kill "):
+						// The block may be repeated, but a process dies only once.
+						if !hasKilled {
+							shell(where, command)
+						}
+						hasKilled = true
 					default:
 						out += shell(where, command)
 					}

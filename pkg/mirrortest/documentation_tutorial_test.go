@@ -26,7 +26,8 @@ const (
 
 // TestTutorialsOnOneMachine runs the blocks that are marked "sh tutorial", as written and each once. Those of a page
 // share a folder. A block that is marked "sh tutorial server" runs until another one starts the same program.
-// Ensembl is down while a block that is marked "sh tutorial outage" runs.
+// Ensembl is down while a block that is marked "sh tutorial outage" runs. Only a block that is marked
+// "sh tutorial eventually" is repeated, until its output matches.
 func TestTutorialsOnOneMachine(t *testing.T) {
 	bin := isolate(t)
 	if bin == "" {
@@ -90,6 +91,14 @@ func TestTutorialsOnOneMachine(t *testing.T) {
 
 		f.follow(page, texts, public)
 	})
+
+	// This page comes last, because nothing waits until its background servers have freed their ports.
+	t.Run("network", func(t *testing.T) {
+		f := folder{t, t.TempDir(), bin}
+		t.Cleanup(func() { f.run("kill -9 $(cat *.pid)") })
+
+		f.follow("docs/tutorial-local.md", texts, public)
+	})
 }
 
 // listening holds what each program prints once its port is open. Earlier lines may also have the word "serving".
@@ -119,6 +128,9 @@ func (f folder) follow(page string, texts map[string]string, public publicServer
 			if err := hasLines(string(out), want); err != nil {
 				f.Fatalf("%s: %v", where, err)
 			}
+
+		case "sh tutorial eventually":
+			f.expect(b.text, want)
 
 		case "sh tutorial server":
 			program := filepath.Base(strings.Fields(b.text)[0])

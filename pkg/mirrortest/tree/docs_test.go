@@ -29,7 +29,13 @@ var (
 
 	// versionRemark belongs in docs/upgrade.md, which names the versions.
 	versionRemark = regexp.MustCompile(`(?i)\b(an (older|earlier) version|earlier versions)\b`)
+
+	// versionNumber matches a version such as 0.5.0, but no part of an IP address.
+	versionNumber = regexp.MustCompile(`(?:^|[^\d.])(\d+\.\d+\.\d+)\.?(?:[^\d.]|$)`)
 )
+
+// guidePages matches the paths of the guide, without their extension.
+const guidePages = `docs/(tutorial.*|run|recipes|regions|operate)`
 
 // repository is the path of the top folder.
 const repository = "../../.."
@@ -52,6 +58,7 @@ func TestDocs(t *testing.T) {
 	t.Run("the index lists every page", func(t *testing.T) { checkIndex(t, files) })
 	t.Run("pages describe the present", func(t *testing.T) { checkWording(t, files) })
 	t.Run("the README and the guide are short", func(t *testing.T) { checkWords(t, files) })
+	t.Run("the guide names no version", func(t *testing.T) { checkVersions(t, files) })
 	t.Run("lines are short", func(t *testing.T) { checkLines(t, files) })
 }
 
@@ -110,10 +117,26 @@ func checkWording(t *testing.T, files tree) {
 	}
 }
 
+func checkVersions(t *testing.T, files tree) {
+	guide := regexp.MustCompile(`^` + guidePages + `\.md$`)
+
+	for _, page := range files.pages() {
+		if !guide.MatchString(page) {
+			continue
+		}
+
+		for i, line := range proseLines(files.texts[page]) {
+			if match := versionNumber.FindStringSubmatch(line); match != nil {
+				t.Errorf("%s:%d: move the remark on version %s to docs/upgrade.md", page, i+1, match[1])
+			}
+		}
+	}
+}
+
 func checkWords(t *testing.T, files tree) {
 	for pages, most := range map[string]int{
-		`README`: 1_200,
-		`docs/(tutorial.*|run|recipes|regions|operate)`: 12_000, // the guide
+		`README`:   1_200,
+		guidePages: 12_000,
 	} {
 		counted := regexp.MustCompile(`^` + pages + `\.md$`)
 
