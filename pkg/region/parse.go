@@ -76,7 +76,7 @@ func parseRegion(name Name, file string, data []byte) (parsed[Region], Problems)
 			d.fail(n, "write serving, canary, draining or retired", "state %q is not known", r.State)
 		}
 	}
-	if n := f["share"]; n != nil { // allowed in every state, so extension a canary changes only one word
+	if n := f["share"]; n != nil { // allowed in every state, so that draining a canary changes only one word
 		share, err := strconv.Atoi(d.text(n, "share", "5"))
 		if n.Kind == yaml.ScalarNode && (err != nil || share < 0 || share > 100) {
 			d.fail(n, "write a whole number of percent from 0 to 100, without %", "share %q is not a percentage", n.Value)

@@ -35,8 +35,6 @@ const (
 var errNoReleases = errors.New(releasePath + " lists no release")
 
 // follower keeps a mirror's release in step with the server.
-//
-// While the server's machines disagree about the release, a request that is not stored may get 429.
 type follower struct {
 	MirrorConfig
 	transport    *Transport

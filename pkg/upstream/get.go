@@ -16,8 +16,6 @@ import (
 var apiSource = fetch.Source{Kind: fetch.Origin, Name: "upstream"}
 
 // get returns the stored response to c, or fetches and stores one.
-//
-// After a purge at the edges, a mirror's direct clients get the old response until an edge has asked for it.
 func (c *call) get(ctx context.Context) (httpcache.Result, error) {
 	cache := c.transport.cache
 

@@ -41,8 +41,6 @@ var (
 )
 
 // replicaFlags describe the replica that edge invite and edge join give a new node.
-//
-// edge invite checks the key and the species, and prints the size, which includes any variation.
 type replicaFlags struct {
 	species []string
 	key     minisign.PublicKey
@@ -153,9 +151,6 @@ func (s *setup) appendReplica() error {
 }
 
 // followFlags returns the flags with which an origin follows the publication through this machine's edge.
-//
-// The edge's disk tier therefore stores the files too. With the package, the flags go into origin-edges.env, and
-// origin.env may add --kinds or --bandwidth.
 func (r *replicaFlags) followFlags(edgeAddress, db string) string {
 	return fmt.Sprintf("--follow %s --db %s --species %s --public-key %s",
 		shellWord("http://"+livecheck.LocalAddress(edgeAddress)+offerPath), shellWord(db+"/"),

@@ -18,6 +18,4 @@
 // The key file has changed if its list of keys has. Its time, inode and comments do not count, because a container gets
 // a new copy at each start. A file that starts with a retired key and brings no new one is a late copy, and does not
 // count either.
-//
-// The list of the members' keys lags by some seconds.
 package gossipkeys

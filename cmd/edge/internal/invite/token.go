@@ -8,11 +8,6 @@
 // The node keeps only a hash of the secret, and saves that the token is used before it sends the keys. Until a token
 // has ended, its holder can read the region files, the origins' URLs and the nodes' addresses. The holder can also make
 // the node try two ports, though none on its loopback or link-local network.
-//
-// To replace the TLS key, revoke the open invitations, delete invitations/tls.key and restart the node.
-//
-// A token works for one region, and by default for a day. A node with neither a gossip key nor an admin token does not
-// pass on its origin key.
 package invite
 
 import (

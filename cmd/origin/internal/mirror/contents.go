@@ -15,8 +15,6 @@ import (
 )
 
 // contents is what a folder holds before it is opened.
-//
-// A folder keeps earlier releases until it needs the space, so --release also works after a switch, and offline.
 type contents struct {
 	server   *url.URL // nil for a new folder without --upstream
 	releases releases

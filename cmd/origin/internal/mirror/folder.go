@@ -25,8 +25,6 @@ const (
 
 // A cacheFolder is the open folder of --cache-dir. It has one rule: before each write of responses, and every second,
 // it writes whatever its index lacks. Releases are only added, so several processes may share the folder.
-//
-// An offline mirror serves the responses that another process adds at once, but a new release only after a restart.
 type cacheFolder struct {
 	dir     string
 	server  *url.URL

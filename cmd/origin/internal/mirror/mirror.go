@@ -18,9 +18,6 @@ import (
 )
 
 // Config describes a mirror. It needs URL or Offline.
-//
-// Without Dir, it keeps only responses of up to 16 MiB. Longer ones get only a share of a folder. To empty a mirror,
-// stop it and delete the folder.
 type Config struct {
 	URL     string // --upstream
 	Dir     string // --cache-dir; empty keeps the responses in memory only

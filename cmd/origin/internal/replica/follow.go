@@ -20,8 +20,6 @@ const (
 
 // Follower keeps a replica up to date. Between publications, it fetches only the signatures, and files that
 // were lost or changed.
-//
-// An origin whose folder has data serves at once, even while the publisher is down.
 type Follower struct {
 	config Config
 	every  time.Duration

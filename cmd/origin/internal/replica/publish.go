@@ -152,7 +152,7 @@ func completeManifest(ctx context.Context, w *folder.Writer, serial int64) error
 	return w.Commit(m)
 }
 
-// compressAll writes the missing compressed copies. To replace a damaged one, delete it and publish again.
+// compressAll writes the missing compressed copies.
 func compressAll(ctx context.Context, w *folder.Writer, show func(Progress)) (PublishReport, error) {
 	m := w.Manifest()
 	files, err := filesOf(m, nil)

@@ -29,9 +29,6 @@ const (
 
 // signature is a minisign signature of a manifest. The fields after parsed are from its trusted comment. The minisign
 // tool writes only the time and the file.
-//
-// If that tool signs in place of [Publish], replicas fetch uncompressed files, and cannot pull between a load and
-// its signature.
 type signature struct {
 	text   []byte
 	parsed minisign.Signature

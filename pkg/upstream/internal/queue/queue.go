@@ -26,8 +26,6 @@ import (
 const smallBatch = 50
 
 // Full is the error for a request whose turn would come after its deadline.
-//
-// If mirrornet_upstream_queue_full_total grows, the operator should prefetch the IDs or load the species.
 type Full struct{ RetryAfter time.Duration }
 
 func (f *Full) Error() string {
