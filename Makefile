@@ -14,7 +14,8 @@ export CGO_ENABLED := 0
 # names such as GENOME and SITE are often set there for other programs.
 option = $(if $(filter command,$(origin $2)),-$1 '$(subst ','\'',$($2))')
 
-.PHONY: help go-version build bin/demo run edge check-live package install uninstall clean release-data module-copy prove-install
+.PHONY: help go-version build bin/demo run edge check-live package install uninstall clean
+.PHONY: release-data module-copy prove-install release-build release-check release-publish vulncheck
 
 help:
 	@grep -hE '^([a-z0-9-]+:.*)?## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '/^## / { print "\n" substr($$0, 4); next } { printf "  make %-16s %s\n", $$1, $$2 }'
@@ -58,7 +59,7 @@ check-live: go-version ## test our assumptions about Ensembl's sites, in at most
 	@go build -ldflags "-X main.version=$(VERSION)" -o bin/checklive ./cmd/origin/internal/checklive
 	@exec bin/checklive $(CHECKED_SITES) $(call option,release,RELEASE)
 
-package: go-version ## a .deb, a tar archive and checksums in dist/ (GOARCH=arm64)
+package: go-version ## a .deb, a tar archive and checksums in dist/ (GOARCH=arm64; an archive for macOS: GOOS=darwin)
 	@deploy/package/build.sh
 
 # sudo usually removes Go from PATH. The programs of an earlier make build are then installed.
@@ -82,5 +83,19 @@ module-copy: go-version ## the commit that a release tags for go install: HEAD u
 
 prove-install: go-version ## install both programs from such a copy with go install, run them, and compile an importer; needs Linux
 	@deploy/package/prove-install.sh
+
+release-build: go-version ## in a checkout of a release's tag: the packages of all platforms and their checksums in dist/ (TAG=v0.7.0)
+	@deploy/package/release.sh build
+
+release-check: ## verify those files, and try this machine's archive in a temporary folder (TAG=v0.7.0)
+	@deploy/package/release.sh check
+
+release-publish: ## attach those files to the release on GitHub, and publish it; needs gh (TAG=v0.7.0)
+	@deploy/package/release.sh publish
+
+vulncheck: go-version ## known vulnerabilities that the programs can reach, on Linux and macOS (another database: VULNDB=URL)
+	@go build -C deploy/package -o '$(CURDIR)/bin/' golang.org/x/vuln/cmd/govulncheck
+	GOOS=linux bin/govulncheck $(call option,db,VULNDB) ./cmd/edge ./cmd/origin
+	GOOS=darwin bin/govulncheck $(call option,db,VULNDB) ./cmd/edge ./cmd/origin
 
 include .ci/tests.mk .ci/bench.mk

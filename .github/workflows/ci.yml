@@ -71,7 +71,8 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: stable
+          go-version: '1.26' # as in release.yml, so that an nfpm that needs a later Go fails here first
+          check-latest: true
       - name: Build, install and run the Debian package
         run: |
           make package

@@ -1,11 +1,12 @@
 #!/bin/bash
-# Builds the Linux packages and their checksums.
+# Builds the packages of one platform, and their checksums.
 #
+#   GOOS                linux, or darwin for macOS (default: linux)
 #   GOARCH              amd64, arm64, loong64, ppc64le, riscv64 or s390x (default: this machine's)
 #   PACKAGE_VERSION     version of the packages and programs (default: what version.sh prints)
 #   PACKAGE_MAINTAINER  the Debian package's contact, as "Name <address>"
-#   FORMATS             packages to build (default: "tar deb")
-#   DIST                output folder (default: dist); older packages of the same architecture are deleted
+#   FORMATS             packages to build (default: "tar deb" for Linux, "tar" for macOS)
+#   DIST                output folder (default: dist); older packages of the same platform are deleted
 set -euo pipefail
 umask 022
 cd "$(dirname "$0")/../.."
@@ -13,6 +14,7 @@ here=$PWD/deploy/package
 
 die() { echo "$*" >&2; exit 1; }
 
+goos=${GOOS:-linux}
 goarch=$(go env GOARCH)
 unset GOOS GOARCH # nfpm and the generator of the man pages run on this machine
 case $goarch in
@@ -20,12 +22,19 @@ case $goarch in
   ppc64le) PACKAGE_ARCH=ppc64el ;;
   *) die "GOARCH=$goarch: write amd64, arm64, loong64, ppc64le, riscv64 or s390x" ;;
 esac
+case $goos/$goarch in
+  linux/*) platform=$PACKAGE_ARCH formats=${FORMATS:-tar deb} ;;
+  darwin/amd64 | darwin/arm64) platform=macos-$goarch formats=${FORMATS:-tar} ;; # *_arm64.* matches only Linux
+  darwin/*) die "GOARCH=$goarch: write amd64 or arm64 for macOS" ;;
+  *) die "GOOS=$goos: write linux, or darwin for macOS" ;;
+esac
+
 PACKAGE_VERSION=${PACKAGE_VERSION:-$("$here/version.sh")}
 [[ $PACKAGE_VERSION =~ ^[0-9][A-Za-z0-9.+~]*(-[A-Za-z0-9.+~]+)?$ ]] ||
   die "PACKAGE_VERSION=$PACKAGE_VERSION: write a Debian version such as 1.2.3"
-formats=${FORMATS:-tar deb}
 for format in $formats; do
   [[ $format == tar || $format == deb ]] || die "FORMATS=$formats: write tar, deb or both"
+  [[ $format == tar || $goos == linux ]] || die "FORMATS=$formats: write tar for macOS"
 done
 : "${PACKAGE_MAINTAINER:=mirrornet maintainers <root@localhost>}"
 : "${SOURCE_DATE_EPOCH:=$(git log -1 --no-show-signature --format=%ct 2>/dev/null || date +%s)}"
@@ -33,7 +42,7 @@ export PACKAGE_ARCH PACKAGE_VERSION PACKAGE_MAINTAINER SOURCE_DATE_EPOCH CGO_ENA
 
 mkdir -p "${DIST:=dist}"
 dist=$(cd "$DIST" && pwd)
-name=mirrornet_${PACKAGE_VERSION}_$PACKAGE_ARCH
+name=mirrornet_${PACKAGE_VERSION}_$platform
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -41,7 +50,7 @@ compile() { go build -trimpath -ldflags "-w -X main.version=$PACKAGE_VERSION" -o
 
 # Another platform links other libraries, so the licences change with the programs.
 cross_compile() (
-  export GOOS=linux GOARCH=$goarch
+  export GOOS=$goos GOARCH=$goarch
   compile "$work/mirrornet/bin"
   "$here/licenses.sh" ./cmd/edge ./cmd/origin >"$work/mirrornet/share/doc/mirrornet/copyright"
 )
@@ -61,11 +70,12 @@ write_deb() (
 
 compile "$work/native"
 "$here/stage.sh" "$work/native" "$work/mirrornet"
-[ "$(go env GOOS)/$(go env GOARCH)" = "linux/$goarch" ] || cross_compile
+[ "$(go env GOOS)/$(go env GOARCH)" = "$goos/$goarch" ] || cross_compile
+[ "$goos" = linux ] || rm -r "$work"/mirrornet/{lib,etc} # the systemd services and their settings
 [[ $formats != *tar* ]] || write_tar
 [[ $formats != *deb* ]] || write_deb
 
-rm -f "$dist"/mirrornet_*_"$PACKAGE_ARCH".{deb,tar.gz} # so that a wildcard matches one version
+rm -f "$dist"/mirrornet_*_"$platform".{deb,tar.gz} # so that a wildcard matches one version
 mv "$work/$name".* "$dist"
 (cd "$dist" && sha256sum mirrornet_* >SHA256SUMS)
 ls "$DIST/$name".* "$DIST/SHA256SUMS"

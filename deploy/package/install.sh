@@ -40,14 +40,26 @@ install_files() {
   [ -f "$here/bin/edge" ] || die "$here has no bin/edge; in a clone, run make install"
   mkdir -p "${manifest%/*}" && [ -w "${manifest%/*}" ] ||
     die "$target cannot be written; use sudo, or write PREFIX=\$HOME/.local"
-  files=$(cd "$here" && find bin lib share -type f)
-  [ ! -f "$manifest" ] || grep -vxF "$files" "$manifest" | remove_listed # files of the previous version only
-  echo "$files" >"$manifest"
+
+  (cd "$here" && find bin share -type f && { [ ! -d lib ] || find lib -type f; }) >"$manifest.new"
+  [ ! -f "$manifest" ] || grep -vxFf "$manifest.new" "$manifest" | remove_listed # files of the previous version only
+  mv -f "$manifest.new" "$manifest"
   while read -r file; do put "$file" "$target/$file"; done <"$manifest"
+  echo "Installed edge and origin in $target/bin."
+
+  if [ -z "$destdir" ] && ! "$target/bin/edge" version >/dev/null 2>&1; then
+    echo "Warning: edge does not run on this machine ($(uname -sm))." \
+      "$target/share/doc/mirrornet/docs/deploy.md tells which archive fits." >&2
+  fi
+  [ ! -d "$here/etc" ] || set_up_services # the archives for macOS have no services
+}
+
+set_up_services() {
   (cd "$here/etc" && find . -type f) | while read -r file; do
     [ -e "$destdir$settings/$file" ] || put "etc/$file" "$destdir$settings/$file"
   done
-  echo "Installed edge and origin in $target/bin. The settings are in $destdir$settings/mirrornet."
+  echo "The settings are in $destdir$settings/mirrornet."
+
   if live; then
     systemd-sysusers "$prefix/lib/sysusers.d/mirrornet.conf"
     modprobe -b tcp_bbr 2>/dev/null || true # edge check tells if it is missing

@@ -96,8 +96,11 @@ var packageChecks = []struct{ name, programs, script string }{
 	{"invalid variables", "", `
 		PREFIX=relative mirrornet/install.sh 2>&1 | grep 'PREFIX=relative: write an absolute path'
 		PREFIX=$PWD/absent mirrornet/install.sh uninstall 2>&1 | grep 'is not installed'
-		for variable in GOARCH=mips PACKAGE_VERSION=v1 FORMATS=zip; do
+		for variable in GOOS=windows GOARCH=mips PACKAGE_VERSION=v1 FORMATS=zip; do
 			make -C "$root" package PACKAGE_VERSION=1 $variable 2>&1 | grep "$variable: write"
+		done
+		for variable in GOARCH=s390x FORMATS=deb; do
+			make -C "$root" package GOOS=darwin $variable 2>&1 | grep "$variable: write"
 		done`},
 	{"versions rise", "git", `
 		git init -q clone; cd clone

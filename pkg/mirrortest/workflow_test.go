@@ -16,7 +16,23 @@ func TestWorkflows(t *testing.T) {
 		test "$(grep -l 'make check-live' .github/workflows/*.yml)" = .github/workflows/live.yml
 		grep -F .ci/run .github/workflows/ci.yml
 		grep -F 'make test-all' .github/workflows/ci.yml
-		grep "image: golang:$(go list -m -f '{{.GoVersion}}' | cut -d. -f1,2)-" .github/workflows/ci.yml`)
+		test "$(grep -l ': write' .github/workflows/*.yml)" = .github/workflows/release.yml`)
+
+	t.Run("tests, releases and images use the Go of go.mod", func(t *testing.T) {
+		packageScript(t, Root(t), "", `
+			series=$(go list -m -f '{{.GoVersion}}' | cut -d. -f1,2)
+			grep "image: golang:$series-" .github/workflows/ci.yml
+			for file in .github/workflows/{ci,release,vulncheck}.yml; do grep "go-version: '$series'" $file; done
+			for file in deploy/compose/{*.Dockerfile,compose.yaml}; do grep "golang:$series-" $file; done`)
+	})
+
+	t.Run("Dependabot knows each module", func(t *testing.T) {
+		packageScript(t, Root(t), "", `
+			for file in $(find cmd deploy pkg -name node_modules -prune -o \
+				\( -name go.mod -o -name package-lock.json \) -print); do
+				grep -x " *- /${file%/*}" .github/dependabot.yml
+			done`)
+	})
 
 	t.Run("actionlint", func(t *testing.T) {
 		packageScript(t, Root(t), "actionlint", "actionlint .github/workflows/*.yml")
