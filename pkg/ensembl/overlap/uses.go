@@ -26,7 +26,7 @@ var dataOf = map[string]ensembl.Data{
 
 // consultedFor has the further data that a feature is made from.
 var consultedFor = map[string][]ensembl.Data{
-	"exon": {datakind.Exons}, "mane": {datakind.CCDS},
+	"exon": {datakind.Exons, datakind.CCDS}, "mane": {datakind.CCDS},
 	"transcript": {datakind.Exons, datakind.CCDS}, "cds": {datakind.Exons, datakind.CCDS},
 	"residue_overlap": {datakind.DNA}, "transcript_variation": {datakind.DNA},
 	"somatic_transcript_variation": {datakind.DNA},
