@@ -1,7 +1,6 @@
 // Reads the variant of a table's row from the chosen columns. The roles are those of origin annotate --input-columns.
-import {clean, cutRow} from './tables-rows.js';
+import {clean, cutRow, SEPARATORS} from './tables-rows.js';
 
-export const separators = '\t;,| ';
 export const wholeVariant =
   /^(?:rs|CA|COS[MV]|[en]sv)\d+$|:[cgmnpr]\.|[-_: ]\d+[-_: ]?[ACGTN]*[-_:>/][ACGTN]+$|:\d+:[\w-]+:\S*$/i;
 const groupedPosition = /^[^\s,;]*[.:-]\d{1,3}(?:,\d{3})+(?=[-_:A-Za-z])/;
@@ -48,7 +47,7 @@ export function valueOf(row, column) {
 /** cutTyped splits a row. One that was typed may have another separator than its table. */
 export function cutTyped(text, separator, line) {
   let row = cutRow(text, separator, line, Infinity);
-  for (const other of separators) {
+  for (const other of SEPARATORS) {
     if (row.cells.length === 1 && !row.open) row = cutRow(text, other, line);
   }
   return row;

@@ -166,15 +166,15 @@ export async function readFile(blob, read) {
 }
 
 /** firstLines resolves to {lines, isWhole}. It reads only enough of a Blob for some rows below the comments. */
-export async function firstLines(blob, signal, size = 4 * chunkBytes) {
-  const [fewestRows, mostRows] = [20, 2000];
+export async function firstLines(blob, signal, mostRows = 2000, size = 4 * chunkBytes) {
+  const fewestRows = 20;
   const isCut = size < blob.size;
   let lines, rows;
 
   await readFile(blob.slice(0, size), async (file) => {
     [lines, rows] = [[], 0];
     for await (const group of lineGroups(file, signal)) {
-      lines = lines.concat(group);
+      for (const line of group) lines.push(line);
       rows += group.filter((line) => /^[^#]/.test(line)).length;
       if (rows > mostRows) return;
     }
@@ -182,6 +182,6 @@ export async function firstLines(blob, signal, size = 4 * chunkBytes) {
     if (!isCut || error.message !== damaged) throw error;
   });
 
-  if (isCut && rows < fewestRows) return firstLines(blob, signal, 4 * size);
+  if (isCut && rows < fewestRows) return firstLines(blob, signal, mostRows, 4 * size);
   return {lines: isCut ? lines.slice(0, -1) : lines, isWhole: !isCut && rows <= mostRows};
 }

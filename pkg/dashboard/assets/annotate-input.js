@@ -4,9 +4,9 @@
 // of columns hold the names of samples, so they are never sent.
 import {RowFault, valueOf} from './annotate-choice.js';
 import {lineGroups, readFile, TooLarge} from './annotate-file.js';
-import {isBlank, rowGroups} from './annotate-rows.js';
+import {isBlank, isRemark, rowGroups} from './annotate-rows.js';
 import {headingLines} from './heading.js';
-import {isComment} from './list.js';
+import {cutRow} from './tables-rows.js';
 
 /** mostVariants limits an input. All results are held in memory. */
 export const mostVariants = 200_000;
@@ -36,15 +36,7 @@ const unquote = (cell) => (cell[0] === '"' && /."$/.test(cell) ? cell.slice(1, -
 // split returns up to limit cells. Quotes protect any separator but a tab.
 function split(line, separator, limit) {
   if (separator === '\t') return line.split('\t', limit).map((cell) => unquote(cell.trim()));
-
-  const cells = [];
-  const pattern =
-    separator === ' ' ? /(?:"[^"]*"|\S)+/g : RegExp(`(?<=^|${separator})(?:"[^"]*"|[^${separator}])*`, 'g');
-  for (const [cell] of line.matchAll(pattern)) {
-    if (cells.length === limit) break;
-    cells.push(unquote(cell.trim()));
-  }
-  return cells;
+  return cutRow(separator === ' ' ? line.replace(/\s/g, ' ') : line, separator, 0, limit ?? Infinity).cells;
 }
 
 // findCells splits a line at the first separator that gives at least four cells, of which the second fits a pattern.
@@ -225,7 +217,7 @@ export const locusAfterName =
 
 /** commentOf returns a line without a spreadsheet's quotes and empty cells if it is a comment, and otherwise ''. */
 export function commentOf(line) {
-  if (!isComment(line.replace(/^\s*"?/, ''))) return '';
+  if (!isRemark(line)) return '';
 
   let end = line.length;
   while (' \t,;'.includes(line[end - 1])) end--;

@@ -2,26 +2,63 @@
 import {Choice, cutTyped} from './annotate-choice.js';
 import {firstLines} from './annotate-file.js';
 import {commentOf, Input, isTableRow, locusAfterName, rolesByValues} from './annotate-input.js';
-import {isBlank, RowReader, TableFinder} from './annotate-rows.js';
-import {findTable} from './tables-layout.js';
+import {isBlank, isRemark, rowAt, rowCutter, rowReader} from './annotate-rows.js';
+import {findTable, tableAbove} from './annotate-titles.js';
+import {findTable as findLayout} from './tables-layout.js';
 
 const sampleRows = 100;
+const mostLinesAbove = 10;
 
-// withKnownTitles returns the table that a finder has found, unless that is a list below a heading.
-function withKnownTitles({table, rows: all, needsValues}) {
-  const rows = all.slice(0, sampleRows);
-  const roles = needsValues ? rolesByValues(rows[0].cells) : table.propose(rows);
-  const {separator, titles: header, shift} = table;
+// findTitles returns {table, rows} for the known titles above the first row. list has read the lines as a list.
+function findTitles(lines, list) {
+  let table, commented; // the titles in a comment may be a mere remark
 
-  const hasOneTitle = header.width === 1 || (separator === ' ' && roles[0] === 'variant');
-  const isList = hasOneTitle && shift === 0 && 2 * rows.filter((row) => isTableRow(row.text)).length <= rows.length;
-  return isList ? null : {separator, header, shift, rows, roles};
+  for (let at = 0, listed = 0; at < lines.length && listed <= mostLinesAbove; at++) {
+    const [text, line] = [lines[at], at + 1];
+    if (list.header.columns && /^"?#CHROM/i.test(text)) break;
+    if (isBlank(text) || /^"?##/.test(text)) continue;
+    if (isRemark(text, table ?? commented)) {
+      commented = findTable(text.replace(/^[# ]+/, ''), line) ?? commented;
+      continue;
+    }
+
+    const isFirst = !table && line <= list.variants[0]?.line;
+    const found = (isFirst && tableAbove(text, line, lines[at + 1] ?? '')) || findTable(text, line);
+
+    // A stray word must not replace the titles that name a variant's parts.
+    if (found?.siteRoles >= (table?.siteRoles ?? 0)) {
+      table = (found.titles.open && findTable(rowAt(lines, at, found).text, line)) || found;
+      at += table.titles.text.split('\n').length - 1;
+      continue;
+    }
+
+    if (commented?.describes(rowAt(lines, at, commented).text)) table ??= commented;
+    if (table) return {table, rows: rowCutter(table, line)(lines).slice(0, sampleRows)};
+    commented = null;
+    listed++;
+  }
+  return {table, rows: []};
 }
 
-// withOtherTitles returns a table with unknown titles or with none, or null. list has read the lines as a list.
+// withKnownTitles returns the table that findTitles has found, unless that is VCF or a list below a heading.
+function withKnownTitles({table, rows}, list) {
+  const roles = table.propose(rows) ?? rolesByValues(rows[0].cells);
+  const {separator, titles: header, shift} = table;
+
+  // A record keeps its QUAL, FILTER and samples.
+  const hasQual = /^QUAL(?:$|,FILTER$)/i.test(header.cells.slice(5, 7).join()) && !('end' in table.at);
+  const hasOthers = table.roles.get('info')?.[0] === 7 || (hasQual && !rows[0].cells.slice(3, 5).includes('TRUE'));
+  const isVCF = list.header.columns && hasOthers;
+
+  const hasOneTitle = header.width === 1 || (separator === ' ' && roles[0] === 'variant');
+  const isList = hasOneTitle && 2 * rows.filter((row) => isTableRow(row.text)).length <= rows.length;
+  return (isVCF || isList) && shift === 0 ? null : {separator, header, shift, rows, roles};
+}
+
+// withOtherTitles returns a table with unknown titles or with none, or null.
 function withOtherTitles(lines, list) {
   const texts = list.variants.slice(0, sampleRows).map(({line}) => lines[line - 1]);
-  const layout = texts.length > 0 && !list.header.columns && findTable(lines.join('\n'), 2);
+  const layout = texts.length > 0 && !list.header.columns && findLayout(lines.join('\n'), 2);
   if (!layout) return null;
 
   const {separator, body} = layout;
@@ -51,21 +88,22 @@ function withOtherTitles(lines, list) {
 export async function previewOf(blob, signal) {
   const {lines, isWhole} = await firstLines(blob, signal);
   const list = new Input();
-  const finder = new TableFinder(list, lines);
-  finder.end(lines);
+  lines.forEach((line, i) => list.readLine(line, i + 1));
 
-  const found = finder.hasBegun ? withKnownTitles(finder) : withOtherTitles(lines, list);
-  if (!found) return {titleLine: finder.table?.titles.text};
+  const known = findTitles(lines, list);
+  const found = known.rows.length > 0 ? withKnownTitles(known, list) : withOtherTitles(lines, list);
+  if (!found) return {titleLine: known.table?.titles.text};
 
   const {separator, header, shift, rows} = found;
   const titles = header ? [...Array(shift).fill(''), ...header.cells] : rows[0].cells.map(() => '');
   const width = Math.max(titles.length, ...rows.map((row) => row.width));
   const roles = Array.from({length: width}, (_, column) => found.roles[column] ?? '');
 
-  const captions = lines.slice(0, (header ?? rows[0]).line - 1).filter((line) => !isBlank(line) && !commentOf(line));
+  const above = lines.slice(0, rows[0].line - 1);
+  const captions = above.slice(0, (header ?? rows[0]).line - 1).filter((line) => !isBlank(line) && !commentOf(line));
   const headings = captions.map((line) => line.replace(/^"|"?[\s,;]*$/g, ''));
   const table = {separator, titleLine: header?.text, titles, shift, rows, roles, headings};
 
-  const total = isWhole && new RowReader(new Choice(table, roles)).end(lines).length;
-  return {...table, total, comments: list.header.comments};
+  const total = isWhole && rowReader(new Choice(table, roles))(lines).length;
+  return {...table, total, comments: above.map(commentOf).filter(Boolean)};
 }

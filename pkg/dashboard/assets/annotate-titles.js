@@ -1,7 +1,7 @@
 // Proposes the roles of a table's columns by their titles, as the files table_*.go of pkg/ensembl/vep/internal/input do.
 import {allele, Choice, cutTyped, isBases, isNumber, rankOf, ranks} from './annotate-choice.js';
-import {separators, valueOf, wholeNumber, wholeVariant} from './annotate-choice.js';
-import {cutRow} from './tables-rows.js';
+import {valueOf, wholeNumber, wholeVariant} from './annotate-choice.js';
+import {cutRow, SEPARATORS} from './tables-rows.js';
 
 const titlesOfRoles = Object.entries({
   chr: 'chr chrom chromosome xchr xchrom chrname chromosomename contig seqname seqnames seqregionname',
@@ -36,7 +36,7 @@ export const roleOf = (title) => title.length <= 50 && roleOfTitle.get(title.toL
 /** findTable returns the table whose titles a line has, or null. */
 export function findTable(text, line) {
   let best = null;
-  for (const separator of separators) {
+  for (const separator of SEPARATORS) {
     const table = new Table(text, separator, line);
     const splitsTitle = separator === ' ' && best && text.split(' ', 1)[0].includes(best.separator);
     if (splitsTitle || (!table.hasTitles() && !defaultTitles.test(text))) continue;
@@ -47,12 +47,13 @@ export function findTable(text, line) {
   return best;
 }
 
-/** needsRowBelow reports whether only the next line can tell if a line has titles, and what separates them. */
-export const needsRowBelow = (text) => !new Table(text, ' ').hasValues() && !findTable(text)?.isDivided;
-
 /** tableAbove returns null unless the row below proves that some words are titles, as R writes them without quotes. */
 export function tableAbove(text, line, below) {
-  for (const separator of separators) {
+  const known = findTable(text);
+  const isDivided = known?.titles.cells.length > (known?.separator === ' ' ? 2 : 1); // Variant ID may be one title
+  if (isDivided || new Table(text, ' ').hasValues()) return null;
+
+  for (const separator of SEPARATORS) {
     const table = new Table(text, separator, line);
     const {variant} = table.at;
     const {cells} = cutRow(below, separator);
@@ -88,7 +89,6 @@ class Table {
       this.at[role] ??= column;
     });
     this.siteRoles = [...parts, 'unordered'].filter((role) => this.roles.has(role)).length;
-    this.isDivided = this.titles.cells.length > (separator === ' ' ? 2 : 1); // Variant ID may be one title
   }
 
   // hasTitles tells titles from a sentence, and from a row with a value such as SNP.
@@ -104,16 +104,16 @@ class Table {
     return /\d/.test(cells.slice(0, 2).join()) || cells.some((cell) => isNumber(cell) || wholeVariant.test(cell));
   }
 
-  /** isRemark reports whether the words of a comment fail to describe the first row. */
-  isRemark(below) {
+  /** describes reports whether the words of a comment are the titles of the first row. */
+  describes(below) {
     const {titles, separator} = this;
     const row = cutRow(below, separator);
-    if (row.cells.length === 1 || row.cells.length < titles.width || row.width > titles.cells.length) return true;
-    if (separator !== ' ' || this.roles.size === titles.cells.length) return false;
+    if (row.cells.length === 1 || row.cells.length < titles.width || row.width > titles.cells.length) return false;
+    if (separator !== ' ' || this.roles.size === titles.cells.length) return true;
 
     // A sentence may have the row's width by chance.
     const trial = new Table(titles.text, separator);
-    return !trial.begin(row) || !trial.fits(row, 0) || titles.cell(0).endsWith(':');
+    return trial.begin(row) && trial.fits(row, 0) && !titles.cell(0).endsWith(':');
   }
 
   // hasFixedOrder reports whether the titles agree with a format that needs none.
@@ -151,10 +151,10 @@ class Table {
     if (this.variants.length > 0) this.align(first);
 
     if (this.isAligned && [ranks.id, ranks.genome].includes(rankOf(valueOf(first, at.whole + this.shift)))) return true;
-    if (this.isAligned || at.whole === at.variant) return this.sortColumns();
 
+    const isLeading = this.isAligned || at.whole === at.variant;
     const hasRowNames = at.whole > 0 || (first.quoted && this.mayHaveName(first));
-    const hasParts = this.siteRoles > 1 || (roles.size === 0 && titles.width > 3);
+    const hasParts = !isLeading && (this.siteRoles > 1 || (roles.size === 0 && titles.width > 3));
     if (hasParts && this.hasFixedOrder() && !this.mayHaveName(first)) return false;
 
     if (hasParts && (roles.size > 0 || hasRowNames)) {
@@ -162,10 +162,10 @@ class Table {
       if (pair?.length === 2 && !('ref' in at) && !('alt' in at)) [at.a1, at.a2] = pair;
       if ('a1' in at || 'ref' in at || 'alt' in at) delete at.alleles;
       delete at.whole;
-      return true;
+    } else {
+      this.sortColumns();
     }
-
-    return this.sortColumns();
+    return true;
   }
 
   sortColumns() {
@@ -182,12 +182,11 @@ class Table {
       else if (geneTitle.test(title)) this.references[column] = 'gene';
       else if (followsReference || titled.size === 0) this.spares.push(column);
     });
-
-    return true;
   }
 
-  /** propose returns the role of each column, given the first rows. A role that is in doubt gets no column. */
+  /** propose returns the role of each column, or null if only the values can tell. A role in doubt gets no column. */
   propose(rows) {
+    if (!this.begin(rows[0])) return null;
     for (const row of rows) this.align(row);
 
     const isNamed = (row) => this.mayHaveName(row) && row.cells.length === this.titles.cells.length + 1;

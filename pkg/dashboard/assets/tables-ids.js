@@ -1,5 +1,5 @@
 // Reads a list of IDs or its file, and sums up what /table found for them. This module does not use the DOM.
-import {firstLines, lineGroups, readFile} from './annotate-file.js';
+import {firstLines} from './annotate-file.js';
 import {headingLines} from './heading.js';
 import {findTable, numberedName, Unreadable} from './tables-layout.js';
 import {clean, quotedCells, textRows, WHOLE_LINES} from './tables-rows.js';
@@ -131,12 +131,6 @@ export async function sumUp(rows) {
 
 const advice = 'Save the IDs as CSV or plain text, or paste them.';
 
-async function decode(file) {
-  const groups = [];
-  for await (const lines of lineGroups(file)) groups.push(lines);
-  return groups.flat().join('\n');
-}
-
 /** textsOf yields {text, isWhole} for the start of a large file, and then for all. Its errors are for the visitor. */
 export async function* textsOf(file) {
   try {
@@ -144,7 +138,7 @@ export async function* textsOf(file) {
     if (lines.join('').trim() === '') throw new Error('This file is empty.');
 
     yield {text: lines.join('\n'), isWhole};
-    if (!isWhole) yield {text: await readFile(file, decode), isWhole: true};
+    if (!isWhole) yield {text: (await firstLines(file, null, Infinity, file.size)).lines.join('\n'), isWhole: true};
   } catch (error) {
     // The reader's advice on other types of files is about variants.
     throw new Error(error.message.replace(/^(This file is .+?\.) .*/, `$1 ${advice}`));

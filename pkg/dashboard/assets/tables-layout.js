@@ -1,9 +1,8 @@
 // Finds the separator, the header and the column of IDs in a pasted table. table.go and column.go of
 // pkg/internal/idlist have the same rules under the same names, with their reasons.
 import {headingLines} from './heading.js';
-import {clean, Row, separatorNote, textRows, trim} from './tables-rows.js';
+import {clean, Row, separatorNote, SEPARATORS, textRows, trim} from './tables-rows.js';
 
-const SEPARATORS = '\t;,| ';
 const SAMPLE_ROWS = 100;
 const SAMPLE_COLUMNS = 50;
 const MOST_TITLE_LINES = 4;

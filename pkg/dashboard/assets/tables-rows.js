@@ -1,6 +1,7 @@
 // Cuts a pasted text into rows and cells, as rows.go of pkg/internal/idlist does.
 import {isComment, tidy} from './list.js';
 
+export const SEPARATORS = '\t;,| ';
 export const WHOLE_LINES = '\n';
 const MOST_COLUMNS = 1000;
 

@@ -115,11 +115,11 @@ func (s *stream) prepareLines(ctx context.Context, lines []ensembl.Line) (ensemb
 		}
 
 		if lines[i].Unordered {
-			ordered, err := w.reader.Order(ctx, lines[i])
+			ordered, err := w.reader.OrderedElement(ctx, lines[i], s.list)
 			if err != nil {
 				return nil, err
 			}
-			*in = s.parse(ordered)
+			*in = s.parse(ensembl.Line{Text: ordered, Number: lines[i].Number, Whole: lines[i].Whole})
 		}
 
 		w.reader.Reset()

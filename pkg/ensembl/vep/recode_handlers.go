@@ -183,10 +183,7 @@ func (r *recoder) prepareLines(ctx context.Context, lines []ensembl.Line) (ensem
 	each, errs := make([][]spelling.Entry, len(lines)), make([]error, len(lines))
 	for i, line := range lines {
 		var text string
-		line, errs[i] = r.reader.Order(ctx, line)
-		if errs[i] == nil {
-			text, errs[i] = input.Element(line, "ids")
-		}
+		text, errs[i] = r.reader.OrderedElement(ctx, line, "ids")
 		if errs[i] == nil {
 			each[i], errs[i] = r.entries(ctx, []string{text})
 		}

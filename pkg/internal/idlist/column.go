@@ -82,9 +82,9 @@ func kindOf(values []string) (all kind) {
 }
 
 // valuesOf returns the cells of a column that are not missing.
-func valuesOf(rows []row, column int) (values []string) {
+func valuesOf(rows []Row, column int) (values []string) {
 	for _, r := range rows {
-		cell := iditem.Clean(r.cell(column))
+		cell := iditem.Clean(r.Cell(column))
 		if cell != "" && !iditem.IsMissing(cell) {
 			values = append(values, cell)
 		}
@@ -229,7 +229,7 @@ func (t *table) refuse(reason string) error {
 
 	var columns []string
 	for column := range min(t.width(), mostListed) {
-		sample := strings.TrimPrefix(t.title(column)+": "+t.body[0].cell(column), ": ")
+		sample := strings.TrimPrefix(t.title(column)+": "+t.body[0].Cell(column), ": ")
 		columns = append(columns, fmt.Sprintf("%d (%.50s)", column+1, strings.ToValidUTF8(sample, "?")))
 	}
 

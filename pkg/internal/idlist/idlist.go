@@ -168,7 +168,7 @@ func (r *reading) readOnlyColumn(text, column string) error {
 // readList takes each line as an item. Quotes make items of the cells of a line.
 func (r *reading) readList(text string) error {
 	for row := range rowsOf(text, wholeLines, &r.skipped) {
-		for _, item := range quotedCells(row.cell(0)) {
+		for _, item := range quotedCells(row.Cell(0)) {
 			if err := r.add(item, row.line); err != nil {
 				return err
 			}
@@ -192,10 +192,10 @@ func (r *reading) readColumn(text string, t *table, column int) error {
 				"with tabs or commas", row.line, len(row.cells), t.width())
 		}
 
-		if row.cell(column) == "" {
+		if row.Cell(column) == "" {
 			r.empty++
 		}
-		if err := r.add(row.cell(column), row.line); err != nil {
+		if err := r.add(row.Cell(column), row.line); err != nil {
 			return err
 		}
 	}
@@ -206,7 +206,7 @@ func (r *reading) readColumn(text string, t *table, column int) error {
 func (r *reading) addHeadings(t *table, column int) {
 	var headings []string
 	for _, row := range t.above {
-		headings = append(headings, row.cell(0))
+		headings = append(headings, row.Cell(0))
 	}
 	headings = append(headings, t.title(column))
 

@@ -15,17 +15,17 @@ const wholeLines = '\n'
 // mostColumns limits the memory for a row. Further cells are not read.
 const mostColumns = 1000
 
-// row is a line that is neither blank nor a comment. A quoted cell may continue it on later lines.
-type row struct {
-	line   int // from 1
-	text   string
-	cells  []string
-	quoted bool // a cell has quotes
-	open   bool // a cell begins with a quote that the text does not close
-	isWide bool // mostColumns does not apply
+// Row is a line that is neither blank nor a comment. A quoted cell may continue it on later lines.
+type Row struct {
+	Text     string // the row as it was written
+	IsQuoted bool   // a cell has quotes
+	IsOpen   bool   // a cell begins with a quote that the text does not close
+	line     int    // from 1
+	cells    []string
 }
 
-func (r row) cell(column int) string {
+// Cell returns a cell without its quotes and padding, or "" if the row is shorter.
+func (r Row) Cell(column int) string {
 	if column < 0 || column >= len(r.cells) {
 		return ""
 	}
@@ -33,7 +33,7 @@ func (r row) cell(column int) string {
 }
 
 // width returns the number of cells, without empty ones at the end.
-func (r row) width() int {
+func (r Row) width() int {
 	n := len(r.cells)
 	for n > 0 && r.cells[n-1] == "" {
 		n--
@@ -45,8 +45,8 @@ func (r row) width() int {
 var separatorNote = regexp.MustCompile(`^"?sep=([\t;,| ]?)"?[\t;,]*(?:\n|$)`)
 
 // rowsOf yields the rows of a text, and counts its comments.
-func rowsOf(text string, separator byte, comments *int) iter.Seq[row] {
-	return func(yield func(row) bool) {
+func rowsOf(text string, separator byte, comments *int) iter.Seq[Row] {
+	return func(yield func(Row) bool) {
 		for line, rest := 1, text; rest != ""; line++ {
 			firstLine, afterLine, _ := strings.Cut(rest, "\n")
 			isBlank := iditem.Trim(strings.Trim(firstLine, " \t,;\"")) == ""
@@ -59,9 +59,9 @@ func rowsOf(text string, separator byte, comments *int) iter.Seq[row] {
 				continue
 			}
 
-			r := row{line: line}
-			rest = r.cut(rest, separator)
-			line += strings.Count(r.text, "\n")
+			r, afterRow := CutRow(rest, separator)
+			r.line, rest = line, afterRow
+			line += strings.Count(r.Text, "\n")
 			if !yield(r) {
 				return
 			}
@@ -79,24 +79,24 @@ func isComment(line string) bool {
 	return line == "#" || line[1] == '#' || strings.ContainsAny(line, " \t,;")
 }
 
-// cut fills a row from the start of a text, and returns the rest.
-func (r *row) cut(text string, separator byte) (rest string) {
+func cutRow(text string, separator byte, mostCells int) (r Row, rest string) {
+	r.cells = make([]string, 0, 8)
 	rest = text
 	for {
 		rest = strings.TrimLeft(rest, " ")
 		cell, length, quoted := firstCell(rest, separator)
-		r.open = r.open || (!quoted && strings.HasPrefix(rest, `"`) && isUnclosed(rest))
+		r.IsOpen = r.IsOpen || (!quoted && strings.HasPrefix(rest, `"`) && isUnclosed(rest))
 		rest = rest[length:]
 
 		isPadding := separator == ' ' && length == 0
-		if (r.isWide || len(r.cells) < mostColumns) && !isPadding {
+		if len(r.cells) < mostCells && !isPadding {
 			r.cells = append(r.cells, iditem.Trim(cell))
 		}
-		r.quoted = r.quoted || quoted
+		r.IsQuoted = r.IsQuoted || quoted
 
 		if rest == "" || rest[0] == '\n' {
-			r.text = text[:len(text)-len(rest)]
-			return strings.TrimPrefix(rest, "\n")
+			r.Text = text[:len(text)-len(rest)]
+			return r, strings.TrimPrefix(rest, "\n")
 		}
 		rest = rest[1:]
 	}

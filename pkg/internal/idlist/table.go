@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// separators is in the order of preference.
-	separators = "\t;,| "
+	// Separators lists the separators of columns, in the order of preference.
+	Separators = "\t;,| "
 	// A text is judged by this many rows and columns.
 	sampleRows, sampleColumns = 100, 50
 	// mostTitleLines is the number of lines that may stand above a header.
@@ -20,17 +20,17 @@ const (
 // table describes the first rows of a text, as one separator divides them.
 type table struct {
 	separator byte
-	above     []row // the lines above the header
-	header    row
+	above     []Row // the lines above the header
+	header    Row
 	titles    []string // by column; nil without a header
-	body      []row    // not empty
+	body      []Row    // not empty
 }
 
-func (t *table) title(column int) string { return row{cells: t.titles}.cell(column) }
+func (t *table) title(column int) string { return Row{cells: t.titles}.Cell(column) }
 
 func (t *table) width() int { return max(len(t.titles), widest(t.body)) }
 
-func widest(rows []row) (width int) {
+func widest(rows []Row) (width int) {
 	for _, r := range rows {
 		width = max(width, r.width())
 	}
@@ -48,13 +48,13 @@ func count[T any](list []T, test func(T) bool) (n int) {
 
 // findTable returns nil if a text is a list. column is the client's choice, or "".
 func findTable(text, column string) (best *table) {
-	candidates := separators
+	candidates := Separators
 	if m := separatorNote.FindStringSubmatch(text); m != nil && m[1] != "" {
 		candidates = m[1]
 	}
 
 	for _, separator := range []byte(candidates) {
-		var rows []row
+		var rows []Row
 		for r := range rowsOf(text, separator, new(int)) {
 			rows = append(rows, r)
 			if len(rows) == sampleRows {
@@ -77,21 +77,21 @@ func findTable(text, column string) (best *table) {
 // isBetterThan compares a table with that of a preferred separator.
 func (t *table) isBetterThan(other *table) bool {
 	first := t.body[0]
-	if t.separator == ' ' && !first.quoted { // titles and descriptions have spaces too
-		isInFirstCell := strings.IndexByte(first.cell(0), other.separator) >= 0
+	if t.separator == ' ' && !first.IsQuoted { // titles and descriptions have spaces too
+		isInFirstCell := strings.IndexByte(first.Cell(0), other.separator) >= 0
 		return t.titles != nil && !other.hasTitles() && other.separator != '\t' && !isInFirstCell
 	}
 
 	switch {
 	case t.hasTitles() != other.hasTitles():
 		return t.hasTitles()
-	case first.quoted != other.body[0].quoted:
-		return first.quoted
+	case first.IsQuoted != other.body[0].IsQuoted:
+		return first.IsQuoted
 	}
 	return count(t.body, isDivided) > count(other.body, isDivided)
 }
 
-func isDivided(r row) bool { return len(r.cells) > 1 }
+func isDivided(r Row) bool { return len(r.cells) > 1 }
 
 // hasTitles reports whether the separator divides the header too.
 func (t *table) hasTitles() bool { return t.titles != nil && isDivided(t.header) }
@@ -101,7 +101,7 @@ func (t *table) cutHeader(column string) {
 	rows := t.body
 	for i := range min(len(rows)-1, mostTitleLines+1) {
 		r, below := rows[i], rows[i+1:]
-		mayBeTitle := r.width() == 1 || (strings.Contains(r.cell(0), " ") && !isColumnName(r.cell(0)))
+		mayBeTitle := r.width() == 1 || (strings.Contains(r.Cell(0), " ") && !isColumnName(r.Cell(0)))
 
 		if isHeader(r, below, column) {
 			t.above = rows[:i]
@@ -122,19 +122,19 @@ func isColumnName(cell string) bool {
 }
 
 // isHeader reports whether a row holds the titles of the rows below it.
-func isHeader(r row, below []row, column string) bool {
+func isHeader(r Row, below []Row, column string) bool {
 	titles := alignedTitles(r, below)
 	isShort := len(titles) > r.width()
 	first := valuesOf(below, 0)
 
 	isChosen := func(cell string) bool { return column != "" && !isNumber(column) && strings.EqualFold(cell, column) }
-	hasEmptyCorner := r.cell(0) == "" && len(first) > 0
+	hasEmptyCorner := r.Cell(0) == "" && len(first) > 0
 
 	switch {
-	case isNumber(r.cell(0)):
+	case isNumber(r.Cell(0)):
 		return false
-	case r.width() == 1 && r.cell(0) != "": // it may be the first ID, or a title
-		return isShort && (r.quoted || isColumnName(r.cell(0)) || kindOf(first) == integer)
+	case r.width() == 1 && r.Cell(0) != "": // it may be the first ID, or a title
+		return isShort && (r.IsQuoted || isColumnName(r.Cell(0)) || kindOf(first) == integer)
 	case hasEmptyCorner || slices.ContainsFunc(r.cells, isChosen):
 		return true
 	}
@@ -149,7 +149,7 @@ func isHeader(r row, below []row, column string) bool {
 			return true
 		}
 	}
-	return isShort && (r.quoted || countsUp(first))
+	return isShort && (r.IsQuoted || countsUp(first))
 }
 
 // standsOverNumbers spares a symbol above one integer, because a list may mix the two.
@@ -163,12 +163,12 @@ func standsOverNumbers(title string, values []string) bool {
 }
 
 // alignedTitles returns the title of each column. write.table gives the names of rows no cell in the header.
-func alignedTitles(header row, below []row) []string {
+func alignedTitles(header Row, below []Row) []string {
 	titles := header.cells[:header.width()]
 	first := max(0, slices.IndexFunc(titles, func(title string) bool { return title != "" }))
 
 	hasCorner := first > 0 && len(valuesOf(below, first-1)) > 0
-	longer := count(below, func(r row) bool { return len(r.cells) > len(titles) })
+	longer := count(below, func(r Row) bool { return len(r.cells) > len(titles) })
 	if hasCorner || 2*longer <= len(below) {
 		return titles
 	}
@@ -192,7 +192,7 @@ func (t *table) isTable(column string) bool {
 	isInNames := t.separator == ' ' || t.separator == '|'
 
 	// Most rows may lack their further cells.
-	mayBeSparse := t.hasTitles() && !isInNames && isColumnName(t.header.cell(0))
+	mayBeSparse := t.hasTitles() && !isInNames && isColumnName(t.header.Cell(0))
 	if t.separator == '\t' {
 		mayBeSparse = t.hasTitles() || t.kind(1).isNumeric()
 	}
@@ -200,7 +200,7 @@ func (t *table) isTable(column string) bool {
 	switch {
 	case divided == 0 || (2*divided <= len(t.body) && !mayBeSparse):
 		return false
-	case t.separator == ' ' && strings.TrimRight(t.body[0].cell(0), ",;") != t.body[0].cell(0):
+	case t.separator == ' ' && strings.TrimRight(t.body[0].Cell(0), ",;") != t.body[0].Cell(0):
 		return false
 	case isNumber(column) && column != "1":
 		return true
@@ -212,31 +212,31 @@ func (t *table) isTable(column string) bool {
 		return t.isRecord()
 	case t.titles == nil:
 		return t.isTableWithoutHeader()
-	case isNumbered || t.body[0].quoted || t.hasNumbersBeside():
+	case isNumbered || t.body[0].IsQuoted || t.hasNumbersBeside():
 		return true
 	case !t.hasTitles(): // "Gene name" may stand above a list
 		return t.isTableWithoutHeader()
 	}
 
 	// So may "Genes, BRAF, TP53".
-	isOneTitle := t.separator == ' ' && isColumnName(t.header.text)
+	isOneTitle := t.separator == ' ' && isColumnName(t.header.Text)
 	return !t.isTyped() || (!isOneTitle && !t.hasLikeColumns())
 }
 
 // isRecord reports whether a single row is that of a table. It then has a measurement, or the number of a first row.
 func (t *table) isRecord() bool {
 	r := t.body[0]
-	if len(r.cells) == 2 && !r.quoted && t.separator != '\t' { // it may be one name
+	if len(r.cells) == 2 && !r.IsQuoted && t.separator != '\t' { // it may be one name
 		return false
 	}
 
 	isMeasurement := func(cell string) bool { return isNumber(cell) && strings.Contains(iditem.Clean(cell), ".") }
-	isNumbered := countsUp(r.cells[:1]) && !isNumber(r.cell(1))
+	isNumbered := countsUp(r.cells[:1]) && !isNumber(r.Cell(1))
 	return !t.isTyped() && (isNumbered || slices.ContainsFunc(r.cells, isMeasurement))
 }
 
 func (t *table) isTableWithoutHeader() bool {
-	isRegular := count(t.body, func(r row) bool { return len(r.cells) == len(t.body[0].cells) }) == len(t.body)
+	isRegular := count(t.body, func(r Row) bool { return len(r.cells) == len(t.body[0].cells) }) == len(t.body)
 	isInNames := t.separator == '|' || (t.separator == ' ' && t.isTyped())
 
 	switch {
@@ -252,7 +252,8 @@ func (t *table) isTableWithoutHeader() bool {
 
 // hasNumberedNames reports whether the separator is that of names such as CDKA;1.
 func (t *table) hasNumberedNames() bool {
-	numbered := count(t.body, func(r row) bool { return !r.quoted && iditem.IsInNames(t.separator, iditem.Trim(r.text)) })
+	isNumbered := func(r Row) bool { return !r.IsQuoted && iditem.IsInNames(t.separator, iditem.Trim(r.Text)) }
+	numbered := count(t.body, isNumbered)
 	return numbered == count(t.body, isDivided) || (numbered > 0 && !t.kind(1).isNumeric())
 }
 
@@ -260,10 +261,10 @@ func (t *table) hasNumberedNames() bool {
 func (t *table) isTyped() bool {
 	r := t.body[max(0, slices.IndexFunc(t.body, isDivided))]
 	if t.separator == ' ' {
-		return !r.quoted
+		return !r.IsQuoted
 	}
 
-	_, afterFirst, _ := strings.Cut(r.text, string(t.separator))
+	_, afterFirst, _ := strings.Cut(r.Text, string(t.separator))
 	return t.separator != '\t' && strings.HasPrefix(afterFirst, " ")
 }
 

@@ -121,12 +121,7 @@ func (checker *AssemblyChecker) Inspect(ctx context.Context, lines []ensembl.Lin
 
 // read returns the first variant of a line, or nil.
 func (checker *AssemblyChecker) read(ctx context.Context, line ensembl.Line) (*variant.Variant, error) {
-	line, err := checker.sampler.Order(ctx, line)
-	if err != nil {
-		return nil, err
-	}
-
-	text, err := Element(line, "variants")
+	text, err := checker.sampler.OrderedElement(ctx, line, "variants")
 	if err != nil || !startsWithPosition.MatchString(text) {
 		return nil, err
 	}

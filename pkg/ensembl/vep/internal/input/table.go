@@ -89,27 +89,17 @@ func (r *tableReader) peek(i int) (text string, ok bool) {
 	return r.ahead[i].Text, true
 }
 
-func (r *tableReader) take() (line ensembl.Line, err error) {
-	switch {
-	case len(r.ahead) > 0:
-		line, r.ahead[0] = r.ahead[0], line
-		r.ahead = r.ahead[1:]
-		return line, nil
-	case r.err != nil:
-		return line, r.err
-	}
-	return r.source()
-}
-
 func isBlank(text string) bool { return strings.Trim(text, " \t,;\"") == "" }
 
 func (r *tableReader) next() (ensembl.Line, error) {
-	line, err := r.take()
-	r.row = line.Text
-	if err != nil || r.listed > mostLinesAbove {
-		return line, err
+	if _, ok := r.peek(0); !ok {
+		return ensembl.Line{}, r.err
 	}
-	if isBlank(line.Text) {
+
+	line := r.ahead[0]
+	r.ahead = slices.Delete(r.ahead, 0, 1)
+	r.row = line.Text
+	if r.listed > mostLinesAbove || isBlank(line.Text) {
 		return line, nil
 	}
 	if r.table != nil {
@@ -197,7 +187,7 @@ func (r *tableReader) readComment(line ensembl.Line) {
 func (r *tableReader) readTitles(line ensembl.Line) bool {
 	if r.choice != nil {
 		t := titlesAt(line.Text, r.layout.separator)
-		if !r.choice.isTitledBy(t) && t.Text() != r.layout.Text() {
+		if !r.choice.isTitledBy(t) && t.Text != r.layout.Text {
 			return false
 		}
 		r.titles, r.table = t, nil
@@ -222,7 +212,7 @@ func (r *tableReader) readTitles(line ensembl.Line) bool {
 	}
 
 	r.table = nil
-	if t.IsOpen() {
+	if t.IsOpen {
 		t = titlesAt(r.complete(line.Text, t.separator), t.separator)
 	}
 	r.titles, r.inComment = t, false
@@ -310,7 +300,7 @@ func (t *titles) areRemark(below string) bool {
 // cut returns the row that begins in a line, and extends the line to that row.
 func (r *tableReader) cut(t *titles, line *ensembl.Line) idlist.Row {
 	row := t.cut(line.Text)
-	if !row.IsOpen() {
+	if !row.IsOpen {
 		return row
 	}
 
@@ -325,10 +315,12 @@ func (r *tableReader) cut(t *titles, line *ensembl.Line) idlist.Row {
 
 // complete adds the lines up to the end of a quoted cell. A quote that is still open at the next row is text.
 func (r *tableReader) complete(first string, separator byte) string {
+	hasVariant := func(row string) bool { return r.table != nil && r.table.fits(r.table.cut(row), r.table.shift) }
+
 	text := []byte(first)
 	for i := 0; i < mostLinesOfRow && len(text) < ensembl.MaxLine; i++ {
 		more, ok := r.peek(i)
-		if !ok || r.isRow(first, more) {
+		if !ok || (hasVariant(more) && hasVariant(first)) {
 			break
 		}
 
@@ -338,7 +330,7 @@ func (r *tableReader) complete(first string, separator byte) string {
 		}
 
 		row, rest := idlist.CutRow(string(text), separator)
-		if row.IsOpen() {
+		if row.IsOpen {
 			continue
 		}
 		if rest != "" {
@@ -348,12 +340,6 @@ func (r *tableReader) complete(first string, separator byte) string {
 		return string(text)
 	}
 	return first
-}
-
-// isRow reports whether a line has a variant, although the open row above it has one too.
-func (r *tableReader) isRow(above, text string) bool {
-	t := r.table
-	return t != nil && t.fits(t.cut(text), t.shift) && t.fits(t.cut(above), t.shift)
 }
 
 func (r *tableReader) readRow(line ensembl.Line) ensembl.Line {

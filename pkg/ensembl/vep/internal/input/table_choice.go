@@ -68,7 +68,7 @@ func (c Choice) table(h *titles, rows []idlist.Row) (*table, error) {
 	}
 
 	fits := func(t *table) bool { return slices.ContainsFunc(rows, func(r idlist.Row) bool { return t.fits(r, 0) }) }
-	named, namedErr := c.apply(*titlesAt(`""`+string(h.separator)+h.Text(), h.separator))
+	named, namedErr := c.apply(*titlesAt(`""`+string(h.separator)+h.Text, h.separator))
 	if err == nil && fits(plain) && (namedErr != nil || !fits(named) || len(rows[0].Cells()) <= len(h.Cells())) {
 		return plain, nil
 	}
@@ -103,10 +103,6 @@ func (c Choice) apply(h titles) (_ *table, err error) {
 	t.whole, t.isAligned = h.column(wholeRole), true
 	t.variants = h.columns[wholeRole]
 	t.genes, t.transcripts = h.columns[geneRole], h.columns[transcriptRole]
-	if h.has(a1Role) {
-		t.setUnordered(h.column(a1Role), h.column(a2Role))
-	}
-	t.findLast()
 	return t, err
 }
 

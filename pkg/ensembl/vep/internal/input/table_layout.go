@@ -29,7 +29,7 @@ func (r *tableReader) findLayout(first ensembl.Line) *titles {
 
 	titlesIn := func(i int, separator byte) *titles {
 		t := titlesAt(strings.Join(lines[i:min(i+mostLinesAbove, len(lines))], "\n"), separator)
-		t.line = first.Number + i + strings.Count(t.Text(), "\n")
+		t.line = first.Number + i + strings.Count(t.Text, "\n")
 		return t
 	}
 
@@ -123,7 +123,7 @@ func (r *tableReader) reportColumns() {
 		}
 	}
 
-	names := append(make([]string, t.shift), idlist.AllCells(t.Text(), t.separator)...)
+	names := append(make([]string, t.shift), idlist.AllCells(t.Text, t.separator)...)
 	r.width = max(r.width, len(names))
 	r.Titles(varfile.UserCells(names, r.width))
 }

@@ -22,8 +22,6 @@ type table struct {
 	whole, chrom, pos, end, ref, alt, firstAlt, alleles, strand, id, qual, filter, info int
 	wholeColumns
 
-	last      int  // column of the position and the alleles
-	isLeading bool // no other column stands before last
 	shift     int  // 1 if each row begins with a name that has no title
 	isAligned bool // a row has proved shift
 
@@ -49,22 +47,11 @@ func (t *table) parts() []part {
 
 // tableOf gives each part the first column of its role.
 func tableOf(h *titles) *table {
-	t := &table{titles: h, whole: -1, qual: -1, filter: -1}
+	t := &table{titles: h, whole: -1, qual: -1, filter: -1, isUnordered: h.has(a1Role)}
 	for _, p := range t.parts() {
 		*p.column = h.column(p.role)
 	}
 	return t
-}
-
-func (t *table) setUnordered(a1, a2 int) {
-	t.ref, t.alt = a1, a2
-	t.isUnordered, t.firstAlt = true, -1
-}
-
-func (t *table) findLast() {
-	own := slices.DeleteFunc([]int{t.chrom, t.pos, t.end, t.ref, t.alt, t.alleles}, func(c int) bool { return c < 0 })
-	t.last = slices.Max(append(own, 0))
-	t.isLeading = t.last < len(own) || t.haveFixedOrder()
 }
 
 // newTable proposes the columns. It returns nil if the rows are to be read as they are. If the titles leave a doubt, it
@@ -105,7 +92,8 @@ func newTable(h *titles, first idlist.Row) (*table, error) {
 
 		t.whole = -1
 		if pair := h.columns[unorderedRole]; len(pair) == 2 && t.ref < 0 && t.alt < 0 {
-			t.setUnordered(pair[0], pair[1])
+			t.ref, t.alt = pair[0], pair[1]
+			t.isUnordered, t.firstAlt = true, -1
 		}
 		if !hasPlace || !t.isUnordered {
 			return t, fmt.Errorf("no column is known to hold %s", strings.Join(t.markMissing(), " or "))
@@ -114,7 +102,6 @@ func newTable(h *titles, first idlist.Row) (*table, error) {
 		t.strand = -1
 	}
 
-	t.findLast()
 	t.hasSamples = h.haveSamples()
 	if standardTitles.MatchString(strings.Join(h.Cells(), " ")) {
 		return t, nil
@@ -125,7 +112,7 @@ func newTable(h *titles, first idlist.Row) (*table, error) {
 // cut splits a row. One that was typed may have another separator than the titles.
 func (t *titles) cut(text string) idlist.Row {
 	row, _ := idlist.CutRow(text, t.separator)
-	for i := 0; row.Len() == 1 && !row.IsOpen() && !t.isChosen && i < len(idlist.Separators); i++ {
+	for i := 0; row.Len() == 1 && !row.IsOpen && !t.isChosen && i < len(idlist.Separators); i++ {
 		row, _ = idlist.CutRow(text, idlist.Separators[i])
 	}
 	return row
@@ -194,7 +181,7 @@ func (t *table) rewrite(text string, row idlist.Row) (string, error) {
 	}
 
 	isUneven := (t.separator != '\t' && width > t.Len()) || (t.separator == ' ' && row.Len()-t.shift < t.Len())
-	if isUneven && (!t.isLeading || spelling.IsBases(strings.Trim(t.cell(row, t.last+1), ".-"))) {
+	if isUneven && t.mayHaveMoved(row) {
 		return "", fmt.Errorf("it has %d cells below %d titles. Save the table with tabs", width, t.Len())
 	}
 
@@ -207,6 +194,14 @@ func (t *table) rewrite(text string, row idlist.Row) (string, error) {
 	return strings.Join(fields, "\t"), err
 }
 
+// mayHaveMoved reports whether a separator within a cell may have moved a row's position or alleles.
+func (t *table) mayHaveMoved(row idlist.Row) bool {
+	own := slices.DeleteFunc([]int{t.chrom, t.pos, t.end, t.ref, t.alt, t.alleles}, func(c int) bool { return c < 0 })
+	last := slices.Max(own)
+	areLeading := last < len(own) || t.haveFixedOrder()
+	return !areLeading || spelling.IsBases(strings.Trim(t.cell(row, last+1), ".-"))
+}
+
 // isRecord reports whether a row has the columns of VCF, and no value that R has changed. It then keeps its samples.
 func (t *table) isRecord(text string, row idlist.Row) bool {
 	hasSite := t.chrom == 0 && t.pos == 1 && t.id == 2 && t.ref == 3 && t.alt == 4
@@ -214,7 +209,7 @@ func (t *table) isRecord(text string, row idlist.Row) bool {
 	if !hasSite || !hasNoOthers || t.shift > 0 || t.separator == '|' || strings.Contains(text, "\n") {
 		return false
 	}
-	if t.hasSamples && (t.separator != '\t' || row.IsQuoted()) {
+	if t.hasSamples && (t.separator != '\t' || row.IsQuoted) {
 		return false
 	}
 
@@ -231,7 +226,7 @@ func (t *table) isOfOtherFormat(row idlist.Row) bool {
 
 	if width == 3 && t.fits(row, 0) && t.alleles == 2 { // a list may have 7 100 A/C, but only so plainly
 		_, isPosition := spelling.Position(row.Cell(1))
-		return isPosition && slices.Equal(strings.Fields(row.Text()), row.Cells())
+		return isPosition && slices.Equal(strings.Fields(row.Text), row.Cells())
 	}
 
 	hasID := t.ref == 2 && width > t.Len() && (row.Cell(2) == "." || spelling.IsKnownID(row.Cell(2)))
@@ -283,7 +278,7 @@ func (t *table) fields(row idlist.Row) ([]string, error) {
 	return t.siteFields(row, []string{chrom, pos, cmp.Or(id, "."), ref, alt}, end, info)
 }
 
-// unorderedFields checks the columns CHROM to ALT for [Reader.Order]. It drops an ID that is empty or like an end.
+// unorderedFields checks the columns CHROM to ALT of unordered alleles. It drops an ID that is empty or like an end.
 func unorderedFields(site []string, end string) ([]string, error) {
 	start, _ := spelling.Position(site[1])
 	endsThere := func(allele string) bool { return end == strconv.Itoa(start+len(allele)-1) }

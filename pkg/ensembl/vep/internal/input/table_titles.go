@@ -127,7 +127,7 @@ func (t *titles) areTitles() bool {
 		return true
 	}
 
-	isSentence := t.separator == ' ' && !t.IsQuoted() && t.siteRoles() < 2 && t.column(wholeRole) != 0
+	isSentence := t.separator == ' ' && !t.IsQuoted && t.siteRoles() < 2 && t.column(wholeRole) != 0
 	return len(t.columns) > 0 && !t.haveValues() && !isSentence
 }
 

@@ -80,7 +80,7 @@ func (t *table) chooseWhole(first idlist.Row) (*table, error) {
 	}
 
 	leading := rankOf(t.cell(first, t.whole))
-	hasRowNames := t.whole > 0 || (first.IsQuoted() && first.MayHaveName(t.Row))
+	hasRowNames := t.whole > 0 || (first.IsQuoted && first.MayHaveName(t.Row))
 	hasParts := t.siteRoles() > 1 || (len(t.columns) == 0 && len(t.Cells()) > 3)
 
 	switch {

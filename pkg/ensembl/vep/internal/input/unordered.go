@@ -15,20 +15,20 @@ var (
 		"or choose the columns as ref and alt")
 )
 
-// Order puts the genome's allele first in an [ensembl.Line.Unordered] line, which has a chromosome, a position, an
-// optional ID and two alleles. It never tries the other strand.
-func (r *Reader) Order(ctx context.Context, line ensembl.Line) (ensembl.Line, error) {
-	if !line.Unordered || line.Cut { // Element refuses a line that was cut
-		return line, nil
+// OrderedElement is like [Element], but puts the genome's allele first in an [ensembl.Line.Unordered] line. That has a
+// chromosome, a position, an optional ID and two alleles. The other strand is never tried.
+func (r *Reader) OrderedElement(ctx context.Context, line ensembl.Line, list string) (string, error) {
+	if !line.Unordered || line.Cut {
+		return Element(line, list)
 	}
 
 	fields := strings.Split(line.Text, "\t")
 	on, err := r.Data.Assembly.Find(ctx, fields[0], nil)
 	if err != nil {
-		return line, err
+		return "", err
 	}
 	if on == nil {
-		return line, ensembl.BadRequest("Could not fetch slice for chromosome %.100s", fields[0])
+		return "", ensembl.BadRequest("Could not fetch slice for chromosome %.100s", fields[0])
 	}
 
 	start, _ := spelling.Position(fields[1])
@@ -45,15 +45,13 @@ func (r *Reader) Order(ctx context.Context, line ensembl.Line) (ensembl.Line, er
 	alleles := fields[len(fields)-2:]
 	switch first, second := fits(alleles[0]), fits(alleles[1]); {
 	case r.Genome.Err != nil:
-		return line, r.Genome.Err
+		return "", r.Genome.Err
 	case first && second:
-		return line, errBothFit
+		return "", errBothFit
 	case second:
 		alleles[0], alleles[1] = alleles[1], alleles[0]
 	case !first:
-		return line, errNeitherFits
+		return "", errNeitherFits
 	}
-
-	line.Text, line.Unordered = strings.Join(fields, "\t"), false
-	return line, nil
+	return strings.Join(fields, "\t"), nil
 }
