@@ -118,7 +118,7 @@ const cloneCommand = "git clone https://example.org/mirrornet.git && cd mirrorne
 var joinContinued = strings.NewReplacer("\\\n", " ", "|\n", "| ")
 
 // showsNetworkState matches a block whose output follows gossip and probes. The test waits for the state that it shows.
-var showsNetworkState = regexp.MustCompile(`:9081|^dig |/-/route|X-Forwarded-For`)
+var showsNetworkState = regexp.MustCompile(`:9081|^(dig|kill) |/-/route|X-Forwarded-For`)
 
 // TestDocumentation runs the blocks that are marked "sh" against a running network. It also checks the expected outputs
 // and the sample files.

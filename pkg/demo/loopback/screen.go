@@ -14,7 +14,7 @@ func (d *demo) printTour() {
 
 	say("An origin and three regions are running. Ctrl-C stops them. Their files and logs are in %s/.",
 		shellquote.Word(filepath.Clean(d.Dir)))
-	say("Open the links in a browser. Run the commands in a second terminal, in the current folder.\n")
+	say("Run the commands in a second terminal, in this folder. Without a browser, follow README.md.\n")
 
 	say("1. Open the dashboard as a visitor from elsewhere, and be redirected to the nearest region:")
 	for _, v := range visitors {
@@ -36,11 +36,11 @@ func (d *demo) printTour() {
 	say("     %s &", d.edgeCommand("asia"))
 
 	brazil := place{"brazil", 8085 + d.Offset}
-	say("5. Add a region with one file of three lines. It takes the countries near it, and São Paulo:")
+	say("5. Add a region with one file of three lines. It then serves São Paulo and nearby countries:")
 	say(`     printf '%%s\n' 'title: Brazil' 'url: %s' \`, brazil.url())
 	say("       'location: {lat: -23.55, lon: -46.63, country: BR}' >%s",
 		shellquote.Word(filepath.Join(d.Dir, "regions", "brazil.yaml")))
 	say("     %s &\n", d.edgeCommand(brazil.region))
 
-	say("Without a pretended location: %s/  For operators: http://%s/", europe.url(), europe.admin())
+	say("Straight to europe: %s/  For operators: http://%s/", europe.url(), europe.admin())
 }

@@ -187,7 +187,7 @@ func (u tour) seeTheRest() {
 	}
 	u.printed(`(The data is a sample)`)
 
-	u.visit(u.printed(`location: (http\S+)`))
+	u.visit(u.printed(`Straight to europe: (http\S+)`))
 	u.servedBy("europe", "Your location is unknown")
 	u.visit(u.printed(`operators: (http\S+)`))
 	u.shows("main", "asia-1")

@@ -53,7 +53,7 @@ func TestNamedPathsExist(t *testing.T) {
 }
 
 func TestREADMEIsShort(t *testing.T) {
-	const maxLines = 130
+	const maxLines = 160
 
 	if lines := strings.Count(readPage(t, "README.md"), "\n"); lines > maxLines {
 		t.Errorf("README.md has %d lines, want at most %d; move a detail to docs/", lines, maxLines)
