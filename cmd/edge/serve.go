@@ -69,7 +69,8 @@ SIGUSR2 hands the sockets to a new process; see edge restart.`,
   edge serve --origins http://127.0.0.1:8000 --listen-http 127.0.0.1:8081 \
     --cache-memory 1GiB --access-log
   # Mirror a download site.
-  edge serve --files https://ftp.ensembl.org --cache-disk cache
+  edge serve --files https://ftp.ensembl.org --cache-disk cache \
+    --cache-files-size 60GiB
   # Cache any other HTTP API or site, on disk.
   edge serve --origins https://files.example.org --catalogue none \
     --cache-disk cache --cache-disk-size 50GiB
@@ -87,7 +88,8 @@ SIGUSR2 hands the sockets to a new process; see edge restart.`,
 	}
 	flaggroup.Set(c, serveGroups)
 	flaggroup.Shorten(c, flaggroup.Usual{Paragraphs: 2,
-		Flags: "config origins listen-http cache-memory cache-disk cache-memcached admin-listen access-log"})
+		Flags: "config origins listen-http cache-memory cache-disk cache-memcached files cache-files-size " +
+			"admin-listen access-log"})
 
 	c.RunE = func(c *cobra.Command, _ []string) (err error) {
 		defer func() { sockets.ReportFailure(err) }()

@@ -1,6 +1,7 @@
 package geoip
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -74,10 +75,29 @@ type cacheEntry struct {
 func open(data []byte, k kind) (*database, error) {
 	reader, err := maxminddb.OpenBytes(data)
 	if err != nil {
-		return nil, fmt.Errorf("not a MaxMind database: %w", err)
+		return nil, fmt.Errorf("not a MaxMind database: %w", explainArchive(data, err))
 	}
 
-	return newDatabase(reader, k)
+	db, err := newDatabase(reader, k)
+	if err != nil {
+		return nil, explainArchive(data, err) // the reader finds the metadata inside an uncompressed archive
+	}
+	return db, nil
+}
+
+// explainArchive says how to unpack data. If data is no archive, it returns err.
+func explainArchive(data []byte, err error) error {
+	const tarMagicAt = 257
+
+	switch {
+	case bytes.HasPrefix(data, []byte("\x1f\x8b")):
+		return errors.New("it is compressed; unpack it with gunzip (a .tar.gz with tar -xf), and name the .mmdb file")
+	case bytes.HasPrefix(data, []byte("PK\x03\x04")):
+		return errors.New("it is a zip archive; unpack it with unzip, and name the .mmdb file")
+	case len(data) > tarMagicAt && bytes.HasPrefix(data[tarMagicAt:], []byte("ustar")):
+		return errors.New("it is a tar archive; unpack it with tar -xf, and name the .mmdb file")
+	}
+	return err
 }
 
 func newDatabase(reader *maxminddb.Reader, k kind) (*database, error) {

@@ -26,6 +26,10 @@ func TestOpenRefuses(t *testing.T) {
 		"it holds no records":             makeDB(t, "GeoLite2-City", nil),
 		`8.0.0.0/8 is {"country_code":1}`: makeDB(t, "country", records{"8.0.0.0/8": {"country_code": mmdbtype.Uint32(1)}}),
 		"not a MaxMind":                   good[:len(good)-200],
+
+		"with gunzip": []byte("\x1f\x8b\x08"),
+		"with unzip":  []byte("PK\x03\x04"),
+		"tar archive": append(fmt.Appendf(nil, "%-257s%-255s", "db.mmdb", "ustar"), good...),
 	} {
 		path := filepath.Join(t.TempDir(), "db.mmdb")
 		write(t, path, data)

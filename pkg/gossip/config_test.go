@@ -179,6 +179,7 @@ func TestLineLog(t *testing.T) {
 	log := l.logger()
 	log.Printf("[DEBUG] memberlist: quiet")
 	log.Printf("[INFO] memberlist: Suspect asia-1 has failed, no acks received")
+	log.Printf(`[ERR] memberlist: discarding stream with unacceptable label "": from=127.0.0.1:1`)
 	log.Printf("Err: without a level")
 	log.Printf("[")
 	log.Printf("")

@@ -69,6 +69,9 @@ func (l *lineLog) Write(p []byte) (int, error) {
 	if strings.HasPrefix(line, "Refuting an alive message") {
 		level = slog.LevelDebug // normal after a restart; NotifyConflict reports a real rival
 	}
+	if strings.HasPrefix(line, `discarding stream with unacceptable label "":`) {
+		level = slog.LevelDebug // a test of the port, as by edge join; an edge always sends a label
+	}
 	if strings.HasSuffix(line, " over TCP but UDP probes failed, network may be misconfigured") {
 		if l.mayAdvise(line) {
 			line += ": let firewalls pass UDP to the gossip ports, and set gossip.advertise to an address at which others " +

@@ -18,7 +18,8 @@ func (r Report) EntranceWarnings() (list []string) {
 		for _, f := range g.EntranceFaults {
 			advice := "it is unproven and still gets clients, so check that they can use " + g.URL
 			if f.Closed {
-				advice = "repair it, or run edge resume " + string(g.Name) + " if clients can use it"
+				advice = "after a repair, this warning and the failover last another minute or more. " +
+					"If clients can use it now, run edge resume " + string(g.Name)
 			}
 			list = append(list, fmt.Sprintf("region %s: %s; %s", g.Name, f, advice))
 		}

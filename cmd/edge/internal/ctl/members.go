@@ -75,7 +75,8 @@ func membersTable(t *tabwriter.Writer, r adminapi.Status, sameNode string) {
 	for _, n := range absent {
 		fmt.Fprintf(t, "%s is absent since %s.\n", n.Name, n.Since.UTC().Format("2006-01-02 15:04 UTC"))
 	}
-	fmt.Fprintln(t, "Receipts count an absent node. If it will not return, run: edge members forget NAME"+sameNode)
+	fmt.Fprintln(t, "Purges and other changes are not fully confirmed while a node is absent.")
+	fmt.Fprintln(t, "If it will not return, run: edge members forget NAME"+sameNode)
 }
 
 // memberState returns a node's state, with its own drain and that of its region.
@@ -96,7 +97,8 @@ func forgetCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "forget NAME",
 		Short: "Remove an absent node from the network",
-		Long: `Remove a stopped or dead node from the network, so that receipts no longer count it.
+		Long: `Remove a stopped or dead node from the network. Purges and other changes then no
+longer need its confirmation.
 
 All nodes forget it, including those that are away now. If it starts again, it
 is a member again. To remove a running node, use edge members leave.`,
@@ -115,7 +117,7 @@ is a member again. To remove a running node, use edge members leave.`,
 			return err
 		}
 		return cl.print(c.OutOrStdout(), done, func(t *tabwriter.Writer) {
-			fmt.Fprintf(t, "%s is forgotten; receipts no longer count it\n", done.Node)
+			fmt.Fprintf(t, "%s is forgotten; changes no longer need its confirmation\n", done.Node)
 			if len(done.Pending) > 0 {
 				fmt.Fprintf(t, "%s will forget it when connected\n", strings.Join(done.Pending, ", "))
 			}
@@ -128,8 +130,8 @@ func leaveCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "leave",
 		Short: "Make the contacted node leave the network for good, and stop it",
-		Long: `Make the contacted node leave the network for good. Receipts no longer count it.
-It finishes its requests and exits with status 0.
+		Long: `Make the contacted node leave the network for good. It finishes its requests and
+exits with status 0. Purges and other changes no longer need its confirmation.
 
 If it starts again, it is a member again, so disable its service too.`,
 		Example: "  edge members leave",

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -159,7 +160,7 @@ func explanationTable(t *tabwriter.Writer, x status.Explanation) {
 	if x.Dataset != "" {
 		fmt.Fprintf(t, "dataset\t%s\n", x.Dataset)
 	}
-	fmt.Fprintf(t, "action\t%s\nregion\t%s\nnearest\t%s\nreason\t%s\n\n", x.Action, x.Region, x.Nearest, x.Reason)
+	fmt.Fprintf(t, "action\t%s\nregion\t%s\nnearest\t%s\nreason\t%s\n\n", x.Action, x.Region, x.Nearest, fullReason(x))
 
 	fmt.Fprintln(t, "CANDIDATE\tSERVING\tKM\tRULE\tREASON")
 	for _, c := range x.Candidates {
@@ -173,4 +174,25 @@ func explanationTable(t *tabwriter.Writer, x status.Explanation) {
 		rule := cmp.Or(c.Rule, "-")
 		fmt.Fprintf(t, "%s\t%t\t%s\t%s\t%s\n", name, c.Serving, km, rule, c.Reason)
 	}
+}
+
+// fullReason adds the regions that would be nearer than x.Nearest, which is only the nearest of the available ones.
+func fullReason(x status.Explanation) string {
+	i := slices.IndexFunc(x.Candidates, func(c status.Candidate) bool { return c.Region == x.Nearest })
+	if i < 0 || x.Candidates[i].DistanceKm == nil {
+		return x.Reason
+	}
+
+	var nearer []string
+	for _, c := range x.Candidates {
+		unavailable := c.Excluded || !c.Serving
+		if unavailable && c.DistanceKm != nil && *c.DistanceKm < *x.Candidates[i].DistanceKm {
+			nearer = append(nearer, string(c.Region))
+		}
+	}
+
+	if len(nearer) == 0 {
+		return x.Reason
+	}
+	return fmt.Sprintf("%s (not counting %s, which cannot take this client)", x.Reason, strings.Join(nearer, ", "))
 }

@@ -187,7 +187,11 @@ func (c *checker) judgeAPI(ctx context.Context, q request, target string) Result
 	}
 
 	cacheStatus := strings.Join(replies[1].Header.Values("Cache-Status"), ", ")
-	if !c.isHit(cacheStatus) {
+	switch hit := c.isHit(cacheStatus); {
+	case !hit && strings.Contains(cacheStatus, "stale-if-error"):
+		return warning("the cache serves an expired response, because its source fails (Cache-Status: %s)", cacheStatus).
+			advise("The cache needs no change. It renews the response when the source is back.")
+	case !hit:
 		return warning("the second response is not from the cache (Cache-Status: %s)", cacheStatus).
 			advise("Check the origin's Cache-Control header, and the node's cache settings.")
 	}

@@ -2,6 +2,7 @@ package livecheck
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 )
@@ -19,5 +20,19 @@ func TestFailedResponseQuotesItsError(t *testing.T) {
 		if got.State != Failed || !strings.HasSuffix(got.Detail, end) {
 			t.Errorf("%q: got %+v, want a failure that ends with %q", body, got, end)
 		}
+	}
+}
+
+func TestExpiredResponseIsNoMiss(t *testing.T) {
+	for cacheStatus, want := range map[string]string{
+		"europe-1; fwd=stale; detail=stale-if-error": "source fails",
+		"europe-1; fwd=uri-miss":                     "Cache-Control",
+	} {
+		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Cache-Status", cacheStatus)
+		}))
+		t.Cleanup(node.Close)
+
+		expect(t, newChecker().judgeAPI(t.Context(), request{url: node.URL}, "/"), Warning, want)
 	}
 }

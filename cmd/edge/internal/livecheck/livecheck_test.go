@@ -269,3 +269,13 @@ func FuzzResponse(f *testing.F) {
 		}
 	})
 }
+
+func TestAdviceForAClosedPortNamesTheProxy(t *testing.T) {
+	c := newChecker()
+	c.setup.HTTP = "127.0.0.1:8080"
+
+	for _, canonical := range []bool{false, true} {
+		s := site{url: &url.URL{Scheme: "http", Host: "127.0.0.1:8443"}, canonical: canonical}
+		expect(t, c.judgeVisit(s, visit{address: thisMachine[0], err: net.ErrClosed}), Failed, "proxy")
+	}
+}

@@ -40,7 +40,8 @@ func (c *checker) checkState(context.Context) []Result {
 		r = warning("it takes no new clients").advise("It is starting or stopping. Check again in a minute.")
 	case c.region.Closed:
 		r = failed("region %s gets no clients, because %s", n.Region, c.region.Why).
-			advise("Check the proxy, the certificate and the firewall at %s.", c.region.URL)
+			advise("Check the proxy, the certificate and the firewall at %s. "+
+				"After a repair, clients return in a minute or more.", c.region.URL)
 	case c.failsOver():
 		r = warning("region %s is %s", n.Region, c.region.State).advise("edge regions tells why.")
 	}
@@ -320,7 +321,7 @@ func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) R
 
 	case o.State != string(health.Serving):
 		r := failed("the node does not reach it: %s", cmp.Or(group.causes[base], c.probeError(base))).
-			advise("Start the origin, let this node through its firewall, or correct origins or the region's replicas.")
+			advise("%s", c.unreachableAdvice(base))
 		if group.serves() {
 			r.State = Warning
 		}
@@ -340,6 +341,15 @@ func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) R
 		return ok("serving release %s", o.Release)
 	}
 	return ok("serving")
+}
+
+// unreachableAdvice says what to do about the origin at base. A mirrored site usually belongs to somebody else.
+func (c *checker) unreachableAdvice(base string) string {
+	mirrors := func(s status.Site) bool { return slices.Contains(s.OriginURLs, strings.TrimSuffix(base, "/")) }
+	if slices.ContainsFunc(c.Node.Sites, mirrors) {
+		return "Stored files are still served. If the site is up, check its URL and this machine's firewall."
+	}
+	return "Start the origin, let this node through its firewall, or correct origins or the region's replicas."
 }
 
 // serves reports whether the node reaches any of the origins.

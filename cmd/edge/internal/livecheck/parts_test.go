@@ -66,3 +66,18 @@ func TestReplicaThatTakesNoMisses(t *testing.T) {
 		expect(t, results[len(results)-1], c.state, c.want)
 	}
 }
+
+func TestAdviceForAnUnreachableSite(t *testing.T) {
+	c := newChecker()
+	c.Node.Sites = []status.Site{{OriginURLs: []string{"https://ftp.example.test/pub"}}}
+	down := status.Origin{State: "unreachable"}
+
+	expect(t, c.judgeOrigin(originGroup{}, down, "https://ftp.example.test/pub"), Failed, "Stored files")
+	expect(t, c.judgeOrigin(originGroup{}, down, "https://api.example.test"), Failed, "Start the origin")
+}
+
+func TestClosedRegionIsToldOfTheWaitAfterRepair(t *testing.T) {
+	c := newChecker()
+	c.Node.State, c.region.Closed = "serving", true
+	expect(t, c.checkState(t.Context())[0], Failed, "After a repair")
+}

@@ -180,15 +180,16 @@ func (c *checker) portAdvice(s site, v visit) string {
 
 	switch {
 	case s.canonical:
-		return fmt.Sprintf("Correct the DNS record of %s, or run this check on the node at %s.", s.url.Hostname(), v.address)
+		return fmt.Sprintf("Correct the DNS record of %s, or run this check on the node at %s. "+
+			"If that node is behind a proxy, check that the proxy runs.", s.url.Hostname(), v.address)
 	case listen == "":
 		return "Set listen.https in edge.yaml, or start the proxy that ends TLS."
 	case isLoopback(hostOf(listen)) && !v.address.IsLoopback():
 		return fmt.Sprintf("%s is %s, which only this machine reaches. Write :%s there and in edge.socket, if you use it, "+
 			"or start the proxy in front of the node.", setting, listen, s.port())
 	case portOf(listen) != s.port():
-		return fmt.Sprintf("The URL has port %s, but %s is %s. Make them agree, or forward the port.",
-			s.port(), setting, listen)
+		return fmt.Sprintf("The URL has port %s, but %s is %s. If a proxy such as nginx serves the URL, start it. "+
+			"Otherwise make the ports agree, or forward the port.", s.port(), setting, listen)
 	case timedOut(v.err):
 		return fmt.Sprintf("Open TCP port %s in the firewall. Behind NAT, a machine may not reach its own public address; "+
 			"then try from outside.", s.port())
