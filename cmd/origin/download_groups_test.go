@@ -62,7 +62,7 @@ func groupsComeOnNeed(d *downloadRig, whole map[string]string) {
 	j.ask(askMart("hsapiens", "hgnc_id"), whole[askMart("hsapiens", "hgnc_id")])
 	d.wantFetched("ontology_xref.txt", 0)
 	j.ask(askXrefs, whole[askXrefs])
-	j.end(0, "may need the site", "origin load --from "+d.site.URL+humanDump)
+	j.end(0, "only when a request needs them", "origin load --from "+d.site.URL+humanDump)
 	d.wantFetched("dna.txt", 0)
 	wantParts(d.T, "data list", d.origin("data", "list"), "dna, domains", "origin load")
 

@@ -135,7 +135,7 @@ func runAndRelease(t *testing.T, cmd *exec.Cmd, site *downloadSite) string {
 		if strings.Contains(lines.Text(), "waits for") {
 			site.release()
 		}
-		if falseAlarm.MatchString(lines.Text()) && !strings.Contains(lines.Text(), "another request may need the site") {
+		if falseAlarm.MatchString(lines.Text()) && !strings.Contains(lines.Text(), "only when a request needs them") {
 			t.Errorf("the run said %q, want a clean summary", lines.Text())
 		}
 	}

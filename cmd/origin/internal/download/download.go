@@ -71,8 +71,9 @@ type Run struct {
 
 // A task is the one attempt to give a folder a kind of data.
 type task struct {
-	done chan struct{}
-	err  error
+	subject string // what the first request has lacked
+	done    chan struct{}
+	err     error
 }
 
 type taskKey struct{ dir, kind, owners, groups string }
@@ -134,8 +135,13 @@ func (r *Run) start(f *Folder, p apispec.Promise, kind string, owners, groups []
 	defer r.mu.Unlock()
 
 	o := order{Dir: f.Dir, Kind: kind, Owners: owners}
-	if kind == core && f.InCache {
+	if kind == core {
 		o.Groups = append([]string{"genes"}, groups...)
+	}
+
+	subject := o.subject()
+	if !f.InCache { // the user's folder gets whole species
+		o.Groups = nil
 	}
 
 	key := taskKey{f.Dir, kind, strings.Join(slices.Sorted(slices.Values(owners)), ","), strings.Join(o.Groups, ",")}
@@ -143,13 +149,13 @@ func (r *Run) start(f *Folder, p apispec.Promise, kind string, owners, groups []
 		return t
 	}
 
-	t := &task{done: make(chan struct{})}
+	t := &task{subject: subject, done: make(chan struct{})}
 	r.tasks[key] = t
 
 	go func() {
 		defer close(t.done)
 
-		err := r.add(f, p, o)
+		err := r.add(f, p, o, subject)
 		if err == nil {
 			err = f.Refresh(r.ctx)
 		}
@@ -162,7 +168,7 @@ func (r *Run) start(f *Folder, p apispec.Promise, kind string, owners, groups []
 }
 
 // add loads what the folder lacks. Data that does not exist is no error, so the request gets the origin's own answer.
-func (r *Run) add(f *Folder, p apispec.Promise, o order) error {
+func (r *Run) add(f *Folder, p apispec.Promise, o order, subject string) error {
 	kind, owners := o.Kind, o.Owners
 	lacking, err := load.LackingGroups(r.ctx, f.Dir, kind, owners, o.Groups)
 	if err != nil || len(lacking) == 0 {
@@ -181,7 +187,7 @@ func (r *Run) add(f *Folder, p apispec.Promise, o order) error {
 	if kind == ontology { // all sites share that of the main one
 		edition = Edition{Release: f.Release}
 	} else if edition, isListed, err = r.editionWith(owners[0], edition); err != nil {
-		return err
+		return fmt.Errorf("%s cannot be downloaded, because %w", subject, err)
 	}
 
 	switch {
@@ -232,7 +238,14 @@ func (r *Run) Finish(ctx context.Context) {
 
 	running := r.running()
 	if len(running) > 0 && ctx.Err() == nil {
-		r.say("the command has ended, and the download goes on for the next run; Ctrl-C stops it")
+		var subjects []string
+		for _, t := range running {
+			subjects = append(subjects, t.subject)
+		}
+
+		slices.Sort(subjects)
+		r.say("the command has ended, but origin run goes on trying to get %s for the next run; Ctrl-C stops it",
+			strings.Join(subjects, " and "))
 	}
 
 	for _, t := range running {
@@ -269,7 +282,7 @@ func (r *Run) WriteSummary(withLimit func(size string) string) {
 	}
 	for dir := range r.folders.Range {
 		for _, core := range load.IncompleteIn(context.Background(), dir.(string)) {
-			r.say("another request may need the site, because %s", core)
+			r.say("tables are downloaded only when a request needs them, so %s", core)
 		}
 	}
 

@@ -27,6 +27,28 @@ func TestHostnameSelectsSiteAndFolder(t *testing.T) {
 	}
 }
 
+func TestAdviceNamesRecordedCopy(t *testing.T) {
+	const file, lab = "release-63/mysql/yeti/gene.txt.gz ", "http://lab:81/pub/"
+	plants := divisionsSite.String() + "plants/"
+
+	for _, c := range []struct{ recorded, advised, root, want string }{
+		{lab + file, DefaultSite, lab, lab},
+		{lab + "grch37/" + file, DefaultSite + "grch37/", lab, lab + "grch37/"},
+		{lab + file + lab + "plants/" + file, plants, lab, lab + "plants/"},
+		{lab + "plants/" + file, DefaultSite, lab, DefaultSite},
+		{plants + file, plants, "", plants},
+		{lab + file + "http://other/" + file, DefaultSite, "", DefaultSite},
+		{lab + "yeti/gene.txt.gz", DefaultSite, "", DefaultSite},
+		{lab + "$(id)/" + file, DefaultSite, "", DefaultSite},
+		{"http://ann:hush@lab/" + file, DefaultSite, "", DefaultSite},
+	} {
+		found := commonCopy(strings.Fields(c.recorded))
+		if got := found.Reword("--from " + c.advised + " "); found.Root != c.root || got != "--from "+c.want+" " {
+			t.Errorf("%s: got the root %q and %s, want %q and %s", c.recorded, found.Root, got, c.root, c.want)
+		}
+	}
+}
+
 func TestProgressTakesFewLines(t *testing.T) {
 	var out strings.Builder
 	p := &progress{run: &Run{Config: Config{Stderr: &out}}}

@@ -1,6 +1,7 @@
 package download
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -97,8 +98,9 @@ func (r *Run) list(e Edition, waits bool) ([]string, error) {
 	if !isStored {
 		client.Attempts = 3
 	}
+
+	shown := &progress{run: r, patience: r.patienceWith(e)}
 	if !isStored && waits {
-		shown := &progress{run: r, patience: r.patienceWith(e)}
 		client.Patience = shown.patience
 		client.Retrying = func(_ string, err error, _ time.Duration) { shown.show(state{Retrying: err.Error()}, time.Now()) }
 	}
@@ -106,6 +108,9 @@ func (r *Run) list(e Edition, waits bool) ([]string, error) {
 	species, err := ListSpecies(r.ctx, client, at)
 	if err != nil && isStored {
 		return stored.Species, nil
+	}
+	if err != nil && r.ctx.Err() != nil {
+		return nil, fmt.Errorf("%s. %s", interruptedWait(cmp.Or(shown.last.Retrying, redact.URL(at.String()))), siteRemedy)
 	}
 	if errors.Is(err, site.ErrMayPass) {
 		return nil, fmt.Errorf("the species of %s cannot be listed: %s. %s", e, withoutAdvice(err.Error()), siteRemedy)

@@ -33,6 +33,11 @@ var loadAdvice = regexp.MustCompile(
 
 func withoutAdvice(message string) string { return loadAdvice.ReplaceAllString(message, "") }
 
+// interruptedWait words an interruption before the site has answered. detail is the site's last error, or its URL.
+func interruptedWait(detail string) string {
+	return "the wait for the site was interrupted (" + detail + ")"
+}
+
 // load carries out an order. Its error says what to do.
 func (r *Run) load(f *Folder, e Edition, o order) error {
 	subject := fmt.Sprintf("%s (%s)", o.subject(), e)
@@ -53,6 +58,8 @@ func (r *Run) load(f *Folder, e Edition, o order) error {
 	switch {
 	case last.Stage == finished:
 		return nil
+	case r.ctx.Err() != nil && last.Retrying != "":
+		reason, remedy = interruptedWait(last.Retrying), siteRemedy
 	case r.ctx.Err() != nil:
 		reason, remedy = "it was interrupted", resumeRemedy
 	case last.Stage == overLimit:

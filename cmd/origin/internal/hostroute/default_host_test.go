@@ -41,7 +41,7 @@ func TestBiomaRtsDefaultHost(t *testing.T) {
 		}
 
 		var summary strings.Builder
-		rt.WriteSummary(&summary, "--download")
+		rt.WriteSummary(&summary, func() string { return "--download" })
 		for part, want := range map[string]bool{
 			"release 111": c.want == "own", "version = 116": c.want == "own",
 			"--download": strings.HasPrefix(c.want, "Ensembl"),

@@ -61,7 +61,7 @@ func TestOnlyMirroredAddressesGoToTheNetwork(t *testing.T) {
 
 	var said strings.Builder
 	rt.WritePlan(&said)
-	rt.WriteSummary(&said, "")
+	rt.WriteSummary(&said, nil)
 	if got := said.String(); !strings.Contains(got, "3 requests for ftp.ensembl.org answered") ||
 		strings.Contains(got, "secret") {
 		t.Errorf("got %s, want 3 answers and no password", got)

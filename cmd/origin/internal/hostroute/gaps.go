@@ -245,10 +245,16 @@ func (g *gaps) askAboutSpecies() {
 	g.species = nil
 }
 
+func (n note) downloads() bool { return strings.Contains(n.remedy, "origin load --from http") }
+
+func (g *gaps) reword(change func(remedy string) string) {
+	for i, n := range g.notes {
+		g.notes[i].remedy = change(n.remedy)
+	}
+}
+
 // write tells each piece of advice once. isDownloading is set if the lists had all that can be downloaded.
 func (g *gaps) write(w io.Writer, isDownloading bool) {
-	g.askAboutSpecies()
-
 	for _, n := range g.notes {
 		for _, cause := range n.causes {
 			fmt.Fprintf(w, "origin run: %.1000s\n", printable(cause))
@@ -262,6 +268,10 @@ func (g *gaps) write(w io.Writer, isDownloading bool) {
 		if g.needsHost && strings.Contains(strings.ToLower(n.remedy), "add --") {
 			fmt.Fprintln(w, "  That flag is for the cache, so write it last, after --host cache.")
 		}
+	}
+	if g.server.dataFolder() != "" && slices.ContainsFunc(g.notes, note.downloads) {
+		fmt.Fprintln(w, "origin run: a download needs a machine that reaches the site. "+
+			"If this one does not, load the data on another, and copy the folder.")
 	}
 	if g.hasMoreNotes {
 		fmt.Fprintf(w, "origin run: %s lacks more than this summary can list.\n", g.server.name)

@@ -47,7 +47,7 @@ func summaryOf(t *testing.T, handler http.Handler, requests ...string) string {
 	}
 
 	var summary strings.Builder
-	rt.WriteSummary(&summary, "AGAIN")
+	rt.WriteSummary(&summary, func() string { return "AGAIN" })
 	return summary.String()
 }
 

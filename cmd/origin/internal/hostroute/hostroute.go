@@ -36,6 +36,8 @@ type Config struct {
 	Names map[string]string
 	// Strict refuses the requests that would go to Ensembl.
 	Strict bool
+	// RewordFor returns what adapts the summary's advice to a data folder. It may be nil.
+	RewordFor func(folder string) func(remedy string) string
 	// Transport reaches the servers, and Ensembl reaches Ensembl. Each defaults to [http.DefaultTransport].
 	Transport, Ensembl http.RoundTripper
 }
@@ -46,6 +48,8 @@ type Router struct {
 	strict  bool
 	ensembl http.RoundTripper
 	tally   tally
+
+	rewordFor func(folder string) func(remedy string) string
 
 	mirrors   mirrors
 	described []mirrorSpec // the same mirrors, for loaders
@@ -78,6 +82,7 @@ func New(ctx context.Context, cfg Config) (*Router, error) {
 		mirrors:    openMirrors(described, cmp.Or(cfg.Transport, http.DefaultTransport)),
 		described:  described,
 		strict:     cfg.Strict,
+		rewordFor:  cfg.RewordFor,
 		ensembl:    cmp.Or(cfg.Ensembl, http.DefaultTransport),
 		servesMart: slices.ContainsFunc(servers, hasMart),
 	}, nil

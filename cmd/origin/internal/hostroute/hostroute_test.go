@@ -289,7 +289,7 @@ func TestPlanAndSummary(t *testing.T) {
 
 	var got strings.Builder
 	rt.WritePlan(&got)
-	rt.WriteSummary(&got, "AGAIN")
+	rt.WriteSummary(&got, func() string { return "AGAIN" })
 
 	for _, target := range []string{"rest.ensembl.org/x", "rest.ensembl.org/y", "e116.rest.ensembl.org/x",
 		"www.ensembl.org/index.html", "www.ensembl.org/x", "grch37.ensembl.org" + martPath} {
@@ -299,13 +299,14 @@ func TestPlanAndSummary(t *testing.T) {
 	get(rt, "https://grch37.rest.ensembl.org/x")
 	rt.Tunnelled("dec2021.archive.ensembl.org:443")
 	rt.Tunnelled("example.org:443")
-	rt.WriteSummary(&got, "AGAIN")
+	rt.WriteSummary(&got, func() string { return "AGAIN" })
 
 	const want = `origin run: --db data/ has yeti of release 75, with human GRCh37
-  Below ensembl.org, it answers REST at grch37.rest, feb2014.rest, e75.rest; BioMart at grch37, feb2014.archive, e75
+  It answers REST at grch37.rest.ensembl.org, feb2014.rest.ensembl.org, e75.rest.ensembl.org
+  It answers BioMart at grch37.ensembl.org, feb2014.archive.ensembl.org, e75.ensembl.org
 origin run: http://near has yeti, yeti, yeti, yeti, yeti and 295 more of release 116, with human GRCh38
-  Below ensembl.org, it answers REST at rest, jun2026.rest, e116.rest; ` +
-		`BioMart at www (also useast, uswest, asia), jun2026.archive, e116
+  It answers REST at rest.ensembl.org, jun2026.rest.ensembl.org, e116.rest.ensembl.org
+  It answers BioMart at www.ensembl.org (also useast, uswest, asia), jun2026.archive.ensembl.org, e116.ensembl.org
   Its regions are near, middle, far
 origin run: http://spare has yeti of release 116, with human GRCh38
   It answers no name, because an earlier server fits the same names.
@@ -314,7 +315,7 @@ origin run: no request for Ensembl's names came through the proxy. ` +
 		`A program that ignores proxies reaches Ensembl unseen.
 origin run: 3 requests for e116.rest.ensembl.org, rest.ensembl.org answered by http://near
 origin run: 1 request for grch37.ensembl.org answered by --db data/
-origin run: 1 request for www.ensembl.org answered with a page that biomaRt needs
+origin run: 1 request for www.ensembl.org answered (biomaRt's own checks of the site)
 origin run: 1 request for grch37.rest.ensembl.org failed: the server --db data/ answered with status 503
 origin run: 1 request for www.ensembl.org passed on to Ensembl
 origin run: 1 connection for dec2021.archive.ensembl.org passed on to Ensembl

@@ -74,16 +74,14 @@ func (rt *Router) describe(s *server) (lines []string) {
 		return []string{"It answers no name, because " + whyUnused(s) + "."}
 	}
 
-	var parts []string
 	add := func(title string, names []string) {
 		if len(names) > 0 {
-			parts = append(parts, title+" at "+strings.Join(names, ", "))
+			lines = append(lines, "It answers "+title+" at "+strings.Join(names, ", "))
 		}
 	}
 
 	add("REST", rest)
 	add("BioMart", sites)
-	lines = []string{"Below " + domain + ", it answers " + strings.ReplaceAll(strings.Join(parts, "; "), "."+domain, "")}
 
 	var regions []string
 	for _, r := range s.regions.all {
@@ -233,9 +231,9 @@ func (t *tally) recount(name string, from, to outcome, detail string) {
 	t.counts[tallyKey{name, from}]--
 }
 
-// WriteSummary tells what was answered, refused and passed on, and how to get what was missing. withDownload is the
-// user's command line with --download, or "" if it has that flag.
-func (rt *Router) WriteSummary(w io.Writer, withDownload string) {
+// WriteSummary tells what was answered, refused and passed on, and how to get what was missing. withDownload returns
+// the user's command line with --download. It is nil if that has the flag.
+func (rt *Router) WriteSummary(w io.Writer, withDownload func() string) {
 	t := &rt.tally
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
@@ -245,7 +243,7 @@ func (rt *Router) WriteSummary(w io.Writer, withDownload string) {
 	})
 	keys = slices.DeleteFunc(keys, func(k tallyKey) bool { return k.name == "" || t.counts[k] == 0 })
 
-	downloadHelps := withDownload != "" && slices.ContainsFunc(keys, rt.lacksSource)
+	downloadHelps := withDownload != nil && slices.ContainsFunc(keys, rt.lacksSource)
 
 	var text strings.Builder
 	if len(keys) == 0 {
@@ -281,12 +279,17 @@ func (rt *Router) WriteSummary(w io.Writer, withDownload string) {
 
 	for _, g := range t.gaps {
 		isFolder := g.server.dataFolder() != ""
-		g.write(&text, isFolder && withDownload == "")
+		g.askAboutSpecies()
+		if isFolder && rt.rewordFor != nil && slices.ContainsFunc(g.notes, note.downloads) {
+			g.reword(rt.rewordFor(g.server.dataFolder()))
+		}
+
+		g.write(&text, isFolder && withDownload == nil)
 		downloadHelps = downloadHelps || (isFolder && g.downloadHelps)
 	}
 
-	if downloadHelps && withDownload != "" {
-		fmt.Fprintf(&text, "origin run: to download what the command needs: %s\n", withDownload)
+	if downloadHelps && withDownload != nil {
+		fmt.Fprintf(&text, "origin run: to download what the command needs: %s\n", withDownload())
 	}
 	io.WriteString(w, text.String())
 }
@@ -305,7 +308,7 @@ func (o outcome) describe(n int, names, detail string) string {
 	case answered:
 		return requests + " answered by " + detail
 	case paged:
-		return requests + " answered with a page that biomaRt needs"
+		return requests + " answered (biomaRt's own checks of the site)"
 	case partial:
 		return requests + " answered only in part by " + detail
 	case lacking:

@@ -156,7 +156,7 @@ func (rt *Router) answerInstead(w http.ResponseWriter, ex *exchange, err error) 
 		rt.tally.add(hostname(r.URL.Host), paged, "")
 		w.Header().Set("Cache-Control", "no-store")
 	case isOfLoad && r.Context().Err() != nil:
-		rt.tally.add(hostname(r.URL.Host), failed, "the client left during a download")
+		rt.tally.add(hostname(r.URL.Host), failed, "the client left while it waited for missing data")
 		abort(w, r)
 	case isOfLoad: // scripts repeat a request after 5xx, and take 400 and 404 for an unknown ID
 		rt.tally.add(hostname(r.URL.Host), refused, "the data was not downloaded")

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/cmd/origin/internal/download"
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/redact"
 )
@@ -14,6 +15,26 @@ var namesSecret = regexp.MustCompile(`(?i)` +
 	`(^|\s)--?[\w-]*(pass|token|secret|key|auth|bearer|cookie|user)|` +
 	`(pass|passw\w*|pwd|token|secret|key|authorization|cookie|signature|sig)["']?\s*[=:]|` +
 	`(^|\s)-u\s*\S+:`)
+
+// withRecordedSite adds --from to a command line, if the user's data came from a copy of Ensembl's site.
+func (s *session) withRecordedSite(line []string) []string {
+	if s.data == nil {
+		return line
+	}
+
+	var dirs []string
+	for _, own := range s.data.Sources {
+		if own.DB != "" {
+			dirs = append(dirs, own.DB)
+		}
+	}
+
+	root := download.RecordedCopy(dirs...).Root
+	if root == "" {
+		return line
+	}
+	return slices.Insert(slices.Clone(line), slices.Index(line, "run")+1, "--from", root)
+}
 
 // withDownload returns the user's command line with --download, and without credentials. Its last commandLength words
 // are the command that runs.

@@ -38,8 +38,9 @@ servers. The program needs no change: it finds a private proxy in its environmen
 
 A hostname gets only the data that it promises, such as GRCh37 or one release.
 The first source that fits answers: your own data, then each --server in order.
-A name that none fits goes to Ensembl, unless you give --strict. Traffic to other
-hosts passes unread. A program that ignores proxy variables still reaches Ensembl.
+If no source has a hostname's data, its requests go to Ensembl; --strict refuses
+them. Traffic to other hosts passes unread. A program that ignores proxy variables
+still reaches Ensembl.
 
 With --download, a request waits while its species, orthologues or GO terms are
 loaded from Ensembl's dumps. A --db folder gains only what it lacks. A name that no
@@ -151,10 +152,10 @@ func (cfg *config) run(ctx context.Context, servers []*url.URL, command *exec.Cm
 
 	s.proxy.Close()
 	if s.downloads == nil {
-		s.summarize(withDownload(os.Args, len(command.Args)))
+		s.summarize(func() string { return withDownload(s.withRecordedSite(os.Args), len(command.Args)) })
 	} else {
 		s.finishDownloads(signals, code)
-		s.summarize("")
+		s.summarize(nil)
 		s.summarizeDownloads(os.Args, len(command.Args))
 	}
 
@@ -200,6 +201,7 @@ func (s *session) open(ctx context.Context, cfg *config, servers []*url.URL) (er
 
 	routes := s.reachServers(outside, servers)
 	routes.Strict = cfg.strict
+	routes.RewordFor = func(dir string) func(string) string { return download.RecordedCopy(dir).Reword }
 	if s.router, err = hostroute.New(ctx, routes); err != nil {
 		return err
 	}
@@ -223,7 +225,7 @@ func (s *session) open(ctx context.Context, cfg *config, servers []*url.URL) (er
 	return nil
 }
 
-func (s *session) summarize(withDownload string) {
+func (s *session) summarize(withDownload func() string) {
 	s.log.release()
 	s.router.WriteSummary(s.stderr, withDownload)
 
