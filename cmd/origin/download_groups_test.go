@@ -162,6 +162,6 @@ func replacedTableLoadsAnew(d *downloadRig, root string, whole map[string]string
 		return true
 	}))
 	j.ask(askBases, whole[askBases])
-	j.ask(askXrefs, "403 ", "xrefs of homo_sapiens")
+	j.ask(askDomains, "403 ", "domains of homo_sapiens")
 	j.end(0, "anew")
 }
