@@ -126,9 +126,12 @@ func (cl *client) given(flag string) bool { return cl.command.Flags().Changed(fl
 // lists only the token file and the flags in shown.
 func newClient(c *cobra.Command, shown ...string) *client {
 	cl := &client{read: settings.AddFlags(c), command: c}
+
+	c.Flags().SortFlags = false // only the help needs the order
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		f.Hidden = f.Name != "config" && f.Name != "admin-token-file" && !slices.Contains(shown, f.Name)
 	})
+	c.Flags().SortFlags = true
 
 	c.Flags().Lookup("config").Usage = settings.SearchHelp
 	c.Flags().StringVar(&cl.admin, "admin",

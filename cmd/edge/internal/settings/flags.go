@@ -2,7 +2,9 @@ package settings
 
 import (
 	"os"
+	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,13 +18,11 @@ import (
 func AddFlags(c *cobra.Command) func() (Config, error) {
 	file := c.Flags().StringP("config", "c", os.Getenv("EDGE_CONFIG"), "settings `file`, like edge.yaml (EDGE_CONFIG)")
 
-	doc := defaults()
-	for _, s := range doc.all() {
-		flag := c.Flags().VarPF(&flagText{kind: s.kind}, s.flag(), "", s.help+" ("+s.env()+")")
-		if on, isSwitch := s.value.(*bool); isSwitch {
-			flag.NoOptDefVal = "true"
-			flag.DefValue = strconv.FormatBool(*on)
-		}
+	flags := slices.Clone(settingFlags())
+	for i := range flags {
+		f := &flags[i]
+		f.Value = &f.text
+		c.Flags().AddFlag(&f.Flag)
 	}
 
 	return func() (Config, error) {
@@ -34,6 +34,26 @@ func AddFlags(c *cobra.Command) func() (Config, error) {
 		return config, err
 	}
 }
+
+// settingFlag is a flag with the room for its value.
+type settingFlag struct {
+	pflag.Flag
+	text flagText
+}
+
+// settingFlags describes the flags once. Dozens of commands copy them at each start of the program.
+var settingFlags = sync.OnceValue(func() (flags []settingFlag) {
+	doc := defaults()
+	for _, s := range doc.all() {
+		flag := pflag.Flag{Name: s.flag(), Usage: s.help + " (" + s.env() + ")"}
+		if on, isSwitch := s.value.(*bool); isSwitch {
+			flag.NoOptDefVal = "true"
+			flag.DefValue = strconv.FormatBool(*on)
+		}
+		flags = append(flags, settingFlag{flag, flagText{kind: s.kind}})
+	}
+	return flags
+})
 
 // flagText is a flag's value as it was typed. [Read] parses it, so that a flag takes the same spellings as a variable.
 type flagText struct {
