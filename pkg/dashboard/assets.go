@@ -45,9 +45,6 @@ var mediaTypes = map[string]string{".css": "text/css; charset=utf-8", ".js": "te
 // commentLine is a top-level comment. Browsers get an empty line instead, so that errors keep their line numbers.
 var commentLine = regexp.MustCompile(`\n// .*`)
 
-// sharedAssets reads the files once in a process. They never change.
-var sharedAssets = sync.OnceValues(newAssets)
-
 func newAssets() (*assets, error) {
 	a := &assets{files: map[string]asset{}}
 	sum := sha256.New()

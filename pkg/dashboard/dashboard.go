@@ -46,26 +46,44 @@ var layoutTemplate string
 
 // Pages renders the pages. It is safe for concurrent use.
 type Pages struct {
+	*templates
+	zippers      sync.Pool     // *gzip.Writer
+	buffers      sync.Pool     // *bytes.Buffer, for a page before its compression
+	slots        chan struct{} // semaphore that limits concurrent renders
+	explorerPage explorer.Page
+	history      *history.Store  // nil hides the graphs
+	credits      func() []Credit // may be nil
+}
+
+// templates holds the parsed pages, and the assets that they link to.
+type templates struct {
 	explorer, network *template.Template
 	research          map[string]*template.Template // by the page's name
 	assets            *assets
-	zippers           sync.Pool     // *gzip.Writer
-	buffers           sync.Pool     // *bytes.Buffer, for a page before its compression
-	slots             chan struct{} // semaphore that limits concurrent renders
-	explorerPage      explorer.Page
-	history           *history.Store  // nil hides the graphs
-	credits           func() []Credit // may be nil
 }
 
 // New parses the embedded templates and reads the assets. An error means a bug in this package.
 func New() (*Pages, error) {
-	a, err := sharedAssets()
+	t, err := sharedTemplates()
+	if err != nil {
+		return nil, err
+	}
+
+	p := &Pages{templates: t, slots: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))}
+	p.zippers.New = func() any { return newZipper(gzip.BestSpeed) }
+	p.buffers.New = func() any { return new(bytes.Buffer) }
+	return p, nil
+}
+
+// sharedTemplates reads the embedded files once in a process. They never change.
+var sharedTemplates = sync.OnceValues(newTemplates)
+
+func newTemplates() (*templates, error) {
+	a, err := newAssets()
 	if err != nil {
 		return nil, fmt.Errorf("dashboard: %w", err)
 	}
-	p := &Pages{assets: a, slots: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))}
-	p.zippers.New = func() any { return newZipper(gzip.BestSpeed) }
-	p.buffers.New = func() any { return new(bytes.Buffer) }
+	p := &templates{assets: a}
 
 	if p.explorer, err = p.parse(explorer.Template); err != nil {
 		return nil, fmt.Errorf("dashboard: explorer page: %w", err)
@@ -88,7 +106,7 @@ func New() (*Pages, error) {
 }
 
 // parse combines the layout with the template of one page.
-func (p *Pages) parse(page string) (*template.Template, error) {
+func (p *templates) parse(page string) (*template.Template, error) {
 	t, err := template.New("layout.tmpl").Funcs(template.FuncMap{
 		"asset":   p.assets.url,
 		"imports": p.assets.imports,

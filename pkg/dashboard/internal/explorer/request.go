@@ -208,8 +208,10 @@ func withBodyInQuery(link string) string { return strings.Replace(link, "#", "&"
 
 // escapeQuery escapes s for a query but keeps ":", ",", "@" and "/" readable.
 func escapeQuery(s string) string {
-	return strings.NewReplacer("+", "%20", "%3A", ":", "%2C", ",", "%40", "@", "%2F", "/").Replace(url.QueryEscape(s))
+	return readableQuery.Replace(url.QueryEscape(s))
 }
+
+var readableQuery = strings.NewReplacer("+", "%20", "%3A", ":", "%2C", ",", "%40", "@", "%2F", "/")
 
 // keys returns the names of an endpoint's form fields.
 func keys(e *apispec.Endpoint) (list []string) {

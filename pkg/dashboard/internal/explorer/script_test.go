@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -30,12 +31,11 @@ func catalogue(t testing.TB) *apispec.Catalogue {
 }
 
 type formInput struct {
-	Endpoint  endpointData       `json:"endpoint"`
-	Values    values             `json:"values"`
-	Format    string             `json:"format"`
-	Base      string             `json:"base"`
-	Canonical string             `json:"canonical"`
-	Languages []snippet.Language `json:"languages"`
+	Endpoint  endpointData `json:"endpoint"`
+	Values    values       `json:"values"`
+	Format    string       `json:"format"`
+	Base      string       `json:"base"`
+	Canonical string       `json:"canonical"`
 }
 
 type builtRequest struct {
@@ -66,6 +66,8 @@ type absence struct {
 }
 
 type scriptInput struct {
+	Languages []snippet.Language `json:"languages"` // of each request
+
 	Requests []formInput         `json:"requests"`
 	Headers  []map[string]string `json:"headers"`
 	Numbers  []string            `json:"numbers"`
@@ -157,7 +159,7 @@ func TestScriptsAgreeWithGo(t *testing.T) {
 			if x.Page != link {
 				t.Fatalf("%s is %s after it was opened", link, x.Page)
 			}
-			q := formInput{x.Data.Endpoint, given, format, x.Data.Base, x.Data.Canonical, nil}
+			q := formInput{x.Data.Endpoint, given, format, x.Data.Base, x.Data.Canonical}
 			at, whole := target(e, given)
 			body, _ := bodyOf(e, given, format)
 			w := builtRequest{Target: at, Whole: whole, Body: body, Permalink: link, Faults: []string{}}
@@ -168,7 +170,6 @@ func TestScriptsAgreeWithGo(t *testing.T) {
 					}
 				}
 			}
-			q.Languages = snippet.Languages()
 			for _, p := range x.Programs {
 				w.Programs = append(w.Programs, p.Text)
 			}
@@ -178,10 +179,10 @@ func TestScriptsAgreeWithGo(t *testing.T) {
 			}
 		}
 	}
-	got := node(t, scriptInput{Requests: list})
+	got := node(t, scriptInput{Requests: list, Languages: snippet.Languages()})
 	for i, w := range want {
-		if diff := gocmp.Diff(w, got.Requests[i]); diff != "" {
-			t.Fatalf("%s: a script writes (+), Go (-):\n%s", w.Permalink, diff)
+		if !reflect.DeepEqual(w, got.Requests[i]) {
+			t.Fatalf("%s: a script writes (+), Go (-):\n%s", w.Permalink, gocmp.Diff(w, got.Requests[i]))
 		}
 	}
 }

@@ -11,10 +11,10 @@ const {bodyOf, validate, permalink, program, target} = await import(`${assets}/r
 const {message, sentence, short} = await import(`${assets}/sentence.js`);
 const {parse} = await import(`${assets}/json.js`);
 
-const {requests, headers, numbers, errors, lists, answers, variants} = JSON.parse(readFileSync(0, 'utf8'));
+const {languages, requests, headers, numbers, errors, lists, answers, variants} = JSON.parse(readFileSync(0, 'utf8'));
 process.stdout.write(
   JSON.stringify({
-    requests: requests.map(({endpoint, values, format, base, canonical, languages}) => {
+    requests: requests.map(({endpoint, values, format, base, canonical}) => {
       const t = target(endpoint, values);
       const {body, contentType} = bodyOf(endpoint, values, format);
       return {
