@@ -114,10 +114,11 @@ func (o origin) canaries(catalogue []apispec.Canary) []apispec.Canary {
 func (v *View) probedOrigins() []origin {
 	list := v.origins()
 	for i, o := range list {
-		list[i].metered = v.config.Metered != nil && v.config.Metered(o.name().String())
-		list[i].site = v.config.IsSite != nil && v.config.IsSite(o.name().String())
+		name := o.name().String()
+		list[i].metered = v.config.Metered != nil && v.config.Metered(name)
+		list[i].site = v.config.IsSite != nil && v.config.IsSite(name)
 		if v.config.Published != nil {
-			list[i].published, list[i].ownCanaries = v.config.Published(o.name().String())
+			list[i].published, list[i].ownCanaries = v.config.Published(name)
 		}
 	}
 
