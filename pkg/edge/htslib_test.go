@@ -113,9 +113,10 @@ func (run htsRun) at(e *rig.Edge) string {
 	}
 
 	read := func(length int64) []byte {
-		got, _ := io.ReadAll(io.LimitReader(resp.Body, length))
+		got := make([]byte, length)
+		n, _ := io.ReadFull(resp.Body, got)
 		go io.Copy(io.Discard, resp.Body)
-		return got
+		return got[:n]
 	}
 
 	version := 0

@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync"
 
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/region"
@@ -35,15 +36,22 @@ func newRegion(name region.Name, at geo.Point) region.Region {
 }
 
 func (n *Network) setFirstMap() {
+	m, err := firstMap()
+	n.must(err)
+	n.regions.Store(m)
+}
+
+// firstMap is shared by all networks, because a map never changes.
+var firstMap = sync.OnceValues(func() (*region.Map, error) {
 	europe := newRegion("europe", point(52.1, 0.2))
 	europe.Country, europe.Serves.Continents = "GB", []string{"EU"}
 
 	asia := newRegion("asia", point(1.35, 103.8))
 	asia.Country, asia.Serves.Continents = "SG", []string{"AS", "OC"}
 
-	n.SetMap(region.Network{Canonical: []string{"http://rest.test"}, Home: "europe", Navigation: "redirect",
+	return region.NewMap(region.Network{Canonical: []string{"http://rest.test"}, Home: "europe", Navigation: "redirect",
 		API: "serve"}, europe, asia)
-}
+})
 
 // Map returns the region map. At first it has europe, which is home, and asia. A node of another region adds that.
 func (n *Network) Map() *region.Map { return n.regions.Load() }

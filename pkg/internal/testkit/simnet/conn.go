@@ -1,7 +1,6 @@
 package simnet
 
 import (
-	"bytes"
 	"io"
 	"net"
 	"os"
@@ -32,6 +31,7 @@ type stream struct {
 // segment holds bytes, or the error that ends its stream.
 type segment struct {
 	data    []byte
+	taken   int // bytes of data that have been read
 	end     error
 	arrival time.Time
 }
@@ -48,7 +48,7 @@ func (s *stream) nextArrival() time.Time {
 func (s *stream) put(p []byte) int {
 	p = p[:min(len(p), Window-s.unread, maxSegment)]
 
-	s.segments = append(s.segments, segment{data: bytes.Clone(p), arrival: s.send(len(p))})
+	s.segments = append(s.segments, segment{data: s.from.network.spares().clone(p), arrival: s.send(len(p))})
 	s.unread += len(p)
 	s.from.network.traffic.Bytes += len(p)
 	s.changed.raise()
@@ -60,11 +60,12 @@ func (s *stream) take(p []byte) (n int) {
 	for n < len(p) && hasCome(s.nextArrival()) && s.segments[0].end == nil {
 		first := &s.segments[0]
 
-		copied := copy(p[n:], first.data)
-		first.data = first.data[copied:]
+		copied := copy(p[n:], first.data[first.taken:])
+		first.taken += copied
 		n += copied
 
-		if len(first.data) == 0 {
+		if first.taken == len(first.data) {
+			s.from.network.spares().add(first.data)
 			*first = segment{}
 			s.segments = s.segments[1:]
 		}

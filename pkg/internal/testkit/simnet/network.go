@@ -17,6 +17,7 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+	"weak"
 )
 
 // Network holds hosts and the links between them. It is safe for concurrent use.
@@ -28,6 +29,7 @@ type Network struct {
 	traffic     Traffic
 	lastAddress netip.Addr
 	changed     signal // a path or a host has changed
+	unused      weak.Pointer[spares]
 	closed      bool
 }
 
