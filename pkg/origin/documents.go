@@ -16,7 +16,7 @@ import (
 
 // serveHome lists the endpoints: as HTML if the client prefers it, otherwise as the JSON catalogue.
 func (h *Handler) serveHome(w http.ResponseWriter, r *http.Request) {
-	s := h.state.Load()
+	s := h.documented()
 	w.Header().Set("Vary", "Accept, Content-Type")
 	if errorFormat(r) != apispec.HTML {
 		serveDocument(w, r, s, apispec.JSON, etag(apispec.JSON, s.json), s.json)
@@ -35,7 +35,7 @@ func (h *Handler) described(r *http.Request, s *state) describe.Server {
 // serveEndpointPage serves an endpoint's documentation, by its ID or by its page name at rest.ensembl.org. If the
 // endpoint is not served here, the page says so.
 func (h *Handler) serveEndpointPage(w http.ResponseWriter, r *http.Request) {
-	s := h.state.Load()
+	s := h.documented()
 	served, unserved := docpages.Find(s.catalogue, chi.URLParam(r, "name"))
 
 	switch {
@@ -75,7 +75,7 @@ func (h *Handler) serveCatalogue(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	s := h.state.Load()
+	s := h.documented()
 	h.markPull(w.Header())
 	serveDocument(w, r, s, apispec.JSON, `"`+s.hash+`"`, s.json)
 }
@@ -98,7 +98,7 @@ func (cfg *Config) whyUnavailable(e *ensembl.Endpoint) string {
 }
 
 func (h *Handler) serveOpenAPI(w http.ResponseWriter, r *http.Request) {
-	s, root := h.state.Load(), linkRoot(r)
+	s, root := h.documented(), linkRoot(r)
 	document := rootedOpenAPI(s.openapi(), root)
 
 	varyByRoot(w.Header(), root)

@@ -32,12 +32,13 @@ const (
 )
 
 // tryExamples runs every example against genome, so that the published examples work on the served data. It returns two
-// catalogues: all has every endpoint, and shown omits those that genome cannot serve.
+// catalogues: all has every endpoint, and shown omits those that genome cannot serve. With onlyCanaries, it
+// runs only the examples from which a canary must be chosen.
 //
 // Examples are not part of the edges' cache keys (see [apispec.Endpoint.Hash]). If the database fails during this
 // check, the catalogue's ETag may change, but cached responses stay valid.
 func (d *dispatcher) tryExamples(
-	ctx context.Context, declared *apispec.Catalogue, genome *genomedb.Registry,
+	ctx context.Context, declared *apispec.Catalogue, genome *genomedb.Registry, onlyCanaries bool,
 ) (shown, all *apispec.Catalogue, err error) {
 	c := *declared
 	c.Endpoints = slices.Clone(declared.Endpoints)
@@ -66,8 +67,16 @@ func (d *dispatcher) tryExamples(
 			defer func() { <-running }()
 			e := &c.Endpoints[i]
 			fallbacks := fallbacksOf(e.ID, d.endpoints[e.ID].Elsewhere, values)
-			d.selectExamples(ctx, s, e, fallbacks)
-			e.Canaries = d.tryCanaries(ctx, s, e, fallbacks)
+
+			canaries := d.suitableCanaries(ctx, s, e)
+			needsCanary := len(e.Canaries) > 0 && len(canaries) == 0
+			if needsCanary || !onlyCanaries {
+				d.selectExamples(ctx, s, e, fallbacks)
+			}
+			if needsCanary {
+				canaries = d.exampleAsCanary(ctx, s, e, fallbacks)
+			}
+			e.Canaries = canaries
 
 			if kind := d.endpoints[e.ID].Awaits(genome); e.NoData && kind != "" {
 				e.Unavailable = "This endpoint needs the " + kind + " database, which is not loaded on this server."
@@ -173,22 +182,25 @@ func (d *dispatcher) probeFor(endpointID string, x apispec.Example) apispec.Exam
 	return x
 }
 
-// tryCanaries returns the canaries of e that suit the data. If there is no such canary, it uses an example.
-// Otherwise every edge would consider the endpoint's class unhealthy.
-func (d *dispatcher) tryCanaries(
-	ctx context.Context, s *state, e *apispec.Endpoint, fallbacks iter.Seq[apispec.Example],
-) (kept []string) {
+// suitableCanaries returns the canaries of e that suit the data.
+func (d *dispatcher) suitableCanaries(ctx context.Context, s *state, e *apispec.Endpoint) (kept []string) {
 	for _, target := range e.Canaries {
 		status := d.canary(ctx, s, target)
 		if status == http.StatusOK || status >= 500 {
 			kept = append(kept, target)
 		}
 	}
+	return kept
+}
 
-	needsOther := len(e.Canaries) > 0 && len(kept) == 0 && len(e.Examples) > 0 && !e.NoData
+// exampleAsCanary returns an example that stands in for the unsuitable canaries of e, if one works. With those
+// canaries, every edge would consider the endpoint's class unhealthy.
+func (d *dispatcher) exampleAsCanary(
+	ctx context.Context, s *state, e *apispec.Endpoint, fallbacks iter.Seq[apispec.Example],
+) []string {
 	switch {
-	case !needsOther:
-		return kept
+	case len(e.Examples) == 0 || e.NoData:
+		return nil
 	case !s.lacksDatabases():
 		return []string{describe.ExampleTarget(d.shortestExample(ctx, s, e))}
 	}

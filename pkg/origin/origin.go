@@ -85,6 +85,10 @@ type Config struct {
 	VariantFiles vcf.Collections
 	// ReferenceSets holds optional GA4GH reference sets.
 	ReferenceSets refset.Sets
+	// DeferExamples shortens the start. The examples are tried only when the catalogue, its hash or a page is first
+	// needed, and that request waits for them. Health checks need the hash, so leave it unset behind edges. It has no
+	// effect with a Fallback.
+	DeferExamples bool
 
 	// Workers limits how many responses are computed at once. Further requests wait. One endpoint may use half of the
 	// workers, and canaries have separate ones. The default, four per CPU, is enough for SQLite.
@@ -244,10 +248,10 @@ func withLimits(e apispec.Endpoint, l ensembl.Limits) apispec.Endpoint {
 }
 
 // Catalogue returns the current catalogue.
-func (h *Handler) Catalogue() *apispec.Catalogue { return h.state.Load().catalogue }
+func (h *Handler) Catalogue() *apispec.Catalogue { return h.documented().catalogue }
 
 // OpenAPI returns the current OpenAPI document.
-func (h *Handler) OpenAPI() []byte { return h.state.Load().openapi() }
+func (h *Handler) OpenAPI() []byte { return h.documented().openapi() }
 
 // Stop makes the readiness check fail. The handler continues to serve requests.
 func (h *Handler) Stop() {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"sync"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
@@ -127,7 +128,6 @@ func (h *Handler) buildState(
 	c.OtherReleases = others
 	c.Limits = describeLimits(cfg.Limits.WithDefaults())
 
-	all := c
 	if genome != nil {
 		c.Data = genome.Data()
 		c.OtherReleases = otherReleases(c, genome)
@@ -137,16 +137,42 @@ func (h *Handler) buildState(
 		scopes[apispec.AllData] = whole
 		c.Fingerprints = scopes
 		c.Published = describePublished(genome)
-		if c, all, err = h.dispatcher.tryExamples(ctx, c, genome); err != nil {
+	}
+
+	isDeferred := cfg.DeferExamples && genome != nil && h.fallback == nil
+	s, err := h.triedState(ctx, c, genome, isDeferred)
+	if err != nil || !isDeferred {
+		return s, err
+	}
+
+	s.withExamples = sync.OnceValue(func() *state {
+		complete, err := h.triedState(context.Background(), c, genome, false)
+		if err != nil {
+			h.cfg.Logger.Error("the examples are published untested", "err", err)
+			return s
+		}
+		return complete
+	})
+	return s, nil
+}
+
+// triedState returns the state of a declared catalogue, after [dispatcher.tryExamples] if there is a genome.
+func (h *Handler) triedState(
+	ctx context.Context, c *apispec.Catalogue, genome *genomedb.Registry, onlyCanaries bool,
+) (_ *state, err error) {
+	all := c
+	if genome != nil {
+		if c, all, err = h.dispatcher.tryExamples(ctx, c, genome, onlyCanaries); err != nil {
 			return nil, err
 		}
 	}
-	s, err := newState(c, all, cfg.Modules, genome)
+
+	s, err := newState(c, all, h.cfg.Modules, genome)
 	if err != nil {
 		return nil, fmt.Errorf("origin: %w", err)
 	}
 
-	s.document(cfg.Modules, func(e apispec.Endpoint) bool { return e.Unavailable != "" })
+	s.document(h.cfg.Modules, func(e apispec.Endpoint) bool { return e.Unavailable != "" })
 	return s, nil
 }
 

@@ -96,7 +96,7 @@ func (h *Handler) serveAPI(w http.ResponseWriter, r *http.Request) {
 		span.SetRoute(m.Endpoint.Path)
 	}
 	if r.UserAgent() == probeAgent {
-		rec.Header().Set("Mirror-Catalogue", s.hash)
+		rec.Header().Set("Mirror-Catalogue", s.documented().hash)
 	} else {
 		h.counts.add(id)
 	}

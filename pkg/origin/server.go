@@ -176,7 +176,7 @@ func (s *Server) Run(ctx context.Context) error {
 		running++
 		go func() { failed <- s.adminServer.Serve(s.admin) }()
 	}
-	s.cfg.Logger.Info("serving", "addr", s.Addr().String(), "release", s.cfg.Handler.Catalogue().Release)
+	s.cfg.Logger.Info("serving", "addr", s.Addr().String(), "release", s.cfg.Handler.state.Load().catalogue.Release)
 	s.reportReady()
 
 	var first error

@@ -26,6 +26,8 @@ type state struct {
 	json      []byte        // the encoded catalogue
 	openapi   func() []byte // writes the document on first use, which keeps the start quick
 
+	withExamples func() *state // the same state with tried examples; nil without [Config.DeferExamples]
+
 	// With a fallback, a state extends the state of the local data alone.
 	local    *state
 	coverage *coverage.Coverage
@@ -58,6 +60,21 @@ func (s *state) document(modules []ensembl.Module, omit func(apispec.Endpoint) b
 		c.Endpoints = slices.DeleteFunc(slices.Clone(c.Endpoints), omit)
 		return describe.OpenAPI(&c, modules)
 	})
+}
+
+// documented returns the state whose catalogue, hash and documents are published. The caller must be a user of s.
+func (s *state) documented() *state {
+	if s.withExamples == nil {
+		return s
+	}
+	return s.withExamples()
+}
+
+// documented is [state.documented] for the current state.
+func (h *Handler) documented() *state {
+	s := h.use()
+	defer s.leave()
+	return s.documented()
 }
 
 // markData sets the header that marks sample data, or removes it for real data.

@@ -48,7 +48,7 @@ type Status struct {
 
 // Status returns the current status. It omits endpoints that have had no request.
 func (h *Handler) Status() Status {
-	s := h.state.Load()
+	s := h.documented()
 	st := Status{Requests: h.counts.total.Load(), ByEndpoint: map[string]int64{}, Release: s.catalogue.Release,
 		Catalogue: s.hash, UptimeS: int64(time.Since(h.counts.start).Seconds()), State: "serving", Pull: h.pull(),
 		Upstream: h.upstreamStatus()}
@@ -90,7 +90,7 @@ func (h *Handler) serveReady(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	s := h.use()
 	defer s.leave()
-	body := map[string]string{"state": "serving", "release": s.catalogue.Release, "catalogue": s.hash}
+	body := map[string]string{"state": "serving", "release": s.catalogue.Release, "catalogue": s.documented().hash}
 	status := http.StatusOK
 	if h.stopping.Load() {
 		body["state"], status = "draining", http.StatusServiceUnavailable

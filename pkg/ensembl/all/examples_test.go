@@ -105,11 +105,22 @@ func testExamples(t *testing.T, genome *genomedb.Registry) {
 			t.Errorf("%s: %d %.200s", e.ID, w.Code, w.Body)
 		}
 	}
-	var again apispec.Catalogue
-	if other, err := origin.New(goldentest.Config(t, all.Modules(), genome)); err != nil ||
-		other.Catalogue().Hash() != c.Hash() {
-		t.Errorf("another origin of the same data has another catalogue (%v)", err)
+
+	deferring := goldentest.Config(t, all.Modules(), genome)
+	deferring.DeferExamples = true
+	other := newOrigin(t, deferring)
+
+	for _, target := range []string{"/documentation/info/lookup", "/", "/openapi.json", "/-/healthz", apispec.WellKnown} {
+		q := question{method: http.MethodGet, target: target}
+		if got := q.ask(other); got.Code != http.StatusOK || got.Body.String() != q.ask(h).Body.String() {
+			t.Errorf("%s differs with deferred examples: %d %.200s", target, got.Code, got.Body)
+		}
 	}
+	if other.Catalogue().Hash() != c.Hash() || other.Status().Catalogue != c.Hash() {
+		t.Error("another origin of the same data has another catalogue")
+	}
+
+	var again apispec.Catalogue
 	if b, err := json.Marshal(c); err != nil || json.Unmarshal(b, &again) != nil || again.Hash() != c.Hash() {
 		t.Errorf("the catalogue does not survive being published: %v", err)
 	}

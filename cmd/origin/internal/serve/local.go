@@ -91,6 +91,7 @@ func (l *Local) Open(ctx context.Context, logger *slog.Logger) (_ *LocalData, er
 
 	governor, stopGovernor := l.cfg.memory.Govern()
 	d := &LocalData{cfg: &l.cfg, common: l.cfg.common(governor, logger), stopGovernor: stopGovernor}
+	d.common.DeferExamples = true // few commands ask for documentation
 	d.ctx, d.stopFollowing = context.WithCancel(ctx)
 
 	d.Sources, err = l.cfg.sources.Open(d.ctx, d.common, l.cfg.memory.Bytes())

@@ -233,11 +233,14 @@ func serve(ctx context.Context, cfg config) (err error) {
 	return cfg.listenAndServe(ctx, sources, sockets)
 }
 
+// DeferExamples is [origin.Config.DeferExamples] for origin serve. Only tests that start many servers set it.
+var DeferExamples bool
+
 // common returns the settings that all sources share.
 func (cfg config) common(governor *memlimit.Governor, logger *slog.Logger) origin.Config {
 	return origin.Config{Limits: cfg.limits, GFF3Source: cfg.gff3Source, ProgramVersion: cfg.version,
 		Budget: origin.NewBudget(cfg.memory.Bytes() / 4), MemoryShort: governor.Short,
-		Logger: logger, Metrics: observe.NewMetrics("origin", "")}
+		Logger: logger, Metrics: observe.NewMetrics("origin", ""), DeferExamples: DeferExamples}
 }
 
 // listenAndServe serves requests until ctx ends or a source fails.
