@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/internal/idlist"
@@ -139,13 +140,13 @@ func (t *table) choice() string {
 }
 
 // plainTitle matches a title that is no number, and means nothing to Choose, to a URL or between apostrophes.
-var plainTitle = regexp.MustCompile(`^\pL[\pL\d _.:/()-]{0,49}$`)
+var plainTitle = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^\pL[\pL\d _.:/()-]{0,49}$`) })
 
 func (t *table) nameOf(column int) string {
 	switch {
 	case column == unknownColumn:
 		return "?"
-	case plainTitle.MatchString(t.Cell(column)) && !t.isRepeated(column):
+	case plainTitle().MatchString(t.Cell(column)) && !t.isRepeated(column):
 		return t.Cell(column)
 	}
 	return strconv.Itoa(column + t.shift + 1)

@@ -138,13 +138,15 @@ func (t *titles) haveValues() bool {
 
 // titlesAbove returns nil unless the row below proves that some words are titles, as R writes them without quotes.
 func titlesAbove(text, below string) *titles {
+	isVariant := func(cell string) bool { return rankOf(cell) > unranked } // slow for a wide row
+
 	for _, separator := range []byte(idlist.Separators) {
 		t := titlesAt(text, separator)
 		row, _ := idlist.CutRow(below, separator)
 
 		isSite := row.Len() > 4 && isNumber(row.Cell(1))
-		hasVariant := slices.ContainsFunc(row.Cells(), func(cell string) bool { return rankOf(cell) > unranked })
-		isNumbered := row.Len() == t.Len()+1 && isNumber(row.Cell(0)) && (hasVariant || t.has(wholeRole))
+		isNumbered := row.Len() == t.Len()+1 && isNumber(row.Cell(0)) &&
+			(t.has(wholeRole) || slices.ContainsFunc(row.Cells(), isVariant))
 		isTitled := row.Len() == t.Len() && t.column(wholeRole) > 0 &&
 			slices.IndexFunc(row.Cells(), wholeVariant.MatchString) == t.column(wholeRole)
 
