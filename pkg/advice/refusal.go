@@ -2,7 +2,6 @@ package advice
 
 import (
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -76,11 +75,17 @@ func ForVisitor(message string, r *Refusal) string {
 	return first
 }
 
-var unprintable = regexp.MustCompile(`[^ -~]`)
+// printable replaces a character that is not printable ASCII.
+func printable(c rune) rune {
+	if c < ' ' || c > '~' {
+		return '?'
+	}
+	return c
+}
 
 // Field returns the value of [RefusalField]. It may quote a user's text, so it is cut and reduced to ASCII.
 func (r Refusal) Field() string {
-	r.Cause = unprintable.ReplaceAllString(r.Cause[:min(len(r.Cause), mostInCause)], "?")
+	r.Cause = strings.Map(printable, r.Cause[:min(len(r.Cause), mostInCause)])
 
 	for {
 		var field strings.Builder
@@ -94,7 +99,7 @@ func (r Refusal) Field() string {
 		case field.Len() > mostInField && len(r.Missing) == 1 && r.Missing[0].Species != nil: // no real name is so long
 			r.Missing, r.Remedy = []Lack{{Kind: r.Missing[0].Kind}}, ""
 		default:
-			return unprintable.ReplaceAllString(strings.TrimSpace(field.String()), "?")
+			return strings.Map(printable, strings.TrimSpace(field.String()))
 		}
 	}
 }

@@ -3,9 +3,12 @@ package advice
 import (
 	"fmt"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 )
+
+var unprintable = regexp.MustCompile(`[^ -~]`)
 
 // Released programs read the words, and today's read the value. Both must learn the same.
 func TestValueAgreesWithWords(t *testing.T) {

@@ -39,6 +39,8 @@ type Database struct {
 	vcfs       []linked.Source
 
 	ensemblLacks []string // the kinds that Ensembl lacks for a core database's species, unless their dumps are loaded
+
+	recordedSite atomic.Pointer[string] // the site that the source files name, once they are read
 }
 
 // OnServer reports whether the database is on a database server. Otherwise it is in an SQLite file.

@@ -64,13 +64,19 @@ func (d *Database) site() string {
 		}
 	}
 
+	if site := d.recordedSite.Load(); site != nil {
+		return *site
+	}
+
 	files, _ := d.Sources() // without them, the site is unknown
 	if len(files) == 0 || files[0].Role != "table" {
 		return ""
 	}
 
 	_, release, _ := ParseName(d.Name)
-	return cmp.Or(files[0].Site, loadlog.SiteOf(files[0].URL, release)) // not every version records Site
+	site := cmp.Or(files[0].Site, loadlog.SiteOf(files[0].URL, release)) // not every version records Site
+	d.recordedSite.Store(&site)
+	return site
 }
 
 // loadRecord is what a file records about the load of one database.
