@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"regexp"
 	"strconv"
+	"sync"
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
@@ -104,8 +105,10 @@ const usage = "This is BioMart's web service. Send the XML of a query in the par
 
 // These patterns admit nothing that XML would have to escape. A host has a path if its client appends a fixed port.
 var (
-	validHost = regexp.MustCompile(`^([\w.-]{1,253}|\[[0-9a-fA-F:.]{2,45}\])(:[0-9]{1,5})?(/[\w-]{1,63}){0,4}$`)
-	validPath = regexp.MustCompile(`^(/[\w-]{1,63}){1,8}$`)
+	validHost = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^([\w.-]{1,253}|\[[0-9a-fA-F:.]{2,45}\])(:[0-9]{1,5})?(/[\w-]{1,63}){0,4}$`)
+	})
+	validPath = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^(/[\w-]{1,63}){1,8}$`) })
 )
 
 func handleMetadata(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
@@ -114,7 +117,7 @@ func handleMetadata(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 	if r.Type == "registry" {
 		r.Host, r.Path = cmp.Or(c.Value("host"), unknownHost), cmp.Or(c.Value("path"), martquery.ServicePath)
 		port, err := strconv.ParseUint(cmp.Or(c.Value("port"), "80"), 10, 16)
-		if err != nil || !validHost.MatchString(r.Host) || !validPath.MatchString(r.Path) {
+		if err != nil || !validHost().MatchString(r.Host) || !validPath().MatchString(r.Path) {
 			return ensembl.Answer{}, ensembl.BadRequest("%sregistry: the host, port or path is invalid; "+
 				"write an address like mart.example.org:8000", martquery.MetadataError)
 		}

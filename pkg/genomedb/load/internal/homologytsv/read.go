@@ -28,6 +28,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"mirrornet/pkg/genomedb/internal/homologystore"
 	"mirrornet/pkg/words"
@@ -199,10 +200,12 @@ func parseHeader(line string, file *File) (*layout, error) {
 	return l, nil
 }
 
-var productionName = regexp.MustCompile(`^[a-z0-9][a-z0-9_.-]{0,200}$`)
+var productionName = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^[a-z0-9][a-z0-9_.-]{0,200}$`)
+})
 
 // IsProductionName reports whether a species is spelt as in the files.
-func IsProductionName(name string) bool { return productionName.MatchString(name) }
+func IsProductionName(name string) bool { return productionName().MatchString(name) }
 
 // parse fills r, which holds the previous row.
 func (l *layout) parse(cells []string, r *Record) (err error) {

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"mirrornet/pkg/genomedb/load/internal/fastatext"
 	"mirrornet/pkg/genomedb/load/internal/gff"
@@ -48,8 +49,8 @@ var (
 	ncbiFile = regexp.MustCompile(`^(GC[AF]_\d{9}\.\d+)_(.+)_genomic\.`)
 
 	separators    = regexp.MustCompile(`[\s\pZ_.,()/-]+`)
-	validSpecies  = regexp.MustCompile(`^[a-z][a-z0-9_]{0,199}$`)
-	validAssembly = regexp.MustCompile(`^[\w.+-]{1,200}$`)
+	validSpecies  = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[a-z][a-z0-9_]{0,199}$`) })
+	validAssembly = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\w.+-]{1,200}$`) })
 )
 
 // CheckNames returns an error if a species or an assembly cannot stand in a URL. Either may be empty.
@@ -61,10 +62,10 @@ func CheckNames(species, assembly string) error {
 	switch {
 	case reserved:
 		return fmt.Errorf("the species name %q is reserved: give --species another one", species)
-	case species != "" && !validSpecies.MatchString(name):
+	case species != "" && !validSpecies().MatchString(name):
 		return fmt.Errorf("the species is %q: give --species a name that begins with a letter and has only a to z, "+
 			"digits and _, such as homo_sapiens", species)
-	case assembly != "" && (onlyDots || !validAssembly.MatchString(assemblyName(assembly))):
+	case assembly != "" && (onlyDots || !validAssembly().MatchString(assemblyName(assembly))):
 		return fmt.Errorf("the assembly is %q: give --assembly a name of letters, digits and . _ - +, such as GRCh38",
 			assembly)
 	}
