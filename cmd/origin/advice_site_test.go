@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"mirrornet/pkg/genomedb"
@@ -115,10 +116,33 @@ func writeGenomeSite(t *testing.T, root string) {
 	}
 }
 
-// exportDump writes a database of a single file as a dump, without the sample's mark. It replaces pairs of texts.
+// exportDump writes a database of the sample's file as a dump, without its mark. It replaces pairs of texts.
 func exportDump(t *testing.T, file *sql.DB, database, dir string, replace ...string) {
 	must(t, os.MkdirAll(dir, 0o755))
 	edit := strings.NewReplacer(append(replace, genomedb.DataKey, "comment")...)
+
+	texts, isKnown := sampleDumps.Load(database)
+	if !isKnown {
+		texts, _ = sampleDumps.LoadOrStore(database, readDump(t, file, database))
+	}
+	dump := texts.(dumpTexts)
+
+	for table, text := range dump.tables {
+		must(t, os.WriteFile(filepath.Join(dir, table+".txt"), []byte(edit.Replace(text)), 0o644))
+	}
+	must(t, os.WriteFile(filepath.Join(dir, filepath.Base(dir)+".sql"), []byte(dump.schema), 0o644))
+}
+
+// sampleDumps holds the dumpTexts of the sample's databases, by name.
+var sampleDumps sync.Map
+
+type dumpTexts struct {
+	schema string
+	tables map[string]string
+}
+
+func readDump(t *testing.T, file *sql.DB, database string) dumpTexts {
+	texts := map[string]string{}
 	escape := strings.NewReplacer(`\`, `\\`, "\t", `\t`, "\n", `\n`, "\x00", `\0`)
 	types := map[string]string{"INTEGER": "bigint", "REAL": "double", "TEXT": "text", "BLOB": "blob"}
 
@@ -152,9 +176,9 @@ func exportDump(t *testing.T, file *sql.DB, database, dir string, replace ...str
 			}
 			text.WriteString(strings.Join(fields, "\t") + "\n")
 		}
-		must(t, os.WriteFile(filepath.Join(dir, table+".txt"), []byte(edit.Replace(text.String())), 0o644))
+		texts[table] = text.String()
 	}
-	must(t, os.WriteFile(filepath.Join(dir, filepath.Base(dir)+".sql"), []byte(schema.String()), 0o644))
+	return dumpTexts{schema.String(), texts}
 }
 
 func queryRows(t *testing.T, db *sql.DB, query string, args ...any) (all [][]sql.NullString) {

@@ -88,7 +88,7 @@ func originOf(t *testing.T, dir string, upstream *origin.Handler) *origin.Handle
 	must(t, err)
 	t.Cleanup(func() { genome.Close() })
 
-	config := origin.Config{Modules: all.Modules(), Genome: genome}
+	config := origin.Config{Modules: all.Modules(), Genome: genome, DeferExamples: testing.Short()}
 	if upstream != nil {
 		config.Fallback = upstream
 	}

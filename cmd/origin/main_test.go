@@ -17,6 +17,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"mirrornet/cmd/origin/internal/serve"
 	"mirrornet/pkg/genomedb/tabix"
 	"mirrornet/pkg/genomedb/tabix/tabixtest"
 )
@@ -24,10 +25,15 @@ import (
 var update = flag.Bool("update", false, "rewrite the expected outputs in testdata/script")
 
 func TestMain(m *testing.M) {
+	serve.DeferExamples = os.Getenv(quickStart) == "true"
+
 	testscript.Main(m, map[string]func(){
 		"origin": func() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) },
 	})
 }
+
+// quickStart names the variable that makes origin serve try its examples only when a request needs them.
+const quickStart = "ORIGIN_TEST_QUICK_START"
 
 // fewCollections spares a process the garbage collections of its start.
 const fewCollections = "GOGC=400"
@@ -58,6 +64,7 @@ func TestScripts(t *testing.T) {
 			env.Setenv("GENOME", filepath.Join(caches, "../../../ensembl/all/testdata/genome"))
 			env.Setenv("TABLES", tables)
 			env.Setenv("SAMPLE", sampleGenome)
+			env.Vars = append(env.Vars, fewCollections)
 			return err
 		},
 		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){

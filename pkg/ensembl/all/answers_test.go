@@ -272,20 +272,25 @@ func pinnedBody(w *httptest.ResponseRecorder) string {
 	return w.Body.String()
 }
 
-// part matches a field of JSON or CSV, or the rest of a line.
-var part = regexp.MustCompile(`[^,\n]+[,\n]?|[,\n]`)
+// partsOf cuts a text after each field of JSON or CSV, and after each line.
+func partsOf(text string) (parts []string) {
+	for line := range strings.Lines(text) {
+		parts = slices.AppendSeq(parts, strings.SplitAfterSeq(line, ","))
+	}
+	return slices.DeleteFunc(parts, func(part string) bool { return part == "" })
+}
 
 // newParts returns the parts of body that base lacks, each once.
 func newParts(body, base string) string {
 	const punctuation = ",[]{}\n"
 
 	seen := map[string]bool{}
-	for _, p := range part.FindAllString(base, -1) {
+	for _, p := range partsOf(base) {
 		seen[strings.Trim(p, punctuation)] = true
 	}
 
 	var added strings.Builder
-	for _, p := range part.FindAllString(body, -1) {
+	for _, p := range partsOf(body) {
 		key := strings.Trim(p, punctuation)
 		if !seen[key] {
 			added.WriteString(p)

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"mirrornet/pkg/advice"
@@ -72,8 +73,14 @@ func withEachParameter(base question, params []apispec.Param) (questions []quest
 func (q question) String() string { return strings.TrimSpace(q.method + " " + q.target + " " + q.body) }
 
 func (q question) matches(pattern string) bool {
-	return pattern != "" && regexp.MustCompile(pattern).MatchString(q.String())
+	compiled, isKnown := patterns.Load(pattern)
+	if !isKnown {
+		compiled, _ = patterns.LoadOrStore(pattern, regexp.MustCompile(pattern))
+	}
+	return pattern != "" && compiled.(*regexp.Regexp).MatchString(q.String())
 }
+
+var patterns sync.Map // of *regexp.Regexp, by its text
 
 // isRefusal reports whether a response refuses its request, and tells what to load.
 func isRefusal(w *httptest.ResponseRecorder) bool {

@@ -86,12 +86,17 @@ func contents(t *testing.T, db string) string {
 			all = slices.DeleteFunc(all, func(row string) bool { return strings.Contains(row, onlyFromSites) })
 			slices.Sort(all)
 		}
-		fmt.Fprintf(&b, "%s\n%s\n", name, strings.Join(all, "\n"))
+
+		text := strings.Join(all, "\n")
+		if strings.Contains(text, `"url`) { // the search is slow in large tables
+			text = sourceURL.ReplaceAllString(text, "")
+		}
+		fmt.Fprintf(&b, "%s\n%s\n", name, text)
 	}
 	if err := rows.Err(); err != nil {
 		t.Fatal(err)
 	}
-	return sourceURL.ReplaceAllString(b.String(), "")
+	return b.String()
 }
 
 // sourceURL matches the URL of a source file, which only a download has.
