@@ -79,7 +79,12 @@ func (c client) discover(ctx context.Context, name string) (offer, error) {
 	first := make(chan error, 1)
 	go func() { first <- s.learn(ctx, base) }()
 
-	listed, networkErr := c.readNetwork(ctx, base)
+	// The run's own data is no network, and its status would wait until all examples of the documentation are tried.
+	var listed network
+	var networkErr error
+	if isOwnData := name != ""; !isOwnData {
+		listed, networkErr = c.readNetwork(ctx, base)
+	}
 	s.regions = newRegions(base, listed.regions, "")
 
 	mirrors := mirrorsOf(listed.sites, c.named, listed.regions)

@@ -32,7 +32,7 @@ const (
 type Config struct {
 	// Servers are the base URLs of origins, networks or datasets, the preferred one first.
 	Servers []*url.URL
-	// Names gives some servers, by the host of their URL, another name in messages.
+	// Names has the servers of the run's own data, by the host of their URL, with their names in messages.
 	Names map[string]string
 	// Strict refuses the requests that would go to Ensembl.
 	Strict bool

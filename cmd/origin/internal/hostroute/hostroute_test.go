@@ -164,6 +164,22 @@ func TestStartTakesOneRoundTrip(t *testing.T) {
 	})
 }
 
+func TestOwnDataIsNotAskedForItsNetwork(t *testing.T) {
+	w := newWorld(t)
+	w.set("own", humanMock("own", "116", "GRCh38"))
+
+	cfg := w.config("http://own", "http://other")
+	cfg.Names = map[string]string{"own": "data/"}
+	w.set("other", humanMock("other", "115", "GRCh38"))
+	if _, err := New(t.Context(), cfg); err != nil {
+		t.Fatal(err)
+	}
+
+	if own, other := w.count("own/-/status.json"), w.count("other/-/status.json"); own != 0 || other != 1 {
+		t.Errorf("the own data got %d requests for its status and the other server %d, want 0 and 1", own, other)
+	}
+}
+
 func TestStartWaitsOutARateLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
