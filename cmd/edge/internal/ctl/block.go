@@ -183,7 +183,7 @@ func blockTable(t *tabwriter.Writer, list []drain.Block) {
 }
 
 func explainNoBlocks(err error) error {
-	if strings.Contains(err.Error(), "404 Not Found") {
+	if isNotFound(err) {
 		return errors.New("this node's version cannot block; select a node of 0.6.0 or later with --admin")
 	}
 	return err

@@ -96,15 +96,32 @@ func send(ctx context.Context, method, admin, path, token string, body []byte, v
 	case resp.StatusCode != http.StatusOK:
 		var failure struct{ Error string }
 		if err := json.Unmarshal(data, &failure); err == nil && failure.Error != "" {
-			return fmt.Errorf("%s returned %s: %s", admin, resp.Status, failure.Error)
+			return responseError{admin, resp.StatusCode, failure.Error}
 		}
-		return fmt.Errorf("%s%s returned %s: %s", admin, path, resp.Status, strings.TrimSpace(string(data)))
+		return responseError{admin + path, resp.StatusCode, strings.TrimSpace(string(data))}
 	}
 	if err := json.Unmarshal(data, v); err != nil {
 		return fmt.Errorf("%s%s did not return the expected JSON: %v; name a node's admin listener with --admin",
 			admin, path, err)
 	}
 	return nil
+}
+
+// responseError is a response of an admin listener with another status than 200.
+type responseError struct {
+	from    string
+	status  int
+	message string
+}
+
+func (e responseError) Error() string {
+	return fmt.Sprintf("%s returned %d %s: %s", e.from, e.status, http.StatusText(e.status), e.message)
+}
+
+// isNotFound reports whether a node answered 404, as it does for a route that its version lacks.
+func isNotFound(err error) bool {
+	response, _ := errors.AsType[responseError](err)
+	return response.status == http.StatusNotFound
 }
 
 // A client talks to the admin listener that a command's flags select.

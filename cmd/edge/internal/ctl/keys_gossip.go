@@ -81,7 +81,7 @@ func rotateGossip(cl *client) (p gossipkeys.Progress, err error) {
 		switch {
 		case err != nil && i > 0:
 			return p, fmt.Errorf("%w\nThe rotation is unfinished; the same command finishes it, through any node", err)
-		case err != nil && strings.Contains(err.Error(), "returned 404"):
+		case isNotFound(err):
 			return p, errors.New("the node runs a version that cannot rotate keys; upgrade all nodes first")
 		case err != nil:
 			return p, err

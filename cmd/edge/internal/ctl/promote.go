@@ -106,7 +106,7 @@ func (cl *client) previewPromotion(request admin.PromoteRequest) (origin int, lo
 
 	var preview adminapi.PromotionPreview
 	err = cl.fetch(cl.command, "/promote/preview?"+query.Encode(), &preview)
-	if err != nil && strings.Contains(err.Error(), "404 Not Found") {
+	if isNotFound(err) {
 		return cl.previewFromStatus(request)
 	}
 	if err != nil || len(preview.Vanishing) == 0 {

@@ -34,7 +34,7 @@ func fetchRecords(cl *client, path string, v any) error {
 
 func fetchOverview(cl *client) (o revision.Overview, err error) {
 	err = fetchRecords(cl, "/revisions", &o)
-	if err != nil && strings.Contains(err.Error(), "404 Not Found") {
+	if isNotFound(err) {
 		return o, fmt.Errorf("%w\nThe node's version knows no revisions; upgrade it, or use another node", err)
 	}
 	return o, err
