@@ -8,6 +8,8 @@ updates:
       - dependency-type: direct
       # go.mod marks a tool as indirect, so Dependabot skips it unless it is named.
       - {dependency-name: honnef.co/go/tools, dependency-type: all}
+    ignore:
+      - {dependency-name: github.com/spf13/pflag, versions: ['1.1.0']} # go.mod tells why
     groups:
       libraries: {patterns: ['*']}
 

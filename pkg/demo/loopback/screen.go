@@ -14,7 +14,12 @@ func (d *demo) printTour() {
 
 	say("An origin and three regions are running. Ctrl-C stops them. Their files and logs are in %s/.",
 		shellquote.Word(filepath.Clean(d.Dir)))
-	say("Run the commands in a second terminal, in this folder. Without a browser, follow README.md.\n")
+
+	links := "Open the links in a browser."
+	if d.Make {
+		links = "Open the links in a browser, or use curl as in README.md."
+	}
+	say("%s Run commands in a second terminal here.\n", links)
 
 	say("1. Open the dashboard as a visitor from elsewhere, and be redirected to the nearest region:")
 	for _, v := range visitors {
