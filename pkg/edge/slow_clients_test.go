@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/edge"
@@ -201,6 +202,7 @@ func TestPausedClientsHoldLittleMemory(t *testing.T) {
 			})
 
 			unpooledHeap := func() int64 {
+				synctest.Wait() // other goroutines wake at the same moment, and hold buffers while they work
 				liveHeap()
 				return liveHeap()
 			}
