@@ -20,6 +20,9 @@ var notAdvice = map[string]string{
 	"pkg/origin/noforward.go":                "(origin serve --no-forward)",
 	"cmd/origin/internal/vepflags/table.go":  "which origin load --annotation writes",
 
+	// This recognises a command that pkg/advice has built, and is never printed.
+	"cmd/origin/internal/hostroute/gaps.go": "origin load --from http",
+
 	// An edge prints these inside a sentence. They are complete, and CheckWords checks their flags.
 	"cmd/edge/internal/settings/warnings.go": `"origin serve --upstream %[2]s --cache-dir DIR"`,
 	"cmd/edge/internal/settings/document.go": "the keys of origin serve --edge-key-file",

@@ -73,7 +73,7 @@ func startUpstream(d *downloadRig, flags string) (url string, isDown *atomic.Boo
 	must(d.T, err)
 	d.Cleanup(func() { genome.Close() })
 
-	handler, err := origin.New(origin.Config{Modules: all.Modules(), Genome: genome})
+	handler, err := origin.New(origin.Config{Modules: all.Modules(), Genome: genome, DeferExamples: true})
 	must(d.T, err)
 
 	isDown = new(atomic.Bool)

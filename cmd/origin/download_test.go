@@ -305,7 +305,7 @@ func serversAndUpstreamsGetNoDownloads(d *downloadRig) {
 	must(d.T, err)
 	defer genome.Close()
 
-	handler, err := origin.New(origin.Config{Modules: all.Modules(), Genome: genome})
+	handler, err := origin.New(origin.Config{Modules: all.Modules(), Genome: genome, DeferExamples: true})
 	must(d.T, err)
 	server := httptest.NewServer(handler)
 	defer server.Close()

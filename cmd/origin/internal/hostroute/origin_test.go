@@ -49,7 +49,7 @@ func loadOrigin(t *testing.T, genomes ...string) http.Handler {
 	}
 	t.Cleanup(func() { genome.Close() })
 
-	handler, err := origin.New(origin.Config{Modules: all.Modules(), Genome: genome})
+	handler, err := origin.New(origin.Config{Modules: all.Modules(), Genome: genome, DeferExamples: true})
 	if err != nil {
 		t.Fatal(err)
 	}
