@@ -196,7 +196,7 @@ type recoding struct {
 	Input        string             `json:"input"`
 	Warnings     []string           `json:"warnings"`
 	WarningCodes []string           `json:"warning_codes"`
-	Alleles      map[string]recoded `json:",inline"`
+	Alleles      map[string]recoded `json:",embed"`
 }
 
 type recoded struct {
