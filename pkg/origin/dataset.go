@@ -4,18 +4,21 @@ import (
 	"bytes"
 	"net/http"
 	"regexp"
+	"sync"
 )
 
 // datasetField is the request header in which an edge names the dataset that this origin serves for it.
 const datasetField = "Mirror-Dataset"
 
-var datasetName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,62}$`)
+var datasetName = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^[a-z][a-z0-9-]{0,62}$`)
+})
 
 // linkRoot returns the path that the links of a page begin with. It keeps them inside an edge's dataset, and is empty
 // for any other client.
 func linkRoot(r *http.Request) string {
 	name := r.Header.Get(datasetField)
-	if !datasetName.MatchString(name) {
+	if !datasetName().MatchString(name) {
 		return ""
 	}
 

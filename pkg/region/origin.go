@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+	"sync"
 	"time"
 
 	"mirrornet/pkg/redact"
@@ -85,13 +86,15 @@ func setPath(u *url.URL, escaped string) (err error) {
 	return err
 }
 
-var hostHeader = regexp.MustCompile(`^([A-Za-z0-9_][A-Za-z0-9_.-]{0,252}|\[[0-9A-Fa-f:.]+\])(:[0-9]{1,5})?$`)
+var hostHeader = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^([A-Za-z0-9_][A-Za-z0-9_.-]{0,252}|\[[0-9A-Fa-f:.]+\])(:[0-9]{1,5})?$`)
+})
 
 // set applies one option. A path prefix becomes the path of o.URL.
 func (o *Origin) set(key, value string) error {
 	switch key {
 	case "host":
-		if !hostHeader.MatchString(value) {
+		if !hostHeader().MatchString(value) {
 			return fmt.Errorf("host %q is not a hostname with an optional port; write one like rest.example.org", value)
 		}
 		o.Host = value

@@ -148,7 +148,7 @@ func (f field) schema() map[string]any {
 	case originBase:
 		return text(originText + `$`)
 	case hostAndPort:
-		return text(hostHeader.String())
+		return text(hostHeader().String())
 	case absolutePath:
 		return text(`^/[^ #]*$`)
 	case duration:

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
@@ -93,12 +94,14 @@ func firstOf(names []string) string {
 }
 
 // chainAssembly matches the names that fit in a path of the API and in the meta key assembly.mapping.
-var chainAssembly = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._+-]{0,99}$`)
+var chainAssembly = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._+-]{0,99}$`)
+})
 
 // readChains reads the chain files. It precedes the slow steps of a load, so that a damaged file ends it early.
 func (g *genomeLoader) readChains(ctx context.Context) error {
 	for _, f := range g.config.Chains {
-		if !chainAssembly.MatchString(f.Assembly) || f.Assembly == "0" {
+		if !chainAssembly().MatchString(f.Assembly) || f.Assembly == "0" {
 			return fmt.Errorf("%q is no name for an assembly: write letters, digits and . _ + -, such as hg19", f.Assembly)
 		}
 

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"mirrornet/pkg/region"
@@ -108,7 +109,9 @@ type Issued struct {
 	Signed       bool   `json:"signed"` // the invitation has a grant
 }
 
-var hostname = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9.-]{0,252})$`)
+var hostname = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9.-]{0,252})$`)
+})
 
 // Check returns an error that names the flag of edge invite with a wrong value.
 func (r *Request) Check() error {
@@ -128,7 +131,7 @@ func (r *Request) Check() error {
 	}
 
 	number, _ := strconv.Atoi(port)
-	validHost := net.ParseIP(host) != nil || hostname.MatchString(host)
+	validHost := net.ParseIP(host) != nil || hostname().MatchString(host)
 	if !validHost || number < 1 || number > math.MaxUint16 {
 		return fmt.Errorf("--address: %q is not a host with an optional port; write one like 198.51.100.7:7947", r.Address)
 	}

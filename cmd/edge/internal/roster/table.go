@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"sync"
 	"time"
 
 	"mirrornet/pkg/gossip"
@@ -62,7 +63,9 @@ func (r *record) compare(other *record) int {
 		cmp.Compare(r.Region, other.Region), r.Addr.Compare(other.Addr), cmp.Compare(r.URL, other.URL))
 }
 
-var nodeName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
+var nodeName = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
+})
 
 // valid reports whether gossip could have supplied the record.
 func (r *record) valid() bool {
@@ -74,7 +77,7 @@ func (r *record) valid() bool {
 	_, err = r.Since.MarshalJSON() // it accepts fewer times than its inverse
 	validTime := err == nil
 
-	return nodeName.MatchString(r.Name) && r.Addr.Addr().Zone() == "" &&
+	return nodeName().MatchString(r.Name) && r.Addr.Addr().Zone() == "" &&
 		validURL && validRegion && validNumbers && validTime
 }
 

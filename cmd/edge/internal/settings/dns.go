@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"regexp"
 	"strconv"
+	"sync"
 	"time"
 
 	"mirrornet/pkg/edge"
@@ -38,8 +39,10 @@ type DNS struct {
 	Limit  int // -1 means unlimited
 }
 
-var serverName = regexp.MustCompile(
-	`^([A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?\.)+[A-Za-z]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?\.?$`)
+var serverName = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(
+		`^([A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?\.)+[A-Za-z]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?\.?$`)
+})
 
 func (doc *document) dns(c *Config, report reportFunc) {
 	d := doc.Listen.DNS
@@ -77,7 +80,7 @@ func (doc *document) dns(c *Config, report reportFunc) {
 	}
 
 	for i, n := range d.Names {
-		if len(n) > 253 || !serverName.MatchString(n) {
+		if len(n) > 253 || !serverName().MatchString(n) {
 			report(fmt.Sprintf("listen.dns.names[%d]", i), "%q is not a hostname; write one like ns1.example.org", n)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"sync"
 
 	"mirrornet/pkg/apispec"
 )
@@ -82,20 +83,30 @@ func (rule *Rule) SharesWithGet(options apispec.Values) bool {
 }
 
 var (
-	plainID = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_.:-]{0,99}$`).MatchString
+	plainID = matcherOf(`^[A-Za-z0-9][A-Za-z0-9_.:-]{0,99}$`)
 	// The archive's results do not repeat a version, so they could be taken for those of the bare ID.
-	bareID = regexp.MustCompile(`^[A-Z0-9_]{1,100}$`).MatchString
+	bareID = matcherOf(`^[A-Z0-9_]{1,100}$`)
 	// The POST of /vep guesses the format of each element.
-	rsID = regexp.MustCompile(`^(rs|COS[MV])[0-9]{1,20}$`).MatchString
+	rsID = matcherOf(`^(rs|COS[MV])[0-9]{1,20}$`)
 
-	interval = regexp.MustCompile(`^[A-Za-z0-9_.]{1,60}:([0-9]{1,10})(?:\.\.|-|:)([0-9]{1,10})(?::-?1)?$`)
+	interval = compileOnFirstUse(`^[A-Za-z0-9_.]{1,60}:([0-9]{1,10})(?:\.\.|-|:)([0-9]{1,10})(?::-?1)?$`)
 )
+
+// compileOnFirstUse spares each start of the program a pattern with long repeats, which is slow to compile.
+func compileOnFirstUse(pattern string) func() *regexp.Regexp {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
+}
+
+func matcherOf(pattern string) func(string) bool {
+	compiled := compileOnFirstUse(pattern)
+	return func(text string) bool { return compiled().MatchString(text) }
+}
 
 // longestInterval keeps the response to a POST of sequences short enough to hold.
 const longestInterval = 100_000
 
 func shortInterval(text string) bool {
-	found := interval.FindStringSubmatch(text)
+	found := interval().FindStringSubmatch(text)
 	if found == nil {
 		return false
 	}
