@@ -34,6 +34,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation/cached"
 	"mirrornet/pkg/genomedb/vepcache"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
@@ -95,7 +96,7 @@ func Run(t *testing.T, modules []ensembl.Module, filter func(Record) bool) Repor
 	t.Helper()
 	rep := OnFile(t, modules, filter)
 	t.Run("MariaDB", func(t *testing.T) {
-		other := run(t, modules, loadIntoMariaDB(t), filter)
+		other := run(t, modules, fixture.LoadIntoMariaDB(t), filter)
 		failed := map[string]bool{}
 		for _, d := range rep.Diffs {
 			failed[d.Record.ID] = true

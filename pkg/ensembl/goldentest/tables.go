@@ -8,7 +8,6 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/genomedb/mariadbtest"
 	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )
@@ -28,42 +27,7 @@ func OnTables(t *testing.T, module ensembl.Module, databases map[string]string, 
 
 // OnGenomes is like [OnTables] for a test that reads the databases itself.
 func OnGenomes(t *testing.T, databases map[string]string, test func(*testing.T, *genomedb.Registry)) {
-	dir := t.TempDir()
-	for name, tables := range databases {
-		fixture.WriteDump(t, filepath.Join(dir, name), tables)
-	}
-	run := func(t *testing.T, c genomedb.Config) {
-		genome, err := genomedb.Open(t.Context(), c)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer genome.Close()
-		test(t, genome)
-	}
-	onSQLite := func(name string) func(*testing.T) {
-		return func(t *testing.T) {
-			db := t.TempDir() + "/" + name
-			if _, err := load.Run(t.Context(), load.Config{From: dir, DB: db}); err != nil {
-				t.Fatal(err)
-			}
-			run(t, genomedb.Config{SQLite: db})
-		}
-	}
-
-	t.Run("SQLite", onSQLite("tables.sqlite"))
-	t.Run("folder", onSQLite("data/"))
-	t.Run("MariaDB", func(t *testing.T) {
-		if testing.Short() {
-			t.Skip("database: the same tables in MariaDB")
-		}
-		server := mariadbtest.Start(t)
-		for name := range databases {
-			if err := server.Load(t.Context(), name, filepath.Join(dir, name)); err != nil {
-				t.Fatal(err)
-			}
-		}
-		run(t, genomedb.Config{DSN: server.DSN()})
-	})
+	fixture.OnGenomes(t, databases, test)
 }
 
 // FolderOf loads handwritten databases into a data folder, for a test that does not depend on the kind of database.

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/memory"
 	"mirrornet/pkg/internal/sqlwatch"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 // The first link of a record has no evidence, and later ones have some or are negated.
@@ -33,7 +33,7 @@ func TestLinksOfAWholeGenome(t *testing.T) {
 	}
 	text := regexp.MustCompile(`(?s)object_xref \(.*?\n\n`).ReplaceAllLiteralString(string(tables), markedLinks)
 
-	goldentest.OnGenomes(t, map[string]string{"homo_sapiens_core_115_1": text}, func(t *testing.T, g *genomedb.Registry) {
+	fixture.OnGenomes(t, map[string]string{"homo_sapiens_core_115_1": text}, func(t *testing.T, g *genomedb.Registry) {
 		r := readerOf(t, g, "homo_sapiens")
 		r.Databases = []string{"GO"}
 		list := choose(t, r, genetable.ByGeneID, "", "G1", "G2.1")

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
@@ -112,7 +112,7 @@ func TestCountedGCEqualsBioMarts(t *testing.T) {
 
 // Package feature divides transcripts by other code, for /overlap and /sequence.
 func TestExonPartsEqualThoseOfPackageFeature(t *testing.T) {
-	r := readerOf(t, goldentest.Genome(t), "homo_sapiens")
+	r := readerOf(t, fixture.OpenDatabases(t), "homo_sapiens")
 	r.Details = genetable.TranscriptCoding
 	features := feature.Reader{DB: r.DB, Assembly: r.Assembly}
 

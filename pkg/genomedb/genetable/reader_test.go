@@ -10,10 +10,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/genetable"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 func readerOf(t *testing.T, genome *genomedb.Registry, name string) genetable.Reader {
@@ -77,7 +77,7 @@ func TestHandwrittenGenome(t *testing.T) {
 	}
 
 	databases := map[string]string{"homo_sapiens_core_115_1": string(tables)}
-	goldentest.OnGenomes(t, databases, func(t *testing.T, genome *genomedb.Registry) {
+	fixture.OnGenomes(t, databases, func(t *testing.T, genome *genomedb.Registry) {
 		r := readerOf(t, genome, "homo_sapiens")
 
 		t.Run("summary", func(t *testing.T) { testSummary(t, r) })

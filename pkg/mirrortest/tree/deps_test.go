@@ -277,6 +277,7 @@ genomedb/tabix/tabixtest: genomedb/tabix
 ensembl/goldentest: apispec ensembl genomedb/... internal/testkit/sharedtest internal/testkit/vepfault origin
 	internal/testkit/fixture
 internal/testkit/fixture: genomedb genomedb/folder genomedb/load genomedb/sample internal/testkit/sharedtest
+	genomedb/mariadbtest
 demo/...: apispec region status internal/madeup internal/wake internal/shellquote github.com/maxmind/mmdbwriter
 	internal/frame
 bench: genomedb/mariadbtest genomedb/load/loadbench bench/selfsigned github.com/klauspost/compress

@@ -10,11 +10,11 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/cached"
 	"mirrornet/pkg/genomedb/vepcache"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 const caches = "../../vepcache/testdata"
@@ -54,7 +54,7 @@ func open(t *testing.T, folder string) *cached.Folders {
 
 // The sample genome has human GRCh38 and mouse GRCm39, release 115.
 func TestFit(t *testing.T) {
-	reg := goldentest.SampleGenome(t)
+	reg := fixture.OpenSample(t)
 	for _, c := range []struct {
 		folders []string
 		used    string // or the error

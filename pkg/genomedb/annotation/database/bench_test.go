@@ -3,10 +3,10 @@ package database_test
 import (
 	"testing"
 
-	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/database"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 var genomes = []struct {
@@ -14,8 +14,8 @@ var genomes = []struct {
 	from, to         int
 	open             func(testing.TB) *genomedb.Registry
 }{
-	{"sample", "X", 1, 1_050_000, goldentest.SampleGenome},
-	{"reference", "6", 1_000_001, 2_250_000, goldentest.Genome},
+	{"sample", "X", 1, 1_050_000, fixture.OpenSample},
+	{"reference", "6", 1_000_001, 2_250_000, fixture.OpenDatabases},
 }
 
 // loadAround requests all the data that one prediction can need.

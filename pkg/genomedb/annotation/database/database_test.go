@@ -9,11 +9,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"mirrornet/pkg/effect"
-	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genome"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/database"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 func source(t testing.TB, reg *genomedb.Registry, species string) *database.Source {
@@ -32,7 +32,7 @@ func source(t testing.TB, reg *genomedb.Registry, species string) *database.Sour
 
 // The sample genome can produce every transcript consequence of a small variant.
 func TestSampleHasAllTerms(t *testing.T) {
-	human := source(t, goldentest.SampleGenome(t), "human")
+	human := source(t, fixture.OpenSample(t), "human")
 	var seen effect.Terms
 	for _, chromosome := range []string{"7", "13", "X"} {
 		all, err := human.Transcripts(t.Context(), chromosome, 1, 2_000_000)
@@ -72,7 +72,7 @@ func TestSampleHasAllTerms(t *testing.T) {
 }
 
 func TestBases(t *testing.T) {
-	human := source(t, goldentest.SampleGenome(t), "human")
+	human := source(t, fixture.OpenSample(t), "human")
 	const end = 1_050_000
 	whole, err := human.Bases(t.Context(), "X", 1, end)
 	if err != nil || len(whole) != end {
@@ -103,7 +103,7 @@ func TestBases(t *testing.T) {
 
 // An interval has the same features, in the same order, as its subintervals together.
 func TestParts(t *testing.T) {
-	human := source(t, goldentest.SampleGenome(t), "human")
+	human := source(t, fixture.OpenSample(t), "human")
 	for name, list := range map[string]func(start, end int) ([]string, error){
 		"transcripts": func(start, end int) (ids []string, err error) {
 			all, err := human.Transcripts(t.Context(), "X", start, end)
@@ -160,7 +160,7 @@ func TestParts(t *testing.T) {
 }
 
 func TestKnown(t *testing.T) {
-	human := source(t, goldentest.SampleGenome(t), "human")
+	human := source(t, fixture.OpenSample(t), "human")
 	at := annotation.Known{Name: "rs699", Range: effect.Range{Start: 43810, End: 43810}, Strand: 1, Alleles: "C/A",
 		MinorAllele: "A", MinorFrequency: 0.1873, PubMed: []string{"1", "26318936"}}
 	for _, q := range []struct {
@@ -175,7 +175,7 @@ func TestKnown(t *testing.T) {
 }
 
 func TestRegulation(t *testing.T) {
-	human := source(t, goldentest.SampleGenome(t), "human")
+	human := source(t, fixture.OpenSample(t), "human")
 	motifs, err := human.Motifs(t.Context(), "7", 1, 420_000)
 	if err != nil || len(motifs) == 0 {
 		t.Fatalf("%d motifs, %v", len(motifs), err)
@@ -196,7 +196,7 @@ func TestRegulation(t *testing.T) {
 }
 
 func TestNamed(t *testing.T) {
-	human := source(t, goldentest.SampleGenome(t), "human")
+	human := source(t, fixture.OpenSample(t), "human")
 	for name, want := range map[string]string{
 		"ENST00000288602":   "7 ENST00000288602",
 		"ENST00000288602.5": "7 ENST00000288602",
@@ -238,7 +238,7 @@ func TestReplaced(t *testing.T) {
 		}
 		return fmt.Sprint(all[0].ID, all[0].Collection)
 	}
-	first, second := goldentest.SampleGenome(t), goldentest.SampleGenome(t)
+	first, second := fixture.OpenSample(t), fixture.OpenSample(t)
 	for range 2 {
 		for _, reg := range []*genomedb.Registry{first, second} {
 			if got := count(reg, "human"); !strings.HasPrefix(got, "ENST") || !strings.HasSuffix(got, "Ensembl") {

@@ -9,10 +9,10 @@ import (
 	"sync"
 	"testing"
 
-	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/genomedb/memory"
+	"mirrornet/pkg/internal/testkit/fixture"
 )
 
 // A source that advances in order reads ahead, and caches only its first genes. Scattered calls get the same answers.
@@ -68,7 +68,7 @@ func TestReadingInOrder(t *testing.T) {
 
 // Bases, regulatory features and motifs do not depend on what a source has read before.
 func TestIntervalsInOrder(t *testing.T) {
-	reg := goldentest.SampleGenome(t)
+	reg := fixture.OpenSample(t)
 	around := func(s *database.Source, start int) []any {
 		const length = 1500
 		text, err1 := s.Bases(t.Context(), "7", start, start+length)
@@ -90,7 +90,7 @@ func TestIntervalsInOrder(t *testing.T) {
 
 // One position reads only its own genes, and only the details that are asked for.
 func TestReadsOnlyWhatIsAsked(t *testing.T) {
-	reg := goldentest.SampleGenome(t)
+	reg := fixture.OpenSample(t)
 	lean := coldSource(t, reg, "human").Only(database.Details{})
 
 	list, err := lean.Transcripts(t.Context(), "7", 43810, 43810)

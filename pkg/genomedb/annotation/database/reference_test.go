@@ -9,20 +9,20 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 
 	"mirrornet/pkg/effect"
-	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/cached"
 	"mirrornet/pkg/genomedb/vepcache"
+	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 
 // The tables of the test databases yield the same transcripts as the test VEP cache and as the stored models.
 func TestTablesMatchOtherSources(t *testing.T) {
-	folder := goldentest.GenomeInFolder(t)
+	folder := fixture.Open(t, fixture.Databases(t, t.TempDir()))
 
-	for name, genome := range map[string]func(testing.TB) *genomedb.Registry{"SQLite": goldentest.Genome,
-		"MariaDB": goldentest.GenomeOnMariaDB} {
+	for name, genome := range map[string]func(testing.TB) *genomedb.Registry{"SQLite": fixture.OpenDatabases,
+		"MariaDB": fixture.OpenOnMariaDB} {
 		t.Run(name, func(t *testing.T) {
 			tables := genome(t)
 			t.Run("VEP cache", func(t *testing.T) { matchesVEPCache(t, tables) })
