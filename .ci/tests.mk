@@ -41,9 +41,9 @@ WATCHED_AT_FULL_SIZE = $(filter $(NETWORK_SIDE) $(call with_goroutine),$(PROGRAM
 .PHONY: test check test-race test-real test-all long-tests long-race
 .PHONY: compiled tools real-tools long-tools formatted lint vet staticcheck
 
-# With -short, a property test draws a fifth of RAPID_CHECKS.
+# With -short, a property test draws a fifth of RAPID_CHECKS. No heap profile is written, so none is sampled.
 test: go-version tools ## the short tests of every package of the two programs; as root on Debian it installs what is missing
-	@GOGC=300 RAPID_CHECKS=500 $(GO_TEST) $(SHORT) $(PROGRAM_PACKAGES)
+	@GOGC=300 GODEBUG=memprofilerate=0 RAPID_CHECKS=500 $(GO_TEST) $(SHORT) $(PROGRAM_PACKAGES)
 
 check: go-version formatted lint ## gofmt, vet and staticcheck
 

@@ -15,7 +15,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -398,8 +397,7 @@ func adviceEnvironment(t *testing.T) []string {
 
 	env := append(os.Environ(), "HOME="+files, "XDG_CACHE_HOME="+files, "FILES="+files, "CACHES="+caches,
 		"GENOTYPES="+genotypes, "SITE="+site.URL, "GENOMES="+site.URL+"/pub/ensemblorganisms/")
-	env = append(env, fewCollections, "GOMAXPROCS=1") // the cases run in parallel
-	env = append(env, quickStart+"="+strconv.FormatBool(testing.Short()))
+	env = append(env, thriftyVariables()...)
 
 	upstream, _ := (&shell{t, t.TempDir(), env}).serve("origin serve --db " + sampleFile(t))
 	address, err := url.Parse(upstream)

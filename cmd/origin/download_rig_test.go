@@ -51,8 +51,8 @@ func newDownloadRig(t *testing.T, root string) *downloadRig {
 	t.Cleanup(d.site.Close)
 
 	d.from = d.site.URL + "/pub"
-	d.env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir(), "TMPDIR=" + t.TempDir(),
-		"MIRRORNET_CACHE=" + d.cache, fewCollections}
+	d.env = append(thriftyVariables(), "PATH="+os.Getenv("PATH"), "HOME="+t.TempDir(), "TMPDIR="+t.TempDir(),
+		"MIRRORNET_CACHE="+d.cache)
 	return d
 }
 

@@ -35,8 +35,15 @@ func TestMain(m *testing.M) {
 // quickStart names the variable that makes origin serve try its examples only when a request needs them.
 const quickStart = "ORIGIN_TEST_QUICK_START"
 
-// fewCollections spares a process the garbage collections of its start.
-const fewCollections = "GOGC=400"
+// thriftyVariables spare a short-lived process the garbage collections of its start. In a short run, they also spare it
+// idle threads and the examples that no request needs.
+func thriftyVariables() []string {
+	variables := []string{"GOGC=400"}
+	if testing.Short() {
+		variables = append(variables, "GOMAXPROCS=1", quickStart+"=true")
+	}
+	return variables
+}
 
 // TestScripts runs the real binary. It adds these commands to those of testscript:
 //
@@ -64,7 +71,7 @@ func TestScripts(t *testing.T) {
 			env.Setenv("GENOME", filepath.Join(caches, "../../../ensembl/all/testdata/genome"))
 			env.Setenv("TABLES", tables)
 			env.Setenv("SAMPLE", sampleGenome)
-			env.Vars = append(env.Vars, fewCollections)
+			env.Vars = append(env.Vars, thriftyVariables()...)
 			return err
 		},
 		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){
@@ -108,7 +115,8 @@ func command(ts *testscript.TestScript, args ...string) *exec.Cmd {
 	ts.Check(err)
 	c := exec.Command(path, args...)
 	c.Dir = ts.MkAbs(".")
-	c.Env = append(os.Environ(), "HOME="+ts.Getenv("HOME"), "TMPDIR="+ts.MkAbs("tmp"), fewCollections)
+	c.Env = append(os.Environ(), "HOME="+ts.Getenv("HOME"), "TMPDIR="+ts.MkAbs("tmp"))
+	c.Env = append(c.Env, thriftyVariables()...)
 	return c
 }
 

@@ -54,7 +54,7 @@ func writeTables(t *testing.T, dir, sequence string, files map[string]string) {
 func TestEveryVariantFindsItself(t *testing.T) {
 	origin := func(dir, line string) string {
 		c := exec.Command("origin", strings.Fields(line)...)
-		c.Dir, c.Env = dir, append(os.Environ(), fewCollections)
+		c.Dir, c.Env = dir, append(os.Environ(), thriftyVariables()...)
 		out, err := c.CombinedOutput()
 		if err != nil {
 			t.Fatalf("origin %s: %v\n%s", line, err, out)
