@@ -12,6 +12,7 @@ import (
 // SIGHUP turns the log on for a response that is already in the lane, changes the format, and completes a rotation
 // even if edge.yaml is invalid.
 func TestAccessLogOnHangup(t *testing.T) {
+	needFastPath(t)
 	parallelWithoutDetector(t)
 	e := newConfiguredEdge(t, "--origins="+startOrigin(t, helloOrigin).String(), "--catalogue=none")
 	e.serve("access_log: false")

@@ -5,7 +5,15 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
+
+	"mirrornet/pkg/lane"
 )
+
+func needFastPath(t *testing.T) {
+	if !lane.Available() {
+		t.Skip("the fast path is off with this Go")
+	}
+}
 
 func servedByLane(resp *http.Response) bool {
 	return strings.HasSuffix(resp.Header.Get("Server-Timing"), "lane")
@@ -13,6 +21,7 @@ func servedByLane(resp *http.Response) bool {
 
 // A connection carries direct and forwarded requests. Only the direct ones may learn of HTTP/3.
 func TestFastPathKeepsAltSvcFromProxies(t *testing.T) {
+	needFastPath(t)
 	parallelWithoutDetector(t)
 	config, trust := httpsConfig(t, protocolOrigin)
 	config.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}

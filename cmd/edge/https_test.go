@@ -126,3 +126,22 @@ func TestHopsOverHTTPS(t *testing.T) {
 		})
 	}
 }
+
+// curl opens a connection for each request, and prefers HTTP/2.
+func TestNewHTTPSConnectionsAreAnswered(t *testing.T) {
+	parallelWithoutDetector(t)
+	config, trust := httpsConfig(t, protocolOrigin)
+	n := start(t, config)
+
+	for _, major := range []int{1, 2} {
+		for range 40 {
+			client := &http.Transport{TLSClientConfig: trust.Clone(), ForceAttemptHTTP2: major == 2}
+			resp, body := getVia(t, client, "https://"+n.config.HTTPS+"/a")
+			client.CloseIdleConnections()
+
+			if resp.ProtoMajor != major || body != "hello" {
+				t.Fatalf("%s %s with the body %q, want HTTP/%d and hello", resp.Proto, resp.Status, body, major)
+			}
+		}
+	}
+}

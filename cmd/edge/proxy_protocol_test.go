@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"mirrornet/cmd/edge/internal/edgetest"
+	"mirrornet/pkg/lane"
 )
 
 // startBalancer runs nginx, which connects to target from 127.0.0.2 with the PROXY protocol.
@@ -88,7 +89,7 @@ func TestClientAddressAndSchemeBehindNginx(t *testing.T) {
 		client.DisableKeepAlives = false
 		waitUntilTrue(t, "lane hit for "+nearest, func() bool {
 			resp, _ := getVia(t, client, "http://"+front["http"]+"/a")
-			return strings.HasSuffix(resp.Header.Get("Server-Timing"), "lane") && resp.Header.Get("Mirror-Nearest") == nearest
+			return servedByLane(resp) == lane.Available() && resp.Header.Get("Mirror-Nearest") == nearest
 		})
 		client.CloseIdleConnections()
 	}

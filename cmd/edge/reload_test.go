@@ -20,6 +20,7 @@ import (
 	"github.com/miekg/dns"
 
 	"mirrornet/cmd/edge/internal/edgetest"
+	"mirrornet/pkg/lane"
 )
 
 // A configuredEdge is the real binary with an edge.yaml that the test rewrites.
@@ -122,7 +123,9 @@ func TestReloadSettings(t *testing.T) {
 	e.serve(a)
 	e.expect(client(), "Client:[127.0.0.1]")
 	e.send("GET", "/kept")
-	e.eventually("an alias", func() error { return contains(e.send("GET", "/x?utm_a=1"), "lane") })
+	if lane.Available() {
+		e.eventually("an alias", func() error { return contains(e.send("GET", "/x?utm_a=1"), "lane") })
+	}
 
 	e.expect(e.apply(b+"trusted_proxies: [nonsense]"), "exit 1", "trusted_proxies[0]")
 	e.expect(e.send("GET", "/new"), "<a /new>")

@@ -66,6 +66,8 @@ func (c narrowClient) open(t *testing.T, method, path string) *http.Response {
 // openOnFastPath repeats a request until the fast path serves it.
 func (c narrowClient) openOnFastPath(t *testing.T, path string) *http.Response {
 	t.Helper()
+	needFastPath(t)
+
 	for range 100 {
 		resp := c.open(t, "GET", path)
 		if strings.HasSuffix(resp.Header.Get("Server-Timing"), "lane") {

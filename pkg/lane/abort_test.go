@@ -19,7 +19,7 @@ func TestUnfinishedResponseToHTTP10DoesNotLookWhole(t *testing.T) {
 
 	for _, mode := range []string{"Plain", "Calling", "OverTLS"} {
 		t.Run(mode, func(t *testing.T) {
-			s := serve(t, true, func(srv *http.Server, _ *Config) { srv.Handler = handler })
+			s := serveWithAnyGo(t, true, func(srv *http.Server, _ *Config) { srv.Handler = handler })
 
 			read := func(path string) (string, error) {
 				c := s.dial(t)

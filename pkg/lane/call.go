@@ -2,6 +2,7 @@ package lane
 
 import (
 	"context"
+	"crypto/tls"
 	"io"
 	"net"
 	"net/http"
@@ -26,6 +27,12 @@ func (l *Listener) keepContexts(srv *http.Server) {
 		if next != nil {
 			ctx = next(ctx, nc)
 		}
+
+		// An unfinished response is reset at the socket, also below the TLS of newPlainTLSConn.
+		if secure, ok := nc.(*tls.Conn); ok {
+			nc = secure.NetConn()
+		}
+
 		if c := l.own(nc); c != nil {
 			ctx = context.WithValue(ctx, connKey{}, c)
 			c.accepted = nc

@@ -391,3 +391,28 @@ func TestUploadOnOldConnection(t *testing.T) {
 		}
 	}
 }
+
+func TestCopyStopsAtContentLength(t *testing.T) {
+	const length = 10_000
+	failures := make(chan error, 1)
+
+	s := serve(t, true, func(srv *http.Server, c *Config) {
+		c.CallHandler = true
+		srv.Handler = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Length", fmt.Sprint(length))
+
+			_, err := io.CopyN(w, strings.NewReader(strings.Repeat("x", 2*length)), 2*length)
+			failures <- err
+		})
+	})
+
+	c := s.dial(t)
+	for range 2 { // the second response shows that no further bytes have followed the first
+		if _, body := c.get("/a"); len(body) != length {
+			t.Errorf("the body has %d bytes, want %d", len(body), length)
+		}
+		if err := <-failures; err != http.ErrContentLength {
+			t.Errorf("the copy ends with %v, want %v", err, http.ErrContentLength)
+		}
+	}
+}

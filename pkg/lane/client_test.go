@@ -10,6 +10,8 @@ import (
 )
 
 func TestWhichAliasesServeAnHTTP2Client(t *testing.T) {
+	needFastPath(t)
+
 	for name, c := range map[string]struct {
 		change func(*Alias, *Config)
 		cookie string

@@ -46,7 +46,8 @@
 // and returns the remaining bytes. It buffers no input itself, so a handler that net/http calls can hijack the
 // connection and loses nothing.
 //
-// The lane relies on these properties of net/http. Each has a test, which should be reviewed on every Go upgrade.
+// The lane relies on the following properties of net/http, and each has a test. With a series of Go that has not passed
+// these tests, the lane is not [Available], and net/http gets all requests and ordinary TLS connections.
 //   - The ConnState hook runs before the first Read (StateNew), before a body is read (StateActive), and between a
 //     response and the next Read (StateIdle).
 //   - The bufio.Reader slides its data before it fills, so a Read into the entire buffer means that the buffer is
@@ -56,7 +57,7 @@
 //   - After StateIdle there is exactly one SetReadDeadline before the wait for the next request, and one more before
 //     the head is read.
 //   - Timeouts, EOF and net.OpErrors with Op "read" do not cause a 400.
-//   - A ConnectionState method is called before the first deadline is set, and its result becomes Request.TLS.
+//   - A ConnectionState method is called before the header deadline is set, and its result becomes Request.TLS.
 //
 // There is one known difference from plain net/http. After a POST, net/http tolerates empty lines before the next
 // request. Requests served by the lane do not end this tolerance, which RFC 9112 §2.2 recommends anyway.

@@ -23,7 +23,7 @@ type Config struct {
 	// CallHandler lets the lane call the server's handler for a plain GET or HEAD that has no alias. Such a handler
 	// cannot hijack the connection, and must not keep the response's header map after it has returned.
 	CallHandler bool
-	// Disabled passes all requests to net/http without parsing them.
+	// Disabled passes all requests to net/http without parsing them. [Wrap] sets it unless the lane is [Available].
 	Disabled bool
 	// BBR switches a connection to that congestion control during its first long response, if the host offers it.
 	BBR bool
@@ -88,6 +88,10 @@ func Wrap(ln net.Listener, srv *http.Server, c Config) (*Listener, error) {
 	if srv.Protocols != nil && srv.Protocols.UnencryptedHTTP2() {
 		return nil, errors.New("lane: unencrypted HTTP/2 is not supported; remove it from the server's Protocols")
 	}
+
+	if !Available() {
+		c.Disabled = true
+	}
 	c.Generation = cmp.Or(c.Generation, new(atomic.Uint64))
 	if c.Class == nil {
 		c.Class = func(netip.AddrPort) (uint32, uint64, bool) { return 0, c.Generation.Load(), true }
@@ -110,6 +114,7 @@ func Wrap(ln net.Listener, srv *http.Server, c Config) (*Listener, error) {
 		}
 		l.connState(nc, state)
 	}
+	allowAnyHeaderCount(srv)
 	l.keepContexts(srv)
 	l.resetUnfinished(srv)
 	srv.RegisterOnShutdown(l.drain)
@@ -157,11 +162,16 @@ func (l *Listener) Accept() (net.Conn, error) {
 	l.mu.Lock()
 	l.conns[c] = struct{}{}
 	l.mu.Unlock()
-	if l.https != nil {
+
+	switch {
+	case l.https == nil:
+		c.cleartext = c.tuning.Stream(rawio.New(tcp))
+		return c, nil
+	case Available():
 		return newSecureConn(c), nil
+	default:
+		return newPlainTLSConn(c), nil
 	}
-	c.cleartext = c.tuning.Stream(rawio.New(tcp))
-	return c, nil
 }
 
 // Bypass passes all later requests to net/http, whose handler can then add "Connection: close". It closes nothing.

@@ -4,10 +4,12 @@ import (
 	"context"
 	"encoding/hex"
 	"fmt"
+	"go/version"
 	"io"
 	"math/rand/v2"
 	"net"
 	"net/http"
+	"runtime"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -57,10 +59,24 @@ func (s *scripted) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 
 	script, _ := hex.DecodeString(text)
+	hadLength := false
 	for i := 0; i+1 < len(script); i += 2 {
-		fmt.Fprintln(&results, perform(w, script[i], int(script[i+1])))
+		target := w
+		if hadLength && copiesPastLength {
+			target = withoutReadFrom{w}
+		}
+
+		fmt.Fprintln(&results, perform(target, script[i], int(script[i+1])))
+		hadLength = hadLength || len(w.Header()["Content-Length"]) > 0
 	}
 }
+
+// copiesPastLength is true if net/http's ReadFrom sends bytes beyond the Content-Length, which the lane never does.
+var copiesPastLength = version.Lang(strings.Fields(runtime.Version())[0]) == "go1.26"
+
+type withoutReadFrom struct{ http.ResponseWriter }
+
+func (w withoutReadFrom) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 func calledByLane(w http.ResponseWriter) bool {
 	_, hijacks := w.(http.Hijacker)
@@ -120,6 +136,7 @@ func perform(w http.ResponseWriter, step byte, choice int) string {
 func interrupt(w http.ResponseWriter, choice int) string {
 	switch choice % 16 {
 	case 0: // rare, because net/http then waits half a second before it closes the connection
+		w.Header().Set("Connection", "close") // otherwise its place in the head depends on the series of Go
 		respond.CloseAfter(w)
 	case 1, 2, 3:
 		panic(http.ErrAbortHandler)

@@ -204,6 +204,20 @@ type server struct {
 // OverTLS, the server and its clients use TLS. If it contains Calling, the lane calls the handler.
 func serve(t testing.TB, withLane bool, setup func(*http.Server, *Config)) *server {
 	t.Helper()
+	needFastPath(t)
+
+	return serveWithAnyGo(t, withLane, setup)
+}
+
+func needFastPath(t testing.TB) {
+	if !Available() {
+		t.Skip("the fast path is off with this Go")
+	}
+}
+
+// serveWithAnyGo is like serve, for a test that also holds without the fast path.
+func serveWithAnyGo(t testing.TB, withLane bool, setup func(*http.Server, *Config)) *server {
+	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -221,6 +235,7 @@ func serve(t testing.TB, withLane bool, setup func(*http.Server, *Config)) *serv
 	if setup != nil {
 		setup(s.http, &c)
 	}
+	allowAnyHeaderCount(s.http) // as Wrap does, so that net/http alone has the same limits
 	if withLane {
 		s.table, s.generation = c.Table, c.Generation
 		if s.lane, err = wrap(ln, s.http, c); err != nil {

@@ -27,6 +27,15 @@ func WrapTLS(ln net.Listener, srv *http.Server, c Config) (*Listener, error) {
 	return l, err
 }
 
+// newPlainTLSConn returns the connection for a net/http that the lane was not tested with. The server gets an ordinary
+// *tls.Conn, and performs the handshake itself. Below it, c only passes the encrypted bytes on.
+func newPlainTLSConn(c *conn) *tls.Conn {
+	c.cleartext = c.tuning.Stream(rawio.NewBelowTLS(c.TCPConn))
+	c.between = true // the first Read then waits for a proxy's header
+
+	return tls.Server(c, c.l.https.TLSConfig)
+}
+
 // secureConn is the connection that a TLS listener hands to net/http. It does not embed conn, whose ReadFrom would
 // write cleartext to the socket.
 type secureConn struct {
@@ -54,6 +63,11 @@ func (s *secureConn) ConnectionState() tls.ConnectionState {
 			s.handOver()
 		}
 	})
+
+	// The server has got the *tls.Conn as another connection. If this one named HTTP/2 too, Go 1.27 would serve both.
+	if c.phase.is(handedOver) {
+		return tls.ConnectionState{}
+	}
 	return c.tls.ConnectionState()
 }
 

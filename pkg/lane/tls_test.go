@@ -135,20 +135,20 @@ func TestSplitAndDamagedRecordsOverTLS(t *testing.T) {
 }
 
 func TestFailedHandshakesOverTLS(t *testing.T) {
-	s := serve(t, true, nil)
+	s := serveWithAnyGo(t, true, nil)
 	dialTCP(t, s.addr) // a silent client does not delay the others
 	resp, body := dialTCP(t, s.addr).get("/a")
 	if resp.StatusCode != http.StatusBadRequest || !strings.Contains(body, "HTTP request to an HTTPS server") {
 		t.Errorf("%s %q", resp.Status, body)
 	}
-	s = serve(t, true, func(srv *http.Server, _ *Config) { srv.ReadHeaderTimeout = 10 * time.Millisecond })
+	s = serveWithAnyGo(t, true, func(srv *http.Server, _ *Config) { srv.ReadHeaderTimeout = 10 * time.Millisecond })
 	dialTCP(t, s.addr).ended()
 	until(t, "forgotten", func() bool { return len(s.open()) == 0 })
 }
 
 func TestProtocolsOverTLS(t *testing.T) {
 	var closings atomic.Int64
-	s := serve(t, true, func(_ *http.Server, c *Config) { c.Closing = func(*net.TCPConn) { closings.Add(1) } })
+	s := serveWithAnyGo(t, true, func(_ *http.Server, c *Config) { c.Closing = func(*net.TCPConn) { closings.Add(1) } })
 	for i, want := range []string{"HTTP/2.0 true", "HTTP/1.1 true"} {
 		transport := &http.Transport{TLSClientConfig: clientTLS(), ForceAttemptHTTP2: i == 0}
 		resp, err := (&http.Client{Transport: transport}).Get("https://" + s.addr + "/a")

@@ -1,12 +1,11 @@
 package sockets
 
-//lint:file-ignore SA1019 net/http serves HTTP/2 only on a bare *tls.Conn, which cannot insert a frame.
-
 import (
 	"context"
 	"crypto/tls"
 	"net"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -19,44 +18,71 @@ import (
 var shutdownNotice = []byte{0, 0, 8, byte(http2.FrameGoAway), 0, 0, 0, 0, 0, 0x7f, 0xff, 0xff, 0xff, 0, 0, 0, 0}
 
 // TrackHTTP2 lets Drain send GOAWAY on the connections of a tracked server. The server's TLSConfig must be set.
-// Each layer wraps the connections before the server sees them. Its result must have a method Unwrap() net.Conn.
+// Each layer wraps the connections before the server sees them.
 func (cs *Connections) TrackHTTP2(s *http.Server, layers ...func(net.Conn) net.Conn) error {
-	server := new(http2.Server)
-	if err := http2.ConfigureServer(s, server); err != nil {
+	server, err := newHTTP2Server(s)
+	if err != nil {
 		return err
 	}
-	s.TLSNextProto[http2.NextProtoTLS] = func(s *http.Server, c *tls.Conn, h http.Handler) {
+
+	takeOverHTTP2(s, func(_ *http.Server, c *tls.Conn, h http.Handler) {
 		limitUnsent(c)
 
 		wrapped := &http2Conn{Conn: c}
 		if known, ok := cs.all.Load(c); ok {
 			known.(*connection).http2.Store(wrapped)
 		}
-		options := &http2.ServeConnOpts{BaseConfig: s, Handler: h}
-		if base, ok := h.(interface{ BaseContext() context.Context }); ok {
-			options.Context = base.BaseContext()
-		}
+
 		var top net.Conn = wrapped
 		for _, layer := range layers {
 			top = layer(top)
 		}
-		server.ServeConn(top, options)
-	}
+		server.serve(contextOf(h), layeredConn{top, c}, h)
+	})
 	return nil
 }
 
-// accepted removes the wrappers that TrackHTTP2 added to c.
-func accepted(c net.Conn) net.Conn {
-	for inner := c; ; {
-		switch wrapper := inner.(type) {
-		case *http2Conn:
-			return wrapper.Conn
-		case interface{ Unwrap() net.Conn }:
-			inner = wrapper.Unwrap()
-		default:
-			return c
+// takeOverHTTP2 makes s offer HTTP/2 to its clients, and pass those connections to serve.
+func takeOverHTTP2(s *http.Server, serve func(*http.Server, *tls.Conn, http.Handler)) {
+	if s.TLSConfig == nil {
+		s.TLSConfig = new(tls.Config)
+	}
+	for _, protocol := range []string{http2.NextProtoTLS, "http/1.1"} {
+		if !slices.Contains(s.TLSConfig.NextProtos, protocol) {
+			s.TLSConfig.NextProtos = append(s.TLSConfig.NextProtos, protocol)
 		}
 	}
+
+	if s.TLSNextProto == nil {
+		s.TLSNextProto = map[string]func(*http.Server, *tls.Conn, http.Handler){}
+	}
+	s.TLSNextProto[http2.NextProtoTLS] = serve
+}
+
+// contextOf returns the context of the connection for which net/http has made h, with the values of ConnContext.
+// net/http does not document that method. Without it, requests lack only those values.
+func contextOf(h http.Handler) context.Context {
+	if base, ok := h.(interface{ BaseContext() context.Context }); ok {
+		return base.BaseContext()
+	}
+	return context.Background()
+}
+
+// layeredConn is the top layer of a connection. The server needs the TLS state, which a layer may hide.
+type layeredConn struct {
+	net.Conn
+	secure *tls.Conn
+}
+
+func (c layeredConn) ConnectionState() tls.ConnectionState { return c.secure.ConnectionState() }
+func (c layeredConn) Unwrap() net.Conn                     { return c.Conn }
+
+// accepted removes the wrappers that TrackHTTP2 added to c.
+func accepted(c net.Conn) net.Conn {
+	if layered, ok := c.(layeredConn); ok {
+		return layered.secure
+	}
+	return c
 }
 
 // http2Conn can insert shutdownNotice between the frames that a server writes.

@@ -22,7 +22,8 @@ type pipe struct {
 }
 
 func (*pipe) ConnectionState() tls.ConnectionState {
-	return tls.ConnectionState{Version: tls.VersionTLS13, CipherSuite: tls.TLS_AES_128_GCM_SHA256}
+	return tls.ConnectionState{Version: tls.VersionTLS13, CipherSuite: tls.TLS_AES_128_GCM_SHA256,
+		NegotiatedProtocol: http2.NextProtoTLS}
 }
 
 func (p *pipe) Write(b []byte) (int, error) {

@@ -156,7 +156,7 @@ func TestGoAwayOnShutdown(t *testing.T) {
 		c.pause()
 		c.WritePing(false, [8]byte{}) // blocks the server's output, so GOAWAY waits
 		c.send()
-		must(t, s.http.Shutdown(t.Context()))
+		go s.http.Shutdown(t.Context()) // it may wait for the connection
 		synctest.Wait()
 		ignored, hit := c.get("/miss/5"), c.get("/hit/1000")
 		c.send()

@@ -1,5 +1,5 @@
-// Package h2 is the fast path of package lane for HTTP/2. It is a layer between a TLS connection and the server of
-// golang.org/x/net/http2. It serves aliases from inside the server's Read, with one write for all requests of one read.
+// Package h2 is the fast path of package lane for HTTP/2. It is a layer between a TLS connection and Go's HTTP/2
+// server. It serves aliases from inside the server's Read, with one write for all requests of one read.
 // All other frames reach the server with their meaning unchanged, and the server reports all protocol errors.
 //
 // A request is a hit if it is one HEADERS frame that ends its stream, the same request in HTTP/1.1 has an alias, and

@@ -51,7 +51,7 @@ type tlsConn interface {
 	ConnectionState() tls.ConnectionState
 }
 
-// Wrap returns the connection for http2.Server.ServeConn. Nothing must have been read from nc. If nc has no
+// Wrap returns the connection for the HTTP/2 server. Nothing must have been read from nc. If nc has no
 // ConnectionState method or the lane is disabled, Wrap returns nc.
 func (l *Layer) Wrap(nc net.Conn) net.Conn {
 	secure, ok := nc.(tlsConn)

@@ -1,7 +1,5 @@
 package h2_test
 
-//lint:file-ignore SA1019 net/http serves HTTP/2 only on a bare *tls.Conn.
-
 import (
 	"context"
 	"crypto/tls"
@@ -19,11 +17,10 @@ import (
 	"testing"
 	"time"
 
-	"golang.org/x/net/http2"
-
 	"mirrornet/pkg/internal/testkit/testconn"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/lane/h2"
+	"mirrornet/pkg/sockets"
 )
 
 const (
@@ -36,10 +33,11 @@ const (
 // server responds to /hit/N and /miss/N with N bytes, and has aliases for some of the first kind. It never responds to
 // /wait. For other paths it echoes the request.
 type server struct {
-	http  *http.Server
-	http2 http2.Server
-	lane  *lane.Listener
-	wrap  func(net.Conn) net.Conn
+	http *http.Server
+	lane *lane.Listener
+	wrap func(net.Conn) net.Conn
+
+	serveHTTP2 func(net.Conn)
 
 	hits, handled atomic.Int64
 	logged        atomic.Value // the head of the last hit
@@ -48,6 +46,10 @@ type server struct {
 var text = strings.Repeat("0123456789abcdefg", 1<<16)
 
 func newServer(t testing.TB) *server {
+	if !lane.Available() {
+		t.Skip("the fast path is off with this Go")
+	}
+
 	s := new(server)
 	s.http = &http.Server{Handler: s, IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,
 		ErrorLog: log.New(io.Discard, "", 0)}
@@ -57,7 +59,7 @@ func newServer(t testing.TB) *server {
 		Hit: func(netip.AddrPort, *lane.Alias, []byte, int64) { s.hits.Add(1) },
 		Log: func(_ netip.AddrPort, _ *lane.Alias, head []byte, _ int64) { s.logged.Store(string(head)) }})
 	must(t, err)
-	must(t, http2.ConfigureServer(s.http, &s.http2))
+	s.serveHTTP2 = newServe(t, s)
 	layer, err := h2.New(s.http, s.lane)
 	must(t, err)
 	s.wrap = layer.Wrap
@@ -103,9 +105,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (s *server) serve(c net.Conn) {
-	s.http2.ServeConn(s.wrap(c), &http2.ServeConnOpts{BaseConfig: s.http})
-}
+func (s *server) serve(c net.Conn) { s.serveHTTP2(s.wrap(c)) }
 
 func must(t testing.TB, err error) {
 	t.Helper()
@@ -123,7 +123,7 @@ func equal[T comparable](t testing.TB, name string, got, want T) {
 
 func TestThousandStreamsOverTLS(t *testing.T) {
 	s := newServer(t)
-	s.http.TLSNextProto["h2"] = func(_ *http.Server, c *tls.Conn, _ http.Handler) { s.serve(c) }
+	must(t, new(sockets.Connections).TrackHTTP2(s.http, s.wrap))
 	s.http.HTTP2 = &http.HTTP2Config{MaxConcurrentStreams: 1000}
 	site := httptest.NewUnstartedServer(nil)
 	site.Config, site.EnableHTTP2 = s.http, true

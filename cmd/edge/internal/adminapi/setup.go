@@ -15,6 +15,7 @@ type Setup struct {
 	HTTP3      bool         `json:"http3,omitempty"`
 	ACME       bool         `json:"acme,omitempty"`
 	BBR        BBR          `json:"bbr,omitempty"`
+	UntestedGo UntestedGo   `json:"untested_go,omitempty"`
 	DNS        string       `json:"dns,omitempty"`
 	Admin      string       `json:"admin"`
 	GuardReads bool         `json:"guard_reads,omitempty"`

@@ -90,6 +90,9 @@ func (cl *client) checkNodeFiles(w io.Writer) error {
 	if fault, advice := cfg.BBRState().Fault(); fault != "" {
 		notes += "\nnote: " + fault + ". " + advice
 	}
+	if fault, advice := settings.UntestedGo().Fault(); fault != "" {
+		notes += "\nnote: " + fault + ". " + advice
+	}
 
 	_, err = fmt.Fprintf(w, "good: node %s in region %s, %s\nlisten: %s%s%s\n",
 		cfg.Node, cfg.Region, regions, cfg.Listeners(), settings.UnreadFiles(m),

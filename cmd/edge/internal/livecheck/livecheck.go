@@ -94,7 +94,7 @@ func Run(ctx context.Context, cfg Config) []Result {
 	checks := []check{
 		c.checkState, c.checkNames, c.checkFamilies, c.checkURLs, c.checkCertificates,
 		c.checkListeners, c.checkHTTP3, c.checkNameServer, c.checkGossip, c.checkAdvertise, c.checkAdmin,
-		c.checkClock, c.checkBBR, c.checkMemcached, c.checkDisk, c.checkGeoIP,
+		c.checkClock, c.checkBBR, c.checkGo, c.checkMemcached, c.checkDisk, c.checkGeoIP,
 		c.checkOrigins, c.checkAPI, c.checkDatasets, c.checkWarnings,
 	}
 	results := slices.Concat(each(checks, func(run check) []Result { return run(ctx) })...)

@@ -61,6 +61,15 @@ func (c *checker) checkBBR(context.Context) []Result {
 	return []Result{r.of("bbr", "")}
 }
 
+// checkGo warns if the Go that has built the node costs it the fast path.
+func (c *checker) checkGo(context.Context) []Result {
+	fault, advice := c.setup.UntestedGo.Fault()
+	if fault == "" {
+		return nil
+	}
+	return []Result{warning("%s", fault).advise("%s", advice).of("go", "")}
+}
+
 // checkMemcached checks that each server responds, to the node too, and not to strangers.
 func (c *checker) checkMemcached(ctx context.Context) []Result {
 	if len(c.setup.Memcached) == 0 {

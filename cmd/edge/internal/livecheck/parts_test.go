@@ -81,3 +81,13 @@ func TestClosedRegionIsToldOfTheWaitAfterRepair(t *testing.T) {
 	c.Node.State, c.region.Closed = "serving", true
 	expect(t, c.checkState(t.Context())[0], Failed, "After a repair")
 }
+
+func TestUntestedGo(t *testing.T) {
+	c := newChecker()
+	if results := c.checkGo(t.Context()); len(results) != 0 {
+		t.Errorf("a tested Go gives %+v, want no line", results)
+	}
+
+	c.setup.UntestedGo = "go1.99.2"
+	expect(t, c.checkGo(t.Context())[0], Warning, "go1.99.2")
+}

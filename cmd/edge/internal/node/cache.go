@@ -36,7 +36,7 @@ func openCache(c settings.Config, logger *slog.Logger) (*tiers, error) {
 }
 
 func openTiers(c settings.Config, logger *slog.Logger) (t tiers, err error) {
-	t.fastPath = !c.NoFastPath
+	t.fastPath = !c.NoFastPath && lane.Available()
 	t.aliases = lane.NewTable(t.laneShare(c.Memory))
 	if c.Memory > 0 {
 		t.memory = store.NewMemory(store.MemoryConfig{Bytes: c.Memory - t.laneShare(c.Memory)})

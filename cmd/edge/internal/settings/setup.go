@@ -2,8 +2,10 @@ package settings
 
 import (
 	"os"
+	"runtime"
 
 	"mirrornet/cmd/edge/internal/adminapi"
+	"mirrornet/pkg/lane"
 	"mirrornet/pkg/region"
 )
 
@@ -17,6 +19,7 @@ func (c Config) Setup() adminapi.Setup {
 		HTTP3:      c.HTTPS != "" && !c.HTTP3.Off,
 		ACME:       c.ACME.Enabled(),
 		BBR:        c.BBRState(),
+		UntestedGo: UntestedGo(),
 		DNS:        c.DNS.Listen,
 		Admin:      c.Admin,
 		GuardReads: c.GuardReads,
@@ -29,6 +32,14 @@ func (c Config) Setup() adminapi.Setup {
 
 	s.Origins = describeOrigins(c.defaultOrigins())
 	return s
+}
+
+// UntestedGo returns the Go that has built this program, if the fast path is not available with it.
+func UntestedGo() adminapi.UntestedGo {
+	if lane.Available() {
+		return ""
+	}
+	return adminapi.UntestedGo(runtime.Version())
 }
 
 // DatasetSetup describes the datasets of m, as a node with the settings c serves them.

@@ -41,6 +41,10 @@ func (e *Edge) LaneAddress() string {
 		e.network.t.Fatal("the lane needs a real socket, which stops simulated time; use rig.New")
 	}
 
+	if !lane.Available() {
+		e.network.t.Skip("the fast path is off with this Go")
+	}
+
 	if e.lane == nil {
 		e.lane = e.listenWithLane()
 	}

@@ -114,14 +114,45 @@ func (w *response) ReadFrom(src io.Reader) (n int64, err error) {
 	}
 
 	var rest int64
-	if o.chunked || o.isHead || !allowsBody(o.status) {
+	switch {
+	case o.chunked || o.isHead || !allowsBody(o.status):
 		rest, err = io.Copy(plain, src)
-	} else {
-		o.conn.Tuning.SendingFrom(src)
-		rest, err = o.conn.Socket.ReadFrom(src)
-		w.written += rest
+	case o.length < 0:
+		rest, err = w.sendDirectly(src)
+	default:
+		rest, err = w.sendWithinLength(src)
 	}
 	return n + rest, err
+}
+
+// sendWithinLength is like sendDirectly, but stops at the Content-Length. The client would take further bytes for the
+// start of the next response.
+func (w *response) sendWithinLength(src io.Reader) (int64, error) {
+	room := w.out.length - w.written
+
+	// The kernel sends a file only through a single LimitedReader, so a source within the length stays as it is.
+	if limited, ok := src.(*io.LimitedReader); ok && limited.N <= room {
+		return w.sendDirectly(src)
+	}
+
+	n, err := w.sendDirectly(io.LimitReader(src, room))
+	if err != nil || w.written != w.out.length {
+		return n, err
+	}
+
+	if excess, _ := src.Read(make([]byte, 1)); excess > 0 {
+		return n, http.ErrContentLength
+	}
+	return n, nil
+}
+
+// sendDirectly copies from src to the socket, past the buffer.
+func (w *response) sendDirectly(src io.Reader) (int64, error) {
+	w.out.conn.Tuning.SendingFrom(src)
+
+	n, err := w.out.conn.Socket.ReadFrom(src)
+	w.written += n
+	return n, err
 }
 
 func (w *response) Flush() { w.FlushError() }
