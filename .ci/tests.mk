@@ -3,6 +3,9 @@
 # Property tests draw the same cases in each run. "make properties" draws others.
 export RAPID_SEED ?= 1
 
+# Releases and container images are built with this series. go.mod names the oldest Go that builds the programs.
+RELEASE_GO = go1.27.5
+
 # Compilers and linkers use less CPU time with one thread each and without garbage collection. GOFLAGS passes that on
 # to the builds that tests start.
 THRIFTY_GO = env GOFLAGS="$$GOFLAGS '-toolexec=env GOMAXPROCS=1 GOGC=off GOMEMLIMIT=1GiB'" go
@@ -36,9 +39,12 @@ with_goroutine = $(shell grep -rlE --include '*.go' $1 '$(GOROUTINE)' ./cmd ./pk
 WATCHED = $(filter $(NETWORK_SIDE) $(call with_goroutine,--exclude '*_test.go') %/registrytest,$(PROGRAM_PACKAGES))
 WATCHED_AT_FULL_SIZE = $(filter $(NETWORK_SIDE) $(call with_goroutine),$(PROGRAM_PACKAGES))
 
+# These rely on how net/http works inside, which can change with each series of Go.
+NET_HTTP_PACKAGES = ./pkg/lane/... ./pkg/sockets ./pkg/respond ./cmd/edge/internal/stall
+
 ## Test
 
-.PHONY: test check test-race test-real test-all long-tests long-race
+.PHONY: test check test-race test-real test-release-go test-all long-tests long-race
 .PHONY: compiled tools real-tools long-tools formatted lint vet staticcheck
 
 # With -short, a property test draws a fifth of RAPID_CHECKS. No heap profile is written, so none is sampled.
@@ -53,6 +59,13 @@ test-race: go-version tools
 # Go's cache of results cannot see the programs that these tests build.
 test-real: go-version real-tools
 	@GOGC=300 $(GO_TEST) $(SHORT) -count 1 ./pkg/mirrortest/...
+
+# Some files are compiled only for that Go, or only for an untested one, so "make check" does not see them.
+test-release-go: export GOTOOLCHAIN = $(RELEASE_GO)
+test-release-go: go-version
+	@GOGC=300 $(GO_TEST) $(SHORT) $(NET_HTTP_PACKAGES)
+	@GOGC=300 $(GO_TEST) $(SHORT) -tags untestedgo ./pkg/lane/...
+	@$(THRIFTY_GO) vet -tags untestedgo ./pkg/lane ./pkg/sockets
 
 test-all: ## all tests at their full size, one suite at a time: also soaks, distances, further databases and the released programs
 	@$(MAKE) -j1 --keep-going long-tests long-race compat

@@ -46,7 +46,7 @@ updates:
     groups:
       actions: {patterns: ['*']}
 
-  # Dependabot does not read an image from an ARG, such as GO_IMAGE. TestWorkflows ties that image to go.mod.
+  # Dependabot does not read an image from an ARG, such as GO_IMAGE. TestWorkflows ties that image to RELEASE_GO.
   - package-ecosystem: docker
     directories:
       - /deploy/compose

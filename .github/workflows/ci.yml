@@ -15,18 +15,19 @@ concurrency:
 
 jobs:
   test:
-    name: ${{ matrix.command }}
+    name: ${{ matrix.command }} with Go ${{ matrix.go }}
     strategy:
       fail-fast: false
       matrix:
-        command:
-          - .ci/run
-          - make test-all
+        include:
+          - {command: .ci/run, go: '1.26'} # the series of go.mod
+          - {command: make test-all, go: '1.26'}
+          - {command: make test, go: '1.27'} # the series of releases
     runs-on: ubuntu-24.04
     timeout-minutes: 300
     # .ci/tools installs Debian's packages as root, and Ubuntu has Chromium only as a snap.
     container:
-      image: golang:1.26-bookworm
+      image: golang:${{ matrix.go }}-bookworm
       # Tests create namespaces, mounts and cgroups, listen on ::1, and leave killed processes for init to reap.
       options: --privileged --init --shm-size 2g --sysctl net.ipv6.conf.all.disable_ipv6=0
       volumes:
@@ -71,7 +72,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: '1.26' # as in release.yml, so that an nfpm that needs a later Go fails here first
+          go-version: '1.27' # as in release.yml, so that an nfpm that needs a later Go fails here first
           check-latest: true
       - name: Build, install and run the Debian package
         run: |

@@ -24,7 +24,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: '1.26' # the series that CI tests, with its latest fixes
+          go-version: '1.27' # the series of RELEASE_GO in .ci/tests.mk, with its latest fixes
           check-latest: true
           cache: false # a release contains nothing that another workflow compiled
       - run: make release-build

@@ -20,6 +20,6 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: '1.26' # as in release.yml, because the standard library is checked too
+          go-version: '1.27' # as in release.yml, because the standard library is checked too
           check-latest: true
       - run: make vulncheck

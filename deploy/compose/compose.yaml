@@ -17,7 +17,7 @@ x-origin: &origin
     dockerfile: deploy/compose/origin.Dockerfile
     network: ${BUILD_NETWORK:-default}
     args: &build-args
-      GO_IMAGE: ${GO_IMAGE:-golang:1.26-trixie}
+      GO_IMAGE: ${GO_IMAGE:-golang:1.27-trixie}
       GOPROXY: ${GOPROXY:-https://proxy.golang.org,direct}
       VERSION: ${VERSION:-dev}
       REVISION: ${REVISION:-unknown}

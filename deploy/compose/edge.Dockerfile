@@ -1,6 +1,6 @@
 # The edge: one static program on an empty base. Build context: the root of the repository.
 # Plain Dockerfile syntax on purpose: both BuildKit and the classic builder (Docker 20.10) take it.
-ARG GO_IMAGE=golang:1.26-trixie
+ARG GO_IMAGE=golang:1.27-trixie
 
 FROM ${GO_IMAGE} AS build
 ENV CGO_ENABLED=0 GOTOOLCHAIN=local GOFLAGS="-trimpath -gcflags=all=-dwarf=false"

@@ -21,7 +21,7 @@ root=$(cd "$here/../.." && pwd)
 suite=trixie
 release=${PROVE_RELEASE:-$(awk '/^[0-9]/ && NF == 2 { commit = $2 } END { print commit }' "$root/pkg/cli/releases.txt")}
 parts=${PROVE_PARTS:-replica faults upgrade features}
-go_image=golang:1.26-trixie
+go_image=golang:1.27-trixie
 memcached_image=memcached:1.6-trixie
 
 passed=0 failed=0 began=$SECONDS
