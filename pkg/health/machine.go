@@ -90,7 +90,7 @@ func (m machine) resumed() machine {
 // step applies one sample and reports whether the state changed.
 func (m *machine) step(s sample, now time.Time) bool {
 	before := m.state
-	if m.badRequests > 0 && now.Sub(m.badRequestAt) > requestMemory {
+	if now.Sub(m.badRequestAt) > requestMemory {
 		m.badRequests = 0
 	}
 
