@@ -172,7 +172,7 @@ func (m *machine) hold() time.Duration {
 
 // mayRecover reports whether enough time has passed since the last recovery.
 func (m *machine) mayRecover(now time.Time) bool {
-	return m.recovered.IsZero() || now.Sub(m.recovered) >= m.damp.between
+	return now.Sub(m.recovered) >= m.damp.between
 }
 
 func (m *machine) requestSuccess(now time.Time) {
@@ -211,7 +211,7 @@ func (m *machine) requestFailure(err string, now time.Time) {
 
 func (m *machine) judge(now time.Time) {
 	if m.state != Unreachable && m.bad+m.badRequests >= m.n {
-		if m.recovered.IsZero() || now.Sub(m.recovered) > m.damp.steady {
+		if now.Sub(m.recovered) > m.damp.steady {
 			m.level = 0
 		}
 		m.level++
