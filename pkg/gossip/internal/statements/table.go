@@ -57,7 +57,7 @@ func (t *Table) Share(now time.Time, topic, name string, value []byte, ttl time.
 		return err
 	}
 	old := t.entries[rec.key]
-	ownAndLasting := old != nil && old.mine && !old.withdrawn && old.end.IsZero()
+	ownAndLasting := old != nil && old.mine && old.end.IsZero()
 	if ownAndLasting && ttl == 0 && bytes.Equal(old.value, value) {
 		return nil // unchanged
 	}
@@ -220,7 +220,7 @@ func (t *Table) reclaim(now time.Time, rec record, old *entry) bool {
 			}
 		}
 		t.put(now, again, true)
-	case rec.withdrawn || rec.left > 0 || t.inheriting:
+	case rec.left > 0 || t.inheriting:
 		return false
 	default:
 		rec.withdrawn = true
@@ -251,7 +251,7 @@ func (t *Table) EndInheritance(now time.Time) {
 }
 
 func (t *Table) isInherited(e *entry) bool {
-	return t.inheriting && e.writer == t.self && !e.mine && !e.withdrawn && e.end.IsZero()
+	return t.inheriting && e.writer == t.self && !e.mine && e.end.IsZero()
 }
 
 // SetMember records whether a node is a member. Statements without a TTL are listed only while their writer is one.
