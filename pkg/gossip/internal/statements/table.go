@@ -185,7 +185,7 @@ func (t *Table) rejectStale(now time.Time, old *entry, rec *record) {
 		end = now.Add(rec.left)
 	}
 	old.keepLongerThan(now, rec, end)
-	if old.expired && now.Before(old.tombstoneUntil) {
+	if old.expired {
 		t.makeTombstone(old)
 		t.queue(old.key)
 	}
