@@ -13,7 +13,6 @@ import (
 	"strings"
 	"sync"
 	"time"
-	"unicode/utf8"
 
 	"mirrornet/pkg/internal/wake"
 )
@@ -65,7 +64,7 @@ func splitJoin(s string) (host string, port uint16, err error) {
 // invalidInHost reports whether c is an ASCII character that no hostname or address contains. It catches a list written
 // as one value.
 func invalidInHost(c rune) bool {
-	return c <= ' ' || (c < utf8.RuneSelf && strings.ContainsRune("!\"#$%&'()*+,/;<=>?@[\\]^`{|}~\x7f", c))
+	return c <= ' ' || strings.ContainsRune("!\"#$%&'()*+,/;<=>?@[\\]^`{|}~\x7f", c)
 }
 
 // join keeps this node in the network until ctx ends. Each round tries the join addresses that no live member has. If
