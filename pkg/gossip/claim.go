@@ -71,7 +71,7 @@ func (g *Gossip) Claim(ctx context.Context) error {
 		}
 		unanswered = 0
 		if !time.Now().Before(end) {
-			g.silent.Store(true) // a leave message would evict the first node
+			g.skipLeave.Store(true) // a leave message would evict the first node
 			return &NameTaken{g.conf.Node, r.addr, g.addr, r.advertise}
 		}
 		if !wake.After(ctx, g.conf.claimWait/10) {

@@ -176,7 +176,7 @@ func (p *peer) stop() {
 
 // kill stops the node without a leave message.
 func (p *peer) kill() {
-	p.silent.Store(true)
+	p.skipLeave.Store(true)
 	p.stop()
 }
 

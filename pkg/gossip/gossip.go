@@ -39,7 +39,7 @@ type Gossip struct {
 	returning   atomic.Bool // the departure is temporary
 	joinFails   atomic.Bool
 	updating    sync.Mutex    // memberlist's UpdateNode is not safe for concurrent use
-	silent      atomic.Bool   // stop without a leave message
+	skipLeave   atomic.Bool   // stop without a leave message
 	dirty       chan struct{} // capacity 1: OnChange is due
 	stated      chan struct{} // capacity 1: OnStatement is due
 	delegate    *delegate
@@ -209,7 +209,7 @@ func (g *Gossip) Nodes() []Node {
 func (g *Gossip) Update() { wake.Signal(g.update) }
 
 // KeepMembership makes Run end without announcing a departure. Call it if another process continues as this node.
-func (g *Gossip) KeepMembership() { g.silent.Store(true) }
+func (g *Gossip) KeepMembership() { g.skipLeave.Store(true) }
 
 // Run joins the network, retrying as needed, and takes part until ctx ends. It then announces its departure for at most
 // 2 s and releases the resources of New. It may be called once, and returns nil.
@@ -228,7 +228,7 @@ func (g *Gossip) Run(ctx context.Context) error {
 	g.transport.cut() // a join may hang
 	wg.Wait()
 	g.claiming.Wait()
-	if !g.silent.Load() {
+	if !g.skipLeave.Load() {
 		g.leave()
 	}
 	return g.list.Shutdown()

@@ -13,30 +13,30 @@ func remembering(addrs ...netip.AddrPort) func(*Config) {
 	return func(c *Config) { c.Remembered = func() []netip.AddrPort { return slices.Clone(addrs) } }
 }
 
-// silentAddrs returns addresses that accept connections and never respond.
-func (cl *cluster) silentAddrs(count int) (addrs []netip.AddrPort) {
+// unresponsiveAddrs returns addresses that accept connections and never respond.
+func (cl *cluster) unresponsiveAddrs(count int) (addrs []netip.AddrPort) {
 	for range count {
-		l := cl.Host("silent").Listen(0)
+		l := cl.Host("unresponsive").Listen(0)
 		addrs = append(addrs, netip.MustParseAddrPort(l.Addr().String()))
 	}
 	return addrs
 }
 
-func TestRememberedNodeIsFoundAmongSilentOnes(t *testing.T) {
+func TestRememberedNodeIsFoundAmongUnresponsiveOnes(t *testing.T) {
 	simulate(t, func(t *testing.T, cl *cluster) {
 		a := cl.start("a", nil)
 		b := cl.start("b", func(c *Config) {
-			remembering(append(cl.silentAddrs(50), a.Addr())...)(c)
+			remembering(append(cl.unresponsiveAddrs(50), a.Addr())...)(c)
 			c.tune = func(m *memberlist.Config) { m.TCPTimeout = time.Hour }
 		})
 		b.untilState("a", Alive)
 	})
 }
 
-func TestClaimDoesNotWaitForSilentNodes(t *testing.T) {
+func TestClaimDoesNotWaitForUnresponsiveNodes(t *testing.T) {
 	simulate(t, func(t *testing.T, cl *cluster) {
 		cl.tune = nil
-		a, began := cl.create("a", remembering(cl.silentAddrs(3)...)), time.Now()
+		a, began := cl.create("a", remembering(cl.unresponsiveAddrs(3)...)), time.Now()
 		if err := a.Claim(t.Context()); err != nil || time.Since(began) != rejoinTime {
 			t.Errorf("Claim returned %v after %v, want nil after %v", err, time.Since(began), rejoinTime)
 		}
@@ -44,9 +44,9 @@ func TestClaimDoesNotWaitForSilentNodes(t *testing.T) {
 }
 
 // A firewall that drops packets must not leave a new node unaware that it has not joined.
-func TestSilentJoinAddressFailsAtTheStart(t *testing.T) {
+func TestUnresponsiveJoinAddressFailsAtTheStart(t *testing.T) {
 	simulate(t, func(t *testing.T, cl *cluster) {
-		a := cl.create("a", func(c *Config) { c.Join, c.tune = []string{cl.silentAddrs(1)[0].String()}, nil })
+		a := cl.create("a", func(c *Config) { c.Join, c.tune = []string{cl.unresponsiveAddrs(1)[0].String()}, nil })
 		if err := a.Claim(t.Context()); err != nil || !a.JoinFails() {
 			t.Errorf("Claim returned %v, and JoinFails %v; want nil and true", err, a.JoinFails())
 		}
