@@ -1,10 +1,14 @@
 // Package health decides whether edges and origins can serve clients. It combines HTTP probes and failed client
 // requests into a state that does not flap.
 //
-// One watcher per target (watch.go) sends probes (probe.go) and feeds a pure state machine (machine.go). N
-// consecutive failures make a target unreachable. It recovers after M > N consecutive successes and a hold time.
-// A new target serves from its first success, and a drain takes effect at once. Readers get an immutable [View].
-// Nodes gossip their results ([Said]) and combine them by majority ([Verdicts]).
+// Each target has a watcher (watch.go), which sends probes (probe.go) when they are due (pace.go). Their results
+// (results.go) and those of client requests (report.go) feed a pure state machine (machine.go). By default, three
+// consecutive failures make a target unreachable. It recovers after four consecutive successes and a hold time
+// (damping.go). A new target serves from its first success, and a drain takes effect at once. Readers get an immutable
+// [View].
+//
+// Nodes gossip the states that they find as votes ([Said]). [Verdicts] decides whose votes count (votes.go), and
+// combines them by majority (tally.go).
 //
 // # Decisions
 //

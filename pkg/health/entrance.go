@@ -70,7 +70,7 @@ func (h *Health) backoff(t *target, last time.Time) time.Duration {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
-	if m := &t.machine; t.Unproven && !t.Steady && m.state == Unreachable && m.good == 0 {
+	if m := &t.machine; t.Unproven && !t.Steady && m.state == Unreachable && m.recovery.successes == 0 {
 		return min(last.Sub(m.since), longestPause)
 	}
 	if t.machine.settled() && last.Sub(t.troubled) > t.Idle {

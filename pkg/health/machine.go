@@ -2,38 +2,39 @@ package health
 
 import "time"
 
-// State is a target's availability to clients.
+// This file turns the results of one target's probes and client requests into its State. damping.go says how long a
+// recovery is delayed.
+
+// State is a target's availability to clients. Failures and Successes are fields of [Config].
+//
+//	state        the target enters it                   from
+//	Unknown      when it is added
+//	Serving      at its first success                   Unknown
+//	             after Successes consecutive successes  Draining
+//	             the same, and its hold time            Unreachable
+//	Unreachable  after Failures consecutive failures    any state
+//	Draining     when it tells a probe that it drains   any state
+//
+// A target that has recovered must also wait two minutes before it can recover again.
 type State string
 
 const (
-	Unknown     State = "unknown" // no verdict yet
+	Unknown     State = "unknown" // no success yet, and too few failures
 	Serving     State = "serving"
 	Unreachable State = "unreachable"
 	Draining    State = "draining" // responds, but accepts no new clients
 )
 
-// requestMemory is how long a failed client request counts.
+// requestMemory is how long failed client requests count after the last of them.
 const requestMemory = 30 * time.Second
 
-// damping sets the hold time: how long an unreachable target must pass probes before it serves again. The zero
-// value has no hold time.
-type damping struct {
-	first time.Duration // hold time after the first outage
-	again time.Duration // after the second outage; doubles with each further one
-	most  time.Duration // upper limit
-	// between is the minimum time between two recoveries. A restarted target has no hold time, so only this
-	// limit damps a crash loop.
-	between time.Duration
-	// steady is how long a target must serve before its earlier outages are forgotten.
-	steady time.Duration
-}
-
+// outcome says how a probe or a client request ended.
 type outcome uint8
 
 const (
 	failed outcome = iota
 	succeeded
-	drains
+	drains // the target responded that it accepts no new clients
 )
 
 // sample is the result of one probe or client request.
@@ -41,15 +42,23 @@ type sample struct {
 	outcome   outcome
 	request   bool   // a client request, not a probe; its outcome is never drains
 	restarted bool   // a success from a new process
-	warming   bool   // drains, because the node is starting
+	warming   bool   // the target drains only because it is starting
 	err       string // why it failed
+}
+
+// rules are the settings of a machine.
+type rules struct {
+	failureLimit    int // consecutive failures that make a target unreachable
+	successesNeeded int // consecutive successes that it needs to recover
+	// connectOnly is true if the probes are TCP connects. A hung server still accepts those, so client requests are
+	// better evidence than probes.
+	connectOnly bool
+	damping     damping
 }
 
 // machine turns samples into a state. It is pure: time is an argument. Create one with newMachine.
 type machine struct {
-	n, m int  // consecutive failures to become unreachable, and successes to recover
-	weak bool // probes are TCP connects, so client requests are better evidence
-	damp damping
+	rules
 
 	state  State
 	since  time.Time // when state began
@@ -57,190 +66,259 @@ type machine struct {
 	failed time.Time // last failed probe, if any
 	err    string    // last error, until a success clears it
 
-	bad          int       // consecutive failed probes
-	good         int       // consecutive successes while not serving
-	badRequests  int       // consecutive failed client requests
-	badRequestAt time.Time // last failed client request
+	failedProbes      int // consecutive
+	failedRequests    int // consecutive
+	lastFailedRequest time.Time
 
-	// goodAt is the start of the current hold time, or zero. misses counts the failures since. Only n misses
-	// reset goodAt, or a link that loses an occasional packet would never recover.
-	goodAt    time.Time
-	misses    int
-	restarted bool      // the target came back as a new process
-	served    bool      // the target has served before
-	back      bool      // unreachable, but had m successes and no n failures since
-	recovered time.Time // last recovery, if any
-	level     int       // outages without a steady period between them
+	recovery recovery
+
+	// The history sets the hold time.
+	hasServed bool
+	recovered time.Time // last return to Serving; the zero time counts as long ago
+	outages   int       // since the last steady period, including the current one
 }
 
-func newMachine(n, m int, weak bool, damp damping, now time.Time) machine {
-	return machine{n: n, m: m, weak: weak, damp: damp, state: Unknown, since: now}
+// recovery is a target's progress towards Serving. It starts anew in each state.
+type recovery struct {
+	successes int       // consecutive
+	holdStart time.Time // when the hold time began, or zero
+	setbacks  int       // failed probes during the hold time, consecutive or not
+	restarted bool      // the target came back as a new process
+	// back is true while an unreachable target has had enough successes, and only waits for its hold time. This node
+	// may already send it requests; see TargetStatus.Back.
+	back bool
+}
+
+func newMachine(r rules, now time.Time) machine {
+	return machine{rules: r, state: Unknown, since: now}
 }
 
 // resumed returns m without its progress towards recovery, for use after a gap in probing.
 func (m machine) resumed() machine {
-	m.good = 0
-	m.goodAt = time.Time{}
-	m.misses = 0
-	m.back = false
-	m.restarted = false
+	m.recovery = recovery{}
 	return m
 }
 
 // step applies one sample and reports whether the state changed.
-func (m *machine) step(s sample, now time.Time) bool {
+func (m *machine) step(s sample, now time.Time) (changed bool) {
 	before := m.state
-	if now.Sub(m.badRequestAt) > requestMemory {
-		m.badRequests = 0
+
+	// At a target with few clients, failures that lie far apart must not add up to an outage.
+	if now.Sub(m.lastFailedRequest) > requestMemory {
+		m.failedRequests = 0
 	}
 
 	switch {
 	case s.outcome == drains:
-		m.bad = 0
-		m.good = 0
-		m.badRequests = 0
-		m.err = ""
-		m.enter(Draining, now)
-		if s.warming { // like any new node, it serves after its first success
-			m.good = m.m - 1
-		}
+		m.probeFoundDrain(s, now)
 	case s.outcome == succeeded && s.request:
-		m.requestSuccess(now)
+		m.requestSucceeded(now)
 	case s.outcome == succeeded:
-		m.bad = 0
-		if !m.weak {
-			m.badRequests = 0
-		}
-		m.restarted = m.restarted || s.restarted
-		m.success(now)
+		m.probeSucceeded(s, now)
 	case s.request:
-		m.requestFailure(s.err, now)
+		m.requestFailed(s, now)
 	default:
-		m.bad = min(m.bad+1, m.n)
-		m.good = 0
-		m.misses++
-		if m.misses >= m.n {
-			m.goodAt = time.Time{}
-			m.misses = 0
-			m.restarted = false
-		}
-		m.back = m.back && m.bad+m.badRequests < m.n
-		m.err, m.failed = s.err, now
-		m.judge(now)
+		m.probeFailed(s, now)
 	}
 
 	return m.state != before
 }
 
-// success counts a success towards recovery.
-func (m *machine) success(now time.Time) {
+// probeFoundDrain starts or continues a drain. One probe suffices, because the target itself asks for it.
+func (m *machine) probeFoundDrain(s sample, now time.Time) {
+	m.failedProbes = 0
+	m.failedRequests = 0
+	m.err = ""
+
+	if m.state != Draining {
+		m.enter(Draining, now)
+	}
+	m.recovery.successes = 0
+
+	// A node that fills its cache has not failed. Like any new node, it needs only one success to get clients.
+	if s.warming {
+		m.recovery.successes = m.successesNeeded - 1
+	}
+}
+
+func (m *machine) probeSucceeded(s sample, now time.Time) {
+	m.failedProbes = 0
+
+	// A response shows that the target works again. A mere connect does not outweigh failed requests.
+	if !m.connectOnly {
+		m.failedRequests = 0
+	}
+
+	if s.restarted {
+		m.recovery.restarted = true
+	}
+	m.countSuccess(now)
+}
+
+func (m *machine) requestSucceeded(now time.Time) {
+	m.failedRequests = 0
+
+	// A response outweighs failed connects. It does not outweigh failed HTTP probes, because a target may serve cache
+	// hits while its health endpoint reports a fault.
+	if m.connectOnly {
+		m.failedProbes = 0
+	}
+
+	switch m.state {
+	case Serving, Unknown:
+		m.countSuccess(now)
+
+	case Draining:
+		// A draining target still serves its remaining clients, so their requests must not end the drain.
+		m.lastOK = now
+
+	case Unreachable:
+		// A target with HTTP probes recovers only through them, again because of cache hits.
+		if !m.connectOnly {
+			m.lastOK = now
+			return
+		}
+
+		// Client requests succeed in bursts. The count therefore stops one short, and a probe must complete it.
+		m.recovery.successes = min(m.recovery.successes, m.successesNeeded-2)
+		m.countSuccess(now)
+	}
+}
+
+// countSuccess counts a success, and makes the target serve if it has earned that.
+func (m *machine) countSuccess(now time.Time) {
 	m.lastOK = now
-	if m.bad == 0 && m.badRequests == 0 {
+
+	// Operators see the cause for as long as any failure counts.
+	if m.failures() == 0 {
 		m.err = ""
 	}
+
 	if m.state == Serving {
 		return
 	}
-	m.good++
-	if m.goodAt.IsZero() {
-		m.goodAt, m.misses = now, 0
+
+	// A new target has no outage to recover from, so it gets clients at once.
+	if m.state == Unknown {
+		m.startServing(now)
+		return
 	}
-	if m.state == Unreachable && m.good >= m.m && !m.back {
-		m.back, m.badRequests = true, 0
+
+	r := &m.recovery
+	r.successes++
+	if r.holdStart.IsZero() {
+		r.holdStart = now
+		r.setbacks = 0
 	}
-	steady := m.good >= m.m && now.Sub(m.goodAt) >= m.hold()
-	if m.state == Unknown || (steady && m.mayRecover(now)) {
-		if m.served {
-			m.recovered = now
-		}
-		m.badRequests = 0
-		m.err = ""
-		m.enter(Serving, now)
+	if r.successes < m.successesNeeded {
+		return
+	}
+
+	// This node may use the target again, because a wrong guess costs it one attempt and moves no client. The failed
+	// requests of the outage must not count against that new start.
+	if m.state == Unreachable && !r.back {
+		r.back = true
+		m.failedRequests = 0
+	}
+
+	if m.hasWaitedEnough(now) {
+		m.startServing(now)
 	}
 }
 
-// hold returns how long the target must pass probes before it serves again.
-func (m *machine) hold() time.Duration {
-	switch {
-	case m.state != Unreachable || m.restarted || !m.served:
-		return 0
-	case m.level <= 1:
-		return m.damp.first
+func (m *machine) startServing(now time.Time) {
+	// A target's first start is no recovery, so it does not delay the next one.
+	if m.hasServed {
+		m.recovered = now
 	}
-	return min(m.damp.again<<min(m.level-2, 16), m.damp.most)
+
+	m.hasServed = true
+	m.failedRequests = 0
+	m.err = ""
+	m.enter(Serving, now)
 }
 
-// mayRecover reports whether enough time has passed since the last recovery.
-func (m *machine) mayRecover(now time.Time) bool {
-	return now.Sub(m.recovered) >= m.damp.between
+func (m *machine) probeFailed(s sample, now time.Time) {
+	m.err = s.err
+	m.failed = now
+	m.failedProbes = min(m.failedProbes+1, m.failureLimit)
+
+	r := &m.recovery
+	r.successes = 0
+	r.setbacks++
+
+	// The hold time begins again only after several failures. Otherwise a region whose link loses an occasional packet
+	// would never get its clients back.
+	if r.setbacks >= m.failureLimit {
+		r.holdStart = time.Time{}
+		r.setbacks = 0
+		r.restarted = false
+	}
+
+	m.judgeFailures(now)
 }
 
-func (m *machine) requestSuccess(now time.Time) {
-	m.badRequests = 0
-	if m.weak { // a response outweighs failed connects
-		m.bad = 0
+func (m *machine) requestFailed(s sample, now time.Time) {
+	m.err = s.err
+	m.lastFailedRequest = now
+
+	if m.connectOnly {
+		// Connects succeed even if the server never responds, so requests alone may make the target unreachable. They
+		// also interrupt its recovery.
+		m.failedRequests = min(m.failedRequests+1, m.failureLimit)
+		m.recovery.successes = 0
+	} else {
+		// The count stops one short, so a probe must fail too. Otherwise a few requests on one broken connection would
+		// take a region out of service.
+		m.failedRequests = min(m.failedRequests+1, m.failureLimit-1)
 	}
-	switch {
-	case m.state == Serving || m.state == Unknown:
-		m.success(now)
-	case m.weak && m.state == Unreachable:
-		// Client requests succeed in bursts, so a probe must complete the recovery.
-		m.good = min(m.good, m.m-2)
-		m.success(now)
-	default:
-		// A draining target is expected to serve requests. An unreachable target recovers only through probes:
-		// it may serve cache hits while its health endpoint reports a fault.
-		m.lastOK = now
-	}
+
+	m.judgeFailures(now)
 }
 
-func (m *machine) requestFailure(err string, now time.Time) {
-	m.badRequestAt = now
-	m.err = err
-	// A probe must fail too, or n requests on one broken connection would take a region out of service.
-	// TCP probes are the exception, because they succeed even if the server never responds.
-	most := m.n - 1
-	if m.weak {
-		most = m.n
-		m.good = 0
+// judgeFailures makes the target unreachable if it has failed often enough. Nothing delays this, because clients
+// are still being sent to the target.
+func (m *machine) judgeFailures(now time.Time) {
+	if m.failures() < m.failureLimit {
+		return
 	}
-	m.badRequests = min(m.badRequests+1, most)
-	m.back = m.back && m.bad+m.badRequests < m.n
-	m.judge(now)
+
+	// The outage continues. If the target seemed to be back, this node must stop using it.
+	if m.state == Unreachable {
+		m.recovery.back = false
+		return
+	}
+
+	m.countOutage(now)
+	m.enter(Unreachable, now)
 }
 
-func (m *machine) judge(now time.Time) {
-	if m.state != Unreachable && m.bad+m.badRequests >= m.n {
-		if now.Sub(m.recovered) > m.damp.steady {
-			m.level = 0
-		}
-		m.level++
-		m.enter(Unreachable, now)
-	}
-}
-
+// enter changes to another state.
 func (m *machine) enter(s State, now time.Time) {
-	if s != m.state {
-		m.state, m.since = s, now
-		m.served = m.served || s == Serving
-
-		m.good = 0
-		m.goodAt = time.Time{}
-		m.misses = 0
-		m.restarted = false
-		m.back = false
-	}
+	m.state = s
+	m.since = now
+	m.recovery = recovery{}
 }
 
-// pending reports whether the target has failures that more probes could turn into a verdict.
+// failures returns the number of consecutive failures of probes and requests together.
+func (m *machine) failures() int { return m.failedProbes + m.failedRequests }
+
+// pending reports whether the target has failures that further probes could turn into an outage.
 func (m *machine) pending() bool {
-	return m.state != Unreachable && (m.bad > 0 || (m.badRequests > 0 && !m.weak))
+	if m.state == Unreachable {
+		return false
+	}
+
+	// A successful probe does not clear this target's failed requests. If they counted here, one of them would keep
+	// the probes at the fast pace for requestMemory.
+	if m.connectOnly {
+		return m.failedProbes > 0
+	}
+	return m.failures() > 0
 }
 
 // answers reports whether the target passes its probes, even if its hold time has not ended.
-func (m *machine) answers() bool { return m.state == Serving || m.back }
+func (m *machine) answers() bool { return m.state == Serving || m.recovery.back }
 
 // settled reports whether a further success would change nothing.
-func (m *machine) settled() bool {
-	return m.state == Serving && m.bad == 0 && m.badRequests == 0
-}
+func (m *machine) settled() bool { return m.state == Serving && m.failures() == 0 }

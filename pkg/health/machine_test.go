@@ -17,6 +17,8 @@ var update = flag.Bool("update", false, "rewrite golden files")
 
 var t0 = time.Date(2026, 11, 24, 12, 0, 0, 0, time.UTC)
 
+var defaultRules = rules{failureLimit: 3, successesNeeded: 4, damping: damped}
+
 // decode converts one letter of a history to a sample. testdata/histories.txt has the legend.
 func decode(t interface{ Fatalf(string, ...any) }, c rune) sample {
 	switch c {
@@ -57,7 +59,7 @@ func TestHistories(t *testing.T) {
 			t.Fatalf("%q: %v", line, err)
 		}
 		now := t0
-		mach := newMachine(n, m, kind == "weak", damping{}, now)
+		mach := newMachine(rules{failureLimit: n, successesNeeded: m, connectOnly: kind == "weak"}, now)
 		var states []byte
 		for _, c := range history {
 			now = now.Add(time.Second)
@@ -89,7 +91,7 @@ func thresholds(t *rapid.T) (n, m int) {
 
 // after returns a machine that has processed history at one letter a second.
 func after(t *rapid.T, n, m int, weak bool, history []rune) machine {
-	mach := newMachine(n, m, weak, damping{}, t0)
+	mach := newMachine(rules{failureLimit: n, successesNeeded: m, connectOnly: weak}, t0)
 	for i, c := range history {
 		mach.step(decode(t, c), t0.Add(time.Duration(i+1)*time.Second))
 	}
@@ -225,7 +227,7 @@ func drive(m *machine, d time.Duration, good func(time.Duration) bool) (changes 
 func TestChangesAreRare(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		runs := rapid.SliceOfN(rapid.IntRange(1, 600), 1, 60).Draw(t, "runs of equal samples")
-		m := newMachine(3, 4, false, damped, t0)
+		m := newMachine(defaultRules, t0)
 		now, good := t0, true
 		var wentDown, recovered time.Time
 		changes, began := 0, time.Time{}
@@ -271,7 +273,7 @@ func TestPeriodicInput(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		up := time.Duration(rapid.IntRange(1, 1200).Draw(t, "up")) * 500 * time.Millisecond
 		down := time.Duration(rapid.IntRange(3, 600).Draw(t, "down")) * 500 * time.Millisecond
-		m := newMachine(3, 4, false, damped, t0)
+		m := newMachine(defaultRules, t0)
 		changes, states := drive(&m, 2*time.Hour, func(at time.Duration) bool { return at%(up+down) < up })
 		if len(changes) == 0 || states[0] != Unreachable {
 			t.Fatalf("changes %v %v", changes, states)
@@ -292,7 +294,7 @@ func TestPeriodicInput(t *testing.T) {
 // A healthy target recovers within eight minutes, and a restarted one after M successes.
 func TestRecoveryIsBounded(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		m := newMachine(3, 4, false, damped, t0)
+		m := newMachine(defaultRules, t0)
 		now := t0
 		for _, good := range rapid.SliceOfN(rapid.Bool(), 0, 2000).Draw(t, "history") {
 			s := sample{outcome: failed}
@@ -326,7 +328,7 @@ func TestRecoveryIsBounded(t *testing.T) {
 
 // A target in a crash loop recovers at most every two minutes.
 func TestCrashLoop(t *testing.T) {
-	m := newMachine(3, 4, false, damped, t0)
+	m := newMachine(defaultRules, t0)
 	m.step(sample{outcome: succeeded}, t0)
 	var recovered []time.Time
 	for now := t0; now.Before(t0.Add(20 * time.Minute)); now = now.Add(10 * time.Second) {
@@ -349,7 +351,7 @@ func TestCrashLoop(t *testing.T) {
 // or a later recovery.
 func TestMonotoneUntilTheFirstChange(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		a := newMachine(3, 4, false, damped, t0)
+		a := newMachine(defaultRules, t0)
 		now := t0
 		for _, run := range rapid.SliceOfN(rapid.IntRange(1, 300), 0, 8).Draw(t, "before") {
 			for range run {

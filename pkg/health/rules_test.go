@@ -39,7 +39,7 @@ func TestVerdictOnANodeThatOthersProbe(t *testing.T) {
 
 func TestWarmedNodeServesAfterOneProbe(t *testing.T) {
 	for warming, want := range map[bool]State{true: Serving, false: Draining} {
-		m := newMachine(3, 4, false, damped, t0)
+		m := newMachine(defaultRules, t0)
 		m.step(sample{outcome: drains, warming: warming}, t0)
 		m.step(sample{outcome: succeeded}, t0)
 		if m.state != want {
@@ -84,7 +84,7 @@ func TestProbeTimesFollowTheRoundTrip(t *testing.T) {
 
 func TestTimeoutOfASlowTargetFollowsItsLatency(t *testing.T) {
 	h := New(Config{})
-	slow := &target{Target: Target{Patience: 30 * time.Second}, machine: newMachine(3, 4, false, damped, t0)}
+	slow := &target{Target: Target{Patience: 30 * time.Second}, machine: newMachine(defaultRules, t0)}
 
 	for _, step := range []struct{ took, latency, limit time.Duration }{{16, 16, 30}, {3, 12, 25}, {10, 10, 21}} {
 		h.probedSlowly(slow, result{took: step.took * time.Second, began: t0}, t0)
@@ -145,7 +145,8 @@ func TestClassesOfOtherMachinesAreLimited(t *testing.T) {
 func TestOriginThatTimesOutIsToldFromOneThatRefuses(t *testing.T) {
 	for _, cause := range []error{os.ErrDeadlineExceeded, errors.New("refused")} {
 		h := New(Config{Failures: 1})
-		h.targets["a"] = &target{Target: Target{ID: "a", ConnectOnly: true}, machine: newMachine(1, 2, true, damped, t0)}
+		spec := Target{ID: "a", ConnectOnly: true}
+		h.targets["a"] = &target{Target: spec, machine: newMachine(h.rulesOf(spec), t0)}
 
 		h.ReportFailure("a", &net.OpError{Op: "dial", Err: cause})
 		if s := h.View().Status["a"]; s.State != Unreachable || s.TimedOut != os.IsTimeout(cause) {

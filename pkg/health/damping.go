@@ -1,0 +1,71 @@
+package health
+
+import "time"
+
+// This file delays a target's recovery, so that a flapping link or a crash loop does not move clients back and forth.
+
+// damping sets the hold time: how long an unreachable target must pass probes before it serves again. The zero
+// value delays nothing.
+type damping struct {
+	firstHold   time.Duration // after the first outage
+	secondHold  time.Duration // after the second outage; doubles with each further one
+	longestHold time.Duration
+
+	betweenRecoveries time.Duration // the minimum time from one recovery to the next
+	steady            time.Duration // this long after a recovery, the earlier outages are forgotten
+}
+
+// damped is the damping of all targets. A link that fails more than once a minute stays unreachable.
+var damped = damping{
+	firstHold:         time.Minute,
+	secondHold:        2 * time.Minute,
+	longestHold:       8 * time.Minute,
+	betweenRecoveries: 2 * time.Minute,
+	steady:            10 * time.Minute,
+}
+
+// maxDoublings keeps the hold time from overflowing.
+const maxDoublings = 16
+
+// countOutage records the start of an outage.
+func (m *machine) countOutage(now time.Time) {
+	// A target that fails only rarely gets its clients back after the shortest hold time.
+	if now.Sub(m.recovered) > m.damping.steady {
+		m.outages = 0
+	}
+	m.outages++
+}
+
+// hasWaitedEnough reports whether a target that has had enough successes may serve again.
+func (m *machine) hasWaitedEnough(now time.Time) bool {
+	// A restarted target has no hold time, so only this limit keeps clients away from a crash loop.
+	if now.Sub(m.recovered) < m.damping.betweenRecoveries {
+		return false
+	}
+
+	return now.Sub(m.recovery.holdStart) >= m.holdTime()
+}
+
+// holdTime returns how long the target must pass probes before it serves again.
+func (m *machine) holdTime() time.Duration {
+	// A drain is no fault. The operator who ends it expects the clients back.
+	if m.state == Draining {
+		return 0
+	}
+
+	// A restart explains the outage, so there is no sign of a flapping link.
+	if m.recovery.restarted {
+		return 0
+	}
+
+	// The target has only started later than this node. No client has had to leave it.
+	if !m.hasServed {
+		return 0
+	}
+
+	if m.outages <= 1 {
+		return m.damping.firstHold
+	}
+	doublings := min(m.outages-2, maxDoublings)
+	return min(m.damping.secondHold<<doublings, m.damping.longestHold)
+}

@@ -1,0 +1,199 @@
+package health
+
+import (
+	"math/rand/v2"
+	"time"
+)
+
+// This file decides when a target's next probe starts, and when a probe times out.
+
+// maxInFlight limits the concurrent probes of one target.
+const maxInFlight = 12
+
+// urgency says how soon a target needs its next probe.
+//
+//	urgency  the next probe starts            the target has it when
+//	routine  one interval after the last      neither of the others applies
+//	urgent   Config.Fast after the last       it may have failed, and clients still depend on it
+//	resting  once a request fails or is late  it is OnDemand, and nothing casts doubt on it
+type urgency uint8
+
+const (
+	routine urgency = iota
+	urgent
+	resting
+)
+
+// urgency returns how soon t needs its next probe. The caller holds Health.mu.
+func (t *target) urgency() urgency {
+	// Something has failed, but not often enough to change the state. Clients go to the target until it does.
+	if t.machine.pending() {
+		return urgent
+	}
+
+	if t.mayRest() {
+		return resting
+	}
+
+	// Another endpoint class of this origin has timed out. Clients wait until all classes have shown whether it hangs.
+	if t.hurried {
+		return urgent
+	}
+
+	// The target does not serve, so there is no outage to find. Its recovery is probed at the routine pace.
+	if t.machine.state != Serving {
+		return routine
+	}
+
+	// A client request has failed or is late, and connects cannot show whether the server hangs. The next probe is a
+	// HEAD request, which can.
+	if t.ConnectOnly && t.suspect {
+		return urgent
+	}
+	return routine
+}
+
+// mayRest reports whether a target without pending failures needs no probes. That spares another party's site a
+// connection every second from each idle edge.
+func (t *target) mayRest() bool {
+	if !t.OnDemand {
+		return false
+	}
+
+	// The choice of the shield needs the target's round-trip time.
+	if t.probes < t.FirstProbes {
+		return false
+	}
+
+	// A client request has failed or is late, and nothing has shown since that the target works.
+	if t.suspect {
+		return false
+	}
+
+	// Only a probe can find that the target is fast again.
+	if t.slowness.slow() {
+		return false
+	}
+
+	// An unreachable or draining target needs probes to get its clients back.
+	return t.machine.state == Serving || t.machine.state == Unknown
+}
+
+// pace holds what a target's schedule and timeout depend on, as read at one moment.
+type pace struct {
+	fast    time.Duration // Config.Fast, or the target's interval if that is shorter
+	timeout time.Duration // the upper limit of a probe's timeout
+	rtt     time.Duration // 0 if the target has never responded
+
+	state     State
+	urgency   urgency
+	slow      bool      // see TargetStatus.Slow
+	busyUntil time.Time // no probes overlap before this time
+}
+
+// paceOf reads the pace of a target whose routine probes are one interval apart.
+func (h *Health) paceOf(t *target, interval time.Duration) pace {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+
+	// An entrance may need four round trips, for a new connection with TLS 1.2. The timeout allows for only two.
+	rtt := t.rtt
+	if t.Kind == Entrance {
+		rtt *= 2
+	}
+
+	return pace{
+		fast:      min(h.conf.Fast, interval),
+		timeout:   h.conf.Timeout,
+		rtt:       rtt,
+		state:     t.machine.state,
+		urgency:   t.urgency(),
+		slow:      t.slowness.slow(),
+		busyUntil: t.busyUntil,
+	}
+}
+
+// late returns the time after which a probe is late. A late probe has not failed, but further probes start beside it.
+func (p pace) late() time.Duration {
+	// The target has never responded, so no client depends on it.
+	if p.rtt == 0 {
+		return p.timeout
+	}
+	return max(150*time.Millisecond, p.rtt+p.rtt/4+50*time.Millisecond)
+}
+
+// limit returns a probe's timeout.
+func (p pace) limit() time.Duration {
+	// The target may be far away.
+	if p.rtt == 0 {
+		return p.timeout
+	}
+
+	// The probe may have to connect first, so it gets two round trips. The extra 600 ms keep a region in service if its
+	// link suddenly slows by half a second.
+	needed := 2*p.rtt + 600*time.Millisecond
+	return min(p.timeout, max(time.Second, needed))
+}
+
+// next returns when the next probe is due. last is the start of the newest probe, and pause the routine time between
+// two starts. inFlight holds the starts of the unfinished probes, oldest first. ok is false if no probe is due until
+// something happens.
+func (p pace) next(last time.Time, pause time.Duration, inFlight []time.Time) (due time.Time, ok bool) {
+	switch p.urgency {
+	case resting:
+		return time.Time{}, false
+	case urgent:
+		due = last.Add(p.fast)
+	case routine:
+		due = last.Add(pause)
+	}
+
+	if len(inFlight) == 0 {
+		return due, true
+	}
+	if !p.mayOverlap(len(inFlight)) {
+		return time.Time{}, false
+	}
+
+	// Once the oldest probe is late, the target may be dropping packets. Further probes then start at the fast pace, so
+	// that clients need not wait for several timeouts in a row.
+	oldestIsLate := inFlight[0].Add(p.late())
+	extraProbe := later(oldestIsLate, last.Add(p.fast))
+	due = earlier(due, extraProbe)
+
+	return later(due, p.busyUntil), true
+}
+
+// mayOverlap reports whether a probe may start while others are in flight.
+func (p pace) mayOverlap(inFlight int) bool {
+	if inFlight >= maxInFlight {
+		return false
+	}
+
+	// Further probes would only add to the load of a slow target.
+	if p.slow {
+		return false
+	}
+
+	// Probes overlap to find an outage sooner. That matters only while the target has clients.
+	return p.state == Serving || p.state == Draining
+}
+
+// jitter returns d ± 10 %.
+func jitter(d time.Duration) time.Duration {
+	return d - d/10 + rand.N(d/5+1)
+}
+
+func earlier(a, b time.Time) time.Time {
+	if a.Before(b) {
+		return a
+	}
+	return b
+}
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}

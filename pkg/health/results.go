@@ -1,0 +1,154 @@
+package health
+
+import (
+	"cmp"
+	"time"
+)
+
+// This file records the result of a probe at its target. Probes overlap, so their results arrive in any order.
+
+// recordProbe applies a probe's result to its target, and publishes what has changed.
+func (h *Health) recordProbe(t *target, got result, now time.Time) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+
+	// The target was removed or replaced while the probe ran.
+	if h.targets[t.ID] != t {
+		return
+	}
+
+	// A stranger may respond at an entrance, for example if its URL is misspelled. Only an edge, which names its
+	// process, proves that the entrance leads to the region.
+	if t.Unproven && got.body.Process == "" {
+		got.outcome = failed
+	}
+
+	t.probes++
+	t.hurried = false
+	h.noteForServer(t, got, now)
+	h.noteHang(t, got)
+
+	if got.slow() {
+		h.probedSlowly(t, got, now)
+		return
+	}
+
+	// This patient probe has already counted as a timeout, and must not count twice.
+	if got.overtime {
+		return
+	}
+
+	// Another probe has succeeded since this one started, so clients can stay. On a link that suddenly slows, the extra
+	// probes can time out only because they need a second round trip to connect.
+	if got.outcome == failed && got.began.Before(t.answered) {
+		return
+	}
+
+	t.timedOut = got.timedOut
+	if got.outcome == succeeded {
+		got.restarted = t.hasRestarted(got)
+		t.noteSuccess(got, now)
+	}
+
+	stateChanged := h.step(t, got.sample, now)
+	slownessEnded := h.endSlowness(t, got)
+	responseChanged := t.readResponse(got, now)
+	h.publishProbe(t, stateChanged || slownessEnded || responseChanged)
+}
+
+// noteForServer adapts the pace of all targets at t's server to a result. An origin has a target for each endpoint
+// class. The caller holds h.mu.
+func (h *Health) noteForServer(t *target, got result, now time.Time) {
+	// What troubles one class may trouble the others, and their clients should not wait for a probe at the idle pace.
+	if got.outcome != succeeded || got.slow() {
+		h.noteTrouble(t, now)
+	}
+
+	h.noteBusy(t, got, now)
+	h.noteSilence(t, got)
+}
+
+// hasRestarted reports whether a successful probe has reached a new process of an edge. That spares it the hold time.
+func (t *target) hasRestarted(got result) bool {
+	// A delayed response may come from the previous process.
+	if t.isOvertaken(got) {
+		return false
+	}
+
+	// Without both names, nothing shows that the outage was a restart and not a broken link.
+	if t.process == "" || got.body.Process == "" {
+		return false
+	}
+	return got.body.Process != t.process
+}
+
+// isOvertaken reports whether a probe that started after this one has already succeeded.
+func (t *target) isOvertaken(got result) bool { return got.began.Before(t.lastGoodStart) }
+
+// noteSuccess records the times of a successful probe. It must run before the machine counts that probe.
+func (t *target) noteSuccess(got result, now time.Time) {
+	t.answered = now
+	t.lastRTT = got.took
+
+	// The smoothed time moves a quarter of the way to each new one. It stays above 0, which would mean unknown.
+	previous := cmp.Or(t.rtt, got.took)
+	t.rtt = max(previous+(got.took-previous)/4, time.Nanosecond)
+
+	if !got.usedHead {
+		return
+	}
+	t.slowestHead = max(t.slowestHead, got.took)
+
+	// The server responds, so its probes can be connects again. A target that does not serve keeps its HEAD probes,
+	// because connects would let a hung server recover.
+	if t.machine.state == Serving {
+		t.suspect = false
+	}
+}
+
+// readResponse records what a probe's response says about the target. It reports whether that changes the routing.
+func (t *target) readResponse(got result, now time.Time) (changed bool) {
+	if got.outcome != succeeded {
+		return false
+	}
+
+	// An older response must not bring back an earlier release, or an endpoint class that has been lost since.
+	if t.isOvertaken(got) {
+		return false
+	}
+
+	body := got.body
+	t.lastGoodStart = got.began
+	t.lastBody = got.text
+	t.purges = body.Purges
+
+	// A response without a process, such as a proxy's, must not hide the edge's next restart.
+	if body.Process != "" {
+		t.process = body.Process
+	}
+
+	classesChanged := t.lost.Update(body.Without, now)
+	datasetsChanged := t.datasets.update(body.Datasets, now)
+	dataChanged := t.updateData(got)
+	originsChanged := t.updateOrigins(body)
+	return classesChanged || datasetsChanged || dataChanged || originsChanged
+}
+
+// updateData records which data the target serves, and reports whether that has changed.
+func (t *target) updateData(got result) (changed bool) {
+	changed = t.release != got.release || t.tag != got.tag || t.catalogue != got.catalogue
+
+	t.release = got.release
+	t.tag = got.tag
+	t.catalogue = got.catalogue
+	return changed
+}
+
+// updateOrigins records what an edge reports about its origins, and reports whether that has changed.
+func (t *target) updateOrigins(body Answer) (changed bool) {
+	changed = t.noOrigin != body.NoOrigin || t.slowOrigin != body.SlowOrigin
+
+	t.noOrigin = body.NoOrigin
+	t.slowOrigin = body.SlowOrigin
+	return changed
+}
