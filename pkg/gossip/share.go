@@ -132,5 +132,5 @@ func (g *Gossip) Clock() uint64 {
 func (g *Gossip) Witness(version uint64) {
 	g.delegate.mu.Lock()
 	defer g.delegate.mu.Unlock()
-	g.delegate.table.Witness(version)
+	g.delegate.table.AdvanceClock(version)
 }

@@ -4,6 +4,9 @@
 // A [Table] has one last-writer-wins register for each topic and subject. Changes travel from [Table.Broadcasts] to
 // [Table.Receive]. A periodic exchange of [Table.State] and [Table.MergeState] repairs lost messages.
 //
+// table.go has the node's own reads and writes, and merge.go applies the records of other nodes. entry.go says when an
+// entry is in force and when it is deleted. usage.go enforces the limits, and queue.go sends the changes.
+//
 // # Decisions
 //
 // Versions are Lamport clocks shared by all writers, so any node can withdraw a drain that another node started.

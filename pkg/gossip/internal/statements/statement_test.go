@@ -58,7 +58,7 @@ func TestNewStatementWinsOverOneFromBeforeARestart(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 
-	table.Witness(3)
+	table.AdvanceClock(3)
 	if table.Clock() != 8 {
 		t.Errorf("an old version set the clock to %d", table.Clock())
 	}
