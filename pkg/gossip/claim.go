@@ -133,8 +133,7 @@ func (g *Gossip) joinFirst(ctx context.Context) {
 
 // trySeed calls try for each address of a seed, except this node's.
 func (g *Gossip) trySeed(ctx context.Context, text string, try func(netip.AddrPort)) {
-	host, port, _ := splitJoin(text) // validated by New
-	s := &seed{text: text, host: host, port: port}
+	s := newSeed(text)
 	if s.resolve(ctx, g.conf.resolver) != nil {
 		return // the join loop logs the error
 	}

@@ -2,6 +2,10 @@
 // It uses memberlist (SWIM with Lifeguard). Nodes can also publish statements to all nodes ([Gossip.Share]) and
 // request data from one node ([Gossip.Ask]).
 //
+// A node joins through its seeds, the entries of Config.Join (seed.go). It keeps trying them and the dead members
+// (join.go), and the nodes that it remembers (rejoin.go), so that a partition heals. A join is a push/pull: two nodes
+// send each other all members and statements that they know, over TCP.
+//
 // Gossip needs at least 10 s to confirm a death, so package health decides whether a node can serve clients.
 //
 // # Decisions

@@ -159,7 +159,7 @@ func TestJoinSelf(t *testing.T) {
 			io.Copy(from, to)
 		}()
 		host, port, _ := splitJoin(outside.Addr().String())
-		if !p.joinSeed(t.Context(), &seed{text: "self", host: host, port: port}, nil, false) {
+		if !p.joinSeed(t.Context(), &seed{text: "self", host: host, port: port}, standing{}) {
 			t.Error("joinSeed failed")
 		}
 		outside.Close()

@@ -262,6 +262,32 @@ func (m *members) prune() {
 	}
 }
 
+// peers returns the gossip addresses of the other nodes. The dead include those that Nodes has stopped listing. A node
+// that has left is in neither group.
+func (m *members) peers() (living map[netip.AddrPort]bool, dead []netip.AddrPort) {
+	living = map[netip.AddrPort]bool{}
+	for _, n := range m.list() {
+		if n.Self {
+			continue
+		}
+
+		switch n.State {
+		case Alive, Suspect:
+			living[n.Addr] = true
+		case Dead:
+			dead = append(dead, n.Addr)
+		}
+	}
+
+	// A node with another name may have taken over the address of a dead one.
+	for _, a := range m.unlistedAddrs() {
+		if !living[a] {
+			dead = append(dead, a)
+		}
+	}
+	return living, dead
+}
+
 // unlistedAddrs returns the addresses of the unlisted dead nodes that are still retried.
 func (m *members) unlistedAddrs() (all []netip.AddrPort) {
 	m.mu.Lock()
