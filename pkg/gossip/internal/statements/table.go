@@ -113,11 +113,13 @@ func (t *Table) publish(now time.Time, rec record) {
 func (t *Table) put(now time.Time, rec record) *entry {
 	t.clock = max(t.clock, rec.version)
 
-	e := &entry{record: rec, end: rec.endFrom(now)}
+	e := &entry{record: rec}
 	e.left = 0
 
-	// A statement can arrive before the news that its writer has joined, or after the writer's death.
-	if !e.hasEnd() && !t.members[e.writer] {
+	if rec.left > 0 {
+		e.end = now.Add(rec.left)
+	} else if !t.members[rec.writer] {
+		// The statement has arrived before the news that its writer has joined, or after the writer's death.
 		e.orphanedAt = now
 	}
 
