@@ -114,8 +114,8 @@ func (g *Gossip) reviewAddrs(s *seed, own standing) (due []netip.AddrPort) {
 		case history.advertised:
 			due = append(due, a)
 
-		// No member has had this address. It may lead to another partition, so it is tried until a join succeeds. It may
-		// also be a member's address behind NAT, so it is then tried only once in a while.
+		// No member has had this address. It may lead to another partition, so it is tried until a join succeeds.
+		// It may also be a member's address behind NAT, so it is then tried only once in a while.
 		case time.Since(history.joined) > trustJoin:
 			due = append(due, a)
 		}

@@ -79,6 +79,7 @@ func TestWhenASeedWorks(t *testing.T) {
 		simulate(t, func(t *testing.T, cl *cluster) {
 			names, resolver := cl.serveNames()
 			names.set(test.resolved...)
+			cl.Host("127.0.0.12").Isolate() // attempts there fail last
 			cl.create("other", on("127.0.0.11"))
 			p := cl.create("a", func(c *Config) {
 				on("127.0.0.14")(c)
@@ -220,7 +221,8 @@ func TestRoundsCatchUpAfterJoining(t *testing.T) {
 		for round, want := range []int{2, 1, 0, 0} {
 			j.runRound(t.Context())
 			if j.pushPullsLeft != want || p.JoinFails() {
-				t.Errorf("round %d: %d push/pulls left, want %d; JoinFails %v", round, j.pushPullsLeft, want, p.JoinFails())
+				t.Errorf("round %d: %d push/pulls left, want %d; JoinFails %v",
+					round, j.pushPullsLeft, want, p.JoinFails())
 			}
 		}
 	})

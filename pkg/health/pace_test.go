@@ -228,3 +228,26 @@ func TestWakeUpKeepsFirstProbesApart(t *testing.T) {
 		t.Errorf("the first probes started at %d moments, want several", moments)
 	}
 }
+
+func TestTargetWithItsOwnInterval(t *testing.T) {
+	rare := edge("a")
+	rare.Every = time.Minute
+
+	run(t, Config{}, func(f *fixture) {
+		f.pass(10 * time.Second)
+		if got := f.net.count("a"); got != 1 {
+			t.Errorf("%d probes in 10 s, want 1", got)
+		}
+	}, rare)
+}
+
+func TestPatientProbeFreesItsSlotAtItsTimeout(t *testing.T) {
+	withWatcher(t, Target{Kind: Origin, Patience: time.Minute}, func(t *testing.T, w *watcher) {
+		w.probeIfNeeded(t.Context())
+		<-w.results
+
+		if taken := len(w.health.slots); taken != 0 {
+			t.Errorf("%d slots are taken, want none", taken)
+		}
+	})
+}

@@ -51,12 +51,23 @@ func TestProbesNeededToServeAgain(t *testing.T) {
 		want    int
 	}{
 		{"an outage", func(m *timeline) { m.feed(3, badProbe) }, 61},
+		{"an outage with cache hits", func(m *timeline) {
+			m.feed(3, badProbe)
+			m.feed(100, goodRequest)
+		}, 61},
+		{"a second outage after a steady period", func(m *timeline) {
+			m.feed(3, badProbe)
+			m.probesUntilServing()
+			m.feed(600, goodProbe)
+			m.feed(3, badProbe)
+		}, 61},
 		{"a drain", func(m *timeline) { m.feed(1, drainProbe) }, 4},
 		{"a late start", func(m *timeline) {
 			m.machine = newMachine(defaultRules, t0)
 			m.feed(3, badProbe)
 		}, 4},
 		{"a restart", func(m *timeline) {
+			m.feed(10, goodProbe)
 			m.feed(3, badProbe)
 			m.feed(1, restartProbe)
 		}, 3},
@@ -92,14 +103,16 @@ func TestProbesNeededToServeAgain(t *testing.T) {
 	}
 }
 
-func TestDrainKeepsItsStart(t *testing.T) {
-	m := servingMachine()
-	m.feed(1, drainProbe)
-	began := m.now
+func TestStateKeepsItsStart(t *testing.T) {
+	for _, s := range []sample{goodProbe, badProbe, drainProbe} {
+		m := servingMachine()
+		m.feed(3, s)
+		began := m.since
 
-	m.feed(5, drainProbe)
-	if !m.since.Equal(began) {
-		t.Errorf("draining since %v, want %v", m.since, began)
+		m.feed(5, s)
+		if !m.since.Equal(began) || m.settled() != (s == goodProbe) {
+			t.Errorf("%s since %v, want %v; settled %v", m.state, m.since, began, m.settled())
+		}
 	}
 }
 

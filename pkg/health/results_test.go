@@ -3,6 +3,8 @@ package health
 import (
 	"testing"
 	"time"
+
+	"mirrornet/pkg/region"
 )
 
 // newRecorded returns a serving target that has the given result as its first probe.
@@ -135,5 +137,23 @@ func TestEndOfSlownessIsAChange(t *testing.T) {
 	h.recordProbe(known, result{sample: goodProbe, began: t0, slowAfter: time.Second}, t0)
 	if v := h.View(); v.Status[""].Slow || v.Generation == before {
 		t.Errorf("%+v at generation %d, want a fast target and a new generation", v.Status[""], v.Generation)
+	}
+}
+
+func TestWhichResultsAreAChange(t *testing.T) {
+	withDataset := responseOf("a")
+	withDataset.body.Datasets = map[region.DatasetName]OriginReport{"plants": {}}
+
+	for _, test := range []struct {
+		got  result
+		want bool
+	}{{responseOf("a"), false}, {result{sample: drainProbe}, true}, {withDataset, true}} {
+		h, known := newRecorded(Target{}, responseOf("a"))
+		before := h.View().Generation
+		h.recordProbe(known, test.got, t0)
+
+		if changed := h.View().Generation != before; changed != test.want {
+			t.Errorf("%+v: changed %v, want %v", test.got, changed, test.want)
+		}
 	}
 }

@@ -11,6 +11,7 @@ func TestWhoseVotesCount(t *testing.T) {
 	type own = map[string]State
 	type said = map[string]Said
 	inFavour, against := Said{}, Said{Not: own{"x": Unreachable}}
+	lacksVEP := Said{Without: map[string][]string{"x": {"vep"}}}
 
 	for _, test := range []struct {
 		name     string
@@ -50,7 +51,7 @@ func TestWhoseVotesCount(t *testing.T) {
 		{name: "Self is outvoted", own: own{"x": Serving}, said: said{"a": against, "b": against},
 			want: Verdict{State: Unreachable, For: 1, Of: 3}},
 		{name: "Self knows the classes", own: own{"x": Serving},
-			said: said{"a": {Without: map[string][]string{"x": {"vep"}}}, "b": {Without: map[string][]string{"x": {"vep"}}}},
+			said: said{"a": lacksVEP, "b": lacksVEP},
 			want: Verdict{State: Serving, For: 3, Of: 3}},
 
 		{name: "x is isolated", own: own{"x": Serving}, said: said{"x": {Isolated: true}},

@@ -81,7 +81,9 @@ func TestWhatIsNewsToReaders(t *testing.T) {
 	lastingDrain, timedDrain := drainOf("b", 1, 0), drainOf("b", 1, time.Minute)
 	tombstone := tombstoneOf("b", 1, time.Minute)
 	receive := func(rec record) func(*Table) { return func(table *Table) { table.merge(noon, rec) } }
-	setMember := func(name string, is bool) func(*Table) { return func(table *Table) { table.SetMember(noon, name, is) } }
+	setMember := func(name string, is bool) func(*Table) {
+		return func(table *Table) { table.SetMember(noon, name, is) }
+	}
 	prune := func(table *Table) { table.Prune(noon.Add(time.Minute)) }
 
 	for _, test := range []struct {
@@ -167,6 +169,7 @@ func TestHowLongATombstoneIsSent(t *testing.T) {
 		{"for a short statement", holding(drainOf("b", 1, time.Minute), tombstoneOf("b", 2, time.Hour)), time.Hour},
 		{"for a long statement", holding(drainOf("b", 1, MaxTTL), tombstoneOf("b", 2, time.Hour)), MaxTTL},
 		{"for a lasting statement", holding(drainOf("b", 1, 0), tombstoneOf("b", 2, time.Hour)), tombstoneTime},
+		{"for a late lasting one", holding(tombstoneOf("b", 2, time.Hour), drainOf("b", 1, 0)), tombstoneTime},
 		{"for a long statement that was shortened",
 			holding(drainOf("b", 1, MaxTTL), drainOf("b", 2, time.Minute), tombstoneOf("b", 3, time.Hour)), MaxTTL},
 	} {
@@ -228,5 +231,24 @@ func TestTableLimitsItsBytes(t *testing.T) {
 
 	if table.bytes > maxBytes || table.bytes < maxBytes-2*MaxValue {
 		t.Errorf("%d bytes, want just below %d", table.bytes, maxBytes)
+	}
+}
+
+// The older statement lasts for as long as its own writer is a member.
+func TestOrphanedStatementStillSuppressesThatOfAnotherWriter(t *testing.T) {
+	table, later := holding(drainOf("b", 1, 0), drainOf("c", 2, 0)), noon.Add(keepOrphaned)
+	table.Prune(later)
+	table.merge(later, drainOf("b", 1, 0))
+
+	if got := table.List(later, "drain"); len(got) != 0 {
+		t.Errorf("%v has come back", got)
+	}
+}
+
+func TestDrainFromBeforeARestartWinsOverAnOlderOne(t *testing.T) {
+	table := holding(drainOf("b", 1, time.Minute), drainOf("a", 2, time.Hour))
+
+	if got := table.List(noon, "drain"); len(got) != 1 || got[0].Writer != "a" || got[0].Left != time.Hour {
+		t.Errorf("%+v, want a's drain of an hour", got)
 	}
 }
