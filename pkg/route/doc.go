@@ -3,7 +3,8 @@
 //
 // A [Router] is a compiled [World]. It makes a [Decision] in three steps:
 //   - order.go sorts the regions for the client's location, by rules and then by expected round trip.
-//   - choose.go picks one, considering health, shares, client preferences and measured round trips.
+//   - exclude.go leaves out those that cannot take the client, and choose.go picks one of the rest. It considers the
+//     client's preferences, load and measured round trips.
 //   - decide.go chooses to serve, redirect or proxy, by hostname and kind of request.
 //
 // reason.go builds the texts of [Decision.Reason] and [Router.Explain] on demand.

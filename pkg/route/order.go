@@ -34,6 +34,23 @@ const (
 	byNetwork
 )
 
+// key is a sort key for regions. The first key that differs decides.
+type key uint8
+
+const (
+	same key = iota
+	excluded
+	preference
+	load
+	spill
+	measured
+	rule
+	home
+	here
+	expected
+	name
+)
+
 // plan holds the data derived from the map alone. It survives changes of health and load.
 type plan struct {
 	m        *region.Map

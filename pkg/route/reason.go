@@ -322,7 +322,7 @@ func (c *chooser) whyExcluded(e *entry) string {
 		return c.r.whyUnable(int(e.index), c.q.Class)
 	case excludedCanary:
 		return "canary for " + strconv.Itoa(e.region.Share) + " % of the clients, and this one is not among them"
-	case excludedFamily:
+	case excludedObstacle:
 		return c.obstacle(e.state)
 	}
 	return ""

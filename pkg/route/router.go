@@ -2,6 +2,7 @@ package route
 
 import (
 	"strings"
+	"time"
 
 	"mirrornet/pkg/region"
 )
@@ -13,6 +14,19 @@ type Router struct {
 	plan   *plan
 	states []state // by index of region
 }
+
+// state is a region's health and load in one World.
+type state struct {
+	status
+	region *region.Region // shared with the Map
+	seeds  seeds
+	rtt    time.Duration // from this node; 0 if unknown
+
+	able        bool // it serves, and is neither draining nor retired
+	hasObstacle bool // some clients may be unable to connect to it; see chooser.obstacle
+}
+
+type status = Status
 
 // Compile returns a Router for w.
 func Compile(w World) *Router { return (*Router)(nil).Recompile(w) }
@@ -30,7 +44,7 @@ func (r *Router) Recompile(w World) *Router {
 		g, s := &n.plan.regions[i], &n.states[i]
 		*s = state{status: w.status(g.Name), region: g, seeds: n.plan.seeds[i], rtt: w.RTT[g.Name]}
 		s.able = s.Serving && s.Draining == "" && g.State != region.Draining && g.State != region.Retired
-		s.family = s.Closed || s.NoV4 || s.NoV6 || s.ObstacleV4 != "" || s.ObstacleV6 != ""
+		s.hasObstacle = s.Closed || s.NoV4 || s.NoV6 || s.ObstacleV4 != "" || s.ObstacleV6 != ""
 	}
 
 	n.dropCommonObstacle(func(s *state) *string { return &s.ObstacleV4 })
