@@ -5,8 +5,8 @@
 // query's subnet (RFC 7871), or else the resolver. A dataset's hostname resolves like a canonical one, but only to
 // nodes that serve the dataset.
 //
-// A query passes through udp.go or tcp.go, parse.go, limit.go, resolve.go and response.go. It reads one immutable
-// snapshot (snapshot.go, names.go) and takes no lock.
+// A query arrives in udp.go or tcp.go. worker.go takes it through parse.go, limit.go, resolve.go and response.go. It
+// reads one immutable snapshot (snapshot.go, names.go) and takes no lock.
 //
 // # Decisions
 //

@@ -1,8 +1,6 @@
 package dns
 
 import (
-	"context"
-	"log/slog"
 	"net/netip"
 	"time"
 
@@ -18,64 +16,6 @@ const (
 	serverTTL = time.Hour
 )
 
-// A worker serves one query at a time and reuses its buffers.
-type worker struct {
-	*Server
-	counts   *counts
-	query    query
-	response response
-	records  records
-	lower    [maxName + 1]byte
-	out      []byte
-}
-
-func (s *Server) worker(c *counts) *worker {
-	return &worker{Server: s, counts: c, out: make([]byte, 2048)}
-}
-
-// respond returns the response to a packet, or nil to drop it. The result is valid until the next call.
-// The source address from may be spoofed, unless the query came over TCP or has a valid cookie.
-func (w *worker) respond(packet []byte, from netip.Addr, tcp bool, now time.Time) []byte {
-	q, r := &w.query, &w.response
-	rcode, ok := q.parse(packet)
-	if !ok {
-		w.counts.ignored.Add(1)
-		return nil
-	}
-
-	verified := tcp || (q.cookie != nil && w.cookies.good(q.cookie, from, now))
-	limited := !verified && !w.limit.Load().take(from, now)
-	// Half of the limited queries are dropped. The others get a truncated response, so real clients retry over TCP.
-	if limited && q.id%2 == 0 {
-		w.counts.dropped.Add(1)
-		return nil
-	}
-
-	r.reset(q, rcode)
-	switch {
-	case limited:
-		w.counts.slipped.Add(1)
-		r.Truncated = true
-	case rcode == dns.RcodeSuccess && q.question != nil: // a query without a question only requests a cookie
-		w.resolve(r, from)
-	}
-	if q.edns {
-		r.Extra = append(r.Extra, w.opt(r, from, now))
-	}
-
-	out, err := w.pack(r, tcp)
-	if err != nil {
-		w.Logger.Error("dns: cannot encode a response", "name", r.name, "error", err)
-		return nil
-	}
-
-	w.counts.query(q.qtype, q.question != nil, r.Rcode, tcp)
-	if w.Logger.Enabled(context.Background(), slog.LevelDebug) {
-		w.log(r, from, tcp, len(out))
-	}
-	return out
-}
-
 // resolve looks up the question and fills in the response code and the records.
 func (w *worker) resolve(r *response, from netip.Addr) {
 	q, s := r.q, w.current.Load()
@@ -83,47 +23,28 @@ func (w *worker) resolve(r *response, from netip.Addr) {
 	if r.Rcode != dns.RcodeSuccess {
 		return
 	}
-	lower := w.lower[:copy(w.lower[:], q.name)]
-	for i, c := range lower { // label lengths are below 'A'
-		if c >= 'A' && c <= 'Z' {
-			lower[i] = c + 'a' - 'A'
-		}
-	}
-	if w.resolveChallenge(r, lower) {
+
+	name := w.toLower(q.name)
+	isChallenge := w.resolveChallenge(r, name)
+	if isChallenge {
 		return
 	}
-	n := s.names[string(lower)]
+
+	n := s.names[string(name)]
 	if n == nil {
-		z := s.zoneOf(string(lower), q.labels)
-		if z == nil {
-			r.Rcode = dns.RcodeRefused
-			return
-		}
-		r.Authoritative, r.Rcode = true, dns.RcodeNameError
-		r.Ns = append(r.Ns, w.soa(r, z))
+		w.denyName(r, s.zoneOf(string(name), q.labels))
 		return
 	}
 
 	r.Authoritative = true
-	apex := len(lower) == len(n.zone.apex)
-	switch {
-	case n.kind == empty:
-	case n.kind == alias:
-		r.add(&dns.CNAME{Hdr: r.header(dns.TypeCNAME, w.TTL), Target: r.matchCase(n.target)})
-	case q.qtype == dns.TypeA || q.qtype == dns.TypeAAAA:
-		w.addresses(r, n, from)
-	case q.qtype == dns.TypeANY: // the minimal response of RFC 8482 §4.2
-		r.add(&dns.HINFO{Hdr: r.header(dns.TypeHINFO, w.TTL), Cpu: "RFC8482"})
-	case q.qtype == dns.TypeSOA && apex:
-		r.add(w.soa(r, n.zone))
-	case q.qtype == dns.TypeNS && apex:
-		for _, server := range n.zone.servers {
-			r.add(&dns.NS{Hdr: r.header(dns.TypeNS, serverTTL), Ns: r.matchCase(server)})
-		}
-	}
-	if len(r.Answer) == 0 && r.Rcode == dns.RcodeSuccess { // NODATA
+	isApex := len(name) == len(n.zone.apex)
+	w.addRecords(r, n, isApex, from)
+
+	// The name exists, but has no record of this type (NODATA). The SOA record tells the resolver how long to remember
+	// that.
+	if len(r.Answer) == 0 && r.Rcode == dns.RcodeSuccess {
 		z := n.zone
-		if q.qtype == dns.TypeDS && apex { // DS records belong to the parent zone (RFC 4035 §3.1.4.1)
+		if q.qtype == dns.TypeDS && isApex { // DS records belong to the parent zone (RFC 4035 §3.1.4.1)
 			if above := s.zoneOf(parent(z.apex), q.labels-1); above != nil {
 				z = above
 			}
@@ -146,8 +67,63 @@ func checkQuestion(q *query) int {
 	return dns.RcodeSuccess
 }
 
-// addresses adds the A or AAAA records for the client subnet or, if the query has no subnet, for the resolver.
-func (w *worker) addresses(r *response, n *node, from netip.Addr) {
+// toLower returns a name in wire form in lower case. The result is valid until the next call.
+func (w *worker) toLower(name []byte) []byte {
+	lower := w.lower[:copy(w.lower[:], name)]
+	for i, c := range lower {
+		if c >= 'A' && c <= 'Z' { // the bytes that hold the labels' lengths are below 'A'
+			lower[i] = c + 'a' - 'A'
+		}
+	}
+	return lower
+}
+
+// denyName responds to a name that does not exist here. z is the zone in which it would lie, or nil.
+func (w *worker) denyName(r *response, z *zone) {
+	// The name belongs to somebody else, and this server is no resolver.
+	if z == nil {
+		r.Rcode = dns.RcodeRefused
+		return
+	}
+
+	r.Authoritative, r.Rcode = true, dns.RcodeNameError
+	r.Ns = append(r.Ns, w.soa(r, z))
+}
+
+// addRecords adds the records of the question's type that a name has.
+func (w *worker) addRecords(r *response, n *node, isApex bool, from netip.Addr) {
+	// The name exists only because there are names below it.
+	if n.kind == empty {
+		return
+	}
+
+	// An alias answers every type with its CNAME record, and the resolver follows that.
+	if n.kind == alias {
+		r.add(&dns.CNAME{Hdr: r.header(dns.TypeCNAME, w.TTL), Target: r.matchCase(n.target)})
+		return
+	}
+
+	switch r.q.qtype {
+	case dns.TypeA, dns.TypeAAAA:
+		w.addAddresses(r, n, from)
+	case dns.TypeANY: // the minimal response of RFC 8482 §4.2
+		r.add(&dns.HINFO{Hdr: r.header(dns.TypeHINFO, w.TTL), Cpu: "RFC8482"})
+	case dns.TypeSOA:
+		if isApex {
+			r.add(w.soa(r, n.zone))
+		}
+	case dns.TypeNS:
+		if isApex {
+			for _, server := range n.zone.servers {
+				r.add(&dns.NS{Hdr: r.header(dns.TypeNS, serverTTL), Ns: r.matchCase(server)})
+			}
+		}
+	}
+}
+
+// addAddresses adds the A or AAAA records of the region that should serve the client.
+func (w *worker) addAddresses(r *response, n *node, from netip.Addr) {
+	// A resolver may pass on its client's subnet. Otherwise the resolver's own address stands for the client.
 	client, hasSubnet := from, r.q.subnet.bits > 0
 	if hasSubnet {
 		client = r.q.subnet.addr.Unmap()
@@ -158,39 +134,56 @@ func (w *worker) addresses(r *response, n *node, from netip.Addr) {
 		place = w.Locator.Locate(client)
 	}
 
-	f, other := &n.pool.families[0], &n.pool.families[1]
+	askedFamily, otherFamily := &n.pool.families[0], &n.pool.families[1]
 	if r.q.qtype == dns.TypeAAAA {
-		f, other = other, f
-	}
-	var h hosts
-	byClient := true
-	if n.kind == own {
-		h, byClient = f.ofRegion(n.region, other, client, place, n.zone.host)
-	} else {
-		h = f.choose(client, place, n.zone.host)
+		askedFamily, otherFamily = otherFamily, askedFamily
 	}
 
-	if h == nil {
-		if other.last == nil { // this node knows no address, but another server may
+	// A region's hostname stays with that region while it serves. Any other name leads to the client's nearest region.
+	var addresses hosts
+	dependsOnClient := true
+	if n.kind == own {
+		addresses, dependsOnClient = askedFamily.ofRegion(n.region, otherFamily, client, place, n.zone.host)
+	} else {
+		addresses = askedFamily.choose(client, place, n.zone.host)
+	}
+
+	if addresses == nil {
+		// If the other family has addresses, the empty response makes the client use those. If this node knows no address
+		// at all, SERVFAIL makes the resolver ask another server, which may know some.
+		if otherFamily.last == nil {
 			r.Authoritative, r.Rcode = false, dns.RcodeServerFailure
 		}
 		return
 	}
 
-	if byClient && hasSubnet {
-		var network netip.Prefix
-		if w.Locator != nil {
-			network = w.Locator.Network(client)
-		}
-		r.scope = n.pool.scopes.of(client, network)
-		if r.q.subnet.addr.Is4In6() { // the scope counts bits of the IPv6 form
-			r.scope += 96
-		}
+	// The resolver must not give this response to clients that would get another one.
+	if dependsOnClient && hasSubnet {
+		r.scope = w.scopeOf(r.q, n.pool, client)
+	}
+	w.addRotated(r, addresses)
+}
+
+// scopeOf returns how many bits of the query's subnet decide the response (RFC 7871 §7.2.1).
+func (w *worker) scopeOf(q *query, p *pool, client netip.Addr) int {
+	var network netip.Prefix
+	if w.Locator != nil {
+		network = w.Locator.Network(client)
 	}
 
+	scope := p.scopes.of(client, network)
+	if q.subnet.addr.Is4In6() { // the scope counts bits of the IPv6 form
+		scope += 96
+	}
+	return scope
+}
+
+// addRotated adds up to maxAddresses records. The query's random ID picks the first, which spreads the clients evenly
+// over the region's nodes.
+func (w *worker) addRotated(r *response, addresses hosts) {
 	header := r.header(r.q.qtype, w.TTL)
-	for i := range min(len(h), maxAddresses) {
-		ip := h[(int(r.q.id)+i)%len(h)] // the random query ID rotates the addresses evenly
+	for i := range min(len(addresses), maxAddresses) {
+		ip := addresses[(int(r.q.id)+i)%len(addresses)]
 		if r.q.qtype == dns.TypeA {
 			w.records.a[i] = dns.A{Hdr: header, A: ip}
 			r.add(&w.records.a[i])
@@ -199,15 +192,4 @@ func (w *worker) addresses(r *response, n *node, from netip.Addr) {
 			r.add(&w.records.aaaa[i])
 		}
 	}
-}
-
-func (w *worker) log(r *response, from netip.Addr, tcp bool, size int) {
-	attrs := []any{
-		"client", from.String(), "name", r.name, "type", dns.Type(r.q.qtype).String(),
-		"rcode", rcodeName(r.Rcode), "tcp", tcp, "bytes", size,
-	}
-	if s := r.q.subnet; s.bits > 0 {
-		attrs = append(attrs, "subnet", netip.PrefixFrom(s.addr, int(s.bits)).String(), "scope", r.scope)
-	}
-	w.Logger.Debug("dns query", attrs...)
 }
