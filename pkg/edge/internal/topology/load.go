@@ -11,38 +11,48 @@ import (
 	"mirrornet/pkg/region"
 )
 
+// This file measures this node's request rate, gossips it, and totals the rates of each region. spill.go decides what a
+// region does about too much load.
+
 // LoadTopic is the statement topic for request rates.
 const LoadTopic = "load"
 
 const (
 	loadEvery  = time.Second     // sampling interval
 	loadWindow = 5 * time.Second // smoothing of a node's request rate
-	// spillWindow is the time constant of spill. It is four times the delay until a change shows in the load, which
-	// prevents overshoot.
-	spillWindow = 30 * time.Second
-	maxSpill    = 0.9 // the remaining clients show when the load drops
-	spillStep   = 5   // percent
-	relief      = 0.9 // overload ends below this fraction of the hard limit
 )
 
-// loadReport is the value of a LoadTopic statement. The region's leader sets Spill and Over for the whole region.
+// loadReport is the value of a LoadTopic statement. Spill and Over concern the node's whole region, and count only in
+// the report of its first serving node by name.
 type loadReport struct {
 	RPS   float64 `json:"rps"`
-	Spill int     `json:"spill,omitempty"` // percent
+	Spill int     `json:"spill,omitempty"` // the percentage of clients that go to their next region
 	Over  bool    `json:"over,omitempty"`  // above the hard limit
 }
 
 func (l loadReport) valid() bool {
-	return l.RPS >= 0 && l.RPS < 1e9 && l.Spill >= 0 && l.Spill <= 100
+	plausibleRate := l.RPS >= 0 && l.RPS < 1e9
+	isPercentage := l.Spill >= 0 && l.Spill <= 100
+	return plausibleRate && isPercentage
 }
 
-// differsEnough reports whether the rate has changed enough to publish.
-func (l loadReport) differsEnough(was loadReport) bool {
-	return math.Abs(l.RPS-was.RPS) >= max(1, was.RPS/10)
+// routesLike reports whether both reports send the same clients away.
+func (l loadReport) routesLike(other loadReport) bool {
+	return l.Spill == other.Spill && l.Over == other.Over
 }
 
 // loads holds each region's total load. It is immutable once published.
 type loads map[region.Name]loadReport
+
+// routesLike reports whether each region of other sends the same clients away in l.
+func (l loads) routesLike(other loads) bool {
+	for name, report := range other {
+		if !report.routesLike(l[name]) {
+			return false
+		}
+	}
+	return true
+}
 
 // loadMeter measures this node's load.
 type loadMeter struct {
@@ -51,16 +61,9 @@ type loadMeter struct {
 
 	mu          sync.Mutex // guards the fields below
 	rate        rate
-	share       float64 // the spill fraction before rounding and hysteresis
+	share       float64 // the fraction of clients to spill, before rounding and hysteresis
 	published   loadReport
 	publishedAt time.Time
-}
-
-// publishInterval is the minimum time between a node's load reports. All reports together use at most half of
-// the gossip
-// bandwidth.
-func publishInterval(nodes int) time.Duration {
-	return max(time.Second, time.Duration(nodes)*time.Second/30)
 }
 
 // rate is the smoothed rate of a counter.
@@ -72,47 +75,27 @@ type rate struct {
 
 // next returns the rate after a new sample.
 func (r rate) next(count uint64, now time.Time) rate {
-	dt := now.Sub(r.at)
-	if r.at.IsZero() || count < r.count || dt <= 0 {
-		return rate{count, now, r.perSecond}
+	next := rate{count: count, at: now, perSecond: r.perSecond}
+
+	// The first sample has nothing to be compared with.
+	if r.at.IsZero() {
+		return next
 	}
-	seen := float64(count-r.count) / dt.Seconds()
-	weight := 1 - math.Exp(-float64(dt)/float64(loadWindow))
-	return rate{count, now, r.perSecond + weight*(seen-r.perSecond)}
+
+	// The counter was reset, or the clock has not advanced. The rate stays until the next sample.
+	elapsed := now.Sub(r.at)
+	if count < r.count || elapsed <= 0 {
+		return next
+	}
+
+	current := float64(count-r.count) / elapsed.Seconds()
+	next.perSecond += smoothingWeight(elapsed, loadWindow) * (current - r.perSecond)
+	return next
 }
 
-// nextSpill returns the fraction of clients that a region sends to others after dt. It approaches the value at
-// which the
-// load equals the soft limit. room is the other regions' spare capacity.
-//
-// The fraction stays unchanged if one step less would exceed the limit.
-func nextSpill(share, load, soft, room float64, dt time.Duration) float64 {
-	if soft <= 0 {
-		return 0
-	}
-	load = max(load, soft/1e6)
-	weight := 1 - math.Exp(-float64(dt)/float64(spillWindow))
-	left := 1 - share
-	if load > soft {
-		share += weight * min(left*(1-soft/load), max(0, room)/load)
-	} else if load*(left+spillStep/100.)/left < soft {
-		share -= weight * left * min(1, soft/load-1)
-	}
-	return min(max(share, 0), maxSpill)
-}
-
-// roundToStep rounds a fraction to a percentage in steps of spillStep. Hysteresis keeps routing stable.
-func roundToStep(share float64, before int) int {
-	percent := 100 * share
-	if math.Abs(percent-float64(before)) < spillStep*0.8 {
-		return before
-	}
-	return spillStep * int(math.Round(percent/spillStep))
-}
-
-// exceedsHardLimit reports whether a region is above its hard limit.
-func exceedsHardLimit(load, hard float64, before bool) bool {
-	return hard > 0 && (load > hard || (before && load > hard*relief))
+// smoothingWeight returns the fraction of the way to a new value that an exponential moving average goes in elapsed.
+func smoothingWeight(elapsed, window time.Duration) float64 {
+	return 1 - math.Exp(-float64(elapsed)/float64(window))
 }
 
 // UpdateLoad samples and publishes this node's load and totals each region's. It reports whether routing is affected.
@@ -122,123 +105,152 @@ func (tr *Tracker) UpdateLoad(now time.Time) (changed bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	before := m.rate.at
+	lastSample := m.rate.at
 	m.rate = m.rate.next(tr.Served(), now)
+	own := m.published
+	own.RPS = m.rate.perSecond
 
 	snap := tr.Snapshot()
-	own, known := m.published, m.gather(tr, snap)
-	own.RPS = m.rate.perSecond
-	if self, ok := snap.Map.Region(cfg.Region); ok && !before.IsZero() {
-		total := known[cfg.Region].RPS
-		if snap.leads(cfg.Node) {
-			m.share = nextSpill(m.share, total, self.SoftRPS, known.spareCapacity(snap, cfg.Region), now.Sub(before))
-			own.Spill, own.Over = roundToStep(m.share, own.Spill), exceedsHardLimit(total, self.HardRPS, own.Over)
-		} else { // follow the leader, to be able to take over
-			own.Spill, own.Over = known[cfg.Region].Spill, known[cfg.Region].Over
-			m.share = float64(own.Spill) / 100
-		}
-		l := known[cfg.Region]
-		l.Spill, l.Over = own.Spill, own.Over
-		known[cfg.Region] = l
-	}
+	totals := tr.totalLoads(snap, own)
 
-	urgent := own.Spill != m.published.Spill || own.Over != m.published.Over
-	due := now.Sub(m.publishedAt) >= publishInterval(len(snap.members))
-	isNews := m.publishedAt.IsZero() || own.differsEnough(m.published)
-	if cfg.Statements != nil && (urgent || (due && isNews)) {
-		if text, err := json.Marshal(own); err == nil && cfg.Statements.Share(LoadTopic, cfg.Node, text) == nil {
-			m.publishedAt, m.published = now, own
+	// The spill needs the limits in the region's file, and the time since an earlier sample.
+	if self, hasFile := snap.Map.Region(cfg.Region); hasFile && !lastSample.IsZero() {
+		total := totals[cfg.Region]
+
+		if snap.decidesSpill(cfg.Node) {
+			room := totals.spareCapacity(snap, cfg.Region)
+			m.share = nextSpill(m.share, total.RPS, self.SoftRPS, room, now.Sub(lastSample))
+			total.Spill = roundToStep(m.share, own.Spill)
+			total.Over = exceedsHardLimit(total.RPS, self.HardRPS, own.Over)
+		} else {
+			// A sibling decides. This node keeps up with it, so that no client moves if it has to take over.
+			m.share = float64(total.Spill) / 100
 		}
+
+		totals[cfg.Region] = total
+		own.Spill, own.Over = total.Spill, total.Over
 	}
+	m.publish(cfg, own, len(snap.members), now)
+
+	old := m.known.Swap(&totals)
+	return old == nil || !old.routesLike(totals)
+}
+
+// publish gossips this node's report if the other nodes need it. The caller holds m.mu.
+func (m *loadMeter) publish(cfg Settings, own loadReport, nodes int, now time.Time) {
+	// A node without gossip tells nobody, but its next decision starts from this one.
 	if cfg.Statements == nil {
 		m.published = own
+		return
+	}
+	if !m.isWorthPublishing(own, nodes, now) {
+		return
 	}
 
-	old := m.known.Swap(&known)
-	return old == nil || !old.routesLike(known)
+	// After an error, the next sample tries again.
+	text, err := json.Marshal(own)
+	if err != nil {
+		return
+	}
+	err = cfg.Statements.Share(LoadTopic, cfg.Node, text)
+	if err != nil {
+		return
+	}
+	m.published, m.publishedAt = own, now
+}
+
+// isWorthPublishing reports whether a report justifies its gossip. The caller holds m.mu.
+func (m *loadMeter) isWorthPublishing(own loadReport, nodes int, now time.Time) bool {
+	// The other nodes have no report of this one yet.
+	if m.publishedAt.IsZero() {
+		return true
+	}
+
+	// The other nodes must learn at once which clients to send elsewhere.
+	if !own.routesLike(m.published) {
+		return true
+	}
+
+	// A mere change of the rate can wait, and counts only from a tenth and from one request a second.
+	if now.Sub(m.publishedAt) < publishInterval(nodes) {
+		return false
+	}
+	return math.Abs(own.RPS-m.published.RPS) >= max(1, m.published.RPS/10)
+}
+
+// publishInterval is the minimum time between a node's reports of its rate. All reports together use at most half of
+// the gossip bandwidth.
+func publishInterval(nodes int) time.Duration {
+	return max(time.Second, time.Duration(nodes)*time.Second/30)
+}
+
+// totalLoads adds up the rates of each region's serving nodes. own is this node's report.
+func (tr *Tracker) totalLoads(snap *Snapshot, own loadReport) loads {
+	reports := tr.readLoadReports()
+	reports[tr.Settings().Node] = own
+
+	totals := loads{}
+	for _, r := range snap.Map.Regions() {
+		nodes := snap.servingNodes[r.Name]
+
+		var total loadReport
+		for _, node := range nodes {
+			total.RPS += reports[node].RPS
+		}
+		if len(nodes) > 0 {
+			deciding := reports[slices.Min(nodes)]
+			total.Spill, total.Over = deciding.Spill, deciding.Over
+		}
+		totals[r.Name] = total
+	}
+	return totals
+}
+
+// readLoadReports returns the valid report of each node.
+func (tr *Tracker) readLoadReports() map[string]loadReport {
+	reports := map[string]loadReport{}
+	statements := tr.Settings().Statements
+	if statements == nil {
+		return reports
+	}
+
+	for _, s := range statements.Statements(LoadTopic) {
+		// A node speaks only for itself.
+		if s.Subject != s.Writer {
+			continue
+		}
+
+		var report loadReport
+		err := json.Unmarshal(s.Value, &report)
+		if err == nil && report.valid() {
+			reports[s.Subject] = report
+		}
+	}
+	return reports
+}
+
+// Load returns a region's requests per second, its spill percentage and whether it is above its hard limit.
+func (tr *Tracker) Load(r region.Name) (perSecond float64, spill int, over bool) {
+	known := tr.load.known.Load()
+	if known == nil {
+		return 0, 0, false
+	}
+
+	total := (*known)[r]
+	return total.RPS, total.Spill, total.Over
 }
 
 // Served returns the number of requests that count as this node's load. It excludes redirects, the node's own paths
 // and requests from siblings.
 func (tr *Tracker) Served() uint64 {
-	passed := tr.load.siblings.Load() // read first, so that the difference cannot be negative
-	return tr.Settings().Metrics.Served() - passed
-}
-
-// gather totals the load reports per region. The caller holds m.mu.
-func (m *loadMeter) gather(tr *Tracker, snap *Snapshot) loads {
-	cfg := tr.Settings()
-	reports := map[string]loadReport{}
-	if cfg.Statements != nil {
-		for _, s := range cfg.Statements.Statements(LoadTopic) {
-			var l loadReport
-			if s.Subject == s.Writer && json.Unmarshal(s.Value, &l) == nil && l.valid() {
-				reports[s.Subject] = l
-			}
-		}
-	}
-	reports[cfg.Node] = loadReport{RPS: m.rate.perSecond, Spill: m.published.Spill, Over: m.published.Over}
-	known := loads{}
-	for _, r := range snap.Map.Regions() {
-		var sum loadReport
-		first := ""
-		for _, n := range snap.nodesOf(r.Name) {
-			l := reports[n]
-			sum.RPS += l.RPS
-			if first == "" || n < first {
-				first = n
-				sum.Spill = l.Spill
-				sum.Over = l.Over
-			}
-		}
-		known[r.Name] = sum
-	}
-	return known
-}
-
-// nodesOf returns the names of a region's serving nodes.
-func (snap *Snapshot) nodesOf(r region.Name) []string { return snap.servingNodes[r] }
-
-// leads reports whether node is this region's leader: the first serving node by name.
-func (snap *Snapshot) leads(node string) bool {
-	return !slices.ContainsFunc(snap.nodesOf(snap.Self), func(n string) bool { return n < node })
-}
-
-// spareCapacity returns the spare capacity of all regions except r, up to their soft limits.
-func (l loads) spareCapacity(snap *Snapshot, r region.Name) (sum float64) {
-	for _, other := range snap.Map.Regions() {
-		if other.Name == r || !snap.Status[other.Name].IsOpen() || other.State != region.Serving {
-			continue
-		}
-		if other.SoftRPS <= 0 {
-			return math.Inf(1)
-		}
-		sum += max(0, other.SoftRPS-l[other.Name].RPS)
-	}
-	return sum
-}
-
-func (l loads) routesLike(other loads) bool {
-	for name, a := range other {
-		if b := l[name]; a.Spill != b.Spill || a.Over != b.Over {
-			return false
-		}
-	}
-	return true
-}
-
-// Load returns a region's requests per second, its spill percentage and whether it is above its hard limit.
-func (tr *Tracker) Load(r region.Name) (perSecond float64, spill int, over bool) {
-	if known := tr.load.known.Load(); known != nil {
-		l := (*known)[r]
-		return l.RPS, l.Spill, l.Over
-	}
-	return 0, 0, false
+	fromSiblings := tr.load.siblings.Load() // read first, so that the difference cannot be negative
+	return tr.Settings().Metrics.Served() - fromSiblings
 }
 
 // CountForwarded notes a request from another node. A sibling's request already counts as that sibling's load.
 func (tr *Tracker) CountForwarded(snap *Snapshot, node string) {
-	if slices.ContainsFunc(snap.members, func(n Member) bool { return n.Node == node && n.Region == snap.Self }) {
+	isSibling := func(n Member) bool { return n.Node == node && n.Region == snap.Self }
+	if slices.ContainsFunc(snap.members, isSibling) {
 		tr.load.siblings.Add(1)
 	}
 }

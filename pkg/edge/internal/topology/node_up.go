@@ -24,20 +24,20 @@ func (tr *Tracker) IsDown(s fetch.Source) bool {
 }
 
 // markNodes tracks the other nodes of a new snapshot. A draining node keeps its requests, because it finishes them.
-func (o *originContexts) markNodes(snap *Snapshot) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
+func (c *sourceContexts) markNodes(snap *Snapshot) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 
 	responds := make(map[string]bool, len(snap.members))
 	for _, n := range snap.members {
 		probe := snap.health.Status[NodeID(n.Node)]
 		if !n.Self && (probe.Answers() || probe.State == health.Draining) {
 			responds[n.Node] = true
-			o.track(n.Node, true)
+			c.track(n.Node, true)
 		}
 	}
 
-	for node := range o.up {
-		o.track(node, responds[node])
+	for node := range c.up {
+		c.track(node, responds[node])
 	}
 }

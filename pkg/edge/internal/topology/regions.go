@@ -13,6 +13,14 @@ import (
 	"mirrornet/pkg/words"
 )
 
+// This file derives each region's status from its nodes. A node is judged twice, for two uses:
+//
+//	list               holds a node if                   decides
+//	snap.servingNodes  the votes find it serving         where redirects and DNS send clients
+//	snap.Nodes         this node's own probes reach it   where this node proxies and sends its misses
+//
+// A node that an operator has drained, or that gossip has lost, is in neither list.
+
 // observeRegions records the status and the nodes of each region.
 func (tr *Tracker) observeRegions(snap *Snapshot, now time.Time) {
 	for _, r := range snap.Map.Regions() {
@@ -29,47 +37,99 @@ func (tr *Tracker) observeRegions(snap *Snapshot, now time.Time) {
 	}
 }
 
-// observeRegion derives a region's status from its nodes.
-func (tr *Tracker) observeRegion(snap *Snapshot, name region.Name, now time.Time) (s route.Status) {
+// observeRegion records a region's nodes, and returns its status. The region serves while one of its nodes does.
+func (tr *Tracker) observeRegion(snap *Snapshot, name region.Name, now time.Time) route.Status {
+	var serving []Member
+	why := "" // what the operator reads if no node serves
+
 	for _, n := range snap.members {
 		if n.Region != name {
 			continue
 		}
+
+		// A node that is gone supplies the reason only if no running node has one.
 		if !n.present() && !n.Self {
-			if n.State == "left" {
-				s.Why = cmp.Or(s.Why, n.Node+" has left")
-			} else {
-				s.Why = cmp.Or(s.Why, n.Node+" is "+n.State)
-			}
+			why = cmp.Or(why, describeAbsence(n))
 			continue
 		}
+		snap.recordVotes(n)
 
-		lost, problem := tr.observeNode(snap, n, now)
-		if problem != "" {
-			s.Why = problem
+		if drain := tr.describeDrain(snap, n); drain != "" {
+			why = drain
 			continue
 		}
+		snap.recordIfReachable(n, now)
 
+		// This node takes no vote on itself. For any other, the votes decide, because clients must reach it.
+		if !n.Self && snap.verdicts[n.Node].State != health.Serving {
+			why = snap.describeFailure(n, now)
+			continue
+		}
+		serving = append(serving, n)
 		snap.servingNodes[name] = append(snap.servingNodes[name], n.Node)
-		s.Nodes++
-		if s.Nodes == 1 {
-			s.Without = lost
-		} else { // a region has lost a class only if all of its serving nodes have
-			s.Without = slices.DeleteFunc(slices.Clone(s.Without), func(c string) bool { return !slices.Contains(lost, c) })
-		}
 	}
 
-	if s.Nodes == 0 && snap.Dataset != "" {
-		s.Why = cmp.Or(s.Why, "none of its nodes serves "+string(snap.Dataset))
+	if len(serving) == 0 {
+		return route.Status{Why: cmp.Or(why, snap.describeEmptyRegion())}
 	}
-	if s.Nodes == 0 {
-		s.Why = cmp.Or(s.Why, "no node of it is known")
-		return s
+	return snap.servingStatus(name, serving)
+}
+
+// recordVotes keeps the votes on a region's best-seen node, which the status shows for the whole region.
+func (snap *Snapshot) recordVotes(n Member) {
+	if n.Self {
+		return
 	}
 
-	s.Serving, s.Why = true, fmt.Sprintf("%d of its nodes serving", s.Nodes)
-	if v := snap.votes[name]; v.For < v.Of && name != snap.Self {
-		s.Why += ", " + describeVotes(v)
+	verdict, best := snap.verdicts[n.Node], snap.votes[n.Region]
+	if best.Of == 0 || verdict.For > best.For {
+		snap.votes[n.Region] = verdict
+	}
+}
+
+// recordIfReachable lists a node as one that may get this node's requests. The votes play no part, because only the
+// link between the two nodes matters.
+func (snap *Snapshot) recordIfReachable(n Member, now time.Time) {
+	// This node owns a share of its region's keys, but sends no requests to itself.
+	if n.Self {
+		snap.Local = append(snap.Local, n.Node)
+		return
+	}
+
+	probes := snap.health.Status[NodeID(n.Node)]
+	if !probes.Answers() {
+		return
+	}
+
+	// This node's prober has stalled, so its last result proves nothing.
+	if now.Sub(probes.LastOK) > MaxProbeAge {
+		return
+	}
+
+	snap.Nodes[n.Region] = append(snap.Nodes[n.Region], n)
+	if n.Region == snap.Self {
+		snap.Local = append(snap.Local, n.Node)
+	}
+}
+
+// servingStatus returns the status of a region that has serving nodes.
+func (snap *Snapshot) servingStatus(name region.Name, serving []Member) route.Status {
+	s := route.Status{Serving: true, Nodes: len(serving)}
+
+	// A region has lost an endpoint class only if all of its serving nodes have.
+	s.Without = snap.lostClassesOf(serving[0])
+	for _, n := range serving[1:] {
+		lost := snap.lostClassesOf(n)
+		isServed := func(class string) bool { return !slices.Contains(lost, class) }
+		s.Without = slices.DeleteFunc(slices.Clone(s.Without), isServed)
+	}
+
+	s.Why = fmt.Sprintf("%d of its nodes serving", s.Nodes)
+
+	// The operator learns that some nodes cannot reach the region. This node's own region is left out, because there
+	// the votes concern only its siblings.
+	if votes := snap.votes[name]; votes.For < votes.Of && name != snap.Self {
+		s.Why += ", " + describeVotes(votes)
 	}
 	if len(s.Without) > 0 {
 		s.Why += ", without " + strings.Join(s.Without, " and ")
@@ -77,42 +137,62 @@ func (tr *Tracker) observeRegion(snap *Snapshot, name region.Name, now time.Time
 	return s
 }
 
-// observeNode records a live member in snap. It returns the node's lost endpoint classes, or why it is not serving.
-func (tr *Tracker) observeNode(snap *Snapshot, n Member, now time.Time) (lost []string, problem string) {
-	t, v := snap.health.Status[NodeID(n.Node)], snap.verdicts[n.Node]
-	if old := snap.votes[n.Region]; !n.Self && (v.For > old.For || old.Of == 0) {
-		snap.votes[n.Region] = v
+// lostClassesOf returns the endpoint classes whose clients a serving node should not get.
+func (snap *Snapshot) lostClassesOf(n Member) []string {
+	if n.Self {
+		return snap.dampedLosses
 	}
 
-	switch until, drained := snap.drained["node "+n.Node]; {
-	case n.Self && tr.draining.Load():
-		return nil, n.Node + " is draining"
-	case drained:
-		return nil, n.Node + " is draining " + until
-	case n.Self:
-		snap.Local = append(snap.Local, n.Node)
-		return snap.dampedLosses, ""
+	// A node lists them in its response to a probe. In a large network, this node probes only some nodes, and gossip
+	// tells it about the rest.
+	if _, probed := snap.own[n.Node]; probed {
+		return snap.originsOf(n).Without
 	}
+	return snap.unprobedLosses(n)
+}
 
-	if t.Answers() && now.Sub(t.LastOK) <= MaxProbeAge {
-		snap.Nodes[n.Region] = append(snap.Nodes[n.Region], n)
-		if n.Region == snap.Self {
-			snap.Local = append(snap.Local, n.Node)
-		}
+// describeAbsence describes a node that gossip has lost.
+func describeAbsence(n Member) string {
+	if n.State == "left" {
+		return n.Node + " has left"
 	}
+	return n.Node + " is " + n.State
+}
 
-	switch own, probed := snap.own[n.Node]; {
-	case v.State == health.Serving && probed:
-		return snap.originsOf(n).Without, ""
-	case v.State == health.Serving:
-		return snap.unprobedLosses(n), ""
-	case v.State == health.Unreachable && t.State == health.Serving && own == health.Unreachable:
-		return nil, fmt.Sprintf("%s has not answered for %s", n.Node,
-			words.Duration(now.Sub(t.LastOK).Round(time.Second)))
-	case v.Isolated:
-		return nil, n.Node + " reaches no origin and no other region"
-	case v.Of > 1:
-		return nil, fmt.Sprintf("%s is %s, %s", n.Node, stateName(v.State), describeVotes(v))
+// describeDrain returns "" unless an operator has drained a node, or it is this node and is shutting down.
+func (tr *Tracker) describeDrain(snap *Snapshot, n Member) string {
+	if n.Self && tr.draining.Load() {
+		return n.Node + " is draining"
 	}
-	return nil, fmt.Sprintf("%s is %s", n.Node, stateName(v.State))
+	if until, drained := snap.drained["node "+n.Node]; drained {
+		return n.Node + " is draining " + until
+	}
+	return ""
+}
+
+// describeFailure tells the operator why the votes do not find a running node serving.
+func (snap *Snapshot) describeFailure(n Member, now time.Time) string {
+	probes, verdict := snap.health.Status[NodeID(n.Node)], snap.verdicts[n.Node]
+
+	// No probe has failed, but the last success is so old that this node votes against it; see ownVerdict.
+	isOverdue := probes.State == health.Serving && snap.own[n.Node] == health.Unreachable
+
+	switch {
+	case verdict.State == health.Unreachable && isOverdue:
+		age := now.Sub(probes.LastOK).Round(time.Second)
+		return fmt.Sprintf("%s has not answered for %s", n.Node, words.Duration(age))
+	case verdict.Isolated:
+		return n.Node + " reaches no origin and no other region"
+	case verdict.Of > 1:
+		return fmt.Sprintf("%s is %s, %s", n.Node, stateName(verdict.State), describeVotes(verdict))
+	}
+	return fmt.Sprintf("%s is %s", n.Node, stateName(verdict.State))
+}
+
+// describeEmptyRegion describes a region that has no node in the snapshot.
+func (snap *Snapshot) describeEmptyRegion() string {
+	if snap.Dataset != "" {
+		return "none of its nodes serves " + string(snap.Dataset)
+	}
+	return "no node of it is known"
 }

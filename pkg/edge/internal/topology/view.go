@@ -32,8 +32,8 @@ type View struct {
 	tracker *Tracker
 
 	current  atomic.Pointer[Snapshot]
-	contexts originContexts
-	nodes    originContexts // by node; see NodeUp
+	contexts sourceContexts
+	nodes    sourceContexts // by node; see NodeUp
 
 	// Guarded by Tracker.observing.
 	lost    health.Losses // endpoint classes that no origin of this node serves
