@@ -77,3 +77,48 @@ func TestFindingsAreRenewedAndLimited(t *testing.T) {
 		t.Errorf("%d findings, want %d", got, maxFindings)
 	}
 }
+
+func TestWhoseFindingsCloseAnEntrance(t *testing.T) {
+	start := func(t *testing.T) *scene {
+		s := newScene(t, "europe-1", "europe-2", "useast-1")
+		together(listing("europe-1", europe1V4), listing("europe-2"), listing("useast-1"))(s)
+		return s
+	}
+	isClosed := func(s *scene) bool { return s.snapshot().Status["europe"].Closed }
+	closedBy := func(node string) func(*scene) { return reporting(node, fails, europe1V4) }
+	downgrade := func(s *scene) { s.say("useast-1", NodeTopic, nodeFacts{}) }
+
+	checkSituations(t, start, isClosed, []situation[bool]{
+		{"this node", closedBy("asia-1"), true},
+		{"a node of a third region", closedBy("useast-1"), true},
+		{"that node is dead", together(closedBy("useast-1"), membership("useast-1", "dead")), false},
+		{"it is unreachable", together(closedBy("useast-1"), probing(unreachable, "node useast-1")), false},
+		{"it runs an older version", together(closedBy("useast-1"), downgrade), false},
+		{"a sibling of the node behind it", closedBy("europe-2"), false},
+		{"one witness gets in", together(closedBy("asia-1"), reporting("useast-1", works, europe1V4)), false},
+		{"the other does", together(closedBy("useast-1"), reporting("asia-1", works, europe1V4)), false},
+	})
+}
+
+func TestNodesOfALoneRegionProbeEachOther(t *testing.T) {
+	own, siblings := entranceAt("asia-1", "10.0.1.1"), entranceAt("asia-2", "10.0.1.2")
+	s := newScene(t, "asia-2")
+	together(withOwnAddress(own.addr), listing("asia-2", siblings))(s)
+
+	for _, e := range s.snapshot().entrances {
+		if want := e.ID == siblings.ID; e.probed != want {
+			t.Errorf("%s: probed is %t", e.ID, e.probed)
+		}
+	}
+}
+
+func TestAddressOfAnUnreachableNodeIsNotProbed(t *testing.T) {
+	s := newScene(t, "europe-1", "europe-2")
+	together(listing("europe-1", europe1V4), listing("europe-2", europe2V4), probing(unreachable, "node europe-1"))(s)
+
+	for _, e := range s.snapshot().entrances {
+		if want := e.ID == europe2V4.ID; e.probed != want {
+			t.Errorf("%s: probed is %t", e.ID, e.probed)
+		}
+	}
+}
