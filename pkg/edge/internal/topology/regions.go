@@ -77,10 +77,6 @@ func (tr *Tracker) observeRegion(snap *Snapshot, name region.Name, now time.Time
 
 // recordVotes keeps the votes on a region's best-seen node, which the status shows for the whole region.
 func (snap *Snapshot) recordVotes(n Member) {
-	if n.Self {
-		return
-	}
-
 	verdict, best := snap.verdicts[n.Node], snap.votes[n.Region]
 	if best.Of == 0 || verdict.For > best.For {
 		snap.votes[n.Region] = verdict
