@@ -236,3 +236,30 @@ func TestReopenResumesOnlyTheClosedEntrancesOfItsRegion(t *testing.T) {
 		}
 	}
 }
+
+// Abstaining would be undone at once, so the finding would change with every snapshot.
+func TestWitnessDoesNotAbstainWhileItsProbesSucceed(t *testing.T) {
+	s := startFailingURL(t)
+	s.probe(func(p *health.TargetStatus) { p.Back = true }, europeURL.ID)
+	s.probe(unreachable, "node europe-1")
+	counter := &countingStatements{scene: s}
+	s.settings.Statements = counter
+
+	s.witness()
+	if counter.findings != 0 {
+		t.Errorf("%d findings were published", counter.findings)
+	}
+}
+
+func TestAgeingFindingIsRenewedWithoutNewEvidence(t *testing.T) {
+	s := startFailingURL(t)
+	s.probe(draining, "node europe-1")
+	for i := range s.statements {
+		s.statements[i].Left = EntranceMemory / 4
+	}
+
+	s.witness()
+	if got := s.Statements(EntranceTopic)[0]; got.Left != 0 || decodeFinding(got).state != works {
+		t.Errorf("the finding %q has %s left", got.Value, got.Left)
+	}
+}

@@ -261,3 +261,12 @@ func TestSiteIsProbedOnlyOnDemand(t *testing.T) {
 		t.Errorf("a site of a lone region has the schedule %+v", got)
 	}
 }
+
+func TestSlowOriginComesLaterForAnyClass(t *testing.T) {
+	s := newScene(t)
+	together(addSecondOrigin, slowOrigins)(s)
+
+	if origins, _ := s.snapshot().Origins(""); origins[0].Name != "http://second" {
+		t.Errorf("the order is %s", namesOf(origins))
+	}
+}
