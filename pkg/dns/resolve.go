@@ -149,8 +149,8 @@ func (w *worker) addAddresses(r *response, n *node, from netip.Addr) {
 	}
 
 	if addresses == nil {
-		// If the other family has addresses, the empty response makes the client use those. If this node knows no address
-		// at all, SERVFAIL makes the resolver ask another server, which may know some.
+		// If the other family has addresses, the empty response makes the client use those. If this node knows no
+		// address at all, SERVFAIL makes the resolver ask another server, which may know some.
 		if otherFamily.last == nil {
 			r.Authoritative, r.Rcode = false, dns.RcodeServerFailure
 		}
