@@ -125,7 +125,7 @@ func (e *Edge) newKeeper(ds *dataset, settings func() leader.Settings) *leader.K
 func (e *Edge) viewConfig(ds *dataset) topology.ViewConfig {
 	return topology.ViewConfig{
 		Canaries:  ds.keeper.Canaries,
-		Testimony: ds.keeper.Testimony,
+		Testimony: ds.keeper.RealDataReports,
 		Excluded:  func(origin string) bool { return ds.keeper.View().Excludes(origin) },
 		Metered:   func(origin string) bool { return ds.keeper.View().Metered(origin) },
 		IsSite:    func(origin string) bool { return !e.hasCatalogue(ds) || ds.keeper.View().LacksCatalogue(origin) },

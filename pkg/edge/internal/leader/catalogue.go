@@ -32,7 +32,7 @@ type Config struct {
 	Origins, Reachable func() []fetch.Source
 	// InReplicas reports whether only the region's replicas list an origin. It may be nil.
 	InReplicas func(origin string) bool
-	// Unheard returns the other nodes that give no testimony, as no version before 0.6.0 does. It may be nil.
+	// Unheard returns the other nodes that send no reports of real data, such as versions before 0.6.0. It may be nil.
 	Unheard func() []fetch.Source
 	// Peers returns the other nodes. Only a node that starts without a saved catalogue polls them.
 	Peers func() []fetch.Source

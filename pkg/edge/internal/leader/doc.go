@@ -1,45 +1,78 @@
 // Package leader chooses the origin whose data an edge serves, and keeps the last valid catalogue of that data.
 //
-// The decision is [step], a pure function of a state and an event. Only [Keeper.Run] calls it, and publishes each
-// result as a [View]. A request asks the view. It may send Run an event, and wait for the next view.
+// A node can list several origins, whose data may differ. One origin leads, and the others are standbys. Cache keys
+// and stored responses follow the catalogue in use, so a node leaves its old data in one step: a switch.
 //
-// Of two publications, the higher serial is later. Other data is ordered by its release alone (edition.go).
+// # Promises
 //
-// One origin leads, and the others are standbys. The state says what the leading origin does (lead.go):
+//	Forward    Once a node has delivered new data, no request that begins later in its region gets the old data.
+//	Available  No miss gets 503 while a reachable origin has the newest publication, unless a promotion has
+//	           barred it. After an operator has gone back to earlier data, misses may fail for 8 s.
+//	Operator   The operator decides. Only an operator makes the data go back, and an outage undoes no such decision.
+//	Genuine    Neither the sample nor another publisher's data replaces real data without a promotion.
+//	Complete   A client is told that something does not exist only by the leading origin or with the data in use.
 //
-//	state       the leading origin                   the node leaves the state when
-//	empty       has sent no catalogue yet            an origin or another node sends one
-//	following   responds with the data in use        that origin changes its data, or goes away
-//	going back  responds with earlier data           two seconds have passed: this is a rollback
-//	away        does not respond, or is unhealthy    it returns, or a standby or another node has later data
-//	lagging     has yet to get the data in use       it has that data, or as when it is away
+// docs/network.md has the exceptions to Forward. TestAllHistories checks Forward and Available in every order of
+// events.
 //
-// It can only lag behind a publication that the node has borrowed from another node. Unless the leading origin is going
-// back, a promotion or a preferred origin with new data takes the lead too. record.go says when old data may return.
+// # Rules
 //
-// Once a node has delivered new data, no request that begins later in its region gets the old data. docs/network.md
-// has the exceptions. Cache keys and stored responses follow the catalogue, so a node leaves its old data in one step.
+// Which of the node's own origins leads? The first rule that applies wins (choose in lead.go):
 //
-//   - A node that switches, starts or recovers from a freeze holds its requests until its siblings agree (peers.go).
-//   - Siblings, and the processes of a handover, use HTTP for that, because gossip gives no answers (siblings.go).
-//   - A response with other data waits for the decision. A replica's is refused unless the node switches (judge.go).
+//	   situation                                     the node                               promise
+//	1  the leading origin has other data             follows it; a step back waits 2 s      Operator, Forward
+//	2  an operator has promoted a standby            switches to it, once                   Operator
+//	3  the data that a standby stands in for is      switches to it                         Operator
+//	   back, or a preferred origin has new data
+//	4  the leading origin is away, and a standby     switches after 2 s; to a publication   Available
+//	   has later data with the same key or with      as soon as a miss needs it
+//	   every species
+//	5  it has been away for timeouts.takeover        lets any standby stand in              Operator
+//	6  none of these                                 keeps its data, even if misses fail    Forward
 //
-// A node waits at most 2 s for its siblings. After its start, the limit is 0.5 s until probes show a sibling as
-// reachable. It is 0.3 s between the processes of a handover.
+// When does the node take over another node's data (peers.go, advice.go)?
 //
-// While the leading origin is away, a standby's data decides what it may do:
+//	the node is empty                                always                                 Available
+//	a sibling has decided later                      unless the origins contradict it       Forward
+//	another region has decided later                 only while the leading origin is away  Available
+//	the node is new, and its adviser differs         unless the adviser's data is earlier   Forward
 //
-//	the same data                          it serves all misses
-//	a later publication                    it leads as soon as a miss needs it
-//	an earlier publication                 it answers for the species that have not changed
-//	a later release with every species     it leads after 2 s, unless that release was rolled back
-//	other data, same or later release      it answers for its species; a response with other data is not stored
-//	an earlier release                     it gets no requests
+// When does a request wait (siblings.go, recover.go, catchup.go)?
 //
-// A standby with other data cannot tell what does not exist. Its 400 or 404 therefore becomes a 503, unless the URL
-// names a species for which it has the same data. Serials order publications whatever their release, so a standby
-// needs the leading origin's key to succeed it (key.go).
+//	the node switches, starts or ends a freeze       until its siblings agree               Forward
+//	a response has other data                        until the node has decided on it       Forward, Available
 //
-// An origin with the sample counts as away once it or another was seen with real data, and a node that serves the
-// sample then becomes empty (sample.go). Nodes save such sightings, and tell each other of them (sightings.go).
+// Which response does a client not get (judge.go, sample.go)?
+//
+//	other data from a replica or another region, where data is published                    Forward
+//	an older release from a standby; a standby known to have one gets no requests           Forward
+//	a standby's 400 or 404, unless it has the same data for the species in question         Complete
+//	the sample, once any node has reported real data (realdata.go)                          Genuine
+//
+// Any other response of a standby serves its miss. It is stored only if it has the data in use for its species.
+//
+// Two limits apply throughout. Data that the node has left returns only as record.go says (Operator). An origin with
+// a barred sample counts as away, and a standby's serial counts only with the leading origin's key (Genuine, key.go).
+//
+// # Words
+//
+//	content      a release and its fingerprint; the type edition
+//	publication  content that "origin publish" has signed with a key, and numbered with a serial
+//	later        of two publications, the one with the higher serial; otherwise the higher release (edition.go)
+//	preferred    listed before the leading origin
+//	away         the leading origin fails its polls or its health checks, or it lags
+//	lags         the leading origin has yet to get a publication that the node has borrowed from elsewhere
+//	stand-in     a standby that leads only until the data that it replaced, the awaited data, is back
+//	barred       data that only a promotion can put in use
+//	sibling      another node of this region
+//	relative     the other process of this node during a handover; it counts as a sibling
+//
+// # Decisions
+//
+// The decision is [step], a pure function of a state and an event (state.go). Only [Keeper.Run] calls it, and publishes
+// each result as a [View]. A request asks the view. It may send Run an event, and wait for the next view.
+//
+// Siblings agree over HTTP, because gossip gives no answers. A node waits at most 2 s for them. From 2 s after its
+// start, a sibling that probes do not show as reachable gets only 0.5 s to respond. A relative gets 0.3 s, unless a
+// switch is under way.
 package leader

@@ -36,16 +36,16 @@ func (d data) is(other data) bool {
 	return d.edition == other.edition && (d.Serial == other.Serial || !bothPublished(d, other))
 }
 
-// follows reports whether d is later. The serial decides, or else the release. Fingerprints have no order.
-func (d data) follows(other data) bool {
+// isLaterThan compares the serials, or else the releases. Fingerprints have no order.
+func (d data) isLaterThan(other data) bool {
 	if bothPublished(d, other) && d.Serial != other.Serial {
 		return d.Serial > other.Serial
 	}
 	return newer(d.Release, other.Release)
 }
 
-// precedes reports whether d is earlier. Of two releases without an order, each precedes the other.
-func (d data) precedes(other data) bool {
+// isEarlierThan is the reverse of isLaterThan, except that of two releases without an order, each is the earlier.
+func (d data) isEarlierThan(other data) bool {
 	if bothPublished(d, other) && d.Serial != other.Serial {
 		return d.Serial < other.Serial
 	}

@@ -215,14 +215,14 @@ func (h *history) promote() bool {
 		return false
 	}
 
-	order, err := h.view(node).promotion(0, strconv.Itoa(h.orders+1))
+	promotion, err := h.view(node).newPromotion(0, strconv.Itoa(h.promotions+1))
 	if err != nil {
 		return false
 	}
 
-	h.order, h.orders = &order, h.orders+1
-	h.excuse(h.nodes[node].seen[order.Origin-1].serial)
-	if !order.StandIn {
+	h.promotion, h.promotions = &promotion, h.promotions+1
+	h.excuse(h.nodes[node].seen[promotion.Origin-1].serial)
+	if !promotion.StandIn {
 		h.barred = h.newest().serial
 	}
 

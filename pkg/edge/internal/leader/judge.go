@@ -1,43 +1,15 @@
 package leader
 
 import (
-	"context"
 	"net/http"
 	"slices"
-	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
 )
 
-// label is what a response says about its data.
-type label struct {
-	release, fingerprint string
-	sample               bool
-}
-
-func labelOf(h http.Header) label {
-	return label{release: h.Get(apispec.ReleaseField), fingerprint: h.Get(apispec.FingerprintField),
-		sample: h.Get(apispec.DataField) == apispec.SampleData}
-}
-
-// mayHaveProduced reports whether a response may come from the data of v. It reports false if v is nil.
-func (v *Version) mayHaveProduced(l label) bool {
-	if v == nil || (l.sample && v.isReal()) {
-		return false
-	}
-
-	spec := v.Index.Catalogue()
-	if l.release == "" || spec.Release == "" {
-		return true
-	}
-	return v.hasRelease(l.release) && (l.fingerprint == "" || spec.Fingerprints.Match(l.fingerprint))
-}
-
-func (v *Version) hasRelease(release string) bool {
-	spec := v.Index.Catalogue()
-	return release == spec.Release || slices.Contains(spec.OtherReleases, release)
-}
+// This file decides whether a client may get a response whose data differs from the catalogue in use. catchup.go has
+// given the node the chance to switch to that data before.
 
 // Verdict says what a response's data means for a request.
 type Verdict int
@@ -48,29 +20,6 @@ const (
 	Standby                 // other data of another source; a stale copy is better
 	Refused                 // the client must not get it
 )
-
-// CatchUp returns once the region has decided whether to switch to the data of a source's response. Newer data must not
-// reach a client while the region still serves the old data.
-func (k *Keeper) CatchUp(source fetch.Source, h http.Header) {
-	current := k.Current()
-	got := labelOf(h)
-	p := k.poller.Load()
-
-	if p == nil || current.mayHaveProduced(got) {
-		return
-	}
-
-	switch {
-	case source.Kind == fetch.Region && k.Replicated():
-		p.catchUpWithRegion(source, got)
-	case source.Kind != fetch.Origin:
-	case got.sample && !current.isSample():
-		p.catchUpWithOrigin(source.Name, got)
-	case current == nil:
-	case k.Replicated() || !newer(current.data.Release, got.release) || current.hasRelease(got.release):
-		p.catchUpWithOrigin(source.Name, got) // a higher serial may have an older release
-	}
-}
 
 // Judge returns the verdict on a source's response with the header h, for a request that arrived under the view asked.
 // absence means that the response says, or may say, that something does not exist.
@@ -83,15 +32,20 @@ func (v *View) judge(asked *View, source fetch.Source, h http.Header, absence bo
 	if v.RefusesSample(source, h) {
 		return Refused
 	}
+
+	// An empty node passes its requests on, and has nothing to compare the response with.
 	if v.Current == nil {
 		return Expected
 	}
 
-	// Among replicas, a source with other data is merely early or late, so clients never get that data. An origin that
-	// has taken the lead may have responded before it got the data with which it leads.
+	// Where data is published, a source with other data is merely early or late. A client that got its response would
+	// see old data after new.
 	if !v.Current.mayHaveProduced(labelOf(h)) && v.replicated() {
-		tookTheLead := source.Name == v.Leader && source.Name != asked.Leader && asked.Leader != ""
-		if tookTheLead || v.strict(source) {
+		// The origin may have responded before it got the data with which it has taken the lead.
+		if v.tookLeadSince(asked, source) {
+			return Refused
+		}
+		if v.mustMatch(source) {
 			return Refused
 		}
 	}
@@ -102,116 +56,107 @@ func (v *View) judge(asked *View, source fetch.Source, h http.Header, absence bo
 	return asked.Compare(source, h)
 }
 
+// tookLeadSince reports whether a source has taken the lead from another origin since an earlier view.
+func (v *View) tookLeadSince(earlier *View, source fetch.Source) bool {
+	if source.Name != v.Leader {
+		return false
+	}
+	return earlier.Leader != "" && earlier.Leader != v.Leader
+}
+
+// mustMatch reports whether clients may get only the catalogue's data from a source. It applies where data is
+// published.
+func (v *View) mustMatch(source fetch.Source) bool {
+	o := v.originStatus(source.Name)
+
+	// The source is another node, or an origin that the view does not list. A sibling or a parent needs no refusal,
+	// because a miss skips its other data anyway.
+	if o == &unlisted {
+		return source.Kind == fetch.Region || source.Kind == fetch.Origin
+	}
+
+	if o.name == v.Leader {
+		// The node cannot switch without the new catalogue. After this response it would go on serving the old data.
+		if o.gotError || o.owesPoll() {
+			return true
+		}
+
+		// The origin has yet to get the data in use, so its other data is earlier.
+		return v.state.Borrowed
+	}
+
+	// The standby serves a published folder, or may do so for all that the node knows.
+	if o.replica != nil || o.version == nil {
+		return true
+	}
+
+	// A preferred origin takes the lead if its data is new. This one has not, so its data is old or unconfirmed.
+	return v.state.prefers(v.event, o.observation)
+}
+
+// Admits reports whether a client may get a source's response with the header h. absence means that the response says,
+// or may say, that something does not exist.
+func (v *View) Admits(source fetch.Source, h http.Header, absence bool) bool {
+	// The leading origin is always right. Without a catalogue, there is nothing to compare with.
+	if v.Current == nil || source.Name == v.Leader {
+		return true
+	}
+
+	spec, from := v.Current.Index.Catalogue(), v.originStatus(source.Name)
+	release := h.Get(apispec.ReleaseField)
+
+	// The response does not describe its data, so the source's last catalogue decides. A source with other data cannot
+	// tell what does not exist.
+	if release == "" || spec.Release == "" {
+		return !absence || !from.role.Differs()
+	}
+
+	// Of another release, a client may get only what exists in a newer one.
+	expected := releasesOf(spec, Species(h))
+	if !slices.Contains(expected, release) {
+		return !absence && newer(release, expected[0])
+	}
+
+	if !absence {
+		return true
+	}
+
+	// "Not found" is true only if the source has searched all the data in use. It may lack a species or a correction.
+	return from.covers || spec.Fingerprints.Match(h.Get(apispec.FingerprintField))
+}
+
 // Compare is the part of [Keeper.Judge] that never refuses.
 func (v *View) Compare(source fetch.Source, h http.Header) Verdict {
-	switch {
-	case v.Current == nil, v.Current.Matches(h):
+	if v.Current == nil || v.Current.Matches(h) {
 		return Expected
-	case v.Leader == "", v.Leader == source.Name:
+	}
+
+	// A view without origins has no leading origin, so no source is a standby.
+	if v.Leader == "" || v.Leader == source.Name {
 		return Changed
 	}
 	return Standby
 }
 
-// Matches reports whether a response with the header h has the release and the content of v. One that names no release
-// does, unless it has a sample's data in place of real data.
-func (v *Version) Matches(h http.Header) bool {
-	spec, got := v.Index.Catalogue(), labelOf(h)
-	if got.sample && v.isReal() {
-		return false
-	}
-
-	unnamed := got.release == "" || spec.Release == ""
-	return unnamed || (v.hasRelease(got.release) && spec.Fingerprints.Match(got.fingerprint))
-}
-
-// Fingerprint returns the fingerprint of all the data.
-func (v *Version) Fingerprint() string { return v.Index.Catalogue().Fingerprints[apispec.AllData] }
-
-// MustNotMix reports whether a source's results with other data must stay out of a batch. That includes the leading
-// origin, which may have been a standby when the batch began.
+// MustNotMix reports whether a source's results with other data must stay out of a batch.
 func (k *Keeper) MustNotMix(source fetch.Source) bool {
 	view := k.View()
-	return source.Name == view.Leader || (view.replicated() && view.strict(source))
-}
 
-// strict reports whether, among replicas, clients must never get other data than the catalogue's from a source.
-func (v *View) strict(source fetch.Source) bool {
-	o := v.originStatus(source.Name)
-
-	switch {
-	case o == &unlisted: // a sibling or parent with other data is skipped anyway
-		return source.Kind == fetch.Region || source.Kind == fetch.Origin
-	case o.name == v.Leader: // the node cannot follow it yet
-		return o.failed || o.round < o.owed || v.state.Borrowed
+	// The origin may have been a standby when the batch began. The batch would then join elements of two releases.
+	if source.Name == view.Leader {
+		return true
 	}
-	return o.version == nil || o.replica != nil || v.state.prefers(v.event, o.observation)
+	return view.replicated() && view.mustMatch(source)
 }
 
 // Replicated reports whether the data in use, or that of any origin, comes from a published folder.
 func (k *Keeper) Replicated() bool { return k.View().replicated() }
 
 func (v *View) replicated() bool {
-	published := func(o observation) bool { return o.version.published() != nil }
-	return v.Current != nil && (v.Current.published() != nil || slices.ContainsFunc(v.event.origins, published))
-}
-
-// catchUpWithOrigin has an origin polled, and tells Run if a miss needs its data.
-func (p *poller) catchUpWithOrigin(name string, got label) {
-	o, since := p.View().originStatus(name), p.round.Load()
-	if o == &unlisted { // the list has just changed
-		o = p.send(message{}).originStatus(name)
+	if v.Current == nil {
+		return false
 	}
 
-	claim := name + " " + got.release + " " + got.fingerprint
-	_, unexplained := p.unexplained.Get(claim, time.Now())
-	if !unexplained && (o.failed || !o.version.mayHaveProduced(got)) {
-		polled := p.awaitPoll(name, since, time.Now().Add(silentAfter+2*o.source.Latency))
-		o = p.View().originStatus(name)
-
-		// A load balancer's servers may differ, or the catalogue may be unavailable. Not each response must wait.
-		// Among replicas, a failed poll is repeated, because it makes the node refuse the response.
-		repeats := o.failed && p.Replicated()
-		hopeless := (polled && !o.version.mayHaveProduced(got)) || (!polled && !repeats)
-		if hopeless {
-			p.unexplained.Put(claim, true, time.Now().Add(pollInterval), time.Now())
-		}
-	}
-
-	view := p.View()
-	leads, ifAway := view.mayLeadForMiss(name)
-	if ifAway {
-		latency := view.originStatus(view.Leader).source.Latency
-		leads = !p.awaitPoll(view.Leader, since, time.Now().Add(originWait+2*latency))
-	}
-	if leads {
-		p.send(message{needed: name})
-	}
-}
-
-// mayLeadForMiss reports whether a standby leads if a miss needs it: now, or only if the leading origin proves to be
-// away.
-func (v *View) mayLeadForMiss(name string) (now, ifAway bool) {
-	s := v.state
-	e := v.event
-	o := v.originStatus(name)
-
-	if name == v.Leader || !o.answers() || !v.replicated() {
-		return false, false
-	}
-
-	e.needed = name
-	succeeds := o.replica != nil && s.succeeds(o.observation)
-	now = s.returns(e, o.observation) || (succeeds && s.isAway(s.leader(e)))
-	return now, succeeds && !now
-}
-
-// catchUpWithRegion follows a node of another region. All requests that have got the same data from it share one call.
-func (p *poller) catchUpWithRegion(node fetch.Source, got label) {
-	key := node.Name + " " + got.release + " " + got.fingerprint
-
-	_, _, _ = p.consulting.Do(p.ctx, key, func(ctx context.Context) (struct{}, error) {
-		_, err := p.queryPeer(ctx, node, silentAfter, false)
-		return struct{}{}, err
-	})
+	isPublished := func(o observation) bool { return o.version.published() != nil }
+	return v.Current.published() != nil || slices.ContainsFunc(v.event.origins, isPublished)
 }

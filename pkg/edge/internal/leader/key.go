@@ -32,18 +32,18 @@ func (s *state) isForeignReplica(o observation) bool { return o.inReplicas && s.
 // A leading origin that serves a publication's content from MariaDB has neither. Its replicas supply them.
 func (s *state) notePublication(e event) {
 	leader := s.leader(e)
-	unpublished := leader.has(s.Data) && leader.version.data.Serial == 0
+	unpublished := leader.serves(s.Data) && leader.version.data.Serial == 0
 
 	signed := e.first(func(o observation) bool {
 		counts := o.name == s.Leader || unpublished || s.Key == ""
-		return counts && s.hasContent(o) && o.version.key() != ""
+		return counts && s.sharesContent(o) && o.version.key() != ""
 	})
 	if signed != nil {
 		s.Key = signed.version.key()
 	}
 
 	for _, o := range e.origins {
-		if (unpublished || s.Data.Serial == 0) && o.answers() && s.hasContent(o) && o.version.key() == s.Key {
+		if (unpublished || s.Data.Serial == 0) && o.responds() && s.sharesContent(o) && o.version.key() == s.Key {
 			s.Data.Serial = max(s.Data.Serial, o.version.data.Serial)
 		}
 	}

@@ -83,13 +83,13 @@ type modelNode struct {
 
 // network has the nodes 0 and 1 in one region, and 2 and 3 in the other. A copy is independent of its original.
 type network struct {
-	library   library
-	now       time.Time
-	published []*served // by serial, from 1
-	origins   [2]modelOrigin
-	nodes     [4]modelNode
-	order     *status.Promotion
-	orders    int
+	library    library
+	now        time.Time
+	published  []*served // by serial, from 1
+	origins    [2]modelOrigin
+	nodes      [4]modelNode
+	promotion  *status.Promotion
+	promotions int
 }
 
 func regionOf(node int) int  { return node / 2 }
@@ -97,10 +97,10 @@ func siblingOf(node int) int { return node ^ 1 }
 
 func (w *network) event(node int) event {
 	n := &w.nodes[node]
-	e := event{now: w.now, order: w.order, origins: make([]observation, n.origins)}
+	e := event{now: w.now, promotion: w.promotion, origins: make([]observation, n.origins)}
 
 	for i := range e.origins {
-		o := observation{name: originNames[i], polled: n.polled[i], silent: n.failed[i], reachable: !n.failed[i]}
+		o := observation{name: originNames[i], polled: n.polled[i], pollFailed: n.failed[i], reachable: !n.failed[i]}
 		o.id, o.keys = originID(o.name), publisherKeys
 		if n.seen[i] != nil {
 			o.version = n.seen[i].version
@@ -120,7 +120,7 @@ func (w *network) view(node int) *View {
 	e := w.event(node)
 	origins := make([]*origin, len(e.origins))
 	for i, o := range e.origins {
-		origins[i] = &origin{observation: o, failed: o.silent}
+		origins[i] = &origin{observation: o, gotError: o.pollFailed}
 		if n.seen[i] != nil {
 			origins[i].replica = n.seen[i].replica
 		}
@@ -172,13 +172,16 @@ func (w *network) agree(node int) {
 	}
 }
 
-// follow is poller.consult.
+// follow is poller.queryPeer.
 func (w *network) follow(node, other int, switched bool) {
 	n, view := &w.nodes[node], w.view(other)
-	theirs := &peer{report: view.report(), version: view.Current, sibling: regionOf(node) == regionOf(other)}
+	theirs := &peer{leadReport: view.leadReport(), version: view.Current, kind: regionPeer}
+	if regionOf(node) == regionOf(other) {
+		theirs.kind = siblingPeer
+	}
 
 	differs := n.current == nil || !theirs.data().is(n.Data)
-	if differs && (n.current == nil || switched || n.isBehind(theirs, false)) {
+	if differs && (n.current == nil || switched || n.mayBeBehind(theirs)) {
 		w.pollAll(node)
 	}
 	w.apply(node, "", theirs)
@@ -279,14 +282,14 @@ func (w *network) key(b []byte) []byte {
 	for _, o := range w.origins {
 		b = append(b, 255, byte(o.serial), flag(o.down))
 	}
-	if w.order != nil {
-		b = fmt.Append(b, w.order.From, w.order.To, w.order.StandIn, w.order.Serial)
+	if w.promotion != nil {
+		b = fmt.Append(b, w.promotion.From, w.promotion.To, w.promotion.StandIn, w.promotion.Serial)
 	}
 
 	for i := range w.nodes {
 		n := &w.nodes[i]
 		b = append(b, 255, n.Leader[0], byte(n.Data.Serial), byte(n.Awaited.Serial), byte(n.Switches), flag(n.Borrowed),
-			flag(n.down), flag(w.order != nil && n.Promotion == w.order.ID))
+			flag(n.down), flag(w.promotion != nil && n.LastPromotion == w.promotion.ID))
 		for _, f := range n.Left {
 			b = append(b, byte(f.Serial), flag(f.Barred))
 		}
@@ -294,7 +297,7 @@ func (w *network) key(b []byte) []byte {
 			continue
 		}
 
-		b = append(b, 255, age(n.awaySince), age(n.earlierSince))
+		b = append(b, 255, age(n.awaySince), age(n.goingBackSince))
 		for origin, seen := range n.seen {
 			if seen != nil {
 				b = append(b, byte(origin), byte(seen.serial))

@@ -2,8 +2,11 @@ package leader
 
 import "cmp"
 
-// report tells another node how this one came to its data. It is public, so it names no origin's address.
-type report struct {
+// This file decides whether a node takes over the data that another node serves. siblings.go has the requests by which
+// it learns of that data.
+
+// leadReport tells another node how this one came to its data. It is public, so it names no origin's address.
+type leadReport struct {
 	Version int    `json:"version"`
 	Leader  int    `json:"leader"`           // the leading origin's number, from 1
 	Serial  int64  `json:"serial,omitempty"` // of the data in use
@@ -12,127 +15,230 @@ type report struct {
 	switchHistory
 }
 
+// peerKind says how much another node's choice of data counts.
+//
+//	kind         the other node                          this node may follow it
+//	regionPeer   is in another region                    only while its own leading origin is away
+//	siblingPeer  is in this region, or on this node      at any time, because a region switches as one
+//	adviserPeer  was asked by this node after its start  once, to correct its first choice (advice.go)
+type peerKind int
+
+const (
+	regionPeer peerKind = iota
+	siblingPeer
+	adviserPeer
+)
+
 // peer is what another node serves.
 type peer struct {
-	report
-	name    string
-	version *Version
-	sibling bool // it is of this region
-	adviser bool // a new node has asked it which data to serve; report is empty but for a chosen sample
+	leadReport // of an adviser, only the history is kept, and only if it serves a promoted sample
+	name       string
+	kind       peerKind
+	version    *Version
 }
 
 func (p *peer) data() data {
-	return data{p.version.data.edition, cmp.Or(p.Serial, p.version.data.Serial)}
+	return data{edition: p.version.data.edition, Serial: cmp.Or(p.Serial, p.version.data.Serial)}
 }
 
-// followPeer follows another node that is ahead of this one, and then returns the reason.
+// followPeer switches to another node's data if that has replaced this node's. It then returns the reason.
 func (s *state) followPeer(e event, p *peer) (reason string) {
-	theirs, own := p.data(), s.leader(e)
-	named := s.leaderAt(e, p)
-	holder := e.first(func(o observation) bool { return o.has(theirs) })
+	theirs := p.data()
 
-	switch {
-	case s.current == nil:
+	// An empty node has nothing to lose. It takes the history too, so that it accepts no data that the other has left.
+	if s.current == nil {
 		s.switchHistory = p.switchHistory
 		s.prune(theirs)
-		s.borrow(named.name, p)
+		s.borrow(s.leaderAt(e, p).name, p)
 		return ""
-	case theirs.is(s.Data):
-		if p.sibling { // this node's next switch counts as later than all that the sibling knows
+	}
+
+	// Both agree. This node's next switch must count as later than all switches that a sibling knows.
+	if theirs.is(s.Data) {
+		if p.kind == siblingPeer {
 			s.Switches = max(s.Switches, p.Switches)
 		}
 		return ""
-	case p.adviser:
-		s.followAdviser(e, p, holder)
+	}
+
+	if p.kind == adviserPeer {
+		s.followAdviser(e, p)
 		return ""
 	}
 
-	staysWithLeader := !s.isAway(own) && (!p.sibling || p.awaits(s.Data))
-	if staysWithLeader || !s.isBehind(p, own.has(s.Data)) {
+	if s.staysWithLeader(e, p) {
+		return ""
+	}
+	if !s.isBehind(p, s.leader(e)) {
 		return ""
 	}
 
-	// Which origin leads with their data? If none has it, they have seen it before its origin went away.
-	higherSerial := bothPublished(theirs, s.Data) && theirs.follows(s.Data)
-	contradicts := named.has(s.Data) || (named.answers() && named.version.data.precedes(theirs))
-	sameLeader := p.sibling && p.Leader == e.position(own.name)+1
-	leader := own
-
-	switch {
-	case p.sibling && !contradicts:
-		leader = named
-	case sameLeader && !(higherSerial && p.Away): // the sibling will follow the rollback
+	leader, ok := s.leaderForDataOf(e, p)
+	if !ok {
 		return ""
-	case holder != nil:
-		leader = *holder
-	case own.answers() && !higherSerial:
+	}
+	if s.hasUncheckedKey(p, leader) {
 		return ""
 	}
 
-	// A node that names no key may be of a version that compares none.
-	leader.version = p.version
-	if p.Key == "" && !p.SampleChosen && s.isForeign(leader) {
-		return ""
-	}
-
-	s.switchTo(e, leader.name, p.version, theirs, returnRuleOf(p.awaits(s.Data), p.isBarred(s.Data)))
-	s.borrow(leader.name, p)
-
-	if p.sibling { // it may have left data that this node has never served
-		for _, f := range p.Left {
-			s.leave(f)
-		}
-		s.prune(theirs)
-		s.Switches = max(s.Switches, p.Switches)
-	}
+	s.switchToPeer(e, p, leader.name)
 	return "node " + p.name + " has switched to its data"
 }
 
-// isBehind reports whether another node's choice replaces this node's. backed tells that this node's leading origin
-// responds with the data in use. Of two siblings, at most one trails the other.
-func (s *state) isBehind(p *peer, backed bool) bool {
-	mine, theirs := s.Data, p.data()
-	published, lower := bothPublished(mine, theirs), theirs.precedes(mine)
-
-	// A version before 0.4.0 lists no serials, so it may have left the same content in an earlier publication.
-	entry, theyLeft := p.find(mine)
-	if published && lower && entry.Serial != mine.Serial {
-		theyLeft = false
+// staysWithLeader reports whether a working leading origin counts for more than another node's choice.
+func (s *state) staysWithLeader(e event, p *peer) bool {
+	if s.isAway(s.leader(e)) {
+		return false
 	}
 
-	// Who has decided last? Regions count their switches separately, so there a step back is taken for the later one.
-	theirsIsLast := theirs.follows(mine)
-	switch {
-	case theyLeft != s.hasLeft(theirs):
-		theirsIsLast = theyLeft
-	case theyLeft && !p.sibling:
-		theirsIsLast = published && lower
-	case theyLeft && p.Switches != s.Switches:
-		theirsIsLast = p.Switches > s.Switches
+	// Regions switch independently, each when its own origin has the data.
+	if p.kind != siblingPeer {
+		return true
 	}
 
-	// A lower serial counts only if an operator has chosen it or a leading origin serves it.
-	switch {
-	case published && lower:
-		return theirsIsLast && (entry.Barred || !p.Away)
-	case published && theirs.follows(mine):
-		return theirsIsLast || !(s.isBarred(theirs) || backed)
-	}
-	return theirsIsLast
+	// The sibling only uses a stand-in for this node's data. It returns when it reaches the origin again.
+	return p.awaits(s.Data)
 }
 
-// followAdviser keeps a new node from serving data that the network has left. holder has the adviser's data, or is nil.
-func (s *state) followAdviser(e event, p *peer, holder *observation) {
-	if s.Promotion != "" { // the adviser may not have followed the operator yet
-		return
+// isBehind reports whether another node's choice of data replaces this node's. leader is this node's leading origin.
+// Of two siblings, at most one is behind the other. They would otherwise swap their data.
+func (s *state) isBehind(p *peer, leader observation) bool {
+	mine, theirs := s.Data, p.data()
+	theyDecidedLast := s.peerDecidedLast(p)
+
+	// Without serials, nothing else tells which data is right.
+	if !bothPublished(mine, theirs) {
+		return theyDecidedLast
 	}
 
-	switch {
-	case p.version.isSample() && s.current.isReal():
-	case holder != nil && p.data().follows(s.Data) && !s.isForeignReplica(*holder):
-		s.handOver(e, *holder, replaced)
-	case holder == nil && s.ByStandby && !p.data().precedes(s.Data):
-		s.borrow(e.origins[0].name, p)
+	// An earlier publication takes clients back. So an operator must have chosen it: either by a promotion, or by
+	// putting it on the other node's leading origin.
+	if theyDecidedLast && theirs.isEarlierThan(mine) {
+		return p.isBarred(mine) || !p.Away
+	}
+
+	// This node has gone back from the other's publication. It stays there only after a promotion, or while its leading
+	// origin serves its data. Otherwise misses would get 503 although an origin has the newest data.
+	if !theyDecidedLast && theirs.isLaterThan(mine) {
+		return !s.isBarred(theirs) && !leader.serves(mine)
+	}
+	return theyDecidedLast
+}
+
+// mayBeBehind is isBehind before a poll has shown whether the leading origin still serves the data in use.
+func (s *state) mayBeBehind(p *peer) bool { return s.isBehind(p, observation{}) }
+
+// peerDecidedLast reports whether another node has chosen its data after this node chose its own.
+func (s *state) peerDecidedLast(p *peer) bool {
+	mine, theirs := s.Data, p.data()
+	theyWentBack := bothPublished(mine, theirs) && theirs.isEarlierThan(mine)
+
+	entry, theyLeftMine := p.find(mine)
+	leftTheirs := s.hasLeft(theirs)
+
+	// A version before 0.4.0 lists no serials. It may have left the same content in an earlier publication, and never
+	// have seen this one.
+	if theyWentBack && entry.Serial != mine.Serial {
+		theyLeftMine = false
+	}
+
+	// Only one node has left the other's data. It knows both, and has chosen between them.
+	if theyLeftMine != leftTheirs {
+		return theyLeftMine
+	}
+
+	// Neither knows the other's data, so one has merely missed an upgrade.
+	if !theyLeftMine {
+		return theirs.isLaterThan(mine)
+	}
+
+	// Each has left the other's data: there was an upgrade and a rollback. Regions count their switches separately,
+	// so between regions the step back to an earlier publication is taken for the later decision.
+	if p.kind != siblingPeer {
+		return theyWentBack
+	}
+
+	// Siblings share one count. If it is equal too, the later data breaks the tie.
+	if p.Switches != s.Switches {
+		return p.Switches > s.Switches
+	}
+	return theirs.isLaterThan(mine)
+}
+
+// leaderForDataOf returns the origin of this node that is to lead with another node's data. ok is false if this
+// node's polls show that the data is out of date.
+func (s *state) leaderForDataOf(e event, p *peer) (leader observation, ok bool) {
+	theirs := p.data()
+	isLaterPublication := bothPublished(theirs, s.Data) && theirs.isLaterThan(s.Data)
+
+	if p.kind == siblingPeer {
+		// The sibling's leading origin leads here too. If it is down, the sibling saw the data before it went.
+		theirLeader := s.leaderAt(e, p)
+		if !s.contradicts(theirLeader, theirs) {
+			return theirLeader, true
+		}
+
+		// Both have the same leading origin, and it has been rolled back. The sibling will follow that. But if the
+		// sibling knows that the origin lacks a later publication, then the origin only lags.
+		hasSameLeader := p.Leader == e.position(s.Leader)+1
+		leaderLags := isLaterPublication && p.Away
+		if hasSameLeader && !leaderLags {
+			return observation{}, false
+		}
+	}
+
+	if holder := e.firstServing(theirs); holder != nil {
+		return *holder, true
+	}
+
+	// No origin of this node has the data. The leading origin will get a later publication, and lags until then.
+	own := s.leader(e)
+	if isLaterPublication {
+		return own, true
+	}
+
+	// Any other data would not last: by rule 1 of choose, a leading origin that responds would replace it.
+	return own, !own.responds()
+}
+
+// contradicts reports whether a sibling's leading origin has this node's data, or earlier data than the sibling's.
+func (s *state) contradicts(theirLeader observation, theirs data) bool {
+	if !theirLeader.responds() {
+		return false
+	}
+	return theirLeader.serves(s.Data) || theirLeader.version.data.isEarlierThan(theirs)
+}
+
+// hasUncheckedKey reports whether another node may have taken its data from another publisher by mistake. leader is
+// the origin that would lead with that data.
+func (s *state) hasUncheckedKey(p *peer, leader observation) bool {
+	// A node that names a key compares keys itself.
+	if p.Key != "" {
+		return false
+	}
+
+	// A sample has no key, and an operator has chosen it.
+	if p.SampleChosen {
+		return false
+	}
+
+	// The node may be of a version that compares no keys, so this node does it.
+	leader.version = p.version
+	return s.isForeign(leader)
+}
+
+// switchToPeer takes over another node's data. The data in use may return in the same way as at that node.
+func (s *state) switchToPeer(e event, p *peer, leader string) {
+	s.switchTo(e, leader, p.version, p.data(), p.returnRuleOf(s.Data))
+	s.borrow(leader, p)
+
+	// A sibling may have left data that this node has never served. Clients of the region must not get it here.
+	if p.kind == siblingPeer {
+		for _, f := range p.Left {
+			s.leave(f)
+		}
+		s.prune(p.data())
+		s.Switches = max(s.Switches, p.Switches)
 	}
 }
 
@@ -144,9 +250,10 @@ func (s *state) borrow(leader string, p *peer) {
 	s.Borrowed = p.data().Serial > 0
 }
 
-// leaderAt returns the origin that leads at a sibling, which lists the same origins. Otherwise it returns this node's.
+// leaderAt returns the origin that leads at a sibling, which lists the same origins. For any other node, and for a
+// number beyond the list, it returns this node's leading origin.
 func (s *state) leaderAt(e event, p *peer) observation {
-	if p.sibling && p.Leader <= len(e.origins) {
+	if p.kind == siblingPeer && p.Leader <= len(e.origins) {
 		return e.origins[p.Leader-1]
 	}
 	return s.leader(e)

@@ -11,15 +11,20 @@ import (
 	"mirrornet/pkg/status"
 )
 
-// promotionVersion is the version of [status.Promotion] that this program writes and obeys.
+// This file turns an operator's "edge promote" into a promotion. Each node applies it by rule 2 in lead.go.
+
+// promotionVersion is the version of [status.Promotion] that this program writes and applies.
 const promotionVersion = 1
 
 var errNoData = errors.New("this node has no catalogue, so it follows no origin's data")
 
-// promotion returns the operators' latest promotion, or nil.
-func (k *Keeper) promotion() *status.Promotion {
+// sharedPromotion returns the operators' latest promotion, or nil if there is none that this program understands.
+func (k *Keeper) sharedPromotion() *status.Promotion {
 	var p status.Promotion
-	if json.Unmarshal(k.Promotion(), &p) != nil || p.Version != promotionVersion || p.ID == "" {
+	if err := json.Unmarshal(k.Promotion(), &p); err != nil {
+		return nil
+	}
+	if p.Version != promotionVersion || p.ID == "" {
 		return nil
 	}
 	return &p
@@ -33,16 +38,16 @@ func (k *Keeper) Promote(_ context.Context, number int) (status.Promotion, error
 		return status.Promotion{}, errNoData
 	}
 
-	order, err := p.send(message{}).promotion(number, rand.Text())
+	promotion, err := p.refresh().newPromotion(number, rand.Text())
 	if err != nil {
-		return order, err
+		return promotion, err
 	}
 
-	view := p.send(message{order: &order})
-	if view.state.Promotion != order.ID {
-		return order, errors.New("the leading origin has just changed; look at /network and try again")
+	view := p.send(message{promotion: &promotion})
+	if view.state.LastPromotion != promotion.ID {
+		return promotion, errors.New("the leading origin has just changed; look at /network and try again")
 	}
-	return order, nil
+	return promotion, nil
 }
 
 // PreviewPromotion returns the origin that [Keeper.Promote] would follow, and the sorted species that it lacks.
@@ -52,53 +57,89 @@ func (k *Keeper) PreviewPromotion(number int) (origin int, vanishing []string, e
 		return 0, nil, errNoData
 	}
 
-	view := p.send(message{})
-	order, err := view.promotion(number, "")
-	if err != nil || view.Current == nil {
-		return order.Origin, nil, err
+	view := p.refresh()
+	origin, err = view.originToPromote(number)
+	if err != nil {
+		return 0, nil, err
 	}
 
-	vanishing, _ = view.origins[order.Origin-1].version.compareSpecies(view.Current)
+	// An empty node has no species to lose.
+	if view.Current == nil {
+		return origin, nil, nil
+	}
+
+	vanishing, _ = view.origins[origin-1].version.compareSpecies(view.Current)
 	slices.Sort(vanishing)
-	return order.Origin, vanishing, nil
+	return origin, vanishing, nil
 }
 
-// promotion returns the order that promotes an origin.
-func (v *View) promotion(number int, id string) (order status.Promotion, err error) {
+// newPromotion returns the promotion of an origin. number is as in [Keeper.Promote].
+func (v *View) newPromotion(number int, id string) (status.Promotion, error) {
+	number, err := v.originToPromote(number)
+	if err != nil {
+		return status.Promotion{}, err
+	}
+
+	promoted := v.event.origins[number-1]
+	return status.Promotion{
+		Version: promotionVersion,
+		ID:      id,
+		Origin:  number,
+		From:    status.Edition(v.state.Data.edition),
+		Serial:  v.state.Data.Serial,
+		To:      status.Edition(promoted.version.data.edition),
+		StandIn: v.wouldStandIn(promoted),
+		Sample:  v.state.hasBarredSample(promoted),
+	}, nil
+}
+
+// originToPromote checks the number that an operator has given, or finds it if it is zero.
+func (v *View) originToPromote(number int) (int, error) {
 	var differing []int
 	for i, o := range v.event.origins {
-		if o.answers() && !v.state.hasContent(o) {
+		if o.responds() && !v.state.sharesContent(o) {
 			differing = append(differing, i+1)
 		}
 	}
 
+	if v.Current == nil && len(differing) == 0 {
+		return 0, errNoData
+	}
+
+	if number == 0 {
+		switch len(differing) {
+		case 0:
+			return 0, errors.New("no origin responds with other data than this node serves")
+		case 1:
+			return differing[0], nil
+		}
+		return 0, fmt.Errorf("the origins %v have other data; name one of them by its number", differing)
+	}
+
 	switch {
-	case v.Current == nil && len(differing) == 0:
-		return order, errNoData
-	case number == 0 && len(differing) == 0:
-		return order, errors.New("no origin responds with other data than this node serves")
-	case number == 0 && len(differing) > 1:
-		return order, fmt.Errorf("the origins %v have other data; name one of them by its number", differing)
-	case number == 0:
-		number = differing[0]
 	case number < 0 || number > len(v.origins):
-		return order, fmt.Errorf("there is no origin %d; write a number from 1 to %d", number, len(v.origins))
-	case !v.origins[number-1].answers():
-		return order, fmt.Errorf("origin %d does not send its catalogue; start it, or name another", number)
+		return 0, fmt.Errorf("there is no origin %d; write a number from 1 to %d", number, len(v.origins))
+	case !v.origins[number-1].responds():
+		return 0, fmt.Errorf("origin %d does not send its catalogue; start it, or name another", number)
 	case !slices.Contains(differing, number):
-		return order, fmt.Errorf("origin %d has the data that this node serves already", number)
+		return 0, fmt.Errorf("origin %d has the data that this node serves already", number)
+	}
+	return number, nil
+}
+
+// wouldStandIn reports whether a promoted origin leads only until the data in use is available again.
+func (v *View) wouldStandIn(promoted observation) bool {
+	// The leading origin works, so the operator wants other data for good.
+	if v.state.awaySince.IsZero() {
+		return false
 	}
 
-	nominee := v.event.origins[number-1]
-	from, to := v.state.Data, nominee.version.data
-
-	sample := v.state.hasBarredSample(nominee)
-	temporary := !to.follows(from)
-	if sample { // an origin with the data in use would end a stand-in at once
-		temporary = v.event.first(v.state.hasContent) == nil
+	// A sample's release is made up, so it is not compared. But an origin with the data in use would end a stand-in at
+	// once, so beside such an origin the sample is promoted for good.
+	if v.state.hasBarredSample(promoted) {
+		return v.event.first(v.state.sharesContent) == nil
 	}
 
-	return status.Promotion{Version: promotionVersion, ID: id, Origin: number, Serial: from.Serial,
-		From: status.Edition(from.edition), To: status.Edition(to.edition),
-		StandIn: !v.state.awaySince.IsZero() && temporary, Sample: sample}, nil
+	// After an upgrade, the return of the old data would take clients back.
+	return !promoted.version.data.isLaterThan(v.state.Data)
 }

@@ -14,11 +14,12 @@ type record struct {
 	Borrowed bool `json:"borrowed,omitempty"`
 	// ByStandby means that the leading origin is not the first in the list.
 	ByStandby bool `json:"by_standby,omitempty"`
-	// Promotion is the ID of the last promotion that was carried out.
-	Promotion string `json:"promotion,omitempty"`
+	// LastPromotion is the ID of the last promotion that the node has applied, or that came too late for it.
+	LastPromotion string `json:"promotion,omitempty"`
 	// Key is the ID of the leading origin's key. It outlasts changes that are not published yet.
-	Key       string     `json:"key,omitempty"`
-	Sightings []sighting `json:"sightings,omitempty"`
+	Key string `json:"key,omitempty"`
+	// RealData has one report for each origin that is known to have real data.
+	RealData []realDataReport `json:"sightings,omitempty"`
 	switchHistory
 }
 
@@ -46,11 +47,12 @@ const (
 	awaited                    // as soon as an origin has it
 )
 
-func returnRuleOf(isAwaited, isBarred bool) returnRule {
+// returnRuleOf returns the rule under which the node has left d.
+func (h *switchHistory) returnRuleOf(d data) returnRule {
 	switch {
-	case isAwaited:
+	case h.awaits(d):
 		return awaited
-	case isBarred:
+	case h.isBarred(d):
 		return barred
 	}
 	return replaced

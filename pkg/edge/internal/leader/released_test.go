@@ -36,7 +36,7 @@ func TestRecordOfAReleasedVersion(t *testing.T) {
 	}
 
 	e := event{now: time.Now(),
-		origins: []observation{{name: "a", silent: true}, {name: "b", version: inUse, reachable: true}}}
+		origins: []observation{{name: "a", pollFailed: true}, {name: "b", version: inUse, reachable: true}}}
 	s, _ = step(s, e)
 	if s.Leader != "b" || s.Data != inUse.data {
 		t.Errorf("after the start: %+v", s.record)
@@ -55,7 +55,7 @@ func TestSiblingOfAReleasedVersion(t *testing.T) {
 	first, second := books.get(publication{1, 0, 0}).version, books.get(publication{2, 1, 0}).version
 	undone, next := books.get(publication{3, 0, 0}).version, books.get(publication{4, 1, 0}).version
 
-	r, ok := parseReport(`{"version":1,"leader":1,"switches":9,"replaced":[{"release":"100","fingerprint":"0"}]}`)
+	r, ok := parseLeadReport(`{"version":1,"leader":1,"switches":9,"replaced":[{"release":"100","fingerprint":"0"}]}`)
 	if !ok {
 		t.Fatal("the report is refused")
 	}
@@ -69,8 +69,8 @@ func TestSiblingOfAReleasedVersion(t *testing.T) {
 	}
 
 	for theirs, want := range map[*Version]*Version{second: undone, next: next} {
-		got, _ := step(s, event{now: time.Now(), origins: []observation{{name: "a", version: undone, silent: true}},
-			peer: &peer{report: r, version: theirs, sibling: true}})
+		got, _ := step(s, event{now: time.Now(), origins: []observation{{name: "a", version: undone, pollFailed: true}},
+			peer: &peer{leadReport: r, version: theirs, kind: siblingPeer}})
 		if got.Data != want.data {
 			t.Errorf("beside %+v, the node serves %+v", theirs.data, got.Data)
 		}

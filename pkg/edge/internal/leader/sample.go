@@ -17,7 +17,7 @@ func (v *Version) isReal() bool { return v != nil && !v.isSample() && v.data.Rel
 // barsSamples reports whether the dataset has real data, and no operator has chosen a sample in its place.
 // The bar also ends once no origin that had real data is listed. If only a node that is gone could tell so, the others
 // need a promotion.
-func (s *state) barsSamples() bool { return len(s.Sightings) > 0 && !s.SampleChosen }
+func (s *state) barsSamples() bool { return len(s.RealData) > 0 && !s.SampleChosen }
 
 // barsSampleAt reports whether a sample at an origin may neither answer nor lead.
 func (s *state) barsSampleAt(o observation) bool {
@@ -32,7 +32,7 @@ func (s *state) dropSample() {
 		return
 	}
 
-	*s = state{record: record{Leader: s.Leader, Promotion: s.Promotion, Sightings: s.Sightings,
+	*s = state{record: record{Leader: s.Leader, LastPromotion: s.LastPromotion, RealData: s.RealData,
 		switchHistory: switchHistory{Switches: s.Switches}}}
 }
 
@@ -45,7 +45,7 @@ func (s *state) withoutSamples(e event) event {
 	for i, o := range e.origins {
 		if s.hasBarredSample(o) {
 			e.origins = slices.Clone(e.origins)
-			e.origins[i].silent = true
+			e.origins[i].pollFailed = true
 		}
 	}
 	return e
@@ -54,7 +54,7 @@ func (s *state) withoutSamples(e event) event {
 // LeaderHasBarredSample reports whether the leading origin responds, but counts as down because of its sample.
 func (v *View) LeaderHasBarredSample() bool {
 	leader := v.originStatus(v.state.Leader)
-	return leader.answers() && v.state.hasBarredSample(leader.observation)
+	return leader.responds() && v.state.hasBarredSample(leader.observation)
 }
 
 // RefusesSample reports whether a source's response has made-up data in place of real data. No client may get it,
@@ -70,8 +70,8 @@ func (v *View) RefusesSample(source fetch.Source, h http.Header) bool {
 	}
 
 	// The response is later than what this node has presumed of the same origin.
-	s.Sightings = slices.DeleteFunc(slices.Clone(s.Sightings), func(seen sighting) bool {
-		return seen == sighting{Origin: from.id, Presumed: true}
+	s.RealData = slices.DeleteFunc(slices.Clone(s.RealData), func(report realDataReport) bool {
+		return report == realDataReport{Origin: from.id, Presumed: true}
 	})
 	return s.barsSampleAt(from.observation)
 }

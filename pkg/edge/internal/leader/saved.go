@@ -37,7 +37,7 @@ func (k *Keeper) Restore() {
 
 	var saved record
 	k.load(recordFile, saved.read)
-	if version == nil && len(saved.Sightings) == 0 {
+	if version == nil && len(saved.RealData) == 0 {
 		return
 	}
 
@@ -52,7 +52,7 @@ func (k *Keeper) Restore() {
 // restored returns the state of a node that has saved a record and a catalogue. version may be nil.
 func restored(r record, version *Version) state {
 	if version == nil {
-		return state{record: record{Sightings: r.Sightings}}
+		return state{record: record{RealData: r.RealData}}
 	}
 
 	r.Key = cmp.Or(r.Key, version.key())
@@ -96,7 +96,7 @@ func (k *Keeper) load(name string, use func([]byte) error) (from string) {
 	if cfg.Copies == nil {
 		return ""
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), silentAfter)
+	ctx, cancel := context.WithTimeout(context.Background(), overdueAfter)
 	defer cancel()
 
 	text, ok := cfg.Copies.GetBlob(ctx, name)
@@ -114,7 +114,7 @@ func (k *Keeper) load(name string, use func([]byte) error) (from string) {
 // follows the new leader.
 func (k *Keeper) saveState(ctx context.Context) {
 	current, r := k.Current(), k.state.record
-	if current == nil && len(r.Sightings) == 0 && k.savedRecord == nil {
+	if current == nil && len(r.RealData) == 0 && k.savedRecord == nil {
 		return
 	}
 

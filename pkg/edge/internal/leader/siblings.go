@@ -15,7 +15,7 @@ import (
 const (
 	// SwitchField names a sibling that has switched to other data. The receiver follows it before it responds.
 	SwitchField = "Mirror-Switch"
-	// LeadField holds a [report] as JSON.
+	// LeadField holds a [leadReport] as JSON.
 	LeadField = "Mirror-Lead"
 )
 
@@ -33,7 +33,7 @@ const (
 	reportVersion = 1
 )
 
-func parseReport(field string) (r report, ok bool) {
+func parseLeadReport(field string) (r leadReport, ok bool) {
 	err := json.Unmarshal([]byte(field), &r)
 	valid := r.Version == reportVersion && r.Leader >= 1 && r.Switches >= 0 && r.Serial >= 0
 	return r, err == nil && valid
@@ -42,13 +42,19 @@ func parseReport(field string) (r report, ok bool) {
 // Report returns the catalogue in use, or nil, and the value of [LeadField] that belongs to it.
 func (k *Keeper) Report() (current *Version, field string) {
 	view := k.View()
-	text, _ := json.Marshal(view.report()) // it holds only strings and numbers
+	text, _ := json.Marshal(view.leadReport()) // it holds only strings and numbers
 	return view.Current, string(text)
 }
 
-func (v *View) report() report {
-	return report{Version: reportVersion, Leader: 1 + max(0, v.event.position(v.Leader)), Serial: v.state.Data.Serial,
-		Away: !v.originStatus(v.Leader).has(v.state.Data), Key: v.state.Key, switchHistory: v.state.switchHistory}
+func (v *View) leadReport() leadReport {
+	return leadReport{
+		Version:       reportVersion,
+		Leader:        1 + max(0, v.event.position(v.Leader)),
+		Serial:        v.state.Data.Serial,
+		Away:          !v.originStatus(v.Leader).serves(v.state.Data),
+		Key:           v.state.Key,
+		switchHistory: v.state.switchHistory,
+	}
 }
 
 // Settled is like View, but first waits until the siblings have followed a switch to other data. It calls waiting
@@ -215,11 +221,16 @@ func (k *Keeper) ask(ctx context.Context, node fetch.Source, wait time.Duration,
 		return nil, err
 	}
 
-	r, ok := parseReport(got.header.Get(LeadField))
+	r, ok := parseLeadReport(got.header.Get(LeadField))
 	if err != nil || !ok {
 		return nil, nil
 	}
-	return &peer{report: r, name: node.Name, sibling: node.Kind == fetch.Sibling, version: got.version}, nil
+
+	kind := regionPeer
+	if node.Kind == fetch.Sibling {
+		kind = siblingPeer
+	}
+	return &peer{leadReport: r, name: node.Name, kind: kind, version: got.version}, nil
 }
 
 // FollowSibling returns once this node has decided whether to serve the same data as the named sibling. The name is
@@ -241,7 +252,7 @@ func (k *Keeper) FollowSibling(ctx context.Context, name string) {
 		}
 	}
 
-	p.awaitPoll(p.send(message{}).state.Leader, p.round.Load(), time.Now().Add(originWait))
+	p.awaitPoll(p.refresh().state.Leader, p.round.Load(), time.Now().Add(originWait))
 }
 
 // queryPeer asks another node what it serves, and tells Run. If that may replace this node's data, it first has the
@@ -252,22 +263,22 @@ func (p *poller) queryPeer(ctx context.Context, node fetch.Source, wait time.Dur
 		return nil, err
 	}
 
-	view := p.send(message{})
+	view := p.refresh()
 	since, deadline := p.round.Load(), time.Now().Add(originWait)
 	s, wanted := view.state, theirs.data()
 
 	switch {
 	case len(view.origins) == 0, s.current != nil && wanted.is(s.Data):
-	case s.current == nil || s.isBehind(theirs, false):
+	case s.current == nil || s.mayBeBehind(theirs):
 		named := s.leaderAt(view.event, theirs).name
 		p.awaitPoll(named, since, deadline)
 
 		// Another origin may have the data, or may still serve this node's.
 		for _, o := range view.event.origins {
 			latest := p.View()
-			confirmed := latest.originStatus(named).has(wanted) && !s.hasLeft(wanted)
+			confirmed := latest.originStatus(named).serves(wanted) && !s.hasLeft(wanted)
 			open := latest.Current != nil && !latest.state.Data.is(wanted) && !confirmed
-			if open && !latest.originStatus(o.name).silent {
+			if open && !latest.originStatus(o.name).pollFailed {
 				p.awaitPoll(o.name, since, deadline)
 			}
 		}

@@ -15,7 +15,7 @@ func FuzzLeadReport(f *testing.F) {
 	f.Add(`{"version":2,"leader":1}`)
 
 	f.Fuzz(func(t *testing.T, field string) {
-		report, ok := parseReport(field)
+		report, ok := parseLeadReport(field)
 		if !ok {
 			return
 		}
@@ -29,7 +29,7 @@ func FuzzLeadReport(f *testing.F) {
 		if report.Leader == 2 {
 			want = "b"
 		}
-		if got := s.leaderAt(e, &peer{report: report, sibling: true}); got.name != want {
+		if got := s.leaderAt(e, &peer{leadReport: report, kind: siblingPeer}); got.name != want {
 			t.Errorf("leader %d is %s, want %s", report.Leader, got.name, want)
 		}
 	})
@@ -42,7 +42,7 @@ func FuzzSavedRecord(f *testing.F) {
 	f.Add([]byte(`{"version":1,"id":"p","origin":2,"from":{"release":"115"},"to":{"release":"116"}}`))
 
 	f.Fuzz(func(t *testing.T, text []byte) {
-		p := New(Config{Promotion: func() []byte { return text }}).promotion()
+		p := New(Config{Promotion: func() []byte { return text }}).sharedPromotion()
 		if p != nil && (p.Version != promotionVersion || p.ID == "") {
 			t.Errorf("accepted the promotion %+v", p)
 		}

@@ -1,12 +1,8 @@
 package leader
 
 import (
-	"cmp"
-	"net/http"
 	"slices"
-	"strings"
 
-	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/status"
 )
@@ -14,82 +10,140 @@ import (
 // View is the catalogue in use, and how each origin's data relates to it. It is immutable.
 type View struct {
 	Current *Version // nil without a catalogue
-	Leader  string   // the name of the leading origin
+	Leader  string   // the name of the leading origin; empty without a catalogue or without origins
 
-	state    state
-	event    event           // the last one
-	origins  []originStatus  // in the configured order
-	differ   bool            // an origin was last seen with other data
-	tags     map[string]bool // of the origins' catalogues; true for the one in use
-	outdated chan struct{}   // closed when the next view is in use
+	state      state
+	event      event           // the last one
+	origins    []originStatus  // in the configured order
+	anyDiffers bool            // an origin was last seen with other data
+	tags       map[string]bool // of the origins' catalogues; true for the one in use
+	outdated   chan struct{}   // closed when the next view is in use
 }
 
 // originStatus describes one origin's data.
 type originStatus struct {
 	origin
-	role               status.Role // empty if its catalogue is unknown
-	lacking, differing int         // species
-	covers             bool        // it has all the data in use, and perhaps more
-	limits             map[string]int64
+	role      status.Role // empty if its catalogue is unknown
+	lacking   int         // how many species of the data in use it lacks
+	differing int         // for how many of them it has other data
+	covers    bool        // its data differs only by further species
+	limits    map[string]int64
 }
 
 func newView(current *Version, s state, e event, origins []*origin) *View {
-	v := &View{Current: current, state: s, event: e, origins: make([]originStatus, len(origins)), tags: map[string]bool{},
-		outdated: make(chan struct{})}
+	v := &View{
+		Current:  current,
+		state:    s,
+		event:    e,
+		origins:  make([]originStatus, len(origins)),
+		tags:     map[string]bool{},
+		outdated: make(chan struct{}),
+	}
 
 	for i, o := range origins {
-		from := &v.origins[i]
-		from.origin = *o
-		from.role = s.role(o.observation)
-		v.differ = v.differ || from.role.Differs()
-		if current == nil { // a mirror that waits for the release of a slow server already takes requests
-			continue
+		v.origins[i] = originStatus{origin: *o, role: s.role(o.observation)}
+		if v.origins[i].role.Differs() {
+			v.anyDiffers = true
 		}
+	}
 
+	// An empty node has nothing to compare its origins with. It keeps the time limit that a mirror has stated in place
+	// of a catalogue, because a mirror that waits for the release of a slow server already takes requests.
+	if current == nil {
+		return v
+	}
+
+	for i := range v.origins {
 		v.Leader = s.Leader
-		from.upstream = nil
-		if o.version == nil {
-			continue
-		}
-
-		from.upstream, from.limits = o.version.Index.Catalogue().Upstream, o.version.Index.Catalogue().Limits
-		lacking, differing := o.version.compareSpecies(current)
-		from.lacking, from.differing = len(lacking), differing
-
-		comparable := o.version.Fingerprint() != "" && len(current.Index.Catalogue().Fingerprints) > 1
-		from.covers = comparable && !s.hasContent(o.observation) && from.lacking+from.differing == 0
-		v.tags[o.tag()] = o.version.Hash == current.Hash
+		v.addCatalogue(&v.origins[i])
 	}
 	return v
 }
 
-// role treats a leading origin that lags as a standby.
-func (s *state) role(o observation) status.Role {
-	switch {
-	case s.hasBarredSample(o):
-		return status.Excluded
-	case s.current == nil:
-		return ""
-	case o.name == s.Leader && (!s.lags(o) || s.hasContent(o)):
-		return status.Leading
-	case o.version == nil:
-		return ""
-	case s.hasContent(o):
-		return status.SameData
+// addCatalogue fills in what follows from an origin's last catalogue. The view must have a catalogue in use.
+func (v *View) addCatalogue(o *originStatus) {
+	if o.version == nil {
+		o.upstream = nil // the catalogue in use supplies its time limit
+		return
 	}
 
+	spec := o.version.Index.Catalogue()
+	o.upstream = spec.Upstream
+	o.limits = spec.Limits
+	v.tags[o.tag()] = o.version.Hash == v.Current.Hash
+
+	lacking, differing := o.version.compareSpecies(v.Current)
+	o.lacking, o.differing = len(lacking), differing
+	o.covers = v.isCoveredBy(o)
+}
+
+// isCoveredBy reports whether an origin has all the data in use, and more. It can then tell what does not exist.
+func (v *View) isCoveredBy(o *originStatus) bool {
+	// Species can be compared only by their fingerprints. One entry of the map is that of all data.
+	inUseNamesSpecies := len(v.Current.Index.Catalogue().Fingerprints) > 1
+	if !inUseNamesSpecies || o.version.Fingerprint() == "" {
+		return false
+	}
+
+	// This origin's responses should have the fingerprints in use. If one has not, its data has changed since the poll.
+	if v.state.sharesContent(o.observation) {
+		return false
+	}
+	return o.lacking == 0 && o.differing == 0
+}
+
+// role says how an origin's data relates to the data in use. It is empty if either is unknown.
+func (s *state) role(o observation) status.Role {
+	if s.hasBarredSample(o) {
+		return status.Excluded
+	}
+	if s.current == nil {
+		return ""
+	}
+
+	// A leading origin that lags with other content would give clients earlier data. It gets the role of a standby.
+	if o.name == s.Leader {
+		if !s.lags(o) || s.sharesContent(o) {
+			return status.Leading
+		}
+	}
+
+	if o.version == nil {
+		return ""
+	}
+	if s.sharesContent(o) {
+		return status.SameData
+	}
+	return s.roleWithOtherData(o)
+}
+
+// roleWithOtherData decides whether a standby with other content gets requests and health checks.
+func (s *state) roleWithOtherData(o observation) status.Role {
 	d := o.version.data
-	mayLead := s.awaits(d) || s.succeeds(o) || (d.follows(s.Data) && !s.hasLeft(d))
-	if mayLead || d.Release == s.Data.Release {
+
+	// It can answer for the species that have not changed.
+	if d.Release == s.Data.Release {
 		return status.OtherData
 	}
+
+	// It may take the lead, for which it must pass health checks or answer a miss.
+	if s.awaits(d) || s.isSuccessor(o) {
+		return status.OtherData
+	}
+
+	// It cannot take the lead, perhaps because it lacks a species. But its later data is better than a 503.
+	if d.isLaterThan(s.Data) && !s.hasLeft(d) {
+		return status.OtherData
+	}
+
+	// Its release is older, or was rolled back.
 	return status.Excluded
 }
 
-// unlisted is the standing of a source that is not an origin.
+// unlisted is the status of any source that is not among the view's origins.
 var unlisted originStatus
 
-// originStatus never returns nil. The caller must not modify the result.
+// originStatus returns &unlisted for an unknown name. The caller must not modify the result.
 func (v *View) originStatus(name string) *originStatus {
 	for i := range v.origins {
 		if v.origins[i].name == name {
@@ -105,111 +159,47 @@ func (v *View) Excludes(origin string) bool { return v.originStatus(origin).role
 
 // routesAs reports whether both views exclude and meter the same origins.
 func (v *View) routesAs(other *View) bool {
-	return !slices.ContainsFunc(slices.Concat(v.event.origins, other.event.origins), func(o observation) bool {
-		return v.Excludes(o.name) != other.Excludes(o.name) || v.Metered(o.name) != other.Metered(o.name)
-	})
+	for _, o := range slices.Concat(v.event.origins, other.event.origins) {
+		if v.Excludes(o.name) != other.Excludes(o.name) {
+			return false
+		}
+		if v.Metered(o.name) != other.Metered(o.name) {
+			return false
+		}
+	}
+	return true
 }
 
-// Order returns the sources without the excluded origins. Among the reachable origins, those with other data come last.
-// It does not modify its arguments.
+// rank is a source's place in the order of a miss.
+type rank int
+
+const (
+	rankNode        rank = iota // another node
+	rankSameData                // a reachable origin that is not known to have other data
+	rankOtherData               // a reachable origin with other data, whose response is not stored
+	rankUnreachable             // an origin that fails its health checks
+)
+
+// Order returns the sources in the order in which a miss tries them, without the excluded origins. If no origin has
+// other data, the order stays. Order does not modify its arguments.
 func (v *View) Order(sources, reachable []fetch.Source) []fetch.Source {
-	if !v.differ {
+	if !v.anyDiffers {
 		return sources
 	}
 
-	rank := func(s fetch.Source) int {
+	rankOf := func(s fetch.Source) rank {
 		switch {
 		case s.Kind != fetch.Origin:
-			return 0
+			return rankNode
 		case !slices.ContainsFunc(reachable, func(r fetch.Source) bool { return r.Name == s.Name }):
-			return 3
+			return rankUnreachable
 		case v.originStatus(s.Name).role == status.OtherData:
-			return 2
+			return rankOtherData
 		}
-		return 1
+		return rankSameData
 	}
 
 	sources = slices.DeleteFunc(slices.Clone(sources), func(s fetch.Source) bool { return v.Excludes(s.Name) })
-	slices.SortStableFunc(sources, func(a, b fetch.Source) int { return rank(a) - rank(b) })
+	slices.SortStableFunc(sources, func(a, b fetch.Source) int { return int(rankOf(a) - rankOf(b)) })
 	return sources
-}
-
-// Admits reports whether a client may get a source's response with the header h. notFound means that the response says,
-// or may say, that something does not exist.
-//
-// The leading origin is always right. Another source with other data must not have an older release, and cannot tell
-// what does not exist.
-func (v *View) Admits(source fetch.Source, h http.Header, notFound bool) bool {
-	if v.Current == nil || source.Name == v.Leader {
-		return true
-	}
-
-	spec, from := v.Current.Index.Catalogue(), v.originStatus(source.Name)
-	release, fingerprint := h.Get(apispec.ReleaseField), h.Get(apispec.FingerprintField)
-	if release == "" || spec.Release == "" { // the response does not describe its data
-		return !notFound || !from.role.Differs()
-	}
-
-	expected := releasesOf(spec, Species(h))
-	if slices.Contains(expected, release) {
-		return !notFound || spec.Fingerprints.Match(fingerprint) || from.covers
-	}
-	return !notFound && newer(release, expected[0])
-}
-
-// Species returns the only species on which a response depends, or "" if it may depend on any.
-func Species(h http.Header) string {
-	scope, _, _ := strings.Cut(h.Get(apispec.FingerprintField), "=")
-	if scope == apispec.AllData {
-		return ""
-	}
-	return scope
-}
-
-// releasesOf returns the releases that a response for a species may name, the most likely first.
-func releasesOf(spec *apispec.Catalogue, species string) []string {
-	if spec.Fingerprints[species] != "" && len(spec.SpeciesReleases) > 0 {
-		return []string{cmp.Or(spec.SpeciesReleases[species], spec.Release)}
-	}
-	return append([]string{spec.Release}, spec.OtherReleases...)
-}
-
-// Describe adds the roles and the mirrored servers to a report's origins, which are in the configured order.
-func (v *View) Describe(origins []status.Origin) {
-	if len(origins) != len(v.origins) { // the settings may have just changed
-		return
-	}
-
-	for i, s := range v.origins {
-		o := &origins[i]
-		if s.mirror != nil && o.State != "unreachable" {
-			o.Upstream = &status.Upstream{UpstreamStatus: *s.mirror}
-		}
-		if s.failed && s.pull != nil { // it has sent its progress in place of a catalogue
-			o.FirstPull, o.Pull = true, s.pull
-			o.Unused = ""
-		}
-		if s.role == "" || (!s.answers() && s.role != status.Leading) { // it may come back with any data
-			continue
-		}
-
-		o.Role, o.Published = s.role, s.replica.summary()
-		if s.version != nil {
-			o.Release, o.Pull = cmp.Or(s.version.data.Release, o.Release), s.pull
-			o.BarredSample = v.state.hasBarredSample(s.observation)
-			o.OtherKey = s.name != v.Leader && s.replica != nil && v.state.Key != "" && v.state.isForeign(s.observation)
-		}
-		o.OtherLimits = v.otherLimits(s)
-
-		actsAsReplica := i > 0 && o.Near && s.replica != nil && s.name != v.Leader
-		if o.Replica || actsAsReplica {
-			o.Unused = cmp.Or(v.disuse(&s), o.Unused)
-		}
-		if s.role.Differs() {
-			o.LackingSpecies, o.DifferingSpecies = s.lacking, s.differing
-		}
-		if s.role == status.Excluded {
-			o.State = "unused"
-		}
-	}
 }

@@ -170,13 +170,13 @@ func TestWhoseOtherDataIsRefusedAmongReplicas(t *testing.T) {
 	v := viewOf(1, plain, replica, replica, plain, nil)
 
 	for name, want := range map[string]bool{"a": true, "b": false, "c": true, "d": false, "e": true, "new": true} {
-		if v.strict(fetch.Source{Kind: fetch.Origin, Name: name}) != want {
+		if v.mustMatch(fetch.Source{Kind: fetch.Origin, Name: name}) != want {
 			t.Errorf("%s: want %t", name, want)
 		}
 	}
 
-	v.origins[1].failed = true
-	if !v.strict(fetch.Source{Kind: fetch.Origin, Name: "b"}) {
+	v.origins[1].gotError = true
+	if !v.mustMatch(fetch.Source{Kind: fetch.Origin, Name: "b"}) {
 		t.Error("the node cannot follow a leading origin whose poll has failed")
 	}
 }
@@ -208,7 +208,7 @@ func TestLimitsOfMirrors(t *testing.T) {
 	}
 
 	v.origins[0].mirror, v.origins[1].mirror = new(apispec.UpstreamStatus), new(apispec.UpstreamStatus)
-	v.origins[1].silent = true
+	v.origins[1].pollFailed = true
 	report := []status.Origin{{}, {State: "unreachable"}, {}, {}}
 	v.Describe(report)
 
@@ -266,7 +266,7 @@ func TestAdviceForANewNode(t *testing.T) {
 		versions[c.leading] = versionOf(t, "115", "")
 		v := viewOf(c.leading, versions...)
 
-		v.state.followPeer(v.event, &peer{version: versionOf(t, c.adviser, ""), adviser: true})
+		v.state.followPeer(v.event, &peer{version: versionOf(t, c.adviser, ""), kind: adviserPeer})
 		if got := v.state.Data.Release; got != c.want {
 			t.Errorf("%+v: it serves %s", c, got)
 		}
@@ -275,7 +275,7 @@ func TestAdviceForANewNode(t *testing.T) {
 
 func TestLatestStandbyTakesOver(t *testing.T) {
 	v := viewOf(0, versionOf(t, "114", ""), versionOf(t, "115", ""), versionOf(t, "117", ""), versionOf(t, "116", ""))
-	v.event.origins[0].silent, v.event.now = true, time.Unix(1, 0)
+	v.event.origins[0].pollFailed, v.event.now = true, time.Unix(1, 0)
 
 	s := v.state
 	for _, c := range []struct {
@@ -295,7 +295,7 @@ func TestFirstLeaderIsAwaitedAfterSeveralStandIns(t *testing.T) {
 	s, first := v.state, v.state.Data
 
 	for i, rule := range []returnRule{awaited, awaited, replaced} {
-		s.handOver(v.event, v.event.origins[i+1], rule)
+		s.giveLeadTo(v.event, v.event.origins[i+1], rule)
 		if s.Awaited != first {
 			t.Errorf("after switch %d, the node awaits %+v", i+1, s.Awaited)
 		}
