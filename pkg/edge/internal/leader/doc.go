@@ -13,7 +13,8 @@
 //	Complete   A client is told that something does not exist only by the leading origin or with the data in use.
 //
 // docs/network.md has the exceptions to Forward. TestAllHistories checks Forward and Available in every order of
-// events.
+// events, with two origins that serve publications. A rule that it does not need may still serve unpublished data, a
+// third origin or another promise. Each rule therefore has a case of its own in the package's tests.
 //
 // # Rules
 //
