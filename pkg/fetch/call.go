@@ -1,353 +1,284 @@
 package fetch
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"net/http/httptrace"
 	"net/textproto"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
 	"mirrornet/pkg/tracing"
-	"mirrornet/pkg/vouch"
 )
 
-// outcome is the result of sending a request to one source.
-type outcome struct {
-	resp  *http.Response // nil after an error
-	alive bool           // the source sent a response header or an interim response
-	sent  bool           // the source may have received part of the request
-	idled bool           // the source had closed the idle connection that was picked
-}
-
-// call is one request to one source. Its timeout covers the response header; the context bounds the body.
+// call sends the request of one attempt, and follows it until the response header. outgoing.go builds the request, and
+// response.go checks the response.
 type call struct {
 	*Client
-	try   *try
-	req   Request
-	body  *body
-	ctx   context.Context
-	out   *http.Request
-	timer *headerTimer
-	err   error // set if the request could not be built
+	attempt  *attempt
+	req      Request
+	body     *body
+	ctx      context.Context // also covers the response body
+	timer    *headerTimer    // covers only the response header
+	out      *http.Request
+	buildErr error // why out could not be built
 
-	seeking atomic.Bool                // the transport began to look for a connection
-	used    atomic.Pointer[connection] // nil before connecting, and with a foreign transport
-	shared  atomic.Bool                // the connection is multiplexed (HTTP/2)
-	reused  atomic.Bool                // the connection was idle before
+	// The transport sets these fields through the hooks of trace.
+	askedForConn atomic.Bool                // it began to look for a connection
+	conn         atomic.Pointer[connection] // nil before connecting, and with a dialer from outside this package
+	multiplexed  atomic.Bool                // the connection speaks HTTP/2
+	reused       atomic.Bool                // the connection has served an earlier request
 }
 
-// prepare builds the outgoing request. It copies the caller's header now, because a hedged call can outlive Do.
-func (c *Client) prepare(ctx context.Context, t *try, req Request, body *body) *call {
-	timer := newHeaderTimer(t.source.Life, t.wait, t.cancel)
-	prepared := &call{Client: c, try: t, req: req, body: body, timer: timer}
-	if t.source.Kind == Origin {
-		prepared.timer.watch(func(waited time.Duration) {
-			since := time.Now().Add(-waited)
-			suspect := !c.silent.respondedSince(t.source.Name, since)
-			if waited >= silence && t.source.Patience == 0 {
-				suspect = c.silent.note(t.source.Name, since)
-			}
+// outcome is what a call has learnt of its source.
+type outcome struct {
+	resp       *http.Response // nil after an error
+	alive      bool           // the source sent a response header or an interim response
+	sent       bool           // the source may have received a part of the request
+	idleClosed bool           // the source had closed the idle connection that was picked, so nothing was sent
+}
 
-			if suspect {
-				c.report(Attempt{Source: t.source, Err: ErrWaiting, Duration: time.Since(t.began)})
-			}
-		})
-	}
-	prepared.ctx = httptrace.WithClientTrace(withRoute(ctx, t.source, req.Long), prepared.trace())
+// newCall starts an attempt's timeout and builds its request. It copies the caller's header at once, because a hedged
+// call can outlive Do.
+func (c *Client) newCall(ctx context.Context, a *attempt, req Request, body *body) *call {
+	next := &call{Client: c, attempt: a, req: req, body: body}
 
-	src := t.source
-	target := strings.ReplaceAll(req.Target, "#", "%23") // a request target has no fragment, so # is data
-	sent := src.URL.EscapedPath() + target
-
-	extendsHost := sent != "" && sent[0] != '/' && sent[0] != '?'
-	if extendsHost {
-		prepared.err = fmt.Errorf("fetch: target %q must begin with a slash", req.Target)
-		return prepared
+	next.timer = newHeaderTimer(a.source.Life, a.timeout, a.cancel)
+	if a.source.Kind == Origin {
+		next.timer.watch(next.noteWaiting)
 	}
 
-	out, err := http.NewRequestWithContext(prepared.ctx, req.Method, src.URL.Scheme+"://"+src.URL.Host+sent,
-		body.reader(prepared.timer.restart))
+	next.ctx = httptrace.WithClientTrace(withRoute(ctx, a.source, req.Long), next.trace())
+	next.out, next.buildErr = next.buildRequest()
+	return next
+}
+
+// noteWaiting is called while an origin has not responded: after probeAfter, and again after unresponsiveAfter. If the
+// origin may hang, health checks are told at once, so that its clients need not wait for the whole timeout.
+func (c *call) noteWaiting(waited time.Duration) {
+	source := c.attempt.source
+	start := time.Now().Add(-waited)
+
+	var mayHang bool
+	if waited >= unresponsiveAfter && source.isWatchedOrigin() {
+		// After so long, only a response to another request speaks for the origin.
+		state := c.origins.noteUnanswered(source.Name, start)
+		mayHang = state == unresponsive
+	} else {
+		// Data of any other body is enough to show that the origin runs.
+		mayHang = !c.origins.activeSince(source.Name, start)
+	}
+
+	if mayHang {
+		c.report(Attempt{Source: source, Err: ErrWaiting, Duration: time.Since(c.attempt.began)})
+	}
+}
+
+// send sends the request, and waits for the response header.
+func (c *call) send() (outcome, error) {
+	if c.buildErr != nil {
+		c.attempt.cancel(nil)
+		c.timer.end()
+		return outcome{}, c.buildErr
+	}
+
+	resp, err := c.roundTrip()
+	bodyTimer := c.timer.end()
 	if err != nil {
-		prepared.err = fmt.Errorf("fetch: target %q: %w", req.Target, err)
-		return prepared
+		return c.failure(err)
 	}
 
-	if sent != out.URL.RequestURI() && !strings.HasPrefix(sent, "//") {
-		// net/url would escape characters that the client did not
-		out.URL.Opaque = sent
-		out.URL.RawQuery = ""
-		out.URL.ForceQuery = false
+	// Any response shows that an origin is responsive, even one that is refused below.
+	if source := c.attempt.source; source.Kind == Origin {
+		c.origins.noteResponse(source.Name)
+		c.origins.noteResponseTime(source.Name, time.Since(c.attempt.began))
 	}
-	prepared.out = out
-	for name, values := range req.Header {
-		out.Header[name] = slices.Clip(values) // Add must not write into the caller's slice
+
+	trimNames(resp.Header)
+	if err := c.checkResponse(resp); err != nil {
+		resp.Body.Close()
+		c.attempt.cancel(nil)
+		return outcome{alive: c.timer.alive.Load(), sent: true}, err
 	}
-	out.Header.Add("Cdn-Loop", c.loop)
-	if _, ok := out.Header["User-Agent"]; !ok {
-		out.Header.Set("User-Agent", "mirrornet")
-	}
-	out.Host = src.Host
-	delete(out.Header, HopField)
-	if src.Kind.Edge() && c.hopKeys != nil {
-		out.Header[HopField] = []string{c.hopKeys().Sign(Hop{c.node, req.Client, req.Proto, c.now()},
-			Asked{out.Method, out.URL.RequestURI(), cmp.Or(out.Host, out.URL.Host)})}
-	}
-	if src.Shield {
-		out.Header[LastHopField] = []string{"?1"}
-	}
-	if t.source.Kind == Origin && t.source.Dataset != "" { // the origin keeps the links of its pages inside the dataset
-		out.Header[DatasetField] = []string{t.source.Dataset}
-	}
-	delete(out.Header, vouch.Field)
-	if keys := c.vouch(); keys != nil && src.Kind == Origin {
-		out.Header[vouch.Field] = []string{keys.Sign(req.Client, c.now())}
-	}
-	if req.Body != nil {
-		out.ContentLength, out.Trailer = req.ContentLength, req.Trailer
-	}
-	if body.replayable() { // the body is in memory, so waiting for 100 Continue saves nothing
-		delete(out.Header, "Expect")
-	}
-	if _, ok := out.Header["Idempotency-Key"]; !ok && req.Repeatable {
-		out.Header["Idempotency-Key"] = nil // not sent; lets net/http retry a POST
-	}
-	return prepared
+
+	resp.Body = c.wrapBody(resp.Body, bodyTimer)
+	return outcome{resp: resp, alive: true, sent: true}, nil
 }
 
+// roundTrip passes the request to the source's transport.
+func (c *call) roundTrip() (*http.Response, error) {
+	source := c.attempt.source
+	stopWatching := c.cancelIfUnreachable()
+
+	transport := c.transportFor(source)
+	if transport == nil {
+		transport = c.transport
+	}
+	resp, err := tracing.RoundTrip(transport, c.out, string(source.Kind), errorType)
+
+	// If a shield becomes unreachable, its body is cancelled too; see [Source.Shield]. Any other source may finish a
+	// body that it has begun.
+	if source.Shield {
+		context.AfterFunc(c.ctx, func() { stopWatching() })
+	} else {
+		stopWatching()
+	}
+	return resp, err
+}
+
+// cancelIfUnreachable makes health checks cancel the attempt when they find its source unreachable, until stop is
+// called. The client then need not wait for the timeout.
+func (c *call) cancelIfUnreachable() (stop func() bool) {
+	source := c.attempt.source
+	nothingToStop := func() bool { return true }
+	if source.Up == nil {
+		return nothingToStop
+	}
+
+	// No other source can take over a request that is not repeatable, so it waits for its timeout. A source with
+	// Patience is the exception, because that timeout may be minutes away.
+	if !c.req.Repeatable && source.Patience <= 0 {
+		return nothingToStop
+	}
+	return context.AfterFunc(source.Up, func() { c.attempt.cancel(errUnreachable) })
+}
+
+// failure ends a call whose transport has returned err.
+func (c *call) failure(err error) (outcome, error) {
+	defer c.attempt.cancel(nil)
+	got := outcome{alive: c.timer.alive.Load(), sent: c.mayHaveSent(err)}
+
+	// The attempt was cancelled. Its cause tells whether a timeout, health checks or the caller did that.
+	if cause := context.Cause(c.ctx); cause != nil {
+		return got, cause
+	}
+
+	got.idleClosed = c.reused.Load() && !got.sent
+	return got, err
+}
+
+// mayHaveSent reports whether the source may have got a part of a request that failed with err. In doubt it has,
+// because a request that is not repeatable must never be carried out twice.
+func (c *call) mayHaveSent(err error) bool {
+	// The transport never got a connection, for example because the TLS handshake failed.
+	if c.askedForConn.Load() && !c.attempt.connected.Load() {
+		return false
+	}
+
+	// A transport need not call the hooks, but its error still shows that it could not connect.
+	if opErr, ok := errors.AsType[*net.OpError](err); ok && opErr.Op == "dial" {
+		return false
+	}
+
+	// Only this package's connections count their bytes. With HTTP/2, other requests change that count.
+	conn := c.conn.Load()
+	if conn == nil || c.multiplexed.Load() {
+		return true
+	}
+	return conn.written.Load() > 0
+}
+
+// trace returns the hooks by which the transport tells of the request's progress.
 func (c *call) trace() *httptrace.ClientTrace {
 	trace := &httptrace.ClientTrace{
-		GetConn: func(string) { c.seeking.Store(true) },
-		GotConn: c.connected,
-		PutIdleConn: func(error) {
-			if conn := c.used.Load(); conn != nil && conn.user.CompareAndSwap(c, nil) && conn.outdated.Load() {
-				conn.Close()
-			}
-		},
+		GetConn:     func(string) { c.askedForConn.Store(true) },
+		GotConn:     c.gotConn,
+		PutIdleConn: c.releaseConn,
 	}
-	if c.req.Interim != nil || c.try.source.Life > 0 || c.try.source.Kind == Origin {
-		trace.Got1xxResponse = func(status int, h textproto.MIMEHeader) error {
-			c.timer.noteAlive()
-			if c.try.source.Kind == Origin {
-				c.silent.answered(c.try.source.Name)
-			}
-			if status > http.StatusSwitchingProtocols && c.req.Interim != nil &&
-				!(status == http.StatusProcessing && c.try.source.Kind.Edge()) {
-				c.req.Interim(status, http.Header(h))
-			}
-			return nil
-		}
+	if c.wantsInterim() {
+		trace.Got1xxResponse = c.gotInterim
 	}
 	return trace
 }
 
-// connected records the request's connection and sets the Connection header. The transport calls it before it
-// writes the header.
-func (c *call) connected(info httptrace.GotConnInfo) {
-	c.try.connected.Store(true)
+// gotConn records the request's connection and sets the Connection header. The transport calls it before it writes the
+// header, and again if it retries on another connection.
+func (c *call) gotConn(info httptrace.GotConnInfo) {
+	c.attempt.connected.Store(true)
 	conn, http2 := connectionOf(info.Conn)
-	c.used.Store(conn)
-	c.shared.Store(http2)
+	c.conn.Store(conn)
+	c.multiplexed.Store(http2)
 	c.reused.Store(info.Reused)
+
+	// TE applies to one connection, so HTTP/1.1 must name it in Connection (RFC 9110 §10.1.4). HTTP/2 forbids that.
 	var options []string
 	if len(c.out.Header["Te"]) > 0 && !http2 {
-		options = append(options, "TE") // RFC 9110 §10.1.4
+		options = append(options, "TE")
 	}
+
 	if conn != nil {
 		conn.begin(c)
+
+		// The source's hostname has moved to another address, so this request is the connection's last.
 		if conn.outdated.Load() {
 			options = append(options, "close")
 		}
 	}
+
 	delete(c.out.Header, "Connection")
 	if len(options) > 0 {
 		c.out.Header["Connection"] = []string{strings.Join(options, ", ")}
 	}
 }
 
-// sent reports whether the source may have got a part of the request.
-func (c *call) sent(err error) bool {
-	conn := c.used.Load()
-	if c.seeking.Load() && !c.try.connected.Load() {
-		return false
-	}
-	if opErr, ok := errors.AsType[*net.OpError](err); ok && opErr.Op == "dial" {
-		return false
+// releaseConn marks the request's connection as idle. The transport calls it when the response has ended.
+func (c *call) releaseConn(error) {
+	conn := c.conn.Load()
+	if conn == nil {
+		return
 	}
 
-	if conn != nil && !c.shared.Load() {
-		return conn.written.Load() > 0
-	}
-	return true
-}
-
-func (c *call) send() (got outcome, err error) {
-	cancel := c.try.cancel
-	if c.err != nil {
-		cancel(nil)
-		c.timer.end()
-		return got, c.err
-	}
-	stop := func() bool { return true }
-	if up := c.try.source.Up; up != nil && (c.req.Repeatable || c.try.source.Patience > 0) {
-		stop = context.AfterFunc(up, func() { cancel(errUnreachable) })
+	// The transport may have given the connection to the next request already.
+	released := conn.user.CompareAndSwap(c, nil)
+	if !released {
+		return
 	}
 
-	transport := c.transportFor(c.try.source)
-	if transport == nil {
-		transport = c.transport
-	}
-
-	resp, err := tracing.RoundTrip(transport, c.out, string(c.try.source.Kind), errorType)
-	if stop := stop; c.try.source.Shield {
-		context.AfterFunc(c.ctx, func() { stop() })
-	} else {
-		stop()
-	}
-	timer := c.timer.end()
-	got.alive = c.timer.alive.Load()
-	if err != nil {
-		got.sent = c.sent(err)
-		if cause := context.Cause(c.ctx); cause != nil {
-			err = cause
-		} else {
-			got.idled = !got.sent && c.reused.Load()
-		}
-		cancel(nil)
-		return got, err
-	}
-	if c.try.source.Kind == Origin {
-		c.silent.answered(c.try.source.Name)
-		c.silent.noteResponseTime(c.try.source.Name, time.Since(c.try.began))
-	}
-
-	trimNames(resp.Header)
-	if err := c.check(resp); err != nil {
-		resp.Body.Close()
-		cancel(nil)
-		got.sent = true
-		return got, err
-	}
-
-	body := &cancelOnClose{ReadCloser: resp.Body, cancel: cancel, timer: timer}
-	if c.try.source.Kind == Origin {
-		body.sending = func() { c.silent.sending(c.try.source.Name) }
-		body.stalled = c.noteStall
-	}
-	resp.Body = body
-	return outcome{resp: resp, alive: true, sent: true}, nil
-}
-
-// check returns the reason why the caller must not get a response, or nil.
-func (c *call) check(resp *http.Response) error {
-	if resp.StatusCode < 200 || resp.StatusCode > 599 {
-		return fmt.Errorf("%w: status %d", errNotFinal, resp.StatusCode)
-	}
-	return c.try.source.takeDataset(resp.Header)
-}
-
-// trimNames removes the space that some servers write between a field's name and its colon (RFC 9112 §5.1). net/http
-// keeps it as a part of the name, so that Cache-Control and Set-Cookie would be missed.
-func trimNames(h http.Header) {
-	for name, values := range h {
-		if !strings.HasSuffix(name, " ") && !strings.HasSuffix(name, "\t") {
-			continue
-		}
-		delete(h, name)
-
-		name = http.CanonicalHeaderKey(strings.TrimRight(name, " \t"))
-		switch name {
-		case "Content-Length", "Transfer-Encoding": // the body was read without them
-		default:
-			h[name] = append(h[name], values...)
-		}
+	// The source's hostname has moved during the request. The next request must go to the new address.
+	if conn.outdated.Load() {
+		conn.Close()
 	}
 }
 
-// ErrTime means that no source responded within [Request.Total].
-var ErrTime = errors.New("fetch: no source answered in time")
-
-// ErrRequestBody means that reading the client's request body failed. No source is at fault.
-var ErrRequestBody = errors.New("fetch: the request's body broke off")
-
-// ErrWaiting marks an [Attempt] that is still running while its origin responds to no other request.
-var ErrWaiting = errors.New("fetch: still waiting for a response")
-
-var (
-	errHeaderTimeout = errors.New("fetch: timeout waiting for the response header")
-	errNoLife        = errors.New("fetch: no sign of life in time")
-	errNotFinal      = errors.New("fetch: invalid final status")
-	errUnreachable   = errors.New("fetch: health checks found the source unreachable")
-	errBusy          = errors.New("fetch: timeout connecting to a busy origin")
-)
-
-// Late reports whether the attempt timed out or is still waiting. A late attempt does not prove that the source
-// is down.
-func (a Attempt) Late() bool {
-	return errors.Is(a.Err, ErrWaiting) || errors.Is(a.Err, errHeaderTimeout) || errors.Is(a.Err, errBusy)
-}
-
-// Within sets a timeout for reading the rest of the body. Zero removes the timeout.
-func (a *Answer) Within(d time.Duration) {
-	b := a.Response.Body.(*cancelOnClose)
-	if d > 0 {
-		b.timer.Reset(d)
-	} else {
-		b.timer.Stop()
+// wantsInterim reports whether the call has any use for interim (1xx) responses.
+func (c *call) wantsInterim() bool {
+	// The caller passes them on to its client.
+	if c.req.Interim != nil {
+		return true
 	}
-}
 
-// Through wraps the body with f, keeps its timeout and makes its length unknown. If f returns false, nothing
-// changes.
-func (a *Answer) Through(f func(io.ReadCloser) (io.ReadCloser, bool)) bool {
-	b := a.Response.Body.(*cancelOnClose)
-	through, ok := f(b.ReadCloser)
-	if ok {
-		b.ReadCloser, a.Response.ContentLength = through, -1
+	// They are the sign of life that the source must give.
+	if c.attempt.source.Life > 0 {
+		return true
 	}
-	return ok
+
+	// They show that an origin is responsive.
+	return c.attempt.source.Kind == Origin
 }
 
-type cancelOnClose struct {
-	io.ReadCloser
-	cancel     context.CancelCauseFunc
-	timer      *time.Timer // cancels the request
-	sending    func()      // called periodically while the body arrives; may be nil
-	stalled    func()      // may be nil
-	lastReport time.Time
-}
-
-// sendingEvery is how often an arriving body marks its origin as active.
-const sendingEvery = 200 * time.Millisecond
-
-func (b *cancelOnClose) Read(p []byte) (int, error) {
-	n, err := b.ReadCloser.Read(p)
-	if n > 0 && b.sending != nil {
-		if now := time.Now(); now.Sub(b.lastReport) >= sendingEvery {
-			b.lastReport = now
-			b.sending()
-		}
+// gotInterim handles an interim response.
+func (c *call) gotInterim(status int, h textproto.MIMEHeader) error {
+	source := c.attempt.source
+	c.timer.noteAlive()
+	if source.Kind == Origin {
+		c.origins.noteResponse(source.Name)
 	}
-	return n, err
-}
 
-func (b *cancelOnClose) Close() error {
-	err := b.ReadCloser.Close()
-	b.timer.Stop()
-	b.cancel(nil)
-	return err
-}
+	// 100 and 101 concern only the connection to this source.
+	if status <= http.StatusSwitchingProtocols {
+		return nil
+	}
 
-// sentNothing reports whether the source sent nothing, as opposed to invalid HTTP.
-func sentNothing(err error) bool {
-	var op net.Error
-	return errors.Is(err, errHeaderTimeout) || errors.Is(err, errNoLife) || errors.Is(err, errUnreachable) ||
-		errors.As(err, &op) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
+	// An edge's 102 is its sign of life to this node, and is not meant for the client.
+	if status == http.StatusProcessing && source.Kind.Edge() {
+		return nil
+	}
+
+	if c.req.Interim != nil {
+		c.req.Interim(status, http.Header(h))
+	}
+	return nil
 }

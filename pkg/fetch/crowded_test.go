@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// isOriginBusy is an origin that sends a long answer, and lets some connections time out meanwhile.
+// crowded is an origin that sends a long answer, and lets some connections time out meanwhile.
 type crowded struct {
 	full  int // number of connection attempts that will time out
 	tried int
@@ -36,7 +36,7 @@ type slow struct{}
 
 func (slow) Read(b []byte) (int, error) { time.Sleep(time.Second); return 1, nil }
 
-// After a connect timeout, a busy origin is retried within the header timeout. A silent origin is not.
+// After a connect timeout, a busy origin is retried within the header timeout. One that sends nothing is not.
 func TestBusyOriginIsRetried(t *testing.T) {
 	for _, c := range []struct {
 		name   string

@@ -79,9 +79,9 @@ func bubble(t *testing.T, test func(*testing.T, *origins, func(method, target st
 	})
 }
 
-// A silent origin delays the first request by a second and later requests not at all. After it recovers, it is
+// An unresponsive origin delays the first request by a second and later requests not at all. After it recovers, it is
 // preferred again.
-func TestSilentOrigin(t *testing.T) {
+func TestUnresponsiveOrigin(t *testing.T) {
 	bubble(t, func(t *testing.T, o *origins, ask func(string, string) (string, time.Duration, error)) {
 		if from, took, err := ask("GET", "/"); from != "b" || took != hedgeUnknown {
 			t.Errorf("first request: %q after %s, %v", from, took, err)
@@ -95,7 +95,7 @@ func TestSilentOrigin(t *testing.T) {
 			time.Sleep(200 * time.Millisecond)
 		}
 		if n := o.count("a"); n < 3 || n > 6 {
-			t.Errorf("the silent origin got %d requests in 20 s, want one trial every 5 s", n)
+			t.Errorf("the unresponsive origin got %d requests in 20 s, want one trial every 5 s", n)
 		}
 		o.set("a", time.Second) // slower than the other one
 		time.Sleep(trialEvery)
@@ -111,9 +111,9 @@ func TestSilentOrigin(t *testing.T) {
 }
 
 // Several hung origins share one timeout.
-func TestSeveralSilentOrigins(t *testing.T) {
+func TestSeveralUnresponsiveOrigins(t *testing.T) {
 	bubble(t, func(t *testing.T, _ *origins, ask func(string, string) (string, time.Duration, error)) {
-		if from, took, err := ask("GET", "/"); from != "d" || took >= 2*silence {
+		if from, took, err := ask("GET", "/"); from != "d" || took >= 2*unresponsiveAfter {
 			t.Errorf("%q after %s, %v", from, took, err)
 		}
 	}, never, never, never, 0)

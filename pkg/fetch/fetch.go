@@ -2,6 +2,9 @@
 // regions. The caller chooses the sources and their order. The package hedges slow origins, guards against loops
 // (CDN-Loop, RFC 8586) and reports each attempt, so that health checks learn from real requests.
 //
+// do.go starts the attempts at the sources, and result.go decides what each result means. hedge.go decides when a slow
+// origin is hedged, and unresponsive.go when an origin is asked last. call.go sends one attempt.
+//
 // # Decisions
 //
 // After a 5xx response, only a repeatable request moves on to the next source. If no source does better, the 5xx
@@ -56,7 +59,8 @@ type Source struct {
 	// Timeout, if not zero, shortens the response header timeout for this source.
 	Timeout time.Duration
 	// Patience, if not zero, replaces the timeouts of [Config] for a source that may wait for a slow server itself.
-	// Such a source is not hedged and never counts as silent. Only Up tells that it hangs, so Up ends any request.
+	// Such a source is not hedged and never counts as unresponsive. Only Up tells that it hangs, so Up ends any
+	// request.
 	Patience time.Duration
 	// Latency is how long the source takes to respond to health checks, or zero if that is unknown. Hedging allows
 	// for it.
@@ -98,7 +102,9 @@ type Request struct {
 	// [Config.HeaderTimeout]. Wait is ignored unless the request is Repeatable, because the source may still act
 	// on the request.
 	Wait time.Duration
-	// Total is the response header timeout for all sources together. Zero means no timeout.
+	// Total is the response header timeout for all sources together. If it is zero, a Repeatable request without Wait
+	// gets [Config.HeaderTimeout], or the longest [Source.Patience] if that is longer. Any other request then has only
+	// the timeout of each source.
 	Total time.Duration
 	// RegionFailed means that another region has already failed this request, so all regions are tried in parallel.
 	RegionFailed bool
@@ -171,7 +177,7 @@ type Config struct {
 	ClientKeys func() *vouch.Keys
 	Now        func() time.Time // defaults to time.Now
 	// Report, if not nil, is called for each attempt that the caller did not cancel. It is also called with
-	// [ErrWaiting] while an origin is silent. It must not block.
+	// [ErrWaiting] while an origin seems to hang. It must not block.
 	Report func(Attempt)
 	// Hedged, if not nil, is called once per hedged request and learns whether the hedge won. It must not block.
 	Hedged func(won bool)
@@ -193,9 +199,9 @@ type Client struct {
 	vouch         func() *vouch.Keys
 	now           func() time.Time
 	report        func(Attempt)
-	hedge         func(won bool)
+	hedged        func(won bool)
 	sending       func(kind Kind, target string)
-	silent        originTracker
+	origins       originTracker
 	stalled       ttlmap.Set // by origin and target; see [Answer.NoteStall]
 }
 
@@ -223,7 +229,7 @@ func New(c Config) *Client {
 	}
 
 	client := &Client{transport: c.Transport, node: c.Node, loop: loopMember(c.Node), sending: c.Sending,
-		hopKeys: c.HopKeys, vouch: c.ClientKeys, now: c.Now, report: c.Report, hedge: c.Hedged,
+		hopKeys: c.HopKeys, vouch: c.ClientKeys, now: c.Now, report: c.Report, hedged: c.Hedged,
 		transportFor: c.TransportFor}
 	client.SetTimeouts(c.HeaderTimeout, c.UnsafeTimeout)
 	return client

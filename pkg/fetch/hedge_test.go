@@ -19,7 +19,7 @@ func TestHedgeHungOrigin(t *testing.T) {
 		var wg sync.WaitGroup
 		for range 200 {
 			wg.Go(func() {
-				if from, took, err := ask("GET", "/"); from != "b" || took > hedgeFloor+2*hedgeAgain {
+				if from, took, err := ask("GET", "/"); from != "b" || took > hedgeFloor+2*budgetCheckEvery {
 					t.Errorf("%q after %s, %v", from, took, err)
 				}
 			})
@@ -67,7 +67,7 @@ func TestHedgeWaitsLongerForALargeBatch(t *testing.T) {
 	}{
 		{50, 600 * time.Millisecond, "b", hedgeFloor},
 		{950, 600 * time.Millisecond, "a", 600 * time.Millisecond},
-		{950, never, "b", silence},
+		{950, never, "b", unresponsiveAfter},
 	} {
 		simnet.Run(t, func(t *testing.T, n *simnet.Network) {
 			o, client := serveOrigins(n, time.Millisecond, 0), clientOn(n, Config{})

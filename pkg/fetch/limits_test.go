@@ -191,7 +191,7 @@ func TestErrorTypeOfASpan(t *testing.T) {
 
 func TestWaitBeforeHedging(t *testing.T) {
 	var tracker originTracker
-	if got := tracker.begin("a"); got != time.Second {
+	if got := tracker.beginRequest("a"); got != time.Second {
 		t.Errorf("without samples: %s", got)
 	}
 
@@ -202,7 +202,7 @@ func TestWaitBeforeHedging(t *testing.T) {
 
 	// The 95th percentile is the 122nd sample, and the wait is a quarter longer.
 	for name, want := range map[string]time.Duration{"quick": 250, "a": 1220} {
-		if got := tracker.begin(name); got != want*time.Millisecond {
+		if got := tracker.beginRequest(name); got != want*time.Millisecond {
 			t.Errorf("%s: %s, want %d ms", name, got, want)
 		}
 	}
@@ -219,11 +219,11 @@ func TestOneRequestInTwentyIsHedged(t *testing.T) {
 
 	for _, c := range []struct{ requests, want int }{{500, 10}, {19, 0}, {1, 1}} {
 		for range c.requests {
-			tracker.begin("a")
+			tracker.beginRequest("a")
 		}
 
 		got := 0
-		for got < 100 && tracker.hedge("a", time.Time{}) {
+		for got < 100 && tracker.grantHedge("a", time.Time{}) {
 			got++
 		}
 		if got != c.want {

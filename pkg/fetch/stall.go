@@ -11,13 +11,13 @@ const stallLasts = 10 * time.Minute
 // NoteStall records that the body has stopped arriving. For a while, its origin is then asked last for the same target.
 // Neither hedging nor health checks would avoid that origin, because it sends its headers in time.
 func (a *Answer) NoteStall() {
-	if b, ok := a.Response.Body.(*cancelOnClose); ok && b.stalled != nil {
-		b.stalled()
+	if b, ok := a.Response.Body.(*responseBody); ok && b.noteStall != nil {
+		b.noteStall()
 	}
 }
 
 func (c *call) noteStall() {
-	c.stalled.Add(c.try.source.Name+" "+c.req.Target, stallLasts, time.Now())
+	c.stalled.Add(c.attempt.source.Name+" "+c.req.Target, stallLasts, time.Now())
 }
 
 // stalledLast moves the origins that have stalled a body of target to the end.

@@ -38,7 +38,7 @@ func newHeaderTimer(life, wait time.Duration, cancel context.CancelCauseFunc) *h
 	return p
 }
 
-// watch calls late after probeAfter and again after silence, unless the source responds first.
+// watch calls late after probeAfter and again after unresponsiveAfter, unless the source responds first.
 func (t *headerTimer) watch(late func(waited time.Duration)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -46,9 +46,9 @@ func (t *headerTimer) watch(late func(waited time.Duration)) {
 		t.mu.Lock()
 		waited := probeAfter
 		if t.rung {
-			waited = silence
+			waited = unresponsiveAfter
 		} else if !t.ended && !t.alive.Load() {
-			t.alarm.Reset(silence - probeAfter)
+			t.alarm.Reset(unresponsiveAfter - probeAfter)
 		}
 		t.rung = true
 		t.mu.Unlock()

@@ -1,0 +1,58 @@
+package fetch
+
+import (
+	"errors"
+	"io"
+	"net"
+)
+
+// ErrTime means that no source responded within [Request.Total].
+var ErrTime = errors.New("fetch: no source answered in time")
+
+// ErrRequestBody means that reading the client's request body failed. No source is at fault.
+var ErrRequestBody = errors.New("fetch: the request's body broke off")
+
+// ErrWaiting marks an [Attempt] that is still running while its origin responds to no other request.
+var ErrWaiting = errors.New("fetch: still waiting for a response")
+
+var (
+	errHeaderTimeout = errors.New("fetch: timeout waiting for the response header")
+	errNoLife        = errors.New("fetch: no sign of life in time")
+	errNotFinal      = errors.New("fetch: invalid final status")
+	errUnreachable   = errors.New("fetch: health checks found the source unreachable")
+	errBusy          = errors.New("fetch: timeout connecting to a busy origin")
+)
+
+// Late reports whether the attempt timed out or is still waiting. A late attempt does not prove that the source
+// is down.
+func (a Attempt) Late() bool {
+	// The source has the request, and may be slow for this one only.
+	if errors.Is(a.Err, ErrWaiting) || errors.Is(a.Err, errHeaderTimeout) {
+		return true
+	}
+
+	// The origin accepted no connection in time, but it serves other requests.
+	return errors.Is(a.Err, errBusy)
+}
+
+// isMissingResponse reports whether an attempt's error means that no response arrived. After any other error, the
+// client is told that the response was invalid; see [Error.Unusable].
+func isMissingResponse(err error) bool {
+	// This node has stopped waiting.
+	if errors.Is(err, errHeaderTimeout) || errors.Is(err, errNoLife) {
+		return true
+	}
+
+	// Health checks have given the source up.
+	if errors.Is(err, errUnreachable) {
+		return true
+	}
+
+	// The connection could not be opened, or it broke.
+	if _, ok := errors.AsType[net.Error](err); ok {
+		return true
+	}
+
+	// The source closed the connection before the end of the response header.
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
+}
