@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"testing/iotest"
 	"time"
 
 	"mirrornet/pkg/internal/testkit/simnet"
@@ -136,6 +137,64 @@ func FuzzContentRange(f *testing.F) {
 		from, total, ok := contentRange(s)
 		if ok && (from < 0 || total >= 0 && from >= total || total < -1) {
 			t.Errorf("%q: %d of %d", s, from, total)
+		}
+	})
+}
+
+func TestContentRange(t *testing.T) {
+	for field, want := range map[string]bool{
+		"bytes 4-9/10": true, "bytes 4-9/*": true, "4-9/10": false, "bytes 4-9": false, "bytes 4/10": false,
+		"bytes x-9/10": false, "bytes 0-x/*": false, "bytes 9-4/*": false, "bytes 4-9/x": false, "bytes 4-8/10": false,
+		"bytes 0-9223372036854775806/9223372036854775808": false,
+	} {
+		if _, _, ok := contentRange(field); ok != want {
+			t.Errorf("%q is valid: %t, want %t", field, ok, want)
+		}
+	}
+}
+
+func TestResumedBodyHasTheFullLength(t *testing.T) {
+	for _, c := range []struct {
+		status             int
+		contentRange, body string
+		want               string
+		wantErr            error
+	}{
+		{200, "", "0123", "0123", nil},
+		{200, "", "012345", "0123", nil},
+		{200, "", "01", "01", io.ErrUnexpectedEOF},
+		{206, "bytes 0-3/4", "01", "01", io.ErrUnexpectedEOF},
+		{206, "", "0123", "", nil}, // refused
+	} {
+		header := http.Header{"Etag": {`"1"`}, "Content-Range": {c.contentRange}}
+		// The body arrives byte by byte, and ends together with its last byte.
+		body := io.NopCloser(iotest.OneByteReader(iotest.DataErrReader(strings.NewReader(c.body))))
+		client := New(Config{Transport: transportFunc(func(*http.Request) (*http.Response, error) {
+			return &http.Response{StatusCode: c.status, Header: header, Body: body}, nil
+		})})
+
+		var got []byte
+		var readErr error
+		if a, err := client.Resume(t.Context(), []Source{madeUpOrigin("a")}, repeatable(), 0, `"1"`, 4); err == nil {
+			got, readErr = io.ReadAll(a.Response.Body)
+			a.Response.Body.Close()
+		}
+
+		if string(got) != c.want || readErr != c.wantErr {
+			t.Errorf("%+v: got %q, %v", c, got, readErr)
+		}
+	}
+}
+
+func TestResumeEndsWhenTheCallerLeaves(t *testing.T) {
+	onStage(t, "at the first source", func(t *testing.T, s *stage) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+
+		sources := []Source{s.origin("a", neverResponds()), s.origin("b", neverResponds())}
+		_, err := s.Resume(ctx, sources, repeatable(), 4, `"1"`, 10)
+		if err != context.DeadlineExceeded || s.asked("b") > 0 {
+			t.Errorf("got %v, and %d requests to the next source", err, s.asked("b"))
 		}
 	})
 }
