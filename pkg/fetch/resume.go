@@ -165,19 +165,26 @@ func (e *exactBody) Read(p []byte) (int, error) {
 // returned as -1.
 func contentRange(s string) (from, total int64, ok bool) {
 	s, ok = strings.CutPrefix(s, "bytes ")
-	span, size, ok2 := strings.Cut(s, "/")
-	first, last, ok3 := strings.Cut(span, "-")
-	if !ok || !ok2 || !ok3 {
+	if !ok {
 		return 0, 0, false
 	}
-	from, err := strconv.ParseInt(first, 10, 64)
-	end, err2 := strconv.ParseInt(last, 10, 64)
-	if err != nil || err2 != nil || from < 0 || end < from {
+
+	// A missing separator leaves an empty number, which fails to parse.
+	span, size, _ := strings.Cut(s, "/")
+	firstText, lastText, _ := strings.Cut(span, "-")
+
+	from, err := strconv.ParseInt(firstText, 10, 64)
+	if err != nil {
 		return 0, 0, false
 	}
+	last, err := strconv.ParseInt(lastText, 10, 64)
+	if err != nil || last < from {
+		return 0, 0, false
+	}
+
 	if size == "*" {
 		return from, -1, true
 	}
 	total, err = strconv.ParseInt(size, 10, 64)
-	return from, total, err == nil && end == total-1
+	return from, total, err == nil && last == total-1
 }
