@@ -15,16 +15,16 @@ func (s *stage) stateOf(name string) originState {
 
 func TestOriginThatLetsARequestWait(t *testing.T) {
 	for name, c := range map[string]struct {
-		takes, patience           time.Duration
-		sendsBody, answersOthers  bool
-		sendsInterim              bool
-		wantWarnings              int
-		wantUnresponsiveMeanwhile bool
+		takes, patience          time.Duration
+		sendsBody, answersOthers bool
+		sendsInterim             bool
+		wantWarnings             int
+		wantUnresponsive         bool
 	}{
 		"for a moment":                {takes: 900 * ms},
 		"for more than a second":      {takes: 1900 * ms, wantWarnings: 1},
-		"for long":                    {takes: time.Minute, wantWarnings: 2, wantUnresponsiveMeanwhile: true},
-		"while it sends a body":       {takes: time.Minute, sendsBody: true, wantWarnings: 1, wantUnresponsiveMeanwhile: true},
+		"for long":                    {takes: time.Minute, wantWarnings: 2, wantUnresponsive: true},
+		"while it sends a body":       {takes: time.Minute, sendsBody: true, wantWarnings: 1, wantUnresponsive: true},
 		"while it responds to others": {takes: time.Minute, answersOthers: true},
 		"after an interim response":   {takes: time.Minute, sendsInterim: true},
 		"with patience":               {takes: time.Minute, patience: time.Hour, wantWarnings: 2},
@@ -46,7 +46,7 @@ func TestOriginThatLetsARequestWait(t *testing.T) {
 			go s.do(repeatable(), a)
 
 			time.Sleep(min(c.takes-ms, 5*time.Second))
-			if got := s.stateOf("a") == unresponsive; got != c.wantUnresponsiveMeanwhile {
+			if got := s.stateOf("a") == unresponsive; got != c.wantUnresponsive {
 				t.Errorf("it is unresponsive: %t", got)
 			}
 			if got := s.reported(ErrWaiting); got != c.wantWarnings {

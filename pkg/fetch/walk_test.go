@@ -17,6 +17,8 @@ import (
 // The first region refuses the connection, so every request may go on. The second is slower than the third, which
 // therefore wins only if both have the request at once.
 func TestOnlyARepeatableRequestGoesToSeveralRegions(t *testing.T) {
+	unbuffered := func() Request { return withUnbufferedBody(repeatable(), strings.NewReader("x")) }
+
 	for name, c := range map[string]struct {
 		req          Request
 		regionFailed bool
@@ -27,8 +29,8 @@ func TestOnlyARepeatableRequestGoesToSeveralRegions(t *testing.T) {
 		"repeatable, after a failure":     {repeatable(), true, "c", 200 * ms},
 		"not repeatable":                  {notRepeatable(), false, "b", 600 * ms},
 		"not repeatable, after a failure": {notRepeatable(), true, "b", 600 * ms},
-		"unbuffered":                      {withUnbufferedBody(repeatable(), strings.NewReader("x")), false, "b", 600 * ms},
-		"unbuffered, after a failure":     {withUnbufferedBody(repeatable(), strings.NewReader("x")), true, "b", 600 * ms},
+		"unbuffered":                      {unbuffered(), false, "b", 600 * ms},
+		"unbuffered, after a failure":     {unbuffered(), true, "b", 600 * ms},
 	} {
 		onStage(t, name, func(t *testing.T, s *stage) {
 			c.req.RegionFailed = c.regionFailed
@@ -147,9 +149,10 @@ func TestWhatAFailureTellsTheCaller(t *testing.T) {
 		"closed within the header": {req: repeatable(), behaviour: failsAfter(0, io.ErrUnexpectedEOF)},
 		"an interim status as the final one": {req: repeatable(), behaviour: respondsAfter(0, 101),
 			want: flags{unusable: true}},
-		"the caller's wait is over":   {req: shortWait, behaviour: neverResponds()},
-		"no sign of life":             {req: repeatable(), behaviour: neverResponds(), life: time.Second},
-		"no sign of life, to the end": {req: repeatable(), behaviour: neverResponds(), life: never, want: flags{late: true}},
+		"the caller's wait is over": {req: shortWait, behaviour: neverResponds()},
+		"no sign of life":           {req: repeatable(), behaviour: neverResponds(), life: time.Second},
+		"no sign of life, to the end": {req: repeatable(), behaviour: neverResponds(), life: never,
+			want: flags{late: true}},
 		"no sign of life, not repeatable": {req: notRepeatable(), behaviour: neverResponds(), life: time.Second,
 			want: flags{unsafe: true, late: true}},
 		"closed before its own timeout": {req: repeatable(), behaviour: failsAfter(0, io.EOF), timeout: time.Second},
