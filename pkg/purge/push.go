@@ -1,6 +1,7 @@
 package purge
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -12,12 +13,14 @@ import (
 const (
 	// ReceiptTimeout is the longest wait for a node's confirmation.
 	ReceiptTimeout = 3 * time.Second
-	// A node that has been silent for longSilence gets only silentTimeout.
-	longSilence   = 10 * time.Second
-	silentTimeout = time.Second
+	// A node that fails, and has sent nothing for unresponsiveAfter, gets only unresponsiveTimeout.
+	unresponsiveAfter   = 10 * time.Second
+	unresponsiveTimeout = time.Second
 	// maxPushes limits the concurrent pushes to one node. Further purges share the next push.
 	maxPushes = 16
 )
+
+var errCatchingUp = errors.New("the node is still catching up")
 
 // Purge applies r on this node, pushes it to all others and waits for their confirmations. r must be valid, and its
 // URLs must have only a path and query. The purge spreads even if ctx ends.
@@ -26,19 +29,15 @@ func (n *Network) Purge(ctx context.Context, r Request) Receipt { return n.Purge
 // PurgeTogether is [Network.Purge] for requests with different datasets. They make one purge with one receipt. It is
 // soft only if all of them are.
 func (n *Network) PurgeTogether(ctx context.Context, parts ...Request) Receipt {
-	began, self := time.Now(), n.config.Self
+	began := time.Now()
 	ctx = context.WithoutCancel(ctx)
-	receipt := Receipt{ID: n.log.issue(record{Request: combine(parts)}), Issuer: self.Node}
+	receipt := Receipt{ID: n.log.issue(record{Request: combine(parts)}), Issuer: n.config.Self.Node}
 
+	// Saving the purge here must not delay its way to the other nodes.
 	own := make(chan NodeResult, 1)
-	go func() {
-		warning, err := n.commit(ctx)
-		if warning == "" && n.config.Warning != nil {
-			warning = n.config.Warning()
-		}
-		own <- resultOf(self, began, warning, err)
-	}()
+	go func() { own <- n.confirmOwn(ctx, began) }()
 
+	// Unlisted may wait to learn of further nodes. It comes first, so that they get the push too.
 	var unlisted string
 	if n.config.Unlisted != nil {
 		unlisted = n.config.Unlisted()
@@ -57,106 +56,205 @@ func (n *Network) PurgeTogether(ctx context.Context, parts ...Request) Receipt {
 	return receipt
 }
 
-// commit makes the applied purges hold for the other processes of this node, present and future.
-func (n *Network) commit(ctx context.Context) (warning string, err error) {
-	if n.config.Relatives != nil {
-		err = n.config.Relatives.push(ctx)
-	}
-	if n.config.Archive == nil {
-		return "", err
-	}
+// confirmOwn commits the purges on this node, and returns this node's line of the receipt.
+func (n *Network) confirmOwn(ctx context.Context, began time.Time) NodeResult {
+	warning, err := n.commit(ctx)
 
-	unsaved := n.config.Archive.Save(ctx)
-	if unsaved == nil {
-		return "", err
+	// A line has room for one warning, and that about the purge itself comes first.
+	if warning == "" && n.config.Warning != nil {
+		warning = n.config.Warning()
 	}
-	warning = "applied, but not yet saved for a restart: " + strings.ReplaceAll(unsaved.Error(), "\n", "; ")
-
-	// A node with peers gets the purge back from them.
-	if err == nil && errors.Is(unsaved, errUnmarked) && len(n.currentLinks()) == 0 {
-		return "", errors.New(warning)
-	}
-	return warning, err
+	return resultOf(n.config.Self, began, warning, err)
 }
 
+// commit makes the applied purges hold for the other processes of this node, present and future. After an error, the
+// node must not confirm them. A warning goes into the receipt beside the confirmation.
+func (n *Network) commit(ctx context.Context) (warning string, err error) {
+	// During a handover, the node's other process serves clients too.
+	var handoverErr error
+	if n.config.Relatives != nil {
+		handoverErr = n.config.Relatives.push(ctx)
+	}
+
+	// The next process reads the purges from the archive.
+	var saveErr error
+	if n.config.Archive != nil {
+		saveErr = n.config.Archive.Save(ctx)
+	}
+	if saveErr == nil {
+		return "", handoverErr
+	}
+
+	warning = "applied, but not yet saved for a restart: " + strings.ReplaceAll(saveErr.Error(), "\n", "; ")
+	if handoverErr != nil {
+		return warning, handoverErr
+	}
+
+	// The archive has another way to keep a restart from undoing the purge, such as [Archive.markUnsaved].
+	if !errors.Is(saveErr, errUnmarked) {
+		return warning, nil
+	}
+
+	// The next process gets the purge back from the other nodes.
+	others := n.currentLinks()
+	if len(others) > 0 {
+		return warning, nil
+	}
+
+	// The purge is recorded nowhere, so a restart would bring the purged responses back.
+	return "", errors.New(warning)
+}
+
+// pushToAll pushes this node's purges to all other nodes at once, and returns their lines of the receipt.
 func (n *Network) pushToAll(ctx context.Context, began time.Time) []NodeResult {
 	wanted, links := n.log.Position().version, n.currentLinks()
-	results := make([]NodeResult, len(links))
+
+	results := make([]NodeResult, len(links)) // a node that has left the network keeps the zero value
 	var pushes sync.WaitGroup
 	for i, l := range links {
 		pushes.Go(func() {
 			err := n.push(ctx, l, wanted)
-			s, _ := n.state(l)
-			if !s.listed && (isGone(err) || s.away()) {
+			after, _ := n.state(l)
+
+			// A node that has left serves no clients, so it must not make the receipt incomplete.
+			if after.hasLeft(err) {
 				return
 			}
 
-			if err != nil && s.away() {
-				err = errors.New(s.peer.Absence)
+			// The reason for a known absence tells the operator more than a timeout does.
+			if err != nil && after.away() {
+				err = errors.New(after.peer.Absence)
 			}
-			results[i] = resultOf(s.peer, began, s.warning, err)
+			results[i] = resultOf(after.peer, began, after.warning, err)
 		})
 	}
 	pushes.Wait()
+
 	return slices.DeleteFunc(results, func(r NodeResult) bool { return r.State == "" })
 }
 
+// hasLeft reports whether the node is no longer a part of the network. pushErr is the result of a push to it.
+func (s linkState) hasLeft(pushErr error) bool {
+	// A listed node may come back with its stored responses, so the operator must see that it has not confirmed.
+	if s.listed {
+		return false
+	}
+
+	// Its process has ended, as after a handover. Or it was absent, and has since been removed from the list.
+	return isGone(pushErr) || s.away()
+}
+
 // push returns nil once the node has confirmed the wanted purges.
-func (n *Network) push(ctx context.Context, l *link, wanted version) (err error) {
-	timeout := ReceiptTimeout
+func (n *Network) push(ctx context.Context, l *link, wanted version) error {
 	before, _ := n.state(l)
-	if before.away() { // a heartbeat delivers the purge when the node is back
+
+	// The operator need not wait for a node that is known to be away. A heartbeat delivers the purge when it is back.
+	if before.away() {
 		return errors.New(before.peer.Absence)
 	}
-	if before.failed && time.Since(before.heard) > longSilence {
-		timeout = silentTimeout
+
+	// A node that has long been unresponsive will hardly confirm, and would delay every receipt by the whole timeout.
+	timeout := ReceiptTimeout
+	if before.failed && time.Since(before.heard) > unresponsiveAfter {
+		timeout = unresponsiveTimeout
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+
+	// Wait until fewer than maxPushes are on their way to the node.
 	select {
 	case l.pushes <- struct{}{}:
 		defer func() { <-l.pushes }()
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+	return n.pushUntilConfirmed(ctx, l, wanted)
+}
+
+// pushUntilConfirmed sends a node up to maxRounds messages, until it has confirmed the wanted purges.
+func (n *Network) pushUntilConfirmed(ctx context.Context, l *link, wanted version) error {
+	var lastErr error // of the previous round
+
 	for round := 0; ; round++ {
+		// The log has entered a new epoch, in which a purge of everything replaces the wanted ones. The node must
+		// confirm that purge instead.
 		if own := n.log.Position().version; own.Epoch != wanted.Epoch {
 			wanted = own
 		}
-		switch s, _ := n.state(l); {
-		case s.confirmed.Epoch == wanted.Epoch && s.confirmed.covers(wanted):
+
+		// The confirmation may also have come by the push of a later purge, even before the first round.
+		s, _ := n.state(l)
+		if s.hasConfirmed(wanted) {
 			return nil
-		case err != nil && (round == maxRounds || ctx.Err() != nil || isGone(err) || s.unsupported):
-			return err
-		case round == maxRounds:
-			return errors.New("the node is still catching up")
+		}
+
+		if lastErr != nil && !s.mayRetry(ctx, lastErr) {
+			return lastErr
+		}
+		if round == maxRounds {
+			return cmp.Or(lastErr, errCatchingUp)
 		}
 
 		// The known version of a node is up to a heartbeat old, so the node usually has the purges of other issuers
 		// already. Relaying large ones would delay this purge. If the node lacks them, the next round sends them.
-		err = n.requestConfirmation(ctx, l, message{Limit: allRecords, Confirm: true, omitLargeRelayed: round == 0})
+		lastErr = n.requestConfirmation(ctx, l, message{Limit: allRecords, Confirm: true, omitLargeRelayed: round == 0})
 	}
 }
 
+// hasConfirmed reports whether the node has confirmed the wanted purges. Each epoch numbers its purges anew, so only a
+// confirmation from the same epoch counts.
+func (s linkState) hasConfirmed(wanted version) bool {
+	return s.confirmed.Epoch == wanted.Epoch && s.confirmed.covers(wanted)
+}
+
+// mayRetry reports whether another message to the node may succeed, after one has failed with err.
+func (s linkState) mayRetry(ctx context.Context, err error) bool {
+	// The wait for the receipt is over.
+	if ctx.Err() != nil {
+		return false
+	}
+
+	// The node's process has ended.
+	if isGone(err) {
+		return false
+	}
+
+	// A version that cannot purge would give the same reply again.
+	return !s.unsupported
+}
+
+// requestConfirmation sends one message, and records which purges the node confirms in its reply.
 func (n *Network) requestConfirmation(ctx context.Context, l *link, request message) error {
-	in, err := n.exchange(ctx, l, request)
+	reply, err := n.exchange(ctx, l, request)
 	if err != nil {
 		return err
 	}
-	if in.Failure != "" {
-		return errors.New(in.Failure)
+
+	// The node has the purges, but could not commit them.
+	if reply.Failure != "" {
+		return errors.New(reply.Failure)
 	}
+
+	// A reply without a version confirms nothing.
+	if reply.Delta == nil {
+		return nil
+	}
+
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if in.Delta != nil && !l.confirmed.covers(in.Delta.Version) {
-		l.confirmed, l.warning = in.Delta.Version, in.Warning
+
+	// Replies to concurrent pushes arrive in any order, and an older one must not take back a confirmation.
+	if !l.confirmed.covers(reply.Delta.Version) {
+		l.confirmed, l.warning = reply.Delta.Version, reply.Warning
 	}
 	return nil
 }
 
+// resultOf returns a node's line of the receipt. err is nil if the node has confirmed.
 func resultOf(p Peer, began time.Time, warning string, err error) NodeResult {
 	r := NodeResult{Node: p.Node, Region: p.Region, State: Confirmed, Detail: warning,
 		Milliseconds: float64(time.Since(began).Microseconds()) / 1000}
+
 	switch {
 	case errors.Is(err, errUnsupported):
 		r.State, r.Detail = Unsupported, err.Error()
