@@ -121,7 +121,7 @@ func (w *diskWriter) growBody(b *BodyWriter, needed int64) error {
 		return errAtLimit
 	}
 
-	if err := w.makeRoomForBody(body, growth, stated, long); err != nil {
+	if err := w.makeRoomForBody(body, bodyGrowth{bytes: growth, stated: stated}, long); err != nil {
 		return err
 	}
 	if err := w.resizeBody(b, size); err != nil {
