@@ -1,5 +1,9 @@
-// Package assemble is an edge's side of package gather. It fetches the missing elements of a batch from neighbours and
-// sources (fetch.go), and gives the joined response the header that an origin would (response.go).
+// Package assemble is an edge's side of package gather. It gets the missing elements of a batch in these steps:
+//
+//	neighbours.go  queries the stores of near nodes
+//	fetch.go       asks the sources for the remaining elements
+//	adopt.go       stores each result, and decides whether the batch may use it
+//	response.go    gives the joined response the header that an origin would
 //
 // # Decisions
 //

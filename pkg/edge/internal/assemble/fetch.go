@@ -6,224 +6,190 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"strings"
 	"time"
 
-	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/internal/cache/gather"
 	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/store"
 )
 
-// Fetch is [gather.Source.Fetch]. It asks the neighbours, and then the sources.
+// Fetch is [gather.Source.Fetch]. It asks the neighbours for the wanted elements, and then the sources.
+//
+//	result                      what has happened
+//	nil                         the batch has the elements, or some of them if the source has cut its list
+//	[*Other]                    the source's response applies to the whole batch
+//	[gather.ErrWhole]           the batch cannot be built from its elements
+//	the error of Source.Refuse  the source's response lacks usable elements, or has broken off
+//	the error of Source.Send    no source has responded
 func (s *Source) Fetch(ctx context.Context, batch *gather.Results, wanted []int) error {
 	s.queryNeighbours(ctx, batch, wanted)
 
 	wanted = batch.StillMissing(wanted)
-	if len(wanted) == 0 || (s.InOutage && !batch.Renewal && batch.UseStale()) {
+	if len(wanted) == 0 {
 		return nil
 	}
 
-	mode := elements.Part
-	if s.Whole && !batch.Renewal && len(wanted) == len(batch.Batch.IDs) {
-		mode = elements.Whole
+	// A client need not wait for origins that are known to be down, if stale elements complete its batch. A background
+	// revalidation has no client, and must try the origins.
+	if s.InOutage && !batch.Renewal {
+		isComplete := batch.UseStale()
+		if isComplete {
+			return nil
+		}
 	}
 
+	mode := s.modeFor(batch, wanted)
 	answer, err := s.Send(ctx, s.request(batch, wanted, mode))
 	if err != nil {
 		return err
 	}
 
-	status := answer.Response.StatusCode
-	failed := httpcache.Unusable(status) || status == http.StatusMisdirectedRequest
-	if !hasResults(answer) && (mode == elements.Whole || failed) {
+	if appliesToWholeBatch(answer, mode) {
 		return &Other{answer}
 	}
-
-	list, err := s.read(batch, answer)
-	if err == nil {
-		err = s.adopt(ctx, batch, answer, list)
-	}
-
-	isCut := err == nil && answer.Response.Header[elements.MoreField] != nil
-	answer.Response.Header.Del(elements.MoreField)
-
-	// Another region's elements are stale only if it has no origin either.
-	if err == nil && !isCut && answer.Source.Kind == fetch.Region {
-		for _, i := range batch.StillMissing(wanted) {
-			batch.UseStaleAt(i)
-		}
-	}
-
-	missing := len(batch.StillMissing(wanted))
-	goesOn := isCut && missing < len(wanted)
-	if missing > 0 && !goesOn && !errors.Is(err, gather.ErrWhole) {
-		return s.Refuse(answer, batch.Irregular)
-	}
-
-	batch.Answer = answer
-	return err
+	return s.takeResults(ctx, batch, wanted, answer)
 }
 
-// queryNeighbours sends one request to each neighbour at the same time. It ignores failures.
-func (s *Source) queryNeighbours(ctx context.Context, batch *gather.Results, wanted []int) {
-	type reply struct {
-		answer  *fetch.Answer
-		results []elements.Result
-	}
-	limited, cancel := context.WithTimeout(ctx, s.NeighbourWait)
-	defer cancel()
-
-	replies := make(chan reply)
-	for _, n := range s.Neighbours {
-		go func() {
-			req := s.request(batch, wanted, elements.Stored)
-			req.Header.Set("Cache-Control", "only-if-cached") // for an edge that does not know the mode
-			var r reply
-			if answer, err := s.Network.Do(limited, []fetch.Source{n}, req); err == nil {
-				r.answer = answer
-				r.results, _ = s.read(batch, answer)
-			}
-			replies <- r
-		}()
+// modeFor returns the value of [elements.Field] for a request to the sources. [elements.Whole] lets a source that
+// cannot split the batch send the ordinary response, which saves the client a second request.
+func (s *Source) modeFor(batch *gather.Results, wanted []int) string {
+	// Another edge or a background revalidation has use only for elements.
+	if !s.Whole || batch.Renewal {
+		return elements.Part
 	}
 
-	for range s.Neighbours {
-		r := <-replies
-		if len(r.results) == 0 {
-			continue
-		}
-
-		err := s.adopt(ctx, batch, r.answer, r.results)
-		if err == nil && len(batch.StillMissing(wanted)) == 0 {
-			cancel()
-		}
+	// The ordinary response to some of the IDs is not the one that the client has asked for.
+	if len(wanted) < len(batch.Batch.IDs) {
+		return elements.Part
 	}
+	return elements.Whole
 }
 
 // request returns the request for the elements at the given positions.
 func (s *Source) request(batch *gather.Results, positions []int, mode string) fetch.Request {
-	req, body := s.Outgoing, batch.Request.Body
-	req.Header, req.Total = WithMode(req.Header, mode), max(1, time.Until(s.Deadline))
+	req := s.Outgoing
+	req.Total = max(1, time.Until(s.Deadline)) // zero would mean the default timeout
+	req.Header = WithMode(req.Header, mode)
 	req.Header.Set(elements.TagsField, "1")
 	req.Header.Set(elements.MoreField, "1")
+
+	// The response to a part of the batch never goes to the client. The client's conditions do not apply to it, and the
+	// client gets none of its interim responses.
+	body := batch.Request.Body
 	if mode != elements.Whole {
+		body = batch.Batch.Body(positions)
 		req.Target = batch.Batch.Request.Target()
 		req.Interim = nil
-		body = batch.Batch.Body(positions)
 
 		for _, name := range httpcache.ConditionalHeaders {
 			req.Header.Del(name)
 		}
 	}
+
 	req.Body, req.ContentLength = bytes.NewReader(body), int64(len(body))
 	return req
 }
 
+// appliesToWholeBatch reports whether the caller must treat a response as if it had sent the whole batch itself.
+func appliesToWholeBatch(answer *fetch.Answer, mode string) bool {
+	if hasResults(answer) {
+		return false
+	}
+
+	// The source has got the client's own request, so this is the ordinary response.
+	if mode == elements.Whole {
+		return true
+	}
+
+	// A source that fails, or a replica that lacks the data, would answer the whole batch in the same way. Any other
+	// status, such as 400, may hold only for these IDs.
+	status := answer.Response.StatusCode
+	return httpcache.Unusable(status) || status == http.StatusMisdirectedRequest
+}
+
+// hasResults reports whether the body of a response is a list of elements.
 func hasResults(answer *fetch.Answer) bool {
 	return answer.Response.StatusCode == http.StatusOK && answer.Response.Header.Get("Content-Type") == elements.MediaType
 }
 
-// read parses and closes the body of a response.
+// takeResults fills in the wanted elements from a source's response, and closes its body.
+func (s *Source) takeResults(ctx context.Context, batch *gather.Results, wanted []int, answer *fetch.Answer) error {
+	// The joined response inherits this header, and must not tell the client that it is cut.
+	isCut := answer.Response.Header[elements.MoreField] != nil
+	answer.Response.Header.Del(elements.MoreField)
+
+	results, err := s.read(batch, answer)
+	if err == nil {
+		err = s.adopt(ctx, batch, answer, results)
+	}
+
+	// The source has not failed, so it gets the batch again as a whole.
+	if errors.Is(err, gather.ErrWhole) {
+		batch.Answer = answer
+		return err
+	}
+
+	// The list has broken off or is malformed. Another source may do better.
+	if err != nil {
+		return s.Refuse(answer, batch.Irregular)
+	}
+
+	// Another region sends stale elements only if it has no origin either, so the client can get nothing better. If the
+	// region has cut its list, fresh elements may still follow.
+	if answer.Source.Kind == fetch.Region && !isCut {
+		for _, i := range batch.StillMissing(wanted) {
+			batch.UseStaleAt(i)
+		}
+	}
+
+	// Package gather asks again for the rest of a list that is cut. That ends only if each list brings some elements.
+	missing := len(batch.StillMissing(wanted))
+	restWillFollow := isCut && missing < len(wanted)
+	if missing > 0 && !restWillFollow {
+		return s.Refuse(answer, batch.Irregular)
+	}
+
+	batch.Answer = answer
+	return nil
+}
+
+// read parses and closes the body of a response. The error is [gather.ErrWhole] if the body is no list of elements, or
+// if this node cannot hold it. The client then gets the ordinary response, which can be streamed.
 func (s *Source) read(batch *gather.Results, answer *fetch.Answer) ([]elements.Result, error) {
 	resp := *answer.Response
 	resp.Body = batch.Cache.Timed(answer, s.Deadline)
 	defer resp.Body.Close()
 
 	content, length := elements.Content(&resp)
-	limit := length
-	if limit < 0 {
-		limit = elements.MaxBytes
-	}
-	if !hasResults(answer) || limit > elements.MaxBytes || !batch.Budget.Reserve(limit, limit) {
+	if !hasResults(answer) {
 		return nil, gather.ErrWhole
 	}
-	defer batch.Budget.Release(limit) // each result counts from its adoption
+	if length > elements.MaxBytes {
+		return nil, gather.ErrWhole
+	}
 
+	// A list of unknown length may be as long as any.
+	limit := length
+	if length < 0 {
+		limit = elements.MaxBytes
+	}
+
+	// The list counts against the memory budget while it is read. After that, each adopted result counts by itself.
+	hasMemory := batch.Budget.Reserve(limit, limit)
+	if !hasMemory {
+		return nil, gather.ErrWhole
+	}
+	defer batch.Budget.Release(limit)
+
+	// One byte beyond the limit shows that the list is too long.
 	body := bytes.NewBuffer(make([]byte, 0, length+bytes.MinRead))
-	if n, err := body.ReadFrom(io.LimitReader(content, limit+1)); err != nil {
+	n, err := body.ReadFrom(io.LimitReader(content, limit+1))
+	if err != nil {
 		return nil, err
-	} else if n > limit {
+	}
+	if n > limit {
 		return nil, gather.ErrWhole
 	}
 	return elements.Decode(body.Bytes(), len(batch.Batch.IDs))
-}
-
-// adopt stores the results for missing elements, and fills them in.
-func (s *Source) adopt(ctx context.Context, batch *gather.Results, answer *fetch.Answer,
-	results []elements.Result) error {
-	adopter, fromEdge := batch.Cache.NewAdopter(answer, http.StatusOK), answer.Source.Kind.Edge()
-
-	for _, r := range results {
-		i, ok := batch.Batch.Index(r.ID)
-		if !ok || batch.Elements[i].From != gather.Missing {
-			continue
-		}
-		if date := answer.Response.Header["Date"]; r.Header["Date"] == nil && date != nil {
-			r.Header["Date"] = date
-		}
-		if len(r.Body) == 0 && s.takeNull(ctx, batch, i, answer, r.Header) {
-			continue
-		}
-
-		element := &batch.Elements[i]
-		request := element.Get
-		if r.BatchOnly {
-			request = element.Second
-		}
-		resp := adopter.Adopt(ctx, request, r.Header, bytes.Clone(r.Body)) // the store must not retain other results
-
-		data := leader.Expected
-		if resp != nil && resp.OtherData {
-			data = s.Judge(answer.Source, resp.Entry.Header, len(r.Body) == 0)
-		}
-		standby := data == leader.Standby || data == leader.Refused
-		unusable := resp == nil || resp.OtherData
-
-		switch {
-		case standby && element.Response == nil && s.Strict(answer.Source):
-			return gather.ErrWhole
-		case unusable && fromEdge: // that edge is behind or ahead of this one
-		case standby: // a stored result is better, even if it is stale
-			batch.Irregular = true
-			if !batch.UseStaleAt(i) && data != leader.Refused {
-				batch.Put(i, resp, r.BatchOnly, gather.FromOrigin)
-			}
-		case unusable: // the leading origin's data may have changed
-			return gather.ErrWhole
-		case !fromEdge:
-			batch.Put(i, resp, r.BatchOnly, gather.FromOrigin)
-		case resp.Reuse.TTL > 0:
-			batch.Put(i, resp, r.BatchOnly, gather.FromPeer)
-		case s.FromMirror && !resp.Purged(): // a slow fetch can outlast the lifetime
-			batch.Put(i, resp, r.BatchOnly, gather.FromStaleCopy)
-		case resp.Reuse.StaleIfError:
-			batch.Put(i, resp, r.BatchOnly, gather.Missing)
-		}
-	}
-	return nil
-}
-
-// takeNull fills in element i if its null is doubted and must not be stored.
-func (s *Source) takeNull(ctx context.Context, batch *gather.Results, i int, answer *fetch.Answer, h http.Header) bool {
-	if answer.Response.Header.Get(gather.SourceField) == fromUpstream {
-		h.Set(gather.SourceField, fromUpstream)
-	}
-	if !batch.Doubts(h) {
-		return false
-	}
-	if batch.UseStoredAnswer(ctx, i) {
-		return true
-	}
-
-	noStore := strings.Contains(h.Get("Cache-Control"), "no-store")
-	if !noStore || s.Judge(answer.Source, h, true) == leader.Refused {
-		return false
-	}
-
-	null := &httpcache.Response{Entry: &store.Response{Status: http.StatusOK, Header: h}}
-	batch.Put(i, null, true, gather.FromOrigin)
-	return true
 }
