@@ -1,7 +1,6 @@
 package miss
 
 import (
-	"errors"
 	"net/http"
 	"strings"
 
@@ -13,84 +12,69 @@ import (
 	"mirrornet/pkg/rfc9111"
 )
 
-// Reasons for which a response is refused, in addition to the exported errors.
-var (
-	errInvalid     = &fetch.Error{Unusable: true}
-	errFailing     = errors.New("miss: the source responded with an error")
-	errPurged      = errors.New("miss: the other node has not applied a purge")
-	errTooStale    = errors.New("miss: the other node's copy is too stale")
-	errUnconfirmed = errors.New("miss: the source denies a stored response")
-)
+// This file collects the facts of a source's response, and carries out what rules.go decides from them.
 
-// refusal is the error of an attempt whose response was not accepted.
-type refusal struct {
-	reason error // what the client learns if no source does better
-	source string
-	status int
-
-	othersMayHelp bool   // the step goes on with its other sources
-	detail        string // for Cache-Status, if the response was refused in favour of a stale copy
-}
-
-func (r *refusal) Error() string { return r.source + ": " + r.reason.Error() }
-func (r *refusal) Unwrap() error { return r.reason }
-
-// refuse returns the refusal after which the step's other sources are asked.
-func refuse(a *fetch.Answer, reason error) *refusal {
-	return &refusal{reason: reason, source: a.Source.Name, status: a.Response.StatusCode, othersMayHelp: true}
-}
-
-// preferCopy returns the refusal that ends a step, because a stale copy is better than the response.
-func preferCopy(a *fetch.Answer, reason error, detail string) *refusal {
-	return &refusal{reason: reason, source: a.Source.Name, status: a.Response.StatusCode, detail: detail}
-}
-
-// copyPreferred returns the refusal in err if [preferCopy] has made it, or else nil.
-func copyPreferred(err error) *refusal {
-	if refused, ok := errors.AsType[*refusal](err); ok && refused.detail != "" {
-		return refused
-	}
-	return nil
-}
-
-// accept applies the [rules] to a source's response. An error refuses it. reserve means that it only serves if no later
-// step does better. cached is nil if the request bypasses the cache.
+// accept applies the [rules] to a source's response. An error refuses the response. reserve means that the response
+// only serves if no later step does better. cached is nil if the request bypasses the cache.
 func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (reserve bool, err error) {
+	// An operator may have purged this node's copy while the source worked. The rules must not count on it then.
 	at.stored = m.AfterPurges(at.stored, m.now)
-	v := decide(m.factsOf(at, a, cached))
 
-	switch {
-	case v.action == confirm:
+	v := decide(m.factsOf(at, a, cached))
+	switch v.action {
+	case holdBack:
+		return true, nil
+	case confirm:
 		return false, m.confirm(at, a, cached.Response)
-	case v.action == nextSource:
+	case nextSource:
 		return false, refuse(a, v.reason)
-	case v.action == useSpare && v.reason == ErrOtherData:
-		return false, preferCopy(a, v.reason, "the standby has other data")
-	case v.action == useSpare:
-		return false, preferCopy(a, v.reason, httpcache.InsteadOfError)
+	case nextStep:
+		return false, v.reason
+	case useStaleCopy:
+		return false, preferCopy(a, v.reason, staleDetail(v.reason))
 	}
-	return v.action == holdBack, v.reason
+	return false, nil // deliver
 }
 
+// staleDetail returns the detail in Cache-Status that tells a client why it gets a stale copy.
+func staleDetail(reason error) string {
+	if reason == ErrOtherData {
+		return "the standby has other data"
+	}
+	return httpcache.InsteadOfError
+}
+
+// factsOf returns all that the rules need to know about a response. It may wait for a poll of the source's catalogue.
 func (m *miss) factsOf(at attempt, a *fetch.Answer, cached *httpcache.Fetched) facts {
 	status, header := a.Response.StatusCode, a.Response.Header
 
-	f := facts{
-		step: at.kind, unsafe: !m.Safe, passed: cached == nil,
-		originsDown: m.Snapshot.Down, originsLag: m.Snapshot.Down || m.Snapshot.Slow || m.fromMirror,
-		spare: at.spare(), stored: at.stored.Found(), guarded: m.Endpoint != nil && at.stored.Status() == http.StatusOK,
-		outcome: gather.OutcomeOf(status, header), timedOut: a.TimedOut, denial: isDenial(status),
-		fromCache: a.Source.Kind == fetch.Sibling || a.Source.Kind == fetch.Parent,
+	f := m.factsOfRequest(at)
+	f.passed = cached == nil
+	f.outcome = gather.OutcomeOf(status, header)
+	f.timedOut = a.TimedOut
+	f.denial = isDenial(status)
+	f.fromCache = a.Source.Kind == fetch.Sibling || a.Source.Kind == fetch.Parent
+
+	// A replica answers 421 for data that it lacks. A client would take that as a demand to use another connection
+	// (RFC 9110 §15.5.20). Other servers send 421 for a wrong hostname, and the client gets theirs.
+	f.declined = status == http.StatusMisdirectedRequest && m.mayHaveReplicas()
+
+	// The cache has checked each response that it has seen, also against this node's purges. A response that bypasses the
+	// cache may still come from another edge's store, so it needs that check here.
+	switch {
+	case !f.passed:
+		f.invalid = cached.Response == nil
+	case a.Source.Kind.Edge():
+		f.missedPurge = m.isPurged(m.Request.Request, header)
 	}
 
-	// A 421 would tell a client to use another connection (RFC 9110 §15.5.20). Other servers than replicas send that
-	// status for a wrong hostname.
-	mayBeReplica := !m.Strict && (m.Catalogue.Current() == nil || m.Catalogue.Replicated())
-	f.declined = status == http.StatusMisdirectedRequest && mayBeReplica
-	f.invalid = !f.passed && cached.Response == nil
-	f.missedPurge = f.passed && a.Source.Kind.Edge() && m.isPurged(m.Request.Request, header)
+	// The rules refuse an invalid response whatever its data, so the client need not wait for a poll.
+	if isValid(f).action != nextRule {
+		return f
+	}
 
-	if isValid(f).action != nextRule || f.outcome == httpcache.Failed { // judging the data may wait for a poll
+	// The error of a failing source says nothing about its data.
+	if f.outcome == httpcache.Failed {
 		return f
 	}
 
@@ -99,44 +83,117 @@ func (m *miss) factsOf(at attempt, a *fetch.Answer, cached *httpcache.Fetched) f
 	if !f.passed {
 		m.addFreshness(&f, cached.Response)
 	}
-	if f.fromCache && m.Htslib != nil && httpcache.HasDetail(header, httpcache.InsteadOfError) { // however fresh it is
-		f.expired, f.mayBeStale = true, true
+
+	// htslib must get a file and its index in the same version, so its requests are validated at the site. Another node
+	// that has failed to do so sends its copy instead. That copy counts as stale, however young it is.
+	if m.Htslib != nil && f.fromCache {
+		if httpcache.HasDetail(header, httpcache.InsteadOfError) {
+			f.expired, f.mayBeStale = true, true
+		}
 	}
 	return f
 }
 
-func (m *miss) addFreshness(f *facts, fetched *httpcache.Response) {
-	isCopy := f.step.caches && len(fetched.Entry.Header["Age"]) > 0 // one without an age was fetched for this request
-	isStale := fetched.Reuse.TTL < 0 && fetched.Reuse.Verdict != rfc9111.StaleWhileRevalidate
-
-	f.private = isCopy && !fetched.Storable() && !m.CanReuse(fetched, m.now())
-	f.expired = isCopy && fetched.Storable() && isStale
-	f.mayBeStale = fetched.Reuse.StaleIfError || m.Public
-	f.softPurged = fetched.Purged()
-
-	// The site has just failed the other node, and a long file cannot be held back.
-	f.originsLag = f.originsLag || (m.Public && fetched.Stream != nil)
+// factsOfRequest returns the facts that do not depend on the response.
+func (m *miss) factsOfRequest(at attempt) facts {
+	return facts{
+		step:        at.kind,
+		unsafe:      !m.Safe,
+		originsDown: m.Snapshot.Down,
+		originsLag:  m.originsLag(),
+		staleCopy:   at.staleCopyAtHand(),
+		stored:      at.stored.Found(),
+		guarded:     m.Endpoint != nil && at.stored.Status() == http.StatusOK,
+	}
 }
 
+// originsLag reports whether a client should not expect a quick response from the origins. Another node's stale copy
+// then serves at once.
+func (m *miss) originsLag() bool {
+	// Health checks have found that out.
+	if m.Snapshot.Down || m.Snapshot.Slow {
+		return true
+	}
+
+	// A mirror passes its health checks, however slow the server behind it is.
+	return m.fromMirror
+}
+
+// mayHaveReplicas reports whether any of the sources may be a replica.
+func (m *miss) mayHaveReplicas() bool {
+	// The dataset is an ordinary site or API, which has no replicas.
+	if m.Strict {
+		return false
+	}
+
+	// Only its catalogue shows that an origin is a replica. Until the first one has arrived, any origin may be.
+	if m.Catalogue.Current() == nil {
+		return true
+	}
+	return m.Catalogue.Replicated()
+}
+
+// addFreshness adds the facts that tell whether a response is too old for the client.
+func (m *miss) addFreshness(f *facts, fetched *httpcache.Response) {
+	f.softPurged = fetched.Purged()
+
+	// A file of a mirrored site serves at any age while its site fails.
+	f.mayBeStale = fetched.Reuse.StaleIfError || m.Public
+
+	// A long file cannot be kept in reserve while the origins are tried. If it is stale, the site has just failed the
+	// other node, so the client gets the file at once.
+	if m.Public && fetched.Stream != nil {
+		f.originsLag = true
+	}
+
+	// Only a sibling's or a parent's copy can be too old, because only then are the origins still worth asking.
+	if !f.step.caches {
+		return
+	}
+
+	// A response without an age is no copy. The other node has fetched it for this request.
+	if len(fetched.Entry.Header["Age"]) == 0 {
+		return
+	}
+
+	// This node would not have stored the response. An older version of the edge has, perhaps for another client.
+	if !fetched.Storable() {
+		f.private = !m.CanReuse(fetched, m.now())
+		return
+	}
+
+	// The response allows stale-while-revalidate, and the other node revalidates it in the background.
+	if fetched.Reuse.Verdict == rfc9111.StaleWhileRevalidate {
+		return
+	}
+	f.expired = fetched.Reuse.TTL < 0
+}
+
+// judgeAnswer compares the data of a response with that of the catalogue.
 func (m *miss) judgeAnswer(a *fetch.Answer) leader.Verdict {
-	if assemble.IsJoined(a.Response) { // its elements have been judged one by one
+	// This node has joined the response from elements, and has already refused those that no client may get.
+	if assemble.IsJoined(a.Response) {
 		return m.View.Compare(a.Source, a.Response.Header)
 	}
 
+	// Newer data must not reach a client while the region still serves the old data. The region decides first.
 	m.Catalogue.CatchUp(a.Source, a.Response.Header)
 	return m.judge(a.Source, a.Response.Header, m.reportsAbsence(a.Response))
 }
 
-// judge is [leader.Keeper.Judge] for this request. It has the catalogue polled if the source may be ahead of it.
+// judge is [leader.Keeper.Judge] for this request.
 func (m *miss) judge(source fetch.Source, h http.Header, absence bool) leader.Verdict {
 	verdict := m.Catalogue.Judge(m.View, source, h, absence)
+
+	// The source may be ahead of the catalogue. Its responses are not stored until a poll has shown that.
 	if verdict != leader.Expected {
 		m.Catalogue.PollNow()
 	}
 	return verdict
 }
 
-// reportsAbsence reports whether a response says that something does not exist, or may say so in its body.
+// reportsAbsence reports whether a response says that something does not exist, or may say so in its body. A standby
+// with other data cannot know that, so a client must not get such a response from it.
 func (m *miss) reportsAbsence(resp *http.Response) bool {
 	if isDenial(resp.StatusCode) || resp.StatusCode == http.StatusGone {
 		return true
@@ -145,11 +202,20 @@ func (m *miss) reportsAbsence(resp *http.Response) bool {
 		return false
 	}
 
-	namesSpecies := m.Endpoint != nil && strings.Contains(m.Endpoint.Path, "{species}")
-	if namesSpecies || leader.Species(resp.Header) != "" { // the source holds the species
+	// The URL or the response names one species. The source has answered with 200, so it holds that species.
+	if m.Endpoint != nil && strings.Contains(m.Endpoint.Path, "{species}") {
+		return false
+	}
+	if leader.Species(resp.Header) != "" {
 		return false
 	}
 
-	emptyList := resp.ContentLength >= 0 && resp.ContentLength <= int64(len("[]\n"))
-	return emptyList || m.Method == http.MethodPost // a batch leaves out what it does not find
+	// A batch leaves out what it does not find.
+	if m.Method == http.MethodPost {
+		return true
+	}
+
+	// So short a body is an empty list.
+	hasLength := resp.ContentLength >= 0
+	return hasLength && resp.ContentLength <= int64(len("[]\n"))
 }

@@ -2,35 +2,39 @@ package miss
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"sync/atomic"
-	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/edge/internal/leader"
-	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/internal/cache/gather"
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/rfc9111"
 )
 
-// minNeighbourWait is the shortest timeout for a query to other nodes' stores.
-const minNeighbourWait = 100 * time.Millisecond
-
 // Batch is the state of a POST whose elements may be cached separately. Fetches on other goroutines use it too.
 type Batch struct {
 	catalogue *leader.Version
 	request   apispec.Request
-	mode      string      // another edge's [elements.Field], or ""
-	whole     atomic.Bool // it must not be split, or splitting has failed
-	queried   atomic.Bool // the neighbours have been queried
-	split     atomic.Pointer[gather.Split]
+	mode      batchMode
+
+	whole   atomic.Bool                  // it must not be split, or splitting has failed
+	queried atomic.Bool                  // the neighbours have been queried
+	split   atomic.Pointer[gather.Split] // where the elements have come from; nil unless the response consists of them
 }
+
+// batchMode is what another edge asks for in [elements.Field].
+//
+//	mode             the sender wants                   if this node cannot split the batch, the sender gets
+//	(empty)          the ordinary response              that response
+//	elements.None    the same, and has failed to split  that response; this node does not try to split
+//	elements.Whole   the elements of a client's batch   the ordinary response
+//	elements.Part    the elements that it lacks         [ErrDeclined]
+//	elements.Stored  what this node's store has fresh   [ErrDeclined]
+type batchMode string
 
 // NewBatch returns nil unless the catalogue allows splitting. It does not parse the body.
 func NewBatch(current *leader.Version, req apispec.Request, client http.Header, fromEdge bool) *Batch {
@@ -40,9 +44,17 @@ func NewBatch(current *leader.Version, req apispec.Request, client http.Header, 
 
 	b := &Batch{catalogue: current, request: req}
 	if fromEdge {
-		b.mode = client.Get(elements.Field)
+		b.mode = batchMode(client.Get(elements.Field))
 	}
-	b.whole.Store(b.mode == elements.None || rfc9111.Request{Header: client}.NoStore())
+
+	// The other edge has failed to split the batch, so this node need not try.
+	if b.mode == elements.None {
+		b.whole.Store(true)
+		return b
+	}
+
+	// Splitting stores each element, which the client may have forbidden.
+	b.whole.Store(rfc9111.Request{Header: client}.NoStore())
 	return b
 }
 
@@ -55,33 +67,59 @@ func (b *Batch) fingerprints() apispec.Fingerprints {
 
 // WantsElements reports whether another edge asks for separate results. b may be nil.
 func (b *Batch) WantsElements() bool {
-	return b != nil && (b.mode == elements.Stored || b.mode == elements.Whole || b.mode == elements.Part)
+	if b == nil {
+		return false
+	}
+
+	switch b.mode {
+	case elements.Whole, elements.Part, elements.Stored:
+		return true
+	}
+	return false
 }
 
-// describe returns resp, or a copy whose Cache-Status tells the sources of the elements. Either may be nil.
+// noteSplit records where the elements have come from, for Cache-Status and for the metrics.
+func (m *miss) noteSplit(s gather.Split) {
+	m.Batch.split.Store(&s)
+	m.Metrics().BatchElements(s.Store, s.Peer, s.Origin, s.Stale)
+}
+
+// describe returns resp, or a copy whose Cache-Status tells the sources of the elements. b and resp may be nil.
 func (b *Batch) describe(resp *httpcache.Response) *httpcache.Response {
-	if b == nil || resp == nil || resp.FromStore {
-		return resp
-	}
-	s := b.split.Load()
-	if s == nil {
+	if b == nil || resp == nil {
 		return resp
 	}
 
-	described := *resp
-	described.Detail = fmt.Sprintf("elements: %d store + %d peer + %d origin", s.Store, s.Peer, s.Origin)
+	// The client gets a stored copy of the whole batch, whatever an attempt has made of the elements.
+	if resp.FromStore {
+		return resp
+	}
+
+	// The batch was fetched whole, or another client's request has fetched it.
+	split := b.split.Load()
+	if split == nil {
+		return resp
+	}
+
+	described := *resp // other clients share resp
+	described.Detail = fmt.Sprintf("elements: %d store + %d peer + %d origin", split.Store, split.Peer, split.Origin)
 
 	switch {
-	case s.Stale > 0:
+	// One stale element makes the whole response stale.
+	case split.Stale > 0:
 		described.Fwd = "stale"
 		described.FwdStatus = 0
-		described.Detail = fmt.Sprintf("%s + %d stale", described.Detail, s.Stale)
-	case s.Peer+s.Origin == 0:
+		described.Detail = fmt.Sprintf("%s + %d stale", described.Detail, split.Stale)
+
+	// This node's store had all elements. For the client, that is a hit.
+	case split.Peer+split.Origin == 0:
 		described.Hit = true
 		described.Fwd = ""
 		described.FwdStatus = 0
 		described.Stored = false
-	case s.Store > 0:
+
+	// The store had some elements, and the others were fetched.
+	case split.Store > 0:
 		described.Fwd = "partial"
 	}
 	return &described
@@ -101,10 +139,16 @@ func (m *miss) readElements(ctx context.Context, req *httpcache.Request) *gather
 	return assemble.NewJob(&m.batches, b.catalogue, split, req, m.fromMirror).Read(ctx)
 }
 
-// allStored returns the argument of [Caller.AwaitTurn]. A batch of stored elements must not queue behind the client's
-// requests to a slow server.
+// allStored returns the argument of [Caller.AwaitTurn]: a function that reports whether each element of a batch is
+// stored, fresh or stale. Such a batch must not queue behind the client's requests to a slow server.
 func (m *miss) allStored() func(context.Context) bool {
-	if !m.fromMirror || !m.Batch.splits() {
+	// Only a mirror waits for a slow server. With other origins, the queue is not worth a second reading of the store.
+	if !m.fromMirror {
+		return nil
+	}
+
+	// A batch that is fetched whole needs a source in any case.
+	if !m.Batch.splits() {
 		return nil
 	}
 
@@ -114,159 +158,4 @@ func (m *miss) allStored() func(context.Context) bool {
 
 		return stored != nil && stored.Stock() != httpcache.Nothing
 	}
-}
-
-// assemble gets the elements from the store and from the sources of an attempt. The error is [gather.ErrWhole] if the
-// batch cannot be split. See [assemble.Source.Whole] for allowWhole.
-func (m *miss) assemble(ctx context.Context, at attempt, req *httpcache.Request, out fetch.Request,
-	allowWhole bool) (*gather.Results, error) {
-	var batch *gather.Results
-	if m.Batch.splits() || at.fromStore { // stale elements also replace a batch that has failed as a whole
-		batch = m.readElements(ctx, req)
-	}
-	if batch == nil {
-		return nil, gather.ErrWhole
-	}
-	batch.Renewal = m.renewal
-
-	source := &assemble.Source{Outgoing: out, Deadline: time.Now().Add(out.Total), Network: m.Network, Judge: m.judge,
-		Strict: m.Catalogue.MustNotMix, Refuse: refuseElements, Whole: allowWhole, FromMirror: m.fromMirror,
-		InOutage: m.Snapshot.Down}
-	source.Send = func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) { return at.send(m, ctx, at, out) }
-
-	from := gather.Source{Sources: httpcache.Sources{State: httpcache.Barred}, Fetch: source.Fetch,
-		Deadline: source.Deadline}
-	if len(at.sources) > 0 { // a replica may precede the node that the batch waits for
-		firstNode := slices.IndexFunc(at.sources, func(s fetch.Source) bool { return s.Kind.Edge() })
-		from.Name = at.sources[max(firstNode, 0)].Name
-		from.Sources = m.health()
-	}
-
-	mayQuery := len(at.sources) > 0 && !at.asksNeighbours && m.Hops < fetch.MaxHops && m.AcceptsCaches()
-	if mayQuery && !m.Batch.queried.Swap(true) {
-		nodes, originRTT := m.Snapshot.Neighbours(m.class, at.sources[0])
-		source.NeighbourWait = min(max(minNeighbourWait, originRTT/2), out.Total/4)
-		source.Neighbours = slices.DeleteFunc(nodes, func(n fetch.Source) bool {
-			return n.Name == m.Sender || n.Name == at.sources[0].Name
-		})
-	}
-
-	if err := batch.Complete(ctx, from); err != nil {
-		batch.Close()
-		return nil, err
-	}
-	return batch, nil
-}
-
-func refuseElements(a *fetch.Answer, otherData bool) error {
-	if otherData {
-		return refuse(a, ErrOtherData)
-	}
-	return refuse(a, errInvalid)
-}
-
-// sendBatch is like send, but sends only the elements that no store has, if it can.
-func (m *miss) sendBatch(ctx context.Context, at attempt, req *httpcache.Request, out fetch.Request) (*fetch.Answer,
-	error) {
-	var answer *fetch.Answer
-	began, err := time.Now(), gather.ErrWhole
-
-	if m.Batch != nil {
-		answer, err = m.join(ctx, at, req, out)
-	}
-	if other, ok := errors.AsType[*assemble.Other](err); ok {
-		return m.keepStoredResults(ctx, out, other.Answer)
-	}
-	if !errors.Is(err, gather.ErrWhole) {
-		return answer, err
-	}
-
-	if m.Batch != nil {
-		m.Batch.whole.Store(true)
-		out.Header, out.Total = assemble.WithMode(out.Header, elements.None), max(1, out.Total-time.Since(began))
-	}
-
-	if answer, err = at.send(m, ctx, at, out); err != nil {
-		return nil, err
-	}
-	return m.keepStoredResults(ctx, out, answer)
-}
-
-// join returns the response that an origin would give to the whole batch.
-func (m *miss) join(ctx context.Context, at attempt, req *httpcache.Request, out fetch.Request) (*fetch.Answer, error) {
-	m.Batch.split.Store(nil)
-
-	batch, err := m.assemble(ctx, at, req, out, true)
-	if err != nil {
-		return nil, err
-	}
-
-	answer, err := assemble.Response(ctx, batch, m.Batch.fingerprints())
-	if err == nil {
-		m.noteSplit(batch.Split())
-	}
-	return answer, err
-}
-
-func (m *miss) noteSplit(s gather.Split) {
-	m.Batch.split.Store(&s)
-	m.Metrics().BatchElements(s.Store, s.Peer, s.Origin, s.Stale)
-}
-
-// ErrDeclined means that a batch cannot be split for another edge.
-var ErrDeclined = errors.New("miss: the batch has no separate results")
-
-// Elements serves a request for which [Batch.WantsElements] holds. The reply has Elements, which the caller closes, and
-// a Response that only describes their sources. Or it has an Answer that applies to the whole batch. After
-// [gather.ErrWhole], the caller serves the batch like any other.
-func (f *Fetcher) Elements(ctx context.Context, r Request) (Reply, error) {
-	m := f.newMiss(ctx, r)
-	storedOnly := m.Batch.mode == elements.Stored
-	if (m.overloaded() || r.Block != nil) && !storedOnly { // any client can ask as an edge does
-		return Reply{}, gather.ErrWhole
-	}
-
-	m.Caller.Processing()
-
-	var got Reply
-	var err error
-	if !storedOnly {
-		got, err = m.walk(ctx, m.sources(true), httpcache.Lookup{}, m.tryElements)
-	} else if m.Batch.splits() {
-		got.Elements = m.readElements(ctx, r.Request)
-	}
-
-	tooLong := got.Elements != nil && !storedOnly && !got.Elements.CanList(m.ClientHeader)
-	if tooLong {
-		got.Elements.Close()
-		got, err = Reply{}, gather.ErrWhole
-	}
-
-	switch {
-	case tooLong && m.Batch.mode == elements.Whole: // the ordinary response is joined from the same elements
-	case errors.Is(err, gather.ErrWhole) && m.Batch.mode == elements.Whole:
-		m.Batch.whole.Store(true)
-	case errors.Is(err, gather.ErrWhole), storedOnly && got.Elements == nil:
-		err = ErrDeclined
-	case got.Elements != nil:
-		m.noteSplit(got.Elements.Split())
-		got.Response = m.Batch.describe(&httpcache.Response{Fwd: "uri-miss"})
-	}
-	return got, err
-}
-
-// tryElements makes an attempt for another edge. Such requests share the fetches of single elements.
-func (m *miss) tryElements(ctx context.Context, at attempt) (Reply, error) {
-	out := fetch.Request{Method: m.Method, Header: m.Header, Repeatable: true, Client: m.Client,
-		Total: max(1, time.Until(at.deadline))}
-
-	// Elements have their own compression, and an error goes to the other edge as it comes.
-	out.Header = out.Header.Clone()
-	out.Header.Del("Accept-Encoding")
-
-	a, err := m.assemble(ctx, at, m.Request.Request, out, false)
-	if other, ok := errors.AsType[*assemble.Other](err); ok {
-		return m.acceptUnread(at, other.Answer)
-	}
-	return Reply{Elements: a}, err
 }

@@ -94,7 +94,7 @@ func (m *miss) recheckLater() {
 		later := *m
 		later.Snapshot = m.Topology.Snapshot()
 		later.Hops = 0
-		later.renewal = true
+		later.background = true
 
 		if stored := m.Cache.LookUp(ctx, m.Request.Request); stored.Found() {
 			later.walkInBackground(ctx, []step{later.originsStep()}, stored)

@@ -1,12 +1,17 @@
 // Package miss gets the responses that an edge has not stored fresh. A request passes through these files in order:
 //
-//	miss.go     serves a stale copy if [httpcache.Decide] says so, or else waits for the client's turn
-//	sources.go  lists the sources, in steps; replicas.go says which replicas are worth asking
-//	kinds.go    gives each step its time and its rules
-//	walk.go     tries each step until a response is accepted
-//	try.go      makes one attempt, which identical requests share; batch.go asks only for a batch's missing elements
-//	send.go     sends the request to the sources of a step; package fetch hedges them and returns the first response
-//	accept.go   collects the facts of the response; rules.go accepts it, keeps it in reserve or refuses it
+//	miss.go      serves a stale copy if [httpcache.Decide] says so, or else waits for the client's turn
+//	sources.go   lists the sources, in steps; caches.go chooses the sibling, parent or shield, replicas.go the replicas
+//	kinds.go     has the rules of each kind of step
+//	walk.go      tries each step until a response is accepted
+//	deadline.go  gives a step its share of the time
+//	skip.go      skips a step that can no longer help
+//	try.go       makes one attempt, which identical requests share
+//	send.go      sends the request to the sources of a step; package fetch hedges them and returns the first response
+//	accept.go    collects the facts of the response; rules.go accepts it, keeps it in reserve or refuses it
+//
+// A batch is a POST with a list of IDs, its elements (batch.go). An attempt asks only for the elements that no store
+// has (batch_fetch.go). Another edge can get the elements separately (batch_for_edge.go).
 //
 // parts.go takes the same steps for the missing parts of a file. spares.go asks other steps while a site is silent.
 //

@@ -12,7 +12,7 @@ type facts struct {
 	passed      bool            // the request bypasses the cache
 	originsLag  bool            // the origins are down or slow, or wait for another server
 	originsDown bool            // health checks have given them up
-	spare       httpcache.Spare // the best stale copy at hand
+	staleCopy   httpcache.Spare // the best stale copy at hand
 	stored      bool            // this node has a copy, however old
 	guarded     bool            // that copy is a 200 of a catalogue endpoint
 
@@ -42,7 +42,7 @@ const (
 	confirm           // see [miss.confirm]
 	nextSource        // of the same step
 	nextStep
-	useSpare // a stale copy is better
+	useStaleCopy // a stale copy is better
 )
 
 // verdict is the result of a rule.
@@ -78,8 +78,8 @@ func isValid(f facts) verdict {
 // isNoFailure decides on every error of a failing source, because that says nothing about the data.
 func isNoFailure(f facts) verdict {
 	switch {
-	case f.spare.Replaces(f.outcome):
-		return verdict{useSpare, errFailing}
+	case f.staleCopy.Replaces(f.outcome):
+		return verdict{useStaleCopy, errFailing}
 	case f.outcome != httpcache.Failed:
 		return verdict{}
 	case f.timedOut: // another source would only start the slow server's work again
@@ -96,8 +96,8 @@ func hasRightData(f facts) verdict {
 		return verdict{}
 	case f.madeUp, f.data == leader.Refused, f.data != leader.Expected && f.fromCache:
 		return verdict{nextSource, ErrOtherData}
-	case f.data == leader.Standby && f.spare.Replaces(httpcache.Failed) && !f.step.fromStore:
-		return verdict{useSpare, ErrOtherData}
+	case f.data == leader.Standby && f.staleCopy.Replaces(httpcache.Failed) && !f.step.fromStore:
+		return verdict{useStaleCopy, ErrOtherData}
 	}
 	return verdict{}
 }

@@ -6,8 +6,9 @@ import (
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/rfc9111"
 )
+
+// This file lists the steps of a miss. walk.go tries them.
 
 const (
 	// downTimeout limits the wait for origins that are all known to be down. Other regions get the same time,
@@ -21,67 +22,81 @@ const (
 // or is slow.
 type step struct {
 	kind
-	sources []fetch.Source
-	origins []fetch.Source // resume a long body that breaks off
+	sources    []fetch.Source
+	resumeFrom []fetch.Source // the origins, which send the rest of a long body if another node breaks off
 
-	// timeout, if not zero, shortens the step. staleTimeout does so while a stale response would do.
-	timeout, staleTimeout time.Duration
-	// reachableOnly leaves out the unreachable origins while a stale response would do.
+	// timeout, if not zero, shortens the step.
+	timeout time.Duration
+	// staleTimeout takes the place of a zero timeout if this node has a stale copy for the client.
+	staleTimeout time.Duration
+	// reachableOnly leaves out the unreachable origins if this node has a stale copy for the client.
 	reachableOnly bool
 
 	// The remaining fields are set once the step has begun.
 
-	route    string // names the step's next attempt among those for its key
+	route    string // requests for one key share an attempt only if their routes are equal
 	deadline time.Time
 	refused  *refusal // the step's first refusal, or nil
 }
 
-// sources lists the steps of a miss. If shared is false, other caches cannot help.
-func (m *miss) sources(shared bool) []step {
-	snapshot := m.Snapshot
+// sharing says whether a response may also serve other clients.
+type sharing bool
+
+const (
+	shareable   sharing = true
+	unshareable sharing = false
+)
+
+// sources lists the steps of a miss. They come in this order, and most misses have only some of them:
+//
+//	step            its sources
+//	sibling         the node of this region that fetches the key
+//	regions         a node of each other region, if this node's origins are known to fail or to be slower
+//	parent          the near replicas, and then the parent region or the shield
+//	origins         all origins; the near replicas come first if there is no parent step
+//	retry           each origin once more, in a network with replicas
+//	stale elements  this node's store, for a batch
+//	stale copy      this node's store, or what an earlier step has brought
+//	regions         a node of each other region, unless they have come second
+func (m *miss) sources(response sharing) []step {
 	originsStep := m.originsStep()
-	useCaches := (shared || m.NeedsSite() || m.Public) && m.AcceptsCaches()
 	steps := make([]step, 0, 4)
 
-	// One node of the region fetches each key. A request from another edge has passed it already.
-	owner, other := snapshot.Deputy(m.class, m.OwnerKey())
-	other = other && m.Resendable
-	if !other && useCaches && !slices.Contains(snapshot.LostClasses, m.class) {
-		owner, other = snapshot.Owner(m.OwnerKey())
+	if node, ok := m.siblingToAsk(response); ok {
+		steps = append(steps, step{kind: sibling, sources: []fetch.Source{node}, resumeFrom: originsStep.sources})
 	}
-	if other && m.Hops == 0 && m.KeepsCredentials(owner) {
-		steps = append(steps, step{kind: sibling, sources: []fetch.Source{owner}, origins: originsStep.sources})
-	}
-	if m.overloaded() && !m.renewal {
+
+	// An overloaded region gives its clients only what its nodes have stored. It still revalidates those responses.
+	if m.overloaded() && !m.background {
 		return steps
 	}
 
-	// Other regions come first if the origins are known to fail, or are slower than theirs.
+	// A client should not wait for origins that are known to fail, or that are slower than another region's.
 	regionsStep, useRegions := m.regionsStep()
-	regionsFirst := useRegions && snapshot.RegionsFirst(m.class)
+	regionsFirst := useRegions && m.Snapshot.RegionsFirst(m.class)
 	if regionsFirst {
 		steps = append(steps, regionsStep)
 	}
 
 	// Near replicas share a step with the sources after them, so one that hangs is hedged like any origin.
 	replicas := m.nearReplicas()
-	var parents []fetch.Source
-	if useCaches {
-		parents = m.parentsOrShield(originsStep.sources)
-	}
-
-	if len(parents) > 0 {
-		steps = append(steps, step{kind: parent, sources: append(replicas, parents...), origins: originsStep.sources})
-	} else if len(replicas) > 0 {
+	parents := m.parentsOrShield(response, originsStep.sources)
+	switch {
+	case len(parents) > 0:
+		steps = append(steps, step{kind: parent, sources: append(replicas, parents...), resumeFrom: originsStep.sources})
+	case len(replicas) > 0:
 		originsStep.sources = append(replicas, without(originsStep.sources, replicas...)...)
 	}
 
 	steps = append(steps, originsStep)
 	steps = append(steps, m.retrySteps(originsStep.sources)...)
-	if m.renewal { // the remaining steps have nothing better than the stored response
+
+	// The remaining steps have nothing better than the stored response that is being revalidated.
+	if m.background {
 		return steps
 	}
 
+	// What this node has stored reaches the client at once. The other regions often depend on the same origins.
 	if m.Batch.splits() {
 		steps = append(steps, step{kind: staleElements})
 	}
@@ -93,56 +108,98 @@ func (m *miss) sources(shared bool) []step {
 	return steps
 }
 
-// sourcesToPass lists the steps of a request that bypasses the cache. Other regions get it only whole, and only if it
-// has no body. A range goes to the sibling and the parent too, because they may have the file.
+// sourcesToPass lists the steps of a request that bypasses the cache.
 func (m *miss) sourcesToPass(out fetch.Request) []step {
-	shared := m.Key != "" && out.Header["Range"] != nil
+	// The sibling and the parent may have stored the file of which the client wants a range.
+	response := unshareable
+	if m.Key != "" && out.Header["Range"] != nil {
+		response = shareable
+	}
 
-	return slices.DeleteFunc(m.sources(shared), func(st step) bool {
-		return st.remote && (!m.Repeatable || out.Body != nil || !m.KeepsCredentials(st.sources...))
+	return slices.DeleteFunc(m.sources(response), func(st step) bool {
+		return st.remote && !m.mayPassToRegions(out, st.sources)
 	})
 }
 
+// mayPassToRegions reports whether a request that bypasses the cache may go to nodes of other regions.
+func (m *miss) mayPassToRegions(out fetch.Request, nodes []fetch.Source) bool {
+	// An origin may already have carried out the request, and must not do so twice.
+	if !m.Repeatable {
+		return false
+	}
+
+	// An earlier step may have used up the body.
+	if out.Body != nil {
+		return false
+	}
+
+	// A plain link carries no cookies, and without them the client would get the response for a stranger.
+	return m.KeepsCredentials(nodes...)
+}
+
+// originsStep returns the step for this node's origins. It is short if they are not expected to respond.
 func (m *miss) originsStep() step {
-	snapshot := m.Snapshot
-	list, down := snapshot.Origins(m.class)
+	list, down := m.Snapshot.Origins(m.class)
 
 	st := step{kind: origins, sources: list}
 	m.allowForPartialReplicas(&st)
 
+	// The edge that has forwarded the request may have further regions to try, so it must learn of a failure early.
+	if m.Hops > 0 {
+		if down || m.classIsLost() {
+			st.timeout = downForwardedTimeout
+			return st
+		}
+	}
+
 	switch {
-	case m.Hops > 0 && (down || slices.Contains(snapshot.LostClasses, m.class)):
-		st.timeout = downForwardedTimeout
+	// The origins may have come back since their last health check, so they get a brief try.
 	case down:
 		st.timeout = downTimeout
-	case snapshot.Busy:
+
+	// Busy origins fail their health checks, but may still respond. Only a client without a stale copy waits for that.
+	case m.Snapshot.Busy:
 		st.staleTimeout = downTimeout
 	}
 	return st
 }
 
+// classIsLost reports whether the origins respond, but none of them serves the request's endpoint class.
+func (m *miss) classIsLost() bool { return slices.Contains(m.Snapshot.LostClasses, m.class) }
+
 // regionsStep returns the step for other regions. ok is false if none may receive the request.
 func (m *miss) regionsStep() (st step, ok bool) {
+	// Only the client's own edge asks other regions. Two regions could otherwise wait for each other.
 	if m.Hops > 0 {
-		return st, false
+		return step{}, false
 	}
 
-	snapshot := m.Snapshot
-	nodes := snapshot.RegionSources(m.class, m.OwnerKey())
-	if len(nodes) == 0 || !fetch.KeepsAuthorization(m.Header, nodes) {
-		return st, false
+	nodes := m.Snapshot.RegionSources(m.class, m.OwnerKey())
+	if len(nodes) == 0 {
+		return step{}, false
+	}
+
+	// A plain link does not carry Authorization, and without it the client would get the response for a stranger.
+	if !fetch.KeepsAuthorization(m.Header, nodes) {
+		return step{}, false
 	}
 
 	st = step{kind: regions, sources: nodes}
-	onlyCaches := (snapshot.Down || snapshot.OnlyPartial) && !snapshot.OtherRegionHasOrigin(m.class)
 
-	switch {
-	case m.renewal: // no client waits
-	case onlyCaches:
-		st.timeout = downTimeout
-	default:
-		st.staleTimeout = downTimeout
+	// No client waits, so the other regions may take their time.
+	if m.background {
+		return st, true
 	}
+
+	// No region has an origin with all the data. Only a stored response can help, and that comes quickly or not at all.
+	lacksFullOrigin := m.Snapshot.Down || m.Snapshot.OnlyPartial
+	if lacksFullOrigin && !m.Snapshot.OtherRegionHasOrigin(m.class) {
+		st.timeout = downTimeout
+		return st, true
+	}
+
+	// Another region may need time for its origin. Only a client without a stale copy waits for that.
+	st.staleTimeout = downTimeout
 	return st, true
 }
 
@@ -152,49 +209,28 @@ func (m *miss) withoutCredentials(nodes []fetch.Source) (remote *httpcache.Reque
 	remote = new(*m.Request.Request)
 	remote.Header = fetch.WithoutCredentials(m.Header, nodes)
 
+	// The response to a request without the cookie must not be stored as the variant for that cookie.
 	lostCookie = len(remote.Header["Cookie"]) != len(m.Header["Cookie"])
-	if lostCookie { // the response must not be stored as the cookie's variant
+	if lostCookie {
 		remote.ClientHeader = m.ClientHeader.Clone()
 		delete(remote.ClientHeader, "Cookie")
 	}
 	return remote, lostCookie
 }
 
-// parentsOrShield returns the nodes to try before the origins: those of the parent region, or else one of the shield.
-func (m *miss) parentsOrShield(origins []fetch.Source) []fetch.Source {
-	if m.LastHop { // two regions that briefly choose each other must not wait for each other
-		return nil
-	}
-
-	parents := m.Snapshot.Parents(m.OwnerKey())
-	if len(parents) > 0 && m.Hops < fetch.MaxHops {
-		if !m.KeepsCredentials(parents...) {
-			return nil
-		}
-		return parents
-	}
-
-	shield, ok := m.Snapshot.Shield(m.class, m.OwnerKey(), m.Hops)
-	if !ok {
-		return nil
-	}
-
-	// Outside the catalogue, any header or parameter can hold a secret that the link to the origins would protect.
-	mayBePrivate := m.ByVary && !m.Public && (len(m.Header["Cookie"]) > 0 || rfc9111.CredentialField(m.Header) != "" ||
-		slices.ContainsFunc(origins, fetch.Source.Confidential))
-	if mayBePrivate && !shield.Confidential() {
-		return nil
-	}
-	return []fetch.Source{shield}
-}
-
-// retrySteps returns a step for each origin of a network with replicas, the excluded ones first. One at a time, because
-// a quick response with old data would end a better attempt. See [miss.retryMayHelp].
+// retrySteps returns one step for each origin. The origins are asked one at a time, because a quick response with old
+// data would end a better attempt. [miss.retryMayHelp] later skips those that have had a fair try.
 func (m *miss) retrySteps(origins []fetch.Source) []step {
-	if !m.Resendable || !m.Catalogue.Replicated() {
+	if !m.Resendable {
 		return nil
 	}
 
+	// Only among replicas does the origins' step fail because their data is a little early or late.
+	if !m.Catalogue.Replicated() {
+		return nil
+	}
+
+	// An origin that is excluded for its old data comes first, because the origins' step has not asked it at all.
 	view := m.Catalogue.View()
 	var excluded, others []step
 	for i, origin := range origins {
@@ -208,11 +244,12 @@ func (m *miss) retrySteps(origins []fetch.Source) []step {
 	return append(excluded, others...)
 }
 
+// includes reports whether one of the sources has the name of s.
 func includes(sources []fetch.Source, s fetch.Source) bool {
 	return slices.ContainsFunc(sources, func(other fetch.Source) bool { return other.Name == s.Name })
 }
 
-// without returns a new list.
+// without returns a new list of the sources, except the unwanted ones.
 func without(sources []fetch.Source, unwanted ...fetch.Source) []fetch.Source {
 	return slices.DeleteFunc(slices.Clone(sources), func(s fetch.Source) bool { return includes(unwanted, s) })
 }

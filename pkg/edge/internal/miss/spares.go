@@ -39,10 +39,10 @@ func (m *miss) withSpares(steps []step, stored httpcache.Lookup, shared bool, tr
 			}
 
 			if shared {
-				background := *m
-				background.renewal = true
-				m.Cache.Renew(m.Key, func(ctx context.Context) { _, _ = background.tryShared(ctx, at) })
-				wake.After(ctx, outagePoll) // the renewal must join the flight before its last client leaves
+				detached := *m
+				detached.background = true
+				m.Cache.Renew(m.Key, func(ctx context.Context) { _, _ = detached.tryShared(ctx, at) })
+				wake.After(ctx, outagePoll) // the revalidation must join the flight before its last client leaves
 			}
 			leaveSite()
 			spare <- got

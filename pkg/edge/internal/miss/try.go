@@ -34,7 +34,7 @@ func (m *miss) tryShared(ctx context.Context, at attempt) (Reply, error) {
 		flight.Request, lostCookie = m.withoutCredentials(at.sources)
 	}
 
-	if m.renewal {
+	if m.background {
 		resp, err := m.Cache.Await(ctx, flight)
 		return Reply{Result: httpcache.Result{Response: resp}, reserve: err == nil && resp.Reserve}, err
 	}
@@ -85,7 +85,7 @@ func (m *miss) load(ctx context.Context, at attempt, req *httpcache.Request,
 		return nil, err
 	}
 
-	resp, err := m.Cache.Read(ctx, got, slices.Concat(at.sources, at.origins), m.timeout())
+	resp, err := m.Cache.Read(ctx, got, slices.Concat(at.sources, at.resumeFrom), m.timeout())
 	if err == httpcache.ErrCorrupt {
 		plain := *req
 		plain.Header = req.Header.Clone()

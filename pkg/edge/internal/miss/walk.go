@@ -12,44 +12,10 @@ import (
 	"mirrornet/pkg/internal/cache/httpcache"
 )
 
-const (
-	// lastResortTimeout limits the wait for origins that are unreachable or have just failed.
-	lastResortTimeout = 900 * time.Millisecond
-	// hungWait is the least time that a request has waited if its origins were lost because they hang.
-	hungWait = 2 * time.Second
-)
+// This file tries the steps of a miss, and decides what the client gets if none of them succeeds.
 
-// Reply is a response that was not refused. It has a Result, an Answer or Elements.
-type Reply struct {
-	httpcache.Result                 // from the cache
-	Answer           *fetch.Answer   // unread, for a request that bypasses the cache
-	Elements         *gather.Results // for another edge
-
-	reserve bool // it only serves if no later step does better
-}
-
-func (r Reply) exists() bool { return r.Response != nil || r.Answer != nil }
-
-// status returns the source's status, or 0.
-func (r Reply) status() int {
-	switch {
-	case r.Answer != nil:
-		return r.Answer.Response.StatusCode
-	case r.Response != nil:
-		return r.FwdStatus
-	}
-	return 0
-}
-
-// drop closes a reply that was kept in reserve.
-func (r Reply) drop() {
-	r.Close()
-	if r.Answer != nil {
-		r.Answer.Response.Body.Close()
-	}
-}
-
-// attempt is a step, or what refusals have left of it, and the state of the walk so far.
+// attempt is one request to the sources of a step. A step makes a further attempt after a refusal, without the source
+// that was refused.
 type attempt struct {
 	step
 	progress
@@ -61,20 +27,20 @@ type tryFunc func(context.Context, attempt) (Reply, error)
 // progress is what the earlier steps of a walk have brought.
 type progress struct {
 	began      time.Time
-	stored     httpcache.Lookup
-	hasRegions bool // the list has a step for other regions
+	stored     httpcache.Lookup // this node's copy, if it has one
+	hasRegions bool             // the list has a step for other regions
 
 	parentWaited bool      // the parent's step had the whole timeout, so the origins get little
 	shieldFailed bool      // the other regions are then tried in parallel
 	originsEnded time.Time // when the origins' step failed
 
-	otherCopy Reply // another node's stale copy
-	failure   Reply // a source's error response
-	err       error // why the origins gave no response
+	otherCopy Reply // in reserve: another node's stale copy
+	failure   Reply // in reserve: a source's error response
+	err       error // why the origins' step has brought no reply
 }
 
-// spare returns the best stale copy at hand: this node's, or another's.
-func (p *progress) spare() httpcache.Spare {
+// staleCopyAtHand describes the best stale copy so far: this node's, or another's.
+func (p *progress) staleCopyAtHand() httpcache.Spare {
 	if p.otherCopy.exists() {
 		return httpcache.SpareAnswer
 	}
@@ -83,6 +49,13 @@ func (p *progress) spare() httpcache.Spare {
 
 // walk tries the steps in order, and returns the first response that is accepted. Without one, it returns a stale copy,
 // an error response or an error, in this order.
+//
+//	an attempt brings                      the walk
+//	an accepted response                   ends with it
+//	a response for the reserve             keeps it, and goes on to the next step
+//	a refusal after which others may help  tries the same step without that source
+//	ErrPass or ErrWhole                    ends, because the caller sends the request in another way
+//	any other error                        goes on to the next step, unless the client has left
 func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup, try tryFunc) (Reply, error) {
 	soFar := progress{began: time.Now(), stored: stored}
 	soFar.hasRegions = slices.ContainsFunc(steps, func(st step) bool { return st.remote })
@@ -92,37 +65,39 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup, 
 		steps = steps[1:]
 
 		if at.servesCopy {
+			// An operator may have purged this node's copy during the earlier steps.
 			soFar.stored = m.AfterPurges(soFar.stored, m.now)
-			if soFar.spare().Replaces(httpcache.Failed) {
-				defer soFar.failure.drop()
+			if soFar.staleCopyAtHand().Replaces(httpcache.Failed) {
+				soFar.failure.drop()
 				return m.bestCopy(soFar), nil
 			}
 			continue
 		}
+
 		if !m.isWorthTrying(at) {
 			continue
 		}
 
 		got, err := try(ctx, at)
-
-		accepted := err == nil && !got.reserve
-		callerForwards := errors.Is(err, httpcache.ErrPass) || errors.Is(err, gather.ErrWhole)
-		if accepted || callerForwards || (err != nil && ctx.Err() != nil) {
+		if endsWalk(ctx, got, err) {
 			soFar.failure.drop()
 			soFar.otherCopy.drop()
 			return got, err
 		}
 
-		// After a refusal, the step goes on with its other sources.
-		if rest := m.after(err, at.step); len(rest.sources) > 0 {
+		// One source's response was refused, but the step's other sources may do better.
+		if rest := m.restOfStep(at.step, err); len(rest.sources) > 0 {
 			steps = append([]step{rest}, steps...)
 			soFar.record(at, got, rest.refused)
 			continue
 		}
 
-		if err != nil && at.refused != nil { // it tells more than the failure of the remaining sources
+		// The step is over. Its first refusal tells the client more than the failure of the remaining sources.
+		if err != nil && at.refused != nil {
 			err = at.refused
 		}
+
+		// An origin has denied a stored response, and no other has confirmed that. An operator sees this in the metrics.
 		if at.decides && errors.Is(err, errUnconfirmed) {
 			m.Metrics().Negative("held")
 		}
@@ -131,88 +106,31 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup, 
 	return m.giveUp(soFar)
 }
 
-func (m *miss) giveUp(soFar progress) (Reply, error) {
-	switch {
-	case soFar.otherCopy.exists():
-		soFar.failure.drop()
-		return soFar.otherCopy, nil
-	case soFar.failure.exists():
-		return soFar.failure, nil
-	case m.overloaded():
-		return Reply{}, ErrOverloaded
+// endsWalk reports whether the result of an attempt goes to the caller as it is.
+func endsWalk(ctx context.Context, got Reply, err error) bool {
+	if err == nil {
+		return !got.reserve
 	}
-	return Reply{}, cmp.Or[error](soFar.err, &fetch.Error{Unsent: true})
+
+	// No source has failed. The caller must forward the request past the cache, or the batch as a whole.
+	if errors.Is(err, httpcache.ErrPass) || errors.Is(err, gather.ErrWhole) {
+		return true
+	}
+
+	// Nobody waits for the response any more.
+	return ctx.Err() != nil
 }
 
-// record notes the result of an attempt that has not ended the walk.
-func (p *progress) record(at attempt, got Reply, err error) {
-	if at.waitsForOrigins {
-		p.parentWaited = at.timeout == 0
-		p.shieldFailed = p.shieldFailed || at.isShielded()
-	}
-	if at.decides {
-		p.originsEnded, p.err = time.Now(), err
-	}
-	if !got.exists() {
-		return
+// restOfStep returns the step that remains after an attempt has ended with err. It has no sources if the step is over.
+func (m *miss) restOfStep(st step, err error) step {
+	// Package fetch has already moved on from each source that did not respond. Only a refusal can leave some untried.
+	refused, isRefusal := errors.AsType[*refusal](err)
+	if !isRefusal || !refused.othersMayHelp {
+		return step{}
 	}
 
-	switch {
-	case !httpcache.Unusable(got.status()):
-		p.otherCopy.drop()
-		p.otherCopy = got
-	case at.decides || !p.failure.exists():
-		p.failure.drop()
-		p.failure = got
-	default:
-		got.drop()
-	}
-}
-
-func (st *step) isShielded() bool { return len(st.sources) > 0 && st.sources[len(st.sources)-1].Shield }
-
-// begin gives a step its share of the time, unless it has begun already.
-func (m *miss) begin(st step, soFar progress) step {
-	if st.route != "" {
-		return st
-	}
-	st.route = st.name
-
-	staleWillDo := soFar.stored.StaleIfError()
-	if staleWillDo && st.timeout == 0 {
-		st.timeout = st.staleTimeout
-	}
-	if staleWillDo && st.reachableOnly {
-		st.sources = m.onlyReachable(st.sources)
-	}
-
-	now, total := time.Now(), m.timeout()
-	least := st.least
-	if soFar.parentWaited {
-		least = cmp.Or(st.leastAfterWait, least)
-	}
-	left := max(total-now.Sub(soFar.began), time.Duration(least*float64(total)))
-
-	// A shield waits for the origin, so starting again would only delay a slow response. A parent gets as long if this
-	// node's origins could not use the time, or if it waits for a mirror.
-	patient := st.isShielded() || m.Snapshot.Slow || m.Snapshot.Down || m.patience > 0
-	if st.waitsForOrigins && !patient {
-		st.timeout = left / 2
-	}
-
-	if st.lastResort {
-		left = lastResortTimeout - now.Sub(soFar.originsEnded)
-		st.route += " " + st.sources[0].Name
-	}
-
-	st.deadline = now.Add(min(left, cmp.Or(st.timeout, left)))
-	return st
-}
-
-// after returns what an error leaves of a step. It may have no sources.
-func (m *miss) after(err error, st step) step {
-	refused, ok := errors.AsType[*refusal](err)
-	if !ok || !refused.othersMayHelp || !m.Resendable {
+	// The refused source may have carried out the request, or has used up its body.
+	if !m.Resendable {
 		return step{}
 	}
 
@@ -220,6 +138,8 @@ func (m *miss) after(err error, st step) step {
 	st.route += " without " + refused.source
 	st.refused = cmp.Or(st.refused, refused)
 
+	// The next attempt asks for a second opinion on a denial. The client has a stale copy, so it waits only briefly, and
+	// not for an origin that is unreachable.
 	if refused.reason == errUnconfirmed {
 		st.sources = m.onlyReachable(st.sources)
 		st.deadline = time.Now().Add(min(confirmWait, m.timeout()))
@@ -227,64 +147,54 @@ func (m *miss) after(err error, st step) step {
 	return st
 }
 
+// onlyReachable returns a new list of the origins that passed their health checks when the request arrived.
 func (m *miss) onlyReachable(origins []fetch.Source) []fetch.Source {
 	reachable := m.Snapshot.ReachableOrigins(m.class)
 	return slices.DeleteFunc(slices.Clone(origins), func(s fetch.Source) bool { return !includes(reachable, s) })
 }
 
-// isWorthTrying checks an attempt against what has happened since the list was made.
-func (m *miss) isWorthTrying(at attempt) bool {
-	// A client whose origins have hung must not wait again. The step for other regions includes the shield.
-	leftToRegions := at.hasRegions && !at.remote && m.originsHung()
-
-	switch {
-	case at.fromStore:
-		return true
-	case !time.Now().Before(at.deadline), leftToRegions:
-		return false
-	}
-	return at.mayHelp == nil || at.mayHelp(m, at)
-}
-
-// parentMayHelp reports false for a shield whose origins have all been lost.
-func (m *miss) parentMayHelp(at attempt) bool {
-	reachable := m.Snapshot.ReachableOrigins(m.class)
-	allLost := len(reachable) > 0 && !slices.ContainsFunc(reachable, isUp)
-	return !allLost || !at.isShielded()
-}
-
-func (m *miss) regionsMayHelp(at attempt) bool {
-	if m.originsHung() {
-		return m.Topology.Snapshot().OtherRegionHasOrigin(m.class)
-	}
-	return !m.Cache.ClientLimited(at.failure.status()) // they must not get round the origins' limit for a client
-}
-
-func (m *miss) retryMayHelp(at attempt) bool {
-	if at.err == nil || copyPreferred(at.err) != nil {
-		return false
+// record notes the result of an attempt that has not ended the walk.
+func (p *progress) record(at attempt, got Reply, err error) {
+	if at.waitsForOrigins {
+		p.parentWaited = at.timeout == 0
+		if at.endsWithShield() {
+			p.shieldFailed = true
+		}
 	}
 
-	// An excluded replica may have pulled the data since its last poll. Another origin may have come back since its last
-	// health check, or its attempt was ended by a response with other data.
-	origin, view := at.sources[0], m.Catalogue.View()
-	if view.Excludes(origin.Name) {
-		published, _ := view.Published(origin.Name)
-		return published != nil
+	if at.decides {
+		p.originsEnded = time.Now()
+		p.err = err
 	}
-	return !isUp(origin) || errors.Is(at.err, ErrOtherData)
+
+	if got.exists() {
+		p.keepInReserve(at, got)
+	}
 }
 
-// isUp reports whether no health check has found a source unreachable since the request arrived.
-func isUp(s fetch.Source) bool { return s.Up == nil || s.Up.Err() == nil }
+// keepInReserve keeps at most one stale copy and one error response. It closes the reply that loses.
+func (p *progress) keepInReserve(at attempt, got Reply) {
+	isError := httpcache.Unusable(got.status())
+	if !isError {
+		p.otherCopy.drop()
+		p.otherCopy = got
+		return
+	}
 
-// lostOrigins reports whether a client's origins were lost during its request. Its steps then come from an earlier
-// snapshot, so they lack the short timeouts.
-func (m *miss) lostOrigins() bool {
-	return !m.Snapshot.Down && m.Hops == 0 && m.Topology.Snapshot().Down
+	// The client should see the error of this node's own origins. Another source's error serves only if there is none.
+	if p.failure.exists() && !at.decides {
+		got.drop()
+		return
+	}
+
+	p.failure.drop()
+	p.failure = got
 }
 
-func (m *miss) originsHung() bool { return m.lostOrigins() && m.now().Sub(m.Arrived) >= hungWait }
+// endsWithShield reports whether the step asks the shield. Near replicas may come before it.
+func (st *step) endsWithShield() bool {
+	return len(st.sources) > 0 && st.sources[len(st.sources)-1].Shield
+}
 
 // bestCopy returns this node's stale copy, or else another node's.
 func (m *miss) bestCopy(soFar progress) Reply {
@@ -292,6 +202,7 @@ func (m *miss) bestCopy(soFar progress) Reply {
 		return soFar.otherCopy
 	}
 
+	// If the copy replaces an origin's response, Cache-Status tells the client what that was, and why it was refused.
 	stale := m.Stale(soFar.stored, httpcache.InsteadOfError)
 	if refused := copyPreferred(soFar.err); refused != nil {
 		stale.Source = refused.source
@@ -299,4 +210,25 @@ func (m *miss) bestCopy(soFar progress) Reply {
 		stale.Detail = refused.detail
 	}
 	return Reply{Result: httpcache.Result{Response: stale}}
+}
+
+// giveUp returns the best that is left after the last step.
+func (m *miss) giveUp(soFar progress) (Reply, error) {
+	switch {
+	// Stale data helps a client more than any error.
+	case soFar.otherCopy.exists():
+		soFar.failure.drop()
+		return soFar.otherCopy, nil
+
+	// A source's own error response tells more than one that this node would make up.
+	case soFar.failure.exists():
+		return soFar.failure, nil
+
+	// The origins were not asked. The client is told to come back later.
+	case m.overloaded():
+		return Reply{}, ErrOverloaded
+	}
+
+	// There is no error if the origins' step was skipped.
+	return Reply{}, cmp.Or[error](soFar.err, &fetch.Error{Unsent: true})
 }

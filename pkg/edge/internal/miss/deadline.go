@@ -1,0 +1,80 @@
+package miss
+
+import (
+	"cmp"
+	"time"
+)
+
+// This file shares the timeout of a miss among its steps.
+
+// lastResortTimeout limits the wait for origins that are unreachable or have just failed.
+const lastResortTimeout = 900 * time.Millisecond
+
+// begin gives a step its route and its deadline.
+func (m *miss) begin(st step, soFar progress) step {
+	// The step goes on after a refusal. It gets no new time for that.
+	hasBegun := st.route != ""
+	if hasBegun {
+		return st
+	}
+	st.route = st.name
+
+	// A client for which this node has a stale copy need not wait long for doubtful sources.
+	if soFar.stored.StaleIfError() {
+		st.timeout = cmp.Or(st.timeout, st.staleTimeout)
+		if st.reachableOnly {
+			st.sources = m.onlyReachable(st.sources)
+		}
+	}
+
+	now := time.Now()
+	left := m.timeLeft(st.kind, soFar, now)
+
+	// If the parent has lost the request, the origins still need time to answer it.
+	if st.waitsForOrigins && !m.parentGetsAllTheTime(st) {
+		st.timeout = left / 2
+	}
+
+	// All retries share one short wait, so that many origins do not delay the client's error. Each has its own route,
+	// because a request must not join a retry at another origin.
+	if st.lastResort {
+		left = lastResortTimeout - now.Sub(soFar.originsEnded)
+		st.route += " " + st.sources[0].Name
+	}
+
+	if st.timeout != 0 {
+		left = min(left, st.timeout)
+	}
+	st.deadline = now.Add(left)
+	return st
+}
+
+// timeLeft returns what the earlier steps have left of the timeout. Some kinds of step get a least share in any case,
+// so that a node that hangs does not cost the client the origins' response.
+func (m *miss) timeLeft(k kind, soFar progress, now time.Time) time.Duration {
+	total := m.timeout()
+
+	// The parent has already waited for the origins all the time. A second long wait would double the client's.
+	share := k.least
+	if soFar.parentWaited {
+		share = cmp.Or(k.leastAfterWait, share)
+	}
+
+	return max(total-now.Sub(soFar.began), time.Duration(share*float64(total)))
+}
+
+// parentGetsAllTheTime reports whether the parent's step need not leave half of the time to the origins' step.
+func (m *miss) parentGetsAllTheTime(st step) bool {
+	// A shield waits for the origin, so starting again at the origin would only delay a slow response.
+	if st.endsWithShield() {
+		return true
+	}
+
+	// This node's origins could not use the time.
+	if m.Snapshot.Slow || m.Snapshot.Down {
+		return true
+	}
+
+	// The parent waits for a mirror, which has said how long it may take.
+	return m.patience > 0
+}
