@@ -106,7 +106,8 @@ func (m *miss) mayHoldSecret(origins []fetch.Source) bool {
 		return false
 	}
 
-	if len(m.Header["Cookie"]) > 0 || rfc9111.CredentialField(m.Header) != "" {
+	// The request has a cookie, or another header that identifies its user.
+	if rfc9111.CredentialField(m.Header) != "" {
 		return true
 	}
 
