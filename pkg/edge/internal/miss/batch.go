@@ -142,7 +142,7 @@ func (m *miss) readElements(ctx context.Context, req *httpcache.Request) *gather
 // allStored returns the argument of [Caller.AwaitTurn]: a function that reports whether each element of a batch is
 // stored, fresh or stale. Such a batch must not queue behind the client's requests to a slow server.
 func (m *miss) allStored() func(context.Context) bool {
-	// Only a mirror waits for a slow server. With other origins, the queue is not worth a second reading of the store.
+	// Only a mirror waits for a slow server.
 	if !m.fromMirror {
 		return nil
 	}

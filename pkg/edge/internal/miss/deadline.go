@@ -54,7 +54,7 @@ func (m *miss) begin(st step, soFar progress) step {
 func (m *miss) timeLeft(k kind, soFar progress, now time.Time) time.Duration {
 	total := m.timeout()
 
-	// The parent has already waited for the origins all the time. A second long wait would double the client's.
+	// The parent has already waited for the origins all the time. The client should not wait as long again.
 	share := k.least
 	if soFar.parentWaited {
 		share = cmp.Or(k.leastAfterWait, share)
