@@ -22,7 +22,7 @@ func (p *poller) seekAdvice(now time.Time) {
 	p.running.Go(func() {
 		adviser := p.findAdviser()
 
-		p.send(message{peer: adviser, record: func() {
+		p.send(message{peer: adviser, beforeStep: func() {
 			p.seekingAdvice = false
 			if adviser != nil {
 				p.adviceUntil = time.Time{}
@@ -83,9 +83,9 @@ func (s *state) followAdviser(e event, p *peer) {
 	}
 
 	// One of this node's origins has the adviser's data. If that is later, the network has upgraded without the
-	// leading origin, and clients must not go back. A replica with another key still needs a promotion.
+	// leading origin, and clients must not go back. A foreign regional origin still needs a promotion.
 	if holder := e.firstServing(theirs); holder != nil {
-		if theirs.isLaterThan(s.Data) && !s.isForeignReplica(*holder) {
+		if theirs.isLaterThan(s.Data) && !s.isForeignRegional(*holder) {
 			s.giveLeadTo(e, *holder, replaced)
 		}
 		return

@@ -20,7 +20,7 @@ type Settings struct {
 	Copies Copies // may be nil
 	Logger *slog.Logger
 	Now    func() time.Time
-	// Takeover is how long the leading origin may be away before any standby replaces it. Zero means for ever.
+	// Takeover is how long the leading origin may be away before a takeover. Zero means for ever.
 	Takeover time.Duration
 }
 
@@ -30,7 +30,7 @@ type Config struct {
 	Fetcher  *fetch.Client
 	// Origins returns the origins in the configured order. Reachable returns those that pass their health checks.
 	Origins, Reachable func() []fetch.Source
-	// InReplicas reports whether only the region's replicas list an origin. It may be nil.
+	// InReplicas reports whether an origin is regional, as the package's doc defines it. It may be nil.
 	InReplicas func(origin string) bool
 	// Unheard returns the other nodes that send no reports of real data, such as versions before 0.6.0. It may be nil.
 	Unheard func() []fetch.Source

@@ -25,7 +25,7 @@ func (k *Keeper) CatchUp(source fetch.Source, h http.Header) {
 		return
 	}
 
-	// A sibling or a parent with other data causes no wait, because a miss skips its response.
+	// A sibling's or a parent's other data causes no wait. Package miss skips it, even if Judge does not refuse it.
 	switch source.Kind {
 	case fetch.Origin:
 		if k.isWorthWaitingFor(current, got) {
@@ -138,7 +138,7 @@ func (v *View) mayLeadForMiss(name string) (now, ifAway bool) {
 	}
 
 	// Unless data is published, the client may get the standby's response without a switch.
-	if !v.replicated() {
+	if !v.hasPublishedData() {
 		return false, false
 	}
 
@@ -150,7 +150,7 @@ func (v *View) mayLeadForMiss(name string) (now, ifAway bool) {
 		return true, false
 	}
 
-	// Rule 4 of choose. A standby that serves no published folder needs no switch, because it may answer as it is.
+	// Rule 4 of choose. A standby that is no replica needs no switch, because it may answer as it is.
 	if o.replica == nil || !s.isSuccessor(o.observation) {
 		return false, false
 	}

@@ -234,9 +234,9 @@ func TestEffectsOfAStep(t *testing.T) {
 }
 
 func TestHistoryAfterASwitch(t *testing.T) {
-	entries := func(barred bool, versions ...*Version) (list []formerData) {
+	entries := func(rejected bool, versions ...*Version) (list []formerData) {
 		for _, v := range versions {
-			list = append(list, formerData{data: v.data, Barred: barred})
+			list = append(list, formerData{data: v.data, Rejected: rejected})
 		}
 		return list
 	}

@@ -3,70 +3,100 @@
 // A node can list several origins, whose data may differ. One origin leads, and the others are standbys. Cache keys
 // and stored responses follow the catalogue in use, so a node leaves its old data in one step: a switch.
 //
+// # Words
+//
+//	content        a release and its fingerprint; the type edition
+//	publication    content that "origin publish" has signed with a key, and numbered with a serial
+//	later          of two publications, the one with the higher serial; otherwise the higher release (edition.go)
+//	foreign        possibly from another publisher than the leading origin's data, to judge by the key (key.go)
+//	replica        an origin that serves a publication
+//	regional       an origin that only the region's setting replicas lists; it need not serve a publication
+//	preferred      listed before the leading origin
+//	away           the leading origin fails its polls or its health checks, has a barred sample, or lags
+//	lags           the leading origin has yet to get a publication that the node has borrowed from elsewhere
+//	promotion      an operator's command to serve the data of a certain origin (promote.go)
+//	takeover       a promotion that the node makes for itself, because the operator has set timeouts.takeover
+//	stand-in       a standby that leads only until the data that it replaced, the awaited data, is back
+//	rejected       data that a promotion has replaced for good; rules 3 and 4 do not bring it back
+//	barred sample  made-up data that must neither answer nor lead, because real data exists or may exist (sample.go)
+//	sibling        another node of this region
+//	relative       the other process of this node during a handover; it counts as a sibling
+//	parent         a node of the parent region, which a miss tries before the origins
+//	freeze         a pause of the whole process for over a second
+//
 // # Promises
 //
 //	Forward    Once a node has delivered new data, no request that begins later in its region gets the old data.
 //	Available  No miss gets 503 while a reachable origin has the newest publication, unless a promotion has
-//	           barred it. After an operator has gone back to earlier data, misses may fail for 8 s.
-//	Operator   The operator decides. Only an operator makes the data go back, and an outage undoes no such decision.
-//	Genuine    Neither the sample nor another publisher's data replaces real data without a promotion.
+//	           rejected it. After an operator has gone back to earlier data, misses may fail for 8 s.
+//	Operator   Only an operator makes the data go back. An outage undoes no such decision, except by a takeover.
+//	Genuine    While an origin is reported to have real data, only a promotion puts the sample in use.
+//	           An outage gives a foreign standby the lead only by a takeover.
 //	Complete   A client is told that something does not exist only by the leading origin or with the data in use.
 //
-// docs/network.md has the exceptions to Forward. TestAllHistories checks Forward and Available in every order of
-// events, with two origins that serve publications. A rule that it does not need may still serve unpublished data, a
-// third origin or another promise. Each rule therefore has a case of its own in the package's tests.
+// docs/network.md has the exceptions to Forward. [realDataReport] says when a report of real data ends.
 //
-// # Rules
+// TestAllHistories checks Forward and Available in every order of events, with two replicas. That test does not need
+// every rule: some exist for unpublished data, a third origin or another promise. So each rule has its own test too.
 //
-// Which of the node's own origins leads? The first rule that applies wins (choose in lead.go):
+// # Which origin leads
 //
-//	   situation                                     the node                               promise
-//	1  the leading origin has other data             follows it; a step back waits 2 s      Operator, Forward
-//	2  an operator has promoted a standby            switches to it, once                   Operator
-//	3  the data that a standby stands in for is      switches to it                         Operator
-//	   back, or a preferred origin has new data
-//	4  the leading origin is away, and a standby     switches after 2 s; to a publication   Available
-//	   has later data with the same key or with      as soon as a miss needs it
-//	   every species
-//	5  it has been away for timeouts.takeover        lets any standby stand in              Operator
-//	6  none of these                                 keeps its data, even if misses fail    Forward
+// The first rule that applies wins (choose in lead.go). Each names its promises in brackets.
 //
-// When does the node take over another node's data (peers.go, advice.go)?
+//  1. The leading origin has other data. The node switches to it; a step back waits 2 s. (Operator, Forward)
+//  2. An operator has promoted a standby. The node switches to it, once. The standby is a stand-in if the leading
+//     origin was away and the standby's data is not later. Otherwise it leads for good, and the old data is rejected
+//     unless the new data is later. (Operator)
+//  3. An origin has the awaited data, or a preferred origin has new data. The node switches to that origin. (Operator)
+//  4. The leading origin is away, and a standby has later data. That data must not be foreign. Unless both are
+//     publications, it must also have every species. The node switches after 2 s, if no origin can serve the content
+//     in use. It switches at once to a publication that a miss needs, or that has only a new serial. (Available)
+//  5. The leading origin has been away for timeouts.takeover, which is not zero, and no origin can serve the content
+//     in use. The standby with the latest data takes over, even if that data is earlier or rejected. It is a stand-in
+//     unless its data is later. (Operator)
+//  6. Otherwise the node keeps its data. A standby with that data answers the misses, and leads only if it is
+//     preferred. Without such a standby, misses may fail. (Forward)
 //
-//	the node is empty                                always                                 Available
-//	a sibling has decided later                      unless the origins contradict it       Forward
-//	another region has decided later                 only while the leading origin is away  Available
-//	the node is new, and its adviser differs         unless the adviser's data is earlier   Forward
+// Rules 3 to 6 never choose an origin with a barred sample. They choose a foreign regional origin only if it has the
+// awaited data.
 //
-// When does a request wait (siblings.go, recover.go, catchup.go)?
+// # When the node takes another node's data
 //
-//	the node switches, starts or ends a freeze       until its siblings agree               Forward
-//	a response has other data                        until the node has decided on it       Forward, Available
+// peers.go and advice.go decide this.
 //
-// Which response does a client not get (judge.go, sample.go)?
+//	situation                                 the node takes it                      promise
+//	the node is empty                         always                                 Available
+//	a sibling has decided later               unless the origins contradict it       Forward
+//	another region has decided later          only while the leading origin is away  Available
+//	the node is new, and its adviser differs  unless the adviser's data is earlier   Forward
 //
-//	other data from a replica or another region, where data is published                    Forward
-//	an older release from a standby; a standby known to have one gets no requests           Forward
-//	a standby's 400 or 404, unless it has the same data for the species in question         Complete
-//	the sample, once any node has reported real data (realdata.go)                          Genuine
+// # When a request waits
 //
-// Any other response of a standby serves its miss. It is stored only if it has the data in use for its species.
+// A request waits until the siblings agree on the data (Forward):
 //
-// Two limits apply throughout. Data that the node has left returns only as record.go says (Operator). An origin with
-// a barred sample counts as away, and a standby's serial counts only with the leading origin's key (Genuine, key.go).
+//   - after a switch, and after the node's start (siblings.go);
+//   - while the node recovers from a freeze (recover.go).
 //
-// # Words
+// A response with other data waits until the node has decided whether to switch (Forward, Available; catchup.go):
 //
-//	content      a release and its fingerprint; the type edition
-//	publication  content that "origin publish" has signed with a key, and numbered with a serial
-//	later        of two publications, the one with the higher serial; otherwise the higher release (edition.go)
-//	preferred    listed before the leading origin
-//	away         the leading origin fails its polls or its health checks, or it lags
-//	lags         the leading origin has yet to get a publication that the node has borrowed from elsewhere
-//	stand-in     a standby that leads only until the data that it replaced, the awaited data, is back
-//	barred       data that only a promotion can put in use
-//	sibling      another node of this region
-//	relative     the other process of this node during a handover; it counts as a sibling
+//   - if it is an origin's, unless it has an older release and no data is published;
+//   - if it is another region's, and data is published.
+//
+// # Which responses a client gets
+//
+// [Keeper.Judge] refuses these responses (judge.go, sample.go):
+//
+//	other data from a replica or another region, where data is published             Forward
+//	an older release from a standby; a standby known to have one gets no requests    Forward
+//	a standby's 400 or 404, unless it has the same data for the species in question  Complete
+//	a barred sample                                                                  Genuine
+//
+// Package miss acts on each [Verdict]. It stores a response only if that has the data in use for its species. After
+// any other response it calls [Keeper.PollNow], and then goes by the source:
+//
+//	the leading origin           the client gets the response
+//	a standby or another region  the client gets a stale copy if one may be used, and otherwise the response
+//	a sibling or a parent        the miss tries its next source, as after a refusal
 //
 // # Decisions
 //

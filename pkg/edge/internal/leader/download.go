@@ -41,11 +41,8 @@ func (k *Keeper) download(
 		h.Set("If-None-Match", o.etag)
 	}
 
-	// The polls of an origin take turns, so that an export finds an open connection as a lookup does.
-	long := o.round%2 == 1
-
 	a, err := k.Fetcher.Do(ctx, []fetch.Source{o.source}, fetch.Request{Method: http.MethodGet,
-		Target: apispec.WellKnown, Header: h, Repeatable: true, Long: long})
+		Target: apispec.WellKnown, Header: h, Repeatable: true, Long: o.pollsLong})
 	if err != nil {
 		return got, err
 	}

@@ -33,7 +33,7 @@ type history struct {
 	// A rollback or promotion excuses a step back to its serial, until the region has delivered a later publication.
 	excused  [2][]excuse
 	wentBack bool // there has been one, or an undone change
-	barred   int  // the newest serial when an operator last promoted beside a running leader
+	rejected int  // the newest serial when an operator last promoted beside a running leader
 }
 
 type excuse struct{ serial, newest int }
@@ -117,7 +117,7 @@ func (h *history) ask(node int, settled bool) {
 	switch {
 	case got != nil:
 		h.deliver(node, got.content)
-	case (settled || !h.wentBack) && h.reachesNewest(node) && h.barred != h.newest().serial:
+	case (settled || !h.wentBack) && h.reachesNewest(node) && h.rejected != h.newest().serial:
 		h.failf("node %d gives 503, although an origin has the newest data", node)
 	}
 	h.hits(regionOf(node))
@@ -223,7 +223,7 @@ func (h *history) promote() bool {
 	h.promotion, h.promotions = &promotion, h.promotions+1
 	h.excuse(h.nodes[node].seen[promotion.Origin-1].serial)
 	if !promotion.StandIn {
-		h.barred = h.newest().serial
+		h.rejected = h.newest().serial
 	}
 
 	h.apply(node, "", nil)
@@ -279,7 +279,7 @@ func (h *history) play(m move) bool {
 }
 
 func (h *history) key(b []byte) []byte {
-	b = append(h.network.key(b), 255, byte(h.floor[0]), byte(h.floor[1]), byte(h.barred))
+	b = append(h.network.key(b), 255, byte(h.floor[0]), byte(h.floor[1]), byte(h.rejected))
 	for _, list := range h.excused {
 		for _, x := range list {
 			b = append(b, byte(x.serial), byte(x.newest))

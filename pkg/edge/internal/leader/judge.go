@@ -17,7 +17,7 @@ type Verdict int
 const (
 	Expected Verdict = iota // the data of the request's catalogue
 	Changed                 // other data of the leading origin; the client gets it, but it is not stored
-	Standby                 // other data of another source; a stale copy is better
+	Standby                 // other data of any other source, even a node; the package's doc says who gets it
 	Refused                 // the client must not get it
 )
 
@@ -40,7 +40,7 @@ func (v *View) judge(asked *View, source fetch.Source, h http.Header, absence bo
 
 	// Where data is published, a source with other data is merely early or late. A client that got its response would
 	// see old data after new.
-	if !v.Current.mayHaveProduced(labelOf(h)) && v.replicated() {
+	if !v.Current.mayHaveProduced(labelOf(h)) && v.hasPublishedData() {
 		// The origin may have responded before it got the data with which it has taken the lead.
 		if v.tookLeadSince(asked, source) {
 			return Refused
@@ -70,7 +70,7 @@ func (v *View) mustMatch(source fetch.Source) bool {
 	o := v.originStatus(source.Name)
 
 	// The source is another node, or an origin that the view does not list. A sibling or a parent needs no refusal,
-	// because a miss skips its other data anyway.
+	// because package miss skips its response after any verdict but Expected.
 	if o == &unlisted {
 		return source.Kind == fetch.Region || source.Kind == fetch.Origin
 	}
@@ -85,7 +85,7 @@ func (v *View) mustMatch(source fetch.Source) bool {
 		return v.state.Borrowed
 	}
 
-	// The standby serves a published folder, or may do so for all that the node knows.
+	// The standby is a replica, or may be one for all that the node knows.
 	if o.replica != nil || o.version == nil {
 		return true
 	}
@@ -94,10 +94,10 @@ func (v *View) mustMatch(source fetch.Source) bool {
 	return v.state.prefers(v.event, o.observation)
 }
 
-// Admits reports whether a client may get a source's response with the header h. absence means that the response says,
-// or may say, that something does not exist.
+// Admits is the part of [Keeper.Judge] that refuses an older release, and a "not found" from a source that cannot know.
+// It reports whether a source's response with the header h passes. absence is as in Judge.
 func (v *View) Admits(source fetch.Source, h http.Header, absence bool) bool {
-	// The leading origin is always right. Without a catalogue, there is nothing to compare with.
+	// These checks do not apply to the leading origin. Without a catalogue, there is nothing to compare with.
 	if v.Current == nil || source.Name == v.Leader {
 		return true
 	}
@@ -146,13 +146,13 @@ func (k *Keeper) MustNotMix(source fetch.Source) bool {
 	if source.Name == view.Leader {
 		return true
 	}
-	return view.replicated() && view.mustMatch(source)
+	return view.hasPublishedData() && view.mustMatch(source)
 }
 
-// Replicated reports whether the data in use, or that of any origin, comes from a published folder.
-func (k *Keeper) Replicated() bool { return k.View().replicated() }
+// Replicated reports whether data is published: the data in use is a publication, or any origin is a replica.
+func (k *Keeper) Replicated() bool { return k.View().hasPublishedData() }
 
-func (v *View) replicated() bool {
+func (v *View) hasPublishedData() bool {
 	if v.Current == nil {
 		return false
 	}

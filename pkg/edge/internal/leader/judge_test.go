@@ -205,7 +205,7 @@ func TestOrderStaysWhileAllOriginsHaveTheSameData(t *testing.T) {
 func TestChangesThatAffectRouting(t *testing.T) {
 	with := func(standby *Version) *View { return serving("a", r115).viewAt(seeing(up(r115), up(standby))) }
 	metered := with(nil)
-	metered.origins[1].absence.metered = true
+	metered.origins[1].backoff.metered = true
 
 	if !with(r115).routesAs(with(r116)) {
 		t.Error("a standby that still gets requests changes the routing")

@@ -14,18 +14,21 @@ func (v *Version) key() string {
 // then says nothing.
 //
 // A standby in origins that has had the leading origin's key may have got the publisher's new key first.
-func (s *state) isForeign(o observation) bool {
-	sameKey := o.version.published() != nil && o.version.key() == s.Key
-	if o.inReplicas {
+func (s *state) isForeign(o observation) bool { return s.isForeignAt(o, o.version) }
+
+// isForeignAt reports whether the data of v would be foreign if the origin o had it.
+func (s *state) isForeignAt(o observation, v *Version) bool {
+	sameKey := v.published() != nil && v.key() == s.Key
+	if o.regional {
 		return !sameKey
 	}
-	return bothPublished(o.version.data, s.Data) && !sameKey && !slices.Contains(o.keys, s.Key)
+	return bothPublished(v.data, s.Data) && !sameKey && !slices.Contains(o.keys, s.Key)
 }
 
-// isForeignReplica reports whether only a promotion can make an origin lead.
+// isForeignRegional reports whether an origin is regional and foreign. A takeover passes it over.
 //
-// A new node that reaches only its region's replicas knows no key, and passes requests to them without caching.
-func (s *state) isForeignReplica(o observation) bool { return o.inReplicas && s.isForeign(o) }
+// A new node that reaches only regional origins knows no key, and passes requests to them without caching.
+func (s *state) isForeignRegional(o observation) bool { return o.regional && s.isForeign(o) }
 
 // notePublication takes the key and the serial of the data in use from the origins that have its content.
 //

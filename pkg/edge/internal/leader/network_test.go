@@ -291,7 +291,7 @@ func (w *network) key(b []byte) []byte {
 		b = append(b, 255, n.Leader[0], byte(n.Data.Serial), byte(n.Awaited.Serial), byte(n.Switches), flag(n.Borrowed),
 			flag(n.down), flag(w.promotion != nil && n.LastPromotion == w.promotion.ID))
 		for _, f := range n.Left {
-			b = append(b, byte(f.Serial), flag(f.Barred))
+			b = append(b, byte(f.Serial), flag(f.Rejected))
 		}
 		if n.down {
 			continue

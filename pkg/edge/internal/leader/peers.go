@@ -7,11 +7,11 @@ import "cmp"
 
 // leadReport tells another node how this one came to its data. It is public, so it names no origin's address.
 type leadReport struct {
-	Version int    `json:"version"`
-	Leader  int    `json:"leader"`           // the leading origin's number, from 1
-	Serial  int64  `json:"serial,omitempty"` // of the data in use
-	Away    bool   `json:"away,omitempty"`   // the leading origin does not respond with that data
-	Key     string `json:"key,omitempty"`    // see [record]
+	Version         int    `json:"version"`
+	Leader          int    `json:"leader"`           // the leading origin's number, from 1
+	Serial          int64  `json:"serial,omitempty"` // of the data in use
+	LeaderLacksData bool   `json:"away,omitempty"`   // the leading origin fails its polls, or has other data
+	Key             string `json:"key,omitempty"`    // see [record]
 	switchHistory
 }
 
@@ -77,7 +77,7 @@ func (s *state) followPeer(e event, p *peer) (reason string) {
 	if !ok {
 		return ""
 	}
-	if s.hasUncheckedKey(p, leader) {
+	if s.mayHaveForeignData(p, leader) {
 		return ""
 	}
 
@@ -114,19 +114,23 @@ func (s *state) isBehind(p *peer, leader observation) bool {
 	// An earlier publication takes clients back. So an operator must have chosen it: either by a promotion, or by
 	// putting it on the other node's leading origin.
 	if theyDecidedLast && theirs.isEarlierThan(mine) {
-		return p.isBarred(mine) || !p.Away
+		return p.isRejected(mine) || !p.LeaderLacksData
 	}
 
 	// This node has gone back from the other's publication. It stays there only after a promotion, or while its leading
 	// origin serves its data. Otherwise misses would get 503 although an origin has the newest data.
 	if !theyDecidedLast && theirs.isLaterThan(mine) {
-		return !s.isBarred(theirs) && !leader.serves(mine)
+		return !s.isRejected(theirs) && !leader.serves(mine)
 	}
 	return theyDecidedLast
 }
 
 // mayBeBehind is isBehind before a poll has shown whether the leading origin still serves the data in use.
-func (s *state) mayBeBehind(p *peer) bool { return s.isBehind(p, observation{}) }
+// It assumes that the poll will fail, which is when the node is most ready to follow.
+func (s *state) mayBeBehind(p *peer) bool {
+	failedLeader := observation{pollFailed: true}
+	return s.isBehind(p, failedLeader)
+}
 
 // peerDecidedLast reports whether another node has chosen its data after this node chose its own.
 func (s *state) peerDecidedLast(p *peer) bool {
@@ -181,7 +185,7 @@ func (s *state) leaderForDataOf(e event, p *peer) (leader observation, ok bool) 
 		// Both have the same leading origin, and it has been rolled back. The sibling will follow that. But if the
 		// sibling knows that the origin lacks a later publication, then the origin only lags.
 		hasSameLeader := p.Leader == e.position(s.Leader)+1
-		leaderLags := isLaterPublication && p.Away
+		leaderLags := isLaterPublication && p.LeaderLacksData
 		if hasSameLeader && !leaderLags {
 			return observation{}, false
 		}
@@ -209,9 +213,9 @@ func (s *state) contradicts(theirLeader observation, theirs data) bool {
 	return theirLeader.serves(s.Data) || theirLeader.version.data.isEarlierThan(theirs)
 }
 
-// hasUncheckedKey reports whether another node may have taken its data from another publisher by mistake. leader is
+// mayHaveForeignData reports whether another node may have taken its data from another publisher by mistake. leader is
 // the origin that would lead with that data.
-func (s *state) hasUncheckedKey(p *peer, leader observation) bool {
+func (s *state) mayHaveForeignData(p *peer, leader observation) bool {
 	// A node that names a key compares keys itself.
 	if p.Key != "" {
 		return false
@@ -223,8 +227,7 @@ func (s *state) hasUncheckedKey(p *peer, leader observation) bool {
 	}
 
 	// The node may be of a version that compares no keys, so this node does it.
-	leader.version = p.version
-	return s.isForeign(leader)
+	return s.isForeignAt(leader, p.version)
 }
 
 // switchToPeer takes over another node's data. The data in use may return in the same way as at that node.

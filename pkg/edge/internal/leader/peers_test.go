@@ -136,7 +136,7 @@ func TestOnlyASiblingSharesItsHistory(t *testing.T) {
 
 		later := serving("a", r116).afterBarring(r117).afterSwitches(7).as(kind)
 		s, _ = step(serving("a", r115), seeing(down(r115)).beside(later))
-		if (s.Switches == 7) != shares || s.isBarred(r117.data) != shares {
+		if (s.Switches == 7) != shares || s.isRejected(r117.data) != shares {
 			t.Errorf("kind %d with later data: the history is %+v", kind, s.switchHistory)
 		}
 	}

@@ -41,7 +41,9 @@ type origin struct {
 	observation
 	source  fetch.Source
 	etag    string
-	absence absence
+	backoff backoff
+	// pollsLong makes the next poll use the connection for long requests, such as exports.
+	pollsLong bool
 
 	pollBegan          time.Time // of the running poll; zero if none runs
 	round              int64     // in which its last finished poll began
@@ -64,8 +66,8 @@ func (o *origin) isBeingPolled() bool { return !o.pollBegan.IsZero() }
 // owesPoll reports whether the poll for which a request has waited in vain is still missing.
 func (o *origin) owesPoll() bool { return o.round < o.owedRound }
 
-// isBackingOff reports whether the server is known to have no catalogue, and its next poll is not due (absent.go).
-func (o *origin) isBackingOff() bool { return time.Now().Before(o.absence.nextPoll) }
+// isBackingOff reports whether the server is known to have no catalogue, and its next poll is not due (nocatalogue.go).
+func (o *origin) isBackingOff() bool { return time.Now().Before(o.backoff.nextPoll) }
 
 // allowForDistance lengthens a wait by twice the origin's latency, so that a distant origin does not count as failed.
 func (o *origin) allowForDistance(wait time.Duration) time.Duration { return wait + 2*o.source.Latency }
@@ -95,7 +97,7 @@ func (k *Keeper) observe(reachable []fetch.Source) event {
 
 		o.name, o.source = source.Name, source
 		o.id = idOf(source.Name)
-		o.inReplicas = k.InReplicas != nil && k.InReplicas(source.Name)
+		o.regional = k.InReplicas != nil && k.InReplicas(source.Name)
 		o.source.Up = nil // a poll must also reach an origin that fails its health checks
 
 		probed := slices.IndexFunc(reachable, func(s fetch.Source) bool { return s.Name == source.Name })
@@ -122,18 +124,18 @@ func (p *poller) startRound() {
 		}
 
 		o.pollBegan = now
-		before := *o
-		p.running.Go(func() { p.poll(o, before, round) })
+		snapshot := *o
+		p.running.Go(func() { p.poll(o, snapshot, round) })
 	}
 
 	p.startAgreeing()
 	p.adviceDue = true
 }
 
-// poll downloads an origin's catalogue, and sends Run the result. Only Run may touch o, so poll reads the copy before.
-func (p *poller) poll(o *origin, before origin, round int64) {
-	got, err := p.download(p.ctx, before, before.allowForDistance(pollTimeout), nil)
-	result := message{record: func() { p.recordPoll(o, round, got, err) }}
+// poll downloads an origin's catalogue, and sends Run the result. Only Run may touch o, so poll reads a snapshot.
+func (p *poller) poll(o *origin, snapshot origin, round int64) {
+	got, err := p.download(p.ctx, snapshot, snapshot.allowForDistance(pollTimeout), nil)
+	result := message{beforeStep: func() { p.recordPoll(o, round, got, err) }}
 
 	// The sample must not lead while another node has real data. Nodes of older versions say so only if they are asked.
 	if got.version.isSample() {
@@ -141,15 +143,15 @@ func (p *poller) poll(o *origin, before origin, round int64) {
 	}
 	p.send(result)
 
-	if before.version == nil && err == nil {
-		p.openOtherConnection(before)
+	if snapshot.version == nil && err == nil {
+		p.openOtherConnection(snapshot)
 	}
 }
 
 // openOtherConnection repeats an origin's first download on the connection that the next poll will take. The download
 // widens TCP's window, which saves the first export a round trip.
 func (p *poller) openOtherConnection(o origin) {
-	o.round++
+	o.pollsLong = !o.pollsLong
 	_, _ = p.download(p.ctx, o, o.allowForDistance(pollTimeout), nil) // the next poll would report a failure
 }
 
@@ -160,6 +162,9 @@ func (p *poller) recordPoll(o *origin, round int64, got downloaded, err error) {
 	o.round = round
 	o.gotError = err != nil
 	o.keptRequestWaiting = false
+
+	// The two connections take turns, so that an export finds an open one as a lookup does.
+	o.pollsLong = round%2 == 1
 
 	// A replica and a mirror describe their progress even while they have no catalogue.
 	o.pull, o.mirror = nil, nil
@@ -177,7 +182,7 @@ func (p *poller) recordPoll(o *origin, round int64, got downloaded, err error) {
 			p.recordCatalogue(o, got.version)
 		}
 	}
-	p.recordAbsence(o, err)
+	p.recordBackoff(o, err)
 }
 
 // recordCatalogue stores a catalogue that differs from the origin's last one.
@@ -225,7 +230,7 @@ func (p *poller) awaitPoll(name string, round int64, deadline time.Time) bool {
 		case <-p.ctx.Done():
 			return false
 		case <-overdue.C:
-			p.send(message{record: func() { p.recordMissedDeadline(name, round) }})
+			p.send(message{beforeStep: func() { p.recordMissedDeadline(name, round) }})
 			return false
 		}
 	}

@@ -99,7 +99,7 @@ func TestOriginsAreObservedWithTheirHealth(t *testing.T) {
 
 		e := n.observe([]fetch.Source{{Name: "b", Latency: time.Second}})
 		a, b := e.origins[0], e.origins[1]
-		if a.reachable || a.inReplicas || !b.reachable || !b.inReplicas {
+		if a.reachable || a.regional || !b.reachable || !b.regional {
 			t.Errorf("got %+v and %+v", a, b)
 		}
 		if got := n.origins[1].allowForDistance(0); got != 2*time.Second {

@@ -134,10 +134,14 @@ func (v *View) wouldStandIn(promoted observation) bool {
 		return false
 	}
 
-	// A sample's release is made up, so it is not compared. But an origin with the data in use would end a stand-in at
-	// once, so beside such an origin the sample is promoted for good.
 	if v.state.hasBarredSample(promoted) {
-		return v.event.first(v.state.sharesContent) == nil
+		// An origin still responds with the content in use. It would take the lead back from a stand-in at once.
+		if v.event.first(v.state.sharesContent) != nil {
+			return false
+		}
+
+		// A sample's release is made up, so a sample is never an upgrade.
+		return true
 	}
 
 	// After an upgrade, the return of the old data would take clients back.

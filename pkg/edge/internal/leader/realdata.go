@@ -25,40 +25,40 @@ func idOf(name string) originID {
 
 // realDataReport says that an origin was last seen with real data. It holds until its reporter says otherwise, so it
 // outlasts a machine that fails with both its edge and its origin. It also outlasts the origin's restart with the
-// sample, until an operator chooses the sample.
+// sample, until an operator chooses the sample. It ends when the reporter no longer lists the origin.
 type realDataReport struct {
 	Origin   originID `json:"origin"`
 	Reporter string   `json:"witness,omitempty"` // a node; empty for this one
 	// Presumed means that the node has real data, but has yet to see this origin. A sample there ends the report.
+	// Unless another report remains, that sample may then lead without a promotion.
 	Presumed bool `json:"presumed,omitempty"`
 }
 
 // sharedReports is what a node tells the others about its own origins. It passes on no other node's reports, because
 // two nodes would then keep each other from ever forgetting one.
 type sharedReports struct {
-	Real   []originID `json:"real,omitempty"`
-	Unseen []originID `json:"unseen,omitempty"` // an earlier report on these still holds
+	Real        []originID `json:"real,omitempty"`
+	Unconfirmed []originID `json:"unseen,omitempty"` // an earlier report on these still holds
 }
 
 // updateRealData keeps one report on each origin with real data, if possible this node's own.
 func (s *state) updateRealData(e event) {
-	var own sharedReports
-	for _, o := range e.origins {
-		switch {
-		case o.version.isReal():
-			own.Real = append(own.Real, o.id)
-		case !o.version.isSample(), s.sawRealData(o) && !s.SampleChosen:
-			own.Unseen = append(own.Unseen, o.id)
-		}
-	}
+	own := s.ownReports(e)
 
 	s.RealData = slices.DeleteFunc(slices.Clone(s.RealData), func(report realDataReport) bool {
-		if report.Reporter == "" {
-			return !own.upholds(report) || (report.Presumed && slices.Contains(own.Real, report.Origin))
+		// This node sees the real data itself. Its own report, added below, replaces a presumed or another node's one.
+		isSecondHand := report.Presumed || report.Reporter != ""
+		if isSecondHand && slices.Contains(own.Real, report.Origin) {
+			return true
 		}
 
+		if report.Reporter == "" {
+			return !own.upholds(report)
+		}
+
+		// The report of a node that is gone still holds.
 		theirs, heard := e.reports[report.Reporter]
-		return slices.Contains(own.Real, report.Origin) || (heard && !theirs.upholds(report))
+		return heard && !theirs.upholds(report)
 	})
 
 	s.addReports(realDataReport{}, own.Real...)
@@ -70,6 +70,24 @@ func (s *state) updateRealData(e event) {
 	if leader := s.leader(e); leader.version == nil && s.current.isReal() {
 		s.addReports(realDataReport{Presumed: true}, leader.id)
 	}
+}
+
+// ownReports sorts this node's origins by their last catalogues. An origin in neither list loses this node's report.
+func (s *state) ownReports(e event) (own sharedReports) {
+	for _, o := range e.origins {
+		switch {
+		case o.version.isReal():
+			own.Real = append(own.Real, o.id)
+		case o.version.isSample():
+			// The origin has restarted without its data. Its report stays, so that clients do not get the sample.
+			if s.sawRealData(o) && !s.SampleChosen {
+				own.Unconfirmed = append(own.Unconfirmed, o.id)
+			}
+		default: // it has sent no catalogue, or one without a release
+			own.Unconfirmed = append(own.Unconfirmed, o.id)
+		}
+	}
+	return own
 }
 
 func (s *state) sawRealData(o observation) bool {
@@ -87,7 +105,7 @@ func (s *state) addReports(added realDataReport, origins ...originID) {
 }
 
 func (r sharedReports) upholds(report realDataReport) bool {
-	return slices.Contains(r.Real, report.Origin) || slices.Contains(r.Unseen, report.Origin)
+	return slices.Contains(r.Real, report.Origin) || slices.Contains(r.Unconfirmed, report.Origin)
 }
 
 // RealDataReports returns JSON for the other nodes' [Keeper.Hear]. It is nil until the keeper knows its origins.
@@ -105,11 +123,11 @@ func (k *Keeper) RealDataReports() []byte {
 		case view.state.sawRealData(o), slices.Contains(view.state.RealData, presumed):
 			own.Real = append(own.Real, o.id)
 		case !o.version.isSample():
-			own.Unseen = append(own.Unseen, o.id)
+			own.Unconfirmed = append(own.Unconfirmed, o.id)
 		}
 	}
 	own.Real = own.Real[:min(len(own.Real), maxShared)]
-	own.Unseen = own.Unseen[:min(len(own.Unseen), maxShared)]
+	own.Unconfirmed = own.Unconfirmed[:min(len(own.Unconfirmed), maxShared)]
 
 	text, _ := json.Marshal(own) // it holds only strings
 	return text

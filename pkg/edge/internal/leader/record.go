@@ -35,15 +35,15 @@ type switchHistory struct {
 // formerData is data that a node has left.
 type formerData struct {
 	data
-	Barred bool `json:"barred,omitempty"`
+	Rejected bool `json:"barred,omitempty"`
 }
 
-// returnRule says how data that a node leaves may return from a standby.
+// returnRule says how data that a node leaves may return from a standby. A promotion or a takeover can bring back any.
 type returnRule int
 
 const (
 	replaced returnRule = iota // as the higher serial, while the leading origin is away
-	barred                     // only by a promotion
+	rejected                   // in no other way
 	awaited                    // as soon as an origin has it
 )
 
@@ -52,8 +52,8 @@ func (h *switchHistory) returnRuleOf(d data) returnRule {
 	switch {
 	case h.awaits(d):
 		return awaited
-	case h.isBarred(d):
-		return barred
+	case h.isRejected(d):
+		return rejected
 	}
 	return replaced
 }
@@ -76,16 +76,16 @@ func (h *switchHistory) hasLeft(d data) bool {
 	return found
 }
 
-func (h *switchHistory) isBarred(d data) bool {
+func (h *switchHistory) isRejected(d data) bool {
 	f, _ := h.find(d)
-	return f.Barred
+	return f.Rejected
 }
 
 func (h *switchHistory) awaits(d data) bool { return h.Awaited != (data{}) && h.Awaited.is(d) }
 
-// leave makes f the last entry. Barred data stays barred. Earlier states keep their list.
+// leave makes f the last entry. Rejected data stays rejected. Earlier states keep their list.
 func (h *switchHistory) leave(f formerData) {
-	f.Barred = f.Barred || h.isBarred(f.data)
+	f.Rejected = f.Rejected || h.isRejected(f.data)
 	h.Left = append(slices.DeleteFunc(slices.Clone(h.Left), func(old formerData) bool { return old.is(f.data) }), f)
 }
 

@@ -17,11 +17,11 @@ import (
 
 // message is what other goroutines send to Run. All fields are optional.
 type message struct {
-	record    func()                   // stores a result in fields that only Run may change; called before the step
-	needed    string                   // see [event]
-	peer      *peer                    // see [event]
-	promotion *status.Promotion        // an operator has just made it on this node
-	inferred  map[string]sharedReports // reports of real data for the nodes that send none
+	beforeStep func()                   // stores a result in fields that only Run may change
+	needed     string                   // see [event]
+	peer       *peer                    // see [event]
+	promotion  *status.Promotion        // an operator has just made it on this node
+	inferred   map[string]sharedReports // reports of real data for the nodes that send none
 
 	done chan struct{} // closed after the step
 }
@@ -95,7 +95,7 @@ func (p *poller) loop() {
 			return
 		}
 
-		// Each response with other data calls PollNow. Without minInterval, the origins would be polled in a busy loop.
+		// Package miss calls PollNow for each response with other data. minInterval prevents a busy loop of polls.
 		if hurried {
 			interval = minInterval
 		}
@@ -136,8 +136,8 @@ func (p *poller) handle(m message) time.Duration {
 	if p.ctx.Err() != nil {
 		return pollInterval
 	}
-	if m.record != nil {
-		m.record()
+	if m.beforeStep != nil {
+		m.beforeStep()
 	}
 
 	e := p.observe(p.Reachable())

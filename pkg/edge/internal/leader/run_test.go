@@ -54,7 +54,7 @@ func TestNoStepWithoutOriginsOrAfterTheEnd(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
 		p.ctx = ctx
-		p.handle(message{record: func() { t.Error("a cancelled poll is recorded") }})
+		p.handle(message{beforeStep: func() { t.Error("a cancelled poll is recorded") }})
 	})
 }
 

@@ -21,7 +21,7 @@ func (s *state) barsSamples() bool { return len(s.RealData) > 0 && !s.SampleChos
 
 // barsSampleAt reports whether a sample at an origin may neither answer nor lead.
 func (s *state) barsSampleAt(o observation) bool {
-	return s.barsSamples() || (o.inReplicas && !s.current.isSample())
+	return s.barsSamples() || (o.regional && !s.current.isSample())
 }
 
 func (s *state) hasBarredSample(o observation) bool { return o.version.isSample() && s.barsSampleAt(o) }

@@ -48,12 +48,12 @@ func (k *Keeper) Report() (current *Version, field string) {
 
 func (v *View) leadReport() leadReport {
 	return leadReport{
-		Version:       reportVersion,
-		Leader:        1 + max(0, v.event.position(v.Leader)),
-		Serial:        v.state.Data.Serial,
-		Away:          !v.originStatus(v.Leader).serves(v.state.Data),
-		Key:           v.state.Key,
-		switchHistory: v.state.switchHistory,
+		Version:         reportVersion,
+		Leader:          1 + max(0, v.event.position(v.Leader)),
+		Serial:          v.state.Data.Serial,
+		LeaderLacksData: !v.originStatus(v.Leader).serves(v.state.Data),
+		Key:             v.state.Key,
+		switchHistory:   v.state.switchHistory,
 	}
 }
 

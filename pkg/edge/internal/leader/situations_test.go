@@ -85,7 +85,7 @@ func down(v *Version) observation      { return observation{version: v, pollFail
 
 // regional makes o an origin that only the region's replicas list.
 func regional(o observation) observation {
-	o.inReplicas = true
+	o.regional = true
 	return o
 }
 
@@ -138,7 +138,7 @@ func (s state) afterLeaving(v *Version) state {
 }
 
 func (s state) afterBarring(v *Version) state {
-	s.leave(formerData{data: v.data, Barred: true})
+	s.leave(formerData{data: v.data, Rejected: true})
 	return s
 }
 
@@ -189,7 +189,7 @@ func (s state) viewAt(e event) *View {
 // as returns what another node learns of a node in the state s.
 func (s state) as(kind peerKind) *peer {
 	return &peer{name: "other", kind: kind, version: s.current, leadReport: leadReport{
-		Leader: int(s.Leader[0]-'a') + 1, Serial: s.Data.Serial, Away: !s.awaySince.IsZero(), Key: s.Key,
+		Leader: int(s.Leader[0]-'a') + 1, Serial: s.Data.Serial, LeaderLacksData: !s.awaySince.IsZero(), Key: s.Key,
 		switchHistory: s.switchHistory}}
 }
 

@@ -66,9 +66,9 @@ type observation struct {
 	pollFailed bool      // its last poll has ended with an error, or a poll is overdue
 	reachable  bool      // it passes its health checks
 
-	id         originID
-	inReplicas bool     // only the region's replicas list it
-	keys       []string // of the publications with which this process has seen it
+	id       originID
+	regional bool     // only the region's setting replicas lists it
+	keys     []string // of the publications with which this process has seen it
 }
 
 // responds reports whether the origin has sent a catalogue, and its polls still succeed.

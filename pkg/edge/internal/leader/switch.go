@@ -28,7 +28,7 @@ func (s *state) switchTo(e event, leader string, version *Version, next data, ol
 	}
 
 	s.updateAwaited(next, old)
-	s.leave(formerData{data: s.Data, Barred: old == barred})
+	s.leave(formerData{data: s.Data, Rejected: old == rejected})
 
 	// The node also leaves the data of the origins that it passes over. That data would otherwise count as new, and
 	// they would take the lead back at once.
@@ -41,7 +41,7 @@ func (s *state) switchTo(e event, leader string, version *Version, next data, ol
 		if isUpgrade && o.version.data.isLaterThan(next) {
 			continue
 		}
-		s.leave(formerData{data: o.version.data, Barred: old == barred})
+		s.leave(formerData{data: o.version.data, Rejected: old == rejected})
 	}
 
 	s.use(leader, version, next)

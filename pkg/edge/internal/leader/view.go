@@ -53,8 +53,10 @@ func newView(current *Version, s state, e event, origins []*origin) *View {
 		return v
 	}
 
-	for i := range v.origins {
+	if len(origins) > 0 {
 		v.Leader = s.Leader
+	}
+	for i := range v.origins {
 		v.addCatalogue(&v.origins[i])
 	}
 	return v
@@ -77,7 +79,8 @@ func (v *View) addCatalogue(o *originStatus) {
 	o.covers = v.isCoveredBy(o)
 }
 
-// isCoveredBy reports whether an origin has all the data in use, and more. It can then tell what does not exist.
+// isCoveredBy reports whether an origin has all the data in use, and more. A client may then get its "not found",
+// although the response's fingerprint differs.
 func (v *View) isCoveredBy(o *originStatus) bool {
 	// Species can be compared only by their fingerprints. One entry of the map is that of all data.
 	inUseNamesSpecies := len(v.Current.Index.Catalogue().Fingerprints) > 1
@@ -85,7 +88,8 @@ func (v *View) isCoveredBy(o *originStatus) bool {
 		return false
 	}
 
-	// This origin's responses should have the fingerprints in use. If one has not, its data has changed since the poll.
+	// An origin with exactly the content in use needs no such exception, because its fingerprints match. If one does
+	// not, the origin's data has changed since the poll, and its "not found" must be refused.
 	if v.state.sharesContent(o.observation) {
 		return false
 	}

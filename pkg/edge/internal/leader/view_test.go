@@ -236,8 +236,8 @@ func TestPollsOfAServerWithoutCatalogueBackOff(t *testing.T) {
 
 	o := origin{}
 	for _, milliseconds := range []time.Duration{500, 1000, 2000, 4000, 8000, 16000, 32000, 60000, 60000} {
-		o.absence = o.absence.after(responded(404, "X-Ratelimit-Limit"), time.Time{})
-		if got := o.absence.nextPoll.Sub(time.Time{}); got != milliseconds*time.Millisecond {
+		o.backoff = o.backoff.after(responded(404, "X-Ratelimit-Limit"), time.Time{})
+		if got := o.backoff.nextPoll.Sub(time.Time{}); got != milliseconds*time.Millisecond {
 			t.Errorf("the next poll is in %s, want %d ms", got, milliseconds)
 		}
 	}
@@ -245,7 +245,7 @@ func TestPollsOfAServerWithoutCatalogueBackOff(t *testing.T) {
 	if !strings.Contains(o.warning(new(Version)), "limits its requests") {
 		t.Error("a standby with a rate limit gets no warning")
 	}
-	if got := o.absence.after(&net.OpError{Op: "dial"}, time.Time{}).interval; got != retryInterval {
+	if got := o.backoff.after(&net.OpError{Op: "dial"}, time.Time{}).interval; got != retryInterval {
 		t.Errorf("after a refused connection, the next poll is in %s", got)
 	}
 }

@@ -8,18 +8,18 @@ import (
 	"time"
 )
 
-// maxAbsentInterval is the longest time between two polls of a server that has no catalogue.
-const maxAbsentInterval = time.Minute
+// maxBackoff is the longest time between two polls of a server that has no catalogue.
+const maxBackoff = time.Minute
 
-// absentError reports a server that responds, but is not an origin of this project.
-type absentError struct {
+// noCatalogueError reports a server that responds, but is not an origin of this project.
+type noCatalogueError struct {
 	cause   error
 	metered bool // it counts requests against a rate limit
 }
 
-func (e *absentError) Error() string { return e.cause.Error() }
+func (e *noCatalogueError) Error() string { return e.cause.Error() }
 
-// classify returns an absentError if a response without a catalogue rules out an origin that is down or starting.
+// classify returns a noCatalogueError if a response without a catalogue rules out an origin that is down or starting.
 func classify(response *http.Response, cause error) error {
 	ours := response.Header.Get("Mirror-Catalogue") != ""
 	passing := response.StatusCode >= http.StatusInternalServerError || response.StatusCode == http.StatusRequestTimeout
@@ -27,46 +27,46 @@ func classify(response *http.Response, cause error) error {
 		return cause
 	}
 
-	return &absentError{cause: cause, metered: response.Header.Get("X-RateLimit-Limit") != ""}
+	return &noCatalogueError{cause: cause, metered: response.Header.Get("X-RateLimit-Limit") != ""}
 }
 
-// absence describes a server without a catalogue. The zero value stands for any other origin.
-type absence struct {
+// backoff spaces out the polls of a server without a catalogue. The zero value stands for any other origin.
+type backoff struct {
 	interval time.Duration // doubles with each poll
 	nextPoll time.Time
 	metered  bool
 }
 
 // after returns the state after a poll that has ended with err.
-func (a absence) after(err error, now time.Time) absence {
-	absent, isAbsent := errors.AsType[*absentError](err)
+func (b backoff) after(err error, now time.Time) backoff {
+	noCatalogue, lacksCatalogue := errors.AsType[*noCatalogueError](err)
 	network, isNetwork := errors.AsType[*net.OpError](err)
 
 	switch {
 	case err == nil:
-		return absence{}
-	case isAbsent:
-		a.metered = a.metered || absent.metered
-	case a.interval == 0:
-		return a
+		return backoff{}
+	case lacksCatalogue:
+		b.metered = b.metered || noCatalogue.metered
+	case b.interval == 0:
+		return b
 	case isNetwork && network.Op == "dial": // an origin may be about to replace the server
-		a.interval = 0
+		b.interval = 0
 	}
 
-	a.interval = min(max(2*a.interval, retryInterval), maxAbsentInterval)
-	a.nextPoll = now.Add(a.interval)
+	b.interval = min(max(2*b.interval, retryInterval), maxBackoff)
+	b.nextPoll = now.Add(b.interval)
 
-	return a
+	return b
 }
 
-// recordAbsence updates o.absence after a poll, and logs a new warning.
-func (k *Keeper) recordAbsence(o *origin, err error) {
+// recordBackoff updates o.backoff after a poll, and logs a new warning.
+func (k *Keeper) recordBackoff(o *origin, err error) {
 	if o.version != nil && err != nil { // it has had a catalogue, so the response comes from something in between
 		return
 	}
 
-	before := o.absence
-	o.absence = before.after(err, time.Now())
+	before := o.backoff
+	o.backoff = before.after(err, time.Now())
 
 	warning := o.warning(k.Current())
 	if before.interval == 0 && warning != "" {
@@ -80,12 +80,12 @@ func (o *origin) warning(current *Version) string {
 		"and list that in origins", o.name)
 
 	switch {
-	case o.absence.interval == 0:
+	case o.backoff.interval == 0:
 		return ""
 	case current == nil:
 		return fmt.Sprintf("origins: %s has no endpoint catalogue, so this edge caches nothing; %s; "+
 			"for an API that sends Cache-Control, write catalogue: none", o.name, advice)
-	case o.absence.metered:
+	case o.backoff.metered:
 		return fmt.Sprintf("origins: %s has no endpoint catalogue and limits its requests; %s", o.name, advice)
 	default:
 		return ""
@@ -104,7 +104,7 @@ func (v *View) Warnings() (warnings []string) {
 }
 
 // Metered reports whether an origin has no catalogue and a rate limit. Probes of its endpoints would use up the limit.
-func (v *View) Metered(origin string) bool { return v.originStatus(origin).absence.metered }
+func (v *View) Metered(origin string) bool { return v.originStatus(origin).backoff.metered }
 
 // LacksCatalogue reports whether an origin has responded, but is not one of this project.
-func (v *View) LacksCatalogue(origin string) bool { return v.originStatus(origin).absence.interval > 0 }
+func (v *View) LacksCatalogue(origin string) bool { return v.originStatus(origin).backoff.interval > 0 }
