@@ -48,7 +48,7 @@ func (c *Client) newCall(ctx context.Context, a *attempt, req Request, body *bod
 
 	next.timer = newHeaderTimer(a.source.Life, a.timeout, a.cancel)
 	if a.source.Kind == Origin {
-		next.timer.watch(next.noteWaiting)
+		next.timer.setAlarm(next.noteWaiting)
 	}
 
 	next.ctx = httptrace.WithClientTrace(withRoute(ctx, a.source, req.Long), next.trace())
@@ -56,19 +56,21 @@ func (c *Client) newCall(ctx context.Context, a *attempt, req Request, body *bod
 	return next
 }
 
-// noteWaiting is called while an origin has not responded: after probeAfter, and again after unresponsiveAfter. If the
-// origin may hang, health checks are told at once, so that its clients need not wait for the whole timeout.
+// noteWaiting is the alarm of an attempt that waits for an origin; see [headerTimer.setAlarm]. It may mark the origin
+// as unresponsive. If the origin may hang, health checks are told at once, so that its clients need not wait for the
+// whole timeout.
 func (c *call) noteWaiting(waited time.Duration) {
 	source := c.attempt.source
 	start := time.Now().Add(-waited)
 
 	var mayHang bool
-	if waited >= unresponsiveAfter && source.isWatchedOrigin() {
-		// After so long, only a response to another request speaks for the origin.
+	if waited >= unresponsiveAfter && source.isPromptOrigin() {
+		// This is the second alarm. The origin becomes unresponsive, unless it has responded to another request.
 		state := c.origins.noteUnanswered(source.Name, start)
 		mayHang = state == unresponsive
 	} else {
-		// Data of any other body is enough to show that the origin runs.
+		// This is the first alarm, or the origin has Patience and may take long. It is suspected only if it has sent
+		// nothing at all, not even a part of another body.
 		mayHang = !c.origins.activeSince(source.Name, start)
 	}
 
@@ -111,7 +113,7 @@ func (c *call) send() (outcome, error) {
 // roundTrip passes the request to the source's transport.
 func (c *call) roundTrip() (*http.Response, error) {
 	source := c.attempt.source
-	stopWatching := c.cancelIfUnreachable()
+	stopCancelling := c.cancelIfUnreachable()
 
 	transport := c.transportFor(source)
 	if transport == nil {
@@ -122,9 +124,9 @@ func (c *call) roundTrip() (*http.Response, error) {
 	// If a shield becomes unreachable, its body is cancelled too; see [Source.Shield]. Any other source may finish a
 	// body that it has begun.
 	if source.Shield {
-		context.AfterFunc(c.ctx, func() { stopWatching() })
+		context.AfterFunc(c.ctx, func() { stopCancelling() })
 	} else {
-		stopWatching()
+		stopCancelling()
 	}
 	return resp, err
 }

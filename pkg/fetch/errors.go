@@ -6,7 +6,8 @@ import (
 	"net"
 )
 
-// ErrTime means that no source responded within [Request.Total].
+// ErrTime means that no source responded within [Request.Total]. A source may still act on the request, even on one
+// that is not repeatable.
 var ErrTime = errors.New("fetch: no source answered in time")
 
 // ErrRequestBody means that reading the client's request body failed. No source is at fault.
@@ -23,8 +24,9 @@ var (
 	errBusy          = errors.New("fetch: timeout connecting to a busy origin")
 )
 
-// Late reports whether the attempt timed out or is still waiting. A late attempt does not prove that the source
-// is down.
+// Late reports whether the source may be merely slow, so that the attempt does not prove that it is down. That holds
+// for [ErrWaiting], for the response header timeout, and for a timeout in connecting to an active origin. It does not
+// hold for any other timeout in connecting, nor for a source that gave no sign of life within [Source.Life].
 func (a Attempt) Late() bool {
 	// The source has the request, and may be slow for this one only.
 	if errors.Is(a.Err, ErrWaiting) || errors.Is(a.Err, errHeaderTimeout) {

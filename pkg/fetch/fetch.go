@@ -5,6 +5,19 @@
 // do.go starts the attempts at the sources, and result.go decides what each result means. hedge.go decides when a slow
 // origin is hedged, and unresponsive.go when an origin is asked last. call.go sends one attempt.
 //
+// # Terms
+//
+// The caller is the code that calls [Client.Do]. The client, in lower case, is the end user whom the caller serves.
+//
+// An attempt is the request to one source. A hedge is an attempt that starts beside a slow one. A timeout ends an
+// attempt, whereas a delay only postpones its hedge.
+//
+// Three words say what a source has shown:
+//
+//	alive       it has sent a sign of life for this attempt: a response header or an interim response
+//	active      the origin has sent anything since a given time, for any request, if only a part of a body
+//	responsive  the origin keeps its place among the sources; an unresponsive one is asked last
+//
 // # Decisions
 //
 // After a 5xx response, only a repeatable request moves on to the next source. If no source does better, the 5xx
@@ -113,7 +126,7 @@ type Request struct {
 	Interim func(status int, h http.Header)
 }
 
-// Attempt is the result of trying one source.
+// Attempt is the result of trying one source. With [ErrWaiting], it tells of an attempt that has no result yet.
 type Attempt struct {
 	Source   Source
 	Err      error // nil if the source responded
@@ -137,13 +150,16 @@ type Answer struct {
 // Error means that no source responded.
 type Error struct {
 	Attempts []Attempt
-	// Unusable means that a source responded with invalid HTTP.
+	// Unusable means that an attempt failed for another reason than a missing response: invalid HTTP, a response for
+	// another dataset, or a target that cannot be sent. [Client.Resume] also sets it for a response that does not
+	// continue the body.
 	Unusable bool
 	// Unsent means that no byte was sent to any source. The request body is unread.
 	Unsent bool
 	// Unsafe means that a source may have acted on the request, so a retry may do harm.
 	Unsafe bool
-	// Late means that the request timed out.
+	// Late means that the client should be told of a timeout, and not of unreachable sources. [Attempt.Late] answers
+	// another question, for health checks.
 	Late  bool
 	cause error
 }

@@ -7,39 +7,43 @@ import (
 	"time"
 )
 
-// headerTimer enforces the timeouts for one source's response header. life applies until the first sign of life.
-// wait counts from the source's last read of the request body.
+// headerTimer enforces the timeout for one source's response header. The timeout counts from the start of the attempt,
+// or from the last read of an unbuffered request body.
 type headerTimer struct {
-	wait  time.Duration
-	began time.Time
-	alive atomic.Bool // the source gave a sign of life
-	mu    sync.Mutex  // guards the fields below
-	timer *time.Timer
-	alarm *time.Timer // set by watch
-	rung  bool        // the alarm fired once and will fire again
-	ended bool
+	timeout time.Duration
+	began   time.Time
+	alive   atomic.Bool // the source gave a sign of life
+	mu      sync.Mutex  // guards the fields below
+	timer   *time.Timer
+	alarm   *time.Timer // nil without setAlarm
+	rung    bool        // the alarm has fired since it was last set
+	ended   bool
 }
 
-func newHeaderTimer(life, wait time.Duration, cancel context.CancelCauseFunc) *headerTimer {
-	p := &headerTimer{wait: wait, began: time.Now()}
-	limit := wait
+// newHeaderTimer starts the timeout. If life is positive, it shortens the timeout until the first sign of life, or
+// until the first read of an unbuffered request body.
+func newHeaderTimer(life, timeout time.Duration, cancel context.CancelCauseFunc) *headerTimer {
+	t := &headerTimer{timeout: timeout, began: time.Now()}
+	limit := timeout
 	if life > 0 {
-		limit = min(life, wait)
+		limit = min(life, timeout)
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.timer = time.AfterFunc(limit, func() {
-		if life > 0 && !p.alive.Load() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.timer = time.AfterFunc(limit, func() {
+		if life > 0 && !t.alive.Load() {
 			cancel(errNoLife)
 		} else {
 			cancel(errHeaderTimeout)
 		}
 	})
-	return p
+	return t
 }
 
-// watch calls late after probeAfter and again after unresponsiveAfter, unless the source responds first.
-func (t *headerTimer) watch(late func(waited time.Duration)) {
+// setAlarm has onWaiting called after probeAfter, and again after unresponsiveAfter. A sign of life stops the alarm.
+//
+// Each read of an unbuffered request body sets the alarm anew. If the source is alive by then, it fires only once.
+func (t *headerTimer) setAlarm(onWaiting func(waited time.Duration)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.alarm = time.AfterFunc(probeAfter, func() {
@@ -52,14 +56,14 @@ func (t *headerTimer) watch(late func(waited time.Duration)) {
 		}
 		t.rung = true
 		t.mu.Unlock()
-		late(waited)
+		onWaiting(waited)
 	})
 }
 
 // noteAlive notes a sign of life.
 func (t *headerTimer) noteAlive() {
 	if !t.alive.Swap(true) {
-		t.reset(t.wait - time.Since(t.began))
+		t.reset(t.timeout - time.Since(t.began))
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -68,8 +72,8 @@ func (t *headerTimer) noteAlive() {
 	}
 }
 
-// restart restarts the timeout after the source read part of the request body.
-func (t *headerTimer) restart() { t.reset(t.wait) }
+// restart starts the whole timeout anew, after the source has read a part of an unbuffered request body.
+func (t *headerTimer) restart() { t.reset(t.timeout) }
 
 func (t *headerTimer) reset(d time.Duration) {
 	t.mu.Lock()
@@ -83,7 +87,8 @@ func (t *headerTimer) reset(d time.Duration) {
 	}
 }
 
-// end stops the timer and returns it for reuse.
+// end stops the timeout and the alarm. It returns the timeout's timer, which [Answer.Within] uses for the response
+// body. That timer keeps its function, so the cause of a body's timeout is errHeaderTimeout too.
 func (t *headerTimer) end() *time.Timer {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -6,11 +6,11 @@ import (
 )
 
 const (
-	// hedgeFloor is the shortest wait before hedging.
+	// hedgeFloor is the shortest hedge delay.
 	hedgeFloor = 250 * time.Millisecond
-	// hedgeUnknown is the wait before hedging for an origin without latency samples.
+	// hedgeUnknown is the hedge delay for an origin without latency samples.
 	hedgeUnknown = time.Second
-	// An active origin may be hedged once per hedgeShare requests, in bursts of at most hedgeBurst.
+	// An origin may be hedged once per hedgeShare requests, in bursts of at most hedgeBurst.
 	hedgeShare = 20
 	hedgeBurst = 10
 )
@@ -19,7 +19,7 @@ const (
 type latency struct {
 	took  [128]time.Duration // ring of recent samples
 	n     int                // number of samples
-	usual time.Duration      // 95th percentile; 0 without samples
+	p95   time.Duration      // 95th percentile of the samples; 0 without samples
 	saved int                // hedge budget, in requests
 	begun bool               // saved is initialised
 }
@@ -34,7 +34,7 @@ func (l *latency) add(took time.Duration) {
 	samples := l.took // a copy
 	sorted := samples[:min(l.n, len(samples))]
 	slices.Sort(sorted)
-	l.usual = sorted[len(sorted)*95/100]
+	l.p95 = sorted[len(sorted)*95/100]
 }
 
 // addToBudget adds one request to the hedge budget.
@@ -54,16 +54,16 @@ func (l *latency) takeFromBudget() bool {
 	return true
 }
 
-// beginRequest adds a request to an origin's hedge budget, and returns the wait before hedging it.
+// beginRequest adds a request to an origin's hedge budget, and returns its hedge delay.
 func (t *originTracker) beginRequest(name string) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	p := &t.origin(name).latency
 	p.addToBudget()
-	if p.usual == 0 {
+	if p.p95 == 0 {
 		return hedgeUnknown
 	}
-	return max(hedgeFloor, p.usual+p.usual/4)
+	return max(hedgeFloor, p.p95+p.p95/4)
 }
 
 // noteResponseTime records an origin's response time.

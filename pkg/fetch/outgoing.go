@@ -69,7 +69,7 @@ func (c *call) copyHeader(h http.Header) {
 		h[name] = slices.Clip(values) // a later Add must not write into the caller's slice
 	}
 
-	// net/http would name itself.
+	// Without this field, net/http would send its default User-Agent.
 	if _, ok := h["User-Agent"]; !ok {
 		h.Set("User-Agent", "mirrornet")
 	}

@@ -67,7 +67,7 @@ func (c *call) wrapBody(body io.ReadCloser, timer *time.Timer) *responseBody {
 func (b *responseBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
 
-	// An origin that sends a long body is running, even if it has no time for new requests.
+	// An origin that sends a long body is active, even if it has no time for new requests.
 	if n > 0 && b.noteData != nil {
 		if now := time.Now(); now.Sub(b.lastNoted) >= noteDataEvery {
 			b.lastNoted = now

@@ -14,6 +14,9 @@ import (
 // tag, and length is its full length or -1. A source with the same representation sends the range (RFC 9110
 // §13.1.5) or the full body, whose beginning Resume skips. The returned body starts at offset. Ignore its status
 // and header.
+//
+// If req.Total is set, it also limits the time for reading the returned body, until the caller calls [Answer.Within].
+// If no source sends the rest, the [*Error] lists no attempts, and wraps the last source's reason.
 func (c *Client) Resume(ctx context.Context, sources []Source, req Request, offset int64, etag string,
 	length int64) (*Answer, error) {
 	req.Header = headerForRest(req.Header, offset, etag)
@@ -33,7 +36,7 @@ func (c *Client) Resume(ctx context.Context, sources []Source, req Request, offs
 			continue
 		}
 
-		// seek may read much of the body, and the source may stall meanwhile.
+		// seek may read much of the body, and the source may stall meanwhile. The timeout stays set afterwards.
 		if req.Total > 0 {
 			a.Within(req.Total)
 		}
@@ -71,8 +74,9 @@ func headerForRest(original http.Header, offset int64, etag string) http.Header 
 	return header
 }
 
-// seek makes the response body start at offset. It fails if the response is another representation, because the client
-// would get a mixture of two. Reading the body fails later if it is shorter than expected.
+// seek makes the response body start at offset. It fails if the ETag or the length shows another representation,
+// because the client would get a mixture of two. A 206 without an ETag is trusted to have honoured If-Range. Reading
+// the body fails later if it is shorter than expected.
 func seek(resp *http.Response, offset int64, etag string, length int64) error {
 	switch resp.StatusCode {
 	case http.StatusPartialContent:

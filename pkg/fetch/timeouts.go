@@ -56,12 +56,12 @@ func (t timeouts) forSource(s Source, elapsed time.Duration) (timeout time.Durat
 	return timeout, false
 }
 
-// beforeHedge returns how long a request waits alone for an origin that responds to nothing. It leaves at least three
-// quarters of each timeout to the next source.
-func (t timeouts) beforeHedge() time.Duration {
-	wait := min(unresponsiveAfter, t.perSource/4)
+// baseFreeHedgeDelay returns the value from which [walk.freeHedgeDelay] starts: unresponsiveAfter, or a quarter of the
+// shorter timeout if that is less. A hedge that the budget pays for usually starts sooner.
+func (t timeouts) baseFreeHedgeDelay() time.Duration {
+	delay := min(unresponsiveAfter, t.perSource/4)
 	if t.total > 0 {
-		wait = min(wait, t.total/4)
+		delay = min(delay, t.total/4)
 	}
-	return wait
+	return delay
 }

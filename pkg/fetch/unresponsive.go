@@ -11,8 +11,9 @@ import (
 const (
 	// An origin that has a request, and responds to no request for this long, is unresponsive.
 	unresponsiveAfter = 2 * time.Second
-	// An origin that loses every request to a hedge for this long is unresponsive too. Its requests are cancelled
-	// before they have waited for unresponsiveAfter.
+	// A winning hedge cancels the slow request, often before unresponsiveAfter. So an origin is also unresponsive if
+	// it loses to a hedge, losingLimit or more after the start of its first lost request, and has responded to nothing
+	// in between. One lost request can be enough.
 	losingLimit = time.Second
 	// probeAfter is how long an origin that has a request may send nothing before a health check is triggered.
 	probeAfter = time.Second
@@ -33,9 +34,9 @@ const (
 	unresponsive
 )
 
-// isWatchedOrigin reports whether a source is judged by the time that it takes to respond. Only such a source is
+// isPromptOrigin reports whether a source is an origin that is expected to respond promptly. Only such a source is
 // hedged, or becomes unresponsive.
-func (s Source) isWatchedOrigin() bool {
+func (s Source) isPromptOrigin() bool {
 	// An edge signals its progress itself; see [Source.Life].
 	if s.Kind != Origin {
 		return false
@@ -101,8 +102,8 @@ func (t *originTracker) noteResponse(name string) {
 	o.losingSince = time.Time{}
 }
 
-// noteBodyData records that the origin sent a part of a body. This shows that the origin runs, but not that it serves
-// new requests. So its state stays as it is.
+// noteBodyData records that the origin sent a part of a body. This shows that the origin is active, but not that it
+// serves new requests. So its state stays as it is.
 func (t *originTracker) noteBodyData(name string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -162,8 +163,8 @@ func (t *originTracker) activeSince(name string, start time.Time) bool {
 	return o != nil && o.activeSince(start)
 }
 
-// Works reports whether the origin sent any data in the last two seconds. If connections to such an origin time
-// out, it is overloaded rather than down.
+// Works reports whether the origin is active: it sent any data in the last two seconds. If connections to such an
+// origin time out, it is overloaded rather than down.
 func (c *Client) Works(name string) bool {
 	return c.origins.activeSince(name, time.Now().Add(-unresponsiveAfter))
 }
@@ -183,12 +184,12 @@ func (t *originTracker) unresponsiveLast(sources []Source, mayTrial bool, now ti
 		}
 	}
 
-	// No source is better than another. If all are unresponsive, the request needs no trial to reach the first.
+	// If none or all are unresponsive, the order stays. The first source then gets the request without a trial.
 	if count == 0 || count == len(sources) {
 		return sources, false
 	}
 
-	// An origin that is asked last gets no requests while another works, so only a trial can show its recovery.
+	// An origin that is asked last gets no requests while another responds, so only a trial can show its recovery.
 	if mayTrial && t.isDueForTrial(sources[0], now) {
 		t.origin(sources[0].Name).lastTrial = now
 		return sources, true
@@ -207,7 +208,7 @@ func (t *originTracker) unresponsiveLast(sources []Source, mayTrial bool, now ti
 
 // isUnresponsive reports whether a source is an unresponsive origin. The caller holds t.mu.
 func (t *originTracker) isUnresponsive(s Source) bool {
-	if !s.isWatchedOrigin() {
+	if !s.isPromptOrigin() {
 		return false
 	}
 
