@@ -156,6 +156,7 @@ func (a *Archive) dropResponses(where string) {
 }
 
 // markUnsaved makes the next process distrust the cache. It returns errUnmarked if the folder refuses the mark.
+// Without a folder, it marks nothing and returns nil.
 func (a *Archive) markUnsaved(ctx context.Context) error {
 	if a.config.Folder == nil {
 		return nil

@@ -85,18 +85,18 @@ func (n *Network) exchange(ctx context.Context, l *link, out message) (message, 
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	l.unpacks = false // an older version may have replaced the process
+	l.unpacks = false // an older release may have replaced the process
 	if !l.heard.After(began) {
 		l.failed, l.unsupported = true, errors.Is(err, errUnsupported)
 	}
-	if !l.listed && isGone(err) {
+	if !l.listed && processHasEnded(err) {
 		l.heard = time.Time{}
 	}
 	return in, err
 }
 
-// isGone reports whether err shows that the process has ended.
-func isGone(err error) bool { return errors.Is(err, syscall.ECONNREFUSED) }
+// processHasEnded reports whether err shows that the process has ended.
+func processHasEnded(err error) bool { return errors.Is(err, syscall.ECONNREFUSED) }
 
 // receive applies a request or reply. own supplies the sender's version if the message has only the same stamp.
 func (n *Network) receive(in message, own *Position) {

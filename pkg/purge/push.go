@@ -10,13 +10,21 @@ import (
 	"time"
 )
 
+// This file delivers a new purge to the other nodes, and makes its receipt.
+//
+// A push is one message that carries the purges that a node seems to lack, and asks the node to confirm them. A version
+// is a version vector, which describes a set of purges. [Relatives] pushes with the same code, in a Network whose
+// "nodes" are the processes of one node.
+
 const (
-	// ReceiptTimeout is the longest wait for a node's confirmation.
+	// ReceiptTimeout is the longest wait for another node's confirmation. A receipt can take longer, because this limit
+	// covers neither [Config.Unlisted] nor saving the purge on the issuer.
 	ReceiptTimeout = 3 * time.Second
 	// A node that fails, and has sent nothing for unresponsiveAfter, gets only unresponsiveTimeout.
 	unresponsiveAfter   = 10 * time.Second
 	unresponsiveTimeout = time.Second
-	// maxPushes limits the concurrent pushes to one node. Further purges share the next push.
+	// maxPushes limits the concurrent pushes to one node. Each further purge waits for its turn. It then needs no push
+	// of its own if the node has confirmed it meanwhile.
 	maxPushes = 16
 )
 
@@ -34,19 +42,20 @@ func (n *Network) PurgeTogether(ctx context.Context, parts ...Request) Receipt {
 	receipt := Receipt{ID: n.log.issue(record{Request: combine(parts)}), Issuer: n.config.Self.Node}
 
 	// Saving the purge here must not delay its way to the other nodes.
-	own := make(chan NodeResult, 1)
-	go func() { own <- n.confirmOwn(ctx, began) }()
+	ownLine := make(chan NodeResult, 1)
+	go func() { ownLine <- n.confirmOwn(ctx, began) }()
 
-	// Unlisted may wait to learn of further nodes. It comes first, so that they get the push too.
-	var unlisted string
+	// Config.Unlisted tells why this node may not know all others. It may wait to learn of them, so it is called before
+	// pushToAll, which then reaches them too.
+	var whyNodesMayBeMissing string
 	if n.config.Unlisted != nil {
-		unlisted = n.config.Unlisted()
+		whyNodesMayBeMissing = n.config.Unlisted()
 	}
 	others := n.pushToAll(ctx, began)
 
-	receipt.Nodes = append(others, <-own)
+	receipt.Nodes = append(others, <-ownLine)
 	slices.SortFunc(receipt.Nodes, func(a, b NodeResult) int { return strings.Compare(a.Node, b.Node) })
-	receipt.NoteUnlisted(unlisted)
+	receipt.NoteUnlisted(whyNodesMayBeMissing)
 
 	for _, result := range receipt.Nodes {
 		if result.State != Confirmed {
@@ -68,7 +77,7 @@ func (n *Network) confirmOwn(ctx context.Context, began time.Time) NodeResult {
 }
 
 // commit makes the applied purges hold for the other processes of this node, present and future. After an error, the
-// node must not confirm them. A warning goes into the receipt beside the confirmation.
+// node must not confirm them, and its line of the receipt shows only the error. Otherwise the line shows the warning.
 func (n *Network) commit(ctx context.Context) (warning string, err error) {
 	// During a handover, the node's other process serves clients too.
 	var handoverErr error
@@ -90,18 +99,22 @@ func (n *Network) commit(ctx context.Context) (warning string, err error) {
 		return warning, handoverErr
 	}
 
-	// The archive has another way to keep a restart from undoing the purge, such as [Archive.markUnsaved].
-	if !errors.Is(saveErr, errUnmarked) {
+	// Usually the archive has left a mark in the state folder, by which the next process drops its stored responses. Or
+	// no response outlives this process. A node with memcached alone and no state folder also confirms here, although
+	// nothing protects its purge.
+	restartMayUndo := errors.Is(saveErr, errUnmarked)
+	if !restartMayUndo {
 		return warning, nil
 	}
 
-	// The next process gets the purge back from the other nodes.
+	// The next process can get the purge back from another node. Whether one has it is not checked here: the receipt
+	// has a line for each of them.
 	others := n.currentLinks()
 	if len(others) > 0 {
 		return warning, nil
 	}
 
-	// The purge is recorded nowhere, so a restart would bring the purged responses back.
+	// The purge is recorded nowhere, so a restart would bring the purged responses back. The warning is the error.
 	return "", errors.New(warning)
 }
 
@@ -113,7 +126,7 @@ func (n *Network) pushToAll(ctx context.Context, began time.Time) []NodeResult {
 	var pushes sync.WaitGroup
 	for i, l := range links {
 		pushes.Go(func() {
-			err := n.push(ctx, l, wanted)
+			err := n.getConfirmation(ctx, l, wanted)
 			after, _ := n.state(l)
 
 			// A node that has left serves no clients, so it must not make the receipt incomplete.
@@ -122,7 +135,7 @@ func (n *Network) pushToAll(ctx context.Context, began time.Time) []NodeResult {
 			}
 
 			// The reason for a known absence tells the operator more than a timeout does.
-			if err != nil && after.away() {
+			if err != nil && after.absentAndFailing() {
 				err = errors.New(after.peer.Absence)
 			}
 			results[i] = resultOf(after.peer, began, after.warning, err)
@@ -135,21 +148,28 @@ func (n *Network) pushToAll(ctx context.Context, began time.Time) []NodeResult {
 
 // hasLeft reports whether the node is no longer a part of the network. pushErr is the result of a push to it.
 func (s linkState) hasLeft(pushErr error) bool {
-	// A listed node may come back with its stored responses, so the operator must see that it has not confirmed.
+	// Config.Peers still lists the node. It may come back with its stored responses, so the operator must see that it
+	// has not confirmed.
 	if s.listed {
 		return false
 	}
 
-	// Its process has ended, as after a handover. Or it was absent, and has since been removed from the list.
-	return isGone(pushErr) || s.away()
+	// The node is not listed, and refuses connections. Among Relatives, this is the old process after a handover.
+	if processHasEnded(pushErr) {
+		return true
+	}
+
+	// The node was listed as absent, and has been removed from Config.Peers during the push.
+	return s.absentAndFailing()
 }
 
-// push returns nil once the node has confirmed the wanted purges.
-func (n *Network) push(ctx context.Context, l *link, wanted version) error {
+// getConfirmation returns nil once the node has confirmed the wanted purges. It pushes them if necessary.
+func (n *Network) getConfirmation(ctx context.Context, l *link, wanted version) error {
 	before, _ := n.state(l)
 
-	// The operator need not wait for a node that is known to be away. A heartbeat delivers the purge when it is back.
-	if before.away() {
+	// The operator need not wait for an absent node that has already failed to respond. A heartbeat delivers the purge
+	// when the node is back.
+	if before.absentAndFailing() {
 		return errors.New(before.peer.Absence)
 	}
 
@@ -161,7 +181,8 @@ func (n *Network) push(ctx context.Context, l *link, wanted version) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
-	// Wait until fewer than maxPushes are on their way to the node.
+	// Wait until fewer than maxPushes are on their way to the node. If the time ends first, the node counts as
+	// unconfirmed, even if another purge's push has got the confirmation.
 	select {
 	case l.pushes <- struct{}{}:
 		defer func() { <-l.pushes }()
@@ -171,18 +192,18 @@ func (n *Network) push(ctx context.Context, l *link, wanted version) error {
 	return n.pushUntilConfirmed(ctx, l, wanted)
 }
 
-// pushUntilConfirmed sends a node up to maxRounds messages, until it has confirmed the wanted purges.
+// pushUntilConfirmed sends a node up to maxRounds pushes, until it has confirmed the wanted purges.
 func (n *Network) pushUntilConfirmed(ctx context.Context, l *link, wanted version) error {
 	var lastErr error // of the previous round
 
 	for round := 0; ; round++ {
 		// The log has entered a new epoch, in which a purge of everything replaces the wanted ones. The node must
 		// confirm that purge instead.
-		if own := n.log.Position().version; own.Epoch != wanted.Epoch {
-			wanted = own
+		if current := n.log.Position().version; current.Epoch != wanted.Epoch {
+			wanted = current
 		}
 
-		// The confirmation may also have come by the push of a later purge, even before the first round.
+		// The node may have confirmed in the previous round, or in its reply to the push of any other purge.
 		s, _ := n.state(l)
 		if s.hasConfirmed(wanted) {
 			return nil
@@ -195,9 +216,12 @@ func (n *Network) pushUntilConfirmed(ctx context.Context, l *link, wanted versio
 			return cmp.Or(lastErr, errCatchingUp)
 		}
 
-		// The known version of a node is up to a heartbeat old, so the node usually has the purges of other issuers
-		// already. Relaying large ones would delay this purge. If the node lacks them, the next round sends them.
-		lastErr = n.requestConfirmation(ctx, l, message{Limit: allRecords, Confirm: true, omitLargeRelayed: round == 0})
+		// Other issuers push their purges themselves. The node may only seem to lack them, because what this node knows
+		// of it is up to a heartbeat old. So the first round omits the large ones, which would delay this purge.
+		request := message{Limit: allRecords, Confirm: true}
+		request.omitLargeRelayed = round == 0
+
+		lastErr = n.pushOnce(ctx, l, request)
 	}
 }
 
@@ -215,16 +239,17 @@ func (s linkState) mayRetry(ctx context.Context, err error) bool {
 	}
 
 	// The node's process has ended.
-	if isGone(err) {
+	if processHasEnded(err) {
 		return false
 	}
 
-	// A version that cannot purge would give the same reply again.
+	// A node whose software cannot purge would give the same reply again.
 	return !s.unsupported
 }
 
-// requestConfirmation sends one message, and records which purges the node confirms in its reply.
-func (n *Network) requestConfirmation(ctx context.Context, l *link, request message) error {
+// pushOnce sends one push, and records which purges the node confirms in its reply. A nil error does not mean that
+// the wanted ones are among them.
+func (n *Network) pushOnce(ctx context.Context, l *link, request message) error {
 	reply, err := n.exchange(ctx, l, request)
 	if err != nil {
 		return err
@@ -235,7 +260,7 @@ func (n *Network) requestConfirmation(ctx context.Context, l *link, request mess
 		return errors.New(reply.Failure)
 	}
 
-	// A reply without a version confirms nothing.
+	// Delta.Version says what the node confirms. Only a faulty node omits it, and then there is nothing to record.
 	if reply.Delta == nil {
 		return nil
 	}

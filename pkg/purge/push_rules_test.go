@@ -177,7 +177,7 @@ func TestLateReplyTakesBackNoConfirmation(t *testing.T) {
 		rig.purge(t)
 
 		rig.respond = repliesWith(message{Delta: &delta{}})
-		err := rig.requestConfirmation(t.Context(), l, message{Limit: allRecords})
+		err := rig.pushOnce(t.Context(), l, message{Limit: allRecords})
 		if s, _ := rig.state(l); err != nil || !s.hasConfirmed(rig.log.Position().version) {
 			t.Errorf("got %v, and the confirmed version %+v", err, s.confirmed)
 		}
