@@ -65,20 +65,20 @@ func TestHowAGrowingBodyGetsRoom(t *testing.T) {
 	for name, c := range map[string]struct {
 		noEviction, stated      bool
 		displaced, held, oldest int64 // in MiB; oldest is the next long body to go
-		want                    roomChoice
+		want                    evictionChoice
 	}{
-		"within the half":                      {held: 49, want: byEvicting},
-		"without eviction":                     {noEviction: true, stated: true, want: noRoom},
-		"the allowance is spent":               {displaced: 32, want: noRoom},
-		"a stated length needs no allowance":   {stated: true, displaced: 32, want: byEvicting},
-		"downloads hold the half":              {stated: true, held: 50, want: noRoom},
-		"a short body is next":                 {held: 50, oldest: 32, want: byReplacing},
-		"a long body is next":                  {held: 50, oldest: 33, want: byBorrowing},
-		"a long body goes for a stated length": {stated: true, held: 50, oldest: 33, want: byReplacing},
+		"within the half":                      {held: 49, want: evictAny},
+		"without eviction":                     {noEviction: true, stated: true, want: evictNothing},
+		"the allowance is spent":               {displaced: 32, want: evictNothing},
+		"a stated length needs no allowance":   {stated: true, displaced: 32, want: evictAny},
+		"downloads hold the half":              {stated: true, held: 50, want: evictNothing},
+		"a short body is next":                 {held: 50, oldest: 32, want: evictFinished},
+		"a long body is next":                  {held: 50, oldest: 33, want: evictAnyForNow},
+		"a long body goes for a stated length": {stated: true, held: 50, oldest: 33, want: evictFinished},
 	} {
 		w := newDiskWriter(&Disk{config: DiskConfig{NoEviction: c.noEviction}})
 		w.ledger.limit = 100 * oneMiB
-		w.unfinished[fileName{}] = &unfinishedBody{displaced: c.displaced * oneMiB}
+		w.unfinished[fileName{}] = &unfinishedBody{allowanceUsed: c.displaced * oneMiB}
 
 		long := longFiles{bytes: c.held * oneMiB}
 		if c.oldest > 0 {
@@ -86,7 +86,8 @@ func TestHowAGrowingBodyGetsRoom(t *testing.T) {
 		}
 
 		var client turns.Client
-		if got := w.chooseRoom(client, bodyGrowth{bytes: oneMiB, stated: c.stated}, long, 50*oneMiB); got != c.want {
+		growth := bodyGrowth{bytes: oneMiB, withinStated: c.stated}
+		if got := w.chooseEviction(client, growth, long, 50*oneMiB); got != c.want {
 			t.Errorf("%s: got the choice %d, want %d", name, got, c.want)
 		}
 	}
@@ -107,15 +108,15 @@ func TestWhatAGrowingBodyIsChargedFor(t *testing.T) {
 		tier.addLongBody(c.longBody)
 
 		var body unfinishedBody
-		err := tier.makeRoomForBody(&body, bodyGrowth{bytes: 5 * oneMiB, stated: c.stated}, tier.longBodies())
-		if err != nil || body.displaced != c.displaced*oneMiB || body.borrowed != c.borrowed*oneMiB {
+		err := tier.makeRoomForBody(&body, bodyGrowth{bytes: 5 * oneMiB, withinStated: c.stated}, tier.longBodies())
+		if err != nil || body.allowanceUsed != c.displaced*oneMiB || body.overShare != c.borrowed*oneMiB {
 			t.Errorf("%s: got %+v, %v", name, body, err)
 		}
 	}
 }
 
 func TestGrowingBodyOnATierThatCannotEvict(t *testing.T) {
-	growth := bodyGrowth{bytes: 5 * oneMiB, stated: true}
+	growth := bodyGrowth{bytes: 5 * oneMiB, withinStated: true}
 
 	tier := newSparseTier(t)
 	tier.ledger.overhead = 96 * oneMiB
@@ -145,7 +146,7 @@ func TestBorrowedSpaceIsRepaid(t *testing.T) {
 			tier.addLongBody(20)
 		}
 
-		tier.repay(&unfinishedBody{borrowed: borrowed * oneMiB})
+		tier.evictOverShare(&unfinishedBody{overShare: borrowed * oneMiB})
 		if got := len(tier.longBodies().finished); got != wantLeft {
 			t.Errorf("after a loan of %d MiB, %d bodies of 20 MiB are left, want %d", borrowed, got, wantLeft)
 		}
@@ -163,7 +164,7 @@ func TestBorrowedSpaceIsRepaid(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	tier.repay(&unfinishedBody{borrowed: oneMiB})
+	tier.evictOverShare(&unfinishedBody{overShare: oneMiB})
 	if !tier.has(download) {
 		t.Error("a running download was evicted")
 	}

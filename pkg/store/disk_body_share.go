@@ -6,103 +6,123 @@ import (
 	"mirrornet/pkg/internal/turns"
 )
 
-// This file shares the disk tier among the long bodies that are being written, and decides what they may evict.
+// This file decides how much of the disk tier an unfinished long body may take, and what is evicted for it.
 //
-// Unfinished bodies share their room by the rule of package budget: a client may hold twice as much as it leaves free.
-// A client's only body of a stated length is exempt, so that the longest legal file can be stored.
+// The tier's size, here, is its configured size, or less if the file system has no space for that; see limitOnDisk. The
+// tier is full when it reaches trimTarget, which is lowered in the same way.
 //
-// A body of unknown length may turn out to be too long. So it takes any free space, but displaces little.
-// On a full tier, it may therefore be stored only at its second download.
+// The share is half of the tier's size. It is the part for which long bodies may evict short records, which are all the
+// other files. Together, long bodies may exceed the share in free space. A single one may not; see createBody.
+//
+// A client is the end user whose request downloads a body. Two rules keep one client from taking the tier: mayClaim
+// limits the size of its unfinished bodies, and evictionAllowance limits what they evict while their length is unknown.
 
 // unfinishedBody is the writer's account of a body that this process is writing.
 type unfinishedBody struct {
-	client    turns.Client
-	claimed   int64 // its stated size, or its present one if that is more
-	reserved  int64 // its present size
-	displaced int64 // what it has evicted while its length was unknown
-	borrowed  int64 // what it has evicted beyond the long bodies' half of the tier; see [byBorrowing]
+	client        turns.Client
+	claimed       int64 // the size that its file needs for the stated length, or fileSize if that is more
+	fileSize      int64 // the file is extended in steps, ahead of the data
+	allowanceUsed int64 // what it has evicted in steps that were not within a stated length
+	overShare     int64 // what it has evicted by [evictAnyForNow]
 }
 
 // bodyGrowth is one step by which the file of an unfinished body grows.
 type bodyGrowth struct {
-	bytes  int64
-	stated bool // the file stays within the length that the response has stated, so the body is known to fit
+	bytes int64
+	// withinStated means that the response has stated a length, and the body has not outgrown it. Otherwise the length
+	// counts as unknown.
+	withinStated bool
 }
 
-// roomChoice says how a growing body gets room on a full tier. Long bodies may displace other records only until they
-// hold half of the tier.
+// evictionChoice says what is evicted when a body must grow on a full tier. Of the files that it allows, the least
+// recently used one goes.
 //
-//	choice       long bodies would hold  what is evicted
-//	byEvicting   at most their half      the least recently used record of any kind
-//	byReplacing  more                    the least recently used of the finished long bodies
-//	byBorrowing  more                    the least recently used record of any kind; repay makes up for it later
-//	noRoom       any amount              nothing, so the body is not stored
-type roomChoice int
+//	choice          allows                chosen when
+//	evictAny        any file              long bodies stay within the share
+//	evictFinished   a finished long body  long bodies would exceed the share
+//	evictAnyForNow  any file              evictFinished would exceed the allowance of a body of unknown length
+//	evictNothing    none; the body fails  eviction is off, the allowance is spent, or unfinished bodies fill the share
+type evictionChoice int
 
 const (
-	byEvicting roomChoice = iota
-	byReplacing
-	byBorrowing
-	noRoom
+	evictAny evictionChoice = iota
+	evictFinished
+	evictAnyForNow
+	evictNothing
 )
 
-// clientUsage is the sum of a client's unfinished bodies.
-func (w *diskWriter) clientUsage(client turns.Client) (sum unfinishedBody) {
+// clientTotals has the sums over one client's unfinished bodies.
+type clientTotals struct {
+	claimed, fileSize, allowanceUsed int64
+}
+
+func (w *diskWriter) totalsOf(client turns.Client) (sum clientTotals) {
 	for _, body := range w.unfinished {
 		if body.client == client {
 			sum.claimed += body.claimed
-			sum.reserved += body.reserved
-			sum.displaced += body.displaced
+			sum.fileSize += body.fileSize
+			sum.allowanceUsed += body.allowanceUsed
 		}
 	}
 	return sum
 }
 
-// mayClaim reports whether a client's unfinished bodies may take more bytes. allUnfinished is the present size of the
-// unfinished bodies of all clients.
+// mayClaim reports whether a client may claim more bytes for its unfinished bodies. A client may claim twice as much as
+// it leaves for others, so it gets at most two thirds of what is available.
+//
+// allUnfinished is the size of the files of all unfinished bodies, including this client's.
 func (w *diskWriter) mayClaim(client turns.Client, more, allUnfinished int64) bool {
-	// A client's first claim is always granted. The rule below would refuse the longest legal file.
-	held := w.clientUsage(client)
-	if held.claimed == 0 {
+	// A client's first claim is always granted. Otherwise a body as long as the share could not enter a full tier.
+	own := w.totalsOf(client)
+	if own.claimed == 0 {
 		return true
 	}
 
-	// Downloads can get the part of the long bodies' half that no other download holds, or else the free space.
+	// Unfinished bodies can grow by evicting until they fill the share, or into free space. The larger amount counts.
+	byEvicting := w.longShare() - allUnfinished
 	free := w.limitOnDisk(w.trimTarget()) - w.ledger.bytes()
-	room := max(w.longShare()-allUnfinished, free)
+	available := max(byEvicting, free)
 
-	// The client's bodies will also take what they have claimed and not yet written.
-	unwritten := held.claimed - held.reserved
-	leftForOthers := room - unwritten - more
+	// The client's files will still grow to the size that it has claimed.
+	pendingGrowth := own.claimed - own.fileSize
+	leftForOthers := available - pendingGrowth - more
 
-	return held.claimed+more <= 2*leftForOthers
+	return own.claimed+more <= 2*leftForOthers
 }
 
-// evictionAllowance returns how much a client's bodies of unknown length may still evict. Together they may evict an
-// eighth of the tier. A small tier allows more, because a long body has at least about MaxBody bytes.
+// evictionAllowance returns how much a client's unfinished bodies of unknown length may still evict. Such a body may
+// turn out to be too long, and then its evictions were for nothing.
+//
+// A body that has spent the allowance fails on a full tier. It leaves free space behind, in which a later download of
+// it gets further.
 func (w *diskWriter) evictionAllowance(client turns.Client) int64 {
-	return max(w.longShare()/4, 2*MaxBody) - w.clientUsage(client).displaced
+	// Long bodies begin at about MaxBody bytes. With a quarter of a small share, not even the shortest could be stored.
+	const minAllowance = 2 * MaxBody
+
+	allowance := max(w.longShare()/4, minAllowance)
+	return allowance - w.totalsOf(client).allowanceUsed
 }
 
-// makeRoomForBody evicts records until a body can grow.
+// makeRoomForBody evicts files until a body can grow.
 func (w *diskWriter) makeRoomForBody(body *unfinishedBody, growth bodyGrowth, long longFiles) error {
-	// Above this limit, trim would evict records later, and it does not leave the other records their half.
-	limit := w.limitOnDisk(w.trimTarget())
+	// The room is made below trimTarget. Otherwise trim would evict for this body later, without regard to the share.
+	// The file system may have even less space.
+	fullAt := w.limitOnDisk(w.trimTarget())
 	share := wholeBlocks(w.longShare())
 
-	for w.ledger.bytes()+growth.bytes > limit {
+	for w.ledger.bytes()+growth.bytes > fullAt {
 		before := w.ledger.bytes()
-		choice := w.chooseRoom(body.client, growth, long, share)
+		choice := w.chooseEviction(body.client, growth, long, share)
 
 		switch choice {
-		case noRoom:
+		case evictNothing:
 			return errAtLimit
-		case byReplacing:
+		case evictFinished:
 			removed := w.evictLong(&long)
 			if !removed {
 				return errAtLimit
 			}
-		case byEvicting, byBorrowing:
+		case evictAny, evictAnyForNow:
 			progressed := w.evict()
 			if !progressed {
 				return syscall.ENOSPC
@@ -110,55 +130,60 @@ func (w *diskWriter) makeRoomForBody(body *unfinishedBody, growth bodyGrowth, lo
 		}
 
 		freed := max(before-w.ledger.bytes(), 0)
-		if !growth.stated {
-			body.displaced += freed
+		if !growth.withinStated {
+			body.allowanceUsed += freed
 		}
-		if choice == byBorrowing {
-			body.borrowed += freed
+		if choice == evictAnyForNow {
+			body.overShare += freed
 		}
 	}
 	return nil
 }
 
-// chooseRoom decides what is evicted next for a client's growing body. share is the long bodies' half of the tier.
-func (w *diskWriter) chooseRoom(client turns.Client, growth bodyGrowth, long longFiles, share int64) roomChoice {
+// chooseEviction decides what is evicted next for a client's growing body.
+func (w *diskWriter) chooseEviction(client turns.Client, growth bodyGrowth, long longFiles,
+	share int64) evictionChoice {
 	if w.config.NoEviction {
-		return noRoom
+		return evictNothing
 	}
 
-	// A body of unknown length may turn out to be too long. A client must not empty the tier with bodies that are never
-	// stored.
+	// A client must not empty the tier with bodies that are never stored. The last eviction can exceed the allowance,
+	// because evictAny and evictAnyForNow take a file of any size.
 	allowance := w.evictionAllowance(client)
-	if !growth.stated && allowance <= 0 {
-		return noRoom
+	if !growth.withinStated && allowance <= 0 {
+		return evictNothing
 	}
 
 	if long.bytes+growth.bytes <= share {
-		return byEvicting
+		return evictAny
 	}
 
-	// Running downloads have taken the whole half, and the other records keep theirs.
+	// From here on, long bodies would exceed the share, so one of them should go. But all of them are still unfinished.
 	if len(long.finished) == 0 {
-		return noRoom
+		return evictNothing
 	}
 
-	// The next long body to go is larger than the allowance. It stays until the new body is sure to be stored.
-	if !growth.stated && long.finished[0].bytes > allowance {
-		return byBorrowing
+	// The next long body to go is larger than the allowance, and the new one may never be stored. So the least recently
+	// used file goes for now, which is usually a short record, but can be that same long body. If the new body is
+	// completed, evictOverShare makes up for it. If it fails, removing its file frees the space.
+	if !growth.withinStated && long.finished[0].bytes > allowance {
+		return evictAnyForNow
 	}
-	return byReplacing
+	return evictFinished
 }
 
-// repay evicts long bodies for the space that a complete body has borrowed. The other records can then use it again.
-func (w *diskWriter) repay(body *unfinishedBody) {
-	// Most bodies borrow nothing, and listing the long bodies reads a directory.
-	if body.borrowed == 0 {
+// evictOverShare is called when a body has been written to its end, and is about to be stored. It evicts finished long
+// bodies for the space that this one took by [evictAnyForNow], so that short records can use that space again.
+func (w *diskWriter) evictOverShare(body *unfinishedBody) {
+	// Most bodies took no such space, and listing the long bodies reads a directory.
+	if body.overShare == 0 {
 		return
 	}
 
-	// Long bodies keep their half, and any further space that they got while it was free.
+	// Evicting stops when that space is free again, or when long bodies are within the share. Whole bodies go, so the
+	// last one can take them far below either mark.
 	long := w.longBodies()
-	target := max(long.bytes-body.borrowed, wholeBlocks(w.longShare()))
+	target := max(long.bytes-body.overShare, wholeBlocks(w.longShare()))
 
 	for long.bytes > target && len(long.finished) > 0 {
 		removed := w.evictLong(&long)

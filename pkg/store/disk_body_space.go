@@ -70,7 +70,7 @@ func (w *diskWriter) createBody(b *BodyWriter) error {
 	if claim > w.longShare() {
 		return errTooLarge
 	}
-	if claim > 0 && !w.mayClaim(b.client, claim, w.longBodies().unfinished) { // now, before it has displaced anything
+	if claim > 0 && !w.mayClaim(b.client, claim, w.longBodies().unfinished) { // now, before it has evicted anything
 		return errAtLimit
 	}
 
@@ -94,7 +94,7 @@ func (w *diskWriter) createBody(b *BodyWriter) error {
 	return nil
 }
 
-// longShare returns the space up to which long bodies displace other records.
+// longShare returns the space up to which long bodies may evict short records: half of the tier's size.
 func (w *diskWriter) longShare() int64 { return w.limitOnDisk(w.ledger.limit) / 2 }
 
 // growBody makes room for the file of b, and extends it to at least the needed size.
@@ -121,7 +121,7 @@ func (w *diskWriter) growBody(b *BodyWriter, needed int64) error {
 		return errAtLimit
 	}
 
-	if err := w.makeRoomForBody(body, bodyGrowth{bytes: growth, stated: stated}, long); err != nil {
+	if err := w.makeRoomForBody(body, bodyGrowth{bytes: growth, withinStated: stated}, long); err != nil {
 		return err
 	}
 	if err := w.resizeBody(b, size); err != nil {
@@ -129,7 +129,7 @@ func (w *diskWriter) growBody(b *BodyWriter, needed int64) error {
 	}
 
 	b.reserved = size
-	body.reserved = size
+	body.fileSize = size
 	body.claimed = max(body.claimed, size)
 	return nil
 }
@@ -155,7 +155,7 @@ func (w *diskWriter) keepBody(b *BodyWriter, record fileName) error {
 
 	name := b.id.unfinished()
 	if body := w.unfinished[name]; body != nil {
-		w.repay(body)
+		w.evictOverShare(body)
 		delete(w.unfinished, name)
 	}
 

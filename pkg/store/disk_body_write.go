@@ -38,7 +38,8 @@ type BodyWriter struct {
 // case, call Close.
 //
 // Long bodies displace other records only until they take half of the tier together, and then displace each other. No
-// body may be longer than that half. One of unknown length displaces about an eighth of the tier at most.
+// body may be longer than that half. One of unknown length stops displacing once it has freed about an eighth of the
+// tier.
 func (d *Disk) CreateBody(length, limit int64) (*BodyWriter, error) {
 	return d.CreateBodyFor(context.Background(), length, limit)
 }
