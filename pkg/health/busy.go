@@ -26,8 +26,8 @@ func serverOf(t Target) server {
 // noteBusy marks all targets of an origin as busy if got is a late response. Such an origin does not hang, so
 // overlapping probes would only add to its load. The caller holds h.mu.
 func (h *Health) noteBusy(t *target, got result, now time.Time) {
-	usual := pace{timeout: h.conf.Timeout, rtt: t.rtt}
-	respondedLate := got.outcome == succeeded && got.took > usual.late()
+	usual := pace{maxTimeout: h.conf.Timeout, assumedRTT: t.rtt}
+	respondedLate := got.outcome == succeeded && got.took > usual.lateAfter()
 	if t.Kind != Origin || !respondedLate {
 		return
 	}

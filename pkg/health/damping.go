@@ -30,7 +30,7 @@ const maxDoublings = 16
 // countOutage records the start of an outage.
 func (m *machine) countOutage(now time.Time) {
 	// A target that fails only rarely gets its clients back after the shortest hold time.
-	if now.Sub(m.recovered) > m.damping.steady {
+	if now.Sub(m.lastRecovery) > m.damping.steady {
 		m.outages = 0
 	}
 	m.outages++
@@ -38,27 +38,28 @@ func (m *machine) countOutage(now time.Time) {
 
 // hasWaitedEnough reports whether a target that has had enough successes may serve again.
 func (m *machine) hasWaitedEnough(now time.Time) bool {
-	// A restarted target has no hold time, so only this limit keeps clients away from a crash loop.
-	if now.Sub(m.recovered) < m.damping.betweenRecoveries {
+	// Restarts and drains have no hold time. Only this limit keeps a crash loop, or a series of drains, from moving
+	// clients back and forth.
+	if now.Sub(m.lastRecovery) < m.damping.betweenRecoveries {
 		return false
 	}
 
-	return now.Sub(m.recovery.holdStart) >= m.holdTime()
+	return now.Sub(m.progress.holdStart) >= m.holdTime()
 }
 
 // holdTime returns how long the target must pass probes before it serves again.
 func (m *machine) holdTime() time.Duration {
-	// A drain is no fault. The operator who ends it expects the clients back.
+	// A drain is no fault, so its end waits only for betweenRecoveries.
 	if m.state == Draining {
 		return 0
 	}
 
 	// A restart explains the outage, so there is no sign of a flapping link.
-	if m.recovery.restarted {
+	if m.progress.restarted {
 		return 0
 	}
 
-	// The target has only started later than this node. No client has had to leave it.
+	// The target has never served, so no client has had to leave it.
 	if !m.hasServed {
 		return 0
 	}

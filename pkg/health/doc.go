@@ -10,6 +10,17 @@
 // Nodes gossip the states that they find as votes ([Said]). [Verdicts] decides whose votes count (votes.go), and
 // combines them by majority (tally.go).
 //
+// # Words
+//
+//   - A probe is late after a little more than the usual round trip, and fails at its timeout. A client request that
+//     has waited too long is overdue ([ErrLate]).
+//   - An origin is busy for a second after a late response. A target is slow if it responds only after the timeout.
+//   - A patient probe reports its timeout, and keeps waiting for up to Target.Patience. It thus has two results.
+//   - A recovery is a target's return to Serving.
+//   - A node is isolated if it reaches no origin and no node of another region. The caller decides that.
+//   - Unreachable means "not fit for clients", whatever the cause. In a [TargetStatus] it is this node's own finding,
+//     and in a [Verdict] that of the network.
+//
 // # Decisions
 //
 // The machine counts consecutive failures, not a rate in a window. Alternating results therefore change nothing,
@@ -28,8 +39,9 @@
 // timeout starts the probes of all its classes (hang.go).
 //
 // A slow origin and a hung one look alike until the slow one responds. Clients must not wait that long for a hung
-// origin, so one probe at a time does (slow.go). The origin is unreachable until that probe gets its response. Its
-// requests may go on meanwhile; see TargetStatus.MayWork.
+// origin, so one probe at a time does (slow.go). If that probe gets a response, the origin is Slow, and this node uses
+// it. Its State stays Unreachable for as long as it misses the timeout. Its requests may also go on while the probe
+// waits; see TargetStatus.MayWork.
 //
 // Clients and other nodes use the damped State. This node's own requests use the undamped TargetStatus.Back,
 // because a wrong guess there costs one attempt and moves no client.

@@ -15,7 +15,6 @@ import (
 const (
 	reconnectEvery = time.Minute     // of an Entrance; a TLS handshake costs as many bytes as ten probes
 	reconnectGrace = 5 * time.Second // for DNS, TCP and TLS; a resolver repeats a lost query after this time
-	longestPause   = time.Hour       // between the probes of an unproven Entrance
 )
 
 // judgeEntrance returns the result of a response at an Entrance.
@@ -63,18 +62,4 @@ func publicCause(err error) string {
 		return "TLS handshake failed"
 	}
 	return "connection failed"
-}
-
-// backoff returns the pause after the probe that began at last, or zero for the usual interval.
-func (h *Health) backoff(t *target, last time.Time) time.Duration {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-
-	if m := &t.machine; t.Unproven && !t.Steady && m.state == Unreachable && m.recovery.successes == 0 {
-		return min(last.Sub(m.since), longestPause)
-	}
-	if t.machine.settled() && last.Sub(t.troubled) > t.Idle {
-		return jitter(t.Idle)
-	}
-	return 0
 }

@@ -15,7 +15,7 @@ import "time"
 //	Unreachable  after Failures consecutive failures    any state
 //	Draining     when it tells a probe that it drains   any state
 //
-// A target that has recovered must also wait two minutes before it can recover again.
+// Each return to Serving, even from a drain, must also lie at least two minutes after the previous return.
 type State string
 
 const (
@@ -63,26 +63,26 @@ type machine struct {
 	state  State
 	since  time.Time // when state began
 	lastOK time.Time // last successful probe or request, if any
-	failed time.Time // last failed probe, if any
 	err    string    // last error, until a success clears it
 
 	failedProbes      int // consecutive
 	failedRequests    int // consecutive
+	lastFailedProbe   time.Time
 	lastFailedRequest time.Time
 
-	recovery recovery
+	progress progress
 
 	// The history sets the hold time.
-	hasServed bool
-	recovered time.Time // last return to Serving; the zero time counts as long ago
-	outages   int       // since the last steady period, including the current one
+	hasServed    bool
+	lastRecovery time.Time // last return to Serving; the zero time counts as long ago
+	outages      int       // since the last steady period, including the current one
 }
 
-// recovery is a target's progress towards Serving. It starts anew in each state.
-type recovery struct {
+// progress is how far a target has come on its way to Serving. It starts anew in each state.
+type progress struct {
 	successes int       // consecutive
 	holdStart time.Time // when the hold time began, or zero
-	setbacks  int       // failed probes during the hold time, consecutive or not
+	setbacks  int       // failed probes, consecutive or not; reset when the hold time begins
 	restarted bool      // the target came back as a new process
 	// back is true while an unreachable target has had enough successes, and only waits for its hold time. This node
 	// may already send it requests; see TargetStatus.Back.
@@ -95,7 +95,7 @@ func newMachine(r rules, now time.Time) machine {
 
 // resumed returns m without its progress towards recovery, for use after a gap in probing.
 func (m machine) resumed() machine {
-	m.recovery = recovery{}
+	m.progress = progress{}
 	return m
 }
 
@@ -133,11 +133,11 @@ func (m *machine) probeFoundDrain(s sample, now time.Time) {
 	if m.state != Draining {
 		m.enter(Draining, now)
 	}
-	m.recovery.successes = 0
+	m.progress.successes = 0
 
 	// A node that fills its cache has not failed. Like any new node, it needs only one success to get clients.
 	if s.warming {
-		m.recovery.successes = m.successesNeeded - 1
+		m.progress.successes = m.successesNeeded - 1
 	}
 }
 
@@ -150,7 +150,7 @@ func (m *machine) probeSucceeded(s sample, now time.Time) {
 	}
 
 	if s.restarted {
-		m.recovery.restarted = true
+		m.progress.restarted = true
 	}
 	m.countSuccess(now)
 }
@@ -179,8 +179,9 @@ func (m *machine) requestSucceeded(now time.Time) {
 			return
 		}
 
-		// Client requests succeed in bursts. The count therefore stops one short, and a probe must complete it.
-		m.recovery.successes = min(m.recovery.successes, m.successesNeeded-2)
+		// Client requests succeed in bursts, so a probe must supply the last success.
+		mostByRequests := m.successesNeeded - 1
+		m.progress.successes = min(m.progress.successes, mostByRequests-1) // countSuccess adds this request
 		m.countSuccess(now)
 	}
 }
@@ -204,20 +205,20 @@ func (m *machine) countSuccess(now time.Time) {
 		return
 	}
 
-	r := &m.recovery
-	r.successes++
-	if r.holdStart.IsZero() {
-		r.holdStart = now
-		r.setbacks = 0
+	p := &m.progress
+	p.successes++
+	if p.holdStart.IsZero() {
+		p.holdStart = now
+		p.setbacks = 0
 	}
-	if r.successes < m.successesNeeded {
+	if p.successes < m.successesNeeded {
 		return
 	}
 
 	// This node may use the target again, because a wrong guess costs it one attempt and moves no client. The failed
 	// requests of the outage must not count against that new start.
-	if m.state == Unreachable && !r.back {
-		r.back = true
+	if m.state == Unreachable && !p.back {
+		p.back = true
 		m.failedRequests = 0
 	}
 
@@ -229,7 +230,7 @@ func (m *machine) countSuccess(now time.Time) {
 func (m *machine) startServing(now time.Time) {
 	// A target's first start is no recovery, so it does not delay the next one.
 	if m.hasServed {
-		m.recovered = now
+		m.lastRecovery = now
 	}
 
 	m.hasServed = true
@@ -240,19 +241,21 @@ func (m *machine) startServing(now time.Time) {
 
 func (m *machine) probeFailed(s sample, now time.Time) {
 	m.err = s.err
-	m.failed = now
+	m.lastFailedProbe = now
 	m.failedProbes = min(m.failedProbes+1, m.failureLimit)
 
-	r := &m.recovery
-	r.successes = 0
-	r.setbacks++
+	p := &m.progress
+	p.successes = 0
+	p.setbacks++
 
 	// The hold time begins again only after several failures. Otherwise a region whose link loses an occasional packet
 	// would never get its clients back.
-	if r.setbacks >= m.failureLimit {
-		r.holdStart = time.Time{}
-		r.setbacks = 0
-		r.restarted = false
+	if p.setbacks >= m.failureLimit {
+		p.holdStart = time.Time{}
+		p.setbacks = 0
+
+		// A restart explains only the failures before it. After these new ones, the target needs its hold time.
+		p.restarted = false
 	}
 
 	m.judgeFailures(now)
@@ -266,7 +269,7 @@ func (m *machine) requestFailed(s sample, now time.Time) {
 		// Connects succeed even if the server never responds, so requests alone may make the target unreachable. They
 		// also interrupt its recovery.
 		m.failedRequests = min(m.failedRequests+1, m.failureLimit)
-		m.recovery.successes = 0
+		m.progress.successes = 0
 	} else {
 		// The count stops one short, so a probe must fail too. Otherwise a few requests on one broken connection would
 		// take a region out of service.
@@ -285,7 +288,7 @@ func (m *machine) judgeFailures(now time.Time) {
 
 	// The outage continues. If the target seemed to be back, this node must stop using it.
 	if m.state == Unreachable {
-		m.recovery.back = false
+		m.progress.back = false
 		return
 	}
 
@@ -297,7 +300,7 @@ func (m *machine) judgeFailures(now time.Time) {
 func (m *machine) enter(s State, now time.Time) {
 	m.state = s
 	m.since = now
-	m.recovery = recovery{}
+	m.progress = progress{}
 }
 
 // failures returns the number of consecutive failures of probes and requests together.
@@ -309,16 +312,16 @@ func (m *machine) pending() bool {
 		return false
 	}
 
-	// A successful probe does not clear this target's failed requests. If they counted here, one of them would keep
-	// the probes at the fast pace for requestMemory.
+	// If the probes are mere connects, their success does not clear failed requests. If those counted here, one of
+	// them would keep the probes at the fast pace for requestMemory.
 	if m.connectOnly {
 		return m.failedProbes > 0
 	}
 	return m.failures() > 0
 }
 
-// answers reports whether the target passes its probes, even if its hold time has not ended.
-func (m *machine) answers() bool { return m.state == Serving || m.recovery.back }
+// isServingOrBack reports whether the target serves, or only waits for its hold time to end.
+func (m *machine) isServingOrBack() bool { return m.state == Serving || m.progress.back }
 
 // settled reports whether a further success would change nothing.
 func (m *machine) settled() bool { return m.state == Serving && m.failures() == 0 }

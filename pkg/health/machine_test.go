@@ -315,7 +315,7 @@ func TestRecoveryIsBounded(t *testing.T) {
 		if m.state != Serving {
 			t.Fatalf("%s after 8 good minutes", m.state)
 		}
-		if again.recovered.IsZero() {
+		if again.lastRecovery.IsZero() {
 			for i := range 4 {
 				again.step(sample{outcome: succeeded, restarted: i == 0}, now)
 			}

@@ -10,12 +10,15 @@ import (
 // maxInFlight limits the concurrent probes of one target.
 const maxInFlight = 12
 
+// longestPause limits the time between the probes of an unproven Entrance.
+const longestPause = time.Hour
+
 // urgency says how soon a target needs its next probe.
 //
-//	urgency  the next probe starts            the target has it when
-//	routine  one interval after the last      neither of the others applies
-//	urgent   Config.Fast after the last       it may have failed, and clients still depend on it
-//	resting  once a request fails or is late  it is OnDemand, and nothing casts doubt on it
+//	urgency  the next probe starts                     the target has it when
+//	routine  one interval or longPause after the last  neither of the others applies
+//	urgent   Config.Fast after the last                it may have failed, and clients still depend on it
+//	resting  once a request fails or is overdue        it is OnDemand, and nothing casts doubt on it
 type urgency uint8
 
 const (
@@ -45,7 +48,7 @@ func (t *target) urgency() urgency {
 		return routine
 	}
 
-	// A client request has failed or is late, and connects cannot show whether the server hangs. The next probe is a
+	// A client request has failed or is overdue, and connects cannot show whether the server hangs. The next probe is a
 	// HEAD request, which can.
 	if t.ConnectOnly && t.suspect {
 		return urgent
@@ -61,11 +64,11 @@ func (t *target) mayRest() bool {
 	}
 
 	// The choice of the shield needs the target's round-trip time.
-	if t.probes < t.FirstProbes {
+	if t.resultCount < t.FirstProbes {
 		return false
 	}
 
-	// A client request has failed or is late, and nothing has shown since that the target works.
+	// A client request has failed or is overdue, and nothing has shown since that the target works.
 	if t.suspect {
 		return false
 	}
@@ -79,16 +82,37 @@ func (t *target) mayRest() bool {
 	return t.machine.state == Serving || t.machine.state == Unknown
 }
 
+// longPause returns the pause between routine probes for a target that needs few of them, and otherwise zero. last is
+// the start of the newest probe.
+func (h *Health) longPause(t *target, last time.Time) time.Duration {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+
+	// No edge has ever responded at this entrance, so it may be a stranger's server. Each pause is as long as the
+	// outage so far, which doubles it.
+	m := &t.machine
+	keepsFailing := m.state == Unreachable && m.progress.successes == 0
+	if t.Unproven && !t.Steady && keepsFailing {
+		return min(last.Sub(m.since), longestPause)
+	}
+
+	// The idle pace: nothing has failed at the target's server for Target.Idle.
+	if m.settled() && last.Sub(t.troubled) > t.Idle {
+		return jitter(t.Idle)
+	}
+	return 0
+}
+
 // pace holds what a target's schedule and timeout depend on, as read at one moment.
 type pace struct {
-	fast    time.Duration // Config.Fast, or the target's interval if that is shorter
-	timeout time.Duration // the upper limit of a probe's timeout
-	rtt     time.Duration // 0 if the target has never responded
+	fast       time.Duration // Config.Fast, or the target's interval if that is shorter
+	maxTimeout time.Duration // the upper limit of a probe's timeout
+	assumedRTT time.Duration // the round-trip time that a probe is allowed; 0 until a probe has succeeded in time
 
-	state     State
-	urgency   urgency
-	slow      bool      // see TargetStatus.Slow
-	busyUntil time.Time // no probes overlap before this time
+	state          State
+	urgency        urgency
+	slow           bool      // see TargetStatus.Slow
+	noOverlapUntil time.Time // no probes overlap before this time
 }
 
 // paceOf reads the pace of a target whose routine probes are one interval apart.
@@ -96,43 +120,44 @@ func (h *Health) paceOf(t *target, interval time.Duration) pace {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
-	// An entrance may need four round trips, for a new connection with TLS 1.2. The timeout allows for only two.
+	// An entrance may need four round trips, for a new connection with TLS 1.2. The timeout allows for two, so the
+	// RTT is doubled. That also gives the probe longer until it is late.
 	rtt := t.rtt
 	if t.Kind == Entrance {
 		rtt *= 2
 	}
 
 	return pace{
-		fast:      min(h.conf.Fast, interval),
-		timeout:   h.conf.Timeout,
-		rtt:       rtt,
-		state:     t.machine.state,
-		urgency:   t.urgency(),
-		slow:      t.slowness.slow(),
-		busyUntil: t.busyUntil,
+		fast:           min(h.conf.Fast, interval),
+		maxTimeout:     h.conf.Timeout,
+		assumedRTT:     rtt,
+		state:          t.machine.state,
+		urgency:        t.urgency(),
+		slow:           t.slowness.slow(),
+		noOverlapUntil: t.busyUntil,
 	}
 }
 
-// late returns the time after which a probe is late. A late probe has not failed, but further probes start beside it.
-func (p pace) late() time.Duration {
-	// The target has never responded, so no client depends on it.
-	if p.rtt == 0 {
-		return p.timeout
+// lateAfter returns the age at which a probe is late. A late probe has not failed, but further probes start beside it.
+func (p pace) lateAfter() time.Duration {
+	// Without a measured round trip, nothing shows what is late for this target.
+	if p.assumedRTT == 0 {
+		return p.maxTimeout
 	}
-	return max(150*time.Millisecond, p.rtt+p.rtt/4+50*time.Millisecond)
+	return max(150*time.Millisecond, p.assumedRTT+p.assumedRTT/4+50*time.Millisecond)
 }
 
-// limit returns a probe's timeout.
-func (p pace) limit() time.Duration {
+// timeout returns a probe's timeout.
+func (p pace) timeout() time.Duration {
 	// The target may be far away.
-	if p.rtt == 0 {
-		return p.timeout
+	if p.assumedRTT == 0 {
+		return p.maxTimeout
 	}
 
 	// The probe may have to connect first, so it gets two round trips. The extra 600 ms keep a region in service if its
 	// link suddenly slows by half a second.
-	needed := 2*p.rtt + 600*time.Millisecond
-	return min(p.timeout, max(time.Second, needed))
+	needed := 2*p.assumedRTT + 600*time.Millisecond
+	return min(p.maxTimeout, max(time.Second, needed))
 }
 
 // next returns when the next probe is due. last is the start of the newest probe, and pause the routine time between
@@ -157,11 +182,11 @@ func (p pace) next(last time.Time, pause time.Duration, inFlight []time.Time) (d
 
 	// Once the oldest probe is late, the target may be dropping packets. Further probes then start at the fast pace, so
 	// that clients need not wait for several timeouts in a row.
-	oldestIsLate := inFlight[0].Add(p.late())
+	oldestIsLate := inFlight[0].Add(p.lateAfter())
 	extraProbe := later(oldestIsLate, last.Add(p.fast))
 	due = earlier(due, extraProbe)
 
-	return later(due, p.busyUntil), true
+	return later(due, p.noOverlapUntil), true
 }
 
 // mayOverlap reports whether a probe may start while others are in flight.

@@ -60,13 +60,13 @@ func TestNextProbe(t *testing.T) {
 		{"a probe becomes late in a drain", pace{state: Draining}, one, 300 * ms},
 		{"an older probe is late", pace{state: Serving}, []time.Time{t0.Add(-time.Second), t0}, 200 * ms},
 		{"urgent before a probe is late", pace{state: Serving, urgency: urgent}, one, 200 * ms},
-		{"busy", pace{state: Serving, busyUntil: t0.Add(time.Second)}, one, time.Second},
-		{"busy, without a probe", pace{state: Serving, busyUntil: t0.Add(time.Second)}, nil, 500 * ms},
+		{"busy", pace{state: Serving, noOverlapUntil: t0.Add(time.Second)}, one, time.Second},
+		{"busy, without a probe", pace{state: Serving, noOverlapUntil: t0.Add(time.Second)}, nil, 500 * ms},
 		{"slow", pace{state: Serving, slow: true}, one, never},
 		{"no clients", pace{state: Unreachable}, one, never},
 		{"too many probes", pace{state: Serving}, make([]time.Time, maxInFlight), never},
 	} {
-		test.pace.fast, test.pace.rtt = 200*ms, 200*ms
+		test.pace.fast, test.pace.assumedRTT = 200*ms, 200*ms
 
 		got := never
 		if due, ok := test.pace.next(t0, 500*ms, test.inFlight); ok {
@@ -81,7 +81,7 @@ func TestNextProbe(t *testing.T) {
 func TestEntranceGetsTimeForAHandshake(t *testing.T) {
 	for kind, want := range map[Kind]time.Duration{Edge: 1200 * time.Millisecond, Entrance: 1800 * time.Millisecond} {
 		distant := &target{Target: Target{Kind: kind}, rtt: 300 * time.Millisecond}
-		if got := New(Config{}).paceOf(distant, time.Second).limit(); got != want {
+		if got := New(Config{}).paceOf(distant, time.Second).timeout(); got != want {
 			t.Errorf("%s: timeout %v, want %v", kind, got, want)
 		}
 	}
@@ -136,7 +136,7 @@ func TestWaitingProbesEndTheIdlePaceOfAnOrigin(t *testing.T) {
 			w.inFlight = make([]time.Time, test.inFlight)
 			w.probeIfNeeded(t.Context())
 
-			if ended := w.health.backoff(w.target, time.Now()) == 0; ended != test.want {
+			if ended := w.health.longPause(w.target, time.Now()) == 0; ended != test.want {
 				t.Errorf("%s with %d probes: ended %v, want %v", test.kind, test.inFlight, ended, test.want)
 			}
 		})

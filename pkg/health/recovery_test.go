@@ -124,8 +124,8 @@ func TestDrainedTargetIsNeverBack(t *testing.T) {
 	// The recovery above delays the next one.
 	m.feed(1, drainProbe)
 	m.feed(10, goodProbe)
-	if m.state != Draining || m.answers() {
-		t.Errorf("%s, answers %v; want a drain without requests", m.state, m.answers())
+	if m.state != Draining || m.isServingOrBack() {
+		t.Errorf("%s, answers %v; want a drain without requests", m.state, m.isServingOrBack())
 	}
 }
 
@@ -136,13 +136,13 @@ func TestRequestsAddUpAtAConnectOnlyTargetThatIsBack(t *testing.T) {
 	m.feed(4, goodProbe)
 
 	for failures := range 3 {
-		if !m.answers() {
+		if !m.isServingOrBack() {
 			t.Fatalf("it is no longer back after %d failed requests, want 3", failures)
 		}
 		m.feed(4, goodProbe)
 		m.feed(1, badRequest)
 	}
-	if m.answers() {
+	if m.isServingOrBack() {
 		t.Error("it is still back after 3 failed requests")
 	}
 }

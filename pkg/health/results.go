@@ -23,7 +23,7 @@ func (h *Health) recordProbe(t *target, got result, now time.Time) {
 		got.outcome = failed
 	}
 
-	t.probes++
+	t.resultCount++
 	t.hurried = false
 	h.noteForServer(t, got, now)
 	h.noteHang(t, got)
@@ -33,14 +33,14 @@ func (h *Health) recordProbe(t *target, got result, now time.Time) {
 		return
 	}
 
-	// This patient probe has already counted as a timeout, and must not count twice.
-	if got.overtime {
+	// The probe kept waiting after its timeout. That timeout has been counted, and one probe must not count twice.
+	if got.afterTimeout {
 		return
 	}
 
-	// Another probe has succeeded since this one started, so clients can stay. On a link that suddenly slows, the extra
-	// probes can time out only because they need a second round trip to connect.
-	if got.outcome == failed && got.began.Before(t.answered) {
+	// The target has responded to another probe meanwhile, so clients can stay. On a link that suddenly slows, the
+	// extra probes can time out only because they need a second round trip to connect.
+	if got.outcome == failed && t.hasRespondedDuring(got) {
 		return
 	}
 
@@ -59,7 +59,7 @@ func (h *Health) recordProbe(t *target, got result, now time.Time) {
 // noteForServer adapts the pace of all targets at t's server to a result. An origin has a target for each endpoint
 // class. The caller holds h.mu.
 func (h *Health) noteForServer(t *target, got result, now time.Time) {
-	// What troubles one class may trouble the others, and their clients should not wait for a probe at the idle pace.
+	// What troubles one class may trouble the others. Their clients should not wait for Target.Idle; see longPause.
 	if got.outcome != succeeded || got.slow() {
 		h.noteTrouble(t, now)
 	}
@@ -82,12 +82,16 @@ func (t *target) hasRestarted(got result) bool {
 	return got.body.Process != t.process
 }
 
+// hasRespondedDuring reports whether a success has arrived while this probe ran, even that of an older probe.
+func (t *target) hasRespondedDuring(got result) bool { return got.began.Before(t.lastGoodArrival) }
+
 // isOvertaken reports whether a probe that started after this one has already succeeded.
 func (t *target) isOvertaken(got result) bool { return got.began.Before(t.lastGoodStart) }
 
-// noteSuccess records the times of a successful probe. It must run before the machine counts that probe.
+// noteSuccess records the times of a successful probe. After a HEAD probe of a serving target, it also switches the
+// probes back to connects. It needs the state from before this probe, so it must run before the machine counts it.
 func (t *target) noteSuccess(got result, now time.Time) {
-	t.answered = now
+	t.lastGoodArrival = now
 	t.lastRTT = got.took
 
 	// The smoothed time moves a quarter of the way to each new one. It stays above 0, which would mean unknown.

@@ -33,7 +33,7 @@ func TestWhichResultsCountAsFailures(t *testing.T) {
 	}{
 		{"a failure", false, result{sample: badProbe, began: t0}, 1},
 		{"a failure that a success has overtaken", false, result{sample: badProbe, began: earlier}, 0},
-		{"the second result of a patient probe", false, result{sample: badProbe, began: t0, overtime: true}, 0},
+		{"the second result of a patient probe", false, result{sample: badProbe, began: t0, afterTimeout: true}, 0},
 		{"a proxy at a proven entrance", false, responseOf(""), 0},
 		{"a stranger at an unproven entrance", true, responseOf(""), 1},
 		{"an edge at an unproven entrance", true, responseOf("a"), 0},

@@ -73,11 +73,11 @@ func TestHoldTimeDoublesUpToEightMinutes(t *testing.T) {
 func TestProbeTimesFollowTheRoundTrip(t *testing.T) {
 	for rtt, want := range map[time.Duration]string{0: "2s 2s 3s", 10: "150ms 1s 1s", 400: "550ms 1.4s 1.4s",
 		2000: "2.55s 2s 3s"} {
-		p := pace{timeout: 2 * time.Second, rtt: rtt * time.Millisecond}
-		suspect := &target{slowestHead: p.rtt, suspect: true}
-		head := New(Config{}).planProbe(suspect, Target{ConnectOnly: true}, 0, false).limit
-		if got := fmt.Sprint(p.late(), p.limit(), head); got != want {
-			t.Errorf("%s: late, timeout and timeout of HEAD are %s, want %s", p.rtt, got, want)
+		p := pace{maxTimeout: 2 * time.Second, assumedRTT: rtt * time.Millisecond}
+		suspect := &target{slowestHead: p.assumedRTT, suspect: true}
+		head := New(Config{}).planProbe(suspect, Target{ConnectOnly: true}, 0, false).timeout
+		if got := fmt.Sprint(p.lateAfter(), p.timeout(), head); got != want {
+			t.Errorf("%s: late, timeout and timeout of HEAD are %s, want %s", p.assumedRTT, got, want)
 		}
 	}
 }
@@ -90,8 +90,8 @@ func TestTimeoutOfASlowTargetFollowsItsLatency(t *testing.T) {
 		h.probedSlowly(slow, result{took: step.took * time.Second, began: t0}, t0)
 
 		plan := h.planProbe(slow, slow.Target, 2*time.Second, true)
-		if slow.status().Latency != step.latency*time.Second || plan.limit != step.limit*time.Second {
-			t.Errorf("after %d s: latency %s, timeout %s", step.took, slow.status().Latency, plan.limit)
+		if slow.status().Latency != step.latency*time.Second || plan.timeout != step.limit*time.Second {
+			t.Errorf("after %d s: latency %s, timeout %s", step.took, slow.status().Latency, plan.timeout)
 		}
 	}
 }

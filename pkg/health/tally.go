@@ -102,8 +102,8 @@ func (t *tally) state() State {
 	return Unreachable
 }
 
-// lostClasses returns the sorted endpoint classes that the node lacks. A class needs more than half as many reports as
-// the node has votes for Serving. Votes against the node are left out, because they come from observers that may not
+// lostClasses returns the sorted endpoint classes that the node lacks. With four votes for Serving, three observers
+// must report a class. Votes against the node do not raise that number, because they come from observers that may not
 // see its classes at all.
 func (t *tally) lostClasses() (classes []string) {
 	for class, reports := range t.lacking {
