@@ -4,28 +4,30 @@ import "time"
 
 // This file follows one entry through its life: when it is in force, how it ends, and when the table may delete it.
 
-// entry is the stored state of one key: a statement, or a tombstone that keeps a withdrawn one from coming back.
+// entry is the stored state of one key: a statement, or a tombstone that keeps an older one from coming back.
 type entry struct {
 	record           // left is unused; see end
 	end    time.Time // zero if the entry lasts while its writer is a member; a tombstone always has an end
 	// orphanedAt is when the writer of an entry without an end was found not to be a member. It is otherwise zero.
 	orphanedAt time.Time
-	// tombstoneUntil is how long this entry must be kept, so that a node with old state cannot bring back the value it
-	// replaced.
-	tombstoneUntil time.Time
+	// suppressUntil is the time until which other nodes may hold an older record of this key. If this entry is ended or
+	// orphaned before then, Prune does not delete it, but makes it a tombstone with this time as its end.
+	suppressUntil time.Time
 
-	expired  bool // Prune has seen end pass
-	deferred bool // not forwarded yet, because the writer was no member
-	mine     bool // written by this process, and not by an earlier one of this node
+	endHandled bool // Prune has seen end pass
+	deferred   bool // not forwarded yet, because the writer was no member
+	mine       bool // this process has published the record in this form
 }
 
-// phase is the stage of an entry's life. A tombstone is timed or ended, and is never listed.
+// phase is the stage of an entry's life. A tombstone is timed or ended.
 //
-//	phase     has an end  listed and sent  the entry leaves it when
-//	lasting   no          yes              its writer stops being a member
-//	orphaned  no          no               its writer becomes a member, or Prune retires it after keepOrphaned
-//	timed     yes         yes              its end comes
-//	ended     yes         no               Prune makes it a tombstone, or deletes it after keepExpired
+//	phase     has an end  sent  listed              the entry leaves it when
+//	lasting   no          yes   yes                 its writer stops being a member
+//	orphaned  no          no    no                  its writer becomes a member, or keepOrphaned has passed
+//	timed     yes         yes   unless a tombstone  its end comes
+//	ended     yes         no    no                  keepEnded has passed, or suppressUntil lies ahead
+//
+// When the time of an orphaned or ended entry is up, Prune deletes it or makes it a tombstone; see suppressUntil.
 type phase uint8
 
 const (
@@ -72,11 +74,14 @@ func (e *entry) outgoing(now time.Time) (rec record, ok bool) {
 	return rec, rec.left > 0
 }
 
-// outlast makes the table keep e for as long as a copy of an older record of its key can exist. Otherwise a node that
-// was cut off could bring back a drain that an operator has ended. olderEnd is zero if that record has no end.
+// outlast makes the table keep e until the end of an older record of its key. Otherwise a node that was cut off could
+// bring back a drain that an operator has withdrawn.
+//
+// olderEnd is zero if the older record has no end. e is then kept for tombstoneTime, and a node that is cut off for
+// longer can bring that record back.
 func (e *entry) outlast(now time.Time, older *record, olderEnd time.Time) {
 	if olderEnd.IsZero() {
-		// Both records end when their writer stops being a member.
+		// Both records are in force for as long as the same writer is a member, so the older one cannot outlive e.
 		if !e.hasEnd() && e.writer == older.writer {
 			return
 		}
@@ -85,17 +90,17 @@ func (e *entry) outlast(now time.Time, older *record, olderEnd time.Time) {
 		olderEnd = now.Add(tombstoneTime)
 	}
 
-	if e.tombstoneUntil.Before(olderEnd) {
-		e.tombstoneUntil = olderEnd
+	if e.suppressUntil.Before(olderEnd) {
+		e.suppressUntil = olderEnd
 	}
 
 	// An ended tombstone is not sent, so it would not reach the node that holds the copy.
-	if e.withdrawn && e.end.Before(e.tombstoneUntil) {
-		e.end = e.tombstoneUntil
+	if e.isTombstone && e.end.Before(e.suppressUntil) {
+		e.end = e.suppressUntil
 	}
 }
 
-// Prune expires and deletes old entries. Call it periodically.
+// Prune deletes ended and orphaned entries, or makes them tombstones. Call it periodically.
 func (t *Table) Prune(now time.Time) {
 	for _, e := range t.entries {
 		switch e.phase(now) {
@@ -108,22 +113,24 @@ func (t *Table) Prune(now time.Time) {
 }
 
 func (t *Table) pruneEnded(now time.Time, e *entry) {
-	// Readers must hear once that a statement has expired, so that a drain ends on time. They never saw a tombstone.
-	if !e.expired && !e.withdrawn {
+	// Readers must hear once that a statement has ended, so that a drain stops on time. They never saw a tombstone.
+	if !e.endHandled && !e.isTombstone {
 		t.changed[e.topic] = true
 	}
-	e.expired = true
+	e.endHandled = true
 
 	// A node that was cut off may still hold the value that e replaced.
-	if now.Before(e.tombstoneUntil) {
+	if now.Before(e.suppressUntil) {
 		t.makeTombstone(e)
 		return
 	}
 
-	// Until then, a copy of e that is still in transit would be taken as new.
-	if now.Sub(e.end) >= keepExpired {
-		t.remove(e)
+	// A copy of e may still be in transit. Without e, the table would take it as new.
+	if now.Sub(e.end) < keepEnded {
+		return
 	}
+
+	t.remove(e)
 }
 
 func (t *Table) pruneOrphaned(now time.Time, e *entry) {
@@ -133,7 +140,7 @@ func (t *Table) pruneOrphaned(now time.Time, e *entry) {
 	}
 
 	// A node that was cut off may still hold the value that e replaced.
-	if now.Before(e.tombstoneUntil) {
+	if now.Before(e.suppressUntil) {
 		t.makeTombstone(e)
 		return
 	}
@@ -141,16 +148,17 @@ func (t *Table) pruneOrphaned(now time.Time, e *entry) {
 	t.remove(e)
 }
 
-// makeTombstone turns an ended or orphaned entry into a tombstone that lasts until e.tombstoneUntil.
+// makeTombstone turns an ended or orphaned entry into a tombstone that lasts until e.suppressUntil. The tombstone
+// keeps the entry's writer and version, and is newer than the statement that it was.
 func (t *Table) makeTombstone(e *entry) {
 	t.subtractUsage(&e.record)
 
-	e.withdrawn = true
+	e.isTombstone = true
 	e.value = nil
-	e.end = e.tombstoneUntil
-	e.expired = false
+	e.end = e.suppressUntil
+	e.endHandled = false
 	e.orphanedAt = time.Time{}
-	e.mine = false
+	e.mine = false // this process has not published the tombstone, so overrule does not republish it
 
 	t.addUsage(&e.record)
 }

@@ -12,7 +12,7 @@ func someRecords() []byte {
 		{key: key{"health", "a"}, writer: "a", version: 7, value: []byte(`{"isolated":false}`)},
 		{key: key{"rtt", "a/3"}, writer: "a", version: 1 << 40, value: bytes.Repeat([]byte{0xff}, 9)},
 		{key: key{"drain", "region asia"}, writer: "b", version: 9, left: time.Hour, value: []byte("x")},
-		{key: key{"drain", "node é"}, writer: "b", version: 10, withdrawn: true, left: tombstoneTime},
+		{key: key{"drain", "node é"}, writer: "b", version: 10, isTombstone: true, left: tombstoneTime},
 	} {
 		b = appendRecord(b, &s)
 	}
@@ -37,7 +37,7 @@ func FuzzRecords(f *testing.F) {
 		n := 0
 		err := decodeRecords(again, func(s record) {
 			if s.key != got[n].key || s.writer != got[n].writer || s.version != got[n].version ||
-				s.withdrawn != got[n].withdrawn || s.left != got[n].left || !bytes.Equal(s.value, got[n].value) {
+				s.isTombstone != got[n].isTombstone || s.left != got[n].left || !bytes.Equal(s.value, got[n].value) {
 				t.Errorf("round trip of %+v = %+v", got[n], s)
 			}
 			n++
@@ -71,7 +71,7 @@ func FuzzRemoteState(f *testing.F) {
 		count, size := 0, 0
 		for _, e := range tb.entries {
 			count, size = count+1, size+e.size()
-			if e.check() != nil && !e.withdrawn {
+			if e.check() != nil && !e.isTombstone {
 				t.Errorf("holds %+v: %v", e, e.check())
 			}
 		}

@@ -11,21 +11,29 @@ func (t *Table) merge(now time.Time, rec record) (isNew bool) {
 	}
 	t.clock = max(t.clock, rec.version)
 
-	old := t.entries[rec.key]
-	if old != nil && !rec.after(&old.record) {
-		t.rejectStale(now, old, &rec)
-		return false
+	stored := t.entries[rec.key]
+	if stored != nil {
+		if stored.after(&rec) {
+			t.rejectOlder(now, stored, &rec)
+			return false
+		}
+
+		// Neither is newer, so the record is a copy of the entry. Its lifetime may differ, and is ignored.
+		if !rec.after(&stored.record) {
+			return false
+		}
 	}
 
-	// This process knows all of its own records. A newer one with its name was therefore written before a restart.
+	// The record has this node's name, but this process does not hold it. Usually the previous process wrote it.
+	// Another node may also have made it, as the tombstone of a statement that was orphaned there during a partition.
 	if rec.writer == t.self {
-		overruled := t.overrule(now, rec, old)
+		overruled := t.overrule(now, rec, stored)
 		if overruled {
 			return false
 		}
 	}
 
-	if !t.fits(&rec, old) {
+	if !t.fits(&rec, stored) {
 		t.refused++
 		return false
 	}
@@ -34,28 +42,27 @@ func (t *Table) merge(now time.Time, rec record) (isNew bool) {
 	return true
 }
 
-// rejectStale handles a received record that does not win over the stored entry.
-func (t *Table) rejectStale(now time.Time, stored *entry, rec *record) {
-	// The record is a copy of the entry, so the sender is up to date.
-	if !stored.after(rec) {
-		return
-	}
-
+// rejectOlder handles a received record that is older than the stored entry.
+func (t *Table) rejectOlder(now time.Time, stored *entry, rec *record) {
 	stored.outlast(now, rec, rec.endFrom(now))
 
-	// An expired entry is not sent, so the sender would keep its older statement in force. A tombstone tells it.
-	if stored.expired {
+	// The entry has ended and is not sent, so the sender would keep its older record. A tombstone tells it, and lasts
+	// until the suppressUntil that outlast has just set. If Prune has yet to see the end, it is left to Prune, which
+	// must first tell the readers.
+	if stored.endHandled {
 		t.makeTombstone(stored)
 		t.queue(stored.key)
 	}
 }
 
-// overrule handles a record of this node's previous process, which wins over old. old may be nil. overrule reports
-// whether it has published a newer record. If not, the caller treats rec like that of any other node.
-func (t *Table) overrule(now time.Time, rec record, old *entry) (overruled bool) {
-	// This process wrote the key before it had heard of rec, so its version is too low. Its value is the newer one.
-	if old != nil && old.mine {
-		return t.republish(now, old)
+// overrule handles a received record that has this node's name and is newer than stored, which may be nil. It reports
+// whether it has published a still newer record. If not, the caller treats rec like that of any other node.
+func (t *Table) overrule(now time.Time, rec record, stored *entry) (overruled bool) {
+	// What this process has written must prevail, so it is published again with a version above that of rec. This has
+	// two gaps. If the stored entry has ended, rec is accepted, even if it has no lifetime. Otherwise the new record
+	// is not made to outlast rec, so a copy of rec can come back later.
+	if stored != nil && stored.mine {
+		return t.republish(now, stored)
 	}
 
 	// A record with a lifetime, such as an operator's drain, is meant to survive a restart.
@@ -63,14 +70,14 @@ func (t *Table) overrule(now time.Time, rec record, old *entry) (overruled bool)
 		return false
 	}
 
-	// During a handover, the other nodes need the statement until this process has repeated it.
+	// During a handover, the other nodes need the statement until this process has shared its own.
 	if t.inheriting {
 		return false
 	}
 
 	// The statement describes a process that is gone. It would otherwise last for as long as this one is a member.
 	tombstone := t.newTombstone(rec.key)
-	if !t.fits(&tombstone, old) {
+	if !t.fits(&tombstone, stored) {
 		return false
 	}
 
@@ -95,8 +102,8 @@ func (t *Table) republish(now time.Time, e *entry) bool {
 	return true
 }
 
-// Inherit leaves the statements of this node's previous process in force on the other nodes, until this process
-// replaces them or calls EndInheritance. List omits them, so that this process writes its own.
+// Inherit starts a handover. The statements of this node's previous process stay in force on the other nodes, until
+// this process replaces them or calls EndInheritance. List omits them, so that this process writes its own.
 func (t *Table) Inherit() { t.inheriting = true }
 
 // EndInheritance withdraws the inherited statements that this process has not replaced.
@@ -115,7 +122,7 @@ func (t *Table) isInherited(e *entry) bool {
 		return false
 	}
 
-	// An entry with a lifetime survives any restart, and needs no repeating.
+	// An entry with a lifetime survives any restart, and need not be shared again.
 	if e.hasEnd() {
 		return false
 	}

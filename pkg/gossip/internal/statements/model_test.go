@@ -158,7 +158,7 @@ func (m *model) Withdraw(t *rapid.T) {
 			return
 		}
 		delete(n.last, k.subject)
-		if old != nil && !old.withdrawn {
+		if old != nil && !old.isTombstone {
 			m.taken = append(m.taken, withdrawal{old.record})
 		}
 	})
@@ -200,8 +200,8 @@ func (m *model) Forge(t *rapid.T) {
 	to := m.pick("to")
 	s := record{key: key{"health", m.pick("victim")}, writer: "mallory",
 		version: uint64(rapid.IntRange(1, 50).Draw(t, "version")), value: []byte("forged")}
-	s.withdrawn = rapid.Bool().Draw(t, "gone")
-	if s.withdrawn {
+	s.isTombstone = rapid.Bool().Draw(t, "gone")
+	if s.isTombstone {
 		s.value, s.left = nil, time.Hour
 	}
 	m.watched(to, func(n *modelNode, now time.Time) { n.Receive(now, appendRecord(nil, &s)) })
@@ -312,7 +312,7 @@ func (m *model) settle() {
 		m.Fatalf("all know%s, the nodes say %s", got, want)
 	}
 	for _, w := range m.taken {
-		if e := first.entries[w.s.key]; e != nil && !e.withdrawn && id(&e.record) == id(&w.s) {
+		if e := first.entries[w.s.key]; e != nil && !e.isTombstone && id(&e.record) == id(&w.s) {
 			m.Fatalf("withdrawn, and back: %+v", e)
 		}
 	}

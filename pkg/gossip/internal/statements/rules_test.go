@@ -13,7 +13,7 @@ func drainOf(writer string, version uint64, left time.Duration) record {
 }
 
 func tombstoneOf(writer string, version uint64, left time.Duration) record {
-	return record{key: drainKey, writer: writer, version: version, left: left, withdrawn: true}
+	return record{key: drainKey, writer: writer, version: version, left: left, isTombstone: true}
 }
 
 // holding returns the table of node a, with the member b. It has received the records at noon, and has no news.
@@ -199,7 +199,7 @@ func TestStatementsOfThePreviousProcess(t *testing.T) {
 		}
 		table.merge(noon, test.rec)
 
-		listed, kept := len(table.List(noon, "drain")) == 1, !table.entries[drainKey].withdrawn
+		listed, kept := len(table.List(noon, "drain")) == 1, !table.entries[drainKey].isTombstone
 		if listed != test.listed || kept != test.kept {
 			t.Errorf("%s: listed %v, kept %v; want %v, %v", test.name, listed, kept, test.listed, test.kept)
 		}

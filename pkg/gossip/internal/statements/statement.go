@@ -43,9 +43,9 @@ const (
 	// tombstoneTime is the minimum lifetime of a tombstone. A node that was partitioned for longer may bring back a
 	// withdrawn statement.
 	tombstoneTime = 24 * time.Hour
-	// keepExpired is how long an expired entry is kept, so that a copy still in transit is not taken as new.
-	keepExpired = 10 * time.Minute
-	// keepOrphaned is how long an entry without expiry is kept while its writer is not a member.
+	// keepEnded is how long an entry is kept after its end, so that a copy still in transit is not taken as new.
+	keepEnded = 10 * time.Minute
+	// keepOrphaned is how long an entry without an end is kept while its writer is not a member.
 	keepOrphaned = 10 * time.Minute
 	// alwaysForward is the number of new records in a push/pull up to which they are always forwarded.
 	alwaysForward = 64
@@ -78,11 +78,11 @@ type key struct{ topic, subject string }
 // record is a statement or a tombstone as sent between nodes.
 type record struct {
 	key
-	writer    string
-	version   uint64
-	withdrawn bool // a tombstone; left is then the tombstone's lifetime
-	left      time.Duration
-	value     []byte
+	writer      string
+	version     uint64
+	isTombstone bool // left is then the tombstone's lifetime
+	left        time.Duration
+	value       []byte
 }
 
 // check validates a local or received record.
@@ -95,11 +95,11 @@ func (rec *record) check() error {
 		return fmt.Errorf("subject %q: 1 to %d bytes of text", rec.subject, MaxSubject)
 	case !ValidNode(rec.writer):
 		return fmt.Errorf("writer %q is not a node name", rec.writer)
-	case len(rec.value) > MaxValue || (rec.withdrawn && len(rec.value) > 0):
+	case len(rec.value) > MaxValue || (rec.isTombstone && len(rec.value) > 0):
 		return fmt.Errorf("value of %d bytes: at most %d", len(rec.value), MaxValue)
 	case rec.version == 0 || rec.version > maxVersion:
 		return fmt.Errorf("version %d", rec.version)
-	case rec.left < 0 || rec.left > MaxTTL || (rec.withdrawn && rec.left == 0):
+	case rec.left < 0 || rec.left > MaxTTL || (rec.isTombstone && rec.left == 0):
 		return fmt.Errorf("time left %v: at most %v", words.Duration(rec.left), words.Duration(MaxTTL))
 	case ownTopic(rec.topic) && !ownSubject(rec.subject, rec.writer):
 		return fmt.Errorf("%s of %q cannot be shared by node %s", rec.topic, rec.subject, rec.writer)
@@ -116,8 +116,8 @@ func ValidTopic(s string) bool {
 // twice.
 func (rec *record) after(other *record) bool {
 	c := cmp.Or(cmp.Compare(rec.version, other.version), cmp.Compare(rec.writer, other.writer))
-	if c == 0 && rec.withdrawn != other.withdrawn {
-		return rec.withdrawn
+	if c == 0 && rec.isTombstone != other.isTombstone {
+		return rec.isTombstone
 	}
 	return cmp.Or(c, bytes.Compare(rec.value, other.value)) > 0
 }

@@ -25,7 +25,7 @@ func TestReceivedRecordsAtTheLimits(t *testing.T) {
 		{record{writer: "a"}, false},
 		{record{writer: "a b", version: 1}, false},
 		{record{writer: "a", version: 1, left: MaxTTL + time.Millisecond}, false},
-		{record{writer: "a", version: 1, left: time.Hour, withdrawn: true, value: []byte("x")}, false},
+		{record{writer: "a", version: 1, left: time.Hour, isTombstone: true, value: []byte("x")}, false},
 	} {
 		test.record.key = key{"drain", "x"}
 

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// This file holds the table, and what its own node writes to it and reads from it.
+// This file holds the table, and what this node writes to it and reads from it.
 
 // A Table is one node's copy of all statements. It is not safe for concurrent use.
 type Table struct {
@@ -49,12 +49,12 @@ func (t *Table) Share(now time.Time, topic, subject string, value []byte, ttl ti
 	}
 
 	// Broadcasts have little room, and one that tells nothing new would delay others.
-	old := t.entries[rec.key]
-	if old != nil && rec.repeats(old) {
+	stored := t.entries[rec.key]
+	if stored != nil && rec.isRedundant(stored) {
 		return nil
 	}
 
-	if !t.fits(&rec, old) {
+	if !t.fits(&rec, stored) {
 		return errors.New("too many statements")
 	}
 
@@ -62,44 +62,46 @@ func (t *Table) Share(now time.Time, topic, subject string, value []byte, ttl ti
 	return nil
 }
 
-// repeats reports whether a new statement of this process would change nothing about the stored entry.
-func (rec *record) repeats(stored *entry) bool {
-	// The stored statement would end with another node, or with the inheritance. This process must make it its own.
+// isRedundant reports whether a new statement of this process would change nothing about the stored entry.
+func (rec *record) isRedundant(stored *entry) bool {
+	// Even an equal value must be published by this process. Otherwise it could vanish when another writer leaves, or
+	// at EndInheritance.
 	if !stored.mine {
 		return false
 	}
 
-	// The same value gets a new end, or loses its end.
+	// If either has a lifetime, even an equal value changes the entry's end.
 	if rec.left > 0 || stored.hasEnd() {
 		return false
 	}
 	return bytes.Equal(rec.value, stored.value)
 }
 
-// Withdraw replaces a statement with a tombstone and queues its broadcast. It does so even if the table has no such
-// statement, which may still be on its way. If this node may not write the subject or a limit is reached, it does
-// nothing.
+// Withdraw replaces a statement with a tombstone and queues its broadcast. If this node may not write the subject or a
+// limit is reached, it does nothing.
+//
+// The table need not hold the statement. One that arrives later is suppressed only if it is older than the tombstone.
 func (t *Table) Withdraw(now time.Time, topic, subject string) {
 	tombstone := t.newTombstone(key{topic, subject})
 	if err := tombstone.check(); err != nil {
 		return
 	}
 
-	// A tombstone that has not expired is still being sent, so a second one would tell nothing new.
-	old := t.entries[tombstone.key]
-	hasTombstone := old != nil && old.withdrawn
-	if hasTombstone && !old.expired {
+	// A second tombstone would tell nothing new. The stored one counts until Prune has seen its end.
+	stored := t.entries[tombstone.key]
+	hasTombstone := stored != nil && stored.isTombstone
+	if hasTombstone && !stored.endHandled {
 		return
 	}
 
-	if t.fits(&tombstone, old) {
+	if t.fits(&tombstone, stored) {
 		t.publish(now, tombstone)
 	}
 }
 
 // newTombstone returns a tombstone of this node that wins over all records that it has seen.
 func (t *Table) newTombstone(k key) record {
-	return record{key: k, writer: t.self, version: t.clock + 1, withdrawn: true, left: tombstoneTime}
+	return record{key: k, writer: t.self, version: t.clock + 1, isTombstone: true, left: tombstoneTime}
 }
 
 // publish stores a record of this process and queues its broadcast.
@@ -123,20 +125,20 @@ func (t *Table) put(now time.Time, rec record) *entry {
 		e.orphanedAt = now
 	}
 
-	// Other nodes may still hold the old record, and those that it replaced in turn.
-	old := t.entries[e.key]
-	if old != nil {
-		e.tombstoneUntil = old.tombstoneUntil
-		e.outlast(now, &old.record, old.end)
-		t.subtractUsage(&old.record)
+	// Other nodes may still hold the replaced record, and those that it replaced in turn.
+	stored := t.entries[e.key]
+	if stored != nil {
+		e.suppressUntil = stored.suppressUntil
+		e.outlast(now, &stored.record, stored.end)
+		t.subtractUsage(&stored.record)
 	}
 
 	t.entries[e.key] = e
 	t.addUsage(&e.record)
 
 	// Readers never see tombstones. One is news to them only if it replaces a statement.
-	replacesStatement := old != nil && !old.withdrawn
-	if !e.withdrawn || replacesStatement {
+	replacesStatement := stored != nil && !stored.isTombstone
+	if !e.isTombstone || replacesStatement {
 		t.changed[e.topic] = true
 	}
 	return e
@@ -144,7 +146,7 @@ func (t *Table) put(now time.Time, rec record) *entry {
 
 // SetMember records whether a node is a member. Statements without a TTL are listed only while their writer is one.
 func (t *Table) SetMember(now time.Time, name string, isMember bool) {
-	// This node keeps its own statements, even while it leaves.
+	// This node's statements stay in force here, even while it leaves.
 	if name == t.self {
 		return
 	}
@@ -189,11 +191,11 @@ func (t *Table) adopt(e *entry) {
 func (t *Table) List(now time.Time, topic string) []Statement {
 	var all []Statement
 	for k, e := range t.entries {
-		if k.topic != topic || e.withdrawn {
+		if k.topic != topic || e.isTombstone {
 			continue
 		}
 
-		// A caller that found its own statement here would not repeat it, and EndInheritance would withdraw it.
+		// The previous process's statement is hidden, so that the caller shares its own; see Inherit.
 		if t.isInherited(e) {
 			continue
 		}

@@ -117,7 +117,7 @@ func TestEndedEntriesAreDeleted(t *testing.T) {
 		t.Error("a withdrawal was forgotten early")
 	}
 	b.Prune(noon.Add(tombstoneTime))
-	if b.Prune(noon.Add(tombstoneTime + keepExpired)); len(b.entries) != 0 {
+	if b.Prune(noon.Add(tombstoneTime + keepEnded)); len(b.entries) != 0 {
 		t.Errorf("a withdrawal is kept: %d", len(b.entries))
 	}
 }

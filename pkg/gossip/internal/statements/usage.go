@@ -23,16 +23,16 @@ func (t *Table) subtractUsage(rec *record) {
 	}
 }
 
-// fits reports whether the table stays within its limits if rec replaces old, which may be nil.
-func (t *Table) fits(rec *record, old *entry) bool {
+// fits reports whether the table stays within its limits if rec replaces stored, which may be nil.
+func (t *Table) fits(rec *record, stored *entry) bool {
 	ofWriter := t.usage[rec.writer].plus(rec)
 	total := usage{count: len(t.entries), bytes: t.bytes}.plus(rec)
 
-	// The replaced entry frees its room, so a node can update its statements even in a full table.
-	if old != nil {
-		total = total.minus(&old.record)
-		if old.writer == rec.writer {
-			ofWriter = ofWriter.minus(&old.record)
+	// The replaced entry frees its room, so a node's update fits even in a full table, unless it is larger.
+	if stored != nil {
+		total = total.minus(&stored.record)
+		if stored.writer == rec.writer {
+			ofWriter = ofWriter.minus(&stored.record)
 		}
 	}
 

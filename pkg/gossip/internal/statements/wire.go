@@ -36,7 +36,7 @@ func (rec *record) size() int {
 
 func appendRecord(b []byte, rec *record) []byte {
 	r := make([]byte, 1, rec.size())
-	if rec.withdrawn {
+	if rec.isTombstone {
 		r[0] |= recordGone
 	}
 	if rec.left > 0 {
@@ -77,7 +77,7 @@ func decodeRecord(b []byte) (s record, ok bool) {
 	}
 
 	flags := b[0]
-	s.withdrawn = flags&recordGone != 0
+	s.isTombstone = flags&recordGone != 0
 	s.version, b, ok = cutUvarint(b[1:])
 	if !ok {
 		return s, false
