@@ -107,7 +107,7 @@ type asks struct {
 	handler func(topic string) []byte
 	respond func(node, topic string, request []byte) []byte
 	members *members
-	list    *memberlist.Memberlist
+	swim    *memberlist.Memberlist
 	log     *slog.Logger
 
 	jobs chan func() // run by work
@@ -235,7 +235,7 @@ func (a *asks) send(node string, msg []byte) error {
 
 // sendReply also reaches a node that is listed as dead or left. One that has just returned asks before all know that.
 func (a *asks) sendReply(node string, msg []byte) error {
-	for _, n := range a.members.list() {
+	for _, n := range a.members.sorted() {
 		if n.Name == node {
 			return a.sendTo(node, n.Addr, msg)
 		}
@@ -244,7 +244,7 @@ func (a *asks) sendReply(node string, msg []byte) error {
 }
 
 func (a *asks) sendTo(node string, addr netip.AddrPort, msg []byte) error {
-	return a.list.SendReliable(&memberlist.Node{Name: node, Addr: addr.Addr().AsSlice(), Port: addr.Port()}, msg)
+	return a.swim.SendReliable(&memberlist.Node{Name: node, Addr: addr.Addr().AsSlice(), Port: addr.Port()}, msg)
 }
 
 // receive handles a request or a response. If the queue is full, it drops the request.

@@ -93,7 +93,7 @@ func (g *Gossip) joinFirst(ctx context.Context) {
 
 		try := func(a netip.AddrPort) {
 			attempts.Go(func() {
-				if g.joinAddr(a) == nil && !g.alone() {
+				if g.pushPull(a) == nil && !g.aloneNow() {
 					wake.Signal(found)
 				}
 			})
@@ -124,7 +124,7 @@ func (g *Gossip) joinFirst(ctx context.Context) {
 		case <-grace:
 		case <-ended:
 		case <-limit:
-			g.joinFails.Store(len(g.conf.Join) > 0 && g.alone()) // Run's first attempt may hang for as long again
+			g.joinFails.Store(len(g.conf.Join) > 0 && g.aloneNow()) // Run's first attempt may hang for as long again
 		case <-ctx.Done():
 		}
 		return

@@ -3,8 +3,12 @@
 // request data from one node ([Gossip.Ask]).
 //
 // A node joins through its seeds, the entries of Config.Join (seed.go). It keeps trying them and the dead members
-// (join.go), and the nodes that it remembers (rejoin.go), so that a partition heals. A join is a push/pull: two nodes
-// send each other all members and statements that they know, over TCP.
+// (join.go), and the nodes that it remembers (rejoin.go), so that a partition heals. An attempt to join is a push/pull:
+// two nodes send each other all members and statements that they know, over TCP. Members also use it to catch up.
+//
+// A member is live while it is [Alive] or [Suspect]. A node's peers are the other live members, and it is alone if it
+// has none. Its name is contested while a node at another address uses the same name. A node advertises two things:
+// an HTTP URL (Config.Advertise) and a gossip address (Config.AdvertiseAddr).
 //
 // Gossip needs at least 10 s to confirm a death, so package health decides whether a node can serve clients.
 //

@@ -19,7 +19,7 @@ const (
 	defaultPort  = 7946
 	leaveTimeout = 2 * time.Second
 	gossipNodes  = 4 // recipients per gossip round
-	repeat       = 5 // rounds before an update is repeated
+	repeat       = 5 // gossip rounds before an update is repeated
 	retransmits  = 8 // transmissions of a message in a network of fewer than ten nodes
 )
 
@@ -27,7 +27,7 @@ const (
 type Gossip struct {
 	conf        Config
 	log         *slog.Logger
-	list        *memberlist.Memberlist
+	swim        *memberlist.Memberlist
 	transport   *guard
 	members     *members
 	lines       *lineLog
@@ -46,7 +46,7 @@ type Gossip struct {
 	asks        asks
 	coordinates *coordinates
 	update      chan struct{}  // capacity 1: the metadata needs announcing
-	claims      chan claim     // conflicts over other nodes' names
+	conflicts   chan conflict  // conflicts over other nodes' names
 	claiming    sync.WaitGroup // join attempts of Claim
 }
 
@@ -66,10 +66,10 @@ func New(c Config) (*Gossip, error) {
 	}
 	g := &Gossip{
 		conf: c, log: c.Logger,
-		dirty:  make(chan struct{}, 1),
-		stated: make(chan struct{}, 1),
-		update: make(chan struct{}, 1),
-		claims: make(chan claim, maxClaims),
+		dirty:     make(chan struct{}, 1),
+		stated:    make(chan struct{}, 1),
+		update:    make(chan struct{}, 1),
+		conflicts: make(chan conflict, maxConflicts),
 		asks: asks{
 			self: c.Node, handler: c.Answer, respond: c.Respond, log: c.Logger,
 			jobs: make(chan func(), askQueue), end: make(chan struct{}), waiting: map[uint64]chan askReply{},
@@ -109,11 +109,11 @@ func New(c Config) (*Gossip, error) {
 
 	m := g.memberlistConfig(lines)
 	g.interval = m.GossipInterval
-	if g.list, err = memberlist.Create(m); err != nil {
+	if g.swim, err = memberlist.Create(m); err != nil {
 		g.transport.abandon()
 		return nil, fmt.Errorf("gossip: %w", err)
 	}
-	g.asks.members, g.asks.list = g.members, g.list
+	g.asks.members, g.asks.swim = g.members, g.swim
 	return g, nil
 }
 
@@ -162,14 +162,14 @@ func (g *Gossip) initTables() {
 		unlisted: map[string]unlistedNode{},
 		acks:     map[string]time.Time{},
 		changed:  func() { wake.Signal(g.dirty) },
-		claimed: func(c claim) {
+		onConflict: func(c conflict) {
 			select {
-			case g.claims <- c:
+			case g.conflicts <- c:
 			default: // memberlist will report the conflict again
 			}
 		},
-		living: func(name string, is bool) {
-			g.delegate.do(func(now time.Time, t *statements.Table) { t.SetMember(now, name, is) })
+		setMember: func(name string, isMember bool) {
+			g.delegate.do(func(now time.Time, t *statements.Table) { t.SetMember(now, name, isMember) })
 		},
 	}
 }
@@ -195,7 +195,7 @@ func (g *Gossip) Refused() uint64 { return g.transport.refused.Load() }
 // Nodes returns a new slice of all nodes, including this one, sorted by name. Nodes that died or left stay listed for
 // ten minutes.
 func (g *Gossip) Nodes() []Node {
-	all := g.members.list()
+	all := g.members.sorted()
 	for i := range all {
 		if n := &all[i]; n.RTT == 0 && !n.Self {
 			n.RTT = g.coordinates.between("", n.Name)
@@ -215,10 +215,10 @@ func (g *Gossip) KeepMembership() { g.skipLeave.Store(true) }
 // 2 s and releases the resources of New. It may be called once, and returns nil.
 func (g *Gossip) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
-	wg.Go(func() { g.join(ctx) })
+	wg.Go(func() { g.stayJoined(ctx) })
 	wg.Go(func() { g.rejoin(ctx) })
 	wg.Go(func() { g.dispatch(ctx) })
-	wg.Go(func() { g.settleClaims(ctx) })
+	wg.Go(func() { g.settleConflicts(ctx) })
 	for range askWorkers {
 		wg.Go(func() { g.asks.work(ctx) })
 	}
@@ -231,7 +231,7 @@ func (g *Gossip) Run(ctx context.Context) error {
 	if !g.skipLeave.Load() {
 		g.leave()
 	}
-	return g.list.Shutdown()
+	return g.swim.Shutdown()
 }
 
 // inheritTime is how long the new process of a handover has to repeat the node's statements, from the start of Run.
@@ -286,7 +286,7 @@ func (g *Gossip) queueMeta() {
 	g.updating.Lock()
 	defer g.updating.Unlock()
 
-	_ = g.list.UpdateNode(time.Millisecond) // it fails if the broadcast does not finish in time
+	_ = g.swim.UpdateNode(time.Millisecond) // it fails if the broadcast does not finish in time
 }
 
 // leave announces the departure in the metadata and then through memberlist, whose callbacks do not distinguish leaving
@@ -295,21 +295,22 @@ func (g *Gossip) queueMeta() {
 // Each step waits for its retransmissions. If all nodes leave at once, those never finish, so each wait is limited to
 // the gossip rounds that it should take.
 func (g *Gossip) leave() {
-	others := g.list.NumMembers() - 1
+	others := g.swim.NumMembers() - 1
 	if others == 0 {
 		return
 	}
 	end := time.Now().Add(leaveTimeout)
 	rounds := time.Duration(1+(retransmits+others-1)/min(others, gossipNodes)) * g.interval
 	g.leaving.Store(true)
-	if err := g.list.UpdateNode(min(leaveTimeout/2, max(2*rounds, leaveTimeout/8))); err == nil && others > gossipNodes {
+	updateTimeout := min(leaveTimeout/2, max(2*rounds, leaveTimeout/8))
+	if err := g.swim.UpdateNode(updateTimeout); err == nil && others > gossipNodes {
 		// Let the recipients forward the metadata before the leave message arrives.
 		<-time.After(2 * g.interval)
 	}
 
 	// A pause of the process can use the time up, and memberlist takes a timeout of zero or less for none.
 	remaining := max(time.Until(end), time.Millisecond)
-	if err := g.list.Leave(min(remaining, max(rounds, leaveTimeout/8))); err != nil {
+	if err := g.swim.Leave(min(remaining, max(rounds, leaveTimeout/8))); err != nil {
 		g.log.Debug("gossip: some nodes may have missed the leave message", "err", err)
 	}
 }

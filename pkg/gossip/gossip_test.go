@@ -81,11 +81,11 @@ func TestKilledNodeIsSuspectThenDead(t *testing.T) {
 			a.members.mu.Unlock()
 			a.members.prune()
 		}
-		past(listGoneFor - time.Minute)
+		past(keepListedFor - time.Minute)
 		if len(a.Nodes()) != 3 {
 			t.Errorf("the dead were forgotten too early: %+v", a.Nodes())
 		}
-		past(listGoneFor)
+		past(keepListedFor)
 		if len(a.Nodes()) != 2 {
 			t.Errorf("dead nodes are still listed: %+v", a.Nodes())
 		}
@@ -180,7 +180,7 @@ func TestUpdatesAreNotLost(t *testing.T) {
 			}
 		}
 		for _, p := range []*peer{b, c, a} {
-			if err := p.list.UpdateNode(20 * time.Second); err != nil { // flushes the queue
+			if err := p.swim.UpdateNode(20 * time.Second); err != nil { // flushes the queue
 				t.Fatal(err)
 			}
 		}

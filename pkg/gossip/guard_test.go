@@ -37,13 +37,13 @@ func TestAllowed(t *testing.T) {
 			t.Fatal(err)
 		}
 		refused := a.Refused()
-		if err := out.joinAddr(a.Addr()); err == nil {
+		if err := out.pushPull(a.Addr()); err == nil {
 			t.Error("out exchanged its state with a")
 		}
-		if _, err := out.list.Ping("a", net.UDPAddrFromAddrPort(a.Addr())); err == nil {
+		if _, err := out.swim.Ping("a", net.UDPAddrFromAddrPort(a.Addr())); err == nil {
 			t.Error("node a acknowledged a ping from node out")
 		}
-		if err := a.joinAddr(out.Addr()); err == nil || !strings.Contains(err.Error(), "no allowed network") {
+		if err := a.pushPull(out.Addr()); err == nil || !strings.Contains(err.Error(), "no allowed network") {
 			t.Errorf("node a requested the state of node out: %v", err)
 		}
 		if list := a.Statements("drain"); len(list) > 0 {

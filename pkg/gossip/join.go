@@ -13,40 +13,40 @@ import (
 	"mirrornet/pkg/internal/wake"
 )
 
-// This file keeps a node in the network, by rounds of join attempts. seed.go decides which addresses of a seed a round
-// tries.
+// This file keeps a node in the network, by rounds of join attempts. The rounds never stop, even if all is well.
+// seed.go decides which addresses of a seed a round tries.
 
 // extraPushPulls is the number of push/pulls in the seconds after joining. When many nodes start at once, the first
 // push/pull is incomplete, and the next regular one may be a minute away.
 const extraPushPulls = 2
 
-// standing is this node's place in the network at one moment.
-type standing struct {
-	living    map[netip.AddrPort]bool // the gossip addresses of the other live members
-	contested bool                    // a node at another address has claimed this node's name during the last round
+// membership is a snapshot, taken between two rounds, of this node's peers and of whether its name is contested.
+type membership struct {
+	peerAddrs map[netip.AddrPort]bool // the gossip addresses of the other live members
+	contested bool                    // another node used this node's name during the round before the snapshot
 }
 
-func (s standing) alone() bool { return len(s.living) == 0 }
+func (m membership) alone() bool { return len(m.peerAddrs) == 0 }
 
 // A joiner holds what one round of join attempts passes on to the next.
 type joiner struct {
-	gossip        *Gossip
-	seeds         []*seed
-	contested     bool          // as in standing
-	pushPullsLeft int           // of extraPushPulls
-	backoff       time.Duration // the pause after the next round that needs a retry
+	gossip             *Gossip
+	seeds              []*seed
+	lastRoundContested bool          // a node at another address used this node's name during the last round
+	pushPullsToDo      int           // the extra push/pulls that remain, one for each round
+	backoff            time.Duration // the pause after the next round that fails
 }
 
 func (g *Gossip) newJoiner() *joiner {
-	j := &joiner{gossip: g, pushPullsLeft: extraPushPulls, backoff: g.conf.joinMin}
+	j := &joiner{gossip: g, pushPullsToDo: extraPushPulls, backoff: g.conf.joinMin}
 	for _, text := range g.conf.Join {
 		j.seeds = append(j.seeds, newSeed(text))
 	}
 	return j
 }
 
-// join keeps this node in the network until ctx ends.
-func (g *Gossip) join(ctx context.Context) {
+// stayJoined keeps this node in the network until ctx ends.
+func (g *Gossip) stayJoined(ctx context.Context) {
 	j := g.newJoiner()
 
 	for {
@@ -63,7 +63,7 @@ func (g *Gossip) join(ctx context.Context) {
 
 // roundResult is the situation after a round.
 type roundResult struct {
-	standing
+	membership
 	seedFailed bool
 }
 
@@ -71,7 +71,7 @@ type roundResult struct {
 func (j *joiner) runRound(ctx context.Context) roundResult {
 	g := j.gossip
 	living, dead := g.members.peers()
-	before := standing{living: living, contested: j.contested}
+	before := membership{peerAddrs: living, contested: j.lastRoundContested}
 
 	var attempts sync.WaitGroup
 	var seedFailed atomic.Bool
@@ -86,58 +86,62 @@ func (j *joiner) runRound(ctx context.Context) roundResult {
 
 	// A dead member may only be cut off. Trying one heals a partition even if no seed lies in the other half.
 	if len(dead) > 0 {
-		attempts.Go(func() { g.joinAny(dead) })
+		attempts.Go(func() { g.pushPullWithOne(dead) })
 	}
 
 	if before.alone() {
 		// The node must catch up again once it has found the network.
-		j.pushPullsLeft = extraPushPulls
-	} else if j.pushPullsLeft > 0 {
-		j.pushPullsLeft--
-		attempts.Go(func() { g.joinAny(slices.Collect(maps.Keys(living))) })
+		j.pushPullsToDo = extraPushPulls
+	} else if j.pushPullsToDo > 0 {
+		j.pushPullsToDo--
+		attempts.Go(func() { g.pushPullWithOne(slices.Collect(maps.Keys(living))) })
 	}
 
 	attempts.Wait()
 	g.joinFails.Store(seedFailed.Load())
 
-	j.contested = g.members.takeContested()
+	j.lastRoundContested = g.members.takeOwnConflict()
 	livingAfter, _ := g.members.peers()
-	after := standing{living: livingAfter, contested: j.contested}
-	return roundResult{standing: after, seedFailed: seedFailed.Load()}
+	after := membership{peerAddrs: livingAfter, contested: j.lastRoundContested}
+	return roundResult{membership: after, seedFailed: seedFailed.Load()}
 }
 
-// joinAny joins through one of the addresses, chosen at random. It ignores a failure, which is usual at a dead member.
-func (g *Gossip) joinAny(addrs []netip.AddrPort) {
-	_ = g.joinAddr(addrs[rand.N(len(addrs))])
+// pushPullWithOne tries a single address, chosen at random. It ignores a failure, which is usual at a dead member.
+func (g *Gossip) pushPullWithOne(addrs []netip.AddrPort) {
+	_ = g.pushPull(addrs[rand.N(len(addrs))])
 }
 
-// nextPause returns the longest pause before the next round, and updates the backoff.
+// nextPause returns the pause before the next round, and updates the backoff. The caller shortens it by up to half.
 func (j *joiner) nextPause(result roundResult) time.Duration {
 	conf := &j.gossip.conf
 
-	// The first retries come quickly, because the other node may just be starting.
-	if j.needsRetry(result) {
+	// The first retries come quickly, because the other node may just be starting. By default, the pause doubles from
+	// 250 ms to 10 s.
+	if j.hasFailed(result) {
 		pause := j.backoff
 		j.backoff = min(2*j.backoff, conf.joinMax)
 		return pause
 	}
 	j.backoff = conf.joinMin
 
-	// The node has just joined, and may still lack members and statements.
-	if j.pushPullsLeft > 0 && !result.alone() {
+	// The node has just joined, and may still lack members and statements. By default, it pauses for 2 s.
+	if j.pushPullsToDo > 0 && !result.alone() {
 		return conf.joinMax / 5
 	}
+
+	// All is well. By default, the node looks for lost seeds and dead members after 5 s.
 	return conf.joinMax / 2
 }
 
-// needsRetry reports whether a round has left this node outside the network, or outside a part of it.
-func (j *joiner) needsRetry(result roundResult) bool {
+// hasFailed reports whether this node is still outside the network after a round, or outside a part of it.
+func (j *joiner) hasFailed(result roundResult) bool {
 	// The seed may lead to nodes that this one does not know.
 	if result.seedFailed {
 		return true
 	}
 
-	// If this node has moved, the others accept it as soon as they find its old address dead.
+	// This node may have restarted at a new address, while the others still know its name at the old one. They accept
+	// it once they find the old address dead, so the next attempt should come soon.
 	if result.contested {
 		return true
 	}

@@ -49,7 +49,8 @@ func (g *Gossip) isSelf(a netip.AddrPort) bool {
 	}
 
 	// Another port may belong to another node on this machine.
-	if int(a.Port()) != g.transport.GetAutoBindPort() {
+	boundPort := g.transport.GetAutoBindPort()
+	if int(a.Port()) != boundPort {
 		return false
 	}
 
@@ -66,9 +67,9 @@ func (g *Gossip) isSelf(a netip.AddrPort) bool {
 	return a.Addr() == listen
 }
 
-// joinAddr runs one push/pull with the node at a.
-func (g *Gossip) joinAddr(a netip.AddrPort) error {
-	_, err := g.list.Join([]string{a.String()})
+// pushPull exchanges members and statements with the node at a. If that node is no member yet, this joins the two.
+func (g *Gossip) pushPull(a netip.AddrPort) error {
+	_, err := g.swim.Join([]string{a.String()})
 	if err != nil {
 		return explainJoin(a, err)
 	}

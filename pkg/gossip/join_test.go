@@ -127,7 +127,7 @@ func TestJoinErrors(t *testing.T) {
 			{"no key there", plain, func(c *Config) { c.Keys = [][]byte{key(1)} }, "this node has gossip keys and"},
 		} {
 			p := cl.start("stranger", test.change)
-			err := p.joinAddr(test.to.Addr())
+			err := p.pushPull(test.to.Addr())
 			if err == nil || !strings.Contains(err.Error(), test.want) ||
 				!strings.Contains(err.Error(), test.to.Addr().String()) || strings.Contains(err.Error(), "\n") {
 				t.Errorf("%s: %q; want %q", test.name, err, test.want)
@@ -159,7 +159,7 @@ func TestJoinSelf(t *testing.T) {
 			io.Copy(from, to)
 		}()
 		host, port, _ := splitJoin(outside.Addr().String())
-		if !p.joinSeed(t.Context(), &seed{text: "self", host: host, port: port}, standing{}) {
+		if !p.joinSeed(t.Context(), &seed{text: "self", host: host, port: port}, membership{}) {
 			t.Error("joinSeed failed")
 		}
 		outside.Close()

@@ -29,8 +29,8 @@ const (
 
 var errBadName = errors.New("a node's name is 1 to 64 letters, digits, dots, hyphens and underscores")
 
-// listGoneFor is how long a node stays listed after it dies or leaves.
-const listGoneFor = 10 * time.Minute
+// keepListedFor is how long a node stays listed after it dies or leaves.
+const keepListedFor = 10 * time.Minute
 
 // retryDeadFor is how long a dead node is retried after it is unlisted. It may only be partitioned.
 const retryDeadFor = 24 * time.Hour
@@ -60,12 +60,12 @@ type Node struct {
 // members is the table of nodes, maintained by memberlist's callbacks. The callbacks run under memberlist's lock, so
 // members must not call memberlist.
 type members struct {
-	self    string
-	log     *slog.Logger
-	now     func() time.Time
-	changed func()                     // must not block
-	living  func(name string, is bool) // receives membership changes; must not call members
-	claimed func(claim)                // receives conflicts over other nodes' names; must not block
+	self       string
+	log        *slog.Logger
+	now        func() time.Time
+	changed    func()                           // must not block
+	setMember  func(name string, isMember bool) // receives membership changes; must not call members
+	onConflict func(conflict)                   // receives conflicts over other nodes' names; must not block
 
 	coordinates *coordinates
 
@@ -73,8 +73,8 @@ type members struct {
 	nodes          map[string]*Node
 	unlisted       map[string]unlistedNode // dead nodes removed from nodes
 	acks           map[string]time.Time    // when each node last responded to a probe
-	contested      bool                    // another address holds this node's name
-	rival          rival                   // the latest such node
+	ownConflict    bool                    // another node has used this node's name since takeOwnConflict
+	rival          rival                   // the last node to use this node's name, unless it is leaving
 	conflictLogged time.Time               // when a conflict was last logged
 }
 
@@ -89,7 +89,8 @@ func addrOf(n *memberlist.Node) netip.AddrPort {
 	return netip.AddrPortFrom(a.Unmap(), n.Port)
 }
 
-// put records that memberlist considers n alive.
+// put records a node that has joined or has changed its metadata. The node is Alive, unless the metadata announces its
+// departure. That makes it Left, and is the only way to tell a departure from a death.
 func (m *members) put(n *memberlist.Node) {
 	metadata, err := decodeMeta(n.Meta)
 	if err != nil {
@@ -128,7 +129,7 @@ func (m *members) enter(n *Node, s State) {
 		return
 	}
 	n.State, n.Since = s, m.now()
-	m.living(n.Name, s == Alive || s == Suspect)
+	m.setMember(n.Name, s == Alive || s == Suspect)
 	level := slog.LevelInfo
 	if s == Dead || s == Suspect {
 		level = slog.LevelWarn
@@ -140,7 +141,8 @@ func (m *members) enter(n *Node, s State) {
 func (m *members) NotifyJoin(n *memberlist.Node)   { m.put(n) }
 func (m *members) NotifyUpdate(n *memberlist.Node) { m.put(n) }
 
-// NotifyLeave marks n dead, unless its metadata announced a departure.
+// NotifyLeave is called both for a death and for a departure. It marks n Dead, with two exceptions: a node stays Left
+// if put has seen its announcement, and this node itself becomes Left.
 func (m *members) NotifyLeave(n *memberlist.Node) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -205,19 +207,25 @@ func (m *members) NotifyPingComplete(n *memberlist.Node, rtt time.Duration, payl
 
 func (m *members) AckPayload() []byte { return m.coordinates.own() }
 
-// NotifyConflict records that other claims the name of the live node existing.
+// NotifyConflict records that two nodes use one name. existing is the one that this node knew first. For this node's
+// own name that is always this node, so both rivals log that they hold the name.
 func (m *members) NotifyConflict(existing, other *memberlist.Node) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if existing.Name == m.self {
 		metadata, _ := decodeMeta(other.Meta) // malformed metadata counts as empty
-		m.contested, m.rival = true, rival{addrOf(other), metadata.Advertise}
+		m.ownConflict = true
+		m.rival = rival{addrOf(other), metadata.Advertise}
+
+		// A rival that is leaving gives up the name, so Claim must not fail because of it. ownConflict stays set,
+		// which only brings the next join attempts forward.
 		if metadata.Leaving {
 			m.rival = rival{}
 		}
 	} else {
-		m.claimed(claim{existing.Name, addrOf(existing), addrOf(other)})
+		m.onConflict(conflict{existing.Name, addrOf(existing), addrOf(other)})
 	}
+
 	if now := m.now(); now.Sub(m.conflictLogged) >= warningsTime {
 		m.conflictLogged = now
 		const text = "gossip: TWO NODES HAVE ONE NAME: the second is refused. " +
@@ -226,12 +234,12 @@ func (m *members) NotifyConflict(existing, other *memberlist.Node) {
 	}
 }
 
-// takeContested reports whether this node's name was contested since the last call.
-func (m *members) takeContested() bool {
+// takeOwnConflict reports whether this node's name was contested since the last call.
+func (m *members) takeOwnConflict() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	was := m.contested
-	m.contested = false
+	was := m.ownConflict
+	m.ownConflict = false
 	return was
 }
 
@@ -250,7 +258,7 @@ func (m *members) prune() {
 	maps.DeleteFunc(m.unlisted, func(_ string, l unlistedNode) bool { return now.Sub(l.since) >= retryDeadFor })
 	for name, n := range m.nodes {
 		gone := n.State == Dead || n.State == Left
-		if gone && !n.Self && now.Sub(n.Since) >= listGoneFor {
+		if gone && !n.Self && now.Sub(n.Since) >= keepListedFor {
 			delete(m.nodes, name)
 			delete(m.acks, name)
 			if n.State == Dead {
@@ -266,7 +274,7 @@ func (m *members) prune() {
 // that has left is in neither group.
 func (m *members) peers() (living map[netip.AddrPort]bool, dead []netip.AddrPort) {
 	living = map[netip.AddrPort]bool{}
-	for _, n := range m.list() {
+	for _, n := range m.sorted() {
 		if n.Self {
 			continue
 		}
@@ -279,8 +287,9 @@ func (m *members) peers() (living map[netip.AddrPort]bool, dead []netip.AddrPort
 		}
 	}
 
-	// A node with another name may have taken over the address of a dead one.
 	for _, a := range m.unlistedAddrs() {
+		// A node with another name may have taken over the address, and must not be retried for a whole day. The
+		// listed dead get no such check, which costs some needless push/pulls for keepListedFor.
 		if !living[a] {
 			dead = append(dead, a)
 		}
@@ -319,8 +328,8 @@ func (m *members) roundTrip(name string) time.Duration {
 	return 0
 }
 
-// list returns a copy of the table, sorted by name.
-func (m *members) list() []Node {
+// sorted returns a copy of the table, sorted by name.
+func (m *members) sorted() []Node {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	all := make([]Node, 0, len(m.nodes))

@@ -15,7 +15,7 @@ import (
 // newTestMembers returns a table whose clock the caller sets.
 func newTestMembers(now *time.Time) *members {
 	return &members{self: "self", log: slog.New(slog.DiscardHandler), now: func() time.Time { return *now },
-		changed: func() {}, living: func(string, bool) {}, coordinates: newCoordinates(),
+		changed: func() {}, setMember: func(string, bool) {}, coordinates: newCoordinates(),
 		nodes: map[string]*Node{}, unlisted: map[string]unlistedNode{}, acks: map[string]time.Time{}}
 }
 
@@ -44,7 +44,7 @@ func TestGoneNodesAreListedForTenMinutesAndDeadOnesRetriedForADay(t *testing.T) 
 		m.prune()
 
 		var got string
-		for _, n := range m.list() {
+		for _, n := range m.sorted() {
 			got += fmt.Sprintf("%s:%s ", n.Name, n.State)
 		}
 		if _, retried := m.peers(); got+fmt.Sprint(retried) != step.want {

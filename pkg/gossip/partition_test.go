@@ -15,7 +15,7 @@ func TestLongPartitionHeals(t *testing.T) {
 		w.until("the seeds dead", knows(2))
 
 		w.host(4).Isolate()
-		time.Sleep(listGoneFor + 5*time.Minute)
+		time.Sleep(keepListedFor + 5*time.Minute)
 		if all := w.nodes[3].Nodes(); len(all) != 1 {
 			t.Errorf("%d nodes are listed, want one", len(all))
 		}

@@ -18,7 +18,7 @@ const (
 	firstWave  = 4
 	waveGrowth = 4
 	waveGap    = 150 * time.Millisecond
-	// attemptsWhenAlone is the number of remembered nodes that a node without peers tries in each round.
+	// attemptsWhenAlone is the number of remembered nodes that a node without peers tries after each pause.
 	attemptsWhenAlone = 16
 	// departureWitnesses is the number of nodes that AnnounceDeparture tells. Some may be leaving too.
 	departureWitnesses = 8
@@ -35,7 +35,7 @@ func (g *Gossip) missing() []netip.AddrPort {
 	return addrs
 }
 
-func (g *Gossip) alone() bool {
+func (g *Gossip) aloneNow() bool {
 	living, _ := g.members.peers()
 	return len(living) == 0
 }
@@ -70,9 +70,9 @@ func (g *Gossip) rejoin(ctx context.Context) {
 
 	for {
 		// In a network, all nodes look for the missing ones, so each needs to do little.
-		left, pause := 1, g.conf.joinMax/4
-		if g.alone() {
-			left, pause = attemptsWhenAlone, g.conf.joinMax/10
+		allowed, pause := 1, g.conf.joinMax/4
+		if g.aloneNow() {
+			allowed, pause = attemptsWhenAlone, g.conf.joinMax/10
 		}
 
 		if !wake.After(ctx, pause/2+rand.N(pause/2+1)) {
@@ -80,17 +80,17 @@ func (g *Gossip) rejoin(ctx context.Context) {
 		}
 
 		for _, a := range g.missing() {
-			if left == 0 {
+			if allowed == 0 {
 				break
 			}
 			if _, busy := trying.LoadOrStore(a, true); busy {
 				continue
 			}
 
-			left--
+			allowed--
 			attempts.Go(func() {
 				defer trying.Delete(a)
-				if err := g.joinAddr(a); err != nil {
+				if err := g.pushPull(a); err != nil {
 					g.log.Debug("gossip: cannot reach a remembered node, retrying", "addr", a, "err", err)
 				}
 			})
@@ -98,7 +98,8 @@ func (g *Gossip) rejoin(ctx context.Context) {
 	}
 }
 
-// JoinFails reports whether the last attempt at one of the addresses in Config.Join failed, or outlasted Claim.
+// JoinFails reports whether an entry of Config.Join failed when it was last tried, or outlasted Claim. An entry does
+// not fail while one of its addresses works.
 func (g *Gossip) JoinFails() bool { return g.joinFails.Load() }
 
 // ExpectReturn makes the departure at the end of Run a temporary one. See [Node.Returning].
@@ -125,7 +126,7 @@ func (g *Gossip) AnnounceDeparture(ctx context.Context) (heard bool) {
 
 	results := make(chan error, len(addrs))
 	for _, a := range addrs {
-		g.claiming.Go(func() { results <- g.joinAddr(a) })
+		g.claiming.Go(func() { results <- g.pushPull(a) })
 	}
 
 	for range addrs {

@@ -11,24 +11,26 @@ import (
 // This file joins the network through one seed.
 
 const (
-	// trustJoin is how long an address is left alone after a successful join, if no member has ever advertised it.
-	trustJoin      = time.Minute
+	// pauseAfterJoin is how long an address is not tried after a successful join, if no member is known by it.
+	pauseAfterJoin = time.Minute
 	resolveTimeout = 3 * time.Second
 )
 
 // A seed is one entry of Config.Join. Its hostname may resolve to several nodes.
 type seed struct {
-	text    string // as the operator wrote it
-	host    string
-	port    uint16
-	addrs   map[netip.AddrPort]*seedAddr // from the last successful lookup; empty before the first
-	failing bool                         // a failure has been logged, and no attempt has succeeded since
+	text  string // as the operator wrote it
+	host  string
+	port  uint16
+	addrs map[netip.AddrPort]*seedAddr // from the last successful lookup; empty before the first
+	// warned is true once a failure has been logged as a warning. Only noteSeedWorks clears it, so it stays set in the
+	// rounds in which the seed needs no attempt.
+	warned bool
 }
 
 // seedAddr is the history of one address of a seed.
 type seedAddr struct {
-	advertised bool      // a live member has had this address
-	joined     time.Time // last successful join, if any
+	hadMember bool      // this is or was the gossip address of a live member
+	lastJoin  time.Time // last successful join, if any
 }
 
 // newSeed returns the seed for an entry of Config.Join, which New has validated.
@@ -59,73 +61,100 @@ func (s *seed) resolve(ctx context.Context, r *net.Resolver) error {
 	return nil
 }
 
-// joinSeed joins through those addresses of a seed that may lead to nodes that this one lacks. It reports whether the
-// seed works. A seed that needs no attempt does.
-func (g *Gossip) joinSeed(ctx context.Context, s *seed, own standing) (works bool) {
-	// While all known addresses are in order, the node sends no DNS query.
-	due := g.reviewAddrs(s, own)
-	if len(s.addrs) > 0 && len(due) == 0 {
+// joinSeed joins through those addresses of a seed that may lead to nodes that this one lacks. before is the
+// membership at the start of the round.
+//
+// The seed works if no address needs an attempt, if an attempt succeeds, or if an untried address is a member's.
+func (g *Gossip) joinSeed(ctx context.Context, s *seed, before membership) (works bool) {
+	s.noteMembers(before)
+
+	// If no address of the last lookup needs an attempt, the node sends no DNS query. So a hostname that has resolved
+	// only to this node is never looked up again, even while the node is alone.
+	wasResolved := len(s.addrs) > 0
+	if wasResolved && len(g.dueAddrs(s, before)) == 0 {
 		return true
 	}
 
-	// The name may lead to other machines by now.
+	// The hostname may lead to other machines by now.
 	if err := s.resolve(ctx, g.conf.resolver); err != nil {
-		g.logJoinFailure(ctx, s, err)
+		g.noteSeedFails(ctx, s, err)
 		return false
 	}
+	s.noteMembers(before)
 
-	due = g.reviewAddrs(s, own)
+	due := g.dueAddrs(s, before)
 	if len(due) == 0 {
 		return true
 	}
 
-	// A name may also list machines that are switched off. The operator needs no warning while it leads to a member.
-	err := g.joinAddrs(s, due)
-	if err != nil && !s.leadsToMember(own, due) {
-		g.logJoinFailure(ctx, s, err)
-		return false
+	if err := g.joinSeedAddrs(s, due); err != nil {
+		// All attempts have failed. But a hostname may also list machines that are switched off, so the operator gets
+		// no warning while another of its addresses is a member's. A member behind NAT is not recognized here.
+		if !s.hasUntriedMember(before, due) {
+			g.noteSeedFails(ctx, s, err)
+			return false
+		}
 	}
 
-	g.logJoinSuccess(ctx, s, own)
+	g.noteSeedWorks(ctx, s, before)
 	return true
 }
 
-// reviewAddrs returns the addresses of a seed that are due for an attempt. It also notes those that members advertise.
-func (g *Gossip) reviewAddrs(s *seed, own standing) (due []netip.AddrPort) {
+// noteMembers records which of the seed's addresses belong to live members.
+func (s *seed) noteMembers(before membership) {
+	// While this node's name is contested, all addresses are tried, and joinSeedAddr records the members that respond.
+	if before.contested {
+		return
+	}
+
 	for a, history := range s.addrs {
-		if g.isSelf(a) {
-			continue
+		if before.peerAddrs[a] {
+			history.hadMember = true
 		}
+	}
+}
 
-		switch {
-		// The node has no network yet, or has lost it.
-		case own.alone():
-			due = append(due, a)
-
-		// The members refuse this node while its name is taken, so it must keep introducing itself.
-		case own.contested:
-			due = append(due, a)
-
-		// The node at this address is a member already.
-		case own.living[a]:
-			history.advertised = true
-
-		// The member at this address has died or left. It may restart without seeds, and then waits to be joined.
-		case history.advertised:
-			due = append(due, a)
-
-		// No member has had this address. It may lead to another partition, so it is tried until a join succeeds.
-		// It may also be a member's address behind NAT, so it is then tried only once in a while.
-		case time.Since(history.joined) > trustJoin:
+// dueAddrs returns the addresses of a seed that are due for an attempt.
+func (g *Gossip) dueAddrs(s *seed, before membership) (due []netip.AddrPort) {
+	for a, history := range s.addrs {
+		if !g.isSelf(a) && history.isDue(a, before) {
 			due = append(due, a)
 		}
 	}
 	return due
 }
 
-// joinAddrs joins through several addresses of a seed at once, and waits for all attempts. It returns nil if any has
-// succeeded, and otherwise the last error.
-func (g *Gossip) joinAddrs(s *seed, addrs []netip.AddrPort) error {
+// isDue reports whether the address a, which has this history, is due for an attempt.
+func (history *seedAddr) isDue(a netip.AddrPort, before membership) bool {
+	// The node has no network yet, or has lost it.
+	if before.alone() {
+		return true
+	}
+
+	// The members refuse the later of two nodes with one name. That may be this one, so it keeps introducing itself.
+	if before.contested {
+		return true
+	}
+
+	// The node at this address is a member already.
+	if before.peerAddrs[a] {
+		return false
+	}
+
+	// The member at this address has died or left. It may restart without seeds, and then waits to be joined.
+	if history.hadMember {
+		return true
+	}
+
+	// No member is known by this address. It may lead to another partition, so it is tried in each round until a join
+	// succeeds: a zero lastJoin counts as long ago. If it stays unknown after that, it may lead to a member through
+	// NAT, and is tried only once in a while.
+	return time.Since(history.lastJoin) > pauseAfterJoin
+}
+
+// joinSeedAddrs joins through several addresses of a seed at once, and waits for all attempts. It returns nil if any
+// has succeeded, and otherwise the last error.
+func (g *Gossip) joinSeedAddrs(s *seed, addrs []netip.AddrPort) error {
 	results := make(chan error, len(addrs))
 	for _, a := range addrs {
 		go func() { results <- g.joinSeedAddr(a, s.addrs[a]) }()
@@ -148,42 +177,43 @@ func (g *Gossip) joinAddrs(s *seed, addrs []netip.AddrPort) error {
 
 // joinSeedAddr joins through one address of a seed, and updates its history.
 func (g *Gossip) joinSeedAddr(a netip.AddrPort, history *seedAddr) error {
-	if err := g.joinAddr(a); err != nil {
+	if err := g.pushPull(a); err != nil {
 		return err
 	}
-	history.joined = time.Now()
+	history.lastJoin = time.Now()
 
-	// The member may be gone again before the next round. Its return would then go unnoticed for trustJoin.
+	// The member is recorded at once, because it may be gone before the next round. Without that record, isDue would
+	// take the address for one behind NAT, and not try it for pauseAfterJoin.
 	living, _ := g.members.peers()
 	if living[a] {
-		history.advertised = true
+		history.hadMember = true
 	}
 	return nil
 }
 
-// leadsToMember reports whether a live member has one of the seed's addresses, apart from those that have just failed.
-func (s *seed) leadsToMember(own standing, failed []netip.AddrPort) bool {
+// hasUntriedMember reports whether a live member has one of the seed's addresses, apart from the tried ones. A member's
+// address is tried only while this node's name is contested.
+func (s *seed) hasUntriedMember(before membership, tried []netip.AddrPort) bool {
 	for a := range s.addrs {
-		if own.living[a] && !slices.Contains(failed, a) {
+		if before.peerAddrs[a] && !slices.Contains(tried, a) {
 			return true
 		}
 	}
 	return false
 }
 
-// logJoinSuccess logs that a seed works, if that is news to the operator. before is the standing before the attempt.
-func (g *Gossip) logJoinSuccess(ctx context.Context, s *seed, before standing) {
+// noteSeedWorks makes the seed's next failure a warning again. It logs the join, if that is news to the operator.
+func (g *Gossip) noteSeedWorks(ctx context.Context, s *seed, before membership) {
 	// The node is stopping.
 	if ctx.Err() != nil {
 		return
 	}
 
-	isNews := s.failing || before.alone()
-	s.failing = false
+	isNews := s.warned || before.alone()
+	s.warned = false
 
-	// The address has led back to this node, as through NAT, so it has joined nobody.
-	stillAlone := g.alone()
-	if stillAlone {
+	// A node can reach itself through NAT. That attempt succeeds, but joins nobody.
+	if g.aloneNow() {
 		return
 	}
 
@@ -192,19 +222,19 @@ func (g *Gossip) logJoinSuccess(ctx context.Context, s *seed, before standing) {
 	}
 }
 
-// logJoinFailure logs that a seed does not work.
-func (g *Gossip) logJoinFailure(ctx context.Context, s *seed, err error) {
+// noteSeedFails logs that a seed does not work, and records that the operator has been warned.
+func (g *Gossip) noteSeedFails(ctx context.Context, s *seed, err error) {
 	// The node is stopping, and has cancelled the attempt itself.
 	if ctx.Err() != nil {
 		return
 	}
 
 	// A seed may be down for days. Only the first of its consecutive failures is a warning.
-	if s.failing {
+	if s.warned {
 		g.log.Debug("gossip: cannot join, retrying", "through", s.text, "err", err)
 		return
 	}
 
-	s.failing = true
+	s.warned = true
 	g.log.Warn("gossip: cannot join, retrying", "through", s.text, "err", err)
 }

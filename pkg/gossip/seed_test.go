@@ -20,15 +20,15 @@ var (
 	addrThree = netip.MustParseAddrPort("127.0.0.13:7946")
 )
 
-func among(addrs ...netip.AddrPort) standing {
-	s := standing{living: map[netip.AddrPort]bool{}}
+func among(addrs ...netip.AddrPort) membership {
+	s := membership{peerAddrs: map[netip.AddrPort]bool{}}
 	for _, a := range addrs {
-		s.living[a] = true
+		s.peerAddrs[a] = true
 	}
 	return s
 }
 
-func whileContested(s standing) standing {
+func whileContested(s membership) membership {
 	s.contested = true
 	return s
 }
@@ -36,26 +36,26 @@ func whileContested(s standing) standing {
 func TestWhichAddressesOfASeedAreDue(t *testing.T) {
 	simulate(t, func(t *testing.T, cl *cluster) {
 		p := cl.create("a", nil)
-		recent, old := seedAddr{joined: time.Now()}, seedAddr{joined: time.Now().Add(-2 * trustJoin)}
+		recent, old := seedAddr{lastJoin: time.Now()}, seedAddr{lastJoin: time.Now().Add(-2 * pauseAfterJoin)}
 
 		for _, test := range []struct {
 			name    string
 			addr    netip.AddrPort
 			history seedAddr
-			own     standing
+			before  membership
 			want    bool
 		}{
 			{"this node's", p.Addr(), seedAddr{}, among(), false},
 			{"any, while alone", addrOne, recent, among(), true},
 			{"a member's", addrOne, old, among(addrOne), false},
 			{"a member's, while the name is contested", addrOne, recent, whileContested(among(addrOne)), true},
-			{"a former member's", addrOne, seedAddr{advertised: true, joined: time.Now()}, among(addrTwo), true},
+			{"a former member's", addrOne, seedAddr{hadMember: true, lastJoin: time.Now()}, among(addrTwo), true},
 			{"a new one", addrOne, seedAddr{}, among(addrTwo), true},
 			{"one behind NAT, just joined", addrOne, recent, among(addrTwo), false},
 			{"one behind NAT, joined long ago", addrOne, old, among(addrTwo), true},
 		} {
 			s := &seed{addrs: map[netip.AddrPort]*seedAddr{test.addr: &test.history}}
-			if due := len(p.reviewAddrs(s, test.own)) > 0; due != test.want {
+			if due := len(p.dueAddrs(s, test.before)) > 0; due != test.want {
 				t.Errorf("%s: due %v, want %v", test.name, due, test.want)
 			}
 		}
@@ -66,7 +66,7 @@ func TestWhenASeedWorks(t *testing.T) {
 	for _, test := range []struct {
 		name     string
 		resolved []string // a node runs only at addrOne
-		own      standing
+		before   membership
 		want     bool
 	}{
 		{"no address", nil, among(), false},
@@ -86,7 +86,7 @@ func TestWhenASeedWorks(t *testing.T) {
 				c.resolver = resolver
 			})
 
-			if got := p.joinSeed(t.Context(), newSeed("gossip.mirrornet.test"), test.own); got != test.want {
+			if got := p.joinSeed(t.Context(), newSeed("gossip.mirrornet.test"), test.before); got != test.want {
 				t.Errorf("%s: works %v, want %v", test.name, got, test.want)
 			}
 		})
@@ -112,16 +112,35 @@ func TestSeedThatDiesJustAfterTheJoinIsDue(t *testing.T) {
 		p, s := cl.create("a", nil), newSeed(addrOne.String())
 
 		p.joinSeed(t.Context(), s, among())
-		if due := p.reviewAddrs(s, among(addrTwo)); len(due) != 1 {
+		if due := p.dueAddrs(s, among(addrTwo)); len(due) != 1 {
 			t.Errorf("%v are due, want %v", due, addrOne)
 		}
 	})
 }
 
+func TestWhichAddressesAreNotedAsMembers(t *testing.T) {
+	for _, test := range []struct {
+		name   string
+		before membership
+		want   bool
+	}{
+		{"a member's", among(addrOne), true},
+		{"no member's", among(addrTwo), false},
+		{"a member's, while the name is contested", whileContested(among(addrOne)), false},
+	} {
+		s := &seed{addrs: map[netip.AddrPort]*seedAddr{addrOne: {}}}
+		s.noteMembers(test.before)
+
+		if got := s.addrs[addrOne].hadMember; got != test.want {
+			t.Errorf("%s: noted %v, want %v", test.name, got, test.want)
+		}
+	}
+}
+
 func TestOwnAddressAmongTheSeedsIsNoNews(t *testing.T) {
 	simulate(t, func(t *testing.T, cl *cluster) {
 		p := cl.create("a", nil)
-		if err := cl.create("b", nil).joinAddr(p.Addr()); err != nil {
+		if err := cl.create("b", nil).pushPull(p.Addr()); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Second)
@@ -154,13 +173,13 @@ func TestJoinsAreLoggedOnce(t *testing.T) {
 		do   func()
 		want int
 	}{
-		{"the first join", func() { g.logJoinSuccess(t.Context(), s, among()) }, 1},
-		{"a further join", func() { g.logJoinSuccess(t.Context(), s, among(addrOne)) }, 0},
-		{"the first failure", func() { g.logJoinFailure(t.Context(), s, refused) }, 1},
-		{"a further failure", func() { g.logJoinFailure(t.Context(), s, refused) }, 0},
-		{"the join after it", func() { g.logJoinSuccess(t.Context(), s, among(addrOne)) }, 1},
-		{"a failure while stopping", func() { g.logJoinFailure(stopping, s, refused) }, 0},
-		{"a join while stopping", func() { g.logJoinSuccess(stopping, s, among()) }, 0},
+		{"the first join", func() { g.noteSeedWorks(t.Context(), s, among()) }, 1},
+		{"a further join", func() { g.noteSeedWorks(t.Context(), s, among(addrOne)) }, 0},
+		{"the first failure", func() { g.noteSeedFails(t.Context(), s, refused) }, 1},
+		{"a further failure", func() { g.noteSeedFails(t.Context(), s, refused) }, 0},
+		{"the join after it", func() { g.noteSeedWorks(t.Context(), s, among(addrOne)) }, 1},
+		{"a failure while stopping", func() { g.noteSeedFails(stopping, s, refused) }, 0},
+		{"a join while stopping", func() { g.noteSeedWorks(stopping, s, among()) }, 0},
 	} {
 		before := len(log.String())
 		step.do()
@@ -189,17 +208,17 @@ func TestPauseAfterARound(t *testing.T) {
 		result           roundResult
 		want             time.Duration
 	}{
-		{"a member", 1, 0, roundResult{standing: member}, usual},
-		{"a new member", 1, 1, roundResult{standing: member}, soon},
-		{"a seed has failed", 1, 0, roundResult{standing: member, seedFailed: true}, retry},
-		{"the name is contested", 1, 0, roundResult{standing: whileContested(member)}, retry},
+		{"a member", 1, 0, roundResult{membership: member}, usual},
+		{"a new member", 1, 1, roundResult{membership: member}, soon},
+		{"a seed has failed", 1, 0, roundResult{membership: member, seedFailed: true}, retry},
+		{"the name is contested", 1, 0, roundResult{membership: whileContested(member)}, retry},
 		{"alone", 1, 2, roundResult{}, retry},
 		{"alone, without seeds", 0, 2, roundResult{}, usual},
 	} {
 		g := &Gossip{conf: Config{Join: slices.Repeat([]string{"b"}, test.seeds)}}
 		g.conf.setDefaults()
 		j := g.newJoiner()
-		j.pushPullsLeft = test.pushPulls
+		j.pushPullsToDo = test.pushPulls
 
 		if got := j.nextPause(test.result); got != test.want {
 			t.Errorf("%s: %v, want %v", test.name, got, test.want)
@@ -211,7 +230,7 @@ func TestRoundsCatchUpAfterJoining(t *testing.T) {
 	simulate(t, func(t *testing.T, cl *cluster) {
 		p := cl.create("a", func(c *Config) { c.Join = []string{addrOne.String()} })
 		j := p.newJoiner()
-		j.pushPullsLeft = 0
+		j.pushPullsToDo = 0
 
 		if result := j.runRound(t.Context()); !result.seedFailed || !p.JoinFails() {
 			t.Errorf("%+v and JoinFails %v without a running seed, want a failure", result, p.JoinFails())
@@ -220,9 +239,9 @@ func TestRoundsCatchUpAfterJoining(t *testing.T) {
 		cl.create("other", on("127.0.0.11"))
 		for round, want := range []int{2, 1, 0, 0} {
 			j.runRound(t.Context())
-			if j.pushPullsLeft != want || p.JoinFails() {
+			if j.pushPullsToDo != want || p.JoinFails() {
 				t.Errorf("round %d: %d push/pulls left, want %d; JoinFails %v",
-					round, j.pushPullsLeft, want, p.JoinFails())
+					round, j.pushPullsToDo, want, p.JoinFails())
 			}
 		}
 	})

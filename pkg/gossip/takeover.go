@@ -21,24 +21,24 @@ import (
 const (
 	// takeoverWait is how long the holder of a contested name has to respond.
 	takeoverWait = 3 * time.Second
-	// maxClaims limits the conflicts that are examined concurrently.
-	maxClaims = 64
+	// maxConflicts limits the conflicts that are examined concurrently.
+	maxConflicts = 64
 )
 
-// A claim is the use of a member's name at another address.
-type claim struct {
+// A conflict is the use of a member's name at another address.
+type conflict struct {
 	name          string
 	holder, other netip.AddrPort
 }
 
-// settleClaims examines claims until ctx ends, one at a time for each name.
-func (g *Gossip) settleClaims(ctx context.Context) {
+// settleConflicts examines conflicts until ctx ends, one at a time for each name.
+func (g *Gossip) settleConflicts(ctx context.Context) {
 	settled := make(chan string)
 	active := map[string]bool{}
 	for ctx.Err() == nil || len(active) > 0 {
 		select {
-		case c := <-g.claims:
-			if ctx.Err() != nil || active[c.name] || len(active) == maxClaims {
+		case c := <-g.conflicts:
+			if ctx.Err() != nil || active[c.name] || len(active) == maxConflicts {
 				continue // memberlist will report the conflict again
 			}
 			active[c.name] = true
@@ -61,7 +61,7 @@ func doneIfIdle(ctx context.Context, busy bool) <-chan struct{} {
 	return ctx.Done()
 }
 
-func (g *Gossip) settle(ctx context.Context, c claim) {
+func (g *Gossip) settle(ctx context.Context, c conflict) {
 	held := func() bool {
 		addr, ok := g.members.address(c.name)
 		return ok && addr == c.holder && ctx.Err() == nil
@@ -86,14 +86,14 @@ func (g *Gossip) settle(ctx context.Context, c claim) {
 	g.transport.deliver(&memberlist.Packet{Buf: packet, From: net.UDPAddrFromAddrPort(g.addr), Timestamp: time.Now()})
 	select { // let the dead message spread
 	case <-time.After(repeat * g.interval):
-		g.joinAddr(c.other)
+		g.pushPull(c.other)
 	case <-ctx.Done():
 	}
 }
 
 // ping reports whether the named node responds at the address.
 func (g *Gossip) ping(name string, at netip.AddrPort) bool {
-	_, err := g.list.Ping(name, net.UDPAddrFromAddrPort(at))
+	_, err := g.swim.Ping(name, net.UDPAddrFromAddrPort(at))
 	return err == nil
 }
 
