@@ -29,7 +29,7 @@ var (
 	ErrTooLong   = errors.New("fanout: the body is too long to buffer")
 	ErrBehind    = errors.New("fanout: the other readers have gone on")
 	ErrAbandoned = errors.New("fanout: all readers have left")
-	ErrSilent    = errors.New("fanout: the source has fallen silent")
+	ErrStalled   = errors.New("fanout: the download has stalled")
 )
 
 // Body is a body that is still being downloaded. One goroutine writes it with Space and Grow. Any number of readers
@@ -67,7 +67,7 @@ type Body struct {
 
 	within  func(time.Duration) // sets the source's read timeout; nil while the source is not read
 	timeout time.Duration       // applies while the body has no reader
-	silent  bool                // see SetSilent
+	stalled bool                // see SetStalled
 	cut     bool                // the pending read must fail
 }
 

@@ -19,13 +19,13 @@ type Reader struct {
 }
 
 // Open returns a reader at the first byte. It returns false if that byte is gone or the body has failed. An
-// exclusive or silent body opens only for the leader, the request that started the download.
+// exclusive or stalled body opens only for the leader, the request that started the download.
 func (b *Body) Open(leader bool) (*Reader, bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
 	failed := (b.state != nil && b.state != io.EOF) || (b.file != nil && b.file.Damaged())
-	leaderOnly := b.single || b.silent
+	leaderOnly := b.single || b.stalled
 	if failed || !b.admitsReaders() || (leaderOnly && !leader) {
 		return nil, false
 	}
@@ -101,14 +101,14 @@ func (b *Body) from(at int64) []byte {
 	return nil
 }
 
-// ReadAll waits for the complete body. It returns ErrTooLong if the body is not in memory, or ErrSilent.
+// ReadAll waits for the complete body. It returns ErrTooLong if the body is not in memory, or ErrStalled.
 func (r *Reader) ReadAll(ctx context.Context) ([]byte, error) {
 	b := r.body
 	for {
 		b.mu.Lock()
-		if b.silent {
+		if b.stalled {
 			b.mu.Unlock()
-			return nil, ErrSilent
+			return nil, ErrStalled
 		}
 		if b.windowed || b.state != nil {
 			long, state := b.windowed, b.state

@@ -119,7 +119,7 @@ func (c *Cache) stillValid(ctx context.Context, flight Flight, resp *Response) b
 // offerDownload lets [Cache.FromDownload] find resp. An earlier download is ahead, so it stays unless it is silent.
 func (c *Cache) offerDownload(key flightKey, resp *Response) {
 	earlier, found := c.downloads.LoadOrStore(key, resp)
-	if found && earlier.(*Response).Stream.Silent() {
+	if found && earlier.(*Response).Stream.Stalled() {
 		c.downloads.Store(key, resp)
 	}
 }

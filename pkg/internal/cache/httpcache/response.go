@@ -82,7 +82,7 @@ func (c *Cache) Buffer(ctx context.Context, req *Request, r Result) (Result, err
 		r.Close()
 	}
 	switch {
-	case err == fanout.ErrTooLong, err == fanout.ErrSilent:
+	case err == fanout.ErrTooLong, err == fanout.ErrStalled:
 		c.noteLong(req, r.Stream) // the client's next range may be quicker than the download's own note
 		return Result{}, ErrPass
 	case err != nil && ctx.Err() != nil:

@@ -108,7 +108,7 @@ func (w *watchdog) endRead(got readResult) {
 		w.silentSince = time.Time{}
 		w.cache.stalls.remove(w)
 		w.overtaken.Store(false)
-		w.body.SetSilent(false)
+		w.body.SetStalled(false)
 	}
 }
 
@@ -125,7 +125,7 @@ func (w *watchdog) check() {
 	if w.silentSince.IsZero() {
 		w.silentSince = w.began
 		w.cache.stalls.add(w)
-		w.body.SetSilent(true)
+		w.body.SetStalled(true)
 	}
 
 	left := w.patience - time.Since(w.silentSince)
@@ -213,7 +213,7 @@ func (s *stalls) noteComplete(req *Request, resp *Response) {
 func (c *Cache) share(ctx context.Context, key flightKey, flight Flight) (resp *Response, collapsed bool, err error) {
 	for {
 		resp, collapsed, err = c.flights.Do(ctx, key, c.work(flight))
-		if err != nil || !collapsed || resp.Stream == nil || !resp.Stream.Silent() {
+		if err != nil || !collapsed || resp.Stream == nil || !resp.Stream.Stalled() {
 			return resp, collapsed, err
 		}
 		key.afterStalls++
@@ -225,7 +225,7 @@ func (c *Cache) share(ctx context.Context, key flightKey, flight Flight) (resp *
 func (resp *Response) join(ctx context.Context, offset int64) (_ *fanout.Reader, stalled bool) {
 	r, ok := resp.Stream.Open(false)
 	if !ok {
-		return nil, resp.Stream.Silent()
+		return nil, resp.Stream.Stalled()
 	}
 
 	if resp.in.watchdog != nil && !r.AwaitLife(ctx, offset) {

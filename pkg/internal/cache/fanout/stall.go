@@ -5,20 +5,20 @@ import (
 	"io"
 )
 
-// SetSilent says whether the source has sent nothing for too long. A silent body takes no new readers.
-func (b *Body) SetSilent(silent bool) {
+// SetStalled says whether the source has sent nothing for too long. A stalled body takes no new readers.
+func (b *Body) SetStalled(stalled bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
-	b.silent = silent
+	b.stalled = stalled
 	b.notify()
 }
 
-// Silent returns the last argument of SetSilent.
-func (b *Body) Silent() bool {
+// Stalled returns the last argument of SetStalled.
+func (b *Body) Stalled() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.silent
+	return b.stalled
 }
 
 // Cut makes the pending read from the source fail.
@@ -39,8 +39,8 @@ func (b *Body) Progress() int64 {
 
 func (b *Body) progress() int64 { return max(b.end, b.unpacked) }
 
-// AwaitLife waits until the content has a byte at offset, grows, or is complete. It returns false if the body falls
-// silent or fails first, or if ctx ends. The reader's client has got nothing then, and can turn to another fetch.
+// AwaitLife waits until the content has a byte at offset, grows, or is complete. It returns false if the body stalls
+// or fails first, or if ctx ends. The reader's client has got nothing then, and can turn to another fetch.
 func (r *Reader) AwaitLife(ctx context.Context, offset int64) bool {
 	b := r.body
 	b.mu.Lock()
@@ -51,7 +51,7 @@ func (r *Reader) AwaitLife(ctx context.Context, offset int64) bool {
 		if b.windowed && !b.filing && b.end > 0 { // the download may be waiting for this reader
 			return true
 		}
-		if b.silent || b.state != nil || ctx.Err() != nil {
+		if b.stalled || b.state != nil || ctx.Err() != nil {
 			return b.state == io.EOF
 		}
 
