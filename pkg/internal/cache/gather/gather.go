@@ -1,10 +1,16 @@
 // Package gather builds the response to a POST batch from its elements, for edges and for mirrors. They pass in how to
 // fetch elements, and which absences they doubt.
 //
+//	keys.go    gives each element its two cache keys
 //	stored.go  reads the store
 //	gather.go  applies [httpcache.Decide] to the elements
 //	fetch.go   fetches the missing ones, once for all batches that want them
+//	put.go     gives an element its result, and counts the memory; long.go copes with long results
 //	join.go    joins the results, or encodes them for another edge
+//	header.go  builds the header of the joined response
+//
+// An element's result is an answer or an absence. An answer is a 200 response with a body. An absence is a 200 response
+// without one, and means that the server does not know the ID.
 //
 // # Decisions
 //
