@@ -30,7 +30,7 @@ type failure struct {
 
 func (f *failure) Error() string { return f.message }
 
-// detail returns the parameter of that name in Cache-Status.
+// detail returns the parameter "detail" of Cache-Status.
 func (f *failure) detail() string {
 	if f.blocked {
 		return "blocked"
@@ -42,15 +42,15 @@ func (f *failure) detail() string {
 func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	ex := exchangeOf(r)
 	f, fwd := classify(r, err)
-	lacksOrigin := fwd != "" && f.status == http.StatusServiceUnavailable
-	if lacksOrigin && ex.dataset != nil && ex.dataset.keeper.View().LeaderHasBarredSample() {
-		f.message = barredSampleMessage(ex.dataset.name)
-	}
 
-	fetchErr, _ := errors.AsType[*fetch.Error](err)
-	if ex.outcome.Source == "" && fetchErr != nil && len(fetchErr.Attempts) > 0 {
-		ex.outcome.Source = fetchErr.Attempts[len(fetchErr.Attempts)-1].Source.Name
+	// An origin that has only the sample counts as down, although it runs. The usual message would mislead its operator.
+	lacksOrigin := fwd == fwdMiss && f.status == http.StatusServiceUnavailable
+	if lacksOrigin && ex.dataset != nil {
+		if ex.dataset.keeper.View().LeaderHasBarredSample() {
+			f.message = barredSampleMessage(ex.dataset.name)
+		}
 	}
+	ex.noteFailure(f, err)
 
 	h := w.Header()
 	clear(h)
@@ -65,15 +65,13 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	if f.retryAfter > 0 {
 		h.Set("Retry-After", strconv.Itoa(f.retryAfter))
 	}
+
+	// The client may still send the rest of a late body, or the start of a tunnel. HTTP/1 would read those bytes as the
+	// next request, so the connection must close.
 	hasUnreadBytes := f.status == http.StatusRequestTimeout || r.Method == http.MethodConnect
 	if hasUnreadBytes && r.ProtoMajor == 1 {
-		h.Set("Connection", "close") // the rest of the body, or a tunnel's start, must not be read as a request
+		h.Set("Connection", "close")
 		http.NewResponseController(w).SetReadDeadline(time.Now().Add(abortLinger))
-	}
-
-	ex.outcome.Cache = "uri-miss"
-	if f.blocked {
-		ex.outcome.Action, ex.outcome.Cache = "block", ""
 	}
 
 	body, _ := json.Marshal(map[string]string{"error": f.message})
@@ -82,6 +80,32 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	if r.Method != http.MethodHead {
 		w.Write(append(body, '\n'))
 	}
+}
+
+// noteFailure prepares the entry of a failed request in the metrics and the access log.
+func (ex *exchange) noteFailure(f *failure, err error) {
+	o := &ex.outcome
+
+	// No source has responded, so the log names the last one that was tried.
+	if o.Source == "" {
+		o.Source = lastSourceTried(err)
+	}
+
+	// A blocked request is no miss, because it has cost no other server anything.
+	if f.blocked {
+		o.Action, o.Cache = "block", ""
+		return
+	}
+	o.Cache = fwdMiss
+}
+
+// lastSourceTried returns the name of the last source that a failed fetch has tried, or "".
+func lastSourceTried(err error) string {
+	fetchErr, ok := errors.AsType[*fetch.Error](err)
+	if !ok || len(fetchErr.Attempts) == 0 {
+		return ""
+	}
+	return fetchErr.Attempts[len(fetchErr.Attempts)-1].Source.Name
 }
 
 func barredSampleMessage(dataset region.DatasetName) string {
@@ -94,55 +118,98 @@ func barredSampleMessage(dataset region.DatasetName) string {
 	return message + " --dataset " + string(dataset)
 }
 
-// classify maps an error to its response and to the fwd parameter of Cache-Status.
+// Values of the parameter fwd in the Cache-Status of a failure (RFC 9211 §2.2).
+const (
+	fwdNone = ""         // Cache-Status omits the parameter, as for a request that was not forwarded
+	fwdMiss = "uri-miss" // this node has failed to get a response from another server
+)
+
+// statusClientLeft is nginx's status for a client that has disconnected. Only the log sees it.
+const statusClientLeft = 499
+
+// classify maps an error to its response and to the parameter fwd of Cache-Status. The first case that fits decides.
 func classify(r *http.Request, err error) (f *failure, fwd string) {
 	if own, ok := errors.AsType[*failure](err); ok {
-		return own, "" // the request was not forwarded (RFC 9211 §2.2)
+		return own, fwdNone
 	}
-
-	fetchErr, fetchFailed := errors.AsType[*fetch.Error](err)
 
 	switch {
 	case errors.Is(err, miss.ErrNotCached):
 		return &failure{status: http.StatusGatewayTimeout,
-			message: "the request has only-if-cached, but no usable response is cached"}, ""
-	case errors.Is(err, miss.ErrOverloaded): // the random delay spreads out the retries
+			message: "the request has only-if-cached, but no usable response is cached"}, fwdNone
+
+	// The delay is random, so that the refused clients do not all return at once.
+	case errors.Is(err, miss.ErrOverloaded):
 		return &failure{status: http.StatusServiceUnavailable, retryAfter: 5 + rand.IntN(10),
-			message: "this mirror is overloaded and has no cached response; try again, or use another mirror"}, ""
-	case errors.Is(err, fetch.ErrRequestBody) && errors.Is(err, os.ErrDeadlineExceeded): // this also cancels the context
-		f = &failure{status: http.StatusRequestTimeout, message: "timed out reading the request body; send it again"}
-	case r.Context().Err() != nil:
-		f = &failure{status: 499, message: "the client disconnected"} // only the log sees it
+			message: "this mirror is overloaded and has no cached response; try again, or use another mirror"}, fwdNone
+
+	// This timeout also cancels the request's context, although the client is still there. So it precedes the next case.
+	case errors.Is(err, fetch.ErrRequestBody) && errors.Is(err, os.ErrDeadlineExceeded):
+		return &failure{status: http.StatusRequestTimeout,
+			message: "timed out reading the request body; send it again"}, fwdMiss
+
+	// A client that leaves ends its own fetch. The operator must not see that as a failure of the mirror.
+	case hasClientLeft(r):
+		return &failure{status: statusClientLeft, message: "the client disconnected"}, fwdMiss
+
+	// In the next four cases the data exists, but no source that has it can be used at present.
 	case errors.Is(err, miss.ErrOtherData):
-		f = &failure{status: http.StatusServiceUnavailable, retryAfter: 5,
-			message: "the reachable origins have other data than this mirror serves; try again"}
+		return unavailableForNow("the reachable origins have other data than this mirror serves; try again"), fwdMiss
 	case errors.Is(err, miss.ErrLostResults):
-		return &failure{status: http.StatusServiceUnavailable, retryAfter: 5, message: "the upstream server has left " +
-			"out results that it gave before, so its database may be failing; try again"}, ""
+		return unavailableForNow("the upstream server has left out results that it gave before, " +
+			"so its database may be failing; try again"), fwdNone
 	case errors.Is(err, httpcache.ErrIncomplete):
-		f = &failure{status: http.StatusServiceUnavailable, retryAfter: 5,
-			message: "the site does not answer, and this mirror has only parts of the file; try again"}
+		return unavailableForNow("the site does not answer, and this mirror has only parts of the file; try again"), fwdMiss
 	case errors.Is(err, miss.ErrNotHeld):
-		f = &failure{status: http.StatusServiceUnavailable, retryAfter: 5,
-			message: "the replica lacks this data, and no origin that has it is reachable; try again"}
+		return unavailableForNow("the replica lacks this data, and no origin that has it is reachable; try again"), fwdMiss
+
+	// The client's upload has broken off, so no source is at fault.
 	case errors.Is(err, fetch.ErrRequestBody):
-		f = &failure{status: http.StatusBadRequest, message: "the request body is incomplete; send it again"}
-	case fetchFailed && fetchErr.Unsafe && fetchErr.Late:
-		f = &failure{status: http.StatusGatewayTimeout,
+		return &failure{status: http.StatusBadRequest, message: "the request body is incomplete; send it again"}, fwdMiss
+	}
+	return classifyNoResponse(err), fwdMiss
+}
+
+// classifyNoResponse returns the failure for a request to which no source has sent a valid response.
+func classifyNoResponse(err error) *failure {
+	fetchErr, hasDetails := errors.AsType[*fetch.Error](err)
+	if !hasDetails {
+		// The time for the whole request has run out.
+		if errors.Is(err, fetch.ErrTime) || errors.Is(err, context.DeadlineExceeded) {
+			return sourcesTimedOut()
+		}
+		return noSourceReachable()
+	}
+
+	switch {
+	// In these two cases the origin may have carried out the request. Retry-After would invite the client to repeat it.
+	case fetchErr.Unsafe && fetchErr.Late:
+		return &failure{status: http.StatusGatewayTimeout,
 			message: "the origin timed out; it may still carry out this request, so check before you send it again"}
-	case fetchFailed && fetchErr.Unsafe:
-		f = &failure{status: http.StatusBadGateway,
+	case fetchErr.Unsafe:
+		return &failure{status: http.StatusBadGateway,
 			message: "the origin closed the connection without a response; it may have carried out this request, so " +
 				"check before you send it again"}
-	case fetchFailed && fetchErr.Unusable:
-		f = &failure{status: http.StatusBadGateway, message: "the origin sent an invalid response; try again", retryAfter: 5}
-	case fetchFailed && fetchErr.Late,
-		!fetchFailed && (errors.Is(err, fetch.ErrTime) || errors.Is(err, context.DeadlineExceeded)):
-		f = &failure{status: http.StatusGatewayTimeout,
-			message: "timed out waiting for the origins and other mirrors; try again", retryAfter: 5}
-	default:
-		f = &failure{status: http.StatusServiceUnavailable,
-			message: "no origin is reachable, and no mirror has a cached response; try again", retryAfter: 5}
+
+	case fetchErr.Unusable:
+		return &failure{status: http.StatusBadGateway, retryAfter: 5,
+			message: "the origin sent an invalid response; try again"}
+	case fetchErr.Late:
+		return sourcesTimedOut()
 	}
-	return f, "uri-miss"
+	return noSourceReachable()
+}
+
+func sourcesTimedOut() *failure {
+	return &failure{status: http.StatusGatewayTimeout, retryAfter: 5,
+		message: "timed out waiting for the origins and other mirrors; try again"}
+}
+
+func noSourceReachable() *failure {
+	return unavailableForNow("no origin is reachable, and no mirror has a cached response; try again")
+}
+
+// unavailableForNow returns a 503 that asks the client to try again in five seconds.
+func unavailableForNow(message string) *failure {
+	return &failure{status: http.StatusServiceUnavailable, retryAfter: 5, message: message}
 }

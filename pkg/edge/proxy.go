@@ -11,24 +11,66 @@ import (
 	"mirrornet/pkg/route"
 )
 
-// proxy forwards the request to the chosen region, nearest node first. If that fails and the request can be sent
-// again, this region serves it and names itself in Mirror-Region.
+// proxy forwards the request to the region that routing has chosen, nearest node first. If that region fails, this one
+// serves the request instead, and names itself in Mirror-Region:
+//
+//	the other region                        a repeatable request  any other request
+//	has received no byte of the request     is served here        is served here
+//	has received it, but does not respond   is served here        gets an error
+//	responds with the made-up sample        is served here        gets an error
+//	sends a response that is purged here    is served here        gets that response
+//	responds with 502, 503, 504 or 508      is served here        gets that response
+//	has waited long for a mirror, then 504  gets that response    gets that response
+//	responds with any other status          gets that response    gets that response
+//
+// A request is repeatable if it changes nothing and its body, if any, is in memory. A client that has left gets no
+// second attempt.
 func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, ex *exchange) {
-	if block := srv.planner.blocker.of(ex); block != nil && block() != nil {
-		ex.outcome.Reason = ""     // the other region is not at fault
-		srv.serveLocally(w, r, ex) // a hit, or the refusal
-		return
+	// Only the first node applies an operator's block, so the other region would serve a blocked client's misses. Here,
+	// the client gets a hit or the refusal.
+	if countMiss := srv.planner.blocker.of(ex); countMiss != nil {
+		refusal := countMiss()
+		if refusal != nil {
+			ex.outcome.Reason = "" // the log must not blame the other region
+			srv.serveLocally(w, r, ex)
+			return
+		}
 	}
 
 	r = srv.planner.withoutIgnored(r, ex)
-	sources := ex.snapshot.NodeSources(ex.decision.Region)
-	header := srv.planner.forwardedHeader(r, ex)
-	// Dropping credentials would change the request. Cookies count as credentials only without a catalogue.
-	cookies := len(fetch.WithoutCredentials(header, sources)["Cookie"]) == len(header["Cookie"])
-	if len(sources) == 0 || !fetch.KeepsAuthorization(header, sources) || (srv.mode() == None && !cookies) {
+	nodes := ex.snapshot.NodeSources(ex.decision.Region)
+	if len(nodes) == 0 {
 		srv.serveLocally(w, r, ex)
 		return
 	}
+
+	// Credentials never travel unencrypted to another region. Without them, the client would get the response for an
+	// anonymous user.
+	header := srv.planner.forwardedHeader(r, ex)
+	if srv.losesCredentials(header, nodes) {
+		srv.serveLocally(w, r, ex)
+		return
+	}
+
+	srv.askRegion(w, r, ex, nodes, fetch.WithoutCredentials(header, nodes))
+}
+
+// losesCredentials reports whether a request with this header would reach the nodes without its credentials.
+func (srv *apiServer) losesCredentials(header http.Header, nodes []fetch.Source) bool {
+	if !fetch.KeepsAuthorization(header, nodes) {
+		return true
+	}
+
+	// An API with a catalogue does not depend on cookies. Any other API may keep a login in them.
+	if srv.mode() != None {
+		return false
+	}
+	return len(fetch.WithoutCredentials(header, nodes)["Cookie"]) != len(header["Cookie"])
+}
+
+// askRegion sends the request with the given header to the nodes of another region, and responds to the client.
+func (srv *apiServer) askRegion(w http.ResponseWriter, r *http.Request, ex *exchange, nodes []fetch.Source,
+	header http.Header) {
 	interim := &interim{w: w}
 	defer interim.end()
 
@@ -37,20 +79,12 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, ex *exchange
 		srv.planner.admission.beginCost(ex, resolved.Endpoint.ID)
 	}
 
-	req := fetch.Request{Method: r.Method, Target: srv.planner.target(r, ex.query),
-		Header: withTrailers(r, fetch.WithoutCredentials(header, sources)), ContentLength: r.ContentLength,
-		Client: ex.client, Proto: ex.scheme, Repeatable: isRead(r) || srv.planner.isSafePost(ex.dataset, r),
-		Long: isLong(r, resolved)}
+	req := srv.proxiedRequest(r, ex, header)
+	req.Long = isLong(r, resolved)
+
+	// A client of HTTP/1.0 does not understand 1xx responses (RFC 9110 §15.2).
 	if r.ProtoAtLeast(1, 1) {
 		req.Interim = interim.send
-	}
-	buffered := ex.held.content() // the body, if it can be sent again
-	switch {
-	case buffered != nil:
-		req.Body = bytes.NewReader(buffered)
-	case r.ContentLength != 0:
-		req.Repeatable = false
-		req.Body, req.Trailer = requestTrailer(r, r.Body)
 	}
 
 	turn, err := srv.planner.admission.awaitTurn(r.Context(), ex)
@@ -59,44 +93,109 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, ex *exchange
 		return
 	}
 
-	a, err := ex.dataset.misses.Proxy(r.Context(), ex.dataset.namespace, sources, req, buffered)
+	answer, err := ex.dataset.misses.Proxy(r.Context(), ex.dataset.namespace, nodes, req, ex.held.content())
 	turn.Leave(err == nil)
 	interim.end()
 
-	if err == nil && ex.dataset.keeper.View().RefusesSample(a.Source, a.Response.Header) {
-		a.Response.Body.Close()
-		err = miss.ErrOtherData
-	}
-
-	clientWaits := r.Context().Err() == nil
-	fetchErr, fetchFailed := errors.AsType[*fetch.Error](err)
-	mayRetry := err != nil && (req.Repeatable || (fetchFailed && fetchErr.Unsent))
-	turnedAway := err == nil && req.Repeatable && unavailable(a.Response.StatusCode) && !a.TimedOut
-
-	if clientWaits && (mayRetry || turnedAway) {
-		if turnedAway {
-			a.Response.Body.Close()
-		}
-		if buffered != nil {
-			r.Body = io.NopCloser(bytes.NewReader(buffered))
-		}
-		srv.serveLocally(w, r, ex)
+	if err != nil {
+		srv.handleProxyError(w, r, ex, &req, err)
 		return
 	}
+	srv.handleProxyAnswer(w, r, ex, &req, answer)
+}
 
-	if err != nil {
+// proxiedRequest returns the request for the other region.
+func (srv *apiServer) proxiedRequest(r *http.Request, ex *exchange, header http.Header) fetch.Request {
+	req := fetch.Request{
+		Method:        r.Method,
+		Target:        srv.planner.target(r, ex.query),
+		Header:        withTrailers(r, header),
+		ContentLength: r.ContentLength,
+		Client:        ex.client,
+		Proto:         ex.scheme,
+		Repeatable:    isRead(r) || srv.planner.isSafePost(ex.dataset, r),
+	}
+
+	if buffered := ex.held.content(); buffered != nil {
+		req.Body = bytes.NewReader(buffered)
+		return req
+	}
+
+	// This body is passed on while it arrives, so it can be sent only once.
+	if r.ContentLength != 0 {
+		req.Repeatable = false
+		req.Body, req.Trailer = requestTrailer(r, r.Body)
+	}
+	return req
+}
+
+// handleProxyError responds to a client for whom the other region has no usable response.
+func (srv *apiServer) handleProxyError(w http.ResponseWriter, r *http.Request, ex *exchange, req *fetch.Request,
+	err error) {
+	// Nobody would read the result of a second attempt.
+	if hasClientLeft(r) {
 		srv.responder.fail(w, r, err)
 		return
 	}
-	if !srv.planner.isSafePost(ex.dataset, r) {
-		srv.planner.invalidate(r.Context(), ex.dataset, r, a.Response) // does nothing for a safe method
+
+	// The other region may have carried out the request or used up its body, so a second attempt could do harm.
+	if !req.Repeatable && !wasNeverSent(err) {
+		srv.responder.fail(w, r, err)
+		return
 	}
-	adaptHeader(a, srv.now())
-	srv.responder.relay(w, r, ex, a, "bypass", nil)
+
+	srv.retryLocally(w, r, ex)
 }
 
-// unavailable reports whether status means that another edge could not get a response.
-func unavailable(status int) bool {
+// handleProxyAnswer passes the other region's response to the client, unless this region can do better.
+func (srv *apiServer) handleProxyAnswer(w http.ResponseWriter, r *http.Request, ex *exchange, req *fetch.Request,
+	answer *fetch.Answer) {
+	// The other region's origin has started without its data. No client may get made-up data in place of real data.
+	if ex.dataset.keeper.View().RefusesSample(answer.Source, answer.Response.Header) {
+		answer.Response.Body.Close()
+		srv.handleProxyError(w, r, ex, req, miss.ErrOtherData)
+		return
+	}
+
+	if deservesLocalRetry(r, req, answer) {
+		answer.Response.Body.Close()
+		srv.retryLocally(w, r, ex)
+		return
+	}
+
+	// A request that changes data also outdates this node's stored responses. A read-only POST changes none, and
+	// invalidate itself ignores GET and the other safe methods.
+	if !srv.planner.isSafePost(ex.dataset, r) {
+		srv.planner.invalidate(r.Context(), ex.dataset, r, answer.Response)
+	}
+
+	adaptHeader(answer, srv.now())
+	srv.responder.relay(w, r, ex, answer, "bypass", nil)
+}
+
+// deservesLocalRetry reports whether this region should serve a request in spite of the other region's response.
+func deservesLocalRetry(r *http.Request, req *fetch.Request, answer *fetch.Answer) bool {
+	// Any other status, even 500, is the API's own response. This region would get the same.
+	if !isGatewayFailure(answer.Response.StatusCode) {
+		return false
+	}
+
+	// The other region may have carried out the request or used up its body.
+	if !req.Repeatable {
+		return false
+	}
+
+	// The other region has waited long for a mirror's slow server. A retry would start that server's work again, and the
+	// client would wait twice.
+	if answer.TimedOut {
+		return false
+	}
+
+	return !hasClientLeft(r)
+}
+
+// isGatewayFailure reports whether status means that another edge could not get a response.
+func isGatewayFailure(status int) bool {
 	switch status {
 	case http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout, http.StatusLoopDetected:
 		return true
@@ -104,10 +203,30 @@ func unavailable(status int) bool {
 	return false
 }
 
-// serveLocally serves a request that could not be proxied.
+// wasNeverSent reports whether err proves that no node has received a byte of the request. Its body is then unread.
+func wasNeverSent(err error) bool {
+	fetchErr, ok := errors.AsType[*fetch.Error](err)
+	return ok && fetchErr.Unsent
+}
+
+func hasClientLeft(r *http.Request) bool { return r.Context().Err() != nil }
+
+// retryLocally serves a request that the other region has failed to serve.
+func (srv *apiServer) retryLocally(w http.ResponseWriter, r *http.Request, ex *exchange) {
+	// The second attempt needs the body from its start.
+	if buffered := ex.held.content(); buffered != nil {
+		r.Body = io.NopCloser(bytes.NewReader(buffered))
+	}
+	srv.serveLocally(w, r, ex)
+}
+
+// serveLocally serves a request in this region, although routing has chosen another.
 func (srv *apiServer) serveLocally(w http.ResponseWriter, r *http.Request, ex *exchange) {
 	ex.decision.Region = srv.region()
-	ex.outcome.Action, ex.outcome.Region = string(route.Serve), string(srv.region())
+	ex.outcome.Action = string(route.Serve)
+	ex.outcome.Region = string(srv.region())
+
+	// The reason is the access log's text on why routing has chosen the other region. It is empty without a log.
 	if ex.outcome.Reason != "" {
 		ex.outcome.Reason += ", which gives no answer"
 	}
