@@ -5,180 +5,232 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
 )
 
-// The mirror network's cookies. They reach neither the API nor the cache key.
-const (
-	// stayCookie is the routing cookie. "no" disables redirects, and "to-asia" selects the region asia. Ensembl's own
-	// redirect uses the same name.
-	stayCookie = "redirect_mirror"
-	// noteCookie is set by the pages of older versions, so browsers may still send it.
-	noteCookie = "mirror_note"
-)
+// This file lets a user choose a region on a page. The choice is kept in a cookie of the canonical host, which is the
+// hostname of the whole network. A region's host cannot read or write that cookie, so redirects carry the choice:
+//
+//	request                               sets the cookie to  and redirects to
+//	a region's host, ?mirror-region=asia  earlier             the canonical host, ?mirror-region=asia
+//	canonical host, ?mirror-region=asia   to-asia, 30 days    asia's host, ?mirror-chosen=asia
+//	asia's host, ?mirror-chosen=asia      to-asia, 1 minute   the same page without the parameter
+//	asia's host, with the cookie to-asia  earlier             nowhere; the page shows the choice
+//
+// An empty name asks for automatic routing. It takes the same way, and deletes the cookies.
 
 // Query parameters of pages. On other paths they belong to the API.
 const (
-	chooseParam = "mirror-region" // the user's choice; empty means automatic
-	chosenParam = "mirror-chosen" // passes the choice from the canonical host to a region's host
+	chooseParam = "mirror-region" // the user's choice, on its way to the canonical host
+	chosenParam = "mirror-chosen" // the stored choice, on its way from the canonical host to a region's host
 )
 
-const (
-	toRegion     = "to-" // prefix of a region name in stayCookie
-	choiceMaxAge = 30 * 24 * time.Hour
-	// Only the canonical host knows the choice. A region's host keeps it just for the page that ends a redirect.
-	passedMaxAge = time.Minute
-)
-
-// choseEarlier is the value of stayCookie on a region's host after that page. The choice may have changed since, so the
-// picker then claims neither a choice nor automatic routing; see pkg/dashboard.
-const (
-	choseEarlier       = "earlier"
-	choseEarlierMaxAge = 24 * time.Hour
-)
-
-// ownCookie reports whether a Cookie header may contain one of the network's cookies.
-func ownCookie(line string) bool {
-	return strings.Contains(line, stayCookie) || strings.Contains(line, noteCookie)
+// choiceQuery is the query of a page, split into the parameters of a choice and the rest.
+type choiceQuery struct {
+	wish      region.Name // the value of chooseParam
+	hasWish   bool
+	passed    region.Name // the value of chosenParam
+	hasPassed bool
+	rest      string
 }
 
-// readRoutingCookie returns whether redirects are disabled, or the chosen region.
-func readRoutingCookie(r *http.Request) (stay bool, chosen region.Name) {
-	if len(r.Header["Cookie"]) == 0 {
-		return false, ""
-	}
-	c, err := r.Cookie(stayCookie)
-	if err != nil {
-		return false, ""
-	}
-	name, ok := strings.CutPrefix(c.Value, toRegion)
-	if !ok || !plainName(name) {
-		return c.Value == "no", ""
-	}
-	return false, region.Name(name)
+func parseChoice(query string) choiceQuery {
+	rest, passed, hasPassed := cutParam(query, chosenParam)
+	rest, wish, hasWish := cutParam(rest, chooseParam)
+
+	return choiceQuery{wish: region.Name(wish), hasWish: hasWish, passed: region.Name(passed), hasPassed: hasPassed,
+		rest: rest}
 }
 
-// setRoutingCookie sets the routing cookie. An empty value deletes it.
-func setRoutingCookie(h http.Header, value string, stay time.Duration) {
-	c := http.Cookie{Name: stayCookie, Value: value, Path: "/", MaxAge: int(stay / time.Second),
-		SameSite: http.SameSiteLaxMode}
-	if value == "" {
-		c.MaxAge = -1
+// isValid reports whether the names in the query are acceptable.
+func (q choiceQuery) isValid(m *region.Map) bool {
+	// The passed name only has to be safe in a cookie. A stored choice outlives the removal of its region, and its user
+	// must still get pages.
+	if !plainName(string(q.passed)) {
+		return false
 	}
-	h.Add("Set-Cookie", c.String())
+
+	_, exists := m.Region(q.wish)
+	return exists || q.wish == ""
 }
 
-func setChoiceCookie(h http.Header, chosen region.Name, stay time.Duration) {
-	if chosen == "" {
-		setRoutingCookie(h, "", 0)
-		return
-	}
-	setRoutingCookie(h, toRegion+string(chosen), stay)
+// nextPage is where a browser goes after a step of a choice. The path stays the same.
+type nextPage struct {
+	base  string // the URL of another host, or empty for the same host
+	query string
 }
 
-// clearRoutingCookie deletes the cookie if a browser sends redirect=force.
-func (ex *exchange) clearRoutingCookie(r *http.Request, h http.Header) {
-	if ex.steering.redirect != "force" || !ex.navigation {
-		return
-	}
-	if _, err := r.Cookie(stayCookie); err == nil {
-		setRoutingCookie(h, "", 0)
-	}
-}
-
-// forgetPassedChoice lets a region's host state a choice on this page only. A forwarded request has lost the client's
-// hostname, so the first edge does it.
-func (dp *dispatcher) forgetPassedChoice(r *http.Request, ex *exchange, h http.Header) {
-	isPassed := ex.chosen != "" && ex.hops == 0 && ex.decision.HostKind != region.Canonical
-	if isPassed && ex.navigation && dp.mode().hasPage(r.URL.Path) {
-		setRoutingCookie(h, choseEarlier, choseEarlierMaxAge)
-	}
-}
-
-// redirectQuery returns the query for a redirect. For a page it adds the user's choice of region.
-func (dp *dispatcher) redirectQuery(r *http.Request, ex *exchange) string {
-	if len(r.Header["Cookie"]) == 0 || !ex.navigation || !dp.mode().hasPage(r.URL.Path) {
-		return ex.query
-	}
-	if _, chosen := readRoutingCookie(r); chosen == "" {
-		return ex.query
-	}
-	return withParam(ex.query, chosenParam, string(ex.chosen))
-}
-
-// hasPage reports whether path is always a page, regardless of the API.
-func (m Mode) hasPage(path string) bool {
-	return isPage(path) && (m != None || strings.HasPrefix(path, "/-/"))
-}
-
-// choose handles a page request that selects a region, and reports whether it did. The canonical host stores the
-// choice in a cookie and redirects to the region's host, which displays it once.
+// choose handles a page request whose query has a choice, and reports whether it has responded.
 func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, ex *exchange) bool {
-	if !strings.Contains(r.URL.RawQuery, "mirror-") || !dp.mode().hasPage(r.URL.Path) {
+	// Parsing allocates, and nearly all queries have neither parameter.
+	if !strings.Contains(r.URL.RawQuery, "mirror-") {
 		return false
 	}
-	rest, chosen, told := cutParam(r.URL.RawQuery, chosenParam)
-	rest, wish, chooses := cutParam(rest, chooseParam)
-	if !told && !chooses {
+	if !dp.mode().hasPage(r.URL.Path) {
 		return false
 	}
+
+	q := parseChoice(r.URL.RawQuery)
+	if !q.hasWish && !q.hasPassed {
+		return false
+	}
+
 	h := w.Header()
-	h["Cache-Control"], h["Vary"] = dp.responder.fixed.private, dp.responder.fixed.varyRedirect
-	if _, ok := ex.snapshot.Map.Region(region.Name(wish)); (wish != "" && !ok) || !plainName(chosen) {
-		http.Error(w, fmt.Sprintf("%s: there is no region %.40q; write one of %s, or nothing for the nearest",
-			chooseParam, wish+chosen, names(ex.snapshot.Map.Regions())), http.StatusBadRequest)
+	h["Cache-Control"] = dp.responder.fixed.private
+	h["Vary"] = dp.responder.fixed.varyRedirect
+
+	if !q.isValid(ex.snapshot.Map) {
+		message := fmt.Sprintf("%s: there is no region %.40q; write one of %s, or nothing for the nearest",
+			chooseParam, q.wish+q.passed, listRegions(ex.snapshot.Map.Regions()))
+		http.Error(w, message, http.StatusBadRequest)
 		return true
 	}
+
+	// The browser still sends the cookie of its last choice. "force" makes routing ignore that.
 	ex.steering = steering{redirect: "force"}
-	if wish != "" {
-		ex.steering.prefer = []region.Name{region.Name(wish)}
+	if q.wish != "" {
+		ex.steering.prefer = []region.Name{q.wish}
 	}
 	dp.route(r, ex)
-	base := ""
-	switch canonical := ex.decision.HostKind == region.Canonical; {
-	case chooses && canonical:
-		setChoiceCookie(h, region.Name(wish), choiceMaxAge)
-		// Redirect even if this region was chosen, so that browsers without cookies stay here.
-		near, ok := ex.snapshot.Map.Region(ex.decision.Nearest)
-		if ok && (near.Name != dp.region() || wish == string(dp.region())) {
-			base, rest = near.URLFor(ex.scheme), withParam(rest, chosenParam, wish)
-		}
-	case chooses && ex.snapshot.Map.CanonicalURL() == "": // a single edge has no other host to pass the choice to
-	case chooses:
-		if wish == "" {
-			setRoutingCookie(h, "", 0)
-		} else {
-			setRoutingCookie(h, choseEarlier, choseEarlierMaxAge)
-		}
-		base, rest = ex.snapshot.Map.CanonicalURL(), withParam(rest, chooseParam, wish)
-	case !canonical:
-		setChoiceCookie(h, region.Name(chosen), passedMaxAge)
+
+	var next nextPage
+	if ex.decision.HostKind == region.Canonical {
+		next = dp.chooseOnCanonicalHost(h, ex, q)
+	} else {
+		next = chooseOnRegionalHost(h, ex, q)
 	}
 
-	to := ex.prefix + rootedPath(r)
-	if base != "" {
-		to = strings.TrimSuffix(base, "/") + ex.regionalPrefix() + rootedPath(r)
-	}
-	if rest != "" {
-		to += "?" + rest
-	}
 	ex.outcome.Action = string(route.Redirect)
-	h["Location"] = []string{to}
+	h["Location"] = []string{next.location(r, ex)}
 	w.WriteHeader(http.StatusSeeOther)
 	return true
 }
 
-// plainName reports whether name can be a region name, and so is safe in a cookie and a URL.
-func plainName(name string) bool {
-	return len(name) <= 32 && !strings.ContainsFunc(name, func(c rune) bool {
-		return c != '-' && (c < '0' || c > '9') && (c < 'a' || c > 'z')
-	})
+// chooseOnCanonicalHost stores the user's choice in the response header h, and returns the next page.
+func (dp *dispatcher) chooseOnCanonicalHost(h http.Header, ex *exchange, q choiceQuery) nextPage {
+	sameHost := nextPage{query: q.rest}
+
+	// The query has only chosenParam, which is meant for a region's host. It must not replace the stored choice.
+	if !q.hasWish {
+		return sameHost
+	}
+	setChoiceCookie(h, q.wish, choiceMaxAge)
+
+	// Nearest is the chosen region if that can serve, and otherwise the best one that can. There may be none.
+	target, exists := ex.snapshot.Map.Region(ex.decision.Nearest)
+	if !exists {
+		return sameHost
+	}
+
+	// This region can serve the page under the canonical host. But a user who has chosen it by name still goes to its own
+	// host, because a browser without cookies would otherwise be routed away again.
+	if target.Name == dp.region() && q.wish != dp.region() {
+		return sameHost
+	}
+
+	return nextPage{base: target.URLFor(ex.scheme), query: withParam(q.rest, chosenParam, string(q.wish))}
 }
 
-func names(regions []region.Region) string {
+// chooseOnRegionalHost is chooseOnCanonicalHost for any other hostname.
+func chooseOnRegionalHost(h http.Header, ex *exchange, q choiceQuery) nextPage {
+	sameHost := nextPage{query: q.rest}
+
+	// The canonical host has passed its choice on. A cookie takes it to the page, so that the URL which the user sees and
+	// shares does not contain it.
+	if !q.hasWish {
+		setChoiceCookie(h, q.passed, passedMaxAge)
+		return sameHost
+	}
+
+	// A single edge has no canonical host, and nothing to choose from.
+	canonical := ex.snapshot.Map.CanonicalURL()
+	if canonical == "" {
+		return sameHost
+	}
+
+	// Only the canonical host can store the choice. This host notes just whether there is one.
+	if q.wish == "" {
+		deleteRoutingCookie(h)
+	} else {
+		setRoutingCookie(h, choseEarlier, choseEarlierMaxAge)
+	}
+	return nextPage{base: canonical, query: withParam(q.rest, chooseParam, string(q.wish))}
+}
+
+// location returns the value of the Location header. It stays within the request's dataset.
+func (p nextPage) location(r *http.Request, ex *exchange) string {
+	to := ex.prefix + rootedPath(r)
+	if p.base != "" {
+		to = strings.TrimSuffix(p.base, "/") + ex.regionalPrefix() + rootedPath(r)
+	}
+
+	if p.query != "" {
+		to += "?" + p.query
+	}
+	return to
+}
+
+// forgetPassedChoice makes a region's host show a passed choice on this page only. The user may change the choice on
+// another host, and later pages would then show a wrong one.
+func (dp *dispatcher) forgetPassedChoice(r *http.Request, ex *exchange, h http.Header) {
+	if ex.chosen == "" {
+		return
+	}
+
+	// A forwarded request has lost the client's hostname, so only the first edge can tell whose cookie it is.
+	if ex.hops > 0 {
+		return
+	}
+
+	// The canonical host's cookie is the stored choice itself.
+	if ex.decision.HostKind == region.Canonical {
+		return
+	}
+
+	// Another request, such as a tab that refreshes itself, must not use up the choice before the page has shown it.
+	if dp.opensPage(r, ex) {
+		setRoutingCookie(h, choseEarlier, choseEarlierMaxAge)
+	}
+}
+
+// redirectQuery returns the query for an ordinary redirect to a region. It passes on the user's choice, if any.
+func (dp *dispatcher) redirectQuery(r *http.Request, ex *exchange) string {
+	if len(r.Header["Cookie"]) == 0 {
+		return ex.query
+	}
+
+	// Only a page shows the choice. On other paths, the parameter would reach the API.
+	if !dp.opensPage(r, ex) {
+		return ex.query
+	}
+
+	_, stored := readRoutingCookie(r)
+	if stored == "" {
+		return ex.query
+	}
+
+	// ex.chosen is empty if redirect=force has overridden the stored choice. The region's host then deletes its cookie.
+	return withParam(ex.query, chosenParam, string(ex.chosen))
+}
+
+// opensPage reports whether a browser navigates to one of the edge's own pages.
+func (dp *dispatcher) opensPage(r *http.Request, ex *exchange) bool {
+	return ex.navigation && dp.mode().hasPage(r.URL.Path)
+}
+
+// hasPage reports whether path is always one of the edge's own pages.
+func (m Mode) hasPage(path string) bool {
+	// Without a catalogue, the API may use "/" and "/network" itself.
+	if m == None && !strings.HasPrefix(path, "/-/") {
+		return false
+	}
+	return isPage(path)
+}
+
+// listRegions returns the names of the first 20 regions, for an error message.
+func listRegions(regions []region.Region) string {
 	var list []string
 	for _, r := range regions[:min(len(regions), 20)] {
 		list = append(list, string(r.Name))
@@ -186,20 +238,21 @@ func names(regions []region.Region) string {
 	return strings.Join(list, ", ")
 }
 
-// cutParam removes one parameter and leaves the rest of the query unchanged.
+// cutParam removes a parameter, and leaves the rest of the query unchanged. If it is repeated, its last value counts.
 func cutParam(query, name string) (rest, value string, found bool) {
 	pairs := strings.Split(query, "&")
 	kept := slices.DeleteFunc(pairs, func(pair string) bool {
-		n, v, _ := strings.Cut(pair, "=")
-		if n != name {
+		pairName, pairValue, _ := strings.Cut(pair, "=")
+		if pairName != name {
 			return false
 		}
-		value, found = v, true
+		value, found = pairValue, true
 		return true
 	})
 	return strings.Join(kept, "&"), value, found
 }
 
+// withParam appends a parameter to a query.
 func withParam(query, name, value string) string {
 	if query != "" {
 		query += "&"

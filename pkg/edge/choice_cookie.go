@@ -1,0 +1,110 @@
+package edge
+
+import (
+	"net/http"
+	"strings"
+	"time"
+
+	"mirrornet/pkg/region"
+)
+
+// This file reads and writes the routing cookie. choice.go describes how a user's choice of a region gets into it.
+
+// The mirror network's cookies. They reach neither the API nor the cache key.
+const (
+	// stayCookie is the routing cookie. Ensembl's own redirect uses the same name. Each hostname has its own cookie:
+	//
+	//	value    on the host of  lasts    means
+	//	no       either          a day    do not redirect; redirect=no sets it
+	//	to-asia  the network     30 days  the user has chosen the region asia
+	//	to-asia  a region        1 min    the same, as a copy for the next page
+	//	earlier  a region        a day    the user has chosen a region, but may have changed that since
+	stayCookie = "redirect_mirror"
+	// noteCookie is set by the pages of older versions, so browsers may still send it.
+	noteCookie = "mirror_note"
+)
+
+// Values of stayCookie.
+const (
+	noRedirects  = "no"
+	toRegion     = "to-"     // a region's name follows
+	choseEarlier = "earlier" // the menu of regions then shows neither a choice nor automatic routing; see pkg/dashboard
+)
+
+// Lifetimes of stayCookie.
+const (
+	choiceMaxAge       = 30 * 24 * time.Hour
+	passedMaxAge       = time.Minute
+	choseEarlierMaxAge = 24 * time.Hour
+)
+
+// ownCookie reports whether a Cookie header may contain one of the network's cookies.
+func ownCookie(line string) bool {
+	return strings.Contains(line, stayCookie) || strings.Contains(line, noteCookie)
+}
+
+// readRoutingCookie returns whether the routing cookie disables redirects, and which region it chooses, if any.
+func readRoutingCookie(r *http.Request) (stay bool, chosen region.Name) {
+	if len(r.Header["Cookie"]) == 0 {
+		return false, ""
+	}
+
+	c, err := r.Cookie(stayCookie)
+	if err != nil {
+		return false, ""
+	}
+	if c.Value == noRedirects {
+		return true, ""
+	}
+
+	// The name is copied into URLs and pages, so the client must not be able to put other text there.
+	name, isChoice := strings.CutPrefix(c.Value, toRegion)
+	if isChoice && plainName(name) {
+		return false, region.Name(name)
+	}
+	return false, ""
+}
+
+// plainName reports whether name is empty or can be a region's name. It is then safe in a cookie and in a URL.
+func plainName(name string) bool {
+	return len(name) <= 32 && strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
+}
+
+// setRoutingCookie adds the routing cookie to a response header. An empty value deletes the cookie.
+func setRoutingCookie(h http.Header, value string, lifetime time.Duration) {
+	c := http.Cookie{Name: stayCookie, Value: value, Path: "/", MaxAge: int(lifetime / time.Second),
+		SameSite: http.SameSiteLaxMode}
+	if value == "" {
+		c.MaxAge = -1
+	}
+	h.Add("Set-Cookie", c.String())
+}
+
+func deleteRoutingCookie(h http.Header) { setRoutingCookie(h, "", 0) }
+
+// setChoiceCookie stores a choice in the routing cookie. An empty name means automatic routing, which needs no cookie.
+func setChoiceCookie(h http.Header, chosen region.Name, lifetime time.Duration) {
+	if chosen == "" {
+		deleteRoutingCookie(h)
+		return
+	}
+	setRoutingCookie(h, toRegion+string(chosen), lifetime)
+}
+
+// clearRoutingCookie deletes the routing cookie if the user opens a URL with redirect=force. The cookie would otherwise
+// keep the next page from the nearest region.
+func (ex *exchange) clearRoutingCookie(r *http.Request, h http.Header) {
+	if ex.steering.redirect != "force" {
+		return
+	}
+
+	// A script's request must not change the user's setting.
+	if !ex.navigation {
+		return
+	}
+
+	// Set-Cookie makes a response private, so it is sent only if there is a cookie to delete.
+	if _, err := r.Cookie(stayCookie); err == nil {
+		deleteRoutingCookie(h)
+	}
+}
