@@ -11,7 +11,7 @@
 //	httpcache      looks in memory, memcached and on disk; a fresh hit goes straight to respond.go
 //	internal/miss  gets any other response
 //	respond.go     writes the response; errors.go maps errors to status codes
-//	lane.go        records a repeated hit for the fast path, package lane
+//	lane_hit.go    records a repeated hit for the fast path, package lane; lane.go describes these records
 //
 // A miss makes one list of sources (sources.go), and one loop tries them (walk.go):
 //

@@ -2,9 +2,7 @@ package edge
 
 import (
 	"bytes"
-	"maps"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
@@ -12,114 +10,199 @@ import (
 	"mirrornet/pkg/lane"
 )
 
+// This file lets the fast path repeat a redirect, because net/http costs far more than the routing decision. One alias
+// serves all targets: the lane copies each request's target into the Location and the body. addRedirect records the
+// alias, and sharesRedirect tells the lane which requests it may serve.
+
 // redirectAliasTTL is how long the fast path repeats a redirect, and thus how late its Date may be.
 const redirectAliasTTL = time.Second
 
-// addRedirect adds one alias for all targets that get the same redirect, because net/http costs far more than the
-// decision. h and text are the response's header and body. base is the Location without the target.
+// addRedirect records the alias for a redirect that the handler has sent. h and text are the response's header and
+// body. base is the Location without the target.
 func (al *aliases) addRedirect(r *http.Request, ex *exchange, h http.Header, text, base string) {
-	table := al.table
-	steered := strings.Contains(r.Header.Get("Cookie"), stayCookie) || ex.steering.present() ||
-		ex.query != r.URL.RawQuery
-	if table == nil || r.Method != http.MethodGet || ex.hops > 0 || steered {
+	if al.table == nil {
 		return
 	}
-	if ex.prefix != "" || ex.dataset != al.datasets.standard { // other targets would be redirected into this dataset
+	if !al.isOrdinaryRedirect(r, ex) {
 		return
 	}
 
-	class := al.classOf(ex)
-	key, ok := lane.AppendForwardedAnyKey(make([]byte, 0, 256), r, ex.viaProxy)
-	if !ok || !table.Again(key, class) {
+	// The lane leaves some requests to the handler, such as those with credentials or a range.
+	key, isEligible := lane.AppendForwardedAnyKey(make([]byte, 0, 256), r, ex.viaProxy)
+	if !isEligible {
 		return
 	}
-	for _, s := range ex.snapshot.Status {
-		if len(s.Without) > 0 { // the decision then depends on the endpoint class
+
+	// An alias is worth its cost only if such requests come often.
+	class := al.classOf(ex)
+	isRepeated := al.table.Again(key, class)
+	if !isRepeated {
+		return
+	}
+
+	// A region has lost a class of endpoints, such as VEP. The right region then depends on the target.
+	for _, status := range ex.snapshot.Status {
+		if len(status.Without) > 0 {
 			return
 		}
 	}
-	now := al.now()
-	if al.clock != nil {
-		now = al.clock()
-	}
-	head := append(make([]byte, 0, 512), "HTTP/1.1 307 Temporary Redirect\r\n"...)
-	for _, name := range slices.Sorted(maps.Keys(h)) {
-		for _, value := range h[name] {
-			if name == "Location" {
-				continue
-			}
-			if !plainField(name, value) {
-				return
-			}
-			head = append(append(append(append(head, name...), ": "...), value...), "\r\n"...)
-		}
-	}
-	if !plainField("Location", base) {
+
+	now := al.laneTime()
+	head, ok := redirectAliasHead(h, base, now)
+	if !ok {
 		return
 	}
-	t, size := al.newMetrics(ex.outcome, http.StatusTemporaryRedirect)
-	before, _, _ := strings.Cut(text, base)
-	table.Put(&lane.Alias{
-		Key: key, Class: class, Generation: ex.generation,
-		Head: [3][]byte{
-			append(append(head, "Location: "...), base...),
-			[]byte("\r\nContent-Length: "),
-			[]byte("\r\nDate: " + now.UTC().Format(http.TimeFormat) + "\r\n\r\n"),
-		},
-		Body: []byte(before + base), Alike: sharesRedirect, Status: http.StatusTemporaryRedirect,
-		At: now, Until: now.Add(redirectAliasTTL), Data: t, DataBytes: size,
+
+	metrics, size := al.newMetrics(ex.outcome, http.StatusTemporaryRedirect)
+	beforeURL, _, _ := strings.Cut(text, base)
+	al.table.Put(&lane.Alias{
+		Key: key, Class: class, Alike: sharesRedirect,
+		Status: http.StatusTemporaryRedirect, Head: head, Body: []byte(beforeURL + base),
+		At: now, Until: now.Add(redirectAliasTTL), Generation: ex.generation,
+		Data: metrics, DataBytes: size,
 	})
 }
 
-// sharesRedirect reports whether the redirect alias applies to a request. Its target must not be a node path, name a
-// dataset or need escaping. Neither its query nor its cookie may steer.
+// isOrdinaryRedirect reports whether the redirect of this request is also right for other targets and clients.
+func (al *aliases) isOrdinaryRedirect(r *http.Request, ex *exchange) bool {
+	// The lane always sends a redirect with its body, which the response to a HEAD must not have.
+	if r.Method != http.MethodGet {
+		return false
+	}
+
+	if ex.hops > 0 {
+		return false
+	}
+
+	// The redirect follows this client's own preference, or its choice of a region.
+	if ex.isSteered(r) || strings.Contains(r.Header.Get("Cookie"), stayCookie) {
+		return false
+	}
+
+	// The redirect was decided for a dataset that the request names. Requests for the default one must not get it.
+	return ex.prefix == "" && ex.dataset == al.datasets.standard
+}
+
+// laneTime returns the time by the clock with which the lane checks an alias's expiry.
+func (al *aliases) laneTime() time.Time {
+	if al.clock != nil {
+		return al.clock()
+	}
+	return al.now()
+}
+
+// redirectAliasHead returns a redirect's header as [lane.Alias.Head]. That has two gaps, which the lane fills with the
+// request's target and with the length of the body. ok is false if the header must not be repeated.
+func redirectAliasHead(h http.Header, base string, now time.Time) (head [3][]byte, ok bool) {
+	if !plainField("Location", base) {
+		return head, false
+	}
+
+	fixed := append(make([]byte, 0, 512), "HTTP/1.1 307 Temporary Redirect\r\n"...)
+	fixed, ok = appendAliasFields(fixed, h, "Location")
+	if !ok {
+		return head, false
+	}
+
+	fixed = append(fixed, "Location: "...)
+	fixed = append(fixed, base...)
+
+	return [3][]byte{
+		fixed,
+		[]byte("\r\nContent-Length: "),
+		[]byte("\r\nDate: " + now.UTC().Format(http.TimeFormat) + "\r\n\r\n"),
+	}, true
+}
+
+// sharesRedirect reports whether the redirect's alias may serve a request. It is true only if the handler would surely
+// send the same redirect, with the target unchanged. In any doubt it is false, and the handler gets the request.
 func sharesRedirect(target, cookie []byte) bool {
 	if !sharesHit(cookie) {
 		return false
 	}
 
-	path, query, asked := bytes.Cut(target, []byte("?"))
-	rooted := len(path) > 0 && path[0] == '/' && !bytes.HasPrefix(path, []byte("//"))
-	reserved := bytes.HasPrefix(path, []byte("/-/")) || bytes.HasPrefix(path, []byte("/.well-known/")) ||
-		bytes.HasPrefix(path, []byte(datasetsPath)) || string(path) == robotsPath
-	if !rooted || reserved {
+	path, query, hasQuery := bytes.Cut(target, []byte("?"))
+	if !pathSharesRedirect(path) {
 		return false
 	}
-	if bytes.Contains(path, []byte(martquery.PathMark)) { // BioMart's service is never redirected
+	return !hasQuery || querySharesRedirect(query)
+}
+
+func pathSharesRedirect(path []byte) bool {
+	switch {
+	// Only a path with exactly one leading slash is surely a path, and not a URL or a host.
+	case !bytes.HasPrefix(path, []byte("/")), bytes.HasPrefix(path, []byte("//")):
 		return false
-	}
-	// the normal path trims a trailing separator
-	if asked && (len(query) == 0 || query[len(query)-1] == '&' || query[len(query)-1] == ';') {
+
+	// Each node serves these itself, so that probes and crawlers get its own response.
+	case bytes.HasPrefix(path, []byte("/-/")), bytes.HasPrefix(path, []byte("/.well-known/")):
+		return false
+	case string(path) == robotsPath:
+		return false
+
+	// Another dataset may be served by other regions.
+	case bytes.HasPrefix(path, []byte(datasetsPath)):
+		return false
+
+	// BioMart's clients are never redirected.
+	case bytes.Contains(path, []byte(martquery.PathMark)):
 		return false
 	}
 
+	// The handler may escape or refuse any other character.
 	for _, c := range path {
-		if !unreserved(c) && c != '/' {
+		if !isNeverEscaped(c) && c != '/' {
 			return false
 		}
-	}
-
-	name := true // at the start of a parameter name
-	for i, c := range query {
-		if !unreserved(c) && !bytes.Contains([]byte("=&;%/"), query[i:i+1]) {
-			return false
-		}
-		if name && (hasPrefixFold(query[i:], "redirect") || hasPrefixFold(query[i:], "mirror-")) {
-			return false
-		}
-		name = c == '&' || c == ';'
 	}
 	return true
 }
 
-// unreserved reports whether c is never escaped. These are the unreserved characters of RFC 3986 §2.3 and a
-// few that are
-// common in API targets.
-func unreserved(c byte) bool {
-	alphanumeric := ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') || ('0' <= c && c <= '9')
-	return alphanumeric || strings.IndexByte("-._~:+,@", c) >= 0
+// querySharesRedirect judges the text after the "?" of a target.
+func querySharesRedirect(query []byte) bool {
+	// The handler's Location drops a "?" without a query.
+	if len(query) == 0 {
+		return false
+	}
+
+	// A query that ends in an empty parameter is unusual, so the handler gets it.
+	if isQuerySeparator(query[len(query)-1]) {
+		return false
+	}
+
+	startsName := true
+	for i, c := range query {
+		if !isNeverEscaped(c) && strings.IndexByte("=&;%/", c) < 0 {
+			return false
+		}
+
+		// A parameter such as redirect=no or mirror-avoid changes the decision.
+		if startsName && maySteer(query[i:]) {
+			return false
+		}
+		startsName = isQuerySeparator(c)
+	}
+	return true
 }
 
-func hasPrefixFold(b []byte, lower string) bool {
-	return len(b) >= len(lower) && bytes.EqualFold(b[:len(lower)], []byte(lower))
+// maySteer reports whether a parameter's name begins like one that steers routing or chooses a region.
+func maySteer(parameter []byte) bool {
+	return hasPrefixFold(parameter, "redirect") || hasPrefixFold(parameter, "mirror-")
+}
+
+func isQuerySeparator(c byte) bool { return c == '&' || c == ';' }
+
+// isNeverEscaped reports whether c stands for itself in a path and in a query. Such are the unreserved characters of
+// RFC 3986 §2.3, and a few more that are common in API targets.
+func isNeverEscaped(c byte) bool {
+	switch {
+	case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', '0' <= c && c <= '9':
+		return true
+	}
+	return strings.IndexByte("-._~:+,@", c) >= 0
+}
+
+// hasPrefixFold reports whether b begins with prefix, in any case.
+func hasPrefixFold(b []byte, prefix string) bool {
+	return len(b) >= len(prefix) && bytes.EqualFold(b[:len(prefix)], []byte(prefix))
 }
