@@ -70,10 +70,6 @@ func (al *aliases) isOrdinaryRedirect(r *http.Request, ex *exchange) bool {
 		return false
 	}
 
-	if ex.hops > 0 {
-		return false
-	}
-
 	// The redirect follows this client's own preference, or its choice of a region.
 	if ex.isSteered(r) || strings.Contains(r.Header.Get("Cookie"), stayCookie) {
 		return false
