@@ -197,10 +197,6 @@ func (dp *dispatcher) forgetPassedChoice(r *http.Request, ex *exchange, h http.H
 
 // redirectQuery returns the query for an ordinary redirect to a region. It passes on the user's choice, if any.
 func (dp *dispatcher) redirectQuery(r *http.Request, ex *exchange) string {
-	if len(r.Header["Cookie"]) == 0 {
-		return ex.query
-	}
-
 	// Only a page shows the choice. On other paths, the parameter would reach the API.
 	if !dp.opensPage(r, ex) {
 		return ex.query

@@ -45,10 +45,6 @@ func ownCookie(line string) bool {
 
 // readRoutingCookie returns whether the routing cookie disables redirects, and which region it chooses, if any.
 func readRoutingCookie(r *http.Request) (stay bool, chosen region.Name) {
-	if len(r.Header["Cookie"]) == 0 {
-		return false, ""
-	}
-
 	c, err := r.Cookie(stayCookie)
 	if err != nil {
 		return false, ""
