@@ -45,10 +45,8 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 
 	// An origin that has only the sample counts as down, although it runs. The usual message would mislead its operator.
 	lacksOrigin := fwd == fwdMiss && f.status == http.StatusServiceUnavailable
-	if lacksOrigin && ex.dataset != nil {
-		if ex.dataset.keeper.View().LeaderHasBarredSample() {
-			f.message = barredSampleMessage(ex.dataset.name)
-		}
+	if lacksOrigin && ex.dataset.keeper.View().LeaderHasBarredSample() {
+		f.message = barredSampleMessage(ex.dataset.name)
 	}
 	ex.noteFailure(f, err)
 
