@@ -3,7 +3,6 @@ package edge
 import (
 	"bytes"
 	"errors"
-	"io"
 	"net/http"
 
 	"mirrornet/pkg/edge/internal/miss"
@@ -116,6 +115,7 @@ func (srv *apiServer) proxiedRequest(r *http.Request, ex *exchange, header http.
 		Repeatable:    isRead(r) || srv.planner.isSafePost(ex.dataset, r),
 	}
 
+	// A body in memory gets a reader of its own. r.Body thus stays unread, in case this region has to serve the request.
 	if buffered := ex.held.content(); buffered != nil {
 		req.Body = bytes.NewReader(buffered)
 		return req
@@ -144,7 +144,7 @@ func (srv *apiServer) handleProxyError(w http.ResponseWriter, r *http.Request, e
 		return
 	}
 
-	srv.retryLocally(w, r, ex)
+	srv.serveLocally(w, r, ex)
 }
 
 // handleProxyAnswer passes the other region's response to the client, unless this region can do better.
@@ -159,7 +159,7 @@ func (srv *apiServer) handleProxyAnswer(w http.ResponseWriter, r *http.Request, 
 
 	if deservesLocalRetry(r, req, answer) {
 		answer.Response.Body.Close()
-		srv.retryLocally(w, r, ex)
+		srv.serveLocally(w, r, ex)
 		return
 	}
 
@@ -210,15 +210,6 @@ func wasNeverSent(err error) bool {
 }
 
 func hasClientLeft(r *http.Request) bool { return r.Context().Err() != nil }
-
-// retryLocally serves a request that the other region has failed to serve.
-func (srv *apiServer) retryLocally(w http.ResponseWriter, r *http.Request, ex *exchange) {
-	// The second attempt needs the body from its start.
-	if buffered := ex.held.content(); buffered != nil {
-		r.Body = io.NopCloser(bytes.NewReader(buffered))
-	}
-	srv.serveLocally(w, r, ex)
-}
 
 // serveLocally serves a request in this region, although routing has chosen another.
 func (srv *apiServer) serveLocally(w http.ResponseWriter, r *http.Request, ex *exchange) {
