@@ -12,7 +12,7 @@ import (
 )
 
 // forever is how long the tests wait for a writer that has no limit of its own.
-const forever = time.Hour
+const forever = 2 * openTimeout
 
 // inTinyWindow returns an empty body that has no memory beyond its window.
 func inTinyWindow() *Body {
@@ -123,6 +123,16 @@ func TestPaceOfADownload(t *testing.T) {
 				return b
 			},
 			mustWait: true,
+		},
+		"a window whose reader has left within a part": {
+			body: func(t *testing.T) *Body {
+				b := NewLong(10, false)
+				b.EndAtMultiplesOf(4)
+				grow(b, 5)
+				mustOpen(t, b).Close()
+				return b
+			},
+			goesOn: true,
 		},
 		"a file with a slow reader": {
 			body: func(t *testing.T) *Body {

@@ -219,3 +219,25 @@ func TestWhichResultsTakeMemory(t *testing.T) {
 		})
 	}
 }
+
+func TestClientThatAcceptsStaleResultsGetsAnExpiredOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		job := storedJob(t, storedResponse{}, answer("second", expired))
+		job.Request.ClientHeader = http.Header{"Cache-Control": {"max-stale"}}
+
+		if e := job.Read(t.Context()).Elements[0]; e.From != gather.FromStore {
+			t.Errorf("got %q from %d", bodyOf(e.Response), e.From)
+		}
+	})
+}
+
+func TestAbsenceThatArrivesAfterTheLookupIsNotFetched(t *testing.T) {
+	r := newRig(t, store.NewMemory(store.MemoryConfig{}))
+	job := r.job("G")
+	results := job.Read(t.Context())
+
+	r.adopt(job.NewRequest(0, true), http.Header{"Cache-Control": {"max-age=3600"}}, nil)
+	if err := results.Complete(t.Context(), gather.Source{Fetch: r.fetch}); err != nil || len(r.asked) > 0 {
+		t.Errorf("the source has got %d requests, and the error is %v", len(r.asked), err)
+	}
+}
