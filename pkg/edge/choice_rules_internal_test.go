@@ -80,3 +80,12 @@ func TestWhichPathsAreAlwaysPages(t *testing.T) {
 		}
 	}
 }
+
+func TestPageWithoutAChoiceSetsNoCookie(t *testing.T) {
+	ex, h := &exchange{navigation: true}, http.Header{}
+
+	dispatcherOfEurope(Auto).forgetPassedChoice(httptest.NewRequest(http.MethodGet, "/", nil), ex, h)
+	if len(h) > 0 {
+		t.Errorf("got %v", h)
+	}
+}

@@ -44,8 +44,7 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	f, fwd := classify(r, err)
 
 	// An origin that has only the sample counts as down, although it runs. The usual message would mislead its operator.
-	lacksOrigin := fwd == fwdMiss && f.status == http.StatusServiceUnavailable
-	if lacksOrigin && ex.dataset.keeper.View().LeaderHasBarredSample() {
+	if lacksOrigin(f, fwd) && ex.dataset.keeper.View().LeaderHasBarredSample() {
 		f.message = barredSampleMessage(ex.dataset.name)
 	}
 	ex.noteFailure(f, err)
@@ -78,6 +77,12 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	if r.Method != http.MethodHead {
 		w.Write(append(body, '\n'))
 	}
+}
+
+// lacksOrigin reports whether a request has failed for want of a usable origin. Any other failure, such as a refusal or
+// a timeout, keeps its own message.
+func lacksOrigin(f *failure, fwd string) bool {
+	return fwd == fwdMiss && f.status == http.StatusServiceUnavailable
 }
 
 // noteFailure prepares the entry of a failed request in the metrics and the access log.

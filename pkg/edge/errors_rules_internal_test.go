@@ -113,3 +113,11 @@ func TestAdviceOnASampleNamesItsDataset(t *testing.T) {
 		t.Errorf("another dataset: %s", got)
 	}
 }
+
+func TestWhichFailuresMayBeDueToABarredSample(t *testing.T) {
+	for err, want := range map[error]bool{&fetch.Error{}: true, miss.ErrOverloaded: false, fetch.ErrTime: false} {
+		if lacksOrigin(classify(new(http.Request), err)) != want {
+			t.Errorf("%v: want %t", err, want)
+		}
+	}
+}

@@ -327,3 +327,13 @@ func TestFurtherRequestsThatShareNoRedirect(t *testing.T) {
 		}
 	}
 }
+
+func TestNothingIsRecordedWithoutTheFastPath(t *testing.T) {
+	s := newAliasScene()
+	s.al.table = nil
+
+	s.redirect()
+	if s.hitAlias() != nil {
+		t.Error("there is an alias")
+	}
+}

@@ -13,14 +13,14 @@ import (
 // proxy forwards the request to the region that routing has chosen, nearest node first. If that region fails, this one
 // serves the request instead, and names itself in Mirror-Region:
 //
-//	the other region                        a repeatable request  any other request
-//	has received no byte of the request     is served here        is served here
-//	has received it, but does not respond   is served here        gets an error
-//	responds with the made-up sample        is served here        gets an error
-//	sends a response that is purged here    is served here        gets that response
-//	responds with 502, 503, 504 or 508      is served here        gets that response
-//	has waited long for a mirror, then 504  gets that response    gets that response
-//	responds with any other status          gets that response    gets that response
+//	the other region                         a repeatable request  any other request
+//	has received no byte of the request      is served here        is served here
+//	has received it, but does not respond    is served here        gets an error
+//	responds with the made-up sample         is served here        gets an error
+//	responds with what this node has purged  is served here        gets that response
+//	responds with 502, 503, 504 or 508       is served here        gets that response
+//	has waited long for a mirror, then 504   gets that response    gets that response
+//	responds with any other status           gets that response    gets that response
 //
 // A request is repeatable if it changes nothing and its body, if any, is in memory. A client that has left gets no
 // second attempt.
@@ -38,6 +38,8 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, ex *exchange
 
 	r = srv.planner.withoutIgnored(r, ex)
 	nodes := ex.snapshot.NodeSources(ex.decision.Region)
+
+	// The region counts as serving, but this node can reach none of its nodes. The client need not wait for a turn.
 	if len(nodes) == 0 {
 		srv.serveLocally(w, r, ex)
 		return

@@ -100,3 +100,52 @@ func TestProxiedUploadThatIsNotInMemoryIsSentOnce(t *testing.T) {
 		}
 	})
 }
+
+func TestProxiedRequestCountsAgainstItsEndpoint(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Peer("asia-1", rig.After(time.Second, rig.Respond(200, "")))
+		e := n.Edge("europe-1")
+		e.Get("/thing/x", "Host", "asia.test")
+
+		costs := e.Costs()
+		if _, endpoints, _ := costs.Top(1); len(endpoints) != 1 || endpoints[0].Name != "thing" {
+			t.Errorf("the costliest endpoints are %+v", endpoints)
+		}
+	})
+}
+
+func TestRegionWithoutAddressesIsNotAsked(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Peer("asia-1", nil)
+		e := n.Edge("europe-1")
+		e.Get("/thing/x")
+		e.ChangeMember("asia-1", func(m *edge.Member) { m.Advertise = "no-url" })
+
+		before := e.Costs().Endpoints["thing"].Misses
+		got := e.Get("/thing/x", "Host", "asia.test")
+		if after := e.Costs().Endpoints["thing"].Misses; !got.IsHit() || after != before {
+			t.Errorf("got %v, which counts as %d misses; want a hit", got, after-before)
+		}
+	})
+}
+
+func TestOriginThatIsDownIsNotTakenForASample(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		e := n.Edge("europe-1")
+		e.Origin.Kill()
+
+		if got := e.Get("/thing/x"); got.Status != http.StatusServiceUnavailable || strings.Contains(got.Body, "promote") {
+			t.Errorf("got %v", got)
+		}
+	})
+}
+
+func TestGetIsServedHereAfterAnotherRegionsOutage(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Peer("asia-1", rig.Respond(http.StatusServiceUnavailable, ""))
+
+		if got := n.Edge("europe-1").Get("/thing/x", "Host", "asia.test"); got.Status != http.StatusOK {
+			t.Errorf("got %v", got)
+		}
+	})
+}
