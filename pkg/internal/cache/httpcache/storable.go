@@ -2,177 +2,145 @@ package httpcache
 
 import (
 	"net/http"
-	"slices"
 	"strings"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/cache/fanout"
-	"mirrornet/pkg/internal/packed"
 	"mirrornet/pkg/rfc9111"
-	"mirrornet/pkg/store"
 )
+
+// This file decides whether a fetched response is stored, and which of the waiting requests get it. It sets three
+// fields of the [Response]:
+//
+//	storable  shared  common  example                              is stored  the other waiters
+//	yes       yes     any     a 200 with max-age                   yes        get it
+//	yes       no      no      a 200 with no-cache, under ByVary    yes        fetch their own
+//	no        no      yes     a catalogue endpoint's 500           no         get it, without its cookies
+//	no        no      no      a response with "private"            no         fetch their own
 
 // tooLong is a detail in Cache-Status.
 const tooLong = "too long to store"
 
-// newResponse evaluates a source's response header. It closes the source's body unless Stream needs it. isGzip means
-// that the body is the gzip of what the header describes.
-func (l *loader) newResponse(req *Request, lookup Lookup, a *fetch.Answer, isGzip bool) *Response {
-	now, header := l.Settings().Now(), a.Response.Header
-	resp := &Response{FwdStatus: a.Response.StatusCode, Source: a.Source.Name, Fwd: forwardReason(lookup)}
-
-	contentLength := packed.TakeLength(header)
-	if l.Adapt != nil {
-		l.Adapt(req, a, now)
-	}
-
-	req.keepAbsentIndex(a.Response)
-
-	// A catalogue request contains nothing specific to a client, so its errors apply to all clients.
-	resp.common = (DefaultFreshness(req.Endpoint, a.Response) && resp.FwdStatus >= 400) ||
-		(req.ShareErrors && Unusable(resp.FwdStatus))
-	if l.LimitsClients() {
-		resp.common = resp.common && !l.ClientLimited(resp.FwdStatus)
-		resp.RateLimits = fetch.RateLimits(header)
-	}
-
-	got := rfc9111.Response{Status: resp.FwdStatus, Header: header, RequestTime: a.RequestTime, ResponseTime: now}
-	tags, transient := req.Tags, false
-	var body store.Body
-	var cookies []string // set by a 304
-	if resp.FwdStatus == http.StatusNotModified && lookup.response != nil && lookup.response.Status != 0 {
-		a.Response.Body.Close()
-		got = rfc9111.Update(ForRules(lookup.response), got, req.Policy)
-		body, cookies = lookup.response.Body, header["Set-Cookie"]
-		isGzip = variesByEncoding(lookup.response.Header)
-	} else if b, ok := a.Response.Body.(*Buffered); ok {
-		body = b.Body
-		tags, transient = append(slices.Clip(tags), b.Tags...), b.Transient
-	} else if long, ok := a.Response.Body.(*Long); ok {
-		resp.Stream = long.newStream(a.Response.ContentLength)
-		transient = long.Transient
-		isGzip = long.Gzip
-	} else if isGzip {
-		resp.Stream = fanout.NewCompressed(contentLength, l.maxInMemory())
-	} else {
-		resp.Stream = fanout.New(a.Response.ContentLength, l.maxInMemory())
-	}
-
-	resp.Gzip = isGzip && resp.Stream != nil
-	if req.Endpoint == nil || a.Source.Kind.Edge() {
-		noteCoding(got.Header, isGzip)
-	}
-
-	resp.OtherData = req.hasOtherData(got.Header)
-	if len(cookies) > 0 && !rfc9111.StatesLifetime(rfc9111.Response{Status: got.Status, Header: header,
-		ResponseTime: now}) {
+// decideStorable sets resp.storable. For a response that is not storable, it puts the reason into resp.Detail, and sets
+// resp.common if the waiters may have it nevertheless.
+func (l *loader) decideStorable(req *Request, lookup Lookup, resp *Response, got *content) {
+	// The updated response would have the lifetime of the stored one, and hand one client's cookie to later clients.
+	if got.privateCookies {
 		resp.Detail = "Set-Cookie in a 304 without explicit freshness"
-	} else if transient {
+		return
+	}
+
+	// The sender has made the response for the waiting requests only, such as a batch with stale elements.
+	if got.transient {
 		resp.common = true
-	} else {
-		l.checkStorable(req, lookup, resp, got)
+		return
 	}
 
-	resp.EarlierHops = earlierHops(a)
-	if a.Source.Kind.Edge() { // remove the headers that the other edge wrote for its own client
-		got.Header = got.Header.Clone()
-		fetch.DropAlternateLinks(got.Header)
+	// The stated length shows already that the body will not fit.
+	if resp.Stream != nil && resp.Stream.Weight() > l.maxObject() {
+		resp.Detail = tooLong
+		return
 	}
 
-	resp.vary = selectingFields(got.Header)
-	resp.variant = rfc9111.VaryKey(resp.vary, req.ClientHeader)
-	resp.Entry = &store.Response{Key: req.Key, Status: got.Status, Body: body, Tags: tags,
-		RequestTime: got.RequestTime, ResponseTime: got.ResponseTime}
-
-	if !resp.storable {
-		if resp.OtherData { // a batch needs the age of its elements
-			resp.Reuse = rfc9111.Evaluate(req.rules(), got, req.Policy, now)
-		}
-		resp.Entry.Header = l.dropOwnHeaders(resp.unstoredHeader(got.Header, cookies))
-		return resp
+	if resp.FwdStatus >= 500 && !req.mayStoreServerError(lookup) {
+		resp.Detail = "an error does not replace an answer"
+		return
 	}
 
-	resp.shared = !req.ByVary || rfc9111.AnswersOthers(req.rules(), got, req.Policy)
-	resp.Entry.Header = l.dropOwnHeaders(rfc9111.StoredHeader(got, req.Policy))
-	resp.Reuse = rfc9111.Evaluate(req.rules(), got, req.Policy, now)
-	return resp
+	// The key belongs to the expected release, so later clients would get the wrong data. Waiters for a catalogue
+	// endpoint share the response, because their own fetches would bring the same.
+	if resp.OtherData {
+		resp.Detail = "another release than the catalogue's"
+		resp.common = req.Endpoint != nil
+		return
+	}
+
+	// Clients with another value of that header have the same key, and would get the wrong variant.
+	if !req.keyCovers(got.Header) {
+		resp.Detail = "varies by a header outside the key"
+		return
+	}
+
+	resp.storable, resp.Detail = rfc9111.Storable(req.rules(), got.Response, req.Policy)
 }
 
-// forwardReason returns the fwd parameter of Cache-Status (RFC 9211 §2.2).
-func forwardReason(lookup Lookup) string {
-	switch {
-	case lookup.variants:
-		return "vary-miss"
-	case lookup.reuse.Fwd != "":
-		return lookup.reuse.Fwd
+// mayStoreServerError reports whether a 5xx is stored if its header allows that, as RFC 9111 has it.
+func (req *Request) mayStoreServerError(lookup Lookup) bool {
+	// The error would overwrite the stored response, which clients need during this very outage.
+	if lookup.response != nil {
+		return false
 	}
-	return "uri-miss"
+
+	// The error may lack Vary. It would then overwrite the index of the stored variants, and hide them all.
+	if lookup.variants {
+		return false
+	}
+
+	// The next client of a catalogue endpoint gets a new attempt, which another origin may answer.
+	return req.Endpoint == nil
+}
+
+// isCommonError reports whether a status is an error that all waiters get, even if it is not storable.
+func (l *loader) isCommonError(req *Request, status int, lifetimeFromCatalogue bool) bool {
+	// The origin has counted the requests of one client. The other waiters have limits of their own.
+	if l.ClientLimited(status) {
+		return false
+	}
+
+	// A catalogue request contains nothing of its client, and the origin has not restricted the response. So each
+	// waiter would get the same error.
+	if lifetimeFromCatalogue && status >= 400 {
+		return true
+	}
+
+	// A source that is failing or overloaded should not get a further request from each waiter.
+	return req.ShareErrors && Unusable(status)
+}
+
+// sharesWithWaiters reports whether a storable response also serves the requests that have waited for it.
+func (req *Request) sharesWithWaiters(got rfc9111.Response) bool {
+	// The key alone determines the response, so all waiters have asked for exactly this one.
+	if !req.ByVary {
+		return true
+	}
+	return rfc9111.AnswersOthers(req.rules(), got, req.Policy)
 }
 
 // DefaultFreshness sets Cache-Control from the catalogue if the API sent no caching headers.
 // It reports whether it did. The endpoint may be nil.
 func DefaultFreshness(endpoint *apispec.Endpoint, resp *http.Response) bool {
-	h := resp.Header
-	if endpoint == nil || resp.StatusCode == http.StatusNotModified || h.Get("Cache-Control") != "" ||
-		h.Get("Expires") != "" {
+	if endpoint == nil {
 		return false
 	}
-	h.Set("Cache-Control", endpoint.Freshness.CacheControl(resp.StatusCode))
+
+	// A Cache-Control in a 304 would overwrite that of the stored response.
+	if resp.StatusCode == http.StatusNotModified {
+		return false
+	}
+	if hasCachingHeaders(resp.Header) {
+		return false
+	}
+
+	resp.Header.Set("Cache-Control", endpoint.Freshness.CacheControl(resp.StatusCode))
 	return true
 }
 
+func hasCachingHeaders(h http.Header) bool {
+	return h.Get("Cache-Control") != "" || h.Get("Expires") != ""
+}
+
 // keepAbsentIndex gives a lifetime to the 404 for an index in the format CSI, if its site has given none. htslib asks
-// for two of these, which most files lack, before each read of a file.
+// for two such indexes before each read of a file, and most files have neither. Each would cost a trip to the site.
 func (req *Request) keepAbsentIndex(resp *http.Response) {
-	if req.isAbsentIndex(resp.StatusCode) && resp.Header.Get("Cache-Control") == "" && resp.Header.Get("Expires") == "" {
+	if req.isAbsentIndex(resp.StatusCode) && !hasCachingHeaders(resp.Header) {
 		resp.Header.Set("Cache-Control", "max-age=300")
 	}
 }
 
+// isAbsentIndex reports whether a status says that a site has no CSI index at the request's target.
 func (req *Request) isAbsentIndex(status int) bool {
-	return req.Strict && status == http.StatusNotFound && strings.HasSuffix(req.Target, ".csi")
-}
-
-// checkStorable sets resp.storable, or puts the reason against storing into resp.Detail.
-func (l *loader) checkStorable(req *Request, lookup Lookup, resp *Response, got rfc9111.Response) {
-	switch {
-	case resp.Stream != nil && resp.Stream.Weight() > l.maxObject():
-		resp.Detail = tooLong
-	case resp.FwdStatus >= 500 && (lookup.response != nil || lookup.variants || req.Endpoint != nil):
-		resp.Detail = "an error does not replace an answer"
-	case resp.OtherData: // it would be stored under the wrong release's key
-		resp.Detail, resp.common = "another release than the catalogue's", req.Endpoint != nil
-	case !req.keyCovers(got.Header):
-		resp.Detail = "varies by a header outside the key"
-	default:
-		resp.storable, resp.Detail = rfc9111.Storable(req.rules(), got, req.Policy)
+	// Only a strict request can be for a site's file.
+	if !req.Strict {
+		return false
 	}
-}
-
-// earlierHops returns the headers that each hop appends to, or nil. Another edge's Server-Timing is left out.
-func earlierHops(a *fetch.Answer) (h http.Header) {
-	for _, name := range [...]string{"Via", "Cache-Status", "Server-Timing"} {
-		if values := a.Response.Header[name]; len(values) > 0 && (name != "Server-Timing" || !a.Source.Kind.Edge()) {
-			if h == nil {
-				h = http.Header{}
-			}
-			h[name] = values
-		}
-	}
-	return h
-}
-
-// unstoredHeader edits h for a response that is delivered but not stored, and returns h.
-func (resp *Response) unstoredHeader(h http.Header, cookies []string) http.Header {
-	rfc9111.RemoveHopByHop(h)
-	if resp.FwdStatus != http.StatusTooManyRequests { // in a 429 they tell the client how long to wait
-		fetch.DropRateLimits(h)
-	}
-	if resp.common { // several clients may receive it
-		delete(h, "Set-Cookie")
-	} else if len(cookies) > 0 {
-		h["Set-Cookie"] = cookies
-	}
-	return h
+	return status == http.StatusNotFound && strings.HasSuffix(req.Target, ".csi")
 }
