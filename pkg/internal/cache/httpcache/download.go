@@ -6,50 +6,52 @@ import (
 	"io"
 	"net/http"
 	"runtime/debug"
-	"slices"
 	"time"
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/fanout"
 	"mirrornet/pkg/internal/spill"
-	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/store"
 )
 
-const (
-	// maxResumes is how often a download may be resumed while it advances by less than resumeProgress.
-	maxResumes     = 8
-	resumeProgress = 1 << 20
-
-	// A download from a mirrored site outlasts a silence of sitePatience. It asks again after each sitePause.
-	sitePatience = time.Minute
-	sitePause    = 2 * time.Second
-)
+// This file reads a streamed body from its source while clients read it too, and then stores it. resume.go continues a
+// download that breaks off. The body is in one of three places, and package fanout moves it:
+//
+//	place   the body                     is stored  after its last client has left, the download
+//	memory  fits there                   yes        goes on
+//	file    is long, and storable        yes        ends, unless it is a background revalidation
+//	window  has room in neither of them  no         ends
+//
+// A window holds only the latest bytes, so its download waits for the slowest client.
 
 // download is a source's response whose body is still being read. The flight's goroutine owns it.
 type download struct {
-	*fetch.Answer
-	req       fetch.Request
-	resumes   int
-	countedAt int64     // the body's size when resumes was zero
-	heardAt   time.Time // the arrival of the latest bytes
-	triedFile bool
+	*fetch.Answer // of the current source; resume replaces it
+
 	late      chan readResult // the pending read after readWithin timed out, or nil
 	gzip      *gzipDownload   // nil unless the body is gzip
-	watchdog  *watchdog       // nil for a stream
+	watchdog  *watchdog       // nil if the source may pause for any time; see stall.go
+	triedFile bool            // moveToFile has had its one attempt
+
+	// resume.go uses these.
+	req       fetch.Request // as it was sent
+	resumes   int           // since the body had the size countedAt
+	countedAt int64
+	heardAt   time.Time // the arrival of the latest bytes
 
 	// These do not change once the response is published, so its clients may read them.
 	request *Request
 	head    *Response      // see headOfParts
-	sent    http.Header    // without conditions
+	sent    http.Header    // the header of req without its conditions
 	sources []fetch.Source // that can send the body again
 	wait    time.Duration  // for the header of such a source
 
-	// These limit the reads before the response is published: each one, and all of them.
-	startLimit    time.Duration
-	startDeadline time.Time
+	// These apply until the response is published.
+	startLimit    time.Duration // of each read
+	startDeadline time.Time     // of all reads
 }
 
+// readResult is the result of one read from a source. It may have both bytes and an error.
 type readResult struct {
 	bytes []byte
 	err   error
@@ -68,6 +70,7 @@ func (d *download) read(b *fanout.Body) readResult {
 
 // space returns the buffer for the next read.
 func (d *download) space(b *fanout.Body) []byte {
+	// Clients get gzip only after it has been checked, so it is not read straight into b.
 	if d.gzip != nil {
 		return d.gzip.received
 	}
@@ -110,197 +113,250 @@ func (d *download) publish(b *fanout.Body, got readResult) error {
 // end closes the download for good.
 func (d *download) end() {
 	d.watchdog.end()
-	d.close()
+	d.closeSource()
 	if d.gzip != nil {
 		d.gzip.Close()
 	}
 }
 
-func (d *download) close() {
+// closeSource closes the response of the current source.
+func (d *download) closeSource() {
 	d.Within(0)
 	d.Response.Body.Close()
 }
 
 // trailer returns the trailer section of a complete body.
 func (d *download) trailer() http.Header {
+	// The source's digests describe the compressed bytes, which the clients may not get.
 	if d.Response.Uncompressed {
 		dropDigests(d.Response.Trailer)
 	}
 	return d.Response.Trailer
 }
 
-// prepareDownload completes a streamed response before it is published.
+// prepareDownload completes a streamed response before the waiters get it.
 func (c *Cache) prepareDownload(ctx context.Context, req *Request, resp *Response, stored Lookup) {
-	b := resp.Stream
-	resp.in.watchdog = c.newWatchdog(req, resp)
-	c.moveToFile(ctx, req, resp)
-	c.noteLength(req, b)
+	body, d := resp.Stream, resp.in
 
-	if !stored.Found() { // a renewal that fails leaves the old copy
-		resp.in.head = headOfParts(req, resp, stored)
+	d.watchdog = c.newWatchdog(req, resp)
+	c.moveToFile(ctx, req, resp)
+	c.noteLength(req, body)
+
+	// A download that ends early leaves its parts in the store, unless a whole copy is there already. That copy stays
+	// if its revalidation fails.
+	if !stored.Found() {
+		d.head = headOfParts(req, resp, stored)
 	}
-	if resp.storable && b.Exclusive() && !IsEventStream(resp.Entry.Header) {
+
+	if resp.storable && resp.isLongWithoutFile() {
 		resp.storable = false
 		resp.shared = false
 		resp.Detail = tooLong
 	}
-	resp.Stored = resp.storable && b.Content >= 0 && !b.Windowed() && c.storage.mayStore(req, resp)
+	resp.Stored = c.expectsToStore(req, resp)
 
-	resp.in.sent = resp.in.req.Header.Clone()
+	// A client that falls behind fetches the body again. It needs all of it, and not a 304.
+	d.sent = d.req.Header.Clone()
 	for _, name := range ConditionalHeaders {
-		resp.in.sent.Del(name)
+		d.sent.Del(name)
 	}
 }
 
-// downloadRest fetches the rest of the body while clients read it, then stores it. A body in memory is completed even
-// if all clients leave. Any other is read only while it is wanted.
+// isLongWithoutFile reports whether a streamed body is known to be too long for memory, and has got no file.
+func (resp *Response) isLongWithoutFile() bool {
+	// Such a body allows only one reader. So does an event stream, whatever its length.
+	return resp.Stream.Exclusive() && !IsEventStream(resp.Entry.Header)
+}
+
+// expectsToStore reports whether Cache-Status says "stored" for a streamed response. Clients get that header before the
+// download has ended.
+func (c *Cache) expectsToStore(req *Request, resp *Response) bool {
+	if !resp.storable {
+		return false
+	}
+
+	// A body of unknown length may still turn out to be too long.
+	if resp.Stream.Content < 0 {
+		return false
+	}
+	if resp.Stream.Windowed() {
+		return false
+	}
+	return c.storage.mayStore(req, resp)
+}
+
+// downloadRest reads the rest of the body, and stores the response if it gets all of it.
 func (c *Cache) downloadRest(ctx context.Context, req *Request, resp *Response) {
 	cfg := c.Settings()
-	b := resp.Stream
-	d := resp.in
-	why := fanout.ErrTruncated
+	body, d := resp.Stream, resp.in
+	ending := fanout.ErrTruncated
 
-	defer b.Release()
+	// These three run last to first, also after a panic. The readers would otherwise wait for ever.
+	defer body.Release()
 	defer func() {
-		if why != io.EOF {
-			c.rescueParts(ctx, d, b)
+		if ending != io.EOF {
+			c.rescueParts(ctx, d, body)
 		}
 	}()
 	defer func() {
 		d.end()
-		if v := recover(); v != nil { // readers must not wait forever
-			cfg.Logger.Error("panic while fetching", "target", req.Target, "panic", fmt.Sprint(v),
+
+		cause := recover()
+		if cause != nil {
+			cfg.Logger.Error("panic while fetching", "target", req.Target, "panic", fmt.Sprint(cause),
 				"stack", string(debug.Stack()))
-			why = fanout.ErrTruncated
+			ending = fanout.ErrTruncated
 		}
-		b.Finish(why)
-		if reason := b.UnstoredReason(); reason != "" {
+
+		body.Finish(ending)
+		if reason := body.UnstoredReason(); reason != "" {
 			cfg.Metrics.Unstored(reason)
 		}
 	}()
 
-	b.SetTimeout(d.Within, cfg.BodyTimeout)
-	for noted := b.Exclusive(); ; {
-		d.watchdog.beginRead(d.Answer)
-		got := d.read(b)
-		d.watchdog.endRead(got)
-		if len(got.bytes) > 0 {
-			d.heardAt = time.Now()
-		}
+	ending = c.readToEnd(ctx, req, resp, cfg.BodyTimeout)
+	if ending != io.EOF {
+		return
+	}
 
-		err := d.publish(b, got)
-		d.watchdog.passRivals()
+	// A caller may be copying the Response if that can have no trailer. Even writing nil would then be a data race.
+	trailer := d.trailer()
+	if trailer != nil {
+		resp.Trailer = trailer
+	}
+
+	c.stalls.noteComplete(req, resp)
+	c.learnLength(req, resp)
+	c.keepDownload(ctx, req, resp)
+}
+
+// readToEnd passes the source's bytes on to the readers. It returns how the download has ended:
+//
+//	io.EOF               the body is complete
+//	fanout.ErrAbandoned  the body is not in memory, and nobody wants the rest
+//	fanout.ErrTruncated  the source has broken off, and no source could send the rest
+func (c *Cache) readToEnd(ctx context.Context, req *Request, resp *Response, timeout time.Duration) error {
+	body, d := resp.Stream, resp.in
+	body.SetTimeout(d.Within, timeout)
+
+	// A body with only one reader is an event stream, or prepareDownload has noted that it is long.
+	lengthNoted := body.Exclusive()
+
+	for {
+		err := d.advance(body)
 		c.moveToFile(ctx, req, resp)
 
 		if err == io.EOF {
-			break
+			return io.EOF
 		}
-		if err != nil && b.Abandoned() {
-			why = fanout.ErrAbandoned
-			return
-		}
-		if err != nil && (ctx.Err() != nil || !c.resume(ctx, resp, err)) {
-			return
+		if err != nil {
+			// The body ends the pending read when its last client leaves. The source is not at fault then.
+			if body.Abandoned() {
+				return fanout.ErrAbandoned
+			}
+			if ctx.Err() != nil {
+				return fanout.ErrTruncated
+			}
+
+			resumed := c.resume(ctx, resp, err)
+			if !resumed {
+				return fanout.ErrTruncated
+			}
 		}
 
-		if b.Progress() > fanout.SmallBody {
+		// A long download lets the short responses of other clients use the CPU first.
+		if body.Progress() > fanout.SmallBody {
 			spill.Yield()
 		}
-		if !b.MustWait() {
+
+		if !body.MustWait() {
 			continue
 		}
 
-		noted = noted || c.noteLength(req, b)
+		// A body of unknown length may only now have turned out to be too long for memory.
+		if !lengthNoted {
+			lengthNoted = c.noteLength(req, body)
+		}
 
-		b.SetTimeout(nil, 0)
-		d.Within(0) // waiting for slow clients is not a source timeout
-		if !b.WaitForRoom(ctx) {
-			why = fanout.ErrAbandoned
+		wanted := d.waitForReaders(ctx, body, timeout)
+		if !wanted {
+			return fanout.ErrAbandoned
+		}
+	}
+}
+
+// advance reads once from the source, under the watchdog, and adds the bytes to body. Its errors are those of publish.
+func (d *download) advance(body *fanout.Body) error {
+	d.watchdog.beginRead(d.Answer)
+	got := d.read(body)
+	d.watchdog.endRead(got)
+
+	if len(got.bytes) > 0 {
+		d.heardAt = time.Now()
+	}
+
+	err := d.publish(body, got)
+	d.watchdog.passRivals()
+	return err
+}
+
+// waitForReaders waits until the readers have made room for more bytes. It returns false if no reader is left.
+func (d *download) waitForReaders(ctx context.Context, body *fanout.Body, timeout time.Duration) bool {
+	// The source's timeout is off meanwhile, because a slow client is not the source's fault.
+	body.SetTimeout(nil, 0)
+	d.Within(0)
+
+	wanted := body.WaitForRoom(ctx)
+	if wanted {
+		body.SetTimeout(d.Within, timeout)
+	}
+	return wanted
+}
+
+// keepDownload is keep for a download that is complete.
+func (c *Cache) keepDownload(ctx context.Context, req *Request, resp *Response) {
+	stream, d := resp.Stream, resp.in
+
+	// htslib has opened a newer version meanwhile. A whole copy of the old one would answer its next ranges.
+	if c.mayHaveParts(req, resp) {
+		overtaken := c.isOvertaken(ctx, req, resp.Entry)
+		if overtaken {
 			return
 		}
-		b.SetTimeout(d.Within, cfg.BodyTimeout)
 	}
 
-	why = io.EOF
-	if trailer := d.trailer(); trailer != nil { // a caller may copy a Response that can have none
-		resp.Trailer = trailer
+	if stream.Filed() {
+		body, err := d.bodyIn(stream.File())
+		if err != nil {
+			return // the disk has failed, and the next request is a miss
+		}
+		c.keep(ctx, req, resp, body)
+		return
 	}
-	c.stalls.noteComplete(req, resp)
-	c.learnLength(req, resp)
 
-	overtaken := req.Strict && c.Disk != nil && !resp.Gzip && c.isOvertaken(ctx, req, resp.Entry)
-	switch {
-	case overtaken:
-	case b.Filed():
-		if body, err := d.bodyIn(b.File()); err == nil {
-			c.keep(ctx, req, resp, body)
-		}
-	case !b.Windowed():
-		b.Finish(io.EOF) // before compressing, which is slow
-		var body store.Body
-		if resp.storable && c.storage.isCurrent(req) {
-			body, _ = d.bodyOf(b.Bytes()) // publish has checked it
-		}
-		c.keep(ctx, req, resp, body.Packed(resp.Entry.Header))
+	// The start of the body is gone.
+	if stream.Windowed() {
+		return
 	}
+
+	// The clients get the end of the body first, because Packed may compress it, which is slow.
+	stream.Finish(io.EOF)
+
+	// keep is called even without a body, because it may have to delete the response that this one replaces.
+	var body store.Body
+	if resp.storable && c.storage.isCurrent(req) {
+		body, _ = d.bodyOf(stream.Bytes()) // publish has checked it
+	}
+	c.keep(ctx, req, resp, body.Packed(resp.Entry.Header))
 }
 
-// resume continues a truncated body from any source that has the same strong ETag. It reports whether it succeeded.
-func (c *Cache) resume(ctx context.Context, resp *Response, why error) bool {
-	cfg := c.Settings()
-	b, d := resp.Stream, resp.in
-	b.SetTimeout(nil, 0)
-	d.close()
-	c.Report(fetch.Attempt{Source: d.Source, Err: why})
-	if why == ErrCorrupt {
-		c.loader.withoutGzip.Add(d.request.fetchKey(), verbatimFor, cfg.Now())
-	}
-
-	if b.Size() >= d.countedAt+resumeProgress {
-		d.resumes, d.countedAt = 0, b.Size()
-	}
-
-	etag := resp.Entry.Header.Get("ETag")
-	if c.Resumer == nil || !isStrong(etag) || why == ErrCorrupt || d.resumes == maxResumes {
-		cfg.Metrics.Broken("cut")
+// mayHaveParts reports whether the store may hold parts that a download's version can be compared with.
+func (c *Cache) mayHaveParts(req *Request, resp *Response) bool {
+	// Only strict requests store parts, and only on disk. All other downloads save the lookup.
+	if !req.Strict || c.Disk == nil {
 		return false
 	}
-	d.resumes++
-	if d.req.Body != nil {
-		d.req.Body.(io.Seeker).Seek(0, io.SeekStart)
-	}
-	d.req.Total = cfg.Timeout
-	// Try the later sources first.
-	failed := slices.IndexFunc(d.sources, func(s fetch.Source) bool { return s.Name == d.Source.Name })
-	next := slices.Concat(d.sources[failed+1:], d.sources)
 
-	a, err := c.askForRest(ctx, resp, next)
-	if err != nil {
-		cfg.Metrics.Broken("cut")
-		return false
-	}
-	cfg.Metrics.Broken("resumed")
-	d.Answer = a
-	b.SetTimeout(d.Within, cfg.BodyTimeout)
-	return true
-}
-
-// askForRest returns the rest of a truncated body. A mirrored site that is away shows as a silence, and is asked again.
-// A download of a file that it has replaced fails sooner.
-func (c *Cache) askForRest(ctx context.Context, resp *Response, sources []fetch.Source) (a *fetch.Answer, err error) {
-	b, d := resp.Stream, resp.in
-	siteIsAway := d.request.Public && time.Since(d.heardAt) >= c.Settings().BodyTimeout
-
-	for {
-		if resp.Gzip {
-			a, err = c.resumeGzip(ctx, resp, sources)
-		} else {
-			a, err = c.Resumer.Resume(ctx, sources, d.req, b.Size(), resp.Entry.Header.Get("ETag"), b.Length)
-		}
-
-		mayReturn := siteIsAway && time.Since(d.heardAt) < sitePatience && !b.Abandoned()
-		if err == nil || !mayReturn || !wake.After(ctx, sitePause) {
-			return a, err
-		}
-	}
+	// The header of a gzip download has no Content-Length, so it would differ from that of any parts.
+	return !resp.Gzip
 }
