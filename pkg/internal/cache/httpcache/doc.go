@@ -3,20 +3,29 @@
 //
 // A caller takes these steps:
 //
-//	[Cache.LookUp]  reads the store (storage.go), applies purges (purge.go) and evaluates freshness
-//	[Cache.Join]    collapses identical requests into one fetch, called a flight, and stores its response (flight.go)
+//	[Cache.LookUp]  reads the store (storage.go), applies purges (purge.go) and evaluates freshness (lookup.go)
+//	[Cache.Join]    collapses identical requests into one fetch, called a flight (join.go)
 //
-// Within the flight, it calls:
+// The flight (flight.go) runs the caller's function, and stores the response (storage_write.go). That function calls:
 //
-//	[Cache.Ask]     sends the request with validators (load.go), and decides what may be stored or shared (storable.go)
+//	[Cache.Ask]     sends the request with validators (load.go), and evaluates the response's header (evaluate.go)
 //	[Cache.Read]    reads a short body, or the start of a long one; the flight reads the rest (download.go)
 //
+// storable.go decides what may be stored or shared.
 // encoding.go decides which responses stay gzip, and gzip.go checks them.
-// stall.go replaces a download whose source has fallen silent.
+// stall.go replaces a download whose source has fallen silent, and resume.go continues one that has broken off.
 // long.go moves a body that has no room in memory to a file of the disk tier.
 // parts.go serves ranges of a file from aligned parts on disk, and file_versions.go keeps a reader to one version.
 // partial.go and recorder.go store responses to other requests that the caller forwards itself.
 // elements.go reads and stores the elements of a batch.
+//
+// # Terms
+//
+//	source   any server that is asked: an origin or another edge
+//	site     an origin without a catalogue, such as a download site; its requests are strict ([Request.Strict])
+//	htslib   the library with which tabix, bcftools and samtools read remote files by range
+//	opening  htslib's first request for a file, which has no range; each later one is a seek
+//	head     the stored header of a file that is kept in parts
 //
 // # Running fetches
 //

@@ -28,7 +28,13 @@ func (b InBatch) subject(dataset string) purge.Subject {
 
 // Peek returns the stored response, fresh or stale, or nil. It never fetches.
 func (c *Cache) Peek(ctx context.Context, req *Request) *Response {
-	lookup := c.storage.lookUpAmong(ctx, req, req.Method != http.MethodGet) // an element is never long
+	// A GET is for an element, which is never long. It saves the read for the newer formats.
+	var lookup Lookup
+	if req.Method == http.MethodGet {
+		lookup = c.storage.lookUpOlderFormats(ctx, req)
+	} else {
+		lookup = c.storage.lookUp(ctx, req)
+	}
 	req.writes = lookup.writes
 
 	if lookup.Found() {

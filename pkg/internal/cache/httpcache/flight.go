@@ -5,21 +5,18 @@ import (
 	"math/bits"
 	"time"
 
-	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/fanout"
 	"mirrornet/pkg/internal/cache/flights"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/rfc9111"
-	"mirrornet/pkg/store"
 	"mirrornet/pkg/tracing"
 )
 
-const (
-	// unsharedFor is how long requests for a key are not collapsed after a response that could not be shared.
-	unsharedFor = 10 * time.Second
-	// maxRounds limits how often a request waits for a fetch that turns out to be for another variant.
-	maxRounds = 3
-)
+// This file runs a flight: it fetches one response, hands it to the waiting requests, and stores it. join.go has the
+// side of those requests.
+
+// unsharedFor is how long requests for a key are not collapsed after a response that could not be shared.
+const unsharedFor = 10 * time.Second
 
 // Flight is a fetch that identical requests share.
 type Flight struct {
@@ -27,7 +24,8 @@ type Flight struct {
 	Stored  Lookup
 	// Route names the sources. Only flights with the same route are shared.
 	Route string
-	// NoSpare keeps the request apart from those that prefer their stale copy to the response.
+	// NoSpare marks a request without a stale copy. It keeps that request out of the flights of others, which may
+	// reject the source's response in favour of their own stale copy.
 	NoSpare bool
 	// Fetch gets the response with [Cache.Ask] and [Cache.Read]. It runs on another goroutine, and may outlast the
 	// request. Its arguments are Request and Stored, unless a purge has outdated them. All waiters get its error.
@@ -40,228 +38,206 @@ type Flight struct {
 	Deadline time.Time
 }
 
-// work describes a flight for its group.
-func (c *Cache) work(flight Flight) flights.Work[*Response] {
-	req := flight.Request
-	kind := flights.Kind{Name: flight.Endpoint, Size: 1 + bits.Len(uint(len(req.Body)))}
-
-	return flights.Work[*Response]{Run: c.run(flight), Kind: kind,
-		Responds: flight.Responds, Failed: (*Response).hidesFailure, Deadline: flight.Deadline,
-		Anew: req.NoFallback} // an earlier fetch may predate the purge
-}
-
-// hidesFailure reports whether a fetch has got an error, or a stale response in its place.
-func (resp *Response) hidesFailure() bool {
-	return Unusable(resp.FwdStatus) || (resp.FromStore && !resp.Hit)
-}
-
-// Collapses reports whether a request may share its response with others. If not, other caches cannot help it either.
-func (c *Cache) Collapses(req *Request) bool {
-	return !c.unshared.Has(req.collapseKey(), c.Settings().Now()) && !req.rules().NoStore()
-}
-
-// Join runs a flight or joins a running one, which stores its response. If the response cannot be shared, Join starts a
-// private flight. Unless it fails, the caller closes the Result.
-func (c *Cache) Join(ctx context.Context, flight Flight) (Result, error) {
-	cfg := c.Settings()
-	var (
-		resp      *Response
-		collapsed bool
-		err       error
-	)
-	req := flight.Request
-	key, alone := c.flightKey(flight), !c.Collapses(req)
-
-	var arrived time.Time
-	if req.NoFallback {
-		arrived = cfg.Now()
-	}
-
-	for range maxRounds {
-		if alone {
-			break
-		}
-
-		resp, collapsed, err = c.share(ctx, key, flight)
-		if err != nil {
-			return Result{}, err
-		}
-
-		// An edge sends NoFallback after a purge, and trusts the result. An earlier fetch may predate that purge.
-		if collapsed && resp.Entry.RequestTime.Before(arrived) {
-			key.afterFetch = resp.Entry.RequestTime.UnixNano()
-			continue
-		}
-		if resp.since != flight.Request.Since.Stamp() && req.purged(resp.since, resp.Entry) != purge.Valid {
-			flight.Request, flight.Stored = req.atCurrentPosition(), req.AfterPurges(flight.Stored, cfg.Now)
-			key.afterPurge = flight.Request.Since.Stamp()
-			continue
-		}
-		if req.ByVary && collapsed && rfc9111.VaryKey(resp.vary, req.ClientHeader) != resp.variant {
-			key.variant = rfc9111.VaryKey(resp.vary, req.ClientHeader) // each variant gets its own flight
-			continue
-		}
-
-		mayShare := !collapsed || req.canShare(resp, cfg.Now())
-		if !mayShare && resp.Stream != nil && resp.Stream.Filed() {
-			mayShare = c.stillValid(ctx, flight, resp)
-		}
-		if !mayShare {
-			break // all waiters now fetch in parallel
-		}
-		if collapsed {
-			cfg.Metrics.Collapsed()
-			tracing.FromContext(ctx).Collapsed(resp.leader)
-		}
-		if resp.Stream == nil {
-			return Result{resp, collapsed, nil}, nil
-		}
-
-		r, stalled := resp.open(ctx, collapsed)
-		if r != nil {
-			return Result{resp, collapsed, r}, nil
-		}
-		if stalled {
-			continue
-		}
-		if err := resp.Stream.Err(); err != nil {
-			return Result{}, &fetch.Error{Unusable: true}
-		}
-		break
-	}
-	if resp != nil && resp.Stream != nil && resp.Stream.Windowed() && req.NeedsFullBody {
-		return Result{}, ErrPass
-	}
-	cfg.Metrics.Unshared()
-	var own flights.Group[flightKey, *Response]
-	if resp, _, err = own.Do(ctx, key, c.work(flight)); err != nil {
-		return Result{}, err
-	}
-	if resp.Stream == nil {
-		return Result{Response: resp}, nil
-	}
-	if r, ok := resp.Stream.Open(true); ok {
-		return Result{resp, false, r}, nil
-	}
-	return Result{}, &fetch.Error{Unusable: true} // it has broken off already
-}
-
-// flightKey is equal for interchangeable fetches.
+// flightKey is equal for the requests that may wait for the same flight.
 type flightKey struct {
-	request, route, variant string
-	noSpare                 bool
+	request     string // see collapseKey
+	route       string
+	variant     string // empty until the request knows which headers the response varies by
+	noStaleCopy bool
 
-	// A request never joins a flight from before an invalidation or a change of data. Join checks for purges.
-	invalidations    uint64
-	purgeGroup, data string
+	// A request never joins a flight that began before an invalidation or a change of data. Several purges can have
+	// the same purgeGroup, so Join also checks the response against the purge log.
+	invalidations uint64
+	data          string
+	purgeGroup    string
 
-	// The requests that a flight cannot serve share the next one.
-	afterFetch  int64 // when that flight's request was sent, in Unix nanoseconds
+	// A request changes one of these fields if a flight's response cannot serve it. The other waiters of that flight
+	// make the same change, so they all meet again in one further flight.
+	afterFetch  int64 // when the first flight's request was sent, in Unix nanoseconds
 	afterPurge  purge.Stamp
 	afterStalls int
 }
 
 func (c *Cache) flightKey(flight Flight) flightKey {
-	req, lookup := flight.Request, flight.Stored
-	key := flightKey{request: req.collapseKey(), route: flight.Route, noSpare: flight.NoSpare,
-		invalidations: c.storage.invalidations.of(req.fetchKey()), purgeGroup: req.Since.Group()}
+	req := flight.Request
+	key := flightKey{
+		request:       req.collapseKey(),
+		route:         flight.Route,
+		noStaleCopy:   flight.NoSpare,
+		invalidations: c.storage.invalidations.of(req.fetchKey()),
+		purgeGroup:    req.Since.Group(),
+	}
 
 	if req.Data != nil {
 		key.data = req.Data.Fingerprint()
 	}
-	if lookup.variants {
-		key.variant = rfc9111.VaryKey(lookup.response.Vary, req.ClientHeader)
+
+	// The store has other variants, so their Vary is known. The request need not wait for a flight of the wrong one.
+	if flight.Stored.variants {
+		key.variant = rfc9111.VaryKey(flight.Stored.response.Vary, req.ClientHeader)
 	}
 	return key
 }
 
-// Await is Join for a renewal, which no client waits for. The caller must not read the body of the response.
-func (c *Cache) Await(ctx context.Context, flight Flight) (*Response, error) {
-	resp, _, err := c.share(ctx, c.flightKey(flight), flight)
-	if err == nil && resp.Stream != nil {
-		resp.Stream.Keep()
-	}
-	return resp, err
-}
+// work describes a flight for package flights.
+func (c *Cache) work(flight Flight) flights.Work[*Response] {
+	req := flight.Request
 
-// run returns the function that fetches and stores a response once for all waiters. It publishes a long response as
-// soon as the body starts.
-func (c *Cache) run(flight Flight) func(context.Context, func(*Response) bool) (*Response, error) {
-	cfg := c.Settings()
-	req, lookup := flight.Request, flight.Stored
-	return func(ctx context.Context, publish func(*Response) bool) (*Response, error) {
-		// Another flight may have stored a response after the lookup.
-		if !lookup.Found() && c.storage.writes.of(req.fetchKey()) != lookup.writes {
-			if again := c.storage.lookUp(ctx, req); again.Fresh() {
-				hit := req.Stale(again, "")
-				hit.Hit = true
-				hit.Fwd = ""
-				hit.since = req.Since.Stamp()
-				return hit, nil
-			}
-		}
-		kept := lookup
-		if lookup.variants {
-			kept.response = nil
-		}
-		cfg.Metrics.Flight()
-		resp, err := flight.Fetch(ctx, req, kept)
-		if err != nil {
-			return nil, err
-		}
+	// Request bodies count as equally long if their lengths have the same number of binary digits. The size is never
+	// zero, because the zero Kind would forbid a second attempt.
+	kind := flights.Kind{Name: flight.Endpoint, Size: 1 + bits.Len(uint(len(req.Body)))}
 
-		resp.leader = tracing.FromContext(ctx)
-		resp.since = req.Since.Stamp()
-		resp.outdated = lookup.longKey()
-		c.noteFetched(ctx, req, kept, resp)
-
-		if resp.in != nil {
-			c.prepareDownload(ctx, req, resp, lookup)
-		}
-
-		// A file is shared in any case, if need be after a validation.
-		shared := resp.shared || resp.FromStore || resp.common || resp.hasFile()
-		if !c.AlwaysCollapse && !shared && !c.ClientLimited(resp.FwdStatus) {
-			c.unshared.Add(req.collapseKey(), unsharedFor, cfg.Now())
-		}
-
-		if resp.in == nil {
-			resp.Stored = resp.storable && c.fits(resp.Entry.Body) && c.storage.mayStore(req, resp)
-			c.keep(ctx, req, resp, resp.Entry.Body)
-			c.stalls.noteComplete(req, resp)
-			return resp, nil
-		}
-
-		if resp.hasFile() {
-			key := c.flightKey(Flight{Request: req})
-			c.offerDownload(key, resp)
-			defer c.downloads.CompareAndDelete(key, resp)
-		}
-		if !publish(resp) { // no client waits any more, or another attempt has won
-			resp.Stream.Finish(fanout.ErrAbandoned)
-			resp.Discard()
-			return nil, flights.ErrAbandoned
-		}
-
-		c.downloadRest(ctx, req, resp)
-		return resp, nil
+	return flights.Work[*Response]{
+		Run: func(ctx context.Context, publish func(*Response) bool) (*Response, error) {
+			return c.runFlight(ctx, flight, publish)
+		},
+		Kind:     kind,
+		Responds: flight.Responds,
+		Failed:   (*Response).isFailure,
+		Deadline: flight.Deadline,
+		Anew:     req.NoFallback, // it follows a purge, and a flight that its clients have left may be older than that
 	}
 }
 
-// keep stores a complete response if it is storable, or deletes the response that it replaces.
-func (c *Cache) keep(ctx context.Context, req *Request, resp *Response, body store.Body) {
-	switch {
-	case resp.storable:
-		if resp.shared || body.Source() != nil {
-			c.unshared.Delete(req.collapseKey())
-		}
-		if c.storage.mayStore(req, resp) {
-			entry := *resp.Entry
-			entry.Body = body
-			c.storage.put(context.WithoutCancel(ctx), req, resp, &entry)
-			c.storage.writes.add(req.fetchKey(), time.Time{})
-		}
-	case resp.Replaces:
-		c.storage.delete(ctx, req.Key)
+// isFailure reports whether the source has failed. If the flight has a second attempt, the waiters wait for that one.
+func (resp *Response) isFailure() bool {
+	if Unusable(resp.FwdStatus) {
+		return true
 	}
+
+	// A stored response that is no hit is a stale copy, which stands in for the source's response.
+	return resp.FromStore && !resp.Hit
+}
+
+// runFlight fetches and stores a response once for all waiters. They get a complete response when runFlight returns,
+// and a streamed one earlier, through publish.
+func (c *Cache) runFlight(ctx context.Context, flight Flight, publish func(*Response) bool) (*Response, error) {
+	req := flight.Request
+
+	// Another flight may have stored the response and ended between this request's lookup and its call of Join.
+	hit := c.storedSince(ctx, req, flight.Stored)
+	if hit != nil {
+		return hit, nil
+	}
+
+	resp, err := c.fetchResponse(ctx, flight)
+	if err != nil {
+		return nil, err
+	}
+
+	if resp.in != nil {
+		c.prepareDownload(ctx, req, resp, flight.Stored)
+	}
+	if c.pausesCollapsing(resp) {
+		c.unshared.Add(req.collapseKey(), unsharedFor, c.Settings().Now())
+	}
+
+	if resp.in != nil {
+		return c.publishAndDownload(ctx, req, resp, publish)
+	}
+
+	if resp.storable && c.fits(resp.Entry.Body) {
+		resp.Stored = c.storage.mayStore(req, resp)
+	}
+	c.keep(ctx, req, resp, resp.Entry.Body)
+	c.stalls.noteComplete(req, resp)
+	return resp, nil
+}
+
+// storedSince returns a fresh response that has been stored since a lookup missed, or nil.
+func (c *Cache) storedSince(ctx context.Context, req *Request, earlier Lookup) *Response {
+	// The request did not miss. Its caller wants the source to be asked, whatever is stored.
+	if earlier.Found() {
+		return nil
+	}
+
+	// This node has stored nothing under the key since then, so a second read would only delay the miss.
+	if c.storage.writes.of(req.fetchKey()) == earlier.writes {
+		return nil
+	}
+
+	lookup := c.storage.lookUp(ctx, req)
+	if !lookup.Fresh() {
+		return nil
+	}
+
+	// Unlike Lookup.Hit, Stale records the variant, which the other waiters compare with their own.
+	hit := req.Stale(lookup, "")
+	hit.Hit = true
+	hit.Fwd = ""
+	hit.since = req.Since.Stamp()
+	return hit
+}
+
+// fetchResponse calls [Flight.Fetch], and adds to the response what the waiters and the store must know of its flight.
+func (c *Cache) fetchResponse(ctx context.Context, flight Flight) (*Response, error) {
+	req, stored := flight.Request, flight.Stored
+
+	// The index of the other variants is no response, so a 304 must not be taken to confirm it.
+	if stored.variants {
+		stored.response = nil
+	}
+
+	c.Settings().Metrics.Flight()
+	resp, err := flight.Fetch(ctx, req, stored)
+	if err != nil {
+		return nil, err
+	}
+
+	resp.leader = tracing.FromContext(ctx)
+	resp.since = req.Since.Stamp()
+	resp.outdated = stored.longKey()
+	c.noteFetched(ctx, req, stored, resp)
+	return resp, nil
+}
+
+// pausesCollapsing reports whether the next requests for a response's key should fetch at once. If this response serves
+// only one client, the next one probably does too, and the other clients would wait for it in vain.
+func (c *Cache) pausesCollapsing(resp *Response) bool {
+	// The owner of the cache would rather let clients wait than send its source more requests.
+	if c.AlwaysCollapse {
+		return false
+	}
+
+	// The waiters can use this response.
+	if resp.shared || resp.common {
+		return false
+	}
+
+	// A stale copy says nothing about the source's next response.
+	if resp.FromStore {
+		return false
+	}
+
+	// A body in a file serves other clients even if it is not fresh, because Join then has the source confirm it.
+	if resp.hasFile() {
+		return false
+	}
+
+	// One client's rate limit says nothing about the responses that the other clients get.
+	return !c.ClientLimited(resp.FwdStatus)
+}
+
+// publishAndDownload hands a streamed response to the waiters, and returns when its download has ended. The flight
+// stays open meanwhile, so later requests can read the same download.
+func (c *Cache) publishAndDownload(ctx context.Context, req *Request, resp *Response,
+	publish func(*Response) bool) (*Response, error) {
+	// The download of a file may last so long that the sources change. Later requests then have another route, and do
+	// not find this flight. They find the download under a key without a route.
+	if resp.hasFile() {
+		key := c.flightKey(Flight{Request: req})
+		c.offerDownload(key, resp)
+		defer c.downloads.CompareAndDelete(key, resp)
+	}
+
+	// Nobody takes the response if all clients have left, or if the flight's other attempt has answered first.
+	taken := publish(resp)
+	if !taken {
+		resp.Stream.Finish(fanout.ErrAbandoned)
+		resp.Discard()
+		return nil, flights.ErrAbandoned
+	}
+
+	c.downloadRest(ctx, req, resp)
+	return resp, nil
 }

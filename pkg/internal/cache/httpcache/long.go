@@ -105,8 +105,7 @@ func (c *Cache) noteLength(req *Request, b *fanout.Body) (noted bool) {
 
 // stillValid asks the source whether a download may serve another request, as for a stored response that is stale.
 func (c *Cache) stillValid(ctx context.Context, flight Flight, resp *Response) bool {
-	hasValidator := len(rfc9111.ConditionalHeader(ForRules(resp.Entry))) > 0
-	if !hasValidator || !flight.Request.CanReuse(resp, c.Settings().Now()) {
+	if !hasValidator(resp.Entry) || !flight.Request.CanReuse(resp, c.Settings().Now()) {
 		return false
 	}
 

@@ -7,38 +7,57 @@ import (
 	"strconv"
 	"strings"
 
-	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/parts"
 	"mirrornet/pkg/internal/htslib"
 	"mirrornet/pkg/rfc9111"
 )
 
+// This file converts between a client's range and whole parts. It has two types for a stretch of a file:
+//
+//	Range header    rfc9111.ByteRange      parts.Span in a file of 100 bytes
+//	bytes=10-19     First: 10, Last: 19    Start: 10, End: 20
+//	bytes=10-       First: 10, Last: -1    Start: 10, End: 100
+//	bytes=-5        First: -1, Last: 5     Start: 95, End: 100
+
 const (
 	// maxOffset is beyond the end of any file, and leaves room for rounding up.
 	maxOffset = math.MaxInt64 / 2
-	// fileStart is what htslib's opening fetches: the file's header, and what a short seek from there passes.
+	// fileStart is how much htslib's opening of a file fetches. htslib reads the first part, and then reads on instead
+	// of seeking if its next place is near.
 	fileStart = parts.Size + htslib.ShortSeek
 )
 
-// wantedRange returns the first range that the client wants. A request without one wants the whole file. valid is false
-// if the client's Range cannot be parsed.
+// isSuffix reports whether a range asks for the last r.Last bytes of a file.
+func isSuffix(r rfc9111.ByteRange) bool { return r.First < 0 }
+
+// hasNoEnd reports whether a range asks for all bytes from r.First on.
+func hasNoEnd(r rfc9111.ByteRange) bool { return r.Last < 0 }
+
+// wantedRange returns the first range that the client wants, and how the client will read it. valid is false if the
+// client's Range cannot be parsed.
 func (req *Request) wantedRange() (_ rfc9111.ByteRange, _ parts.Reading, valid bool) {
+	wholeFile := rfc9111.ByteRange{First: 0, Last: -1}
+
+	// A HEAD request needs only the file's head, and the shortest range brings that.
 	if req.Method == http.MethodHead {
-		return rfc9111.ByteRange{}, parts.Bounded, true
+		return rfc9111.ByteRange{First: 0, Last: 0}, parts.Bounded, true
 	}
 
+	// htslib asks for the whole file, but leaves after its start.
 	if req.opensInParts() {
-		return rfc9111.ByteRange{Last: -1}, parts.Open, true
+		return wholeFile, parts.Open, true
 	}
 	if req.Range == "" {
-		return rfc9111.ByteRange{Last: -1}, parts.Whole, true
+		return wholeFile, parts.Whole, true
 	}
 
 	first, _, several := strings.Cut(req.Range, ",")
 	wanted, valid := rfc9111.ParseRange(http.Header{"Range": {first}})
-	wanted.First, wanted.Last = min(wanted.First, maxOffset), min(wanted.Last, maxOffset)
+	wanted.First = min(wanted.First, maxOffset)
+	wanted.Last = min(wanted.Last, maxOffset)
 
-	if several || wanted.Last < 0 {
+	// The first range does not show where such a client will stop reading.
+	if several || hasNoEnd(wanted) {
 		return wanted, parts.Open, valid
 	}
 	return wanted, parts.Bounded, valid
@@ -53,57 +72,99 @@ func (req *Request) wantedSpan(length int64) (parts.Span, parts.Reading) {
 	return resolve(wanted, length), reading
 }
 
-// wantsOtherVersion reports whether the client's If-Range names another file than a header does. It then gets all of
-// it.
-func (req *Request) wantsOtherVersion(file http.Header) bool {
+// wantsOtherVersion reports whether the client's If-Range names another version of a file than its head does.
+func (req *Request) wantsOtherVersion(head http.Header) bool {
+	// If-Range means nothing without Range (RFC 9110 §13.1.5).
 	validator := req.ClientHeader.Get("If-Range")
-	return req.Range != "" && validator != "" && validator != file.Get("Etag") && validator != file.Get("Last-Modified")
+	if validator == "" || req.Range == "" {
+		return false
+	}
+	return validator != head.Get("Etag") && validator != head.Get("Last-Modified")
 }
 
 // resolve returns the bytes of a range in a file of the given length.
 func resolve(r rfc9111.ByteRange, length int64) parts.Span {
 	switch {
-	case r.First < 0:
+	case isSuffix(r):
 		return parts.Span{Start: max(0, length-r.Last), End: length}
-	case r.Last < 0:
+	case hasNoEnd(r):
 		return parts.Span{Start: r.First, End: length}
 	}
 	return parts.Span{Start: r.First, End: min(r.Last, length-1) + 1}
 }
 
-// firstRange returns the range to ask a source for. It holds whole parts, whatever the length of the file.
-func (req *Request) firstRange(lengthKnown bool) rfc9111.ByteRange {
-	r, _, _ := req.wantedRange()
-
-	switch {
-	case r.First < 0 && r.Last < parts.Size && !lengthKnown: // a short suffix only asks where the last part begins
-		return r
-	case r.First < 0:
-		return rfc9111.ByteRange{First: -1, Last: r.Last + parts.Size - 1}
-	case req.opensInParts():
-		r.Last = fileStart - 1
-	case req.Htslib != nil && req.Range != "" && r.Last < 0:
-		r.Last = r.First + parts.Size
+// firstRange returns the range of the first request to a source. That is the client's range, widened to whole parts.
+// head is the file's stored head, if any.
+func (req *Request) firstRange(head Lookup) rfc9111.ByteRange {
+	wanted, _, _ := req.wantedRange()
+	if isSuffix(wanted) {
+		return widenSuffix(wanted, head)
 	}
 
-	span := parts.Span{Start: r.First, End: r.Last + 1}.Aligned()
-	return rfc9111.ByteRange{First: span.Start, Last: span.End - 1} // a range without an end keeps its Last of -1
+	// htslib asks for the rest of the file but reads little of it, so only the start is fetched at first.
+	switch {
+	case req.opensInParts():
+		wanted.Last = fileStart - 1
+	case req.isSeek() && hasNoEnd(wanted):
+		wanted.Last = wanted.First + parts.Size
+	}
+
+	// A range without an end keeps its Last of -1, because the End of 0 is aligned already.
+	span := parts.Span{Start: wanted.First, End: wanted.Last + 1}.Aligned()
+	return rfc9111.ByteRange{First: span.Start, Last: span.End - 1}
 }
 
-// rangeHeader returns the header that asks a source for a range of the content.
-func (req *Request) rangeHeader(r rfc9111.ByteRange, atSite bool) http.Header {
+// isSeek reports whether the request is a range of htslib.
+func (req *Request) isSeek() bool { return req.Htslib != nil && req.Range != "" }
+
+// widenSuffix is firstRange for the last bytes of a file.
+func widenSuffix(suffix rfc9111.ByteRange, head Lookup) rfc9111.ByteRange {
+	// It is not yet known whether the file can be kept in parts. If not, the answer to the client's own short range can
+	// be passed on. If so, that answer tells where the last part begins.
+	if suffix.Last < parts.Size && !head.Found() {
+		return suffix
+	}
+
+	// With this many more bytes, the suffix includes the start of its first part, whatever the length of the file.
+	return rfc9111.ByteRange{First: -1, Last: suffix.Last + parts.Size - 1}
+}
+
+// wholePartsIn returns the whole parts within a span of a file. If there are none, Start is not below End.
+func wholePartsIn(span parts.Span, length int64) parts.Span {
+	start := (span.Start + parts.Size - 1) / parts.Size * parts.Size
+
+	// The last part of a file is whole although it is shorter than the others.
+	if span.End >= length {
+		return parts.Span{Start: start, End: span.End}
+	}
+	return parts.Span{Start: start, End: span.End - span.End%parts.Size}
+}
+
+// authority says who may answer a request for parts.
+type authority uint8
+
+const (
+	anyNode  authority = iota // also another node, from its store
+	siteOnly                  // other nodes must have the site confirm what they have stored
+)
+
+// rangeHeader returns the header that asks a source for a range of a file.
+func (req *Request) rangeHeader(r rfc9111.ByteRange, from authority) http.Header {
 	first, last := "", ""
-	if r.First >= 0 {
+	if !isSuffix(r) {
 		first = strconv.FormatInt(r.First, 10)
 	}
-	if r.Last >= 0 {
+	if !hasNoEnd(r) {
 		last = strconv.FormatInt(r.Last, 10)
 	}
 
+	// The offsets of the parts count the uncompressed bytes.
 	h := req.Header.Clone()
 	h.Del("Accept-Encoding")
 	h.Set("Range", "bytes="+first+"-"+last)
-	if atSite && !req.validatesForNode() {
+
+	// A request from another node may have the directive already. The next node would not recognise it twice.
+	if from == siteOnly && !req.validatesForNode() {
 		h.Add("Cache-Control", validateAtSite)
 	}
 	return h
@@ -117,7 +178,8 @@ func rangeIn(resp *http.Response) (_ parts.Span, length int64, ok bool) {
 	}
 
 	at, _ := rfc9111.ParseContentRange(resp.Header.Get("Content-Range"))
-	return parts.Span{Start: at.First, End: at.Last + 1}, at.Length, at.Length >= 0 && at.Length < maxOffset
+	hasLength := at.Length >= 0 && at.Length < maxOffset
+	return parts.Span{Start: at.First, End: at.Last + 1}, at.Length, hasLength
 }
 
 // skipping discards the start of a body on the first read.
@@ -130,6 +192,7 @@ func (s *skipping) Read(p []byte) (int, error) {
 	skipped, err := io.CopyN(io.Discard, s.ReadCloser, s.skip)
 	s.skip -= skipped
 
+	// The body has ended before the wanted bytes, which must not pass for their end.
 	if err == io.EOF {
 		return 0, io.ErrUnexpectedEOF
 	}
@@ -137,59 +200,4 @@ func (s *skipping) Read(p []byte) (int, error) {
 		return 0, err
 	}
 	return s.ReadCloser.Read(p)
-}
-
-// asAnswer turns the response to a request for whole parts into that to the client's own request. It returns [ErrPass]
-// if the client's request must be sent as it is.
-func (req *Request) asAnswer(a *fetch.Answer, asked rfc9111.ByteRange) (*fetch.Answer, error) {
-	resp := a.Response
-
-	conditional := false
-	for _, name := range ConditionalHeaders {
-		conditional = conditional || (name != "Range" && req.ClientHeader[name] != nil)
-	}
-	oneRange := req.Range != "" && !strings.Contains(req.Range, ",")
-
-	got, length, isRange := rangeIn(resp)
-	wanted, _ := req.wantedSpan(length)
-	asAsked := isRange && got == resolve(asked, length)
-
-	switch status := resp.StatusCode; {
-	case Unusable(status):
-		return a, nil
-	case conditional, req.Method == http.MethodHead, status == http.StatusNotModified:
-	case status == http.StatusRequestedRangeNotSatisfiable: // some sites refuse a range that ends beyond the file
-	case status != http.StatusPartialContent:
-		return a, nil
-	case oneRange && asAsked && wanted.Start < wanted.End && wanted.End <= got.End:
-		narrow(a, got, wanted, length)
-		return a, nil
-	case oneRange && isRange && !asAsked && length <= parts.Size: // this source would choose its own range again
-		return a, nil
-	}
-
-	resp.Body.Close()
-	return nil, ErrPass
-}
-
-// narrow turns a response with the span got into one with a span within that.
-func narrow(a *fetch.Answer, got, wanted parts.Span, length int64) {
-	if got == wanted {
-		return
-	}
-
-	size := wanted.End - wanted.Start
-	a.Through(func(body io.ReadCloser) (io.ReadCloser, bool) {
-		return struct {
-			io.Reader
-			io.Closer
-		}{io.LimitReader(&skipping{body, wanted.Start - got.Start}, size), body}, true
-	})
-
-	resp, at := a.Response, rfc9111.ContentRange{First: wanted.Start, Last: wanted.End - 1, Length: length}
-	resp.ContentLength = size
-	resp.Header.Set("Content-Length", strconv.FormatInt(size, 10))
-	resp.Header.Set("Content-Range", at.String())
-	resp.Header.Del("Content-Digest")
-	resp.Header.Del("Content-Md5")
 }

@@ -146,7 +146,7 @@ func (s *storage) renewStamp(ctx context.Context, req *Request, lookup Lookup) {
 		r.Tags = r.Tags[:len(r.Tags)-1]
 	}
 	r.Tags = withStamp(r.Tags, req.Since.Stamp())
-	s.Settings().Store.Put(context.WithoutCancel(ctx), &r, req.keep(&r, lookup.reuse.TTL))
+	s.Settings().Store.Put(context.WithoutCancel(ctx), &r, req.retention(&r, lookup.reuse.TTL))
 }
 
 // NoFallbackDirective, in a request with no-cache, asks an origin's own cache for an error rather than the stored

@@ -1,0 +1,354 @@
+package httpcache
+
+import (
+	"context"
+	"io"
+	"maps"
+	"net/http"
+
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/cache/parts"
+	"mirrornet/pkg/internal/htslib"
+	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/store"
+)
+
+// This file begins a response from the parts of a file. It first makes sure that the file's head is current, because
+// the version cannot change once the client has got a byte.
+
+// RangeSource sends the requests for a file's parts, with the given header.
+type RangeSource interface {
+	// First sends the request that the client's response waits for. If the sources fail, it may return the response of
+	// stale instead of an answer.
+	First(ctx context.Context, h http.Header, stale Lookup) (*fetch.Answer, *Response, error)
+	// Further sends another request for the same client.
+	Further(ctx context.Context, h http.Header) (*fetch.Answer, error)
+	// Hops returns the number of nodes that have forwarded the client's request.
+	Hops() int
+}
+
+// partsRequest is a client's request for a file that is or may be stored in parts.
+type partsRequest struct {
+	*Cache
+	request   *Request
+	source    RangeSource
+	head      Lookup    // the file's stored head, if any
+	authority authority // of the first request to the source
+	outdated  string    // the key of a whole copy that the source has replaced
+	begun     bool      // the client's response has begun, so it is too late for another version
+}
+
+// ReadParts serves a request from the parts of a file, and fetches the missing ones while the body is read. It returns
+// one of three things:
+//
+//   - a Result, which the caller closes
+//   - the source's unread answer to the client's request, if the file cannot be kept in parts
+//   - an error, which is [ErrPass] if the caller must send the client's request as it is
+func (c *Cache) ReadParts(ctx context.Context, req *Request, lookup Lookup,
+	from RangeSource) (Result, *fetch.Answer, error) {
+	r := &partsRequest{Cache: c, request: req, source: from, head: lookup.fileHead()}
+	if lookup.Found() {
+		r.outdated = lookup.response.Key
+	}
+
+	// The stored head serves htslib's opening only after a validation, which evaluateStored has demanded already.
+	if req.opensFile() {
+		r.authority = siteOnly
+	}
+
+	mustValidate := r.mayBreakOff(ctx)
+	if mustValidate {
+		r.head = r.head.unconfirmed()
+		r.authority = siteOnly
+	}
+
+	if r.head.Fresh() {
+		res, err := r.open(ctx, r.head.Hit(""), nil)
+		if err != parts.ErrOtherVersion {
+			return res, nil, err
+		}
+
+		// The fetch of a missing part has shown that the file has changed. The client can still get the new version.
+		r.head = Lookup{}
+	}
+
+	// If the version changes even between the requests of askSource, the client's own request is the safest.
+	res, a, err := r.askSource(ctx)
+	if err == parts.ErrOtherVersion {
+		err = ErrPass
+	}
+	return res, a, err
+}
+
+// mayBreakOff reports whether a response from the stored parts could find out too late that the file has changed, or
+// that its site is down. The site must then confirm the head first, even a fresh one.
+func (r *partsRequest) mayBreakOff(ctx context.Context) bool {
+	req := r.request
+
+	// htslib's opening of the file has been validated, and that holds for the ranges which follow it.
+	if req.Htslib != nil {
+		return false
+	}
+
+	// The reader of a whole file, or of a range with an end, fetches its first missing part before the response begins.
+	// That fetch shows a change. A range without an end is often left early, so its reader does not fetch ahead.
+	_, reading, _ := req.wantedRange()
+	if reading != parts.Open && !r.refusesIncomplete() {
+		return false
+	}
+
+	// There is nothing to confirm, or the client forbids asking.
+	if !r.head.Found() || r.head.reuse.OnlyIfCached {
+		return false
+	}
+
+	// A file that has all its parts needs no source.
+	return !r.newFile(req, r.head.response).Complete(ctx)
+}
+
+// refusesIncomplete reports whether the request must fail in an outage unless all parts are stored. bcftools would take
+// a missing part for the end of the data, and report success. It notices only a failure to open the file.
+func (r *partsRequest) refusesIncomplete() bool {
+	req := r.request
+	if !r.Settings().RefuseIncomplete {
+		return false
+	}
+
+	// A HEAD request reads no part.
+	if req.Method != http.MethodGet {
+		return false
+	}
+
+	// A client opens a file without a range. Another node passes that opening on as a range that asks for validation.
+	return req.Range == "" || req.validatesForNode()
+}
+
+// askSource gets the file's current head, along with the first parts that the client wants unless these are stored. Its
+// results are those of [Cache.ReadParts].
+func (r *partsRequest) askSource(ctx context.Context) (Result, *fetch.Answer, error) {
+	req := r.request
+	asked := req.firstRange(r.head)
+	header := req.rangeHeader(asked, r.authority)
+
+	// A 304 has no bytes. If the first part is missing, it would only cost the client a second trip to the source.
+	conditional := r.hasFirstPart(ctx)
+	if conditional {
+		maps.Copy(header, rfc9111.ConditionalHeader(ForRules(r.head.response)))
+	}
+
+	var stale *Response
+	a, err := detached(ctx, func(ctx context.Context) (a *fetch.Answer, err error) {
+		a, stale, err = r.source.First(ctx, header, r.head)
+		return a, err
+	})
+	if err != nil {
+		return Result{}, nil, err
+	}
+	if stale != nil {
+		res, err := r.openInOutage(ctx, stale)
+		return res, nil, err
+	}
+
+	var head *Response
+	var arriving *arrivingParts
+	if a.Response.StatusCode != http.StatusNotModified {
+		head, arriving = r.headOf(ctx, a, asked)
+	} else if conditional {
+		head = r.confirmedHead(a)
+	}
+
+	if head == nil {
+		r.giveUpParts(ctx, a.Response.StatusCode)
+		a, err = req.asAnswer(a, asked)
+		return Result{}, a, err
+	}
+
+	head.outdated = r.outdated
+	r.keepHead(ctx, req, head)
+
+	res, err := r.open(ctx, head, arriving)
+	return res, nil, err
+}
+
+// hasFirstPart reports whether the store has the file's head, and all that the client's response needs to begin.
+func (r *partsRequest) hasFirstPart(ctx context.Context) bool {
+	if !r.head.Found() {
+		return false
+	}
+	file := r.newFile(r.request, r.head.response)
+
+	// A HEAD request needs no part, and neither does a range beyond the end of the file.
+	span, _ := r.request.wantedSpan(file.Length)
+	if span.Start >= span.End {
+		return true
+	}
+	return file.Store.Has(ctx, span.Start/parts.Size)
+}
+
+// openInOutage is open for a stale head, which stands in for the answer of a source that has failed.
+func (r *partsRequest) openInOutage(ctx context.Context, stale *Response) (Result, error) {
+	if r.refusesIncomplete() {
+		complete := r.newFile(r.request, stale.Entry).Complete(ctx)
+		if !complete {
+			return Result{}, ErrIncomplete
+		}
+	}
+	return r.open(ctx, stale, nil)
+}
+
+// confirmedHead returns the stored head as a 304 has updated it. It returns nil if the 304 is for another version, or
+// comes from an edge that has missed a purge.
+func (r *partsRequest) confirmedHead(notModified *fetch.Answer) *Response {
+	sameVersion := validates(notModified.Response.Header, r.head.response)
+	if !sameVersion {
+		return nil
+	}
+	return r.evaluate(notModified, r.head)
+}
+
+// giveUpParts notes that the source's answer, which has this status, cannot be kept in parts.
+func (r *partsRequest) giveUpParts(ctx context.Context, status int) {
+	req := r.request
+
+	// The source no longer has the stored version. If it has only failed, the parts stay for the outage.
+	if r.head.Found() && !Unusable(status) {
+		r.Disk.Delete(ctx, r.head.response.Key)
+	}
+
+	// htslib is about to seek in this file. Each seek would be sent twice: for whole parts, and then as it is.
+	if req.opensFile() && status < http.StatusMultipleChoices {
+		r.withoutParts.Add(req.collapseKey(), verbatimFor, r.Settings().Now())
+	}
+}
+
+// arrivingParts is a response body that holds whole parts.
+type arrivingParts struct {
+	body io.ReadCloser
+	span parts.Span
+}
+
+// headOf returns the head of the file that an answer has a range of, and the whole parts in that range, if any. The
+// head is nil if the file cannot be stored in parts.
+func (r *partsRequest) headOf(ctx context.Context, a *fetch.Answer,
+	asked rfc9111.ByteRange) (*Response, *arrivingParts) {
+	got, length, isRange := rangeIn(a.Response)
+	if !isRange || length <= 0 {
+		return nil, nil
+	}
+
+	// The operator has limited the files that are stored.
+	if length > r.maxObject() {
+		return nil, nil
+	}
+	if !isUsableRange(got, resolve(asked, length), length) {
+		return nil, nil
+	}
+
+	// Without a strong validator, the parts of two versions could not be told apart.
+	if validatorOf(a.Response.Header) == "" {
+		return nil, nil
+	}
+
+	head := r.describeFile(a, length)
+	if head == nil {
+		return nil, nil
+	}
+
+	// noteChange may find that the site's machines disagree about the version. The file's ranges are then passed on.
+	if r.head.Found() && !isSameVersion(r.head.response, head.Entry) {
+		r.noteChange(ctx, r.request, versionsConflict(r.head.response, head.Entry, false))
+	}
+	if r.passesRanges(r.request) {
+		return nil, nil
+	}
+
+	head.Entry.Body = generationFor(r.request, head.Entry, r.head)
+	head.FwdStatus = http.StatusPartialContent
+
+	// A short suffix has only told the file's length. The reader fetches the last part.
+	whole := wholePartsIn(got, length)
+	if whole.Start >= whole.End {
+		a.Response.Body.Close()
+		return head, nil
+	}
+
+	body := &skipping{ReadCloser: r.BodyOf(a), skip: whole.Start - got.Start}
+	return head, &arrivingParts{body: body, span: whole}
+}
+
+// isUsableRange reports whether a source that has sent got in place of asked can supply the parts of a file.
+func isUsableRange(got, asked parts.Span, length int64) bool {
+	if got == asked {
+		return true
+	}
+
+	// The source chooses ranges of its own.
+	if got.Start != asked.Start {
+		return false
+	}
+
+	// The source may send less than it was asked for, as long as each request brings a whole part.
+	whole := wholePartsIn(got, length)
+	return whole.Start < whole.End
+}
+
+// open returns the client's response, with the given head and the file's parts as its body. arriving may be nil.
+func (r *partsRequest) open(ctx context.Context, resp *Response, arriving *arrivingParts) (Result, error) {
+	req, head := r.request, resp.Entry
+	file := r.fetchableFile(head)
+
+	// The client's If-Range names another version, so it gets the whole file (RFC 9110 §13.1.5).
+	span, reading := req.wantedSpan(file.Length)
+	if req.wantsOtherVersion(head.Header) {
+		span, reading = parts.Span{End: file.Length}, parts.Whole
+	}
+
+	reader := r.parts.NewReader(ctx, file, span, reading)
+	if arriving != nil {
+		reader.Adopt(arriving.body, arriving.span)
+	}
+
+	allStored, err := reader.Prepare()
+	if err != nil {
+		reader.Close()
+		return Result{}, err
+	}
+	r.begun = true
+
+	// The head was a hit, but a part has needed the source, and Cache-Status must say so.
+	if !allStored && resp.Hit {
+		resp.Hit = false
+		resp.Fwd = "partial"
+	}
+
+	if r.shouldFetchEnd(resp, file.Length) {
+		r.Background(func(ctx context.Context) { r.parts.FetchEnd(ctx, file, htslib.EndMarker) })
+	}
+
+	entry := *head
+	entry.Body = store.LongBody(opened{reader}, file.Length)
+	resp.Entry = &entry
+	resp.parts = reader
+	return Result{Response: resp}, nil
+}
+
+// shouldFetchEnd reports whether the last bytes of a file should be stored although this client does not ask for them.
+// bcftools reads them to check that the file is complete, and must find them also during an outage.
+func (r *partsRequest) shouldFetchEnd(resp *Response, length int64) bool {
+	if !r.request.opensInParts() {
+		return false
+	}
+
+	// An opening gets the stored head only if the source has just failed, so it is not asked again.
+	if resp.FromStore {
+		return false
+	}
+
+	// The opening itself fetches all of a short file.
+	return length > fileStart
+}
+
+// opened is the [store.Opener] of a body that one client reads once.
+type opened struct{ reader store.Blocks }
+
+func (o opened) Open() (store.Blocks, error) { return o.reader, nil }
