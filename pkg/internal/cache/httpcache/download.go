@@ -254,9 +254,6 @@ func (c *Cache) readToEnd(ctx context.Context, req *Request, resp *Response, tim
 			if body.Abandoned() {
 				return fanout.ErrAbandoned
 			}
-			if ctx.Err() != nil {
-				return fanout.ErrTruncated
-			}
 
 			resumed := c.resume(ctx, resp, err)
 			if !resumed {
