@@ -232,7 +232,7 @@ type arrivingParts struct {
 func (r *partsRequest) headOf(ctx context.Context, a *fetch.Answer,
 	asked rfc9111.ByteRange) (*Response, *arrivingParts) {
 	got, length, isRange := rangeIn(a.Response)
-	if !isRange || length <= 0 {
+	if !isRange {
 		return nil, nil
 	}
 
