@@ -14,7 +14,7 @@
 // storable.go decides what may be stored or shared.
 // encoding.go decides which responses stay gzip, and gzip.go checks them.
 // stall.go replaces a download whose source has fallen silent, and resume.go continues one that has broken off.
-// long.go moves a body that has no room in memory to a file of the disk tier.
+// long.go moves a body that has no room in memory to a file of the disk tier, and long_join.go adds late clients.
 // parts.go serves ranges of a file from aligned parts on disk, and file_versions.go keeps a reader to one version.
 // partial.go and recorder.go store responses to other requests that the caller forwards itself.
 // elements.go reads and stores the elements of a batch.

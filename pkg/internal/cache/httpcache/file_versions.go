@@ -13,8 +13,11 @@ import (
 	"mirrornet/pkg/store"
 )
 
-// A reader of a file must get one version of it. So a request is validated at the site, however fresh the stored copy
-// is, if it is htslib's opening of a file or if it might come upon a missing part after its response has begun.
+// A reader of a file must get one version of it. Two kinds of request are therefore validated at the site, however
+// fresh the stored copy is:
+//
+//   - htslib's opening of a file, because htslib never compares the versions of its later ranges
+//   - a request that might come upon a missing part after its response has begun (mayBreakOff)
 
 const (
 	// validateAtSite is the Cache-Control with which a node asks for that. Unlike a client's directives, it takes the
@@ -27,76 +30,156 @@ const (
 // NeedsSite reports whether a stored response serves the request only if the site confirms it, or fails.
 func (req *Request) NeedsSite() bool { return req.opensFile() || req.validatesForNode() }
 
+// opensFile reports whether the request is htslib's opening of a file, and may be validated.
 func (req *Request) opensFile() bool {
-	return req.Htslib != nil && req.Range == "" && !req.OnlyIfCached(time.Time{})
+	if req.Htslib == nil || req.Range != "" {
+		return false
+	}
+
+	// A client that forbids contacting the site gets what is stored.
+	return !req.OnlyIfCached(time.Time{})
 }
 
+// opensInParts reports whether the request opens a file that htslib will seek in. It reads an index or a text whole.
 func (req *Request) opensInParts() bool { return req.opensFile() && htslib.SeeksIn(req.Target) }
 
+// validatesForNode reports whether the request comes from another node that needs a validation at the site.
 func (req *Request) validatesForNode() bool {
 	return req.Strict && slices.Equal(req.ClientHeader["Cache-Control"], []string{validateAtSite})
 }
 
 // unconfirmed returns the lookup of a request that must validate what it has found.
 func (lookup Lookup) unconfirmed() Lookup {
-	lookup.reuse.Verdict, lookup.reuse.Fwd = rfc9111.Validate, cmp.Or(lookup.reuse.Fwd, "request")
+	lookup.reuse.Verdict = rfc9111.Validate
+	lookup.reuse.Fwd = cmp.Or(lookup.reuse.Fwd, "request")
 	return lookup
 }
 
-// noteFetched compares a flight's response with the stored one. htslib may leave before the new version is stored, and
-// its ranges must not come from the old one then.
+// noteFetched notices if a flight's response is another version of a file than the stored one.
 func (c *Cache) noteFetched(ctx context.Context, req *Request, stored Lookup, resp *Response) {
+	// Only a strict request can be for a site's file.
 	old := cmp.Or(stored.fileHead().response, stored.response)
-	isNew := resp.FwdStatus != http.StatusNotModified && !Unusable(resp.FwdStatus) && !resp.Reserve
-	if !req.Strict || old == nil || !isNew || isSameVersion(old, resp.Entry) {
+	if !req.Strict || old == nil {
 		return
 	}
 
-	c.noteChange(ctx, req, req.opensInParts() && versionsConflict(old, resp.Entry, false))
+	if !resp.mayBeNewVersion() || isSameVersion(old, resp.Entry) {
+		return
+	}
+
+	// A conflict ends the use of parts, so it matters only if ranges will follow.
+	change := replacement
+	if req.opensInParts() {
+		change = classifyChange(old, resp.Entry, beforeResponse)
+	}
+	c.noteChange(ctx, req, change)
+
+	// htslib may leave before the new version is stored, and its ranges must not come from the old one then.
 	if req.NeedsSite() {
 		c.storage.delete(ctx, req.Key)
 		c.storage.delete(ctx, req.fetchKey()) // parts may lie beneath a whole copy
 	}
 }
 
+// mayBeNewVersion reports whether a fetched response can show that a file has changed.
+func (resp *Response) mayBeNewVersion() bool {
+	// The source has confirmed the stored version.
+	if resp.FwdStatus == http.StatusNotModified {
+		return false
+	}
+
+	// A failure says nothing about the file, and neither does another node's stale copy.
+	return !Unusable(resp.FwdStatus) && !resp.Reserve
+}
+
 // isOvertaken reports whether a later request has stored parts of another version than a download's.
 func (c *Cache) isOvertaken(ctx context.Context, req *Request, download *store.Response) bool {
 	head := c.storage.lookUp(context.WithoutCancel(ctx), req).fileHead().response
-	return head != nil && head.RequestTime.After(download.RequestTime) && !isSameVersion(head, download)
+	if head == nil {
+		return false
+	}
+	return head.RequestTime.After(download.RequestTime) && !isSameVersion(head, download)
 }
 
+// isSameVersion reports whether two responses are known to have the same bytes. That needs a strong validator.
 func isSameVersion(a, b *store.Response) bool {
 	return validatorOf(a.Header) != "" && versionOf(a) == versionOf(b)
 }
 
-// versionsConflict reports whether a version looks like another machine's copy. A replacement has a later date and
-// another length. If a response is being cut, it must show both.
-func versionsConflict(old, next *store.Response, cuts bool) bool {
+// versionChange is why a site has sent another version of a file than the stored one.
+//
+//	change       what has probably happened                       the file's ranges
+//	replacement  the site has replaced the file                   are stored in parts of the new version
+//	conflict     the site's machines give one file several ETags  are passed on for passRangesFor
+type versionChange uint8
+
+const (
+	replacement versionChange = iota
+	conflict
+)
+
+// responseStage is how far a client's response has got.
+type responseStage uint8
+
+const (
+	beforeResponse responseStage = iota // the client can still get another version
+	duringResponse                      // another version cuts its response
+)
+
+// classifyChange tells a replacement from a conflict. A replacement has two signs: a later date and another length.
+func classifyChange(old, next *store.Response, stage responseStage) versionChange {
+	// The new version will not be stored in parts in any case.
+	if validatorOf(next.Header) == "" {
+		return replacement
+	}
+
 	oldDate, _ := rfc9111.ParseDate(old.Header.Get("Last-Modified"))
 	nextDate, _ := rfc9111.ParseDate(next.Header.Get("Last-Modified"))
+	isLater := nextDate.After(oldDate)
+	hasOtherLength := lengthIn(old) != lengthIn(next)
 
-	notLater, sameLength := !nextDate.After(oldDate), lengthIn(old) == lengthIn(next)
-	return validatorOf(next.Header) != "" && ((notLater && sameLength) || (cuts && (notLater || sameLength)))
+	// One sign usually suffices. A change that cuts a response needs both, because an unnoticed conflict would go on
+	// cutting responses.
+	isReplaced := isLater || hasOtherLength
+	if stage == duringResponse {
+		isReplaced = isLater && hasOtherLength
+	}
+
+	if isReplaced {
+		return replacement
+	}
+	return conflict
 }
 
-// noteChange removes the indexes of a file that has another version, so that no outage pairs them with that.
-func (c *Cache) noteChange(ctx context.Context, req *Request, conflict bool) {
-	if conflict && !c.passesRanges(req) {
+// noteChange reacts to another version of the request's file.
+func (c *Cache) noteChange(ctx context.Context, req *Request, change versionChange) {
+	// The operator gets one warning for each period.
+	if change == conflict && !c.passesRanges(req) {
 		c.withoutParts.Add(req.collapseKey(), passRangesFor, c.Settings().Now())
 		c.Settings().Logger.Warn("passing on the ranges of a file whose versions conflict; "+
 			"the site's machines may have different ETags", "target", req.Target, "for", passRangesFor.String())
 	}
 
-	file, _, _ := strings.Cut(req.Target, "?")
-	for _, index := range htslib.Indexes(file) {
+	// During an outage, htslib would otherwise get an old index for the new file, and read at the wrong offsets.
+	c.deleteIndexes(ctx, req)
+}
+
+// deleteIndexes removes the stored indexes of the request's file, such as its .tbi.
+func (c *Cache) deleteIndexes(ctx context.Context, req *Request) {
+	filePath, _, _ := strings.Cut(req.Target, "?")
+
+	// An index has the file's keys, with its own path in place of the file's.
+	for _, indexPath := range htslib.Indexes(filePath) {
 		for _, key := range [...]string{req.Key, req.fileKey} {
-			if before, after, found := strings.Cut(key, file); found {
-				c.storage.delete(ctx, before+index+after)
+			before, after, hasPath := strings.Cut(key, filePath)
+			if hasPath {
+				c.storage.delete(ctx, before+indexPath+after)
 			}
 		}
 	}
 }
 
+// passesRanges reports whether the ranges of the request's file currently go to the source, and not into parts.
 func (c *Cache) passesRanges(req *Request) bool {
 	return c.withoutParts.Has(req.collapseKey(), c.Settings().Now())
 }

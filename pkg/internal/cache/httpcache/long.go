@@ -2,22 +2,15 @@ package httpcache
 
 import (
 	"context"
-	"io"
 	"math"
-	"net/http"
-	"time"
 
 	"mirrornet/pkg/internal/cache/fanout"
-	"mirrornet/pkg/internal/cache/parts"
 	"mirrornet/pkg/internal/turns"
-	"mirrornet/pkg/purge"
-	"mirrornet/pkg/rfc9111"
-	"mirrornet/pkg/store"
 )
 
 // A body that has no room in memory moves to a file of the disk tier. Its flight stays open until the file is stored,
-// so late requests join it and read the file from its start. The download ends with its last client, unless it renews
-// a stored response.
+// so late requests join it and read the file from its start (long_join.go). The download ends with its last client,
+// unless it is a background revalidation.
 
 // maxObject returns the size of the largest body that may be stored. The disk tier has a limit of its own.
 func (c *Config) maxObject() int64 {
@@ -41,6 +34,7 @@ func (c *Config) maxInMemory() int64 { return min(c.maxObject(), MaxBody) }
 func (c *Cache) SetFileKey(req *Request, key string) {
 	req.fileKey = KeyIn(req.Dataset, key)
 
+	// The later invalidation of the two keys counts.
 	version, invalidated := c.storage.invalidations.last(req.fileKey)
 	req.version = max(req.version, version)
 	if invalidated.After(req.invalidated) {
@@ -50,28 +44,60 @@ func (c *Cache) SetFileKey(req *Request, key string) {
 
 // moveToFile gives a download a file if it needs one and will be stored. The flight calls it between two reads.
 func (c *Cache) moveToFile(ctx context.Context, req *Request, resp *Response) {
-	b := resp.Stream
-	if c.Disk == nil || !resp.storable || resp.in.triedFile || !b.NeedsFile() {
-		return
-	}
-	resp.in.triedFile = true
+	body, d := resp.Stream, resp.in
 
-	if IsEventStream(resp.Entry.Header) || b.Weight() > c.maxObject() || !c.storage.mayStore(req, resp) {
+	// The disk tier's space is for responses that stay there.
+	if c.Disk == nil || !resp.storable {
 		return
 	}
 
-	if req.Client.IsValid() { // a mirror has the client in ctx
+	// A download gets one attempt. After a refusal, it continues in a window.
+	if d.triedFile || !body.NeedsFile() {
+		return
+	}
+	d.triedFile = true
+
+	if !c.deservesFile(req, resp) {
+		return
+	}
+
+	// The tier limits the room that the downloads of one client take. A mirror has put the client into ctx already.
+	if req.Client.IsValid() {
 		ctx = turns.WithClient(ctx, turns.ClientOf(req.Client))
 	}
 
-	length := b.Length
-	if last, known := c.lengths.Get(req.fetchKey(), c.Settings().Now()); known && length < 0 {
-		length = last
+	file, err := c.Disk.CreateBodyFor(ctx, c.expectedLength(req, body), c.maxObject())
+	if err != nil {
+		return // the tier counts its failures
+	}
+	body.MoveToFile(file)
+}
+
+// deservesFile reports whether a storable response can still end up in the store.
+func (c *Cache) deservesFile(req *Request, resp *Response) bool {
+	// An event stream never ends, and would only fill the disk.
+	if IsEventStream(resp.Entry.Header) {
+		return false
+	}
+	if resp.Stream.Weight() > c.maxObject() {
+		return false
 	}
 
-	if file, err := c.Disk.CreateBodyFor(ctx, length, c.maxObject()); err == nil { // the tier counts its failures
-		b.MoveToFile(file)
+	// An invalidation or a purge may have come since the request arrived.
+	return c.storage.mayStore(req, resp)
+}
+
+// expectedLength returns the length that a body's source has stated, or else that of the key's last download, or -1.
+func (c *Cache) expectedLength(req *Request, body *fanout.Body) int64 {
+	if body.Length >= 0 {
+		return body.Length
 	}
+
+	last, known := c.lengths.Get(req.fetchKey(), c.Settings().Now())
+	if !known {
+		return -1
+	}
+	return last
 }
 
 // learnLength remembers the length of a complete body that needed a file and had not stated it. The disk tier gives
@@ -83,9 +109,10 @@ func (c *Cache) learnLength(req *Request, resp *Response) {
 	}
 }
 
-// noteLong remembers for a while that a key's body is too long for memory, if it is. Ranges then do not wait for it.
-func (c *Cache) noteLong(req *Request, b *fanout.Body) (noted bool) {
-	if b.Weight() <= c.maxInMemory() {
+// noteLong reports whether a body is too long for memory, and remembers that for a while. The next ranges of its key
+// are then passed on, and do not wait for the whole body in vain.
+func (c *Cache) noteLong(req *Request, body *fanout.Body) (isLong bool) {
+	if body.Weight() <= c.maxInMemory() {
 		return false
 	}
 
@@ -93,139 +120,16 @@ func (c *Cache) noteLong(req *Request, b *fanout.Body) (noted bool) {
 	return true
 }
 
-// noteLength is noteLong for the flight, which alone knows whether the body gets a file. If a long body has none,
-// requests do not wait for each other either.
-func (c *Cache) noteLength(req *Request, b *fanout.Body) (noted bool) {
-	noted = c.noteLong(req, b)
-	if noted && b.Windowed() && !c.AlwaysCollapse {
-		c.unshared.Add(req.collapseKey(), unsharedFor, c.Settings().Now())
-	}
-	return noted
-}
-
-// stillValid asks the source whether a download may serve another request, as for a stored response that is stale.
-func (c *Cache) stillValid(ctx context.Context, flight Flight, resp *Response) bool {
-	if !hasValidator(resp.Entry) || !flight.Request.CanReuse(resp, c.Settings().Now()) {
+// noteLength is noteLong for the flight, which alone knows whether the body gets a file.
+func (c *Cache) noteLength(req *Request, body *fanout.Body) (isLong bool) {
+	isLong = c.noteLong(req, body)
+	if !isLong {
 		return false
 	}
 
-	stale := Lookup{response: resp.Entry, reuse: rfc9111.Reuse{Verdict: rfc9111.Validate}}
-	answer, err := flight.Fetch(ctx, flight.Request, stale)
-	answer.Discard()
-	return err == nil && answer.FwdStatus == http.StatusNotModified
-}
-
-// offerDownload lets [Cache.FromDownload] find resp. An earlier download is ahead, so it stays unless it is silent.
-func (c *Cache) offerDownload(key flightKey, resp *Response) {
-	earlier, found := c.downloads.LoadOrStore(key, resp)
-	if found && earlier.(*Response).Stream.Stalled() {
-		c.downloads.Store(key, resp)
+	// Later clients cannot read a long body without a file, so they should not wait for its flight.
+	if body.Windowed() && !c.AlwaysCollapse {
+		c.unshared.Add(req.collapseKey(), unsharedFor, c.Settings().Now())
 	}
-}
-
-// FromDownload serves a request from the file of a running download. Unlike a flight, that is shared even if the
-// sources have changed since it began. Unless FromDownload returns false, the caller closes the Result.
-func (c *Cache) FromDownload(ctx context.Context, req *Request) (Result, bool) {
-	wholeInMemory := req.NeedsFullBody && req.Range == ""
-	if c.Disk == nil || wholeInMemory || !req.AcceptsCaches() || req.Htslib != nil { // it may have opened a newer version
-		return Result{}, false
-	}
-
-	running, _ := c.downloads.Load(c.flightKey(Flight{Request: req}))
-	resp, ok := running.(*Response)
-	if !ok {
-		return Result{}, false
-	}
-
-	offset, ok := resp.offsetFor(req.Range)
-	if !ok {
-		return Result{}, false
-	}
-
-	otherVariant := req.ByVary && rfc9111.VaryKey(resp.vary, req.ClientHeader) != resp.variant
-	if otherVariant || req.purged(resp.since, resp.Entry) != purge.Valid || !req.canShare(resp, c.Settings().Now()) {
-		return Result{}, false
-	}
-
-	reader, _ := resp.join(ctx, offset)
-	if reader == nil {
-		return Result{}, false
-	}
-	c.Settings().Metrics.Collapsed()
-
-	res := Result{resp, true, reader}
-	if req.Range != "" {
-		body := reader.Whole(ctx)
-		if resp.Gzip {
-			body = store.LongBody(arrivingGzip{body.Source()}, resp.Stream.Content)
-		}
-		res = res.withBody(body)
-	}
-	return res, true
-}
-
-// offsetFor returns where a client with this Range field begins, and whether it should wait for the download.
-//
-// A client of the whole body waits for the first byte in the flight. A range must be a single one, in a content of
-// known length. The bytes that are missing before it must be fewer than its own, or than MaxBody. If the file can be
-// fetched in parts, only a range that is about to arrive waits.
-func (resp *Response) offsetFor(field string) (offset int64, waits bool) {
-	b := resp.Stream
-	if field == "" {
-		return 0, b.Progress() > 0
-	}
-
-	wanted, ok := rfc9111.ParseRange(http.Header{"Range": {field}})
-	if !ok || b.Content < 0 || !b.Filed() {
-		return 0, false
-	}
-
-	span := resolve(wanted, b.Content)
-	missing := span.Start - b.Progress()
-	if resp.in.head != nil {
-		return span.Start, missing <= parts.Size
-	}
-	return span.Start, missing <= max(span.End-span.Start, MaxBody)
-}
-
-// Long is a response body that is known to be longer than MaxBody. A [Sender] without a [fetch.Client] returns it in
-// place of a [Buffered] one.
-type Long struct {
-	io.ReadCloser
-	// Transient is as in [Buffered].
-	Transient bool
-	// Gzip means that the body is the gzip of what the header describes.
-	Gzip bool
-	// Content is the length of that content, or -1.
-	Content int64
-
-	timeout *time.Timer
-}
-
-// NewLong returns a Long. cancel must end a pending Read.
-func NewLong(body io.ReadCloser, cancel func()) *Long {
-	l := &Long{ReadCloser: body, Content: -1, timeout: time.AfterFunc(math.MaxInt64, cancel)}
-	l.timeout.Stop()
-	return l
-}
-
-// newStream returns the body for a response with the given Content-Length.
-func (l *Long) newStream(length int64) *fanout.Body {
-	if l.Gzip {
-		return fanout.NewLong(l.Content, true)
-	}
-	return fanout.NewLong(length, false)
-}
-
-// Within is like [fetch.Answer.Within], also for a [Long] body.
-func (d *download) Within(limit time.Duration) {
-	long, ok := d.Response.Body.(*Long)
-	switch {
-	case !ok:
-		d.Answer.Within(limit)
-	case limit > 0:
-		long.timeout.Reset(limit)
-	default:
-		long.timeout.Stop()
-	}
+	return true
 }

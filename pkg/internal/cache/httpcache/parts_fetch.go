@@ -57,7 +57,7 @@ func (r *partsRequest) fetchSpan(ctx context.Context, head *store.Response, span
 	}
 
 	if current != nil {
-		r.noteChange(ctx, r.request, versionsConflict(head, current.Entry, r.begun))
+		r.noteChange(ctx, r.request, classifyChange(head, current.Entry, r.stage))
 	}
 	r.forgetHead(ctx, head)
 	return nil, parts.ErrOtherVersion

@@ -35,7 +35,7 @@ type partsRequest struct {
 	head      Lookup    // the file's stored head, if any
 	authority authority // of the first request to the source
 	outdated  string    // the key of a whole copy that the source has replaced
-	begun     bool      // the client's response has begun, so it is too late for another version
+	stage     responseStage
 }
 
 // ReadParts serves a request from the parts of a file, and fetches the missing ones while the body is read. It returns
@@ -256,7 +256,7 @@ func (r *partsRequest) headOf(ctx context.Context, a *fetch.Answer,
 
 	// noteChange may find that the site's machines disagree about the version. The file's ranges are then passed on.
 	if r.head.Found() && !isSameVersion(r.head.response, head.Entry) {
-		r.noteChange(ctx, r.request, versionsConflict(r.head.response, head.Entry, false))
+		r.noteChange(ctx, r.request, classifyChange(r.head.response, head.Entry, beforeResponse))
 	}
 	if r.passesRanges(r.request) {
 		return nil, nil
@@ -313,7 +313,7 @@ func (r *partsRequest) open(ctx context.Context, resp *Response, arriving *arriv
 		reader.Close()
 		return Result{}, err
 	}
-	r.begun = true
+	r.stage = duringResponse
 
 	// The head was a hit, but a part has needed the source, and Cache-Status must say so.
 	if !allStored && resp.Hit {

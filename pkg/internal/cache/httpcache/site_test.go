@@ -170,6 +170,7 @@ func (s *fileSite) First(ctx context.Context, h http.Header, stale httpcache.Loo
 type edit func(*httpcache.Request)
 
 func byHtslib(p *httpcache.Request)  { p.Htslib, _ = new(htslib.Requests).Begin(netip.Addr{}, p.Target) }
+func unchanged(*httpcache.Request)   {}
 func asHead(p *httpcache.Request)    { p.Method = "HEAD" }
 func notStrict(p *httpcache.Request) { p.Strict = false }
 func lasting(p *httpcache.Request)   { p.Lasting = true }
