@@ -54,7 +54,7 @@ type Settings struct {
 type Config struct {
 	Settings func() Settings // called at each use
 	Purges   *purge.Log      // may be nil
-	// Background runs a renewal on another goroutine. It returns false if it declines to.
+	// Background runs a background revalidation on another goroutine. It returns false if it declines to.
 	Background func(func(context.Context)) bool
 	// Adapt, if not nil, edits a source's response header before the cache evaluates it.
 	Adapt func(*Request, *fetch.Answer, time.Time)
@@ -85,7 +85,8 @@ type Cache struct {
 	long      ttlmap.Set        // keys whose last body was too long for memory
 	lengths   ttlmap.Map[int64] // of the last long body of a key, if its source did not state it
 	downloads sync.Map          // the *Response that is being written to a file, by the key of a flight without a route
-	renewing  sync.Map          // the latest running *renewal of each key
+
+	revalidations sync.Map // the latest running *revalidation of each key
 
 	stalls       stalls
 	parts        parts.Downloads
@@ -122,7 +123,7 @@ func (c *Cache) SetKey(req *Request, key string) {
 func (c *Cache) LookUp(ctx context.Context, req *Request) Lookup {
 	lookup := c.storage.lookUp(ctx, req)
 	if lookup.Fresh() {
-		c.storage.renewStamp(ctx, req, lookup)
+		c.storage.updateStamp(ctx, req, lookup)
 	}
 	return lookup
 }
@@ -133,7 +134,7 @@ func (c *Cache) Hit(req *Request, lookup Lookup) (_ Response, ok bool) {
 	switch {
 	case lookup.Fresh():
 		return *lookup.Hit(""), true
-	case lookup.Stock() == Renewable && !c.latestRenewal(req.Key).isDue():
+	case lookup.Stock() == Renewable && !c.latestRevalidation(req.Key).isDue():
 		return *lookup.Hit(WhileRevalidating), true
 	}
 	return Response{}, false
@@ -164,47 +165,47 @@ func (c *Cache) MustPass(ctx context.Context, req *Request, lookup Lookup) bool 
 	return req.NeedsFullBody && !lookup.Found() && c.long.Has(req.collapseKey(), c.Settings().Now())
 }
 
-// renewal is a fetch in the background.
-type renewal struct {
+// revalidation is a background revalidation: a fetch that no client waits for.
+type revalidation struct {
 	began    time.Time
 	patience time.Duration // after which it may be lost
 }
 
-// isDue reports whether another renewal may start. r may be nil.
-func (r *renewal) isDue() bool { return r == nil || time.Since(r.began) >= r.patience }
+// isDue reports whether another revalidation may start. r may be nil.
+func (r *revalidation) isDue() bool { return r == nil || time.Since(r.began) >= r.patience }
 
-// latestRenewal returns nil unless a renewal of the key is running.
-func (c *Cache) latestRenewal(key string) *renewal {
-	latest, _ := c.renewing.Load(key)
-	r, _ := latest.(*renewal)
+// latestRevalidation returns nil unless a background revalidation of the key is running.
+func (c *Cache) latestRevalidation(key string) *revalidation {
+	latest, _ := c.revalidations.Load(key)
+	r, _ := latest.(*revalidation)
 	return r
 }
 
-// Renew runs renew in the background, unless a renewal of the key is running. If that one may be lost, another joins
-// its flight as a client's retry does.
-func (c *Cache) Renew(key string, renew func(context.Context)) {
-	next := &renewal{began: time.Now(), patience: flights.Overdue}
+// Renew runs revalidate in the background, unless a background revalidation of the key is running. If that one may
+// be lost, another joins its flight as a client's retry does.
+func (c *Cache) Renew(key string, revalidate func(context.Context)) {
+	next := &revalidation{began: time.Now(), patience: flights.Overdue}
 
-	if latest, running := c.renewing.LoadOrStore(key, next); running {
-		last := latest.(*renewal)
+	if latest, running := c.revalidations.LoadOrStore(key, next); running {
+		last := latest.(*revalidation)
 		next.patience = 2 * last.patience
 
-		if !last.isDue() || !c.renewing.CompareAndSwap(key, last, next) {
+		if !last.isDue() || !c.revalidations.CompareAndSwap(key, last, next) {
 			return
 		}
 	}
 
 	started := c.Background(func(ctx context.Context) {
-		defer c.renewing.CompareAndDelete(key, next)
-		renew(ctx)
+		defer c.revalidations.CompareAndDelete(key, next)
+		revalidate(ctx)
 	})
 	if !started {
-		c.renewing.CompareAndDelete(key, next)
+		c.revalidations.CompareAndDelete(key, next)
 	}
 }
 
-// Renewing reports whether a renewal of the key is running.
-func (c *Cache) Renewing(key string) bool { return c.latestRenewal(key) != nil }
+// Renewing reports whether a background revalidation of the key is running.
+func (c *Cache) Renewing(key string) bool { return c.latestRevalidation(key) != nil }
 
 // Invalidate deletes the responses stored under key (RFC 9111 §4.4).
 func (c *Cache) Invalidate(ctx context.Context, key string) {

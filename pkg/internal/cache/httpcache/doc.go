@@ -34,7 +34,7 @@
 //	place                  who waits                 what ends the wait
 //	Cache.flights          identical requests        the answer to a retry (package flights), or Flight.Deadline
 //	Cache.downloads        clients of a long body    a silence of BodyTimeout (stall.go)
-//	Cache.renewing         the next renewal          flights.Overdue, which doubles each time
+//	Cache.revalidations    the next revalidation     flights.Overdue, which doubles each time
 //	parts.Downloads        readers of the same part  the header's timeout, or BodyTimeout; each then fetches itself
 //	gather.claims          overlapping batches       flights.Overdue, or their deadline if the source is slow
 //	miss.Fetcher.fetching  nobody; it saves a turn   the end of the request that holds the turn

@@ -164,11 +164,11 @@ func TestSecondLookAfterAFailedFetch(t *testing.T) {
 	})
 }
 
-func TestDeclinedRenewalIsNotRunning(t *testing.T) {
+func TestDeclinedRevalidationIsNotRunning(t *testing.T) {
 	withRig(t, func(r *rig) {
 		r.Background = func(func(context.Context)) bool { return false }
 		r.Renew("key", nil)
-		r.expect("renewing", r.Renewing("key"), false)
+		r.expect("revalidating", r.Renewing("key"), false)
 	})
 }
 

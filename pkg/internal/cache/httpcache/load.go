@@ -90,15 +90,15 @@ func (c *Cache) Ask(ctx context.Context, req *Request, lookup Lookup, wait time.
 func (got Fetched) Close() { got.Answer.Response.Body.Close() }
 
 // Read reads a short body completely, so that another source can be tried before the client sees any of it. Of a longer
-// body it reads the start, and the flight reads the rest. If that breaks off, one of the spares resumes it, within
-// wait.
-func (c *Cache) Read(ctx context.Context, got Fetched, spares []fetch.Source, wait time.Duration) (*Response, error) {
+// body it reads the start, and the flight reads the rest. If that breaks off, one of the sources resumes it,
+// within wait.
+func (c *Cache) Read(ctx context.Context, got Fetched, sources []fetch.Source, wait time.Duration) (*Response, error) {
 	resp := got.Response
 	if resp.Stream == nil {
 		return resp, nil
 	}
 
-	d := &download{Answer: got.Answer, req: got.sent, request: got.request, sources: spares,
+	d := &download{Answer: got.Answer, req: got.sent, request: got.request, sources: sources,
 		wait: cmp.Or(wait, c.Settings().Timeout)}
 	err := c.loader.readStart(got.request, resp, d, got.deadline)
 	switch {

@@ -151,12 +151,12 @@ func TestDownloadThatNeedsValidation(t *testing.T) {
 	}
 }
 
-func TestOnlyARenewalOutlastsItsClients(t *testing.T) {
-	for renewal, want := range map[bool]string{true: "fresh 200 abc", false: "none"} {
+func TestOnlyARevalidationOutlastsItsClients(t *testing.T) {
+	for inBackground, want := range map[bool]string{true: "fresh 200 abc", false: "none"} {
 		withRig(t, func(r *rig) {
 			r.addDisk()
 			resp, source := arriving(inFile, 3)
-			if renewal {
+			if inBackground {
 				r.Await(r.t.Context(), r.flight(r.request(""), resp))
 			}
 

@@ -135,8 +135,8 @@ func (req *Request) needsNewStamp(r *store.Response) bool {
 	return req.ByVary && req.purges.Expiring(StampOf(r))
 }
 
-// renewStamp records that a fresh hit has survived all purges so far.
-func (s *storage) renewStamp(ctx context.Context, req *Request, lookup Lookup) {
+// updateStamp records that a fresh hit has survived all purges so far.
+func (s *storage) updateStamp(ctx context.Context, req *Request, lookup Lookup) {
 	if !req.needsNewStamp(lookup.response) || !s.isCurrent(req) || s.writes.of(req.fetchKey()) != lookup.writes {
 		return
 	}

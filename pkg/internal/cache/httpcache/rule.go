@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// Stock is what a cache holds for a request. A batch has the lowest Stock of its elements.
+// Stock says how fresh the response is that a cache holds for a request. A batch has the lowest of its elements.
 type Stock uint8
 
 const (
 	Nothing   Stock = iota
 	Stale           // it may replace an error
-	Renewable       // it may be served while it is renewed
+	Renewable       // it may be served while it is revalidated in the background
 	Fresh
 )
 
@@ -63,13 +63,13 @@ const (
 
 // Decide is the one rule for "serve the stored response, or wait?". It applies to responses and to the elements of
 // batches, at edges and at mirrors.
-func Decide(stock Stock, sources Sources) Plan {
+func Decide(freshness Stock, sources Sources) Plan {
 	switch {
-	case stock == Fresh:
+	case freshness == Fresh:
 		return Plan{Action: Serve}
-	case stock == Renewable:
+	case freshness == Renewable:
 		return Plan{Action: ServeAndRenew, Detail: WhileRevalidating}
-	case stock == Nothing, sources.State == Well:
+	case freshness == Nothing, sources.State == Well:
 		return Plan{Action: Fetch}
 	case sources.State == Barred:
 		return Plan{Action: Serve, Detail: "overloaded"}
@@ -90,7 +90,7 @@ const (
 	Failed              // without a response, or with an [Unusable] one
 )
 
-// Spare is a stored response that may be served although it is stale.
+// Spare is the kind of stored response that may be served although it is stale.
 type Spare uint8
 
 const (
@@ -131,7 +131,8 @@ func (plan Plan) Follow(ctx context.Context, work Work) (useStored bool, err err
 	brief, giveUp := context.WithCancelCause(ctx)
 	defer time.AfterFunc(plan.Wait, func() { giveUp(errImpatient) }).Stop()
 
-	if !work.Outlasts { // the renewal joins the fetch, and keeps it alive after this client has left
+	// The background revalidation joins the fetch, and keeps it alive after this client has left.
+	if !work.Outlasts {
 		defer time.AfterFunc(plan.Wait/2, work.Renew).Stop()
 	}
 

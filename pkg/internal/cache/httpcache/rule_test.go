@@ -19,24 +19,24 @@ func TestDecide(t *testing.T) {
 	for sources, stale := range forStale {
 		sources.Patience = time.Second
 
-		for stock, want := range map[Stock]Action{Nothing: Fetch, Stale: stale, Renewable: ServeAndRenew, Fresh: Serve} {
-			plan := Decide(stock, sources)
+		for freshness, want := range map[Stock]Action{Nothing: Fetch, Stale: stale, Renewable: ServeAndRenew, Fresh: Serve} {
+			plan := Decide(freshness, sources)
 
 			waits := plan.Wait == sources.Patience
 			if plan.Action != want || waits != (want == WaitBriefly) {
-				t.Errorf("stock %d, %+v: got %+v, want action %d", stock, sources, plan, want)
+				t.Errorf("freshness %d, %+v: got %+v, want action %d", freshness, sources, plan, want)
 			}
 		}
 	}
 }
 
-func TestWhatASpareReplaces(t *testing.T) {
-	for spare, replaced := range map[Spare][]Outcome{
+func TestWhatAStaleCopyReplaces(t *testing.T) {
+	for staleCopy, replaced := range map[Spare][]Outcome{
 		NoSpare: nil, SpareOther: {Failed}, SpareAnswer: {Provisional, Failed},
 	} {
 		for _, outcome := range []Outcome{Answered, Provisional, Failed} {
-			if got, want := spare.Replaces(outcome), slices.Contains(replaced, outcome); got != want {
-				t.Errorf("spare %d replaces outcome %d: got %t, want %t", spare, outcome, got, want)
+			if got, want := staleCopy.Replaces(outcome), slices.Contains(replaced, outcome); got != want {
+				t.Errorf("stale copy %d replaces outcome %d: got %t, want %t", staleCopy, outcome, got, want)
 			}
 		}
 	}

@@ -189,7 +189,7 @@ func (s *stalls) remove(w *watchdog) {
 	s.keys.Store(int64(len(s.byKey)))
 }
 
-// overtake marks the downloads of a key that have less content than progress. One with as much is spared, because its
+// overtake marks the downloads of a key that have less content than progress. One with as much goes on, because its
 // source may pause at that place each time.
 func (s *stalls) overtake(key string, progress int64) {
 	s.mu.Lock()

@@ -69,7 +69,7 @@ func TestCookieOfAValidation(t *testing.T) {
 	}
 }
 
-func TestHitWhileARenewalRuns(t *testing.T) {
+func TestHitWhileARevalidationRuns(t *testing.T) {
 	withRig(t, func(r *rig) {
 		r.fetch(r.request(""), reply(200, minute+", stale-while-revalidate=60", "body"))
 		time.Sleep(time.Minute)
