@@ -97,6 +97,7 @@ func TestBodyWithoutMemoryIsDeliveredButNotStored(t *testing.T) {
 		body, err := r.readAll(res)
 		r.expect("length and end", []any{len(body), err}, []any{8 * fanout.WindowChunk, io.EOF})
 		r.expect("stored, and counted as unstored", []any{r.stored(""), counted.unstored.Load()}, "[none 1]")
+		r.expect("later requests collapse", r.Collapses(r.request("")), true)
 	})
 }
 

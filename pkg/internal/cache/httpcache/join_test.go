@@ -288,7 +288,7 @@ func TestSecondClientOfALongBodyWithoutAFile(t *testing.T) {
 }
 
 func TestWaiterForAPrivateBodyInMemoryFetchesItself(t *testing.T) {
-	for name, lines := range map[string]string{"private": "Cache-Control: private", "no-cache": "Cache-Control: no-cache"} {
+	for _, lines := range []string{"Cache-Control: private", "Cache-Control: no-cache"} {
 		withRig(t, func(r *rig) {
 			resp, source := arriving(lines+`|Etag: "1"`, -1)
 			defer source.Close()
@@ -300,7 +300,7 @@ func TestWaiterForAPrivateBodyInMemoryFetchesItself(t *testing.T) {
 			p := r.request("")
 			p.NeedsFullBody = true
 			second, _ := r.fetch(p, reply(200, "", "own"))
-			r.expect(name, []any{summary(second.Response), len(r.asked)}, "[200 own 1]")
+			r.expect(lines, []any{summary(second.Response), len(r.asked)}, "[200 own 1]")
 		})
 	}
 }

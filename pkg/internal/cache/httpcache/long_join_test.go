@@ -116,8 +116,10 @@ func TestRangeOfArrivingGzipHasItsContent(t *testing.T) {
 	})
 }
 
-// The response has no-cache, so a second client cannot just join its download.
+// The response has expired during its download, so a second client cannot just join it.
 func TestDownloadIsNotValidatedInVain(t *testing.T) {
+	public := func(p *httpcache.Request) { p.Public = true }
+
 	for name, c := range map[string]struct {
 		lines string
 		edit  edit
@@ -126,10 +128,11 @@ func TestDownloadIsNotValidatedInVain(t *testing.T) {
 		"a POST":       {`|Etag: "1"`, func(p *httpcache.Request) { p.Method = "POST" }},
 	} {
 		withFile(t, 0, func(s *fileSite) {
-			_, stop := s.startDownload("Cache-Control: no-cache, max-age=60|Long: yes"+c.lines, 9)
+			_, stop := s.startDownload("Cache-Control: max-age=1|Long: yes"+c.lines, 9)
 			defer stop()
+			time.Sleep(2 * time.Second)
 
-			res, _ := s.fetch(s.edited(c.edit), reply(200, "", "own"))
+			res, _ := s.fetch(s.edited(public, c.edit), reply(200, "", "own"))
 			s.expect(name, []any{summary(res.Response), len(s.asked)}, "[200 own 1]")
 		})
 	}
@@ -165,6 +168,14 @@ func TestWhichLongBodiesGetAFile(t *testing.T) {
 			s.readAll(res)
 		})
 	}
+}
+
+func TestBodyThatFitsInMemoryGetsNoFile(t *testing.T) {
+	withFile(t, 0, func(s *fileSite) {
+		res, _ := s.fetch(s.edited(), streamed(minute, "body", io.EOF))
+		s.expect("filed", res.Stream.Filed(), false)
+		s.readAll(res)
+	})
 }
 
 func TestWhichLongBodiesPauseCollapsing(t *testing.T) {

@@ -229,7 +229,7 @@ func TestWholeCopyHidesTheParts(t *testing.T) {
 	withFile(t, twoParts, func(s *fileSite) {
 		watched := s.watchStore()
 		s.storeParts(1)
-		s.expect("deletions for storing parts", watched.deletions.Load(), 0)
+		s.expect("uses of other tiers than the disk", watched.writes.Load()+watched.deletions.Load(), 0)
 
 		s.forward(s.edited(), reply(200, tagged, "body"))
 		s.expect("a whole copy and parts", []bool{s.lookUp().Found(), s.lookUp().InParts()}, "[true false]")

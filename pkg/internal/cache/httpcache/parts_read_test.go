@@ -10,7 +10,6 @@ import (
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/cache/parts"
 	"mirrornet/pkg/purge"
-	"mirrornet/pkg/store"
 )
 
 var inFirstPart, inSecondPart = withRange("0-9"), withRange(bytesFrom(part, part+9))
@@ -32,8 +31,6 @@ func TestRangeIsAHitOnlyIfItsPartsAreStored(t *testing.T) {
 			got := s.read(step.request)
 			s.expect(step.name, []any{got.Hit, got.Fwd, len(s.sent("Range"))}, []any{step.hit, step.fwd, step.requests})
 		}
-
-		s.expect("the header is only on disk", s.read(inFirstPart).Tier, store.TierDisk)
 	})
 }
 
