@@ -14,8 +14,8 @@ import (
 // This file turns a source's answer into a [Response], before any of its body is read. storable.go has the rules that
 // say whether that response is stored, and who else gets it.
 
-// content is what a source's answer stands for. For a 304, that is the stored response with an updated header.
-type content struct {
+// incoming is what a source's answer stands for. For a 304, that is the stored response with an updated header.
+type incoming struct {
 	rfc9111.Response
 
 	body      store.Body   // if it is complete
@@ -48,7 +48,7 @@ func (l *loader) newResponse(req *Request, lookup Lookup, a *fetch.Answer, isGzi
 	}
 
 	// Find the body.
-	got := content{tags: req.Tags, isGzip: isGzip}
+	got := incoming{tags: req.Tags, isGzip: isGzip}
 	got.Response = rfc9111.Response{Status: resp.FwdStatus, Header: header,
 		RequestTime: a.RequestTime, ResponseTime: now}
 
@@ -83,8 +83,8 @@ func (l *loader) newResponse(req *Request, lookup Lookup, a *fetch.Answer, isGzi
 	return resp
 }
 
-// takeStored turns the content of a 304 into that of the stored response which it confirms (RFC 9111 §4.3.4).
-func (got *content) takeStored(stored *store.Response, policy rfc9111.Policy) {
+// takeStored replaces a 304 by the stored response that it confirms (RFC 9111 §4.3.4).
+func (got *incoming) takeStored(stored *store.Response, policy rfc9111.Policy) {
 	notModified := got.Response
 
 	got.Response = rfc9111.Update(ForRules(stored), notModified, policy)
@@ -100,7 +100,7 @@ func (got *content) takeStored(stored *store.Response, policy rfc9111.Policy) {
 
 // takeBody takes a complete body from a source's response, or makes an empty stream for a body that has yet to be read.
 // unpackedLength is the length of a gzip body's content, or -1.
-func (got *content) takeBody(from *http.Response, unpackedLength int64, limits *Config) {
+func (got *incoming) takeBody(from *http.Response, unpackedLength int64, limits *Config) {
 	switch body := from.Body.(type) {
 	case *Buffered:
 		got.body = body.Body
@@ -122,7 +122,7 @@ func (got *content) takeBody(from *http.Response, unpackedLength int64, limits *
 }
 
 // setEntry gives a response the status, header and body that its clients get. resp.storable has been decided.
-func (l *loader) setEntry(req *Request, resp *Response, got *content) {
+func (l *loader) setEntry(req *Request, resp *Response, got *incoming) {
 	resp.vary = selectingFields(got.Header)
 	resp.variant = rfc9111.VaryKey(resp.vary, req.ClientHeader)
 	resp.Entry = &store.Response{Key: req.Key, Status: got.Status, Body: got.body, Tags: got.tags,

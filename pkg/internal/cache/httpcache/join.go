@@ -191,8 +191,8 @@ func (w *waiter) fetchAlone(ctx context.Context) (Result, error) {
 
 	// The leader fails to open a body only if that has broken off already.
 	const asLeader = true
-	reader, opened := resp.Stream.Open(asLeader)
-	if !opened {
+	reader, ok := resp.Stream.Open(asLeader)
+	if !ok {
 		return Result{}, &fetch.Error{Unusable: true}
 	}
 	return Result{Response: resp, Reader: reader}, nil

@@ -22,7 +22,7 @@ const tooLong = "too long to store"
 
 // decideStorable sets resp.storable. For a response that is not storable, it puts the reason into resp.Detail, and sets
 // resp.common if the waiters may have it nevertheless.
-func (l *loader) decideStorable(req *Request, lookup Lookup, resp *Response, got *content) {
+func (l *loader) decideStorable(req *Request, lookup Lookup, resp *Response, got *incoming) {
 	// The updated response would have the lifetime of the stored one, and hand one client's cookie to later clients.
 	if got.privateCookies {
 		resp.Detail = "Set-Cookie in a 304 without explicit freshness"
