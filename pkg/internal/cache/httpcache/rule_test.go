@@ -19,7 +19,9 @@ func TestDecide(t *testing.T) {
 	for sources, stale := range forStale {
 		sources.Patience = time.Second
 
-		for freshness, want := range map[Stock]Action{Nothing: Fetch, Stale: stale, Renewable: ServeAndRenew, Fresh: Serve} {
+		for freshness, want := range map[Stock]Action{
+			Nothing: Fetch, Stale: stale, Renewable: ServeAndRenew, Fresh: Serve,
+		} {
 			plan := Decide(freshness, sources)
 
 			waits := plan.Wait == sources.Patience
