@@ -45,7 +45,7 @@
 //	a mirror            4s      -      30s   the next origin; a mirror that passes its probes gets 10m5s
 //	a mirror's server   -       5s     5s    a retry is sent too, and the first answer wins; 504 after 10m
 //	another's batch     -       5s     5s    the elements are fetched again, unless the sources are slow
-//	a renewal           900ms   900ms  900ms the stale response; 750ms at a mirror, or 3s for a client with directives
+//	a revalidation      900ms   900ms  900ms the stale response; 750ms at a mirror, or 3s for a client with directives
 //	memcached           40ms    40ms   40ms  a miss
 //	a turn at an edge   10s     -      -     the request goes ahead
 //	a turn at a mirror  20s     -      -     429

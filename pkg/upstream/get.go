@@ -53,11 +53,11 @@ func (c *call) get(ctx context.Context) (httpcache.Result, error) {
 			}
 		}
 	}
-	work.Renew = func() {
-		cache.Renew(c.Key, func(ctx context.Context) { _, _ = cache.Await(ctx, flight) }) // it stores what it gets
+	work.Revalidate = func() {
+		cache.Revalidate(c.Key, func(ctx context.Context) { _, _ = cache.Await(ctx, flight) }) // it stores what it gets
 	}
 
-	plan := httpcache.Decide(stored.Stock(), c.sources)
+	plan := httpcache.Decide(stored.Freshness(), c.sources)
 	useStored, err := plan.Follow(ctx, work)
 
 	outcome := httpcache.Answered
@@ -68,7 +68,7 @@ func (c *call) get(ctx context.Context) (httpcache.Result, error) {
 	}
 
 	switch {
-	case stored.Spare().Replaces(outcome):
+	case stored.StaleCopy().Replaces(outcome):
 		res.Close()
 		stale := c.Stale(stored, httpcache.InsteadOfError)
 		stale.Err = err

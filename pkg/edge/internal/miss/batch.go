@@ -156,6 +156,6 @@ func (m *miss) allStored() func(context.Context) bool {
 		stored := m.readElements(ctx, m.Request.Request)
 		defer stored.Close()
 
-		return stored != nil && stored.Stock() != httpcache.Nothing
+		return stored != nil && stored.Freshness() != httpcache.Nothing
 	}
 }

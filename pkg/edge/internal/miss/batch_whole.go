@@ -51,7 +51,7 @@ func (m *miss) keepStoredResults(ctx context.Context, r fetch.Request, a *fetch.
 		}
 	}
 
-	if kept := m.Cache.LookUp(ctx, m.Request.Request); kept.Spare().Replaces(httpcache.Provisional) {
+	if kept := m.Cache.LookUp(ctx, m.Request.Request); kept.StaleCopy().Replaces(httpcache.Provisional) {
 		body, _ := kept.Hit("").Entry.Body.Identity() // a damaged copy counts as none
 		stored = max(stored, countResults(body))
 	}

@@ -30,5 +30,5 @@ func (m *miss) hasFreshElements(ctx context.Context) bool {
 	stored := m.readElements(ctx, m.Request.Request)
 	defer stored.Close()
 
-	return stored != nil && stored.Stock() == httpcache.Fresh
+	return stored != nil && stored.Freshness() == httpcache.Fresh
 }

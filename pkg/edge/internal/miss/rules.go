@@ -8,13 +8,13 @@ import (
 // facts holds all that decides whether a client gets a source's response.
 type facts struct {
 	step        kind
-	unsafe      bool            // the source may have carried out the request
-	passed      bool            // the request bypasses the cache
-	originsLag  bool            // the origins are down or slow, or wait for another server
-	originsDown bool            // health checks have given them up
-	staleCopy   httpcache.Spare // the best stale copy at hand
-	stored      bool            // this node has a copy, however old
-	guarded     bool            // that copy is a 200 of a catalogue endpoint
+	unsafe      bool                // the source may have carried out the request
+	passed      bool                // the request bypasses the cache
+	originsLag  bool                // the origins are down or slow, or wait for another server
+	originsDown bool                // health checks have given them up
+	staleCopy   httpcache.StaleCopy // the best stale copy at hand
+	stored      bool                // this node has a copy, however old
+	guarded     bool                // that copy is a 200 of a catalogue endpoint
 
 	declined    bool // a partial replica lacks the data
 	invalid     bool // the cache can make no use of the response

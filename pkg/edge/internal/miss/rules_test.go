@@ -10,7 +10,7 @@ import (
 func TestRules(t *testing.T) {
 	const (
 		failed, provisional = httpcache.Failed, httpcache.Provisional
-		answer, other       = httpcache.SpareAnswer, httpcache.SpareOther
+		answer, other       = httpcache.StaleAnswer, httpcache.StaleOther
 	)
 
 	for _, c := range []struct {

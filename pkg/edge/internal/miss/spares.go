@@ -41,7 +41,7 @@ func (m *miss) withSpares(steps []step, stored httpcache.Lookup, shared bool, tr
 			if shared {
 				detached := *m
 				detached.background = true
-				m.Cache.Renew(m.Key, func(ctx context.Context) { _, _ = detached.tryShared(ctx, at) })
+				m.Cache.Revalidate(m.Key, func(ctx context.Context) { _, _ = detached.tryShared(ctx, at) })
 				wake.After(ctx, outagePoll) // the revalidation must join the flight before its last client leaves
 			}
 			leaveSite()

@@ -44,8 +44,8 @@ func (m *miss) tryShared(ctx context.Context, at attempt) (Reply, error) {
 	// The request that led the flight may have preferred a stale copy that this one cannot use.
 	if copyPreferred(err) != nil {
 		flight.Stored = m.AfterPurges(at.stored, m.now)
-		flight.NoSpare = !flight.Stored.StaleIfError() && !at.otherCopy.exists()
-		if flight.NoSpare {
+		flight.NoStaleCopy = !flight.Stored.StaleIfError() && !at.otherCopy.exists()
+		if flight.NoStaleCopy {
 			res, err = m.Cache.Join(ctx, flight)
 		}
 	}

@@ -40,11 +40,11 @@ type progress struct {
 }
 
 // staleCopyAtHand describes the best stale copy so far: this node's, or another's.
-func (p *progress) staleCopyAtHand() httpcache.Spare {
+func (p *progress) staleCopyAtHand() httpcache.StaleCopy {
 	if p.otherCopy.exists() {
-		return httpcache.SpareAnswer
+		return httpcache.StaleAnswer
 	}
-	return p.stored.Spare()
+	return p.stored.StaleCopy()
 }
 
 // walk tries the steps in order, and returns the first response that is accepted. Without one, it returns a stale copy,

@@ -133,16 +133,16 @@ func (r *Results) Close() {
 
 // Complete gets the missing elements, or uses their stale results if [httpcache.Decide] says so.
 func (r *Results) Complete(ctx context.Context, src Source) error {
-	plan := httpcache.Decide(r.Stock(), src.Sources)
+	plan := httpcache.Decide(r.Freshness(), src.Sources)
 	if r.Renewal || plan.Action == httpcache.Fetch {
 		return r.fetchOnce(ctx, src)
 	}
 
 	work := httpcache.Work{Outlasts: true}
 	work.Fetch = func(ctx context.Context) error { return r.fetchBeside(ctx, src) }
-	work.Renew = func() {
+	work.Revalidate = func() {
 		renewed := r.clone()
-		r.Cache.Renew(r.Request.Key+"\nelements of "+src.Name, func(ctx context.Context) {
+		r.Cache.Revalidate(r.Request.Key+"\nelements of "+src.Name, func(ctx context.Context) {
 			defer renewed.Close()
 			Drop(renewed.fetchOnce(ctx, src))
 		})
@@ -199,9 +199,9 @@ func Drop(err error) {
 	}
 }
 
-// Stock returns the lowest stock of the elements. An expired element is never Renewable, because an edge stores the
+// Freshness returns the lowest stock of the elements. An expired element is never Revalidatable, because an edge stores the
 // joined batch, and applies stale-while-revalidate to that.
-func (r *Results) Stock() httpcache.Stock {
+func (r *Results) Freshness() httpcache.Freshness {
 	stock := httpcache.Fresh
 	for _, e := range r.Elements {
 		if e.From != Missing {
@@ -232,7 +232,7 @@ func (r *Results) StillMissing(wanted []int) []int {
 
 // UseStale completes the batch with stale results, if each missing element has one.
 func (r *Results) UseStale() bool {
-	if r.Stock() == httpcache.Nothing {
+	if r.Freshness() == httpcache.Nothing {
 		return false
 	}
 

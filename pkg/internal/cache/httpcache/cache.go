@@ -134,7 +134,7 @@ func (c *Cache) Hit(req *Request, lookup Lookup) (_ Response, ok bool) {
 	switch {
 	case lookup.Fresh():
 		return *lookup.Hit(""), true
-	case lookup.Stock() == Renewable && !c.latestRevalidation(req.Key).isDue():
+	case lookup.Freshness() == Revalidatable && !c.latestRevalidation(req.Key).isDue():
 		return *lookup.Hit(WhileRevalidating), true
 	}
 	return Response{}, false
@@ -181,9 +181,9 @@ func (c *Cache) latestRevalidation(key string) *revalidation {
 	return r
 }
 
-// Renew runs revalidate in the background, unless a background revalidation of the key is running. If that one may
+// Revalidate runs revalidate in the background, unless a background revalidation of the key is running. If that one may
 // be lost, another joins its flight as a client's retry does.
-func (c *Cache) Renew(key string, revalidate func(context.Context)) {
+func (c *Cache) Revalidate(key string, revalidate func(context.Context)) {
 	next := &revalidation{began: time.Now(), patience: flights.Overdue}
 
 	if latest, running := c.revalidations.LoadOrStore(key, next); running {
@@ -204,8 +204,8 @@ func (c *Cache) Renew(key string, revalidate func(context.Context)) {
 	}
 }
 
-// Renewing reports whether a background revalidation of the key is running.
-func (c *Cache) Renewing(key string) bool { return c.latestRevalidation(key) != nil }
+// Revalidating reports whether a background revalidation of the key is running.
+func (c *Cache) Revalidating(key string) bool { return c.latestRevalidation(key) != nil }
 
 // Invalidate deletes the responses stored under key (RFC 9111 §4.4).
 func (c *Cache) Invalidate(ctx context.Context, key string) {

@@ -24,9 +24,9 @@ type Flight struct {
 	Stored  Lookup
 	// Route names the sources. Only flights with the same route are shared.
 	Route string
-	// NoSpare marks a request without a stale copy. It keeps that request out of the flights of others, which may
+	// NoStaleCopy marks a request without a stale copy. It keeps that request out of the flights of others, which may
 	// reject the source's response in favour of their own stale copy.
-	NoSpare bool
+	NoStaleCopy bool
 	// Fetch gets the response with [Cache.Ask] and [Cache.Read]. It runs on another goroutine, and may outlast the
 	// request. Its arguments are Request and Stored, unless a purge has outdated them. All waiters get its error.
 	Fetch func(context.Context, *Request, Lookup) (*Response, error)
@@ -63,7 +63,7 @@ func (c *Cache) flightKey(flight Flight) flightKey {
 	key := flightKey{
 		request:       req.collapseKey(),
 		route:         flight.Route,
-		noStaleCopy:   flight.NoSpare,
+		noStaleCopy:   flight.NoStaleCopy,
 		invalidations: c.storage.invalidations.of(req.fetchKey()),
 		purgeGroup:    req.Since.Group(),
 	}

@@ -167,8 +167,8 @@ func TestSecondLookAfterAFailedFetch(t *testing.T) {
 func TestDeclinedRevalidationIsNotRunning(t *testing.T) {
 	withRig(t, func(r *rig) {
 		r.Background = func(func(context.Context)) bool { return false }
-		r.Renew("key", nil)
-		r.expect("revalidating", r.Renewing("key"), false)
+		r.Revalidate("key", nil)
+		r.expect("revalidating", r.Revalidating("key"), false)
 	})
 }
 

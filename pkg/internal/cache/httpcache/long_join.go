@@ -35,7 +35,7 @@ func (c *Cache) offerDownload(key flightKey, resp *Response) {
 	earlier, found := c.downloads.LoadOrStore(key, resp)
 
 	// An earlier download has got further, so it stays on offer unless its source has fallen silent.
-	if found && earlier.(*Response).Stream.Silent() {
+	if found && earlier.(*Response).Stream.Stalled() {
 		c.downloads.Store(key, resp)
 	}
 }

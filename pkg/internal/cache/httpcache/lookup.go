@@ -34,15 +34,15 @@ func (lookup Lookup) Found() bool { return lookup.response != nil && !lookup.var
 // Fresh reports whether the stored response may be served as it is.
 func (lookup Lookup) Fresh() bool { return lookup.Found() && lookup.reuse.Verdict == rfc9111.Fresh }
 
-// Stock returns how fresh the stored response is, for [Decide].
-func (lookup Lookup) Stock() Stock {
+// Freshness returns how fresh the stored response is, for [Decide].
+func (lookup Lookup) Freshness() Freshness {
 	switch {
 	case !lookup.Found():
 		return Nothing
 	case lookup.reuse.Verdict == rfc9111.Fresh:
 		return Fresh
 	case lookup.reuse.Verdict == rfc9111.StaleWhileRevalidate:
-		return Renewable
+		return Revalidatable
 	case lookup.reuse.StaleIfError:
 		return Stale
 	}
@@ -50,17 +50,17 @@ func (lookup Lookup) Stock() Stock {
 }
 
 // StaleIfError reports whether the stored response may be served in place of an error.
-func (lookup Lookup) StaleIfError() bool { return lookup.Spare().Replaces(Failed) }
+func (lookup Lookup) StaleIfError() bool { return lookup.StaleCopy().Replaces(Failed) }
 
-// Spare returns the kind of stale copy that the request can fall back on, for [Spare.Replaces].
-func (lookup Lookup) Spare() Spare {
+// StaleCopy returns the kind of stale copy that the request can fall back on, for [StaleCopy.Replaces].
+func (lookup Lookup) StaleCopy() StaleCopy {
 	switch {
 	case !lookup.Found(), !lookup.reuse.StaleIfError:
-		return NoSpare
+		return NoStaleCopy
 	case lookup.response.Status == http.StatusOK:
-		return SpareAnswer
+		return StaleAnswer
 	}
-	return SpareOther
+	return StaleOther
 }
 
 // Status returns the status of the stored response, or 0.

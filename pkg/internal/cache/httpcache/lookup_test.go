@@ -46,22 +46,22 @@ func withFileKey(r *rig, host string) edit {
 }
 
 func TestFreshnessOfAnAgeingResponse(t *testing.T) {
-	for status, staleCopy := range map[int]httpcache.Spare{200: httpcache.SpareAnswer, 404: httpcache.SpareOther} {
+	for status, staleCopy := range map[int]httpcache.StaleCopy{200: httpcache.StaleAnswer, 404: httpcache.StaleOther} {
 		withRig(t, func(r *rig) {
-			finds := func(when string, freshness httpcache.Stock, staleCopy httpcache.Spare) {
-				r.expect(when, []any{r.lookUp().Stock(), r.lookUp().Spare()}, []any{freshness, staleCopy})
+			finds := func(when string, freshness httpcache.Freshness, staleCopy httpcache.StaleCopy) {
+				r.expect(when, []any{r.lookUp().Freshness(), r.lookUp().StaleCopy()}, []any{freshness, staleCopy})
 			}
-			finds("before", httpcache.Nothing, httpcache.NoSpare)
+			finds("before", httpcache.Nothing, httpcache.NoStaleCopy)
 
 			r.fetch(r.edited(), reply(status, minute+", stale-while-revalidate=60", "body"))
 			finds("at first", httpcache.Fresh, staleCopy)
 
 			time.Sleep(90 * time.Second)
-			finds("after 90 s", httpcache.Renewable, staleCopy)
+			finds("after 90 s", httpcache.Revalidatable, staleCopy)
 			time.Sleep(time.Minute)
 			finds("after 150 s", httpcache.Stale, staleCopy)
 			time.Sleep(time.Hour)
-			finds("after an hour", httpcache.Nothing, httpcache.NoSpare)
+			finds("after an hour", httpcache.Nothing, httpcache.NoStaleCopy)
 		})
 	}
 }
@@ -95,7 +95,7 @@ func TestStoredResponsesThatARequestMayNotUse(t *testing.T) {
 
 		r.fetch(r.edited(), reply(200, minute+"|Vary: A", "body"))
 		r.expect("a variant, without ByVary", r.lookUp(withoutVary).Found(), false)
-		r.expect("an index as a stale copy", r.lookUp(withHeader("A: 1")).Spare(), httpcache.NoSpare)
+		r.expect("an index as a stale copy", r.lookUp(withHeader("A: 1")).StaleCopy(), httpcache.NoStaleCopy)
 
 		r.fetch(r.edited(), reply(200, minute+"|Release: 2", "body"))
 		r.expect("other data", r.lookUp(expectingRelease).Found(), false)

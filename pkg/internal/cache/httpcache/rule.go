@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// Stock says how fresh the response is that a cache holds for a request. A batch has the lowest of its elements.
-type Stock uint8
+// Freshness says how fresh the response is that a cache holds for a request. A batch has the lowest of its elements.
+type Freshness uint8
 
 const (
-	Nothing   Stock = iota
-	Stale           // it may replace an error
-	Renewable       // it may be served while it is revalidated in the background
+	Nothing       Freshness = iota
+	Stale                   // it may replace an error
+	Revalidatable           // it may be served while it is revalidated in the background
 	Fresh
 )
 
@@ -32,18 +32,18 @@ type Sources struct {
 	State State
 	// Patience is how long sources that may be slow get, if a stale response would do.
 	Patience time.Duration
-	// Renewing means that they have already taken too long for an earlier request.
-	Renewing bool
+	// Revalidating means that they have already taken too long for an earlier request.
+	Revalidating bool
 }
 
 // Action is what a request does.
 type Action uint8
 
 const (
-	Serve         Action = iota // the stored response
-	ServeAndRenew               // in the background
-	WaitBriefly                 // for a fetch, and then serve the stored response; the fetch goes on
-	Fetch                       // only its failure leads to the stored response
+	Serve              Action = iota // the stored response
+	ServeAndRevalidate               // in the background
+	WaitBriefly                      // for a fetch, and then serve the stored response; the fetch goes on
+	Fetch                            // only its failure leads to the stored response
 )
 
 // Plan is the result of [Decide].
@@ -63,20 +63,20 @@ const (
 
 // Decide is the one rule for "serve the stored response, or wait?". It applies to responses and to the elements of
 // batches, at edges and at mirrors.
-func Decide(freshness Stock, sources Sources) Plan {
+func Decide(freshness Freshness, sources Sources) Plan {
 	switch {
 	case freshness == Fresh:
 		return Plan{Action: Serve}
-	case freshness == Renewable:
-		return Plan{Action: ServeAndRenew, Detail: WhileRevalidating}
+	case freshness == Revalidatable:
+		return Plan{Action: ServeAndRevalidate, Detail: WhileRevalidating}
 	case freshness == Nothing, sources.State == Well:
 		return Plan{Action: Fetch}
 	case sources.State == Barred:
 		return Plan{Action: Serve, Detail: "overloaded"}
 	case sources.State == Down:
-		return Plan{Action: ServeAndRenew, Detail: noOriginAnswers}
-	case sources.State == Slow, sources.Renewing:
-		return Plan{Action: ServeAndRenew, Detail: originIsSlow}
+		return Plan{Action: ServeAndRevalidate, Detail: noOriginAnswers}
+	case sources.State == Slow, sources.Revalidating:
+		return Plan{Action: ServeAndRevalidate, Detail: originIsSlow}
 	}
 	return Plan{Action: WaitBriefly, Wait: sources.Patience, Detail: originIsSlow}
 }
@@ -90,25 +90,25 @@ const (
 	Failed              // without a response, or with an [Unusable] one
 )
 
-// Spare is the kind of stored response that may be served although it is stale.
-type Spare uint8
+// StaleCopy is the kind of stored response that may be served although it is stale.
+type StaleCopy uint8
 
 const (
-	NoSpare     Spare = iota
-	SpareOther        // such as a 404
-	SpareAnswer       // a 200
+	NoStaleCopy StaleCopy = iota
+	StaleOther            // such as a 404
+	StaleAnswer           // a 200
 )
 
 // Replaces is the one rule for "does the stale copy replace what the fetch has brought?", at edges and at mirrors.
-func (s Spare) Replaces(o Outcome) bool {
-	return (o == Failed && s != NoSpare) || (o == Provisional && s == SpareAnswer)
+func (s StaleCopy) Replaces(o Outcome) bool {
+	return (o == Failed && s != NoStaleCopy) || (o == Provisional && s == StaleAnswer)
 }
 
 // Work is how a caller gets what it lacks.
 type Work struct {
 	Fetch func(context.Context) error
-	// Renew starts the same fetch in the background, unless that is under way.
-	Renew func()
+	// Revalidate starts the same fetch in the background, unless that is under way.
+	Revalidate func()
 	// Outlasts means that a fetch goes on by itself after its client has left.
 	Outlasts bool
 }
@@ -120,8 +120,8 @@ func (plan Plan) Follow(ctx context.Context, work Work) (useStored bool, err err
 	switch plan.Action {
 	case Serve:
 		return true, nil
-	case ServeAndRenew:
-		work.Renew()
+	case ServeAndRevalidate:
+		work.Revalidate()
 		return true, nil
 	case Fetch:
 		return false, work.Fetch(ctx)
@@ -133,7 +133,7 @@ func (plan Plan) Follow(ctx context.Context, work Work) (useStored bool, err err
 
 	// The background revalidation joins the fetch, and keeps it alive after this client has left.
 	if !work.Outlasts {
-		defer time.AfterFunc(plan.Wait/2, work.Renew).Stop()
+		defer time.AfterFunc(plan.Wait/2, work.Revalidate).Stop()
 	}
 
 	err = work.Fetch(brief)

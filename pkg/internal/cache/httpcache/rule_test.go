@@ -8,19 +8,19 @@ import (
 
 func TestDecide(t *testing.T) {
 	forStale := map[Sources]Action{
-		{State: Well}:                      Fetch,
-		{State: MayBeSlow}:                 WaitBriefly,
-		{State: MayBeSlow, Renewing: true}: ServeAndRenew,
-		{State: Slow}:                      ServeAndRenew,
-		{State: Down}:                      ServeAndRenew,
-		{State: Barred}:                    Serve,
+		{State: Well}:                          Fetch,
+		{State: MayBeSlow}:                     WaitBriefly,
+		{State: MayBeSlow, Revalidating: true}: ServeAndRevalidate,
+		{State: Slow}:                          ServeAndRevalidate,
+		{State: Down}:                          ServeAndRevalidate,
+		{State: Barred}:                        Serve,
 	}
 
 	for sources, stale := range forStale {
 		sources.Patience = time.Second
 
-		for freshness, want := range map[Stock]Action{
-			Nothing: Fetch, Stale: stale, Renewable: ServeAndRenew, Fresh: Serve,
+		for freshness, want := range map[Freshness]Action{
+			Nothing: Fetch, Stale: stale, Revalidatable: ServeAndRevalidate, Fresh: Serve,
 		} {
 			plan := Decide(freshness, sources)
 
@@ -33,8 +33,8 @@ func TestDecide(t *testing.T) {
 }
 
 func TestWhatAStaleCopyReplaces(t *testing.T) {
-	for staleCopy, replaced := range map[Spare][]Outcome{
-		NoSpare: nil, SpareOther: {Failed}, SpareAnswer: {Provisional, Failed},
+	for staleCopy, replaced := range map[StaleCopy][]Outcome{
+		NoStaleCopy: nil, StaleOther: {Failed}, StaleAnswer: {Provisional, Failed},
 	} {
 		for _, outcome := range []Outcome{Answered, Provisional, Failed} {
 			if got, want := staleCopy.Replaces(outcome), slices.Contains(replaced, outcome); got != want {

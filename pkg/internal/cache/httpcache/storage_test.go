@@ -79,7 +79,7 @@ func TestHitWhileARevalidationRuns(t *testing.T) {
 			p := r.request("")
 			hit, ok := r.Hit(p, r.LookUp(r.t.Context(), p))
 			r.expect("hit", []any{ok, hit.Detail}, []any{want != "", want})
-			r.Renew(p.Key, nil)
+			r.Revalidate(p.Key, nil)
 		}
 	})
 }
