@@ -5,9 +5,27 @@
 //   - origins.go judges this node's origins by their probes (origin_probes.go).
 //   - votes.go combines all nodes' probes of each node.
 //   - witnesses.go combines their findings on each entrance (findings.go).
-//   - regions.go derives each region's status from its nodes, its load (load.go, spill.go) and its entrances
+//   - regions.go derives each region's status from its nodes, its load (load.go, shed.go) and its entrances
 //     (entrances.go). Redirects and DNS follow that status.
-//   - source_contexts.go ends the requests to lost origins, and origin_order.go ranks the origins for misses.
+//   - source_contexts.go ends the requests to unusable origins, and origin_order.go ranks the origins for misses.
+//
+// # Words
+//
+//   - A target of probes is Unreachable after three failures in a row. After four successes in a row it is Back (see
+//     [health.TargetStatus]), and this node uses it again. It is Serving, and gets clients, only after its hold time:
+//     normally one to eight minutes of further successes.
+//   - A vote is one node's view of another node, and a verdict is the result of all votes on that node.
+//   - An entrance is where clients connect to a region. A finding is one node's view of an entrance, and the combined
+//     finding is the result of all of them. A witness is a node whose finding says whether the entrance is open.
+//   - "Serving" is said of several things. A probed target serves if it passes this node's probes. A node serves if its
+//     verdict says so and it is not drained. A region's status is serving if it has such a node, even while it is
+//     closed. An address serves if its node does and its entrance is not closed. [region.Serving] is no observation,
+//     but the normal state in a region's file.
+//   - A site is an origin without a catalogue, such as a plain web server. It is no location.
+//   - A test request ([apispec.Canary]) probes one endpoint class of an origin. A class is lost if that fails while
+//     others work. A canary region ([region.Canary]) is unrelated: it gets only some clients, on trial.
+//   - Above its soft limit, a region sheds a fraction of its clients. Statuses and gossip call that percentage Spill.
+//     Above its hard limit, it is overloaded. An origin with too much work is called busy.
 //
 // # Decisions
 //
@@ -19,10 +37,10 @@
 // Probes of nodes, votes and load describe a node, so all datasets share them. Everything that depends on an origin
 // belongs to one View. A node whose origins are down still passes its probes, so the votes never spread an outage.
 //
-// A region's first serving node by name decides its spill and overload state and publishes them, so that all nodes
-// route alike.
+// A region's first serving node by name decides how many clients it sheds and whether it is overloaded. It publishes
+// both, so that all nodes route alike.
 //
-// Spill integrates the excess load over time. Clients that were sent away no longer appear in the load, so
-// following the momentary excess would oscillate. TestSpillSettles simulates this, also for clients that follow
+// Shedding integrates the excess load over time. Clients that were sent away no longer appear in the load, so
+// following the momentary excess would oscillate. TestSheddingSettles simulates this, also for clients that follow
 // 30 s late.
 package topology

@@ -29,7 +29,7 @@ func entranceAt(node, address string) entrance {
 
 // listing publishes the facts of a node that probes entrances, and has the addresses of the given ones.
 func listing(node string, entrances ...entrance) func(*scene) {
-	facts := nodeFacts{Witness: true}
+	facts := nodeFacts{ProbesEntrances: true}
 	for _, e := range entrances {
 		facts.Addresses = append(facts.Addresses, e.addr)
 	}

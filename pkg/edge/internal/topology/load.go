@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/region"
 )
 
-// This file measures this node's request rate, gossips it, and totals the rates of each region. spill.go decides what a
+// This file measures this node's request rate, gossips it, and totals the rates of each region. shed.go decides what a
 // region does about too much load.
 
 // LoadTopic is the statement topic for request rates.
@@ -20,10 +20,13 @@ const LoadTopic = "load"
 const (
 	loadEvery  = time.Second     // sampling interval
 	loadWindow = 5 * time.Second // smoothing of a node's request rate
+
+	// maxReportsPerSecond limits the reports of all nodes' rates together, so that gossip has room for other news.
+	maxReportsPerSecond = 30
 )
 
-// loadReport is the value of a LoadTopic statement. Spill and Over concern the node's whole region, and count only in
-// the report of its first serving node by name.
+// loadReport is the value of a LoadTopic statement. Spill and Over concern the node's whole region. Other nodes take
+// them from the report of its first serving node by name; see decidesShedding.
 type loadReport struct {
 	RPS   float64 `json:"rps"`
 	Spill int     `json:"spill,omitempty"` // the percentage of clients that go to their next region
@@ -59,11 +62,11 @@ type loadMeter struct {
 	known    atomic.Pointer[loads] // nil before the first sample
 	siblings atomic.Uint64         // requests forwarded by siblings
 
-	mu          sync.Mutex // guards the fields below
-	rate        rate
-	share       float64 // the fraction of clients to spill, before rounding and hysteresis
-	published   loadReport
-	publishedAt time.Time
+	mu           sync.Mutex // guards the fields below
+	rate         rate
+	shedFraction float64 // the fraction of clients to shed, before rounding and hysteresis
+	published    loadReport
+	publishedAt  time.Time
 }
 
 // rate is the smoothed rate of a counter.
@@ -113,18 +116,18 @@ func (tr *Tracker) UpdateLoad(now time.Time) (changed bool) {
 	snap := tr.Snapshot()
 	totals := tr.totalLoads(snap, own)
 
-	// The spill needs the limits in the region's file, and the time since an earlier sample.
+	// Shedding needs the limits in the region's file, and the time since an earlier sample.
 	if self, hasFile := snap.Map.Region(cfg.Region); hasFile && !lastSample.IsZero() {
 		total := totals[cfg.Region]
 
-		if snap.decidesSpill(cfg.Node) {
+		if snap.decidesShedding(cfg.Node) {
 			room := totals.spareCapacity(snap, cfg.Region)
-			m.share = nextSpill(m.share, total.RPS, self.SoftRPS, room, now.Sub(lastSample))
-			total.Spill = roundToStep(m.share, own.Spill)
+			m.shedFraction = nextShed(m.shedFraction, total.RPS, self.SoftRPS, room, now.Sub(lastSample))
+			total.Spill = roundToStep(m.shedFraction, own.Spill)
 			total.Over = exceedsHardLimit(total.RPS, self.HardRPS, own.Over)
 		} else {
 			// A sibling decides. This node keeps up with it, so that no client moves if it has to take over.
-			m.share = float64(total.Spill) / 100
+			m.shedFraction = float64(total.Spill) / 100
 		}
 
 		totals[cfg.Region] = total
@@ -171,17 +174,19 @@ func (m *loadMeter) isWorthPublishing(own loadReport, nodes int, now time.Time) 
 		return true
 	}
 
-	// A mere change of the rate can wait, and counts only from a tenth and from one request a second.
+	// A mere change of the rate can wait.
 	if now.Sub(m.publishedAt) < publishInterval(nodes) {
 		return false
 	}
+
+	// The rate must have changed by at least 10 %, and by at least one request a second.
 	return math.Abs(own.RPS-m.published.RPS) >= max(1, m.published.RPS/10)
 }
 
-// publishInterval is the minimum time between a node's reports of its rate. All reports together use at most half of
-// the gossip bandwidth.
+// publishInterval is the minimum time between a node's reports of its rate. It grows with the network, so that all
+// nodes together stay within maxReportsPerSecond.
 func publishInterval(nodes int) time.Duration {
-	return max(time.Second, time.Duration(nodes)*time.Second/30)
+	return max(time.Second, time.Duration(nodes)*time.Second/maxReportsPerSecond)
 }
 
 // totalLoads adds up the rates of each region's serving nodes. own is this node's report.
@@ -229,7 +234,7 @@ func (tr *Tracker) readLoadReports() map[string]loadReport {
 	return reports
 }
 
-// Load returns a region's requests per second, its spill percentage and whether it is above its hard limit.
+// Load returns a region's requests per second, the percentage that it sheds, and whether it is overloaded.
 func (tr *Tracker) Load(r region.Name) (perSecond float64, spill int, over bool) {
 	known := tr.load.known.Load()
 	if known == nil {

@@ -147,7 +147,7 @@ func TestOwnRoomDoesNotCountAsSpareCapacity(t *testing.T) {
 
 func TestSpillFallsOnlyIfAWholeStepFits(t *testing.T) {
 	for load, falls := range map[float64]bool{95: false, 85: true, 0: true} {
-		next := nextSpill(0.5, load, 100, math.Inf(1), time.Second)
+		next := nextShed(0.5, load, 100, math.Inf(1), time.Second)
 		if (next < 0.5) != falls {
 			t.Errorf("at %v %% of the limit, a spill of 0.5 becomes %v", load, next)
 		}

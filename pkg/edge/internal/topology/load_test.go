@@ -32,14 +32,14 @@ func TestRate(t *testing.T) {
 	}
 }
 
-func TestNextSpillProperties(t *testing.T) {
+func TestNextShedProperties(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		share := rapid.Float64Range(0, maxSpill).Draw(t, "share")
+		share := rapid.Float64Range(0, maxShed).Draw(t, "share")
 		load, more := rapid.Float64Range(0, 1e6).Draw(t, "load"), rapid.Float64Range(0, 1e6).Draw(t, "more")
 		soft, room := rapid.Float64Range(0.1, 1e5).Draw(t, "soft"), rapid.Float64Range(0, 1e6).Draw(t, "room")
 		dt := time.Duration(rapid.IntRange(1, 1e6).Draw(t, "ms")) * time.Millisecond
-		next := nextSpill(share, load, soft, room, dt)
-		if !(next >= 0 && next <= maxSpill) {
+		next := nextShed(share, load, soft, room, dt)
+		if !(next >= 0 && next <= maxShed) {
 			t.Fatalf("%v is out of range", next)
 		}
 		if load > soft && next < share || load < soft && next > share {
@@ -49,22 +49,22 @@ func TestNextSpillProperties(t *testing.T) {
 			t.Fatalf("without spare capacity, %v became %v", share, next)
 		}
 		const dust = 1e-9
-		if up := nextSpill(share, load+more, soft, math.Inf(1), dt); up < nextSpill(share, load, soft, math.Inf(1), dt)-dust {
+		if up := nextShed(share, load+more, soft, math.Inf(1), dt); up < nextShed(share, load, soft, math.Inf(1), dt)-dust {
 			t.Fatalf("more load, less spill: %v", up)
 		}
-		if up := nextSpill(share, load, soft, room+more, dt); up < next-dust {
+		if up := nextShed(share, load, soft, room+more, dt); up < next-dust {
 			t.Fatalf("more room, less spill: %v", up)
 		}
-		if down := nextSpill(share, load, soft+more, room, dt); down > next+dust {
+		if down := nextShed(share, load, soft+more, room, dt); down > next+dust {
 			t.Fatalf("a higher limit, more spill: %v", down)
 		}
-		before := rapid.IntRange(0, maxSpill*100/spillStep).Draw(t, "before") * spillStep
-		if p := roundToStep(share, before); p%spillStep != 0 || p < 0 || p > maxSpill*100 ||
-			math.Abs(float64(p)-100*share) > spillStep {
+		before := rapid.IntRange(0, maxShed*100/shedStep).Draw(t, "before") * shedStep
+		if p := roundToStep(share, before); p%shedStep != 0 || p < 0 || p > maxShed*100 ||
+			math.Abs(float64(p)-100*share) > shedStep {
 			t.Fatalf("%v in steps is %d", share, p)
 		}
 	})
-	if nextSpill(0.5, 100, 0, 100, time.Second) != 0 {
+	if nextShed(0.5, 100, 0, 100, time.Second) != 0 {
 		t.Error("a region without a limit spills")
 	}
 }
@@ -99,7 +99,7 @@ func simulate(rs []*simulated, seconds, late int) {
 					room += max(0, other.soft-other.load.perSecond)
 				}
 			}
-			r.share = nextSpill(r.share, r.load.perSecond, r.soft, room, time.Second)
+			r.share = nextShed(r.share, r.load.perSecond, r.soft, room, time.Second)
 			was := r.spill
 			if r.spill = roundToStep(r.share, r.spill); r.spill != was {
 				r.changes = append(r.changes, s)
@@ -117,7 +117,7 @@ func (r *simulated) followed(late int) float64 {
 }
 
 // Spill settles under constant demand, whether clients follow at once (redirects) or after 30 s (DNS).
-func TestSpillSettles(t *testing.T) {
+func TestSheddingSettles(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		offered []float64

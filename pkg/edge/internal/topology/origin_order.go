@@ -8,14 +8,14 @@ import (
 )
 
 // originTier is an origin's place in the order in which a miss tries the origins. Within a tier, they keep their
-// configured order. No origin is left out, because a miss has nothing to lose once the better ones have failed.
+// configured order. An unreachable origin comes last but stays in the list, because it may have come back.
 type originTier int
 
 const (
 	tierServing     originTier = iota // it serves the endpoint class in time
 	tierSlow                          // the client gets a response, but late
 	tierLostClass                     // it responds, but its probe of the class fails
-	tierUnreachable                   // all its probes fail
+	tierUnreachable                   // all its probes fail, or it is excluded because of its data
 	originTiers                       // the number of tiers
 )
 
@@ -34,6 +34,9 @@ func (s originState) tier(class string) originTier {
 
 // Origins returns the origins for an endpoint class, or for any class if it is empty. Origins that serve the class
 // come first, then slow ones, then those that lost it, then unreachable ones. The caller must not modify the slice.
+//
+// The unreachable ones include those that are excluded because of their data ([Config.Excluded]). The caller must leave
+// these out, as a miss does with leader.View.Order. If down is true, a miss gives the others only a brief try.
 func (snap *Snapshot) Origins(class string) (sources []fetch.Source, down bool) {
 	if ordered, ok := snap.sources[class]; ok {
 		return ordered, snap.Down

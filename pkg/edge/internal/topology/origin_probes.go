@@ -40,7 +40,7 @@ func (v *View) originTargets() (targets []health.Target) {
 	for _, o := range origins {
 		base := health.Target{
 			ID: OriginID(o.name()), Kind: health.Origin, URL: o.base.String(), Host: o.Host, Every: originEvery,
-			AlwaysTry: len(origins) == 1,
+			AlwaysTry: len(origins) == 1,                                // affects no probe and no decision here
 			Patience:  min(cfg.Timeout, cmp.Or(o.Timeout, cfg.Timeout)), // as long as a client's request would wait
 		}
 

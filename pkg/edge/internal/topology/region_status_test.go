@@ -70,7 +70,7 @@ func TestLostClassesOfANodeComeFromItsProbesOrFromTheVotes(t *testing.T) {
 
 func TestRegionShowsTheVotesOnItsBestSeenNode(t *testing.T) {
 	votesOnEurope := func(s *scene) [2]int {
-		votes := s.snapshot().votes["europe"]
+		votes := s.snapshot().bestVerdicts["europe"]
 		return [2]int{votes.For, votes.Of}
 	}
 
@@ -83,7 +83,7 @@ func TestRegionShowsTheVotesOnItsBestSeenNode(t *testing.T) {
 	s := startWithSiblings(t)
 	voting(against("asia-2"), "useast-1")(s)
 	snap := s.snapshot()
-	if why := snap.Status["asia"].Why; strings.Contains(why, describeVotes(snap.votes["asia"])) {
+	if why := snap.Status["asia"].Why; strings.Contains(why, describeVotes(snap.bestVerdicts["asia"])) {
 		t.Errorf("this node's region is described by the votes on a sibling: %s", why)
 	}
 }

@@ -19,7 +19,7 @@ import (
 //	snap.servingNodes  the votes find it serving         where redirects and DNS send clients
 //	snap.Nodes         this node's own probes reach it   where this node proxies and sends its misses
 //
-// A node that an operator has drained, or that gossip has lost, is in neither list.
+// A node that an operator has drained, or that is gone from gossip, is in neither list.
 
 // observeRegions records the status and the nodes of each region.
 func (tr *Tracker) observeRegions(snap *Snapshot, now time.Time) {
@@ -52,7 +52,7 @@ func (tr *Tracker) observeRegion(snap *Snapshot, name region.Name, now time.Time
 			why = cmp.Or(why, describeAbsence(n))
 			continue
 		}
-		snap.recordVotes(n)
+		snap.recordBestVerdict(n)
 
 		if drain := tr.describeDrain(snap, n); drain != "" {
 			why = drain
@@ -75,18 +75,18 @@ func (tr *Tracker) observeRegion(snap *Snapshot, name region.Name, now time.Time
 	return snap.servingStatus(name, serving)
 }
 
-// recordVotes keeps the votes on a region's best-seen node, which the status shows for the whole region.
-func (snap *Snapshot) recordVotes(n Member) {
-	verdict, best := snap.verdicts[n.Node], snap.votes[n.Region]
+// recordBestVerdict keeps the verdict on a region's best-seen node, which the status shows for the whole region.
+func (snap *Snapshot) recordBestVerdict(n Member) {
+	verdict, best := snap.verdicts[n.Node], snap.bestVerdicts[n.Region]
 	if best.Of == 0 || verdict.For > best.For {
-		snap.votes[n.Region] = verdict
+		snap.bestVerdicts[n.Region] = verdict
 	}
 }
 
 // recordIfReachable lists a node as one that may get this node's requests. The votes play no part, because only the
 // link between the two nodes matters.
 func (snap *Snapshot) recordIfReachable(n Member, now time.Time) {
-	// This node owns a share of its region's keys, but sends no requests to itself.
+	// This node owns some of its region's keys, but sends no requests to itself.
 	if n.Self {
 		snap.Local = append(snap.Local, n.Node)
 		return
@@ -124,7 +124,7 @@ func (snap *Snapshot) servingStatus(name region.Name, serving []Member) route.St
 
 	// The operator learns that some nodes cannot reach the region. This node's own region is left out, because there
 	// the votes concern only its siblings.
-	if votes := snap.votes[name]; votes.For < votes.Of && name != snap.Self {
+	if votes := snap.bestVerdicts[name]; votes.For < votes.Of && name != snap.Self {
 		s.Why += ", " + describeVotes(votes)
 	}
 	if len(s.Without) > 0 {
@@ -147,7 +147,7 @@ func (snap *Snapshot) lostClassesOf(n Member) []string {
 	return snap.unprobedLosses(n)
 }
 
-// describeAbsence describes a node that gossip has lost.
+// describeAbsence describes a node that is gone from gossip.
 func describeAbsence(n Member) string {
 	if n.State == "left" {
 		return n.Node + " has left"

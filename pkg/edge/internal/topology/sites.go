@@ -19,7 +19,7 @@ func identifySites(origins []originState) (id uint32) {
 		if host == "localhost" || net.ParseIP(host).IsLoopback() {
 			name += machine
 		}
-		if o.site {
+		if o.treatedAsSite {
 			id += crc32.ChecksumIEEE([]byte(name))
 		}
 	}

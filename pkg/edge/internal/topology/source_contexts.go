@@ -8,22 +8,22 @@ import (
 	"sync"
 )
 
-// sourceContexts holds a context for each usable source, and cancels it when the source is lost. The requests that wait
-// for that source then move on to the next one, and do not wait for their timeout. A View has one sourceContexts for
-// its origins, and one for the other nodes (node_up.go).
+// sourceContexts holds a context for each usable source, and cancels it when the source becomes unusable. The requests
+// that wait for that source then move on to the next one, and do not wait for their timeout. A View has one
+// sourceContexts for its origins, and one for the other nodes (node_up.go).
 //
 //	the source is  and has a context  track then
 //	usable         yes                returns it
 //	usable         no                 creates one
-//	lost           yes                forgets it, and leaves its cancellation to endLost
-//	lost           no                 does nothing
+//	unusable       yes                forgets it, and leaves its cancellation to cancelUnusable
+//	unusable       no                 does nothing
 type sourceContexts struct {
-	mu   sync.Mutex             // guards the fields below
-	up   map[string]cancellable // by the source's name
-	lost []context.CancelFunc   // wait for endLost
+	mu       sync.Mutex             // guards the fields below
+	up       map[string]cancellable // by the source's name
+	toCancel []context.CancelFunc   // the next cancelUnusable calls these
 }
 
-// anyOrigin names the context that ends when the last usable origin is lost.
+// anyOrigin names the context that ends when no usable origin is left.
 const anyOrigin = ""
 
 type cancellable struct {
@@ -42,18 +42,18 @@ func (c *sourceContexts) markOrigins(snap *Snapshot) {
 		return name != anyOrigin && !slices.ContainsFunc(snap.origins, hasName)
 	})
 
-	untilAllAreLost := c.track(anyOrigin, slices.ContainsFunc(snap.origins, snap.keepsRequests))
+	whileAnyIsUsable := c.track(anyOrigin, slices.ContainsFunc(snap.origins, snap.keepsRequests))
 	for i, s := range snap.origins {
-		untilItIsLost := c.track(s.source.Name, snap.keepsRequests(s))
+		whileItIsUsable := c.track(s.source.Name, snap.keepsRequests(s))
 
-		// An origin that is already lost has no context of its own, but a miss may still try it as a last resort. That
-		// attempt ends when all origins are lost, because other regions are then the better choice. If all are lost
-		// already, Up is nil, and only the attempt's timeout ends it.
-		snap.origins[i].source.Up = cmp.Or(untilItIsLost, untilAllAreLost)
+		// An unusable origin has no context of its own, but a miss may still try it as a last resort. That attempt ends
+		// when no usable origin is left, because other regions are then the better choice. If none is left already, Up
+		// is nil, and only the attempt's timeout ends it.
+		snap.origins[i].source.Up = cmp.Or(whileItIsUsable, whileAnyIsUsable)
 	}
 }
 
-// keepsRequests reports whether the requests that wait for an origin go on waiting.
+// keepsRequests reports whether an origin is usable, so that the requests that wait for it go on waiting.
 func (snap *Snapshot) keepsRequests(s originState) bool {
 	if s.isReachable() {
 		return true
@@ -64,22 +64,22 @@ func (snap *Snapshot) keepsRequests(s originState) bool {
 		return true
 	}
 
-	// A busy origin may still respond. Its clients wait for that only if they would get an error instead.
-	return s.busy && !snap.hasReachableOriginAnywhere()
+	// A busy origin may still respond. Its clients wait for that, unless another origin can take them.
+	return s.busy && !snap.hasAlternativeOrigin()
 }
 
-// hasReachableOriginAnywhere reports whether this node or another region has an origin that is not unreachable.
-func (snap *Snapshot) hasReachableOriginAnywhere() bool {
+// hasAlternativeOrigin reports whether this node or another region has a reachable origin. A sibling's does not count.
+func (snap *Snapshot) hasAlternativeOrigin() bool {
 	return slices.ContainsFunc(snap.origins, originState.isReachable) || snap.OtherRegionHasOrigin("")
 }
 
-// track returns the context of a usable source, and nil for a lost one. The caller holds c.mu.
+// track returns the context of a usable source, and nil for an unusable one. The caller holds c.mu.
 func (c *sourceContexts) track(name string, usable bool) context.Context {
 	up, hasContext := c.up[name]
 
 	if !usable {
 		if hasContext {
-			c.lost = append(c.lost, up.end)
+			c.toCancel = append(c.toCancel, up.end)
 			delete(c.up, name)
 		}
 		return nil
@@ -95,13 +95,14 @@ func (c *sourceContexts) track(name string, usable bool) context.Context {
 	return up.Context
 }
 
-// endLost cancels the requests to lost sources. The new snapshot must be in place, because they consult it next.
-func (c *sourceContexts) endLost() {
+// cancelUnusable cancels the requests to unusable sources. They consult the new snapshot next, so that must already be
+// in place.
+func (c *sourceContexts) cancelUnusable() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	for _, end := range c.lost {
+	for _, end := range c.toCancel {
 		end()
 	}
-	c.lost = nil
+	c.toCancel = nil
 }

@@ -106,8 +106,8 @@ func (v *View) replace(snap *Snapshot) {
 
 	v.nodes.markNodes(snap)
 	v.current.Store(snap)
-	v.contexts.endLost()
-	v.nodes.endLost()
+	v.contexts.cancelUnusable()
+	v.nodes.cancelUnusable()
 	v.config.Updated(snap, !same)
 	updateMetrics(v.tracker.Settings().Metrics, old, snap)
 }

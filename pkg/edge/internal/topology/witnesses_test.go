@@ -45,8 +45,8 @@ func TestWitnessesDecide(t *testing.T) {
 		}
 		ranked[len(ranked)-1].Self = true
 
-		e.hear(ranked, said)
-		if got := fmt.Sprintf("%s %t", e.verdict.state, e.probed); got != want {
+		e.applyFindings(ranked, said)
+		if got := fmt.Sprintf("%s %t", e.combined.state, e.probed); got != want {
 			t.Errorf("%s: verdict and probing are %q, want %q", findings, got, want)
 		}
 	}
