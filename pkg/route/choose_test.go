@@ -97,7 +97,7 @@ func TestSharesAreDrawnBy24Or48Bits(t *testing.T) {
 		for bit := range client.BitLen() {
 			raw := client.AsSlice()
 			raw[bit/8] ^= 0x80 >> (bit % 8)
-			if other, _ := netip.AddrFromSlice(raw); (networkOf(other) == networkOf(client)) != (bit >= length) {
+			if other, _ := netip.AddrFromSlice(raw); (blockOf(other) == blockOf(client)) != (bit >= length) {
 				t.Errorf("%s and %s differ in bit %d", client, other, bit)
 			}
 		}
@@ -109,7 +109,7 @@ func TestCanarySpillsOnlyItsShare(t *testing.T) {
 
 	both := 0
 	for network := range uint64(4000) {
-		if inShare(seeds.canary, network, 10) && inShare(seeds.spill, network, 50) {
+		if inShare(seeds.canary, network, 10) && inShare(seeds.shed, network, 50) {
 			both++
 		}
 	}

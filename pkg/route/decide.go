@@ -33,7 +33,7 @@ func (r *Router) canServe(i int) bool {
 }
 
 // canonical handles the canonical hostname, following routing.navigation and routing.api.
-func (c *chooser) canonical(nearest int) (Action, int, why) {
+func (c *chooser) canonical(chosen int) (Action, int, why) {
 	r, q := c.r, &c.q
 	self := r.plan.self
 	able := r.canServe(self)
@@ -45,11 +45,11 @@ func (c *chooser) canonical(nearest int) (Action, int, why) {
 		return Serve, self, becauseForwarded
 	case r.world.Isolated:
 		return Serve, self, becauseIsolated
-	case nearest < 0 && !able && c.substitute() >= 0: // this node reaches a region that the client does not
+	case chosen < 0 && !able && c.substitute() >= 0: // this node reaches a region that the client does not
 		return c.proxyToSubstitute()
-	case nearest < 0:
+	case chosen < 0:
 		return Serve, self, becauseNoCandidate
-	case nearest == self:
+	case chosen == self:
 		return Serve, self, becauseNearest
 	case able && stay:
 		return Serve, self, becauseStay
@@ -57,7 +57,7 @@ func (c *chooser) canonical(nearest int) (Action, int, why) {
 
 	if q.Navigation && readOnly {
 		if !stay && r.plan.network.Navigation != "serve" {
-			return Redirect, nearest, becauseNavigation
+			return Redirect, chosen, becauseNavigation
 		}
 		if able {
 			return Serve, self, becauseNavigationServe
@@ -65,10 +65,10 @@ func (c *chooser) canonical(nearest int) (Action, int, why) {
 	} else if able {
 		switch r.plan.network.API {
 		case "proxy":
-			return Proxy, nearest, becauseAPIProxy
+			return Proxy, chosen, becauseAPIProxy
 		case "redirect":
 			if readOnly {
-				return Redirect, nearest, becauseAPIRedirect
+				return Redirect, chosen, becauseAPIRedirect
 			}
 			return Serve, self, becauseMethod
 		}

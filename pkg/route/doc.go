@@ -10,18 +10,29 @@
 // reason.go builds the texts of [Decision.Reason] and [Router.Explain] on demand.
 //
 // Round trips measured from the client's network replace the winner only if the other region is equal by all other
-// rules, and at least 10 ms and a third nearer. If all regions spill a client, the nearest serves. An overloaded region
-// stays eligible, because a slow response is better than an error.
+// rules, and at least 10 ms and a third nearer. If all regions shed a client, the first in its order serves. An
+// overloaded region stays eligible, because a slow response is better than an error.
 //
 // A region serves its own hostname even if it avoids the client or lacks the endpoint's class, because the response may
-// be cached. A client that prefers a canary gets it, whatever its share. A dataset's hostname is redirected only if the
-// visitor asks.
+// be cached. A canary region is eligible for the clients in its share, and for those that prefer it. A dataset's
+// hostname is redirected only if the visitor asks.
+//
+// # Words
+//
+//   - [Decision.Nearest] is the chosen region: the winner by rules, preference, load and round trips. It need not be
+//     the nearest on the globe.
+//   - A region above its soft limit sheds a share of its clients to their next region. [Status.Spill] is that share.
+//   - A client's block is its /24 or /48. A network is a prefix in a region's rule.
+//   - An entrance is a public address or URL at which clients connect to a region. Other nodes probe it. An address
+//     serves if its node does and those probes have not closed it.
+//   - A round trip is expected (estimated from the client's location), the client's (measured between its block and a
+//     region), or the node's (measured between this node and a region).
 //
 // # Decisions
 //
 // The order depends only on the map and the location. It is cached in a fixed, four-way associative array
 // without a lock. A change of health leaves the cache valid.
 //
-// Shares use a hash of the client's /24 or /48 and the region's name. All nodes therefore agree without
-// coordination, and clients in one network get the same region.
+// Shares use a hash of the client's block and the region's name. All nodes therefore agree without
+// coordination, and clients in one block get the same region.
 package route

@@ -11,14 +11,14 @@ import (
 type exclusion uint8
 
 const (
-	eligible         exclusion = iota
-	excludedUnable             // it has failed, or is draining or retired
-	excludedIsolated           // this node is isolated, and the region is not its own
-	excludedByRule             // an avoid rule of the region matches the client
-	excludedByClient           // the client avoids the region
-	excludedClass              // it has lost the request's endpoint class
-	excludedCanary             // it is a canary, and the client is not in its share
-	excludedObstacle           // the client cannot connect to it; this node can still proxy to it
+	eligible             exclusion = iota
+	excludedUnable                 // it has failed, or is draining or retired
+	excludedIsolated               // this node is isolated, and the region is not its own
+	excludedByRule                 // an avoid rule of the region matches the client
+	excludedByClient               // the client avoids the region
+	excludedClass                  // it has lost the request's endpoint class
+	excludedCanary                 // it is a canary, and the client is not in its share
+	excludedNoConnection           // the client cannot connect to it; this node can still proxy to it
 )
 
 // exclude returns the reason why a region cannot be chosen, or eligible.
@@ -41,12 +41,12 @@ func (c *chooser) exclude(e *ranked) exclusion {
 	case s.lacks(c.q.Class):
 		return excludedClass
 
-	case s.region.State == region.Canary && !c.getsCanary(s):
+	case s.region.State == region.Canary && !c.mayGetCanary(s):
 		return excludedCanary
 
-	// This comes last, because substitute overlooks it and must not overlook any other reason.
-	case s.hasObstacle && c.obstacle(s) != "":
-		return excludedObstacle
+	// This must come last. chooser.substitute accepts a region with this exclusion, so it must not hide another one.
+	case s.hasAccessProblem && c.whyCannotConnect(s) != "":
+		return excludedNoConnection
 	}
 	return eligible
 }
@@ -56,42 +56,48 @@ func (s *state) lacks(class string) bool {
 	return class != "" && slices.Contains(s.Without, class)
 }
 
-// getsCanary reports whether the client may get a canary region. A client that prefers it gets it, whatever its share.
-func (c *chooser) getsCanary(s *state) bool {
-	return inShare(s.seeds.canary, c.network, s.region.Share) || slices.Contains(c.q.Prefer, s.region.Name)
+// mayGetCanary reports whether a canary region is eligible: the client is in the region's share, or prefers it.
+func (c *chooser) mayGetCanary(s *state) bool {
+	return inShare(s.seeds.canary, c.block, s.region.Share) || slices.Contains(c.q.Prefer, s.region.Name)
 }
 
-// obstacle returns why the client cannot connect to a region, or "".
-func (c *chooser) obstacle(s *state) string {
+// whyCannotConnect returns why the client cannot connect to a region, or "".
+func (c *chooser) whyCannotConnect(s *state) string {
 	// All entrances fail, so no client gets in.
 	if s.Closed {
 		return "closed, because " + s.Why
 	}
 
-	// The other obstacles concern one IP family, and this client's is unknown.
+	// The other reasons concern one IP family, and this client's is unknown.
 	if !c.q.Client.IsValid() {
 		return ""
 	}
 
 	// Only the family that the client has used is known to work for it.
-	entrancesFail, lackOfAddress := s.NoV6, s.ObstacleV6
-	outage := "not reachable over IPv6"
+	entrancesFail, whyEntrancesFail := s.NoV6, "not reachable over IPv6"
+	whyNoAddress := s.ObstacleV6
 	if usesIPv4(c.q.Client) {
-		entrancesFail, lackOfAddress = s.NoV4, s.ObstacleV4
-		outage = "not reachable over IPv4"
+		entrancesFail, whyEntrancesFail = s.NoV4, "not reachable over IPv4"
+		whyNoAddress = s.ObstacleV4
 	}
 
 	// The region's entrances of that family fail. Like any outage, that overrules the client's preference.
 	if entrancesFail {
-		return outage
+		return whyEntrancesFail
 	}
 
-	// The region may have no serving address of that family. A client that prefers the region gets it all the same,
-	// because the client may have both families.
+	// No lack of an address is known. Or all regions lack one of that family, and dropCommonObstacle has erased the
+	// text, so that the client is routed as usual.
+	if whyNoAddress == "" {
+		return ""
+	}
+
+	// The region has no serving address of that family. It stays eligible for a client that prefers it, because that
+	// client may have both families.
 	if slices.Contains(c.q.Prefer, s.region.Name) {
 		return ""
 	}
-	return lackOfAddress
+	return whyNoAddress
 }
 
 // Translators give IPv4 clients addresses in these networks (RFC 6052, RFC 8215).

@@ -67,7 +67,7 @@ type measurement struct {
 }
 
 func (t trips) RoundTrip(client netip.Addr, r region.Name) time.Duration {
-	return t[measurement{networkOf(client), r}]
+	return t[measurement{blockOf(client), r}]
 }
 
 func printed(d Explanation) string {
@@ -155,7 +155,7 @@ func readWorld(t *testing.T, input string) (w World, queries []string) {
 			if w.Clients == nil {
 				w.Clients = trips{}
 			}
-			w.Clients.(trips)[measurement{networkOf(netip.MustParseAddr(words[0])),
+			w.Clients.(trips)[measurement{blockOf(netip.MustParseAddr(words[0])),
 				region.Name(words[1])}], err = time.ParseDuration(words[2])
 		case "rtt":
 			w.RTT[region.Name(words[0])], err = time.ParseDuration(words[1])

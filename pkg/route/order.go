@@ -23,11 +23,11 @@ const (
 	ways  = 4 // slots per hash bucket
 )
 
-// class is the specificity of a rule. Higher is more specific.
-type class uint8
+// specificity says by what a rule matches a client. Higher is more specific.
+type specificity uint8
 
 const (
-	noRule class = iota
+	noRule specificity = iota
 	byContinent
 	byCountry
 	byASN
@@ -42,7 +42,7 @@ const (
 	excluded
 	preference
 	load
-	spill
+	shedding
 	measured
 	rule
 	home
@@ -65,9 +65,8 @@ type plan struct {
 	cache    [slots]atomic.Pointer[order]
 }
 
-// seeds holds a region's hash seeds. With a single seed, a canary's few clients would be the first to be
-// spilled.
-type seeds struct{ canary, spill uint64 }
+// seeds holds a region's hash seeds. With a single seed, a canary's few clients would be the first to be shed.
+type seeds struct{ canary, shed uint64 }
 
 // orderKey holds the client properties that determine the order of regions.
 type orderKey struct {
@@ -87,12 +86,12 @@ type order struct {
 
 // ranked is one region in an order.
 type ranked struct {
-	trip  float64 // expected round trip in ms; +Inf if unknown
-	km    float64 // +Inf if unknown
-	index int32
-	class class // of the matching serves rule
-	bits  uint8 // prefix length of that rule; longer is more specific
-	avoid class // of the matching avoid rule
+	trip   float64 // expected round trip in ms; +Inf if unknown
+	km     float64 // +Inf if unknown
+	index  int32
+	serves specificity // of the matching serves rule
+	bits   uint8       // prefix length of that rule; longer is more specific
+	avoid  specificity // of the matching avoid rule
 }
 
 func newPlan(m *region.Map, self region.Name) *plan {
@@ -185,13 +184,13 @@ func (p *plan) rank(k orderKey) *order {
 	for i := range p.regions {
 		r := &p.regions[i]
 		o.ranked[i] = ranked{trip: reach.RoundTrip(p.sites[i]), km: point.DistanceKm(r.Location), index: int32(i),
-			class: match(&r.Serves, k, continent), avoid: match(&r.Avoid, k, continent)}
+			serves: match(&r.Serves, k, continent), avoid: match(&r.Avoid, k, continent)}
 	}
 	for n := k.network; n >= 0; n = p.networks.list[n].outer {
 		of := &p.networks.list[n]
 		for _, i := range of.serves {
-			if e := &o.ranked[i]; e.class != byNetwork { // the innermost, longest prefix comes first
-				e.class, e.bits = byNetwork, uint8(of.prefix.Bits())
+			if e := &o.ranked[i]; e.serves != byNetwork { // the innermost, longest prefix comes first
+				e.serves, e.bits = byNetwork, uint8(of.prefix.Bits())
 			}
 		}
 		for _, i := range of.avoids {
@@ -199,7 +198,7 @@ func (p *plan) rank(k orderKey) *order {
 		}
 	}
 	slices.SortFunc(o.ranked, func(a, b ranked) int {
-		_, c := p.nearer(o, &a, &b)
+		_, c := p.compare(o, &a, &b)
 		return c
 	})
 	return o
@@ -225,8 +224,8 @@ func reachOf(k *orderKey) geo.Reach {
 	return geo.ReachOf(k.point, k.country, k.continent)
 }
 
-// match returns the class of the most specific matching rule. It ignores network rules.
-func match(r *region.Rules, k orderKey, continent string) class {
+// match returns the specificity of the most specific matching rule. It ignores network rules.
+func match(r *region.Rules, k orderKey, continent string) specificity {
 	switch {
 	case k.asn != 0 && slices.Contains(r.ASNs, k.asn):
 		return byASN
@@ -238,9 +237,9 @@ func match(r *region.Rules, k orderKey, continent string) class {
 	return noRule
 }
 
-// nearer compares two regions and returns the deciding key.
-func (p *plan) nearer(o *order, a, b *ranked) (key, int) {
-	if c := cmp.Or(cmp.Compare(b.class, a.class), cmp.Compare(b.bits, a.bits)); c != 0 {
+// compare orders two regions, and returns the deciding key.
+func (p *plan) compare(o *order, a, b *ranked) (key, int) {
+	if c := cmp.Or(cmp.Compare(b.serves, a.serves), cmp.Compare(b.bits, a.bits)); c != 0 {
 		return rule, c
 	}
 	if !o.placed {
@@ -259,7 +258,7 @@ func (p *plan) nearer(o *order, a, b *ranked) (key, int) {
 
 // ruleText formats the matching serves rule or, if serves is false, the matching avoid rule.
 func (p *plan) ruleText(o *order, e *ranked, serves bool) string {
-	of := e.class
+	of := e.serves
 	if !serves {
 		of = e.avoid
 	}

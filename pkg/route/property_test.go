@@ -93,7 +93,7 @@ func drawWorld(t *rapid.T) (World, region.Network, []region.Region) {
 		for _, client := range clients {
 			for _, name := range names {
 				if rapid.Bool().Draw(t, "known") {
-					known[measurement{networkOf(client.Unmap()), name}] = time.Duration(rapid.IntRange(1, 12).Draw(t,
+					known[measurement{blockOf(client.Unmap()), name}] = time.Duration(rapid.IntRange(1, 12).Draw(t,
 						"client rtt")) * 8 * time.Millisecond
 				}
 			}

@@ -48,7 +48,7 @@ func (d Decision) Reason() string {
 
 	nearest := string(d.Nearest)
 	which, would := "nearest", " would be nearer"
-	if d.spiller >= 0 {
+	if d.shedder >= 0 {
 		which, would = "next", " would be next"
 	}
 
@@ -116,24 +116,24 @@ var reasonLabels = [...]string{
 
 // Way identifies how Nearest was chosen. If two clients send the same request to one Router and get the same
 // Way, their decisions are identical. Way is 0 if there is no Nearest.
-func (d Decision) Way() uint32 { return way(d.nearest, d.spiller, d.passed) }
+func (d Decision) Way() uint32 { return way(d.chosen, d.shedder, d.overtaken) }
 
-func way(nearest, spiller, passed int32) uint32 {
-	return uint32(nearest+1) | uint32(spiller+1)<<11 | uint32(passed+1)<<22
+func way(chosen, shedder, overtaken int32) uint32 {
+	return uint32(chosen+1) | uint32(shedder+1)<<11 | uint32(overtaken+1)<<22
 }
 
-// skippedText names the region that was skipped because of spilling or measured round trips, if any.
+// skippedText names the region that was skipped because of shedding or measured round trips, if any.
 func (d Decision) skippedText() (text string) {
-	if d.spiller >= 0 {
-		text = "; " + d.router.name(d.spiller) + " comes first but " + d.router.states[d.spiller].spills()
+	if d.shedder >= 0 {
+		text = "; " + d.router.name(d.shedder) + " comes first but " + d.router.states[d.shedder].sheddingText()
 	}
-	if d.passed >= 0 {
-		text += "; measured round trips put it before " + d.router.name(d.passed)
+	if d.overtaken >= 0 {
+		text += "; measured round trips put it before " + d.router.name(d.overtaken)
 	}
 	return text
 }
 
-func (s *state) spills() string {
+func (s *state) sheddingText() string {
 	return "sends " + strconv.Itoa(s.Spill) + " % of its clients to their next region, and this one is among them"
 }
 
@@ -166,7 +166,7 @@ type entry struct {
 	*state
 	exclusion exclusion
 	penalty   penalty
-	rtt       time.Duration // from the client's network
+	clientRTT time.Duration // between the client's block and the region
 }
 
 // candidates explains every region: the eligible ones by rank, then the excluded ones by name.
@@ -174,7 +174,7 @@ func (c *chooser) candidates(d Decision) []Candidate {
 	entries := make([]entry, len(c.order.ranked))
 	for i := range c.order.ranked {
 		e := &c.order.ranked[i]
-		entries[i] = entry{e, &c.r.states[e.index], c.exclude(e), c.penalty(e), c.roundTrip(e)}
+		entries[i] = entry{e, &c.r.states[e.index], c.exclude(e), c.penalty(e), c.clientRTT(e)}
 	}
 	slices.SortFunc(entries, func(a, b entry) int {
 		_, by := c.decidingKey(&d, &a, &b)
@@ -185,7 +185,8 @@ func (c *chooser) candidates(d Decision) []Candidate {
 		e := &entries[i]
 		list[i] = Candidate{Region: e.region.Name, Serving: e.IsOpen(), Excluded: e.exclusion != eligible,
 			Rule:       c.r.plan.ruleText(c.order, e.ranked, true),
-			DistanceKm: e.km, RTT: e.state.rtt, ClientRTT: e.rtt, Chosen: e.index == d.nearest, Reason: c.reason(&d, entries, i)}
+			DistanceKm: e.km, RTT: e.nodeRTT, ClientRTT: e.clientRTT,
+			Chosen: e.index == d.chosen, Reason: c.reason(&d, entries, i)}
 		if math.IsInf(e.km, 1) {
 			list[i].DistanceKm = -1
 		}
@@ -211,14 +212,14 @@ func (c *chooser) decidingKey(d *Decision, a, b *entry) (key, int) {
 		case diff >= overloaded:
 			return load, by
 		}
-		return spill, by
+		return shedding, by
 	}
-	if d.passed >= 0 {
-		if by := boolean.TrueFirst(a.index == d.nearest, b.index == d.nearest); by != 0 {
+	if d.overtaken >= 0 {
+		if by := boolean.TrueFirst(a.index == d.chosen, b.index == d.chosen); by != 0 {
 			return measured, by
 		}
 	}
-	return c.r.plan.nearer(c.order, a.ranked, b.ranked)
+	return c.r.plan.compare(c.order, a.ranked, b.ranked)
 }
 
 func (c *chooser) reason(d *Decision, entries []entry, i int) string {
@@ -233,11 +234,11 @@ func (c *chooser) reason(d *Decision, entries []entry, i int) string {
 	if i > 0 {
 		other = 0
 	}
-	if i == 0 && d.spiller >= 0 {
-		other = slices.IndexFunc(entries, func(e entry) bool { return e.index == d.spiller })
+	if i == 0 && d.shedder >= 0 {
+		other = slices.IndexFunc(entries, func(e entry) bool { return e.index == d.shedder })
 	}
-	if d.passed >= 0 && e.index != d.passed && e.penalty == entries[0].penalty {
-		other = slices.IndexFunc(entries, func(e entry) bool { return e.index == d.passed })
+	if d.overtaken >= 0 && e.index != d.overtaken && e.penalty == entries[0].penalty {
+		other = slices.IndexFunc(entries, func(e entry) bool { return e.index == d.overtaken })
 	}
 	o := &entries[other]
 	if i == other || o.exclusion != eligible {
@@ -246,7 +247,7 @@ func (c *chooser) reason(d *Decision, entries []entry, i int) string {
 
 	k, _ := c.decidingKey(d, e, o)
 	first := string(o.region.Name)
-	if e.index == d.nearest {
+	if e.index == d.chosen {
 		return c.whyChosen(k, e, o)
 	}
 
@@ -255,14 +256,14 @@ func (c *chooser) reason(d *Decision, entries []entry, i int) string {
 		return "the client prefers " + first
 	case load:
 		return "overloaded, unlike " + first
-	case spill:
-		return e.spills()
+	case shedding:
+		return e.sheddingText()
 	case measured:
-		return "its round trip from the client's network is " + rttText(e.rtt) +
-			", against " + rttText(o.rtt) + " of " + first
+		return "its round trip from the client's network is " + rttText(e.clientRTT) +
+			", against " + rttText(o.clientRTT) + " of " + first
 	case rule:
 		text := c.r.plan.ruleText(c.order, o.ranked, true)
-		if e.class == noRule {
+		if e.serves == noRule {
 			return "no rule of its own matches, and " + first + " has " + text
 		}
 		return "its rule " + c.r.plan.ruleText(c.order, e.ranked, true) + " is less specific than " + text + " of " + first
@@ -286,11 +287,11 @@ func (c *chooser) whyChosen(k key, e, o *entry) string {
 		return "chosen because the client prefers it"
 	case load:
 		return "chosen because " + second + " is overloaded"
-	case spill:
-		return "chosen because " + second + " " + o.spills()
+	case shedding:
+		return "chosen because " + second + " " + o.sheddingText()
 	case measured:
-		return "chosen by the round trip from the client's network, " + rttText(e.rtt) +
-			" against " + rttText(o.rtt) + " of " + second
+		return "chosen by the round trip from the client's network, " + rttText(e.clientRTT) +
+			" against " + rttText(o.clientRTT) + " of " + second
 	case rule:
 		return "chosen by its rule " + c.r.plan.ruleText(c.order, e.ranked, true)
 	case home:
@@ -322,8 +323,8 @@ func (c *chooser) whyExcluded(e *entry) string {
 		return c.r.whyUnable(int(e.index), c.q.Class)
 	case excludedCanary:
 		return "canary for " + strconv.Itoa(e.region.Share) + " % of the clients, and this one is not among them"
-	case excludedObstacle:
-		return c.obstacle(e.state)
+	case excludedNoConnection:
+		return c.whyCannotConnect(e.state)
 	}
 	return ""
 }

@@ -66,7 +66,7 @@ func TestCanaryShare(t *testing.T) {
 		[]region.Region{{Name: "tokyo", URL: "https://tokyo.example.org", Location: mustAt(t, 35, 139)}}),
 		"tokyo").seeds[0].canary
 	in := func(share int, client netip.Addr) bool {
-		return inShare(seed, networkOf(client), share)
+		return inShare(seed, blockOf(client), share)
 	}
 	const clients = 20000
 	count := 0

@@ -18,12 +18,12 @@ type Router struct {
 // state is a region's health and load in one World.
 type state struct {
 	status
-	region *region.Region // shared with the Map
-	seeds  seeds
-	rtt    time.Duration // from this node; 0 if unknown
+	region  *region.Region // shared with the Map
+	seeds   seeds
+	nodeRTT time.Duration // from this node; 0 if unknown
 
-	able        bool // it serves, and is neither draining nor retired
-	hasObstacle bool // some clients may be unable to connect to it; see chooser.obstacle
+	able             bool // it serves, and is neither draining nor retired
+	hasAccessProblem bool // some clients may be unable to connect to it; see chooser.whyCannotConnect
 }
 
 type status = Status
@@ -42,9 +42,9 @@ func (r *Router) Recompile(w World) *Router {
 	n.states = make([]state, len(n.plan.regions))
 	for i := range n.states {
 		g, s := &n.plan.regions[i], &n.states[i]
-		*s = state{status: w.status(g.Name), region: g, seeds: n.plan.seeds[i], rtt: w.RTT[g.Name]}
+		*s = state{status: w.status(g.Name), region: g, seeds: n.plan.seeds[i], nodeRTT: w.RTT[g.Name]}
 		s.able = s.Serving && s.Draining == "" && g.State != region.Draining && g.State != region.Retired
-		s.hasObstacle = s.Closed || s.NoV4 || s.NoV6 || s.ObstacleV4 != "" || s.ObstacleV6 != ""
+		s.hasAccessProblem = s.Closed || s.NoV4 || s.NoV6 || s.ObstacleV4 != "" || s.ObstacleV6 != ""
 	}
 
 	n.dropCommonObstacle(func(s *state) *string { return &s.ObstacleV4 })
@@ -109,8 +109,8 @@ func (r *Router) Way(q Query) uint32 {
 	c := chooser{r: r, q: q}
 	c.prepare()
 
-	nearest, spiller, passed := c.choose()
-	return way(int32(nearest), int32(spiller), int32(passed))
+	chosen, shedder, overtaken := c.choose()
+	return way(int32(chosen), int32(shedder), int32(overtaken))
 }
 
 // Explain is Decide with its reasons.
@@ -121,23 +121,23 @@ func (r *Router) Explain(q Query) Explanation {
 	return Explanation{d, c.candidates(d)}
 }
 
-// prepare normalises the client's address and finds its order and network.
+// prepare normalises the client's address and finds its order and block.
 func (c *chooser) prepare() {
 	c.q.Client = c.q.Client.Unmap().WithZone("")
-	c.order, c.network = c.r.plan.order(c.q.Client, &c.q.Place), networkOf(c.q.Client)
+	c.order, c.block = c.r.plan.order(c.q.Client, &c.q.Place), blockOf(c.q.Client)
 }
 
 func (c *chooser) decide() Decision {
 	r := c.r
-	nearest, spiller, passed := c.choose()
-	d := Decision{router: r, method: c.q.Method, class: c.q.Class, named: -1, nearest: int32(nearest),
-		spiller: int32(spiller), passed: int32(passed)}
+	chosen, shedder, overtaken := c.choose()
+	d := Decision{router: r, method: c.q.Method, class: c.q.Class, named: -1, chosen: int32(chosen),
+		shedder: int32(shedder), overtaken: int32(overtaken)}
 	kind, named := r.world.Map.ByHost(hostname(c.q.Host))
 	d.HostKind = kind
 	var to int
 	switch {
 	case kind == region.Canonical:
-		d.Action, to, d.why = c.canonical(nearest)
+		d.Action, to, d.why = c.canonical(chosen)
 		if d.Action == Redirect && c.keepsHostname() {
 			d.Action, to, d.why = c.datasetHostname()
 		}
@@ -151,8 +151,8 @@ func (c *chooser) decide() Decision {
 	if to >= 0 {
 		d.Region, d.URL = r.plan.regions[to].Name, r.plan.regions[to].URL
 	}
-	if nearest >= 0 {
-		d.Nearest = r.plan.regions[nearest].Name
+	if chosen >= 0 {
+		d.Nearest = r.plan.regions[chosen].Name
 	}
 	return d
 }
