@@ -23,7 +23,7 @@ type challenge struct {
 }
 
 // public reports whether n is a hostname of the network, of a region or of a dataset.
-func (n *node) public() bool { return n != nil && (n.kind == shared || n.kind == own) }
+func (n *entry) public() bool { return n != nil && (n.kind == shared || n.kind == regional) }
 
 // refreshChallenges adopts the pending challenges of the network's hostnames.
 func (s *Server) refreshChallenges() {

@@ -220,7 +220,7 @@ func TestConnectionsEnd(t *testing.T) {
 // Connections are limited per network and in total.
 func TestConnectionLimit(t *testing.T) {
 	w, _, _ := readWorld(t, world)
-	at := start(t, w, func(c *Config) { c.Connections = 4 * perNetwork })
+	at := start(t, w, func(c *Config) { c.Connections = 4 * perBlock })
 	answered := func(c net.Conn) bool {
 		c.Write(frame(pack1(t, "rest.example.org A", 1)))
 		_, err := readFrame(c)
@@ -244,7 +244,7 @@ func TestConnectionLimit(t *testing.T) {
 			t.Fatal("no connection after one was closed")
 		}
 	}
-	var c clients
+	var c senders
 	c.open = map[netip.Addr]int{}
 	for i := range 10 {
 		conn := &net.TCPConn{}

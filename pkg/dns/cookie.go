@@ -8,9 +8,9 @@ import (
 )
 
 // cookies creates and verifies server cookies (RFC 7873) in the format of RFC 9018. A valid cookie proves that the
-// client receives packets at its source address. miekg/dns carries the option but does not compute cookies.
+// sender receives packets at its source address. miekg/dns carries the option but does not compute cookies.
 //
-// The secret belongs to the process, so after a restart each client is rate-limited until it gets a new cookie.
+// The secret belongs to the process, so after a restart each sender is rate-limited until it gets a new cookie.
 type cookies struct {
 	k0, k1 uint64
 }
@@ -50,7 +50,7 @@ func (c cookies) good(cookie []byte, from netip.Addr, now time.Time) bool {
 		binary.LittleEndian.Uint64(sum) == c.hash(cookie[:clientCookie], head, from)
 }
 
-// hash covers the client cookie, the header of the server cookie and the client's address.
+// hash covers the client cookie, the header of the server cookie and the sender's address.
 func (c cookies) hash(client, head []byte, from netip.Addr) uint64 {
 	var b [clientCookie + 8 + 16]byte
 	copy(b[:], client)

@@ -8,6 +8,10 @@
 // A query arrives in udp.go or tcp.go. worker.go takes it through parse.go, limit.go, resolve.go and response.go. It
 // reads one immutable snapshot (snapshot.go, names.go) and takes no lock.
 //
+// The sender of a query is usually a resolver, and the client is the user on whose behalf it asks. The debug log, the
+// metrics and the RFCs' terms say "client" for the sender too. A block is a sender's /24 or /56. A node is always a
+// machine, and a name in a zone is an entry.
+//
 // # Decisions
 //
 // miekg/dns encodes responses and their options, and frames TCP messages. Its parser is too lenient (see query.parse).
@@ -16,7 +20,7 @@
 //
 // Each address family has its own router, in which a region is down if reach.Over gives no address for it. If no
 // region serves or this node is isolated, every region with an address counts as serving. The last resort is the home
-// region, even while it drains. Only a node that knows no address returns SERVFAIL.
+// region, even while it drains. A name gets SERVFAIL only if this node knows no address for it in either family.
 //
 // A response holds the addresses of one region. A second region's addresses would attract half of the clients, not
 // only those that find the first region down.
@@ -24,6 +28,6 @@
 // The SOA serial is the map's revision, so servers with the same map agree. Serials need no order, because there are
 // no zone transfers.
 //
-// To limit reflection attacks, responses are small (see TestAmplification) and UDP is rate-limited per network.
-// Clients that prove their address with a cookie or TCP are exempt.
+// To limit reflection attacks, responses are small (see TestAmplification) and UDP is rate-limited per block.
+// Senders that prove their address with a cookie or TCP are exempt.
 package dns

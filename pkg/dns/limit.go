@@ -14,10 +14,10 @@ const (
 	timeMask  = 1<<(64-tagBits) - 1
 )
 
-// limiter limits the UDP responses to each client network, because source addresses can be spoofed. It is a lock-free
+// limiter limits the UDP responses to each sender's block, because source addresses can be spoofed. It is a lock-free
 // table of fixed size. A flood of spoofed addresses evicts only buckets that have nearly refilled, never busy ones.
 //
-// A bucket is one word: a tag of its network, and the time when it will have refilled, in microseconds since start.
+// A bucket is one word: a tag of its block, and the time when it will have refilled, in microseconds since start.
 // This is the generic cell rate algorithm.
 type limiter struct {
 	seed     maphash.Seed
@@ -27,7 +27,7 @@ type limiter struct {
 	sets     [][limitWays]atomic.Uint64
 }
 
-// newLimiter allows perSecond responses to each network, with a burst of one second. If perSecond is not positive,
+// newLimiter allows perSecond responses to each block, with a burst of one second. If perSecond is not positive,
 // there is no limit.
 func newLimiter(perSecond int, now time.Time) *limiter {
 	l := &limiter{seed: maphash.MakeSeed(), start: now}
@@ -38,8 +38,8 @@ func newLimiter(perSecond int, now time.Time) *limiter {
 	return l
 }
 
-// network returns the /24 or /56 that contains a.
-func network(a netip.Addr) netip.Addr {
+// blockOf returns the /24 or /56 that contains a.
+func blockOf(a netip.Addr) netip.Addr {
 	bits := 56
 	if a.Is4() {
 		bits = 24
@@ -51,20 +51,20 @@ func network(a netip.Addr) netip.Addr {
 	return p.Addr()
 }
 
-// take reports whether another response may be sent to client.
-func (l *limiter) take(client netip.Addr, now time.Time) bool {
+// take reports whether another response may be sent to sender.
+func (l *limiter) take(sender netip.Addr, now time.Time) bool {
 	if l.interval == 0 {
 		return true
 	}
 
-	key := network(client).As16()
+	key := blockOf(sender).As16()
 	sum := maphash.Bytes(l.seed, key[:])
 	tag := sum >> (64 - tagBits) << (64 - tagBits)
 	set := &l.sets[sum%limitSets]
 	t := uint64(max(0, now.Sub(l.start).Microseconds())) & timeMask
 
 	for range 8 { // after 8 lost races, allow the response
-		// Use the network's bucket, or else evict the one that refills first.
+		// Use the block's bucket, or else evict the one that refills first.
 		slot, word := &set[0], set[0].Load()
 		for i := range set {
 			w := set[i].Load()

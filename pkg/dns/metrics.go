@@ -11,7 +11,7 @@ type counts struct {
 	queries   [len(types) + 1][2]atomic.Uint64 // by type; over UDP, TCP
 	answers   [len(rcodes) + 1]atomic.Uint64
 	ignored   atomic.Uint64
-	slipped   atomic.Uint64
+	sentToTCP atomic.Uint64
 	dropped   atomic.Uint64
 	truncated atomic.Uint64
 	panics    atomic.Uint64
@@ -88,7 +88,7 @@ func (s *Server) Publish(to Counters) {
 
 	const limited = "DNS queries over the rate limit: sent to TCP or dropped."
 	to.Counter("mirrornet_dns_limited_total", limited, map[string]string{"result": "tcp"},
-		sum(func(c *counts) *atomic.Uint64 { return &c.slipped }))
+		sum(func(c *counts) *atomic.Uint64 { return &c.sentToTCP }))
 	to.Counter("mirrornet_dns_limited_total", limited, map[string]string{"result": "none"},
 		sum(func(c *counts) *atomic.Uint64 { return &c.dropped }))
 

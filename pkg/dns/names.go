@@ -37,10 +37,10 @@ func removedRegionURLs(old *snapshot, m *region.Map) (urls []string) {
 	return urls[max(0, len(urls)-maxGone):]
 }
 
-// A node is a name that exists.
-type node struct {
+// An entry is a name that exists.
+type entry struct {
 	zone *zone
-	kind nodeKind
+	kind entryKind
 	// region is set for a regional name.
 	region region.Name
 	// pool holds the nodes that the name resolves to.
@@ -49,21 +49,20 @@ type node struct {
 	target string
 }
 
-type nodeKind int
+type entryKind int
 
 const (
-	empty  nodeKind = iota // an empty non-terminal
-	shared                 // a canonical hostname, or a dataset's
-	server                 // a name server's name
-	own                    // a region's hostname
-	alias                  // a CNAME
+	nonTerminal entryKind = iota // an empty non-terminal
+	shared                       // a canonical hostname, or a dataset's
+	server                       // a name server's name
+	regional                     // a region's hostname
+	alias                        // a CNAME
 )
 
 // A zone has a canonical hostname as its apex, or another hostname that lies below no canonical one.
 type zone struct {
 	apex    string // lower-case wire form
 	name    string // the apex in presentation form
-	host    string // the apex as an HTTP host
 	servers []string
 	contact string
 	serial  uint32
@@ -87,31 +86,30 @@ func (s *snapshot) compileNames(servers []string) {
 		}
 	}
 	for _, base := range net.Canonical {
-		host := hostname(base)
-		if wire, ok := wireName(host); ok { // skip IP addresses
-			s.names[wire] = &node{zone: s.addZone(wire, host, serial, wires), kind: shared, pool: s.pool}
+		if wire, ok := wireName(hostname(base)); ok { // skip IP addresses
+			s.names[wire] = &entry{zone: s.addZone(wire, serial, wires), kind: shared, pool: s.pool}
 		}
 	}
 
 	hosts := s.otherHosts()
 
 	// A hostname outside these zones gets its own zone.
-	outside := map[string]string{}
+	outside := map[string]bool{}
 	for host := range hosts {
 		wire, ok := wireName(host)
 		if ok && s.zoneOf(wire, labels(wire)) == nil {
-			outside[wire] = host
+			outside[wire] = true
 		}
 	}
-	for wire, host := range outside {
-		s.addZone(wire, host, serial, wires)
+	for wire := range outside {
+		s.addZone(wire, serial, wires)
 	}
 
 	for host, n := range hosts {
 		s.addName(host, n)
 	}
 	for _, host := range servers {
-		s.addName(host, node{kind: server, pool: s.pool})
+		s.addName(host, entry{kind: server, pool: s.pool})
 	}
 
 	s.compileChallenges(wires)
@@ -119,26 +117,26 @@ func (s *snapshot) compileNames(servers []string) {
 }
 
 // otherHosts returns the hostnames of the regions and the datasets, still without their zones.
-func (s *snapshot) otherHosts() map[string]node {
-	hosts := map[string]node{}
+func (s *snapshot) otherHosts() map[string]entry {
+	hosts := map[string]entry{}
 
 	for _, url := range s.gone {
-		hosts[hostname(url)] = node{kind: own, pool: s.pool}
+		hosts[hostname(url)] = entry{kind: regional, pool: s.pool}
 	}
 	for _, r := range s.world.Map.Regions() {
-		hosts[hostname(r.URL)] = node{kind: own, pool: s.pool, region: r.Name}
+		hosts[hostname(r.URL)] = entry{kind: regional, pool: s.pool, region: r.Name}
 	}
 
 	for _, d := range s.world.Map.Datasets() {
 		for _, host := range d.Hostnames {
-			hosts[host] = node{kind: shared, pool: s.datasets[d.Name]}
+			hosts[host] = entry{kind: shared, pool: s.datasets[d.Name]}
 		}
 	}
 	return hosts
 }
 
 // addName adds a name, unless it exists or lies outside all zones.
-func (s *snapshot) addName(host string, n node) {
+func (s *snapshot) addName(host string, n entry) {
 	wire, ok := wireName(host)
 	if !ok || s.names[wire] != nil {
 		return
@@ -151,8 +149,8 @@ func (s *snapshot) addName(host string, n node) {
 }
 
 // addZone adds the zone whose apex is wire. servers are the name servers in wire form.
-func (s *snapshot) addZone(wire, host string, serial uint32, servers []string) *zone {
-	z := &zone{apex: wire, name: textName(wire), host: host, serial: serial}
+func (s *snapshot) addZone(wire string, serial uint32, servers []string) *zone {
+	z := &zone{apex: wire, name: textName(wire), serial: serial}
 	s.zones[wire] = z
 	s.deepest = max(s.deepest, labels(wire))
 	z.contact = textName(wire)
@@ -177,7 +175,7 @@ func (s *snapshot) addEmptyNames() {
 				break
 			}
 			if s.names[up] == nil {
-				s.names[up] = &node{zone: z}
+				s.names[up] = &entry{zone: z}
 			}
 		}
 	}
@@ -196,7 +194,7 @@ func (s *snapshot) compileChallenges(servers []string) {
 		challenge := challengeLabel + wire
 		target := strings.TrimSuffix(challenge, "\x00") + servers[i]
 		if n.public() && len(target) <= maxName && s.names[challenge] == nil {
-			s.names[challenge] = &node{zone: n.zone, kind: alias, target: textName(target)}
+			s.names[challenge] = &entry{zone: n.zone, kind: alias, target: textName(target)}
 		}
 	}
 }

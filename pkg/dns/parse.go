@@ -26,7 +26,7 @@ type query struct {
 
 	edns    bool
 	version byte
-	size    int // the client's UDP buffer size, at least 512
+	size    int // the sender's UDP buffer size, at least 512
 	do      bool
 	subnet  subnet
 	cookie  []byte // 8 bytes, or 16 to 40 with a server cookie; nil if absent

@@ -37,20 +37,29 @@ func (w *worker) resolve(r *response, from netip.Addr) {
 	}
 
 	r.Authoritative = true
-	isApex := len(name) == len(n.zone.apex)
+	isApex := string(name) == n.zone.apex
 	w.addRecords(r, n, isApex, from)
 
 	// The name exists, but has no record of this type (NODATA). The SOA record tells the resolver how long to remember
 	// that.
 	if len(r.Answer) == 0 && r.Rcode == dns.RcodeSuccess {
-		z := n.zone
-		if q.qtype == dns.TypeDS && isApex { // DS records belong to the parent zone (RFC 4035 §3.1.4.1)
-			if above := s.zoneOf(parent(z.apex), q.labels-1); above != nil {
-				z = above
-			}
-		}
-		r.Ns = append(r.Ns, w.soa(r, z))
+		r.Ns = append(r.Ns, w.soa(r, s.zoneForNoData(n.zone, q.qtype, isApex)))
 	}
+}
+
+// zoneForNoData returns the zone whose SOA record goes into a NODATA response for a name in z.
+func (s *snapshot) zoneForNoData(z *zone, qtype uint16, isApex bool) *zone {
+	if qtype != dns.TypeDS || !isApex {
+		return z
+	}
+
+	// The DS records of an apex belong to the parent zone (RFC 4035 §3.1.4.1). If this server has that zone too, the
+	// denial comes from there.
+	parentName := parent(z.apex)
+	if parentZone := s.zoneOf(parentName, labels(parentName)); parentZone != nil {
+		return parentZone
+	}
+	return z
 }
 
 // checkQuestion returns the response code for an unsupported class or type, or else NOERROR.
@@ -91,9 +100,9 @@ func (w *worker) denyName(r *response, z *zone) {
 }
 
 // addRecords adds the records of the question's type that a name has.
-func (w *worker) addRecords(r *response, n *node, isApex bool, from netip.Addr) {
+func (w *worker) addRecords(r *response, n *entry, isApex bool, from netip.Addr) {
 	// The name exists only because there are names below it.
-	if n.kind == empty {
+	if n.kind == nonTerminal {
 		return
 	}
 
@@ -122,7 +131,7 @@ func (w *worker) addRecords(r *response, n *node, isApex bool, from netip.Addr) 
 }
 
 // addAddresses adds the A or AAAA records of the region that should serve the client.
-func (w *worker) addAddresses(r *response, n *node, from netip.Addr) {
+func (w *worker) addAddresses(r *response, n *entry, from netip.Addr) {
 	// A resolver may pass on its client's subnet. Otherwise the resolver's own address stands for the client.
 	client, hasSubnet := from, r.q.subnet.bits > 0
 	if hasSubnet {
@@ -134,44 +143,47 @@ func (w *worker) addAddresses(r *response, n *node, from netip.Addr) {
 		place = w.Locator.Locate(client)
 	}
 
-	askedFamily, otherFamily := &n.pool.families[0], &n.pool.families[1]
-	if r.q.qtype == dns.TypeAAAA {
-		askedFamily, otherFamily = otherFamily, askedFamily
-	}
+	askedFamily, otherFamily := n.pool.familiesFor(r.q.qtype)
 
-	// A region's hostname stays with that region while it serves. Any other name leads to the client's nearest region.
-	var addresses hosts
+	var addresses ipList
 	dependsOnClient := true
-	if n.kind == own {
-		addresses, dependsOnClient = askedFamily.ofRegion(n.region, otherFamily, client, place, n.zone.host)
+	if n.kind == regional {
+		// A region's hostname leads to that region while it accepts clients. If it is down, closed, draining or
+		// retired, the name leads to the client's nearest region.
+		addresses, dependsOnClient = askedFamily.forRegionalName(n.region, otherFamily, client, place)
 	} else {
-		addresses = askedFamily.choose(client, place, n.zone.host)
+		// Any other name always leads to the client's nearest region.
+		addresses = askedFamily.choose(client, place)
 	}
 
-	if addresses == nil {
-		// If the other family has addresses, the empty response makes the client use those. If this node knows no
-		// address at all, SERVFAIL makes the resolver ask another server, which may know some.
-		if otherFamily.last == nil {
-			r.Authoritative, r.Rcode = false, dns.RcodeServerFailure
-		}
+	// This node knows no address for the name, as for a dataset without nodes. SERVFAIL makes the resolver ask another
+	// server, which may know some.
+	if !askedFamily.hasAddress() && !otherFamily.hasAddress() {
+		r.Authoritative, r.Rcode = false, dns.RcodeServerFailure
 		return
 	}
 
-	// The resolver must not give this response to clients that would get another one.
+	// The name has addresses only in the other family. NODATA makes the client use those.
+	if addresses == nil {
+		return
+	}
+
+	// The scope tells the resolver for which other clients it may reuse the cached response.
 	if dependsOnClient && hasSubnet {
 		r.scope = w.scopeOf(r.q, n.pool, client)
 	}
 	w.addRotated(r, addresses)
 }
 
-// scopeOf returns how many bits of the query's subnet decide the response (RFC 7871 §7.2.1).
+// scopeOf returns how many leading bits of the client's address decide the response (RFC 7871 §7.2.1). That may be more
+// than the query's subnet has.
 func (w *worker) scopeOf(q *query, p *pool, client netip.Addr) int {
-	var network netip.Prefix
+	var samePlace netip.Prefix
 	if w.Locator != nil {
-		network = w.Locator.Network(client)
+		samePlace = w.Locator.Network(client)
 	}
 
-	scope := p.scopes.of(client, network)
+	scope := p.scopes.of(client, samePlace)
 	if q.subnet.addr.Is4In6() { // the scope counts bits of the IPv6 form
 		scope += 96
 	}
@@ -180,7 +192,7 @@ func (w *worker) scopeOf(q *query, p *pool, client netip.Addr) int {
 
 // addRotated adds up to maxAddresses records. The query's random ID picks the first, which spreads the clients evenly
 // over the region's nodes.
-func (w *worker) addRotated(r *response, addresses hosts) {
+func (w *worker) addRotated(r *response, addresses ipList) {
 	header := r.header(r.q.qtype, w.TTL)
 	for i := range min(len(addresses), maxAddresses) {
 		ip := addresses[(int(r.q.id)+i)%len(addresses)]

@@ -16,7 +16,7 @@ const maxUDP = 1232
 type response struct {
 	dns.Msg
 	q     *query
-	name  string // the question's name, in the client's letter case
+	name  string // the question's name, in the sender's letter case
 	scope int    // client subnet scope; 0 for a response without addresses (RFC 7871 §7.4)
 }
 
@@ -83,7 +83,7 @@ func (r *response) matchCase(name string) string {
 
 func seconds(d time.Duration) uint32 { return uint32(d / time.Second) }
 
-// opt returns the OPT record for a client that sent one.
+// opt returns the OPT record for a query that has one.
 func (w *worker) opt(r *response, from netip.Addr, now time.Time) *dns.OPT {
 	q, opt := r.q, &w.records.opt
 	*opt = dns.OPT{Hdr: dns.RR_Header{Name: ".", Rrtype: dns.TypeOPT}, Option: opt.Option[:0]}
@@ -111,7 +111,7 @@ func (w *worker) opt(r *response, from netip.Addr, now time.Time) *dns.OPT {
 	return opt
 }
 
-// pack encodes r and truncates it if it exceeds the client's buffer.
+// pack encodes r and truncates it if it exceeds the sender's buffer.
 func (w *worker) pack(r *response, tcp bool) ([]byte, error) {
 	limit := dns.MaxMsgSize
 	if !tcp {
@@ -121,7 +121,7 @@ func (w *worker) pack(r *response, tcp bool) ([]byte, error) {
 	if err != nil || len(out) <= limit {
 		return out, err
 	}
-	// Msg.Truncate would keep some records. The client retries over TCP, so they would only add amplification.
+	// Msg.Truncate would keep some records. The sender retries over TCP, so they would only add amplification.
 	r.Answer = nil
 	r.Ns = nil
 	r.Truncated = true

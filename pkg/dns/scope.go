@@ -23,7 +23,7 @@ func compileScopes(w route.World) (s scopes) {
 		for _, list := range [][]netip.Prefix{r.Serves.Networks, r.Avoid.Networks} {
 			for _, p := range list {
 				s.bounds = append(s.bounds, p.Addr())
-				if next := last(p).Next(); next.IsValid() {
+				if next := lastAddress(p).Next(); next.IsValid() {
 					s.bounds = append(s.bounds, next)
 				}
 			}
@@ -34,8 +34,8 @@ func compileScopes(w route.World) (s scopes) {
 	return s
 }
 
-// last returns the last address of a network.
-func last(p netip.Prefix) netip.Addr {
+// lastAddress returns the last address of a network.
+func lastAddress(p netip.Prefix) netip.Addr {
 	b := p.Addr().As16()
 	bits := p.Bits()
 	if p.Addr().Is4() {

@@ -94,7 +94,7 @@ type Server struct {
 	udp         *net.UDPConn
 	tcp         *net.TCPListener
 	counts      []counts // one per UDP worker; the last is for TCP
-	clients     clients
+	senders     senders
 	connections atomic.Int64
 }
 
@@ -118,7 +118,7 @@ func newServer(c Config) *Server {
 	rand.Read(secret[:]) // does not fail
 	s := &Server{Config: c, cookies: newCookies(secret), counts: make([]counts, runtime.GOMAXPROCS(0)+1)}
 	s.SetLimit(c.Limit)
-	s.clients.open = map[netip.Addr]int{}
+	s.senders.open = map[netip.Addr]int{}
 	s.current.Store(&snapshot{})
 	s.Refresh()
 	return s
@@ -136,7 +136,7 @@ func (s *Server) listen() (err error) {
 	return err
 }
 
-// SetLimit replaces [Config.Limit] and resets the counts of all networks. If perSecond is not positive, there is no
+// SetLimit replaces [Config.Limit] and resets the counts of all blocks. If perSecond is not positive, there is no
 // limit.
 func (s *Server) SetLimit(perSecond int) { s.limit.Store(newLimiter(perSecond, time.Now())) }
 
@@ -256,7 +256,7 @@ func (s *Server) backOff(err error, failures int) bool {
 func (s *Server) Close() {
 	s.udp.Close()
 	s.tcp.Close()
-	s.clients.close()
+	s.senders.close()
 }
 
 // respondSafely calls respond and recovers from a panic, so that a bug loses one response, not the node.

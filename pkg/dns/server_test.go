@@ -49,7 +49,7 @@ func TestScopeHolds(t *testing.T) {
 	s := newTestServer(w)
 	snap := s.current.Load()
 	answer := func(a netip.Addr) string {
-		return snap.families[0].choose(a, w.Locate(a), "rest.example.org")[0].String()
+		return snap.ipv4.choose(a, w.Locate(a))[0].String()
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		b := [4]byte{rapid.SampledFrom([]byte{130, 133, 193, 8}).Draw(t, "a"),

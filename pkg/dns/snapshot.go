@@ -6,6 +6,8 @@ import (
 	"net/netip"
 	"slices"
 
+	"github.com/miekg/dns"
+
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/internal/reach"
 	"mirrornet/pkg/region"
@@ -24,9 +26,9 @@ type snapshot struct {
 	*pool                                 // of the default dataset
 	datasets map[region.DatasetName]*pool // of the datasets that have hostnames
 
-	names   map[string]*node // by lower-case wire form
-	zones   map[string]*zone // by lower-case wire form of the apex
-	deepest int              // labels of the longest name in zones
+	names   map[string]*entry // by lower-case wire form
+	zones   map[string]*zone  // by lower-case wire form of the apex
+	deepest int               // labels of the longest name in zones
 	// gone holds the URLs of announced regions that have left the map.
 	gone []string
 	// advice holds the warnings about missing addresses.
@@ -38,27 +40,38 @@ type pool struct {
 	world     route.World
 	addresses map[region.Name][]Address
 
-	families [2]family // A, AAAA
-	scopes   scopes
+	ipv4, ipv6 family
+	scopes     scopes
+}
+
+// familiesFor returns the family that an A or AAAA query asks for, and the other one.
+func (p *pool) familiesFor(qtype uint16) (asked, other *family) {
+	if qtype == dns.TypeAAAA {
+		return &p.ipv6, &p.ipv4
+	}
+	return &p.ipv4, &p.ipv6
 }
 
 // A family holds the routing state for IPv4 or IPv6.
 type family struct {
 	serving *route.Router // chooses among regions with a serving address
 	// assumed treats every region with an address as healthy. It applies if no region serves or this node is isolated.
-	assumed *route.Router
-	good    map[region.Name]hosts
-	all     map[region.Name]hosts
-	own     map[region.Name]hosts // good, limited to regions that accept clients
-	last    hosts                 // last resort, preferably home; nil if the family has no address
+	assumed    *route.Router
+	good       map[region.Name]ipList
+	all        map[region.Name]ipList
+	accepting  map[region.Name]ipList // good, limited to regions that accept clients
+	lastResort ipList                 // preferably home's; nil if the family has no address
 }
 
-// hosts are the addresses of one region and family.
-type hosts []net.IP
+// hasAddress reports whether any region has an address of the family, serving or not.
+func (f *family) hasAddress() bool { return f.lastResort != nil }
+
+// An ipList holds the addresses of one region and family.
+type ipList []net.IP
 
 // compile builds a snapshot. old is the previous one; it is empty at the start.
 func compile(standard *pool, datasets map[region.DatasetName]*pool, servers []string, old *snapshot) *snapshot {
-	s := &snapshot{pool: standard, datasets: datasets, names: map[string]*node{}, zones: map[string]*zone{},
+	s := &snapshot{pool: standard, datasets: datasets, names: map[string]*entry{}, zones: map[string]*zone{},
 		gone: removedRegionURLs(old, standard.world.Map)}
 
 	s.compileNames(servers)
@@ -74,11 +87,11 @@ func (p *pool) updated(network Network) *pool {
 	}
 
 	return &pool{world: w, addresses: addresses, scopes: compileScopes(w),
-		families: [2]family{compileFamily(w, addresses, reach.IPv4), compileFamily(w, addresses, reach.IPv6)}}
+		ipv4: compileFamily(w, addresses, reach.IPv4), ipv6: compileFamily(w, addresses, reach.IPv6)}
 }
 
 func compileFamily(w route.World, addresses map[region.Name][]Address, version reach.Family) family {
-	f := family{good: map[region.Name]hosts{}, all: map[region.Name]hosts{}, own: map[region.Name]hosts{}}
+	f := family{good: map[region.Name]ipList{}, all: map[region.Name]ipList{}, accepting: map[region.Name]ipList{}}
 	serving, assumed := w, w
 	serving.Status, assumed.Status = map[region.Name]route.Status{}, map[region.Name]route.Status{}
 	assumed.Isolated = false
@@ -91,8 +104,8 @@ func compileFamily(w route.World, addresses map[region.Name][]Address, version r
 		good, all := hostsOf(usable), hostsOf(inFamily(addresses[r.Name], version))
 		if all != nil {
 			f.all[r.Name] = all
-			if f.last == nil || r.Name == home {
-				f.last = all
+			if f.lastResort == nil || r.Name == home {
+				f.lastResort = all
 			}
 		}
 
@@ -118,7 +131,7 @@ func compileFamily(w route.World, addresses map[region.Name][]Address, version r
 		r, _ := w.Map.Region(name)
 		takesClients := w.Status[name].Draining == "" && r.State != region.Draining && r.State != region.Retired
 		if takesClients {
-			f.own[name] = h
+			f.accepting[name] = h
 		}
 	}
 	return f
@@ -135,7 +148,7 @@ func inFamily(list []Address, version reach.Family) (addrs []netip.Addr) {
 }
 
 // hostsOf returns the distinct addresses in order, or nil. It overwrites addrs.
-func hostsOf(addrs []netip.Addr) (h hosts) {
+func hostsOf(addrs []netip.Addr) (h ipList) {
 	for i, a := range addrs {
 		addrs[i] = a.Unmap().WithZone("")
 	}
@@ -171,33 +184,33 @@ func equalStatus(a, b route.Status) bool {
 }
 
 // choose returns the addresses for a client, or nil if the family has no address.
-func (f *family) choose(client netip.Addr, place geo.Place, host string) hosts {
-	q := route.Query{Client: client, Place: place, Host: host, Method: "GET"}
+func (f *family) choose(client netip.Addr, place geo.Place) ipList {
+	q := route.Query{Client: client, Place: place, Method: "GET"}
 	if h := f.good[f.serving.Decide(q).Nearest]; h != nil {
 		return h
 	}
 	if h := f.all[f.assumed.Decide(q).Nearest]; h != nil {
 		return h
 	}
-	return f.last
+	return f.lastResort
 }
 
-// ofRegion returns the addresses for a regional hostname. While the region serves and accepts clients, they are its
-// own. Otherwise they belong to the client's nearest region, since every edge serves the name. A region that serves
-// only over the other family gets no addresses, because they would draw its clients away. byClient reports whether the
+// forRegionalName returns the addresses for the hostname of region r. While r serves and accepts clients, they are r's.
+// Otherwise they belong to the client's nearest region, since every edge serves the name. A region that serves only
+// over the other family gets no addresses, because they would draw its clients away. byClient reports whether the
 // result depends on the client.
-func (f *family) ofRegion(
-	r region.Name, other *family, client netip.Addr, place geo.Place, host string,
-) (h hosts, byClient bool) {
-	if h := f.own[r]; h != nil || other.own[r] != nil {
+func (f *family) forRegionalName(
+	r region.Name, other *family, client netip.Addr, place geo.Place,
+) (h ipList, byClient bool) {
+	if h := f.accepting[r]; h != nil || other.accepting[r] != nil {
 		return h, false
 	}
-	q := route.Query{Client: client, Place: place, Host: host, Method: "GET"}
+	q := route.Query{Client: client, Place: place, Method: "GET"}
 	if h := f.good[f.serving.Decide(q).Nearest]; h != nil {
 		return h, true
 	}
 	if h := f.all[r]; h != nil {
 		return h, false
 	}
-	return f.last, false
+	return f.lastResort, false
 }

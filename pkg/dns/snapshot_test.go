@@ -57,8 +57,8 @@ func TestRegionThatTakesNoClientsIsInNoResponse(t *testing.T) {
 		w.Isolated = test.isolated
 
 		f := compileFamily(w, addresses, reach.IPv4)
-		canonical := f.choose(resolver, japan, "rest.test")
-		regional, _ := f.ofRegion("east", &family{}, resolver, japan, "rest.test")
+		canonical := f.choose(resolver, japan)
+		regional, _ := f.forRegionalName("east", &family{}, resolver, japan)
 		if fmt.Sprint(canonical) != test.want || fmt.Sprint(regional) != test.want {
 			t.Errorf("%+v: canonical %v, regional %v", test, canonical, regional)
 		}

@@ -14,24 +14,24 @@ const (
 	maxQuery = 4096
 	// maxQueries limits the queries on one connection (RFC 7766 §6.2.3).
 	maxQueries = 10_000
-	// One client network may hold 1/perNetwork of the connections.
-	perNetwork = 8
-	writeTime  = 5 * time.Second
+	// One block may hold 1/perBlock of the connections.
+	perBlock  = 8
+	writeTime = 5 * time.Second
 )
 
-// clients tracks the open TCP connections.
-type clients struct {
+// senders tracks the open TCP connections.
+type senders struct {
 	mu     sync.Mutex
-	open   map[netip.Addr]int // connections by network
+	open   map[netip.Addr]int // connections by block
 	conns  map[net.Conn]struct{}
 	closed bool
 }
 
 // add registers a connection and reports whether the limits allow it.
-func (c *clients) add(conn net.Conn, from netip.Addr, limit int) bool {
+func (c *senders) add(conn net.Conn, from netip.Addr, limit int) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.closed || len(c.conns) >= limit || c.open[from] >= max(1, limit/perNetwork) {
+	if c.closed || len(c.conns) >= limit || c.open[from] >= max(1, limit/perBlock) {
 		return false
 	}
 	if c.conns == nil {
@@ -42,7 +42,7 @@ func (c *clients) add(conn net.Conn, from netip.Addr, limit int) bool {
 	return true
 }
 
-func (c *clients) remove(conn net.Conn, from netip.Addr) {
+func (c *senders) remove(conn net.Conn, from netip.Addr) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.conns, conn)
@@ -53,7 +53,7 @@ func (c *clients) remove(conn net.Conn, from netip.Addr) {
 }
 
 // close closes all connections and rejects new ones.
-func (c *clients) close() {
+func (c *senders) close() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.closed = true
@@ -78,12 +78,12 @@ func (s *Server) serveTCP() {
 		}
 		failures = 0
 		from := conn.RemoteAddr().(*net.TCPAddr).AddrPort().Addr().Unmap().WithZone("")
-		if !s.clients.add(conn, network(from), s.Connections) {
+		if !s.senders.add(conn, blockOf(from), s.Connections) {
 			conn.Close()
 			continue
 		}
 		wg.Go(func() {
-			defer s.clients.remove(conn, network(from))
+			defer s.senders.remove(conn, blockOf(from))
 			defer conn.Close()
 			s.connections.Add(1)
 			defer s.connections.Add(-1)

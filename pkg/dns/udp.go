@@ -21,7 +21,7 @@ func (s *Server) serveUDP(c *counts) {
 		if out == nil {
 			continue
 		}
-		// If the write fails, the client retries.
+		// If the write fails, the sender retries.
 		_, _, _ = s.udp.WriteMsgUDPAddrPort(out, replyControl(control[:cn]), from)
 	}
 }

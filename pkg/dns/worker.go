@@ -28,17 +28,17 @@ func (s *Server) worker(c *counts) *worker {
 type admission uint8
 
 const (
-	admitted admission = iota // it gets a full response
-	slipped                   // it gets an empty, truncated response, so a real client retries over TCP
-	dropped                   // it gets no response
+	admitted  admission = iota // it gets a full response
+	sentToTCP                  // it gets a truncated response without answers, but with a new cookie if it had one
+	dropped                    // it gets no response
 )
 
-// respond returns the response to a packet, or nil to drop it. The result is valid until the next call.
-// The source address from may be spoofed, unless the query came over TCP or has a valid cookie.
+// respond returns the response to a packet, or nil if none is to be sent. The result is valid until the next call.
+// The sender's address from may be spoofed, unless the query came over TCP or has a valid cookie.
 func (w *worker) respond(packet []byte, from netip.Addr, tcp bool, now time.Time) []byte {
 	q, r := &w.query, &w.response
-	rcode, ok := q.parse(packet)
-	if !ok {
+	rcode, deservesReply := q.parse(packet)
+	if !deservesReply {
 		w.counts.ignored.Add(1)
 		return nil
 	}
@@ -51,13 +51,13 @@ func (w *worker) respond(packet []byte, from netip.Addr, tcp bool, now time.Time
 
 	r.reset(q, rcode)
 	switch {
-	case verdict == slipped:
-		w.counts.slipped.Add(1)
+	case verdict == sentToTCP:
+		w.counts.sentToTCP.Add(1)
 		r.Truncated = true
 	case rcode != dns.RcodeSuccess:
-		// The query is malformed or unsupported, and the client gets only the error.
+		// The query is malformed or unsupported, and the sender gets only the error.
 	case q.question == nil:
-		// The client only asks for a cookie.
+		// The sender only asks for a cookie.
 	default:
 		w.resolve(r, from)
 	}
@@ -78,12 +78,12 @@ func (w *worker) respond(packet []byte, from netip.Addr, tcp bool, now time.Time
 	return out
 }
 
-// admit counts the parsed query against the rate limit of its source's network. The limit protects a victim whose
+// admit counts the parsed query against the rate limit of its sender's block. The limit protects a victim whose
 // address an attacker has spoofed.
 func (w *worker) admit(from netip.Addr, tcp bool, now time.Time) admission {
 	q := &w.query
 
-	// TCP or a valid cookie proves that the address is the client's own.
+	// TCP or a valid cookie proves that the address is not spoofed.
 	if tcp {
 		return admitted
 	}
@@ -96,11 +96,13 @@ func (w *worker) admit(from netip.Addr, tcp bool, now time.Time) admission {
 		return admitted
 	}
 
-	// Real clients may share the victim's network. Half of the queries get the response that sends them to TCP.
-	if q.id%2 == 0 {
-		return dropped
+	// Real resolvers may share the victim's block, so some queries get a small response that makes them retry over TCP.
+	// The ID serves as a coin: half of a resolver's random IDs are odd. An attacker can choose odd IDs only, and then
+	// has every query answered in this way.
+	if q.id%2 == 1 {
+		return sentToTCP
 	}
-	return slipped
+	return dropped
 }
 
 func (w *worker) log(r *response, from netip.Addr, tcp bool, size int) {
