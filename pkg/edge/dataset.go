@@ -57,7 +57,7 @@ func (e *Edge) newDefaultDataset() *dataset {
 	e.topology = topology.New(topology.Config{
 		Settings: e.topologySettings, OriginWorks: e.fetcher.Works, WarmToken: e.warmer.token,
 		Canaries: view.Canaries, Excluded: view.Excluded, Metered: view.Metered, Published: view.Published,
-		Updated: view.Updated, Testimony: view.Testimony, IsSite: view.IsSite,
+		Updated: view.Updated, RealDataReports: view.RealDataReports, IsSite: view.IsSite,
 	})
 	ds.topology = e.topology.Default()
 	return ds
@@ -124,11 +124,13 @@ func (e *Edge) newKeeper(ds *dataset, settings func() leader.Settings) *leader.K
 // viewConfig connects a dataset's view of the network to its catalogue. It leaves Origins to the caller.
 func (e *Edge) viewConfig(ds *dataset) topology.ViewConfig {
 	return topology.ViewConfig{
-		Canaries:  ds.keeper.Canaries,
-		Testimony: ds.keeper.RealDataReports,
-		Excluded:  func(origin string) bool { return ds.keeper.View().Excludes(origin) },
-		Metered:   func(origin string) bool { return ds.keeper.View().Metered(origin) },
-		IsSite:    func(origin string) bool { return !e.hasCatalogue(ds) || ds.keeper.View().LacksCatalogue(origin) },
+		Canaries:        ds.keeper.Canaries,
+		RealDataReports: ds.keeper.RealDataReports,
+		Excluded:        func(origin string) bool { return ds.keeper.View().Excludes(origin) },
+		Metered:         func(origin string) bool { return ds.keeper.View().Metered(origin) },
+		IsSite: func(origin string) bool {
+			return !e.hasCatalogue(ds) || ds.keeper.View().LacksCatalogue(origin)
+		},
 		Published: func(origin string) (*apispec.Published, []apispec.Canary) {
 			return ds.keeper.View().Published(origin)
 		},
@@ -136,7 +138,7 @@ func (e *Edge) viewConfig(ds *dataset) topology.ViewConfig {
 			if rerouted {
 				e.aliases.invalidate()
 			}
-			ds.keeper.Hear(snapshot.Testimonies())
+			ds.keeper.Hear(snapshot.RealDataReportsByNode())
 			ds.keeper.Notice(snapshot.CatalogueTag())
 			e.datasets.notice(snapshot.Map)
 		},

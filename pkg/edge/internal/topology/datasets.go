@@ -27,8 +27,8 @@ type datasetFacts struct {
 	Sites uint32 `json:"sites,omitempty"`
 	// Without lists the lost endpoint classes, for the nodes that do not probe this one.
 	Without []string `json:"without,omitempty"`
-	// Testimony is the result of [Config.Testimony].
-	Testimony json.RawMessage `json:"testimony,omitempty"`
+	// RealDataReports is the result of [Config.RealDataReports].
+	RealDataReports json.RawMessage `json:"testimony,omitempty"`
 }
 
 // announcements holds the facts of the nodes that serve one dataset, by node.
@@ -78,7 +78,8 @@ func (tr *Tracker) publishDatasets(views []*View) {
 	for _, v := range views {
 		snap := v.Snapshot()
 		wanted[cfg.Node+"/"+string(v.name)] = datasetFacts{Served: true, OriginRTT: snap.shield.originRTT, Sites: snap.sites,
-			Without: snap.dampedLosses[:min(len(snap.dampedLosses), maxAnnouncedClasses)], Testimony: v.testimony()}
+			Without:         snap.dampedLosses[:min(len(snap.dampedLosses), maxAnnouncedClasses)],
+			RealDataReports: v.realDataReports()}
 	}
 
 	published := map[string][]byte{}

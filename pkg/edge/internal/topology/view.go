@@ -14,14 +14,14 @@ import (
 
 // ViewConfig configures the [View] of a further dataset. The fields of [Config] with the same names describe them.
 type ViewConfig struct {
-	Origins   func() []region.Origin // in order of preference; called at each use
-	Canaries  func() []apispec.Canary
-	Excluded  func(origin string) bool
-	Metered   func(origin string) bool
-	IsSite    func(origin string) bool
-	Published func(origin string) (*apispec.Published, []apispec.Canary)
-	Testimony func() []byte
-	Updated   func(w *Snapshot, rerouted bool)
+	Origins         func() []region.Origin // in order of preference; called at each use
+	Canaries        func() []apispec.Canary
+	Excluded        func(origin string) bool
+	Metered         func(origin string) bool
+	IsSite          func(origin string) bool
+	Published       func(origin string) (*apispec.Published, []apispec.Canary)
+	RealDataReports func() []byte
+	Updated         func(w *Snapshot, rerouted bool)
 }
 
 // View is the network as one dataset uses it: the dataset's origins and the nodes that serve it.
