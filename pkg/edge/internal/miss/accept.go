@@ -15,17 +15,18 @@ import (
 // This file collects the facts of a source's response, and carries out what rules.go decides from them.
 
 // accept applies the [rules] to a source's response. An error refuses the response. reserve means that the response
-// only serves if no later step does better. cached is nil if the request bypasses the cache.
-func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (reserve bool, err error) {
+// only serves if no later step does better. evaluated is what the cache has made of the response. It is nil if the
+// request bypasses the cache.
+func (m *miss) accept(at attempt, a *fetch.Answer, evaluated *httpcache.Fetched) (reserve bool, err error) {
 	// An operator may have purged this node's copy while the source worked. The rules must not count on it then.
 	at.stored = m.AfterPurges(at.stored, m.now)
 
-	v := decide(m.factsOf(at, a, cached))
+	v := decide(m.factsOf(at, a, evaluated))
 	switch v.action {
-	case holdBack:
+	case keepInReserve:
 		return true, nil
 	case confirm:
-		return false, m.confirm(at, a, cached.Response)
+		return false, m.confirm(at, a, evaluated.Response)
 	case nextSource:
 		return false, refuse(a, v.reason)
 	case nextStep:
@@ -45,31 +46,31 @@ func staleDetail(reason error) string {
 }
 
 // factsOf returns all that the rules need to know about a response. It may wait for a poll of the source's catalogue.
-func (m *miss) factsOf(at attempt, a *fetch.Answer, cached *httpcache.Fetched) facts {
+func (m *miss) factsOf(at attempt, a *fetch.Answer, evaluated *httpcache.Fetched) facts {
 	status, header := a.Response.StatusCode, a.Response.Header
 
 	f := m.factsOfRequest(at)
-	f.passed = cached == nil
+	f.bypassesCache = evaluated == nil
 	f.outcome = gather.OutcomeOf(status, header)
 	f.timedOut = a.TimedOut
 	f.denial = isDenial(status)
-	f.fromCache = a.Source.Kind == fetch.Sibling || a.Source.Kind == fetch.Parent
+	f.fromSiblingOrParent = a.Source.Kind == fetch.Sibling || a.Source.Kind == fetch.Parent
 
 	// A replica answers 421 for data that it lacks. A client would take that as a demand to use another connection
 	// (RFC 9110 §15.5.20). Other servers send 421 for a wrong hostname, and the client gets theirs.
-	f.declined = status == http.StatusMisdirectedRequest && m.mayHaveReplicas()
+	f.lacksData = status == http.StatusMisdirectedRequest && m.mayHaveReplicas()
 
-	// The cache has checked each response that it has seen, also against this node's purges. A response that bypasses the
-	// cache may still come from another edge's store, so it needs that check here.
-	switch {
-	case !f.passed:
-		f.invalid = cached.Response == nil
-	case a.Source.Kind.Edge():
+	// The cache gives no Response for one that predates a purge of this node, or for a 304 that nobody has asked for.
+	// A response that bypasses the cache may still come from another edge's store, so it is checked for purges here.
+	if evaluated != nil {
+		f.invalid = evaluated.Response == nil
+	} else if a.Source.Kind.Edge() {
 		f.missedPurge = m.isPurged(m.Request.Request, header)
 	}
 
-	// The rules refuse an invalid response whatever its data, so the client need not wait for a poll.
-	if isValid(f).action != nextRule {
+	// The first rule needs no further facts. If it refuses the response, the client need not wait for a poll.
+	isRefused := checkValidity(f).reason != nil
+	if isRefused {
 		return f
 	}
 
@@ -80,13 +81,13 @@ func (m *miss) factsOf(at attempt, a *fetch.Answer, cached *httpcache.Fetched) f
 
 	f.data = m.judgeAnswer(a)
 	f.madeUp = m.Catalogue.View().RefusesSample(a.Source, header)
-	if !f.passed {
-		m.addFreshness(&f, cached.Response)
+	if evaluated != nil {
+		m.addFreshness(&f, evaluated.Response)
 	}
 
 	// htslib must get a file and its index in the same version, so its requests are validated at the site. Another node
 	// that has failed to do so sends its copy instead. That copy counts as stale, however young it is.
-	if m.Htslib != nil && f.fromCache {
+	if m.Htslib != nil && f.fromSiblingOrParent {
 		if httpcache.HasDetail(header, httpcache.InsteadOfError) {
 			f.expired, f.mayBeStale = true, true
 		}
@@ -142,12 +143,11 @@ func (m *miss) addFreshness(f *facts, fetched *httpcache.Response) {
 
 	// A long file cannot be kept in reserve while the origins are tried. If it is stale, the site has just failed the
 	// other node, so the client gets the file at once.
-	if m.Public && fetched.Stream != nil {
-		f.originsLag = true
-	}
+	f.isLongFile = m.Public && fetched.Stream != nil
 
-	// Only a sibling's or a parent's copy can be too old, because only then are the origins still worth asking.
-	if !f.step.caches {
+	// Age counts only in the steps of the sibling and of the parent or shield, because the origins are still to come.
+	// That includes the near replicas in such a step. Any other step ignores the age.
+	if !f.step.asksCaches {
 		return
 	}
 

@@ -350,7 +350,7 @@ func TestStepsAfterTheOriginsAreLost(t *testing.T) {
 
 func TestShieldIsAskedIfTheOutageWasKnown(t *testing.T) {
 	scene{origins: allDown}.run(t, func(s *stage) {
-		if !s.parentMayHelp(attempt{step: step{kind: parent, sources: []fetch.Source{{Shield: true}}}}) {
+		if !s.parentMayHelp(attempt{step: step{kind: parentOrShield, sources: []fetch.Source{{Shield: true}}}}) {
 			t.Error("the shield is skipped")
 		}
 	})

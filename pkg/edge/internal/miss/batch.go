@@ -21,9 +21,9 @@ type Batch struct {
 	request   apispec.Request
 	mode      batchMode
 
-	whole   atomic.Bool                  // it must not be split, or splitting has failed
-	queried atomic.Bool                  // the neighbours have been queried
-	split   atomic.Pointer[gather.Split] // where the elements have come from; nil unless the response consists of them
+	unsplit    atomic.Bool                  // it must not be split, or splitting has failed
+	queried    atomic.Bool                  // the neighbours have been queried
+	provenance atomic.Pointer[gather.Split] // counts the elements by source; nil unless the response consists of them
 }
 
 // batchMode is what another edge asks for in [elements.Field].
@@ -34,6 +34,8 @@ type Batch struct {
 //	elements.Whole   the elements of a client's batch   the ordinary response
 //	elements.Part    the elements that it lacks         [ErrDeclined]
 //	elements.Stored  what this node's store has fresh   [ErrDeclined]
+//
+// "Whole" says that the request has all IDs of the client's batch. It is None that asks for an unsplit response.
 type batchMode string
 
 // NewBatch returns nil unless the catalogue allows splitting. It does not parse the body.
@@ -49,17 +51,17 @@ func NewBatch(current *leader.Version, req apispec.Request, client http.Header, 
 
 	// The other edge has failed to split the batch, so this node need not try.
 	if b.mode == elements.None {
-		b.whole.Store(true)
+		b.unsplit.Store(true)
 		return b
 	}
 
 	// Splitting stores each element, which the client may have forbidden.
-	b.whole.Store(rfc9111.Request{Header: client}.NoStore())
+	b.unsplit.Store(rfc9111.Request{Header: client}.NoStore())
 	return b
 }
 
 // splits reports whether the elements are fetched separately. b may be nil.
-func (b *Batch) splits() bool { return b != nil && !b.whole.Load() }
+func (b *Batch) splits() bool { return b != nil && !b.unsplit.Load() }
 
 func (b *Batch) fingerprints() apispec.Fingerprints {
 	return b.catalogue.Index.Catalogue().Fingerprints
@@ -78,9 +80,9 @@ func (b *Batch) WantsElements() bool {
 	return false
 }
 
-// noteSplit records where the elements have come from, for Cache-Status and for the metrics.
-func (m *miss) noteSplit(s gather.Split) {
-	m.Batch.split.Store(&s)
+// noteProvenance records where the elements have come from, for Cache-Status and for the metrics.
+func (m *miss) noteProvenance(s gather.Split) {
+	m.Batch.provenance.Store(&s)
 	m.Metrics().BatchElements(s.Store, s.Peer, s.Origin, s.Stale)
 }
 
@@ -95,48 +97,49 @@ func (b *Batch) describe(resp *httpcache.Response) *httpcache.Response {
 		return resp
 	}
 
-	// The batch was fetched whole, or another client's request has fetched it.
-	split := b.split.Load()
-	if split == nil {
+	// The batch was fetched unsplit, or another client's request has fetched it.
+	counts := b.provenance.Load()
+	if counts == nil {
 		return resp
 	}
 
 	described := *resp // other clients share resp
-	described.Detail = fmt.Sprintf("elements: %d store + %d peer + %d origin", split.Store, split.Peer, split.Origin)
+	described.Detail = fmt.Sprintf("elements: %d store + %d peer + %d origin", counts.Store, counts.Peer, counts.Origin)
 
 	switch {
 	// One stale element makes the whole response stale.
-	case split.Stale > 0:
+	case counts.Stale > 0:
 		described.Fwd = "stale"
 		described.FwdStatus = 0
-		described.Detail = fmt.Sprintf("%s + %d stale", described.Detail, split.Stale)
+		described.Detail = fmt.Sprintf("%s + %d stale", described.Detail, counts.Stale)
 
 	// This node's store had all elements. For the client, that is a hit.
-	case split.Peer+split.Origin == 0:
+	case counts.Peer+counts.Origin == 0:
 		described.Hit = true
 		described.Fwd = ""
 		described.FwdStatus = 0
 		described.Stored = false
 
 	// The store had some elements, and the others were fetched.
-	case split.Store > 0:
+	case counts.Store > 0:
 		described.Fwd = "partial"
 	}
 	return &described
 }
 
-// readElements returns the stored elements of the request, or nil if it has none. The caller closes them.
+// readElements looks up the elements of the request. One that is only stored stale has its copy, but counts as missing.
+// The result is nil if the body cannot be split. The caller closes it.
 func (m *miss) readElements(ctx context.Context, req *httpcache.Request) *gather.Results {
 	b := m.Batch
 	if b == nil {
 		return nil
 	}
 
-	split := elements.Split(b.catalogue.Index, b.request, elements.Fields(req.Body))
-	if split == nil {
+	list := elements.Split(b.catalogue.Index, b.request, elements.Fields(req.Body))
+	if list == nil {
 		return nil
 	}
-	return assemble.NewJob(&m.batches, b.catalogue, split, req, m.fromMirror).Read(ctx)
+	return assemble.NewJob(&m.batches, b.catalogue, list, req, m.fromMirror).Read(ctx)
 }
 
 // allStored returns the argument of [Caller.AwaitTurn]: a function that reports whether each element of a batch is
@@ -147,7 +150,7 @@ func (m *miss) allStored() func(context.Context) bool {
 		return nil
 	}
 
-	// A batch that is fetched whole needs a source in any case.
+	// A batch that is fetched unsplit needs a source in any case.
 	if !m.Batch.splits() {
 		return nil
 	}

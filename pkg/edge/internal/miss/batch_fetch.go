@@ -31,30 +31,30 @@ func (m *miss) sendBatch(ctx context.Context, at attempt, req *httpcache.Request
 	error) {
 	// The catalogue does not allow splitting this list.
 	if m.Batch == nil {
-		return m.sendWhole(ctx, at, out)
+		return m.sendUnsplit(ctx, at, out)
 	}
 
 	began := time.Now()
-	answer, err := m.join(ctx, at, req, out)
+	answer, err := m.assembleResponse(ctx, at, req, out)
 
 	// The source has sent an error or the ordinary response, which applies to the whole batch.
 	if other, ok := errors.AsType[*assemble.Other](err); ok {
 		return m.keepStoredResults(ctx, out, other.Answer)
 	}
 
-	// The batch cannot be split. It goes to the same sources whole, in the time that is left. Neither the later steps nor
-	// another edge should try to split it again.
+	// The batch cannot be split. It goes to the same sources unsplit, in the time that is left. Later sources get it
+	// unsplit too, and another edge is told not to try.
 	if errors.Is(err, gather.ErrWhole) {
-		m.Batch.whole.Store(true)
+		m.Batch.unsplit.Store(true)
 		out.Header = assemble.WithMode(out.Header, elements.None)
 		out.Total = max(1, out.Total-time.Since(began)) // zero would mean the default timeout
-		return m.sendWhole(ctx, at, out)
+		return m.sendUnsplit(ctx, at, out)
 	}
 	return answer, err
 }
 
-// sendWhole sends a batch as the client has sent it.
-func (m *miss) sendWhole(ctx context.Context, at attempt, out fetch.Request) (*fetch.Answer, error) {
+// sendUnsplit sends a batch as the client has sent it.
+func (m *miss) sendUnsplit(ctx context.Context, at attempt, out fetch.Request) (*fetch.Answer, error) {
 	answer, err := at.send(m, ctx, at, out)
 	if err != nil {
 		return nil, err
@@ -62,9 +62,10 @@ func (m *miss) sendWhole(ctx context.Context, at attempt, out fetch.Request) (*f
 	return m.keepStoredResults(ctx, out, answer)
 }
 
-// join collects the elements, and returns the response that an origin would give to the whole batch.
-func (m *miss) join(ctx context.Context, at attempt, req *httpcache.Request, out fetch.Request) (*fetch.Answer, error) {
-	m.Batch.split.Store(nil) // Cache-Status must not describe an earlier attempt
+// assembleResponse collects the elements, and returns the response that an origin would give to the whole batch.
+func (m *miss) assembleResponse(ctx context.Context, at attempt, req *httpcache.Request,
+	out fetch.Request) (*fetch.Answer, error) {
+	m.Batch.provenance.Store(nil) // Cache-Status must not describe an earlier attempt
 
 	batch, err := m.collect(ctx, at, req, out, forClient)
 	if err != nil {
@@ -76,7 +77,7 @@ func (m *miss) join(ctx context.Context, at attempt, req *httpcache.Request, out
 		return nil, err
 	}
 
-	m.noteSplit(batch.Split())
+	m.noteProvenance(batch.Split())
 	return answer, nil
 }
 
@@ -84,8 +85,9 @@ func (m *miss) join(ctx context.Context, at attempt, req *httpcache.Request, out
 // [gather.ErrWhole] if the batch cannot be split.
 func (m *miss) collect(ctx context.Context, at attempt, req *httpcache.Request, out fetch.Request,
 	to recipient) (*gather.Results, error) {
-	// The sources get the batch whole. If they all fail, the step for stale elements may still serve the client.
-	if !m.Batch.splits() && !at.fromStore {
+	// The batch must not be split, or an earlier attempt has failed to split it. That failure does not bar the step for
+	// stale elements, which needs no source and may still serve the client.
+	if !m.Batch.splits() && !at.usesOwnStore {
 		return nil, gather.ErrWhole
 	}
 
@@ -101,9 +103,9 @@ func (m *miss) collect(ctx context.Context, at attempt, req *httpcache.Request, 
 		Deadline:   time.Now().Add(out.Total),
 		Network:    m.Network,
 		Judge:      m.judge,
-		Strict:     m.Catalogue.MustNotMix,
+		Strict:     m.Catalogue.MustNotMix, // unrelated to m.Strict
 		Refuse:     refuseElements,
-		Whole:      to == forClient,
+		Whole:      to == forClient, // a client can use the ordinary response in place of elements
 		FromMirror: m.fromMirror,
 		InOutage:   m.Snapshot.Down,
 	}
@@ -114,7 +116,7 @@ func (m *miss) collect(ctx context.Context, at attempt, req *httpcache.Request, 
 	if len(at.sources) == 0 {
 		from.State = httpcache.Barred
 	} else {
-		from.Name = awaitedSource(at.sources).Name
+		from.Name = keySource(at.sources).Name
 		from.Sources = m.health()
 		m.addNeighbours(source, at)
 	}
@@ -126,9 +128,10 @@ func (m *miss) collect(ctx context.Context, at attempt, req *httpcache.Request, 
 	return batch, nil
 }
 
-// awaitedSource returns the source by whose name batches share the fetch of an element. That is the first other node,
-// even if a replica precedes it. Fetches from different nodes must stay apart, or two nodes could wait for each other.
-func awaitedSource(sources []fetch.Source) fetch.Source {
+// keySource returns the source whose name is the key for sharing fetches: two batches share the fetch of an element
+// only if their keys are equal. It is the first edge in the list, even behind a replica, or else the first source.
+// Fetches from different edges must stay apart, or two edges could wait for each other.
+func keySource(sources []fetch.Source) fetch.Source {
 	if i := slices.IndexFunc(sources, func(s fetch.Source) bool { return s.Kind.Edge() }); i >= 0 {
 		return sources[i]
 	}
@@ -137,12 +140,12 @@ func awaitedSource(sources []fetch.Source) fetch.Source {
 
 // addNeighbours names the near nodes whose stores are queried before the sources of an attempt, if any are.
 func (m *miss) addNeighbours(source *assemble.Source, at attempt) {
-	// The sibling that owns the batch queries the neighbours itself.
-	if at.asksNeighbours {
+	// This attempt goes to the sibling that owns the batch, and that sibling queries the neighbours.
+	if at.isSibling {
 		return
 	}
 
-	// A neighbour would refuse a request that has passed so many edges, as a loop.
+	// A neighbour would reject a request that has passed so many edges, as a loop.
 	if m.Hops >= fetch.MaxHops {
 		return
 	}

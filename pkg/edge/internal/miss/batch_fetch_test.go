@@ -47,7 +47,7 @@ func (s *stage) storeElements(age time.Duration, body []byte) {
 }
 
 func staleElementsStored(s *stage) { s.storeElements(2*time.Minute, []byte("1")) }
-func failedToSplit(s *stage)       { s.Batch.whole.Store(true) }
+func failedToSplit(s *stage)       { s.Batch.unsplit.Store(true) }
 func malformed(s *stage)           { s.Body = []byte("{") }
 func blocked(s *stage)             { s.Block = func() error { return errors.New("blocked") } }
 
@@ -172,12 +172,12 @@ func TestWhichNeighboursAreQueried(t *testing.T) {
 		changes []change
 		want    []string
 	}{
-		{"all but the source", parent, nil, []string{"asia-3"}},
-		{"not the sender", parent, []change{fromNeighbour}, nil},
+		{"all but the source", parentOrShield, nil, []string{"asia-3"}},
+		{"not the sender", parentOrShield, []change{fromNeighbour}, nil},
 		{"the owner does it", sibling, nil, nil},
-		{"too many hops", parent, []change{forwardedTwice}, nil},
-		{"a client's directive", parent, []change{withDirective("no-cache")}, nil},
-		{"only once", parent, []change{queriedBefore}, nil},
+		{"too many hops", parentOrShield, []change{forwardedTwice}, nil},
+		{"a client's directive", parentOrShield, []change{withDirective("no-cache")}, nil},
+		{"only once", parentOrShield, []change{queriedBefore}, nil},
 	} {
 		scene{origins: withCatalogue.origins, nodes: []string{"asia-2", "asia-3"}, plainLinks: true}.run(t, func(s *stage) {
 			servers := new(batchServers)
@@ -197,7 +197,7 @@ func TestWhichNeighboursAreQueried(t *testing.T) {
 func TestBatchesShareFetchesByTheirFirstNode(t *testing.T) {
 	replica, node := fetch.Source{Kind: fetch.Origin, Name: "replica"}, fetch.Source{Kind: fetch.Parent, Name: "node"}
 
-	if got := awaitedSource([]fetch.Source{replica, node}).Name; got != node.Name {
+	if got := keySource([]fetch.Source{replica, node}).Name; got != node.Name {
 		t.Errorf("got %s, want the node", got)
 	}
 }
@@ -288,7 +288,7 @@ func TestRefusalOfElementsTellsWhy(t *testing.T) {
 
 func TestResponsesThatHaveNoElementsToDescribe(t *testing.T) {
 	joined := new(Batch)
-	joined.split.Store(&gather.Split{Origin: 1})
+	joined.provenance.Store(&gather.Split{Origin: 1})
 
 	for name, c := range map[string]struct {
 		batch *Batch

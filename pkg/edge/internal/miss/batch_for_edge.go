@@ -33,7 +33,7 @@ func (f *Fetcher) Elements(ctx context.Context, r Request) (Reply, error) {
 		return m.storedElements(ctx)
 	}
 
-	// The ordinary way of a miss refuses the request in an overloaded region, and applies an operator's block. A blocked
+	// The ordinary way of a miss rejects the request in an overloaded region, and applies an operator's block. A blocked
 	// client must not get round that by asking as an edge does.
 	if m.overloaded() || m.Block != nil {
 		return Reply{}, gather.ErrWhole
@@ -43,7 +43,8 @@ func (f *Fetcher) Elements(ctx context.Context, r Request) (Reply, error) {
 	return m.fetchElements(ctx)
 }
 
-// storedElements returns the elements that this node has stored. They may be only some, or none.
+// storedElements returns the elements that this node has stored. They may be only some, or none. Stale ones count as
+// missing, so [assemble.Respond] leaves them out.
 func (m *miss) storedElements(ctx context.Context) (Reply, error) {
 	if !m.Batch.splits() {
 		return Reply{}, ErrDeclined
@@ -68,7 +69,7 @@ func (m *miss) fetchElements(ctx context.Context) (Reply, error) {
 			return Reply{}, ErrDeclined
 		}
 
-		m.Batch.whole.Store(true) // the caller's fetch must not try to split it again
+		m.Batch.unsplit.Store(true) // the caller's fetch must not try to split it again
 		return Reply{}, err
 	}
 
@@ -77,7 +78,8 @@ func (m *miss) fetchElements(ctx context.Context) (Reply, error) {
 		return got, err
 	}
 
-	// The elements are too long for one list. The batch stays split, so the ordinary response is joined from them.
+	// The elements are too long for one list, so the other edge can only get the ordinary response. ErrWhole tells the
+	// caller to serve that. Batch.unsplit is not set, so that the response is assembled from these elements.
 	if !got.Elements.CanList(m.ClientHeader) {
 		got.Elements.Close()
 		if !takesOrdinary {
@@ -90,7 +92,7 @@ func (m *miss) fetchElements(ctx context.Context) (Reply, error) {
 
 // replyWith returns a reply with the elements, and counts them in the metrics.
 func (m *miss) replyWith(results *gather.Results) Reply {
-	m.noteSplit(results.Split())
+	m.noteProvenance(results.Split())
 
 	reply := Reply{Elements: results}
 	reply.Response = m.Batch.describe(&httpcache.Response{Fwd: "uri-miss"})

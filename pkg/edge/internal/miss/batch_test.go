@@ -46,7 +46,7 @@ func TestCacheStatusOfABatch(t *testing.T) {
 		{Store: 2, Stale: 1}: "hit false, fwd stale 0, stored true, elements: 2 store + 0 peer + 0 origin + 1 stale",
 	} {
 		var b Batch
-		b.split.Store(&split)
+		b.provenance.Store(&split)
 
 		f := b.describe(&httpcache.Response{Fwd: "uri-miss", FwdStatus: 200, Stored: true})
 		got := fmt.Sprintf("hit %t, fwd %s %d, stored %t, %s", f.Hit, f.Fwd, f.FwdStatus, f.Stored, f.Detail)

@@ -6,14 +6,14 @@ import (
 	"mirrornet/pkg/internal/cache/httpcache"
 )
 
-// refusal returns the error of the client's block, unless the store has all that the request needs. It must be called
-// before the request starts or joins any work that other clients can share. allStored may be nil.
-func (r Request) refusal(allStored func() bool) error {
+// blockError returns the error of the client's block, unless the store has all that the request needs. It must be
+// called before the request starts or joins any work that other clients can share. allStored may be nil.
+func (r Request) blockError(allStored func() bool) error {
 	if r.Block == nil {
 		return nil
 	}
 
-	// bcftools takes a refused seek for the end of the data, so only the opening of a file is refused.
+	// bcftools takes a failed seek for the end of the data, so only the opening of a file is blocked.
 	isSeek := r.Htslib != nil && r.Range != "" && r.Endpoint == nil
 	if isSeek || (allStored != nil && allStored()) {
 		return nil

@@ -10,7 +10,7 @@ import (
 // This file chooses the other edges that a miss asks before the origins: a sibling, and the parent or the shield.
 
 // cachesMayHelp reports whether a request goes through the caches of other edges.
-func (m *miss) cachesMayHelp(response sharing) bool {
+func (m *miss) cachesMayHelp(responseIs sharing) bool {
 	// The client has sent Authorization or cache directives, or this node has invalidated the key.
 	if !m.AcceptsCaches() {
 		return false
@@ -28,11 +28,11 @@ func (m *miss) cachesMayHelp(response sharing) bool {
 	}
 
 	// Another cache cannot hold a response that is for one client only, so the detour would only cost time.
-	return response == shareable
+	return responseIs == shareable
 }
 
 // siblingToAsk returns the node of this region that fetches the key for this node. ok is false if there is none.
-func (m *miss) siblingToAsk(response sharing) (node fetch.Source, ok bool) {
+func (m *miss) siblingToAsk(responseIs sharing) (node fetch.Source, ok bool) {
 	// Only the client's own edge asks a sibling. Two nodes could otherwise wait for each other.
 	if m.Hops > 0 {
 		return fetch.Source{}, false
@@ -45,7 +45,7 @@ func (m *miss) siblingToAsk(response sharing) (node fetch.Source, ok bool) {
 		return deputy, m.KeepsCredentials(deputy)
 	}
 
-	if !m.cachesMayHelp(response) {
+	if !m.cachesMayHelp(responseIs) {
 		return fetch.Source{}, false
 	}
 
@@ -61,17 +61,17 @@ func (m *miss) siblingToAsk(response sharing) (node fetch.Source, ok bool) {
 }
 
 // parentsOrShield returns the nodes to try before the origins: those of the parent region, or else one of the shield.
-func (m *miss) parentsOrShield(response sharing, origins []fetch.Source) []fetch.Source {
+func (m *miss) parentsOrShield(responseIs sharing, origins []fetch.Source) []fetch.Source {
 	// The sender uses this node as its shield. Two regions that briefly choose each other must not wait for each other.
 	if m.LastHop {
 		return nil
 	}
 
-	if !m.cachesMayHelp(response) {
+	if !m.cachesMayHelp(responseIs) {
 		return nil
 	}
 
-	// A parent would refuse a request that has passed too many edges, as a loop. The hop to a shield is allowed in
+	// A parent would reject a request that has passed too many edges, as a loop. The hop to a shield is allowed in
 	// addition, because it is the last.
 	parents := m.Snapshot.Parents(m.OwnerKey())
 	if len(parents) > 0 && m.Hops < fetch.MaxHops {
@@ -97,7 +97,8 @@ func (m *miss) parentsOrShield(response sharing, origins []fetch.Source) []fetch
 // mayHoldSecret reports whether a plain link to another node could expose a client's data.
 func (m *miss) mayHoldSecret(origins []fetch.Source) bool {
 	// A request for an endpoint of the catalogue carries only the parts that are in its cache key.
-	if !m.ByVary {
+	isKeyedByCatalogue := !m.ByVary // other requests are keyed by their URL and Vary
+	if isKeyedByCatalogue {
 		return false
 	}
 

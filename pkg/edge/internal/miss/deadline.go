@@ -7,12 +7,12 @@ import (
 
 // This file shares the timeout of a miss among its steps.
 
-// lastResortTimeout limits the wait for origins that are unreachable or have just failed.
-const lastResortTimeout = 900 * time.Millisecond
+// lastTryTimeout limits the wait for origins that are unreachable or have just failed.
+const lastTryTimeout = 900 * time.Millisecond
 
 // begin gives a step its route and its deadline.
 func (m *miss) begin(st step, soFar progress) step {
-	// The step goes on after a refusal. It gets no new time for that.
+	// The step goes on after a refusal, with the deadline that [miss.restOfStep] has left it.
 	hasBegun := st.route != ""
 	if hasBegun {
 		return st
@@ -31,14 +31,14 @@ func (m *miss) begin(st step, soFar progress) step {
 	left := m.timeLeft(st.kind, soFar, now)
 
 	// If the parent has lost the request, the origins still need time to answer it.
-	if st.waitsForOrigins && !m.parentGetsAllTheTime(st) {
+	if st.isParentOrShield && !m.parentGetsAllTheTime(st) {
 		st.timeout = left / 2
 	}
 
 	// All retries share one short wait, so that many origins do not delay the client's error. Each has its own route,
 	// because a request must not join a retry at another origin.
-	if st.lastResort {
-		left = lastResortTimeout - now.Sub(soFar.originsEnded)
+	if st.isRetry {
+		left = lastTryTimeout - now.Sub(soFar.originsEnded)
 		st.route += " " + st.sources[0].Name
 	}
 
@@ -54,16 +54,17 @@ func (m *miss) begin(st step, soFar progress) step {
 func (m *miss) timeLeft(k kind, soFar progress, now time.Time) time.Duration {
 	total := m.timeout()
 
-	// The parent has already waited for the origins all the time. The client should not wait as long again.
+	// The parent or the shield may have waited for the origins all the time, and the client should not wait as long
+	// again. If it has failed early, what is left exceeds the share anyway.
 	share := k.least
-	if soFar.parentWaited {
-		share = cmp.Or(k.leastAfterWait, share)
+	if soFar.parentHadAllTime {
+		share = cmp.Or(k.leastAfterParent, share)
 	}
 
 	return max(total-now.Sub(soFar.began), time.Duration(share*float64(total)))
 }
 
-// parentGetsAllTheTime reports whether the parent's step need not leave half of the time to the origins' step.
+// parentGetsAllTheTime reports whether the parent or the shield need not leave half of the time to the origins.
 func (m *miss) parentGetsAllTheTime(st step) bool {
 	// A shield waits for the origin, so starting again at the origin would only delay a slow response.
 	if st.endsWithShield() {

@@ -7,8 +7,12 @@
 //	deadline.go  gives a step its share of the time
 //	skip.go      skips a step that can no longer help
 //	try.go       makes one attempt, which identical requests share
-//	send.go      sends the request to the sources of a step; package fetch hedges them and returns the first response
+//	send.go      sends the request to the sources of a step; [fetch.Client.Do] hedges them
 //	accept.go    collects the facts of the response; rules.go accepts it, keeps it in reserve or refuses it
+//
+// An attempt brings one response. Package fetch moves on to the step's next source after a failure. If the request is
+// repeatable, it does so after a 5xx or 421 too, and returns that only if no source of the step does better. So of one
+// origin's 503 and another's 404, this package sees the 404.
 //
 // A batch is a POST with a list of IDs, its elements (batch.go). An attempt asks only for the elements that no store
 // has (batch_fetch.go). Another edge can get the elements separately (batch_for_edge.go).
@@ -24,6 +28,22 @@
 //
 // A miss for a mirror is not hedged, because a second mirror would ask the same server. A 400 or 404 replaces a stored
 // 200 only if a second origin agrees, or the same one a second later.
+//
+// # Words
+//
+// To refuse a response is to keep it from the client (refusal.go). The reserve holds the responses that serve only if
+// no later step does better: another node's stale copy, and an error response. A denial is a 400 or 404. A split batch
+// is fetched and stored element by element, and an unsplit one as a single response. [gather.ErrWhole] demands the
+// latter. [elements.Whole] does not: see [batchMode]. A strict request follows only RFC 9111.
+//
+// The [topology.Snapshot] tells what health checks knew of this node's origins when the request arrived:
+//
+//	field        the origins                                         a client without a stale copy
+//	Down         are all unreachable                                 waits for them only briefly
+//	Busy         are all unreachable, but one shows signs of life    waits for them; Down is false
+//	Slow         respond, but slowly                                 tries a region with faster origins first
+//	LostClasses  respond, but none serves these classes of endpoint  tries the other regions first
+//	OnlyPartial  that are reachable all lack some databases          may need another region, after a 421
 //
 // # Decisions
 //

@@ -114,7 +114,7 @@ func TestWhichCopiesOfAParentAreTooOld(t *testing.T) {
 				a.Response.Body = new(httpcache.Buffered)
 			}
 
-			reserve, err := s.acceptCached(attempt{step: step{kind: parent}}, a)
+			reserve, err := s.acceptCached(attempt{step: step{kind: parentOrShield}}, a)
 			if reserve != c.reserve || !errors.Is(err, c.want) {
 				t.Errorf("%s: got %t and %v, want %t and %v", c.name, reserve, err, c.reserve, c.want)
 			}
@@ -124,7 +124,7 @@ func TestWhichCopiesOfAParentAreTooOld(t *testing.T) {
 
 func TestOnlyAnEndpointsStoredAnswerIsGuarded(t *testing.T) {
 	scene{}.run(t, func(s *stage) {
-		at := attempt{step: step{kind: parent}, progress: progress{stored: s.storeStaleCopy()}}
+		at := attempt{step: step{kind: parentOrShield}, progress: progress{stored: s.storeStaleCopy()}}
 
 		if _, err := s.acceptCached(at, answerOf(fetch.Source{Kind: fetch.Parent}, 404)); err != nil {
 			t.Errorf("a 404 outside the catalogue: got %v", err)

@@ -7,8 +7,8 @@ import (
 	"mirrornet/pkg/fetch"
 )
 
-// askOrigins returns the first response of some sources. No cache may store a refusal of an origin with a lower limit
-// than the usual one, because it would outlast the outage that led to that origin.
+// askOrigins returns the first response of some sources. No cache may store a rejection by an origin with a lower
+// limit than the usual one, because it would outlast the outage that led to that origin.
 func (m *miss) askOrigins(ctx context.Context, sources []fetch.Source, out fetch.Request) (*fetch.Answer, error) {
 	a, err := m.Network.Do(ctx, sources, out)
 	if err == nil && m.mayBeOverLimit(a.Response) && m.Catalogue.View().Stricter(a.Source.Name) {
@@ -17,8 +17,8 @@ func (m *miss) askOrigins(ctx context.Context, sources []fetch.Source, out fetch
 	return a, err
 }
 
-// mayBeOverLimit reports whether a limit may have refused a request or a part of it. An origin gives a response with
-// a refused part the lifetime of a 400.
+// mayBeOverLimit reports whether a limit may have rejected a request or a part of it. An origin gives a response with
+// a rejected part the lifetime of a 400.
 func (m *miss) mayBeOverLimit(resp *http.Response) bool {
 	if resp.StatusCode == http.StatusBadRequest || resp.StatusCode == http.StatusRequestEntityTooLarge {
 		return true

@@ -12,7 +12,7 @@ import (
 
 // ReadParts is [httpcache.Cache.ReadParts] with the sources of a miss. The caller closes the reply's Result or Answer.
 func (f *Fetcher) ReadParts(ctx context.Context, r Request, stored httpcache.Lookup) (Reply, error) {
-	if err := r.refusal(func() bool { return f.Cache.HasWantedParts(ctx, r.Request, stored) }); err != nil {
+	if err := r.blockError(func() bool { return f.Cache.HasWantedParts(ctx, r.Request, stored) }); err != nil {
 		return Reply{}, err
 	}
 
@@ -34,7 +34,7 @@ func (s *rangeSource) First(ctx context.Context, h http.Header, stale httpcache.
 	return got.Answer, got.Response, err
 }
 
-// Further needs no turn, because a response that has begun cannot be refused. It may come long after the client's
+// Further needs no turn, because a response that has begun cannot be rejected. It may come long after the client's
 // request, so it chooses the sources anew.
 func (s *rangeSource) Further(ctx context.Context, h http.Header) (*fetch.Answer, error) {
 	r := s.request

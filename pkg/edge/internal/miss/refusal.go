@@ -15,15 +15,17 @@ var (
 	errUnconfirmed = errors.New("miss: the source denies a stored response")
 )
 
-// refusal is the error of an attempt whose response was not accepted. It names the source, so that the walk can go on
-// without it, or can tell the client why it gets a stale copy.
+// refusal is the error for a refused response whose source the walk must know: to go on without it, or to tell the
+// client why it gets a stale copy.
 //
-//	made by         othersMayHelp   detail  what follows
-//	refuse          yes             no      the step's other sources are asked
-//	preferCopy      no              yes     the step ends, and a stale copy will serve
-//	[miss.confirm]  the first time  yes     another origin may confirm the denial; until then, a stale copy serves
+//	othersMayHelp  detail  what follows                                    made by
+//	yes            no      the step's other sources are asked              refuse
+//	no             yes     the step ends, and a stale copy will serve      preferCopy
+//	yes            yes     another origin may confirm a denial; if none    preferCopy, and then [miss.confirm]
+//	                       does, a stale copy will serve                   sets othersMayHelp
 //
-// Any other error ends the step too.
+// A response that is refused with [nextStep] gives only its reason as the error. Like any other error, that ends the
+// step.
 type refusal struct {
 	reason error  // what the client learns if no source does better
 	source string // the name of the source that has responded
@@ -41,7 +43,7 @@ func refuse(a *fetch.Answer, reason error) *refusal {
 	return &refusal{reason: reason, source: a.Source.Name, status: a.Response.StatusCode, othersMayHelp: true}
 }
 
-// preferCopy returns the refusal that ends a step, because a stale copy is better than the response.
+// preferCopy returns the refusal of a response that is worse than a stale copy.
 func preferCopy(a *fetch.Answer, reason error, detail string) *refusal {
 	return &refusal{reason: reason, source: a.Source.Name, status: a.Response.StatusCode, detail: detail}
 }

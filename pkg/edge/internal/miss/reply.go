@@ -6,7 +6,8 @@ import (
 	"mirrornet/pkg/internal/cache/httpcache"
 )
 
-// Reply is a response that was not refused. It has a Result, an Answer or Elements.
+// Reply is a response that was not refused. It has a Result, an Answer or Elements. [Fetcher.Elements] adds a Response
+// without a body to the Elements, which holds only the values for Cache-Status.
 type Reply struct {
 	httpcache.Result                 // from the cache
 	Answer           *fetch.Answer   // unread, for a request that bypasses the cache
@@ -15,7 +16,7 @@ type Reply struct {
 	reserve bool // it only serves if no later step does better
 }
 
-// exists reports whether the reply has a Result or an Answer. Elements do not count: they are never kept in reserve.
+// exists reports whether the reply has a Response or an Answer. Only such a reply can be in reserve.
 func (r Reply) exists() bool { return r.Response != nil || r.Answer != nil }
 
 // status returns the source's status, or 0.

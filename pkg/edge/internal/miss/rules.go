@@ -7,40 +7,41 @@ import (
 
 // facts holds all that decides whether a client gets a source's response.
 type facts struct {
-	step        kind
-	unsafe      bool                // the source may have carried out the request
-	passed      bool                // the request bypasses the cache
-	originsLag  bool                // the origins are down or slow, or wait for another server
-	originsDown bool                // health checks have given them up
-	staleCopy   httpcache.StaleCopy // the best stale copy at hand
-	stored      bool                // this node has a copy, however old
-	guarded     bool                // that copy is a 200 of a catalogue endpoint
+	step          kind
+	unsafe        bool                // the source may have carried out the request
+	bypassesCache bool                // the request bypasses the cache
+	originsLag    bool                // the origins are down or slow, or wait for another server
+	originsDown   bool                // health checks have given them up
+	staleCopy     httpcache.StaleCopy // the best stale copy at hand
+	stored        bool                // this node has a copy, however old
+	guarded       bool                // that copy is a 200 of a catalogue endpoint
 
-	declined    bool // a partial replica lacks the data
-	invalid     bool // the cache can make no use of the response
-	missedPurge bool // the source is a node that has not applied a purge
-	outcome     httpcache.Outcome
-	timedOut    bool // a mirror has waited for its server in vain
-	denial      bool // see isDenial
-	fromCache   bool // the source is a sibling or a parent
-	data        leader.Verdict
-	madeUp      bool // it has the sample in place of real data
+	lacksData           bool // a partial replica lacks the data
+	invalid             bool // the cache can make no use of it, as after a purge
+	missedPurge         bool // it bypasses the cache, and comes from a node that has not applied a purge
+	outcome             httpcache.Outcome
+	timedOut            bool // a mirror has waited for its server in vain
+	denial              bool // see isDenial
+	fromSiblingOrParent bool // the source is a sibling or a parent
+	data                leader.Verdict
+	madeUp              bool // it has the sample in place of real data
 
 	private    bool // an older version of the edge has stored it for another client
 	expired    bool // it is another node's stale copy
 	mayBeStale bool // its directives let it replace an error
 	softPurged bool
+	isLongFile bool // it is a file of a mirrored site, and too long for the reserve
 }
 
 // action is what a rule does with a response.
 type action uint8
 
 const (
-	nextRule   action = iota
-	deliver           // the client gets it
-	holdBack          // it only serves if no later step does better
-	confirm           // see [miss.confirm]
-	nextSource        // of the same step
+	nextRule      action = iota
+	deliver              // the client gets it
+	keepInReserve        // it only serves if no later step does better
+	confirm              // see [miss.confirm]
+	nextSource           // of the same step
 	nextStep
 	useStaleCopy // a stale copy is better
 )
@@ -52,7 +53,7 @@ type verdict struct {
 }
 
 // rules are applied in this order, until one decides.
-var rules = [...]func(facts) verdict{isValid, isNoFailure, hasRightData, isFreshEnough, keepsStoredAnswer}
+var rules = [...]func(facts) verdict{checkValidity, checkFailure, checkData, checkFreshness, checkStoredAnswer}
 
 func decide(f facts) verdict {
 	for _, rule := range rules {
@@ -63,9 +64,9 @@ func decide(f facts) verdict {
 	return verdict{action: deliver}
 }
 
-func isValid(f facts) verdict {
+func checkValidity(f facts) verdict {
 	switch {
-	case f.declined:
+	case f.lacksData:
 		return verdict{nextStep, ErrNotHeld}
 	case f.invalid:
 		return verdict{nextSource, errInvalid}
@@ -75,8 +76,8 @@ func isValid(f facts) verdict {
 	return verdict{}
 }
 
-// isNoFailure decides on every error of a failing source, because that says nothing about the data.
-func isNoFailure(f facts) verdict {
+// checkFailure decides on every error of a failing source, because that says nothing about the data.
+func checkFailure(f facts) verdict {
 	switch {
 	case f.staleCopy.Replaces(f.outcome):
 		return verdict{useStaleCopy, errFailing}
@@ -84,43 +85,47 @@ func isNoFailure(f facts) verdict {
 		return verdict{}
 	case f.timedOut: // another source would only start the slow server's work again
 		return verdict{action: deliver}
-	case f.step.decides, f.step.remote && f.passed:
-		return verdict{action: holdBack}
+	case f.step.isOriginsStep, f.step.remote && f.bypassesCache:
+		return verdict{action: keepInReserve}
 	}
 	return verdict{nextStep, errFailing}
 }
 
-func hasRightData(f facts) verdict {
+func checkData(f facts) verdict {
 	switch {
 	case f.unsafe && !f.madeUp: // the client must learn the result
 		return verdict{}
-	case f.madeUp, f.data == leader.Refused, f.data != leader.Expected && f.fromCache:
+	case f.madeUp, f.data == leader.Refused, f.data != leader.Expected && f.fromSiblingOrParent:
 		return verdict{nextSource, ErrOtherData}
-	case f.data == leader.Standby && f.staleCopy.Replaces(httpcache.Failed) && !f.step.fromStore:
+	case f.data == leader.Standby && f.staleCopy.Replaces(httpcache.Failed) && !f.step.usesOwnStore:
 		return verdict{useStaleCopy, ErrOtherData}
 	}
 	return verdict{}
 }
 
-func isFreshEnough(f facts) verdict {
-	originsCannotHelp := (f.softPurged && f.step.caches && f.originsDown) || (!f.softPurged && f.originsLag)
+func checkFreshness(f facts) verdict {
+	// A stale response serves at once if the origins are not worth the wait. After a soft purge, they must be down.
+	servesAtOnce := f.originsLag || f.isLongFile
+	if f.softPurged {
+		servesAtOnce = f.step.asksCaches && f.originsDown
+	}
 
 	switch {
 	case f.private, f.expired && (!f.mayBeStale || f.stored):
 		return verdict{nextStep, errTooStale}
-	case f.step.fromStore, !f.expired && !f.softPurged:
+	case f.step.usesOwnStore, !f.expired && !f.softPurged:
 		return verdict{}
-	case originsCannotHelp:
+	case servesAtOnce:
 		return verdict{action: deliver}
 	}
-	return verdict{action: holdBack}
+	return verdict{action: keepInReserve}
 }
 
-func keepsStoredAnswer(f facts) verdict {
+func checkStoredAnswer(f facts) verdict {
 	switch {
-	case !f.guarded, f.passed, !f.step.validates, f.data == leader.Standby:
+	case !f.guarded, f.bypassesCache, !f.step.validates, f.data == leader.Standby:
 		return verdict{}
-	case f.step.caches && f.denial: // it only repeats one origin's response
+	case f.step.asksCaches && f.denial: // it only repeats one origin's response
 		return verdict{nextStep, errUnconfirmed}
 	}
 	return verdict{action: confirm}

@@ -37,7 +37,7 @@ func (m *miss) sendInOrder(ctx context.Context, at attempt, out fetch.Request) (
 			return s.Kind != fetch.Origin || includes(reachable, s)
 		})
 		if onlyUnreachable {
-			out.Total = min(lastResortTimeout, cmp.Or(out.Total, lastResortTimeout))
+			out.Total = min(lastTryTimeout, cmp.Or(out.Total, lastTryTimeout))
 		}
 	}
 

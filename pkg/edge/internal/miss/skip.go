@@ -16,7 +16,7 @@ const hungWait = 2 * time.Second
 // isWorthTrying reports whether an attempt may still help the client.
 func (m *miss) isWorthTrying(at attempt) bool {
 	// Reading this node's store keeps no client waiting.
-	if at.fromStore {
+	if at.usesOwnStore {
 		return true
 	}
 
@@ -25,8 +25,8 @@ func (m *miss) isWorthTrying(at attempt) bool {
 		return false
 	}
 
-	// A client whose origins have hung must not wait for them again, by whichever way. It is left to the step for other
-	// regions, which includes the shield.
+	// The origins have hung, and each remaining step but the one for other regions would wait for them again. The shield
+	// is skipped too: its region is one of those others. If that step has already failed, the walk gives up.
 	if at.hasRegions && !at.remote {
 		if m.originsHung() {
 			return false
@@ -43,14 +43,15 @@ func (m *miss) parentMayHelp(at attempt) bool {
 		return true
 	}
 
-	// The origins were already down when the shield was chosen, so nothing has changed.
+	// The shield was chosen during the outage, when its region still reported an origin. It may reach what this node
+	// cannot.
 	reachable := m.Snapshot.ReachableOrigins(m.class)
 	if len(reachable) == 0 {
 		return true
 	}
 
-	// If all origins have been lost since, the shield would only delay the client's error. The step for other regions
-	// asks it anyway.
+	// If all origins have been lost since the shield was chosen, it has probably lost them too, and would only delay the
+	// client's error. The step for other regions asks its region anyway.
 	return slices.ContainsFunc(reachable, isUp)
 }
 
@@ -82,7 +83,8 @@ func (m *miss) retryMayHelp(at attempt) bool {
 	origin, view := at.sources[0], m.Catalogue.View()
 	if view.Excludes(origin.Name) {
 		published, _ := view.Published(origin.Name)
-		return published != nil
+		isReplica := published != nil // it serves a published folder
+		return isReplica
 	}
 
 	// A health check has ended the origin's attempt. The origin may have come back since.

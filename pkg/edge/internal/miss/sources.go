@@ -11,10 +11,12 @@ import (
 // This file lists the steps of a miss. walk.go tries them.
 
 const (
-	// downTimeout limits the wait for origins that are all known to be down. Other regions get the same time,
-	// so a client receives an error within two seconds.
+	// downTimeout limits the wait for origins that are all known to be down. Other regions get the same time if they
+	// have no origin either. The sibling, the parent and the shield keep their usual time, but fail quickly if they know
+	// of the outage too. The retries may add lastTryTimeout.
 	downTimeout = 900 * time.Millisecond
-	// downForwardedTimeout replaces downTimeout for a request from another region, which tries several in turn.
+	// downForwardedTimeout replaces downTimeout for a request from any other edge, even a sibling. That edge has further
+	// steps to try.
 	downForwardedTimeout = 200 * time.Millisecond
 )
 
@@ -52,17 +54,17 @@ const (
 //	step            its sources
 //	sibling         the node of this region that fetches the key
 //	regions         a node of each other region, if this node's origins are known to fail or to be slower
-//	parent          the near replicas, and then the parent region or the shield
-//	origins         all origins; the near replicas come first if there is no parent step
+//	parentOrShield  the near replicas, and then the parent region or the shield
+//	ownOrigins      all origins; the near replicas come first if there is no parent or shield
 //	retry           each origin once more, in a network with replicas
 //	stale elements  this node's store, for a batch
 //	stale copy      this node's store, or what an earlier step has brought
 //	regions         a node of each other region, unless they have come second
-func (m *miss) sources(response sharing) []step {
+func (m *miss) sources(responseIs sharing) []step {
 	originsStep := m.originsStep()
 	steps := make([]step, 0, 4)
 
-	if node, ok := m.siblingToAsk(response); ok {
+	if node, ok := m.siblingToAsk(responseIs); ok {
 		steps = append(steps, step{kind: sibling, sources: []fetch.Source{node}, resumeFrom: originsStep.sources})
 	}
 
@@ -80,10 +82,11 @@ func (m *miss) sources(response sharing) []step {
 
 	// Near replicas share a step with the sources after them, so one that hangs is hedged like any origin.
 	replicas := m.nearReplicas()
-	parents := m.parentsOrShield(response, originsStep.sources)
+	parents := m.parentsOrShield(responseIs, originsStep.sources)
 	switch {
 	case len(parents) > 0:
-		steps = append(steps, step{kind: parent, sources: append(replicas, parents...), resumeFrom: originsStep.sources})
+		inOrder := append(replicas, parents...)
+		steps = append(steps, step{kind: parentOrShield, sources: inOrder, resumeFrom: originsStep.sources})
 	case len(replicas) > 0:
 		originsStep.sources = append(replicas, without(originsStep.sources, replicas...)...)
 	}
@@ -111,12 +114,12 @@ func (m *miss) sources(response sharing) []step {
 // sourcesToPass lists the steps of a request that bypasses the cache.
 func (m *miss) sourcesToPass(out fetch.Request) []step {
 	// The sibling and the parent may have stored the file of which the client wants a range.
-	response := unshareable
+	responseIs := unshareable
 	if m.Key != "" && out.Header["Range"] != nil {
-		response = shareable
+		responseIs = shareable
 	}
 
-	return slices.DeleteFunc(m.sources(response), func(st step) bool {
+	return slices.DeleteFunc(m.sources(responseIs), func(st step) bool {
 		return st.remote && !m.mayPassToRegions(out, st.sources)
 	})
 }
@@ -139,14 +142,14 @@ func (m *miss) mayPassToRegions(out fetch.Request, nodes []fetch.Source) bool {
 
 // originsStep returns the step for this node's origins. It is short if they are not expected to respond.
 func (m *miss) originsStep() step {
-	list, down := m.Snapshot.Origins(m.class)
+	list, _ := m.Snapshot.Origins(m.class)
 
-	st := step{kind: origins, sources: list}
+	st := step{kind: ownOrigins, sources: list}
 	m.allowForPartialReplicas(&st)
 
-	// The edge that has forwarded the request may have further regions to try, so it must learn of a failure early.
+	// The edge that has forwarded the request may have further sources to try, so it must learn of a failure early.
 	if m.Hops > 0 {
-		if down || m.classIsLost() {
+		if m.Snapshot.Down || m.classIsLost() {
 			st.timeout = downForwardedTimeout
 			return st
 		}
@@ -154,7 +157,7 @@ func (m *miss) originsStep() step {
 
 	switch {
 	// The origins may have come back since their last health check, so they get a brief try.
-	case down:
+	case m.Snapshot.Down:
 		st.timeout = downTimeout
 
 	// Busy origins fail their health checks, but may still respond. Only a client without a stale copy waits for that.

@@ -36,17 +36,18 @@ func TestOrderOfSteps(t *testing.T) {
 		changes []change
 		want    []kind
 	}{
-		{"a single node", scene{}, nil, []kind{origins, staleCopy}},
-		{"a network", scene{nodes: everyNode, parent: true}, nil, []kind{sibling, parent, origins, staleCopy, regions}},
-		{"an outage", scene{nodes: europe, origins: allDown}, nil, []kind{regions, origins, staleCopy}},
-		{"a lost class", scene{nodes: everyNode}, []change{classLost}, []kind{regions, origins, staleCopy}},
-		{"a lost class without regions", scene{}, []change{classLost}, []kind{origins, staleCopy}},
-		{"from another edge", scene{nodes: everyNode}, []change{forwarded}, []kind{origins, staleCopy}},
+		{"a single node", scene{}, nil, []kind{ownOrigins, staleCopy}},
+		{"a network", scene{nodes: everyNode, parent: true}, nil,
+			[]kind{sibling, parentOrShield, ownOrigins, staleCopy, regions}},
+		{"an outage", scene{nodes: europe, origins: allDown}, nil, []kind{regions, ownOrigins, staleCopy}},
+		{"a lost class", scene{nodes: everyNode}, []change{classLost}, []kind{regions, ownOrigins, staleCopy}},
+		{"a lost class without regions", scene{}, []change{classLost}, []kind{ownOrigins, staleCopy}},
+		{"from another edge", scene{nodes: everyNode}, []change{forwarded}, []kind{ownOrigins, staleCopy}},
 		{"overload", scene{nodes: everyNode}, []change{overloaded}, []kind{sibling}},
-		{"in the background", scene{nodes: everyNode}, []change{overloaded, inBackground}, []kind{sibling, origins}},
-		{"a batch", scene{}, []change{splitBatch}, []kind{origins, staleElements, staleCopy}},
-		{"a published folder", scene{origins: published}, nil, []kind{origins, retry, staleCopy}},
-		{"an upload to it", scene{origins: published}, []change{notResendable}, []kind{origins, staleCopy}},
+		{"in the background", scene{nodes: everyNode}, []change{overloaded, inBackground}, []kind{sibling, ownOrigins}},
+		{"a batch", scene{}, []change{splitBatch}, []kind{ownOrigins, staleElements, staleCopy}},
+		{"a published folder", scene{origins: published}, nil, []kind{ownOrigins, retry, staleCopy}},
+		{"an upload to it", scene{origins: published}, []change{notResendable}, []kind{ownOrigins, staleCopy}},
 	} {
 		c.scene.run(t, func(s *stage) {
 			s.apply(c.changes)
@@ -136,7 +137,7 @@ func TestWhenTheParentOrTheShieldIsAsked(t *testing.T) {
 			if c.want {
 				want = europe
 			}
-			if got := hostsOf(find(s.sources(shareable), parent).sources); !slices.Equal(got, want) {
+			if got := hostsOf(find(s.sources(shareable), parentOrShield).sources); !slices.Equal(got, want) {
 				t.Errorf("%s: got %q, want %q", c.name, got, want)
 			}
 		})
@@ -151,8 +152,8 @@ func TestNearReplicaComesFirst(t *testing.T) {
 		kind  kind
 		want  []string
 	}{
-		{scene{origins: both}, origins, []string{"replica", "publisher"}},
-		{scene{origins: both, nodes: europe, parent: true}, parent, []string{"replica", "europe-1"}},
+		{scene{origins: both}, ownOrigins, []string{"replica", "publisher"}},
+		{scene{origins: both, nodes: europe, parent: true}, parentOrShield, []string{"replica", "europe-1"}},
 	} {
 		c.scene.run(t, func(s *stage) {
 			if got := hostsOf(find(s.sources(shareable), c.kind).sources); !slices.Equal(got, c.want) {
@@ -239,7 +240,7 @@ func TestStepsOfARequestThatBypassesTheCache(t *testing.T) {
 			for _, k := range []struct {
 				kind kind
 				want bool
-			}{{sibling, c.wantCaches}, {parent, c.wantCaches}, {origins, true}, {regions, c.wantRegions}} {
+			}{{sibling, c.wantCaches}, {parentOrShield, c.wantCaches}, {ownOrigins, true}, {regions, c.wantRegions}} {
 				if got := find(steps, k.kind).sources != nil; got != k.want {
 					t.Errorf("%s: the step %q exists: %t, want %t", c.name, k.kind.name, got, k.want)
 				}

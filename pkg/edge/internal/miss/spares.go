@@ -79,7 +79,7 @@ func (m *miss) askSpares(ctx context.Context, steps []step, at attempt, try tryF
 	for _, st := range steps {
 		st.name += " beside " + stalled.Name // or it might join the stalled flight
 		st.sources = m.Topology.Snapshot().Spares(st.sources, stalled)
-		if st.fromStore || len(st.sources) > 0 {
+		if st.usesOwnStore || len(st.sources) > 0 {
 			spares = append(spares, st)
 		}
 	}

@@ -127,7 +127,7 @@ func (m *miss) tryPassing(ctx context.Context, at attempt, out fetch.Request) (R
 	switch {
 	case at.remote:
 		out.Header = fetch.WithoutCredentials(out.Header, at.sources)
-	case at.lastResort:
+	case at.isRetry:
 		out.Total = max(1, time.Until(at.deadline))
 	case m.Snapshot.Down && !asksDeputy:
 		out.Wait = downTimeout

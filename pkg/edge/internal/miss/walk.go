@@ -30,14 +30,17 @@ type progress struct {
 	stored     httpcache.Lookup // this node's copy, if it has one
 	hasRegions bool             // the list has a step for other regions
 
-	parentWaited bool      // the parent's step had the whole timeout, so the origins get little
-	shieldFailed bool      // the other regions are then tried in parallel
-	originsEnded time.Time // when the origins' step failed
+	parentHadAllTime bool      // the parent or the shield was allowed all the time, whether or not it used it
+	shieldFailed     bool      // the other regions are then tried in parallel
+	originsEnded     time.Time // when the origins' step failed
 
 	otherCopy Reply // in reserve: another node's stale copy
 	failure   Reply // in reserve: a source's error response
 	err       error // why the origins' step has brought no reply
 }
+
+// hasStaleCopy reports whether this node or an earlier step has a stale copy that the client may get.
+func (p *progress) hasStaleCopy() bool { return p.otherCopy.exists() || p.stored.StaleIfError() }
 
 // staleCopyAtHand describes the best stale copy so far: this node's, or another's.
 func (p *progress) staleCopyAtHand() httpcache.StaleCopy {
@@ -47,8 +50,9 @@ func (p *progress) staleCopyAtHand() httpcache.StaleCopy {
 	return p.stored.StaleCopy()
 }
 
-// walk tries the steps in order, and returns the first response that is accepted. Without one, it returns a stale copy,
-// an error response or an error, in this order.
+// walk tries the steps in order, and returns the first response that is accepted. The step for the stale copy ends it
+// too, if there is such a copy. No other step serves this node's copy, and an overloaded region lacks that step. After
+// the last step, [miss.giveUp] chooses the result.
 //
 //	an attempt brings                      the walk
 //	an accepted response                   ends with it
@@ -67,7 +71,7 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup, 
 		if at.servesCopy {
 			// An operator may have purged this node's copy during the earlier steps.
 			soFar.stored = m.AfterPurges(soFar.stored, m.now)
-			if soFar.staleCopyAtHand().Replaces(httpcache.Failed) {
+			if soFar.hasStaleCopy() {
 				soFar.failure.drop()
 				return m.bestCopy(soFar), nil
 			}
@@ -97,8 +101,8 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup, 
 			err = at.refused
 		}
 
-		// An origin has denied a stored response, and no other has confirmed that. An operator sees this in the metrics.
-		if at.decides && errors.Is(err, errUnconfirmed) {
+		// An origin has denied a stored response, and no other has confirmed that. The metrics call that "held".
+		if at.isOriginsStep && errors.Is(err, errUnconfirmed) {
 			m.Metrics().Negative("held")
 		}
 		soFar.record(at, got, err)
@@ -123,7 +127,8 @@ func endsWalk(ctx context.Context, got Reply, err error) bool {
 
 // restOfStep returns the step that remains after an attempt has ended with err. It has no sources if the step is over.
 func (m *miss) restOfStep(st step, err error) step {
-	// Package fetch has already moved on from each source that did not respond. Only a refusal can leave some untried.
+	// Package fetch has moved on by itself after each failure, 5xx and 421, as far as the request allows. Any other
+	// response has ended the attempt, and may have left sources untried. They are asked only if its refusal says so.
 	refused, isRefusal := errors.AsType[*refusal](err)
 	if !isRefusal || !refused.othersMayHelp {
 		return step{}
@@ -155,14 +160,14 @@ func (m *miss) onlyReachable(origins []fetch.Source) []fetch.Source {
 
 // record notes the result of an attempt that has not ended the walk.
 func (p *progress) record(at attempt, got Reply, err error) {
-	if at.waitsForOrigins {
-		p.parentWaited = at.timeout == 0
+	if at.isParentOrShield {
+		p.parentHadAllTime = at.timeout == 0 // [miss.begin] sets a timeout if it keeps time for the origins
 		if at.endsWithShield() {
 			p.shieldFailed = true
 		}
 	}
 
-	if at.decides {
+	if at.isOriginsStep {
 		p.originsEnded = time.Now()
 		p.err = err
 	}
@@ -182,7 +187,7 @@ func (p *progress) keepInReserve(at attempt, got Reply) {
 	}
 
 	// The client should see the error of this node's own origins. Another source's error serves only if there is none.
-	if p.failure.exists() && !at.decides {
+	if p.failure.exists() && !at.isOriginsStep {
 		got.drop()
 		return
 	}
@@ -229,6 +234,6 @@ func (m *miss) giveUp(soFar progress) (Reply, error) {
 		return Reply{}, ErrOverloaded
 	}
 
-	// There is no error if the origins' step was skipped.
+	// soFar.err is nil if the origins' step was skipped. The error then says that no origin has got the request.
 	return Reply{}, cmp.Or[error](soFar.err, &fetch.Error{Unsent: true})
 }

@@ -24,20 +24,20 @@ func missWith(w *topology.Snapshot) *miss {
 
 func TestEachStepGetsItsShareOfTheTime(t *testing.T) {
 	for _, c := range []struct {
-		kind                             kind
-		shield, slow, down, parentWaited bool
-		patience, timeout, spent, want   time.Duration // in seconds
+		kind                                 kind
+		shield, slow, down, parentHadAllTime bool
+		patience, timeout, spent, want       time.Duration // in seconds
 	}{
 		{kind: sibling, spent: 10, want: 90},
-		{kind: parent, spent: 10, want: 45},
-		{kind: parent, spent: 90, want: 25},
-		{kind: parent, spent: 10, shield: true, want: 90},
-		{kind: parent, spent: 10, slow: true, want: 90},
-		{kind: parent, spent: 10, down: true, want: 90},
-		{kind: parent, spent: 10, patience: 600, want: 590},
-		{kind: origins, spent: 10, want: 90},
-		{kind: origins, spent: 95, want: 50},
-		{kind: origins, spent: 95, parentWaited: true, want: 10},
+		{kind: parentOrShield, spent: 10, want: 45},
+		{kind: parentOrShield, spent: 90, want: 25},
+		{kind: parentOrShield, spent: 10, shield: true, want: 90},
+		{kind: parentOrShield, spent: 10, slow: true, want: 90},
+		{kind: parentOrShield, spent: 10, down: true, want: 90},
+		{kind: parentOrShield, spent: 10, patience: 600, want: 590},
+		{kind: ownOrigins, spent: 10, want: 90},
+		{kind: ownOrigins, spent: 95, want: 50},
+		{kind: ownOrigins, spent: 95, parentHadAllTime: true, want: 10},
 		{kind: staleElements, spent: 95, want: 100},
 		{kind: regions, spent: 10, timeout: 7, want: 7},
 		{kind: regions, spent: 95, timeout: 7, want: 5},
@@ -47,7 +47,7 @@ func TestEachStepGetsItsShareOfTheTime(t *testing.T) {
 			m.patience = c.patience * time.Second
 
 			st := step{kind: c.kind, sources: []fetch.Source{{Shield: c.shield}}, timeout: c.timeout * time.Second}
-			st = m.begin(st, progress{began: time.Now().Add(-c.spent * time.Second), parentWaited: c.parentWaited})
+			st = m.begin(st, progress{began: time.Now().Add(-c.spent * time.Second), parentHadAllTime: c.parentHadAllTime})
 			if got := time.Until(st.deadline); got != c.want*time.Second {
 				t.Errorf("%+v: got %s", c, got)
 			}
@@ -61,7 +61,7 @@ func TestErrorOfTheOriginsIsKept(t *testing.T) {
 	for _, c := range []struct {
 		kind         kind
 		status, want int
-	}{{regions, 502, 502}, {regions, 503, 502}, {origins, 500, 500}, {regions, 504, 500}, {regions, 200, 500}} {
+	}{{regions, 502, 502}, {regions, 503, 502}, {ownOrigins, 500, 500}, {regions, 504, 500}, {regions, 200, 500}} {
 		got := Reply{Answer: &fetch.Answer{Response: &http.Response{StatusCode: c.status, Body: http.NoBody}}}
 
 		p.record(attempt{step: step{kind: c.kind}}, got, nil)
