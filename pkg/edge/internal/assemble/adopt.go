@@ -14,35 +14,37 @@ import (
 	"mirrornet/pkg/store"
 )
 
-// This file decides what becomes of each result in a list of elements. The element of a result that is ignored stays
-// missing. A null is the result for an ID that the source does not know; its body is empty.
+// This file decides what becomes of each result in a list. The element of a result that is ignored stays missing.
 
 // candidate is a fetched result for a missing element.
 type candidate struct {
 	elements.Result
 	position int                 // of the element in the batch
-	response *httpcache.Response // the result as the cache sees it; nil if it is purged or not storable
+	response *httpcache.Response // the result as the cache sees it; nil after a hard purge, or if it is not storable
 }
 
-// putInto gives the element the result. With [gather.Missing], that only serves if no source has a better one.
-func (c candidate) putInto(batch *gather.Results, from gather.Provenance) {
-	batch.Put(c.position, c.response, c.BatchOnly, from)
+// putInto gives the element the result.
+func (c candidate) putInto(gathered *gather.Results, from gather.Provenance) {
+	gathered.Put(c.position, c.response, c.BatchOnly, from)
 }
+
+// keepAsFallback gives the element the result as its fallback. The element stays missing.
+func (c candidate) keepAsFallback(gathered *gather.Results) { c.putInto(gathered, gather.Missing) }
 
 // adopt stores the results for missing elements, and fills them in. Its only error is [gather.ErrWhole].
-func (s *Source) adopt(ctx context.Context, batch *gather.Results, answer *fetch.Answer,
+func (s *Source) adopt(ctx context.Context, gathered *gather.Results, answer *fetch.Answer,
 	results []elements.Result) error {
-	adopter := batch.Cache.NewAdopter(answer, http.StatusOK)
+	adopter := gathered.Cache.NewAdopter(answer, http.StatusOK)
 
 	for _, r := range results {
 		// A source must not put an ID into the store that nobody has asked for.
-		i, inBatch := batch.Batch.Index(r.ID)
+		i, inBatch := gathered.Batch.Index(r.ID)
 		if !inBatch {
 			continue
 		}
 
 		// The store or a quicker neighbour has supplied the element.
-		element := &batch.Elements[i]
+		element := &gathered.Elements[i]
 		if element.From != gather.Missing {
 			continue
 		}
@@ -53,7 +55,7 @@ func (s *Source) adopt(ctx context.Context, batch *gather.Results, answer *fetch
 		}
 
 		if len(r.Body) == 0 {
-			isSettled := s.settleDoubtedNull(ctx, batch, i, answer, r.Header)
+			isSettled := s.settleDoubtedNull(ctx, gathered, i, answer, r.Header)
 			if isSettled {
 				continue
 			}
@@ -62,12 +64,12 @@ func (s *Source) adopt(ctx context.Context, batch *gather.Results, answer *fetch
 		// A result that only a batch gives has its own key, so that it never answers the GET request for the same ID.
 		request := element.Get
 		if r.BatchOnly {
-			request = element.Second
+			request = element.Second // has the element's second key, which only batches read
 		}
 
 		// The body is copied, or the store would keep the whole list in memory.
 		response := adopter.Adopt(ctx, request, r.Header, bytes.Clone(r.Body))
-		if err := s.use(batch, answer.Source, candidate{Result: r, position: i, response: response}); err != nil {
+		if err := s.use(gathered, answer.Source, candidate{Result: r, position: i, response: response}); err != nil {
 			return err
 		}
 	}
@@ -75,24 +77,24 @@ func (s *Source) adopt(ctx context.Context, batch *gather.Results, answer *fetch
 }
 
 // use fills in an element with a result, unless the client must not get it. Its only error is [gather.ErrWhole].
-func (s *Source) use(batch *gather.Results, source fetch.Source, c candidate) error {
+func (s *Source) use(gathered *gather.Results, responder fetch.Source, c candidate) error {
 	switch {
 	case c.response == nil:
-		return reject(source)
+		return reject(responder)
 	case c.response.OtherData:
-		return s.useOtherData(batch, source, c)
-	case source.Kind.Edge():
-		s.useCopy(batch, c)
+		return s.useOtherData(gathered, responder, c)
+	case responder.Kind.Edge():
+		s.useCopy(gathered, c)
 	default:
-		c.putInto(batch, gather.FromOrigin)
+		c.putInto(gathered, gather.FromOrigin)
 	}
 	return nil
 }
 
-// reject returns the error, if any, for a result that cannot be a part of the batch.
-func reject(source fetch.Source) error {
+// reject returns the error, if any, for a result that is purged or not storable, or has the leading origin's new data.
+func reject(responder fetch.Source) error {
 	// The other edge may be behind or ahead of this one in its purges or its data. A later source can supply the element.
-	if source.Kind.Edge() {
+	if responder.Kind.Edge() {
 		return nil
 	}
 
@@ -100,80 +102,90 @@ func reject(source fetch.Source) error {
 	return gather.ErrWhole
 }
 
-// useOtherData handles a result whose data is not that of the catalogue. The cache has not stored it.
-func (s *Source) useOtherData(batch *gather.Results, source fetch.Source, c candidate) error {
+// useOtherData handles a result whose data is not that of the catalogue. The cache has not stored it. The batch gets
+// such a result only from a standby origin, and only if the element has no fallback and [Source.Strict] allows it.
+func (s *Source) useOtherData(gathered *gather.Results, responder fetch.Source, c candidate) error {
 	isNull := len(c.Body) == 0
-	verdict := s.Judge(source, c.response.Entry.Header, isNull)
+	verdict := s.Judge(responder, c.response.Entry.Header, isNull)
 
-	// The leading origin's data may have changed. A client must not get old and new elements in one response.
-	fromStandby := verdict == leader.Standby || verdict == leader.Refused
-	if !fromStandby {
-		return reject(source)
+	// The leading origin's data may have changed. Its new elements must not join the stored old ones.
+	isLeadersData := verdict == leader.Expected || verdict == leader.Changed
+	if isLeadersData {
+		return reject(responder)
 	}
 
-	// This source's other data must not be mixed into a batch, and no stale result can take its place.
-	hasStaleResult := batch.Elements[c.position].Response != nil
-	if !hasStaleResult && s.Strict(source) {
+	// From here on, the result has a standby's data, or is refused. Without a fallback, the element needs the responder's
+	// data. If that must not be mixed with the other elements, the batch is sent unsplit. This holds for an edge too.
+	hasFallback := gathered.Elements[c.position].Response != nil
+	if !hasFallback && s.Strict(responder) {
 		return gather.ErrWhole
 	}
 
 	// The other edge is behind or ahead of this one. A later source can supply the element.
-	if source.Kind.Edge() {
+	if responder.Kind.Edge() {
 		return nil
 	}
 
 	// The joined response is not stored, so that clients get the right data again once the leading origin is back.
-	batch.Irregular = true
+	gathered.Irregular = true
 
 	// The right data is better than a standby's, even if it is stale.
-	if hasStaleResult {
-		batch.UseStaleAt(c.position)
+	if hasFallback {
+		gathered.UseStaleAt(c.position)
 		return nil
 	}
 
-	// No client may get this result: it is of an older release, for example, or it is a null.
+	// No client may get this result: it is of an older release, for example, or a standby's null. The element stays
+	// missing, so [Source.takeResults] refuses the answer.
 	if verdict == leader.Refused {
 		return nil
 	}
 
-	c.putInto(batch, gather.FromOrigin)
+	c.putInto(gathered, gather.FromOrigin)
 	return nil
 }
 
 // useCopy handles another edge's result, which may be stale. It ignores one that must not be served stale.
-func (s *Source) useCopy(batch *gather.Results, c candidate) {
+func (s *Source) useCopy(gathered *gather.Results, c candidate) {
+	isSoftPurged := c.response.Purged()
+
 	switch {
 	case c.response.Reuse.TTL > 0:
-		c.putInto(batch, gather.FromPeer)
+		c.putInto(gathered, gather.FromPeer)
 
-	// A mirror can take longer than the result's lifetime, and a second fetch would be as slow. Only a soft purge
-	// demands one.
-	case s.FromMirror && !c.response.Purged():
-		c.putInto(batch, gather.FromStaleCopy)
+	// A mirror's server can be so slow that a result is stale when it arrives. A second fetch would be as slow, so the
+	// result serves, unless an operator has purged it softly.
+	case s.FromMirror && !isSoftPurged:
+		c.putInto(gathered, gather.FromStaleCopy)
 
 	// The origins may have a fresh result. This one serves if they fail.
 	case c.response.Reuse.StaleIfError:
-		c.putInto(batch, gather.Missing)
+		c.keepAsFallback(gathered)
 	}
 }
 
-// settleDoubtedNull fills in element i if its null may be false and must not be stored. h is the null's header. It
-// reports false if the caller is to treat the null like any other result.
+// settleDoubtedNull handles a null for element i, with the header h. A null that has passed a mirror is doubted,
+// because a server whose database fails answers batches with nulls. Unless the null is settled, the caller adopts it
+// like any other result.
 //
-// A server whose database fails answers batches with nulls, and a mirror passes them on.
-func (s *Source) settleDoubtedNull(ctx context.Context, batch *gather.Results, i int, answer *fetch.Answer,
-	h http.Header) bool {
+//	the null is                                 the element gets    settled
+//	not doubted                                 nothing yet         no
+//	doubted, and a real result is stored        that stored result  yes
+//	doubted, and storable or refused by Judge   nothing yet         no
+//	doubted, with no-store                      the null            yes
+func (s *Source) settleDoubtedNull(ctx context.Context, gathered *gather.Results, i int, answer *fetch.Answer,
+	h http.Header) (isSettled bool) {
 	// If the list comes from a mirror, so does each null in it.
 	if answer.Response.Header.Get(gather.SourceField) == fromUpstream {
 		h.Set(gather.SourceField, fromUpstream)
 	}
-	if !batch.Doubts(h) {
+	if !gathered.Doubts(h) {
 		return false
 	}
 
 	// A result that this node has stored is better than the null, however old it is.
-	hadAnswer := batch.UseStoredAnswer(ctx, i)
-	if hadAnswer {
+	hasStoredResult := gathered.UseStoredAnswer(ctx, i)
+	if hasStoredResult {
 		return true
 	}
 
@@ -182,14 +194,17 @@ func (s *Source) settleDoubtedNull(ctx context.Context, batch *gather.Results, i
 		return false
 	}
 
-	// A standby with other data cannot tell what does not exist.
+	// A standby with other data cannot tell what does not exist, so the client must not get its null. [Source.use] sees
+	// to that: in useOtherData if the cache finds other data in the null, and otherwise in reject, for its no-store.
 	verdict := s.Judge(answer.Source, h, true)
 	if verdict == leader.Refused {
 		return false
 	}
 
-	// The cache would reject the null, and the whole batch would be fetched again. The client gets it without the cache.
+	// The cache would reject the null for its no-store, and the client would wait for a further fetch. So the null
+	// bypasses the cache and its check for purges. It counts as an origin's result, even if an edge has passed it on.
 	null := &httpcache.Response{Entry: &store.Response{Status: http.StatusOK, Header: h}}
-	batch.Put(i, null, true, gather.FromOrigin)
+	const batchOnly = true
+	gathered.Put(i, null, batchOnly, gather.FromOrigin)
 	return true
 }

@@ -5,6 +5,23 @@
 //	adopt.go       stores each result, and decides whether the batch may use it
 //	response.go    gives the joined response the header that an origin would
 //
+// # Words
+//
+// A neighbour is a sibling or a node of a near region; only its store is queried. The sources are the origins or edges
+// that [Source.Send] asks afterwards. The type [Source] is neither: it is named after the [gather.Source] for which it
+// fetches. A responder is the neighbour or source that has sent a list. An answer is its HTTP response.
+//
+// A list holds one result for each element. A null is the result for an unknown ID; its body is empty. A list is cut if
+// its responder has ended it on purpose at [elements.MaxBytes], and says so. A list that breaks off is a failure.
+//
+// An element is missing until it has the result that the client will get. Meanwhile it may have a fallback: a stale
+// result, which serves if no source has a better one.
+//
+// The ordinary response is what an origin sends to a client for the whole batch. [Other] brings one, or an error
+// response in its place. [gather.ErrWhole] brings none, and tells the caller to send the batch again, unsplit.
+//
+// Other data is data that differs from the catalogue's, such as another release. [leader.Verdict] tells the cases.
+//
 // # Decisions
 //
 // Assembly replaces the fetch of a batch, not its lookup. The cache therefore stores and collapses whole batches as it
@@ -24,8 +41,8 @@ import (
 	"mirrornet/pkg/internal/cache/httpcache"
 )
 
-// fromUpstream is the value of [gather.SourceField] in a mirror's responses. It also marks those of an offline mirror,
-// whose catalogue names no upstream server.
+// fromUpstream is the value of [gather.SourceField] in a mirror's responses. It marks one response, whereas
+// [Source.FromMirror] comes from the catalogue. An offline mirror sets it too, although its catalogue names no server.
 const fromUpstream = "upstream"
 
 // Other is the error for a source's response that applies to the whole batch. The caller closes it.
@@ -49,19 +66,21 @@ type Source struct {
 
 	Network       *fetch.Client
 	Neighbours    []fetch.Source // only their stores are queried
-	NeighbourWait time.Duration
+	NeighbourWait time.Duration  // for all of them together, including their bodies, in each call of Fetch
 
 	// Send returns the first response of the sources that supply the remaining elements.
 	Send httpcache.Sender
 	// Judge is [leader.Keeper.Judge] for an element.
 	Judge func(source fetch.Source, h http.Header, absence bool) leader.Verdict
-	// Strict reports whether a source must not add elements with other data. The batch is then forwarded whole.
+	// Strict is [leader.Keeper.MustNotMix]. It reports whether a responder's results with other data must stay out of
+	// the batch.
 	Strict func(fetch.Source) bool
-	// Refuse returns the error for a response that lacks elements.
+	// Refuse builds the error for an answer that lacks usable elements. otherData says that an origin has sent results
+	// with other data.
 	Refuse func(_ *fetch.Answer, otherData bool) error
 
-	Whole      bool // a source may send the ordinary response if no element is known
-	FromMirror bool
+	Whole      bool // the batch is for a client, who can use the ordinary response; false if it is for another edge
+	FromMirror bool // an origin is a mirror, and may wait for another server
 	InOutage   bool // stale elements come before Send, if they complete the batch
 }
 

@@ -18,68 +18,69 @@ import (
 //
 //	result                      what has happened
 //	nil                         the batch has the elements, or some of them if the source has cut its list
-//	[*Other]                    the source's response applies to the whole batch
-//	[gather.ErrWhole]           the batch cannot be built from its elements
+//	[*Other]                    the source has sent the ordinary response or an error; the caller uses that
+//	[gather.ErrWhole]           the batch cannot be built from elements; the caller sends it again, unsplit
 //	the error of Source.Refuse  the source's response lacks usable elements, or has broken off
 //	the error of Source.Send    no source has responded
-func (s *Source) Fetch(ctx context.Context, batch *gather.Results, wanted []int) error {
-	s.queryNeighbours(ctx, batch, wanted)
+func (s *Source) Fetch(ctx context.Context, gathered *gather.Results, wanted []int) error {
+	s.queryNeighbours(ctx, gathered, wanted)
 
-	wanted = batch.StillMissing(wanted)
+	wanted = gathered.StillMissing(wanted)
 	if len(wanted) == 0 {
 		return nil
 	}
 
 	// A client need not wait for origins that are known to be down, if stale elements complete its batch. A background
 	// revalidation has no client, and must try the origins.
-	if s.InOutage && !batch.Renewal {
-		isComplete := batch.UseStale()
+	if s.InOutage && !gathered.Renewal {
+		isComplete := gathered.UseStale()
 		if isComplete {
 			return nil
 		}
 	}
 
-	mode := s.modeFor(batch, wanted)
-	answer, err := s.Send(ctx, s.request(batch, wanted, mode))
+	mode := s.modeFor(gathered, wanted)
+	answer, err := s.Send(ctx, s.request(gathered, wanted, mode))
 	if err != nil {
 		return err
 	}
 
-	if appliesToWholeBatch(answer, mode) {
+	if servesAsOrdinary(answer, mode) {
 		return &Other{answer}
 	}
-	return s.takeResults(ctx, batch, wanted, answer)
+	return s.takeResults(ctx, gathered, wanted, answer)
 }
 
 // modeFor returns the value of [elements.Field] for a request to the sources. [elements.Whole] lets a source that
 // cannot split the batch send the ordinary response, which saves the client a second request.
-func (s *Source) modeFor(batch *gather.Results, wanted []int) string {
+func (s *Source) modeFor(gathered *gather.Results, wanted []int) string {
 	// Another edge or a background revalidation has use only for elements.
-	if !s.Whole || batch.Renewal {
+	isForEdge := !s.Whole
+	if isForEdge || gathered.Renewal {
 		return elements.Part
 	}
 
 	// The ordinary response to some of the IDs is not the one that the client has asked for.
-	if len(wanted) < len(batch.Batch.IDs) {
+	if len(wanted) < len(gathered.Batch.IDs) {
 		return elements.Part
 	}
 	return elements.Whole
 }
 
 // request returns the request for the elements at the given positions.
-func (s *Source) request(batch *gather.Results, positions []int, mode string) fetch.Request {
+func (s *Source) request(gathered *gather.Results, positions []int, mode string) fetch.Request {
 	req := s.Outgoing
 	req.Total = max(1, time.Until(s.Deadline)) // zero would mean the default timeout
 	req.Header = WithMode(req.Header, mode)
 	req.Header.Set(elements.TagsField, "1")
 	req.Header.Set(elements.MoreField, "1")
 
-	// The response to a part of the batch never goes to the client. The client's conditions do not apply to it, and the
-	// client gets none of its interim responses.
-	body := batch.Request.Body
+	// The client's conditions hold for the response to its whole batch, so a request for a part has none. Its interim
+	// responses are not passed on either.
+	body := gathered.Request.Body
 	if mode != elements.Whole {
-		body = batch.Batch.Body(positions)
-		req.Target = batch.Batch.Request.Target()
+		body = gathered.Batch.Body(positions)
+		req.Target = gathered.Batch.Request.Target()
 		req.Interim = nil
 
 		for _, name := range httpcache.ConditionalHeaders {
@@ -91,8 +92,8 @@ func (s *Source) request(batch *gather.Results, positions []int, mode string) fe
 	return req
 }
 
-// appliesToWholeBatch reports whether the caller must treat a response as if it had sent the whole batch itself.
-func appliesToWholeBatch(answer *fetch.Answer, mode string) bool {
+// servesAsOrdinary reports whether the caller must treat a response as if it had sent the whole batch itself.
+func servesAsOrdinary(answer *fetch.Answer, mode string) bool {
 	if hasResults(answer) {
 		return false
 	}
@@ -108,60 +109,67 @@ func appliesToWholeBatch(answer *fetch.Answer, mode string) bool {
 	return httpcache.Unusable(status) || status == http.StatusMisdirectedRequest
 }
 
-// hasResults reports whether the body of a response is a list of elements.
+// hasResults reports whether the status and the media type of a response announce a list.
 func hasResults(answer *fetch.Answer) bool {
 	return answer.Response.StatusCode == http.StatusOK && answer.Response.Header.Get("Content-Type") == elements.MediaType
 }
 
 // takeResults fills in the wanted elements from a source's response, and closes its body.
-func (s *Source) takeResults(ctx context.Context, batch *gather.Results, wanted []int, answer *fetch.Answer) error {
+func (s *Source) takeResults(ctx context.Context, gathered *gather.Results, wanted []int, answer *fetch.Answer) error {
 	// The joined response inherits this header, and must not tell the client that it is cut.
 	isCut := answer.Response.Header[elements.MoreField] != nil
 	answer.Response.Header.Del(elements.MoreField)
 
-	results, err := s.read(batch, answer)
+	results, err := s.read(gathered, answer)
 	if err == nil {
-		err = s.adopt(ctx, batch, answer, results)
+		err = s.adopt(ctx, gathered, answer, results)
 	}
 
-	// The source has not failed, so it gets the batch again as a whole.
+	// The source has not failed, so it gets the batch again, unsplit.
 	if errors.Is(err, gather.ErrWhole) {
-		batch.Answer = answer
+		gathered.Answer = answer
 		return err
 	}
 
+	// [Source.useOtherData] marks the batch if an origin has sent a standby's or a refused result.
+	hasOtherData := gathered.Irregular
+
 	// The list has broken off or is malformed. Another source may do better.
 	if err != nil {
-		return s.Refuse(answer, batch.Irregular)
+		return s.Refuse(answer, hasOtherData)
 	}
 
-	// Another region sends stale elements only if it has no origin either, so the client can get nothing better. If the
-	// region has cut its list, fresh elements may still follow.
+	// After another region's list, each element that is still missing gets its fallback: the region's
+	// stale result, or this node's. A region sends stale results only if it has no origin either. If it has cut its list,
+	// fresh results may still follow.
 	if answer.Source.Kind == fetch.Region && !isCut {
-		for _, i := range batch.StillMissing(wanted) {
-			batch.UseStaleAt(i)
+		for _, i := range gathered.StillMissing(wanted) {
+			gathered.UseStaleAt(i)
 		}
 	}
 
 	// Package gather asks again for the rest of a list that is cut. That ends only if each list brings some elements.
-	missing := len(batch.StillMissing(wanted))
+	missing := len(gathered.StillMissing(wanted))
 	restWillFollow := isCut && missing < len(wanted)
 	if missing > 0 && !restWillFollow {
-		return s.Refuse(answer, batch.Irregular)
+		return s.Refuse(answer, hasOtherData)
 	}
 
-	batch.Answer = answer
+	gathered.Answer = answer
 	return nil
 }
 
-// read parses and closes the body of a response. The error is [gather.ErrWhole] if the body is no list of elements, or
-// if this node cannot hold it. The client then gets the ordinary response, which can be streamed.
-func (s *Source) read(batch *gather.Results, answer *fetch.Answer) ([]elements.Result, error) {
+// read parses and closes the body of a response. The error is [gather.ErrWhole] if the response announces no list, or
+// if this node cannot hold the list. The client then gets the ordinary response, which can be streamed. A list that
+// breaks off or is malformed gives another error.
+func (s *Source) read(gathered *gather.Results, answer *fetch.Answer) ([]elements.Result, error) {
 	resp := *answer.Response
-	resp.Body = batch.Cache.Timed(answer, s.Deadline)
+	resp.Body = gathered.Cache.Timed(answer, s.Deadline)
 	defer resp.Body.Close()
 
 	content, length := elements.Content(&resp)
+
+	// The source has rejected these IDs, as with 400, or cannot split the batch.
 	if !hasResults(answer) {
 		return nil, gather.ErrWhole
 	}
@@ -176,11 +184,11 @@ func (s *Source) read(batch *gather.Results, answer *fetch.Answer) ([]elements.R
 	}
 
 	// The list counts against the memory budget while it is read. After that, each adopted result counts by itself.
-	hasMemory := batch.Budget.Reserve(limit, limit)
+	hasMemory := gathered.Budget.Reserve(limit, limit)
 	if !hasMemory {
 		return nil, gather.ErrWhole
 	}
-	defer batch.Budget.Release(limit)
+	defer gathered.Budget.Release(limit)
 
 	// One byte beyond the limit shows that the list is too long.
 	body := bytes.NewBuffer(make([]byte, 0, length+bytes.MinRead))
@@ -191,5 +199,5 @@ func (s *Source) read(batch *gather.Results, answer *fetch.Answer) ([]elements.R
 	if n > limit {
 		return nil, gather.ErrWhole
 	}
-	return elements.Decode(body.Bytes(), len(batch.Batch.IDs))
+	return elements.Decode(body.Bytes(), len(gathered.Batch.IDs))
 }

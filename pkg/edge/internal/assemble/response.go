@@ -20,22 +20,22 @@ import (
 
 // Response returns the response that the origin would give to the whole batch. It closes the results, at the latest
 // with the response's body.
-func Response(ctx context.Context, batch *gather.Results, current apispec.Fingerprints) (*fetch.Answer, error) {
-	short, long, err := batch.Join(ctx)
+func Response(ctx context.Context, gathered *gather.Results, current apispec.Fingerprints) (*fetch.Answer, error) {
+	short, long, err := gathered.Join(ctx)
 	if long == nil {
-		defer batch.Close()
+		defer gathered.Close()
 	}
 	if err != nil {
 		return nil, err
 	}
 
 	out, h := fetch.Answer{Source: fetch.Source{Kind: fetch.Origin, URL: &url.URL{}}}, http.Header{}
-	if batch.Answer != nil { // it has the rate limits and the earlier hops
-		out, h = *batch.Answer, batch.Answer.Response.Header
+	if gathered.Answer != nil { // it has the rate limits and the earlier hops
+		out, h = *gathered.Answer, gathered.Answer.Response.Header
 	}
-	idTags, doubted := describe(batch, h, current)
+	idTags, doubted := describe(gathered, h, current)
 
-	out.RequestTime = batch.Began
+	out.RequestTime = gathered.Began
 	out.Response = &http.Response{StatusCode: http.StatusOK, Header: h, ContentLength: -1}
 
 	if long != nil { // only its elements are stored
@@ -50,7 +50,7 @@ func Response(ctx context.Context, batch *gather.Results, current apispec.Finger
 	h.Set("Etag", elements.OriginTag(short))
 	out.Response.ContentLength = int64(len(short))
 	out.Response.Body = &httpcache.Buffered{Body: store.NewBody(short), Tags: slices.Clip(idTags),
-		Transient: batch.Split().Stale > 0 || batch.Irregular || doubted}
+		Transient: gathered.Split().Stale > 0 || gathered.Irregular || doubted}
 	return &out, nil
 }
 
@@ -65,16 +65,16 @@ func IsJoined(resp *http.Response) bool {
 
 // describe puts the header of the joined response into h. The batch gets its endpoint's lifetime, and the age with
 // which it expires together with its first result.
-func describe(batch *gather.Results, h http.Header, current apispec.Fingerprints) (idTags []string, doubted bool) {
-	freshness := batch.Request.Endpoint.Freshness
+func describe(gathered *gather.Results, h http.Header, current apispec.Fingerprints) (idTags []string, doubted bool) {
+	freshness := gathered.Request.Endpoint.Freshness
 	lifetime := time.Duration(freshness.MaxAge) * time.Second
 
 	var age time.Duration
 	var fingerprint string
 	var otherData bool
 
-	for _, result := range batch.Elements {
-		doubted = doubted || (result.Length == 0 && batch.Doubts(result.Entry.Header))
+	for _, result := range gathered.Elements {
+		doubted = doubted || (result.Length == 0 && gathered.Doubts(result.Entry.Header))
 
 		// An absence has a short lifetime, but the origin gives such a batch the full one too.
 		age = max(age, result.Reuse.Age)
@@ -94,13 +94,13 @@ func describe(batch *gather.Results, h http.Header, current apispec.Fingerprints
 
 	h.Del(apispec.DataField) // the elements decide
 	h.Del("Content-Length")
-	joined, idTags := batch.Header()
+	joined, idTags := gathered.Header()
 	maps.Copy(h, joined)
 
 	if h.Get("Cache-Control") != "no-store" {
 		h.Set("Cache-Control", freshness.CacheControl(http.StatusOK))
 	}
-	h.Set(httpcache.PurgesField, batch.Request.Since.History()) // each element has been checked
+	h.Set(httpcache.PurgesField, gathered.Request.Since.History()) // each element has been checked
 
 	h.Del(apispec.FingerprintField)
 	if !otherData && fingerprint != "" {
@@ -115,14 +115,14 @@ func describe(batch *gather.Results, h http.Header, current apispec.Fingerprints
 }
 
 // Respond sends the elements to another edge.
-func Respond(ctx context.Context, w http.ResponseWriter, batch *gather.Results) {
-	if batch.Answer != nil {
-		h := batch.Answer.Response.Header
+func Respond(ctx context.Context, w http.ResponseWriter, gathered *gather.Results) {
+	if gathered.Answer != nil {
+		h := gathered.Answer.Response.Header
 		maps.Copy(w.Header(), fetch.RateLimits(h))
 		for _, name := range [...]string{"Cache-Status", "Via"} {
 			w.Header()[name] = slices.Concat(h[name], w.Header()[name])
 		}
 	}
 
-	batch.Encode(ctx, batch.Request.ClientHeader, nil).Respond(w)
+	gathered.Encode(ctx, gathered.Request.ClientHeader, nil).Respond(w)
 }
