@@ -42,7 +42,7 @@ type Settings struct {
 	Metrics Metrics
 	// Timeout is the response header timeout for all sources together.
 	Timeout time.Duration
-	// BodyTimeout is how long a body may be silent; see stall.go.
+	// BodyTimeout is how long a body may be stalled; see stall.go.
 	BodyTimeout time.Duration
 	// MaxObject, if positive, limits the bodies that are stored.
 	MaxObject int64
@@ -71,27 +71,27 @@ type Config struct {
 	Disk    *store.Disk         // the tier of Settings.Store that takes long bodies; may be nil
 	Resumer *fetch.Client       // continues an interrupted download; may be nil
 	Report  func(fetch.Attempt) // is called for each interrupted download; may be nil
-	// IsDown, if not nil, reports whether health checks find a source down. Its silent downloads are then cut.
+	// IsDown, if not nil, reports whether health checks find a source down. Its stalled downloads are then cut.
 	IsDown func(fetch.Source) bool
 }
 
 // Cache is a shared HTTP cache. It is safe for concurrent use.
 type Cache struct {
 	Config
-	storage   storage
-	loader    loader
-	flights   flights.Group[flightKey, *Response]
-	unshared  ttlmap.Set        // keys whose last response could not be shared
-	long      ttlmap.Set        // keys whose last body was too long for memory
-	lengths   ttlmap.Map[int64] // of the last long body of a key, if its source did not state it
-	downloads sync.Map          // the *Response that is being written to a file, by the key of a flight without a route
+	storage     storage
+	loader      loader
+	flights     flights.Group[flightKey, *Response]
+	pausedKeys  ttlmap.Set        // keys that are not collapsed, because their last response could not be shared
+	tooLongKeys ttlmap.Set        // keys whose last body was too long for memory
+	lengths     ttlmap.Map[int64] // of the last long body of a key, if its source did not state it
 
+	downloads     sync.Map // the *Response that is being written to a body file, by a flightKey without a route
 	revalidations sync.Map // the latest running *revalidation of each key
 
-	stalls       stalls
-	parts        parts.Downloads
-	savedParts   ttlmap.Map[*atomic.Int64] // one entry: the bytes that all huge files have recently stored
-	withoutParts ttlmap.Set                // keys whose ranges are passed on
+	stalls        stalls
+	partDownloads parts.Downloads
+	savedParts    ttlmap.Map[*atomic.Int64] // one entry: the bytes that all huge files have recently stored
+	withoutParts  ttlmap.Set                // keys whose ranges are passed on
 }
 
 // New returns a Cache.
@@ -104,7 +104,7 @@ func New(config Config) *Cache {
 	}
 
 	c := &Cache{Config: config}
-	c.storage = storage{Config: &c.Config, invalidations: newVersions(maxInvalidations), writes: newVersions(maxWrites)}
+	c.storage = storage{Config: &c.Config, invalidations: newCounters(maxInvalidations), writes: newCounters(maxWrites)}
 	c.loader.Config = &c.Config
 	return c
 }
@@ -116,7 +116,7 @@ func (c *Cache) SetKey(req *Request, key string) {
 	if req.Since == nil {
 		req.Since = c.Purges.Position()
 	}
-	req.version, req.invalidated = c.storage.invalidations.last(req.Key)
+	req.invalidations, req.invalidated = c.storage.invalidations.last(req.Key)
 }
 
 // LookUp reads the response that a request selects, and evaluates its freshness.
@@ -156,13 +156,15 @@ func (c *Cache) LookUpAgain(ctx context.Context, req *Request, missed Lookup) *R
 	return nil
 }
 
-// MustPass reports whether a request that has missed must be forwarded by the caller. Its response would be incomplete,
-// or too long for the caller to wait for.
+// MustPass reports whether a request that has missed must be forwarded by the caller. That is so for a HEAD, for a
+// request that needs a 206 or is better served in parts, and for a body that is too long for the caller to wait for.
+//
+// MustPass also records in req a stored partial response that the forwarded request can add to; see [Request.HasParts].
 func (c *Cache) MustPass(ctx context.Context, req *Request, lookup Lookup) bool {
 	if req.Method == http.MethodHead || req.needsPartial(lookup) || c.prefersParts(ctx, req, lookup) {
 		return true
 	}
-	return req.NeedsFullBody && !lookup.Found() && c.long.Has(req.collapseKey(), c.Settings().Now())
+	return req.NeedsFullBody && !lookup.Found() && c.tooLongKeys.Has(req.collapseKey(), c.Settings().Now())
 }
 
 // revalidation is a background revalidation: a fetch that no client waits for.

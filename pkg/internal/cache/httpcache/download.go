@@ -34,10 +34,10 @@ type download struct {
 	triedFile bool            // moveToFile has had its one attempt
 
 	// resume.go uses these.
-	req       fetch.Request // as it was sent
-	resumes   int           // since the body had the size countedAt
-	countedAt int64
-	heardAt   time.Time // the arrival of the latest bytes
+	req         fetch.Request // as it was sent
+	resumes     int           // since the count was last reset
+	sizeAtReset int64         // of the body, when that count was last reset
+	heardAt     time.Time     // the arrival of the latest bytes
 
 	// These do not change once the response is published, so its clients may read them.
 	request *Request
@@ -100,10 +100,10 @@ func (d *download) readWithin(p []byte, wait time.Duration) (_ readResult, ok bo
 	}
 }
 
-// publish adds the result of a read to b. It returns the read's error, which is io.EOF at the end, or ErrCorrupt.
-func (d *download) publish(b *fanout.Body, got readResult) error {
+// addTo adds the result of a read to b. It returns the read's error, which is io.EOF at the end, or ErrCorrupt.
+func (d *download) addTo(b *fanout.Body, got readResult) error {
 	if d.gzip != nil {
-		return d.gzip.publish(b, got)
+		return d.gzip.addTo(b, got)
 	}
 
 	b.Grow(len(got.bytes))
@@ -140,7 +140,7 @@ func (c *Cache) prepareDownload(ctx context.Context, req *Request, resp *Respons
 
 	d.watchdog = c.newWatchdog(req, resp)
 	c.moveToFile(ctx, req, resp)
-	c.noteLength(req, body)
+	c.noteTooLongAndPause(req, body)
 
 	// A download that ends early leaves its parts in the store, unless a whole copy is there already. That copy stays
 	// if its revalidation fails.
@@ -150,7 +150,7 @@ func (c *Cache) prepareDownload(ctx context.Context, req *Request, resp *Respons
 
 	if resp.storable && resp.isLongWithoutFile() {
 		resp.storable = false
-		resp.shared = false
+		resp.answersOthers = false
 		resp.Detail = tooLong
 	}
 	resp.Stored = c.expectsToStore(req, resp)
@@ -219,7 +219,8 @@ func (c *Cache) downloadRest(ctx context.Context, req *Request, resp *Response) 
 		return
 	}
 
-	// A caller may be copying the Response if that can have no trailer. Even writing nil would then be a data race.
+	// Package miss copies the Response of a batch that it has assembled, also during the download. Such a response has
+	// no trailer, but even writing nil would be a data race.
 	trailer := d.trailer()
 	if trailer != nil {
 		resp.Trailer = trailer
@@ -239,8 +240,9 @@ func (c *Cache) readToEnd(ctx context.Context, req *Request, resp *Response, tim
 	body, d := resp.Stream, resp.in
 	body.SetTimeout(d.Within, timeout)
 
-	// A body with only one reader is an event stream, or prepareDownload has noted that it is long.
-	lengthNoted := body.Exclusive()
+	// A body that allows only one reader needs no check of its length. It is an event stream, or prepareDownload has
+	// found it too long for memory already.
+	mustCheckLength := !body.Exclusive()
 
 	for {
 		err := d.advance(body)
@@ -271,8 +273,9 @@ func (c *Cache) readToEnd(ctx context.Context, req *Request, resp *Response, tim
 		}
 
 		// A body of unknown length may only now have turned out to be too long for memory.
-		if !lengthNoted {
-			lengthNoted = c.noteLength(req, body)
+		if mustCheckLength {
+			isTooLong := c.noteTooLongAndPause(req, body)
+			mustCheckLength = !isTooLong
 		}
 
 		wanted := d.waitForReaders(ctx, body, timeout)
@@ -282,7 +285,7 @@ func (c *Cache) readToEnd(ctx context.Context, req *Request, resp *Response, tim
 	}
 }
 
-// advance reads once from the source, under the watchdog, and adds the bytes to body. Its errors are those of publish.
+// advance reads once from the source, under the watchdog, and adds the bytes to body. Its errors are those of addTo.
 func (d *download) advance(body *fanout.Body) error {
 	d.watchdog.beginRead(d.Answer)
 	got := d.read(body)
@@ -292,7 +295,7 @@ func (d *download) advance(body *fanout.Body) error {
 		d.heardAt = time.Now()
 	}
 
-	err := d.publish(body, got)
+	err := d.addTo(body, got)
 	d.watchdog.passRivals()
 	return err
 }
@@ -316,8 +319,8 @@ func (c *Cache) keepDownload(ctx context.Context, req *Request, resp *Response) 
 
 	// htslib has opened a newer version meanwhile. A whole copy of the old one would answer its next ranges.
 	if c.mayHaveParts(req, resp) {
-		overtaken := c.isOvertaken(ctx, req, resp.Entry)
-		if overtaken {
+		hasNewer := c.hasNewerParts(ctx, req, resp.Entry)
+		if hasNewer {
 			return
 		}
 	}
@@ -342,7 +345,7 @@ func (c *Cache) keepDownload(ctx context.Context, req *Request, resp *Response) 
 	// keep is called even without a body, because it may have to delete the response that this one replaces.
 	var body store.Body
 	if resp.storable && c.storage.isCurrent(req) {
-		body, _ = d.bodyOf(stream.Bytes()) // publish has checked it
+		body, _ = d.bodyOf(stream.Bytes()) // addTo has checked it
 	}
 	c.keep(ctx, req, resp, body.Packed(resp.Entry.Header))
 }

@@ -20,7 +20,7 @@ type incoming struct {
 
 	body      store.Body   // if it is complete
 	stream    *fanout.Body // if it has yet to be read; otherwise nil
-	isGzip    bool         // the source sends the body as gzip
+	isGzip    bool         // the source sends the body as gzip; after a 304, it only serves noteCoding
 	tags      []string
 	transient bool // see [Buffered.Transient]
 
@@ -39,10 +39,10 @@ func (l *loader) newResponse(req *Request, lookup Lookup, a *fetch.Answer, isGzi
 	if l.Adapt != nil {
 		l.Adapt(req, a, now)
 	}
-	req.keepAbsentIndex(a.Response)
+	req.keepAbsentCSI(a.Response)
 	lifetimeFromCatalogue := DefaultFreshness(req.Endpoint, a.Response)
 
-	resp.common = l.isCommonError(req, resp.FwdStatus, lifetimeFromCatalogue)
+	resp.alwaysShared = l.isSharedError(req, resp.FwdStatus, lifetimeFromCatalogue)
 	if l.LimitsClients() {
 		resp.RateLimits = fetch.RateLimits(header)
 	}
@@ -62,8 +62,8 @@ func (l *loader) newResponse(req *Request, lookup Lookup, a *fetch.Answer, isGzi
 	resp.Stream = got.stream
 	resp.Gzip = got.isGzip && got.stream != nil
 
-	// Package respond learns from Vary whether to compress a type that is not text. Only the Vary of an origin's
-	// catalogue endpoint is left as it is.
+	// Package respond learns from Vary whether to compress a type that is not text. Outside the catalogue, and from
+	// another edge, Vary is therefore set by the coding that has arrived. An origin's catalogue endpoint keeps its own.
 	if req.Endpoint == nil || a.Source.Kind.Edge() {
 		noteCoding(got.Header, got.isGzip)
 	}
@@ -83,13 +83,16 @@ func (l *loader) newResponse(req *Request, lookup Lookup, a *fetch.Answer, isGzi
 	return resp
 }
 
-// takeStored replaces a 304 by the stored response that it confirms (RFC 9111 §4.3.4).
+// takeStored replaces a 304 by the stored response that it confirms (RFC 9111 §4.3.4). The stored tags are not taken
+// over, so the response has only those of the request.
 func (got *incoming) takeStored(stored *store.Response, policy rfc9111.Policy) {
 	notModified := got.Response
 
 	got.Response = rfc9111.Update(ForRules(stored), notModified, policy)
 	got.body = stored.Body
-	got.isGzip = variesByEncoding(stored.Header) // a 304 has no coding, but noteCoding has recorded the first one
+
+	// A 304 does not show whether the source compresses. This value makes noteCoding keep what the stored Vary says.
+	got.isGzip = variesByEncoding(stored.Header)
 
 	got.cookies = notModified.Header["Set-Cookie"]
 	if len(got.cookies) > 0 {
@@ -123,8 +126,7 @@ func (got *incoming) takeBody(from *http.Response, unpackedLength int64, limits 
 
 // setEntry gives a response the status, header and body that its clients get. resp.storable has been decided.
 func (l *loader) setEntry(req *Request, resp *Response, got *incoming) {
-	resp.vary = selectingFields(got.Header)
-	resp.variant = rfc9111.VaryKey(resp.vary, req.ClientHeader)
+	resp.setVariant(req, got.Header)
 	resp.Entry = &store.Response{Key: req.Key, Status: got.Status, Body: got.body, Tags: got.tags,
 		RequestTime: got.RequestTime, ResponseTime: got.ResponseTime}
 
@@ -134,7 +136,7 @@ func (l *loader) setEntry(req *Request, resp *Response, got *incoming) {
 	}
 
 	if resp.storable {
-		resp.shared = req.sharesWithWaiters(got.Response)
+		resp.answersOthers = req.sharesWithWaiters(got.Response)
 		resp.Entry.Header = rfc9111.StoredHeader(got.Response, req.Policy)
 	} else {
 		resp.Entry.Header = resp.unstoredHeader(got.Header, got.cookies)
@@ -152,7 +154,7 @@ func (resp *Response) unstoredHeader(h http.Header, cookies []string) http.Heade
 	}
 
 	// Several clients may receive the response, and they must not get the same cookie.
-	if resp.common {
+	if resp.alwaysShared {
 		delete(h, "Set-Cookie")
 		return h
 	}

@@ -40,7 +40,8 @@ func (req *Request) opensFile() bool {
 	return !req.OnlyIfCached(time.Time{})
 }
 
-// opensInParts reports whether the request opens a file that htslib will seek in. It reads an index or a text whole.
+// opensInParts reports whether the request opens a file that htslib will seek in. That is false for a text or a
+// .tbi, which htslib reads whole.
 func (req *Request) opensInParts() bool { return req.opensFile() && htslib.SeeksIn(req.Target) }
 
 // validatesForNode reports whether the request comes from another node that needs a validation at the site.
@@ -77,7 +78,7 @@ func (c *Cache) noteFetched(ctx context.Context, req *Request, stored Lookup, re
 	// htslib may leave before the new version is stored, and its ranges must not come from the old one then.
 	if req.NeedsSite() {
 		c.storage.delete(ctx, req.Key)
-		c.storage.delete(ctx, req.fetchKey()) // parts may lie beneath a whole copy
+		c.storage.delete(ctx, req.fetchKey()) // also the head, which a lookup does not show if it finds a whole copy
 	}
 }
 
@@ -92,8 +93,8 @@ func (resp *Response) mayBeNewVersion() bool {
 	return !Unusable(resp.FwdStatus) && !resp.Reserve
 }
 
-// isOvertaken reports whether a later request has stored parts of another version than a download's.
-func (c *Cache) isOvertaken(ctx context.Context, req *Request, download *store.Response) bool {
+// hasNewerParts reports whether a later request has stored parts of another version than a download's.
+func (c *Cache) hasNewerParts(ctx context.Context, req *Request, download *store.Response) bool {
 	head := c.storage.lookUp(context.WithoutCancel(ctx), req).fileHead().response
 	if head == nil {
 		return false
@@ -126,7 +127,8 @@ const (
 	duringResponse                      // another version cuts its response
 )
 
-// classifyChange tells a replacement from a conflict. A replacement has two signs: a later date and another length.
+// classifyChange tells a replacement from a conflict. The signs of a replacement are a later date and another length.
+// Before the response, either one suffices. During the response, both are needed.
 func classifyChange(old, next *store.Response, stage responseStage) versionChange {
 	// The new version will not be stored in parts in any case.
 	if validatorOf(next.Header) == "" {
@@ -138,9 +140,9 @@ func classifyChange(old, next *store.Response, stage responseStage) versionChang
 	isLater := nextDate.After(oldDate)
 	hasOtherLength := lengthIn(old) != lengthIn(next)
 
-	// One sign usually suffices. A change that cuts a response needs both, because an unnoticed conflict would go on
-	// cutting responses.
 	isReplaced := isLater || hasOtherLength
+
+	// This change cuts a response, and an unnoticed conflict would go on cutting responses.
 	if stage == duringResponse {
 		isReplaced = isLater && hasOtherLength
 	}
@@ -161,11 +163,11 @@ func (c *Cache) noteChange(ctx context.Context, req *Request, change versionChan
 	}
 
 	// During an outage, htslib would otherwise get an old index for the new file, and read at the wrong offsets.
-	c.deleteIndexes(ctx, req)
+	c.deleteHtslibIndexes(ctx, req)
 }
 
-// deleteIndexes removes the stored indexes of the request's file, such as its .tbi.
-func (c *Cache) deleteIndexes(ctx context.Context, req *Request) {
+// deleteHtslibIndexes removes the stored indexes of the request's file, such as its .tbi.
+func (c *Cache) deleteHtslibIndexes(ctx context.Context, req *Request) {
 	filePath, _, _ := strings.Cut(req.Target, "?")
 
 	// An index has the file's keys, with its own path in place of the file's.

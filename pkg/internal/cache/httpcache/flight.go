@@ -15,26 +15,33 @@ import (
 // This file runs a flight: it fetches one response, hands it to the waiting requests, and stores it. join.go has the
 // side of those requests.
 
-// unsharedFor is how long requests for a key are not collapsed after a response that could not be shared.
-const unsharedFor = 10 * time.Second
+// collapsePause is how long requests for a key are not collapsed after a response that could not be shared.
+const collapsePause = 10 * time.Second
 
 // Flight is a fetch that identical requests share.
 type Flight struct {
 	Request *Request
-	Stored  Lookup
+	Stored  Lookup // what the store held before the flight
 	// Route names the sources. Only flights with the same route are shared.
 	Route string
-	// NoStaleCopy marks a request without a stale copy. It keeps that request out of the flights of others, which may
-	// reject the source's response in favour of their own stale copy.
+	// NoStaleCopy is for a second Join, after the first flight has rejected the source's response in favour of a stale
+	// copy that this request lacks. Requests that set it share flights only with each other.
 	NoStaleCopy bool
-	// Fetch gets the response with [Cache.Ask] and [Cache.Read]. It runs on another goroutine, and may outlast the
-	// request. Its arguments are Request and Stored, unless a purge has outdated them. All waiters get its error.
+	// Fetch gets the response with [Cache.Ask] and [Cache.Read]. It must use its arguments, which may differ from
+	// Request and Stored. It is called for two purposes:
+	//
+	//   - A flight calls it on another goroutine, and may outlast the request. All waiters get its error.
+	//   - Join calls it on the request's goroutine, to validate another request's download. The Lookup then has that
+	//     download's header and no body. Join discards the result, and takes anything but a 304 for a refusal.
 	Fetch func(context.Context, *Request, Lookup) (*Response, error)
 
-	// The remaining fields let a request that joins an overdue flight fetch too. See [flights.Work].
+	// If a flight is overdue, a request that joins it may start a second attempt. The remaining fields control that.
 
-	Endpoint string // is equal for requests that take about as long, given bodies of about the same length
+	// Endpoint is equal for requests that take about as long, given bodies of about the same length.
+	Endpoint string
+	// Responds, if not nil, reports whether the source has shown since a time that a second attempt may do better.
 	Responds func(since time.Time) bool
+	// Deadline, if not zero, ends the wait for a flight that further attempts have prolonged.
 	Deadline time.Time
 }
 
@@ -45,11 +52,14 @@ type flightKey struct {
 	variant     string // empty until the request knows which headers the response varies by
 	noStaleCopy bool
 
-	// A request never joins a flight that began before an invalidation or a change of data. Several purges can have
-	// the same purgeGroup, so Join also checks the response against the purge log.
+	// A request never joins a flight that began before an invalidation or a change of data.
 	invalidations uint64
 	data          string
-	purgeGroup    string
+
+	// purgeGroup changes with each purge, so a request that arrives after one starts a new flight. While purges are
+	// frequent, it changes less often. Such a request may then wait for the older flight, and Join checks that flight's
+	// response against the purge log.
+	purgeGroup string
 
 	// A request changes one of these fields if a flight's response cannot serve it. The other waiters of that flight
 	// make the same change, so they all meet again in one further flight.
@@ -87,6 +97,10 @@ func (c *Cache) work(flight Flight) flights.Work[*Response] {
 	// zero, because the zero Kind would forbid a second attempt.
 	kind := flights.Kind{Name: flight.Endpoint, Size: 1 + bits.Len(uint(len(req.Body)))}
 
+	// A flight whose clients have all left may have begun before a purge. A request with NoFallback follows a purge, so
+	// it starts a new flight instead of taking that one over.
+	anew := req.NoFallback
+
 	return flights.Work[*Response]{
 		Run: func(ctx context.Context, publish func(*Response) bool) (*Response, error) {
 			return c.runFlight(ctx, flight, publish)
@@ -95,7 +109,7 @@ func (c *Cache) work(flight Flight) flights.Work[*Response] {
 		Responds: flight.Responds,
 		Failed:   (*Response).isFailure,
 		Deadline: flight.Deadline,
-		Anew:     req.NoFallback, // it follows a purge, and a flight that its clients have left may be older than that
+		Anew:     anew,
 	}
 }
 
@@ -129,7 +143,7 @@ func (c *Cache) runFlight(ctx context.Context, flight Flight, publish func(*Resp
 		c.prepareDownload(ctx, req, resp, flight.Stored)
 	}
 	if c.pausesCollapsing(resp) {
-		c.unshared.Add(req.collapseKey(), unsharedFor, c.Settings().Now())
+		c.pausedKeys.Add(req.collapseKey(), collapsePause, c.Settings().Now())
 	}
 
 	if resp.in != nil {
@@ -151,7 +165,8 @@ func (c *Cache) storedSince(ctx context.Context, req *Request, earlier Lookup) *
 		return nil
 	}
 
-	// This node has stored nothing under the key since then, so a second read would only delay the miss.
+	// No flight of this node has stored a response under the key since then, so a second read would probably only delay
+	// the miss.
 	if c.storage.writes.of(req.fetchKey()) == earlier.writes {
 		return nil
 	}
@@ -161,11 +176,10 @@ func (c *Cache) storedSince(ctx context.Context, req *Request, earlier Lookup) *
 		return nil
 	}
 
-	// Unlike Lookup.Hit, Stale records the variant, which the other waiters compare with their own.
-	hit := req.Stale(lookup, "")
-	hit.Hit = true
-	hit.Fwd = ""
-	hit.since = req.Since.Stamp()
+	// The other waiters compare the hit's variant and stamp with their own.
+	hit := lookup.Hit("")
+	hit.setVariant(req, hit.Entry.Header)
+	hit.stamp = req.Since.Stamp()
 	return hit
 }
 
@@ -185,7 +199,7 @@ func (c *Cache) fetchResponse(ctx context.Context, flight Flight) (*Response, er
 	}
 
 	resp.leader = tracing.FromContext(ctx)
-	resp.since = req.Since.Stamp()
+	resp.stamp = req.Since.Stamp()
 	resp.outdated = stored.longKey()
 	c.noteFetched(ctx, req, stored, resp)
 	return resp, nil
@@ -200,7 +214,7 @@ func (c *Cache) pausesCollapsing(resp *Response) bool {
 	}
 
 	// The waiters can use this response.
-	if resp.shared || resp.common {
+	if resp.answersOthers || resp.alwaysShared {
 		return false
 	}
 
@@ -209,8 +223,10 @@ func (c *Cache) pausesCollapsing(resp *Response) bool {
 		return false
 	}
 
-	// A body in a file serves other clients even if it is not fresh, because Join then has the source confirm it.
-	if resp.hasFile() {
+	// A long download is costly, so clients keep waiting for each other. While it runs, a waiter can share it if the
+	// source confirms its validator (stillValid). Without a validator, or if the body file is complete already, the
+	// waiters fetch alone afterwards.
+	if resp.hasBodyFile() {
 		return false
 	}
 
@@ -224,7 +240,7 @@ func (c *Cache) publishAndDownload(ctx context.Context, req *Request, resp *Resp
 	publish func(*Response) bool) (*Response, error) {
 	// The download of a file may last so long that the sources change. Later requests then have another route, and do
 	// not find this flight. They find the download under a key without a route.
-	if resp.hasFile() {
+	if resp.hasBodyFile() {
 		key := c.flightKey(Flight{Request: req})
 		c.offerDownload(key, resp)
 		defer c.downloads.CompareAndDelete(key, resp)

@@ -12,7 +12,7 @@ import (
 	"mirrornet/pkg/store"
 )
 
-// gzipDownload is the state of a download of gzip. The source's bytes pass through a checker before they are published.
+// gzipDownload is the state of a download of gzip. The source's bytes pass through a checker before clients get them.
 type gzipDownload struct {
 	*packed.Checker
 	received []byte // the space for the next read
@@ -22,8 +22,8 @@ func newGzipDownload() *gzipDownload {
 	return &gzipDownload{packed.NewChecker(), make([]byte, fanout.WindowChunk)}
 }
 
-// publish checks the result of a read, and adds the bytes that the checker releases to b.
-func (g *gzipDownload) publish(b *fanout.Body, got readResult) error {
+// addTo checks the result of a read, and adds the bytes that the checker releases to b.
+func (g *gzipDownload) addTo(b *fanout.Body, got readResult) error {
 	released, err := g.Add(got.bytes)
 	length := g.Length()
 	if err != nil || (b.Content >= 0 && length > b.Content) {
@@ -49,7 +49,7 @@ func (g *gzipDownload) publish(b *fanout.Body, got readResult) error {
 	return io.EOF
 }
 
-// resumeGzip fetches the rest of the content, and compresses it so that it continues the published gzip.
+// resumeGzip fetches the rest of the content, and compresses it so that it continues the clients' gzip.
 func (c *Cache) resumeGzip(ctx context.Context, resp *Response, sources []fetch.Source) (*fetch.Answer, error) {
 	offset, ok := resp.in.gzip.ResumesAt()
 	if !ok {
@@ -90,7 +90,7 @@ func (d *download) bodyIn(file *store.BodyWriter) (store.Body, error) {
 		return body, err
 	}
 
-	// It is in a file only for lack of memory. As a record, older versions can read it too.
+	// It is in a file only for lack of memory. As a record, an older mirrornet can read it too.
 	coded, _ := body.LongGzip()
 	if all, err := coded.Identity(); err == nil {
 		return d.bodyOf(all)

@@ -42,9 +42,10 @@ type waiter struct {
 	notBefore time.Time // another request's fetch must not have begun earlier; zero unless Request.NoFallback is set
 }
 
-// Collapses reports whether a request may share its response with others. If not, other caches cannot help it either.
+// Collapses reports whether a request may share its response with others. It may not if it says no-store, or for
+// collapsePause after a response for its key could not be shared.
 func (c *Cache) Collapses(req *Request) bool {
-	paused := c.unshared.Has(req.collapseKey(), c.Settings().Now())
+	paused := c.pausedKeys.Has(req.collapseKey(), c.Settings().Now())
 	return !paused && !req.rules().NoStore()
 }
 
@@ -145,12 +146,12 @@ func (w *waiter) receive(ctx context.Context, resp *Response, collapsed bool) (R
 
 // arrivedAfterPurgeOf reports whether a purge forbids giving a flight's response to req.
 func (req *Request) arrivedAfterPurgeOf(resp *Response) bool {
-	// No purge lies between the start of the flight and the arrival of req. A purge promises nothing to requests that
-	// were running already, and frequent purges would otherwise keep them fetching.
-	if resp.since == req.Since.Stamp() {
+	// With equal stamps, any later purge has come after req arrived. A purge promises nothing to requests that were
+	// running already, and frequent purges would otherwise keep them fetching.
+	if resp.stamp == req.Since.Stamp() {
 		return false
 	}
-	return req.purged(resp.since, resp.Entry) != purge.Valid
+	return req.purged(resp.stamp, resp.Entry) != purge.Valid
 }
 
 // resultFor returns one waiter's view of a response that it may use. A streamed body needs a reader for that.
@@ -159,7 +160,7 @@ func (resp *Response) resultFor(ctx context.Context, collapsed bool) (Result, ro
 		return Result{Response: resp, Collapsed: collapsed}, served
 	}
 
-	reader, stalled := resp.open(ctx, collapsed)
+	reader, stalled := resp.readerFor(ctx, collapsed)
 	if reader != nil {
 		return Result{Response: resp, Collapsed: collapsed, Reader: reader}, served
 	}
@@ -180,8 +181,8 @@ func (resp *Response) resultFor(ctx context.Context, collapsed bool) (Result, ro
 func (w *waiter) fetchAlone(ctx context.Context) (Result, error) {
 	w.settings.Metrics.Unshared()
 
-	var private flights.Group[flightKey, *Response]
-	resp, _, err := private.Do(ctx, w.key, w.cache.work(w.flight))
+	var own flights.Group[flightKey, *Response]
+	resp, _, err := own.Do(ctx, w.key, w.cache.work(w.flight))
 	if err != nil {
 		return Result{}, err
 	}

@@ -20,7 +20,7 @@ import (
 const (
 	// bufferTimeout is how long a body of unknown length is buffered before it is streamed.
 	bufferTimeout = 500 * time.Millisecond
-	// streamPause is the silence after which a body of unknown length counts as incremental and is streamed
+	// streamPause is the pause after which a body of unknown length counts as incremental and is streamed
 	// at once. It does not apply to catalogue endpoints.
 	streamPause = 30 * time.Millisecond
 )
@@ -133,7 +133,7 @@ func validates(h http.Header, stored *store.Response) bool {
 	return rfc9111.Updates(ForRules(stored), rfc9111.Response{Status: http.StatusNotModified, Header: h})
 }
 
-// readStart leaves the open download in resp if the body is long.
+// readStart leaves the running download in resp if the body is streamed.
 func (l *loader) readStart(req *Request, resp *Response, d *download, deadline time.Time) error {
 	d.startLimit, d.startDeadline = l.startLimit(d), deadline
 	d.Within(max(1, time.Until(deadline)))
@@ -180,7 +180,7 @@ func (resp *Response) collect(d *download, catalogued bool) (complete bool, err 
 			}
 		}
 
-		err = d.publish(b, got)
+		err = d.addTo(b, got)
 		switch {
 		case err == io.EOF:
 			return true, nil

@@ -3,6 +3,7 @@ package httpcache
 import (
 	"context"
 	"math"
+	"time"
 
 	"mirrornet/pkg/internal/cache/fanout"
 	"mirrornet/pkg/internal/turns"
@@ -35,8 +36,8 @@ func (c *Cache) SetFileKey(req *Request, key string) {
 	req.fileKey = KeyIn(req.Dataset, key)
 
 	// The later invalidation of the two keys counts.
-	version, invalidated := c.storage.invalidations.last(req.fileKey)
-	req.version = max(req.version, version)
+	count, invalidated := c.storage.invalidations.last(req.fileKey)
+	req.invalidations = max(req.invalidations, count)
 	if invalidated.After(req.invalidated) {
 		req.invalidated = invalidated
 	}
@@ -83,7 +84,7 @@ func (c *Cache) deservesFile(req *Request, resp *Response) bool {
 		return false
 	}
 
-	// An invalidation or a purge may have come since the request arrived.
+	// An invalidation or a hard purge may have come since the request arrived.
 	return c.storage.mayStore(req, resp)
 }
 
@@ -109,27 +110,31 @@ func (c *Cache) learnLength(req *Request, resp *Response) {
 	}
 }
 
-// noteLong reports whether a body is too long for memory, and remembers that for a while. The next ranges of its key
-// are then passed on, and do not wait for the whole body in vain.
-func (c *Cache) noteLong(req *Request, body *fanout.Body) (isLong bool) {
+// tooLongFor is how long the cache remembers that a key's body was too long for memory.
+const tooLongFor = 10 * time.Second
+
+// noteTooLong reports whether a body is too long for memory, and remembers that. The next ranges of its key are then
+// passed on, and do not wait for the whole body in vain.
+func (c *Cache) noteTooLong(req *Request, body *fanout.Body) (isTooLong bool) {
 	if body.Weight() <= c.maxInMemory() {
 		return false
 	}
 
-	c.long.Add(req.collapseKey(), unsharedFor, c.Settings().Now())
+	c.tooLongKeys.Add(req.collapseKey(), tooLongFor, c.Settings().Now())
 	return true
 }
 
-// noteLength is noteLong for the flight, which alone knows whether the body gets a file.
-func (c *Cache) noteLength(req *Request, body *fanout.Body) (isLong bool) {
-	isLong = c.noteLong(req, body)
-	if !isLong {
+// noteTooLongAndPause is noteTooLong, and also pauses collapsing if the body has no body file. Only the
+// flight calls it, because only the flight knows whether the body gets one.
+func (c *Cache) noteTooLongAndPause(req *Request, body *fanout.Body) (isTooLong bool) {
+	isTooLong = c.noteTooLong(req, body)
+	if !isTooLong {
 		return false
 	}
 
 	// Later clients cannot read a long body without a file, so they should not wait for its flight.
 	if body.Windowed() && !c.AlwaysCollapse {
-		c.unshared.Add(req.collapseKey(), unsharedFor, c.Settings().Now())
+		c.pausedKeys.Add(req.collapseKey(), collapsePause, c.Settings().Now())
 	}
 	return true
 }

@@ -34,7 +34,7 @@ func (c *Cache) stillValid(ctx context.Context, flight Flight, resp *Response) b
 func (c *Cache) offerDownload(key flightKey, resp *Response) {
 	earlier, found := c.downloads.LoadOrStore(key, resp)
 
-	// An earlier download has got further, so it stays on offer unless its source has fallen silent.
+	// An earlier download has got further, so it stays on offer unless it has stalled.
 	if found && earlier.(*Response).Stream.Stalled() {
 		c.downloads.Store(key, resp)
 	}
@@ -53,8 +53,8 @@ func (c *Cache) FromDownload(ctx context.Context, req *Request) (Result, bool) {
 	}
 	resp := running.(*Response)
 
-	offset, waits := resp.offsetFor(req.Range)
-	if !waits || !c.downloadServes(req, resp) {
+	offset, usesDownload := resp.offsetFor(req.Range)
+	if !usesDownload || !c.downloadServes(req, resp) {
 		return Result{}, false
 	}
 
@@ -98,17 +98,17 @@ func (c *Cache) downloadServes(req *Request, resp *Response) bool {
 	if req.ByVary && rfc9111.VaryKey(resp.vary, req.ClientHeader) != resp.variant {
 		return false
 	}
-	if req.purged(resp.since, resp.Entry) != purge.Valid {
+	if req.purged(resp.stamp, resp.Entry) != purge.Valid {
 		return false
 	}
 	return req.canShare(resp, c.Settings().Now())
 }
 
-// offsetFor returns where a client with this Range header begins, and whether it should wait for the download.
-func (resp *Response) offsetFor(rangeHeader string) (offset int64, waits bool) {
+// offsetFor returns where a client with this Range header begins, and whether it should read from the download.
+func (resp *Response) offsetFor(rangeHeader string) (offset int64, usesDownload bool) {
 	body := resp.Stream
 
-	// Until the first byte has come, a client of the whole body waits in the flight.
+	// A client of the whole body uses the download once that has a byte. Before that, it joins a flight as usual.
 	if rangeHeader == "" {
 		return 0, body.Progress() > 0
 	}

@@ -9,22 +9,23 @@ import (
 
 // Lookup is the result of reading the store. Its fields say what the store holds for the request:
 //
-//	the store holds                           response     variants  parts  file
-//	nothing that the request may use          nil          false     nil    nil
-//	a complete response, fresh or stale       that         false     nil    nil
-//	only other variants                       their index  true      nil    nil
-//	one incomplete response (partial.go)      nil          false     that   nil
-//	a file in aligned parts (parts.go)        nil          false     nil    the lookup of the file's header
+//	the store holds                       response     variants  partial  head
+//	nothing that the request may use      nil          false     nil      nil
+//	a complete response, fresh or stale   that         false     nil      nil
+//	only other variants                   their index  true      nil      nil
+//	a partial response (partial.go)       nil          false     that     nil
+//	a file in parts (parts.go)            nil          false     nil      the lookup of the file's head
 //
-// The last row may also be combined with one of the two before it.
+// The last row may also be combined with one of the two before it. [Flight.Fetch] gets the third row without the index:
+// variants is true, and response is nil.
 type Lookup struct {
 	response *store.Response
 	variants bool
-	parts    *store.Response
-	file     *Lookup
+	partial  *store.Response
+	head     *Lookup
 
-	tier   store.Tier    // of response or parts
-	reuse  rfc9111.Reuse // of response or parts
+	tier   store.Tier    // of response or partial
+	reuse  rfc9111.Reuse // of response or partial
 	writes uint64        // the key's write count before the read
 }
 
@@ -81,27 +82,27 @@ func (lookup Lookup) Hit(detail string) *Response {
 func (lookup Lookup) WithoutResponse() Lookup { return Lookup{reuse: lookup.reuse} }
 
 // InParts reports whether the header of a file that is stored in parts was found.
-func (lookup Lookup) InParts() bool { return lookup.file != nil }
+func (lookup Lookup) InParts() bool { return lookup.head != nil }
 
 // fileHead returns the lookup of that header, which has found nothing if there is none.
 func (lookup Lookup) fileHead() Lookup {
-	if lookup.file == nil {
+	if lookup.head == nil {
 		return Lookup{}
 	}
-	return *lookup.file
+	return *lookup.head
 }
 
 // longKey returns the key of the stored long body, or of the header of a file in parts, or "". The next version may be
 // stored under another key, and must then delete this one.
 func (lookup Lookup) longKey() string {
 	if lookup.InParts() {
-		return lookup.file.response.Key
+		return lookup.head.response.Key
 	}
-	if lookup.Found() && isInFile(lookup.response.Body) {
+	if lookup.Found() && isInBodyFile(lookup.response.Body) {
 		return lookup.response.Key
 	}
 	return ""
 }
 
-// isInFile reports whether a body is a long one, which has a file of its own in the disk tier.
-func isInFile(body store.Body) bool { return body.Source() != nil }
+// isInBodyFile reports whether a body is a long one, which has a file of its own in the disk tier.
+func isInBodyFile(body store.Body) bool { return body.Source() != nil }

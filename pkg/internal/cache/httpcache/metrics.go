@@ -4,7 +4,7 @@ package httpcache
 type Metrics interface {
 	Flight()
 	Collapsed()
-	Unshared()
+	Unshared() // a fetch for one client alone
 	Negative(result string)
 	Broken(result string)
 	Unstored(reason string)

@@ -10,37 +10,43 @@ import (
 	"mirrornet/pkg/store"
 )
 
+// This file serves and completes a partial response: one stored 206. It has nothing to do with the parts of parts.go,
+// although the names FromParts, HasParts and IgnoreParts mean such a response.
+
 // needsPartial reports whether the request must be forwarded with a Range header (RFC 9111 §3.3, §3.4). Either
-// the client wants a range of an uncached response, or only a part of the wanted response is stored.
+// the client wants a range of an uncached response, or only a partial response is stored. It sets req.partial.
 func (req *Request) needsPartial(lookup Lookup) bool {
 	if (!req.Strict && !req.ByVary) || lookup.Found() || req.opensFile() {
 		return false
 	}
 	if len(req.ClientHeader["Range"]) > 0 {
-		req.parts = lookup.parts
+		req.partial = lookup.partial
 		return true
 	}
-	if lookup.parts == nil {
+	if lookup.partial == nil {
 		return false
 	}
 
-	// Parts are joined in memory, so a long body is fetched whole.
-	at, _ := rfc9111.ParseContentRange(lookup.parts.Header.Get("Content-Range"))
+	// The ranges are joined in memory, so a long body is fetched whole.
+	at, _ := rfc9111.ParseContentRange(lookup.partial.Header.Get("Content-Range"))
 	if at.Length > MaxBody {
 		return false
 	}
 
-	req.parts = lookup.parts
+	req.partial = lookup.partial
 	if _, ok := req.MissingRange(); !ok {
-		req.parts = nil
+		req.partial = nil
 	}
-	return req.parts != nil
+	return req.partial != nil
 }
 
-// FromParts serves a range from a fresh incomplete response. It returns nil if the range is not stored. htslib
+// FromParts serves a range from a fresh partial response. It returns nil if the range is not stored. htslib
 // gets none, because its opening has not validated that response.
 func (req *Request) FromParts(lookup Lookup) *Response {
-	if lookup.parts == nil || lookup.reuse.Verdict != rfc9111.Fresh || req.Method != http.MethodGet || req.Htslib != nil {
+	if lookup.partial == nil || lookup.reuse.Verdict != rfc9111.Fresh {
+		return nil
+	}
+	if req.Method != http.MethodGet || req.Htslib != nil {
 		return nil
 	}
 
@@ -50,7 +56,7 @@ func (req *Request) FromParts(lookup Lookup) *Response {
 		}
 	}
 	if ifRange := req.ClientHeader.Get("If-Range"); ifRange != "" {
-		if _, v := rfc9111.StrongValidator(ForRules(lookup.parts)); v != ifRange {
+		if _, v := rfc9111.StrongValidator(ForRules(lookup.partial)); v != ifRange {
 			return nil
 		}
 	}
@@ -60,14 +66,14 @@ func (req *Request) FromParts(lookup Lookup) *Response {
 		return nil
 	}
 
-	resp := *lookup.parts
+	resp := *lookup.partial
 	resp.Header = resp.Header.Clone()
 	if asked := resp.Header.Get("Range"); asked == "" || asked != req.ClientHeader.Get("Range") {
-		have, err := lookup.parts.Body.Identity()
+		have, err := lookup.partial.Body.Identity()
 		if err != nil {
 			return nil
 		}
-		body, at, ok := wanted.Slice(ForRules(lookup.parts), have)
+		body, at, ok := wanted.Slice(ForRules(lookup.partial), have)
 		if !ok {
 			return nil
 		}
@@ -89,7 +95,7 @@ func (req *Request) PassHeader() http.Header {
 	}
 	h := req.Header.Clone()
 	if req.ByVary || req.Range != "" {
-		h.Del("Accept-Encoding") // parts are stored uncompressed
+		h.Del("Accept-Encoding") // ranges are stored uncompressed
 	}
 	for _, name := range ConditionalHeaders {
 		if v := req.ClientHeader[name]; len(v) > 0 {
@@ -101,36 +107,37 @@ func (req *Request) PassHeader() http.Header {
 			delete(h, name)
 		}
 		h.Set("Range", rest)
-		if _, v := rfc9111.StrongValidator(ForRules(req.parts)); v != "" {
+		if _, v := rfc9111.StrongValidator(ForRules(req.partial)); v != "" {
 			h.Set("If-Range", v)
 		}
 	}
 	return h
 }
 
-// MissingRange returns the Range that completes the stored part, if the client wants the full response. It does so even
+// MissingRange returns the Range that completes the partial response, if the client wants the full one. It does so even
 // without a strong validator. Only a 200 is then of use, and any other response leads to a second request.
 func (req *Request) MissingRange() (string, bool) {
-	if req.parts == nil || len(req.ClientHeader["Range"]) > 0 || req.Method != http.MethodGet {
+	if req.partial == nil || len(req.ClientHeader["Range"]) > 0 || req.Method != http.MethodGet {
 		return "", false
 	}
-	return rfc9111.Missing(ForRules(req.parts), req.parts.Body.Len())
+	return rfc9111.Missing(ForRules(req.partial), req.partial.Body.Len())
 }
 
-// HasParts reports whether an incomplete response is stored for a request that got [ErrPass].
-func (req *Request) HasParts() bool { return req.parts != nil }
+// HasParts reports whether a partial response is stored for a request that got [ErrPass].
+func (req *Request) HasParts() bool { return req.partial != nil }
 
 // IgnoreParts makes [Request.PassHeader] request the full response instead of the missing range.
-func (req *Request) IgnoreParts() { req.parts = nil }
+func (req *Request) IgnoreParts() { req.partial = nil }
 
-// Complete combines the stored part with the response to [Request.MissingRange]. It returns nil if they do not match.
+// Complete combines the partial response with the answer to [Request.MissingRange]. It returns nil if they do not
+// match.
 func (c *Cache) Complete(ctx context.Context, req *Request, a *fetch.Answer) *Response {
 	if a == nil || a.Response.StatusCode != http.StatusPartialContent {
 		return nil
 	}
 	defer a.Response.Body.Close()
 
-	room := 2 * int64(req.parts.Body.Len()) // for the parts and the result
+	room := 2 * int64(req.partial.Body.Len()) // for both ranges and the result
 	if n := a.Response.ContentLength; n >= 0 {
 		room += 2 * n
 	} else {
@@ -148,7 +155,7 @@ func (c *Cache) Complete(ctx context.Context, req *Request, a *fetch.Answer) *Re
 		return nil
 	}
 
-	whole, all, ok := combine(req.parts, got, body, req.Policy)
+	whole, all, ok := combine(req.partial, got, body, req.Policy)
 	if !ok || whole.Status != http.StatusOK {
 		return nil
 	}
@@ -172,12 +179,12 @@ func (c *Cache) Complete(ctx context.Context, req *Request, a *fetch.Answer) *Re
 	return resp
 }
 
-// combine joins a new part with the stored parts.
-func combine(parts *store.Response, got rfc9111.Response, body []byte, p rfc9111.Policy) (rfc9111.Response, []byte,
+// combine joins a new range with the stored partial response.
+func combine(stored *store.Response, got rfc9111.Response, body []byte, p rfc9111.Policy) (rfc9111.Response, []byte,
 	bool) {
-	have, err := parts.Body.Identity()
+	have, err := stored.Body.Identity()
 	if err != nil {
 		return got, nil, false
 	}
-	return rfc9111.Combine(ForRules(parts), got, have, body, p, MaxBody)
+	return rfc9111.Combine(ForRules(stored), got, have, body, p, MaxBody)
 }

@@ -69,7 +69,7 @@ func (c *Cache) hasAllParts(ctx context.Context, req *Request, lookup Lookup) bo
 	if !lookup.InParts() {
 		return false
 	}
-	return c.newFile(req, lookup.file.response).Complete(ctx)
+	return c.newFile(req, lookup.head.response).Complete(ctx)
 }
 
 // HasWantedParts reports whether all parts that a request would read are stored.
@@ -77,7 +77,7 @@ func (c *Cache) HasWantedParts(ctx context.Context, req *Request, lookup Lookup)
 	if !lookup.InParts() {
 		return false
 	}
-	head := lookup.file.response
+	head := lookup.head.response
 	file := c.newFile(req, head)
 
 	// The client gets the whole file in place of its range.
@@ -107,7 +107,7 @@ func (c *Cache) prefersParts(ctx context.Context, req *Request, lookup Lookup) b
 		return false
 	}
 
-	// No part is stored yet, so UsesParts has seen a range or htslib's opening. Neither wants the whole file.
+	// No head is stored yet, so UsesParts has seen a range or htslib's opening. Neither wants the whole file.
 	if !lookup.InParts() {
 		return true
 	}
@@ -117,12 +117,14 @@ func (c *Cache) prefersParts(ctx context.Context, req *Request, lookup Lookup) b
 		return true
 	}
 
-	// Some parts are stored. If they are all there, they serve the request in any case.
-	head := lookup.file.response
+	// The file's head is stored, but any of its parts may be missing.
+	head := lookup.head.response
 	file := c.newFile(req, head)
 	if c.shouldFetchMissingParts(req, head.Header.Get("Content-Type"), file.Length) {
 		return true
 	}
+
+	// Fetching parts would not pay, so they serve the request only if none is missing.
 	return file.Complete(ctx)
 }
 

@@ -76,12 +76,15 @@ func (req *Request) useOfRange(resp *http.Response, asked rfc9111.ByteRange) ans
 		return dropped
 	}
 
-	// The source has chosen a range of its own. The request covered all of a file that fits in one part, and the source
-	// would choose its own range again. For a longer file, the client's own request may do better.
+	// The source has chosen a range of its own.
 	if got != resolve(asked, length) {
+		// If the file fits in one part, the source has been asked for all of it. It would probably answer the client's
+		// own request with a range of its own too. Content-Range tells the client which bytes it gets.
 		if length <= parts.Size {
 			return relayed
 		}
+
+		// For a longer file, the client's own request may do better.
 		return dropped
 	}
 

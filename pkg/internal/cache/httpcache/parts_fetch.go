@@ -17,7 +17,7 @@ import (
 // fetchableFile returns the version of a file that head describes, with this request's source for its missing parts.
 func (r *partsRequest) fetchableFile(head *store.Response) *parts.File {
 	file := r.newFile(r.request, head)
-	file.Hops = r.source.Hops()
+	file.Hops = r.sender.Hops()
 	file.Fetch = func(ctx context.Context, span parts.Span) (io.ReadCloser, error) {
 		return r.fetchSpan(ctx, head, span, anyNode)
 	}
@@ -35,7 +35,7 @@ func (r *partsRequest) fetchSpan(ctx context.Context, head *store.Response, span
 	from authority) (io.ReadCloser, error) {
 	header := r.request.rangeHeader(rfc9111.ByteRange{First: span.Start, Last: span.End - 1}, from)
 
-	a, err := detached(ctx, func(ctx context.Context) (*fetch.Answer, error) { return r.source.Further(ctx, header) })
+	a, err := detached(ctx, func(ctx context.Context) (*fetch.Answer, error) { return r.sender.Further(ctx, header) })
 	if err != nil {
 		return nil, err
 	}
@@ -109,8 +109,8 @@ func (r *partsRequest) forgetHead(ctx context.Context, head *store.Response) {
 
 	// Another request may have removed the head already, or stored the new one.
 	lookup := r.storage.lookUp(ctx, r.request)
-	if lookup.InParts() && versionOf(lookup.file.response) == versionOf(head) {
-		r.Disk.Delete(ctx, lookup.file.response.Key)
+	if lookup.InParts() && versionOf(lookup.head.response) == versionOf(head) {
+		r.Disk.Delete(ctx, lookup.head.response.Key)
 	}
 }
 

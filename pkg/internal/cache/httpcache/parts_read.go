@@ -31,7 +31,7 @@ type RangeSource interface {
 type partsRequest struct {
 	*Cache
 	request   *Request
-	source    RangeSource
+	sender    RangeSource
 	head      Lookup    // the file's stored head, if any
 	authority authority // of the first request to the source
 	outdated  string    // the key of a whole copy that the source has replaced
@@ -46,12 +46,12 @@ type partsRequest struct {
 //   - an error, which is [ErrPass] if the caller must send the client's request as it is
 func (c *Cache) ReadParts(ctx context.Context, req *Request, lookup Lookup,
 	from RangeSource) (Result, *fetch.Answer, error) {
-	r := &partsRequest{Cache: c, request: req, source: from, head: lookup.fileHead()}
+	r := &partsRequest{Cache: c, request: req, sender: from, head: lookup.fileHead()}
 	if lookup.Found() {
 		r.outdated = lookup.response.Key
 	}
 
-	// The stored head serves htslib's opening only after a validation, which evaluateStored has demanded already.
+	// htslib's opening must learn the site's current version, so another node may not answer from its store alone.
 	if req.opensFile() {
 		r.authority = siteOnly
 	}
@@ -63,7 +63,7 @@ func (c *Cache) ReadParts(ctx context.Context, req *Request, lookup Lookup,
 	}
 
 	if r.head.Fresh() {
-		res, err := r.open(ctx, r.head.Hit(""), nil)
+		res, err := r.begin(ctx, r.head.Hit(""), nil)
 		if err != parts.ErrOtherVersion {
 			return res, nil, err
 		}
@@ -90,10 +90,14 @@ func (r *partsRequest) mayBreakOff(ctx context.Context) bool {
 		return false
 	}
 
-	// The reader of a whole file, or of a range with an end, fetches its first missing part before the response begins.
-	// That fetch shows a change. A range without an end is often left early, so its reader does not fetch ahead.
+	// The reader of a whole file, or of a range with an end, asks for its first missing part before the response
+	// begins, and so notices a change early enough. A range without an end (parts.Open) is often left early, so its
+	// reader does not fetch ahead.
 	_, reading, _ := req.wantedRange()
-	if reading != parts.Open && !r.refusesIncomplete() {
+	fetchesAhead := reading != parts.Open
+
+	// A request that refuses an incomplete file needs more: a failed site must keep its response from beginning.
+	if fetchesAhead && !r.refusesIncomplete() {
 		return false
 	}
 
@@ -138,14 +142,14 @@ func (r *partsRequest) askSource(ctx context.Context) (Result, *fetch.Answer, er
 
 	var stale *Response
 	a, err := detached(ctx, func(ctx context.Context) (a *fetch.Answer, err error) {
-		a, stale, err = r.source.First(ctx, header, r.head)
+		a, stale, err = r.sender.First(ctx, header, r.head)
 		return a, err
 	})
 	if err != nil {
 		return Result{}, nil, err
 	}
 	if stale != nil {
-		res, err := r.openInOutage(ctx, stale)
+		res, err := r.beginInOutage(ctx, stale)
 		return res, nil, err
 	}
 
@@ -166,7 +170,7 @@ func (r *partsRequest) askSource(ctx context.Context) (Result, *fetch.Answer, er
 	head.outdated = r.outdated
 	r.keepHead(ctx, req, head)
 
-	res, err := r.open(ctx, head, arriving)
+	res, err := r.begin(ctx, head, arriving)
 	return res, nil, err
 }
 
@@ -185,15 +189,15 @@ func (r *partsRequest) hasFirstPart(ctx context.Context) bool {
 	return file.Store.Has(ctx, span.Start/parts.Size)
 }
 
-// openInOutage is open for a stale head, which stands in for the answer of a source that has failed.
-func (r *partsRequest) openInOutage(ctx context.Context, stale *Response) (Result, error) {
+// beginInOutage is begin for a stale head, which stands in for the answer of a source that has failed.
+func (r *partsRequest) beginInOutage(ctx context.Context, stale *Response) (Result, error) {
 	if r.refusesIncomplete() {
 		complete := r.newFile(r.request, stale.Entry).Complete(ctx)
 		if !complete {
 			return Result{}, ErrIncomplete
 		}
 	}
-	return r.open(ctx, stale, nil)
+	return r.begin(ctx, stale, nil)
 }
 
 // confirmedHead returns the stored head as a 304 has updated it. It returns nil if the 304 is for another version, or
@@ -292,8 +296,8 @@ func isUsableRange(got, asked parts.Span, length int64) bool {
 	return whole.Start < whole.End
 }
 
-// open returns the client's response, with the given head and the file's parts as its body. arriving may be nil.
-func (r *partsRequest) open(ctx context.Context, resp *Response, arriving *arrivingParts) (Result, error) {
+// begin returns the client's response, with the given head and the file's parts as its body. arriving may be nil.
+func (r *partsRequest) begin(ctx context.Context, resp *Response, arriving *arrivingParts) (Result, error) {
 	req, head := r.request, resp.Entry
 	file := r.fetchableFile(head)
 
@@ -303,7 +307,7 @@ func (r *partsRequest) open(ctx context.Context, resp *Response, arriving *arriv
 		span, reading = parts.Span{End: file.Length}, parts.Whole
 	}
 
-	reader := r.parts.NewReader(ctx, file, span, reading)
+	reader := r.partDownloads.NewReader(ctx, file, span, reading)
 	if arriving != nil {
 		reader.Adopt(arriving.body, arriving.span)
 	}
@@ -322,13 +326,13 @@ func (r *partsRequest) open(ctx context.Context, resp *Response, arriving *arriv
 	}
 
 	if r.shouldFetchEnd(resp, file.Length) {
-		r.Background(func(ctx context.Context) { r.parts.FetchEnd(ctx, file, htslib.EndMarker) })
+		r.Background(func(ctx context.Context) { r.partDownloads.FetchEnd(ctx, file, htslib.EndMarker) })
 	}
 
 	entry := *head
 	entry.Body = store.LongBody(opened{reader}, file.Length)
 	resp.Entry = &entry
-	resp.parts = reader
+	resp.partsReader = reader
 	return Result{Response: resp}, nil
 }
 

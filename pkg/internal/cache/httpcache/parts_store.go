@@ -14,8 +14,8 @@ import (
 	"mirrornet/pkg/store"
 )
 
-// partPrefix begins the key of a part, and names the version of this format. No response has such a key, so no version
-// without parts reads one. A part is an ordinary record of the disk tier, which counts it and evicts it by its own use.
+// partPrefix begins the key of a part, and numbers this format. No response has such a key, so a mirrornet without
+// parts reads none. A part is an ordinary record of the disk tier, which counts it and evicts it by its own use.
 const partPrefix = "part 1 "
 
 // validatorOf returns the strong validator in a response's header, or "".
@@ -143,7 +143,7 @@ func headOfParts(req *Request, resp *Response, stored Lookup) *Response {
 
 // rescueParts copies the parts out of the file of a download that has ended early.
 func (c *Cache) rescueParts(ctx context.Context, d *download, b *fanout.Body) {
-	if d.head == nil || b.File() == nil || b.Size() < parts.Size || c.isOvertaken(ctx, d.request, d.head.Entry) {
+	if d.head == nil || b.File() == nil || b.Size() < parts.Size || c.hasNewerParts(ctx, d.request, d.head.Entry) {
 		return
 	}
 	c.keepHead(ctx, d.request, d.head)

@@ -18,7 +18,7 @@ import (
 // PurgesField tells another edge which purges a response takes into account. Its value is a [purge.Position.History].
 const PurgesField = "Mirror-Purges"
 
-// stampPrefix marks the last tag of a stored response as its stamp. Versions without purging ignore it.
+// stampPrefix marks the last tag of a stored response as its stamp. A mirrornet without purging ignores it.
 const stampPrefix = " "
 
 // StampOf returns the stamp of a stored response.
@@ -116,8 +116,8 @@ func (req *Request) AfterPurges(lookup Lookup, now func() time.Time) Lookup {
 	return lookup
 }
 
-// mayStore reports whether a fetched response has been neither invalidated nor purged since the request arrived.
-// A purged one would never be served as fresh, but could replace a newer one.
+// mayStore reports whether a fetched response has been neither invalidated nor hard-purged since the request arrived.
+// Such a response would never be served, but could replace a newer one. A softly purged one may be stored.
 func (s *storage) mayStore(req *Request, resp *Response) bool {
 	return s.isCurrent(req) && req.purged(req.Since.Stamp(), resp.Entry) != purge.Hard
 }

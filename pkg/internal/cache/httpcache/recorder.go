@@ -36,7 +36,7 @@ func (c *Cache) Record(ctx context.Context, req *Request, a *fetch.Answer) *Reco
 		if encoded {
 			got.Header.Del("Content-Length") // the compressed length
 		}
-		c.storage.updateByHead(ctx, req, got)
+		c.storage.updateByHEAD(ctx, req, got)
 		return nil
 	}
 	if ok, _ := rfc9111.Storable(req.rules(), got, req.Policy); !ok || encoded { // not every client could decode it
@@ -74,7 +74,7 @@ func (rec *Recorder) Close() {
 	rec.body, rec.dropped = nil, true
 }
 
-// Commit stores the recorded response, combined with any stored parts.
+// Commit stores the recorded response, combined with any stored partial response.
 func (rec *Recorder) Commit(ctx context.Context) {
 	if rec.dropped {
 		return
@@ -87,8 +87,8 @@ func (rec *Recorder) Commit(ctx context.Context) {
 			return // a complete response was stored in the meantime
 		}
 		got.Header["Range"] = rec.request.ClientHeader["Range"] // lets the same Range match again
-		if lookup.parts != nil {
-			if joined, all, ok := combine(lookup.parts, got, body, rec.request.Policy); ok {
+		if lookup.partial != nil {
+			if joined, all, ok := combine(lookup.partial, got, body, rec.request.Policy); ok {
 				got, body = joined, all
 				delete(got.Header, "Range")
 			}

@@ -64,12 +64,12 @@ type Request struct {
 	// before the request. See [NoFallbackDirective].
 	NoFallback bool
 
-	fileKey     string // set by [Cache.SetFileKey]
-	purges      *purge.Log
-	version     uint64          // the later of the two keys' versions when the request arrived
-	writes      uint64          // of the key before [Cache.Peek]
-	invalidated time.Time       // older responses are invalid, even if a tier failed to delete them
-	parts       *store.Response // an incomplete response stored under the key
+	fileKey       string // set by [Cache.SetFileKey]
+	purges        *purge.Log
+	invalidations uint64          // the higher of the two keys' counts when the request arrived
+	writes        uint64          // of the key before [Cache.Peek]
+	invalidated   time.Time       // older responses are invalid, even if a tier failed to delete them
+	partial       *store.Response // a partial response stored under the key
 }
 
 // Data is the data that a request expects. A response with other data is not stored, and not read from the store.
@@ -142,7 +142,7 @@ func (req *Request) fetchKey() string { return cmp.Or(req.fileKey, req.Key) }
 // canShare reports whether resp, which was obtained for another request, may also serve req (RFC 9111 §4).
 func (req *Request) canShare(resp *Response, now time.Time) bool {
 	switch {
-	case resp.common:
+	case resp.alwaysShared:
 		return true
 	case !req.ByVary:
 		return resp.storable || resp.FromStore
@@ -153,7 +153,7 @@ func (req *Request) canShare(resp *Response, now time.Time) bool {
 	case resp.FromStore:
 		return req.CanReuse(resp, now)
 	}
-	return resp.shared && rfc9111.AnswersOthers(req.rules(), ForRules(resp.Entry), req.Policy)
+	return resp.answersOthers && rfc9111.AnswersOthers(req.rules(), ForRules(resp.Entry), req.Policy)
 }
 
 // CanReuse reports whether a cached response, fresh or stale, may serve req.

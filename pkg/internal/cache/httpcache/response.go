@@ -37,24 +37,24 @@ type Response struct {
 	EarlierHops http.Header // Via, Cache-Status and Server-Timing as received
 	Hit         bool
 	FromStore   bool // a hit, or a stale response after a failed fetch
-	Stored      bool // this fetch stored the response
+	Stored      bool // this fetch has stored the response, or expects to once Stream is complete
 	OtherData   bool // it does not match [Request.Data], so it is not stored
 
 	// [Flight.Fetch] may set these two.
 	Reserve  bool // it only serves if no other source does better
 	Replaces bool // the stored response must be deleted even if this one is not storable
 
-	storable bool
-	shared   bool // requests that are waiting for the same key may use it
-	common   bool // it may be shared even though it is not storable
-	vary     []string
-	variant  string        // rfc9111.VaryKey of the request that was sent
-	outdated string        // the key of a stored long body or list of parts that this response replaces
-	parts    *parts.Reader // reads the body of Entry for the only client of this Response, or is nil
-	inParts  bool          // it describes a file that is stored in parts
-	in       *download     // feeds Stream; owned by the flight
-	since    purge.Stamp   // of the request that started the flight
-	leader   *tracing.Span // of the request that started the flight; may be nil
+	storable      bool
+	answersOthers bool // it is storable, and requests that are waiting for the same key may use it
+	alwaysShared  bool // the waiters get it even if it is not storable; see storable.go
+	vary          []string
+	variant       string        // rfc9111.VaryKey of the request that was sent
+	outdated      string        // the key of a stored long body or head that this response replaces
+	partsReader   *parts.Reader // reads the body of Entry for the only client of this Response, or is nil
+	inParts       bool          // it describes a file that is stored in parts
+	in            *download     // feeds Stream; owned by the flight
+	stamp         purge.Stamp   // of the request that started the flight
+	leader        *tracing.Span // of the request that started the flight; may be nil
 }
 
 // Result is one request's view of a Response.
@@ -69,12 +69,12 @@ func (r Result) Close() {
 	if r.Reader != nil {
 		r.Reader.Close()
 	}
-	if r.Response != nil && r.parts != nil {
-		r.parts.Close()
+	if r.Response != nil && r.partsReader != nil {
+		r.partsReader.Close()
 	}
 }
 
-// Buffer waits for the complete body of a request's result. If that is too long or falls silent, it returns ErrPass, so
+// Buffer waits for the complete body of a request's result. If that is too long or has stalled, it returns ErrPass, so
 // that a source serves the range.
 func (c *Cache) Buffer(ctx context.Context, req *Request, r Result) (Result, error) {
 	body, err := r.Reader.ReadAll(ctx)
@@ -83,7 +83,7 @@ func (c *Cache) Buffer(ctx context.Context, req *Request, r Result) (Result, err
 	}
 	switch {
 	case err == fanout.ErrTooLong, err == fanout.ErrStalled:
-		c.noteLong(req, r.Stream) // the client's next range may be quicker than the download's own note
+		c.noteTooLong(req, r.Stream) // the client's next range may be quicker than the download's own note
 		return Result{}, ErrPass
 	case err != nil && ctx.Err() != nil:
 		return Result{}, err
@@ -140,7 +140,7 @@ func (resp *Response) Trickles() bool {
 	return resp != nil && resp.Stream != nil && !resp.Stream.Windowed() && resp.Stream.Weight() <= fanout.SmallBody
 }
 
-func (resp *Response) hasFile() bool {
+func (resp *Response) hasBodyFile() bool {
 	return resp.Entry.Body.Source() != nil || (resp.Stream != nil && resp.Stream.Filed())
 }
 
@@ -164,9 +164,14 @@ func HasDetail(h http.Header, detail string) bool {
 func (req *Request) Stale(lookup Lookup, detail string) *Response {
 	resp := &Response{Entry: lookup.response, FromStore: true, Tier: lookup.tier,
 		Fwd: cmp.Or(lookup.reuse.Fwd, "stale"), Detail: detail, Reuse: lookup.reuse}
-	resp.vary = selectingFields(lookup.response.Header)
-	resp.variant = rfc9111.VaryKey(resp.vary, req.ClientHeader)
+	resp.setVariant(req, lookup.response.Header)
 	return resp
+}
+
+// setVariant records which request headers select a response with header h, and their values in req.
+func (resp *Response) setVariant(req *Request, h http.Header) {
+	resp.vary = selectingFields(h)
+	resp.variant = rfc9111.VaryKey(resp.vary, req.ClientHeader)
 }
 
 // Buffered is a response body that is complete. If a [Sender] returns one, the cache does not copy it.

@@ -27,8 +27,8 @@ func (p *Progress) Add(b []byte) {
 	p.hash.Write(b)
 }
 
-// FetchRest fetches the rest of resp.Stream for one client that has left the shared download. The source must confirm a
-// strong ETag, or repeat the bytes that the client has. The caller closes the result.
+// FetchRest fetches the rest of resp.Stream for one client that has fallen behind the shared download. The source must
+// confirm a strong ETag, or repeat the bytes that the client has. The caller closes the result.
 func (c *Cache) FetchRest(ctx context.Context, resp *Response, have *Progress) (io.ReadCloser, error) {
 	cfg := c.Settings()
 	cfg.Metrics.Unshared()
@@ -100,7 +100,7 @@ func (c *Cache) BodyOf(a *fetch.Answer) io.ReadCloser {
 }
 
 // Timed returns the body of a response that the caller reads at once, and that no client has got a part of. It fails
-// at the deadline, or after a silence that leaves time for another source.
+// at the deadline, or after a stall that leaves time for another source.
 func (c *Cache) Timed(a *fetch.Answer, deadline time.Time) io.ReadCloser {
 	limit := time.Until(deadline) / 2
 	return timedBody{answer: a, timeout: max(1, min(cmp.Or(c.Settings().BodyTimeout, limit), limit)), deadline: deadline}

@@ -11,7 +11,8 @@ import (
 )
 
 // This file continues a download whose source has broken off or stalled. The clients notice only a pause. If the
-// download cannot be continued, their responses are aborted.
+// download cannot be continued, their responses are aborted. The parts that have arrived may still be stored
+// (rescueParts). A strong Last-Modified suffices for that, but not for continuing.
 
 const (
 	// A download is resumed at most maxResumes times. The count starts again whenever the body has grown by
@@ -19,8 +20,8 @@ const (
 	maxResumes     = 8
 	resumeProgress = 1 << 20
 
-	// A download from a mirrored site survives a restart of that site. It asks again after each sitePause, until the
-	// site has sent nothing for sitePatience.
+	// A stalled download from a mirrored site asks again after each sitePause, until the site has sent nothing for
+	// sitePatience. It thus survives a restart of that site.
 	sitePatience = time.Minute
 	sitePause    = 2 * time.Second
 )
@@ -40,8 +41,8 @@ func (c *Cache) resume(ctx context.Context, resp *Response, cause error) bool {
 		c.loader.withoutGzip.Add(d.request.fetchKey(), verbatimFor, cfg.Now())
 	}
 
-	if body.Size() >= d.countedAt+resumeProgress {
-		d.resumes, d.countedAt = 0, body.Size()
+	if body.Size() >= d.sizeAtReset+resumeProgress {
+		d.resumes, d.sizeAtReset = 0, body.Size()
 	}
 	if !c.mayResume(resp, cause) {
 		cfg.Metrics.Broken("cut")
@@ -98,7 +99,8 @@ func (d *download) sourcesForRest() []fetch.Source {
 func (c *Cache) awaitRest(ctx context.Context, resp *Response, sources []fetch.Source) (*fetch.Answer, error) {
 	d := resp.in
 
-	// The download from a site that is away fails only after BodyTimeout without a byte. If it has failed sooner, the
+	// The transport for mirrored sites (package filesite) hides a broken connection, and tries to resume within the
+	// pending read. So a site that is away shows here as a stall of BodyTimeout. If the read has failed sooner, the
 	// site has probably replaced the file, and waiting would not help.
 	siteIsAway := d.request.Public && time.Since(d.heardAt) >= c.Settings().BodyTimeout
 

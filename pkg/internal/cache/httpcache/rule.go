@@ -10,9 +10,9 @@ import (
 type Freshness uint8
 
 const (
-	Nothing       Freshness = iota
-	Stale                   // it may replace an error
-	Revalidatable           // it may be served while it is revalidated in the background
+	Nothing       Freshness = iota // none is stored, or it serves only after a validation
+	Stale                          // it may replace an error
+	Revalidatable                  // it may be served while it is revalidated in the background
 	Fresh
 )
 
@@ -86,7 +86,7 @@ type Outcome uint8
 
 const (
 	Answered    Outcome = iota
-	Provisional         // the answer lacks what a failing server would have added
+	Provisional         // the response lacks what a failing server would have added
 	Failed              // without a response, or with an [Unusable] one
 )
 

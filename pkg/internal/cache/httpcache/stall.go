@@ -14,21 +14,22 @@ import (
 	"mirrornet/pkg/internal/cache/fanout"
 )
 
-// A download whose source sends nothing for [Settings.BodyTimeout] is silent. It takes no new readers, who start
-// another fetch, and its origin is asked last for that target. If the source has stated a length, the read is cut at
-// once. Any other source may still be computing the rest. Its read is cut when the source is down, when another fetch
-// has got further, or after maxSilence. A download that is cut is resumed if it can be.
+// A download whose source sends nothing for [Settings.BodyTimeout] is marked as stalled. It takes no new readers, who
+// start another fetch, and its origin is asked last for that target. If the source has stated a length, the read is cut
+// at once. Any other source may still be computing the rest. Its read is cut when the source is down, when another
+// fetch has got further, or after maxStall. A download that is cut is resumed if it can be.
 //
-// A stream may be silent for ever: that is an event stream, or a body without a length that no other client could use.
+// A stream may be stalled for ever, and is never marked. A stream is an event stream, or a body without a length that
+// no other client could use.
 
 const (
-	// maxSilence is how long the readers of a body without a length wait for its next byte.
-	maxSilence = 10 * time.Minute
-	// longSilence is the time after which a [Long] body is silent, if BodyTimeout is longer. It has no other source, so
-	// its readers wait for all of BodyTimeout.
-	longSilence = 30 * time.Second
-	// silenceCheck is how often a silent download looks for a reason to end.
-	silenceCheck = time.Second
+	// maxStall is how long the readers of a body without a length wait for its next byte.
+	maxStall = 10 * time.Minute
+	// longStallAfter is the time after which a [Long] body is marked as stalled, if BodyTimeout is longer. It has no
+	// other source, so its readers wait for all of BodyTimeout.
+	longStallAfter = 30 * time.Second
+	// stallCheck is how often a stalled download looks for a reason to end.
+	stallCheck = time.Second
 )
 
 // watchdog times the reads of one download. A nil watchdog does nothing.
@@ -36,22 +37,22 @@ type watchdog struct {
 	cache    *Cache
 	body     *fanout.Body
 	key      string        // see rivalKey
-	limit    time.Duration // the body is silent after it
+	limit    time.Duration // the body is marked as stalled after it
 	patience time.Duration // the read is cut after it
 
 	overtaken atomic.Bool
 
-	mu          sync.Mutex    // guards the fields below
-	answer      *fetch.Answer // that is being read; nil between two reads
-	began       time.Time     // of the pending read
-	silentSince time.Time     // the start of the first read that has made the body silent, or zero
-	timer       *time.Timer
+	mu           sync.Mutex    // guards the fields below
+	answer       *fetch.Answer // that is being read; nil between two reads
+	began        time.Time     // of the pending read
+	stalledSince time.Time     // the start of the first read that has exceeded the limit, or zero
+	timer        *time.Timer
 }
 
 // newWatchdog returns nil for a stream.
 func (c *Cache) newWatchdog(req *Request, resp *Response) *watchdog {
 	statesLength := resp.Stream.Content >= 0 || resp.in.Response.ContentLength >= 0
-	servesOthers := resp.storable || resp.common || req.Endpoint != nil
+	servesOthers := resp.storable || resp.alwaysShared || req.Endpoint != nil
 	isStream := IsEventStream(resp.Entry.Header) || !servesOthers
 	if isStream && !statesLength {
 		return nil
@@ -61,10 +62,10 @@ func (c *Cache) newWatchdog(req *Request, resp *Response) *watchdog {
 	w := &watchdog{cache: c, body: resp.Stream, key: rivalKey(req, resp), limit: timeout, patience: timeout}
 
 	if _, isLong := resp.in.Response.Body.(*Long); isLong {
-		w.limit = min(timeout, longSilence)
+		w.limit = min(timeout, longStallAfter)
 	}
 	if !statesLength {
-		w.patience = max(timeout, maxSilence)
+		w.patience = max(timeout, maxStall)
 	}
 	return w
 }
@@ -92,7 +93,7 @@ func (w *watchdog) beginRead(a *fetch.Answer) {
 	}
 }
 
-// endRead stops the clock. The body stays silent unless the read has brought something.
+// endRead stops the clock. The body stays stalled unless the read has brought something.
 func (w *watchdog) endRead(got readResult) {
 	if w == nil {
 		return
@@ -104,8 +105,8 @@ func (w *watchdog) endRead(got readResult) {
 	w.timer.Stop()
 
 	heard := len(got.bytes) > 0 || got.err == io.EOF
-	if heard && !w.silentSince.IsZero() {
-		w.silentSince = time.Time{}
+	if heard && !w.stalledSince.IsZero() {
+		w.stalledSince = time.Time{}
 		w.cache.stalls.remove(w)
 		w.overtaken.Store(false)
 		w.body.SetStalled(false)
@@ -122,22 +123,22 @@ func (w *watchdog) check() {
 	}
 	w.answer.NoteStall()
 
-	if w.silentSince.IsZero() {
-		w.silentSince = w.began
+	if w.stalledSince.IsZero() {
+		w.stalledSince = w.began
 		w.cache.stalls.add(w)
 		w.body.SetStalled(true)
 	}
 
-	left := w.patience - time.Since(w.silentSince)
+	left := w.patience - time.Since(w.stalledSince)
 	isDown := w.cache.IsDown != nil && w.cache.IsDown(w.answer.Source)
 	if left <= 0 || isDown || w.overtaken.Load() {
 		w.body.Cut()
 		return
 	}
-	w.timer.Reset(min(left, silenceCheck))
+	w.timer.Reset(min(left, stallCheck))
 }
 
-// passRivals tells the silent downloads of the same content how far this one has got.
+// passRivals tells the stalled downloads of the same content how far this one has got.
 func (w *watchdog) passRivals() {
 	if w != nil && w.cache.stalls.exist() {
 		w.cache.stalls.overtake(w.key, w.body.Progress())
@@ -153,12 +154,12 @@ func (w *watchdog) end() {
 	defer w.mu.Unlock()
 
 	w.answer = nil
-	if !w.silentSince.IsZero() {
+	if !w.stalledSince.IsZero() {
 		w.cache.stalls.remove(w)
 	}
 }
 
-// stalls holds the silent downloads. The zero value is ready to use.
+// stalls holds the stalled downloads. The zero value is ready to use.
 type stalls struct {
 	keys  atomic.Int64 // len(byKey), so that a read needs no lock
 	mu    sync.Mutex
@@ -202,14 +203,14 @@ func (s *stalls) overtake(key string, progress int64) {
 	}
 }
 
-// noteComplete marks all silent downloads of the content that resp has fetched in full.
+// noteComplete marks all stalled downloads of the content that resp has fetched in full.
 func (s *stalls) noteComplete(req *Request, resp *Response) {
 	if s.exist() && !resp.FromStore {
 		s.overtake(rivalKey(req, resp), math.MaxInt64)
 	}
 }
 
-// share joins or starts the flight of a key. The requests that find its body silent share another flight.
+// share joins or starts the flight of a key. The requests that find its body stalled share another flight.
 func (c *Cache) share(ctx context.Context, key flightKey, flight Flight) (resp *Response, collapsed bool, err error) {
 	for {
 		resp, collapsed, err = c.flights.Do(ctx, key, c.work(flight))
@@ -235,8 +236,8 @@ func (resp *Response) join(ctx context.Context, offset int64) (_ *fanout.Reader,
 	return r, false
 }
 
-// open is join for a client of the whole body, who may also be the one that has caused the fetch.
-func (resp *Response) open(ctx context.Context, collapsed bool) (_ *fanout.Reader, stalled bool) {
+// readerFor is join for a client of the whole body, who may also be the one that has caused the fetch.
+func (resp *Response) readerFor(ctx context.Context, collapsed bool) (_ *fanout.Reader, stalled bool) {
 	if collapsed {
 		return resp.join(ctx, 0)
 	}

@@ -8,20 +8,26 @@ import (
 	"mirrornet/pkg/rfc9111"
 )
 
-// This file decides whether a fetched response is stored, and which of the waiting requests get it. It sets three
-// fields of the [Response]:
+// This file has the rules for whether a fetched response is stored, and whether other waiters may get it. newResponse
+// records the outcome in three fields of the [Response]:
 //
-//	storable  shared  common  example                              is stored  the other waiters
-//	yes       yes     any     a 200 with max-age                   yes        get it
-//	yes       no      no      a 200 with no-cache, under ByVary    yes        fetch their own
-//	no        no      yes     a catalogue endpoint's 500           no         get it, without its cookies
-//	no        no      no      a response with "private"            no         fetch their own
+//	storable  answersOthers  alwaysShared  example                            is stored  the other waiters
+//	yes       yes            any           a 200 with max-age                 yes        get it
+//	yes       no             no            a 200 with no-cache, under ByVary  yes        fetch their own
+//	no        no             yes           a catalogue endpoint's 500         no         get it, without its cookies
+//	no        no             no            a 200 with "private"               no         fetch their own
+//
+// Three kinds of response are alwaysShared even if they say "private": a 5xx or 429 under [Request.ShareErrors], a
+// transient response, and a catalogue endpoint's response with other data.
+//
+// prepareDownload clears the first two fields if a body is too long for memory and gets no body file. Finally, each
+// waiter decides for itself, in canShare (request.go).
 
 // tooLong is a detail in Cache-Status.
 const tooLong = "too long to store"
 
 // decideStorable sets resp.storable. For a response that is not storable, it puts the reason into resp.Detail, and sets
-// resp.common if the waiters may have it nevertheless.
+// resp.alwaysShared if the waiters may have it nevertheless.
 func (l *loader) decideStorable(req *Request, lookup Lookup, resp *Response, got *incoming) {
 	// The updated response would have the lifetime of the stored one, and hand one client's cookie to later clients.
 	if got.privateCookies {
@@ -31,7 +37,7 @@ func (l *loader) decideStorable(req *Request, lookup Lookup, resp *Response, got
 
 	// The sender has made the response for the waiting requests only, such as a batch with stale elements.
 	if got.transient {
-		resp.common = true
+		resp.alwaysShared = true
 		return
 	}
 
@@ -50,7 +56,7 @@ func (l *loader) decideStorable(req *Request, lookup Lookup, resp *Response, got
 	// endpoint share the response, because their own fetches would bring the same.
 	if resp.OtherData {
 		resp.Detail = "another release than the catalogue's"
-		resp.common = req.Endpoint != nil
+		resp.alwaysShared = req.Endpoint != nil
 		return
 	}
 
@@ -70,7 +76,7 @@ func (req *Request) mayStoreServerError(lookup Lookup) bool {
 		return false
 	}
 
-	// The error may lack Vary. It would then overwrite the index of the stored variants, and hide them all.
+	// The error may lack Vary. It would then overwrite the variant index, and hide all stored variants.
 	if lookup.variants {
 		return false
 	}
@@ -79,8 +85,8 @@ func (req *Request) mayStoreServerError(lookup Lookup) bool {
 	return req.Endpoint == nil
 }
 
-// isCommonError reports whether a status is an error that all waiters get, even if it is not storable.
-func (l *loader) isCommonError(req *Request, status int, lifetimeFromCatalogue bool) bool {
+// isSharedError reports whether a status is an error that all waiters get, even if it is not storable.
+func (l *loader) isSharedError(req *Request, status int, lifetimeFromCatalogue bool) bool {
 	// The origin has counted the requests of one client. The other waiters have limits of their own.
 	if l.ClientLimited(status) {
 		return false
@@ -128,16 +134,16 @@ func hasCachingHeaders(h http.Header) bool {
 	return h.Get("Cache-Control") != "" || h.Get("Expires") != ""
 }
 
-// keepAbsentIndex gives a lifetime to the 404 for an index in the format CSI, if its site has given none. htslib asks
+// keepAbsentCSI gives a lifetime to the 404 for an index in the format CSI, if its site has given none. htslib asks
 // for two such indexes before each read of a file, and most files have neither. Each would cost a trip to the site.
-func (req *Request) keepAbsentIndex(resp *http.Response) {
-	if req.isAbsentIndex(resp.StatusCode) && !hasCachingHeaders(resp.Header) {
+func (req *Request) keepAbsentCSI(resp *http.Response) {
+	if req.isAbsentCSI(resp.StatusCode) && !hasCachingHeaders(resp.Header) {
 		resp.Header.Set("Cache-Control", "max-age=300")
 	}
 }
 
-// isAbsentIndex reports whether a status says that a site has no CSI index at the request's target.
-func (req *Request) isAbsentIndex(status int) bool {
+// isAbsentCSI reports whether a status says that a site has no CSI index at the request's target.
+func (req *Request) isAbsentCSI(status int) bool {
 	// Only a strict request can be for a site's file.
 	if !req.Strict {
 		return false

@@ -22,15 +22,15 @@ import (
 //
 // If responses have Vary, that key holds only an index: the names in Vary. Each variant is then under its variantKey.
 
-// newerFormats ends the third key. Releases up to 0.4.0 never use that key, so they neither read nor remove what they
+// newerFormats ends the third key. mirrornet up to 0.4.0 never uses that key, so it neither reads nor removes what it
 // would not understand.
 const newerFormats = "\nformat 5"
 
 // storage adds variants and invalidation to the Store.
 type storage struct {
 	*Config
-	invalidations *versions
-	writes        *versions // counts fetches that stored a response
+	invalidations *counters
+	writes        *counters // counts the writes of keep and updateStamp, and no others
 }
 
 // lookUp reads the response that the request selects and evaluates its freshness.
@@ -48,8 +48,8 @@ func (s *storage) lookUp(ctx context.Context, req *Request) Lookup {
 	}
 
 	// A record without a long body is the header of a file in parts. It is no response that a client could get.
-	if !isInFile(newer.response.Body) {
-		lookup.file = new(newer)
+	if !isInBodyFile(newer.response.Body) {
+		lookup.head = new(newer)
 		return lookup
 	}
 
@@ -127,8 +127,8 @@ func (req *Request) mayUse(stored *store.Response) bool {
 	return true
 }
 
-// anonymous tags a response that has no explicit lifetime and was requested without credentials. Earlier releases also
-// stored such responses for requests with credentials, so an untagged one may be private.
+// anonymous tags a response that has no explicit lifetime and was requested without credentials. An older mirrornet
+// also stored such responses for requests with credentials, so an untagged one may be private.
 const anonymous = "anonymous"
 
 // safeToShare reports whether a stored response without a catalogue entry may be used.
@@ -148,17 +148,17 @@ func (req *Request) evaluateStored(stored *store.Response, tier store.Tier, now 
 
 	// htslib's opening of a file is always validated (file_versions.go). A stored 404 for a CSI index is exempt,
 	// because it exists to save that trip to the site.
-	if req.opensFile() && !req.isAbsentIndex(stored.Status) {
+	if req.opensFile() && !req.isAbsentCSI(stored.Status) {
 		lookup = lookup.unconfirmed()
 	}
 
 	lookup.reuse.StaleIfError = req.mayReplaceError(stored, lookup.reuse)
 	lookup = req.AfterPurges(lookup, now)
 
-	// An incomplete response serves only some ranges. For all other purposes, the request has missed.
+	// A partial response serves only some ranges. For all other purposes, the request has missed.
 	if lookup.Status() == http.StatusPartialContent {
 		lookup.response = nil
-		lookup.parts = stored
+		lookup.partial = stored
 		lookup.reuse.Fwd = "partial"
 	}
 	return lookup
@@ -174,26 +174,26 @@ func (req *Request) mayReplaceError(stored *store.Response, reuse rfc9111.Reuse)
 		return true
 	}
 
-	// The time for stale-if-error is over. Two kinds of response serve at any age, unless their directives forbid all
-	// stale use. The first is a lasting one.
+	// The time for stale-if-error is over. A lasting response serves at any age, unless it forbids all stale use.
 	if req.Lasting {
 		return req.mayEverBeStale(stored)
 	}
 
-	// The client's max-stale makes this a hit. No source is asked, so the slow checks below are saved.
+	// A response that counts as fresh even now does so by the client's max-stale. It is a hit, so no source can fail,
+	// and the slow checks below are saved.
 	if reuse.Verdict == rfc9111.Fresh {
 		return false
 	}
 
-	// The second is a file with a validator. Its site can set a limit of its own, which then holds.
-	if !req.isFile(stored) || statesStaleIfError(stored.Header) {
+	// A site's file with a validator serves at any age too, unless the site has set a limit of its own.
+	if !req.isSiteFile(stored) || statesStaleIfError(stored.Header) {
 		return false
 	}
 	return req.mayEverBeStale(stored)
 }
 
-// isFile reports whether a stored response is a site's file that a 304 can confirm.
-func (req *Request) isFile(r *store.Response) bool {
+// isSiteFile reports whether a stored response is a site's file that a 304 can confirm.
+func (req *Request) isSiteFile(r *store.Response) bool {
 	return req.Strict && hasValidator(r)
 }
 

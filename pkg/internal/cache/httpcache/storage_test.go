@@ -189,7 +189,7 @@ func TestImportKeepsWhatIsStored(t *testing.T) {
 	})
 }
 
-// paused is a body that is silent for a second, so that the cache streams it. It then ends with its error.
+// paused is a body that is stalled for a second, so that the cache streams it. It then ends with its error.
 type paused struct{ err error }
 
 func (p paused) Read([]byte) (int, error) {

@@ -26,13 +26,14 @@ func (req *Request) retention(r *store.Response, lifetime time.Duration) time.Du
 	}
 
 	// A 304 makes a file fresh again, however old it is. That is much cheaper than a download.
-	if req.Method == http.MethodGet && req.isFile(r) {
+	if req.Method == http.MethodGet && req.isSiteFile(r) {
 		return keepLasting
 	}
 	return lifetime + keepStale
 }
 
-// keep stores a fetched response with its complete body, if it is storable.
+// keep stores a fetched response with its complete body, if it is storable. After a 304, that writes the whole record
+// again, but does not copy a body file.
 func (c *Cache) keep(ctx context.Context, req *Request, resp *Response, body store.Body) {
 	// The stored response stays for outages, unless the caller knows that it is wrong.
 	if !resp.storable {
@@ -43,11 +44,12 @@ func (c *Cache) keep(ctx context.Context, req *Request, resp *Response, body sto
 	}
 
 	// The key's responses serve several clients again, so requests may wait for each other at once.
-	if resp.shared || isInFile(body) {
-		c.unshared.Delete(req.collapseKey())
+	if resp.answersOthers || isInBodyFile(body) {
+		c.pausedKeys.Delete(req.collapseKey())
 	}
 
-	// An invalidation or a purge has come during the fetch.
+	// An invalidation or a hard purge has come during the fetch. After a soft purge, the response is stored with its
+	// old stamp, so each lookup finds it stale. It may overwrite the response of a later fetch that has ended sooner.
 	if !c.storage.mayStore(req, resp) {
 		return
 	}
@@ -61,11 +63,11 @@ func (c *Cache) keep(ctx context.Context, req *Request, resp *Response, body sto
 
 // isCurrent reports whether none of the request's keys has been invalidated since it arrived.
 func (s *storage) isCurrent(req *Request) bool {
-	version := s.invalidations.of(req.Key)
+	count := s.invalidations.of(req.Key)
 	if req.fileKey != "" {
-		version = max(version, s.invalidations.of(req.fileKey))
+		count = max(count, s.invalidations.of(req.fileKey))
 	}
-	return version == req.version
+	return count == req.invalidations
 }
 
 // put writes entry, which is a copy of resp.Entry with its body, and deletes earlier versions. It changes the entry's
@@ -102,7 +104,7 @@ func (s *storage) put(ctx context.Context, req *Request, resp *Response, entry *
 	}
 
 	// req.Key is read first, so an earlier version there would hide this long body.
-	if isInFile(entry.Body) && key != req.Key {
+	if isInBodyFile(entry.Body) && key != req.Key {
 		allTiers.Delete(ctx, req.Key)
 	}
 
@@ -119,7 +121,7 @@ func (req *Request) keyFor(resp *Response, body store.Body) string {
 	switch {
 	case resp.inParts, isLongGzip:
 		return req.fetchKey() + newerFormats
-	case isInFile(body):
+	case isInBodyFile(body):
 		return req.fetchKey()
 	}
 	return req.Key
@@ -139,7 +141,7 @@ func putIndex(ctx context.Context, to store.Store, entry *store.Response, vary [
 
 	// After a failed write, only the memory tier may have the index. A variant that is meant to stay on disk would then
 	// be lost at the next restart.
-	if retention == keepLasting || isInFile(entry.Body) {
+	if retention == keepLasting || isInBodyFile(entry.Body) {
 		to.Put(ctx, index, retention)
 	}
 	return index
@@ -163,8 +165,7 @@ func (s *storage) putResponse(ctx context.Context, req *Request, got rfc9111.Res
 	resp := &Response{Entry: &store.Response{Key: req.Key, Status: got.Status, Header: header, Body: body,
 		RequestTime: got.RequestTime, ResponseTime: got.ResponseTime}}
 
-	resp.vary = selectingFields(got.Header)
-	resp.variant = rfc9111.VaryKey(resp.vary, req.ClientHeader)
+	resp.setVariant(req, got.Header)
 	resp.Reuse = rfc9111.Evaluate(req.rules(), got, req.Policy, s.Settings().Now())
 
 	resp.Stored = s.mayStore(req, resp) && s.fits(body)
@@ -175,8 +176,8 @@ func (s *storage) putResponse(ctx context.Context, req *Request, got rfc9111.Res
 	return resp
 }
 
-// updateByHead applies a HEAD response to the stored GET response (RFC 9111 §4.3.5).
-func (s *storage) updateByHead(ctx context.Context, req *Request, head rfc9111.Response) {
+// updateByHEAD applies a HEAD response to the stored GET response (RFC 9111 §4.3.5).
+func (s *storage) updateByHEAD(ctx context.Context, req *Request, got rfc9111.Response) {
 	get := *req
 	get.Method = http.MethodGet
 
@@ -193,18 +194,18 @@ func (s *storage) updateByHead(ctx context.Context, req *Request, head rfc9111.R
 	}
 
 	// The source has another version.
-	alignETag(stored, head.Header)
-	if !rfc9111.HeadUpdates(ForRules(stored), head, stored.Body.Len()) {
+	alignETag(stored, got.Header)
+	if !rfc9111.HeadUpdates(ForRules(stored), got, stored.Body.Len()) {
 		s.Settings().Store.Delete(ctx, stored.Key)
 		return
 	}
 
 	// A cookie without a lifetime may be meant for one client, and later clients must not get it.
-	if len(head.Header["Set-Cookie"]) > 0 && !rfc9111.StatesLifetime(head) {
+	if len(got.Header["Set-Cookie"]) > 0 && !rfc9111.StatesLifetime(got) {
 		return
 	}
 
-	updated := rfc9111.Update(ForRules(stored), head, req.Policy)
+	updated := rfc9111.Update(ForRules(stored), got, req.Policy)
 	storable, _ := rfc9111.Storable(get.rules(), updated, req.Policy)
 	if storable {
 		s.putResponse(context.WithoutCancel(ctx), &get, updated, stored.Body)

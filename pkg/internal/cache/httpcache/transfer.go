@@ -18,8 +18,8 @@ var exportEpoch = time.Unix(0, 0)
 type Export struct {
 	from          store.Store
 	began         time.Time
-	invalidations *versions
-	version       uint64 // of all invalidations at the start
+	invalidations *counters
+	count         uint64 // of all invalidations at the start
 }
 
 // Export begins an export. from is the cache's store, without any wrapper that would count the reads as use.
@@ -63,7 +63,7 @@ func (e *Export) Get(ctx context.Context, key string) (entries []*store.Response
 }
 
 // Invalidated reports whether key has been invalidated since the export began.
-func (e *Export) Invalidated(key string) bool { return e.invalidations.of(primaryKey(key)) > e.version }
+func (e *Export) Invalidated(key string) bool { return e.invalidations.of(primaryKey(key)) > e.count }
 
 // Import stores an exported entry, which it modifies. began is a local time at or before the start of the export.
 // Import returns false if the key is already stored or was ever invalidated here, or if the body is too long.

@@ -7,8 +7,8 @@ import (
 )
 
 // A key still counts as changed after it is evicted.
-func TestVersions(t *testing.T) {
-	c := newVersions(maxWrites)
+func TestCounters(t *testing.T) {
+	c := newCounters(maxWrites)
 	c.add("a", time.Time{})
 	a, b := c.of("a"), c.of("b")
 	c.add("a", time.Time{})
