@@ -39,31 +39,31 @@ type Body struct {
 	Content int64 // the length of the content, or -1
 	limit   int64 // a body with a longer content is windowed
 
-	mu       sync.Mutex     // guards the fields below
-	budget   *budget.Budget // nil means unlimited
-	cost     int64          // bytes reserved for the leading chunks
-	single   bool           // only one reader is allowed: an event stream, or a long body without a file
-	taken    bool           // a reader has been opened
-	chunks   [][]byte       // the last one grows within its capacity
-	free     [][]byte       // window chunks for reuse
-	start    int64          // offset of the first chunk; zero unless windowed
-	end      int64
-	unpacked int64 // the content so far, if the body is compressed
-	state    error // nil while growing, io.EOF when complete, or the error
-	done     bool  // the writer has called Release
-	windowed bool  // chunks are dropped once read
-	refused  bool  // windowed because the budget was exhausted
-	readers  []*Reader
-	changed  chan struct{} // closed on any change; nil without waiters
+	mu         sync.Mutex     // guards the fields below
+	budget     *budget.Budget // nil means unlimited
+	cost       int64          // bytes reserved for the leading chunks
+	single     bool           // only one reader is allowed: an event stream, or a long body without a file
+	taken      bool           // a reader has been opened
+	chunks     [][]byte       // the last one grows within its capacity
+	free       [][]byte       // window chunks for reuse
+	start      int64          // offset of the first chunk; zero while the body is buffered
+	end        int64
+	unpacked   int64 // the content so far, if the body is compressed
+	state      error // nil while growing, io.EOF when complete, or the error
+	done       bool  // the writer has called Release
+	unbuffered bool  // the body is in a window or in a file; see [place]
+	refused    bool  // windowed because the budget was exhausted
+	readers    []*Reader
+	changed    chan struct{} // closed on any change; nil without waiters
 
-	file    *store.BodyWriter // has the first filed bytes; nil if there is none, or it is closed
-	filed   int64
-	filing  bool   // the file has all bytes so far, and there are no chunks
-	unit    int64  // the download ends only at a multiple of it, unless it is zero
-	least   int64  // that multiple, since the last reader has left
-	kept    bool   // the file is completed without readers
-	hurried bool   // the file has failed, and its readers have had their time to catch up
-	scratch []byte // for Space while filing
+	file         *store.BodyWriter // has the first filed bytes; nil if there is none, or it is closed
+	filed        int64
+	filing       bool   // the file has all bytes so far, and there are no chunks
+	partSize     int64  // see EndAtMultiplesOf; zero without parts
+	partEnd      int64  // the end of the part in which the last reader closed; the download goes on at least to there
+	kept         bool   // the file is completed without readers
+	catchUpEnded bool   // the file failed at least catchUpTime ago
+	scratch      []byte // for Space while filing
 
 	within  func(time.Duration) // sets the source's read timeout; nil while the source is not read
 	timeout time.Duration       // applies while the body has no reader
@@ -75,7 +75,7 @@ type Body struct {
 // bytes is exempt from it.
 func New(length, limit int64) *Body {
 	limit = max(limit, SmallBody)
-	return &Body{Length: length, Content: length, limit: limit, single: length > limit, windowed: length > limit}
+	return &Body{Length: length, Content: length, limit: limit, single: length > limit, unbuffered: length > limit}
 }
 
 // NewCompressed is like [New] for a compressed body. content is the length of its content. Its own length is unknown,
@@ -88,7 +88,7 @@ func NewCompressed(content, limit int64) *Body {
 
 // NewLong is like [New] for a body whose content is known to be too long for memory.
 func NewLong(content int64, compressed bool) *Body {
-	b := &Body{Length: content, Content: content, single: true, windowed: true}
+	b := &Body{Length: content, Content: content, single: true, unbuffered: true}
 	if compressed {
 		b.Length = -1
 	}
@@ -103,17 +103,17 @@ func (b *Body) Admit(memory *budget.Budget, events bool) {
 	b.budget = memory
 
 	if events {
-		b.single, b.windowed = true, true
+		b.single, b.unbuffered = true, true
 		return
 	}
-	if b.windowed || b.Length < 0 { // Space reserves as needed
+	if b.unbuffered || b.Length < 0 { // Space reserves as needed
 		return
 	}
 
 	if memory.Reserve(b.Length+1, b.Length) {
 		b.cost = b.Length + 1
 	} else {
-		b.windowed, b.refused = true, true
+		b.unbuffered, b.refused = true, true
 	}
 }
 
@@ -133,7 +133,7 @@ func (b *Body) Space() []byte {
 
 	size := int64(chunkSize)
 	switch {
-	case b.windowed:
+	case b.unbuffered:
 	case b.Length >= 0 && b.end == 0:
 		size = b.Length + 1 // one extra byte detects EOF without a second chunk
 	default:
@@ -146,13 +146,13 @@ func (b *Body) Space() []byte {
 		if b.budget.Reserve(size, b.end+size) {
 			b.cost += size
 		} else {
-			b.windowed, b.refused = true, true
+			b.unbuffered, b.refused = true, true
 		}
 	}
 
 	var chunk []byte
 	switch {
-	case !b.windowed:
+	case !b.unbuffered:
 		chunk = make([]byte, 0, size)
 	case len(b.free) > 0:
 		last := len(b.free) - 1
@@ -180,7 +180,7 @@ func (b *Body) Grow(n int) {
 	last := &b.chunks[len(b.chunks)-1]
 	*last = (*last)[:len(*last)+n]
 	b.end += int64(n)
-	b.windowed = b.windowed || b.end > b.limit
+	b.unbuffered = b.unbuffered || b.end > b.limit
 	b.announceGrowth()
 }
 
@@ -190,7 +190,7 @@ func (b *Body) SetUnpacked(length int64) {
 	defer b.mu.Unlock()
 
 	b.unpacked = length
-	b.windowed = b.windowed || length > b.limit
+	b.unbuffered = b.unbuffered || length > b.limit
 }
 
 // Unpacked returns the last argument of SetUnpacked.
@@ -269,7 +269,7 @@ func (b *Body) SetTimeout(bound func(time.Duration), timeout time.Duration) {
 }
 
 // updateTimeout sets the source's read timeout. While a body has readers, only [Body.Cut] ends a read. A body that is
-// not in memory is aborted when its last reader leaves. The caller holds b.mu.
+// not buffered is aborted when nobody wants it any more. The caller holds b.mu.
 func (b *Body) updateTimeout() {
 	if b.within == nil {
 		return
@@ -281,31 +281,33 @@ func (b *Body) updateTimeout() {
 	case len(b.readers) > 0:
 		b.within(0)
 	case b.filing && !b.isWanted():
-		b.within(linger)
-	case b.windowed && b.taken && !b.isWanted():
+		b.within(lingerTime)
+	case b.unbuffered && b.taken && !b.isWanted():
 		b.within(1)
 	default:
 		b.within(b.timeout)
 	}
 }
 
-// Abandoned reports whether the body is not in memory, and nobody wants it.
+// Abandoned reports whether the body is not buffered, and nobody wants it.
 func (b *Body) Abandoned() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.windowed && !b.isWanted()
+	return b.unbuffered && !b.isWanted()
 }
 
-// isWanted reports whether the body has readers, or is fetched for the store alone. The caller holds b.mu.
+// isWanted reports whether the body has readers, or is fetched for the store alone. The store wants the rest of a part
+// ([Body.EndAtMultiplesOf]), a file after [Body.Keep], and a file that no reader has opened. The caller holds b.mu.
 func (b *Body) isWanted() bool {
-	return len(b.readers) > 0 || b.end < b.least || (b.filing && (b.kept || !b.taken))
+	return len(b.readers) > 0 || b.end < b.partEnd || (b.filing && (b.kept || !b.taken))
 }
 
-// EndAtMultiplesOf makes a download whose readers have left go on to the next multiple of unit.
-func (b *Body) EndAtMultiplesOf(unit int64) {
+// EndAtMultiplesOf divides the body into parts of partSize bytes, which the cache can store separately. When the last
+// reader closes, the download goes on to the end of the current part.
+func (b *Body) EndAtMultiplesOf(partSize int64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.unit = unit
+	b.partSize = partSize
 }
 
 // notify wakes all waiters. The caller holds b.mu.
@@ -346,7 +348,7 @@ func (b *Body) Bytes() []byte {
 func (b *Body) Windowed() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.windowed && !b.filing
+	return b.currentPlace() == inWindow
 }
 
 // UnstoredReason returns the metric label for why the body is windowed. It is empty for other bodies and event

@@ -10,25 +10,25 @@ import (
 )
 
 const (
-	// linger is how long the download of a file pauses for another reader after its last one has left. Requests that
-	// waited together open their readers one after the other.
-	linger = 100 * time.Millisecond
-	// catchUp is how long a window waits for the readers of a file that has failed.
-	catchUp = 500 * time.Millisecond
+	// lingerTime is how long the download of a file pauses for another reader after its last one has closed. Requests
+	// that waited together open their readers one after the other.
+	lingerTime = 100 * time.Millisecond
+	// catchUpTime is how long a window waits for the readers of a file that has failed.
+	catchUpTime = 500 * time.Millisecond
 	// fileChunk is the size of one read from the source for a file.
 	fileChunk = 64 << 10
 	// fileMemory is what a download to a file holds: that chunk and an unfinished block.
 	fileMemory = 2 * fileChunk
 )
 
-// NeedsFile reports whether the body is long, has no room in memory, and can still move to a file.
+// NeedsFile reports whether the body is long, is not buffered, and can still move to a file.
 func (b *Body) NeedsFile() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
 	long := b.limit == 0 || b.weight() > SmallBody
 	affordable := b.budget == nil || b.cost >= fileMemory || b.budget.Has(fileMemory)
-	return long && affordable && b.windowed && b.file == nil && b.start == 0
+	return long && affordable && b.unbuffered && b.file == nil && b.start == 0
 }
 
 // MoveToFile takes ownership of file, and continues the body there. The writer calls it if NeedsFile is true, and while
@@ -69,16 +69,16 @@ func (b *Body) appendToFile(p []byte) {
 	b.start, b.end = b.filed, b.end+int64(len(p))
 	if err != nil {
 		b.filing, b.chunks = false, [][]byte{slices.Clip(bytes.Clone(p[n:]))}
-		time.AfterFunc(catchUp, b.hurry)
+		time.AfterFunc(catchUpTime, b.endCatchUp)
 	}
 	b.announceGrowth()
 }
 
-func (b *Body) hurry() {
+func (b *Body) endCatchUp() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
-	b.hurried = true
+	b.catchUpEnded = true
 	b.notify()
 }
 

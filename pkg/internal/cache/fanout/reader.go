@@ -54,7 +54,7 @@ func (r *Reader) Next(ctx context.Context, wait bool) ([]byte, error) {
 		b.mu.Lock()
 		if r.took > 0 {
 			r.at, r.took = r.at+r.took, 0
-			if b.windowed && !b.filing {
+			if b.currentPlace() == inWindow {
 				b.notify() // the writer may be in WaitForRoom
 			}
 		}
@@ -101,7 +101,7 @@ func (b *Body) from(at int64) []byte {
 	return nil
 }
 
-// ReadAll waits for the complete body. It returns ErrTooLong if the body is not in memory, or ErrStalled.
+// ReadAll waits for the complete body. It returns ErrTooLong if the body is not buffered, or ErrStalled.
 func (r *Reader) ReadAll(ctx context.Context) ([]byte, error) {
 	b := r.body
 	for {
@@ -110,8 +110,8 @@ func (r *Reader) ReadAll(ctx context.Context) ([]byte, error) {
 			b.mu.Unlock()
 			return nil, ErrStalled
 		}
-		if b.windowed || b.state != nil {
-			long, state := b.windowed, b.state
+		if b.unbuffered || b.state != nil {
+			long, state := b.unbuffered, b.state
 			b.mu.Unlock()
 			switch {
 			case long:
@@ -144,8 +144,8 @@ func (r *Reader) Close() {
 	for i := range b.readers {
 		if b.readers[i] == r {
 			b.readers = append(b.readers[:i], b.readers[i+1:]...)
-			if b.unit > 0 && len(b.readers) == 0 {
-				b.least = (b.end + b.unit - 1) / b.unit * b.unit
+			if b.partSize > 0 && len(b.readers) == 0 {
+				b.partEnd = (b.end + b.partSize - 1) / b.partSize * b.partSize
 			}
 
 			b.updateTimeout()

@@ -5,7 +5,8 @@ import (
 	"io"
 )
 
-// SetStalled says whether the source has sent nothing for too long. A stalled body takes no new readers.
+// SetStalled says whether the source has sent nothing for too long. A stalled body opens only for the request that
+// started the download.
 func (b *Body) SetStalled(stalled bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -39,16 +40,26 @@ func (b *Body) Progress() int64 {
 
 func (b *Body) progress() int64 { return max(b.end, b.unpacked) }
 
-// AwaitLife waits until the content has a byte at offset, grows, or is complete. It returns false if the body stalls
-// or fails first, or if ctx ends. The reader's client has got nothing then, and can turn to another fetch.
+// AwaitLife waits for a sign that the download is of use to a client that needs the content from offset on. The first
+// row that fits gives the result:
+//
+//	the content has a byte at offset, or has grown since the call   true
+//	the body is a window that has got bytes, even if it has failed  true
+//	the body is complete                                            true
+//	the body is stalled or has failed, or ctx has ended             false
+//
+// Call it before the client gets anything, so that the client can still turn to another fetch.
 func (r *Reader) AwaitLife(ctx context.Context, offset int64) bool {
 	b := r.body
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
-	offset = min(offset, b.progress())
-	for b.progress() <= offset {
-		if b.windowed && !b.filing && b.end > 0 { // the download may be waiting for this reader
+	// The download may be far from offset. Its very next byte then shows that it is alive.
+	awaited := min(offset, b.progress())
+
+	for b.progress() <= awaited {
+		// The download may be waiting for this reader, and would then never grow.
+		if b.currentPlace() == inWindow && b.end > 0 {
 			return true
 		}
 		if b.stalled || b.state != nil || ctx.Err() != nil {

@@ -150,7 +150,7 @@ func TestPaceOfADownload(t *testing.T) {
 				mustOpen(t, b).Close()
 				return b
 			},
-			mustWait: true, after: linger,
+			mustWait: true, after: lingerTime,
 		},
 		"a complete file whose reader has left": {
 			body: func(t *testing.T) *Body {
@@ -253,7 +253,7 @@ func TestWindowReturnsTheMemoryOfReadChunks(t *testing.T) {
 }
 
 func TestFailedFileLeavesOnlyAWillingReaderBehind(t *testing.T) {
-	for mayFallBehind, want := range map[bool]time.Duration{true: catchUp, false: forever} {
+	for mayFallBehind, want := range map[bool]time.Duration{true: catchUpTime, false: forever} {
 		synctest.Test(t, func(t *testing.T) {
 			b := inNewFile(t, -1, 1)
 			quick, slow := mustOpen(t, b), mustOpen(t, b)
