@@ -89,11 +89,11 @@ func (r *Results) fetchUnclaimed(ctx context.Context, src Source) (others []*cla
 	}
 	c.mu.Unlock()
 
-	defer c.release(own, held)
+	defer c.finish(own, held)
 	return others, r.fetchParts(ctx, src, wanted)
 }
 
-func (c *claims) release(own *claim, held []claimKey) {
+func (c *claims) finish(own *claim, held []claimKey) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 

@@ -10,15 +10,20 @@
 //	header.go  builds the header of the joined response
 //
 // An element's result is an answer or an absence. An answer is a 200 response with a body. An absence is a 200 response
-// without one, and means that the server does not know the ID.
+// without one, and means that the server does not know the ID. An element is missing until it has the result that the
+// client gets. Meanwhile it may hold a stale copy, which is a result that serves only if the fetch fails.
+//
+// This package only reads the store. [Source.Fetch] stores what it fetches, and chooses the key and the lifetime.
+// The cache applies purges when an element is read. After a hard purge it finds nothing, and after a soft one an
+// expired result. In both cases only that element is fetched again.
 //
 // # Decisions
 //
-// An error response to a GET is never used, because it does not tell whether a batch omits the element or fails.
+// An error response to a GET is never a result, because it does not tell whether a batch omits the element or fails.
 // Results that only a batch has, such as "unknown", are stored under a second key.
 //
 // A server whose database fails answers batches with nulls. A doubted absence therefore yields to a stored answer of
-// any age.
+// any age: a stored one in [Job.Read], and a fetched one in [Results.UseStoredAnswer].
 //
 // The length of the results has no limit. They are fetched in parts, and a long response is joined while it is sent.
 // A stored result for which there is no memory is read a second time. Fetched results must fit into the budget in
@@ -56,7 +61,7 @@ type Job struct {
 	*Engine
 	Batch   *elements.Batch
 	Request *httpcache.Request // of the whole batch
-	Release string             // labels a response whose elements are of several releases
+	Release string             // the data release that labels a response whose elements are of several
 
 	// Key returns the cache key of a GET.
 	Key func(target, accept string) string
@@ -85,21 +90,22 @@ type Source struct {
 type Provenance uint8
 
 const (
-	Missing Provenance = iota
+	Missing Provenance = iota // the element has no result yet, or only a stale copy
 	FromStore
 	FromPeer
 	FromOrigin
-	FromStaleCopy
+	FromStaleCopy // the client gets the stale copy
 )
 
 // Element holds the result for one ID. The body of an absent element is empty.
 type Element struct {
-	*httpcache.Response // a stale one or nil, while the element is Missing
+	*httpcache.Response // a stale copy or nil, while the element is Missing
 	From                Provenance
 	BatchOnly           bool // the result belongs to the second key
 	Length              int  // of its body; [Results.Put] sets it
 
-	// Get and Second are the requests under which a fetched result is stored. Both are nil after a hit.
+	// Get and Second are the requests for the GET's key and the second key. A fetched result is stored under one of them.
+	// Both are nil if the GET's key had a fresh answer.
 	Get, Second *httpcache.Request
 
 	dropped bool // the result lacks its body, which is read again when it is needed
@@ -109,7 +115,7 @@ type Element struct {
 type Results struct {
 	*Job
 	Began   time.Time
-	Renewal bool // no client waits
+	Renewal bool // this is a background revalidation, so no client waits
 	state
 
 	reserved atomic.Int64
@@ -118,20 +124,20 @@ type Results struct {
 // state is what a fetch changes.
 type state struct {
 	Elements []Element // one for each of Batch.IDs
-	// Answer is the last response of a source, or nil. Its body is closed.
+	// Answer is the last response of a source, or nil. It is for many elements, and is no result. Its body is closed.
 	Answer *fetch.Answer
 	// Irregular means that a result does not stand for its element elsewhere, as one of a standby's data.
 	Irregular bool
 }
 
-// Close releases the memory of the results. r may be nil.
+// Close returns the memory of the results to the budget. r may be nil.
 func (r *Results) Close() {
 	if r != nil {
 		r.Budget.Release(r.reserved.Swap(0))
 	}
 }
 
-// Complete gets the missing elements, or uses their stale results if [httpcache.Decide] says so.
+// Complete gets the missing elements, or uses their stale copies if [httpcache.Decide] says so.
 func (r *Results) Complete(ctx context.Context, src Source) error {
 	plan := httpcache.Decide(r.Freshness(), src.Sources)
 	if r.Renewal || plan.Action == httpcache.Fetch {
@@ -141,10 +147,10 @@ func (r *Results) Complete(ctx context.Context, src Source) error {
 	work := httpcache.Work{Outlasts: true}
 	work.Fetch = func(ctx context.Context) error { return r.fetchBeside(ctx, src) }
 	work.Revalidate = func() {
-		renewed := r.clone()
+		detached := r.clone()
 		r.Cache.Revalidate(r.Request.Key+"\nelements of "+src.Name, func(ctx context.Context) {
-			defer renewed.Close()
-			Drop(renewed.fetchOnce(ctx, src))
+			defer detached.Close()
+			Drop(detached.fetchOnce(ctx, src))
 		})
 	}
 
@@ -158,7 +164,7 @@ func (r *Results) Complete(ctx context.Context, src Source) error {
 	return nil
 }
 
-// clone returns the results for a renewal.
+// clone returns the results for a background revalidation.
 func (r *Results) clone() *Results {
 	return &Results{Job: r.Job, Renewal: true, state: state{Elements: slices.Clone(r.Elements)}}
 }
@@ -166,16 +172,16 @@ func (r *Results) clone() *Results {
 // fetchBeside fetches in the background, and takes the results over unless ctx ends first. A quick failure is a result
 // too, so the caller can try its next source.
 func (r *Results) fetchBeside(ctx context.Context, src Source) error {
-	renewed, result := r.clone(), make(chan error)
+	detached, result := r.clone(), make(chan error)
 
 	started := r.Cache.Background(func(background context.Context) {
-		err := renewed.fetchOnce(background, src)
+		err := detached.fetchOnce(background, src)
 
 		select {
 		case result <- err:
 		case <-ctx.Done():
 			Drop(err)
-			renewed.Close()
+			detached.Close()
 		}
 	})
 	if !started {
@@ -184,8 +190,8 @@ func (r *Results) fetchBeside(ctx context.Context, src Source) error {
 
 	select {
 	case err := <-result:
-		r.state = renewed.state
-		r.reserved.Add(renewed.reserved.Load())
+		r.state = detached.state
+		r.reserved.Add(detached.reserved.Load())
 		return err
 	case <-ctx.Done():
 		return context.Cause(ctx)
@@ -199,10 +205,10 @@ func Drop(err error) {
 	}
 }
 
-// Freshness returns the lowest stock of the elements. An expired element is never Revalidatable, because an edge stores the
-// joined batch, and applies stale-while-revalidate to that.
+// Freshness returns the lowest freshness of the elements. An expired element is never Revalidatable, because an edge
+// stores the joined batch, and applies stale-while-revalidate to that.
 func (r *Results) Freshness() httpcache.Freshness {
-	stock := httpcache.Fresh
+	freshness := httpcache.Fresh
 	for _, e := range r.Elements {
 		if e.From != Missing {
 			continue
@@ -210,9 +216,9 @@ func (r *Results) Freshness() httpcache.Freshness {
 		if e.Response == nil {
 			return httpcache.Nothing
 		}
-		stock = httpcache.Stale
+		freshness = httpcache.Stale
 	}
-	return stock
+	return freshness
 }
 
 // Missing lists the elements that have no result yet.
@@ -230,7 +236,7 @@ func (r *Results) StillMissing(wanted []int) []int {
 	return slices.DeleteFunc(slices.Clone(wanted), func(i int) bool { return r.Elements[i].From != Missing })
 }
 
-// UseStale completes the batch with stale results, if each missing element has one.
+// UseStale completes the batch with stale copies, if each missing element has one.
 func (r *Results) UseStale() bool {
 	if r.Freshness() == httpcache.Nothing {
 		return false
@@ -242,7 +248,7 @@ func (r *Results) UseStale() bool {
 	return true
 }
 
-// UseStaleAt completes element i with its stale result, if it has one.
+// UseStaleAt completes element i with its stale copy, if it has one.
 func (r *Results) UseStaleAt(i int) bool {
 	e := &r.Elements[i]
 	if e.Response != nil {

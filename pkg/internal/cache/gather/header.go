@@ -12,20 +12,24 @@ import (
 	"mirrornet/pkg/internal/cache/httpcache"
 )
 
-// SourceField says who has answered at an origin with local data and an upstream server.
+// SourceField is set by an origin that can respond in two ways: from its own data ("local"), or by asking an upstream
+// server ("upstream"). It says which way the origin took, and has nothing to do with the type [Source].
 const SourceField = "Ensembl-Source"
 
-// MissingField lists the data that an origin's response lacks.
+// bothSources is the value of [SourceField] for a batch with results of both kinds.
+const bothSources = "local, upstream"
+
+// MissingField lists the kinds of data that an origin's response lacks. It has nothing to do with [Missing] elements.
 const MissingField = "Ensembl-Missing"
 
 // IsProvisional reports whether a response lacks data only for the moment, because its origin cannot reach the upstream
-// server. The origin marks such a response no-store. An origin that never forwards the request always lacks the same
-// data, and lets caches store its response.
+// server. The origin marks such a response no-store. If the mark is not there, the lack is permanent, as at an origin
+// that does not forward this request. Caches may then store the response.
 func IsProvisional(h http.Header) bool {
 	return h.Get(MissingField) != "" && strings.Contains(h.Get("Cache-Control"), "no-store")
 }
 
-// OutcomeOf returns the outcome of a fetch that has got a response.
+// OutcomeOf returns the outcome of a fetch that has got a response. In the cache's terms, a 404 is Answered too.
 func OutcomeOf(status int, h http.Header) httpcache.Outcome {
 	switch {
 	case httpcache.Unusable(status):
@@ -36,10 +40,14 @@ func OutcomeOf(status int, h http.Header) httpcache.Outcome {
 	return httpcache.Answered
 }
 
-// Header returns the header of the joined response, without an ETag. It starts from the header of the newest answer,
-// and replaces the fields that describe all results together.
+// Header returns the header of the joined response. It is that of the newest answer, with the Age of the oldest result.
+// The release, the source, the tags and the kinds of data describe all results together.
 //
-// idTags are the results' cache tags of the form "id:ID". They are too many for the field Cache-Tag.
+// The lifetimes are not combined: Cache-Control is the newest answer's, unless a result has no-store. An edge replaces
+// it and the Age, so that the batch expires with its first answer (package assemble). The caller also adds the ETag.
+//
+// idTags are the results' cache tags of the form "id:ID", without each element's tag for its own ID. They are too many
+// for the field Cache-Tag.
 func (r *Results) Header() (h http.Header, idTags []string) {
 	h = r.newestAnswer().Entry.Header.Clone()
 	h.Set("Date", r.Began.UTC().Format(http.TimeFormat))
@@ -49,23 +57,23 @@ func (r *Results) Header() (h http.Header, idTags []string) {
 		delete(h, name)
 	}
 
-	all := r.summarize()
+	combined := r.summarize()
 	tags, idTags := r.cacheTags()
 
-	setUnlessEmpty(h, apispec.ReleaseField, all.release)
-	setUnlessEmpty(h, apispec.DataField, all.data)
-	setUnlessEmpty(h, SourceField, all.source)
-	setUnlessEmpty(h, MissingField, r.lacking())
+	setUnlessEmpty(h, apispec.ReleaseField, combined.release)
+	setUnlessEmpty(h, apispec.DataField, combined.data)
+	setUnlessEmpty(h, SourceField, combined.source)
+	setUnlessEmpty(h, MissingField, r.joinMissingFields())
 	setUnlessEmpty(h, "Cache-Tag", strings.Join(tags, ", "))
 
 	// A cache that stored the batch would also store the result that forbids this.
-	if all.noStore {
+	if combined.noStore {
 		h.Set("Cache-Control", "no-store")
 	}
 
 	// The batch is as old as its oldest result. A stored result needs an Age even if that is zero (RFC 9111 §4).
-	if all.age > 0 || r.Split().Store > 0 {
-		h.Set("Age", Seconds(all.age))
+	if combined.age > 0 || r.Split().Store > 0 {
+		h.Set("Age", Seconds(combined.age))
 	}
 	return h, idTags
 }
@@ -101,24 +109,26 @@ type summary struct {
 	data    string        // the value of [apispec.DataField]
 }
 
-func (r *Results) summarize() (all summary) {
+func (r *Results) summarize() (combined summary) {
 	for i := range r.Elements {
 		e := &r.Elements[i]
 		own := e.Entry.Header
 
-		all.age = max(all.age, e.Reuse.Age)
-		all.source = commonValue(all.source, own.Get(SourceField), "local, upstream")
+		combined.age = max(combined.age, e.Reuse.Age)
+		combined.source = commonValue(combined.source, own.Get(SourceField), bothSources)
 		if strings.Contains(own.Get("Cache-Control"), "no-store") {
-			all.noStore = true
+			combined.noStore = true
 		}
 
 		// The origin, too, takes the release only from the elements that it has found.
 		if e.Length > 0 {
-			all.release = commonValue(all.release, own.Get(apispec.ReleaseField), r.Release)
-			all.data = cmp.Or(all.data, own.Get(apispec.DataField))
+			combined.release = commonValue(combined.release, own.Get(apispec.ReleaseField), r.Release)
+
+			// This field only marks made-up sample data. One such answer marks the whole batch.
+			combined.data = cmp.Or(combined.data, own.Get(apispec.DataField))
 		}
 	}
-	return all
+	return combined
 }
 
 // commonValue combines two values of a header field. It ignores an empty one, and returns mixed if they differ.
@@ -132,7 +142,8 @@ func commonValue(a, b, mixed string) string {
 	return a
 }
 
-// cacheTags returns each cache tag of the results once. Those of the form "id:ID" are in idTags, the others in tags.
+// cacheTags returns the cache tags of the results, each once. It leaves out an element's tag for its own ID. Other tags
+// of the form "id:ID" are in idTags, and the rest in tags.
 func (r *Results) cacheTags() (tags, idTags []string) {
 	seen := map[string]bool{"": true} // a result without tags yields one empty tag
 
@@ -159,20 +170,20 @@ func (r *Results) cacheTags() (tags, idTags []string) {
 	return tags, idTags
 }
 
-// lacking returns the value of [MissingField] for all results together.
-func (r *Results) lacking() string {
-	var all []string
+// joinMissingFields returns the value of [MissingField] for all results together.
+func (r *Results) joinMissingFields() string {
+	var values []string
 
 	for i := range r.Elements {
 		for value := range strings.SplitSeq(r.Elements[i].Entry.Header.Get(MissingField), ", ") {
 			if value != "" {
-				all = append(all, value)
+				values = append(values, value)
 			}
 		}
 	}
 
-	slices.Sort(all)
-	return strings.Join(slices.Compact(all), ", ")
+	slices.Sort(values)
+	return strings.Join(slices.Compact(values), ", ")
 }
 
 // Seconds returns the value of an Age field.

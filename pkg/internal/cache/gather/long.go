@@ -78,7 +78,7 @@ func (r *Results) content(ctx context.Context, i int) ([]byte, error) {
 		return e.Entry.Body.Identity()
 	}
 
-	if again := r.peek(ctx, i, e.BatchOnly); isAnswer(again) {
+	if again := r.peekIgnoringDirectives(ctx, i, e.BatchOnly); isAnswer(again) {
 		return again.Entry.Body.Identity()
 	}
 	return nil, errEvicted

@@ -6,11 +6,16 @@ import (
 	"mirrornet/pkg/store"
 )
 
-// Put gives element i a result. batchOnly says that it belongs to the second key. If from is Missing, the result is a
-// stale copy: the element is still fetched, and the copy serves only if no source has a better result.
-func (r *Results) Put(i int, result *httpcache.Response, batchOnly bool, from Provenance) {
+// Put gives element i a result. It does not write to the store. isSecondKey says that the result belongs to the second
+// key. If from is Missing, the element only keeps it as its stale copy.
+func (r *Results) Put(i int, result *httpcache.Response, isSecondKey bool, from Provenance) {
+	// In a BatchOnly job, each result belongs to the second key.
+	if r.BatchOnly {
+		isSecondKey = true
+	}
+
 	e := &r.Elements[i]
-	*e = Element{Response: result, From: from, BatchOnly: batchOnly || r.BatchOnly, Length: result.Entry.Body.Len(),
+	*e = Element{Response: result, From: from, BatchOnly: isSecondKey, Length: result.Entry.Body.Len(),
 		Get: e.Get, Second: e.Second}
 
 	// The memory tier holds this body anyway, so the batch needs no memory for it.
@@ -30,9 +35,17 @@ func (r *Results) Put(i int, result *httpcache.Response, batchOnly bool, from Pr
 	}
 }
 
+// keepStaleCopy gives element i a stale copy. The element stays missing, so it is still fetched.
+func (r *Results) keepStaleCopy(i int, result *httpcache.Response, isSecondKey bool) {
+	r.Put(i, result, isSecondKey, Missing)
+}
+
 // reserve takes n more bytes from the budget, if it has them. [Results.Close] returns them.
 func (r *Results) reserve(n int) (granted bool) {
-	granted = r.Budget.Reserve(int64(n), r.reserved.Load()+int64(n))
+	// The budget keeps its last quarter for short bodies. The results of a batch count as one body.
+	total := r.reserved.Load() + int64(n)
+
+	granted = r.Budget.Reserve(int64(n), total)
 	if granted {
 		r.reserved.Add(int64(n))
 	}

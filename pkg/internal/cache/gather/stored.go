@@ -34,41 +34,41 @@ func (j *Job) Read(ctx context.Context) *Results {
 	r := &Results{Job: j, Began: j.Cache.Settings().Now()}
 	r.Elements = make([]Element, len(j.Batch.IDs))
 
-	all := r.Missing()
-	withGetKeys := j.readAhead(ctx, all, getKey)
-	withSecondKeys := j.readAhead(ctx, all, secondKey)
-	hasGet := make([]bool, len(all))
+	positions := r.Missing()
+	getKeysCtx := j.readAhead(ctx, positions, underGetKey)
+	allSecondKeysCtx := j.readAhead(ctx, positions, underSecondKey)
+	isSettled := make([]bool, len(positions)) // the element needs no further read
 
-	// The first pass reads each GET's key.
-	InParallel(all, func(i int) {
-		get := r.lookUpGet(withGetKeys, i)
+	// Read each GET's key, and settle the elements that have a response there.
+	InParallel(positions, func(i int) {
+		get := r.lookUpGet(getKeysCtx, i)
 		if get == nil {
 			return
 		}
-		hasGet[i] = true
 
-		// A response that does not complete its element is not yet counted in the memory budget. It must not pile up with
-		// others until the second pass, so its second key is read at once.
+		// The response is expired or an error, and the memory budget does not count it yet. lookUpSecond either counts
+		// it or lets it go. It runs at once, so that such responses do not pile up. The price is that memcached is also
+		// asked for the second keys of other elements, which may not need them.
 		if r.Elements[i].From == Missing {
-			r.lookUpSecond(withSecondKeys, i, get)
+			r.lookUpSecond(allSecondKeysCtx, i, get)
 		}
+		isSettled[i] = true
 	})
 
-	// The second pass reads ahead only the second keys that are still needed. A batch that is mostly stored thus asks
-	// memcached for few of them.
-	rest := slices.DeleteFunc(slices.Clone(all), func(i int) bool { return hasGet[i] })
-	withOtherSecondKeys := j.readAhead(ctx, rest, secondKey)
-	InParallel(rest, func(i int) { r.lookUpSecond(withOtherSecondKeys, i, nil) })
+	// The remaining elements are known by now, so only their second keys are read ahead.
+	remaining := slices.DeleteFunc(slices.Clone(positions), func(i int) bool { return isSettled[i] })
+	remainingSecondKeysCtx := j.readAhead(ctx, remaining, underSecondKey)
+	InParallel(remaining, func(i int) { r.lookUpSecond(remainingSecondKeysCtx, i, nil) })
 
 	return r
 }
 
 // readAhead returns a context in which the store reads one key of several elements together. It costs nothing until the
 // first of these keys is read.
-func (j *Job) readAhead(ctx context.Context, positions []int, batchOnly bool) context.Context {
+func (j *Job) readAhead(ctx context.Context, positions []int, isSecondKey bool) context.Context {
 	return j.Cache.ReadAhead(ctx, j.Request.Dataset, func(yield func(string) bool) {
 		for _, i := range positions {
-			wantsMore := yield(j.keyOf(i, batchOnly))
+			wantsMore := yield(j.keyOf(i, isSecondKey))
 			if !wantsMore {
 				return
 			}
@@ -104,19 +104,20 @@ func (r *Results) lookUp(ctx context.Context, i int) {
 }
 
 // lookUpGet returns the stored response to the GET of element i, or nil. A fresh answer completes the element.
+// The client's cache directives apply.
 func (r *Results) lookUpGet(ctx context.Context, i int) *httpcache.Response {
-	request := r.NewRequest(i, getKey)
+	request := r.NewRequest(i, underGetKey)
 
 	get := r.Cache.Peek(ctx, request)
 	if isAnswer(get) && isFresh(get) {
-		r.Put(i, get, getKey, FromStore)
+		r.Put(i, get, underGetKey, FromStore)
 		return get
 	}
 
 	// The element may have to be fetched. Its result is then stored under one of these requests, with the tags by which
 	// a purge finds the GET's response.
 	e := &r.Elements[i]
-	*e = Element{Get: request, Second: r.NewRequest(i, secondKey)}
+	*e = Element{Get: request, Second: r.NewRequest(i, underSecondKey)}
 	if request.Endpoint != nil {
 		e.Get.Tags = cachekey.Canonical{Request: r.Batch.GetRequest(i), Endpoint: request.Endpoint}.Tags()
 		e.Second.Tags = e.Get.Tags
@@ -128,35 +129,35 @@ func (r *Results) lookUpGet(ctx context.Context, i int) *httpcache.Response {
 // response under the GET's key. It may be nil, and it is not a fresh answer.
 func (r *Results) lookUpSecond(ctx context.Context, i int, get *httpcache.Response) {
 	second := r.Cache.Peek(ctx, r.Elements[i].Second)
-	isGetUsable := isAnswer(get) && get.Reuse.StaleIfError
+	hasUsableGetAnswer := isAnswer(get) && isUsableResult(get)
 
 	if !isUsableResult(second) {
-		if isGetUsable {
-			r.Put(i, get, getKey, Missing)
+		if hasUsableGetAnswer {
+			r.keepStaleCopy(i, get, underGetKey)
 		}
 		return
 	}
 
 	// The keys contradict each other. A server whose database fails reports every element as absent, so a doubted
-	// absence must not hide an answer, however old that is.
+	// absence is not believed. The element is fetched again, and the answer is its stale copy, however old it is.
 	if isAnswer(get) && !isAnswer(second) {
 		if r.Doubts(second.Entry.Header) {
-			r.Put(i, get, getKey, Missing)
+			r.keepStaleCopy(i, get, underGetKey)
 			return
 		}
 	}
 
 	if isFresh(second) {
-		r.Put(i, second, secondKey, FromStore)
+		r.Put(i, second, underSecondKey, FromStore)
 		return
 	}
 
 	// Neither is fresh. If the fetch fails, the client gets the younger one.
-	if isGetUsable && get.Reuse.Age <= second.Reuse.Age {
-		r.Put(i, get, getKey, Missing)
+	if hasUsableGetAnswer && get.Reuse.Age <= second.Reuse.Age {
+		r.keepStaleCopy(i, get, underGetKey)
 		return
 	}
-	r.Put(i, second, secondKey, Missing)
+	r.keepStaleCopy(i, second, underSecondKey)
 }
 
 func isFresh(resp *httpcache.Response) bool { return resp.Reuse.Verdict == rfc9111.Fresh }
@@ -179,29 +180,30 @@ func isUsableResult(resp *httpcache.Response) bool {
 }
 
 // StoredAnswer returns the stored answer of element i, whatever its age and the client's directives. It returns nil if
-// there is none. batchOnly says that the answer is from the second key.
-func (j *Job) StoredAnswer(ctx context.Context, i int) (_ *httpcache.Response, batchOnly bool) {
-	get := j.peek(ctx, i, getKey)
+// there is none, or if a later response to a GET contradicts it. isSecondKey says that it is from the second key.
+func (j *Job) StoredAnswer(ctx context.Context, i int) (_ *httpcache.Response, isSecondKey bool) {
+	get := j.peekIgnoringDirectives(ctx, i, underGetKey)
 	if isAnswer(get) {
-		return get, getKey
+		return get, underGetKey
 	}
 
-	second := j.peek(ctx, i, secondKey)
+	second := j.peekIgnoringDirectives(ctx, i, underSecondKey)
 	if !isAnswer(second) {
 		return nil, false
 	}
 
-	// A GET has since got an error for the element, such as 404. The element is really gone, and the old answer would
-	// hide that from the client.
+	// A GET has since got a response that is no answer. Its status is not checked, but typically it is a 404: the
+	// element is gone, and the old answer would hide that from the client.
 	if get != nil && get.Entry.ResponseTime.After(second.Entry.ResponseTime) {
 		return nil, false
 	}
-	return second, secondKey
+	return second, underSecondKey
 }
 
-// peek returns the response under one key of element i, or nil. It ignores the client's cache directives.
-func (j *Job) peek(ctx context.Context, i int, batchOnly bool) *httpcache.Response {
-	req := j.NewRequest(i, batchOnly)
+// peekIgnoringDirectives returns the response under one key of element i, or nil. The client's cache directives
+// do not apply.
+func (j *Job) peekIgnoringDirectives(ctx context.Context, i int, isSecondKey bool) *httpcache.Response {
+	req := j.NewRequest(i, isSecondKey)
 	req.ClientHeader = nil
 	return j.Cache.Peek(ctx, req)
 }
@@ -209,15 +211,15 @@ func (j *Job) peek(ctx context.Context, i int, batchOnly bool) *httpcache.Respon
 // UseStoredAnswer completes element i with [Job.StoredAnswer], in place of a doubted absence. It reports whether there
 // is such an answer. It reads the store again, because an answer may have arrived during the fetch.
 func (r *Results) UseStoredAnswer(ctx context.Context, i int) bool {
-	answer, batchOnly := r.StoredAnswer(ctx, i)
+	answer, isSecondKey := r.StoredAnswer(ctx, i)
 
 	switch {
 	case answer == nil:
 		return false
 	case isFresh(answer):
-		r.Put(i, answer, batchOnly, FromStore)
+		r.Put(i, answer, isSecondKey, FromStore)
 	default:
-		r.Put(i, answer, batchOnly, FromStaleCopy)
+		r.Put(i, answer, isSecondKey, FromStaleCopy)
 	}
 	return true
 }
