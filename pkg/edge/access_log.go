@@ -41,8 +41,8 @@ func (dp *dispatcher) logRequest(r *http.Request, ex *exchange) {
 	dp.access().Log(&o)
 }
 
-// logHit notes the sender of a fast-path response, and logs the response without allocating.
-func (al *aliases) logHit(peer netip.AddrPort, a *lane.Alias, head []byte, sent int64) {
+// logResponse notes the sender of a fast-path response, and logs the response without allocating.
+func (al *aliases) logResponse(peer netip.AddrPort, a *lane.Alias, head []byte, sent int64) {
 	if !al.clients.watch.Paused() {
 		al.watchSender(peer, head)
 	}

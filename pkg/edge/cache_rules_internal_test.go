@@ -25,13 +25,13 @@ func TestWhichFieldsAnAliasRepeats(t *testing.T) {
 		{"!~", "a\tb é"}: true, {"", "a"}: false, {"A B", "a"}: false, {"A:", "a"}: false, {"A\x7f", "a"}: false,
 		{"A", "a\nb"}: false, {"A", "a\x7f"}: false, {"A", " a"}: false,
 	} {
-		if plainField(field[0], field[1]) != want {
+		if isWellFormedField(field[0], field[1]) != want {
 			t.Errorf("%q: want %t", field, want)
 		}
 	}
 
 	for name, want := range map[string]bool{"Accept": true, "If-None-Match": false, "If-Modified-Since": false} {
-		if needsBody(&http.Request{Method: "GET", Header: http.Header{name: {"x"}}}) != want {
+		if isUnconditionalGet(&http.Request{Method: "GET", Header: http.Header{name: {"x"}}}) != want {
 			t.Errorf("a GET with %s: needs a body is %t", name, !want)
 		}
 	}

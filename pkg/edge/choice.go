@@ -13,42 +13,48 @@ import (
 // This file lets a user choose a region on a page. The choice is kept in a cookie of the canonical host, which is the
 // hostname of the whole network. A region's host cannot read or write that cookie, so redirects carry the choice:
 //
-//	request                               sets the cookie to  and redirects to
-//	a region's host, ?mirror-region=asia  earlier             the canonical host, ?mirror-region=asia
-//	canonical host, ?mirror-region=asia   to-asia, 30 days    asia's host, ?mirror-chosen=asia
-//	asia's host, ?mirror-chosen=asia      to-asia, 1 minute   the same page without the parameter
-//	asia's host, with the cookie to-asia  earlier             nowhere; the page shows the choice
+//	request                               sets the cookie to   and redirects to
+//	a region's host, ?mirror-region=asia  "earlier", 1 day     the canonical host, ?mirror-region=asia
+//	canonical host, ?mirror-region=asia   "to-asia", 30 days   asia's host, ?mirror-chosen=asia
+//	asia's host, ?mirror-chosen=asia      "to-asia", 1 minute  the same page without the parameter
+//	asia's host, with the cookie to-asia  "earlier", 1 day     nowhere; the page shows the choice
 //
-// An empty name asks for automatic routing. It takes the same way, and deletes the cookies.
+// The region's name has three roles on this way. It is a wish until the canonical host stores it. There it is the
+// choice. What a region's host gets from there is a copy, for one page. The literal value "earlier" says only that the
+// user has made some choice; choice_cookie.go lists all values.
+//
+// A choice ends after 30 days, or at the next wish. An empty name asks for automatic routing: it takes the same way,
+// and deletes the cookies. A navigation to the canonical host can end the choice too: redirect=force deletes the
+// cookie, and redirect=no overwrites it.
 
 // Query parameters of pages. On other paths they belong to the API.
 const (
-	chooseParam = "mirror-region" // the user's choice, on its way to the canonical host
-	chosenParam = "mirror-chosen" // the stored choice, on its way from the canonical host to a region's host
+	wishParam = "mirror-region" // the wish, on its way to the canonical host
+	copyParam = "mirror-chosen" // the copy, on its way from the canonical host to a region's host
 )
 
 // choiceQuery is the query of a page, split into the parameters of a choice and the rest.
 type choiceQuery struct {
-	wish      region.Name // the value of chooseParam
-	hasWish   bool
-	passed    region.Name // the value of chosenParam
-	hasPassed bool
-	rest      string
+	wish    region.Name // the value of wishParam
+	hasWish bool
+	copied  region.Name // the value of copyParam
+	hasCopy bool
+	rest    string
 }
 
 func parseChoice(query string) choiceQuery {
-	rest, passed, hasPassed := cutParam(query, chosenParam)
-	rest, wish, hasWish := cutParam(rest, chooseParam)
+	rest, copied, hasCopy := cutParam(query, copyParam)
+	rest, wish, hasWish := cutParam(rest, wishParam)
 
-	return choiceQuery{wish: region.Name(wish), hasWish: hasWish, passed: region.Name(passed), hasPassed: hasPassed,
+	return choiceQuery{wish: region.Name(wish), hasWish: hasWish, copied: region.Name(copied), hasCopy: hasCopy,
 		rest: rest}
 }
 
 // isValid reports whether the names in the query are acceptable.
 func (q choiceQuery) isValid(m *region.Map) bool {
-	// The passed name only has to be safe in a cookie. A stored choice outlives the removal of its region, and its user
+	// The copied name only has to be safe in a cookie. A stored choice outlives the removal of its region, and its user
 	// must still get pages.
-	if !plainName(string(q.passed)) {
+	if !isSafeRegionName(string(q.copied)) {
 		return false
 	}
 
@@ -73,7 +79,7 @@ func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, ex *exchang
 	}
 
 	q := parseChoice(r.URL.RawQuery)
-	if !q.hasWish && !q.hasPassed {
+	if !q.hasWish && !q.hasCopy {
 		return false
 	}
 
@@ -82,8 +88,11 @@ func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, ex *exchang
 	h["Vary"] = dp.responder.fixed.varyRedirect
 
 	if !q.isValid(ex.snapshot.Map) {
+		// An ordinary URL has only one of the two names. The message shows whichever is there, but always names the
+		// parameter that users write.
+		names := q.wish + q.copied
 		message := fmt.Sprintf("%s: there is no region %.40q; write one of %s, or nothing for the nearest",
-			chooseParam, q.wish+q.passed, listRegions(ex.snapshot.Map.Regions()))
+			wishParam, names, listRegions(ex.snapshot.Map.Regions()))
 		http.Error(w, message, http.StatusBadRequest)
 		return true
 	}
@@ -112,35 +121,37 @@ func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, ex *exchang
 func (dp *dispatcher) chooseOnCanonicalHost(h http.Header, ex *exchange, q choiceQuery) nextPage {
 	sameHost := nextPage{query: q.rest}
 
-	// The query has only chosenParam, which is meant for a region's host. It must not replace the stored choice.
+	// The query has only copyParam, which is meant for a region's host. It must not replace the stored choice.
 	if !q.hasWish {
 		return sameHost
 	}
 	setChoiceCookie(h, q.wish, choiceMaxAge)
 
 	// Nearest is the chosen region if that can serve, and otherwise the best one that can. There may be none.
-	target, exists := ex.snapshot.Map.Region(ex.decision.Nearest)
+	nearest, exists := ex.snapshot.Map.Region(ex.decision.Nearest)
 	if !exists {
 		return sameHost
 	}
 
-	// This region can serve the page under the canonical host. But a user who has chosen it by name still goes to its own
-	// host, because a browser without cookies would otherwise be routed away again.
-	if target.Name == dp.region() && q.wish != dp.region() {
+	// Routing has picked this region, and the user has not named it. It can serve the page under the canonical host.
+	isPickedByRouting := nearest.Name != q.wish
+	if nearest.Name == dp.region() && isPickedByRouting {
 		return sameHost
 	}
 
-	return nextPage{base: target.URLFor(ex.scheme), query: withParam(q.rest, chosenParam, string(q.wish))}
+	// The user goes to the region's own host, even if that is this region's. Under the canonical host, a browser without
+	// cookies would be routed away again.
+	return nextPage{base: nearest.URLFor(ex.scheme), query: withParam(q.rest, copyParam, string(q.wish))}
 }
 
 // chooseOnRegionalHost is chooseOnCanonicalHost for any other hostname.
 func chooseOnRegionalHost(h http.Header, ex *exchange, q choiceQuery) nextPage {
 	sameHost := nextPage{query: q.rest}
 
-	// The canonical host has passed its choice on. A cookie takes it to the page, so that the URL which the user sees and
-	// shares does not contain it.
+	// The canonical host has sent a copy of the choice. A cookie takes it to the page, so that the URL which the user
+	// sees and shares does not contain it.
 	if !q.hasWish {
-		setChoiceCookie(h, q.passed, passedMaxAge)
+		setChoiceCookie(h, q.copied, copyMaxAge)
 		return sameHost
 	}
 
@@ -156,7 +167,7 @@ func chooseOnRegionalHost(h http.Header, ex *exchange, q choiceQuery) nextPage {
 	} else {
 		setRoutingCookie(h, choseEarlier, choseEarlierMaxAge)
 	}
-	return nextPage{base: canonical, query: withParam(q.rest, chooseParam, string(q.wish))}
+	return nextPage{base: canonical, query: withParam(q.rest, wishParam, string(q.wish))}
 }
 
 // location returns the value of the Location header. It stays within the request's dataset.
@@ -172,9 +183,9 @@ func (p nextPage) location(r *http.Request, ex *exchange) string {
 	return to
 }
 
-// forgetPassedChoice makes a region's host show a passed choice on this page only. The user may change the choice on
-// another host, and later pages would then show a wrong one.
-func (dp *dispatcher) forgetPassedChoice(r *http.Request, ex *exchange, h http.Header) {
+// useUpChoiceCopy replaces the copy in the cookie of a region's host by "earlier", when a page shows that copy. The
+// user may change the choice on another host, and later pages would then show a wrong one.
+func (dp *dispatcher) useUpChoiceCopy(r *http.Request, ex *exchange, h http.Header) {
 	if ex.chosen == "" {
 		return
 	}
@@ -195,20 +206,21 @@ func (dp *dispatcher) forgetPassedChoice(r *http.Request, ex *exchange, h http.H
 	}
 }
 
-// redirectQuery returns the query for an ordinary redirect to a region. It passes on the user's choice, if any.
+// redirectQuery returns the query for an ordinary redirect to a region. It adds a copy of the user's choice, if any.
 func (dp *dispatcher) redirectQuery(r *http.Request, ex *exchange) string {
 	// Only a page shows the choice. On other paths, the parameter would reach the API.
 	if !dp.opensPage(r, ex) {
 		return ex.query
 	}
 
-	_, stored := readRoutingCookie(r)
-	if stored == "" {
+	_, inCookie := readRoutingCookie(r)
+	if inCookie == "" {
 		return ex.query
 	}
 
-	// ex.chosen is empty if redirect=force has overridden the stored choice. The region's host then deletes its cookie.
-	return withParam(ex.query, chosenParam, string(ex.chosen))
+	// ex.chosen is the choice that routing has used. It equals inCookie, except that routing ignores the cookie under
+	// redirect=force. The copy is then empty, which makes the region's host delete its cookie too.
+	return withParam(ex.query, copyParam, string(ex.chosen))
 }
 
 // opensPage reports whether a browser navigates to one of the edge's own pages.

@@ -10,42 +10,45 @@ import (
 
 // This file reads and writes the routing cookie. choice.go describes how a user's choice of a region gets into it.
 
-// The mirror network's cookies. They reach neither the API nor the cache key.
+// The network's own cookies. They are never part of a cache key. They are removed from a forwarded request unless its
+// path is a page's, because another region needs them to render a page. A request on such a path that goes to the API,
+// such as a POST, keeps them too.
 const (
-	// stayCookie is the routing cookie. Ensembl's own redirect uses the same name. Each hostname has its own cookie:
+	// routingCookie keeps a user's setting for routing. Ensembl's own redirect uses the same name. The canonical host and
+	// each region's host have their own:
 	//
-	//	value    on the host of  lasts    means
-	//	no       either          a day    do not redirect; redirect=no sets it
-	//	to-asia  the network     30 days  the user has chosen the region asia
-	//	to-asia  a region        1 min    the same, as a copy for the next page
-	//	earlier  a region        a day    the user has chosen a region, but may have changed that since
-	stayCookie = "redirect_mirror"
+	//	value    host       lasts    means
+	//	to-asia  canonical  30 days  the user has chosen the region asia
+	//	to-asia  regional   1 min    the same, as a copy for the next page
+	//	earlier  regional   a day    the user has chosen a region, but may have changed that since
+	//	no       both       a day    do not redirect; redirect=no sets it, in place of any other value
+	routingCookie = "redirect_mirror"
 	// noteCookie is set by the pages of older versions, so browsers may still send it.
 	noteCookie = "mirror_note"
 )
 
-// Values of stayCookie.
+// Values of routingCookie.
 const (
 	noRedirects  = "no"
 	toRegion     = "to-"     // a region's name follows
 	choseEarlier = "earlier" // the menu of regions then shows neither a choice nor automatic routing; see pkg/dashboard
 )
 
-// Lifetimes of stayCookie.
+// Lifetimes of routingCookie.
 const (
 	choiceMaxAge       = 30 * 24 * time.Hour
-	passedMaxAge       = time.Minute
+	copyMaxAge         = time.Minute
 	choseEarlierMaxAge = 24 * time.Hour
 )
 
 // ownCookie reports whether a Cookie header may contain one of the network's cookies.
 func ownCookie(line string) bool {
-	return strings.Contains(line, stayCookie) || strings.Contains(line, noteCookie)
+	return strings.Contains(line, routingCookie) || strings.Contains(line, noteCookie)
 }
 
 // readRoutingCookie returns whether the routing cookie disables redirects, and which region it chooses, if any.
-func readRoutingCookie(r *http.Request) (stay bool, chosen region.Name) {
-	c, err := r.Cookie(stayCookie)
+func readRoutingCookie(r *http.Request) (forbidsRedirects bool, chosen region.Name) {
+	c, err := r.Cookie(routingCookie)
 	if err != nil {
 		return false, ""
 	}
@@ -55,20 +58,20 @@ func readRoutingCookie(r *http.Request) (stay bool, chosen region.Name) {
 
 	// The name is copied into URLs and pages, so the client must not be able to put other text there.
 	name, isChoice := strings.CutPrefix(c.Value, toRegion)
-	if isChoice && plainName(name) {
+	if isChoice && isSafeRegionName(name) {
 		return false, region.Name(name)
 	}
 	return false, ""
 }
 
-// plainName reports whether name is empty or can be a region's name. It is then safe in a cookie and in a URL.
-func plainName(name string) bool {
+// isSafeRegionName reports whether name is empty or can be a region's name. It is then safe in a cookie and in a URL.
+func isSafeRegionName(name string) bool {
 	return len(name) <= 32 && strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
 }
 
 // setRoutingCookie adds the routing cookie to a response header. An empty value deletes the cookie.
 func setRoutingCookie(h http.Header, value string, lifetime time.Duration) {
-	c := http.Cookie{Name: stayCookie, Value: value, Path: "/", MaxAge: int(lifetime / time.Second),
+	c := http.Cookie{Name: routingCookie, Value: value, Path: "/", MaxAge: int(lifetime / time.Second),
 		SameSite: http.SameSiteLaxMode}
 	if value == "" {
 		c.MaxAge = -1
@@ -100,7 +103,7 @@ func (ex *exchange) clearRoutingCookie(r *http.Request, h http.Header) {
 	}
 
 	// Set-Cookie makes a response private, so it is sent only if there is a cookie to delete.
-	if _, err := r.Cookie(stayCookie); err == nil {
+	if _, err := r.Cookie(routingCookie); err == nil {
 		deleteRoutingCookie(h)
 	}
 }

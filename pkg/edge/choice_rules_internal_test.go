@@ -20,7 +20,7 @@ func exchangeWithMap(m *region.Map) *exchange {
 
 func TestOnlyAChoiceIsReadAsARegion(t *testing.T) {
 	for value, want := range map[string]region.Name{"to-asia": "asia", "asia": "", choseEarlier: "", "to-a/b": ""} {
-		r := &http.Request{Header: http.Header{"Cookie": {stayCookie + "=" + value}}}
+		r := &http.Request{Header: http.Header{"Cookie": {routingCookie + "=" + value}}}
 		if stay, chosen := readRoutingCookie(r); stay || chosen != want {
 			t.Errorf("%s: got %t and %q, want the choice %q", value, stay, chosen, want)
 		}
@@ -62,7 +62,7 @@ func TestOnlyTheFirstEdgeForgetsAPassedChoice(t *testing.T) {
 	for hops, want := range []bool{true, false} {
 		ex, h := &exchange{chosen: "asia", navigation: true, hops: hops}, http.Header{}
 
-		dispatcherOfEurope(Auto).forgetPassedChoice(httptest.NewRequest(http.MethodGet, "/", nil), ex, h)
+		dispatcherOfEurope(Auto).useUpChoiceCopy(httptest.NewRequest(http.MethodGet, "/", nil), ex, h)
 		if (len(h["Set-Cookie"]) > 0) != want {
 			t.Errorf("after %d hops: got %v", hops, h)
 		}
@@ -84,7 +84,7 @@ func TestWhichPathsAreAlwaysPages(t *testing.T) {
 func TestPageWithoutAChoiceSetsNoCookie(t *testing.T) {
 	ex, h := &exchange{navigation: true}, http.Header{}
 
-	dispatcherOfEurope(Auto).forgetPassedChoice(httptest.NewRequest(http.MethodGet, "/", nil), ex, h)
+	dispatcherOfEurope(Auto).useUpChoiceCopy(httptest.NewRequest(http.MethodGet, "/", nil), ex, h)
 	if len(h) > 0 {
 		t.Errorf("got %v", h)
 	}

@@ -25,6 +25,9 @@
 // the purges that its source knows, by its data and by its age. An accepted response is stored and delivered. After a
 // refusal, the loop goes on.
 //
+// A mirror is an origin that fetches from a public API and stores the responses. Headers and messages for clients use
+// that word for an edge or a region. The sample is the made-up data of an origin that has no real data.
+//
 // Gossip, health checks, GeoIP and the store are passed in through the interfaces in [Config]. Each step gets the
 // fields of Config that it reads (edge.go).
 //

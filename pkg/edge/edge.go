@@ -114,7 +114,7 @@ func (e *Edge) newCache(disk *store.Disk, settings func() httpcache.Settings) *h
 // newAliases leaves datasets and admission to buildRequestPath.
 func (e *Edge) newAliases() *aliases {
 	al := &aliases{
-		headsOnly: live(&e.AliasHeads), onUse: live(&e.AliasUsed), store: live(&e.Store), purges: live(&e.Purges),
+		bodiesInStore: live(&e.AliasHeads), onUse: live(&e.AliasUsed), store: live(&e.Store), purges: live(&e.Purges),
 		locator: live(&e.Locator), metrics: live(&e.Metrics), now: e.liveClock, requestLogs: e.newRequestLogs(),
 		clients: e.clients, table: e.Aliases,
 	}

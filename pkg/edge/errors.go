@@ -43,7 +43,8 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	ex := exchangeOf(r)
 	f, fwd := classify(r, err)
 
-	// An origin that has only the sample counts as down, although it runs. The usual message would mislead its operator.
+	// An origin that has only the made-up sample is barred: it counts as down, although it runs. The usual message would
+	// mislead its operator.
 	if lacksOrigin(f, fwd) && ex.dataset.keeper.View().LeaderHasBarredSample() {
 		f.message = barredSampleMessage(ex.dataset.name)
 	}
@@ -63,8 +64,8 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 		h.Set("Retry-After", strconv.Itoa(f.retryAfter))
 	}
 
-	// The client may still send the rest of a late body, or the start of a tunnel. HTTP/1 would read those bytes as the
-	// next request, so the connection must close.
+	// The client may still send the rest of a body that has timed out, or the start of a tunnel. HTTP/1 would read those
+	// bytes as the next request, so the connection must close.
 	hasUnreadBytes := f.status == http.StatusRequestTimeout || r.Method == http.MethodConnect
 	if hasUnreadBytes && r.ProtoMajor == 1 {
 		h.Set("Connection", "close")
@@ -79,8 +80,8 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	}
 }
 
-// lacksOrigin reports whether a request has failed for want of a usable origin. Any other failure, such as a refusal or
-// a timeout, keeps its own message.
+// lacksOrigin reports whether a request has failed for want of a usable origin. f and fwd come from classify, which
+// gives this pair for noSourceReachable, [miss.ErrOtherData], [miss.ErrNotHeld] and [httpcache.ErrIncomplete].
 func lacksOrigin(f *failure, fwd string) bool {
 	return fwd == fwdMiss && f.status == http.StatusServiceUnavailable
 }
@@ -94,11 +95,13 @@ func (ex *exchange) noteFailure(f *failure, err error) {
 		o.Source = lastSourceTried(err)
 	}
 
-	// A blocked request is no miss, because it has cost no other server anything.
+	// An operator's block has its own action in the log, and no cache result.
 	if f.blocked {
 		o.Action, o.Cache = "block", ""
 		return
 	}
+
+	// Each other failure is recorded as a miss, even a refusal for which no source was asked.
 	o.Cache = fwdMiss
 }
 
@@ -123,11 +126,12 @@ func barredSampleMessage(dataset region.DatasetName) string {
 
 // Values of the parameter fwd in the Cache-Status of a failure (RFC 9211 §2.2).
 const (
-	fwdNone = ""         // Cache-Status omits the parameter, as for a request that was not forwarded
-	fwdMiss = "uri-miss" // this node has failed to get a response from another server
+	fwdNone = ""         // Cache-Status omits the parameter
+	fwdMiss = "uri-miss" // the request needed another server, whoever is at fault for the failure
 )
 
-// statusClientLeft is nginx's status for a client that has disconnected. Only the log sees it.
+// statusClientLeft is nginx's status for a client that has disconnected. It is meant for the log and the metrics.
+// The response is written like any other, so a client that has closed only its sending side can get it.
 const statusClientLeft = 499
 
 // classify maps an error to its response and to the parameter fwd of Cache-Status. The first case that fits decides.
@@ -151,14 +155,15 @@ func classify(r *http.Request, err error) (f *failure, fwd string) {
 		return &failure{status: http.StatusRequestTimeout,
 			message: "timed out reading the request body; send it again"}, fwdMiss
 
-	// A client that leaves ends its own fetch. The operator must not see that as a failure of the mirror.
+	// A client that leaves ends its own fetch. The operator must not see that as a failure of this node.
 	case hasClientLeft(r):
 		return &failure{status: statusClientLeft, message: "the client disconnected"}, fwdMiss
 
-	// In the next four cases the data exists, but no source that has it can be used at present.
+	// In the next four cases the data exists, but no source that has it can be used at present. proxy.go also reports
+	// another region's sample as ErrOtherData, even for a request that is not repeatable.
 	case errors.Is(err, miss.ErrOtherData):
 		return unavailableForNow("the reachable origins have other data than this mirror serves; try again"), fwdMiss
-	case errors.Is(err, miss.ErrLostResults):
+	case errors.Is(err, miss.ErrLostResults): // its origin has responded; with fwdNone, lacksOrigin is false
 		return unavailableForNow("the upstream server has left out results that it gave before, " +
 			"so its database may be failing; try again"), fwdNone
 	case errors.Is(err, httpcache.ErrIncomplete):
@@ -173,7 +178,12 @@ func classify(r *http.Request, err error) (f *failure, fwd string) {
 	return classifyNoResponse(err), fwdMiss
 }
 
-// classifyNoResponse returns the failure for a request to which no source has sent a valid response.
+// classifyNoResponse returns the failure for a request to which no source has sent a valid response. The
+// messages call each source "the origin", even another region. These fields of [fetch.Error] decide:
+//
+//	Unsafe    the request is not repeatable, and was sent
+//	Late      the time has run out, or the last attempt has ended in a timeout that counts as slow and not as down
+//	Unusable  a source has responded, but its response is invalid
 func classifyNoResponse(err error) *failure {
 	fetchErr, hasDetails := errors.AsType[*fetch.Error](err)
 	if !hasDetails {

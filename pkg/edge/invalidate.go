@@ -11,8 +11,8 @@ import (
 	"mirrornet/pkg/rfc9111"
 )
 
-// invalidate deletes the responses that an unsafe request may have changed (RFC 9111 §4.4).
-func (pl *planner) invalidate(ctx context.Context, ds *dataset, r *http.Request, resp *http.Response) {
+// invalidateStored deletes the responses that an unsafe request may have changed (RFC 9111 §4.4).
+func (pl *planner) invalidateStored(ctx context.Context, ds *dataset, r *http.Request, resp *http.Response) {
 	if !rfc9111.Invalidates(r.Method, resp.StatusCode) {
 		return
 	}

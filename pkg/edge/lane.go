@@ -15,30 +15,35 @@ import (
 	"mirrornet/pkg/store"
 )
 
-// aliases feeds package lane, the fast path below net/http. An alias is a recorded response, which the lane repeats
-// without calling the handler. The second of two identical requests records it. There are two kinds:
+// aliases feeds package lane, the fast path below net/http. An alias is a recorded response, which the lane replays
+// without calling the handler. Its alias key consists of the request's host, method and some headers. There are two
+// kinds:
 //
-//	kind        serves       ends when                                     file
-//	a hit       one target   its response expires, is replaced or deleted  lane_hit.go, lane_writes.go
-//	a redirect  all targets  a second has passed                           lane_redirect.go
+//	kind        serves                    is recorded at           ends                      file
+//	a hit       one target                the second cache hit     with its stored response  lane_hit.go
+//	a redirect  most targets of its host  the second redirect      after a second            lane_redirect.go
 //
-// An alias serves only clients that get the same routing decision (lane_class.go). All aliases end at a purge, and when
-// an input of routing changes.
+// A target is a path with its query. It is part of a hit's alias key, but not of a redirect's. A stored response ends
+// when it expires, or is replaced or deleted (lane_writes.go).
+//
+// An alias serves only clients of one routing class, which get the same routing decision (lane_class.go). All aliases
+// end when the generation changes.
 type aliases struct {
-	headsOnly func() bool         // Config.AliasHeads: an alias keeps no body, and the lane reads that from the store
-	onUse     func() func(string) // Config.AliasUsed
-	store     func() store.Store
-	purges    func() *purge.Network
-	locator   func() Locator
-	metrics   func() *observe.Metrics
-	now       func() time.Time
+	bodiesInStore func() bool         // Config.AliasHeads: an alias keeps only the header; the store has the body
+	onUse         func() func(string) // Config.AliasUsed
+	store         func() store.Store
+	purges        func() *purge.Network
+	locator       func() Locator
+	metrics       func() *observe.Metrics
+	now           func() time.Time
 	requestLogs
 
 	clients   *clientResolver
 	datasets  *datasets
 	admission *admission
 	table     *lane.Table // nil if the fast path is off
-	// generation is incremented after each change to the region map, health or catalogue.
+	// generation is incremented at a purge and a reload, and when the catalogue, the datasets or the GeoIP database
+	// change. A change of health increments it if it affects routing.
 	generation atomic.Uint64
 	writes     writeCounters
 	usage      *warm.Usage      // nil without warm starts
@@ -56,8 +61,8 @@ func (e *Edge) Lane() lane.Config {
 		Class:        al.class,
 		Suspended:    al.catchingUp,
 		Now:          al.clock,
-		Hit:          al.countHit,
-		Log:          al.logHit,
+		Hit:          al.countResponse,
+		Log:          al.logResponse,
 		Closing:      e.Closing,
 		Spill:        &e.responder.slow.disk,
 		Budget:       &e.bodies,
@@ -66,7 +71,8 @@ func (e *Edge) Lane() lane.Config {
 	}
 }
 
-// Relocated discards the routing decisions cached for connections. Call it after the GeoIP database changes.
+// Relocated ends all responses that the fast path has recorded, and makes it locate the client of each open connection
+// again. Call it after the GeoIP database changes.
 func (e *Edge) Relocated() { e.aliases.invalidate() }
 
 // invalidate ends all aliases.
@@ -79,19 +85,19 @@ func (ex *exchange) isSteered(r *http.Request) bool {
 	return ex.steering.present() || ex.query != r.URL.RawQuery
 }
 
-// sharesHit reports whether an alias may serve a request with this Cookie header. The routing cookie can change the
-// decision, so the handler must see it.
-func sharesHit(cookie []byte) bool { return !bytes.Contains(cookie, []byte(stayCookie)) }
+// lacksRoutingCookie reports whether a Cookie header surely has no routing cookie. Only then may an alias serve the
+// request, because that cookie can change the routing decision.
+func lacksRoutingCookie(cookie []byte) bool { return !bytes.Contains(cookie, []byte(routingCookie)) }
 
 // aliasMetrics is the data for counting and logging the responses of an alias.
 type aliasMetrics struct {
-	series  *observe.Series
-	outcome *observe.Outcome // template for the access log, or nil
-	entry   warm.ID          // zero for a redirect
-	key     string           // the cache key for Config.AliasUsed, or empty
+	series   *observe.Series
+	outcome  *observe.Outcome // template for the access log, or nil
+	entry    warm.ID          // zero for a redirect
+	cacheKey string           // for Config.AliasUsed, or empty
 }
 
-// newMetrics returns the data that countHit needs for an alias, and its size in bytes.
+// newMetrics returns the data that countResponse needs for an alias, and its size in bytes.
 func (al *aliases) newMetrics(o observe.Outcome, status int) (*aliasMetrics, int64) {
 	o.Tier = "lane"
 	o.Status = status
@@ -107,15 +113,15 @@ func (al *aliases) newMetrics(o observe.Outcome, status int) (*aliasMetrics, int
 	return metrics, size
 }
 
-// countHit counts a response of the fast path, and writes it to Config.AccessLog. target is nil unless it is a
-// redirect. logHit writes the other access log, Config.Access.
-func (al *aliases) countHit(peer netip.AddrPort, a *lane.Alias, target []byte, sent int64) {
+// countResponse counts a response of the fast path, and writes it to Config.AccessLog. target is nil unless it is a
+// redirect. logResponse writes the other access log, Config.Access.
+func (al *aliases) countResponse(peer netip.AddrPort, a *lane.Alias, target []byte, sent int64) {
 	metrics := a.Data.(*aliasMetrics)
 
 	// The store does not see these hits. The most popular responses would look unused to it, and to a warm start.
 	al.usage.Touch(metrics.entry)
-	if metrics.key != "" {
-		al.onUse()(metrics.key)
+	if metrics.cacheKey != "" {
+		al.onUse()(metrics.cacheKey)
 	}
 
 	if al.accessLog() != nil {
@@ -125,7 +131,7 @@ func (al *aliases) countHit(peer netip.AddrPort, a *lane.Alias, target []byte, s
 		o.Country = al.locator().Locate(o.Client).Country
 		o.Bytes = sent
 
-		// A redirect's alias serves all targets, and its template has only the first.
+		// A redirect's alias serves many targets, and its template has only the first.
 		if target != nil {
 			o.Target = string(target)
 		}

@@ -8,8 +8,8 @@ import (
 )
 
 // appendAliasFields appends the lines of a response header as net/http writes them, except for the omitted fields. ok
-// is false if net/http would have changed or dropped a field. The lane sends its bytes unchecked, so such a response
-// must not become an alias.
+// is false if a field is not well formed. net/http would change or drop it, but the lane sends its bytes unchecked. So
+// such a response must not become an alias.
 func appendAliasFields(head []byte, h http.Header, omitted ...string) (_ []byte, ok bool) {
 	for _, name := range slices.Sorted(maps.Keys(h)) {
 		if slices.Contains(omitted, name) {
@@ -17,7 +17,7 @@ func appendAliasFields(head []byte, h http.Header, omitted ...string) (_ []byte,
 		}
 
 		for _, value := range h[name] {
-			if !plainField(name, value) {
+			if !isWellFormedField(name, value) {
 				return nil, false
 			}
 			head = append(head, name...)
@@ -29,8 +29,9 @@ func appendAliasFields(head []byte, h http.Header, omitted ...string) (_ []byte,
 	return head, true
 }
 
-// plainField reports whether net/http would write the header field unchanged.
-func plainField(name, value string) bool {
+// isWellFormedField reports whether a header field can be written as one line, without a change. It allows any visible
+// character but ":" in a name. net/http is stricter, and drops a name that is no token, such as "a(b".
+func isWellFormedField(name, value string) bool {
 	if name == "" || strings.ContainsFunc(name, isIllegalInFieldName) {
 		return false
 	}

@@ -18,7 +18,7 @@ import (
 
 // This file turns a repeated cache hit into an alias. The responder takes three steps:
 //
-//  1. key decides whether the response is worth recording.
+//  1. considerRecording decides whether the response is worth recording.
 //  2. A recorder copies the response while the client gets it.
 //  3. addHit builds the alias from that copy.
 //
@@ -27,8 +27,9 @@ import (
 // laneTiming is the fast path's Server-Timing. Its durations round to zero.
 const laneTiming = `route;dur=0.00, cache;desc="hit";dur=0.00, lane`
 
-// key returns the key under which a response is to become an alias, or nil if it is not to be recorded.
-func (al *aliases) key(r *http.Request, ex *exchange, p *plan, resp *httpcache.Response) []byte {
+// considerRecording returns the alias key under which a response is to be recorded, or nil if it is not to be. It notes
+// each suitable hit in the table, and returns a key only from the second one on.
+func (al *aliases) considerRecording(r *http.Request, ex *exchange, p *plan, resp *httpcache.Response) []byte {
 	if al.table == nil {
 		return nil
 	}
@@ -56,14 +57,18 @@ func (al *aliases) key(r *http.Request, ex *exchange, p *plan, resp *httpcache.R
 func (al *aliases) canSendBody(r *http.Request, stored *store.Response) bool {
 	asksForRange := len(r.Header["Range"]) > 0
 
-	if al.headsOnly() {
+	if al.bodiesInStore() {
 		// The lane would read the body from the store and send all of it. It never cuts out a range.
 		if asksForRange {
 			return false
 		}
 
-		// Over HTTP/2, the lane does not read the store at all.
-		return r.ProtoMajor != 2 || !needsBody(r)
+		// Over HTTP/2, the lane does not read the store at all. It can only replay a response without a body: one to a
+		// HEAD, or the 304 that a conditional GET may get.
+		if r.ProtoMajor == 2 && isUnconditionalGet(r) {
+			return false
+		}
+		return true
 	}
 
 	// The table would refuse the alias, so each hit would copy the body for nothing.
@@ -71,18 +76,18 @@ func (al *aliases) canSendBody(r *http.Request, stored *store.Response) bool {
 		return false
 	}
 
-	// A range is repeated only if it was cut from a whole 200 response.
+	// A range is replayed only if it was cut from a whole 200 response.
 	return !asksForRange || stored.Status == http.StatusOK
 }
 
-// needsBody reports whether r is a GET that cannot get a 304.
-func needsBody(r *http.Request) bool {
+// isUnconditionalGet reports whether r is a GET without a condition, which thus cannot get a 304.
+func isUnconditionalGet(r *http.Request) bool {
 	isConditional := r.Header["If-None-Match"] != nil || r.Header["If-Modified-Since"] != nil
 	return r.Method == http.MethodGet && !isConditional
 }
 
 // isOrdinaryRequest reports whether the cache has seen the request as a client sent it, and routing has treated it like
-// any other of that client. Only then may its response be repeated for each request with the same alias key.
+// any other of that client. Only then may its response be replayed for each request with the same alias key.
 func isOrdinaryRequest(r *http.Request, ex *exchange) bool {
 	// This node only stands in for the region that routing has chosen. The next request must try that region again.
 	if ex.decision.Action != route.Serve {
@@ -109,8 +114,9 @@ func isOrdinaryRequest(r *http.Request, ex *exchange) bool {
 		return false
 	}
 
-	// The cache has seen the request without the network's own cookies. The alias would also serve requests with other
-	// cookies, which may be credentials.
+	// The alias key says only that a request has cookies, not which. The network's own two are hidden from the cache, so
+	// this response may be one for a request without cookies. Its alias would also serve requests with other cookies,
+	// which may be credentials. (Serving has a separate check, lacksRoutingCookie, which protects routing.)
 	return !slices.ContainsFunc(r.Header["Cookie"], ownCookie)
 }
 
@@ -131,8 +137,9 @@ func (al *aliases) keyIfRepeated(r *http.Request, ex *exchange, stored *store.Re
 		return nil
 	}
 
-	// The lane compares only some headers. If the response varies on another, a client could get the wrong variant. Vary
-	// does not change the key, so it is read only for repeated requests.
+	// The lane compares only some headers. If the response varies on another, a client could get the wrong variant.
+	// This call checks that, and returns the same key again. It comes late because only repeated requests are worth
+	// the parsing of Vary.
 	vary, variesOnAnything := rfc9111.VaryFields(stored.Header)
 	key, coversVary := lane.AppendForwardedKey(buffer[:0], ex.asSent(r), vary, ex.viaProxy)
 	if !coversVary || variesOnAnything {
@@ -142,19 +149,19 @@ func (al *aliases) keyIfRepeated(r *http.Request, ex *exchange, stored *store.Re
 	// A valid alias with its own body needs no second recording. One without a body does, because another node may have
 	// replaced the stored response that it refers to.
 	existing := al.table.Get(key, class, ex.generation, ex.start)
-	if existing != nil && !al.headsOnly() {
+	if existing != nil && !al.bodiesInStore() {
 		return nil
 	}
 	return append([]byte(nil), key...)
 }
 
-// aliasLifetime returns how long a hit may be repeated.
+// aliasLifetime returns how long a hit may be replayed.
 func aliasLifetime(ex *exchange, p *plan, resp *httpcache.Response) time.Duration {
 	switch resp.Reuse.Verdict {
 	case rfc9111.Fresh:
 		return resp.Reuse.TTL
 
-	// A stale hit is repeated for only a second, so that the handler soon starts another revalidation if the running one
+	// A stale hit is replayed for only a second, so that the handler soon starts another revalidation if the running one
 	// fails. That second must lie within stale-while-revalidate.
 	case rfc9111.StaleWhileRevalidate:
 		request := rfc9111.Request{Method: p.Method, Header: p.ClientHeader}
@@ -170,7 +177,7 @@ func aliasLifetime(ex *exchange, p *plan, resp *httpcache.Response) time.Duratio
 type recorder struct {
 	http.ResponseWriter
 	http2  bool // the client uses HTTP/2
-	head   http.Header
+	header http.Header
 	status int
 	body   []byte
 }
@@ -178,7 +185,7 @@ type recorder struct {
 func (rec *recorder) WriteHeader(status int) {
 	// Only the first final status counts. A 1xx response may precede it.
 	if rec.status == 0 && status >= 200 {
-		rec.status, rec.head = status, rec.Header().Clone()
+		rec.status, rec.header = status, rec.Header().Clone()
 	}
 	rec.ResponseWriter.WriteHeader(status)
 }
@@ -205,52 +212,53 @@ func (al *aliases) addHit(rec *recorder, ex *exchange, p *plan, resp *httpcache.
 	metrics, size := al.newMetrics(ex.outcome, rec.status)
 	metrics.entry = al.usage.ID(resp.Entry.Key)
 	if al.onUse() != nil {
-		metrics.key = strings.Clone(resp.Entry.Key)
-		size += int64(len(metrics.key))
+		metrics.cacheKey = strings.Clone(resp.Entry.Key)
+		size += int64(len(metrics.cacheKey))
 	}
 
 	al.table.Put(&lane.Alias{
-		Key: key, Class: al.classOf(ex), Cookie: sharesHit,
-		Status: rec.status, Head: head, Body: body.bytes, Fetch: body.fetch,
+		Key: key, Class: al.classOf(ex), Cookie: lacksRoutingCookie,
+		Status: rec.status, Head: head, Body: body.bytes, Fetch: body.read,
 		At: now, Age: rfc9111.CurrentAge(httpcache.ForRules(resp.Entry), now), TTL: resp.Reuse.TTL,
 		Data: metrics, DataBytes: size,
 
 		// Each of these can end the alias.
 		Until:      ex.start.Add(aliasLifetime(ex, p, resp)),
 		Generation: ex.generation,
-		Version:    ex.version, Current: al.writes.of(p.Key),
+		Version:    ex.writeCount,       // the cache key's write counter before the lookup
+		Current:    al.writes.of(p.Key), // that counter itself; the alias ends when the two differ
 	})
 }
 
 // aliasHead returns the recorded header as [lane.Alias.Head]. That has two gaps, which the lane fills with the current
-// Age and with the ttl of Cache-Status. ok is false if the header must not be repeated.
+// Age and with the ttl of Cache-Status. ok is false if the header must not be replayed.
 func (rec *recorder) aliasHead() (head [3][]byte, ok bool) {
 	// A cookie is meant for one client.
-	if len(rec.head["Set-Cookie"]) > 0 {
+	if len(rec.header["Set-Cookie"]) > 0 {
 		return head, false
 	}
 
 	// An error such as 416 has no Age, but the lane would add one.
-	if len(rec.head["Age"]) == 0 {
+	if len(rec.header["Age"]) == 0 {
 		return head, false
 	}
 
 	// The lane writes exactly one Cache-Status, with a ttl.
-	beforeTTL, fromTTL, hasTTL := strings.Cut(rec.head.Get("Cache-Status"), "; ttl=")
-	if !hasTTL || len(rec.head["Cache-Status"]) != 1 {
+	beforeTTL, fromTTL, hasTTL := strings.Cut(rec.header.Get("Cache-Status"), "; ttl=")
+	if !hasTTL || len(rec.header["Cache-Status"]) != 1 {
 		return head, false
 	}
 	afterTTL := strings.TrimLeft(fromTTL, "-0123456789")
 
 	statusLine := "HTTP/1.1 " + strconv.Itoa(rec.status) + " " + http.StatusText(rec.status) + "\r\n"
 	fixed := append(make([]byte, 0, 1024), statusLine...)
-	fixed, ok = appendAliasFields(fixed, rec.head, "Age", "Cache-Status", "Server-Timing")
+	fixed, ok = appendAliasFields(fixed, rec.header, "Age", "Cache-Status", "Server-Timing")
 	if !ok {
 		return head, false
 	}
 
 	// A body that was compressed on the fly has no Content-Length. The lane cannot send chunks, so it needs one.
-	if len(rec.head["Content-Length"]) == 0 && len(rec.body) > 0 {
+	if len(rec.header["Content-Length"]) == 0 && len(rec.body) > 0 {
 		fixed = append(fixed, "Content-Length: "...)
 		fixed = strconv.AppendInt(fixed, int64(len(rec.body)), 10)
 		fixed = append(fixed, "\r\n"...)
@@ -266,34 +274,36 @@ func (rec *recorder) aliasHead() (head [3][]byte, ok bool) {
 // aliasBody supplies the body of an alias. At most one field is set.
 type aliasBody struct {
 	bytes []byte
-	fetch func() ([]byte, bool) // runs for each request; if it returns false, the handler gets the request
+	read  func() ([]byte, bool) // runs for each request; if it returns false, the handler gets the request
 }
 
-// bodyOf returns the body for the alias of a recorded response. ok is false if the response can have no alias.
+// bodyOf returns the body for the alias of a recorded response. ok is false if no alias is to be added.
 func (al *aliases) bodyOf(rec *recorder, p *plan, stored *store.Response) (body aliasBody, ok bool) {
 	// The response to a HEAD, or a 304, needs no read of the store.
 	if len(rec.body) == 0 {
 		return aliasBody{}, true
 	}
 
-	if al.headsOnly() {
+	if al.bodiesInStore() {
 		// The lane would send the stored bytes, and they would not match the recorded header.
 		if !rec.hasUnchangedBody(p, stored) {
 			return aliasBody{}, false
 		}
-		return aliasBody{fetch: al.storedBody(stored)}, true
+		return aliasBody{read: al.storedBody(stored)}, true
 	}
 
-	// The lane sends no such long body over HTTP/2. An alias that never serves keeps later hits from being recorded.
+	// The lane sends no body of this length over HTTP/2. Without an alias, each later hit would be copied in vain. So it
+	// gets a placeholder, which stops further recording and hands each request to the handler.
 	if rec.http2 && len(rec.body) > lane.MaxHTTP2Body {
-		return aliasBody{fetch: func() ([]byte, bool) { return nil, false }}, true
+		placeholder := aliasBody{read: func() ([]byte, bool) { return nil, false }}
+		return placeholder, true
 	}
 	return aliasBody{bytes: rec.body}, true
 }
 
 // hasUnchangedBody reports whether the client has got the stored content itself: whole, uncompressed and not as JSONP.
 func (rec *recorder) hasUnchangedBody(p *plan, stored *store.Response) bool {
-	isConverted := rec.head.Get("Content-Encoding") != "" || p.callback != ""
+	isConverted := rec.header.Get("Content-Encoding") != "" || p.callback != ""
 	return !isConverted && len(rec.body) == stored.Body.Len()
 }
 

@@ -10,11 +10,13 @@ import (
 	"mirrornet/pkg/lane"
 )
 
-// This file lets the fast path repeat a redirect, because net/http costs far more than the routing decision. One alias
-// serves all targets: the lane copies each request's target into the Location and the body. addRedirect records the
-// alias, and sharesRedirect tells the lane which requests it may serve.
+// This file lets the fast path replay a redirect, because net/http costs far more than the routing decision. The alias
+// is not tied to a target: the lane copies each request's target into the Location and the body. addRedirect records
+// the alias, and sharesRedirect tells the lane which targets and cookies it may serve.
+//
+// A redirect always leads to the nearest region, so it has no Link header, and no other field contains the target.
 
-// redirectAliasTTL is how long the fast path repeats a redirect, and thus how late its Date may be.
+// redirectAliasTTL is how long the fast path replays a redirect, and thus how late its Date may be.
 const redirectAliasTTL = time.Second
 
 // addRedirect records the alias for a redirect that the handler has sent. h and text are the response's header and
@@ -27,7 +29,7 @@ func (al *aliases) addRedirect(r *http.Request, ex *exchange, h http.Header, tex
 		return
 	}
 
-	// The lane leaves some requests to the handler, such as those with credentials or a range.
+	// The lane leaves some requests to the handler, such as those with credentials, a range or two Cookie headers.
 	key, isEligible := lane.AppendForwardedAnyKey(make([]byte, 0, 256), r, ex.viaProxy)
 	if !isEligible {
 		return
@@ -40,7 +42,8 @@ func (al *aliases) addRedirect(r *http.Request, ex *exchange, h http.Header, tex
 		return
 	}
 
-	// A region has lost a class of endpoints, such as VEP. The right region then depends on the target.
+	// Without lists the groups of endpoints that a region cannot serve at present. If any region has such a gap, the
+	// right region depends on the target.
 	for _, status := range ex.snapshot.Status {
 		if len(status.Without) > 0 {
 			return
@@ -70,13 +73,16 @@ func (al *aliases) isOrdinaryRedirect(r *http.Request, ex *exchange) bool {
 		return false
 	}
 
-	// The redirect follows this client's own preference, or its choice of a region.
-	if ex.isSteered(r) || strings.Contains(r.Header.Get("Cookie"), stayCookie) {
+	// The redirect may follow this client's own preference, or its choice of a region.
+	if ex.isSteered(r) || strings.Contains(r.Header.Get("Cookie"), routingCookie) {
 		return false
 	}
 
-	// The redirect was decided for a dataset that the request names. Requests for the default one must not get it.
-	return ex.prefix == "" && ex.dataset == al.datasets.standard
+	// A redirect for a dataset that the request names may be wrong for the default dataset.
+	if ex.prefix != "" {
+		return false
+	}
+	return ex.dataset == al.datasets.standard
 }
 
 // laneTime returns the time by the clock with which the lane checks an alias's expiry.
@@ -88,9 +94,9 @@ func (al *aliases) laneTime() time.Time {
 }
 
 // redirectAliasHead returns a redirect's header as [lane.Alias.Head]. That has two gaps, which the lane fills with the
-// request's target and with the length of the body. ok is false if the header must not be repeated.
+// request's target and with the length of the body. ok is false if the header must not be replayed.
 func redirectAliasHead(h http.Header, base string, now time.Time) (head [3][]byte, ok bool) {
-	if !plainField("Location", base) {
+	if !isWellFormedField("Location", base) {
 		return head, false
 	}
 
@@ -113,7 +119,7 @@ func redirectAliasHead(h http.Header, base string, now time.Time) (head [3][]byt
 // sharesRedirect reports whether the redirect's alias may serve a request. It is true only if the handler would surely
 // send the same redirect, with the target unchanged. In any doubt it is false, and the handler gets the request.
 func sharesRedirect(target, cookie []byte) bool {
-	if !sharesHit(cookie) {
+	if !lacksRoutingCookie(cookie) {
 		return false
 	}
 

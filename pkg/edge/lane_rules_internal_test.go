@@ -30,8 +30,8 @@ type aliasScene struct {
 	p    *plan
 	resp *httpcache.Response
 
-	headsOnly bool
-	onUse     func(key string)
+	bodiesInStore bool
+	onUse         func(key string)
 
 	// These are what the client gets.
 	header http.Header
@@ -58,7 +58,7 @@ func newAliasScene() *aliasScene {
 
 	memory, metrics := store.NewMemory(store.MemoryConfig{}), observe.NewMetrics("node", "")
 	s.al = &aliases{
-		headsOnly: live(&s.headsOnly), onUse: live(&s.onUse), metrics: live(&metrics),
+		bodiesInStore: live(&s.bodiesInStore), onUse: live(&s.onUse), metrics: live(&metrics),
 		store:       func() store.Store { return memory },
 		now:         func() time.Time { return now },
 		requestLogs: requestLogs{access: live(new(*observe.AccessLog)), accessLog: live(new(*slog.Logger))},
@@ -69,7 +69,7 @@ func newAliasScene() *aliasScene {
 	return s
 }
 
-func (s *aliasScene) key() []byte { return s.al.key(s.r, s.ex, s.p, s.resp) }
+func (s *aliasScene) key() []byte { return s.al.considerRecording(s.r, s.ex, s.p, s.resp) }
 
 // hitAlias sends the hit twice, and returns its alias or nil.
 func (s *aliasScene) hitAlias() *lane.Alias {
@@ -79,7 +79,7 @@ func (s *aliasScene) hitAlias() *lane.Alias {
 		return nil
 	}
 
-	rec := &recorder{http2: s.r.ProtoMajor == 2, status: http.StatusOK, head: s.header, body: []byte(s.body)}
+	rec := &recorder{http2: s.r.ProtoMajor == 2, status: http.StatusOK, header: s.header, body: []byte(s.body)}
 	s.al.addHit(rec, s.ex, s.p, s.resp, key, s.ex.start)
 	return s.al.table.Get(key, s.al.classOf(s.ex), 0, s.ex.start)
 }
@@ -107,7 +107,7 @@ func TestHitsThatAreNotRecorded(t *testing.T) {
 		"ignored parameters": func(s *aliasScene) { s.ex.ignored = true },
 		"from another edge":  func(s *aliasScene) { s.ex.hops = 1 },
 		"for BioMart":        func(s *aliasScene) { s.ex.translated = true },
-		"routing cookie":     func(s *aliasScene) { s.r.Header.Set("Cookie", stayCookie+"=no") },
+		"routing cookie":     func(s *aliasScene) { s.r.Header.Set("Cookie", routingCookie+"=no") },
 		"old cookie":         func(s *aliasScene) { s.r.Header.Set("Cookie", noteCookie+"=a") },
 		"credentials":        func(s *aliasScene) { s.r.Header.Set("Authorization", "Basic eA==") },
 
@@ -117,11 +117,11 @@ func TestHitsThatAreNotRecorded(t *testing.T) {
 		},
 		"a range, with heads only": func(s *aliasScene) {
 			s.r.Header.Set("Range", "bytes=0-1")
-			s.headsOnly = true
+			s.bodiesInStore = true
 		},
 		"HTTP/2, with heads only": func(s *aliasScene) {
 			s.useHTTP2()
-			s.headsOnly = true
+			s.bodiesInStore = true
 		},
 	} {
 		s := newAliasScene()
@@ -140,11 +140,11 @@ func TestHitsThatGetAnAlias(t *testing.T) {
 		"an error":    func(s *aliasScene) { s.resp.Entry.Status = http.StatusNotFound },
 		"a range":     func(s *aliasScene) { s.r.Header.Set("Range", "bytes=0-1") },
 		"HTTP/2":      func(s *aliasScene) { s.useHTTP2() },
-		"heads only":  func(s *aliasScene) { s.headsOnly = true },
+		"heads only":  func(s *aliasScene) { s.bodiesInStore = true },
 		"HEAD by HTTP/2, with heads only": func(s *aliasScene) {
 			s.r.Method, s.body = http.MethodHead, ""
 			s.useHTTP2()
-			s.headsOnly = true
+			s.bodiesInStore = true
 		},
 	} {
 		s := newAliasScene()
@@ -158,8 +158,8 @@ func TestHitsThatGetAnAlias(t *testing.T) {
 
 func TestRecordedHitsThatGetNoAlias(t *testing.T) {
 	for name, c := range map[string]struct {
-		headsOnly bool
-		change    func(*aliasScene)
+		bodiesInStore bool
+		change        func(*aliasScene)
 	}{
 		"a cookie":            {change: func(s *aliasScene) { s.header.Set("Set-Cookie", "a=b") }},
 		"no age":              {change: func(s *aliasScene) { s.header.Del("Age") }},
@@ -171,7 +171,7 @@ func TestRecordedHitsThatGetNoAlias(t *testing.T) {
 		"JSONP, as long":      {true, func(s *aliasScene) { s.p.callback = "f" }},
 	} {
 		s := newAliasScene()
-		s.headsOnly = c.headsOnly
+		s.bodiesInStore = c.bodiesInStore
 		c.change(s)
 
 		if s.hitAlias() != nil {
@@ -181,17 +181,17 @@ func TestRecordedHitsThatGetNoAlias(t *testing.T) {
 }
 
 func TestOnlyTheSecondHitIsRecorded(t *testing.T) {
-	for _, headsOnly := range []bool{false, true} {
+	for _, bodiesInStore := range []bool{false, true} {
 		s := newAliasScene()
-		s.headsOnly = headsOnly
+		s.bodiesInStore = bodiesInStore
 		if s.key() != nil {
 			t.Error("the first hit is recorded")
 		}
 
 		// An alias without a body may be outdated.
 		s.hitAlias()
-		if again := s.key() != nil; again != headsOnly {
-			t.Errorf("heads only is %t: a hit that has an alias is recorded again: %t", headsOnly, again)
+		if again := s.key() != nil; again != bodiesInStore {
+			t.Errorf("heads only is %t: a hit that has an alias is recorded again: %t", bodiesInStore, again)
 		}
 	}
 }
@@ -232,7 +232,7 @@ func TestAliasKeepsALongBodyOnlyForHTTP1(t *testing.T) {
 
 func TestAliasWithHeadOnlyNeedsItsStoredResponse(t *testing.T) {
 	s := newAliasScene()
-	s.headsOnly = true
+	s.bodiesInStore = true
 	alias := s.hitAlias()
 
 	if body, ok := alias.Fetch(); ok {
@@ -250,7 +250,7 @@ func TestStoreLearnsOfAnAliasesHits(t *testing.T) {
 	s := newAliasScene()
 	s.onUse = func(key string) { used = key }
 
-	s.al.countHit(netip.AddrPort{}, s.hitAlias(), nil, 0)
+	s.al.countResponse(netip.AddrPort{}, s.hitAlias(), nil, 0)
 	if used != s.resp.Entry.Key {
 		t.Errorf("the used key is %q, want %q", used, s.resp.Entry.Key)
 	}
@@ -271,7 +271,7 @@ func TestRedirectsThatGetNoAlias(t *testing.T) {
 	for name, change := range map[string]func(*aliasScene){
 		"HEAD":             func(s *aliasScene) { s.r.Method = http.MethodHead },
 		"steered":          func(s *aliasScene) { s.ex.steering.redirect = "force" },
-		"a chosen region":  func(s *aliasScene) { s.r.Header.Set("Cookie", stayCookie+"=to-asia") },
+		"a chosen region":  func(s *aliasScene) { s.r.Header.Set("Cookie", routingCookie+"=to-asia") },
 		"a prefix":         func(s *aliasScene) { s.ex.prefix = "/datasets/default" },
 		"a range":          func(s *aliasScene) { s.r.Header.Set("Range", "bytes=0-1") },
 		"a line break":     func(s *aliasScene) { s.header.Set("X", "a\nb") },
@@ -320,7 +320,7 @@ func TestSecondRedirectGetsAnAliasByTheLanesClock(t *testing.T) {
 
 func TestFurtherRequestsThatShareNoRedirect(t *testing.T) {
 	for _, c := range []struct{ target, cookie string }{
-		{"/a", stayCookie + "=no"}, {robotsPath, ""}, {"/a/" + martquery.PathMark, ""}, {"a", ""},
+		{"/a", routingCookie + "=no"}, {robotsPath, ""}, {"/a/" + martquery.PathMark, ""}, {"a", ""},
 	} {
 		if sharesRedirect([]byte(c.target), []byte(c.cookie)) {
 			t.Errorf("%+v shares the redirect", c)

@@ -35,7 +35,7 @@ func (srv *apiServer) pass(w http.ResponseWriter, r *http.Request, ex *exchange,
 		srv.responder.write(w, r, ex, p, got.Result)
 	default:
 		if !isRead(r) && !srv.planner.isSafePost(ex.dataset, r) {
-			srv.planner.invalidate(r.Context(), ex.dataset, r, got.Answer.Response)
+			srv.planner.invalidateStored(r.Context(), ex.dataset, r, got.Answer.Response)
 		}
 		srv.responder.relay(w, r, ex, got.Answer, fwd, srv.record(r, ex, p, got.Answer))
 	}

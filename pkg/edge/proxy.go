@@ -15,18 +15,22 @@ import (
 //
 //	the other region                         a repeatable request  any other request
 //	has received no byte of the request      is served here        is served here
-//	has received it, but does not respond    is served here        gets an error
-//	responds with the made-up sample         is served here        gets an error
+//	has received it, but does not respond    is served here        gets 502 or 504, without Retry-After
 //	responds with what this node has purged  is served here        gets that response
+//	responds with the sample as real data    is served here        gets 503, with Retry-After
+//	responds with 504 after a long wait      gets that response    gets that response
 //	responds with 502, 503, 504 or 508       is served here        gets that response
-//	has waited long for a mirror, then 504   gets that response    gets that response
 //	responds with any other status           gets that response    gets that response
 //
-// A request is repeatable if it changes nothing and its body, if any, is in memory. A client that has left gets no
-// second attempt.
+// The first row that fits decides. [miss.Fetcher.Proxy] checks the purges, and returns an error for a purged response.
+// The sample is the made-up data of an origin that has started without real data.
+//
+// A request is repeatable if it is safe to send twice: it changes nothing, and its body, if any, is in memory. A client
+// that has left gets no second attempt.
 func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, ex *exchange) {
-	// Only the first node applies an operator's block, so the other region would serve a blocked client's misses. Here,
-	// the client gets a hit or the refusal.
+	// Only the first node applies an operator's block, so the other region would serve a blocked client's misses. This
+	// region serves the request instead, because a block still allows hits. countMiss counts only once and remembers its
+	// result. If the request is a miss here, package miss calls it again and returns the refusal.
 	if countMiss := srv.planner.blocker.of(ex); countMiss != nil {
 		refusal := countMiss()
 		if refusal != nil {
@@ -39,7 +43,7 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, ex *exchange
 	r = srv.planner.withoutIgnored(r, ex)
 	nodes := ex.snapshot.NodeSources(ex.decision.Region)
 
-	// The region counts as serving, but this node can reach none of its nodes. The client need not wait for a turn.
+	// The region counts as serving, but this node can reach none of its nodes.
 	if len(nodes) == 0 {
 		srv.serveLocally(w, r, ex)
 		return
@@ -88,6 +92,7 @@ func (srv *apiServer) askRegion(w http.ResponseWriter, r *http.Request, ex *exch
 		req.Interim = interim.send
 	}
 
+	// A client may have only some requests under way at other servers. Further ones wait here for their turn.
 	turn, err := srv.planner.admission.awaitTurn(r.Context(), ex)
 	if err != nil {
 		srv.responder.fail(w, r, err)
@@ -123,7 +128,7 @@ func (srv *apiServer) proxiedRequest(r *http.Request, ex *exchange, header http.
 		return req
 	}
 
-	// This body is passed on while it arrives, so it can be sent only once.
+	// This body is forwarded while it arrives, so it can be sent only once.
 	if r.ContentLength != 0 {
 		req.Repeatable = false
 		req.Body, req.Trailer = requestTrailer(r, r.Body)
@@ -166,9 +171,9 @@ func (srv *apiServer) handleProxyAnswer(w http.ResponseWriter, r *http.Request, 
 	}
 
 	// A request that changes data also outdates this node's stored responses. A read-only POST changes none, and
-	// invalidate itself ignores GET and the other safe methods.
+	// invalidateStored itself ignores GET and the other safe methods.
 	if !srv.planner.isSafePost(ex.dataset, r) {
-		srv.planner.invalidate(r.Context(), ex.dataset, r, answer.Response)
+		srv.planner.invalidateStored(r.Context(), ex.dataset, r, answer.Response)
 	}
 
 	adaptHeader(answer, srv.now())
@@ -187,8 +192,8 @@ func deservesLocalRetry(r *http.Request, req *fetch.Request, answer *fetch.Answe
 		return false
 	}
 
-	// The other region has waited long for a mirror's slow server. A retry would start that server's work again, and the
-	// client would wait twice.
+	// TimedOut marks only a 504 that has taken long, because a slow server is at work behind the other region. A retry
+	// would start that work again, and the client would wait twice.
 	if answer.TimedOut {
 		return false
 	}
@@ -215,11 +220,14 @@ func hasClientLeft(r *http.Request) bool { return r.Context().Err() != nil }
 
 // serveLocally serves a request in this region, although routing has chosen another.
 func (srv *apiServer) serveLocally(w http.ResponseWriter, r *http.Request, ex *exchange) {
+	// decision.Action stays Proxy. That keeps the response out of the fast path, so the next request tries the other
+	// region again; see isOrdinaryRequest.
 	ex.decision.Region = srv.region()
 	ex.outcome.Action = string(route.Serve)
 	ex.outcome.Region = string(srv.region())
 
 	// The reason is the access log's text on why routing has chosen the other region. It is empty without a log.
+	// The addition is the same if that region has sent a failure status, or was not asked at all.
 	if ex.outcome.Reason != "" {
 		ex.outcome.Reason += ", which gives no answer"
 	}

@@ -59,10 +59,10 @@ type dispatcher struct {
 // exchange is the state of one request. The request's goroutine owns it.
 type exchange struct {
 	start time.Time
-	// generation and version validate a fast-path alias. Each is read before the state that it covers: the
+	// generation and writeCount validate a fast-path alias. Each is read before the state that it covers: the
 	// snapshot and the stored response.
 	generation uint64
-	version    uint64
+	writeCount uint64
 	dataset    *dataset
 	snapshot   *topology.Snapshot // of dataset
 	prefix     string             // "/datasets/NAME" if the path began with it; later steps get the request without it

@@ -36,7 +36,7 @@ func dropOwnCookies(h http.Header) {
 	if c == "" {
 		return
 	}
-	if rest := withoutCookies(c, stayCookie, noteCookie); rest != "" {
+	if rest := withoutCookies(c, routingCookie, noteCookie); rest != "" {
 		h.Set("Cookie", rest)
 	} else {
 		h.Del("Cookie")

@@ -107,7 +107,7 @@ func (rs *responder) writeBody(w http.ResponseWriter, r *http.Request, ex *excha
 	header, length := w.Header(), int64(resp.Entry.Body.Len())
 
 	var record *recorder
-	key := rs.aliases.key(r, ex, p, resp)
+	key := rs.aliases.considerRecording(r, ex, p, resp)
 	if key != nil && rs.bodies.Reserve(length, length) {
 		defer rs.bodies.Release(length)
 		record = &recorder{ResponseWriter: w, http2: r.ProtoMajor == 2}

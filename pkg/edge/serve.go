@@ -81,7 +81,7 @@ func (srv *apiServer) serveByKey(w http.ResponseWriter, r *http.Request, ex *exc
 	}
 
 	began := srv.now()
-	ex.version = srv.aliases.writes.of(p.Key).Load()
+	ex.writeCount = srv.aliases.writes.of(p.Key).Load()
 
 	reading := &budget.Scope{Context: r.Context(), Budget: srv.responder.bodies, Client: turns.ClientOf(ex.client)}
 	defer reading.End()
