@@ -32,7 +32,7 @@ func (s *Source) Fetch(ctx context.Context, gathered *gather.Results, wanted []i
 
 	// A client need not wait for origins that are known to be down, if stale elements complete its batch. A background
 	// revalidation has no client, and must try the origins.
-	if s.InOutage && !gathered.Renewal {
+	if s.InOutage && !gathered.InBackground {
 		isComplete := gathered.UseStale()
 		if isComplete {
 			return nil
@@ -56,7 +56,7 @@ func (s *Source) Fetch(ctx context.Context, gathered *gather.Results, wanted []i
 func (s *Source) modeFor(gathered *gather.Results, wanted []int) string {
 	// Another edge or a background revalidation has use only for elements.
 	isForEdge := !s.Whole
-	if isForEdge || gathered.Renewal {
+	if isForEdge || gathered.InBackground {
 		return elements.Part
 	}
 

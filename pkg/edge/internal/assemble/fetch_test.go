@@ -104,7 +104,7 @@ func TestWhenASourceMaySendTheOrdinaryResponse(t *testing.T) {
 
 			ordinary := listOf(fetch.Origin)
 			ordinary.Response.Header.Set("Content-Type", apispec.JSON)
-			got := job.fetchOnce(t, ordinary, func(batch *gather.Results) { batch.Renewal = c.background })
+			got := job.fetchOnce(t, ordinary, func(batch *gather.Results) { batch.InBackground = c.background })
 
 			_, isPassedOn := errors.AsType[*assemble.Other](got.err)
 			mode, isConditional := got.sent.Header.Get(elements.Field), got.sent.Header["If-None-Match"] != nil
@@ -125,7 +125,7 @@ func TestOnlyAClientTakesStaleElementsInAnOutage(t *testing.T) {
 			time.Sleep(2 * time.Minute)
 
 			job.InOutage = c.outage
-			got := job.fetchOnce(t, listOf(fetch.Origin), func(batch *gather.Results) { batch.Renewal = c.background })
+			got := job.fetchOnce(t, listOf(fetch.Origin), func(batch *gather.Results) { batch.InBackground = c.background })
 			if (got.sent != nil) != c.wantSent {
 				t.Errorf("%+v: got the opposite", c)
 			}

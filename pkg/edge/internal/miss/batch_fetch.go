@@ -96,7 +96,7 @@ func (m *miss) collect(ctx context.Context, at attempt, req *httpcache.Request, 
 	if batch == nil {
 		return nil, gather.ErrWhole
 	}
-	batch.Renewal = m.background
+	batch.InBackground = m.background
 
 	source := &assemble.Source{
 		Outgoing:   out,

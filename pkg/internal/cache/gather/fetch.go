@@ -48,7 +48,7 @@ func (r *Results) fetchOnce(ctx context.Context, src Source) error {
 
 	for _, other := range others {
 		limit := src.waitsUntil(other)
-		if r.Renewal {
+		if r.InBackground {
 			limit = src.Deadline
 		}
 

@@ -114,8 +114,8 @@ type Element struct {
 // Results holds the elements of one batch.
 type Results struct {
 	*Job
-	Began   time.Time
-	Renewal bool // this is a background revalidation, so no client waits
+	Began        time.Time
+	InBackground bool // this is a background revalidation, so no client waits
 	state
 
 	reserved atomic.Int64
@@ -140,7 +140,7 @@ func (r *Results) Close() {
 // Complete gets the missing elements, or uses their stale copies if [httpcache.Decide] says so.
 func (r *Results) Complete(ctx context.Context, src Source) error {
 	plan := httpcache.Decide(r.Freshness(), src.Sources)
-	if r.Renewal || plan.Action == httpcache.Fetch {
+	if r.InBackground || plan.Action == httpcache.Fetch {
 		return r.fetchOnce(ctx, src)
 	}
 
@@ -166,7 +166,7 @@ func (r *Results) Complete(ctx context.Context, src Source) error {
 
 // clone returns the results for a background revalidation.
 func (r *Results) clone() *Results {
-	return &Results{Job: r.Job, Renewal: true, state: state{Elements: slices.Clone(r.Elements)}}
+	return &Results{Job: r.Job, InBackground: true, state: state{Elements: slices.Clone(r.Elements)}}
 }
 
 // fetchBeside fetches in the background, and takes the results over unless ctx ends first. A quick failure is a result
