@@ -61,8 +61,10 @@ func (c *connection) busy() bool {
 	return http.ConnState(c.state.Load()) == http.StateActive || (ok && below.Responding())
 }
 
-// Track wraps the Handler and ConnState of a server that is not serving yet.
+// Track wraps the Handler, ConnContext and ConnState of a server that is not serving yet.
 func (cs *Connections) Track(s *http.Server) {
+	KeepFullDuplex(s)
+
 	handler, hook := s.Handler, s.ConnState
 	s.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if cs.closing.Load() && r.ProtoMajor == 1 {

@@ -2,7 +2,7 @@
 //
 // A [Set] uses the sockets that the process inherited from systemd or from its predecessor, and binds the others.
 // [Set.HandOver] starts a successor. [Connections] moves an HTTP server's clients to it. It also closes
-// idle connections when they run short.
+// idle connections when they run short. [KeepFullDuplex] lets a handler respond during any upload.
 //
 // # Decisions
 //

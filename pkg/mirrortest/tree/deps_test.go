@@ -62,7 +62,7 @@ internal/spill: internal/wake
 internal/testkit/pools:
 internal/testkit/race:
 internal/testkit/rig: apispec edge fetch geo health internal/testkit/logtest internal/testkit/simnet
-	internal/testkit/testconn lane observe region status store upstream
+	internal/testkit/testconn lane observe region sockets status store upstream
 internal/testkit/sharedtest:
 internal/testkit/simnet:
 internal/shellquote:

@@ -7,6 +7,8 @@ import (
 	"net"
 	"net/http"
 	"sync"
+
+	"mirrornet/pkg/sockets"
 )
 
 // silent keeps the messages of net/http out of the command's output.
@@ -25,6 +27,7 @@ func serve(server *http.Server, listener net.Listener, h http.Handler) (stop fun
 			h.ServeHTTP(w, r)
 		}
 	})
+	sockets.KeepFullDuplex(server)
 	go server.Serve(listener)
 
 	return sync.OnceFunc(func() {

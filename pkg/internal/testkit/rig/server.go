@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/testkit/simnet"
+	"mirrornet/pkg/sockets"
 	"mirrornet/pkg/upstream"
 )
 
@@ -111,6 +112,7 @@ func (s *Server) Handle(handler http.HandlerFunc) {
 	case s.handler == nil:
 		untilTheEnd := func(net.Listener) context.Context { return s.network.ctx }
 		server := &http.Server{Handler: http.HandlerFunc(s.serve), BaseContext: untilTheEnd}
+		sockets.KeepFullDuplex(server) // as the servers of edges and origins do
 		go server.Serve(s.Listen(80))
 	}
 	s.handler = handler
