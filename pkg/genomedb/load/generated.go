@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"hash"
+	"slices"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/load/btree"
 	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/internal/generate"
 )
@@ -28,11 +30,18 @@ func (l *loader) generate(ctx context.Context, database string, t generate.Table
 	l.progress.Table = state.Table
 	l.progress.Rows = 0
 
+	compressed := slices.IndexFunc(t.Definition.Columns, func(c dump.Column) bool { return c.Name == t.Compressed })
+
 	err = t.Each(func(row []dump.Value) error {
 		if err := b.add(row); err != nil {
 			return err
 		}
-		if !t.Local {
+
+		switch {
+		case t.Local:
+		case compressed >= 0 && len(row[compressed].Data) > 0:
+			content.Write(recordWithout(row, compressed))
+		default:
 			content.Write(b.record)
 		}
 
@@ -52,6 +61,14 @@ func (l *loader) generate(ctx context.Context, database string, t generate.Table
 
 	l.partial.state.Tables = append(l.partial.state.Tables, state)
 	return nil
+}
+
+// recordWithout encodes a row as if one column were NULL.
+func recordWithout(row []dump.Value, column int) []byte {
+	rest := slices.Clone(row)
+	rest[column] = dump.Value{}
+
+	return btree.AppendRecord(nil, rest)
 }
 
 // contentOf returns the hash of a generated database's rows.

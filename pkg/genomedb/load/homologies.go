@@ -110,7 +110,7 @@ func (g *genomeLoader) writeHomologyTables(ctx context.Context, earlier *genomed
 	}
 
 	tables := []generate.Table{
-		{Definition: &schema.Tables[0], Columns: homologytsv.BlockColumns, Fill: fillBlocks},
+		{Definition: &schema.Tables[0], Columns: homologytsv.BlockColumns, Fill: fillBlocks, Compressed: "data"},
 		{Definition: &schema.Tables[1], Columns: []string{"meta_key", "meta_value"}, Fill: store.FillMeta},
 	}
 	entry := genomedb.Entry{Name: homologystore.Name, Owner: homologystore.Owner, Kind: homologystore.Kind}

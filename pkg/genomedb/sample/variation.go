@@ -3,7 +3,6 @@ package sample
 import (
 	"bytes"
 	"cmp"
-	"compress/gzip"
 	"crypto/md5"
 	"encoding/binary"
 	"fmt"
@@ -256,19 +255,8 @@ func (v *variations) predictions(a *annotator) {
 			score := v.random.below(1001)
 			matrix = binary.LittleEndian.AppendUint16(matrix, uint16(score|(2-score/334)<<14))
 		}
-		var packed bytes.Buffer
-		z, err := gzip.NewWriterLevel(&packed, gzip.NoCompression) // other levels vary between Go releases
-		if err == nil {
-			_, err = z.Write(matrix)
-		}
-		if err == nil {
-			err = z.Close()
-		}
-		if err != nil && v.err == nil {
-			v.err = err
-		}
 		id := v.add("translation_md5", "translation_md5", fmt.Sprintf("%x", md5.Sum(protein)))
 		v.add("protein_function_predictions", "translation_md5_id", id, "analysis_attrib_id",
-			v.attribs["polyphen_humvar"], "prediction_matrix", packed.Bytes())
+			v.attribs["polyphen_humvar"], "prediction_matrix", storedGzip(matrix))
 	}
 }

@@ -22,6 +22,9 @@ type Table struct {
 	Unsorted bool
 	// Local is true if the rows differ between servers with the same data. They do not enter the fingerprint.
 	Local bool
+	// Compressed names a column of compressed bytes, if there is one. They depend on the Go that has built the loader,
+	// so they do not enter the fingerprint. A checksum of their content must be in another column or table.
+	Compressed string
 }
 
 // Each calls write with every complete row. The row is valid during the call.

@@ -169,7 +169,7 @@ func (idx *Index) pathTable(genomeFile string) generate.Table {
 func (idx *Index) chunkTable() generate.Table {
 	const columns = "chunk_id seq_region_id width first_base last_base file_offset bytes crc deflated"
 
-	return table(columns, func(rows *generate.Rows) error {
+	t := table(columns, func(rows *generate.Rows) error {
 		return idx.eachChunk(func(c chunkRow, deflated []byte) error {
 			var text dump.Value
 			if len(deflated) > 0 {
@@ -182,6 +182,9 @@ func (idx *Index) chunkTable() generate.Table {
 			return rows.Err()
 		})
 	})
+
+	t.Compressed = "deflated"
+	return t
 }
 
 func (idx *Index) nameTable() generate.Table {
