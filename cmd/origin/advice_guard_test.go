@@ -24,9 +24,9 @@ var notAdvice = map[string]string{
 	"cmd/origin/internal/hostroute/gaps.go": "origin load --from http",
 
 	// An edge prints these inside a sentence. They are complete, and CheckWords checks their flags.
-	"cmd/edge/internal/settings/warnings.go": `"origin serve --upstream %[2]s --cache-dir DIR"`,
-	"cmd/edge/internal/settings/document.go": "the keys of origin serve --edge-key-file",
-	"pkg/edge/internal/leader/absent.go":     `"origin serve --upstream %s --cache-dir DIR"`,
+	"cmd/edge/internal/settings/warnings.go":  `"origin serve --upstream %[2]s --cache-dir DIR"`,
+	"cmd/edge/internal/settings/document.go":  "the keys of origin serve --edge-key-file",
+	"pkg/edge/internal/leader/nocatalogue.go": `"origin serve --upstream %s --cache-dir DIR"`,
 }
 
 // TestOnlyAdviceRecommends keeps commands out of other packages' messages, where TestAdvice would not run them.

@@ -197,7 +197,7 @@ var waitScenes = map[string]func(*testing.T, *rig.Network) waitScene{
 		return scene
 	},
 
-	"a renewal": func(t *testing.T, n *rig.Network) waitScene {
+	"a revalidation": func(t *testing.T, n *rig.Network) waitScene {
 		scene := mirrorScene(t, n)
 		for _, r := range waitRequests("stuck") {
 			scene.ask(t.Context(), r)

@@ -253,7 +253,7 @@ func TestRefusals(t *testing.T) {
 		{"/species.json", "", "--site"},
 		{"/species.json", "<html>", "not an index"},
 		{"/species.json", `{"genomes": []}`, "lists no gene set"},
-		{"/species.json", strings.TrimSuffix(escaping, "}"), "EOF"},
+		{"/species.json", strings.TrimSuffix(escaping, "}"), "not an index"},
 		{"/species.json", escaping, "not a plain path"},
 	} {
 		s := newTestSite(t)
