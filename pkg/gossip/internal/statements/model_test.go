@@ -2,6 +2,7 @@ package statements
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -290,10 +291,9 @@ func (m *model) settle() {
 	}
 	first := m.nodes[m.names[0]]
 	for _, topic := range []string{"health", "drain"} {
-		want := plain(first.List(m.now(m.names[0]), topic))
+		want := plain(m.unexpired(m.names[0], topic))
 		for _, name := range m.names {
-			n := m.nodes[name]
-			if got := plain(n.List(m.now(name), topic)); got != want {
+			if got := plain(m.unexpired(name, topic)); got != want {
 				m.Fatalf("%s: %s knows %s, %s knows %s", topic, m.names[0], want, name, got)
 			}
 		}
@@ -316,6 +316,15 @@ func (m *model) settle() {
 			m.Fatalf("withdrawn, and back: %+v", e)
 		}
 	}
+}
+
+// unexpired lists a node's statements, without those that have ended at their writer. A message carries only the
+// remaining lifetime, so its receiver keeps the statement longer by the time in transit.
+func (m *model) unexpired(node, topic string) []Statement {
+	return slices.DeleteFunc(m.nodes[node].List(m.now(node), topic), func(s Statement) bool {
+		until := m.issued[string(s.Value)].until
+		return !until.IsZero() && !m.at.Before(until)
+	})
 }
 
 func plain(all []Statement) string {
