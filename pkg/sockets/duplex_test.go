@@ -111,7 +111,7 @@ func TestResponsesToAWaitingUpload(t *testing.T) {
 	}{
 		{name: "nothing written", respond: func(http.ResponseWriter) {}, status: 200},
 		{name: "a refusal", status: 413, body: "too long\n",
-			respond: func(w http.ResponseWriter) { http.Error(w, "too long", 413) }},
+			respond: func(w http.ResponseWriter) { http.Error(w, "too long", http.StatusRequestEntityTooLarge) }},
 		{name: "a stated length", status: 200, body: "abc", respond: func(w http.ResponseWriter) {
 			w.Header().Set("Content-Length", "3")
 			io.WriteString(w, "abc")

@@ -229,12 +229,12 @@ func TestWhatAnotherEdgeGetsForABatch(t *testing.T) {
 			s.apply(c.changes)
 
 			got, err := s.Elements(s.t.Context(), s.Request)
-			defer got.Elements.Close()
-			defer got.drop()
-
 			if (got.Elements != nil) != c.wantElements || (got.Answer != nil) != c.wantAnswer || !errors.Is(err, c.want) {
 				t.Errorf("%s: got %+v and %v, want %v", c.name, got, err, c.want)
 			}
+
+			got.drop()
+			got.Elements.Close()
 		})
 	}
 }

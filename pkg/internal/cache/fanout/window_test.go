@@ -348,3 +348,16 @@ func TestWhenASlowReaderIsInTheWay(t *testing.T) {
 		}
 	})
 }
+
+// The operator's metric tells whether more memory or a higher limit would have kept a body.
+func TestUnstoredReason(t *testing.T) {
+	for want, b := range map[string]*Body{
+		"":       New(10, MaxBuffered),
+		"memory": inTinyWindow(),
+		"length": New(MaxBuffered+1, MaxBuffered),
+	} {
+		if got := b.UnstoredReason(); got != want {
+			t.Errorf("the reason is %q, want %q", got, want)
+		}
+	}
+}

@@ -278,9 +278,9 @@ func TestSecondClientOfALongBodyWithoutAFile(t *testing.T) {
 			leader, _ := first()
 			defer leader.Close()
 			res, err := second()
+			r.expect("error", err, want)
 			defer res.Close()
 
-			r.expect("error", err, want)
 			r.expect("has a reader of its own", res.Reader != nil && !res.Collapsed, want == nil)
 			time.Sleep(time.Minute)
 		})
