@@ -40,7 +40,7 @@ WATCHED = $(filter $(NETWORK_SIDE) $(call with_goroutine,--exclude '*_test.go') 
 WATCHED_AT_FULL_SIZE = $(filter $(NETWORK_SIDE) $(call with_goroutine),$(PROGRAM_PACKAGES))
 
 # These rely on how net/http works inside, which can change with each series of Go.
-NET_HTTP_PACKAGES = ./pkg/lane/... ./pkg/sockets ./pkg/respond ./cmd/edge/internal/stall
+NET_HTTP_PACKAGES = ./pkg/lane/... ./pkg/sockets ./pkg/respond
 
 ## Test
 
