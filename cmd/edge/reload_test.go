@@ -138,7 +138,9 @@ func TestReloadSettings(t *testing.T) {
 	e.expect(e.send("GET", "/x?utm_a=1"), "<b /x>")
 	e.expect(e.send("GET", "/kept"), "<a /kept>")
 	e.expect(client(), "Client:[192.0.2.1]")
-	e.expect(e.get(e.config.Admin, "/status.json"), fmt.Sprint(`"Limit": `, 48<<20))
+	if lane.Available() { // it takes a quarter of the memory
+		e.expect(e.get(e.config.Admin, "/status.json"), fmt.Sprint(`"Limit": `, 48<<20))
+	}
 	e.awaitLog(`"setting":"gossip.label"`)
 	e.expect(e.apply(changed), "no setting to apply", "needs a restart: gossip.label\n")
 	e.expect(warnings(), "gossip.label: the setting has changed")

@@ -16,6 +16,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"mirrornet/pkg/lane"
 )
 
 // narrowClient reaches a node by one protocol. It takes only a few kilobytes without reading.
@@ -63,10 +65,12 @@ func (c narrowClient) open(t *testing.T, method, path string) *http.Response {
 	return resp
 }
 
-// openOnFastPath repeats a request until the fast path serves it.
+// openOnFastPath repeats a request until the fast path serves it, if this Go has one.
 func (c narrowClient) openOnFastPath(t *testing.T, path string) *http.Response {
 	t.Helper()
-	needFastPath(t)
+	if !lane.Available() {
+		return c.open(t, "GET", path)
+	}
 
 	for range 100 {
 		resp := c.open(t, "GET", path)

@@ -97,6 +97,10 @@ type bothPaths struct {
 var peers = []string{"127.0.0.1:5", "192.0.2.9:5", rig.Japan.String() + ":5"}
 
 func newBothPaths(t testing.TB, n *rig.Network, options ...rig.Option) *bothPaths {
+	if !lane.Available() {
+		t.Skip("the fast path is off with this Go")
+	}
+
 	b := &bothPaths{log: &bytes.Buffer{}, connections: map[string]*lane.Client{}}
 	n.Peer("asia-1", nil)
 	b.Edge = n.Edge("europe-1", append(options, func(c *edge.Config) {

@@ -94,6 +94,10 @@ func TestLaneKeepsClientsApart(t *testing.T) {
 }
 
 func TestHTTP2KeepsNoUnusableBodies(t *testing.T) {
+	if !lane.Available() {
+		t.Skip("the fast path is off with this Go")
+	}
+
 	for _, k := range []struct {
 		headsOnly        bool
 		method, encoding string

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/lane"
 	"mirrornet/pkg/upstream"
 )
 
@@ -111,6 +112,10 @@ func TestServerCutsOffAfterDrain(t *testing.T) {
 }
 
 func TestServerFastPath(t *testing.T) {
+	if !lane.Available() {
+		t.Skip("the fast path is off with this Go")
+	}
+
 	h, err := New(Config{Upstream: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprint(w, strings.Contains(string(debug.Stack()), "/pkg/lane.(*conn)."))
 	})})
