@@ -288,6 +288,15 @@ func originsAreKilled(t *testing.T, n *Network) {
 	if n.Has("memcached asia") {
 		editSettings(t, n, "asia", filepath.Join(n.Dir, "edge-asia.yaml"), "memory: 64MiB", "memory: 1KiB")
 		n.Signal("edge asia", syscall.SIGHUP)
+
+		// A response that is stored before the reload can stay in memory. The fast path may take a quarter of it.
+		Within(t, time.Minute, "asia applies its smaller memory", func() error {
+			status := n.Get(9082, "/status.json").Text
+			if !strings.Contains(status, `"Limit": 768`) && !strings.Contains(status, `"Limit": 1024`) {
+				return fmt.Errorf("its status is %.300s", status)
+			}
+			return nil
+		})
 		n.awaitHit(t, asia, inMemcached, "memcached", want)
 	}
 
