@@ -98,7 +98,7 @@ var peers = []string{"127.0.0.1:5", "192.0.2.9:5", rig.Japan.String() + ":5"}
 
 func newBothPaths(t testing.TB, n *rig.Network, options ...rig.Option) *bothPaths {
 	if !lane.Available() {
-		t.Skip("the fast path is off with this Go")
+		t.Skip("the fast path is off with this Go; see Admit a series of Go in CONTRIBUTING.md")
 	}
 
 	b := &bothPaths{log: &bytes.Buffer{}, connections: map[string]*lane.Client{}}

@@ -164,7 +164,7 @@ func (w *diskWriter) chooseEviction(client turns.Client, growth bodyGrowth, long
 	}
 
 	// The next long body to go is larger than the allowance, and the new one may never be stored. So the least recently
-	// used file goes for now, which is usually a short record, but can be that same long body. If the new body is
+	// used file goes first, which is usually a short record, but can be that same long body. If the new body is
 	// completed, evictOverShare makes up for it. If it fails, removing its file frees the space.
 	if !growth.withinStated && long.finished[0].bytes > allowance {
 		return evictAnyForNow
