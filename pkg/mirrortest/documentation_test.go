@@ -111,9 +111,6 @@ func TestEveryShellBlockIsRun(t *testing.T) {
 	}
 }
 
-// cloneCommand is the README's first command.
-const cloneCommand = "git clone https://example.org/mirrornet.git && cd mirrornet"
-
 // joinContinued puts a shell command that spans several lines on one line.
 var joinContinued = strings.NewReplacer("\\\n", " ", "|\n", "| ")
 
@@ -202,8 +199,6 @@ func TestDocumentation(t *testing.T) {
 			run := func() (out string) {
 				for command := range strings.Lines(joinContinued.Replace(b.text)) {
 					switch command, _, _ = strings.Cut(strings.TrimSpace(command), "    #"); {
-					case command == cloneCommand:
-						// The URL is a placeholder, and the test runs in a clone already.
 					case strings.HasPrefix(command, "make run"), strings.HasPrefix(command, "make test"):
 						// a dry run, because both targets are running already
 						shell(where, "make --no-print-directory --dry-run "+strings.TrimPrefix(command, "make "))
