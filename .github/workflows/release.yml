@@ -1,6 +1,6 @@
 name: Release
 
-# "Make a release" in CONTRIBUTING.md tells how to make the tag, and what to do if a job fails.
+# RELEASING.md tells how to make the tag, and what to do if a job fails.
 on:
   push:
     tags: ['v[0-9]*']
