@@ -5,13 +5,10 @@ import (
 	"fmt"
 	"io"
 	"net/url"
-	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"mirrornet/pkg/advice"
-	"mirrornet/pkg/apispec"
 )
 
 // These limits bound the summary, and the memory for it.
@@ -28,11 +25,7 @@ type gaps struct {
 	species       []string // that answers have lacked
 	downloadHelps bool
 	needsHost     bool // a further flag would go to the user's own source, and not to this cache
-
-	// A client checks a name against these lists by itself, so what it misses there is never refused.
-	listedSpecies bool
-	lastMartList  string // the type of the latest list, unless a query or an error has followed
-	unusedLists   int    // of datasets, less the opened datasets
+	lists         listUse
 }
 
 // note is a piece of advice. Errors without advice share the empty remedy.
@@ -57,90 +50,22 @@ func (t *tally) withGaps(s *server, change func(*gaps)) {
 	change(t.gaps[i])
 }
 
-// count adds a server's response to the summary.
-func (rt *Router) count(ex *exchange, a *answer) {
-	name, s := hostname(ex.request.URL.Host), ex.server
-	v := ex.judge(a)
-
-	result, detail := answered, s.name
-	switch {
-	case isOutage(a.StatusCode):
-		result, detail = failed, fmt.Sprintf("the server %s answered with status %d", s.name, a.StatusCode)
-	case ex.isTestQuery():
-		rt.tally.add(name, paged, "")
-		return
-	case v.refusal != nil:
-		result = lacking
-	case v.isError:
-		result = rejected
-		v.message = ex.withEndpoint(v.message)
-	case len(v.missing) > 0:
-		result = partial
-	}
-
-	rt.tally.add(name, result, detail)
-	rt.tally.withGaps(s, func(g *gaps) {
-		g.needsHost = s.cache != nil && len(rt.servers) > 0 && rt.servers[0].isOwn()
-		if v.refusal != nil {
-			g.addRefusal(v.refusal, ex.upstream())
-		} else if v.isError {
-			g.add(v.message, "")
-		}
-		g.addMissing(v, ex.upstream())
-		g.followLists(ex, v)
-
-		isDownloadable := len(v.needs()) > 0 || (v.refusal != nil && v.refusal.Missing[0].IsDownloadable())
-		g.downloadHelps = g.downloadHelps || (isDownloadable && rt.couldDownload(ex.promise))
-	})
-
-	watchLines(a, func(message string) {
-		if result == answered {
-			result = partial
-			rt.tally.recount(name, answered, partial, detail)
-		}
-		rt.tally.withGaps(s, func(g *gaps) { g.add(advice.ForUser(message, s.dataFolder()), "") })
-	})
-}
-
-// couldDownload reports whether --download would serve a promise. Beside --upstream, the REST API downloads nothing.
-func (rt *Router) couldDownload(p apispec.Promise) bool {
-	return !p.REST || !slices.ContainsFunc(rt.servers, func(s *server) bool { return s.isOwn() && s.mirrored })
-}
-
-// withEndpoint adds to an error of the REST API which request it is about.
-func (ex *exchange) withEndpoint(message string) string {
-	method, target := ex.request.Method, path.Clean("/"+ex.request.URL.Path)
-
-	switch {
-	case !ex.promise.REST:
-		return message
-	case strings.HasPrefix(message, "page not found"):
-		return fmt.Sprintf("The API has no endpoint for %s %.100s. Older scripts may lack the species in the path.",
-			method, target)
-	}
-
-	segments := strings.SplitN(target, "/", 4)
-	return fmt.Sprintf("%s %.60s: %s", method, strings.Join(segments[:min(len(segments), 3)], "/"), message)
-}
-
-// upstream returns the value of --upstream that could add to the answer, or "".
-func (ex *exchange) upstream() string {
-	if !ex.promise.REST || ex.server.mirrored {
-		return ""
-	}
-	return "https://" + hostname(ex.request.URL.Host)
-}
-
 // isOwn reports whether the server is the user's --db, --dsn or --upstream.
 func (s *server) isOwn() bool { return strings.HasPrefix(s.name, "--") }
 
-// dataFolder returns the path of the server's data, or "" if that is not the user's own.
+// dataFolder returns the path of the server's data, or "" if the user cannot load into it.
 func (s *server) dataFolder() string {
-	folder, isDB := strings.CutPrefix(s.name, "--db ")
-	if !isDB && (s.isOwn() || strings.Contains(s.name, "://")) {
+	if folder, isDB := strings.CutPrefix(s.name, "--db "); isDB {
+		return folder
+	}
+
+	// A --dsn, an --upstream and a --server have no folder on this machine.
+	if s.isOwn() || strings.Contains(s.name, "://") {
 		return ""
 	}
-	return folder
+
+	// A cache is named by its folder.
+	return s.name
 }
 
 func (g *gaps) addRefusal(r *advice.Refusal, upstream string) {
@@ -152,80 +77,67 @@ func (g *gaps) addRefusal(r *advice.Refusal, upstream string) {
 	g.add(cause, remedy)
 }
 
+// addMissing records the values of a response's Ensembl-Missing.
 func (g *gaps) addMissing(v verdict, upstream string) {
 	var kinds []string
 	for _, label := range v.missing {
 		species, isSpecies := strings.CutPrefix(label, speciesLabel)
-
-		switch {
-		case slices.Contains(g.species, species):
-		case isSpecies && len(g.species) < mostRemedies:
-			g.species = append(g.species, species)
-		default:
-			kinds = append(kinds, label)
+		if slices.Contains(g.species, species) {
+			continue
 		}
+
+		// A species gets its own advice at the end; see askAboutSpecies.
+		if isSpecies && len(g.species) < mostRemedies {
+			g.species = append(g.species, species)
+			continue
+		}
+		kinds = append(kinds, label)
 	}
-	if len(kinds) == 0 || v.isError {
+
+	// An error has its own note.
+	if v.isError {
+		return
+	}
+	if len(kinds) > 0 {
+		g.add("Answers lack this data: "+strings.Join(kinds, ", ")+".", remedyForMissing(kinds, upstream))
+	}
+}
+
+func remedyForMissing(kinds []string, upstream string) string {
+	if upstream == "" {
+		return "The header Ensembl-Missing marks these answers."
+	}
+	if slices.Contains(kinds, "variation") {
+		return "Load known variants from a VCF file, or add --upstream " + upstream
+	}
+	return "If Ensembl has that data, add --upstream " + upstream
+}
+
+// add files a cause under its remedy, so that the summary gives each remedy once.
+func (g *gaps) add(cause, remedy string) {
+	known := slices.IndexFunc(g.notes, func(n note) bool { return n.remedy == remedy })
+	if known >= 0 {
+		g.notes[known].addCause(cause)
 		return
 	}
 
-	remedy := "The header Ensembl-Missing marks these answers."
-	switch {
-	case upstream != "" && slices.Contains(kinds, "variation"):
-		remedy = "Load known variants from a VCF file, or add --upstream " + upstream
-	case upstream != "":
-		remedy = "If Ensembl has that data, add --upstream " + upstream
-	}
-	g.add("Answers lack this data: "+strings.Join(kinds, ", ")+".", remedy)
-}
-
-func (g *gaps) add(cause, remedy string) {
-	i := slices.IndexFunc(g.notes, func(n note) bool { return n.remedy == remedy })
-	if i < 0 && len(g.notes) == mostRemedies {
+	if len(g.notes) == mostRemedies {
 		g.hasMoreNotes = true
 		return
 	}
-	if i < 0 {
-		i = len(g.notes)
-		g.notes = append(g.notes, note{remedy: remedy})
-	}
-
-	switch n := &g.notes[i]; {
-	case slices.Contains(n.causes, cause):
-	case len(n.causes) < mostCauses:
-		n.causes = append(n.causes, cause)
-	default:
-		n.hasMoreCauses = true
-	}
+	g.notes = append(g.notes, note{remedy: remedy, causes: []string{cause}})
 }
 
-var martListType = regexp.MustCompile(`(?:^|[&;])type=(\w{1,20})`)
-
-func (g *gaps) followLists(ex *exchange, v verdict) {
-	if ex.promise.REST {
-		isList := strings.HasPrefix(path.Clean(ex.request.URL.Path), "/info/species")
-		g.listedSpecies = g.listedSpecies || (isList && !ex.server.mirrored)
+func (n *note) addCause(cause string) {
+	if slices.Contains(n.causes, cause) {
 		return
 	}
 
-	const longestForm = 500 // that asks for a list
-	match := martListType.FindStringSubmatch(fmt.Sprintf("%.*s&%.*s", longestForm, ex.request.URL.RawQuery,
-		longestForm, ex.upload.start))
-
-	switch {
-	case match == nil || v.isError:
-		g.lastMartList = ""
-	case match[1] != "version":
-		g.lastMartList = match[1]
+	if len(n.causes) == mostCauses {
+		n.hasMoreCauses = true
+		return
 	}
-
-	switch {
-	case match == nil:
-	case match[1] == "datasets" && !v.isError:
-		g.unusedLists++
-	case match[1] == "attributes", match[1] == "configuration":
-		g.unusedLists = max(g.unusedLists-1, 0)
-	}
+	n.causes = append(n.causes, cause)
 }
 
 // askAboutSpecies gets the advice for the species that a header has only named.
@@ -256,19 +168,10 @@ func (g *gaps) reword(change func(remedy string) string) {
 // write tells each piece of advice once. isDownloading is set if the lists had all that can be downloaded.
 func (g *gaps) write(w io.Writer, isDownloading bool) {
 	for _, n := range g.notes {
-		for _, cause := range n.causes {
-			fmt.Fprintf(w, "origin run: %.1000s\n", printable(cause))
-		}
-		if n.hasMoreCauses {
-			fmt.Fprintln(w, "  There were further errors.")
-		}
-		if n.remedy != "" {
-			fmt.Fprintf(w, "  %s\n", printable(n.remedy))
-		}
-		if g.needsHost && strings.Contains(strings.ToLower(n.remedy), "add --") {
-			fmt.Fprintln(w, "  That flag is for the cache, so write it last, after --host cache.")
-		}
+		g.writeNote(w, n)
 	}
+
+	// The nodes of a cluster often have no internet.
 	if g.server.dataFolder() != "" && slices.ContainsFunc(g.notes, note.downloads) {
 		fmt.Fprintln(w, "origin run: a download needs a machine that reaches the site. "+
 			"If this one does not, load the data on another, and copy the folder.")
@@ -277,23 +180,27 @@ func (g *gaps) write(w io.Writer, isDownloading bool) {
 		fmt.Fprintf(w, "origin run: %s lacks more than this summary can list.\n", g.server.name)
 	}
 
-	tell := func(text string, downloadHelps bool) {
-		fmt.Fprintf(w, "origin run: the command listed %s.\n", text)
-		g.downloadHelps = g.downloadHelps || downloadHelps
+	for _, remark := range g.lists.remarks(isDownloading) {
+		fmt.Fprintf(w, "origin run: the command listed %s.\n", remark.listed)
+		if remark.downloadHelps {
+			g.downloadHelps = true
+		}
+	}
+}
+
+func (g *gaps) writeNote(w io.Writer, n note) {
+	for _, cause := range n.causes {
+		fmt.Fprintf(w, "origin run: %.1000s\n", printable(cause))
+	}
+	if n.hasMoreCauses {
+		fmt.Fprintln(w, "  There were further errors.")
+	}
+	if n.remedy != "" {
+		fmt.Fprintf(w, "  %s\n", printable(n.remedy))
 	}
 
-	switch {
-	case g.lastMartList == "registry":
-		tell("the marts and opened none. There are marts of genes, but none of variation or regulation", false)
-	case g.lastMartList == "datasets":
-		tell("the mart's datasets and opened none. Its species may be missing", true)
-	case g.lastMartList != "":
-		tell("a dataset's attributes or filters and sent no query. One may be missing, or the result was cached", true)
-	}
-	if g.unusedLists > 0 && g.lastMartList != "datasets" && !isDownloading {
-		tell("the mart's datasets more often than it opened one. That list has only the loaded species", true)
-	}
-	if g.listedSpecies && !isDownloading {
-		tell("the species. That list has only the loaded ones", true)
+	advisesFlag := strings.Contains(strings.ToLower(n.remedy), "add --")
+	if advisesFlag && g.needsHost {
+		fmt.Fprintln(w, "  That flag is for the cache, so write it last, after --host cache.")
 	}
 }

@@ -1,0 +1,127 @@
+package hostroute
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/advice"
+	"mirrornet/pkg/apispec"
+)
+
+// count adds a server's response to the summary.
+func (rt *Router) count(ex *exchange, a *answer) {
+	name := hostname(ex.request.URL.Host)
+	s := ex.server
+	v := ex.judge(a)
+
+	result := answered
+	detail := s.name
+	switch {
+	case isOutage(a.StatusCode):
+		result = failed
+		detail = fmt.Sprintf("the server %s answered with status %d", s.name, a.StatusCode)
+
+	// biomaRt ignores this result, so the user must not be told to load what it lacks.
+	case ex.isTestQuery():
+		rt.tally.add(name, paged, "")
+		return
+
+	case v.refusal != nil:
+		result = lacking
+
+	case v.isError:
+		result = rejected
+		v.message = ex.withEndpoint(v.message)
+
+	case len(v.missing) > 0:
+		result = partial
+	}
+
+	rt.tally.add(name, result, detail)
+	rt.tally.withGaps(s, func(g *gaps) { rt.noteGaps(g, ex, v) })
+
+	// A stream has sent status 200 before any of its lines can fail.
+	watchLines(a, func(message string) {
+		if result == answered {
+			result = partial
+			rt.tally.recount(name, answered, partial, detail)
+		}
+		rt.tally.withGaps(s, func(g *gaps) { g.add(advice.ForUser(message, s.dataFolder()), "") })
+	})
+}
+
+// noteGaps records what one response lacks.
+func (rt *Router) noteGaps(g *gaps, ex *exchange, v verdict) {
+	hasOwnSource := len(rt.servers) > 0 && rt.servers[0].isOwn()
+	g.needsHost = hasOwnSource && ex.server.cache != nil
+
+	if v.refusal != nil {
+		g.addRefusal(v.refusal, ex.upstream())
+	} else if v.isError {
+		g.add(v.message, "")
+	}
+
+	g.addMissing(v, ex.upstream())
+	g.lists.follow(ex, v)
+
+	if v.lacksDownloadableData() && rt.couldDownload(ex.promise) {
+		g.downloadHelps = true
+	}
+}
+
+func (v verdict) lacksDownloadableData() bool {
+	if len(v.needs()) > 0 {
+		return true
+	}
+
+	// The server cannot tell the species. With --download, it would have the site's list of them.
+	return v.refusal != nil && v.refusal.Missing[0].IsDownloadable()
+}
+
+// couldDownload reports whether --download would serve a promise.
+func (rt *Router) couldDownload(p apispec.Promise) bool {
+	// BioMart is never forwarded, so it always downloads.
+	if !p.REST {
+		return true
+	}
+
+	// Beside --upstream, the REST API asks that server instead.
+	isUsersMirror := func(s *server) bool { return s.isOwn() && s.mirrored }
+	return !slices.ContainsFunc(rt.servers, isUsersMirror)
+}
+
+// withEndpoint adds to an error of the REST API which request it is about.
+func (ex *exchange) withEndpoint(message string) string {
+	// All requests to BioMart have the same path.
+	if !ex.promise.REST {
+		return message
+	}
+
+	method := ex.request.Method
+	target := path.Clean("/" + ex.request.URL.Path)
+	if strings.HasPrefix(message, "page not found") {
+		return fmt.Sprintf("The API has no endpoint for %s %.100s. Older scripts may lack the species in the path.",
+			method, target)
+	}
+
+	// The first two segments name the endpoint. Without the ID, a loop over IDs repeats one message.
+	segments := strings.SplitN(target, "/", 4)
+	endpoint := strings.Join(segments[:min(len(segments), 3)], "/")
+	return fmt.Sprintf("%s %.60s: %s", method, endpoint, message)
+}
+
+// upstream returns the value of --upstream that could add to the answer, or "".
+func (ex *exchange) upstream() string {
+	// BioMart is never forwarded.
+	if !ex.promise.REST {
+		return ""
+	}
+
+	// The server has an upstream already.
+	if ex.server.mirrored {
+		return ""
+	}
+	return "https://" + hostname(ex.request.URL.Host)
+}
