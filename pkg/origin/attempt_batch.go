@@ -1,0 +1,123 @@
+package origin
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/origin/internal/coverage"
+)
+
+// beforeElements returns what each separate result of a batch lacks.
+func (a *attempt) beforeElements(ctx context.Context) ([]string, error) {
+	if a == nil || !a.gap.Final {
+		return nil, nil
+	}
+
+	gap, err := a.coverage.After(ctx, a.endpoint, a.call, nil, false)
+	return gap.Unloaded.Missing(), err
+}
+
+// missingFor lists what may explain that an ID of a batch has no result.
+func (a *attempt) missingFor(id string) []string {
+	if a == nil {
+		return nil
+	}
+	return a.coverage.MissingFor(a.call, id)
+}
+
+// afterElements is like after, for the separate results of a batch. told is what their headers say that they lack. If
+// there is more to say, the response must be that of the whole batch.
+func (a *attempt) afterElements(ctx context.Context, told []string) (err error) {
+	if a == nil {
+		return nil
+	}
+
+	a.gap, err = a.coverage.After(ctx, a.endpoint, a.call, a.trace, false)
+	if err != nil {
+		return err
+	}
+
+	if a.gap.Final && a.lacksMoreThan(told) {
+		return errWhole
+	}
+	if a.gap.Whole() {
+		return nil
+	}
+
+	// Only the response to the whole batch can be marked as partial.
+	if a.isLast() {
+		return errWhole
+	}
+	return a.decline()
+}
+
+// lacksMoreThan reports whether a batch's lookups have shown a lack that the headers of its results do not name.
+func (a *attempt) lacksMoreThan(told []string) bool {
+	unloaded := a.gap.Unloaded
+	if unloaded.Refusal(a.call, nil) != nil {
+		return true
+	}
+	if slices.Contains(unloaded.Missing(), coverage.OtherSpecies) {
+		return true
+	}
+
+	isUntold := func(l datakind.Lack) bool { return !slices.Contains(told, l.Label()) }
+	return slices.ContainsFunc(slices.Concat(unloaded.Named, unloaded.Optional, unloaded.Added), isUntold)
+}
+
+// explainFailedLines makes a failed line of a stream blame the local data, if the complete data might answer it.
+func (a *attempt) explainFailedLines(lines ensembl.Lines) ensembl.Lines {
+	if a == nil || a.gap.Final {
+		return lines
+	}
+
+	prepare, told := lines.Prepare, a.gap.Lacking
+	lines.Prepare = func(ctx context.Context, group []ensembl.Line) (ensembl.AppendLine, error) {
+		ctx, groupTrace := genomedb.WithTrace(ctx)
+		appendLine, err := prepare(ctx, group)
+		if err != nil {
+			return nil, a.lineGapError(ctx, groupTrace, told, err)
+		}
+
+		return func(ctx context.Context, dst []byte, i int) ([]byte, error) {
+			ctx, trace := genomedb.WithTrace(ctx)
+			out, err := appendLine(ctx, dst, i)
+			return out, a.lineGapError(ctx, trace, told, err)
+		}, nil
+	}
+	return lines
+}
+
+// lineGapError returns the error of a line with this trace, given the handler's.
+func (a *attempt) lineGapError(ctx context.Context, trace *genomedb.Trace, told []string, err error) error {
+	// The line has a result, or the server itself has failed.
+	if !errors.As(err, new(*ensembl.Error)) {
+		return err
+	}
+
+	// The line has missed nothing in the data, so the fault is its own.
+	_, missed, wanted := trace.Recorded()
+	if len(missed) == 0 && len(wanted) == 0 {
+		return err
+	}
+
+	gap, failure := a.coverage.After(ctx, a.endpoint, a.call, trace, false)
+	if failure != nil {
+		return failure
+	}
+
+	// The line needs data that the stream's header does not name.
+	if len(gap.Lacking) > len(told) {
+		return a.refusal(lacks(gap.Lacking))
+	}
+
+	reason := a.whyDoubtful(gap)
+	if reason != "" {
+		return a.refusal(reason)
+	}
+	return err
+}
