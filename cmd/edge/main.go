@@ -24,13 +24,16 @@ func run(args []string, stdout, stderr io.Writer) int {
 }
 
 func rootCommand() *cobra.Command {
-	const summary = "Run and operate a node of a network that mirrors the Ensembl REST API in regions"
+	const summary = "Cache the Ensembl REST API, and send each user to the nearest region"
 
 	root := cli.NewRoot("edge", summary, cli.Version(version))
 	root.Long = summary + "."
 	root.Example = `  edge demo                                    # three regions on this machine
   edge serve --origins http://127.0.0.1:8000   # one cache in front of an API
-  edge init                                    # a network's first node`
+  edge init                                    # a network's first node
+  edge invite --region asia                    # let a further node join
+  edge regions                                 # which regions serve
+  edge check --live                            # faults, and what to do`
 
 	ctl.AddCommands(root, serveCommand())
 	flaggroup.AcceptHelpAll(root)

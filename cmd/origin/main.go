@@ -53,10 +53,16 @@ func rootCommand() *cobra.Command {
 
 "origin serve" alone serves a made-up sample genome. For real data, mirror another
 server, load a genome, or pull a data folder that someone has published.`
-	root.Example = `  origin serve --upstream https://rest.ensembl.org --cache-dir cache
-  origin load --genome GCA_000146045.2 --db data/
-  origin pull https://data.example.org/ensembl/ --db data/ --public-key RWQ…
-  origin serve --db data/`
+	root.Example = `  # Answer a script's requests to Ensembl on this machine.
+  origin run --download -- Rscript analysis.R
+
+  # Load a genome, annotate a file with it, and serve it.
+  origin load --species yeast --db data/
+  origin annotate --db data/ in.vcf -o out.vcf
+  origin serve --db data/
+
+  # Mirror Ensembl's server.
+  origin serve --upstream https://rest.ensembl.org --cache-dir cache`
 
 	everyday := &cobra.Group{ID: "everyday", Title: "Everyday Commands:"}
 	root.AddGroup(everyday)

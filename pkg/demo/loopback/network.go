@@ -45,7 +45,7 @@ func (d *demo) network(ctx context.Context) error {
 	for _, addr := range d.addresses() {
 		if err := checkFree(addr); err != nil {
 			return fmt.Errorf("%s is taken: %v\nEnd the program that listens there, perhaps an earlier demo, "+
-				"or add a number to all ports:\n  %s",
+				"or use other ports:\n  %s",
 				addr, err, d.runCommand("offset", strconv.Itoa((d.Offset+20000)%50000)))
 		}
 	}

@@ -32,7 +32,7 @@ type liveFlags struct {
 var liveOnly = []string{"admin", "output", "resolver", "ca-file", "path", "timeout"}
 
 func (l *liveFlags) add(f *pflag.FlagSet) {
-	f.BoolVar(&l.on, "live", false, "check the running node as a client meets it")
+	f.BoolVar(&l.on, "live", false, "check the running node from a client's side")
 	f.StringVar(&l.resolver, "resolver", "",
 		"with --live: IP `address` of the DNS server to ask (default: the system's)")
 	f.StringVar(&l.caFile, "ca-file", "",

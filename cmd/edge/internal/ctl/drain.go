@@ -127,8 +127,18 @@ func (cl *client) refuseDrainWithoutName(c *cobra.Command) error {
 }
 
 func resumeCommand() *cobra.Command {
-	c := &cobra.Command{Use: "resume REGION|NODE", Short: "End a drain early, or reopen a closed entrance",
-		Args: cli.Args(cobra.ExactArgs(1)), Example: "  edge resume asia"}
+	c := &cobra.Command{
+		Use:   "resume REGION|NODE",
+		Short: "Put a region or node back into service",
+		Long: `End the drain of a region or node early.
+
+The command also helps if a region counts as unreachable because a firewall blocks
+the other nodes' probes, although clients can reach it. The region then gets its
+clients back. If it is drained too, run the command twice.`,
+		Args:    cli.Args(cobra.ExactArgs(1)),
+		Example: "  edge resume asia",
+	}
+
 	cl := newClient(c)
 	kind := kindFlag(c)
 	c.RunE = func(c *cobra.Command, args []string) error {

@@ -35,10 +35,10 @@ its own store. Sizes are in bytes. Only a whole file survives an outage; of a
 partial one, the node has just the ranges that clients have read. A file that
 was purged without --soft is not listed.
 
-PREFIX is the start of a path, or of a URL of the mirror or of the site. It can
-select its dataset as a request does. Without it, all files are listed.
+PREFIX is the start of a path, or of a URL of the mirror or of the site. Without
+it, all files are listed. A dataset's hostname or /datasets/NAME/ selects one site.
 
-The last line has the use and the size of the whole store. A file that was too
+The last line says how full the whole store is. A file that was too
 large to keep gets a warning on standard error. The command needs the admin
 token.`,
 		Example: `  edge files

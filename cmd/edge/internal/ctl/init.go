@@ -37,7 +37,7 @@ type setup struct {
 
 func initCommand() *cobra.Command {
 	c := &cobra.Command{Use: "init", Short: "Create edge.yaml, the region files and the keys of a node", Args: cli.NoArgs,
-		Long: `Create edge.yaml, the region files and the keys of a network's first node. If a
+		Long: `Run this command once, on the machine that becomes a network's first node. If a
 required flag is missing, the command prompts for the values. It leaves no files
 behind if the result fails edge check. If it is killed, run it again.
 

@@ -45,7 +45,7 @@ func originKeyQuestion() question {
 	}
 
 	return question{flag: originKeyFlag, check: check,
-		help: "the `file` of the origins' --edge-key-file, to copy, or none; a new network gets a new key"}
+		help: "copy the origins' --edge-key-file from this `file`, or none for no key; a new network gets a new key"}
 }
 
 // originKey returns the content of origin.key, or nil if the node gets none.

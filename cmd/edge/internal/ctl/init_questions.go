@@ -87,10 +87,10 @@ func (s *setup) networkQuestions() []question {
 		{flag: "advertise", help: "`URL` at which other edges reach this node (default: from its addresses)",
 			preset: s.advertisedURL(), unused: alone},
 		{flag: "gossip-label", help: "`name` of the network, the same on all nodes (default mirrornet)", unused: alone},
-		{flag: "gossip-key-file", help: "the network's gossip key `file`, to copy; a new network gets a new key",
+		{flag: "gossip-key-file", help: "copy the gossip key from this `file`; a new network gets a new key",
 			prompt: textIf(joins, "Copy of the network's gossip.key"), preset: s.existingFile(keyFile),
 			required: joins && !listen.Addr().IsLoopback(), unused: alone},
-		{flag: "regions", help: "`folder` with the region files of the network to join, to copy", required: joins,
+		{flag: "regions", help: "copy the region files of the network to join from this `folder`", required: joins,
 			prompt: textIf(joins, "Copy of the network's regions folder"), preset: textIf(hasNetwork, s.existingFile("regions")),
 			check: func(dir string) (err error) { s.network, err = region.Load(dir); return err }},
 	}

@@ -27,7 +27,7 @@ const inviteTimeout = 30 * time.Second
 func inviteCommand() *cobra.Command {
 	c := &cobra.Command{Use: "invite", Short: "Print a command that lets a new machine join a region",
 		Long: `Print a command that lets a new machine join a region. The region may be new, or
-get a further node. The command holds a token, which is a secret. It works once,
+already have nodes. The command holds a token, which is a secret. It works once,
 and only at the node that issued it.
 
 With the operator's key, the invitation lets a new region choose any URL. Without
@@ -36,8 +36,8 @@ it, the URL must match announced.urls in network.yaml.
 With --replica, the new node gets a copy of some species, which follows each
 publication. The leading origin must serve a published data folder with --offer.
 
-The token is worth the gossip key, so the command needs the admin token or that
-key. The new machine connects to this node's TCP port 7947 (invite.listen).`,
+The token's holder gets the gossip key, so the command needs that key or the admin
+token. The new machine connects to this node's TCP port 7947 (invite.listen).`,
 		Example: `  edge invite --region africa
   edge invite --region africa --for 7d
   edge invite --region africa --replica human,mouse --public-key publish.pub`,

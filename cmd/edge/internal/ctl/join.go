@@ -19,7 +19,7 @@ const maxTokenText = 8 << 10
 
 func joinCommand() *cobra.Command {
 	c := &cobra.Command{Use: "join TOKEN", Short: "Set up this machine as a node of a running network",
-		Long: `Set up this machine as a node of a running network. TOKEN comes from edge invite.
+		Long: `TOKEN comes from edge invite, which you run on a node of the network.
 To keep it out of the shell's history, write - and paste it, or use --token-file.
 
 The command verifies the inviting node, and fetches the keys, the origins and the

@@ -34,7 +34,7 @@ var gossipStepNews = map[gossipkeys.Step]string{
 
 func rotateGossipCommand() *cobra.Command {
 	c := &cobra.Command{Use: "gossip", Short: "Replace the gossip key on all nodes",
-		Long: `Make a new gossip key, and bring all nodes to it while they serve. Each node keeps
+		Long: `Make a new gossip key, and switch all nodes to it while they serve. Each node keeps
 it in its state folder, where it wins over gossip.key_file until that file changes.
 
 If a member is absent, too old or unable to save the key, the old key stays

@@ -79,7 +79,7 @@ The command never replaces a file.`,
 }
 
 func trustOperatorCommand() *cobra.Command {
-	c := &cobra.Command{Use: "trust FILE", Short: "Make this machine's node trust a new operator's key alone",
+	c := &cobra.Command{Use: "trust FILE", Short: "Make this machine's node trust only a new operator's key",
 		Long: `Make this machine's node trust the public keys in FILE, and no others. Run it on
 each node if the operator's key is lost or stolen. The current revision and the
 history stay. FILE is a new operator.pub, or - for the standard input.

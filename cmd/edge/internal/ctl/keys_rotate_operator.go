@@ -46,7 +46,7 @@ func rotateOperatorCommand() *cobra.Command {
 	c := &cobra.Command{Use: "operator", Short: "Replace the operator's key on all nodes",
 		Long: `Make a new operator's key, sign it with the old one, and send it to all nodes.
 When all have saved it, retire the old key and replace operator.key. The current
-revision and the history stay. Open invitations that the old key signed end.
+revision and the history stay. Invitations signed with the old key stop working.
 
 If a node does not confirm, the old key stays accepted and the exit status is 1.
 Run the command again to finish, also after an interruption.

@@ -100,7 +100,7 @@ func forgetCommand() *cobra.Command {
 		Long: `Remove a stopped or dead node from the network. Purges and other changes then no
 longer need its confirmation.
 
-All nodes forget it, including those that are away now. If it starts again, it
+All nodes forget it, including those that are down now. If it starts again, it
 is a member again. To remove a running node, use edge members leave.`,
 		Example: "  edge members forget asia-2",
 		Args:    cli.Args(cobra.ExactArgs(1)),

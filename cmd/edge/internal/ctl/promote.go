@@ -30,10 +30,10 @@ If species would vanish, the command names them first. On a terminal it then
 asks, unless you give --yes. Without a terminal it goes on.
 
 ORIGIN is the position in the node's list of origins, from 1, as on /network.
-The replicas of the node's region follow its own origins. You can leave ORIGIN
+The region's replicas are numbered after that list. You can leave ORIGIN
 out if only one origin has other data.
 
-If the leading origin is away, its data returns when it does. If it is running,
+If the leading origin is down, it leads again when it returns. If it is running,
 its present data stays out of use until you promote it again.
 
 The command also accepts an origin with the made-up sample, which otherwise

@@ -30,8 +30,8 @@ If a node does not confirm, or the asked node has not joined its network, the ex
 status is 1. The purge stays in force, and a disconnected node applies it when it
 reconnects.
 
-A URL or prefix can select its dataset as a request does. Other items belong to
-the default dataset, unless --dataset names another.
+A URL or prefix with a dataset's hostname or /datasets/NAME/ is purged in that
+dataset. Other items belong to the default dataset, unless --dataset names another.
 
 An item that may match no response gets a warning on standard error.`,
 		Example: `  edge purge --url /lookup/id/ENSG00000157764

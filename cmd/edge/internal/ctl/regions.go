@@ -17,7 +17,7 @@ import (
 )
 
 func regionsCommand() *cobra.Command {
-	c := &cobra.Command{Use: "regions", Short: "List the regions, with their revisions, announcements and errors",
+	c := &cobra.Command{Use: "regions", Short: "List the regions and their states, or change them",
 		Example: `  edge regions
   edge regions export network
   edge regions apply network --dry-run`,

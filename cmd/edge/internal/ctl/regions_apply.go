@@ -14,7 +14,7 @@ import (
 )
 
 func applyCommand() *cobra.Command {
-	c := &cobra.Command{Use: "apply DIR", Short: "Put a folder of region files in force on all nodes",
+	c := &cobra.Command{Use: "apply DIR", Short: "Send a folder of region files to all nodes",
 		Long: `Validate a folder of region files, show the difference and the countries that
 move, sign the files with the operator's key, and send them to all nodes.
 
@@ -76,7 +76,7 @@ func rollbackCommand() *cobra.Command {
 		Long: `Apply the files of an earlier revision as a new revision. Without an argument, that
 is the one before the current revision. Regions that have joined since then stay.
 
-So a second rollback undoes the first. To go further back, give a number from
+A second rollback undoes the first. To go further back, give a number from
 edge regions history.`,
 		Example: `  edge regions rollback
   edge regions rollback 3 --dry-run`,

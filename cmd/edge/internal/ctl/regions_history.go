@@ -109,8 +109,8 @@ writes its files.`,
 }
 
 func exportCommand() *cobra.Command {
-	c := &cobra.Command{Use: "export DIR", Short: "Write the region files in force to a folder",
-		Long: `Write the region files in force to a folder, including those of joined and announced
+	c := &cobra.Command{Use: "export DIR", Short: "Write the current region files to a folder",
+		Long: `Write the current region files to a folder, including those of joined and announced
 regions. Files that the folder has already stay as they are, unless you give --force.
 The command never deletes a file.`,
 		Example: `  edge regions export network

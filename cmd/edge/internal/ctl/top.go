@@ -33,13 +33,13 @@ const (
 func topCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "top",
-		Short: "Show the networks, endpoints and user agents that cost the most",
+		Short: "Show whose cache misses take the most time",
 		Long: `Show whose cache misses took the most time in the last minute, over all nodes.
 WAITING counts the misses in progress. TIME is the share of all misses' time.
-You can paste a network or an agent into edge block, unless … marks it as cut.
+You can paste a network or an agent into edge block, unless it ends in "…".
 
 On a terminal, the tables refresh until you press Ctrl-C. Otherwise they are
-printed once, and the exit status is 1 if a node is not counted. JSON has up to
+printed once, and the exit status is 1 if a node is missing. JSON has up to
 100 rows of each kind. The command needs the admin token.`,
 		Example: `  edge top
   edge top --output json`,

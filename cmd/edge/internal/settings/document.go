@@ -183,7 +183,7 @@ func (doc *document) all() []setting {
 		{"datasets", (*[]string)(&doc.Datasets), someURLs,
 			"this node's own origins for datasets of network.yaml, each as NAME=URL, with the options of origins"},
 		{"files", &doc.Files, someURLs,
-			"download site that a single edge mirrors: at /, or beside origins at /datasets/ftp/; NAME=URL adds others"},
+			"download site for a single edge to serve at /, or with --origins at /datasets/ftp/; NAME=URL adds a site"},
 		{"origin_key_file", &doc.OriginKeyFile, aFile,
 			"file with the keys of origin serve --edge-key-file; lets origins limit each client instead of this node"},
 		{"catalogue", &doc.Catalogue, aChoice,

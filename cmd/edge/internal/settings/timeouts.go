@@ -22,14 +22,14 @@ func (t *timeoutSettings) all() []setting {
 		{"timeouts.connect", &t.Connect, aDuration, "timeout for connecting to an origin or another edge; default 3s"},
 		{"timeouts.answer", &t.Answer, aDuration,
 			"timeout for the response header of a GET, HEAD or read-only POST, across all origins; " +
-				"default 30s, or as long as a mirror says"},
+				"default 30s, or a mirror's own timeout"},
 		{"timeouts.unsafe_answer", &t.UnsafeAnswer, aDuration,
-			"timeout for the response header of any other request; default 60s, or as long as a mirror says"},
+			"timeout for the response header of any other request; default 60s, or a mirror's own timeout"},
 		{"timeouts.body", &t.Body, aDuration,
 			"timeout between reads of a cacheable response body, or a request body of up to 4 MiB; default 30s"},
 		{"timeouts.send", &t.Send, aDuration, "time after which a client that reads nothing is dropped; default 60s"},
 		{"timeouts.takeover", &t.Takeover, aDuration,
-			"how long the leading origin may be away before a standby with older or other data replaces it; default never"},
+			"how long the leading origin may be down before a standby with older or other data replaces it; default never"},
 	}
 }
 

@@ -86,11 +86,11 @@ Only missing files are fetched. All are verified before DIR changes, and an orig
 that serves DIR then switches to them. After an interruption or an error, run the
 same command to resume.
 
-With several URLs, the highest serial counts. Each file comes from the first
+With several URLs, the newest publication wins. Each file comes from the first
 source that delivers it intact.
 
---species and --kinds state all that DIR holds afterwards: other databases are
-deleted from it. "origin serve --follow" pulls each new publication.`,
+With --species or --kinds, the command deletes all databases that they do not
+select from DIR. "origin serve --follow" pulls each new publication.`,
 		Example: `  origin pull https://data.example.org/ensembl/ --db data/ --public-key RWQ…
   origin pull /mnt/disk/data --db data/ --public-key publish.pub --species human,mouse`,
 	}

@@ -44,7 +44,7 @@ func verifyCommand() *cobra.Command {
 		Args:  cli.NoArgs,
 		Long: `Read every file that the manifest lists, also VCF files that are read in place,
 and compare its size and SHA-256. The exit code is 1 if a file is missing or
-damaged. Nothing is changed. A partial replica is checked for what it holds.`,
+damaged. Nothing is changed. In a partial replica, only the pulled files count.`,
 	}
 	flags.add(c)
 

@@ -15,7 +15,8 @@ type Connections int
 
 // Add declares the flag.
 func (c *Connections) Add(f *pflag.FlagSet) {
-	f.Var(c, "connections", "most connections to a download site; a long file is fetched in that many ranges at once")
+	f.Var(c, "connections",
+		"maximum number of connections to a download site; a long file is fetched in that many ranges at once")
 }
 
 func (c *Connections) Set(text string) error {

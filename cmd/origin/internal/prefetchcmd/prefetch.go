@@ -56,9 +56,9 @@ such as content-type=text/x-fasta. --endpoint puts each ID in the place of {id}
 as it is written, so /sequence/id needs stable IDs.
 
 The dashboard shows the summary of a stored gene. --pages stores the rest of
-its page, for about 15 requests of the server's quota.
+its page, which takes about 15 requests for each gene.
 
-What the folder holds is skipped, so the same command resumes after Ctrl-C.
+Stored responses are skipped, so the same command resumes after Ctrl-C.
 Lines that are not stored are listed on standard output. A running mirror may
 use the folder meanwhile.
 

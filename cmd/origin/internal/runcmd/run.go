@@ -33,18 +33,18 @@ func Command() *cobra.Command {
 	var cfg config
 	c := &cobra.Command{Use: "run [flags] -- COMMAND [ARGUMENT…]",
 		Short: "Run a program unchanged, and answer its requests to Ensembl",
-		Long: `Run a program, and answer its requests to Ensembl's hostnames from your data or
-servers. The program needs no change: it finds a private proxy in its environment.
+		Long: `The program finds a private proxy in its environment. That proxy answers requests
+for Ensembl's hostnames from your data or servers.
 
-A hostname gets only the data that it promises, such as GRCh37 or one release.
-The first source that fits answers: your own data, then each --server in order.
+Each hostname stands for certain data, such as GRCh37 or one release.
+The first source with that data answers: your own data, then each --server in order.
 If no source has a hostname's data, its requests go to Ensembl; --strict refuses
 them. Traffic to other hosts passes unread. A program that ignores proxy variables
 still reaches Ensembl.
 
 With --download, a request waits while its species, orthologues or GO terms are
-loaded from Ensembl's dumps. A --db folder gains only what it lacks. A name that no
-source fits gets a folder in your cache, which $MIRRORNET_CACHE moves. A second
+loaded from Ensembl's dumps. A --db folder gains only what it lacks. Other releases
+and assemblies go to your cache folder, or to $MIRRORNET_CACHE. A second
 run needs no network. Variation and compara are never downloaded.
 
 A --server that mirrors ftp.ensembl.org gets the requests for its files, and
@@ -62,7 +62,7 @@ The plan and a summary go to standard error. The exit code is the program's own,
 	f := c.Flags()
 	f.SetInterspersed(false) // the flags after the command's name are its own
 	f.StringArrayVar(&cfg.servers, "server", nil, "`URL` of a mirrornet server or network; repeatable")
-	f.BoolVar(&cfg.strict, "strict", false, "refuse a name of Ensembl that no source fits, instead of passing it on")
+	f.BoolVar(&cfg.strict, "strict", false, "refuse a hostname whose data you lack, instead of asking Ensembl")
 	groups := []flaggroup.Group{{Title: "Choose who answers", Flags: "server strict"}, cfg.download.add(f)}
 	flaggroup.Set(c, append(groups, cfg.data.Add(f)...))
 	flaggroup.Shorten(c, flaggroup.Usual{Paragraphs: 3,

@@ -37,7 +37,7 @@ func (cfg *UpstreamFlags) Add(f *pflag.FlagSet) {
 	f.StringVar(&cfg.CacheDir, "cache-dir", "",
 		"`folder` that keeps the upstream server's responses across restarts (default: memory only)")
 	f.Var(&cfg.CacheSize, "cache-size",
-		"most space that --cache-dir takes, such as 50GiB (default: the folder's last size, or 10GiB)")
+		"maximum disk space for --cache-dir, such as 50GiB (default: the folder's last size, or 10GiB)")
 	f.BoolVar(&cfg.Offline, "offline", false,
 		"contact no upstream server; answer from --cache-dir, and from local data such as --db")
 	cfg.queue.add(f)
@@ -131,13 +131,13 @@ var defaultQueueFlags = queueFlags{timeout: upstream.DefaultTimeout, wait: upstr
 
 func (q *queueFlags) add(f *pflag.FlagSet) {
 	duration.Var(f, &q.timeout, "upstream-timeout", defaultQueueFlags.timeout,
-		"how long a request may take the upstream server, with its wait in the queue and its retries")
+		"timeout of a request to the upstream server, including its wait in the queue and its retries")
 	duration.Var(f, &q.wait, "upstream-wait", defaultQueueFlags.wait,
 		"how long a request may wait in the queue for the upstream server; a longer queue answers 429")
 	f.IntVar(&q.perSecond, "upstream-per-second", defaultQueueFlags.perSecond,
-		"most requests to the upstream server in a second (default: 15, unless the server allows more)")
+		"maximum number of requests to the upstream server in a second (default: 15, unless the server allows more)")
 	f.IntVar(&q.concurrency, "upstream-concurrent", defaultQueueFlags.concurrency,
-		"most requests that the upstream server works on at a time")
+		"maximum number of requests that the upstream server works on at a time")
 	f.BoolVar(&q.combine, "upstream-combine", defaultQueueFlags.combine,
 		"send GETs that wait in the queue as one POST, where the answers are the same")
 	cli.MarkForDevelopers(f.Lookup("upstream-combine"))
