@@ -1,4 +1,4 @@
-## Measure; BENCH=-h lists a benchmark's flags
+## Measure; BENCH=-h explains a benchmark and its flags
 
 # Each of these is a program in the folder of its name below pkg/bench.
 BENCHMARKS = $(addprefix bench-,file genome idle isolation mirror pull release vep warm)
@@ -10,10 +10,6 @@ BENCHMARKS = $(addprefix bench-,file genome idle isolation mirror pull release v
 bench-distance: ## what a distant client waits for: directly, through nginx and through an edge, without and with loss; 25 minutes, as root
 	@go test ./pkg/mirrortest/world -run '^TestDistance$$' -count=1 -timeout 1h -v -distance $(patsubst -h,-args -h,$(BENCH))
 
-# This needs nginx-light, haproxy, varnish and memcached. Without -genomes DIR, it uses the sample. It also measures a
-# mirror's stored answers. BENCH='-rows all' adds HTTPS, HTTP/2, HTTP/3, cookies and ranges, and needs wrk, caddy,
-# hitch and nghttp2-client. BENCH='-rows disk-full -entries 100000' measures a restart with a full disk tier.
-# BENCH='-baseline DIR' compares with the programs of another version.
 bench: build ## the cache on real traffic, beside nginx, HAProxy and Varnish
 	@go build -o bin/bench ./pkg/bench
 	@exec bin/bench $(BENCH)
@@ -29,18 +25,12 @@ bench-origin: build ## the origin over SQLite and MariaDB, and its loads (PEER=U
 # memory, search and BioMart. BENCH='-rows first-answer,whole-genome -baseline DIR' measures only origin run --download
 # and three whole-genome queries, beside the programs of 0.6.0 that make compat builds.
 bench-release: ## the origin on generated data of a release's size; needs about 45 GB
-# This needs wrk, bcftools and snpeff. -real DIR names the real files.
 bench-vep: ## consequences of variants, beside bcftools csq and SnpEff
-# This needs gffread and 10 GB of disk. It also loads VCF files.
 bench-genome: ## loading GFF3 and GTF, beside gffread
-# This needs memcached, for the mirror behind an edge.
 bench-mirror: ## 200 jobs through a mirror, beside asking its server directly
-# This needs curl, zstd and 7 GB of disk. It also measures publishing.
 bench-pull: ## origin pull, beside curl, zstd and sha256sum
-# This needs nginx-light and 2 GB of disk.
 bench-file: ## a stored file of 1 GiB, beside nginx
 bench-warm: ## a node's first minute, with and without a warm start
-# This needs iproute2, user namespaces, and the programs of 0.6.0 that make compat builds.
 bench-idle: ## a node's bytes, CPU and memory without clients, at 3, 10 and 30 nodes; 6 minutes
 bench-isolation: ## an ordinary client beside slow ones and a flood of misses
 

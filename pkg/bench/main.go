@@ -1,24 +1,7 @@
 //go:build linux
 
-// Command bench compares the edge with HAProxy, nginx and Varnish as caches of one origin ("make bench"). "bench
-// api" measures the origin, and "bench load" the loading of dumps. With -baseline, another version of the edge
-// or the origin takes part in the same run.
-//
-// The rows of real traffic are the default; traffic.go measures them. The origin program answers a mix of requests
-// for real genomes. All servers share one core and take turns. Each body is compared with the origin's, and the
-// headers of each response must show the kind of hit or miss that the row is about.
-//
-// The other rows measure protocols and headers with made-up bodies. Each server runs alone on one core. The load
-// generator (wrk, h2load or a built-in one) and the origin share another. Each round measures every server once, in
-// rotating order. Hits must not reach the origin, misses must, and bodies must match. Over HTTPS, all servers use one
-// ECDSA P-256 certificate, TLS 1.3, X25519 and AES-128-GCM. Varnish runs behind hitch. Caddy is the peer for HTTP/3
-// only. It has no cache, so it serves a constant response.
-//
-// The report shows medians and ranges. The load generator saturates before the fastest servers do, so servers are
-// compared by CPU time per request.
-//
-// All servers use loopback and a temporary directory in memory. They are stopped at exit, on Ctrl-C and after
-// -limit.
+// Command bench compares the edge with HAProxy, nginx and Varnish as caches of one origin ("make bench"). Its -h
+// explains the method.
 package main
 
 import (
@@ -34,6 +17,33 @@ import (
 
 	"mirrornet/pkg/bench/internal/harness"
 )
+
+const description = `This benchmark compares the edge with HAProxy, nginx and Varnish as caches of one origin. "bench
+api" measures the origin, and "bench load" the loading of dumps. With -baseline, another version of
+the edge or the origin takes part in the same run.
+
+The rows of real traffic are the default. The origin program answers a mix of requests for real
+genomes. All servers share one core and take turns. Each body is compared with the origin's, and the
+headers of each response must show the kind of hit or miss that the row is about.
+
+The other rows measure protocols and headers with made-up bodies. Each server runs alone on one
+core. The load generator (wrk, h2load or a built-in one) and the origin share another. Each round
+measures every server once, in rotating order. Hits must not reach the origin, misses must, and
+bodies must match. Over HTTPS, all servers use one ECDSA P-256 certificate, TLS 1.3, X25519 and
+AES-128-GCM. Varnish runs behind hitch. Caddy is the peer for HTTP/3 only. It has no cache, so it
+serves a constant response.
+
+The report shows medians and ranges. The load generator saturates before the fastest servers do, so
+servers are compared by CPU time per request.
+
+All servers use loopback and a temporary directory in memory. They are stopped at exit, on Ctrl-C
+and after -limit.
+
+The benchmark needs nginx-light, haproxy, varnish and memcached. Without -genomes DIR, it uses the
+sample. It also measures a mirror's stored answers. "-rows all" adds HTTPS, HTTP/2, HTTP/3, cookies
+and ranges, and needs wrk, caddy, hitch and nghttp2-client. "-rows disk-full -entries 100000"
+measures a restart with a full disk tier. "-baseline DIR" compares with the programs of another
+version.`
 
 // options are the flags.
 type options struct {
@@ -110,6 +120,7 @@ func main() {
 	flag.StringVar(&o.out, "o", "", "also write the results to this file with .json and .md added")
 	flag.BoolVar(&o.keep, "keep", false, "keep the directory with configurations and logs")
 	flag.DurationVar(&limit, "limit", time.Hour, "time limit of the run")
+	harness.Describe(flag.CommandLine, description)
 	flag.Parse()
 	o.rows, o.peers = words(rows), words(peers)
 

@@ -1,8 +1,5 @@
 // Command file measures the CPU time that an edge needs to serve a long body from its disk tier, beside nginx without
-// sendfile ("make bench-file").
-//
-// nginx serves a file of random bytes, and is also the edge's origin. Both servers read from the page cache, and send
-// to one client on loopback. It needs Linux.
+// sendfile ("make bench-file"). Its -h explains the method.
 package main
 
 import (
@@ -23,6 +20,14 @@ import (
 	"mirrornet/pkg/internal/testkit/testproc"
 )
 
+const description = `This benchmark measures the CPU time that an edge needs to serve a long body from its disk tier,
+beside nginx without sendfile.
+
+nginx serves a file of random bytes, and is also the edge's origin. Both servers read from the page
+cache, and send to one client on loopback. It needs Linux.
+
+The benchmark needs nginx-light and 2 GB of disk.`
+
 var (
 	program = flag.String("edge", "bin/edge", "path of the edge binary")
 	nginx   = flag.String("nginx", "nginx", "path of the nginx binary")
@@ -41,6 +46,7 @@ http {
 `
 
 func main() {
+	harness.Describe(flag.CommandLine, description)
 	flag.Parse()
 	harness.Main("bench-file", run)
 }

@@ -1,12 +1,7 @@
 //go:build linux
 
 // Command genome compares "origin load --annotation … --db data/" with "gffread -w -y" on real and generated genomes
-// ("make bench-genome", which is part of "make bench-origin").
-//
-// Both programs read the same uncompressed files, because gffread reads no compressed FASTA. Neither finds an index or
-// the output of an earlier round. They run alternately, and the median round of each counts.
-//
-// The row "variants" measures "origin load --variants", which has no peer.
+// ("make bench-genome", which is part of "make bench-origin"). Its -h explains the method.
 package main
 
 import (
@@ -23,6 +18,17 @@ import (
 	"mirrornet/pkg/bench/internal/generated"
 	"mirrornet/pkg/bench/internal/harness"
 )
+
+const description = `This benchmark compares "origin load --annotation … --db data/" with "gffread -w -y" on real and
+generated genomes.
+
+Both programs read the same uncompressed files, because gffread reads no compressed FASTA. Neither
+finds an index or the output of an earlier round. They run alternately, and the median round of each
+counts.
+
+The row "variants" measures "origin load --variants", which has no peer.
+
+The benchmark needs gffread and 10 GB of disk. It also loads VCF files.`
 
 // options are the flags.
 type options struct {
@@ -46,6 +52,7 @@ func main() {
 	flag.IntVar(&o.transcripts, "transcripts", 500_000,
 		"transcripts of the generated genome; each takes 6,000 bases and about 20 kB of disk space")
 	flag.IntVar(&o.rounds, "rounds", 3, "runs of each program on each genome")
+	harness.Describe(flag.CommandLine, description)
 	flag.Parse()
 
 	harness.Main("bench-genome", func(ctx context.Context) error { return bench(ctx, o, os.Stdout) })

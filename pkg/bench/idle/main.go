@@ -1,7 +1,4 @@
-// Command idle measures what a network without clients costs ("make bench-idle").
-//
-// Each node is a region of its own, and all share one origin with the sample. The command runs in a new network
-// namespace, so the loopback device counts each of their packets once, and nothing else.
+// Command idle measures what a network without clients costs ("make bench-idle"). Its -h explains the method.
 package main
 
 import (
@@ -21,6 +18,16 @@ import (
 
 	"mirrornet/pkg/bench/internal/harness"
 )
+
+const description = `This benchmark measures what a network without clients costs.
+
+Each node is a region of its own, and all share one origin with the sample. The command runs in a
+new network namespace, so the loopback device counts each of their packets once, and nothing else.
+
+Traffic includes the IP headers, and memory is the resident set. The row for 100 nodes extrapolates
+each node's traffic along a straight line through the last two sizes.
+
+The benchmark needs iproute2, user namespaces, and the programs of 0.6.0 that make compat builds.`
 
 var (
 	programs = flag.String("bin", "bin", "folder of edge and origin")
@@ -46,6 +53,7 @@ type trial struct {
 }
 
 func main() {
+	harness.Describe(flag.CommandLine, description)
 	flag.Parse()
 	harness.Main("bench-idle", run)
 }

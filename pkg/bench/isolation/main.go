@@ -1,8 +1,5 @@
-// Command isolation measures what slow and greedy clients cost an ordinary one ("make bench-isolation").
-//
-// For each HTTP version it starts an edge and times an ordinary client, first alone and then beside a crowd: paused
-// downloads, slow readers and one client that floods misses. Each client has its own connection and loopback address,
-// which needs Linux. The exit code is 1 if a line fails.
+// Command isolation measures what slow and greedy clients cost an ordinary one ("make bench-isolation"). Its -h
+// explains the method.
 package main
 
 import (
@@ -16,6 +13,12 @@ import (
 
 	"mirrornet/pkg/bench/internal/harness"
 )
+
+const description = `This benchmark measures what slow and greedy clients cost an ordinary one.
+
+For each HTTP version it starts an edge and times an ordinary client, first alone and then beside a
+crowd: paused downloads, slow readers and one client that floods misses. Each client has its own
+connection and loopback address, which needs Linux. The exit code is 1 if a line fails.`
 
 var (
 	program   = flag.String("edge", "bin/edge", "path of the edge binary")
@@ -36,6 +39,7 @@ var (
 const maxRatio = 2
 
 func main() {
+	harness.Describe(flag.CommandLine, description)
 	flag.Parse()
 
 	harness.Main("bench-isolation", func(ctx context.Context) error { return run(ctx, flag.Args()) })

@@ -1,8 +1,5 @@
 // Command mirror measures "origin serve --upstream" in front of a stand-in for rest.ensembl.org ("make bench-mirror").
-//
-// Many jobs look up different IDs, at the mirror alone and then through an edge. Then the stand-in ends, all processes
-// are killed and started again, and the jobs run once more. The command checks each body, and fails unless all
-// conditions hold. Everything runs on loopback.
+// Its -h explains the method.
 package main
 
 import (
@@ -18,6 +15,14 @@ import (
 	"mirrornet/pkg/bench/internal/harness"
 	"mirrornet/pkg/mirrortest/standin"
 )
+
+const description = `This benchmark measures "origin serve --upstream" in front of a stand-in for rest.ensembl.org.
+
+Many jobs look up different IDs, at the mirror alone and then through an edge. Then the stand-in
+ends, all processes are killed and started again, and the jobs run once more. The command checks
+each body, and fails unless all conditions hold. Everything runs on loopback.
+
+The benchmark needs memcached, for the mirror behind an edge.`
 
 type options struct {
 	bin                 string
@@ -40,6 +45,7 @@ func main() {
 	flag.DurationVar(&o.elementDelay, "element-delay", time.Millisecond, "its further time for each ID of a POST")
 	flag.Uint64Var(&o.seed, "seed", 1, "selects the responses that are 5xx")
 	flag.DurationVar(&o.limit, "limit", 2*time.Minute, "time after which a run is given up")
+	harness.Describe(flag.CommandLine, description)
 	flag.Parse()
 
 	harness.Main("bench-mirror", func(ctx context.Context) error { return run(ctx, o, os.Stdout) })

@@ -1,5 +1,5 @@
-// Command proxy measures what "origin run" adds to a short request and to a command's start ("make bench-run").
-// The command under "origin run" is this program itself, with -ask.
+// Command proxy measures what "origin run" adds to a short request and to a command's start ("make bench-run"). Its -h
+// explains the method.
 package main
 
 import (
@@ -19,6 +19,9 @@ import (
 	"mirrornet/pkg/bench/internal/harness"
 	"mirrornet/pkg/internal/testkit/testproc"
 )
+
+const description = `This benchmark measures what "origin run" adds to a short request and to a command's start. The
+command under "origin run" is this program itself, with -ask.`
 
 const lookup = "/lookup/id/ENSG00000000001?content-type=application/json"
 
@@ -43,6 +46,7 @@ var clients = []struct {
 }
 
 func main() {
+	harness.Describe(flag.CommandLine, description)
 	flag.Parse()
 	if *ask != "" {
 		harness.Main("bench-run", send)

@@ -1,10 +1,7 @@
 //go:build linux
 
-// Command pull compares "origin pull" on loopback with curl, zstd -d and sha256sum ("make bench-pull"). Then it changes
-// one species, and lists what a second pull moves.
-//
-// The programs run alternately, and the median round of each counts. Both write the plain files. Only the pull waits
-// until they are on the disk.
+// Command pull compares "origin pull" on loopback with curl, zstd -d and sha256sum ("make bench-pull"). Its -h explains
+// the method.
 package main
 
 import (
@@ -16,6 +13,14 @@ import (
 
 	"mirrornet/pkg/bench/internal/harness"
 )
+
+const description = `This benchmark compares "origin pull" on loopback with curl, zstd -d and sha256sum. Then it changes
+one species, and lists what a second pull moves.
+
+The programs run alternately, and the median round of each counts. Both write the plain files. Only
+the pull waits until they are on the disk.
+
+The benchmark needs curl, zstd and 7 GB of disk. It also measures publishing.`
 
 // options are the flags.
 type options struct {
@@ -31,6 +36,7 @@ func main() {
 	flag.StringVar(&o.scratch, "scratch", os.TempDir(), "`folder` with room for three times the data")
 	flag.Int64Var(&o.megabytes, "mb", 2000, "add generated species until the data has this size")
 	flag.IntVar(&o.rounds, "rounds", 3, "runs of each program")
+	harness.Describe(flag.CommandLine, description)
 	flag.Parse()
 
 	harness.Main("bench-pull", func(ctx context.Context) error { return bench(ctx, o, os.Stdout) })

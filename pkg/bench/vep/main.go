@@ -1,13 +1,6 @@
 //go:build linux
 
-// Command vep benchmarks consequence prediction; "make bench-vep" runs it. It compares the /vep module in process,
-// origin serve, origin annotate, bcftools csq and SnpEff on the same generated genes and variants. It then
-// compares origin annotate and bcftools on real ones.
-//
-// The programs take turns on one core. The benchmark measures CPU time, so other load has little effect. Each program
-// runs once with all variants and once with every hundredth. The difference excludes startup and loading the genes.
-//
-// The real variants are those of the sample HG002 at the end of chromosome 22.
+// Command vep benchmarks consequence prediction; "make bench-vep" runs it. Its -h explains the method.
 package main
 
 import (
@@ -22,6 +15,18 @@ import (
 
 	"mirrornet/pkg/bench/internal/harness"
 )
+
+const description = `This benchmark measures consequence prediction. It compares the /vep module in process, origin
+serve, origin annotate, bcftools csq and SnpEff on the same generated genes and variants. It then
+compares origin annotate and bcftools on real ones.
+
+The programs take turns on one core. The benchmark measures CPU time, so other load has little
+effect. Each program runs once with all variants and once with every hundredth. The difference
+excludes startup and loading the genes.
+
+The real variants are those of the sample HG002 at the end of chromosome 22.
+
+The benchmark needs wrk, bcftools and snpeff. -real DIR names the real files.`
 
 // options are the flags.
 type options struct {
@@ -43,6 +48,7 @@ type options struct {
 func main() {
 	o := options{}
 	f := flag.NewFlagSet("bench-vep", flag.ExitOnError)
+	harness.Describe(f, description)
 	f.StringVar(&o.origin, "origin", "bin/origin", "path of the origin binary")
 	f.StringVar(&o.baseline, "baseline", "", "also annotate the real variants with this other origin binary")
 	f.StringVar(&o.real, "real", "../shared/genomes/human-chr22",

@@ -1,8 +1,5 @@
-// Command warm measures the hit ratio of a node that has just joined, with and without a warm start
-// ("make bench-warm").
-//
-// One edge is filled by a Zipf load. Two siblings then join, and all three get the same rate of requests. A response
-// that a node fetches from a sibling counts as a miss. Everything runs on loopback.
+// Command warm measures the hit ratio of a node that has just joined, with and without a warm start ("make
+// bench-warm"). Its -h explains the method.
 package main
 
 import (
@@ -22,6 +19,12 @@ import (
 	"mirrornet/pkg/bench/internal/harness"
 )
 
+const description = `This benchmark measures the hit ratio of a node that has just joined, with and without a warm start.
+
+One edge is filled by a Zipf load. Two siblings then join, and all three get the same rate of
+requests. A response that a node fetches from a sibling counts as a miss. Everything runs on
+loopback.`
+
 var (
 	program  = flag.String("edge", "bin/edge", "path of the edge binary")
 	keys     = flag.Int("keys", 200_000, "number of different URLs")
@@ -32,6 +35,7 @@ var (
 )
 
 func main() {
+	harness.Describe(flag.CommandLine, description)
 	flag.Parse()
 	harness.Main("bench-warm", run)
 }

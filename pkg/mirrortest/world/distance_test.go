@@ -22,7 +22,8 @@ var (
 		"connections, lookups, vep, genes, page, biomart, cdna, tabix, download, "+
 		"loss-cdna, loss-export, loss-download, loss-eight, loss-misses, loss-load")
 	wayPattern = flag.String("ways", ".*", "with -distance: regular expression of whole names of ways: "+
-		"direct, nginx, edge, edge-replica, replica, nginx-bbr, one-connection, aria2, mirror, two-regions")
+		"direct, nginx, edge, edge-replica, replica, nginx-bbr, one-connection, aria2, mirror, two-regions; "+
+		"for mirrored files alone, give -jobs 'loss-download|loss-load' -ways 'direct|nginx|aria2|mirror|two-regions'")
 	repeats  = flag.Int("repeats", 0, "with -distance: runs of each job, for a median; 0: the job's own number")
 	programs = flag.String("programs", "", "with -distance: folder with the edge and origin to measure; default: build")
 )
