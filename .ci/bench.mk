@@ -22,8 +22,8 @@ bench-origin: build ## the origin over SQLite and MariaDB, and its loads (PEER=U
 	@echo; $(if $(BENCH)$(PEER),true,go run ./pkg/bench/genome) # beside gffread
 
 # This needs bcftools, curl, sqlite3, mariadb-server-core and the test databases. It measures 61 kinds of request,
-# memory, search and BioMart. BENCH='-rows first-answer,whole-genome -baseline DIR' measures only origin run --download
-# and three whole-genome queries, beside the programs of 0.6.0 that make compat builds.
+# memory, search and BioMart. BENCH='-rows first-answer,whole-genome -baseline DIR' measures only origin run --download,
+# a whole load and whole-genome queries, beside the programs of 0.7.0 that make compat builds.
 bench-release: ## the origin on generated data of a release's size; needs about 45 GB
 bench-vep: ## consequences of variants, beside bcftools csq and SnpEff
 bench-genome: ## loading GFF3 and GTF, beside gffread

@@ -16,6 +16,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"mirrornet/pkg/bench/release/internal/dataset"
 	"mirrornet/pkg/internal/testkit/testproc"
 )
@@ -39,17 +41,30 @@ func (s downloadSite) lookup() request {
 
 // download is what one origin run --download took, with all its child processes.
 type download struct {
-	CPU                 time.Duration
+	cost
 	Bytes, Disk         int64 // the site's response bodies, and the cache's files at the end
 	Resident, Anonymous int64 // the peaks of memory, with and without mapped files
 
 	answer []byte
 }
 
-// meteredSite serves the files of a folder, and counts their bytes.
+// meteredSite serves the files of a folder at a limited rate, and counts their bytes.
 type meteredSite struct {
 	dir   string
-	files sync.Map // a *transfers for each path
+	files sync.Map      // a *transfers for each path
+	link  *rate.Limiter // of the bytes of all responses
+}
+
+// siteBurst is the most bytes that the site sends at once. It lets the site catch up after it has waited for a core.
+const siteBurst = 128 << 10
+
+// newMeteredSite returns a site without a limit if megabytesPerSecond is 0.
+func newMeteredSite(dir string, megabytesPerSecond float64) *meteredSite {
+	limit := rate.Limit(megabytesPerSecond * 1e6)
+	if limit == 0 {
+		limit = rate.Inf
+	}
+	return &meteredSite{dir: dir, link: rate.NewLimiter(limit, siteBurst)}
 }
 
 // transfers counts the bytes sent of one file, and the requests for its beginning.
@@ -63,7 +78,7 @@ func (m *meteredSite) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.Method == http.MethodGet && (ranges == "" || strings.HasPrefix(ranges, "bytes=0-")) {
 		file.starts.Add(1)
 	}
-	http.FileServer(http.Dir(m.dir)).ServeHTTP(countingWriter{w, &file.sent}, r)
+	http.FileServer(http.Dir(m.dir)).ServeHTTP(meteredWriter{w, r.Context(), m.link, &file.sent}, r)
 }
 
 // bytes counts a file at most once for each start. A loader that changes to ranges leaves megabytes of its first
@@ -76,21 +91,40 @@ func (m *meteredSite) bytes() (total int64) {
 	return total
 }
 
-type countingWriter struct {
+type meteredWriter struct {
 	http.ResponseWriter
+	ctx  context.Context
+	link *rate.Limiter
 	sent *atomic.Int64
 }
 
-func (w countingWriter) Write(p []byte) (int, error) {
-	n, err := w.ResponseWriter.Write(p)
-	w.sent.Add(int64(n))
-	return n, err
+func (w meteredWriter) Write(p []byte) (written int, err error) {
+	for piece := range slices.Chunk(p, siteBurst) {
+		if err := w.link.WaitN(w.ctx, len(piece)); err != nil {
+			return written, err
+		}
+
+		n, err := w.ResponseWriter.Write(piece)
+		w.sent.Add(int64(n))
+		written += n
+		if err != nil {
+			return written, err
+		}
+	}
+	return written, nil
 }
 
-// download sends a request under origin run --download. The site is served on the loopback interface meanwhile.
-func (b *bench) download(ctx context.Context, s downloadSite, program, cache string, r request) (download, error) {
+// download sends a request under origin run --download, with an empty cache. The site is served on the loopback
+// interface meanwhile.
+func (b *bench) download(ctx context.Context, s downloadSite, program string, r request) (download, error) {
 	var d download
-	files := &meteredSite{dir: s.dir}
+	cache, err := os.MkdirTemp(b.dir, "cache")
+	if err != nil {
+		return d, err
+	}
+	defer os.RemoveAll(cache)
+
+	files := newMeteredSite(s.dir, b.siteRate)
 	server := httptest.NewServer(files)
 	defer server.Close()
 
@@ -110,19 +144,37 @@ func (b *bench) download(ctx context.Context, s downloadSite, program, cache str
 		return d, fmt.Errorf("%w\n%.300s", err, &answer)
 	}
 
-	d.CPU = u.CPU // the kernel adds the children that a process has waited for
+	d.cost = u.cost // the kernel adds the CPU time of the children that a process has waited for
 	d.Bytes, d.Disk = files.bytes(), int64(diskSpace(cache))
 	d.answer = answer.Bytes()
 	return d, r.check(http.StatusOK, d.answer)
 }
 
-// curl returns the command for a GET or a mart's query. It fails without the run's proxy, and so never reaches Ensembl.
+// curlCommand fails without the run's proxy, and so never reaches Ensembl.
+const curlCommand = `curl -q -sS --fail-with-body --noproxy '' --proxy "${https_proxy:?}"`
+
+// martListings are what biomaRt asks before its first query.
+var martListings = []string{
+	"type=registry",
+	"type=datasets&mart=ENSEMBL_MART_ENSEMBL",
+	"type=attributes&dataset=hsapiens_gene_ensembl&mart=ENSEMBL_MART_ENSEMBL&virtualSchema=default",
+	"type=filters&dataset=hsapiens_gene_ensembl&mart=ENSEMBL_MART_ENSEMBL&virtualSchema=default",
+}
+
+// curl returns the command for a GET, or for a mart's listings and query. It prints only the last answer.
 func curl(r request) []string {
-	args := []string{"sh", "-c", `exec curl -q -sS --fail-with-body --noproxy '' --proxy "${https_proxy:?}" "$@"`, "sh"}
-	if r.form {
-		return append(args, "--data", r.body, "https://www.ensembl.org"+r.path)
+	const send = "exec " + curlCommand + ` "$@"`
+	if !r.form {
+		return []string{"sh", "-c", send, "sh", "--header", "Content-Type: application/json",
+			"https://rest.ensembl.org" + r.path}
 	}
-	return append(args, "--header", "Content-Type: application/json", "https://rest.ensembl.org"+r.path)
+
+	service := "https://www.ensembl.org" + r.path
+	var script strings.Builder
+	for _, query := range martListings {
+		fmt.Fprintf(&script, "%s --output /dev/null '%s?%s&requestid=biomaRt' && ", curlCommand, service, query)
+	}
+	return []string{"sh", "-c", script.String() + send, "sh", "--data", r.body, service}
 }
 
 // watchMemory samples the total memory of a process and its descendants until it ends.
@@ -143,46 +195,4 @@ func (d *download) watchMemory(p *process) {
 			return
 		}
 	}
-}
-
-// baselineCache returns a cache that the baseline has filled, and what that took without the request itself. The
-// baseline loads the whole core for any request, so one load serves all.
-func (b *bench) baselineCache(ctx context.Context, s downloadSite) (cache string, load download, err error) {
-	const name = "baseline-cache"
-	hash, err := hashFile(b.baselineOrigin())
-	if err != nil {
-		return "", load, err
-	}
-
-	load, err = keep(b, name, stamp[download]{Recipe: b.recipe() + ", " + hash}, func(dir string) (download, error) {
-		first, err := b.download(ctx, s, b.baselineOrigin(), dir, s.lookup())
-		if err != nil {
-			return first, err
-		}
-
-		again, err := b.download(ctx, s, b.baselineOrigin(), dir, s.lookup())
-		first.CPU -= again.CPU
-		return first, err
-	})
-	return filepath.Join(b.dir, name), load, err
-}
-
-// baselineDownload returns what the baseline takes for a request from an empty cache.
-func (b *bench) baselineDownload(ctx context.Context, s downloadSite, r request) (download, error) {
-	cache, load, err := b.baselineCache(ctx, s)
-	if err != nil {
-		return load, err
-	}
-
-	const listings = 16 << 10 // a request may still ask the site what it has
-	d, err := b.download(ctx, s, b.baselineOrigin(), cache, r)
-	if err == nil && d.Bytes > listings {
-		os.RemoveAll(cache) // it is no longer what the load left
-		err = fmt.Errorf("-baseline downloaded more for %s: name a version that loads whole cores, such as 0.6.0", r.path)
-	}
-
-	d.CPU += load.CPU
-	d.Bytes += load.Bytes
-	d.Resident, d.Anonymous = max(d.Resident, load.Resident), max(d.Anonymous, load.Anonymous)
-	return d, err
 }

@@ -6,18 +6,17 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"os"
 	"regexp"
 	"slices"
 )
 
-// firstRequest is a request to an empty cache, with its goals.
+// firstRequest is a request to an empty cache, with its goals. Zero stands for no goal.
 type firstRequest struct {
 	name string
 	request
 
-	bytes, cpu, disk float64 // the greatest ratios to the baseline
-	memory           float64 // the most resident MiB, or 0 for no goal
+	elapsed, bytes float64 // the greatest ratios to the baseline
+	memory         float64 // the most resident MiB
 }
 
 func firstRequests(s downloadSite) []firstRequest {
@@ -31,10 +30,11 @@ func firstRequests(s downloadSite) []firstRequest {
 		want: []string{`"codons"`}}
 
 	return []firstRequest{
-		{"names of genes", names, 0.07, 0.12, 0.2, 400},
-		{"a gene's lookup", s.lookup(), 0.07, 0.12, 0.2, 400},
-		{"HGNC symbols and Entrez IDs", ids, 0.13, 0.15, 0.25, 400},
-		{"a first `/vep` request", vep, 1, 1, 1, 0},
+		// The mart's first load includes the genes' cross-references, which double the download for names alone.
+		{name: "names of genes", request: names, bytes: 2.2, memory: 400},
+		{name: "a gene's lookup", request: s.lookup(), bytes: 1, memory: 400},
+		{name: "HGNC symbols and Entrez IDs", request: ids, elapsed: 0.8, bytes: 1, memory: 400},
+		{name: "a first `/vep` request", request: vep, bytes: 1},
 	}
 }
 
@@ -49,16 +49,18 @@ func (b *bench) firstAnswer(ctx context.Context) error {
 	fmt.Fprint(b.out, s.largeTables())
 
 	t := &table{title: "The first answer",
-		head: []string{"Request", "Download", "CPU", "Disk", "Peak memory", "Without mapped files"},
+		head: []string{"Request", "Elapsed", "Download", "CPU", "Disk", "Peak memory", "Without mapped files"},
 		note: "`origin run --download` from an empty cache, on all cores. CPU and memory include its child processes."}
-	defer fmt.Fprint(b.out, t) // a failure must not lose the minutes before it
+	if b.siteRate > 0 {
+		t.note += fmt.Sprintf(" The site sends %g MB/s.", b.siteRate)
+	}
+	t.printAsItGrows(b.out)
 
 	for _, r := range firstRequests(s) {
 		if !b.selects(r.name) {
 			continue
 		}
 
-		fmt.Fprintln(b.progress, r.name)
 		if err := b.measureFirst(ctx, s, r, t); err != nil {
 			return fmt.Errorf("%s: %w", r.name, err)
 		}
@@ -67,13 +69,7 @@ func (b *bench) firstAnswer(ctx context.Context) error {
 }
 
 func (b *bench) measureFirst(ctx context.Context, s downloadSite, r firstRequest, t *table) error {
-	cache, err := os.MkdirTemp(b.dir, "cache")
-	if err != nil {
-		return err
-	}
-
-	own, err := b.download(ctx, s, b.origin, cache, r.request)
-	os.RemoveAll(cache)
+	own, err := b.download(ctx, s, b.origin, r.request)
 	if err != nil {
 		return err
 	}
@@ -86,20 +82,21 @@ func (b *bench) measureFirst(ctx context.Context, s downloadSite, r firstRequest
 		return nil
 	}
 
-	base, err := b.baselineDownload(ctx, s, r.request)
+	base, err := b.download(ctx, s, b.baselineOrigin(), r.request)
 	if err != nil {
 		return err
 	}
 
 	t.add(base.cells(r.name + ", baseline")...)
 	b.wantAtMost(r.name+", bytes", ratio(own.Bytes, base.Bytes), r.bytes, "×")
-	b.wantAtMost(r.name+", CPU", ratio(own.CPU, base.CPU), r.cpu, "×")
-	b.wantAtMost(r.name+", disk", ratio(own.Disk, base.Disk), r.disk, "×")
+	if r.elapsed > 0 {
+		b.wantAtMost(r.name+", elapsed", ratio(own.Wall, base.Wall), r.elapsed, "×")
+	}
 	return sameBodies([]request{r.request}, []answer{{body: own.answer}}, []answer{{body: base.answer}})
 }
 
 func (d *download) cells(name string) []string {
-	return []string{name, fileSize(float64(d.Bytes)), duration(d.CPU), fileSize(float64(d.Disk)),
+	return []string{name, duration(d.Wall), fileSize(float64(d.Bytes)), duration(d.CPU), fileSize(float64(d.Disk)),
 		mebibytes(d.Resident), mebibytes(d.Anonymous)}
 }
 

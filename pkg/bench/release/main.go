@@ -2,8 +2,8 @@
 
 // Command release measures the origin on generated data of a release's size ("make bench-release").
 //
-// Every figure comes from the real program, pinned to one core. Each key is asked once, because an edge absorbs the
-// repeated requests. A wrong answer fails its row. A missed goal only shows in the last table.
+// Every figure comes from the real program, in most rows pinned to one core. Each key is asked once, because an edge
+// absorbs the repeated requests. The text in help.go describes the rows that measure elapsed time.
 //
 // A new row is a function in [rows]. It gets its data from the methods in data.go, which make it on first use.
 package main
@@ -30,7 +30,8 @@ type options struct {
 	baseline, requests string
 	dir, profile       string
 	rows, matching     string
-	scale              float64
+	scale, siteRate    float64
+	rounds             int
 	keys, starts       int
 	core, secondCore   int
 	keepLoaded         bool
@@ -90,7 +91,10 @@ func main() {
 	flag.StringVar(&o.requests, "requests", "",
 		"in the rows first-answer and whole-genome, measure only the requests whose names match this `regexp`")
 	flag.StringVar(&o.baseline, "baseline", "",
-		"in the rows first-answer and whole-genome, compare with the programs of 0.6.0 in this `folder`")
+		"in the rows first-answer and whole-genome, compare with the programs of 0.7.0 in this `folder`")
+	flag.Float64Var(&o.siteRate, "site-rate", 5,
+		"in the row first-answer, the `MB/s` that the site sends over all connections together; 0 is no limit")
+	flag.IntVar(&o.rounds, "rounds", 5, "in the row whole-genome, how often each query is measured")
 	flag.StringVar(&o.dir, "dir", "", "keep the data in this `folder`, and reuse what is still valid")
 	flag.BoolVar(&o.keepLoaded, "keep-loaded", false, "also reuse the data that another origin binary loaded")
 	flag.StringVar(&o.profile, "profile", "", "record each measured process with perf, into this `folder`")
@@ -98,6 +102,7 @@ func main() {
 	flag.IntVar(&o.starts, "starts", 5, "starts of the origin for a short measurement")
 	flag.IntVar(&o.core, "core", 0, "CPU core for the measured program")
 	flag.IntVar(&o.secondCore, "second-core", 1, "CPU core for MariaDB, and for the row with two cores")
+	flag.Usage = printHelp
 	flag.Parse()
 
 	harness.Main("bench-release", func(ctx context.Context) error { return run(ctx, o, os.Stdout, os.Stderr) })
@@ -112,6 +117,12 @@ func (o *options) check() (selected []row, err error) {
 	}
 	if o.keys < 2 || o.starts < 1 {
 		return nil, errors.New("-keys must be at least 2, and -starts at least 1")
+	}
+	if o.rounds < 1 {
+		return nil, fmt.Errorf("-rounds %d: write at least 1", o.rounds)
+	}
+	if !(o.siteRate >= 0) {
+		return nil, fmt.Errorf("-site-rate %v: write megabytes a second, or 0 for no limit", o.siteRate)
 	}
 
 	if _, err := regexp.Compile(o.matching); err != nil {

@@ -6,11 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/bench/internal/dumps"
@@ -37,12 +40,13 @@ func TestTinyRun(t *testing.T) {
 	wanted := []string{"scattered variants", "against bcftools", "HGVS and known", "two cores", "ready with 3 species",
 		"idle memory", "unknown ID", "memory under all", "a suggestion", "table of transcripts",
 		"IDs through the mart", "transcripts through the mart", "uniqueRows", "a long gene", "new keys", "disk for",
-		"names of genes, memory"}
+		"names of genes, memory", "Entrez IDs, elapsed", "whole core, elapsed", "all exons, elapsed", "eight clients"}
 
 	o := options{origin: filepath.Join(t.TempDir(), "origin"), dir: t.TempDir(), from: from,
-		scale: 0.001, rows: selected, keys: 2, starts: 1,
+		scale: 0.001, rows: selected, keys: 2, starts: 1, rounds: 1,
 		matching: "pmcid|variantannotations"} // the row memory asks the other endpoints
 	mirrortest.Build(t, mirrortest.Root(t), filepath.Dir(o.origin))
+	o.baseline = filepath.Dir(o.origin)
 
 	var tables strings.Builder
 	if err := run(t.Context(), o, &tables, io.Discard); err != nil {
@@ -65,12 +69,14 @@ func TestBadFlags(t *testing.T) {
 		"-scale 2":       func(o *options) { o.scale = 2 },
 		"-keys":          func(o *options) { o.keys = 1 },
 		`-rows "genome"`: func(o *options) { o.rows = "sizing,genome" },
+		"-rounds":        func(o *options) { o.rounds = 0 },
+		"-site-rate":     func(o *options) { o.siteRate = -1 },
 		"-endpoints":     func(o *options) { o.matching = "(" },
 		"-requests":      func(o *options) { o.requests = "(" },
 		"-baseline":      func(o *options) { o.baseline = o.from },
 		"-from":          func(*options) {},
 	} {
-		o := options{from: t.TempDir(), scale: 1, rows: rowNames(), keys: 2, starts: 1}
+		o := options{from: t.TempDir(), scale: 1, rows: rowNames(), keys: 2, starts: 1, rounds: 1}
 		change(&o)
 
 		if _, err := o.check(); err == nil || !strings.HasPrefix(err.Error(), want) {
@@ -107,6 +113,29 @@ func TestKeepReusesWhatIsStillValid(t *testing.T) {
 			t.Errorf("%s: got build %d and %v, want build %d", step.name, got, err, step.want)
 		}
 	}
+}
+
+func TestConnectionsShareTheRateOfTheSite(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "file"), make([]byte, 2_500_000), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	synctest.Test(t, func(t *testing.T) {
+		site := newMeteredSite(dir, 5)
+		start := time.Now()
+
+		var downloads sync.WaitGroup
+		for range 4 {
+			downloads.Go(func() { site.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", "/file", nil)) })
+		}
+		downloads.Wait()
+
+		took := time.Since(start).Round(100 * time.Millisecond)
+		if site.bytes() != 10_000_000 || took != 2*time.Second {
+			t.Errorf("%d bytes took %v, want 10 MB in 2 s", site.bytes(), took)
+		}
+	})
 }
 
 func TestWrongAnswers(t *testing.T) {

@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"math"
 	"strings"
 	"time"
@@ -16,9 +17,25 @@ type table struct {
 	title, note string
 	head        []string
 	rows        [][]string
+	out         io.Writer // receives each new row; may be nil
 }
 
-func (t *table) add(cells ...string) { t.rows = append(t.rows, cells) }
+func (t *table) add(cells ...string) {
+	t.rows = append(t.rows, cells)
+	if t.out != nil {
+		printRow(t.out, cells)
+	}
+}
+
+// printAsItGrows prints the table now, and each further row when it is added.
+func (t *table) printAsItGrows(out io.Writer) {
+	fmt.Fprint(out, t)
+	t.out = out
+}
+
+func printRow(out io.Writer, cells []string) {
+	fmt.Fprintf(out, "| %s |\n", strings.Join(cells, " | "))
+}
 
 func (t *table) String() string {
 	var b strings.Builder
@@ -29,7 +46,7 @@ func (t *table) String() string {
 
 	fmt.Fprintf(&b, "| %s |\n|---|%s\n", strings.Join(t.head, " | "), strings.Repeat("---:|", len(t.head)-1))
 	for _, cells := range t.rows {
-		fmt.Fprintf(&b, "| %s |\n", strings.Join(cells, " | "))
+		printRow(&b, cells)
 	}
 	return b.String()
 }

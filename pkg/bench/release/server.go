@@ -23,11 +23,15 @@ type target struct {
 	program  string   // the origin binary, if it is not that of -origin
 	args     []string // of origin serve
 	database int      // the process ID of a database server, whose CPU time counts too; or 0
+	allCores bool     // the origin is not pinned to one core
 }
 
 func serving(db string, more ...string) target {
 	return target{args: append([]string{"--db", db}, more...)}
 }
+
+// mostClients is the most clients that any row has at once.
+const mostClients = 8
 
 // server is a running origin.
 type server struct {
@@ -38,7 +42,7 @@ type server struct {
 	ready  time.Duration // from the start to the first answer
 }
 
-// withServer starts an origin on one core, calls use, and stops the origin.
+// withServer starts an origin, calls use, and stops the origin.
 func (b *bench) withServer(ctx context.Context, label string, t target, use func(*server) error) (usage, error) {
 	announcements, stdout, err := os.Pipe()
 	if err != nil {
@@ -46,15 +50,20 @@ func (b *bench) withServer(ctx context.Context, label string, t target, use func
 	}
 	defer announcements.Close()
 
+	cores := []int{b.core}
+	if t.allCores {
+		cores = nil
+	}
+
 	args := append([]string{cmp.Or(t.program, b.origin), "serve", "--listen", "127.0.0.1:0"}, t.args...)
-	p, err := b.start(ctx, command{label: label, cores: []int{b.core}, args: args, stdout: stdout})
+	p, err := b.start(ctx, command{label: label, cores: cores, args: args, stdout: stdout})
 	stdout.Close()
 	if err != nil {
 		return usage{}, err
 	}
 
 	s := &server{process: p, pids: []int{p.Pid},
-		client: &http.Client{Transport: &http.Transport{DisableCompression: true, MaxIdleConnsPerHost: clients}}}
+		client: &http.Client{Transport: &http.Transport{DisableCompression: true, MaxIdleConnsPerHost: mostClients}}}
 	if t.database != 0 {
 		s.pids = append(s.pids, t.database)
 	}

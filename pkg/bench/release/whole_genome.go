@@ -4,116 +4,198 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"mirrornet/pkg/bench/internal/harness"
 )
 
-// wholeQuery is a mart's query of two attributes.
+// wholeQuery is a query of the mart.
 type wholeQuery struct {
-	name, id, attribute string
-
-	want string  // a part of the answer
-	cpu  float64 // the greatest ratio to the baseline
+	name       string
+	attributes []string
+	want       string // a part of the answer for all genes
 }
 
+var transcriptsQuery = wholeQuery{"transcripts",
+	[]string{"ensembl_transcript_id", "ensembl_gene_id", "external_gene_name"}, "\tGEN"}
+
 var wholeQueries = []wholeQuery{
-	{"RefSeq IDs", "ensembl_gene_id", "refseq_mrna", "\tNM_", 0.25},
-	{"GO terms", "ensembl_gene_id", "go_id", "\tGO:", 0.4},
-	{"transcript lengths", "ensembl_transcript_id", "transcript_length", "\t1", 0.4},
+	transcriptsQuery,
+	{"transcript lengths", []string{"ensembl_transcript_id", "transcript_length"}, "\t1"},
+	{"exons", []string{"ensembl_transcript_id", "ensembl_exon_id", "exon_chrom_start", "exon_chrom_end"}, "\tENSE"},
+	{"RefSeq IDs", []string{"ensembl_gene_id", "refseq_mrna"}, "\tNM_"},
+	{"GO terms", []string{"ensembl_gene_id", "go_id"}, "\tGO:"},
+}
+
+func (q wholeQuery) ofAllGenes() []request {
+	r := martQuery(true, nil, q.attributes...)
+	r.want = []string{q.want}
+	return []request{r}
 }
 
 // shortList is the number of genes in a short list.
 const shortList = 50
 
+func (q wholeQuery) ofLists(genes []string) (requests []request) {
+	for ids := range slices.Chunk(genes, shortList) {
+		requests = append(requests, martQuery(true, ids, q.attributes...))
+	}
+	return requests
+}
+
+// workload is what some clients ask at the same time.
+type workload struct {
+	name     string
+	byClient [][]request // each client sends its requests in turn
+	elapsed  float64     // the greatest ratio to the baseline
+}
+
+func workloads(s downloadSite) (all []workload) {
+	for _, q := range wholeQueries {
+		all = append(all, workload{"all " + q.name, [][]request{q.ofAllGenes()}, 0.8})
+	}
+
+	table := request{path: "/table/human/transcripts", want: []string{s.Genes[0]}}
+	all = append(all, workload{"all rows of `/table/human/transcripts`", [][]request{{table}}, 0.8})
+
+	for _, q := range wholeQueries {
+		name := fmt.Sprintf("%s of lists of %d genes", q.name, shortList)
+		all = append(all, workload{name, [][]request{q.ofLists(s.Genes)}, 1})
+	}
+
+	var lookups []request
+	for _, id := range s.Genes {
+		lookups = append(lookups, request{path: "/lookup/id/" + id, want: []string{id}})
+	}
+	export := transcriptsQuery.ofAllGenes()
+
+	return append(all,
+		workload{"eight clients, each with all transcripts", slices.Repeat([][]request{export}, 8), 1},
+		workload{"eight clients, of which seven look genes up", append(slices.Repeat([][]request{lookups}, 7), export), 1})
+}
+
+// wholeGenome goes on after a failure, because the loads before it took minutes.
 func (b *bench) wholeGenome(ctx context.Context) error {
 	s, err := b.site(ctx)
 	if err != nil {
 		return err
 	}
-	dir, err := b.wholeCore(ctx, s)
-	if err != nil {
-		return err
+
+	var failures error
+	if b.selects(wholeLoadName) {
+		failures = b.compareLoads(ctx, s)
 	}
 
-	t := &table{title: "Whole-genome queries", head: []string{"Query", "Rows", "CPU", "Peak memory"},
-		note: "The mart with `uniqueRows` on a whole core, which the baseline wrote if there is one. " +
-			"Each line is a new process."}
-	defer fmt.Fprint(b.out, t)
+	// Each program can read what the oldest one has loaded.
+	programs := b.programs()
+	core, err := b.wholeCore(ctx, s, programs[len(programs)-1])
+	if err != nil {
+		return errors.Join(failures, err)
+	}
 
-	for _, q := range wholeQueries {
-		if !b.selects(q.name) {
-			continue
-		}
+	t := &table{title: "Whole-genome queries", head: []string{"Query", "Rows", "Elapsed", "CPU", "Peak memory"},
+		note: fmt.Sprintf("The mart with `uniqueRows`, from a new process on all cores. Rounds: %d.", b.rounds)}
+	t.printAsItGrows(b.out)
 
-		var lists []request
-		for ids := range slices.Chunk(s.Genes, shortList) {
-			lists = append(lists, martQuery(true, ids, q.id, q.attribute))
+	for _, w := range workloads(s) {
+		if b.selects(w.name) {
+			failures = errors.Join(failures, b.compareWorkload(ctx, core.dir, w, t))
 		}
-		name := fmt.Sprintf("%s of %d lists of %d genes", q.name, len(lists), shortList)
-		if err := b.compareQueries(ctx, dir, name, lists, 1, t); err != nil {
-			return err
-		}
+	}
+	return failures
+}
 
-		all := martQuery(true, nil, q.id, q.attribute)
-		all.want = []string{q.want}
-		if err := b.compareQueries(ctx, dir, "all "+q.name, []request{all}, q.cpu, t); err != nil {
-			return err
+// compareWorkload measures each program in each round. All answers must equal the first ones.
+func (b *bench) compareWorkload(ctx context.Context, dir string, w workload, t *table) error {
+	programs := b.programs()
+	rounds := make([][]usage, len(programs))
+	var first []answer
+
+	for range b.rounds {
+		for i, p := range programs {
+			answers, u, err := b.serveWorkload(ctx, dir, w, p)
+			if err != nil {
+				return err
+			}
+			rounds[i] = append(rounds[i], u)
+
+			if first == nil {
+				first = answers
+			}
+			if err := sameBodies(slices.Concat(w.byClient...), first, answers); err != nil {
+				return err
+			}
 		}
+	}
+
+	rows := 0
+	for _, a := range first {
+		rows += max(export{text: a.body}.rows(), 0) // a lookup has no line of titles
+	}
+	for i, p := range programs {
+		u := summarize(rounds[i])
+		t.add(w.name+p.suffix, count(rows), duration(u.Wall), duration(u.CPU), mebibytes(u.Peak))
+	}
+
+	own := summarize(rounds[0])
+	b.peak = max(b.peak, own.Peak)
+	if b.baseline != "" {
+		b.wantAtMost(w.name+", elapsed", ratio(own.Wall, summarize(rounds[1]).Wall), w.elapsed, "×")
 	}
 	return nil
 }
 
-// wholeCore returns a data folder with the site's core.
-func (b *bench) wholeCore(ctx context.Context, s downloadSite) (string, error) {
-	if b.baseline == "" {
-		l, err := b.load(ctx, "whole-core", loaded{}, "--from", filepath.Dir(filepath.Join(s.dir, s.Dump)))
-		return l.dir, err
-	}
+// serveWorkload starts a program, and returns its answers. The times leave out the program's start.
+func (b *bench) serveWorkload(ctx context.Context, dir string, w workload, p program) ([]answer, usage, error) {
+	byClient := make([][]answer, len(w.byClient))
+	var spent cost
 
-	cache, _, err := b.baselineCache(ctx, s)
-	if err != nil {
-		return "", err
-	}
+	t := target{program: p.path, args: []string{"--db", dir}, allCores: true}
+	u, err := b.withServer(ctx, w.name+p.suffix, t, func(s *server) error {
+		before := settledCPUTime(s.pids, time.Millisecond)
+		start := time.Now()
 
-	found, _ := filepath.Glob(filepath.Join(cache, "*", "databases"))
-	if len(found) != 1 {
-		return "", fmt.Errorf("%s has %d data folders instead of one: delete it", cache, len(found))
-	}
-	return filepath.Dir(found[0]), nil
+		var group errgroup.Group
+		for i, requests := range w.byClient {
+			group.Go(func() (err error) {
+				byClient[i], err = s.askInTurn(ctx, requests)
+				return err
+			})
+		}
+		err := group.Wait()
+
+		spent.Wall = time.Since(start)
+		spent.CPU = settledCPUTime(s.pids, time.Millisecond) - before
+		return err
+	})
+	return slices.Concat(byClient...), usage{spent, u.Peak}, err
 }
 
-// compareQueries sends requests to the origin and to the baseline. limit is the goal for the ratio of their CPU times.
-func (b *bench) compareQueries(ctx context.Context, dir, name string, requests []request, limit float64,
-	t *table) error {
-	measure := func(name, program string) (answers []answer, cpu time.Duration, err error) {
-		u, err := b.withServer(ctx, name, target{program: program, args: []string{"--db", dir}}, func(s *server) error {
-			answers, err = s.measureAll(ctx, requests)
-			return err
-		})
+// askInTurn returns the checked answers, without their costs.
+func (s *server) askInTurn(ctx context.Context, requests []request) (answers []answer, err error) {
+	for _, r := range requests {
+		body, err := s.ask(ctx, r)
 		if err != nil {
-			return nil, 0, err
+			return nil, err
 		}
-
-		rows := 0
-		for _, a := range answers {
-			cpu += a.CPU
-			rows += export{text: a.body}.rows()
-		}
-		t.add(name, count(rows), duration(cpu), mebibytes(u.Peak))
-		return answers, cpu, nil
+		answers = append(answers, answer{body: body})
 	}
+	return answers, nil
+}
 
-	own, ownCPU, err := measure(name, "")
-	if err != nil || b.baseline == "" {
-		return err
+// summarize returns the median times and the highest peak.
+func summarize(rounds []usage) usage {
+	var cpu, wall []time.Duration
+	var peak int64
+	for _, u := range rounds {
+		cpu = append(cpu, u.CPU)
+		wall = append(wall, u.Wall)
+		peak = max(peak, u.Peak)
 	}
-	base, baseCPU, err := measure(name+", baseline", b.baselineOrigin())
-	if err != nil {
-		return err
-	}
-
-	b.wantAtMost(name+", CPU", ratio(ownCPU, baseCPU), limit, "×")
-	return sameBodies(requests, own, base)
+	return usage{cost{harness.Median(cpu), harness.Median(wall)}, peak}
 }
