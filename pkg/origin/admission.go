@@ -20,6 +20,9 @@ type admission struct {
 	endpoints map[string]pool // by endpoint ID
 	canaries  pool
 
+	workerLimit int // Config.Workers
+	activity    *activity
+
 	memory       *budget.Budget
 	waitingBytes atomic.Int64 // of the responses that wait for memory
 
@@ -100,6 +103,8 @@ func newAdmission(cfg Config, endpoints []apispec.Endpoint) *admission {
 		canaries:  newPool(canarySlots, max(2, runtime.GOMAXPROCS(0))),
 		memory:    &cfg.Budget.memory,
 
+		activity:     &cfg.Budget.activity,
+		workerLimit:  cfg.Workers,
 		processShort: cfg.MemoryShort,
 		gates:        make(map[string]*turns.Semaphore, len(endpoints)),
 	}
@@ -164,8 +169,9 @@ type permit struct {
 	id        string
 	canary    bool
 
-	client turns.Client
-	held   []pool
+	client   turns.Client
+	held     []pool
+	computes bool // it holds a worker of each of its pools
 }
 
 // take waits for a worker. Clients take turns.
@@ -181,11 +187,18 @@ func (p *permit) take(ctx context.Context) error {
 		p.held = pools[:i+1]
 	}
 
+	p.computes = true
+	p.admission.activity.computing.Add(1)
 	return nil
 }
 
 // leave releases the worker, if the permit holds one.
 func (p *permit) leave() {
+	if p.computes {
+		p.computes = false
+		p.admission.activity.computing.Add(-1)
+	}
+
 	for _, held := range slices.Backward(p.held) {
 		held.workers.Release(p.client)
 	}

@@ -27,6 +27,8 @@ const (
 type Budget struct {
 	memory budget.Budget
 	disk   spill.Disk // for bodies that are arriving, and responses for slow clients
+
+	activity activity // the handlers of a process share their Budget, as they share the cores
 }
 
 // NewBudget returns a Budget of that many bytes.

@@ -22,6 +22,7 @@ import (
 
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h = h.forHost(r.Host)
+	h.cfg.Budget.activity.arrivals.Add(1)
 	h.state.Load().markData(w.Header()) // also on errors and the origin's own routes
 	if noproxy.Applies(r) && h.refusesAsProxy(w, r) {
 		return

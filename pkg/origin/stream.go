@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/ahead"
 	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/martquery"
 	"mirrornet/pkg/origin/internal/coverage"
@@ -84,8 +85,14 @@ func (d *dispatcher) deliver(
 		out.mayLack = !sure || absent != nil
 	}
 
-	checksItsGroups := call.Endpoint.IsTable() || call.Endpoint.Path == martquery.QueryPath
-	out.mayLack = out.mayLack || (!checksItsGroups && len(coverage.Incomplete(call)) > 0)
+	// The exports check their groups of tables themselves.
+	isExport := call.Endpoint.IsTable() || call.Endpoint.Path == martquery.QueryPath
+	out.mayLack = out.mayLack || (!isExport && len(coverage.Incomplete(call)) > 0)
+
+	// Other modules may pass functions to genetable that must stay on their own goroutine.
+	if isExport {
+		out.ctx = ahead.WithIdleCores(ctx, d.admission.newIdleCores().count)
+	}
 
 	err := out.render()
 	if err == nil && out.coded != nil {

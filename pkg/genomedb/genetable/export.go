@@ -34,7 +34,7 @@ type Export struct {
 	keep                 func(*Gene) bool
 }
 
-// Emit receives a row, which it must not retain. No query is open while it runs.
+// Emit receives a row, which it must not retain. No open query waits for it.
 type Emit func(*Row) error
 
 // selection is a gene, or a part of one. Zero keys select all transcripts or exons.
@@ -58,26 +58,17 @@ func (ex *Export) All(ctx context.Context, emit Emit, endOfPage func() error) er
 	pages.listedGenes = len(keys)
 
 	var row Row
-	for page := range slices.Chunk(keys, pages.size()) {
-		genes, err := pages.load(ctx, page, nil)
-		if err != nil {
-			return err
-		}
-
-		for _, key := range page {
-			g := genes[key]
-			if g == nil || !ex.listsGene(g) {
+	return pages.eachPage(ctx, keys, nil, func(genes []*Gene) error {
+		for _, g := range genes {
+			if !ex.listsGene(g) {
 				continue
 			}
-			if err := ex.emitGene(g, selection{gene: key}, &row, emit); err != nil {
+			if err := ex.emitGene(g, selection{gene: g.key}, &row, emit); err != nil {
 				return err
 			}
 		}
-		if err := endOfPage(); err != nil {
-			return err
-		}
-	}
-	return nil
+		return endOfPage()
+	})
 }
 
 // emitGene emits the selected rows of a gene that pass the filters. g is nil if the gene is not current.

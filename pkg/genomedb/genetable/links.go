@@ -30,16 +30,26 @@ func (l *loader) linksOf(ctx context.Context, database int64, owner xrefOwner) (
 
 	// A limit may end an export early, and a filter may keep few genes.
 	isWhole := l.listedGenes > 0 && len(l.Intervals) == 0 && len(l.Databases) > 0
-	readsMost := isWhole && l.keptGenes >= max(l.listedGenes/64, l.seenGenes/5)
-	if !readsMost || l.built[key] {
-		cached, _ := genomedb.CacheOf[linksKey](l.DB).Lookup(key)
-		found, _ := cached.(*links)
-		return found, nil
+	readsMost := isWhole && l.keptGenes.Load() >= max(int64(l.listedGenes)/64, l.seenGenes.Load()/5)
+	if !readsMost {
+		return l.cachedLinks(key), nil
 	}
 
-	l.built[key] = true
+	// Another page has built the links, or is building them now.
+	_, isBegun := l.built.LoadOrStore(key, true)
+	if isBegun {
+		return l.cachedLinks(key), nil
+	}
+
 	read := func(ctx context.Context) (*links, int64, error) { return l.readLinks(ctx, key) }
 	return genomedb.Cached(ctx, l.DB, key, read)
+}
+
+// cachedLinks returns nil if the cache does not have the links.
+func (l *loader) cachedLinks(key linksKey) *links {
+	cached, _ := genomedb.CacheOf[linksKey](l.DB).Lookup(key)
+	found, _ := cached.(*links)
+	return found
 }
 
 // readLinks returns nil if the links would take over a quarter of the memory budget, or a scan of all records.

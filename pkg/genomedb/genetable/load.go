@@ -6,13 +6,16 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/ahead"
 )
 
 type scanFunc = func(...any) error
 
-// loader loads pages of genes with the details that one export needs.
+// loader loads pages of genes with the details that one export needs. It can load several pages at once.
 type loader struct {
 	*Export
 	details Details // those of the columns, the level and the filters
@@ -21,13 +24,15 @@ type loader struct {
 	databaseNames  map[int64]string // by external_db_id; only the needed ones
 	analysisNames  map[int64]string // by analysis_id; only the needed ones
 
-	listedGenes          int // the genes of the genome or of Intervals; 0 for a list or a choice
-	seenGenes, keptGenes int // the genes so far, before and after the filters
-	built                map[linksKey]bool
+	listedGenes          int          // the genes of the genome or of Intervals; 0 for a list or a choice
+	seenGenes, keptGenes atomic.Int64 // the genes so far, before and after the filters
+	built                sync.Map     // has each linksKey whose links a page has begun to build
+
+	keepMu sync.Mutex // held during calls of keep, which may have state
 }
 
 func newLoader(ctx context.Context, ex *Export) (*loader, error) {
-	l := &loader{Export: ex, details: ex.Details, built: map[linksKey]bool{}}
+	l := &loader{Export: ex, details: ex.Details}
 
 	switch ex.Level {
 	case Exons:
@@ -75,6 +80,21 @@ func (l *loader) size() int {
 	return 128
 }
 
+// eachPage passes some genes to use, in order and a page at a time. It reads ahead if ctx offers idle cores.
+func (l *loader) eachPage(ctx context.Context, keys []int64, chosen *Choice, use func([]*Gene) error) error {
+	pages := slices.Collect(slices.Chunk(keys, l.size()))
+	if len(pages) == 0 {
+		return nil
+	}
+	load := func(ctx context.Context, page []int64) ([]*Gene, error) { return l.loadChosen(ctx, page, chosen) }
+
+	// A preview ends within the first page. Canceling further pages would close their connections to a database server.
+	if err := ahead.Each(ctx, pages[:1], load, use); err != nil {
+		return err
+	}
+	return ahead.Each(ctx, pages[1:], load, use)
+}
+
 // page is the genes that are being loaded.
 type page struct {
 	*loader
@@ -95,7 +115,7 @@ const (
 // load returns the current ones of some genes, by key. If transcriptKeys is not nil, the genes get only those
 // transcripts.
 func (l *loader) load(ctx context.Context, geneKeys, transcriptKeys []int64) (map[int64]*Gene, error) {
-	l.seenGenes += len(geneKeys)
+	l.seenGenes.Add(int64(len(geneKeys)))
 	p := &page{loader: l, genes: make(map[int64]*Gene, len(geneKeys)), scope: transcriptsOfGenes, keys: geneKeys}
 	if transcriptKeys != nil {
 		p.scope, p.keys = listedTranscripts, transcriptKeys
@@ -136,6 +156,9 @@ func (l *loader) load(ctx context.Context, geneKeys, transcriptKeys []int64) (ma
 
 // dropUnwanted removes the genes that a [Reader] does not keep, so that nothing more of them is read.
 func (p *page) dropUnwanted(context.Context) error {
+	p.keepMu.Lock()
+	defer p.keepMu.Unlock()
+
 	maps.DeleteFunc(p.genes, func(_ int64, g *Gene) bool { return !p.keep(g) })
 
 	if p.scope == transcriptsOfGenes {

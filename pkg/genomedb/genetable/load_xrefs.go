@@ -45,7 +45,7 @@ type xrefOwner struct {
 var xrefOwners = []xrefOwner{{GeneXrefs, "Gene"}, {TranscriptXrefs, "Transcript"}, {ProteinXrefs, "Translation"}}
 
 func (p *page) readXrefs(ctx context.Context) error {
-	p.keptGenes += len(p.genes)
+	p.keptGenes.Add(int64(len(p.genes)))
 
 	// These lists receive the cross-references, by type of object and ensembl_id.
 	targets := map[Details]map[int64]*[]Xref{GeneXrefs: {}, TranscriptXrefs: {}, ProteinXrefs: {}}

@@ -24,7 +24,8 @@ type Reader struct {
 	// Analyses are those to read for [Transcript.DomainsOf].
 	Analyses []string
 
-	// Keep drops genes before their details and transcripts are read. If it is nil, all are kept.
+	// Keep drops genes before their details and transcripts are read. If it is nil, all are kept. Its calls
+	// never overlap. In the mart, which reads ahead, they may run while an earlier page is in use.
 	Keep func(*Gene) bool
 
 	// WholeGenes asks [Reader.PagesByName] for [Named.Whole].
@@ -37,23 +38,14 @@ const ofTranscripts = GeneTranscripts | TranscriptName | TranscriptNameSource | 
 	ProteinInterPro | TranscriptLength | TranscriptPlace
 
 // Pages calls use with the chosen genes, some dozens at a time. A gene has only its chosen transcripts. A nil choice
-// stands for all genes. A page may be empty. use may retain it, and no query is open while use runs.
+// stands for all genes. A page may be empty. use may retain it, and no open query waits for use.
 func (r Reader) Pages(ctx context.Context, chosen *Choice, use func([]*Gene) error) error {
 	pages, keys, err := r.list(ctx, chosen)
 	if err != nil {
 		return err
 	}
 
-	for page := range slices.Chunk(keys, pages.size()) {
-		genes, err := pages.loadChosen(ctx, page, chosen)
-		if err != nil {
-			return err
-		}
-		if err := use(genes); err != nil {
-			return err
-		}
-	}
-	return nil
+	return pages.eachPage(ctx, keys, chosen, use)
 }
 
 // Samples is like [Reader.Pages], but spreads each page evenly over the chosen genes. share is the part of them that

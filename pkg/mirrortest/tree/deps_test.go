@@ -43,6 +43,7 @@ const policy = `
 words:
 collapse: internal/cache/flights
 internal/cache/flights:
+internal/ahead:
 internal/boolean:
 internal/budget: internal/spill internal/turns
 internal/coregroup: internal/lists
@@ -187,7 +188,7 @@ DATABASE: DATABASE FORMATS internal/coregroup advice genomedb/memory internal/sq
 	github.com/go-sql-driver/mysql github.com/go-json-experiment/json
 READERS: READERS FORMATS internal/coregroup advice genomedb genomedb/memory cigar effect genome linkage phylo textfile
 	internal/boolean internal/edit internal/iditem internal/knownspecies internal/lists internal/refseq internal/typedcase internal/vcffreq
-	github.com/go-json-experiment/json github.com/klauspost/compress go.yaml.in/yaml/v4
+	github.com/go-json-experiment/json github.com/klauspost/compress go.yaml.in/yaml/v4 internal/ahead
 LOADER: LOADER READERS DATABASE FORMATS internal/coregroup
 	advice genome redact textfile github.com/biogo/hts github.com/klauspost/compress
 	internal/lists internal/refseq internal/vcffreq internal/ranges rfc9111 modernc.org/sqlite golang.org/x/sync
@@ -213,7 +214,7 @@ origin/internal/describe: apispec ensembl internal/tried origin/internal/render 
 	internal/docpages internal/frame internal/offer internal/shellquote
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
 	advice internal/datakind internal/frame internal/idlist internal/lists
-	internal/budget internal/cache/elements internal/spill internal/turns internal/urlpath internal/docpages
+	internal/ahead internal/budget internal/cache/elements internal/spill internal/turns internal/urlpath internal/docpages
 	genomedb/fingerprint internal/martquery internal/noproxy fetch lane
 	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
 
@@ -294,7 +295,7 @@ bench/internal/genemodel:
 bench/internal/generated: bench/internal/harness
 bench/internal/harness:
 bench/release/...: bench/internal/dumps bench/internal/genemodel effect genome genomedb/mariadbtest genomedb/tabix
-	genomedb/folder golang.org/x/sync golang.org/x/sys bench/internal/harness internal/testkit/testproc
+	genomedb/folder golang.org/x/sync golang.org/x/sys golang.org/x/time bench/internal/harness internal/testkit/testproc
 bench/mirror: bench/internal/generated mirrortest/standin bench/internal/harness internal/testkit/testproc
 bench/pull: bench/internal/generated genomedb/folder bench/internal/harness internal/testkit/testproc
 bench/file: bench/internal/harness internal/testkit/testproc

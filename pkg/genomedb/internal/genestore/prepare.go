@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/internal/ahead"
 )
 
 // Columns defines the columns of both tables.
@@ -30,6 +32,9 @@ const prepareBatch = 64
 // patch borrows from its chromosome, because each would repeat that chromosome's genes.
 func Prepare(ctx context.Context, core *genomedb.Database, out Output) error {
 	p := &preparer{Reader: Reader{DB: core}, out: out}
+
+	// A load has its process to itself, so all cores but the caller's are idle.
+	ctx = ahead.WithIdleCores(ctx, func() int { return runtime.GOMAXPROCS(0) - 1 })
 
 	sequences, err := p.sequencesWithGenes(ctx)
 	if err == nil && len(sequences) > 0 {
@@ -115,10 +120,10 @@ func (p *preparer) sequence(ctx context.Context, id int64) error {
 
 	ix := indexOf(whole, found)
 	ix.firstRow = p.rows + 1
-	for rows := range slices.Chunk(ix.rows, prepareBatch) {
-		if err := p.genes(ctx, rows); err != nil {
-			return fmt.Errorf("sequence %s: %w", on.Name, err)
-		}
+
+	batches := slices.Collect(slices.Chunk(ix.rows, prepareBatch))
+	if err := ahead.Each(ctx, batches, p.encodeGenes, p.writeGenes); err != nil {
+		return fmt.Errorf("sequence %s: %w", on.Name, err)
 	}
 	return p.write(IndexTable, on.ID, encodeIndex(ix))
 }
@@ -135,15 +140,24 @@ func (p *preparer) mostlyBorrowed(ctx context.Context, whole assembly.Slice) (bo
 	return 2*own < whole.Length(), err
 }
 
-func (p *preparer) genes(ctx context.Context, rows []*geneRow) error {
+// encodeGenes returns a record for each row. Several calls may run at once.
+func (p *preparer) encodeGenes(ctx context.Context, rows []*geneRow) ([][]byte, error) {
 	genes, err := p.queryGenes(ctx, rows, Details{References: true, Domains: true})
 	if err != nil {
-		return err
+		return nil, err
 	}
 
-	for _, g := range genes {
+	records := make([][]byte, len(genes))
+	for i, g := range genes {
+		records[i] = encodeGene(g)
+	}
+	return records, nil
+}
+
+func (p *preparer) writeGenes(records [][]byte) error {
+	for _, record := range records {
 		p.rows++
-		if err := p.write(GeneTable, p.rows, encodeGene(g)); err != nil {
+		if err := p.write(GeneTable, p.rows, record); err != nil {
 			return err
 		}
 	}
