@@ -226,6 +226,14 @@ func compareExports(t *testing.T, genome *genomedb.Registry) {
 		}
 	}
 
+	// Both origins share the cached links, which were read in several ranges.
+	ids := request(idle, "GET", martTarget("", "ensembl_gene_id", "entrezgene_id"), "").Body.String()
+	for i := 1; i <= manyGenes; i++ {
+		if !strings.Contains(ids, fmt.Sprintf("G%d\t%[1]d\n", i)) {
+			t.Fatalf("G%d lacks its Entrez ID", i)
+		}
+	}
+
 	if helpersRead(func() { request(idle, "GET", "/table/homo_sapiens/genes?limit=10", "") }) {
 		t.Error("a preview reads ahead")
 	}

@@ -107,7 +107,7 @@ var allowedScans = []allowedScan{
 	{query: `external_db_id = \? AND (description <> ''|display_label <> dbprimary_acc)\)$`, step: "(external_db_id=?)"},
 
 	// A table of the whole genome returns the records of this external database. They are cached.
-	{query: `x.external_db_id = \? GROUP BY x.xref_id$`, step: "(external_db_id=?)"},
+	{query: `AND xref_id > \? ORDER BY xref_id LIMIT 1 OFFSET \?$`, step: "(external_db_id=? AND rowid>?)"},
 
 	// These list the options of the mart's filters, and are cached.
 	{query: `^SELECT DISTINCT o.(source|linkage_type) FROM`, step: "SCAN o"},

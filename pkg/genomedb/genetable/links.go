@@ -2,12 +2,16 @@ package genetable
 
 import (
 	"context"
+	"database/sql"
+	"errors"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/memory"
+	"mirrornet/pkg/internal/ahead"
 )
 
 // links holds all cross-references of one external database and one type of object. They are read from the side of the
@@ -35,9 +39,13 @@ func (l *loader) linksOf(ctx context.Context, database int64, owner xrefOwner) (
 		return l.cachedLinks(key), nil
 	}
 
-	// Another page has built the links, or is building them now.
-	_, isBegun := l.built.LoadOrStore(key, true)
+	done := make(chan struct{})
+	defer close(done)
+
+	// Another page has built the links, or is building them now. Waiting costs less than reading this page's own.
+	other, isBegun := l.built.LoadOrStore(key, done)
 	if isBegun {
+		ahead.Await(other.(chan struct{}))
 		return l.cachedLinks(key), nil
 	}
 
@@ -52,30 +60,82 @@ func (l *loader) cachedLinks(key linksKey) *links {
 	return found
 }
 
+var errTooManyLinks = errors.New("the links do not fit in memory")
+
 // readLinks returns nil if the links would take over a quarter of the memory budget, or a scan of all records.
 func (l *loader) readLinks(ctx context.Context, key linksKey) (_ *links, size int64, err error) {
 	if indexed, err := hasDatabaseIndex(ctx, l.DB); !indexed {
 		return nil, 0, err
 	}
 
-	var objects, marks string
-	x := Xref{ObjectType: strings.ToLower(key.owner), Database: l.databaseNames[key.source]}
-	s := statement{from: "{xref} x CROSS JOIN " + l.DB.LinksOf(key.owner) +
-		" o ON o.xref_id = x.xref_id AND o.ensembl_object_type = ?"}
-	s.addText("GROUP_CONCAT(o.ensembl_id)", &objects)   // a row for each link would cost several times as much
-	l.addXref(&s, &x, "GROUP_CONCAT(%s, '\n')", &marks) // only SQLite has the index
+	ranges, err := l.recordRanges(ctx, key.source)
+	if err != nil {
+		return nil, 0, err
+	}
+	read := func(ctx context.Context, r recordRange) ([]linkedRecord, error) { return l.readRecords(ctx, key, r) }
 
 	all := &links{ofObject: map[int64][]int32{}}
 	_, budget := memory.Usage()
-	err = s.each(ctx, l.DB, "x.external_db_id = %s GROUP BY x.xref_id", []any{key.owner}, []int64{key.source}, func() {
-		if size <= budget/4 {
-			size += all.add(x, objects, marks)
+	err = ahead.Each(ctx, ranges, read, func(records []linkedRecord) error {
+		for _, r := range records {
+			size += all.add(r.xref, r.objects, r.marks)
+			if size > budget/4 {
+				return errTooManyLinks
+			}
 		}
+		return nil
 	})
-	if size > budget/4 {
-		return nil, 0, err
+	if errors.Is(err, errTooManyLinks) {
+		return nil, 0, nil
 	}
 	return all, size, err
+}
+
+// recordRange is a range of xref_id, with both ends.
+type recordRange struct{ first, last int64 }
+
+// recordsPerRange is small because one GO term may have thousands of links.
+const recordsPerRange = 256
+
+// recordRanges divides the records of an external database, so that several cores can read their links.
+func (l *loader) recordRanges(ctx context.Context, database int64) (ranges []recordRange, err error) {
+	const query = `SELECT xref_id FROM {xref} WHERE external_db_id = ? AND xref_id > ? ORDER BY xref_id LIMIT 1 OFFSET ?`
+
+	first := int64(math.MinInt64)
+	for {
+		var next int64
+		err := l.DB.QueryRow(ctx, query, database, first, recordsPerRange-1).Scan(&next)
+		if errors.Is(err, sql.ErrNoRows) {
+			return append(ranges, recordRange{first, math.MaxInt64}), nil
+		}
+		if err != nil {
+			return nil, err
+		}
+
+		ranges = append(ranges, recordRange{first, next - 1})
+		first = next
+	}
+}
+
+// linkedRecord is a record with its links, as [links.add] takes them.
+type linkedRecord struct {
+	xref           Xref
+	objects, marks string
+}
+
+func (l *loader) readRecords(ctx context.Context, key linksKey, within recordRange) ([]linkedRecord, error) {
+	r := linkedRecord{xref: Xref{ObjectType: strings.ToLower(key.owner), Database: l.databaseNames[key.source]}}
+	s := statement{from: "{xref} x CROSS JOIN " + l.DB.LinksOf(key.owner) +
+		" o ON o.xref_id = x.xref_id AND o.ensembl_object_type = ?"}
+	s.addText("GROUP_CONCAT(o.ensembl_id)", &r.objects)        // a row for each link would cost several times as much
+	l.addXref(&s, &r.xref, "GROUP_CONCAT(%s, '\n')", &r.marks) // only SQLite has the index
+
+	const condition = "x.xref_id BETWEEN ? AND ? AND x.external_db_id = %s GROUP BY x.xref_id"
+	args := []any{key.owner, within.first, within.last}
+
+	var records []linkedRecord
+	err := s.each(ctx, l.DB, condition, args, []int64{key.source}, func() { records = append(records, r) })
+	return records, err
 }
 
 // add adds a record, and returns about the bytes that it takes. marks has a line for each of its objects.

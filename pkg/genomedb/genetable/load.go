@@ -26,7 +26,7 @@ type loader struct {
 
 	listedGenes          int          // the genes of the genome or of Intervals; 0 for a list or a choice
 	seenGenes, keptGenes atomic.Int64 // the genes so far, before and after the filters
-	built                sync.Map     // has each linksKey whose links a page has begun to build
+	built                sync.Map     // by linksKey, a channel that is closed when a page has built the links
 
 	keepMu sync.Mutex // held during calls of keep, which may have state
 }

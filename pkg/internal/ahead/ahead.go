@@ -74,21 +74,12 @@ type task[In, Out any] struct {
 	panicked error
 }
 
-func (t *task[In, Out]) isDone() bool {
-	select {
-	case <-t.done:
-		return true
-	default:
-		return false
-	}
-}
-
 // awaitOldest works until the oldest task is done, and returns that task.
 func (l *loop[In, Out]) awaitOldest() *task[In, Out] {
 	for {
 		oldest, own := l.assign()
 		if own == nil {
-			<-oldest.done
+			Await(oldest.done)
 			return oldest
 		}
 
@@ -102,7 +93,7 @@ func (l *loop[In, Out]) assign() (oldest, own *task[In, Out]) {
 	defer l.mu.Unlock()
 
 	// A finished result comes before further work, because only the caller can use it.
-	hasResult := len(l.begun) > 0 && l.begun[0].isDone()
+	hasResult := len(l.begun) > 0 && isClosed(l.begun[0].done)
 	if !hasResult && l.canBegin() {
 		own = l.begin()
 	}

@@ -108,6 +108,23 @@ func TestStalledCallerHoldsNoCore(t *testing.T) {
 	})
 }
 
+func TestWaitingCallerLendsItsCore(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var w worker
+		start := time.Now()
+
+		// The helper gets the second input. The caller has nothing to do by the time that the inner loop begins.
+		Each(withIdle(t, 1), []int{0, 10}, func(ctx context.Context, n int) (int, error) {
+			time.Sleep(time.Duration(n) * time.Millisecond)
+			return n, Each(ctx, numbers(n), w.work, discard)
+		}, discard)
+
+		if took := time.Since(start).Round(time.Second); took != 5*time.Second {
+			t.Errorf("ten seconds of work took %v on two cores", took)
+		}
+	})
+}
+
 func TestFirstErrorInOrderEndsAllWork(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		first := errors.New("first")
