@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"mirrornet/pkg/internal/iditem"
-	"mirrornet/pkg/textfile"
 )
 
 const (
@@ -54,41 +53,68 @@ func findTable(text, column string) (best *table) {
 	}
 
 	for _, separator := range []byte(candidates) {
-		var rows []Row
-		for r := range rowsOf(text, separator, new(int)) {
-			rows = append(rows, r)
-			if len(rows) == sampleRows {
-				break
-			}
-		}
+		rows := firstRows(text, separator)
 		if len(rows) == 0 {
 			return nil
 		}
 
 		t := &table{separator: separator, body: rows}
 		t.cutHeader(column)
-		if t.isTable(column) && (best == nil || t.isBetterThan(best)) {
+		if !t.isTable(column) {
+			continue
+		}
+
+		if best == nil || t.isBetterThan(best) {
 			best = t
 		}
 	}
 	return best
 }
 
+// firstRows returns the rows by which a text is judged.
+func firstRows(text string, separator byte) (rows []Row) {
+	for r := range rowsOf(text, separator, new(int)) {
+		rows = append(rows, r)
+		if len(rows) == sampleRows {
+			break
+		}
+	}
+	return rows
+}
+
 // isBetterThan compares a table with that of a preferred separator.
 func (t *table) isBetterThan(other *table) bool {
 	first := t.body[0]
-	if t.separator == ' ' && !first.IsQuoted { // titles and descriptions have spaces too
-		isInFirstCell := strings.IndexByte(first.Cell(0), other.separator) >= 0
-		return t.titles != nil && !other.hasTitles() && other.separator != '\t' && !isInFirstCell
+	if t.separator == ' ' && !first.IsQuoted {
+		return t.areSpacesBetterThan(other)
 	}
 
-	switch {
-	case t.hasTitles() != other.hasTitles():
+	// A character that occurs only within values does not divide the header.
+	if t.hasTitles() != other.hasTitles() {
 		return t.hasTitles()
-	case first.IsQuoted != other.body[0].IsQuoted:
+	}
+
+	// Quotes enclose whole cells only at the true separator.
+	if first.IsQuoted != other.body[0].IsQuoted {
 		return first.IsQuoted
 	}
 	return count(t.body, isDivided) > count(other.body, isDivided)
+}
+
+// areSpacesBetterThan is isBetterThan for spaces. Titles and descriptions have them too, so they win only if no other
+// separator finds a header.
+func (t *table) areSpacesBetterThan(other *table) bool {
+	if t.titles == nil || other.hasTitles() {
+		return false
+	}
+
+	// No value contains a tab.
+	if other.separator == '\t' {
+		return false
+	}
+
+	// In "BRAF,protein kinase", the comma has ended the ID before the first space.
+	return strings.IndexByte(t.body[0].Cell(0), other.separator) < 0
 }
 
 func isDivided(r Row) bool { return len(r.cells) > 1 }
@@ -96,155 +122,129 @@ func isDivided(r Row) bool { return len(r.cells) > 1 }
 // hasTitles reports whether the separator divides the header too.
 func (t *table) hasTitles() bool { return t.titles != nil && isDivided(t.header) }
 
-// cutHeader moves the header, and the titles above it, out of the body.
-func (t *table) cutHeader(column string) {
-	rows := t.body
-	for i := range min(len(rows)-1, mostTitleLines+1) {
-		r, below := rows[i], rows[i+1:]
-		mayBeTitle := r.width() == 1 || (strings.Contains(r.Cell(0), " ") && !isColumnName(r.Cell(0)))
-
-		if isHeader(r, below, column) {
-			t.above = rows[:i]
-			t.header, t.titles = r, alignedTitles(r, below)
-			t.body = below
-		} else if r.width() < below[0].width() || t.separator == ' ' { // spaces divide a title into any number of cells
-			mayBeTitle = mayBeTitle || t.titles == nil
-		}
-
-		if !mayBeTitle {
-			return
-		}
-	}
-}
-
-func isColumnName(cell string) bool {
-	return len(cell) <= longestID && textfile.HeadingLines([]string{cell}) == 1
-}
-
-// isHeader reports whether a row holds the titles of the rows below it.
-func isHeader(r Row, below []Row, column string) bool {
-	titles := alignedTitles(r, below)
-	isShort := len(titles) > r.width()
-	first := valuesOf(below, 0)
-
-	isChosen := func(cell string) bool { return column != "" && !isNumber(column) && strings.EqualFold(cell, column) }
-	hasEmptyCorner := r.Cell(0) == "" && len(first) > 0
-
-	switch {
-	case isNumber(r.Cell(0)):
-		return false
-	case r.width() == 1 && r.Cell(0) != "": // it may be the first ID, or a title
-		return isShort && (r.IsQuoted || isColumnName(r.Cell(0)) || kindOf(first) == integer)
-	case hasEmptyCorner || slices.ContainsFunc(r.cells, isChosen):
-		return true
-	}
-
-	hasNumber := slices.ContainsFunc(r.cells, func(cell string) bool { return isNumber(iditem.Clean(cell)) })
-	for i, title := range titles[:min(len(titles), sampleColumns)] {
-		values := valuesOf(below, i)
-
-		// A value such as "protein" is a title only if no row below repeats it.
-		isName := isColumnName(title) && (i == 0 || !hasNumber) && !slices.Contains(values, title)
-		if isName || (!hasNumber && standsOverNumbers(title, values)) {
-			return true
-		}
-	}
-	return isShort && (r.IsQuoted || countsUp(first))
-}
-
-// standsOverNumbers spares a symbol above one integer, because a list may mix the two.
-func standsOverNumbers(title string, values []string) bool {
-	if title == "" || iditem.IsMissing(title) {
-		return false
-	}
-
-	isSure := len(values) > 1 || kindOfValue(title) == words
-	return kindOf(values) == decimal || (kindOf(values) == integer && isSure)
-}
-
-// alignedTitles returns the title of each column. write.table gives the names of rows no cell in the header.
-func alignedTitles(header Row, below []Row) []string {
-	titles := header.cells[:header.width()]
-	first := max(0, slices.IndexFunc(titles, func(title string) bool { return title != "" }))
-
-	hasCorner := first > 0 && len(valuesOf(below, first-1)) > 0
-	longer := count(below, func(r Row) bool { return len(r.cells) > len(titles) })
-	if hasCorner || 2*longer <= len(below) {
-		return titles
-	}
-
-	// A spreadsheet fills a short header at its end, as it does for a last column without a title.
-	isFilled := len(header.cells) > len(titles)
-	hasUntitledValues := widest(below) > len(titles)
-	isNumbered := kindOf(valuesOf(below, first)).isNumeric()
-
-	isShort := (hasUntitledValues && !isFilled) || (isNumbered && (hasUntitledValues || !isFilled))
-	if !isShort {
-		return titles
-	}
-	return append([]string{""}, titles...)
-}
-
 // isTable reports whether the separator divides columns, and not the IDs of a list or the parts of names.
 func (t *table) isTable(column string) bool {
-	divided := count(t.body, isDivided)
-	isNumbered := t.kind(0).isNumeric()
-	isInNames := t.separator == ' ' || t.separator == '|'
+	if !t.dividesEnoughRows() {
+		return false
+	}
 
-	// Most rows may lack their further cells.
-	mayBeSparse := t.hasTitles() && !isInNames && isColumnName(t.header.Cell(0))
-	if t.separator == '\t' {
-		mayBeSparse = t.hasTitles() || t.kind(1).isNumeric()
+	// In "BRAF, TP53", the space only follows the true separator.
+	firstCell := t.body[0].Cell(0)
+	if t.separator == ' ' && strings.TrimRight(firstCell, ",;") != firstCell {
+		return false
+	}
+
+	// The client says that there are several columns.
+	if isNumber(column) && column != "1" {
+		return true
+	}
+
+	// Cutting CDKA;1 would give another name.
+	if !t.hasTitles() && t.hasNumberedNames() {
+		return false
+	}
+
+	// The client has chosen a column, and no name is in danger of being cut.
+	if column != "" && t.hasTitles() {
+		return true
+	}
+	if column == "1" && !t.mayBeInNames() {
+		return true
 	}
 
 	switch {
-	case divided == 0 || (2*divided <= len(t.body) && !mayBeSparse):
-		return false
-	case t.separator == ' ' && strings.TrimRight(t.body[0].Cell(0), ",;") != t.body[0].Cell(0):
-		return false
-	case isNumber(column) && column != "1":
-		return true
-	case !t.hasTitles() && t.hasNumberedNames():
-		return false
-	case column != "" && (t.hasTitles() || (column == "1" && !isInNames)):
-		return true
-	case t.titles == nil && len(t.body) == 1:
+	case t.titles != nil:
+		return t.isTableWithHeader()
+	case len(t.body) == 1:
 		return t.isRecord()
-	case t.titles == nil:
-		return t.isTableWithoutHeader()
-	case isNumbered || t.body[0].IsQuoted || t.hasNumbersBeside():
+	}
+	return t.isTableWithoutHeader()
+}
+
+// mayBeInNames reports whether the separator is common within names, as in sp|P15056.
+func (t *table) mayBeInNames() bool { return t.separator == ' ' || t.separator == '|' }
+
+// dividesEnoughRows reports whether the separator is more than a character of a few names.
+func (t *table) dividesEnoughRows() bool {
+	divided := count(t.body, isDivided)
+	if divided == 0 {
+		return false
+	}
+	if 2*divided > len(t.body) {
 		return true
-	case !t.hasTitles(): // "Gene name" may stand above a list
-		return t.isTableWithoutHeader()
 	}
 
-	// So may "Genes, BRAF, TP53".
-	isOneTitle := t.separator == ' ' && isColumnName(t.header.Text)
-	return !t.isTyped() || (!isOneTitle && !t.hasLikeColumns())
+	// Most rows may lack their further cells. The likelier the separator is within a name, the more proof that needs.
+	switch {
+	case t.separator == '\t':
+		return t.hasTitles() || t.kind(1).isNumeric()
+	case t.mayBeInNames():
+		return false
+	}
+	return t.hasTitles() && isColumnName(t.header.Cell(0))
+}
+
+// isTableWithHeader tells a table from a list with a heading.
+func (t *table) isTableWithHeader() bool {
+	// Numbers of rows, measurements and quotes come from a program that writes tables.
+	hasNumbers := t.kind(0).isNumeric() || t.hasNumbersBeside()
+	if hasNumbers || t.body[0].IsQuoted {
+		return true
+	}
+
+	// A single title may as well stand above a list, so the rows decide.
+	if !t.hasTitles() {
+		return t.isTableWithoutHeader()
+	}
+	if !t.isTyped() {
+		return true
+	}
+
+	// "Gene name" is one title, although a space divides it.
+	if t.separator == ' ' && isColumnName(t.header.Text) {
+		return false
+	}
+
+	// "Genes, BRAF, TP53" may begin a list.
+	return !t.hasLikeColumns()
 }
 
 // isRecord reports whether a single row is that of a table. It then has a measurement, or the number of a first row.
 func (t *table) isRecord() bool {
+	if t.isTyped() {
+		return false
+	}
+
+	// Two parts may be one name.
 	r := t.body[0]
-	if len(r.cells) == 2 && !r.IsQuoted && t.separator != '\t' { // it may be one name
+	hasCertainCells := r.IsQuoted || t.separator == '\t'
+	if len(r.cells) == 2 && !hasCertainCells {
 		return false
 	}
 
 	isMeasurement := func(cell string) bool { return isNumber(cell) && strings.Contains(iditem.Clean(cell), ".") }
 	isNumbered := countsUp(r.cells[:1]) && !isNumber(r.Cell(1))
-	return !t.isTyped() && (isNumbered || slices.ContainsFunc(r.cells, isMeasurement))
+	return isNumbered || slices.ContainsFunc(r.cells, isMeasurement)
 }
 
+// isTableWithoutHeader tells a table from a list by its rows alone.
 func (t *table) isTableWithoutHeader() bool {
-	isRegular := count(t.body, func(r Row) bool { return len(r.cells) == len(t.body[0].cells) }) == len(t.body)
-	isInNames := t.separator == '|' || (t.separator == ' ' && t.isTyped())
-
-	switch {
-	case t.separator == '\t' || countsRows(valuesOf(t.body, 0)):
+	// Tabs and numbered rows come from a spreadsheet or a program.
+	if t.separator == '\t' || countsRows(valuesOf(t.body, 0)) {
 		return true
-	case isInNames:
+	}
+
+	// Names contain bars and spaces, so only a column of numbers proves a table.
+	hasPlainSpaces := t.separator == ' ' && t.isTyped()
+	if t.separator == '|' || hasPlainSpaces {
 		return t.kind(0).isNumeric() != t.kind(1).isNumeric() || t.hasNumbersBeside()
-	case t.hasLikeColumns():
+	}
+
+	hasOtherWidth := func(r Row) bool { return len(r.cells) != len(t.body[0].cells) }
+	isRegular := !slices.ContainsFunc(t.body, hasOtherWidth)
+
+	// This may be a list with several IDs on each line, of which a table would keep only one.
+	if t.hasLikeColumns() {
 		return isRegular && !t.isTyped()
 	}
 	return isRegular || t.hasNumbersBeside()
@@ -254,7 +254,12 @@ func (t *table) isTableWithoutHeader() bool {
 func (t *table) hasNumberedNames() bool {
 	isNumbered := func(r Row) bool { return !r.IsQuoted && iditem.IsInNames(t.separator, iditem.Trim(r.Text)) }
 	numbered := count(t.body, isNumbered)
-	return numbered == count(t.body, isDivided) || (numbered > 0 && !t.kind(1).isNumeric())
+	if numbered == count(t.body, isDivided) {
+		return true
+	}
+
+	// In a column of counts, some look like the end of such a name by chance.
+	return numbered > 0 && !t.kind(1).isNumeric()
 }
 
 // isTyped reports whether spaces stand between the cells, as people type a list.
@@ -275,7 +280,10 @@ func (t *table) hasNumbersBeside() bool {
 		values := valuesOf(t.body, column)
 		k := kindOf(values)
 
-		if k.isNumeric() && k != first && 2*len(values) > len(t.body) {
+		// Integers beside integers may all be NCBI's IDs, and so may a few among symbols.
+		hasOtherNumbers := k.isNumeric() && k != first
+		fillsMostRows := 2*len(values) > len(t.body)
+		if hasOtherNumbers && fillsMostRows {
 			return true
 		}
 	}
@@ -289,12 +297,14 @@ func (t *table) hasLikeColumns() bool {
 		shapes[shapeOf(value)] = true
 	}
 
+	// Values that repeat, such as UP and DOWN, are categories and no IDs.
 	second := valuesOf(t.body, 1)
 	distinct := slices.Compact(slices.Sorted(slices.Values(second)))
-	if 2*len(distinct) <= len(second) && !t.isTyped() { // such as UP and DOWN
+	if 2*len(distinct) <= len(second) && !t.isTyped() {
 		return false
 	}
 
 	alike := count(second, func(value string) bool { return shapes[shapeOf(value)] })
-	return alike > 0 && 2*alike >= len(second) && !t.hasNumbersBeside()
+	areMostAlike := alike > 0 && 2*alike >= len(second)
+	return areMostAlike && !t.hasNumbersBeside()
 }

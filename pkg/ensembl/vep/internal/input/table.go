@@ -2,13 +2,10 @@ package input
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ensembl/internal/spelling"
-	"mirrornet/pkg/hgvs"
 	"mirrornet/pkg/internal/idlist"
 	"mirrornet/pkg/textfile"
 )
@@ -32,7 +29,14 @@ type TableOptions struct {
 	Titles func(cells string)    // is told the user's titles, and asks for [ensembl.Line.Row]
 }
 
-// tableReader passes on the lines of a stream, with the variant in place of each row of a table.
+// tableReader passes on the lines of a stream, with the variant in place of each row of a table. Titles and
+// captions become empty lines. The reader is in one of these states:
+//
+//	state         fields                   a further line is
+//	searching     no titles, no table      a comment, a caption, the titles, or a variant of a list
+//	below titles  titles                   better titles, or the first row
+//	in a table    table                    a row, or the titles of another table
+//	in a list     listed > mostLinesAbove  passed on as it is
 type tableReader struct {
 	TableOptions
 	source ensembl.NextLine
@@ -91,6 +95,7 @@ func (r *tableReader) peek(i int) (text string, ok bool) {
 
 func isBlank(text string) bool { return strings.Trim(text, " \t,;\"") == "" }
 
+// next implements [ensembl.NextLine].
 func (r *tableReader) next() (ensembl.Line, error) {
 	if _, ok := r.peek(0); !ok {
 		return ensembl.Line{}, r.err
@@ -99,57 +104,97 @@ func (r *tableReader) next() (ensembl.Line, error) {
 	line := r.ahead[0]
 	r.ahead = slices.Delete(r.ahead, 0, 1)
 	r.row = line.Text
-	if r.listed > mostLinesAbove || isBlank(line.Text) {
+
+	// The search for titles is slow, so a list or a VCF file pays for it only in its first lines.
+	isList := r.listed > mostLinesAbove
+	if isList || isBlank(line.Text) {
 		return line, nil
 	}
+
 	if r.table != nil {
 		return r.readRow(line), nil
 	}
+	return r.readOutsideTable(line)
+}
 
+// readOutsideTable reads a line while no table has begun.
+func (r *tableReader) readOutsideTable(line ensembl.Line) (ensembl.Line, error) {
 	r.splitAtReturns(&line)
 	if textfile.IsComment(line.Text) && !r.titles.isNumberedRow(line.Text) {
-		r.comment = strings.TrimLeft(line.Text, "# ")
-		if r.choice == nil {
-			r.readComment(line)
-		} else if vcfTitles.MatchString(line.Text) { // the chosen cells have no samples
-			line.Text = ""
-		}
-		return line, nil
+		return r.readComment(line), nil
 	}
 
-	if r.layout == nil && (r.choice != nil || r.Offer != nil) {
+	// Finding the layout reads far ahead, which would stall a client that waits for each result.
+	needsLayout := r.choice != nil || r.Offer != nil
+	if needsLayout && r.layout == nil {
 		r.layout = r.findLayout(line)
 	}
-	if r.choice != nil {
-		r.titles = cmp.Or(r.titles, r.layout)
-		if line.Number <= r.layout.line {
-			return ensembl.Line{}, nil
-		}
-	}
 
-	hasTitles := r.readTitles(line)
-	if hasTitles && r.choice == nil && r.titles.haveSamples() {
-		line.Text = "#" + strings.TrimPrefix(strings.Join(r.titles.Cells(), "\t"), "#")
-		return line, nil
+	if r.choice != nil {
+		return r.readWithChoice(line)
 	}
-	if hasTitles || (r.choice == nil && r.isCaption(line.Text)) {
+	return r.readWithoutChoice(line)
+}
+
+// readWithChoice reads a line outside a table whose columns the user has chosen.
+func (r *tableReader) readWithChoice(line ensembl.Line) (ensembl.Line, error) {
+	r.titles = cmp.Or(r.titles, r.layout)
+
+	// The layout has told where the captions and the titles end.
+	if line.Number <= r.layout.line {
 		return ensembl.Line{}, nil
 	}
 
+	hasTitles := r.readTitles(line)
+	if hasTitles {
+		return ensembl.Line{}, nil
+	}
+	return r.readFirstRow(line)
+}
+
+// readWithoutChoice reads a line outside a table whose titles must tell the columns.
+func (r *tableReader) readWithoutChoice(line ensembl.Line) (ensembl.Line, error) {
+	hasTitles := r.readTitles(line)
+
+	// This is a VCF file that was saved as a table. With its header line restored, the output names the samples.
+	if hasTitles && r.titles.haveSamples() {
+		line.Text = "#" + strings.TrimPrefix(strings.Join(r.titles.Cells(), "\t"), "#")
+		return line, nil
+	}
+
+	if hasTitles || r.isCaption(line.Text) {
+		return ensembl.Line{}, nil
+	}
+	return r.readFirstRow(line)
+}
+
+// readFirstRow reads a line with a variant. It begins a table if titles describe it, and is part of a list otherwise.
+func (r *tableReader) readFirstRow(line ensembl.Line) (ensembl.Line, error) {
 	if err := r.beginTable(&line); err != nil {
 		return line, err
 	}
-	if r.table != nil {
-		return r.readRow(line), nil
+
+	if r.table == nil {
+		r.listed++
+		return line, nil
 	}
-	r.listed++
-	return line, nil
+	return r.readRow(line), nil
 }
 
 // splitAtReturns splits a table that has only carriage returns between its lines.
 func (r *tableReader) splitAtReturns(line *ensembl.Line) {
+	// Such a file arrives as one line. If that was cut, splitting it would hide the loss of the last rows.
+	if line.Number > 1 || line.Cut {
+		return
+	}
+
 	first, rest, found := strings.Cut(line.Text, "\r")
-	if !found || line.Number > 1 || line.Cut || (r.choice == nil && findTitles(first) == nil) {
+	if !found {
+		return
+	}
+
+	// [Reader.Read] splits a list by itself.
+	if r.choice == nil && findTitles(first) == nil {
 		return
 	}
 
@@ -164,89 +209,6 @@ func (r *tableReader) splitAtReturns(line *ensembl.Line) {
 		first, rest = CutLine(rest)
 		return ensembl.Line{Text: first, Number: number}, nil
 	}
-}
-
-func (r *tableReader) readComment(line ensembl.Line) {
-	if vcfTitles.MatchString(line.Text) {
-		r.listed = mostLinesAbove + 1
-		if r.Titles != nil {
-			r.layout = findTitles(r.comment)
-		}
-		return
-	}
-	if strings.HasPrefix(line.Text, "##") || (r.titles != nil && !r.inComment) {
-		return
-	}
-
-	if t := findTitles(strings.TrimLeft(line.Text, "# ")); t != nil {
-		r.titles, r.inComment = t, true
-	}
-}
-
-// readTitles reports whether a line has titles, and if so ends the table above it.
-func (r *tableReader) readTitles(line ensembl.Line) bool {
-	if r.choice != nil {
-		t := titlesAt(line.Text, r.layout.separator)
-		if !r.choice.isTitledBy(t) && t.Text != r.layout.Text {
-			return false
-		}
-		r.titles, r.table = t, nil
-		return true
-	}
-
-	t := findTitles(line.Text)
-	isFirst := r.listed == 0 && r.table == nil && (r.titles == nil || r.inComment)
-	mayBeSingle := t == nil || t.Len() == 1 || (t.separator == ' ' && t.Len() == 2) // as Variant ID is
-	if isFirst && mayBeSingle && !titlesAt(line.Text, ' ').haveValues() {
-		below, _ := r.peek(0)
-		t = cmp.Or(titlesAbove(line.Text, below), t)
-	}
-	if t == nil {
-		return false
-	}
-
-	// A stray word must not replace the titles that name a variant's parts.
-	isInTable := r.table != nil && t.siteRoles() < 3 && !slices.Equal(t.Cells(), r.table.Cells())
-	if isInTable || (r.titles != nil && !r.inComment && t.siteRoles() < r.titles.siteRoles()) {
-		return false
-	}
-
-	r.table = nil
-	if t.IsOpen {
-		t = titlesAt(r.complete(line.Text, t.separator), t.separator)
-	}
-	r.titles, r.inComment = t, false
-	return true
-}
-
-// phrase matches the start of "Table S1" and "My variants".
-var phrase = regexp.MustCompile(`^"?(?:\pL\p{Ll}+:? |\pL+:? \pL\p{Ll}+\b)`)
-
-// isCaption reports whether a line is a phrase above the titles of a table.
-func (r *tableReader) isCaption(text string) bool {
-	const longest = 2000
-
-	isPhrase := func(text string) bool {
-		if len(text) > longest || !phrase.MatchString(text) || hgvs.Resembles(text) {
-			return false
-		}
-		e := spelling.Recognise(text, spelling.Unknown)
-		return e.Fields == nil && !spelling.IsKnownID(e.Text)
-	}
-	if r.listed > 0 || (r.titles != nil && r.titles.siteRoles() > 1) || !isPhrase(text) {
-		return false
-	}
-
-	for i := range mostLinesAbove {
-		below, ok := r.peek(i)
-		if findTitles(below) != nil {
-			return true
-		}
-		if !ok || len(below) > longest || (!isBlank(below) && !isPhrase(below)) {
-			break
-		}
-	}
-	return false
 }
 
 // beginTable sets r.table if a line is the first row below some titles.
@@ -268,11 +230,7 @@ func (r *tableReader) beginTable(line *ensembl.Line) (err error) {
 		r.latest, err = newTable(t, first)
 	}
 	if err != nil {
-		if !r.latest.isAligned && first.MayHaveName(t.Row) {
-			r.latest.shift = 1
-		}
-		reason := err.Error()
-		return ensembl.BadRequest("%s. %s", strings.ToUpper(reason[:1])+reason[1:], r.offer(r.latest, first))
+		return r.refuseTable(t, first, err.Error())
 	}
 
 	if r.latest != nil && !r.latest.isWholeMAF {
@@ -281,20 +239,15 @@ func (r *tableReader) beginTable(line *ensembl.Line) (err error) {
 	return nil
 }
 
-// areRemark reports whether the words of a comment fail to describe the first row.
-func (t *titles) areRemark(below string) bool {
-	row, _ := idlist.CutRow(below, t.separator)
-	if row.Len() == 1 || row.Len() < len(t.Cells()) || len(row.Cells()) > t.Len() {
-		return true
-	}
-	if t.separator != ' ' || len(t.columns) == t.Len() {
-		return false
+// refuseTable returns the error that asks the user to choose the columns of the latest table.
+func (r *tableReader) refuseTable(t *titles, first idlist.Row, reason string) error {
+	// The message shows each title beside its own value, also if the rows have names.
+	if !r.latest.isAligned && first.MayHaveName(t.Row) {
+		r.latest.shift = 1
 	}
 
-	// A sentence may have the row's width by chance.
-	table, _ := newTable(t, row)
-	return table == nil || table.alt == unknownColumn || table.chrom == unknownColumn ||
-		!table.fits(row, 0) || strings.HasSuffix(t.Cell(0), ":")
+	sentence := strings.ToUpper(reason[:1]) + reason[1:]
+	return ensembl.BadRequest("%s. %s", sentence, r.offer(r.latest, first))
 }
 
 // cut returns the row that begins in a line, and extends the line to that row.
@@ -320,7 +273,12 @@ func (r *tableReader) complete(first string, separator byte) string {
 	text := []byte(first)
 	for i := 0; i < mostLinesOfRow && len(text) < ensembl.MaxLine; i++ {
 		more, ok := r.peek(i)
-		if !ok || (hasVariant(more) && hasVariant(first)) {
+		if !ok {
+			break
+		}
+
+		// Both lines are rows, so a stray quote would swallow a variant.
+		if hasVariant(more) && hasVariant(first) {
 			break
 		}
 
@@ -333,50 +291,54 @@ func (r *tableReader) complete(first string, separator byte) string {
 		if row.IsOpen {
 			continue
 		}
+
+		// The quotes enclose no whole cell, so they are text.
 		if rest != "" {
 			break
 		}
+
 		r.ahead = slices.Delete(r.ahead, 0, i+1)
 		return string(text)
 	}
 	return first
 }
 
+// readRow returns a line of the current table with its variant as the text, or with a fault.
 func (r *tableReader) readRow(line ensembl.Line) ensembl.Line {
 	t := r.table
-	if textfile.IsComment(strings.TrimPrefix(line.Text, `"`)) && !t.isNumberedRow(line.Text) {
+
+	// A spreadsheet puts quotes around a comment that has a separator.
+	looksLikeComment := textfile.IsComment(strings.TrimPrefix(line.Text, `"`))
+	if looksLikeComment && !t.isNumberedRow(line.Text) {
 		return line
 	}
 
 	row := r.cut(t.titles, &line)
 	text, err := t.rewrite(line.Text, row)
 
+	// A line without a variant may begin another table.
 	if err != nil || !t.fits(row, t.shift) {
-		if hasTitles := r.readTitles(line); hasTitles {
+		hasTitles := r.readTitles(line)
+		if hasTitles {
 			return ensembl.Line{}
 		}
 	}
 
-	switch {
-	case err != nil:
-		if t.isNumberedRow(line.Text) { // it must not pass for a comment
+	if err != nil {
+		// With its #, the row would pass for a comment, and get no error.
+		if t.isNumberedRow(line.Text) {
 			line.Text = strings.TrimPrefix(line.Text, "#")
 		}
 		line.Fault = "The row cannot be read: " + err.Error()
-	case !line.Cut || text == line.Text:
-		line.Text, line.Unordered = text, t.isUnordered
-	default:
+		return line
+	}
+
+	// The lost end of the row may hold a part of the variant.
+	if line.Cut && text != line.Text {
 		line.Fault = "The row is too long. Remove columns"
+		return line
 	}
+
+	line.Text, line.Unordered = text, t.isUnordered
 	return line
-}
-
-// isNumberedRow tells a row that begins with a name such as #12 from a comment. t may be nil.
-func (t *titles) isNumberedRow(text string) bool {
-	if t == nil || (t.column(chromRole) < 1 && !(t.isChosen && t.column(wholeRole) > 0)) {
-		return false
-	}
-
-	row := t.cut(text)
-	return row.Len() >= len(t.Cells()) && isNumber(strings.TrimPrefix(row.Cell(0), "#"))
 }

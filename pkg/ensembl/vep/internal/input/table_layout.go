@@ -14,66 +14,106 @@ import (
 
 // This file finds the cells of a table whatever its titles are, in order to choose, show or repeat them.
 
-// findLayout returns the titles of the table that begins with a line. They are empty if it has none.
-func (r *tableReader) findLayout(first ensembl.Line) *titles {
-	const sampleLines = 1000
+// firstLines is the beginning of a table, with any captions.
+type firstLines struct {
+	texts  []string
+	number int // of the first line
+}
 
-	lines := []string{first.Text}
-	for size := len(first.Text); len(lines) <= sampleLines && size < ensembl.MaxLine; {
-		text, ok := r.peek(len(lines) - 1)
+// readAhead returns a line and those that follow it, without passing them on.
+func (r *tableReader) readAhead(first ensembl.Line) firstLines {
+	const mostLines = 1000
+
+	texts := []string{first.Text}
+	size := len(first.Text)
+	for i := 0; i < mostLines && size < ensembl.MaxLine; i++ {
+		text, ok := r.peek(i)
 		if !ok {
 			break
 		}
-		lines, size = append(lines, text), size+len(text)
-	}
 
-	titlesIn := func(i int, separator byte) *titles {
-		t := titlesAt(strings.Join(lines[i:min(i+mostLinesAbove, len(lines))], "\n"), separator)
-		t.line = first.Number + i + strings.Count(t.Text, "\n")
-		return t
+		texts = append(texts, text)
+		size += len(text)
 	}
+	return firstLines{texts, first.Number}
+}
 
+// titles reads the i-th line as titles. A quoted title may continue on the next lines.
+func (l firstLines) titles(i int, separator byte) *titles {
+	end := min(i+mostLinesAbove, len(l.texts))
+	t := titlesAt(strings.Join(l.texts[i:end], "\n"), separator)
+	t.line = l.number + i + strings.Count(t.Text, "\n")
+	return t
+}
+
+// chosenTitles returns the line that has all titles of a choice, or nil.
+func (l firstLines) chosenTitles(choice Choice) *titles {
 	for _, separator := range []byte(idlist.Separators) {
-		for i := range min(len(lines), mostLinesAbove+1) {
-			t := titlesIn(i, separator)
-			if numbered := titlesAbove(lines[i], at(lines, i+1)); t.Len() == 1 && numbered != nil { // a vector of R
-				t = titlesIn(i, numbered.separator)
+		for i := range min(len(l.texts), mostLinesAbove+1) {
+			t := l.titles(i, separator)
+
+			// A vector of R has one title, so only the numbered row below it shows the separator.
+			numbered := titlesAbove(l.texts[i], at(l.texts, i+1))
+			if t.Len() == 1 && numbered != nil {
+				t = l.titles(i, numbered.separator)
 			}
-			if r.choice.isTitledBy(t) {
+
+			if choice.isTitledBy(t) {
 				return t
 			}
 		}
 	}
+	return nil
+}
 
-	separator, header, width := idlist.Layout(strings.Join(lines, "\n"))
-	t := titlesIn(header, separator)
-	isValue := func(cell string) bool {
-		return isNumber(cell[strings.IndexByte(cell, ':')+1:]) || rankOf(cell) > unranked
-	}
-	hasValues := slices.ContainsFunc(slices.Concat(t.Cells(), lines[:header]), isValue)
-	if findTitles(lines[header]) != nil || (width > 1 && !hasValues) {
+// findLayout returns the titles of the table that begins with a line. They are empty if it has none.
+func (r *tableReader) findLayout(first ensembl.Line) *titles {
+	lines := r.readAhead(first)
+	if t := lines.chosenTitles(r.choice); t != nil {
 		return t
 	}
 
-	if t := titlesAt(r.comment, separator); r.choice.isTitledBy(t) || (width > 1 && t.Len() == width) {
-		return t
+	separator, header, width := idlist.Layout(strings.Join(lines.texts, "\n"))
+	top := lines.titles(header, separator)
+	if findTitles(lines.texts[header]) != nil {
+		return top
 	}
-	return titlesAt(`""`+strings.Repeat(string(separator)+`""`, width-1), separator)
+
+	// Unknown words are titles too, unless that would drop a variant in their line or above it.
+	hasValues := slices.ContainsFunc(slices.Concat(top.Cells(), lines.texts[:header]), isPositionOrVariant)
+	if width > 1 && !hasValues {
+		return top
+	}
+
+	// Many programs write their titles as a comment.
+	comment := titlesAt(r.comment, separator)
+	fitsRows := width > 1 && comment.Len() == width
+	if fitsRows || r.choice.isTitledBy(comment) {
+		return comment
+	}
+
+	emptyTitles := `""` + strings.Repeat(string(separator)+`""`, width-1)
+	return titlesAt(emptyTitles, separator)
+}
+
+func isPositionOrVariant(cell string) bool {
+	afterChromosome := cell[strings.IndexByte(cell, ':')+1:]
+	return isNumber(afterChromosome) || rankOf(cell) > unranked
 }
 
 // nextReported is like next, but tells a command how the rows are read.
 func (r *tableReader) nextReported() (ensembl.Line, error) {
 	line, err := r.next()
-	if err != nil && r.latest != nil { // the last row may have been the first to fill a column
-		r.Remark("The table was read as " + r.spell(r.latest.choice()))
-		r.latest = nil
-	}
-	if err != nil || r.layout == nil {
+	if err != nil {
+		r.remarkOnColumns()
 		return line, err
 	}
+	if r.layout == nil {
+		return line, nil
+	}
 
-	isAbove := r.first == nil && r.latest == nil && line.Number <= r.layout.line
-	if isAbove || isBlank(line.Text) || textfile.IsComment(line.Text) {
+	if !r.isRow(line) {
+		// The user's table returns with one line of titles, and then only rows.
 		if r.Titles != nil {
 			line.Text = ""
 		}
@@ -83,23 +123,57 @@ func (r *tableReader) nextReported() (ensembl.Line, error) {
 	if r.first == nil {
 		r.reportColumns()
 	}
-	name, _, _ := strings.Cut(line.Text, string(r.first.separator))
-	if !r.hasIDs && r.first.Len() > 1 && spelling.IsKnownID(strings.Trim(name, `"`)) {
-		r.hasIDs = true
-		r.Remark("Each ID stands for all its known alleles. Your alleles and genotypes were not read.")
-	}
+	r.remarkOnIDs(line)
 
 	if r.Titles == nil {
 		return line, nil
 	}
+	return r.withUserCells(line)
+}
+
+// isRow reports whether a line that next has returned is a row of the user's table.
+func (r *tableReader) isRow(line ensembl.Line) bool {
+	// If the titles are unknown, next passes them on as if they were variants.
+	hasBegun := r.first != nil || r.latest != nil
+	if !hasBegun && line.Number <= r.layout.line {
+		return false
+	}
+	return !isBlank(line.Text) && !textfile.IsComment(line.Text)
+}
+
+// remarkOnColumns names the columns that were read. It comes last, because any row may be the first to fill one.
+func (r *tableReader) remarkOnColumns() {
+	if r.latest != nil {
+		r.Remark("The table was read as " + r.spell(r.latest.choice()))
+		r.latest = nil
+	}
+}
+
+// remarkOnIDs says once that the cells beside an ID do not select its alleles.
+func (r *tableReader) remarkOnIDs(line ensembl.Line) {
+	if r.hasIDs || r.first.Len() <= 1 {
+		return
+	}
+
+	name, _, _ := strings.Cut(line.Text, string(r.first.separator))
+	if spelling.IsKnownID(strings.Trim(name, `"`)) {
+		r.hasIDs = true
+		r.Remark("Each ID stands for all its known alleles. Your alleles and genotypes were not read.")
+	}
+}
+
+// withUserCells adds the cells that the output repeats.
+func (r *tableReader) withUserCells(line ensembl.Line) (ensembl.Line, error) {
+	// The cells of a second table would stand below the titles of the first.
 	if r.latest != nil && !slices.Equal(r.latest.Cells(), r.first.Cells()) {
 		return line, ensembl.BadRequest("Line %d belongs to a second table. Give each table its own file", line.Number)
 	}
+
 	line.Row = varfile.UserCells(idlist.AllCells(r.row, r.first.separator), r.width)
 	return line, nil
 }
 
-// reportColumns is called at the first row.
+// reportColumns tells the command the titles, and how to choose other columns. It is called at the first row.
 func (r *tableReader) reportColumns() {
 	t := cmp.Or(r.latest, tableOf(r.layout))
 	row := t.cut(r.row)
@@ -108,15 +182,22 @@ func (r *tableReader) reportColumns() {
 	if r.latest == nil {
 		t.markMissing()
 	}
+
+	// A list and a VCF file leave nothing to choose.
 	if row.Len() > 1 && !vcfTitles.MatchString(r.comment) {
 		r.Offer(r.offer(t, row) + "\nIf one column holds whole variants, write " + r.spell("variant=?") +
 			". Add gene=? for a change such as c.100del")
 	}
-	if r.Titles == nil {
-		return
-	}
 
-	for _, row := range r.firstRows(t.titles, row) {
+	if r.Titles != nil {
+		r.reportTitles(t, row)
+	}
+}
+
+// reportTitles fixes the number of the user's columns, and tells the command their titles.
+func (r *tableReader) reportTitles(t *table, first idlist.Row) {
+	// A later row may be wider, or be the first to show that the rows have names.
+	for _, row := range r.firstRows(t.titles, first) {
 		r.width = max(r.width, len(row.Cells()))
 		if t == r.table {
 			t.align(row)
