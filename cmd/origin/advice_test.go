@@ -128,6 +128,9 @@ var adviceCases = []adviceCase{
 		get: "/mart/115" + martQuery("ensembl_gene_id"), gives: "ENSG"},
 	{name: "pinned assembly", covers: "ServeGRCh37", before: loadGTF + " --release 105", says: "/pub/grch37/",
 		get: "/mart/grch37" + martQuery("ensembl_gene_id"), gives: "ENSG"},
+	{name: "chain", covers: "AddChain", says: "--chain GRCh37=CHAIN", gives: "7-14-G-C",
+		before: loadGTF + ` && printf 'chain 1 7 60 + 10 60 7 50 + 0 50 1\n50\n' >CHAIN`,
+		fails:  "echo 7-24-G-C | origin annotate --db data/ --input-assembly GRCh37 --format tsv"},
 	{name: "orthologues of another site", covers: "AddHomologiesApart", says: "would replace", gives: "ENSMUSG",
 		before: loadHuman + "core && " + strings.Replace(loadHuman, "/pub/", "/ensemblgenomes/pub/plants/", 1) +
 			"homologies",

@@ -17,7 +17,11 @@ func (req *request) followMajority(l *ensembl.Lines, list string) {
 
 	majority := input.NewMajority(req.newReader(new(source.Window)), list, req.local.Remark)
 	req.input.Majority = majority
-	l.Survey = majority.Survey
+
+	// The genome's bases tell nothing about positions on another assembly.
+	if req.data.Lift == nil {
+		l.Survey = majority.Survey
+	}
 
 	header := l.Header
 	l.Header = func(ctx context.Context, comments []string, first ensembl.Line) ([]byte, error) {

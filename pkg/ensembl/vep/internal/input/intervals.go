@@ -95,6 +95,11 @@ const maxPlace = 1 << 32
 // readRegion parses a region with an alternative allele and looks up the reference allele. f holds the chromosome,
 // start, end, strand and allele. With the strand -1, the allele is that of the reverse strand.
 func (r *Reader) readRegion(ctx context.Context, input string, f []string) (*variant.Variant, error) {
+	if r.Data.Lift != nil {
+		r.Skipped = append(r.Skipped, errNotLiftable)
+		return nil, nil
+	}
+
 	v := &variant.Variant{Input: input, Name: input, Sequence: f[0], Strand: strandOf(f[3])}
 	if !r.place(v, f[1], f[2]) {
 		return nil, nil

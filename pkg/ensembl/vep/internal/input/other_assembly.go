@@ -36,8 +36,14 @@ func (t tally) otherAssembly() bool {
 // fits reports whether the genome mostly has an allele of the variants. On another assembly, it has none for half.
 func (t tally) fits() bool { return 3*t.foreign < t.checked }
 
+// WarnOfAssembly tells a variant that most reference alleles of its input are wrong.
 func (r *Reader) WarnOfAssembly(v *variant.Variant) {
-	if v.RefChecked {
+	switch {
+	case v.Lifted != 0:
+		v.Warn(variant.OtherAssembly,
+			"Most reference alleles of this input differ from %s after the lift, so it is probably not of %s",
+			r.Data.Version, r.Data.Lift.Name)
+	case v.RefChecked:
 		v.Warn(variant.OtherAssembly,
 			"Most reference alleles of this input differ from %s, so it is probably of another assembly",
 			r.Data.Version)

@@ -55,7 +55,7 @@ func (w *Writer) nameForRows(ctx context.Context, v *variant.Variant, rows int) 
 func (o *Options) chosenColumns(data *source.Data) (chosen []column) {
 	available, names := o.columns(data), o.Fields
 	if o.sumsUp() {
-		available = inSummary(available)
+		available = append(inSummary(available), liftColumns(data)...)
 	}
 	if names == nil && o.Table == OwnTable {
 		return available
