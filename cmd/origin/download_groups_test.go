@@ -123,7 +123,7 @@ func sixJobsAddGroups(d *downloadRig, whole map[string]string) {
 
 func longUploadCompletesSpecies(d *downloadRig) {
 	j := d.start()
-	j.ask(askHuman, humanGene)
+	j.ask(askMouse, mouseGene)
 
 	lines := strings.Repeat("#"+strings.Repeat("-", 1000)+"\n", 5000) + "7 43812 43812 N/C\n"
 	r, _ := http.NewRequest(http.MethodPost, rest115+"/vep/human/region", strings.NewReader(lines))
@@ -135,6 +135,7 @@ func longUploadCompletesSpecies(d *downloadRig) {
 	body, _ := io.ReadAll(resp.Body)
 	wantParts(d.T, "a stream of 5 MB", string(body), "transcript_consequences")
 	j.end(0)
+	d.wantFetched("mus_musculus_core_115_39/dna.txt", 0)
 }
 
 func replacedTableLoadsAnew(d *downloadRig, root string, whole map[string]string) {

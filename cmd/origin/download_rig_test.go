@@ -142,6 +142,12 @@ func (d *downloadRig) start(flags ...string) *job {
 
 // send takes "METHOD URL [BODY]", and returns the status and the body, or the error.
 func (j *job) send(ctx context.Context, request string) string {
+	answer, _ := j.exchange(ctx, request)
+	return answer
+}
+
+// exchange is like send, and also returns the header Ensembl-Missing.
+func (j *job) exchange(ctx context.Context, request string) (answer, missing string) {
 	parts := append(strings.SplitN(request, " ", 3), "")
 	r, _ := http.NewRequestWithContext(ctx, parts[0], parts[1], strings.NewReader(parts[2]))
 
@@ -149,15 +155,18 @@ func (j *job) send(ctx context.Context, request string) string {
 	if strings.HasPrefix(parts[2], "query=") {
 		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	}
+	if strings.HasSuffix(parts[2], "\n") { // the lines of a stream
+		r.Header = http.Header{"Accept": {"application/x-ndjson"}, "Content-Type": {"text/plain"}}
+	}
 
 	resp, err := j.client.Do(r)
 	if err != nil {
-		return err.Error()
+		return err.Error(), ""
 	}
 	defer resp.Body.Close()
 
 	body, _ := io.ReadAll(resp.Body)
-	return resp.Status + " " + string(body)
+	return resp.Status + " " + string(body), resp.Header.Get("Ensembl-Missing")
 }
 
 func (j *job) ask(request string, want ...string) {
@@ -200,5 +209,12 @@ func wantParts(t *testing.T, subject, got string, want ...string) {
 		if !strings.Contains(got, part) {
 			t.Errorf("%.200s: got %.2000s\nwant %q in it", subject, got, part)
 		}
+	}
+}
+
+// skipCostly skips a short test that starts too many loads for the race detector.
+func skipCostly(t *testing.T) {
+	if hasRaceDetector && testing.Short() {
+		t.Skip("size: many loads under the race detector")
 	}
 }

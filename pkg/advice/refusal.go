@@ -9,6 +9,10 @@ import (
 // RefusalField is the response header that carries a [Refusal] as JSON.
 const RefusalField = "Ensembl-Refusal"
 
+// OptionalField is a response header of an origin that loads on demand. It names the downloads that could change the
+// response, in the form of [RefusalField].
+const OptionalField = "Ensembl-Optional"
+
 // These limits keep a response's header within the 4 kB that nginx accepts from a server by default.
 const mostInCause, mostInField = 400, 2500
 

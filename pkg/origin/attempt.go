@@ -7,8 +7,10 @@ import (
 	"net/http"
 	"slices"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/datakind"
 	"mirrornet/pkg/internal/lists"
 	"mirrornet/pkg/origin/internal/coverage"
 )
@@ -127,7 +129,21 @@ func (a *attempt) after(ctx context.Context, err error) error {
 
 	a.gap = gap
 	a.refused = failed && refusal.Status >= http.StatusBadRequest
-	return a.verdict(err)
+	err = a.verdict(err)
+
+	if a.gap.Final && datakind.OffersSpecies(ctx) {
+		a.nameOptionalLoads()
+	}
+	return err
+}
+
+// nameOptionalLoads tells origin run what to download before it repeats the request. An error gets the header too,
+// because a position that a substitute transcript lacks may exist in the right one.
+func (a *attempt) nameOptionalLoads() {
+	loads := a.gap.Unloaded.OptionalLoads(a.ruling != nil)
+	if len(loads) > 0 {
+		a.header.Set(advice.OptionalField, advice.Refusal{Missing: loads}.Field())
+	}
 }
 
 // mayBeDueToData reports whether an error is still to be judged, because missing data may have caused it.

@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/datakind"
 	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/origin/internal/coverage"
 	"mirrornet/pkg/origin/internal/render"
@@ -115,6 +116,8 @@ func (d *dispatcher) serveLines(
 	if err != nil {
 		return err
 	}
+
+	datakind.ConsultRefSeq(ctx) // any later line may have a RefSeq name
 	if err := partial.after(ctx, nil); err != nil {
 		return err
 	}

@@ -21,6 +21,7 @@ var notServing = []string{
 	"genomedb/entries.go", "genomedb/sqlite.go", "genomedb/server.go", "genomedb/internal/loadlog", // lists of databases
 	"ensembl/vep/scores_check.go",                 // at the start
 	"genomedb/annotation/database/populations.go", // once by origin annotate, with limits
+	"genomedb/genetable/forecast.go",              // once for an incomplete or downloaded database
 	"genomedb/genetable/groups.go",                // once for an incomplete database
 }
 

@@ -50,8 +50,14 @@ var declarers = []func(context.Context, *schema) error{
 	declareOldNames,
 }
 
-// schema returns the dataset's attributes and filters.
-func (d *dataset) schema(ctx context.Context) (_ *schema, err error) {
+// schema returns the attributes and filters that a query may have.
+func (d *dataset) schema(ctx context.Context) (*schema, error) {
+	return d.declare(ctx, d.summaryForQueries)
+}
+
+// declare returns the attributes and filters of the data in a summary.
+func (d *dataset) declare(ctx context.Context, summary func(context.Context) (*genetable.Summary, error)) (
+	_ *schema, err error) {
 	core := d.species.Core()
 	if err := core.CheckHeld(ctx); err != nil {
 		return nil, err
@@ -61,7 +67,7 @@ func (d *dataset) schema(ctx context.Context) (_ *schema, err error) {
 	}
 
 	s := &schema{dataset: d}
-	s.summary, err = genetable.SummaryOf(ctx, core)
+	s.summary, err = summary(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -189,6 +189,9 @@ func (s *schema) declarePartner(prefix string, other partner) {
 
 	sourceOf := func(needs homology.Details) provider {
 		return provider{level: geneLevel, table: table, check: func(ctx context.Context, d *dataset) error {
+			if needs == homology.WithAncestor && d.cannotGetAncestors(ctx) {
+				return unlisted{d.genome.RefuseWithout("compara").After("Homology files do not name the ancestor.")}
+			}
 			if failure != nil {
 				return failure
 			}
@@ -242,6 +245,13 @@ func (s *schema) declarePartner(prefix string, other partner) {
 		old := "with" + kind + "_" + other.name[:1] + lastWord[:3]
 		s.addPresenceFilter(old, relation+other.display+" Genes (old name)", sourceOf(0))
 	}
+}
+
+// cannotGetAncestors reports whether the dataset depends on downloads for its homologies. These are files without the
+// last common ancestors, because a compara database is too large.
+func (d *dataset) cannotGetAncestors(ctx context.Context) bool {
+	isCompara := func(db *genomedb.Database) bool { return db.Kind == "compara" }
+	return d.loadsOnDemand(ctx) && !slices.ContainsFunc(d.genome.Databases(), isCompara)
 }
 
 // explainHomolog explains a name that asks for the orthologues in a species that is no listed partner.

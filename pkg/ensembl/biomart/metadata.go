@@ -127,10 +127,23 @@ func (s *schema) describe(ctx context.Context, description string, source *provi
 	switch {
 	case errors.As(err, new(unlisted)):
 		return "", nil
+
+	// A query would load the data, so the list does not tell whether an earlier one has.
+	case s.loadsOnDemand(ctx) && isDownloadable(err):
+		return description, nil
+
 	case isUsageError(err):
 		return description + " (not loaded on this server)", nil
 	}
 	return description, err
+}
+
+func isDownloadable(err error) bool {
+	refusal, isRefusal := errors.AsType[*genomedb.Refusal](err)
+	if !isRefusal || refusal.Unloaded == nil {
+		return false
+	}
+	return refusal.Unloaded.Missing[0].IsDownloadable()
 }
 
 func (s *schema) appendAttributes(ctx context.Context, b []byte) ([]byte, error) {

@@ -117,6 +117,11 @@ func (s *schema) declareTerms() {
 	// Ensembl's cross-references have the names too, so those do without the ontology.
 	inXrefs := s.withPart(annotations, geneOntology, descriptionPart)
 	named := annotations.withCheck(func(ctx context.Context, d *dataset) error {
+		// The names must not change when another query downloads the ontology.
+		if d.loadsOnDemand(ctx) && inXrefs.check(ctx, d) == nil {
+			return nil
+		}
+
 		err := terms.open(ctx, d)
 		if isUsageError(err) && inXrefs.check(ctx, d) == nil {
 			return nil

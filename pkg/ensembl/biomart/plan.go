@@ -100,7 +100,7 @@ func newPlan(ctx context.Context, d *dataset, q *martquery.Query, asked martquer
 	identifiesGene := slices.ContainsFunc(p.columns, func(a *attribute) bool { return a.identifies })
 	p.isLinked = len(q.Datasets) > 1
 	p.distinctInGene = q.UniqueRows && identifiesGene && p.partsDiffer() && !p.isLinked
-	return p, nil
+	return p, p.noteWrongForecasts(ctx)
 }
 
 // addColumns finds the attributes. For a count, it only checks that they exist.

@@ -58,7 +58,7 @@ func metadata(ctx context.Context, c ensembl.Call, r martquery.Metadata) (ensemb
 		return refuseMetadata(ctx, c, r, reason)
 	}
 
-	s, err := d.schema(ctx)
+	s, err := d.declare(ctx, d.summaryForLists)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

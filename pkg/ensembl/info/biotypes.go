@@ -55,6 +55,8 @@ func speciesBiotypes(ctx context.Context, c ensembl.Call) (ensembl.Answer, error
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
+	datakind.ConsultRefSeq(ctx)
 	groups, objects := map[string]map[string]bool{}, map[string]map[string]bool{}
 	for _, kind := range geneKinds {
 		db, ok := s.Database(kind)

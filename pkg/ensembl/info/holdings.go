@@ -192,6 +192,8 @@ func analyses(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		// The Perl server returns an empty object for an unknown species.
 		return ensembl.Answer{Value: names}, nil
 	}
+
+	datakind.ConsultRefSeq(ctx)
 	for _, kind := range analysisKinds {
 		db, ok := s.Database(kind)
 		if !ok {

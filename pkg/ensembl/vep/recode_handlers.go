@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/ensembl/vep/internal/input"
 	"mirrornet/pkg/ensembl/vep/internal/source"
 	"mirrornet/pkg/genomedb/annotation"
+	"mirrornet/pkg/internal/datakind"
 	"mirrornet/pkg/textfile"
 )
 
@@ -232,6 +233,11 @@ func (m *module) recoder(ctx context.Context, c ensembl.Call) (*recoder, error) 
 	r := &recoder{request: req, data: &req.data, reader: req.newReader(new(source.Window)),
 		vcf: on("vcf_string"), synonyms: on("var_synonyms"), ga4gh: on("ga4gh_vrs")}
 	r.fields = append(notations(c), "vcf_string")
+
+	// These notations are given for RefSeq's transcripts too.
+	if slices.Contains(r.fields, "hgvsc") || slices.Contains(r.fields, "hgvsp") {
+		datakind.ConsultRefSeq(ctx)
+	}
 	return r, req.warnOfEmptyFields(ctx, c)
 }
 

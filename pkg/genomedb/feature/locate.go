@@ -3,13 +3,11 @@ package feature
 import (
 	"cmp"
 	"context"
-	"regexp"
 	"slices"
 	"strings"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/internal/sqltext"
-	"mirrornet/pkg/internal/knownspecies"
 )
 
 // Filter narrows an ID search. Empty fields match everything.
@@ -66,6 +64,7 @@ func locate(ctx context.Context, reg *genomedb.Registry, ids []string, f Filter)
 			trace.Find(id, l.Species)
 		} else {
 			trace.Miss(id)
+			noteUnsearchedExons(ctx, reg, id, f)
 		}
 	}
 	return located, nil
@@ -258,21 +257,6 @@ func searchStableIDs(ctx context.Context, db *genomedb.Database, ids []string, f
 	return searchDatabase(ctx, db, missing(ids, out), f, true, out)
 }
 
-// ensemblID matches an ID that Ensembl has assigned, with the prefix of its species and the letter of its type.
-var ensemblID = regexp.MustCompile(`^(ENS[A-Z]*)([GTPE])\d{11}`)
-
-// mayBeExon spares the load of a species' exons for an ID of another type or species.
-func mayBeExon(db *genomedb.Database, id string) bool {
-	parts := ensemblID.FindStringSubmatch(strings.ToUpper(id))
-	if parts == nil { // a strain may share the imported IDs of its species
-		hasEnsemblIDs := strings.HasPrefix(db.MetaFirst("species.stable_id_prefix"), "ENS")
-		return !hasEnsemblIDs || slices.Contains([]string{"", db.Owner}, knownspecies.OfID(id))
-	}
-
-	prefix := cmp.Or(db.MetaFirst("species.stable_id_prefix"), parts[1])
-	return parts[2] == "E" && (prefix == parts[1] || slices.Contains([]string{"", db.Owner}, knownspecies.OfID(id)))
-}
-
 // searchDatabase looks up IDs in one database. The first table that has an ID decides, so later ones are not asked for
 // it. If stems is true, searchDatabase strips the versions first.
 func searchDatabase(ctx context.Context, db *genomedb.Database, ids []string, f Filter, stems bool,
@@ -299,7 +283,7 @@ func searchDatabase(ctx context.Context, db *genomedb.Database, ids []string, f 
 		}
 
 		otherType := f.Type != "" && !strings.EqualFold(f.Type, t.name)
-		isInVain := db.Defers(t.table) && !slices.ContainsFunc(keys, func(id string) bool { return mayBeExon(db, id) })
+		isInVain := db.Defers(t.table) && !needsExons(ctx, db, keys, f)
 		if otherType || isInVain || !db.HasColumn(t.table, "stable_id") {
 			continue
 		}

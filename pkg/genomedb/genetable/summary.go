@@ -179,28 +179,12 @@ func (s *Summary) readAnalyses(ctx context.Context, db *genomedb.Database) error
 }
 
 func (s *Summary) readDatabases(ctx context.Context, db *genomedb.Database) error {
-	if !hasXrefs(db) {
-		return nil
-	}
-
-	byName := map[string]*ExternalDatabase{}
-	const query = `SELECT external_db_id, db_name, COALESCE(NULLIF(db_display_name, ''), db_name) FROM {external_db}
-		ORDER BY external_db_id`
-	err := db.Each(ctx, query, nil, func(scan scanFunc) error {
-		var key int64
-		d := &ExternalDatabase{keys: map[int64]string{}}
-		err := scan(&key, &d.Name, &d.DisplayName)
-
-		d = cmp.Or(byName[sqltext.FoldASCII(d.Name)], d)
-		byName[sqltext.FoldASCII(d.Name)], d.keys[key] = d, d.Name
-		return err
-	})
+	all, err := externalDatabases(ctx, db)
 	if err != nil {
 		return err
 	}
 
-	for _, name := range slices.Sorted(maps.Keys(byName)) {
-		d := byName[name]
+	for _, d := range all {
 		owners, err := d.owners(ctx, db, firstLinks)
 		if err != nil {
 			return err
@@ -213,6 +197,31 @@ func (s *Summary) readDatabases(ctx context.Context, db *genomedb.Database) erro
 		}
 	}
 	return nil
+}
+
+// externalDatabases returns all that a core database declares, sorted by name. Most have no records.
+func externalDatabases(ctx context.Context, db *genomedb.Database) (all []*ExternalDatabase, err error) {
+	if !hasXrefs(db) {
+		return nil, nil
+	}
+
+	byName := map[string]*ExternalDatabase{}
+	const query = `SELECT external_db_id, db_name, COALESCE(NULLIF(db_display_name, ''), db_name) FROM {external_db}
+		ORDER BY external_db_id`
+	err = db.Each(ctx, query, nil, func(scan scanFunc) error {
+		var key int64
+		d := &ExternalDatabase{keys: map[int64]string{}}
+		err := scan(&key, &d.Name, &d.DisplayName)
+
+		d = cmp.Or(byName[sqltext.FoldASCII(d.Name)], d)
+		byName[sqltext.FoldASCII(d.Name)], d.keys[key] = d, d.Name
+		return err
+	})
+
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		all = append(all, byName[name])
+	}
+	return all, err
 }
 
 // ownersOf returns the kinds of features that have records of an external database.

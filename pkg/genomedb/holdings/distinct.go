@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/coregroup"
 )
 
 // column is a column with few distinct values in a large table.
@@ -22,7 +23,9 @@ func Sources(ctx context.Context, db *genomedb.Database, object string) ([]strin
 
 // EvidenceCodes returns the codes, such as IEA, with which features are linked to the terms of ontologies.
 func EvidenceCodes(ctx context.Context, db *genomedb.Database) ([]string, error) {
-	if db.Defers("ontology_xref") { // any code of the Gene Ontology may occur
+	// Any code of the Gene Ontology may occur in a deferred table. A download must not change the list.
+	isDownloaded := coregroup.IsOnDemand(ctx) && !db.FromAnnotation()
+	if db.Defers("ontology_xref") || isDownloaded {
 		const all = "EXP HDA HEP HGI HMP HTP IBA IBD IC IDA IEA IEP IGC IGI IKR IMP IPI IRD ISA ISM ISO ISS NAS ND RCA TAS"
 		return strings.Fields(all), nil
 	}

@@ -92,10 +92,11 @@ func lacksKind(ctx context.Context, s *genomedb.Species, data ensembl.Data) (boo
 		}
 		has = k.isIn(summary)
 	}
-	return !has && (IsOwn(s) || ensemblMayHave(s, data)), nil
+	return !has && (IsOwn(s) || EnsemblMayHave(s, data)), nil
 }
 
-func ensemblMayHave(s *genomedb.Species, data ensembl.Data) bool {
+// EnsemblMayHave reports false if Ensembl is known to have no such data for a species.
+func EnsemblMayHave(s *genomedb.Species, data ensembl.Data) bool {
 	if name, isExternal := strings.CutPrefix(string(data), externalPrefix); isExternal {
 		return knownspecies.HasExternalDB(s.Name, strings.TrimSuffix(name, "%"))
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/coregroup"
 	"mirrornet/pkg/internal/knownspecies"
 )
 
@@ -29,7 +30,7 @@ type listerKey struct{}
 
 // WithLoadable returns the context of a request to an origin that offers the species of a list.
 func WithLoadable(ctx context.Context, list lister) context.Context {
-	return context.WithValue(ctx, listerKey{}, list)
+	return context.WithValue(coregroup.OnDemand(ctx), listerKey{}, list)
 }
 
 // Loadable returns the production names that the origin offers in a division. The caller must not change them.
@@ -42,7 +43,7 @@ func Loadable(ctx context.Context, division string) ([]string, error) {
 }
 
 // OffersSpecies reports whether an origin loads species on demand.
-func OffersSpecies(ctx context.Context) bool { return ctx.Value(listerKey{}) != nil }
+func OffersSpecies(ctx context.Context) bool { return coregroup.IsOnDemand(ctx) }
 
 // AwaitsSpecies reports whether an origin offers further species or has none. Its loaded species are then nobody's
 // choice, and clients take its answers to be about all of Ensembl's.

@@ -39,7 +39,7 @@ func StateOf(s *genomedb.Species, data ensembl.Data, isFound bool) State {
 	}
 
 	hasAllOfEnsembl := hasTables && !db.FromAnnotation() && !db.Advice().Sample
-	if hasAllOfEnsembl || !ensemblMayHave(s, data) {
+	if hasAllOfEnsembl || !EnsemblMayHave(s, data) {
 		return NotAtEnsembl
 	}
 	return NotLoaded

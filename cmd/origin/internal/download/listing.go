@@ -31,6 +31,7 @@ var divisions = []string{"plants", "metazoa", "fungi", "protists"}
 const (
 	genomesLag     = 53 // of the divisions' release numbers
 	listingVersion = 1
+	briefAttempts  = 3 // of a request that does not wait for its site
 )
 
 // address returns the folder of an edition on its site. Another site than the default stands for all of Ensembl's.
@@ -54,7 +55,7 @@ func (e Edition) address(from *url.URL) *url.URL {
 type listing struct {
 	Version int      `json:"version"`
 	Site    string   `json:"site"`
-	Species []string `json:"species"`
+	Species []string `json:"species"` // empty if the site lacks the division; each run then asks again
 }
 
 type listingKey struct {
@@ -85,18 +86,17 @@ func (r *Run) listOnce(key listingKey) ([]string, error) {
 
 func (r *Run) list(e Edition, waits bool) ([]string, error) {
 	at := e.address(r.From).JoinPath("mysql/")
-	path := filepath.Join(r.Cache, ".species", e.Name()+".json")
+	address := redact.URL(at.String())
 
-	var stored listing
-	text, _ := os.ReadFile(path) // a list that cannot be read is fetched again
-	isStored := json.Unmarshal(text, &stored) == nil && stored.Version == listingVersion && len(stored.Species) > 0
-	if isStored && stored.Site == redact.URL(at.String()) {
+	stored, isStored := r.storedListing(e)
+	if stored.Site == address && len(stored.Species) > 0 {
 		return stored.Species, nil
 	}
 
+	// A stored list stands in for a site that fails, so one attempt is enough.
 	client := &site.Client{HTTP: &http.Client{Transport: r.Transport}, Attempts: 1}
 	if !isStored {
-		client.Attempts = 3
+		client.Attempts = briefAttempts
 	}
 
 	shown := &progress{run: r, patience: r.patienceWith(e)}
@@ -106,23 +106,49 @@ func (r *Run) list(e Edition, waits bool) ([]string, error) {
 	}
 
 	species, err := ListSpecies(r.ctx, client, at)
-	if err != nil && isStored {
+	if err == nil {
+		shown.patience.NoteSent(at.Host)
+		r.storeListing(e, listing{listingVersion, address, species})
+		return species, nil
+	}
+	if len(stored.Species) > 0 {
 		return stored.Species, nil
 	}
-	if err != nil && r.ctx.Err() != nil {
-		return nil, fmt.Errorf("%s. %s", interruptedWait(cmp.Or(shown.last.Retrying, redact.URL(at.String()))), siteRemedy)
+
+	// The search for a species that no site has passes through all divisions, and must end alike without internet.
+	if isStored {
+		err = fmt.Errorf("%s: %w", stored.Site, &site.StatusError{Code: http.StatusNotFound})
+	} else if e.Division != "" && site.StatusOf(err) == http.StatusNotFound {
+		r.storeListing(e, listing{Version: listingVersion, Site: address})
+	}
+
+	if r.ctx.Err() != nil {
+		return nil, fmt.Errorf("%s. %s", interruptedWait(cmp.Or(shown.last.Retrying, address)), siteRemedy)
 	}
 	if errors.Is(err, site.ErrMayPass) {
 		return nil, fmt.Errorf("the species of %s cannot be listed: %s. %s", e, withoutAdvice(err.Error()), siteRemedy)
 	}
-	if err != nil {
-		return nil, fmt.Errorf("the species of %s cannot be listed: %w. %s", e, err, lastingRemedy)
+	return nil, fmt.Errorf("the species of %s cannot be listed: %w. %s", e, err, lastingRemedy)
+}
+
+func (r *Run) listingPath(e Edition) string {
+	return filepath.Join(r.Cache, ".species", e.Name()+".json")
+}
+
+// storedListing reports false for a list that cannot be read, which is then fetched again.
+func (r *Run) storedListing(e Edition) (stored listing, isStored bool) {
+	text, _ := os.ReadFile(r.listingPath(e))
+	if json.Unmarshal(text, &stored) != nil || stored.Version != listingVersion {
+		return listing{}, false
 	}
+	return stored, true
+}
 
-	shown.patience.NoteSent(at.Host)
+func (r *Run) storeListing(e Edition, l listing) {
+	path := r.listingPath(e)
+	text, _ := json.Marshal(l) // it has only strings and a number
 
-	text, _ = json.Marshal(listing{listingVersion, redact.URL(at.String()), species})
-	err = os.MkdirAll(filepath.Dir(path), 0o777)
+	err := os.MkdirAll(filepath.Dir(path), 0o777)
 	if err == nil {
 		err = writefile.Replace(path, text, 0o644)
 	}
@@ -130,7 +156,6 @@ func (r *Run) list(e Edition, waits bool) ([]string, error) {
 		r.note(fmt.Sprintf("the list of species is not stored, so the next run needs the site: %v. %s", err,
 			cacheRemedy))
 	}
-	return species, nil
 }
 
 // patienceWith returns the one count of the run's wait for an edition's site.
@@ -162,8 +187,8 @@ func ListSpecies(ctx context.Context, client *site.Client, at *url.URL) (species
 }
 
 // editionWith finds the site of a species. The REST API has the divisions' species too, and a division's orthologues
-// include species of other sites.
-func (r *Run) editionWith(species string, first Edition) (found Edition, isListed bool, err error) {
+// include species of other sites. waits tells whether a site that refuses is waited for.
+func (r *Run) editionWith(species string, first Edition, waits bool) (found Edition, isListed bool, err error) {
 	editions := []Edition{first}
 	if !first.GRCh37 {
 		for _, division := range slices.Concat([]string{""}, divisions) {
@@ -172,9 +197,8 @@ func (r *Run) editionWith(species string, first Edition) (found Edition, isListe
 	}
 
 	for _, e := range editions {
-		list, err := r.listOnce(listingKey{Edition: e, waits: true})
-		status, isStatus := errors.AsType[*site.StatusError](err)
-		isUnpublished := e != first && isStatus && status.Code == http.StatusNotFound
+		list, err := r.listOnce(listingKey{Edition: e, waits: waits})
+		isUnpublished := e != first && site.StatusOf(err) == http.StatusNotFound
 
 		if err != nil && !isUnpublished {
 			return e, false, err

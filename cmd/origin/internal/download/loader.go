@@ -37,6 +37,9 @@ type order struct {
 	Waited    time.Duration // the run's wait for this site so far
 	SentHost  string        // the site's host, if it has sent data in this run
 	Mirrors   []byte
+
+	FirstLoadGroups []string // are added to Groups if the folder lacks the species, and if they can be loaded
+	IsOptional      bool     // a site that refuses is not waited for
 }
 
 // A state is what a loader tells its run.
@@ -70,6 +73,7 @@ const pollInterval = 200 * time.Millisecond
 
 var (
 	errOverLimit = errors.New("the download is over the limit")
+	errLongPause = errors.New("the site asks for a pause")
 	errNoSpace   = errors.New("the disk is full")
 )
 
@@ -114,6 +118,8 @@ func Load(ctx context.Context, in io.Reader, out io.Writer, connect Connect) err
 		l.update(func(s *state) { s.Stage = finished })
 	case errors.Is(err, errOverLimit) || context.Cause(ctx) == errOverLimit:
 		l.update(func(s *state) { s.Stage = overLimit })
+	case context.Cause(ctx) == errLongPause:
+		l.update(func(s *state) { s.Stage, s.Error = siteFailed, errLongPause.Error() })
 	case ctx.Err() != nil:
 		return cli.WithExitCode(1, nil)
 	default:
@@ -204,15 +210,39 @@ func (l *loader) tryLoad(ctx context.Context, turn *os.File) error {
 	}
 	writer.Close()
 
+	absent, err := load.LackingGroups(ctx, l.Dir, l.Kind, l.Owners, []string{genesGroup})
+	if err != nil {
+		return err
+	}
+	if len(absent) == 0 || len(l.FirstLoadGroups) == 0 {
+		return l.loadGroups(ctx, l.Groups)
+	}
+
+	// A failing site would fail the smaller load too.
+	err = l.loadGroups(ctx, slices.Concat(l.Groups, l.FirstLoadGroups))
+	if err == nil || errors.Is(err, site.ErrMayPass) {
+		return err
+	}
+
+	// No request needs the further groups yet, so their size or a damaged file of theirs must not fail one.
+	return l.loadGroups(ctx, l.Groups)
+}
+
+// loadGroups carries out the order with some groups of tables.
+func (l *loader) loadGroups(ctx context.Context, groups []string) error {
 	client := &site.Client{HTTP: &http.Client{Transport: l.transport}, Meter: l.meter, Retrying: l.retrying,
 		Connections: site.NewConnections(site.DefaultConnections), Patience: &l.patience, AcceptStale: true}
 	if l.patience.Waited() > 0 {
 		client.Connections = site.NewConnections(1)
 	}
+	if l.IsOptional {
+		client.Patience = nil
+		client.Attempts = briefAttempts
+	}
 
 	report, err := load.Run(ctx, load.Config{From: l.From, DB: l.Dir, Release: l.Release, Species: l.Owners,
 		Kinds: []string{l.Kind}, SkipTracks: true, Site: client, CheckDisk: l.checkSize, Progress: l.progress,
-		Groups: l.Groups, CheckDatabases: func(planned []genomedb.Entry) error { return l.checkOnlyAdds(ctx, planned) }})
+		Groups: groups, CheckDatabases: func(planned []genomedb.Entry) error { return l.checkOnlyAdds(ctx, planned) }})
 	l.update(func(s *state) { s.Notes = strings.Join(report.Notes, "\n") })
 	return err
 }
@@ -255,8 +285,12 @@ func (l *loader) progress(p load.Progress) {
 	l.update(func(s *state) { s.Done, s.Stalled = done, p.Stalled })
 }
 
-func (l *loader) retrying(_ string, err error, _ time.Duration) {
+func (l *loader) retrying(_ string, err error, pause time.Duration) {
 	l.update(func(s *state) { s.Retrying = err.Error() })
+
+	if l.IsOptional && pause > optionalWait {
+		l.cancel(errLongPause)
+	}
 }
 
 func (l *loader) meter(_ context.Context, body io.ReadCloser) io.ReadCloser {

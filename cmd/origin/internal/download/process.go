@@ -22,9 +22,10 @@ const LoaderCommand = "load-for-run"
 const (
 	siteRemedy    = "Run the command again when the site works, or name another with --from"
 	lastingRemedy = "Ask for another release, or name another copy of the site with --from"
-	cacheRemedy   = "Free some space, or set " + CacheVariable + " to another folder, and run the command again"
-	folderRemedy  = "Free some space, or leave out --db to use the cache, and run the command again"
-	resumeRemedy  = "Run the command again, and the load resumes"
+	cacheRemedy   = "Make the cache writable, free some space, or set " + CacheVariable +
+		" to another folder, and run the command again"
+	folderRemedy = "Free some space, or leave out --db to use the cache, and run the command again"
+	resumeRemedy = "Run the command again, and the load resumes"
 )
 
 // loadAdvice matches the end of a load's message, which is about flags and files that the user of a run does not have.
@@ -158,12 +159,17 @@ func (p *progress) show(s state, now time.Time) {
 	took := now.Sub(p.began)
 	isDue := now.Sub(p.shown) >= max(leastPause, took/4)
 
+	lead := "the command waits for "
+	if p.run.hasEnded.Load() {
+		lead = "loading "
+	}
+
 	switch {
 	case s.Stage == queued && before.Stage != queued:
-		p.run.say("the command waits for %s: another load is writing the folder", p.subject)
+		p.run.say("%s: another load is writing the folder", lead+p.subject)
 	case s.Stage == loading && before.Stage != loading:
 		p.began = now
-		p.run.say("the command waits for %s: %s to download, %s of disk", p.subject, display.Bytes(s.Disk.Download),
+		p.run.say("%s: %s to download, %s of disk", lead+p.subject, display.Bytes(s.Disk.Download),
 			display.Bytes(max(s.Disk.Needed, s.Disk.Stored)))
 	case s.Retrying != "" && isDue && p.patience.Waited() > 0:
 		p.run.say("%s; waiting for the site, up to %s in this run", s.Retrying, words.Duration(site.MaxWait))

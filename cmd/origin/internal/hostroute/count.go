@@ -75,6 +75,9 @@ func (v verdict) lacksDownloadableData() bool {
 	if len(v.needs()) > 0 {
 		return true
 	}
+	if slices.Contains(v.missing, refSeqLabel) || slices.Contains(v.missing, "ontology") {
+		return true
+	}
 
 	// The server cannot tell the species. With --download, it would have the site's list of them.
 	return v.refusal != nil && v.refusal.Missing[0].IsDownloadable()

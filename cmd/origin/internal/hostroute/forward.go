@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
 )
 
@@ -196,6 +197,7 @@ func (ex *exchange) adapt(a *answer) {
 		a.Header.Del(name)
 	}
 	a.Header.Set("Cache-Control", "no-store")
+	a.Header.Del(advice.OptionalField)
 
 	if ex.promise.REST {
 		addRateLimits(a.Header)

@@ -101,6 +101,12 @@ func (g *gaps) addMissing(v verdict, upstream string) {
 	if len(kinds) > 0 {
 		g.add("Answers lack this data: "+strings.Join(kinds, ", ")+".", remedyForMissing(kinds, upstream))
 	}
+
+	// Other data only adds to an answer, but this can change a variant's position.
+	if slices.Contains(kinds, refSeqLabel) {
+		g.add("RefSeq's transcripts (otherfeatures) are not loaded, so a RefSeq name may get no result or a wrong position.",
+			"Check the results that have the warning other_transcript.")
+	}
 }
 
 func remedyForMissing(kinds []string, upstream string) string {

@@ -22,6 +22,7 @@ const (
 	maxMartError = 4 << 10  // of a mart's error whose length is not announced
 
 	speciesLabel = "species:"
+	refSeqLabel  = "otherfeatures"
 )
 
 // verdict tells what keeps a response from being a whole answer.
@@ -29,11 +30,11 @@ type verdict struct {
 	isError  bool
 	refusal  *advice.Refusal // set if the error is about missing data
 	message  string          // the text of any other error
-	firstTag string          // has the production name in an answer of /vep
 	missing  []string        // the values of Ensembl-Missing
+	optional []advice.Need   // the downloads that could change the response, although it can do without them
 }
 
-// needs lists what a download could add.
+// needs lists the downloads without which the request has no answer.
 func (v verdict) needs() (list []advice.Need) {
 	if v.refusal != nil {
 		for _, lack := range v.refusal.Missing {
@@ -48,12 +49,6 @@ func (v verdict) needs() (list []advice.Need) {
 		if species, isSpecies := strings.CutPrefix(label, speciesLabel); isSpecies {
 			list = append(list, advice.Need{Species: []string{species}, Kinds: []string{"core"}})
 		}
-		if species, isSpecies := strings.CutPrefix(v.firstTag, speciesLabel); isSpecies && label == "otherfeatures" {
-			list = append(list, advice.Need{Species: []string{species}, Kinds: []string{label}})
-		}
-		if label == "ontology" {
-			list = append(list, advice.Need{Species: []string{"multi"}, Kinds: []string{label}})
-		}
 	}
 	return list
 }
@@ -64,7 +59,12 @@ var martError = regexp.MustCompile(`^(?:Query ERROR: (?:caught \S+ )?|(Problem r
 func (ex *exchange) judge(a *answer) verdict {
 	v := verdict{missing: strings.Fields(strings.ReplaceAll(a.Header.Get("Ensembl-Missing"), ",", " "))}
 	v.refusal = advice.ParseRefusal(a.Header.Get(advice.RefusalField))
-	v.firstTag, _, _ = strings.Cut(a.Header.Get("Cache-Tag"), ",")
+
+	if optional := advice.ParseRefusal(a.Header.Get(advice.OptionalField)); optional != nil {
+		for _, lack := range optional.Missing {
+			v.optional = append(v.optional, lack.Need)
+		}
+	}
 
 	switch {
 	case v.refusal != nil:

@@ -87,7 +87,8 @@ func (l *listUse) remarks(isDownloading bool) (all []listRemark) {
 			listed: "the mart's datasets and opened none. Its species may be missing"})
 	default:
 		all = append(all, listRemark{downloadHelps: true,
-			listed: "a dataset's attributes or filters and sent no query. One may be missing, or the result was cached"})
+			listed: "a dataset's attributes or filters and sent no query. One may be missing, or the result was cached. " +
+				"The mart never has array probes, phenotypes or variants"})
 	}
 
 	// With --download, the lists have all species of the site.

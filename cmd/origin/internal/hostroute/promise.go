@@ -53,6 +53,8 @@ type server struct {
 	verified  sync.Map   // the identity behind each label that a response had
 	verifying sync.Mutex // lets the responses with a new label share one inquiry
 	latest    atomic.Pointer[identity]
+
+	usedSpecies sync.Map // has the names in the tags of its answers, if it gets downloads
 }
 
 // fits reports whether the server's data at the start keeps a promise.

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
@@ -16,9 +17,16 @@ import (
 // maxRepeatable is the length up to which a body is held while its data is loaded. The mart has the same limit.
 const maxRepeatable = 4 << 20
 
-// A Supply returns when a server has all that can be loaded of some needs. The zero Need stands for the groups of
-// tables that its species lack.
-type Supply func(context.Context, apispec.Promise, []advice.Need) error
+// A Supply returns when a server has all that can be loaded of a demand.
+type Supply func(context.Context, Demand) error
+
+// A Demand is what one request waits for.
+type Demand struct {
+	Promise    apispec.Promise
+	Needs      []advice.Need
+	IsOptional bool     // the request can be answered without the data
+	Used       []string // the species of the server's earlier answers, some by an alias
+}
 
 // A Cache is a server that is filled on demand with the data of one release.
 type Cache struct {
@@ -83,10 +91,7 @@ func (rt *Router) supplyOf(s *server, p apispec.Promise) Supply {
 	return rt.downloads.Supplies[s.client.named.Host]
 }
 
-var (
-	errTestQuery = errors.New("the query only tests the site")
-	errTooLong   = errors.New("lacked data for a request that is too long to repeat; run the command again")
-)
+var errTestQuery = errors.New("the query only tests the site")
 
 // A loadError is the failure of a [Supply].
 type loadError struct {
@@ -94,7 +99,7 @@ type loadError struct {
 	refusal *advice.Refusal // the server's; may be nil
 }
 
-// askAndSupply repeats a request until its answer names no new need, because loaded data can reveal a further gap.
+// askAndSupply returns a server's answer, after the downloads that it needs.
 func (rt *Router) askAndSupply(ex *exchange, supply Supply) (*answer, error) {
 	if supply == nil {
 		return rt.askRegions(ex)
@@ -105,12 +110,30 @@ func (rt *Router) askAndSupply(ex *exchange, supply Supply) (*answer, error) {
 		}
 	}
 
-	ctx := ex.request.Context()
-	if ex.upload.rest != nil { // the request cannot be repeated
-		_ = supply(ctx, ex.promise, []advice.Need{{}}) // the server refuses it if the failure matters
+	if ex.upload.rest == nil {
+		return rt.askUntilSupplied(ex, supply)
 	}
 
+	// A long stream can be sent only once. Its start has the same needs, because a stream needs all of its species.
+	start := *ex
+	start.upload = &upload{start: ex.upload.start, length: int64(len(ex.upload.start))}
+
+	a, err := rt.askUntilSupplied(&start, supply)
+	if err != nil {
+		return nil, err
+	}
+	a.close()
+
+	return rt.askRegions(ex)
+}
+
+// askUntilSupplied repeats a request until its answer names no new need, because loaded data can reveal a further gap.
+func (rt *Router) askUntilSupplied(ex *exchange, supply Supply) (*answer, error) {
+	ctx := ex.request.Context()
+
 	tried := map[string]bool{}
+	isTried := func(n advice.Need) bool { return tried[fmt.Sprint(n)] }
+
 	for {
 		a, err := rt.askRegions(ex)
 		if errors.Is(err, errSwitching) { // by the load for another request
@@ -120,9 +143,16 @@ func (rt *Router) askAndSupply(ex *exchange, supply Supply) (*answer, error) {
 			return nil, err
 		}
 
+		// Optional data comes last, because the needed data may make it needless.
 		v := ex.judge(a)
-		needs := slices.DeleteFunc(v.needs(), func(n advice.Need) bool { return tried[fmt.Sprint(n)] })
-		if len(needs) == 0 {
+		demand := Demand{Promise: ex.promise, Needs: slices.DeleteFunc(v.needs(), isTried)}
+		if len(demand.Needs) == 0 {
+			demand.Needs = slices.DeleteFunc(v.optional, isTried)
+			demand.IsOptional = true
+		}
+
+		if len(demand.Needs) == 0 {
+			ex.noteUsedSpecies(a)
 			return a, nil
 		}
 		a.close()
@@ -131,17 +161,33 @@ func (rt *Router) askAndSupply(ex *exchange, supply Supply) (*answer, error) {
 			return nil, errTestQuery
 		}
 
-		// A batch of /vep warns of the RefSeq names that it cannot find, and answers the others.
-		isOptional := !v.isError && len(needs) == 1 && needs[0].Kinds[0] == "otherfeatures"
-		if err := supply(ctx, ex.promise, needs); err != nil && (!isOptional || ctx.Err() != nil) {
-			return nil, loadError{err, v.refusal}
-		}
-		if ex.upload.rest != nil {
-			return nil, errTooLong
+		for species := range ex.server.usedSpecies.Range {
+			demand.Used = append(demand.Used, species.(string))
 		}
 
-		for _, n := range needs {
+		// After the failure of an optional load, the next round gets the answer without that data.
+		err = supply(ctx, demand)
+		goesOn := demand.IsOptional && ctx.Err() == nil
+		if err != nil && !goesOn {
+			return nil, loadError{err, v.refusal}
+		}
+
+		for _, n := range demand.Needs {
 			tried[fmt.Sprint(n)] = true
+		}
+	}
+}
+
+// noteUsedSpecies remembers the species that an answer is about.
+func (ex *exchange) noteUsedSpecies(a *answer) {
+	// biomaRt tests a site with human, whatever species the script uses.
+	if a.StatusCode != http.StatusOK || ex.isTestQuery() {
+		return
+	}
+
+	for tag := range strings.SplitSeq(a.Header.Get("Cache-Tag"), ",") {
+		if species, isSpecies := strings.CutPrefix(strings.TrimSpace(tag), speciesLabel); isSpecies {
+			ex.server.usedSpecies.Store(species, true)
 		}
 	}
 }

@@ -25,7 +25,6 @@ import (
 	"mirrornet/cmd/origin/internal/hostroute"
 	"mirrornet/cmd/origin/internal/proxy"
 	"mirrornet/cmd/origin/internal/source"
-	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/genomedb/folder"
@@ -224,8 +223,8 @@ func loadable(downloads *download.Run, e download.Edition, further []string, has
 }
 
 func supply(downloads *download.Run, f *download.Folder) hostroute.Supply {
-	return func(ctx context.Context, p apispec.Promise, needs []advice.Need) error {
-		return downloads.Supply(ctx, f, p, needs)
+	return func(ctx context.Context, demand hostroute.Demand) error {
+		return downloads.Supply(ctx, f, download.Demand(demand))
 	}
 }
 

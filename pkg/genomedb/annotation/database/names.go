@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/internal/boolean"
+	"mirrornet/pkg/internal/refseq"
 )
 
 // placed holds the IDs and the location of the transcripts that a name resolves to.
@@ -40,6 +41,12 @@ func (s *Source) Named(ctx context.Context, name string) ([]annotation.Placed, e
 		if list, err := s.named(ctx, db, name); len(list) > 0 || err != nil {
 			return list, err
 		}
+	}
+
+	// The name is answered by its MANE partner without otherfeatures, so loading that database must not take it away.
+	if s.refseq != nil && isRefSeqMRNA(name) {
+		linked, err := s.named(ctx, s.core, name)
+		return slices.DeleteFunc(linked, func(t annotation.Placed) bool { return !refseq.IsMANEPartner(t, name) }), err
 	}
 	return nil, nil
 }

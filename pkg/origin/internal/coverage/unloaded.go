@@ -29,6 +29,9 @@ type Unloaded struct {
 	database     string           // the kind to load of a species that is not loaded
 	groups       []string         // of its core database
 	otherSpecies bool             // a species that the request does not tell may have the answer
+
+	unsearched []string // the species whose deferred exons might include an unknown ID
+	empty      []string // the labels of the columns whose data the species does not have
 }
 
 // request is what is known about one request.
@@ -40,6 +43,9 @@ type request struct {
 	found          map[string]string // species by ID
 	missed, wanted []string
 	ownNames       []string // see [genomedb.Trace.FindOwn]
+
+	unsearched []string // see [Unloaded]
+	empty      []string
 
 	uses    ensembl.Uses
 	species []*genomedb.Species // the loaded ones that it concerns
@@ -58,11 +64,7 @@ func (c *Coverage) describe(e *ensembl.Endpoint, call ensembl.Call, trace *genom
 		r.uses.Named = append(r.uses.Named, ensembl.Data(data))
 	}
 	for _, data := range r.wanted {
-		// Without otherfeatures, a RefSeq accession may lead to Ensembl's transcript, with a warning.
-		hasStandIn := data == string(datakind.OtherFeatures) && len(r.missed) == 0
-		if !hasStandIn && data != OtherSpecies {
-			r.uses.Added = append(r.uses.Added, ensembl.Data(data))
-		}
+		r.addWanted(data)
 	}
 
 	var database ensembl.Data
@@ -110,7 +112,8 @@ func (c *Coverage) speciesOf(r *request, database ensembl.Data) (list []*genomed
 }
 
 func (c *Coverage) unloaded(ctx context.Context, r *request) (u Unloaded, err error) {
-	u = Unloaded{genome: c.genome, needsGenes: !ReadsAllSpecies(r.endpoint), database: "core"}
+	u = Unloaded{genome: c.genome, needsGenes: !ReadsAllSpecies(r.endpoint), database: "core",
+		unsearched: r.unsearched, empty: r.empty}
 
 	named := speciesName(r.call)
 	awaitsSpecies := datakind.AwaitsSpecies(ctx, c.genome)
@@ -232,5 +235,5 @@ func (u Unloaded) Missing() (list []string) {
 	if u.otherSpecies {
 		list = append(list, OtherSpecies)
 	}
-	return lists.SortedSet(list)
+	return lists.SortedSet(append(list, u.empty...))
 }

@@ -9,9 +9,12 @@ import (
 	"strings"
 
 	"mirrornet/pkg/ensembl/vep/internal/variant"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/hgvs"
+	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/refseq"
 )
 
 // hgvsReference holds the transcripts on which a c., n. or p. name can be counted, the preferred one first.
@@ -79,7 +82,7 @@ func (r *Reader) lookUpReference(ctx context.Context, name string) (hgvsReferenc
 	}
 
 	stem, version := cutVersion(name)
-	if version != "" && len(withID(found, name)) == 0 {
+	if version != "" && !hasSameModel(found, name) {
 		others, err := r.transcriptsNamed(ctx, stem)
 		if err != nil {
 			return hgvsReference{}, err
@@ -113,7 +116,18 @@ func (r *Reader) lookUpReference(ctx context.Context, name string) (hgvsReferenc
 	default:
 		ref.gene = len(found) > 1 || isGene(name, found[0]) || isUniProt(name, found[0])
 	}
+
+	if ref.standIn {
+		genomedb.TraceOf(ctx).Want(datakind.RefSeqModels)
+	}
 	return ref, nil
+}
+
+// hasSameModel reports whether one of some transcripts has a name as its ID, or is its MANE partner. Such a partner is
+// better than another version of the name.
+func hasSameModel(found []annotation.Placed, name string) bool {
+	_, standIn := substituteTranscripts(found, name)
+	return !standIn || len(withID(found, name)) > 0
 }
 
 func (r *Reader) transcriptsNamed(ctx context.Context, name string) ([]annotation.Placed, error) {
@@ -144,12 +158,8 @@ func (r *Reader) cachedRefSeq(ctx context.Context, near annotation.Placed) (list
 // transcript is identical to its RefSeq partner, so it is no stand-in.
 func substituteTranscripts(found []annotation.Placed, accession string) (list []annotation.Placed, standIn bool) {
 	for _, t := range found {
-		for _, code := range []string{"MANE_Select", "MANE_Plus_Clinical"} {
-			partner, _ := t.Attribute(code)
-			stem, _ := cutVersion(partner)
-			if strings.EqualFold(accession, partner) || strings.EqualFold(accession, stem) {
-				return []annotation.Placed{t}, false
-			}
+		if refseq.IsMANEPartner(t, accession) {
+			return []annotation.Placed{t}, false
 		}
 	}
 	return found, true

@@ -32,6 +32,12 @@ func (r *Reader) unknownReference(ctx context.Context, in hgvs.Input) error {
 	isRefSeq := refSeqAccession.MatchString(name)
 	if isRefSeq {
 		genomedb.TraceOf(ctx).Want(string(datakind.OtherFeatures))
+		genomedb.TraceOf(ctx).Want(datakind.RefSeqModels)
+	}
+
+	// RefSeq has genes that Ensembl lacks.
+	if !strings.HasPrefix(name, "ENS") {
+		datakind.ConsultRefSeq(ctx)
 	}
 
 	lack, err := unloaded.Name(ctx, core, name)
