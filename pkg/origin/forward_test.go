@@ -24,6 +24,19 @@ func TestPathStaysBelowTheUpstreamsPrefix(t *testing.T) {
 	}
 }
 
+func TestLiftIsNotLeftToAnUpstreamThatIgnoresIt(t *testing.T) {
+	upstream := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { t.Errorf("forwarded %s", r.URL) })
+
+	for name, change := range map[string]func(*Config){
+		"mirror":     func(c *Config) { c.Upstream = upstream },
+		"local data": func(c *Config) { c.Fallback = upstream },
+	} {
+		if w := request(newHandler(t, change), "GET", "/thing/a?input_assembly=GRCh37", ""); w.Code != 400 {
+			t.Errorf("%s: status %d, want 400", name, w.Code)
+		}
+	}
+}
+
 // timedWriter has a write deadline, like a connection.
 type timedWriter struct {
 	*httptest.ResponseRecorder

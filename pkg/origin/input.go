@@ -70,6 +70,8 @@ var errTooLong = &ensembl.Error{Status: http.StatusRequestEntityTooLarge,
 	Message: "POST message too large. The body may have " + strconv.Itoa(MaxBody) +
 		" bytes. Request smaller regions or lists of IDs"}
 
+var errShortBody = ensembl.BadRequest("The POST body ended before its stated length")
+
 // readPost parses the body of a POST. If that is a table of IDs, head gets a field that tells how it was read.
 func readPost(head http.Header, r *http.Request, req apispec.Request) (map[string]json.RawMessage, error) {
 	spec := req.Endpoint.Body
@@ -113,7 +115,7 @@ func readAll(r *http.Request) ([]byte, error) {
 		return nil, errTooLong
 	}
 	if err != nil {
-		return nil, ensembl.BadRequest("The POST body ended before its stated length")
+		return nil, errShortBody
 	}
 	return b, nil
 }

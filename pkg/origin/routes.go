@@ -170,6 +170,11 @@ func (h *Handler) serveMatch(w http.ResponseWriter, r *http.Request, s *state, m
 		return
 	}
 
+	if h.forwards() && m.upstreamMayIgnoreLift() {
+		writeError(w, r, s, m.ErrorFormat, errLiftIgnored)
+		return
+	}
+
 	if m.untranslated {
 		h.serveMartService(w, r, s, m)
 		return

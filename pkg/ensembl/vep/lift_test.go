@@ -3,7 +3,10 @@ package vep_test
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"math/rand/v2"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -201,6 +204,39 @@ func TestLiftedFiles(t *testing.T) {
 		isRefused := err != nil && strings.Contains(err.Error(), c.refused)
 		if isRefused != (c.refused != "") || !regexp.MustCompile(c.want).MatchString(got) {
 			t.Errorf("%s: got %q, %v; want %s", c.name, got, err, c.want+c.refused)
+		}
+	}
+}
+
+func TestMirrorForwardsNoLift(t *testing.T) {
+	const plain, lifted = `{"ids": ["rs1"]}`, `{"ids": ["rs1"], "input_assembly": "GRCh37"}`
+
+	echo := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost {
+			io.Copy(w, r.Body)
+		}
+	})
+	mirror, err := origin.New(origin.Config{Modules: []ensembl.Module{vep.Module()}, Upstream: echo})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, c := range []struct {
+		target, body string
+		status       int
+	}{
+		{"/vep/human/id", plain, http.StatusOK},
+		{"/vep/human/id?" + fromGRCh37, plain, http.StatusBadRequest},
+		{"/vep/human/id", lifted, http.StatusBadRequest},
+		{"/variant_recoder/human", lifted, http.StatusBadRequest},
+	} {
+		r, w := httptest.NewRequest(http.MethodPost, c.target, strings.NewReader(c.body)), httptest.NewRecorder()
+		r.Header.Set("Content-Type", apispec.JSON)
+		mirror.ServeHTTP(w, r)
+
+		isForwarded := w.Body.String() == c.body
+		if w.Code != c.status || isForwarded != (c.status == http.StatusOK) {
+			t.Errorf("%s %s: got %d %s, want %d", c.target, c.body, w.Code, w.Body, c.status)
 		}
 	}
 }
