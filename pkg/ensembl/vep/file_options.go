@@ -16,6 +16,7 @@ type FileOptions struct {
 	NoEscape      bool     // = is not written as %3D
 	GenePhenotype bool     // add the field GENE_PHENO
 	HGVSg         bool     // add the field HGVSg
+	Raw           bool     // no cell of TSV is changed for spreadsheets
 	InfoKey       string   // if set, it replaces the name CSQ
 
 	// Appended makes TSV the input's own table, with the first result after each row. It needs Remark and OfferColumns.
@@ -45,6 +46,10 @@ type FileOptions struct {
 	EmptyField func(name string)
 	// CommonLines, if set, counts the lines that FilterCommon leaves out.
 	CommonLines *atomic.Int64
+	// GuardedCells, if set, counts the cells of TSV that get an apostrophe for spreadsheets.
+	GuardedCells *atomic.Int64
+	// LoadedFields, if set, is told the fields of VCF or TSV that only the loaded data can fill, and no table of scores.
+	LoadedFields func(names []string)
 	// Tables, if set, is told what the score tables give.
 	Tables *TableReport
 }

@@ -13,6 +13,27 @@ func AllCells(text string, separator byte) []string {
 	return r.cells
 }
 
+// PaddedCells is like [AllCells], but keeps the white space around each value.
+func PaddedCells(text string, separator byte) (cells []string) {
+	for rest := text; ; rest = rest[1:] {
+		unpadded := strings.TrimLeft(rest, " ")
+		cell, length, isQuoted := firstCell(unpadded, separator)
+
+		// Spaces before a quote, and those that separate cells, belong to no value.
+		if !isQuoted && separator != ' ' {
+			cell = rest[:len(rest)-len(unpadded)+length]
+		}
+		if length > 0 || separator != ' ' {
+			cells = append(cells, cell)
+		}
+
+		rest = unpadded[length:]
+		if rest == "" || rest[0] == '\n' {
+			return cells
+		}
+	}
+}
+
 // Layout returns the separator and the width of a table or list, and the index of the first line below its captions.
 func Layout(text string) (separator byte, top, width int) {
 	t := findTable(text, "2")

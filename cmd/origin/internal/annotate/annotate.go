@@ -41,12 +41,14 @@ type config struct {
 	options        requestOptions
 	memory         memlimit.Flag
 	quiet          bool
+	raw            bool
 	vepLine        *vepflags.Line
 	fileOptions    vep.FileOptions
 	maxSVSize      int64 // -1 for no limit
 
-	version string   // of the program
-	unmet   []string // the warnings about flags
+	loaded  vepflags.Data // set by checkVEPFlags
+	version string        // of the program
+	unmet   []string      // the warnings about flags
 
 	stdin          io.Reader
 	stdout, stderr io.Writer
@@ -56,13 +58,13 @@ func Command() *cobra.Command {
 	var cfg config
 	c := &cobra.Command{Use: "annotate [FILE]", Short: "Predict the consequences of the variants in a file",
 		Args: cli.Args(cobra.MaximumNArgs(1)),
-		Long: `Predict the consequences of variants as POST /vep/:species/region does, but
-without a server.
+		Long: `FILE is a VCF file, a table, or a list of variants such as 7-43810-C-A, rsIDs or
+HGVS names. It may be compressed with gzip or bgzip. Without FILE, or with -, the
+command reads standard input. It needs no server.
 
-FILE is VCF, or has a variant on each line in any form that /vep reads. It may be
-compressed with gzip or bgzip. Without FILE, or with -, standard input is read.
-Of a table, the summary names the columns that were read. --input-columns chooses
-others, and --format appended returns the table with a result after each row.
+If FILE is a table, the summary names the columns that were read, and
+--input-columns chooses others. --format appended returns your table with the
+results in added columns.
 
 The name of the output selects its format:
 
@@ -73,21 +75,22 @@ The name of the output selects its format:
 With .gz at the end, the output is compressed as by bgzip, so tabix can index it.
 An output file appears only when it is complete.
 
-Warnings and errors stand in the lines that they concern, and are summed up at the
-end. A flag whose fields are missing is a warning too. The exit code is 1 if no line
-could be annotated, or with --strict after any warning or error. No output file is
-written then.
+Each line of the output carries its own warnings and errors, and the summary counts
+them. You also get a warning if a flag needs data that is not loaded. The exit code
+is 1 if no line could be annotated, or with --strict after any warning or error. No
+output file is written then.
 
-A command line of Ensembl's VEP works with --db added. Its flags, such as -i, --vcf,
---tab and --everything, are not listed here. Beside --vcf, --tab or --json, --format
-names the input. A flag without an effect gets a note. These filters of VEP work:
+A command line of Ensembl's VEP works if you add --db. VEP's flags, such as -i, --vcf,
+--tab and --everything, are not listed here. If you give --vcf, --tab or --json, then
+--format is the format of the input, as in VEP. A flag that has no effect gets a
+note. These filters of VEP work:
 
   --coding_only    keep only the consequences in a coding sequence
   --no_intergenic  leave out the intergenic consequences
   --filter_common  leave out the alleles with a frequency of 1% or more
 
-A variant that the first two leave without a consequence stays in VCF. A .tsv file
-has a row for it only if it has a warning.
+If --coding_only or --no_intergenic removes all consequences of a variant, a VCF file
+still has that variant. A .tsv file omits it, unless it has a warning.
 
 --pick prefers the best-supported transcript, even of a neighbouring gene, so it can
 hide a missense variant. The second example keeps each gene's most severe consequence.
@@ -95,6 +98,7 @@ Its rows with the IMPACT HIGH or MODERATE are the variants that change a protein
 		Example: `  origin annotate --db data/ in.vcf.gz -o out.vcf.gz
   origin annotate --db data/ --hgvs --pick-allele-gene --pick-order rank in.vcf.gz -o out.tsv
   origin annotate --db data/ --input-columns chr=1,pos=4,a1=5,a2=6 --format appended in.bim
+  origin annotate --db data/ --input-assembly GRCh37 --format appended in.csv -o out.tsv
   origin annotate --db data/ --species mouse --vep-cache /data/vep in.vcf -o out.ndjson
   origin annotate --db data/ --scores scores.yaml --option CADD=1 in.vcf -o out.vcf
   origin annotate --db data/ -i in.vcf -o out.vcf --vcf --everything --offline
@@ -107,8 +111,12 @@ Its rows with the IMPACT HIGH or MODERATE are the variants that change a protein
 	f.StringVarP(&cfg.output, "output", "o", "-", "output `file`; - is standard output")
 	f.StringVar(&cfg.format, "format", "",
 		"vcf, tsv, ndjson or appended, optionally with .gz (default: by the name of the output)")
+	f.BoolVar(&cfg.raw, "raw", false,
+		"write TSV for programs: add no apostrophe to cells that a spreadsheet takes for a formula or a date")
 	f.BoolVarP(&cfg.quiet, "quiet", "q", false, "print no progress, and a summary only if there are warnings or errors")
 	cfg.source.VEP.Add(f)
+	f.Lookup("vep-cache").Usage = "folder with caches of Ensembl's VEP, such as homo_sapiens/115_GRCh38; they are " +
+		"preferred to the databases"
 	flagvalue.Files(f, &cfg.source.Scores, "scores",
 		"YAML file that lists score tables; all are used unless --option names some")
 	cfg.source.Server.Add(f)
@@ -120,7 +128,8 @@ Its rows with the IMPACT HIGH or MODERATE are the variants that change a protein
 	cfg.vepLine = vepflags.Declare(f)
 
 	flaggroup.Shorten(c, flaggroup.Usual{Paragraphs: 5,
-		Flags: "db species output format input-columns vep-cache scores hgvs canonical pick-allele-gene pick-order strict"})
+		Flags: "db species output format raw input-columns input-assembly vep-cache scores hgvs canonical " +
+			"pick-allele-gene pick-order strict"})
 
 	c.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return cli.Usagef("%w", vepflags.Explain(err)) })
 	c.RunE = func(c *cobra.Command, args []string) error {
@@ -246,6 +255,11 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 	cfg.fileOptions.Remark = report.remark
 	cfg.fileOptions.OfferColumns = func(advice string) { report.offer = ". " + advice }
 	cfg.fileOptions.Tables = &report.tables
+	cfg.fileOptions.GuardedCells = &report.guardedCells
+
+	var fields []string
+	cfg.fileOptions.LoadedFields = func(names []string) { fields = names }
+
 	batch := origin.Batch{Target: "/vep/" + url.PathEscape(species.Name) + "/region?" + query.Encode(),
 		Format: format.mediaType, Local: cfg.fileOptions, Memory: cfg.memory.Bytes(), Notify: report.note,
 		Progress: report.count}
@@ -270,6 +284,10 @@ func (cfg *config) annotate(ctx context.Context, data origin.Config, listed []*s
 	if common.Load() > 0 && !cfg.quiet {
 		cfg.note("--filter_common left out %s", words.Count(common.Load(), "line"))
 	}
+	if err := cfg.explainResults(ctx, report, fields); err != nil {
+		return err
+	}
+
 	report.print(species, data.Genome.Data(), cfg.unmet)
 	if err := report.checkSuccess(cfg.options.strict(), cfg.notWrittenNote()); err != nil {
 		return fmt.Errorf("%s: %w", in.name, err)
@@ -287,8 +305,9 @@ func (cfg *config) checkStrict() error {
 	return fmt.Errorf("--strict refuses an output that lacks what a flag asks for%s", cfg.notWrittenNote())
 }
 
-// adaptAdvice adapts the command in a message of the API to this command line.
+// adaptAdvice adapts the parameter and the command in a message of the API to this command line.
 func (cfg *config) adaptAdvice(message string) string {
+	message = strings.ReplaceAll(message, "input_assembly", "--input-assembly")
 	return advice.ForAnnotate(message, cfg.source.DB)
 }
 

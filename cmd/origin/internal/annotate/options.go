@@ -151,6 +151,7 @@ func (cfg *config) readVEPFlags() (outputFormat, error) {
 	cfg.input = files.Input
 	cfg.output = files.Output
 	cfg.fileOptions = files.Options
+	cfg.fileOptions.Raw = cfg.raw
 	cfg.fileOptions.Appended = strings.HasPrefix(files.Format, appendedFormat)
 
 	if cfg.input == "" {
@@ -189,6 +190,7 @@ func (cfg *config) checkVEPFlags(ctx context.Context, data *origin.Config, speci
 			loaded.Cache = new(cached.Info())
 		}
 	}
+	cfg.loaded = loaded
 
 	if err := cmp.Or(cfg.vepLine.CheckData(ctx, loaded.WhyUnmet), cfg.checkNames(ctx, loaded, tables)); err != nil {
 		return err

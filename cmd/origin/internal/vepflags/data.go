@@ -68,6 +68,11 @@ var populationsOf = map[string]string{
 
 var frequencyField = regexp.MustCompile(`^(gnomAD[eg]|` + subpopulations + `)_AF$`)
 
+// IsFrequencyField reports whether a field of the output comes from the frequencies in populations.
+func IsFrequencyField(name string) bool {
+	return populationsOf[name] != "" || frequencyField.MatchString(name)
+}
+
 // whyNoFrequencies returns "" if a population that matches a pattern has frequencies.
 func (d Data) whyNoFrequencies(ctx context.Context, pattern string) (string, error) {
 	loaded, err := d.populations(ctx)

@@ -38,8 +38,9 @@ func (l *Line) CheckAssembly(loaded string) error {
 	case name == "" || wanted == own:
 		return nil
 	case standardAssembly.MatchString(wanted) && standardAssembly.MatchString(own):
-		return cli.Usagef("the command asks for the assembly %[1]s, and the genome is %[2]s; give a --db of %[1]s, or "+
-			"write --assembly %[2]s if the variants are on it", name, loaded)
+		return cli.Usagef("the command asks for the assembly %[1]s, and the genome is %[2]s; to lift the variants, "+
+			"write --input-assembly %[1]s instead. Or give a --db of %[1]s, or write --assembly %[2]s if the variants "+
+			"are on it", name, loaded)
 	default:
 		l.note(differs, "--assembly %s: the genome's assembly is named %s. Check that they are the same", name, loaded)
 	}

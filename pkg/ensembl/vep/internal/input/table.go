@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/vep/internal/varfile"
 	"mirrornet/pkg/internal/idlist"
 	"mirrornet/pkg/textfile"
 )
@@ -27,6 +28,7 @@ type TableOptions struct {
 	Remark func(sentence string) // is told which columns are read
 	Offer  func(advice string)   // is told how to choose others
 	Titles func(cells string)    // is told the user's titles, and asks for [ensembl.Line.Row]
+	Cells  varfile.Cells         // writes those titles and rows
 }
 
 // tableReader passes on the lines of a stream, with the variant in place of each row of a table. Titles and

@@ -39,8 +39,11 @@ func (t *table) parts() []part {
 	if t.isUnordered {
 		ref, alt = a1Role, a2Role
 	}
-	return []part{{chromRole, &t.chrom}, {posRole, &t.pos}, {endRole, &t.end}, {ref, &t.ref}, {alt, &t.alt},
-		{firstAltRole, &t.firstAlt}, {allelesRole, &t.alleles}, {strandRole, &t.strand}, {idRole, &t.id}, {infoRole, &t.info}}
+	return []part{
+		{chromRole, &t.chrom}, {posRole, &t.pos}, {endRole, &t.end},
+		{ref, &t.ref}, {alt, &t.alt}, {firstAltRole, &t.firstAlt}, {allelesRole, &t.alleles},
+		{strandRole, &t.strand}, {idRole, &t.id}, {infoRole, &t.info},
+	}
 }
 
 // tableOf gives each part the first column of its role.

@@ -7,7 +7,6 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spelling"
-	"mirrornet/pkg/ensembl/vep/internal/varfile"
 	"mirrornet/pkg/internal/idlist"
 	"mirrornet/pkg/textfile"
 )
@@ -169,7 +168,7 @@ func (r *tableReader) withUserCells(line ensembl.Line) (ensembl.Line, error) {
 		return line, ensembl.BadRequest("Line %d belongs to a second table. Give each table its own file", line.Number)
 	}
 
-	line.Row = varfile.UserCells(idlist.AllCells(r.row, r.first.separator), r.width)
+	line.Row = r.Cells.OfUser(r.userCells(r.row, r.first.separator), r.width)
 	return line, nil
 }
 
@@ -204,7 +203,15 @@ func (r *tableReader) reportTitles(t *table, first idlist.Row) {
 		}
 	}
 
-	names := append(make([]string, t.shift), idlist.AllCells(t.Text, t.separator)...)
+	names := append(make([]string, t.shift), r.userCells(t.Text, t.separator)...)
 	r.width = max(r.width, len(names))
-	r.Titles(varfile.UserCells(names, r.width))
+	r.Titles(r.Cells.OfUser(names, r.width))
+}
+
+// userCells splits a row that the output repeats.
+func (r *tableReader) userCells(text string, separator byte) []string {
+	if r.Cells.Raw {
+		return idlist.PaddedCells(text, separator)
+	}
+	return idlist.AllCells(text, separator)
 }

@@ -7,7 +7,6 @@ import (
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/vep/internal/result"
-	"mirrornet/pkg/ensembl/vep/internal/varfile"
 	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/variation"
@@ -150,7 +149,7 @@ func (r *row) appendRun(b []byte, columns run) []byte {
 		switch {
 		case len(b) == from:
 		case r.file.forSpreadsheets():
-			b = varfile.EscapeCell(b, from)
+			b = r.file.Cells.Escape(b, from)
 		case string(b[from:]) == "-" && !r.file.keepsDash(columns[i].name):
 			b = b[:from]
 		default:

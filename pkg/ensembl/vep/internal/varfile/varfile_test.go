@@ -79,8 +79,8 @@ func FuzzFile(f *testing.F) {
 			t.Errorf("the record is %q", record)
 		}
 
-		row := string(AppendRowEnd(AppendRowStart(nil, 1, line, r.Site()), Remarks{Error: line}))
-		if strings.Count(row, "\t") != strings.Count(string(AppendTSVHeader(nil, []string{"x"})), "\t") {
+		row := string(Cells{}.AppendRowEnd(Cells{}.AppendRowStart(nil, 1, line, r.Site()), Remarks{Error: line}))
+		if strings.Count(row, "\t") != strings.Count(string(Cells{}.AppendTSVHeader(nil, []string{"x"})), "\t") {
 			t.Errorf("the row is %q", row)
 		}
 	})
@@ -166,7 +166,8 @@ func TestHeaderDropsAnEarlierAnnotation(t *testing.T) {
 }
 
 func TestRowWithSeveralWarnings(t *testing.T) {
-	got := string(AppendRowEnd(nil, Remarks{Codes: []string{"a", "b"}, Warnings: []string{"A, a", "B"}, Error: "E"}))
+	got := string(Cells{}.AppendRowEnd(nil, Remarks{Codes: []string{"a", "b"},
+		Warnings: []string{"A, a", "B"}, Error: "E"}))
 	if want := "\ta,b\tA, a | B\tE\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -1,0 +1,113 @@
+package annotate
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"mirrornet/cmd/origin/internal/vepflags"
+	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/words"
+)
+
+// explainResults adds to the summary what a reader of the output could misunderstand. None of it is a warning, so none
+// of it fails --strict. fields are those of the output that the loaded data fills.
+func (cfg *config) explainResults(ctx context.Context, report *summary, fields []string) error {
+	if err := cfg.explainAssembly(ctx, report); err != nil {
+		return err
+	}
+
+	if cells := report.guardedCells.Load(); cells > 0 {
+		report.remark(words.Count(cells, "cell") + " got a leading apostrophe, so that a spreadsheet sees no formula or " +
+			"date. --raw changes no cell.")
+	}
+	return cfg.explainFrequencies(ctx, report, fields)
+}
+
+// explainFrequencies names the fields of frequencies that nothing can fill, because they make every variant look rare.
+func (cfg *config) explainFrequencies(ctx context.Context, report *summary, fields []string) error {
+	// Each empty field that the user has named has its own warning.
+	if cfg.fileOptions.Fields != nil {
+		return nil
+	}
+
+	var all, empty []string
+	for _, name := range fields {
+		if !vepflags.IsFrequencyField(name) {
+			continue
+		}
+		all = append(all, name)
+
+		why, err := cfg.loaded.WhyUnmet(ctx, name)
+		if err != nil {
+			return err
+		}
+		if why != "" {
+			empty = append(empty, name)
+		}
+	}
+	if len(empty) == 0 {
+		return nil
+	}
+
+	which := strings.Join(empty, ", ")
+	if len(empty) == len(all) {
+		which = fmt.Sprintf("the %d population columns, from %s to %s", len(all), all[0], all[len(all)-1])
+	}
+	report.remark("No frequencies are loaded for " + which +
+		". An empty value there does not mean that a variant is rare.")
+	return nil
+}
+
+// likelyOtherAssembly holds, for a loaded assembly, the one that most other files of its species are on.
+var likelyOtherAssembly = map[string]string{"GRCh38": "GRCh37", "GRCh37": "GRCh38", "GRCm39": "GRCm38"}
+
+// explainAssembly tells of a lift, and advises one if the variants seem to be of another assembly.
+func (cfg *config) explainAssembly(ctx context.Context, report *summary) error {
+	named := cfg.options.given().Get("input_assembly")
+	isDoubted := cmp.Or(report.codes[assemblyCode], &codeCount{}).lines > 0
+	if named == "" && !isDoubted {
+		return nil
+	}
+
+	species := cfg.loaded.Species
+	liftover, err := assembly.LiftoverOf(ctx, species)
+	if err != nil {
+		return err
+	}
+
+	// The batch has already refused a name without a mapping.
+	lift, _ := liftover.From(cmp.Or(named, species.Assembly))
+	if lift != nil {
+		report.remark("The positions were lifted from " + lift.Name + ".")
+	}
+
+	if !isDoubted {
+		return nil
+	}
+
+	const doubt = "The variants with " + assemblyCode + " are probably not on %s, and then their consequences " +
+		"are wrong.\n"
+	if lift != nil {
+		report.assemblyAdvice = fmt.Sprintf(doubt, lift.Name) + "Correct or remove --input-assembly."
+		return nil
+	}
+	report.assemblyAdvice = fmt.Sprintf(doubt, species.Assembly) + cfg.adviseLift(liftover)
+	return nil
+}
+
+// adviseLift names the flag that lifts variants, and the load if their mapping is missing.
+func (cfg *config) adviseLift(liftover *assembly.Liftover) string {
+	species := cfg.loaded.Species
+	other, isKnown := likelyOtherAssembly[species.Assembly]
+	if !isKnown {
+		return "To lift them, name their assembly with --input-assembly."
+	}
+
+	text := fmt.Sprintf("If they are on %s, lift them with --input-assembly %[1]s.", other)
+	if _, err := liftover.From(other); err != nil {
+		text += "\nThis genome has no such mapping yet. " + cfg.adaptAdvice(species.Core().Advice().AddChain(other))
+	}
+	return text
+}
