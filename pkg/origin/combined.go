@@ -60,6 +60,12 @@ func (h *Handler) serveWithFallback(w http.ResponseWriter, r *http.Request, s *s
 		return
 	}
 
+	// The upstream server may ignore the field, and then annotates the wrong positions.
+	if _, asksForLift := first.call.Body[liftParam]; asksForLift {
+		writeError(w, r, s, m.ErrorFormat, errLiftIgnored)
+		return
+	}
+
 	s.users.Add(1)
 	defer func() { c.state.leave() }() // a comparison replaces it
 

@@ -241,6 +241,23 @@ func TestMirrorForwardsNoLift(t *testing.T) {
 	}
 }
 
+func TestFallbackGetsNoLift(t *testing.T) {
+	h, err := origin.New(origin.Config{Modules: []ensembl.Module{vep.Module()}, Genome: smallChained.load(t),
+		Fallback: http.NotFoundHandler()})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	body := strings.NewReader(`{"variants": ["7 114 . G C"], "input_assembly": "GRCm38"}`)
+	r, w := httptest.NewRequest(http.MethodPost, "/vep/mouse/region", body), httptest.NewRecorder()
+	r.Header.Set("Content-Type", apispec.JSON)
+	h.ServeHTTP(w, r)
+
+	if w.Code != http.StatusBadRequest || !strings.Contains(w.Body.String(), "upstream server may ignore") {
+		t.Errorf("got %d %s, want a refusal of the lift", w.Code, w.Body)
+	}
+}
+
 // drawLifts draws a genome of which every second block is reversed, and the same variants on both assemblies.
 func drawLifts() (g chainedGenome, onOld, onNew []string) {
 	const blocks, length, perBlock, margin = 30, 300, 100, 30

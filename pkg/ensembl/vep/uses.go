@@ -23,7 +23,6 @@ func (m *module) uses(c ensembl.Call) ensembl.Uses {
 
 	u.Named = []ensembl.Data{datakind.DNA}
 	m.addScoreUses(&u, c, species)
-	u.OwnTable = u.OwnTable || asksForLift(c) // an upstream server would ignore it
 	if isCached {
 		return u
 	}
@@ -96,8 +95,6 @@ func recoderUses(c ensembl.Call) ensembl.Uses {
 	u := ensembl.Uses{Named: []ensembl.Data{datakind.DNA}, From: ensembl.Dumps}
 	u.Consulted = []ensembl.Data{datakind.Variation, datakind.OtherFeatures} // it names RefSeq's transcripts too
 	u.Consulted = append(u.Consulted, datakind.Exons, datakind.Xrefs)
-
-	u.OwnTable = asksForLift(c) // an upstream server would ignore it
 
 	for _, option := range askedFields(c) {
 		u.Optional = append(u.Optional, dataOfField[option])
