@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"cmp"
+	"database/sql"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -113,7 +114,9 @@ var adviceCases = []adviceCase{
 	{name: "GTF and GO terms", before: loadGTF + " --xrefs $FILES/xref.tsv", get: martQuery("name_1006"),
 		gives: "nucleus"},
 	{name: "mart's bands", covers: "AddCoreTables", before: loadGTF + " --release 115", get: martQuery("band"),
-		gives: "q"},
+		says: "another assembly than the loaded GRCh38", gives: "q"},
+	{name: "mart's descriptions", covers: "NoDescriptions", before: loadGTF, get: martQuery("description"),
+		values: map[string]string{"DESCRIPTIONS": "$FILES/genes.gff3"}, gives: "a kinase"},
 	{name: "mart's sequences", covers: "AddDNA", get: martQuery("peptide", "ensembl_gene_id"), gives: "ENSG00000157764",
 		before: "cp -r $FILES/site/pub/release-115/mysql/homo_sapiens_core_115_38 . && rm */dna.txt && " +
 			"origin load --from homo_sapiens_core_115_38 --allow-missing-tables --db data/"},
@@ -143,8 +146,9 @@ var adviceCases = []adviceCase{
 	{name: "offline mirror", covers: "Prefetch", before: "echo BRAF | " + prefetchTo,
 		serve: "--offline --cache-dir mirror/", get: "/lookup/id/ENSG00000139618", gives: "BRCA2"},
 
-	{name: "no data", covers: "Fill", fails: `origin annotate --db "it's new/" $FILES/known.vcf`,
-		values: map[string]string{"DUMPS": "$FILES/site/own"}, gives: "CSQ"},
+	{name: "no data", covers: "Fill", setUp: publishNewestHuman,
+		fails:  `origin annotate --db "it's new/" $FILES/known.vcf`,
+		values: map[string]string{"SPECIES": "human"}, gives: "CSQ"},
 	{name: "annotate", covers: "ForAnnotate EndsInCommand", before: loadHuman + "core && mv data 'my data'",
 		fails: "origin annotate --db 'my data' --refseq $FILES/known.vcf -o out.vcf", gives: "Read "},
 	{name: "damaged file", covers: "Verify", before: loadGTF, then: "true", finds: true, gives: "load homo_sapiens_core",
@@ -190,6 +194,21 @@ func martQuery(attributes ...string) string {
 	return "/biomart/martservice?query=" + url.QueryEscape(query+"</Dataset></Query>")
 }
 
+// publishNewestHuman gives a case a site of its own with the human of release 116, which the shared site lacks.
+func publishNewestHuman(sh *shell) {
+	file, err := sql.Open("sqlite", sampleFile(sh.t))
+	must(sh.t, err)
+	defer file.Close()
+
+	root := sh.t.TempDir()
+	dump := filepath.Join(root, "pub/release-116/mysql/homo_sapiens_core_116_38")
+	exportDump(sh.t, file, "homo_sapiens_core_115_38", dump, "schema_version\t115", "schema_version\t116")
+
+	site := httptest.NewServer(http.FileServer(http.Dir(root)))
+	sh.t.Cleanup(site.Close)
+	sh.env = append(slices.Clone(sh.env), "SITE="+site.URL)
+}
+
 // storeTwoReleases leaves a mirror's folder at release 116, and its upstream server at 115.
 func storeTwoReleases(sh *shell) {
 	answer := func(w http.ResponseWriter, _ *http.Request) {
@@ -221,6 +240,7 @@ var adviceFiles = map[string]string{
 	"genome.fa": ">7\nTTTTTTTTTTATGGCTAAATAATTTTTTTTTTTTTTTTTTTTTTTTTTTT\n",
 	"genes.gtf": "7\tx\texon\t11\t22\t.\t+\t.\tgene_id \"g1\"; transcript_id \"t1\";\n" +
 		"7\tx\tCDS\t11\t22\t.\t+\t0\tgene_id \"g1\"; transcript_id \"t1\";\n",
+	"genes.gff3":  "7\tx\tgene\t11\t22\t.\t+\t.\tID=gene:g1;gene_id=g1;description=a kinase\n",
 	"known.vcf":   "##fileformat=VCFv4.2\n#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n7\t14\trs1\tG\tC\t.\t.\t.\n",
 	"scores.yaml": "CADD:\n  file: cadd.tsv.gz\n",
 	"xref.tsv": "gene_stable_id\ttranscript_stable_id\txref_id\tdb_name\tsource\n" +

@@ -182,7 +182,7 @@ func (d Data) reloadWith(what string, flags ...any) Lack {
 
 	if d.Download.Accession == "" {
 		load = command{"load", "--annotation", placeholder("ANNOTATION")}
-		for _, role := range []string{"fasta", "proteins", "xrefs"} {
+		for _, role := range []string{"fasta", "proteins", "descriptions", "xrefs"} {
 			if slices.Contains(d.Files, role) {
 				load = append(load, "--"+role, placeholder(strings.ToUpper(role)))
 			}
@@ -247,7 +247,9 @@ func (d Data) serveWith(lead, flag string, value placeholder) string {
 func AddToMirror(species string) string {
 	db := placeholder(dataFolder)
 
-	return recommend("The operator can load the species",
+	// A mirror also leaves a loaded genome unused, if that does not fit its upstream server.
+	return recommend("The operator can load the species, which replaces any loaded genome of it, even one of another "+
+		"assembly",
 		command{"load", "--from", ensemblSite, "--release", placeholder("RELEASE"), "--species", species,
 			"--kinds", "core", "--db", db},
 		command{"serve", "--db", db, "--upstream", placeholder("UPSTREAM")})

@@ -9,7 +9,9 @@ import (
 
 // Fill tells how to make the data folder or file db.
 func Fill(db string) string {
-	return recommend("load a genome into it, or dumps", command{"load", "--from", placeholder("DUMPS"), "--db", db})
+	load := append(command{"load"}, Data{}.dumpSource()...)
+	load = append(load, "--species", placeholder("SPECIES"), "--kinds", "core", "--db", db)
+	return recommend("check the path, or download a species from Ensembl", load)
 }
 
 // Convert tells how to make a data folder from a single file.
@@ -17,12 +19,12 @@ func Convert(file string) string {
 	if strings.HasPrefix(file, "-") {
 		file = "./" + file
 	}
-	return recommend("convert the single file", command{"data", "convert", file, "--db", placeholder("DIR/")})
+	return recommend("convert this file to a data folder", command{"data", "convert", file, "--db", placeholder("DIR/")})
 }
 
 // List tells how to see the databases of the data folder db.
 func List(db string) string {
-	return recommend("list the names", command{"data", "list", "--db", db})
+	return recommend("list the loaded databases", command{"data", "list", "--db", db})
 }
 
 // Verify tells how to find the damaged files of the data folder db, which is empty if the caller does not know it.
@@ -31,7 +33,7 @@ func Verify(db string) string {
 	if db == "" {
 		verify[3] = placeholder(dataFolder)
 	}
-	return recommend("find out what to repair", verify)
+	return recommend("list the damaged files", verify)
 }
 
 // SearchGenomes tells how to search a site's genomes for a query, which may be empty. So is site for Ensembl's.
@@ -49,7 +51,7 @@ func SearchGenomes(site, query string) string {
 	default:
 		search = append(search, query)
 	}
-	return recommend("search the site", search)
+	return recommend("search the site's genomes", search)
 }
 
 // Genome is a genome whose files are in the current folder.

@@ -1,6 +1,7 @@
 package advice
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -51,11 +52,31 @@ func (d Data) NoCoreTables() Lack {
 	lead := "Ensembl has none for this species, unless the load of its dump left a table empty. " +
 		"Its operator can then replace the genome with the whole dump"
 	if d.Annotated {
-		lead = "The genome's files have none. If Ensembl has the species, its operator can replace the genome and all " +
-			"its genes with Ensembl's dump"
+		lead = "The genome's files have none. " + d.otherAssembly() + " If Ensembl has the species, its operator can " +
+			"replace the genome and all its genes with that dump"
 	}
 	return Lack{Kind: "core", Need: Need{Species: []string{d.Species}, Kinds: []string{"core"}, Replaces: true},
 		Remedy: recommend(lead+atSource+dropsAdded, d.loadDumps("core", d.Species))}
+}
+
+// otherAssembly returns the warning before advice to replace a genome from annotation files with a dump. Only the dump
+// itself tells its assembly.
+func (d Data) otherAssembly() string {
+	return "Ensembl's dump may have another assembly than the loaded " + cmp.Or(d.Assembly, "one") +
+		", with other positions and gene IDs."
+}
+
+// NoDescriptions returns the lack of the genes' descriptions.
+func (d Data) NoDescriptions() Lack {
+	switch {
+	case !d.Annotated, d.Sample:
+		return d.NoCoreTables()
+	case slices.Contains(d.Files, "descriptions"): // the load has read the GFF3 file, which had none
+		return d.NoCoreTables()
+	case d.hasOwnFiles():
+		return d.reloadWith("the descriptions", "--descriptions", placeholder("DESCRIPTIONS"))
+	}
+	return d.reloadWith("this version") // versions up to 0.7.0 did not download them
 }
 
 // AddDNA tells how to give the species its sequences.

@@ -67,5 +67,6 @@ func (d Data) Complete(dump, db string) string {
 	if dump == "" {
 		from = append(d.dumpSource(), "--species", d.Species, "--kinds", "core")
 	}
-	return recommend("complete it", slices.Concat(command{"load"}, from, command{"--skip-tracks", "--db", db}))
+	return recommend("load the species' remaining tables",
+		slices.Concat(command{"load"}, from, command{"--skip-tracks", "--db", db}))
 }

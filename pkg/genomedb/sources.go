@@ -16,7 +16,8 @@ const SourceKey = "mirrornet.source"
 
 // SourceFile is a file from which a database was loaded.
 type SourceFile struct {
-	Role   string `json:"role"` // annotation, fasta, proteins, xrefs, variants, chain, homologies, or table (of a dump)
+	// Role is annotation, fasta, proteins, descriptions, xrefs, variants, chain, homologies, or table (of a dump).
+	Role   string `json:"role"`
 	Name   string `json:"name"`
 	URL    string `json:"url,omitempty"`  // if the loader downloaded it
 	Site   string `json:"site,omitempty"` // of a table, if its folders tell: main, or a division such as plants

@@ -235,6 +235,9 @@ type filter struct {
 	// choose avoids a pass over all genes. Without cell and test, all that it finds pass.
 	choose indexSearch
 
+	// by is the kind of name that an ID filter takes, and 0 for any other filter.
+	by genetable.By
+
 	// options lists the values that occur.
 	options func(context.Context, *dataset) ([]string, error)
 
@@ -255,7 +258,7 @@ func (f *filter) isBoolean() bool { return f.kind == booleanFilter || f.kind == 
 func (s *schema) addIDFilter(a *attribute, display string, by genetable.By, source string) {
 	s.filters = append(s.filters, &filter{name: a.name, display: display, kind: idListFilter,
 		description: "Keeps the rows with any of these values", provider: a.provider, cell: a.cell,
-		choose: chooseBy(by, source)})
+		choose: chooseBy(by, source), by: by})
 }
 
 func chooseBy(by genetable.By, source string) indexSearch {

@@ -144,7 +144,8 @@ func (s *schema) declareGenes() {
 		textCell(func(r *row) string { return *r.record.(*string) }))
 	s.addIDFilter(synonym, "Gene Synonym(s)", genetable.BySynonym, "")
 
-	descriptions := s.needsAs(datakind.Descriptions, "gene descriptions (GFF3 files have them, unlike most GTF files)")
+	descriptions := s.needsPart(datakind.Descriptions, datakind.IsIn(s.summary, datakind.Descriptions),
+		"gene descriptions (GFF3 files have them, unlike most GTF files)", advice.Data.NoDescriptions)
 	s.add("description", "Gene description", "Gene's full name, followed by its source", allPages,
 		ofGene(genetable.GeneDescription, descriptions), textCell(func(r *row) string { return r.gene.Description }))
 

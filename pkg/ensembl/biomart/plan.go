@@ -250,6 +250,11 @@ func (p *plan) addValueFilter(ctx context.Context, f *filter, values []string) e
 		return err
 	}
 
+	values, err = genetable.ReplaceAliases(ctx, p.species.Core(), f.by, values)
+	if err != nil {
+		return err
+	}
+
 	switch {
 	case f.test != nil:
 		keeps, err := f.test(ctx, p.dataset, values)

@@ -106,7 +106,8 @@ func (s *localSearch) findAlias(ctx context.Context) error {
 		return nil
 	}
 
-	const query = "SELECT alias, stable_id FROM {stable_id_alias} WHERE alias = ? ORDER BY stable_id"
+	// A gene, its transcript and its protein can share an alias. /lookup/id takes them in this order too.
+	const query = "SELECT alias, stable_id FROM {stable_id_alias} WHERE alias = ? ORDER BY object_type, stable_id"
 
 	type alias struct{ name, id string }
 	var aliases []alias

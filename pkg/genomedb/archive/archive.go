@@ -78,6 +78,9 @@ func (r Reader) Find(ctx context.Context, queries []Query) (out []*Record, faile
 		}
 	}
 
+	if err := h.findAliases(ctx, queries, out, failed); err != nil {
+		return nil, nil, err
+	}
 	return out, failed, r.peptides(ctx, out)
 }
 

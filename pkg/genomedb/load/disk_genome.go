@@ -44,7 +44,7 @@ func checkLocalInputs(c GenomeConfig, toFetch map[string]int64) error {
 		return err
 	}
 
-	for _, path := range []*string{&c.Annotation, &c.FASTA, &c.Proteins, &c.Xrefs, &c.Variants} {
+	for _, path := range []*string{&c.Annotation, &c.FASTA, &c.Proteins, &c.Descriptions, &c.Xrefs, &c.Variants} {
 		if _, remote := toFetch[*path]; remote {
 			*path = ""
 		}

@@ -35,6 +35,8 @@ type GenomeConfig struct {
 	FASTA string
 	// Proteins is an optional FASTA file of the publisher's proteins, against which each translation is checked.
 	Proteins string
+	// Descriptions is an optional GFF3 file of Ensembl, which gives the genes of its GTF file their descriptions.
+	Descriptions string
 	// Xrefs is an optional table of cross-references, like xref.tsv or a release's refseq.tsv on Ensembl's sites.
 	Xrefs string
 	// MoreXrefs are further such tables. An entry that several have is stored once.
@@ -162,6 +164,10 @@ func (g *genomeLoader) run(ctx context.Context) error {
 	if err := g.readAnnotationAndDNA(ctx); err != nil {
 		return err
 	}
+	if err := g.readDescriptions(ctx); err != nil {
+		return err
+	}
+
 	g.takeReleaseFromNames()
 	if err := g.buildGeneSet(ctx); err != nil {
 		return err
@@ -336,6 +342,7 @@ func (g *genomeLoader) writeCoreTables(ctx context.Context, database string, tab
 	if err := g.withXrefTables(ctx, func() error { return g.generateAll(ctx, database, tables) }); err != nil {
 		return err
 	}
+	g.noteDescriptionsFromXrefs()
 
 	// The checksums of the sources are rows of meta. Through them, the DNA enters the fingerprint.
 	return g.generate(ctx, database, meta)

@@ -40,6 +40,6 @@ func fitName(ctx context.Context, db string, id organism.Identity) (organism.Ide
 	if isStrain {
 		return id, nil
 	}
-	return id, fmt.Errorf("%s is an alias of %s in %s: give --species another name, or %[2]s to replace that genome",
-		id.Name, other.Name, db)
+	return id, fmt.Errorf("%s is an alias of %s in %s: give --species another name, or %[2]s to replace that genome "+
+		"and its assembly %[4]s", id.Name, other.Name, db, other.Assembly)
 }

@@ -34,7 +34,7 @@ func (g *genomeLoader) measureInputs() error {
 	c := g.config
 	target, _ := os.Stat(c.DB) // nil for a new file
 
-	paths := append([]string{c.Annotation, c.FASTA, c.Proteins, c.Variants}, c.xrefFiles()...)
+	paths := append([]string{c.Annotation, c.FASTA, c.Proteins, c.Descriptions, c.Variants}, c.xrefFiles()...)
 	for _, chain := range c.Chains {
 		paths = append(paths, chain.Path)
 	}

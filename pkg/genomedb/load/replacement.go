@@ -153,6 +153,7 @@ var roles = []struct{ name, gives string }{
 	{"annotation", "genes"},
 	{"fasta", "sequences"},
 	{"proteins", "corrections of proteins"},
+	{"descriptions", "descriptions"},
 	{"xrefs", "cross-references"},
 	{"variants", "variants"},
 }

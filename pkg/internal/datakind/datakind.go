@@ -197,6 +197,8 @@ func (l Lack) Refusal(genome *genomedb.Registry) *ensembl.Error {
 		lack = advise.NoVariants(name)
 	case l.Data == OtherFeatures && advise.Annotated:
 		lack = advice.No(string(l.Data), name, advise.AddRefSeq())
+	case advise.Annotated && l.Data == Descriptions:
+		lack = advise.NoDescriptions()
 	case advise.Annotated && IsXrefs(l.Data):
 		lack = advise.NoExternalIDs()
 	case advise.Annotated && DatabaseOf(l.Data) == core:

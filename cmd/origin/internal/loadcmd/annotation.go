@@ -37,6 +37,8 @@ func (g *genomeFlags) add(all *pflag.FlagSet) {
 	flags.StringVar(&c.Assembly, "assembly", "", "name of the annotation's assembly, such as GRCh38")
 	flagvalue.SplitFiles(flags, &c.Proteins, &c.MoreProteins, "proteins",
 		"FASTA file of the publisher's proteins, to check the translations")
+	flags.StringVar(&c.Descriptions, "descriptions", "",
+		"Ensembl's GFF3 file, for the descriptions of genes that its GTF file lacks")
 	flags.StringArrayVar(&c.MoreXrefs, "xrefs", nil,
 		"table of cross-references, like Ensembl's xref.tsv.gz or refseq.tsv.gz; can be repeated")
 	flagvalue.SplitFiles(flags, &c.Variants, &c.MoreVariants, "variants", "VCF file of known variants")

@@ -107,8 +107,9 @@ func loadByName(c *cobra.Command, cfg load.Config, disk diskFlags, output string
 			isLoaded := (wasLoaded && !completes) || (err == nil && len(lacking) == 0)
 
 			if isLoaded && d.Kind == "core" {
-				return fmt.Errorf("%s is already loaded; name other --kinds than core, or replace the genome with "+
-					"--from %s --kinds %s", d.Owner, cfg.From, strings.Join(cfg.Kinds, ","))
+				return fmt.Errorf("%s is already loaded; name other --kinds than core. The dump %s may have another "+
+					"assembly and other gene IDs; if you want those, replace the genome with "+
+					"--from %s --kinds %s", d.Owner, d.Name, cfg.From, strings.Join(cfg.Kinds, ","))
 			}
 		}
 		return nil

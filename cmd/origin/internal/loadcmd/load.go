@@ -20,7 +20,8 @@ var flagGroups = []flaggroup.Group{
 	{Title: "For every load", Flags: "db species release replace dry-run skip-disk-check accept-stale-checksums " +
 		"connections output"},
 	{Title: "Load your own files",
-		Flags: "annotation fasta assembly proteins genetic-code allow-missing-sequences allow-faulty-transcripts"},
+		Flags: "annotation fasta assembly proteins descriptions genetic-code allow-missing-sequences " +
+			"allow-faulty-transcripts"},
 	downloadGroup,
 	dumpsGroup,
 	{Title: "Add to a genome, in its load or later", Flags: "variants xrefs chain homologies"},

@@ -51,7 +51,7 @@ func (s *siteFlags) check(flags *pflag.FlagSet) error {
 		}
 	}
 
-	for _, name := range []string{"annotation", "fasta", "proteins"} {
+	for _, name := range []string{"annotation", "fasta", "proteins", "descriptions"} {
 		if s.genome != "" && flags.Changed(name) {
 			return cli.Usagef("--genome downloads its own files: leave out --%s or --genome", name)
 		}
@@ -165,6 +165,7 @@ func (g *siteGenome) download(ctx context.Context, config *load.GenomeConfig) er
 func (g *siteGenome) configure(config *load.GenomeConfig, files organisms.Files) {
 	config.Annotation, config.FASTA = files.Annotation, files.FASTA
 	config.Proteins, config.Xrefs = files.Proteins, files.Xrefs
+	config.Descriptions = files.Descriptions
 	config.Variants = cmp.Or(config.Variants, files.Variants)
 	config.URLs = files.URLs
 	nameGenome(config, g.request.Genome)

@@ -21,11 +21,13 @@ type Request struct {
 	Variants bool
 	Alt      bool   // also the genes on patches and haplotypes
 	Dir      string // receives the files; a later request reuses or resumes them
+
+	skipDescriptions bool
 }
 
 // Files holds the local paths of a download. A file that the site lacks is "".
 type Files struct {
-	Annotation, FASTA, Proteins, Xrefs, Variants string
+	Annotation, FASTA, Proteins, Descriptions, Xrefs, Variants string
 
 	URLs map[string]string // by local path
 }
@@ -108,7 +110,8 @@ func localFiles(files []file) Files {
 		public.User, public.RawQuery = nil, ""
 		local[f.role], urls[f.local] = f.local, public.String()
 	}
-	return Files{local[annotation], local[sequence], local[proteins], local[xrefs], local[variants], urls}
+	return Files{local[annotation], local[sequence], local[proteins], local[descriptions], local[xrefs],
+		local[variants], urls}
 }
 
 // summarize returns the paths of a finished download, and notes what it lacks.

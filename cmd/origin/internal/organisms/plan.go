@@ -20,21 +20,23 @@ import (
 type role string
 
 const (
-	annotation role = "annotation"
-	sequence   role = "sequence"
-	proteins   role = "proteins"
-	xrefs      role = "xrefs"
-	variants   role = "variants"
+	annotation   role = "annotation"
+	sequence     role = "sequence"
+	proteins     role = "proteins"
+	descriptions role = "descriptions"
+	xrefs        role = "xrefs"
+	variants     role = "variants"
 )
 
 // fileNames lists the names for each role, the preferred one first. The index is made from a template, so the site may
 // lack any of them. GTF precedes GFF3, which marks neither selenocysteine nor an incomplete CDS.
 var fileNames = map[role][]string{
-	annotation: {"genes.gtf.gz", "genes.gtf.bgz", "genes.gff3.gz", "genes.gff3.bgz"},
-	sequence:   {"unmasked.fa.bgz", "unmasked.fa.gz", "softmasked.fa.bgz", "softmasked.fa.gz"},
-	proteins:   {"pep.fa.bgz", "pep.fa.gz"},
-	xrefs:      {"xref.tsv.gz"},
-	variants:   {"variation.vcf.gz"},
+	annotation:   {"genes.gtf.gz", "genes.gtf.bgz", "genes.gff3.gz", "genes.gff3.bgz"},
+	sequence:     {"unmasked.fa.bgz", "unmasked.fa.gz", "softmasked.fa.bgz", "softmasked.fa.gz"},
+	proteins:     {"pep.fa.bgz", "pep.fa.gz"},
+	descriptions: {"genes.gff3.gz", "genes.gff3.bgz"},
+	xrefs:        {"xref.tsv.gz"},
+	variants:     {"variation.vcf.gz"},
 }
 
 const (
@@ -125,6 +127,13 @@ func (s *Site) plan(ctx context.Context, r Request, unversioned string) ([]file,
 	}
 	if _, err := p.add(ctx, xrefs, geneSet.of(xrefs)); err != nil {
 		return nil, err
+	}
+
+	// Of the two formats, only GFF3 has the genes' descriptions.
+	if strings.Contains(path.Base(genes), ".gtf.") && !r.skipDescriptions {
+		if _, err := p.add(ctx, descriptions, preferAlt(geneSet.of(descriptions))); err != nil {
+			return nil, err
+		}
 	}
 
 	if r.Variants {

@@ -40,6 +40,7 @@ func TestGenesOnPatches(t *testing.T) {
 		files := s.mustDownload(t, false)
 		wantFile(t, files.Annotation, "all genes")
 		wantFile(t, files.Proteins, "all proteins")
+		wantFile(t, files.Descriptions, "genes as GFF3")
 		wantFile(t, files.FASTA, "bases")
 
 		s.change(func() { s.files[yeast+"genome/unmasked-including_alt.fa.bgz"] = "all bases" })

@@ -26,7 +26,9 @@ func (s *Site) Probe(ctx context.Context, query string, report func(claim, seen 
 	set := genome.GeneSets[0]
 	report(listed, fmt.Sprintf("%s, gene set %s", genome.ScientificName, set), nil)
 
-	files, err := s.plan(ctx, Request{Genome: genome, GeneSet: set, Variants: set.HasVariants}, "")
+	// A check may send only a few requests, and a load can do without the descriptions.
+	request := Request{Genome: genome, GeneSet: set, Variants: set.HasVariants, skipDescriptions: true}
+	files, err := s.plan(ctx, request, "")
 	if err == nil {
 		err = s.checkComplete(files)
 	}

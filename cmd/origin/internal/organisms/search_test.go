@@ -87,7 +87,7 @@ func TestPreviewCountsWhatIsLeft(t *testing.T) {
 	genome, _ := s.Find(t.Context(), "GCA_000146045.2")
 	preview, err := s.Preview(t.Context(), Request{Genome: genome, GeneSet: genome.GeneSets[0], Dir: s.dir})
 
-	if want := len("genes as GTF"+"bases"+"proteins") - 5; err != nil || preview.Bytes != int64(want) {
+	if want := len("genes as GTF"+"genes as GFF3"+"bases"+"proteins") - 5; err != nil || preview.Bytes != int64(want) {
 		t.Errorf("got %+v, %v, want %d bytes", preview, err, want)
 	}
 }

@@ -148,8 +148,12 @@ func (g *genome) askToReload() {
 // explainOpen adds the command that makes the data. An error in a loaded folder has its own advice.
 func explainOpen(err error, db string) error {
 	_, statErr := os.Stat(db)
-	if errors.Is(statErr, os.ErrNotExist) || errors.Is(err, folder.ErrNoManifest) {
-		return cli.Configf("%w; %s", err, advice.Fill(db))
+
+	switch {
+	case errors.Is(statErr, os.ErrNotExist):
+		return cli.Configf("there is no folder or file %s; %s", db, advice.Fill(db))
+	case errors.Is(err, folder.ErrNoManifest):
+		return cli.Configf("no data has been loaded into the folder %s; %s", db, advice.Fill(db))
 	}
 	return cli.Configf("%w", err)
 }

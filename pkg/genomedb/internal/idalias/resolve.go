@@ -3,6 +3,7 @@
 package idalias
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -14,9 +15,31 @@ import (
 var typePrefixes = map[string]string{"Gene": "gene:", "Transcript": "transcript:", "Translation": "cds:"}
 
 // Resolve maps each alias among ids to a stable ID, which the caller must still look up. objectType is Gene, Transcript
-// or Translation. Of several features with one alias, the typed case counts, and then the first stable ID.
+// or Translation.
 func Resolve(ctx context.Context, db *genomedb.Database, objectType string, ids []string) (map[string]string, error) {
-	prefix, hasAliases := typePrefixes[objectType]
+	resolved, err := Listed(ctx, db, objectType, ids)
+	if resolved == nil {
+		return nil, err
+	}
+
+	prefix := typePrefixes[objectType]
+	for _, id := range ids {
+		switch {
+		case resolved[id] != "":
+			continue
+		case strings.HasPrefix(strings.ToLower(id), prefix):
+			resolved[id] = id[len(prefix):]
+		case strings.HasSuffix(id, "."): // the Perl server writes a canonical transcript without a version so
+			resolved[id] = strings.TrimSuffix(id, ".")
+		}
+	}
+	return resolved, nil
+}
+
+// Listed is like [Resolve], but knows only the table's rows. Of several features with one alias, the typed case counts,
+// and then the first stable ID. The result is nil if the database or the type can have no aliases.
+func Listed(ctx context.Context, db *genomedb.Database, objectType string, ids []string) (map[string]string, error) {
+	_, hasAliases := typePrefixes[objectType]
 	if !hasAliases || len(ids) == 0 || !db.HasTable("stable_id_alias") {
 		return nil, nil
 	}
@@ -36,16 +59,8 @@ func Resolve(ctx context.Context, db *genomedb.Database, objectType string, ids 
 
 	resolved := map[string]string{}
 	for _, id := range ids {
-		folded := strings.ToLower(id)
-		switch {
-		case typed[id] != "":
-			resolved[id] = typed[id]
-		case listed[folded] != "":
-			resolved[id] = listed[folded]
-		case strings.HasPrefix(folded, prefix):
-			resolved[id] = id[len(prefix):]
-		case strings.HasSuffix(id, "."): // the Perl server writes a canonical transcript without a version so
-			resolved[id] = strings.TrimSuffix(id, ".")
+		if stable := cmp.Or(typed[id], listed[strings.ToLower(id)]); stable != "" {
+			resolved[id] = stable
 		}
 	}
 	return resolved, nil

@@ -81,6 +81,11 @@ func (r *Reader) lookUpReference(ctx context.Context, name string) (hgvsReferenc
 		return hgvsReference{}, err
 	}
 
+	name, err = r.wholeID(ctx, name, found)
+	if err != nil {
+		return hgvsReference{}, err
+	}
+
 	stem, version := cutVersion(name)
 	if version != "" && !hasSameModel(found, name) {
 		others, err := r.transcriptsNamed(ctx, stem)

@@ -60,6 +60,7 @@ type gene struct {
 	*gff.Gene
 	on                           *geneset.Sequence
 	id, firstTranscript, display int32
+	fromXref                     xrefDescription
 }
 
 // transcript is like gene for a transcript.

@@ -1,6 +1,7 @@
 package coredb
 
 import (
+	"cmp"
 	"strconv"
 
 	"mirrornet/pkg/genomedb/load/internal/generate"
@@ -74,7 +75,9 @@ func (d *Database) fillExons(rows *generate.Rows) error {
 
 		for _, exon := range exons.rows {
 			if exon.ID.Name == "" {
-				exon.ID.Name = exon.firstUser.ID.Name + "-E" + strconv.Itoa(exon.rank)
+				// Exons have no aliases, so their IDs stay those that the short ID gives.
+				stem := cmp.Or(exon.firstUser.Short, exon.firstUser.ID)
+				exon.ID.Name = stem.Name + "-E" + strconv.Itoa(exon.rank)
 			}
 
 			start, end := g.on.Wrap(exon.Segment)

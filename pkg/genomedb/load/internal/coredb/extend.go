@@ -62,10 +62,11 @@ func (d *Database) Extend(ctx context.Context, core *genomedb.Database,
 	return append(tables, databases), meta, nil
 }
 
-// copyOf returns a stored table with the new row numbers of xref and external_db.
+// copyOf returns a stored table with the new row numbers of xref and external_db, and the new descriptions.
 func (d *Database) copyOf(t StoredTable) generate.Table {
 	columns := t.columns()
 	display := slices.Index(columns, "display_xref_id")
+	description := slices.Index(columns, "description")
 	database := slices.Index(columns, "external_db_id")
 
 	fill := func(rows *generate.Rows) error {
@@ -75,6 +76,7 @@ func (d *Database) copyOf(t StoredTable) generate.Table {
 			switch {
 			case t.Definition.Name == "gene":
 				row[display] = generate.IntOrNull(d.genes[position].display)
+				row[description] = generate.TextOrNull(d.genes[position].description())
 			case t.Definition.Name == "transcript":
 				row[display] = generate.IntOrNull(d.transcripts[position].display)
 			case database >= 0 && row[database].Kind == dump.IsInt:

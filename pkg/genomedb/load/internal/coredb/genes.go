@@ -36,7 +36,7 @@ func (d *Database) fillGenes(rows *generate.Rows) error {
 		rows.Add(number(g.on.ID), number(start), number(end), number(g.Strand),
 			text(g.ID.Name), generate.IntOrNull(g.ID.Version), text(g.Biotype), text(cmp.Or(g.Source, unknownSource)),
 			number(d.analysisOf(g.Gene)), generate.IntOrNull(g.display),
-			generate.TextOrNull(g.Description), number(int(g.firstTranscript)+geneset.Canonical(g.Gene)))
+			generate.TextOrNull(g.description()), number(int(g.firstTranscript)+geneset.Canonical(g.Gene)))
 	}
 	return nil
 }
@@ -172,30 +172,6 @@ func (d *Database) fillEdits(rows *generate.Rows) error {
 
 			value := fmt.Sprintf("%d %d %c", edit.Position, edit.Position, edit.Residue)
 			rows.Add(number(t.translation), number(d.attributes.id(code)), text(value))
-		}
-	}
-	return nil
-}
-
-func (d *Database) fillAliases(rows *generate.Rows) error {
-	add := func(kind objectKind, id gff.ID, aliases []string) {
-		for _, alias := range aliases {
-			rows.Add(text(alias), text(kind.String()), text(id.Name))
-
-			unversioned, versioned := strings.CutSuffix(alias, "."+strconv.Itoa(int(id.Version)))
-			if versioned && id.Version != 0 {
-				rows.Add(text(unversioned), text(kind.String()), text(id.Name))
-			}
-		}
-	}
-
-	for _, g := range d.genes {
-		add(geneKind, g.ID, g.OtherIDs)
-	}
-	for _, t := range d.transcripts {
-		add(transcriptKind, t.ID, t.OtherIDs)
-		if t.CDS != nil {
-			add(translationKind, t.CDS.ID, t.CDS.OtherIDs)
 		}
 	}
 	return nil

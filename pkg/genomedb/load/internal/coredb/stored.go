@@ -17,6 +17,7 @@ type storedXrefs struct {
 	numbers   map[[3]string]int32 // in entries, by database, accession and label
 	links     []link              // xref is a number in entries
 	evidence  []storedEvidence
+	aliases   []alias
 
 	geneDisplays, transcriptDisplays []int32 // numbers in entries, or 0
 }
@@ -62,6 +63,7 @@ func (d *Database) readStored(ctx context.Context, core *genomedb.Database) erro
 
 	d.stored.readEntries(r)
 	d.stored.readLinks(r)
+	d.stored.readAliases(r)
 	d.readStoredGenes(r)
 	d.readStoredTranscripts(r)
 	return r.err
@@ -87,15 +89,28 @@ func (s *storedXrefs) readEntries(r *storedReader) {
 	})
 }
 
-func (s *storedXrefs) readLinks(r *storedReader) {
-	kinds := []string{geneKind.String(), transcriptKind.String(), translationKind.String()}
+// kindNamed is the reverse of [objectKind.String]. It returns -1 for any other name.
+func kindNamed(name string) objectKind {
+	return objectKind(slices.Index([]string{geneKind.String(), transcriptKind.String(), translationKind.String()}, name))
+}
 
+func (s *storedXrefs) readAliases(r *storedReader) {
+	var a alias
+	var kind string
+	r.each("stable_id_alias", "alias, object_type, stable_id", []any{&a.name, &kind, &a.stableID}, func() bool {
+		a.kind = kindNamed(kind)
+		s.aliases = append(s.aliases, a)
+		return a.kind >= 0
+	})
+}
+
+func (s *storedXrefs) readLinks(r *storedReader) {
 	var id int32
 	var kind string
 	var l link
 	r.each("object_xref", "object_xref_id, ensembl_object_type, ensembl_id, xref_id", []any{&id, &kind, &l.id, &l.xref},
 		func() bool {
-			l.kind = objectKind(slices.Index(kinds, kind))
+			l.kind = kindNamed(kind)
 			s.links = append(s.links, l)
 			return int(id) == len(s.links) && l.kind >= 0 && isRow(l.xref, s.entries)
 		})
@@ -129,8 +144,12 @@ func (d *Database) readStoredGenes(r *storedReader) {
 		return true
 	})
 
-	r.each("gene", "gene_id, stable_id, COALESCE(display_xref_id, 0)", []any{&id, &name, &display}, func() bool {
-		g := &gff.Gene{ID: gff.ID{Name: name}, Symbol: s.label(display), Synonyms: synonyms[display]}
+	const columns = "gene_id, stable_id, COALESCE(display_xref_id, 0), COALESCE(description, '')"
+
+	var description string
+	r.each("gene", columns, []any{&id, &name, &display, &description}, func() bool {
+		g := &gff.Gene{ID: gff.ID{Name: name}, Symbol: s.label(display), Synonyms: synonyms[display],
+			Description: description}
 
 		d.genes = append(d.genes, gene{Gene: g, id: id})
 		s.geneDisplays = append(s.geneDisplays, display)

@@ -87,5 +87,8 @@ func symbolOf(g *gff.Gene) reference {
 			return entry
 		}
 	}
-	return reference{database: geneNames, accession: g.ID.Name, label: symbol, description: description}
+
+	// /xrefs/symbol finds the gene by this accession, and knows no aliases.
+	id := cmp.Or(g.Short, g.ID)
+	return reference{database: geneNames, accession: id.Name, label: symbol, description: description}
 }

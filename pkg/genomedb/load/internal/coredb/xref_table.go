@@ -26,7 +26,7 @@ type XrefTable struct {
 	UnknownDatabases map[string]int
 }
 
-// featureIndex holds the row numbers of features, by kind and stable ID.
+// featureIndex holds the row numbers of features, by kind and by stable ID or alias.
 type featureIndex map[objectKind]map[string]int32
 
 func (d *Database) indexFeatures() featureIndex {
@@ -38,6 +38,11 @@ func (d *Database) indexFeatures() featureIndex {
 			index[translationKind][t.CDS.ID.Name] = t.translation
 		}
 	}
+
+	d.eachAlias(func(a alias) {
+		ids := index[a.kind]
+		ids[a.name] = cmp.Or(ids[a.name], ids[a.stableID])
+	})
 
 	for _, ids := range index {
 		delete(ids, "") // a dump may have features without a stable ID
@@ -134,9 +139,15 @@ func (d *Database) addTableRow(row xreftable.Row, database string, target object
 	linked.xref = r.write(d.stored.complete(entry))
 	r.links = append(r.links, linked)
 
-	namesGene := target.kind == geneKind && slices.Contains(namingAuthorities, database)
-	if namesGene && entry.label == d.genes[target.id-1].Symbol {
-		d.genes[target.id-1].display = linked.xref
+	namesGene := target.kind == geneKind && entry.label == d.genes[target.id-1].Symbol
+	if !namesGene {
+		return
+	}
+
+	g := &d.genes[target.id-1]
+	g.describeBy(entry)
+	if slices.Contains(namingAuthorities, database) {
+		g.display = linked.xref
 	}
 }
 

@@ -128,9 +128,10 @@ func (d *Database) writeAnnotationXrefs() {
 			r.link(object{transcriptKind, t.id}, t.display)
 		}
 
-		r.linkAll(object{transcriptKind, t.id}, withOwnAccession(t.Xrefs, t.ID), t.gene.Symbol)
+		r.linkAll(object{transcriptKind, t.id}, withOwnAccession(t.Xrefs, cmp.Or(t.Short, t.ID)), t.gene.Symbol)
 		if t.CDS != nil {
-			r.linkAll(object{translationKind, t.translation}, withOwnAccession(t.CDS.Xrefs, t.CDS.ID), t.gene.Symbol)
+			xrefs := withOwnAccession(t.CDS.Xrefs, cmp.Or(t.CDS.Short, t.CDS.ID))
+			r.linkAll(object{translationKind, t.translation}, xrefs, t.gene.Symbol)
 		}
 	}
 }

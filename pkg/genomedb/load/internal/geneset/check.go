@@ -20,7 +20,8 @@ func (p *suspectProteins) countIncomplete(withoutStart, withoutStop []located) {
 
 	for _, t := range slices.Concat(withoutStart, withoutStop) {
 		// A mature peptide has neither codon, but an accession of its own.
-		declared := hasTag(t.Transcript, startNotFound) || hasTag(t.Transcript, endNotFound) || t.CDS.ID.Version > 0
+		hasAccession := t.CDS.ID.Version > 0 || t.CDS.Short.Version > 0
+		declared := hasTag(t.Transcript, startNotFound) || hasTag(t.Transcript, endNotFound) || hasAccession
 		if !declared && !counted[t.Transcript] {
 			counted[t.Transcript] = true
 			p.incomplete.Add(t.Transcript)

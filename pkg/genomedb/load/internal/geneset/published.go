@@ -145,6 +145,14 @@ func (s *Set) indexProteins() proteinIndex {
 		}
 	}
 
+	for sequence, t := range s.coding {
+		for _, short := range []string{t.CDS.Short.Name, t.Short.Name} {
+			if short != "" {
+				addUnused(located{sequence, t}, short, nil)
+			}
+		}
+	}
+
 	// Phytozome's proteins have the names of their transcripts. Elsewhere, isoforms share a name.
 	bearers := map[string]int{}
 	for _, t := range s.coding {

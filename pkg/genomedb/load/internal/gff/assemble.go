@@ -54,6 +54,10 @@ func (r *reader) assemble(ctx context.Context) error {
 
 	count := len(r.transcripts)
 	r.genes, r.transcripts = nil, nil
+
+	if r.shortenedEnsemblIDs {
+		r.restoreEnsemblIDs(count)
+	}
 	r.nameFeatures(count)
 	r.nameOmitted()
 

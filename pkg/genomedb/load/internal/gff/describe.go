@@ -62,6 +62,7 @@ func (r *reader) describeGene(gene *geneDraft) {
 	stable := shareText(row.get(keyGeneID, keyLocusTag), gene.key)
 
 	gene.ID = parseID(cmp.Or(stableName(stable, written), gene.Symbol), number(row.get(keyGeneVersion, keyVersion)))
+	gene.Naming = r.namingOf(stable, gene.ID, keyGeneVersion, keyVersion)
 	gene.OtherIDs = otherIDs(nil, gene.ID, written, stable, row.text(keyLocusTag))
 
 	// Araport and WormBase repeat the ID as the Name. Elsewhere, locus is a number or a cluster of transcripts.
@@ -92,6 +93,7 @@ func (r *reader) describeGeneByChild(gene *geneDraft) {
 	}
 
 	gene.ID = parseID(stableName(stable, written), number(row.get(keyGeneVersion)))
+	gene.Naming = r.namingOf(stable, gene.ID, keyGeneVersion)
 	gene.OtherIDs = otherIDs(nil, gene.ID, written, stable, row.text(keyLocusTag))
 	gene.Symbol = row.text(keyGeneName)
 	gene.Biotype = ensemblBiotype(r.word(row.get(keyGeneBiotype)))
@@ -121,6 +123,7 @@ func (r *reader) describeTranscript(draft *transcriptDraft) {
 	}
 
 	draft.ID = parseID(stableName(stable, written), number(row.get(keyTranscriptVersion, keyVersion)))
+	draft.Naming = r.namingOf(stable, draft.ID, keyTranscriptVersion, keyVersion)
 	draft.OtherIDs = otherIDs(nil, draft.ID, written, stable)
 	draft.Xrefs = append(draft.Xrefs, r.xrefs()...)
 	draft.pseudo = row.isTrue(keyPseudo)
@@ -146,6 +149,7 @@ func (r *reader) describeTranscriptByPart(draft *transcriptDraft) {
 		stable := shareText(row.get(keyTranscriptID), draft.key)
 
 		draft.ID = parseID(stableName(stable, ""), number(row.get(keyTranscriptVersion)))
+		draft.Naming = r.namingOf(stable, draft.ID, keyTranscriptVersion)
 		draft.OtherIDs = otherIDs(nil, draft.ID, stable)
 		draft.byParent = row.has(keyParent)
 		r.describeRecord(draft)
@@ -236,6 +240,7 @@ func (r *reader) newProtein(name []byte) (proteinDraft, error) {
 
 	stable := shareText(row.get(keyProteinID), protein.key)
 	protein.ID = parseProteinID(stableName(stable, ""), number(row.get(keyProteinVersion, keyVersion)))
+	protein.Naming = r.namingOf(stable, protein.ID, keyProteinVersion, keyVersion)
 	protein.OtherIDs = otherIDs(nil, protein.ID, shareText(row.get(keyID), label), stable,
 		row.text(keyProteinSourceID))
 

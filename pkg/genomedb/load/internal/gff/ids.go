@@ -63,8 +63,10 @@ func parseID(name string, version uint32) ID {
 		}
 	}
 
-	return ID{name, int32(min(version, math.MaxInt32))}
+	return newID(name, version)
 }
+
+func newID(name string, version uint32) ID { return ID{name, int32(min(version, math.MaxInt32))} }
 
 // parseProteinID also knows the protein accessions of INSDC: three capitals and five or seven digits.
 func parseProteinID(name string, version uint32) ID {

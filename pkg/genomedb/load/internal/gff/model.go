@@ -51,7 +51,8 @@ type Segment struct {
 // Len returns the number of bases.
 func (s Segment) Len() int { return int(s.End) - int(s.Start) + 1 }
 
-// ID identifies a feature. Name has no type prefix, such as "gene:" or "rna-", and no version.
+// ID identifies a feature. Name has no type prefix, such as "gene:" or "rna-", and no version, unless these are
+// part of Ensembl's stable ID.
 type ID struct {
 	Name    string
 	Version int32 // 0 if there is none
@@ -65,6 +66,7 @@ type Xref struct {
 // Gene is a gene. Its segment spans its transcripts.
 type Gene struct {
 	Segment
+	Naming
 	ID          ID       // unique among the genes
 	OtherIDs    []string // further identifiers in the file: the ID attribute as written, locus_tag
 	Symbol      string
@@ -84,6 +86,7 @@ type Gene struct {
 // Transcript is a transcript. Its segment spans its exons.
 type Transcript struct {
 	Segment
+	Naming
 	ID           ID // unique among the transcripts
 	OtherIDs     []string
 	Name         string
@@ -118,6 +121,7 @@ type Exon struct {
 
 // CDS is the coding part of a transcript.
 type CDS struct {
+	Naming
 	ID          ID // of the protein; unique among the proteins
 	OtherIDs    []string
 	Xrefs       []Xref

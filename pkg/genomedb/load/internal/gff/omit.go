@@ -36,17 +36,18 @@ func (r *reader) omit(draft *transcriptDraft, product product, cause error) {
 	gene := draft.gene
 	gene.lostTranscript = true
 
-	var proteinID string
+	protein := &CDS{}
 	if product.protein != nil {
-		proteinID = product.protein.ID.Name
+		protein = product.protein.CDS
 	} else if len(draft.proteins) > 0 {
-		proteinID = draft.proteins[0].ID.Name
+		protein = draft.proteins[0].CDS
 	}
 
-	omitted.ID = cmp.Or(omitted.ID, draft.ID.Name, proteinID, gene.ID.Name,
+	omitted.ID = cmp.Or(omitted.ID, draft.ensembl.Name, draft.ID.Name, protein.ID.Name, gene.ID.Name,
 		fmt.Sprint(draft.scope.Name, "_", span.Start))
 	omitted.Places = append(omitted.Places, Place{draft.scope.Sequence, span})
-	omitted.Names = append(omitted.Names, omitted.ID, proteinID, gene.ID.Name, gene.Symbol)
+	omitted.Names = append(omitted.Names, omitted.ID, draft.ID.Name, protein.ID.Name, gene.ID.Name, gene.Symbol)
+	omitted.Names = append(omitted.Names, protein.ensembl.Name, gene.ensembl.Name)
 	omitted.Names = append(omitted.Names, draft.OtherIDs...)
 
 	if draft.ID.Version > 0 {
@@ -127,7 +128,7 @@ func (r *reader) findOnSeveralSequences() {
 
 		omitted := claim(draft.key, draft.scope.Sequence, draft.Line, false)
 		if omitted != nil {
-			omitted.ID = draft.ID.Name
+			omitted.ID = cmp.Or(draft.ensembl.Name, draft.ID.Name)
 			r.scattered[draft] = omitted
 		}
 	}
@@ -169,13 +170,14 @@ func (r *reader) nameOmitted() {
 
 	for _, gene := range r.result.Genes {
 		take(gene.ID.Name, gene.OtherIDs...)
-		take(gene.Symbol)
+		take(gene.Symbol, gene.Short.Name)
 
 		for _, t := range gene.Transcripts {
 			take(t.ID.Name, t.OtherIDs...)
+			take(t.Short.Name)
 
 			if t.CDS != nil {
-				take(t.CDS.ID.Name)
+				take(t.CDS.ID.Name, t.CDS.Short.Name)
 			}
 		}
 	}

@@ -72,6 +72,8 @@ type reader struct {
 	hasStopCodons  bool
 	inferred       findings
 	skipped        findings
+
+	shortenedEnsemblIDs bool // some feature's ID lacks a part of Ensembl's
 }
 
 // Read reads an annotation from UTF-8 text, but not the sequences that may follow it. Errors call the file name.

@@ -17,6 +17,10 @@ var update = flag.Bool("update", false, "rewrite the lines after => in testdata/
 // fields spells the exported fields of a struct that are set, apart from the named ones.
 func fields(value any, except ...string) (text string) {
 	for field, value := range reflect.ValueOf(value).Fields() {
+		if field.Name == "Naming" { // its only exported field
+			value = value.FieldByName("Short")
+		}
+
 		isEmpty := value.IsZero() || (value.Kind() == reflect.Slice && value.Len() == 0)
 		if field.IsExported() && !isEmpty && !slices.Contains(except, field.Name) {
 			text += fmt.Sprintf(" %s=%v", field.Name, value)

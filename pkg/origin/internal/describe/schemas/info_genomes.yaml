@@ -92,7 +92,7 @@ schemas:
     aliases: [genomedb.SourceFile]
     description: A file from which a database was loaded.
     properties:
-      role: What it supplied, which is annotation, fasta, proteins, xrefs, variants, or table for a file of a dump.
+      role: What it supplied, such as annotation, fasta, proteins, xrefs, variants, or table for a file of a dump.
       name: Name of the file.
       url: Its URL, if the loader downloaded it.
       site: The Ensembl site that a dump came from, if its folders tell. It is main, or a division such as plants.
