@@ -42,8 +42,8 @@ type asset struct {
 var mediaTypes = map[string]string{".css": "text/css; charset=utf-8", ".js": "text/javascript; charset=utf-8",
 	".svg": "image/svg+xml"}
 
-// commentLine is a top-level comment. Browsers get an empty line instead, so that errors keep their line numbers.
-var commentLine = regexp.MustCompile(`\n// .*`)
+// commentLine is a comment of one whole line. Browsers get an empty line, so that errors keep their line numbers.
+var commentLine = regexp.MustCompile(`(?m)\n *(?:// .*|/\*\* .* \*/)$`)
 
 func newAssets() (*assets, error) {
 	a := &assets{files: map[string]asset{}}

@@ -150,6 +150,7 @@ func TestAssetBudgets(t *testing.T) {
 	for _, asset := range p.assets.files {
 		size += len(asset.zipped())
 	}
+	t.Logf("all assets: %d bytes", size)
 	if size > inAll {
 		t.Errorf("%d bytes of assets, compressed; %d are allowed", size, inAll)
 	}
