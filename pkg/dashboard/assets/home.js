@@ -85,12 +85,13 @@ async function showLines() {
 
 const exampleCells = {
   annotation([v]) {
-    const [c] = v.transcript_consequences;
+    const all = v.transcript_consequences;
+    const c = all.find(({hgvsp}) => hgvsp) ?? all.find(({hgvsc}) => hgvsc) ?? all[0]; // a nearby gene has no change
     const variant = `${v.seq_region_name}:${v.start} ${v.allele_string.replace('-/', 'ins').replace('/', '>')}`;
     return [
       variant,
       c.gene_symbol ?? c.gene_id,
-      decodeURIComponent(c.hgvsp ?? c.hgvsc).replace(/^.*:|[A-Z]..(fs).*/g, '$1'),
+      decodeURIComponent(c.hgvsp ?? c.hgvsc ?? '').replace(/^.*:|[A-Z]..(fs).*/g, '$1'),
     ];
   },
   conversion: (gene) => [gene.display_name, gene.id],
