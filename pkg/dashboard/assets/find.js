@@ -80,7 +80,8 @@ async function search(run, species, opensMatch) {
 
   if (features[0]?.isUnlogged) {
     const button = loggedButton('Search as a name', {find: text, species: species.name});
-    const reason = 'This may be a variant, so it has entered no log. A full search enters the server’s log.';
+    const reason =
+      'This text may be a variant, so no log has it yet. If you search for it as a name, the server logs it.';
     return [el('p', {role: 'status'}, reason), el('p', {}, button), listOf(features)];
   }
 

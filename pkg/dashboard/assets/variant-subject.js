@@ -19,7 +19,8 @@ let hasAgreed = false;
 
 /** question resolves to the nodes that ask for consent, or to null if the page may send. Their button reruns p. */
 export async function question(p, species) {
-  if (isOwn && isMirror) p.note('“Open with tracks (logged)” also finds an answer that this mirror has stored.');
+  if (isOwn && isMirror)
+    p.note('This mirror may have stored an answer. To look for it, press “Open with tracks (logged)”.');
   if (!isOwn || hasAgreed) return null;
 
   const {findService} = await import('./annotate-service.js');

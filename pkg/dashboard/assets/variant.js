@@ -15,7 +15,8 @@ import {featureLink, headOf, intervalOf, mainFirst, nameOf, summary} from './var
 
 const options = {canonical: 1, hgvs: 1, variant_class: 1, vcf_string: 1};
 
-const ownNote = 'Your variant enters no URL that a server logs, so this page has no tracks.';
+const ownNote =
+  'This page shows no tracks, because loading them would put your variant’s position in the server’s log.';
 
 // The empty columns of a line of VCF say nothing.
 const title = subject.replace(/\s+\.(?=\s|$)/g, '') || 'Variant';
