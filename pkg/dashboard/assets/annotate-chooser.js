@@ -3,6 +3,7 @@ import {Choice, valueOf} from './annotate-choice.js';
 import {fromRow, knownID} from './annotate-input.js';
 import {$, button, count, el, setText} from './base.js';
 import {columnCells, revealChosen, shownRows, titleOf} from './first-rows.js';
+import {moveFocus} from './sheets.js';
 
 const mostMenus = 1000;
 
@@ -100,5 +101,5 @@ export function showChooser(table, roles, accept) {
 
   start.textContent = `Annotate ${table.total ? count(table.total, 'row') : 'all rows'}`;
   update();
-  (start.disabled ? $('heading') : start).focus({preventScroll: true});
+  moveFocus(start.disabled ? $('heading') : start, {preventScroll: true});
 }

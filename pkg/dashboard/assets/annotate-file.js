@@ -1,7 +1,7 @@
 // Turns the bytes of a file into lines of text. It undoes gzip and bgzip, and detects the character encoding.
 
 /** mostBytes limits a file, before and after decompression. */
-const mostBytes = 500e6;
+export const mostBytes = 500e6;
 
 const chunkBytes = 1 << 16;
 
@@ -66,7 +66,8 @@ function memberEnd(bytes, start) {
   return at < 0 ? bytes.length : at;
 }
 
-async function* inflateMember(member) {
+/** inflateMember yields the bytes of one gzip member, some at a time. */
+export async function* inflateMember(member) {
   const source = pieces(member);
   const compressed = new ReadableStream({
     pull(controller) {
@@ -150,15 +151,19 @@ export async function* lineGroups({bytes, encoding}, signal) {
   if (rest) yield [rest];
 }
 
+/** bytesOf resolves to the content of a Blob. */
+export async function bytesOf(blob) {
+  const buffer = await blob.arrayBuffer().catch(() => {
+    throw new Error('The browser cannot read this file. It may be a folder, or have changed. Choose it again.');
+  });
+  return new Uint8Array(buffer);
+}
+
 /** readFile calls read with {bytes, encoding} of a Blob, and again if that is not Unicode. */
 export async function readFile(blob, read) {
   if (blob.size > mostBytes) throw new TooLarge(`This file is larger than ${mostBytes / 1e6} MB.`);
 
-  const buffer = await blob.arrayBuffer().catch(() => {
-    throw new Error('The browser cannot read this file. It may be a folder, or have changed. Choose it again.');
-  });
-  const bytes = new Uint8Array(buffer);
-
+  const bytes = await bytesOf(blob);
   return read({bytes, encoding: 'utf-8'}).catch((error) => {
     if (!(error instanceof NotUnicode)) throw error;
     return read({bytes, encoding: 'windows-1252'});

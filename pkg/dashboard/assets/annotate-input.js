@@ -6,6 +6,7 @@ import {RowFault, valueOf} from './annotate-choice.js';
 import {lineGroups, readFile, TooLarge} from './annotate-file.js';
 import {isBlank, isRemark, rowGroups} from './annotate-rows.js';
 import {headingLines} from './heading.js';
+import {dateCause, looksLikeDate} from './spreadsheet.js';
 import {cutRow} from './tables-rows.js';
 
 /** mostVariants limits an input. All results are held in memory. */
@@ -172,6 +173,9 @@ export function fromRow(row, choice) {
     const text = choice.rewrite(row);
     const [, place, alleles] = /^(\S+\t\d+)\t([ACGTN]+\t[ACGTN,]+)$/.exec(text) ?? [];
     const variant = isUnordered || place ? {sent: text, isUnordered} : fromLine(text, {}, true);
+
+    const gene = valueOf(row, at.gene);
+    if (variant && looksLikeDate(gene)) variant.hint = `“${gene}” ${dateCause}`;
 
     const id = valueOf(row, at.id).replaceAll(' ', '_');
     if (!id || !variant) return variant;
@@ -344,9 +348,12 @@ export async function annotateBatch(service, variants, header, signal) {
   const refusal = {site: '\t\t\t\t', rows: [emptyRow], codes: '', warnings: ''};
 
   let next = 0;
-  const answers = variants.map(({isWithheld, fault = error}) =>
-    isWithheld ? [{...refusal, error: fault}] : response.answers[next++],
-  );
+  const answers = variants.map(({isWithheld, fault = error, hint}) => {
+    const results = isWithheld ? [{...refusal, error: fault}] : response.answers[next++];
+
+    // Only a row that has failed gets its hint, because sep-1 is a gene of the worm.
+    return results.map((result) => (hint && result.error ? {...result, error: `${result.error}. ${hint}`} : result));
+  });
   return {...response, answers};
 }
 

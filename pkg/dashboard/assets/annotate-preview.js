@@ -81,6 +81,7 @@ function withOtherTitles(lines, list) {
  * previewOf reads the start of a Blob. titleLine is the text of its titles. Only a table has the other fields:
  *
  *   separator, titles   shift is 1 if the first title is an empty one that was added for row names
+ *   header              the Row of the titles, if there is one
  *   rows, total         the first rows, and the number of all if that is known
  *   roles               the proposed role of each column, or ''
  *   comments, headings  the lines above the rows
@@ -102,7 +103,7 @@ export async function previewOf(blob, signal) {
   const above = lines.slice(0, rows[0].line - 1);
   const captions = above.slice(0, (header ?? rows[0]).line - 1).filter((line) => !isBlank(line) && !commentOf(line));
   const headings = captions.map((line) => line.replace(/^"|"?[\s,;]*$/g, ''));
-  const table = {separator, titleLine: header?.text, titles, shift, rows, roles, headings};
+  const table = {separator, header, titleLine: header?.text, titles, shift, rows, roles, headings};
 
   const total = isWhole && rowReader(new Choice(table, roles))(lines).length;
   return {...table, total, comments: above.map(commentOf).filter(Boolean)};

@@ -49,9 +49,10 @@ export class Results {
   #features = new Map();
   #outcomes = new Map();
 
-  constructor(input, species) {
+  constructor(input, species, liftedFrom) {
     this.input = input;
     this.species = species;
+    this.liftedFrom = liftedFrom;
   }
 
   get isComplete() {
@@ -130,9 +131,13 @@ export class Results {
   #addResult(variant, {site, rows, codes, warnings, error}) {
     const firstRow = this.rows.length;
     const endRow = firstRow + rows.length;
-    const [sequence, start] = (variant.site ?? site).split('\t', 2);
-    const result = {variant, site: variant.site ?? site, sequence, start, codes, warnings, error, firstRow, endRow};
-    if (variant.id) result.site = result.site.split('\t').with(2, variant.id).join('\t');
+
+    // A record keeps its own spelling, unless it was lifted. Its ID was not sent.
+    const cells = (this.liftedFrom ? site : (variant.site ?? site)).split('\t');
+    cells[2] = variant.id ?? variant.site?.split('\t')[2] ?? cells[2];
+
+    const [sequence, start] = cells;
+    const result = {variant, site: cells.join('\t'), sequence, start, codes, warnings, error, firstRow, endRow};
     this.list.push(result);
 
     for (const text of rows) {

@@ -55,9 +55,13 @@ export function rowReader(choice) {
   const cut = rowCutter(choice, rows[0].line);
   let order = null; // where the rows below further titles have each column of the first table
 
+  function reordered(cells) {
+    const extra = cells.filter((_, column) => !order.includes(column));
+    return [...order.map((column) => cells[column] ?? ''), ...extra];
+  }
+
   function read(row) {
-    const extra = order && row.cells.filter((_, column) => !order.includes(column));
-    if (order) row.cells = [...order.map((column) => row.cell(column)), ...extra];
+    if (order) [row.cells, row.untrimmed] = [row.cells, row.untrimmed].map(reordered);
     if (choice.fits(row)) return [row];
 
     const later = row.cells.some(roleOf) && findTable(row.text);

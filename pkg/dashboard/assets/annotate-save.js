@@ -4,7 +4,7 @@ import {lineGroups, pacer} from './annotate-file.js';
 import {commentOf, fixedColumns, recordCells} from './annotate-input.js';
 import {rowGroups} from './annotate-rows.js';
 import {count} from './base.js';
-import {escapeCell, escapeOwnCell, padded, unescapeCell} from './spreadsheet.js';
+import {padded, quoted, unescapeCell} from './spreadsheet.js';
 
 const entriesPerPart = 500;
 const infoColumn = fixedColumns.length - 1;
@@ -20,7 +20,7 @@ const escapeInfo = escaper({',': '%2C', '%': '%25', ';': '%3B', '=': '%3D'});
 const part = (lines) => new Blob([lines.join('\n'), lines.length > 0 ? '\n' : '']);
 
 /** stemOf returns a file's name without its extensions. An output's name adds more than that, so the two differ. */
-export const stemOf = (fileName) => fileName.replace(/(?:\.(?:vcf|txt|tsv|csv))?(?:\.b?gz)?$/i, '');
+export const stemOf = (fileName) => fileName.replace(/(?:\.(?:vcf|txt|tsv|csv|xls[xm]))?(?:\.b?gz)?$/i, '');
 
 /** inputOf returns the text that a result belongs to. */
 export const inputOf = ({variant}) => (variant.site ?? variant.sent).replaceAll('\t', ' ');
@@ -28,22 +28,28 @@ export const inputOf = ({variant}) => (variant.site ?? variant.sent).replaceAll(
 const siteTitles = ['LINE', 'INPUT', 'CHROM', 'POS', 'ID', 'REF', 'ALT'];
 const titlesOf = ({fields}) => [...siteTitles, ...fields, 'WARNING_CODES', 'WARNINGS', 'ERROR'];
 
+// Only a file for programs has such cells. origin annotate --raw quotes the same ones.
+const needsQuotes = /^"|[\t\r\n]/;
+const joinCells = (cells) => cells.map((cell) => (needsQuotes.test(cell) ? quoted(cell) : cell)).join('\t');
+
 // lineWriter returns a function that writes one row of some results.
-function lineWriter({resultOf, rows}) {
-  let result, before, after;
+function lineWriter({resultOf, rows}, guard) {
+  const guarded = (cell) => cell && guard.cell(cell);
+  const write = (cells) => joinCells(cells.map(guarded));
 
   return (row) => {
-    if (resultOf[row] !== result) {
-      result = resultOf[row];
-      before = [String(result.variant.line), inputOf(result), ...result.site.split('\t')].map(escapeCell).join('\t');
-      after = [result.codes, result.warnings, result.error].map(escapeCell).join('\t');
-    }
-    return `${before}\t${rows[row]}\t${after}`;
+    const result = resultOf[row];
+    const before = write([String(result.variant.line), inputOf(result), ...result.site.split('\t')]);
+    const after = write([result.codes, result.warnings, result.error]);
+
+    // The server's cells are escaped already. Most rows have none to count or to restore.
+    const consequence = rows[row].includes("'") ? write(rows[row].split('\t').map(unescapeCell)) : rows[row];
+    return `${before}\t${consequence}\t${after}`;
   };
 }
 
 /** tableFile returns the shown rows of some entries as TSV. If results are missing, its last line says so. */
-export async function tableFile(selection, entries) {
+export async function tableFile(selection, entries, guard) {
   const {results} = selection;
   const parts = [part([titlesOf(results).join('\t')])];
   const pace = pacer();
@@ -52,7 +58,7 @@ export async function tableFile(selection, entries) {
   const {done, isComplete, input} = results;
   for (let at = 0; at < entries.length; at += entriesPerPart) {
     const rows = entries.slice(at, at + entriesPerPart).flatMap((entry) => selection.rowsOf(entry).shown);
-    parts.push(part(rows.map(lineWriter(results))));
+    parts.push(part(rows.map(lineWriter(results, guard))));
     await pace();
   }
 
@@ -64,17 +70,22 @@ export async function tableFile(selection, entries) {
 }
 
 /** appendedFile returns each row of the user's table with its most severe result. The results must be complete. */
-export async function appendedFile(results) {
+export async function appendedFile(results, guard) {
   const {input, entries, resultOf} = results;
   const ours = titlesOf(results).map((title) => `vep_${title}`);
-  const join = (own, added) => [...padded(own, input.width).map(escapeOwnCell), ...added].join('\t');
+  const guarded = (own) => padded(own, input.width).map((cell) => guard.ownCell(cell));
+  const join = (own, added) => [joinCells(guarded(own)), ...added].join('\t');
 
-  const write = lineWriter(results);
+  const write = lineWriter(results, guard);
   const worstRows = new Map(entries.map(({worstRow}) => [resultOf[worstRow].variant.line, worstRow]));
   const resultCells = ({line}) => (worstRows.has(line) ? [write(worstRows.get(line))] : padded([line], ours.length));
 
-  const parts = [part([join(input.choice.table.titles, ours)])];
-  for await (const group of rowGroups(input)) parts.push(part(group.map((row) => join(row.cells, resultCells(row)))));
+  const {header, shift} = input.choice.table;
+  const titles = header ? [...Array(shift).fill(''), ...guard.cellsOf(header)] : [];
+
+  const parts = [part([join(titles, ours)])];
+  for await (const group of rowGroups(input))
+    parts.push(part(group.map((row) => join(guard.cellsOf(row), resultCells(row)))));
   return new Blob(parts, {type: 'text/tab-separated-values'});
 }
 
@@ -184,10 +195,37 @@ async function countSamples(input) {
   }
 }
 
+/** hasVCF reports whether results can be saved as VCF. After a lift, that needs the input's own records. */
+export function hasVCF({liftedFrom, input}) {
+  if (!liftedFrom) return true;
+  return Boolean(input.header.columns) && input.variants.every(({site}) => site);
+}
+
+// liftedAnnotations asks the server for the INFO fields of each variant. They cannot be made from the table: where the
+// lift changes the strand, the table has the new allele, but CSQ must have the record's.
+async function liftedAnnotations({input, release}, service) {
+  const byVariant = new Map();
+
+  for (let at = 0; at < input.variants.length; at += service.batchSize) {
+    const batch = input.variants.slice(at, at + service.batchSize);
+    const response = await service.annotateRecords(batch);
+    if (response.release !== release) throw new Error("The server's data has changed. Start again with New input.");
+
+    for (const [i, record] of response.records.entries()) {
+      const info = record.split('\t')[infoColumn].split(';');
+      const added = info.filter((field) => ownField.test(field));
+      byVariant.set(batch[i], added);
+    }
+  }
+  return byVariant;
+}
+
 /** vcfFile returns the whole input as annotated VCF. The results must be complete. */
-export async function vcfFile(results) {
+export async function vcfFile(results, service) {
   const {input, list} = results;
   const samples = await countSamples(input);
+  const lifted = results.liftedFrom && (await liftedAnnotations(results, service));
+  const infoOf = (result) => (lifted ? lifted.get(result.variant) : annotation(results, result));
   let next = 0;
 
   function records(line, number) {
@@ -200,8 +238,8 @@ export async function vcfFile(results) {
     while (list[next]?.variant.line === number) own.push(list[next++]);
 
     const cells = !input.choice && recordCells(line, input.header);
-    if (cells) return [annotatedRecord(cells, own.length > 0 ? annotation(results, own[0]) : [])];
-    return own.map((result) => annotatedRecord(generatedCells(result, samples), annotation(results, result)));
+    if (cells) return [annotatedRecord(cells, own.length > 0 ? infoOf(own[0]) : [])];
+    return own.map((result) => annotatedRecord(generatedCells(result, samples), infoOf(result)));
   }
 
   const parts = [part(headerLines(results, samples))];

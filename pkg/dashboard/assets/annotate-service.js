@@ -5,9 +5,10 @@
 // list of results for each variant: {site, rows, codes, warnings, error}. site holds CHROM to ALT, and a row the
 // escaped cells of a consequence. Both are joined by tabs. The service of this server adds source, the lines of a VCF
 // header that name its version, data and options. callFor(text) returns the endpoint and body that annotate one variant
-// as JSON. ordersAlleles tells that the service reads the roles a1 and a2.
+// as JSON. ordersAlleles tells that the service reads the roles a1 and a2. annotateRecords(variants)
+// resolves to {release, records}, with the server's line of VCF for each variant.
 import {basesOf, majorityLines, withoutColons} from './annotate-colons.js';
-import {assemblyLines, mostVariants} from './annotate-input.js';
+import {assemblyLines, fixedColumns, mostVariants} from './annotate-input.js';
 import {fields, resultOf} from './annotate-json.js';
 import {ApiError, prefix, send, withMANE} from './api.js';
 import {unescapeCell} from './spreadsheet.js';
@@ -84,33 +85,58 @@ function readTable(text, firstLine, count) {
 }
 
 const fileFormat = '##fileformat=VCFv4.2';
+const vcfHeader = [fileFormat, fixedColumns.join('\t')];
 
 /** streamCall returns the call with which this server annotates some lines itself. */
-export function streamCall(species, accept, lines = [], missing = []) {
+export function streamCall({species, liftFrom}, accept, lines = [], missing = []) {
   const body = [...lines, ''].join('\n');
-  const call = {endpoint: 'vep_region_post', params: {species, ...options}, accept, contentType: 'text/plain', body};
+  const params = {species, ...options, ...(liftFrom && {input_assembly: liftFrom})};
+  const call = {endpoint: 'vep_region_post', params, accept, contentType: 'text/plain', body};
 
   // The edge may turn to a standby origin, which may have an upstream server that the user has not heard of.
   call.headers = {'Ensembl-Forward': 'never'};
   return missing.includes('mane') ? call : withMANE(call); // or every variant would get a warning
 }
 
+// checkLifted throws unless the header of a TSV or VCF response has a field such as GRCh38_variant. An older origin
+// ignores the lift, and any request may reach one.
+function checkLifted({liftFrom}, text) {
+  if (!liftFrom) return;
+
+  const [fields = ''] = /^(?:LINE\t|##INFO=<ID=CSQ,).*/m.exec(text) ?? [];
+  if (/_variant\b/.test(fields)) return;
+  throw new Error(`This server ignored the request to lift from ${liftFrom}. Its operator must upgrade the origin.`);
+}
+
 // streams returns the service of this server, given its response to a file without variants.
-function streams(species, {text: emptyVCF, missing}, {params}) {
+function streams(genome, {text: emptyVCF, missing}, {params}) {
   const source = emptyVCF.split('\n').filter((line) => line.startsWith('##VEP'));
 
   async function annotate(variants, header, signal) {
     const comments = [fileFormat, ...assemblyLines(header, variants), ...majorityLines(header, variants)];
     if (variants[0]?.isUnordered) comments.push('chr\tpos\ta1\ta2');
 
-    const call = streamCall(species, tsv, [...comments, ...variants.map(({sent}) => sent)], missing);
+    const call = streamCall(genome, tsv, [...comments, ...variants.map(({sent}) => sent)], missing);
     const {text, ...data} = await exchange(call, signal);
-    return {...data, source, ...readTable(text, comments.length + 1, variants.length)};
+    const table = readTable(text, comments.length + 1, variants.length);
+
+    checkLifted(genome, text);
+    return {...data, source, ...table};
+  }
+
+  async function annotateRecords(variants) {
+    const call = streamCall(genome, 'text/x-vcf', [...vcfHeader, ...variants.map(({sent}) => sent)], missing);
+    const {text, release} = await exchange(call, new AbortController().signal);
+    checkLifted(genome, text);
+
+    const records = text.split('\n').filter((line) => /^[^#\t]+\t\S/.test(line));
+    if (records.length !== variants.length) throw new Error("The server's response is incomplete.");
+    return {release, records};
   }
 
   const callFor = (text) => ({endpoint: 'vep_region_post', body: {variants: [text]}});
   const ordersAlleles = params.some(({name}) => name === 'input_columns');
-  return {batchSize: 2000, mostVariants, upstream: '', ordersAlleles, annotate, callFor};
+  return {batchSize: 2000, mostVariants, upstream: '', ordersAlleles, annotate, annotateRecords, callFor};
 }
 
 // The Perl server reads each kind of notation only at its own endpoint. The first pattern that fits decides.
@@ -229,7 +255,8 @@ async function readCatalogue(signal) {
 const isID = ({sent, isWithheld}) => !isWithheld && notations[0].pattern.test(sent.trim());
 
 /** findService returns the service for a species, and for some variants if they are known. It sends none of them. */
-export async function findService(species, signal, variants = []) {
+export async function findService(species, signal, variants = [], liftFrom = '') {
+  const genome = {species, liftFrom};
   const {endpoints, upstream, offline} = await readCatalogue(signal);
   const endpoint = endpoints.find(({id}) => id === 'vep_region_post');
   if (!endpoint) throw new Error('This server does not annotate variants.');
@@ -237,21 +264,20 @@ export async function findService(species, signal, variants = []) {
   const forbidden = upstream?.no_forward?.includes('vep');
   if (endpoint.formats.includes(tsv)) {
     try {
-      const empty = await exchange(
-        streamCall(species, 'text/x-vcf', [fileFormat, '#CHROM\tPOS\tID\tREF\tALT']),
-        signal,
-      );
+      const empty = await exchange(streamCall(genome, 'text/x-vcf', vcfHeader), signal);
+      checkLifted(genome, empty.text);
 
       // A stream stays on this server, which may not know the IDs.
       const maySend = upstream && !forbidden && variants.length <= mostSent;
       const forwardsIDs = empty.missing.includes('variation') && maySend && variants.some(isID);
-      if (!forwardsIDs) return streams(species, empty, endpoint);
+      if (!forwardsIDs) return streams(genome, empty, endpoint);
     } catch (error) {
       const needsUpstream = error.status === 503 && upstream && !forbidden;
       if (!needsUpstream) throw error;
     }
   }
 
+  if (liftFrom) throw new Error('This server has no data of its own with which to lift these variants.');
   if (offline) throw new Error('This mirror is offline, and has no data of its own with which to annotate variants.');
   if (forbidden) throw new Error(`This server has no data of its own, and may not send variants to ${upstream.host}.`);
   return batches(species, upstream?.host ?? 'an unnamed upstream server', Math.min(endpoint.body.max_items, 200));

@@ -53,18 +53,23 @@ const frequencyColumn = {
 };
 
 // variantCell names a variant, with its IDs and warnings. A further line of the same allele does not repeat them.
-function variantCell({result, cells, name, isRepeat, mark}, species) {
+function variantCell({result, cells, name, isRepeat, mark}, {species, liftedFrom}) {
   const {variant, site, error, codes, warnings} = result;
   const note = mark && el('b', {class: 'branch'}, mark);
   if (isRepeat) return [note || el('span', {class: 'hide'}, name)];
 
-  const ids = new Set([...site.split('\t')[2].split(';'), ...cells.Existing_variation.split(',')]);
+  // The server names a lifted variant after its input, which the cell shows anyway.
+  const repeatsInput = liftedFrom && !variant.id && !variant.site;
+  const label = repeatsInput ? '' : site.split('\t')[2];
+
+  const ids = new Set([...label.split(';'), ...cells.Existing_variation.split(',')]);
   const known = [...ids].filter((id) => !['', '.', name].includes(id));
-  const href = !error && ownVariantLink(species, standalone(variant, site));
+  const href = !error && ownVariantLink(species, liftedFrom ? name : standalone(variant, site));
 
   return [
     note,
     el(href ? 'a' : 'span', {href, title: `Line ${variant.line}: ${inputOf(result)}`}, shorten(name)),
+    liftedFrom && !error && el('span', {class: 'type'}, 'Input: ', shorten(inputOf(result))),
     known.length > 0 && breakable(known.join(', '), {class: 'type'}),
     codes && el('span', {class: 'type warned', title: warnings}, `Warning: ${inWords(codes)}`),
   ];
@@ -130,7 +135,7 @@ export function resultTable(results, selected) {
   const {filled} = results;
   const evidenceColumn = filled.has('MAX_AF') ? frequencyColumn : {...frequencyColumn, name: 'Clinical significance'};
   const shown = [
-    {name: 'Variant', cell: (line) => variantCell(line, results.species)},
+    {name: 'Variant', cell: (line) => variantCell(line, results)},
     ...columns.slice(1).filter(({name}) => name !== 'SIFT, PolyPhen' || filled.has('SIFT') || filled.has('PolyPhen')),
     ...(filled.has('MAX_AF') || filled.has('CLIN_SIG') ? [evidenceColumn] : []),
     {name: 'More', untitled: true, cell: ({toggle}) => [toggle]},

@@ -1,10 +1,11 @@
 // Shows the results of a file: its warnings, a tile for each impact, the filters, the table and the downloads.
 import {errorCode} from './annotate-results.js';
-import {appendedFile, stemOf, tableFile, vcfFile} from './annotate-save.js';
+import {appendedFile, hasVCF, stemOf, tableFile, vcfFile} from './annotate-save.js';
 import {Selection} from './annotate-selection.js';
 import {resultTable} from './annotate-table.js';
 import {button, count, el, save} from './base.js';
 import {impactOf, impacts, rankOf, termInWords} from './consequence-terms.js';
+import {Guard} from './spreadsheet.js';
 
 const problemTitles = {
   [errorCode]: 'Not annotated',
@@ -29,10 +30,11 @@ const typingPause = 200; // milliseconds
 export const genomeOf = ({display_name: name, assembly}) => [name, assembly].filter(Boolean).join(' ');
 
 /** describeSource names the data behind some results, and what it lacks. */
-export function describeSource({species, release, fields, filled, isComplete}, upstream) {
+export function describeSource({species, release, fields, filled, isComplete, liftedFrom}, upstream) {
   const genome = genomeOf(species);
   const sentences = [release && release !== 'none' ? `${genome}, release ${release}.` : `${genome}.`];
 
+  if (liftedFrom) sentences.push(`Lifted from ${liftedFrom}.`);
   if (upstream) sentences.push(`Annotated by ${upstream}.`);
   if (!fields.includes('MAX_AF')) sentences.push('This server has no rsIDs or frequencies.');
   else if (isComplete && !filled.has('MAX_AF')) sentences.push('No population frequencies are loaded for your input.');
@@ -49,7 +51,7 @@ export class ResultsView {
   termItems = new Map();
   problemItems = new Map();
 
-  constructor(results, fileName) {
+  constructor(results, fileName, service) {
     this.results = results;
     this.stem = stemOf(fileName);
 
@@ -66,9 +68,10 @@ export class ResultsView {
       this.part('terms-title').focus();
       this.clearFilters();
     });
-    this.onSave('save-tsv', () => this.saveTable());
-    this.onSave('save-own', async () => save(await appendedFile(results), `${this.stem}.annotated.tsv`));
-    this.onSave('save-vcf', async () => save(await vcfFile(results), `${this.stem}.annotated.vcf`));
+    this.onSave('save-tsv', (guard) => this.saveTable(guard));
+    this.onSave('save-own', async (guard) => save(await appendedFile(results, guard), `${this.stem}.annotated.tsv`));
+    this.onSave('save-vcf', async () => save(await vcfFile(results, service), `${this.stem}.annotated.vcf`));
+    this.part('save-vcf').hidden = !hasVCF(results);
   }
 
   part(id) {
@@ -178,8 +181,9 @@ export class ResultsView {
       this.isSaving = true;
       status.textContent = 'Writing the file…';
       try {
-        await write();
-        status.textContent = '';
+        const guard = new Guard(this.part('format').value === 'tsv-raw');
+        await write(guard);
+        status.textContent = guard.note();
       } catch (error) {
         status.textContent = `The file could not be written: ${error.message}`;
       }
@@ -187,10 +191,10 @@ export class ResultsView {
     });
   }
 
-  async saveTable() {
+  async saveTable(guard) {
     this.update({keepsLength: true}); // results or typed text may be newer than the table
 
     const name = `${this.stem}.${this.results.isComplete ? 'consequences' : 'incomplete'}.tsv`;
-    save(await tableFile(this.selection, this.table.entries()), name);
+    save(await tableFile(this.selection, this.table.entries(), guard), name);
   }
 }

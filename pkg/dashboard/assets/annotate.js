@@ -1,16 +1,17 @@
 // The page that annotates a file or a pasted list. This module runs the job; annotate-view.js shows its results.
 import {describeChoice, idNote, showChooser} from './annotate-chooser.js';
 import {findMajority} from './annotate-colons.js';
+import {writeCommands} from './annotate-commands.js';
 import {TooLarge} from './annotate-file.js';
 import {annotateBatch, readInput} from './annotate-input.js';
+import {findRemedy} from './annotate-lift.js';
 import {previewOf} from './annotate-preview.js';
 import {Results} from './annotate-results.js';
-import {stemOf} from './annotate-save.js';
-import {findService, streamCall} from './annotate-service.js';
+import {findService} from './annotate-service.js';
 import {describeSource, genomeOf, ResultsView} from './annotate-view.js';
-import {url} from './api.js';
-import {$, count, el, shellWord} from './base.js';
+import {$, count, el} from './base.js';
 import {skippedNote} from './heading.js';
+import {moveFocus, sheetsOf, showSheets} from './sheets.js';
 import {chooseSpecies} from './species.js';
 
 const mostRows = 4_000_000;
@@ -37,6 +38,7 @@ function show(state, message, label, step) {
   $('job').dataset.state = state;
   $('job-message').textContent = message;
 
+  $('lift').hidden = true;
   action.hidden = !label;
   action.textContent = label ?? '';
   action.classList.toggle('main', label === 'Continue');
@@ -57,7 +59,8 @@ function headline({isComplete, done, input, annotated, serious, problems}, isRun
 
 function showProgress(results) {
   const isRunning = Boolean(results) && $('job').dataset.state === 'running';
-  heading.textContent = results ? headline(results, isRunning) : emptyHeading;
+  const idleHeading = job?.awaitsSheet ? 'Which sheet holds the variants?' : emptyHeading;
+  heading.textContent = results ? headline(results, isRunning) : idleHeading;
   heading.ariaBusy = isRunning;
 
   const progress = $('job-progress');
@@ -71,22 +74,7 @@ function showForm(isShown) {
 }
 
 function showCommands() {
-  const fileName = fileField.files[0]?.name ?? 'in.vcf.gz';
-  const input = shellWord(fileName);
-  const output = (extension) => shellWord(`${stemOf(fileName)}.annotated.${extension}`);
-
-  const call = streamCall(species.name);
-  const options = Object.keys(call.params).filter((name) => name !== 'species');
-  const flags = options.sort().map((name) => `--${name}`);
-  const target = new URL(url(call), location);
-
-  $('local-command').textContent =
-    `origin annotate --db data/ --species ${shellWord(species.name)} ${flags.join(' ')} ` +
-    `${input} -o ${output('vcf.gz')}`;
-  $('remote-command').textContent =
-    `gzip -dcf ${input} | awk '!/^##/ || /^##(fileformat|contig|INFO|FILTER)=/' | cut -f 1-8 |\n` +
-    `  curl --fail -X POST -T - -H 'Accept: text/x-vcf' -H 'Ensembl-Forward: never' \\\n` +
-    `  ${shellWord(target.href)} -o ${output('vcf')}`;
+  writeCommands(species, job);
   $('remote').hidden = !annotatesItself;
 }
 
@@ -133,13 +121,10 @@ function notesOn({skipped, input}) {
 }
 
 // doubtAbout says why the results so far look like those of another genome. Otherwise it returns ''.
-function doubtAbout({species, problems, annotated}) {
-  const genome = genomeOf(species);
+function doubtAbout({species, problems, annotated, liftedFrom}) {
+  const genome = liftedFrom || genomeOf(species);
   if (problems.has('other_assembly')) {
-    return (
-      `These variants are probably of another assembly than ${genome}, so their consequences would be wrong. ` +
-      'Choose the species or dataset of their assembly, or lift them over first.'
-    );
+    return `These variants are probably of another assembly than ${genome}, so their consequences would be wrong.`;
   }
   if (annotated === 0) return `Check that these are variants of ${genome}.`;
   return '';
@@ -150,9 +135,15 @@ class Job {
   controller = new AbortController();
   doubtsWaived = false;
 
-  constructor(blob, preview, choice) {
-    Object.assign(this, {blob, preview, choice});
-    this.name = blob.name ?? 'the pasted list';
+  // Only file is required. text is the Blob of its sheet, and liftFrom the assembly of its positions.
+  // awaitsSheet tells that the visitor has not yet confirmed one of several sheets.
+  constructor({file, sheet, text, preview, choice, liftFrom, awaitsSheet}) {
+    Object.assign(this, {file, sheet, text, preview, choice, liftFrom, awaitsSheet});
+  }
+
+  // restart begins a job with the same input, and with some other settings.
+  restart(changes) {
+    begin({...this, ...changes});
   }
 
   // attempt runs a step, and offers to repeat it if it is cancelled or fails.
@@ -182,7 +173,9 @@ class Job {
     );
 
     showForm(false);
-    showChooser(this.preview, (this.choice ?? this.preview).roles, (choice) => begin(this.blob, this.preview, choice));
+    showChooser(this.preview, (this.choice ?? this.preview).roles, (choice) =>
+      this.restart({choice, awaitsSheet: false, liftFrom: ''}),
+    );
   }
 
   chooseColumns() {
@@ -193,18 +186,25 @@ class Job {
   }
 
   describe(...source) {
-    $('source').replaceChildren(el('strong', {}, this.blob.name ?? 'Your list'), ' on ', ...source);
+    $('source').replaceChildren(el('strong', {}, this.file.name ?? 'Your list'), ' on ', ...source);
   }
 
   showFailure(error, again) {
     if (error instanceof TooLarge) {
-      show('failed', `${error.message} That is too much for this page. Use a command from below.`);
+      const advice = this.sheet?.name ? 'Save the sheet as CSV for a command from below.' : 'Use a command from below.';
+      show('failed', `${error.message} That is too much for this page. ${advice}`);
       $('commands').open = true;
       showForm(true);
       return;
     }
+
+    // Many workbooks begin with a description, which is no fault.
+    if (error && this.awaitsSheet) {
+      show('asking', `Sheet “${this.sheet.name}”: ${error.message}`);
+      return;
+    }
     if (error && !this.input) {
-      show('failed', `${this.blob.name ?? 'Pasted list'}: ${error.message} Nothing was sent.`);
+      show('failed', `${this.file.name ?? 'Pasted list'}: ${error.message} Nothing was sent.`);
       if (this.choice) this.offerColumns();
       return;
     }
@@ -214,9 +214,25 @@ class Job {
     else show('stopped', cause, 'Try again', again);
   }
 
+  async readPreview(signal) {
+    const {file} = this;
+    show('reading', `Reading ${file.name ?? 'the pasted list'}…`, 'Cancel', () => this.controller.abort());
+
+    if (!this.sheet) {
+      const sheets = await sheetsOf(file, signal);
+      signal.throwIfAborted();
+      showSheets(sheets, (sheet) => begin({file, sheet, awaitsSheet: true}));
+
+      this.sheet = sheets[0];
+      this.awaitsSheet = sheets.length > 1;
+    }
+
+    this.text ??= await this.sheet.read(signal);
+    this.preview ??= await previewOf(this.text, signal);
+  }
+
   async prepare(signal) {
-    show('reading', `Reading ${this.name}…`, 'Cancel', () => this.controller.abort());
-    this.preview ??= await previewOf(this.blob, signal);
+    await this.readPreview(signal);
     await speciesChosen;
     signal.throwIfAborted();
 
@@ -225,9 +241,17 @@ class Job {
       return;
     }
 
-    this.input ??= await readInput(this.blob, this.preview, this.choice, signal);
+    this.input ??= await readInput(this.text, this.preview, this.choice, signal);
+    const variants = count(this.input.variants.length, 'variant');
+
+    // A list starts at once, but the visitor may only be passing through this sheet.
+    if (this.awaitsSheet) {
+      show('asking', `This sheet has ${variants}.`, 'Annotate this sheet', () => this.restart({awaitsSheet: false}));
+      return;
+    }
+
     const chosen = species;
-    this.service = await findService(chosen.name, signal, this.input.variants);
+    this.service = await findService(chosen.name, signal, this.input.variants, this.liftFrom);
     showDestination(this.service);
 
     if (this.choice?.isUnordered && !this.service.ordersAlleles) {
@@ -237,12 +261,11 @@ class Job {
     }
 
     const {upstream, mostVariants} = this.service;
-    const variants = count(this.input.variants.length, 'variant');
     if (this.input.variants.length > mostVariants) {
       throw new TooLarge(`This input has ${variants}, and ${upstream} gets at most ${count(mostVariants, 'variant')}.`);
     }
 
-    this.results = new Results(this.input, chosen);
+    this.results = new Results(this.input, chosen, this.liftFrom);
     if (!upstream) {
       await this.run();
       return;
@@ -260,6 +283,9 @@ class Job {
     const {input, results, service} = this;
     show('running', 'The rows appear as they arrive.', 'Cancel', () => this.controller.abort());
     this.preview.wasSent = true;
+
+    // The loaded genome's bases cannot tell how the positions of another assembly count.
+    if (this.liftFrom) input.header.majority = {from: 1};
     input.header.majority ??= await findMajority(results.species.name, input.variants, service, signal);
     let rowsShown = 0;
 
@@ -274,7 +300,7 @@ class Job {
 
       const doubt = doubtAbout(results);
       if (doubt && !this.doubtsWaived && !results.isComplete) {
-        show('stopped', doubt, 'Continue anyway', () => this.waiveDoubts());
+        await this.conclude(signal, 'stopped', doubt, 'Continue anyway', () => this.waiveDoubts());
         return;
       }
 
@@ -285,7 +311,22 @@ class Job {
     }
 
     const doubt = doubtAbout(results);
-    show(doubt ? 'doubtful' : 'done', `${notesOn(results)} ${doubt}`.trim());
+    await this.conclude(signal, doubt ? 'doubtful' : 'done', `${notesOn(results)} ${doubt}`.trim());
+  }
+
+  // conclude is like show. For variants of another assembly, it adds the button that lifts them, or else advice.
+  async conclude(signal, ...status) {
+    const remedy = await findRemedy(this.results, this.service, signal);
+    signal.throwIfAborted();
+    show(...status);
+    if (!remedy) return;
+
+    const {from, advice} = remedy;
+    $('job').hidden = false;
+    $('job-message').append(' ', ...advice);
+    $('lift').hidden = !from;
+    $('lift').textContent = `Lift from ${from}`;
+    $('lift').onclick = () => this.restart({liftFrom: from});
   }
 
   waiveDoubts() {
@@ -299,7 +340,7 @@ class Job {
     if (!hasResults) return;
 
     if (!this.view) {
-      this.view = new ResultsView(this.results, this.blob.name ?? 'variants');
+      this.view = new ResultsView(this.results, this.file.name ?? 'variants', this.service);
       $('results').replaceChildren(this.view.element);
       showForm(this.results.annotated === 0);
       if (!document.activeElement.matches('#find, #job-action')) heading.focus();
@@ -322,7 +363,7 @@ function reset() {
 }
 
 function start() {
-  const blob = fileField.files[0] ?? new Blob([textField.value]);
+  showSheets();
   if (!fileField.files[0] && !textField.value.trim()) {
     reset();
     show('failed', 'Choose a file, or paste some variants.');
@@ -330,18 +371,18 @@ function start() {
     return;
   }
 
-  begin(blob);
+  begin({file: fileField.files[0] ?? new Blob([textField.value])});
 }
 
-function begin(blob, preview, choice) {
+function begin(settings) {
   reset();
 
-  const started = new Job(blob, preview, choice);
+  const started = new Job(settings);
   job = started;
   started.attempt((signal) => started.prepare(signal));
 
   if (species) showCommands();
-  heading.focus();
+  moveFocus(heading);
 }
 
 function acceptDrops() {
@@ -375,7 +416,7 @@ const speciesChosen = chooseSpecies($('species'), (chosen) => {
   checkDestination();
 
   // A question about the former species must not be answered for this one.
-  if ($('job').dataset.state === 'asking') begin(job.blob, job.preview, job.choice);
+  if ($('job').dataset.state === 'asking') job.restart();
   else if ($('chooser')) $('genome').textContent = genomeOf(species);
 }).then((first) => {
   species = first;

@@ -1,11 +1,13 @@
 // The form of the tables page. The catalogue says which columns and filters each table has.
+import {pacer} from './annotate-file.js';
 import {endpoint, isUnloaded, request} from './api.js';
 import {$, count, el, setText} from './base.js';
-import {columnCells, revealChosen, titleOf} from './first-rows.js';
+import {columnCells, revealChosen, shownRows, titleOf} from './first-rows.js';
 import {headingLines, skippedNote} from './heading.js';
 import {columnKinds} from './kinds.js';
 import {pasted} from './list.js';
-import {likelyIDs, readIDs, textsOf} from './tables-ids.js';
+import {moveFocus, sheetsOf, showSheets} from './sheets.js';
+import {joinDate, likelyIDs, possibleTable, readInSteps, textsOf} from './tables-ids.js';
 
 const mediaTypes = {tsv: 'text/tab-separated-values', csv: 'text/csv', ndjson: 'application/x-ndjson'};
 
@@ -28,7 +30,7 @@ let chosenColumns = null; // names; null until the visitor chooses
 const longestShownList = 100_000; // characters
 const mostShownColumns = 200;
 let held = null; // {name, text, isWhole} of a file or a long list
-let openedFile;
+let fileReading; // AbortController
 let wanted = ''; // the visitor's choice in the menu of columns
 let lastRead = {}; // {source, wanted, list}
 
@@ -94,14 +96,16 @@ $('columns')?.addEventListener('change', () => {
   chosenColumns = [...$('columns').querySelectorAll(':checked')].map((box) => box.value);
 });
 
+const reportChange = () => $('ids').dispatchEvent(new Event('change', {bubbles: true}));
+
 // Another text may have other columns.
 $('ids')?.addEventListener('input', () => (wanted = ''));
 $('input_column')?.addEventListener('change', ({target}) => (wanted = target.value));
 
 $('convert')?.addEventListener('click', () => {
   lastRead.list.waits = false;
-  $('input_column').focus();
-  $('ids').dispatchEvent(new Event('change', {bubbles: true}));
+  $(lastRead.list.table ? 'input_column' : 'clear-ids').focus();
+  reportChange();
 });
 
 $('ids')?.addEventListener('paste', (event) => {
@@ -113,36 +117,70 @@ $('ids')?.addEventListener('paste', (event) => {
   setList({name: 'Pasted text', text, isWhole: true});
 });
 
-$('clear-ids')?.addEventListener('click', () => setList(null));
+$('clear-ids')?.addEventListener('click', () => {
+  fileReading?.abort();
+  showSheets();
+  setList(null);
+});
 $('open-file')?.addEventListener('click', () => $('file').click());
 
-$('file')?.addEventListener('change', async ({target}) => {
+$('file')?.addEventListener('change', ({target}) => {
   const [file] = target.files;
   target.value = ''; // the same file may be chosen again
   if (!file) return;
 
-  try {
-    openedFile = file;
-    for await (const part of textsOf(file)) {
-      if (openedFile === file) setList({name: file.name, ...part}, file);
-    }
-  } catch (error) {
-    if (held?.isWhole === false) setList(null);
-    $('file-problem').textContent = `${file.name} was not read. ${error.message}`;
-    $('file-problem').hidden = false;
-  }
+  showSheets();
+  openSheet(file);
 });
 
-function setList(list, file) {
-  [held, openedFile] = [list, file];
+// openSheet reads one sheet of a file. By default that is the first, and the menu offers the others.
+async function openSheet(file, sheet) {
+  fileReading?.abort();
+  fileReading = new AbortController();
+  const {signal} = fileReading;
+  setList({name: file.name, text: '', isWhole: false});
+
+  try {
+    if (!sheet) {
+      const sheets = await sheetsOf(file, signal);
+      signal.throwIfAborted();
+      showSheets(sheets, (other) => openSheet(file, other));
+      sheet = sheets[0];
+    }
+
+    for await (const part of textsOf(await sheet.read(signal))) {
+      signal.throwIfAborted();
+      setList({name: file.name, ...part});
+    }
+  } catch (error) {
+    if (signal.aborted) return;
+
+    // Another sheet may be readable, so such a workbook stays open.
+    setList(hasSheets() ? {name: file.name, text: '', isWhole: true} : null);
+    $('file-problem').textContent = `${sheet?.name ?? file.name} was not read. ${error.message}`;
+    $('file-problem').hidden = false;
+  }
+}
+
+const hasSheets = () => $('sheet').length > 1;
+
+function setList(list) {
+  held = list;
   wanted = '';
 
   const box = $('ids');
   box.value = '';
   box.hidden = Boolean(held);
   $('file-name').hidden = $('clear-ids').hidden = !held;
-  (held ? $('clear-ids') : box).focus();
-  box.dispatchEvent(new Event('change', {bubbles: true}));
+  moveFocus(held ? $('clear-ids') : box);
+  reportChange();
+  focusQuestion();
+}
+
+// focusQuestion leads from a file that was just opened to the control that the page waits for.
+function focusQuestion() {
+  if (document.activeElement !== $('clear-ids') || $('convert').hidden) return;
+  $($('convert').disabled ? 'input_column' : 'convert').focus({preventScroll: true});
 }
 
 /**
@@ -163,6 +201,8 @@ export function readForm(species) {
   const spec = endpoint(ids.length > 0 ? `table_${table}_post` : `table_${table}`);
 
   $('convert').hidden = !list.waits || list.isPartial;
+  $('convert').disabled = ids.length === 0;
+  $('own').hidden = !list.table && $('convert').hidden;
   $('keep').parentElement.hidden = list.column === 0 || !['tsv', 'csv'].includes(format);
   const keeps = $('keep').checked && !$('keep').parentElement.hidden;
 
@@ -199,11 +239,43 @@ function readList() {
   const source = held ?? $('ids').value;
   if (source === lastRead.source && wanted === lastRead.wanted) return lastRead.list;
 
-  const text = held?.text ?? source;
-  const list = readIDs(text, wanted);
-  list.isPartial = held?.isWhole === false;
-  const mayBePrivate = list.column > 0 ? list.table.mayBePrivate(list.column - 1) : Boolean(list.table?.titles);
-  list.waits = list.isPartial || (mayBePrivate && !list.problem);
+  const steps = readInSteps(held?.text ?? source, wanted);
+  const first = steps.next().value;
+
+  lastRead = {source, wanted, list: showList(first)};
+  if (first.isPartial) readRest(steps, lastRead);
+  return lastRead.list;
+}
+
+// readRest reads the rest of a long table while the page responds. It gives up when the text or the column changes.
+async function readRest(steps, read) {
+  const pace = pacer();
+  let reading;
+
+  for (reading of steps) {
+    await pace();
+    if (lastRead !== read) return;
+  }
+
+  read.list = showList(reading);
+  reportChange();
+  focusQuestion();
+}
+
+// needsAnswer reports whether the visitor must confirm or choose what is sent. Any column or sheet may name patients.
+function needsAnswer({table, column, problem, text}) {
+  // Once a column is chosen, a problem is a fault of the text.
+  if (problem) return Boolean(table) && !column && !wanted;
+
+  const hasCells = /\S\t+\S/.test(text) && text.trim().includes('\n');
+  return table?.width > 1 || hasCells || hasSheets();
+}
+
+function showList(reading) {
+  const list = {...reading, ids: reading.ids.map(joinDate)};
+  list.table ??= possibleTable(list.text);
+  list.isPartial ||= held?.isWhole === false;
+  list.waits = list.isPartial || needsAnswer(list);
 
   const titleLines = list.column > 0 ? 0 : headingLines(list.ids);
   const headings = list.ids.slice(0, titleLines);
@@ -216,11 +288,10 @@ function readList() {
   const rows = list.isPartial || list.problem ? '' : `, ${count(list.ids.length + list.empty - titleLines, 'row')}`;
   $('file-name').replaceChildren(el('strong', {}, held?.name), rows);
 
-  $('open-file').hidden = text !== '';
-  $('clear-ids').hidden = text === '';
+  const isEmpty = !held && list.text === '';
+  $('open-file').hidden = !isEmpty;
+  $('clear-ids').hidden = isEmpty;
   $('file-problem').hidden = true;
-
-  lastRead = {source, wanted, list};
   return list;
 }
 
@@ -232,22 +303,29 @@ function sendingNote({column, empty, skipped}) {
 }
 
 // showTable shows the first rows of the visitor's table, and the menu of its columns.
-function showTable({table, column, isPartial}) {
-  $('own').hidden = !table;
-  if (!table) return;
+function showTable({table, column, problem, ids}) {
+  const menu = $('input_column');
+  menu.hidden = menu.labels[0].hidden = !table;
+
+  // A list that waits for Convert is shown as one column.
+  if (!table) {
+    const rows = ids.slice(0, shownRows).map((id) => ({cell: () => id}));
+    $('own-rows').replaceChildren(el('div', {class: 'read'}, ...columnCells(['First rows'], rows, 0)));
+    return;
+  }
 
   const titles = table.titles ?? [];
   const columns = [...Array(Math.min(table.width, mostShownColumns)).keys()];
-  const menu = $('input_column');
+  const chosen = column || (problem ? wanted : 'all');
   menu.replaceChildren(
-    column || wanted ? '' : el('option', {value: ''}, 'Choose…'),
+    chosen ? '' : el('option', {value: ''}, 'Choose…'),
     ...columns.map((i) => el('option', {value: i + 1}, titleOf(titles, i).slice(0, 40))),
     el('option', {value: 'all'}, 'every cell is an ID'),
   );
-  menu.value = column || wanted;
-  menu.disabled = isPartial;
+  menu.value = chosen;
+  menu.disabled = held?.isWhole === false;
 
-  const isRead = (i) => wanted === 'all' || i === column - 1;
+  const isRead = (i) => chosen === 'all' || i === column - 1;
   const draw = (i) => el('div', {class: isRead(i) && 'read'}, ...columnCells(titles, table.body, i));
   $('own-rows').replaceChildren(...columns.map(draw));
   revealChosen($('own-rows'));

@@ -1,8 +1,11 @@
 // Reads a list of IDs or its file, and sums up what /table found for them. This module does not use the DOM.
 import {firstLines} from './annotate-file.js';
 import {headingLines} from './heading.js';
+import {looksLikeDate} from './spreadsheet.js';
 import {findTable, numberedName, Unreadable} from './tables-layout.js';
 import {clean, quotedCells, textRows, WHOLE_LINES} from './tables-rows.js';
+
+const rowsPerStep = 2000;
 
 const programList = /^\s*(?:\[([^[\]]*)\]|c\((\s*["'\d][^]*)\))\s*$/; // of Python or R
 
@@ -18,7 +21,10 @@ const programList = /^\s*(?:\[([^[\]]*)\]|c\((\s*["'\d][^]*)\))\s*$/; // of Pyth
  *   table     the layout of a table, or null; text has its lines, and width the cells of its widest row
  *   problem   why the text cannot be read, or ''
  */
-export function readIDs(pasted, wanted = '') {
+export const readIDs = (pasted, wanted) => [...readInSteps(pasted, wanted)].at(-1);
+
+/** readInSteps yields the result of readIDs. Within a long table, it also yields what it has so far, with isPartial. */
+export function* readInSteps(pasted, wanted = '') {
   const text = pasted.replace(/^\uFEFF|\x1a/g, '').replace(/\r\n?/g, '\n');
   const reading = {ids: [], headings: [], column: 0, title: '', empty: 0, skipped: 0, text, width: 0, problem: ''};
 
@@ -30,13 +36,22 @@ export function readIDs(pasted, wanted = '') {
   try {
     if (column > Math.max(table?.width ?? 0, 1)) throw new Unreadable(`The text has no column ${column}.`);
 
-    if (table && wanted !== 'all') readColumn(reading, text, table, column > 0 ? column - 1 : table.guess());
+    if (table && wanted !== 'all') yield* readColumn(reading, text, table, column > 0 ? column - 1 : table.guess());
     else readList(reading, inBrackets ? (inBrackets[1] ?? inBrackets[2]) : text);
   } catch (error) {
     if (!(error instanceof Unreadable)) throw error;
-    return {...reading, ids: [], problem: error.message};
+    Object.assign(reading, {ids: [], problem: error.message});
   }
-  return reading;
+  yield reading;
+}
+
+/** possibleTable returns a layout if a text that readIDs takes for a list can also be read as rows of cells. */
+export function possibleTable(text) {
+  const table = findTable(text, 2);
+  if (!table || programList.test(text)) return null;
+
+  const rows = table.titles ? [table.header, ...table.body] : table.body;
+  return rows.length > 1 && table.body.some((row) => likelyIDs(row.text).length > 1) ? table : null;
 }
 
 function readList(reading, text) {
@@ -45,7 +60,7 @@ function readList(reading, text) {
   }
 }
 
-function readColumn(reading, text, table, column) {
+function* readColumn(reading, text, table, column) {
   const first = table.mayBeID(column) ? table.header : table.body[0];
   reading.column = column + 1;
   reading.title = first === table.header ? '' : table.title(column);
@@ -55,7 +70,10 @@ function readColumn(reading, text, table, column) {
   reading.headings = [all, [reading.title]].find(areKnown) ?? [];
   if (!areKnown(all)) reading.skipped += table.above.length;
 
+  let rowCount = 0;
   for (const row of textRows(text, table.separator, reading, Infinity)) {
+    rowCount++;
+    if (rowCount % rowsPerStep === 0) yield {...reading, isPartial: true};
     if (row.line < first.line) continue;
 
     if (table.separator === ' ' && column > 0 && row.cells.length !== table.width) {
@@ -88,34 +106,42 @@ export function splitItem(item, isID) {
   return isOneWord ? [item] : split(clean(item), [/\t|[,;](?: |$)/, ' ', ',', ';']).filter(Boolean);
 }
 
-/** looksLikeDate reports whether a spreadsheet has probably turned a symbol, such as SEPT2, into this date. */
-export const looksLikeDate = (id) => /^[0-9]{1,2}-[a-z]{3}(-[0-9]+)?$|^[0-9]+([-/.])[0-9]{1,2}\2[0-9]+$/i.test(id);
+/** joinDate writes a date as one word. The server would split "2 Sep", and find the gene with the NCBI ID 2. */
+export const joinDate = (item) => (looksLikeDate(item) ? item.replace(/[, ]+/g, '-') : item);
 
-/** rowsOf yields the rows of a response in NDJSON while they arrive. */
-export async function* rowsOf(response) {
-  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+/** linesOf yields the lines of a stream while they arrive, some at a time. */
+export async function* linesOf(stream) {
+  const reader = stream.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
 
   for (let read = await reader.read(); !read.done; read = await reader.read()) {
     const lines = (rest + read.value).split('\n');
     rest = lines.pop();
-    for (const line of lines) yield JSON.parse(line);
+    yield lines;
   }
 
   if (rest !== '') throw new Error('The response ends within a row.');
 }
 
+/** rowsOf yields the rows of a response in NDJSON. */
+export async function* rowsOf(response) {
+  for await (const lines of linesOf(response.body)) {
+    for (const line of lines) yield JSON.parse(line);
+  }
+}
+
 /**
- * sumUp reads rows with the columns input, match and gene_id. It returns the number of rows, the number of distinct
- * inputs, the inputs for each value of match, and the inputs that belong to several genes.
+ * sumUp reads rows with the columns input, match, gene_id and gene_name. It returns the number of rows and of distinct
+ * inputs, the inputs for each value of match, those of several genes, and those that are a symbol in another case.
  */
 export async function sumUp(rows) {
   const firstGene = new Map();
   const byMatch = new Map();
   const ambiguous = new Set();
+  const inOtherCase = [];
   let rowCount = 0;
 
-  for await (const {input, match, gene_id: gene} of rows) {
+  for await (const {input, match, gene_id: gene, gene_name: symbol} of rows) {
     rowCount++;
     if (firstGene.has(input)) {
       if (firstGene.get(input) !== gene) ambiguous.add(input);
@@ -125,8 +151,11 @@ export async function sumUp(rows) {
     firstGene.set(input, gene);
     if (!byMatch.has(match)) byMatch.set(match, []);
     byMatch.get(match).push(input);
+
+    const isSymbol = match === 'symbol' && input.toLowerCase() === symbol?.toLowerCase();
+    if (isSymbol && input !== symbol) inOtherCase.push({input, symbol});
   }
-  return {rowCount, inputCount: firstGene.size, byMatch, ambiguous: [...ambiguous]};
+  return {rowCount, inputCount: firstGene.size, byMatch, ambiguous: [...ambiguous], inOtherCase};
 }
 
 const advice = 'Save the IDs as CSV or plain text, or paste them.';

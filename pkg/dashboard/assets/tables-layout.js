@@ -292,10 +292,4 @@ class Table {
     const isWords = (value) => kindOfValue(value) === 'words';
     return !isWords(title) || this.values(column).some(isWords);
   }
-
-  /** mayBePrivate reports whether the titles suggest that a column holds something else than IDs. */
-  mayBePrivate(column) {
-    if (this.title(column) !== '') return !this.hasIDTitle(column);
-    return this.kind(column) !== 'stableID' && this.candidates().some(this.hasIDTitle);
-  }
 }

@@ -1,7 +1,7 @@
 // Shows the first rows of a table, and what became of a list of IDs.
 import {pageLink} from './api.js';
-import {button, copyButton, el, save} from './base.js';
-import {looksLikeDate} from './tables-ids.js';
+import {button, copyButton, count, el, save} from './base.js';
+import {dateCause, looksLikeDate} from './spreadsheet.js';
 import {connectTabs} from './tabs.js';
 
 const mostListed = 1000;
@@ -29,7 +29,6 @@ const causes = {
   heading: 'This is a heading.',
   too_many: 'This names too many features.',
 };
-const dateCause = 'looks like a symbol that a spreadsheet turned into a date.';
 
 const stateOf = (doubt) => (doubt === 'not_found' ? 'dead' : 'suspect');
 const marked = (doubt, text) => el('span', {class: `state ${stateOf(doubt)}`}, text);
@@ -91,6 +90,27 @@ export function fastaPreview(records) {
   return el('div', {id: 'rows', class: 'frame'}, el('pre', scrolling('Records of the FASTA file'), text));
 }
 
+/** warningsOn returns a paragraph for each sign that a list is not what its owner thinks. See sumUp. */
+export function warningsOn({byMatch, inOtherCase}, species) {
+  const sentences = [];
+
+  // The symbols of mouse and human mostly differ only in their case.
+  const symbols = byMatch.get('symbol')?.length ?? 0;
+  if (2 * inOtherCase.length > symbols) {
+    const [{input, symbol}] = inOtherCase;
+    sentences.push(
+      `${inOtherCase.length.toLocaleString('en')} of ${count(symbols, 'symbol')} matched only in another case, ` +
+        `such as “${input}” for ${symbol}. Check that ${species.display_name} is the species of your list.`,
+    );
+  }
+
+  const dates = byMatch.get('not_found')?.filter(looksLikeDate) ?? [];
+  if (dates.length > 0) {
+    sentences.push(`“${dates[0]}” ${dateCause} Correct ${count(dates.length, 'such ID')} in your list.`);
+  }
+  return sentences.map((sentence) => el('p', {class: 'warning'}, sentence));
+}
+
 /** conversionReport returns tabs and their panes: the frame of all rows, and each doubt in a result of sumUp. */
 export function conversionReport({rowCount, byMatch, ambiguous}, frame) {
   const panes = new Map();
@@ -120,8 +140,7 @@ export function conversionReport({rowCount, byMatch, ambiguous}, frame) {
 function inputList(doubt, inputs) {
   const id = doubt.replace('_', '-');
   const [title, advice] = doubts[doubt];
-  const date = doubt === 'not_found' && inputs.find(looksLikeDate);
-  const sentence = el('p', {}, advice, date ? ` “${date}” ${dateCause}` : '');
+  const sentence = el('p', {}, advice);
 
   const text = `${inputs.join('\n')}\n`;
   const saveButton = button('Save as text', () => save(text, `${id}.txt`));

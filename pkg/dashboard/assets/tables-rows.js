@@ -20,6 +20,7 @@ export function clean(item) {
 export class Row {
   text = '';
   cells = [];
+  untrimmed = []; // the cells with the spaces around them
   quoted = false;
   open = false; // a cell begins with a quote that the text does not close
 
@@ -68,13 +69,17 @@ export function cutRow(text, separator, line, mostColumns = MOST_COLUMNS) {
   const row = new Row(line);
 
   for (let at = 0; ; at++) {
+    const start = at;
     while (text[at] === ' ') at++;
     const {cell, length, quoted} = firstCell(text.slice(at), separator);
     row.open ||= !quoted && text[at] === '"' && isUnclosed(text.slice(at));
     at += length;
 
     const isPadding = separator === ' ' && length === 0;
-    if (row.cells.length < mostColumns && !isPadding) row.cells.push(trim(cell));
+    if (row.cells.length < mostColumns && !isPadding) {
+      row.cells.push(trim(cell));
+      row.untrimmed.push(quoted || separator === ' ' ? cell : text.slice(start, at));
+    }
     row.quoted ||= quoted;
 
     if (at === text.length || text[at] === '\n') {

@@ -1,7 +1,7 @@
 // Joins the rows of /table to the visitor's own table. This module does not use the DOM.
 import {pacer} from './annotate-file.js';
-import {escapeOwnCell, padded} from './spreadsheet.js';
-import {splitItem} from './tables-ids.js';
+import {padded, quoted} from './spreadsheet.js';
+import {joinDate, linesOf, splitItem} from './tables-ids.js';
 import {cutRow, textRows} from './tables-rows.js';
 
 const withoutValues = ['not_found', 'heading', 'no_rows', 'too_many'];
@@ -31,20 +31,33 @@ async function matcher(response) {
 
 const cellText = (value) => [value].flat().join('|').replace(/^\|+$/, '');
 
+const cellPatterns = {tsv: /(?:"[^"]*")+|[^\t]+/g, csv: /(?:"[^"]*")+|[^,]+/g};
+
+/** plainFile returns a response as the server wrote it, and tells guard of the server's apostrophes. */
+export async function plainFile(response, {format, guard}) {
+  const file = await response.blob();
+  if (guard.isForPrograms || !cellPatterns[format]) return file;
+
+  for await (const lines of linesOf(file.stream())) {
+    const cells = lines.filter((line) => line.includes("'")).flatMap((line) => line.match(cellPatterns[format]));
+    guard.apostrophes += cells.filter((cell) => /^"?'/.test(cell)).length;
+  }
+  return file;
+}
+
 /** appendedFile returns each row of a table from readIDs, with the rows of a response at its right. */
-export async function appendedFile({text, table, column, width}, response, {format, raw, signal}) {
+export async function appendedFile({text, table, column, width}, response, {format, guard, signal}) {
   const {names, resultOf} = await matcher(response);
   const pace = pacer(signal);
 
   // A doubtful title was sent too. If it was found, it is none.
   const isRow = table.mayBeID(column - 1) && !withoutValues.includes(resultOf(table.title(column - 1)).match);
   const firstLine = isRow ? table.header.line : table.body[0].line;
-  const titles = isRow ? [] : cutRow(table.header.text, table.separator, 0, Infinity).cells;
+  const titles = isRow ? [] : guard.cellsOf(cutRow(table.header.text, table.separator, 0, Infinity));
   if (table.titles?.length > table.header.width) titles.unshift('');
 
-  const [separator, special] = format === 'csv' ? [',', /[",\n]/] : ['\t', /["\t\n]/];
-  const quote = (cell) => (special.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell);
-  const write = (cell) => quote(raw ? cell : escapeOwnCell(cell));
+  const separator = format === 'csv' ? ',' : '\t';
+  const write = (cell) => quoted(guard.ownCell(cell), separator);
   const line = (own, added) => [...padded(own, Math.max(width, titles.length)), ...added].map(write).join(separator);
 
   const prefixed = names.map((name) => `ensembl_${name}`);
@@ -52,9 +65,9 @@ export async function appendedFile({text, table, column, width}, response, {form
   for (const row of textRows(text, table.separator, undefined, Infinity)) {
     if (row.line < firstLine) continue;
 
-    const result = resultOf(row.cell(column - 1));
+    const result = resultOf(joinDate(row.cell(column - 1)));
     const added = names.map((name) => cellText(result[name]));
-    lines.push(line(row.cells, added));
+    lines.push(line(guard.cellsOf(row), added));
     await pace();
   }
   return new Blob([lines.join('\n'), '\n']);

@@ -1,14 +1,15 @@
 // Entry point of the tables page. It previews and downloads the table that the form describes.
 //
 // The address holds everything except the list of IDs, which is sent only in the body of a POST.
-import {ApiError, link, pageLink, query, send} from './api.js';
+import {ApiError, isUnloaded, link, pageLink, query, send} from './api.js';
 import {$, count, el, save} from './base.js';
 import {NotLoaded, panel, sourceOf} from './panel.js';
 import {chooseSpecies} from './species.js';
+import {Guard} from './spreadsheet.js';
 import {fillForm, readForm, suggest} from './tables-form.js';
 import {rowsOf, sumUp} from './tables-ids.js';
-import {conversionReport, emptyColumns, fastaPreview, sheet} from './tables-result.js';
-import {appendedFile} from './tables-save.js';
+import {conversionReport, emptyColumns, fastaPreview, sheet, warningsOn} from './tables-result.js';
+import {appendedFile, plainFile} from './tables-save.js';
 
 const previewRows = 50;
 const previewRecords = 10;
@@ -62,13 +63,13 @@ function update() {
   history.replaceState(null, '', addressOf(choice));
   $('download-status').textContent = '';
 
-  const {waits, isPartial} = choice.list;
+  const {waits} = choice.list;
   result.element.hidden = waits;
 
   result.run(async (p) => {
     offerDownload(choice, !waits);
     if (waits) {
-      announce(isPartial ? 'Reading the file' : 'Is this the column of the IDs?', 'This column has not been sent yet.');
+      ask(choice.list);
       return [];
     }
 
@@ -93,6 +94,14 @@ function announce(heading, sentence = '') {
   const source = `${species.display_name} ${sourceOf(species)}`.trim();
   $('answer').textContent = heading;
   $('lead').textContent = `${source}. ${sentence}`;
+}
+
+function ask({isPartial, problem, column, ids}) {
+  if (isPartial) announce('Reading the file');
+  else if (problem) announce('Which column holds the IDs?', problem);
+  else if (column > 0) announce('Is this the column of the IDs?', 'It is sent when you press Convert.');
+  else if (ids.length > 0) announce('Is every cell an ID?', 'All cells are sent when you press Convert.');
+  else announce('Which sheet holds the IDs?');
 }
 
 function announceFound({inputCount, byMatch}, {likely, list, keeps}) {
@@ -180,7 +189,7 @@ async function load(choice, p) {
 
   const hadFocus = p.body.contains(document.activeElement);
   if (hadFocus) setTimeout(() => p.body.querySelector('[tabindex="0"]')?.focus());
-  return summary ? conversionReport(summary, frame) : frame;
+  return summary ? [...warningsOn(summary, species), ...conversionReport(summary, frame)] : frame;
 }
 
 const columnsNote = (label, names) =>
@@ -226,10 +235,11 @@ async function firstRecords(call, signal) {
 
 // summaryCall asks for the rows that tell what becomes of each ID. For FASTA, the transcripts tell it without bases.
 function summaryCall({table, call}) {
-  if (table !== 'sequences') return asRows(call, {columns: 'gene_id', raw: null});
+  const columns = isUnloaded(species.name, 'symbols') ? 'gene_id' : 'gene_id,gene_name';
+  if (table !== 'sequences') return asRows(call, {columns, raw: null});
 
   const coding = call.params.type === 'cdna' ? null : 1;
-  return asRows({...call, endpoint: 'table_transcripts_post'}, {columns: 'gene_id', type: null, coding});
+  return asRows({...call, endpoint: 'table_transcripts_post'}, {columns, type: null, coding});
 }
 
 async function summaryOf(choice, signal) {
@@ -258,10 +268,11 @@ async function downloadList() {
 
   try {
     const {call, list, keeps, format} = choice;
-    const options = {format, raw: call.params.raw, signal: download.signal};
+    const guard = new Guard(call.params.raw);
+    const options = {format, guard, signal: download.signal};
     const response = await send(keeps ? asRows(call) : call, {signal: download.signal});
-    save(await (keeps ? appendedFile(list, rowsOf(response), options) : response.blob()), name);
-    status.textContent = `Downloaded ${name}.`;
+    save(await (keeps ? appendedFile(list, rowsOf(response), options) : plainFile(response, options)), name);
+    status.textContent = `Downloaded ${name}. ${guard.note()}`;
   } catch (error) {
     const cause = error instanceof ApiError ? error.message : connectionLost;
     status.className = download.signal.aborted ? '' : 'problem';

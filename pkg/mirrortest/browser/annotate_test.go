@@ -360,7 +360,9 @@ func testAnnotateFailures(t *testing.T, c *chromium) {
 	} {
 		p.upload(name, []byte(other))
 		p.shows("#job", "probably of another assembly than")
+		p.shows("#job", "origin load --chain")
 		p.shows("h1", "2,000 of 4,500")
+		p.review("lift-unloaded")
 
 		p.upload("empty.vcf", nil)
 		p.shows("#job", "has no variants")

@@ -83,8 +83,8 @@ func convertOwnTable(tab *page) {
 	p.upload("cases.tsv", []byte("Patient\tGene"+strings.ToLower(wide)+"\tlast\n"+
 		"SECRET001\tBRAF"+wide+"\t+1+1\nSECRET002\tBRAF, BRCA2"+wide+"\t-1.5\nSECRET003\t\n"))
 	p.shows("#answer", "Is this the column of the IDs?")
-	p.tabTo("#input_column")
-	p.keys(kb.ArrowDown)
+	p.focusOn("#input_column")
+	p.keys(kb.ArrowDown + kb.ArrowDown + kb.ArrowUp + kb.Tab + kb.Enter) // past a private column
 	p.shows("#answer", "Found 2 of 2")
 
 	save := func() []string { return p.downloadTable("#download-list", "homo_sapiens.genes.tsv") }
@@ -95,6 +95,7 @@ func convertOwnTable(tab *page) {
 	sameLines(p.T, "the table for programs", cellsBelow(save(), "last"), []string{"+1+1", "-1.5", ""})
 
 	p.upload("cases.csv", []byte("Gene,Patient\nBRAF,\"SECRET, A\"\n"))
+	p.click("#convert")
 	p.shows("#answer", "Found 1 of 1")
 	p.choose("#format", "csv")
 	if file := p.downloadTable("#download-list", "homo_sapiens.genes.csv"); !strings.Contains(file[1], `,"SECRET, A",`) {
@@ -154,15 +155,23 @@ func TestColumns(t *testing.T) {
 
 	t.Run("phone", func(t *testing.T) { testWholeIDOnPhone(openTables(t, c)) })
 	t.Run("many variants", func(t *testing.T) { testManyVariantRows(openAnnotate(t, c, "", "human")) })
+	t.Run("long workbook", func(t *testing.T) { testLongWorkbook(t, c) })
 	t.Run("many genes", func(t *testing.T) { testManyGeneRows(openTables(t, c)) })
 }
 
 func openTables(t *testing.T, c *chromium) annotatePage {
 	p := annotatePage{page: c.open(t, desk, "")}
 	p.visit(c.url(europe, "/?page=tables&species=human"))
-	p.shows("#lead", "The first 50 rows")
+	p.shows("main tbody", "ENSG")
 	p.recordBodies()
 	return p
+}
+
+// convertColumn chooses a value in the menu of Tables, and confirms it.
+func (p *page) convertColumn(value string) {
+	p.Helper()
+	p.choose("#input_column", value)
+	p.click("#convert")
 }
 
 // columnOf returns the place of a title or a number in the preview, from 0.
@@ -287,16 +296,16 @@ func (e exampleTable) convert(p annotatePage) {
 
 	if e.name == "cuffdiff.diff" {
 		p.review("columns-waiting")
-		p.until("nothing was sent", `bodies.length === 0`)
-		p.click("#convert")
 	}
+	p.until("nothing was sent", `bodies.length === 0`)
+	p.click("#convert")
 	p.shows("#answer", "Found")
 	p.review("columns-" + e.name)
 
 	column := p.columnOf(e.columns[0])
 	if e.needsChoice {
 		p.shows("#lead", "is the column of your genes")
-		p.choose("#input_column", strconv.Itoa(column+1))
+		p.convertColumn(strconv.Itoa(column + 1))
 	}
 	p.shows("#lead", "row for row")
 
@@ -305,14 +314,9 @@ func (e exampleTable) convert(p annotatePage) {
 	sameLines(p.T, "the saved table", cellsBelow(file, "ensembl_gene_id"), want)
 	e.checkOwnCells(p, file, "ensembl_input")
 
-	chosen := map[int]string{column: "gene"}
-	if e.name == "geo2r.tsv" {
-		chosen[0] = "ID" // a column with this title is sent at once
-	}
-
-	p.upload("marked.txt", e.marked(chosen))
+	p.upload("marked.txt", e.marked(map[int]string{column: "gene"}))
 	p.shows("#own", marker)
-	p.choose("#input_column", strconv.Itoa(column+1))
+	p.convertColumn(strconv.Itoa(column + 1))
 	p.shows("#lead", "row for row")
 	p.downloadTable("#download-list", "homo_sapiens.genes.tsv")
 	p.checkNoMarkerWasSent()
@@ -374,6 +378,10 @@ func testManyVariantRows(p annotatePage) {
 	table := manyRowsOf("chr\tpos\tref\talt", "22\t45287423\tG\tC", "22\tNA\tG\tC", "22\t45426029\tC\tT")
 	p.previewStartOf("packed.gz", gzipped(table, nil))
 	p.previewStartOf("many.tsv", []byte(table))
+	p.annotateManyRows()
+}
+
+func (p annotatePage) annotateManyRows() {
 	p.click("#annotate-rows")
 
 	for request := range manyRows / 2000 {
@@ -385,6 +393,7 @@ func testManyVariantRows(p annotatePage) {
 
 func testManyGeneRows(p annotatePage) {
 	p.previewStartOf("many.tsv", []byte(manyRowsOf("gene", "ARSA", "nosuch1", "TYMP")))
+	p.click("#convert")
 	p.shows("#answer", "Found 2 of 3 distinct IDs")
 	p.checkManyRows(p.downloadTable("#download-list", "homo_sapiens.genes.tsv"), "ensembl_gene_name", "ARSA", "", "TYMP")
 }

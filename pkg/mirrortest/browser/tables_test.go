@@ -211,11 +211,12 @@ func testConvertIDs(t *testing.T, c *chromium) {
 	p.shows("#lead", "The first 50 rows")
 
 	p.paste("#ids", "act1\t12\r\nYBR160W\t7\r\n1-Oct\t3\r\nARG5,6\t1\r\n"+hostile+"\t0\r\n")
+	p.click("#convert")
 	p.shows("#answer", "Found 3 of 5")
 	p.shows("#own .read", "(column 1)")
 	p.click("#tab-not-found")
 	p.shows("#not-found pre", "1-Oct, "+hostile)
-	p.shows("#not-found", "turned into a date")
+	p.shows("#preview .warning", "turned into a date")
 	p.click("#tab-rows")
 	p.shows("#rows tr.dead", "turned into a date")
 	p.shows("#preview table", "YFL039C")
@@ -229,15 +230,16 @@ func testConvertIDs(t *testing.T, c *chromium) {
 
 	// Two readings are likely, so the visitor chooses.
 	p.paste("#ids", "act1,CDC42\nnosuch1,CDC28\n")
-	p.shows("#preview", "may be a table, or a list")
-	p.choose("#input_column", "all")
+	p.shows("#lead", "may be a table, or a list")
+	p.convertColumn("all")
 	p.shows("#answer", "Found 3 of 4")
-	p.choose("#input_column", "2")
+	p.convertColumn("2")
 	p.shows("#answer", "Found 2 of 2")
 
 	p.paste("#ids", "gene\tlfc\n1\tact1\t1.5\n2\t\t0.5\n3\tnosuch1\t2\n")
 	p.shows("#ids-count", "Left out 1 empty cell.")
 	p.shows("#own .read", "gene")
+	p.click("#convert")
 	p.shows("#answer", "Found 1 of 2")
 
 	// The list stays when the species changes.
@@ -265,7 +267,7 @@ func testFilesOfIDs(t *testing.T, c *chromium) {
 	open := annotatePage{page: p}.upload
 
 	open("genes.xlsx", []byte("PK\x03\x04"))
-	p.shows("#file-problem", "Excel workbook or a ZIP archive. Save the IDs")
+	p.shows("#file-problem", "damaged or incomplete")
 	open("empty.txt", []byte("\r\n"))
 	p.shows("#file-problem", "is empty")
 

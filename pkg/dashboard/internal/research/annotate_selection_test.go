@@ -12,6 +12,7 @@ const selectionScript = `Promise.all(JSON.parse(input[0]).map(async ({Alt, Rows,
 	const {Results} = await import('../../assets/annotate-results.js');
 	const {Selection} = await import('../../assets/annotate-selection.js');
 	const {tableFile} = await import('../../assets/annotate-save.js');
+	const {Guard} = await import('../../assets/spreadsheet.js');
 
 	const terms = {HIGH: 'stop_gained', MODERATE: 'missense_variant', LOW: 'splice_region_variant'};
 	const fields = ['Allele', 'Consequence', 'IMPACT', 'SYMBOL', 'Gene', 'Feature_type', 'Feature', 'CANONICAL'];
@@ -26,7 +27,7 @@ const selectionScript = `Promise.all(JSON.parse(input[0]).map(async ({Alt, Rows,
 
 	const filters = {chosenTerms: new Set(), chosenImpacts: new Set(Tile ? [Tile] : []), text: Text};
 	const selection = new Selection(results, {...filters, transcripts: 'one'});
-	const saved = await (await tableFile(selection, selection.entries)).text();
+	const saved = await (await tableFile(selection, selection.entries, new Guard())).text();
 	return [...selection.byWorst.keys()].map(({terms}) => terms[0]).concat(saved.match(/\bt\d/g) ?? []).join(' ');
 }))`
 

@@ -1,0 +1,32 @@
+// Shows the commands that annotate the chosen file from a terminal.
+import {stemOf} from './annotate-save.js';
+import {streamCall} from './annotate-service.js';
+import {url} from './api.js';
+import {$, shellWord} from './base.js';
+
+/** writeCommands fills in the commands for a species, and for the job if there is one. */
+export function writeCommands(species, job) {
+  const fileName = $('file').files[0]?.name ?? 'in.vcf.gz';
+  const input = shellWord(fileName.replace(/\.xls[xm]$/i, '.csv')); // the commands read no workbook
+
+  // A lift gives VCF only for VCF.
+  const liftFrom = job?.liftFrom;
+  const needsTable = liftFrom && !job.input?.header.columns;
+  const output = (extension) => shellWord(`${stemOf(fileName)}.annotated.${needsTable ? 'tsv' : extension}`);
+
+  const call = streamCall({species: species.name, liftFrom});
+  const switches = Object.keys(call.params).filter((name) => !['species', 'input_assembly'].includes(name));
+  const flags = switches.sort().map((name) => `--${name}`);
+  if (liftFrom) flags.push('--input-assembly', shellWord(liftFrom));
+
+  const accept = needsTable ? 'text/tab-separated-values' : 'text/x-vcf';
+  const target = new URL(url(call), location);
+
+  $('local-command').textContent =
+    `origin annotate --db data/ --species ${shellWord(species.name)} ${flags.join(' ')} ` +
+    `${input} -o ${output('vcf.gz')}`;
+  $('remote-command').textContent =
+    `gzip -dcf ${input} | awk '!/^##/ || /^##(fileformat|contig|INFO|FILTER)=/' | cut -f 1-8 |\n` +
+    `  curl --fail -X POST -T - -H 'Accept: ${accept}' -H 'Ensembl-Forward: never' \\\n` +
+    `  ${shellWord(target.href)} -o ${output('vcf')}`;
+}
