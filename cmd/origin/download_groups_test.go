@@ -124,6 +124,7 @@ func sixJobsAddGroups(d *downloadRig, whole map[string]string) {
 func longUploadCompletesSpecies(d *downloadRig) {
 	j := d.start()
 	j.ask(askMouse, mouseGene)
+	j.ask(askHuman, humanGene)
 
 	lines := strings.Repeat("#"+strings.Repeat("-", 1000)+"\n", 5000) + "7 43812 43812 N/C\n"
 	r, _ := http.NewRequest(http.MethodPost, rest115+"/vep/human/region", strings.NewReader(lines))

@@ -16,7 +16,7 @@ const (
 
 	// Ensembl's BRAF only cross-references these, and RefSeq's own model lies elsewhere.
 	linkedMRNA, linkedProtein = "NM_000777.1", "NP_000777.1"
-	// The sample's BRAF is the MANE partner of this, which the site's otherfeatures lacks.
+	// The sample's BRAF is the MANE partner of this. The site's otherfeatures has only an earlier version, elsewhere.
 	maneMRNA = "NM_004333.6"
 )
 
@@ -37,6 +37,7 @@ func writeThreeSpecies(t *testing.T) (root string) {
 
 	const human = "homo_sapiens_core_115_38"
 	exportDump(t, file, human, root+strings.Replace(humanDump, "core", "otherfeatures", 1),
+		"ENST00000544455", "NM_004333.5",
 		"ENST00000380152", linkedMRNA, "ENSP00000369497", linkedProtein, "ENST00000", "XM_", "ENSP00000", "XP_",
 		"ENSG00000", "9", "BRCA2", "ONLYREFSEQ", "ensembl_havana", "refseq_import")
 

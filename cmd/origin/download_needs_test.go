@@ -41,10 +41,12 @@ func substituteGetsItsOwnData(d *downloadRig) {
 	j := d.start()
 	onPartner := j.send(d.Context(), askMANE)
 	wantParts(d.T, askMANE, onPartner, "200 OK")
+	j.ask("POST "+rest115+"/vep/human/region ##fileformat=VCFv4.2\n7\t43812\t.\tN\tC\n", "200 OK")
 	d.wantFetched("otherfeatures", 0)
 
 	j.ask(askLinked, "200 OK", onRefSeq)
 	j.ask(askMANE, onPartner)
+	j.ask(strings.Replace(askMANE, ".6", "", 1), onSubstitute)
 	j.end(0)
 }
 

@@ -117,7 +117,10 @@ func (d *dispatcher) serveLines(
 		return err
 	}
 
-	datakind.ConsultRefSeq(ctx) // any later line may have a RefSeq name
+	// Any later line may have a RefSeq name, except in a VCF file.
+	if datakind.OffersSpecies(ctx) && !lines.startsVCF() {
+		datakind.ConsultRefSeq(ctx)
+	}
 	if err := partial.after(ctx, nil); err != nil {
 		return err
 	}

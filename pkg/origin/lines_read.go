@@ -162,6 +162,9 @@ func (l *lineReader) startsObject(list string) bool {
 	return hasList
 }
 
+// startsVCF reports whether the body begins with the line that marks a VCF file.
+func (l *lineReader) startsVCF() bool { return bytes.HasPrefix(l.first(), []byte("##fileformat=VCF")) }
+
 // readObject sets l.object if the body is a JSON batch. It draws on no budget.
 func (l *lineReader) readObject() error {
 	if !l.isObject {

@@ -116,7 +116,7 @@ func (r *Run) list(e Edition, waits bool) ([]string, error) {
 	}
 
 	// The search for a species that no site has passes through all divisions, and must end alike without internet.
-	if isStored {
+	if isStored && site.StatusOf(err) == 0 {
 		err = fmt.Errorf("%s: %w", stored.Site, &site.StatusError{Code: http.StatusNotFound})
 	} else if e.Division != "" && site.StatusOf(err) == http.StatusNotFound {
 		r.storeListing(e, listing{Version: listingVersion, Site: address})

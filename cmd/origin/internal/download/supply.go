@@ -132,6 +132,13 @@ func (r *Run) add(f *Folder, p apispec.Promise, o order, subject string) error {
 			"load its GTF file with --release %[1]d, and name that folder with --db", f.Release, firstRelease)
 	}
 
+	// This precedes the turn, because the load that has the turn may be waiting for the site.
+	if o.IsOptional {
+		if err := r.checkSite(f.Edition); err != nil {
+			return fmt.Errorf("requests were answered without %s: %w. %s", subject, err, siteRemedy)
+		}
+	}
+
 	edition, isListed, err := r.editionFor(f, p, o)
 	switch {
 	case err != nil:
@@ -143,13 +150,6 @@ func (r *Run) add(f *Folder, p apispec.Promise, o order, subject string) error {
 		r.note(fmt.Sprintf("human is not added to %s, because %s has %s and the command expects %s; leave out --db",
 			f.Dir, edition, edition.HumanAssembly(), p.HumanAssembly()))
 		return nil
-	}
-
-	// This precedes the turn, because the load that has the turn may be waiting for the site.
-	if o.IsOptional {
-		if err := r.checkSite(edition); err != nil {
-			return fmt.Errorf("requests were answered without %s: %w. %s", subject, err, siteRemedy)
-		}
 	}
 
 	r.turn.Lock()

@@ -48,6 +48,14 @@ func readUpload(w http.ResponseWriter, r *http.Request, limit int64) (*upload, e
 	return &upload{start: start, rest: r.Body, length: r.ContentLength}, err
 }
 
+// holdStart reads the start of a body whose announced length is too long to hold. It must precede attach.
+func (u *upload) holdStart() (err error) {
+	if u.start == nil {
+		u.start, _, err = readStart(u.rest, -1, maxBuffer)
+	}
+	return err
+}
+
 // attach gives the body to a request. It returns false if an earlier request has used up a part of it.
 func (u *upload) attach(out *http.Request) bool {
 	out.ContentLength = u.length

@@ -115,6 +115,10 @@ func (rt *Router) askAndSupply(ex *exchange, supply Supply) (*answer, error) {
 	}
 
 	// A long stream can be sent only once. Its start has the same needs, because a stream needs all of its species.
+	if err := ex.upload.holdStart(); err != nil {
+		return nil, fmt.Errorf("got only a part of the request: %w", err)
+	}
+
 	start := *ex
 	start.upload = &upload{start: ex.upload.start, length: int64(len(ex.upload.start))}
 

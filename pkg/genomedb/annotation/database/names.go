@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/internal/boolean"
+	"mirrornet/pkg/internal/coregroup"
 	"mirrornet/pkg/internal/refseq"
 )
 
@@ -37,6 +38,15 @@ func (s *Source) Named(ctx context.Context, name string) ([]annotation.Placed, e
 		return nil, err
 	}
 
+	// A MANE name downloads nothing. It must not move to another version when another request loads otherfeatures.
+	mayComeLater := coregroup.IsOnDemand(ctx) && s.collection == annotation.Ensembl
+	if mayComeLater && refSeqAccession.MatchString(name) {
+		// RefSeq's own transcript may serve where Ensembl's is damaged. The search below meets any other error again.
+		if partners, _ := s.manePartners(ctx, name); len(partners) > 0 {
+			return partners, nil
+		}
+	}
+
 	for _, db := range s.databasesFor(name) {
 		if list, err := s.named(ctx, db, name); len(list) > 0 || err != nil {
 			return list, err
@@ -45,10 +55,15 @@ func (s *Source) Named(ctx context.Context, name string) ([]annotation.Placed, e
 
 	// The name is answered by its MANE partner without otherfeatures, so loading that database must not take it away.
 	if s.refseq != nil && isRefSeqMRNA(name) {
-		linked, err := s.named(ctx, s.core, name)
-		return slices.DeleteFunc(linked, func(t annotation.Placed) bool { return !refseq.IsMANEPartner(t, name) }), err
+		return s.manePartners(ctx, name)
 	}
 	return nil, nil
+}
+
+// manePartners returns Ensembl's transcripts that are identical to a RefSeq accession.
+func (s *Source) manePartners(ctx context.Context, accession string) ([]annotation.Placed, error) {
+	linked, err := s.named(ctx, s.core, accession)
+	return slices.DeleteFunc(linked, func(t annotation.Placed) bool { return !refseq.IsMANEPartner(t, accession) }), err
 }
 
 func isRefSeqMRNA(name string) bool {
