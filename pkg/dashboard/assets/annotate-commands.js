@@ -4,8 +4,15 @@ import {streamCall} from './annotate-service.js';
 import {url} from './api.js';
 import {$, shellWord} from './base.js';
 
+// suitsCurl reports whether a job may go through curl. That would send unchosen cells of a table, and would not notice
+// a server that ignores a lift.
+function suitsCurl({preview, sheet, liftFrom}) {
+  if (!preview) return false; // it may be a table
+  return !preview.roles && !sheet.name && !liftFrom;
+}
+
 /** writeCommands fills in the commands for a species, and for the job if there is one. */
-export function writeCommands(species, job) {
+export function writeCommands(species, job, annotatesItself) {
   const fileName = $('file').files[0]?.name ?? 'in.vcf.gz';
   const input = shellWord(fileName.replace(/\.xls[xm]$/i, '.csv')); // the commands read no workbook
 
@@ -14,12 +21,15 @@ export function writeCommands(species, job) {
   const needsTable = liftFrom && !job.input?.header.columns;
   const output = (extension) => shellWord(`${stemOf(fileName)}.annotated.${needsTable ? 'tsv' : extension}`);
 
-  const call = streamCall({species: species.name, liftFrom});
-  const switches = Object.keys(call.params).filter((name) => !['species', 'input_assembly'].includes(name));
+  const call = streamCall({species: species.name});
+  const switches = Object.keys(call.params).filter((name) => name !== 'species');
   const flags = switches.sort().map((name) => `--${name}`);
   if (liftFrom) flags.push('--input-assembly', shellWord(liftFrom));
 
-  const accept = needsTable ? 'text/tab-separated-values' : 'text/x-vcf';
+  const columns = job?.choice?.roles.flatMap((role, i) => (role ? `${role}=${i + 1}` : []));
+  if (columns) flags.push('--input-columns', columns.join(','));
+
+  $('remote').hidden = !annotatesItself || (job && !suitsCurl(job));
   const target = new URL(url(call), location);
 
   $('local-command').textContent =
@@ -27,6 +37,6 @@ export function writeCommands(species, job) {
     `${input} -o ${output('vcf.gz')}`;
   $('remote-command').textContent =
     `gzip -dcf ${input} | awk '!/^##/ || /^##(fileformat|contig|INFO|FILTER)=/' | cut -f 1-8 |\n` +
-    `  curl --fail -X POST -T - -H 'Accept: ${accept}' -H 'Ensembl-Forward: never' \\\n` +
+    `  curl --fail -X POST -T - -H 'Accept: text/x-vcf' -H 'Ensembl-Forward: never' \\\n` +
     `  ${shellWord(target.href)} -o ${output('vcf')}`;
 }

@@ -1,7 +1,7 @@
 // Finds out what this network can do for variants of another assembly.
 import {errorCode} from './annotate-results.js';
 import {request, resolve} from './api.js';
-import {el} from './base.js';
+import {count, el} from './base.js';
 
 const patience = 5000; // milliseconds; a dataset may be down, and the warning waits for this advice
 
@@ -19,21 +19,18 @@ async function datasetAdvice(link, call, ownAssembly) {
 }
 
 const misfitCodes = [errorCode, 'ref_mismatch', 'outside_sequence'];
-
-function mostDoNotFit({entries}) {
-  const misfits = entries.filter(({problems}) => problems.some((code) => misfitCodes.includes(code)));
-  return 2 * misfits.length > entries.length;
-}
+const isMisfit = ({problems}) => problems.some((code) => misfitCodes.includes(code));
 
 /** findRemedy resolves to {from, advice} or null for some results. from is set if the server can lift from it. */
-export async function findRemedy(results, {upstream}, signal) {
-  const {species, problems, liftedFrom} = results;
+export async function findRemedy(results, {lacksGenome}, signal) {
+  const {species, entries, problems, liftedFrom} = results;
   if (liftedFrom) return null;
 
   // The server's warning needs several wrong reference alleles. Without it, two variants could not be lifted, and
   // neither could those that lie beyond a chromosome's end or are written with colons.
   const isWarned = problems.has('other_assembly');
-  if (!isWarned && !mostDoNotFit(results)) return null;
+  const misfits = entries.filter(isMisfit).length;
+  if (!isWarned && misfits === 0) return null;
 
   const call = {endpoint: 'info_assembly', params: {species: species.name}};
   const info = await request(call, {signal}).catch(() => null);
@@ -43,7 +40,11 @@ export async function findRemedy(results, {upstream}, signal) {
   const own = info.default_coord_system_version;
   const others = info.coord_system_versions.filter((name) => name && name !== own);
   const from = others.length === 1 ? others[0] : others.find((name) => /^(?:GRCh37|hg19)$/i.test(name));
-  if (from && !upstream) return {from, advice: [`If your positions are of ${from}, this server can lift them.`]};
+  if (from && !lacksGenome) {
+    const share = `${misfits.toLocaleString('en')} of ${count(entries.length, 'variant')}`;
+    const doubt = isWarned ? '' : `${share} failed or did not fit ${own}. `;
+    return {from, advice: [doubt, `If your positions are of ${from}, all results are wrong until you lift them.`]};
+  }
   if (!isWarned) return null;
 
   const links = [...document.querySelectorAll('.datasets a:not([aria-current])')];
@@ -51,7 +52,7 @@ export async function findRemedy(results, {upstream}, signal) {
   if (datasets.flat().length > 0) return {advice: datasets.flat()};
 
   const command = (sentence, words) => ({advice: [sentence, el('code', {}, words), '.']});
-  if (upstream) return command('To lift them, this server’s operator must load the species with ', 'origin load');
+  if (lacksGenome) return command('To lift them, this server’s operator must load the species with ', 'origin load');
   if (others.length > 0) {
     return command(`To lift them from one of ${others.join(', ')}, use `, 'origin annotate --input-assembly');
   }

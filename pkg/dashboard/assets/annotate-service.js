@@ -6,7 +6,8 @@
 // escaped cells of a consequence. Both are joined by tabs. The service of this server adds source, the lines of a VCF
 // header that name its version, data and options. callFor(text) returns the endpoint and body that annotate one variant
 // as JSON. ordersAlleles tells that the service reads the roles a1 and a2. annotateRecords(variants)
-// resolves to {release, records}, with the server's line of VCF for each variant.
+// resolves to {release, records}, with the server's line of VCF for each variant. lacksGenome tells that this server
+// has no data of its own for the species.
 import {basesOf, majorityLines, withoutColons} from './annotate-colons.js';
 import {assemblyLines, fixedColumns, mostVariants} from './annotate-input.js';
 import {fields, resultOf} from './annotate-json.js';
@@ -262,13 +263,16 @@ export async function findService(species, signal, variants = [], liftFrom = '')
   if (!endpoint) throw new Error('This server does not annotate variants.');
 
   const forbidden = upstream?.no_forward?.includes('vep');
+  let lacksGenome = true;
+
   if (endpoint.formats.includes(tsv)) {
     try {
       const empty = await exchange(streamCall(genome, 'text/x-vcf', vcfHeader), signal);
       checkLifted(genome, empty.text);
+      lacksGenome = false;
 
-      // A stream stays on this server, which may not know the IDs.
-      const maySend = upstream && !forbidden && variants.length <= mostSent;
+      // A stream stays on this server, which may not know the IDs. Only a stream can be lifted.
+      const maySend = upstream && !forbidden && !liftFrom && variants.length <= mostSent;
       const forwardsIDs = empty.missing.includes('variation') && maySend && variants.some(isID);
       if (!forwardsIDs) return streams(genome, empty, endpoint);
     } catch (error) {
@@ -280,5 +284,7 @@ export async function findService(species, signal, variants = [], liftFrom = '')
   if (liftFrom) throw new Error('This server has no data of its own with which to lift these variants.');
   if (offline) throw new Error('This mirror is offline, and has no data of its own with which to annotate variants.');
   if (forbidden) throw new Error(`This server has no data of its own, and may not send variants to ${upstream.host}.`);
-  return batches(species, upstream?.host ?? 'an unnamed upstream server', Math.min(endpoint.body.max_items, 200));
+
+  const host = upstream?.host ?? 'an unnamed upstream server';
+  return {...batches(species, host, Math.min(endpoint.body.max_items, 200)), lacksGenome};
 }

@@ -27,6 +27,7 @@ const emptyHeading = heading.textContent;
 
 let species;
 let job;
+let latestJob; // unlike job, it stays while the visitor chooses columns
 let destinationCheck;
 let annotatesItself = false; // the server is known to annotate the species without an upstream server
 
@@ -74,8 +75,7 @@ function showForm(isShown) {
 }
 
 function showCommands() {
-  writeCommands(species, job);
-  $('remote').hidden = !annotatesItself;
+  writeCommands(species, latestJob, annotatesItself);
 }
 
 function showDestination(service) {
@@ -235,6 +235,7 @@ class Job {
     await this.readPreview(signal);
     await speciesChosen;
     signal.throwIfAborted();
+    showCommands();
 
     if (this.preview.roles && !this.choice) {
       this.chooseColumns();
@@ -379,6 +380,7 @@ function begin(settings) {
 
   const started = new Job(settings);
   job = started;
+  latestJob = started;
   started.attempt((signal) => started.prepare(signal));
 
   if (species) showCommands();

@@ -267,7 +267,7 @@ function needsAnswer({table, column, problem, text}) {
   // Once a column is chosen, a problem is a fault of the text.
   if (problem) return Boolean(table) && !column && !wanted;
 
-  const hasCells = /\S\t+\S/.test(text) && text.trim().includes('\n');
+  const hasCells = /\S *\t[\t ]*\S/.test(text);
   return table?.width > 1 || hasCells || hasSheets();
 }
 

@@ -82,8 +82,8 @@ async function readStyles(entry, from1904, signal) {
   return writers;
 }
 
-function cellText({type, style, value, formula}, {strings, dateWriters, from1904}) {
-  if (type === 'str') return withControls(value);
+function cellText({type, style, value, hasResult, formula}, {strings, dateWriters, from1904}) {
+  if (type === 'str' && hasResult) return withControls(value);
 
   // A script may write a formula without its result. An empty cell would hide that.
   if (value === '') return formula;
@@ -125,7 +125,7 @@ async function readRows(entry, workbook, signal) {
       column = reference ? columnOf(reference) : column + 1;
       cell = {type, style, value: '', formula: ''};
     },
-    v: (_, text) => (cell.value = text),
+    v: (_, text) => Object.assign(cell, {value: text, hasResult: true}),
     f: (_, text) => cell && (cell.formula = `=${text}`), // a rule of validation has a formula too
     ...textHandlers('is', (text) => (cell.value = text)),
 

@@ -52,6 +52,29 @@ func TestLift(t *testing.T) {
 	t.Run("table", func(t *testing.T) { testLiftedTable(openAnnotate(t, c, "", "human")) })
 	t.Run("VCF", func(t *testing.T) { testLiftedVCF(openAnnotate(t, c, "", "human")) })
 	t.Run("ignored", func(t *testing.T) { testIgnoredLift(openAnnotate(t, c, "", "human")) })
+	t.Run("upstream", func(t *testing.T) {
+		// The sample genome has known variants.
+		upstream := fmt.Sprintf("http://127.0.0.1:%d", mirrortest.Start(t).Port(origin))
+		mirror := c.startMirror(t, 8001, 8084, "--db", folder+"GRCh38/", "--upstream", upstream)
+
+		p := openAnnotate(t, mirror.c, "", "human")
+		p.visit(mirror.base + "/?page=annotate&species=human")
+		p.shows("#destination", "This server")
+		testLiftWithID(p)
+	})
+}
+
+// An rsID needs the upstream server, but the origin can still lift the other variants.
+func testLiftWithID(p annotatePage) {
+	list, _ := oldVariants(p.c, "22-%d-%s-%s\n")
+	p.expect("status of 400") // the upstream server lacks this ID
+	p.drop("mixed.txt", list+"rs699\n")
+	p.shows("#job-action", "Send to")
+	p.click("#job-action")
+
+	p.click("#lift")
+	p.annotated("of 12 variants")
+	p.shows("[data-code=error]", "Line 14")
 }
 
 // oldVariants writes a position, REF and ALT in a format: 12 variants in madeUpChain's blocks, and one outside them.
@@ -105,7 +128,6 @@ func testLiftedTable(p annotatePage) {
 	p.shows("[data-code=error]", "Line 14: Not lifted")
 	p.shows(`#table [data-name=Variant]:has(a[href$="`+sites[0]+`"])`, "50525995")
 	p.says("#local-command", "--input-assembly GRCh37")
-	p.says("#remote-command", "input_assembly=GRCh37")
 	p.until("no VCF is offered", `document.querySelector('#save-vcf').hidden`)
 	p.review("lift-done")
 
@@ -126,6 +148,12 @@ func testLiftedTable(p annotatePage) {
 	p.review("lift-one")
 	p.click("#lift")
 	p.shows("#table", "22-50625999-G-A")
+	p.until("a lift gets no curl", curlIsHidden)
+
+	// Many variants of another assembly fit by chance.
+	p.drop("few.txt", strings.Join(sites[:4], "\n")+"\n22-50525999-G-A")
+	p.shows("#job", "1 of 5 variants")
+	p.until("the lift is offered", `!document.querySelector('#lift').hidden`)
 }
 
 // The page's files equal the API's, also where the lift changes the strand.

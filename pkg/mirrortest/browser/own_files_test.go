@@ -15,6 +15,7 @@ func TestOwnFiles(t *testing.T) {
 	annotate := func(t *testing.T) annotatePage { return openAnnotate(t, c, "", "human") }
 
 	t.Run("own cells", func(t *testing.T) { testOwnCells(annotate(t), openTables(t, c)) })
+	t.Run("commands", func(t *testing.T) { testCommandsForTables(annotate(t)) })
 	t.Run("confirmation", func(t *testing.T) { testConfirmation(openTables(t, c)) })
 	t.Run("other case", func(t *testing.T) { testOtherCase(openTables(t, c)) })
 	t.Run("dates", func(t *testing.T) { testGenesAsDates(annotate(t), openTables(t, c)) })
@@ -71,6 +72,29 @@ func testOwnCells(annotate, tables annotatePage) {
 	tables.shows("#download-status", "1 cell got an apostrophe")
 }
 
+const curlIsHidden = `document.querySelector('#remote').hidden`
+
+// The curl command would send cells that the user has not chosen.
+func testCommandsForTables(p annotatePage) {
+	p.drop("list.txt", "7-43810-C-A")
+	p.shows("#table", "BRAF")
+	p.until("a list gets curl", "!"+curlIsHidden)
+
+	p.drop("own.csv", "Patient,Chr,Pos,Ref,Alt\nSECRET,7,43810,C,A\n")
+	p.shows("#source", "Nothing has been sent")
+	p.until("a table gets no curl", curlIsHidden)
+
+	p.click("#annotate-rows")
+	p.shows("#table", "BRAF")
+	p.until("a confirmed table gets no curl", curlIsHidden)
+	p.says("#local-command", "--input-columns chr=2,pos=3,ref=4,alt=5 ")
+
+	exons := cellsBelow(p.downloadTable("#save-own", "own.annotated.tsv"), "vep_EXON")
+	if !strings.Contains(exons[0], " of ") {
+		p.Errorf("EXON is %q, want a form that a spreadsheet cannot take for a date", exons[0])
+	}
+}
+
 // Tables asks before it sends a cell of any table, also of one that the server would read as a list.
 func testConfirmation(p annotatePage) {
 	for name, table := range map[string]string{
@@ -79,6 +103,8 @@ func testConfirmation(p annotatePage) {
 		"untitled": "SECRET1\t1.5\nSECRET2\t2.5\n",
 		"spaces":   "SECRET1 BRAF\nSECRET2 BRCA2\n",
 		"ragged":   "SECRET1,BRAF,TP53\nSECRET2,BRCA2\n",
+		"one row":  "Jane Doe\tSECRET\tBRCA1",
+		"one book": string(workbookOf("Jane Doe \tSECRET\n")),
 		"sparse":   "BRAF\tSECRET\nBRCA2\nTP53\n",
 		"padded":   "BRAF,SECRET\nBRCA2,\nTP53,\n",
 	} {
@@ -99,7 +125,9 @@ func testConfirmation(p annotatePage) {
 	p.shows("#answer", "Found 2 of 2")
 	p.checkNoMarkerWasSent()
 
-	for _, list := range []string{"Gene\nBRAF\nBRCA2\n", "BRAF, BRCA2", "BRAF,\nBRCA2,\n", "['BRAF',\n'BRCA2']"} {
+	for _, list := range []string{
+		"Gene\nBRAF\nBRCA2\n", "BRAF, BRCA2", "BRAF BRCA2", "BRAF,\nBRCA2,\n", "['BRAF',\n'BRCA2']",
+	} {
 		p.click("#clear-ids")
 		p.shows("#answer", "Export genes")
 		p.upload("list.txt", []byte(list))

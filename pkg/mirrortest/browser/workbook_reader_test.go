@@ -48,6 +48,7 @@ func testWorkbookCells(p *page) {
 		{`<c><v>12345678901234567890</v></c>`, "0.00E+00", "12345678901234567890"},
 		{`<c t="s"><v>0</v></c>`, "d-mmm", "BRAF "},
 		{`<c t="e"><f>NA()</f><v>#N/A</v></c><c><f>A1</f><v/></c>`, "", "#N/A\t=A1"},
+		{`<c t="str"><f>C1</f><v/></c><c t="str"><f>A1</f></c>`, "", "\t=A1"},
 		{`<c t="str"><f>A1</f><v>&#233;&#x1F9EC;_x0009__x005F_x0009_</v></c>`, "", "\"é🧬\t_x0009_\""},
 		{`<c r="A1"/><x:c t='b' r='C1'><x:v>0</x:v></x:c><c r="Z1"/>`, "", "\t\tFALSE"},
 		{strings.Repeat(sections, 10_000), "", strings.Repeat("\ta<b>&lt;c", 10_000)[1:]},
