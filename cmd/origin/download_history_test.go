@@ -85,7 +85,7 @@ func TestAnswersDoNotDependOnHistory(t *testing.T) {
 	}
 
 	sequences := uint64(30)
-	if testing.Short() {
+	if testing.Short() || hasRaceDetector {
 		sequences = 3
 	}
 
