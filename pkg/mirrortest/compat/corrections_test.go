@@ -66,6 +66,9 @@ var correctedKinds = []correction{
 	{"strict=1 with an option that has no data", "0.7.0", allGenomes,
 		` /(vep|variant_recoder)/.*\bstrict=1&(appris|ccds|domains|mane|mirna|tsl|uniprot|xref_refseq|var_synonyms)=1`,
 		"the client asked for a refusal in place of an incomplete answer"},
+	{"variants of GRCh37 that cannot be lifted", "0.8.0", allGenomes,
+		` /(vep|variant_recoder)/.*\binput_assembly=GRCh37`,
+		"the parameter was ignored, so the answer was about other sites"},
 }
 
 // correctionOf returns the kind of correction that explains the loss of a release's answer, or "".
