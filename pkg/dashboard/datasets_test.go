@@ -57,6 +57,16 @@ func TestDatasetsAndHoldings(t *testing.T) {
 }
 
 // Only the dataset menu, the table of datasets and the assets lead out of a dataset.
+func TestSiteThatDeliversNoFileToTheShield(t *testing.T) {
+	v := withDatasets()
+	other := slices.IndexFunc(v.Report.Nodes, func(n status.Node) bool { return !n.Self })
+	v.Report.Nodes[other].Figures = &status.Figures{Denials: []status.Denial{{Dataset: "ftp", Status: 404, Type: "<b>"}}}
+
+	if want := "ftp answers 404 (&lt;b&gt;)"; !strings.Contains(body(t, networkPage(v)), want) {
+		t.Errorf("the page lacks %q", want)
+	}
+}
+
 func TestLinksStayInsideTheDataset(t *testing.T) {
 	const prefix = "/datasets/e110"
 

@@ -10,10 +10,12 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/edge/internal/filesite"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/ratelimit"
 	"mirrornet/pkg/store"
 )
@@ -181,6 +183,7 @@ func (e *Edge) Run(ctx context.Context) error {
 	e.mu.Unlock()
 	var wg sync.WaitGroup
 	wg.Go(func() { e.keepCatalogues(ctx) })
+	wg.Go(func() { wake.Every(ctx, filesite.RecheckEvery, func() { e.recheckSites(ctx) }) })
 	e.topology.Run(ctx)
 	e.mu.Lock()
 	e.background = nil

@@ -60,7 +60,7 @@ func (e *Edge) newFileMirror() fileMirror {
 	}
 
 	transport := &filesite.Transport{Base: e.wayToSites(), Budget: &e.bodies, Connections: connections,
-		Places: places}
+		Places: places, Logger: e.Logger}
 	return fileMirror{cache: sync.OnceValue(e.newFileCache), transport: transport}
 }
 
@@ -80,6 +80,31 @@ func (e *Edge) SiteConnections() (inUse, waiting map[string]int) {
 		}
 	}
 	return inUse, waiting
+}
+
+// denials returns what the origins of a dataset of files send in place of all files.
+func (ds *dataset) denials() (list []status.Denial) {
+	for i, source := range ds.topology.Sources() {
+		f, isFailing := ds.knownFiles.Fault(source.URL)
+		if isFailing {
+			list = append(list, status.Denial{Dataset: ds.name, Origin: i + 1, Status: f.Status, Type: f.Type,
+				MovedTo: f.MovedTo})
+		}
+	}
+	return list
+}
+
+// recheckSites ends the denials of the sites that deliver files again.
+func (e *Edge) recheckSites(ctx context.Context) {
+	for _, ds := range e.datasets.all() {
+		if !ds.holdsFiles {
+			continue
+		}
+
+		for _, source := range ds.topology.Sources() {
+			e.files.transport.Recheck(ctx, source.URL, &ds.knownFiles)
+		}
+	}
 }
 
 // someStoredFiles is [filesite.KnownFiles.Stored].

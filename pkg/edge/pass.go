@@ -111,7 +111,7 @@ func (srv *apiServer) forward(r *http.Request, ex *exchange, p *plan, stored htt
 		out.Header.Set("Accept-Encoding", "gzip")
 	}
 
-	got, err := ex.dataset.misses.Pass(r.Context(), request, stored, out)
+	got, err := ex.dataset.misses.Pass(p.Replacing(r.Context(), stored), request, stored, out)
 	if err != nil || got.Answer == nil {
 		return got, err
 	}

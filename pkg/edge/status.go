@@ -23,6 +23,7 @@ func (e *Edge) Status() status.Report {
 	for _, ds := range all {
 		if ds.holdsFiles {
 			s.Sites = append(s.Sites, e.describeSite(ds))
+			s.Denials = append(s.Denials, ds.denials()...)
 		} else {
 			s.Datasets = append(s.Datasets, e.summary(ds))
 		}
@@ -100,7 +101,7 @@ func (e *Edge) fullStatus(ds *dataset) status.Report {
 	own.Dataset, own.Datasets = ds.name, s.Datasets
 
 	// These belong to the whole network.
-	own.Sites = s.Sites
+	own.Sites, own.Denials = s.Sites, s.Denials
 	own.Nodes = s.Nodes
 	own.Events = s.Events
 	own.Alone = s.Alone

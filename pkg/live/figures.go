@@ -45,7 +45,7 @@ func bounded(f *status.Figures) *status.Figures {
 	out := &status.Figures{At: f.At.UTC(), Window: nonNegative(f.Window), Requests: nonNegative(f.Requests),
 		P50: nonNegative(f.P50), P99: nonNegative(f.P99), Hits: map[string]float64{},
 		Decisions: []status.Count{}, Memory: size(f.Memory), Memcached: size(f.Memcached), Release: printable(f.Release),
-		Origins: boundedOrigins(f.Origins), Datasets: boundedDatasets(f.Datasets),
+		Origins: boundedOrigins(f.Origins), Datasets: boundedDatasets(f.Datasets), Denials: boundedDenials(f.Denials),
 		Refused: nonNegative(f.Refused), Disk: size(f.Disk), Unlocated: min(nonNegative(f.Unlocated), 1)}
 	for tier, share := range f.Hits {
 		if len(out.Hits) < maxHits {

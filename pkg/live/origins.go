@@ -1,6 +1,8 @@
 package live
 
 import (
+	"strings"
+
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
@@ -13,6 +15,7 @@ const (
 	maxSpecies = 32
 	maxKinds   = 8
 	maxLimits  = 16
+	maxURL     = 500
 )
 
 // datasetFigures returns the part of the datasets that differs from node to node.
@@ -48,6 +51,21 @@ func boundedOrigins(origins []status.Origin) []status.Origin {
 	}
 	return list
 }
+
+func boundedDenials(denials []status.Denial) (list []status.Denial) {
+	for _, d := range firstN(denials, maxOrigins) {
+		d.Dataset, d.Type = region.DatasetName(printable(string(d.Dataset))), printable(d.Type)
+
+		// An operator must not be told to set a part of a URL.
+		if len(d.MovedTo) > maxURL || strings.ContainsFunc(d.MovedTo, isNotInURL) {
+			d.MovedTo = ""
+		}
+		list = append(list, d)
+	}
+	return list
+}
+
+func isNotInURL(r rune) bool { return r <= ' ' || r > '~' }
 
 func boundedUpstream(u *status.Upstream) *status.Upstream {
 	if u == nil {

@@ -26,3 +26,14 @@ func TestDatasetsOfAnotherNodeAreBounded(t *testing.T) {
 		t.Errorf("got %+v", got[0])
 	}
 }
+
+func TestDenialsOfAnotherNodeAreBounded(t *testing.T) {
+	moved := status.Denial{Dataset: "ftp", Status: 301, MovedTo: "https://ftp.example.test/a/path/that/is/longer/than/a/word"}
+	sent := []status.Denial{moved, {Dataset: "ftp\n", Type: "text/\x1bhtml", MovedTo: "https://a\nb"}}
+
+	got := bounded(&status.Figures{Denials: slices.Repeat(sent, 100)}).Denials
+	want := []status.Denial{moved, {Dataset: "ftp", Type: "text/html"}}
+	if len(got) != maxOrigins || !slices.Equal(got[:2], want) {
+		t.Errorf("got %+v, want %d like %+v", got, maxOrigins, want)
+	}
+}

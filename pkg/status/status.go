@@ -42,6 +42,8 @@ type Report struct {
 	Datasets []Dataset `json:"datasets,omitempty"`
 	// Sites lists the datasets of files. Released clients take each entry of Datasets for an API.
 	Sites []Site `json:"sites,omitempty"`
+	// Denials lists the origins of Sites that deliver none of their files to this node.
+	Denials []Denial `json:"denials,omitempty"`
 }
 
 // Event is one change in the network, as this node saw it.
@@ -93,6 +95,8 @@ type Figures struct {
 	Version   string             `json:"version,omitempty"` // software version
 	// Datasets holds the name, release and origins of each dataset, as seen by that node.
 	Datasets []Dataset `json:"datasets,omitempty"`
+	// Denials is that node's Report.Denials.
+	Denials []Denial `json:"denials,omitempty"`
 	// Failures is nil if no request has failed.
 	Failures *Failures `json:"failures,omitempty"`
 	// Unlocated is the share of recent requests whose client has no location. It is 0 unless nearly all have none.

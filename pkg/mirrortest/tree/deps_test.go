@@ -241,7 +241,7 @@ cmd/edge/internal/node: cmd/edge/internal/adminapi cmd/edge/internal/geoupdate c
 cmd/edge/internal/ctl: cmd/edge/internal/adminapi cmd/edge/internal/invite cmd/edge/internal/livecheck
 	cmd/edge/internal/revision cmd/edge/internal/settings github.com/aymanbagabas/go-udiff github.com/spf13
 	cmd/edge/internal/gossipkeys cmd/internal/flaggroup golang.org/x/net/publicsuffix
-	aead.dev/minisign cmd/internal/bytesize cmd/internal/published
+	aead.dev/minisign cmd/internal/bytesize cmd/internal/published cmd/edge/internal/originfault
 cmd/edge: cmd/edge/internal/... cmd/internal/flaggroup github.com/spf13
 cmd/origin/internal/bgzf: github.com/klauspost/compress
 cmd/internal/flaggroup: github.com/spf13

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirrornet/cmd/edge/internal/adminapi"
+	"mirrornet/cmd/edge/internal/originfault"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/drain"
 	"mirrornet/pkg/region"
@@ -42,7 +43,8 @@ func regionsCommand() *cobra.Command {
 
 			Countries []status.CountryRoute `json:"countries,omitempty"`
 			Applied   string                `json:"applied_revision,omitempty"`
-		}{r.Revision, r.Regions, r.Nodes, r.Announcements, r.Drains, r.Problems, countries, r.Applied}
+			Denials   []status.Denial       `json:"denials,omitempty"`
+		}{r.Revision, r.Regions, r.Nodes, r.Announcements, r.Drains, r.Problems, countries, r.Applied, r.Denials}
 		return cl.print(c.OutOrStdout(), v, func(t *tabwriter.Writer) {
 			regionsTable(t, r)
 			if len(r.Regions) != 1 || r.Regions[0].URL != "" { // a single edge serves every country
@@ -79,6 +81,11 @@ func regionsTable(t *tabwriter.Writer, r adminapi.Status) {
 	}
 	for _, text := range r.EntranceWarnings() {
 		fmt.Fprintln(t, "warning:", text)
+	}
+	for _, n := range r.Nodes {
+		for _, d := range r.DenialsAt(n) {
+			fmt.Fprintf(t, "warning: node %s: %s\n", n.Name, originfault.OfDenial(d).Warning())
+		}
 	}
 
 	revisionsTable(t, r)

@@ -266,6 +266,11 @@ type originGroup struct {
 
 func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (results []Result) {
 	faults := originfault.Find(group.dataset, group.states)
+	for _, d := range c.Node.Denials {
+		if fault := originfault.OfDenial(d); fault.Dataset == group.dataset {
+			faults = append(faults, fault)
+		}
+	}
 
 	for i, o := range group.states[:min(len(group.states), len(origins))] {
 		base := origins[i].URL

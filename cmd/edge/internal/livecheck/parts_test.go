@@ -89,6 +89,20 @@ func TestAdviceForAnUnreachableSite(t *testing.T) {
 	expect(t, c.judgeOrigin(originGroup{}, down, "https://api.example.test"), Failed, "Start the origin")
 }
 
+func TestSiteThatDeliversNoFile(t *testing.T) {
+	c := newChecker()
+	c.Node.Denials = []status.Denial{{Dataset: "default", Origin: 1, Status: 404, Type: "text/html"},
+		{Dataset: "ftp", Origin: 1, Status: 301, MovedTo: "https://new.example.test/pub"}}
+
+	judge := func(group originGroup) Result {
+		group.states = []status.Origin{{Order: 1, State: "serving"}}
+		return worst(c.judgeOrigins(group, []adminapi.Origin{{URL: "https://ftp.example.test"}})...)
+	}
+	expect(t, judge(originGroup{}), Warning, "404 (text/html)")
+	expect(t, judge(originGroup{dataset: "ftp"}), Warning, "https://new.example.test/pub")
+	expect(t, judge(originGroup{dataset: "other"}), OK, "serving")
+}
+
 func TestClosedRegionIsToldOfTheWaitAfterRepair(t *testing.T) {
 	c := newChecker()
 	c.Node.State, c.region.Closed = "serving", true

@@ -25,6 +25,7 @@ const (
 	Unused                  // the node does not ask a replica of its region first
 	Sample                  // it has the sample in place of real data
 	OtherKey                // than the leading origin
+	Denies                  // a download site delivers none of its files
 )
 
 // A Fault is one fault of one origin.
@@ -43,7 +44,25 @@ func InReport(report status.Report) []Fault {
 			faults = append(faults, Find(d.Name, d.Origins)...)
 		}
 	}
+
+	for _, d := range report.Denials {
+		faults = append(faults, OfDenial(d))
+	}
 	return faults
+}
+
+// OfDenial returns the fault of a download site that delivers none of its files.
+func OfDenial(d status.Denial) Fault {
+	f := Fault{Kind: Denies, Order: d.Origin, Detail: "the site " + d.String(),
+		Advice: "Stored files are still served. If the site works in a browser, check the origin's URL."}
+
+	if d.MovedTo != "" {
+		f.Advice = "Set the origin " + d.MovedTo + " in its place. Until then, clients are sent there."
+	}
+	if d.Dataset != region.DefaultDataset {
+		f.Dataset = d.Dataset
+	}
+	return f
 }
 
 // Find returns the faults of one dataset's origins.

@@ -81,6 +81,8 @@ func (p *problems) checkDatasets(r *status.Report) {
 		p.add(ofOrigins, 3, "This node reaches no origin of %s.", listed(down))
 	}
 
+	p.checkDenials(r)
+
 	var failing []string
 	for _, row := range holdings(r) {
 		if row.Pull != nil && row.Pull.Failing && !slices.Contains(failing, string(row.Region)) {
@@ -89,6 +91,20 @@ func (p *problems) checkDatasets(r *status.Report) {
 	}
 	if len(failing) > 0 {
 		p.add(ofOrigins, 2, "A replica in %s cannot pull. It keeps its present data.", listed(failing))
+	}
+}
+
+// checkDenials adds the download sites that deliver no file. Often only the shield asks a site, so any node counts.
+func (p *problems) checkDenials(r *status.Report) {
+	var named []region.DatasetName
+
+	for _, n := range r.Nodes {
+		for _, d := range r.DenialsAt(n) {
+			if !slices.Contains(named, d.Dataset) {
+				named = append(named, d.Dataset)
+				p.add(ofOrigins, 3, "The download site of the dataset %s %s.", d.Dataset, d)
+			}
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package filesite
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"html"
 	"io"
@@ -38,10 +39,7 @@ func (o *origin) judge(r *http.Request, resp *http.Response) httpcache.Denial {
 
 	failsCondition := isFailedCondition(resp.StatusCode)
 	if !failsCondition && !httpcache.IsDenial(target, resp.StatusCode, resp.Header) {
-		if httpcache.IsFile(target, resp.StatusCode, resp.Header) {
-			o.known.setFailedAt(time.Time{})
-		}
-		return httpcache.NoDenial
+		return o.judgeContent(r, resp)
 	}
 
 	readAhead(resp)
@@ -50,13 +48,22 @@ func (o *origin) judge(r *http.Request, resp *http.Response) httpcache.Denial {
 
 	// The file itself may fail a condition, but so may a maintenance page in its place.
 	if failsCondition {
-		hasFile := httpcache.NamesPage(target) || s.delivers(target)
-		if hasFile {
+		if httpcache.NamesPage(target) {
 			return httpcache.NoDenial
+		}
+
+		head := s.head(target)
+		if head != nil && httpcache.IsFile(target, head.StatusCode, head.Header) {
+			return o.judgeContent(r, head)
 		}
 	}
 
 	judged := s.judge(resp)
+
+	// The site says where the file is now. Its copy would stay old for ever, beside new files from there.
+	if isMove(r.URL, resp) {
+		return httpcache.Confirmed
+	}
 	if judged != httpcache.Confirmed {
 		return judged
 	}
@@ -71,6 +78,28 @@ func (o *origin) judge(r *http.Request, resp *http.Response) httpcache.Denial {
 
 	o.known.forget(target)
 	return httpcache.Confirmed
+}
+
+// judgeContent is judge for a response that does not look like a denial.
+func (o *origin) judgeContent(r *http.Request, resp *http.Response) httpcache.Denial {
+	target := o.targetOf(r.URL)
+
+	if o.mayBeCatchAll(r, resp) {
+		readAhead(resp)
+		s, end := o.newSearch(r)
+		defer end()
+
+		isCatchAll := s.isCatchAll(target, resp)
+		if isCatchAll {
+			return httpcache.Outage
+		}
+	}
+
+	confirmsFile := resp.StatusCode == http.StatusNotModified && !httpcache.NamesPage(target)
+	if confirmsFile || httpcache.IsFile(target, resp.StatusCode, resp.Header) {
+		o.noteDelivery()
+	}
+	return httpcache.NoDenial
 }
 
 func isFailedCondition(status int) bool {
@@ -94,7 +123,9 @@ type search struct {
 	ctx    context.Context
 	denied *http.Request
 
-	lacksHEAD bool // the site has refused that method
+	lacksHEAD  bool   // the site has refused that method
+	deniesMore bool   // the site has denied one of the search's requests too
+	movedTo    string // the new URL of the origin, if the site has redirected a file there for good
 }
 
 func (o *origin) newSearch(denied *http.Request) (_ *search, end func()) {
@@ -106,6 +137,7 @@ func (o *origin) newSearch(denied *http.Request) (_ *search, end func()) {
 func (s *search) judge(denial *http.Response) httpcache.Denial {
 	target := s.targetOf(s.denied.URL)
 	known := s.known.except([]string{target})
+	s.movedTo = s.newBase(s.denied.URL, denial)
 
 	// Each client's request must not cost a failing site many more.
 	if len(known) > 0 && s.known.hasFailedWithin(searchEvery) {
@@ -113,7 +145,7 @@ func (s *search) judge(denial *http.Response) httpcache.Denial {
 		if isBack {
 			return httpcache.Confirmed
 		}
-		return s.outageOrDoubt(denial)
+		return s.judgeFailure(denial)
 	}
 
 	works := s.deliversKnown(known)
@@ -139,7 +171,7 @@ func (s *search) judge(denial *http.Response) httpcache.Denial {
 	}
 
 	// The site has lost no other file that this node knows of.
-	if len(known) == 0 {
+	if len(known) == 0 && s.movedTo == "" {
 		return httpcache.Doubtful
 	}
 
@@ -147,17 +179,30 @@ func (s *search) judge(denial *http.Response) httpcache.Denial {
 	if s.denied.Context().Err() == nil {
 		s.known.setFailedAt(time.Now())
 	}
-	return s.outageOrDoubt(denial)
+	return s.judgeFailure(denial)
 }
 
-// outageOrDoubt judges a denial after the site has not delivered its known files.
-func (s *search) outageOrDoubt(denial *http.Response) httpcache.Denial {
+// judgeFailure judges a denial after the site has not delivered its known files.
+func (s *search) judgeFailure(denial *http.Response) httpcache.Denial {
+	// The files have moved, and so has their top folder, although it may have another name now.
+	isTopFolder := s.targetOf(s.denied.URL) == "/"
+	isRedirectedForGood := isMove(s.denied.URL, denial) || (isTopFolder && isPermanent(denial.StatusCode))
+	if s.movedTo != "" && isRedirectedForGood {
+		s.noteFault(denial, s.movedTo)
+		return httpcache.Confirmed
+	}
+
 	if s.lacksHEAD {
 		return httpcache.Doubtful
 	}
 
-	// The whole site may have moved. A client without a copy can follow it.
-	if s.newPlace(denial) != nil {
+	// One denial may be true, and further requests that have merely failed add nothing to it.
+	if s.deniesMore {
+		s.noteFault(denial, "")
+	}
+
+	// The whole site may be elsewhere for a while. A client without a copy can follow it.
+	if newPlace(s.denied.URL, denial) != nil {
 		return httpcache.Doubtful
 	}
 	return httpcache.Outage
@@ -171,39 +216,8 @@ func (s *search) deliversKnown(targets []string) bool {
 	}
 
 	s.known.add(targets[i])
-	s.known.setFailedAt(time.Time{})
+	s.noteDelivery()
 	return true
-}
-
-// newPlace returns where a redirect leads, or nil unless it keeps the name of the file. One to a maintenance page does
-// not.
-func (s *search) newPlace(denial *http.Response) *url.URL {
-	location := denial.Header.Get("Location")
-	if location == "" {
-		return nil
-	}
-
-	from := s.denied.URL
-	to, err := from.Parse(location)
-	if err != nil || path.Base(to.Path) != path.Base(from.Path) {
-		return nil
-	}
-	return to
-}
-
-// deliversMoved reports whether the site delivers a file at its new place. Only the mirrored folder is ever asked.
-func (s *search) deliversMoved(denial *http.Response) bool {
-	to := s.newPlace(denial)
-	if to == nil {
-		return false
-	}
-
-	isAtSite := to.Host == s.base.Host || to.Host == s.denied.Host
-	to = Canonical(to)
-	if !isAtSite || !strings.HasPrefix(to.Path, s.base.Path+"/") {
-		return false
-	}
-	return s.delivers(s.targetOf(to))
 }
 
 // deliversNeighbour reports whether the site delivers another file that the folder of a target lists.
@@ -252,15 +266,25 @@ func neighbours(target string, listing []byte) (found []string) {
 
 // delivers reports whether the site has a file at a target.
 func (s *search) delivers(target string) bool {
+	resp := s.head(target)
+	return resp != nil && httpcache.IsFile(target, resp.StatusCode, resp.Header)
+}
+
+// head returns the site's response to HEAD for a target, or nil if there is none.
+func (s *search) head(target string) *http.Response {
 	resp, err := s.ask(http.MethodHead, target)
 	if err != nil {
-		return false
+		return nil
 	}
 
 	if resp.StatusCode == http.StatusMethodNotAllowed || resp.StatusCode == http.StatusNotImplemented {
 		s.lacksHEAD = true
 	}
-	return httpcache.IsFile(target, resp.StatusCode, resp.Header)
+	if httpcache.IsDenial(target, resp.StatusCode, resp.Header) {
+		s.deniesMore = true
+	}
+	s.movedTo = cmp.Or(s.movedTo, s.newBase(s.urlOf(target), resp))
+	return resp
 }
 
 // ask sends one request of the search. It does not wait behind downloads, because a stored file may depend on it.
@@ -269,13 +293,8 @@ func (s *search) ask(method, target string) (*http.Response, error) {
 		return nil, s.ctx.Err()
 	}
 
-	address, err := url.Parse(s.base.Scheme + "://" + s.base.Host + s.base.EscapedPath() + target)
-	if err != nil {
-		return nil, err
-	}
-
 	r := furtherRequest(s.ctx, s.denied)
-	r.Method, r.URL = method, address
+	r.Method, r.URL = method, s.urlOf(target)
 
 	p, err := s.awaitBriefPlace(s.ctx)
 	if err != nil {

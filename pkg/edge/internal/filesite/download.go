@@ -66,7 +66,8 @@ func (o *origin) newDownload(r *http.Request, resp *http.Response) *download {
 		return nil
 	}
 
-	ctx, cancel := context.WithCancel(untraced{r.Context()})
+	// What the client has got so far is the copy that a catch-all response would replace.
+	ctx, cancel := context.WithCancel(httpcache.WithCopyHeader(untraced{r.Context()}, resp.Header))
 	body := resp.Body
 	d.ctx = ctx
 	d.cancel = func() {

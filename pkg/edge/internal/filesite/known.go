@@ -25,6 +25,7 @@ type KnownFiles struct {
 	Stored func(ctx context.Context, n int) (targets []string)
 
 	recalled sync.Once
+	faults   sync.Map // *atomic.Pointer[fault] by the URL of an origin
 
 	mu       sync.Mutex // guards the fields below
 	targets  []string   // the latest comes first

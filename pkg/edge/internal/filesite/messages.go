@@ -99,6 +99,9 @@ func mirroredHeader(target string, resp *http.Response, judged httpcache.Denial)
 func outageResponse(r *http.Request, denial *http.Response) *http.Response {
 	sent := fmt.Sprint("status ", denial.StatusCode)
 	if denial.StatusCode < http.StatusMultipleChoices {
+		sent = "the same content for every name,"
+	}
+	if denial.StatusCode < http.StatusMultipleChoices && formOf(denial.Header).isPage() {
 		sent = "a web page"
 	}
 

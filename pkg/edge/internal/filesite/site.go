@@ -92,7 +92,7 @@ func isBrief(r *http.Request) bool {
 	if path.Ext(r.URL.Path) == ".csi" {
 		return true
 	}
-	return r.Header["If-None-Match"] != nil || r.Header["If-Modified-Since"] != nil
+	return isConditional(r)
 }
 
 // send sends a request from a place, and frees that place when the response ends.

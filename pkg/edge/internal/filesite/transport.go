@@ -1,6 +1,8 @@
 package filesite
 
 import (
+	"cmp"
+	"log/slog"
 	"net/http"
 	"net/url"
 	"strings"
@@ -16,12 +18,13 @@ import (
 // shortBody is the length up to which a body frees its place soon, however slow its client is.
 const shortBody = 256 << 10
 
-// Transport sends requests to download sites. All exported fields are required. It is safe for concurrent use.
+// Transport sends requests to download sites. It is safe for concurrent use.
 type Transport struct {
 	Base        http.RoundTripper
 	Budget      *budget.Budget // with a Limit; the ranges that wait for their turn take up to half of it
 	Connections int            // the most for one download
 	Places      int            // the most requests that one site gets at once, besides extraPlaces
+	Logger      *slog.Logger   // the only field that may be left out
 
 	splits   atomic.Int64
 	sites    sync.Map // *site by host
@@ -30,8 +33,14 @@ type Transport struct {
 
 // To returns the way to one origin of a dataset. known belongs to that dataset.
 func (t *Transport) To(base *url.URL, known *KnownFiles) http.RoundTripper {
-	return &origin{site: t.siteOf(base), base: base, known: known}
+	return t.originAt(base, known)
 }
+
+func (t *Transport) originAt(base *url.URL, known *KnownFiles) *origin {
+	return &origin{site: t.siteOf(base), base: base, known: known, fault: known.faultOf(base)}
+}
+
+func (t *Transport) logger() *slog.Logger { return cmp.Or(t.Logger, slog.New(slog.DiscardHandler)) }
 
 // Use returns how many requests the site of a URL has, and how many wait for it.
 func (t *Transport) Use(base *url.URL) (running, waiting int) {
@@ -57,11 +66,19 @@ type origin struct {
 	*site
 	base  *url.URL
 	known *KnownFiles
+	fault *atomic.Pointer[fault] // nil while the origin delivers files
 }
 
 // targetOf returns the escaped path of a URL below the origin's folder.
 func (o *origin) targetOf(u *url.URL) string {
 	return (&url.URL{Path: strings.TrimPrefix(u.Path, o.base.Path)}).EscapedPath()
+}
+
+// urlOf is the reverse of targetOf.
+func (o *origin) urlOf(target string) *url.URL {
+	name, _ := url.PathUnescape(target) // a target is always an escaped path
+	return &url.URL{Scheme: o.base.Scheme, Host: o.base.Host, Path: o.base.Path + name,
+		RawPath: o.base.EscapedPath() + target}
 }
 
 // RoundTrip implements [http.RoundTripper].

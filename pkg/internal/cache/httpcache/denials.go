@@ -18,7 +18,7 @@ const DenialField = "Mirror-Denial"
 // Denial is what a site's denial means, as package filesite has judged it.
 //
 //	denial     the site                          a client with a stored copy gets  any other client gets
-//	Confirmed  delivers other files              the denial                        the denial
+//	Confirmed  delivers others, or has moved it  the denial                        the denial
 //	Doubtful   may be healthy, or failing        the copy                          the denial
 //	Outage     denies the other known files too  the copy                          503, which replaces the denial
 type Denial string
@@ -105,8 +105,34 @@ type hasCopyKey struct{}
 // HasCopy reports whether a request to a mirrored site only validates a whole copy, which its clients get if it fails.
 func HasCopy(ctx context.Context) bool { return ctx.Value(hasCopyKey{}) != nil }
 
-// withCopy returns the context of a fetch, for [HasCopy].
+type copyHeaderKey struct{}
+
+// CopyHeader returns the header of the copy that a mirrored site's response would replace, or nil.
+func CopyHeader(ctx context.Context) http.Header {
+	h, _ := ctx.Value(copyHeaderKey{}).(http.Header)
+	return h
+}
+
+// WithCopyHeader returns a context for which [CopyHeader] returns h.
+func WithCopyHeader(ctx context.Context, h http.Header) context.Context {
+	return context.WithValue(ctx, copyHeaderKey{}, h)
+}
+
+// Replacing returns the context of a request to the sources, for [CopyHeader]. The copy may be whole or in parts.
+func (req *Request) Replacing(ctx context.Context, stored Lookup) context.Context {
+	if stored.InParts() {
+		stored = stored.fileHead()
+	}
+
+	if !req.Public || stored.Status() != http.StatusOK {
+		return ctx
+	}
+	return WithCopyHeader(ctx, stored.response.Header)
+}
+
+// withCopy returns the context of a fetch, for [HasCopy] and [CopyHeader].
 func (req *Request) withCopy(ctx context.Context, stored Lookup) context.Context {
+	ctx = req.Replacing(ctx, stored)
 	if !req.Public || stored.StaleCopy() != StaleAnswer {
 		return ctx
 	}

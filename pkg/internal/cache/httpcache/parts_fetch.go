@@ -34,6 +34,9 @@ func (r *partsRequest) fetchableFile(head *store.Response) *parts.File {
 func (r *partsRequest) fetchSpan(ctx context.Context, head *store.Response, span parts.Span,
 	from authority) (io.ReadCloser, error) {
 	header := r.request.rangeHeader(rfc9111.ByteRange{First: span.Start, Last: span.End - 1}, from)
+	if r.request.Public {
+		ctx = WithCopyHeader(ctx, head.Header)
+	}
 
 	a, err := detached(ctx, func(ctx context.Context) (*fetch.Answer, error) { return r.sender.Further(ctx, header) })
 	if err != nil {

@@ -46,6 +46,7 @@ type partsRequest struct {
 //   - an error, which is [ErrPass] if the caller must send the client's request as it is
 func (c *Cache) ReadParts(ctx context.Context, req *Request, lookup Lookup,
 	from RangeSource) (Result, *fetch.Answer, error) {
+	ctx = req.Replacing(ctx, lookup)
 	r := &partsRequest{Cache: c, request: req, sender: from, head: lookup.fileHead()}
 	if lookup.Found() {
 		r.outdated = lookup.response.Key
