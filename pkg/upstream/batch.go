@@ -79,10 +79,15 @@ func declined(r *http.Request) *http.Response {
 }
 
 // isStoredWhole reports whether a stored response to the whole batch applies. A batch is stored only if its elements
-// cannot be. An error such as "no variant found" gives way to a result that has been stored since.
+// cannot be. An empty answer, or an error such as "no variant found", gives way to a result that has been stored since.
 func (b *batch) isStoredWhole(ctx context.Context) bool {
 	stored := b.Cache.Peek(ctx, b.Request)
-	return stored != nil && (stored.Entry.Status == http.StatusOK || !b.hasAnyAnswer(ctx))
+	if stored == nil {
+		return false
+	}
+
+	hasResults := stored.Entry.Status == http.StatusOK && !isEmpty(stored.Entry.Body)
+	return hasResults || !b.hasAnyAnswer(ctx)
 }
 
 // hasAnyAnswer reports whether a result is stored for one of the elements.

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"time"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/packed"
@@ -106,6 +107,7 @@ func (s *sender) roundTrip(ctx context.Context, permit *pace.Permit, j *job) (_ 
 	}
 
 	o := outcome{resp: resp, verdict: verdict.OfStatus(resp.StatusCode), length: resp.ContentLength}
+	o.isFromOrigin = resp.Header.Get(apispec.ReleaseField) != ""
 	if isGzip {
 		o.decoder, o.length = gunzip(resp)
 	}

@@ -309,6 +309,7 @@ func (c *mirrorCall) missingOffline() *failure {
 }
 
 func (c *mirrorCall) afterFetch(ctx context.Context, o outcome, began time.Time) error {
+	c.limitEmptyAnswer(o)
 	err := c.checkRelease(ctx, o.resp, o.body)
 
 	isLongPart := o.body == nil && c.part != nil

@@ -43,11 +43,31 @@ type outcome struct {
 	isGzip  bool               // the long body of resp is the gzip of what its header describes
 	verdict verdict.Verdict
 	err     error
+	// isFromOrigin means that the response arrived with an origin's label. A mirror later labels every response.
+	isFromOrigin bool
 	// again means that the job needs another turn, although it has not failed.
 	again bool
 }
 
 func (o outcome) failed() bool { return o.err != nil || o.verdict.Failed() }
+
+// succeeded reports whether the response is a 200 that is the server's answer.
+func (o outcome) succeeded() bool {
+	return o.verdict == verdict.Answer && o.resp.StatusCode == http.StatusOK
+}
+
+// saysNotFound reports whether the response is the server's error for something that does not exist.
+func (o outcome) saysNotFound() bool {
+	return o.verdict == verdict.Answer && !o.succeeded() && verdict.SaysNotFound(o.body)
+}
+
+// hasNoResult reports whether the server's answer is empty or "not found".
+func (o outcome) hasNoResult() bool {
+	if o.succeeded() {
+		return o.body != nil && verdict.IsEmpty(o.body)
+	}
+	return o.saysNotFound()
+}
 
 // final reports whether a failed attempt would fail again.
 func (o outcome) final() bool {

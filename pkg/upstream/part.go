@@ -62,6 +62,16 @@ func (p *part) hasAnswer(ctx context.Context, n int) bool {
 	return answer != nil
 }
 
+// hasAnyAnswer reports whether a result of one of the part's elements is stored.
+func (p *part) hasAnyAnswer(ctx context.Context) bool {
+	for n := range p.wanted {
+		if p.hasAnswer(ctx, n) {
+			return true
+		}
+	}
+	return false
+}
+
 // keep stores some of the portions of the server's response. It runs even if the client has left.
 func (p *part) keep(ctx context.Context, chosen []int, portions []batches.Portion, h http.Header, began time.Time) {
 	b := p.batch

@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"time"
 
-	"mirrornet/pkg/internal/cache/gather"
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/upstream/internal/batches"
 	"mirrornet/pkg/upstream/internal/verdict"
@@ -22,11 +21,15 @@ var (
 
 // checkTrust decides what a mirror makes of a response. Every response that may be stored passes through it.
 //
-// While its database fails, Ensembl's server answers a batch as if no ID existed, but names the failure in the response
-// to a GET. So only a GET can say "not found":
+// The data of a release does not change, and the mirror may hold its only copy. So an error, an empty answer or a
+// truncated text replaces no stored answer (trust_losses.go). A purge ends that protection. So does no-cache in a GET.
+// An origin's "not found" and empty answers are believed.
 //
-//   - No other error or doubtful response replaces a stored answer, and neither does a batch that has lost results.
-//   - An element that has a stored answer keeps it, whatever a batch says. After a purge, its own GET decides.
+// While its database fails, Ensembl's server answers a batch as if no ID existed, but names the failure in the response
+// to a GET. So only a GET can say "not found" (trust_absences.go):
+//
+//   - An element that has a stored answer keeps it, whatever a batch says. After a purge, or if an origin has answered
+//     the batch, its own GET decides.
 //   - The absence of other elements is believed if the GET of one of them agrees.
 //
 // Combined GETs follow from this: one without a result is sent alone.
@@ -67,49 +70,25 @@ func (c *mirrorCall) checkTrust(ctx context.Context, o outcome, began time.Time)
 	return c.checkAbsences(ctx, rule, o, began)
 }
 
-// isWorseThanStored reports whether a client would lose a stored result by getting this response.
-func (c *mirrorCall) isWorseThanStored(ctx context.Context, o outcome) bool {
-	// The server is an origin whose own upstream has failed, so its response is partial.
-	if gather.IsProvisional(o.resp.Header) && c.storedAnswer(ctx) != nil {
-		return true
+// limitEmptyAnswer makes an empty answer fresh only as long as "not found", because Ensembl's server also sends one
+// while it fails (Ensembl/ensembl-rest#686).
+func (c *mirrorCall) limitEmptyAnswer(o outcome) {
+	if c.endpoint == nil || o.isFromOrigin || !o.succeeded() || !o.hasNoResult() {
+		return
 	}
 
-	isCertain := o.verdict == verdict.Answer
-	succeeded := isCertain && o.resp.StatusCode == http.StatusOK
-
-	// A GET would name a failure of the database, so both its result and its "not found" are true.
-	if c.Method != http.MethodPost && isCertain {
-		if succeeded || verdict.SaysNotFound(o.body) {
-			return false
-		}
+	// Without a lifetime for "not found", a true empty answer would not be stored for outages.
+	freshness := c.endpoint.Freshness
+	if freshness.Negative == 0 {
+		return
 	}
 
-	if stored := c.storedAnswer(ctx); stored != nil {
-		if !succeeded {
-			return true
-		}
-
-		// The data of a release does not change, so a shorter batch has lost results.
-		if o.body != nil && len(o.body) < stored.Entry.Body.Len() {
-			return true
-		}
+	// A lifetime that the server has stated stays, as it does for "not found".
+	if o.resp.Header.Get("Cache-Control") != freshness.CacheControl(http.StatusOK) {
+		return
 	}
 
-	// A doubtful response to one part would become that of the whole batch, and hide its stored elements.
-	if !isCertain && c.part != nil {
-		return c.part.batch.hasAnyAnswer(ctx)
-	}
-	return false
-}
-
-// storedAnswer returns the stored response if it holds a result, whatever its age and the client's directives.
-func (c *mirrorCall) storedAnswer(ctx context.Context) *httpcache.Response {
-	cache, req := c.transport.cache, &httpcache.Request{Method: c.Method, Policy: c.Policy, Lasting: true}
-	cache.SetKey(req, c.keyOf(c.name))
-
-	stored := cache.Peek(ctx, req)
-	if stored == nil || stored.Entry.Status != http.StatusOK || stored.Entry.Body.Len() == 0 {
-		return nil
-	}
-	return stored
+	freshness.MaxAge = min(freshness.MaxAge, freshness.Negative)
+	freshness.StaleWhileRevalidate = 0
+	o.resp.Header.Set("Cache-Control", freshness.CacheControl(http.StatusOK))
 }

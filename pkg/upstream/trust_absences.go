@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/cache/gather"
 	"mirrornet/pkg/internal/urlpath"
 	"mirrornet/pkg/upstream/internal/batches"
 	"mirrornet/pkg/upstream/internal/monitor"
@@ -92,8 +93,7 @@ func (a *absenceCheck) sortElements(ctx context.Context, rule *batches.Rule) {
 			continue
 		}
 
-		// The stored answer stays, unless it was purged. Then the element's own GET decides.
-		if a.call.NoFallback {
+		if a.mayEndAnswers() {
 			a.witnesses = append(a.witnesses, n)
 		}
 	}
@@ -102,6 +102,17 @@ func (a *absenceCheck) sortElements(ctx context.Context, rule *batches.Rule) {
 	if len(absentIDs) > 0 {
 		a.witnesses = append(a.witnesses, slices.Index(a.ids, rule.Witness(absentIDs)))
 	}
+}
+
+// mayEndAnswers reports whether the own GET of an absent element decides about its stored answer. Otherwise that stays.
+func (a *absenceCheck) mayEndAnswers() bool {
+	// The answer has been purged.
+	if a.call.NoFallback {
+		return true
+	}
+
+	// A lab may delete a gene. But an origin whose own upstream has failed does not know what exists.
+	return a.response.isFromOrigin && !gather.IsProvisional(a.response.resp.Header)
 }
 
 // askWitness reports whether the GET of an element agrees with the batch. It returns an error if the batch is wrong or
@@ -178,8 +189,8 @@ func (a *absenceCheck) hasUnreadResults() bool {
 func (a *absenceCheck) storeAbsence(ctx context.Context, n int) {
 	a.portions[n].Guessed = false
 
-	// The purged answer must not come back in an outage.
-	if a.call.part != nil && a.call.NoFallback {
+	// The old answer must not come back in an outage.
+	if a.call.part != nil && a.mayEndAnswers() {
 		a.call.part.forget(ctx, n)
 	}
 	a.store(ctx, []int{n})
