@@ -45,16 +45,26 @@ func (l *Log) StampAgo(age time.Duration) Stamp {
 	return ""
 }
 
-// IssuedWithin reports whether an operator's purge that matches s is at most age old. Unlike [Log.StampAgo], it
-// tells the age of a restored purge, but it depends on the issuer's clock.
-func (l *Log) IssuedWithin(age time.Duration, s Subject) bool {
+// IssuedWithin reports whether an operator's purge that matches s is at most age old.
+func (l *Log) IssuedWithin(age time.Duration, s Subject) bool { return l.CheckAge(age, s) != Valid }
+
+// CheckAge returns the effect of operators' purges on a response that another cache has held for age. Unlike
+// [Log.StampAgo], it depends on the issuers' clocks, and it ignores that a node has dropped its own responses.
+func (l *Log) CheckAge(age time.Duration, s Subject) Verdict {
 	selectors := s.selectors(nil)
+	isRecent := func(issued int64) bool { return issued != 0 && time.Since(time.UnixMilli(issued)) <= age }
 
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 
-	issued := l.index.match(s.Dataset, selectors).issued
-	return issued != 0 && time.Since(time.UnixMilli(issued)) <= age
+	last := l.index.match(s.Dataset, selectors)
+	switch {
+	case isRecent(last.issuedHard):
+		return Hard
+	case isRecent(last.issued):
+		return Soft
+	}
+	return Valid
 }
 
 // operatorTime returns when an operator issued the purge, in Unix milliseconds. It returns zero for the purge with

@@ -31,6 +31,23 @@ func TestIssuedWithinOutlastsARestart(t *testing.T) {
 	})
 }
 
+func TestCheckAge(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := NewLog(LogConfig{Node: "a"})
+		for _, r := range []record{{Request: Request{Prefixes: []string{"/lookup/"}}},
+			{Request: Request{All: true, Soft: true}}, {Request: Request{All: true}, Only: "a"}} {
+			l.issue(r)
+			time.Sleep(time.Hour)
+		}
+
+		for age, want := range map[time.Duration]Verdict{90 * time.Minute: Valid, 2 * time.Hour: Soft, 3 * time.Hour: Hard} {
+			if got := l.CheckAge(age, Subject{Target: "/lookup/id/A"}); got != want {
+				t.Errorf("a response that is %v old: got %d, want %d", age, got, want)
+			}
+		}
+	})
+}
+
 func TestNoOtherRecordHidesARecentPurge(t *testing.T) {
 	now := time.Now()
 	lookups := Request{Prefixes: []string{"/lookup/"}}

@@ -28,8 +28,8 @@ type scoped struct {
 type lastPurge struct {
 	hard, soft uint64 // steps
 	// issued is when an operator last issued a purge of the selector, in Unix milliseconds. That purge need not be
-	// the one that arrived last.
-	issued int64
+	// the one that arrived last. issuedHard is the same for hard purges.
+	issued, issuedHard int64
 }
 
 // index finds the latest purges of a response, in a time that does not depend on the number of purges.
@@ -53,6 +53,7 @@ func (idx index) add(a applied) {
 			last.soft = a.step
 		} else {
 			last.hard = a.step
+			last.issuedHard = max(last.issuedHard, issued)
 		}
 		last.issued = max(last.issued, issued)
 
@@ -83,6 +84,7 @@ func (idx index) match(dataset string, selectors []selector) (latest lastPurge) 
 		latest.hard = max(latest.hard, last.hard)
 		latest.soft = max(latest.soft, last.soft)
 		latest.issued = max(latest.issued, last.issued)
+		latest.issuedHard = max(latest.issuedHard, last.issuedHard)
 	}
 
 	for _, s := range selectors {

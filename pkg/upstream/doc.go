@@ -15,7 +15,7 @@
 // check.go pings an API that seems to fail. With [Config.Mirror], mirror.go wraps this transport. Entries then belong
 // to the API's release (follow.go, release.go), and trust.go decides what may be stored. batch.go builds a batch with
 // package gather; part.go asks for its missing elements, and join.go responds. In an outage, alias.go looks for a
-// response under the other names of the species.
+// response under the other names of the species, and purged.go ends the wait of a request that may not get one.
 //
 // # A mirror's releases
 //

@@ -167,6 +167,12 @@ func (m *mirror) serve(r *http.Request, plain *call) (*http.Response, error) {
 		return resp, nil
 	}
 
+	if c.NoFallback {
+		ctx, answered := c.untilOutage(r.Context())
+		defer answered()
+		r = r.WithContext(ctx)
+	}
+
 	resp, err := c.answerUnderAnyName(r)
 	for errors.Is(err, errOtherRelease) && c.timeLeft() > 0 {
 		c = c.underCurrentRelease()

@@ -90,6 +90,7 @@ func (m *miss) factsOf(at attempt, a *fetch.Answer, evaluated *httpcache.Fetched
 	f.madeUp = m.Catalogue.View().RefusesSample(a.Source, header)
 	if evaluated != nil {
 		m.addFreshness(&f, evaluated.Response)
+		f.isOldCopy = f.softPurged && !a.Source.Kind.Edge()
 	}
 
 	// htslib must get a file and its index in the same version, so its requests are validated at the site. Another node

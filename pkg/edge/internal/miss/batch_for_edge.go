@@ -108,8 +108,15 @@ func (m *miss) tryElements(ctx context.Context, at attempt) (Reply, error) {
 	out.Header.Del("Accept-Encoding")
 
 	results, err := m.collect(ctx, at, m.Request.Request, out, forEdge)
-	if other, ok := errors.AsType[*assemble.Other](err); ok {
-		return m.acceptUnread(at, other.Answer)
+	other, isWhole := errors.AsType[*assemble.Other](err)
+	if !isWhole {
+		return Reply{Elements: results}, err
 	}
-	return Reply{Elements: results}, err
+
+	// The response is a mirror's copy from before a purge. Only the ordinary way of a miss gets past that.
+	if m.Cache.BypassFor(m.Request.Request, out.Header, other.Answer) != nil {
+		other.Close()
+		return Reply{}, gather.ErrWhole
+	}
+	return m.acceptUnread(at, other.Answer)
 }

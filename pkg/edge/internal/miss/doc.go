@@ -19,6 +19,7 @@
 // has (batch_fetch.go). Another edge can get the elements separately (batch_for_edge.go).
 //
 // parts.go takes the same steps for the missing parts of a file. spares.go asks other steps while a site is silent.
+// old_copies.go falls back on a mirror's softly purged copy while the server behind the mirror fails.
 //
 // A replica comes first if it is over 10 ms nearer than the usual way, or within 10 ms while the miss would leave the
 // region. After its 421, the walk goes on. A body that cannot be sent twice goes only to a replica that is sure to have

@@ -32,6 +32,7 @@ type facts struct {
 	expired    bool // it is another node's stale copy
 	mayBeStale bool // its directives let it replace an error
 	softPurged bool
+	isOldCopy  bool // it is a mirror's softly purged copy, which the mirror has just failed to renew
 	isLongFile bool // it is a file of a mirrored site, and too long for the reserve
 }
 
@@ -121,7 +122,7 @@ func checkFreshness(f facts) verdict {
 		return verdict{nextStep, errTooStale}
 	case f.step.usesOwnStore, !f.expired && !f.softPurged:
 		return verdict{}
-	case servesAtOnce:
+	case servesAtOnce, f.isOldCopy:
 		return verdict{action: deliver}
 	}
 	return verdict{action: keepInReserve}

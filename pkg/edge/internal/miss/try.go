@@ -68,13 +68,18 @@ func (m *miss) load(ctx context.Context, at attempt, req *httpcache.Request,
 		stored = stored.WithoutResponse()
 	}
 
-	got, err := m.Cache.Ask(ctx, req, stored, time.Until(at.deadline),
-		func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) {
-			if m.Batch != nil || m.isListPost() {
-				return m.sendBatch(ctx, at, req, out)
-			}
-			return at.send(m, ctx, at, out)
-		})
+	send := func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) {
+		if m.Batch != nil || m.isListPost() {
+			return m.sendBatch(ctx, at, req, out)
+		}
+		return at.send(m, ctx, at, out)
+	}
+
+	got, err := m.Cache.Ask(ctx, req, stored, time.Until(at.deadline), send)
+	if err == nil && got.PassedOldCopy && at.needsOldCopy(got.Answer) {
+		got.Close()
+		got, err = m.Cache.AskForOldCopy(ctx, req, time.Until(at.deadline), send)
+	}
 	if err != nil {
 		return nil, m.asOutage(ctx, err)
 	}
@@ -133,19 +138,9 @@ func (m *miss) tryPassing(ctx context.Context, at attempt, out fetch.Request) (R
 		out.Wait = downTimeout
 	}
 
-	a, err := m.sendAgain(ctx, at, out)
+	a, err := m.sendPastPurged(ctx, at, out)
 	if err != nil {
 		return Reply{}, err
-	}
-
-	// A mirror's own cache may hold a response that this network has purged.
-	if validating, isOld := m.Cache.PredatesPurge(m.Request.Request, out.Header, a); isOld && m.Resendable {
-		a.Response.Body.Close()
-
-		out.Header = validating
-		if a, err = m.sendAgain(ctx, at, out); err != nil {
-			return Reply{}, err
-		}
 	}
 
 	if at.remote { // the response may name purges that this node is still getting

@@ -39,6 +39,8 @@ type Fetched struct {
 	Answer *fetch.Answer
 	// Response is nil if the cache can make no use of Answer. That is so if it is purged, or a 304 without a reason.
 	Response *Response
+	// PassedOldCopy means that Answer is to a [Bypass] of a softly purged copy. See [Cache.AskForOldCopy].
+	PassedOldCopy bool
 
 	request  *Request
 	sent     fetch.Request
@@ -49,6 +51,12 @@ type Fetched struct {
 // Ask sends it again with other headers if only these keep the cache from using the response.
 func (c *Cache) Ask(ctx context.Context, req *Request, lookup Lookup, wait time.Duration,
 	send Sender) (Fetched, error) {
+	const takesOldCopy = false
+	return c.ask(ctx, req, lookup, wait, send, takesOldCopy)
+}
+
+func (c *Cache) ask(ctx context.Context, req *Request, lookup Lookup, wait time.Duration, send Sender,
+	takesOldCopy bool) (Fetched, error) {
 	l, header := &c.loader, req.Header
 	if lookup.Found() {
 		header = header.Clone()
@@ -56,7 +64,7 @@ func (c *Cache) Ask(ctx context.Context, req *Request, lookup Lookup, wait time.
 	}
 
 	ctx = req.withCopy(ctx, lookup)
-	deadline := time.Now().Add(wait)
+	deadline, passedOldCopy := time.Now().Add(wait), false
 	for {
 		sent := req.outgoing(header, deadline)
 		a, err := send(ctx, sent)
@@ -64,8 +72,8 @@ func (c *Cache) Ask(ctx context.Context, req *Request, lookup Lookup, wait time.
 			return Fetched{}, err
 		}
 
-		got := Fetched{Answer: a, request: req, sent: sent, deadline: deadline}
-		validating, predatesPurge := req.bypassOriginCache(header, lookup, a, l.Settings().Now())
+		got := Fetched{Answer: a, request: req, sent: sent, deadline: deadline, PassedOldCopy: passedOldCopy}
+		bypass := req.bypassFor(header, lookup, a, l.Settings().Now())
 		notModified := a.Response.StatusCode == http.StatusNotModified
 		askPlain := l.mustAskPlain(req, header, a)
 
@@ -73,8 +81,12 @@ func (c *Cache) Ask(ctx context.Context, req *Request, lookup Lookup, wait time.
 		case askPlain:
 			header = header.Clone()
 			header.Del("Accept-Encoding")
-		case predatesPurge:
-			header = validating
+		case bypass != nil && bypass.IsSoft && takesOldCopy:
+			got.Response = l.newResponse(req, lookup, a, describeContent(header, a))
+			req.markPurged(got.Response, bypass.stamp)
+			return got, nil
+		case bypass != nil:
+			header, passedOldCopy = bypass.Header, bypass.IsSoft
 		case notModified && lookup.response == nil:
 			return got, nil
 		case notModified && !validates(a.Response.Header, lookup.response):

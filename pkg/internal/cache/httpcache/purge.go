@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -69,17 +68,22 @@ func (l *loader) admitted(req *Request, lookup Lookup, a *fetch.Answer, isGzip b
 	case verdict == purge.Hard, !resp.storable, lookup.response != nil:
 		return nil
 	}
-	resp.Reuse = req.asStale(resp.Entry, resp.Reuse, resp.Entry.ResponseTime)
+
+	req.markPurged(resp, stamp)
 	if !resp.Reuse.StaleIfError {
 		return nil
 	}
+	return resp
+}
+
+// markPurged turns another cache's response into a softly purged copy, which is served as stale and is not stored.
+func (req *Request) markPurged(resp *Response, stamp purge.Stamp) {
+	resp.Reuse = req.asStale(resp.Entry, resp.Reuse, resp.Entry.ResponseTime)
 	resp.Entry.Tags = withStamp(resp.Entry.Tags, stamp)
 	resp.storable = false
 	resp.FromStore = true
 	resp.Detail = softPurge
 	resp.EarlierHops = nil
-
-	return resp
 }
 
 // softPurge is the detail of a softly purged response's Reuse.
@@ -151,63 +155,6 @@ func (s *storage) updateStamp(ctx context.Context, req *Request, lookup Lookup) 
 	}
 	r.Tags = withStamp(r.Tags, req.Since.Stamp())
 	s.Settings().Store.Put(context.WithoutCancel(ctx), &r, req.retention(&r, lookup.reuse.TTL))
-}
-
-// NoFallbackDirective, in a request with no-cache, asks an origin's own cache for an error rather than the stored
-// response if its source fails. It removes nothing, so any client may send it.
-const NoFallbackDirective = "stale-if-error=0"
-
-// cachedFor returns an upper bound of the age of a response from another cache. transit is the time since the request
-// was sent. Age leaves that out, and it is long on a slow link or after a pause.
-func cachedFor(h http.Header, transit time.Duration) (age time.Duration, cached bool) {
-	if len(h["Age"]) == 0 {
-		return 0, false
-	}
-
-	seconds, err := strconv.ParseUint(h.Get("Age"), 10, 32)
-	return time.Duration(seconds+2)*time.Second + transit, err == nil // Age and Date are rounded down
-}
-
-// purgedWithin reports whether a purge of the given recent time may match r.
-func (req *Request) purgedWithin(age time.Duration, r *store.Response) bool {
-	return req.purges != nil && req.purged(req.purges.StampAgo(age), r) != purge.Valid
-}
-
-// bypassOriginCache reports whether an origin's own cache has supplied a response that is older than a matching purge.
-// If so, it returns the header for one retry. The result of that retry is accepted, because many caches ignore
-// no-cache, and refusing them would turn a purge into an outage.
-func (req *Request) bypassOriginCache(sent http.Header, lookup Lookup, a *fetch.Answer,
-	now time.Time) (http.Header, bool) {
-	h := a.Response.Header
-	age, cached := cachedFor(h, now.Sub(a.RequestTime))
-	assembled := h[PurgesField] != nil // a batch, whose elements have been checked
-	if !cached || assembled || a.Source.Kind.Edge() || slices.Contains(sent["Cache-Control"], "no-cache") {
-		return nil, false
-	}
-
-	r := &store.Response{Tags: req.Tags, Header: h}
-	if a.Response.StatusCode == http.StatusNotModified && lookup.Found() {
-		r = lookup.response
-	}
-	if !req.purgedWithin(age, r) {
-		return nil, false
-	}
-
-	sent = sent.Clone()
-	sent.Add("Cache-Control", "no-cache")
-
-	// This holds for a soft purge too, or the edge would store the other cache's old copy as fresh.
-	if !req.Strict && req.purges.IssuedWithin(age, req.subject(r)) {
-		sent.Add("Cache-Control", NoFallbackDirective)
-	}
-	return sent, true
-}
-
-// PredatesPurge is [Request.bypassOriginCache] for a request that the caller forwards itself. req may have no key.
-func (c *Cache) PredatesPurge(req *Request, sent http.Header, a *fetch.Answer) (validating http.Header, isOld bool) {
-	asked := &Request{Dataset: req.Dataset, Target: req.Target, Body: req.Body, Tags: req.Tags,
-		Strict: req.Strict, purges: c.Purges}
-	return asked.bypassOriginCache(sent, Lookup{}, a, c.Settings().Now())
 }
 
 // atCurrentPosition returns a copy of req for a fetch that starts now. All requests that have waited for a purged

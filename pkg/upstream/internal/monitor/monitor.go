@@ -100,6 +100,7 @@ type report struct {
 	reason string
 	outage *outage // the current or latest one; nil without any
 	ended  time.Time
+	down   chan struct{} // closed if the state is down, and otherwise once it becomes so
 }
 
 type outage struct {
@@ -125,7 +126,7 @@ func (s streak) plusOne(now time.Time) streak {
 // New returns a Monitor that takes the server to be up. It logs each change of the state.
 func New(logger *slog.Logger) *Monitor {
 	m := &Monitor{logger: logger, byEndpoint: map[string]streak{}}
-	m.current.Store(&report{state: apispec.UpstreamUp, since: time.Now()})
+	m.current.Store(&report{state: apispec.UpstreamUp, since: time.Now(), down: make(chan struct{})})
 	return m
 }
 
@@ -154,8 +155,10 @@ func (m *Monitor) update(change func(now time.Time)) {
 	case state == old.state:
 	case state == apispec.UpstreamDown:
 		next.outage, next.ended = &outage{began: now}, time.Time{}
+		close(next.down)
 	case old.state == apispec.UpstreamDown:
 		next.ended = now
+		next.down = make(chan struct{})
 	}
 	m.current.Store(&next)
 }

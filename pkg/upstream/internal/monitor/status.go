@@ -9,6 +9,9 @@ import (
 // State returns the latest conclusion, without a lock.
 func (m *Monitor) State() apispec.UpstreamState { return m.current.Load().state }
 
+// Down returns a channel that is closed as soon as the server counts as down.
+func (m *Monitor) Down() <-chan struct{} { return m.current.Load().down }
+
 // Refresh draws the conclusions that follow from the passing of time.
 func (m *Monitor) Refresh() { m.update(func(time.Time) {}) }
 
