@@ -44,11 +44,13 @@ words:
 collapse: internal/cache/flights
 internal/cache/flights:
 internal/ahead:
+internal/author: apispec
 internal/boolean:
 internal/budget: internal/spill internal/turns
 internal/coregroup: internal/lists
 internal/knownspecies:
 internal/lists:
+internal/testkit/badday: apispec
 internal/testkit/logtest:
 internal/madeup:
 internal/martquery: apispec github.com/klauspost/compress
@@ -64,7 +66,7 @@ internal/spill: internal/wake
 internal/testkit/pools:
 internal/testkit/race:
 internal/testkit/rig: apispec edge fetch geo health internal/testkit/logtest internal/testkit/simnet
-	internal/testkit/testconn lane observe region sockets status store upstream
+	internal/testkit/badday internal/testkit/testconn lane observe region sockets status store upstream
 internal/testkit/sharedtest:
 internal/testkit/simnet:
 internal/shellquote:
@@ -111,7 +113,7 @@ drain: writefile internal/turns internal/wake
 gossip/internal/statements:
 gossip: gossip/internal/statements region keyfile sockets github.com/hashicorp/memberlist github.com/hashicorp/serf
 	internal/wake
-health: region rendezvous internal/siteproxy internal/wake
+health: apispec status internal/author region rendezvous internal/siteproxy internal/wake
 h3: sockets github.com/quic-go/quic-go golang.org/x/net/ipv4 golang.org/x/sys/unix internal/wake
 proxied: github.com/pires/go-proxyproto
 rtt: region
@@ -132,22 +134,22 @@ store/...: rendezvous writefile internal/budget internal/packed internal/rawio g
 	github.com/klauspost/compress golang.org/x/sys internal/turns internal/wake
 store/storetest: store internal/testkit/testproc
 respond: rfc9111 store apispec internal/packed github.com/klauspost/compress
-fetch: internal/rawio tracing vouch internal/signature internal/siteproxy internal/ttlmap
+fetch: internal/author internal/rawio tracing vouch internal/signature internal/siteproxy internal/ttlmap
 lane: internal/budget internal/htslib internal/rawio internal/spill internal/turns lane/internal/http1 rfc9111
 	internal/tcptune
 lane/internal/http1: internal/tcptune golang.org/x/net/http/httpguts
 lane/h2: lane internal/tcptune golang.org/x/net/http2 golang.org/x/net/http/httpguts
 internal/cache/fanout: internal/budget store
-internal/cache/httpcache: purge tracing apispec fetch internal/cache/fanout internal/cache/flights internal/ttlmap respond rfc9111 store
+internal/cache/httpcache: internal/author purge tracing apispec fetch internal/cache/fanout internal/cache/flights internal/ttlmap respond rfc9111 store
 	internal/budget internal/packed internal/cache/parts internal/htslib internal/spill internal/turns internal/wake
 internal/cache/gather: internal/cache/flights fetch apispec cachekey internal/budget internal/cache/elements internal/cache/httpcache rfc9111 store
 upstream: advice tracing apispec cachekey fetch internal/cache/httpcache internal/turns rfc9111 store respond
 	internal/budget internal/cache/elements internal/cache/fanout internal/cache/flights internal/cache/gather internal/packed internal/urlpath
-	upstream/internal/... golang.org/x/sys internal/wake
+	internal/author upstream/internal/... golang.org/x/sys internal/wake
 upstream/internal/ensembltest: apispec internal/testkit/sharedtest
-upstream/internal/...: apispec internal/cache/elements internal/turns rfc9111 upstream/internal/...
+upstream/internal/...: internal/author apispec internal/cache/elements internal/turns rfc9111 upstream/internal/...
 
-status: apispec region
+status: apispec internal/author region
 live: apispec region status internal/wake
 history: observe region writefile internal/wake
 admin: drain purge redact status textfile github.com/go-chi/chi/v5
@@ -159,16 +161,16 @@ edge/internal/costs: internal/turns
 edge/internal/filesite: internal/budget internal/ranges internal/refusal internal/ttlmap internal/wake rfc9111
 	internal/cache/httpcache
 edge/internal/leader: internal/offer apispec cachekey collapse internal/ttlmap fetch status writefile internal/wake
-	internal/packed respond
+	internal/author internal/packed respond
 edge/internal/miss: edge/internal/assemble edge/internal/leader edge/internal/topology apispec fetch internal/cache/elements
 	internal/cache/gather internal/cache/httpcache internal/ttlmap internal/turns observe purge internal/budget rfc9111 tracing internal/wake
 edge/internal/outage: status
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status internal/reach
-	internal/siteproxy
+	internal/author internal/siteproxy internal/ttlmap
 edge/internal/unlocated: geo region
 edge/internal/warm: internal/signature store golang.org/x/time
 edge: edge/internal/... apispec cachekey fetch geo health internal/cache/fanout internal/cache/httpcache internal/ttlmap lane
-	internal/budget internal/martquery internal/packed internal/spill internal/turns internal/urlpath ratelimit
+	internal/author internal/budget internal/martquery internal/packed internal/spill internal/turns internal/urlpath ratelimit
 	purge internal/cache/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
 	internal/cache/gather internal/cache/parts internal/htslib internal/noproxy internal/wake drain
 	internal/siteproxy
@@ -306,7 +308,7 @@ bench/isolation: bench/selfsigned github.com/quic-go/quic-go bench/internal/harn
 bench/vep: bench/internal/genemodel apispec effect ensembl ensembl/vep genome genomedb genomedb/sample
 	bench/internal/harness internal/testkit/testproc
 conformance: bench/selfsigned internal/testkit/testproc
-mirrortest/...: internal/testkit/logtest internal/testkit/sharedtest internal/testkit/testproc
+mirrortest/...: internal/testkit/badday internal/testkit/logtest internal/testkit/sharedtest internal/testkit/testproc
 mirrortest/collector: go.opentelemetry.io/collector
 mirrortest/internal/editedsample: genomedb/sample internal/testkit/fixture
 mirrortest/stableids: genomedb
