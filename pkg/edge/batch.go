@@ -24,6 +24,7 @@ func (srv *apiServer) serveElements(w http.ResponseWriter, r *http.Request, ex *
 
 	switch {
 	case errors.Is(err, miss.ErrDeclined):
+		w.Header()["Mirror-Region"] = srv.responder.fixed.region // or the other node would ask who has sent this
 		elements.Decline(w)
 	case err != nil:
 		srv.responder.fail(w, r, err)

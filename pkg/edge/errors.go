@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/author"
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/rfc9111"
@@ -198,16 +199,23 @@ func classifyNoResponse(err error) *failure {
 		return noSourceReachable()
 	}
 
+	foreign, isForeign := errors.AsType[*author.Foreign](err)
+
 	switch {
-	// In these two cases the origin may have carried out the request. Retry-After would invite the client to repeat it.
+	// In these three cases the origin may have carried out the request. Retry-After would invite the client to repeat it.
 	case fetchErr.Unsafe && fetchErr.Late:
 		return &failure{status: http.StatusGatewayTimeout,
 			message: "the origin timed out; it may still carry out this request, so check before you send it again"}
+	case fetchErr.Unsafe && isForeign:
+		return &failure{status: http.StatusBadGateway, message: inOriginsPlace(foreign) +
+			"; the origin may have carried out this request, so check before you send it again"}
 	case fetchErr.Unsafe:
 		return &failure{status: http.StatusBadGateway,
 			message: "the origin closed the connection without a response; it may have carried out this request, so " +
 				"check before you send it again"}
 
+	case isForeign:
+		return &failure{status: http.StatusBadGateway, retryAfter: 5, message: inOriginsPlace(foreign) + "; try again"}
 	case fetchErr.Unusable:
 		return &failure{status: http.StatusBadGateway, retryAfter: 5,
 			message: "the origin sent an invalid response; try again"}
@@ -215,6 +223,10 @@ func classifyNoResponse(err error) *failure {
 		return sourcesTimedOut()
 	}
 	return noSourceReachable()
+}
+
+func inOriginsPlace(foreign *author.Foreign) string {
+	return "another server has answered in the origin's place, with " + foreign.What()
 }
 
 func sourcesTimedOut() *failure {

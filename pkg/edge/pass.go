@@ -75,7 +75,7 @@ func (srv *apiServer) passRequest(r *http.Request, p *plan) fetch.Request {
 	ex := exchangeOf(r)
 	req := fetch.Request{Method: p.Method, Target: p.Target, Header: withTrailers(r, p.PassHeader()),
 		ContentLength: r.ContentLength, Repeatable: p.repeatable, Interim: p.Interim,
-		Client: p.Client, Proto: ex.scheme, Long: p.Long}
+		Client: p.Client, Proto: ex.scheme, Long: p.Long, ForAPI: p.Data != nil, ForData: p.ForData}
 	if !isRead(r) {
 		req.Header = respond.SourceTags(req.Header)
 	}

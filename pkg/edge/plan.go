@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/author"
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/martquery"
 	"mirrornet/pkg/purge"
@@ -179,6 +180,7 @@ func (pl *planner) keyByCatalogue(p *plan, r *http.Request, ex *exchange) {
 	}
 	p.Endpoint = c.Request.Endpoint
 	p.Long = isLong(r, c.Request)
+	p.ForData = author.AsksForData(c.Request, r.Header)
 	if ex.query != r.URL.RawQuery && declaresSteering(p.Endpoint) {
 		ex.query = r.URL.RawQuery
 		p.Target = pl.target(r, ex.query)
@@ -193,6 +195,7 @@ func (pl *planner) keyByCatalogue(p *plan, r *http.Request, ex *exchange) {
 	pl.cache.SetKey(&p.Request, c.Key)
 	p.canonical = c
 	p.Target = c.Target
+	p.ForData = c.Accept != "*/*" && !strings.Contains(c.Accept, apispec.HTML) // a source gets no other Accept
 	p.callback = c.Callback
 	p.stream = nil
 	p.Policy.Anonymous = true
@@ -291,6 +294,7 @@ func (pl *planner) asSent(r *http.Request, ex *exchange, p *plan) *plan {
 	q.Method = r.Method
 	q.Target = r.URL.EscapedPath()
 	q.Header = pl.forwardedHeader(r, ex)
+	q.ForData = author.AsksForData(p.canonical.Request, q.Header)
 
 	if ex.query != "" {
 		q.Target += "?" + ex.query

@@ -7,6 +7,7 @@ import (
 
 	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/author"
 	"mirrornet/pkg/route"
 )
 
@@ -119,6 +120,7 @@ func (srv *apiServer) askRegion(w http.ResponseWriter, r *http.Request, ex *exch
 
 	req := srv.proxiedRequest(r, ex, header)
 	req.Long = isLong(r, resolved)
+	req.ForData = author.AsksForData(resolved, header)
 
 	// A client of HTTP/1.0 does not understand 1xx responses (RFC 9110 §15.2).
 	if r.ProtoAtLeast(1, 1) {

@@ -159,6 +159,7 @@ func (r *tagResolver) requestProductionName(ctx context.Context, name string) (s
 
 	answer, err := r.planner.fetcher.Do(ctx, origins, fetch.Request{
 		Method: http.MethodHead, Target: target, Header: http.Header{"Accept": {apispec.JSON}}, Repeatable: true,
+		ForAPI: true, ForData: true,
 	})
 	if err != nil {
 		return "", err

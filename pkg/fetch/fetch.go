@@ -24,6 +24,8 @@
 // response is returned, because the API's own error is more useful than ours. The same holds for a 421, by which a
 // partial replica declines a request (RFC 9110 §15.5.20).
 //
+// A response that another program has sent in a source's place, such as a maintenance page, is a failed attempt.
+//
 // A hop signature covers the Mirror-Hop header, the method, the target and the authority. It does not cover the
 // body, which streams, or other headers, which a proxy may change. Replays within [HopWindow] are not detected.
 // A signature only names the client and grants nothing, so a replay merely repeats that client's request.
@@ -42,6 +44,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/internal/author"
 	"mirrornet/pkg/internal/ttlmap"
 	"mirrornet/pkg/vouch"
 )
@@ -119,6 +122,12 @@ type Request struct {
 	// gets [Config.HeaderTimeout], or the longest [Source.Patience] if that is longer. Any other request then has only
 	// the timeout of each source.
 	Total time.Duration
+	// ForAPI marks a request to an API that has a catalogue. A response that another program has sent in an origin's
+	// place then counts as none. For another edge, that holds with any request.
+	ForAPI bool
+	// ForData marks a request for an endpoint's data in another format than HTML. A web page or a redirect then counts
+	// as no response, unless an origin has labelled it.
+	ForData bool
 	// RegionFailed means that another region has already failed this request, so all regions are tried in parallel.
 	RegionFailed bool
 	// Interim, if not nil, is called for 1xx responses on another goroutine. It is not called for 100 and 101,
@@ -151,8 +160,8 @@ type Answer struct {
 type Error struct {
 	Attempts []Attempt
 	// Unusable means that an attempt failed for another reason than a missing response: invalid HTTP, a response for
-	// another dataset, or a target that cannot be sent. [Client.Resume] also sets it for a response that does not
-	// continue the body.
+	// another dataset or from another program, or a target that cannot be sent. [Client.Resume] also sets it for a
+	// response that does not continue the body.
 	Unusable bool
 	// Unsent means that no byte was sent to any source. The request body is unread.
 	Unsent bool
@@ -218,6 +227,7 @@ type Client struct {
 	hedged        func(won bool)
 	sending       func(kind Kind, target string)
 	origins       originTracker
+	authors       author.Checker
 	stalled       ttlmap.Set // by origin and target; see [Answer.NoteStall]
 	withoutHTTP2  ttlmap.Set // by name; see [call.noteProtocol]
 }

@@ -17,6 +17,10 @@ func (c *call) checkResponse(resp *http.Response) error {
 	if resp.StatusCode < 200 || resp.StatusCode > 599 {
 		return fmt.Errorf("%w: status %d", errNotFinal, resp.StatusCode)
 	}
+
+	if err := c.checkAuthor(resp); err != nil {
+		return err
+	}
 	return c.attempt.source.takeDataset(resp.Header)
 }
 

@@ -178,7 +178,7 @@ func TestAlternatingResultsChangeNothing(t *testing.T) {
 			if n++; n%2 == 0 {
 				return nil, errors.New("reset")
 			}
-			return respond(200, "")(r)
+			return respond(200, `{"state":"serving"}`)(r)
 		})
 		generation := f.View().Generation
 		f.pass(5 * time.Minute)

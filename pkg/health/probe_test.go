@@ -115,7 +115,7 @@ func TestBodies(t *testing.T) {
 			{"/endless", succeeded, ""},
 			{"/cut", failed, "incomplete response"},
 			{"/stalled", failed, "no response within 200 ms"},
-			{"/redirect", failed, "status 302 Found"},
+			{"/redirect", failed, "status 302"},
 			{"/drains", drains, ""},
 			{"/busy", failed, "status 503 Service Unavailable"},
 			{"/nothing", failed, "status 404 Not Found"},

@@ -46,6 +46,7 @@ func (h *Health) recordProbe(t *target, got result, now time.Time) {
 
 	t.timedOut = got.timedOut
 	t.entrance.note(got, now)
+	authorChanged := t.noteAuthor(got)
 	if got.outcome == succeeded {
 		got.restarted = t.hasRestarted(got)
 		t.noteSuccess(got, now)
@@ -54,7 +55,7 @@ func (h *Health) recordProbe(t *target, got result, now time.Time) {
 	stateChanged := h.step(t, got.sample, now)
 	slownessEnded := h.endSlowness(t, got)
 	responseChanged := t.readResponse(got, now)
-	h.publishProbe(t, stateChanged || slownessEnded || responseChanged)
+	h.publishProbe(t, stateChanged || slownessEnded || responseChanged || authorChanged)
 }
 
 // noteForServer adapts the pace of all targets at t's server to a result. An origin has a target for each endpoint

@@ -195,6 +195,8 @@ type Node struct {
 	Figures    *Figures    `json:"figures,omitempty"` // nil if unknown
 	// Absent is set if the node is dead or has left, but still belongs to the network. Receipts count it.
 	Absent bool `json:"absent,omitempty"`
+	// Instead is set while another program answers the reporting node's probes of this node.
+	Instead *Foreign `json:"instead,omitempty"`
 }
 
 // Origin is the state of one origin. Order is its rank in the order of preference.
@@ -225,6 +227,8 @@ type Origin struct {
 	BarredSample bool `json:"barred_sample,omitempty"`
 	// OtherKey is set if the origin does not take the lead because it was published with another key.
 	OtherKey bool `json:"other_key,omitempty"`
+	// Instead is set while another program answers in the origin's place, for all endpoints or those of Without.
+	Instead *Foreign `json:"instead,omitempty"`
 
 	Published *Published    `json:"published,omitempty"` // nil unless it serves a published folder
 	Pull      *apispec.Pull `json:"pull,omitempty"`      // nil unless a pull runs or fails

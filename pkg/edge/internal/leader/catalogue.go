@@ -2,6 +2,7 @@ package leader
 
 import (
 	"bytes"
+	"errors"
 	"log/slog"
 	"sync/atomic"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/author"
 	"mirrornet/pkg/internal/offer"
 	"mirrornet/pkg/status"
 )
@@ -112,6 +114,11 @@ func parse(text []byte) (*Version, error) {
 	spec, err := apispec.Decode(bytes.NewReader(text))
 	if err != nil {
 		return nil, err
+	}
+
+	// Any JSON object would pass for a catalogue without endpoints.
+	if !author.IsCatalogue(bytes.NewReader(text)) {
+		return nil, errors.New(`catalogue: the field "endpoints" is missing, so another program has sent this JSON`)
 	}
 
 	ix, err := apispec.NewIndex(spec)

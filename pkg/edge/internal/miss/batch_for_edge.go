@@ -102,7 +102,7 @@ func (m *miss) replyWith(results *gather.Results) Reply {
 // tryElements makes an attempt for another edge. Such requests share the fetches of single elements, and no flight.
 func (m *miss) tryElements(ctx context.Context, at attempt) (Reply, error) {
 	out := fetch.Request{Method: m.Method, Header: m.Header.Clone(), Repeatable: true, Client: m.Client,
-		Total: max(1, time.Until(at.deadline))}
+		Total: max(1, time.Until(at.deadline)), ForAPI: true, ForData: true}
 
 	// Elements have their own compression, and an error goes to the other edge as it comes.
 	out.Header.Del("Accept-Encoding")

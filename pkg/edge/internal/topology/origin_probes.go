@@ -8,6 +8,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/internal/siteproxy"
+	"mirrornet/pkg/status"
 )
 
 // This file says how a node probes its origins, and collects the results. origins.go judges them.
@@ -44,6 +45,11 @@ func (v *View) originTargets() (targets []health.Target) {
 			AlwaysTry: len(origins) == 1,                                // affects no probe and no decision here
 			Patience:  min(cfg.Timeout, cmp.Or(o.Timeout, cfg.Timeout)), // as long as a client's request would wait
 			Proxied:   v.config.HoldsFiles && siteproxy.Applies(o.base, o.Host),
+		}
+
+		// Without a catalogue, the origin may be any site, and its word counts.
+		if len(v.config.Canaries()) > 0 {
+			base.API = o.base.String()
 		}
 
 		canaries := o.canaries(v.config.Canaries())
@@ -115,6 +121,16 @@ func probeResults(view *health.View, o origin, catalogue []apispec.Canary) origi
 		probes.classes = append(probes.classes, classProbe{TargetStatus: result, class: c.Class})
 	}
 	return probes
+}
+
+// instead returns what another program sends for any of the probes, or nil.
+func (p originProbes) instead() *status.Foreign {
+	for _, result := range p.all() {
+		if result.Instead != nil {
+			return result.Instead
+		}
+	}
+	return nil
 }
 
 // all returns the result of each probe.

@@ -133,7 +133,7 @@ func (c *Cache) Read(ctx context.Context, got Fetched, sources []fetch.Source, w
 func (req *Request) outgoing(header http.Header, deadline time.Time) fetch.Request {
 	out := fetch.Request{Method: req.Method, Target: req.Target, Header: header, Repeatable: true, Interim: req.Interim,
 		Total: max(1, time.Until(deadline)), Client: req.Client, Proto: req.Header.Get("X-Forwarded-Proto"),
-		Long: req.Long}
+		Long: req.Long, ForAPI: req.Data != nil, ForData: req.ForData}
 	if req.Body != nil {
 		out.Body, out.ContentLength = bytes.NewReader(req.Body), int64(len(req.Body))
 	}

@@ -40,6 +40,7 @@ type Request struct {
 	Header       http.Header // sent to sources; a hit does not need it
 	Body         []byte      // of a safe POST
 	Long         bool        // as in [fetch.Request]
+	ForData      bool        // the same
 	ClientHeader http.Header // supplies request directives and the values for Vary
 	Client       netip.Addr
 	Interim      func(status int, h http.Header) // receives 1xx responses; may be nil

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"mirrornet/pkg/internal/author"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )
@@ -117,6 +118,11 @@ func (req *Request) mayUse(stored *store.Response) bool {
 
 	// The origins' data has changed since the response was stored.
 	if req.hasOtherData(stored.Header) {
+		return false
+	}
+
+	// Versions up to 0.8.0 have stored a proxy's page as an endpoint's answer.
+	if req.ForData && author.IsPage(stored.Status, stored.Header) {
 		return false
 	}
 
