@@ -56,7 +56,6 @@ func TestDatasetsAndHoldings(t *testing.T) {
 	}
 }
 
-// Only the dataset menu, the table of datasets and the assets lead out of a dataset.
 func TestSiteThatDeliversNoFileToTheShield(t *testing.T) {
 	v := withDatasets()
 	other := slices.IndexFunc(v.Report.Nodes, func(n status.Node) bool { return !n.Self })
@@ -67,6 +66,27 @@ func TestSiteThatDeliversNoFileToTheShield(t *testing.T) {
 	}
 }
 
+func TestAnotherServerInASourcesPlace(t *testing.T) {
+	v := withDatasets()
+	other := slices.IndexFunc(v.Report.Nodes, func(n status.Node) bool { return !n.Self })
+	answeredWith := func(code int) []status.Origin {
+		return []status.Origin{{Order: 1, State: "unreachable", Instead: &status.Foreign{Status: code, Type: "<b>"}}}
+	}
+
+	v.Report.Origins = answeredWith(200)
+	v.Report.Datasets[1].Origins = answeredWith(302)
+	v.Report.Nodes[other].Figures = &status.Figures{Origins: answeredWith(400)}
+	v.Report.Nodes[other].Instead = answeredWith(404)[0].Instead
+
+	page := body(t, networkPage(v))
+	for _, code := range []string{"200", "302", "400", "404"} {
+		if want := "status " + code + " and type &lt;b&gt;"; !strings.Contains(page, want) {
+			t.Errorf("the page lacks %q", want)
+		}
+	}
+}
+
+// Only the dataset menu, the table of datasets and the assets lead out of a dataset.
 func TestLinksStayInsideTheDataset(t *testing.T) {
 	const prefix = "/datasets/e110"
 

@@ -43,6 +43,9 @@ func boundedOrigins(origins []status.Origin) []status.Origin {
 		o.Without, o.OtherLimits = printableWords(o.Without, maxWithout), printableWords(o.OtherLimits, maxLimits)
 		o.Published, o.Upstream = boundedPublished(o.Published), boundedUpstream(o.Upstream)
 
+		if o.Instead != nil {
+			o.Instead = &status.Foreign{Status: o.Instead.Status, Type: printable(o.Instead.Type)}
+		}
 		if o.Pull != nil {
 			o.Pull = &apispec.Pull{Serial: nonNegative(o.Pull.Serial), Done: nonNegative(o.Pull.Done),
 				Total: nonNegative(o.Pull.Total), Failing: o.Pull.Failing}

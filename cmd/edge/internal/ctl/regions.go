@@ -79,7 +79,9 @@ func regionsTable(t *tabwriter.Writer, r adminapi.Status) {
 		}
 		fmt.Fprintf(t, "%s\t%s\t%d\t%s\t%s\t%s\n", g.Name, g.State, g.Nodes, g.URL, from, why)
 	}
-	for _, text := range r.EntranceWarnings() {
+
+	foreign := append(originfault.ForeignOrigins(r.Report), originfault.ForeignNodes(r.Report)...)
+	for _, text := range append(r.EntranceWarnings(), foreign...) {
 		fmt.Fprintln(t, "warning:", text)
 	}
 	for _, n := range r.Nodes {

@@ -291,7 +291,7 @@ func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (re
 				continue
 			case fault.Kind == originfault.Unused && sameCause: // the judgement has the details
 				judged.Detail = "the replica is unused, because " + judged.Detail
-			case fault.Kind == originfault.Sample: // it is the cause of all that the judgement says
+			case fault.Kind == originfault.Sample, fault.Kind == originfault.Foreign: // the cause of all that it says
 				judged = warning("%s", fault.Detail).advise("%s", fault.Advice).of("origin", subject)
 				if !group.serves() {
 					judged.State = Failed

@@ -118,3 +118,14 @@ func TestUntestedGo(t *testing.T) {
 	c.setup.UntestedGo = "go1.99.2"
 	expect(t, c.checkGo(t.Context())[0], Warning, "go1.99.2")
 }
+
+func TestAnotherServerInAnOriginsPlace(t *testing.T) {
+	foreign := status.Origin{Order: 1, State: "unreachable", Instead: &status.Foreign{Status: 200, Type: "text/html"}}
+	origins := []adminapi.Origin{{URL: "http://a.example.test"}, {URL: "http://b.example.test"}}
+
+	judge := func(states ...status.Origin) Result {
+		return worst(newChecker().judgeOrigins(originGroup{states: states}, origins)...)
+	}
+	expect(t, judge(foreign), Failed, "status 200 and type text/html")
+	expect(t, judge(foreign, status.Origin{Order: 2, State: "serving"}), Warning, "status 200 and type text/html")
+}

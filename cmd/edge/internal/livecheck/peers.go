@@ -171,6 +171,10 @@ func (c *checker) judgeAdvertise(ctx context.Context) Result {
 	var reach, miss []string
 	for _, p := range c.peers() {
 		seen, _ := member(p.report, c.Node.Node)
+		if seen.Instead != nil {
+			return failed("for %s, %s", p.Name, seen.Instead).advise("Check advertise, and the proxy in front of this node.")
+		}
+
 		switch health.State(seen.State) {
 		case health.Serving, health.Draining:
 			reach = append(reach, p.Name)

@@ -6,12 +6,13 @@ import (
 	"mirrornet/pkg/status"
 )
 
-// originWarnings describes the faults of origins that still respond, and the unused replicas.
+// originWarnings describes the faults of origins that still respond, the unused replicas, and the origins and nodes in
+// whose place another program answers.
 func originWarnings(report status.Report) (warnings []string) {
 	for _, fault := range originfault.InReport(report) {
 		warnings = append(warnings, fault.Warning())
 	}
-	return warnings
+	return append(warnings, originfault.ForeignNodes(report)...)
 }
 
 func registerOriginMetrics(m *observe.Metrics, report func() status.Report) {

@@ -26,6 +26,7 @@ const (
 	Sample                  // it has the sample in place of real data
 	OtherKey                // than the leading origin
 	Denies                  // a download site delivers none of its files
+	Foreign                 // another program answers in its place
 )
 
 // A Fault is one fault of one origin.
@@ -85,6 +86,10 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 				advice = cmp.Or(LeaderAdvice(o, origins), advice)
 			}
 			add(Unused, "the replica is unused, because "+why, advice)
+		}
+
+		if o.Instead != nil {
+			add(Foreign, o.Instead.String(), foreignAdvice)
 		}
 
 		responds := o.State == string(health.Serving) || o.Role == status.Excluded || o.FirstPull

@@ -1,9 +1,11 @@
 package network
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
 )
 
@@ -34,6 +36,8 @@ func (p *problems) checkOrigins(r *status.Report) {
 	for _, o := range r.Origins {
 		switch {
 		case o.FirstPull && bestState(r.Origins) == "serving": // the table of holdings shows its progress
+		case o.Instead != nil:
+			p.add(ofOrigins, 4, "Origin %d is %s: %s.", o.Order, downOrPartly(o), o.Instead)
 		case o.State == "unreachable":
 			p.add(ofOrigins, 4, "Origin %d is down.", o.Order)
 		case o.Slow:
@@ -80,5 +84,39 @@ func (p *problems) checkOrigins(r *status.Report) {
 	}
 	if len(differing) > 0 {
 		p.add(ofOrigins, 2, "The origins of %s have different data.", listed(differing))
+	}
+}
+
+func downOrPartly(o status.Origin) string {
+	if o.State == "unreachable" {
+		return "down"
+	}
+	return "partly down"
+}
+
+// checkForeign adds the other sources in whose place another program answers: nodes, their origins, and the origins of
+// further datasets.
+func (p *problems) checkForeign(r *status.Report) {
+	addOrigins := func(of string, origins []status.Origin) {
+		for _, o := range origins {
+			if o.Instead != nil {
+				p.add(ofOrigins, 3, "Origin %d of %s is %s: %s.", o.Order, of, downOrPartly(o), o.Instead)
+			}
+		}
+	}
+
+	for _, n := range r.Nodes {
+		if n.Instead != nil {
+			p.add(ofNodes, 3, "%s does not respond: %s.", n.Name, n.Instead)
+		}
+		if !n.Self && n.Figures != nil {
+			addOrigins(n.Name, n.Figures.Origins)
+		}
+	}
+
+	for _, d := range r.Datasets {
+		if d.Name != cmp.Or(r.Dataset, region.DefaultDataset) {
+			addOrigins(string(d.Name), d.Origins)
+		}
 	}
 }

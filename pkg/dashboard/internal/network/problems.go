@@ -73,6 +73,7 @@ func (v *View) findProblems() (list problems) {
 	list.checkFailures(r)
 	list.checkUnlocated(r)
 	list.checkOrigins(r)
+	list.checkForeign(r)
 	list.checkDatasets(r)
 	slices.SortStableFunc(list, func(a, b problem) int { return b.weight - a.weight })
 	return list
