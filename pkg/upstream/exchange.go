@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/author"
 	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/packed"
@@ -107,11 +108,29 @@ func (s *sender) roundTrip(ctx context.Context, permit *pace.Permit, j *job) (_ 
 	}
 
 	o := outcome{resp: resp, verdict: verdict.OfStatus(resp.StatusCode), length: resp.ContentLength}
-	o.isFromOrigin = resp.Header.Get(apispec.ReleaseField) != ""
+	o.isFromOrigin = author.IsLabelled(resp.Header)
 	if isGzip {
 		o.decoder, o.length = gunzip(resp)
 	}
-	return judge(ctx, j, o), refused
+	return s.checkAuthor(j, from, judge(ctx, j, o)), refused
+}
+
+// checkAuthor fails an attempt whose response another program has sent in the API's place.
+func (s *sender) checkAuthor(j *job, from site, o outcome) outcome {
+	// Outside the catalogue, the server may be any site. Ensembl's does not mark its static files.
+	if o.failed() || j.endpoint == "" {
+		return o
+	}
+
+	// The verdict has read the body, and so knows the HTML that Ensembl's server sends for a format that it lacks.
+	mayBePage := o.verdict == verdict.Doubtful && !author.IsMarked(o.resp.Header)
+
+	err := s.authors.Check(author.Exchange{Transport: s.base, Request: o.resp.Request, Response: o.resp,
+		Prefix: from.prefix, ForData: mayBePage && j.format != apispec.HTML})
+	if err != nil {
+		o.verdict = verdict.Foreign
+	}
+	return o
 }
 
 // gunzip removes the content coding gzip from resp. length is that of the content, or -1.

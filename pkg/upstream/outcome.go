@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"time"
 
+	"mirrornet/pkg/internal/author"
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/upstream/internal/verdict"
 )
@@ -102,7 +103,9 @@ func (o outcome) reason() string {
 	case o.verdict == verdict.Redirected:
 		return "it redirects to " + redirectTarget(o.resp)
 	case o.verdict == verdict.WrongFormat:
-		return "it sends something else than was asked for"
+		return "it sends something else than was asked for, with " + author.Describe(o.resp).What()
+	case o.verdict == verdict.Foreign:
+		return author.Describe(o.resp).Error()
 	}
 
 	return fmt.Sprintf("it responds with status %d", o.resp.StatusCode)
@@ -125,6 +128,9 @@ func (o outcome) failure() *failure {
 	case o.verdict == verdict.WrongFormat:
 		return temporary(http.StatusBadGateway, fmt.Sprintf("the upstream API sent something else than was asked for "+
 			"(status %d, type %q)", o.resp.StatusCode, o.resp.Header.Get("Content-Type")))
+	case o.verdict == verdict.Foreign:
+		return temporary(http.StatusBadGateway, "another server has answered in the upstream API's place, with "+
+			author.Describe(o.resp).What())
 	}
 
 	return nil

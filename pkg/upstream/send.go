@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/author"
 	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/rfc9111"
@@ -77,6 +78,7 @@ type sender struct {
 	pacer    *pace.Pacer
 	queue    *queue.Queue[*job]
 	location location
+	authors  author.Checker
 	monitor  *monitor.Monitor
 	pings    checker
 	down     atomic.Pointer[failure] // what misses get while the API is unreachable

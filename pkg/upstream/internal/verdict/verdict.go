@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/author"
 )
 
 // Verdict is what a response is worth.
@@ -27,6 +28,8 @@ const (
 	WrongFormat
 	// Redirected is a redirect to something else than the same request, as a retired archive sends.
 	Redirected
+	// Foreign is another program's response. The header shows that, and not the body; see package author.
+	Foreign
 )
 
 // Failed reports whether the next attempt may get a better response.
@@ -131,10 +134,8 @@ func ofJSON(body []byte) Verdict {
 }
 
 func ofPage(resp *http.Response, start []byte, format string) Verdict {
-	fromOrigin := resp.Header.Get(apispec.ReleaseField) != ""
-
 	switch {
-	case fromOrigin, bytes.HasPrefix(start, []byte(ensemblPage)):
+	case author.IsLabelled(resp.Header), bytes.HasPrefix(start, []byte(ensemblPage)):
 		return Answer
 	case format == apispec.HTML, resp.StatusCode != http.StatusOK && format != apispec.JSON:
 		return Doubtful
