@@ -2,7 +2,19 @@ package standin
 
 import (
 	"net/http"
+	"slices"
+
+	"mirrornet/pkg/internal/testkit/badday"
 )
+
+// BadDay is a way in which a proxy, or another program at the server's address, has failed. Its method Before wraps a
+// Server or any other handler.
+type BadDay = badday.Day
+
+// ForeignDays returns the bad days on which another program answers every request.
+func ForeignDays() []BadDay {
+	return slices.DeleteFunc(slices.Clone(badday.All), func(d BadDay) bool { return d.Kind != badday.Foreign })
+}
 
 // Fault is a response that replaces the right one.
 type Fault struct {

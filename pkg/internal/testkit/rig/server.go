@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/testkit/badday"
 	"mirrornet/pkg/internal/testkit/simnet"
 	"mirrornet/pkg/sockets"
 	"mirrornet/pkg/upstream"
@@ -32,6 +33,7 @@ type Server struct {
 	mu       sync.Mutex       // guards the fields below
 	handler  http.HandlerFunc // nil while it refuses connections
 	isOrigin bool
+	front    http.Handler // see SetDay; nil before that
 	count    int
 	log      []*Request
 }
@@ -125,6 +127,13 @@ func (s *Server) Handler() http.HandlerFunc {
 	return s.handler
 }
 
+// SetDay begins a bad day, which also covers the probes and the catalogue. The zero value ends it.
+func (s *Server) SetDay(day badday.Day) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.front = day.Before(http.HandlerFunc(s.serveItself))
+}
+
 // Kill closes all connections, and refuses new ones.
 func (s *Server) Kill() { s.Handle(nil) }
 
@@ -154,22 +163,39 @@ func IsRoutine(r *http.Request) bool {
 
 func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
-	handler, isOrigin := s.handler, s.isOrigin
+	front, isKilled := s.front, s.handler == nil
 	s.mu.Unlock()
 
 	if n := s.network; !n.isSimulated() || n.skipped.Load() != 0 { // net/http has another time
 		w.Header().Set("Date", n.Now().UTC().Format(http.TimeFormat))
 	}
 
+	if isKilled {
+		Abort(w, r)
+	}
+	if !IsRoutine(r) {
+		r = s.logged(r)
+	}
+
+	if front == nil {
+		s.serveItself(w, r)
+		return
+	}
+	front.ServeHTTP(w, r)
+}
+
+func (s *Server) serveItself(w http.ResponseWriter, r *http.Request) {
+	s.mu.Lock()
+	handler, isOrigin := s.handler, s.isOrigin
+	s.mu.Unlock()
+
 	switch catalogue := s.network.catalogue.Load(); {
 	case handler == nil:
 		Abort(w, r)
 	case isOrigin && catalogue != nil && r.URL.Path == apispec.WellKnown:
 		w.Write(*catalogue)
-	case IsRoutine(r):
-		handler(w, r)
 	default:
-		handler(w, s.logged(r))
+		handler(w, r)
 	}
 }
 

@@ -1,0 +1,496 @@
+package edge_test
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/testkit/badday"
+	"mirrornet/pkg/internal/testkit/race"
+	"mirrornet/pkg/internal/testkit/rig"
+	"mirrornet/pkg/region"
+	"mirrornet/pkg/status"
+	"mirrornet/pkg/store"
+)
+
+// A sourcePath is one way from a client to a source. A new way in the product needs a row in sourcePaths.
+type sourcePath struct {
+	name  string
+	start func(*dayScene)
+
+	hasOtherSource bool // so a foreign response costs the client nothing
+	endsAtEnsembl  bool // no probe of an edge meets the source, which may tell its own lies
+	storesNothing  bool
+}
+
+var sourcePaths = []sourcePath{
+	{name: "origin", start: func(s *dayScene) {
+		s.source("origin", likeOrigin)
+		s.useOrigins("", "origin")
+		s.startNodes("europe-1")
+	}},
+	{name: "origin with health_path", start: func(s *dayScene) {
+		s.source("origin", likeOrigin)
+		s.useOrigins("/-/healthz", "origin")
+		s.startNodes("europe-1")
+	}},
+	{name: "origin with standby", hasOtherSource: true, start: func(s *dayScene) {
+		s.source("origin", likeOrigin)
+		s.source("standby", likeOrigin)
+		s.useOrigins("", "origin", "standby")
+		s.startNodes("europe-1")
+	}},
+	{name: "shield", hasOtherSource: true, start: (*dayScene).startShield},
+	{name: "sibling", hasOtherSource: true, start: func(s *dayScene) {
+		s.source("origin", likeOrigin)
+		s.useOrigins("", "origin")
+		s.startNodes("europe-1", "europe-2")
+		s.blameNode("europe-1")
+	}},
+	{name: "proxy to a region", hasOtherSource: true, storesNothing: true, start: func(s *dayScene) {
+		s.n.ChangeNetwork(func(network *region.Network) { network.API, network.Navigation = "proxy", "serve" })
+		s.source("origin", likeOrigin)
+		s.useOrigins("", "origin")
+		s.startNodes("asia-1", "europe-1")
+		s.blameNode("asia-1")
+
+		s.client = s.node.From(rig.Japan.String())
+		s.fields = []string{"Host", "rest.test"}
+	}},
+	{name: "mirror", endsAtEnsembl: true, start: func(s *dayScene) {
+		s.startMirror()
+		s.client, s.prefix = s.n.Server("mirror").Caller, ""
+	}},
+	{name: "edge before a mirror", endsAtEnsembl: true, start: func(s *dayScene) {
+		s.startMirror()
+		s.useOrigins("", "mirror")
+		s.startNodes("europe-1")
+	}},
+}
+
+// On each bad day, a client gets the right answer or an honest error. What was stored survives for the outage that
+// follows, and afterwards all is right without a purge.
+func TestBadDays(t *testing.T) {
+	race.SkipCostly(t)
+
+	for _, variant := range dayVariants {
+		for _, path := range sourcePaths {
+			for _, day := range badday.All {
+				// Only a mirror can doubt a body under its source's own headers, because it knows how Ensembl fails.
+				if day.Kind == badday.OwnLie && !path.endsAtEnsembl {
+					continue
+				}
+
+				rig.RunCase(t, variant.name+"/"+path.name+"/"+day.Name, func(t *testing.T, n *rig.Network) {
+					s := newDayScene(t, n, variant)
+					path.start(s)
+					s.liveThrough(day, path)
+				})
+			}
+		}
+	}
+}
+
+func (s *dayScene) liveThrough(day badday.Day, path sourcePath) {
+	stored := questionsAbout("stored")
+	s.wantAnswers("before the day", slices.Concat(stored, questionsAbout("x"), questionsAbout("y")))
+	if s.bad.Count() == 0 {
+		s.t.Fatalf("no request has reached %s", s.bad.Name)
+	}
+	s.n.Skip(2 * time.Minute)
+
+	s.setDay(day)
+	asked := stored
+	for round := range 3 {
+		// Nothing shows that a first answer is wrong.
+		if day.Kind != badday.OwnLie {
+			asked = slices.Concat(asked, questionsAbout(fmt.Sprint("new", round)))
+		}
+
+		s.wantNoWrongAnswer("during the day", asked)
+		if path.hasOtherSource && day.Kind != badday.Honest {
+			s.wantAnswers("during the day", asked)
+		}
+		time.Sleep(2 * time.Second)
+	}
+
+	isProbed := day.Kind == badday.Foreign && !path.endsAtEnsembl
+	if isProbed {
+		s.wantOutOfService(day, path)
+	}
+
+	if !path.storesNothing {
+		s.duringOutage(func() { s.wantAnswers("in the outage", stored) })
+	}
+
+	s.setDay(badday.Day{})
+	time.Sleep(8 * time.Second)
+	s.wantAnswers("after the day", asked)
+	if isProbed {
+		s.wantBackInService()
+	}
+}
+
+func (s *dayScene) duringOutage(check func()) {
+	for _, source := range s.sources {
+		handler := source.Handler()
+		source.Kill()
+		defer source.Handle(handler)
+	}
+	check()
+}
+
+func (s *dayScene) wantOutOfService(day badday.Day, path sourcePath) {
+	want := status.Foreign{Status: day.Status, Type: day.Type}
+	if got := s.reported(); got == nil || *got != want {
+		s.t.Errorf("the node reports %q, want %q", got, &want)
+	}
+	if log := s.node.Log.String(); !strings.Contains(log, fmt.Sprint("status=", day.Status)) {
+		s.t.Errorf("the log does not name the status %d:\n%s", day.Status, log)
+	}
+
+	before := s.bad.Count()
+	s.wantNoWrongAnswer("out of service", slices.Concat(questionsAbout("u"), questionsAbout("v")))
+	if path.hasOtherSource && s.bad.Count() != before {
+		s.t.Errorf("%s still gets requests", s.bad.Name)
+	}
+}
+
+func (s *dayScene) wantBackInService() {
+	if got := s.reported(); got != nil {
+		s.t.Errorf("after the day, the node still reports %q", got)
+	}
+
+	// A node gets its clients back only after its hold time.
+	before := s.bad.Count()
+	for i := 0; s.bad.Count() == before; i++ {
+		if i == 30 {
+			s.t.Fatalf("%s gets no requests after the day", s.bad.Name)
+		}
+		s.wantAnswers("after the day", questionsAbout(fmt.Sprint("later", i)))
+		time.Sleep(5 * time.Second)
+	}
+}
+
+func TestBadDaysOfAReplica(t *testing.T) {
+	race.SkipCostly(t)
+
+	for _, day := range badday.All {
+		if day.Kind != badday.Foreign {
+			continue
+		}
+
+		rig.RunCase(t, day.Name, func(t *testing.T, n *rig.Network) {
+			s := startReplicas(t, n, partialReplica)
+			s.expect("asia-1", humanGene, inRegion, fromReplica)
+
+			n.Server("asia-replica").SetDay(day)
+			for _, q := range []replicaRequest{humanGene, humanID, humanBatch, humanPost} {
+				s.expect("asia-1", q, time.Second, "")
+			}
+
+			time.Sleep(5 * time.Second)
+			s.expect("asia-1", humanGene, time.Second, throughShield)
+
+			n.Server("asia-replica").SetDay(badday.Day{})
+			time.Sleep(10 * time.Second)
+			s.expect("asia-1", humanGene, inRegion, fromReplica)
+		})
+	}
+}
+
+func TestBadDaysOfADownloadSite(t *testing.T) {
+	race.SkipCostly(t)
+	const fresh = sitePrefix + "/pub/new.gz"
+
+	for _, day := range badday.All {
+		// A site may replace a file by any bytes.
+		if day.Kind == badday.OwnLie {
+			continue
+		}
+
+		rig.RunCase(t, day.Name, func(t *testing.T, n *rig.Network) {
+			s := newFolderSite(t, n, shortFile, "/pub/a.gz", "/pub/b.gz", "/pub/new.gz")
+			s.lists = true
+			e := s.edge("europe-1")
+
+			stored := map[string]string{}
+			for _, target := range []string{mirroredFile, sitePrefix + "/pub/b.gz", siteListing} {
+				stored[target] = e.Get(target).Body
+			}
+			wantStored := func(when string, mayFail bool) {
+				for target, body := range stored {
+					got := e.Get(target)
+					if got.Body != body && (!mayFail || (got.Err == nil && got.Status < 500)) {
+						t.Errorf("%s, %s: got %v, want the stored copy", when, target, got)
+					}
+				}
+			}
+
+			n.Skip(time.Hour)
+			s.SetDay(day)
+			wantStored("during the day", day.Kind == badday.Honest)
+			if got := e.Get(fresh); got.Body != s.content() && got.Err == nil && got.Status < 500 {
+				t.Errorf("a new file: got %v, want the file or an error", got)
+			}
+
+			site := s.Handler()
+			s.Kill()
+			wantStored("in the outage", false)
+
+			s.Handle(site)
+			s.SetDay(badday.Day{})
+			time.Sleep(70 * time.Second)
+			wantStored("after the day", false)
+			s.want("after the day", e.Get(fresh))
+		})
+	}
+}
+
+// A firewall may answer single requests with its page.
+func TestOneForeignResponseLeavesTheOriginInService(t *testing.T) {
+	for _, healthPath := range []string{"", "/-/healthz"} {
+		rig.RunCase(t, "health_path="+healthPath, func(t *testing.T, n *rig.Network) {
+			s := newDayScene(t, n, dayVariant{})
+			s.source("origin", func(w http.ResponseWriter, r *http.Request) {
+				if strings.Contains(r.URL.Path, "blocked") {
+					badday.Page.Before(nil).ServeHTTP(w, r)
+					return
+				}
+				likeOrigin(w, r)
+			})
+			s.useOrigins(healthPath, "origin")
+			s.startNodes("europe-1")
+
+			for range 20 {
+				got := s.client.Get("/thing/blocked")
+				if got.Status != 502 || !strings.Contains(got.Body, apispec.HTML) {
+					t.Fatalf("got %v, want 502 with the page's type", got)
+				}
+
+				time.Sleep(300 * time.Millisecond)
+				if origin := s.node.Status().Origins[0]; origin.State != "serving" || origin.Instead != nil {
+					t.Fatalf("the origin is %+v, want it to serve", origin)
+				}
+			}
+		})
+	}
+}
+
+// spoilingStore stores a page for some keys, as versions up to 0.8.0 did on a bad day.
+type spoilingStore struct{ store.Store }
+
+func (s spoilingStore) Put(ctx context.Context, r *store.Response, keep time.Duration) {
+	content, _ := r.Body.Identity()
+	if strings.Contains(string(content), "spoiled") {
+		page := *r
+		page.Header = r.Header.Clone()
+		page.Header.Del(apispec.ReleaseField)
+		page.Header.Set("Content-Type", apispec.HTML)
+		r = &page
+	}
+	s.Store.Put(ctx, r, keep)
+}
+
+func TestStoredPagesAreMisses(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		n.Configure(func(c *edge.Config) { c.Store = spoilingStore{c.Store} })
+
+		s := newDayScene(t, n, dayVariant{})
+		s.source("origin", likeOrigin)
+		s.useOrigins("", "origin")
+		s.startNodes("europe-1")
+
+		spoiled, good := questionsAbout("spoiled")[:2], append(questionsAbout("good"), realHTML)
+		s.wantAnswers("at first", slices.Concat(spoiled, good))
+		s.bad.Requests()
+
+		s.wantAnswers("with stored pages", slices.Concat(spoiled, good))
+		if fetched := s.bad.Requests(); len(fetched) != len(spoiled) {
+			t.Errorf("the origin has got %v, want only the requests whose pages were stored", fetched)
+		}
+	})
+}
+
+var realHTML = question{"/thing/h", apispec.HTML, "", "<html><title>EnsEMBL::REST</title>h</html>"}
+
+func withoutMarks(next http.HandlerFunc) http.HandlerFunc {
+	return throughProxy(next, func(_ *http.Request, got *httptest.ResponseRecorder) {
+		for _, name := range []string{apispec.ReleaseField, "X-Runtime", "Mirror-Region"} {
+			got.Header().Del(name)
+		}
+	})
+}
+
+// otherServerFor leaves the things to a server that sends no mark.
+func otherServerFor(next http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, "/thing") {
+			things(w, r)
+			return
+		}
+		next(w, r)
+	}
+}
+
+// A rule that is too strict fails here. Each change happens after the source has sent its marks.
+func TestUnusualSourcesAreBelieved(t *testing.T) {
+	race.SkipCostly(t)
+
+	changes := map[string]func(s *dayScene, old http.HandlerFunc) http.HandlerFunc{
+		"nothing": func(_ *dayScene, old http.HandlerFunc) http.HandlerFunc { return old },
+		"a proxy strips headers": func(_ *dayScene, old http.HandlerFunc) http.HandlerFunc {
+			return withoutMarks(old)
+		},
+		"another server has some paths": func(_ *dayScene, old http.HandlerFunc) http.HandlerFunc {
+			return otherServerFor(old)
+		},
+		"Ensembl's server takes the address": func(s *dayScene, _ http.HandlerFunc) http.HandlerFunc {
+			return s.coded(likeEnsembl)
+		},
+		"the proof needs a login": func(_ *dayScene, old http.HandlerFunc) http.HandlerFunc {
+			return func(w http.ResponseWriter, r *http.Request) {
+				if r.URL.Path == apispec.WellKnown {
+					http.Redirect(w, r, "http://login.test/", http.StatusFound)
+					return
+				}
+				withoutMarks(old)(w, r)
+			}
+		},
+	}
+
+	for _, variant := range dayVariants {
+		for _, path := range sourcePaths {
+			for name, change := range changes {
+				// A node's address and paths belong to no other server.
+				isNode := slices.Contains([]string{"shield", "sibling", "proxy to a region"}, path.name)
+				if isNode && name != "nothing" && name != "a proxy strips headers" {
+					continue
+				}
+
+				rig.RunCase(t, variant.name+"/"+path.name+"/"+name, func(t *testing.T, n *rig.Network) {
+					s := newDayScene(t, n, variant)
+					path.start(s)
+					s.wantAnswers("at first", slices.Concat(questionsAbout("x"), questionsAbout("y")))
+
+					// The other sources must not hide a refusal.
+					if path.name == "origin with standby" {
+						s.sources[1].Kill()
+					}
+
+					s.bad.Handle(change(s, s.bad.Handler()))
+					for round := range 3 {
+						s.wantUsualAnswers(fmt.Sprint("r", round))
+						time.Sleep(2 * time.Second)
+					}
+				})
+			}
+		}
+	}
+}
+
+func (s *dayScene) wantUsualAnswers(name string) {
+	s.t.Helper()
+	s.wantAnswers("after the change", append(questionsAbout(name), realHTML,
+		question{"/thing/none", apispec.JSON, "", "[]"},
+		question{"/documentation", apispec.JSON, "", "<html>the manual</html>"}))
+
+	for target, want := range map[string]int{"/thing/unknown": 400, "/nothing/" + name: 404} {
+		if got := s.ask(question{target: target, accept: apispec.JSON}); got.Status != want {
+			s.t.Errorf("%s: got %v, want %d", target, got, want)
+		}
+	}
+	if got := s.client.Do(http.MethodHead, s.prefix+"/thing/head"+name, "", s.fields...); got.Status != 200 {
+		s.t.Errorf("HEAD: got %v, want 200", got)
+	}
+
+	if s.node != nil && strings.Contains(s.node.Log.String(), "another server") {
+		s.t.Errorf("a response was refused:\n%s", s.node.Log.String())
+	}
+}
+
+func TestLoginKeepsItsAnswers(t *testing.T) {
+	for _, variant := range dayVariants {
+		rig.RunCase(t, variant.name, func(t *testing.T, n *rig.Network) {
+			s := newDayScene(t, n, variant)
+			s.source("origin", func(w http.ResponseWriter, r *http.Request) {
+				switch r.Header.Get("Authorization") {
+				case "Bearer expired":
+					http.Redirect(w, r, "http://login.test/", http.StatusFound)
+				case "Bearer wrong":
+					rig.Respond(401, "<html>log in</html>", "Content-Type", apispec.HTML)(w, r)
+				case "Bearer guest":
+					rig.Respond(403, "<html>not for you</html>", "Content-Type", apispec.HTML)(w, r)
+				case "Bearer right":
+					withoutMarks(likeOrigin)(w, r)
+				default:
+					likeOrigin(w, r)
+				}
+			})
+			s.useOrigins("", "origin")
+			s.startNodes("europe-1")
+
+			for token, want := range map[string]int{"expired": 302, "wrong": 401, "guest": 403, "right": 200} {
+				for _, q := range questionsAbout(token) {
+					if got := s.ask(q, "Authorization", "Bearer "+token); got.Status != want {
+						t.Errorf("%s with the token %q: got %v, want %d", q.target, token, got, want)
+					}
+				}
+			}
+		})
+	}
+}
+
+func TestSiteWithoutCatalogueIsBelieved(t *testing.T) {
+	for _, day := range badday.All {
+		if day.Kind != badday.Foreign {
+			continue
+		}
+
+		rig.RunCase(t, day.Name, func(t *testing.T, n *rig.Network) {
+			n.Configure(rig.NoCatalogue)
+			s := newDayScene(t, n, dayVariant{})
+			s.source("origin", likeOrigin)
+			s.useOrigins("/info/ping", "origin")
+			s.startNodes("europe-1")
+			s.wantAnswers("at first", questionsAbout("x"))
+
+			s.setDay(day)
+			if got := s.ask(questionsAbout("y")[0]); got.Status != day.Status {
+				t.Errorf("got %v, want the site's status %d", got, day.Status)
+			}
+		})
+	}
+}
+
+// Only probes and polls of the catalogue come beside the clients' requests.
+func TestHealthySourcesAreAskedForNoProof(t *testing.T) {
+	for _, path := range sourcePaths {
+		rig.RunCase(t, path.name, func(t *testing.T, n *rig.Network) {
+			s := newDayScene(t, n, dayVariant{})
+			path.start(s)
+
+			for _, source := range s.sources {
+				next := source.Handler()
+				source.Handle(func(w http.ResponseWriter, r *http.Request) {
+					if r.UserAgent() == "mirrornet-health" && r.Header.Get("Accept") != "" {
+						t.Errorf("%s was asked for %s", source.Name, r.URL)
+					}
+					next(w, r)
+				})
+			}
+
+			for round := range 3 {
+				s.wantUsualAnswers(fmt.Sprint("r", round))
+				time.Sleep(2 * time.Second)
+			}
+		})
+	}
+}
