@@ -159,7 +159,8 @@ func (rt *Router) ask(ex *exchange, r *region, hasNext bool) (*answer, error) {
 
 	resp.Body = notingBody{resp.Body, &received}
 	a := &answer{Response: resp, cancel: cancel}
-	if !isOutage(resp.StatusCode) {
+	err = ex.server.client.checkAuthor(r.url, resp, ex.request.Header)
+	if err == nil && !isOutage(resp.StatusCode) {
 		err = rt.check(ctx, ex.server, r, ex.promise, resp.Header)
 	}
 

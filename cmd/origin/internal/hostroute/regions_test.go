@@ -39,6 +39,7 @@ func respondWith(status int) http.HandlerFunc {
 // cutAfter sends the start of a body of unknown length.
 func cutAfter(length int) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Ensembl-Release", "116")
 		w.Write(make([]byte, length))
 		http.NewResponseController(w).Flush()
 		panic(http.ErrAbortHandler)
