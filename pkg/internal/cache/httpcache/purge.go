@@ -130,6 +130,20 @@ func (s *storage) mayStore(req *Request, resp *Response) bool {
 	return s.isCurrent(req) && req.purged(req.Since.Stamp(), resp.Entry) != purge.Hard
 }
 
+// isOvertaken reports whether a softly purged response would replace that of a later fetch, which has ended sooner. In
+// any other case it is worth storing, because it serves in outages, and a 304 can spare a long download.
+func (s *storage) isOvertaken(ctx context.Context, req *Request, fetched *store.Response) bool {
+	if req.purged(req.Since.Stamp(), fetched) == purge.Valid {
+		return false
+	}
+
+	lookup := s.lookUp(ctx, req)
+	if !lookup.Found() {
+		lookup = lookup.fileHead()
+	}
+	return lookup.Found() && !lookup.response.RequestTime.Before(fetched.RequestTime)
+}
+
 // minSlowCheck is the length of a request body from which a check against the purge log slows a hit.
 const minSlowCheck = 256
 

@@ -26,13 +26,27 @@ func TestPurgeAppliesToTheRequestsDataset(t *testing.T) {
 }
 
 func TestPurgedFetchReplacesNoLaterOne(t *testing.T) {
-	withRig(t, func(r *rig) {
-		early := r.request("")
-		r.purges.Purge(r.t.Context(), purge.Request{All: true})
+	for _, soft := range []bool{false, true} {
+		withRig(t, func(r *rig) {
+			early := r.request("")
+			r.purges.Purge(r.t.Context(), purge.Request{All: true, Soft: soft})
 
-		r.fetch(r.request(""), reply(200, minute, "new"))
-		r.fetch(early, reply(200, minute, "old"))
-		r.expect("stored", r.stored(""), "fresh 200 new")
+			r.fetch(r.request(""), reply(200, minute, "new"))
+			r.fetch(early, reply(200, minute, "old"))
+			r.expect("stored", r.stored(""), "fresh 200 new")
+		})
+	}
+}
+
+func TestSoftlyPurgedFetchReplacesAnEarlierOne(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.fetch(r.request(""), reply(200, minute, "oldest"))
+		time.Sleep(2 * time.Minute)
+
+		running := r.request("")
+		r.purges.Purge(r.t.Context(), purge.Request{All: true, Soft: true})
+		r.fetch(running, reply(200, minute, "old"))
+		r.expect("stored", r.stored(""), "stale 200 old")
 	})
 }
 

@@ -49,7 +49,7 @@ func (c *Cache) keep(ctx context.Context, req *Request, resp *Response, body sto
 	}
 
 	// An invalidation or a hard purge has come during the fetch. After a soft purge, the response is stored with its
-	// old stamp, so each lookup finds it stale. It may overwrite the response of a later fetch that has ended sooner.
+	// old stamp, so each lookup finds it stale.
 	if !c.storage.mayStore(req, resp) {
 		return
 	}
@@ -73,6 +73,10 @@ func (s *storage) isCurrent(req *Request) bool {
 // put writes entry, which is a copy of resp.Entry with its body, and deletes earlier versions. It changes the entry's
 // key and tags.
 func (s *storage) put(ctx context.Context, req *Request, resp *Response, entry *store.Response) {
+	if s.isOvertaken(ctx, req, entry) {
+		return
+	}
+
 	allTiers := s.Settings().Store
 	lifetime := resp.Reuse.Age + resp.Reuse.TTL
 	retention := req.retention(entry, lifetime)
