@@ -2,6 +2,7 @@ package httpcache
 
 import (
 	"context"
+	"net/http"
 	"time"
 
 	"mirrornet/pkg/fetch"
@@ -207,9 +208,37 @@ func (c *Cache) Await(ctx context.Context, flight Flight) (*Response, error) {
 		return resp, err
 	}
 
+	// No client sees this response, so each would go on getting the stale copy while it is revalidated again.
+	if req := flight.Request; req.isWithdrawnBy(resp) {
+		c.storage.delete(ctx, req.Key)
+		if req.fileKey != "" {
+			c.storage.delete(ctx, req.fileKey)
+		}
+	}
+
 	// The download of a file would otherwise end with the last client that happens to read it, and not be stored.
 	if resp.Stream != nil {
 		resp.Stream.Keep()
 	}
 	return resp, nil
+}
+
+// isWithdrawnBy reports whether a response that is not stored ends the stored one nevertheless (RFC 9111 §4.3.3).
+func (req *Request) isWithdrawnBy(resp *Response) bool {
+	// The API and mirrored files have their own rules, by which a copy outlasts a denial.
+	if !req.Strict || req.Public {
+		return false
+	}
+
+	if resp.storable || resp.Hit || resp.isFailure() {
+		return false
+	}
+
+	// The source has confirmed the copy, and has only set a cookie for this client.
+	if resp.FwdStatus == http.StatusNotModified && resp.Entry.Header["Set-Cookie"] != nil {
+		return false
+	}
+
+	// With no-store, the client has kept the response out of the store, and not the source.
+	return !req.rules().NoStore()
 }
