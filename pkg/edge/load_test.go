@@ -76,6 +76,43 @@ func TestHardLimit(t *testing.T) {
 	})
 }
 
+func TestOverloadedRegionServesASitesStaleCopy(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		limitEurope(n, 0, 10)
+		e := n.Edge("europe-1", rig.NoCatalogue)
+
+		pages := []struct {
+			path, directives string
+			want             int
+		}{
+			{"/busy", "max-age=600", 200},
+			{"/stale", "max-age=1, stale-if-error=600", 200},
+			{"/strict", "max-age=1, must-revalidate", 503},
+		}
+		for _, page := range pages {
+			e.Origin.Handle(rig.Respond(200, "page", "Cache-Control", page.directives))
+			e.Get(page.path)
+		}
+
+		for range 10 {
+			for range 20 {
+				e.Get("/busy")
+			}
+			sampleLoad()
+		}
+
+		before := e.Origin.Count()
+		for _, page := range pages {
+			if w := e.Get(page.path); w.Status != page.want {
+				t.Errorf("%s: got %s, want %d", page.path, w, page.want)
+			}
+		}
+		if count := e.Origin.Count() - before; count != 0 {
+			t.Errorf("the origin got %d requests", count)
+		}
+	})
+}
+
 // A region's load is the sum of its nodes' loads. Its leader decides the spill.
 func TestLoadOfRegion(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
