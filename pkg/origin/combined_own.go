@@ -22,6 +22,7 @@ func (c *combined) forwardUnlessEmpty(w http.ResponseWriter, r *http.Request, m 
 		c.preferred = true
 
 		near := holdEmpty(w, nil)
+		takeAge(near.header, far.header) // the server may have an answer by now
 		c.tryLocal(near, c.rewound(r))
 
 		answered := near.status == http.StatusOK || near.status == http.StatusNotModified

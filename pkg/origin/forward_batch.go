@@ -127,6 +127,7 @@ func (c *combined) serveSplit(w http.ResponseWriter, r *http.Request, whole *att
 		label{near.header.Get(apispec.ReleaseField), near.header.Get(apispec.DataField)}.set(w.Header())
 	}
 	w.Header().Set(SourceField, fromLocal+", "+fromUpstream)
+	takeAge(w.Header(), far.header)
 	w.Header().Set("Cache-Control", "no-store") // the upstream server's part has no tags for a purge
 	writeCoded(w, r, joined)
 }
@@ -141,9 +142,7 @@ func partOf(r *http.Request, call ensembl.Call, ids []string) *http.Request {
 	part.RequestURI = call.Target()
 	part.URL, _ = r.URL.Parse(part.RequestURI) // a target is escaped
 	part.Header = http.Header{"Accept": {apispec.JSON}, "Content-Type": {apispec.JSON}}
-	if directives := r.Header["Cache-Control"]; directives != nil {
-		part.Header["Cache-Control"] = directives
-	}
+	passDirectives(part, r)
 	part.Body, part.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
 	return part
 }

@@ -224,6 +224,7 @@ func TestSeveralSpecies(t *testing.T) {
 	t.Run("replica", func(t *testing.T) { testReplica(t, dir) })
 	t.Run("switch", func(t *testing.T) { testSwitchInAFolder(t, dir) })
 	t.Run("fallback", func(t *testing.T) { testFallback(t, genome) })
+	t.Run("stored parts", func(t *testing.T) { testAgeOfStoredParts(t, genome) })
 	t.Run("examples", func(t *testing.T) { testEndpointWithoutLocalData(t, genome) })
 	t.Run("kept requests", func(t *testing.T) { testKeptRequests(t, genome) })
 	t.Run("failing server", func(t *testing.T) { testFailingServer(t, genome) })

@@ -207,6 +207,7 @@ func (sub *substitution) get(ctx context.Context, target string, value any) erro
 	}
 	r.RequestURI, r.RemoteAddr = target, sub.request.RemoteAddr
 	r.Header.Set("Accept", apispec.JSON)
+	passDirectives(r, sub.request)
 
 	if urlpath.HasParentSegment(r.URL.Path) { // the target holds what the client wrote
 		return errParentSegment
@@ -231,7 +232,7 @@ func (sub *substitution) get(ctx context.Context, target string, value any) erro
 	return nil
 }
 
-// recordHeaders notes the release of a response, and how it limits caching and retries.
+// recordHeaders notes the release and the age of a response, and how it limits caching and retries.
 func (sub *substitution) recordHeaders(response *recording) {
 	sub.mu.Lock()
 	defer sub.mu.Unlock()
@@ -242,6 +243,8 @@ func (sub *substitution) recordHeaders(response *recording) {
 			sub.header.Set(name, value)
 		}
 	}
+
+	takeAge(sub.header, response.header)
 
 	unstorable := strings.Contains(response.header.Get("Cache-Control"), "no-store")
 	if unstorable && response.status == http.StatusOK {
