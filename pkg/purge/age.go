@@ -1,6 +1,7 @@
 package purge
 
 import (
+	"slices"
 	"sort"
 	"time"
 )
@@ -31,7 +32,7 @@ func (l *Log) Expiring(stamp Stamp) bool {
 	return l.steps[stamp] <= l.floor+(l.step-l.floor)/2
 }
 
-// StampAgo returns the stamp that l had a given time ago, or an earlier one. A restored purge dates from the restart.
+// StampAgo returns the stamp that l had a given time ago, or an earlier one.
 func (l *Log) StampAgo(age time.Duration) Stamp {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
@@ -43,6 +44,45 @@ func (l *Log) StampAgo(age time.Duration) Stamp {
 		return l.records[i-1].stamp
 	}
 	return ""
+}
+
+// timesOf returns when l has applied each of some records, in Unix milliseconds. It is zero for a forgotten one.
+func (l *Log) timesOf(records []*record) []int64 {
+	positions := make(map[*record]int, len(records))
+	for i, r := range records {
+		positions[r] = i
+	}
+
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+
+	times := make([]int64, len(records))
+	for _, a := range slices.Backward(l.records) {
+		if len(positions) == 0 {
+			break
+		}
+		if i, wanted := positions[a.record]; wanted {
+			times[i] = a.at.UnixMilli()
+			delete(positions, a.record)
+		}
+	}
+	return times
+}
+
+// restoredTime returns the time for the next record, from entry i of a saved [Log.timesOf]. Without that entry, the
+// purge counts as new, so that a mirror must fetch all that it matches again. The caller holds l.mu.
+func (l *Log) restoredTime(times []int64, i int) time.Time {
+	now := time.Now()
+	if i >= len(times) || times[i] == 0 {
+		return now
+	}
+
+	// StampAgo needs the records in the order of their times, even if the clock has been set back.
+	age := max(0, now.Sub(time.UnixMilli(times[i])))
+	if len(l.records) > 0 {
+		age = min(age, now.Sub(l.records[len(l.records)-1].at))
+	}
+	return now.Add(-age)
 }
 
 // IssuedWithin reports whether an operator's purge that matches s is at most age old.

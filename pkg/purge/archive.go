@@ -185,6 +185,9 @@ func (a *Archive) markSaved(ctx context.Context, saved version) {
 	}
 }
 
+// IsSaved reports whether this node has a place in which its purges outlast a restart.
+func (n *Network) IsSaved() bool { return n.config.Archive != nil && len(n.config.Archive.copies) > 0 }
+
 // Failures returns the number of failed attempts to save purges.
 func (a *Archive) Failures() uint64 { return a.failures.Load() }
 
@@ -298,6 +301,14 @@ type savedPart struct {
 	delta
 	After version `json:"after"`          // the base that a recent part needs
 	Node  string  `json:"node,omitempty"` // the writer; only on a disk tier
+	// Applied tells when the writer has applied each record, in Unix milliseconds. Versions up to 0.8.0 leave it out.
+	Applied []int64 `json:"applied,omitempty"`
+}
+
+// partSince returns the part with the purges that other lacks.
+func partSince(log *Log, other version) *savedPart {
+	d := log.since(other, math.MaxInt)
+	return &savedPart{delta: *d, Applied: log.timesOf(d.Records)}
 }
 
 // merge adds the parts to log. It reports whether they are a complete log.
@@ -308,13 +319,13 @@ func (s *savedLog) merge(log *Log, base, recent []byte) bool {
 
 	var old, latest savedPart
 	if base != nil && decode(base, &old) == nil {
-		log.merge(&old.delta)
+		s.mergePart(log, &old)
 		s.base = old.Version
 	}
 	if decode(recent, &latest) != nil {
 		return base == nil && recent == nil
 	}
-	log.merge(&latest.delta)
+	s.mergePart(log, &latest)
 	s.node = latest.Node
 	if !s.base.covers(latest.After) {
 		return false
@@ -323,23 +334,33 @@ func (s *savedLog) merge(log *Log, base, recent []byte) bool {
 	return true
 }
 
+// mergePart adds the purges of one part to log.
+func (s *savedLog) mergePart(log *Log, part *savedPart) {
+	// Another process has written the part meanwhile, so its times are those of another clock.
+	if s.loaded {
+		log.merge(&part.delta)
+		return
+	}
+	log.mergeDated(&part.delta, part.Applied)
+}
+
 func (s *savedLog) write(ctx context.Context, log *Log) error {
-	d, weight := log.since(s.base, math.MaxInt), 0
-	for _, r := range d.Records {
+	part, weight := partSince(log, s.base), 0
+	for _, r := range part.Records {
 		weight += r.weight()
 	}
 	if weight > maxRecent {
-		whole := &savedPart{delta: *log.since(version{}, math.MaxInt)}
+		whole := partSince(log, version{})
 		base := encodeDelta(whole, &whole.delta, true, gzipped)
 		if err := s.storage.Save(ctx, basePart, base); err != nil {
 			return err
 		}
 		s.base = whole.Version
 		s.baseSum = sha256.Sum256(base)
-		d = &delta{Version: whole.Version}
+		part = &savedPart{delta: delta{Version: whole.Version}}
 	}
 
-	part := savedPart{delta: *d, After: s.base}
+	part.After = s.base
 	if s.blobs != nil {
 		part.Node = log.config.Node
 	}
@@ -348,6 +369,6 @@ func (s *savedLog) write(ctx context.Context, log *Log) error {
 	if err := s.storage.Save(ctx, recentPart, recent); err != nil {
 		return err
 	}
-	s.recent, s.all = recent, d.Version
+	s.recent, s.all = recent, part.Version
 	return nil
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"mirrornet/pkg/purge"
 )
@@ -29,6 +31,31 @@ func startWith(t *testing.T, folder purge.Storage) *purge.Network {
 	log := purge.NewLog(purge.LogConfig{Node: "a"})
 	return purge.New(purge.Config{Log: log, Archive: purge.OpenArchive(t.Context(),
 		purge.ArchiveConfig{Log: log, Folder: folder, Logger: slog.New(slog.DiscardHandler)})})
+}
+
+// A mirror would otherwise fetch again all that it has fetched since the purge.
+func TestPurgeKeepsItsAgeAcrossRestarts(t *testing.T) {
+	for _, first := range []purge.Request{tags("first"), manyTags(2000)} {
+		synctest.Test(t, func(t *testing.T) {
+			folder := purge.Folder(t.TempDir())
+			n := startWith(t, folder)
+
+			stamps := []purge.Stamp{""}
+			for _, r := range []purge.Request{first, tags("second"), tags("third")} {
+				n.Purge(t.Context(), r)
+				stamps = append(stamps, n.Log().Position().Stamp())
+				time.Sleep(time.Hour)
+				n = startWith(t, folder)
+			}
+
+			for i, want := range stamps {
+				age := 210*time.Minute - time.Duration(i)*time.Hour
+				if got := n.Log().StampAgo(age); got != want {
+					t.Errorf("%v ago: got the stamp %q, want %q of %q", age, got, want, stamps)
+				}
+			}
+		})
+	}
 }
 
 func TestRestart(t *testing.T) {

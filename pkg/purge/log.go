@@ -148,13 +148,15 @@ func (l *Log) appendOwn(r *record) {
 	l.append(r)
 }
 
-func (l *Log) append(r *record) {
+func (l *Log) append(r *record) { l.appendAt(r, time.Now()) }
+
+func (l *Log) appendAt(r *record, at time.Time) {
 	if r.weight() > largeRecord {
 		r.compressed = sync.OnceValue(func() []byte { return encode(r, true) })
 		r.packed = sync.OnceValue(func() []byte { return appendPacked(nil, marshal(r)) })
 	}
 	l.advance(r.Issuer, r.Number)
-	a := applied{r, l.step, l.digest.stamp(), time.Now()}
+	a := applied{r, l.step, l.digest.stamp(), at}
 	l.records, l.steps[a.stamp] = append(l.records, a), a.step
 	if r.Only == "" || r.Only == l.config.Node {
 		l.index.add(a)
@@ -277,7 +279,10 @@ func (l *Log) isLargeRelayed(r *record) bool {
 }
 
 // merge applies the purges of d that come next in their issuer's order.
-func (l *Log) merge(d *delta) {
+func (l *Log) merge(d *delta) { l.mergeDated(d, nil) }
+
+// mergeDated is merge for records that this node has applied before. times may be nil; see [Log.restoredTime].
+func (l *Log) mergeDated(d *delta, times []int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	before := l.step
@@ -297,9 +302,9 @@ func (l *Log) merge(d *delta) {
 	if before > 0 && l.step > before {
 		l.stats.Gaps++
 	}
-	for _, r := range d.Records {
+	for i, r := range d.Records {
 		if r != nil && r.Number == l.version.Counts[r.Issuer]+1 {
-			l.append(r)
+			l.appendAt(r, l.restoredTime(times, i))
 		}
 	}
 	if l.step > before {
