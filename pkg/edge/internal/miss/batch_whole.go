@@ -51,7 +51,9 @@ func (m *miss) keepStoredResults(ctx context.Context, r fetch.Request, a *fetch.
 		}
 	}
 
-	if kept := m.Cache.LookUp(ctx, m.Request.Request); kept.StaleCopy().Replaces(httpcache.Provisional) {
+	// A softly purged batch does not count, because the purge may be meant to remove a result.
+	kept := m.Cache.LookUp(ctx, m.Request.Request)
+	if kept.StaleCopy() == httpcache.StaleAnswer && !kept.Hit("").Purged() {
 		body, _ := kept.Hit("").Entry.Body.Identity() // a damaged copy counts as none
 		stored = max(stored, countResults(body))
 	}

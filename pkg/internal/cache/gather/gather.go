@@ -23,7 +23,7 @@
 // Results that only a batch has, such as "unknown", are stored under a second key.
 //
 // A server whose database fails answers batches with nulls. A doubted absence therefore yields to a stored answer of
-// any age: a stored one in [Job.Read], and a fetched one in [Results.UseStoredAnswer].
+// any age, unless that is purged: a stored one in [Job.Read], and a fetched one in [Results.UseStoredAnswer].
 //
 // The length of the results has no limit. They are fetched in parts, and a long response is joined while it is sent.
 // A stored result for which there is no memory is read a second time. Fetched results must fit into the budget in

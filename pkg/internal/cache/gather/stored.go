@@ -24,7 +24,7 @@ import (
 //	anything             anything                   nothing           yes
 //
 // A response is usable if it is fresh or may replace an error (stale-if-error). An element that is fetched keeps what
-// it has got as its stale copy.
+// it has got as its stale copy. An absence that is newer than a purge of the answer is not doubted.
 
 // workers is the number of concurrent uses of the store. The memcached tier combines them into batches.
 const workers = 32
@@ -140,8 +140,10 @@ func (r *Results) lookUpSecond(ctx context.Context, i int, get *httpcache.Respon
 
 	// The keys contradict each other. A server whose database fails reports every element as absent, so a doubted
 	// absence is not believed. The element is fetched again, and the answer is its stale copy, however old it is.
+	// But an absence from after a purge of the answer is believed.
 	if isAnswer(get) && !isAnswer(second) {
-		if r.Doubts(second.Entry.Header) {
+		followsPurge := get.Purged() && !second.Purged()
+		if r.Doubts(second.Entry.Header) && !followsPurge {
 			r.keepStaleCopy(i, get, underGetKey)
 			return
 		}
@@ -209,12 +211,13 @@ func (j *Job) peekIgnoringDirectives(ctx context.Context, i int, isSecondKey boo
 }
 
 // UseStoredAnswer completes element i with [Job.StoredAnswer], in place of a doubted absence. It reports whether there
-// is such an answer. It reads the store again, because an answer may have arrived during the fetch.
+// is such an answer. It reads the store again, because an answer may have arrived during the fetch. A softly purged
+// answer does not count: it serves only in outages, and the absence may be the reason for the purge.
 func (r *Results) UseStoredAnswer(ctx context.Context, i int) bool {
 	answer, isSecondKey := r.StoredAnswer(ctx, i)
 
 	switch {
-	case answer == nil:
+	case answer == nil, answer.Purged():
 		return false
 	case isFresh(answer):
 		r.Put(i, answer, isSecondKey, FromStore)
