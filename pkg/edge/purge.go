@@ -23,7 +23,7 @@ const maxMissingSegments = 4
 
 // Purge invalidates responses on all nodes and waits for their confirmations, at most [purge.ReceiptTimeout].
 // An invalid request gets a [*purge.RequestError]. After any error, nothing was purged. The receipt warns of items that
-// may match no response.
+// may match no response, and of a purge that cannot reach a mirror's answers or cannot last.
 //
 // A URL or a prefix may select its dataset as a request does. Other items belong to r.Dataset.
 func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error) {
@@ -36,7 +36,9 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error
 		return purge.Receipt{}, err
 	}
 	if r.All {
-		return e.Purges.Purge(ctx, r), nil
+		receipt := e.Purges.Purge(ctx, r)
+		receipt.Warnings = e.mirrorWarnings(r, parts.coveredByAll())
+		return receipt, nil
 	}
 
 	var warnings purgeWarnings
@@ -54,10 +56,13 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error
 	}
 
 	ds := parts.implied()
+	if ds.hasMirror() {
+		warnOfMirrorTags(r.Tags, &warnings)
+	}
 	parts.of(ds).Tags = e.planner.resolvePurgeTags(ctx, ds, r.Tags, &warnings)
 
 	receipt := e.Purges.PurgeTogether(ctx, parts.list()...)
-	receipt.Warnings = warnings.list()
+	receipt.Warnings = append(warnings.list(), e.mirrorWarnings(r, parts.withItems())...)
 	return receipt, nil
 }
 

@@ -54,6 +54,24 @@ func (p *purgeParts) list() (requests []purge.Request) {
 	return requests
 }
 
+// coveredByAll returns the datasets that a purge of everything applies to.
+func (p *purgeParts) coveredByAll() []*dataset {
+	if p.named != nil {
+		return []*dataset{p.named}
+	}
+	return p.table.list
+}
+
+// withItems returns the datasets that have a URL, a prefix or a tag in the purge.
+func (p *purgeParts) withItems() (datasets []*dataset) {
+	for ds, part := range p.parts {
+		if len(part.URLs)+len(part.Prefixes)+len(part.Tags) > 0 {
+			datasets = append(datasets, ds)
+		}
+	}
+	return datasets
+}
+
 // locate returns the dataset of a URL, which selects it as a client's request does, and the URL without the prefix.
 // If it finds no single dataset, it returns a problem instead.
 func (p *purgeParts) locate(u *url.URL) (ds *dataset, rest *url.URL, problem string) {

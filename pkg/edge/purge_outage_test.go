@@ -4,9 +4,11 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"net/http"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -15,6 +17,8 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/mirrortest/standin"
@@ -202,6 +206,105 @@ func TestWhichPurgesLeaveAMirrorsCopy(t *testing.T) {
 				if age <= 60 && w.Header.Get("Cache-Control") != "no-store" {
 					t.Errorf("%s: a browser would take this for fresh: %v", method, w.Header)
 				}
+			}
+		})
+	}
+}
+
+func TestSoftPurgeRemovesAWithdrawnID(t *testing.T) {
+	for _, name := range []string{"batch", "whole batch"} {
+		// If another network has purged the ID first, the edges get the null as an element.
+		for _, hasNull := range []bool{false, true} {
+			rig.RunCase(t, fmt.Sprint(name, " ", hasNull), func(t *testing.T, n *rig.Network) {
+				g, request := startGeneMirror(t, n, "europe-1", "europe-2"), geneRequests[name]
+				wantNull := func(when string, w *rig.Response) {
+					if !strings.Contains(w.Body, `"x":null`) || !strings.Contains(w.Body, `"id":"y"`) {
+						t.Errorf("%s: got %s", when, w)
+					}
+				}
+
+				for _, e := range n.Nodes() {
+					request(e.Caller)
+				}
+				time.Sleep(5 * time.Second)
+				g.withdrawn.Store(true)
+				mustPurge(t, n.Node("europe-1"), purge.Request{Tags: []string{"id:x"}, Soft: true})
+				time.Sleep(5 * time.Second)
+
+				if hasNull {
+					g.Post("/lookup/id", `{"ids":["x"]}`, "Cache-Control", "no-cache, "+httpcache.NoFallbackDirective)
+				}
+				for _, e := range n.Nodes() {
+					wantNull("after the purge, "+e.Name, request(e.Caller))
+				}
+
+				n.Server("mirror").Handle(nil)
+				for _, e := range n.Nodes() {
+					wantNull("without the mirror, "+e.Name, request(e.Caller))
+				}
+			})
+		}
+	}
+}
+
+// A mirror answers a batch of local and upstream IDs as a whole. The node that owns it must check its age too.
+func TestPurgeReachesAnUnsplitBatchThroughASibling(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		g := startGeneMirror(t, n, "europe-1", "europe-2")
+		mirror := n.Server("mirror").Handler()
+		n.Origin("mirror", func(w http.ResponseWriter, r *http.Request) {
+			r.Header.Del(elements.Field)
+			mirror(w, r)
+		})
+		geneRequests["batch"](g.Caller)
+
+		for i, e := range n.Nodes() {
+			time.Sleep(5 * time.Second)
+			g.edition.Add(1)
+			mustPurge(t, e, purge.Request{All: true})
+			wantEdition(t, e.Name, geneRequests["batch"](e.Caller), i+1)
+		}
+	})
+}
+
+func TestReceiptWarnsBeforeAMirror(t *testing.T) {
+	path := purge.Request{Prefixes: []string{"/thing/"}}
+	genes := purge.Request{Tags: []string{"id:A", "id:B"}}
+
+	for _, tt := range []struct {
+		name    string
+		kind    mirrorKind
+		unsaved bool
+		request purge.Request
+		want    []string // a part of each warning
+	}{
+		{"a path", currentMirror, false, path, nil},
+		{"genes", currentMirror, false, genes, []string{"--prefix"}},
+		{"a species", olderMirror, false, purge.Request{Tags: []string{"species:homo_sapiens"}}, []string{"--prefix"}},
+		{"no state", currentMirror, true, path, []string{"--state"}},
+		{"everything, no state", currentMirror, true, purge.Request{All: true}, []string{"--state"}},
+		{"offline", offlineMirror, false, path, []string{"--soft"}},
+		{"offline, soft", offlineMirror, false, purge.Request{All: true, Soft: true}, []string{"--upstream"}},
+		{"local data", localData, true, genes, nil},
+	} {
+		rig.RunCase(t, tt.name, func(t *testing.T, n *rig.Network) {
+			archive := purge.ArchiveConfig{Log: purge.NewLog(purge.LogConfig{}), Logger: slog.New(slog.DiscardHandler)}
+			if !tt.unsaved {
+				archive.Folder = purge.Folder(t.TempDir())
+			}
+
+			mirror := newFakeMirror(tt.kind)
+			mirror.catalogue.Fingerprints = apispec.Fingerprints{apispec.AllData: "1", "homo_sapiens": "2"}
+			mirror.catalogue.Offline = tt.kind == offlineMirror
+			n.Publish(mirror.catalogue)
+			n.Origin("mirror", mirror.ServeHTTP)
+			e := n.Edge("europe-1", func(c *edge.Config) {
+				c.Purges = purge.New(purge.Config{Log: archive.Log, Archive: purge.OpenArchive(t.Context(), archive)})
+			})
+
+			receipt, err := e.Purge(t.Context(), tt.request)
+			if err != nil || !receipt.Complete() || !slices.EqualFunc(receipt.Warnings, tt.want, strings.Contains) {
+				t.Errorf("got %+v and %v, want a confirmed purge with warnings that name %q", receipt, err, tt.want)
 			}
 		})
 	}

@@ -23,7 +23,8 @@ type Receipt struct {
 	ID     string       `json:"id"`
 	Issuer string       `json:"issuer"` // the node that accepted the purge
 	Nodes  []NodeResult `json:"nodes"`  // sorted by name; includes the issuer
-	// Warnings name the items that may match no response, in the form of a [RequestError].
+	// Warnings name the items that may match no response, in the form of a [RequestError]. They also tell if the purge
+	// cannot reach a mirror's answers, or cannot last.
 	Warnings []string `json:"warnings,omitempty"`
 	// Unlisted tells why Nodes may lack members of the network. It is usually empty.
 	Unlisted string `json:"unlisted,omitempty"`
