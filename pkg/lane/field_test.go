@@ -27,7 +27,8 @@ var projectImport = regexp.MustCompile(`"` + regexp.QuoteMeta(modulePath) + `/(p
 var responseHeaders = strings.Fields(`Accept-Ranges Age Alt-Svc Cache-Status Cache-Tag Cdn-Cache-Control Date ETag Etag
 	Ensembl-Data Ensembl-Release Expires Last-Modified Link Location Referrer-Policy Repr-Digest Retry-After Server-Timing
 	Surrogate-Control Timing-Allow-Origin Vary X-Content-Type-Options X-Frame-Options X-Rate-Limit X-Ratelimit X-Runtime
-	Ensembl-Fingerprint Ensembl-Input Ensembl-Missing Ensembl-Source X-RateLimit-Limit X-Squid-Error`)
+	Ensembl-Fingerprint Ensembl-Input Ensembl-Missing Ensembl-Source X-RateLimit-Limit X-Squid-Error
+	X-Ensembl-Rest-Version`)
 
 // unlocated reads headers for a warning, on both paths, and never affects a response.
 const unlocated = "pkg/edge/internal/unlocated"
@@ -37,12 +38,13 @@ var reviewedUses = map[string][]string{
 	"Accept-Charset": {"pkg/rfc9111"}, // only if Vary names it
 
 	// Its presence, Alias.Cookie and requests to sources.
-	"Cookie": {"pkg/edge", "pkg/edge/internal/miss", "pkg/internal/cache/httpcache", "pkg/lane"},
+	"Cookie": {"pkg/edge", "pkg/edge/internal/miss", "pkg/internal/author", "pkg/internal/cache/httpcache",
+		"pkg/lane"},
 
 	// For logs, traces and the node's own requests, and for htslib and mirrored files, which leave the lane.
 	"Referer": {"pkg/edge"},
 	"User-Agent": {"pkg/edge", "pkg/edge/internal/filesite", "pkg/edge/internal/warm", "pkg/fetch", "pkg/health",
-		"pkg/internal/siteproxy", "pkg/rfc9111", "pkg/tracing", unlocated},
+		"pkg/internal/author", "pkg/internal/siteproxy", "pkg/rfc9111", "pkg/tracing", unlocated},
 
 	// Read for purges, which never use the lane.
 	"Soft-Purge": {"pkg/edge"}, "Fastly-Soft-Purge": {"pkg/edge"}, "X-Real-Ip": {"pkg/edge", "pkg/purge"},
