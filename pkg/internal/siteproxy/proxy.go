@@ -23,24 +23,58 @@ const silence = time.Second
 
 var errSilent = errors.New("no response within a second")
 
-// A giveUp decides whether a request stops waiting for a silent proxy. ctx ends when the proxy responds.
-type giveUp func(ctx context.Context, site *url.URL) bool
+// A giveUp decides whether a request stops waiting for a silent proxy. The request's context ends when the proxy
+// responds.
+type giveUp func(*http.Request) bool
 
-func always(context.Context, *url.URL) bool { return true }
+func always(*http.Request) bool { return true }
 
-func never(context.Context, *url.URL) bool { return false }
+func never(*http.Request) bool { return false }
 
-// acceptsConnection reports whether a site has a direct way. Without one, a slow proxy is the client's only chance.
-func (t *Transport) acceptsConnection(ctx context.Context, site *url.URL) bool {
-	port := cmp.Or(site.Port(), map[string]string{"http": "80", "https": "443"}[site.Scheme])
+// respondsDirectly reports whether the site answers HEAD on the direct way before the proxy has answered r. A slow site
+// does not, and neither does a firewall that accepts connections only to drop their data.
+func (t *Transport) respondsDirectly(r *http.Request) bool {
+	asked := time.Now()
+	found, _ := t.directWays.LoadOrStore(siteOf(r.URL), &directWay{turn: make(chan struct{}, 1)})
+	direct := found.(*directWay)
 
-	conn, err := t.dial(ctx, "tcp", net.JoinHostPort(site.Hostname(), port))
-	if err != nil {
+	// A site limits its connections, so all waiting requests together cost it only one more.
+	select {
+	case direct.turn <- struct{}{}:
+		defer func() { <-direct.turn }()
+	case <-r.Context().Done():
 		return false
 	}
 
-	conn.Close()
-	return true
+	// Another request has found the proxy slower than the direct way, while this one waited.
+	if !direct.responded.Before(asked) {
+		return true
+	}
+
+	responds := t.answersHEAD(r)
+	if responds {
+		direct.responded = time.Now()
+	}
+	return responds
+}
+
+// directWay is what the requests for one site know of the way without the proxy.
+type directWay struct {
+	turn      chan struct{} // is held by the request that tries the way, and guards responded
+	responded time.Time
+}
+
+func (t *Transport) answersHEAD(r *http.Request) bool {
+	head := headFor(r.Context(), r)
+	resp, err := t.base.RoundTrip(head)
+	if err != nil {
+		return false
+	}
+	resp.Body.Close()
+
+	// Without TLS, a firewall can answer with a page of its own.
+	lacksHEAD := resp.StatusCode == http.StatusMethodNotAllowed || resp.StatusCode == http.StatusNotImplemented
+	return r.URL.Scheme == "https" || lacksHEAD || comesOnlyFromSites(head, resp)
 }
 
 func (t *Transport) throughProxy(whenSilent giveUp) way {
@@ -72,7 +106,7 @@ func (t *Transport) askProxy(r *http.Request, whenSilent giveUp) (*http.Response
 		out.Header.Set("Cache-Control", "no-cache")
 	}
 
-	stopWatching := watch(ctx, r.URL, whenSilent, cancel)
+	stopWatching := watch(r, whenSilent, cancel)
 	resp, err := t.base.RoundTrip(out)
 	stopWatching()
 
@@ -96,8 +130,8 @@ func (t *Transport) askProxy(r *http.Request, whenSilent giveUp) (*http.Response
 }
 
 // watch cancels a request if the proxy is silent and whenSilent gives it up. It cancels nothing once stop has returned.
-func watch(ctx context.Context, site *url.URL, whenSilent giveUp, cancel context.CancelCauseFunc) (stop func()) {
-	ctx, end := context.WithCancel(ctx)
+func watch(r *http.Request, whenSilent giveUp, cancel context.CancelCauseFunc) (stop func()) {
+	ctx, end := context.WithCancel(r.Context())
 	ended := make(chan struct{})
 
 	go func() {
@@ -108,7 +142,7 @@ func watch(ctx context.Context, site *url.URL, whenSilent giveUp, cancel context
 			return
 		}
 
-		isGivenUp := whenSilent(ctx, site)
+		isGivenUp := whenSilent(r.WithContext(ctx))
 		if isGivenUp {
 			cancel(errSilent)
 		}

@@ -5,7 +5,9 @@
 // The proxy is asked first. If it fails, the site is asked directly, because a machine's proxy need not admit every
 // site that the machine reaches. A site that has responded directly is asked that way until the proxy works.
 //
-// One request is never on both ways at once, because a site limits its connections.
+// Silence alone is no failure, because the site may be slow. A silent proxy is given up only for a site that responds
+// directly meanwhile. That is found out with one HEAD at a time. One request is never on both ways at once, because a
+// site limits its connections.
 //
 // A response that the proxy may have written itself counts as a failure of the proxy, and never reaches the caller.
 package siteproxy
@@ -16,7 +18,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/http/httptrace"
 	"net/url"
@@ -31,17 +32,23 @@ const retryEvery = time.Minute
 type Transport struct {
 	base   http.RoundTripper
 	logger *slog.Logger
-	dial   func(ctx context.Context, network, address string) (net.Conn, error)
+
+	directWays sync.Map // *directWay by siteOf
 
 	mu       sync.Mutex
-	bypassed map[string]time.Time // the last failure or trial of the proxy, by siteOf
-	warned   time.Time            // see warnOfFailure
+	bypassed map[string]*bypass // by siteOf
+	warned   time.Time          // see warnOfFailure
+}
+
+// bypass is the time in which a site is asked directly.
+type bypass struct {
+	tried    time.Time // the last failure or trial of the proxy
+	isLogged bool
 }
 
 // New returns a Transport. base must follow its choice of the way; see [Configure]. logger may be nil.
 func New(base http.RoundTripper, logger *slog.Logger) *Transport {
-	return &Transport{base: base, logger: cmp.Or(logger, slog.New(slog.DiscardHandler)),
-		dial: new(net.Dialer).DialContext, bypassed: map[string]time.Time{}}
+	return &Transport{base: base, logger: cmp.Or(logger, slog.New(slog.DiscardHandler)), bypassed: map[string]*bypass{}}
 }
 
 func siteOf(u *url.URL) string { return u.Scheme + "://" + u.Host }
@@ -54,7 +61,7 @@ func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 
 	isBypassed, isTrialDue := t.bypassOf(r.URL)
 	if isTrialDue {
-		go t.tryProxy(trialFor(r))
+		go t.tryProxy(trialFor(r), never)
 	}
 
 	// The proxy is known to fail. If it is silent too, an outage of the site must not keep clients waiting.
@@ -62,16 +69,21 @@ func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 		return inTurn(r, t.directly, t.throughProxy(always))
 	}
 
-	resp, err := t.throughProxy(t.acceptsConnection)(r)
+	resp, err := t.throughProxy(t.respondsDirectly)(r)
 	if err == nil || r.Context().Err() != nil {
 		return resp, err
 	}
 
-	// The site may be merely slow, and a firewall may accept a connection only to reset it.
-	if errors.Is(err, errSilent) {
-		return inTurn(r, t.bypassing(err), t.throughProxy(never))
+	if !errors.Is(err, errSilent) {
+		return after(err, r, t.bypassing(err))
 	}
-	return after(err, r, t.bypassing(err))
+
+	// The site has answered HEAD directly. If it is slow, this client may give up, and the next must not begin anew.
+	isNew := t.beginBypass(r.URL)
+	if isNew {
+		go t.blameIfSilentAgain(trialFor(r))
+	}
+	return inTurn(r, t.directly, t.throughProxy(never))
 }
 
 // A way sends a request directly or through the proxy.
@@ -117,9 +129,35 @@ func (t *Transport) bypassing(failure error) way {
 			return resp, nil
 		}
 
-		t.beginBypass(r.URL, failure)
+		isNew := t.beginBypass(r.URL)
+		if isNew {
+			t.blame(r.URL, failure)
+		}
 		return resp, nil
 	}
+}
+
+// blameIfSilentAgain gives the proxy the same HEAD as the direct way. The site may have been slow for one file only.
+func (t *Transport) blameIfSilentAgain(trial *http.Request) {
+	err := t.tryProxy(trial, t.respondsDirectly)
+	if err != nil {
+		t.blame(trial.URL, err)
+	}
+}
+
+func (t *Transport) blame(site *url.URL, failure error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	// Another request has got through the proxy meanwhile.
+	b, isBypassed := t.bypassed[siteOf(site)]
+	if !isBypassed {
+		return
+	}
+
+	b.isLogged = true
+	t.logger.Warn("files: the site is asked directly until the proxy works; mend the proxy, or add the site to NO_PROXY",
+		"site", siteOf(site), "err", failure)
 }
 
 // warnOfFailure logs a failure of the proxy that the direct way has not made good, at most once in retryEvery. Where a
@@ -141,57 +179,60 @@ func (t *Transport) bypassOf(site *url.URL) (isBypassed, isTrialDue bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	last, isBypassed := t.bypassed[siteOf(site)]
-	if !isBypassed || time.Since(last) < retryEvery {
+	b, isBypassed := t.bypassed[siteOf(site)]
+	if !isBypassed || time.Since(b.tried) < retryEvery {
 		return isBypassed, false
 	}
 
-	t.bypassed[siteOf(site)] = time.Now()
+	b.tried = time.Now()
 	return true, true
 }
 
-func (t *Transport) beginBypass(site *url.URL, failure error) {
+// beginBypass reports whether the site was asked through the proxy until now.
+func (t *Transport) beginBypass(site *url.URL) (isNew bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
 	if _, isBypassed := t.bypassed[siteOf(site)]; isBypassed {
-		return
+		return false
 	}
 
-	t.bypassed[siteOf(site)] = time.Now()
-	t.logger.Warn("files: the site is asked directly until the proxy works; mend the proxy, or add the site to NO_PROXY",
-		"site", siteOf(site), "err", failure)
+	t.bypassed[siteOf(site)] = &bypass{tried: time.Now()}
+	return true
 }
 
 func (t *Transport) endBypass(site *url.URL) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	if _, isBypassed := t.bypassed[siteOf(site)]; !isBypassed {
-		return
-	}
-
+	b, isBypassed := t.bypassed[siteOf(site)]
 	delete(t.bypassed, siteOf(site))
-	t.logger.Info("files: the site is asked through the proxy again", "site", siteOf(site))
+
+	if isBypassed && b.isLogged {
+		t.logger.Info("files: the site is asked through the proxy again", "site", siteOf(site))
+	}
 }
 
 // tryProxy ends the bypass if the proxy works. No client waits for it.
-func (t *Transport) tryProxy(trial *http.Request) {
+func (t *Transport) tryProxy(trial *http.Request, whenSilent giveUp) error {
 	ctx, cancel := context.WithTimeout(trial.Context(), retryEvery)
 	defer cancel()
 
-	resp, err := t.throughProxy(never)(trial.WithContext(ctx))
+	resp, err := t.throughProxy(whenSilent)(trial.WithContext(ctx))
 	if err == nil {
 		resp.Body.Close()
 	}
+	return err
 }
 
 // trialFor returns a HEAD request for the file of r. It may outlive r.
-func trialFor(r *http.Request) *http.Request {
-	trial := r.Clone(untraced{context.WithoutCancel(r.Context())})
-	trial.Method = http.MethodHead
-	trial.Header = http.Header{"User-Agent": trial.Header["User-Agent"]}
-	return trial
+func trialFor(r *http.Request) *http.Request { return headFor(context.WithoutCancel(r.Context()), r) }
+
+func headFor(ctx context.Context, r *http.Request) *http.Request {
+	head := r.Clone(untraced{ctx})
+	head.Method = http.MethodHead
+	head.Header = http.Header{"User-Agent": head.Header["User-Agent"]}
+	return head
 }
 
 // untraced keeps the values by which the base transport finds the site, but not the hooks of the first request.

@@ -12,7 +12,9 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -79,7 +81,6 @@ func newScene(n *simnet.Network) *scene {
 	Configure(base)
 
 	s.transport = New(base, slog.New(slog.NewTextHandler(&s.log, nil)))
-	s.transport.dial = dial
 	return s
 }
 
@@ -347,6 +348,128 @@ func TestSlowSiteBehindTheProxy(t *testing.T) {
 	play(t, "a firewall that resets", func(t *testing.T, s *scene) {
 		s.setSite(slow(s))
 		s.want(t, "https", "200 proxy", silence+delay)
+	})
+}
+
+func TestSlowSiteIsNotBlamedOnTheProxy(t *testing.T) {
+	const delay = 1500 * time.Millisecond
+	pausing := func(s *scene, w http.ResponseWriter, r *http.Request) {
+		wake.After(r.Context(), delay)
+		s.nameSender(w, r)
+	}
+
+	// directly answers the edge's own requests to the site.
+	for name, c := range map[string]struct {
+		directly func(*scene, http.ResponseWriter, *http.Request)
+		schemes  []string
+	}{
+		"an open direct way":         {pausing, schemes},
+		"a firewall that drops data": {func(_ *scene, w http.ResponseWriter, r *http.Request) { stall(w, r) }, schemes},
+		"a firewall's page":          {func(_ *scene, w http.ResponseWriter, r *http.Request) { page(403)(w, r) }, []string{"http"}},
+	} {
+		play(t, name, func(t *testing.T, s *scene) {
+			s.setSite(func(w http.ResponseWriter, r *http.Request) {
+				address, _, _ := net.SplitHostPort(r.RemoteAddr)
+				if s.Host(address).Name == "edge" {
+					c.directly(s, w, r)
+					return
+				}
+				pausing(s, w, r)
+			})
+
+			for _, scheme := range slices.Repeat(c.schemes, 2) {
+				s.want(t, scheme, "200 proxy", delay)
+			}
+			if s.log.Len() > 0 {
+				t.Errorf("want an empty log, got %q", s.log.String())
+			}
+		})
+	}
+
+	play(t, "only files are slow", func(t *testing.T, s *scene) {
+		s.setSite(func(w http.ResponseWriter, r *http.Request) {
+			if r.Method == http.MethodGet {
+				pausing(s, w, r)
+			}
+		})
+		s.want(t, "https", "200", silence+delay)
+
+		s.setSite(s.nameSender)
+		s.want(t, "https", "200 proxy", 0)
+		if s.log.Len() > 0 {
+			t.Errorf("want an empty log, got %q", s.log.String())
+		}
+	})
+
+	play(t, "but a proxy that hangs before it is", func(t *testing.T, s *scene) {
+		s.setProxy(stall)
+		s.setSite(func(w http.ResponseWriter, r *http.Request) { pausing(s, w, r) })
+
+		s.want(t, "http", "200 edge", silence+2*delay)
+		s.want(t, "http", "200 edge", delay)
+
+		time.Sleep(5 * time.Second)
+		synctest.Wait()
+		if got := s.log.String(); strings.Count(got, "WARN") != 1 {
+			t.Errorf("want one warning, got %q", got)
+		}
+	})
+
+	play(t, "also if the first client gives up", func(t *testing.T, s *scene) {
+		s.setProxy(stall)
+		s.setSite(func(w http.ResponseWriter, r *http.Request) {
+			wake.After(r.Context(), 20*time.Second)
+			s.nameSender(w, r)
+		})
+
+		s.get(t, "https")
+		s.want(t, "https", "200 edge", 20*time.Second)
+	})
+}
+
+func TestCrowdBehindTheProxy(t *testing.T) {
+	const crowd = 20
+	run := func(t *testing.T, s *scene, want string) (peak int) {
+		var mu sync.Mutex
+		running := 0
+		count := func(change int) {
+			mu.Lock()
+			defer mu.Unlock()
+			running += change
+			peak = max(peak, running)
+		}
+
+		s.setSite(func(w http.ResponseWriter, r *http.Request) {
+			time.Sleep(time.Millisecond) // the handler of a cancelled request returns first
+			count(1)
+			defer count(-1)
+
+			wake.After(r.Context(), 3*time.Second)
+			s.nameSender(w, r)
+		})
+
+		var all sync.WaitGroup
+		for range crowd {
+			all.Go(func() {
+				if got, took := s.get(t, "http"); got != want || took > 15*time.Second {
+					t.Errorf("got %q after %v, want %q", got, took, want)
+				}
+			})
+		}
+		all.Wait()
+		time.Sleep(time.Minute)
+		count(0)
+		return peak
+	}
+
+	play(t, "that works", func(t *testing.T, s *scene) {
+		if peak := run(t, s, "200 proxy"); peak > crowd+1 {
+			t.Errorf("the site had %d requests at once, want at most %d", peak, crowd+1)
+		}
+	})
+	play(t, "that hangs", func(t *testing.T, s *scene) {
+		s.setProxy(stall)
+		run(t, s, "200 edge")
 	})
 }
 
