@@ -42,7 +42,7 @@ func Indexes(file string) (paths []string) {
 // SeeksIn reports whether htslib may read only a part of a request's target. It reads all of an index or of plain text.
 func SeeksIn(target string) bool {
 	file, _, _ := strings.Cut(target, "?")
-	return !IsText(file) && !isIndex(file)
+	return !IsText(file) && !IsIndex(file)
 }
 
 // IsText reports whether a request's target names a file of plain text.
@@ -51,13 +51,14 @@ func IsText(target string) bool {
 	return slices.Contains([]string{".vcf", ".sam", ".bed", ".txt", ".tsv", ".fastq", ".fq"}, path.Ext(file))
 }
 
-func isIndex(file string) bool {
+// IsIndex reports whether a path names an index.
+func IsIndex(file string) bool {
 	return slices.Contains([]string{".tbi", ".csi", ".bai", ".crai", ".fai", ".gzi"}, path.Ext(file))
 }
 
 // stemOf is equal for a file and its indexes.
 func stemOf(file string) string {
-	if isIndex(file) {
+	if IsIndex(file) {
 		file = withoutExtension(file)
 	}
 	if indexesByFormat[path.Ext(file)] != nil {

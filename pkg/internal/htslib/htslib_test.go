@@ -71,24 +71,62 @@ func TestPause(t *testing.T) {
 
 func TestIndexMustBelongToTheOpenedFile(t *testing.T) {
 	earlier, modified, later := time.Unix(1, 0), time.Unix(2, 0), time.Unix(3, 0)
+	confirmed := Version{Modified: modified, Confirmed: later}
+	stored := Version{Modified: modified, Confirmed: modified, Fallback: true}
 
-	for _, c := range []struct {
-		fileIsFallback bool
-		index          Version
-		want           bool
+	for name, c := range map[string]struct {
+		one, other Version
+		want       bool
 	}{
-		{false, Version{Confirmed: earlier}, true},
-		{false, Version{Confirmed: later, Fallback: true}, false},
-		{true, Version{Confirmed: later}, false},
-		{true, Version{Confirmed: later, Fallback: true}, true},
-		{true, Version{Confirmed: earlier, Fallback: true}, false},
+		"both are confirmed":             {confirmed, Version{Confirmed: earlier, IsNew: true}, true},
+		"both are copies":                {stored, Version{Confirmed: later, Fallback: true}, true},
+		"one is confirmed unchanged":     {confirmed, stored, true},
+		"one is new":                     {Version{Confirmed: later, IsNew: true}, stored, false},
+		"a copy predates the other":      {stored, Version{Confirmed: earlier, Fallback: true}, false},
+		"it predates a confirmed one":    {confirmed, Version{Confirmed: earlier, Fallback: true}, false},
+		"one was seen to change":         {Version{Confirmed: later, ChangedAfter: modified}, stored, false},
+		"a copy was seen to change":      {Version{Confirmed: later, ChangedAfter: modified, Fallback: true}, stored, false},
+		"it changed before confirmation": {Version{Confirmed: later, ChangedAfter: earlier}, stored, true},
 	} {
-		var all Requests
-		file, _ := all.Begin(netip.Addr{}, "/a.bam")
-		file.MayGet(Version{Modified: modified, Fallback: c.fileIsFallback})
-
-		if index, _ := all.Begin(netip.Addr{}, "/a.bai"); index.MayGet(c.index) != c.want {
-			t.Errorf("%+v: got %t", c, !c.want)
+		for _, order := range [][2]string{{"/a.bam", "/a.bai"}, {"/a.vcf.gz", "/a.vcf.gz.tbi"}, {"/a.fa.fai", "/a.fa"},
+			{"/a.fa.gz.gzi", "/a.fa.gz"}} {
+			for _, versions := range [][2]Version{{c.one, c.other}, {c.other, c.one}} {
+				var all Requests
+				if !mayGet(&all, order[0], versions[0]) || mayGet(&all, order[1], versions[1]) != c.want {
+					t.Errorf("%s: %s with %+v: want %t for the second", name, order, versions, c.want)
+				}
+			}
 		}
+	}
+}
+
+func mayGet(all *Requests, target string, v Version) bool {
+	r, end := all.Begin(netip.Addr{}, target)
+	defer end()
+	return r.MayGet(v)
+}
+
+func TestRetriesProlongNoRefusal(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var all Requests
+		mayGet(&all, "/a.fa.fai", Version{Confirmed: time.Unix(1, 0), Fallback: true})
+
+		began := time.Now()
+		for !mayGet(&all, "/a.fa", Version{Modified: time.Unix(2, 0)}) && time.Since(began) < time.Hour {
+			time.Sleep(time.Second)
+		}
+		if took := time.Since(began); took < ReadLasts || took > 2*ReadLasts {
+			t.Errorf("a program that reads no index was refused for %v", took)
+		}
+	})
+}
+
+func TestFilesWithOneStemAreNoPair(t *testing.T) {
+	var all Requests
+	mayGet(&all, "/a.cram", Version{})
+	mayGet(&all, "/a.fa", Version{Fallback: true})
+
+	if !mayGet(&all, "/a.cram.crai", Version{IsNew: true}) {
+		t.Error("the index of a.cram was compared with a.fa")
 	}
 }

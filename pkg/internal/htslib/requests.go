@@ -20,22 +20,25 @@ const (
 	reaction = 100 * time.Millisecond
 	// maxPause limits the delay by another program's requests.
 	maxPause = 10 * time.Second
-	// readLasts is how long a read is remembered after the start of its latest request.
-	readLasts = time.Minute
+	// ReadLasts is how long a read is remembered after the start of its latest request.
+	ReadLasts = time.Minute
 )
 
 // Requests holds htslib's recent requests. The zero value is ready, and safe for concurrent use.
-type Requests struct{ reads ttlmap.Map[*read] }
+type Requests struct {
+	reads ttlmap.Map[*read]
+	pairs pairs
+}
 
 // read is one client's reading of a file and its index.
-type read struct {
-	latest atomic.Pointer[Request]
-	opened atomic.Pointer[Version]
-}
+type read struct{ latest atomic.Pointer[Request] }
 
 // Request is a running request. One goroutine uses it.
 type Request struct {
 	read     *read
+	pairs    *pairs
+	client   netip.Addr
+	path     string
 	forIndex bool
 	answered context.Context // ends when the client can go on
 	answer   context.CancelFunc
@@ -50,42 +53,12 @@ func (all *Requests) Begin(client netip.Addr, target string) (_ *Request, end fu
 	if !found {
 		current = new(read)
 	}
-	all.reads.Put(key, current, now.Add(readLasts), now)
+	all.reads.Put(key, current, now.Add(ReadLasts), now)
 
-	r := &Request{read: current, forIndex: isIndex(file)}
+	r := &Request{read: current, pairs: &all.pairs, client: client, path: file, forIndex: IsIndex(file)}
 	r.answered, r.answer = context.WithCancel(context.Background())
 	current.latest.Store(r)
 	return r, r.answer
-}
-
-// Version describes the response to a request without a range.
-type Version struct {
-	Modified, Confirmed time.Time // by the site's clock; either may be zero
-	Fallback            bool      // a cache has served it because the site has failed
-}
-
-// MayGet reports whether r may get a version. That is not so for an index which may belong to another version than
-// the file that the client has just opened.
-func (r *Request) MayGet(v Version) bool {
-	if !r.forIndex {
-		r.read.opened.Store(&v)
-		return true
-	}
-
-	file := r.read.opened.Load()
-	if file == nil {
-		return true
-	}
-
-	predatesFile := v.Fallback && v.Confirmed.Before(file.Modified)
-	if v.Fallback == file.Fallback && !predatesFile {
-		return true
-	}
-
-	if !v.Fallback { // the site is back, and some programs ask for the index first
-		r.read.opened.Store(nil)
-	}
-	return false
 }
 
 // Answered notes that the response begins. r may be nil.

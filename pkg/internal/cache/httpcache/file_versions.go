@@ -25,6 +25,8 @@ const (
 	validateAtSite = "max-age=0, mirror-file"
 	// passRangesFor is how long the ranges of a file are passed on after a conflict of its versions.
 	passRangesFor = 24 * time.Hour
+	// changedAfterField is stored with an index that has replaced another. It holds [htslib.Version.ChangedAfter].
+	changedAfterField = "Mirror-Changed-After"
 )
 
 // NeedsSite reports whether a stored response serves the request only if the site confirms it, or fails.
@@ -64,7 +66,12 @@ func (c *Cache) noteFetched(ctx context.Context, req *Request, stored Lookup, re
 		return
 	}
 
-	if !req.mayBeNewVersion(resp) || isSameVersion(old, resp.Entry) {
+	if !req.mayBeNewVersion(resp) {
+		return
+	}
+
+	req.compareWithCopy(resp, old)
+	if isSameVersion(old, resp.Entry) {
 		return
 	}
 
@@ -80,6 +87,56 @@ func (c *Cache) noteFetched(ctx context.Context, req *Request, stored Lookup, re
 		c.storage.delete(ctx, req.Key)
 		c.storage.delete(ctx, req.fetchKey()) // also the head, which a lookup does not show if it finds a whole copy
 	}
+}
+
+// compareWithCopy records in a fetched response what [Response.HtslibVersion] must know of the copy that it replaces.
+func (req *Request) compareWithCopy(resp *Response, old *store.Response) {
+	// A stale copy that stands in for the site's response is shared, and has not changed.
+	if resp.FromStore {
+		return
+	}
+	before, h := old.Header, resp.Entry.Header
+
+	// Unlike isSameVersion, this needs no proof. A site without validators would otherwise change with each request.
+	isAlike := lengthIn(old) == lengthIn(resp.Entry) && before.Get("Etag") == h.Get("Etag") &&
+		before.Get("Last-Modified") == h.Get("Last-Modified")
+	if isAlike {
+		resp.repeatsCopy = h.Get("Etag") != "" || h.Get("Last-Modified") != ""
+		if before[changedAfterField] != nil {
+			h[changedAfterField] = before[changedAfterField]
+		}
+		return
+	}
+
+	// A changed file needs no mark, because it deletes its indexes.
+	filePath, _, _ := strings.Cut(req.Target, "?")
+	if !htslib.IsIndex(filePath) {
+		return
+	}
+
+	// The change lies between the two dates. A file that the same job has fetched just before must still fit.
+	lastSeen, _ := rfc9111.ParseDate(before.Get("Date"))
+	fetched, _ := rfc9111.ParseDate(h.Get("Date"))
+	changedAfter := fetched.Add(-htslib.ReadLasts)
+	if lastSeen.After(changedAfter) {
+		changedAfter = lastSeen
+	}
+	h.Set(changedAfterField, changedAfter.UTC().Format(http.TimeFormat))
+}
+
+// HtslibVersion describes a response for a file or an index, so that they can be paired.
+func (resp *Response) HtslibVersion() (v htslib.Version) {
+	h := resp.Entry.Header
+	v.Modified, _ = rfc9111.ParseDate(h.Get("Last-Modified"))
+	v.Confirmed, _ = rfc9111.ParseDate(h.Get("Date"))
+	v.ChangedAfter, _ = rfc9111.ParseDate(h.Get(changedAfterField))
+
+	v.Fallback = resp.FromStore || HasDetail(resp.EarlierHops, InsteadOfError)
+
+	isNotModified := func(hop string) bool { return strings.Contains(hop, "; fwd-status=304") }
+	hadCopy := resp.FwdStatus == http.StatusNotModified || resp.repeatsCopy
+	v.IsNew = !v.Fallback && !hadCopy && !slices.ContainsFunc(resp.EarlierHops["Cache-Status"], isNotModified)
+	return v
 }
 
 // mayBeNewVersion reports whether a fetched response can show that a file has changed.

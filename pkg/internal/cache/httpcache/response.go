@@ -47,6 +47,7 @@ type Response struct {
 	storable      bool
 	answersOthers bool // it is storable, and requests that are waiting for the same key may use it
 	alwaysShared  bool // the waiters get it even if it is not storable; see storable.go
+	repeatsCopy   bool // the source has sent the stored version of a file again, in place of a 304
 	vary          []string
 	variant       string        // rfc9111.VaryKey of the request that was sent
 	outdated      string        // the key of a stored long body or head that this response replaces
