@@ -195,6 +195,105 @@ func TestFilesGiveHtslibAStoredFileBesideDownloads(t *testing.T) {
 	})
 }
 
+func TestSmallFilesWaitForNoDownload(t *testing.T) {
+	const limit = 20
+
+	for name, c := range map[string]struct {
+		downloads, smallSize int
+		inRanges, together   bool
+	}{
+		"20 downloads":           {downloads: 20, smallSize: 20_000},
+		"more than the places":   {downloads: 32, smallSize: 20_000},
+		"ranges, as of aria2":    {downloads: 32, smallSize: 20_000, inRanges: true},
+		"files of a megabyte":    {downloads: 20, smallSize: 1 << 20},
+		"all small ones at once": {downloads: 20, smallSize: 20_000, together: true},
+	} {
+		rig.RunCase(t, name, func(t *testing.T, n *rig.Network) {
+			s := newLimitedSite(t, n, 5<<20, time.Minute, limit)
+			e := s.edge("europe-1", withoutFileStore)
+
+			small := siteBytes()[:c.smallSize]
+			s.Handle(func(w http.ResponseWriter, r *http.Request) {
+				if !strings.HasPrefix(r.URL.Path, "/base/small") {
+					s.serveSlowly(w, r)
+					return
+				}
+
+				rig.Pause(r, time.Millisecond)
+				s.count(1)
+				defer s.count(-1)
+				rig.Pause(r, 100*time.Millisecond)
+				serveOneFile("small.gz", small)(w, r)
+			})
+
+			fetchTen := func(folder string) time.Duration {
+				var all sync.WaitGroup
+				began := time.Now()
+				for i := range 10 {
+					all.Go(func() {
+						if got := e.Get(fmt.Sprint(sitePrefix, folder, i)); got.Body != small {
+							t.Errorf("a small file: got %v", got)
+						}
+					})
+					if !c.together {
+						all.Wait()
+					}
+				}
+				all.Wait()
+				return time.Since(began)
+			}
+			idle := fetchTen("/small/idle/")
+
+			var downloads sync.WaitGroup
+			for i := range c.downloads {
+				downloads.Go(func() {
+					target := fmt.Sprint(mirroredFile, i)
+					if !c.inRanges {
+						s.want(target, e.Get(target))
+					} else if got := e.Get(target, "Range", fmt.Sprint("bytes=1-", s.size-1)); got.Body != s.content()[1:] {
+						t.Errorf("a range: got %v", got)
+					}
+				})
+				time.Sleep(10 * time.Millisecond)
+			}
+			time.Sleep(8 * time.Second)
+
+			busy := fetchTen("/small/busy/")
+			t.Logf("idle: %v, busy: %v", idle, busy)
+			if busy > 2*idle+time.Second {
+				t.Errorf("ten small files took %v, and %v on the idle mirror", busy, idle)
+			}
+
+			downloads.Wait()
+			if peak := s.mostAtOnce(); peak > limit {
+				t.Errorf("the site had %d requests at once, want at most %d", peak, limit)
+			}
+			if inUse, waiting := e.SiteConnections(); inUse["site"]+waiting["site"] != 0 {
+				t.Errorf("at the end, %v are in use and %v wait", inUse, waiting)
+			}
+		})
+	}
+}
+
+// Files of a few bytes may come slowly too, and must then take turns like any others.
+func TestSlowSmallFilesThatArriveOneByOneAllFinish(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := newLimitedSite(t, n, 128<<10, 20*time.Second, 20)
+		e := s.edge("europe-1", withoutFileStore)
+
+		var all sync.WaitGroup
+		for i := range 80 {
+			all.Go(func() { s.want(fmt.Sprint("file ", i), e.Get(fmt.Sprint(mirroredFile, i))) })
+			time.Sleep(20 * time.Millisecond)
+		}
+		all.Wait()
+
+		if peak := s.mostAtOnce(); peak > s.limit {
+			t.Errorf("the site had %d requests at once, want at most %d", peak, s.limit)
+		}
+	})
+}
+
 func TestFilesReachSlowAndFastClientsOfThreeRegions(t *testing.T) {
 	if testing.Short() {
 		t.Skip("size: 50 downloads through three regions")

@@ -22,5 +22,6 @@
 // not get these. They are sent if a response has another form than the copy that it would replace, or is a web page.
 //
 // A site gets a fixed number of requests at once, because it sees a whole network as one client. Downloads take turns
-// at these places, so long files and slow clients keep nobody out. With HTTP/2, each stream takes a place.
+// at these places, so long files and slow clients keep nobody out. With HTTP/2, each stream takes a place. A turn
+// comes only every few seconds, so one of the places passes from one new request to the next while these are short.
 package filesite

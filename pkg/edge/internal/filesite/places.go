@@ -22,6 +22,11 @@ const (
 //
 // The interruptions are spread evenly over longestWait. A site needs a moment to notice a closed connection, so it
 // would count many at the same time as too many connections.
+//
+// A job of many small files would wait that long for each of them. So the first new request in the queue need not wait
+// for its turn: once in shortestTurn, it interrupts a response at once. Its place is the express place. When its
+// response ends, that place is kept for the next new request, which also finds the connection open. A long response
+// just stays, like any other. Only one place is kept, so downloads share all the others.
 type places struct {
 	limit int
 
@@ -29,7 +34,11 @@ type places struct {
 	taken       int
 	waiting     []*waiter
 	offered     []*place  // oldest first
-	interrupted time.Time // of the latest interruption
+	interrupted time.Time // of the latest interruption by the first waiter
+
+	express   *place    // nil once its response has ended, or is interrupted
+	hurried   time.Time // when a new request last went ahead of the queue
+	keptUntil time.Time // until then, one free place is only for a new request
 }
 
 // place is the right to one request.
@@ -46,7 +55,8 @@ type place struct {
 // waiter is a request in the queue.
 type waiter struct {
 	position int           // at its arrival, from 1
-	changed  chan struct{} // tells the first waiter to look again
+	isNew    bool          // it continues no download, so its response may be short
+	changed  chan struct{} // tells it to look again
 }
 
 func (ps *places) use() (taken, waiting int) {
@@ -84,13 +94,21 @@ func (ps *places) takeLeaving(free int) *place {
 }
 
 // await waits for a place.
-func (ps *places) await(ctx context.Context) (*place, error) {
+func (ps *places) await(ctx context.Context) (*place, error) { return ps.queue(ctx, &waiter{}) }
+
+// awaitAsNew is await for a request that may use the express place.
+func (ps *places) awaitAsNew(ctx context.Context) (*place, error) {
+	// If the only place were kept for new requests, no download would finish.
+	return ps.queue(ctx, &waiter{isNew: ps.limit > 1})
+}
+
+func (ps *places) queue(ctx context.Context, w *waiter) (*place, error) {
 	p := ps.takeFree()
 	if p != nil {
 		return p, nil
 	}
 
-	w := ps.enqueue()
+	ps.enqueue(w)
 	for {
 		next := ps.advance(w)
 		if next.taken != nil {
@@ -101,9 +119,14 @@ func (ps *places) await(ctx context.Context) (*place, error) {
 			continue
 		}
 
+		var due <-chan time.Time
+		if !next.due.IsZero() {
+			due = time.After(time.Until(next.due))
+		}
+
 		select {
 		case <-w.changed:
-		case <-next.due:
+		case <-due:
 		case <-ctx.Done():
 			ps.leave(w)
 			return nil, context.Cause(ctx)
@@ -111,14 +134,13 @@ func (ps *places) await(ctx context.Context) (*place, error) {
 	}
 }
 
-func (ps *places) enqueue() *waiter {
+func (ps *places) enqueue(w *waiter) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 
-	w := &waiter{position: len(ps.waiting) + 1, changed: make(chan struct{}, 1)}
+	w.position, w.changed = len(ps.waiting)+1, make(chan struct{}, 1)
 	ps.waiting = append(ps.waiting, w)
 	ps.wakeFirst() // a longer queue moves faster
-	return w
 }
 
 func (ps *places) leave(w *waiter) {
@@ -133,47 +155,126 @@ func (ps *places) dequeue(w *waiter) {
 	ps.wakeFirst()
 }
 
-// wakeFirst tells the first waiter of a change. The caller holds ps.mu.
+// wakeFirst tells the first waiter and the first new one of a change. The caller holds ps.mu.
 func (ps *places) wakeFirst() {
 	if len(ps.waiting) > 0 {
 		wake.Signal(ps.waiting[0].changed)
 	}
+	if w := ps.firstNew(); w != nil {
+		wake.Signal(w.changed)
+	}
 }
 
-// step is what a waiter does next. At most one field is set. With none, it waits for a change.
+// firstNew returns nil if no new request waits. The caller holds ps.mu.
+func (ps *places) firstNew() *waiter {
+	i := slices.IndexFunc(ps.waiting, func(w *waiter) bool { return w.isNew })
+	if i < 0 {
+		return nil
+	}
+	return ps.waiting[i]
+}
+
+// step is what a waiter does next. With neither place, it waits for a change, or until the step is due.
 type step struct {
 	taken       *place
 	toInterrupt *place
-	due         <-chan time.Time // of the next interruption
+	due         time.Time // may be zero
 }
+
+func (s step) waits() bool { return s.taken == nil && s.toInterrupt == nil }
 
 func (ps *places) advance(w *waiter) step {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 
-	if ps.waiting[0] != w {
+	var ahead step
+	if ps.firstNew() == w {
+		ahead = ps.goAhead(w)
+	}
+	if !ahead.waits() || ps.waiting[0] != w {
+		return ahead
+	}
+
+	inTurn := ps.takeTurn(w)
+	inTurn.due = earlier(inTurn.due, ahead.due)
+	return inTurn
+}
+
+// earlier returns the earlier of two times. A zero time means never.
+func earlier(a, b time.Time) time.Time {
+	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
+		return b
+	}
+	return a
+}
+
+// goAhead is the step of the first new request. The caller holds ps.mu.
+func (ps *places) goAhead(w *waiter) step {
+	now := time.Now()
+
+	if now.Before(ps.keptUntil) && ps.taken < ps.limit {
+		ps.express = ps.give(w)
+		ps.hurried, ps.keptUntil = now, time.Time{}
+		return step{taken: ps.express}
+	}
+
+	// The first waiter is about to take a free place, and the queue moves on.
+	if ps.taken < ps.limit {
 		return step{}
 	}
 
-	if ps.taken < ps.limit {
-		ps.taken++
-		ps.dequeue(w)
-		return step{taken: &place{of: ps}}
+	next := ps.interruptOldest(ps.hurried.Add(shortestTurn))
+	if next.toInterrupt != nil {
+		ps.hurried, ps.keptUntil = now, now.Add(shortestTurn)
+	}
+	return next
+}
+
+// takeTurn is the step of the first waiter. The caller holds ps.mu.
+func (ps *places) takeTurn(w *waiter) step {
+	free, isKept := ps.limit-ps.taken, time.Now().Before(ps.keptUntil)
+	if isKept {
+		free--
+	}
+	if free > 0 {
+		return step{taken: ps.give(w)}
 	}
 
+	next := ps.interruptOldest(ps.interrupted.Add(ps.pace()))
+	if next.toInterrupt != nil {
+		ps.interrupted = time.Now()
+	}
+	if isKept {
+		next.due = earlier(next.due, ps.keptUntil)
+	}
+	return next
+}
+
+// give turns a waiter into the holder of a free place. The caller holds ps.mu.
+func (ps *places) give(w *waiter) *place {
+	ps.taken++
+	ps.dequeue(w)
+	return &place{of: ps}
+}
+
+// interruptOldest returns the step that interrupts the oldest response, but not before a time. The caller holds ps.mu.
+func (ps *places) interruptOldest(notBefore time.Time) step {
 	// All places belong to requests without a response, or to responses that cannot be resumed.
 	if len(ps.offered) == 0 {
 		return step{}
 	}
 
 	oldest := ps.offered[0]
-	wait := max(shortestTurn-time.Since(oldest.offeredAt), ps.pace()-time.Since(ps.interrupted))
+	wait := max(time.Until(notBefore), shortestTurn-time.Since(oldest.offeredAt))
 	if wait > 0 {
-		return step{due: time.After(wait)}
+		return step{due: time.Now().Add(wait)}
 	}
 
+	// Its place goes to the request that interrupts it, and is not kept.
+	if oldest == ps.express {
+		ps.express = nil
+	}
 	ps.offered = slices.Delete(ps.offered, 0, 1)
-	ps.interrupted = time.Now()
 	return step{toInterrupt: oldest}
 }
 
@@ -209,6 +310,9 @@ func (p *place) free() {
 	ps.mu.Lock()
 	p.isFree = true
 	ps.taken--
+	if p == ps.express {
+		ps.express, ps.keptUntil = nil, time.Now().Add(shortestTurn)
+	}
 	ps.offered = slices.DeleteFunc(ps.offered, func(other *place) bool { return other == p })
 	ps.wakeFirst()
 	ps.mu.Unlock()

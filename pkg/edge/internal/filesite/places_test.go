@@ -72,3 +72,74 @@ func TestSparePlacesLeaveOneFree(t *testing.T) {
 		t.Error("of two places, one must be spare and the other free")
 	}
 }
+
+func TestShortRequestsWithoutEndStarveNoDownload(t *testing.T) {
+	for _, limit := range []int{1, 2, 20} {
+		synctest.Test(t, func(t *testing.T) {
+			ps := &places{limit: limit}
+			for range limit {
+				holdForEver(ps.takeFree())
+			}
+
+			ctx, stop := context.WithCancel(t.Context())
+			var jobs sync.WaitGroup
+			for range 5 {
+				jobs.Go(func() {
+					for ctx.Err() == nil {
+						if p, err := ps.awaitAsNew(ctx); err == nil {
+							time.Sleep(50 * time.Millisecond)
+							p.free()
+						}
+					}
+				})
+			}
+
+			for range 2 * limit {
+				time.Sleep(3 * time.Second)
+				patient, cancel := context.WithTimeout(ctx, shortestTurn+longestWait)
+				p, err := ps.await(patient)
+				cancel()
+				if err != nil {
+					t.Errorf("with %d places, a download has waited for over %v", limit, longestWait)
+					break
+				}
+				holdForEver(p)
+			}
+			stop()
+			jobs.Wait()
+		})
+	}
+}
+
+func TestExpressPlaceReturnsToTheDownloads(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ps, interruptions := &places{limit: 2}, 0
+		resumed := make(chan time.Time)
+
+		ps.takeFree() // it cannot be resumed
+		download := ps.takeFree()
+		download.interrupt = func() {
+			interruptions++
+			download.free()
+			go func() {
+				ps.await(t.Context())
+				resumed <- time.Now()
+			}()
+		}
+		download.offer()
+		time.Sleep(time.Minute)
+
+		began := time.Now()
+		for range 10 {
+			p, _ := ps.awaitAsNew(t.Context())
+			time.Sleep(100 * time.Millisecond)
+			p.free()
+			time.Sleep(100 * time.Millisecond)
+		}
+		took, paused := time.Since(began), (<-resumed).Sub(began)
+
+		if took != 2*time.Second || interruptions != 1 || paused > took+shortestTurn {
+			t.Errorf("ten requests took %v and %d interruptions, and the download paused for %v", took, interruptions, paused)
+		}
+	})
+}

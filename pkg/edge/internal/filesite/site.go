@@ -48,7 +48,7 @@ func newSite(t *Transport, host string) *site {
 		places: &places{limit: t.Places}, extra: &places{limit: extraPlaces}}
 }
 
-// placeFor returns the place from which a request is sent. Only a request for bytes that this node lacks waits behind
+// placeFor returns the place from which a request is sent. Only a request for bytes that this node lacks competes with
 // downloads.
 func (s *site) placeFor(r *http.Request) (*place, error) {
 	switch {
@@ -57,7 +57,7 @@ func (s *site) placeFor(r *http.Request) (*place, error) {
 	case isBrief(r):
 		return s.awaitBriefPlace(r.Context())
 	}
-	return s.places.await(r.Context())
+	return s.places.awaitAsNew(r.Context())
 }
 
 // takeAnyPlace never waits. After [errAllTaken], the client gets the stored copy, and a later request validates it.
