@@ -70,7 +70,7 @@ func TestFilesOutlastWhatASiteSendsForEveryName(t *testing.T) {
 
 				read := func(step, what string) {
 					if got, isRight := reads[what](s, e); !isRight {
-						t.Errorf("%s, %s: got %d with %d bytes and %v", step, what, got.Status, len(got.Body), got.Header)
+						t.Errorf("%s, %s: got %v", step, what, got)
 					}
 				}
 				readAll := func(step string) {
@@ -79,6 +79,7 @@ func TestFilesOutlastWhatASiteSendsForEveryName(t *testing.T) {
 					}
 				}
 				readAll("before")
+				time.Sleep(time.Second) // a part is stored after its client has got it
 
 				n.Skip(time.Hour)
 				s.Handle(catchAll)

@@ -137,7 +137,7 @@ func (req *Request) withCopy(ctx context.Context, stored Lookup) context.Context
 		return ctx
 	}
 
-	// htslib is refused a file and an index of which the site has confirmed only one.
+	// htslib may be refused a copy that the site has not confirmed, if the other half of its pair has changed.
 	if req.NeedsSite() {
 		return ctx
 	}
