@@ -51,7 +51,7 @@
 //	a revalidation      900ms   900ms  900ms the stale response; 750ms at a mirror, or 3s for a client with directives
 //	memcached           40ms    40ms   40ms  a miss
 //	a turn at an edge   10s     -      -     the request goes ahead
-//	a download site     10s     -      10s   the request takes the connection of the oldest download
+//	a download site     10s     -      10s   the request takes the connection of the oldest download; a new one may go ahead
 //	a turn at a mirror  20s     -      -     429
 //	memory              20s     -      -     429
 //	htslib's next seek  10s     10s    10s   its earlier request reads on
