@@ -44,7 +44,10 @@ func (k *Keeper) Promote(_ context.Context, number int) (status.Promotion, error
 	}
 
 	view := p.send(message{promotion: &promotion})
-	if view.state.LastPromotion != promotion.ID {
+
+	// The node also marks a promotion as done if it has meanwhile switched to other data by itself.
+	isApplied := view.state.LastPromotion == promotion.ID && view.state.Data.edition == edition(promotion.To)
+	if !isApplied {
 		return promotion, errors.New("the leading origin has just changed; look at /network and try again")
 	}
 	return promotion, nil

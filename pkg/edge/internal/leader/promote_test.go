@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -117,6 +118,28 @@ func TestStandInIsRefusedIfTheLeadingOriginHasJustReturned(t *testing.T) {
 		failures <- struct{}{}
 		if _, err := n.Promote(t.Context(), 2); err == nil {
 			t.Errorf("the promotion is reported as done, and %s leads", n.View().Leader)
+		}
+	})
+}
+
+func TestPromotionIsRefusedIfTheDataHasJustSwitched(t *testing.T) {
+	simnet.Run(t, func(t *testing.T, network *simnet.Network) {
+		n := newPolledNode(t, network, r115, r114)
+
+		// The leading origin's next release arrives in the step that brings the promotion.
+		var stepsLeft atomic.Int64
+		n.Reachable = func() []fetch.Source {
+			if stepsLeft.Add(-1) == 0 {
+				n.origins[0].version = r116
+			}
+			return n.Origins()
+		}
+		n.run()
+
+		stepsLeft.Store(2)
+		_, err := n.Promote(t.Context(), 2)
+		if release := n.Current().data.Release; err == nil || release != "116" {
+			t.Errorf("the node serves release %s, and the promotion of 114 ends with the error %v", release, err)
 		}
 	})
 }
