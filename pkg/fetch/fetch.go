@@ -89,6 +89,8 @@ type Source struct {
 	Up context.Context
 	// Shield marks a Parent that must fetch from its origins; see [LastHopField]. Up also covers its response body.
 	Shield bool
+	// NoHedge marks a source that is not asked while an earlier one still has the request.
+	NoHedge bool
 	// Dataset names the further dataset that the source supplies. It is empty for the default dataset.
 	Dataset string
 }

@@ -2,7 +2,6 @@ package fetch
 
 import (
 	"io"
-	"net/http"
 	"testing"
 	"time"
 )
@@ -39,6 +38,8 @@ func TestHedgeWithoutBudget(t *testing.T) {
 		"it is slower than the timeout":     {latency: time.Minute, want: 15 * time.Second},
 		"a short wait, at a slow origin":    {latency: 4 * time.Second, wait: 4 * time.Second, want: time.Second},
 		"a short total, at a slow origin":   {latency: 4 * time.Second, total: 2 * time.Second, want: 500 * ms},
+		"a short total, at a busy origin":   {respondsToOthers: time.Minute, total: 5 * time.Second, want: 2500 * ms},
+		"half the total, at a slow origin":  {latency: time.Minute, total: 14 * time.Second, want: 7 * time.Second},
 		"a long wait, and no total timeout": {wait: time.Minute, want: 2 * time.Second},
 	} {
 		onStage(t, name, func(t *testing.T, s *stage) {
@@ -111,19 +112,37 @@ func TestHedgesAreFreeOnlyWhileTheOriginSendsNothing(t *testing.T) {
 	})
 }
 
-func TestNoHedgeAfterTheTotalTimeout(t *testing.T) {
-	onStage(t, "the transport is slow to give up", func(t *testing.T, s *stage) {
-		a := s.origin("a", func(r *http.Request) (*http.Response, error) {
-			defer time.Sleep(15 * time.Second)
-			return neverResponds()(r)
-		})
-		s.spendBudget("a")
-		s.keepResponding("a", time.Minute) // postpones the hedge to 15 s
+func TestHedgeGetsHalfOfTheTimeThatIsLeft(t *testing.T) {
+	onStage(t, "an earlier source has used most of it", func(t *testing.T, s *stage) {
+		s.spendBudget("b")
+		s.expect("c", 29500*ms, repeatable(), withPatience(s.origin("a", respondsAfter(29*time.Second, 500))),
+			s.origin("b", neverResponds()), s.origin("c", respondsAfter(0, 200)))
+	})
+}
 
-		req := repeatable()
-		req.Total = 5 * time.Second
-		s.expect("", 20*time.Second, req, a, s.origin("b", respondsAfter(0, 200)))
+// withPatience keeps an origin from being hedged, without giving it more time.
+func withPatience(origin Source) Source {
+	origin.Patience = 30 * time.Second
+	return origin
+}
+
+func TestSourceThatIsNoHedge(t *testing.T) {
+	spare := func(s *stage) Source {
+		origin := s.origin("spare", respondsAfter(0, 200))
+		origin.NoHedge = true
+		return origin
+	}
+
+	onStage(t, "beside a slow origin", func(t *testing.T, s *stage) {
+		s.expect("a", 9*time.Second, repeatable(), s.origin("a", respondsAfter(9*time.Second, 200)), spare(s))
 		s.expectHedges()
+	})
+	onStage(t, "after a hedge that has failed", func(t *testing.T, s *stage) {
+		s.expect("a", 9*time.Second, repeatable(), s.origin("a", respondsAfter(9*time.Second, 200)),
+			s.origin("b", respondsAfter(0, 500)), spare(s))
+	})
+	onStage(t, "after a failure", func(t *testing.T, s *stage) {
+		s.expect("spare", 9*time.Second, repeatable(), s.origin("a", respondsAfter(9*time.Second, 500)), spare(s))
 	})
 }
 
