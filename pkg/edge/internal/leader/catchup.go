@@ -168,3 +168,34 @@ func (p *poller) catchUpWithRegion(node fetch.Source, got label) {
 		return struct{}{}, err
 	})
 }
+
+// CheckLeader returns once the node knows whether the leading origin has just failed, if the verdict on a source's
+// response with the header h depends on that. The client would otherwise get 503 although a standby has later data.
+func (k *Keeper) CheckLeader(source fetch.Source, h http.Header) {
+	view := k.View()
+
+	// Where data is published, a client gets other data only after a switch; see offerLead.
+	if view.hasPublishedData() {
+		return
+	}
+
+	// Package miss skips a sibling's or a parent's other data in any case.
+	if source.Kind == fetch.Sibling || source.Kind == fetch.Parent {
+		return
+	}
+	if view.judge(view, source, h, false) != Standby || !k.isUpWithOtherData(view, h) {
+		return
+	}
+
+	p := k.poller.Load()
+	if p == nil { // Run has just ended
+		return
+	}
+
+	// The health checks may know already.
+	round := p.round.Load()
+	view = p.refresh()
+	if k.leaderIsUp(view) {
+		p.awaitPoll(view.Leader, round, time.Now().Add(view.originStatus(view.Leader).allowForDistance(overdueAfter)))
+	}
+}

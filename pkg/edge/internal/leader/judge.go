@@ -6,6 +6,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/status"
 )
 
 // This file decides whether a client may get a response whose data differs from the catalogue in use. catchup.go has
@@ -24,7 +25,40 @@ const (
 // Judge returns the verdict on a source's response with the header h, for a request that arrived under the view asked.
 // absence means that the response says, or may say, that something does not exist.
 func (k *Keeper) Judge(asked *View, source fetch.Source, h http.Header, absence bool) Verdict {
-	return k.Settled(func() {}).judge(asked, source, h, absence)
+	view := k.Settled(func() {})
+	verdict := view.judge(asked, source, h, absence)
+
+	// The leading origin has only been slow, or has failed this one request. The next client would get its old data.
+	if verdict == Standby && k.isUpWithOtherData(view, h) {
+		return Refused
+	}
+	return verdict
+}
+
+// isUpWithOtherData reports whether the leading origin is up, and has other data than a response with the header h.
+func (k *Keeper) isUpWithOtherData(v *View, h http.Header) bool {
+	return k.leaderIsUp(v) && !v.Current.mayHaveProduced(labelOf(h))
+}
+
+// leaderIsUp reports whether a view has a leading origin that is not away. Only Run can find that out.
+func (k *Keeper) leaderIsUp(v *View) bool {
+	return k.poller.Load() != nil && v.Leader != "" && v.state.awaySince.IsZero()
+}
+
+// WithoutVainHedges marks the standbys that have another release, while [Keeper.Judge] would refuse their responses.
+// Their hedge would only cancel the request at the leading origin. It does not modify its argument.
+func (k *Keeper) WithoutVainHedges(sources []fetch.Source) []fetch.Source {
+	view := k.View()
+	if !view.anyDiffers || !k.leaderIsUp(view) {
+		return sources
+	}
+
+	sources = slices.Clone(sources)
+	for i, source := range sources {
+		o := view.originStatus(source.Name)
+		sources[i].NoHedge = o.role == status.OtherData && o.version.data.Release != view.state.Data.Release
+	}
+	return sources
 }
 
 // judge is [Keeper.Judge] under the latest view.
@@ -144,6 +178,11 @@ func (k *Keeper) MustNotMix(source fetch.Source) bool {
 
 	// The origin may have been a standby when the batch began. The batch would then join elements of two releases.
 	if source.Name == view.Leader {
+		return true
+	}
+
+	// Only an unsplit response waits until the node knows whether the leading origin has just failed (catchup.go).
+	if source.Kind == fetch.Origin && k.leaderIsUp(view) {
 		return true
 	}
 	return view.hasPublishedData() && view.mustMatch(source)

@@ -187,6 +187,7 @@ func (m *miss) judgeAnswer(a *fetch.Answer) leader.Verdict {
 
 	// Newer data must not reach a client while the region still serves the old data. The region decides first.
 	m.Catalogue.CatchUp(a.Source, a.Response.Header)
+	m.Catalogue.CheckLeader(a.Source, a.Response.Header)
 	return m.judge(a.Source, a.Response.Header, m.reportsAbsence(a.Response))
 }
 

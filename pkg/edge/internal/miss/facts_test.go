@@ -132,7 +132,7 @@ func TestOnlyAnEndpointsStoredAnswerIsGuarded(t *testing.T) {
 	})
 }
 
-// The standby has release 116, and the catalogue 115.
+// The standby has release 116, and the catalogue 115. The leading origin is down, unless the case says otherwise.
 func TestWhatAStandbyWithOtherDataMayAnswer(t *testing.T) {
 	speciesInURL := func(s *stage) { s.Endpoint = &apispec.Endpoint{Path: "/info/{species}"} }
 	noSpeciesInURL := func(s *stage) { s.Endpoint = &apispec.Endpoint{Path: "/lookup/{id}"} }
@@ -142,15 +142,20 @@ func TestWhatAStandbyWithOtherDataMayAnswer(t *testing.T) {
 		changes     []change
 		fingerprint string
 		joined      bool
+		leaderIsUp  bool
 		want        error
 	}{
 		{name: "an empty list", changes: []change{noSpeciesInURL}, want: ErrOtherData},
 		{name: "for the species of the URL", changes: []change{speciesInURL}},
 		{name: "for the species of its header", fingerprint: "human=x"},
+		{name: "while the leading origin is up", fingerprint: "human=x", leaderIsUp: true, want: ErrOtherData},
 		{name: "joined from judged elements", joined: true},
 	} {
 		scene{origins: []sceneOrigin{mainOrigin}}.run(t, func(s *stage) {
 			s.apply(c.changes)
+			if !c.leaderIsUp {
+				s.loseOrigins()
+			}
 
 			a := answerOf(fetch.Source{Kind: fetch.Region, Name: "standby"}, 200)
 			a.Response.ContentLength = int64(len("[]"))
@@ -169,6 +174,7 @@ func TestWhatAStandbyWithOtherDataMayAnswer(t *testing.T) {
 func TestCacheStatusTellsWhyACopyIsPreferred(t *testing.T) {
 	for status, want := range map[int]string{200: "the standby has other data", 500: httpcache.InsteadOfError} {
 		scene{origins: []sceneOrigin{mainOrigin}}.run(t, func(s *stage) {
+			s.loseOrigins()
 			a := answerOf(fetch.Source{Kind: fetch.Region, Name: "standby"}, status)
 			a.Response.Header.Set(apispec.ReleaseField, "116")
 

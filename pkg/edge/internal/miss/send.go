@@ -30,7 +30,7 @@ func (m *miss) sendInOrder(ctx context.Context, at attempt, out fetch.Request) (
 		if len(ordered) == 0 && len(sources) > 0 {
 			return nil, ErrOtherData
 		}
-		sources = ordered
+		sources = m.Catalogue.WithoutVainHedges(ordered)
 
 		// Health checks do not end a request to origins that they have already given up.
 		onlyUnreachable := len(reachable) > 0 && !slices.ContainsFunc(sources, func(s fetch.Source) bool {
