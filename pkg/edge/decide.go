@@ -29,7 +29,7 @@ func (dp *dispatcher) decide(next http.Handler) http.Handler {
 			dp.responder.fail(w, r, &failure{status: http.StatusMethodNotAllowed, message: "TRACE is not supported"})
 			return
 		}
-		if ex.hops > ex.maxHops() {
+		if ex.hops > ex.maxHops() && !ex.storeOnly {
 			ex.outcome.Action = "refuse"
 			dp.responder.fail(w, r,
 				&failure{status: http.StatusLoopDetected, message: "this request is looping between mirrors"})

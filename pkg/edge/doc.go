@@ -19,7 +19,9 @@
 //	near replicas, and the parent region or the shield
 //	the origins
 //	a stale copy
+//	the stores of all siblings
 //	other regions; they come second if the origins are known to fail
+//	the stores of other regions, for a mirrored file
 //
 // Identical requests share each attempt. A list of rules accepts or refuses each response (rules.go): by its status, by
 // the purges that its source knows, by its data and by its age. An accepted response is stored and delivered. After a
@@ -45,6 +47,7 @@
 //	an origin           1s      1s     30s   the next origin is asked too; after timeouts.answer, the next step
 //	another region      2s      5s     30s   the next region; after a lost request, a retry is sent too
 //	a neighbour's store 100ms   100ms  100ms the sources; half the round trip to the origin, if that is longer
+//	a store, in outages 2s      2s     30s   the next node's store
 //	a mirror            4s      -      30s   the next origin; a mirror that passes its probes gets 10m5s
 //	a mirror's server   -       5s     5s    a retry is sent too, and the first answer wins; 504 after 10m
 //	another's batch     -       5s     5s    the elements are fetched again, unless the sources are slow

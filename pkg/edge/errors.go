@@ -61,6 +61,9 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	if f.status == http.StatusMethodNotAllowed { // RFC 9110 §15.5.6
 		h.Set("Allow", cmp.Or(f.allow, "GET, HEAD, POST, OPTIONS"))
 	}
+	if parts, ok := errors.AsType[*miss.OnlyPartsError](err); ok {
+		parts.Describe(h)
+	}
 	if f.retryAfter > 0 {
 		h.Set("Retry-After", strconv.Itoa(f.retryAfter))
 	}

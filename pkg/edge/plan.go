@@ -100,7 +100,7 @@ func (pl *planner) toSources(r *http.Request, ex *exchange, p *plan) miss.Reques
 
 	return miss.Request{Request: &p.Request, Caller: caller{pl.admission, ex}, Batch: p.batch,
 		Arrived: ex.start, Snapshot: ex.snapshot, View: p.view, Hops: ex.hops, Sender: ex.hop.Node, LastHop: ex.lastHop,
-		Safe: p.repeatable || pl.isSafePost(ex.dataset, r), Repeatable: p.repeatable,
+		StoreOnly: ex.storeOnly, Safe: p.repeatable || pl.isSafePost(ex.dataset, r), Repeatable: p.repeatable,
 		Resendable: p.repeatable && replayable, Block: pl.blocker.of(ex)}
 }
 

@@ -78,6 +78,7 @@ type exchange struct {
 	hops       int         // number of edges that forwarded the request
 	hop        fetch.Hop   // the verified Mirror-Hop header, if any
 	lastHop    bool        // the sender uses this node as its shield
+	storeOnly  bool        // the sender wants only what is stored
 	hasFile    bool        // see plan.hasFile
 	waits      bool        // the requesting edge expects a 102 before a fetch
 	navigation bool        // see [route.Navigation]
@@ -182,6 +183,7 @@ func (dp *dispatcher) newExchange(w http.ResponseWriter, r *http.Request) *excha
 	ex.hops = fetch.Hops(r.Header)
 	dp.verifyHop(r, ex)
 	ex.lastHop = ex.hops > 0 && len(r.Header[fetch.LastHopField]) > 0
+	ex.storeOnly = ex.hops > 0 && len(r.Header[fetch.StoreOnlyField]) > 0
 	ex.scheme = ex.clientScheme(r)
 	ex.steering, ex.query = dp.steer(r)
 

@@ -189,6 +189,11 @@ func (rs *responder) relay(w http.ResponseWriter, r *http.Request, ex *exchange,
 		return
 	}
 
+	// Another node's copy of a file may predate a soft purge. The next node must not store it as if it were newer.
+	if ex.dataset.holdsFiles && a.Source.Kind.Edge() {
+		reportPurges(w, ex, resp.Header.Get(httpcache.PurgesField))
+	}
+
 	rfc9111.RemoveHopByHop(resp.Header)
 	delete(resp.Header, httpcache.PurgesField)
 	h := w.Header()

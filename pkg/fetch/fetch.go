@@ -91,6 +91,8 @@ type Source struct {
 	Shield bool
 	// NoHedge marks a source that is not asked while an earlier one still has the request.
 	NoHedge bool
+	// StoreOnly marks an edge that is asked only for what is stored; see [StoreOnlyField].
+	StoreOnly bool
 	// Dataset names the further dataset that the source supplies. It is empty for the default dataset.
 	Dataset string
 }

@@ -112,6 +112,15 @@ func (c *call) addNetworkFields(out *http.Request) {
 		out.Header[LastHopField] = []string{"?1"}
 	}
 
+	if source.StoreOnly {
+		out.Header[StoreOnlyField] = []string{"?1"}
+	}
+
+	// A node of another region answers for that region, but a sibling only for itself.
+	if source.StoreOnly && source.Kind == Sibling {
+		out.Header[LastHopField] = []string{"?1"}
+	}
+
 	// The origin needs the dataset's name to keep the links of its pages inside that dataset.
 	if source.Kind == Origin && source.Dataset != "" {
 		out.Header[DatasetField] = []string{source.Dataset}

@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/gather"
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/purge"
 	"mirrornet/pkg/rfc9111"
 )
 
@@ -30,6 +31,10 @@ func (m *miss) accept(at attempt, a *fetch.Answer, evaluated *httpcache.Fetched)
 	case nextSource:
 		return false, refuse(a, v.reason)
 	case nextStep:
+		// One sibling's store says nothing about the next. After a 5xx, package fetch has asked them all.
+		if at.asksStores && a.Response.StatusCode < http.StatusInternalServerError {
+			return false, refuse(a, v.reason)
+		}
 		return false, v.reason
 	case useStaleCopy:
 		return false, preferCopy(a, v.reason, staleDetail(v.reason))
@@ -54,6 +59,7 @@ func (m *miss) factsOf(at attempt, a *fetch.Answer, evaluated *httpcache.Fetched
 	f.outcome = gather.OutcomeOf(status, header)
 	f.timedOut = a.TimedOut
 	f.denial = isDenial(status)
+	f.standsIn = httpcache.StandsIn(header)
 	f.fromSiblingOrParent = a.Source.Kind == fetch.Sibling || a.Source.Kind == fetch.Parent
 
 	// A mirrored site may deny its files during an outage, so a stored copy is the better response.
@@ -72,7 +78,7 @@ func (m *miss) factsOf(at attempt, a *fetch.Answer, evaluated *httpcache.Fetched
 	if evaluated != nil {
 		f.invalid = evaluated.Response == nil
 	} else if a.Source.Kind.Edge() && m.Resendable {
-		f.missedPurge = m.isPurged(m.Request.Request, header)
+		m.addPurges(&f, header)
 	}
 
 	// The first rule needs no further facts. If it refuses the response, the client need not wait for a poll.
@@ -111,7 +117,7 @@ func (m *miss) factsOfRequest(at attempt) facts {
 		originsDown:  m.Snapshot.Down,
 		originsLag:   m.originsLag(),
 		staleCopy:    at.staleCopyAtHand(),
-		afterFailure: at.sawFailure || m.Snapshot.Down,
+		afterFailure: at.sawFailure || at.asksStores || m.Snapshot.Down,
 		stored:       at.stored.Found(),
 		guarded:      m.Endpoint != nil && at.stored.Status() == http.StatusOK,
 	}
@@ -143,6 +149,19 @@ func (m *miss) mayHaveReplicas() bool {
 	return m.Catalogue.Replicated()
 }
 
+// addPurges adds what this node's purges say about another edge's response that bypasses the cache.
+func (m *miss) addPurges(f *facts, h http.Header) {
+	verdict := m.purgeOf(m.Request.Request, h)
+
+	// A soft purge keeps a mirrored file for outages, also for its ranges and for HEAD. A node that has a copy of its own
+	// serves that instead.
+	if verdict == purge.Soft && m.Public && !f.stored {
+		f.softPurged = true
+		return
+	}
+	f.missedPurge = verdict != purge.Valid
+}
+
 // addFreshness adds the facts that tell whether a response is too old for the client.
 func (m *miss) addFreshness(f *facts, fetched *httpcache.Response) {
 	f.softPurged = fetched.Purged()
@@ -154,8 +173,8 @@ func (m *miss) addFreshness(f *facts, fetched *httpcache.Response) {
 	// other node, so the client gets the file at once.
 	f.isLongFile = m.Public && fetched.Stream != nil
 
-	// Age counts only in the steps of the sibling and of the parent or shield, because the origins are still to come.
-	// That includes the near replicas in such a step. Any other step ignores the age.
+	// Age counts only in the steps of the siblings and of the parent or shield. That includes the near replicas in such a
+	// step. Any other step ignores the age.
 	if !f.step.asksCaches {
 		return
 	}

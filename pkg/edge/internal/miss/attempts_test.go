@@ -103,8 +103,8 @@ func TestWhatAWalkEndsWith(t *testing.T) {
 		wantErr  error
 	}{
 		{name: "a response", endings: []ending{accepted}, asked: neighbour, wantFrom: "asia-2"},
-		{name: "no response", endings: []ending{failing(errPurged), lost, failing(errPurged)},
-			asked: []string{"asia-2", "first", "europe-1"}, wantErr: errNoResponse},
+		{name: "no response", endings: []ending{failing(errPurged), lost, lost, failing(errPurged)},
+			asked: []string{"asia-2", "first", "asia-2", "europe-1"}, wantErr: errNoResponse},
 		{name: "a bypass", endings: []ending{failing(httpcache.ErrPass)}, asked: neighbour, wantErr: httpcache.ErrPass},
 		{name: "a whole batch", endings: []ending{failing(gather.ErrWhole)}, asked: neighbour, wantErr: gather.ErrWhole},
 		{name: "overload", changes: []change{overloaded}, asked: neighbour, wantErr: ErrOverloaded},
@@ -113,20 +113,22 @@ func TestWhatAWalkEndsWith(t *testing.T) {
 			asked: []string{"asia-2", "first"}, wantFrom: "first"},
 		{name: "a copy, then an error", endings: []ending{inReserve(200), inReserve(500)},
 			asked: []string{"asia-2", "first"}, wantFrom: "asia-2"},
-		{name: "an error, then a copy", endings: []ending{lost, inReserve(500), inReserve(200)},
-			asked: []string{"asia-2", "first", "europe-1"}, wantFrom: "europe-1"},
-		{name: "two errors", endings: []ending{lost, inReserve(500), inReserve(502)},
-			asked: []string{"asia-2", "first", "europe-1"}, wantFrom: "first"},
+		{name: "an error, then a copy", endings: []ending{lost, inReserve(500), lost, inReserve(200)},
+			asked: []string{"asia-2", "first", "asia-2", "europe-1"}, wantFrom: "europe-1"},
+		{name: "an error, then a sibling's copy", endings: []ending{lost, inReserve(500), accepted},
+			asked: []string{"asia-2", "first", "asia-2"}, wantFrom: "asia-2"},
+		{name: "two errors", endings: []ending{lost, inReserve(500), lost, inReserve(502)},
+			asked: []string{"asia-2", "first", "asia-2", "europe-1"}, wantFrom: "first"},
 
 		{name: "a refusal", endings: []ending{lost, otherData, accepted},
 			asked: []string{"asia-2", "first", "second"}, wantFrom: "second"},
 		{name: "a refusal, then no response", endings: []ending{lost, otherData},
-			asked: []string{"asia-2", "first", "second", "europe-1"}, wantErr: ErrOtherData},
+			asked: []string{"asia-2", "first", "second", "asia-2", "europe-1"}, wantErr: ErrOtherData},
 		{name: "the refusal of an upload", changes: []change{notResendable},
 			endings: []ending{failing(&fetch.Error{Unsent: true}), otherData},
 			asked:   []string{"asia-2", "first"}, wantErr: ErrOtherData},
 		{name: "a refusal that ends the step", endings: []ending{lost, worseThanCopy},
-			asked: []string{"asia-2", "first", "europe-1"}, wantErr: errFailing},
+			asked: []string{"asia-2", "first", "asia-2", "europe-1"}, wantErr: errFailing},
 	} {
 		network.run(t, func(s *stage) {
 			s.apply(c.changes)
@@ -334,7 +336,7 @@ func TestStepsAfterTheOriginsAreLost(t *testing.T) {
 		{"a parent is not", scene{nodes: europe, parent: true}, lost, []string{"europe-1", "main", "europe-1"}},
 		{"a quick failure", noOrigins, lost, []string{"main", "europe-1"}},
 		{"a long wait without a loss", noOrigins, []change{after(2 * time.Second)}, []string{"main", "europe-1"}},
-		{"a hang", scene{nodes: everyNode}, hung, europe},
+		{"a hang", scene{nodes: everyNode}, hung, everyNode},
 		{"a hang everywhere", noOrigins, hung, nil},
 		{"a hang without other regions", scene{}, hung, []string{"main"}},
 		{"a known outage", noOrigins, append([]change{downAtArrival}, hung...), []string{"main", "europe-1"}},

@@ -2,6 +2,7 @@
 //
 //	miss.go      serves a stale copy if [httpcache.Decide] says so, or else waits for the client's turn
 //	sources.go   lists the sources, in steps; caches.go chooses the sibling, parent or shield, replicas.go the replicas
+//	stores.go    adds the other nodes' stores, for the case that the origins fail; see also stores_htslib.go
 //	once.go      lists them for a form or an upload, which is sent only once
 //	kinds.go     has the rules of each kind of step
 //	walk.go      tries each step until a response is accepted
@@ -49,9 +50,9 @@
 //
 // # Decisions
 //
-// Identical requests share each attempt, not the whole walk. A request from another edge has no step for a sibling or
-// for other regions, so it never joins such an attempt. Parents form no cycle. Two nodes therefore never wait for each
-// other.
+// Identical requests share each attempt, not the whole walk. A request from another edge has no step for the key's
+// owner or for other regions, so it never joins such an attempt. Parents form no cycle, and a request for a sibling's
+// store waits for nothing. Two nodes therefore never wait for each other.
 //
 // A request that bypasses the cache takes the same steps. It skips the sibling and the parent, unless it is for a
 // range, or only the sibling has an origin.

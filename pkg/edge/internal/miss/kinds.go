@@ -26,7 +26,8 @@ type kind struct {
 	isRetry          bool
 
 	validates    bool // the request is conditional on this node's copy, and a denial of that copy needs confirming
-	asksCaches   bool // the step is for edges that come before the origins, so a stale copy need not end the walk
+	asksCaches   bool // the step is for edges whose caches this node relies on, so the age of their copies counts
+	asksStores   bool // the origins have failed, and the sources send only what they have stored
 	remote       bool // the sources get no credentials over a plain link, and have their own origins
 	usesOwnStore bool // it has no sources
 	servesCopy   bool // it ends the walk if a stale copy is at hand
@@ -55,8 +56,14 @@ var (
 	// staleCopy is from this node's store, or from an earlier step.
 	staleCopy = kind{name: "stale copy", usesOwnStore: true, servesCopy: true}
 
+	// siblingStores has all other nodes of this region.
+	siblingStores = kind{name: "stores", least: 0.5, send: (*miss).sendToStores, asksCaches: true, asksStores: true}
+
 	// regions has one node of each other region.
 	regions = kind{name: "regions", mayHelp: (*miss).regionsMayHelp, send: (*miss).sendToRegions, remote: true}
+
+	// regionStores has the same nodes, for a mirrored file. Each answers from the stores of its region.
+	regionStores = kind{name: "stores of regions", least: 0.5, send: (*miss).sendToStores, asksStores: true, remote: true}
 
 	// otherNodes has a sibling and one node of each other region, for a request that can be sent only once.
 	otherNodes = kind{name: "other nodes", least: 1, send: (*miss).sendOnce, remote: true}

@@ -47,7 +47,7 @@ func (s *rangeSource) Further(ctx context.Context, h http.Header) (*fetch.Answer
 }
 
 func (s *rangeSource) send(ctx context.Context, r Request, h http.Header, stale httpcache.Lookup) (Reply, error) {
-	if r.OnlyIfCached(s.fetcher.Cache.Settings().Now()) {
+	if r.OnlyIfCached(s.fetcher.Cache.Settings().Now()) && !r.StoreOnly {
 		return Reply{}, ErrNotCached
 	}
 

@@ -20,21 +20,21 @@ func (f *Fetcher) Proxy(ctx context.Context, dataset string, nodes []fetch.Sourc
 
 	f.Purges().Wait(ctx)
 	asked := &httpcache.Request{Dataset: dataset, Method: out.Method, Target: out.Target, Header: out.Header, Body: body}
-	if f.isPurged(asked, a.Response.Header) {
+	if f.purgeOf(asked, a.Response.Header) != purge.Valid {
 		a.Response.Body.Close()
 		return nil, errPurged
 	}
 	return a, nil
 }
 
-// isPurged reports whether this node has purged another region's response to a request that has bypassed the cache.
-func (f *Fetcher) isPurged(asked *httpcache.Request, h http.Header) bool {
+// purgeOf returns the effect of this node's purges on another edge's response to a request that has bypassed the cache.
+func (f *Fetcher) purgeOf(asked *httpcache.Request, h http.Header) purge.Verdict {
 	log := f.Purges().Log()
 	stamp := log.Latest(h.Get(httpcache.PurgesField))
 
 	isPage := h.Get("Cache-Status") == "" // pages do not come from a cache
 	if isPage || stamp == log.Position().Stamp() {
-		return false
+		return purge.Valid
 	}
 
 	subject := purge.Subject{Dataset: asked.Dataset, Target: asked.Target, Body: asked.Body, Header: h}
@@ -46,5 +46,5 @@ func (f *Fetcher) isPurged(asked *httpcache.Request, h http.Header) bool {
 			subject.Target, subject.Tags = c.Target, c.Tags()
 		}
 	}
-	return log.Check(stamp, subject) != purge.Valid
+	return log.Check(stamp, subject)
 }

@@ -33,6 +33,7 @@ type facts struct {
 	mayBeStale bool // its directives let it replace an error
 	softPurged bool
 	isOldCopy  bool // it is a mirror's softly purged copy, which the mirror has just failed to renew
+	standsIn   bool // the other node sends its copy because its own sources have failed
 	isLongFile bool // it is a file of a mirrored site, and too long for the reserve
 }
 
@@ -90,6 +91,8 @@ func checkFailure(f facts) verdict {
 		return verdict{}
 	case f.timedOut: // another source would only start the slow server's work again
 		return verdict{action: deliver}
+	case f.step.asksStores: // it only says that no copy is stored
+		return verdict{nextStep, errFailing}
 	case f.step.isOriginsStep, f.step.remote && f.bypassesCache:
 		return verdict{action: keepInReserve}
 	}
@@ -111,21 +114,34 @@ func checkData(f facts) verdict {
 }
 
 func checkFreshness(f facts) verdict {
-	// A stale response serves at once if the origins are not worth the wait. After a soft purge, they must be down.
-	servesAtOnce := f.originsLag || f.isLongFile
-	if f.softPurged {
-		servesAtOnce = f.step.asksCaches && f.originsDown
-	}
-
 	switch {
 	case f.private, f.expired && (!f.mayBeStale || f.stored):
 		return verdict{nextStep, errTooStale}
 	case f.step.usesOwnStore, !f.expired && !f.softPurged:
 		return verdict{}
-	case servesAtOnce, f.isOldCopy:
+	case f.servesAtOnce(), f.isOldCopy:
 		return verdict{action: deliver}
 	}
 	return verdict{action: keepInReserve}
+}
+
+// servesAtOnce reports whether a client gets another node's stale copy without a try at the later steps.
+func (f facts) servesAtOnce() bool {
+	// The origins have just failed.
+	if f.step.asksStores {
+		return true
+	}
+
+	// The origins are not worth the wait, or the copy cannot be kept in reserve.
+	if !f.softPurged {
+		return f.originsLag || f.isLongFile
+	}
+
+	// After a soft purge, a failure must be known. The other node may only have missed the purge.
+	if f.isLongFile && f.standsIn {
+		return true
+	}
+	return f.step.asksCaches && f.originsDown
 }
 
 func checkStoredAnswer(f facts) verdict {

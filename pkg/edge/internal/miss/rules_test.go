@@ -43,6 +43,8 @@ func TestRules(t *testing.T) {
 		{"a region's error", facts{step: regions, outcome: failed}, nextStep, errFailing},
 		{"a region's passed error", facts{step: regions, outcome: failed, bypassesCache: true}, keepInReserve, nil},
 
+		{"no copy in a region", facts{step: regionStores, outcome: failed, bypassesCache: true}, nextStep, errFailing},
+
 		{"refused data", facts{step: ownOrigins, data: leader.Refused}, nextSource, ErrOtherData},
 		{"the result of a change", facts{step: ownOrigins, data: leader.Refused, unsafe: true, bypassesCache: true},
 			deliver, nil},
@@ -65,6 +67,10 @@ func TestRules(t *testing.T) {
 		{"a purged copy, slow origins", facts{step: parentOrShield, softPurged: true, originsLag: true}, keepInReserve, nil},
 		{"a purged copy, no origin", facts{step: parentOrShield, softPurged: true, originsDown: true}, deliver, nil},
 		{"a region's purged copy", facts{step: regions, softPurged: true, originsDown: true}, keepInReserve, nil},
+		{"a long purged file", facts{step: sibling, softPurged: true, isLongFile: true}, keepInReserve, nil},
+		{"the same after a failure", facts{step: sibling, softPurged: true, isLongFile: true, standsIn: true}, deliver, nil},
+		{"a stale copy of a store", facts{step: siblingStores, expired: true, mayBeStale: true}, deliver, nil},
+		{"a purged copy of a store", facts{step: siblingStores, softPurged: true}, deliver, nil},
 		{"purged elements", facts{step: staleElements, softPurged: true}, deliver, nil},
 
 		{"an origin's denial", facts{step: ownOrigins, guarded: true, denial: true}, confirm, nil},

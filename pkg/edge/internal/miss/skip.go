@@ -15,8 +15,8 @@ const hungWait = 2 * time.Second
 
 // isWorthTrying reports whether an attempt may still help the client.
 func (m *miss) isWorthTrying(at attempt) bool {
-	// Reading this node's store keeps no client waiting.
-	if at.usesOwnStore {
+	// Reading a store waits for no origin.
+	if at.usesOwnStore || at.asksStores {
 		return true
 	}
 

@@ -64,8 +64,14 @@ const (
 //	retry           each origin once more, in a network with replicas
 //	stale elements  this node's store, for a batch
 //	stale copy      this node's store, or what an earlier step has brought
+//	siblingStores   each other node of this region, for what it has stored
 //	regions         a node of each other region, unless they have come second
+//	regionStores    the same nodes, for a file that their regions have stored
 func (m *miss) sources(responseIs sharing) []step {
+	if m.StoreOnly {
+		return m.storeOnlySources(responseIs)
+	}
+
 	originsStep := m.originsStep()
 	steps := make([]step, 0, 4)
 
@@ -110,15 +116,23 @@ func (m *miss) sources(responseIs sharing) []step {
 	}
 	steps = append(steps, step{kind: staleCopy})
 
+	if stores, ok := m.storesStep(responseIs); ok {
+		steps = append(steps, stores)
+	}
 	if useRegions && !regionsFirst {
 		steps = append(steps, regionsStep)
+	}
+
+	// If the site hangs, the other regions wait for it too, and their step runs out of time before they send their copy.
+	if useRegions && m.Public {
+		steps = append(steps, step{kind: regionStores, sources: forStores(regionsStep.sources)})
 	}
 	return steps
 }
 
 // sourcesToPass lists the steps of a request that bypasses the cache.
 func (m *miss) sourcesToPass(out fetch.Request) []step {
-	if !m.Resendable {
+	if !m.Resendable && !m.StoreOnly {
 		return m.sourcesOnce()
 	}
 

@@ -28,6 +28,8 @@ func find(steps []step, k kind) step {
 
 func TestOrderOfSteps(t *testing.T) {
 	splitBatch := func(s *stage) { s.Batch = new(Batch) }
+	storeOnly := func(s *stage) { s.StoreOnly, s.LastHop = true, true }
+	storesOfRegion := func(s *stage) { s.StoreOnly = true }
 	published := []sceneOrigin{publisher}
 
 	for _, c := range []struct {
@@ -38,11 +40,22 @@ func TestOrderOfSteps(t *testing.T) {
 	}{
 		{"a single node", scene{}, nil, []kind{ownOrigins, staleCopy}},
 		{"a network", scene{nodes: everyNode, parent: true}, nil,
-			[]kind{sibling, parentOrShield, ownOrigins, staleCopy, regions}},
+			[]kind{sibling, parentOrShield, ownOrigins, staleCopy, siblingStores, regions}},
 		{"an outage", scene{nodes: europe, origins: allDown}, nil, []kind{regions, ownOrigins, staleCopy}},
-		{"a lost class", scene{nodes: everyNode}, []change{classLost}, []kind{regions, ownOrigins, staleCopy}},
+		{"a lost class", scene{nodes: everyNode}, []change{classLost},
+			[]kind{regions, ownOrigins, staleCopy, siblingStores}},
 		{"a lost class without regions", scene{}, []change{classLost}, []kind{ownOrigins, staleCopy}},
-		{"from another edge", scene{nodes: everyNode}, []change{forwarded}, []kind{ownOrigins, staleCopy}},
+		{"from another edge", scene{nodes: everyNode}, []change{forwarded}, []kind{ownOrigins, staleCopy, siblingStores}},
+		{"only for the store", scene{nodes: everyNode}, []change{forwarded, overloaded, storeOnly}, []kind{staleCopy}},
+		{"for the region's stores", scene{nodes: everyNode}, []change{forwarded, storesOfRegion},
+			[]kind{staleCopy, siblingStores}},
+		{"a file", scene{nodes: europe}, []change{publicFile}, []kind{ownOrigins, staleCopy, regions, regionStores}},
+		{"a client's directive", scene{nodes: neighbour}, []change{withDirective("no-cache")},
+			[]kind{ownOrigins, staleCopy}},
+		{"a cookie over HTTP", scene{nodes: neighbour, plainLinks: true}, []change{sending("Cookie")},
+			[]kind{ownOrigins, staleCopy}},
+		{"a batch beside a sibling", scene{nodes: neighbour}, []change{splitBatch},
+			[]kind{sibling, ownOrigins, staleElements, staleCopy}},
 		{"overload", scene{nodes: everyNode}, []change{overloaded}, []kind{sibling}},
 		{"in the background", scene{nodes: everyNode}, []change{overloaded, inBackground}, []kind{sibling, ownOrigins}},
 		{"a batch", scene{}, []change{splitBatch}, []kind{ownOrigins, staleElements, staleCopy}},

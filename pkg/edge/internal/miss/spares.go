@@ -21,7 +21,7 @@ func (m *miss) withSpares(steps []step, stored httpcache.Lookup, shared bool, tr
 	}
 
 	return func(ctx context.Context, at attempt) (Reply, error) {
-		if len(at.sources) == 0 || m.Snapshot.SitesBehind(at.sources[0]) == 0 {
+		if len(at.sources) == 0 || at.asksStores || m.Snapshot.SitesBehind(at.sources[0]) == 0 {
 			return try(ctx, at)
 		}
 
@@ -78,7 +78,9 @@ func (m *miss) askSpares(ctx context.Context, steps []step, at attempt, try tryF
 	var spares []step
 	for _, st := range steps {
 		st.name += " beside " + stalled.Name // or it might join the stalled flight
-		st.sources = m.Topology.Snapshot().Spares(st.sources, stalled)
+		if !st.asksStores {
+			st.sources = m.Topology.Snapshot().Spares(st.sources, stalled)
+		}
 		if st.usesOwnStore || len(st.sources) > 0 {
 			spares = append(spares, st)
 		}

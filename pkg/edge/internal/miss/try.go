@@ -134,7 +134,7 @@ func (m *miss) tryPassing(ctx context.Context, at attempt, out fetch.Request) (R
 		out.Header = fetch.WithoutCredentials(out.Header, at.sources)
 	case at.isRetry:
 		out.Total = max(1, time.Until(at.deadline))
-	case m.Snapshot.Down && !asksDeputy:
+	case m.Snapshot.Down && !asksDeputy && !at.asksStores:
 		out.Wait = downTimeout
 	}
 

@@ -56,7 +56,7 @@ func (p *progress) staleCopyAtHand() httpcache.StaleCopy {
 // the last step, [miss.giveUp] chooses the result.
 //
 //	an attempt brings                      the walk
-//	an accepted response                   ends with it
+//	an accepted response                   ends with it; a doubtful denial yields to another node's copy (stores.go)
 //	anything, after the only try           ends with it; see once.go
 //	a response for the reserve             keeps it, and goes on to the next step
 //	a refusal after which others may help  tries the same step without that source
@@ -88,6 +88,9 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup, 
 		if m.endsWalk(ctx, got, err) {
 			soFar.failure.drop()
 			soFar.otherCopy.drop()
+			if m.isDoubtful(got) {
+				got = m.storesInsteadOf(ctx, got, steps, try)
+			}
 			return got, err
 		}
 

@@ -32,6 +32,9 @@ const (
 // NeedsSite reports whether a stored response serves the request only if the site confirms it, or fails.
 func (req *Request) NeedsSite() bool { return req.opensFile() || req.validatesForNode() }
 
+// OpensForHtslib reports whether the request is htslib's opening of a file, or stands for one that another node has got.
+func (req *Request) OpensForHtslib() bool { return req.Htslib != nil && req.NeedsSite() }
+
 // opensFile reports whether the request is htslib's opening of a file, and may be validated.
 func (req *Request) opensFile() bool {
 	if req.Htslib == nil || req.Range != "" {
@@ -162,6 +165,12 @@ func (c *Cache) hasNewerParts(ctx context.Context, req *Request, download *store
 // isSameVersion reports whether two responses are known to have the same bytes. That needs a strong validator.
 func isSameVersion(a, b *store.Response) bool {
 	return validatorOf(a.Header) != "" && versionOf(a) == versionOf(b)
+}
+
+// VersionsDiffer reports whether two headers are known to describe two versions of a file.
+func VersionsDiffer(a, b http.Header) bool {
+	differs := func(name string) bool { return a[name] != nil && b[name] != nil && a.Get(name) != b.Get(name) }
+	return differs("Etag") || differs("Last-Modified")
 }
 
 // versionChange is why a site has sent another version of a file than the stored one.

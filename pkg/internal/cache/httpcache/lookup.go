@@ -84,6 +84,9 @@ func (lookup Lookup) WithoutResponse() Lookup { return Lookup{reuse: lookup.reus
 // InParts reports whether the header of a file that is stored in parts was found.
 func (lookup Lookup) InParts() bool { return lookup.head != nil }
 
+// PartsHeader returns that header. InParts must be true.
+func (lookup Lookup) PartsHeader() http.Header { return lookup.head.response.Header }
+
 // fileHead returns the lookup of that header, which has found nothing if there is none.
 func (lookup Lookup) fileHead() Lookup {
 	if lookup.head == nil {

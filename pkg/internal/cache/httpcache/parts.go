@@ -37,7 +37,7 @@ func (c *Cache) UsesParts(ctx context.Context, req *Request, lookup Lookup) bool
 
 	// Each range that is missing would need a request of its own, whereas the source answers all of them in one.
 	if req.hasSeveralRanges() {
-		return c.hasAllParts(ctx, req, lookup)
+		return c.HasAllParts(ctx, req, lookup)
 	}
 	if req.Range != "" {
 		return true
@@ -64,8 +64,8 @@ func (c *Cache) mayStoreParts(req *Request) bool {
 	return !c.passesRanges(req)
 }
 
-// hasAllParts reports whether a lookup has found the head of a file whose parts are all stored.
-func (c *Cache) hasAllParts(ctx context.Context, req *Request, lookup Lookup) bool {
+// HasAllParts reports whether a lookup has found the head of a file whose parts are all stored.
+func (c *Cache) HasAllParts(ctx context.Context, req *Request, lookup Lookup) bool {
 	if !lookup.InParts() {
 		return false
 	}

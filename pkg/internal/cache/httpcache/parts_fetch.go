@@ -89,7 +89,8 @@ func (r *partsRequest) describeAnswer(a *fetch.Answer, wanted parts.Span) (head 
 }
 
 // describeFile returns the head of the file that an answer has bytes of. That is the 200 which the source would send
-// for the whole file, without its body. It returns nil if that response may not be stored.
+// for the whole file, without its body. It returns nil if that response may not be stored. Another node's softly purged
+// copy is not stored either, but its parts are read like any others.
 func (r *partsRequest) describeFile(a *fetch.Answer, length int64) *Response {
 	header := a.Response.Header.Clone()
 	header.Set("Content-Length", strconv.FormatInt(length, 10))
@@ -100,7 +101,7 @@ func (r *partsRequest) describeFile(a *fetch.Answer, length int64) *Response {
 	whole.Response = &http.Response{StatusCode: http.StatusOK, Header: header, Body: &Buffered{}}
 
 	head := r.evaluate(&whole, r.head.WithoutResponse())
-	if head == nil || !head.storable {
+	if head == nil || !(head.storable || head.Purged()) {
 		return nil
 	}
 	return head

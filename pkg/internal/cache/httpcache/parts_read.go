@@ -140,7 +140,7 @@ func (r *partsRequest) askSource(ctx context.Context, fallback Lookup) (Result, 
 	header := req.rangeHeader(asked, r.authority)
 
 	// A 304 has no bytes. If the first part is missing, it would only cost the client a second trip to the source.
-	conditional := r.hasFirstPart(ctx)
+	conditional := fallback.Found() && r.hasFirstPart(ctx)
 	if conditional {
 		maps.Copy(header, rfc9111.ConditionalHeader(ForRules(r.head.response)))
 	}
@@ -156,6 +156,11 @@ func (r *partsRequest) askSource(ctx context.Context, fallback Lookup) (Result, 
 	if stale != nil {
 		res, err := r.beginInOutage(ctx, stale)
 		return res, nil, err
+	}
+
+	if r.isOlderThanParts(a) {
+		a.Response.Body.Close()
+		return Result{}, nil, ErrIncomplete
 	}
 
 	var head *Response
@@ -192,6 +197,20 @@ func (r *partsRequest) askForOtherCopy(ctx context.Context) (Result, *fetch.Answ
 		return Result{}, nil, ErrIncomplete
 	}
 	return res, a, nil
+}
+
+// isOlderThanParts reports whether htslib would open another node's copy of a version that the stored parts have
+// replaced. The index that it reads next is probably that of the parts.
+func (r *partsRequest) isOlderThanParts(a *fetch.Answer) bool {
+	h := a.Response.Header
+	if !r.request.OpensForHtslib() || !r.head.Found() || !StandsIn(h) {
+		return false
+	}
+	stored := r.head.response.Header
+
+	copyConfirmed, _ := rfc9111.ParseDate(h.Get("Date"))
+	partsConfirmed, _ := rfc9111.ParseDate(stored.Get("Date"))
+	return VersionsDiffer(h, stored) && !copyConfirmed.After(partsConfirmed)
 }
 
 // hasFirstPart reports whether the store has the file's head, and all that the client's response needs to begin.
@@ -285,7 +304,7 @@ func (r *partsRequest) headOf(ctx context.Context, a *fetch.Answer,
 
 	// noteChange may find that the site's machines disagree about the version. The file's ranges are then passed on.
 	if r.head.Found() && !isSameVersion(r.head.response, head.Entry) {
-		r.noteChange(ctx, r.request, classifyChange(r.head.response, head.Entry, beforeResponse))
+		r.replaceHead(ctx, a, head)
 	}
 	if r.passesRanges(r.request) {
 		return nil, nil
@@ -303,6 +322,19 @@ func (r *partsRequest) headOf(ctx context.Context, a *fetch.Answer,
 
 	body := &skipping{ReadCloser: r.BodyOf(a), skip: whole.Start - got.Start}
 	return head, &arrivingParts{body: body, span: whole}
+}
+
+// replaceHead reacts to an answer whose head is of another version than the stored one.
+func (r *partsRequest) replaceHead(ctx context.Context, a *fetch.Answer, head *Response) {
+	if !StandsIn(a.Response.Header) {
+		r.noteChange(ctx, r.request, classifyChange(r.head.response, head.Entry, beforeResponse))
+		return
+	}
+
+	// Another node's copy may be old, which shows no conflict at the site. Its head is not stored after a soft purge,
+	// and the client's later ranges must not come from the stored parts then.
+	r.noteChange(ctx, r.request, replacement)
+	r.forgetHead(ctx, r.head.response)
 }
 
 // isUsableRange reports whether a source that has sent got in place of asked can supply the parts of a file.

@@ -161,6 +161,9 @@ func HasDetail(h http.Header, detail string) bool {
 	return slices.ContainsFunc(h["Cache-Status"], func(s string) bool { return strings.Contains(s, "; detail="+detail) })
 }
 
+// StandsIn reports whether another edge has sent a stored response, with the header h, because its sources have failed.
+func StandsIn(h http.Header) bool { return HasDetail(h, InsteadOfError) || HasDetail(h, softPurge) }
+
 // Stale returns the stored response in place of a source's. detail goes into Cache-Status.
 func (req *Request) Stale(lookup Lookup, detail string) *Response {
 	resp := &Response{Entry: lookup.response, FromStore: true, Tier: lookup.tier,
