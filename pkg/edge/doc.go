@@ -47,7 +47,7 @@
 //	an origin           1s      1s     30s   the next origin is asked too; after timeouts.answer, the next step
 //	another region      2s      5s     30s   the next region; after a lost request, a retry is sent too
 //	a neighbour's store 100ms   100ms  100ms the sources; half the round trip to the origin, if that is longer
-//	a store, in outages 2s      2s     30s   the next node's store
+//	a sibling's copy    1s      2s     30s   the next sibling's; they are asked only after the origins have failed
 //	a mirror            4s      -      30s   the next origin; a mirror that passes its probes gets 10m5s
 //	a mirror's server   -       5s     5s    a retry is sent too, and the first answer wins; 504 after 10m
 //	another's batch     -       5s     5s    the elements are fetched again, unless the sources are slow

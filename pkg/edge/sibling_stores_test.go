@@ -336,3 +336,37 @@ func TestSiblingsGiveHtslibOneVersion(t *testing.T) {
 		})
 	}
 }
+
+func TestStalledSiblingHidesNoOtherCopy(t *testing.T) {
+	loses := func(w http.ResponseWriter, r *http.Request) {
+		w.WriteHeader(http.StatusProcessing)
+		rig.Hang(w, r)
+	}
+
+	for limit, stalled := range map[time.Duration]http.HandlerFunc{time.Second: rig.Hang, 2 * time.Second: loses} {
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			s := newMirroredSite(t, n, shortFile)
+			first := s.edge("europe-1")
+			for i := range 12 {
+				s.want("the first download", first.Get(fmt.Sprint(mirroredFile, i)))
+			}
+
+			asked, other := s.edge("europe-2"), s.edge("europe-3")
+			other.Handle(func(w http.ResponseWriter, r *http.Request) {
+				if r.Header.Get(fetch.StoreOnlyField) == "" {
+					rig.Abort(w, r)
+				}
+				stalled(w, r)
+			})
+			s.Handle(rig.Respond(503, ""))
+
+			var longest time.Duration
+			for i := range 12 {
+				longest = max(longest, s.want("in the outage", asked.Get(fmt.Sprint(mirroredFile, i))).Took)
+			}
+			if longest != limit {
+				t.Errorf("the longest wait was %s, want %s", longest, limit)
+			}
+		})
+	}
+}

@@ -225,6 +225,7 @@ var waitScenes = map[string]func(*testing.T, *rig.Network) waitScene{
 
 // otherWaits names the tests of the rows that need real sockets, or have no source that could stall.
 var otherWaits = map[string]string{
+	"a sibling's copy":   "edge TestStalledSiblingHidesNoOtherCopy",
 	"a download site":    "edge/internal/filesite TestWaitersGetPlacesInOrderAndInTime",
 	"memcached":          "store TestStoppedDaemon",
 	"a turn at an edge":  "internal/turns TestGate",
