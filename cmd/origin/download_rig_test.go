@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"io"
 	"net/http"
@@ -24,6 +25,7 @@ type downloadRig struct {
 	site        *httptest.Server
 	from, cache string
 	env         []string
+	user        user // of the next jobs
 
 	// onGenes sees the requests for a table of genes, and reports whether it has answered.
 	onGenes atomic.Pointer[func(http.ResponseWriter, *http.Request) bool]
@@ -120,8 +122,14 @@ func (d *downloadRig) start(flags ...string) *job {
 	}
 
 	const run = `exec origin run --strict --download "$@" -- sh -c 'trap "" INT; echo $http_proxy; exec cat'`
-	c := exec.CommandContext(ctx, "sh", append([]string{"-c", run, "sh"}, flags...)...)
+	script := "umask " + cmp.Or(d.user.umask, "022") + "; " + run
+	c := exec.CommandContext(ctx, "sh", append([]string{"-c", script, "sh"}, flags...)...)
 	c.Env, c.SysProcAttr = d.env, &syscall.SysProcAttr{Setpgid: true}
+
+	if id := d.user.id; id != 0 {
+		c.Dir = "/"
+		c.SysProcAttr.Credential = &syscall.Credential{Uid: id, Gid: id, Groups: []uint32{labGroup}}
+	}
 
 	stdin, _ := c.StdinPipe()
 	stdout, _ := c.StdoutPipe()

@@ -7,6 +7,7 @@
 //	linked/<hash>.vcf.gz                only in a replica: the files that are read in place
 //	manifest.json.minisig, published/   the signature, and copies of the published manifest and files
 //	.lock                               locked by the writer
+//	.shared                             the group may change the folder too; see [Share]
 //	.retired/                           replaced manifests that are still in use
 //
 // A file's name holds the start of its SHA-256, and its bytes never change. A change of the folder adds files and then

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"syscall"
 
+	"mirrornet/pkg/genomedb/internal/sharing"
 	"mirrornet/pkg/writefile"
 )
 
@@ -59,7 +60,7 @@ func lockAndRead(dir string, read func(*Writer) error) (*Writer, error) {
 
 // lockExclusively opens and locks a file. It does not wait. NFS locks only files that are open for writing.
 func lockExclusively(path string, flags int) (*os.File, error) {
-	f, err := os.OpenFile(path, os.O_RDWR|flags, 0o644)
+	f, err := os.OpenFile(path, os.O_RDWR|flags, sharing.FileMode(path))
 	if errors.Is(err, fs.ErrPermission) { // it belongs to another user
 		f, err = os.OpenFile(path, os.O_RDONLY|flags, 0o644)
 	}
@@ -178,7 +179,7 @@ func (w *Writer) add(ctx context.Context, path string, pathOf func(sha256 string
 // initialize prepares a folder for its first file. A manifest with the serial 0 tells the files of an interrupted
 // first load from those of a lost manifest.
 func (w *Writer) initialize() error {
-	if err := os.MkdirAll(w.join(databasesDir), 0o755); err != nil {
+	if err := sharing.MkdirAll(w.join(databasesDir)); err != nil {
 		return err
 	}
 	if w.current != nil {
@@ -249,7 +250,7 @@ func (w *Writer) retire() error {
 	if w.current.Serial == 0 {
 		return nil
 	}
-	if err := os.MkdirAll(w.join(retiredDir), 0o755); err != nil {
+	if err := sharing.MkdirAll(w.join(retiredDir)); err != nil {
 		return err
 	}
 
@@ -265,7 +266,9 @@ func (w *Writer) write(m *Manifest) error {
 	if err != nil {
 		return fmt.Errorf("the new manifest of %s: %w", w.root, err)
 	}
-	if err := writefile.Replace(w.join(ManifestName), text, 0o644); err != nil {
+
+	path := w.join(ManifestName)
+	if err := writefile.Replace(path, text, sharing.FileMode(path)); err != nil {
 		return err
 	}
 

@@ -3,10 +3,10 @@ package load
 import (
 	"context"
 	"errors"
-	"os"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/sharing"
 	"mirrornet/pkg/genomedb/load/internal/geneset"
 	"mirrornet/pkg/genomedb/load/internal/vcfscan"
 )
@@ -78,7 +78,7 @@ func (a *addition) tempDir() (string, error) {
 	}
 
 	dir := a.change.path(scratchDir)
-	return dir, os.MkdirAll(dir, 0o755)
+	return dir, sharing.MkdirAll(dir)
 }
 
 // readLoadedGenome returns the sequences on which variants can lie. A dump also has the contigs that they are made of,

@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/idindex"
+	"mirrornet/pkg/genomedb/internal/sharing"
 	"mirrornet/pkg/internal/lists"
 )
 
@@ -69,6 +70,9 @@ func beginChange(ctx context.Context, dir string, replace bool, note func(string
 	if err := writer.CheckOwn(); err != nil {
 		return nil, errors.Join(err, writer.Close())
 	}
+	if err := writer.CheckWritable(); err != nil {
+		return nil, errors.Join(err, writer.Close())
+	}
 
 	c := &change{dir: dir, writer: writer, next: writer.Manifest(), note: note, discards: replace}
 	if replace {
@@ -78,6 +82,9 @@ func beginChange(ctx context.Context, dir string, replace bool, note func(string
 
 	// An earlier change may have left files that take the room for this one.
 	_, err = writer.Clean(ctx, 0)
+	if err == nil {
+		err = c.dropOthersWork()
+	}
 	if err == nil {
 		err = os.RemoveAll(c.path(scratchDir))
 	}
@@ -94,7 +101,7 @@ func (c *change) path(parts ...string) string {
 
 // scratch returns the path for a file that close removes.
 func (c *change) scratch(name string) (string, error) {
-	return c.path(scratchDir, name), os.MkdirAll(c.path(scratchDir), 0o755)
+	return c.path(scratchDir, name), sharing.MkdirAll(c.path(scratchDir))
 }
 
 // close releases the folder. It keeps only the work that a later run can resume.

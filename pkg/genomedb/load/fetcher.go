@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"hash/fnv"
-	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -16,6 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sync/semaphore"
 
+	"mirrornet/pkg/genomedb/internal/sharing"
 	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/site"
 	"mirrornet/pkg/internal/ranges"
@@ -47,7 +47,7 @@ func (l *loader) download(ctx context.Context, database string, f file) (path st
 
 // fetch downloads a file to f.path unless it is there, and verifies its checksum.
 func (l *loader) fetch(ctx context.Context, f file, report func(doing string, onDisk int64)) (_ file, err error) {
-	if err := os.MkdirAll(filepath.Dir(f.path), 0o755); err != nil {
+	if err := sharing.MkdirAll(filepath.Dir(f.path)); err != nil {
 		return f, err
 	}
 

@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/fingerprint"
+	"mirrornet/pkg/genomedb/internal/sharing"
 	"mirrornet/pkg/genomedb/load/btree"
 )
 
@@ -208,7 +209,7 @@ func (p *partial) createFile() error {
 		return err
 	}
 
-	if err := errors.Join(os.RemoveAll(p.dir), os.MkdirAll(p.dir, 0o755)); err != nil {
+	if err := errors.Join(os.RemoveAll(p.dir), sharing.MkdirAll(p.dir)); err != nil {
 		return err
 	}
 	return p.reopenFile()

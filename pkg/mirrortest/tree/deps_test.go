@@ -18,6 +18,7 @@ const layers = `
 FORMATS: genomedb/bgzip genomedb/fasta genomedb/tabix genomedb/vepcache/storable
 	genomedb/internal/coreschema genomedb/internal/variationschema genomedb/internal/loadlog
 	genomedb/internal/chainschema genomedb/internal/idindex genomedb/internal/linked genomedb/internal/packeddna
+	genomedb/internal/sharing
 	genomedb/internal/copies genomedb/internal/homologystore genomedb/load/btree genomedb/load/dump
 	genomedb/load/internal/fastatext genomedb/load/internal/gff genomedb/load/internal/xreftable
 DATABASE: genomedb genomedb/dbserver genomedb/fingerprint genomedb/folder genomedb/internal/sqlitepool

@@ -84,6 +84,11 @@ func New(cfg Config) *Run {
 // Clean deletes the files that additions have replaced. The run must have closed its folders.
 func (r *Run) Clean() {
 	for dir := range r.folders.Range {
+		// The lock would create a folder that no load has made, without the rights that colleagues need.
+		if IsNew(dir.(string)) {
+			continue
+		}
+
 		if writer, err := folder.Lock(dir.(string)); err == nil {
 			_, _ = writer.Clean(context.Background(), 0) // the next load tries again
 			writer.Close()

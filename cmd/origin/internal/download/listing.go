@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net/http"
 	"net/url"
 	"os"
@@ -131,13 +132,21 @@ func (r *Run) list(e Edition, waits bool) ([]string, error) {
 	return nil, fmt.Errorf("the species of %s cannot be listed: %w. %s", e, err, lastingRemedy)
 }
 
-func (r *Run) listingPath(e Edition) string {
-	return filepath.Join(r.Cache, ".species", e.Name()+".json")
+// listingPaths returns the place of the list that a cache's users share, and that of a user who may not write there.
+func (r *Run) listingPaths(e Edition) (common, own string) {
+	dir, name := filepath.Join(r.Cache, ".species"), e.Name()+".json"
+	return filepath.Join(dir, name), filepath.Join(fmt.Sprintf("%s-%d", dir, os.Geteuid()), name)
 }
 
 // storedListing reports false for a list that cannot be read, which is then fetched again.
 func (r *Run) storedListing(e Edition) (stored listing, isStored bool) {
-	text, _ := os.ReadFile(r.listingPath(e))
+	common, own := r.listingPaths(e)
+
+	text, err := os.ReadFile(own)
+	if err != nil {
+		text, _ = os.ReadFile(common)
+	}
+
 	if json.Unmarshal(text, &stored) != nil || stored.Version != listingVersion {
 		return listing{}, false
 	}
@@ -145,12 +154,24 @@ func (r *Run) storedListing(e Edition) (stored listing, isStored bool) {
 }
 
 func (r *Run) storeListing(e Edition, l listing) {
-	path := r.listingPath(e)
+	common, own := r.listingPaths(e)
 	text, _ := json.Marshal(l) // it has only strings and a number
 
-	err := os.MkdirAll(filepath.Dir(path), 0o777)
+	store := func(path string) error {
+		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+			return err
+		}
+		return writefile.Replace(path, text, 0o644)
+	}
+
+	err := store(common)
 	if err == nil {
-		err = writefile.Replace(path, text, 0o644)
+		_ = os.Remove(own) // it would hide the new list
+	}
+
+	// The common folder has the umask of the first user, whose run may even have failed.
+	if errors.Is(err, fs.ErrPermission) {
+		err = store(own)
 	}
 	if err != nil {
 		r.note(fmt.Sprintf("the list of species is not stored, so the next run needs the site: %v. %s", err,

@@ -29,6 +29,7 @@ import (
 // An order is what a run asks of a loader. It travels by pipe, because From may hold a password.
 type order struct {
 	From, Dir string
+	InCache   bool
 	Release   int
 	Kind      string
 	Owners    []string
@@ -83,6 +84,7 @@ type loader struct {
 	transport http.RoundTripper
 	cancel    context.CancelCauseFunc
 	patience  site.Patience
+	withheld  fs.FileMode // the group's rights that a new folder has against the umask
 
 	mu    sync.Mutex
 	state state
@@ -132,9 +134,10 @@ func Load(ctx context.Context, in io.Reader, out io.Writer, connect Connect) err
 // stageAfter tells a failure of the disk from one of the site.
 func stageAfter(err error) stage {
 	_, isOfFile := errors.AsType[*fs.PathError](err)
+	_, isOfLink := errors.AsType[*os.LinkError](err)
 	says := func(text string) bool { return strings.Contains(err.Error(), text) } // SQLite's errors wrap none
 
-	if isOfFile || says("disk is full") || says("disk I/O error") || says(syscall.ENOSPC.Error()) {
+	if isOfFile || isOfLink || says("disk is full") || says("disk I/O error") || says(syscall.ENOSPC.Error()) {
 		return diskFailed
 	}
 	if errors.Is(err, site.ErrMayPass) {
@@ -159,7 +162,7 @@ func (l *loader) update(change func(*state)) {
 }
 
 func (l *loader) loadInTurn(ctx context.Context) error {
-	if err := os.MkdirAll(l.Dir, 0o777); err != nil {
+	if err := l.makeFolder(); err != nil {
 		return err
 	}
 
@@ -208,8 +211,22 @@ func (l *loader) tryLoad(ctx context.Context, turn *os.File) error {
 	if err != nil {
 		return err
 	}
+	err = writer.CheckWritable()
 	writer.Close()
+	if err != nil {
+		return err
+	}
 
+	isFirst := IsNew(l.Dir)
+	err = l.loadOrder(ctx)
+	if err == nil && isFirst {
+		l.applyUmask()
+	}
+	return err
+}
+
+// loadOrder loads the order's groups of tables, and with a new species its further ones.
+func (l *loader) loadOrder(ctx context.Context) error {
 	absent, err := load.LackingGroups(ctx, l.Dir, l.Kind, l.Owners, []string{genesGroup})
 	if err != nil {
 		return err

@@ -46,6 +46,7 @@ func (r *Run) load(f *Folder, e Edition, o order) error {
 	patience := r.patienceWith(e)
 	o.Waited = patience.Waited()
 	o.Mirrors = r.Mirrors
+	o.InCache = f.InCache
 
 	// The loader's first request may meet the limit that the run's earlier ones have reached.
 	host := e.address(r.From).Host
