@@ -82,5 +82,8 @@ func writeThreeSpecies(t *testing.T) (root string) {
 	// Neither has any protein feature.
 	addRow("analysis", map[string]string{"analysis_id": "901", "logic_name": "hamap"})
 	addRow("analysis", map[string]string{"analysis_id": "902", "logic_name": "trnascan"})
+
+	// No transcript has this attribute.
+	addRow("attrib_type", map[string]string{"attrib_type_id": "9001", "code": "appris", "name": "APPRIS"})
 	return root
 }

@@ -18,7 +18,8 @@ import (
 //
 //	tables                      the lists have         a query for a wrong forecast
 //	deferred                    the forecast           needs the tables
-//	loaded on demand            the forecast and more  gets empty cells, with Ensembl-Missing
+//	loaded on demand            the forecast and more  an attribute gets empty cells, with Ensembl-Missing;
+//	                                                   a filter is refused
 //	loaded, on any other origin what they hold         is refused
 //
 // The second row keeps a script's second run like its first.
@@ -129,6 +130,38 @@ func mergeByName[T any](first, second []T, name func(T) string) []T {
 	all := slices.Concat(first, second)
 	slices.SortStableFunc(all, compare)
 	return slices.CompactFunc(all, func(a, b T) bool { return compare(a, b) == 0 })
+}
+
+// checkForecastFilters refuses a filter whose data the species turns out not to have, as any other origin does. The
+// filter would match nothing, and a client would take that for a result.
+func (p *plan) checkForecastFilters(ctx context.Context) error {
+	if len(p.applied) == 0 || !p.loadsOnDemand(ctx) {
+		return nil
+	}
+
+	held, err := p.declare(ctx, func(ctx context.Context) (*genetable.Summary, error) {
+		return genetable.SummaryOf(ctx, p.species.Core())
+	})
+	if err != nil {
+		return err
+	}
+
+	for _, name := range p.applied {
+		f := held.filter(name)
+
+		// Only the forecast has declared it, as it does for an external database whose records belong to no gene.
+		if f == nil {
+			return ensembl.BadRequest("Filter %.100s: No gene of %s has such data. Leave it out", name, p.species.Name)
+		}
+		if f.check == nil {
+			continue
+		}
+
+		if err := f.check(ctx, p.dataset); err != nil {
+			return about("Filter", name, err)
+		}
+	}
+	return nil
 }
 
 // noteWrongForecasts has Ensembl-Missing name the data that a plan reads, but that the species turns out not to have.

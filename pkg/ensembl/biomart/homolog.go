@@ -190,7 +190,11 @@ func (s *schema) declarePartner(prefix string, other partner) {
 	sourceOf := func(needs homology.Details) provider {
 		return provider{level: geneLevel, table: table, check: func(ctx context.Context, d *dataset) error {
 			if needs == homology.WithAncestor && d.cannotGetAncestors(ctx) {
-				return unlisted{d.genome.RefuseWithout("compara").After("Homology files do not name the ancestor.")}
+				refusal := d.genome.RefuseWithout("compara").After("Homology files do not name the ancestor.")
+				if !knownspecies.Compares(d.species.Name, other.name) {
+					return unlisted{refusal}
+				}
+				return refusal
 			}
 			if failure != nil {
 				return failure

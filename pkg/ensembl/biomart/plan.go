@@ -25,6 +25,7 @@ type plan struct {
 	conditions [exonLevel + 1][]condition
 	tables     []*joined
 	settings   map[string][]string // the values of all filters, by name
+	applied    []string            // the names of the filters that are boolean or have values
 
 	reader genetable.Reader
 	chosen *genetable.Choice // nil for all genes
@@ -82,6 +83,9 @@ func newPlan(ctx context.Context, d *dataset, q *martquery.Query, asked martquer
 		if err := p.addFilter(ctx, s, f); err != nil {
 			return nil, s.withAllLacks(ctx, d, asked, err)
 		}
+	}
+	if err := p.checkForecastFilters(ctx); err != nil {
+		return nil, err
 	}
 
 	if !q.UniqueRows && p.reader.Details&genetable.XrefNegation != 0 { // each code repeats its term's row
@@ -203,9 +207,13 @@ func (p *plan) addFilter(ctx context.Context, s *schema, asked martquery.Filter)
 		err = p.addBooleanFilter(ctx, f, asked)
 	case asked.Excluded != martquery.NotSet && !hasValues:
 		err = ensembl.BadRequest(`It takes values. Write value="…" in place of excluded`)
-	case hasValues: // as at Ensembl, a filter without values keeps all rows
+	case hasValues:
 		err = p.addValueFilter(ctx, f, asked.Values)
+	default: // as at Ensembl, a filter without values keeps all rows
+		return nil
 	}
+
+	p.applied = append(p.applied, f.name)
 	return about("Filter", f.name, err)
 }
 

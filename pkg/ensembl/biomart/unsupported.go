@@ -62,11 +62,8 @@ var retiredOfHomologues = regexp.MustCompile(`_(homolog|paralog)_(dn|ds|paralogy
 // declareUnsupported declares what the mart never has, so that a query for it learns why.
 func declareUnsupported(_ context.Context, s *schema) error {
 	refused := func(message string) provider {
-		return provider{check: func(ctx context.Context, _ *dataset) error {
+		return provider{check: func(context.Context, *dataset) error {
 			err := ensembl.BadRequest("%s", message)
-			if s.loadsOnDemand(ctx) { // its lists have only what it answers
-				return unlisted{err}
-			}
 			if s.species.Name != human && s.species.Name != mouse { // only these are known to have all of it at Ensembl
 				return unlisted{err}
 			}
