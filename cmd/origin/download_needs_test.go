@@ -20,6 +20,10 @@ func TestWhatRequestsDownload(t *testing.T) {
 		"stray IDs":             strayIDsNeedNoOtherSpecies,
 		"time limit":            impatientClientNeedsThreeRuns,
 		"listed attributes":     listedAttributesAreAnswered,
+		"forecast filters":      wrongForecastsRefuseFilters,
+		"probes":                listsKeepWhatIsRefused,
+		"repeated request":      repeatedRequestCompletesNothing,
+		"passing failures":      passingFailuresChangeNoAnswer,
 		"one load":              martTakesOneLoad,
 	} {
 		t.Run(name, func(t *testing.T) { test(newDownloadRig(t, root)) })
@@ -142,8 +146,9 @@ func listedAttributesAreAnswered(d *downloadRig) {
 			}
 
 			got := j.send(d.Context(), askMart(species, name))
-			if !strings.HasPrefix(got, "200 OK") || strings.Contains(got, "Query ERROR") {
-				d.Errorf("%s lists %s, and the query gets %.300s", species, name, got)
+			isRefused := !strings.HasPrefix(got, "200 OK") || strings.Contains(got, "Query ERROR")
+			if isRefused != strings.Contains(line, "(not loaded on this server)") {
+				d.Errorf("%s lists %q, and the query gets %.300s", species, line, got)
 			}
 		}
 

@@ -61,16 +61,16 @@ type Run struct {
 	turn       sync.Mutex // one load at a time knows what the limit has left
 	downloaded atomic.Int64
 	overLimit  atomic.Int64 // the bytes of the loads that the limit has refused
-	abandoned  atomic.Bool  // a request has not waited for its load
+	abandoned  atomic.Bool  // the command has ended without an answer that a load was to supply
 	hasEnded   atomic.Bool  // the command has ended
 	sites      sync.Map     // *site.Patience by host
 	folders    sync.Map     // has the paths of those that needed a load
 
-	mu          sync.Mutex
-	tasks       map[taskKey]*task
-	listings    map[listingKey]func() ([]string, error)
-	notes       []string // for the summary
-	completions []*completion
+	mu       sync.Mutex
+	tasks    map[taskKey]*task
+	listings map[listingKey]func() ([]string, error)
+	notes    []string // for the summary
+	waits    []*wait
 }
 
 // New contacts no site, and writes no file. The caller calls [Run.Finish].

@@ -11,6 +11,12 @@ import (
 	"mirrornet/pkg/genomedb/load"
 )
 
+// A wait is that of one request for its loads.
+type wait struct {
+	isAnswered func() bool // see [Demand]
+	completion *completion // follows if the client gives up for good; may be nil
+}
+
 // A completion loads the rest of the species that a client has used, after that client has given up on a load. Its time
 // limit would otherwise cost it one more run for each further kind of request.
 type completion struct {
@@ -20,13 +26,28 @@ type completion struct {
 	after   []*task // the loads that the client has waited for
 }
 
-// planCompletion plans the completion for a client that begins to wait. The caller withdraws it if the client stays.
-func (r *Run) planCompletion(f *Folder, d Demand, awaited []*task) (withdraw func()) {
+// noteWait records that a client begins to wait. The caller withdraws the record if the client stays.
+func (r *Run) noteWait(f *Folder, d Demand, awaited []*task) (withdraw func()) {
 	// Each request repeats the demand for a load that has failed, and does not wait.
 	if !slices.ContainsFunc(awaited, (*task).isRunning) {
 		return func() {}
 	}
 
+	w := &wait{isAnswered: d.IsAnswered, completion: r.planCompletion(f, d, awaited)}
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.waits = append(r.waits, w)
+
+	return func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.waits = slices.DeleteFunc(r.waits, func(other *wait) bool { return other == w })
+	}
+}
+
+// planCompletion returns nil if none is due.
+func (r *Run) planCompletion(f *Folder, d Demand, awaited []*task) *completion {
 	c := &completion{folder: f, promise: d.Promise, species: slices.Clone(d.Used), after: awaited}
 	for _, need := range d.Needs {
 		// Optional exons are those of a species that was only searched.
@@ -37,18 +58,9 @@ func (r *Run) planCompletion(f *Folder, d Demand, awaited []*task) (withdraw fun
 
 	// This is the script's first load. Many scripts need no other, and a whole species is many times as large.
 	if len(r.loadedAmong(f, c.species)) == 0 {
-		return func() {}
+		return nil
 	}
-
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.completions = append(r.completions, c)
-
-	return func() {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		r.completions = slices.DeleteFunc(r.completions, func(other *completion) bool { return other == c })
-	}
+	return c
 }
 
 // loadedAmong returns those names whose genes a folder has. A folder that cannot be read has none.
@@ -67,9 +79,22 @@ func (r *Run) Finish(ctx context.Context) {
 	r.hasEnded.Store(true)
 
 	r.mu.Lock()
-	completions := slices.Clone(r.completions)
+	waits := slices.Clone(r.waits)
 	running := slices.DeleteFunc(slices.Collect(maps.Values(r.tasks)), func(t *task) bool { return !t.isRunning() })
 	r.mu.Unlock()
+
+	var completions []*completion
+	for _, w := range waits {
+		// The client has only repeated its request, as many do after their time limit.
+		if w.isAnswered != nil && w.isAnswered() {
+			continue
+		}
+
+		r.abandoned.Store(true)
+		if w.completion != nil {
+			completions = append(completions, w.completion)
+		}
+	}
 
 	if len(running) > 0 && ctx.Err() == nil {
 		var subjects []string
@@ -83,7 +108,6 @@ func (r *Run) Finish(ctx context.Context) {
 	}
 
 	for _, t := range running {
-		r.abandoned.Store(true)
 		<-t.done
 	}
 	r.complete(ctx, completions)

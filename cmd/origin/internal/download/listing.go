@@ -116,8 +116,8 @@ func (r *Run) list(e Edition, waits bool) ([]string, error) {
 		return stored.Species, nil
 	}
 
-	// The search for a species that no site has passes through all divisions, and must end alike without internet.
-	if isStored && site.StatusOf(err) == 0 {
+	// The search for a species that no site has passes through all divisions, and must end alike while a site fails.
+	if isStored && (site.StatusOf(err) == 0 || errors.Is(err, site.ErrMayPass)) {
 		err = fmt.Errorf("%s: %w", stored.Site, &site.StatusError{Code: http.StatusNotFound})
 	} else if e.Division != "" && site.StatusOf(err) == http.StatusNotFound {
 		r.storeListing(e, listing{Version: listingVersion, Site: address})

@@ -5,14 +5,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/genomedb/load/site"
 	"mirrornet/pkg/redact"
 )
 
@@ -22,6 +25,8 @@ type Demand struct {
 	Needs      []advice.Need
 	IsOptional bool     // the request can be answered without the data
 	Used       []string // the species of the folder's earlier answers, some by an alias
+	// IsAnswered, if not nil, reports whether this request, or a client's repetition of it, has been answered since.
+	IsAnswered func() bool
 }
 
 // A task is the one attempt to give a folder a kind of data.
@@ -51,15 +56,14 @@ func (r *Run) Supply(ctx context.Context, f *Folder, d Demand) (err error) {
 		}
 	}
 
-	// The command may end before its client's departure is noticed here, so the completion is planned in advance.
-	withdraw := r.planCompletion(f, d, tasks)
+	// The command may end before its client's departure is noticed here, so the wait is noted in advance.
+	withdraw := r.noteWait(f, d, tasks)
 
 	for _, t := range tasks {
 		select {
 		case <-t.done:
 			err = cmp.Or(err, t.err)
 		case <-ctx.Done():
-			r.abandoned.Store(true)
 			return ctx.Err()
 		}
 	}
@@ -178,23 +182,28 @@ func (r *Run) editionFor(f *Folder, p apispec.Promise, o order) (e Edition, isLi
 // optionalWait is how long a site may keep an optional load waiting. Python's httpx gives up after 5 seconds.
 const optionalWait = 4 * time.Second
 
-// checkSite fails if an edition's site refuses a request, or if a firewall drops it.
+// checkSite fails if an edition's site keeps refusing a request, or cannot be reached.
 func (r *Run) checkSite(e Edition) error {
+	ctx, giveUp := context.WithCancelCause(r.ctx)
+	defer giveUp(nil)
+
+	client := site.Client{HTTP: &http.Client{Transport: r.Transport}, Attempts: briefAttempts, Idle: optionalWait}
+	client.Retrying = func(_ string, err error, pause time.Duration) {
+		// One failure of a site that is there must not change an answer. Without internet, no request should wait.
+		isThere := site.StatusOf(err) != 0 || errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET)
+		if !isThere || pause > optionalWait {
+			giveUp(err)
+		}
+	}
+
 	at := e.address(r.From)
-	request, err := http.NewRequestWithContext(r.ctx, http.MethodHead, at.String(), nil)
-	if err != nil {
-		return err
-	}
+	_, err := client.Head(ctx, at)
 
-	client := http.Client{Transport: r.Transport, Timeout: optionalWait}
-	response, err := client.Do(request)
-	if err != nil {
-		return fmt.Errorf("%s cannot be reached (%w)", at.Host, errors.Unwrap(err))
+	switch status := site.StatusOf(err); {
+	case status == http.StatusTooManyRequests || status == http.StatusServiceUnavailable:
+		return fmt.Errorf("%s answers with status %d", at.Host, status)
+	case err != nil && status == 0:
+		return fmt.Errorf("%s cannot be reached (%s)", at.Host, withoutAdvice(err.Error()))
 	}
-	response.Body.Close()
-
-	if response.StatusCode == http.StatusTooManyRequests || response.StatusCode == http.StatusServiceUnavailable {
-		return fmt.Errorf("%s answers with status %d", at.Host, response.StatusCode)
-	}
-	return nil
+	return nil // a site may hide this folder, and still have the files
 }

@@ -56,7 +56,7 @@ func (rt *Router) forward(w http.ResponseWriter, r *http.Request, s *server, p a
 		ex.header.Del("Range")
 	}
 
-	a, err := rt.askAndSupply(ex, supply)
+	a, err := rt.askAndTrack(ex, supply)
 	if err != nil {
 		rt.answerInstead(w, ex, err)
 		return
