@@ -12,6 +12,7 @@ import (
 // 20 small requests, one after another and each once. The client decides their pace.
 //
 // report gets each assumption with what was seen, or with the error that refutes it. Their wording may change.
+// The error for a response that a failing server sends refutes nothing. Its method Temporary returns true.
 func Probe(ctx context.Context, client *http.Client, base *url.URL, report func(claim, seen string, err error)) {
 	server := assume.Server{Client: client, URL: base, Report: report}
 

@@ -38,6 +38,7 @@ type courtesy struct {
 	next     http.RoundTripper
 	interval time.Duration
 	sent     atomic.Int64
+	failure  atomic.Pointer[string] // see takeFailure
 
 	mu       sync.Mutex // held during a request; guards the fields below
 	last     time.Time
@@ -66,7 +67,11 @@ func (c *courtesy) RoundTrip(req *http.Request) (*http.Response, error) {
 	resp, err := c.send(req)
 	if err != nil {
 		c.avoided[host] = notSent(host + " did not respond to an earlier request")
+		c.noteFailure(req, err.Error())
 		return nil, err
+	}
+	if isFailure(resp) || refuses(resp, isListing) {
+		c.noteFailure(req, fmt.Sprint("status ", resp.StatusCode))
 	}
 	if refuses(resp, isListing) {
 		c.avoided[host] = notSent(fmt.Sprintf("%s refused an earlier request with status %d", host, resp.StatusCode))
@@ -83,6 +88,26 @@ func (c *courtesy) RoundTrip(req *http.Request) (*http.Response, error) {
 
 	c.listings[req.URL.String()] = page
 	return listingResponse(req, page), nil
+}
+
+// isFailure reports whether a status tells only that the site is in trouble. 501 tells what it cannot do.
+func isFailure(resp *http.Response) bool {
+	isServerError := resp.StatusCode >= http.StatusInternalServerError && resp.StatusCode != http.StatusNotImplemented
+	return isServerError || resp.StatusCode == http.StatusRequestTimeout
+}
+
+func (c *courtesy) noteFailure(req *http.Request, how string) {
+	c.failure.CompareAndSwap(nil, new(fmt.Sprintf("%s %s: %s", req.Method, req.URL.Redacted(), how)))
+}
+
+// takeFailure describes the first request that a site has failed since the last call, or returns "". The loader's own
+// errors cannot tell that, because they may only say what it has not found.
+func (c *courtesy) takeFailure() string {
+	failure := c.failure.Swap(nil)
+	if failure == nil {
+		return ""
+	}
+	return *failure
 }
 
 // disconnect makes the next request open a new connection.
@@ -152,7 +177,9 @@ func (c *courtesy) send(req *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 
-	resp.Body = watchedBody{resp.Body, silence, cancel}
+	resp.Body = watchedBody{resp.Body, silence, cancel, func(err error) {
+		c.noteFailure(req, cmp.Or(context.Cause(ctx), err).Error())
+	}}
 	return resp, nil
 }
 
@@ -161,11 +188,17 @@ type watchedBody struct {
 	body    io.ReadCloser
 	silence *time.Timer
 	cancel  context.CancelCauseFunc
+	broken  func(error)
 }
 
 func (b watchedBody) Read(p []byte) (int, error) {
 	b.silence.Reset(maxSilence)
-	return b.body.Read(p)
+
+	n, err := b.body.Read(p)
+	if err != nil && err != io.EOF {
+		b.broken(err)
+	}
+	return n, err
 }
 
 func (b watchedBody) Close() error {

@@ -115,7 +115,7 @@ func TestLimitCountsEveryRequestThatArrives(t *testing.T) {
 
 func TestFailureIsOneShortLine(t *testing.T) {
 	var out strings.Builder
-	results := tally{out: &out}
+	results := tally{out: &out, takeFailure: newCourtesy(nil).takeFailure}
 	results.reporter("rest")("claim", "", errors.New("a\r\nok \x1b[2J"+strings.Repeat("x", 5000)))
 
 	got := out.String()

@@ -44,11 +44,11 @@ func taggingByConnection(format string) func(*standIns) {
 }
 
 func restFaults() []fault {
+	otherError := &standin.Fault{Status: 400, ContentType: "application/json", Body: `{"error":"No."}`}
+
 	faults := []fault{
 		{"no release", replying("GET /rest/info/data", 200, `{"versions":[116]}`),
 			`rest: /info/data names the release: GET http://…/rest/info/data: expected…{"versions":[116]}`},
-		{"maintenance page", func(s *standIns) { s.rest.FailNext(nil, standin.MaintenancePage) },
-			"rest: /info/ping succeeds: …got status 200…down for maintenance"},
 		{"no rate limit", replying("GET /rest/info/ping", 200, `{"ping":1}`),
 			"rest: responses state the rate limit: …X-RateLimit-Limit"},
 		{"species without aliases", replying("GET /rest/info/species", 200, `{"species":[{"name":"homo_sapiens"}]}`),
@@ -57,7 +57,7 @@ func restFaults() []fault {
 			`rest: the error for an unknown species…{"error":"No."}`},
 		{"other error for an ID", replying("GET /rest/lookup/id/no_such_id", 400, `{"error":"No."}`),
 			`rest: the error for an unknown ID…{"error":"No."}`},
-		{"other error for sequences", func(s *standIns) { s.rest.FailNext(nil, nil, nil, nil, nil, standin.PerlError) },
+		{"other error for sequences", func(s *standIns) { s.rest.FailNext(nil, nil, nil, nil, nil, otherError) },
 			"rest: a batch of sequences without results…got status 400"},
 		{"batch without nulls", replying("POST /rest/lookup/id", 200, `{"ENSG00000157764":{"id":"ENSG00000157764"}}`),
 			"rest: POST /lookup/id can be split by element: …no_such_id"},

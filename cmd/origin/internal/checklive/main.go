@@ -62,7 +62,7 @@ func run(ctx context.Context, args []string, sender *courtesy, stdout, stderr io
 	fmt.Fprintf(stdout, "mirrornet %s, %s on %s/%s, %s\n", cli.Version(version), runtime.Version(), runtime.GOOS,
 		runtime.GOARCH, start.UTC().Format(time.RFC3339))
 
-	results := tally{out: stdout}
+	results := tally{out: stdout, takeFailure: sender.takeFailure}
 	for _, s := range sites {
 		at := chosen.addresses[s.name]
 		if at == nil {
@@ -72,9 +72,10 @@ func run(ctx context.Context, args []string, sender *courtesy, stdout, stderr io
 
 		fmt.Fprintf(stdout, "\n%s: %s\n", s.name, at.Redacted())
 		s.visit(ctx, at, chosen.release, sender, results.reporter(s.name))
+		sender.takeFailure() // one that has spoilt no assumption must not excuse the next site
 	}
 
-	fmt.Fprintf(stdout, "\n%d ok, %d failed, %d skipped; %s in %s\n", results.held, results.failed, results.skipped,
+	fmt.Fprintf(stdout, "\n%d ok, %d failed, %d not checked; %s in %s\n", results.held, results.failed, results.skipped,
 		words.Count(sender.sent.Load(), "request"), words.Duration(time.Since(start).Round(time.Second)))
 	if results.failed+results.skipped > 0 {
 		return 1

@@ -30,6 +30,10 @@ func TestAgainstStandIns(t *testing.T) {
 	t.Run("endless folders", func(t *testing.T) { checkEndlessFolders(t, fresh()) })
 	t.Run("refusal", func(t *testing.T) { checkRefusal(t, fresh()) })
 
+	t.Run("outage", func(t *testing.T) { checkOutages(t, fresh) })
+	t.Run("failing REST server", func(t *testing.T) { checkFailingREST(t, fresh) })
+	t.Run("fault beside an outage", func(t *testing.T) { checkFaultBesideOutage(t, fresh()) })
+
 	for _, f := range append(restFaults(), downloadFaults...) {
 		t.Run(f.name, func(t *testing.T) {
 			s := fresh()
@@ -126,8 +130,8 @@ func checkRefusal(t *testing.T, s *standIns) {
 
 	status, output := s.check(t)
 	want := "skip  rest: POST /lookup/id can be split by element: SITE refused an earlier request with status 403"
-	if status != 1 || len(s.rest.Log()) != 2 || len(linesOf(output, "FAIL")) != 1 || !strings.Contains(output, want) {
-		t.Errorf("got status %d after %d requests, want 1 after 2, one failure and %q:\n%s", status, len(s.rest.Log()),
+	if status != 1 || len(s.rest.Log()) != 2 || len(linesOf(output, "FAIL")) != 0 || !strings.Contains(output, want) {
+		t.Errorf("got status %d after %d requests, want 1 after 2, no failure and %q:\n%s", status, len(s.rest.Log()),
 			want, output)
 	}
 }
@@ -160,8 +164,8 @@ func TestWrongFlags(t *testing.T) {
 		"-rest 127.0.0.1:1":                 `-rest is "127.0.0.1:1": write`,
 		"-dumps ftp://127.0.0.1/":           `-dumps is "ftp://127.0.0.1/": write`,
 		"-dumps http://127.0.0.1/?a=b":      "without a query",
-		"-ftp http://127.0.0.1/":            "the flags are -release, -rest, -genomes",
-		"http://127.0.0.1/":                 "needs one of -rest",
+		"-ftp http://127.0.0.1/":            "the flags are -release, -genomes, -dumps",
+		"http://127.0.0.1/":                 "needs one of -genomes",
 		"-rest http://127.0.0.1 -release 0": "-release is 0",
 	} {
 		_, err := parseFlags(strings.Fields(args), io.Discard)

@@ -24,13 +24,9 @@ type knownSite struct {
 	check func(context.Context, visit)
 }
 
-// sites are checked in this order. Those of dumps come last, because a changed layout makes the loader search many
-// folders, which can use up the requests.
+// sites are checked in this order. Those of dumps follow the genomes, because a changed layout makes the loader search
+// many folders, which can use up the requests. The REST server follows them all, because a slow one uses up the time.
 var sites = []knownSite{
-	{"rest", "the REST server that a mirror asks", func(ctx context.Context, v visit) {
-		upstream.Probe(ctx, v.client.HTTP, v.at, v.report)
-	}},
-
 	{"genomes", "the folder with " + organisms.IndexName, func(ctx context.Context, v visit) {
 		genomes := organisms.Site{URL: v.at, Client: v.client,
 			Progress: func(load.Progress) {}, Note: func(string, ...any) {}}
@@ -68,6 +64,10 @@ var sites = []knownSite{
 			v.speciesList(ctx, v.release, "homo_sapiens")
 			v.homologyList(ctx, v.release)
 		}
+	}},
+
+	{"rest", "the REST server that a mirror asks", func(ctx context.Context, v visit) {
+		upstream.Probe(ctx, v.client.HTTP, v.at, v.report)
 	}},
 
 	{"archives", "the folder with releases 75 to 116, for a separate run", archives},

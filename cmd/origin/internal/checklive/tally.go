@@ -23,18 +23,19 @@ type reporter = func(claim, seen string, err error)
 // An assumption that builds on a failed one gets no line.
 type tally struct {
 	out                   io.Writer
+	takeFailure           func() string // see [courtesy.takeFailure]
 	held, failed, skipped int
 }
 
 func (t *tally) reporter(siteName string) reporter {
 	return func(claim, seen string, err error) {
 		claim = siteName + ": " + claim
-		reason, isSkipped := errors.AsType[notSent](err)
+		unchecked := t.whyUnchecked(err)
 
 		switch {
-		case isSkipped:
+		case unchecked != "":
 			t.skipped++
-			t.print("skip  %s: %s", claim, reason)
+			t.print("skip  %s: %s", claim, unchecked)
 		case err != nil:
 			t.failed++
 			t.print("FAIL  %s: %s", claim, strings.ReplaceAll(err.Error(), loadAdvice, ""))
@@ -46,6 +47,28 @@ func (t *tally) reporter(siteName string) reporter {
 			t.print("ok    %s", claim)
 		}
 	}
+}
+
+// whyUnchecked returns why an error says nothing about its assumption. It returns "" for nil and for a refutation.
+func (t *tally) whyUnchecked(err error) string {
+	const siteFails = "not checked, because the site failed: "
+	if err == nil {
+		return ""
+	}
+
+	failure := t.takeFailure()
+	reason, isNotSent := errors.AsType[notSent](err)
+	passing, _ := err.(interface{ Temporary() bool })
+
+	switch {
+	case isNotSent:
+		return string(reason)
+	case failure != "":
+		return siteFails + failure
+	case passing != nil && passing.Temporary(): // the REST server reports some failures with status 200 or 400
+		return siteFails + err.Error()
+	}
+	return ""
 }
 
 // print writes one line without passwords. What a site has sent cannot break the line or control the terminal.

@@ -92,6 +92,17 @@ func (s *Server) follow(r reply, path string) {
 }
 
 func (r reply) unexpected(wanted string) error {
-	return fmt.Errorf("%s: expected %s, got status %d and %#.160q", r.request, wanted, r.status,
+	err := fmt.Errorf("%s: expected %s, got status %d and %#.160q", r.request, wanted, r.status,
 		bytes.TrimSpace(r.body))
+
+	// A mirror would not store this response, because a failing server sends such: a maintenance page, for example.
+	if r.verdict != verdict.Answer {
+		return serverFailure{err}
+	}
+	return err
 }
+
+// A serverFailure refutes no assumption.
+type serverFailure struct{ error }
+
+func (serverFailure) Temporary() bool { return true }
