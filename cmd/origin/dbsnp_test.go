@@ -1,0 +1,75 @@
+package main
+
+import (
+	"errors"
+	"io"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/biogo/hts/bgzf"
+)
+
+// TestManualLoadsDbSNP runs the manual's commands on a made-up file with the name and the form of NCBI's.
+func TestManualLoadsDbSNP(t *testing.T) {
+	skipCostly(t)
+
+	page, err := os.ReadFile("../../docs/genomes.md")
+	must(t, err)
+	block := regexp.MustCompile("(?s)### rsIDs without Ensembl\n.*?```text\n(.*?)origin run (.*?) -- ").FindSubmatch(page)
+	if block == nil {
+		t.Fatal("docs/genomes.md has no commands for dbSNP")
+	}
+
+	root := t.TempDir()
+	writeSite(t, root)
+	d := newDownloadRig(t, root)
+	t.Chdir(t.TempDir())
+
+	writeDbSNP(d, "GCF_000001405.40.gz")
+	loads := strings.NewReplacer("https://ftp.ensembl.org/pub", d.from, "116", "115").Replace(string(block[1]))
+	if strings.Contains(loads, "https:") {
+		t.Fatalf("the commands name a site that has no stand-in:\n%s", loads)
+	}
+
+	shell := exec.Command("sh", "-ec", loads)
+	shell.Env = d.env
+	out, err := shell.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s: %v\n%s", loads, err, out)
+	}
+	wantParts(t, "the loads", string(out), "read in place", "NT_113793.3")
+
+	d.site.Close()
+	d.from = ""
+	j := d.start(append(strings.Fields(string(block[2])), "--download=false")...)
+	j.ask("GET "+rest115+"/variation/human/rs77", "200 OK", `"location":"7:43811-43811"`)
+	j.ask("GET "+rest115+"/vep/human/id/rs77", "200 OK", humanGene)
+	j.ask("GET "+rest115+"/variant_recoder/human/rs77", "200 OK", "g.43811")
+	j.end(0)
+}
+
+// writeDbSNP writes a record at 7:43811, whose base it asks of the sample, and one on a scaffold that the sample lacks.
+func writeDbSNP(d *downloadRig, name string) {
+	j := d.start()
+	answer := j.send(d.Context(), "GET "+rest115+"/sequence/region/human/7:43811..43811")
+	j.end(0)
+
+	_, bases, _ := strings.Cut(answer, `"seq":"`)
+	ref := bases[:min(1, len(bases))]
+	alts := strings.Join(strings.Split(strings.Replace("ACGT", ref, "", 1), ""), ",")
+
+	text := "##fileformat=VCFv4.2\n##source=dbSNP\n##reference=GRCh38.p14\n" +
+		"#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n" +
+		"NC_000007.14\t43811\trs77\t" + ref + "\t" + alts + "\t.\t.\tRS=77;VC=SNV\n" +
+		"NT_113793.3\t100\trs78\tA\tG\t.\t.\tRS=78;VC=SNV\n"
+
+	file, err := os.Create(name)
+	must(d.T, err)
+
+	packed := bgzf.NewWriter(file, 1)
+	_, err = io.WriteString(packed, text)
+	must(d.T, errors.Join(err, packed.Close(), file.Close()))
+}
