@@ -7,7 +7,7 @@
 //   - dispatch.go validates it (input.go), calls the module and renders the body (internal/render).
 //   - response.go sends a buffered response, stream.go a long one, and lines.go a batch of lines.
 //
-// attempt.go judges each local answer: it refuses a request for data that is not loaded. Beside an upstream server,
+// attempt.go judges each local answer, and decide.go has the rule: answer, forward or refuse. Beside an upstream server,
 // combined.go asks the two in turn.
 //
 // release.go replaces the served data. documents.go serves the documentation that internal/describe generates.
