@@ -24,22 +24,14 @@ func DivisionTitle(division string) string {
 	return "Ensembl" + strings.ToUpper(division[:1]) + division[1:]
 }
 
-type lister = func(ctx context.Context, division string) ([]string, error)
-
-type listerKey struct{}
-
 // WithLoadable returns the context of a request to an origin that offers the species of a list.
-func WithLoadable(ctx context.Context, list lister) context.Context {
-	return context.WithValue(coregroup.OnDemand(ctx), listerKey{}, list)
+func WithLoadable(ctx context.Context, list coregroup.Lister) context.Context {
+	return coregroup.OnDemand(ctx, list)
 }
 
-// Loadable returns the production names that the origin offers in a division. The caller must not change them.
+// Loadable is [coregroup.Loadable].
 func Loadable(ctx context.Context, division string) ([]string, error) {
-	list, offers := ctx.Value(listerKey{}).(lister)
-	if !offers {
-		return nil, nil
-	}
-	return list(ctx, division)
+	return coregroup.Loadable(ctx, division)
 }
 
 // OffersSpecies reports whether an origin loads species on demand.
