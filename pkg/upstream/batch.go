@@ -134,6 +134,9 @@ func (b *batch) fetch(ctx context.Context, results *gather.Results, wanted []int
 	if b.whole.mirror.Offline {
 		return missingElements(results)
 	}
+	if b.whole.OnlyIfCached(b.whole.transport.now()) {
+		return errNotStored
+	}
 
 	p := &part{batch: b, wanted: wanted}
 	c, err := p.newCall()

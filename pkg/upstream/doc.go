@@ -24,6 +24,8 @@
 // also deletes the responses from after its last check, because they may be of the new release. It follows a return to
 // an older release after 15 seconds, with an empty cache. While it knows no release, it stores nothing.
 //
+// A release that is [MirrorConfig.Inherited] ends with the server's first answer, as if the mirror had known none.
+//
 // # Redirects
 //
 // A redirect that keeps the path is followed with the same method and body, but never from HTTPS to HTTP. A retired

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/http/httptrace"
 	"net/url"
 	"slices"
 	"strconv"
@@ -40,6 +41,8 @@ type follower struct {
 	transport    *Transport
 	knownRelease atomic.Pointer[knownRelease]
 	failed       atomic.Bool // the last check got no answer
+	connected    atomic.Bool // the server has accepted the connection of a check
+	heard        atomic.Bool // a check has got an answer
 	// announcing is set while Changed runs. The check has its result then, and Changed may itself send requests.
 	announcing  atomic.Bool
 	unconfirmed unconfirmedStore // unused if the mirror is pinned
@@ -52,6 +55,7 @@ func newFollower(c MirrorConfig) *follower {
 	f := &follower{MirrorConfig: c}
 
 	start := knownRelease{Release: c.Release, known: c.Release.Name != "" || c.Offline}
+	start.inherited = c.Inherited && start.known && c.Pinned == ""
 	if c.Pinned != "" {
 		start.known, start.pinned = true, true
 	}
@@ -139,6 +143,14 @@ func (f *follower) stalled() bool {
 	return f.failed.Load() || (overdue && !f.announcing.Load())
 }
 
+// isAbsent is [Transport.Absent].
+func (f *follower) isAbsent() bool {
+	if f.heard.Load() {
+		return false
+	}
+	return !f.connected.Load() || f.transport.Down()
+}
+
 // state describes the server for [httpcache.Decide]. Even a server that is up may take minutes for a request.
 func (f *follower) state() httpcache.State {
 	switch state := f.transport.sender.monitor.State(); {
@@ -177,6 +189,7 @@ func (f *follower) poll() {
 			return
 		}
 
+		f.heard.Store(true)
 		if answer.sameData(f.knownRelease.Load().Release) {
 			f.unconfirmed.confirm(sent)
 		}
@@ -227,7 +240,11 @@ func (f *follower) vote(answer Release) (inDoubt bool) {
 func (f *follower) ask() (Release, error) {
 	s := f.transport.sender
 
-	o, err := s.probe(s.lifetime, func() *job {
+	// A busy server may be slow in the handshake too.
+	connected := &httptrace.ClientTrace{TLSHandshakeStart: func() { f.connected.Store(true) },
+		GotConn: func(httptrace.GotConnInfo) { f.connected.Store(true) }}
+
+	o, err := s.probe(httptrace.WithClientTrace(s.lifetime, connected), func() *job {
 		j := ownJob(f.URL, http.MethodGet, &url.URL{Path: releasePath})
 		j.kind = monitor.Info
 		j.urgent = true

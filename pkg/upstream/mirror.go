@@ -39,6 +39,9 @@ var (
 	errOtherRelease = &failure{http.StatusTooManyRequests, changingRelease, busyInterval}
 	// errInDoubt means that the server's machines disagree about the release.
 	errInDoubt = &failure{http.StatusTooManyRequests, changingRelease, busyInterval}
+
+	errAbsent = temporary(http.StatusServiceUnavailable,
+		"the upstream API fails or accepts no connection, and no earlier answer to this request is kept")
 )
 
 // MirrorConfig makes a [Transport] the mirror of one Ensembl REST server. Its entries then belong to a release and
@@ -56,6 +59,12 @@ type MirrorConfig struct {
 	Pinned string
 	// OwnerCounts means that the owner has another source of answers, and calls [Transport.CountResponse] itself.
 	OwnerCounts bool
+	// Patient gives a silent server all of [Config.Timeout] before it counts as down, instead of a minute.
+	Patient bool
+	// Inherited means that Release and the stored responses are an earlier process's, and only stand in for the server.
+	// Such a response serves only if the server fails or is slow, and the server's first answer settles the release.
+	// While the server is [Transport.Absent], a miss fails at once.
+	Inherited bool
 }
 
 // Release returns the release that a mirror serves.
@@ -81,6 +90,17 @@ func (t *Transport) CheckRelease(ctx context.Context) {
 	}
 }
 
+// Absent reports whether a mirror's server has never told its release, and is not merely slow: it has accepted no
+// connection, or it fails.
+func (t *Transport) Absent() bool { return t.mirror != nil && t.mirror.isAbsent() }
+
+// AwaitRelease waits for a mirror's running check of the release, unless the server is absent.
+func (t *Transport) AwaitRelease(ctx context.Context) {
+	if t.mirror != nil && !t.mirror.isAbsent() {
+		_ = await(ctx, t.mirror.checks.last().running, t.Timeout()) // the caller notices the end of ctx itself
+	}
+}
+
 // FollowRelease makes a mirror check the release between requests too, until ctx ends.
 func (t *Transport) FollowRelease(ctx context.Context) {
 	if t.mirror != nil {
@@ -94,6 +114,8 @@ type mirror struct {
 	*follower
 	batches gather.Engine
 	species speciesLists
+
+	staleBefore time.Time // zero unless the store is inherited
 }
 
 func newMirror(c Config) *mirror {
@@ -110,6 +132,13 @@ func newMirror(c Config) *mirror {
 	t.mirror = m
 	t.cache.Background = func(renew func(context.Context)) bool {
 		return !m.sendsNothing() && startRenewal(renew) // its checks notice the end of an outage
+	}
+
+	if m.Patient {
+		t.sender.monitor.Patience = t.sender.timeout
+	}
+	if m.Inherited {
+		m.staleBefore = t.now()
 	}
 
 	m.transport = t
@@ -145,11 +174,12 @@ func (m *mirror) guarded(plain *call, release Release) *mirrorCall {
 	m.transport.cache.SetKey(&c.Request, c.keyOf(c.name))
 
 	directives := strings.Join(c.ClientHeader["Cache-Control"], ",")
-	c.Lasting = true
+	c.Lasting, c.StaleBefore = true, m.staleBefore
 	c.NoFallback = strings.Contains(directives, httpcache.NoFallbackDirective)
 
+	// An inherited response must not hide the answer of a server that takes its usual second.
 	c.sources.State = m.state()
-	if directives == "" {
+	if directives == "" && !m.Inherited {
 		c.sources.Patience = mirrorStaleAfter
 	}
 	return c
@@ -272,10 +302,18 @@ func (c *mirrorCall) beforeFetch(ctx context.Context) error {
 	switch {
 	case m.Offline:
 		return c.missingOffline()
+	case m.Inherited && m.isAbsent(): // it is not worth a wait
+	case m.knownRelease.Load().inherited: // the response must not be labelled with a release that the server has left
+		m.await(ctx, unknownInterval, c.timeLeft())
 	case !m.knownRelease.Load().known && m.failed.Load():
 		m.await(ctx, unknownInterval, checkPatience)
 	case !m.knownRelease.Load().known: // a slow server is worth the wait, because no response can be stored without it
 		m.await(ctx, unknownInterval, c.timeLeft())
+	}
+
+	// Without the inherited release, nothing would be forwarded either. The checks notice when the server is back.
+	if m.Inherited && m.isAbsent() {
+		return errAbsent
 	}
 
 	limit := time.Now().Add(doubtWait)

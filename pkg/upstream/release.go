@@ -72,6 +72,8 @@ func (r Release) label(h http.Header) {
 type knownRelease struct {
 	Release
 	known bool // the server has named its release, or has shown that it has none
+	// inherited means that it has named it only to an earlier process. See [MirrorConfig.Inherited].
+	inherited bool
 	// inDoubt means that an answer has differed, and the later ones have not settled the question.
 	inDoubt        bool
 	disputed       bool // the answers have differed from each other
@@ -92,6 +94,11 @@ func (k knownRelease) after(answer Release, now time.Time) knownRelease {
 
 	switch {
 	case !k.known:
+		return knownRelease{Release: answer, known: true}
+	case k.inherited && !answer.sameData(k.Release):
+		answer.Generation++
+		return knownRelease{Release: answer, known: true}
+	case k.inherited:
 		return knownRelease{Release: answer, known: true}
 	case k.pinned && answer.Name != k.Name:
 		k.inDoubt = true

@@ -61,6 +61,8 @@ type Request struct {
 
 	// Lasting keeps a response until it is evicted, and serves it at any age if the sources fail.
 	Lasting bool
+	// StaleBefore makes the responses that were stored before it stale, except for a request with only-if-cached.
+	StaleBefore time.Time
 	// NoFallback forbids serving a stored response in place of a failed fetch, or the result of a fetch that began
 	// before the request. See [NoFallbackDirective].
 	NoFallback bool

@@ -163,6 +163,10 @@ func (req *Request) evaluateStored(stored *store.Response, tier store.Tier, now 
 		lookup = lookup.unconfirmed()
 	}
 
+	if stored.ResponseTime.Before(req.StaleBefore) && !lookup.reuse.OnlyIfCached {
+		lookup = lookup.unconfirmed()
+	}
+
 	lookup.reuse.StaleIfError = req.mayReplaceError(stored, lookup.reuse)
 	lookup = req.AfterPurges(lookup, now)
 

@@ -67,6 +67,10 @@ type Outcome struct {
 
 // Monitor follows one server. It is safe for concurrent use.
 type Monitor struct {
+	// Patience, if it is over a minute, is how long a server may be silent before it counts as down. It is set before
+	// the first request.
+	Patience time.Duration
+
 	logger  *slog.Logger
 	current atomic.Pointer[report] // replaced while mu is held
 
@@ -164,7 +168,7 @@ func (m *Monitor) update(change func(now time.Time)) {
 }
 
 func (m *Monitor) conclude(now time.Time) (state apispec.UpstreamState, reason string) {
-	silent := !m.pinged.IsZero() && now.Sub(m.pinged) >= max(silentAfter, 2*m.latency)
+	silent := !m.pinged.IsZero() && now.Sub(m.pinged) >= max(silentAfter, m.Patience, 2*m.latency)
 	failing := m.dataFailures.failures >= outageFailures && now.Sub(m.dataFailures.last) < evidenceLasts
 	lateData := !m.lateData.IsZero() && (m.overdue > 0 || now.Sub(m.lateData) < evidenceLasts)
 
