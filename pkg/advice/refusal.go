@@ -11,6 +11,9 @@ const RefusalField = "Ensembl-Refusal"
 
 // OptionalField is a response header of an origin that loads on demand. It names the downloads that could change the
 // response, in the form of [RefusalField].
+//
+// Beside an upstream server, origin run sends it as a request header too. The origin then answers that server's failure
+// with status 424, if a download would help.
 const OptionalField = "Ensembl-Optional"
 
 // These limits keep a response's header within the 4 kB that nginx accepts from a server by default.

@@ -45,7 +45,7 @@ func (h *Handler) serveMirror(w http.ResponseWriter, r *http.Request, s *state, 
 	case h.isOfflinePing(m):
 		writePing(w, r, s, m.Request)
 	case !h.keeps(r, m):
-		h.forwardUnlessLifted(w, r, s, m)
+		h.forwardUnlessLifted(w, r, s, m, h.cfg.Upstream)
 	case m.ok:
 		w.Header().Set(SourceField, fromLocal)
 		writeError(w, r, s, m.ErrorFormat, unavailable("This server cannot answer: it has no local data. "+keptAdvice))

@@ -30,9 +30,9 @@ func (m match) upstreamMayIgnoreLift() bool {
 }
 
 // forwardUnlessLifted forwards a mirror's request, unless it is a JSON batch that asks for a lift in its body.
-func (h *Handler) forwardUnlessLifted(w http.ResponseWriter, r *http.Request, s *state, m match) {
+func (h *Handler) forwardUnlessLifted(w http.ResponseWriter, r *http.Request, s *state, m match, to http.Handler) {
 	if !m.postsVariants() {
-		h.forward(w, r, s, m, h.cfg.Upstream)
+		h.forward(w, r, s, m, to)
 		return
 	}
 
@@ -50,7 +50,7 @@ func (h *Handler) forwardUnlessLifted(w http.ResponseWriter, r *http.Request, s 
 
 	r = r.WithContext(r.Context()) // a shallow copy
 	r.Body = budget.PutBack(context.Background(), body, r.Body)
-	h.forward(w, r, s, m, h.cfg.Upstream)
+	h.forward(w, r, s, m, to)
 }
 
 // postsVariants reports whether a request is a POST to /vep or to the recoder.

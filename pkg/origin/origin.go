@@ -41,7 +41,7 @@ type Config struct {
 	// Fallback, if set, is a server with the complete data, of which Genome is a part. It gets each request that Genome
 	// cannot answer completely. If it fails, the client gets what Genome has. Nothing is forwarded before
 	// [Handler.SetFallbackRelease]. If it has a method CountResponse(answered bool), that is told how each such request
-	// has ended.
+	// has ended. If it has a method AwaitRelease(context.Context), a request calls that before it gives up on the release.
 	Fallback http.Handler
 	// NoForward lists endpoints whose requests never go to Upstream or Fallback, by the first segment of their paths.
 	NoForward []string

@@ -231,6 +231,11 @@ func TestSeveralSpecies(t *testing.T) {
 	t.Run("silent server", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) { testSilentServer(t, genome) })
 	})
+	t.Run("late release", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) { testLateRelease(t, genome) })
+	})
+	t.Run("loads", func(t *testing.T) { testLoadsAfterAFailure(t, genome) })
+	t.Run("release during a request", func(t *testing.T) { testReleaseChangesDuringARequest(t, genome) })
 	t.Run("other release", func(t *testing.T) { testOtherRelease(t, genome) })
 	t.Run("conflicts", func(t *testing.T) { testConflicts(t, genome) })
 	t.Run("changes upstream", func(t *testing.T) { testChangesUpstream(t, genome) })
