@@ -292,6 +292,8 @@ func someDataIsNeverLoaded(d *downloadRig) {
 	j.ask("GET "+rest115+"/lookup/symbol/chicken/BRCA2", "400 ")
 	j.ask("GET "+rest115+"/genetree/id/ENSGT00390000003602", "400 ")
 	j.ask(strings.Replace(askMouse, "e115", "e67", 1), "403 ", "GTF")
+	j.ask("GET "+rest115+"/variant_recoder/human/rs699", "400 ")
+	j.ask("POST "+rest115+`/variant_recoder/human {"ids":["7:g.43810del","rs699"]}`, "400 ")
 	d.wantFetched("", 0)
 
 	j.ask("GET "+rest115+"/variation/human/rs699", "400 ")

@@ -5,6 +5,7 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
+	"mirrornet/pkg/ensembl/internal/spelling"
 	"mirrornet/pkg/ensembl/vep/internal/plugin"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
@@ -105,8 +106,18 @@ func recoderUses(c ensembl.Call) ensembl.Uses {
 	u.NameIf(batch.Flag(c, "gencode_basic"), datakind.GencodeBasic)
 	u.NameIf(batch.Flag(c, "gencode_primary"), datakind.GencodePrimary)
 
+	// The handler finds out by itself that an rsID needs known variants, but it runs only after the DNA is downloaded.
+	if species, isLoaded := c.Genome.Resolve(c.Path["species"]); !isLoaded || isIncomplete(c, species) {
+		posted, _ := postedLines(c) // the handler reports a faulty list
+		u.NameIf(slices.ContainsFunc(append(posted, c.Path["id"]), spelling.IsKnownID), datakind.VariantIDs)
+	}
+
 	if !batch.Flag(c, "fields") {
 		u.Added = append(u.Added, datakind.Variation)
 	}
 	return u
+}
+
+func isIncomplete(c ensembl.Call, species *genomedb.Species) bool {
+	return slices.Contains(c.Genome.Incomplete(), species.Core())
 }
