@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -120,4 +121,70 @@ func TestAnswersDoNotDependOnHistory(t *testing.T) {
 			j.end(0)
 		})
 	}
+
+	data := wholeOrigin(t, root, "homo_sapiens", "mus_musculus", "drosophila_melanogaster")
+	for seed := range sequences * 2 / 3 {
+		t.Run(fmt.Sprint("upstream, seed ", seed), func(t *testing.T) {
+			t.Parallel() // it mostly waits, for the server's retries
+			drawRunsWithUpstream(newDownloadRig(t, root), startRESTServer(t, data), rand.New(rand.NewPCG(seed, 1)))
+		})
+	}
+}
+
+// drawRunsWithUpstream runs a script on each kind of day. Each whole answer must come again without any server.
+func drawRunsWithUpstream(d *downloadRig, s *restServer, random *rand.Rand) {
+	days := []day{prompt, slow, failing, gone}
+	random.Shuffle(len(days), func(i, j int) { days[i], days[j] = days[j], days[i] })
+
+	// The site lacks the release that a run assumes if the server has never told its own.
+	flags := []string{"--release", "115"}
+
+	var requests []string
+	whole := map[string]string{}
+
+	for _, today := range days {
+		works := today == prompt || today == slow
+		gene := "GET " + rest115 + "/lookup/id/" + drawnSpeciesList[random.IntN(len(drawnSpeciesList))].ids[0]
+		script := []string{gene, drawRequest(random), drawRequest(random), askVariant}
+		random.Shuffle(len(script), func(i, j int) { script[i], script[j] = script[j], script[i] })
+
+		j := d.startOn(today, s, flags...)
+		for _, request := range script {
+			before := d.downloads()
+			answer, isWhole := j.sortedAnswer(request)
+
+			isREST, isStream := strings.Contains(request, rest115), strings.HasSuffix(request, "\n")
+			if works && isREST && d.downloads() > before {
+				d.Errorf("%s has started a download on a %s day", request, today)
+			}
+
+			// A stream is never forwarded, so its answer is that of the data at hand.
+			if isStream {
+				continue
+			}
+			if mustBeWhole := request == gene || (works && isREST); mustBeWhole && !isWhole {
+				d.Errorf("%s on a %s day: %.500s", request, today, answer)
+			}
+			if isWhole {
+				requests, whole[request] = append(requests, request), answer
+			}
+		}
+		j.end(0)
+
+		if works {
+			flags = nil
+		}
+	}
+
+	d.site.Close()
+	s.Close()
+
+	j := d.start("--upstream", s.URL)
+	for _, request := range requests {
+		answer, _ := j.sortedAnswer(request)
+		if diff := cmp.Diff(whole[request], answer); diff != "" {
+			d.Errorf("%s after the days %v (-with +without the servers):\n%.2000s", request, days, diff)
+		}
+	}
+	j.end(0)
 }

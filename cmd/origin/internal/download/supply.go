@@ -139,7 +139,7 @@ func (r *Run) add(f *Folder, p apispec.Promise, o order, subject string) error {
 	// This precedes the turn, because the load that has the turn may be waiting for the site.
 	if o.IsOptional {
 		if err := r.checkSite(f.Edition); err != nil {
-			return fmt.Errorf("requests were answered without %s: %w. %s", subject, err, siteRemedy)
+			return fmt.Errorf("requests failed or were answered without %s: %w. %s", subject, err, siteRemedy)
 		}
 	}
 

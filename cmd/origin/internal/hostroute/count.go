@@ -21,7 +21,7 @@ func (rt *Router) count(ex *exchange, a *answer) {
 	switch {
 	case isOutage(a.StatusCode):
 		result = failed
-		detail = fmt.Sprintf("the server %s answered with status %d", s.name, a.StatusCode)
+		detail = s.describeOutage(a.StatusCode)
 
 	// biomaRt ignores this result, so the user must not be told to load what it lacks.
 	case ex.isTestQuery():
@@ -39,6 +39,15 @@ func (rt *Router) count(ex *exchange, a *answer) {
 		result = partial
 	}
 
+	// The user may want to know which answers still depend on that server.
+	isForwarded := s.client.upstream != nil && strings.Contains(a.Header.Get("Ensembl-Source"), "upstream")
+	if result == answered && isForwarded {
+		result, detail = forwarded, s.client.upstream.describeAnswers()
+	}
+	if result == rejected && isForwarded {
+		detail = s.client.upstream.describeAnswers()
+	}
+
 	rt.tally.add(name, result, detail)
 	rt.tally.withGaps(s, func(g *gaps) { rt.noteGaps(g, ex, v) })
 
@@ -50,6 +59,14 @@ func (rt *Router) count(ex *exchange, a *answer) {
 		}
 		rt.tally.withGaps(s, func(g *gaps) { g.add(advice.ForUser(message, s.dataFolder()), "") })
 	})
+}
+
+// describeOutage says whose failure a status tells of.
+func (s *server) describeOutage(status int) string {
+	if u := s.client.upstream; u != nil && u.IsFallback {
+		return fmt.Sprintf("neither %s nor %s had an answer (status %d)", s.name, u.Name, status)
+	}
+	return fmt.Sprintf("the server %s answered with status %d", s.name, status)
 }
 
 // noteGaps records what one response lacks.
@@ -90,7 +107,7 @@ func (rt *Router) couldDownload(p apispec.Promise) bool {
 		return true
 	}
 
-	// Beside --upstream, the REST API asks that server instead.
+	// Beside --upstream, the REST API asks that server first, and gets no other release or assembly.
 	isUsersMirror := func(s *server) bool { return s.isOwn() && s.mirrored }
 	return !slices.ContainsFunc(rt.servers, isUsersMirror)
 }

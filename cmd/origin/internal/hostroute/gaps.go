@@ -152,7 +152,7 @@ func (g *gaps) askAboutSpecies() {
 	defer cancel()
 
 	for _, species := range g.species {
-		got := g.server.client.get(ctx, g.server.regions.named.url, "/info/assembly/"+url.PathEscape(species))
+		got := g.server.client.prompt().get(ctx, g.server.regions.named.url, "/info/assembly/"+url.PathEscape(species))
 
 		if refusal := advice.ParseRefusal(got.header.Get(advice.RefusalField)); refusal != nil {
 			g.addRefusal(refusal, "")

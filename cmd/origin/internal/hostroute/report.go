@@ -83,6 +83,11 @@ func (rt *Router) describe(s *server) (lines []string) {
 	add("REST", rest)
 	add("BioMart", sites)
 
+	if u := s.client.upstream; u != nil {
+		lines = append(lines, fmt.Sprintf("A request that needs %s waits for it up to %s (--upstream-timeout)", u.Name,
+			words.Setting(u.Timeout)))
+	}
+
 	var regions []string
 	for _, r := range s.regions.all {
 		if r != s.regions.named || !s.regions.namedIsExtra {
@@ -179,6 +184,7 @@ type outcome int
 
 const (
 	answered   outcome = iota
+	forwarded          // answered by the upstream server of the user's own data
 	paged              // one of the two pages, or biomaRt's test query
 	partial            // with Ensembl-Missing, or with failed lines
 	lacking            // refused with advice
@@ -313,7 +319,7 @@ func (o outcome) describe(n int, names, detail string) string {
 	requests := words.Count(n, "request") + " for " + names
 
 	switch o {
-	case answered:
+	case answered, forwarded:
 		return requests + " answered by " + detail
 	case paged:
 		return requests + " answered (biomaRt's own checks of the site)"

@@ -81,6 +81,8 @@ type rig struct {
 	release   atomic.Int64           // of the server
 	following atomic.Pointer[Mirror] // the mirror, unless it is pinned
 	room      syscall.Rlimit
+
+	dropsPackets atomic.Bool // no connection to the server comes about
 }
 
 // A gene is the server's answer for an ID. It tells where it comes from.
@@ -190,7 +192,7 @@ func (r *rig) open(c Config) (*Mirror, error) {
 		c.URL = serverURL
 	}
 	c.Dir, c.Memory = r.dir, 1<<20
-	c.Upstream = upstream.Config{Base: r.server, Catalogue: index, Timeout: 4 * lifetime,
+	c.Upstream = upstream.Config{Base: network{r}, Catalogue: index, Timeout: 4 * lifetime,
 		Logger: slog.New(slog.DiscardHandler)}
 	return Open(context.Background(), c)
 }
@@ -287,6 +289,21 @@ func (r *rig) want(id, release string) {
 	failed := w.Code >= http.StatusInternalServerError
 	if got.Release != release || failed != (release == "") {
 		r.t.Fatalf("%s: want release %q, got %d %s", id, release, w.Code, w.Body)
+	}
+}
+
+// wantBatch is like want, for a batch.
+func (r *rig) wantBatch(release string, ids ...string) {
+	r.t.Helper()
+
+	var got map[string]gene
+	w := ask(r.mirror, "", ids...)
+	json.Unmarshal(w.Body.Bytes(), &got)
+
+	for _, id := range ids {
+		if got[id].Release != release {
+			r.t.Fatalf("%s in a batch: want release %q, got %d %s", id, release, w.Code, w.Body)
+		}
 	}
 }
 
