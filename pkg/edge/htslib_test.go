@@ -244,6 +244,33 @@ func TestOneFailureSplitsNoFileFromItsIndex(t *testing.T) {
 	}
 }
 
+// The site's dates tell nothing, and the node never had the earlier version of the half that another program fetches.
+func TestDownloadOfOneHalfPairsNoOldCopyWithIt(t *testing.T) {
+	for old, downloaded := range map[string]string{vcfFile: vcfFile + ".tbi", vcfFile + ".tbi": vcfFile} {
+		rig.Run(t, func(t *testing.T, n *rig.Network) {
+			s := newVCFSite(t, n)
+			e := s.edge("europe-1")
+			e.Get(old)
+
+			time.Sleep(5 * time.Second)
+			s.set(1, 1)
+			e.Get(downloaded)
+
+			s.Handle(func(w http.ResponseWriter, r *http.Request) {
+				if r.URL.Path == old {
+					w.WriteHeader(http.StatusServiceUnavailable)
+					return
+				}
+				s.serve(w, r)
+			})
+			s.want("while "+old+" fails", tabix(12), e, "an error")
+
+			s.Handle(s.serve)
+			s.want("afterwards", tabix(12), e, "version 1")
+		})
+	}
+}
+
 func TestParentThatHasLostTheSiteValidatesNothing(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		s := newVCFSite(t, n)

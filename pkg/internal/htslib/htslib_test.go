@@ -86,10 +86,13 @@ func TestIndexMustBelongToTheOpenedFile(t *testing.T) {
 		"it predates a confirmed one":    {confirmed, Version{Confirmed: earlier, Fallback: true}, false},
 		"one was seen to change":         {Version{Confirmed: later, ChangedAfter: modified}, stored, false},
 		"a copy was seen to change":      {Version{Confirmed: later, ChangedAfter: modified, Fallback: true}, stored, false},
+		"one was first seen later":       {Version{Confirmed: later, FirstSeen: time.Unix(9, 0)}, stored, false},
+		"it was seen in the same job":    {Version{Confirmed: later, FirstSeen: later}, stored, true},
+		"a copy was first seen later":    {Version{Confirmed: later, FirstSeen: time.Unix(9, 0), Fallback: true}, stored, true},
 		"it changed before confirmation": {Version{Confirmed: later, ChangedAfter: earlier}, stored, true},
 	} {
 		for _, order := range [][2]string{{"/a.bam", "/a.bai"}, {"/a.vcf.gz", "/a.vcf.gz.tbi"}, {"/a.fa.fai", "/a.fa"},
-			{"/a.fa.gz.gzi", "/a.fa.gz"}} {
+			{"/a.fa.gz", "/a.fa.gz.gzi"}} {
 			for _, versions := range [][2]Version{{c.one, c.other}, {c.other, c.one}} {
 				var all Requests
 				if !mayGet(&all, order[0], versions[0]) || mayGet(&all, order[1], versions[1]) != c.want {

@@ -9,11 +9,12 @@ import (
 )
 
 // This file keeps a client from getting a file and an index of two versions. The one that comes second is refused. That
-// is the index, except for a FASTA file: samtools faidx reads the .fai and the .gzi first.
+// is the index, except for a .fai: samtools faidx reads that, then the FASTA file, and then its .gzi.
 //
 //	the site has confirmed  the two belong together
 //	both                    always
-//	one, or neither         unless one has changed since the site last confirmed the other
+//	neither                 unless one has changed since the site last confirmed the other
+//	one                     the same, and unless a cache has first seen that one since then
 
 // splitLasts is how long a node remembers that it has seen a file and its index come apart.
 const splitLasts = 24 * time.Hour
@@ -24,6 +25,8 @@ type Version struct {
 	Confirmed time.Time // when the site last had this version
 	// ChangedAfter is set if a cache has seen this version replace another. That happened after this time.
 	ChangedAfter time.Time
+	// FirstSeen is when a cache has fetched this version, if it had no earlier one. The site may have got it just then.
+	FirstSeen time.Time
 
 	IsNew    bool // the site has just sent it, and no cache had it before
 	Fallback bool // a cache has served it because the site has failed
@@ -37,6 +40,12 @@ func (v Version) outdates(other Version) bool {
 
 	// Nothing tells for how long the site has had v.
 	if v.IsNew {
+		return true
+	}
+
+	// The next try may get both confirmed, so a doubt costs little. A job fetches the two in turn, perhaps in the next
+	// second. Two copies must serve although they were fetched on different days, because an outage may last.
+	if !v.Fallback && v.FirstSeen.Sub(other.Confirmed) > time.Second {
 		return true
 	}
 
@@ -61,7 +70,7 @@ type half struct {
 func (r *Request) keyOf(file string) string { return r.client.String() + " " + file }
 
 // comesFirst reports whether htslib reads an index before it opens the file.
-func comesFirst(index string) bool { return path.Ext(index) == ".fai" || path.Ext(index) == ".gzi" }
+func comesFirst(index string) bool { return path.Ext(index) == ".fai" }
 
 // earlierHalves returns the paths that htslib may have read as the first half of a pair, before it asks for a path.
 func earlierHalves(asked string) (paths []string) {
@@ -69,7 +78,7 @@ func earlierHalves(asked string) (paths []string) {
 		return nil
 	}
 	if !IsIndex(asked) {
-		return []string{asked + ".fai", asked + ".gzi"}
+		return []string{asked + ".fai"}
 	}
 
 	// The index of a.bam is a.bam.bai or a.bai.

@@ -25,8 +25,9 @@ const (
 	validateAtSite = "max-age=0, mirror-file"
 	// passRangesFor is how long the ranges of a file are passed on after a conflict of its versions.
 	passRangesFor = 24 * time.Hour
-	// changedAfterField is stored with an index that has replaced another. It holds [htslib.Version.ChangedAfter].
+	// These are stored with a file that may have an index, and with an index. They hold fields of [htslib.Version].
 	changedAfterField = "Mirror-Changed-After"
+	firstSeenField    = "Mirror-First-Seen"
 )
 
 // NeedsSite reports whether a stored response serves the request only if the site confirms it, or fails.
@@ -64,12 +65,13 @@ func (lookup Lookup) unconfirmed() Lookup {
 // noteFetched notices if a flight's response is another version of a file than the stored one.
 func (c *Cache) noteFetched(ctx context.Context, req *Request, stored Lookup, resp *Response) {
 	// Only a strict request can be for a site's file.
-	old := cmp.Or(stored.fileHead().response, stored.response)
-	if !req.Strict || old == nil {
+	if !req.Strict || !req.mayBeNewVersion(resp) {
 		return
 	}
 
-	if !req.mayBeNewVersion(resp) {
+	old := cmp.Or(stored.fileHead().response, stored.response)
+	if old == nil {
+		req.markFirstSeen(resp)
 		return
 	}
 
@@ -92,6 +94,22 @@ func (c *Cache) noteFetched(ctx context.Context, req *Request, stored Lookup, re
 	}
 }
 
+// mayBePaired reports whether the request is for an index, or for a file that may have one.
+func (req *Request) mayBePaired() bool {
+	filePath, _, _ := strings.Cut(req.Target, "?")
+	return htslib.IsIndex(filePath) || htslib.Indexes(filePath) != nil
+}
+
+// markFirstSeen records in a fetched response that this node had no copy. Another node on the way may know more.
+func (req *Request) markFirstSeen(resp *Response) {
+	h := resp.Entry.Header
+	isMarked := h[firstSeenField] != nil || h[changedAfterField] != nil
+
+	if req.mayBePaired() && !resp.FromStore && !isMarked && h["Date"] != nil {
+		h.Set(firstSeenField, h.Get("Date"))
+	}
+}
+
 // compareWithCopy records in a fetched response what [Response.HtslibVersion] must know of the copy that it replaces.
 func (req *Request) compareWithCopy(resp *Response, old *store.Response) {
 	// A stale copy that stands in for the site's response is shared, and has not changed.
@@ -105,15 +123,16 @@ func (req *Request) compareWithCopy(resp *Response, old *store.Response) {
 		before.Get("Last-Modified") == h.Get("Last-Modified")
 	if isAlike {
 		resp.repeatsCopy = h.Get("Etag") != "" || h.Get("Last-Modified") != ""
-		if before[changedAfterField] != nil {
-			h[changedAfterField] = before[changedAfterField]
+		for _, name := range [...]string{changedAfterField, firstSeenField} {
+			if before[name] != nil {
+				h[name] = before[name]
+			}
 		}
 		return
 	}
 
-	// A changed file needs no mark, because it deletes its indexes.
-	filePath, _, _ := strings.Cut(req.Target, "?")
-	if !htslib.IsIndex(filePath) {
+	// A changed file deletes its indexes on this node, but a sibling may still have one.
+	if !req.mayBePaired() {
 		return
 	}
 
@@ -133,6 +152,7 @@ func (resp *Response) HtslibVersion() (v htslib.Version) {
 	v.Modified, _ = rfc9111.ParseDate(h.Get("Last-Modified"))
 	v.Confirmed, _ = rfc9111.ParseDate(h.Get("Date"))
 	v.ChangedAfter, _ = rfc9111.ParseDate(h.Get(changedAfterField))
+	v.FirstSeen, _ = rfc9111.ParseDate(h.Get(firstSeenField))
 
 	v.Fallback = resp.FromStore || HasDetail(resp.EarlierHops, InsteadOfError)
 
