@@ -284,6 +284,60 @@ func TestOneForeignResponseLeavesTheOriginInService(t *testing.T) {
 	}
 }
 
+// A node that starts during the day has seen no mark, and may have no catalogue either.
+func TestNodeThatStartsBeforeAPage(t *testing.T) {
+	for _, hasSavedFiles := range []bool{true, false} {
+		rig.RunCase(t, fmt.Sprint("saved files ", hasSavedFiles), func(t *testing.T, n *rig.Network) {
+			s := newDayScene(t, n, dayVariant{})
+			s.source("origin", likeOrigin)
+			s.useOrigins("", "origin")
+			s.startNodes("europe-1")
+
+			s.setDay(badday.Page)
+			if !hasSavedFiles {
+				s.node.LoseFiles()
+			}
+			s.client = s.node.Restart().From(outsider)
+			time.Sleep(3 * time.Second)
+
+			for _, fields := range [][]string{nil, {"Authorization", "Bearer x"}} {
+				if got := s.client.Get("/thing/b?content-type=application/json", fields...); got.Status < 500 {
+					t.Errorf("with %q: got %v, want an error", fields, got)
+				}
+			}
+
+			s.setDay(badday.Day{})
+			time.Sleep(8 * time.Second)
+			s.wantAnswers("after the day", questionsAbout("x"))
+		})
+	}
+}
+
+// Its web server has always had a page for the catalogue's path, so that page confirms nothing.
+func TestStandbyWithoutCatalogueOutlastsOnePage(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := newDayScene(t, n, dayVariant{})
+		s.source("origin", likeOrigin)
+		s.source("standby", func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == apispec.WellKnown || r.URL.Path == "/thing/odd" {
+				rig.Respond(404, "<html>Not Found</html>", "Content-Type", apispec.HTML)(w, r)
+				return
+			}
+			things(w, r)
+		})
+		s.useOrigins("/info/ping", "origin", "standby")
+		s.startNodes("europe-1")
+
+		s.bad.Kill()
+		s.client.Get("/thing/odd")
+		time.Sleep(5 * time.Second)
+
+		if standby := s.node.Status().Origins[1]; s.sources[1].Count() == 0 || standby.State != "serving" {
+			t.Errorf("after %d requests, the standby is %+v; want it to serve", s.sources[1].Count(), standby)
+		}
+	})
+}
+
 // spoilingStore stores a page for some keys, as versions up to 0.8.0 did on a bad day.
 type spoilingStore struct{ store.Store }
 

@@ -74,6 +74,9 @@ func (pl *planner) plan(r *http.Request, ex *exchange) *plan {
 	} else if view := ex.dataset.keeper.Settled(ex.sendProcessing); view.Current != nil {
 		p.view, p.Data = view, view.Current
 		pl.keyByCatalogue(p, r, ex)
+	} else if view.GetsPageForCatalogue() {
+		// The node has started during an origin's maintenance. It knows no endpoint, but a page is no JSON.
+		p.ForData = author.NamesFormat(r.URL, r.Header, apispec.JSON)
 	}
 
 	if r.Method == http.MethodGet {
@@ -165,6 +168,7 @@ func (pl *planner) keyByCatalogue(p *plan, r *http.Request, ex *exchange) {
 	keys := p.view.Current.Keys
 	if endpoint, ok := keys.Streams(r); ok {
 		p.Endpoint, p.repeatable = endpoint, endpoint.Body != nil && endpoint.Body.Safe
+		p.ForData = true
 		return
 	}
 
@@ -180,7 +184,6 @@ func (pl *planner) keyByCatalogue(p *plan, r *http.Request, ex *exchange) {
 	}
 	p.Endpoint = c.Request.Endpoint
 	p.Long = isLong(r, c.Request)
-	p.ForData = author.AsksForData(c.Request, r.Header)
 	if ex.query != r.URL.RawQuery && declaresSteering(p.Endpoint) {
 		ex.query = r.URL.RawQuery
 		p.Target = pl.target(r, ex.query)
@@ -189,6 +192,7 @@ func (pl *planner) keyByCatalogue(p *plan, r *http.Request, ex *exchange) {
 	// The canonical request would lose the client's order to keep the body from an upstream server.
 	limitsForwarding := r.Method == http.MethodPost && r.Header.Get("Ensembl-Forward") != ""
 	if first(r.Header["Authorization"]) != "" || c.Unsafe || limitsForwarding {
+		p.ForData = author.AsksForData(c.Request, r.URL, r.Header)
 		return
 	}
 
@@ -294,7 +298,7 @@ func (pl *planner) asSent(r *http.Request, ex *exchange, p *plan) *plan {
 	q.Method = r.Method
 	q.Target = r.URL.EscapedPath()
 	q.Header = pl.forwardedHeader(r, ex)
-	q.ForData = author.AsksForData(p.canonical.Request, q.Header)
+	q.ForData = author.AsksForData(p.canonical.Request, r.URL, q.Header)
 
 	if ex.query != "" {
 		q.Target += "?" + ex.query

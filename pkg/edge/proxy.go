@@ -120,7 +120,7 @@ func (srv *apiServer) askRegion(w http.ResponseWriter, r *http.Request, ex *exch
 
 	req := srv.proxiedRequest(r, ex, header)
 	req.Long = isLong(r, resolved)
-	req.ForData = author.AsksForData(resolved, header)
+	req.ForData = author.AsksForData(resolved, r.URL, header)
 
 	// A client of HTTP/1.0 does not understand 1xx responses (RFC 9110 §15.2).
 	if r.ProtoAtLeast(1, 1) {

@@ -13,7 +13,7 @@ func (c *call) checkAuthor(resp *http.Response) error {
 		ForData: c.req.ForData, HasLogin: author.HasCredentials(c.req.Header)}
 
 	// Without a catalogue, an origin may be any site, and its word counts. A poll of the catalogue judges the body itself.
-	if source.Kind == Origin && !c.req.ForAPI {
+	if source.Kind == Origin && !c.req.ForAPI && !c.req.ForData {
 		c.authors.Note(x)
 		return nil
 	}

@@ -33,7 +33,7 @@ func checkAuthor(c client, t Target, resp *http.Response, body []byte) error {
 	}
 
 	// A health_path may never have had a mark, so its response says nothing about the page that a client has met.
-	if t.doubt != nil && !author.IsMarked(resp.Header) {
+	if t.doubt != nil && t.HasCatalogue && !author.IsMarked(resp.Header) {
 		return author.CheckCatalogue(x, t.doubt)
 	}
 	return nil

@@ -18,6 +18,7 @@ import (
 	"fmt"
 	"mime"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"mirrornet/pkg/apispec"
@@ -114,14 +115,24 @@ func isHTML(h http.Header) bool {
 }
 
 // AsksForData reports whether no server of the API would answer a request with HTML. r is that request as the catalogue
-// reads it, and h is the header that the source gets.
-func AsksForData(r apispec.Request, h http.Header) bool {
+// reads it, and target and h are what the source gets.
+func AsksForData(r apispec.Request, target *url.URL, h http.Header) bool {
 	if r.Endpoint == nil || r.Format == apispec.HTML || r.ErrorFormat == apispec.HTML {
 		return false
 	}
 
 	// Ensembl's server sends HTML unless the request names a format.
-	return strings.Contains(h.Get("Accept"), r.Format) || strings.Contains(h.Get("Content-Type"), r.Format)
+	return NamesFormat(target, h, r.Format)
+}
+
+// NamesFormat reports whether a request names a media type, in any of the ways that Ensembl's API allows.
+func NamesFormat(target *url.URL, h http.Header, format string) bool {
+	if strings.Contains(h.Get("Accept"), format) || strings.Contains(h.Get("Content-Type"), format) {
+		return true
+	}
+
+	_, byExtension := apispec.CutExtension(target.EscapedPath(), target.RawQuery, h)
+	return byExtension == format || apispec.ParseQuery(target.RawQuery).Get("content-type") == format
 }
 
 // HasCredentials reports whether a request's header may hold a client's login.

@@ -263,18 +263,25 @@ func TestCheckCatalogue(t *testing.T) {
 }
 
 func TestAsksForData(t *testing.T) {
+	const json, html, fasta = apispec.JSON, apispec.HTML, apispec.FASTA
+
 	for _, c := range []struct {
-		format, errorFormat, field, value string
-		want                              bool
+		format, errorFormat, target, field, value string
+		want                                      bool
 	}{
-		{apispec.JSON, apispec.JSON, "Accept", apispec.JSON, true},
-		{apispec.FASTA, apispec.JSON, "Content-Type", apispec.FASTA, true},
-		{apispec.JSON, apispec.JSON, "Accept", "*/*", false},
-		{apispec.HTML, apispec.HTML, "Accept", apispec.HTML, false},
-		{apispec.FASTA, apispec.HTML, "Accept", apispec.HTML + "," + apispec.FASTA, false},
+		{json, json, "/a", "Accept", json, true},
+		{fasta, json, "/a", "Content-Type", fasta, true},
+		{json, json, "/a?expand=1;content-type=application/json", "Accept", "*/*", true},
+		{fasta, json, "/a.fasta", "Accept", "*/*", true},
+		{json, json, "/a", "Accept", "*/*", false},
+		{apispec.OrthoXML, json, "/a?content-type=text/x-orthoxml+xml", "Accept", "*/*", false},
+		{html, html, "/a", "Accept", html, false},
+		{fasta, html, "/a", "Accept", html + "," + fasta, false},
 	} {
 		r := apispec.Request{Endpoint: &apispec.Endpoint{}, Format: c.format, ErrorFormat: c.errorFormat}
-		if got := AsksForData(r, http.Header{c.field: {c.value}}); got != c.want {
+		target := httptest.NewRequest("GET", c.target, nil).URL
+
+		if got := AsksForData(r, target, http.Header{c.field: {c.value}}); got != c.want {
 			t.Errorf("%+v: got %t", c, got)
 		}
 	}

@@ -49,7 +49,7 @@ func (v *View) originTargets() (targets []health.Target) {
 
 		// Without a catalogue, the origin may be any site, and its word counts.
 		if len(v.config.Canaries()) > 0 {
-			base.API = o.base.String()
+			base.API, base.HasCatalogue = o.base.String(), !o.site
 		}
 
 		canaries := o.canaries(v.config.Canaries())
