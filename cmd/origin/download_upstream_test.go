@@ -121,11 +121,23 @@ func TestDownloadWithUpstream(t *testing.T) {
 }
 
 func answersAreKept(d *downloadRig, s *restServer) {
+	const warning = "answers are those of an earlier run"
+
 	for _, today := range []day{prompt, slow, gone} {
 		j := d.startOn(today, s)
 		j.ask(askVariant, variantName)
 		j.ask(askBoth, mouseGene, humanGene)
 		j.end(0, filepath.Join(d.cache, ".answers-"), "--cache-dir ''", "2 requests")
+
+		if today == prompt && strings.Contains(j.said, warning) {
+			d.Errorf("the first run warns of kept answers:\n%s", j.said)
+		}
+	}
+
+	for _, request := range []string{askVariant, askBoth} {
+		j := d.startOn(gone, s)
+		j.ask(request)
+		j.end(0, warning)
 	}
 
 	if n := d.downloads(); n > 0 {

@@ -29,6 +29,12 @@ func (b *batch) respond(r *http.Request, results *gather.Results, mode string) (
 		}
 	}()
 
+	for _, element := range results.Elements {
+		if element.Response != nil && element.FromStore {
+			c.transport.noteServed(c.call, element.Entry)
+		}
+	}
+
 	canList := !results.Irregular && results.CanList(r.Header)
 	if mode == elements.Part && canList {
 		return separately(r, results), nil

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"mirrornet/pkg/advice"
@@ -94,6 +95,22 @@ func (t *Transport) CheckRelease(ctx context.Context) {
 // connection, or it fails.
 func (t *Transport) Absent() bool { return t.mirror != nil && t.mirror.isAbsent() }
 
+// HasServedInherited reports whether a response of an earlier process has stood in for a server that failed or was slow.
+// The server may have a newer one. See [MirrorConfig.Inherited].
+func (t *Transport) HasServedInherited() bool {
+	return t.mirror != nil && t.mirror.servedInherited.Load()
+}
+
+// noteServed notes that a client gets a response, or one for an element of its batch.
+func (t *Transport) noteServed(c *call, served *store.Response) {
+	isInherited := t.mirror != nil && served.ResponseTime.Before(t.mirror.staleBefore)
+
+	// Such a request did not ask for the server's answer.
+	if isInherited && !c.OnlyIfCached(t.now()) {
+		t.mirror.servedInherited.Store(true)
+	}
+}
+
 // AwaitRelease waits for a mirror's running check of the release, unless the server is absent.
 func (t *Transport) AwaitRelease(ctx context.Context) {
 	if t.mirror != nil && !t.mirror.isAbsent() {
@@ -115,7 +132,8 @@ type mirror struct {
 	batches gather.Engine
 	species speciesLists
 
-	staleBefore time.Time // zero unless the store is inherited
+	staleBefore     time.Time   // zero unless the store is inherited
+	servedInherited atomic.Bool // see [Transport.HasServedInherited]
 }
 
 func newMirror(c Config) *mirror {

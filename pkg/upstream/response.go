@@ -20,6 +20,10 @@ import (
 // reply converts the cache's result to the client's response.
 func (t *Transport) reply(r *http.Request, c *call, res httpcache.Result) *http.Response {
 	s := res.Entry
+	if res.FromStore {
+		t.noteServed(c, s)
+	}
+
 	h, body := s.Header.Clone(), s.Body
 	if !res.FromStore && !res.Stored { // filter the header as if it had been stored
 		h = rfc9111.StoredHeader(httpcache.ForRules(s), c.Policy)
