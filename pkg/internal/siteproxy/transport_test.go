@@ -20,6 +20,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirrornet/pkg/internal/testkit/logtest"
 	"mirrornet/pkg/internal/testkit/simnet"
 	"mirrornet/pkg/internal/wake"
 )
@@ -37,7 +38,7 @@ type scene struct {
 	transport   *Transport
 	site, proxy atomic.Pointer[http.HandlerFunc]
 	proxied     atomic.Int64 // requests to the proxy
-	log         strings.Builder
+	log         logtest.Buffer
 }
 
 func setProxy(t *testing.T, proxy, exceptions string) {
@@ -380,7 +381,7 @@ func TestSlowSiteIsNotBlamedOnTheProxy(t *testing.T) {
 			for _, scheme := range slices.Repeat(c.schemes, 2) {
 				s.want(t, scheme, "200 proxy", delay)
 			}
-			if s.log.Len() > 0 {
+			if s.log.String() != "" {
 				t.Errorf("want an empty log, got %q", s.log.String())
 			}
 		})
@@ -396,7 +397,7 @@ func TestSlowSiteIsNotBlamedOnTheProxy(t *testing.T) {
 
 		s.setSite(s.nameSender)
 		s.want(t, "https", "200 proxy", 0)
-		if s.log.Len() > 0 {
+		if s.log.String() != "" {
 			t.Errorf("want an empty log, got %q", s.log.String())
 		}
 	})
