@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
 )
 
 // Challenges distributes DNS-01 challenges to the name servers. Every node with a name server needs one, even if it has

@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
 )
 
 // pollEvery is the interval between checks for changed records and due certificates. An idle check causes no traffic.

@@ -17,7 +17,7 @@ import (
 
 	"github.com/mholt/acmez/v3/acme"
 
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
 )
 
 const lifetime = 3 * time.Minute

@@ -17,7 +17,7 @@ package advice
 import (
 	"strings"
 
-	"mirrornet/pkg/internal/shellquote"
+	"mirrornet/pkg/internal/page/shellquote"
 )
 
 // dataFolder stands for --db where the real path is private or unknown. It is the name that the manual uses.

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"mirrornet/pkg/internal/shellquote"
+	"mirrornet/pkg/internal/page/shellquote"
 )
 
 // Fill tells how to make the data folder or file db.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/internal/shellquote"
+	"mirrornet/pkg/internal/page/shellquote"
 )
 
 // IsDownloadable reports whether origin run may load the data: it is of a moderate size, and replaces nothing.

@@ -31,7 +31,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/idlist"
+	"mirrornet/pkg/internal/genomics/idlist"
 )
 
 // Canonical is the normalized form that equivalent requests share.

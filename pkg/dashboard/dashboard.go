@@ -37,7 +37,7 @@ import (
 	"mirrornet/pkg/dashboard/internal/network"
 	"mirrornet/pkg/dashboard/internal/research"
 	"mirrornet/pkg/history"
-	"mirrornet/pkg/internal/frame"
+	"mirrornet/pkg/internal/page/frame"
 	"mirrornet/pkg/status"
 )
 

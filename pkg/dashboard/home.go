@@ -6,7 +6,7 @@ import (
 
 	"mirrornet/pkg/dashboard/internal/display"
 	"mirrornet/pkg/dashboard/internal/research"
-	"mirrornet/pkg/internal/offer"
+	"mirrornet/pkg/internal/page/offer"
 	"mirrornet/pkg/status"
 )
 

@@ -3,7 +3,7 @@ package dashboard
 import (
 	"testing"
 
-	"mirrornet/pkg/internal/madeup"
+	"mirrornet/pkg/internal/transport/madeup"
 	"mirrornet/pkg/status"
 )
 

@@ -1,7 +1,7 @@
 package dns
 
 import (
-	"mirrornet/pkg/internal/reach"
+	"mirrornet/pkg/internal/transport/reach"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
 )

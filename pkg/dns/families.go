@@ -8,7 +8,7 @@ import (
 	"github.com/miekg/dns"
 
 	"mirrornet/pkg/geo"
-	"mirrornet/pkg/internal/reach"
+	"mirrornet/pkg/internal/transport/reach"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
 )

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/turns"
 	"mirrornet/pkg/words"
 )
 

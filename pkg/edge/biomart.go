@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/genomics/martquery"
 )
 
 // translatesMart reports whether r is a request of BioMart's web service that this node translates. It needs the whole

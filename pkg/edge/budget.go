@@ -7,9 +7,9 @@ import (
 	"net/http"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/parts"
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/internal/limit/turns"
 )
 
 // DefaultBudgetBytes is the default of Config.BudgetBytes.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/budget"
-	"mirrornet/pkg/internal/spill"
+	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/internal/limit/spill"
 	"mirrornet/pkg/observe"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
-	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/genomics/martquery"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/purge"

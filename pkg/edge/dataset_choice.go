@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/martquery"
-	"mirrornet/pkg/internal/urlpath"
+	"mirrornet/pkg/internal/genomics/martquery"
+	"mirrornet/pkg/internal/transport/urlpath"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/respond"
 )

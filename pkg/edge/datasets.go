@@ -7,7 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
 	"mirrornet/pkg/region"
 )
 

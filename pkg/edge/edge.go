@@ -13,9 +13,9 @@ import (
 	"mirrornet/pkg/edge/internal/filesite"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/internal/limit/wake"
 	"mirrornet/pkg/ratelimit"
 	"mirrornet/pkg/store"
 )

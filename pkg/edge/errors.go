@@ -14,8 +14,8 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/author"
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/internal/transport/author"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/rfc9111"
 )

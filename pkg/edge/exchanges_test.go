@@ -19,7 +19,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/health"
-	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/genomics/martquery"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"

@@ -4,7 +4,7 @@ import (
 	"net/http"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/siteproxy"
+	"mirrornet/pkg/internal/transport/siteproxy"
 )
 
 // wayToSites returns the transport below all requests to download sites. Only a [fetch.Pool] can be led through the

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/genomics/martquery"
 	"mirrornet/pkg/lane"
 )
 

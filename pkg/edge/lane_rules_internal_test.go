@@ -13,7 +13,7 @@ import (
 
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/genomics/martquery"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/region"

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge/internal/costs"
-	"mirrornet/pkg/internal/budget"
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/internal/limit/turns"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/ratelimit"
 )

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge"
-	"mirrornet/pkg/internal/packed"
 	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/rig"
+	"mirrornet/pkg/internal/transport/packed"
 	"mirrornet/pkg/store"
 )
 

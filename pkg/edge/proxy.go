@@ -7,7 +7,7 @@ import (
 
 	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/author"
+	"mirrornet/pkg/internal/transport/author"
 	"mirrornet/pkg/route"
 )
 

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge/internal/filesite"
-	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/spill"
+	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/internal/limit/spill"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"

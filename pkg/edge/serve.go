@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/htslib"
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/internal/limit/turns"
+	"mirrornet/pkg/internal/transport/htslib"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
 )

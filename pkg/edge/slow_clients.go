@@ -6,9 +6,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/internal/budget"
-	"mirrornet/pkg/internal/spill"
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/internal/limit/spill"
+	"mirrornet/pkg/internal/limit/turns"
 	"mirrornet/pkg/store"
 )
 

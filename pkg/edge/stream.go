@@ -10,8 +10,8 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/fanout"
 	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/packed"
-	"mirrornet/pkg/internal/spill"
+	"mirrornet/pkg/internal/limit/spill"
+	"mirrornet/pkg/internal/transport/packed"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"
 )

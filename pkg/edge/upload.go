@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/genomics/martquery"
 	"mirrornet/pkg/respond"
 )
 

@@ -13,7 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/limit/budget"
 	"mirrornet/pkg/internal/testkit/rig"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // NewModule returns a module whose endpoints declare their needs in [Endpoint.Uses], and derives their deprecated

@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/docpages"
+	"mirrornet/pkg/internal/page/docpages"
 )
 
 // Documented is an endpoint that the Ensembl REST API documents, whether it is

@@ -3,7 +3,7 @@ package fetch
 import (
 	"net/http"
 
-	"mirrornet/pkg/internal/author"
+	"mirrornet/pkg/internal/transport/author"
 )
 
 // checkAuthor refuses a response that another program has sent in the source's place.

@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"mirrornet/pkg/internal/rawio"
+	"mirrornet/pkg/internal/transport/rawio"
 )
 
 const (

@@ -44,8 +44,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/internal/author"
-	"mirrornet/pkg/internal/ttlmap"
+	"mirrornet/pkg/internal/collection/ttlmap"
+	"mirrornet/pkg/internal/transport/author"
 	"mirrornet/pkg/vouch"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/internal/signature"
+	"mirrornet/pkg/internal/transport/signature"
 	"mirrornet/pkg/words"
 )
 

@@ -12,8 +12,8 @@ import (
 	"net/url"
 	"time"
 
+	"mirrornet/pkg/internal/limit/wake"
 	"mirrornet/pkg/internal/testkit/simnet"
-	"mirrornet/pkg/internal/wake"
 )
 
 // dialerOn returns a dialer for the host "client". A name without a server refuses connections.

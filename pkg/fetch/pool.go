@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/internal/siteproxy"
+	"mirrornet/pkg/internal/transport/siteproxy"
 )
 
 // Pool is the default transport of a [Client]. It implements [Source.HostIsServerName].

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/internal/siteproxy"
 	"mirrornet/pkg/internal/testkit/simnet"
+	"mirrornet/pkg/internal/transport/siteproxy"
 )
 
 // An API's origin and a download site may be one server. HTTP/2 would let them share a connection.

@@ -16,7 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
 )
 
 const ms = time.Millisecond

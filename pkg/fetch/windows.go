@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/internal/siteproxy"
+	"mirrornet/pkg/internal/transport/siteproxy"
 )
 
 // An HTTP/2 stream receives one window per round trip, and holds up to one window in memory while nobody reads it. The

@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 
 	"mirrornet/pkg/genomedb/internal/linked"
-	"mirrornet/pkg/internal/coregroup"
-	"mirrornet/pkg/internal/sqlwatch"
+	"mirrornet/pkg/internal/genomics/coregroup"
+	"mirrornet/pkg/internal/genomics/sqlwatch"
 )
 
 // Database is one Ensembl database. It is immutable and safe for concurrent

@@ -7,7 +7,7 @@ import (
 	"os"
 	"sync/atomic"
 
-	"mirrornet/pkg/internal/sqlwatch"
+	"mirrornet/pkg/internal/genomics/sqlwatch"
 )
 
 // AbsentError is the error of a query on a database that a partial replica does not hold.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb/internal/loadlog"
-	"mirrornet/pkg/internal/coregroup"
+	"mirrornet/pkg/internal/genomics/coregroup"
 )
 
 // ErrSkipped is wrapped, beside a [Refusal], by the error of a request that needs a table which the load left out. It

@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"mirrornet/pkg/gossip/internal/statements"
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/author"
+	"mirrornet/pkg/internal/transport/author"
 	"mirrornet/pkg/status"
 )
 

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/region"
 )

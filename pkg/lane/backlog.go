@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"time"
 
-	"mirrornet/pkg/internal/spill"
+	"mirrornet/pkg/internal/limit/spill"
 )
 
 // backlogPiece is the memory that a connection holds while it sends its backlog.

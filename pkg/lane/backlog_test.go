@@ -7,7 +7,7 @@ import (
 	"runtime"
 	"testing"
 
-	"mirrornet/pkg/internal/spill"
+	"mirrornet/pkg/internal/limit/spill"
 )
 
 // A paused client does not keep a body in memory after the table has dropped it. It gets the whole response even if the

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"mirrornet/pkg/internal/tcptune"
+	"mirrornet/pkg/internal/transport/tcptune"
 )
 
 // onSocket calls f with the server's only connection.

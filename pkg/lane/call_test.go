@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/limit/wake"
 	"mirrornet/pkg/internal/testkit/race"
-	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/lane/internal/http1"
 )
 

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/internal/tcptune"
+	"mirrornet/pkg/internal/transport/tcptune"
 )
 
 // minBuffer is the smallest Read buffer that the lane accepts as net/http's request buffer.

@@ -38,13 +38,13 @@ var reviewedUses = map[string][]string{
 	"Accept-Charset": {"pkg/rfc9111"}, // only if Vary names it
 
 	// Its presence, Alias.Cookie and requests to sources.
-	"Cookie": {"pkg/edge", "pkg/edge/internal/miss", "pkg/internal/author", "pkg/internal/cache/httpcache",
+	"Cookie": {"pkg/edge", "pkg/edge/internal/miss", "pkg/internal/transport/author", "pkg/internal/cache/httpcache",
 		"pkg/lane"},
 
 	// For logs, traces and the node's own requests, and for htslib and mirrored files, which leave the lane.
 	"Referer": {"pkg/edge"},
 	"User-Agent": {"pkg/edge", "pkg/edge/internal/filesite", "pkg/edge/internal/warm", "pkg/fetch", "pkg/health",
-		"pkg/internal/author", "pkg/internal/siteproxy", "pkg/rfc9111", "pkg/tracing", unlocated},
+		"pkg/internal/transport/author", "pkg/internal/transport/siteproxy", "pkg/rfc9111", "pkg/tracing", unlocated},
 
 	// Read for purges, which never use the lane.
 	"Soft-Purge": {"pkg/edge"}, "Fastly-Soft-Purge": {"pkg/edge"}, "X-Real-Ip": {"pkg/edge", "pkg/purge"},

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/internal/htslib"
+	"mirrornet/pkg/internal/transport/htslib"
 )
 
 // transport is part of the key, because links, Alt-Svc and Via depend on the scheme and the protocol.

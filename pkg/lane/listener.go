@@ -12,9 +12,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/internal/budget"
-	"mirrornet/pkg/internal/rawio"
-	"mirrornet/pkg/internal/spill"
+	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/internal/limit/spill"
+	"mirrornet/pkg/internal/transport/rawio"
 )
 
 // Config configures [Wrap].

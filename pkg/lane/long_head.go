@@ -6,8 +6,8 @@ import (
 	"net"
 	"os"
 
-	"mirrornet/pkg/internal/budget"
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/internal/limit/turns"
 )
 
 // longHeadBytes is about what net/http holds while it reads a head of 64 KiB.

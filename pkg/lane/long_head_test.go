@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/limit/budget"
 )
 
 func TestLongHeadsWaitForMemory(t *testing.T) {

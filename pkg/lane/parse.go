@@ -3,7 +3,7 @@ package lane
 import (
 	"bytes"
 
-	"mirrornet/pkg/internal/htslib"
+	"mirrornet/pkg/internal/transport/htslib"
 	"mirrornet/pkg/lane/internal/http1"
 )
 

@@ -5,7 +5,7 @@ import (
 	"net"
 	"sync"
 
-	"mirrornet/pkg/internal/tcptune"
+	"mirrornet/pkg/internal/transport/tcptune"
 )
 
 // socket is the connection below crypto/tls, which serializes its reads and, separately, its writes.

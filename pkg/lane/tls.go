@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"time"
 
-	"mirrornet/pkg/internal/rawio"
+	"mirrornet/pkg/internal/transport/rawio"
 )
 
 // WrapTLS is like [Wrap] for HTTPS. The listener terminates TLS with srv.TLSConfig, so pass it to srv.Serve, not to

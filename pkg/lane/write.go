@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"time"
 
-	"mirrornet/pkg/internal/spill"
+	"mirrornet/pkg/internal/limit/spill"
 )
 
 const (

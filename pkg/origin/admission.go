@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/budget"
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/internal/limit/turns"
 )
 
 // admission limits concurrency. One endpoint may use at most half of the capacity. Canaries have their own pool, so

@@ -11,7 +11,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/turns"
 )
 
 // busyModule has a blocking endpoint, a fast one, a canary and one with a long response.

@@ -7,7 +7,7 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 	"mirrornet/pkg/origin/internal/coverage"
 )
 

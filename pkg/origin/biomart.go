@@ -7,7 +7,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/genomics/martquery"
 )
 
 // matchMartService matches a request of BioMart's web service before its body has arrived. The match names the endpoint

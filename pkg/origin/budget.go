@@ -9,9 +9,9 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/budget"
-	"mirrornet/pkg/internal/spill"
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/internal/limit/spill"
+	"mirrornet/pkg/internal/limit/turns"
 )
 
 const (

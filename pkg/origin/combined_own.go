@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"strings"
 
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 	"mirrornet/pkg/respond"
 )
 

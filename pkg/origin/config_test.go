@@ -8,7 +8,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/turns"
 )
 
 func TestDefaultsOfAnOrigin(t *testing.T) {

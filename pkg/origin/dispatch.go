@@ -10,7 +10,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/limit/budget"
 	"mirrornet/pkg/origin/internal/coverage"
 	"mirrornet/pkg/origin/internal/render"
 	"mirrornet/pkg/spool"

@@ -8,8 +8,8 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/docpages"
-	"mirrornet/pkg/internal/frame"
+	"mirrornet/pkg/internal/page/docpages"
+	"mirrornet/pkg/internal/page/frame"
 	"mirrornet/pkg/origin/internal/describe"
 	"mirrornet/pkg/origin/internal/render"
 )

@@ -9,7 +9,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/frame"
+	"mirrornet/pkg/internal/page/frame"
 	"mirrornet/pkg/internal/testkit/fixture"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/elements"
+	"mirrornet/pkg/internal/limit/budget"
 	"mirrornet/pkg/origin/internal/render"
 )
 

@@ -8,7 +8,7 @@ import (
 	"net/netip"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/frame"
+	"mirrornet/pkg/internal/page/frame"
 	"mirrornet/pkg/origin/internal/describe"
 	"mirrornet/pkg/origin/internal/render"
 )

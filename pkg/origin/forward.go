@@ -7,7 +7,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/urlpath"
+	"mirrornet/pkg/internal/transport/urlpath"
 	"mirrornet/pkg/origin/internal/render"
 )
 

@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/limit/budget"
 )
 
 // liftParam asks /vep to lift variants from another assembly.

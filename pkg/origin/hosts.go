@@ -7,7 +7,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/noproxy"
+	"mirrornet/pkg/internal/transport/noproxy"
 )
 
 // forHost returns the handler for a request's Host header. It ignores case, the port and a final dot.

@@ -23,7 +23,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/mariadbtest"
-	"mirrornet/pkg/internal/sqlwatch"
+	"mirrornet/pkg/internal/genomics/sqlwatch"
 	"mirrornet/pkg/internal/testkit/fixture"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/budget"
-	"mirrornet/pkg/internal/datakind"
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/genomics/datakind"
+	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/internal/limit/turns"
 	"mirrornet/pkg/origin/internal/coverage"
 	"mirrornet/pkg/origin/internal/render"
 	"mirrornet/pkg/respond"

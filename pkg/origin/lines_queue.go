@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/budget"
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/internal/limit/turns"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/limit/budget"
 )
 
 func TestShortMemoryStartsRequestsOneAtATime(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 const keptAdvice = "Its operator does not forward such requests to the upstream server (origin serve --no-forward)."

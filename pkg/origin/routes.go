@@ -12,11 +12,11 @@ import (
 	"mirrornet/pkg/admin"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/datakind"
-	"mirrornet/pkg/internal/martquery"
-	"mirrornet/pkg/internal/noproxy"
-	"mirrornet/pkg/internal/turns"
-	"mirrornet/pkg/internal/urlpath"
+	"mirrornet/pkg/internal/genomics/datakind"
+	"mirrornet/pkg/internal/genomics/martquery"
+	"mirrornet/pkg/internal/limit/turns"
+	"mirrornet/pkg/internal/transport/noproxy"
+	"mirrornet/pkg/internal/transport/urlpath"
 	"mirrornet/pkg/origin/internal/render"
 )
 

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"time"
 
-	"mirrornet/pkg/internal/budget"
-	"mirrornet/pkg/internal/spill"
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/internal/limit/spill"
+	"mirrornet/pkg/internal/limit/turns"
 )
 
 // directCopies is how many times its length a response takes while it is written straight to its client. The length

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
 	"mirrornet/pkg/purge"
 )
 

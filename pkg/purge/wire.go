@@ -14,7 +14,7 @@ import (
 	"strconv"
 	"strings"
 
-	"mirrornet/pkg/internal/signature"
+	"mirrornet/pkg/internal/transport/signature"
 )
 
 const (

@@ -24,7 +24,7 @@ import (
 	"strconv"
 	"time"
 
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/turns"
 	"mirrornet/pkg/words"
 )
 

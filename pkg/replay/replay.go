@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/geo"
-	"mirrornet/pkg/internal/reach"
+	"mirrornet/pkg/internal/transport/reach"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
 )

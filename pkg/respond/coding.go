@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"mirrornet/pkg/internal/packed"
+	"mirrornet/pkg/internal/transport/packed"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )

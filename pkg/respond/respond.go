@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/packed"
+	"mirrornet/pkg/internal/transport/packed"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 
 	"mirrornet/pkg/geo"
-	"mirrornet/pkg/internal/boolean"
+	"mirrornet/pkg/internal/collection/boolean"
 	"mirrornet/pkg/region"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/internal/boolean"
+	"mirrornet/pkg/internal/collection/boolean"
 	"mirrornet/pkg/region"
 )
 

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/turns"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"io"
 	"net"
 
-	"mirrornet/pkg/internal/tcptune"
+	"mirrornet/pkg/internal/transport/tcptune"
 )
 
 // QuickACK returns a listener on which no request waits for a delayed ACK. Package lane does the same itself.

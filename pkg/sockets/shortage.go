@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"time"
 
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/turns"
 )
 
 // The memory of an idle connection, with its goroutines' stacks.

@@ -1,6 +1,6 @@
 package status
 
-import "mirrornet/pkg/internal/author"
+import "mirrornet/pkg/internal/transport/author"
 
 // Foreign describes the responses that another program sends in the place of an origin or a node, such as a proxy's
 // maintenance page.

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/budget"
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/internal/limit/turns"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
 )

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/turns"
 )
 
 const oneMiB = 1 << 20

@@ -3,7 +3,7 @@ package store
 import (
 	"syscall"
 
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/turns"
 )
 
 // This file decides how much of the disk tier an unfinished long body may take, and what is evicted for it.

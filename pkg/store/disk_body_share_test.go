@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/limit/turns"
 	"mirrornet/pkg/internal/testkit/race"
-	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/store"
 )
 

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"syscall"
 
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/turns"
 )
 
 // BodyWriter writes a long body to the disk tier, while any number of readers follow it. One goroutine calls Write

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
 )
 
 const (

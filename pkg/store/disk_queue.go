@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
 )
 
 const (

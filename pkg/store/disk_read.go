@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/limit/budget"
 )
 
 // maxDiskReads limits the threads that wait for reads of records.

@@ -5,7 +5,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/limit/budget"
 )
 
 // cacheAccess returns how the file system of dir can be read without waiting for a disk or a server.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"sync"
 
-	"mirrornet/pkg/internal/packed"
+	"mirrornet/pkg/internal/transport/packed"
 )
 
 // BodyOfGzip returns the Body for intact gzip whose content has the given length, at most [MaxBody]. It takes ownership

@@ -16,7 +16,7 @@ import (
 	"github.com/bradfitz/gomemcache/memcache"
 	"github.com/sony/gobreaker/v2"
 
-	"mirrornet/pkg/internal/rawio"
+	"mirrornet/pkg/internal/transport/rawio"
 )
 
 const (

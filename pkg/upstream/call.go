@@ -12,8 +12,8 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
-	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/internal/limit/budget"
 	"mirrornet/pkg/rfc9111"
 )
 

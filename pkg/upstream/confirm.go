@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
 	"mirrornet/pkg/store"
 )
 

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/author"
-	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/packed"
+	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/internal/transport/author"
+	"mirrornet/pkg/internal/transport/packed"
 	"mirrornet/pkg/tracing"
 	"mirrornet/pkg/upstream/internal/monitor"
 	"mirrornet/pkg/upstream/internal/pace"

@@ -7,7 +7,7 @@ import (
 
 	"mirrornet/pkg/internal/cache/fanout"
 	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/packed"
+	"mirrornet/pkg/internal/transport/packed"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"
 )

@@ -15,10 +15,10 @@ import (
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
-	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/gather"
 	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/internal/limit/wake"
 	"mirrornet/pkg/store"
 )
 

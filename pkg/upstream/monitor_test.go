@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/turns"
 	"mirrornet/pkg/upstream/internal/batches"
 	"mirrornet/pkg/upstream/internal/monitor"
 	"mirrornet/pkg/upstream/internal/pace"

@@ -8,8 +8,8 @@ import (
 	"net/url"
 	"time"
 
-	"mirrornet/pkg/internal/author"
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/internal/transport/author"
 	"mirrornet/pkg/upstream/internal/verdict"
 )
 

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/author"
-	"mirrornet/pkg/internal/turns"
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/turns"
+	"mirrornet/pkg/internal/limit/wake"
+	"mirrornet/pkg/internal/transport/author"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/upstream/internal/batches"
 	"mirrornet/pkg/upstream/internal/monitor"

@@ -10,7 +10,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/cache/gather"
-	"mirrornet/pkg/internal/urlpath"
+	"mirrornet/pkg/internal/transport/urlpath"
 	"mirrornet/pkg/upstream/internal/batches"
 	"mirrornet/pkg/upstream/internal/monitor"
 	"mirrornet/pkg/upstream/internal/verdict"

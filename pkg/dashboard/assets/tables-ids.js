@@ -10,8 +10,8 @@ const rowsPerStep = 2000;
 const programList = /^\s*(?:\[([^[\]]*)\]|c\((\s*["'\d][^]*)\))\s*$/; // of Python or R
 
 /**
- * readIDs reads a text as pkg/internal/idlist does, and passes that package's testdata/cases.json. wanted is '', 'all'
- * or the number of a column. The result has these fields:
+ * readIDs reads a text as pkg/internal/genomics/idlist does, and passes that package's testdata/cases.json. wanted is
+ * '', 'all' or the number of a column. The result has these fields:
  *
  *   ids       the lines of a list, or the cells of one column; the server splits those that name nothing
  *   headings  the titles above that column

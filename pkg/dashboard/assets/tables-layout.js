@@ -1,5 +1,5 @@
 // Finds the separator, the header and the column of IDs in a pasted table. table.go and column.go of
-// pkg/internal/idlist have the same rules under the same names, with their reasons.
+// pkg/internal/genomics/idlist have the same rules under the same names, with their reasons.
 import {headingLines} from './heading.js';
 import {clean, Row, separatorNote, SEPARATORS, textRows, trim} from './tables-rows.js';
 

@@ -1,4 +1,4 @@
-// Cuts a pasted text into rows and cells, as rows.go of pkg/internal/idlist does.
+// Cuts a pasted text into rows and cells, as rows.go of pkg/internal/genomics/idlist does.
 import {isComment, tidy} from './list.js';
 
 export const SEPARATORS = '\t;,| ';

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"mirrornet/pkg/internal/shellquote"
+	"mirrornet/pkg/internal/page/shellquote"
 )
 
 // startCommand returns the command that starts the network.

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"mirrornet/pkg/internal/shellquote"
+	"mirrornet/pkg/internal/page/shellquote"
 )
 
 // Genome selects a genome to load before the network starts. The fields are values for the flags of "origin load".

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"mirrornet/pkg/internal/shellquote"
+	"mirrornet/pkg/internal/page/shellquote"
 )
 
 // printTour prints a link or a command for each thing that the network does.

@@ -8,7 +8,7 @@ import (
 	"net/url"
 	"strings"
 
-	"mirrornet/pkg/internal/shellquote"
+	"mirrornet/pkg/internal/page/shellquote"
 )
 
 // showGene describes the gene in the response to a lookup. It prints nothing for other responses.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/frame"
+	"mirrornet/pkg/internal/page/frame"
 )
 
 const tiersPath = "/cache"

@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"regexp"
 
-	"mirrornet/pkg/internal/frame"
+	"mirrornet/pkg/internal/page/frame"
 )
 
 //go:embed tiers.tmpl

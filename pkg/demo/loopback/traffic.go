@@ -19,8 +19,8 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/madeup"
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
+	"mirrornet/pkg/internal/transport/madeup"
 	"mirrornet/pkg/status"
 )
 

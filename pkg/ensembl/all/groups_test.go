@@ -18,7 +18,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/internal/coregroup"
+	"mirrornet/pkg/internal/genomics/coregroup"
 	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/internal/testkit/race"
 	"mirrornet/pkg/internal/testkit/sharedtest"

@@ -13,7 +13,7 @@ import (
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/knownspecies"
+	"mirrornet/pkg/internal/genomics/knownspecies"
 	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )

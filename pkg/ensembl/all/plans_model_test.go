@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/internal/sqlwatch"
+	"mirrornet/pkg/internal/genomics/sqlwatch"
 )
 
 // The test databases are so small that a scan is often the best plan. So the statements are planned on empty copies

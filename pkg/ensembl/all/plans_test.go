@@ -16,7 +16,7 @@ import (
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/internal/sqlwatch"
+	"mirrornet/pkg/internal/genomics/sqlwatch"
 	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/origin"
 )

@@ -23,7 +23,7 @@ import (
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/internal/cache/elements"
-	"mirrornet/pkg/internal/sqlwatch"
+	"mirrornet/pkg/internal/genomics/sqlwatch"
 	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/internal/testkit/pools"
 	"mirrornet/pkg/origin"

@@ -8,7 +8,7 @@ import (
 
 	"mirrornet/pkg/genomedb/track"
 	"mirrornet/pkg/genomedb/variation"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // describeHits sets the datasets and the result of every hit.

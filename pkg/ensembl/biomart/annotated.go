@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/holdings"
-	"mirrornet/pkg/internal/knownspecies"
+	"mirrornet/pkg/internal/genomics/knownspecies"
 )
 
 // This file holds one rule for genomes from annotation files. If Ensembl has the species and the assembly, a column

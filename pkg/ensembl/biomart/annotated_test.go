@@ -14,7 +14,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/holdings"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/genomics/martquery"
 	"mirrornet/pkg/internal/testkit/sharedtest"
 )
 

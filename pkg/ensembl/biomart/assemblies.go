@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/holdings"
-	"mirrornet/pkg/internal/knownspecies"
+	"mirrornet/pkg/internal/genomics/knownspecies"
 )
 
 // renamedSpecies has the species whose files often come from GENCODE, NCBI or UCSC, which name sequences otherwise than

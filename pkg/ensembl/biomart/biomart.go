@@ -15,7 +15,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/genomics/martquery"
 )
 
 // Module returns the two endpoints behind /biomart/martservice. Edges and origins translate the requests for that path.

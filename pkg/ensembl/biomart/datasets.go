@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/knownspecies"
+	"mirrornet/pkg/internal/genomics/knownspecies"
 )
 
 // mart is a list of datasets.

@@ -7,7 +7,7 @@ import (
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/genomedb/genetable"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // analysis is a source of protein features.

@@ -8,7 +8,7 @@ import (
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/genomedb/genetable"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // externalDatabase says how the mart names an external database and its attributes.

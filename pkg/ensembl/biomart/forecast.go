@@ -9,8 +9,8 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/genetable"
-	"mirrornet/pkg/internal/coregroup"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/coregroup"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // The lists of attributes and filters must be sent before the large tables are downloaded, and a client checks each

@@ -10,8 +10,8 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/compara/homology"
 	"mirrornet/pkg/genomedb/genetable"
-	"mirrornet/pkg/internal/datakind"
-	"mirrornet/pkg/internal/knownspecies"
+	"mirrornet/pkg/internal/genomics/datakind"
+	"mirrornet/pkg/internal/genomics/knownspecies"
 )
 
 // homologColumn is an attribute that each other species has. In the display names, "@" stands for that species.

@@ -7,8 +7,8 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb/compara/homology"
 	"mirrornet/pkg/genomedb/genetable"
-	"mirrornet/pkg/internal/lists"
-	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/collection/lists"
+	"mirrornet/pkg/internal/genomics/martquery"
 )
 
 // linkedResult returns the table of two datasets, as biomaRt's getLDS asks for it. Each pair of orthologues joins each

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/datakind"
-	"mirrornet/pkg/internal/knownspecies"
+	"mirrornet/pkg/internal/genomics/datakind"
+	"mirrornet/pkg/internal/genomics/knownspecies"
 )
 
 // site returns the mart's division as one of [datakind.Divisions].

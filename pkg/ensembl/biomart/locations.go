@@ -11,8 +11,8 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/holdings"
-	"mirrornet/pkg/internal/datakind"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // declareLocations declares the filters on a gene's place.

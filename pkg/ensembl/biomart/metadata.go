@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/knownspecies"
-	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/genomics/knownspecies"
+	"mirrornet/pkg/internal/genomics/martquery"
 )
 
 // version is that of the BioMart software whose protocol the module speaks.

@@ -9,9 +9,9 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/genetable"
-	"mirrornet/pkg/internal/coregroup"
-	"mirrornet/pkg/internal/datakind"
-	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/genomics/coregroup"
+	"mirrornet/pkg/internal/genomics/datakind"
+	"mirrornet/pkg/internal/genomics/martquery"
 )
 
 // check returns an [*ensembl.Error] that says what to load if a dataset lacks some data.

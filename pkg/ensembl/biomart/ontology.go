@@ -9,7 +9,7 @@ import (
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/holdings"
 	"mirrornet/pkg/genomedb/ontology"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // The external databases of GO terms.

@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"mirrornet/pkg/genomedb/genetable"
-	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/genomics/martquery"
 )
 
 const (

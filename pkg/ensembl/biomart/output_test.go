@@ -6,7 +6,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/genomics/martquery"
 )
 
 func TestCellsAreValidTextOnOneLine(t *testing.T) {

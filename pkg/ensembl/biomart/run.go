@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"mirrornet/pkg/genomedb/genetable"
-	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/genomics/martquery"
 )
 
 // run is one pass of a plan over genes. Its loop over the rows reuses all memory.

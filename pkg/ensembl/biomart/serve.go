@@ -12,9 +12,9 @@ import (
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/datakind"
-	"mirrornet/pkg/internal/lists"
-	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/collection/lists"
+	"mirrornet/pkg/internal/genomics/datakind"
+	"mirrornet/pkg/internal/genomics/martquery"
 )
 
 // isUsageError reports whether an error is one for the client.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/ensembl/goldentest"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 func TestADownloadChangesNoTitle(t *testing.T) {

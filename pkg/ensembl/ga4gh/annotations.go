@@ -9,7 +9,7 @@ import (
 	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/variation"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // sitesPerQuery limits how many variants' effects are read beyond the end of a page.

@@ -10,8 +10,8 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genome"
 	"mirrornet/pkg/genomedb/annotation"
-	"mirrornet/pkg/internal/lists"
-	"mirrornet/pkg/internal/vcffreq"
+	"mirrornet/pkg/internal/collection/lists"
+	"mirrornet/pkg/internal/genomics/vcffreq"
 )
 
 // row is one alternative allele, on the forward strand and without padding.

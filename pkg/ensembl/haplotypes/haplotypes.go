@@ -18,7 +18,7 @@ import (
 	"mirrornet/pkg/genomedb/memory"
 	"mirrornet/pkg/genomedb/variation"
 	"mirrornet/pkg/genomedb/vcf"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // dedicatedPrefix starts the IDs of collections that are meant for this endpoint. If a species has any, its other

@@ -11,8 +11,8 @@ import (
 	"mirrornet/pkg/genomedb"
 	model "mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/holdings"
-	"mirrornet/pkg/internal/boolean"
-	"mirrornet/pkg/internal/coregroup"
+	"mirrornet/pkg/internal/collection/boolean"
+	"mirrornet/pkg/internal/genomics/coregroup"
 )
 
 // assembly returns the /info/assembly endpoints.

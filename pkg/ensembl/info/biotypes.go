@@ -8,7 +8,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/holdings"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // biotypes returns the /info/biotypes endpoints. Names match in any case, but are not declared CaseBlind, because

@@ -13,9 +13,9 @@ import (
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/holdings"
-	"mirrornet/pkg/internal/datakind"
-	"mirrornet/pkg/internal/knownspecies"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
+	"mirrornet/pkg/internal/genomics/datakind"
+	"mirrornet/pkg/internal/genomics/knownspecies"
 )
 
 // features lists the tables that can refer to an external database.

@@ -10,7 +10,7 @@ import (
 	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/feature"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 const group = "Lookup"

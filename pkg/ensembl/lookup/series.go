@@ -7,7 +7,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/feature"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // expandedAtOnce is how many objects of a batch are expanded together. Some genes have thousands of transcripts.

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 func symbolUses(c ensembl.Call) ensembl.Uses {

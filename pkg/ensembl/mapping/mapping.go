@@ -10,7 +10,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/feature"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 const group = "Mapping"

@@ -16,7 +16,7 @@ import (
 	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/ontology"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 const group = "Ontologies and Taxonomy"

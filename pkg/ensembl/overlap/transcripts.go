@@ -8,7 +8,7 @@ import (
 
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/track"
-	"mirrornet/pkg/internal/boolean"
+	"mirrornet/pkg/internal/collection/boolean"
 )
 
 // transcript is the [Feature] for a transcript.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // geneModels lists the features that a GFF3 file holds.

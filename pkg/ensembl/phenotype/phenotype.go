@@ -10,7 +10,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/phenotype"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 const group = "Phenotype annotations"

@@ -8,7 +8,7 @@ import (
 
 	"mirrornet/pkg/ensembl/search/internal/geneindex"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/typedcase"
+	"mirrornet/pkg/internal/genomics/typedcase"
 )
 
 // featureRows holds the database IDs of features, by type.

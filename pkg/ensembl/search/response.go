@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/boolean"
+	"mirrornet/pkg/internal/collection/boolean"
 )
 
 // searchResponse lists exact matches first, then names that begin with the text, then descriptions. A text without a

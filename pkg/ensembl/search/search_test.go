@@ -22,7 +22,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/memory"
 	"mirrornet/pkg/genomedb/sample"
-	"mirrornet/pkg/internal/sqlwatch"
+	"mirrornet/pkg/internal/genomics/sqlwatch"
 	"mirrornet/pkg/origin"
 )
 

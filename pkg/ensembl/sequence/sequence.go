@@ -12,8 +12,8 @@ import (
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/feature"
-	"mirrornet/pkg/internal/datakind"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 const group = "Sequence"

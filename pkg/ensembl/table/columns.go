@@ -5,8 +5,8 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb/genetable"
-	"mirrornet/pkg/internal/boolean"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/collection/boolean"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // column is one column of a table. It sets one of text, number, list and product.

@@ -18,10 +18,10 @@ import (
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/holdings"
-	"mirrornet/pkg/internal/datakind"
-	"mirrornet/pkg/internal/iditem"
-	"mirrornet/pkg/internal/idlist"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
+	"mirrornet/pkg/internal/genomics/datakind"
+	"mirrornet/pkg/internal/genomics/iditem"
+	"mirrornet/pkg/internal/genomics/idlist"
 )
 
 // maxIntervals limits the values of the parameter region. Each row is compared with all of them.

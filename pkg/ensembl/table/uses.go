@@ -5,8 +5,8 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb/genetable"
-	"mirrornet/pkg/internal/datakind"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // uses returns the data that a request's table, filters and columns need. A default column is no reason to refuse.

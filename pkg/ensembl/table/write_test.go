@@ -11,7 +11,7 @@ import (
 
 	"mirrornet/pkg/ensembl/internal/spreadsheet"
 	"mirrornet/pkg/genomedb/genetable"
-	"mirrornet/pkg/internal/iditem"
+	"mirrornet/pkg/internal/genomics/iditem"
 )
 
 // Any text stays one cell of one line, and is no formula or date.

@@ -14,7 +14,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/taxonomy"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 const group = "Ontologies and Taxonomy"

@@ -12,7 +12,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/memory"
 	model "mirrornet/pkg/genomedb/variation"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 const group = "Variation"

@@ -15,7 +15,7 @@ import (
 	"mirrornet/pkg/ensembl/vep/internal/input"
 	"mirrornet/pkg/ensembl/vep/internal/source"
 	"mirrornet/pkg/genomedb/annotation"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 	"mirrornet/pkg/textfile"
 )
 

@@ -19,7 +19,7 @@ import (
 	"mirrornet/pkg/ensembl/vep/internal/varfile"
 	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genomedb/scores"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // WithScores is like Module, but also declares a parameter for each score source. It returns an error if a parameter or

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 
 	"mirrornet/pkg/ensembl/vep/internal/annotate"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // TableReport tells what the score tables gave to a stream. Read it after the stream has ended.

@@ -10,7 +10,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/scores"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // uses returns the data of a prediction.

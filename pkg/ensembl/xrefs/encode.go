@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"mirrornet/pkg/genomedb/xref"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // entry is the response for one cross-reference. identity is set only for matches by sequence similarity.

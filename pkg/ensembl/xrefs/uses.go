@@ -6,7 +6,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/unloaded"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 func idUses(c ensembl.Call) ensembl.Uses {

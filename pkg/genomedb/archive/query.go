@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"mirrornet/pkg/genomedb/internal/sqltext"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // unique returns the distinct IDs of the queries that keep accepts. A nil keep accepts all.

@@ -8,7 +8,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/internal/sqltext"
-	"mirrornet/pkg/internal/refseq"
+	"mirrornet/pkg/internal/genomics/refseq"
 )
 
 // Find returns the sequence with a name or synonym, or nil. A nil system matches any system, highest first.

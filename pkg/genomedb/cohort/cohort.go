@@ -18,7 +18,7 @@ import (
 	"mirrornet/pkg/genomedb/memory"
 	"mirrornet/pkg/genomedb/variation"
 	"mirrornet/pkg/genomedb/vcf"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // Reader reads the genotypes of one species. It is safe for concurrent use.

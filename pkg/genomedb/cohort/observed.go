@@ -9,7 +9,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/variation"
 	"mirrornet/pkg/genomedb/vcf"
-	"mirrornet/pkg/internal/edit"
+	"mirrornet/pkg/internal/genomics/edit"
 )
 
 // Observed is what the collections say about a known variant. Its alleles are spelled as the variant's.

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/coregroup"
-	"mirrornet/pkg/internal/knownspecies"
+	"mirrornet/pkg/internal/genomics/coregroup"
+	"mirrornet/pkg/internal/genomics/knownspecies"
 )
 
 // needsExons reports whether a search for some IDs must be refused until a database's deferred exons are loaded.

@@ -9,7 +9,7 @@ import (
 
 	"mirrornet/pkg/genomedb/internal/copies"
 	"mirrornet/pkg/genomedb/internal/sqltext"
-	"mirrornet/pkg/internal/typedcase"
+	"mirrornet/pkg/internal/genomics/typedcase"
 )
 
 const geneColumns = `SELECT g.gene_id, g.stable_id, g.version, g.seq_region_id, g.seq_region_start, g.seq_region_end,

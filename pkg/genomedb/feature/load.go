@@ -9,7 +9,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/sqltext"
-	"mirrornet/pkg/internal/typedcase"
+	"mirrornet/pkg/internal/genomics/typedcase"
 )
 
 // Reader loads features of one database. It is safe for concurrent use.

@@ -6,7 +6,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/internal/sqltext"
-	"mirrornet/pkg/internal/knownspecies"
+	"mirrornet/pkg/internal/genomics/knownspecies"
 )
 
 // completeUnlisted does for a server without the stable_ids database what that would add to a search of the species. It

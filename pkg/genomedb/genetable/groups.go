@@ -6,7 +6,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/internal/loadlog"
-	"mirrornet/pkg/internal/coregroup"
+	"mirrornet/pkg/internal/genomics/coregroup"
 )
 
 // Groups returns the groups of tables that the Reader needs, if its database is incomplete.

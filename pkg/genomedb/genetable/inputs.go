@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // ForInputs emits the rows of each input, in order. An input without rows gets one that says why. If inputDatabase is

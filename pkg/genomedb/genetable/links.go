@@ -11,7 +11,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/memory"
-	"mirrornet/pkg/internal/ahead"
+	"mirrornet/pkg/internal/limit/ahead"
 )
 
 // links holds all cross-references of one external database and one type of object. They are read from the side of the

@@ -10,7 +10,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/memory"
-	"mirrornet/pkg/internal/sqlwatch"
+	"mirrornet/pkg/internal/genomics/sqlwatch"
 	"mirrornet/pkg/internal/testkit/fixture"
 )
 

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/ahead"
+	"mirrornet/pkg/internal/limit/ahead"
 )
 
 type scanFunc = func(...any) error

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // databasesNamed returns the external databases with some names, by key. Without names, it returns all.

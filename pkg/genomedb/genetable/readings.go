@@ -5,7 +5,7 @@ import (
 	"iter"
 	"slices"
 
-	"mirrornet/pkg/internal/iditem"
+	"mirrornet/pkg/internal/genomics/iditem"
 )
 
 // readingsAtOnce is the number of texts from which on they are resolved together.

@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/internal/sqltext"
-	"mirrornet/pkg/internal/typedcase"
+	"mirrornet/pkg/internal/genomics/typedcase"
 )
 
 // result is what one input names.

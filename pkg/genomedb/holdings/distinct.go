@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/coregroup"
+	"mirrornet/pkg/internal/genomics/coregroup"
 )
 
 // column is a column with few distinct values in a large table.

@@ -15,7 +15,7 @@ import (
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/idindex"
 	"mirrornet/pkg/genomedb/internal/sharing"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // A folder's unfinished work lies below partialDir:

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genomedb/load/dump"
-	"mirrornet/pkg/internal/shellquote"
+	"mirrornet/pkg/internal/page/shellquote"
 )
 
 func TestNeededDependsOnTheTarget(t *testing.T) {

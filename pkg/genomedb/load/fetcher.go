@@ -18,7 +18,7 @@ import (
 	"mirrornet/pkg/genomedb/internal/sharing"
 	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/site"
-	"mirrornet/pkg/internal/ranges"
+	"mirrornet/pkg/internal/transport/ranges"
 )
 
 // fetchJob is a file to download.

@@ -13,7 +13,7 @@ import (
 	"mirrornet/pkg/genomedb/internal/loadlog"
 	"mirrornet/pkg/genomedb/load/btree"
 	"mirrornet/pkg/genomedb/load/dump"
-	"mirrornet/pkg/internal/coregroup"
+	"mirrornet/pkg/internal/genomics/coregroup"
 )
 
 // A linkFilter keeps the rows of genes in the table object_xref. It notes which records the other rows link, so that

@@ -15,8 +15,8 @@ import (
 	"mirrornet/pkg/genomedb/fingerprint"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/loadlog"
-	"mirrornet/pkg/internal/coregroup"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
+	"mirrornet/pkg/internal/genomics/coregroup"
 )
 
 // A groupRecord is stored in the file of an incomplete core database. With it, a copy of that file becomes an

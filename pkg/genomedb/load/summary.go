@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"mirrornet/pkg/internal/coregroup"
+	"mirrornet/pkg/internal/genomics/coregroup"
 )
 
 // productionNames maps the owner in a folder's name to the production name in its core database's meta table.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/boolean"
+	"mirrornet/pkg/internal/collection/boolean"
 )
 
 // cores derives metadata from the loaded databases.

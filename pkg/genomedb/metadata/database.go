@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/boolean"
+	"mirrornet/pkg/internal/collection/boolean"
 )
 
 // database reads ensembl_metadata_*, which may describe several releases.

@@ -15,7 +15,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/memory"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // Genome is an annotated assembly of an organism. The JSON names are the columns of the metadata database. Unknown

@@ -9,7 +9,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/internal/partialindex"
 	"mirrornet/pkg/genomedb/internal/sqltext"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // OfGene finds the significant annotations of a gene.

@@ -9,7 +9,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/internal/boolean"
+	"mirrornet/pkg/internal/collection/boolean"
 )
 
 //go:embed ontology.sql

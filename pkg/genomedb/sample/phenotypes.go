@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"mirrornet/pkg/internal/boolean"
+	"mirrornet/pkg/internal/collection/boolean"
 )
 
 // phenotypeTerms lists phenotype ontology terms as accession, name and parent. Parents come first.

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // CommandLine opens the tables that VEP's --custom and --plugin name. It follows as much of each as it can.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // distinct returns the records that are neither empty nor repeated.

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/internal/refseq"
+	"mirrornet/pkg/internal/genomics/refseq"
 )
 
 // Source is one kind of score, stored in one or more tables. It is safe for concurrent use.

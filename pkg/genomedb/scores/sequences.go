@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // This file finds a sequence of the genome among those of a table.

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/effect"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // This file finds and describes the records of --custom, by the rules of VEP 115.

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // MaxFound is the largest number of names that a search may match.

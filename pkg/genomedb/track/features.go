@@ -6,7 +6,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/sqltext"
 	"mirrornet/pkg/genomedb/scan"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // Repeat is a repeat feature.

@@ -3,7 +3,7 @@ package variation
 import (
 	"strings"
 
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // ambiguities maps sets of bases to IUPAC codes.

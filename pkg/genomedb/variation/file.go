@@ -9,7 +9,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/sqltext"
 	"mirrornet/pkg/genomedb/internal/vcfstore"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // fileReader reads variants from a VCF file. The other tables of such a database are empty.

@@ -12,7 +12,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/sqltext"
 	"mirrornet/pkg/genomedb/internal/variantstore"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // Known is a named variant with its details and all its locations.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"strconv"
 
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // CitedByPMID returns the IDs of the variants that a PubMed publication cites, for use with [Reader.WithIDs]. If

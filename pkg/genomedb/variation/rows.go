@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/variantstore"
 	"mirrornet/pkg/genomedb/scan"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // variantsNamed returns the variants that have one of the names, ignoring case.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // SetNames returns the short names of variant sets by ID. A missing short name is "".

@@ -8,7 +8,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/internal/partialindex"
-	"mirrornet/pkg/internal/boolean"
+	"mirrornet/pkg/internal/collection/boolean"
 )
 
 // Effect is the effect of a variant on a transcript.

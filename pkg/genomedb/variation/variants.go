@@ -8,7 +8,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/sqltext"
 	"mirrornet/pkg/genomedb/scan"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // Variant is a variant at one location.

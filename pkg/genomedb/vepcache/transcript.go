@@ -6,7 +6,7 @@ import (
 	"unsafe"
 
 	"mirrornet/pkg/genomedb/annotation"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // numbered is a feature with its primary key in the source database. The key identifies duplicates, because a feature

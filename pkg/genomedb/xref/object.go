@@ -7,7 +7,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/internal/idalias"
-	"mirrornet/pkg/internal/typedcase"
+	"mirrornet/pkg/internal/genomics/typedcase"
 )
 
 // Object is a row that can have entries.

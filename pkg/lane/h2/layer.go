@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/net/http2"
 
-	"mirrornet/pkg/internal/tcptune"
+	"mirrornet/pkg/internal/transport/tcptune"
 	"mirrornet/pkg/lane"
 )
 

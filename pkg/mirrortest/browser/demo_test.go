@@ -14,7 +14,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
-	"mirrornet/pkg/internal/shellquote"
+	"mirrornet/pkg/internal/page/shellquote"
 	"mirrornet/pkg/internal/testkit/testproc"
 	"mirrornet/pkg/mirrortest"
 )

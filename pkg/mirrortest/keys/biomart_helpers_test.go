@@ -16,7 +16,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/biomart"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/genomics/martquery"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/region"

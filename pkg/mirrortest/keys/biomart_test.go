@@ -13,7 +13,7 @@ import (
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/genomics/martquery"
 	"mirrornet/pkg/internal/testkit/fixture"
 	"mirrornet/pkg/internal/testkit/rig"
 	"mirrornet/pkg/origin"

@@ -44,61 +44,62 @@ const policy = `
 words:
 collapse: internal/cache/flights
 internal/cache/flights:
-internal/ahead:
-internal/author: apispec
-internal/boolean:
-internal/budget: internal/spill internal/turns
-internal/coregroup: internal/lists
-internal/knownspecies:
-internal/lists:
+internal/limit/ahead:
+internal/transport/author: apispec
+internal/collection/boolean:
+internal/limit/budget: internal/limit/spill internal/limit/turns
+internal/genomics/coregroup: internal/collection/lists
+internal/genomics/knownspecies:
+internal/collection/lists:
 internal/testkit/badday: apispec
 internal/testkit/logtest:
-internal/madeup:
-internal/martquery: apispec github.com/klauspost/compress
-internal/noproxy: apispec
-internal/packed: github.com/klauspost/compress
-internal/cache/parts: internal/wake
-internal/htslib: internal/ttlmap internal/wake
-internal/ranges: internal/wake golang.org/x/sync
-internal/rawio:
-internal/refseq:
-internal/refusal:
-internal/spill: internal/wake
+internal/transport/madeup:
+internal/genomics/martquery: apispec github.com/klauspost/compress
+internal/transport/noproxy: apispec
+internal/transport/packed: github.com/klauspost/compress
+internal/cache/parts: internal/limit/wake
+internal/transport/htslib: internal/collection/ttlmap internal/limit/wake
+internal/transport/ranges: internal/limit/wake golang.org/x/sync
+internal/transport/rawio:
+internal/genomics/refseq:
+internal/transport/refusal:
+internal/limit/spill: internal/limit/wake
 internal/testkit/pools:
 internal/testkit/race:
 internal/testkit/rig: apispec edge fetch geo health internal/testkit/logtest internal/testkit/simnet
 	internal/testkit/badday internal/testkit/testconn lane observe region sockets status store upstream
 internal/testkit/sharedtest:
 internal/testkit/simnet:
-internal/shellquote:
-advice: internal/shellquote
-internal/signature:
-internal/siteproxy: internal/wake golang.org/x/net/http/httpproxy
-internal/sqlwatch:
+internal/page/shellquote:
+advice: internal/page/shellquote
+internal/transport/signature:
+internal/transport/siteproxy: internal/limit/wake golang.org/x/net/http/httpproxy
+internal/genomics/sqlwatch:
 internal/testkit/testconn:
 internal/testkit/testproc: internal/testkit/logtest golang.org/x/sys
-internal/tried: apispec
-internal/docpages: apispec
-internal/offer: apispec
-internal/frame:
-internal/ttlmap:
-internal/turns:
-internal/tcptune:
-internal/typedcase:
-internal/urlpath:
-internal/vcffreq:
+internal/page/tried: apispec
+internal/page/docpages: apispec
+internal/page/offer: apispec
+internal/page/frame:
+internal/collection/ttlmap:
+internal/limit/turns:
+internal/transport/tcptune:
+internal/genomics/typedcase:
+internal/transport/urlpath:
+internal/genomics/vcffreq:
 internal/testkit/vepfault:
-internal/wake:
-ratelimit: internal/turns
+internal/limit/wake:
+ratelimit: internal/limit/turns
 redact:
 spool:
-sockets: internal/tcptune internal/turns github.com/coreos/go-systemd/v22 golang.org/x/net/http2 golang.org/x/sys
+sockets: internal/transport/tcptune internal/limit/turns github.com/coreos/go-systemd/v22 golang.org/x/net/http2
+	golang.org/x/sys
 writefile:
 textfile: golang.org/x/text
 keyfile: textfile
 rendezvous: github.com/cespare/xxhash/v2
-vouch: internal/signature keyfile
-observe: redact github.com/prometheus/client_golang golang.org/x/sys internal/wake
+vouch: internal/transport/signature keyfile
+observe: redact github.com/prometheus/client_golang golang.org/x/sys internal/limit/wake
 tracing: textfile go.opentelemetry.io/otel/attribute go.opentelemetry.io/otel/codes
 	go.opentelemetry.io/otel/propagation go.opentelemetry.io/otel/trace
 tracing/otlp: observe textfile tracing go.opentelemetry.io google.golang.org/protobuf
@@ -109,72 +110,80 @@ snippet: apispec
 geo:
 geoip: geo github.com/oschwald/geoip2-golang/v2 github.com/oschwald/maxminddb-golang/v2
 region: redact geo textfile writefile go.yaml.in/yaml/v4 github.com/fsnotify/fsnotify
-announce: region internal/wake
-drain: writefile internal/turns internal/wake
+announce: region internal/limit/wake
+drain: writefile internal/limit/turns internal/limit/wake
 gossip/internal/statements:
 gossip: gossip/internal/statements region keyfile sockets github.com/hashicorp/memberlist github.com/hashicorp/serf
-	internal/wake
-health: apispec status internal/author region rendezvous internal/siteproxy internal/wake
-h3: sockets github.com/quic-go/quic-go golang.org/x/net/ipv4 golang.org/x/sys/unix internal/wake
+	internal/limit/wake
+health: apispec status internal/transport/author region rendezvous internal/transport/siteproxy internal/limit/wake
+h3: sockets github.com/quic-go/quic-go golang.org/x/net/ipv4 golang.org/x/sys/unix internal/limit/wake
 proxied: github.com/pires/go-proxyproto
 rtt: region
-route: geo region internal/boolean
-internal/reach: route
-replay: route geo region textfile internal/reach
-acme: writefile github.com/caddyserver/certmagic github.com/mholt/acmez/v3 internal/wake
-dns: sockets route region geo internal/reach github.com/miekg/dns
+route: geo region internal/collection/boolean
+internal/transport/reach: route
+replay: route geo region textfile internal/transport/reach
+acme: writefile github.com/caddyserver/certmagic github.com/mholt/acmez/v3 internal/limit/wake
+dns: sockets route region geo internal/transport/reach github.com/miekg/dns
 
-purge: internal/signature writefile internal/wake
+purge: internal/transport/signature writefile internal/limit/wake
 rfc9111: github.com/dunglas/httpsfv
-internal/iditem: textfile
-internal/idlist: apispec textfile internal/iditem
-cachekey: apispec internal/idlist github.com/go-json-experiment/json
+internal/genomics/iditem: textfile
+internal/genomics/idlist: apispec textfile internal/genomics/iditem
+cachekey: apispec internal/genomics/idlist github.com/go-json-experiment/json
 internal/cache/elements: apispec respond store github.com/go-json-experiment/json
-store/...: rendezvous writefile internal/budget internal/packed internal/rawio github.com/bradfitz/gomemcache
-	github.com/maypok86/otter/v2 github.com/sony/gobreaker/v2
-	github.com/klauspost/compress golang.org/x/sys internal/turns internal/wake
+store/...: rendezvous writefile internal/limit/budget internal/transport/packed internal/transport/rawio
+	github.com/bradfitz/gomemcache github.com/maypok86/otter/v2 github.com/sony/gobreaker/v2
+	github.com/klauspost/compress golang.org/x/sys internal/limit/turns internal/limit/wake
 store/storetest: store internal/testkit/testproc
-respond: rfc9111 store apispec internal/packed github.com/klauspost/compress
-fetch: internal/author internal/rawio tracing vouch internal/signature internal/siteproxy internal/ttlmap
-lane: internal/budget internal/htslib internal/rawio internal/spill internal/turns lane/internal/http1 rfc9111
-	internal/tcptune
-lane/internal/http1: internal/tcptune golang.org/x/net/http/httpguts
-lane/h2: lane internal/tcptune golang.org/x/net/http2 golang.org/x/net/http/httpguts
-internal/cache/fanout: internal/budget store
-internal/cache/httpcache: internal/author purge tracing apispec fetch internal/cache/fanout internal/cache/flights internal/ttlmap respond rfc9111 store
-	internal/budget internal/packed internal/cache/parts internal/htslib internal/spill internal/turns internal/wake
-internal/cache/gather: internal/cache/flights fetch apispec cachekey internal/budget internal/cache/elements internal/cache/httpcache rfc9111 store
-upstream: advice tracing apispec cachekey fetch internal/cache/httpcache internal/turns rfc9111 store respond
-	internal/budget internal/cache/elements internal/cache/fanout internal/cache/flights internal/cache/gather internal/packed internal/urlpath
-	internal/author upstream/internal/... golang.org/x/sys internal/wake
+respond: rfc9111 store apispec internal/transport/packed github.com/klauspost/compress
+fetch: internal/transport/author internal/transport/rawio tracing vouch internal/transport/signature
+	internal/transport/siteproxy internal/collection/ttlmap
+lane: internal/limit/budget internal/transport/htslib internal/transport/rawio internal/limit/spill
+	internal/limit/turns lane/internal/http1 rfc9111 internal/transport/tcptune
+lane/internal/http1: internal/transport/tcptune golang.org/x/net/http/httpguts
+lane/h2: lane internal/transport/tcptune golang.org/x/net/http2 golang.org/x/net/http/httpguts
+internal/cache/fanout: internal/limit/budget store
+internal/cache/httpcache: internal/transport/author purge tracing apispec fetch internal/cache/fanout
+	internal/cache/flights internal/collection/ttlmap respond rfc9111 store internal/limit/budget
+	internal/transport/packed internal/cache/parts internal/transport/htslib internal/limit/spill internal/limit/turns
+	internal/limit/wake
+internal/cache/gather: internal/cache/flights fetch apispec cachekey internal/limit/budget internal/cache/elements
+	internal/cache/httpcache rfc9111 store
+upstream: advice tracing apispec cachekey fetch internal/cache/httpcache internal/limit/turns rfc9111 store respond
+	internal/limit/budget internal/cache/elements internal/cache/fanout internal/cache/flights internal/cache/gather
+	internal/transport/packed internal/transport/urlpath internal/transport/author upstream/internal/...
+	golang.org/x/sys internal/limit/wake
 upstream/internal/ensembltest: apispec internal/testkit/sharedtest
-upstream/internal/...: internal/author apispec internal/cache/elements internal/turns rfc9111 upstream/internal/...
+upstream/internal/...: internal/transport/author apispec internal/cache/elements internal/limit/turns rfc9111
+	upstream/internal/...
 
-status: apispec internal/author region
-live: apispec region status internal/wake
-history: observe region writefile internal/wake
+status: apispec internal/transport/author region
+live: apispec region status internal/limit/wake
+history: observe region writefile internal/limit/wake
 admin: drain purge redact status textfile github.com/go-chi/chi/v5
-dashboard/...: apispec geo history internal/madeup internal/tried region snippet status textfile internal/docpages
-	internal/frame internal/offer github.com/dustin/go-humanize
-edge/internal/assemble: edge/internal/leader apispec fetch internal/cache/elements internal/cache/gather internal/cache/httpcache
-	internal/packed store
-edge/internal/costs: internal/turns
-edge/internal/filesite: internal/budget internal/ranges internal/refusal internal/ttlmap internal/wake rfc9111
-	internal/cache/httpcache
-edge/internal/leader: internal/offer apispec cachekey collapse internal/ttlmap fetch status writefile internal/wake
-	internal/author internal/packed respond
-edge/internal/miss: edge/internal/assemble edge/internal/leader edge/internal/topology apispec fetch internal/cache/elements
-	internal/cache/gather internal/cache/httpcache internal/ttlmap internal/turns observe purge internal/budget rfc9111 tracing internal/wake
+dashboard/...: apispec geo history internal/transport/madeup internal/page/tried region snippet status textfile
+	internal/page/docpages internal/page/frame internal/page/offer github.com/dustin/go-humanize
+edge/internal/assemble: edge/internal/leader apispec fetch internal/cache/elements internal/cache/gather
+	internal/cache/httpcache internal/transport/packed store
+edge/internal/costs: internal/limit/turns
+edge/internal/filesite: internal/limit/budget internal/transport/ranges internal/transport/refusal
+	internal/collection/ttlmap internal/limit/wake rfc9111 internal/cache/httpcache
+edge/internal/leader: internal/page/offer apispec cachekey collapse internal/collection/ttlmap fetch status
+	writefile internal/limit/wake internal/transport/author internal/transport/packed respond
+edge/internal/miss: edge/internal/assemble edge/internal/leader edge/internal/topology apispec fetch
+	internal/cache/elements internal/cache/gather internal/cache/httpcache internal/collection/ttlmap
+	internal/limit/turns observe purge internal/limit/budget rfc9111 tracing internal/limit/wake
 edge/internal/outage: status
-edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status internal/reach
-	internal/author internal/siteproxy internal/ttlmap
+edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status internal/transport/reach
+	internal/transport/author internal/transport/siteproxy internal/collection/ttlmap
 edge/internal/unlocated: geo region
-edge/internal/warm: internal/signature store golang.org/x/time
-edge: edge/internal/... apispec cachekey fetch geo health internal/cache/fanout internal/cache/httpcache internal/ttlmap lane
-	internal/author internal/budget internal/martquery internal/packed internal/spill internal/turns internal/urlpath ratelimit
-	purge internal/cache/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
-	internal/cache/gather internal/cache/parts internal/htslib internal/noproxy internal/wake drain
-	internal/siteproxy
+edge/internal/warm: internal/transport/signature store golang.org/x/time
+edge: edge/internal/... apispec cachekey fetch geo health internal/cache/fanout internal/cache/httpcache
+	internal/collection/ttlmap lane internal/transport/author internal/limit/budget internal/genomics/martquery
+	internal/transport/packed internal/limit/spill internal/limit/turns internal/transport/urlpath ratelimit purge
+	internal/cache/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
+	internal/cache/gather internal/cache/parts internal/transport/htslib internal/transport/noproxy internal/limit/wake
+	drain internal/transport/siteproxy
 
 genome:
 cigar:
@@ -183,43 +192,48 @@ linkage:
 phylo:
 spdi:
 effect: genome hgvs
-internal/edit: effect genome
+internal/genomics/edit: effect genome
 
 genomedb/memory: collapse
 FORMATS: FORMATS advice effect writefile github.com/biogo/hts modernc.org/sqlite
-DATABASE: DATABASE FORMATS internal/coregroup advice genomedb/memory internal/sqlwatch writefile modernc.org/sqlite
-	github.com/go-sql-driver/mysql github.com/go-json-experiment/json
-READERS: READERS FORMATS internal/coregroup advice genomedb genomedb/memory cigar effect genome linkage phylo textfile
-	internal/boolean internal/edit internal/iditem internal/knownspecies internal/lists internal/refseq internal/typedcase internal/vcffreq
-	github.com/go-json-experiment/json github.com/klauspost/compress go.yaml.in/yaml/v4 internal/ahead
-LOADER: LOADER READERS DATABASE FORMATS internal/coregroup
-	advice genome redact textfile github.com/biogo/hts github.com/klauspost/compress
-	internal/lists internal/refseq internal/vcffreq internal/ranges rfc9111 modernc.org/sqlite golang.org/x/sync
-	internal/knownspecies internal/refusal
-internal/datakind: advice internal/coregroup ensembl genomedb genomedb/assembly genomedb/genetable internal/knownspecies
-	genomedb/annotation genomedb/annotation/database
-HELPERS: advice internal/datakind internal/lists HELPERS READERS genomedb apispec hgvs phylo spdi
-	textfile internal/docpages
-VEP: internal/datakind VEP HELPERS READERS genomedb effect genome spdi internal/refseq internal/vcffreq
-MODULES: VEP HELPERS READERS internal/coregroup internal/datakind advice genomedb genomedb/memory ensembl/vep
-	apispec effect genome hgvs linkage phylo spdi textfile internal/boolean internal/edit
-	internal/iditem internal/idlist internal/lists internal/martquery internal/refseq internal/typedcase internal/vcffreq
-	internal/knownspecies
+DATABASE: DATABASE FORMATS internal/genomics/coregroup advice genomedb/memory internal/genomics/sqlwatch writefile
+	modernc.org/sqlite github.com/go-sql-driver/mysql github.com/go-json-experiment/json
+READERS: READERS FORMATS internal/genomics/coregroup advice genomedb genomedb/memory cigar effect genome linkage
+	phylo textfile internal/collection/boolean internal/genomics/edit internal/genomics/iditem
+	internal/genomics/knownspecies internal/collection/lists internal/genomics/refseq internal/genomics/typedcase
+	internal/genomics/vcffreq github.com/go-json-experiment/json github.com/klauspost/compress go.yaml.in/yaml/v4
+	internal/limit/ahead
+LOADER: LOADER READERS DATABASE FORMATS internal/genomics/coregroup advice genome redact textfile
+	github.com/biogo/hts github.com/klauspost/compress internal/collection/lists internal/genomics/refseq
+	internal/genomics/vcffreq internal/transport/ranges rfc9111 modernc.org/sqlite golang.org/x/sync
+	internal/genomics/knownspecies internal/transport/refusal
+internal/genomics/datakind: advice internal/genomics/coregroup ensembl genomedb genomedb/assembly genomedb/genetable
+	internal/genomics/knownspecies genomedb/annotation genomedb/annotation/database
+HELPERS: advice internal/genomics/datakind internal/collection/lists HELPERS READERS genomedb apispec hgvs phylo spdi
+	textfile internal/page/docpages
+VEP: internal/genomics/datakind VEP HELPERS READERS genomedb effect genome spdi internal/genomics/refseq
+	internal/genomics/vcffreq
+MODULES: VEP HELPERS READERS internal/genomics/coregroup internal/genomics/datakind advice genomedb genomedb/memory
+	ensembl/vep apispec effect genome hgvs linkage phylo spdi textfile internal/collection/boolean
+	internal/genomics/edit internal/genomics/iditem internal/genomics/idlist internal/collection/lists
+	internal/genomics/martquery internal/genomics/refseq internal/genomics/typedcase internal/genomics/vcffreq
+	internal/genomics/knownspecies
 ensembl/all: MODULES ensembl genomedb/scores
-genomedb/sample: LOADER READERS FORMATS genomedb cigar effect genome phylo internal/boolean
+genomedb/sample: LOADER READERS FORMATS genomedb cigar effect genome phylo internal/collection/boolean
 
-origin/internal/render: internal/frame advice apispec ensembl github.com/go-json-experiment/json
+origin/internal/render: internal/page/frame advice apispec ensembl github.com/go-json-experiment/json
 origin/internal/examples: apispec genomedb genomedb/assembly genomedb/variation
 origin/internal/coverage: advice apispec ensembl ensembl/batch genomedb
-	internal/coregroup internal/datakind internal/knownspecies
-	internal/lists
-origin/internal/describe: apispec ensembl internal/tried origin/internal/render snippet go.yaml.in/yaml/v4
-	internal/docpages internal/frame internal/offer internal/shellquote
+	internal/genomics/coregroup internal/genomics/datakind internal/genomics/knownspecies
+	internal/collection/lists
+origin/internal/describe: apispec ensembl internal/page/tried origin/internal/render snippet go.yaml.in/yaml/v4
+	internal/page/docpages internal/page/frame internal/page/offer internal/page/shellquote
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
-	advice internal/datakind internal/frame internal/idlist internal/lists
-	internal/ahead internal/budget internal/cache/elements internal/spill internal/turns internal/urlpath internal/docpages
-	genomedb/fingerprint internal/martquery internal/noproxy fetch lane
-	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
+	advice internal/genomics/datakind internal/page/frame internal/genomics/idlist internal/collection/lists
+	internal/limit/ahead internal/limit/budget internal/cache/elements internal/limit/spill internal/limit/turns
+	internal/transport/urlpath internal/page/docpages genomedb/fingerprint internal/genomics/martquery
+	internal/transport/noproxy fetch lane observe ratelimit sockets spool textfile tracing vouch respond store
+	github.com/go-chi/chi/v5 golang.org/x/sync
 
 cmd/internal/duration: github.com/spf13
 cmd/internal/bytesize:
@@ -259,7 +273,8 @@ cmd/origin/internal/replica: aead.dev/minisign github.com/klauspost/compress gol
 cmd/origin/internal/display: cmd/internal/bytesize
 cmd/origin/internal/flagvalue: github.com/spf13
 cmd/origin/internal/source: cmd/internal/duration cmd/origin/internal/flagvalue cmd/origin/internal/memlimit
-	cmd/origin/internal/download cmd/origin/internal/mirror cmd/origin/internal/replica github.com/spf13 golang.org/x/sync
+	cmd/origin/internal/download cmd/origin/internal/mirror cmd/origin/internal/replica github.com/spf13
+	golang.org/x/sync
 cmd/origin/internal/serve: cmd/internal/duration cmd/origin/internal/memlimit cmd/origin/internal/source
 	cmd/origin/internal/download cmd/internal/flaggroup github.com/spf13 golang.org/x/sync
 cmd/origin/internal/hostroute: github.com/klauspost/compress
@@ -287,8 +302,8 @@ ensembl/goldentest: apispec ensembl genomedb/... internal/testkit/sharedtest int
 	internal/testkit/fixture
 internal/testkit/fixture: genomedb genomedb/folder genomedb/load genomedb/sample internal/testkit/sharedtest
 	genomedb/mariadbtest
-demo/...: apispec region status internal/madeup internal/wake internal/shellquote github.com/maxmind/mmdbwriter
-	internal/frame
+demo/...: apispec region status internal/transport/madeup internal/limit/wake internal/page/shellquote
+	github.com/maxmind/mmdbwriter internal/page/frame
 bench: genomedb/mariadbtest genomedb/load/loadbench bench/selfsigned github.com/klauspost/compress
 	github.com/maxmind/mmdbwriter github.com/quic-go/quic-go bench/internal/harness internal/testkit/testproc
 bench/selfsigned:
@@ -298,7 +313,8 @@ bench/internal/genemodel:
 bench/internal/generated: bench/internal/harness
 bench/internal/harness:
 bench/release/...: bench/internal/dumps bench/internal/genemodel effect genome genomedb/mariadbtest genomedb/tabix
-	genomedb/folder golang.org/x/sync golang.org/x/sys golang.org/x/time bench/internal/harness internal/testkit/testproc
+	genomedb/folder golang.org/x/sync golang.org/x/sys golang.org/x/time bench/internal/harness
+	internal/testkit/testproc
 bench/mirror: bench/internal/generated mirrortest/standin bench/internal/harness internal/testkit/testproc
 bench/pull: bench/internal/generated genomedb/folder bench/internal/harness internal/testkit/testproc
 bench/file: bench/internal/harness internal/testkit/testproc

@@ -12,7 +12,16 @@ import (
 func TestEachFolderHasOneLineInTheMap(t *testing.T) {
 	readme := readPage(t, "pkg/README.md")
 
-	for _, parent := range []string{"", "internal/", "internal/cache/", "internal/testkit/"} {
+	parents := []string{"", "internal/"}
+	subjects, err := os.ReadDir(filepath.Join(repository, "pkg", "internal"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, subject := range subjects {
+		parents = append(parents, "internal/"+subject.Name()+"/")
+	}
+
+	for _, parent := range parents {
 		entries, err := os.ReadDir(filepath.Join(repository, "pkg", parent))
 		if err != nil {
 			t.Fatal(err)

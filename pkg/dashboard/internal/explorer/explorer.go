@@ -19,7 +19,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/dashboard/internal/display"
-	"mirrornet/pkg/internal/docpages"
+	"mirrornet/pkg/internal/page/docpages"
 	"mirrornet/pkg/status"
 )
 

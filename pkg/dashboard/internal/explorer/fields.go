@@ -7,7 +7,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/dashboard/internal/display"
-	"mirrornet/pkg/internal/tried"
+	"mirrornet/pkg/internal/page/tried"
 )
 
 type field struct {

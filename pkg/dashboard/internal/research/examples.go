@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/dashboard/internal/display"
-	"mirrornet/pkg/internal/tried"
+	"mirrornet/pkg/internal/page/tried"
 )
 
 // Example is a text for the search box, and the page that it opens.

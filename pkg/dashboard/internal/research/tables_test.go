@@ -43,7 +43,7 @@ func runTablesScript[T any](t *testing.T, expression string, input []string) (re
 
 // The page reads a text as edges and origins do.
 func TestPastedIDs(t *testing.T) {
-	file, err := os.ReadFile("../../../internal/idlist/testdata/cases.json")
+	file, err := os.ReadFile("../../../internal/genomics/idlist/testdata/cases.json")
 	if err != nil {
 		t.Fatal(err)
 	}

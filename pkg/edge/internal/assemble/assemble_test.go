@@ -17,10 +17,10 @@ import (
 	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/internal/cache/gather"
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/internal/limit/budget"
 	"mirrornet/pkg/internal/testkit/simnet"
 	"mirrornet/pkg/store"
 )

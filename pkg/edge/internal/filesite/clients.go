@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/internal/ttlmap"
+	"mirrornet/pkg/internal/collection/ttlmap"
 )
 
 const (

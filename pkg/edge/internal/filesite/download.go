@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/ranges"
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
+	"mirrornet/pkg/internal/transport/ranges"
 	"mirrornet/pkg/rfc9111"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/ranges"
+	"mirrornet/pkg/internal/transport/ranges"
 	"mirrornet/pkg/rfc9111"
 )
 

@@ -9,10 +9,10 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/ranges"
-	"mirrornet/pkg/internal/refusal"
+	"mirrornet/pkg/internal/limit/budget"
+	"mirrornet/pkg/internal/transport/ranges"
+	"mirrornet/pkg/internal/transport/refusal"
 )
 
 // shortBody is the length up to which a body frees its place soon, however slow its client is.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/limit/budget"
 	"mirrornet/pkg/internal/testkit/simnet"
 )
 

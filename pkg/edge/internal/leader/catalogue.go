@@ -10,8 +10,8 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/author"
-	"mirrornet/pkg/internal/offer"
+	"mirrornet/pkg/internal/page/offer"
+	"mirrornet/pkg/internal/transport/author"
 	"mirrornet/pkg/status"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/packed"
+	"mirrornet/pkg/internal/transport/packed"
 	"mirrornet/pkg/respond"
 )
 

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"mirrornet/pkg/internal/author"
+	"mirrornet/pkg/internal/transport/author"
 )
 
 // maxBackoff is the longest time between two polls of a server that has no catalogue.

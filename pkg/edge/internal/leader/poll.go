@@ -8,7 +8,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
 )
 
 // This file polls the origins for their catalogues. A round starts one poll of each origin. Rounds are numbered, so

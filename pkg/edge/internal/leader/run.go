@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/collapse"
-	"mirrornet/pkg/internal/ttlmap"
+	"mirrornet/pkg/internal/collection/ttlmap"
 	"mirrornet/pkg/status"
 )
 

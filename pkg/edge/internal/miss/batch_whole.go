@@ -11,10 +11,10 @@ import (
 
 	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/internal/cache/gather"
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/internal/limit/budget"
 )
 
 // isListPost reports whether the request is a POST of a list, even one that cannot be split.

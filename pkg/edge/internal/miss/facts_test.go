@@ -10,7 +10,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/htslib"
+	"mirrornet/pkg/internal/transport/htslib"
 )
 
 // acceptCached shows a response to the cache, and then to [miss.accept].

@@ -6,7 +6,7 @@ import (
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/turns"
 	"mirrornet/pkg/rfc9111"
 )
 

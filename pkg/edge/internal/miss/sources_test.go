@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/htslib"
+	"mirrornet/pkg/internal/transport/htslib"
 )
 
 var (

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/cache/httpcache"
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
 )
 
 // stallWait is the least time after which an attempt counts as stalled. A node whose origins are down fails sooner.

@@ -7,7 +7,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/health"
-	"mirrornet/pkg/internal/siteproxy"
+	"mirrornet/pkg/internal/transport/siteproxy"
 	"mirrornet/pkg/status"
 )
 

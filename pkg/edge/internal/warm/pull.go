@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"time"
 
-	"mirrornet/pkg/internal/signature"
+	"mirrornet/pkg/internal/transport/signature"
 	"mirrornet/pkg/words"
 )
 

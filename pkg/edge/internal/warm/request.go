@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"mirrornet/pkg/internal/signature"
+	"mirrornet/pkg/internal/transport/signature"
 )
 
 // Path is the path of the stream on a donor's public listener.

@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/genomedb/compara"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/xref"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // MaxMatches is the largest number of objects that a symbol may match.

@@ -5,7 +5,7 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb/vcf"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // UsesCollections returns [ensembl.Endpoint.Uses] for an endpoint that computes from the genotypes of VCF collections.

@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/vcfstore"
-	"mirrornet/pkg/internal/vcffreq"
+	"mirrornet/pkg/internal/genomics/vcffreq"
 )
 
 // Displayed is like [Source.Known], but returns the variants that /overlap shows.

@@ -12,7 +12,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/vcfstore"
 	"mirrornet/pkg/genomedb/variation"
-	"mirrornet/pkg/internal/vcffreq"
+	"mirrornet/pkg/internal/genomics/vcffreq"
 )
 
 // Variants returns a reader for a variation database of reg. If the variants come from a VCF file, the reader predicts

@@ -11,9 +11,9 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/feature"
-	"mirrornet/pkg/internal/boolean"
-	"mirrornet/pkg/internal/coregroup"
-	"mirrornet/pkg/internal/refseq"
+	"mirrornet/pkg/internal/collection/boolean"
+	"mirrornet/pkg/internal/genomics/coregroup"
+	"mirrornet/pkg/internal/genomics/refseq"
 )
 
 // placed holds the IDs and the location of the transcripts that a name resolves to.

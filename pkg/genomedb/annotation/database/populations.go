@@ -7,8 +7,8 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/internal/vcfstore"
-	"mirrornet/pkg/internal/lists"
-	"mirrornet/pkg/internal/vcffreq"
+	"mirrornet/pkg/internal/collection/lists"
+	"mirrornet/pkg/internal/genomics/vcffreq"
 )
 
 // sampledChunks and sampledAlleles limit what [Source.Populations] reads of VCF files and of a dump.

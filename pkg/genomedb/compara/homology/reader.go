@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // Homologue is a gene that is related to a query gene. Numbers are text, and an unknown value is empty.

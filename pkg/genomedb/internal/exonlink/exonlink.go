@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // link is a row of exon_transcript.

@@ -9,7 +9,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
-	"mirrornet/pkg/internal/ahead"
+	"mirrornet/pkg/internal/limit/ahead"
 )
 
 // Columns defines the columns of both tables.

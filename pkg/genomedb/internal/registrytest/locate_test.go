@@ -12,7 +12,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/internal/sqlwatch"
+	"mirrornet/pkg/internal/genomics/sqlwatch"
 )
 
 // idDumps lists the rows of each database's tables. Species share IDs, and some IDs end in what looks like a version.

@@ -7,7 +7,7 @@ import (
 	"math"
 	"strconv"
 
-	"mirrornet/pkg/internal/boolean"
+	"mirrornet/pkg/internal/collection/boolean"
 )
 
 // Details holds the columns that a variant and its features both have.

@@ -3,7 +3,7 @@ package vcfstore
 import (
 	"strings"
 
-	"mirrornet/pkg/internal/vcffreq"
+	"mirrornet/pkg/internal/genomics/vcffreq"
 )
 
 // Project tells whose samples the field AF of a file describes. Its values are stored.

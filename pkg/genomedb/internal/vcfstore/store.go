@@ -15,7 +15,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/linked"
 	"mirrornet/pkg/genomedb/vcf"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 	"mirrornet/pkg/words"
 )
 

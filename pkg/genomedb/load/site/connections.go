@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/internal/ranges"
-	"mirrornet/pkg/internal/refusal"
+	"mirrornet/pkg/internal/transport/ranges"
+	"mirrornet/pkg/internal/transport/refusal"
 )
 
 // The usual and the highest number of connections to one site.

@@ -3,7 +3,7 @@ package site
 import (
 	"net/http"
 
-	"mirrornet/pkg/internal/refusal"
+	"mirrornet/pkg/internal/transport/refusal"
 )
 
 // This file holds what a client knows when it judges a 403. Package refusal has the rule.

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"mirrornet/pkg/internal/ranges"
+	"mirrornet/pkg/internal/transport/ranges"
 )
 
 // Request names a file, or a part of it.

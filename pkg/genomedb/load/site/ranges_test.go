@@ -14,7 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"mirrornet/pkg/internal/ranges"
+	"mirrornet/pkg/internal/transport/ranges"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/words"
 )

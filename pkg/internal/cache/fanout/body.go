@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/limit/budget"
 	"mirrornet/pkg/store"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/limit/budget"
 )
 
 // write puts p into the body as a source would, in pieces of at most n.

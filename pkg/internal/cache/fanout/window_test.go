@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/limit/budget"
 	"mirrornet/pkg/store"
 )
 

@@ -40,9 +40,9 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/elements"
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/internal/limit/budget"
 )
 
 // ErrWhole means that the caller must forward the batch as a whole.

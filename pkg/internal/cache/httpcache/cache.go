@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/fanout"
 	"mirrornet/pkg/internal/cache/flights"
 	"mirrornet/pkg/internal/cache/parts"
-	"mirrornet/pkg/internal/ttlmap"
+	"mirrornet/pkg/internal/collection/ttlmap"
+	"mirrornet/pkg/internal/limit/budget"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/store"
 )

@@ -10,7 +10,7 @@ import (
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/fanout"
-	"mirrornet/pkg/internal/spill"
+	"mirrornet/pkg/internal/limit/spill"
 	"mirrornet/pkg/store"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/internal/htslib"
+	"mirrornet/pkg/internal/transport/htslib"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )

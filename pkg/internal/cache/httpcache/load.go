@@ -12,7 +12,7 @@ import (
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/fanout"
-	"mirrornet/pkg/internal/ttlmap"
+	"mirrornet/pkg/internal/collection/ttlmap"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/cache/fanout"
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/turns"
 )
 
 // A body that has no room in memory moves to a file of the disk tier. Its flight stays open until the file is stored,

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/internal/cache/parts"
-	"mirrornet/pkg/internal/packed"
+	"mirrornet/pkg/internal/transport/packed"
 	"mirrornet/pkg/respond"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/internal/cache/parts"
-	"mirrornet/pkg/internal/htslib"
+	"mirrornet/pkg/internal/transport/htslib"
 	"mirrornet/pkg/rfc9111"
 )
 

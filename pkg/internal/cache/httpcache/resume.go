@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
 )
 
 // This file continues a download whose source has broken off or stalled. The clients notice only a pause. If the

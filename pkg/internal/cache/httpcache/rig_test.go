@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/cache/httpcache"
+	"mirrornet/pkg/internal/limit/budget"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/store"
 )

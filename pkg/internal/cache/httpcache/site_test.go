@@ -17,7 +17,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/internal/cache/parts"
-	"mirrornet/pkg/internal/htslib"
+	"mirrornet/pkg/internal/transport/htslib"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )

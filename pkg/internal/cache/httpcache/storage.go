@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"mirrornet/pkg/internal/author"
+	"mirrornet/pkg/internal/transport/author"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )

@@ -5,7 +5,7 @@ import (
 	"io"
 	"time"
 
-	"mirrornet/pkg/internal/wake"
+	"mirrornet/pkg/internal/limit/wake"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"net/http"
 	"time"
 
-	"mirrornet/pkg/internal/tcptune"
+	"mirrornet/pkg/internal/transport/tcptune"
 )
 
 // Conn serves the requests of one connection, one at a time. Its exported fields do not change after the first call.

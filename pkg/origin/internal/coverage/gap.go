@@ -13,8 +13,8 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/datakind"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // Gap tells what the local data lacks for one request. The zero value means that the response is complete.

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/datakind"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // These values of Ensembl-Missing stand for the files that a lab has added to a species.

@@ -8,7 +8,7 @@ import (
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // RefuseEarly returns the error of a request whose parameters name data that its species lacks, or else nil.

@@ -8,8 +8,8 @@ import (
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/coregroup"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/coregroup"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 const chickenGene = "ENSGALG00010000001"

@@ -8,9 +8,9 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/internal/datakind"
-	"mirrornet/pkg/internal/knownspecies"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
+	"mirrornet/pkg/internal/genomics/datakind"
+	"mirrornet/pkg/internal/genomics/knownspecies"
 )
 
 // Unloaded tells what a request uses that is not loaded. It does not depend on an upstream server.

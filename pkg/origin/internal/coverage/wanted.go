@@ -5,8 +5,8 @@ import (
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/coregroup"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/coregroup"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // addWanted files one thing that the request's trace wants.

@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/docpages"
-	"mirrornet/pkg/internal/frame"
-	"mirrornet/pkg/internal/offer"
-	"mirrornet/pkg/internal/shellquote"
+	"mirrornet/pkg/internal/page/docpages"
+	"mirrornet/pkg/internal/page/frame"
+	"mirrornet/pkg/internal/page/offer"
+	"mirrornet/pkg/internal/page/shellquote"
 	"mirrornet/pkg/words"
 )
 

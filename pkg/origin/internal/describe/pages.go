@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/docpages"
-	"mirrornet/pkg/internal/frame"
-	"mirrornet/pkg/internal/tried"
+	"mirrornet/pkg/internal/page/docpages"
+	"mirrornet/pkg/internal/page/frame"
+	"mirrornet/pkg/internal/page/tried"
 	"mirrornet/pkg/origin/internal/render"
 	"mirrornet/pkg/snippet"
 	"mirrornet/pkg/words"

@@ -10,7 +10,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/frame"
+	"mirrornet/pkg/internal/page/frame"
 )
 
 // SampleNote is the warning about the sample genome in the OpenAPI document.

@@ -3,7 +3,7 @@ package queue
 import (
 	"time"
 
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/turns"
 )
 
 // urgentPlaces is how far urgent requests may exceed the limit on concurrency.

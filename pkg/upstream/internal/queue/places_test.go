@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/turns"
 	"mirrornet/pkg/upstream/internal/pace"
 	"mirrornet/pkg/upstream/internal/queue"
 )

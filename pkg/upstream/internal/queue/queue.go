@@ -16,7 +16,7 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/limit/turns"
 	"mirrornet/pkg/upstream/internal/pace"
 	"mirrornet/pkg/words"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/author"
+	"mirrornet/pkg/internal/transport/author"
 )
 
 // Verdict is what a response is worth.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // wordIndex lists the genes of each word of the descriptions. It names a gene by its rank, so a search can stop at the

@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/database"
-	"mirrornet/pkg/internal/edit"
+	"mirrornet/pkg/internal/genomics/edit"
 )
 
 // knownMatch is a known variant that has some of a variant's alleles.

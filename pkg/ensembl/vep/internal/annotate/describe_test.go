@@ -11,8 +11,8 @@ import (
 	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/scores"
-	"mirrornet/pkg/internal/edit"
-	"mirrornet/pkg/internal/vcffreq"
+	"mirrornet/pkg/internal/genomics/edit"
+	"mirrornet/pkg/internal/genomics/vcffreq"
 )
 
 func TestAlleleIsAsCommonAsInItsCommonestProject(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/vep/internal/result"
 	"mirrornet/pkg/ensembl/vep/internal/variant"
-	"mirrornet/pkg/internal/boolean"
+	"mirrornet/pkg/internal/collection/boolean"
 )
 
 // Choice selects which consequences of a variant are returned or flagged.

@@ -6,7 +6,7 @@ import (
 
 	"mirrornet/pkg/ensembl/vep/internal/source"
 	"mirrornet/pkg/ensembl/vep/internal/variant"
-	"mirrornet/pkg/internal/edit"
+	"mirrornet/pkg/internal/genomics/edit"
 )
 
 // distinctAlleles merges the readings of a name that yield the same sequence. Of equal readings, the one with the

@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/hgvs"
-	"mirrornet/pkg/internal/refseq"
+	"mirrornet/pkg/internal/genomics/refseq"
 )
 
 // A label is what an HGVS name states beside its reference: APP in NM_000484.4(APP):c.2149G>A.

@@ -13,8 +13,8 @@ import (
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/hgvs"
-	"mirrornet/pkg/internal/datakind"
-	"mirrornet/pkg/internal/refseq"
+	"mirrornet/pkg/internal/genomics/datakind"
+	"mirrornet/pkg/internal/genomics/refseq"
 )
 
 // hgvsReference holds the transcripts on which a c., n. or p. name can be counted, the preferred one first.

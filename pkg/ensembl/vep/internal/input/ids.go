@@ -13,7 +13,7 @@ import (
 	"mirrornet/pkg/ensembl/vep/internal/variant"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/variation"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // IDLookup holds the variants found for a list of IDs.

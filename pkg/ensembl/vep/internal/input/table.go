@@ -7,7 +7,7 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/vep/internal/varfile"
-	"mirrornet/pkg/internal/idlist"
+	"mirrornet/pkg/internal/genomics/idlist"
 	"mirrornet/pkg/textfile"
 )
 

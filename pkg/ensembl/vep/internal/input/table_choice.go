@@ -10,8 +10,8 @@ import (
 	"sync"
 
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/idlist"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
+	"mirrornet/pkg/internal/genomics/idlist"
 )
 
 // ColumnsParam is the parameter that holds a [Choice].

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"mirrornet/pkg/internal/idlist"
+	"mirrornet/pkg/internal/genomics/idlist"
 )
 
 // This file proposes the columns of a table from its titles.

@@ -7,7 +7,7 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spelling"
-	"mirrornet/pkg/internal/idlist"
+	"mirrornet/pkg/internal/genomics/idlist"
 	"mirrornet/pkg/textfile"
 )
 

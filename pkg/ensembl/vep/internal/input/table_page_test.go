@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/idlist"
+	"mirrornet/pkg/internal/genomics/idlist"
 )
 
 // This file compares the readers of tables with those of the dashboard's pages.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"mirrornet/pkg/ensembl/internal/spelling"
-	"mirrornet/pkg/internal/iditem"
-	"mirrornet/pkg/internal/idlist"
+	"mirrornet/pkg/internal/genomics/iditem"
+	"mirrornet/pkg/internal/genomics/idlist"
 )
 
 // This file finds the cells of a row, and decides whether it needs rewriting.

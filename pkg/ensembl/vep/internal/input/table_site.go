@@ -11,8 +11,8 @@ import (
 
 	"mirrornet/pkg/ensembl/internal/spelling"
 	"mirrornet/pkg/ensembl/vep/internal/variant"
-	"mirrornet/pkg/internal/iditem"
-	"mirrornet/pkg/internal/idlist"
+	"mirrornet/pkg/internal/genomics/iditem"
+	"mirrornet/pkg/internal/genomics/idlist"
 )
 
 // This file writes the position and the alleles of a row in a format that needs no titles.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/internal/idlist"
+	"mirrornet/pkg/internal/genomics/idlist"
 )
 
 // role is what a title says of its column. Messages show it.

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/internal/idlist"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
+	"mirrornet/pkg/internal/genomics/idlist"
 )
 
 // This file reads tables that name a variant in one cell, or by a transcript or gene and its change.

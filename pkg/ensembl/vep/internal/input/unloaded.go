@@ -12,7 +12,7 @@ import (
 	"mirrornet/pkg/ensembl/internal/unloaded"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/hgvs"
-	"mirrornet/pkg/internal/datakind"
+	"mirrornet/pkg/internal/genomics/datakind"
 )
 
 // unloadedName is the error of an HGVS name that can be parsed, but whose reference is not in the data.

@@ -10,7 +10,7 @@ import (
 	"mirrornet/pkg/ensembl/vep/internal/source"
 	"mirrornet/pkg/ensembl/vep/internal/varfile"
 	"mirrornet/pkg/ensembl/vep/internal/variant"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // This file selects the columns of a file, and writes VEP's two tables.

@@ -12,7 +12,7 @@ import (
 
 	"mirrornet/pkg/genomedb/load/internal/fastatext"
 	"mirrornet/pkg/genomedb/load/internal/gff"
-	"mirrornet/pkg/internal/lists"
+	"mirrornet/pkg/internal/collection/lists"
 )
 
 // Clues is what the user and the files say about a genome. The user's word wins.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/internal/knownspecies"
+	"mirrornet/pkg/internal/genomics/knownspecies"
 )
 
 // species is a popular species. Files often name only its assembly or its taxon.

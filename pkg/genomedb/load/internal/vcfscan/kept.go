@@ -13,7 +13,7 @@ import (
 	"mirrornet/pkg/genomedb/internal/linked"
 	"mirrornet/pkg/genomedb/internal/vcfstore"
 	"mirrornet/pkg/genomedb/load/btree"
-	"mirrornet/pkg/internal/vcffreq"
+	"mirrornet/pkg/internal/genomics/vcffreq"
 )
 
 // Loaded is a variation database that an earlier load made from VCF files.

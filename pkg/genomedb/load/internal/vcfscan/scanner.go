@@ -15,7 +15,7 @@ import (
 	"mirrornet/pkg/genomedb/internal/vcfstore"
 	"mirrornet/pkg/genomedb/load/btree"
 	"mirrornet/pkg/genomedb/vcf"
-	"mirrornet/pkg/internal/refseq"
+	"mirrornet/pkg/internal/genomics/refseq"
 	"mirrornet/pkg/words"
 )
 

@@ -12,7 +12,7 @@ import (
 	"mirrornet/pkg/genomedb/internal/vcfstore"
 	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/internal/generate"
-	"mirrornet/pkg/internal/vcffreq"
+	"mirrornet/pkg/internal/genomics/vcffreq"
 )
 
 // Database describes the variation database to make.

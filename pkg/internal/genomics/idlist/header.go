@@ -1,0 +1,163 @@
+package idlist
+
+import (
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/internal/genomics/iditem"
+	"mirrornet/pkg/textfile"
+)
+
+// This file finds the header of a table.
+
+// cutHeader moves the header, and the captions above it, out of the body.
+func (t *table) cutHeader(column string) {
+	rows := t.body
+	for i := range min(len(rows)-1, mostTitleLines+1) {
+		r, below := rows[i], rows[i+1:]
+		if isHeader(r, below, column) {
+			t.above = rows[:i]
+			t.header, t.titles = r, alignedTitles(r, below)
+			t.body = below
+		}
+
+		// A caption can pass for a header, so the search goes on below it.
+		if !t.mayBeCaption(r, below[0]) {
+			return
+		}
+	}
+}
+
+// mayBeCaption reports whether the header may still follow a row.
+func (t *table) mayBeCaption(r, next Row) bool {
+	beginsWithPhrase := strings.Contains(r.Cell(0), " ") && !isColumnName(r.Cell(0))
+	if r.width() == 1 || beginsWithPhrase {
+		return true
+	}
+
+	// The weaker signs below must not overturn a header.
+	if t.titles != nil {
+		return false
+	}
+
+	// A caption is narrower than its table, but spaces divide it into any number of cells.
+	return r.width() < next.width() || t.separator == ' '
+}
+
+func isColumnName(cell string) bool {
+	return len(cell) <= longestID && textfile.HeadingLines([]string{cell}) == 1
+}
+
+// isHeader reports whether a row holds the titles of the rows below it.
+func isHeader(r Row, below []Row, column string) bool {
+	// A number is an ID, or that of a row.
+	corner := r.Cell(0)
+	if isNumber(corner) {
+		return false
+	}
+
+	titles := alignedTitles(r, below)
+	hasRowNames := len(titles) > r.width()
+	firstColumn := valuesOf(below, 0)
+
+	// A single cell may be the first ID or a caption. It is a header only as R writes one above a vector.
+	if r.width() == 1 && corner != "" {
+		if !hasRowNames {
+			return false
+		}
+		looksLikeTitle := r.IsQuoted || isColumnName(corner)
+		return looksLikeTitle || kindOf(firstColumn) == integer
+	}
+
+	// write.csv and pandas leave the cell above the names of rows empty.
+	if corner == "" && len(firstColumn) > 0 {
+		return true
+	}
+
+	if hasChosenTitle(r, column) || hasEvidentTitle(r, titles, below) {
+		return true
+	}
+
+	// The words are unknown, but write.table's layout shows that they are titles.
+	isFromR := r.IsQuoted || countsUp(firstColumn)
+	return hasRowNames && isFromR
+}
+
+// hasChosenTitle reports whether the client has chosen a column by a title that the row has.
+func hasChosenTitle(r Row, column string) bool {
+	if column == "" || isNumber(column) {
+		return false
+	}
+	return slices.ContainsFunc(r.cells, func(cell string) bool { return strings.EqualFold(cell, column) })
+}
+
+// hasEvidentTitle reports whether a cell of a row is a usual title, or a word above numbers.
+func hasEvidentTitle(r Row, titles []string, below []Row) bool {
+	// A row with a number is most likely data, so only its first cell can show otherwise.
+	hasNumber := slices.ContainsFunc(r.cells, func(cell string) bool { return isNumber(iditem.Clean(cell)) })
+	if hasNumber {
+		return isUsualTitle(titles[0], valuesOf(below, 0))
+	}
+
+	for i, title := range titles[:min(len(titles), sampleColumns)] {
+		values := valuesOf(below, i)
+		if isUsualTitle(title, values) || standsOverNumbers(title, values) {
+			return true
+		}
+	}
+	return false
+}
+
+// isUsualTitle takes a word such as "protein" for a title only if no row below repeats it.
+func isUsualTitle(title string, values []string) bool {
+	return isColumnName(title) && !slices.Contains(values, title)
+}
+
+// standsOverNumbers reports whether a cell is the title of a numeric column.
+func standsOverNumbers(title string, values []string) bool {
+	if title == "" || iditem.IsMissing(title) {
+		return false
+	}
+
+	// A symbol above one integer is no title, because a list may mix symbols with NCBI's IDs.
+	if kindOf(values) == integer {
+		return len(values) > 1 || kindOfValue(title) == words
+	}
+	return kindOf(values) == decimal
+}
+
+// alignedTitles returns the title of each column.
+func alignedTitles(header Row, below []Row) []string {
+	titles := header.Cells()
+	if lacksFirstTitle(header, below) {
+		return append([]string{""}, titles...)
+	}
+	return titles
+}
+
+// lacksFirstTitle reports whether the rows begin with names that have no cell in the header, as write.table's do.
+func lacksFirstTitle(header Row, below []Row) bool {
+	titles := header.Cells()
+	first := max(0, slices.IndexFunc(titles, func(title string) bool { return title != "" }))
+
+	// The names of the rows have their empty title already.
+	if first > 0 && len(valuesOf(below, first-1)) > 0 {
+		return false
+	}
+
+	// A few longer rows only have a separator within a value.
+	longer := count(below, func(r Row) bool { return len(r.cells) > len(titles) })
+	if 2*longer <= len(below) {
+		return false
+	}
+
+	hasUntitledValues := widest(below) > len(titles)
+	isNumbered := kindOf(valuesOf(below, first)).isNumeric()
+
+	// A spreadsheet fills a short header at its end. It does the same for a last column without a title, so one sign
+	// is not enough.
+	if len(header.cells) > len(titles) {
+		return hasUntitledValues && isNumbered
+	}
+	return hasUntitledValues || isNumbered
+}
