@@ -23,11 +23,18 @@ type block struct {
 // pagesOutsideDocs are the other pages whose blocks the tests run.
 var pagesOutsideDocs = []string{"README.md", "ARCHITECTURE.md", "pkg/ensembl/README.md", "pkg/genomedb/README.md"}
 
-// pages returns the texts of docs/*.md and pagesOutsideDocs by path.
+// pages returns the texts of the pages below docs and of pagesOutsideDocs by path.
 func pages(t *testing.T, root string) map[string]string {
 	t.Helper()
 	all := map[string]string{}
-	names, err := filepath.Glob(filepath.Join(root, "docs", "*.md"))
+
+	var names []string
+	err := filepath.WalkDir(filepath.Join(root, "docs"), func(name string, _ os.DirEntry, err error) error {
+		if filepath.Ext(name) == ".md" {
+			names = append(names, name)
+		}
+		return err
+	})
 	if err != nil || len(names) < 5 {
 		t.Fatalf("%d pages below docs, %v", len(names), err)
 	}

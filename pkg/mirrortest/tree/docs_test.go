@@ -20,14 +20,14 @@ var (
 	punctuation  = regexp.MustCompile(`[^\pL\pN _-]`)
 
 	// pageReference matches a page of docs/ that a program, a script or a settings file names.
-	pageReference = regexp.MustCompile(`docs/[\w-]+\.md(#[\w-]+)?`)
+	pageReference = regexp.MustCompile(`docs/(upgrade/)?[\w.-]+\.md(#[\w-]+)?`)
 
 	// diaryWords tell how the product came to be, which belongs in commits.
 	diaryWords = regexp.MustCompile(`(?i)\b(formerly|previously|originally|until recently|for now|todo|` +
 		`goals? (is|are|was|were|met|missed)|(met|missed) the goal|we (tried|found|decided)|second run|in that run|` +
 		`issue #?\d+|20\d\d-\d\d-\d\d)\b`)
 
-	// versionRemark belongs in docs/upgrade.md, which names the versions.
+	// versionRemark belongs on the pages about upgrades, which name the versions.
 	versionRemark = regexp.MustCompile(`(?i)\b(an (older|earlier) version|earlier versions)\b`)
 
 	// versionNumber matches a version such as 0.5.0, but no part of an IP address.
@@ -36,6 +36,12 @@ var (
 
 // guidePages matches the paths of the guide, without their extension.
 const guidePages = `docs/(tutorial.*|run|recipes|regions|operate)`
+
+// upgradeIndex lists the pages in upgradeFolder, of which each released version has one.
+const (
+	upgradeIndex  = "docs/upgrade.md"
+	upgradeFolder = "docs/upgrade"
+)
 
 // repository is the path of the top folder.
 const repository = "../../.."
@@ -56,6 +62,7 @@ func TestDocs(t *testing.T) {
 		}
 	})
 	t.Run("the index lists every page", func(t *testing.T) { checkIndex(t, files) })
+	t.Run("each release has its upgrade steps", func(t *testing.T) { checkUpgradePages(t, files) })
 	t.Run("pages describe the present", func(t *testing.T) { checkWording(t, files) })
 	t.Run("the README and the guide are short", func(t *testing.T) { checkWords(t, files) })
 	t.Run("the guide names no version", func(t *testing.T) { checkVersions(t, files) })
@@ -73,7 +80,8 @@ func TestDocsLinkCheckFindsFaults(t *testing.T) {
 		"guide/a.md":     {Data: []byte(page)},
 		"guide/b.md":     {},
 		"docs/README.md": {},
-		"main.go":        {Data: []byte("// docs/README.md\n// docs/deploy.md#install")},
+		"main.go": {Data: []byte("// docs/README.md\n// docs/deploy.md#install\n" +
+			"// docs/upgrade/from-0.1.0.md")},
 	}).brokenLinks()
 
 	want := []string{
@@ -81,6 +89,7 @@ func TestDocsLinkCheckFindsFaults(t *testing.T) {
 		"guide/a.md:9: no.png: no such file",
 		"guide/a.md:9: b.md#twice: no such heading",
 		"main.go:2: docs/deploy.md#install: no such file",
+		"main.go:3: docs/upgrade/from-0.1.0.md: no such file",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
@@ -88,30 +97,50 @@ func TestDocsLinkCheckFindsFaults(t *testing.T) {
 }
 
 func checkIndex(t *testing.T, files tree) {
-	const index = "docs/README.md"
+	for _, page := range files.pages() {
+		index := "docs/README.md"
+		if path.Dir(page) == upgradeFolder {
+			index = upgradeIndex
+		}
+		if !strings.HasPrefix(page, "docs/") || page == index {
+			continue
+		}
 
-	listed := map[string]bool{index: true}
-	for _, l := range files.links(index) {
-		listed[l.file] = true
+		if !slices.ContainsFunc(files.links(index), func(l link) bool { return l.file == page }) {
+			t.Errorf("%s does not list %s", index, page)
+		}
+	}
+}
+
+func checkUpgradePages(t *testing.T, files tree) {
+	// A version is released once its line has a commit.
+	released := regexp.MustCompile(`(?m)^(\d\S*) [0-9a-f]{40}$`)
+
+	releases := released.FindAllStringSubmatch(readPage(t, "pkg/cli/releases.txt"), -1)
+	if len(releases) == 0 {
+		t.Fatal("pkg/cli/releases.txt lists no release")
 	}
 
-	for _, page := range files.pages() {
-		if path.Dir(page) == "docs" && !listed[page] {
-			t.Errorf("%s does not list %s", index, page)
+	for _, release := range releases {
+		page := upgradeFolder + "/from-" + release[1] + ".md"
+		if files.texts[page] == "" {
+			t.Errorf("%s is missing; RELEASING.md tells how to begin it", page)
 		}
 	}
 }
 
 func checkWording(t *testing.T, files tree) {
 	for _, page := range files.pages() {
+		isAboutUpgrades := page == upgradeIndex || path.Dir(page) == upgradeFolder
+
 		for i, line := range proseLines(files.texts[page]) {
 			line = codeSpan.ReplaceAllString(line, "")
 
 			if words := diaryWords.FindString(line); words != "" {
 				t.Errorf("%s:%d: %q: describe the product as it is, and leave its history to commits", page, i+1, words)
 			}
-			if words := versionRemark.FindString(line); words != "" && page != "docs/upgrade.md" {
-				t.Errorf("%s:%d: %q: move the remark to docs/upgrade.md", page, i+1, words)
+			if words := versionRemark.FindString(line); words != "" && !isAboutUpgrades {
+				t.Errorf("%s:%d: %q: move the remark to a page in %s", page, i+1, words, upgradeFolder)
 			}
 		}
 	}
@@ -127,7 +156,7 @@ func checkVersions(t *testing.T, files tree) {
 
 		for i, line := range proseLines(files.texts[page]) {
 			if match := versionNumber.FindStringSubmatch(line); match != nil {
-				t.Errorf("%s:%d: move the remark on version %s to docs/upgrade.md", page, i+1, match[1])
+				t.Errorf("%s:%d: move the remark on version %s to a page in %s", page, i+1, match[1], upgradeFolder)
 			}
 		}
 	}
@@ -156,7 +185,7 @@ func checkLines(t *testing.T, files tree) {
 	const most = 120
 
 	for _, page := range files.pages() {
-		isManual := page == "README.md" || path.Dir(page) == "docs"
+		isManual := page == "README.md" || strings.HasPrefix(page, "docs/")
 
 		for i, line := range proseLines(files.texts[page]) {
 			if length := len([]rune(line)); isManual && length > most && !strings.HasPrefix(line, "|") {
