@@ -24,7 +24,8 @@ import (
 	"mirrornet/pkg/upstream"
 )
 
-// waitRow is a row of the table in doc.go. A limit is zero if the table has none.
+// waitRow is a row of the table "Waits" in doc.go. A limit is zero if the table has none. If a row's test fails, the
+// section "Slow, hung or dead" there tells which parts cause its limit.
 type waitRow struct{ frozen, lost, body time.Duration }
 
 func readWaits(t *testing.T) map[string]waitRow {

@@ -2,6 +2,7 @@ package tree_test
 
 import (
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -47,6 +48,7 @@ func TestNamedPathsExist(t *testing.T) {
 		{"pkg/README.md", "(?m)^(?:\\||\\d\\.) `([^`]+)`", "pkg"}, // the first word of a row or list item
 		{"pkg/README.md", "`((?:ensembl|genomedb)/[^`]+)`", "pkg"},
 		{"ARCHITECTURE.md", "`((?:pkg|cmd)/[^`]+)`", "."},
+		{"pkg/edge/doc.go", `(?m)^//   - (pkg/\S+):`, "."},
 	} {
 		found := regexp.MustCompile(test.pattern).FindAllStringSubmatch(readPage(t, test.page), -1)
 		if len(found) == 0 {
@@ -56,6 +58,31 @@ func TestNamedPathsExist(t *testing.T) {
 		for _, match := range found {
 			if _, err := os.Stat(filepath.Join(repository, test.base, match[1])); err != nil {
 				t.Errorf("%s names %s, which does not exist", test.page, match[1])
+			}
+		}
+	}
+}
+
+// TestOriginWalksNameRealFiles checks the files that the walks name without a folder, which is the one named last.
+func TestOriginWalksNameRealFiles(t *testing.T) {
+	_, walks, _ := strings.Cut(readPage(t, "ARCHITECTURE.md"), "\n## One request through an origin\n")
+	walks, _, isFound := strings.Cut(walks, "\n## Rules\n")
+	if !isFound {
+		t.Fatal("ARCHITECTURE.md has no walks through the origin before its rules")
+	}
+
+	folder := ""
+	for _, match := range regexp.MustCompile("`((?:pkg|cmd)/[^`]+|\\w+\\.go)`").FindAllStringSubmatch(walks, -1) {
+		name := match[1]
+
+		switch {
+		case path.Ext(name) == "":
+			folder = name
+		case path.Dir(name) != ".":
+			folder = path.Dir(name)
+		default:
+			if _, err := os.Stat(filepath.Join(repository, folder, name)); err != nil {
+				t.Errorf("ARCHITECTURE.md names %s after %s, which has no such file", name, folder)
 			}
 		}
 	}
