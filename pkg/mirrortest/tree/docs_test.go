@@ -43,6 +43,10 @@ const (
 	upgradeFolder = "docs/upgrade"
 )
 
+// howToShorten follows the rule under "Write the manual" in CONTRIBUTING.md.
+const howToShorten = "keep only what the reader must do, decide or beware of: " +
+	"a mechanism moves to the code, and a rare case becomes a row of troubleshooting.md"
+
 // repository is the path of the top folder.
 const repository = "../../.."
 
@@ -176,7 +180,7 @@ func checkWords(t *testing.T, files tree) {
 			}
 		}
 		if words > most {
-			t.Errorf("%s: %d words, want at most %d; move a rare case to the reference", pages, words, most)
+			t.Errorf("%s: %d words, want at most %d; %s", pages, words, most, howToShorten)
 		}
 	}
 }

@@ -92,7 +92,7 @@ func TestREADMEIsShort(t *testing.T) {
 	const maxLines = 160
 
 	if lines := strings.Count(readPage(t, "README.md"), "\n"); lines > maxLines {
-		t.Errorf("README.md has %d lines, want at most %d; move a detail to docs/", lines, maxLines)
+		t.Errorf("README.md has %d lines, want at most %d; %s", lines, maxLines, howToShorten)
 	}
 }
 
