@@ -15,6 +15,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"mirrornet/pkg/internal/genomics/idtitles"
 )
 
 // AssetPath is the URL prefix of the pages' style sheets, scripts and images.
@@ -45,6 +47,10 @@ var mediaTypes = map[string]string{".css": "text/css; charset=utf-8", ".js": "te
 // commentLine is a comment of one whole line. Browsers get an empty line, so that errors keep their line numbers.
 var commentLine = regexp.MustCompile(`(?m)\n *(?:// .*|/\*\* .* \*/)$`)
 
+// sharedLists holds the JSON of the modules whose lists Go reads too. Not every browser imports JSON, so it is served
+// as a script, in place of the file of that name.
+var sharedLists = map[string]string{"id-titles.js": idtitles.JSON}
+
 func newAssets() (*assets, error) {
 	a := &assets{files: map[string]asset{}}
 	sum := sha256.New()
@@ -61,6 +67,10 @@ func newAssets() (*assets, error) {
 			return fmt.Errorf("%s: unknown media type", name)
 		}
 		name = path.Base(name)
+		if lists, isShared := sharedLists[name]; isShared {
+			text = []byte("export default " + lists)
+		}
+
 		text = commentLine.ReplaceAll(text, []byte("\n"))
 		fmt.Fprintf(sum, "%s %d\n%s", name, len(text), text)
 

@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"mirrornet/pkg/internal/genomics/idtitles"
 )
 
 // The dashboard's heading.js has the same rule. TestHeadingsAgree compares the two.
@@ -11,22 +13,17 @@ import (
 // mostHeadingLines is the number of lines in which a heading may stand.
 const mostHeadingLines = 5
 
-const (
-	headingNouns = `gene|transcript|protein|exon|feature|variant|marker|locus|orf|snp|rsid|id|identifier|accession|` +
-		`symbol|name|alias|synonym|url|input|query|ensembl|ensg|entrez|hgnc|hugo|ncbi|refseq|uniprot|basemean|logfc`
-	headingQualifiers = `stable|version|external|approved|official|standard|systematic|formerly|primary|mgi|kb|mrna|` +
-		`peptide|swiss|prot|row`
-)
-
 var (
+	noun      = idtitles.Words.Nouns.Pattern()
+	qualifier = idtitles.Words.Qualifiers.Pattern()
+
 	// columnName matches "Gene stable ID", ensembl_gene_id, GeneSymbol and probe_id.
-	columnName = regexp.MustCompile(`(?i)^\W*(?:(?:` + headingQualifiers + `)[\W_]*)*(?:` + headingNouns + `)s?[\W_]*` +
-		`(?:(?:` + headingNouns + `|` + headingQualifiers + `)s?[\W_]*)*$|^\w+[_.](?:id|symbol|name)s?$`)
+	columnName = regexp.MustCompile(`(?i)^\W*(?:` + qualifier + `[\W_]*)*` + noun + `s?[\W_]*` +
+		`(?:(?:` + noun + `|` + qualifier + `)s?[\W_]*)*$|^\w+[_.](?:id|symbol|name)s?$`)
 	// geneLikeHeading matches the symbols that columnName matches too.
 	geneLikeHeading = regexp.MustCompile(`^\W*(?:IDS|[Ii]ds|Snp)\W*$`)
 
-	titleWord = regexp.MustCompile(`(?i)\b(?:genes|transcripts|proteins|variants|list|table|results?|export(?:ed)?|` +
-		`report|id|name|symbol)\b`)
+	titleWord = regexp.MustCompile(`(?i)\b` + idtitles.Words.CaptionWords.Pattern() + `\b`)
 	// symbolLike matches TP53 and BRAF, but not the S1 of "Table S1" or the words of a usual title.
 	symbolLike = regexp.MustCompile(`\b(?:[A-Za-z]{2,}\d\w*|[A-Z]{3,})\b`)
 )

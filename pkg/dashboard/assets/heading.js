@@ -1,13 +1,11 @@
 // Finds the title and the heading of a pasted list, as pkg/textfile does. TestHeadingsAgree compares the two.
+import words from './id-titles.js';
 import {tidy} from './list.js';
 
 const MOST_HEADING_LINES = 5;
 
-const nouns =
-  'gene|transcript|protein|exon|feature|variant|marker|locus|orf|snp|rsid|id|identifier|accession|' +
-  'symbol|name|alias|synonym|url|input|query|ensembl|ensg|entrez|hgnc|hugo|ncbi|refseq|uniprot|basemean|logfc';
-const qualifiers =
-  'stable|version|external|approved|official|standard|systematic|formerly|primary|mgi|kb|mrna|peptide|swiss|prot|row';
+const nouns = words.nouns.join('|');
+const qualifiers = words.qualifiers.join('|');
 
 const columnName = new RegExp(
   `^\\W*(?:(?:${qualifiers})[\\W_]*)*(?:${nouns})s?[\\W_]*(?:(?:${nouns}|${qualifiers})s?[\\W_]*)*$|` +
@@ -15,8 +13,7 @@ const columnName = new RegExp(
   'i',
 );
 const geneLikeHeading = /^\W*(?:IDS|[Ii]ds|Snp)\W*$/;
-const titleWord =
-  /\b(?:genes|transcripts|proteins|variants|list|table|results?|export(?:ed)?|report|id|name|symbol)\b/i;
+const titleWord = new RegExp(`\\b(?:${words.captionWords.join('|')})\\b`, 'i');
 const symbolLike = /\b(?:[A-Za-z]{2,}\d\w*|[A-Z]{3,})\b/;
 
 const unquoted = (cell) => cell.replace(/^[\s"']+/, '').replace(/(?<![\s"'])[\s"']+$/, '');

@@ -2,7 +2,8 @@
 import {firstLines} from './annotate-file.js';
 import {headingLines} from './heading.js';
 import {looksLikeDate} from './spreadsheet.js';
-import {findTable, numberedName, Unreadable} from './tables-layout.js';
+import {guess, mayBeID, Unreadable} from './tables-column.js';
+import {findTable, numberedName} from './tables-layout.js';
 import {clean, quotedCells, textRows, WHOLE_LINES} from './tables-rows.js';
 
 const rowsPerStep = 2000;
@@ -36,7 +37,7 @@ export function* readInSteps(pasted, wanted = '') {
   try {
     if (column > Math.max(table?.width ?? 0, 1)) throw new Unreadable(`The text has no column ${column}.`);
 
-    if (table && wanted !== 'all') yield* readColumn(reading, text, table, column > 0 ? column - 1 : table.guess());
+    if (table && wanted !== 'all') yield* readColumn(reading, text, table, column > 0 ? column - 1 : guess(table));
     else readList(reading, inBrackets ? (inBrackets[1] ?? inBrackets[2]) : text);
   } catch (error) {
     if (!(error instanceof Unreadable)) throw error;
@@ -61,7 +62,7 @@ function readList(reading, text) {
 }
 
 function* readColumn(reading, text, table, column) {
-  const first = table.mayBeID(column) ? table.header : table.body[0];
+  const first = mayBeID(table, column) ? table.header : table.body[0];
   reading.column = column + 1;
   reading.title = first === table.header ? '' : table.title(column);
 

@@ -1,140 +1,60 @@
-// Finds the separator, the header and the column of IDs in a pasted table. table.go and column.go of
-// pkg/internal/genomics/idlist have the same rules under the same names, with their reasons.
-import {headingLines} from './heading.js';
-import {clean, Row, separatorNote, SEPARATORS, textRows, trim} from './tables-rows.js';
+// Finds the separator and the header of a pasted table, as table.go of pkg/internal/genomics/idlist does under the same
+// names. In the examples, a slash ends a line.
+import {cutHeader} from './tables-header.js';
+import {SAMPLE_COLUMNS, count, countsRows, countsUp, isColumnName, isNumber, isNumeric} from './tables-kinds.js';
+import {kindOf, kindOfColumn, range, shapeOf, valuesOf, widest} from './tables-kinds.js';
+import {clean, separatorNote, SEPARATORS, textRows, trim} from './tables-rows.js';
 
 const SAMPLE_ROWS = 100;
-const SAMPLE_COLUMNS = 50;
-const MOST_TITLE_LINES = 4;
-const LONGEST_ID = 1000;
-
-/** Unreadable is the error for a text that has no single reading. */
-export class Unreadable extends Error {}
-
-const missingValues = new Set(['NA', 'N/A', 'n/a', '#N/A', '<NA>', 'NaN', 'nan', 'None', 'NULL', 'null', '-', '.']);
-const idWords = 'gene|transcript|protein|symbol|ens|entrez|ncbi|hgnc|refseq|uniprot|accession|locus|orf';
-const idWord = new RegExp(`${idWords}|^\\W*(?:id|name|input|query)s?$`, 'i');
 
 /** numberedName matches a name with the number of a family's member: CDKA;1, ARG5,6 or "histone 3". */
 export const numberedName = /^(?!\d*[;, ])([^\s,;]+)(?:(?:;|(?<=\d),)\d{1,2}[a-z]?(?:-\w+)?| \d{1,2})$/;
 
-const marks = /[\t\n,; ]/;
-
-const kinds = {
-  integer: /^\d+$/,
-  decimal: /^[-+]?(?:(?:\d+(?:[.,]\d+)*|\.\d+)(?:e[-+]?\d+)?%?|inf)$/i,
-  stableID: /^[A-Za-z_]+\d{6,}(?:\.\d+)?$/,
-  words: /^[a-z_]+$| /,
-};
-
-const kindOfValue = (value) =>
-  value.length > LONGEST_ID ? 'words' : (Object.keys(kinds).find((kind) => kinds[kind].test(value)) ?? 'name');
-
-const shapeOf = (value) => (kindOfValue(value) === 'stableID' ? value.replace(/[\d.]+$/, '') : kindOfValue(value));
-const isNumeric = (kind) => kind === 'integer' || kind === 'decimal';
-const isNumber = (value) => isNumeric(kindOfValue(value));
-
-function kindOf(values) {
-  const all = [...new Set(values.map(kindOfValue))];
-  if (all.length <= 1) return all[0] ?? 'none';
-  return all.every(isNumeric) ? 'decimal' : 'name';
-}
-
-const valuesOf = (rows, column) =>
-  rows.map((row) => clean(row.cell(column))).filter((cell) => cell !== '' && !missingValues.has(cell));
-
-function countsUp(values) {
-  const first = values.includes('0') ? 0 : 1;
-  return values.length > 0 && values.every((value, i) => value === String(first + i));
-}
-
-const countsRows = (values) => values.length > 1 && countsUp(values);
-const count = (list, test) => list.filter(test).length;
-const range = (length) => Array.from({length}, (_, i) => i);
-const widest = (rows) => Math.max(0, ...rows.map((row) => row.width));
 const isDivided = (row) => row.cells.length > 1;
-const isColumnName = (cell) => cell.length <= LONGEST_ID && headingLines([cell]) === 1;
 
 /** findTable returns a Table, or null if the text is a list. column is the number of the chosen column, or 0. */
 export function findTable(text, column) {
+  const candidates = separatorNote.exec(text)?.[1] || SEPARATORS;
   let best = null;
 
-  for (const separator of separatorNote.exec(text)?.[1] || SEPARATORS) {
-    const rows = [];
-    for (const row of textRows(text, separator)) {
-      if (rows.push(row) === SAMPLE_ROWS) break;
-    }
+  for (const separator of candidates) {
+    const rows = firstRows(text, separator);
     if (rows.length === 0) return null;
 
     const table = new Table(separator, rows);
-    if (table.isTable(column) && (!best || table.isBetterThan(best))) best = table;
+    if (!table.isTable(column)) continue;
+
+    if (!best || table.isBetterThan(best)) best = table;
   }
   return best;
 }
 
-function isHeader(row, below) {
-  const titles = alignedTitles(row, below);
-  const isShort = titles.length > row.width;
-  const first = valuesOf(below, 0);
-
-  if (isNumber(row.cell(0))) return false;
-  if (row.width === 1) return isShort && (row.quoted || isColumnName(row.cell(0)) || kindOf(first) === 'integer');
-  if (row.cell(0) === '' && first.length > 0) return true;
-
-  const hasNumber = row.cells.map(clean).some(isNumber);
-  const isTitle = (title, i) => {
-    const values = valuesOf(below, i);
-    const isName = isColumnName(title) && (i === 0 || !hasNumber) && !values.includes(title);
-    return isName || (!hasNumber && standsOverNumbers(title, values));
-  };
-  return titles.slice(0, SAMPLE_COLUMNS).some(isTitle) || (isShort && (row.quoted || countsUp(first)));
+// firstRows returns the rows by which a text is judged.
+function firstRows(text, separator) {
+  const rows = [];
+  for (const row of textRows(text, separator)) {
+    rows.push(row);
+    if (rows.length === SAMPLE_ROWS) break;
+  }
+  return rows;
 }
 
-function standsOverNumbers(title, values) {
-  if (title === '' || missingValues.has(title)) return false;
+// isInNames reports whether a text has a separator, and only in names such as CDKA;1.
+function isInNames(separator, text) {
+  const marks = /[\t\n,; ]/;
+  const [first, ...later] = text.split(separator).map((piece) => piece.split(marks));
+  const wordBefore = (i) => (later[i - 1] ?? first).at(-1);
 
-  const isSure = values.length > 1 || kindOfValue(title) === 'words';
-  return kindOf(values) === 'decimal' || (kindOf(values) === 'integer' && isSure);
+  return later.length > 0 && later.every(([word], i) => numberedName.test(wordBefore(i) + separator + word));
 }
 
-function alignedTitles(header, below) {
-  const titles = header.cells.slice(0, header.width);
-  const first = Math.max(0, titles.findIndex(Boolean));
-
-  const hasCorner = first > 0 && valuesOf(below, first - 1).length > 0;
-  const longer = count(below, (row) => row.cells.length > titles.length);
-  if (hasCorner || 2 * longer <= below.length) return titles;
-
-  const isFilled = header.cells.length > titles.length;
-  const hasUntitledValues = widest(below) > titles.length;
-  const isNumbered = isNumeric(kindOf(valuesOf(below, first)));
-
-  const isShort = (hasUntitledValues && !isFilled) || (isNumbered && (hasUntitledValues || !isFilled));
-  return isShort ? ['', ...titles] : titles;
-}
-
-/** Table describes the first rows of a text, as one separator divides them. */
+/** Table describes the first rows of a text, as one separator divides them. See cutHeader for its other fields. */
 class Table {
-  above = [];
-  header = new Row(0);
-  titles = null;
-
   constructor(separator, rows) {
-    this.separator = separator;
-    this.body = rows;
-
-    for (const i of range(Math.min(rows.length - 1, MOST_TITLE_LINES + 1))) {
-      const [row, ...below] = rows.slice(i);
-      let mayBeTitle = row.width === 1 || (row.cell(0).includes(' ') && !isColumnName(row.cell(0)));
-
-      if (isHeader(row, below)) {
-        Object.assign(this, {above: rows.slice(0, i), header: row, titles: alignedTitles(row, below), body: below});
-      } else if (row.width < below[0].width || separator === ' ') {
-        mayBeTitle ||= !this.titles;
-      }
-      if (!mayBeTitle) break;
-    }
+    Object.assign(this, {separator}, cutHeader(rows, separator));
     this.width = Math.max(this.titles?.length ?? 0, widest(this.body));
+
+    // The separator divides the header too.
     this.hasTitles = isDivided(this.header);
   }
 
@@ -147,149 +67,179 @@ class Table {
   }
 
   kind(column) {
-    const values = this.values(column);
-    const integers = count(values, (value) => kinds.integer.test(value));
-    return kindOf(values) === 'name' && 2 * integers > values.length ? 'integer' : kindOf(values);
+    return kindOfColumn(this.values(column));
   }
 
+  // isBetterThan compares a table with that of a preferred separator.
   isBetterThan(other) {
     const [first] = this.body;
-    if (this.separator === ' ' && !first.quoted) {
-      const isInFirstCell = first.cell(0).includes(other.separator);
-      return Boolean(this.titles) && !other.hasTitles && other.separator !== '\t' && !isInFirstCell;
-    }
+    if (this.separator === ' ' && !first.quoted) return this.areSpacesBetterThan(other);
 
+    // A character that occurs only within values does not divide the header: gene,lfc / CDKA;1,2
     if (this.hasTitles !== other.hasTitles) return this.hasTitles;
+
+    // Quotes enclose whole cells only at the true separator: "BRAF" "a, b"
     if (first.quoted !== other.body[0].quoted) return first.quoted;
+
     return count(this.body, isDivided) > count(other.body, isDivided);
   }
 
+  // Titles and descriptions have spaces too, so these win only if no other separator finds a header.
+  areSpacesBetterThan(other) {
+    if (!this.titles || other.hasTitles) return false;
+
+    // No value contains a tab.
+    if (other.separator === '\t') return false;
+
+    // The comma has ended the ID before the first space: BRAF,protein kinase
+    return !this.body[0].cell(0).includes(other.separator);
+  }
+
+  // isTable reports whether the separator divides columns, and not the IDs of a list or the parts of names.
   isTable(column) {
-    const {body, separator, hasTitles} = this;
-    const divided = count(body, isDivided);
-    const isInNames = separator === ' ' || separator === '|';
-    const hasKnownTitle = hasTitles && !isInNames && isColumnName(this.header.cell(0));
-    const mayBeSparse = separator === '\t' ? hasTitles || isNumeric(this.kind(1)) : hasKnownTitle;
+    if (!this.dividesEnoughRows()) return false;
 
-    if (divided === 0 || (2 * divided <= body.length && !mayBeSparse)) return false;
-    if (separator === ' ' && /[,;]$/.test(body[0].cell(0))) return false;
+    // The space only follows the true separator: BRAF, TP53
+    if (this.separator === ' ' && /[,;]$/.test(this.body[0].cell(0))) return false;
+
+    // The visitor says that there are several columns.
     if (column > 1) return true;
-    if (!hasTitles && this.hasNumberedNames()) return false;
-    if (column === 1 && (hasTitles || !isInNames)) return true;
-    if (!this.titles) return body.length === 1 ? this.isRecord() : this.isTableWithoutHeader();
-    if (isNumeric(this.kind(0)) || body[0].quoted || this.hasNumbersBeside()) return true;
-    if (!hasTitles) return this.isTableWithoutHeader();
 
-    const isOneTitle = separator === ' ' && isColumnName(this.header.text);
-    return !this.isTyped() || (!isOneTitle && !this.hasLikeColumns());
+    // Cutting would give other names: CYCB1;2 / CDKA;1
+    if (!this.hasTitles && this.hasNumberedNames()) return false;
+
+    // The visitor has chosen the first column, and no name is in danger of being cut: SHANK3, ARSA / TYMP, SBF1
+    const cutsNoName = this.hasTitles || !this.mayBeInNames();
+    if (column === 1 && cutsNoName) return true;
+
+    if (this.titles) return this.isTableWithHeader();
+    if (this.body.length === 1) return this.isRecord();
+    return this.isTableWithoutHeader();
   }
 
+  // mayBeInNames reports whether the separator is common within names, as in sp|P15056.
+  mayBeInNames() {
+    return this.separator === ' ' || this.separator === '|';
+  }
+
+  // dividesEnoughRows reports whether the separator is more than a character of a few names.
+  dividesEnoughRows() {
+    const divided = count(this.body, isDivided);
+    if (divided === 0) return false;
+    if (2 * divided > this.body.length) return true;
+
+    // Most rows may lack their further cells. A tab needs little proof: BRAF⇥120 / KRAS / TP53
+    if (this.separator === '\t') return this.hasTitles || isNumeric(this.kind(1));
+
+    // Only a few names have a space: heat shock / KRAS / TP53
+    if (this.mayBeInNames()) return false;
+
+    // A comma needs a usual title: gene,count / BRAF,120 / KRAS / TP53
+    return this.hasTitles && isColumnName(this.header.cell(0));
+  }
+
+  // isTableWithHeader tells a table from a list with a heading.
+  isTableWithHeader() {
+    // Numbers of rows, measurements and quotes come from a program that writes tables: gene count / BRAF 12
+    const hasNumbers = isNumeric(this.kind(0)) || this.hasNumbersBeside();
+    if (hasNumbers || this.body[0].quoted) return true;
+
+    // A single title may as well stand above a list, so the rows decide: Genes / SHANK3, ARSA / TYMP, SBF1
+    if (!this.hasTitles) return this.isTableWithoutHeader();
+
+    // Nobody types a list like this: gene,note / BRAF,new
+    if (!this.isTyped()) return true;
+
+    // A space divides the one title of a list: Gene name / heat shock
+    if (this.separator === ' ' && isColumnName(this.header.text)) return false;
+
+    // The first line may begin a list: genes, BRAF, TP53 / KRAS, NRAS, MYC
+    return !this.hasLikeColumns();
+  }
+
+  // isRecord reports whether a single row is that of a table.
   isRecord() {
-    const [{cells, quoted}] = this.body;
-    if (cells.length === 2 && !quoted && this.separator !== '\t') return false;
+    // People type a list like this: BRAF, 673
+    if (this.isTyped()) return false;
 
-    const isMeasurement = (cell) => isNumber(cell) && clean(cell).includes('.');
-    const isNumbered = countsUp(cells.slice(0, 1)) && !isNumber(cells[1]);
-    return !this.isTyped() && (isNumbered || cells.some(isMeasurement));
+    // Two parts may be one name: ARG5,6
+    const [{cells, quoted}] = this.body;
+    const hasCertainCells = quoted || this.separator === '\t';
+    if (cells.length === 2 && !hasCertainCells) return false;
+
+    // The row has its number: "1" "BRAF"
+    if (countsUp(cells.slice(0, 1)) && !isNumber(cells[1])) return true;
+
+    // The row has a measurement: BRAF,1.5,673
+    return cells.some((cell) => isNumber(cell) && clean(cell).includes('.'));
   }
 
+  // isTableWithoutHeader tells a table from a list by its rows alone.
   isTableWithoutHeader() {
     const {body, separator} = this;
-    const isRegular = body.every((row) => row.cells.length === body[0].cells.length);
-    const isInNames = separator === '|' || (separator === ' ' && this.isTyped());
 
+    // Tabs and numbered rows come from a spreadsheet or a program: 1 CYCB1;2 / 2 FLC
     if (separator === '\t' || countsRows(this.values(0))) return true;
-    if (isInNames) return isNumeric(this.kind(0)) !== isNumeric(this.kind(1)) || this.hasNumbersBeside();
+
+    // Names contain bars and spaces, so only a column of numbers proves a table: BRAF 12 / TP53 7
+    const hasPlainSpaces = separator === ' ' && this.isTyped();
+    if (separator === '|' || hasPlainSpaces) {
+      return isNumeric(this.kind(0)) !== isNumeric(this.kind(1)) || this.hasNumbersBeside();
+    }
+
+    const isRegular = body.every((row) => row.cells.length === body[0].cells.length);
+
+    // This may be a list with several IDs on each line, of which a table would keep only one: SHANK3,ARSA / TYMP,SBF1
     if (this.hasLikeColumns()) return isRegular && !this.isTyped();
+
     return isRegular || this.hasNumbersBeside();
   }
 
+  // hasNumberedNames reports whether the separator is that of names such as CDKA;1.
   hasNumberedNames() {
-    const isInNames = (row) => {
-      const pieces = trim(row.text).split(this.separator);
-      const joins = (piece, i) => `${pieces[i].split(marks).at(-1)}${this.separator}${piece.split(marks)[0]}`;
-      return pieces.length > 1 && pieces.slice(1).every((piece, i) => numberedName.test(joins(piece, i)));
-    };
+    const numbered = count(this.body, (row) => !row.quoted && isInNames(this.separator, trim(row.text)));
+    if (numbered === count(this.body, isDivided)) return true;
 
-    const numbered = count(this.body, (row) => !row.quoted && isInNames(row));
-    return numbered === count(this.body, isDivided) || (numbered > 0 && !isNumeric(this.kind(1)));
+    // In a column of counts, some look like the end of such a name by chance: TP53,7 / BRAF,120
+    return numbered > 0 && !isNumeric(this.kind(1));
   }
 
+  // isTyped reports whether spaces stand between the cells, as people type a list.
   isTyped() {
     const {text, quoted} = this.body.find(isDivided);
     if (this.separator === ' ') return !quoted;
-    return this.separator !== '\t' && text[text.indexOf(this.separator) + 1] === ' ';
+
+    const afterFirst = text[text.indexOf(this.separator) + 1];
+    return this.separator !== '\t' && afterFirst === ' ';
   }
 
+  // hasNumbersBeside reports whether a column after the first has numbers that are no IDs of a list.
   hasNumbersBeside() {
     const first = this.kind(0);
-    const hasNumbers = (column) => {
+    const laterColumns = range(Math.min(this.width, SAMPLE_COLUMNS)).slice(1);
+
+    return laterColumns.some((column) => {
       const values = this.values(column);
       const kind = kindOf(values);
-      return column > 0 && isNumeric(kind) && kind !== first && 2 * values.length > this.body.length;
-    };
-    return range(Math.min(this.width, SAMPLE_COLUMNS)).some(hasNumbers);
+
+      // Integers beside integers may all be NCBI's IDs, and so may a few among symbols: 673,7157 / 3845,4893
+      const hasOtherNumbers = isNumeric(kind) && kind !== first;
+      const fillsMostRows = 2 * values.length > this.body.length;
+      return hasOtherNumbers && fillsMostRows;
+    });
   }
 
+  /** hasLikeColumns reports whether the second column is like the first, and no column has other numbers. */
   hasLikeColumns() {
-    const first = new Set(this.values(0).map(shapeOf));
+    const shapes = new Set(this.values(0).map(shapeOf));
     const second = this.values(1);
-    if (2 * new Set(second).size <= second.length && !this.isTyped()) return false;
 
-    const alike = count(second, (value) => first.has(shapeOf(value)));
-    return alike > 0 && 2 * alike >= second.length && !this.hasNumbersBeside();
-  }
+    // Values that repeat are categories and no IDs: BRAF,UP / TP53,UP
+    const areRepeated = 2 * new Set(second).size <= second.length;
+    if (areRepeated && !this.isTyped()) return false;
 
-  hasIDTitle = (column) => isColumnName(this.title(column)) && idWord.test(this.title(column));
-
-  candidates() {
-    const columns = [];
-    for (const column of range(Math.min(this.width, SAMPLE_COLUMNS))) {
-      const values = this.values(column);
-      const numbersRows = columns.length === 0 && countsUp(values) && !this.hasIDTitle(column);
-      if (values.length > 0 && kindOf(values) !== 'decimal' && !numbersRows) columns.push(column);
-    }
-    return columns;
-  }
-
-  /** guess returns the only likely column of IDs, from 0. It throws Unreadable if there is none. */
-  guess() {
-    const [first, ...others] = this.candidates();
-    if (first === undefined) throw new Unreadable('No column of the table looks like IDs.');
-    if (this.kind(first) === 'integer') return this.guessBesideIntegers(first, others);
-
-    if (!this.titles && first === 0 && this.hasLikeColumns()) {
-      throw new Unreadable('The text may be a table, or a list with several IDs on each line.');
-    }
-
-    const titled = [first, ...others].find(this.hasIDTitle) ?? first;
-    const areEqual = this.values(first).join('\n') === this.values(titled).join('\n');
-    const areSystematic = this.values(first).every((value) => /\d{3}/.test(value) && !/\s/.test(value));
-
-    if (this.title(first) === '' && (areEqual || !areSystematic)) return titled;
-    if (areEqual || areSystematic) return first;
-    throw new Unreadable(`Column ${first + 1} or column ${titled + 1} may hold the IDs.`);
-  }
-
-  guessBesideIntegers(first, others) {
-    const titled = others.find((column) => this.kind(column) !== 'integer' && this.hasIDTitle(column));
-    const isRowNames = Boolean(this.titles) && this.title(first) === '';
-    const isCounter = countsRows(this.values(first).filter(isNumber));
-
-    if (titled !== undefined && /^\W*(?:id|name)s?$/i.test(this.title(first)) && !isCounter) {
-      throw new Unreadable(`Column ${first + 1} or column ${titled + 1} may hold the IDs.`);
-    }
-    if (this.hasIDTitle(first) && (!isCounter || others.length === 0)) return first;
-    if (titled !== undefined) return titled;
-    if (others.length === 0 && !isRowNames) return first;
-    throw new Unreadable(`The numbers in column ${first + 1} may be IDs or numbers of rows.`);
-  }
-
-  mayBeID(column) {
-    const title = this.title(column);
-    if (title === '' || this.title(0) === '' || isColumnName(title)) return false;
-
-    const isWords = (value) => kindOfValue(value) === 'words';
-    return !isWords(title) || this.values(column).some(isWords);
+    const alike = count(second, (value) => shapes.has(shapeOf(value)));
+    const areMostAlike = alike > 0 && 2 * alike >= second.length;
+    return areMostAlike && !this.hasNumbersBeside();
   }
 }

@@ -1,6 +1,7 @@
 // Joins the rows of /table to the visitor's own table. This module does not use the DOM.
 import {pacer} from './annotate-file.js';
 import {padded, quoted} from './spreadsheet.js';
+import {mayBeID} from './tables-column.js';
 import {joinDate, linesOf, splitItem} from './tables-ids.js';
 import {cutRow, textRows} from './tables-rows.js';
 
@@ -51,7 +52,7 @@ export async function appendedFile({text, table, column, width}, response, {form
   const pace = pacer(signal);
 
   // A doubtful title was sent too. If it was found, it is none.
-  const isRow = table.mayBeID(column - 1) && !withoutValues.includes(resultOf(table.title(column - 1)).match);
+  const isRow = mayBeID(table, column - 1) && !withoutValues.includes(resultOf(table.title(column - 1)).match);
   const firstLine = isRow ? table.header.line : table.body[0].line;
   const titles = isRow ? [] : guard.cellsOf(cutRow(table.header.text, table.separator, 0, Infinity));
   if (table.titles?.length > table.header.width) titles.unshift('');

@@ -95,7 +95,8 @@ spool:
 sockets: internal/transport/tcptune internal/limit/turns github.com/coreos/go-systemd/v22 golang.org/x/net/http2
 	golang.org/x/sys
 writefile:
-textfile: golang.org/x/text
+internal/genomics/idtitles:
+textfile: internal/genomics/idtitles golang.org/x/text
 keyfile: textfile
 rendezvous: github.com/cespare/xxhash/v2
 vouch: internal/transport/signature keyfile
@@ -128,7 +129,7 @@ dns: sockets route region geo internal/transport/reach github.com/miekg/dns
 purge: internal/transport/signature writefile internal/limit/wake
 rfc9111: github.com/dunglas/httpsfv
 internal/genomics/iditem: textfile
-internal/genomics/idlist: apispec textfile internal/genomics/iditem
+internal/genomics/idlist: apispec textfile internal/genomics/iditem internal/genomics/idtitles
 cachekey: apispec internal/genomics/idlist github.com/go-json-experiment/json
 internal/cache/elements: apispec respond store github.com/go-json-experiment/json
 store/...: rendezvous writefile internal/limit/budget internal/transport/packed internal/transport/rawio
@@ -162,6 +163,7 @@ live: apispec region status internal/limit/wake
 history: observe region writefile internal/limit/wake
 admin: drain purge redact status textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history internal/transport/madeup internal/page/tried region snippet status textfile
+	internal/genomics/idtitles
 	internal/page/docpages internal/page/frame internal/page/offer github.com/dustin/go-humanize
 edge/internal/assemble: edge/internal/leader apispec fetch internal/cache/elements internal/cache/gather
 	internal/cache/httpcache internal/transport/packed store

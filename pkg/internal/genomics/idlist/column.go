@@ -7,107 +7,17 @@ import (
 	"strconv"
 	"strings"
 
-	"mirrornet/pkg/internal/genomics/iditem"
+	"mirrornet/pkg/internal/genomics/idtitles"
 )
 
-// kind is what a value, or a whole column, looks like.
-type kind int
-
-const (
-	none     kind = iota // a column without values
-	integer              // may be an ID of NCBI Gene
-	decimal              // is no ID
-	stableID             // such as ENSG00000157764
-	words                // in lower case
-	name                 // anything else
-)
-
-func (k kind) isNumeric() bool { return k == integer || k == decimal }
+// This file finds the column of the IDs.
 
 var (
-	integerPattern  = regexp.MustCompile(`^\d+$`)
-	decimalPattern  = regexp.MustCompile(`(?i)^[-+]?(?:(?:\d+(?:[.,]\d+)*|\.\d+)(?:e[-+]?\d+)?%?|inf)$`)
-	stableIDPattern = regexp.MustCompile(`^[A-Za-z_]+\d{6,}(?:\.\d+)?$`)
-	wordsPattern    = regexp.MustCompile(`^[a-z_]+$| `)
-
 	// systematicName also matches AT1G01010 and YAL001C.
 	systematicName = regexp.MustCompile(`^\S*\d{3}\S*$`)
 	// vagueTitle may also stand above numbers of rows.
-	vagueTitle = regexp.MustCompile(`(?i)^\W*(?:id|name)s?$`)
-
-	// idWord tells the titles of IDs from other usual ones, such as baseMean.
-	idWord = regexp.MustCompile(`(?i)gene|transcript|protein|symbol|ens|entrez|ncbi|hgnc|refseq|uniprot|accession|` +
-		`locus|orf|^\W*(?:id|name|input|query)s?$`)
+	vagueTitle = regexp.MustCompile(`(?i)^\W*` + idtitles.Words.VagueTitles.Pattern() + `s?$`)
 )
-
-func kindOfValue(value string) kind {
-	switch {
-	case len(value) > longestID:
-		return words
-	case integerPattern.MatchString(value):
-		return integer
-	case decimalPattern.MatchString(value):
-		return decimal
-	case stableIDPattern.MatchString(value):
-		return stableID
-	case wordsPattern.MatchString(value):
-		return words
-	}
-	return name
-}
-
-// shapeOf is like kindOfValue, but also tells the IDs of genes from those of transcripts.
-func shapeOf(value string) string {
-	k := kindOfValue(value)
-	if k == stableID {
-		return strings.TrimRight(value, "0123456789.")
-	}
-	return strconv.Itoa(int(k))
-}
-
-func isNumber(value string) bool { return kindOfValue(value).isNumeric() }
-
-func kindOf(values []string) (all kind) {
-	for _, value := range values {
-		switch k := kindOfValue(value); {
-		case all == none || all == k:
-			all = k
-		case all.isNumeric() && k.isNumeric():
-			all = decimal
-		default:
-			return name
-		}
-	}
-	return all
-}
-
-// valuesOf returns the cells of a column that are not missing.
-func valuesOf(rows []Row, column int) (values []string) {
-	for _, r := range rows {
-		cell := iditem.Clean(r.Cell(column))
-		if cell != "" && !iditem.IsMissing(cell) {
-			values = append(values, cell)
-		}
-	}
-	return values
-}
-
-// countsRows reports whether several values count up from 0 or 1.
-func countsRows(values []string) bool { return len(values) > 1 && countsUp(values) }
-
-func countsUp(values []string) bool {
-	first := 1
-	if slices.Contains(values, "0") {
-		first = 0
-	}
-
-	for i, value := range values {
-		if value != strconv.Itoa(first+i) {
-			return false
-		}
-	}
-	return len(values) > 0
-}
 
 // choose returns the column of the IDs, from 0. wanted is the client's choice, or "".
 func (t *table) choose(wanted string) (int, error) {
@@ -196,21 +106,9 @@ func (t *table) guessBesideIntegers(first int, others []int) (int, error) {
 	return 0, t.refuse(fmt.Sprintf("The numbers in column %d may be IDs or numbers of rows", first+1))
 }
 
-// kind returns the kind of a column. A footer or a second header does not make names of its integers.
-func (t *table) kind(column int) kind {
-	values := valuesOf(t.body, column)
-	integers := count(values, integerPattern.MatchString)
+func (t *table) kind(column int) kind { return kindOfColumn(valuesOf(t.body, column)) }
 
-	all := kindOf(values)
-	if all == name && 2*integers > len(values) {
-		return integer
-	}
-	return all
-}
-
-func (t *table) hasIDTitle(column int) bool {
-	return isColumnName(t.title(column)) && idWord.MatchString(t.title(column))
-}
+func (t *table) hasIDTitle(column int) bool { return isIDTitle(t.title(column)) }
 
 // mayBeID reports whether a column's title may be its first ID. The row of "BRAF <0.001" looks like a header too.
 func (t *table) mayBeID(column int) bool {

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"mirrornet/pkg/internal/genomics/iditem"
-	"mirrornet/pkg/textfile"
 )
 
 // This file finds the header of a table.
@@ -42,10 +41,6 @@ func (t *table) mayBeCaption(r, next Row) bool {
 
 	// A caption is narrower than its table, but spaces divide it into any number of cells.
 	return r.width() < next.width() || t.separator == ' '
-}
-
-func isColumnName(cell string) bool {
-	return len(cell) <= longestID && textfile.HeadingLines([]string{cell}) == 1
 }
 
 // isHeader reports whether a row holds the titles of the rows below it.

@@ -9,7 +9,8 @@
 // Where two readings are likely, the text is refused. The numbers of rows are also IDs of NCBI Gene, so a wrong guess
 // would give other genes.
 //
-// The dashboard's tables-ids.js follows the same rules. Both pass testdata/cases.json.
+// The dashboard's scripts tables-*.js have the same rules under the same names, so that a table's other columns can
+// stay in the browser. Both pass testdata/cases.json, and both take their titles from package idtitles.
 package idlist
 
 import (
