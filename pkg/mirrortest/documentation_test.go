@@ -93,7 +93,7 @@ func hasLines(output, want string) error {
 var shellMarks = []struct{ mark, pages *regexp.Regexp }{
 	{regexp.MustCompile(`^sh( empty-folder)?$`), regexp.MustCompile(``)},
 	{regexp.MustCompile(`^sh tutorial( server| outage| eventually)?$`),
-		regexp.MustCompile(`^docs/(tutorial-local|tutorial-mirror|tutorial-genome|recipes)\.md$`)},
+		regexp.MustCompile(`^docs/(tutorial-local|tutorial-mirror|tutorial-genome|recipes|files|mirror)\.md$`)},
 	{regexp.MustCompile(`^sh download$`), regexp.MustCompile(`^README\.md$`)},
 	{regexp.MustCompile(`^sh (eventually )?on `), regexp.MustCompile(`^docs/(tutorial|https)\.md$`)},
 	{regexp.MustCompile(`^sh backup$`), regexp.MustCompile(`^docs/operate\.md$`)},

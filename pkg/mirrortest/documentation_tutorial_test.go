@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -18,9 +19,10 @@ import (
 	"mirrornet/pkg/mirrortest/standin"
 )
 
-// The pages name these servers. Inside the test's namespaces, both names lead to stand-ins.
+// The pages name these servers. Inside the test's namespaces, these names lead to stand-ins.
 const (
 	ensemblHost   = "rest.ensembl.org"
+	downloadHost  = "ftp.ensembl.org"
 	publisherHost = "data.example.org"
 )
 
@@ -68,6 +70,22 @@ func TestTutorialsOnOneMachine(t *testing.T) {
 		f.expect("curl -s -H 'Accept: text/html' 'http://localhost:8080/?gene=BRCA2'", "Gene")
 		f.expect("curl -s 'http://localhost:8080/lookup/id/ENSG00000139618.json?expand=1&mane=1&species=homo_sapiens'",
 			`"Transcript":`)
+	})
+
+	t.Run("reference of the mirror", func(t *testing.T) {
+		f := folder{t, t.TempDir(), bin}
+		f.run(`origin load --from "$1/pkg/origin/testdata/dump" --db data/`, root)
+		f.follow("docs/mirror.md", texts, public)
+	})
+
+	t.Run("download site", func(t *testing.T) {
+		if _, err := exec.LookPath("wget"); err != nil {
+			t.Skip("the page needs wget: sudo apt-get install wget")
+		}
+
+		f := folder{t, t.TempDir(), bin}
+		f.follow("docs/files.md", texts, public)
+		f.expect("edge files", "/saccharomyces_cerevisiae/Saccharomyces_cerevisiae.R64-1-1.115.gtf.gz")
 	})
 
 	t.Run("genome", func(t *testing.T) {
@@ -167,22 +185,29 @@ func startPublicServers(f folder, root string) publicServers {
 		origin publish --db ensembl/ --key-file publisher.key | tail -n 1 >publisher.pub`, root)
 	f.expect("curl -s http://127.0.0.1:7000/info/ping", "ping")
 
+	f.run(`mkdir -p pub/release-115/gtf/saccharomyces_cerevisiae
+		echo 'The current release is 115.' >pub/current_README
+		cd pub/release-115/gtf/saccharomyces_cerevisiae
+		echo '#!genome-build R64-1-1' | gzip >"$1"
+		echo "$(sum <"$1") $1" >CHECKSUMS`, "Saccharomyces_cerevisiae.R64-1-1.115.gtf.gz")
+
 	ensembl := standin.New(standin.Config{Origin: standin.Proxy("http://127.0.0.1:7000")})
 	sites := http.NewServeMux()
 	sites.Handle(ensemblHost+"/", ensembl)
+	sites.Handle(downloadHost+"/", http.FileServer(http.Dir(f.dir)))
 	sites.Handle(publisherHost+"/", http.FileServer(http.Dir(f.dir)))
 
 	listener, err := net.Listen("tcp", "127.0.0.1:443")
 	if err != nil {
 		f.Fatal(err)
 	}
-	certificate := f.trustedCertificate(ensemblHost, publisherHost)
+	certificate := f.trustedCertificate(ensemblHost, downloadHost, publisherHost)
 	server := &http.Server{Handler: sites, TLSConfig: &tls.Config{Certificates: []tls.Certificate{certificate}}}
 	go server.ServeTLS(listener, "", "")
 	f.Cleanup(func() { server.Close() })
 
 	f.run(`echo 127.0.0.1 localhost "$(hostname)" "$@" >hosts
-		mount --bind hosts /etc/hosts`, ensemblHost, publisherHost)
+		mount --bind hosts /etc/hosts`, ensemblHost, downloadHost, publisherHost)
 
 	return publicServers{ensembl, filepath.Join(f.dir, "publisher.pub")}
 }
