@@ -110,7 +110,7 @@ func (c chain) checkLive() map[string]string {
 		"-o", "json").Output()
 
 	var result struct {
-		Checks []struct{ Check, State string }
+		Checks []struct{ Check, State, Detail string }
 	}
 	if err := json.Unmarshal(out, &result); err != nil {
 		c.t.Fatalf("%v (%v): %s", err, exit, out)
@@ -119,6 +119,9 @@ func (c chain) checkLive() map[string]string {
 	states := map[string]string{}
 	for _, check := range result.Checks {
 		states[check.Check] = check.State
+		if check.State == "failed" {
+			c.t.Logf("the check %s failed: %s", check.Check, check.Detail)
+		}
 	}
 	return states
 }

@@ -71,7 +71,9 @@ func judgeUpstream(group originGroup, u *status.Upstream) Result {
 func (g originGroup) mirrorState() apispec.UpstreamState {
 	var states []apispec.UpstreamState
 	for _, o := range g.states {
-		if o.State != string(health.Serving) {
+		// A new catalogue brings new probes, so a mirror that has just reported has no result for a moment.
+		awaitsProbe := o.State == string(health.Unknown) && o.Upstream != nil
+		if o.State != string(health.Serving) && !awaitsProbe {
 			continue
 		}
 

@@ -61,6 +61,10 @@ func TestOfflineMirrorNeedsNoStoredCanary(t *testing.T) {
 	c.Node.Origins = []status.Origin{mirrorOrigin(apispec.UpstreamStatus{State: apispec.UpstreamOffline})}
 	expect(t, c.checkAPI(t.Context())[0], OK, "")
 
+	// The node has just read the mirror's catalogue, and has not probed its test requests yet.
+	c.Node.Origins[0].State = "unknown"
+	expect(t, c.checkAPI(t.Context())[0], OK, "")
+
 	c.Path = "/lookup/id/absent"
 	expect(t, c.checkAPI(t.Context())[0], Failed, "prefetch")
 }
