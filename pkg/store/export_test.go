@@ -62,3 +62,10 @@ func (m *Memcached) DialFrom(host *simnet.Host) {
 		}
 	}
 }
+
+// SetLookup replaces the resolver.
+func (m *Memcached) SetLookup(lookup func(ctx context.Context, host string) ([]string, error)) {
+	for _, s := range m.servers {
+		s.dialer.lookup = lookup
+	}
+}

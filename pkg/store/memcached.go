@@ -189,6 +189,13 @@ func (m *Memcached) do(ctx context.Context, op *operation) {
 // GetBlob returns the data that [Memcached.PutBlob] stored under name. Blobs and responses have separate namespaces.
 // The caller must not modify the data.
 func (m *Memcached) GetBlob(ctx context.Context, name string) ([]byte, bool) {
+	// A node reads its blobs once, when it starts. No client waits then, but the server's name is not resolved yet.
+	patient, cancel := context.WithTimeout(ctx, max(pipelineTimeout, m.timeout))
+	defer cancel()
+
+	_, s := m.place(blobKey(name))
+	s.dialer.targets(patient) // if this fails, so does Get
+
 	r, _, ok := m.Get(ctx, blobKey(name))
 	if !ok {
 		return nil, false

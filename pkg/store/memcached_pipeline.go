@@ -151,8 +151,10 @@ func (p *pipeline) connect(ctx context.Context) (err error) {
 		return nil
 	}
 
-	at, dialer := address(p.server.name), net.Dialer{Timeout: p.timeout}
-	p.conn, err = dialer.DialContext(ctx, at.Network(), at.String())
+	ctx, cancel := context.WithTimeout(ctx, p.timeout)
+	defer cancel()
+
+	p.conn, err = p.server.dialer.dial(ctx)
 	if err == nil {
 		p.replies = bufio.NewReader(patientReader{p.conn, p.timeout})
 	}

@@ -37,6 +37,7 @@ var (
 // server is the client, concurrency limit and circuit breaker for one memcached server.
 type server struct {
 	name    string
+	dialer  *dialer
 	client  *memcache.Client
 	ahead   *memcache.Client // reads ahead, and cuts a reply after readAheadBytes
 	breaker *gobreaker.CircuitBreaker[struct{}]
@@ -50,15 +51,17 @@ type server struct {
 }
 
 // newClient returns a client that reads about maxReply bytes of a reply at most.
-func newClient(name string, timeout time.Duration, concurrency, maxReply int) *memcache.Client {
-	client := memcache.NewFromSelector(address(name))
+func newClient(d *dialer, timeout time.Duration, concurrency, maxReply int) *memcache.Client {
+	client := memcache.NewFromSelector(d.server)
 	client.Timeout = timeout
 	client.MaxIdleConns = concurrency
 
-	// The shorter dial keeps a request's total below 100 ms with the defaults.
-	dialer := net.Dialer{Timeout: timeout / 2}
-	client.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
-		c, err := dialer.DialContext(ctx, network, address)
+	client.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
+		// The shorter dial keeps a request's total below 100 ms with the defaults.
+		ctx, cancel := context.WithTimeout(ctx, timeout/2)
+		defer cancel()
+
+		c, err := d.dial(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -68,10 +71,12 @@ func newClient(name string, timeout time.Duration, concurrency, maxReply int) *m
 }
 
 func newServer(name string, timeout time.Duration, concurrency int, log *slog.Logger) *server {
+	d := newDialer(address(name))
 	s := &server{
 		name:   name,
-		client: newClient(name, timeout, concurrency, math.MaxInt),
-		ahead:  newClient(name, timeout, min(concurrency, maxBatches), readAheadBytes),
+		dialer: d,
+		client: newClient(d, timeout, concurrency, math.MaxInt),
+		ahead:  newClient(d, timeout, min(concurrency, maxBatches), readAheadBytes),
 		slots:  make(chan struct{}, concurrency),
 		wait:   timeout / 4,
 		breaker: gobreaker.NewCircuitBreaker[struct{}](gobreaker.Settings{
@@ -243,18 +248,3 @@ func isTimeout(err error) bool {
 	var dial *memcache.ConnectTimeoutError // does not implement net.Error
 	return (errors.As(err, &timeout) && timeout.Timeout()) || errors.As(err, &dial)
 }
-
-// address is a configured server address that implements memcache.ServerSelector. It is resolved on each dial, so a
-// store can start before the server's name resolves.
-type address string
-
-func (a address) Network() string {
-	if strings.Contains(string(a), "/") {
-		return "unix"
-	}
-	return "tcp"
-}
-
-func (a address) String() string                      { return string(a) }
-func (a address) PickServer(string) (net.Addr, error) { return a, nil }
-func (a address) Each(do func(net.Addr) error) error  { return do(a) }

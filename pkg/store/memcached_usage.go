@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"strconv"
 	"strings"
 	"time"
@@ -30,7 +29,7 @@ var errStats = errors.New("store: malformed stats reply from memcached")
 // configured Timeout, whichever is longer.
 func (m *Memcached) Usage(ctx context.Context) (sum Usage, err error) {
 	for _, name := range m.names {
-		u, err := usageOf(ctx, address(name), max(usageTimeout, m.timeout))
+		u, err := usageOf(ctx, m.servers[name].dialer, max(usageTimeout, m.timeout))
 		if err != nil {
 			return Usage{}, fmt.Errorf("store: %s: %w", name, err)
 		}
@@ -41,12 +40,11 @@ func (m *Memcached) Usage(ctx context.Context) (sum Usage, err error) {
 	return sum, nil
 }
 
-func usageOf(ctx context.Context, at address, timeout time.Duration) (Usage, error) {
+func usageOf(ctx context.Context, d *dialer, timeout time.Duration) (Usage, error) {
 	end := time.Now().Add(timeout)
 	ctx, cancel := context.WithDeadline(ctx, end)
 	defer cancel()
-	var d net.Dialer
-	c, err := d.DialContext(ctx, at.Network(), at.String())
+	c, err := d.dial(ctx)
 	if err != nil {
 		return Usage{}, err
 	}
