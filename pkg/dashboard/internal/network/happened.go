@@ -31,7 +31,13 @@ type story struct {
 	state      string
 	back       string // the subject's name, if it works again
 	byOperator bool
+	outSince   time.Time // when the subject last worked, if it is down or paused
 }
+
+func (s *story) isOut() bool { return s.state == down || s.state == paused }
+
+// isUnaskedPause reports whether s is what other nodes see of a node that starts or shuts down.
+func (s *story) isUnaskedPause() bool { return s.state == paused && !s.byOperator }
 
 // A subject is a region, a mirrored server, this node's data or the release.
 type subject struct {
@@ -52,18 +58,36 @@ func (c *chronicle) tell(of subject, s story) {
 		return
 	}
 
-	if before != nil && before.Lasts {
-		before.Lasts = false
+	// A node that starts takes no clients yet, so its outage goes on.
+	if before != nil && before.state == down && s.isUnaskedPause() {
+		return
+	}
 
-		isShutdown := before.state == paused && !before.byOperator && s.state == down
-		if isShutdown {
-			before.Text = ""
-		} else if s.back != "" && (before.state == down || before.state == paused) {
-			s.Text = s.back + " came back after " + duration(s.Time.Sub(before.Time)) + "."
-		}
+	s.outSince = s.Time
+	if before != nil && before.Lasts {
+		before.endWith(&s)
 	}
 
 	c.stories, c.latest[of] = append(c.stories, &s), &s
+}
+
+// endWith ends a fault by the next story of its subject.
+func (s *story) endWith(next *story) {
+	s.Lasts = false
+	if !s.isOut() {
+		return
+	}
+
+	// A shutdown begins with a pause, which needs no story of its own.
+	if s.isUnaskedPause() && next.state == down {
+		s.Text = ""
+	}
+
+	// To visitors, a pause and a stop in a row are one outage.
+	next.outSince = s.outSince
+	if next.back != "" {
+		next.Text = next.back + " came back after " + duration(next.Time.Sub(s.outSince)) + "."
+	}
 }
 
 // readEvents sets the stories, the newest first, and since when each region has been down or paused.
@@ -201,7 +225,7 @@ type outage struct {
 
 func (v *View) outages() (list []outage) {
 	for _, s := range v.stories {
-		if s.Lasts && (s.state == down || s.state == paused) {
+		if s.Lasts && s.isOut() {
 			list = append(list, outage{s.Time, strings.TrimSuffix(s.Text, ".")})
 		}
 	}

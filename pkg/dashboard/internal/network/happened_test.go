@@ -23,6 +23,7 @@ func TestOneStoryForOneCause(t *testing.T) {
 		return node(status.UpstreamState, "europe-1", 1, to, "the mirrored server is "+to+reason)
 	}
 	lost, back := asia(status.State, "unreachable", ""), asia(status.State, "serving", "")
+	unasked := asia(status.State, "draining", "")
 
 	const wentDown = "Asia Pacific went down. Its only node stopped answering. " +
 		"2 countries moved to Europe, and 1 to US East."
@@ -34,9 +35,19 @@ func TestOneStoryForOneCause(t *testing.T) {
 	}{
 		"a crash": {[]status.Event{node(status.State, "asia-1", 0, "unreachable", ""), lost,
 			node(status.Dead, "asia-1", 0, "dead", "")}, []string{wentDown}},
-		"a shutdown": {[]status.Event{asia(status.State, "draining", ""), lost}, []string{wentDown}},
+		"a shutdown": {[]status.Event{unasked, lost}, []string{wentDown}},
 		"a drain": {[]status.Event{asia(status.Drained, "draining", ""), asia(status.Resumed, "draining", ""), back},
 			[]string{"An operator paused Asia Pacific.", "Asia Pacific came back after 6 minutes."}},
+		"a start after a crash": {[]status.Event{lost, unasked, back},
+			[]string{"Asia Pacific went down.", "Asia Pacific came back after 6 minutes."}},
+		"a restart with a failed start": {[]status.Event{unasked, lost, unasked, lost, unasked, back},
+			[]string{"Asia Pacific went down.", "Asia Pacific came back after 15 minutes."}},
+		"a drain and a stop": {[]status.Event{asia(status.Drained, "draining", ""), lost, unasked, back},
+			[]string{"An operator paused Asia Pacific.", "Asia Pacific went down.", "Asia Pacific came back after 9 minutes."}},
+		"a drain during an outage": {[]status.Event{lost, asia(status.Drained, "unreachable", ""), back},
+			[]string{"Asia Pacific went down.", "Asia Pacific came back after 6 minutes."}},
+		"a drain after an outage": {[]status.Event{lost, asia(status.Drained, "draining", ""), back},
+			[]string{"Asia Pacific went down.", "An operator paused Asia Pacific.", "Asia Pacific came back after 6 minutes."}},
 		"a new region": {[]status.Event{asia(status.State, "unreachable", "asia is a new region; it is unreachable"), back},
 			[]string{"Asia Pacific joined the network."}},
 		"a removal": {[]status.Event{lost, asia(status.State, "", "")},
