@@ -650,3 +650,74 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: a}
             exp_annotations: {summary: "Cache misses on a are slow. Run edge top to see who sends them."}
+
+  # The node "files" serves only long downloads. On the node "both", short downloads outnumber a slow API.
+  - interval: 1m
+    input_series:
+      - series: mirrornet_request_duration_seconds_bucket{instance="files", cache="hit", le="0.5"}
+        values: 0+75x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="files", cache="hit", le="5"}
+        values: 0+100x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="files", cache="hit", le="+Inf"}
+        values: 0+100x20
+      - series: mirrornet_request_duration_seconds_count{instance="files", cache="hit"}
+        values: 0+100x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="files", cache="uri-miss", le="2"}
+        values: 0+100x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="files", cache="uri-miss", le="5"}
+        values: 0+600x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="files", cache="uri-miss", le="+Inf"}
+        values: 0+600x20
+      - series: mirrornet_request_duration_seconds_count{instance="files", cache="uri-miss"}
+        values: 0+600x20
+      - series: mirrornet_api_duration_seconds_bucket{instance="files", cache="hit", le="0.5"}
+        values: 0+0x20
+      - series: mirrornet_api_duration_seconds_bucket{instance="files", cache="hit", le="5"}
+        values: 0+0x20
+      - series: mirrornet_api_duration_seconds_bucket{instance="files", cache="hit", le="+Inf"}
+        values: 0+0x20
+      - series: mirrornet_api_duration_seconds_count{instance="files", cache="hit"}
+        values: 0+0x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="both", cache="hit", le="0.5"}
+        values: 0+9080x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="both", cache="hit", le="5"}
+        values: 0+9100x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="both", cache="hit", le="+Inf"}
+        values: 0+9100x20
+      - series: mirrornet_request_duration_seconds_count{instance="both", cache="hit"}
+        values: 0+9100x20
+      - series: mirrornet_api_duration_seconds_bucket{instance="both", cache="hit", le="0.5"}
+        values: 0+80x20
+      - series: mirrornet_api_duration_seconds_bucket{instance="both", cache="hit", le="5"}
+        values: 0+100x20
+      - series: mirrornet_api_duration_seconds_bucket{instance="both", cache="hit", le="+Inf"}
+        values: 0+100x20
+      - series: mirrornet_api_duration_seconds_count{instance="both", cache="hit"}
+        values: 0+100x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="both", cache="uri-miss", le="2"}
+        values: 0+9100x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="both", cache="uri-miss", le="5"}
+        values: 0+9600x20
+      - series: mirrornet_request_duration_seconds_bucket{instance="both", cache="uri-miss", le="+Inf"}
+        values: 0+9600x20
+      - series: mirrornet_request_duration_seconds_count{instance="both", cache="uri-miss"}
+        values: 0+9600x20
+      - series: mirrornet_api_duration_seconds_bucket{instance="both", cache="uri-miss", le="2"}
+        values: 0+100x20
+      - series: mirrornet_api_duration_seconds_bucket{instance="both", cache="uri-miss", le="5"}
+        values: 0+600x20
+      - series: mirrornet_api_duration_seconds_bucket{instance="both", cache="uri-miss", le="+Inf"}
+        values: 0+600x20
+      - series: mirrornet_api_duration_seconds_count{instance="both", cache="uri-miss"}
+        values: 0+600x20
+    alert_rule_test:
+      - alertname: MirrornetSlowHits
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: both}
+            exp_annotations: {summary: "Cache hits on both are slow."}
+      - alertname: MirrornetSlowMisses
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: both}
+            exp_annotations: {summary: "Cache misses on both are slow. Run edge top to see who sends them."}

@@ -42,6 +42,27 @@ func TestFilesHaveOneKeyAndTheirOwnStore(t *testing.T) {
 	})
 }
 
+func TestDownloadsStayOutOfTheAlertsOnSlowResponses(t *testing.T) {
+	rig.Run(t, func(t *testing.T, n *rig.Network) {
+		s := newMirroredSite(t, n, shortFile)
+		e := s.edge("europe-1")
+
+		s.want("a miss", e.Get(mirroredFile))
+		s.want("a hit", e.Get(mirroredFile))
+
+		const hits = `_duration_seconds_count{cache="hit",node="europe-1",region="europe"} `
+		page := e.MetricsPage()
+		for _, want := range []string{"mirrornet_request" + hits + "1\n", "mirrornet_api" + hits + "0\n"} {
+			if !strings.Contains(page, want) {
+				t.Errorf("the metrics lack %q:\n%s", want, page)
+			}
+		}
+		if strings.Contains(page, `mirrornet_api_duration_seconds_count{cache="uri-miss"`) {
+			t.Errorf("the download's miss counts as one of the API:\n%s", page)
+		}
+	})
+}
+
 func TestFilesAreNoOpenDoor(t *testing.T) {
 	rig.Run(t, func(t *testing.T, n *rig.Network) {
 		s := newMirroredSite(t, n, shortFile)

@@ -126,6 +126,7 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 		}
 
 		ex.snapshot, ex.outcome.Dataset = ex.dataset.topology.Snapshot(), ex.dataset.namespace
+		ex.outcome.IsFile = ex.dataset.holdsFiles
 		ex.dataset.nameIn(w.Header())
 
 		defer dp.end(sent, ex)

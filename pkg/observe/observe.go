@@ -49,6 +49,7 @@ type Outcome struct {
 	Cache    string // hit or the RFC 9211 fwd token; "" if the cache was not consulted
 	Tier     string // lane, memory, memcached, disk; "" unless stored
 	Source   string // upstream of a forwarded request
+	IsFile   bool   // the dataset is a mirrored download site
 
 	// The fields below appear only in the access log.
 	Protocol, Referer, UserAgent string
@@ -62,6 +63,7 @@ type Metrics struct {
 	requests  *prometheus.CounterVec
 	endpoints *prometheus.CounterVec
 	duration  *prometheus.HistogramVec
+	api       *prometheus.HistogramVec // duration without mirrored files
 	bytes     *prometheus.CounterVec
 	fetches   *prometheus.CounterVec
 	fetching  fetching
@@ -88,6 +90,7 @@ func NewMetrics(node, region string) *Metrics {
 		Help:    "Time from the request header to the end of the response. Excludes requests about this node.",
 		Buckets: durationBounds[:]},
 		[]string{"cache"})
+	m.api = newAPIDuration(reg)
 	m.bytes = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "mirrornet_response_bytes_total",
 		Help: "Body bytes sent."}, []string{"cache"})
 	m.fetches = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "mirrornet_fetches_total",
@@ -103,6 +106,20 @@ func NewMetrics(node, region string) *Metrics {
 	return m
 }
 
+// newAPIDuration returns the histogram of the alerts on slow responses. A download takes as long as its size and its
+// client's link demand, which says nothing about the node.
+func newAPIDuration(reg prometheus.Registerer) *prometheus.HistogramVec {
+	histogram := prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: "mirrornet_api_duration_seconds",
+		Help:    "Like mirrornet_request_duration_seconds, but without the files of mirrored download sites.",
+		Buckets: durationBounds[:]},
+		[]string{"cache"})
+	reg.MustRegister(histogram)
+
+	// A node that serves only files publishes it too. Otherwise, the alerts would take it for an older version.
+	histogram.WithLabelValues("hit")
+	return histogram
+}
+
 // Request counts a completed request.
 func (m *Metrics) Request(o Outcome) { m.Series(o).Add(o.Duration, o.Bytes) }
 
@@ -112,6 +129,7 @@ type labels struct {
 	class                              int // status / 100
 	dataset                            string
 	failed                             bool // status 5xx or 429; like why, it is not exported
+	isFile                             bool
 }
 
 // Series holds the counters for one combination of labels. Hot paths keep it to avoid the lookup.
@@ -121,12 +139,13 @@ type Series struct {
 	requests, bytes prometheus.Counter
 	endpoint        prometheus.Counter  // nil if no endpoint matched
 	duration        prometheus.Observer // nil for the actions self and block
+	apiDuration     prometheus.Observer // also nil for mirrored files
 }
 
 // Series returns the counters for the labels of o.
 func (m *Metrics) Series(o Outcome) *Series {
 	failed := o.Status >= 500 || o.Status == http.StatusTooManyRequests
-	l := labels{o.Action, o.Cache, o.Tier, o.Endpoint, o.Why, o.Status / 100, o.Dataset, failed}
+	l := labels{o.Action, o.Cache, o.Tier, o.Endpoint, o.Why, o.Status / 100, o.Dataset, failed, o.IsFile}
 	if s, ok := m.series.Load(l); ok {
 		return s.(*Series)
 	}
@@ -137,6 +156,9 @@ func (m *Metrics) Series(o Outcome) *Series {
 	}
 	if l.action != "self" && l.action != "block" {
 		s.duration = m.duration.WithLabelValues(l.cache)
+	}
+	if s.duration != nil && !l.isFile {
+		s.apiDuration = m.api.WithLabelValues(l.cache)
 	}
 	if l.endpoint != "" {
 		s.endpoint = m.endpoints.WithLabelValues(l.endpoint, l.cache, l.tier)
@@ -169,6 +191,9 @@ func (s *Series) Add(d time.Duration, bytes int64) {
 	s.bytes.Add(float64(bytes))
 	if s.duration != nil {
 		s.duration.Observe(d.Seconds())
+	}
+	if s.apiDuration != nil {
+		s.apiDuration.Observe(d.Seconds())
 	}
 	if s.endpoint != nil {
 		s.endpoint.Inc()
