@@ -21,7 +21,7 @@ func main() {
 	bin := flag.String("bin", "bin", "folder of the programs edge and origin")
 	flag.StringVar(&c.Dir, "dir", "run", "folder to write to")
 	flag.StringVar(&c.Regions, "regions", "regions", "folder of the region files to copy")
-	flag.StringVar(&c.Upstream, "upstream", "", "URL of an API to serve instead of the sample genome")
+	flag.StringVar(&c.Upstream, "upstream", "", "URL of an API to serve instead of the sample genome, or for what -db lacks")
 	flag.IntVar(&c.Offset, "offset", 0, "added to every port, to run beside another network")
 	flag.StringVar(&c.DB, "db", "", "data folder or genome file, made by origin load, to serve instead of the sample genome")
 	flag.StringVar(&c.Pinned, "pinned", "", "data folder or genome file to serve as a second dataset, called pinned")

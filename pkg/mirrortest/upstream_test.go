@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -48,5 +49,32 @@ func TestUpstream(t *testing.T) {
 	}
 	if r := n.Get(origin, "/lookup/id/ENSG00000139618"); r.StatusCode != 503 || r.Header.Get("Retry-After") == "" {
 		t.Errorf("uncached request: %d %s", r.StatusCode, r.Text)
+	}
+}
+
+func TestDemoServesOwnDataBeforeAnUpstream(t *testing.T) {
+	t.Parallel()
+
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		if r.URL.Path == "/info/data" {
+			fmt.Fprint(w, `{"releases":[115]}`)
+			return
+		}
+		fmt.Fprint(w, `{"from":"the upstream"}`)
+	}))
+	defer api.Close()
+
+	db := filepath.Join(t.TempDir(), "genome.sqlite")
+	writeRelease(t, db, 115)
+	n := Start(t, "-db", db, "-upstream", api.URL)
+
+	for target, want := range map[string]string{
+		"/lookup/id/ENSG00000157764":      "BRAF",
+		"/lookup/symbol/danio_rerio/braf": "the upstream",
+	} {
+		if r := n.Get(asia, target+"?content-type=application/json"); !strings.Contains(r.Text, want) {
+			t.Errorf("%s: got %s %s, want %q in it", target, r.Status, r.Text, want)
+		}
 	}
 }

@@ -186,12 +186,13 @@ func (d *demo) addresses() []string {
 
 func (d *demo) startOrigin() error {
 	args := []string{"serve", "--listen", d.origin(), "--site", fmt.Sprintf("http://127.0.0.1:%d", 8081+d.Offset)}
-	switch {
-	case d.Upstream != "":
-		args = append(args, "--upstream", d.Upstream)
-	case d.DB != "":
+	if d.DB != "" {
 		args = append(args, "--db", d.DB)
 	}
+	if d.Upstream != "" {
+		args = append(args, "--upstream", d.Upstream)
+	}
+
 	program := d.Origin
 	return d.processes.start(&process{
 		name: "origin", log: d.log("origin"), pidFile: d.pidFile("origin"), restart: shellLine(program, args...),

@@ -79,7 +79,7 @@ func (d *demo) show(ctx context.Context) error {
 	return nil
 }
 
-func (d *demo) hasOwnData() bool { return d.DB != "" && d.Upstream == "" }
+func (d *demo) hasOwnData() bool { return d.DB != "" }
 
 // firstRequest returns a target that the origin's data can answer.
 func (d *demo) firstRequest(ctx context.Context) (string, error) {

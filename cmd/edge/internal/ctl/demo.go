@@ -29,14 +29,12 @@ is installed, each edge gets one.`,
 	f.StringVar(&cfg.Dir, "dir", loopback.DefaultDir, "`folder` for the demo's settings, region files and logs")
 	f.IntVar(&cfg.Offset, "offset", 0, "`number` to add to every port")
 	f.StringVar(&cfg.DB, "db", "", "data `folder` or file, made by origin load, to serve instead of the sample genome")
-	f.StringVar(&cfg.Upstream, "upstream", "", "`URL` of an API to serve instead of the sample genome")
+	f.StringVar(&cfg.Upstream, "upstream", "", "`URL` of an API to serve instead of the sample genome, or for what --db lacks")
 	noTraffic := f.Bool("no-traffic", false, "send no made-up traffic; there is never any with --upstream")
 	region := f.String("region", "",
 		"add the edge of this `region` to a running demo; its file is DIR/regions/REGION.yaml")
 	c.RunE = func(c *cobra.Command, _ []string) (err error) {
 		switch {
-		case cfg.DB != "" && cfg.Upstream != "":
-			return cli.Usagef("--db and --upstream exclude each other; give only one")
 		case *region != "" && cfg.DB+cfg.Upstream != "":
 			return cli.Usagef("--region uses the running demo's origin; remove --db and --upstream")
 		case cfg.Offset < 0 || cfg.Offset > loopback.MaxOffset:
