@@ -244,3 +244,10 @@ func TestReloadDNSLimit(t *testing.T) {
 		t.Error("the limit still applies")
 	}
 }
+
+func TestReloadNamesTheRevisionThatOverridesTheRegionFiles(t *testing.T) {
+	parallelWithoutDetector(t)
+	w := newSignedNetwork(t, "europe")
+
+	w.expect(w.nodes[0].command("reload"), "revision 2-", "edge regions apply")
+}

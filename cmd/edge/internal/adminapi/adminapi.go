@@ -26,6 +26,9 @@ type Reload struct {
 	Applied      []string `json:"applied"` // nil if the node's version does not reload settings
 	NeedsRestart []string `json:"needs_restart,omitempty"`
 	Warnings     []string `json:"warnings,omitempty"`
+
+	// AppliedRevision is set if a revision overrides the node's region files, which the reload then does not apply.
+	AppliedRevision string `json:"applied_revision,omitempty"`
 }
 
 // NodeInfo is the statement that a node gossips about itself: its public addresses and the fingerprints of its gossip

@@ -43,6 +43,10 @@ If edge.yaml is invalid, the node keeps all its settings and the command fails.`
 				fmt.Fprintln(t, "edge restart cannot change the gossip address, or move a port to or from all "+
 					"interfaces. For that, stop and start the node.")
 			}
+			if r.AppliedRevision != "" {
+				fmt.Fprintf(t, "note: revision %s overrides the node's region files, so an edit there has no effect; "+
+					"to change a region, use edge regions export and edge regions apply\n", r.AppliedRevision)
+			}
 			for _, text := range r.Warnings {
 				fmt.Fprintln(t, "warning:", text)
 			}

@@ -67,6 +67,11 @@ func (r *reloader) reload() (adminapi.Reload, error) {
 		r.logger.Error("reload failed; keeping the previous version of the invalid files", "error", err)
 	}
 	result.Warnings = r.revisions.KeyWarnings()
+	result.AppliedRevision = string(r.revisions.Applied())
+	if result.AppliedRevision != "" {
+		r.logger.Info("a revision overrides the region files; to change a region, use edge regions apply",
+			"revision", result.AppliedRevision, "folder", r.config.Regions)
+	}
 	r.live.Notice()
 	return result, err
 }
