@@ -72,6 +72,7 @@ func newClient(d *dialer, timeout time.Duration, concurrency, maxReply int) *mem
 
 func newServer(name string, timeout time.Duration, concurrency int, log *slog.Logger) *server {
 	d := newDialer(address(name))
+
 	s := &server{
 		name:   name,
 		dialer: d,
@@ -98,6 +99,7 @@ func newServer(name string, timeout time.Duration, concurrency int, log *slog.Lo
 			},
 		}),
 	}
+
 	s.batcher.init()
 	return s
 }
