@@ -6,7 +6,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
+	"slices"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
@@ -140,6 +142,8 @@ type elementEncoder struct {
 	added map[string]bool
 	body  bytes.Buffer // of the current element
 
+	model headerModel
+
 	missing []string // what each element lacks
 	mayCut  bool     // the edge asks again for the elements that have no room
 }
@@ -188,9 +192,37 @@ func (enc *elementEncoder) render(ctx context.Context, req apispec.Request, a en
 	return err
 }
 
+// headerModel is the header of an earlier element, with all that it depends on besides [setOwnHeaders].
+type headerModel struct {
+	header    http.Header
+	species   string
+	tags      []string
+	overLimit bool
+}
+
+func (m *headerModel) fits(req apispec.Request, a ensembl.Answer) bool {
+	if m.header == nil {
+		return false
+	}
+	return m.species == req.Value("species") && slices.Equal(m.tags, a.Tags) && m.overLimit == a.OverLimit
+}
+
+// header returns the header of an element's GET response. The genes of one species differ only in ETag and Cache-Tag,
+// so a copy of an earlier header saves most of the work.
 func (enc *elementEncoder) header(req apispec.Request, a ensembl.Answer, body []byte) http.Header {
+	tag := enc.OriginTag(body)
+
+	if enc.model.fits(req, a) {
+		h := maps.Clone(enc.model.header)
+		setOwnHeaders(h, enc.state, req, a, tag)
+		return h
+	}
+
 	w := &capture{header: make(http.Header, 12)}
 	addMissing(w.header, enc.missing)
-	setSuccessHeaders(w, enc.state, req, a, etag(req.Format, body))
+	setSuccessHeaders(w, enc.state, req, a, tag)
+
+	enc.model = headerModel{header: maps.Clone(w.header), species: req.Value("species"), tags: slices.Clone(a.Tags),
+		overLimit: a.OverLimit}
 	return w.header
 }

@@ -54,9 +54,7 @@ func setSuccessHeaders(w http.ResponseWriter, s *state, req apispec.Request, a e
 	if a.OverLimit {
 		setFreshness(head, req.Endpoint, http.StatusBadRequest)
 	}
-	if !isProvisional(head) { // it must not validate a stored response
-		head.Set("ETag", tag)
-	}
+	setOwnHeaders(head, s, req, a, tag)
 
 	s.label(req, a.Tags).set(head)
 	if s.local != nil && head.Get(MissingField) != "" { // even without a species, it has the local release
@@ -65,13 +63,20 @@ func setSuccessHeaders(w http.ResponseWriter, s *state, req apispec.Request, a e
 
 	s.setFingerprint(head, s.scope(req, a.Tags))
 	head.Set("Vary", "Accept, Content-Type")
-	if tags := cacheTags(s, req, a.Tags); tags != "" {
-		head.Set("Cache-Tag", tags)
-	}
 	head.Set("Content-Type", render.ContentType(req.Format))
 	if req.Format == apispec.HTML {
 		varyByRoot(head, req.Root)
 		head.Set("Content-Security-Policy", frame.Policy)
+	}
+}
+
+// setOwnHeaders sets those headers of a successful response that depend on its body or on the ID in its path.
+func setOwnHeaders(head http.Header, s *state, req apispec.Request, a ensembl.Answer, tag string) {
+	if !isProvisional(head) { // it must not validate a stored response
+		head.Set("Etag", tag)
+	}
+	if tags := cacheTags(s, req, a.Tags); tags != "" {
+		head.Set("Cache-Tag", tags)
 	}
 }
 

@@ -306,6 +306,23 @@ func testElements(t *testing.T, h *Handler) {
 		}
 	}
 
+	// Each result has the header of its GET, whether it follows one of the same species or of another.
+	for _, request := range []string{part, part + " " + elements.TagsField + "=1"} {
+		results, err := elements.Decode(ask(h, "/id h1,h2,m1,m2,h3"+request).Body.Bytes(), 5)
+		if err != nil || len(results) != 5 {
+			t.Errorf("%s: %d results, %v", request, len(results), err)
+		}
+
+		for _, r := range results {
+			get := ask(h, "/id/"+r.ID).Header()
+			for _, name := range []string{"Etag", "Cache-Tag", apispec.ReleaseField, apispec.FingerprintField} {
+				if r.Header.Get(name) != get.Get(name) {
+					t.Errorf("%s: %s of %s is %q, and that of its GET %q", request, name, r.ID, r.Header.Get(name), get.Get(name))
+				}
+			}
+		}
+	}
+
 	// The GET of a long result is streamed, and so has another ETag.
 	content, _ := elements.Content(ask(h, "/id hlong0,hlong1"+part).Result())
 	body, _ := io.ReadAll(content)

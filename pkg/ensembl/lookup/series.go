@@ -11,6 +11,7 @@ import (
 )
 
 // expandedAtOnce is how many objects of a batch are expanded together. Some genes have thousands of transcripts.
+// Larger groups save little CPU time, and soon take more memory than a small origin has.
 const expandedAtOnce = 16
 
 // series describes a batch in chunks, sorted by ID, and calls edit on each entry. If null is set, an ID without an

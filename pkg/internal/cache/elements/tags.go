@@ -44,8 +44,21 @@ func derivedTag(mark string, r Result) (tag string, ok bool) {
 	return "", false
 }
 
+// OriginTag returns the ETag for an origin's result in this list. That is the mark if the edge derives the tags, so the
+// origin need not hash the body.
+func (e *Encoder) OriginTag(body []byte) string {
+	if e.marksTags {
+		return asOrigin
+	}
+	return OriginTag(body)
+}
+
 // withMark returns the header of r, or a copy with the mark that stands for its ETag.
 func withMark(r Result) http.Header {
+	if tag := r.Header.Get("Etag"); tag == "" || tag == asOrigin {
+		return r.Header
+	}
+
 	for _, mark := range [...]string{asOrigin, asMirror} {
 		if tag, _ := derivedTag(mark, r); slices.Equal(r.Header["Etag"], []string{tag}) {
 			marked := maps.Clone(r.Header)

@@ -78,6 +78,8 @@ func (e *Encoder) Add(r Result) {
 	if r.BatchOnly {
 		kind = kindBatch
 	}
+
+	e.grow(len(r.Body))
 	b := put(put(put(e.Bytes, r.ID), kind), r.Body)
 	for name := range e.last {
 		if _, ok := r.Header[name]; !ok {
@@ -90,6 +92,18 @@ func (e *Encoder) Add(r Result) {
 		}
 	}
 	e.Bytes, e.last = put(b, ""), r.Header
+}
+
+// grow makes room for a result with a body of this length. It doubles the list, up to [MaxBytes]. append would add only
+// a quarter, and so copy each byte about five times.
+func (e *Encoder) grow(length int) {
+	const usualHeader = 1 << 10
+
+	needed := len(e.Bytes) + length + usualHeader
+	if needed > cap(e.Bytes) {
+		doubled := min(2*len(e.Bytes), MaxBytes)
+		e.Bytes = append(make([]byte, 0, max(needed, doubled)), e.Bytes...)
+	}
 }
 
 func put[T string | []byte](b []byte, s T) []byte {
