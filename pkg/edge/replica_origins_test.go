@@ -26,6 +26,7 @@ type speciesOrigin struct {
 	published bool
 	partial   bool     // it holds only human
 	reformed  bool     // all its endpoints have another description
+	namesIDs  bool     // each element of a batch has its ID
 	lacks     []string // kinds of human databases
 	status    int      // if not zero, replaces each response except those to probes; 102 hangs
 }
@@ -103,7 +104,7 @@ func (o speciesOrigin) serve(w http.ResponseWriter, r *http.Request) {
 
 		var out elements.Encoder
 		for _, id := range batch.IDs {
-			out.Add(elements.Result{ID: id, Header: o.header(id), Body: []byte(o.result(id))})
+			out.Add(elements.Result{ID: id, Header: o.header(id), Body: []byte(o.element(id))})
 		}
 		out.Respond(w)
 
@@ -116,6 +117,14 @@ func (o speciesOrigin) serve(w http.ResponseWriter, r *http.Request) {
 // result is the same from all origins that have equal data for the subject.
 func (o speciesOrigin) result(subject string) string {
 	return fmt.Sprintf("%q", o.release+" "+o.header(subject).Get(apispec.FingerprintField))
+}
+
+// element is the result for one ID of a batch.
+func (o speciesOrigin) element(id string) string {
+	if !o.namesIDs {
+		return o.result(id)
+	}
+	return fmt.Sprintf(`{"id":%q,"data":%s}`, id, o.result(id))
 }
 
 // replicaScene has origins and nodes on a line, with real probes and delays. The leading origin is "europe-origin".

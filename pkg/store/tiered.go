@@ -37,6 +37,21 @@ func NewTiered(upper, lower Store) Store {
 	return t
 }
 
+type aboveDiskKey struct{}
+
+// AboveDisk returns a context with which Get and Put of a store from [NewTiered] use only the tiers above its [Disk].
+// That suits responses which cost less to fetch again than a file does. An earlier record on the disk stays. A Disk
+// without a tier above it is used as ever, and so is one for a long body.
+func AboveDisk(ctx context.Context) context.Context {
+	return context.WithValue(ctx, aboveDiskKey{}, true)
+}
+
+// skipsLower reports whether the lower tier is a disk that ctx leaves out.
+func (t *tiered) skipsLower(ctx context.Context) bool {
+	_, isDisk := t.lower.(*Disk)
+	return isDisk && ctx.Value(aboveDiskKey{}) != nil
+}
+
 // DiskOf returns the disk tier at the bottom of s, or nil.
 func DiskOf(s Store) *Disk {
 	switch t := s.(type) {
@@ -97,6 +112,10 @@ func (t *tiered) get(ctx context.Context, key string) (*Response, time.Duration,
 		}
 		return r, left, from, true
 	}
+	if t.skipsLower(ctx) {
+		return nil, 0, "", false
+	}
+
 	r, left, from, ok := getWithTTL(ctx, t.lower, key)
 	if !ok || r.Body.source != nil {
 		return r, left, from, ok
@@ -140,7 +159,9 @@ func (t *tiered) Put(ctx context.Context, r *Response, keep time.Duration) {
 	}
 
 	t.upper.Put(ctx, r, keep)
-	t.lower.Put(ctx, r, keep)
+	if !t.skipsLower(ctx) {
+		t.lower.Put(ctx, r, keep)
+	}
 }
 
 // Delete removes key from the lower tier first, so that a concurrent Get cannot refill the upper tier.

@@ -35,6 +35,28 @@ func TestSecondHitFillsMemory(t *testing.T) {
 	}
 }
 
+func TestAboveDisk(t *testing.T) {
+	memory, shared := store.NewMemory(store.MemoryConfig{}), store.NewMemory(store.MemoryConfig{})
+	disk := diskOn(t, store.DiskConfig{})
+	s := store.NewTiered(memory, store.NewTiered(shared, disk))
+	above := store.AboveDisk(t.Context())
+
+	earlier, later := storetest.Sample("k", 10), storetest.Sample("k", 20)
+	disk.Put(t.Context(), earlier, time.Hour)
+	if _, tier, found := s.Get(above, "k"); found {
+		t.Errorf("got a record from %s, want none", tier)
+	}
+
+	s.Put(above, later, time.Hour)
+	storetest.Present(t, memory, later)
+	storetest.Present(t, shared, later)
+	storetest.Present(t, disk, earlier)
+
+	// No other tier could take the record.
+	store.NewTiered(nil, disk).Put(above, later, time.Hour)
+	storetest.Present(t, disk, later)
+}
+
 func TestLongBodyHidesTheUpperTiersRecord(t *testing.T) {
 	s := store.NewTiered(store.NewMemory(store.MemoryConfig{}), store.NewMemory(store.MemoryConfig{}))
 	s.Put(t.Context(), storetest.Sample("k", 10), time.Hour)

@@ -36,6 +36,11 @@ func (s *Source) adopt(ctx context.Context, gathered *gather.Results, answer *fe
 	results []elements.Result) error {
 	adopter := gathered.Cache.NewAdopter(answer, http.StatusOK)
 
+	storing := ctx
+	if s.StaysOffDisk(answer.Source) {
+		storing = store.AboveDisk(ctx)
+	}
+
 	for _, r := range results {
 		// A source must not put an ID into the store that nobody has asked for.
 		i, inBatch := gathered.Batch.Index(r.ID)
@@ -68,7 +73,7 @@ func (s *Source) adopt(ctx context.Context, gathered *gather.Results, answer *fe
 		}
 
 		// The body is copied, or the store would keep the whole list in memory.
-		response := adopter.Adopt(ctx, request, r.Header, bytes.Clone(r.Body))
+		response := adopter.Adopt(storing, request, r.Header, bytes.Clone(r.Body))
 		if err := s.use(gathered, answer.Source, candidate{Result: r, position: i, response: response}); err != nil {
 			return err
 		}

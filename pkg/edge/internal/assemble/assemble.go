@@ -78,6 +78,8 @@ type Source struct {
 	// Refuse builds the error for an answer that lacks usable elements. otherData says that an origin has sent results
 	// with other data.
 	Refuse func(_ *fetch.Answer, otherData bool) error
+	// StaysOffDisk reports whether a responder's results are stored only in the tiers above the disk.
+	StaysOffDisk func(responder fetch.Source) bool
 
 	Whole      bool // the batch is for a client, who can use the ordinary response; false if it is for another edge
 	FromMirror bool // an origin is a mirror, and may wait for another server

@@ -108,7 +108,8 @@ func newJob(t *testing.T, n *simnet.Network, s servers, kind fetch.Kind) *job {
 	batch := elements.Split(index, post, elements.Fields([]byte(`{"ids":["A","B"]}`)))
 
 	return &job{catalogue: version, Job: assemble.NewJob(engine, version, batch, whole, false), Source: assemble.Source{
-		Network: network, NeighbourWait: time.Second, Deadline: time.Now().Add(time.Minute),
+		StaysOffDisk: func(fetch.Source) bool { return false },
+		Network:      network, NeighbourWait: time.Second, Deadline: time.Now().Add(time.Minute),
 		Outgoing: fetch.Request{Method: "POST", Header: http.Header{}},
 		Send: func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) {
 			return network.Do(ctx, source(kind), out)

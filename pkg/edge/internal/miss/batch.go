@@ -130,6 +130,15 @@ func (b *Batch) describe(resp *httpcache.Response) *httpcache.Response {
 // readElements looks up the elements of the request. One that is only stored stale has its copy, but counts as missing.
 // The result is nil if the body cannot be split. The caller closes it.
 func (m *miss) readElements(ctx context.Context, req *httpcache.Request) *gather.Results {
+	job := m.newJob(req)
+	if job == nil {
+		return nil
+	}
+	return job.Read(ctx)
+}
+
+// newJob splits the body of the request. It returns nil if that is not possible.
+func (m *miss) newJob(req *httpcache.Request) *gather.Job {
 	b := m.Batch
 	if b == nil {
 		return nil
@@ -139,7 +148,7 @@ func (m *miss) readElements(ctx context.Context, req *httpcache.Request) *gather
 	if list == nil {
 		return nil
 	}
-	return assemble.NewJob(&m.batches, b.catalogue, list, req, m.fromMirror).Read(ctx)
+	return assemble.NewJob(&m.batches, b.catalogue, list, req, m.fromMirror)
 }
 
 // allStored returns the argument of [Caller.AwaitTurn]: a function that reports whether each element of a batch is

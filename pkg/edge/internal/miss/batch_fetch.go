@@ -92,10 +92,13 @@ func (m *miss) collect(ctx context.Context, at attempt, req *httpcache.Request, 
 	}
 
 	// The body is not a list that can be split. The origin knows how to answer it.
-	batch := m.readElements(ctx, req)
-	if batch == nil {
+	job := m.newJob(req)
+	if job == nil {
 		return nil, gather.ErrWhole
 	}
+	job.SkipsDisk = m.skipsDisk(at)
+
+	batch := job.Read(ctx)
 	batch.InBackground = m.background
 
 	source := &assemble.Source{
@@ -108,6 +111,8 @@ func (m *miss) collect(ctx context.Context, at attempt, req *httpcache.Request, 
 		Whole:      to == forClient, // a client can use the ordinary response in place of elements
 		FromMirror: m.fromMirror,
 		InOutage:   m.Snapshot.Down,
+
+		StaysOffDisk: m.staysOffDisk,
 	}
 	source.Send = func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) { return at.send(m, ctx, at, out) }
 

@@ -17,8 +17,12 @@ func (m *miss) nearReplicas() []fetch.Source {
 
 // mayHold reports whether a replica may have the data. It must be certain to if no other source can follow.
 func (m *miss) mayHold(replica fetch.Source) bool {
-	prospect := m.Catalogue.View().Prospect(replica.Name, m.Method, m.Target, m.Header)
+	prospect := m.prospect(replica)
 	return prospect == leader.Certain || (prospect == leader.Possible && m.Resendable)
+}
+
+func (m *miss) prospect(replica fetch.Source) leader.Prospect {
+	return m.Catalogue.View().Prospect(replica.Name, m.Method, m.Target, m.Header)
 }
 
 // allowForPartialReplicas adapts the origins' step. A partial replica passes its health checks, but may answer 421.

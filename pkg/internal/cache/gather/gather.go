@@ -56,7 +56,7 @@ type Engine struct {
 	claims claims
 }
 
-// Job describes a batch. It does not change.
+// Job describes a batch. It does not change once it is read.
 type Job struct {
 	*Engine
 	Batch   *elements.Batch
@@ -67,6 +67,8 @@ type Job struct {
 	Key func(target, accept string) string
 	// BatchOnly means that no result is the response to a GET. An element then has only its second key.
 	BatchOnly bool
+	// SkipsDisk makes [Job.Read] look only in the tiers above the disk.
+	SkipsDisk bool
 	// Doubts reports whether an absence with this header may be false.
 	Doubts func(http.Header) bool
 }

@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/internal/cache/httpcache"
 	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/store"
 )
 
 // This file finds the elements of a batch in the store. The first row that fits decides:
@@ -31,6 +32,10 @@ const workers = 32
 
 // Read looks up the elements. The caller closes the Results.
 func (j *Job) Read(ctx context.Context) *Results {
+	if j.SkipsDisk {
+		ctx = store.AboveDisk(ctx)
+	}
+
 	r := &Results{Job: j, Began: j.Cache.Settings().Now()}
 	r.Elements = make([]Element, len(j.Batch.IDs))
 
