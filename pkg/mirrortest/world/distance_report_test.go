@@ -42,6 +42,7 @@ type goal struct {
 	peers  []way // the fastest counts
 	factor float64
 
+	peerState    cacheState    // of the peers' rows, if it is not that of the edge's row
 	orPerRequest time.Duration // the edge may instead take this much longer for each request
 	inBytes      bool          // the goal is about the long link, and not the time
 }
@@ -55,6 +56,8 @@ func goalsOf(r *row) []goal {
 		return r.job.goals[r.way]
 	case r.way == viaEdgeReplica && r.state == emptyCache:
 		return []goal{{peers: []way{replicaItself}, factor: 1.25, orPerRequest: allowance}}
+	case r.way == viaEdgeReplica && r.state == reordered: // the replica has no cache, so it has only this row
+		return []goal{{peers: []way{replicaItself}, peerState: emptyCache, factor: 0.8}}
 	case r.way != viaEdge:
 		return nil
 
@@ -85,7 +88,7 @@ type verdict struct {
 func (g goal) judge(r *row, all []*row) (verdict, bool) {
 	var peers []*row
 	for _, other := range all {
-		if other.job == r.job && other.state == r.state && slices.Contains(g.peers, other.way) {
+		if other.job == r.job && other.state == cmp.Or(g.peerState, r.state) && slices.Contains(g.peers, other.way) {
 			peers = append(peers, other)
 		}
 	}
@@ -150,6 +153,7 @@ func TestVerdicts(t *testing.T) {
 
 	edge := measured(viaEdge, 100, 9, 1, 3)
 	all := []*row{edge, measured(direct, 50, 6), measured(viaNginx, 400, 2)}
+	all = append(all, &row{job: lookups, state: reordered, way: replicaItself, runs: []cost{{took: 4 * time.Second}}})
 	nginx := []way{viaNginx}
 
 	for _, c := range []struct {
@@ -162,6 +166,8 @@ func TestVerdicts(t *testing.T) {
 			verdict{viaNginx, 1.5, 1.5}},
 		{"a smaller allowance", goal{peers: nginx, factor: 1.1, orPerRequest: 1}, verdict{viaNginx, 1.5, 1.1}},
 		{"bytes", goal{peers: nginx, factor: 0.5, inBytes: true}, verdict{viaNginx, 0.25, 0.5}},
+		{"a peer in another state", goal{peers: []way{replicaItself}, peerState: reordered, factor: 0.8},
+			verdict{replicaItself, 0.75, 0.8}},
 		{"a missing peer", goal{peers: []way{viaNginx, replicaItself}, factor: 1.1}, verdict{}},
 	} {
 		if got, _ := c.goal.judge(edge, all); got != c.want {

@@ -106,8 +106,8 @@ type cost struct {
 // 256 kB for tabix, which is its best size. A download has no slices, because each would cost a round trip. The genomes
 // and variants are real. The file for tabix repeats those variants on 20 chromosomes, with made-up genotypes.
 //
-// An edge splits each new batch of genes and writes a file for each gene. That work is noticeable only with a replica,
-// where no long round trip hides it.
+// An edge splits each new batch of genes, and stores each gene. That work is noticeable only with a replica, where no
+// long round trip hides it. It keeps a replica's genes in memory, and writes a file for each gene from the origin.
 func TestDistance(t *testing.T) {
 	if !*measureDistance {
 		t.Skip("a benchmark: make bench-distance")
