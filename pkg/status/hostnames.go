@@ -52,7 +52,8 @@ func hostnameWarnings(name region.Name, faults []HostnameFault) (list []string) 
 		faults = slices.DeleteFunc(faults, isAlike)
 
 		list = append(list, fmt.Sprintf("region %s: %s cannot stand in for %s: %s; "+
-			"add each such hostname to the certificate there, and to the proxy's server names",
+			"with automatic certificates, delegate each such hostname, and read /readyz?verbose there; "+
+			"otherwise add it to the certificate there, and to the proxy's server names",
 			name, strings.Join(first.Nodes, ", "), strings.Join(hostnames, ", "), first.Cause))
 	}
 	return list
