@@ -17,6 +17,7 @@ type Setup struct {
 	BBR        BBR          `json:"bbr,omitempty"`
 	UntestedGo UntestedGo   `json:"untested_go,omitempty"`
 	DNS        string       `json:"dns,omitempty"`
+	DNSNames   []string     `json:"dns_names,omitempty"`
 	Admin      string       `json:"admin"`
 	GuardReads bool         `json:"guard_reads,omitempty"`
 	Advertise  string       `json:"advertise,omitempty"`

@@ -29,9 +29,10 @@ hostnames. It gets the other regions' addresses from the running node.
 With --regions and without --config, only the region files are validated. Use
 this in the CI of a configuration repository.
 
-With --live, the command checks the running node from a client's side: DNS,
-certificate, ports, clock, memcached, GeoIP, origins and an API request. It says
-what to do about each fault. The exit status is 1 if a check fails.`,
+With --live, the command checks the running node from a client's side: DNS and
+its delegation, certificate, ports, clock, memcached, GeoIP, origins and an API
+request. It says what to do about each fault. The exit status is 1 if a check
+fails.`,
 		Example: `  edge check
   edge check --config /etc/mirrornet/edge.yaml
   edge check --regions ./regions

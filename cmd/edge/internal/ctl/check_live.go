@@ -145,11 +145,22 @@ func (cl *client) runChecks(ctx context.Context, where string, cfg livecheck.Con
 	machine, _ := os.Hostname()
 	cfg.Local = machine != "" && machine == cfg.Node.Setup.Machine
 
+	cfg.Delegation, err = cl.runningDelegation(where, cfg.Node)
 	results := livecheck.Run(ctx, cfg)
+	if err != nil && cfg.Node.Setup.DNS != "" {
+		results = append(results, uncheckedDelegation(err))
+	}
 	if ownFile {
 		results = slices.Insert(results, 1, cl.settingsResult())
 	}
 	return results
+}
+
+func uncheckedDelegation(err error) livecheck.Result {
+	cause, _, _ := strings.Cut(err.Error(), "\n")
+	return livecheck.Result{Check: "delegation", State: livecheck.Warning,
+		Detail: "the delegation was not checked, because the node's regions are unknown: " + cause,
+		Advice: "Check again, with the node's own version of this program."}
 }
 
 func nodeFailure(detail, advice string) []livecheck.Result {
@@ -187,6 +198,12 @@ func (r liveReport) table(t *tabwriter.Writer) {
 		fmt.Fprintf(t, "%s\t%s\t%s\n", result.State, result.Check, detail)
 		if result.Advice != "" {
 			fmt.Fprintf(t, "\t\t→ %s\n", result.Advice)
+		}
+		for _, record := range result.Delete {
+			fmt.Fprintf(t, "\t\t  delete %s\n", record)
+		}
+		for _, record := range result.Add {
+			fmt.Fprintf(t, "\t\t  add    %s\n", record)
 		}
 	}
 

@@ -320,6 +320,13 @@ func (s *setup) printNextSteps(c *cobra.Command, cfg settings.Config, m *region.
 	}
 	s.printOriginFlags(out, cfg)
 
+	if s.invitation != nil {
+		// After a killed join, the network already has the region that the first run added.
+		for _, text := range s.invitation.delegationAdvice(m, !s.knownRegion() || s.invitation.Resumed) {
+			fmt.Fprintln(out, text)
+		}
+	}
+
 	thisNode := "--config " + shellWord(cfg.File) // the machine may have other nodes
 	switch {
 	case s.invitation != nil:

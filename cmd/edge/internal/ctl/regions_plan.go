@@ -36,7 +36,7 @@ type move struct {
 	Countries []string    `json:"countries"`
 }
 
-func newPlan(base *revision.Base, draft revision.Draft) (plan, error) {
+func (r *reviser) newPlan(base *revision.Base, draft revision.Draft) (plan, error) {
 	before, err := base.Map(base.Files)
 	if err != nil {
 		return plan{}, err
@@ -55,6 +55,7 @@ func newPlan(base *revision.Base, draft revision.Draft) (plan, error) {
 	}
 	p.Notes = append(p.Notes, datasetNotes(before, after)...)
 	p.Notes = append(p.Notes, replicaNotes(before, after)...)
+	p.Notes = append(p.Notes, r.delegationNotes(before, after)...)
 
 	if base.Current.ID == "" {
 		p.Notes = append(p.Notes, "This is the first revision, so it is compared with this node's regions folder. "+

@@ -104,7 +104,7 @@ func (r *reviser) revise(base *revision.Base, draft revision.Draft) error {
 		return err
 	}
 
-	p, err := newPlan(base, draft)
+	p, err := r.newPlan(base, draft)
 	if err != nil {
 		return err
 	}

@@ -61,6 +61,9 @@ type Offer struct {
 
 	// HasOriginKey means that the Welcome has that key. NotCopied still names its setting, for older newcomers.
 	HasOriginKey bool `json:"has_origin_key,omitempty"`
+
+	AnswersDNS bool     `json:"answers_dns,omitempty"` // a node of the network is a name server
+	DNSNames   []string `json:"dns_names,omitempty"`   // the inviter's listen.dns.names
 }
 
 // An Application describes the newcomer.

@@ -164,7 +164,8 @@ func (s *Service) checkAdmission(c call) (grant []byte, err error) {
 
 	for _, i := range s.recentlyUsed(c.invitation.ID) {
 		if i.Node == a.Node && i.Gossip != a.Gossip {
-			return nil, fmt.Errorf("--node: a node named %s has just joined at %s; choose another name", a.Node, i.Gossip)
+			return nil, fmt.Errorf("--node: a node named %s has just joined at %s; choose another name%s",
+				a.Node, i.Gossip, AdviseOnReplacing(a.Node))
 		}
 	}
 
@@ -173,6 +174,13 @@ func (s *Service) checkAdmission(c call) (grant []byte, err error) {
 		return nil, err
 	}
 	return grant, s.config.Network.Check(c.invitation.Region, grant, a)
+}
+
+// AdviseOnReplacing ends the refusal of a newcomer that has another node's name or address. The network needs a while
+// to notice a death, so that node may be the one that the newcomer replaces.
+func AdviseOnReplacing(node string) string {
+	return ". If this machine replaces that node, make sure that it is off, " +
+		"and run on another node: edge members forget " + node
 }
 
 func (s *Service) check(ctx context.Context, c call) (any, error) {

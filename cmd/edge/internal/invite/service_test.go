@@ -295,6 +295,7 @@ func TestNameOfANodeThatHasNotStarted(t *testing.T) {
 	twin := Application{Node: newcomer.Node, Gossip: netip.MustParseAddrPort("192.0.2.2:7946")}
 	_, err := NewClient(r.issue()).Redeem(t.Context(), twin)
 	wantError(t, err, "has just joined")
+	wantError(t, err, "edge members forget "+newcomer.Node)
 }
 
 func TestPortIsOpenOnlyWhileNeeded(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"context"
 	"crypto/x509"
 	"fmt"
+	"net"
 	"net/netip"
 	"slices"
 	"strings"
@@ -41,6 +42,10 @@ type Result struct {
 	State   State  `json:"state"`
 	Detail  string `json:"detail"`
 	Advice  string `json:"advice,omitempty"` // what to do about a warning or failure
+
+	// Delete and Add hold the DNS records that the advice is about, as lines of a zone file.
+	Delete []string `json:"delete,omitempty"`
+	Add    []string `json:"add,omitempty"`
 }
 
 // Node is the part of the admin listener's /status.json that the checks use.
@@ -61,6 +66,8 @@ type Config struct {
 	Clock Reading // of the node's clock
 	Local bool    // the node runs on this machine
 
+	Delegation Delegation // its zero value turns that check off
+
 	Timeout  time.Duration  // of one request
 	Resolver string         // host:port of a DNS server; empty means the system's resolver
 	Roots    *x509.CertPool // the authorities that clients trust; nil means the system's
@@ -76,6 +83,7 @@ type checker struct {
 	Config
 	setup  adminapi.Setup
 	region status.Region // the node's own
+	dial   dialFunc      // for the queries of checkDelegation
 
 	sites func() []site
 	peers func() []peer
@@ -87,12 +95,13 @@ func Run(ctx context.Context, cfg Config) []Result {
 	defer cancel()
 
 	c := &checker{Config: cfg, setup: *cfg.Node.Setup, region: cfg.Node.region(cfg.Node.Region)}
+	c.dial = new(net.Dialer).DialContext
 	c.sites = sync.OnceValue(func() []site { return c.visitSites(ctx) })
 	c.peers = sync.OnceValue(func() []peer { return c.askPeers(ctx) })
 
 	type check func(context.Context) []Result
 	checks := []check{
-		c.checkState, c.checkNames, c.checkFamilies, c.checkURLs, c.checkCertificates,
+		c.checkState, c.checkNames, c.checkDelegation, c.checkFamilies, c.checkURLs, c.checkCertificates,
 		c.checkListeners, c.checkHTTP3, c.checkNameServer, c.checkGossip, c.checkAdvertise, c.checkAdmin,
 		c.checkClock, c.checkBBR, c.checkGo, c.checkMemcached, c.checkDisk, c.checkGeoIP,
 		c.checkOrigins, c.checkAPI, c.checkDatasets, c.checkWarnings,

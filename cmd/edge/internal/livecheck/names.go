@@ -3,7 +3,6 @@ package livecheck
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"net/netip"
 	"net/url"
@@ -76,7 +75,7 @@ func (c *checker) lookUp(ctx context.Context, host string) ([]netip.Addr, error)
 		if err != nil {
 			return nil, err
 		}
-		found = append(found, addressesIn(reply)...)
+		found = append(found, addressesIn(reply.Answer)...)
 	}
 	return found, nil
 }
@@ -89,14 +88,11 @@ func (c *checker) query(ctx context.Context, network, server, host string, kind 
 		return nil, err
 	}
 
-	if reply.Rcode != dns.RcodeSuccess && reply.Rcode != dns.RcodeNameError {
-		return nil, fmt.Errorf("the server returns %s", dns.RcodeToString[reply.Rcode])
-	}
-	return reply, nil
+	return reply, checkRcode(reply)
 }
 
-func addressesIn(reply *dns.Msg) (found []netip.Addr) {
-	for _, record := range reply.Answer {
+func addressesIn(records []dns.RR) (found []netip.Addr) {
+	for _, record := range records {
 		var ip net.IP
 		switch record := record.(type) {
 		case *dns.A:
@@ -107,7 +103,7 @@ func addressesIn(reply *dns.Msg) (found []netip.Addr) {
 
 		a, valid := netip.AddrFromSlice(ip)
 		if valid {
-			found = append(found, a)
+			found = append(found, a.Unmap())
 		}
 	}
 	return found
@@ -234,11 +230,21 @@ func (c *checker) judgeNameServer(ctx context.Context) Result {
 		return elsewhere
 	}
 
-	host := (&url.URL{Host: c.region.Host}).Hostname()
+	host := c.servedHostname()
+	if host == "" {
+		return skipped("the network has no hostname to ask for")
+	}
+
 	results := each(servers, func(server string) Result {
 		return worst(each([]string{"udp", "tcp"}, func(network string) Result {
 			reply, err := c.query(ctx, network, server, host, dns.TypeA)
+			_, hasReplied := errors.AsType[rcodeError](err)
+
 			switch {
+			case hasReplied:
+				return failed("%s over %s: %v for %s", server, network, err, host).
+					advise("If another name server has this address, stop it, or correct the setting addresses. " +
+						"Otherwise read the node's log.")
 			case err != nil:
 				return failed("%s over %s: %s", server, network, c.cause(err)).
 					advise("Open UDP and TCP port %s in the firewall, and check listen.dns.listen.", portOf(server))
@@ -250,4 +256,16 @@ func (c *checker) judgeNameServer(ctx context.Context) Result {
 		})...)
 	})
 	return worst(results...)
+}
+
+// servedHostname returns a name that the node's name server must know, or "". A removed region has no hostname, and
+// another may have an address in its place.
+func (c *checker) servedHostname() string {
+	for _, base := range append([]string{"//" + c.region.Host}, c.Node.Canonical...) {
+		u, err := url.Parse(base)
+		if err == nil && u.Hostname() != "" && net.ParseIP(u.Hostname()) == nil {
+			return u.Hostname()
+		}
+	}
+	return ""
 }

@@ -31,6 +31,10 @@ func (c *checker) checkState(context.Context) []Result {
 	switch {
 	case n.Isolated:
 		r = failed("it reaches no origin and no other region").advise("Check its routes, firewall and resolver.")
+	case c.region.Name == "":
+		r = warning("the network has no region %s, so the node gets no clients", n.Region).
+			advise("If you have removed the region, run edge members leave on this node. " +
+				"Otherwise add the region's file with edge regions apply.")
 	case self.Drained != "":
 		r = warning("the node is drained").advise("To end the drain, run edge resume %s.", n.Node)
 	case c.region.Drained != "":

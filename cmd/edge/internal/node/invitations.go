@@ -243,7 +243,8 @@ func (i invitingNode) Offer(name region.Name) (invite.Offer, error) {
 		Inviter: i.config.Node, Label: i.config.Label, Encrypted: len(i.keys.gossipKeys()) > 0,
 		Members: []netip.AddrPort{i.cluster.gossip.Addr()}, OperatorKeys: i.revisions.Trust().Keys.PEM(),
 		Files: i.revisions.Files(), Settings: current.Shared(), NotCopied: append(current.Unshared(), replicas...),
-		HasOriginKey: i.originKey() != nil,
+		HasOriginKey: i.originKey() != nil, AnswersDNS: anyAnswersDNS(i.cluster.gossip.Statements("node")),
+		DNSNames: i.config.DNS.Names,
 	}
 
 	for _, m := range i.running() {
@@ -307,9 +308,11 @@ func (i invitingNode) checkNode(name region.Name, a invite.Application) error {
 	for _, m := range i.running() {
 		switch {
 		case m.Name == a.Node:
-			return fmt.Errorf("--node: a node named %s runs at %s; choose another name", m.Name, m.Addr)
+			return fmt.Errorf("--node: a node named %s runs at %s; choose another name%s",
+				m.Name, m.Addr, invite.AdviseOnReplacing(m.Name))
 		case m.Addr == a.Gossip:
-			return fmt.Errorf("--gossip-listen: node %s has the address %s; choose another port", m.Name, m.Addr)
+			return fmt.Errorf("--gossip-listen: node %s has the address %s; choose another port%s",
+				m.Name, m.Addr, invite.AdviseOnReplacing(m.Name))
 		}
 	}
 

@@ -3,6 +3,7 @@ package node
 import (
 	"encoding/json"
 	"net/netip"
+	"slices"
 
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/region"
@@ -38,4 +39,12 @@ func nameServers(statements []gossip.Statement, regions map[string]region.Name) 
 		byRegion[name] = append(byRegion[name], facts.Addresses...)
 	}
 	return byRegion
+}
+
+// anyAnswersDNS reports whether a node says that it is a name server.
+func anyAnswersDNS(statements []gossip.Statement) bool {
+	return slices.ContainsFunc(statements, func(s gossip.Statement) bool {
+		var facts dnsFacts
+		return json.Unmarshal(s.Value, &facts) == nil && facts.AnswersDNS
+	})
 }

@@ -32,7 +32,7 @@ func (c Config) delegation(m *region.Map, regional []string, running RegionAddre
 
 	regions := c.regionsWithDNS(m, running)
 	servers := c.namedServers(inTurn(regions, m.Network().Home, running))
-	if c.needsServerNames(regional) {
+	if needsServerNames(c.DNS.Names, regional) {
 		servers = serversByRegion(regions, zones[0])
 
 		var names []string
@@ -48,10 +48,15 @@ func (c Config) delegation(m *region.Map, regional []string, running RegionAddre
 	}
 	for _, zone := range zones {
 		for _, server := range servers {
-			fmt.Fprintf(&text, "\n%s. 3600 IN NS %s.", zone, server.name)
+			text.WriteString(serverRecord(zone, server.name))
 		}
 	}
 	return text.String()
+}
+
+// serverRecord returns an NS record. A newline precedes it.
+func serverRecord(zone, server string) string {
+	return fmt.Sprintf("\n%s. 3600 IN NS %s.", zone, strings.TrimSuffix(server, "."))
 }
 
 // regionsWithDNS returns the regions that may have a name server.
@@ -73,8 +78,8 @@ func (c Config) regionsWithDNS(m *region.Map, running RegionAddresses) (list []r
 
 // needsServerNames reports whether the name servers lack hostnames of their own. A regional hostname cannot lead to a
 // name server, because it is delegated itself.
-func (c Config) needsServerNames(regional []string) bool {
-	return len(c.DNS.Names) == 0 || slices.ContainsFunc(c.DNS.Names, func(name string) bool {
+func needsServerNames(names, regional []string) bool {
+	return len(names) == 0 || slices.ContainsFunc(names, func(name string) bool {
 		return slices.Contains(regional, strings.ToLower(strings.TrimSuffix(name, ".")))
 	})
 }
@@ -100,6 +105,12 @@ func serversByRegion(regions []region.Region, fallback string) (servers []nameSe
 
 func serverLabel(name region.Name) string { return "ns-" + string(name) }
 
+// isServerOf reports whether a name server has the name that [serversByRegion] proposes for a region.
+func isServerOf(r region.Name, server string) bool {
+	label, _, _ := strings.Cut(strings.ToLower(server), ".")
+	return label == serverLabel(r)
+}
+
 // namedServers shares the regions among listen.dns.names. No setting ties a name to a node, and any node can answer
 // under any name. Each region gets a name, so the last one that works still resolves all hostnames.
 func (c Config) namedServers(regions []region.Name) []nameServer {
@@ -114,9 +125,8 @@ func (c Config) namedServers(regions []region.Name) []nameServer {
 	for i, name := range c.DNS.Names {
 		servers[i].name = strings.TrimSuffix(name, ".")
 
-		label, _, _ := strings.Cut(strings.ToLower(name), ".")
 		for _, r := range regions {
-			if label == serverLabel(r) {
+			if isServerOf(r, name) {
 				servers[i].regions = []region.Name{r}
 				taken = append(taken, r)
 			}

@@ -12,16 +12,8 @@ import (
 // FailoverAdvice explains how regional hostnames fail over to the next region. It lists the DNS records to create and
 // the hostnames that the certificate lacks. running is nil if the node could not be asked.
 func (c Config) FailoverAdvice(m *region.Map, running RegionAddresses) string {
-	own, regional := "", []string{}
-	for _, r := range m.Regions() {
-		host := publicName(r.URL)
-		if host != "" {
-			regional = append(regional, host)
-		}
-		if r.Name == c.Region {
-			own = host
-		}
-	}
+	ownRegion, _ := m.Region(c.Region)
+	own, regional := publicName(ownRegion.URL), regionalNames(m)
 
 	text := ""
 	if c.DNS.Listen != "" {
@@ -59,6 +51,16 @@ func (c Config) FailoverAdvice(m *region.Map, running RegionAddresses) string {
 	}
 
 	return text
+}
+
+// regionalNames returns the regions' public hostnames.
+func regionalNames(m *region.Map) (names []string) {
+	for _, r := range m.Regions() {
+		if host := publicName(r.URL); host != "" {
+			names = append(names, host)
+		}
+	}
+	return names
 }
 
 // publicName returns the hostname of a base URL, or "" if no public zone can delegate it.

@@ -21,6 +21,7 @@ func (c Config) Setup() adminapi.Setup {
 		BBR:        c.BBRState(),
 		UntestedGo: UntestedGo(),
 		DNS:        c.DNS.Listen,
+		DNSNames:   c.DNS.Names,
 		Admin:      c.Admin,
 		GuardReads: c.GuardReads,
 		Advertise:  c.Advertise,
