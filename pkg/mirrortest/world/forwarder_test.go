@@ -28,6 +28,8 @@ type endpoint struct {
 	addr netip.Addr
 	at   geo.Point
 	wire io.ReadWriteCloser // one packet per call
+
+	spare netip.Addr // if valid, packets for this address arrive too, so that the host can move to it
 }
 
 // set is a set of endpoints. A nil set contains all endpoints.
@@ -101,6 +103,9 @@ func newForwarder(ends []*endpoint) *forwarder {
 	f.effects.Store(&[]*effect{})
 	for _, e := range ends {
 		f.ends[e.addr] = e
+		if e.spare.IsValid() {
+			f.ends[e.spare] = e
+		}
 	}
 	for _, e := range ends {
 		f.wg.Go(func() { f.read(e) })

@@ -27,6 +27,7 @@ var manualScenarios = []manualScenario{
 	{"nginx and DNS, certificate lacks a name", drainWithoutStandIn},
 	{"nginx and DNS, death", asiaDies},
 	{"nginx and DNS, cut", regionsAreCut},
+	{"nginx and DNS, move", asiaMoves},
 }
 
 const (
@@ -119,6 +120,13 @@ func drainWithoutStandIn(x *example) {
 
 // stopForMaintenance drains asia as the page says, and then turns its machine off.
 func (x *example) stopForMaintenance() {
+	x.drain()
+	x.powerOff("asia-1")
+	wait(moveTime) // every resolver looks up every name again
+}
+
+// drain drains asia and stops its nginx, as the page says.
+func (x *example) drain() {
 	blocks := shellBlock.FindAllStringSubmatch(x.section(drainHeading), -1)
 	if len(blocks) == 0 {
 		x.Fatalf("the page has no commands below %q", drainHeading)
@@ -126,9 +134,6 @@ func (x *example) stopForMaintenance() {
 	for _, block := range blocks {
 		x.runBlock(block[1], block[2], block[3])
 	}
-
-	x.powerOff("asia-1")
-	wait(moveTime) // every resolver looks up every name again
 }
 
 // powerOff ends all processes of a machine.

@@ -7,6 +7,7 @@ import (
 	"crypto/x509/pkix"
 	"errors"
 	"fmt"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -21,6 +22,7 @@ import (
 const (
 	setUpHeading = "### Two regions behind nginx"
 	drainHeading = "#### Stop a region for maintenance"
+	moveHeading  = "#### Move a region to a new address"
 )
 
 var (
@@ -34,6 +36,7 @@ var (
 var ownAddresses = strings.NewReplacer(
 	"192.0.2.10", siteOf("europe").nodes[0],
 	"198.51.100.10", siteOf("asia").nodes[0],
+	"203.0.113.10", siteOf("asia").nodes[1],
 )
 
 // An example is the network of "Two regions behind nginx" in docs/https.md, with a client on every continent. Each
@@ -45,6 +48,7 @@ type example struct {
 	fw        *forwarder
 	authority *authority
 	provider  *provider
+	delegated string  // the provider's records since setUp, as a zone file
 	clients   []*host // in the order of homes
 	f         *figures
 }
@@ -87,6 +91,7 @@ func newExample(t *testing.T, bin string, resolver recursor, f *figures) *exampl
 	for _, h := range slices.Concat(servers, x.clients, []*host{internet}) {
 		wires = append(wires, h.endpoint)
 	}
+	servers[1].spare = netip.MustParseAddr(siteOf("asia").nodes[1])
 	x.fw = newForwarder(wires)
 	t.Cleanup(x.fw.end)
 
@@ -178,17 +183,16 @@ func (x *example) setUp() {
 		x.output(m, "nginx")
 	}
 
-	isDelegated := false
 	for _, block := range shellBlock.FindAllStringSubmatch(x.section(setUpHeading), -1) {
 		x.runBlock(block[1], block[2], block[3])
 
 		if strings.Contains(block[3], " IN NS ") {
-			x.provider.publish(x.T, block[3])
-			isDelegated = true
+			x.delegated = block[3]
+			x.provider.publish(x.T, x.delegated)
 		}
 	}
 
-	if !isDelegated {
+	if x.delegated == "" {
 		x.Fatal("the page shows no delegation")
 	}
 }
