@@ -13,7 +13,8 @@ import (
 // maxJoinFile limits the file of a joining region, like an announcement.
 const maxJoinFile = 16 << 10
 
-// A Grant lets its holder add one region to the network. It is a secret.
+// A Grant lets its holder add one region to the network. It is a secret: whoever steals it from the inviting node
+// could add the region first. It becomes useless once a revision has settled it, or the operator's key is replaced.
 type Grant struct {
 	// Certificate is signed with the operator's key. It names the region and the public half of Key.
 	Certificate Signed             `json:"certificate"`
