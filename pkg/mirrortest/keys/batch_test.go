@@ -94,6 +94,14 @@ func batchIsCompressed(t *testing.T, n *rig.Network, ids []string) {
 	if got, plain := len(results.Body), len(e.Origin.Post(lookupID, text).Body); got > plain/2 {
 		t.Errorf("the results take %d bytes, and the ordinary response %d", got, plain)
 	}
+
+	// The first client decides in which form the edge holds the joined response. Each client still gets its own coding.
+	for _, codings := range [][]string{{"gzip", "identity"}, {"identity", "gzip"}} {
+		ids = ids[100:]
+		for _, coding := range codings {
+			compare(t, e, lookupID, idList(ids[:100]...), "Accept-Encoding", coding)
+		}
+	}
 }
 
 func batchSharesWithGET(t *testing.T, n *rig.Network, _ []string) {

@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"mirrornet/pkg/apispec"
@@ -29,6 +30,15 @@ func Response(ctx context.Context, gathered *gather.Results, current apispec.Fin
 		return nil, err
 	}
 
+	// The client will wait for the gzip, so another core makes that while this one builds the header.
+	joined := store.NewBody(short)
+	wantsGzip := long == nil && gathered.Request.AcceptsGzip()
+
+	var compressing sync.WaitGroup
+	if wantsGzip {
+		compressing.Go(func() { joined.Gzip() })
+	}
+
 	out, h := fetch.Answer{Source: fetch.Source{Kind: fetch.Origin, URL: &url.URL{}}}, http.Header{}
 	if gathered.Answer != nil { // it has the rate limits and the earlier hops
 		out, h = *gathered.Answer, gathered.Answer.Response.Header
@@ -49,7 +59,14 @@ func Response(ctx context.Context, gathered *gather.Results, current apispec.Fin
 	h.Set("Content-Length", strconv.Itoa(len(short)))
 	h.Set("Etag", elements.OriginTag(short))
 	out.Response.ContentLength = int64(len(short))
-	out.Response.Body = &httpcache.Buffered{Body: store.NewBody(short), Tags: slices.Clip(idTags),
+
+	// The memory tier would otherwise copy the content, and replace it with the gzip later.
+	compressing.Wait()
+	if wantsGzip {
+		joined = joined.Packed(h)
+	}
+
+	out.Response.Body = &httpcache.Buffered{Body: joined, Tags: slices.Clip(idTags),
 		Transient: gathered.Split().Stale > 0 || gathered.Irregular || doubted}
 	return &out, nil
 }

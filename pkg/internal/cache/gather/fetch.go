@@ -108,12 +108,14 @@ func (c *claims) finish(own *claim, held []claimKey) {
 // fetchParts fetches the wanted elements, except those that were stored after their lookup. It makes several requests
 // if the results so far suggest that one would be too long.
 func (r *Results) fetchParts(ctx context.Context, src Source, wanted []int) error {
-	InParallel(wanted, func(i int) {
+	var storedSince []int
+	for _, i := range wanted {
 		e := &r.Elements[i]
 		if r.Cache.StoredSincePeek(e.Second) || r.Cache.StoredSincePeek(e.Get) {
-			r.lookUp(ctx, i)
+			storedSince = append(storedSince, i)
 		}
-	})
+	}
+	InParallel(storedSince, func(i int) { r.lookUp(ctx, i) })
 
 	for wanted = r.StillMissing(wanted); len(wanted) > 0; {
 		if err := src.Fetch(ctx, r, wanted[:min(len(wanted), r.partSize())]); err != nil {

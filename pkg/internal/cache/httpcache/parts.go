@@ -6,7 +6,6 @@ import (
 
 	"mirrornet/pkg/internal/cache/parts"
 	"mirrornet/pkg/internal/transport/packed"
-	"mirrornet/pkg/respond"
 )
 
 // A file with a strong validator is fetched and stored in aligned parts if clients read it by range. Its header is
@@ -136,7 +135,7 @@ func (c *Cache) shouldFetchMissingParts(req *Request, contentType string, length
 	}
 
 	// Parts come uncompressed. The gzip of a whole text may be shorter than its missing parts.
-	if respond.AcceptsGzip(req.ClientHeader) && packed.Compressible(contentType) {
+	if req.AcceptsGzip() && packed.Compressible(contentType) {
 		return false
 	}
 

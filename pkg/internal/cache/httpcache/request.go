@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/transport/htslib"
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )
@@ -112,6 +113,9 @@ func (req *Request) AcceptsCaches() bool {
 	}
 	return req.invalidated.IsZero()
 }
+
+// AcceptsGzip reports whether the client takes a body as gzip.
+func (req *Request) AcceptsGzip() bool { return respond.AcceptsGzip(req.ClientHeader) }
 
 // KeepsCredentials reports whether the sources may receive the request's cookies and Authorization.
 func (req *Request) KeepsCredentials(sources ...fetch.Source) bool {
