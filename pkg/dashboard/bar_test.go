@@ -11,7 +11,7 @@ import (
 func TestBar(t *testing.T) {
 	const (
 		sample = "Sample data, not for research."
-		madeUp = sample + " Gene names and IDs are real. Positions and sequences are made up."
+		madeUp = sample + " Genes have their real names and IDs. Positions, sequences and variants are made up."
 		noData = "This server cannot reach its data. Only stored answers work. Details"
 		since  = " has been down since 11:35 UTC. "
 	)
