@@ -11,7 +11,7 @@ import {findService} from './annotate-service.js';
 import {describeSource, genomeOf, ResultsView} from './annotate-view.js';
 import {$, count, el} from './base.js';
 import {skippedNote} from './heading.js';
-import {moveFocus, sheetsOf, showSheets} from './sheets.js';
+import {hiddenRowsNote, moveFocus, sheetsOf, showSheets} from './sheets.js';
 import {chooseSpecies} from './species.js';
 
 const mostRows = 4_000_000;
@@ -312,7 +312,8 @@ class Job {
     }
 
     const doubt = doubtAbout(results);
-    await this.conclude(signal, doubt ? 'doubtful' : 'done', `${notesOn(results)} ${doubt}`.trim());
+    const notes = `${hiddenRowsNote(this.text)} ${notesOn(results)}`;
+    await this.conclude(signal, doubt ? 'doubtful' : 'done', `${notes} ${doubt}`.trim());
   }
 
   // conclude is like show. For variants of another assembly, it adds the button that lifts them, or else advice.

@@ -1,6 +1,6 @@
 // Opens the visitor's file as a list of sheets, and fills their menu on the pages Annotate and Tables.
 import {bytesOf} from './annotate-file.js';
-import {$, el} from './base.js';
+import {$, count, el} from './base.js';
 
 /** sheetsOf is like readWorkbook for any file. A file of text is one sheet without a name. */
 export async function sheetsOf(blob, signal) {
@@ -22,6 +22,14 @@ export function showSheets(sheets = [], choose) {
   menu.parentElement.hidden = sheets.length < 2;
   menu.replaceChildren(...sheets.map(({name}) => el('option', {}, name)));
   menu.onchange = () => choose(sheets[menu.selectedIndex]);
+}
+
+/** hiddenRowsNote returns a sentence if the Blob of a sheet has rows that a spreadsheet hides, and otherwise ''. */
+export function hiddenRowsNote(text) {
+  if (!text?.hiddenRows) return '';
+
+  const advice = 'To use only the visible rows, copy them to a new sheet.';
+  return `The sheet has ${count(text.hiddenRows, 'hidden row')}, which this page reads too. ${advice}`;
 }
 
 /** moveFocus focuses an element, unless the visitor is stepping through the sheets. */

@@ -6,7 +6,7 @@ import {columnCells, revealChosen, shownRows, titleOf} from './first-rows.js';
 import {headingLines, skippedNote} from './heading.js';
 import {columnKinds} from './kinds.js';
 import {pasted} from './list.js';
-import {moveFocus, sheetsOf, showSheets} from './sheets.js';
+import {hiddenRowsNote, moveFocus, sheetsOf, showSheets} from './sheets.js';
 import {joinDate, likelyIDs, possibleTable, readInSteps, textsOf} from './tables-ids.js';
 
 const mediaTypes = {tsv: 'text/tab-separated-values', csv: 'text/csv', ndjson: 'application/x-ndjson'};
@@ -29,7 +29,7 @@ let chosenColumns = null; // names; null until the visitor chooses
 // A browser takes seconds to lay out a long list in a text area, so such a list is kept here instead.
 const longestShownList = 100_000; // characters
 const mostShownColumns = 200;
-let held = null; // {name, text, isWhole} of a file or a long list
+let held = null; // {name, text, isWhole, note} of a file or a long list
 let fileReading; // AbortController
 let wanted = ''; // the visitor's choice in the menu of columns
 let lastRead = {}; // {source, wanted, list}
@@ -148,9 +148,10 @@ async function openSheet(file, sheet) {
       sheet = sheets[0];
     }
 
-    for await (const part of textsOf(await sheet.read(signal))) {
+    const text = await sheet.read(signal);
+    for await (const part of textsOf(text)) {
       signal.throwIfAborted();
-      setList({name: file.name, ...part});
+      setList({name: file.name, note: hiddenRowsNote(text), ...part});
     }
   } catch (error) {
     if (signal.aborted) return;
@@ -172,6 +173,7 @@ function setList(list) {
   box.value = '';
   box.hidden = Boolean(held);
   $('file-name').hidden = $('clear-ids').hidden = !held;
+  setText($('hidden-rows'), held?.note ?? '');
   moveFocus(held ? $('clear-ids') : box);
   reportChange();
   focusQuestion();

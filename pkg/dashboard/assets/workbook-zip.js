@@ -109,12 +109,26 @@ function attributesIn(text) {
  */
 export async function readXML(entry, signal, handlers) {
   const handlerOf = new Map(Object.entries(handlers));
+  const known = new Set(Object.keys(handlers).map((name) => name.replace('/', '')));
   const pace = pacer(signal);
+
+  // If a lost tag went unnoticed, cells would be lost too, or get the strings of others.
+  const open = [];
+  let root;
 
   function read(xml) {
     for (const [, closes, name, attributes, isEmpty, text] of xml.matchAll(tagAndText)) {
-      if (!closes) handlerOf.get(name)?.(attributesIn(attributes), isEmpty ? '' : unescaped(text));
-      if (closes || isEmpty) handlerOf.get(`/${name}`)?.();
+      root ??= name;
+      if (name !== root && !known.has(name)) continue;
+
+      if (!closes) {
+        open.push(name);
+        handlerOf.get(name)?.(attributesIn(attributes), isEmpty ? '' : unescaped(text));
+      }
+      if (closes || isEmpty) {
+        check(open.pop() === name);
+        handlerOf.get(`/${name}`)?.();
+      }
     }
   }
 
@@ -130,5 +144,7 @@ export async function readXML(entry, signal, handlers) {
     check(rest.length < longestElement);
     await pace();
   }
+
   read(rest);
+  check(root && open.length === 0);
 }

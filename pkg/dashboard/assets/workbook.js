@@ -8,6 +8,11 @@ import {check, entriesOf, readXML} from './workbook-zip.js';
 const mostRows = 2 ** 20;
 const mostColumns = 2 ** 14;
 
+// A header and the captions above it have at most this many rows.
+const mostHeaderRows = 6;
+
+const isTrue = (value) => value === '1' || value === 'true';
+
 // A Refusal has a message for the user.
 class Refusal extends Error {}
 
@@ -90,7 +95,7 @@ function cellText({type, style, value, hasResult, formula}, {strings, dateWriter
 
   const writeDate = dateWriters[style];
   if (type === 's') return strings[Number(value)];
-  if (type === 'b') return ['1', 'true'].includes(value) ? 'TRUE' : 'FALSE';
+  if (type === 'b') return isTrue(value) ? 'TRUE' : 'FALSE';
   if (type !== 'n' && type !== 'd') return value;
 
   const number = type === 'd' ? daysOf(value, from1904) : Number(value);
@@ -108,18 +113,49 @@ function columnOf(reference) {
   return column - 1;
 }
 
-// readRows returns {text, width} at the index of each row that has a value.
+// repeatTitles writes a title that is merged over the rows of a header into each of them. The lowest row then has
+// the title of every column. top has {index, cells} of the sheet's first rows, and merges the ranges that begin there.
+function repeatTitles(top, merges) {
+  const upper = top.find(({index}) => merges.some(({first}) => first === index));
+  if (!upper) return;
+
+  // Unlike merged rows of values, the lower rows of a header have titles where the upper one has a group.
+  const hasSubtitles = (cells) => cells.some((_, column) => !upper.cells[column]);
+  const lower = top.filter(({index, cells}) => index > upper.index && hasSubtitles(cells));
+
+  for (const {column, first, last} of merges) {
+    if (first !== upper.index || !upper.cells[column]) continue;
+
+    for (const {index, cells} of lower) {
+      if (index <= last) cells[column] ??= upper.cells[column];
+    }
+  }
+}
+
+// mergedColumn returns the column and the first and last row of a range such as B1:B2, or null for another shape.
+function mergedColumn(range) {
+  const [, letters, first, last] = /^([A-Z]{1,3})(\d+):\1(\d+)$/.exec(range) ?? [];
+  return letters ? {column: columnOf(letters), first: first - 1, last: last - 1} : null;
+}
+
+const rowOf = (cells) => ({text: cells.join('\t'), width: cells.length});
+
+// readRows returns rows, with {text, width} at the index of each that has a value, and the number of the hidden ones.
 async function readRows(entry, workbook, signal) {
   const rows = [];
   let row = -1;
   let size = 0; // many cells can refer to one long string
-  let isComplete = false;
-  let cells, column, cell;
+  let hiddenRows = 0;
+  let cells, column, cell, isHidden;
+
+  const top = [];
+  const merges = [];
 
   await readXML(entry, signal, {
-    row({r: number}) {
+    row({r: number, hidden}) {
       row = number ? number - 1 : row + 1;
       [cells, column] = [[], -1];
+      isHidden = isTrue(hidden);
     },
     c({r: reference, t: type = 'n', s: style = 0}) {
       column = reference ? columnOf(reference) : column + 1;
@@ -135,25 +171,36 @@ async function readRows(entry, workbook, signal) {
 
       size += text.length;
       checkSize(size);
-      if (text !== '') cells[column] = quoted(text);
+      if (text === '') return;
+
+      check(!cells[column]);
+      cells[column] = quoted(text);
     },
     '/row'() {
       if (cells.length === 0) return;
-      check(row >= 0 && row < mostRows && !rows[row]);
+      check(Number.isInteger(row) && row >= 0 && row < mostRows);
+      check(!rows[row]);
 
       size += cells.length;
-      rows[row] = {text: cells.join('\t'), width: cells.length};
+      rows[row] = rowOf(cells);
+      if (isHidden) hiddenRows++;
+      if (top.length < mostHeaderRows) top.push({index: row, cells});
     },
-    '/worksheet': () => (isComplete = true),
+    mergeCell({ref}) {
+      const merge = mergedColumn(ref);
+      const isAtTop = top.some(({index}) => index === merge?.first);
+      if (isAtTop) merges.push(merge);
+    },
   });
 
-  check(isComplete);
-  return rows;
+  repeatTitles(top, merges);
+  for (const {index, cells} of top) rows[index] = rowOf(cells);
+  return {rows, hiddenRows};
 }
 
 // readSheet gives all rows the same width, as in CSV. Otherwise a short row of titles would suggest R's row names.
 async function readSheet(entry, workbook, signal) {
-  const rows = await readRows(entry, workbook, signal);
+  const {rows, hiddenRows} = await readRows(entry, workbook, signal);
   if (rows.length === 0) throw new Refusal('This sheet is empty.');
 
   const width = rows.reduce((most, row) => Math.max(most, row.width), 0);
@@ -168,7 +215,7 @@ async function readSheet(entry, workbook, signal) {
     parts.push(new Blob([Array.from(rows.slice(at, at + rowsPerPart), lineOf).join('')]));
     await pace();
   }
-  return new Blob(parts);
+  return Object.assign(new Blob(parts), {hiddenRows});
 }
 
 async function openArchive(blob) {
@@ -195,7 +242,7 @@ async function listSheets(blob, signal) {
   const sheets = [];
 
   await readXML(main.entry, signal, {
-    workbookPr: ({date1904}) => (workbook.from1904 ||= ['1', 'true'].includes(date1904)),
+    workbookPr: ({date1904}) => (workbook.from1904 ||= isTrue(date1904)),
     sheet({name, id, state = 'visible'}) {
       if (state !== 'visible') return;
 
@@ -211,5 +258,8 @@ async function listSheets(blob, signal) {
   return sheets;
 }
 
-/** readWorkbook resolves to {name, read} for each visible sheet. read(signal) resolves to a Blob of its text. */
+/**
+ * readWorkbook resolves to {name, read} for each visible sheet. read(signal) resolves to a Blob of its text. The Blob's
+ * hiddenRows counts the rows of that text that a filter or the user has hidden.
+ */
 export const readWorkbook = (blob, signal) => listSheets(blob, signal).catch(explain);

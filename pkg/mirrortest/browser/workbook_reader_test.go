@@ -1,10 +1,14 @@
 package browser
 
 import (
+	"archive/zip"
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"html"
+	"io/fs"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +16,8 @@ import (
 
 // sheetReading is the text of all sheets of a workbook, or the error for the user.
 type sheetReading struct{ Text, Error string }
+
+func (r sheetReading) isRefusal() bool { return strings.HasPrefix(r.Error, "This ") }
 
 func (p *page) readWorkbooks(files ...[]byte) []sheetReading {
 	p.Helper()
@@ -88,14 +94,13 @@ func damage(random *rand.Rand, file []byte) []byte {
 	return file
 }
 
-// A damaged archive gives the whole text or a refusal. Faulty XML in a sound archive gives no error of the script.
+// A damaged archive gives the whole text or a refusal.
 func testDamagedWorkbooks(p *page) {
 	random := rand.New(rand.NewPCG(1, 2))
 	rounds := 500
 	if testing.Short() {
 		rounds = 60
 	}
-	isRefusal := func(r sheetReading) bool { return strings.HasPrefix(r.Error, "This ") }
 
 	for _, writer := range writers {
 		files := [][]byte{workbookFile(p.T, writer+".xlsx")}
@@ -108,18 +113,112 @@ func testDamagedWorkbooks(p *page) {
 			p.Fatalf("%s reads as %q", writer, readings[0])
 		}
 		for i, got := range readings {
-			if got != readings[0] && !isRefusal(got) {
+			if got != readings[0] && !got.isRefusal() {
 				p.Errorf("%s with fault %d reads as %q, want a refusal or %q", writer, i, got, readings[0].Text)
 			}
 		}
 	}
+}
 
-	const rows = `<row r="1"><c r="A1" t="s"><v>0</v></c><c r="B1" t="str"><v>&#65;<![CDATA[x]]></v></c></row>`
-	for range rounds {
-		sheet := string(damage(random, []byte(rows)))
-		got := p.readWorkbooks(madeWorkbook{sheets: []string{sheet}, strings: "<si><t>a</t></si>"}.bytes())[0]
-		if strings.Contains(got.Text, "undefined") || (got.Text == "" && !isRefusal(got)) {
-			p.Errorf("%q reads as %q, want its cells or a refusal", sheet, got)
+// withPart returns a sound archive in which change has rewritten one file.
+func withPart(t *testing.T, file []byte, name string, change func([]byte) []byte) []byte {
+	t.Helper()
+	source, err := zip.NewReader(bytes.NewReader(file), int64(len(file)))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var changed bytes.Buffer
+	archive := zip.NewWriter(&changed)
+	for _, part := range source.File {
+		content, err := fs.ReadFile(source, part.Name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if part.Name == name {
+			content = change(content)
+		}
+
+		w, _ := archive.Create(part.Name) // the buffer takes everything
+		w.Write(content)
+	}
+
+	archive.Close()
+	return changed.Bytes()
+}
+
+var (
+	tagOfValues    = regexp.MustCompile(`</?(?:row|c|v|si|t|cellXfs)(?: [^>]*[^/])?>`)
+	attributeValue = regexp.MustCompile(`"[^"]*"`)
+)
+
+// replaceOne replaces a random match of a pattern.
+func replaceOne(random *rand.Rand, xml []byte, pattern *regexp.Regexp, with string) []byte {
+	matches := pattern.FindAllIndex(xml, -1)
+	if matches == nil {
+		return xml
+	}
+
+	match := matches[random.IntN(len(matches))]
+	return slices.Concat(xml[:match[0]], []byte(with), xml[match[1]:])
+}
+
+// A faulty program can write a sound archive with faulty XML. If tags are lost, the reader must not move or drop cells.
+// A changed value cannot be noticed, but must give some table or a refusal.
+func testFaultyXML(p *page) {
+	random := rand.New(rand.NewPCG(3, 4))
+	rounds := 100
+	if testing.Short() {
+		rounds = 8
+	}
+
+	oddValues := []string{"", "0", "-1", "1.5", "1e9", "1048576", "A0", "XFE1", "s", "d", "length", "%", "&#99999999;"}
+	faults := []struct {
+		name       string
+		keepsCells bool
+		change     func([]byte) []byte
+	}{
+		{"a lost tag", true, func(xml []byte) []byte { return replaceOne(random, xml, tagOfValues, "") }},
+		{"a lost end", true, func(xml []byte) []byte { return xml[:random.IntN(len(xml))] }},
+		{"a changed byte", false, func(xml []byte) []byte { return damage(random, xml) }},
+		{"an odd value", false, func(xml []byte) []byte {
+			return replaceOne(random, xml, attributeValue, `"`+oddValues[random.IntN(len(oddValues))]+`"`)
+		}},
+	}
+
+	sound := workbookFile(p.T, "libreoffice.xlsx")
+	want := p.readWorkbooks(sound)[0]
+
+	for _, part := range []string{"_rels/.rels", "xl/_rels/workbook.xml.rels", "xl/workbook.xml", "xl/styles.xml",
+		"xl/sharedStrings.xml", "xl/worksheets/sheet2.xml"} {
+		for _, fault := range faults {
+			var files [][]byte
+			for range rounds {
+				files = append(files, withPart(p.T, sound, part, fault.change))
+			}
+
+			for _, got := range p.readWorkbooks(files...) {
+				isTable := got.Text != "" && !strings.Contains(got.Text, "undefined")
+				if fault.keepsCells {
+					isTable = got == want
+				}
+				if !isTable && !got.isRefusal() {
+					p.Errorf("%s with %s reads as %.300q, want a table or a refusal", part, fault.name, got)
+				}
+			}
+		}
+	}
+}
+
+// No cell may vanish because its place is impossible, or is that of another cell.
+func testMisplacedCells(p *page) {
+	for _, rows := range []string{
+		`<row r="1"><c><v>1</v></c></row><row r="2.5"><c><v>2</v></c></row>`,
+		`<row r="1"><c><v>1</v></c></row><row r="1"><c><v>2</v></c></row>`,
+		`<row><c r="A1"><v>1</v></c><c r="A1"><v>2</v></c></row>`,
+	} {
+		if got := p.readWorkbooks(madeWorkbook{sheets: []string{rows}}.bytes())[0]; !got.isRefusal() {
+			p.Errorf("%s reads as %q, want a refusal", rows, got)
 		}
 	}
 }

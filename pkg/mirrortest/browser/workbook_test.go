@@ -28,6 +28,7 @@ func workbookFile(t *testing.T, name string) []byte {
 // madeWorkbook describes a workbook in XML. Its sheets are named S0, S1 and so on.
 type madeWorkbook struct {
 	sheets          []string // the rows of each
+	merged          []string // ranges such as A1:A2, in each sheet
 	strings, styles string
 	uncompressed    bool
 	extra           *zip.FileHeader // a further entry, without data
@@ -48,13 +49,18 @@ func (m madeWorkbook) bytes() []byte {
 		return fmt.Sprintf(`<Relationship Id="%s" Type="/%s" Target="%[1]s.xml"/>`, name, kind)
 	}
 
+	merges := ""
+	for _, cells := range m.merged {
+		merges += `<mergeCell ref="` + cells + `"/>`
+	}
+
 	sheets := ""
 	links := link("sharedStrings", "strings") + link("styles", "styles")
 	for i, rows := range m.sheets {
 		name := fmt.Sprint("S", i)
 		sheets += fmt.Sprintf(`<sheet name="%s" r:id="%[1]s"/>`, name)
 		links += link("worksheet", name)
-		add("xl/"+name+".xml", "worksheet", "<sheetData>"+rows+"</sheetData>")
+		add("xl/"+name+".xml", "worksheet", "<sheetData>"+rows+"</sheetData>"+merges)
 	}
 
 	add("_rels/.rels", "Relationships", link("officeDocument", "xl/workbook"))
@@ -75,17 +81,22 @@ func workbookOf(tables ...string) []byte {
 	var m madeWorkbook
 
 	for _, table := range tables {
-		var rows strings.Builder
-		for line := range strings.Lines(table) {
-			rows.WriteString("<row>")
-			for cell := range strings.SplitSeq(strings.TrimSuffix(line, "\n"), "\t") {
-				rows.WriteString(`<c t="inlineStr"><is><t>` + cell + `</t></is></c>`)
-			}
-			rows.WriteString("</row>")
-		}
-		m.sheets = append(m.sheets, rows.String())
+		m.sheets = append(m.sheets, sheetRows(table))
 	}
 	return m.bytes()
+}
+
+// sheetRows returns the XML of a text with tabs.
+func sheetRows(table string) string {
+	var rows strings.Builder
+	for line := range strings.Lines(table) {
+		rows.WriteString("<row>")
+		for cell := range strings.SplitSeq(strings.TrimSuffix(line, "\n"), "\t") {
+			rows.WriteString(`<c t="inlineStr"><is><t>` + cell + `</t></is></c>`)
+		}
+		rows.WriteString("</row>")
+	}
+	return rows.String()
 }
 
 // nextSheet steps down the menu of sheets by keyboard.
