@@ -3,6 +3,7 @@ import words from './id-titles.js';
 import {tidy} from './list.js';
 
 const MOST_HEADING_LINES = 5;
+export const LONGEST_ID = 1000;
 
 const nouns = words.nouns.join('|');
 const qualifiers = words.qualifiers.join('|');
@@ -33,6 +34,9 @@ export function headingLines(cells) {
   }
   return lines;
 }
+
+/** isColumnName reports whether a cell is a usual title, such as gene or baseMean. */
+export const isColumnName = (cell) => cell.length <= LONGEST_ID && headingLines([cell]) === 1;
 
 /** rowsIn returns the lines of a pasted text that have a value, without Excel's note of the separator. */
 export const rowsIn = (text) =>

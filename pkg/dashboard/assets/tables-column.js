@@ -1,8 +1,8 @@
-// Proposes the column of the IDs in a Table of tables-layout.js, as column.go of pkg/internal/genomics/idlist does under
-// the same names. In the examples, a slash ends a line.
+// Proposes the column of the IDs in a Table of tables-layout.js, as column.go of pkg/internal/genomics/idlist does
+// under the same names. In the examples, a slash ends a line.
+import {isColumnName} from './heading.js';
 import words from './id-titles.js';
-import {SAMPLE_COLUMNS, countsRows, countsUp, isColumnName, isIDTitle, isNumber} from './tables-kinds.js';
-import {kindOf, kindOfValue, range} from './tables-kinds.js';
+import {SAMPLE_COLUMNS, countsRows, countsUp, isIDTitle, isNumber, kindOfValue, range} from './tables-kinds.js';
 
 /** Unreadable is the error for a text that has no single reading. */
 export class Unreadable extends Error {}
@@ -53,7 +53,7 @@ function candidates(table) {
 
   for (const column of range(Math.min(table.width, SAMPLE_COLUMNS))) {
     const values = table.values(column);
-    if (values.length === 0 || kindOf(values) === 'decimal') continue;
+    if (values.length === 0 || table.kind(column) === 'decimal') continue;
 
     // The numbers of rows stand before the IDs: rank,symbol / 1,BRAF / 2,TP53
     const isCounter = countsUp(values) && !hasIDTitle(table, column);

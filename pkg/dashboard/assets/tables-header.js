@@ -1,7 +1,8 @@
-// Finds the header of a table, as header.go of pkg/internal/genomics/idlist does under the same names. In the examples,
-// a slash ends a line.
-import {SAMPLE_COLUMNS, count, countsUp, isColumnName, isMissing, isNumber, isNumeric} from './tables-kinds.js';
-import {kindOf, kindOfValue, range, valuesOf, widest} from './tables-kinds.js';
+// Finds the header of a table, as header.go and row_names.go of pkg/internal/genomics/idlist do under the same names.
+// In the examples, a slash ends a line.
+import {isColumnName} from './heading.js';
+import {SAMPLE_COLUMNS, count, countsUp, isIDTitle, isMissing, isNumber, isNumberTitle} from './tables-kinds.js';
+import {isNumeric, kindOf, kindOfColumn, kindOfValue, range, valuesOf} from './tables-kinds.js';
 import {clean, Row} from './tables-rows.js';
 
 const MOST_TITLE_LINES = 4;
@@ -12,6 +13,11 @@ export function cutHeader(rows, separator) {
 
   for (const i of range(Math.min(rows.length - 1, MOST_TITLE_LINES + 1))) {
     const [row, ...below] = rows.slice(i);
+
+    // One cell below several titles names a section of the rows: Sample no,Gene / Upregulated genes
+    const followsTitles = parts.header.width > 1 && separator !== ' ';
+    if (followsTitles && row.width === 1) break;
+
     if (isHeader(row, below)) {
       parts = {above: rows.slice(0, i), header: row, titles: alignedTitles(row, below), body: below};
     }
@@ -25,14 +31,33 @@ export function cutHeader(rows, separator) {
 // mayBeCaption reports whether the header may still follow a row. titles are those that were found so far.
 function mayBeCaption(row, next, titles, separator) {
   // A caption is one cell, or begins like a sentence: Hits of May, sorted
-  const beginsWithPhrase = row.cell(0).includes(' ') && !isColumnName(row.cell(0));
-  if (row.width === 1 || beginsWithPhrase) return true;
+  const isPhrase = row.cell(0).includes(' ');
+  const isSentence = isPhrase && !isColumnName(row.cell(0));
+  if (row.width === 1 || isSentence) return true;
+
+  // A remark stands far to the right of the caption: Table S1,,,by Ann
+  const standsAlone = row.cell(0) !== '' && row.cell(1) === '';
+  if (standsAlone && (isPhrase || row.width > next.width)) return true;
+
+  // A comma divides the caption, and the titles follow: Table S1, sorted / rank,gene,lfc
+  const isNarrowPhrase = isPhrase && row.width < next.width;
+  if (isNarrowPhrase && next.cells.some(isNumberTitle)) return true;
+
+  if (isUpperHeader(row, next)) return true;
 
   // The weaker signs below must not overturn a header.
   if (titles) return false;
 
   // A caption is narrower than its table, but spaces divide it into any number of cells.
   return row.width < next.width || separator === ' ';
+}
+
+// isUpperHeader reports whether a row names groups of the next row's titles: Gene,Treated, / Gene,lfc,padj
+function isUpperHeader(row, next) {
+  const titled = range(next.width).filter((column) => next.cell(column) !== '');
+  const sharesTitle = titled.some((column) => row.cell(column) === next.cell(column) && !isNumber(row.cell(column)));
+  const hasGroup = titled.some((column) => row.cell(column) === '');
+  return sharesTitle && hasGroup;
 }
 
 // isHeader reports whether a row holds the titles of the rows below it.
@@ -45,10 +70,12 @@ function isHeader(row, below) {
   const hasRowNames = titles.length > row.width;
   const firstColumn = valuesOf(below, 0);
 
-  // A single cell may be the first ID or a caption. It is a header only as R writes one above a vector: x / 1 BRAF
+  // A single cell may be the first ID or a caption.
   if (row.width === 1) {
-    if (!hasRowNames) return false;
+    // The only title may have remarks beside its IDs: Gene, / BRAF,check / TP53,
+    if (!hasRowNames) return isIDTitle(corner);
 
+    // R writes one title above a vector: x / 1 BRAF
     const looksLikeTitle = row.quoted || isColumnName(corner);
     return looksLikeTitle || kindOf(firstColumn) === 'integer';
   }
@@ -67,7 +94,11 @@ function isHeader(row, below) {
 function hasEvidentTitle(row, titles, below) {
   // A row with a number is most likely data, so only its first cell can show otherwise: gene,2020,2021
   const hasNumber = row.cells.map(clean).some(isNumber);
-  if (hasNumber) return isUsualTitle(titles[0], valuesOf(below, 0));
+  if (hasNumber) {
+    const values = valuesOf(below, 0);
+    const headsNumbers = isNumberTitle(titles[0]) && isNumeric(kindOfColumn(values));
+    return headsNumbers || isUsualTitle(titles[0], values);
+  }
 
   return titles.slice(0, SAMPLE_COLUMNS).some((title, column) => {
     const values = valuesOf(below, column);
@@ -94,22 +125,66 @@ function alignedTitles(header, below) {
   return lacksFirstTitle(header, below) ? ['', ...titles] : titles;
 }
 
-// lacksFirstTitle reports whether the rows begin with names that have no cell in the header, as write.table's do.
+// lacksFirstTitle reports whether the rows begin with names that have no cell in the header, as those of R's
+// write.table do. A remark beside a table, or a separator at the end of its lines, also makes rows longer.
 function lacksFirstTitle(header, below) {
-  const first = Math.max(0, header.cells.findIndex(Boolean));
+  const titles = header.cells.slice(0, header.width);
+  const first = Math.max(0, titles.findIndex(Boolean));
 
   // The names of the rows have their empty title already: ,gene / 1,BRAF
   if (first > 0 && valuesOf(below, first - 1).length > 0) return false;
 
-  // A few longer rows only have a separator within a value.
-  const longer = count(below, (row) => row.cells.length > header.width);
-  if (2 * longer <= below.length) return false;
+  // A footnote tells nothing about the columns: * adjusted for age
+  const isFootnote = (row) => row.width === first + 1 && /^\W| /.test(row.cell(first));
+  const rows = below.filter((row) => !isFootnote(row));
 
-  const hasUntitledValues = widest(below) > header.width;
-  const isNumbered = isNumeric(kindOf(valuesOf(below, first)));
+  // A few longer rows have a remark, or a separator within a value: hit,call / A,up,check / B,up
+  const longer = count(rows, (row) => row.cells.length > titles.length);
+  if (2 * longer <= rows.length) return false;
 
-  // A spreadsheet fills a short header at its end. It does the same for a last column without a title.
-  if (header.cells.length > header.width) return hasUntitledValues && isNumbered;
+  // A spreadsheet makes all rows as long as the one with a remark: hit,call, / 1,up,check / 2,up,
+  const isFromSheet = header.cells.length > titles.length;
+  const isFilled = 2 * count(rows, (row) => row.cell(titles.length) !== '') > rows.length;
+  if (isFromSheet && !isFilled) return false;
 
-  return hasUntitledValues || isNumbered;
+  // Usual titles show which values are theirs: Rank,Gene / 1,BRAF,check stays, and gene,lfc / 1,BRAF,1.5 moves.
+  const inPlace = misfits(titles, rows, 0);
+  const moved = misfits(titles, rows, 1);
+  if (inPlace !== moved) return moved < inPlace;
+
+  // R's table has passed through a spreadsheet if the rows are numbered, and end in no remarks: hit,call, / 1,A,UP
+  const untitled = kindOf(valuesOf(rows, titles.length));
+  if (isFromSheet) return isNumeric(kindOf(valuesOf(rows, first))) && untitled !== 'words';
+
+  // Numbers are no remarks: WT1,KO1 / BRAF,12,7
+  if (isNumeric(untitled)) return true;
+
+  // R gives each row a name, but people remark only on some: hit,call / A,up,new / B,up,new / C,up
+  if (longer < rows.length) return false;
+
+  // R's last column may be empty, like that after a final separator. Its quotes tell: "hit","note" / "1","A",
+  const hasQuotesOfR = header.text.startsWith('"') && rows[0].text.startsWith('"');
+  return isFilled || hasQuotesOfR;
+}
+
+// misfits counts the titles that contradict their values, if each moves to the right by some columns.
+const misfits = (titles, rows, shift) =>
+  count(titles.slice(0, SAMPLE_COLUMNS), (title, column) => contradicts(title, valuesOf(rows, column + shift)));
+
+// integerTitle matches the titles of IDs that may stand above NCBI's IDs, or above counts of genes.
+const integerTitle = /entrez|ncbi|id|s$/i;
+
+// contradicts reports whether a usual title cannot be that of some values.
+function contradicts(title, values) {
+  const kind = kindOfColumn(values);
+  if (kind === 'none') return false;
+
+  // gene / 1.5
+  if (kind === 'decimal') return isIDTitle(title);
+
+  // gene / 12
+  if (kind === 'integer') return isIDTitle(title) && !integerTitle.test(title);
+
+  // The values are text, and no bounds such as <0.001: Rank / BRAF
+  return isNumberTitle(title) && values.every((value) => /^[A-Za-z]/.test(value));
 }

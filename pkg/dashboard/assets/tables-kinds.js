@@ -1,10 +1,9 @@
 // Tells what the values and the title of a column look like, as kinds.go of pkg/internal/genomics/idlist does.
-import {headingLines} from './heading.js';
+import {isColumnName, LONGEST_ID} from './heading.js';
 import words from './id-titles.js';
 import {clean} from './tables-rows.js';
 
 export const SAMPLE_COLUMNS = 50;
-const LONGEST_ID = 1000;
 
 const missingValues = new Set(['NA', 'N/A', 'n/a', '#N/A', '<NA>', 'NaN', 'nan', 'None', 'NULL', 'null', '-', '.']);
 const idWord = new RegExp(`${words.idParts.join('|')}|^\\W*(?:${words.idTitles.join('|')})s?$`, 'i');
@@ -25,11 +24,11 @@ export const isMissing = (value) => missingValues.has(value);
 export const isNumeric = (kind) => kind === 'integer' || kind === 'decimal';
 export const isNumber = (value) => isNumeric(kindOfValue(value));
 
-/** isColumnName reports whether a cell is a usual title, such as gene or baseMean. */
-export const isColumnName = (cell) => cell.length <= LONGEST_ID && headingLines([cell]) === 1;
-
 /** isIDTitle reports whether a cell is a usual title of IDs. */
 export const isIDTitle = (cell) => isColumnName(cell) && idWord.test(cell);
+
+/** isNumberTitle reports whether a cell is a usual title of numbers, such as Rank or adj.P.Val. */
+export const isNumberTitle = (cell) => words.numberTitles.includes(cell.toLowerCase().replace(/[ ._()-]/g, ''));
 
 export function kindOfValue(value) {
   if (value.length > LONGEST_ID) return 'words';
@@ -49,11 +48,19 @@ export function kindOf(values) {
   return all.every(isNumeric) ? 'decimal' : 'name';
 }
 
-/** kindOfColumn is like kindOf, but a footer or a second header does not make names of integers. */
+/** kindOfColumn is like kindOf, but a footnote or a second header does not make names of numbers. */
 export function kindOfColumn(values) {
+  // In a short table, the footnotes may be as many as the numbers: 1 / * adjusted for age
+  const end = values.findLastIndex((value) => !value.includes(' ')) + 1;
+  const aboveFootnotes = kindOf(values.slice(0, end));
+  if (isNumeric(aboveFootnotes)) return aboveFootnotes;
+
   const all = kindOf(values);
-  const integers = count(values, (value) => kinds.integer.test(value));
-  return all === 'name' && 2 * integers > values.length ? 'integer' : all;
+  if (all !== 'name') return all;
+
+  if (2 * count(values, (value) => kinds.integer.test(value)) > values.length) return 'integer';
+  if (2 * count(values, isNumber) > values.length) return 'decimal';
+  return 'name';
 }
 
 /** valuesOf returns the cells of a column that are not missing. */

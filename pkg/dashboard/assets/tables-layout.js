@@ -1,7 +1,8 @@
 // Finds the separator and the header of a pasted table, as table.go of pkg/internal/genomics/idlist does under the same
 // names. In the examples, a slash ends a line.
+import {isColumnName} from './heading.js';
 import {cutHeader} from './tables-header.js';
-import {SAMPLE_COLUMNS, count, countsRows, countsUp, isColumnName, isNumber, isNumeric} from './tables-kinds.js';
+import {SAMPLE_COLUMNS, count, countsRows, countsUp, isNumber, isNumeric} from './tables-kinds.js';
 import {kindOf, kindOfColumn, range, shapeOf, valuesOf, widest} from './tables-kinds.js';
 import {clean, separatorNote, SEPARATORS, textRows, trim} from './tables-rows.js';
 
@@ -135,7 +136,7 @@ class Table {
     if (this.mayBeInNames()) return false;
 
     // A comma needs a usual title: gene,count / BRAF,120 / KRAS / TP53
-    return this.hasTitles && isColumnName(this.header.cell(0));
+    return this.hasTitles && this.header.cells.some(isColumnName);
   }
 
   // isTableWithHeader tells a table from a list with a heading.

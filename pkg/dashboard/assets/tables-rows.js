@@ -1,4 +1,5 @@
 // Cuts a pasted text into rows and cells, as rows.go of pkg/internal/genomics/idlist does.
+import {isColumnName} from './heading.js';
 import {isComment, tidy} from './list.js';
 
 export const SEPARATORS = '\t;,| ';
@@ -41,8 +42,16 @@ export class Row {
 /** separatorNote matches the line in which Excel names the separator. */
 export const separatorNote = /^"?sep=([\t;,| ]?)"?[\t;,]*(?:\n|$)/;
 
-// A single word after # may be a name.
-const isRemark = (line) => isComment(line) && /^#$|^##|[ \t,;]/.test(line.trim());
+function isRemark(line) {
+  if (!isComment(line)) return false;
+
+  // The numbers of a table's rows may have the title #: #,Gene
+  const [first, ...others] = line.split(/[\t,;]/);
+  if (first === '#' && others.some(isColumnName)) return false;
+
+  // A single word after # may be a name.
+  return /^#$|^##|[ \t,;]/.test(line.trim());
+}
 
 /** textRows yields the rows of a text, and counts its comments in counts.skipped. */
 export function* textRows(text, separator, counts = {skipped: 0}, mostColumns = MOST_COLUMNS) {

@@ -3,6 +3,7 @@ import {pacer} from './annotate-file.js';
 import {padded, quoted} from './spreadsheet.js';
 import {mayBeID} from './tables-column.js';
 import {joinDate, linesOf, splitItem} from './tables-ids.js';
+import {range} from './tables-kinds.js';
 import {cutRow, textRows} from './tables-rows.js';
 
 const withoutValues = ['not_found', 'heading', 'no_rows', 'too_many'];
@@ -46,6 +47,22 @@ export async function plainFile(response, {format, guard}) {
   return file;
 }
 
+// titleRowsOf returns the cells of each row of a table's header.
+function titleRowsOf({above, header, titles, separator}, guard) {
+  const cellsOf = (row) => guard.cellsOf(cutRow(row.text, separator, 0, Infinity));
+
+  // R's header is a cell too short. A spreadsheet's is as long as the rows, and stays as the visitor has seen it.
+  const isShort = titles?.length > header.cells.length;
+  if (isShort) return [['', ...cellsOf(header)]];
+
+  // Unlike a caption, a row above has several titles, and one of them is a column's own: Gene,Treated, / ,lfc,padj
+  function hasTitles(row) {
+    const filled = range(header.width).filter((column) => row.cell(column) !== '');
+    return filled.length > 1 && filled.some((column) => ['', row.cell(column)].includes(header.cell(column)));
+  }
+  return [...above.filter(hasTitles), header].map(cellsOf);
+}
+
 /** appendedFile returns each row of a table from readIDs, with the rows of a response at its right. */
 export async function appendedFile({text, table, column, width}, response, {format, guard, signal}) {
   const {names, resultOf} = await matcher(response);
@@ -54,15 +71,15 @@ export async function appendedFile({text, table, column, width}, response, {form
   // A doubtful title was sent too. If it was found, it is none.
   const isRow = mayBeID(table, column - 1) && !withoutValues.includes(resultOf(table.title(column - 1)).match);
   const firstLine = isRow ? table.header.line : table.body[0].line;
-  const titles = isRow ? [] : guard.cellsOf(cutRow(table.header.text, table.separator, 0, Infinity));
-  if (table.titles?.length > table.header.width) titles.unshift('');
+  const titleRows = isRow ? [[]] : titleRowsOf(table, guard);
+  const ownWidth = Math.max(width, ...titleRows.map((titles) => titles.length));
 
   const separator = format === 'csv' ? ',' : '\t';
   const write = (cell) => quoted(guard.ownCell(cell), separator);
-  const line = (own, added) => [...padded(own, Math.max(width, titles.length)), ...added].map(write).join(separator);
+  const line = (own, added) => [...padded(own, ownWidth), ...added].map(write).join(separator);
 
   const prefixed = names.map((name) => `ensembl_${name}`);
-  const lines = [line(titles, prefixed)];
+  const lines = titleRows.map((titles) => line(titles, prefixed));
   for (const row of textRows(text, table.separator, undefined, Infinity)) {
     if (row.line < firstLine) continue;
 

@@ -8,7 +8,7 @@ import {chooseSpecies} from './species.js';
 import {Guard} from './spreadsheet.js';
 import {fillForm, readForm, suggest} from './tables-form.js';
 import {rowsOf, sumUp} from './tables-ids.js';
-import {conversionReport, emptyColumns, fastaPreview, sheet, warningsOn} from './tables-result.js';
+import {conversionReport, emptyColumns, entrezNote, fastaPreview, sheet, warningsOn} from './tables-result.js';
 import {appendedFile, plainFile} from './tables-save.js';
 
 const previewRows = 50;
@@ -118,8 +118,9 @@ function announceFound({inputCount, byMatch}, {likely, list, keeps}) {
     ? `${column} is the column of your genes, and that this is their species`
     : 'this is the species of your list';
   const file = keeps ? 'is your table, row for row, with the results at its right' : `keeps your order${marks}`;
+  const advice = entrezNote(byMatch, species) ? '' : `Check that ${doubt}.`;
 
-  if (found === 0) announce(`Found none of ${all}`, `Check that ${doubt}.`);
+  if (found === 0) announce(`Found none of ${all}`, advice);
   else announce(`Found ${found.toLocaleString('en')} of ${all}`, `${lack}The download ${file}.`);
 }
 

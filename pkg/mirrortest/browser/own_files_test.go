@@ -22,9 +22,14 @@ func TestOwnFiles(t *testing.T) {
 	t.Run("annotate workbooks", func(t *testing.T) { testAnnotateWorkbooks(annotate(t)) })
 	t.Run("convert workbooks", func(t *testing.T) { testConvertWorkbooks(openTables(t, c)) })
 	t.Run("sheets", func(t *testing.T) { testSheetsOfLists(annotate(t), openTables(t, c)) })
+	t.Run("hidden rows", func(t *testing.T) { testHiddenRows(annotate(t), openTables(t, c)) })
+	t.Run("merged titles", func(t *testing.T) { testMergedTitles(annotate(t), openTables(t, c)) })
+	t.Run("titles", func(t *testing.T) { testTitlesStayAboveColumns(openTables(t, c)) })
 	t.Run("refused workbooks", func(t *testing.T) { testRefusedWorkbooks(annotate(t), openTables(t, c)) })
 	t.Run("workbook cells", func(t *testing.T) { testWorkbookCells(annotate(t).page) })
 	t.Run("damaged workbooks", func(t *testing.T) { testDamagedWorkbooks(annotate(t).page) })
+	t.Run("misplaced cells", func(t *testing.T) { testMisplacedCells(annotate(t).page) })
+	t.Run("faulty XML", func(t *testing.T) { testFaultyXML(annotate(t).page) })
 }
 
 const genesFile = "homo_sapiens.genes.tsv"

@@ -22,6 +22,7 @@ func TestUnloadedData(t *testing.T) {
 
 		p.lacks("/?variant=rs1", "summary")
 		p.lacks("/?variant=1-105-C-A", "known")
+		p.lacksEntrezIDs()
 	})
 
 	withVariants := c.loadOneGene(t, folder, "variants/", "--variants", "known.vcf")
@@ -50,6 +51,8 @@ func TestUnloadedData(t *testing.T) {
 			vcfColumns+strings.Repeat("\n1\t1\t.\tA\tC\t.\t.\t.", 2000)+"\n1\t105\t.\tC\tA\t.\t.\t.\n")
 		p.shows("#table", "0.25")
 		p.until("the file has no warning about MANE", isQuiet)
+
+		p.lacksEntrezIDs()
 	})
 
 	// Its catalogue does not tell what the mirrored server lacks.
@@ -60,6 +63,22 @@ func TestUnloadedData(t *testing.T) {
 		p.lacks("/?gene=ABC1", "references")
 		p.tab("transcripts", "ready", "ENST00000000001")
 	})
+}
+
+// lacksEntrezIDs checks that Tables names the missing data, and does not blame the visitor's column.
+func (p mirrorPage) lacksEntrezIDs() {
+	p.follow("/?page=tables")
+	p.shows("main tbody", "ABC1")
+
+	annotatePage{page: p.page}.upload("genes.csv", []byte("entrez,lfc\n673,1.5\n7157,2.5\n"))
+	p.shows("#answer", "Is this the column of the IDs?")
+	p.click("#convert")
+	p.shows("#answer", "Found none of 2")
+
+	if text := p.text("main"); !strings.Contains(text, "has no Entrez IDs") || strings.Contains(text, "Check that") {
+		p.Errorf("the page says %q, want the missing Entrez IDs as the cause", text)
+	}
+	p.review("tables-no-entrez")
 }
 
 // loadOneGene loads a GTF and a FASTA file as GRCh38, and returns the data folder.

@@ -53,6 +53,7 @@ internal/genomics/knownspecies:
 internal/collection/lists:
 internal/testkit/badday: apispec
 internal/testkit/logtest:
+internal/testkit/madetable:
 internal/transport/madeup:
 internal/genomics/martquery: apispec github.com/klauspost/compress
 internal/transport/noproxy: apispec

@@ -10,10 +10,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"mirrornet/pkg/internal/testkit/madetable"
 	"mirrornet/pkg/textfile"
 )
 
-// runTablesScript returns the value of an expression that may use the exports of tables-ids.js and the variable input.
+// runTablesScript returns the value of an expression that may use the imports below and the variable input.
 func runTablesScript[T any](t *testing.T, expression string, input []string) (result T) {
 	t.Helper()
 	node, err := exec.LookPath("node")
@@ -26,6 +27,8 @@ func runTablesScript[T any](t *testing.T, expression string, input []string) (re
 	}
 
 	script := `import {likelyIDs, readIDs, rowsOf, sumUp} from '../../assets/tables-ids.js';
+		import {appendedFile} from '../../assets/tables-save.js';
+		import {Guard} from '../../assets/spreadsheet.js';
 		import {headingLines} from '../../assets/heading.js';
 		const input = JSON.parse(process.argv[1]);
 		console.log(JSON.stringify(await (` + expression + `)));`
@@ -157,5 +160,35 @@ func TestConversionSummary(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
+	}
+}
+
+// Whatever stands around a table, the page shows and saves each cell below its title.
+func TestSavedCellsStayBelowTheirTitles(t *testing.T) {
+	var tables []madetable.Table
+	var texts []string
+	for seed := range 300 {
+		tables = append(tables, madetable.Draw(seed))
+		texts = append(texts, tables[seed].Text)
+	}
+
+	type reading struct {
+		Proposed string // the title of the proposed column
+		Saved    [][]string
+	}
+	readings := runTablesScript[[]reading](t, `Promise.all(input.map(async (text) => {
+		const file = await appendedFile(readIDs(text, '2'), [{input: 'x'}], {format: 'tsv', guard: new Guard(true)});
+		const saved = (await file.text()).split('\n').map((line) => line.split('\t'));
+		return {proposed: readIDs(text).title, saved};
+	}))`, texts)
+
+	for i, table := range tables {
+		got := readings[i]
+		if want := table.Titles[table.Gene]; got.Proposed != want {
+			t.Errorf("%q: the page proposes the column %q, want %q", table.Text, got.Proposed, want)
+		}
+		if err := table.CheckSaved(got.Saved); err != nil {
+			t.Error(err)
+		}
 	}
 }

@@ -49,8 +49,26 @@ func (r Row) Cells() []string { return r.cells[:r.width()] }
 // Len returns the number of cells, with the empty ones.
 func (r Row) Len() int { return len(r.cells) }
 
-// MayHaveName reports whether the row may begin with a name or number for which the header has no cell.
+// MayHaveName reports whether the row may begin with a name or number for which the header has no cell. A row with a
+// remark may pass too, so the caller must see whether the values fit the moved titles.
 func (r Row) MayHaveName(header Row) bool {
-	endsInEmptyString := strings.HasSuffix(r.Text, `""`) && r.Len() == header.Len()+1
-	return endsInEmptyString || len(alignedTitles(header, []Row{r})) > header.width()
+	// R writes an empty last value in quotes.
+	if strings.HasSuffix(r.Text, `""`) && r.Len() == header.Len()+1 {
+		return true
+	}
+
+	first := firstTitled(header)
+	hasEmptyTitle := first > 0 && len(valuesOf([]Row{r}, first-1)) > 0
+	if hasEmptyTitle || r.Len() <= header.width() {
+		return false
+	}
+
+	hasUntitledValue := r.width() > header.width()
+	isNumbered := kindOf(valuesOf([]Row{r}, first)).isNumeric()
+
+	// A spreadsheet fills a short header at its end. It does the same above a remark, so one sign is not enough.
+	if header.Len() > header.width() {
+		return hasUntitledValue && isNumbered
+	}
+	return hasUntitledValue || isNumbered
 }

@@ -73,7 +73,7 @@ func (t *table) guess() (int, error) {
 func (t *table) candidates() (columns []int) {
 	for column := range min(t.width(), sampleColumns) {
 		values := valuesOf(t.body, column)
-		if len(values) == 0 || kindOf(values) == decimal {
+		if len(values) == 0 || kindOfColumn(values) == decimal {
 			continue
 		}
 

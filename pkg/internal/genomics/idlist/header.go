@@ -14,6 +14,13 @@ func (t *table) cutHeader(column string) {
 	rows := t.body
 	for i := range min(len(rows)-1, mostTitleLines+1) {
 		r, below := rows[i], rows[i+1:]
+
+		// One cell below several titles names a section of the rows.
+		followsTitles := t.header.width() > 1 && t.separator != ' '
+		if followsTitles && r.width() == 1 {
+			return
+		}
+
 		if isHeader(r, below, column) {
 			t.above = rows[:i]
 			t.header, t.titles = r, alignedTitles(r, below)
@@ -29,8 +36,26 @@ func (t *table) cutHeader(column string) {
 
 // mayBeCaption reports whether the header may still follow a row.
 func (t *table) mayBeCaption(r, next Row) bool {
-	beginsWithPhrase := strings.Contains(r.Cell(0), " ") && !isColumnName(r.Cell(0))
-	if r.width() == 1 || beginsWithPhrase {
+	// A caption is one cell, or begins like a sentence.
+	isPhrase := strings.Contains(r.Cell(0), " ")
+	isSentence := isPhrase && !isColumnName(r.Cell(0))
+	if r.width() == 1 || isSentence {
+		return true
+	}
+
+	// A remark stands far to the right of the caption: Table S1,,,by Ann
+	standsAlone := r.Cell(0) != "" && r.Cell(1) == ""
+	if standsAlone && (isPhrase || r.width() > next.width()) {
+		return true
+	}
+
+	// A comma divides the caption, and the titles follow: Table S1, sorted
+	isNarrowPhrase := isPhrase && r.width() < next.width()
+	if isNarrowPhrase && slices.ContainsFunc(next.cells, isNumberTitle) {
+		return true
+	}
+
+	if isUpperHeader(r, next) {
 		return true
 	}
 
@@ -41,6 +66,22 @@ func (t *table) mayBeCaption(r, next Row) bool {
 
 	// A caption is narrower than its table, but spaces divide it into any number of cells.
 	return r.width() < next.width() || t.separator == ' '
+}
+
+// isUpperHeader reports whether a row names groups of the next row's titles. A title outside the groups is in both
+// rows, as Gene is in Gene,Treated, above Gene,lfc,padj.
+func isUpperHeader(r, next Row) bool {
+	var sharesTitle, hasGroup bool
+	for column, title := range next.cells {
+		if title == "" {
+			continue
+		}
+
+		isShared := r.Cell(column) == title && !isNumber(title)
+		sharesTitle = sharesTitle || isShared
+		hasGroup = hasGroup || r.Cell(column) == ""
+	}
+	return sharesTitle && hasGroup
 }
 
 // isHeader reports whether a row holds the titles of the rows below it.
@@ -55,11 +96,14 @@ func isHeader(r Row, below []Row, column string) bool {
 	hasRowNames := len(titles) > r.width()
 	firstColumn := valuesOf(below, 0)
 
-	// A single cell may be the first ID or a caption. It is a header only as R writes one above a vector.
+	// A single cell may be the first ID or a caption.
 	if r.width() == 1 && corner != "" {
+		// The only title may have remarks beside its IDs.
 		if !hasRowNames {
-			return false
+			return isIDTitle(corner)
 		}
+
+		// R writes one title above a vector.
 		looksLikeTitle := r.IsQuoted || isColumnName(corner)
 		return looksLikeTitle || kindOf(firstColumn) == integer
 	}
@@ -91,7 +135,9 @@ func hasEvidentTitle(r Row, titles []string, below []Row) bool {
 	// A row with a number is most likely data, so only its first cell can show otherwise.
 	hasNumber := slices.ContainsFunc(r.cells, func(cell string) bool { return isNumber(iditem.Clean(cell)) })
 	if hasNumber {
-		return isUsualTitle(titles[0], valuesOf(below, 0))
+		values := valuesOf(below, 0)
+		headsNumbers := isNumberTitle(titles[0]) && kindOfColumn(values).isNumeric()
+		return headsNumbers || isUsualTitle(titles[0], values)
 	}
 
 	for i, title := range titles[:min(len(titles), sampleColumns)] {
@@ -119,40 +165,4 @@ func standsOverNumbers(title string, values []string) bool {
 		return len(values) > 1 || kindOfValue(title) == words
 	}
 	return kindOf(values) == decimal
-}
-
-// alignedTitles returns the title of each column.
-func alignedTitles(header Row, below []Row) []string {
-	titles := header.Cells()
-	if lacksFirstTitle(header, below) {
-		return append([]string{""}, titles...)
-	}
-	return titles
-}
-
-// lacksFirstTitle reports whether the rows begin with names that have no cell in the header, as write.table's do.
-func lacksFirstTitle(header Row, below []Row) bool {
-	titles := header.Cells()
-	first := max(0, slices.IndexFunc(titles, func(title string) bool { return title != "" }))
-
-	// The names of the rows have their empty title already.
-	if first > 0 && len(valuesOf(below, first-1)) > 0 {
-		return false
-	}
-
-	// A few longer rows only have a separator within a value.
-	longer := count(below, func(r Row) bool { return len(r.cells) > len(titles) })
-	if 2*longer <= len(below) {
-		return false
-	}
-
-	hasUntitledValues := widest(below) > len(titles)
-	isNumbered := kindOf(valuesOf(below, first)).isNumeric()
-
-	// A spreadsheet fills a short header at its end. It does the same for a last column without a title, so one sign
-	// is not enough.
-	if len(header.cells) > len(titles) {
-		return hasUntitledValues && isNumbered
-	}
-	return hasUntitledValues || isNumbered
 }

@@ -32,6 +32,7 @@ var (
 	decimalPattern  = regexp.MustCompile(`(?i)^[-+]?(?:(?:\d+(?:[.,]\d+)*|\.\d+)(?:e[-+]?\d+)?%?|inf)$`)
 	stableIDPattern = regexp.MustCompile(`^[A-Za-z_]+\d{6,}(?:\.\d+)?$`)
 	wordsPattern    = regexp.MustCompile(`^[a-z_]+$| `)
+	punctuation     = regexp.MustCompile(`[ ._()-]`)
 
 	// idWord tells the titles of IDs from other usual ones, such as baseMean.
 	idWord = regexp.MustCompile(`(?i)` + idtitles.Words.IDParts.Pattern() +
@@ -45,6 +46,11 @@ func isColumnName(cell string) bool {
 
 // isIDTitle reports whether a cell is a usual title of IDs.
 func isIDTitle(cell string) bool { return isColumnName(cell) && idWord.MatchString(cell) }
+
+// isNumberTitle reports whether a cell is a usual title of numbers, such as Rank or adj.P.Val.
+func isNumberTitle(cell string) bool {
+	return slices.Contains(idtitles.Words.NumberTitles, punctuation.ReplaceAllString(strings.ToLower(cell), ""))
+}
 
 func kindOfValue(value string) kind {
 	switch {
@@ -87,15 +93,28 @@ func kindOf(values []string) (all kind) {
 	return all
 }
 
-// kindOfColumn is like kindOf, but a footer or a second header does not make names of integers.
+// kindOfColumn is like kindOf, but a footnote or a second header does not make names of numbers.
 func kindOfColumn(values []string) kind {
-	integers := count(values, integerPattern.MatchString)
+	// In a short table, the footnotes may be as many as the numbers.
+	end := len(values)
+	for end > 1 && strings.Contains(values[end-1], " ") {
+		end--
+	}
+	if k := kindOf(values[:end]); k.isNumeric() {
+		return k
+	}
 
 	all := kindOf(values)
-	if all == name && 2*integers > len(values) {
+
+	switch {
+	case all != name:
+		return all
+	case 2*count(values, integerPattern.MatchString) > len(values):
 		return integer
+	case 2*count(values, isNumber) > len(values):
+		return decimal
 	}
-	return all
+	return name
 }
 
 // valuesOf returns the cells of a column that are not missing.

@@ -3,6 +3,7 @@ package idlist
 import (
 	"iter"
 	"regexp"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/internal/genomics/iditem"
@@ -72,6 +73,12 @@ func rowsOf(text string, separator byte, comments *int) iter.Seq[Row] {
 // isComment spares a single word after #, because that may be a name.
 func isComment(line string) bool {
 	if !textfile.IsComment(line) {
+		return false
+	}
+
+	// The numbers of a table's rows may have the title #.
+	cells := strings.FieldsFunc(line, func(r rune) bool { return r == '\t' || r == ',' || r == ';' })
+	if cells[0] == "#" && slices.ContainsFunc(cells[1:], isColumnName) {
 		return false
 	}
 

@@ -181,7 +181,7 @@ func (t *table) dividesEnoughRows() bool {
 	case t.mayBeInNames():
 		return false
 	}
-	return t.hasTitles() && isColumnName(t.header.Cell(0))
+	return t.hasTitles() && slices.ContainsFunc(t.header.cells, isColumnName)
 }
 
 // isTableWithHeader tells a table from a list with a heading.

@@ -27,6 +27,7 @@ type Lists struct {
 	IDParts      List // tell the usual titles of IDs from others, such as baseMean
 	IDTitles     List // do so only as a whole title
 	VagueTitles  List // stand above IDs, but also above numbers of rows
+	NumberTitles List // stand above numbers; they are written without spaces and punctuation
 }
 
 // Words holds the lists.
