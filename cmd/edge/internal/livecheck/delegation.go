@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/status"
 )
 
 // Delegation describes the network's side of DNS, with which the published records are compared.
@@ -42,7 +43,7 @@ const (
 	leaving                  // it is a node's, but its region is removed or retired
 	foreign                  // another name server answers for the zone there
 	untried                  // it is no node's, and this machine could not ask it
-	doubtful                 // it does not answer, and may belong to a node whose addresses are unknown
+	doubtful                 // it does not answer, and may belong to a node that is down
 	stale                    // it does not answer, and is provably no node's
 )
 
@@ -52,6 +53,7 @@ type checkedAddress struct {
 	standing standing
 	region   region.Name // empty unless it is a node's
 	err      error       // of the query
+	owners   []string    // the nodes and regions to which a doubtful address may belong
 }
 
 // A checkedServer is a name server in the delegation of one zone.
@@ -145,6 +147,7 @@ func (c *checker) judgeServers(ctx context.Context, d delegation) []Result {
 		return []Result{c.adviseDelegating(warning("delegated to %s, where no node answers", list(names)), d)}
 	}
 
+	c.doubtStale(ctx, d.zone, servers)
 	faults := c.describeFaults(d.zone, servers)
 	if len(faults) == 0 {
 		return []Result{ok("delegated to %s", list(names))}
@@ -191,9 +194,17 @@ func (c *checker) belongToOthers(servers []checkedServer) bool {
 	return hasForeign || !hasOurName
 }
 
-func (s checkedServer) has(wanted standing) bool {
-	return slices.ContainsFunc(s.checked, func(a checkedAddress) bool { return a.standing == wanted })
+// with returns the server's addresses that have a standing.
+func (s checkedServer) with(wanted standing) (addresses []netip.Addr) {
+	for _, a := range s.checked {
+		if a.standing == wanted {
+			addresses = append(addresses, a.Addr)
+		}
+	}
+	return addresses
 }
+
+func (s checkedServer) has(wanted standing) bool { return len(s.with(wanted)) > 0 }
 
 // checkAddress asks a published address for the zone, and decides what it is to the network.
 func (c *checker) checkAddress(ctx context.Context, zone string, address netip.Addr) checkedAddress {
@@ -218,8 +229,6 @@ func (c *checker) checkAddress(ctx context.Context, zone string, address netip.A
 		a.standing = foreign
 	case !wasAsked:
 		a.standing = untried
-	case len(c.unaccounted()) > 0:
-		a.standing = doubtful
 	default:
 		a.standing = stale
 	}
@@ -262,6 +271,50 @@ func senderOf(reply *dns.Msg) string {
 func (c *checker) isActive(name region.Name) bool {
 	r := c.Node.region(name)
 	return r.Name != "" && r.State != string(region.Retired)
+}
+
+// doubtStale makes the stale addresses doubtful if a node that is down would explain their silence.
+func (c *checker) doubtStale(ctx context.Context, zone string, servers []checkedServer) {
+	if !slices.ContainsFunc(servers, func(s checkedServer) bool { return s.has(stale) }) {
+		return
+	}
+
+	owners := c.unaccounted()
+	if len(owners) == 0 {
+		owners = c.silentRegions(ctx, zone, servers)
+	}
+	if len(owners) == 0 {
+		return
+	}
+
+	for _, s := range servers {
+		for i := range s.checked {
+			if a := &s.checked[i]; a.standing == stale {
+				a.standing, a.owners = doubtful, owners
+			}
+		}
+	}
+}
+
+// silentRegions names the regions that the records lack, and that do not answer at their own addresses either. A load
+// balancer in front of such a region is as silent as an address that was given up.
+func (c *checker) silentRegions(ctx context.Context, zone string, servers []checkedServer) (names []string) {
+	isSilent := each(c.Node.Regions, func(r status.Region) bool {
+		missing, under := missingAddresses(servers, r.Name, c.Delegation.Addresses[r.Name])
+		if len(missing) == 0 || under != nil || !c.isActive(r.Name) {
+			return false
+		}
+
+		checked := each(missing, func(a netip.Addr) checkedAddress { return c.checkAddress(ctx, zone, a) })
+		return !slices.ContainsFunc(checked, func(a checkedAddress) bool { return a.err == nil })
+	})
+
+	for i, r := range c.Node.Regions {
+		if isSilent[i] {
+			names = append(names, fmt.Sprintf("region %s", r.Name))
+		}
+	}
+	return names
 }
 
 // unaccounted names the nodes and regions whose addresses are unknown. Only a running node tells its addresses.

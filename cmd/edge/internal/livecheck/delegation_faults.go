@@ -23,7 +23,7 @@ func (c *checker) describeFaults(zone string, servers []checkedServer) (results 
 
 	for _, s := range servers {
 		results = append(results, c.describeDoubts(s)...)
-		if !c.isWrong(s) {
+		if !c.isWrong(s) && !s.has(leaving) {
 			continue
 		}
 
@@ -34,7 +34,7 @@ func (c *checker) describeFaults(zone string, servers []checkedServer) (results 
 			}
 		}
 		additions = slices.DeleteFunc(additions, func(a addition) bool { return a.server == s.name })
-		results = append(results, c.describeWrong(zone, s, gained))
+		results = append(results, c.describeChange(zone, s, gained))
 	}
 
 	// The missing regions may be among the addresses that could not be read.
@@ -61,18 +61,19 @@ func (c *checker) isWrong(s checkedServer) bool {
 	return s.has(stale) || (hasNoAddress && len(c.unaccounted()) == 0)
 }
 
-// describeWrong reports a name server that has stale addresses, or none. gained are the addresses that it should get.
-func (c *checker) describeWrong(zone string, s checkedServer, gained []netip.Addr) Result {
-	var dead []netip.Addr
-	for _, a := range s.checked {
-		if a.standing == stale {
-			dead = append(dead, a.Addr)
-		}
-	}
+// describeChange reports a name server whose records must change. gained are the addresses that it should get.
+func (c *checker) describeChange(zone string, s checkedServer, gained []netip.Addr) Result {
+	name := plain(s.name)
+	dead, going := s.with(stale), s.with(leaving)
 
-	r := failed("name server %s has no address", plain(s.name))
-	if len(dead) > 0 {
-		r = failed("name server %s leads to %s, where no node answers DNS", plain(s.name), list(dead))
+	var r Result
+	switch {
+	case len(dead) > 0:
+		r = failed("name server %s leads to %s, where no node answers DNS", name, list(dead))
+	case len(going) > 0:
+		r = warning("name server %s leads to %s, whose region is removed or retired", name, list(going))
+	default:
+		r = failed("name server %s has no address", name)
 	}
 	if s.differ {
 		r.Detail += "; your provider's servers disagree, so a change may still be spreading"
@@ -80,12 +81,13 @@ func (c *checker) describeWrong(zone string, s checkedServer, gained []netip.Add
 
 	// The name would be left without an address. The edges go on giving resolvers a name of listen.dns.names, so that one
 	// needs an address, and any region's will do.
-	isLeftEmpty := len(dead) == len(s.checked) && len(gained) == 0
+	lost := slices.Concat(dead, going)
+	isLeftEmpty := len(lost) == len(s.checked) && len(gained) == 0
 	if isLeftEmpty && slices.Contains(c.serverNames(), s.name) {
 		gained = c.anyNameServer()
 	}
 
-	r.Delete = addressRecords(s.name, dead)
+	r.Delete = addressRecords(s.name, lost)
 	r.Add = addressRecords(s.name, gained)
 	if isLeftEmpty && len(gained) == 0 {
 		r.Delete = append(r.Delete, serverRecord(zone, s.name))
@@ -105,7 +107,8 @@ func (c *checker) anyNameServer() []netip.Addr {
 
 // describeDoubts warns of all that is amiss with a name server, but does not prove a record wrong.
 func (c *checker) describeDoubts(s checkedServer) (results []Result) {
-	const startAbsent = "Start what is missing, and check again. For a node that is gone, run edge members forget NAME."
+	const checkAgain = "Check again when all nodes run and answer on port 53. " +
+		"For a node that is gone, run edge members forget NAME."
 	name := plain(s.name)
 
 	switch {
@@ -114,21 +117,17 @@ func (c *checker) describeDoubts(s checkedServer) (results []Result) {
 			advise("Compare its records at your DNS provider with those that edge check prints."))
 	case len(s.checked) == 0 && !c.isWrong(s):
 		results = append(results, warning("name server %s has no address, and the addresses of %s are unknown",
-			name, list(c.unaccounted())).advise(startAbsent))
+			name, list(c.unaccounted())).advise(checkAgain))
 	}
 
 	for _, a := range s.checked {
 		var r Result
 		switch a.standing {
-		case working, stale:
+		case working, leaving, stale:
 			continue
 		case silent:
 			r = warning("in region %s, and fails: %s", a.region, c.cause(a.err)).
 				advise("Check that the node there runs with listen.dns, and that UDP and TCP port 53 are open.")
-		case leaving:
-			r = warning("in region %s, which is removed or retired", a.region).
-				advise("Before you stop that region, change these records at your DNS provider:")
-			r.Delete = addressRecords(s.name, []netip.Addr{a.Addr})
 		case foreign:
 			r = warning("where a server answers that is no node of this network").
 				advise("Its answers may lead to a failed region. Unless it forwards to a node, delete its record.")
@@ -136,7 +135,7 @@ func (c *checker) describeDoubts(s checkedServer) (results []Result) {
 			r = warning("which is no node's address, and was not asked because %v", a.err).
 				advise("Unless it is a load balancer in front of a node, delete its record.")
 		case doubtful:
-			r = warning("which does not answer, and may belong to %s", list(c.unaccounted())).advise(startAbsent)
+			r = warning("which does not answer, and may belong to %s", list(a.owners)).advise(checkAgain)
 		}
 
 		r.Detail = fmt.Sprintf("name server %s leads to %s, %s", name, a.Addr, r.Detail)
@@ -158,11 +157,7 @@ func (c *checker) planAdditions(servers []checkedServer) (additions []addition) 
 			names = append(names, s.name)
 		}
 
-		for _, a := range s.checked {
-			if a.standing != stale {
-				kept[s.name]++
-			}
-		}
+		kept[s.name] = len(s.checked) - len(s.with(stale)) - len(s.with(leaving))
 	}
 	names = append(names, c.serverNames()...)
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/miekg/dns"
 
@@ -102,7 +103,8 @@ func TestDelegationAgainstTheNetwork(t *testing.T) {
 			{Warning, "region asia", "+ns2.example.org. A 192.0.2.2, +asia.example.org. NS ns2.example.org."},
 		}},
 
-		{"removed, and still running", (*world).removeAsia, []row{{Warning, "removed", "-ns2.example.org. A 192.0.2.2"}}},
+		{"removed, and still running", (*world).removeAsia,
+			[]row{{Warning, "removed", "-ns2.example.org. A 192.0.2.2, +ns2.example.org. A 192.0.2.1"}}},
 		{"removed and forgotten", (*world).forgetAsia,
 			[]row{{Failed, "192.0.2.2", "-ns2.example.org. A 192.0.2.2, +ns2.example.org. A 192.0.2.1"}}},
 		{"removed with its name", func(w *world) {
@@ -154,6 +156,10 @@ func TestOnlyProofFailsTheDelegation(t *testing.T) {
 			w.publish(delegated + ns1 + staleNS2)
 			w.servers["192.0.2.9"] = answersAs("asia-1")
 		}, []row{isRight}},
+		{"a load balancer whose node has just died", func(w *world) {
+			w.publish(delegated + ns1 + staleNS2)
+			delete(w.servers, "192.0.2.2")
+		}, []row{{Warning, "may belong to region asia", ""}, lacksAsia}},
 		{"a server that does not name a node", func(w *world) {
 			w.publish(delegated + ns1 + staleNS2)
 			w.servers["192.0.2.9"] = answersAs("")
@@ -251,4 +257,36 @@ func TestNodeOfARemovedRegion(t *testing.T) {
 	if got := c.servedHostname(); got != "rest.example.org" {
 		t.Errorf("the name server is asked for %q, want the canonical hostname", got)
 	}
+}
+
+// No reply of a parent's server makes the check panic, or puts a control character into a record that it prints.
+func FuzzParentsReply(f *testing.F) {
+	referral := &dns.Msg{Ns: records(delegated + "rest NS n\\027s\n"), Extra: records(ns1 + staleNS2)}
+	seed, err := referral.Pack()
+	if err != nil {
+		f.Fatal(err)
+	}
+	f.Add(seed)
+
+	f.Fuzz(func(t *testing.T, packet []byte) {
+		var sent dns.Msg
+		if sent.Unpack(packet) != nil {
+			return
+		}
+
+		w := newWorld()
+		w.Timeout = time.Second
+		w.servers[providerA] = dns.HandlerFunc(func(out dns.ResponseWriter, query *dns.Msg) {
+			reply := sent.Copy()
+			reply.Id = query.Id
+			out.WriteMsg(reply)
+		})
+		w.dial = w.start(t)
+
+		for _, r := range w.checkDelegation(t.Context()) {
+			if text := changes(r); text != oneLine(text) {
+				t.Errorf("%q", text)
+			}
+		}
+	})
 }

@@ -169,7 +169,7 @@ func (p *parentReader) askAll(ctx context.Context, a authority, name string, kin
 	}
 
 	if len(replies) == 0 {
-		return nil, nil, fmt.Errorf("no server of the zone %s tells: %s", plain(a.zone), list(unasked))
+		return nil, nil, fmt.Errorf("no server of the zone %q answers: %s", plain(a.zone), list(unasked))
 	}
 	return replies, unasked, nil
 }
