@@ -179,7 +179,8 @@ func Missing(resp Response, length int) (string, bool) {
 }
 
 // StrongValidator returns the header that identifies the representation for combining parts (§3.4): a strong ETag or a
-// strong Last-Modified (RFC 9110 §8.8.2.2). It returns empty strings if resp has neither.
+// strong Last-Modified (RFC 9110 §8.8.2.2). It returns empty strings if resp has neither. Last-Modified counts only
+// without an ETag, and only if it is a minute older than Date, because a file can change twice within one second.
 func StrongValidator(resp Response) (name, value string) {
 	if tag := resp.Header.Get("Etag"); tag != "" {
 		if len(tag) > 1 && tag[0] == '"' && quotedLength(tag) == len(tag) {

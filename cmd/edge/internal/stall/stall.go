@@ -5,6 +5,8 @@
 // A write deadline cannot tell a slow TCP client from a paused one. The kernel wakes a writer only after a third of its
 // send buffer is free, which takes minutes at 10 kB/s. The Watcher therefore asks the kernel how many bytes each client
 // has acknowledged. That also covers the fast path, at no cost for a request. It works only on Linux.
+// A client with a receive buffer of many megabytes acknowledges nothing while it empties that buffer, so it looks
+// paused although it reads.
 //
 // HTTP/2 and HTTP/3 clients can pause one stream through flow control. Their writes are timed in small pieces.
 package stall
