@@ -68,15 +68,14 @@ func (s *seed) resolve(ctx context.Context, r *net.Resolver) error {
 func (g *Gossip) joinSeed(ctx context.Context, s *seed, before membership) (works bool) {
 	s.noteMembers(before)
 
-	// If no address of the last lookup needs an attempt, the node sends no DNS query. So a hostname that has resolved
-	// only to this node is never looked up again, even while the node is alone.
-	wasResolved := len(s.addrs) > 0
-	if wasResolved && len(g.dueAddrs(s, before)) == 0 {
-		return true
-	}
-
-	// The hostname may lead to other machines by now.
+	// The hostname may lead to other machines by now, so each round looks it up.
 	if err := s.resolve(ctx, g.conf.resolver); err != nil {
+		// No address of the last lookup needs an attempt, so a resolver's outage is no reason to warn or to hurry.
+		wasResolved := len(s.addrs) > 0
+		if wasResolved && len(g.dueAddrs(s, before)) == 0 {
+			return true
+		}
+
 		g.noteSeedFails(ctx, s, err)
 		return false
 	}
@@ -89,7 +88,8 @@ func (g *Gossip) joinSeed(ctx context.Context, s *seed, before membership) (work
 
 	if err := g.joinSeedAddrs(s, due); err != nil {
 		// All attempts have failed. But a hostname may also list machines that are switched off, so the operator gets
-		// no warning while another of its addresses is a member's. A member behind NAT is not recognized here.
+		// no warning while another of its addresses is a member's. A member behind NAT has another address
+		// in gossip. That can cost one needless warning, but no member.
 		if !s.hasUntriedMember(before, due) {
 			g.noteSeedFails(ctx, s, err)
 			return false

@@ -294,3 +294,27 @@ func TestMalformedJoinAddresses(t *testing.T) {
 		}
 	}
 }
+
+func TestSeedIsLookedUpAgain(t *testing.T) {
+	for name, hasPeer := range map[string]bool{"alone": false, "with a peer": true} {
+		simulate(t, func(t *testing.T, cl *cluster) {
+			names, resolver := cl.serveNames()
+			names.set("127.0.0.14")
+			a := cl.start("a", func(c *Config) {
+				on("127.0.0.14")(c)
+				c.Join, c.resolver = []string{"gossip.mirrornet.test"}, resolver
+			})
+			if hasPeer {
+				cl.start("peer", func(c *Config) { c.Join = []string{a.Addr().String()} })
+			}
+			cl.start("b", on("127.0.0.11"))
+			time.Sleep(5 * time.Second)
+
+			names.set("127.0.0.14", "127.0.0.11")
+			time.Sleep(5 * time.Second)
+			if living, _ := a.members.peers(); !living[addrOne] {
+				t.Errorf("%s: the node has not met the seed's new address, only %v", name, living)
+			}
+		})
+	}
+}
