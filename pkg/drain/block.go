@@ -110,7 +110,7 @@ func (bs *Blocks) Block(b Block, duration time.Duration) (Block, error) {
 	case len(l.list()) >= maxBlocks:
 		return b, fmt.Errorf("the limit of %d blocks is reached; end some, and block a wider network or an agent",
 			maxBlocks)
-	case len(l.saved) >= maxBlockRecords:
+	case l.countRecentRecords() >= maxBlockRecords:
 		return b, errors.New("this node has started and ended too many blocks within a day; use another node")
 	}
 	return b, l.start(order(b), duration)
@@ -162,3 +162,13 @@ func (bs *Blocks) Changed() { bs.ledger.changed() }
 
 // Run is like [Drains.Run].
 func (bs *Blocks) Run(ctx context.Context) error { return bs.ledger.run(ctx) }
+
+// countRecentRecords counts this node's active orders and its resumes of the last day. The caller holds l.mu.
+func (l *ledger) countRecentRecords() (count int) {
+	for _, r := range l.saved {
+		if !r.Resumed || l.cfg.Now().Sub(r.Until) < resumeTime {
+			count++
+		}
+	}
+	return count
+}

@@ -14,7 +14,7 @@ import (
 	"mirrornet/pkg/writefile"
 )
 
-// resumeTime is how long a resume is stored. It matches how long gossip remembers a withdrawn statement.
+// resumeTime is how long a resume is stored at least. It matches how long gossip remembers a withdrawn statement.
 const resumeTime = 24 * time.Hour
 
 // A record is one of this node's statements in the state file. For a resume, Until is the time of the resume, so older
@@ -23,6 +23,21 @@ type record struct {
 	order
 	Resumed bool   `json:"resumed,omitempty"`
 	Version uint64 `json:"version,omitempty"` // from the board's clock; 0 if unknown
+	// Outlasts is set for a resume. Until then, a node that has been away may restore an order that the resume ended.
+	Outlasts time.Time `json:"outlasts,omitzero"`
+}
+
+// expiry returns the time at which a record is no longer needed.
+func (r record) expiry() time.Time {
+	if !r.Resumed {
+		return r.Until
+	}
+
+	earliest := r.Until.Add(resumeTime)
+	if r.Outlasts.After(earliest) {
+		return r.Outlasts
+	}
+	return earliest
 }
 
 // A versionedBoard orders statements by version. A restored statement needs its original version. With a lower one, an
@@ -30,6 +45,12 @@ type record struct {
 type versionedBoard interface {
 	Clock() uint64          // the highest version known
 	Witness(version uint64) // makes later statements newer than version
+}
+
+// A lastingBoard can be told how long to remember a withdrawal. After a restart, it no longer knows how long the
+// withdrawn statement would have lasted.
+type lastingBoard interface {
+	WithdrawFor(topic, subject string, ttl time.Duration)
 }
 
 func (l *ledger) file() string { return filepath.Join(l.cfg.State, l.fileName) }
@@ -54,7 +75,7 @@ func (l *ledger) restore() error {
 
 	slices.SortStableFunc(stored, func(a, b record) int { return cmp.Compare(a.Version, b.Version) })
 	for _, r := range stored {
-		left := min(r.Until.Sub(l.cfg.Now()), longest)
+		left := min(r.expiry().Sub(l.cfg.Now()), longest)
 		if !l.current(r) || l.check(r.order) != nil {
 			continue
 		}
@@ -63,7 +84,7 @@ func (l *ledger) restore() error {
 			b.Witness(r.Version - 1)
 		}
 		if r.Resumed {
-			l.cfg.Board.Withdraw(l.topic, StatementSubject(r.subject()))
+			l.withdrawAgain(r, left)
 		} else {
 			if err := l.share(r.order, left); err != nil {
 				return fmt.Errorf("%ss: %s: %w", l.topic, l.file(), err)
@@ -77,14 +98,18 @@ func (l *ledger) restore() error {
 	return nil
 }
 
-// current reports whether r has not expired.
-func (l *ledger) current(r record) bool {
-	end := r.Until
-	if r.Resumed {
-		end = end.Add(resumeTime)
+// withdrawAgain shares a stored resume for the time that it has left.
+func (l *ledger) withdrawAgain(r record, left time.Duration) {
+	subject := StatementSubject(r.subject())
+	if b, ok := l.cfg.Board.(lastingBoard); ok {
+		b.WithdrawFor(l.topic, subject, left)
+		return
 	}
-	return end.After(l.cfg.Now())
+	l.cfg.Board.Withdraw(l.topic, subject)
 }
+
+// current reports whether r has not expired.
+func (l *ledger) current(r record) bool { return r.expiry().After(l.cfg.Now()) }
 
 // saveRecord stores a statement that was just shared. It replaces any record with the same subject.
 func (l *ledger) saveRecord(r record) error {

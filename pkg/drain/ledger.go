@@ -107,9 +107,12 @@ func (l *ledger) end(kind Kind, name string, none error) error {
 
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !l.has(o.subject()) {
+	active := l.list()
+	i := slices.IndexFunc(active, func(other order) bool { return other.subject() == o.subject() })
+	if i < 0 {
 		return fmt.Errorf("%s %w", o.subject(), none)
 	}
+	resume := record{order: o, Resumed: true, Outlasts: l.lastReturn(active[i])}
 
 	l.cfg.Board.Withdraw(l.topic, StatementSubject(o.subject()))
 	if l.has(o.subject()) {
@@ -119,11 +122,22 @@ func (l *ledger) end(kind Kind, name string, none error) error {
 	defer l.cfg.OnChange()
 	l.cfg.Logger.Warn(l.topic+" ended", "subject", o.subject())
 
-	if err := l.saveRecord(record{order: o, Resumed: true}); err != nil {
+	if err := l.saveRecord(resume); err != nil {
 		return fmt.Errorf("%s is no longer %s, but a restart of this node may restore the %s: %w",
 			o.subject(), l.state, l.topic, err)
 	}
 	return nil
+}
+
+// lastReturn returns the time until which a node that has been away may restore an order that ends now.
+func (l *ledger) lastReturn(ended order) time.Time {
+	// Blocks can be many, and a week of their withdrawals would use up this node's room for statements.
+	if l.topic == BlockTopic {
+		return ended.Until
+	}
+
+	// The drain may have replaced a longer one, which its author still has in its file.
+	return l.cfg.Now().Add(longest)
 }
 
 // adopt shares an order of an earlier process, unless it has expired or its subject has one.

@@ -70,10 +70,13 @@ func TestRestartRepeatsStatementsWithTheirVersions(t *testing.T) {
 		expect("12 region europe for 25h0m0s, 14 region asia resumed")
 
 		time.Sleep(time.Hour)
-		expect("12 region europe for 24h0m0s")
+		expect("12 region europe for 24h0m0s, 14 region asia resumed")
 
 		nodeBoard{board.Board.(nodeBoard).localBoard, "europe-1"}.Share(Topic, "region europe", []byte("{}"), time.Hour)
 		d.Changed()
+		expect("14 region asia resumed")
+
+		time.Sleep(6 * 24 * time.Hour)
 		expect("")
 	})
 }

@@ -72,6 +72,12 @@ func (g *Gossip) Withdraw(topic, subject string) {
 	g.delegate.do(func(now time.Time, t *statements.Table) { t.Withdraw(now, topic, subject) })
 }
 
+// WithdrawFor is like Withdraw, for a statement that this node may not hold, as after a restart. For at least ttl, it
+// keeps a node that has been away from bringing the statement back.
+func (g *Gossip) WithdrawFor(topic, subject string, ttl time.Duration) {
+	g.delegate.do(func(now time.Time, t *statements.Table) { t.WithdrawFor(now, topic, subject, ttl) })
+}
+
 // Statements returns a new slice of the topic's current statements, sorted by subject.
 func (g *Gossip) Statements(topic string) []Statement {
 	g.delegate.mu.Lock()

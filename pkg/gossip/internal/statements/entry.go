@@ -77,8 +77,8 @@ func (e *entry) outgoing(now time.Time) (rec record, ok bool) {
 // outlast makes the table keep e until the end of an older record of its key. Otherwise a node that was cut off could
 // bring back a drain that an operator has withdrawn.
 //
-// olderEnd is zero if the older record has no end. e is then kept for tombstoneTime, and a node that is cut off for
-// longer can bring that record back.
+// olderEnd is zero if the older record has no end. e is then kept for tombstoneTime. If a node that was cut off for
+// longer brings that record back, its writer withdraws it again (see overrule). Without its writer, it is not in force.
 func (e *entry) outlast(now time.Time, older *record, olderEnd time.Time) {
 	if olderEnd.IsZero() {
 		// Both records are in force for as long as the same writer is a member, so the older one cannot outlive e.

@@ -58,11 +58,12 @@ func (t *Table) rejectOlder(now time.Time, stored *entry, rec *record) {
 // overrule handles a received record that has this node's name and is newer than stored, which may be nil. It reports
 // whether it has published a still newer record. If not, the caller treats rec like that of any other node.
 func (t *Table) overrule(now time.Time, rec record, stored *entry) (overruled bool) {
-	// What this process has written must prevail, so it is published again with a version above that of rec. This has
-	// two gaps. If the stored entry has ended, rec is accepted, even if it has no lifetime. Otherwise the new record
-	// is not made to outlast rec, so a copy of rec can come back later.
-	if stored != nil && stored.mine {
-		return t.republish(now, stored)
+	// What this process has written must prevail, so it is published again with a version above that of rec. A node that
+	// is cut off may hold a copy of rec, which must not come back when the new record ends.
+	if stored != nil && stored.mine && stored.phase(now) != ended {
+		t.republish(now, stored)
+		t.entries[rec.key].outlast(now, &rec, rec.endFrom(now))
+		return true
 	}
 
 	// A record with a lifetime, such as an operator's drain, is meant to survive a restart.
@@ -85,21 +86,16 @@ func (t *Table) overrule(now time.Time, rec record, stored *entry) (overruled bo
 	return true
 }
 
-// republish publishes an entry of this process again, with a new version and its remaining lifetime. It reports false
-// if the entry has ended.
-func (t *Table) republish(now time.Time, e *entry) bool {
+// republish publishes an entry of this process again, with a new version and its remaining lifetime. It must not have
+// ended.
+func (t *Table) republish(now time.Time, e *entry) {
 	rec := e.record
 	rec.version = t.clock + 1
-
-	switch e.phase(now) {
-	case ended:
-		return false
-	case timed:
+	if e.hasEnd() {
 		rec.left = e.end.Sub(now)
 	}
 
 	t.publish(now, rec)
-	return true
 }
 
 // Inherit starts a handover. The statements of this node's previous process stay in force on the other nodes, until

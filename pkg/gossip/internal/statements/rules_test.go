@@ -252,3 +252,36 @@ func TestDrainFromBeforeARestartWinsOverAnOlderOne(t *testing.T) {
 		t.Errorf("%+v, want a's drain of an hour", got)
 	}
 }
+
+// The previous process of node a has left records with higher versions on other nodes.
+func TestRecordOfThePreviousProcessDoesNotComeBack(t *testing.T) {
+	later := noon.Add(2 * time.Hour)
+
+	table := holding()
+	must(t, table.Share(noon, "drain", "x", []byte("short"), time.Hour))
+	table.merge(noon, drainOf("a", 5, 48*time.Hour))
+	table.Prune(later)
+	table.merge(later, drainOf("a", 5, 46*time.Hour))
+	if got := table.List(later, "drain"); len(got) > 0 {
+		t.Errorf("the overruled drain has come back: %v", got)
+	}
+
+	table = holding()
+	must(t, table.Share(noon, "drain", "x", []byte("short"), time.Hour))
+	table.merge(later, drainOf("a", 5, 0))
+	if got := table.List(later, "drain"); len(got) > 0 {
+		t.Errorf("a statement without a lifetime has replaced one that ended: %v", got)
+	}
+}
+
+func TestWithdrawalLastsAsLongAsAsked(t *testing.T) {
+	for ttl, want := range map[time.Duration]time.Duration{
+		time.Minute: tombstoneTime, 100 * time.Hour: 100 * time.Hour, 2 * MaxTTL: MaxTTL,
+	} {
+		table := holding()
+		table.WithdrawFor(noon, "drain", "x", ttl)
+		if !isSent(table, noon.Add(want-time.Second)) || isSent(table, noon.Add(want)) {
+			t.Errorf("a withdrawal for %s does not last %s", ttl, want)
+		}
+	}
+}

@@ -40,8 +40,8 @@ const (
 )
 
 const (
-	// tombstoneTime is the minimum lifetime of a tombstone. A node that was partitioned for longer may bring back a
-	// withdrawn statement.
+	// tombstoneTime is the minimum lifetime of a tombstone. One that replaces a statement with a lifetime lasts until
+	// that would have ended; see entry.outlast.
 	tombstoneTime = 24 * time.Hour
 	// keepEnded is how long an entry is kept after its end, so that a copy still in transit is not taken as new.
 	keepEnded = 10 * time.Minute

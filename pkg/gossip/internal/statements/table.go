@@ -82,7 +82,13 @@ func (rec *record) isRedundant(stored *entry) bool {
 //
 // The table need not hold the statement. One that arrives later is suppressed only if it is older than the tombstone.
 func (t *Table) Withdraw(now time.Time, topic, subject string) {
+	t.WithdrawFor(now, topic, subject, tombstoneTime)
+}
+
+// WithdrawFor is like Withdraw, with a tombstone that lasts for at least ttl.
+func (t *Table) WithdrawFor(now time.Time, topic, subject string, ttl time.Duration) {
 	tombstone := t.newTombstone(key{topic, subject})
+	tombstone.left = min(max(ttl, tombstoneTime), MaxTTL)
 	if err := tombstone.check(); err != nil {
 		return
 	}
