@@ -61,6 +61,7 @@ func (e *Edge) newDefaultDataset() *dataset {
 		Settings: e.topologySettings, OriginWorks: e.fetcher.Works, WarmToken: e.warmer.token,
 		Canaries: view.Canaries, Excluded: view.Excluded, Metered: view.Metered, Published: view.Published,
 		Updated: view.Updated, RealDataReports: view.RealDataReports, IsSite: view.IsSite, HoldsFiles: view.HoldsFiles,
+		HasOtherRelease: view.HasOtherRelease,
 	})
 	ds.topology = e.topology.Default()
 	return ds
@@ -132,6 +133,7 @@ func (e *Edge) viewConfig(ds *dataset) topology.ViewConfig {
 		RealDataReports: ds.keeper.RealDataReports,
 		HoldsFiles:      ds.holdsFiles,
 		Excluded:        func(origin string) bool { return ds.keeper.View().Excludes(origin) },
+		HasOtherRelease: func(origin string) bool { return ds.keeper.View().HasOtherRelease(origin) },
 		Metered:         func(origin string) bool { return ds.keeper.View().Metered(origin) },
 		IsSite: func(origin string) bool {
 			return !e.hasCatalogue(ds) || ds.keeper.View().LacksCatalogue(origin)

@@ -6,7 +6,6 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/status"
 )
 
 // This file decides whether a client may get a response whose data differs from the catalogue in use. catchup.go has
@@ -55,8 +54,7 @@ func (k *Keeper) WithoutVainHedges(sources []fetch.Source) []fetch.Source {
 
 	sources = slices.Clone(sources)
 	for i, source := range sources {
-		o := view.originStatus(source.Name)
-		sources[i].NoHedge = o.role == status.OtherData && o.version.data.Release != view.state.Data.Release
+		sources[i].NoHedge = view.HasOtherRelease(source.Name)
 	}
 	return sources
 }

@@ -161,6 +161,13 @@ func (v *View) originStatus(name string) *originStatus {
 // in place of real data.
 func (v *View) Excludes(origin string) bool { return v.originStatus(origin).role == status.Excluded }
 
+// HasOtherRelease reports whether an origin is a standby that is not excluded, and has another release than the one in
+// use.
+func (v *View) HasOtherRelease(origin string) bool {
+	o := v.originStatus(origin)
+	return o.role == status.OtherData && o.version.data.Release != v.state.Data.Release
+}
+
 // routesAs reports whether both views exclude and meter the same origins.
 func (v *View) routesAs(other *View) bool {
 	for _, o := range slices.Concat(v.event.origins, other.event.origins) {

@@ -270,3 +270,33 @@ func TestSlowOriginComesLaterForAnyClass(t *testing.T) {
 		t.Errorf("the order is %s", namesOf(origins))
 	}
 }
+
+func TestStandbyWithUnusableDataDoesNotAffectLostClasses(t *testing.T) {
+	start := func(t *testing.T) *scene {
+		s := newScene(t)
+		addSecondOrigin(s)
+		succeeds := health.TargetStatus{State: health.Serving, Since: secondsAgo(60), LastOK: s.now}
+		together(results(succeeds, lookupProbe, secondLookupProbe, secondVEPProbe), results(refused, vepProbe))(s)
+		return s
+	}
+	isStandby := func(origin string) bool { return origin == "http://second" }
+
+	for name, configure := range map[string]func(*ViewConfig){
+		"an older release": func(c *ViewConfig) { c.Excluded = isStandby },
+		"a later release":  func(c *ViewConfig) { c.HasOtherRelease = isStandby },
+	} {
+		lost := func(s *scene) []string {
+			tr := s.tracker()
+			configure(&tr.defaultView.config)
+			tr.Refresh()
+			return tr.Snapshot().LostClasses
+		}
+
+		checkSituations(t, start, lost, []situation[[]string]{
+			{name + ": the leading origin fails one class", nil, []string{"vep"}},
+			{name + ": it has stopped, and its other probe has yet to notice",
+				probing(func(p *health.TargetStatus) { p.LastOK = secondsAgo(3) }, lookupProbe), nil},
+			{name + ": it is down", results(refused, lookupProbe), nil},
+		})
+	}
+}

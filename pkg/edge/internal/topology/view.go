@@ -17,6 +17,7 @@ type ViewConfig struct {
 	Origins         func() []region.Origin // in order of preference; called at each use
 	Canaries        func() []apispec.Canary
 	Excluded        func(origin string) bool
+	HasOtherRelease func(origin string) bool
 	Metered         func(origin string) bool
 	IsSite          func(origin string) bool
 	HoldsFiles      bool
