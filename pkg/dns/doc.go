@@ -21,9 +21,9 @@
 // no connection limit and no write deadline.
 //
 // Each address family has its own router, in which a region is down if reach.Over gives no address for it. If no
-// region takes clients, a drained one that still serves gets them. If none serves, every region with an address counts
-// as serving. The last resort is the home region. A name gets SERVFAIL only if this node knows no address for it in
-// either family.
+// region takes clients, a drained region or node that still answers gets them. If none answers, every region with an
+// address counts as serving, and the last resort is the home region. IPv6 does without these two steps while the name
+// has an IPv4 address that answers. A name gets SERVFAIL only if this node knows no address for it in either family.
 //
 // A response holds the addresses of one region. A second region's addresses would attract half of the clients, not
 // only those that find the first region down.

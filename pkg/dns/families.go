@@ -31,16 +31,16 @@ type family struct {
 	serving *route.Router // chooses among regions with a serving address
 	assumed *route.Router // treats every region with an address as healthy; it applies if no region serves
 
-	all       map[region.Name]ipList
-	good      map[region.Name]ipList // those that serve, even in a drained region
+	all       map[region.Name]ipList // those that a name may lead to if none serves
+	good      map[region.Name]ipList // those that serve, even in a drained region; or else those of drained nodes
 	accepting map[region.Name]ipList // good, limited to regions that accept clients
 
 	anyGood    ipList // of good, preferably home's; nil if no region serves
-	lastResort ipList // of all, preferably home's; nil if the family has no address
+	lastResort ipList // of all, preferably home's; nil if all is empty
 }
 
-// hasAddress reports whether any region has an address of the family, serving or not.
-func (f *family) hasAddress() bool { return f.lastResort != nil }
+// hasAddress reports whether the family has an address to give, serving or not.
+func (f *family) hasAddress() bool { return f.anyGood != nil || f.lastResort != nil }
 
 // An ipList holds the addresses of one region and family.
 type ipList []net.IP
@@ -49,10 +49,17 @@ type ipList []net.IP
 func compileFamilies(
 	base *route.Router, w route.World, addresses map[region.Name][]Address, unfit []netip.Addr,
 ) families {
-	return families{
+	f := families{
 		ipv4: compileFamily(base, w, addresses, unfit, reach.IPv4),
 		ipv6: compileFamily(base, w, addresses, unfit, reach.IPv6),
 	}
+
+	// Clients try IPv6 first, and some, like Python's urllib, hang at a dead address although IPv4 would serve them. So
+	// IPv6 then has no last resort. IPv4 always keeps its own, because many clients have nothing else.
+	if f.ipv4.anyGood != nil {
+		f.ipv6.all, f.ipv6.lastResort = nil, nil
+	}
+	return f
 }
 
 func compileFamily(
@@ -78,6 +85,9 @@ func compileFamily(
 		}
 		if st.Serving {
 			f.good[r.Name] = good
+		} else {
+			// Like a drained region, a drained node keeps the names that nobody else can serve.
+			f.good[r.Name] = newIPList(onlyDrained(inFamily(addresses[r.Name], version), w), unfit)
 		}
 		if st.Serving && takesClients(r, st) {
 			f.accepting[r.Name] = good
@@ -123,6 +133,11 @@ func inFamily(list []Address, version reach.Family) (addrs []netip.Addr) {
 	return addrs
 }
 
+// onlyDrained returns the addresses at which a drained node answers. It overwrites addrs.
+func onlyDrained(addrs []netip.Addr, w route.World) []netip.Addr {
+	return slices.DeleteFunc(addrs, func(a netip.Addr) bool { return !slices.Contains(w.Drained, a) })
+}
+
 // newIPList returns the distinct addresses in order, without the unfit ones, or nil. It overwrites addrs.
 func newIPList(addrs, unfit []netip.Addr) (list ipList) {
 	addrs = slices.DeleteFunc(addrs, func(a netip.Addr) bool { return slices.Contains(unfit, a) })
@@ -137,7 +152,7 @@ func newIPList(addrs, unfit []netip.Addr) (list ipList) {
 	return list
 }
 
-// choose returns the addresses for a client, or nil if the family has no address.
+// choose returns the addresses for a client, or nil if the family has none to give.
 func (f *family) choose(client netip.Addr, place geo.Place) ipList {
 	q := route.Query{Client: client, Place: place, Method: "GET"}
 	if list := f.good[f.serving.Decide(q).Nearest]; list != nil {
@@ -183,7 +198,7 @@ func (f *family) forRegionalName(
 		return f.anyGood, false
 	}
 
-	// No region is known to serve. The region's own nodes may only be drained, and then answer too.
+	// No region is known to serve. This node may be wrong about that, so the name stays with its region.
 	if list := f.all[r]; list != nil {
 		return list, false
 	}

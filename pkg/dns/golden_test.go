@@ -89,7 +89,8 @@ func (w *testWorld) Network(a netip.Addr) netip.Prefix {
 // "NAME| text" adds a line to one of its files.
 //
 //	self NAME, up NAME…, down NAME, isolated, overloaded NAME, draining NAME, nov4 NAME, nov6 NAME
-//	addr REGION ADDRESS [down]
+//	addr REGION ADDRESS [down|drained]
+//	unfit HOSTNAME ADDRESS
 //	dataset NAME         the states and addresses below are those of this dataset
 //	place NETWORK COUNTRY
 //	server NAME          of the name servers
@@ -194,6 +195,14 @@ func readWorld(t testing.TB, input string) (w *testWorld, servers, queries []str
 		case "addr":
 			name := region.Name(words[0])
 			nodes.addresses[name] = append(nodes.addresses[name], Address{netip.MustParseAddr(words[1]), len(words) == 2})
+			if slices.Contains(words, "drained") {
+				nodes.world.Drained = append(nodes.world.Drained, netip.MustParseAddr(words[1]))
+			}
+		case "unfit":
+			if nodes.world.Unfit == nil {
+				nodes.world.Unfit = map[string][]netip.Addr{}
+			}
+			nodes.world.Unfit[words[0]] = append(nodes.world.Unfit[words[0]], netip.MustParseAddr(words[1]))
 		case "dataset":
 			nodes = newTestWorld()
 			w.datasets[region.DatasetName(rest)] = nodes

@@ -21,7 +21,7 @@ import (
 )
 
 // In any world, the response names the nearest region that serves over the family and accepts clients. If any address
-// is known, the response has one.
+// is known, the response has one, except that a dead IPv6 address is withheld while IPv4 serves.
 func TestNearestRegionInRandomNetworks(t *testing.T) {
 	base, _, _ := readWorld(t, "place 133.39.0.0/16 JP\nplace 193.62.0.0/16 GB\nplace 130.14.0.0/16 US\n")
 	clients := map[string]string{"133.39.1.1": "JP", "193.62.1.1": "GB", "130.14.29.110": "US"}
@@ -48,6 +48,7 @@ func TestNearestRegionInRandomNetworks(t *testing.T) {
 		s := newTestServer(w)
 		from := rapid.SampledFrom([]string{"133.39.1.1", "193.62.1.1", "130.14.29.110"}).Draw(t, "client")
 		reach := geo.ReachOf(geo.Point{}, clients[from], "")
+		servesOver := map[uint16]bool{}
 		for _, qtype := range []uint16{dns.TypeA, dns.TypeAAAA} {
 			var best region.Name
 			nearest, known, good := 0.0, false, map[string]bool{}
@@ -66,8 +67,9 @@ func TestNearestRegionInRandomNetworks(t *testing.T) {
 						up, good[a.Addr.String()] = true, true
 					}
 				}
-				if up && st.Serving && st.Draining == "" && !(st.NoV4 && qtype == dns.TypeA) &&
-					!(st.NoV6 && qtype == dns.TypeAAAA) {
+				serves := up && st.Serving && !(st.NoV4 && qtype == dns.TypeA) && !(st.NoV6 && qtype == dns.TypeAAAA)
+				servesOver[qtype] = servesOver[qtype] || serves
+				if serves && st.Draining == "" {
 					if trip := reach.RoundTrip(geo.NewSite(r.Location)); best == "" || trip < nearest {
 						best, nearest = r.Name, trip
 					}
@@ -79,6 +81,9 @@ func TestNearestRegionInRandomNetworks(t *testing.T) {
 			var a dns.Msg
 			if err := a.Unpack(s.worker(&s.counts[0]).respond(p, netip.MustParseAddr(from), false, noon)); err != nil {
 				t.Fatal(err)
+			}
+			if qtype == dns.TypeAAAA && servesOver[dns.TypeA] {
+				known = servesOver[dns.TypeAAAA]
 			}
 			anything := false
 			for _, list := range w.addresses {

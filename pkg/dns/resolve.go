@@ -169,7 +169,7 @@ func (w *worker) addAddresses(r *response, n *entry, from netip.Addr) {
 		return
 	}
 
-	// The name has addresses only in the other family. NODATA makes the client use those.
+	// The name has working addresses only in the other family. NODATA makes the client use those.
 	if addresses == nil {
 		return
 	}

@@ -84,6 +84,9 @@ func (p *pool) same(w route.World, addresses map[region.Name][]Address) bool {
 	if p.world.Stranded != w.Stranded || !maps.EqualFunc(p.world.Unfit, w.Unfit, slices.Equal) {
 		return false
 	}
+	if !slices.Equal(p.world.Drained, w.Drained) {
+		return false
+	}
 
 	for name, a := range p.world.Status {
 		b, ok := w.Status[name]

@@ -51,11 +51,12 @@ type entranceState struct {
 	foreignSince  time.Time
 	lastForeign   time.Time
 	wrongName     bool
+	noRoute       bool
 }
 
 // note records a probe's result.
 func (s *entranceState) note(got result, now time.Time) {
-	s.wrongName = got.wrongName
+	s.wrongName, s.noRoute = got.wrongName, got.noRoute
 
 	switch {
 	case got.body.Process != "":

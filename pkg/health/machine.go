@@ -84,6 +84,7 @@ type progress struct {
 	holdStart time.Time // when the hold time began, or zero
 	setbacks  int       // failed probes, consecutive or not; reset when the hold time begins
 	restarted bool      // the target came back as a new process
+	warming   bool      // the target drains only because it is starting
 	// back is true while an unreachable target has had enough successes, and only waits for its hold time. This node
 	// may already send it requests; see TargetStatus.Back.
 	back bool
@@ -134,6 +135,7 @@ func (m *machine) probeFoundDrain(s sample, now time.Time) {
 		m.enter(Draining, now)
 	}
 	m.progress.successes = 0
+	m.progress.warming = s.warming
 
 	// A node that fills its cache has not failed. Like any new node, it needs only one success to get clients.
 	if s.warming {

@@ -52,7 +52,9 @@ func (h *Health) recordProbe(t *target, got result, now time.Time) {
 		t.noteSuccess(got, now)
 	}
 
+	wasDrained := t.isDrained()
 	stateChanged := h.step(t, got.sample, now)
+	stateChanged = stateChanged || wasDrained != t.isDrained()
 	slownessEnded := h.endSlowness(t, got)
 	responseChanged := t.readResponse(got, now)
 	h.publishProbe(t, stateChanged || slownessEnded || responseChanged || authorChanged)
@@ -68,6 +70,11 @@ func (h *Health) noteForServer(t *target, got result, now time.Time) {
 
 	h.noteBusy(t, got, now)
 	h.noteSilence(t, got)
+}
+
+// isDrained is [TargetStatus.Drained].
+func (t *target) isDrained() bool {
+	return t.Kind == Edge && t.machine.state == Draining && !t.machine.progress.warming
 }
 
 // hasRestarted reports whether a successful probe has reached a new process of an edge. That spares it the hold time.
@@ -114,7 +121,9 @@ func (t *target) noteSuccess(got result, now time.Time) {
 
 // readResponse records what a probe's response says about the target. It reports whether that changes the routing.
 func (t *target) readResponse(got result, now time.Time) (changed bool) {
-	if got.outcome != succeeded {
+	// A drained edge may still get misses, so the state of its origins matters too.
+	isFromDrainedEdge := got.outcome == drains && t.isDrained()
+	if got.outcome != succeeded && !isFromDrainedEdge {
 		return false
 	}
 

@@ -26,7 +26,8 @@ func drainCommand() *cobra.Command {
 		Short: "Take a region or node out of service for a while, or list drains",
 		Long: `Take a region or node out of service for a while. No node sends it new clients.
 A drained region's hostname keeps working: its nodes proxy to the nearest region
-in service. They serve requests themselves only if there is none.
+in service. They serve requests themselves only if there is none. A drained node
+still fetches for other nodes if no node in service in its region can.
 
 If the edges answer DNS, the hostname moves to the regions that can serve it, and
 the command names those that cannot. Wait one TTL before you stop the nodes.
@@ -66,7 +67,11 @@ Without a name, the command lists the active drains.`,
 		}
 
 		warnIfAlone(c, r.Report)
-		for _, text := range drainWarnings(r.Report, k, name) {
+		warnings := drainWarnings(r.Report, k, name)
+		if text := originWarning(r.Report, k, name); text != "" {
+			warnings = append(warnings, text)
+		}
+		for _, text := range warnings {
 			fmt.Fprintln(c.ErrOrStderr(), "edge:", text)
 		}
 		return cl.print(c.OutOrStdout(), made, func(t *tabwriter.Writer) {

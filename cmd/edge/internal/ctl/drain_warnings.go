@@ -71,3 +71,32 @@ func hostnamesLackedByAll(others []status.Region, drained region.Name) (hostname
 	}
 	return hostnames
 }
+
+// originWarning tells the operator if the other nodes get their data only through the drained ones. It returns ""
+// otherwise. r dates from before the drain.
+func originWarning(r status.Report, kind drain.Kind, name string) string {
+	var hasOrigin, othersServe bool
+
+	for _, n := range r.Nodes {
+		isDrained := n.Name == name
+		if kind == drain.Region {
+			isDrained = string(n.Region) == name
+		}
+
+		switch {
+		case isDrained:
+			hasOrigin = hasOrigin || (n.State != "unreachable" && !n.NoOrigin)
+		case n.State != "serving":
+			// It may be stopped already, or be about to.
+		case n.NoOrigin:
+			othersServe = true
+		default:
+			return ""
+		}
+	}
+
+	if !hasOrigin || !othersServe {
+		return ""
+	}
+	return fmt.Sprintf("no other node in service reaches an origin, so cache misses fail if you stop %s %s", kind, name)
+}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/drain"
+	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
 )
 
@@ -49,6 +50,35 @@ func TestDrainWarnsOfHostnamesThatCannotMove(t *testing.T) {
 			if !strings.Contains(got[i], want) {
 				t.Errorf("%s: got %q, want %q", test.name, got[i], want)
 			}
+		}
+	}
+}
+
+func TestDrainWarnsIfOthersNeedTheOrigin(t *testing.T) {
+	node := func(name, state string, hasOrigin bool) status.Node {
+		home, _, _ := strings.Cut(name, "-")
+		return status.Node{Name: name, Region: region.Name(home), State: state, NoOrigin: !hasOrigin}
+	}
+	europe, asia := node("europe-1", "serving", true), node("asia-1", "serving", false)
+
+	type nodes = []status.Node
+	for _, test := range []struct {
+		name    string
+		nodes   nodes
+		kind    drain.Kind
+		drained string
+		want    bool
+	}{
+		{"the only node with an origin", nodes{europe, asia}, drain.Node, "europe-1", true},
+		{"its region", nodes{europe, asia}, drain.Region, "europe", true},
+		{"the node without one", nodes{europe, asia}, drain.Node, "asia-1", false},
+		{"a sibling has one", nodes{europe, asia, node("europe-2", "serving", true)}, drain.Node, "europe-1", false},
+		{"a drained one has", nodes{europe, asia, node("europe-2", "draining", true)}, drain.Node, "europe-1", true},
+		{"nobody has one", nodes{node("europe-1", "serving", false), asia}, drain.Node, "europe-1", false},
+		{"the only node", nodes{europe}, drain.Node, "europe-1", false},
+	} {
+		if got := originWarning(status.Report{Nodes: test.nodes}, test.kind, test.drained); (got != "") != test.want {
+			t.Errorf("%s: got %q", test.name, got)
 		}
 	}
 }

@@ -6,7 +6,7 @@
 //   - votes.go combines all nodes' probes of each node.
 //   - witnesses.go combines their findings on each entrance (findings.go).
 //   - regions.go derives each region's status from its nodes, its load (load.go, shed.go) and its entrances
-//     (entrances.go). Redirects and DNS follow that status.
+//     (entrances.go). Redirects and DNS follow that status. drained.go keeps a drained node as a last resort.
 //   - unfit.go tells DNS which addresses cannot serve a hostname (hostnames.go), and stranded.go whether this node's
 //     name server should give way to the others.
 //   - source_contexts.go ends the requests to unusable origins, and origin_order.go ranks the origins for misses.

@@ -26,7 +26,7 @@ func TestVotesDecideOnClientsAndOwnProbesOnRequests(t *testing.T) {
 		{"only the others do", together(othersReachIt, probing(unreachable, "node europe-1")), use{clients: true}},
 		{"this node's result is old", together(othersReachIt, proberStalls), use{clients: true}},
 		{"only this node does", voting(against("europe-1"), "africa-1", "useast-1"), use{requests: true}},
-		{"it is drained", drainingNode("europe-1"), use{}},
+		{"it is drained, and its region's last node", drainingNode("europe-1"), use{requests: true}},
 		{"it is dead", membership("europe-1", "dead"), use{}},
 	})
 }

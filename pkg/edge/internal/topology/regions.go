@@ -19,7 +19,7 @@ import (
 //	snap.servingNodes  the votes find it serving         where redirects and DNS send clients
 //	snap.Nodes         this node's own probes reach it   where this node proxies and sends its misses
 //
-// A node that an operator has drained, or that is gone from gossip, is in neither list.
+// A node that is gone from gossip is in neither list. Nor is a drained one, unless it is a last resort (drained.go).
 
 // observeRegions records the status and the nodes of each region.
 func (tr *Tracker) observeRegions(snap *Snapshot, now time.Time) {
@@ -34,6 +34,7 @@ func (tr *Tracker) observeRegions(snap *Snapshot, now time.Time) {
 			slices.SortStableFunc(nodes, byRTT)
 			snap.RTT[r.Name] = nodes[0].RTT
 		}
+		snap.addLastResorts(r.Name, now)
 	}
 }
 
@@ -92,13 +93,7 @@ func (snap *Snapshot) recordIfReachable(n Member, now time.Time) {
 		return
 	}
 
-	probes := snap.health.Status[NodeID(n.Node)]
-	if !probes.Answers() {
-		return
-	}
-
-	// This node's prober has stalled, so its last result proves nothing.
-	if now.Sub(probes.LastOK) > MaxProbeAge {
+	if !snap.passesProbes(n, now) {
 		return
 	}
 
@@ -106,6 +101,17 @@ func (snap *Snapshot) recordIfReachable(n Member, now time.Time) {
 	if n.Region == snap.Self {
 		snap.Local = append(snap.Local, n.Node)
 	}
+}
+
+// passesProbes reports whether another node tells this node's probes that it serves.
+func (snap *Snapshot) passesProbes(n Member, now time.Time) bool {
+	probes := snap.health.Status[NodeID(n.Node)]
+
+	// This node's prober has stalled, so its last result proves nothing.
+	if now.Sub(probes.LastOK) > MaxProbeAge {
+		return false
+	}
+	return probes.Answers()
 }
 
 // servingStatus returns the status of a region that has serving nodes.

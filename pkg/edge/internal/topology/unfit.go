@@ -72,11 +72,11 @@ func (snap *Snapshot) answersAt(e entrance, h hostname) bool {
 	if e.combined.closes() {
 		return false
 	}
-	if snap.hasServingNodeBehind(e) {
+	if snap.hasServingNodeBehind(e) || snap.drainedNodeAnswersAt(e) {
 		return true
 	}
 
-	// A drained node still answers for its own region's hostname.
+	// A node without a verdict, as at this node's start, probably answers for its own region's hostname.
 	return e.Region == h.region && snap.verdicts[e.node].State != health.Unreachable
 }
 
