@@ -1,0 +1,191 @@
+package effect
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestRulesAtTheStartCodon(t *testing.T) {
+	checkCases(t, predicted, []ruleCase[Terms]{
+		{"insertion beside the CDS", bySO, draw("cc ATG GCT TAA"), "c.-1_1insT", SetOf(FivePrimeUTR)},
+		{"the UTR's last base replaces the deleted one", bySO, draw("ca ATG GCT TAA"), "c.1del", SetOf(StartRetained)},
+		{"written in the UTR, the second ATG is the start", byOracle,
+			draw("cc ATG GCT TAA"), "c.-1_3delinsCATGATG", SetOf(StartRetained, FivePrimeUTR)},
+		{"insertion before an incomplete CDS, padded into it", byOracle,
+			draw("GCT AAA TAA").withoutStart(0), "c.1delinsCG", SetOf(Synonymous)},
+		{"a copy of the first base of an incomplete CDS", bySO,
+			draw("GCT AAA TAA").withoutStart(0), "c.1dup", SetOf(Frameshift)},
+		{"a copy of the start codon's first base", bySO, draw("cc ATG GCT TAA"), "c.1dup", SetOf(StartRetained)},
+		{"the first of two start codons counts", bySO,
+			draw("cc ATG GCT TAA"), "c.1_2insTGCA", SetOf(Frameshift, StartRetained)},
+		{"no start codon to lose", bySO, draw("GCT AAA TAA").withoutStart(0), "c.1del", SetOf(Frameshift)},
+		{"substitution over the start of an incomplete CDS", bySO,
+			draw("cc GCT AAA TAA").withoutStart(0), "c.-1_1delinsTA", SetOf(Missense, FivePrimeUTR)},
+		{"deletion over the start of an incomplete CDS", byOracle,
+			draw("cc GCT AAA TAA").withoutStart(0), "c.-1_1del", SetOf(CodingSequence, FivePrimeUTR)},
+		{"the next base restores the start codon", bySO,
+			draw("cc ATG GCT TAA"), "c.3del", SetOf(Frameshift, StartRetained)},
+		{"a new start codon in the old frame", bySO,
+			draw("cc ATG GCT TAA"), "c.-1_4delinsTTATGC", SetOf(Missense, StartRetained, FivePrimeUTR)},
+		{"a new start codon in the old place", byOracle,
+			draw("cc ATG GCT AAA TAA"), "c.-1_4delinsTATGCC", SetOf(Frameshift, StartRetained, FivePrimeUTR)},
+		{"a deletion leaves another start codon in place", bySO,
+			draw("cc ATG ACC TAA").mitochondrial(), "c.3del", SetOf(Frameshift, StartRetained)},
+		{"the new bases have the reference's rare start codon", bySO,
+			draw("cc CTG GCT TAA"), "c.-1_4delinsTTCTGC", SetOf(Missense, StartRetained, FivePrimeUTR)},
+		{"a lost start keeps the terms of the old frame", byVEP,
+			draw("cc ATG GCT TAA"), "c.2del", SetOf(Frameshift, StartLost)},
+		{"the same at the transcript's first base", byVEP, draw("ATG GCT TAA"), "c.1del", SetOf(Frameshift, StartLost)},
+		{"the same, padded past the transcript", byOracle,
+			draw("ATG GCT TAA"), "c.-1_1delinsC", SetOf(Frameshift, StartLost, FivePrimeUTR)},
+		{"the same for an insertion that is padded so", byOracle,
+			draw("ATG GCT TAA"), "c.-1_1delinsCAC", SetOf(Frameshift, StartLost, FivePrimeUTR)},
+		{"the same for a longer first base", byOracle,
+			draw("ATG GCT TAA"), "c.-1_1delinsCCC", SetOf(Frameshift, StartLost, FivePrimeUTR)},
+		{"padding before the transcript, insertion after the start", bySO,
+			draw("ATG GCT TAA"), "c.-1_1delinsCATG", SetOf(Frameshift, StartRetained, FivePrimeUTR)},
+		{"a start that is lost with a base of the UTR", bySO,
+			draw("cc ATG GCT TAA"), "c.-1_1del", SetOf(StartLost, FivePrimeUTR)},
+		{"a deletion that joins an ATG makes no start", byOracle,
+			draw("ca CTG GCT TAA"), "c.1del", SetOf(Frameshift, StartLost)},
+		{"an ATG of the UTR is no start", bySO, draw("atg ATG GCT TAA"), "c.2_5delinsA", SetOf(StartLost)},
+		{"a later ATG that moves up is no start", bySO,
+			draw("cc ATG GCT ATG TAA"), "c.-1_5del", SetOf(StartLost, FivePrimeUTR)},
+		{"a later ATG at the new 5' end is no start", byOracle,
+			draw("ATG ATG TAA"), "c.-1_3del", SetOf(StartLost, FivePrimeUTR)},
+		{"a deletion over the 3' end leaves the 5' end", bySO,
+			draw("ATG GCT TAA").between("c", "c"), "c.3_*1del", SetOf(StopLost, StartLost, ThreePrimeUTR)},
+		{"unknown bases over the 5' end lose no start", byVEP,
+			draw("ATG GCT TAA"), "c.-1_2delinsNNN", SetOf(CodingSequence, FivePrimeUTR)},
+		{"too few bases for a start codon", byVEP, draw("ATG"), "c.1del", SetOf(Frameshift, StartLost)},
+		{"a lost start is no lost stop", bySO, draw("ATG TAA"), "c.1del", SetOf(Frameshift, StartLost)},
+		{"a lost start is not also protein altering", byVEP, draw("ATG GCT TAA"), "c.1_2insCCC", SetOf(StartLost)},
+		{"a rare start codon that stays is retained", bySO, draw("cc CTG GCT TAA"), "c.1dup", SetOf(StartRetained)},
+		{"a rare start codon that becomes ATG", bySO, draw("CTG GCT TAA"), "c.1C>A", SetOf(StartRetained)},
+	})
+}
+
+func TestRulesAtTheStopCodon(t *testing.T) {
+	checkCases(t, predicted, []ruleCase[Terms]{
+		{"an inserted stop in another frame ends nothing", bySO,
+			draw("ATG AAA TAA gc"), "c.6_7insC", SetOf(Frameshift, StopLost)},
+		{"an insertion in the last codon that keeps its residue", byOracle,
+			draw("ATG AAA TAA"), "c.5_6insGTAC", SetOf(Frameshift, StopLost)},
+		{"only padding in the CDS", byOracle,
+			draw("ATG GCT TAA gc"), "c.9_*1delinsAT", SetOf(StopRetained, ThreePrimeUTR)},
+		{"a new stop in the old place", bySO,
+			draw("ATG GCT TAA gc"), "c.8_*2delinsGAT", SetOf(StopRetained, ThreePrimeUTR)},
+		{"a new stop one codon later", byOracle,
+			draw("ATG GCT TAA gc"), "c.4_*1delinsAAACCCTGAT", SetOf(ProteinAltering, ThreePrimeUTR)},
+		{"a new stop in another frame", bySO,
+			draw("ATG GCT TAA gc"), "c.4_*1delinsCCCCTAAT", SetOf(Frameshift, StopLost, ThreePrimeUTR)},
+		{"a new stop in another frame, within the old one", byOracle,
+			draw("ATG GCT TAA tcc"), "c.9_*2delinsTAACC", SetOf(StopLost, ThreePrimeUTR)},
+		{"a substitution over the stop's end", bySO,
+			draw("ATG GCT TAA gc"), "c.9_*1delinsCT", SetOf(StopLost, ThreePrimeUTR)},
+		{"a deletion over the stop's end", bySO, draw("ATG GCT TAA cc"), "c.8_*1del", SetOf(StopLost, ThreePrimeUTR)},
+		{"a longer replacement over the stop's end", bySO,
+			draw("ATG GCT TAA a"), "c.6_*1delinsATGCCC", SetOf(StopLost, ThreePrimeUTR)},
+		{"a deletion over the stop and the transcript's end", bySO,
+			draw("ATG GCT TAA").between("c", "c"), "c.6_*1del", SetOf(StopLost, ThreePrimeUTR)},
+		{"a deletion that leaves TAA in another frame", bySO,
+			draw("ATG AAA TAA a"), "c.5_*1del", SetOf(StopLost, ThreePrimeUTR)},
+		{"a deletion from the stop into the UTR, after selenocysteine", bySO,
+			draw("ATG TGA TAA a").selenocysteine(2), "c.8_*1del", SetOf(StopLost, ThreePrimeUTR)},
+		{"an early stop among bases that replace the UTR too", bySO,
+			draw("ATG GCT AAA TAA c"), "c.7_*1delinsTAA", SetOf(StopGained, ThreePrimeUTR)},
+		{"a late stop among such bases", bySO,
+			draw("ATG AAA TAA t"), "c.9_*1delinsTTAA", SetOf(StopLost, ThreePrimeUTR)},
+		{"a deletion that leaves TAG", bySO, draw("ATG GCT TAA gc"), "c.8del", SetOf(StopRetained)},
+		{"a substitution in the stop", bySO, draw("ATG GCT TAA gcttga"), "c.7T>C", SetOf(StopLost)},
+		{"an insertion in the stop is not protein altering", byVEP, draw("ATG TAA"), "c.4_5insCCC", SetOf(StopLost)},
+		{"nor is an insertion that begins with a stop", byVEP, draw("ATG TGG TAA"), "c.5_6insACC", SetOf(StopGained)},
+		{"nor one that has a stop between the old residues", byVEP,
+			draw("ATG AAA TAA"), "c.5_6insCTAAAA", SetOf(StopGained)},
+		{"an inserted stop deletes nothing", byVEP,
+			draw("ATG GCT TAA"), "c.3_4insTAA", SetOf(StopGained, InframeInsertion)},
+		{"a frameshift that moves the stop up gains none", byVEP, draw("ATG TGG TAA"), "c.6_7del", SetOf(Frameshift)},
+		{"unknown bases in the stop only shift the frame", byVEP, draw("ATG TAA"), "c.4_5insR", SetOf(Frameshift)},
+		{"a change after a stop within the CDS", bySO,
+			draw("ATG TAA TAT TAA"), "c.6_7delinsGA", SetOf(Missense, StopRetained)},
+		{"a stop within the CDS that stays", bySO, draw("ATG TAA GCT TAA"), "c.6A>G", SetOf(StopRetained)},
+	})
+}
+
+func TestRulesOfAnIncompleteEnd(t *testing.T) {
+	checkCases(t, predicted, []ruleCase[Terms]{
+		{"a deletion over the end", byOracle,
+			draw("ATG GCT").between("c", "c"), "c.6_*1del", SetOf(CodingSequence, ThreePrimeUTR)},
+		{"the same from the start codon", bySO,
+			draw("ATG GCT").between("c", "c"), "c.2_*1del", SetOf(StartLost, ThreePrimeUTR)},
+		{"no stop to lose", bySO,
+			draw("ATG T a"), "c.4_*1del", SetOf(IncompleteTerminalCodon, CodingSequence, ThreePrimeUTR)},
+		{"no stop to retain", bySO, draw("ca ATG"), "c.1dup", SetOf(StartRetained)},
+		{"a stop before an incomplete codon ends no CDS", byOracle,
+			draw("ATG TAA T a"), "c.6_*1del", SetOf(CodingSequence, ThreePrimeUTR)},
+		{"an insertion that changes no known residue", bySO, draw("ATG AAA A"), "c.4_5insA", SetOf(Frameshift)},
+		{"an insertion before the incomplete codon", byOracle,
+			draw("ATG T"), "c.3_4insA", SetOf(Frameshift, IncompleteTerminalCodon)},
+		{"a substitution in the incomplete codon", byVEP,
+			draw("ATG GCT GC"), "c.8C>A", SetOf(IncompleteTerminalCodon, CodingSequence)},
+		{"a deletion in it, with an edit of its residue", byVEP,
+			draw("ATG GCT T").proteinEdit(3, 3, "M"), "c.7del", SetOf(IncompleteTerminalCodon, CodingSequence)},
+		{"a substitution over the end", bySO, draw("ATG GCT cc"), "c.5_*1delinsATT", SetOf(Missense, ThreePrimeUTR)},
+		{"an insertion after the CDS, padded into it", byOracle, draw("ATG cc"), "c.3delinsGA", SetOf(StartRetained)},
+	})
+}
+
+func TestRulesOfResidues(t *testing.T) {
+	checkCases(t, predicted, []ruleCase[Terms]{
+		{"the second of two codons changes", bySO, draw("ATG GCT AAA TAA"), "c.6_7delinsCG", SetOf(Missense)},
+		{"a frameshift that keeps two residues", bySO, draw("ATG AAA AAA GCT TAA"), "c.4del", SetOf(Frameshift)},
+		{"an allele that is no base", byVEP, draw("ATG GCT TAA"), "c.4_5insZ", SetOf(CodingSequence)},
+		{"an unknown base in the start codon loses no start", byVEP,
+			draw("ATG GCT TAA"), "c.1_2insR", SetOf(Frameshift)},
+		{"an unknown residue becomes known", byVEP, draw("ATG ANC TAA"), "c.5N>A", SetOf(CodingSequence)},
+		{"an unknown residue becomes a stop", byOracle,
+			draw("ATG TAN TAA"), "c.6N>A", SetOf(StopGained, CodingSequence)},
+		{"a known residue becomes unknown", byVEP, draw("ATG CCN TAA"), "c.5C>A", SetOf(CodingSequence)},
+		{"the same beside a known change", byOracle,
+			draw("ATG AAA CCN TAA"), "c.5_8delinsCCCA", SetOf(Missense, CodingSequence)},
+		{"equal residues beside one that becomes known", byVEP,
+			draw("ATG GCT ANC TAA"), "c.6_8delinsCAA", SetOf(CodingSequence)},
+		{"selenocysteine stays in its place", bySO,
+			draw("ATG AAA TGA GCT TAA").selenocysteine(3), "c.6_10delinsTTGAC", SetOf(Missense)},
+		{"selenocysteine in a shifted frame", bySO,
+			draw("ATG TGA CTG AAA TAA").selenocysteine(2), "c.3_4insAA", SetOf(Frameshift)},
+		{"a TGA inserted after selenocysteine", bySO,
+			draw("ATG TGA GCT TAA").selenocysteine(2), "c.6_7insTGA", SetOf(StopGained, InframeInsertion)},
+		{"a TGA inserted into selenocysteine", bySO,
+			draw("ATG TGA GCT TAA").selenocysteine(2), "c.5_6insATG", SetOf(StopGained, InframeInsertion)},
+		{"selenocysteine moves up", bySO,
+			draw("ATG GCT TTA TGA TAA").selenocysteine(4), "c.8_10del", SetOf(InframeDeletion)},
+		{"an insertion in an edited first residue", byVEP,
+			draw("ATG GCT TAA").proteinEdit(1, 1, "M"), "c.1_2insCCC", SetOf(StartLost)},
+		{"a protein edit with too few residues", byDoc,
+			draw("ATG GCT AAA TAA").proteinEdit(2, 3, "U"), "c.7A>C", SetOf(Missense)},
+		{"a protein edit with too many residues", byDoc,
+			draw("ATG GCT TAA").proteinEdit(2, 2, "UU"), "c.7T>C", SetOf(StopLost)},
+		{"a protein edit past the protein's end", byDoc,
+			draw("ATG GCT TAA").proteinEdit(9, 9, "U"), "c.4G>A", SetOf(Missense)},
+		{"a protein edit that ends before its start", byDoc,
+			draw("ATG GCT TAA").proteinEdit(2, -1, "U"), "c.4G>A", SetOf(Missense)},
+		{"a protein that is longer than the CDS", byDoc,
+			draw("ATG GCT AAA G cccccc").protein("MAKAAA"), "c.10G>A", SetOf(IncompleteTerminalCodon, CodingSequence)},
+	})
+}
+
+func TestRulesOfCodonText(t *testing.T) {
+	checkCases(t, codonText, []ruleCase[string]{
+		{"an allele that is no base has no codons", byVEP, draw("ATG GCT TAA"), "c.4_5insZ", ""},
+		{"an unknown reference allele has no residues", byVEP, draw("ATG NCC TAA"), "c.4del", "Ncc/cc"},
+		{"the same if the transcript knows the base", byVEP, draw("ATG GCT AAA GCT GCT TAA"), "c.7N>C", "Aaa/Caa"},
+		{"a whole codon is deleted", byVEP, draw("ATG GCT TAA"), "c.4_6del", "GCT/- A/-"},
+	})
+}
+
+// codonText returns the codons and residues of a prediction.
+func codonText(p *Prepared, v *Variant, _ Bases) string {
+	c := p.Predict(v)
+	return strings.TrimSpace(c.Codons + " " + c.AminoAcids)
+}
