@@ -147,7 +147,7 @@ func (p *Prepared) residues(codons string, at Range) string {
 
 // codonText formats the codons as in aAg/aGg, with the changed bases in upper case.
 func (s *site) codonText() string {
-	if s.refCodons == "" || s.altCodons == "" {
+	if s.refCodons == "" {
 		return ""
 	}
 	var buffer [96]byte
@@ -166,15 +166,11 @@ func (s *site) replaced() int {
 
 func (s *site) appendCodons(dst []byte, codons string, changed int) []byte {
 	// The offset within the codon is derived from the cDNA position.
-	from := -1
-	if s.cdna.first.ok && changed > 0 {
-		from = (s.cdna.first.Start - s.p.CodingStart + s.p.StartPhase) % 3
-	}
+	from := (s.cdna.first.Start - s.p.CodingStart + s.p.StartPhase) % 3
 	for i := 0; i < len(codons); i++ {
 		c := codons[i]
-		unchanged := from < 0 || i < from || i >= from+changed
-		if unchanged && c != '-' {
-			c |= 0x20
+		if i < from || i >= from+changed {
+			c |= 0x20 // lower case; a dash stays as it is
 		}
 		dst = append(dst, c)
 	}
