@@ -81,13 +81,13 @@ func (c *comparison) findStart(given splicedEdit) bool {
 	replacedElsewhere := e.Seq != "" && utr+grows+3 >= e.Start
 
 	// An insertion into the start codon may leave two. The first one counts.
-	keepsCDS := e.End <= utr || e.edited(cdna, utr+grows, e.End+grows) == cut(cdna, utr, e.End)
+	keepsCDS := e.edited(cdna, utr+grows, e.End+grows) == cut(cdna, utr, e.End)
 	changesOnlyUTR := keepsCDS && (min(given.Start, e.End) <= utr || (p.hasStart() && !stays))
 
 	switch {
 	case changesOnlyUTR:
 		readFrom(utr + grows)
-	case inCDS && (!p.hasStart() || e.Start > utr+3):
+	case inCDS && !p.hasStart():
 		// The start is not involved.
 	case !p.hasStart():
 		readFrom(utr)
