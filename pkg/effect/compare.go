@@ -174,7 +174,7 @@ func (c *comparison) translate() {
 }
 
 // extends reports whether the protein keeps all its residues and then continues.
-func (c *comparison) extends() bool { return !c.same && c.p.residueAt(c.differs) == '*' }
+func (c *comparison) extends() bool { return c.p.residueAt(c.differs) == '*' }
 
 // residuesOf returns the residues of an interval.
 func residuesOf(r Range, residueAt func(int) byte) string {
