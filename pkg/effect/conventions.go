@@ -37,7 +37,7 @@ func (s *site) conventional(t Terms, c *comparison, e *splicedEdit) Terms {
 	}
 
 	// Padding alone makes no synonymous variant.
-	onlyPadding := c.growth() == 0 && c.Seq == cut(p.frame, c.Start-1, c.End) && s.refCodons == ""
+	onlyPadding := c.Seq == cut(p.frame, c.Start-1, c.End) && s.refCodons == ""
 	if onlyPadding {
 		t &^= SetOf(Synonymous)
 	}
@@ -82,12 +82,10 @@ func (s *site) conventionalWithoutProtein() Terms {
 }
 
 // inPartialCodon reports whether the variant begins in an incomplete last codon.
-func (s *site) inPartialCodon() bool {
-	return 3*s.pep.Start > len(s.p.cds) && 3*s.pep.Start-3 < len(s.p.cds)
-}
+func (s *site) inPartialCodon() bool { return 3*s.pep.Start > len(s.p.cds) }
 
 // touchesStart reports whether a variant with both ends in exons overlaps the start codon.
 func (s *site) touchesStart() bool {
 	c, p := s.cdna.span(), s.p
-	return !p.StartNotFound && c.Start > 0 && c.End > 0 && overlaps(c, Range{p.CodingStart, p.CodingStart + 2})
+	return !p.StartNotFound && c.Start > 0 && overlaps(c, Range{p.CodingStart, p.CodingStart + 2})
 }
