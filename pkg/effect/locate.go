@@ -152,13 +152,13 @@ func (p *Prepared) anchors(n hgvs.Name) (start, end int, err error) {
 	switch {
 	case hasEnd && first < 1:
 		start, hasStart = fivePrime-(1-first)*p.Strand, true
-	case hasStart && last > length && untranslatedEnd:
+	case last > length && untranslatedEnd:
 		end, hasEnd = threePrime+(last-length)*p.Strand, true
 	}
 
 	inTranscript := min(first, last) >= 1 && max(first, last) <= length
 	mapped := hasStart && hasEnd
-	if inTranscript && !mapped && len(p.RNAEdits) > 0 {
+	if inTranscript && !mapped {
 		return 0, 0, errorf("%s has a base at this position that the genome lacks. Write a g. name", p.ID)
 	}
 	if !mapped || n.Start.Base == 0 || n.End.Base == 0 {
