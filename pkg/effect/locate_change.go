@@ -122,7 +122,7 @@ func (t target) change() (found Located, err error) {
 		alt = own
 	}
 
-	if alt == ref && own != ref {
+	if alt == ref {
 		found.Mismatch = t.onlyOnTranscript(own, ref)
 		ref = own
 	}

@@ -133,7 +133,7 @@ func (p *Prepared) deletionInOneExon(from, length int) (Range, bool) {
 // codonsOf returns the genomic positions and the bases of residues first to last, in transcript order.
 func (p *Prepared) codonsOf(first, last int, genome Bases) (places []int, codons string, ok bool) {
 	inProtein := first >= 1 && first <= last && last*3 <= len(p.cds)+2
-	if p.CodingStart == 0 || !inProtein {
+	if !inProtein {
 		return nil, "", false
 	}
 	var b strings.Builder
