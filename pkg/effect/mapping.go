@@ -199,14 +199,11 @@ func (p *Prepared) appendOnGenome(all []Range, r Range) []Range {
 	return all
 }
 
-// inCoding converts a cDNA mapping to CDS positions. These include the bases missing from the first codon.
+// inCoding converts a cDNA mapping of a coding transcript to CDS positions. These include the bases missing from the
+// first codon.
 func (p *Prepared) inCoding(m mapping) (out mapping) {
-	if p.CodingStart == 0 {
-		out.add(part{})
-		return out
-	}
 	out = m
-	out.any = m.any && m.all.End >= p.CodingStart && m.all.Start <= p.CodingEnd
+	out.any = m.all.End >= p.CodingStart && m.all.Start <= p.CodingEnd
 	if !out.any {
 		out.first, out.last = part{}, part{}
 		return out
