@@ -41,7 +41,7 @@ func (p *Prepared) AppendNames(dst []byte, v *Variant, c *Consequence, genome Ba
 		return b, protein, 0
 	}
 
-	b = appendResidueName(b, p, v, c)
+	b = appendResidueName(b, p, c)
 	if len(b) == protein {
 		b = p.appendProteinName(b, v)
 	}
@@ -122,14 +122,12 @@ func (p *Prepared) appendProteinName(dst []byte, v *Variant) []byte {
 }
 
 // appendResidueName appends the p. name of a missense or synonymous SNV. It appends nothing for other variants.
-func appendResidueName(dst []byte, p *Prepared, v *Variant, c *Consequence) []byte {
-	oneBase := len(v.Ref) == 1 && len(v.Alt) == 1
-	oneResidue := c != nil && c.Protein.Start != 0 && c.Protein.Start == c.Protein.End
-	if !oneBase || !oneResidue {
+func appendResidueName(dst []byte, p *Prepared, c *Consequence) []byte {
+	if c == nil {
 		return dst
 	}
 	switch aa := c.AminoAcids; {
-	case len(aa) == 3 && c.Terms.Has(Missense) && aa[0] != 'X' && aa[2] != 'X':
+	case len(aa) == 3 && c.Terms.Has(Missense):
 		return hgvs.AppendResidueChange(dst, p.proteinID, aa[:1], c.Protein.Start, aa[2:])
 	case len(aa) == 1 && c.Terms.Has(Synonymous):
 		return hgvs.AppendResidueChange(dst, p.proteinID, aa, c.Protein.Start, aa)

@@ -136,9 +136,6 @@ var residueChanges = func() string {
 // appendSNVName appends the c. or n. name of an SNV in a regular transcript.
 func appendSNVName(dst []byte, p *Prepared, v *Variant, ref byte) []byte {
 	alt, numbering := v.Alt[0], byte('c')
-	if ref == alt {
-		return dst
-	}
 	if p.Strand < 0 {
 		ref, alt = complement[ref], complement[alt]
 	}
