@@ -167,10 +167,7 @@ func digits(s string) bool {
 
 // transcriptName returns the c. or n. name of a normalised variant.
 func (p *Prepared) transcriptName(v *Variant, genome Bases) (n hgvs.Name, ok bool) {
-	part, ok := p.namedPart(v, genome)
-	if !ok {
-		return n, false
-	}
+	part := p.namedPart(v, genome)
 
 	c := change{Range: part.Range, alt: onStrand(part.Alt, p.Strand), strand: p.Strand, within: p.Range, genome: genome}
 	if p.Strand < 0 {
@@ -217,16 +214,16 @@ func (p *Prepared) useAdjacentCopies(n *hgvs.Name, flanks Range) {
 }
 
 // namedPart returns the part of a normalised variant that its name on the transcript describes.
-func (p *Prepared) namedPart(v *Variant, genome Bases) (part Variant, ok bool) {
-	part = *v
+func (p *Prepared) namedPart(v *Variant, genome Bases) Variant {
+	part := *v
 	if v.Start > v.End {
-		return part, v.Start >= p.Start && v.End <= p.End
+		return part
 	}
 	if inside(v.Range, p.Range) {
-		return part, true
+		return part
 	}
 	if v.Rules == Rules115 || !overlaps(v.Range, p.Range) {
-		return part, false
+		return part
 	}
 
 	part.Range = Range{max(v.Start, p.Start), min(v.End, p.End)}
@@ -235,7 +232,7 @@ func (p *Prepared) namedPart(v *Variant, genome Bases) (part Variant, ok bool) {
 	if len(v.Ref) == len(v.Alt) {
 		part.Alt = cut(v.Alt, from, to) // a substitution keeps the transcript's length
 	}
-	return part.trimOn(p.Strand, genome), true
+	return part.trimOn(p.Strand, genome)
 }
 
 // position converts a genomic position to c. or n. numbering. It counts from the start or stop codon, and from the
