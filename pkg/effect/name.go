@@ -239,7 +239,7 @@ func (p *Prepared) namedPart(v *Variant, genome Bases) Variant {
 // nearest exon within an intron.
 func (p *Prepared) position(place int) (at hgvs.Position) {
 	i := p.exons.search(place)
-	if i < len(p.exons) && place >= p.exons[i].Start {
+	if place >= p.exons[i].Start {
 		at.Base = p.cdna(place, i)
 	} else {
 		left, right := p.exons[i-1].End, p.exons[i].Start
@@ -274,7 +274,7 @@ func (p *Prepared) numbered(at hgvs.Position) hgvs.Position {
 // withMissingBases returns the position of a substituted base. In the CDS, VEP counts the bases that an incomplete
 // first codon lacks, so the number is that of [Consequence.CDS]. It does not count them for any other change.
 func (p *Prepared) withMissingBases(at hgvs.Position) hgvs.Position {
-	if p.StartPhase > 0 && p.CodingStart > 0 && isCoding(at) {
+	if p.CodingStart > 0 && isCoding(at) {
 		at.Base += p.StartPhase
 	}
 	return at

@@ -229,5 +229,5 @@ func (s *site) regionTerms(covers, unknown bool) (t Terms) {
 
 func (s *site) inExon() bool {
 	i := s.p.exons.search(s.v.Start)
-	return i < len(s.p.exons) && overlaps(s.v.Range, s.p.exons[i].Range)
+	return overlaps(s.v.Range, s.p.exons[i].Range)
 }
