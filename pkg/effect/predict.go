@@ -159,7 +159,7 @@ func (s *site) terms() (t Terms) {
 	if p.codes(Range{v.Start - 1, v.End + 1}) { // the allele may add bases to the exon beside it
 		t |= s.codingTerms()
 	}
-	t |= s.regionTerms(covers, t.Has(CodingSequence))
+	t |= s.regionTerms(covers)
 	if t == 0 {
 		// VEP falls back to this term if no other applies.
 		t = SetOf(Intergenic)
@@ -182,7 +182,7 @@ func (s *site) inMature() bool {
 }
 
 // regionTerms returns the terms that depend only on the position.
-func (s *site) regionTerms(covers, unknown bool) (t Terms) {
+func (s *site) regionTerms(covers bool) (t Terms) {
 	p, r := s.p, s.v.Range
 	// A frameshift intron counts as part of the cDNA.
 	read := s.cdna.any || s.splice.short
@@ -202,7 +202,7 @@ func (s *site) regionTerms(covers, unknown bool) (t Terms) {
 				t |= SetOf(ThreePrimeUTR)
 			}
 		}
-		if covers && p.Biotype == "protein_coding" && !unknown {
+		if covers && p.Biotype == "protein_coding" {
 			t |= SetOf(CodingTranscript)
 		}
 	case !covers && s.inExon():

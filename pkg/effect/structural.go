@@ -33,7 +33,7 @@ func (p *Prepared) predictStructural(v *Variant) (c Consequence) {
 	}
 
 	c.Terms |= s.structuralTerms(coding)
-	c.Terms |= s.regionTerms(false, false)
+	c.Terms |= s.regionTerms(false)
 	if c.Terms == 0 {
 		c.Terms = SetOf(Intergenic)
 	}
