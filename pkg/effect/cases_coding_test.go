@@ -30,7 +30,7 @@ func TestRulesAtTheStartCodon(t *testing.T) {
 		{"a new start codon in the old place", byOracle,
 			draw("cc ATG GCT AAA TAA"), "c.-1_4delinsTATGCC", SetOf(Frameshift, StartRetained, FivePrimeUTR)},
 		{"a deletion leaves another start codon in place", bySO,
-			draw("cc ATG ACC TAA").mitochondrial(), "c.3del", SetOf(Frameshift, StartRetained)},
+			draw("cc ATG TAT AAA TAA").mitochondrial(), "c.1_4del", SetOf(Frameshift, StartRetained)},
 		{"the new bases have the reference's rare start codon", bySO,
 			draw("cc CTG GCT TAA"), "c.-1_4delinsTTCTGC", SetOf(Missense, StartRetained, FivePrimeUTR)},
 		{"a lost start keeps the terms of the old frame", byVEP,
@@ -56,12 +56,19 @@ func TestRulesAtTheStartCodon(t *testing.T) {
 		{"a deletion over the 3' end leaves the 5' end", bySO,
 			draw("ATG GCT TAA").between("c", "c"), "c.3_*1del", SetOf(StopLost, StartLost, ThreePrimeUTR)},
 		{"unknown bases over the 5' end lose no start", byVEP,
-			draw("ATG GCT TAA"), "c.-1_2delinsNNN", SetOf(CodingSequence, FivePrimeUTR)},
+			draw("ATG GCT TAA"), "c.-1_2delinsNN", SetOf(CodingSequence, FivePrimeUTR)},
 		{"too few bases for a start codon", byVEP, draw("ATG"), "c.1del", SetOf(Frameshift, StartLost)},
 		{"a lost start is no lost stop", bySO, draw("ATG TAA"), "c.1del", SetOf(Frameshift, StartLost)},
 		{"a lost start is not also protein altering", byVEP, draw("ATG GCT TAA"), "c.1_2insCCC", SetOf(StartLost)},
 		{"a rare start codon that stays is retained", bySO, draw("cc CTG GCT TAA"), "c.1dup", SetOf(StartRetained)},
 		{"a rare start codon that becomes ATG", bySO, draw("CTG GCT TAA"), "c.1C>A", SetOf(StartRetained)},
+		{"a start codon stays if a gap means no substitutions", byOracle,
+			draw("ATG TAA").between("aac", ""), "c.-3_1delinsA", SetOf(StartRetained, FivePrimeUTR)},
+		{"new bases over both ends of an incomplete CDS may hold a stop", byOracle,
+			draw("cc GCT GCT TAA").withoutStart(0), "c.-1_8delinsG", SetOf(CodingSequence, FivePrimeUTR)},
+		{"an insertion that may lie before an incomplete CDS", byOracle,
+			draw("G CAC TAA").between("a", "").withoutStart(2), "c.-1_2delinsAGGC",
+			SetOf(CodingSequence, FivePrimeUTR)},
 	})
 }
 
@@ -80,7 +87,7 @@ func TestRulesAtTheStopCodon(t *testing.T) {
 		{"a new stop in another frame", bySO,
 			draw("ATG GCT TAA gc"), "c.4_*1delinsCCCCTAAT", SetOf(Frameshift, StopLost, ThreePrimeUTR)},
 		{"a new stop in another frame, within the old one", byOracle,
-			draw("ATG GCT TAA tcc"), "c.9_*2delinsTAACC", SetOf(StopLost, ThreePrimeUTR)},
+			draw("ATG TAA t"), "c.6_*1delinsTGAC", SetOf(StopLost, ThreePrimeUTR)},
 		{"a substitution over the stop's end", bySO,
 			draw("ATG GCT TAA gc"), "c.9_*1delinsCT", SetOf(StopLost, ThreePrimeUTR)},
 		{"a deletion over the stop's end", bySO, draw("ATG GCT TAA cc"), "c.8_*1del", SetOf(StopLost, ThreePrimeUTR)},
@@ -132,6 +139,8 @@ func TestRulesOfAnIncompleteEnd(t *testing.T) {
 			draw("ATG GCT T").proteinEdit(3, 3, "M"), "c.7del", SetOf(IncompleteTerminalCodon, CodingSequence)},
 		{"a substitution over the end", bySO, draw("ATG GCT cc"), "c.5_*1delinsATT", SetOf(Missense, ThreePrimeUTR)},
 		{"an insertion after the CDS, padded into it", byOracle, draw("ATG cc"), "c.3delinsGA", SetOf(StartRetained)},
+		{"a deletion past the end that leaves the last base", byOracle,
+			draw("ATG GCT AGG").between("c", "a"), "c.6_*1delinsATG", SetOf(Frameshift, ThreePrimeUTR)},
 	})
 }
 
@@ -152,8 +161,8 @@ func TestRulesOfResidues(t *testing.T) {
 			draw("ATG GCT ANC TAA"), "c.6_8delinsCAA", SetOf(CodingSequence)},
 		{"selenocysteine stays in its place", bySO,
 			draw("ATG AAA TGA GCT TAA").selenocysteine(3), "c.6_10delinsTTGAC", SetOf(Missense)},
-		{"selenocysteine in a shifted frame", bySO,
-			draw("ATG TGA CTG AAA TAA").selenocysteine(2), "c.3_4insAA", SetOf(Frameshift)},
+		{"a TGA among bases that shift the frame", bySO,
+			draw("ATG TGA GCT TAA").selenocysteine(2), "c.4_6delinsCCCTGAC", SetOf(StopGained, Frameshift)},
 		{"a TGA inserted after selenocysteine", bySO,
 			draw("ATG TGA GCT TAA").selenocysteine(2), "c.6_7insTGA", SetOf(StopGained, InframeInsertion)},
 		{"a TGA inserted into selenocysteine", bySO,

@@ -18,11 +18,13 @@ func TestRulesOfJudging(t *testing.T) {
 		{"padding that is all the repeat", byOracle, draw("cc ATG GCT TAA"), "c.1delinsAA", SetOf(FivePrimeUTR)},
 		{"a second copy of the transcript", bySO, draw("ATG GCT TAA"), "c.1_9dup", SetOf(TranscriptAmplification)},
 		{"a long insertion that is no copy", bySO,
-			draw("acg").between("c", "c"), "n.1_2insTTTT", SetOf(NoncodingTranscriptExon)},
+			draw("acg").between("c", "c"), "n.1delinsATTTT", SetOf(NoncodingTranscriptExon)},
 		{"a short insertion in a repeat that covers the transcript", bySO,
 			draw("aaaa").between("a", "a"), "n.2dup", SetOf(NoncodingTranscriptExon)},
 		{"a replacement of the whole transcript is no copy", bySO,
-			draw("acg"), "n.1_3delinsTTTT", SetOf(NoncodingTranscript)},
+			draw("acg"), "n.-1_3delinsCTTT", SetOf(NoncodingTranscript)},
+		{"only the lost stop differs", byOracle,
+			draw("ATG AAA TAA").between("a", ""), "c.1_5del", SetOf(Frameshift, StopLost, StartLost)},
 	})
 }
 

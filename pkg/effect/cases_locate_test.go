@@ -40,6 +40,7 @@ func TestRulesOfLocating(t *testing.T) {
 		{"VEP's reading names a missing base", lacksOne, "c.1G>A", refused, "(T) does not match..."},
 		{"a base of the UTR is not the missing one", draw("cc G TAA").withoutStart(2), "c.1C>A", refused,
 			"(G) does not match..."},
+		{"nor if it equals the first base", draw("cg G TAA").withoutStart(2), "c.1G>A", "c.1G>A", "it was read as c.3"},
 		{"the plain reading lies after the CDS", lacksOne, "c.9C>A", refused, "(A) does not match..."},
 		{"an n. name has one reading", lacksOne, "n.4G>A", "c.3G>A", "from the first base of the transcript"},
 		{"a range has one reading", lacksOne, "c.4_5CT>AA", "c.4_5delinsAA", nothing},

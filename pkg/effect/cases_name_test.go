@@ -1,6 +1,9 @@
 package effect
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestRulesOfTranscriptNames(t *testing.T) {
 	checkCases(t, named, []ruleCase[string]{
@@ -44,6 +47,8 @@ func TestRulesOfNamesAroundASharedBase(t *testing.T) {
 			draw("acg", intron, "ta", sharedBase, "ac"), "n.3_3+1insA", "n.3_3+1insA"},
 		{"an insertion in an intron", byHGVS,
 			draw("acg", intron, "ta", sharedBase, "ac"), "n.3+8_3+9insA", "n.3+8_3+9insA"},
+		{"a substitution still counts the missing base", byVEP,
+			draw("TG", sharedBase, "GCT TAA").withoutStart(1), "c.4C>A", "c.5C>A p.Ala2Asp"},
 	})
 }
 
@@ -89,6 +94,8 @@ func TestRulesOfProteinNames(t *testing.T) {
 		{"a second stop", byHGVS, draw("ATG AAA TAA"), "c.5_6insGTA", "c.5_6insGTA p.Ter3="},
 		{"an early stop in a substitution over the old one", byHGVS,
 			draw("ATG GCT GCT TAA c"), "c.5_*1inv", "c.5_*1inv p.Ala2_Ter4delinsGlyTer"},
+		{"an early stop among bases that replace the UTR too", byHGVS,
+			draw("ATG AAA TGG TAA aag"), "c.8_*3delinsAA", "c.8_*3delinsAA p.Trp3Ter"},
 		{"two residues that stay", byHGVS, draw("ATG GCT AAA TAA"), "c.6_9delinsCAAG", "c.6_9delinsCAAG p.Ala2_Lys3="},
 		{"an unknown first residue", byHGVS, draw("G TAA").withoutStart(2), "c.1G>A", "c.3G>A"},
 		{"an unknown base that keeps the residue", byHGVS, draw("ATG CCN GCT TAA"), "c.6N>A", "c.6N>A p.Pro2="},
@@ -117,6 +124,16 @@ func TestRulesOfProteinNames(t *testing.T) {
 			draw("ATG GCG", intron, "AAA TAA"), "c.6del", "c.6+1del p.Lys3AsnfsTer?"},
 		{"the last base, deleted with the one after the transcript", byOracle,
 			draw("ATG GCT TAA").between("c", "a"), "c.9_*1delinsC", "c.9A>C p.Ter3TyrextTer?"},
+	})
+}
+
+// ATT becomes AAA, because the ribosome reads the substituted base twice.
+func TestProteinNameOfASharedBase(t *testing.T) {
+	d := draw("ATG AAA AT", sharedBase, "T TAA")
+	d.onBothStrands(t, d.allele("c.8T>A"), func(p *Prepared, v *Variant, genome Bases) {
+		if got := named(p, v, genome); !strings.HasSuffix(got, " p.Ile3Lys") {
+			t.Errorf("strand %d: got %s, want p.Ile3Lys", p.Strand, got)
+		}
 	})
 }
 

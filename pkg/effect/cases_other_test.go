@@ -25,6 +25,29 @@ func TestRulesOfShiftedAlleles(t *testing.T) {
 	})
 }
 
+// A shifted allele has the number of an exon only if it lies there at both its places.
+func TestNumbersOfAnAlleleThatShiftsOutOfAnExon(t *testing.T) {
+	d := draw("acg", intron, "aca")
+	v := d.allele("n.3+1del")
+	v.Moved = 1
+
+	d.onBothStrands(t, v, func(p *Prepared, v *Variant, _ Bases) {
+		if c := p.Predict(v); c.Exons != (Numbers{}) || c.Introns != (Numbers{}) {
+			t.Errorf("strand %d: got exons %v and introns %v, want none", p.Strand, c.Exons, c.Introns)
+		}
+	})
+}
+
+// Align moves only insertions and deletions.
+func TestAlignLeavesTheReferenceAllele(t *testing.T) {
+	d := draw("acgt").rnaEdit(2, 1, "T")
+	d.onBothStrands(t, d.allele("n.1A>A"), func(p *Prepared, v *Variant, genome Bases) {
+		if got := p.Align(v, genome); got != *v {
+			t.Errorf("strand %d: got %+v, want %+v", p.Strand, got, *v)
+		}
+	})
+}
+
 func TestExonsThatTouchHaveNoIntronNumber(t *testing.T) {
 	d := draw("ac", noGap, "gt")
 	d.onBothStrands(t, d.allele("n.2_3del"), func(p *Prepared, v *Variant, _ Bases) {

@@ -44,7 +44,7 @@ func TestRulesOfSpliceTerms(t *testing.T) {
 		{"a substitution that takes an acceptor and makes a stop", byOracle,
 			draw("ATG", intron, "CAA GCT TAA"), "c.4-1_4delinsTT", SetOf(SpliceAcceptor, StopGained, CodingSequence)},
 		{"an indel takes a donor, and its early stop may be spliced out", byOracle,
-			draw("ATG GCT GCT TA", intron, "A"), "c.4_12-3delinsTAAACCC",
+			draw("ATG GCT GCT TA", intron, "A"), "c.4_12-3delinsTAAACCCC",
 			SetOf(SpliceDonor, StopLost, SpliceDonor5thBase, CodingSequence, Intron)},
 		{"a substitution of a whole intron shifts no frame", byOracle,
 			draw("ATG GC", shortIntron, "T TAA"), "c.5_6delinsCCCCCCCCCCCCCCCT",
@@ -55,6 +55,8 @@ func TestRulesOfSpliceTerms(t *testing.T) {
 			draw("ATG GCT", intron, "AAA TAA"), "c.6+1delinsCG", SetOf(Frameshift, SpliceRegion)},
 		{"an unknown base for a part of the stop and the donor", byVEP,
 			draw("ATG T", intron, "AA"), "c.4_4+1delinsR", SetOf(SpliceDonor, CodingSequence)},
+		{"a reference allele that is too short", byDoc,
+			draw("acg", intron, "acg"), "n.3_3+2delGinsCC", SetOf(SpliceDonor, NoncodingTranscriptExon)},
 	})
 }
 
@@ -71,6 +73,8 @@ func TestRulesOfGapsThatAreNoIntrons(t *testing.T) {
 		{"exons that touch widen no exon", bySO,
 			draw("acg", intron, "t", noGap, "acg"), "n.4-9C>A",
 			SetOf(SplicePolypyrimidineTract, Intron, NoncodingTranscript)},
+		{"three bases with one that is read twice are four", bySO,
+			draw("ATG GC", sharedBase, "C AAA TAA"), "c.4_7del", SetOf(Frameshift)},
 	})
 }
 

@@ -121,12 +121,12 @@ func TestRulesOfInversionsWhoseEndsPair(t *testing.T) {
 func TestStructuralVariantsIgnoreBases(t *testing.T) {
 	d := draw("ca ATG GCT", intron, "AAA TAA").rnaEdit(7, 7, "")
 
-	for _, name := range []string{"c.1del", "c.5del", "c.6+1_6+2dup", "c.1_12delinsA"} {
+	for _, name := range []string{"c.1del", "c.5del", "c.6+1_6+2dup", "c.6delinsCGTAAGC", "c.6_6+3delinsTGT"} {
 		v := d.allele(name)
-		v.Kind = OtherKind
+		v.Kind = Deletion
 
 		d.onBothStrands(t, v, func(p *Prepared, v *Variant, genome Bases) {
-			want := p.Predict(&Variant{Range: v.Range, Kind: OtherKind}).Terms
+			want := p.Predict(&Variant{Range: v.Range, Kind: Deletion}).Terms
 			if got := judged(p, v, genome); got != want {
 				t.Errorf("%s, strand %d: got %v, want %v", name, p.Strand, got, want)
 			}
