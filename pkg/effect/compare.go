@@ -2,6 +2,13 @@ package effect
 
 import "strings"
 
+// This file translates an edited transcript. compare_start.go finds where translation begins, and compare_end.go where
+// the CDS ends.
+//
+// The examples of this package show a CDS in upper case, a UTR in lower case, and an intron in brackets. An allele is
+// in HGVS notation, but meant as it is written: neither trimmed nor shifted. Terms lack their ending _variant. Each
+// example is a case in a file cases_*_test.go.
+
 // comparison relates the protein of an edited transcript to the reference protein.
 type comparison struct {
 	p *Prepared
@@ -21,132 +28,33 @@ type comparison struct {
 
 // compare translates the cDNA after an edit. It returns false if the edit misses the CDS, or the frame is unknown.
 func (p *Prepared) compare(e splicedEdit) (c comparison, ok bool) {
+	// An insertion beside the CDS misses it too.
+	//   cc ATG GCT TAA, c.-1_1insT: 5_prime_UTR
 	if !overlaps(e.Range, Range{p.CodingStart, p.CodingEnd}) {
 		return c, false
 	}
 
 	c.p = p
-	if !c.findStart(e) {
+	hasFrame := c.findStart(e)
+	if !hasFrame {
 		return c, false
 	}
 	c.findEnd(e.overhangs)
 
+	// An indel over the end of an incomplete CDS changes an unknown number of coding bases.
 	if c.passesEnd && !p.hasStop() {
+		//   ATG GCT ends the transcript, c.6_*1del: coding_sequence, 3_prime_UTR
 		if !c.startLost {
 			return c, false
 		}
+
+		// The loss of the start is certain all the same.
+		//   ATG GCT ends the transcript, c.2_*1del: start_lost, 3_prime_UTR
 		c.recordLostStart()
 	}
 
 	c.translate()
 	return c, true
-}
-
-// hasStart reports whether the CDS begins with its start codon.
-func (p *Prepared) hasStart() bool { return !p.StartNotFound && p.StartPhase == 0 }
-
-// hasStop reports whether the last codon of the CDS is a stop codon.
-func (p *Prepared) hasStop() bool { return len(p.cds)%3 == 0 && p.residueAt(len(p.cds)/3) == '*' }
-
-// findStart sets c.Edit to the part of an edit that follows the start of translation. It returns false if the CDS has
-// no start codon to find the frame by.
-func (c *comparison) findStart(given splicedEdit) bool {
-	p, cdna := c.p, c.p.Spliced
-	utr := p.CodingStart - 1
-	start := cut(cdna, utr, utr+3)
-
-	e := given.trimmed(cdna)
-	grows := e.growth()
-
-	// readFrom begins translation at an offset of the edited cDNA.
-	readFrom := func(offset int) {
-		end := max(e.End, offset-grows, utr+len(start))
-		c.Edit = Edit{Range{p.StartPhase + 1, p.StartPhase + end - utr}, e.edited(cdna, offset, end+grows)}.trimmed(p.frame)
-	}
-	startsAt := func(offset int) bool {
-		codon := e.edited(cdna, offset, offset+3)
-		return codon == start || (len(codon) == 3 && p.table.Codon(codon[0], codon[1], codon[2]) == 'M')
-	}
-
-	c.Edit = Edit{Range{e.Start - utr + p.StartPhase, e.End - utr + p.StartPhase}, e.Seq}
-	if given.Start > utr+3 {
-		return true
-	}
-
-	// The start codon may keep its distance from either end of the cDNA, unless the 5' end is deleted.
-	keeps5End := !given.overhangs || given.Start > 1 || grows == 0
-	inCDS := keeps5End && e.Start > utr
-	stays := keeps5End && e.edited(cdna, e.Start-1, utr+3) == cut(cdna, e.Start-1, utr+3)
-	replacedInPlace := inCDS || (keeps5End && e.Start+len(e.Seq) > utr+1)
-	replacedElsewhere := e.Seq != "" && utr+grows+3 >= e.Start
-
-	// An insertion into the start codon may leave two. The first one counts.
-	keepsCDS := e.edited(cdna, utr+grows, e.End+grows) == cut(cdna, utr, e.End)
-	changesOnlyUTR := keepsCDS && (min(given.Start, e.End) <= utr || (p.hasStart() && !stays))
-
-	switch {
-	case changesOnlyUTR:
-		readFrom(utr + grows)
-	case inCDS && !p.hasStart():
-		// The start is not involved.
-	case !p.hasStart():
-		readFrom(utr)
-		return grows == 0
-	case stays:
-		readFrom(utr)
-	case replacedElsewhere && startsAt(utr+grows):
-		readFrom(utr + grows)
-	case replacedInPlace && startsAt(utr):
-		readFrom(utr)
-	case inCDS:
-		c.startLost = true
-	default:
-		c.recordLostStart()
-	}
-	return true
-}
-
-// recordLostStart records a lost start after which no frame is left to compare.
-func (c *comparison) recordLostStart() {
-	start := cut(c.p.cds, 0, 3)
-	*c = comparison{p: c.p, Edit: Edit{Range{1, len(start)}, start}, startLost: true}
-}
-
-// findEnd removes from c.Edit what follows the end of translation, or else sets passesEnd.
-func (c *comparison) findEnd(overhangs bool) {
-	p := c.p
-	end := len(c.p.cds)
-	grows := c.growth()
-	if c.End < end-2 {
-		return
-	}
-
-	if c.Start > end {
-		last := max(end-2, 1)
-		c.Edit = Edit{Range{last, end}, p.cds[last-1:]} // only the UTR changes
-		return
-	}
-
-	// The new bases may have the stop codon at the same distance from either end of the cDNA.
-	endsAt := func(offset int) bool {
-		inNewBases := offset >= c.Start-1 && offset < c.Start+len(c.Seq)
-		if !p.hasStop() {
-			return inNewBases && grows == 0
-		}
-		return inNewBases && p.table.Stop(c.edited(p.frame, offset-3, offset))
-	}
-	cutAt := func(offset int) { c.Edit = Edit{Range{c.Start, end}, c.Seq[:offset-c.Start+1]}.trimmed(p.frame) }
-
-	switch {
-	case endsAt(end):
-		cutAt(end)
-	case grows%3 == 0 && endsAt(end+grows):
-		cutAt(end + grows)
-	case c.Start <= min(end, end+grows)-3 && endsAt(end+grows):
-		// The frame shifts before the stop codon, so translation goes on into the changed UTR.
-	default:
-		c.passesEnd = grows != 0 && (c.End > end || (overhangs && c.End == end))
-	}
 }
 
 // translate reads the changed codons, and then on to the first residue that differs.
@@ -155,29 +63,76 @@ func (c *comparison) translate() {
 	c.shifted = grows%3 != 0
 	c.codons = Range{residue(c.Start), residue(min(c.End, len(p.cds)))}
 
+	// New bases that also replace a part of the UTR are read to their end, because they may hold a stop codon.
+	//   ATG GCT AAA TAA c, c.7_*1delinsTAA: stop_gained, 3_prime_UTR
 	newCodons := Range{c.codons.Start, (3*c.codons.End + grows) / 3}
 	if c.passesEnd {
 		newCodons.End = (c.End + grows) / 3
 	}
 	c.from, c.to = residuesOf(c.codons, p.residueAt), residuesOf(newCodons, c.residueAt)
 
-	for c.differs = c.codons.Start; grows != 0 || c.differs <= c.codons.End; c.differs++ {
-		was := p.residueAt(c.differs)
-		if was != c.residueAt(c.differs) || (grows != 0 && 3*c.differs > len(p.cds)) {
+	if grows == 0 {
+		c.compareSubstituted()
+	} else {
+		c.compareToStop()
+	}
+}
+
+// compareSubstituted sets differs or same for an edit that keeps the length. Only its own codons can differ.
+//
+//	ATG GCT AAA TAA, c.6_7delinsCG leaves GCC GAA: missense, p.Lys3Glu
+func (c *comparison) compareSubstituted() {
+	for c.differs = c.codons.Start; c.differs <= c.codons.End; c.differs++ {
+		if c.p.residueAt(c.differs) != c.residueAt(c.differs) {
 			return
-		}
-		if was == '*' && grows != 0 {
-			break
 		}
 	}
 	c.same = true
 }
 
-// extends reports whether the protein keeps all its residues and then continues.
+// compareToStop sets differs or same for an indel. It moves all later bases, so any later codon can differ.
+func (c *comparison) compareToStop() {
+	for c.differs = c.codons.Start; ; c.differs++ {
+		was := c.p.residueAt(c.differs)
+
+		switch {
+		// The first codons may keep their residues by chance.
+		//   ATG AAA AAA GCT TAA, c.4del leaves AAA AAG CTT: frameshift, p.Ala4LeufsTer?
+		case was != c.residueAt(c.differs):
+			return
+
+		// An incomplete CDS goes on in bases that nobody knows, so its protein is not known to stay.
+		//   ATG AAA A, c.4_5insA: frameshift
+		case 3*c.differs > len(c.p.cds):
+			return
+
+		// All residues and the stop are as before, whatever the indel's length.
+		//   ATG GCT TAA gc, c.8del leaves TAG: stop_retained
+		case was == '*':
+			c.same = true
+			return
+		}
+	}
+}
+
+// extends reports whether a changed protein keeps all its residues and then continues.
+//
+//	ATG GCT TAA gcttga, c.7T>C leaves CAA GCT TGA: stop_lost, p.Ter3GlnextTer2
 func (c *comparison) extends() bool { return c.p.residueAt(c.differs) == '*' }
+
+// nextStop returns the position of the edited protein's stop codon, or 0 if the transcript ends before it.
+func (c *comparison) nextStop() int {
+	for at := c.differs; 3*at <= len(c.p.frame)+c.growth(); at++ {
+		if c.residueAt(at) == '*' {
+			return at
+		}
+	}
+	return 0
+}
 
 // residuesOf returns the residues of an interval.
 func residuesOf(r Range, residueAt func(int) byte) string {
+	// Shortcut: one residue needs no allocation.
 	if r.Start == r.End {
 		return letter(residueAt(r.Start))
 	}
@@ -196,62 +151,103 @@ func (p *Prepared) residueAt(at int) byte {
 	}
 
 	for _, e := range p.ProteinEdits {
-		if at >= e.Start && at <= e.End && at-e.Start < len(e.Seq) {
+		// An edit may have fewer residues than it replaces. The codons of the others count as they are.
+		last := min(e.End, e.Start+len(e.Seq)-1)
+		if at >= e.Start && at <= last {
 			return e.Seq[at-e.Start]
 		}
 	}
 	return p.table.Codon(p.cds[3*at-3], p.cds[3*at-2], p.cds[3*at-1])
 }
 
-// codonAt returns a codon of the edited frame. Bases past the transcript's end are N.
-func (c *comparison) codonAt(at int) (codon [3]byte) {
-	frame, afterEdit := c.p.frame, c.Start-1+len(c.Seq)
-	for n := range codon {
-		switch i := 3*at - 3 + n; {
-		case i < c.Start-1:
-			codon[n] = frame[i]
-		case i < afterEdit:
-			codon[n] = c.Seq[i-c.Start+1]
-		case i-afterEdit+c.End < len(frame):
-			codon[n] = frame[i-afterEdit+c.End]
-		default:
-			codon[n] = 'N'
-		}
-	}
-	return codon
-}
-
-// residueAt returns a residue of the edited protein. A codon that stays keeps its residue, such as selenocysteine.
+// residueAt returns a residue of the edited protein.
 func (c *comparison) residueAt(at int) byte {
-	p, codon := c.p, c.codonAt(at)
-	switch {
-	case at == 1 && p.hasStart() && !c.startLost && p.table.Start(p.cds[:min(3, len(p.cds))]):
-		return p.residueAt(1) // all start codons give the same residue
-	case !c.shifted && 3*at > len(p.cds)+c.growth() && !p.hasStop():
-		return 'X' // as in the reference
+	p := c.p
+
+	// All start codons give the same residue.
+	//   CTG GCT TAA, c.1C>A: start_retained, p.Leu1=
+	if at == 1 && c.keepsStart() {
+		return p.residueAt(1)
 	}
 
-	if len(p.ProteinEdits) > 0 {
-		is := func(codon [3]byte, old int) bool { return string(codon[:]) == cut(p.cds, 3*old-3, 3*old) }
-		if at <= c.codons.End && is(codon, at) {
-			return p.residueAt(at)
-		}
+	// The incomplete last codon of a CDS is unknown in the reference, so it must not seem to change.
+	//   ATG GCT GC, c.8C>A: incomplete_terminal_codon, coding_sequence
+	followsCDS := !c.shifted && 3*at > len(p.cds)+c.growth()
+	if followsCDS && !p.hasStop() {
+		return 'X'
+	}
 
-		old := at - c.growth()/3
-		moved := !c.shifted && old >= c.codons.Start && (old > c.codons.End || !is(c.codonAt(old), old))
-		if moved && is(codon, old) {
+	codon := c.codonAt(at)
+
+	// Shortcut: without protein edits, the table gives the same residue wherever a codon came from.
+	if len(p.ProteinEdits) > 0 {
+		if old, survives := c.formerPlace(codon, at); survives {
 			return p.residueAt(old)
 		}
 	}
 	return p.table.Codon(codon[0], codon[1], codon[2])
 }
 
-// nextStop returns the position of the edited protein's stop codon, or 0 if the transcript ends before it.
-func (c *comparison) nextStop() int {
-	for at := c.differs; 3*at <= len(c.p.frame)+c.growth(); at++ {
-		if c.residueAt(at) == '*' {
-			return at
+// keepsStart reports whether the reference and the edited transcript both begin with a start codon.
+func (c *comparison) keepsStart() bool {
+	p := c.p
+	if c.startLost || !p.hasStart() {
+		return false
+	}
+	return p.table.Start(p.cds[:min(3, len(p.cds))])
+}
+
+// formerPlace returns the position in the reference of a codon of the edited frame. It returns false for a new codon.
+// A TGA that is read as selenocysteine keeps that residue, and a new TGA is a stop. The examples have such a TGA.
+func (c *comparison) formerPlace(codon [3]byte, at int) (old int, survives bool) {
+	old = at - c.growth()/3
+
+	switch {
+	// The codon lies before the edit, or the edit leaves it in its place.
+	//   ATG AAA TGA GCT TAA, c.6_10delinsTTGAC leaves AAT TGA CCT: missense
+	case at <= c.codons.End && c.p.hasCodon(codon, at):
+		return at, true
+
+	// After a shift of the frame, no codon is an old one.
+	//   ATG TGA GCT TAA, c.4_6delinsCCCTGAC: stop_gained, frameshift
+	case c.shifted:
+		return 0, false
+
+	// The codon is inserted.
+	//   ATG TGA GCT TAA, c.6_7insTGA: stop_gained, inframe_insertion
+	case old < c.codons.Start:
+		return 0, false
+
+	// The old codon is still in its place, so this one is a copy.
+	//   ATG TGA GCT TAA, c.5_6insATG leaves TGA TGA: stop_gained, inframe_insertion
+	case old <= c.codons.End && c.p.hasCodon(c.codonAt(old), old):
+		return 0, false
+	}
+
+	// The edit has moved the codon by whole codons.
+	//   ATG GCT TTA TGA TAA, c.8_10del leaves GCT TGA TAA: inframe_deletion
+	return old, c.p.hasCodon(codon, old)
+}
+
+// hasCodon reports whether the reference has a codon at a position of the protein.
+func (p *Prepared) hasCodon(codon [3]byte, at int) bool {
+	return string(codon[:]) == cut(p.cds, 3*at-3, 3*at)
+}
+
+// codonAt returns a codon of the edited frame.
+func (c *comparison) codonAt(at int) (codon [3]byte) {
+	frame, afterEdit := c.p.frame, c.Start-1+len(c.Seq)
+	for n := range codon {
+		switch i := 3*at - 3 + n; {
+		case i < c.Start-1: // before the edit
+			codon[n] = frame[i]
+		case i < afterEdit: // a new base
+			codon[n] = c.Seq[i-c.Start+1]
+		case i-afterEdit+c.End < len(frame): // after the edit
+			codon[n] = frame[i-afterEdit+c.End]
+		default: // past the transcript's end
+			codon[n] = 'N'
 		}
 	}
-	return 0
+	return codon
 }

@@ -77,8 +77,8 @@ func (s *site) conventional(t Terms, c *comparison, e *splicedEdit) Terms {
 
 // conventionalWithoutProtein returns the terms of an allele whose protein is not fully known.
 func (s *site) conventionalWithoutProtein() Terms {
-	inCDS := s.cds.any || (s.splice.short && overlaps(s.v.Range, s.p.coding))
-	return termIf(CodingSequence, inCDS && !s.covers()) | termIf(IncompleteTerminalCodon, s.inPartialCodon())
+	inCDS := s.hasCodingBase() && !s.covers()
+	return termIf(CodingSequence, inCDS) | termIf(IncompleteTerminalCodon, s.inPartialCodon())
 }
 
 // inPartialCodon reports whether the variant begins in an incomplete last codon.

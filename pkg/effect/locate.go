@@ -6,6 +6,9 @@ import (
 	"mirrornet/pkg/hgvs"
 )
 
+// This file finds the interval of an HGVS name, and locate_change.go makes the variant at that interval.
+// locate_position.go maps c. and n. positions. compare.go explains how the examples are written.
+
 func errorf(format string, args ...any) error {
 	return &hgvs.Error{Sentence: fmt.Sprintf(format, args...)}
 }
@@ -39,18 +42,20 @@ func Locate(n hgvs.Name, genome Bases) (Variant, error) {
 
 // Resolve is like [Locate], but also reports what is doubtful.
 func Resolve(n hgvs.Name, genome Bases) (Located, error) {
+	// Only an insertion has a flank before the first base, as in g.0_1insA.
 	lowest := 1
 	if n.Type == hgvs.Insertion {
 		lowest = 0
 	}
 
-	hasOffset := n.Start.Offset != 0 || n.End.Offset != 0
-	afterStop := n.Start.After || n.End.After
-	if n.Start.Base < lowest || hasOffset || afterStop {
+	if n.Start.Base < lowest || needsTranscript(n.Start) || needsTranscript(n.End) {
 		return Located{}, errorf("Could not parse the HGVS notation %s", n.Text)
 	}
 	return target{Range: Range{n.Start.Base, n.End.Base}, name: n, strand: 1, genome: genome, own: genome}.locate()
 }
+
+// needsTranscript reports whether a position counts from an exon or a stop codon, as 5+1 and *5 do.
+func needsTranscript(at hgvs.Position) bool { return at.Offset != 0 || at.After }
 
 // Locate returns the variant that a c. or n. name describes.
 func (p *Prepared) Locate(n hgvs.Name, genome Bases) (Variant, error) {
@@ -66,37 +71,68 @@ func (p *Prepared) Locate(n hgvs.Name, genome Bases) (Variant, error) {
 // If the first codon is incomplete, a coding substitution has two readings. VEP's counts the missing bases, and wins if
 // it fits. The other counts from the first base of the CDS, as the names of all other changes do.
 func (p *Prepared) Resolve(n hgvs.Name, genome Bases) (Located, error) {
-	replacesOneBase := n.Numbering == 'c' && n.Type == hgvs.Substitution && n.Start == n.End
-	inCDS := isCoding(n.Start) && n.Start.Base <= len(p.cds)
-	if p.StartPhase == 0 || !replacesOneBase || !inCDS {
-		return p.resolve(n, genome)
+	if p.hasTwoReadings(n) {
+		return p.resolveBothReadings(n, genome)
+	}
+	return p.resolve(n, genome)
+}
+
+// hasTwoReadings reports whether a name substitutes one base of a CDS whose first codon is incomplete.
+func (p *Prepared) hasTwoReadings(n hgvs.Name) bool {
+	if p.StartPhase == 0 || n.Numbering != 'c' {
+		return false
 	}
 
+	replacesOneBase := n.Type == hgvs.Substitution && n.Start == n.End
+	inCDS := isCoding(n.Start) && n.Start.Base <= len(p.cds)
+	return replacesOneBase && inCDS
+}
+
+// resolveBothReadings chooses the reading whose base is the one that the name states. The examples are of the CDS
+// TG GCT TAA, whose first codon lacks one base. Its first base is c.2 for VEP 115, and c.1 in the plain reading.
+func (p *Prepared) resolveBothReadings(n hgvs.Name, genome Bases) (Located, error) {
 	plain, plainErr := p.resolve(n, genome)
 	plainFits := plainErr == nil && n.Start.Base <= p.cdsLength()
-	plainNumber := p.withMissingBases(n.Start).Base
+	plainNumber := p.withMissingBases(n.Start).Base // VEP's number for the base of the plain reading
 
 	n.Start.Base -= p.StartPhase
 	n.End = n.Start
-	found, err := p.resolve(n, genome)
-	fits := err == nil && n.Start.Base > 0
+	namesMissingBase := n.Start.Base <= 0
+
+	byVEP, err := p.resolve(n, genome)
+	vepFits := err == nil && !namesMissingBase
 
 	switch {
-	case fits && plainFits:
-		found.Ambiguity = fmt.Sprintf("The first codon of %s is incomplete, and the name fits whether or not the missing "+
+	// Most such names come from VEP, so its reading wins.
+	//   c.3G>A is the G of TG, and gets a warning
+	case vepFits && plainFits:
+		byVEP.Ambiguity = fmt.Sprintf("The first codon of %s is incomplete, and the name fits whether or not the missing "+
 			"bases are counted. They were counted, as Ensembl's VEP does. For the other base, write c.%d", p.ID, plainNumber)
+		return byVEP, nil
+
+	// The result will name this base by another number, so the warning gives that.
+	//   c.4C>A is the C of GCT, and gets a warning
 	case plainFits:
 		plain.Ambiguity = fmt.Sprintf("The first codon of %s is incomplete, and the name fits only if the missing bases "+
 			"are not counted. Ensembl's VEP counts them, so it was read as c.%d", p.ID, plainNumber)
 		return plain, nil
-	case n.Start.Base <= 0:
+
+	// VEP's reading has no base to speak of, so the error is that of the plain one.
+	//   c.1G>A is refused, because the first base is T
+	case namesMissingBase:
 		return plain, plainErr
 	}
-	return found, err
+
+	// VEP's reading alone fits, or none does.
+	//   c.5C>A is the C of GCT
+	return byVEP, err
 }
 
+// resolve returns the variant of a name whose c. positions count from the first base of the CDS.
 func (p *Prepared) resolve(n hgvs.Name, genome Bases) (Located, error) {
-	if (n.Start.After || n.End.After) && p.CodingStart == 0 {
+	//   acgtacgt, n.*1del is refused
+	countsFromStop := n.Start.After || n.End.After
+	if countsFromStop && p.CodingStart == 0 {
 		return Located{}, contradictionf("%s is not coding, so it has no position after a stop codon. Write an n. name",
 			p.ID)
 	}
@@ -117,12 +153,14 @@ func (p *Prepared) resolve(n hgvs.Name, genome Bases) (Located, error) {
 		misfit = p.whyOffsetIsWrong(n, n.End, end)
 	}
 
-	stated := statedLength(n)
-	lacksEnd := n.Start == n.End && stated > 1
-	if lacksEnd && misfit == "" && p.onTranscript(t.first(stated)).count > 1 {
+	// The stated bases may go on in the intron or in the next exon. A misfit is reported instead, as the likelier cause.
+	//   ATG GCT [gtaagt...cag] TAA, c.6del2 is refused
+	if misfit == "" && p.leavesExonWithoutEnd(t) {
 		return Located{}, contradictionf("The name states %d bases but one position, and they cross the end of an exon. "+
-			"Write the first and the last position", stated)
+			"Write the first and the last position", statedLength(n))
 	}
+
+	//   ATG GCT TAA at base 2 of its sequence, c.-2_1del is refused
 	if min(t.Start, t.End) < 1 {
 		return Located{}, contradictionf("The name reaches past the end of the sequence of %s", p.ID)
 	}
@@ -135,112 +173,32 @@ func (p *Prepared) resolve(n hgvs.Name, genome Bases) (Located, error) {
 	return found, err
 }
 
-// anchors returns the genomic positions of a name's two positions without their offsets. A range can reach past one
-// end of the transcript, unless that position claims to be coding.
-func (p *Prepared) anchors(n hgvs.Name) (start, end int, err error) {
-	first, last := p.cdnaPosition(n.Start, n.Numbering), p.cdnaPosition(n.End, n.Numbering)
-	start, hasStart := p.pieces.genomic(first, p.Strand)
-	end, hasEnd := p.pieces.genomic(last, p.Strand)
-
-	fivePrime, threePrime := p.Start, p.End
-	if p.Strand < 0 {
-		fivePrime, threePrime = p.End, p.Start
-	}
-
-	length := p.pieces.length()
-	untranslatedEnd := n.End.After || !p.countsFromCDS(n.End, n.Numbering)
-	switch {
-	case hasEnd && first < 1:
-		start, hasStart = fivePrime-(1-first)*p.Strand, true
-	case last > length && untranslatedEnd:
-		end, hasEnd = threePrime+(last-length)*p.Strand, true
-	}
-
-	inTranscript := min(first, last) >= 1 && max(first, last) <= length
-	mapped := hasStart && hasEnd
-	if inTranscript && !mapped {
-		return 0, 0, errorf("%s has a base at this position that the genome lacks. Write a g. name", p.ID)
-	}
-	if !mapped || n.Start.Base == 0 || n.End.Base == 0 {
-		return 0, 0, errorf("Unable to map the cDNA coordinates %d-%d to genomic coordinates for Transcript %s",
-			p.cdsPosition(n.Start), p.cdsPosition(n.End), p.ID)
-	}
-	return start, end, nil
-}
-
-func (p *Prepared) cdsLength() int { return p.CodingEnd - p.CodingStart + 1 }
-
-// cdsPosition returns a position relative to the start codon, even if it lies after the stop codon.
-func (p *Prepared) cdsPosition(at hgvs.Position) int {
-	if at.After {
-		return p.cdsLength() + at.Base
-	}
-	return at.Base
-}
-
-// countsFromCDS reports whether a position counts from the start or stop codon, and not from the first base.
-func (p *Prepared) countsFromCDS(at hgvs.Position, numbering byte) bool {
-	return p.CodingStart > 0 && (numbering != 'n' || at.After)
-}
-
-// cdnaPosition maps an HGVS position to the cDNA. It ignores the offset.
-func (p *Prepared) cdnaPosition(at hgvs.Position, numbering byte) int {
-	first := 1
-	if p.countsFromCDS(at, numbering) {
-		first = p.CodingStart
-	}
-
-	position := p.cdsPosition(at)
-	if position < 0 { // there is no position 0
-		return first + position
-	}
-	return first + position - 1
-}
-
-// whyOffsetIsWrong explains why the offset of a position does not lead into an intron or out of the transcript. anchor
-// is the genomic position from which it counts.
-func (p *Prepared) whyOffsetIsWrong(n hgvs.Name, at hgvs.Position, anchor int) string {
-	if at.After && at.Base < 0 {
-		return fmt.Sprintf("%s is not a position", at.Append(nil))
-	}
-	if at.Offset == 0 {
-		return ""
-	}
-
-	step := at.Offset * p.Strand
-	i := min(p.exons.search(anchor), len(p.exons)-1)
-
-	atBorder := anchor == p.exons[i].Start
-	reachesExon := i > 0 && anchor+step <= p.exons[i-1].End
-	if step > 0 {
-		atBorder = anchor == p.exons[i].End
-		reachesExon = i+1 < len(p.exons) && anchor+step >= p.exons[i+1].Start
-	}
-
-	switch looksLikeRange := n.Start == n.End && at.Base > 0 && -at.Offset > at.Base; {
-	case !atBorder && looksLikeRange:
-		return fmt.Sprintf("%c.%s is a position in an intron, but %s has no intron there. Write a range as %d_%d",
-			n.Numbering, at.Append(nil), p.ID, at.Base, -at.Offset)
-	case !atBorder:
-		return fmt.Sprintf("%c.%s is a position in an intron, but %s has no intron there", n.Numbering, at.Append(nil), p.ID)
-	case reachesExon:
-		return fmt.Sprintf("%c.%s is a position in an intron, but that intron of %s is shorter", n.Numbering,
-			at.Append(nil), p.ID)
-	}
-	return ""
+// leavesExonWithoutEnd reports whether a name has one position but several bases, and these cross the end of an exon.
+func (p *Prepared) leavesExonWithoutEnd(t target) bool {
+	stated := statedLength(t.name)
+	lacksEnd := t.name.Start == t.name.End && stated > 1
+	return lacksEnd && p.onTranscript(t.first(stated)).count > 1
 }
 
 // otherNumbering says how a name was counted whose numbering is not the one for its place.
 func (p *Prepared) otherNumbering(n hgvs.Name) string {
+	coding := p.CodingStart > 0
 	pastStop := func(at hgvs.Position) bool { return !at.After && at.Base > p.cdsLength() }
 
-	switch coding := p.CodingStart > 0; {
-	case coding && n.Numbering == 'n':
-		return fmt.Sprintf("%s is coding, but the name has n. It was counted from the first base of the transcript", p.ID)
+	switch {
+	//   acgtacgt, c.2del is n.2del
 	case !coding && n.Numbering == 'c':
 		return fmt.Sprintf("%s is not coding, but the name has c. It was counted from the first base of the transcript",
 			p.ID)
-	case coding && (pastStop(n.Start) || pastStop(n.End)):
+	case !coding:
+		return ""
+
+	//   cc ATG GCT TAA, n.4del is c.2del
+	case n.Numbering == 'n':
+		return fmt.Sprintf("%s is coding, but the name has n. It was counted from the first base of the transcript", p.ID)
+
+	//   ATG GCT TAA gc, c.10del is c.*1del
+	case pastStop(n.Start), pastStop(n.End):
 		return fmt.Sprintf("The coding sequence of %s ends at c.%d. The name was counted on into the 3' UTR", p.ID,
 			p.cdsLength())
 	}

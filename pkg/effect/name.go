@@ -7,6 +7,9 @@ import (
 	"mirrornet/pkg/hgvs"
 )
 
+// This file decides which names an allele gets, and at which place. name_transcript.go makes the c. or n. name, and
+// name_protein.go the p. name. compare.go explains how the examples are written.
+
 // Name returns the HGVS names of a small variant on the transcript. The names describe the variant without padding and
 // at its most 3' position, so all spellings of an allele have the same names.
 //
@@ -25,39 +28,69 @@ func (p *Prepared) NameOf(v *Variant, c *Consequence, genome Bases) Names {
 // AppendNames is like NameOf, but appends the transcript name and then the protein name to dst. The protein name starts
 // at b[protein].
 func (p *Prepared) AppendNames(dst []byte, v *Variant, c *Consequence, genome Bases) (b []byte, protein, offset int) {
-	if v.Kind != Small || !p.mayName(v) || !isACGT(v.Alt) {
+	switch {
+	// HGVS names bases, which a structural variant lacks.
+	case v.Kind != Small:
 		return dst, len(dst), 0
-	}
-	if len(p.RNAEdits) > 0 {
+
+	// Shortcut: most other alleles outside the transcript cannot get into it.
+	case !p.mayName(v):
+		return dst, len(dst), 0
+
+	//   ATG GCT TAA, c.4G>N has no names
+	case !isACGT(v.Alt):
+		return dst, len(dst), 0
+
+	// The names refer to the transcript's own bases.
+	//   ATG GCT TAA with an RNA edit to ACT, c.4G>T is named c.4A>T p.Thr2Ser
+	case len(p.RNAEdits) > 0:
 		return p.appendEditedNames(dst, v, genome)
-	}
-	if !p.regular || !isSNV(v) || genome.Base(v.Start) == v.Alt[0] {
-		return p.appendNormalised(dst, v, genome)
-	}
 
-	b = appendSNVName(dst, p, v, genome.Base(v.Start))
-	protein = len(b)
-	if c != nil && c.CDS.Start == 0 {
-		return b, protein, 0
+	// Shortcut: an SNV needs no trimming and no shift.
+	case p.regular && isSNV(v):
+		if ref := genome.Base(v.Start); ref != v.Alt[0] {
+			return p.appendSNVNames(dst, v, c, ref)
+		}
 	}
-
-	b = appendResidueName(b, p, c)
-	if len(b) == protein {
-		b = p.appendProteinName(b, v)
-	}
-	return b, protein, 0
+	return p.appendNormalised(dst, v, genome)
 }
 
-// mayName reports whether a variant is in the transcript, or may shift into it. An insertion directly after the
-// transcript may duplicate its last bases.
+// mayName reports whether a variant is in the transcript, or may shift into it.
 func (p *Prepared) mayName(v *Variant) bool {
-	switch {
-	case len(v.Ref) == len(v.Alt):
+	// A substitution does not shift.
+	if len(v.Ref) == len(v.Alt) {
 		return overlaps(v.Range, p.Range)
-	case p.Strand > 0:
+	}
+
+	// An indel shifts towards the 3' end, so it may come from upstream. Directly after the transcript, an insertion may
+	// duplicate the last bases.
+	//   ATG GCT TAA after an a, c.-2_-1insA is named c.1dup
+	//   ATG GCT TAA gc, c.*2_*3insC is named c.*2dup
+	if p.Strand > 0 {
 		return v.Start <= p.End+1
 	}
 	return v.End >= p.Start-1
+}
+
+// appendSNVNames is [Prepared.AppendNames] for an SNV in a regular transcript. The genome has the other base ref.
+func (p *Prepared) appendSNVNames(dst []byte, v *Variant, c *Consequence, ref byte) (b []byte, protein, offset int) {
+	b = appendSNVName(dst, p, v, ref)
+	protein = len(b)
+	if c == nil {
+		return p.appendProteinName(b, v), protein, 0
+	}
+
+	// These shortcuts spare a second translation. c has the residues as K/R, or as K if they are equal.
+	switch residues := c.AminoAcids; {
+	case c.CDS.Start == 0: // no protein name
+	case len(residues) == 3 && c.Terms.Has(Missense):
+		b = hgvs.AppendResidueChange(b, p.proteinID, residues[:1], c.Protein.Start, residues[2:])
+	case len(residues) == 1 && c.Terms.Has(Synonymous):
+		b = hgvs.AppendResidueChange(b, p.proteinID, residues, c.Protein.Start, residues)
+	default:
+		b = p.appendProteinName(b, v)
+	}
+	return b, protein, 0
 }
 
 // appendNormalised is [Prepared.AppendNames] for a small variant of any kind.
@@ -66,23 +99,35 @@ func (p *Prepared) appendNormalised(dst []byte, v *Variant, genome Bases) (b []b
 		return p.appendLongDeletion(dst, v, genome)
 	}
 
+	// HGVS names an allele without padding, at its most 3' place.
+	//   ATG AAA AAA GCT TAA, c.3_6delinsG is named c.7_9del p.Lys3del
 	moved := v.normalised(p.Strand, genome, unknownSearch)
 
-	// A shift through an assembly gap says nothing about the allele, so its own position counts too.
-	fits := moved.Moved == 0 || isACGT(moved.Ref) || inside(v.given(), p.Range)
-
-	name, ok := p.transcriptName(&moved, genome)
-	if !ok || !fits {
+	// A shift through an assembly gap says nothing about the allele, so it must lie in the transcript as it was given.
+	//   cnt ATG GCT TAA, c.-4_4del has no names, although it also fits as c.-3_5del
+	shiftedUnknownBases := moved.Moved != 0 && !isACGT(moved.Ref)
+	if shiftedUnknownBases && !inside(v.given(), p.Range) {
 		return dst, len(dst), 0
 	}
 
+	name, ok := p.transcriptName(&moved, genome)
+	if !ok {
+		return dst, len(dst), 0
+	}
 	b = name.Append(dst)
 	offset = moved.Moved
+
+	// Shortcut: without a CDS or far from its exons, the place in a repeat changes no protein name.
 	if p.CodingStart > 0 && p.exonNear(Range{moved.Start - donorLength, moved.End + donorLength}) {
+		// Nobody knows the protein of an allele that leaves two donors.
+		//   ATG GCT [gtaagt...cag] AAA TAA, c.6+1_6+2dup has no protein name
 		if _, inDoubt := p.DoubledDonor(&moved, genome); inDoubt {
 			return b, len(b), offset
 		}
-		moved = p.placed(&moved, genome) // the protein name and the terms describe the same place
+
+		// The protein name describes the same place as the terms of [Prepared.Judge].
+		//   ATG GCG [gtaagt...cag] AAA TAA, c.6del is named c.6+1del p.Lys3AsnfsTer?
+		moved = p.placed(&moved, genome)
 	}
 	return p.appendProteinName(b, &moved), len(b), offset
 }
@@ -106,8 +151,15 @@ func (p *Prepared) appendLongDeletion(dst []byte, v *Variant, genome Bases) (b [
 
 // appendProteinName appends the p. name of a normalised variant, if it has one.
 func (p *Prepared) appendProteinName(dst []byte, v *Variant) []byte {
+	// No transcript is left that could be translated.
+	//   ATG GCT TAA, c.1_9del has no protein name
 	ablates := len(v.Alt) < v.End-v.Start+1 && inside(p.Range, v.Range)
-	if ablates || !p.codes(v.Range) {
+	if ablates {
+		return dst
+	}
+
+	// Shortcut: most alleles lie in an intron or a UTR.
+	if !p.codes(v.Range) {
 		return dst
 	}
 
@@ -121,20 +173,6 @@ func (p *Prepared) appendProteinName(dst []byte, v *Variant) []byte {
 	return name.Append(dst)
 }
 
-// appendResidueName appends the p. name of a missense or synonymous SNV. It appends nothing for other variants.
-func appendResidueName(dst []byte, p *Prepared, c *Consequence) []byte {
-	if c == nil {
-		return dst
-	}
-	switch aa := c.AminoAcids; {
-	case len(aa) == 3 && c.Terms.Has(Missense):
-		return hgvs.AppendResidueChange(dst, p.proteinID, aa[:1], c.Protein.Start, aa[2:])
-	case len(aa) == 1 && c.Terms.Has(Synonymous):
-		return hgvs.AppendResidueChange(dst, p.proteinID, aa, c.Protein.Start, aa)
-	}
-	return dst
-}
-
 // codes reports whether r overlaps both an exon and the coding region.
 func (p *Prepared) codes(r Range) bool {
 	r = Range{min(r.Start, r.End), max(r.Start, r.End)}
@@ -146,11 +184,16 @@ func inside(r, in Range) bool {
 	return min(r.Start, r.End) >= in.Start && max(r.Start, r.End) <= in.End
 }
 
-// versioned appends the version to id, unless id already includes one.
+// versioned appends the version to id, if it needs one.
 func versioned(id string, version int) string {
 	dot := strings.LastIndexByte(id, '.')
-	hasVersion := dot >= 0 && digits(id[dot+1:])
-	if version == 0 || hasVersion || strings.Contains(id, "LRG") {
+
+	switch {
+	case version == 0: // it has none
+		return id
+	case dot >= 0 && digits(id[dot+1:]): // NM_1.90 includes it
+		return id
+	case strings.Contains(id, "LRG"): // the sequence of LRG_1t1 never changes
 		return id
 	}
 	return id + "." + strconv.Itoa(version)
@@ -163,132 +206,4 @@ func digits(s string) bool {
 		}
 	}
 	return s != ""
-}
-
-// transcriptName returns the c. or n. name of a normalised variant.
-func (p *Prepared) transcriptName(v *Variant, genome Bases) (n hgvs.Name, ok bool) {
-	part := p.namedPart(v, genome)
-
-	c := change{Range: part.Range, alt: onStrand(part.Alt, p.Strand), strand: p.Strand, within: p.Range, genome: genome}
-	if p.Strand < 0 {
-		c.Range = Range{-part.End, -part.Start}
-	}
-	if !c.name(&n) {
-		return n, false
-	}
-
-	start, end := c.Start*p.Strand, c.End*p.Strand
-	if !inside(Range{start, end}, p.Range) {
-		return n, false // an insertion at the transcript boundary
-	}
-
-	n.Reference, n.Numbering = p.nameID, 'n'
-	if p.CodingStart > 0 {
-		n.Numbering = 'c'
-	}
-
-	n.Start = p.position(start)
-	n.End = n.Start
-	if start != end {
-		n.End = p.position(end)
-	}
-	if n.Type == hgvs.Substitution {
-		n.Start = p.withMissingBases(n.Start)
-		n.End = n.Start
-	}
-	if p.exonsOverlap && n.Type == hgvs.Insertion {
-		p.useAdjacentCopies(&n, Range{min(start, end), max(start, end)})
-	}
-	if len(p.RNAEdits) > 0 {
-		return p.fitToEdits(n, start, end)
-	}
-	return n, true
-}
-
-// useAdjacentCopies numbers the flanks of an insertion in the exon that has both. One of them may be read twice.
-func (p *Prepared) useAdjacentCopies(n *hgvs.Name, flanks Range) {
-	at := p.onTranscript(flanks)
-	if at.count == 1 && at.any {
-		n.Start, n.End = p.numbered(hgvs.Position{Base: at.all.Start}), p.numbered(hgvs.Position{Base: at.all.End})
-	}
-}
-
-// namedPart returns the part of a normalised variant that its name on the transcript describes.
-func (p *Prepared) namedPart(v *Variant, genome Bases) Variant {
-	part := *v
-	if v.Start > v.End {
-		return part
-	}
-	if inside(v.Range, p.Range) {
-		return part
-	}
-	if v.Rules == Rules115 || !overlaps(v.Range, p.Range) {
-		return part
-	}
-
-	part.Range = Range{max(v.Start, p.Start), min(v.End, p.End)}
-	from, to := part.Start-v.Start, part.End-v.Start+1
-	part.Ref = cut(v.Ref, from, to)
-	if len(v.Ref) == len(v.Alt) {
-		part.Alt = cut(v.Alt, from, to) // a substitution keeps the transcript's length
-	}
-	return part.trimOn(p.Strand, genome)
-}
-
-// position converts a genomic position to c. or n. numbering. It counts from the start or stop codon, and from the
-// nearest exon within an intron.
-func (p *Prepared) position(place int) (at hgvs.Position) {
-	i := p.exons.search(place)
-	if place >= p.exons[i].Start {
-		at.Base = p.cdna(place, i)
-	} else {
-		left, right := p.exons[i-1].End, p.exons[i].Start
-		before, after := place-left, right-place
-		switch {
-		case before < after || (before == after && p.Strand > 0):
-			at = hgvs.Position{Base: p.cdna(left, i-1), Offset: before * p.Strand}
-		default:
-			at = hgvs.Position{Base: p.cdna(right, i), Offset: -after * p.Strand}
-		}
-	}
-	return p.numbered(at)
-}
-
-// numbered converts a position in the cDNA to c. or n. numbering.
-func (p *Prepared) numbered(at hgvs.Position) hgvs.Position {
-	if p.CodingStart == 0 {
-		return at
-	}
-
-	switch {
-	case at.Base > p.CodingEnd:
-		at.Base, at.After = at.Base-p.CodingEnd, true
-	case at.Base >= p.CodingStart:
-		at.Base -= p.CodingStart - 1
-	default:
-		at.Base -= p.CodingStart
-	}
-	return at
-}
-
-// withMissingBases returns the position of a substituted base. In the CDS, VEP counts the bases that an incomplete
-// first codon lacks, so the number is that of [Consequence.CDS]. It does not count them for any other change.
-func (p *Prepared) withMissingBases(at hgvs.Position) hgvs.Position {
-	if p.CodingStart > 0 && isCoding(at) {
-		at.Base += p.StartPhase
-	}
-	return at
-}
-
-// isCoding reports whether a c. position is in neither a UTR nor an intron.
-func isCoding(at hgvs.Position) bool { return at.Base > 0 && at.Offset == 0 && !at.After }
-
-// cdna returns the cDNA position of a base of exon i.
-func (p *Prepared) cdna(place, i int) int {
-	if !p.regular {
-		if at := p.onTranscript(Range{place, place}); at.first.ok { // false if an RNA edit deletes the base
-			return at.first.Start
-		}
-	}
-	return p.exons[i].cdnaAt(place, p.Strand)
 }

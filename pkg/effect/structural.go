@@ -2,6 +2,9 @@ package effect
 
 import "slices"
 
+// A structural variant has a kind and an interval, but no bases. So its terms follow from positions and lengths alone.
+// The examples give the kind as in VCF, and are otherwise written as compare.go explains.
+
 // shrinks and copies report whether the kind deletes or duplicates sequence. Inversion and CopyNumber do neither.
 func (k Kind) shrinks() bool { return k == Deletion || k == CopyNumberLoss }
 func (k Kind) copies() bool {
@@ -10,16 +13,20 @@ func (k Kind) copies() bool {
 
 // predictStructural implements Predict for structural variants.
 func (p *Prepared) predictStructural(v *Variant) (c Consequence) {
+	// A breakend cuts the transcript in which it lies, even if the variant's own position is elsewhere.
+	//   ATG GCT TAA, <BND> before the transcript with its mate at c.5: feature_truncation, upstream_gene
 	if v.Kind == Breakpoint && overlaps(v.Break, p.Range) {
 		c.Terms = SetOf(FeatureTruncation)
 	}
+
 	if !overlaps(v.Range, p.Range) {
 		flanking, distance := p.flanking(v)
 		c.Terms, c.Distance = c.Terms|flanking, distance
 		return c
 	}
 
-	if v.Start <= p.Start && v.End >= p.End {
+	coversTranscript := v.Start <= p.Start && v.End >= p.End
+	if coversTranscript {
 		c.Terms |= p.covered(v)
 		return c
 	}
@@ -27,13 +34,19 @@ func (p *Prepared) predictStructural(v *Variant) (c Consequence) {
 	var s site
 	s.init(p, v)
 	coding := s.place(&c)
+
+	// In VEP 115, this term replaces all others.
+	//   acgtacgt with the mature miRNA n.3_6, <DEL> n.2_3: mature_miRNA
 	if s.inMature() {
 		c.Terms = SetOf(MatureMiRNA)
 		return c
 	}
 
-	c.Terms |= s.structuralTerms(coding)
-	c.Terms |= s.regionTerms(false)
+	// The position adds the terms of UTRs, introns and non-coding transcripts, as for a small variant.
+	c.Terms |= s.structuralTerms(coding) | s.regionTerms(false)
+
+	// VEP 115 falls back to this term. The two bases of a splice site do not count as intron.
+	//   ATG GCT [gtaagt...cag] TAA, <DUP> c.6+1_6+2: intergenic
 	if c.Terms == 0 {
 		c.Terms = SetOf(Intergenic)
 	}
@@ -41,55 +54,91 @@ func (p *Prepared) predictStructural(v *Variant) (c Consequence) {
 }
 
 // covered returns the terms of a variant that covers the whole transcript.
-func (p *Prepared) covered(v *Variant) (t Terms) {
+func (p *Prepared) covered(v *Variant) Terms {
 	switch {
+	//   ATG GCT TAA, <DEL> c.1_9: transcript_ablation
 	case v.Kind.shrinks():
 		return SetOf(TranscriptAblation)
+
+	//   ATG GCT TAA, <DUP> c.1_9: transcript_amplification
 	case v.Kind.copies():
 		return SetOf(TranscriptAmplification)
-	case len(p.mature) > 0 && p.Biotype == "miRNA":
+
+	//   acgtacgt with the mature miRNA n.3_6, <INV> n.1_8: mature_miRNA
+	case p.Biotype == "miRNA" && len(p.mature) > 0:
 		return SetOf(MatureMiRNA)
-	case p.Biotype == "nonsense_mediated_decay":
-		t = SetOf(NMDTranscript)
-	case p.CodingStart == 0 && p.Biotype != "protein_coding":
-		t = SetOf(NoncodingTranscript)
-	case p.Biotype == "protein_coding":
-		t = SetOf(CodingTranscript)
 	}
+
+	// Any other kind leaves the transcript in one piece, so the term only says what is covered.
+	//   ATG GCT TAA, <INV> c.1_9: coding_transcript
+	t := p.biotypeTerm()
+
+	// VEP 115 takes an insertion to lengthen each transcript that contains its whole interval.
+	//   ATG GCT TAA, <INS> c.1_9: feature_elongation, coding_transcript
 	if v.Kind == Insertion && v.Range == p.Range {
 		t |= SetOf(FeatureElongation)
 	}
+
+	// VEP 115 has no term for a coding transcript of another biotype, and falls back to this one.
+	//   ATG GCT TAA of the biotype IG_V_gene, <INV> c.1_9: intergenic
 	if t == 0 {
-		t = SetOf(Intergenic)
+		return SetOf(Intergenic)
 	}
 	return t
 }
 
-// structuralTerms returns the terms that depend on the variant's kind. An inversion truncates a transcript if it takes
-// a coding base or an exon, but not the whole transcript.
+// biotypeTerm returns the term for the transcript as a whole, if it has one.
+func (p *Prepared) biotypeTerm() Terms {
+	switch {
+	case p.Biotype == "nonsense_mediated_decay":
+		return SetOf(NMDTranscript)
+	case p.Biotype == "protein_coding":
+		return SetOf(CodingTranscript)
+	case p.CodingStart == 0:
+		return SetOf(NoncodingTranscript)
+	}
+	return 0
+}
+
+// structuralTerms returns the terms that depend on the kind of a variant that covers a part of the transcript. coding
+// says that it lies in an exon, between the ends of the CDS.
 func (s *site) structuralTerms(coding bool) (t Terms) {
 	p, v := s.p, s.v
-	inExon := s.cdna.any || s.splice.short
-	inside := v.Start >= p.Start && v.End <= p.End
-
 	splicing := s.splice.terms(p.Strand)
+
+	// An inversion within a UTR or an intron is like any other replacement of these bases.
+	//   ATG GCT [gtaagt...cag] TAA, <INV> c.6+7_6+10: splice_region, intron
 	if v.Kind == Inversion && !s.takesPart() {
-		return splicing // like any other replacement of these bases
+		return splicing
 	}
 
 	// Any other inversion takes its bases out of the transcript, as a deletion does.
 	removesBases := v.Kind.shrinks() || v.Kind == Inversion
+	addsBases := v.Kind.copies() || v.Kind == Insertion
+
+	inExon := s.cdna.any || s.splice.short // the few bases that a ribosome skips count too
+	inTranscript := v.Start >= p.Start && v.End <= p.End
 
 	switch {
+	// This term stands for the splice sites too.
+	//   ATG GCT [gtaagt...cag] TAA, <DEL> c.6_6+2: feature_truncation, coding_sequence
 	case removesBases && inExon:
-		t |= SetOf(FeatureTruncation)
+		t = SetOf(FeatureTruncation)
+
+	// Without an exonic base, only the splice site shows that the transcript breaks. The milder terms are left out.
+	//   ATG GCT [gtaagt...cag] TAA, <DEL> c.6+1_6+8: splice_donor, intron
 	case removesBases:
-		t |= splicing & SetOf(SpliceDonor, SpliceAcceptor)
+		t = splicing & SetOf(SpliceDonor, SpliceAcceptor)
+
+	// A copy that reaches past the transcript may lie outside it, and so does not count.
+	//   ATG GCT TAA gc, <DUP> c.*1_*2: feature_elongation, 3_prime_UTR
+	//   ATG GCT TAA gc, <DUP> c.*1_*3: 3_prime_UTR
+	case addsBases && inExon:
+		t = termIf(FeatureElongation, inTranscript)
 	}
-	addsBases := v.Kind.copies() || v.Kind == Insertion
-	if inExon && inside && addsBases {
-		t |= SetOf(FeatureElongation)
-	}
+
+	// VEP 115 gives this splice term to each kind of variant within the intron.
+	//   ATG GCT [gtaagt...cag] TAA, <DUP> c.7-9_7-5: splice_polypyrimidine_tract, intron
 	t |= splicing & SetOf(SplicePolypyrimidineTract)
 
 	if coding {
@@ -101,49 +150,118 @@ func (s *site) structuralTerms(coding bool) (t Terms) {
 // takesPart reports whether the variant takes a coding base, a splice site or a whole exon.
 func (s *site) takesPart() bool {
 	p, r := s.p, s.v.Range
-	takesCoding := s.cds.any || (s.splice.short && overlaps(r, p.coding))
-	takesExon := slices.ContainsFunc(p.exons, func(e exon) bool { return inside(e.Range, r) })
-
-	return takesCoding || takesExon || p.hitsSpliceSite(r)
-}
-
-// structuralCodingTerms returns the terms of a variant that overlaps the CDS. They follow from lengths alone.
-func (s *site) structuralCodingTerms() (t Terms) {
-	p, v := s.p, s.v
-	start, stop := Range{p.coding.Start, p.coding.Start + 2}, Range{p.coding.End - 2, p.coding.End}
-	if p.Strand < 0 {
-		start, stop = stop, start
+	if s.hasCodingBase() || p.hitsSpliceSite(r) {
+		return true
 	}
 
-	grows := v.Inserted - (v.End - v.Start + 1)
-	isMeasured := v.Inserted != UnknownLength && p.exons.contain(v.Range)
-	insideCDS := s.cds.count == 1 && s.cds.first.ok && s.cds.last.ok
+	// A first or last exon can be taken without a splice site.
+	//   cc [gtaagt...cag] ATG GCT TAA, <INV> c.-2_-1: feature_truncation, 5_prime_UTR
+	return slices.ContainsFunc(p.exons, func(e exon) bool { return inside(e.Range, r) })
+}
 
-	// A repeat can change anywhere in its interval, so all of that must lie between the start and the stop codon.
-	isCodingRepeat := v.Kind == TandemRepeat && insideCDS && !overlaps(v.Range, start) && !overlaps(v.Range, stop)
-	changesFrame := isMeasured && (v.Kind.shrinks() || isCodingRepeat) && grows%3 != 0
-	keepsFrame := isMeasured && ((v.Kind == Deletion && insideCDS) || isCodingRepeat)
+// hasCodingBase reports whether the variant overlaps the CDS, or bases within it that a ribosome skips.
+func (s *site) hasCodingBase() bool {
+	return s.cds.any || (s.splice.short && overlaps(s.v.Range, s.p.coding))
+}
 
-	switch {
-	case changesFrame:
-		t = SetOf(Frameshift)
-	case keepsFrame && grows < 0:
-		t = SetOf(InframeDeletion)
-	case keepsFrame && grows > 0:
-		t = SetOf(InframeInsertion)
-	case s.cds.any || (s.splice.short && overlaps(v.Range, p.coding)):
+// structuralCodingTerms returns the terms of a variant that overlaps the CDS.
+func (s *site) structuralCodingTerms() Terms {
+	p, v := s.p, s.v
+
+	// If the lengths do not tell what becomes of the frame, the term only says that the CDS changes.
+	//   ATG GCT AAA TAA, <DUP> c.4_6: feature_elongation, coding_sequence
+	t := s.frameTerm()
+	if t == 0 && s.hasCodingBase() {
 		t = SetOf(CodingSequence)
 	}
 
-	if v.Kind.shrinks() && overlaps(v.Range, stop) {
+	// As in VEP 115, only a deletion loses the stop codon. An inversion does not.
+	//   ATG GCT TAA gc, <DEL> c.8_*1: stop_lost, feature_truncation, coding_sequence, 3_prime_UTR
+	if v.Kind.shrinks() && overlaps(v.Range, p.lastCodon()) {
 		t |= SetOf(StopLost)
 	}
-	if v.Kind != TandemRepeat && s.touchesStart() {
-		// VEP reports both terms, because the sequence is unknown.
-		t |= SetOf(StartRetained)
-		if overlaps(v.Range, start) {
-			t |= SetOf(StartLost)
-		}
+
+	// A repeat may change elsewhere in its interval, so it says nothing about a start codon in it.
+	//   cc ATG GCT TAA, <CNV:TR> c.-2_4 becomes 9 bases: coding_sequence, 5_prime_UTR
+	if v.Kind == TandemRepeat {
+		return t
+	}
+
+	// VEP 115 calls the start codon both lost and retained, because it has no bases to compare. It gives neither term
+	// unless both ends of the variant lie in exons.
+	//   cc ATG GCT TAA, <DEL> c.-1_2: start_lost, feature_truncation, start_retained, coding_sequence, 5_prime_UTR
+	//   cc ATG GCT TAA, <DEL> c.-3_2: feature_truncation, coding_sequence, 5_prime_UTR
+	if s.touchesStart() {
+		t |= SetOf(StartRetained) | termIf(StartLost, overlaps(v.Range, p.firstCodon()))
 	}
 	return t
+}
+
+// frameTerm returns the term that follows from the number of bases that the CDS gains or loses, if that is known.
+func (s *site) frameTerm() Terms {
+	p, v := s.p, s.v
+
+	// The input does not say how many bases come in place of those that leave.
+	if v.Inserted == UnknownLength {
+		return 0
+	}
+
+	// As in VEP 115, a variant that leaves its exon is not measured.
+	//   ATG GCT [gtaagt...cag] AAA TAA, <DEL> c.6_7: feature_truncation, coding_sequence, intron
+	if !p.exons.contain(v.Range) {
+		return 0
+	}
+
+	grows := v.Inserted - (v.End - v.Start + 1)
+	withinCDS := s.cds.count == 1 && s.cds.first.ok && s.cds.last.ok
+
+	switch {
+	// VEP 115 counts all deleted bases, even those of a UTR.
+	//   ATG GCT AAA TAA, <DEL> c.4_5: frameshift, feature_truncation
+	case v.Kind.shrinks() && grows%3 != 0:
+		return SetOf(Frameshift)
+
+	//   ATG GCT AAA TAA, <DEL> c.4_6: feature_truncation, inframe_deletion
+	case v.Kind == Deletion && withinCDS:
+		return termOfGrowth(grows)
+
+	// A repeat can change anywhere in its interval, so all of that must lie between the start and the stop codon.
+	//   ATG GCT GCT TAA, <CNV:TR> c.4_9 becomes 9 bases: inframe_insertion
+	//   ATG GCT GCT TAA, <CNV:TR> c.5_10 becomes 9 bases: coding_sequence
+	case v.Kind == TandemRepeat && withinCDS:
+		if overlaps(v.Range, p.firstCodon()) || overlaps(v.Range, p.lastCodon()) {
+			return 0
+		}
+		return termOfGrowth(grows)
+	}
+	return 0
+}
+
+// termOfGrowth returns the term for a CDS that grows by some bases, or shrinks if they are negative.
+func termOfGrowth(bases int) Terms {
+	switch {
+	case bases%3 != 0:
+		return SetOf(Frameshift)
+	case bases < 0:
+		return SetOf(InframeDeletion)
+	case bases > 0:
+		return SetOf(InframeInsertion)
+	}
+	return 0
+}
+
+// firstCodon returns the three bases of the genome with which the CDS begins. Like VEP 115, it ignores introns.
+func (p *Prepared) firstCodon() Range {
+	if p.Strand < 0 {
+		return Range{p.coding.End - 2, p.coding.End}
+	}
+	return Range{p.coding.Start, p.coding.Start + 2}
+}
+
+// lastCodon is like firstCodon for the end of the CDS.
+func (p *Prepared) lastCodon() Range {
+	if p.Strand < 0 {
+		return Range{p.coding.Start, p.coding.Start + 2}
+	}
+	return Range{p.coding.End - 2, p.coding.End}
 }
