@@ -52,9 +52,8 @@ func (p *Prepared) transcriptName(v *Variant, genome Bases) (n hgvs.Name, ok boo
 
 // namedPart returns the part of a normalised variant that its name on the transcript describes.
 func (p *Prepared) namedPart(v *Variant, genome Bases) Variant {
-	isInsertion := v.Start > v.End
 	crossesEnd := overlaps(v.Range, p.Range) && !inside(v.Range, p.Range)
-	if isInsertion || !crossesEnd {
+	if !crossesEnd {
 		return *v
 	}
 
