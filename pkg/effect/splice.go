@@ -86,8 +86,8 @@ func (s *site) changed(yield func(Range) bool) {
 // within reports whether r overlaps the intron between its two splice sites. An insertion directly inside a splice
 // site's inner edge counts.
 func within(r, in Range) bool {
-	insertsAtEdge := r.Start > r.End && (r.Start == in.Start+2 || r.End == in.End-2)
-	return insertsAtEdge || overlaps(r, Range{in.Start + 2, in.End - 2})
+	atInnerEdge := r.Start == in.Start+2 || r.End == in.End-2
+	return atInnerEdge || overlaps(r, Range{in.Start + 2, in.End - 2})
 }
 
 // add records the overlaps of the changed segment r with an intron.
