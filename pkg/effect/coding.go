@@ -53,15 +53,21 @@ var complement = func() (c [256]byte) {
 
 // onStrand converts a forward-strand allele to the given strand.
 func onStrand(allele string, strand int) string {
-	if strand > 0 || allele == "" {
+	if strand > 0 {
 		return allele
 	}
-	if len(allele) == 1 { // avoid an allocation in the common case
+
+	// Shortcuts: a deletion and a single base need no allocation.
+	if allele == "" {
+		return allele
+	}
+	if len(allele) == 1 {
 		const codes = "ACGTMRWSYKVHDBN"
 		if i := strings.IndexByte(codes, complement[allele[0]]); i >= 0 {
 			return codes[i : i+1]
 		}
 	}
+
 	b := make([]byte, len(allele))
 	for i := range b {
 		b[i] = complement[allele[len(allele)-1-i]]
@@ -114,6 +120,7 @@ func (p *Prepared) residues(codons string, at Range) string {
 		return "-"
 	}
 
+	// Shortcut: one residue needs no allocation.
 	if len(codons) == 3 && len(p.ProteinEdits) == 0 {
 		if i := strings.IndexByte(letters, p.table.Codon(codons[0], codons[1], codons[2])); i >= 0 {
 			return letters[i : i+1]

@@ -2,7 +2,7 @@ package effect
 
 import "strings"
 
-// This file holds VEP's conventions: its choice among terms that are all true of the edited protein.
+// This file holds the conventions of VEP 115 and 116: their choice among terms that are all true of the edited protein.
 // docs/ensembl-differences.md lists where VEP contradicts the protein, and is not followed.
 
 // inFrameTerms tells in-frame insertions and deletions from other changes of the protein's length. VEP judges a

@@ -38,6 +38,7 @@ func (p *Prepared) DoubledDonor(v *Variant, genome Bases) (place int, ok bool) {
 
 // findDonor returns the first base of an intron whose two donor bases lie in an interval and are accepted.
 func (p *Prepared) findDonor(r Range, accepts func(donor Range) bool) (place int, ok bool) {
+	// Shortcut: the loop visits only the introns that the interval reaches.
 	for i := max(p.exons.search(r.Start), 1); i < len(p.exons) && p.exons[i-1].End < r.End; i++ {
 		in := p.exons.intron(i)
 

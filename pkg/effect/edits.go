@@ -7,6 +7,7 @@ import "strings"
 // withOwnBases returns the forward strand of the genome with the transcript's own bases in its exons. It has the
 // genome's positions, so it does not show the bases that an RNA edit inserts or deletes.
 func (p *Prepared) withOwnBases(genome Bases) Bases {
+	// Shortcut: most transcripts have the genome's bases.
 	if len(p.RNAEdits) == 0 {
 		return genome
 	}
@@ -47,7 +48,11 @@ func (p *Prepared) OwnReference(r Range) (bases string, ok bool) {
 // turns the genome into the transcript's own sequence. It moves to the position of the edit, wherever in a repeat it
 // was given. All other variants stay as they are.
 func (p *Prepared) Align(v *Variant, genome Bases) Variant {
-	if len(p.RNAEdits) == 0 || v.Kind != Small || len(v.Ref) == len(v.Alt) {
+	// Shortcut: without RNA edits, there is no gap to move to.
+	if len(p.RNAEdits) == 0 {
+		return *v
+	}
+	if v.Kind != Small || len(v.Ref) == len(v.Alt) {
 		return *v
 	}
 
@@ -126,7 +131,11 @@ func (s *site) termOfDeleted() Terms {
 // not share: those that an RNA edit deletes, and unknown ones that it inserts. An indel counts at all its positions in
 // a repeat, and a coding change with its whole codons. An allele that equals the transcript does not count.
 func (p *Prepared) MeetsGap(v *Variant, genome Bases) bool {
-	if len(p.RNAEdits) == 0 || v.Kind != Small {
+	// Shortcut: without RNA edits, there is no gap to meet.
+	if len(p.RNAEdits) == 0 {
+		return false
+	}
+	if v.Kind != Small {
 		return false
 	}
 

@@ -158,7 +158,7 @@ func (p *Prepared) appendProteinName(dst []byte, v *Variant) []byte {
 		return dst
 	}
 
-	// Shortcut: most alleles lie in an intron or a UTR.
+	// An allele in an intron or a UTR has no protein name.
 	if !p.codes(v.Range) {
 		return dst
 	}

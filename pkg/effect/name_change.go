@@ -81,7 +81,7 @@ func (c *change) inverts() bool {
 	return true
 }
 
-// baseString converts a base to a string. It does not allocate for A, C, G, T and N.
+// baseString converts a base to a string. As a shortcut, it does not allocate for A, C, G, T and N.
 func baseString(base byte) string {
 	const all = "ACGTN"
 	if i := strings.IndexByte(all, base); i >= 0 {
@@ -118,7 +118,12 @@ func contradicts(v *Variant, genome Bases) bool {
 // that changes nothing stays as it is. As in VEP, the strand's 5' end is trimmed first, so padding adds no offset.
 func (v *Variant) trimOn(strand int, genome Bases) Variant {
 	t := *v
-	if isSNV(v) || len(v.Ref) != v.End-v.Start+1 {
+
+	// Shortcut: an SNV has no padding.
+	if isSNV(v) {
+		return t
+	}
+	if len(v.Ref) != v.End-v.Start+1 {
 		return t
 	}
 

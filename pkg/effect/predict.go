@@ -95,10 +95,14 @@ func (s *site) place(c *Consequence) (coding bool) {
 	}
 	s.cdna = p.onTranscript(s.v.Range)
 	c.CDNA = s.cdna.span()
+
+	// Across an RNA edit, the transcript loses another number of bases than the genome. Asking for several parts first
+	// is a shortcut.
 	inSeveralParts := s.cdna.count > 1 && c.CDNA.Start > 0 && c.CDNA.End > 0
 	if inSeveralParts && s.v.Kind == Small && p.exons.contain(s.v.Range) {
-		s.grows = len(s.v.Alt) - (c.CDNA.End - c.CDNA.Start + 1) // the allele spans an RNA edit
+		s.grows = len(s.v.Alt) - (c.CDNA.End - c.CDNA.Start + 1)
 	}
+
 	if p.CodingStart == 0 || !overlaps(Range{s.low, s.high}, p.coding) {
 		return false
 	}
@@ -169,6 +173,7 @@ func (s *site) terms() (t Terms) {
 
 // repeats reports whether alt consists of two or more copies of ref.
 func repeats(ref, alt string) bool {
+	// Shortcut: the check of the remainder spares most alleles the copies.
 	return ref != "" && len(alt) > len(ref) && len(alt)%len(ref) == 0 && strings.Repeat(ref, len(alt)/len(ref)) == alt
 }
 
@@ -213,6 +218,7 @@ func (s *site) regionTerms(covers bool) (t Terms) {
 		t |= SetOf(CodingTranscript)
 	}
 
+	// Only an RNA edit leaves an exonic base without a cDNA position. Asking for one first is a shortcut.
 	editedCoding := p.CodingStart > 0 && len(p.RNAEdits) > 0
 	if editedCoding && !read && p.exons.contain(Range{s.low, s.high}) {
 		t |= s.termOfDeleted()

@@ -40,14 +40,15 @@ func (s *site) readSplice() {
 				continue
 			}
 			s.splice.add(r, in)
-			// A shifted variant is also intronic if its unshifted position is.
+			// A shifted variant is also intronic if its unshifted position is. Asking for a shift first is a shortcut.
 			if s.v.Moved != 0 && within(Range{r.Start - s.v.Moved, r.End - s.v.Moved}, in) {
 				s.splice.intron = true
 			}
 		}
 	}
 
-	// The new bases of a replacement may have the sites that it covers.
+	// The new bases of a replacement may have the sites that it covers. A plain insertion or deletion never has, so
+	// leaving those out is a shortcut.
 	coversSite := s.splice.left.site || s.splice.right.site
 	if coversSite && s.v.Ref != "" && s.v.Alt != "" && s.grows != 0 && !p.align(s.v).breaksSite {
 		s.splice.left.site, s.splice.right.site = false, false

@@ -68,7 +68,7 @@ func (p *Prepared) align(v *Variant) alignment {
 	size := v.End - v.Start + 1
 	paired := min(size, len(v.Alt))
 	a := alignment{Variant: v, deleted: size - paired, inserted: len(v.Alt) - paired}
-	hasGap := a.deleted != a.inserted
+	hasGap := a.deleted != a.inserted // a shortcut: the place of an empty gap changes nothing
 
 	// Each cost outweighs all smaller ones.
 	const codingGap, substitution = 1, 2
@@ -139,6 +139,7 @@ func (p *Prepared) hitsIntronEnds(r Range, atDonor, atAcceptor int) bool {
 		left, right = right, left
 	}
 
+	// Shortcut: the loop visits only the introns that the interval reaches.
 	for i := max(p.exons.search(r.Start), 1); i < len(p.exons) && p.exons[i-1].End < r.End; i++ {
 		in := p.exons.intron(i)
 		touchesSite := overlaps(r, Range{in.Start, in.Start + left - 1}) || overlaps(r, Range{in.End - right + 1, in.End})
@@ -154,6 +155,7 @@ func (p *Prepared) exonicPart(a *alignment) (e Edit, ok bool) {
 	changed := a.Trim()
 	staysInside := changed.Ref != "" && inside(changed.Range, p.Range)
 
+	// Shortcut: the loop visits only the pieces that the allele touches.
 	var parts []Edit
 	for i := p.pieces.search(a.Start - 1); i < len(p.pieces) && p.pieces[i].Start <= a.End+1; i++ {
 		q := &p.pieces[i]
