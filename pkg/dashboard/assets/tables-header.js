@@ -147,6 +147,11 @@ function lacksFirstTitle(header, below) {
   const isFilled = 2 * count(rows, (row) => row.cell(titles.length) !== '') > rows.length;
   if (isFromSheet && !isFilled) return false;
 
+  // Unless it is told not to, R quotes its titles and the name of each row: "hit","note" / "1","A",
+  const hasQuotesOfR = header.text.startsWith('"') && rows[0].text.startsWith('"');
+  const areAllLonger = longer === rows.length && !isFromSheet;
+  if (hasQuotesOfR && areAllLonger) return true;
+
   // Usual titles show which values are theirs: Rank,Gene / 1,BRAF,check stays, and gene,lfc / 1,BRAF,1.5 moves.
   const inPlace = misfits(titles, rows, 0);
   const moved = misfits(titles, rows, 1);
@@ -160,11 +165,11 @@ function lacksFirstTitle(header, below) {
   if (isNumeric(untitled)) return true;
 
   // R gives each row a name, but people remark only on some: hit,call / A,up,new / B,up,new / C,up
-  if (longer < rows.length) return false;
+  if (!areAllLonger) return false;
 
-  // R's last column may be empty, like that after a final separator. Its quotes tell: "hit","note" / "1","A",
-  const hasQuotesOfR = header.text.startsWith('"') && rows[0].text.startsWith('"');
-  return isFilled || hasQuotesOfR;
+  // A separator ends each line, and a few have a remark after it: day,hit / 7,A,check / 3,B,
+  const hasOnlyRemarks = untitled === 'none' || untitled === 'words';
+  return isFilled || !hasOnlyRemarks;
 }
 
 // misfits counts the titles that contradict their values, if each moves to the right by some columns.
@@ -174,16 +179,21 @@ const misfits = (titles, rows, shift) =>
 // integerTitle matches the titles of IDs that may stand above NCBI's IDs, or above counts of genes.
 const integerTitle = /entrez|ncbi|id|s$/i;
 
+// amountTitle matches those that may stand above measured amounts.
+const amountTitle = /^(?:protein|transcript)s?$/i;
+
 // contradicts reports whether a usual title cannot be that of some values.
 function contradicts(title, values) {
   const kind = kindOfColumn(values);
   if (kind === 'none') return false;
 
+  const promisesIDs = isIDTitle(title) && !amountTitle.test(title);
+
   // gene / 1.5
-  if (kind === 'decimal') return isIDTitle(title);
+  if (kind === 'decimal') return promisesIDs;
 
   // gene / 12
-  if (kind === 'integer') return isIDTitle(title) && !integerTitle.test(title);
+  if (kind === 'integer') return promisesIDs && !integerTitle.test(title);
 
   // The values are text, and no bounds such as <0.001: Rank / BRAF
   return isNumberTitle(title) && values.every((value) => /^[A-Za-z]/.test(value));

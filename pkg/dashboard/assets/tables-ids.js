@@ -107,6 +107,9 @@ export function splitItem(item, isID) {
   return isOneWord ? [item] : split(clean(item), [/\t|[,;](?: |$)/, ' ', ',', ';']).filter(Boolean);
 }
 
+/** mayBeEntrezID reports whether an item is a whole number, also as pandas writes it. */
+export const mayBeEntrezID = (item) => /^\d+(?:\.0)?$/.test(item);
+
 /** joinDate writes a date as one word. The server would split "2 Sep", and find the gene with the NCBI ID 2. */
 export const joinDate = (item) => (looksLikeDate(item) ? item.replace(/[, ]+/g, '-') : item);
 

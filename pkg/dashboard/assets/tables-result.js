@@ -1,8 +1,8 @@
 // Shows the first rows of a table, and what became of a list of IDs.
-import {isUnloaded, pageLink} from './api.js';
+import {pageLink} from './api.js';
 import {button, copyButton, count, el, save} from './base.js';
-import {columnKinds} from './kinds.js';
 import {dateCause, looksLikeDate} from './spreadsheet.js';
+import {mayBeEntrezID} from './tables-ids.js';
 import {connectTabs} from './tabs.js';
 
 const mostListed = 1000;
@@ -92,20 +92,21 @@ export function fastaPreview(records) {
 }
 
 /** entrezNote returns a sentence if the missed IDs are mostly numbers, which the server cannot know. Else it is ''. */
-export function entrezNote(byMatch, species) {
-  if (!isUnloaded(species.name, columnKinds.entrez_id)) return '';
+export function entrezNote({byMatch, lacksEntrez}, species) {
+  if (!lacksEntrez) return '';
 
   const missed = byMatch.get('not_found') ?? [];
-  const numbers = missed.filter((input) => /^\d+(?:\.0)?$/.test(input));
+  const numbers = missed.filter(mayBeEntrezID);
   if (2 * numbers.length <= missed.length) return '';
 
   const cause = `This server has no Entrez IDs of ${species.display_name}, so it cannot find “${numbers[0]}”.`;
-  return `${cause} Use symbols or Ensembl IDs, or ask the operator to load Entrez IDs.`;
+  return `${cause} Use the genes’ symbols or stable IDs instead.`;
 }
 
 /** warningsOn returns a paragraph for each sign that a list is not what its owner thinks. See sumUp. */
-export function warningsOn({byMatch, inOtherCase}, species) {
-  const sentences = [entrezNote(byMatch, species)].filter(Boolean);
+export function warningsOn(summary, species) {
+  const {byMatch, inOtherCase} = summary;
+  const sentences = [entrezNote(summary, species)].filter(Boolean);
 
   // The symbols of mouse and human mostly differ only in their case.
   const symbols = byMatch.get('symbol')?.length ?? 0;

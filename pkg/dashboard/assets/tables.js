@@ -3,11 +3,12 @@
 // The address holds everything except the list of IDs, which is sent only in the body of a POST.
 import {ApiError, isUnloaded, link, pageLink, query, send} from './api.js';
 import {$, count, el, save} from './base.js';
+import {columnKinds} from './kinds.js';
 import {NotLoaded, panel, sourceOf} from './panel.js';
 import {chooseSpecies} from './species.js';
 import {Guard} from './spreadsheet.js';
 import {fillForm, readForm, suggest} from './tables-form.js';
-import {rowsOf, sumUp} from './tables-ids.js';
+import {mayBeEntrezID, rowsOf, sumUp} from './tables-ids.js';
 import {conversionReport, emptyColumns, entrezNote, fastaPreview, sheet, warningsOn} from './tables-result.js';
 import {appendedFile, plainFile} from './tables-save.js';
 
@@ -104,7 +105,8 @@ function ask({isPartial, problem, column, ids}) {
   else announce('Which sheet holds the IDs?');
 }
 
-function announceFound({inputCount, byMatch}, {likely, list, keeps}) {
+function announceFound(summary, {likely, list, keeps}) {
+  const {inputCount, byMatch} = summary;
   const amount = (match) => byMatch.get(match)?.length ?? 0;
   const asked = inputCount - amount('heading');
   const found = asked - amount('not_found');
@@ -118,7 +120,7 @@ function announceFound({inputCount, byMatch}, {likely, list, keeps}) {
     ? `${column} is the column of your genes, and that this is their species`
     : 'this is the species of your list';
   const file = keeps ? 'is your table, row for row, with the results at its right' : `keeps your order${marks}`;
-  const advice = entrezNote(byMatch, species) ? '' : `Check that ${doubt}.`;
+  const advice = entrezNote(summary, species) ? '' : `Check that ${doubt}.`;
 
   if (found === 0) announce(`Found none of ${all}`, advice);
   else announce(`Found ${found.toLocaleString('en')} of ${all}`, `${lack}The download ${file}.`);
@@ -235,8 +237,13 @@ async function firstRecords(call, signal) {
 }
 
 // summaryCall asks for the rows that tell what becomes of each ID. For FASTA, the transcripts tell it without bases.
-function summaryCall({table, call}) {
-  const columns = isUnloaded(species.name, 'symbols') ? 'gene_id' : 'gene_id,gene_name';
+function summaryCall({table, call, likely}) {
+  const wanted = ['gene_id', 'gene_name'];
+
+  // If nobody could load Entrez IDs for a genome, only a response with their column tells that they are missing.
+  if (table !== 'xrefs' && likely.some(mayBeEntrezID)) wanted.push('entrez_id');
+
+  const columns = wanted.filter((name) => !isUnloaded(species.name, columnKinds[name])).join(',');
   if (table !== 'sequences') return asRows(call, {columns, raw: null});
 
   const coding = call.params.type === 'cdna' ? null : 1;
@@ -249,7 +256,10 @@ async function summaryOf(choice, signal) {
 
   if (lastSummary?.key !== key) {
     const response = await send(call, {signal});
-    lastSummary = {key, summary: await sumUp(rowsOf(response))};
+    const missing = response.headers.get('Ensembl-Missing')?.split(/,\s*/) ?? [];
+    const lacksEntrez = missing.includes(columnKinds.entrez_id) || isUnloaded(species.name, columnKinds.entrez_id);
+
+    lastSummary = {key, summary: {...(await sumUp(rowsOf(response))), lacksEntrez}};
   }
   return lastSummary.summary;
 }

@@ -50,6 +50,13 @@ func lacksFirstTitle(header Row, below []Row) bool {
 		return false
 	}
 
+	// Unless it is told not to, R quotes its titles and the name of each row: "hit","note" / "1","A",
+	hasQuotesOfR := strings.HasPrefix(header.Text, `"`) && strings.HasPrefix(rows[0].Text, `"`)
+	areAllLonger := longer == len(rows) && !isFromSheet
+	if hasQuotesOfR && areAllLonger {
+		return true
+	}
+
 	// Usual titles show which values are theirs: Rank,Gene / 1,BRAF,check stays, and gene,lfc / 1,BRAF,1.5 moves.
 	inPlace := misfits(titles, rows, 0)
 	moved := misfits(titles, rows, 1)
@@ -69,13 +76,13 @@ func lacksFirstTitle(header Row, below []Row) bool {
 	}
 
 	// R gives each row a name, but people remark only on some: hit,call / A,up,new / B,up,new / C,up
-	if longer < len(rows) {
+	if !areAllLonger {
 		return false
 	}
 
-	// R's last column may be empty, like that after a final separator. Its quotes tell: "hit","note" / "1","A",
-	hasQuotesOfR := strings.HasPrefix(header.Text, `"`) && strings.HasPrefix(rows[0].Text, `"`)
-	return isFilled || hasQuotesOfR
+	// A separator ends each line, and a few have a remark after it: day,hit / 7,A,check / 3,B,
+	hasOnlyRemarks := untitled == none || untitled == words
+	return isFilled || !hasOnlyRemarks
 }
 
 // firstTitled returns the column of the first title.
@@ -96,19 +103,23 @@ func misfits(titles []string, rows []Row, shift int) (n int) {
 var (
 	// integerTitle matches the titles of IDs that may stand above NCBI's IDs, or above counts of genes.
 	integerTitle = regexp.MustCompile(`(?i)entrez|ncbi|id|s$`)
-	firstLetter  = regexp.MustCompile(`^[A-Za-z]`)
+	// amountTitle matches those that may stand above measured amounts.
+	amountTitle = regexp.MustCompile(`(?i)^(?:protein|transcript)s?$`)
+
+	firstLetter = regexp.MustCompile(`^[A-Za-z]`)
 )
 
 // contradicts reports whether a usual title cannot be that of some values.
 func contradicts(title string, values []string) bool {
 	k := kindOfColumn(values)
+	promisesIDs := isIDTitle(title) && !amountTitle.MatchString(title)
 
-	switch {
-	case k == decimal: // gene / 1.5
-		return isIDTitle(title)
-	case k == integer: // gene / 12
-		return isIDTitle(title) && !integerTitle.MatchString(title)
-	case k == none:
+	switch k {
+	case decimal: // gene / 1.5
+		return promisesIDs
+	case integer: // gene / 12
+		return promisesIDs && !integerTitle.MatchString(title)
+	case none:
 		return false
 	}
 
