@@ -97,7 +97,7 @@ func isHeader(r Row, below []Row, column string) bool {
 	firstColumn := valuesOf(below, 0)
 
 	// A single cell may be the first ID or a caption.
-	if r.width() == 1 && corner != "" {
+	if r.width() == 1 {
 		// The only title may have remarks beside its IDs.
 		if !hasRowNames {
 			return isIDTitle(corner)
