@@ -116,6 +116,8 @@ func TestRulesAtTheStopCodon(t *testing.T) {
 		{"a change after a stop within the CDS", bySO,
 			draw("ATG TAA TAT TAA"), "c.6_7delinsGA", SetOf(Missense, StopRetained)},
 		{"a stop within the CDS that stays", bySO, draw("ATG TAA GCT TAA"), "c.6A>G", SetOf(StopRetained)},
+		{"a deletion that leaves a stop in another frame, past the transcript's end", byOracle,
+			draw("ATG AAA TAA").between("c", "c"), "c.5_*1del", SetOf(StopLost, ThreePrimeUTR)},
 	})
 }
 

@@ -49,6 +49,8 @@ func TestRulesOfNamesAroundASharedBase(t *testing.T) {
 			draw("acg", intron, "ta", sharedBase, "ac"), "n.3+8_3+9insA", "n.3+8_3+9insA"},
 		{"a substitution still counts the missing base", byVEP,
 			draw("TG", sharedBase, "GCT TAA").withoutStart(1), "c.4C>A", "c.5C>A p.Ala2Asp"},
+		{"an insertion between exons that touch is read once", byHGVS,
+			draw("ATG GCT", noGap, "AAA TAA c", sharedBase, "cc"), "c.6_7insC", "c.6_7insC p.Lys3GlnfsTer?"},
 	})
 }
 

@@ -57,6 +57,8 @@ func TestRulesOfSpliceTerms(t *testing.T) {
 			draw("ATG T", intron, "AA"), "c.4_4+1delinsR", SetOf(SpliceDonor, CodingSequence)},
 		{"a reference allele that is too short", byDoc,
 			draw("acg", intron, "acg"), "n.3_3+2delGinsCC", SetOf(SpliceDonor, NoncodingTranscriptExon)},
+		{"an indel takes an acceptor, and its stop may be spliced out", byOracle,
+			draw("ATG CCC TG", intron, "G TAA"), "c.9-1_10delinsCTAA", SetOf(SpliceAcceptor, StopLost, CodingSequence)},
 	})
 }
 
@@ -75,6 +77,8 @@ func TestRulesOfGapsThatAreNoIntrons(t *testing.T) {
 			SetOf(SplicePolypyrimidineTract, Intron, NoncodingTranscript)},
 		{"three bases with one that is read twice are four", bySO,
 			draw("ATG GC", sharedBase, "C AAA TAA"), "c.4_7del", SetOf(Frameshift)},
+		{"two bases with one that is read twice are a codon", bySO,
+			draw("ATG GC", sharedBase, "C AAA TAA"), "c.4_5del", SetOf(InframeDeletion)},
 	})
 }
 
