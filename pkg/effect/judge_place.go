@@ -70,7 +70,7 @@ func (p *Prepared) fitOf(r Range) fit {
 
 	// The deletion also fits so that nothing of the transcript is left.
 	//   ATG GCT TAA before an a, c.2_*1del: transcript_ablation
-	case isDeletion && inside(p.Range, r):
+	case inside(p.Range, r):
 		return keepsOrTakesAll
 
 	// Any place that keeps the GT and the AG of each intron is better.
