@@ -69,6 +69,7 @@ func compileFamily(
 	serving, assumed := w, w
 	serving.Status, assumed.Status = map[region.Name]route.Status{}, map[region.Name]route.Status{}
 	assumed.Isolated = false
+	drained := map[region.Name]ipList{}
 
 	for _, r := range w.Map.Regions() {
 		st := w.Status[r.Name]
@@ -86,8 +87,7 @@ func compileFamily(
 		if st.Serving {
 			f.good[r.Name] = good
 		} else {
-			// Like a drained region, a drained node keeps the names that nobody else can serve.
-			f.good[r.Name] = newIPList(onlyDrained(inFamily(addresses[r.Name], version), w), unfit)
+			drained[r.Name] = newIPList(onlyDrained(inFamily(addresses[r.Name], version), w), unfit)
 		}
 		if st.Serving && takesClients(r, st) {
 			f.accepting[r.Name] = good
@@ -97,6 +97,12 @@ func compileFamily(
 		st.NoV4, st.NoV6 = false, false
 		st.ObstacleV4, st.ObstacleV6 = "", ""
 		serving.Status[r.Name] = st
+	}
+
+	// A drained node keeps the names that nobody else can serve. Even a drained region comes first, because a node that
+	// is shutting down looks like a drained one.
+	if len(f.good) == 0 {
+		f.good = drained
 	}
 
 	f.serving, f.assumed = base.Recompile(serving), base.Recompile(assumed)

@@ -47,6 +47,8 @@ func TestAddressesWhenFewAnswer(t *testing.T) {
 		{"the same beside a sibling that lacks the name", drainedEurope + addresses("europe", "", "198.51.100.2") + asia +
 			"up asia europe\nunfit rest.example.org 198.51.100.2\n" + asiaLacksRest,
 			europe4 + " " + europe6, asia4 + " " + asia6},
+		{"a drained region serves, and the other node may be shutting down",
+			drainedEurope + asia + "up asia\ndraining asia", asia4 + " " + asia6, asia4 + " " + asia6},
 		{"only the drained node runs, without IPv6",
 			addresses("europe", "drained", europe4) + addresses("europe", "down", europe6) + asia, europe4, europe4},
 	} {
@@ -64,5 +66,14 @@ func TestAddressesWhenFewAnswer(t *testing.T) {
 				t.Errorf("%s: want %s, got:\n%s", test.name, want, responses)
 			}
 		}
+	}
+}
+
+// Probes cannot tell a drained node from one that is shutting down, but a drained region's nodes are there to stay.
+func TestHostnameLeavesAStoppingNodeForADrainedRegion(t *testing.T) {
+	w, _, _ := readWorld(t, "addr europe 198.51.100.1\naddr asia 203.0.113.1 drained\nup europe\ndraining europe")
+
+	if got := ask(t, newTestServer(w), "asia.example.net A"); !strings.Contains(got, "IN A 198.51.100.1") {
+		t.Errorf("want europe's address, got:\n%s", got)
 	}
 }
