@@ -167,7 +167,7 @@ function lacksFirstTitle(header, below) {
   // R gives each row a name, but people remark only on some: hit,call / A,up,new / B,up,new / C,up
   if (!areAllLonger) return false;
 
-  // A separator ends each line, and a few have a remark after it: day,hit / 7,A,check / 3,B,
+  // A separator ends each line, and a few have a remark after it: batch,hit / 7,A,check / 3,B,
   const hasOnlyRemarks = untitled === 'none' || untitled === 'words';
   return isFilled || !hasOnlyRemarks;
 }

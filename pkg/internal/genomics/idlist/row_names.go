@@ -80,7 +80,7 @@ func lacksFirstTitle(header Row, below []Row) bool {
 		return false
 	}
 
-	// A separator ends each line, and a few have a remark after it: day,hit / 7,A,check / 3,B,
+	// A separator ends each line, and a few have a remark after it: batch,hit / 7,A,check / 3,B,
 	hasOnlyRemarks := untitled == none || untitled == words
 	return isFilled || !hasOnlyRemarks
 }
