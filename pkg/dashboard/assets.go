@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"mirrornet/pkg/internal/genomics/columntitles"
 	"mirrornet/pkg/internal/genomics/idtitles"
 )
 
@@ -49,7 +50,7 @@ var commentLine = regexp.MustCompile(`(?m)\n *(?:// .*|/\*\* .* \*/)$`)
 
 // sharedLists holds the JSON of the modules whose lists Go reads too. Not every browser imports JSON, so it is served
 // as a script, in place of the file of that name.
-var sharedLists = map[string]string{"id-titles.js": idtitles.JSON}
+var sharedLists = map[string]string{"id-titles.js": idtitles.JSON, "column-titles.js": columntitles.JSON}
 
 func newAssets() (*assets, error) {
 	a := &assets{files: map[string]asset{}}

@@ -18,6 +18,9 @@ const rankPatterns = [
 ];
 export const rankOf = (cell) => rankPatterns.find(([, pattern]) => pattern.test(cell))?.[0] ?? ranks.none;
 
+/** standsAlone reports whether the names of a rank need neither a gene nor a transcript. */
+export const standsAlone = (rank) => rank === ranks.id || rank === ranks.genome;
+
 export const isNumber = (cell) => /^\d+$/.test(cell);
 export const isBases = (cell) => /^[ACGTN-]+$/i.test(cell) && !missing.test(cell);
 
@@ -94,7 +97,7 @@ export class Choice {
     const best = Math.max(...names.map(rankOf));
     const [exact, ...others] = names.filter((name) => rankOf(name) === best);
     const rival = best > ranks.none && others.find((other) => other !== exact);
-    if (!exact || best === ranks.id || best === ranks.genome) return {name: exact, fits: best > ranks.none, rival};
+    if (!exact || standsAlone(best)) return {name: exact, fits: best > ranks.none, rival};
 
     const next = this.all.variant[names.indexOf(exact)] + 1;
     const protein = best >= ranks.bareCoding && this.roles[next] === 'variant' ? valueOf(row, next) : '';

@@ -1,6 +1,7 @@
 // Lets the visitor give roles to the columns of a table, and shows what would be sent.
 import {Choice, valueOf} from './annotate-choice.js';
-import {fromRow, knownID} from './annotate-input.js';
+import {fromRow} from './annotate-input.js';
+import {knownID} from './annotate-line.js';
 import {$, button, count, el, setText} from './base.js';
 import {columnCells, revealChosen, shownRows, titleOf} from './first-rows.js';
 import {moveFocus} from './sheets.js';

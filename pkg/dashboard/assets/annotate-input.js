@@ -1,223 +1,50 @@
-// Finds the variants in a file, and decides what is sent of each line. The server interprets them.
-//
-// Of a VCF record, only the position, the alleles and the extent of a structural variant are sent. Comments and titles
-// of columns hold the names of samples, so they are never sent.
+// Finds the variants in a file. Comments and titles of columns hold the names of samples, so they are never sent.
 import {RowFault, valueOf} from './annotate-choice.js';
 import {lineGroups, readFile, TooLarge} from './annotate-file.js';
+import {findCells, fixedColumns, fromLine, resemblesVariant, unquote, variantOf} from './annotate-line.js';
 import {isBlank, isRemark, rowGroups} from './annotate-rows.js';
 import {headingLines} from './heading.js';
 import {dateCause, looksLikeDate} from './spreadsheet.js';
-import {cutRow} from './tables-rows.js';
 
 /** mostVariants limits an input. All results are held in memory. */
 export const mostVariants = 200_000;
 
-export const fixedColumns = ['#CHROM', 'POS', 'ID', 'REF', 'ALT', 'QUAL', 'FILTER', 'INFO'];
-
 const mostTitleRows = 5;
 
-const position = /^\d[\d,.' ]*$/;
-const bases = /^[ACGTN.-]+$/i;
-const alternatives = /^(?:[ACGTN*.,-]+$|.*[<[\]])/i;
-const allelesOrType = /^(?:[ACGTN-]+[/>][ACGTN/-]+|<?(?:DEL|INS|T?DUP|INV|CNV?|BND).*)$/i;
-const noAlternative = /^(?:\.|<NON_REF>|<\*>|<X>)$/;
-const strand = /^[-+]1?$|^1$/;
-const structuralKey = /^(?:END|END2|POS2|CHR2|SVLEN|SVTYPE|SVINSLEN|NTLEN)=/;
-const repeatAllele = /<(?:STR\d|CNV:TR)/i;
-const repeatKey = /^(?:REF|RU|RN|RUS|RUL|RUC|RB)=/;
-
-export const knownID = /^(?:rs|COS[MNV]|C[ADGIMNPRSX]|[en]sv|[RV]CV)\d+$/i;
-const notation = /:\s*[cgmnp]\.|\d[-_: ][ACGTN]*[-_:>][ACGTN]+$|\d\/[A-Z-]+$/i;
-const genotypes = /[\s,;]["']?(?:GT:[A-Z]|GT["']?[\s,;]+["']?[\d.]+[/|]|[\d.]+[/|][\d.]).*/;
 const title =
   /^(?:chr|chrom|chromosome|contig|seqnames?|(?:rs|snp|variant)?[_ ]?id|snp|variants?|hgvs\w*)(?:$|[\s,;"])/i;
-
-const unquote = (cell) => (cell[0] === '"' && /."$/.test(cell) ? cell.slice(1, -1).replaceAll('""', '"') : cell);
-
-// split returns up to limit cells. Quotes protect any separator but a tab.
-function split(line, separator, limit) {
-  if (separator === '\t') return line.split('\t', limit).map((cell) => unquote(cell.trim()));
-  return cutRow(separator === ' ' ? line.replace(/\s/g, ' ') : line, separator, 0, limit ?? Infinity).cells;
-}
-
-// findCells splits a line at the first separator that gives at least four cells, of which the second fits a pattern.
-function findCells(line, second, limit) {
-  for (const separator of '\t;, ') {
-    const cells = split(line, separator, limit);
-    const splitsAlleles = separator === ',' && /^[ACGT]+$/i.test(cells[5] ?? '');
-    if (cells.length >= 4 && second.test(cells[1]) && !/\s/.test(cells[0]) && !splitsAlleles) return cells;
-  }
-  return null;
-}
-
-// hasEnd tells the columns Chr, Start, End, Ref and Alt from VCF with a numeric ID, as the server does.
-function hasEnd([, start, end = '', ref, alt = '', qual = '', filter, info]) {
-  if (!position.test(end) || ![ref, alt].every((cell) => /^(?:[ACGTN,-]+|0)$/i.test(cell))) return false;
-
-  const [first, last] = [start, end].map((cell) => Number(cell.replace(/\.0$|\D/g, '')));
-  const isNear = last >= first && last - first < ref.length + 100;
-  const hasQualAndFilter = info !== undefined && /^[\d.]+$/.test(qual) && Number.isNaN(Number(filter));
-  return ref === '-' || ref === '0' || (isNear && (alt === '-' || !hasQualAndFilter));
-}
-
-/** recordCells returns up to limit columns of a VCF record, or null for another line. header has been read so far. */
-export function recordCells(line, header, limit) {
-  if (header.columns) {
-    const cells = split(line, '\t', limit);
-    if (cells.length >= 5) return cells;
-  }
-
-  const cells = findCells(line, position, limit);
-  const isRecord = cells?.length >= 5 && bases.test(cells[3]) && alternatives.test(cells[4]);
-  return isRecord && !knownID.test(cells[0]) && !hasEnd(cells) ? cells : null;
-}
-
-function fromRecord(cells) {
-  const site = cells.slice(0, 5).join('\t');
-  const hasSpace = /[^\S\t]|^(?:[^\t]*\t){5}/.test(site); // within a cell
-  const [sequence, start, , ref, alt] = hasSpace ? cells.map((cell) => cell.replace(/\s.*/, '')) : cells;
-  const info = cells[7]?.includes('=') ? cells[7].replace(/\s.*/, '').split(';') : [];
-  const isRepeat = repeatAllele.test(alt);
-  const extent = info.filter((field) => structuralKey.test(field) || (isRepeat && repeatKey.test(field))).join(';');
-
-  return {sent: [sequence, start, '.', ref, alt, '.', '.', extent || '.'].join('\t'), site};
-}
-
-const severalAlleles = /^[^\s,;]+[-_:]\d+[-_:][ACGTN]+[-_:>][ACGTN]+(?:,(?:[ACGT]+|\*))+$/;
-const lacksSequence = /^[\d,]+\W+[ACGTN]/i;
-
-const isWholeVariant = (cell) => knownID.test(cell) || notation.test(cell) || severalAlleles.test(cell);
-const isStandalone = (cell) => isWholeVariant(cell) && !lacksSequence.test(cell);
-
-// variantOf returns the part of a line that states a variant, if the line is no VCF record.
-function variantOf(line) {
-  const trimmed = line.trim();
-  const hasQuotedCells = trimmed.slice(1, -1).replaceAll('""', '').includes('"');
-  const text = (hasQuotedCells ? trimmed : unquote(trimmed)).replace(genotypes, '');
-
-  const [cell] = text.split(/[\t;]/, 1);
-  if (severalAlleles.test(cell)) return cell;
-
-  // A second variant is sent too, so that the server warns of it.
-  const separator = /^"?rs\d/i.test(text) ? /[\s,;]+/ : /[\t;]|,(?!\d{3})/;
-  const [first, ...later] = text.split(separator, 20).map((cell) => unquote(cell.trim()));
-  if (isWholeVariant(first)) return isWholeVariant(later[0] ?? '') ? `${first} ${later[0]}` : first;
-
-  const cells = findCells(text, position, 6);
-  if (!cells) return text.trim();
-
-  if (hasEnd(cells)) return cells.slice(0, bases.test(cells[5] ?? '') ? 6 : 5).join('\t');
-
-  const hasStrand = position.test(cells[2]) && strand.test(cells[4] ?? '');
-  return cells.slice(0, hasStrand ? 5 : 4).join('\t');
-}
-
-// These patterns are loose, because the server knows more spellings, and explains a faulty one.
-const variantPatterns = [
-  /[ACGT]\s*>\s*[ACGT]/i, // a substitution
-  /\d[\s:_][ACGTN-]+\/[ACGTN-]/i, // alleles after a position
-  /(?:\b|\d)[cgmnp]\.\s*[\d(*A-Z-]/, // HGVS
-  /^[\w.-]+[\s:]+[A-Z](?:[a-z]{2})?\d+[A-Za-z*=]+$/, // a gene and a change of its protein
-  /:\d+:\w*:\w*$/, // SPDI
-  /^[A-Za-z]\w*_\w+$/, // the name of a known variant
-];
-
-// resemblesVariant tells a variant from other text, which must not be sent.
-function resemblesVariant(sent) {
-  const text = sent
-    .normalize('NFKC')
-    .replace(/[\p{Pd}−]/gu, '-')
-    .replaceAll('→', '>');
-  const [first, second = '', , fourth = ''] = text.split(/\s+/);
-
-  const hasAlleles = bases.test(fourth.replaceAll(',', '')) || allelesOrType.test(fourth);
-  if (position.test(second) && hasAlleles) return true;
-  return isWholeVariant(first) || isWholeVariant(text) || variantPatterns.some((pattern) => pattern.test(text));
-}
-
-// One of laterWords matches each word of a variant but the first.
-const laterWords = [
-  /^\W*(?:[cgmnpr]\.|\d|[NX][CGMPRTW]_|ENS|LRG|rs\d|hg\d|GRC|chr[\dXYM])/i, // a change, a position or a sequence
-  /^\W*(?:del|ins|delins|t?dup|inv|cnv?|bnd|exon|fs)?(?:[ACGT\W\d]*|N+)$/i, // alleles or their type
-  /^[(<]|[[\]/>]|:[cgmnpr]\.|^[A-Z](?:[a-z]{2})?\d+[A-Za-z*=_?]/, // a label, a symbolic allele or a name
-];
-const isLaterWord = (word) => laterWords.some((pattern) => pattern.test(word));
-const wordsOf = (text) => text.normalize('NFKC').match(/[^\s,;"]+/g) ?? [];
-const cellsOf = (text) => text.split(/[\t;]|,(?!\d{3}|[ACGT*]+\b|\*)/);
-
-// hasOtherCells reports whether a text has more than a variant. The rest may name a patient.
-function hasOtherCells(text) {
-  const [first, ...later] = wordsOf(text.replace(/^((?:[NX][MRP]_|ENS)\S+) [\w-]+ /, '$1 ')); // a gene may follow
-  const [, second, ...others] = cellsOf(text);
-  if (isWholeVariant(first) && later.every(isWholeVariant)) return false;
-
-  const hasStandalone = second ? isStandalone(second) : isStandalone(later[0] ?? '') && !/:[cgmnp]\./.test(text);
-  return hasStandalone || (others.length > 0 && !position.test(second)) || !later.every(isLaterWord);
-}
-
-// fromLine returns what is sent of a line or of chosen cells, or null for a record without an alternative allele.
-function fromLine(line, header = {}, isChosen = false) {
-  const cells = recordCells(line, header, fixedColumns.length);
-  if (cells) return noAlternative.test(cells[4]) ? null : fromRecord(cells);
-
-  const sent = variantOf(line);
-  return {sent, isWithheld: !resemblesVariant(sent) || (!isChosen && hasOtherCells(sent))};
-}
 
 /** fromRow is like fromLine for the row of a table. */
 export function fromRow(row, choice) {
   if (choice.isOfOtherFormat(row)) return fromLine(row.text);
 
   try {
-    const {isUnordered, at} = choice;
-    const text = choice.rewrite(row);
-    const [, place, alleles] = /^(\S+\t\d+)\t([ACGTN]+\t[ACGTN,]+)$/.exec(text) ?? [];
-    const variant = isUnordered || place ? {sent: text, isUnordered} : fromLine(text, {}, true);
-
-    const gene = valueOf(row, at.gene);
-    if (variant && looksLikeDate(gene)) variant.hint = `“${gene}” ${dateCause}`;
-
-    const id = valueOf(row, at.id).replaceAll(' ', '_');
-    if (!id || !variant) return variant;
-    return {...variant, id, ...(place && !isUnordered && {site: [place, id, alleles].join('\t')})};
+    return fromChosenCells(row, choice);
   } catch (error) {
     if (!(error instanceof RowFault)) throw error;
     return {sent: row.text.replaceAll('\n', ' '), isWithheld: true, fault: `The row cannot be read: ${error.message}`};
   }
 }
 
-/** isTableRow reports whether a line has several cells, and is in none of the formats of a list. */
-export function isTableRow(line) {
-  if (recordCells(line, {}, fixedColumns.length)) return false;
+function fromChosenCells(row, choice) {
+  const {isUnordered, at} = choice;
+  const text = choice.rewrite(row);
 
-  const {sent, isWithheld} = fromLine(line);
-  const label = /\t[-+]?1?$/.test(sent) ? 1 : 0; // VEP's format may have one after the strand
-  const isPair = cellsOf(sent).length === 2; // of a gene or a patient, and a change
-  return isPair || wordsOf(line).length > (isWithheld ? 1 : wordsOf(sent).length + label);
+  // Most rows are a place with two plain alleles, which need no further check.
+  const [, place, alleles] = /^(\S+\t\d+)\t([ACGTN]+\t[ACGTN,]+)$/.exec(text) ?? [];
+  const variant = isUnordered || place ? {sent: text, isUnordered} : fromLine(text, {}, true);
+  if (!variant) return null;
+
+  const gene = valueOf(row, at.gene);
+  if (looksLikeDate(gene)) variant.hint = `“${gene}” ${dateCause}`;
+
+  // A label is shown with the result, but is not sent.
+  const id = valueOf(row, at.id).replaceAll(' ', '_');
+  if (!id) return variant;
+
+  if (place && !isUnordered) variant.site = [place, id, alleles].join('\t');
+  return {...variant, id};
 }
-
-/** rolesByValues proposes the columns of a row that a list's formats would read. */
-export function rolesByValues(cells) {
-  const text = cells.join('\t');
-  if (locusAfterName.test(text)) return [];
-  if (isWholeVariant(cells[0])) return ['variant'];
-  if (recordCells(text, {}, fixedColumns.length)) return ['chr', 'pos', 'id', 'ref', 'alt', '', '', 'info'];
-
-  if (position.test(cells[1])) {
-    const [, , third = '', fourth = '', fifth] = cells;
-    if (hasEnd(cells)) return ['chr', 'pos', 'end', 'ref', 'alt'];
-    if (bases.test(third) && alternatives.test(fourth)) return ['chr', 'pos', 'ref', 'alt'];
-    if (allelesOrType.test(third)) return ['chr', 'pos', 'alleles'];
-    if (allelesOrType.test(fourth)) return ['chr', 'pos', 'end', 'alleles', strand.test(fifth) ? 'strand' : ''];
-  }
-
-  if (cells.some(isStandalone)) return cells.map((cell) => (isStandalone(cell) ? 'variant' : ''));
-  return cells.length === 2 && resemblesVariant(text) ? ['gene', 'variant'] : [];
-}
-
-// locusAfterName matches "NA12878 22 43810 C A", which is also VCF with a numeric ID at position 22.
-export const locusAfterName =
-  /^(?!\s*"?(?:chr|rs\d))\s*"?[A-Z](?:\d|[^\s,;]{2,})[\s,;"]+(?:chr)?(?:\d\d?|[XY]|MT?)[\s,;"]+\d+[\s,;"]+[ACGTN]+[\s,;"]+[ACGTN]/i;
 
 /** commentOf returns a line without a spreadsheet's quotes and empty cells if it is a comment, and otherwise ''. */
 export function commentOf(line) {
@@ -245,8 +72,9 @@ function isHeading(line) {
   const hasOnlyWords = /\p{Ll}/u.test(line) && !/[\d>]/.test(line);
 
   // A heading such as variant_name looks like the name of a known variant.
-  if (resemblesVariant(variantOf(line)))
+  if (resemblesVariant(variantOf(line))) {
     return /^\W*uploaded_variation|_(?:id|name)\W*$/i.test(cells[0]) && hasOnlyWords;
+  }
   return hasOnlyWords || headingLines(cells) > 0;
 }
 
@@ -282,27 +110,37 @@ export class Input {
     return this;
   }
 
-  readLine(line, number, hasTitles) {
+  // isInHeader tells that no variant or record has been read.
+  get isInHeader() {
+    return this.variants.length + this.referenceRecords === 0;
+  }
+
+  readLine(line, number, isKnownTitle) {
     if (isBlank(line)) return;
 
     const comment = commentOf(line);
     const columns = columnsOf(line);
-    const inHeader = this.variants.length + this.referenceRecords === 0;
+    const isCommentOrTitle = comment || columns || isKnownTitle || isTitle(line);
+    const isSkipped = !isCommentOrTitle && this.mayHaveHeading() && isHeading(line);
 
-    if (!comment && !columns && !hasTitles && !isTitle(line)) {
-      const mayBeHeading = inHeader && !this.header.columns && this.headings.length < mostTitleRows;
-      if (!mayBeHeading || !isHeading(line)) {
-        this.add(fromLine(line, this.header), number);
-        return;
-      }
-      this.headings.push(unquote(line.split(/[\t,;]/, 1)[0].trim()) || line.trim());
+    if (!isCommentOrTitle && !isSkipped) {
+      this.add(fromLine(line, this.header), number);
+      return;
     }
 
-    if (!inHeader) return;
+    // Joined files repeat their headers. Only the first one is kept.
+    if (!this.isInHeader) return;
 
     this.header.lines = number;
     if (columns) this.header.columns = columns;
     else if (comment) this.header.comments.push(comment);
+    else if (isSkipped) this.headings.push(unquote(line.split(/[\t,;]/, 1)[0].trim()) || line.trim());
+  }
+
+  // Below a VCF header or many headings, words are a faulty variant, which must get its error.
+  mayHaveHeading() {
+    if (!this.isInHeader || this.header.columns) return false;
+    return this.headings.length < mostTitleRows;
   }
 
   add(variant, line) {

@@ -1,16 +1,17 @@
 // Tells a table from VCF and from a list by the first lines of a file, and proposes the roles of its columns.
 import {Choice, cutTyped} from './annotate-choice.js';
 import {firstLines} from './annotate-file.js';
-import {commentOf, Input, isTableRow, locusAfterName, rolesByValues} from './annotate-input.js';
+import {commentOf, Input} from './annotate-input.js';
+import {isTableRow, locusAfterName, rolesByValues} from './annotate-line.js';
 import {isBlank, isRemark, rowAt, rowCutter, rowReader} from './annotate-rows.js';
-import {findTable, tableAbove} from './annotate-titles.js';
+import {findTitles, titlesAbove} from './annotate-titles.js';
 import {findTable as findLayout} from './tables-layout.js';
 
 const sampleRows = 100;
 const mostLinesAbove = 10;
 
-// findTitles returns {table, rows} for the known titles above the first row. list has read the lines as a list.
-function findTitles(lines, list) {
+// findKnownTable returns {table, rows} for the known titles above the first row. list has read the lines as a list.
+function findKnownTable(lines, list) {
   let table, commented; // the titles in a comment may be a mere remark
 
   for (let at = 0, listed = 0; at < lines.length && listed <= mostLinesAbove; at++) {
@@ -18,21 +19,21 @@ function findTitles(lines, list) {
     if (list.header.columns && /^"?#CHROM/i.test(text)) break;
     if (isBlank(text) || /^"?##/.test(text)) continue;
     if (isRemark(text, table ?? commented)) {
-      commented = findTable(text.replace(/^[# ]+/, ''), line) ?? commented;
+      commented = findTitles(text.replace(/^[# ]+/, ''), line) ?? commented;
       continue;
     }
 
     const isFirst = !table && line <= list.variants[0]?.line;
-    const found = (isFirst && tableAbove(text, line, lines[at + 1] ?? '')) || findTable(text, line);
+    const found = (isFirst && titlesAbove(text, line, lines[at + 1] ?? '')) || findTitles(text, line);
 
     // A stray word must not replace the titles that name a variant's parts.
     if (found?.siteRoles >= (table?.siteRoles ?? 0)) {
-      table = (found.titles.open && findTable(rowAt(lines, at, found).text, line)) || found;
+      table = (found.titles.open && findTitles(rowAt(lines, at, found).text, line)) || found;
       at += table.titles.text.split('\n').length - 1;
       continue;
     }
 
-    if (commented?.describes(rowAt(lines, at, commented).text)) table ??= commented;
+    if (commented && !commented.areRemark(rowAt(lines, at, commented).text)) table ??= commented;
     if (table) return {table, rows: rowCutter(table, line)(lines).slice(0, sampleRows)};
     commented = null;
     listed++;
@@ -40,7 +41,7 @@ function findTitles(lines, list) {
   return {table, rows: []};
 }
 
-// withKnownTitles returns the table that findTitles has found, unless that is VCF or a list below a heading.
+// withKnownTitles returns the table that findKnownTable has found, unless that is VCF or a list below a heading.
 function withKnownTitles({table, rows}, list) {
   const roles = table.propose(rows) ?? rolesByValues(rows[0].cells);
   const {separator, titles: header, shift} = table;
@@ -91,7 +92,7 @@ export async function previewOf(blob, signal) {
   const list = new Input();
   lines.forEach((line, i) => list.readLine(line, i + 1));
 
-  const known = findTitles(lines, list);
+  const known = findKnownTable(lines, list);
   const found = known.rows.length > 0 ? withKnownTitles(known, list) : withOtherTitles(lines, list);
   if (!found) return {titleLine: known.table?.titles.text};
 

@@ -1,6 +1,6 @@
 // Reads the rows of a table from the lines of an input.
 import {lineGroups} from './annotate-file.js';
-import {findTable, roleOf} from './annotate-titles.js';
+import {findTitles, roleOf} from './annotate-titles.js';
 import {isComment} from './list.js';
 
 const mostLinesOfRow = 100;
@@ -64,7 +64,7 @@ export function rowReader(choice) {
     if (order) [row.cells, row.untrimmed] = [row.cells, row.untrimmed].map(reordered);
     if (choice.fits(row)) return [row];
 
-    const later = row.cells.some(roleOf) && findTable(row.text);
+    const later = row.cells.some(roleOf) && findTitles(row.text);
     if (row.text === titleLine) order = null;
     else if (later?.siteRoles >= 3) order = orderIn([...Array(shift).fill(''), ...later.titles.cells]);
     else return [row];

@@ -1,7 +1,8 @@
 // Writes results as TSV and as VCF, in the forms of origin annotate. The VCF is the input with the INFO field CSQ, so
 // it has the columns that were never sent.
 import {lineGroups, pacer} from './annotate-file.js';
-import {commentOf, fixedColumns, recordCells} from './annotate-input.js';
+import {commentOf} from './annotate-input.js';
+import {fixedColumns, recordCells} from './annotate-line.js';
 import {rowGroups} from './annotate-rows.js';
 import {count} from './base.js';
 import {padded, quoted, unescapeCell} from './spreadsheet.js';

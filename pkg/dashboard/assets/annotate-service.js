@@ -9,8 +9,9 @@
 // resolves to {release, records}, with the server's line of VCF for each variant. lacksGenome tells that this server
 // has no data of its own for the species.
 import {basesOf, majorityLines, withoutColons} from './annotate-colons.js';
-import {assemblyLines, fixedColumns, mostVariants} from './annotate-input.js';
+import {assemblyLines, mostVariants} from './annotate-input.js';
 import {fields, resultOf} from './annotate-json.js';
+import {fixedColumns} from './annotate-line.js';
 import {ApiError, prefix, send, withMANE} from './api.js';
 import {unescapeCell} from './spreadsheet.js';
 

@@ -1,68 +1,63 @@
-// Proposes the roles of a table's columns by their titles, as the files table_*.go of pkg/ensembl/vep/internal/input do.
-import {allele, Choice, cutTyped, isBases, isNumber, rankOf, ranks} from './annotate-choice.js';
+// Proposes the roles of a table's columns by their titles. The files table_*.go of pkg/ensembl/vep/internal/input have
+// the same rules under the same names, with their reasons.
+import {allele, Choice, cutTyped, isBases, isNumber, rankOf, ranks, standsAlone} from './annotate-choice.js';
 import {valueOf, wholeNumber, wholeVariant} from './annotate-choice.js';
+import vocabulary from './column-titles.js';
 import {cutRow, SEPARATORS} from './tables-rows.js';
 
-const titlesOfRoles = Object.entries({
-  chr: 'chr chrom chromosome xchr xchrom chrname chromosomename contig seqname seqnames seqregionname',
-  pos: 'pos position bp basepairlocation pos1based start startpos startposition',
-  end: 'end stop endpos endposition',
-  ref: 'ref reference refallele referenceallele refbase',
-  alt: `alt alts alternate alternative altallele alternateallele alternativeallele altbase variantallele
-    tumorseqallele2`,
-  alleles: 'allele alleles allelestring refalt',
-  locus: 'locus location chrpos',
-  alt2: 'tumorseqallele1',
-  unordered: 'a0 a1 a2 allele0 allele1 allele2 ea nea effectallele otherallele majorallele minorallele',
-  strand: 'strand',
-  info: 'info',
-  id: 'id name identifier',
-  variant: `variant variants variantid uploadedvariation rsid snp snpid dbsnp spdi hgvs hgvsc hgvsg hgvsp
-    cdna mutation`,
-});
-const roleOfTitle = new Map(titlesOfRoles.flatMap(([role, all]) => all.split(/\s+/).map((title) => [title, role])));
-
+const longestTitle = 50;
 const parts = ['chr', 'pos', 'ref', 'alt'];
-const titleNoise = /\[\d+\]|(?:hg|grch)\d\d|\.+\d+$|[._][xy]$|[^\p{L}\d!?]/gu;
-const defaultTitles = /^(?:(?:""[\t;,])?(?:"?x"?$|"V1")|V1$|V1\WV2|[\t;,]0(?:$|\W1\W2))/;
-const standardTitles = /^(?:chr start end|chrom pos id) ref alt /i;
-const geneTitle = /(?:^|[^a-z])gene(?:s|name|id)?(?:$|[^a-z])|symbol/i;
-const transcriptTitle = /(?:transcript|refseq|^feature)(?:.?(?:stable|id|name|accession|version|mrna))*$/i;
 const transcriptCell = /^(?:ENS[A-Z]*T|[NX][MR]_)\d+(?:\.\d+)?$/;
 
-/** roleOf returns the role that a title names, if any. */
-export const roleOf = (title) => title.length <= 50 && roleOfTitle.get(title.toLowerCase().replace(titleNoise, ''));
+// unordered is the role of an allele that may be REF or ALT.
+const unordered = 'A1';
 
-/** findTable returns the table whose titles a line has, or null. */
-export function findTable(text, line) {
+const rolesByTitle = (roles) =>
+  new Map(Object.entries(roles).flatMap(([role, titles]) => titles.map((title) => [title, role])));
+
+const roleOfTitle = rolesByTitle(vocabulary.roles);
+const titleNoise = RegExp(vocabulary.noise, 'gu');
+const defaultTitles = RegExp(vocabulary.default);
+const standardTitles = RegExp(vocabulary.standard, 'i');
+const geneTitle = RegExp(vocabulary.gene, 'i');
+const transcriptTitle = RegExp(vocabulary.transcript, 'i');
+
+/** roleOf returns the role that a title names, if any. */
+export function roleOf(title) {
+  if (title.length > longestTitle) return undefined;
+  return roleOfTitle.get(title.toLowerCase().replace(titleNoise, ''));
+}
+
+const isWhole = (cell) => wholeVariant.test(cell);
+const isReferenceTitle = (title) => geneTitle.test(title) || transcriptTitle.test(title);
+const holdsPosition = (cell) => isNumber(wholeNumber(cell.replace(/^.*:|-.*/g, '')));
+const holdsBases = (cell) => isBases(allele(cell.split(/[/>]/)[0]));
+
+/** findTitles returns the table whose titles a line has, or null. */
+export function findTitles(text, line) {
   let best = null;
   for (const separator of SEPARATORS) {
     const table = new Table(text, separator, line);
-    const splitsTitle = separator === ' ' && best && text.split(' ', 1)[0].includes(best.separator);
-    if (splitsTitle || (!table.hasTitles() && !defaultTitles.test(text))) continue;
-
-    const gain = best ? table.roles.size - best.roles.size : 1;
-    if (gain > 0 || (gain === 0 && best.titles.cells.length === 1)) best = table;
+    if (!table.areTitles() && !defaultTitles.test(text)) continue;
+    if (!best || table.areBetterThan(best)) best = table;
   }
   return best;
 }
 
-/** tableAbove returns null unless the row below proves that some words are titles, as R writes them without quotes. */
-export function tableAbove(text, line, below) {
-  const known = findTable(text);
-  const isDivided = known?.titles.cells.length > (known?.separator === ' ' ? 2 : 1); // Variant ID may be one title
-  if (isDivided || new Table(text, ' ').hasValues()) return null;
+/** titlesAbove returns null unless the row below proves that some words are titles, as R writes them. */
+export function titlesAbove(text, line, below) {
+  // Several titles show their separator themselves.
+  const known = findTitles(text);
+  if (known && !known.mayBeSingle()) return null;
+  if (new Table(text, ' ').haveValues()) return null;
 
   for (const separator of SEPARATORS) {
     const table = new Table(text, separator, line);
-    const {variant} = table.at;
     const {cells} = cutRow(below, separator);
-    const surplus = cells.length - table.titles.cells.length;
 
     const isSite = cells.length > 4 && isNumber(cells[1]);
-    const isNumbered = surplus === 1 && isNumber(cells[0]) && (cells.some(rankOf) || variant >= 0);
-    const isTitled = surplus === 0 && variant > 0 && cells.findIndex((cell) => wholeVariant.test(cell)) === variant;
-    if ((isNumbered || isTitled) && !isSite) return table;
+    if (isSite) continue;
+    if (table.areAboveNumberedRow(cells) || table.areAboveTheirVariant(cells)) return table;
   }
   return null;
 }
@@ -77,6 +72,7 @@ class Table {
   references = []; // by column: 'gene' or 'transcript'
   variants = [];
   spares = []; // their titles promise no variant
+  isSorted = false; // sortColumns has filled them
 
   constructor(text, separator, line) {
     this.separator = separator;
@@ -88,84 +84,151 @@ class Table {
       this.roles.set(role, [...(this.roles.get(role) ?? []), column]);
       this.at[role] ??= column;
     });
-    this.siteRoles = [...parts, 'unordered'].filter((role) => this.roles.has(role)).length;
+    this.siteRoles = [...parts, unordered].filter((role) => this.has(role)).length;
   }
 
-  // hasTitles tells titles from a sentence, and from a row with a value such as SNP.
-  hasTitles() {
-    const {quoted} = this.titles;
-    const isSentence = this.separator === ' ' && !quoted && this.siteRoles < 2 && this.at.variant !== 0;
-    const hasSite = this.siteRoles > 2 || ['chr', 'pos', 'alleles'].every((role) => role in this.at);
-    return hasSite || (this.roles.size > 0 && !this.hasValues() && !isSentence);
+  has = (role) => role in this.at;
+  haveAll = (...roles) => roles.every(this.has);
+  cut = (text, line) => cutTyped(text, this.separator, line);
+  lacksRefAndAlt = () => !this.has('ref') && !this.has('alt');
+  mayBeSingle = () => this.titles.cells.length <= (this.separator === ' ' ? 2 : 1);
+
+  areBetterThan(other) {
+    const [firstWord] = this.titles.text.split(' ', 1);
+    if (this.separator === ' ' && firstWord.includes(other.separator)) return false;
+
+    if (this.roles.size === other.roles.size) return other.titles.cells.length === 1;
+    return this.roles.size > other.roles.size;
   }
 
-  hasValues() {
+  areTitles() {
+    if (this.siteRoles > 2 || this.haveAll('chr', 'pos', 'alleles')) return true;
+    if (this.roles.size === 0 || this.haveValues()) return false;
+    return !this.areSentence();
+  }
+
+  areSentence() {
+    if (this.separator !== ' ' || this.titles.quoted) return false;
+    return this.siteRoles < 2 && this.at.variant !== 0;
+  }
+
+  haveValues() {
     const {cells} = this.titles;
-    return /\d/.test(cells.slice(0, 2).join()) || cells.some((cell) => isNumber(cell) || wholeVariant.test(cell));
+    if (/\d/.test(cells.slice(0, 2).join())) return true;
+    return cells.some(isNumber) || cells.some(isWhole);
   }
 
-  /** describes reports whether the words of a comment are the titles of the first row. */
-  describes(below) {
+  areAboveNumberedRow(cells) {
+    if (cells.length !== this.titles.cells.length + 1 || !isNumber(cells[0])) return false;
+    return this.has('variant') || cells.some(rankOf);
+  }
+
+  areAboveTheirVariant(cells) {
+    if (cells.length !== this.titles.cells.length || !this.at.variant) return false;
+    return cells.findIndex(isWhole) === this.at.variant;
+  }
+
+  /** areRemark reports whether the words of a comment fail to describe the first row. */
+  areRemark(below) {
     const {titles, separator} = this;
     const row = cutRow(below, separator);
-    if (row.cells.length === 1 || row.cells.length < titles.width || row.width > titles.cells.length) return false;
-    if (separator !== ' ' || this.roles.size === titles.cells.length) return true;
+
+    const hasOtherWidth = row.cells.length < titles.width || row.width > titles.cells.length;
+    if (row.cells.length === 1 || hasOtherWidth) return true;
+    if (separator !== ' ' || this.roles.size === titles.cells.length) return false;
+    if (titles.cell(0).endsWith(':')) return true;
 
     // A sentence may have the row's width by chance.
     const trial = new Table(titles.text, separator);
-    return trial.begin(row) && trial.fits(row, 0) && !titles.cell(0).endsWith(':');
+    const hasColumns = trial.findColumns(row);
+    return !hasColumns || !trial.fits(row, 0);
   }
 
-  // hasFixedOrder reports whether the titles agree with a format that needs none.
-  hasFixedOrder() {
+  haveFixedOrder() {
     const {at, titles} = this;
+    if (titles.cell(0) === '' || this.has(unordered)) return false;
+
     const ref = [at.end, at.id, at.variant].includes(2) ? 3 : 2;
-    const agrees = [0, 1, ref, ref + 1].every((column, i) => (at[parts[i]] ?? column) === column);
-    return agrees && titles.cell(0) !== '' && !('unordered' in at) && (ref === 3 || titles.width <= 4);
+    if (ref === 2 && titles.width > 4) return false;
+    return [0, 1, ref, ref + 1].every((column, i) => (at[parts[i]] ?? column) === column);
   }
 
-  /** begin finds the columns by the first row. It returns false if only the values can tell them. */
-  begin(first) {
+  /** findColumns uses the first row. It returns false if only the values can tell the columns. */
+  findColumns(first) {
     const {at} = this;
+    const hasPlace = this.findPlace(first);
+    const isJoined = this.hasOnlyJoinedAlleles();
+    const hasAlleles = isJoined || this.haveAll('ref', 'alt');
+    if (!hasPlace || !hasAlleles) return this.chooseWhole(first);
+
+    if (!isJoined) {
+      delete at.alleles;
+      if (this.isMAF() || this.haveFixedOrder()) delete at.strand;
+    }
+    this.findVCFColumns();
+    return true;
+  }
+
+  findPlace(first) {
+    const {at} = this;
+    if (this.has('chr')) return this.has('pos');
+
     const locus = Math.max(at.pos ?? -1, at.locus ?? -1);
-    const hasLocus = !('chr' in at) && locus >= 0 && (first.cell(locus) + first.cell(locus + 1)).includes(':');
-    const hasPlace = hasLocus || ('chr' in at && 'pos' in at);
-    const hasPair = 'alleles' in at && !('ref' in at) && !('alt' in at) && at.variant !== 0;
-    if (hasLocus) at.pos = locus;
-    if (!hasPlace || !(hasPair || ('ref' in at && 'alt' in at))) return this.chooseWhole(first);
+    if (locus < 0) return false;
 
-    const isForward = this.hasFixedOrder() || /^Tumor_Seq_Allele2$/i.test(this.titles.cell(at.alt));
+    const hasColon = (first.cell(locus) + first.cell(locus + 1)).includes(':');
+    if (hasColon) at.pos = locus;
+    return hasColon;
+  }
 
+  findVCFColumns() {
+    const {at} = this;
     if (at.variant === 2 && at.ref === 3) at.id ??= 2;
     if (at.id === at.chr + 2 && at.alt === at.chr + 4) at.info ??= at.chr + 7;
-    if (!hasPair) delete at.alleles;
-    if (!hasPair && isForward) delete at.strand;
+  }
 
-    return true;
+  isMAF = () => /^Tumor_Seq_Allele2$/i.test(this.titles.cell(this.at.alt));
+
+  hasOnlyJoinedAlleles() {
+    if (this.at.variant === 0) return false;
+    return this.lacksRefAndAlt() && this.has('alleles');
   }
 
   chooseWhole(first) {
-    const {at, roles, titles} = this;
+    const {at, titles} = this;
     at.whole = titles.cells.findIndex((title) => title !== '');
-    if (!geneTitle.test(titles.cell(at.whole))) this.variants = [at.whole]; // CA2 is a gene, too
-    if (this.variants.length > 0) this.align(first);
-
-    if (this.isAligned && [ranks.id, ranks.genome].includes(rankOf(valueOf(first, at.whole + this.shift)))) return true;
-
-    const isLeading = this.isAligned || at.whole === at.variant;
-    const hasRowNames = at.whole > 0 || (first.quoted && this.mayHaveName(first));
-    const hasParts = !isLeading && (this.siteRoles > 1 || (roles.size === 0 && titles.width > 3));
-    if (hasParts && this.hasFixedOrder() && !this.mayHaveName(first)) return false;
-
-    if (hasParts && (roles.size > 0 || hasRowNames)) {
-      const pair = roles.get('unordered');
-      if (pair?.length === 2 && !('ref' in at) && !('alt' in at)) [at.a1, at.a2] = pair;
-      if ('a1' in at || 'ref' in at || 'alt' in at) delete at.alleles;
-      delete at.whole;
-    } else {
-      this.sortColumns();
+    if (!geneTitle.test(titles.cell(at.whole))) {
+      this.variants = [at.whole];
+      this.align(first);
     }
+
+    const leading = rankOf(valueOf(first, at.whole + this.shift));
+    if (this.isAligned && standsAlone(leading)) return true;
+
+    const beginsWithVariant = this.isAligned || at.whole === at.variant;
+    if (!beginsWithVariant && this.mayHaveParts()) {
+      if (this.haveFixedOrder() && !this.mayHaveName(first)) return false;
+
+      const hasRowNames = at.whole > 0 || (first.quoted && this.mayHaveName(first));
+      if (this.roles.size > 0 || hasRowNames) {
+        this.keepOnlyParts();
+        return true;
+      }
+    }
+
+    this.sortColumns();
     return true;
+  }
+
+  mayHaveParts = () => (this.roles.size === 0 ? this.titles.width > 3 : this.siteRoles > 1);
+
+  // keepOnlyParts proposes the parts that have titles. The visitor chooses the others.
+  keepOnlyParts() {
+    const {at} = this;
+    const pair = this.roles.get(unordered);
+    if (pair?.length === 2 && this.lacksRefAndAlt()) [at.a1, at.a2] = pair;
+    if (['a1', 'ref', 'alt'].some(this.has)) delete at.alleles;
+    delete at.whole;
   }
 
   sortColumns() {
@@ -175,86 +238,115 @@ class Table {
     this.isSorted = true;
 
     titles.cells.forEach((title, column) => {
-      const followsReference = [geneTitle, transcriptTitle].some((pattern) => pattern.test(titles.cell(column - 1)));
+      const isProved = this.isAligned && column === at.whole;
 
-      if (titled.has(column) || (this.isAligned && column === at.whole)) this.variants.push(column);
+      if (isProved || titled.has(column)) this.variants.push(column);
       else if (transcriptTitle.test(title)) this.references[column] = 'transcript';
       else if (geneTitle.test(title)) this.references[column] = 'gene';
-      else if (followsReference || titled.size === 0) this.spares.push(column);
+      else if (titled.size === 0 || isReferenceTitle(titles.cell(column - 1))) this.spares.push(column);
     });
   }
 
   /** propose returns the role of each column, or null if only the values can tell. A role in doubt gets no column. */
   propose(rows) {
-    if (!this.begin(rows[0])) return null;
+    const hasColumns = this.findColumns(rows[0]);
+    if (!hasColumns) return null;
+
     for (const row of rows) this.align(row);
-
-    const isNamed = (row) => this.mayHaveName(row) && row.cells.length === this.titles.cells.length + 1;
-    if (!this.isAligned && rows.every(isNamed) && rows.some((row) => row.cells.at(-1))) this.shift = 1;
-
-    if ('whole' in this.at) return this.search(rows);
+    if (!this.isAligned && this.haveOneMoreCell(rows)) this.shift = 1;
+    if (this.has('whole')) return this.proposeWhole(rows);
 
     const roles = [];
-    const isStandard = standardTitles.test(this.titles.cells.join(' '));
     for (const role of ['id', 'info', 'strand', 'alt2', 'end', 'alleles', 'a1', 'a2', ...parts]) {
-      const isInDoubt = !isStandard && this.roles.get(role)?.length > 1 && [...parts, 'end', 'alleles'].includes(role);
-      if (role in this.at && !isInDoubt) roles[this.at[role] + this.shift] = role;
+      if (this.has(role) && !this.isInDoubt(role)) roles[this.at[role] + this.shift] = role;
     }
     return roles;
   }
 
-  // search adds the columns whose values are names or accessions, unless they displace a name with a better title.
-  search(rows) {
-    const {shift, variants, spares} = this;
+  // haveOneMoreCell tells rows with names by their width, for a table in which no variant was found.
+  haveOneMoreCell(rows) {
+    const isLonger = (row) => this.mayHaveName(row) && row.cells.length === this.titles.cells.length + 1;
+    return rows.every(isLonger) && rows.some((row) => row.cells.at(-1));
+  }
+
+  isInDoubt(role) {
+    if (standardTitles.test(this.titles.cells.join(' '))) return false;
+    return [...parts, 'end', 'alleles'].includes(role) && this.roles.get(role)?.length > 1;
+  }
+
+  // proposeWhole adds the columns whose values are names or accessions. The server picks a column for each row, but the
+  // visitor confirms one choice for all. So a column is left out if it would displace a name with a better title.
+  proposeWhole(rows) {
+    const {shift} = this;
     const roles = [...Array(shift), ...this.references];
-    const [needed, displacing] = [new Set(), new Set()];
+    const needed = new Set();
+    const displacing = new Set();
 
     for (const row of this.isSorted ? rows : []) {
-      const value = (column) => valueOf(row, column + shift);
-      let [chosen, best] = [-1, ranks.none];
+      const {chosen, best} = this.mostExact(row, displacing);
+      if (best > ranks.none) needed.add(chosen);
 
-      for (const column of [...variants, ...spares]) {
-        const rank = rankOf(value(column));
-        const isCredible = !best || rank === ranks.bareCoding || variants.includes(column);
-        if (rank > best && isCredible) [chosen, best] = [column, rank];
-        else if (rank && rank >= best && value(column) !== value(chosen)) displacing.add(column);
-      }
+      const hasProtein = best >= ranks.bareCoding && valueOf(row, chosen + 1 + shift).startsWith('p.');
+      if (hasProtein) needed.add(chosen + 1);
 
-      if (best) needed.add(chosen);
-      if (best >= ranks.bareCoding && value(chosen + 1).startsWith('p.')) needed.add(chosen + 1);
       const accession = row.cells.findIndex((cell) => transcriptCell.test(cell));
       if (accession >= shift) roles[accession] = 'transcript';
     }
 
     const found = [...needed].filter((column) => !displacing.has(column));
-    for (const column of [...variants, ...found]) roles[column + shift] = 'variant';
+    for (const column of [...this.variants, ...found]) roles[column + shift] = 'variant';
     return new Choice(this, roles).pick(rows[0]).rival ? [] : roles;
   }
 
-  cut = (text, line) => cutTyped(text, this.separator, line);
+  // mostExact adds to displacing the columns that it passes over, although their names are at least as exact.
+  mostExact(row, displacing) {
+    const value = (column) => valueOf(row, column + this.shift);
+    let [chosen, best] = [-1, ranks.none];
+
+    for (const column of [...this.variants, ...this.spares]) {
+      const rank = rankOf(value(column));
+      if (rank === ranks.none || rank < best) continue;
+
+      const isCredible = this.variants.includes(column) || best === ranks.none || rank === ranks.bareCoding;
+      if (rank > best && isCredible) [chosen, best] = [column, rank];
+      else if (value(column) !== value(chosen)) displacing.add(column);
+    }
+    return {chosen, best};
+  }
 
   mayHaveName(row) {
     return this.titles.cell(0) !== '' && row.cells.length > this.titles.width;
   }
 
-  /** fits reports whether a row has a variant in the table's columns. */
+  /** fits reports whether a row has a variant in the table's columns, if these are shifted. */
   fits(row, shift = this.shift) {
-    const {whole, pos, end, id, ref, alleles, a1} = this.at;
-    const isName = (cell) => wholeVariant.test(cell) || (this.isSorted && rankOf(cell) > ranks.none);
-    if (whole !== undefined) return [...this.variants, ...this.spares].some((c) => isName(valueOf(row, c + shift)));
+    if (this.has('whole')) {
+      const isName = this.isSorted ? rankOf : isWhole;
+      return [...this.variants, ...this.spares].some((column) => isName(valueOf(row, column + shift)));
+    }
 
-    const position = row.cell(pos + shift).replace(/^.*:|-.*/g, '');
-    const bases = allele(row.cell((ref ?? alleles ?? a1) + shift).split(/[/>]/)[0]);
-    const others = shift > 0 && id === pos + 1 ? [end, id] : [end];
-    return isNumber(wholeNumber(position)) && isBases(bases) && !others.some((c) => isBases(row.cell(c + shift)));
+    const {pos, end, id, ref, alleles, a1} = this.at;
+    const cell = (column) => row.cell(column + shift);
+    if (!holdsPosition(cell(pos)) || !holdsBases(cell(ref ?? alleles ?? a1))) return false;
+
+    // One column too far right, an end or a numeric ID passes for the position. But REF then stands under it.
+    if (isBases(cell(end))) return false;
+    return shift > 0 && id === pos + 1 ? !isBases(cell(id)) : true;
   }
 
   align(row) {
     if (this.isAligned) return;
 
-    const isNumbered = isNumber(row.cell(0)) && row.cells.length > this.titles.cells.length; // it may end in ''
-    const isLonger = isNumbered || row.width > this.titles.width;
-    if ((isLonger || !this.fits(row, 0)) && this.mayHaveName(row) && this.fits(row, 1)) this.shift = 1;
-    this.isAligned = this.fits(row);
+    const fitsAsTitled = this.fits(row, 0);
+    const fitsShifted = this.mayHaveName(row) && this.fits(row, 1);
+    this.isAligned = fitsAsTitled || fitsShifted;
+    if (!fitsShifted) return;
+
+    if (!fitsAsTitled || this.hasUntitledCell(row)) this.shift = 1;
+  }
+
+  hasUntitledCell(row) {
+    if (isNumber(row.cell(0)) && row.cells.length > this.titles.cells.length) return true;
+    return row.width > this.titles.width;
   }
 }

@@ -49,6 +49,7 @@ internal/transport/author: apispec
 internal/collection/boolean:
 internal/limit/budget: internal/limit/spill internal/limit/turns
 internal/genomics/coregroup: internal/collection/lists
+internal/genomics/columntitles:
 internal/genomics/knownspecies:
 internal/collection/lists:
 internal/testkit/badday: apispec
@@ -164,7 +165,7 @@ live: apispec region status internal/limit/wake
 history: observe region writefile internal/limit/wake
 admin: drain purge redact status textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history internal/transport/madeup internal/page/tried region snippet status textfile
-	internal/genomics/idtitles
+	internal/genomics/idtitles internal/genomics/columntitles
 	internal/page/docpages internal/page/frame internal/page/offer github.com/dustin/go-humanize
 edge/internal/assemble: edge/internal/leader apispec fetch internal/cache/elements internal/cache/gather
 	internal/cache/httpcache internal/transport/packed store
@@ -220,7 +221,7 @@ MODULES: VEP HELPERS READERS internal/genomics/coregroup internal/genomics/datak
 	ensembl/vep apispec effect genome hgvs linkage phylo spdi textfile internal/collection/boolean
 	internal/genomics/edit internal/genomics/iditem internal/genomics/idlist internal/collection/lists
 	internal/genomics/martquery internal/genomics/refseq internal/genomics/typedcase internal/genomics/vcffreq
-	internal/genomics/knownspecies
+	internal/genomics/knownspecies internal/genomics/columntitles
 ensembl/all: MODULES ensembl genomedb/scores
 genomedb/sample: LOADER READERS FORMATS genomedb cigar effect genome phylo internal/collection/boolean
 

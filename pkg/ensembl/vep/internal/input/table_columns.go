@@ -2,6 +2,7 @@ package input
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/internal/genomics/idlist"
@@ -172,4 +173,26 @@ func (t *table) finishProposal(alleles ...role) error {
 		return nil
 	}
 	return t.doubt(append(alleles, chromRole, posRole, endRole)...)
+}
+
+// doubt returns an error if one of some roles has several columns.
+func (t *table) doubt(roles ...role) (err error) {
+	for _, p := range t.parts() {
+		if c := t.columns[p.role]; len(c) > 1 && slices.Contains(roles, p.role) {
+			*p.column = unknownColumn
+			err = fmt.Errorf("both '%s' and '%s' may hold %s", t.Cell(c[0]), t.Cell(c[1]), p.role)
+		}
+	}
+	return err
+}
+
+// markMissing returns the roles that a position with two alleles still needs, and marks their columns as unknown.
+func (t *table) markMissing() (missing []string) {
+	for _, p := range t.parts() {
+		if *p.column < 0 && slices.Contains([]*int{&t.chrom, &t.pos, &t.ref, &t.alt}, p.column) {
+			*p.column = unknownColumn
+			missing = append(missing, string(p.role))
+		}
+	}
+	return missing
 }

@@ -97,7 +97,7 @@ func (r *tableReader) findLayout(first ensembl.Line) *titles {
 
 func isPositionOrVariant(cell string) bool {
 	afterChromosome := cell[strings.IndexByte(cell, ':')+1:]
-	return isNumber(afterChromosome) || rankOf(cell) > unranked
+	return isNumber(afterChromosome) || isRanked(cell)
 }
 
 // nextReported is like next, but tells a command how the rows are read.

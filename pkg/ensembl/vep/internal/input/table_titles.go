@@ -1,11 +1,11 @@
 package input
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/internal/genomics/columntitles"
 	"mirrornet/pkg/internal/genomics/idlist"
 )
 
@@ -32,47 +32,44 @@ const (
 	geneRole, transcriptRole role = "gene", "transcript"
 )
 
-var titlesOfRoles = map[role]string{
-	chromRole: "chr chrom chromosome xchr xchrom chrname chromosomename contig seqname seqnames seqregionname",
-	posRole:   "pos position bp basepairlocation pos1based start startpos startposition",
-	endRole:   "end stop endpos endposition",
-	refRole:   "ref reference refallele referenceallele refbase",
-	altRole: "alt alts alternate alternative altallele alternateallele alternativeallele altbase variantallele " +
-		"tumorseqallele2",
-	allelesRole:   "allele alleles allelestring refalt",
-	locusRole:     "locus location chrpos",
-	firstAltRole:  "tumorseqallele1",
-	unorderedRole: "a0 a1 a2 allele0 allele1 allele2 ea nea effectallele otherallele majorallele minorallele",
-	strandRole:    "strand",
-	infoRole:      "info",
-	idRole:        "id name identifier",
-	wholeRole: "variant variants variantid uploadedvariation rsid snp snpid dbsnp spdi hgvs hgvsc hgvsg hgvsp " +
-		"cdna mutation",
-}
+// vocabulary is shared with annotate-titles.js of the dashboard, whose functions have the names of those here.
+var vocabulary = columntitles.Read()
 
-var roleOfTitle = func() map[string]role {
+var roleOfTitle = rolesByTitle(vocabulary.Roles)
+
+func rolesByTitle(titlesOfRoles map[string][]string) map[string]role {
 	roles := map[string]role{}
 	for r, titles := range titlesOfRoles {
-		for title := range strings.FieldsSeq(titles) {
-			roles[title] = r
+		for _, title := range titles {
+			roles[title] = role(r)
 		}
 	}
 	return roles
-}()
+}
 
 var (
-	// titleNoise matches bcftools' [1], an assembly, the suffix of a repeated title, and punctuation. It spares
-	// the marks that end the error values #REF! and #NAME?.
-	titleNoise = regexp.MustCompile(`\[\d+\]|(?:hg|grch)\d\d|\.+\d+$|[._][xy]$|[^\pL\d!?]`)
-	// defaultTitles matches what R and pandas write above columns without names.
-	defaultTitles = regexp.MustCompile(`^(?:(?:""[\t;,])?(?:"?x"?$|"V1")|V1$|V1\WV2|[\t;,]0(?:$|\W1\W2))`)
-	vcfTitles     = regexp.MustCompile(`(?i)^#?CHROM\s+POS\s+ID\s+REF\s+ALT(?:\s|$)`)
+	titleNoise      = regexp.MustCompile(vocabulary.Noise)
+	defaultTitles   = regexp.MustCompile(vocabulary.Default)
+	standardTitles  = regexp.MustCompile(`(?i)` + vocabulary.Standard)
+	geneTitle       = regexp.MustCompile(`(?i)` + vocabulary.Gene)
+	transcriptTitle = regexp.MustCompile(`(?i)` + vocabulary.Transcript)
+
+	vcfTitles = regexp.MustCompile(`(?i)^#?CHROM\s+POS\s+ID\s+REF\s+ALT(?:\s|$)`)
 	// wholeVariant matches an ID, an HGVS name, and a position with its alleles.
 	wholeVariant = regexp.MustCompile(`(?i)^(?:rs|CA|COS[MV]|[en]sv)\d+$|:[cgmnpr]\.|` +
 		`[-_: ]\d+[-_: ]?[ACGTN]*[-_:>/][ACGTN]+$|:\d+:[\w-]+:\S*$`)
-	// standardTitles matches the first columns of ANNOVAR and VCF, whose later ones only describe the variant.
-	standardTitles = regexp.MustCompile(`(?i)^(?:chr start end|chrom pos id) ref alt `)
 )
+
+// longestTitle spares the patterns a cell of prose.
+const longestTitle = 50
+
+// roleOf returns the role that a title names, or "".
+func roleOf(title string) role {
+	if len(title) > longestTitle {
+		return ""
+	}
+	return roleOfTitle[titleNoise.ReplaceAllString(strings.ToLower(title), "")]
+}
 
 // titles is the row of a table that names its columns.
 type titles struct {
@@ -85,16 +82,11 @@ type titles struct {
 
 // titlesAt returns the roles that a line names between some separators.
 func titlesAt(text string, separator byte) *titles {
-	const longestTitle = 50
-
 	t := &titles{separator: separator, columns: map[role][]int{}}
 	t.Row, _ = idlist.CutRow(text, separator)
 
 	for column, title := range t.Cells() {
-		if len(title) > longestTitle {
-			continue
-		}
-		if r, ok := roleOfTitle[titleNoise.ReplaceAllString(strings.ToLower(title), "")]; ok {
+		if r := roleOf(title); r != "" {
 			t.columns[r] = append(t.columns[r], column)
 		}
 	}
@@ -103,58 +95,100 @@ func titlesAt(text string, separator byte) *titles {
 
 // findTitles returns nil unless a line is a row of titles.
 func findTitles(text string) (best *titles) {
+	// The keys of a line of JSON, such as "chrom" and "pos", are no titles.
 	if strings.HasPrefix(strings.TrimSpace(text), "{") {
 		return nil
 	}
 
 	for _, separator := range []byte(idlist.Separators) {
 		t := titlesAt(text, separator)
-		firstWord, _, _ := strings.Cut(text, " ")
-		splitsTitle := separator == ' ' && best != nil && strings.IndexByte(firstWord, best.separator) >= 0
-		if splitsTitle || (!t.areTitles() && !defaultTitles.MatchString(text)) {
+		if !t.areTitles() && !defaultTitles.MatchString(text) {
 			continue
 		}
-		if best == nil || len(t.columns) > len(best.columns) || (best.Len() == 1 && len(t.columns) == len(best.columns)) {
+		if best == nil || t.areBetterThan(best) {
 			best = t
 		}
 	}
 	return best
 }
 
+// areBetterThan compares two ways to split one line.
+func (t *titles) areBetterThan(other *titles) bool {
+	// In "Gene,Variant ID,Ref allele", the spaces are within the titles.
+	firstWord, _, _ := strings.Cut(t.Text, " ")
+	if t.separator == ' ' && strings.IndexByte(firstWord, other.separator) >= 0 {
+		return false
+	}
+
+	// A separator that the line lacks leaves it whole. Another is then at least as likely.
+	if len(t.columns) == len(other.columns) {
+		return other.Len() == 1
+	}
+	return len(t.columns) > len(other.columns)
+}
+
 // areTitles tells titles from a sentence, and from a row with a value such as SNP.
 func (t *titles) areTitles() bool {
-	if t.siteRoles() > 2 || (t.has(chromRole) && t.has(posRole) && t.has(allelesRole)) {
+	// No row and no sentence names so many parts of a variant.
+	if t.siteRoles() > 2 || t.haveAll(chromRole, posRole, allelesRole) {
 		return true
 	}
 
-	isSentence := t.separator == ' ' && !t.IsQuoted && t.siteRoles() < 2 && t.column(wholeRole) != 0
-	return len(t.columns) > 0 && !t.haveValues() && !isSentence
+	if len(t.columns) == 0 || t.haveValues() {
+		return false
+	}
+	return !t.areSentence()
 }
 
+// areSentence reports whether the line is prose with a word that may be a title, as "The position is unknown".
+func (t *titles) areSentence() bool {
+	if t.separator != ' ' || t.IsQuoted {
+		return false
+	}
+	return t.siteRoles() < 2 && t.column(wholeRole) != 0
+}
+
+// haveValues reports whether the line has a cell that only a row would have.
 func (t *titles) haveValues() bool {
-	return strings.ContainsAny(t.Cell(0)+t.Cell(1), "0123456789") ||
-		slices.ContainsFunc(t.Cells(), func(cell string) bool { return isNumber(cell) || wholeVariant.MatchString(cell) })
+	// A row begins with a chromosome, a position or a numbered name. Later titles may have digits, as log2FC has.
+	if strings.ContainsAny(t.Cell(0)+t.Cell(1), "0123456789") {
+		return true
+	}
+	return slices.ContainsFunc(t.Cells(), isNumber) || slices.ContainsFunc(t.Cells(), wholeVariant.MatchString)
 }
 
 // titlesAbove returns nil unless the row below proves that some words are titles, as R writes them without quotes.
 func titlesAbove(text, below string) *titles {
-	isVariant := func(cell string) bool { return rankOf(cell) > unranked } // slow for a wide row
-
 	for _, separator := range []byte(idlist.Separators) {
 		t := titlesAt(text, separator)
 		row, _ := idlist.CutRow(below, separator)
 
-		isSite := row.Len() > 4 && isNumber(row.Cell(1))
-		isNumbered := row.Len() == t.Len()+1 && isNumber(row.Cell(0)) &&
-			(t.has(wholeRole) || slices.ContainsFunc(row.Cells(), isVariant))
-		isTitled := row.Len() == t.Len() && t.column(wholeRole) > 0 &&
-			slices.IndexFunc(row.Cells(), wholeVariant.MatchString) == t.column(wholeRole)
-
-		if (isNumbered || isTitled) && !isSite {
+		// In "7 100 rs1 A C", the first number is a chromosome, and the line above may be any caption.
+		if row.Len() > 4 && isNumber(row.Cell(1)) {
+			continue
+		}
+		if t.areAboveNumberedRow(row) || t.areAboveTheirVariant(row) {
 			return t
 		}
 	}
 	return nil
+}
+
+// areAboveNumberedRow is true of "marker" above "1 rs699".
+func (t *titles) areAboveNumberedRow(row idlist.Row) bool {
+	if row.Len() != t.Len()+1 || !isNumber(row.Cell(0)) {
+		return false
+	}
+	return t.has(wholeRole) || slices.ContainsFunc(row.Cells(), isRanked)
+}
+
+// areAboveTheirVariant is true of "sample rsid" above "Ann rs699".
+func (t *titles) areAboveTheirVariant(row idlist.Row) bool {
+	column := t.column(wholeRole)
+	if row.Len() != t.Len() || column <= 0 {
+		return false
+	}
+	return slices.IndexFunc(row.Cells(), wholeVariant.MatchString) == column
 }
 
 // named returns the column with a title, or -1.
@@ -183,6 +217,10 @@ func (t *titles) column(r role) int {
 
 func (t *titles) has(r role) bool { return len(t.columns[r]) > 0 }
 
+func (t *titles) haveAll(roles ...role) bool {
+	return !slices.ContainsFunc(roles, func(r role) bool { return !t.has(r) })
+}
+
 // siteRoles counts the roles that are parts of a variant.
 func (t *titles) siteRoles() (n int) {
 	for _, r := range []role{chromRole, posRole, refRole, altRole, unorderedRole} {
@@ -195,9 +233,17 @@ func (t *titles) siteRoles() (n int) {
 
 // haveFixedOrder reports whether the titles agree with a format that needs none.
 func (t *titles) haveFixedOrder() bool {
+	// Those formats have no names of rows, and tell which allele is the reference.
+	if t.Cell(0) == "" || t.has(unorderedRole) {
+		return false
+	}
+
+	// ANNOVAR has an end before ref, and VCF an ID. Only these two may have further columns.
 	ref := 2
-	if t.column(endRole) == 2 || t.column(idRole) == 2 || t.column(wholeRole) == 2 {
+	if slices.Contains([]int{t.column(endRole), t.column(idRole), t.column(wholeRole)}, 2) {
 		ref = 3
+	} else if len(t.Cells()) > 4 {
+		return false
 	}
 
 	for r, column := range map[role]int{chromRole: 0, posRole: 1, refRole: ref, altRole: ref + 1} {
@@ -205,27 +251,5 @@ func (t *titles) haveFixedOrder() bool {
 			return false
 		}
 	}
-	return t.Cell(0) != "" && !t.has(unorderedRole) && (ref == 3 || len(t.Cells()) <= 4)
-}
-
-// doubt returns an error if one of some roles has several columns.
-func (t *table) doubt(roles ...role) (err error) {
-	for _, p := range t.parts() {
-		if c := t.columns[p.role]; len(c) > 1 && slices.Contains(roles, p.role) {
-			*p.column = unknownColumn
-			err = fmt.Errorf("both '%s' and '%s' may hold %s", t.Cell(c[0]), t.Cell(c[1]), p.role)
-		}
-	}
-	return err
-}
-
-// markMissing returns the roles that a position with two alleles still needs, and marks their columns as unknown.
-func (t *table) markMissing() (missing []string) {
-	for _, p := range t.parts() {
-		if *p.column < 0 && slices.Contains([]*int{&t.chrom, &t.pos, &t.ref, &t.alt}, p.column) {
-			*p.column = unknownColumn
-			missing = append(missing, string(p.role))
-		}
-	}
-	return missing
+	return true
 }

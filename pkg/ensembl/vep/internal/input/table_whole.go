@@ -48,13 +48,12 @@ func rankOf(cell string) rank {
 	return unranked
 }
 
-// A gene's column has a title such as gene or symbol, and a transcript's one such as transcript, refseq or feature.
-var (
-	geneTitle       = regexp.MustCompile(`(?i)(?:^|[^a-z])gene(?:s|name|id)?(?:$|[^a-z])|symbol`)
-	transcriptTitle = regexp.MustCompile(
-		`(?i)(?:transcript|refseq|^feature)(?:.?(?:stable|id|name|accession|version|mrna))*$`)
-	transcriptCell = regexp.MustCompile(`^(?:ENS[A-Z]*T|[NX][MR]_)\d+(?:\.\d+)?$`)
-)
+func isRanked(cell string) bool { return rankOf(cell) > unranked }
+
+// standsAlone reports whether a name needs neither a gene nor a transcript.
+func (r rank) standsAlone() bool { return r == idRank || r == genomeRank }
+
+var transcriptCell = regexp.MustCompile(`^(?:ENS[A-Z]*T|[NX][MR]_)\d+(?:\.\d+)?$`)
 
 // wholeColumns holds the columns from which a row's variant is picked.
 type wholeColumns struct {
@@ -68,33 +67,40 @@ type wholeColumns struct {
 
 var errOnlyParts = errors.New("the titles name only parts of a variant")
 
-// chooseWhole looks for the columns that hold whole variants.
+// chooseWhole looks for the columns that hold whole variants. It returns nil if the rows are to be read as they are.
 func (t *table) chooseWhole(first idlist.Row) (*table, error) {
 	t.whole = slices.IndexFunc(t.Cells(), func(title string) bool { return title != "" })
 	if t.whole < 0 {
 		return nil, nil
 	}
-	if !geneTitle.MatchString(t.Cell(t.whole)) { // CA2 is a gene, too
+
+	// The first column may hold the variants under any title but a gene's: CA2 looks like an ID of ClinGen.
+	if !geneTitle.MatchString(t.Cell(t.whole)) {
 		t.variants = []int{t.whole}
 		t.align(first)
 	}
 
-	leading := rankOf(t.cell(first, t.whole))
-	hasRowNames := t.whole > 0 || (first.IsQuoted && first.MayHaveName(t.Row))
-	hasParts := t.siteRoles() > 1 || (len(t.columns) == 0 && len(t.Cells()) > 3)
-
-	switch {
-	case t.isAligned && (leading == idRank || leading == genomeRank):
+	// Beside a leading rs699 or 7-100-A-C, the other columns only describe the variant.
+	if t.isAligned && rankOf(t.cell(first, t.whole)).standsAlone() {
 		return t, nil
-	case t.isAligned || t.whole == t.column(wholeRole):
-	case hasParts && t.haveFixedOrder() && !first.MayHaveName(t.Row):
-		return nil, nil
-	case hasParts && (len(t.columns) > 0 || hasRowNames):
-		return nil, errOnlyParts
-	case t.has(wholeRole):
-		t.whole = t.column(wholeRole)
-	default:
-		t.whole = max(t.whole, t.column(idRole))
+	}
+
+	beginsWithVariant := t.isAligned || t.whole == t.column(wholeRole)
+	if !beginsWithVariant && t.mayHaveParts() {
+		// "Chr, Coordinate, From, To" is read as a list is.
+		if t.haveFixedOrder() && !first.MayHaveName(t.Row) {
+			return nil, nil
+		}
+
+		// In any other order, the user must say which column is which.
+		hasRowNames := t.whole > 0 || (first.IsQuoted && first.MayHaveName(t.Row))
+		if len(t.columns) > 0 || hasRowNames {
+			return nil, errOnlyParts
+		}
+	}
+
+	if !beginsWithVariant {
+		t.whole = t.likeliestColumn()
 	}
 
 	t.sortColumns()
@@ -103,77 +109,127 @@ func (t *table) chooseWhole(first idlist.Row) (*table, error) {
 	return t, err
 }
 
+// mayHaveParts reports whether the columns may hold a position and alleles, also under R's titles V1 to V4.
+func (t *titles) mayHaveParts() bool {
+	if len(t.columns) == 0 {
+		return len(t.Cells()) > 3
+	}
+	return t.siteRoles() > 1
+}
+
+// likeliestColumn returns the column that is read if no cell of a row looks like a variant.
+func (t *table) likeliestColumn() int {
+	if t.has(wholeRole) {
+		return t.column(wholeRole)
+	}
+	return max(t.whole, t.column(idRole))
+}
+
+func isReferenceTitle(title string) bool {
+	return geneTitle.MatchString(title) || transcriptTitle.MatchString(title)
+}
+
+// sortColumns fills wholeColumns by the titles.
 func (t *table) sortColumns() {
 	t.variants = nil
 	for column, title := range t.Cells() {
-		followsReference := column > 0 &&
-			(geneTitle.MatchString(t.Cell(column-1)) || transcriptTitle.MatchString(t.Cell(column-1)))
 		_, isTitled := slices.BinarySearch(t.columns[wholeRole], column)
 		isProved := t.isAligned && column == t.whole
 
 		switch {
-		case transcriptTitle.MatchString(title) && !isProved:
+		case isProved: // even under the title Transcript, as NM_1.2:c.4G>A may stand
+			t.variants = append(t.variants, column)
+		case transcriptTitle.MatchString(title):
 			t.transcripts = append(t.transcripts, column)
 		case geneTitle.MatchString(title):
 			t.genes = append(t.genes, column)
-		case isTitled || isProved:
+		case isTitled:
 			t.variants = append(t.variants, column)
-		case followsReference || !t.has(wholeRole):
+		case !t.has(wholeRole): // no title tells, so any column may have the variant
+			t.spares = append(t.spares, column)
+		case isReferenceTitle(t.Cell(column - 1)): // a change often follows its gene, under any title
 			t.spares = append(t.spares, column)
 		}
 	}
 }
 
-// pick returns the most exact name in a row, and whether that is a variant. Two equally exact names are an error.
-func (t *table) pick(row idlist.Row, shift int) (name string, fits bool, err error) {
+// mostExact returns the column of a row's most exact name, and its rank. Two equally exact names are an error.
+func (t *table) mostExact(row idlist.Row, shift int) (chosen int, best rank, err error) {
 	value := func(column int) string { return cleanCell(row.Cell(column + shift)) }
-	chosen, best := t.whole, unranked
+	chosen = t.whole
 
 	for _, column := range t.variants {
-		switch r := rankOf(value(column)); {
-		case r > best:
+		r := rankOf(value(column))
+		if r == unranked || r < best {
+			continue
+		}
+
+		if r > best {
 			chosen, best = column, r
 			err = nil
-		case r == best && r > unranked && value(column) != value(chosen):
+		} else if value(column) != value(chosen) {
 			err = fmt.Errorf("the columns '%s' and '%s' hold different variants, and only one can be read",
 				t.nameOf(chosen), t.nameOf(column))
 		}
 	}
+
+	// A sample such as P53L may look like a variant. So under an unknown title, only c.4G>A displaces another name.
 	for _, column := range t.spares {
-		if r := rankOf(value(column)); r > best && (best == unranked || r == bareCodingRank) {
+		r := rankOf(value(column))
+		isCredible := best == unranked || r == bareCodingRank
+		if r > best && isCredible {
 			chosen, best = column, r
 			err = nil
 		}
 	}
-	if t.isAligned && best > unranked {
+	return chosen, best, err
+}
+
+// pick returns the most exact name in a row, with its gene or transcript, and whether that is a variant.
+func (t *table) pick(row idlist.Row, shift int) (name string, fits bool, err error) {
+	chosen, best, err := t.mostExact(row, shift)
+	name, fits = cleanCell(row.Cell(chosen+shift)), best > unranked
+	if t.isAligned && fits {
 		t.readNames = lists.AppendNew(t.readNames, chosen)
 	}
-
-	name = value(chosen)
-	if name == "" || best == idRank || best == genomeRank {
-		return name, best > unranked, err
+	if name == "" || best.standsAlone() {
+		return name, fits, err
 	}
 
-	mayReadNext := t.isAligned && (!t.isChosen || slices.Contains(t.variants, chosen+1))
-	if protein := value(chosen + 1); mayReadNext && best >= bareCodingRank && strings.HasPrefix(protein, "p.") {
-		name += " " + protein // it is compared with the result
+	// The p.V2I beside c.4G>A is compared with the result.
+	next := cleanCell(row.Cell(chosen + 1 + shift))
+	hasProtein := best >= bareCodingRank && strings.HasPrefix(next, "p.")
+	if hasProtein && t.mayRead(chosen+1) {
+		name += " " + next
 		t.readNames = lists.AppendNew(t.readNames, chosen+1)
 	}
 
+	// The gene in ARSA:c.4G>A must not hide the row's transcript.
 	gene, transcript := t.references(row, shift)
 	if gene != "" {
 		name = strings.TrimPrefix(strings.TrimPrefix(name, gene+":"), gene+" ")
 	}
 
-	reference, isWhole := cmp.Or(transcript, gene), wholeVariant.MatchString(name)
-	if isWhole || reference == "" {
-		return name, isWhole, err
+	if wholeVariant.MatchString(name) {
+		return name, true, err
 	}
-	return reference + " " + name, best > unranked, err
+
+	reference := cmp.Or(transcript, gene)
+	if reference == "" {
+		return name, false, err
+	}
+	return reference + " " + name, fits, err
 }
 
-// references returns a row's gene and transcript. A bare change counts on the transcript, or else on the gene. Unless
-// the user has chosen the columns, an accession is a transcript under any title.
+// mayRead reports whether a column may add to a row's variant. If the user has chosen the columns, no other may.
+func (t *table) mayRead(column int) bool {
+	if t.isChosen {
+		return slices.Contains(t.variants, column)
+	}
+	return t.isAligned
+}
+
+// references returns a row's gene and transcript. A bare change counts on the transcript, or else on the gene.
 func (t *table) references(row idlist.Row, shift int) (gene, transcript string) {
 	first := func(columns []int) (value string) {
 		for _, column := range columns {
@@ -183,25 +239,39 @@ func (t *table) references(row idlist.Row, shift int) (gene, transcript string) 
 	}
 
 	gene, transcript = first(t.genes), first(t.transcripts)
-	if i := slices.IndexFunc(row.Cells(), transcriptCell.MatchString); i >= shift && transcript == "" && !t.isChosen {
-		transcript = row.Cell(i)
-		if t.isAligned {
-			t.readAccessions = lists.AppendNew(t.readAccessions, i-shift)
-		}
+	if transcript != "" || t.isChosen {
+		return gene, transcript
 	}
-	return gene, transcript
+
+	// An accession such as NM_1.2 is a transcript under any title, but not as the name of a row.
+	accession := slices.IndexFunc(row.Cells(), transcriptCell.MatchString)
+	if accession < shift {
+		return gene, ""
+	}
+
+	if t.isAligned {
+		t.readAccessions = lists.AppendNew(t.readAccessions, accession-shift)
+	}
+	return gene, row.Cell(accession)
 }
 
-// wholeVariant returns a row's variant. A list with a title may also have variants of several cells.
+// wholeVariant returns a row's variant. text is the whole row.
 func (t *table) wholeVariant(text string, row idlist.Row) (string, error) {
 	name, fits, err := t.pick(row, t.shift)
 	isEven := len(row.Cells()) <= t.Len()+t.shift
-	isRow := isEven && fits && strings.IndexByte(text, t.separator) >= 0
 
-	switch {
-	case !t.isChosen && (row.Len() == 1 || (t.whole+t.shift == 0 && !isRow)):
+	// A list below a title may have variants of several cells, such as 7 100 A C.
+	hasSeparator := strings.IndexByte(text, t.separator) >= 0
+	isRow := isEven && fits && hasSeparator
+	mayBeListed := row.Len() == 1 || (t.whole+t.shift == 0 && !isRow)
+	if mayBeListed && !t.isChosen {
 		return text, nil
-	case name == "" || name[0] == '#' || (!isEven && !fits):
+	}
+
+	// A name with # would pass for a comment, and get no error.
+	isMissing := name == "" || name[0] == '#'
+	isShifted := !isEven && !fits
+	if isMissing || isShifted {
 		return "", errors.New("its column of variants is empty or shifted")
 	}
 	return name, err
