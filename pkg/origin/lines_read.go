@@ -107,7 +107,7 @@ func readLines(header http.Header, body io.Reader, e *apispec.Endpoint) (*lineRe
 	begin, _ = in.Peek(min(in.Buffered(), 4))
 	if string(begin) == "PK\x03\x04" || string(begin) == "\xd0\xcf\x11\xe0" {
 		return nil, bodyError{fault: "is not text, but an Excel workbook or an archive. Save the variants as CSV or as " +
-			"text with tabs, or unpack the archive"}
+			"text with tabs, or unpack the archive. The page Annotate of an edge reads .xlsx workbooks as they are"}
 	}
 
 	if mark, other := markOf(begin); other {
