@@ -45,8 +45,9 @@ type asset struct {
 var mediaTypes = map[string]string{".css": "text/css; charset=utf-8", ".js": "text/javascript; charset=utf-8",
 	".svg": "image/svg+xml"}
 
-// commentLine is a comment of one whole line. Browsers get an empty line, so that errors keep their line numbers.
-var commentLine = regexp.MustCompile(`(?m)\n *(?:// .*|/\*\* .* \*/)$`)
+// forReaders matches what only readers of a script need: a line that has only a comment or a part of one, and the
+// indentation of any other. Browsers get the same number of lines, so that errors keep their line numbers.
+var forReaders = regexp.MustCompile(`(?m)^ *(?://|/\*\*| \*/?)(?: .*)?$|^ +`)
 
 // sharedLists holds the JSON of the modules whose lists Go reads too. Not every browser imports JSON, so it is served
 // as a script, in place of the file of that name.
@@ -72,7 +73,9 @@ func newAssets() (*assets, error) {
 			text = []byte("export default " + lists)
 		}
 
-		text = commentLine.ReplaceAll(text, []byte("\n"))
+		if path.Ext(name) == ".js" {
+			text = forReaders.ReplaceAll(text, nil)
+		}
 		fmt.Fprintf(sum, "%s %d\n%s", name, len(text), text)
 
 		zipped := sync.OnceValue(func() []byte { return zipAsset(text) })
