@@ -83,7 +83,13 @@ export class Choice {
   }
 
   lacking = () => this.needed().find((role) => !(role in this.at));
-  cut = (text, line) => cutTyped(text, this.table.separator, line);
+
+  /** cut splits a row. A footnote stays one cell, or one of its words would be sent in place of a variant. */
+  cut(text, line) {
+    const {separator} = this.table;
+    const typed = cutTyped(text, separator, line);
+    return text.includes(separator) || this.fits(typed) ? typed : cutRow(text, separator, line);
+  }
 
   /** fits reports whether a row seems to have a variant in the chosen columns. */
   fits(row) {

@@ -1,6 +1,6 @@
 // Reads the rows of a table from the lines of an input.
 import {lineGroups} from './annotate-file.js';
-import {findTitles, roleOf} from './annotate-titles.js';
+import {findTitles, fallbackRoleOf} from './annotate-titles.js';
 import {isComment} from './list.js';
 
 const mostLinesOfRow = 100;
@@ -64,7 +64,7 @@ export function rowReader(choice) {
     if (order) [row.cells, row.untrimmed] = [row.cells, row.untrimmed].map(reordered);
     if (choice.fits(row)) return [row];
 
-    const later = row.cells.some(roleOf) && findTitles(row.text);
+    const later = row.cells.some(fallbackRoleOf) && findTitles(row.text);
     if (row.text === titleLine) order = null;
     else if (later?.siteRoles >= 3) order = orderIn([...Array(shift).fill(''), ...later.titles.cells]);
     else return [row];
@@ -72,7 +72,7 @@ export function rowReader(choice) {
   }
 
   function orderIn(later) {
-    const withRole = (role) => later.findIndex((title) => role && roleOf(title) === role);
+    const withRole = (role) => later.findIndex((title) => role && fallbackRoleOf(title) === role);
     return titles.map((title, i) => (later.includes(title) ? later.indexOf(title) : withRole(choice.roles[i])));
   }
   return (lines, moreFollow) => cut(lines, moreFollow).flatMap(read);
@@ -83,4 +83,19 @@ export async function* rowGroups(input, signal) {
   const read = rowReader(input.choice);
   for await (const lines of lineGroups(input, signal)) yield read(lines, true);
   yield read([]);
+}
+
+/** listLines is like lineGroups for a list. A sheet's row with a line break in a cell becomes one line, its last. */
+export async function* listLines(input, signal) {
+  let start = '';
+
+  // A sheet has quotes only around cells, and doubled within them.
+  function join(line) {
+    const text = start + line;
+    const isOpen = text.split('"').length % 2 === 0;
+    start = isOpen ? `${text} ` : '';
+    return isOpen ? '' : text;
+  }
+
+  for await (const lines of lineGroups(input, signal)) yield input.isSheet ? lines.map(join) : lines;
 }

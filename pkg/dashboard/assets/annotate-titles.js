@@ -1,5 +1,6 @@
 // Proposes the roles of a table's columns by their titles. The files table_*.go of pkg/ensembl/vep/internal/input have
 // the same rules under the same names, with their reasons.
+import {withoutAssemblies} from './annotate-assembly.js';
 import {allele, Choice, cutTyped, isBases, isNumber, rankOf, ranks, standsAlone} from './annotate-choice.js';
 import {valueOf, wholeNumber, wholeVariant} from './annotate-choice.js';
 import vocabulary from './column-titles.js';
@@ -16,16 +17,26 @@ const rolesByTitle = (roles) =>
   new Map(Object.entries(roles).flatMap(([role, titles]) => titles.map((title) => [title, role])));
 
 const roleOfTitle = rolesByTitle(vocabulary.roles);
+const roleOfFallback = rolesByTitle(vocabulary.fallbacks);
 const titleNoise = RegExp(vocabulary.noise, 'gu');
 const defaultTitles = RegExp(vocabulary.default);
 const standardTitles = RegExp(vocabulary.standard, 'i');
 const geneTitle = RegExp(vocabulary.gene, 'i');
 const transcriptTitle = RegExp(vocabulary.transcript, 'i');
 
-/** roleOf returns the role that a title names, if any. */
-export function roleOf(title) {
+const withoutNoise = (title) => title.toLowerCase().replace(titleNoise, '');
+
+function roleOf(title) {
   if (title.length > longestTitle) return undefined;
-  return roleOfTitle.get(title.toLowerCase().replace(titleNoise, ''));
+  return roleOfTitle.get(withoutNoise(title));
+}
+
+/** fallbackRoleOf returns the role that a title names, if any. It also knows titles such as POS_b37. */
+export function fallbackRoleOf(title) {
+  if (title.length > longestTitle) return undefined;
+
+  const word = withoutNoise(withoutAssemblies(title));
+  return roleOfTitle.get(word) ?? roleOfFallback.get(word);
 }
 
 const isWhole = (cell) => wholeVariant.test(cell);
@@ -67,6 +78,7 @@ class Table {
   at = {}; // the proposed column of each role; `whole` holds whole variants
   shift = 0; // 1 if each row begins with a name that has no title
   isAligned = false; // a row has proved shift
+  lacksRowNames = false; // a further cell is a remark
 
   // Whole variants are proposed from these columns.
   references = []; // by column: 'gene' or 'transcript'
@@ -78,13 +90,21 @@ class Table {
     this.separator = separator;
     this.titles = cutRow(text, separator, line, Infinity);
 
+    this.addRoles(roleOf);
+    if (!this.has('variant')) this.addRoles(fallbackRoleOf);
+    this.siteRoles = [...parts, unordered].filter((role) => this.has(role)).length;
+  }
+
+  // addRoles gives columns to the roles that have none.
+  addRoles(findRole) {
+    const taken = new Set(this.roles.keys());
+
     this.titles.cells.forEach((title, column) => {
-      const role = roleOf(title);
-      if (!role) return;
+      const role = findRole(title);
+      if (!role || taken.has(role)) return;
       this.roles.set(role, [...(this.roles.get(role) ?? []), column]);
       this.at[role] ??= column;
     });
-    this.siteRoles = [...parts, unordered].filter((role) => this.has(role)).length;
   }
 
   has = (role) => role in this.at;
@@ -114,7 +134,7 @@ class Table {
 
   haveValues() {
     const {cells} = this.titles;
-    if (/\d/.test(cells.slice(0, 2).join())) return true;
+    if (/\d/.test(cells.slice(0, 2).map(withoutAssemblies).join())) return true;
     return cells.some(isNumber) || cells.some(isWhole);
   }
 
@@ -249,6 +269,7 @@ class Table {
 
   /** propose returns the role of each column, or null if only the values can tell. A role in doubt gets no column. */
   propose(rows) {
+    this.lacksRowNames = this.ruleOutRowNames(rows);
     const hasColumns = this.findColumns(rows[0]);
     if (!hasColumns) return null;
 
@@ -315,7 +336,32 @@ class Table {
   }
 
   mayHaveName(row) {
-    return this.titles.cell(0) !== '' && row.cells.length > this.titles.width;
+    if (this.lacksRowNames || this.titles.cell(0) === '') return false;
+    return row.cells.length > this.titles.width;
+  }
+
+  ruleOutRowNames(rows) {
+    const [asTitled, shifted] = [0, 1].map((shift) => this.countFitting(rows, shift));
+    if (shifted > asTitled) return false;
+
+    const isFilledUp = this.titles.cells.length > this.titles.width;
+    if (asTitled > shifted && (isFilledUp || this.siteRoles > 1)) return true;
+    return !this.areMostlyLonger(rows);
+  }
+
+  countFitting(rows, shift) {
+    const tests = {pos: holdsPosition, variant: rankOf};
+    const roles = ['pos', 'variant', 'ref', 'alt', 'alleles', unordered].filter(this.has);
+    const fitting = (role) => rows.filter((row) => (tests[role] ?? holdsBases)(row.cell(this.at[role] + shift)));
+    return roles.flatMap(fitting).length;
+  }
+
+  areMostlyLonger(rows) {
+    const {cells, width} = this.titles;
+    const isFootnote = (row) => row.width <= 1 || row.cells.length < width;
+    const judged = rows.filter((row) => !isFootnote(row));
+    const longer = judged.filter((row) => row.cells.length > cells.length || row.width > width);
+    return 2 * longer.length > judged.length;
   }
 
   /** fits reports whether a row has a variant in the table's columns, if these are shifted. */

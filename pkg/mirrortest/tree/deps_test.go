@@ -55,6 +55,7 @@ internal/collection/lists:
 internal/testkit/badday: apispec
 internal/testkit/logtest:
 internal/testkit/madetable:
+internal/testkit/madevariants:
 internal/transport/madeup:
 internal/genomics/martquery: apispec github.com/klauspost/compress
 internal/transport/noproxy: apispec

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"mirrornet/cmd/origin/internal/vepflags"
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/words"
 )
@@ -66,7 +68,8 @@ var likelyOtherAssembly = map[string]string{"GRCh38": "GRCh37", "GRCh37": "GRCh3
 // explainAssembly tells of a lift, and advises one if the variants seem to be of another assembly.
 func (cfg *config) explainAssembly(ctx context.Context, report *summary) error {
 	named := cfg.options.given().Get("input_assembly")
-	isDoubted := cmp.Or(report.codes[assemblyCode], &codeCount{}).lines > 0
+	doubts := cmp.Or(report.codes[assemblyCode], &codeCount{})
+	isDoubted := doubts.lines > 0
 	if named == "" && !isDoubted {
 		return nil
 	}
@@ -93,15 +96,27 @@ func (cfg *config) explainAssembly(ctx context.Context, report *summary) error {
 		report.assemblyAdvice = fmt.Sprintf(doubt, lift.Name) + "Correct or remove --input-assembly."
 		return nil
 	}
-	report.assemblyAdvice = fmt.Sprintf(doubt, species.Assembly) + cfg.adviseLift(liftover)
+	report.assemblyAdvice = fmt.Sprintf(doubt, species.Assembly) + cfg.adviseLift(liftover, doubts.examples)
 	return nil
 }
 
+var titleDoubt = regexp.MustCompile(`^The title '.*' names ([\w-]+),`)
+
+// assemblyOfTitle returns the assembly that the title of a table names, according to some warnings, or "".
+func assemblyOfTitle(doubts []ensembl.Notice) string {
+	for _, doubt := range doubts {
+		if match := titleDoubt.FindStringSubmatch(doubt.Message); match != nil {
+			return match[1]
+		}
+	}
+	return ""
+}
+
 // adviseLift names the flag that lifts variants, and the load if their mapping is missing.
-func (cfg *config) adviseLift(liftover *assembly.Liftover) string {
+func (cfg *config) adviseLift(liftover *assembly.Liftover, doubts []ensembl.Notice) string {
 	species := cfg.loaded.Species
-	other, isKnown := likelyOtherAssembly[species.Assembly]
-	if !isKnown {
+	other := cmp.Or(assemblyOfTitle(doubts), likelyOtherAssembly[species.Assembly])
+	if other == "" {
 		return "To lift them, name their assembly with --input-assembly."
 	}
 

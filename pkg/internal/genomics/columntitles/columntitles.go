@@ -16,6 +16,10 @@ var JSON string
 type Vocabulary struct {
 	// Roles lists the titles of each role, in lower case and without noise.
 	Roles map[string][]string
+	// Fallbacks is like Roles, for titles that count only if the table has no better one.
+	Fallbacks map[string][]string
+	// Assemblies has a pattern for the words by which titles and names of files refer to each common assembly.
+	Assemblies map[string]string
 
 	// Noise matches bcftools' [1], an assembly, the suffix of a repeated title, and punctuation. It spares the marks
 	// that end the error values #REF! and #NAME?.

@@ -85,8 +85,10 @@ func TestLengthsThatProveAnotherAssembly(t *testing.T) {
 
 func TestVerdictOfReferenceAlleles(t *testing.T) {
 	for counts, want := range map[tally][2]bool{ // another assembly, and this one
-		{2, 2, 2}: {false, false}, {3, 3, 1}: {true, false}, {4, 4, 1}: {false, true}, {5, 3, 3}: {true, false},
-		{6, 3, 3}: {false, false}, {6, 2, 2}: {false, false}, {7, 2, 2}: {false, true},
+		{2, 2, 2, 0}: {false, false}, {3, 3, 1, 0}: {true, false}, {4, 4, 1, 0}: {false, true},
+		{5, 3, 3, 0}: {true, false}, {6, 3, 3, 0}: {false, false}, {6, 2, 2, 0}: {false, false},
+		{7, 2, 2, 0}: {false, true},
+		{8, 3, 3, 5}: {true, false}, {9, 3, 3, 6}: {false, false}, // with colons
 	} {
 		if got := [2]bool{counts.otherAssembly(), counts.fits()}; got != want {
 			t.Errorf("%+v: %v, want %v", counts, got, want)

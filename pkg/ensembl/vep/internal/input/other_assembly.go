@@ -3,9 +3,9 @@ package input
 import (
 	"context"
 	"errors"
-	"math/bits"
-	"regexp"
+	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"mirrornet/pkg/ensembl"
@@ -25,50 +25,116 @@ type tally struct {
 	checked    int
 	mismatches int
 	foreign    int // the mismatches at which the genome has no allele of the variant
+	lucky      int // the alleles that fit, but had two positions to fit at
+}
+
+// evidence is what the reference allele of one input says about the assembly.
+type evidence int
+
+const (
+	noEvidence evidence = iota
+	refFits
+	refFitsEither // NAME:POSITION:REF:ALT fits if it counts from 0 or from 1
+	refIsSwapped  // the genome has the alternative allele
+	refIsForeign  // the genome has no allele of the variant
+)
+
+func evidenceOf(v *variant.Variant) evidence {
+	switch {
+	case !v.RefChecked:
+		return noEvidence
+	case v.ContradictsGenome():
+		return misfit(v.Swapped)
+	case v.TwoReadings:
+		return refFitsEither
+	}
+	return refFits
+}
+
+func misfit(isSwapped bool) evidence {
+	if isSwapped {
+		return refIsSwapped
+	}
+	return refIsForeign
+}
+
+func tallyOf(all []evidence) (t tally) {
+	for _, e := range all {
+		switch e {
+		case noEvidence:
+			continue
+		case refFitsEither:
+			t.lucky++
+		case refIsSwapped:
+			t.mismatches++
+		case refIsForeign:
+			t.mismatches++
+			t.foreign++
+		}
+		t.checked++
+	}
+	return t
 }
 
 // otherAssembly reports whether most reference alleles are wrong. PLINK and tables of associations swap alleles on the
 // right assembly too. On another, chance makes only one mismatch in three look swapped.
 func (t tally) otherAssembly() bool {
-	return t.mismatches >= minMismatches && 2*t.mismatches > t.checked && 3*t.foreign >= t.mismatches
+	if t.mismatches < minMismatches || 3*t.foreign < t.mismatches {
+		return false
+	}
+
+	// With two positions to fit at, almost half of another assembly's alleles fit. So such a fit counts half.
+	fitting := t.checked - t.mismatches
+	return 2*t.mismatches > 2*fitting-t.lucky
 }
 
 // fits reports whether the genome mostly has an allele of the variants. On another assembly, it has none for half.
 func (t tally) fits() bool { return 3*t.foreign < t.checked }
 
+// AllelesDoubt returns the sentence for an input of which most reference alleles are wrong.
+func AllelesDoubt(data *source.Data) string {
+	if data.Lift != nil {
+		return fmt.Sprintf("Most reference alleles of this input differ from %s after the lift, so it is probably not of %s",
+			data.Version, data.Lift.Name)
+	}
+	return fmt.Sprintf("Most reference alleles of this input differ from %s, so it is probably of another assembly",
+		data.Version)
+}
+
 // WarnOfAssembly tells a variant that most reference alleles of its input are wrong.
 func (r *Reader) WarnOfAssembly(v *variant.Variant) {
-	switch {
-	case v.Lifted != 0:
-		v.Warn(variant.OtherAssembly,
-			"Most reference alleles of this input differ from %s after the lift, so it is probably not of %s",
-			r.Data.Version, r.Data.Lift.Name)
-	case v.RefChecked:
-		v.Warn(variant.OtherAssembly,
-			"Most reference alleles of this input differ from %s, so it is probably of another assembly",
-			r.Data.Version)
+	if v.Lifted != 0 || v.RefChecked {
+		v.Warn(variant.OtherAssembly, "%s", AllelesDoubt(r.Data))
 	}
 }
 
 // CheckAssembly warns all variants of a batch if most of their reference alleles are wrong.
 func (r *Reader) CheckAssembly(all []*variant.Variant) {
-	var t tally
+	found := slices.Clone(r.misfits)
 	for _, v := range all {
-		if v.RefChecked {
-			t.checked++
-		}
-		if v.ContradictsGenome() {
-			t.mismatches++
-		}
-		if v.ContradictsGenome() && !v.Swapped {
-			t.foreign++
-		}
+		found = append(found, evidenceOf(v))
 	}
 
-	if t.otherAssembly() {
+	if tallyOf(found).otherAssembly() {
 		for _, v := range all {
 			r.WarnOfAssembly(v)
 		}
+	}
+}
+
+// FailsOnWrongRef reports whether a line is in a form that gets an error, and no result, for a wrong reference allele.
+func FailsOnWrongRef(text string) bool {
+	if PlainSeparator(text) != 0 {
+		return false
+	}
+	return isGenomicName(text) || strings.Count(text, ":") == 3
+}
+
+// noteMisfit counts a name that is refused because the genome has other bases than its reference allele.
+func (r *Reader) noteMisfit(found, alt string) {
+	// An N of the genome contradicts nothing.
+	if found != "" && variant.IsACGT(found) {
+		r.misfits = append(r.misfits, misfit(found == alt))
 	}
 }
 
@@ -76,21 +142,23 @@ const (
 	// A stream's first sampleAll lines are sampled, and then one line in sampleEvery.
 	sampleAll   = 50
 	sampleEvery = 100
+
+	recentSamples = 64
 )
 
-// AssemblyChecker samples a stream in input order. The verdict on a line depends on the last 64 samples up to that
+// AssemblyChecker samples a stream in input order. The verdict on a line depends on the recent samples up to that
 // line, and not on how the lines are grouped.
 type AssemblyChecker struct {
-	sampler             *Reader
-	mismatches, foreign uint64 // a bit for each recent sample
-	samples             int
+	sampler *Reader
+	list    string // the endpoint's list field
+	recent  []evidence
 
 	mu      sync.Mutex
 	changes assemblyVerdicts
 }
 
 // NewAssemblyChecker returns a checker that reads lines as the workers of a request do.
-func NewAssemblyChecker(own source.Data, filter source.Filter, options Options) *AssemblyChecker {
+func NewAssemblyChecker(own source.Data, filter source.Filter, options Options, list string) *AssemblyChecker {
 	own.Recent, options.Strict = &source.RecentReads{}, false
 
 	// On the workers' source, the samples would read all bases ahead, and so on only one core.
@@ -98,11 +166,9 @@ func NewAssemblyChecker(own source.Data, filter source.Filter, options Options) 
 	if ok {
 		own.Source = databases.Only(database.Details{})
 	}
-	return &AssemblyChecker{sampler: &Reader{Data: &own, Filter: filter, Options: options, Genome: new(source.Window)}}
+	sampler := &Reader{Data: &own, Filter: filter, Options: options, Genome: new(source.Window)}
+	return &AssemblyChecker{sampler: sampler, list: list}
 }
-
-// startsWithPosition matches a sequence name and a position. Other lines would need a costly search.
-var startsWithPosition = regexp.MustCompile(`^\W*\w[\w.]*[\s:_,;"-]+\d`)
 
 // Inspect samples a group of lines. It implements [ensembl.Lines.Inspect].
 func (checker *AssemblyChecker) Inspect(ctx context.Context, lines []ensembl.Line) error {
@@ -111,50 +177,52 @@ func (checker *AssemblyChecker) Inspect(ctx context.Context, lines []ensembl.Lin
 			continue
 		}
 
-		v, err := checker.read(ctx, line)
+		found, err := checker.read(ctx, line)
 		reportedLater := errors.As(err, new(*ensembl.Error))
 		if err != nil && !reportedLater {
 			return err
 		}
-		if errors.Is(err, errNeitherFits) {
-			checker.add(line, true, true)
-		} else if v != nil && v.RefChecked {
-			checker.add(line, v.ContradictsGenome(), v.ContradictsGenome() && !v.Swapped)
+		if found != noEvidence {
+			checker.add(line, found)
 		}
 	}
 	return nil
 }
 
-// read returns the first variant of a line, or nil.
-func (checker *AssemblyChecker) read(ctx context.Context, line ensembl.Line) (*variant.Variant, error) {
-	text, err := checker.sampler.OrderedElement(ctx, line, "variants")
-	if err != nil || !startsWithPosition.MatchString(text) {
-		return nil, err
+// read returns the evidence of a line's first variant. A line with an error may have some too.
+func (checker *AssemblyChecker) read(ctx context.Context, line ensembl.Line) (evidence, error) {
+	r := checker.sampler
+	text, err := r.OrderedElement(ctx, line, checker.list)
+	if errors.Is(err, errNeitherFits) {
+		return refIsForeign, nil
 	}
 
-	r := checker.sampler
+	// Other lines would need a costly search.
+	if err != nil || !hasPosition(text) {
+		return noEvidence, err
+	}
+
 	r.Reset()
-	if err := r.Read(ctx, text, UsualFormat("variants"), IDLookup{}); err != nil {
-		return nil, err
+	if err := r.Read(ctx, text, UsualFormat(checker.list), IDLookup{}); err != nil {
+		return noEvidence, err
 	}
+	if len(r.misfits) > 0 {
+		return r.misfits[0], nil
+	}
+
 	if err := r.Validate(ctx); err != nil || len(r.All) == 0 {
-		return nil, err
+		return noEvidence, err
 	}
-	return r.All[0], nil
+	return evidenceOf(r.All[0]), nil
 }
 
-func (checker *AssemblyChecker) add(line ensembl.Line, isMismatch, isForeign bool) {
-	checker.samples++
-	checker.mismatches <<= 1
-	checker.foreign <<= 1
-	if isMismatch {
-		checker.mismatches |= 1
+func (checker *AssemblyChecker) add(line ensembl.Line, found evidence) {
+	if len(checker.recent) == recentSamples {
+		checker.recent = slices.Delete(checker.recent, 0, 1)
 	}
-	if isForeign {
-		checker.foreign |= 1
-	}
+	checker.recent = append(checker.recent, found)
 
-	t := tally{min(checker.samples, 64), bits.OnesCount64(checker.mismatches), bits.OnesCount64(checker.foreign)}
+	t := tallyOf(checker.recent)
 	now := undecided
 	switch {
 	case line.Unordered && !t.fits() && t.foreign >= minMismatches:

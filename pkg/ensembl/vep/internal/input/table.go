@@ -25,6 +25,9 @@ const (
 type TableOptions struct {
 	choice Choice
 
+	// Assembly is the genome's, with which the titles are compared. It is empty if the user has stated the input's.
+	Assembly string
+
 	Remark func(sentence string) // is told which columns are read
 	Offer  func(advice string)   // is told how to choose others
 	Titles func(cells string)    // is told the user's titles, and asks for [ensembl.Line.Row]
@@ -49,6 +52,7 @@ type tableReader struct {
 	titles    *titles // until their first row
 	inComment bool    // the titles may be a mere remark
 	table     *table
+	listDoubt string // the [ensembl.Line.Doubt] of rows that are read as a list
 
 	comment string  // the last comment above the rows, without its #
 	layout  *titles // the result of findLayout, if an option needs it
@@ -109,7 +113,10 @@ func (r *tableReader) next() (ensembl.Line, error) {
 
 	// The search for titles is slow, so a list or a VCF file pays for it only in its first lines.
 	isList := r.listed > mostLinesAbove
-	if isList || isBlank(line.Text) {
+	if isList {
+		return withDoubt(line, r.listDoubt), nil
+	}
+	if isBlank(line.Text) {
 		return line, nil
 	}
 
@@ -178,7 +185,7 @@ func (r *tableReader) readFirstRow(line ensembl.Line) (ensembl.Line, error) {
 
 	if r.table == nil {
 		r.listed++
-		return line, nil
+		return withDoubt(line, r.listDoubt), nil
 	}
 	return r.readRow(line), nil
 }
@@ -226,8 +233,15 @@ func (r *tableReader) beginTable(line *ensembl.Line) (err error) {
 		return nil
 	}
 
+	// Reading ahead would stall a client that waits for each result, so only a row in doubt does it.
+	if t.needFurtherRows(first) {
+		r.peek(judgedRows)
+	}
+	rows := r.firstRows(t, first)
+	t.lacksRowNames = t.ruleOutRowNames(rows)
+
 	if r.choice != nil {
-		r.latest, err = r.choice.table(t, r.firstRows(t, first))
+		r.latest, err = r.choice.table(t, rows)
 	} else {
 		r.latest, err = newTable(t, first)
 	}
@@ -235,7 +249,15 @@ func (r *tableReader) beginTable(line *ensembl.Line) (err error) {
 		return r.refuseTable(t, first, err.Error())
 	}
 
-	if r.latest != nil && !r.latest.isWholeMAF {
+	// The formats of a list begin with the chromosome and the position.
+	if r.latest == nil {
+		t.readClaims(r.Assembly)
+		r.listDoubt = t.doubtOf(1, 0)
+		return nil
+	}
+
+	r.latest.readClaims(r.Assembly)
+	if !r.latest.isWholeMAF {
 		r.table = r.latest
 	}
 	return nil
@@ -244,7 +266,7 @@ func (r *tableReader) beginTable(line *ensembl.Line) (err error) {
 // refuseTable returns the error that asks the user to choose the columns of the latest table.
 func (r *tableReader) refuseTable(t *titles, first idlist.Row, reason string) error {
 	// The message shows each title beside its own value, also if the rows have names.
-	if !r.latest.isAligned && first.MayHaveName(t.Row) {
+	if !r.latest.isAligned && t.mayHaveName(first) {
 		r.latest.shift = 1
 	}
 
@@ -342,5 +364,5 @@ func (r *tableReader) readRow(line ensembl.Line) ensembl.Line {
 	}
 
 	line.Text, line.Unordered = text, t.isUnordered
-	return line
+	return withDoubt(line, t.positionDoubt(row))
 }

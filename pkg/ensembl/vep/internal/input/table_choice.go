@@ -70,10 +70,18 @@ func (c Choice) table(h *titles, rows []idlist.Row) (*table, error) {
 
 	fits := func(t *table) bool { return slices.ContainsFunc(rows, func(r idlist.Row) bool { return t.fits(r, 0) }) }
 	named, namedErr := c.apply(*titlesAt(`""`+string(h.separator)+h.Text, h.separator))
-	if err == nil && fits(plain) && (namedErr != nil || !fits(named) || len(rows[0].Cells()) <= len(h.Cells())) {
+	if err != nil || !fits(plain) {
+		return named, namedErr
+	}
+	if namedErr != nil || !fits(named) {
 		return plain, nil
 	}
-	return named, namedErr
+
+	// Columns that were chosen by number fit in both ways. Only the titles above them differ.
+	if h.lacksRowNames || len(rows[0].Cells()) <= len(h.Cells()) {
+		return plain, nil
+	}
+	return named, nil
 }
 
 // apply returns a table also with an error. It then lacks the columns at fault.

@@ -65,7 +65,7 @@ func newTable(h *titles, first idlist.Row) (*table, error) {
 	t.findVCFColumns()
 
 	// A whole row of MAF is an input format of its own.
-	if t.hasMAFOrder() && !first.MayHaveName(h.Row) {
+	if t.hasMAFOrder() && !h.mayHaveName(first) {
 		t.isWholeMAF, t.strand = true, -1
 		return t, nil
 	}

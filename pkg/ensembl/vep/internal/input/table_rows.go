@@ -71,7 +71,7 @@ func (t *table) align(row idlist.Row) {
 	}
 
 	fitsAsTitled := t.fits(row, 0)
-	fitsShifted := row.MayHaveName(t.Row) && t.fits(row, 1)
+	fitsShifted := t.mayHaveName(row) && t.fits(row, 1)
 	t.isAligned = fitsAsTitled || fitsShifted
 	if !fitsShifted {
 		return

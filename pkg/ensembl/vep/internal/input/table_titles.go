@@ -1,6 +1,8 @@
 package input
 
 import (
+	"cmp"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -35,7 +37,10 @@ const (
 // vocabulary is shared with annotate-titles.js of the dashboard, whose functions have the names of those here.
 var vocabulary = columntitles.Read()
 
-var roleOfTitle = rolesByTitle(vocabulary.Roles)
+var (
+	roleOfTitle    = rolesByTitle(vocabulary.Roles)
+	roleOfFallback = rolesByTitle(vocabulary.Fallbacks)
+)
 
 func rolesByTitle(titlesOfRoles map[string][]string) map[string]role {
 	roles := map[string]role{}
@@ -68,7 +73,21 @@ func roleOf(title string) role {
 	if len(title) > longestTitle {
 		return ""
 	}
-	return roleOfTitle[titleNoise.ReplaceAllString(strings.ToLower(title), "")]
+	return roleOfTitle[withoutNoise(title)]
+}
+
+// fallbackRoleOf is like roleOf, but also knows titles such as POS_b37 and "cDNA change".
+func fallbackRoleOf(title string) role {
+	if len(title) > longestTitle {
+		return ""
+	}
+
+	word := withoutNoise(withoutAssemblies(title))
+	return cmp.Or(roleOfTitle[word], roleOfFallback[word])
+}
+
+func withoutNoise(title string) string {
+	return titleNoise.ReplaceAllString(strings.ToLower(title), "")
 }
 
 // titles is the row of a table that names its columns.
@@ -78,6 +97,9 @@ type titles struct {
 	separator byte
 	columns   map[role][]int
 	isChosen  bool // the user has given the roles
+
+	lacksRowNames bool               // the first rows show that a further cell is a remark
+	claims        map[int]titleClaim // by column; only readClaims sets it
 }
 
 // titlesAt returns the roles that a line names between some separators.
@@ -90,7 +112,24 @@ func titlesAt(text string, separator byte) *titles {
 			t.columns[r] = append(t.columns[r], column)
 		}
 	}
+	t.addFallbacks()
 	return t
+}
+
+// addFallbacks gives columns to the roles that have none. So in "pos, pos_b37", the plain title is the position.
+func (t *titles) addFallbacks() {
+	// The rsIDs in "rsid, chr, pos_b37, ref, alt" hold on every assembly.
+	if t.has(wholeRole) {
+		return
+	}
+
+	fallbacks := map[role][]int{}
+	for column, title := range t.Cells() {
+		if r := fallbackRoleOf(title); r != "" && !t.has(r) {
+			fallbacks[r] = append(fallbacks[r], column)
+		}
+	}
+	maps.Copy(t.columns, fallbacks)
 }
 
 // findTitles returns nil unless a line is a row of titles.
@@ -151,7 +190,7 @@ func (t *titles) areSentence() bool {
 // haveValues reports whether the line has a cell that only a row would have.
 func (t *titles) haveValues() bool {
 	// A row begins with a chromosome, a position or a numbered name. Later titles may have digits, as log2FC has.
-	if strings.ContainsAny(t.Cell(0)+t.Cell(1), "0123456789") {
+	if hasDigit(withoutAssemblies(t.Cell(0)) + withoutAssemblies(t.Cell(1))) {
 		return true
 	}
 	return slices.ContainsFunc(t.Cells(), isNumber) || slices.ContainsFunc(t.Cells(), wholeVariant.MatchString)

@@ -88,12 +88,12 @@ func (t *table) chooseWhole(first idlist.Row) (*table, error) {
 	beginsWithVariant := t.isAligned || t.whole == t.column(wholeRole)
 	if !beginsWithVariant && t.mayHaveParts() {
 		// "Chr, Coordinate, From, To" is read as a list is.
-		if t.haveFixedOrder() && !first.MayHaveName(t.Row) {
+		if t.haveFixedOrder() && !t.mayHaveName(first) {
 			return nil, nil
 		}
 
 		// In any other order, the user must say which column is which.
-		hasRowNames := t.whole > 0 || (first.IsQuoted && first.MayHaveName(t.Row))
+		hasRowNames := t.whole > 0 || (first.IsQuoted && t.mayHaveName(first))
 		if len(t.columns) > 0 || hasRowNames {
 			return nil, errOnlyParts
 		}
